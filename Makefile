@@ -117,7 +117,8 @@ test-deps: ## Install what the tests need from the system (apt-get), when it is 
 
 # `make test` compiles with the flags of `make build`, so that each finds what the other has compiled. `make lint` vets.
 GO := GOFLAGS="$$(go env GOFLAGS) -trimpath" VERSITYGW=$(CURDIR)/$(VERSITYGW) go
-GO_TEST := $(GO) test -vet=off -parallel=8 -timeout=15m $(if $(ALL),,-short)
+# With the race detector, a program waits a second before it ends (https://go.dev/doc/articles/race_detector#Options).
+GO_TEST := GORACE="atexit_sleep_ms=0 $${GORACE-}" $(GO) test -vet=off -parallel=8 -timeout=15m $(if $(ALL),,-short)
 
 # The race detector leaves out what computes much by itself, as SQLite, which was translated from C: that is one thread, and
 # several times as slow with it. Nothing that uses sync.Map may be among it: the linker keeps one copy of generic functions,
@@ -128,21 +129,22 @@ RACE := -race $(patsubst %,-gcflags=%=-race=false,modernc.org/sqlite/lib compres
 WITH_SERVER := $(addprefix hubbub/,test/blackbox/cluster cmd/hubbub test/blackbox)
 # These are tested without the race detector, which is several times as fast. The server has it. In the others nothing runs
 # beside anything else.
-WITHOUT_RACE := $(WITH_SERVER) $(addprefix hubbub/,cluster/ownership cmd/describe docs \
+WITHOUT_RACE := $(WITH_SERVER) $(addprefix hubbub/,cluster/ownership cmd/chat/plain cmd/chat/screen cmd/describe docs \
 	picture picture/location room room/replica sfu/bandwidth sfu/continuity sfu/opus sfu/relay/format sfu/sdp sfu/speech \
-	sfu/video/encoding signaling/caller signaling/proxies storage/words)
+	sfu/video/encoding signaling/caller signaling/notify/webpush signaling/origins signaling/proxies \
+	signaling/recording/oggopus storage/words)
 
 # `make sizes` is for the other.
 TESTED = $(filter-out hubbub/test/sizes,$(shell go list ./...))
 
 # Most tests wait most of the time, so that more packages than there are processors are tested at once. Everything is
-# compiled before, since nodes and people that talk need the machine.
+# compiled before, since nodes and people that talk need the machine: `go list -export` compiles, and links nothing.
 .PHONY: test-go
 test-go: $(if $(ALL),$(VERSITYGW)) ## Go tests; ALL=yes for all of them, with the race detector
 ifneq ($(GO_TESTS),)
 	$(GO_TEST) $(if $(ALL),$(RACE)) $(GO_TESTS)
 else ifneq ($(ALL),)
-	$(GO) build $(RACE) ./...
+	$(GO) list -export $(RACE) ./... >/dev/null
 	export TEST_SERVER_FLAGS='$(RACE)'; $(GO_TEST) -p=2 $(WITHOUT_RACE) & \
 	trap 'kill $$! 2>/dev/null || true' EXIT; \
 	$(GO_TEST) $(RACE) -p=3 $(filter-out $(WITHOUT_RACE),$(TESTED)) && wait $$! || { wait; exit 1; }
@@ -160,7 +162,7 @@ e2e: build ## The main tests of the page in Chromium; ALL=yes for all, E2E='-g m
 
 .PHONY: e2e-firefox
 e2e-firefox: build ## Tests of the page in Firefox, in a network namespace (needs root or sudo)
-	go build -o bin/test/authority ./test/acme/authority
+	go build -trimpath -o bin/test/authority ./test/acme/authority
 	cd web/e2e && ../../scripts/in-network-namespace ../../scripts/with-null-audio npm run firefox -- $(E2E_FIREFOX)
 
 .PHONY: kills
@@ -230,7 +232,7 @@ bench-quick: ## The same once, for 3 s each, without large rooms (2 min)
 
 .PHONY: firewalls
 firewalls: build ## Measure the time from the click on Join to the first sound behind three firewalls, in Chromium and Firefox
-	go build -o bin/test/authority ./test/acme/authority
+	go build -trimpath -o bin/test/authority ./test/acme/authority
 	cd web/e2e && ../../scripts/in-network-namespace ../../scripts/with-null-audio npx vitest run --config vitest.firewalls.config.ts
 
 .PHONY: bench-build
