@@ -6,8 +6,9 @@ export default defineConfig({
   forbidOnly: Boolean(process.env.CI),
   // A test that passes at the second attempt has found something.
   retries: 0,
-  // Two tests at once leave two processors idle for a quarter of the time.
-  workers: 3,
+  // An open page with sound takes a sixth of a processor while its test waits. So a third test at
+  // once gains nothing on two processors, and loses much on busy ones.
+  workers: 2,
   // Tests are handed out one by one: with whole files, the last one would keep one worker busy and the others idle.
   fullyParallel: true,
   // On a machine that is busy with more than these tests, pages take a multiple of their usual time.

@@ -3,6 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { Authority } from "../src/authority.ts";
 import { PICTURES } from "../src/pictures.ts";
 import { Server } from "../src/server.ts";
+import { SLOW_DISPLAY } from "../src/slow-display.ts";
 import { TONES } from "../src/tones.ts";
 import { launchChromium, launchFirefox, Person } from "./person.ts";
 
@@ -52,7 +53,7 @@ describe("where nothing but TCP port 443 comes through", () => {
 
   it("people with both browsers hear each other", async () => {
     for (const [i, browser] of browsers.entries()) {
-      const person = await Person.arrive(browser, `https://${DOMAIN}/r/tea`, ["Ada", "Ben"][i]!, TONES[i]!, PICTURES[i]!);
+      const person = await Person.arrive(browser, `https://${DOMAIN}/r/tea`, ["Ada", "Ben"][i]!, TONES[i]!, PICTURES[i]!, SLOW_DISPLAY);
       people.push(person);
       const began = performance.now();
       await person.join();

@@ -1,6 +1,6 @@
 import puppeteer, { type Browser, type Page } from "puppeteer-core";
 import { expect } from "vitest";
-import { CHROMIUM, CHROMIUM_ARGS, FIREFOX, FIREFOX_PREFERENCES } from "../src/browsers.ts";
+import { CHROMIUM, CHROMIUM_SHELL, CHROMIUM_SHELL_ARGS, FIREFOX, FIREFOX_PREFERENCES } from "../src/browsers.ts";
 import { sharesOfPackets } from "../src/fluency.ts";
 import { type AudioStats, instrumentScript } from "../src/instrument.ts";
 import { strangers } from "../src/strangers.ts";
@@ -27,10 +27,10 @@ export function launchChromium(home?: string): Promise<Browser> {
   // Permissions cannot be granted to a name and port in advance here as they can with Playwright, so nobody is asked.
   return puppeteer.launch({
     ...(home && { env: { ...process.env, HOME: home } }),
-    executablePath: CHROMIUM,
+    executablePath: home ? CHROMIUM : CHROMIUM_SHELL,
     headless: true,
     timeout: LAUNCH,
-    args: [...CHROMIUM_ARGS, "--use-fake-ui-for-media-stream"],
+    args: CHROMIUM_SHELL_ARGS,
   });
 }
 

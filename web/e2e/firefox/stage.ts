@@ -2,6 +2,7 @@ import type { Browser } from "puppeteer-core";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
 import { PICTURES } from "../src/pictures.ts";
 import { Server } from "../src/server.ts";
+import { SLOW_DISPLAY } from "../src/slow-display.ts";
 import { TONES } from "../src/tones.ts";
 import { launchChromium, launchFirefox, Person } from "./person.ts";
 
@@ -48,7 +49,7 @@ export function setStage(): Stage {
     async meet(...kinds) {
       const address = `${server.url}/r/firefox-${process.pid}-${++rooms}`;
       for (const [i, kind] of kinds.entries()) {
-        const person = await Person.arrive(browsers[kind], address, NAMES[i]!, TONES[i]!, PICTURES[i]!);
+        const person = await Person.arrive(browsers[kind], address, NAMES[i]!, TONES[i]!, PICTURES[i]!, SLOW_DISPLAY);
         people.push(person);
         await person.join();
       }

@@ -22,8 +22,19 @@ describe("Firefox", () => {
     await ben!.hears(ada!, cleo!);
   });
 
-  it("sees and hears Chromium, and is seen and heard", async () => {
+  it("sees, hears and reads Chromium, and is seen, heard and read", async () => {
     const [ada, ben] = await meet("firefox", "chromium");
+    await ada!.seesTile(ben!, "data-speaking", "true");
+    await ben!.page.evaluate(() => window.instrument.setTalking(false));
+    await ada!.seesTile(ben!, "data-speaking", "false");
+    await ben!.page.evaluate(() => window.instrument.setTalking(true));
+
+    await ada!.say("hello from the other side");
+    await ben!.openChat();
+    await ben!.reads("chat-message", "hello from the other side");
+    await ben!.say("/w Ada psst");
+    await ada!.reads("whisper-message", "psst");
+
     await ada!.click("camera");
     await ben!.sees(ada!);
     await ben!.click("camera");
@@ -36,6 +47,8 @@ describe("Firefox", () => {
     await ben!.hears(ada!);
     await ada!.click("camera");
     await ben!.sees(ada!);
+    await ada!.click("camera");
+    await ben!.click("camera");
 
     // Strong noise suppression takes a hiss away.
     const loudest = (seconds: number) => expect.poll(() => ben!.page.evaluate((seconds) => window.instrument.loudest(seconds), seconds), { timeout: 120_000 });
@@ -47,21 +60,5 @@ describe("Firefox", () => {
     await loudest(0.5).toBeGreaterThan(-35);
     await ada!.page.evaluate(() => window.instrument.setHissing(false));
     await ben!.hears(ada!);
-  });
-
-  it("who speaks can be seen", async () => {
-    const [ada, ben] = await meet("chromium", "firefox");
-    await ben!.seesTile(ada!, "data-speaking", "true");
-    await ada!.page.evaluate(() => window.instrument.setTalking(false));
-    await ben!.seesTile(ada!, "data-speaking", "false");
-  });
-
-  it("messages reach the other browser", async () => {
-    const [ada, ben] = await meet("firefox", "chromium");
-    await ada!.say("hello from the other side");
-    await ben!.openChat();
-    await ben!.reads("chat-message", "hello from the other side");
-    await ben!.say("/w Ada psst");
-    await ada!.reads("whisper-message", "psst");
   });
 });
