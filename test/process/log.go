@@ -1,32 +1,28 @@
 package process
 
 import (
-	"bytes"
 	"sync"
+
+	"hubbub/test/written"
 )
 
-// log collects what the process writes.
+// log collects what the process writes, and looks for its addresses there.
 type log struct {
+	written.Text
+
 	mu      sync.Mutex
-	buf     bytes.Buffer
 	serving chan Addresses // once, from the line that has them
 }
 
 func (l *log) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	n, err := l.buf.Write(p)
+	n, err := l.Text.Write(p)
 	if l.serving != nil {
-		if a, ok := findAddresses(l.buf.Bytes()); ok {
+		if a, ok := findAddresses([]byte(l.String())); ok {
 			l.serving <- a
 			l.serving = nil
 		}
 	}
 	return n, err
-}
-
-func (l *log) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.buf.String()
 }

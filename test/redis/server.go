@@ -11,13 +11,13 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 
 	"hubbub/test/loopback"
 	"hubbub/test/program"
 	"hubbub/test/wait"
+	"hubbub/test/written"
 )
 
 // Server is one redis-server. Its methods are for the goroutine of the test.
@@ -38,7 +38,7 @@ const (
 type process struct {
 	cmd   *exec.Cmd
 	stdin io.Closer
-	log   *log
+	log   *written.Text
 }
 
 // Start runs a server with further options as on redis-server's command line ("--maxmemory",
@@ -110,7 +110,7 @@ func (s *Server) launch() {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	started := &process{cmd: cmd, stdin: stdin, log: new(log)}
+	started := &process{cmd: cmd, stdin: stdin, log: new(written.Text)}
 	cmd.Stdout, cmd.Stderr = started.log, started.log
 	if err := cmd.Start(); err != nil {
 		s.t.Fatalf("starting redis-server: %v", err)
@@ -128,22 +128,4 @@ func (s *Server) launch() {
 func (p *process) end() {
 	_ = p.stdin.Close()
 	_ = p.cmd.Wait() // it is killed, which is an error
-}
-
-// log is what a server says.
-type log struct {
-	mu   sync.Mutex
-	text strings.Builder
-}
-
-func (l *log) Write(b []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(b)
-}
-
-func (l *log) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.String()
 }
