@@ -15,6 +15,8 @@ import (
 const (
 	// maxMissed bounds the news of one kind that wait for one node. Later ones are dropped.
 	maxMissed = 1000
+	// maxMissedAbout is the share of one user or room in maxMissed.
+	maxMissedAbout = 50
 	// missedFor is how long news wait for a node. It may be cut off, and come back.
 	missedFor = 5 * time.Minute
 	// repeatTimeout bounds the waiting for the answer to repeated news.
@@ -31,8 +33,9 @@ type Perishable interface {
 
 // TellAll sends news to all other nodes, and waits until they have answered or ctx ends. A node
 // that does not answer, or answers with an error, is told again in the background. So news may come
-// twice, and after newer ones.
-func TellAll(ctx context.Context, n *Nodes, kind string, news any) {
+// twice, and after newer ones. News that wait count against the share of the user or room that they
+// are about. An empty name has no share, and is for news about many.
+func TellAll(ctx context.Context, n *Nodes, kind, about string, news any) {
 	later := news
 	if p, is := news.(Perishable); is {
 		later = p.Later()
@@ -44,7 +47,7 @@ func TellAll(ctx context.Context, n *Nodes, kind string, news any) {
 				return
 			}
 			body, err := json.Marshal(later)
-			if err != nil || !n.missed.add(n, other.Process, missedNews{kind, string(body)}) { //nolint:contextcheck // they outlive the request
+			if err != nil || !n.missed.add(n, other.Process, missedNews{kind, about, string(body)}) { //nolint:contextcheck // they outlive the request
 				n.log.Debug("a node misses news", "node", other.Name, "kind", kind, "err", err)
 			}
 		})
@@ -59,7 +62,7 @@ func isTold(err error) bool {
 	return err == nil || answered && remote.Code == CodeUnknownKind
 }
 
-type missedNews struct{ kind, body string }
+type missedNews struct{ kind, about, body string }
 
 type waitingNews struct {
 	missedNews
@@ -94,13 +97,17 @@ func (b *backlog) add(n *Nodes, to node.Process, news missedNews) bool {
 	}
 	// Equal news wait once. The new entry is sent even if the old one is just being answered.
 	waiting = slices.DeleteFunc(waiting, func(w *waitingNews) bool { return w.missedNews == news })
-	ofKind := 0
+	ofKind, about := 0, 0
 	for _, w := range waiting {
-		if w.kind == news.kind {
-			ofKind++
+		if w.kind != news.kind {
+			continue
+		}
+		ofKind++
+		if w.about != "" && w.about == news.about {
+			about++
 		}
 	}
-	if ofKind >= maxMissed {
+	if ofKind >= maxMissed || about >= maxMissedAbout {
 		return false
 	}
 	b.waiting[to] = append(waiting, &waitingNews{news, time.Now().Add(missedFor)})

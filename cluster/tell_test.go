@@ -52,16 +52,17 @@ func TestANodeIsToldAgainWhatItHasMissed(t *testing.T) {
 	cancel()
 
 	for i := range 2000 { // more than may wait of one kind
-		cluster.TellAll(over, teller, "of a later release", i)
+		cluster.TellAll(over, teller, "of a later release", "", i)
+		cluster.TellAll(over, teller, "news", "noisy", i) // no text, so the node never takes them
 	}
 	for _, news := range []any{"never taken", "twice", "twice", fresh("signed out")} {
-		cluster.TellAll(t.Context(), teller, "news", news)
+		cluster.TellAll(t.Context(), teller, "news", "ada", news)
 	}
 	back.Store(true)
 	hears("signed out, late")
-	cluster.TellAll(over, teller, "news", "not in time")
+	cluster.TellAll(over, teller, "news", "ada", "not in time")
 	hears("not in time")
-	cluster.TellAll(t.Context(), teller, "news", fresh("at once"))
+	cluster.TellAll(t.Context(), teller, "news", "ada", fresh("at once"))
 
 	mu.Lock()
 	defer mu.Unlock()

@@ -179,7 +179,7 @@ func (ss *sessions) retireElsewhere(user string, ids []string) {
 		ctx, cancel := context.WithTimeout(ss.ctx, sessionTimeout)
 		defer cancel()
 		q := sessionQuestion{Sessions: ids, User: user, Void: true}
-		cluster.TellAll(ctx, ss.nodes, kindSession, q)
+		cluster.TellAll(ctx, ss.nodes, kindSession, user, q)
 	})
 }
 
@@ -196,7 +196,7 @@ func (ss *sessions) tellEnded(id string) {
 	ss.tasks.Go(func() {
 		for batch := ss.ended.take(); len(batch) > 0; batch = ss.ended.take() {
 			ctx, cancel := context.WithTimeout(ss.ctx, sessionTimeout)
-			cluster.TellAll(ctx, ss.nodes, kindEnded, endedNotice{Sessions: batch})
+			cluster.TellAll(ctx, ss.nodes, kindEnded, "", endedNotice{Sessions: batch})
 			cancel()
 		}
 	})

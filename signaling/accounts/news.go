@@ -47,7 +47,7 @@ func (p *People) tell(ctx context.Context, n news) {
 	_ = p.learn(ctx, n) // without the database, this node asks it again when a device comes
 	ctx, cancel := context.WithTimeout(ctx, tellTimeout)
 	defer cancel()
-	cluster.TellAll(ctx, p.cfg.Nodes, kindPeople, n)
+	cluster.TellAll(ctx, p.cfg.Nodes, kindPeople, n.User, n)
 }
 
 func (p *People) answerNews(ctx context.Context, _ node.Process, n news) (struct{}, error) {

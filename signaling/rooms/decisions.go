@@ -279,7 +279,7 @@ func (r *Rooms) carryOut(ctx context.Context, name string, d roomdb.Decision, fa
 	}
 	ctx, cancel := context.WithTimeout(ctx, tellTimeout)
 	defer cancel()
-	cluster.TellAll(ctx, r.cfg.Nodes, kindRuling, rulingNotice{Room: name, Ruling: ruling})
+	cluster.TellAll(ctx, r.cfg.Nodes, kindRuling, name, rulingNotice{Room: name, Ruling: ruling})
 }
 
 // present is the time in whole milliseconds, as the database keeps it.

@@ -129,7 +129,7 @@ func (w *Whispers) announce(to string, a acknowledgement, first bool) {
 				w.Log.Debug("node not told of an acknowledgement", "err", err)
 			}
 		case first && !a.Settled: // a node that is not told would show the whisper again
-			cluster.TellAll(ctx, w.Nodes, kindAcknowledged, a)
+			cluster.TellAll(ctx, w.Nodes, kindAcknowledged, a.User, a)
 		default:
 			cluster.AskAll[struct{}](ctx, w.Nodes, kindAcknowledged, a)
 		}
