@@ -181,12 +181,14 @@ func (r *Reader) take(p heldPacket, now time.Time) (Picture, bool) {
 	if f.begun && f.timestamp != p.header.Timestamp {
 		switch {
 		case f.broken || r.gap:
-		case part.begins && part.keyframe && mark.mayCut(f.mark):
-			// The unfinished frame's ids are used.
+		case part.begins && part.keyframe:
+			// A key frame may cut any frame: after a pause, with another encoding, or when the
+			// stream comes by another node, which may be ahead or behind. The unfinished frame's
+			// ids are used.
 			r.compare(f)
 			r.last = lastFrame{true, f.timestamp, f.first.picture, f.first.tl0, f.mark}
 		default:
-			r.fault("frame %d of encoding %d has no end", f.mark.frame, f.mark.encoding)
+			r.fault("frame %d of encoding %d has no end before frame %d", f.mark.frame, f.mark.encoding, mark.frame)
 		}
 		r.stats.Broken++
 		r.decoder.lose()

@@ -131,9 +131,8 @@ func TestALostPacketStopsThePictureUntilAKeyFrame(t *testing.T) {
 	assert.True(t, s.Pictures == 12 && s.Freezes == 1 && s.Frozen >= time.Second && !r.WantsKeyframe(f.now.Add(time.Minute)), "%+v", s)
 }
 
-// TestAFrameMayLackItsEndWhereAnotherStreamBegins lets a frame end in its midst. Only another
-// encoding may follow, the same one after a pause, or the same key frame from its beginning, as when
-// it comes by another node.
+// TestAFrameMayLackItsEndWhereAnotherStreamBegins lets a frame end in its midst. Only a key frame
+// may follow.
 func TestAFrameMayLackItsEndWhereAnotherStreamBegins(t *testing.T) {
 	for name, test := range map[string]struct {
 		next  func(f *film, cut []filmPacket) []filmPacket
@@ -146,7 +145,7 @@ func TestAFrameMayLackItsEndWhereAnotherStreamBegins(t *testing.T) {
 			f.seq -= uint16(len(unsent))
 			return f.frame(0, true)
 		}},
-		"the next key frame": {next: func(f *film, _ []filmPacket) []filmPacket { return f.frame(0, true) }, fault: true},
+		"the next key frame": {next: func(f *film, _ []filmPacket) []filmPacket { return f.frame(0, true) }},
 		"no key frame":       {next: func(f *film, _ []filmPacket) []filmPacket { return f.frame(0, false) }, fault: true},
 	} {
 		f, r := newFilm(1), NewReader("4")

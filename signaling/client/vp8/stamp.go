@@ -61,13 +61,6 @@ func readStamp(b []byte) (s stamp, ok bool) {
 // bytes is noticed.
 func (s stamp) filling() byte { return byte(s.frame*7 + uint32(s.index)) }
 
-// mayCut says whether a key frame may come before another frame has ended. Another encoding may
-// begin so, and the same one after a pause, in which there were other frames. A key frame may begin
-// again when it comes by another node.
-func (s stamp) mayCut(other stamp) bool {
-	return s.stream != other.stream || s.encoding != other.encoding || s.frame == other.frame || s.frame > other.frame+1
-}
-
 // sameFrame says whether two packets are of one frame.
 func (s stamp) sameFrame(other stamp) bool {
 	return s.stream == other.stream && s.encoding == other.encoding && s.frame == other.frame
