@@ -126,27 +126,29 @@ func (ss *sessions) resumeElsewhere(ctx context.Context, r identity.Resume) (liv
 			return live.Origin{Sessions: q.Sessions}, nil
 		}
 	}
-	lost := live.Origin{Sessions: q.Sessions, Lost: true}
+	// A draining node is busy with all its people at once. They move, and were not cut off.
+	home, alive := ss.nodes.Find(r.Node)
+	origin := live.Origin{Sessions: q.Sessions, Lost: !alive || !home.Draining}
 	if ss.server.rooms.HasAny(q.Sessions) {
-		return lost, nil
+		return origin, nil
 	}
 	ended := ss.ended.has(r.ID)
 	for _, a := range cluster.AskAll[sessionAnswer](ctx, ss.nodes, kindSession, q) {
 		if a.Seated {
-			return lost, nil
+			return origin, nil
 		}
 		ended = ended || a.Ended
 	}
-	_, alive := ss.nodes.Find(r.Node)
+	_, alive = ss.nodes.Find(r.Node)
 	switch {
 	case ended:
-		return lost, errVoid
+		return origin, errVoid
 	case ss.nodes.HasDeparted(r.Node, ss.grace):
-		return lost, nil
+		return origin, nil
 	case alive:
-		return lost, errSilent
+		return origin, errSilent
 	}
-	return lost, errVoid
+	return origin, errVoid
 }
 
 // answerSession tells another node what this one knows of a session. It ends the session when the
