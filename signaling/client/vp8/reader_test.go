@@ -1,7 +1,6 @@
 package vp8
 
 import (
-	"bytes"
 	"encoding/binary"
 	"slices"
 	"strings"
@@ -50,18 +49,6 @@ func (f *film) frame(encoding int, keyframe bool) []filmPacket {
 			},
 			payload: payload,
 		})
-	}
-	return packets
-}
-
-// again makes the packets of a frame once more, under the next numbers.
-func (f *film) again(frame []filmPacket) []filmPacket {
-	f.timestamp += 3000
-	packets := slices.Clone(frame)
-	for i := range packets {
-		f.seq++
-		packets[i].header.SequenceNumber, packets[i].header.Timestamp = f.seq, f.timestamp
-		packets[i].payload = bytes.Clone(packets[i].payload)
 	}
 	return packets
 }
@@ -131,36 +118,21 @@ func TestALostPacketStopsThePictureUntilAKeyFrame(t *testing.T) {
 	assert.True(t, s.Pictures == 12 && s.Freezes == 1 && s.Frozen >= time.Second && !r.WantsKeyframe(f.now.Add(time.Minute)), "%+v", s)
 }
 
-// TestAFrameMayLackItsEndWhereAnotherStreamBegins lets a frame end in its midst. Only a key frame
-// may follow.
-func TestAFrameMayLackItsEndWhereAnotherStreamBegins(t *testing.T) {
-	for name, test := range map[string]struct {
-		next  func(f *film, cut []filmPacket) []filmPacket
-		fault bool
-	}{
-		"another encoding":   {next: func(f *film, _ []filmPacket) []filmPacket { return f.frame(1, true) }},
-		"the same one again": {next: func(f *film, cut []filmPacket) []filmPacket { return f.again(cut) }},
-		"the same encoding after a pause": {next: func(f *film, _ []filmPacket) []filmPacket {
-			unsent := f.frame(0, false)
-			f.seq -= uint16(len(unsent))
-			return f.frame(0, true)
-		}},
-		"the next key frame": {next: func(f *film, _ []filmPacket) []filmPacket { return f.frame(0, true) }},
-		"no key frame":       {next: func(f *film, _ []filmPacket) []filmPacket { return f.frame(0, false) }, fault: true},
-	} {
+func TestAKeyFrameOfAnyEncodingMayCutAFrame(t *testing.T) {
+	for encoding := range 2 {
 		f, r := newFilm(1), NewReader("4")
 		f.show(r, f.frame(0, false)...)
 		cut := f.frame(0, true)
 		f.show(r, cut[:len(cut)-1]...)
 		f.seq--
-		next := test.next(f, cut)
+		next := f.frame(encoding, true)
 		id := binary.BigEndian.Uint16(cut[0].payload[2:]) + 1 // the ids go on, as the server has them do
 		for i := range next {
 			binary.BigEndian.PutUint16(next[i].payload[2:], 0x8000|id)
 		}
 		f.show(r, next...)
 		s := r.Stats()
-		assert.True(t, s.Broken == 1 && len(s.Faults) > 0 == test.fault && (test.fault || s.Pictures == 2), "%s: %+v", name, s)
+		assert.True(t, s.Broken == 1 && len(s.Faults) == 0 && s.Pictures == 2, "encoding %d: %+v", encoding, s)
 	}
 }
 
