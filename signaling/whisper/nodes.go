@@ -27,8 +27,8 @@ const (
 	keepBytes = link.MaxBody / 4
 )
 
-// notice brings a whisper to the devices of its target on another node. Nodes of the release before
-// leave it out when it is in Redis, and want it kept when it is not Passing.
+// notice brings a whisper to the devices of its target on another node. Without a whisper, it has
+// them look into the inbox. Nodes of the release before want it kept when it is not Passing.
 type notice struct {
 	User    string   `json:"user"`
 	Whisper *Whisper `json:"whisper,omitempty"`
@@ -69,7 +69,7 @@ func (s *Sent) tell() {
 	w, m := s.whispers, s.whisper
 	ctx, cancel := context.WithTimeout(w.ctx, nodeTimeout)
 	defer cancel()
-	notice := notice{User: m.To, Whisper: &m, Passing: true}
+	passing := notice{User: m.To, Whisper: &m, Passing: true}
 	likely, err := w.Hub.NodesOf(ctx, m.To)
 	if err != nil || w.own != nil {
 		likely = nil
@@ -77,11 +77,16 @@ func (s *Sent) tell() {
 		likely = append(likely, n)
 	}
 	here := s.devices
-	told := cluster.AskLikely(ctx, w.Nodes, likely, kindWhisper, notice,
+	told := cluster.AskLikely(ctx, w.Nodes, likely, kindWhisper, passing,
 		func(told []reception) bool { return len(likely) > 0 && countDevices(told)+here > 0 })
 	s.devices += countDevices(told)
 	for _, a := range told {
 		s.learn(a.Known)
+	}
+	if s.kept && s.devices == 0 && len(told) < len(w.Nodes.Others()) {
+		// The silent node may have a device, which would else see the whisper only after its next
+		// connect.
+		cluster.TellAll(ctx, w.Nodes, kindWhisper, m.To, notice{User: m.To})
 	}
 }
 

@@ -1,16 +1,21 @@
 package whisper
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/cluster"
 	"hubbub/cluster/node"
 	"hubbub/share"
+	"hubbub/signaling/online"
 	"hubbub/test/database"
+	"hubbub/test/gossip"
 	"hubbub/test/wait"
 )
 
@@ -52,4 +57,21 @@ func TestAnAcknowledgementMayOvertakeTheCopyOfAWhisper(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, waiting, 1)
 	require.Equal(t, "unread", waiting[0].ID)
+}
+
+func TestANodeThatMissesAWhisperLooksIntoTheInboxLater(t *testing.T) {
+	here := gossip.Listen(t, "here")
+	busy, looks := gossip.Listen(t, "busy", here), make(chan string, 8)
+	cluster.Answer(busy, kindWhisper, func(ctx context.Context, _ node.Process, q notice) (reception, error) {
+		if q.Whisper == nil {
+			looks <- q.User
+		}
+		<-ctx.Done()
+		return reception{}, ctx.Err()
+	})
+	require.NoError(t, errors.Join(here.Start(gossip.NoRooms{}), busy.Start(gossip.NoRooms{})))
+	gossip.Meet(t, here, busy)
+	w := &Whispers{Config: Config{Nodes: here, Hub: new(online.Hub)}, ctx: t.Context()}
+	(&Sent{whispers: w, whisper: Whisper{To: "ben"}, kept: true, told: make(chan struct{})}).tell()
+	require.Equal(t, "ben", wait.Receive(t, "a look into the inbox", looks))
 }
