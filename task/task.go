@@ -40,27 +40,57 @@ func (g *Guard) Run(f func()) (completed bool) {
 	return true
 }
 
-// Group is a sync.WaitGroup whose goroutines are guarded.
+// Group runs guarded goroutines, and waits for them. A goroutine may begin at any time, also during
+// Wait: other nodes still send requests while this one ends. [sync.WaitGroup.Add] forbids that.
 type Group struct {
-	running sync.WaitGroup
-	guard   *Guard
+	guard *Guard
+
+	mu      sync.Mutex
+	running int
+	idle    sync.Cond // running has become 0
 }
 
 // NewGroup makes a Group without goroutines.
-func NewGroup(g *Guard) *Group { return &Group{guard: g} }
+func NewGroup(guard *Guard) *Group {
+	g := &Group{guard: guard}
+	g.idle.L = &g.mu
+	return g
+}
 
 // Go runs f on a goroutine of its own.
-func (g *Group) Go(f func()) { g.running.Go(func() { g.guard.Run(f) }) }
+func (g *Group) Go(f func()) { g.start(func() { g.guard.Run(f) }) }
 
-// Wait waits until all goroutines have ended.
-func (g *Group) Wait() { g.running.Wait() }
+func (g *Group) start(f func()) {
+	g.count(1)
+	go func() {
+		defer g.count(-1)
+		f()
+	}()
+}
+
+func (g *Group) count(change int) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.running += change; g.running == 0 {
+		g.idle.Broadcast()
+	}
+}
+
+// Wait waits until no goroutine runs.
+func (g *Group) Wait() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for g.running > 0 {
+		g.idle.Wait()
+	}
+}
 
 // loopPause is the pause before a loop that has panicked begins again.
 const loopPause = time.Second
 
 // Loop runs f on a goroutine of its own, and again after a panic, until f returns or ctx ends.
 func (g *Group) Loop(ctx context.Context, f func()) {
-	g.running.Go(func() {
+	g.start(func() {
 		for !g.guard.Run(f) {
 			if Sleep(ctx, loopPause) != nil {
 				return
