@@ -43,9 +43,7 @@ func TestCallTableNeverGoesBack(t *testing.T) {
 		for i := 1; i < len(told); i++ {
 			// Who was told that it rings hears of each further state: a client need not guess what
 			// lies between.
-			if progress(told[i]) <= progress(told[i-1]) || told[0] == Ringing && progress(told[i]) != i {
-				t.Fatalf("of %v these were told: %v", news, told)
-			}
+			require.True(t, progress(told[i]) > progress(told[i-1]) && (told[0] != Ringing || progress(told[i]) == i), "of %v these were told: %v", news, told)
 		}
 		require.Equal(t, Ended, told[len(told)-1], "of %v these were told: %v", news, told)
 	})

@@ -157,9 +157,8 @@ func TestSimulcastIsSentAndSeenOverALossyNetwork(t *testing.T) {
 	mu.Lock()
 	defer mu.Unlock()
 	for _, p := range seen {
-		if p.Stream != m.Camera().Stream() || p.Encoding != 1 || p.Decodable && (p.Width != 640 || p.Height != 360) || p.Mid != "1" || len(p.CSRC) != 1 || p.CSRC[0] != 77 {
-			t.Fatalf("picture %+v", p)
-		}
+		require.Equal(t, []any{m.Camera().Stream(), 1, "1", []uint32{77}}, []any{p.Stream, p.Encoding, p.Mid, p.CSRC})
+		require.True(t, !p.Decodable || p.Width == 640 && p.Height == 360, "picture %+v", p)
 	}
 	for _, rid := range rids {
 		_, ok := f.seen.Load(rid)

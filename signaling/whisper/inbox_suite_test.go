@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/whisper"
@@ -146,9 +147,7 @@ func inboxSettlesOnce(in *inbox) {
 	for range 8 {
 		devices.Go(func() {
 			was, err := in.Settle(context.WithoutCancel(in.t.Context()), "ben", "a")
-			if err != nil {
-				in.t.Error(err)
-			}
+			assert.NoError(in.t, err) //nolint:testifylint // require is for the goroutine of the test
 			settled.Add(int32(was))
 		})
 	}

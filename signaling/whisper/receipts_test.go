@@ -62,12 +62,11 @@ func TestAnAcknowledgementMayOvertakeTheCopyOfAWhisper(t *testing.T) {
 func TestANodeThatMissesAWhisperLooksIntoTheInboxLater(t *testing.T) {
 	here := gossip.Listen(t, "here")
 	busy, looks := gossip.Listen(t, "busy", here), make(chan string, 8)
-	cluster.Answer(busy, kindWhisper, func(ctx context.Context, _ node.Process, q notice) (reception, error) {
+	cluster.Answer(busy, kindWhisper, func(_ context.Context, _ node.Process, q notice) (reception, error) {
 		if q.Whisper == nil {
 			looks <- q.User
 		}
-		<-ctx.Done()
-		return reception{}, ctx.Err()
+		return reception{}, errAway
 	})
 	require.NoError(t, errors.Join(here.Start(gossip.NoRooms{}), busy.Start(gossip.NoRooms{})))
 	gossip.Meet(t, here, busy)

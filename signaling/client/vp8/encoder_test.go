@@ -33,9 +33,7 @@ func TestFramesAreWellFormedVP8(t *testing.T) {
 				data, err := vp8.Unmarshal(payload)
 				require.NoError(t, err)
 				length += len(data)
-				if (vp8.S == 1) != (i == 0) || vp8.PID != 0 || vp8.I != 1 || (vp8.T == 1) != (layers > 1) || (vp8.L == 1) != (layers > 1) {
-					t.Fatalf("packet %d of %d layers: %+v", i, layers, vp8)
-				}
+				require.Equal(t, []bool{i == 0, true, true, layers > 1, layers > 1}, []bool{vp8.S == 1, vp8.PID == 0, vp8.I == 1, vp8.T == 1, vp8.L == 1})
 				require.True(t, frame == 0 || vp8.PictureID == (lastPicture+1)&0x7fff, "picture %d after %d", vp8.PictureID, lastPicture)
 				wantTL0 := lastTL0
 				if vp8.TID == 0 {

@@ -237,9 +237,7 @@ func TestDroppedLayers(t *testing.T) {
 			}
 		}
 		s := r.Stats()
-		if decodable && (s.Pictures != 20 || len(s.Faults) != 0) || !decodable && (s.Undecodable == 0 || len(s.Faults) == 0) {
-			t.Errorf("layer %d dropped: %+v", dropped, s)
-		}
+		assert.True(t, decodable && s.Pictures == 20 && len(s.Faults) == 0 || !decodable && s.Undecodable > 0 && len(s.Faults) > 0, "layer %d dropped: %+v", dropped, s)
 	}
 }
 
