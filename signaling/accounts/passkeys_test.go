@@ -25,9 +25,14 @@ type authenticator struct {
 func (b *browser) atLocalhost(user string) *authenticator {
 	b.URL = strings.Replace(b.on.URL, "127.0.0.1", "localhost", 1)
 	b.Header = http.Header{"Origin": {b.URL}}
+	// The library drops leading zeros of a coordinate, which RFC 9053, section 7.1.1 forbids. So one
+	// key in 128 is shorter than 77 bytes, and the server refuses it.
+	var key virtualwebauthn.Credential
+	for key.Key == nil || len(key.Key.AttestationData()) != 77 {
+		key = virtualwebauthn.NewCredential(virtualwebauthn.KeyTypeEC2)
+	}
 	return &authenticator{
-		t: b.t, party: virtualwebauthn.RelyingParty{ID: "localhost", Name: "localhost", Origin: b.URL},
-		key:           virtualwebauthn.NewCredential(virtualwebauthn.KeyTypeEC2),
+		t: b.t, key: key, party: virtualwebauthn.RelyingParty{ID: "localhost", Name: "localhost", Origin: b.URL},
 		Authenticator: virtualwebauthn.NewAuthenticatorWithOptions(virtualwebauthn.AuthenticatorOptions{UserHandle: []byte(user)}),
 	}
 }
