@@ -18,7 +18,7 @@ const handshakeQueue = 32
 
 // dtlsPipe is the packet connection by which pion's DTLS reads and sends datagrams. Incoming
 // datagrams wait in a bounded buffer. It remembers the present flight of messages: the datagrams
-// that were sent since the last one was read, and that last one.
+// that were last sent without a read between them. It also remembers the last one that was read.
 type dtlsPipe struct {
 	*packetio.Buffer
 	send   func(datagram []byte) error
@@ -27,6 +27,7 @@ type dtlsPipe struct {
 	mu    sync.Mutex
 	muted bool
 	sent  [][]byte
+	over  bool // a datagram was read since: the next one that is sent begins a new flight
 	last  []byte
 
 	// How many datagrams have come, were read, and were understood. The reader has understood a
@@ -69,9 +70,7 @@ func (p *dtlsPipe) ReadFrom(b []byte) (int, net.Addr, error) {
 	if err == nil {
 		p.read++
 		p.last = append(p.last[:0], b[:n]...)
-		if !p.muted {
-			p.sent = nil
-		}
+		p.over = true
 	}
 	return n, p.remote, err
 }
@@ -80,6 +79,9 @@ func (p *dtlsPipe) ReadFrom(b []byte) (int, net.Addr, error) {
 func (p *dtlsPipe) WriteTo(b []byte, _ net.Addr) (int, error) {
 	p.mu.Lock()
 	muted := p.muted
+	if !muted && p.over {
+		p.sent, p.over = nil, false
+	}
 	if !muted && len(p.sent) < handshakeQueue {
 		p.sent = append(p.sent, bytes.Clone(b))
 	}

@@ -55,6 +55,16 @@ func TestLastFlightIsRepeated(t *testing.T) {
 	awaitDTLSAway(t, anna)
 }
 
+func TestADoubledDatagramLeavesTheLastFlight(t *testing.T) {
+	pipe := newDTLSPipe(nil, func([]byte) error { return nil })
+	for _, flight := range []string{"first", "last"} {
+		_, _ = pipe.WriteTo([]byte(flight), nil)
+		_, _ = pipe.Write([]byte("of the client"))
+		_, _, _ = pipe.ReadFrom(make([]byte, port.MaxDatagram))
+	}
+	assert.Equal(t, [][]byte{[]byte("last")}, pipe.mute())
+}
+
 func TestServersClosingIsHeard(t *testing.T) {
 	c, anna, _ := afterTheHandshake(t)
 	require.NoError(t, anna.Close())
