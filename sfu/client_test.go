@@ -185,7 +185,9 @@ func (c *testClient) join(s *SFU, r *Router, a Attachment) {
 	}
 	require.NoError(c.t, r.Attach(peer, a))
 	wait.Receive(c.t, c.id+"'s connection", c.peer.Connected())
-	wait.Until(c.t, c.id+" is connected", func() bool { return c.pc.ConnectionState() == webrtc.PeerConnectionStateConnected })
+	wait.Until(c.t, c.id+" is connected", func() bool { // pion's ConnectionState may stay "connecting"
+		return c.pc.SCTP().Transport().State() == webrtc.DTLSTransportStateConnected
+	})
 }
 
 // renegotiate has the client make a further offer, and take the answer.

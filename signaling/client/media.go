@@ -75,7 +75,6 @@ type Media struct {
 	video    *mediaVideo // nil for voice alone
 
 	mu      sync.Mutex
-	state   webrtc.PeerConnectionState
 	changed chan struct{} // closed and replaced at each change of state
 	closed  bool
 
@@ -246,11 +245,16 @@ func (m *Media) negotiate(ctx context.Context, c *Client, restart bool) (Negotia
 func (m *Media) Connected(ctx context.Context) error {
 	for {
 		m.mu.Lock()
-		state, changed := m.state, m.changed
+		changed := m.changed
 		m.mu.Unlock()
-		if state == webrtc.PeerConnectionStateConnected {
+		// pion computes the connection's state on two goroutines without a lock, so that "connecting"
+		// may overwrite "connected" (updateConnectionState in its peerconnection.go). The states of
+		// ICE and DTLS are reliable.
+		if m.pc.ICEConnectionState() == webrtc.ICEConnectionStateConnected &&
+			m.pc.SCTP().Transport().State() == webrtc.DTLSTransportStateConnected {
 			return nil
 		}
+		state := m.pc.ConnectionState()
 		if state == webrtc.PeerConnectionStateFailed || state == webrtc.PeerConnectionStateClosed {
 			return fmt.Errorf("the media connection is %s", state)
 		}
@@ -302,10 +306,11 @@ func (m *Media) Close() error {
 	return nil
 }
 
-func (m *Media) stateChanged(s webrtc.PeerConnectionState) {
+// stateChanged wakes the callers of Connected. It ignores the state: pion tells each change on a
+// goroutine of its own, so that an older one may come last.
+func (m *Media) stateChanged(webrtc.PeerConnectionState) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.state = s
 	close(m.changed)
 	m.changed = make(chan struct{})
 }

@@ -136,6 +136,8 @@ func connect(t *testing.T, m *Media, answer func(t *testing.T, offer string) str
 	require.NoError(t, err)
 	require.NoError(t, m.Answer(answer(t, offer)))
 	require.NoError(t, m.Connected(wait.Context(t)))
+	m.stateChanged(webrtc.PeerConnectionStateConnecting)
+	require.NoError(t, m.Connected(wait.Context(t)), "after pion has told an older state late")
 }
 
 func TestSimulcastIsSentAndSeenOverALossyNetwork(t *testing.T) {
