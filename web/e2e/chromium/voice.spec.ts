@@ -14,6 +14,10 @@ test("two people hear each other, and not themselves, whatever they do", async (
   await expect(ada.get("tile")).toHaveCount(2);
   await expect(ada.get("room-count")).toContainText("2");
 
+  await test.step("Web Audio runs for one's own level alone, once the lobby is left and the chime is over", async () => {
+    await expect.poll(() => ada.page.evaluate(() => window.instrument.runningContexts())).toBe(1);
+  });
+
   await test.step("muting silences and sends nothing at all, unmuting brings the voice back", async () => {
     await ben.page.keyboard.press("Control+Shift+M");
     await expect(ben.get("mute")).toHaveAttribute("aria-pressed", "true");

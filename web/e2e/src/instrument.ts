@@ -12,6 +12,8 @@ export interface Instrument {
   loudest(seconds: number): Promise<number>;
   /** Every RTCPeerConnection that the page has made, the newest last. */
   readonly connections: readonly RTCPeerConnection[];
+  /** How many of the page's own AudioContexts run now. */
+  runningContexts(): number;
   /** Sums over all open connections of the page. */
   stats(): Promise<AudioStats>;
   /** Milliseconds from the next click on an element to the first sound that comes out of the page after it. */
@@ -218,6 +220,15 @@ function install(options: InstrumentOptions, detect: typeof detectTones): void {
     return 10 * Math.log10(most + 1e-12);
   }
 
+  const contexts: AudioContext[] = [];
+  window.AudioContext = class extends AudioContext {
+    constructor(settings?: AudioContextOptions) {
+      super(settings);
+      contexts.push(this);
+    }
+  };
+  const runningContexts = () => contexts.filter((audio) => audio !== shared && audio.state === "running").length;
+
   // The connections.
   window.RTCPeerConnection = class extends RTCPeerConnection {
     constructor(configuration?: RTCConfiguration) {
@@ -289,6 +300,7 @@ function install(options: InstrumentOptions, detect: typeof detectTones): void {
       for (const update of microphones) update();
     },
     loudest,
+    runningContexts,
     connections,
     stats,
     soundAfterClick,

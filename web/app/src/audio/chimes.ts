@@ -5,6 +5,7 @@
 export class Chimes {
   #context: AudioContext | undefined;
   #last = -Infinity;
+  #lastNote: OscillatorNode | undefined;
 
   joined(): void {
     this.#play([523.25, 783.99]);
@@ -38,14 +39,19 @@ export class Chimes {
     this.#last = now;
     this.#context ??= new AudioContext();
     const context = this.#context;
-    // Or "interrupted": after a phone call on an iPhone.
-    if (context.state !== "running") void context.resume().catch(() => {});
-    notes.forEach((frequency, i) => note(context, frequency, context.currentTime + 0.02 + i * 0.11));
+    // It is suspended since the last chime, or "interrupted" after a phone call on an iPhone.
+    void context.resume().catch(() => {});
+    const last = notes.map((frequency, i) => note(context, frequency, context.currentTime + 0.02 + i * 0.11)).at(-1);
+    this.#lastNote = last;
+    // A running context takes processor time and battery (MDN, "AudioContext: suspend()").
+    last?.addEventListener("ended", () => {
+      if (this.#lastNote === last) void context.suspend().catch(() => {});
+    });
   }
 }
 
 /** One soft note, at a time of the context's. */
-export function note(context: AudioContext, frequency: number, at: number, { to = context.destination as AudioNode, loudness = 0.05 } = {}): void {
+export function note(context: AudioContext, frequency: number, at: number, { to = context.destination as AudioNode, loudness = 0.05 } = {}): OscillatorNode {
   const tone = context.createOscillator();
   const gain = context.createGain();
   tone.type = "sine";
@@ -56,4 +62,5 @@ export function note(context: AudioContext, frequency: number, at: number, { to 
   tone.connect(gain).connect(to);
   tone.start(at);
   tone.stop(at + 0.5);
+  return tone;
 }

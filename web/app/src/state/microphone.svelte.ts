@@ -1,7 +1,11 @@
 import { acquireMicrophone, createLevelMeter, microphonePermission, type LevelMeter } from "@hubbub/client";
+import { untrack } from "svelte";
 import type { NoiseFilter } from "../audio/noise/filter";
 import { Capture } from "./capture.svelte";
 import { processing, type Preferences } from "./preferences.svelte";
+
+/** A meter that is not read for so many milliseconds is closed. */
+const unread = 2000;
 
 /** The one microphone that the page holds. */
 export class Microphone extends Capture {
@@ -10,7 +14,8 @@ export class Microphone extends Capture {
   /** The noise is taken away by our model. */
   filtered = $state(false);
   readonly #preferences: Preferences;
-  #meter: LevelMeter | null = null;
+  #meter: LevelMeter | undefined;
+  #meterEnd: ReturnType<typeof setTimeout> | undefined;
   #filter: NoiseFilter | undefined;
 
   constructor(preferences: Preferences) {
@@ -20,7 +25,7 @@ export class Microphone extends Capture {
 
   /** 0 to 1, now: to be read in requestAnimationFrame. */
   get level(): number {
-    return this.#meter?.level ?? 0;
+    return this.#useMeter()?.level ?? 0;
   }
 
   /** Whether opening would ask the person nothing. */
@@ -30,7 +35,7 @@ export class Microphone extends Capture {
 
   /** Web Audio may stand still until the page is touched. */
   resumeMeter(): void {
-    void this.#meter?.resume().catch(() => {});
+    void this.#useMeter()?.resume().catch(() => {});
   }
 
   protected override get manner(): string {
@@ -50,17 +55,24 @@ export class Microphone extends Capture {
     this.heard = this.filtered = false;
     this.#filter?.close();
     this.#filter = undefined;
-    this.#measure(track);
+    this.#meter?.setTrack(track);
     super.hold(track);
     if (track && track.contentHint !== "music" && this.#preferences.noise === "strong") void this.#clean(track);
   }
 
-  #measure(track: MediaStreamTrack | null): void {
-    if (!track) {
+  /**
+   * Opens the meter, and closes it once it is no longer read. A running AudioContext takes processor
+   * time and battery (MDN, "AudioContext: suspend()"), and a room has a meter of its own.
+   */
+  #useMeter(): LevelMeter | undefined {
+    const track = untrack(() => this.track);
+    if (!track) return undefined;
+    clearTimeout(this.#meterEnd);
+    this.#meterEnd = setTimeout(() => {
       this.#meter?.close();
-      this.#meter = null;
-    } else if (this.#meter) this.#meter.setTrack(track);
-    else this.#meter = createLevelMeter(track);
+      this.#meter = undefined;
+    }, unread);
+    return (this.#meter ??= createLevelMeter(track));
   }
 
   /** The microphone is used as it is until there is cleaned sound. */
@@ -88,7 +100,7 @@ export class Microphone extends Capture {
 
   #replace(track: MediaStreamTrack): void {
     this.track = track;
-    this.#measure(track);
+    this.#meter?.setTrack(track);
     this.onretaken(track);
   }
 }
