@@ -12,6 +12,9 @@ endif
 # Arguments for `make run`, as in: make run ARGS='--listen=127.0.0.1:9000'
 ARGS ?=
 export FUZZTIME ?= 30s
+# Properties are tried with the same inputs in each run, so that no change fails for a fault that chance has found.
+# `make fuzz` draws new ones.
+export RAPID_SEED ?= 1
 # Which tests run, as in: make test-go GO_TESTS='./room -run=Host', make e2e E2E='-g mute', make e2e-firefox E2E_FIREFOX='-t mute'
 GO_TESTS ?=
 E2E ?=
@@ -219,7 +222,7 @@ lint-web:
 	cd web && npm run check --workspaces --if-present
 
 .PHONY: fuzz
-fuzz: ## Run each fuzz target for FUZZTIME (30s)
+fuzz: ## Try the properties with new inputs, and run each fuzz target for FUZZTIME (30s)
 	scripts/fuzz
 
 .PHONY: bench
