@@ -192,9 +192,7 @@ func directoriesAgree(ctx context.Context, t *rapid.T) error {
 	node := func() *modelNode { return rapid.SampledFrom(m.alive()).Draw(t, "node") }
 	lives := 0
 	t.Repeat(map[string]func(*rapid.T){
-		"locate": func(t *rapid.T) {
-			_, _ = node().dir.Locate(ctx, room.Draw(t, "room"))
-		},
+		"locate": func(t *rapid.T) { _, _ = node().dir.Locate(ctx, room.Draw(t, "room")) },
 		"succeed": func(t *rapid.T) {
 			n := node()
 			if c, ok := n.last(room.Draw(t, "room")); ok {

@@ -185,9 +185,7 @@ func (m *machine) Chat(t *rapid.T) {
 	}
 }
 
-func (m *machine) HandOver(t *rapid.T) {
-	m.room = handOver(t, m.room, m.cfg)
-}
+func (m *machine) HandOver(t *rapid.T) { m.room = handOver(t, m.room, m.cfg) }
 
 // Check is what must be true after every command.
 func (m *machine) Check(t *rapid.T) {
@@ -225,7 +223,5 @@ func (m *machine) checkHost(t *rapid.T) {
 }
 
 func TestRoomProperties(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		t.Repeat(rapid.StateMachineActions(newMachine(t)))
-	})
+	rapid.Check(t, func(t *rapid.T) { t.Repeat(rapid.StateMachineActions(newMachine(t))) })
 }

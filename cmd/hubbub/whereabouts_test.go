@@ -23,9 +23,7 @@ func TestMediaFollowTheName(t *testing.T) {
 	first, second := media.Addresses("127.0.0.1"), media.Addresses("127.0.0.2", "127.0.0.3")
 	server, err := sfu.New(sfu.Config{MediaIPs: first, Moving: true, Lanes: 1})
 	require.NoError(t, err)
-	t.Cleanup(func() {
-		assert.NoError(t, server.Close())
-	})
+	t.Cleanup(func() { assert.NoError(t, server.Close()) })
 	var log bytes.Buffer
 	cfg := &settings.Server{Domain: domain, MediaIP: first, MediaByName: true}
 	w := newWhereabouts(cfg, server, &publicPort{cfg: cfg}, slog.New(slog.NewTextHandler(&log, nil)))

@@ -202,9 +202,7 @@ func endless() string {
 }
 
 // circle is a TIFF whose last directory is its first.
-func circle() string {
-	return "MM\x00\x2a" + u32(8) + u16(1, 256, 3) + u32(1, 7, 8)
-}
+func circle() string { return "MM\x00\x2a" + u32(8) + u16(1, 256, 3) + u32(1, 7, 8) }
 
 func TestHostileFilesAreRefused(t *testing.T) {
 	t.Parallel()

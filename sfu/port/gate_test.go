@@ -30,9 +30,7 @@ func TestGate(t *testing.T) {
 	const password = "a password of 22 letters"
 	request := func(ufrag string) []byte { return media.Check(t, ufrag+":theirs", password) }
 	forged := func(ufrag string) []byte { return media.Check(t, ufrag+":theirs", "some other password, too") }
-	admit := func(c *Client, ufrag string) {
-		g.Admit(c, ufrag, signedWith(password))
-	}
+	admit := func(c *Client, ufrag string) { g.Admit(c, ufrag, signedWith(password)) }
 	anna, boris := &Client{}, &Client{}
 	admit(anna, "anna")
 	admit(boris, "boris")

@@ -130,9 +130,8 @@ func transitConcurrently(ctx context.Context, t *rapid.T, stores []call.Store) {
 	for _, a := range attempts {
 		devices.Go(func() {
 			_, changed, err := stores[a.from].Transition(ctx, calls[a.call], a.to)
-			if err != nil && (!errors.Is(err, call.ErrBusy) || a.to != call.Accepted || changed) {
-				t.Errorf("%s to %s: %t, %v", calls[a.call].ID, a.to, changed, err)
-			}
+			busy := errors.Is(err, call.ErrBusy) && a.to == call.Accepted && !changed
+			assert.True(t, err == nil || busy, "%s to %s: %t, %v", calls[a.call].ID, a.to, changed, err)
 			mu.Lock()
 			defer mu.Unlock()
 			if changed {

@@ -29,9 +29,7 @@ func newPresence(t testing.TB, r *store.Redis, cfg PresenceConfig) *Presence {
 		cfg.Lifetime = time.Hour
 	}
 	p := NewPresence(r, cfg)
-	t.Cleanup(func() {
-		assert.NoError(t, p.Close(context.WithoutCancel(t.Context())))
-	})
+	t.Cleanup(func() { assert.NoError(t, p.Close(context.WithoutCancel(t.Context()))) })
 	return p
 }
 

@@ -104,9 +104,8 @@ func TestURLsThatAreNeverAsked(t *testing.T) {
 	} {
 		u, err := url.Parse(address)
 		require.NoError(t, err)
-		if err := o.Check(u); (err == nil) != asked || err != nil && !errors.Is(err, ErrRefused) {
-			t.Errorf("%q: %v, want asked = %v", address, err, asked)
-		}
+		err = o.Check(u)
+		assert.True(t, asked && err == nil || !asked && errors.Is(err, ErrRefused), "%q: %v", address, err)
 	}
 }
 

@@ -48,9 +48,7 @@ func FuzzPage(f *testing.F) {
 	f.Fuzz(func(t *testing.T, document []byte, mediaType string) {
 		p := read(strings.NewReader(string(document)), mediaType)
 		for _, text := range []string{p.title, p.text, p.site, p.picture} {
-			if !utf8.ValidString(text) || utf8.RuneCountInString(text) > maxAddress || strings.ContainsFunc(text, unicode.IsControl) {
-				t.Fatalf("%q", text)
-			}
+			require.True(t, utf8.ValidString(text) && utf8.RuneCountInString(text) <= maxAddress && !strings.ContainsFunc(text, unicode.IsControl), "%q", text)
 		}
 		at := resolve(from, p.picture)
 		require.True(t, at == nil || at.Scheme == "http" || at.Scheme == "https", "the picture is at %s", at)
