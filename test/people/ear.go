@@ -29,7 +29,7 @@ type Ear struct {
 	mu       sync.Mutex
 	sounds   []Sound
 	of       map[uint32][]int // indices of a voice's sounds
-	last     map[slot]client.Packet
+	last     map[slot]Sound   // with the highest sequence number
 	problems []string
 }
 
@@ -39,7 +39,7 @@ type slot struct {
 }
 
 // NewEar makes one that has heard nothing.
-func NewEar() *Ear { return &Ear{of: make(map[uint32][]int), last: make(map[slot]client.Packet)} }
+func NewEar() *Ear { return &Ear{of: make(map[uint32][]int), last: make(map[slot]Sound)} }
 
 // By returns what takes the packets of the listener's connection of this number.
 func (e *Ear) By(connection int) func(client.Packet) {
@@ -60,14 +60,26 @@ func (e *Ear) hear(by int, p client.Packet) {
 	p.Payload = nil // is the client's
 	s.Packet = p
 	id := slot{by, p.Mid}
-	if before, ok := e.last[id]; ok && before.SSRC != p.SSRC {
+	before, ok := e.last[id]
+	switch {
+	case ok && before.SSRC != p.SSRC:
 		e.complain("slot %s: the SSRC changed from %d to %d", p.Mid, before.SSRC, p.SSRC)
-	} else if step := int16(p.SequenceNumber - before.SequenceNumber); ok && step <= 0 {
+		e.last[id] = s
+	case !ok || int16(p.SequenceNumber-before.SequenceNumber) > 0:
+		e.last[id] = s
+	case !e.isOvertaken(s, before):
 		e.complain("slot %s: sequence number %d after %d", p.Mid, p.SequenceNumber, before.SequenceNumber)
 	}
-	e.last[id] = p
 	e.of[s.tag] = append(e.of[s.tag], len(e.sounds))
 	e.sounds = append(e.sounds, s)
+}
+
+// isOvertaken reports whether a sound is only late: it comes for the first time, and has the
+// sequence number that belongs to its frame. A network may reorder packets, and the server passes
+// them on as they come.
+func (e *Ear) isOvertaken(s, by Sound) bool {
+	return s.tag == by.tag && by.Number-s.Number == uint32(by.SequenceNumber-s.SequenceNumber) &&
+		!slices.ContainsFunc(e.of[s.tag], func(i int) bool { return e.sounds[i].By == s.By && e.sounds[i].Number == s.Number })
 }
 
 func (e *Ear) complain(format string, args ...any) {
