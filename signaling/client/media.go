@@ -247,9 +247,9 @@ func (m *Media) Connected(ctx context.Context) error {
 		m.mu.Lock()
 		changed := m.changed
 		m.mu.Unlock()
-		// pion computes the connection's state on two goroutines without a lock, so that "connecting"
-		// may overwrite "connected" (updateConnectionState in its peerconnection.go). The states of
-		// ICE and DTLS are reliable.
+		// pion computes the connection's state on two goroutines without a lock, so that
+		// "connecting" may overwrite "connected" (updateConnectionState in its peerconnection.go).
+		// The states of ICE and DTLS are reliable.
 		if m.pc.ICEConnectionState() == webrtc.ICEConnectionStateConnected &&
 			m.pc.SCTP().Transport().State() == webrtc.DTLSTransportStateConnected {
 			return nil

@@ -61,8 +61,8 @@ export class Microphone extends Capture {
   }
 
   /**
-   * Opens the meter, and closes it once it is no longer read. A running AudioContext takes processor
-   * time and battery (MDN, "AudioContext: suspend()"), and a room has a meter of its own.
+   * Opens the meter, and closes it once it is no longer read. A running AudioContext takes
+   * processor time and battery (MDN, "AudioContext: suspend()"), and a room has a meter of its own.
    */
   #useMeter(): LevelMeter | undefined {
     const track = untrack(() => this.track);
