@@ -26,6 +26,8 @@ func (s Sound) Of(v *Voice) bool { return s.tag == v.tag }
 
 // Ear keeps what somebody hears, over all their connections.
 type Ear struct {
+	reorders bool
+
 	mu       sync.Mutex
 	sounds   []Sound
 	of       map[uint32][]int // indices of a voice's sounds
@@ -38,8 +40,11 @@ type slot struct {
 	mid string
 }
 
-// NewEar makes one that has heard nothing.
-func NewEar() *Ear { return &Ear{of: make(map[uint32][]int), last: make(map[slot]Sound)} }
+// NewEar makes one that has heard nothing. reorders says that the test's network may reorder
+// packets. Otherwise a late packet is a fault.
+func NewEar(reorders bool) *Ear {
+	return &Ear{reorders: reorders, of: make(map[uint32][]int), last: make(map[slot]Sound)}
+}
 
 // By returns what takes the packets of the listener's connection of this number.
 func (e *Ear) By(connection int) func(client.Packet) {
@@ -67,7 +72,7 @@ func (e *Ear) hear(by int, p client.Packet) {
 		e.last[id] = s
 	case !ok || int16(p.SequenceNumber-before.SequenceNumber) > 0:
 		e.last[id] = s
-	case !e.isOvertaken(s, before):
+	case !e.reorders || !e.isOvertaken(s, before):
 		e.complain("slot %s: sequence number %d after %d", p.Mid, p.SequenceNumber, before.SequenceNumber)
 	}
 	e.of[s.tag] = append(e.of[s.tag], len(e.sounds))
@@ -75,8 +80,7 @@ func (e *Ear) hear(by int, p client.Packet) {
 }
 
 // isOvertaken reports whether a sound is only late: it comes for the first time, and has the
-// sequence number that belongs to its frame. A network may reorder packets, and the server passes
-// them on as they come.
+// sequence number that belongs to its frame. The server passes packets on as they come.
 func (e *Ear) isOvertaken(s, by Sound) bool {
 	return s.tag == by.tag && by.Number-s.Number == uint32(by.SequenceNumber-s.SequenceNumber) &&
 		!slices.ContainsFunc(e.of[s.tag], func(i int) bool { return e.sounds[i].By == s.By && e.sounds[i].Number == s.Number })

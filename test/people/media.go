@@ -26,7 +26,7 @@ func Engine(t testing.TB, cfg client.EngineConfig) *client.Engine {
 // Device makes media that end with the test, and what keeps their sound.
 func Device(t testing.TB, engine *client.Engine, cfg client.MediaConfig) (*client.Media, *Ear) {
 	t.Helper()
-	heard := NewEar()
+	heard := NewEar(false)
 	cfg.OnPacket = heard.By(0)
 	m, err := engine.NewMedia(cfg)
 	if err != nil {

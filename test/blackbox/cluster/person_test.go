@@ -50,7 +50,7 @@ type person struct {
 // someone makes a person who is nowhere yet.
 func (c *cluster) someone(t *testing.T, name string) *person {
 	return &person{
-		t: t, cluster: c, user: people.Unique(name), ear: people.NewEar(), leaving: make(chan struct{}),
+		t: t, cluster: c, user: people.Unique(name), ear: people.NewEar(c.network != nil), leaving: make(chan struct{}),
 		chat: make(map[int]client.Message),
 	}
 }
