@@ -194,6 +194,9 @@ func (s *Session) take(place string, post Post) Event {
 		return nil
 	}
 	if p := s.places[place]; p != nil && post.Seq > p.Last {
+		if p.Kept() { // overtaken posts are counted here: when they come, they are below Last
+			p.Unread += max(0, post.Seq-1-max(p.Last, p.Read))
+		}
 		p.Last, p.LastAt = post.Seq, post.Time
 		switch {
 		case post.From.ID == s.hello.User.ID:

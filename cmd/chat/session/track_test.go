@@ -1,11 +1,14 @@
 package session
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
+
+	"hubbub/signaling/client"
 )
 
 func TestEachChangeCountsOnceInWhateverOrderTheyCome(t *testing.T) {
@@ -22,15 +25,20 @@ func TestEachChangeCountsOnceInWhateverOrderTheyCome(t *testing.T) {
 		for seen[whole+1] || whole+1 <= began {
 			whole++
 		}
-		missing := false
-		for change := range seen {
-			missing = missing || change > whole
-		}
 		require.Equal(t, whole, tr.whole)
 		require.False(t, tr.isBehind(now.Add(time.Millisecond)), "what is missing may still come")
-		require.Equal(t, missing, tr.isBehind(now.Add(time.Second)), "it is soon asked for")
+		require.Equal(t, slices.Max(all) > whole, tr.isBehind(now.Add(time.Second)), "it is soon asked for")
 		tr.skip(20)
 		require.False(t, tr.isBehind(now.Add(time.Hour)))
 		require.False(t, tr.take(20, now))
 	})
+}
+
+func TestAnOvertakenPostIsUnread(t *testing.T) {
+	t.Parallel()
+	s := Session{places: map[string]*Place{"7": {ID: "7"}}, tracks: map[string]*track{"7": {}}}
+	for _, seq := range []int{2, 1} {
+		s.take("7", Post{Post: client.Post{Seq: seq, Change: seq, From: client.User{ID: "bob"}}})
+	}
+	require.Equal(t, 2, s.places["7"].Unread)
 }

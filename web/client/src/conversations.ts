@@ -121,8 +121,10 @@ export class Conversations extends Emitter<ConversationsEvents> {
   /** All up to `seq` is read, on all our devices. */
   read(id: string, seq: number): void {
     const conversation = this.#known.get(id);
-    if (!conversation || (seq <= conversation.read && conversation.unread === 0)) return;
+    if (!conversation) return;
     const all = seq >= conversation.last;
+    // A listener of `list` may call this, so a call that changes nothing must not emit.
+    if (seq <= conversation.read && (!all || conversation.unread === 0)) return;
     this.#put({ ...conversation, read: Math.max(seq, conversation.read), ...(all && { unread: 0, mentions: 0 }) });
     if (this.#reading.has(id)) return;
     // Several that come at once are told by one notice, which has the newest.
@@ -272,6 +274,10 @@ export class Conversations extends Emitter<ConversationsEvents> {
     if (post.seq <= before.last) return this.#changeLatest(post, before);
     const self = this.#requests.self()?.id;
     const counts = !own && post.seq > before.read && (!post.call || isMissed(post.call));
+    // Overtaken posts are counted here: when they come, they are below `last`. Between two people, a
+    // missing post may be our own whisper, which the server does not send back.
+    const overtaken = before.kind === "direct" ? 0 : Math.max(0, post.seq - 1 - Math.max(before.last, before.read));
+    const unread = before.unread + overtaken + (counts ? 1 : 0);
     const mentioned = counts && post.mentions?.some((user) => user === self || user === "*");
     this.#put({
       ...before,
@@ -279,10 +285,10 @@ export class Conversations extends Emitter<ConversationsEvents> {
       lastAt: post.time,
       changes: Math.max(before.changes, post.change),
       ...(!post.deleted && { latest: inShort(post) }),
-      unread: before.unread + (counts ? 1 : 0),
+      unread,
       mentions: before.mentions + (mentioned ? 1 : 0),
       // Whoever writes has read what is above.
-      ...(own && before.unread === 0 && { read: post.seq }),
+      ...(own && unread === 0 && { read: post.seq }),
     });
   }
 

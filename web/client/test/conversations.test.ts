@@ -209,6 +209,14 @@ describe("the list of conversations", () => {
     expect(counts()).toEqual([[0, 0]]);
   });
 
+  it.each([["room", 2], ["group", 2], ["direct", 1]] as const)("of kind %s counts %i unread when the first of two posts is missing", async (kind, unread) => {
+    conversation = { ...conversation, kind };
+    const { client } = await connected();
+    say("overtaken, or our own whisper", { tell: false });
+    say("two");
+    expect(client.conversations.get("7")?.unread).toBe(unread);
+  });
+
   it("has the latest post, whatever becomes of it", async () => {
     const { client } = await connected();
     const latest = () => client.conversations.get("7")?.latest;

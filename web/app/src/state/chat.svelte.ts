@@ -169,7 +169,11 @@ export class Chat {
       next.on("post", (post) => this.news(this.#entryOf(post))),
       next.on("typing", () => (this.typing = next.typing)),
     ];
-    if (this.kept) this.#stops.push(this.client.conversations.on("list", () => this.#count()));
+    if (this.kept) {
+      // The list may count a text before it can be shown, as after a broken line.
+      const count = () => this.#count();
+      this.#stops.push(this.client.conversations.on("list", count), next.on("posts", count));
+    }
     this.#read();
   }
 

@@ -1,0 +1,93 @@
+import { Client, type Conversation, type Post } from "@hubbub/client";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { fakeBrowser } from "../../client/test/fakes/browser";
+import { FakeServer, settle } from "../../client/test/fakes/server";
+import { Chat } from "../src/state/chat.svelte";
+import { Trays } from "../src/uploads/trays";
+
+const bob = { id: "u-bob", name: "Bob" };
+let server: FakeServer;
+let kept: Post[];
+let conversation: Conversation;
+let client: Client;
+let chat: Chat;
+
+/** Stores a post of Bob on the server, which does not tell the client. */
+function keep(text: string): Post {
+  const seq = kept.length + 1;
+  const post: Post = { conversation: "7", seq, change: seq, from: bob, time: seq, kind: "text", text };
+  kept.push(post);
+  conversation = { ...conversation, last: seq, lastAt: seq, changes: seq, unread: seq - conversation.read };
+  return post;
+}
+
+const tell = (post: Post) => server.connection.notify("post", { post });
+const later = () => vi.advanceTimersByTimeAsync(3000);
+
+beforeEach(async () => {
+  vi.useFakeTimers();
+  fakeBrowser();
+  server = new FakeServer();
+  kept = [];
+  conversation = {
+    id: "7", kind: "group", name: "", people: [bob], last: 0, lastAt: 0, changes: 0, read: 0, unread: 0, mentions: 0, notify: "all",
+  };
+  const home = { name: "", registration: "invite", lasting: true, passkeys: true, guests: false };
+  server.answers["connect"] = () => ({ result: { ...server.welcome(false), home } });
+  server.answers["conversations"] = () => ({ result: { conversations: [conversation] } });
+  server.answers["posts"] = ({ params }) => ({ result: { posts: kept.slice(Number(params["changed"] ?? params["after"] ?? 0)) } });
+  server.answers["read"] = ({ params }) => {
+    const read = Number(params["seq"]);
+    conversation = { ...conversation, read, unread: conversation.last - read };
+    return { result: {} };
+  };
+  keep("one");
+  client = new Client({ url: "https://voice.example", name: "Ann", conversations: true });
+  await client.connect();
+  await settle();
+  chat = new Chat(client, { drafts: new Map(), trays: new Trays(), people: () => [] });
+  await chat.open("7");
+  chat.watch(true);
+  await later();
+});
+
+afterEach(async () => {
+  chat.close();
+  await client.close();
+});
+
+// In each case the list of conversations counts a post before the chat can show it.
+describe.each<[string, () => void]>([
+  ["are written while the line is broken", () => {
+    server.connection.close(1006);
+    keep("two");
+    keep("three");
+  }],
+  ["overtake each other", () => [keep("two"), keep("three")].reverse().forEach(tell)],
+  ["come after one that was lost", () => {
+    keep("two");
+    tell(keep("three"));
+  }],
+  ["come after the news of their room", () => {
+    const posts = [keep("two"), keep("three")];
+    server.connection.notify("conversation", { conversation: { id: "7", last: 3, lastAt: 3 } });
+    posts.forEach(tell);
+  }],
+])("texts that %s", (_, happen) => {
+  test("are read on all devices while the end is in view", async () => {
+    let changes = 0;
+    client.conversations.on("list", () => changes++);
+    happen();
+    await later();
+    expect(chat.entries.map(({ text }) => text)).toEqual(["one", "two", "three"]);
+    expect(changes).toBeLessThan(5);
+    expect({ unread: chat.unread, read: conversation.read }).toEqual({ unread: 0, read: 3 });
+  });
+
+  test("stay unread while it is not", async () => {
+    chat.watch(false);
+    happen();
+    await later();
+    expect({ unread: chat.unread, read: conversation.read }).toEqual({ unread: 2, read: 1 });
+  });
+});
