@@ -53,9 +53,7 @@ func TestParseAnswerFindsTheAddresses(t *testing.T) {
 func TestParticipantTriesAllAddressesOfTheServer(t *testing.T) {
 	g, err := New(Plan{Rooms: 1, Participants: 1, Slots: 1})
 	require.NoError(t, err)
-	defer func() {
-		assert.NoError(t, g.Close())
-	}()
+	defer func() { assert.NoError(t, g.Close()) }()
 	listen := func() (*net.UDPConn, netip.AddrPort) {
 		conn, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 		require.NoError(t, err)

@@ -43,9 +43,7 @@ func TestNodesKnowWhoIsInTheRoomsOfOthers(t *testing.T) {
 	require.Same(t, inside["coffee"], again["coffee"])
 
 	ben.Leave(t.Context(), "")
-	wait.Until(t, "the other node knows that somebody has left", func() bool {
-		return second.Inside(t.Context(), 0)["tea"].Participants == 1
-	})
+	wait.Until(t, "the other node knows that somebody has left", func() bool { return second.Inside(t.Context(), 0)["tea"].Participants == 1 })
 	for name, seats := range map[string]*Rooms{"tea": first, "coffee": second} {
 		for _, seat := range seats.Seats(name) {
 			seat.Leave(t.Context(), "")

@@ -151,9 +151,7 @@ func TestSimulcastIsSentAndSeenOverALossyNetwork(t *testing.T) {
 	f := newForwarder(t, "m", 20)
 	connect(t, m, f.answer)
 	run(t, m.Camera())
-	wait.Until(t, "pictures in spite of losses on both ways", func() bool {
-		return m.VideoStats()["1"].Pictures > 90 && f.lost.Load() > 20
-	})
+	wait.Until(t, "pictures in spite of losses on both ways", func() bool { return m.VideoStats()["1"].Pictures > 90 && f.lost.Load() > 20 })
 	stats := m.VideoStats()["1"]
 	assert.Empty(t, stats.Faults)
 	mu.Lock()

@@ -139,9 +139,7 @@ func names(t *testing.T, addresses map[string][]string) *net.Resolver {
 	done := make(chan error, 1)
 	go func() { done <- server.ActivateAndServe() }()
 	<-started
-	t.Cleanup(func() {
-		assert.NoError(t, errors.Join(server.Shutdown(), <-done))
-	})
+	t.Cleanup(func() { assert.NoError(t, errors.Join(server.Shutdown(), <-done)) })
 	return &net.Resolver{PreferGo: true, Dial: func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "udp", conn.LocalAddr().String())
 	}}
