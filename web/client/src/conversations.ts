@@ -274,8 +274,8 @@ export class Conversations extends Emitter<ConversationsEvents> {
     if (post.seq <= before.last) return this.#changeLatest(post, before);
     const self = this.#requests.self()?.id;
     const counts = !own && post.seq > before.read && (!post.call || isMissed(post.call));
-    // Overtaken posts are counted here: when they come, they are below `last`. Between two people, a
-    // missing post may be our own whisper, which the server does not send back.
+    // Overtaken posts are counted here: when they come, they are below `last`. Between two people,
+    // a missing post may be our own whisper, which the server does not send back.
     const overtaken = before.kind === "direct" ? 0 : Math.max(0, post.seq - 1 - Math.max(before.last, before.read));
     const unread = before.unread + overtaken + (counts ? 1 : 0);
     const mentioned = counts && post.mentions?.some((user) => user === self || user === "*");
