@@ -145,15 +145,21 @@ func (p *Postgres) launch() {
 	// The shell ends the server and its processes when its own input ends: by Kill, or because the
 	// test is no more. It waits for all of them, since the next server refuses to start while one
 	// of these has its memory. What they have written goes too, unless the input says "keep".
+	//
+	// A killed server cannot free its shared memory, which would stay until the machine restarts.
+	// The shell removes the System V segment, whose id is in line 7 of postmaster.pid (PostgreSQL's
+	// utils/pidfile.h). With dynamic_shared_memory_type=mmap, the other segments are files in the
+	// data folder and not in /dev/shm (PostgreSQL's storage/dsm_impl.h).
 	const script = `folder=$1; shift; "$0" "$@" & server=$!; input=$(cat); kill -STOP $server
 		all="$(cat /proc/$server/task/$server/children 2>/dev/null) $server"; kill -9 $all; wait
 		for one in $all; do
 			while read -r _ _ state _ 2>/dev/null </proc/$one/stat && [ "$state" != Z ]; do sleep 0.01; done
 		done
+		ipcrm -m "$(awk 'NR == 7 { print $2 }' "$folder/data/postmaster.pid")"
 		[ "$input" = keep ] || rm -r "$folder"`
 	server := p.command("postgres", "-D", p.data(), "-c", "listen_addresses=",
 		"-c", "unix_socket_directories="+p.folder, "-c", "fsync=off", "-c", "shared_buffers=16MB", "-c", "max_connections=200",
-		"-c", "max_wal_senders=0", "-c", "autovacuum=off", "-c", "logging_collector=off")
+		"-c", "max_wal_senders=0", "-c", "autovacuum=off", "-c", "logging_collector=off", "-c", "dynamic_shared_memory_type=mmap")
 	cmd := exec.Command("sh", append([]string{"-c", script, server.Path, p.folder}, server.Args[1:]...)...) //nolint:gosec,noctx // ends with its input
 	cmd.SysProcAttr = server.SysProcAttr
 	stdin, err := cmd.StdinPipe()
