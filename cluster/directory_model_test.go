@@ -199,10 +199,8 @@ func directoriesAgree(ctx context.Context, t *rapid.T) error {
 				_, _ = n.dir.TakeOver(ctx, c.Room, c)
 			}
 		},
-		"hand over": func(t *rapid.T) {
-			_, _ = node().dir.HandOver(ctx, room.Draw(t, "room"), node().Process)
-		},
-		"release": func(t *rapid.T) { node().dir.Release(room.Draw(t, "room")) },
+		"hand over": func(t *rapid.T) { _, _ = node().dir.HandOver(ctx, room.Draw(t, "room"), node().Process) },
+		"release":   func(t *rapid.T) { node().dir.Release(room.Draw(t, "room")) },
 		"gossip": func(t *rapid.T) {
 			m.collect()
 			if len(m.frames) > 0 {

@@ -86,9 +86,7 @@ func launch(t *testing.T, cmd *exec.Cmd) *child {
 func (c *child) await(in *written.Text, pattern string) string {
 	c.Helper()
 	wanted := regexp.MustCompile(pattern)
-	wait.Until(c, pattern, func() bool {
-		return wait.IsClosed(c.ended) || wanted.MatchString(in.String())
-	})
+	wait.Until(c, pattern, func() bool { return wait.IsClosed(c.ended) || wanted.MatchString(in.String()) })
 	found := wanted.FindStringSubmatch(in.String())
 	require.NotNil(c, found, "it has ended without %s", pattern)
 	return found[1]

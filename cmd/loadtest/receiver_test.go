@@ -49,9 +49,7 @@ func TestReceiverCountsMissingPackets(t *testing.T) {
 		}
 		return all
 	}
-	late := func(all []packet, i int) []packet {
-		return slices.Concat(all[:i], all[i+1:], all[i:i+1])
-	}
+	late := func(all []packet, i int) []packet { return slices.Concat(all[:i], all[i+1:], all[i:i+1]) }
 	for _, tt := range []struct {
 		name    string
 		packets []packet

@@ -1,9 +1,9 @@
 package client
 
 import (
-	"bytes"
 	"encoding/json"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -36,9 +36,8 @@ func FuzzMembers(f *testing.F) {
 				return // a name with characters that are written in another way
 			}
 		}
-		if want != nil && err != nil || want == nil && err == nil || !maps.EqualFunc(got, want, func(a, b json.RawMessage) bool { return bytes.Equal(a, b) }) {
-			t.Errorf("%s becomes %s, %v, want %s", object, got, err, want)
-		}
+		assert.Equal(t, want == nil, err != nil, "%s: %v", object, err)
+		assert.True(t, maps.EqualFunc(got, want, slices.Equal), "%s becomes %s, want %s", object, got, want)
 	})
 }
 

@@ -54,9 +54,7 @@ func session(t *rapid.T, node int) string {
 
 func (m *presenceModel) actions(t *testing.T) map[string]func(*rapid.T) {
 	ctx := t.Context()
-	writeAll := func(r *rapid.T, node int) {
-		require.NoError(r, m.nodes[node].writeAll(ctx))
-	}
+	writeAll := func(r *rapid.T, node int) { require.NoError(r, m.nodes[node].writeAll(ctx)) }
 	return map[string]func(*rapid.T){
 		"put": func(r *rapid.T) {
 			node := anyNode.Draw(r, "node")

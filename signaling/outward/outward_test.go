@@ -260,15 +260,13 @@ func TestAnswersAreBounded(t *testing.T) {
 	}))
 	defer server.Close()
 	o := Options{Timeout: time.Minute, MaxBytes: size, Allowed: Hosts{"127.0.0.1"}}
-	if text, err := get(t, NewClient(o), server.URL); len(text) != size || err != nil {
-		t.Errorf("%d bytes and %v, want all of it", len(text), err)
-	}
+	text, err := get(t, NewClient(o), server.URL)
+	assert.True(t, len(text) == size && err == nil, "%d bytes and %v, want all of it", len(text), err)
 	o.MaxBytes--
-	if text, err := get(t, NewClient(o), server.URL); len(text) != size-1 || !errors.Is(err, ErrTooLarge) {
-		t.Errorf("%d bytes and %v, want ErrTooLarge", len(text), err)
-	}
+	text, err = get(t, NewClient(o), server.URL)
+	assert.True(t, len(text) == size-1 && errors.Is(err, ErrTooLarge), "%d bytes and %v, want ErrTooLarge", len(text), err)
 	o.Timeout = time.Millisecond
-	_, err := get(t, NewClient(o), server.URL+"/never")
+	_, err = get(t, NewClient(o), server.URL+"/never")
 	require.Error(t, err, "a server that does not answer is waited for without end")
 }
 

@@ -43,7 +43,5 @@ func FuzzValid(f *testing.F) {
 	} {
 		f.Add([]byte(seed))
 	}
-	f.Fuzz(func(t *testing.T, text []byte) {
-		require.Equal(t, json.Valid(text), valid(text), "%q", text)
-	})
+	f.Fuzz(func(t *testing.T, text []byte) { require.Equal(t, json.Valid(text), valid(text), "%q", text) })
 }

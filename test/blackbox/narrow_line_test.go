@@ -34,8 +34,7 @@ func narrowLine(t *testing.T, to string, bytesPerSecond int) (port int) {
 	// has to be so before the connection: what the kernel has offered to take by then, it later drops.
 	dialer := net.Dialer{Control: func(_, _ string, conn syscall.RawConn) error {
 		return conn.Control(func(fd uintptr) {
-			err := syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_RCVBUF, 8<<10)
-			assert.NoError(t, err)
+			assert.NoError(t, syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_RCVBUF, 8<<10))
 		})
 	}}
 	running.Go(func() {

@@ -223,3 +223,12 @@ func TestTheExampleOfANodeIsGood(t *testing.T) {
 		assert.Equal(t, good, got.Check() == nil, "with the database %q", database)
 	}
 }
+
+func TestPortsThatBrowsersIgnore(t *testing.T) {
+	for port, ignored := range map[int]bool{0: false, 53: true, 80: false, 443: false, 444: true, 1023: true, 1024: false, 7880: false} {
+		assert.Equal(t, ignored, BrowsersIgnore(port), "port %d", port)
+	}
+	for address, ignored := range map[string]int{"": 0, ":53": 0, ":443": 0, "127.0.0.1:3478": 0, ":5": 5} {
+		assert.Equal(t, ignored, (&Server{TURNListen: address}).IgnoredRelay(), "--turn-listen=%q", address)
+	}
+}

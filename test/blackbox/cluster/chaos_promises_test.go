@@ -131,9 +131,8 @@ func wantNothingMissed(t *testing.T, b *beginning, all []*person) {
 		assert.Empty(t, p.seat().record.irregular()[b.irregular[p]:], "%s (%s)", p.user, p.node().name)
 		_, told := p.written()
 		for _, m := range p.history(t) {
-			if _, ok := told[m.Seq]; !ok && m.User.ID != p.user && m.Time > b.at.UnixMilli() && m.Time > p.seat().Joined.Participant.JoinedAt {
-				t.Errorf("%s (%s) was not told message %d: %q", p.user, p.node().name, m.Seq, m.Text)
-			}
+			_, ok := told[m.Seq]
+			assert.False(t, !ok && m.User.ID != p.user && m.Time > b.at.UnixMilli() && m.Time > p.seat().Joined.Participant.JoinedAt, "%s (%s) was not told message %d: %q", p.user, p.node().name, m.Seq, m.Text)
 		}
 	}
 }

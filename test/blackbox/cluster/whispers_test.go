@@ -20,9 +20,7 @@ func whisper(t *testing.T, from *people.Person, to, text, status string) {
 	t.Helper()
 	began := time.Now()
 	got := from.Whispers(to, text)
-	if got != status && (status != "delivered" || time.Since(began) < 2*time.Second) {
-		t.Errorf("the whisper %q is %q, want %q", text, got, status)
-	}
+	assert.True(t, got == status || status == "delivered" && time.Since(began) >= 2*time.Second, "the whisper %q is %q, want %q", text, got, status)
 }
 
 // attentive connects a device that acknowledges whispers at once.
