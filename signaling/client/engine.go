@@ -5,6 +5,7 @@ import (
 	"crypto/elliptic"
 	"crypto/rand"
 	"fmt"
+	"math"
 	"net"
 
 	"github.com/pion/ice/v4"
@@ -81,6 +82,10 @@ func NewEngine(cfg EngineConfig) (*Engine, error) {
 	}
 	settings.SetRelayAcceptanceMinWait(0) // whoever has relays has nothing better to wait for
 	settings.SetICEMulticastDNSMode(ice.MulticastDNSModeDisabled)
+	// By default pion stops after 8 checks, 200 ms apart, but waits 30 s for a connection
+	// (agent_config.go of pion/ice). An ICE-lite server never begins, so a line that is silent for
+	// its first 2 s would fail. Without that limit, checks go on for the whole 30 s.
+	settings.SetICEMaxBindingRequests(math.MaxUint16)
 	return &Engine{
 		api: webrtc.NewAPI(
 			webrtc.WithMediaEngine(media),

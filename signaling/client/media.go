@@ -256,7 +256,8 @@ func (m *Media) Connected(ctx context.Context) error {
 		}
 		state := m.pc.ConnectionState()
 		if state == webrtc.PeerConnectionStateFailed || state == webrtc.PeerConnectionStateClosed {
-			return fmt.Errorf("the media connection is %s", state)
+			return fmt.Errorf("the media connection is %s (ICE: %s, DTLS: %s)",
+				state, m.pc.ICEConnectionState(), m.pc.SCTP().Transport().State())
 		}
 		select {
 		case <-changed:

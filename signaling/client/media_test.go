@@ -1,7 +1,9 @@
 package client
 
 import (
+	"fmt"
 	"net"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -93,6 +95,23 @@ func TestMediaSendsFramesAndHearsSlots(t *testing.T) {
 	assert.Equal(t, said, arrived)
 	assert.Equal(t, []any{"1", []uint32{77}, true, uint8(111)}, []any{p.Mid, p.CSRC, p.HasLevel, p.PayloadType})
 	assert.NotZero(t, p.SSRC)
+}
+
+func TestChecksGoOnWhileTheServerDoesNotAnswer(t *testing.T) {
+	t.Parallel()
+	deaf, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	require.NoError(t, err)
+	m, server := newTestMedia(t, MediaConfig{}), newPeer(t)
+	t.Cleanup(func() { _, _ = deaf.Close(), server.GracefulClose() })
+	offer, _, err := m.Offer(false)
+	require.NoError(t, err)
+	candidate := fmt.Sprintf(" 127.0.0.1 %d typ", deaf.LocalAddr().(*net.UDPAddr).Port)
+	require.NoError(t, m.Answer(regexp.MustCompile(` \S+ \d+ typ`).ReplaceAllString(answerBy(t, server, offer), candidate)))
+	require.NoError(t, deaf.SetReadDeadline(time.Now().Add(wait.Patience)))
+	for n := range 12 {
+		_, err := deaf.Read(make([]byte, maxDatagram))
+		require.NoError(t, err, "after %d checks", n)
+	}
 }
 
 func TestPausesMoveTheClock(t *testing.T) {
