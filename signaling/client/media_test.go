@@ -4,10 +4,8 @@ import (
 	"fmt"
 	"net"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -19,40 +17,6 @@ import (
 	"hubbub/signaling/client/vp8"
 	"hubbub/test/wait"
 )
-
-// answerer is the server's end of a Media, made of plain pion: what comes in by the microphone goes
-// out by the first slot, with a CSRC.
-func answerer(t *testing.T, offer string) (answer string) {
-	t.Helper()
-	media, err := codecs(EngineConfig{})
-	require.NoError(t, err)
-	pc := newPeer(t, webrtc.WithMediaEngine(media))
-	var echoing sync.WaitGroup
-	t.Cleanup(func() {
-		assert.NoError(t, pc.GracefulClose())
-		echoing.Wait()
-	})
-	slot := newTrack("microphone", webrtc.MimeTypeOpus, "")
-	_, err = pc.AddTransceiverFromTrack(slot, webrtc.RTPTransceiverInit{Direction: webrtc.RTPTransceiverDirectionSendonly})
-	require.NoError(t, err)
-	echoing.Add(1)
-	pc.OnTrack(func(track *webrtc.TrackRemote, r *webrtc.RTPReceiver) {
-		defer echoing.Done()
-		id := audioLevelID(r.GetParameters().HeaderExtensions)
-		for {
-			p, _, err := track.ReadRTP()
-			if err != nil {
-				return
-			}
-			l, _ := level(&p.Header, id)
-			slot.mu.Lock()
-			slot.header.CSRC = []uint32{77}
-			slot.mu.Unlock()
-			_ = slot.sendSound(Frame{Payload: p.Payload, Level: l.Level, Voice: l.Voice})
-		}
-	})
-	return answerBy(t, pc, offer)
-}
 
 // newPeer makes a PeerConnection that has addresses of this machine alone.
 func newPeer(t *testing.T, options ...func(*webrtc.API)) *webrtc.PeerConnection {
@@ -75,26 +39,6 @@ func answerBy(t *testing.T, pc *webrtc.PeerConnection, offer string) string {
 	require.NoError(t, pc.SetLocalDescription(a))
 	<-gathered
 	return pc.LocalDescription().SDP
-}
-
-func TestMediaSendsFramesAndHearsSlots(t *testing.T) {
-	var heard atomic.Pointer[Packet]
-	m := newTestMedia(t, MediaConfig{Slots: 2, OnPacket: func(p Packet) {
-		p.Payload, p.CSRC = slices.Clone(p.Payload), slices.Clone(p.CSRC)
-		heard.Store(&p)
-	}})
-	connect(t, m, answerer)
-	assert.NotEmpty(t, m.RemoteAddr())
-	said := Frame{Payload: []byte{0x78, 1, 2, 3}, Level: 30, Voice: true}
-	wait.Until(t, "something is heard", func() bool {
-		require.NoError(t, m.Send(said))
-		return heard.Load() != nil
-	})
-	p := heard.Load()
-	arrived := Frame{Payload: p.Payload, Level: p.Level, Voice: p.Voice}
-	assert.Equal(t, said, arrived)
-	assert.Equal(t, []any{"1", []uint32{77}, true, uint8(111)}, []any{p.Mid, p.CSRC, p.HasLevel, p.PayloadType})
-	assert.NotZero(t, p.SSRC)
 }
 
 func TestChecksGoOnWhileTheServerDoesNotAnswer(t *testing.T) {

@@ -50,7 +50,9 @@ func TestTwoPeopleHearEachOtherAndNotThemselves(t *testing.T) {
 			}
 			wait.Until(t, "all of 50 frames are heard", func() bool { return len(heard()) == 50 })
 			for _, s := range b.Ear.Heard(a.Voice, 0) {
-				require.Equal(t, a.Joined.Participant.CSRC, s.CSRC[0])
+				require.Equal(t, []uint32{a.Joined.Participant.CSRC}, s.CSRC)
+				require.True(t, s.PayloadType == 111 && s.SSRC != 0, "it came as %+v", s.Packet)
+				require.True(t, slices.ContainsFunc(b.Joined.Slots, func(slot client.Slot) bool { return slot.Mid == s.Mid }), "no slot is %q", s.Mid)
 				require.True(t, c.engine.NoAudioLevel || s.HasLevel && s.Level == people.Loud && s.Voice, "the level came as %+v", s.Packet)
 			}
 			a.WantContinuous()
