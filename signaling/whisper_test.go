@@ -161,11 +161,18 @@ func TestAnAddressThatFillsTheInboxKeepsNobodyElseFromWhispering(t *testing.T) {
 	})
 }
 
-// awayInbox is an inbox that can be away.
+// awayInbox is an inbox that can be away, or slow to read.
 type awayInbox struct {
 	whisper.Inbox
 
 	away atomic.Bool
+	slow time.Duration
+}
+
+func (i *awayInbox) configure(cfg *signaling.Config) {
+	members(cfg)
+	i.Inbox = whisper.NewDatabase(cfg.Storage, whisper.DefaultLimits(), time.Now)
+	cfg.Inbox, cfg.Storage = i, nil
 }
 
 func (i *awayInbox) Store(ctx context.Context, w whisper.Whisper) (whisper.Deposit, error) {
@@ -179,16 +186,26 @@ func (i *awayInbox) Pending(ctx context.Context, user string) ([]whisper.Whisper
 	if i.away.Load() {
 		return nil, store.ErrUnavailable
 	}
+	time.Sleep(i.slow)
 	return i.Inbox.Pending(ctx, user)
+}
+
+func TestWhispersKeepTheirOrderWhenOneIsSettledWhileADeviceReadsTheInbox(t *testing.T) {
+	inprocess.Test(t, (&awayInbox{slow: time.Second}).configure, func(t *testing.T, s *server) {
+		ada, laptop := s.Member(t, "ada", nil), s.Attentive().Member(t, "bea", nil)
+		require.Equal(t, "delivered", ada.Whispers("bea", "the laptop has read the inbox"))
+		phone := s.Member(t, "bea", nil)
+		require.Equal(t, "delivered", ada.Whispers("bea", "one"))
+		laptop.MustLeave()
+		time.Sleep(time.Millisecond)
+		require.Equal(t, "stored", ada.Whispers("bea", "two"))
+		phone.WantWhispers("one", "two")
+	})
 }
 
 func TestWhispersReachWhoIsConnectedWhileTheirInboxIsAway(t *testing.T) {
 	inbox := new(awayInbox)
-	inprocess.Test(t, func(cfg *signaling.Config) {
-		members(cfg)
-		inbox.Inbox = whisper.NewDatabase(cfg.Storage, whisper.DefaultLimits(), time.Now)
-		cfg.Inbox, cfg.Storage = inbox, nil
-	}, func(t *testing.T, s *server) {
+	inprocess.Test(t, inbox.configure, func(t *testing.T, s *server) {
 		ada := s.Member(t, "ada", nil)
 		require.Equal(t, "stored", ada.Whispers("bea", "before"))
 		inbox.away.Store(true)

@@ -139,7 +139,7 @@ func (d *Device) acknowledge(id string) (origin string, shown bool) {
 func (w *Whispers) send(to *Device) {
 	for {
 		look, came, more := to.next()
-		if !more || look && !w.sendWaiting(to) || !w.sendAll(to, came) {
+		if !more || look && !w.sendWaiting(to, came) || !w.sendAll(to, came) {
 			return
 		}
 	}
@@ -164,9 +164,10 @@ func (w *Whispers) sendAll(to *Device, whispers []Whisper) bool {
 	return true
 }
 
-// sendWaiting sends what waits in the inbox. While the inbox is away, the device has to wait for
-// awaitInbox. It returns false when the connection has ended.
-func (w *Whispers) sendWaiting(to *Device) bool {
+// sendWaiting sends what waits in the inbox, and the new whispers that are older than those. While
+// the inbox is away, the device has to wait for awaitInbox. It returns false when the connection
+// has ended.
+func (w *Whispers) sendWaiting(to *Device, came []Whisper) bool {
 	err := errAway
 	var waiting []Whisper
 	if !w.away.Load() {
@@ -175,7 +176,7 @@ func (w *Whispers) sendWaiting(to *Device) bool {
 	if to.client.Reads {
 		waiting = w.leavePosts(to, waiting)
 	}
-	for some := range slices.Chunk(waiting, revisedAtOnce) {
+	for some := range slices.Chunk(to.withOlder(waiting, came), revisedAtOnce) {
 		now, failed := w.revise(to.client.User, some)
 		if failed != nil {
 			err = failed
@@ -192,6 +193,24 @@ func (w *Whispers) sendWaiting(to *Device) bool {
 		w.awaitInbox(err)
 	}
 	return true
+}
+
+// withOlder returns the waiting whispers, each preceded by the older ones that came to the device
+// and are not in the inbox. Another device may have acknowledged those before the inbox was read.
+func (d *Device) withOlder(waiting, came []Whisper) (all []Whisper) {
+	d.mu.Lock()
+	came = slices.Concat(came, d.came)
+	d.mu.Unlock()
+	came = slices.DeleteFunc(came, func(c Whisper) bool {
+		return slices.ContainsFunc(waiting, func(m Whisper) bool { return m.ID == c.ID })
+	})
+	for _, m := range waiting {
+		for len(came) > 0 && came[0].Time.Before(m.Time) {
+			all, came = append(all, came[0]), came[1:]
+		}
+		all = append(all, m)
+	}
+	return all
 }
 
 var errAway = errors.New("the inbox is away")

@@ -85,6 +85,11 @@ func whispersReachAll(t *testing.T, c *cluster) {
 	for i := range 10 {
 		texts = append(texts, fmt.Sprint("line ", i))
 		whisper(t, ada, bea, texts[i], "delivered")
+		if i == 0 { // the order holds once a device has read the inbox, which comes first
+			for _, d := range devices {
+				d.WantWhispers(texts...)
+			}
+		}
 	}
 	for _, d := range devices {
 		d.WantWhispers(texts...)
