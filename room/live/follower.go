@@ -14,6 +14,10 @@ import (
 // that its participants count as disconnected.
 const lossPatience = 500 * time.Millisecond
 
+// maxHeld is how many commands of a follower wait while the room is handed over. With more, its
+// stream is closed. The follower then opens another one and repeats them.
+const maxHeld = 4096
+
 // errPanicked says that a frame of another node has caused a panic here.
 var errPanicked = errors.New("a frame of another node made this one panic")
 
@@ -22,9 +26,10 @@ var errPanicked = errors.New("a frame of another node made this one panic")
 type follower struct {
 	node     node.Process
 	stream   *link.Stream
-	position replica.Position // the state of its replica when the stream began
-	acked    uint64           // index of the last entry that it has
-	welcomed bool             // it was brought up to date, and gets each new entry
+	position replica.Position  // the state of its replica when the stream began
+	acked    uint64            // index of the last entry that it has
+	welcomed bool              // it was brought up to date, and gets each new entry
+	held     []replica.Command // commands that came while the owner was paused
 
 	generation int // see replica.Generation
 }
@@ -118,9 +123,22 @@ func (o *localOwner) receive(f *follower, frame roomFrame) {
 	case frame.Command != nil && f.welcomed:
 		c := *frame.Command
 		c.From = f.node // the stream proves it, the frame does not
+		o.submitFor(f, c)
+	}
+}
+
+// submitFor puts a follower's command in order. A paused owner holds it back, because the next
+// owner might never get the entry. The follower repeats the command to that owner.
+func (o *localOwner) submitFor(f *follower, c replica.Command) {
+	switch {
+	case !o.paused:
 		if err := o.sequence(c); err != nil {
 			f.reject(&c, o.room.rooms.cfg.Encoder.Refusal(err))
 		}
+	case len(f.held) < maxHeld:
+		f.held = append(f.held, c)
+	default:
+		f.stream.Close()
 	}
 }
 
@@ -216,7 +234,11 @@ func (o *localOwner) loseUnlessBack(p node.Process) {
 		return
 	}
 	o.room.after(lossPatience, func() {
-		if !o.ended && !o.room.ended && o.takeover == nil && o.followers[p] == nil {
+		switch {
+		case o.ended || o.room.ended || o.takeover != nil || o.followers[p] != nil:
+		case o.paused:
+			o.loseUnlessBack(p) // in case the room stays here
+		default:
 			o.lose(p)
 		}
 	})

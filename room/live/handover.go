@@ -62,15 +62,29 @@ func (r *liveRoom) handOver(ctx context.Context) {
 		r.rooms.log.Warn("room not handed over", "room", r.name, "to", to.Name, "err", err)
 	}
 	r.do(func() {
-		o.paused = false
 		switch {
 		case o.ended:
 		case err != nil:
-			r.resubmit()
+			o.resume()
 		default:
 			o.stepDown(&claim)
 		}
 	})
+}
+
+// resume ends the pause after a handover has failed, and does the work that has waited.
+func (o *localOwner) resume() {
+	o.paused = false
+	o.room.resubmit()
+	for _, f := range o.followers {
+		held := f.held
+		f.held = nil
+		for _, c := range held {
+			o.submitFor(f, c)
+		}
+	}
+	o.armExpiry()
+	o.room.configure()
 }
 
 // successor returns the follower with the most participants, among the nodes that go on running.

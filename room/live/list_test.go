@@ -16,9 +16,8 @@ func TestNodesKnowWhoIsInTheRoomsOfOthers(t *testing.T) {
 	t.Parallel()
 	nodes := startRooms(t, "a", "b")
 	first, second := nodes[0], nodes[1]
-	enterTest(t, first, "tea", "ana")
-	ben := enterTest(t, second, "tea", "ben")
-	enterTest(t, second, "coffee", "cleo")
+	ana, ben := enterTest(t, first, "tea", "ana"), enterTest(t, second, "tea", "ben")
+	cleo := enterTest(t, second, "coffee", "cleo")
 	tea := board.Occupancy{Name: "tea", Participants: 2, People: []board.Occupant{{ID: "ana", Name: "ana"}, {ID: "ben", Name: "ben"}}}
 	coffee := board.Occupancy{Name: "coffee", Participants: 1, People: []board.Occupant{{ID: "cleo", Name: "cleo"}}}
 	// The order of people depends on the machine: when it is busy, each node may open the room.
@@ -44,11 +43,8 @@ func TestNodesKnowWhoIsInTheRoomsOfOthers(t *testing.T) {
 
 	ben.Leave(t.Context(), "")
 	wait.Until(t, "the other node knows that somebody has left", func() bool { return second.Inside(t.Context(), 0)["tea"].Participants == 1 })
-	for name, seats := range map[string]*Rooms{"tea": first, "coffee": second} {
-		for _, seat := range seats.Seats(name) {
-			seat.Leave(t.Context(), "")
-		}
-	}
+	ana.Leave(t.Context(), "")
+	cleo.Leave(t.Context(), "")
 	wait.Until(t, "nobody is left", func() bool {
 		return len(first.Inside(t.Context(), 0)) == 0 && len(second.Inside(t.Context(), 0)) == 0
 	})

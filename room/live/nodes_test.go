@@ -72,10 +72,27 @@ func TestARoomGoesFromOwnerToOwner(t *testing.T) {
 		p := third.participants("tea")
 		return p["ben"] == room.Reconnecting && p["bea"] == room.Reconnecting && p["ana"] == room.Active
 	})
-	first.read("tea", func(state *replica.Replica) {
-		p, _ := state.Room().ByUser("cleo")
-		assert.True(t, !raised.IsZero() && p.HandSince.Equal(raised), "the hand raised at %s is up since %s after two changes of the owner", raised, p.HandSince)
+	since := first.FindUser("tea", "cleo").HandSince
+	assert.True(t, !raised.IsZero() && since.Equal(raised), "the hand raised at %s is up since %s after two changes of the owner", raised, since)
+}
+
+// TestARoomThatIsHandedOverTakesNoCommands pauses an owner, and then lets the handover fail.
+func TestARoomThatIsHandedOverTakesNoCommands(t *testing.T) {
+	t.Parallel()
+	nodes := startRooms(t, "a", "b")
+	ana, ben := enterTest(t, nodes[0], "tea", "ana"), enterTest(t, nodes[1], "tea", "ben")
+	r := nodes[0].find("tea")
+	r.do(func() {
+		o := r.owner.(*localOwner)
+		o.paused = true
+		before := o.latest.Position()
+		seated, _ := o.latest.BySession(ben.session)
+		c := replica.Command{Kind: replica.Chat, Session: ben.session, Participant: seated.ID, Text: "one"}
+		o.receive(o.followers[nodes[1].self], roomFrame{Command: &c})
+		assert.Equal(t, before, o.latest.Position(), "the log has grown")
+		o.resume()
 	})
+	ana.hears(t, "one")
 }
 
 // participants returns the states of a room's users.

@@ -190,9 +190,8 @@ func TestARoomGoesOnAfterAPanicInIt(t *testing.T) {
 	assert.Len(t, rooms.Seats("tea"), 2, "in the room")
 	changed := func(frame string) bool { return strings.HasPrefix(frame, string(room.Changed)) }
 	wait.Until(t, "she is told", func() bool { return slices.ContainsFunc(bea.frames(), changed) })
-	for _, who := range []*testClient{ada, bea} {
-		who.Leave(t.Context(), "")
-	}
+	ada.Leave(t.Context(), "")
+	bea.Leave(t.Context(), "")
 	assert.Zero(t, rooms.Len(), "the room stays though all have left")
 }
 
