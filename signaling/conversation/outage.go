@@ -247,6 +247,7 @@ func (o *outage) drain() {
 		}
 		// Many at once are written faster than new ones come.
 		appending := make([]*postdb.Appending, len(some))
+		var last *postdb.Appending
 		for i, s := range some {
 			placed, err := s.place(o.posts.ctx)
 			if errors.Is(err, storage.ErrUnavailable) {
@@ -254,7 +255,8 @@ func (o *outage) drain() {
 				break
 			}
 			if placed {
-				appending[i] = o.posts.store.Append(s.draft)
+				last = o.posts.store.AppendBehind(last, s.draft)
+				appending[i] = last
 			}
 		}
 		if len(some) == 0 && !o.pause(retry) {
@@ -271,7 +273,7 @@ func (o *outage) drain() {
 				if !o.pause(retry) {
 					return
 				}
-				break // what was written behind it is known by its nonce
+				break // the texts behind it have failed too
 			}
 			kept++
 			if err != nil {

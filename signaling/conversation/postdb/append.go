@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -55,6 +56,8 @@ type Appending struct {
 	nonce int64  // a hash, if the draft has a nonce
 	done  chan struct{}
 
+	ahead *Appending // a draft that this one must not overtake, or nil
+
 	// Valid once done is closed.
 	post     Post
 	repeated bool
@@ -71,7 +74,11 @@ type readMark struct {
 }
 
 // Append queues a draft behind earlier ones. It does not wait.
-func (s *Store) Append(d Draft) *Appending {
+func (s *Store) Append(d Draft) *Appending { return s.AppendBehind(nil, d) }
+
+// AppendBehind queues a draft that must not overtake an earlier one, which may be nil. When that
+// one fails with storage.ErrUnavailable, this one fails too. It does not wait.
+func (s *Store) AppendBehind(ahead *Appending, d Draft) *Appending {
 	if d.Kind == "" {
 		d.Kind = KindText
 	}
@@ -79,7 +86,7 @@ func (s *Store) Append(d Draft) *Appending {
 		d.Time = time.Now()
 	}
 	d.Text = clean(d.Text)
-	a := &Appending{draft: d, words: strings.Join(words.Tokens(d.Text), " "), done: make(chan struct{})}
+	a := &Appending{draft: d, words: strings.Join(words.Tokens(d.Text), " "), done: make(chan struct{}), ahead: ahead}
 	if d.Nonce != "" {
 		a.nonce = nonceKey(d.Conversation, d.From.ID, d.Nonce)
 	}
@@ -110,6 +117,25 @@ func (a *Appending) Wait(ctx context.Context) (p Post, repeated bool, err error)
 	case <-ctx.Done():
 		return Post{}, false, ctx.Err()
 	}
+}
+
+// failIfOvertaking fails the draft if the one ahead of it has not reached the database, and
+// reports whether it did so.
+func (a *Appending) failIfOvertaking() bool {
+	if a.ahead == nil {
+		return false
+	}
+	select {
+	case <-a.ahead.done:
+	default:
+		return false // both are in one transaction
+	}
+	if !errors.Is(a.ahead.err, storage.ErrUnavailable) {
+		return false
+	}
+	a.err = a.ahead.err
+	close(a.done)
+	return true
 }
 
 // batch is what one transaction writes.
@@ -223,6 +249,9 @@ func (s *Store) write(ctx context.Context) {
 		}
 		if away && ctx.Err() != nil {
 			b.finish(storage.ErrUnavailable) // the server ends, and cannot wait for the database
+			continue
+		}
+		if b.drafts = slices.DeleteFunc(b.drafts, (*Appending).failIfOvertaking); b.size() == 0 {
 			continue
 		}
 		began := time.Now()

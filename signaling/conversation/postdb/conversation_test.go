@@ -186,6 +186,17 @@ func TestAPostThatTheDatabaseRefusesHoldsUpNoOther(t *testing.T) {
 	})
 }
 
+func TestNoPostOvertakesOneThatHasNotReachedTheDatabase(t *testing.T) {
+	each(t, func(t *testing.T, s *postdb.Store) {
+		d := postdb.Draft{Conversation: room(t, s, "tea", -1), From: ada, Text: "hi"}
+		_, _, err := s.AppendBehind(s.AppendBehind(postdb.Failed(storage.ErrUnavailable), d), d).Wait(t.Context())
+		require.ErrorIs(t, err, storage.ErrUnavailable)
+		p, _, err := s.AppendBehind(s.AppendBehind(postdb.Failed(postdb.ErrNotFound), d), d).Wait(t.Context())
+		require.NoError(t, err, "a post that was refused holds up no other")
+		require.Equal(t, 2, p.Seq)
+	})
+}
+
 func TestWhoeverIsMentionedInARoomFollowsIt(t *testing.T) {
 	each(t, func(t *testing.T, s *postdb.Store) {
 		id := room(t, s, "tea", -1)
