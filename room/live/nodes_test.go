@@ -80,17 +80,25 @@ func TestARoomGoesFromOwnerToOwner(t *testing.T) {
 func TestARoomThatIsHandedOverTakesNoCommands(t *testing.T) {
 	t.Parallel()
 	nodes := startRooms(t, "a", "b")
-	ana, ben := enterTest(t, nodes[0], "tea", "ana"), enterTest(t, nodes[1], "tea", "ben")
-	r := nodes[0].find("tea")
-	r.do(func() {
-		o := r.owner.(*localOwner)
-		o.paused = true
-		before := o.latest.Position()
-		seated, _ := o.latest.BySession(ben.session)
-		c := replica.Command{Kind: replica.Chat, Session: ben.session, Participant: seated.ID, Text: "one"}
-		o.receive(o.followers[nodes[1].self], roomFrame{Command: &c})
-		assert.Equal(t, before, o.latest.Position(), "the log has grown")
-		o.resume()
+	ana := enterTest(t, nodes[0], "tea", "ana")
+	enterTest(t, nodes[1], "tea", "ben")
+	c := replica.Command{Kind: replica.Announce, Entrance: &replica.Entrance{Request: room.JoinRequest{User: "bot", Name: "Bot"}}, Text: "one"}
+	// On a busy machine each node may open the room, and either one may own it in the end.
+	wait.Until(t, "an owner has a follower", func() (done bool) {
+		for i, rooms := range nodes {
+			r, other := rooms.find("tea"), nodes[1-i].self
+			r.do(func() {
+				if o, own := r.owner.(*localOwner); own && !done && o.isOrdering() && o.followers[other] != nil {
+					o.paused, done = true, true
+					before := o.latest.Position()
+					o.receive(o.followers[other], roomFrame{Command: &c})
+					assert.Equal(t, before, o.latest.Position(), "the log has grown")
+					o.resume()
+					assert.True(t, o.latest.Position().After(before), "the command is lost")
+				}
+			})
+		}
+		return done
 	})
 	ana.hears(t, "one")
 }
