@@ -2,8 +2,6 @@ package live
 
 import (
 	"reflect"
-	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -16,25 +14,15 @@ func TestNodesKnowWhoIsInTheRoomsOfOthers(t *testing.T) {
 	t.Parallel()
 	nodes := startRooms(t, "a", "b")
 	first, second := nodes[0], nodes[1]
-	ana, ben := enterTest(t, first, "tea", "ana"), enterTest(t, second, "tea", "ben")
+	ana, ben := openTea(t, "ana", nodes...), enterTest(t, second, "tea", "ben")
 	cleo := enterTest(t, second, "coffee", "cleo")
 	tea := board.Occupancy{Name: "tea", Participants: 2, People: []board.Occupant{{ID: "ana", Name: "ana"}, {ID: "ben", Name: "ben"}}}
 	coffee := board.Occupancy{Name: "coffee", Participants: 1, People: []board.Occupant{{ID: "cleo", Name: "cleo"}}}
-	// The order of people depends on the machine: when it is busy, each node may open the room.
-	byName := func(inside map[string]*board.Occupancy) map[string]board.Occupancy {
-		ordered := make(map[string]board.Occupancy, len(inside))
-		for name, o := range inside {
-			copied := *o
-			copied.People = slices.SortedFunc(slices.Values(o.People), func(a, b board.Occupant) int { return strings.Compare(a.Name, b.Name) })
-			ordered[name] = copied
-		}
-		return ordered
-	}
 	var inside map[string]*board.Occupancy
 	for _, rooms := range []*Rooms{first, second} {
 		wait.Until(t, "the node knows who is inside", func() bool { // a moment after they have come in
 			inside = rooms.Inside(t.Context(), 0)
-			return reflect.DeepEqual(byName(inside), map[string]board.Occupancy{"tea": tea, "coffee": coffee})
+			return reflect.DeepEqual(inside, map[string]*board.Occupancy{"tea": &tea, "coffee": &coffee})
 		})
 	}
 	again := second.Inside(t.Context(), 0)
@@ -45,7 +33,5 @@ func TestNodesKnowWhoIsInTheRoomsOfOthers(t *testing.T) {
 	wait.Until(t, "the other node knows that somebody has left", func() bool { return second.Inside(t.Context(), 0)["tea"].Participants == 1 })
 	ana.Leave(t.Context(), "")
 	cleo.Leave(t.Context(), "")
-	wait.Until(t, "nobody is left", func() bool {
-		return len(first.Inside(t.Context(), 0)) == 0 && len(second.Inside(t.Context(), 0)) == 0
-	})
+	wait.Until(t, "nobody is left", func() bool { return len(first.Inside(t.Context(), 0))+len(second.Inside(t.Context(), 0)) == 0 })
 }

@@ -30,6 +30,17 @@ func startRooms(t *testing.T, names ...string) (rooms []*Rooms) {
 	return rooms
 }
 
+// openTea has a user open the room "tea" on the first node, and waits until all nodes know that
+// owner. On a busy machine another node could otherwise open the room a second time.
+func openTea(t *testing.T, user string, nodes ...*Rooms) *testClient {
+	t.Helper()
+	c := enterTest(t, nodes[0], "tea", user)
+	for _, rooms := range nodes {
+		wait.Until(t, "the owner is known", func() bool { claim, _ := rooms.nodes.Directory.Known("tea"); return claim.Owner == nodes[0].self })
+	}
+	return c
+}
+
 // say sends a message and returns its number.
 func (c *testClient) say(t *testing.T, text string) (seq int) {
 	t.Helper()
@@ -47,11 +58,9 @@ func TestARoomGoesFromOwnerToOwner(t *testing.T) {
 	t.Parallel()
 	nodes := startRooms(t, "a", "b", "c")
 	first, second, third := nodes[0], nodes[1], nodes[2]
-	ana := enterTest(t, first, "tea", "ana")
-	ben := enterTest(t, second, "tea", "ben")
+	ana, ben := openTea(t, "ana", nodes...), enterTest(t, second, "tea", "ben")
 	enterTest(t, second, "tea", "bea")
 	cleo := enterTest(t, third, "tea", "cleo")
-	require.True(t, first.find("tea").isOwn(), "the node that has opened the room does not own it")
 	ben.say(t, "one")
 	ana.hears(t, "one")
 	up, raised := true, time.Time{}
@@ -80,25 +89,20 @@ func TestARoomGoesFromOwnerToOwner(t *testing.T) {
 func TestARoomThatIsHandedOverTakesNoCommands(t *testing.T) {
 	t.Parallel()
 	nodes := startRooms(t, "a", "b")
-	ana := enterTest(t, nodes[0], "tea", "ana")
+	ana := openTea(t, "ana", nodes...)
 	enterTest(t, nodes[1], "tea", "ben")
-	c := replica.Command{Kind: replica.Announce, Entrance: &replica.Entrance{Request: room.JoinRequest{User: "bot", Name: "Bot"}}, Text: "one"}
-	// On a busy machine each node may open the room, and either one may own it in the end.
-	wait.Until(t, "an owner has a follower", func() (done bool) {
-		for i, rooms := range nodes {
-			r, other := rooms.find("tea"), nodes[1-i].self
-			r.do(func() {
-				if o, own := r.owner.(*localOwner); own && !done && o.isOrdering() && o.followers[other] != nil {
-					o.paused, done = true, true
-					before := o.latest.Position()
-					o.receive(o.followers[other], roomFrame{Command: &c})
-					assert.Equal(t, before, o.latest.Position(), "the log has grown")
-					o.resume()
-					assert.True(t, o.latest.Position().After(before), "the command is lost")
-				}
-			})
+	r := nodes[0].find("tea")
+	r.do(func() {
+		o := r.owner.(*localOwner)
+		f, before := o.followers[nodes[1].self], o.latest.Position()
+		o.paused = true
+		c := replica.Command{Kind: replica.Announce, Entrance: &replica.Entrance{Request: room.JoinRequest{User: "bot", Name: "Bot"}}, Text: "one", Nonce: "1"}
+		for range maxHeld + 1 {
+			o.receive(f, roomFrame{Command: &c})
 		}
-		return done
+		assert.Equal(t, before, o.latest.Position(), "the log has grown")
+		assert.Len(t, f.held, maxHeld)
+		o.resume()
 	})
 	ana.hears(t, "one")
 }
@@ -120,7 +124,7 @@ func TestAnOwnerWithoutTheRoomGetsItFromOthers(t *testing.T) {
 	t.Parallel()
 	nodes := startRooms(t, "a", "b", "c")
 	first, second, third := nodes[0], nodes[1], nodes[2]
-	enterTest(t, second, "tea", "ben")
+	openTea(t, "ben", second, first, third)
 	enterTest(t, first, "tea", "ana")
 	_ = second.nodes.Close(t.Context())
 	wait.Until(t, "the new owner has the room", func() bool {
@@ -160,7 +164,7 @@ func TestANodeThatAnswersLateMayHaveTheRoom(t *testing.T) {
 	t.Parallel()
 	nodes := startRooms(t, "a", "b")
 	first, second := nodes[0], nodes[1]
-	enterTest(t, first, "tea", "ana")
+	openTea(t, "ana", nodes...)
 	want := []node.Process{first.self}
 	first.find("tea").do(func() { // it cannot answer meanwhile
 		assert.Equal(t, want, second.holders("tea", node.Process{}), "while the other node does not answer")

@@ -16,9 +16,7 @@ func TestActsReachARoomFromEachNode(t *testing.T) {
 	t.Parallel()
 	nodes := startRooms(t, "a", "b", "c")
 	first, second, third := nodes[0], nodes[1], nodes[2]
-	ana := enterTest(t, first, "tea", "ana")
-	ben := enterTest(t, second, "tea", "ben")
-	wait.Until(t, "the third node knows the owner", func() bool { _, known := third.nodes.Directory.Known("tea"); return known })
+	ana, ben := openTea(t, "ana", nodes...), enterTest(t, second, "tea", "ben")
 	for i, from := range []*Rooms{first, second, third} {
 		bot := room.JoinRequest{User: "bot", Name: "Bot"}
 		text := "from " + from.self.Name

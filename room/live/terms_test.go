@@ -34,6 +34,13 @@ func TestALastingRoomIsOpenedWithItsTerms(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, room.Host, p.Role, "the room does not last any more")
 	require.NoError(t, try("cleo"))
+
+	tea := rooms.find("tea")
+	tea.do(func() { tea.owner.(*localOwner).paused = true })
+	terms = Terms{Lasts: true, Limit: 2}
+	rooms.Configure("tea")
+	tea.do(tea.owner.(*localOwner).resume)
+	require.ErrorIs(t, try("dora"), room.ErrFull, "the terms have changed during a handover that failed")
 	require.True(t, rooms.Rule("tea", room.Ruling{Decision: room.Decision{User: "ana", Standing: room.Barred, Time: time.Now()}}))
 	require.Empty(t, ana.Room())
 	require.False(t, rooms.Rule("elsewhere", room.Ruling{}))
