@@ -84,9 +84,8 @@ func TestMoveWithBothConnectionsSending(t *testing.T) {
 		requireContinuous(t, l.transport.packets(), 960)
 		assert.Equal(t, m.before[i], l.peer.Slots(), "slots of %s", l.id)
 		heard := l.hears(m.speaker)
-		if last := len(heard) - 20; last < 20 || last > 21 || slices.ContainsFunc(heard[last:], func(p rtp.Packet) bool { return string(p.Payload) == "from before" }) {
-			t.Errorf("%s heard %d packets, the last of them %q", l.id, len(heard), heard[last].Payload)
-		}
+		require.Contains(t, []int{40, 41}, len(heard), "packets that %s heard", l.id)
+		assert.False(t, slices.ContainsFunc(heard[len(heard)-20:], func(p rtp.Packet) bool { return string(p.Payload) == "from before" }), "%s heard an old packet last", l.id)
 	}
 }
 

@@ -191,9 +191,7 @@ func TestTwoPeopleHearEachOther(t *testing.T) {
 			boris.join(s, r, Attachment{CSRC: 222, Publishing: true})
 
 			stopAnna, stopBoris := anna.talk(), boris.talk()
-			wait.Until(t, "each hears 20 packets", func() bool {
-				return len(anna.received()) >= 20 && len(boris.received()) >= 20
-			})
+			wait.Until(t, "each hears 20 packets", func() bool { return min(len(anna.received()), len(boris.received())) >= 20 })
 			stopAnna()
 			stopBoris()
 

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"io"
+	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -135,10 +136,8 @@ func hasScript(t *testing.T, document string, args []string) bool {
 
 // TestVariablesOfTheExamplesAreSettings reads what deploy/ sets.
 func TestVariablesOfTheExamplesAreSettings(t *testing.T) {
-	known := []string{"HUBBUB_ADMIN", "HUBBUB_TOKEN"} // of `hubbub nodes` and `hubbub chat`
-	for _, name := range settingsOfServe(t) {
-		known = append(known, name)
-	}
+	// The first two are of `hubbub nodes` and `hubbub chat`.
+	known := slices.AppendSeq([]string{"HUBBUB_ADMIN", "HUBBUB_TOKEN"}, maps.Values(settingsOfServe(t)))
 	for _, pattern := range []string{"../../README.md", "../../docs/*.md", "../../deploy/*"} {
 		paths, _ := filepath.Glob(pattern)
 		for _, path := range paths {

@@ -103,21 +103,15 @@ func hasData(t *testing.T, at, query string) bool {
 		return false // it starts
 	}
 	defer response.Body.Close() //nolint:errcheck // read as far as it matters
+	type series struct{ Value [2]any }
 	var answer struct {
 		Error string
-		Data  struct {
-			Result []struct{ Value [2]any }
-		}
+		Data  struct{ Result []series }
 	}
 	if response.StatusCode == http.StatusServiceUnavailable {
 		return false
 	}
 	require.NoError(t, json.NewDecoder(response.Body).Decode(&answer), query)
 	require.Empty(t, answer.Error, query)
-	for _, series := range answer.Data.Result {
-		if series.Value[1] != "NaN" {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(answer.Data.Result, func(s series) bool { return s.Value[1] != "NaN" })
 }

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
@@ -54,9 +55,7 @@ func (h *hook) take(w http.ResponseWriter, r *http.Request) {
 		return // the server was killed while it was sending
 	}
 	verifier, err := standardwebhooks.NewWebhook(hookSecret)
-	if err != nil || verifier.Verify(body, r.Header) != nil {
-		h.Errorf("a request is not signed: %s", body)
-	}
+	assert.True(h, err == nil && verifier.Verify(body, r.Header) == nil, "a request is not signed: %s", body)
 	var e struct {
 		Type string
 		Data struct {
@@ -65,9 +64,7 @@ func (h *hook) take(w http.ResponseWriter, r *http.Request) {
 			Message     struct{ Text string }
 		}
 	}
-	if err := json.Unmarshal(body, &e); err != nil {
-		h.Error(err)
-	}
+	assert.NoError(h, json.Unmarshal(body, &e))
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.refuses.Load() {

@@ -43,9 +43,9 @@ func TestFilesAreReadAgainWhenTheyChange(t *testing.T) {
 	uses := func(want *x509.Certificate) {
 		t.Helper()
 		f.checked = time.Time{} // long ago
-		if got, err := f.Get(nil); err != nil || !got.Leaf.Equal(want) {
-			t.Errorf("uses %v, %v; want %v", got.Leaf.SerialNumber, err, want.SerialNumber)
-		}
+		got, err := f.Get(nil)
+		require.NoError(t, err)
+		assert.Equal(t, want.Raw, got.Leaf.Raw)
 	}
 	uses(first)
 	require.NoError(t, os.WriteFile(key, []byte("half a"), 0o600))

@@ -229,19 +229,11 @@ func TestARepeatedJoinIsEncodedOnceForEachVersion(t *testing.T) {
 
 func TestWhoContinuesAParticipantMayHaveOne(t *testing.T) {
 	inRoom, idle := &Seat{member: &member{}}, &Seat{}
-	for _, c := range []struct {
-		name string
-		seat *Seat
-		want bool
-	}{
-		{"in a room", inRoom, true},
-		{"in none", idle, false},
-		{"continues one in a room", &Seat{origin: Origin{Seat: inRoom}}, true},
-		{"continues one in none", &Seat{origin: Origin{Seat: idle}}, false},
-		{"continues one of another node", &Seat{origin: Origin{Sessions: []string{"x"}}}, true},
-	} {
-		assert.Equal(t, c.want, c.seat.MayHaveParticipant(), c.name)
-	}
+	assert.True(t, inRoom.MayHaveParticipant(), "in a room")
+	assert.False(t, idle.MayHaveParticipant(), "in none")
+	assert.True(t, (&Seat{origin: Origin{Seat: inRoom}}).MayHaveParticipant(), "continues one in a room")
+	assert.False(t, (&Seat{origin: Origin{Seat: idle}}).MayHaveParticipant(), "continues one in none")
+	assert.True(t, (&Seat{origin: Origin{Sessions: []string{"x"}}}).MayHaveParticipant(), "continues one of another node")
 }
 
 func TestWhoSendsTooMuchSoundIsTold(t *testing.T) {
