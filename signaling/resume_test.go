@@ -80,7 +80,10 @@ func TestAResumeMayBeUsedWhileTheOldConnectionIsStillOpen(t *testing.T) {
 		again.In("tea")
 		ada.WantClosed(client.CloseReplaced)
 		require.Equal(t, ada.Joined.Participant, again.Joined.Participant)
-		again.MustChat("I am the one")
+		late := resumes(s, again) // the client gives this connection up while its join is on the way
+		last := resumes(s, late).In("tea")
+		require.Equal(t, client.CodeConflict, late.Refusal("join", client.JoinParams{Room: "tea"}))
+		last.MustChat("I am the one")
 		for _, method := range []string{"participant_left", "participant_updated"} {
 			require.Empty(t, people.Told[any](watcher, method))
 		}

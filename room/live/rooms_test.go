@@ -234,6 +234,7 @@ func TestWhoContinuesAParticipantMayHaveOne(t *testing.T) {
 	assert.True(t, (&Seat{origin: Origin{Seat: inRoom}}).MayHaveParticipant(), "continues one in a room")
 	assert.False(t, (&Seat{origin: Origin{Seat: idle}}).MayHaveParticipant(), "continues one in none")
 	assert.True(t, (&Seat{origin: Origin{Sessions: []string{"x"}}}).MayHaveParticipant(), "continues one of another node")
+	assert.True(t, (&Seat{origin: Origin{Sessions: []string{"x", "y"}}}).Continues(&Seat{session: "y"}), "comes back by way of another node")
 }
 
 func TestWhoSendsTooMuchSoundIsTold(t *testing.T) {

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"slices"
 	"sync"
 
 	"hubbub/sfu"
@@ -23,6 +24,9 @@ type Seat struct {
 // that continues none.
 type Origin struct {
 	Seat *Seat // seat of the continued session, if that was on this node
+	// between are the ids of this node's sessions after Seat that have not joined a room, the newest
+	// first. A join of theirs may still be on its way.
+	between []string
 	// Sessions are the ids of sessions on other nodes, the newest first.
 	Sessions []string
 	Lost     bool // the node of the newest session is gone
@@ -43,20 +47,26 @@ func (s *Seat) Continuation() Origin {
 	defer s.mu.Unlock()
 	next := s.origin
 	if s.member != nil || next.Seat == nil {
-		next.Seat = s
+		next.Seat, next.between = s, nil
+	} else {
+		next.between = append([]string{s.session}, next.between[:min(len(next.between), maxBetween-1)]...)
 	}
 	return next
 }
 
-// maxContinued bounds a chain of sessions that each broke before they had joined a room.
-const maxContinued = 8
+const (
+	// maxContinued bounds a chain of sessions that each broke before they had joined a room.
+	maxContinued = 8
+	// maxBetween is the part of that for Origin.between.
+	maxBetween = 3
+)
 
 // Continued returns the ids of the sessions whose participant this session may take over, the
 // newest first.
 func (s *Seat) Continued() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var ids []string
+	ids := slices.Clone(s.origin.between)
 	if s.origin.Seat != nil {
 		ids = append(ids, s.origin.Seat.session)
 	}
@@ -64,12 +74,9 @@ func (s *Seat) Continued() []string {
 	return ids[:min(len(ids), maxContinued)]
 }
 
-// Continues tells whether this session has resumed the session with the other seat.
-func (s *Seat) Continues(other *Seat) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.origin.Seat == other
-}
+// Continues tells whether this session has resumed the session with the other seat, directly or by
+// way of sessions that broke in between.
+func (s *Seat) Continues(other *Seat) bool { return slices.Contains(s.Continued(), other.session) }
 
 // TakeOrigin returns and forgets the sessions that this one has continued.
 func (s *Seat) TakeOrigin() Origin {

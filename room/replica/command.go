@@ -88,8 +88,8 @@ type Entrance struct {
 	Request room.JoinRequest `json:"request"`
 	// Muted is the state that the client asks for; nil keeps the state of a resumed participant.
 	Muted *bool `json:"muted,omitempty"`
-	// Resumes are the sessions that this one may continue. If one of them has the seat, the
-	// participant stays the same.
+	// Resumes are the sessions that this one may continue, the newest first. If one of them has the
+	// seat, the participant stays the same.
 	Resumes []string `json:"resumes,omitempty"`
 	// Broken says that the node of the continued session is gone. Other participants are first told
 	// that this one is disconnected, unless they know it already.
@@ -137,7 +137,13 @@ type Seat struct {
 	// Sources are the participant's tracks by kind ("microphone", "camera" and so on), in the order
 	// of its m-lines. Never modify the slice: snapshots share it.
 	Sources []string `json:"sources,omitempty"`
+	// earlier are the latest sessions by which the client has had or sought this seat, the newest
+	// first. Snapshots are sent without them. Never modify the slice.
+	earlier []string
 }
+
+// maxEarlier bounds the earlier sessions that a seat remembers.
+const maxEarlier = 8
 
 func (s Seat) equal(other Seat) bool {
 	return s.Process == other.Process && s.Session == other.Session && s.Media == other.Media && slices.Equal(s.Sources, other.Sources)

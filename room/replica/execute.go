@@ -125,12 +125,14 @@ func (r *Replica) join(e *Entry) (Outcome, error) {
 	}
 	seat, seated := r.seats[before.ID]
 	var o Outcome
+	var earlier []string
 	var err error
 	if here && seated && (seat.Session == c.Session || slices.Contains(in.Resumes, seat.Session)) {
 		if seat.Media && seat.Process != c.From && !in.Media {
 			return Outcome{}, ErrMediaElsewhere
 		}
 		o, err = r.resume(e, before.ID)
+		earlier = slices.Concat(in.Resumes[:slices.Index(in.Resumes, seat.Session)+1], seat.earlier)
 	} else {
 		request := in.Request
 		request.Muted = in.Muted != nil && *in.Muted
@@ -140,6 +142,7 @@ func (r *Replica) join(e *Entry) (Outcome, error) {
 		return Outcome{}, err
 	}
 	taken := Seat{Process: c.From, Session: c.Session, Media: in.Media, Sources: in.Sources}
+	taken.earlier = earlier[:min(len(earlier), maxEarlier)]
 	if in.KeepsMedia && seated {
 		taken.Media, taken.Sources = seat.Media, seat.Sources
 	}
@@ -148,6 +151,16 @@ func (r *Replica) join(e *Entry) (Outcome, error) {
 		o.vacate(o.Participant.ID, old)
 	}
 	return o, nil
+}
+
+// isOvertaken tells whether a join comes from a connection that the client has given up for a later
+// one. Such a join would take the seat from that later connection, which would end for good.
+func (r *Replica) isOvertaken(c *Command) bool {
+	if c.Entrance == nil || len(c.Entrance.Resumes) == 0 {
+		return false
+	}
+	p, _ := r.model.ByUser(c.Entrance.Request.User)
+	return slices.Contains(r.seats[p.ID].earlier, c.Session)
 }
 
 func (r *Replica) resume(e *Entry, id string) (Outcome, error) {

@@ -15,6 +15,8 @@ var (
 	// ErrMediaElsewhere says that a session cannot continue media that its participant has on
 	// another node.
 	ErrMediaElsewhere = errors.New("the media of this participant are on another node")
+	// ErrOvertaken says that a session came to resume a participant after its own successor had.
+	ErrOvertaken = errors.New("a later connection has resumed the participant")
 	// ErrOutOfOrder says that an entry does not follow the last one: the replica has missed some,
 	// or has diverged.
 	ErrOutOfOrder = errors.New("the entry does not follow")
@@ -101,9 +103,13 @@ func (r *Replica) BySession(session string) (room.Participant, bool) {
 }
 
 // Sequence makes a command the next entry of the log. Only the owner may call it, with its boot id
-// as the writer. seed is 32 new random bytes. After an error (of package room, or ErrNotSeated)
-// nothing has changed and there is no entry.
+// as the writer. seed is 32 new random bytes. After an error nothing has changed and there is no
+// entry.
 func (r *Replica) Sequence(epoch uint64, writer string, now time.Time, seed [32]byte, c Command) (Outcome, error) {
+	// Apply does not check this, because a replica from a snapshot does not know.
+	if c.Kind == Join && r.isOvertaken(&c) {
+		return Outcome{}, ErrOvertaken
+	}
 	if c.Kind == Moderate {
 		now = r.model.Later(time.UnixMilli(now.UnixMilli()))
 	}

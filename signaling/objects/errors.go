@@ -28,6 +28,8 @@ func ErrorOf(err error) *wire.Error {
 		return wire.Conflict("not in a room")
 	case errors.Is(err, replica.ErrMediaElsewhere):
 		return wire.Conflict("%s: join with an offer", err)
+	case errors.Is(err, replica.ErrOvertaken):
+		return wire.Conflict("%s", err)
 	case errors.Is(err, room.ErrFull):
 		return wire.RoomFull.Error("the room is at its limit")
 	case errors.Is(err, room.ErrBanned):
