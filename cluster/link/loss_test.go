@@ -131,9 +131,7 @@ func TestTheSecondConnectionGoesWhenItIsIdle(t *testing.T) {
 	stream, err := b.Open(wait.Context(t), a.peer(), "echo")
 	require.NoError(t, err)
 	second := dialAgain(t, a, b)
-	wait.Until(t, "both prefer what the lesser name dialled", func() bool {
-		return a.connected(b.peer()) == second && b.connected(a.peer()) != old
-	})
+	wait.Until(t, "both prefer what the lesser name dialled", func() bool { return a.connected(b.peer()) == second && b.connected(a.peer()) != old })
 	for i := range 20 { // longer than it would stay if it were idle
 		require.NoError(t, stream.WriteFrame(number(i)))
 		_, err := read(t, stream)

@@ -103,9 +103,8 @@ func (m *presenceModel) check(t *testing.T, r *rapid.T) {
 		got, err := p.Online(t.Context(), 0)
 		m.compare(r, "online", got, err, func(s Session) bool { return s.Process != p.cfg.Self })
 		limit := rapid.IntRange(1, 9).Draw(r, "limit")
-		if some, err := p.Online(t.Context(), limit); err != nil || len(some) != min(limit, len(got)) {
-			r.Fatalf("online, %d at most: %+v, %v", limit, some, err)
-		}
+		some, err := p.Online(t.Context(), limit)
+		require.True(r, err == nil && len(some) == min(limit, len(got)), "online, %d at most: %+v, %v", limit, some, err)
 	}
 }
 

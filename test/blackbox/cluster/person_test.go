@@ -99,7 +99,6 @@ func (p *person) arrive(n *node, room, role string) *person {
 		p.mute = p.voice.Talk(p.t)
 	}
 	p.keeping.Go(p.keep)
-	p.t.Cleanup(p.leave)
 	return p
 }
 
@@ -134,8 +133,9 @@ func (p *person) seat() *seat {
 	return p.seats[len(p.seats)-1]
 }
 
-// take makes s the person's seat.
+// take makes s the person's seat. At the end of the test the person leaves before s is cut off.
 func (p *person) take(s *seat) {
+	p.t.Cleanup(p.leave)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.room != "" && len(p.seats) > 0 {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"hubbub/signaling/client"
+	"hubbub/task"
 )
 
 // event is a notification about the room's state.
@@ -64,10 +65,7 @@ func (r *record) add(n client.Notification) {
 	}
 	if e.version != r.version+1 {
 		r.resyncs = append(r.resyncs, fmt.Sprintf("version %d (%s) follows %d", e.version, e.method, r.version))
-		select {
-		case r.gap <- struct{}{}:
-		default:
-		}
+		task.Wake(r.gap)
 	}
 	r.apply(e)
 }
