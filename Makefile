@@ -40,7 +40,7 @@ BUILDVCS := $(shell git rev-parse HEAD >/dev/null 2>&1 && echo true || echo fals
 
 NPM_STAMP := web/node_modules/.package-lock.json
 PAGE := web/dist/app/index.html
-PAGE_SOURCES := $(shell find web/app web/client -type f -not -path '*/node_modules/*' -not -path '*/dist/*')
+PAGE_SOURCES := $(shell find web/app web/client -type f -not -path '*/node_modules/*' -not -path '*/dist/*' -not -path '*/.svelte-check/*')
 
 .PHONY: help
 help: ## List the targets
