@@ -35,6 +35,12 @@ CADDY := .cache/bin/caddy-$(CADDY_VERSION)
 VERSITYGW_VERSION := v1.8.0
 VERSITYGW := .cache/bin/s3-server-$(VERSITYGW_VERSION)
 
+# Builds, tests and the linter have the same flags, so that each finds what another has compiled.
+# Leaving out DWARF makes compiling and linking quicker (`go doc cmd/compile`, `go doc cmd/link`).
+# Stack traces and profiles do not need it. For a debugger, build with `go build ./cmd/hubbub`.
+BUILD_FLAGS := -trimpath -gcflags=all=-dwarf=false -ldflags=-w
+export GOFLAGS := $(BUILD_FLAGS) $(filter-out $(BUILD_FLAGS),$(shell go env GOFLAGS 2>/dev/null))
+
 # The version comes from git, where there is one that answers.
 BUILDVCS := $(shell git rev-parse HEAD >/dev/null 2>&1 && echo true || echo false)
 
@@ -48,12 +54,12 @@ help: ## List the targets
 
 .PHONY: build
 build: $(PAGE) ## Build bin/hubbub, with the web app in it
-	go build -trimpath -buildvcs=$(BUILDVCS) -o bin/hubbub ./cmd/hubbub
+	go build -buildvcs=$(BUILDVCS) -o bin/hubbub ./cmd/hubbub
 
 # What takes long to compile, and does not need the page.
 .PHONY: compiled
 compiled:
-	go build -trimpath ./cluster/... ./front/... ./signaling/... ./storage/...
+	go build ./cluster/... ./front/... ./signaling/... ./storage/...
 
 .PHONY: run
 run: build ## Build what is needed and serve on this machine; ARGS='--flag=value ...' for more
@@ -94,12 +100,7 @@ test-units:
 
 .PHONY: test-all
 test-all: ## Test everything: with the race detector, all that is slow, Firefox, PostgreSQL, Redis, proxies; installs them
-	$(MAKE) test-prepared test-units test-browsers ALL=yes
-
-# Firefox waits most of the time.
-.PHONY: test-browsers
-test-browsers:
-	$(MAKE) -j2 TOGETHER=yes e2e e2e-firefox
+	$(MAKE) test-prepared test-units e2e e2e-firefox ALL=yes
 
 .PHONY: test-under-load
 test-under-load: ## Run make test-all ten times while other programs keep all processors busy, and say what failed how often
@@ -118,10 +119,9 @@ fresh-machine: ## Try what the README promises on an empty Debian (root; 15 min)
 test-deps: ## Install what the tests need from the system (apt-get), when it is missing; ALL=yes for those of test-all
 	scripts/install-test-deps $(if $(ALL),all)
 
-# `make test` compiles with the flags of `make build`, so that each finds what the other has compiled. `make lint` vets.
-GO := GOFLAGS="$$(go env GOFLAGS) -trimpath" VERSITYGW=$(CURDIR)/$(VERSITYGW) go
+# `make lint` vets.
 # With the race detector, a program waits a second before it ends (https://go.dev/doc/articles/race_detector#Options).
-GO_TEST := GORACE="atexit_sleep_ms=0 $${GORACE-}" $(GO) test -vet=off -parallel=8 -timeout=15m $(if $(ALL),,-short)
+GO_TEST := GORACE="atexit_sleep_ms=0 $${GORACE-}" VERSITYGW=$(CURDIR)/$(VERSITYGW) go test -vet=off -parallel=8 -timeout=15m $(if $(ALL),,-short)
 
 # The race detector leaves out what computes much by itself, as SQLite, which was translated from C: that is one thread, and
 # several times as slow with it. Nothing that uses sync.Map may be among it: the linker keeps one copy of generic functions,
@@ -147,7 +147,7 @@ test-go: $(if $(ALL),$(VERSITYGW)) ## Go tests; ALL=yes for all of them, with th
 ifneq ($(GO_TESTS),)
 	$(GO_TEST) $(if $(ALL),$(RACE)) $(GO_TESTS)
 else ifneq ($(ALL),)
-	$(GO) list -export $(RACE) ./... >/dev/null
+	go list -export $(RACE) ./... >/dev/null
 	export TEST_SERVER_FLAGS='$(RACE)'; $(GO_TEST) -p=2 $(WITHOUT_RACE) & \
 	trap 'kill $$! 2>/dev/null || true' EXIT; \
 	$(GO_TEST) $(RACE) -p=3 $(filter-out $(WITHOUT_RACE),$(TESTED)) && wait $$! || { wait; exit 1; }
@@ -165,7 +165,7 @@ e2e: build ## The main tests of the page in Chromium; ALL=yes for all, E2E='-g m
 
 .PHONY: e2e-firefox
 e2e-firefox: build ## Tests of the page in Firefox, in a network namespace (needs root or sudo)
-	go build -trimpath -o bin/test/authority ./test/acme/authority
+	go build -o bin/test/authority ./test/acme/authority
 	cd web/e2e && ../../scripts/in-network-namespace ../../scripts/with-null-audio npm run firefox -- $(E2E_FIREFOX)
 
 .PHONY: kills
@@ -211,10 +211,9 @@ lint-tools: $(GOLANGCI) $(NPM_STAMP)
 lint: lint-tools ## golangci-lint and gofmt, svelte-check and tsc
 	$(MAKE) -j2 --output-sync TOGETHER=yes lint-go lint-web
 
-# With the flags of `make build`, it finds what that has compiled.
 .PHONY: lint-go
 lint-go:
-	GOFLAGS="$$(go env GOFLAGS) -trimpath" $(GOLANGCI) run
+	$(GOLANGCI) run
 	$(GOLANGCI) fmt --diff
 
 .PHONY: lint-web
@@ -235,12 +234,12 @@ bench-quick: ## The same once, for 3 s each, without large rooms (2 min)
 
 .PHONY: firewalls
 firewalls: build ## Measure the time from the click on Join to the first sound behind three firewalls, in Chromium and Firefox
-	go build -trimpath -o bin/test/authority ./test/acme/authority
+	go build -o bin/test/authority ./test/acme/authority
 	cd web/e2e && ../../scripts/in-network-namespace ../../scripts/with-null-audio npx vitest run --config vitest.firewalls.config.ts
 
 .PHONY: bench-build
 bench-build:
-	go build -trimpath -o bin/bench/hubbub ./cmd/hubbub
+	go build -o bin/bench/hubbub ./cmd/hubbub
 	go build -o bin/bench/bench ./cmd/bench
 
 .PHONY: bench-go
@@ -249,7 +248,7 @@ bench-go: ## Run the Go benchmarks, with allocations
 
 .PHONY: sizes
 sizes: ## Measure the server at ten times the usual size, as docs/limits.md says (15 min); SIZES=Rooms for some, KEEP=FOLDER to be quick again
-	go test -trimpath ./test/sizes -run='^$$' -bench='$(or $(SIZES),.)' -benchtime=1x -timeout=60m $(if $(KEEP),-keep=$(abspath $(KEEP)))
+	go test ./test/sizes -run='^$$' -bench='$(or $(SIZES),.)' -benchtime=1x -timeout=60m $(if $(KEEP),-keep=$(abspath $(KEEP)))
 
 .PHONY: faults
 faults: ## Measure each fault of a cluster ten times against its bounds (25 min; root or sudo); FAULT=Drain for some
@@ -262,7 +261,7 @@ RELEASED := .cache/releases/$(RELEASE)/hubbub
 $(RELEASED):
 	mkdir -p $(@D)
 	git archive $(RELEASE) | tar -x -C $(@D)
-	cd $(@D) && go build -trimpath -buildvcs=false -o hubbub ./cmd/hubbub
+	cd $(@D) && go build -buildvcs=false -o hubbub ./cmd/hubbub
 
 .PHONY: upgrade
 upgrade: $(RELEASED) ## Replace three nodes of an earlier release one after the other, while people talk (2 min); RELEASE=commit
