@@ -3,8 +3,9 @@ import { namePicture, PALETTE, type Palette } from "./pictures.ts";
 /** What a test can ask of a page about pictures, at `window.videoInstrument`. */
 export interface VideoInstrument {
   /**
-   * The pictures of others that can be seen on the page and move, sorted, named as `src/pictures.ts` does: one for each video element. Takes half a
-   * second, in which a picture that stands still is found out.
+   * The pictures of others that can be seen on the page and move, sorted, named as
+   * `src/pictures.ts` does: one for each video element. Takes up to half a second, in which a
+   * picture that stands still is found out.
    */
   seen(): Promise<string[]>;
   /** The same of what the page's own camera and screen show on it. */
@@ -97,6 +98,8 @@ export function videoInstrumentScript(options: Omit<InstrumentOptions, "palette"
 function install(options: InstrumentOptions, name: typeof namePicture): void {
   /** Milliseconds in which a picture must move to be one. */
   const WINDOW = 500;
+  /** Milliseconds between two looks within a window. */
+  const STEP = 125;
   const SCREEN = { width: 640, height: 360, framesPerSecond: 10, detailed: false };
   const [PROBE_WIDTH, PROBE_HEIGHT] = [32, 18];
   const elements = new Set<HTMLVideoElement>();
@@ -245,9 +248,14 @@ function install(options: InstrumentOptions, name: typeof namePicture): void {
 
   async function moving(ours: boolean): Promise<string[]> {
     const before = new Map(playing(ours).map((element) => [element, frames(element)]));
-    await new Promise((resolve) => setTimeout(resolve, WINDOW));
+    const moved = (element: HTMLVideoElement) => frames(element) > (before.get(element) ?? Infinity);
+    // Only a picture that stands still needs the whole window.
+    for (let waited = 0; waited < WINDOW; waited += STEP) {
+      await new Promise((resolve) => setTimeout(resolve, STEP));
+      if ([...before.keys()].every(moved)) break;
+    }
     return playing(ours)
-      .filter((element) => visible(element) && frames(element) > (before.get(element) ?? Infinity))
+      .filter((element) => visible(element) && moved(element))
       .map(picture)
       .sort();
   }
