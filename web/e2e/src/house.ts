@@ -15,7 +15,7 @@ export class House {
   /** Gives somebody an account, and opens the page on which they are signed in. The first one is the owner. */
   async settle(person: Person, path = "/"): Promise<void> {
     const { page, name } = person;
-    await page.goto(`${this.server.url}/`);
+    await openWithoutApp(page, this.server.url);
     const link = this.invitation ?? (await ownerLink(this.server)).split("#")[1];
     const login = `${name.toLowerCase().replace(/[^a-z]/g, "")}-${++people}`;
     const status = await page.evaluate(async (account) => {
@@ -32,6 +32,14 @@ export class House {
     await page.goto(`${this.server.url}${path}`);
     await expect(person.get("home")).toBeVisible();
   }
+}
+
+/** Opens the server's page with an empty script, since starting the app takes most of a load. */
+async function openWithoutApp(page: Page, origin: string): Promise<void> {
+  const scripts = `${origin}/assets/*.js`;
+  await page.route(scripts, (route) => route.fulfill({ contentType: "text/javascript", body: "" }));
+  await page.goto(`${origin}/`);
+  await page.unroute(scripts);
 }
 
 /** Another page of the same browser, which is signed in as well. */
