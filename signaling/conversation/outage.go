@@ -1,6 +1,7 @@
 package conversation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -157,15 +158,17 @@ func (o *outage) answered(s *saying) (before said, again bool) {
 	return o.find(s.utterance())
 }
 
-// note remembers the answer to a text that was written down.
+// note remembers the answer to a text that was written down. It must be called before anybody is
+// told of the post. Otherwise a sender who repeats the text could wait for news that has passed.
 func (o *outage) note(s *saying, post postdb.Post) {
-	o.written.Add(s.utterance(), said{post: answerOnly(post)})
+	o.written.Add(cmp.Or(s.waitsAs, s.utterance()), said{post: answerOnly(post)})
 }
 
-// find returns the answer to a text that waits or was written down lately. The lock is held.
+// find returns the answer to a text that was written down lately, or else to a text that waits. For
+// a moment a text is both. The lock is held.
 func (o *outage) find(u utterance) (before said, found bool) {
-	if before, found = o.answers[u]; !found {
-		before, found = o.written.Get(u)
+	if before, found = o.written.Get(u); !found {
+		before, found = o.answers[u]
 	}
 	return before, found
 }
@@ -265,7 +268,7 @@ func (o *outage) drain() {
 		for i, s := range some {
 			if appending[i] == nil {
 				s.whisperAgain(postdb.Post{})
-				o.remove(s, nil)
+				o.remove(s)
 				continue
 			}
 			post, repeated, err := appending[i].Wait(o.posts.ctx)
@@ -278,14 +281,15 @@ func (o *outage) drain() {
 			kept++
 			if err != nil {
 				o.posts.Log.Warn("a text cannot be kept", "err", err)
-				o.remove(s, nil)
+				o.remove(s)
 				continue
 			}
 			if repeated { // it was written down before the database went away
+				o.note(s, post)
 				o.posts.spread(s.event(post))
 			}
 			s.whisperAgain(post)
-			o.remove(s, &post)
+			o.remove(s)
 		}
 	}
 }
@@ -318,15 +322,12 @@ func (o *outage) first() []*saying {
 	return slices.Clone(o.waiting[:min(len(o.waiting), maxAtOnce)])
 }
 
-// remove takes out the oldest text. post is what it has become, nil if it is not kept.
-func (o *outage) remove(s *saying, post *postdb.Post) {
+// remove takes out the oldest text.
+func (o *outage) remove(s *saying) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.waiting[0] = nil
 	o.waiting = o.waiting[1:]
 	delete(o.answers, s.waitsAs)
-	if post != nil {
-		o.written.Add(s.waitsAs, said{post: answerOnly(*post)})
-	}
 	o.space.Give(s.from.Payer, s.waitingSize())
 }

@@ -98,7 +98,9 @@ func (s *saying) keep(ctx context.Context, queued func()) (said, error) {
 	if err != nil {
 		return said{}, asError(err)
 	}
-	p.outage.note(s, post)
+	if repeated { // a new post was noted when it was committed
+		p.outage.note(s, post)
+	}
 	return said{post: post, repeated: repeated}, nil
 }
 
@@ -135,6 +137,7 @@ func (p *Posts) noteWhispers(ctx context.Context, q storage.Querier, posts []pos
 func (p *Posts) committed(posts []postdb.Post) {
 	for _, post := range posts {
 		if s, ok := post.Tag.(*saying); ok {
+			p.outage.note(s, post)
 			p.Notices().Posted(post, s.from.Payer.Network)
 			p.spread(s.event(post))
 			p.links.look(post, s.at, s.from.Payer)
