@@ -50,6 +50,7 @@ func TestAPanicCostsOneClientAlone(t *testing.T) {
 		victim.wantClosed(websocket.CloseInternalServerErr)
 		require.NotEmpty(t, log.Lines("trapCalls"), "the stack names the place")
 
+		s.Settle() // the inbox has been read for the first two
 		inbox.set.Store(true)
 		target := s.Guest(t, "Target")
 		target.WantClosed(websocket.CloseInternalServerErr)
