@@ -76,7 +76,6 @@ func TestCallsThatCannotBe(t *testing.T) {
 		require.Equal(t, 404, ada.Refusal("answer", object{"call": "never was", "accept": true}))
 		bea.Accepts(ringing.ID)
 		bea.MustLeave()
-		s.Settle()
 		require.Equal(t, 480, s.Member(t, "dora", nil).Refusal("call", object{"to": "bea", "media": "audio"}))
 
 		// An address takes no more than its share of what may ring at somebody.

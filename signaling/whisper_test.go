@@ -197,7 +197,7 @@ func TestWhispersKeepTheirOrderWhenOneIsSettledWhileADeviceReadsTheInbox(t *test
 		phone := s.Member(t, "bea", nil)
 		require.Equal(t, "delivered", ada.Whispers("bea", "one"))
 		laptop.MustLeave()
-		time.Sleep(time.Millisecond)
+		time.Sleep(time.Millisecond) // their times tell the order of the whispers
 		require.Equal(t, "stored", ada.Whispers("bea", "two"))
 		phone.WantWhispers("one", "two")
 	})

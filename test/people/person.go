@@ -93,12 +93,14 @@ func (p *Person) MustLeaveRoom() {
 	}
 }
 
-// MustLeave ends the connection as somebody who goes.
+// MustLeave ends the connection as somebody who goes. A server answers the close frame before it
+// acts on it. Where the place can settle, the server has acted when MustLeave returns.
 func (p *Person) MustLeave() {
 	p.T.Helper()
 	if err := p.Leave(); err != nil {
 		p.T.Fatalf("%s leaves: %v", p.Hello.User.Name, err)
 	}
+	p.At.settle()
 }
 
 // MustChat writes to the room.
@@ -224,9 +226,7 @@ func Told[E any](p *Person, method string) []E {
 
 // Notifications returns everything that somebody was told, as Told does.
 func (p *Person) Notifications() []client.Notification {
-	if p.At.Settle != nil {
-		p.At.Settle()
-	}
+	p.At.settle()
 	all, _ := p.told.from(0)
 	return all
 }

@@ -32,6 +32,12 @@ type Place struct {
 	Described bool
 }
 
+func (p Place) settle() {
+	if p.Settle != nil {
+		p.Settle()
+	}
+}
+
 // From returns the place for people at another address. The server has to trust proxies on its own
 // machine.
 func (p Place) From(address string) Place { return p.with("X-Forwarded-For", address) }

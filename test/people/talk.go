@@ -21,11 +21,10 @@ func (p *Person) Rings(user, media string) client.Call {
 // Accepts answers a call, once it rings.
 func (p *Person) Accepts(call string) client.Call {
 	p.T.Helper()
-	Await(p, "call", func(e client.CallEvent) bool { return e.Call.ID == call })
 	return p.answers(call, true)
 }
 
-// Declines answers a call that rings.
+// Declines refuses a call, once it rings.
 func (p *Person) Declines(call string) client.Call {
 	p.T.Helper()
 	return p.answers(call, false)
@@ -33,6 +32,7 @@ func (p *Person) Declines(call string) client.Call {
 
 func (p *Person) answers(call string, accept bool) client.Call {
 	p.T.Helper()
+	Await(p, "call", func(e client.CallEvent) bool { return e.Call.ID == call })
 	c, err := p.Answer(wait.Context(p.T), call, accept)
 	if err != nil {
 		p.T.Fatalf("%s answers: %v", p.Hello.User.Name, err)
