@@ -67,15 +67,19 @@ func locateAtOnce(t *testing.T, nodes []*testNode, room string) Claim {
 }
 
 // TestOneOwner opens the same new room on all nodes at once, over and over.
-func TestOneOwner(t *testing.T) {
-	nodes := newTestNet().cluster(t, 5)
+func TestOneOwner(t *testing.T) { inBubble(t, oneOwner) }
+
+func oneOwner(t *testing.T, cluster *testNet) {
+	nodes := cluster.cluster(t, 5)
 	for i := range 200 {
 		locateAtOnce(t, nodes, fmt.Sprint("room-", i))
 	}
 }
 
-func TestSuccession(t *testing.T) {
-	nodes := newTestNet().cluster(t, 5)
+func TestSuccession(t *testing.T) { inBubble(t, succession) }
+
+func succession(t *testing.T, cluster *testNet) {
+	nodes := cluster.cluster(t, 5)
 	lost := nodes[4].locate(t, "kitchen")
 	wait.Until(t, "all know the owner", func() bool { got, ok := agreed(nodes, "kitchen"); return ok && got == lost })
 	for _, n := range nodes[:4] {
@@ -173,13 +177,13 @@ func splitAndHeal(t *testing.T, cluster *testNet) {
 		c := nodes[i%4].locate(t, room(i))
 		wait.Until(t, "all know a claim", func() bool { got, ok := agreed(nodes, room(i)); return ok && got == c })
 	}
-	cluster.split(map[string]int{"node2": 1, "node3": 1})
+	cluster.memory.Split(map[string]int{"node2": 1, "node3": 1})
 	wait.Until(t, "both sides are by themselves", func() bool { return allKnow(nodes, 2) })
 	for i := range rooms {
 		locateAtOnce(t, nodes[:2], room(i))
 		locateAtOnce(t, nodes[2:], room(i))
 	}
-	cluster.split(nil)
+	cluster.memory.Split(nil)
 	began := time.Now()
 	wait.Until(t, "all know each other again", func() bool { return allKnow(nodes, 4) })
 	met := time.Since(began)
@@ -201,8 +205,10 @@ func splitAndHeal(t *testing.T, cluster *testNet) {
 	}
 }
 
-func TestDrainingNodesGetNoRooms(t *testing.T) {
-	nodes := newTestNet().cluster(t, 3)
+func TestDrainingNodesGetNoRooms(t *testing.T) { inBubble(t, drainingNodesGetNoRooms) }
+
+func drainingNodesGetNoRooms(t *testing.T, cluster *testNet) {
+	nodes := cluster.cluster(t, 3)
 	existing := nodes[1].locate(t, "existing")
 	nodes[0].members.SetDraining(true)
 	for _, n := range nodes {
@@ -224,8 +230,10 @@ func TestDrainingNodesGetNoRooms(t *testing.T) {
 	holder(t, nodes, "last")
 }
 
-func TestHandOver(t *testing.T) {
-	nodes := newTestNet().cluster(t, 3)
+func TestHandOver(t *testing.T) { inBubble(t, handOver) }
+
+func handOver(t *testing.T, cluster *testNet) {
+	nodes := cluster.cluster(t, 3)
 	c := nodes[0].locate(t, "kitchen")
 	require.Equal(t, "node0", c.Owner.Name, "who asked first did not get the room: %+v", c)
 	to := nodes[1].members.Self().Process

@@ -70,12 +70,12 @@ type MembersConfig struct {
 	// Logger gets a line for each member that comes or goes. Nil writes none.
 	Logger *slog.Logger
 	// Patient is for tests with sockets on busy machines, in which no node dies. A slow node is not
-	// taken for dead, nor passed over as a room's home, and a node takes its time to exchange claims
-	// and to leave.
+	// taken for dead, nor passed over as a room's home, and keeps its links. A node takes its time
+	// to exchange claims and to leave.
 	Patient bool
+	// Network is for tests on virtual time; nil means the system's sockets.
+	Network Network
 
-	// listen returns the network of a test that has its own; nil means sockets.
-	listen func(context.Context) (transport, netip.AddrPort, error)
 	// forget is how long memberlist gossips to dead nodes; 0 means gossipToDeadTime.
 	forget time.Duration
 }
@@ -92,7 +92,7 @@ type MembersConfig struct {
 type Members struct {
 	cfg       MembersConfig
 	log       *slog.Logger
-	transport transport
+	transport memberlist.NodeAwareTransport
 	started   atomic.Pointer[memberlist.Memberlist] // nil until Start
 	// claims is the Directory whose claims are gossiped too, or nil. The methods that gossip calls
 	// must not call Members or memberlist, nor wait for a goroutine that does.
@@ -120,6 +120,9 @@ func NewMembers(cfg MembersConfig) (*Members, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
+	if cfg.Network == nil {
+		cfg.Network = sockets{cfg.Logger}
+	}
 	m := &Members{
 		cfg: cfg, log: cfg.Logger, lost: make(map[node.Process]lostMember), publish: make(chan struct{}, 1), ready: make(chan struct{}),
 		conflict: rate.Sometimes{Interval: conflictEvery},
@@ -135,16 +138,13 @@ func NewMembers(cfg MembersConfig) (*Members, error) {
 	if err := validName(cfg.Name); err != nil {
 		return nil, err
 	}
-	if cfg.listen == nil {
-		cfg.listen = func(ctx context.Context) (transport, netip.AddrPort, error) { return listenGossip(ctx, cfg) }
-	}
-	transport, addr, err := cfg.listen(m.ctx)
+	transport, addr, err := cfg.Network.ListenGossip(m.ctx, cfg.Name, cfg.Listen)
 	if err != nil {
 		return nil, err
 	}
 	self.Addr, self.Link = addr, netip.AddrPortFrom(addr.Addr(), addr.Port()+1)
 	if _, err := encodeMeta(self); err != nil {
-		transport.discard()
+		discard(transport)
 		return nil, err
 	}
 	m.transport = transport
@@ -262,7 +262,7 @@ func (m *Members) stop() error {
 	m.cancel()
 	list := m.started.Load()
 	if list == nil {
-		m.transport.discard()
+		discard(m.transport)
 		return nil
 	}
 	m.running.Wait()

@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"net/netip"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -15,17 +14,17 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster/node"
+	"hubbub/test/simulated"
 	"hubbub/test/wait"
 )
 
 // testNet is the cluster of a test: nodes in one process that ask each other by calls. They gossip
 // by real sockets on loopback, where no test may wait for a death, or without any: see inBubble.
 type testNet struct {
-	memory *memoryNetwork // nil: sockets
+	memory *simulated.Network // nil: sockets
 
 	mu    sync.Mutex
 	nodes map[node.Process]*testNode
-	side  map[string]int // of a split, by node; there are none with sockets
 	// forget is for how long memberlist gossips to the dead, 0 for its usual time.
 	forget time.Duration
 	// gossipAlone is as in DirectoryConfig.
@@ -47,21 +46,17 @@ type testNode struct {
 var testKey = []byte(rand.Text()[:16])
 
 func newTestNet() *testNet {
-	return &testNet{nodes: make(map[node.Process]*testNode), side: make(map[string]int)}
+	return &testNet{nodes: make(map[node.Process]*testNode)}
 }
 
-// cut says whether a split is between two nodes.
-func (n *testNet) cut(from, to string) bool {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.side[from] != n.side[to]
-}
-
-// split puts nodes on sides; nodes on different sides do not reach each other.
-func (n *testNet) split(side map[string]int) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.side = side
+// inBubble runs a test with nodes that have a network and a clock of their own.
+func inBubble(t *testing.T, test func(t *testing.T, n *testNet)) {
+	t.Helper()
+	simulated.Test(t, func(t *testing.T, memory *simulated.Network) {
+		n := newTestNet()
+		n.memory = memory
+		test(t, n)
+	})
 }
 
 // add starts a node; edit may change its configuration.
@@ -84,9 +79,7 @@ func (n *testNet) add(tb testing.TB, name string, join []*testNode, edit func(*M
 		edit(&cfg)
 	}
 	if n.memory != nil {
-		cfg.listen = func(ctx context.Context) (transport, netip.AddrPort, error) {
-			return n.memory.listen(ctx, name, cfg.Listen)
-		}
+		cfg.Network = n.memory
 	}
 	var err error
 	added.members, err = NewMembers(cfg)
@@ -115,7 +108,7 @@ func (t *testNode) reach(to node.Process) *testNode {
 	t.net.mu.Lock()
 	other := t.net.nodes[to]
 	t.net.mu.Unlock()
-	if other == nil || other.dead.Load() || t.net.cut(t.name(), to.Name) {
+	if other == nil || other.dead.Load() || t.net.memory != nil && t.net.memory.Parts(t.name(), to.Name) {
 		return nil
 	}
 	return other

@@ -14,11 +14,25 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// transport is memberlist's network: packets for gossip, and streams for the whole state.
-type transport interface {
-	memberlist.NodeAwareTransport
-	// discard closes a transport that memberlist has never used.
-	discard()
+// Network opens what the node of a name listens on.
+type Network interface {
+	// ListenGossip returns the transport for memberlist, and the address that the other nodes are
+	// told. Connections that the transport has opened end with ctx.
+	ListenGossip(ctx context.Context, name, address string) (memberlist.NodeAwareTransport, netip.AddrPort, error)
+	// ListenLinks returns the socket for links.
+	ListenLinks(name string, at netip.AddrPort) (net.PacketConn, error)
+}
+
+// sockets are the system's Network.
+type sockets struct{ log *slog.Logger }
+
+// ListenLinks implements Network.
+func (sockets) ListenLinks(_ string, at netip.AddrPort) (net.PacketConn, error) {
+	socket, err := net.ListenUDP("udp", net.UDPAddrFromAddrPort(at))
+	if err != nil {
+		return nil, err
+	}
+	return socket, nil
 }
 
 // gossipTransport adds one thing to memberlist's own transport: connections that it has opened end
@@ -28,11 +42,11 @@ type gossipTransport struct {
 	ctx context.Context
 }
 
-// listenGossip opens the sockets, and returns the address that the other nodes are told.
-func listenGossip(ctx context.Context, cfg MembersConfig) (transport, netip.AddrPort, error) {
-	listen, err := net.ResolveTCPAddr("tcp", cfg.Listen)
+// ListenGossip implements Network.
+func (s sockets) ListenGossip(ctx context.Context, _, address string) (memberlist.NodeAwareTransport, netip.AddrPort, error) {
+	listen, err := net.ResolveTCPAddr("tcp", address)
 	if err != nil {
-		return nil, netip.AddrPort{}, fmt.Errorf("cluster address %q: %w", cfg.Listen, err)
+		return nil, netip.AddrPort{}, fmt.Errorf("cluster address %q: %w", address, err)
 	}
 	bind := listen.AddrPort()
 	if !bind.Addr().IsValid() { // no host
@@ -44,7 +58,7 @@ func listenGossip(ctx context.Context, cfg MembersConfig) (transport, netip.Addr
 			return nil, netip.AddrPort{}, err
 		}
 	}
-	opened, err := openGossip(bind, cfg.Logger)
+	opened, err := openGossip(bind, s.log)
 	if err != nil {
 		return nil, netip.AddrPort{}, fmt.Errorf("listen for gossip: %w", err)
 	}
@@ -71,8 +85,9 @@ func openGossip(bind netip.AddrPort, logger *slog.Logger) (opened *memberlist.Ne
 	return opened, err
 }
 
-// discard drains the channels, since the goroutines of the transport would block otherwise.
-func (t *gossipTransport) discard() {
+// discard closes a transport that memberlist has never used. It drains the channels, since the
+// goroutines of the transport would block otherwise.
+func discard(t memberlist.Transport) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)

@@ -36,7 +36,7 @@ type Nodes struct {
 	self     node.Process
 	log      *slog.Logger
 	keys     [][]byte
-	socket   *net.UDPConn // for links
+	socket   net.PacketConn // for links
 	rooms    Rooms
 	answers  map[string]answerer // by kind of request
 	departed departureLog
@@ -103,7 +103,7 @@ func (n *Nodes) takeSockets(cfg MembersConfig) (err error) {
 		if given.Addr().IsUnspecified() {
 			listen = netip.AddrPortFrom(given.Addr(), listen.Port())
 		}
-		if n.socket, err = net.ListenUDP("udp", net.UDPAddrFromAddrPort(listen)); err == nil {
+		if n.socket, err = n.Members.cfg.Network.ListenLinks(cfg.Name, listen); err == nil {
 			return nil
 		}
 		err = errors.Join(fmt.Errorf("the port after that of gossip: %w", err), n.Members.stop())
@@ -120,11 +120,14 @@ func (n *Nodes) Start(rooms Rooms) (err error) {
 		return nil
 	}
 	n.rooms = rooms
-	n.Links, err = link.New(link.Config{
+	cfg := link.Config{
 		Self: n.self, Socket: n.socket, Address: n.Members.Address, Keys: n.keys,
 		Handler: incoming{Rooms: rooms, answers: n.answers}, ConnectionLost: n.departed.note, Logger: n.log,
-	})
-	if err != nil {
+	}
+	if n.Members.cfg.Patient {
+		cfg.IdleTimeout = time.Minute
+	}
+	if n.Links, err = link.New(cfg); err != nil {
 		return fmt.Errorf("take links of other nodes: %w", err)
 	}
 	return n.Members.Start()

@@ -14,14 +14,15 @@ import (
 	"hubbub/cluster/link"
 	"hubbub/cluster/node"
 	"hubbub/test/gossip"
+	"hubbub/test/simulated"
 	"hubbub/test/wait"
 )
 
 // startNodes starts nodes that know each other. prepare says what each one answers.
-func startNodes(t *testing.T, prepare func(*cluster.Nodes), names ...string) (nodes []*cluster.Nodes) {
+func startNodes(t *testing.T, network cluster.Network, prepare func(*cluster.Nodes), names ...string) (nodes []*cluster.Nodes) {
 	t.Helper()
 	for _, name := range names {
-		n := gossip.Listen(t, name, nodes...)
+		n := gossip.Listen(t, network, name, nodes...)
 		prepare(n)
 		require.NoError(t, n.Start(gossip.NoRooms{}))
 		nodes = append(nodes, n)
@@ -34,56 +35,60 @@ func startNodes(t *testing.T, prepare func(*cluster.Nodes), names ...string) (no
 type greeting struct{ Question, Asker, Node string }
 
 func TestNodesAskEachOther(t *testing.T) {
-	nodes := startNodes(t, func(n *cluster.Nodes) {
-		cluster.Answer(n, "greet", func(_ context.Context, from node.Process, question string) (greeting, error) {
-			if question == "not b" && n.Self().Name == "b" {
-				return greeting{}, errors.New("not here")
-			}
-			return greeting{question, from.Name, n.Self().Name}, nil
-		})
-	}, "a", "b", "c")
-	a, b := nodes[0], nodes[1]
-	got, err := cluster.Ask[greeting](t.Context(), a, b.Self(), "greet", "hello")
-	require.NoError(t, err)
-	assert.Equal(t, greeting{"hello", "a", "b"}, got)
-	_, err = cluster.Ask[greeting](t.Context(), a, b.Self(), "another kind", "hello")
-	remote, ok := errors.AsType[*link.RemoteError](err)
-	assert.True(t, ok && remote.Code == "unknown_kind", "a request that nobody answers: %v", err)
-	_, err = cluster.Ask[int](t.Context(), a, b.Self(), "greet", "hello")
-	require.Error(t, err, "a greeting was taken for a number")
+	simulated.Test(t, func(t *testing.T, network *simulated.Network) {
+		nodes := startNodes(t, network, func(n *cluster.Nodes) {
+			cluster.Answer(n, "greet", func(_ context.Context, from node.Process, question string) (greeting, error) {
+				if question == "not b" && n.Self().Name == "b" {
+					return greeting{}, errors.New("not here")
+				}
+				return greeting{question, from.Name, n.Self().Name}, nil
+			})
+		}, "a", "b", "c")
+		a, b := nodes[0], nodes[1]
+		got, err := cluster.Ask[greeting](t.Context(), a, b.Self(), "greet", "hello")
+		require.NoError(t, err)
+		assert.Equal(t, greeting{"hello", "a", "b"}, got)
+		_, err = cluster.Ask[greeting](t.Context(), a, b.Self(), "another kind", "hello")
+		remote, ok := errors.AsType[*link.RemoteError](err)
+		assert.True(t, ok && remote.Code == "unknown_kind", "a request that nobody answers: %v", err)
+		_, err = cluster.Ask[int](t.Context(), a, b.Self(), "greet", "hello")
+		require.Error(t, err, "a greeting was taken for a number")
 
-	namesOf := func(answers []greeting) []string {
-		var names []string
-		for _, g := range answers {
-			names = append(names, g.Node)
+		namesOf := func(answers []greeting) []string {
+			var names []string
+			for _, g := range answers {
+				names = append(names, g.Node)
+			}
+			return slices.Sorted(slices.Values(names))
 		}
-		return slices.Sorted(slices.Values(names))
-	}
-	assert.Equal(t, []string{"b", "c"}, namesOf(cluster.AskAll[greeting](t.Context(), a, "greet", "hello")), "all others")
-	assert.Equal(t, []string{"c"}, namesOf(cluster.AskAll[greeting](t.Context(), a, "greet", "not b")), "with an error of b, the answers")
-	likely := []node.Process{b.Self(), a.Self(), b.Self(), {Name: "c", Boot: "of long ago"}}
-	for enough, want := range map[bool][]string{true: {"b"}, false: {"b", "c"}} {
-		answers := cluster.AskLikely(t.Context(), a, likely, "greet", "hello", func(first []greeting) bool {
-			assert.Equal(t, []string{"b"}, namesOf(first), "first were asked")
-			return enough
-		})
-		assert.Equal(t, want, namesOf(answers), "when the first answers are enough is %v", enough)
-	}
+		assert.Equal(t, []string{"b", "c"}, namesOf(cluster.AskAll[greeting](t.Context(), a, "greet", "hello")), "all others")
+		assert.Equal(t, []string{"c"}, namesOf(cluster.AskAll[greeting](t.Context(), a, "greet", "not b")), "with an error of b, the answers")
+		likely := []node.Process{b.Self(), a.Self(), b.Self(), {Name: "c", Boot: "of long ago"}}
+		for enough, want := range map[bool][]string{true: {"b"}, false: {"b", "c"}} {
+			answers := cluster.AskLikely(t.Context(), a, likely, "greet", "hello", func(first []greeting) bool {
+				assert.Equal(t, []string{"b"}, namesOf(first), "first were asked")
+				return enough
+			})
+			assert.Equal(t, want, namesOf(answers), "when the first answers are enough is %v", enough)
+		}
+	})
 }
 
 func TestANodeKnowsWhichProcessHasGone(t *testing.T) {
-	nodes := startNodes(t, func(*cluster.Nodes) {}, "a", "b")
-	a, b := nodes[0], nodes[1].Self()
-	_, alive := a.Find(b)
-	assert.True(t, alive && !a.HasDeparted(b, time.Hour), "a node that is alive has departed")
-	_, alive = a.Find(node.Process{Name: "b", Boot: "another"})
-	assert.False(t, alive, "a process is taken for another of its node")
-	require.NoError(t, nodes[1].Close(t.Context()))
-	wait.Until(t, "the node has departed", func() bool {
+	simulated.Test(t, func(t *testing.T, network *simulated.Network) {
+		nodes := startNodes(t, network, func(*cluster.Nodes) {}, "a", "b")
+		a, b := nodes[0], nodes[1].Self()
 		_, alive := a.Find(b)
-		return !alive && a.HasDeparted(b, time.Hour)
+		assert.True(t, alive && !a.HasDeparted(b, time.Hour), "a node that is alive has departed")
+		_, alive = a.Find(node.Process{Name: "b", Boot: "another"})
+		assert.False(t, alive, "a process is taken for another of its node")
+		require.NoError(t, nodes[1].Close(t.Context()))
+		wait.Until(t, "the node has departed", func() bool {
+			_, alive := a.Find(b)
+			return !alive && a.HasDeparted(b, time.Hour)
+		})
+		assert.False(t, a.HasDeparted(b, 0), "it departed less than no time ago")
 	})
-	assert.False(t, a.HasDeparted(b, 0), "it departed less than no time ago")
 }
 
 func TestANodeAloneAsksNobody(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"hubbub/cluster"
 	"hubbub/cluster/node"
 	"hubbub/test/gossip"
+	"hubbub/test/simulated"
 	"hubbub/test/wait"
 )
 
@@ -21,50 +22,51 @@ type fresh string
 func (f fresh) Later() any { return f + ", late" }
 
 func TestANodeIsToldAgainWhatItHasMissed(t *testing.T) {
-	t.Parallel()
-	teller := gossip.Listen(t, "teller")
-	busy := gossip.Listen(t, "busy", teller)
-	var (
-		back  atomic.Bool
-		mu    sync.Mutex
-		heard []string
-	)
-	cluster.Answer(busy, "news", func(_ context.Context, _ node.Process, news string) (struct{}, error) {
-		if !back.Load() || news == "never taken" {
-			return struct{}{}, io.EOF
-		}
-		mu.Lock()
-		defer mu.Unlock()
-		heard = append(heard, news)
-		return struct{}{}, nil
-	})
-	hears := func(news string) {
-		wait.Until(t, news, func() bool {
+	simulated.Test(t, func(t *testing.T, network *simulated.Network) {
+		teller := gossip.Listen(t, network, "teller")
+		busy := gossip.Listen(t, network, "busy", teller)
+		var (
+			back  atomic.Bool
+			mu    sync.Mutex
+			heard []string
+		)
+		cluster.Answer(busy, "news", func(_ context.Context, _ node.Process, news string) (struct{}, error) {
+			if !back.Load() || news == "never taken" {
+				return struct{}{}, io.EOF
+			}
 			mu.Lock()
 			defer mu.Unlock()
-			return slices.Contains(heard, news)
+			heard = append(heard, news)
+			return struct{}{}, nil
 		})
-	}
-	require.NoError(t, teller.Start(gossip.NoRooms{}))
-	require.NoError(t, busy.Start(gossip.NoRooms{}))
-	gossip.Meet(t, teller, busy)
-	over, cancel := context.WithCancel(t.Context())
-	cancel()
+		hears := func(news string) {
+			wait.Until(t, news, func() bool {
+				mu.Lock()
+				defer mu.Unlock()
+				return slices.Contains(heard, news)
+			})
+		}
+		require.NoError(t, teller.Start(gossip.NoRooms{}))
+		require.NoError(t, busy.Start(gossip.NoRooms{}))
+		gossip.Meet(t, teller, busy)
+		over, cancel := context.WithCancel(t.Context())
+		cancel()
 
-	for i := range 2000 { // more than may wait of one kind
-		cluster.TellAll(over, teller, "of a later release", "", i)
-		cluster.TellAll(over, teller, "news", "noisy", i) // no text, so the node never takes them
-	}
-	for _, news := range []any{"never taken", "twice", "twice", fresh("signed out")} {
-		cluster.TellAll(t.Context(), teller, "news", "ada", news)
-	}
-	back.Store(true)
-	hears("signed out, late")
-	cluster.TellAll(over, teller, "news", "ada", "not in time")
-	hears("not in time")
-	cluster.TellAll(t.Context(), teller, "news", "ada", fresh("at once"))
+		for i := range 2000 { // more than may wait of one kind
+			cluster.TellAll(over, teller, "of a later release", "", i)
+			cluster.TellAll(over, teller, "news", "noisy", i) // no text, so the node never takes them
+		}
+		for _, news := range []any{"never taken", "twice", "twice", fresh("signed out")} {
+			cluster.TellAll(t.Context(), teller, "news", "ada", news)
+		}
+		back.Store(true)
+		hears("signed out, late")
+		cluster.TellAll(over, teller, "news", "ada", "not in time")
+		hears("not in time")
+		cluster.TellAll(t.Context(), teller, "news", "ada", fresh("at once"))
 
-	mu.Lock()
-	defer mu.Unlock()
-	require.ElementsMatch(t, []string{"twice", "signed out, late", "not in time", "at once"}, heard)
+		mu.Lock()
+		defer mu.Unlock()
+		require.ElementsMatch(t, []string{"twice", "signed out, late", "not in time", "at once"}, heard)
+	})
 }

@@ -17,6 +17,7 @@ import (
 	"hubbub/test/gossip"
 	"hubbub/test/inprocess"
 	"hubbub/test/people"
+	"hubbub/test/simulated"
 	"hubbub/test/wait"
 )
 
@@ -176,27 +177,28 @@ func TestAGuestStringOpensNothing(t *testing.T) {
 // A node that lives and does not answer in time, as on a busy machine, may have the session: its
 // client is to try again, and not to begin anew.
 func TestWhoseNodeIsSilentTriesAgain(t *testing.T) {
-	t.Parallel()
-	own := gossip.Listen(t, "own")
-	s := inprocess.Start(t, func(cfg *signaling.Config) {
-		cfg.Nodes, cfg.ClusterKeys, cfg.Keys, cfg.Unlimited = own, [][]byte{gossip.Key}, []identity.APIKey{testKey}, true
-	})
-	require.NoError(t, own.Start(s.Node.Rooms()))
-	other := gossip.Listen(t, "other", own)
-	var answers atomic.Bool
-	cluster.Answer(other, "session", func(ctx context.Context, _ node.Process, _ struct{}) (struct{}, error) {
-		if !answers.Load() {
-			<-ctx.Done()
-		}
-		return struct{}{}, ctx.Err()
-	})
-	require.NoError(t, other.Start(gossip.NoRooms{}))
-	gossip.Meet(t, own, other)
+	inprocess.TestNode(t, func(t *testing.T, network *simulated.Network, start func(func(*signaling.Config)) *inprocess.Server) {
+		own := gossip.Listen(t, network, "own")
+		s := start(func(cfg *signaling.Config) {
+			cfg.Nodes, cfg.ClusterKeys, cfg.Keys, cfg.Unlimited = own, [][]byte{gossip.Key}, []identity.APIKey{testKey}, true
+		})
+		require.NoError(t, own.Start(s.Node.Rooms()))
+		other := gossip.Listen(t, network, "other", own)
+		var answers atomic.Bool
+		cluster.Answer(other, "session", func(ctx context.Context, _ node.Process, _ struct{}) (struct{}, error) {
+			if !answers.Load() {
+				<-ctx.Done()
+			}
+			return struct{}{}, ctx.Err()
+		})
+		require.NoError(t, other.Start(gossip.NoRooms{}))
+		gossip.Meet(t, own, other)
 
-	ada := identity.Identity{User: identity.User{ID: "ada", Name: "Ada"}}
-	resume, err := identity.New(nil, false, [][]byte{gossip.Key}).SignResume(identity.Resume{Identity: ada, ID: "1", Node: other.Self()})
-	require.NoError(t, err)
-	require.Equal(t, client.CodeUnavailable, s.Refusal(t, client.ConnectParams{Resume: resume}))
-	answers.Store(true) // that it has no such session
-	wait.Until(t, "the resume string is void", func() bool { return s.Refusal(t, client.ConnectParams{Resume: resume}) == client.CodeUnauthorized })
+		ada := identity.Identity{User: identity.User{ID: "ada", Name: "Ada"}}
+		resume, err := identity.New(nil, false, [][]byte{gossip.Key}).SignResume(identity.Resume{Identity: ada, ID: "1", Node: other.Self()})
+		require.NoError(t, err)
+		require.Equal(t, client.CodeUnavailable, s.Refusal(t, client.ConnectParams{Resume: resume}))
+		answers.Store(true) // that it has no such session
+		wait.Until(t, "the resume string is void", func() bool { return s.Refusal(t, client.ConnectParams{Resume: resume}) == client.CodeUnauthorized })
+	})
 }

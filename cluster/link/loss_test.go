@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"net/netip"
 	"testing"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster/node"
+	"hubbub/test/simulated"
 	"hubbub/test/wait"
 )
 
@@ -19,44 +21,53 @@ func lost(into chan node.Process) func(*Config) {
 	return func(c *Config) { c.ConnectionLost = func(p node.Process) { into <- p } }
 }
 
+// on gives a node a port of a simulated network, and the idle timeout of a server.
+func on(t *testing.T, network *simulated.Network, port uint16) func(*Config) {
+	t.Helper()
+	socket, err := network.ListenLinks("", netip.AddrPortFrom(anyPort.Addr(), port))
+	require.NoError(t, err)
+	return func(c *Config) { c.Socket, c.IdleTimeout = socket, 0 }
+}
+
 // kill ends a node as kill -9 does: its packets just stop.
 func kill(m *Mesh) { _ = m.cfg.Socket.Close() }
 
 // TestAKilledPeerIsNoticed has everything open to a peer that dies.
 func TestAKilledPeerIsNoticed(t *testing.T) {
-	const timeout = 3 * time.Second // which a busy machine does not reach before the death
-	asked := make(chan struct{})
-	b := newMesh(t, "b", handler{
-		request: func(ctx context.Context, _ node.Process, _ string, _ []byte) ([]byte, error) {
-			close(asked)
-			<-ctx.Done()
-			return nil, ctx.Err()
-		},
-		stream: func(ctx context.Context, _ *Stream) { <-ctx.Done() },
-	}, idleTimeout(timeout))
-	losses := make(chan node.Process, 10)
-	a := newMesh(t, "a", handler{}, idleTimeout(timeout), lost(losses))
+	simulated.Test(t, func(t *testing.T, network *simulated.Network) {
+		asked := make(chan struct{})
+		b := newMesh(t, "b", handler{
+			request: func(ctx context.Context, _ node.Process, _ string, _ []byte) ([]byte, error) {
+				close(asked)
+				<-ctx.Done()
+				return nil, ctx.Err()
+			},
+			stream: func(ctx context.Context, _ *Stream) { <-ctx.Done() },
+		}, on(t, network, 1))
+		losses := make(chan node.Process, 10)
+		a := newMesh(t, "a", handler{}, on(t, network, 2), lost(losses))
 
-	stream, err := a.Open(wait.Context(t), b.peer(), "room")
-	require.NoError(t, err)
-	answers := make(chan error, 1)
-	go func() {
-		_, err := a.Request(context.Background(), b.peer(), "wait", nil)
-		answers <- err
-	}()
-	wait.Receive(t, "the request", asked)
+		stream, err := a.Open(wait.Context(t), b.peer(), "room")
+		require.NoError(t, err)
+		answers := make(chan error, 1)
+		go func() {
+			_, err := a.Request(context.Background(), b.peer(), "wait", nil)
+			answers <- err
+		}()
+		wait.Receive(t, "the request", asked)
 
-	kill(b)
-	require.ErrorIs(t, wait.Receive(t, "the end of the request", answers), ErrLost, "the request")
-	wait.Receive(t, "the end of the stream", stream.Done())
-	_, err = read(t, stream)
-	require.ErrorIs(t, err, ErrLost, "the reader")
-	require.ErrorIs(t, stream.WriteFrame(nil), ErrLost, "the writer")
-	assert.Equal(t, "b", wait.Receive(t, "the call", losses).Name)
+		kill(b)
+		require.ErrorIs(t, wait.Receive(t, "the end of the request", answers), ErrLost, "the request")
+		wait.Receive(t, "the end of the stream", stream.Done())
+		_, err = read(t, stream)
+		require.ErrorIs(t, err, ErrLost, "the reader")
+		require.ErrorIs(t, stream.WriteFrame(nil), ErrLost, "the writer")
+		assert.Equal(t, "b", wait.Receive(t, "the call", losses).Name)
 
-	require.ErrorIs(t, a.SendDatagram(b.peer(), nil), ErrNotConnected, "a datagram to the dead")
-	require.ErrorIs(t, a.Ping(wait.Context(t), b.peer()), ErrUnreachable, "a ping of the dead")
-	assert.Empty(t, losses, "one loss was told twice")
+		require.ErrorIs(t, a.SendDatagram(b.peer(), nil), ErrNotConnected, "a datagram to the dead")
+		require.ErrorIs(t, a.Ping(wait.Context(t), b.peer()), ErrUnreachable, "a ping of the dead")
+		assert.Empty(t, losses, "one loss was told twice")
+	})
 }
 
 func TestADeadAddressIsUnreachable(t *testing.T) {

@@ -51,7 +51,7 @@ type Config struct {
 	Self node.Process // this node; name and boot id have 1 to 255 bytes of UTF-8 each
 	// Socket is the UDP socket that other nodes dial. It belongs to the Mesh: Close closes it, and
 	// so does New when it fails.
-	Socket *net.UDPConn
+	Socket net.PacketConn
 	// Address returns the address at which to dial a peer, or the zero value if that is not known.
 	// If Address is nil, this node dials no peers.
 	Address func(node.Process) netip.AddrPort
@@ -184,8 +184,19 @@ func (m *Mesh) quicConfig() *quic.Config {
 		MaxIncomingStreams:             maxStreams,
 		MaxIncomingUniStreams:          -1,
 		EnableDatagrams:                true,
-		InitialPacketSize:              initialPacketSize,
+		InitialPacketSize:              m.packetSize(),
 	}
+}
+
+// packetSize returns the size of the first packets, or 0 for quic-go's own 1,280 bytes. That is for
+// the sockets of a simulated network, on which quic-go discovers no path MTU. Until it has, its
+// pacer assumes 1,280 bytes, and spins for the rest of a larger packet's budget (newPacer and
+// HasPacingBudget in its internal/congestion). Virtual time would stand still for ever.
+func (m *Mesh) packetSize() uint16 {
+	if _, isUDP := m.cfg.Socket.(*net.UDPConn); !isUDP {
+		return 0
+	}
+	return initialPacketSize
 }
 
 // Close ends all connections and waits for all goroutines, including those of the Handler. Streams

@@ -13,17 +13,33 @@ import (
 	"hubbub/cluster/node"
 	"hubbub/room"
 	"hubbub/room/replica"
+	"hubbub/sfu"
 	"hubbub/test/gossip"
+	"hubbub/test/simulated"
 	"hubbub/test/wait"
 )
 
-// startRooms starts nodes with rooms, which know each other.
-func startRooms(t *testing.T, names ...string) (rooms []*Rooms) {
+// testCluster has what the nodes of one test share.
+type testCluster struct {
+	*simulated.Network
+	media *sfu.SFU
+}
+
+// inCluster runs a test on a simulated network, beside other tests.
+func inCluster(t *testing.T, test func(*testing.T, testCluster)) {
+	t.Helper()
+	t.Parallel()
+	media := openMedia(t) // waits at real sockets, for which no virtual time would pass
+	simulated.Test(t, func(t *testing.T, network *simulated.Network) { test(t, testCluster{network, media}) })
+}
+
+// start starts nodes with rooms, which know each other.
+func (c testCluster) start(t *testing.T, names ...string) (rooms []*Rooms) {
 	t.Helper()
 	var all []*cluster.Nodes
 	for _, name := range names {
-		nodes := gossip.Listen(t, name, all...)
-		all, rooms = append(all, nodes), append(rooms, newRoomsOf(t, nodes))
+		nodes := gossip.Listen(t, c, name, all...)
+		all, rooms = append(all, nodes), append(rooms, newRoomsOf(t, nodes, c.media))
 		require.NoError(t, nodes.Start(rooms[len(rooms)-1]))
 	}
 	gossip.Meet(t, all...)
@@ -31,7 +47,7 @@ func startRooms(t *testing.T, names ...string) (rooms []*Rooms) {
 }
 
 // openTea has a user open the room "tea" on the first node, and waits until all nodes know that
-// owner. On a busy machine another node could otherwise open the room a second time.
+// owner. Another node could otherwise open the room a second time.
 func openTea(t *testing.T, user string, nodes ...*Rooms) *testClient {
 	t.Helper()
 	c := enterTest(t, nodes[0], "tea", user)
@@ -55,56 +71,58 @@ func (c *testClient) hears(t *testing.T, text string) {
 
 // TestARoomGoesFromOwnerToOwner has the first owner of a room hand it over, and the second one die.
 func TestARoomGoesFromOwnerToOwner(t *testing.T) {
-	t.Parallel()
-	nodes := startRooms(t, "a", "b", "c")
-	first, second, third := nodes[0], nodes[1], nodes[2]
-	ana, ben := openTea(t, "ana", nodes...), enterTest(t, second, "tea", "ben")
-	enterTest(t, second, "tea", "bea")
-	cleo := enterTest(t, third, "tea", "cleo")
-	ben.say(t, "one")
-	ana.hears(t, "one")
-	up, raised := true, time.Time{}
-	require.NoError(t, cleo.Update(t.Context(), room.Change{Hand: &up}, func(p room.Participant) { raised = p.HandSince }))
+	inCluster(t, func(t *testing.T, c testCluster) {
+		nodes := c.start(t, "a", "b", "c")
+		first, second, third := nodes[0], nodes[1], nodes[2]
+		ana, ben := openTea(t, "ana", nodes...), enterTest(t, second, "tea", "ben")
+		enterTest(t, second, "tea", "bea")
+		cleo := enterTest(t, third, "tea", "cleo")
+		ben.say(t, "one")
+		ana.hears(t, "one")
+		up, raised := true, time.Time{}
+		require.NoError(t, cleo.Update(t.Context(), room.Change{Hand: &up}, func(p room.Participant) { raised = p.HandSince }))
 
-	first.nodes.Members.SetDraining(true)
-	wait.Until(t, "the room is handed over to the node with most participants", func() bool {
-		first.HandOver(t.Context())
-		return second.find("tea").isOwn()
-	})
-	assert.Equal(t, 2, ana.say(t, "two"), "the message after the hand-over has the number")
-	cleo.hears(t, "two")
+		first.nodes.Members.SetDraining(true)
+		wait.Until(t, "the room is handed over to the node with most participants", func() bool {
+			first.HandOver(t.Context())
+			return second.find("tea").isOwn()
+		})
+		assert.Equal(t, 2, ana.say(t, "two"), "the message after the hand-over has the number")
+		cleo.hears(t, "two")
 
-	_ = second.nodes.Close(t.Context())
-	assert.Equal(t, 3, cleo.say(t, "three"), "the message after the owner's death has the number")
-	ana.hears(t, "three")
-	wait.Until(t, "the participants of the dead node are disconnected", func() bool {
-		p := third.participants("tea")
-		return p["ben"] == room.Reconnecting && p["bea"] == room.Reconnecting && p["ana"] == room.Active
+		_ = second.nodes.Close(t.Context())
+		assert.Equal(t, 3, cleo.say(t, "three"), "the message after the owner's death has the number")
+		ana.hears(t, "three")
+		wait.Until(t, "the participants of the dead node are disconnected", func() bool {
+			p := third.participants("tea")
+			return p["ben"] == room.Reconnecting && p["bea"] == room.Reconnecting && p["ana"] == room.Active
+		})
+		since := first.FindUser("tea", "cleo").HandSince
+		assert.True(t, !raised.IsZero() && since.Equal(raised), "the hand raised at %s is up since %s after two changes of the owner", raised, since)
 	})
-	since := first.FindUser("tea", "cleo").HandSince
-	assert.True(t, !raised.IsZero() && since.Equal(raised), "the hand raised at %s is up since %s after two changes of the owner", raised, since)
 }
 
 // TestARoomThatIsHandedOverTakesNoCommands pauses an owner, and then lets the handover fail.
 func TestARoomThatIsHandedOverTakesNoCommands(t *testing.T) {
-	t.Parallel()
-	nodes := startRooms(t, "a", "b")
-	ana := openTea(t, "ana", nodes...)
-	enterTest(t, nodes[1], "tea", "ben")
-	r := nodes[0].find("tea")
-	r.do(func() {
-		o := r.owner.(*localOwner)
-		f, before := o.followers[nodes[1].self], o.latest.Position()
-		o.paused = true
-		c := replica.Command{Kind: replica.Announce, Entrance: &replica.Entrance{Request: room.JoinRequest{User: "bot", Name: "Bot"}}, Text: "one", Nonce: "1"}
-		for range maxHeld + 1 {
-			o.receive(f, roomFrame{Command: &c})
-		}
-		assert.Equal(t, before, o.latest.Position(), "the log has grown")
-		assert.Len(t, f.held, maxHeld)
-		o.resume()
+	inCluster(t, func(t *testing.T, c testCluster) {
+		nodes := c.start(t, "a", "b")
+		ana := openTea(t, "ana", nodes...)
+		enterTest(t, nodes[1], "tea", "ben")
+		r := nodes[0].find("tea")
+		r.do(func() {
+			o := r.owner.(*localOwner)
+			f, before := o.followers[nodes[1].self], o.latest.Position()
+			o.paused = true
+			announce := replica.Command{Kind: replica.Announce, Entrance: &replica.Entrance{Request: room.JoinRequest{User: "bot", Name: "Bot"}}, Text: "one", Nonce: "1"}
+			for range maxHeld + 1 {
+				o.receive(f, roomFrame{Command: &announce})
+			}
+			assert.Equal(t, before, o.latest.Position(), "the log has grown")
+			assert.Len(t, f.held, maxHeld)
+			o.resume()
+		})
+		ana.hears(t, "one")
 	})
-	ana.hears(t, "one")
 }
 
 // participants returns the states of a room's users.
@@ -121,17 +139,18 @@ func (rs *Rooms) participants(name string) map[string]room.State {
 // TestAnOwnerWithoutTheRoomGetsItFromOthers makes a node the owner that nobody of the room is on.
 // Somebody whose node has died is then still expected back.
 func TestAnOwnerWithoutTheRoomGetsItFromOthers(t *testing.T) {
-	t.Parallel()
-	nodes := startRooms(t, "a", "b", "c")
-	first, second, third := nodes[0], nodes[1], nodes[2]
-	openTea(t, "ben", second, first, third)
-	enterTest(t, first, "tea", "ana")
-	_ = second.nodes.Close(t.Context())
-	wait.Until(t, "the new owner has the room", func() bool {
-		// Also in the moment in which the first node takes it over.
-		_, _ = first.nodes.Directory.HandOver(t.Context(), "tea", third.self)
-		p := third.participants("tea")
-		return p["ana"] == room.Active && p["ben"] == room.Reconnecting
+	inCluster(t, func(t *testing.T, c testCluster) {
+		nodes := c.start(t, "a", "b", "c")
+		first, second, third := nodes[0], nodes[1], nodes[2]
+		openTea(t, "ben", second, first, third)
+		enterTest(t, first, "tea", "ana")
+		_ = second.nodes.Close(t.Context())
+		wait.Until(t, "the new owner has the room", func() bool {
+			// Also in the moment in which the first node takes it over.
+			_, _ = first.nodes.Directory.HandOver(t.Context(), "tea", third.self)
+			p := third.participants("tea")
+			return p["ana"] == room.Active && p["ben"] == room.Reconnecting
+		})
 	})
 }
 
@@ -141,34 +160,35 @@ func TestAPartedRoomBecomesOne(t *testing.T) {
 	t.Parallel()
 	for name, released := range map[string]bool{"a claim wins": false, "a third part has closed the room": true} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			halves := slices.Concat(startRooms(t, "a"), startRooms(t, "b"))
-			for i, user := range []string{"ana", "ben"} {
-				enterTest(t, halves[i], "tea", user)
-				if released {
-					halves[i].nodes.Directory.Learn(cluster.Claim{Room: "tea", Owner: node.Process{Name: "d", Boot: "1"}, Epoch: 5, Released: true})
+			inCluster(t, func(t *testing.T, c testCluster) {
+				halves := slices.Concat(c.start(t, "a"), c.start(t, "b"))
+				for i, user := range []string{"ana", "ben"} {
+					enterTest(t, halves[i], "tea", user)
+					if released {
+						halves[i].nodes.Directory.Learn(cluster.Claim{Room: "tea", Owner: node.Process{Name: "d", Boot: "1"}, Epoch: 5, Released: true})
+					}
 				}
-			}
-			between := gossip.Listen(t, "c", halves[0].nodes, halves[1].nodes)
-			require.NoError(t, between.Start(newRoomsOf(t, between)))
-			want := map[string]room.State{"ana": room.Active, "ben": room.Active}
-			for _, half := range halves {
-				wait.Until(t, "both are in one room", func() bool { return maps.Equal(half.participants("tea"), want) })
-			}
+				between := gossip.Listen(t, c, "c", halves[0].nodes, halves[1].nodes)
+				require.NoError(t, between.Start(newRoomsOf(t, between, c.media)))
+				want := map[string]room.State{"ana": room.Active, "ben": room.Active}
+				for _, half := range halves {
+					wait.Until(t, "both are in one room", func() bool { return maps.Equal(half.participants("tea"), want) })
+				}
+			})
 		})
 	}
 }
 
-// TestANodeThatAnswersLateMayHaveTheRoom asks for holders while one of them is held up.
+// TestANodeThatAnswersLateMayHaveTheRoom asks for holders while one of them is out of reach.
 func TestANodeThatAnswersLateMayHaveTheRoom(t *testing.T) {
-	t.Parallel()
-	nodes := startRooms(t, "a", "b")
-	first, second := nodes[0], nodes[1]
-	openTea(t, "ana", nodes...)
-	want := []node.Process{first.self}
-	first.find("tea").do(func() { // it cannot answer meanwhile
-		assert.Equal(t, want, second.holders("tea", node.Process{}), "while the other node does not answer")
+	inCluster(t, func(t *testing.T, c testCluster) {
+		nodes := c.start(t, "a", "b")
+		first, second := nodes[0], nodes[1]
+		openTea(t, "ana", nodes...)
+		want := []node.Process{first.self}
+		assert.Equal(t, want, second.holders("tea", node.Process{}), "the other node says that it has the room")
+		assert.Empty(t, second.holders("coffee", node.Process{}), "the other node says that it has no such room")
+		c.Split(map[string]int{"a": 1})
+		assert.Equal(t, want, second.holders("coffee", node.Process{}), "while the other node does not answer")
 	})
-	wait.Until(t, "the other node says that it has the room", func() bool { return slices.Equal(second.holders("tea", node.Process{}), want) })
-	wait.Until(t, "the other node says that it has no such room", func() bool { return len(second.holders("coffee", node.Process{})) == 0 })
 }

@@ -13,40 +13,41 @@ import (
 // TestActsReachARoomFromEachNode moderates a room from the node that owns it, from one that follows,
 // and from one without the room.
 func TestActsReachARoomFromEachNode(t *testing.T) {
-	t.Parallel()
-	nodes := startRooms(t, "a", "b", "c")
-	first, second, third := nodes[0], nodes[1], nodes[2]
-	ana, ben := openTea(t, "ana", nodes...), enterTest(t, second, "tea", "ben")
-	for i, from := range []*Rooms{first, second, third} {
-		bot := room.JoinRequest{User: "bot", Name: "Bot"}
-		text := "from " + from.self.Name
-		said, err := from.Announce(t.Context(), "tea", bot, text, text)
-		require.NoError(t, err)
-		assert.Equal(t, []any{i + 1, "bot", "Bot", ""}, []any{said.Seq, said.User, said.Name, said.Participant})
-		again, err := third.Announce(t.Context(), "tea", bot, text, text)
-		require.NoError(t, err)
-		assert.Equal(t, said.ID, again.ID, "a repeated nonce")
-		ana.hears(t, text)
-		ben.hears(t, text)
+	inCluster(t, func(t *testing.T, c testCluster) {
+		nodes := c.start(t, "a", "b", "c")
+		first, second, third := nodes[0], nodes[1], nodes[2]
+		ana, ben := openTea(t, "ana", nodes...), enterTest(t, second, "tea", "ben")
+		for i, from := range []*Rooms{first, second, third} {
+			bot := room.JoinRequest{User: "bot", Name: "Bot"}
+			text := "from " + from.self.Name
+			said, err := from.Announce(t.Context(), "tea", bot, text, text)
+			require.NoError(t, err)
+			assert.Equal(t, []any{i + 1, "bot", "Bot", ""}, []any{said.Seq, said.User, said.Name, said.Participant})
+			again, err := third.Announce(t.Context(), "tea", bot, text, text)
+			require.NoError(t, err)
+			assert.Equal(t, said.ID, again.ID, "a repeated nonce")
+			ana.hears(t, text)
+			ben.hears(t, text)
 
-		about, at, err := from.Order(t.Context(), "tea", "ben", room.Order{Action: room.Mute})
-		require.NoError(t, err)
-		assert.True(t, about.User == "ben" && !about.Muted && !at.IsZero(), "%+v at %s", about, at)
-		wait.Until(t, "ben is muted", func() bool { p, err := ben.Participant(); return err == nil && p.Muted })
-		require.NoError(t, ben.Update(t.Context(), room.Change{Muted: new(false)}, func(room.Participant) {}))
+			about, at, err := from.Order(t.Context(), "tea", "ben", room.Order{Action: room.Mute})
+			require.NoError(t, err)
+			assert.True(t, about.User == "ben" && !about.Muted && !at.IsZero(), "%+v at %s", about, at)
+			wait.Until(t, "ben is muted", func() bool { p, err := ben.Participant(); return err == nil && p.Muted })
+			require.NoError(t, ben.Update(t.Context(), room.Change{Muted: new(false)}, func(room.Participant) {}))
 
-		_, _, err = from.Order(t.Context(), "tea", "cleo", room.Order{Action: room.Mute})
-		require.Error(t, err, "somebody who is not there")
-		inside, err := from.Interior(t.Context(), "tea")
+			_, _, err = from.Order(t.Context(), "tea", "cleo", room.Order{Action: room.Mute})
+			require.Error(t, err, "somebody who is not there")
+			inside, err := from.Interior(t.Context(), "tea")
+			require.NoError(t, err)
+			require.Len(t, inside.First, 2)
+			_, _, err = from.Order(t.Context(), "coffee", "", room.Order{Action: room.Lock})
+			require.ErrorIs(t, err, ErrNobody)
+			_, err = from.Interior(t.Context(), "coffee")
+			require.ErrorIs(t, err, ErrNobody)
+		}
+		_, _, err := third.Order(t.Context(), "tea", "ben", room.Order{Action: room.Ban})
 		require.NoError(t, err)
-		require.Len(t, inside.First, 2)
-		_, _, err = from.Order(t.Context(), "coffee", "", room.Order{Action: room.Lock})
-		require.ErrorIs(t, err, ErrNobody)
-		_, err = from.Interior(t.Context(), "coffee")
-		require.ErrorIs(t, err, ErrNobody)
-	}
-	_, _, err := third.Order(t.Context(), "tea", "ben", room.Order{Action: room.Ban})
-	require.NoError(t, err)
-	wait.Until(t, "ben is out", func() bool { return ben.Room() == "" })
-	assert.Equal(t, "tea", ana.Room())
+		wait.Until(t, "ben is out", func() bool { return ben.Room() == "" })
+		assert.Equal(t, "tea", ana.Room())
+	})
 }

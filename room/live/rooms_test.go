@@ -59,13 +59,19 @@ func (textEncoder) Refusal(err error) []byte { return fmt.Appendf(nil, "%q", err
 // newTestRooms makes the rooms of a node that stands alone, and ends them with the test.
 func newTestRooms(t testing.TB) *Rooms {
 	t.Helper()
-	return newRoomsOf(t, cluster.Alone(node.Process{Name: "test", Boot: "1"}))
+	return newRoomsOf(t, cluster.Alone(node.Process{Name: "test", Boot: "1"}), openMedia(t))
 }
 
-func newRoomsOf(t testing.TB, nodes *cluster.Nodes) *Rooms {
+func openMedia(t testing.TB) *sfu.SFU {
 	t.Helper()
 	media, err := sfu.New(sfu.Config{MediaIPs: []netip.Addr{netip.MustParseAddr("127.0.0.1")}, Lanes: 1, Slots: 2})
 	require.NoError(t, err)
+	t.Cleanup(func() { assert.NoError(t, media.Close()) })
+	return media
+}
+
+func newRoomsOf(t testing.TB, nodes *cluster.Nodes, media *sfu.SFU) *Rooms {
+	t.Helper()
 	log := slog.New(slog.DiscardHandler)
 	guard := task.NewGuard(log, prometheus.NewCounter(prometheus.CounterOpts{Name: "panics"}))
 	tasks := task.NewGroup(guard)
@@ -76,7 +82,6 @@ func newRoomsOf(t testing.TB, nodes *cluster.Nodes) *Rooms {
 	t.Cleanup(func() {
 		tasks.Wait()
 		rooms.Close()
-		assert.NoError(t, media.Close())
 	})
 	return rooms
 }

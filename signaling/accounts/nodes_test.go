@@ -32,7 +32,7 @@ func serveNodes(t *testing.T, change func(*signaling.Config)) []*server {
 	nodes := make([]*server, len(names))
 	var all []*cluster.Nodes
 	for i, name := range names {
-		members := gossip.Listen(t, name, all...)
+		members := gossip.Listen(t, nil, name, all...)
 		nodes[i] = serve(t, func(cfg *signaling.Config) {
 			cfg.Storage, cfg.Nodes, cfg.ClusterKeys = database.Open(t, at), members, [][]byte{gossip.Key}
 			unlimited(cfg)
@@ -78,9 +78,9 @@ func TestADeviceIsSignedOutOnAllNodes(t *testing.T) {
 func TestANodeThatMissedASignOutAsksTheDatabase(t *testing.T) {
 	t.Parallel()
 	at := storage.Location{Postgres: database.PostgresURL(t)}
-	a := gossip.Listen(t, "a")
-	relay, b := gossip.Listen(t, "relay", a), gossip.Listen(t, "b")
-	back := gossip.Listen(t, "back", b)
+	a := gossip.Listen(t, nil, "a")
+	relay, b := gossip.Listen(t, nil, "relay", a), gossip.Listen(t, nil, "b")
+	back := gossip.Listen(t, nil, "back", b)
 	var busy atomic.Bool
 	cluster.Answer(relay, "people", func(ctx context.Context, _ node.Process, news json.RawMessage) (struct{}, error) {
 		if busy.Load() {

@@ -20,7 +20,7 @@ import (
 // startNode starts a node after answer has said what it answers.
 func startNode(t *testing.T, name string, others []*cluster.Nodes, answer func(*cluster.Nodes)) *cluster.Nodes {
 	t.Helper()
-	nodes := gossip.Listen(t, name, others...)
+	nodes := gossip.Listen(t, nil, name, others...)
 	answer(nodes)
 	require.NoError(t, nodes.Start(gossip.NoRooms{}))
 	return nodes

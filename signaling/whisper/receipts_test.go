@@ -16,6 +16,7 @@ import (
 	"hubbub/signaling/online"
 	"hubbub/test/database"
 	"hubbub/test/gossip"
+	"hubbub/test/simulated"
 	"hubbub/test/wait"
 )
 
@@ -60,17 +61,19 @@ func TestAnAcknowledgementMayOvertakeTheCopyOfAWhisper(t *testing.T) {
 }
 
 func TestANodeThatMissesAWhisperLooksIntoTheInboxLater(t *testing.T) {
-	here := gossip.Listen(t, "here")
-	busy, looks := gossip.Listen(t, "busy", here), make(chan string, 8)
-	cluster.Answer(busy, kindWhisper, func(_ context.Context, _ node.Process, q notice) (reception, error) {
-		if q.Whisper == nil {
-			looks <- q.User
-		}
-		return reception{}, errAway
+	simulated.Test(t, func(t *testing.T, network *simulated.Network) {
+		here := gossip.Listen(t, network, "here")
+		busy, looks := gossip.Listen(t, network, "busy", here), make(chan string, 8)
+		cluster.Answer(busy, kindWhisper, func(_ context.Context, _ node.Process, q notice) (reception, error) {
+			if q.Whisper == nil {
+				looks <- q.User
+			}
+			return reception{}, errAway
+		})
+		require.NoError(t, errors.Join(here.Start(gossip.NoRooms{}), busy.Start(gossip.NoRooms{})))
+		gossip.Meet(t, here, busy)
+		w := &Whispers{Config: Config{Nodes: here, Hub: new(online.Hub)}, ctx: t.Context()}
+		(&Sent{whispers: w, whisper: Whisper{To: "ben"}, kept: true, told: make(chan struct{})}).tell()
+		require.Equal(t, "ben", wait.Receive(t, "a look into the inbox", looks))
 	})
-	require.NoError(t, errors.Join(here.Start(gossip.NoRooms{}), busy.Start(gossip.NoRooms{})))
-	gossip.Meet(t, here, busy)
-	w := &Whispers{Config: Config{Nodes: here, Hub: new(online.Hub)}, ctx: t.Context()}
-	(&Sent{whispers: w, whisper: Whisper{To: "ben"}, kept: true, told: make(chan struct{})}).tell()
-	require.Equal(t, "ben", wait.Receive(t, "a look into the inbox", looks))
 }

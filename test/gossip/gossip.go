@@ -24,10 +24,13 @@ type NoRooms struct{ cluster.Rooms }
 func (NoRooms) ClaimChanged(string, cluster.Claim, bool) {}
 
 // Listen makes a node that will join others, if there are any. The test starts it. It ends with the
-// test, and is not taken for dead while the machine is busy.
-func Listen(t testing.TB, name string, others ...*cluster.Nodes) *cluster.Nodes {
+// test.
+//
+// The network is that of package simulated. A test with PostgreSQL or Redis cannot run on virtual
+// time, and gives nil. Its nodes have sockets, and are not taken for dead on a busy machine.
+func Listen(t testing.TB, network cluster.Network, name string, others ...*cluster.Nodes) *cluster.Nodes {
 	t.Helper()
-	cfg := cluster.MembersConfig{Name: name, Listen: "127.0.0.1:0", Keys: [][]byte{Key}, Patient: true}
+	cfg := cluster.MembersConfig{Name: name, Listen: "127.0.0.1:0", Keys: [][]byte{Key}, Network: network, Patient: network == nil}
 	for _, other := range others {
 		cfg.Join = append(cfg.Join, other.Members.Self().Addr.String())
 	}

@@ -26,6 +26,7 @@ import (
 	"hubbub/test/contract"
 	"hubbub/test/database"
 	"hubbub/test/people"
+	"hubbub/test/simulated"
 	"hubbub/test/wait"
 )
 
@@ -62,6 +63,17 @@ func Test(t *testing.T, change func(*signaling.Config), test func(t *testing.T, 
 		late := time.AfterFunc(10_000*time.Hour, func() { panic("the test waits for what never comes") })
 		t.Cleanup(func() { late.Stop() })
 		test(t, s)
+	})
+}
+
+// TestNode runs a test on a simulated network, beside other tests. start starts a server, for which
+// change gives the nodes.
+func TestNode(t *testing.T, test func(t *testing.T, network *simulated.Network, start func(change func(*signaling.Config)) *Server)) {
+	t.Helper()
+	t.Parallel()
+	media := openMedia(t)
+	simulated.Test(t, func(t *testing.T, network *simulated.Network) {
+		test(t, network, func(change func(*signaling.Config)) *Server { return start(t, media, offline(change)) })
 	})
 }
 

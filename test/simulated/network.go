@@ -1,0 +1,86 @@
+// Package simulated is a network in memory for the nodes of one test, which run on virtual time.
+// That time stands still while a node has something to do. So a machine that is busy or stops for a
+// while changes nothing, and all timeouts are those of a server.
+package simulated
+
+import (
+	"net"
+	"net/netip"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/quic-go/quic-go/testutils/simnet"
+)
+
+// Network implements cluster.Network. A port names a node, whatever the host. Safe for concurrent
+// use.
+type Network struct {
+	mu     sync.Mutex
+	last   uint16
+	gossip map[uint16]*transport
+	links  map[uint16]link
+	side   map[string]int
+}
+
+// lingering is longer than any exchange of a node that has ended can wait for its timeout.
+const lingering = 10 * time.Second
+
+// Test runs a test with a network of its own in a bubble of [synctest].
+func Test(t *testing.T, test func(t *testing.T, n *Network)) {
+	t.Helper()
+	today := time.Now().Round(0)
+	synctest.Test(t, func(t *testing.T) {
+		// A bubble begins in the year 2000. The certificates of links are not valid then.
+		time.Sleep(time.Until(today))
+		t.Cleanup(func() { time.Sleep(lingering) })
+		test(t, &Network{last: 1000, gossip: make(map[uint16]*transport), links: make(map[uint16]link)})
+	})
+}
+
+// Split puts nodes on sides, by their names. Nodes on different sides do not reach each other. A
+// node that is not named is on side 0, so nil ends a split.
+func (n *Network) Split(side map[string]int) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.side = side
+}
+
+// Parts reports whether a split is between two nodes.
+func (n *Network) Parts(from, to string) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.side[from] != n.side[to]
+}
+
+// ListenLinks opens a node's socket for links.
+func (n *Network) ListenLinks(name string, at netip.AddrPort) (net.PacketConn, error) {
+	return simnet.NewSimConn(net.UDPAddrFromAddrPort(at), link{network: n, name: name}), nil
+}
+
+// link is a node's socket for links. It implements [simnet.Router] for that socket.
+type link struct {
+	network *Network
+	name    string
+	socket  simnet.PacketReceiver
+}
+
+func portOf(addr net.Addr) uint16 { return netip.MustParseAddrPort(addr.String()).Port() }
+
+func (l link) AddNode(at net.Addr, socket simnet.PacketReceiver) {
+	l.network.mu.Lock()
+	defer l.network.mu.Unlock()
+	l.socket = socket
+	l.network.links[portOf(at)] = l
+}
+
+func (l link) SendPacket(p simnet.Packet) error {
+	l.network.mu.Lock()
+	to, listens := l.network.links[portOf(p.To)]
+	l.network.mu.Unlock()
+	if listens && !l.network.Parts(l.name, to.name) {
+		to.socket.RecvPacket(p)
+	}
+	return nil
+}
