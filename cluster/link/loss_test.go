@@ -21,8 +21,8 @@ func lost(into chan node.Process) func(*Config) {
 	return func(c *Config) { c.ConnectionLost = func(p node.Process) { into <- p } }
 }
 
-// on gives a node a port of a simulated network, and the idle timeout of a server.
-func on(t *testing.T, network *simulated.Network, port uint16) func(*Config) {
+// simulatedAt gives a node a port of a simulated network, and the idle timeout of a server.
+func simulatedAt(t *testing.T, network *simulated.Network, port uint16) func(*Config) {
 	t.Helper()
 	socket, err := network.ListenLinks("", netip.AddrPortFrom(anyPort.Addr(), port))
 	require.NoError(t, err)
@@ -43,9 +43,9 @@ func TestAKilledPeerIsNoticed(t *testing.T) {
 				return nil, ctx.Err()
 			},
 			stream: func(ctx context.Context, _ *Stream) { <-ctx.Done() },
-		}, on(t, network, 1))
+		}, simulatedAt(t, network, 1))
 		losses := make(chan node.Process, 10)
-		a := newMesh(t, "a", handler{}, on(t, network, 2), lost(losses))
+		a := newMesh(t, "a", handler{}, simulatedAt(t, network, 2), lost(losses))
 
 		stream, err := a.Open(wait.Context(t), b.peer(), "room")
 		require.NoError(t, err)
@@ -113,7 +113,7 @@ func TestARestartedPeerSaysSo(t *testing.T) {
 	require.NoError(t, a.Ping(wait.Context(t), former))
 	kill(b)
 	next := newMesh(t, "b", handler{}, func(c *Config) { c.Socket, c.Self.Boot = openSocket(t, at), "boot-again" })
-	// More than a few bytes: quic-go resets nobody for less (Transport.maybeSendStatelessReset), so that
+	// quic-go sends no reset for a packet of a few bytes (Transport.maybeSendStatelessReset). So
 	// keep-alive packets alone would tell nothing.
 	_, err := a.Request(wait.Context(t), former, "kind", make([]byte, 100))
 	require.Error(t, err, "the former process answers a request")

@@ -66,8 +66,8 @@ func Test(t *testing.T, change func(*signaling.Config), test func(t *testing.T, 
 	})
 }
 
-// TestNode runs a test on a simulated network, beside other tests. start starts a server, for which
-// change gives the nodes.
+// TestNode runs a test on a simulated network, beside other tests. The test gets a function that
+// starts a server. Its change sets Config.Nodes.
 func TestNode(t *testing.T, test func(t *testing.T, network *simulated.Network, start func(change func(*signaling.Config)) *Server)) {
 	t.Helper()
 	t.Parallel()
