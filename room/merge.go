@@ -6,22 +6,22 @@ import "time"
 // participant is rejected.
 //
 // A participant present in both replicas only takes the other's connection state. A user who is here as a different
-// participant stays that participant. Banned users are rejected. The participant limit does not apply, so that a
-// partition evicts nobody.
+// participant stays that participant. Banned users are rejected, and so are those whose encryption key differs. The
+// participant limit does not apply, so that a partition evicts nobody.
 func (r *Room) Adopt(_ time.Time, m MemberSnapshot) (Participant, bool, []Event) {
 	if known, here := r.byID[m.Participant.ID]; here {
 		next := known.Participant
-		next.State = m.Participant.State
+		next.State, next.KeyPackage = m.Participant.State, m.Participant.KeyPackage
 		known.deadline = m.Deadline
 		return next, true, r.update(known, next)
 	}
 	if other, here := r.byUser[m.Participant.User]; here {
 		return other.Participant, false, nil
 	}
-	if r.decided(m.Participant.User, "").State == StateBanned {
+	if r.decided(m.Participant.User, "").State == StateBanned || r.CheckKey(m.KeyID) != nil {
 		return Participant{}, false, nil
 	}
-	adopted := &member{Participant: m.Participant, granted: m.Granted, origin: m.Origin, deadline: m.Deadline}
+	adopted := &member{Participant: m.Participant, granted: m.Granted, origin: m.Origin, keyID: m.KeyID, deadline: m.Deadline}
 	if _, taken := r.csrcs[adopted.CSRC]; taken || adopted.CSRC == 0 {
 		adopted.CSRC = r.newCSRC()
 	}
@@ -37,9 +37,9 @@ func (r *Room) Adopt(_ time.Time, m MemberSnapshot) (Participant, bool, []Event)
 func (r *Room) wasAutoPromoted(m *member) bool { return r.cfg.Guests && m.granted == "" }
 
 // AdoptMessage appends a message from a diverged replica under the next local sequence number. It returns false for a
-// duplicate, by ID or by nonce.
+// duplicate, by ID or by nonce, and for plaintext in an encrypted room.
 func (r *Room) AdoptMessage(m MessageSnapshot) (Message, bool) {
-	if r.chat.has(m.Message.ID) {
+	if r.chat.has(m.Message.ID) || r.Encrypted() && !IsCiphertext(m.Message.Text) {
 		return Message{}, false
 	}
 	if _, repeated := r.chat.byNonce(m.Message.User, m.Nonce); repeated {

@@ -58,6 +58,8 @@ type Participant struct {
 	JoinedAt       time.Time
 	// Attributes are set by the client. Never modify the map: returned participants share it.
 	Attributes map[string]string
+	// KeyPackage is the client's public key for end-to-end encryption, opaque to the server.
+	KeyPackage string `json:",omitempty"`
 }
 
 // MayPublish reports whether the participant's audio is forwarded: an unmuted speaker or host.
@@ -71,7 +73,7 @@ func (p Participant) Equal(q Participant) bool {
 	return p.ID == q.ID && p.User == q.User && p.Name == q.Name && p.CSRC == q.CSRC &&
 		p.Role == q.Role && p.Muted == q.Muted && p.Hand == q.Hand && p.HandSince.Equal(q.HandSince) &&
 		p.Camera == q.Camera && p.Screen == q.Screen &&
-		p.State == q.State && p.JoinedAt.Equal(q.JoinedAt) &&
+		p.State == q.State && p.JoinedAt.Equal(q.JoinedAt) && p.KeyPackage == q.KeyPackage &&
 		maps.Equal(p.Attributes, q.Attributes)
 }
 
@@ -80,6 +82,7 @@ type Change struct {
 	Name                        *string
 	Muted, Hand, Camera, Screen *bool
 	Attributes                  *map[string]string // replaces all of them; the map is copied
+	KeyPackage                  *string            `json:",omitempty"`
 }
 
 // Update applies a participant's own change. An unmuted listener is still not heard; see MayPublish. It fails with
@@ -100,6 +103,7 @@ func (r *Room) Update(now time.Time, id string, c Change) (Participant, []Event,
 	}
 	assign(&next.Camera, c.Camera)
 	assign(&next.Screen, c.Screen)
+	assign(&next.KeyPackage, c.KeyPackage)
 	if c.Attributes != nil {
 		next.Attributes = maps.Clone(*c.Attributes)
 	}

@@ -1,6 +1,7 @@
 package room
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -22,6 +23,10 @@ type JoinRequest struct {
 	Since time.Time `json:",omitzero"`
 	// Admin means that the user's token lets them moderate every room.
 	Admin bool
+	// KeyID is a one-way hash of the key of an end-to-end encrypted room, or empty without a key. It proves that the
+	// client has the key, so it is never sent to clients.
+	KeyID      string `json:",omitempty"`
+	KeyPackage string `json:",omitempty"` // see Participant
 }
 
 // guestOrigin returns the address if address-based decisions apply to this user. It is empty for users with a role from
@@ -50,7 +55,7 @@ func (r *Room) Admissible(j JoinRequest) error {
 	case r.locked && !j.bypassesLock() && !r.wasInside(j.User):
 		return ErrLocked
 	}
-	if r.cfg.Limit > 0 && len(r.members) >= r.cfg.Limit {
+	if limit := r.limit(); limit > 0 && len(r.members) >= limit {
 		return ErrFull
 	}
 	return nil
@@ -59,17 +64,17 @@ func (r *Room) Admissible(j JoinRequest) error {
 // Join adds a user with a new session. Use Reconnect for a resumed session.
 //
 // A user already in the room remains the same participant, keeping ID, CSRC, join order, raised hand and attributes.
-// The role is kept too unless the token's role changed, so rejoining does not undo a host's decision. State, Name and
-// Muted come from the new connection. Camera and Screen are reset, since the old media ends.
+// The role is kept too unless the token's role changed, so rejoining does not undo a host's decision. State, Name,
+// Muted and KeyPackage come from the new connection. Camera and Screen are reset, since the old media ends.
 //
 // A user demoted to listener joins as a listener, unless the token's role has changed since.
 //
-// It fails like Admissible, or with ErrInvalid for an unknown role.
+// It fails like Admissible and CheckKey, or with ErrInvalid for an unknown role.
 func (r *Room) Join(now time.Time, j JoinRequest) (Participant, []Event, error) {
 	if !j.Role.Valid() {
 		return Participant{}, nil, fmt.Errorf("joining %q: %w role %q", r.name, ErrInvalid, j.Role)
 	}
-	if err := r.Admissible(j); err != nil {
+	if err := cmp.Or(r.Admissible(j), r.CheckKey(j.KeyID)); err != nil {
 		return Participant{}, nil, fmt.Errorf("joining %q: %w", r.name, err)
 	}
 	var granted Role
@@ -81,9 +86,9 @@ func (r *Room) Join(now time.Time, j JoinRequest) (Participant, []Event, error) 
 		return m.Participant, events, nil
 	}
 
-	m := &member{granted: granted, origin: j.Origin, Participant: Participant{
+	m := &member{granted: granted, origin: j.Origin, keyID: j.KeyID, Participant: Participant{
 		ID: r.newID(), User: j.User, Name: j.Name, CSRC: r.newCSRC(), Role: j.Role, Muted: j.Muted,
-		State: Active, JoinedAt: now,
+		State: Active, JoinedAt: now, KeyPackage: j.KeyPackage,
 	}}
 	if d := r.decidedFor(j); d.State == StateListenOnly && d.Granted == granted {
 		m.Role = Listener
@@ -97,7 +102,7 @@ func (r *Room) Join(now time.Time, j JoinRequest) (Participant, []Event, error) 
 
 func (r *Room) takeOver(m *member, j JoinRequest, granted Role) []Event {
 	next := m.Participant
-	next.State, next.Name, next.Muted = Active, j.Name, j.Muted
+	next.State, next.Name, next.Muted, next.KeyPackage = Active, j.Name, j.Muted, j.KeyPackage
 	next.Camera, next.Screen = false, false
 	m.origin = j.Origin
 	if granted != "" && granted != m.granted {
@@ -199,6 +204,9 @@ func (r *Room) remove(m *member, reason LeaveReason) []Event {
 	delete(r.byID, m.ID)
 	delete(r.byUser, m.User)
 	delete(r.csrcs, m.CSRC)
+	if len(r.members) == 0 {
+		r.keys = Keys{} // a join can arrive before the room is discarded
+	}
 	return []Event{r.record(Left, m.Participant, reason)}
 }
 

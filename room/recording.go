@@ -2,6 +2,7 @@ package room
 
 import (
 	"errors"
+	"fmt"
 	"time"
 )
 
@@ -19,11 +20,13 @@ type Recording struct {
 // Recording returns the active recording, or the zero value.
 func (r *Room) Recording() Recording { return r.recording }
 
-// Record starts a recording. It fails with ErrRecorded if another is active.
+// Record starts a recording. It fails with ErrRecorded if another is active, and with ErrNeedsPlaintext.
 func (r *Room) Record(now time.Time, rec Recording) ([]Event, error) {
 	switch {
 	case rec.ID == "":
 		return nil, ErrInvalid
+	case r.Encrypted():
+		return nil, fmt.Errorf("recording is %w", ErrNeedsPlaintext)
 	case r.recording.ID == rec.ID:
 		return nil, nil
 	case r.recording.ID != "":

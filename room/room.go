@@ -79,6 +79,7 @@ type Room struct {
 	quality   int       // the hosts' choice; 0: none
 	qualityAt time.Time // last change of quality
 	recording Recording
+	keys      Keys
 }
 
 // member is a participant with its private state.
@@ -90,6 +91,8 @@ type member struct {
 	granted Role
 	// origin is the participant's address, see JoinRequest.
 	origin string
+	// keyID is the same for all members, see JoinRequest.
+	keyID string
 	// deadline is the end of the grace period while State is Reconnecting.
 	deadline time.Time
 }
@@ -117,13 +120,15 @@ type Info struct {
 	Inviting  bool // all participants may invite, not only hosts
 	Quality   int  // audio bitrate per participant, in kbit/s
 	Recording Recording
+	Encrypted bool // end-to-end
+	Keys      Keys
 }
 
 // Info returns the room's description.
 func (r *Room) Info() Info {
 	return Info{
-		Name: r.name, Version: r.version, CreatedAt: r.createdAt, Limit: r.cfg.Limit, Locked: r.locked, Inviting: r.inviting,
-		Quality: r.Quality(), Recording: r.recording,
+		Name: r.name, Version: r.version, CreatedAt: r.createdAt, Limit: r.limit(), Locked: r.locked, Inviting: r.inviting,
+		Quality: r.Quality(), Recording: r.recording, Encrypted: r.Encrypted(), Keys: r.keys,
 	}
 }
 

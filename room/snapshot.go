@@ -12,6 +12,7 @@ type Snapshot struct {
 	Messages  []MessageSnapshot
 	Rules     Rules
 	Recording Recording `json:",omitzero"`
+	Keys      Keys      `json:",omitzero"`
 }
 
 // MemberSnapshot is a participant with its private state.
@@ -19,6 +20,7 @@ type MemberSnapshot struct {
 	Participant Participant
 	Granted     Role      // the role in their token, "" if it had none
 	Origin      string    // see JoinRequest
+	KeyID       string    `json:",omitempty"` // see JoinRequest
 	Deadline    time.Time // end of the grace period, while reconnecting
 }
 
@@ -35,11 +37,11 @@ func (r *Room) Export() Snapshot {
 		Members:  make([]MemberSnapshot, 0, len(r.members)),
 		Seq:      r.chat.seq,
 		Messages: make([]MessageSnapshot, 0, len(r.chat.entries)),
-		Rules:    r.Rules(), Recording: r.recording,
+		Rules:    r.Rules(), Recording: r.recording, Keys: r.keys,
 	}
 	for _, m := range r.members {
 		s.Members = append(s.Members, MemberSnapshot{
-			Participant: m.Participant, Granted: m.granted, Origin: m.origin, Deadline: m.deadline,
+			Participant: m.Participant, Granted: m.granted, Origin: m.origin, KeyID: m.keyID, Deadline: m.deadline,
 		})
 	}
 	for seq := r.chat.oldest(); seq <= r.chat.seq; seq++ {
@@ -55,7 +57,7 @@ func Restore(s Snapshot, cfg Config) *Room {
 	r := New(s.Name, s.CreatedAt, cfg)
 	r.version = s.Version
 	for _, m := range s.Members {
-		r.add(&member{Participant: m.Participant, granted: m.Granted, origin: m.Origin, deadline: m.Deadline})
+		r.add(&member{Participant: m.Participant, granted: m.Granted, origin: m.Origin, keyID: m.KeyID, deadline: m.Deadline})
 	}
 	for _, m := range s.Messages {
 		r.chat.add(m.Message, m.Nonce)
@@ -65,6 +67,6 @@ func Restore(s Snapshot, cfg Config) *Room {
 	r.locked, r.lockedAt, r.inside = s.Rules.Locked, s.Rules.LockedAt, s.Rules.Inside
 	r.inviting, r.invitingAt = s.Rules.Inviting, s.Rules.InvitingAt
 	r.quality, r.qualityAt = s.Rules.Quality, s.Rules.QualityAt
-	r.recording = s.Recording
+	r.recording, r.keys = s.Recording, s.Keys
 	return r
 }

@@ -66,6 +66,7 @@ func accessRows() []accessRow {
 		{name: "update", params: `{"muted":true}`, want: all(409)},
 		{name: "history", want: all(409)},
 		{name: "set_quality", params: `{"quality":64}`, want: all(409)},
+		{name: "rotate_keys", params: `{"epoch":1,"commit":"AAAA"}`, want: all(409)},
 		{name: "play_sound", params: `{"sound":"SOUND"}`, want: all(409)},
 		{name: "record", params: `{"recording":true}`, want: all(409)},
 		{name: "aside", params: `{"to":["BYSTANDER"],"offer":"v=0"}`, want: all(409)},

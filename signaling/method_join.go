@@ -20,6 +20,11 @@ type joinParams struct {
 	// What the m-lines send, by their mid.
 	Sources map[string]string `json:"sources,omitempty" enum:"microphone,camera,screen,screen_audio"`
 	Muted   *bool             `json:"muted,omitempty"`
+	// Derived from the key of an end-to-end encrypted room. The first participant's makes the room encrypted, and all
+	// others need the same.
+	KeyID string `json:"keyId,omitempty"`
+	// The client's public key. Required with `keyId`; in a call, it offers end-to-end encryption.
+	KeyPackage string `json:"keyPackage,omitempty"`
 }
 
 // join joins a room, or rejoins the session's current one.
@@ -32,8 +37,13 @@ func join(ctx context.Context, c *request, in joinParams) (any, error) {
 	err := c.mayJoin(ctx, name)
 	entered := false
 	if err == nil {
+		if err := c.checkEncryption(in); err != nil {
+			return nil, err
+		}
+		who := s.joinRequest(name)
+		who.KeyID, who.KeyPackage = in.KeyID, in.KeyPackage
 		entered, err = c.server.rooms.Join(ctx, s.seat, name, live.JoinRequest{
-			Who: s.joinRequest(name), Offer: offer, Muted: in.Muted, Reply: func(j live.Joined) { c.reply(objects.JoinedOf(j)) },
+			Who: who, Offer: offer, Muted: in.Muted, Reply: func(j live.Joined) { c.reply(objects.JoinedOf(j)) },
 		})
 	}
 	if err != nil {
@@ -128,6 +138,8 @@ type updateParams struct {
 	Screen *bool `json:"screen,omitempty"`
 	// Custom metadata as string pairs. Replaces all earlier attributes.
 	Attributes map[string]string `json:"attributes,omitempty"`
+	// A new public key for end-to-end encryption. In a call, an empty one withdraws the offer to encrypt.
+	KeyPackage *string `json:"keyPackage,omitempty"`
 }
 
 type participantResult struct {
@@ -147,6 +159,12 @@ func update(ctx context.Context, c *request, in updateParams) (any, error) {
 			return nil, err
 		}
 		change.Attributes = &in.Attributes
+	}
+	if in.KeyPackage != nil {
+		if err := c.checkKeyPackage(*in.KeyPackage); err != nil {
+			return nil, err
+		}
+		change.KeyPackage = in.KeyPackage
 	}
 	if in.Name != nil && c.session.Named && *in.Name != c.session.User.Name {
 		return nil, wire.Forbidden("the name is fixed by the token")

@@ -23,7 +23,12 @@ type chatParams struct {
 
 // chat sends a message to everyone in the room. Hosts and tokens with `admin` may send to a room that they are not in.
 func chat(ctx context.Context, c *request, in chatParams) (any, error) {
-	if err := caller.CheckText(in.Text); err != nil {
+	encrypted := c.session.seat.Encrypted()
+	checkText := caller.CheckText
+	if encrypted {
+		checkText = caller.CheckCiphertext
+	}
+	if err := checkText(in.Text); err != nil {
 		return nil, err
 	}
 	if err := caller.CheckNonce(in.Nonce); err != nil {
@@ -33,7 +38,9 @@ func chat(ctx context.Context, c *request, in chatParams) (any, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case c.server.storesMessages(name):
+	case encrypted && outside:
+		return nil, caller.NeedsPlaintext("chat to another room")
+	case !encrypted && c.server.storesMessages(name):
 		return c.inBackground(ctx, func(context.Context) (caller.Continuation, error) {
 			return c.server.posts.Chat(c.caller(), name, in.Text, in.Nonce)
 		})
@@ -43,7 +50,7 @@ func chat(ctx context.Context, c *request, in chatParams) (any, error) {
 	who, network := c.session.Identity, c.session.QuotaKey().Network
 	return nil, c.session.seat.SendChat(ctx, in.Text, in.Nonce, who.Bot, func(m room.Message) {
 		c.reply(objects.ChatResult{ID: m.ID, Seq: m.Seq, Time: m.Time.UnixMilli()})
-		if !who.Bot {
+		if !who.Bot && !encrypted {
 			c.server.bots.Dispatch(bots.Message{From: who.User, Text: in.Text, Room: name, ID: m.ID, Network: network})
 		}
 	})

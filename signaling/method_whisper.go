@@ -24,6 +24,8 @@ type whisperParams struct {
 func sendWhisper(ctx context.Context, c *request, in whisperParams) (any, error) {
 	to, text, nonce, files := in.To, "", in.Nonce, in.Files
 	switch {
+	case c.session.seat.Encrypted():
+		return nil, caller.NeedsPlaintext("an unencrypted whisper")
 	case in.Text != nil:
 		text = *in.Text
 	case len(files) == 0:

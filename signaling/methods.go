@@ -81,6 +81,7 @@ func roomMethods() []method {
 		serve[struct{}]("lock", lock),
 		serve[struct{}]("allow_inviting", allowInviting),
 		serve[struct{}]("set_quality", setQuality, wire.NeedsConnection),
+		serve[struct{}]("rotate_keys", rotateKeys, wire.NeedsConnection),
 		serve[struct{}]("close_room", closeRoom),
 		serve[objects.Interior]("inspect_room", inspectRoom, wire.LargeResponse),
 		serve[inviteResult]("invite", invite),

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/netip"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/service/moves"
@@ -13,9 +14,13 @@ func (s *Server) newMoves() *moves.Moves {
 	return moves.New(moves.Config{
 		Nodes: s.cfg.Nodes, PersistentRooms: s.catalog, In: s.sessions.membersOf, Grace: s.cfg.Grace, Log: s.log,
 		Admit: func(ctx context.Context, who identity.Identity, network netip.Prefix, room string) error {
-			_, _, err := s.inside(ctx, visitor{who, network}, room)
+			inside, err := s.inside(ctx, visitor{who, network}, room)
+			if inside.Encrypted {
+				return caller.NeedsPlaintext("moving users")
+			}
 			return err
 		},
+		IsEncrypted: s.rooms.Encrypted,
 		IsFree: func(ctx context.Context, room string) bool {
 			_, lasts := s.catalog.Find(room)
 			people, _ := s.rooms.Roster(ctx, room)

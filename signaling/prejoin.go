@@ -77,19 +77,19 @@ func (s *Server) Lobby() http.Handler {
 
 // preJoinView returns a room's pre-join info, or the error that joining it would return.
 func (s *Server) preJoinView(ctx context.Context, who visitor, name string) (view roomcatalog.View, err error) {
-	inside, recorded, err := s.inside(ctx, who, name)
+	inside, err := s.inside(ctx, who, name)
 	if err != nil {
 		return view, err
 	}
-	view = s.catalog.ViewOf(name, len(inside), usersOf(inside[:min(len(inside), maxPreJoinUsers)]))
-	view.Recorded = recorded
+	view = s.catalog.ViewOf(name, len(inside.Users), usersOf(inside.Users[:min(len(inside.Users), maxPreJoinUsers)]))
+	view.Recorded, view.Encrypted = inside.Recorded, inside.Encrypted
 	return view, nil
 }
 
-// inside lists a room's users and whether it is being recorded, or returns the error that joining it would return.
-func (s *Server) inside(ctx context.Context, who visitor, name string) (people []live.User, recorded bool, err error) {
+// inside describes a room, or returns the error that joining it would return.
+func (s *Server) inside(ctx context.Context, who visitor, name string) (live.Preview, error) {
 	if err := s.catalog.Admit(name, who.Identity, who.network); err != nil {
-		return nil, false, err
+		return live.Preview{}, err
 	}
 	return s.rooms.Preview(ctx, name, s.sessions.joinRequest(name, who.Identity, who.network))
 }

@@ -21,6 +21,9 @@ func ErrorOf(err error) *wire.Error {
 	if e := asRoomError(err); e != nil {
 		return e
 	}
+	if e := asEncryptionError(err); e != nil {
+		return e
+	}
 	switch {
 	case errors.Is(err, storage.ErrUnavailable):
 		return wire.Unavailable("database unavailable")
@@ -52,6 +55,23 @@ func ErrorOf(err error) *wire.Error {
 		return wire.Invalid("offer: %s", err)
 	}
 	return wire.Internal()
+}
+
+// asEncryptionError maps errors of end-to-end encryption. It returns nil for others.
+func asEncryptionError(err error) *wire.Error {
+	switch {
+	case errors.Is(err, room.ErrKeyRequired):
+		return wire.Forbidden("%s", room.ErrKeyRequired).WithEncryption(wire.KeyRequired)
+	case errors.Is(err, room.ErrWrongKey):
+		return wire.Forbidden("%s", room.ErrWrongKey).WithEncryption(wire.WrongKey)
+	case errors.Is(err, room.ErrNotEncrypted):
+		return wire.Conflict("%s", room.ErrNotEncrypted).WithEncryption(wire.NotEncrypted)
+	case errors.Is(err, room.ErrNeedsPlaintext):
+		return wire.Conflict("%s", err).WithEncryption(wire.PlaintextRefused)
+	case errors.Is(err, room.ErrStaleEpoch):
+		return wire.Conflict("%s", err)
+	}
+	return nil
 }
 
 // asRoomError maps errors of package live. It returns nil for others.

@@ -35,6 +35,8 @@ type (
 		JoinedAt int64 `json:"joinedAt"`
 		// Custom metadata set by their client.
 		Attributes map[string]string `json:"attributes"`
+		// Their public key, in encrypted rooms and calls.
+		KeyPackage string `json:"keyPackage,omitempty"`
 	}
 
 	// roomState is a RoomSnapshot of the protocol: a room with all its participants.
@@ -55,6 +57,10 @@ type (
 		Quality int `json:"quality"`
 		// The recording in progress, if any.
 		Recording *recordingObject `json:"recording,omitempty"`
+		// The room is end-to-end encrypted.
+		Encrypted bool `json:"encrypted,omitempty"`
+		// The current key epoch of an encrypted room.
+		Keys *keysObject `json:"keys,omitempty"`
 	}
 
 	// Message is a chat message in a room.
@@ -109,7 +115,7 @@ func ParticipantOf(p room.Participant) Participant {
 	return Participant{
 		ID: p.ID, User: p.User, Name: p.Name, CSRC: p.CSRC, Role: p.Role,
 		Muted: p.Muted, Hand: p.Hand, HandSince: handSince, Camera: p.Camera, Screen: p.Screen,
-		State: p.State, JoinedAt: p.JoinedAt.UnixMilli(), Attributes: attributes,
+		State: p.State, JoinedAt: p.JoinedAt.UnixMilli(), Attributes: attributes, KeyPackage: p.KeyPackage,
 	}
 }
 
@@ -128,6 +134,23 @@ type roomInfoObject struct {
 	Quality int `json:"quality"`
 	// The recording in progress, if any.
 	Recording *recordingObject `json:"recording,omitempty"`
+	// The room is end-to-end encrypted.
+	Encrypted bool `json:"encrypted,omitempty"`
+	// The current key epoch of an encrypted room.
+	Keys *keysObject `json:"keys,omitempty"`
+}
+
+// keysObject is a RoomKeys of the protocol: the last `rotate_keys` of an encrypted room.
+type keysObject struct {
+	Epoch  int    `json:"epoch"`
+	Commit string `json:"commit"`
+}
+
+func keysOf(k room.Keys) *keysObject {
+	if k.Epoch == 0 {
+		return nil
+	}
+	return &keysObject{Epoch: k.Epoch, Commit: k.Commit}
 }
 
 // recordingObject is a RunningRecording of the protocol: a recording in progress.
@@ -156,6 +179,7 @@ func roomInfoOf(info room.Info) roomInfoObject {
 		Name: info.Name, CreatedAt: info.CreatedAt.UnixMilli(), Limit: info.Limit, Locked: info.Locked, Inviting: info.Inviting,
 		Quality:   info.Quality,
 		Recording: recordingOf(info.Recording),
+		Encrypted: info.Encrypted, Keys: keysOf(info.Keys),
 	}
 }
 
@@ -283,6 +307,7 @@ func (Encoder) Room(to []byte, info room.Info, participants [][]byte) []byte {
 		CreatedAt: info.CreatedAt.UnixMilli(), Limit: info.Limit, Locked: info.Locked, Inviting: info.Inviting,
 		Quality:   info.Quality,
 		Recording: recordingOf(info.Recording),
+		Encrypted: info.Encrypted, Keys: keysOf(info.Keys),
 	})
 	before, after, _ := bytes.Cut(empty, []byte("[]")) // room names cannot contain brackets
 	to = append(append(to, before...), '[')

@@ -79,6 +79,8 @@ type ErrorData struct {
 	Banned bool `json:"banned,omitempty"`
 	// The state of an account that cannot sign in.
 	State string `json:"state,omitempty"`
+	// Set if end-to-end encryption is the cause.
+	Encryption string `json:"encryption,omitempty" enum:"key_required,wrong_key,not_encrypted,plaintext_refused"`
 }
 
 func (e *Error) Error() string { return fmt.Sprintf("%d %s: %s", e.Code, e.Data.Reason, e.Message) }

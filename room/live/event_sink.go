@@ -28,7 +28,11 @@ func (r *liveRoom) emit(o replica.Outcome) {
 	if r.rooms.cfg.EventSink == nil || r.owner == nil || !r.owner.isLocal() {
 		return
 	}
-	r.rooms.cfg.EventSink.OnEvents(r.name, time.UnixMilli(o.Entry.Time), o.Events, o.Messages, o.Entry.Command.Automatic)
+	messages := o.Messages
+	if r.replica.Room().Encrypted() {
+		messages = nil // ciphertext is of no use outside the room
+	}
+	r.rooms.cfg.EventSink.OnEvents(r.name, time.UnixMilli(o.Entry.Time), o.Events, messages, o.Entry.Command.Automatic)
 	if o.Entry.Command.Kind == replica.Adopt {
 		r.emitRoster()
 	}

@@ -39,14 +39,15 @@ type rosterResponse struct {
 	Found bool   `json:"found"`
 	Users []User `json:"users"`
 	// Recorded is set while the room is being recorded.
-	Recorded bool            `json:"recorded,omitempty"`
-	Refused  json.RawMessage `json:"refused,omitempty"` // why Who may not join, from Encoder.EncodeError
+	Recorded  bool            `json:"recorded,omitempty"`
+	Encrypted bool            `json:"encrypted,omitempty"`
+	Refused   json.RawMessage `json:"refused,omitempty"` // why Who may not join, from Encoder.EncodeError
 }
 
 func (rs *Rooms) serveRoster(_ context.Context, _ node.Process, q rosterRequest) (rosterResponse, error) {
 	a := rosterResponse{Users: []User{}}
 	rs.read(q.Room, func(state *replica.Replica) {
-		a.Found, a.Recorded = true, state.Room().Recording().ID != ""
+		a.Found, a.Recorded, a.Encrypted = true, state.Room().Recording().ID != "", state.Room().Encrypted()
 		if q.Who != nil {
 			if err := state.Room().Admissible(*q.Who); err != nil {
 				a.Refused = rs.cfg.Encoder.EncodeError(err)
@@ -66,19 +67,25 @@ func (rs *Rooms) Roster(ctx context.Context, name string) ([]User, bool) {
 	return a.Users, a.Found
 }
 
-// Preview returns a room's users and whether it is being recorded, for a user who is about to join. If that user may
-// not join, it returns the same error as Join.
-func (rs *Rooms) Preview(ctx context.Context, name string, who room.JoinRequest) (users []User, recorded bool, err error) {
+// Preview is what a user learns about a room before joining.
+type Preview struct {
+	Users               []User
+	Recorded, Encrypted bool
+}
+
+// Preview describes a room to a user who is about to join. If that user may not join, even with the key of an
+// encrypted room, it returns the same error as Join.
+func (rs *Rooms) Preview(ctx context.Context, name string, who room.JoinRequest) (Preview, error) {
 	a := rs.queryRoster(ctx, rosterRequest{Room: name, Who: &who})
 	switch {
 	case a.Refused != nil:
-		return nil, false, RefusedError(a.Refused)
+		return Preview{}, RefusedError(a.Refused)
 	case a.Found:
-		return a.Users, a.Recorded, nil
+		return Preview{Users: a.Users, Recorded: a.Recorded, Encrypted: a.Encrypted}, nil
 	}
 	settings, policy := rs.policy(name)
 	opened := room.Restore(room.Snapshot{Name: name, Rules: policy.Rules}, room.Config{Limit: settings.Limit})
-	return nil, false, opened.Admissible(who)
+	return Preview{}, opened.Admissible(who)
 }
 
 func (rs *Rooms) queryRoster(ctx context.Context, q rosterRequest) rosterResponse {

@@ -18,6 +18,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -133,11 +134,9 @@ func (rs *Rooms) Join(ctx context.Context, seat *Seat, name string, j JoinReques
 	if m != nil && m.room.name != name {
 		return false, ConflictError("already in another room: leave it first")
 	}
-	if m == nil {
-		// Check admission first, because negotiating media is expensive.
-		if err := rs.admissible(name, j.Who); err != nil {
-			return false, err
-		}
+	// Check admission first, because negotiating media is expensive.
+	if err := rs.admissible(name, j.Who, m != nil); err != nil {
+		return false, err
 	}
 	md, err := rs.negotiateMedia(ctx, name, j.Offer)
 	if err != nil {
@@ -168,9 +167,14 @@ func (rs *Rooms) enter(ctx context.Context, name string, j joining) error {
 	}
 }
 
-// admissible checks against the local replica whether a user may join.
-func (rs *Rooms) admissible(name string, who room.JoinRequest) (err error) {
-	rs.read(name, func(state *replica.Replica) { err = state.Room().Admissible(who) })
+// admissible checks against the local replica whether a user may join. A seated one needs only the right key.
+func (rs *Rooms) admissible(name string, who room.JoinRequest, seated bool) (err error) {
+	rs.read(name, func(state *replica.Replica) {
+		if !seated {
+			err = state.Room().Admissible(who)
+		}
+		err = cmp.Or(err, state.Room().CheckKey(who.KeyID))
+	})
 	return err
 }
 

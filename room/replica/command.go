@@ -34,17 +34,21 @@ const (
 
 	Record        Kind = "record"         // a recording begins: Recording
 	StopRecording Kind = "stop_recording" // it ends: the ID of Recording
+
+	RotateKeys Kind = "rotate_keys" // a participant of an encrypted room starts a key epoch: Keys
 )
 
 // Generation is the version of the command set. An older node would reject an entry of an unknown kind, so it is sent a
 // snapshot instead.
-const Generation = 1
+const Generation = 2
 
 // Generation returns the generation that introduced the kind.
 func (k Kind) Generation() int {
 	switch k {
 	case SetQuality, Announce, Record, StopRecording:
 		return 1
+	case RotateKeys:
+		return 2
 	default:
 		return 0
 	}
@@ -74,6 +78,7 @@ type Command struct {
 	Quality    int                     `json:"quality,omitempty"`
 
 	Recording *room.Recording `json:"recording,omitempty"`
+	Keys      *room.Keys      `json:"keys,omitempty"`
 	// Automatic marks the message of a bot. It does not affect the replica.
 	Automatic bool `json:"automatic,omitempty"`
 }

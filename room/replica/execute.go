@@ -38,6 +38,9 @@ func (r *Replica) execute(e *Entry) (Outcome, error) {
 		if c.Join == nil {
 			return Outcome{}, nil
 		}
+		if r.model.Encrypted() {
+			return Outcome{}, fmt.Errorf("chat from outside is %w", room.ErrNeedsPlaintext)
+		}
 		who := c.Join.Request
 		return messageOutcome(r.model.Announce(e.now(), who.User, who.Name, c.Text, c.Nonce)), nil
 	case Record, StopRecording:
@@ -77,6 +80,12 @@ func (r *Replica) execute(e *Entry) (Outcome, error) {
 		return Outcome{Participant: p}, nil
 	case Chat:
 		return r.chat(e)
+	case RotateKeys:
+		if c.Keys == nil {
+			break
+		}
+		events, err := r.model.RotateKeys(e.now(), *c.Keys)
+		return Outcome{Events: events}, err
 	case Moderate:
 		if c.Moderation == nil {
 			break
@@ -164,6 +173,9 @@ func (r *Replica) isSuperseded(c *Command) bool {
 
 func (r *Replica) resume(e *Entry, id string) (Outcome, error) {
 	in := e.Command.Join
+	if err := r.model.CheckKey(in.Request.KeyID); err != nil {
+		return Outcome{}, err
+	}
 	var o Outcome
 	if in.NodeLost {
 		events, err := r.model.Disconnect(e.now(), id)
@@ -182,14 +194,11 @@ func (r *Replica) resume(e *Entry, id string) (Outcome, error) {
 		return Outcome{}, err
 	}
 	o.Events = append(o.Events, events...)
-	if in.Muted != nil {
-		_, events, err = r.model.Update(e.now(), id, room.Change{Muted: in.Muted})
-		if err != nil {
-			return Outcome{}, err
-		}
-		o.Events = append(o.Events, events...)
+	o.Participant, events, err = r.model.Update(e.now(), id, room.Change{Muted: in.Muted, KeyPackage: &in.Request.KeyPackage})
+	if err != nil {
+		return Outcome{}, err
 	}
-	o.Participant, _ = r.model.Participant(id)
+	o.Events = append(o.Events, events...)
 	return o, nil
 }
 

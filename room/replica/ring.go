@@ -36,6 +36,9 @@ func (l *ring) trim(bytes int) {
 // size estimates an entry's memory in bytes: fixed overhead plus client-supplied text.
 func (e *Entry) size() int {
 	n := 512 + len(e.Command.Text)
+	if keys := e.Command.Keys; keys != nil {
+		n += len(keys.Commit)
+	}
 	if change := e.Command.Change; change != nil && change.Attributes != nil {
 		for name, value := range *change.Attributes {
 			n += len(name) + len(value)

@@ -62,6 +62,9 @@ func (m *Moves) move(ctx context.Context, c caller.Caller, in moveParams) (calle
 	return func() (any, error) {
 		ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 		defer cancel()
+		if m.cfg.IsEncrypted(ctx, from) {
+			return nil, caller.NeedsPlaintext("moving users")
+		}
 		if err := m.cfg.Admit(ctx, c.Identity, c.QuotaKey.Network, in.Room); err != nil {
 			return nil, err
 		}

@@ -54,6 +54,8 @@ type Config struct {
 	In func(room string) []*online.Client
 	// Admit returns the error that the user would get when joining the room from that network.
 	Admit func(ctx context.Context, who identity.Identity, network netip.Prefix, room string) error
+	// IsEncrypted reports whether a room is end-to-end encrypted.
+	IsEncrypted func(ctx context.Context, room string) bool
 	// IsFree reports whether a room has no host, so that the first to join becomes one.
 	IsFree func(ctx context.Context, room string) bool
 	// Extend replaces a client's grants and returns its new resume token.

@@ -107,6 +107,9 @@ func (r *Recordings) record(ctx context.Context, c caller.Caller, in recordParam
 	if err != nil {
 		return nil, err
 	}
+	if c.Seat.Encrypted() {
+		return nil, caller.NeedsPlaintext("recording")
+	}
 	if err := r.Rooms.MayRecord(c.Seat.Room(), c.Identity, own.Role); err != nil {
 		return nil, err
 	}

@@ -127,6 +127,9 @@ var errExists = wire.Conflict("a persistent room of that name already exists")
 // takeOver checks that the caller may make a room persistent, and returns its current moderation state. An occupied
 // room requires one of its hosts.
 func (r *Rooms) takeOver(ctx context.Context, c caller.Caller, name string) (earlier room.Rules, err error) {
+	if r.live.Encrypted(ctx, name) {
+		return room.Rules{}, caller.NeedsPlaintext("storing the room")
+	}
 	if c.Seat.Room() == name {
 		p, err := c.Seat.Participant()
 		if err != nil {

@@ -30,6 +30,8 @@ type View struct {
 	People []identity.User `json:"people"`
 	// Whether the room is being recorded.
 	Recorded bool `json:"recorded,omitempty"`
+	// Whether the room is end-to-end encrypted, so that joining needs its key.
+	Encrypted bool `json:"encrypted,omitempty"`
 }
 
 // ViewOf returns the pre-join info of a room with the given participants.

@@ -71,6 +71,9 @@ type translateParams struct {
 
 // translate translates a text on the server. Available if `home.translates` is true.
 func (t *Translator) translate(ctx context.Context, c caller.Caller, in translateParams) (caller.Continuation, error) {
+	if c.Seat.Encrypted() {
+		return nil, caller.NeedsPlaintext("translation")
+	}
 	if err := caller.CheckText(in.Text); err != nil {
 		return nil, err
 	}

@@ -47,12 +47,13 @@ func (a *Service) reinvite(s *whisper) {
 func (a *Service) inviteMissing(s *whisper, present []room.Participant) {
 	missing := slices.DeleteFunc(slices.Clone(s.to), func(user string) bool { return hasUser(present, user) })
 	if len(missing) > 0 {
-		a.events.Publish(missing, whisperEvent{Aside: s.id, Invited: missing, From: s.from, To: s.to, Opener: s.opener, Within: s.within})
+		a.events.Publish(missing, whisperEvent{Aside: s.id, Invited: missing, From: s.from, To: s.to, Opener: s.opener, Within: s.within, Commit: s.commit})
 	}
 }
 
 // deliverInvitation sends an invitation to one eligible local client of each invited user.
 func (a *Service) deliverInvitation(n whisperEvent) {
+	heardIn := scope{within: n.Within, commit: n.Commit}
 	for _, user := range n.Invited {
 		clients := a.Hub.Of(user)
 		if len(clients) == 0 {
@@ -60,12 +61,12 @@ func (a *Service) deliverInvitation(n whisperEvent) {
 		}
 		i := slices.IndexFunc(clients, func(c *online.Client) bool {
 			own, err := c.Seat.Participant()
-			return err == nil && a.mayHear(own, c.Seat.Room(), n.Within) == nil
+			return err == nil && a.mayJoin(own, c.Seat, heardIn) == nil
 		})
 		a.mu.Lock()
 		s := a.byID[n.Aside]
 		if s == nil {
-			s = newWhisper(n.Aside, n.From, n.To, n.Opener, n.Within)
+			s = newWhisper(n.Aside, n.From, n.To, n.Opener, heardIn)
 			a.byID[n.Aside] = s
 		}
 		s.invitedAt = time.Now()

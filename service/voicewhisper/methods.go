@@ -29,6 +29,26 @@ type beginParams struct {
 	To []string `json:"to"`
 	// The SDP offer of a dedicated PeerConnection, with a microphone and one slot per recipient.
 	Offer string `json:"offer"`
+	// The whisper's key, encrypted for the sender and each recipient. Required in end-to-end encrypted rooms, and
+	// refused elsewhere.
+	Commit string `json:"commit,omitempty"`
+}
+
+// maxCommit has room for the sender and maxRecipients.
+const maxCommit = 1024
+
+// scopeOf returns where a new whisper can be heard.
+func scopeOf(c caller.Caller, in beginParams) (scope, error) {
+	s := scope{commit: in.Commit}
+	if in.Commit != "" {
+		if err := caller.CheckOpaque("commit", in.Commit, maxCommit); err != nil {
+			return s, err
+		}
+	}
+	if in.Commit != "" || c.Grants.Whisper == identity.WhisperRoom {
+		s.within = c.Seat.Room()
+	}
+	return s, nil
 }
 
 // beginResult is an AsideResult of the protocol: a voice whisper that has started.
@@ -61,11 +81,8 @@ func (a *Service) begin(ctx context.Context, c caller.Caller, in beginParams) (c
 	if err != nil {
 		return nil, err
 	}
-	within := ""
-	if c.Grants.Whisper == identity.WhisperRoom {
-		within = c.Seat.Room()
-	}
-	if err := cmp.Or(a.mayHear(own, c.Seat.Room(), within), mayTalk(own)); err != nil {
+	heardIn, err := scopeOf(c, in)
+	if err := cmp.Or(err, a.mayJoin(own, c.Seat, heardIn), mayTalk(own)); err != nil {
 		return nil, err
 	}
 	client, err := a.clientOf(c)
@@ -76,7 +93,7 @@ func (a *Service) begin(ctx context.Context, c caller.Caller, in beginParams) (c
 		return nil, wire.RateLimited(wait)
 	}
 	return func() (any, error) {
-		s := newWhisper(identity.NewID(), c.User, to, c.Session, within)
+		s := newWhisper(identity.NewID(), c.User, to, c.Session, heardIn)
 		a.mu.Lock()
 		for _, earlier := range a.bySeat[c.Seat] {
 			if earlier.isOpener() {
@@ -126,7 +143,7 @@ func (a *Service) join(ctx context.Context, c caller.Caller, in joinParams) (cal
 	if err != nil {
 		return nil, err
 	}
-	if err := a.mayHear(own, c.Seat.Room(), s.within); err != nil {
+	if err := a.mayJoin(own, c.Seat, s.scope); err != nil {
 		return nil, err
 	}
 	client, err := a.clientOf(c)

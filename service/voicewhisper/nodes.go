@@ -27,6 +27,7 @@ type whisperEvent struct {
 	To      []string      `json:"to,omitempty"`
 	Opener  string        `json:"opener,omitempty"`
 	Within  string        `json:"within,omitempty"`
+	Commit  string        `json:"commit,omitempty"`
 }
 
 // onEvent handles a local or remote event.

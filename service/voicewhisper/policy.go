@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/room"
@@ -25,6 +26,18 @@ func (a *Service) mayHear(own room.Participant, in, within string) error {
 		return wire.Conflict("voice whispers are unavailable while you are deafened")
 	}
 	return nil
+}
+
+// mayJoin is mayHear for a session that is about to enter a whisper. It also keeps plaintext out of encrypted rooms,
+// and ciphertext away from clients without a key. No lock is held.
+func (a *Service) mayJoin(own room.Participant, seat *live.Seat, s scope) error {
+	switch encrypted := seat.Encrypted(); {
+	case encrypted && s.commit == "":
+		return caller.NeedsPlaintext("an unencrypted voice whisper")
+	case !encrypted && s.commit != "":
+		return wire.Conflict("an encrypted voice whisper needs an encrypted room").WithEncryption(wire.NotEncrypted)
+	}
+	return a.mayHear(own, seat.Room(), s.within)
 }
 
 func mayTalk(own room.Participant) error {
@@ -53,8 +66,8 @@ func (p *member) mayStay() bool {
 		return true
 	}
 	// A narrower grant ends the whisper, because its recipients were admitted under the wider one.
-	scope := p.client.Identify().Grants.Whisper
-	return mayTalk(p.own) == nil && (scope == identity.WhisperAny || scope == identity.WhisperRoom && p.whisper.within != "")
+	grant := p.client.Identify().Grants.Whisper
+	return mayTalk(p.own) == nil && (grant == identity.WhisperAny || grant == identity.WhisperRoom && p.whisper.within != "")
 }
 
 // maySpeak returns why the session's role or grant forbids it to speak, or nil. A reply reaches every member, so the

@@ -92,12 +92,12 @@ func New(ctx context.Context, cfg Config) *Service {
 
 // whisper is one voice whisper, from one user to several.
 type whisper struct {
+	scope
+
 	id     string
 	from   identity.User
 	to     []string // user IDs
 	opener string   // the session that started it, on any node
-	// within is the room that the opener's `whisper: room` grant confines it to; "" if there is none.
-	within string
 	stale  atomic.Bool
 
 	// Guarded by Service.mu:
@@ -108,9 +108,18 @@ type whisper struct {
 	present   []room.Participant // as of the last update
 }
 
-func newWhisper(id string, from identity.User, to []string, opener, within string) *whisper {
+// scope determines the rooms in which a whisper can be heard.
+type scope struct {
+	// within is the room that end-to-end encryption or the opener's `whisper: room` grant confines it to; "" if there
+	// is none.
+	within string
+	// commit is the whisper's key, encrypted for each of its users; "" if it is not end-to-end encrypted.
+	commit string
+}
+
+func newWhisper(id string, from identity.User, to []string, opener string, s scope) *whisper {
 	return &whisper{
-		id: id, from: from, to: to, opener: opener, within: within, invitedAt: time.Now(),
+		id: id, from: from, to: to, opener: opener, scope: s, invitedAt: time.Now(),
 		members: make(map[string]*member), speaking: make(map[string]bool), declined: make(map[string]bool),
 	}
 }
@@ -137,6 +146,8 @@ type Object struct {
 	ListenOnly bool `json:"listenOnly,omitempty"`
 	// A moderator has stopped your audio. `speak_aside` resumes it.
 	Muted bool `json:"muted,omitempty"`
+	// The key of an end-to-end encrypted whisper, encrypted for each of its users.
+	Commit string `json:"commit,omitempty"`
 	// The whisper has ended.
 	Ended bool `json:"ended,omitempty"`
 }
@@ -150,7 +161,7 @@ type Person struct {
 }
 
 func (s *whisper) object() Object {
-	return Object{ID: s.id, From: s.from, To: s.to, People: []Person{}}
+	return Object{ID: s.id, From: s.from, To: s.to, People: []Person{}, Commit: s.commit}
 }
 
 // Event is an AsideEvent of the protocol.

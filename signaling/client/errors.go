@@ -44,6 +44,9 @@ type Error struct {
 	RetryAfter time.Duration // how long to wait before retrying; 0 if unspecified
 	Locked     bool          // the room is locked
 	State      string        // the state of an account that cannot sign in
+	// Encryption is set if end-to-end encryption is the cause: "key_required", "wrong_key", "not_encrypted" or
+	// "plaintext_refused".
+	Encryption string
 }
 
 func (e *Error) Error() string {
@@ -63,6 +66,7 @@ func (e *Error) UnmarshalJSON(data []byte) error {
 			RetryAfter float64 `json:"retryAfter"` // ms
 			Locked     bool    `json:"locked"`
 			State      string  `json:"state"`
+			Encryption string  `json:"encryption"`
 		} `json:"data"`
 	}
 	if err := json.Unmarshal(data, &wire); err != nil {
@@ -75,6 +79,7 @@ func (e *Error) UnmarshalJSON(data []byte) error {
 		RetryAfter: time.Duration(wire.Data.RetryAfter * float64(time.Millisecond)),
 		Locked:     wire.Data.Locked,
 		State:      wire.Data.State,
+		Encryption: wire.Data.Encryption,
 	}
 	return nil
 }

@@ -51,6 +51,8 @@ export interface Aside {
   readonly listenOnly?: true;
   /** A moderator has stopped your audio. `speak_aside` resumes it. */
   readonly muted?: true;
+  /** The key of an end-to-end encrypted whisper, encrypted for each of its users. */
+  readonly commit?: string;
   /** The whisper has ended. */
   readonly ended?: true;
 }
@@ -303,6 +305,8 @@ export interface Door {
   readonly people: readonly User[];
   /** Whether the room is being recorded. */
   readonly recorded?: true;
+  /** Whether the room is end-to-end encrypted, so that joining needs its key. */
+  readonly encrypted?: true;
 }
 
 export interface EchoResult {
@@ -331,6 +335,8 @@ export interface ErrorData {
   readonly banned?: true;
   /** The state of an account that cannot sign in. */
   readonly state?: string;
+  /** Set if end-to-end encryption is the cause. */
+  readonly encryption?: "key_required" | "wrong_key" | "not_encrypted" | "plaintext_refused";
 }
 
 /** The error in a failed response. */
@@ -721,6 +727,8 @@ export interface Participant {
   readonly joinedAt: number;
   /** Custom metadata set by their client. */
   readonly attributes: Readonly<Record<string, string>>;
+  /** Their public key, in encrypted rooms and calls. */
+  readonly keyPackage?: string;
 }
 
 export interface ParticipantEvent {
@@ -1019,6 +1027,16 @@ export interface RoomInfo {
   readonly quality: number;
   /** The recording in progress, if any. */
   readonly recording?: RunningRecording;
+  /** The room is end-to-end encrypted. */
+  readonly encrypted?: true;
+  /** The current key epoch of an encrypted room. */
+  readonly keys?: RoomKeys;
+}
+
+/** The last `rotate_keys` of an encrypted room. */
+export interface RoomKeys {
+  readonly epoch: number;
+  readonly commit: string;
 }
 
 /** An entry in a persistent room's audit log. */
@@ -1094,6 +1112,10 @@ export interface RoomSnapshot {
   readonly quality: number;
   /** The recording in progress, if any. */
   readonly recording?: RunningRecording;
+  /** The room is end-to-end encrypted. */
+  readonly encrypted?: true;
+  /** The current key epoch of an encrypted room. */
+  readonly keys?: RoomKeys;
 }
 
 /** An entry in the room list. */
@@ -1386,6 +1408,15 @@ export interface Methods {
       /** What the m-lines send, by their mid. */
       readonly sources?: Readonly<Record<string, "microphone" | "camera" | "screen" | "screen_audio">> | null;
       readonly muted?: boolean | null;
+      /**
+       * Derived from the key of an end-to-end encrypted room. The first participant's makes the
+       * room encrypted, and all others need the same.
+       */
+      readonly keyId?: string | null;
+      /**
+       * The client's public key. Required with `keyId`; in a call, it offers end-to-end encryption.
+       */
+      readonly keyPackage?: string | null;
     };
     readonly result: JoinResult;
   };
@@ -1407,6 +1438,11 @@ export interface Methods {
       readonly screen?: boolean | null;
       /** Custom metadata as string pairs. Replaces all earlier attributes. */
       readonly attributes?: Readonly<Record<string, string>> | null;
+      /**
+       * A new public key for end-to-end encryption. In a call, an empty one withdraws the offer to
+       * encrypt.
+       */
+      readonly keyPackage?: string | null;
     };
     readonly result: ParticipantResult;
   };
@@ -1498,6 +1534,19 @@ export interface Methods {
        * The audio bitrate cap per participant in kbit/s, 16 to 256; 0 selects the default of 128.
        */
       readonly quality: number;
+    };
+    readonly result: object;
+  };
+  /**
+   * Starts the next key epoch of an end-to-end encrypted room. Of concurrent calls for one epoch,
+   * all but the first are 409.
+   */
+  readonly rotate_keys: {
+    readonly params: {
+      /** One more than the room's `keys.epoch`, or 1. */
+      readonly epoch: number;
+      /** The epoch's secret, encrypted for each participant. */
+      readonly commit: string;
     };
     readonly result: object;
   };
@@ -1654,6 +1703,11 @@ export interface Methods {
        * The SDP offer of a dedicated PeerConnection, with a microphone and one slot per recipient.
        */
       readonly offer: string;
+      /**
+       * The whisper's key, encrypted for the sender and each recipient. Required in end-to-end
+       * encrypted rooms, and refused elsewhere.
+       */
+      readonly commit?: string | null;
     };
     readonly result: AsideResult;
   };
