@@ -26,6 +26,7 @@ type Participant struct {
 	State      string            `json:"state"`    // "active", "reconnecting"
 	JoinedAt   int64             `json:"joinedAt"` // Unix milliseconds
 	Attributes map[string]string `json:"attributes"`
+	KeyPackage string            `json:"keyPackage"` // their public key, with end-to-end encryption
 }
 
 // Room is the snapshot of a room.
@@ -40,6 +41,8 @@ type Room struct {
 	Quality      int           `json:"quality"`   // audio bitrate cap per participant, in kbit/s
 
 	Recording *Recording `json:"recording"` // nil unless a recording is in progress
+	Encrypted bool       `json:"encrypted"` // end-to-end
+	Keys      *RoomKeys  `json:"keys"`      // nil unless the room is encrypted
 }
 
 // RoomInfo is a room without its participants.
@@ -52,6 +55,14 @@ type RoomInfo struct {
 	Quality   int    `json:"quality"`   // audio bitrate cap per participant, in kbit/s
 
 	Recording *Recording `json:"recording"` // nil unless a recording is in progress
+	Encrypted bool       `json:"encrypted"` // end-to-end
+	Keys      *RoomKeys  `json:"keys"`      // nil unless the room is encrypted
+}
+
+// RoomKeys is the current key epoch of an end-to-end encrypted room.
+type RoomKeys struct {
+	Epoch  int    `json:"epoch"`
+	Commit string `json:"commit"`
 }
 
 // Participant finds a participant by id.

@@ -8,6 +8,7 @@ type Aside struct {
 	From   User          `json:"from"`
 	To     []string      `json:"to"`     // the recipients' user IDs
 	People []AsidePerson `json:"people"` // the users currently connected to it
+	Commit string        `json:"commit"` // its key, in an end-to-end encrypted room
 	Ended  bool          `json:"ended"`
 
 	Slots      map[string]string `json:"slots"`      // the user ID in each audio slot, by mid
