@@ -50,7 +50,12 @@ func Restore(ctx context.Context, at Location, backup string, log *slog.Logger) 
 	if err := applyRestored(at.File, log); err != nil {
 		return false, err
 	}
-	return false, errors.Join(ChownToServer(at.File), ChownToServer(at.File+lockSuffix))
+	return false, ChownDatabase(at)
+}
+
+// ChownDatabase is [ChownToServer] for a closed SQLite database.
+func ChownDatabase(at Location) error {
+	return errors.Join(ChownToServer(at.File), ChownToServer(at.File+lockSuffix))
 }
 
 // checkDistinct refuses to copy a database onto itself.
@@ -76,6 +81,24 @@ func ReadBackup(file string, f func(Querier) error) error {
 	}
 	defer db.Close() //nolint:errcheck // nothing was written
 	return f(db)
+}
+
+// VerifyBackup checks that a backup can be restored, and that its pages, rows and indexes are intact
+// (https://sqlite.org/pragma.html#pragma_integrity_check).
+func VerifyBackup(ctx context.Context, file string) error {
+	if err := checkBackup(ctx, file); err != nil {
+		return err
+	}
+	return ReadBackup(file, func(q Querier) error {
+		var result string
+		if err := q.QueryRowContext(ctx, `PRAGMA integrity_check(1)`).Scan(&result); err != nil {
+			return fmt.Errorf("integrity check: %w", err)
+		}
+		if result != "ok" {
+			return fmt.Errorf("integrity check: %s", result)
+		}
+		return nil
+	})
 }
 
 // checkBackup rejects files that are not backups or have a newer schema.

@@ -3,6 +3,7 @@ package storage
 import (
 	"context"
 	"embed"
+	"errors"
 	"fmt"
 	"io/fs"
 	"log/slog"
@@ -31,9 +32,15 @@ func (db *DB) migrate(ctx context.Context, log *slog.Logger) error {
 	return nil
 }
 
+// ErrNoSchema means that no server has used the database yet.
+var ErrNoSchema = errors.New("it has no Hubbub tables")
+
 // checkSchema returns an error unless the schema is current.
 func (db *DB) checkSchema(ctx context.Context) error {
 	_, current, newest, err := db.versions(ctx)
+	if err == nil && current == 0 {
+		return ErrNoSchema
+	}
 	if err == nil && current != newest {
 		return fmt.Errorf("written by an older Hubbub (schema %d, expected %d): use that version, or start this version's server first", current, newest)
 	}

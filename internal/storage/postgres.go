@@ -24,11 +24,12 @@ const connectTimeout = 3 * time.Second
 // maxConnections lets four nodes fit into PostgreSQL's default of 100 connections.
 const maxConnections = 20
 
-func openPostgres(at Location, log *slog.Logger) (*DB, error) {
-	if u, err := url.Parse(at.Postgres); err == nil && hasSplitPassword(u) {
+// PostgresConfig parses a PostgreSQL URL without connecting. Its errors omit the password.
+func PostgresConfig(address string) (*pgx.ConnConfig, error) {
+	if u, err := url.Parse(address); err == nil && hasSplitPassword(u) {
 		return nil, errors.New("the URL has an @ after the host: percent-encode /, ? and # in the password")
 	}
-	config, err := pgx.ParseConfig(at.Postgres)
+	config, err := pgx.ParseConfig(address)
 	if err != nil {
 		return nil, withoutConnString(err)
 	}
@@ -38,6 +39,14 @@ func openPostgres(at Location, log *slog.Logger) (*DB, error) {
 	// Use unnamed statements, since poolers such as pgbouncer give each transaction a different connection.
 	if config.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement {
 		config.DefaultQueryExecMode = pgx.QueryExecModeCacheDescribe
+	}
+	return config, nil
+}
+
+func openPostgres(at Location, log *slog.Logger) (*DB, error) {
+	config, err := PostgresConfig(at.Postgres)
+	if err != nil {
+		return nil, err
 	}
 	var warned sync.Once
 	config.OnNotice = func(_ *pgconn.PgConn, n *pgconn.Notice) {
