@@ -51,7 +51,7 @@ func (s *Server) addStored() {
 			{Name: "rooms", Export: s.catalog.Export, Erase: s.catalog.EraseUser},
 			{Name: "sounds", Export: s.sounds.Export, Erase: s.sounds.Forget},
 		}, belongings...),
-		Endpoints: s.notices.Endpoints(),
+		Endpoints: s.notices.Endpoints(), OnFormerKey: s.sessions.tokens.AcceptInvitationsOf,
 	})
 }
 

@@ -63,6 +63,7 @@ func (i *Identity) Renew(newer Identity) bool {
 // Tokens signs and verifies access tokens, invitations, guest tokens and resume tokens. It is safe for concurrent use.
 type Tokens struct {
 	accessPolicy atomic.Pointer[accessPolicy]
+	former       atomic.Pointer[keyring] // see [Tokens.AcceptInvitationsOf]
 	guests       bool
 	resume       resumeKeys
 }
@@ -91,6 +92,24 @@ func (ts *Tokens) Accept(keys []APIKey, audience []string) {
 		now.signing = keys[0]
 	}
 	ts.accessPolicy.Store(now)
+}
+
+// AcceptInvitationsOf keeps the invitations valid that a former key has signed. The key grants nothing else.
+func (ts *Tokens) AcceptInvitationsOf(former APIKey) {
+	ring := newKeyring([]APIKey{former})
+	ts.former.Store(&ring)
+}
+
+// verify is keys.verify, but also accepts the plain invitations of the former key.
+func (ts *Tokens) verify(keys keyring, token string) (Token, error) {
+	t, err := keys.verify(token)
+	if former := ts.former.Load(); err != nil && former != nil {
+		old, oldErr := former.verify(token)
+		if g := old.Grants; oldErr == nil && old.User == "" && !g.Admin && g.Room != "*" && g.Role != room.Host {
+			return old, nil
+		}
+	}
+	return t, err
 }
 
 // HaveTokens reports whether access tokens are configured.
@@ -122,7 +141,7 @@ func Member(user User, device string, admin bool) Identity {
 // ByToken authenticates an access token. An invitation creates a new guest. name is used if the token has none.
 func (ts *Tokens) ByToken(token, name string) (Identity, error) {
 	accessPolicy := ts.accessPolicy.Load()
-	t, err := accessPolicy.keys.verify(token)
+	t, err := ts.verify(accessPolicy.keys, token)
 	if err != nil {
 		return Identity{}, unverified(err)
 	}
@@ -201,7 +220,7 @@ func (ts *Tokens) Invite(to string, issued, expires time.Time, serverKey []byte)
 
 // InvitedTo returns the grants of an invitation, or false for any other token. serverKey may be nil.
 func (ts *Tokens) InvitedTo(token string, serverKey []byte) (Grants, bool) {
-	t, err := ts.accessPolicy.Load().keys.verify(token)
+	t, err := ts.verify(ts.accessPolicy.Load().keys, token)
 	if err != nil && len(serverKey) > 0 && !ts.HaveTokens() {
 		t, err = keyring{invitationKeyID: {serverKey}}.verify(token)
 	}

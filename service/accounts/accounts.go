@@ -105,6 +105,8 @@ type Config struct {
 	Invited   func(ctx context.Context, who identity.User, rooms []string) error
 	UserData  []UserDataProvider
 	Endpoints []Endpoint
+	// OnFormerKey, if not nil, receives the key that signed invitations before the database was migrated.
+	OnFormerKey func(identity.APIKey)
 	// OIDC configures an optional OpenID Connect provider.
 	OIDC oidc.Settings
 	// AllowRequestsTo lists hosts exempt from SSRF protection when fetching avatars.
@@ -238,6 +240,9 @@ func (p *Service) loadSettings(ctx context.Context) error {
 	}
 	now.signingKey, _ = hex.DecodeString(values[accountdb.SigningKey])
 	p.serverSettings.Store(now)
+	if former := new(identity.APIKey); former.UnmarshalText([]byte(values[accountdb.FormerKey])) == nil && p.cfg.OnFormerKey != nil {
+		p.cfg.OnFormerKey(*former)
+	}
 	return nil
 }
 
