@@ -71,13 +71,17 @@ run: build ## Everyday: Build and serve on localhost; ARGS='--flag=value ...'
 PREFIX ?= /usr/local
 
 .PHONY: install
-install: ## Build: Install bin/hubbub and its systemd unit; PREFIX=FOLDER (default /usr/local)
+install: ## Build: Install bin/hubbub, its systemd unit, man page and completions; PREFIX=FOLDER (default /usr/local)
 	@test -x bin/hubbub || $(MAKE) build
-	DESTDIR="$(DESTDIR)" scripts/install bin/hubbub "$(PREFIX)"
+	DESTDIR="$(DESTDIR)" MANUAL=yes scripts/install bin/hubbub "$(PREFIX)"
 
 .PHONY: packages
 packages: $(PAGE) ## Build: Build archives, .deb, images and the npm package in bin/packages; RELEASE=v1.2.3 ARCHS=amd64
 	BUILDVCS=$(BUILDVCS) scripts/packages
+
+.PHONY: release
+release: ## Build: Build all packages of a clean checkout, with checksums and notes; RELEASE=v1.2.3
+	scripts/release "$(RELEASE)"
 
 .PHONY: test-packages
 test-packages: packages ## Release checks: Install each package and test a call with it (root, Debian)

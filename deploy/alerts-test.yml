@@ -25,6 +25,9 @@ tests:
       - {series: 'hubbub_waiting_posts{job="hubbub",instance="a"}', values: '0x480'}
       - {series: 'hubbub_database_errors_total{job="hubbub",instance="a",cause="failed"}', values: '0+1x480'}
       - {series: 'hubbub_data_disk_free_bytes{job="hubbub",instance="a"}', values: '1073741824x480'}
+      - {series: 'hubbub_backup_last_success_timestamp_seconds{job="hubbub",instance="a"}', values: '0x480'}
+      - {series: 'hubbub_backup_interval_seconds{job="hubbub",instance="a"}', values: '7200x480'}
+      - {series: 'hubbub_backup_failures_total{job="hubbub",instance="a"}', values: '0+1x480'}
       - {series: 'hubbub_files_bytes{job="hubbub",instance="a"}', values: '95x480'}
       - {series: 'hubbub_files_limit_bytes{job="hubbub",instance="a"}', values: '100x480'}
       - {series: 'hubbub_certificate_begin_timestamp_seconds{job="hubbub",instance="a"}', values: '-518400x480'}
@@ -55,6 +58,8 @@ tests:
           - {labels: '{alertname="HubbubDatabaseErrors"}', value: 1}
           - {labels: '{alertname="HubbubDiskFull"}', value: 1}
           - {labels: '{alertname="HubbubFilesFull"}', value: 1}
+          - {labels: '{alertname="HubbubBackupFailing"}', value: 1}
+          - {labels: '{alertname="HubbubBackupOld"}', value: 1}
           - {labels: '{alertname="HubbubCertificateEnds"}', value: 1}
           - {labels: '{alertname="HubbubCertificateNotRenewed"}', value: 1}
           - {labels: '{alertname="HubbubWebhookFailing"}', value: 1}
@@ -85,6 +90,9 @@ tests:
       - {series: 'hubbub_waiting_posts{job="hubbub",instance="a"}', values: '0x480'}
       - {series: 'hubbub_database_errors_total{job="hubbub",instance="a",cause="failed"}', values: '0x480'}
       - {series: 'hubbub_data_disk_free_bytes{job="hubbub",instance="a"}', values: '3221225472x480'}
+      - {series: 'hubbub_backup_last_success_timestamp_seconds{job="hubbub",instance="a"}', values: '0+60x480'}
+      - {series: 'hubbub_backup_interval_seconds{job="hubbub",instance="a"}', values: '7200x480'}
+      - {series: 'hubbub_backup_failures_total{job="hubbub",instance="a"}', values: '0x450 1x30'}
       - {series: 'hubbub_files_bytes{job="hubbub",instance="a"}', values: '80x480'}
       - {series: 'hubbub_files_limit_bytes{job="hubbub",instance="a"}', values: '100x480'}
       - {series: 'hubbub_certificate_begin_timestamp_seconds{job="hubbub",instance="a"}', values: '-518400x480'}

@@ -101,6 +101,19 @@ groups:
         annotations:
           summary: "Uploaded files use {{ $value | humanizePercentage }} of the storage quota"
           description: "Raise --files-total if the disk has space. Uploads of the heaviest users are already refused."
+      - alert: HubbubBackupFailing
+        expr: increase(hubbub_backup_failures_total[3h]) > 1
+        labels: {severity: ticket}
+        annotations:
+          summary: "Scheduled backups of {{ $labels.instance }} are failing"
+          description: "The log line \"backup failed\" has the cause. Earlier backups are retained."
+      - alert: HubbubBackupOld
+        expr: time() - hubbub_backup_last_success_timestamp_seconds > 2 * hubbub_backup_interval_seconds
+        for: 1h
+        labels: {severity: page}
+        annotations:
+          summary: "The newest backup of {{ $labels.instance }} is older than two intervals, or there is none"
+          description: "The log line \"backup failed\" has the cause. Check the space and the permissions of the --backups folder."
       - alert: HubbubCertificateEnds
         expr: |
           (hubbub_certificate_end_timestamp_seconds - time())

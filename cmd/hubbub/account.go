@@ -16,27 +16,30 @@ import (
 
 // accountCommand manages accounts without the web app.
 type accountCommand struct {
-	Reset resetCommand `cmd:"" help:"Print a password reset link for an account."`
+	Create createCommand       `cmd:"" help:"Create an account."`
+	List   listAccountsCommand `cmd:"" help:"List the accounts."`
+	Reset  resetCommand        `cmd:"" help:"Print a password reset link for an account."`
 }
 
-// resetCommand writes directly to the database, which is safe while a server is running.
-type resetCommand struct {
-	Login    string `arg:"" help:"The account's login name."`
+// accountFlags selects the database. The commands use it directly, which is safe while a server is running.
+type accountFlags struct {
 	Data     string `placeholder:"FOLDER" unset:"the local server's folder" help:"The server's data folder."`
 	Database string `placeholder:"URL" unset:"SQLite in --data" help:"The server's PostgreSQL URL."`
 }
 
-const resetTimeout = 10 * time.Second
+type resetCommand struct {
+	Login string `arg:"" help:"The account's login name."`
+	accountFlags
+}
+
+// accountTimeout limits a command's use of the database.
+const accountTimeout = time.Minute
 
 // Run prints the link.
 func (r *resetCommand) Run(stdout io.Writer) error {
-	ctx, cancel := context.WithTimeout(context.Background(), resetTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), accountTimeout)
 	defer cancel()
-	at, err := r.location()
-	if err != nil {
-		return err
-	}
-	db, err := storage.OpenShared(ctx, at)
+	db, err := r.open(ctx)
 	if err != nil {
 		return err
 	}
@@ -52,8 +55,16 @@ func (r *resetCommand) Run(stdout io.Writer) error {
 	return err
 }
 
+func (r *accountFlags) open(ctx context.Context) (*storage.DB, error) {
+	at, err := r.location()
+	if err != nil {
+		return nil, err
+	}
+	return storage.OpenShared(ctx, at)
+}
+
 // location returns --database if set, otherwise the local server's SQLite database.
-func (r *resetCommand) location() (storage.Location, error) {
+func (r *accountFlags) location() (storage.Location, error) {
 	if r.Database == "" {
 		at, found, err := findDatabase(r.Data)
 		if err == nil && !found {

@@ -38,3 +38,28 @@ func TestAccountResetWhileServerRuns(t *testing.T) {
 	runHere(t, nil, "account", "reset", "nobody", "--data", data).wantRefusal(t, exitFailed)
 	runHere(t, nil, "account", "reset", "ada", "--data", t.TempDir()).wantRefusal(t, exitFailed)
 }
+
+func TestAccountCreateAndList(t *testing.T) {
+	t.Parallel()
+	create := func(data, password string, args ...string) result {
+		cmd := command(t, nil, append([]string{"account", "create", "--password-stdin", "--data", data}, args...)...)
+		cmd.Stdin = strings.NewReader(password)
+		return launch(t, cmd).end()
+	}
+	data := t.TempDir() + "/before the first start"
+	ada := strings.TrimSpace(create(data, "correct horse\r\n", "ada", "--name=Ada L.").printed(t))
+	s := startServer(t, nil, "--data", data)
+	assert.Equal(t, http.StatusOK, s.account("sign_in", `{"login":"ada","password":"correct horse"}`))
+	create(data, "correct horse", "ADA").wantRefusal(t, exitFailed, "already taken")
+	create(data, "short", "ben").wantRefusal(t, exitFailed, "password has 5 characters")
+
+	_, setup, _ := strings.Cut(s.ownersLink(), "/join#")
+	printed := runHere(t, nil, "account", "create", "boss", "--role=owner", "--data", data).printed(t)
+	_, secret, _ := strings.Cut(strings.TrimSpace(printed), "\n"+s.URL+"/join#")
+	assert.Equal(t, http.StatusUnauthorized, s.account("sign_in", `{"login":"boss","password":""}`))
+	assert.Equal(t, http.StatusOK, s.account("reset", fmt.Sprintf(`{"link":%q,"password":"another horse"}`, secret)))
+	assert.Equal(t, http.StatusNotFound, s.account("link", fmt.Sprintf(`{"link":%q}`, setup)), "the owner setup link")
+
+	assert.Regexp(t, `^LOGIN .*\nada +member +active +[-\d]+ +`+ada+` +Ada L.\nboss +owner .*\n$`, runHere(t, nil, "account", "list", "--data", data).printed(t))
+	assert.Contains(t, runHere(t, nil, "account", "list", "--json", "--data", data).printed(t), `{"user":"`+ada+`","login":"ada","name":"Ada L.","role":"member"`)
+}

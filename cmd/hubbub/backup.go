@@ -11,10 +11,10 @@ import (
 	"path/filepath"
 	"strings"
 
+	"hubbub/cmd/internal/backup"
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
-	"hubbub/service/files/filedb"
 )
 
 // databaseFlags selects the database for backup and restore.
@@ -58,19 +58,21 @@ func (b *backupCommand) Run(stdout io.Writer) error {
 	if !found {
 		return fmt.Errorf("no database found in %s: set --data", filepath.Dir(at.File))
 	}
-	files := filepath.Join(filepath.Dir(at.File), filesFolder)
-	var summary string
-	for range backupAttempts {
-		if err := storage.Backup(context.Background(), at, b.File); err != nil {
-			return fmt.Errorf("back up database: %w", err)
-		}
-		var complete bool
-		if summary, complete, err = b.backupFiles(files); err != nil {
-			return fmt.Errorf("back up uploaded files: %w", err)
-		}
-		if complete {
-			break
-		}
+	source := backup.Source{Database: at}
+	if !b.hasExternalFiles() {
+		source.Files = filepath.Join(filepath.Dir(at.File), filesFolder)
+	}
+	files, err := source.Write(context.Background(), b.File)
+	if err != nil {
+		return err
+	}
+	to := b.File + backup.FilesSuffix
+	summary := to + " contains the uploaded files. Keep it next to the backup."
+	switch {
+	case !files.Copied:
+		summary = to + " was not created: the server has no uploaded files, or they are in external storage (--files), which needs its own backup."
+	case files.Missing > 0:
+		summary = fmt.Sprintf("Uploaded files copied to %s, but %d of %d are missing from %s.", to, files.Missing, files.All, source.Files)
 	}
 	lines := []string{"Backed up " + at.File + " to " + b.File + ".", summary}
 	if used, err := storage.InUse(at); err == nil && !used && b.Data == "" {
@@ -78,48 +80,6 @@ func (b *backupCommand) Run(stdout io.Writer) error {
 	}
 	_, err = fmt.Fprintln(stdout, strings.Join(lines, "\n"))
 	return err
-}
-
-// backupAttempts limits the retries when files are deleted during a backup.
-const backupAttempts = 3
-
-// backupFilesSuffix is appended to the backup's path to name the folder of uploaded files.
-const backupFilesSuffix = ".files"
-
-// backupFiles copies the uploaded files and returns a summary line. complete is false if the database references
-// missing files.
-func (b *backupCommand) backupFiles(from string) (summary string, complete bool, err error) {
-	to := b.File + backupFilesSuffix
-	err = fs.ErrNotExist
-	if !b.hasExternalFiles() {
-		err = blob.Mirror(from, to, true, nil)
-	}
-	if errors.Is(err, fs.ErrNotExist) {
-		return to + " was not created: the server has no uploaded files, or they are in external storage (--files), which needs its own backup.", true, nil
-	}
-	if err != nil {
-		return "", false, err
-	}
-	missing, all, err := missingFiles(b.File, to)
-	if missing > 0 {
-		return fmt.Sprintf("Uploaded files copied to %s, but %d of %d are missing from %s.", to, missing, all, from), false, err
-	}
-	return to + " contains the uploaded files. Keep it next to the backup.", true, err
-}
-
-// missingFiles returns how many files the backup references, and how many of those are missing from folder.
-func missingFiles(backup, folder string) (missing, all int, err error) {
-	err = storage.ReadBackup(backup, func(q storage.Querier) (err error) {
-		missing, all, err = filedb.Missing(context.Background(), q, func(key string) bool {
-			_, err := os.Stat(blob.Path(folder, key))
-			return err == nil
-		})
-		return err
-	})
-	if err != nil {
-		return 0, 0, fmt.Errorf("check uploaded files: %w", err)
-	}
-	return missing, all, nil
 }
 
 // restoreCommand replaces a server's database with a backup.
@@ -140,7 +100,7 @@ func (r *restoreCommand) Run(stdout io.Writer) error {
 		return err
 	}
 	// Restore the files first. A running server ignores files that its database does not reference.
-	err = blob.Mirror(r.File+backupFilesSuffix, filepath.Join(folder, filesFolder), false, storage.ChownToServer)
+	err = blob.Mirror(r.File+backup.FilesSuffix, filepath.Join(folder, filesFolder), false, storage.ChownToServer)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("restore uploaded files: %w", err)
 	}
@@ -165,11 +125,11 @@ func (r *restoreCommand) Run(stdout io.Writer) error {
 
 // checkFiles returns an error if the backup references files that are missing from folder.
 func (r *restoreCommand) checkFiles(folder string) error {
-	missing, all, err := missingFiles(r.File, folder)
+	missing, all, err := backup.MissingFiles(context.Background(), r.File, folder)
 	if err != nil || missing == 0 {
 		return err
 	}
-	from := r.File + backupFilesSuffix
+	from := r.File + backup.FilesSuffix
 	cause := from + " does not contain them"
 	if _, err := os.Stat(from); err != nil {
 		cause = "the backup's folder " + from + " was not found: put it there and restore again"

@@ -81,3 +81,15 @@ func TestBackupErrors(t *testing.T) {
 		runHere(t, nil, c.arguments...).wantRefusal(t, c.code, c.says)
 	}
 }
+
+func TestScheduledBackupCanBeRestored(t *testing.T) {
+	t.Parallel()
+	data, backups, other := t.TempDir(), t.TempDir(), t.TempDir()
+	runHere(t, nil, "account", "create", "ada", "--data="+data).printed(t)
+	s := startServer(t, nil, "--data="+data, "--backups="+backups)
+	file := s.await(&s.stderr, `"backup verified","file":"([^"]+)"`)
+	_, metrics := get(t, s.admin+"/metrics")
+	require.Regexp(t, `hubbub_backup_last_success_timestamp_seconds [1-9]`, metrics)
+	runHere(t, nil, "restore", file, "--data="+other).printed(t)
+	require.Contains(t, runHere(t, nil, "account", "list", "--data="+other).printed(t), "ada")
+}

@@ -70,7 +70,7 @@ func TestDocumentedCommandsExist(t *testing.T) {
 func documentedCommands(t *testing.T) map[string][]string {
 	t.Helper()
 	all := make(map[string][]string)
-	for _, pattern := range []string{"*.md", "docs/*.md", "deploy/*", "web/*/README.md", "cmd/*/README.md"} {
+	for _, pattern := range []string{"*.md", "docs/*.md", "deploy/*.*", "deploy/*file*", "deploy/*/*", "web/*/README.md", "cmd/*/README.md"} {
 		paths, err := filepath.Glob("../../" + pattern)
 		require.NoError(t, err)
 		require.NotEmpty(t, paths, pattern)
@@ -101,7 +101,7 @@ func parses(args []string) error {
 		return nil // which end the process
 	}
 	for _, command := range parser.Model.Leaves(true) {
-		if len(args) == 1 && command.Name == args[0] {
+		if command.FullPath() == "hubbub "+strings.Join(args, " ") || len(args) == 1 && command.Name == args[0] {
 			return nil
 		}
 	}
@@ -138,7 +138,7 @@ func hasScript(t *testing.T, document string, args []string) bool {
 func TestExampleEnvVarsAreValidSettings(t *testing.T) {
 	// The first two are of `hubbub nodes` and `hubbub chat`.
 	known := slices.AppendSeq([]string{"HUBBUB_ADMIN", "HUBBUB_TOKEN"}, maps.Values(settingsOfServe(t)))
-	for _, pattern := range []string{"../../README.md", "../../docs/*.md", "../../deploy/*"} {
+	for _, pattern := range []string{"../../README.md", "../../docs/*.md", "../../deploy/*.*", "../../deploy/*file*", "../../deploy/*/*"} {
 		paths, _ := filepath.Glob(pattern)
 		for _, path := range paths {
 			for _, name := range variable.FindAllString(written.File(t, path), -1) {

@@ -73,7 +73,7 @@ func queriesIn(file any) (queries []string) {
 // scrapeAllMetrics returns the metrics of a public server and of a cluster node, which together cover all features.
 func scrapeAllMetrics(t *testing.T) string {
 	t.Helper()
-	public := openInternet(t).serve(t, domain)
+	public := openInternet(t).serve(t, domain, "--backups="+t.TempDir())
 	public.invitation() // there is a certificate
 	nodes := startNodes(t, 2, append(newHook(t).arguments()[1:], "--data=memory")...)
 	t.Cleanup(func() { assert.NoError(t, nodes.Stop()) })

@@ -36,6 +36,7 @@ func TestDocumentationHasTheFlags(t *testing.T) {
 	tables := make(map[string]string)
 	for _, command := range parser.Model.Leaves(true) {
 		tables[command.Name] = renderFlags(command.Flags)
+		tables[strings.ReplaceAll(command.Path(), " ", "_")] = tables[command.Name] // where names repeat
 	}
 	pages, err := filepath.Glob("../../docs/*.md")
 	require.NoError(t, err)

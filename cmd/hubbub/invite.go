@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/url"
-	"strconv"
 	"strings"
 	"time"
 
@@ -26,25 +25,10 @@ const (
 // inviteCommand creates an invitation link for a room.
 type inviteCommand struct {
 	Room   string          `arg:"" help:"The room. It does not have to exist yet."`
-	TTL    lifetime        `name:"ttl" default:"7d" help:"How long the link is valid, such as 30d, 12h or 45m."`
+	TTL    settings.Period `name:"ttl" default:"7d" help:"How long the link is valid, such as 30d, 12h or 45m."`
 	Data   string          `placeholder:"FOLDER" unset:"the local server's folder" help:"The server's data folder."`
 	APIKey identity.APIKey `name:"api-key" placeholder:"ID:SECRET" unset:"read from the data folder" help:"The server's API key, if it was started with one."`
 	URL    string          `name:"url" placeholder:"URL" unset:"read from the data folder" help:"The server's public URL."`
-}
-
-// lifetime is a time.Duration that also accepts days.
-type lifetime time.Duration
-
-// UnmarshalText parses days, as in "30d", or a time.ParseDuration string.
-func (l *lifetime) UnmarshalText(text []byte) error {
-	if days, ok := strings.CutSuffix(string(text), "d"); ok {
-		n, err := strconv.ParseUint(days, 10, 16)
-		*l = lifetime(time.Duration(n) * 24 * time.Hour)
-		return err
-	}
-	d, err := time.ParseDuration(string(text))
-	*l = lifetime(d)
-	return err
 }
 
 // Run prints the link.

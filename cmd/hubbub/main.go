@@ -1,7 +1,7 @@
 // Command hubbub is the voice-room server and its operator tools in one binary. commandLine lists the subcommands.
 // serve.go and the serve_*.go files wire the server's packages together from the settings.
 //
-// Exit codes: 0 success, 1 failure, 2 invalid usage, 78 invalid configuration or usage of `serve`.
+// Exit codes: 0 success, 1 failure, 2 invalid usage, 78 invalid configuration or usage of `serve` and `config`.
 package main
 
 import (
@@ -27,23 +27,30 @@ const (
 
 // commandLine declares the subcommands.
 type commandLine struct {
-	Serve    serveCommand    `cmd:"" help:"Run the server."`
-	Loadtest loadtestCommand `cmd:"" help:"Load test a server."`
-	Chat     chatCommand     `cmd:"" help:"Chat from a terminal or a script."`
-	Invite   inviteCommand   `cmd:"" help:"Print an invitation link for a room."`
-	Account  accountCommand  `cmd:"" help:"Manage user accounts."`
-	Check    checkCommand    `cmd:"" help:"Diagnose connectivity from this machine to a server."`
-	Token    tokenCommand    `cmd:"" help:"Print a signed access token."`
-	Backup   backupCommand   `cmd:"" help:"Back up the database and uploaded files. The server may be running."`
-	Restore  restoreCommand  `cmd:"" help:"Restore a backup."`
-	Nodes    nodesCommand    `cmd:"" help:"List the nodes of a running cluster and their links."`
-	Rooms    roomsCommand    `cmd:"" help:"List the rooms of a running cluster and their owner nodes."`
-	Where    whereCommand    `cmd:"" help:"Show which node owns a room."`
-	Webhooks webhooksCommand `cmd:"" help:"Show pending webhook deliveries and their errors."`
-	Version  versionCommand  `cmd:"" help:"Print the version."`
+	Serve      serveCommand      `cmd:"" help:"Run the server."`
+	Loadtest   loadtestCommand   `cmd:"" help:"Load test a server."`
+	Chat       chatCommand       `cmd:"" help:"Chat from a terminal or a script."`
+	Invite     inviteCommand     `cmd:"" help:"Print an invitation link for a room."`
+	Account    accountCommand    `cmd:"" help:"Manage user accounts."`
+	Check      checkCommand      `cmd:"" help:"Diagnose connectivity from this machine to a server."`
+	Token      tokenCommand      `cmd:"" help:"Print a signed access token."`
+	Backup     backupCommand     `cmd:"" help:"Back up the database and uploaded files. The server may be running."`
+	Restore    restoreCommand    `cmd:"" help:"Restore a backup."`
+	Migrate    migrateCommand    `cmd:"" help:"Copy a stopped server's data to PostgreSQL, and its files to S3."`
+	Config     configCommand     `cmd:"" help:"Check the server's settings."`
+	Nodes      nodesCommand      `cmd:"" help:"List the nodes of a running cluster and their links."`
+	Rooms      roomsCommand      `cmd:"" help:"List the rooms of a running cluster and their owner nodes."`
+	Where      whereCommand      `cmd:"" help:"Show which node owns a room."`
+	Webhooks   webhooksCommand   `cmd:"" help:"Show pending webhook deliveries and their errors."`
+	Completion completionCommand `cmd:"" help:"Print a shell completion script."`
+	Man        manCommand        `cmd:"" help:"Print the manual page, in roff format."`
+	Version    versionCommand    `cmd:"" help:"Print the version."`
 
 	PrintVersion versionFlag `name:"version" help:"Print the version."`
 }
+
+// diagnostics is standard error, for the progress and warnings of a command.
+type diagnostics struct{ io.Writer }
 
 func main() {
 	os.Exit(run(os.Args[1:], os.Stdout, os.Stderr))
@@ -63,12 +70,12 @@ func run(args []string, stdout, stderr io.Writer) int {
 	}
 	command, err := parser.Parse(args)
 	if err == nil {
-		err = command.Run(arguments(args))
+		err = command.Run(arguments(args), diagnostics{stderr})
 	}
 	var badSetting *settings.Error
 	var badUsage *kong.ParseError
 	usageCode := exitUsage
-	if args[0] == "serve" {
+	if args[0] == "serve" || args[0] == "config" {
 		usageCode = exitConfig
 	}
 	switch {

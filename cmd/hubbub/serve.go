@@ -126,6 +126,10 @@ func serve(ctx context.Context, cfg *settings.Server, stdout io.Writer, log *slo
 		return err
 	}
 	defer closeTracer()
+	backups, err := openBackups(cfg, log)
+	if err != nil {
+		return err
+	}
 	front := signaling.New(signaling.Config{
 		Tracer:     tracer,
 		NoPreviews: cfg.LinkPreviews == "off", Translator: translator, Webhooks: hooks,
@@ -164,6 +168,10 @@ func serve(ctx context.Context, cfg *settings.Server, stdout io.Writer, log *slo
 	run(public, publicLn.http)
 	publicLn.serve(failed, &running)
 	run(admin, adminListener)
+	if backups != nil {
+		registry.MustRegister(backups)
+		running.Go(func() error { backups.Run(failed); return nil })
+	}
 	running.Go(func() error { deps.publishLoad(failed, front.Participants); return nil })
 	running.Go(func() error { newAddressWatcher(cfg, media, publicLn, log).run(failed); return nil })
 
@@ -290,7 +298,7 @@ func nodeName(cfg *settings.Server, listening net.Addr) string {
 // warnAboutConfig logs settings that affect security or reachability.
 func warnAboutConfig(cfg *settings.Server, log *slog.Logger) {
 	switch {
-	case len(cfg.APIKey) == 0:
+	case len(cfg.APIKey) == 0 && (!cfg.Public() || cfg.AllowGuests): // a public server generates a key
 		log.Warn("guest mode: anyone who can reach this address can join any room", "listen", cfg.Listen)
 	case cfg.AllowGuests:
 		log.Warn("guests allowed: clients without a token can join any room", "listen", cfg.Listen)

@@ -55,6 +55,8 @@ type Server struct {
 	FilesTotal        byteSize       `group:"Storage" placeholder:"SIZE" default:"20GiB" help:"Total file quota. Heavy uploaders are refused before it is reached."`
 	RecordingsPerRoom byteSizeOrZero `group:"Storage" placeholder:"SIZE" default:"1GiB" help:"Recording quota per room. Recordings also count toward the room creator's file quota. 0 disables recording."`
 
+	Backups Backups `embed:"" group:"Storage"`
+
 	MediaIP         []netip.Addr  `group:"Media" name:"media-ip" placeholder:"IP" unset:"auto-detected" help:"IP address advertised to clients for audio and video (ICE candidate). Repeatable."`
 	MediaPort       int           `group:"Media" default:"7880" help:"First media port, UDP and TCP. Each media worker (--lanes) uses one port. 0 picks free ports."`
 	Lanes           int           `group:"Media" placeholder:"NUMBER" unset:"number of CPUs" help:"Number of media workers, each with its own port, socket and send goroutine."`

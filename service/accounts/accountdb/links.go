@@ -218,3 +218,11 @@ func (s *Store) FirstOwner(ctx context.Context, newSecret string, now time.Time)
 	})
 	return secret, wrap("create first-owner link", err)
 }
+
+// RemoveOwnerLink revokes the link of [Store.FirstOwner], if there is one.
+func (s *Store) RemoveOwnerLink(ctx context.Context) error {
+	return wrap("revoke first-owner link", s.db.Write(ctx, func(q storage.Querier) error {
+		_, err := q.ExecContext(ctx, `DELETE FROM links WHERE kind = $1`, OwnerLink)
+		return err
+	}))
+}

@@ -1,0 +1,111 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"golang.org/x/sys/unix"
+
+	"hubbub/cmd/internal/settings"
+	"hubbub/internal/edge/certs"
+	"hubbub/internal/storage"
+)
+
+type configCommand struct {
+	Check configCheckCommand `cmd:"" help:"Validate the settings of serve without starting the server."`
+}
+
+// configCheckCommand takes the same flags, environment and file as serve.
+type configCheckCommand struct {
+	settings.Server
+}
+
+// Run validates the settings and prints the warnings that serve would log. It binds no port, writes no file and
+// connects to no database, so it can run beside the server.
+func (c *configCheckCommand) Run(stdout io.Writer, stderr diagnostics) error {
+	cfg := &c.Server
+	if err := cfg.Check(); err != nil {
+		return err
+	}
+	log := slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: slog.LevelWarn, ReplaceAttr: withoutTime}))
+	if err := checkEnvironment(cfg, log); err != nil {
+		return err
+	}
+	warnAboutConfig(cfg, log)
+	warnAboutSetup(log)
+	_, err := fmt.Fprintln(stdout, "The configuration is valid.")
+	return err
+}
+
+func withoutTime(_ []string, a slog.Attr) slog.Attr {
+	if a.Key == slog.TimeKey {
+		return slog.Attr{}
+	}
+	return a
+}
+
+// checkEnvironment checks the files, folders and names that the settings refer to.
+func checkEnvironment(cfg *settings.Server, log *slog.Logger) error {
+	ctx := context.Background()
+	if cfg.TLSCert != "" {
+		if _, err := certs.OpenFiles(cfg.TLSCert, cfg.TLSKey, log); err != nil {
+			return &settings.Error{Setting: "tls-cert", Problem: err.Error()}
+		}
+	}
+	if cfg.Database != "" {
+		if _, err := storage.PostgresConfig(cfg.Database); err != nil {
+			return &settings.Error{Setting: "database", Problem: err.Error()}
+		}
+	}
+	if cfg.Data != "" && cfg.Data != settings.InMemory && cfg.Database == "" {
+		folder, err := dataFolder(cfg.Data)
+		if err != nil {
+			return err
+		}
+		if err := checkWritable(string(folder)); err != nil {
+			return &settings.Error{Setting: "data", Problem: err.Error()}
+		}
+	}
+	if cfg.Backups.Folder != "" {
+		if err := checkWritable(cfg.Backups.Folder); err != nil {
+			return &settings.Error{Setting: "backups", Problem: err.Error()}
+		}
+	}
+	_, closeTracer, err := openTracer(ctx, cfg, "check", log)
+	if err != nil {
+		return &settings.Error{Setting: "otlp-endpoint", Problem: err.Error()}
+	}
+	closeTracer()
+	if !cfg.Secure() {
+		return nil
+	}
+	err = deriveFromDomain(ctx, cfg)
+	if _, invalid := errors.AsType[*settings.Error](err); err != nil && !invalid {
+		log.Warn("the server will not start until the domain resolves", "err", err)
+		return nil
+	}
+	return err
+}
+
+// checkWritable checks that this user can write to folder, or create it.
+func checkWritable(folder string) error {
+	info, err := os.Stat(folder)
+	switch {
+	case errors.Is(err, fs.ErrNotExist) && filepath.Dir(folder) != folder:
+		return checkWritable(filepath.Dir(folder))
+	case err != nil:
+		return err
+	case !info.IsDir():
+		return fmt.Errorf("%s is not a folder", folder)
+	}
+	if err := unix.Access(folder, unix.W_OK|unix.X_OK); err != nil {
+		return fmt.Errorf("cannot write to %s: %w", folder, err)
+	}
+	return nil
+}

@@ -1,0 +1,36 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestConfigCheck(t *testing.T) {
+	t.Parallel()
+	folder := t.TempDir()
+	file := filepath.Join(folder, "hubbub.yaml")
+	require.NoError(t, os.WriteFile(file, []byte("\uFEFFroom-limit: 0\r\n"), 0o600))
+	for want, args := range map[string][]string{
+		"(from the file":      {"--config=" + file},
+		"unknown flag":        {"--nonsense"},
+		"--tls-cert":          {"--domain=127.0.0.1", "--tls-cert=" + file, "--tls-key=" + file},
+		"is not a folder":     {"--data=" + file},
+		"sslmode is invalid":  {"--database=postgres://127.0.0.1/hubbub?sslmode=maybe"},
+		"only for SQLite":     {"--database=postgres://127.0.0.1/hubbub", "--backups=" + folder},
+		"must be at least 1m": {"--backup-interval=5s"},
+		"such as 30d":         {"--backup-interval=daily"},
+	} {
+		runHere(t, nil, append([]string{"config", "check"}, args...)...).wantRefusal(t, exitConfig, want)
+	}
+
+	data := filepath.Join(folder, "new")
+	valid := runHere(t, nil, "config", "check", "--domain=127.0.0.1", "--data="+data, "--backups="+data+"/backups", "--admin-listen=0.0.0.0:1")
+	assert.Equal(t, "The configuration is valid.\n", valid.printed(t))
+	assert.Contains(t, valid.stderr, "admin endpoint is unauthenticated")
+	assert.NotContains(t, valid.stderr, "guest mode")
+	assert.NoDirExists(t, data)
+}

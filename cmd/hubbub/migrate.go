@@ -1,0 +1,167 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"syscall"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"hubbub/cmd/internal/settings"
+	"hubbub/internal/edge/certs"
+	"hubbub/internal/storage"
+	"hubbub/internal/storage/blob"
+	"hubbub/internal/storage/transfer"
+	"hubbub/service/accounts/accountdb"
+	"hubbub/service/conversation/postdb"
+	"hubbub/service/files/filedb"
+)
+
+// migrateCommand copies a stopped server's SQLite database to PostgreSQL, and its files to S3.
+type migrateCommand struct {
+	Data     string `placeholder:"FOLDER" unset:"the local server's folder" help:"The stopped server's data folder. It is not changed."`
+	Database string `placeholder:"URL" required:"" help:"The empty PostgreSQL database to copy to."`
+	Files    string `placeholder:"URL" unset:"files stay where they are" help:"The empty S3 bucket or folder to copy uploaded files to: s3://KEY:SECRET@HOST/BUCKET."`
+}
+
+// Run copies and verifies the data. The database is committed last, so a failed run can be repeated.
+func (m *migrateCommand) Run(stdout io.Writer, stderr diagnostics) error {
+	if err := settings.CheckDatabase(m.Database); err != nil || m.Database == "" {
+		return &settings.Error{Setting: "database", Problem: "expected postgres://USER:PASSWORD@HOST/DATABASE"}
+	}
+	var bucket *blob.Bucket
+	if m.Files != "" && m.Files != settings.NoFiles {
+		var err error
+		if bucket, err = blob.ParseBucket(m.Files); err != nil {
+			return &settings.Error{Setting: "files", Problem: err.Error()}
+		}
+	}
+	at, found, err := findDatabase(m.Data)
+	if err != nil {
+		return err
+	}
+	if !found {
+		return fmt.Errorf("no database found in %s: set --data", filepath.Dir(at.File))
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
+	defer stop()
+	err = m.migrate(ctx, at, bucket, stdout, &progressLog{to: stderr})
+	if err != nil && ctx.Err() != nil {
+		return errors.New("interrupted: run the same command again")
+	}
+	return err
+}
+
+func (m *migrateCommand) migrate(ctx context.Context, at storage.Location, bucket *blob.Bucket, stdout io.Writer, progress *progressLog) error {
+	began, data, to := time.Now(), filepath.Dir(at.File), storage.Location{Postgres: m.Database}
+	source, err := storage.OpenStopped(ctx, at)
+	if errors.Is(err, storage.ErrInUse) {
+		return fmt.Errorf("a server is using %s: stop it first", data)
+	}
+	if err != nil {
+		return fmt.Errorf("open %s: %w", at, err)
+	}
+	defer source.Close() //nolint:errcheck // nothing was written
+	key, err := certs.Folder(data).Load(ctx, keyFile)
+	if err != nil {
+		return fmt.Errorf("read invitation key: %w", err)
+	}
+	target, err := transfer.Open(ctx, m.Database)
+	if errors.Is(err, transfer.ErrNotEmpty) {
+		return fmt.Errorf("%s: %w. Create a new database, and start no server on it before the migration", to, err)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", to, err)
+	}
+	defer target.Close(ctx)
+	files, err := migrateFiles(ctx, source, filepath.Join(data, filesFolder), bucket, progress)
+	if err != nil {
+		return fmt.Errorf("--files: %w", err)
+	}
+	result, err := target.Copy(ctx, source, transfer.Options{
+		Derived: postdb.DerivedTables(), Progress: progress.report,
+		BeforeCommit: func(ctx context.Context, tx pgx.Tx) (err error) {
+			if key != nil { // cluster nodes sign invitations with another key
+				_, err = tx.Exec(ctx, `INSERT INTO settings (name, value) VALUES ($1, $2) ON CONFLICT (name) DO NOTHING`,
+					string(accountdb.FormerKey), string(bytes.TrimSpace(key)))
+			}
+			return err
+		},
+	})
+	if err != nil {
+		return fmt.Errorf("%s: %w", to, err)
+	}
+	var rows int64
+	for _, n := range result.Rows {
+		rows += n
+	}
+	fmt.Fprintf(stdout, "Copied and verified %d rows in %d tables to %s in %s (accounts: %d, rooms: %d, messages: %d).\n",
+		rows, len(result.Rows), to, time.Since(began).Round(100*time.Millisecond), result.Rows["accounts"], result.Rows["rooms"], result.Rows["posts"])
+	if result.Repaired > 0 {
+		fmt.Fprintf(stdout, "In %d texts, bytes that PostgreSQL cannot store were replaced by U+FFFD.\n", result.Repaired)
+	}
+	_, err = fmt.Fprintf(stdout, "%s%s was not changed. Start the server with this --database from now on.\n", files, data)
+	return err
+}
+
+// migrateFiles uploads the files to bucket, which may be nil, and returns lines for the summary.
+func migrateFiles(ctx context.Context, source *storage.DB, folder string, bucket *blob.Bucket, progress *progressLog) (summary string, err error) {
+	var missing, all int
+	err = source.Read(ctx, func(q storage.Querier) (err error) {
+		missing, all, err = filedb.Missing(ctx, q, func(key string) bool {
+			_, err := os.Stat(blob.Path(folder, key))
+			return err == nil
+		})
+		return err
+	})
+	if err != nil {
+		return "", err
+	}
+	if missing > 0 {
+		summary = fmt.Sprintf("%d of %d uploaded files are not in %s. If they are in S3 already, keep that --files.\n", missing, all, folder)
+	}
+	if bucket == nil {
+		if missing < all {
+			summary += "Uploaded files remain in " + folder + ", which a cluster cannot use: it needs --files.\n"
+		}
+		return summary, nil
+	}
+	if err := bucket.Check(ctx); err != nil {
+		return "", err
+	}
+	copied, err := bucket.Import(ctx, folder, func(done, total int64) { progress.report("copying uploads", done, total) })
+	if errors.Is(err, blob.ErrNotEmpty) {
+		err = fmt.Errorf("%w. Add a new folder to the URL, or omit --files if the server already uses this bucket", err)
+	}
+	return summary + fmt.Sprintf("Copied and verified %d objects to %s.\n", copied, bucket), err
+}
+
+// progressInterval is the time between the progress lines of a step.
+const progressInterval = 2 * time.Second
+
+// progressLog prints a line when a step is complete, and periodically before.
+type progressLog struct {
+	to       io.Writer
+	printed  time.Time
+	finished string // the last complete step
+}
+
+func (p *progressLog) report(step string, done, total int64) {
+	if p.printed.IsZero() {
+		p.printed = time.Now()
+	}
+	if total == 0 || step == p.finished || done < total && time.Since(p.printed) < progressInterval {
+		return
+	}
+	if p.printed = time.Now(); done >= total {
+		p.finished = step
+	}
+	fmt.Fprintf(p.to, "%s: %d of %d\n", step, done, max(done, total))
+}

@@ -1,0 +1,13 @@
+# A Hubbub cluster. Use it as the base of an overlay: see docs/kubernetes.md.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+labels:
+  - pairs: { app.kubernetes.io/name: hubbub }
+    includeSelectors: true
+resources: [statefulset.yaml, services.yaml, disruption-budget.yaml]
+configMapGenerator:
+  - name: hubbub
+    literals:
+      - HUBBUB_PUBLIC_URL=https://voice.example.org
+      - HUBBUB_LANES=2 # one media port each: statefulset.yaml lists them
+      - HUBBUB_DRAIN_TIMEOUT=60s
