@@ -7,5 +7,8 @@
 # On the internet, with a certificate that the server gets by itself:
 #domain: voice.example.org
 
+# A verified backup every day; the last seven are retained:
+#backups: /var/lib/hubbub/backups
+
 # Behind a proxy that has the certificate; /usr/share/doc/hubbub/examples has its lines:
 #public-url: https://voice.example.org

@@ -1,0 +1,39 @@
+// Package packaging tests the release scripts.
+package packaging
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestReleaseNotes(t *testing.T) {
+	t.Parallel()
+	changelog := filepath.Join(t.TempDir(), "CHANGELOG.md")
+	require.NoError(t, os.WriteFile(changelog, []byte("# Changelog\n\n## Unreleased\n\n- Next.\n\n## v1.2.30\n\n- Later.\n\n"+
+		"## v1.2.3, 2027-01-05\r\n\r\n### Added\r\n\r\n- See [the docs](docs/a.md#b) and [RFC](https://example.org/).\r\n\r\n## v1.0.0\n\n- First.\n"), 0o600))
+	for version, want := range map[string]string{
+		"v1.2.3": "### Added\n\n- See the docs and [RFC](https://example.org/).\n",
+		"v1.0.0": "- First.\n",
+		"v2.0.0": "- Next.\n",
+	} {
+		notes, err := exec.Command("../scripts/release-notes", version, changelog).Output()
+		require.NoError(t, err)
+		assert.Equal(t, want, string(notes), version)
+	}
+	require.NoError(t, os.WriteFile(changelog, []byte("## Unreleased\n\n## v1.0.0\n\n- First.\n"), 0o600))
+	require.Error(t, exec.Command("../scripts/release-notes", "v2.0.0", changelog).Run())
+}
+
+func TestReleaseNeedsAVersion(t *testing.T) {
+	t.Parallel()
+	for _, version := range []string{"", "ca273d1", "1.2.3", "v1.2", "v01.2.3", "v1.2.3 x"} {
+		output, err := exec.Command("../scripts/release", version).CombinedOutput()
+		require.Error(t, err, version)
+		assert.Contains(t, string(output), "Name the version", version)
+	}
+}
