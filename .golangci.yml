@@ -83,7 +83,7 @@ linters:
           deny: [{pkg: hubbub, desc: "imports follow the layers"}]
         pure:
           files:
-            - "${base-path}/{room,room/replica,cluster/node,cluster/ownership,signaling/client/vp8}/*.go"
+            - "${base-path}/{room,room/replica,cluster/node,cluster/ownership,signaling/client/vp8,signaling/client/e2ee}/*.go"
             - "${base-path}/sfu/{bandwidth,opus,rewrite,speech,video/encoding}/*.go"
             - "${base-path}/internal/imaging/**.go"
             - "!$test"

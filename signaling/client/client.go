@@ -29,6 +29,8 @@
 //	}
 //	return media.Play(ctx, file)
 //
+// An [Encryption] in the JoinParams joins an end-to-end encrypted room.
+//
 // With MediaConfig's Camera, Screen and VideoSlots, a Media also sends and receives synthetic VP8
 // video ([VideoSender]), whose receiver checks that each frame is decodable (package vp8).
 //
@@ -88,6 +90,9 @@ type Client struct {
 	// bitrateCap itself.
 	session    *session
 	bitrateCap atomic.Pointer[ThinnedEvent] // the latest sound_thinned event
+
+	user           atomic.Pointer[string]    // the ID from Connect
+	keyed, joining atomic.Pointer[keyedRoom] // the encrypted room that the connection is in, and one that it is joining
 
 	conn         *websocket.Conn
 	onNotify     func(Notification)
@@ -416,6 +421,7 @@ func (c *Client) read() {
 		if r.Method != "" {
 			n := Notification{Method: r.Method, Params: r.Params}
 			c.recordBitrateCap(n)
+			c.followKeys(n)
 			if c.onNotify != nil {
 				c.onNotify(n)
 			}

@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/pion/rtp"
 	"github.com/pion/webrtc/v4"
 
+	"hubbub/signaling/client/e2ee"
 	"hubbub/signaling/client/vp8"
 )
 
@@ -70,6 +72,9 @@ type Media struct {
 	pc     *webrtc.PeerConnection
 	mic    *track      // nil if listen-only
 	video  *mediaVideo // nil if audio-only
+
+	encryption atomic.Pointer[Encryption] // nil unless the audio is end-to-end encrypted
+	replay     e2ee.Replay                // guarded by the mutex of encryption
 
 	mu      sync.Mutex
 	changed chan struct{} // closed and replaced on each state change
@@ -183,7 +188,11 @@ func (m *Media) Answer(sdp string) error {
 
 // Join joins a room with this Media; the Offer and Sources of p are replaced by its own.
 func (m *Media) Join(ctx context.Context, c *Client, p JoinParams) (JoinResult, error) {
-	var err error
+	err := m.useEncryption(p.Encryption)
+	if err != nil {
+		return JoinResult{}, err
+	}
+	p.byMedia = true
 	if p.Offer, p.Sources, err = m.Offer(false); err != nil {
 		return JoinResult{}, err
 	}
@@ -235,7 +244,10 @@ func (m *Media) Restart(ctx context.Context, c *Client) (NegotiateResult, error)
 
 func (m *Media) negotiate(ctx context.Context, c *Client, restart bool) (NegotiateResult, error) {
 	var p NegotiateParams
-	var err error
+	err := m.useEncryption(c.encryption())
+	if err != nil {
+		return NegotiateResult{}, err
+	}
 	if p.Offer, p.Sources, err = m.Offer(restart); err != nil {
 		return NegotiateResult{}, err
 	}
@@ -276,7 +288,7 @@ func (m *Media) Send(f Frame) error {
 	if m.mic == nil {
 		return errNoMicrophone
 	}
-	if err := m.active().mic.sendAudio(f); err != nil && !m.isManaged() {
+	if err := m.active().sendAudio(f); m.isFatal(err) {
 		return err
 	}
 	return nil
@@ -348,6 +360,7 @@ func (m *Media) readSlot(track *webrtc.TrackRemote, receiver *webrtc.RTPReceiver
 	}
 	levelID := audioLevelID(receiver.GetParameters().HeaderExtensions)
 	buf := make([]byte, maxDatagram)
+	decryptor := slotDecryptor{media: m}
 	for {
 		n, _, err := track.Read(buf)
 		if err != nil {
@@ -360,10 +373,14 @@ func (m *Media) readSlot(track *webrtc.TrackRemote, receiver *webrtc.RTPReceiver
 		if r.Unmarshal(buf[:n]) != nil {
 			continue
 		}
+		payload, ok := decryptor.open(r.Payload)
+		if !ok {
+			continue
+		}
 		p := Packet{
 			Mid: mid, SSRC: r.SSRC, SequenceNumber: r.SequenceNumber, Timestamp: r.Timestamp,
 			PayloadType: r.PayloadType, Marker: r.Marker, CSRC: r.CSRC,
-			Payload: r.Payload, Arrived: time.Now(),
+			Payload: payload, Arrived: time.Now(),
 		}
 		if l, ok := level(&r.Header, levelID); ok {
 			p.HasLevel, p.Level, p.Voice = true, l.Level, l.Voice

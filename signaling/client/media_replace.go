@@ -99,7 +99,7 @@ func (m *Media) awaitActive(ctx context.Context) (*Media, error) {
 				return nil, err
 			}
 		}
-		if !state.paused && active.isConnected() {
+		if e := active.encryption.Load(); !state.paused && active.isConnected() && (e == nil || e.canSend()) {
 			return active, nil
 		}
 		if !m.isManaged() {

@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"time"
 )
 
@@ -47,7 +48,11 @@ type ConnectResult struct {
 
 // Connect authenticates the connection. It must be the first call.
 func (c *Client) Connect(ctx context.Context, p ConnectParams) (ConnectResult, error) {
-	return invoke[ConnectResult](ctx, c, "connect", p)
+	r, err := invoke[ConnectResult](ctx, c, "connect", p)
+	if err == nil {
+		c.user.Store(new(r.User.ID))
+	}
+	return r, err
 }
 
 // Renewal is the result of renew.
@@ -69,6 +74,10 @@ type JoinParams struct {
 	Offer   string            `json:"offer,omitempty"`   // SDP
 	Sources map[string]string `json:"sources,omitempty"` // by mid
 	Muted   bool              `json:"muted,omitempty"`
+	// Encryption joins an end-to-end encrypted room, or creates it. The join fails rather than enter an unencrypted one.
+	Encryption *Encryption `json:"-"`
+
+	byMedia bool // the offer is that of a Media, which applies Encryption
 }
 
 // JoinResult is the result of join.
@@ -84,7 +93,14 @@ func (c *Client) Join(ctx context.Context, p JoinParams) (JoinResult, error) {
 	if c.session != nil {
 		return c.session.join(ctx, p, nil)
 	}
-	return invoke[JoinResult](ctx, c, "join", p)
+	if p.Encryption != nil {
+		return c.joinEncrypted(ctx, p)
+	}
+	r, err := invoke[JoinResult](ctx, c, "join", p)
+	if err == nil && !r.Room.Encrypted {
+		c.setKeyedRoom(nil)
+	}
+	return r, err
 }
 
 // NegotiateParams carry an offer that restarts ICE or adds media.
@@ -109,7 +125,11 @@ func (c *Client) LeaveRoom(ctx context.Context) error {
 	if c.session != nil {
 		return c.session.leave(ctx)
 	}
-	return c.Call(ctx, "leave", nil, nil)
+	err := c.Call(ctx, "leave", nil, nil)
+	if err == nil {
+		c.setKeyedRoom(nil)
+	}
+	return err
 }
 
 // Change is a partial update of the client's participant; nil fields are unchanged.
@@ -134,8 +154,12 @@ type ChatReceipt struct {
 	Time int64  `json:"time"` // Unix milliseconds
 }
 
-// Chat sends a message to the room. A non-empty nonce makes the call idempotent.
+// Chat sends a message to the room. A non-empty nonce makes the call idempotent. In an end-to-end encrypted room it
+// encrypts the text, which others read with [Encryption.Open].
 func (c *Client) Chat(ctx context.Context, text, nonce string) (ChatReceipt, error) {
+	if e := c.encryption(); e != nil {
+		text = e.sealChat(*c.connection().user.Load(), text)
+	}
 	return invoke[ChatReceipt](ctx, c, "chat", struct {
 		Text  string `json:"text"`
 		Nonce string `json:"nonce,omitempty"`
@@ -163,6 +187,9 @@ type WhisperReceipt struct {
 
 // Whisper sends a private message to a user. The server waits up to 2 s for one of their devices to acknowledge it.
 func (c *Client) Whisper(ctx context.Context, to, text, nonce string) (WhisperReceipt, error) {
+	if c.encryption() != nil {
+		return WhisperReceipt{}, fmt.Errorf("sending a whisper is %w", ErrNeedsPlaintext)
+	}
 	return invoke[WhisperReceipt](ctx, c, "whisper", struct {
 		To    string `json:"to"`
 		Text  string `json:"text"`
@@ -269,6 +296,9 @@ type Translation struct {
 
 // Translate translates text to a BCP 47 language. It requires [Home.Translates].
 func (c *Client) Translate(ctx context.Context, text, to string) (Translation, error) {
+	if c.encryption() != nil {
+		return Translation{}, fmt.Errorf("translation is %w", ErrNeedsPlaintext)
+	}
 	return invoke[Translation](ctx, c, "translate", object{"text": text, "to": to})
 }
 

@@ -95,7 +95,7 @@ func (m *Media) play(ctx context.Context, packets *opusfile.Reader) error {
 			active.mic.pause(lag)
 			due, frame.Marker = due.Add(lag), true
 		}
-		if err := active.mic.sendAudio(frame); err != nil && !m.isManaged() {
+		if err := active.sendAudio(frame); m.isFatal(err) {
 			return err
 		}
 		active.mic.pause(packet.Duration - frameTime)

@@ -19,7 +19,8 @@ type seat struct {
 	muted       bool
 	version     int    // of the room, at which muted was read
 	media       *Media // nil: text only
-	attempts    int    // failed replacements of media in a row
+	encryption  *Encryption
+	attempts    int // failed replacements of media in a row
 	leaving     atomic.Bool
 }
 
@@ -84,7 +85,7 @@ func (s *session) join(ctx context.Context, p JoinParams, media *Media) (r JoinR
 		if r, err = conn.Join(ctx, p); err != nil {
 			return err
 		}
-		st := &seat{room: p.Room, media: media}
+		st := &seat{room: p.Room, media: media, encryption: p.Encryption}
 		if previous := s.currentSeat(); p.Offer == "" && previous != nil && previous.room == p.Room {
 			st.media = previous.media
 		} else if previous.liveMedia() != media {
@@ -155,7 +156,7 @@ func (s *session) rejoin(ctx context.Context, conn *Client, st *seat, sameNode b
 	media := st.liveMedia()
 	if media != nil && sameNode && !media.needsReplacement() {
 		s.setTarget(st, st.room)
-		r, err := conn.Join(ctx, JoinParams{Room: st.room, Muted: st.muted})
+		r, err := conn.Join(ctx, JoinParams{Room: st.room, Muted: st.muted, Encryption: st.encryption})
 		if err == nil && r.Participant.ID == st.participant {
 			st.noteJoined(r)
 			return nil, nil
@@ -174,7 +175,7 @@ func (s *session) rejoin(ctx context.Context, conn *Client, st *seat, sameNode b
 // enter joins a room, with a replacement for the seat's Media if it has one.
 func (s *session) enter(ctx context.Context, conn *Client, st *seat, room string) (next *Media, err error) {
 	s.setTarget(st, room)
-	params := JoinParams{Room: room, Muted: st.muted}
+	params := JoinParams{Room: room, Muted: st.muted, Encryption: st.encryption}
 	var r JoinResult
 	if media := st.liveMedia(); media == nil {
 		r, err = conn.Join(ctx, params)
@@ -242,7 +243,7 @@ func (s *session) repairMedia(ctx context.Context, conn *Client) {
 // (docs/protocol/moderation.md). If the connection breaks, restoreSeat completes the move.
 func (s *session) move(ctx context.Context, conn *Client, e MovedEvent) {
 	st := s.currentSeat()
-	if st == nil || st.room != e.From || st.leaving.Load() || e.ID == s.lastMove {
+	if st == nil || st.room != e.From || st.leaving.Load() || e.ID == s.lastMove || st.encryption != nil {
 		return
 	}
 	s.lastMove = e.ID

@@ -1,0 +1,236 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"hubbub/signaling/client/e2ee"
+)
+
+const (
+	// keyWait is how long a received packet waits for its key, which travels by signaling.
+	keyWait = 500 * time.Millisecond
+	// rotationPause is the minimum time between our own key rotations, and rotationRetry the time after a failed one.
+	rotationPause = 200 * time.Millisecond
+	rotationRetry = time.Second
+)
+
+// ErrNeedsPlaintext is returned, before anything is sent, for what this package cannot encrypt in an end-to-end
+// encrypted room: video, sending whispers, and translation.
+var ErrNeedsPlaintext = errors.New("not available in an end-to-end encrypted room")
+
+// GenerateRoomKey returns a new key for an end-to-end encrypted room. Its link is /r/NAME#k=KEY.
+func GenerateRoomKey() string { return e2ee.GenerateKey() }
+
+// Encryption is one participant's keys in an end-to-end encrypted room (docs/protocol/encryption.md). Pass it in
+// [JoinParams], also when joining again after a reconnect. The audio of the Media that joins and [Client.Chat] are
+// then encrypted, and keys rotate by themselves. All methods are safe for concurrent use.
+type Encryption struct {
+	room string
+
+	mu      sync.Mutex
+	group   *e2ee.Group
+	current *keyedRoom    // the membership whose state counts; two overlap while a node drains
+	changed chan struct{} // closed and replaced after each update of group
+}
+
+// NewEncryption prepares to join a room with its key.
+func NewEncryption(room, key string) (*Encryption, error) {
+	group, err := e2ee.NewGroup(key, room)
+	if err != nil {
+		return nil, err
+	}
+	return &Encryption{room: room, group: group, changed: make(chan struct{})}, nil
+}
+
+// Ready waits until there is a key to send with, normally one round trip after the join. Until then [Media.Send] drops
+// frames.
+func (e *Encryption) Ready(ctx context.Context) error {
+	for {
+		e.mu.Lock()
+		ready, changed := e.group.CanSend(), e.changed
+		e.mu.Unlock()
+		if ready {
+			return nil
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return fmt.Errorf("waiting for the encryption key: %w", ctx.Err())
+		}
+	}
+}
+
+// Open decrypts a message from a chat notification or [Client.History]. whisper says that it was sent to this client
+// alone. If ok is false, ignore the message: it is a whisper to someone else, or forged.
+func (e *Encryption) Open(m Message) (text string, whisper, ok bool) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	opened, ok := e.group.OpenChat(m.User.ID, m.Text)
+	return opened.Text, opened.Whisper, ok
+}
+
+func (e *Encryption) canSend() bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.group.CanSend()
+}
+
+func (e *Encryption) sealChat(user, text string) string {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.group.SealChat(user, text)
+}
+
+func (e *Encryption) encrypt(packet []byte) ([]byte, error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.group.EncryptAudio(packet)
+}
+
+// decrypt returns false if the packet must be dropped. It waits until the deadline for a key that is on its way.
+func (e *Encryption) decrypt(replay *e2ee.Replay, packet []byte, deadline time.Time) ([]byte, bool) {
+	for {
+		e.mu.Lock()
+		opened, err := e.group.DecryptAudio(replay, packet)
+		changed := e.changed
+		e.mu.Unlock()
+		if !errors.Is(err, e2ee.ErrNoKey) || !time.Now().Before(deadline) {
+			return opened, err == nil
+		}
+		select {
+		case <-changed:
+		case <-time.After(time.Until(deadline)):
+		}
+	}
+}
+
+// update applies the state of a membership. rotation is nil unless it is our turn and mayRotate is set. next is zero if
+// nothing is due.
+func (e *Encryption) update(from *keyedRoom, mayRotate bool) (rotation *e2ee.Rotation, next time.Time) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.current != from {
+		return nil, next
+	}
+	rotate, next := e.group.Update(time.Now(), from.state())
+	close(e.changed)
+	e.changed = make(chan struct{})
+	if rotate && mayRotate {
+		return new(e.group.Rotation()), next
+	}
+	return nil, next
+}
+
+// joinEncrypted joins on a single connection, and starts the goroutine that rotates the keys. That ends with the
+// connection or the membership.
+func (c *Client) joinEncrypted(ctx context.Context, p JoinParams) (JoinResult, error) {
+	e, user := p.Encryption, c.user.Load()
+	switch {
+	case p.Room != e.room:
+		return JoinResult{}, fmt.Errorf("join: the Encryption is for the room %q, not %q", e.room, p.Room)
+	case p.Offer != "" && !p.byMedia:
+		return JoinResult{}, errors.New("join: with Encryption, use Media.Join instead of an Offer")
+	case user == nil:
+		return JoinResult{}, errors.New("join: with Encryption, call Connect first")
+	}
+	params := struct {
+		JoinParams
+
+		KeyID      string `json:"keyId"`
+		KeyPackage string `json:"keyPackage"`
+	}{JoinParams: p}
+	e.mu.Lock()
+	params.KeyID, params.KeyPackage = e.group.JoinParams(*user)
+	e.mu.Unlock()
+
+	room := &keyedRoom{encryption: e, changed: make(chan struct{}, 1), ended: make(chan struct{})}
+	c.joining.Store(room)
+	defer c.joining.CompareAndSwap(room, nil)
+	r, err := invoke[JoinResult](ctx, c, "join", params)
+	if err != nil {
+		return r, err
+	}
+	if !r.Room.Encrypted { // an older server has ignored the key
+		refusal := &Error{Code: CodeConflict, Reason: "conflict", Encryption: "not_encrypted", Message: "the server did not create an end-to-end encrypted room"}
+		return JoinResult{}, errors.Join(refusal, c.LeaveRoom(ctx))
+	}
+	room.start(r.Room)
+	e.mu.Lock()
+	e.current = room
+	e.mu.Unlock()
+	c.setKeyedRoom(room)
+	go c.rotateKeys(room) //nolint:contextcheck,gosec // it outlives the join
+	return r, nil
+}
+
+// setKeyedRoom replaces the connection's encrypted membership, which may be nil.
+func (c *Client) setKeyedRoom(room *keyedRoom) {
+	if previous := c.keyed.Swap(room); previous != nil {
+		close(previous.ended)
+	}
+}
+
+// encryption returns the Encryption of the room that the client is in, or nil.
+func (c *Client) encryption() *Encryption {
+	if c.session != nil {
+		if st := c.session.currentSeat(); st != nil {
+			return st.encryption
+		}
+	}
+	if room := c.connection().keyed.Load(); room != nil {
+		return room.encryption
+	}
+	return nil
+}
+
+// followKeys passes a notification to the encrypted memberships. It does not block.
+func (c *Client) followKeys(n Notification) {
+	for _, room := range []*keyedRoom{c.joining.Load(), c.keyed.Load()} {
+		if room != nil {
+			room.apply(n)
+		}
+	}
+}
+
+func (c *Client) rotateKeys(room *keyedRoom) {
+	var paused <-chan time.Time
+	for {
+		rotation, next := room.encryption.update(room, paused == nil)
+		if rotation != nil {
+			paused = c.requestRotation(rotation)
+		}
+		var due <-chan time.Time
+		if !next.IsZero() {
+			due = time.After(time.Until(next))
+		}
+		select {
+		case <-room.changed:
+		case <-due:
+		case <-paused:
+			paused = nil
+		case <-room.ended:
+			return
+		case <-c.done:
+			return
+		}
+	}
+}
+
+// requestRotation sends rotate_keys. The channel is signaled when the next attempt may follow.
+func (c *Client) requestRotation(rotation *e2ee.Rotation) <-chan time.Time {
+	resume := make(chan time.Time, 1)
+	go func() { // ends with the response, the connection or the timeout
+		ctx, cancel := context.WithTimeout(context.Background(), stepTimeout)
+		defer cancel()
+		pause := rotationPause
+		if err := c.Call(ctx, "rotate_keys", rotation, nil); err != nil && Code(err) != CodeConflict { // 409: another member was first
+			pause = rotationRetry
+		}
+		time.AfterFunc(pause, func() { resume <- time.Now() })
+	}()
+	return resume
+}

@@ -1,0 +1,67 @@
+package cluster
+
+import (
+	"context"
+	"net"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"hubbub/signaling/client"
+	"hubbub/test/database"
+	"hubbub/test/people"
+	"hubbub/test/wait"
+)
+
+func TestEncryptedRoomSurvivesADrain(t *testing.T) {
+	t.Parallel()
+	c := begin(t, layout{nodes: 2, args: []string{"--database", database.NewPostgres(t).URL(), "--drain-timeout=1h"}})
+	draining, staying := c.members[0], c.members[1]
+	key, engine := client.GenerateRoomKey(), people.Engine(t, client.EngineConfig{})
+	params := func() client.JoinParams {
+		encryption, err := client.NewEncryption("secret", key)
+		require.NoError(t, err)
+		return client.JoinParams{Room: "secret", Encryption: encryption}
+	}
+
+	// A bot, which reconnects by itself, is in the room on the node that drains.
+	var made client.MadeBot
+	backend := client.HTTP{URL: staying.place().URL, Key: people.TestKey.Flag()}
+	require.NoError(t, backend.Call(t.Context(), "make_bot", map[string]string{"name": "Echo"}, &made))
+	var dials atomic.Int32
+	balance := func(ctx context.Context, network, _ string) (net.Conn, error) {
+		target := staying
+		if dials.Add(1) == 1 {
+			target = draining
+		}
+		return new(net.Dialer).DialContext(ctx, network, target.listens())
+	}
+	bots := make(chan *client.Client, 1)
+	ctx, stop := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer stop()
+	running.Go(func() {
+		_ = client.RunBot(ctx, client.BotProgram{ // ends with ctx
+			URL: draining.place().URL, Token: made.Token, Commands: map[string]string{"come": "Joins"}, Options: client.Options{NetDial: balance},
+			Answer: func(_ context.Context, bot *client.Client, _ client.CommandEvent) { bots <- bot },
+		})
+	})
+	ada := staying.member(t, "ada")
+	tea := ada.MakesRoom("tea", client.RoomSettings{}).Conversation
+	ada.WantCommand(tea, "come")
+	ada.Says(tea, "/come")
+	bot := &people.Person{T: t, Client: wait.Receive(t, "the command", bots)}
+	bot.JoinWith(params(), engine, client.MediaConfig{Slots: 2})
+	ada.JoinWith(params(), engine, client.MediaConfig{Slots: 2})
+	ada.WantHears(bot)
+
+	draining.drain(t)
+	late := staying.member(t, "late")
+	late.JoinWith(params(), engine, client.MediaConfig{Slots: 2})
+	late.WantHears(bot)
+	bot.WantHears(ada)
+	require.Empty(t, people.Received[any](ada, "participant_left"))
+}
