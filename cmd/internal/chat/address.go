@@ -1,9 +1,12 @@
 package chat
 
 import (
+	"errors"
 	"fmt"
 	"net/url"
 	"strings"
+
+	"hubbub/cmd/internal/roomlink"
 )
 
 // address is a parsed server, room or invitation URL.
@@ -22,7 +25,11 @@ func parseAddress(raw string) (address, error) {
 	if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" {
 		return address{}, fmt.Errorf("expected an address such as https://voice.example.org but got %q", raw)
 	}
-	a := address{server: u.Scheme + "://" + u.Host, token: strings.TrimPrefix(u.Fragment, "token=")}
+	token, hasKey := roomlink.Parse(u.Fragment)
+	if hasKey {
+		return address{}, errors.New("this link is for an end-to-end encrypted room, which the terminal client cannot join: open it in a browser")
+	}
+	a := address{server: u.Scheme + "://" + u.Host, token: token}
 	if room, ok := strings.CutPrefix(u.Path, "/r/"); ok {
 		a.room = strings.TrimSuffix(room, "/")
 	}

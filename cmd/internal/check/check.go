@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"hubbub/cmd/internal/roomlink"
 	"hubbub/signaling/client"
 )
 
@@ -70,7 +71,7 @@ func Run(ctx context.Context, cfg Config, report func(Finding)) (ok bool, err er
 		return false, fmt.Errorf("expected an address such as https://voice.example.org but got %q", cfg.URL)
 	}
 	r := &run{Config: cfg, page: page, report: report}
-	r.token = strings.TrimPrefix(page.Fragment, "token=")
+	r.token, _ = roomlink.Parse(page.Fragment)
 	if r.Dial == nil {
 		r.Dial = new(net.Dialer).DialContext
 		r.resolve = true
