@@ -4,6 +4,7 @@ import { defineConfig } from "vite";
 export default defineConfig({
   root: import.meta.dirname,
   publicDir: false,
+  resolve: { alias: { "./frames/create-worker.js": `${import.meta.dirname}/standalone/inline-worker.ts` } },
   build: {
     outDir: "dist",
     emptyOutDir: false,

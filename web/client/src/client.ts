@@ -7,6 +7,7 @@ import { Conversations } from "./messaging/conversations.js";
 import { cookiesFor, type Cookies } from "./connection/cookies.js";
 import { Emitter } from "./core/emitter.js";
 import { onPageGone } from "./connection/environment.js";
+import { wantsEncryption } from "./encryption/room-encryption.js";
 import { HubbubError } from "./core/errors.js";
 import { Files } from "./messaging/files.js";
 import { Http } from "./connection/http.js";
@@ -190,9 +191,14 @@ export class Client extends Emitter<ClientEvents> {
    * Sends a private message. Resolves when one of the recipient's devices has it (`delivered`) or the server has stored
    * it (`stored`). It is resent after a reconnect and deduplicated. Pending uploads are awaited. Guests cannot send
    * files to other guests.
+   *
+   * In an end-to-end encrypted room it is encrypted for the recipient, who must be connected to that room. It has no
+   * files, and resolves when the server has sent it to them.
    */
   whisper(to: string, text: string, files: readonly Upload[] = []): Promise<WhisperReceipt> {
-    return this.#whispers.send(to, text, files);
+    if (this.room?.key === undefined) return this.#whispers.send(to, text, files);
+    if (files.length === 0) return this.room.whisper(to, text);
+    return Promise.reject(new HubbubError(409, "conflict", "files are not available in an end-to-end encrypted room", { encryption: "plaintext_refused" }));
   }
 
   /**
@@ -239,6 +245,9 @@ export class Client extends Emitter<ClientEvents> {
    * if unknown.
    */
   translate(text: string, to: string): Promise<{ readonly text: string; readonly from: string }> {
+    if (this.room?.key !== undefined) {
+      return Promise.reject(new HubbubError(409, "conflict", "translation is not available in an end-to-end encrypted room", { encryption: "plaintext_refused" }));
+    }
     return this.#session.request("translate", { text, to }, { repeat: true });
   }
 
@@ -275,7 +284,8 @@ export class Client extends Emitter<ClientEvents> {
   }
 
   async #join(name: string, options: JoinOptions): Promise<Room> {
-    if (this.room?.name === name) return this.room;
+    wantsEncryption(name, options); // rejects bad options before anything is left
+    if (this.room?.name === name && (options.key === undefined || options.key === this.room.key)) return this.room;
     await this.room?.leave();
     const { microphone } = options;
     const owned = microphone === true;
@@ -293,6 +303,8 @@ export class Client extends Emitter<ClientEvents> {
     }
     this.#room = room;
     room.onhearing = () => this.asides.apply();
+    room.onwhisper = (whisper) => this.emit("whisper", { ...whisper, encrypted: true });
+    if (room.key !== undefined) this.asides.connectionChanged(); // those from before are not encrypted
     this.asides.apply();
     this.files.giveWay();
     return room;
@@ -366,7 +378,8 @@ export class Client extends Emitter<ClientEvents> {
     if (move.id === this.#lastMove) return;
     this.#lastMove = move.id;
     if (move.resume !== undefined) this.#session.setResumeToken(move.resume);
-    if (this.room?.name === move.from) this.emit("moved", move);
+    // The server must not be able to take an open microphone out of an encrypted room.
+    if (this.room?.name === move.from && this.room.key === undefined) this.emit("moved", move);
   }
 
   /** Persistent rooms send `post` instead of `chat`. Forward it so that `Room.messages` stays current. */

@@ -15,6 +15,7 @@ export { Upload } from "./messaging/upload.js";
 export type { UploadEvents, UploadOptions, UploadState } from "./messaging/upload.js";
 export { RoomList } from "./room-list.js";
 export type { RoomListEvents } from "./room-list.js";
+export { canEncrypt, generateRoomKey, isRoomKey } from "./encryption/room-key.js";
 export { HubbubError } from "./core/errors.js";
 export { lookAround, lookAt, lookInside } from "./connection/http.js";
 export { Emitter } from "./core/emitter.js";
@@ -34,6 +35,7 @@ export type { TestFinding, TestProblem, TestSide, TestStep } from "./media/conne
 export type * from "./core/options.js";
 export type * from "./client-events.js";
 export type * from "./media/room-options.js";
+export type * from "./encryption/options.js";
 export type {
   Account, AsidePerson, Bot, BotCommand, Call, CallMedia, CallRecord, CallState, Connection, Conversation, Device, Door, Grants, Home, Identity, Insider, Interior, Invitation, Invited, LastingRoom, LatestPost, LeaveReason, Limits, Link, Message, Moderation, MovedEvent, MoveResult, NotificationSettings, OnlineUser, OwnAccount, Participant, ParticipantState, PartOfFile, Passkey, Person, Post, PostFile, Provider, QuietHours, Reaction, RecordedSpeaker, RecordedTalk, Role, RoomLogEntry, RoomPerson, RoomSettingsEvent, RoomSummary, RunningRecording, SearchResult, Slot, Sound, SoundEvent, Source, User, WebPage, Whisper, WhisperReceipt,
 } from "./core/protocol.js";

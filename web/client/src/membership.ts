@@ -1,4 +1,5 @@
-import type { ChatLog } from "./messaging/chat-log.js";
+import type { RoomChat } from "./messaging/room-chat.js";
+import type { RoomEncryption } from "./encryption/room-encryption.js";
 import { HubbubError } from "./core/errors.js";
 import type { Link } from "./connection/link.js";
 import type { Answered, Prepared } from "./media/media.js";
@@ -25,7 +26,8 @@ export interface MembershipParts {
   name: string;
   audio: RoomAudio;
   video: Video;
-  chat: ChatLog;
+  chat: RoomChat;
+  encryption: RoomEncryption | undefined;
   emit: <K extends keyof RoomEvents>(event: K, ...args: Parameters<RoomEvents[K]>) => void;
 }
 
@@ -135,7 +137,7 @@ export class Membership {
     let joined: JoinResult;
     try {
       joined = await this.#requestJoin(link, prepared?.description).catch(async (error: HubbubError) => {
-        if (error.code !== 409 || prepared) throw error;
+        if (error.code !== 409 || prepared || error.data["encryption"]) throw error;
         // A different node, which does not have our media connection.
         prepared = await audio.prepare();
         if (!prepared) throw error;
@@ -217,6 +219,7 @@ export class Membership {
     this.#recording = joined.room.recording?.id;
     video.joined(joined.participant);
     if (prepared) void audio.media.adopt(prepared, joined);
+    this.#parts.encryption?.roomChanged();
     chat.catchUp();
   }
 
@@ -237,6 +240,7 @@ export class Membership {
     const { locked, quality } = this.info;
     this.#parts.audio.media.setQuality(quality);
     this.#parts.video.rosterChanged();
+    this.#parts.encryption?.roomChanged();
     this.#parts.emit("participants");
     const { recording } = this.info;
     if (recording?.id !== this.#recording) {
@@ -250,7 +254,16 @@ export class Membership {
 
   #requestJoin(link: Link, offer: Offer | undefined, muted = this.muted): Promise<JoinResult> {
     // Never send `muted: false`: a host may have muted us while we were disconnected.
-    return link.request("join", { room: this.#parts.name, ...offer, ...(muted ? { muted } : {}) });
+    const params = { room: this.#parts.name, ...offer, ...(muted ? { muted } : {}) };
+    return this.#parts.encryption ? this.#requestEncryptedJoin(link, params, this.#parts.encryption) : link.request("join", params);
+  }
+
+  async #requestEncryptedJoin(link: Link, params: Params<"join">, encryption: RoomEncryption): Promise<JoinResult> {
+    const joined = await link.request("join", { ...params, ...(await encryption.joinParams(link.welcome.user.id)) });
+    const refusal = encryption.refusal(joined);
+    if (!refusal) return joined;
+    link.notify("leave", {});
+    throw refusal;
   }
 
   /** Shows the local mute state for ourselves. The server's value goes through `Mute`. */

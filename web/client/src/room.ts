@@ -1,19 +1,22 @@
 import type { CameraOptions } from "./media/camera.js";
-import { ChatLog } from "./messaging/chat-log.js";
+import { RoomChat } from "./messaging/room-chat.js";
+import type { Keyring } from "./encryption/keyring.js";
+import type { EncryptionStatus } from "./encryption/options.js";
+import { NOT_ENCRYPTED, RoomEncryption, wantsEncryption } from "./encryption/room-encryption.js";
+import type { WhisperKeys } from "./encryption/whisper-keys.js";
 import { Emitter } from "./core/emitter.js";
 import type { Hint } from "./connection/environment.js";
 import type { Link } from "./connection/link.js";
 import { Membership } from "./membership.js";
-import { newNonce } from "./messaging/nonce.js";
 import type { ConnectionQuality, HistoryOptions, JoinOptions, MediaProblem, MediaState, RoomEvents, RoomLeftReason } from "./media/room-options.js";
 import type { Ended } from "./core/options.js";
-import type { Interior, Invitation, Message, Moderation, Participant, Role, RunningRecording, Slot } from "./core/protocol.js";
+import type { Interior, Invitation, Message, Moderation, Participant, Role, RunningRecording, Slot, Whisper, WhisperReceipt } from "./core/protocol.js";
 import type { Rejoin, Session } from "./connection/session.js";
 import type { HeldBack } from "./media/held-back.js";
 import type { MicrophoneOptions } from "./media/microphone.js";
 import { RoomAudio } from "./media/audio.js";
 import { Video } from "./media/video.js";
-import type { ServerNotification } from "./connection/rpc-types.js";
+import type { RequestFn, ServerNotification } from "./connection/rpc-types.js";
 
 const DEFAULT_SLOTS = 10;
 
@@ -22,14 +25,17 @@ export class Room extends Emitter<RoomEvents> {
   readonly name: string;
   /** @internal Called after `setDeafened` and `setVolume`, which apply to voice whispers too. */
   onhearing: () => void = () => {};
+  /** @internal Receives the text whispers of an encrypted room. */
+  onwhisper: (whisper: Whisper) => void = () => {};
   readonly #session: Session;
+  readonly #encryption: RoomEncryption | undefined;
   readonly #audio: RoomAudio;
   readonly #video: Video;
-  readonly #chat: ChatLog;
+  readonly #chat: RoomChat;
   readonly #membership: Membership;
   #muteCalls = 0;
 
-  private constructor(session: Session, name: string, options: JoinOptions) {
+  private constructor(session: Session, name: string, options: JoinOptions, keyring: Keyring | undefined) {
     super();
     this.name = name;
     this.#session = session;
@@ -59,17 +65,31 @@ export class Room extends Emitter<RoomEvents> {
       isSharing: (id) => this.#membership.participants.get(id)?.screen === true,
       emit,
     });
-    this.#chat = new ChatLog({
-      history: (after) => this.#fetchHistory(after === undefined ? { limit: 200 } : { after, limit: 200 }),
+    const request: RequestFn = (method, params, how) => session.request(method, params, how);
+    if (wantsEncryption(name, options)) {
+      this.#encryption = new RoomEncryption(name, options, keyring, {
+        request,
+        room: () => ({ selfId: this.#membership.selfId, participants: [...this.participants.values()], keys: this.#membership.info.keys }),
+        changed: (status) => emit("encryption", status),
+        downgrade: () => void this.#audio.media.stopEncrypting(),
+      });
+      this.#audio.media.encrypt(this.#encryption.frames);
+    }
+    this.#chat = new RoomChat(this.#encryption?.chat, {
+      request,
+      self: () => this.self,
+      participants: () => this.participants,
       message: (message) => emit("message", message),
+      whisper: ({ id, user, text, time }) => this.onwhisper({ id, from: user, to: this.self.user, text, time, room: name }),
       changed: () => emit("messages"),
     });
-    this.#membership = new Membership({ session, name, audio: this.#audio, video: this.#video, chat: this.#chat, emit });
+    this.#membership = new Membership({ session, name, audio: this.#audio, video: this.#video, chat: this.#chat, encryption: this.#encryption, emit });
   }
 
   /** @internal Use `Client.join`. `owned`: the room may stop the track. */
   static async enter(session: Session, name: string, options: JoinOptions, microphone: MediaStreamTrack | null, owned: boolean): Promise<Room> {
-    const room = new Room(session, name, options);
+    const keyring = RoomEncryption.keyringFor(name, options);
+    const room = new Room(session, name, options, keyring && (await keyring));
     room.#audio.begin(microphone, owned);
     if (options.music) await room.setMusic(true);
     try {
@@ -93,6 +113,21 @@ export class Room extends Emitter<RoomEvents> {
   /** The recording in progress, if any. */
   get recording(): RunningRecording | undefined {
     return this.#membership.info.recording;
+  }
+
+  /** The state of end-to-end encryption. Changes emit `encryption`. */
+  get encryption(): EncryptionStatus {
+    return this.#encryption?.status ?? NOT_ENCRYPTED;
+  }
+
+  /** The `JoinOptions.key` of an end-to-end encrypted room. Everyone who joins needs it. */
+  get key(): string | undefined {
+    return this.#encryption?.key;
+  }
+
+  /** @internal Set in an encrypted room. */
+  get whisperKeys(): WhisperKeys | undefined {
+    return this.#encryption?.whispers;
   }
 
   /** Whether non-hosts may `invite`. Changes emit `participants`. */
@@ -340,19 +375,19 @@ export class Room extends Emitter<RoomEvents> {
   /** Sends a message exactly once, even across reconnects. Resolves when the server has assigned its `seq`. */
   async chat(text: string): Promise<Message> {
     this.#membership.assertJoined();
-    const { id, seq, time } = await this.#session.request("chat", { text, nonce: newNonce() }, { repeat: true });
-    const { id: participant, user, name } = this.self;
-    const message: Message = { id, seq, participant, user: { id: user, name }, text, time };
-    this.#chat.receive(message);
-    return message;
+    return this.#chat.send(text);
+  }
+
+  /** @internal Sends a text whisper within an encrypted room. */
+  async whisper(to: string, text: string): Promise<WhisperReceipt> {
+    this.#membership.assertJoined();
+    return this.#chat.whisper(to, text);
   }
 
   /** Fetches older messages. Those that precede `messages` are prepended to it. */
   async history(options: HistoryOptions = {}): Promise<Message[]> {
     this.#membership.assertJoined();
-    const found = await this.#fetchHistory(options);
-    this.#chat.prepend(found);
-    return found;
+    return this.#chat.history(options);
   }
 
   /** Host only. `role` applies to the `role` action. */
@@ -461,14 +496,11 @@ export class Room extends Emitter<RoomEvents> {
     return this.#membership.rejoin(link, how);
   }
 
-  async #fetchHistory(options: HistoryOptions): Promise<Message[]> {
-    const { messages } = await this.#session.request("history", options, { repeat: true });
-    return [...messages];
-  }
 
   #release(): void {
     this.#membership.release();
     this.#audio.close();
     this.#video.close();
+    this.#encryption?.close();
   }
 }

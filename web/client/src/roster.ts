@@ -162,8 +162,8 @@ function isVersioned(notification: ServerNotification): notification is Extract<
   return "version" in params && typeof params.version === "number";
 }
 
-function infoOf({ name, createdAt, limit, locked, inviting, quality, recording }: RoomSnapshot): RoomInfo {
-  return { name, createdAt, limit, locked, inviting, quality, ...(recording && { recording }) };
+function infoOf({ participants, version, ...info }: RoomSnapshot): RoomInfo {
+  return info;
 }
 
 function differ(a: Participant, b: Participant): boolean {

@@ -81,7 +81,7 @@ describe("preferVideo", () => {
 
   it.each(["sendonly", "recvonly"])("puts VP8 first, then the server's other codecs (%s)", (direction) => {
     const transceiver = new FakeTransceiver("video", direction, []);
-    preferVideo(transceiver as unknown as RTCRtpTransceiver);
+    preferVideo(transceiver as unknown as RTCRtpTransceiver, false);
     expect(names(transceiver)).toEqual(["VP8", "VP9", "rtx", "H264", "AV1"]);
   });
 
@@ -90,7 +90,7 @@ describe("preferVideo", () => {
     const set = vi.spyOn(transceiver, "setCodecPreferences").mockImplementationOnce(() => {
       throw new Error("not among the receiver's");
     });
-    preferVideo(transceiver as unknown as RTCRtpTransceiver);
+    preferVideo(transceiver as unknown as RTCRtpTransceiver, false);
     expect([set.mock.calls.length, names(transceiver)]).toEqual([2, ["VP8", "VP9", "rtx", "H264", "AV1"]]);
   });
 });

@@ -69,7 +69,8 @@ export class ReconnectPolicy {
   refused(error: HubbubError): RetryDecision {
     const closeCode = error.data["closeCode"];
     if (typeof closeCode === "number" && FINAL[closeCode]) return this.closed(closeCode, String(error.data["closeReason"] ?? ""));
-    const final = FINAL_ERRORS[error.code];
+    // The room was recreated without encryption, which a client with a key never joins.
+    const final = error.data["encryption"] === "not_encrypted" ? "forbidden" : FINAL_ERRORS[error.code];
     if (final) {
       const ended: Ended = { code: error.code, reason: error.data["banned"] === true ? "banned" : final, message: error.message };
       if (error.data["locked"] === true) ended.locked = true;

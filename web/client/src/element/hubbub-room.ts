@@ -30,12 +30,12 @@ const NAMES = ["server", "room", "name", "token", "muted"] as const;
  * `<hubbub-room>`: an embeddable voice room.
  *
  * Attributes: `server` (`https://host`, by default the page's origin); `room`; `name` or `token` (with neither, the
- * user enters a name); `muted`; `lang`, which is inherited.
+ * user enters a name); `room-key` for end-to-end encryption; `muted`; `lang`, which is inherited.
  *
  * Changes made in one task are applied together after it, except that muting is immediate.
  */
 export class HubbubRoom extends Base {
-  static readonly observedAttributes = [...NAMES, "lang"];
+  static readonly observedAttributes = [...NAMES, "room-key", "lang"];
   /** Default for elements without a `server` attribute. */
   static server: string | undefined;
 
@@ -66,6 +66,18 @@ export class HubbubRoom extends Base {
   /** Changing it while joined moves to the new room. */
   set room(room: string) {
     this.#set("room", room);
+  }
+
+  /**
+   * The key of an end-to-end encrypted room, from `generateRoomKey`. With one, even an empty one, the element never
+   * joins unencrypted. Removing it leaves the room.
+   */
+  get roomKey(): string | undefined {
+    return this.getAttribute("room-key") ?? undefined;
+  }
+
+  set roomKey(key: string | undefined) {
+    this.#set("room-key", key);
   }
 
   get name(): string {
@@ -125,7 +137,7 @@ export class HubbubRoom extends Base {
 
   connectedCallback(): void {
     // Properties set before the element was upgraded shadow its accessors.
-    for (const name of NAMES) {
+    for (const name of [...NAMES, "roomKey"] as const) {
       if (!Object.hasOwn(this, name)) continue;
       const value = this[name];
       Reflect.deleteProperty(this, name);
@@ -181,6 +193,7 @@ export class HubbubRoom extends Base {
       canSpeak: room?.self.role !== "listener",
       playbackBlocked: room?.playbackBlocked ?? false,
       recorded: this.#controller.recorded,
+      encrypted: room?.encryption.state === "on",
       microphones: this.#controller.microphones,
       microphone: room?.microphone?.getSettings().deviceId ?? "",
       message: this.#message(room),
@@ -192,6 +205,7 @@ export class HubbubRoom extends Base {
     const { problem, microphoneProblem, reconnecting, mutedForRecording } = this.#controller;
     if (!room) return problem ? words.problems[problem] : "";
     if (reconnecting) return words.reconnecting;
+    if (room.encryption.state === "failed") return words.encryptionFailed;
     if (room.mediaProblem === "blocked") return words.soundBlocked;
     if (room.mediaProblem === "unsupported") return words.soundUnsupported;
     if (room.mediaProblem) return words.noSound;

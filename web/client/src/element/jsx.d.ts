@@ -9,6 +9,7 @@ type EventProps = { [K in keyof HubbubRoomEvents as `on${K}`]?: ((event: HubbubR
 interface HubbubRoomProps extends EventProps {
   server?: string | undefined;
   room?: string | undefined;
+  "room-key"?: string | undefined;
   name?: string | undefined;
   /** A function needs React 19. In React 18, set the property through a ref. */
   token?: HubbubRoom["token"];

@@ -23,6 +23,8 @@ export interface View {
   /** Whether the autoplay policy blocks audio. */
   readonly playbackBlocked: boolean;
   readonly recorded: boolean;
+  /** End-to-end. */
+  readonly encrypted: boolean;
   readonly microphones: readonly AudioDevice[];
   /** The selected device id. */
   readonly microphone: string;
@@ -42,6 +44,7 @@ export interface Actions {
 export class Panel {
   readonly #root: ShadowRoot;
   readonly #recorded = make("p", { part: "recording", id: "recording" });
+  readonly #encrypted = make("p", { part: "encryption" });
   readonly #people = make("ul", { part: "people", role: "list" });
   readonly #shown = new Map<string, HTMLLIElement>();
   readonly #joinForm = make("form", { part: "entrance" });
@@ -64,7 +67,7 @@ export class Panel {
     root.adoptedStyleSheets = [sheet];
     this.#joinForm.append(this.#name, this.#join);
     this.#controls.append(this.#listen, this.#mute, this.#microphone, this.#leave);
-    root.append(this.#recorded, this.#people, this.#joinForm, this.#controls, this.#message, this.#announcement);
+    root.append(this.#recorded, this.#encrypted, this.#people, this.#joinForm, this.#controls, this.#message, this.#announcement);
     this.#joinForm.addEventListener("submit", (event) => {
       event.preventDefault();
       actions.join(this.#name.value.trim());
@@ -81,6 +84,7 @@ export class Panel {
     const focused = this.#root.activeElement;
     const recorded = view.recorded ? words.recorded : "";
     if (recorded !== this.#recorded.textContent) this.announce((this.#recorded.textContent = recorded));
+    this.#encrypted.textContent = view.encrypted ? words.encrypted : "";
     this.#people.hidden = !inside;
     this.#people.setAttribute("aria-label", words.people);
     this.#showPeople(view);

@@ -1,5 +1,6 @@
 import { Client } from "../client.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
+import { isRoomKey } from "../encryption/room-key.js";
 import { listMicrophones, MicrophoneError, type AudioDevice, type MicrophoneProblem } from "../media/microphone.js";
 import type { Participant } from "../core/protocol.js";
 import type { Room } from "../room.js";
@@ -7,7 +8,7 @@ import { continues, Credentials, type Token } from "./credentials.js";
 import type { HubbubRoomEvents } from "./events.js";
 import { refusesThisPage } from "./origin.js";
 import { RecordingWatch } from "./recording-watch.js";
-import { roomKeyOf, saveSession, takeSavedSession, type SavedSession } from "./saved-session.js";
+import { roomIdOf, saveSession, takeSavedSession, type SavedSession } from "./saved-session.js";
 import { problemOf, type Problem } from "./words.js";
 
 /** Larger rooms would flood screen readers with join and leave announcements. */
@@ -20,6 +21,7 @@ const TOKEN_TIMEOUT = 10_000;
 interface Visit {
   readonly server: string | undefined;
   readonly room: string;
+  readonly key: string | undefined;
   readonly credentials: Credentials;
   /** The value of `token` that was last applied. */
   token: Token;
@@ -32,6 +34,7 @@ interface Visit {
 export interface ControlledElement extends Element {
   readonly server: string | undefined;
   readonly room: string;
+  readonly roomKey: string | undefined;
   readonly name: string;
   readonly token: Token;
   readonly muted: boolean;
@@ -63,8 +66,8 @@ export class RoomController {
   #unmuting = false;
   #mutedForRecording = false;
   #watch: RecordingWatch | undefined;
-  /** The `#roomKey` of the room that was last known to be recorded. */
-  #recordedRoomKey: string | undefined;
+  /** The `#roomId` of the room that was last known to be recorded. */
+  #recordedRoomId: string | undefined;
   /** Guest token, to keep the identity when rejoining that server. */
   #guest: { server: string | undefined; token: string } | undefined;
   #problem: Problem | undefined;
@@ -96,7 +99,7 @@ export class RoomController {
 
   /** Whether the joined room, or else the element's room, is being recorded. */
   get recorded(): boolean {
-    return this.#room ? this.#room.recording !== undefined : this.#recordedRoomKey === this.#roomKey;
+    return this.#room ? this.#room.recording !== undefined : this.#recordedRoomId === this.#roomId;
   }
 
   get reconnecting(): boolean {
@@ -167,6 +170,8 @@ export class RoomController {
     else if (removed || !this.#element.room) void this.leave();
     else if (visit.credentials.excludes(token)) this.#userChanged();
     else if (visit.room !== this.#element.room || visit.server !== this.#element.server) this.#move(visit);
+    // An open microphone must not go on in the same room without encryption.
+    else if (visit.key !== this.#element.roomKey) void (this.#element.roomKey === undefined ? this.leave() : this.#move(visit));
     else if (visit.checking) return;
     else if (visit.token !== token) void this.#replaceToken(visit, token);
     else if (this.#unmuting && this.#room) {
@@ -176,13 +181,14 @@ export class RoomController {
     this.#watchRecording();
   }
 
-  /** Continues the session that the same user had before a reload. The token may be set late. */
+  /** Continues the session that the same user had before a reload. The token and the key may be set late. */
   #resume(): void {
-    const { token } = this.#element;
-    const saved = this.#element.isConnected && !this.#entering ? takeSavedSession(this.#roomKey, ({ subject }) => typeof token === "function" || continues(subject, token)) : undefined;
+    const { token, roomKey } = this.#element;
+    const fits = ({ subject, encrypted = false }: SavedSession) => encrypted === (roomKey !== undefined) && (typeof token === "function" || continues(subject, token));
+    const saved = this.#element.isConnected && !this.#entering ? takeSavedSession(this.#roomId, fits) : undefined;
     if (!saved) return;
     this.enteredName = saved.name;
-    if (saved.recorded) this.#recordedRoomKey = this.#roomKey;
+    if (saved.recorded) this.#recordedRoomId = this.#roomId;
     this.#entering = this.#enter({ saved, muted: saved.muted });
     this.#entering.catch(() => undefined); // it is shown
   }
@@ -225,8 +231,8 @@ export class RoomController {
   /** `credentials`: of the visit that this one continues in another room. */
   async #enter({ saved, muted = this.#element.muted, credentials }: { saved?: SavedSession; muted?: boolean; credentials?: Credentials } = {}): Promise<Room> {
     const own: Credentials = credentials ?? new Credentials(saved?.subject, () => own === this.#visit?.credentials && this.#userChanged());
-    const visit: Visit = (this.#visit = { server: this.#element.server, room: this.#element.room, token: this.#element.token, credentials: own });
-    const knowsOfRecording = this.#recordedRoomKey === this.#roomKey;
+    const visit: Visit = (this.#visit = { server: this.#element.server, room: this.#element.room, key: this.#element.roomKey, token: this.#element.token, credentials: own });
+    const knowsOfRecording = this.#recordedRoomId === this.#roomId;
     this.#muted = muted;
     this.#problem = this.#microphoneProblem = undefined;
     this.#watchRecording();
@@ -268,14 +274,16 @@ export class RoomController {
   async #joinRoom(visit: Visit, client: Client): Promise<Room> {
     await client.connect();
     this.#assertCurrent(visit);
-    if (client.grants?.role === "listener") return client.join(visit.room);
+    const options = visit.key === undefined ? {} : { key: visit.key };
+    if (visit.key !== undefined && !isRoomKey(visit.key)) throw new HubbubError(400, "invalid", "room-key must be 22 base64url characters", { encryption: "wrong_key" });
+    if (client.grants?.role === "listener") return client.join(visit.room, options);
     try {
-      return await client.join(visit.room, { microphone: true, muted: this.#muted });
+      return await client.join(visit.room, { ...options, microphone: true, muted: this.#muted });
     } catch (error) {
       if (!(error instanceof MicrophoneError)) throw error;
       this.#assertCurrent(visit);
       this.#noMicrophone(error);
-      return client.join(visit.room);
+      return client.join(visit.room, options);
     }
   }
 
@@ -288,7 +296,7 @@ export class RoomController {
       show();
     };
     const noteRecording = () => {
-      this.#recordedRoomKey = room.recording && roomKeyOf(server, name);
+      this.#recordedRoomId = room.recording && roomIdOf(server, name);
       show();
     };
     // A listener has no mute button, and a promotion must not open the microphone.
@@ -320,7 +328,7 @@ export class RoomController {
       if (error) this.#noMicrophone(error);
       void this.refreshMicrophones();
     });
-    for (const event of ["media", "playbackBlocked"] as const) room.on(event, show);
+    for (const event of ["media", "playbackBlocked", "encryption"] as const) room.on(event, show);
     room.on("left", (reason, why) => {
       if (room !== this.#room) return; // by `leave`
       this.#forget();
@@ -342,7 +350,7 @@ export class RoomController {
   #fail(error: HubbubError): void {
     const server = this.#visit?.server;
     void this.leave();
-    this.#problem = error.data["locked"] === true ? "locked" : error.data["banned"] === true ? "banned" : problemOf(error.reason);
+    this.#problem = error.data["locked"] === true ? "locked" : error.data["banned"] === true ? "banned" : problemOf(String(error.data["encryption"] ?? error.reason));
     this.#view.render();
     this.#view.emit("failed", error);
     if (error.reason === "unreachable") void this.#explainUnreachable(server);
@@ -371,7 +379,7 @@ export class RoomController {
     this.#watch = undefined;
     if (!wanted) return;
     this.#watch = new RecordingWatch(this.#element, target, (recorded) => {
-      this.#recordedRoomKey = recorded ? roomKeyOf(target.server, target.room) : undefined;
+      this.#recordedRoomId = recorded ? roomIdOf(target.server, target.room) : undefined;
       this.#view.render();
     });
   }
@@ -403,13 +411,13 @@ export class RoomController {
     const [visit, room] = [this.#visit, this.#room];
     if (!visit?.client || !room) return;
     const { subject } = visit.credentials;
-    const saved = { at: Date.now(), name: this.#element.name, muted: room.muted, recorded: room.recording !== undefined };
+    const saved = { at: Date.now(), name: this.#element.name, muted: room.muted, recorded: room.recording !== undefined, encrypted: visit.key !== undefined };
     this.#forget();
     const resume = visit.client.suspend();
-    if (resume !== undefined && subject !== undefined) saveSession(roomKeyOf(visit.server, visit.room), { ...saved, resume, subject });
+    if (resume !== undefined && subject !== undefined) saveSession(roomIdOf(visit.server, visit.room), { ...saved, resume, subject });
   }
 
-  get #roomKey(): string {
-    return roomKeyOf(this.#element.server, this.#element.room);
+  get #roomId(): string {
+    return roomIdOf(this.#element.server, this.#element.room);
   }
 }

@@ -12,31 +12,33 @@ export interface SavedSession {
   readonly subject: string;
   /** Whether the user had been notified of a recording. */
   readonly recorded: boolean;
+  /** The room is end-to-end encrypted. Its key is not saved. */
+  readonly encrypted?: boolean;
 }
 
 /** Identifies a room among those of all servers. */
-export function roomKeyOf(server: string | undefined, room: string): string {
+export function roomIdOf(server: string | undefined, room: string): string {
   return `${server ?? ""}/${room}`;
 }
 
-const keyOf = (roomKey: string) => `hubbub-room ${roomKey}`;
+const keyOf = (roomId: string) => `hubbub-room ${roomId}`;
 
-/** Saves the state for the tab's next page. `roomKey` identifies the room. */
-export function saveSession(roomKey: string, saved: SavedSession): void {
+/** Saves the state for the tab's next page. `roomId` identifies the room. */
+export function saveSession(roomId: string, saved: SavedSession): void {
   try {
-    sessionStorage.setItem(keyOf(roomKey), JSON.stringify(saved));
+    sessionStorage.setItem(keyOf(roomId), JSON.stringify(saved));
   } catch {
     // Storage is full or blocked, so the user has to rejoin.
   }
 }
 
 /** Returns and removes the previous page's state, if `wanted` accepts it. */
-export function takeSavedSession(roomKey: string, wanted: (saved: SavedSession) => boolean): SavedSession | undefined {
+export function takeSavedSession(roomId: string, wanted: (saved: SavedSession) => boolean): SavedSession | undefined {
   try {
-    const saved = JSON.parse(sessionStorage.getItem(keyOf(roomKey)) ?? "null") as SavedSession | null;
+    const saved = JSON.parse(sessionStorage.getItem(keyOf(roomId)) ?? "null") as SavedSession | null;
     const valid = saved && typeof saved.subject === "string" && Date.now() - saved.at < LIFETIME;
     if (valid && !wanted(saved)) return undefined;
-    sessionStorage.removeItem(keyOf(roomKey));
+    sessionStorage.removeItem(keyOf(roomId));
     return valid ? saved : undefined;
   } catch {
     return undefined;

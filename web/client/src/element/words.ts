@@ -18,6 +18,8 @@ const en = {
   unnamed: (n: number) => `Microphone ${n}`,
   recorded: "This room is being recorded.",
   joinedMuted: "You joined muted because this room is being recorded.",
+  encrypted: "End-to-end encrypted",
+  encryptionFailed: "Encryption couldn’t start, so there’s no audio.",
   reconnecting: "Connection lost. Reconnecting…",
   noSound: "Voice disconnected. Reconnecting…",
   soundBlocked: "Can’t connect to voice. Your network may be blocking it.",
@@ -40,6 +42,10 @@ const en = {
     removed: "A host kicked you from this room. You can rejoin.",
     banned: "You’re banned from this room.",
     replaced: "You joined from another tab or device.",
+    key_required: "This room is end-to-end encrypted. You need its key to join.",
+    wrong_key: "Your key doesn’t match this end-to-end encrypted room.",
+    not_encrypted: "This room isn’t end-to-end encrypted, so you didn’t join it.",
+    unsupported: "This browser doesn’t support end-to-end encryption. Update it and try again.",
     other: "Something went wrong. Try again.",
   },
 };
@@ -67,6 +73,8 @@ const zh: Words = {
   unnamed: (n) => `麦克风 ${n}`,
   recorded: "此房间正在录制。",
   joinedMuted: "此房间正在录制，您已静音加入。",
+  encrypted: "已端到端加密",
+  encryptionFailed: "加密未能启动，因此没有声音。",
   reconnecting: "连接已断开，正在重新连接…",
   noSound: "语音已断开，正在重新连接…",
   soundBlocked: "无法连接语音，可能被当前网络阻止。",
@@ -87,6 +95,10 @@ const zh: Words = {
     removed: "主持人已将您移出房间，您可以重新加入。",
     banned: "您已被此房间封禁。",
     replaced: "您已在另一个标签页或设备上加入。",
+    key_required: "此房间已端到端加密，需要密钥才能加入。",
+    wrong_key: "您的密钥与此端到端加密房间不匹配。",
+    not_encrypted: "此房间未端到端加密，因此没有为您加入。",
+    unsupported: "此浏览器不支持端到端加密，请更新后重试。",
     other: "出错了，请重试。",
   },
 };
@@ -109,6 +121,10 @@ export function problemOf(reason: string): Problem | undefined {
     case "removed":
     case "banned":
     case "replaced":
+    case "key_required":
+    case "wrong_key":
+    case "not_encrypted":
+    case "unsupported":
       return reason;
     case "timeout":
     case "disconnected":

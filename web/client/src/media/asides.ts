@@ -6,6 +6,7 @@ import type { Aside as AsideState, AsidePerson, User } from "../core/protocol.js
 import type { NotifyFn, RequestFn } from "../connection/rpc-types.js";
 import { sleep } from "../core/sleep.js";
 import type { HeldBack } from "./held-back.js";
+import type { WhisperKey, WhisperKeys } from "../encryption/whisper-keys.js";
 
 export interface AsidesParts {
   request: RequestFn;
@@ -14,7 +15,7 @@ export interface AsidesParts {
   /** Withholds the microphone from the room. Returns undefined if there is no microphone. */
   holdBack: () => HeldBack | undefined;
   /** The current room, whose deafen and volumes apply to whispers too. */
-  room: () => { readonly deafened: boolean; volumeOfUser(user: string): number } | undefined;
+  room: () => { readonly deafened: boolean; readonly whisperKeys: WhisperKeys | undefined; volumeOfUser(user: string): number } | undefined;
   /** Called when an incoming voice whisper has been joined. */
   incoming: (aside: Aside) => void;
 }
@@ -49,6 +50,8 @@ export class Aside extends Emitter<AsideEvents> {
   #state: AsideState;
   #peer: Peer | undefined;
   #playback: Playback | undefined;
+  /** Set if it is end-to-end encrypted. */
+  #key: WhisperKey | undefined;
   #held: HeldBack | undefined;
   #speaking = false;
   /** Incremented by `speak` and `stop`, so that the latest call wins. */
@@ -108,7 +111,7 @@ export class Aside extends Emitter<AsideEvents> {
     this.#shared.silenceOthers(this);
     if (!this.#held) throw new HubbubError(0, "microphone", "no microphone");
     if (this.#shared.listening.deafened) throw new HubbubError(0, "unheard", "voice whispers are unavailable while deafened");
-    if (!this.connected) throw new HubbubError(0, "unheard", "voice whisper is not connected");
+    if (!this.connected || (!this.#key && this.#parts.room()?.whisperKeys)) throw new HubbubError(0, "unheard", "voice whisper is not connected");
     this.#speaking = true;
     try {
       const announced = this.#parts.request("speak_aside", { aside: this.id, speaking: true }, { repeat: false });
@@ -146,6 +149,13 @@ export class Aside extends Emitter<AsideEvents> {
     this.close();
   }
 
+  /** @internal Encrypts all connections with this key, and ends the whisper when its members change. */
+  useKey(key: WhisperKey): void {
+    this.#key = key;
+    if (this.ended) key.close();
+    void key.outdated.then(() => this.leave());
+  }
+
   /** @internal Joins or reconnects. */
   async join(): Promise<void> {
     await this.connect(async (offer) => {
@@ -158,7 +168,7 @@ export class Aside extends Emitter<AsideEvents> {
   async connect(negotiate: (offer: string) => Promise<string>): Promise<void> {
     this.silence();
     const previous = this.#peer;
-    const peer = new Peer(await this.#parts.configuration(), this.to.length, undefined, () => this.#peerChanged(peer));
+    const peer = new Peer(await this.#parts.configuration(), this.to.length, undefined, () => this.#peerChanged(peer), this.#key?.frames.connection());
     this.#peer = peer;
     try {
       await peer.accept(await negotiate((await peer.offer()).offer));
@@ -196,6 +206,7 @@ export class Aside extends Emitter<AsideEvents> {
   close(): void {
     this.#playback?.close();
     this.#peer?.close();
+    this.#key?.close();
     this.#peer = this.#playback = undefined;
     this.#speaking = false;
     this.#state = { ...this.#state, people: [], ended: true };
@@ -244,17 +255,28 @@ export class Asides {
 
   /**
    * Opens a whisper to the given users ahead of speaking, replacing any previous one. `Aside.people` lists who has
-   * connected.
+   * connected. In an end-to-end encrypted room it reaches only users in that room, and ends when one of them joins,
+   * reloads or leaves: begin it again then.
    */
-  async begin(to: readonly string[]): Promise<Aside> {
+  async begin(users: readonly string[]): Promise<Aside> {
+    const key = await this.#parts.room()?.whisperKeys?.create(users);
+    const to = key?.to ?? users;
     const unknown = { id: "", from: { id: "", name: "" }, to, people: [] };
     const aside = new Aside(this.#parts, this.#shared, unknown);
-    await aside.connect(async (offer) => {
-      const { answer, aside: state } = await this.#parts.request("aside", { to, offer }, { repeat: false });
-      aside.receive(state);
-      this.#open.set(state.id, aside);
-      return answer;
-    });
+    if (key) aside.useKey(key);
+    try {
+      await aside.connect(async (offer) => {
+        const { answer, aside: state } = await this.#parts.request("aside", { to, offer, ...(key && { commit: key.commit }) }, { repeat: false });
+        const outdated = aside.ended;
+        aside.receive(state);
+        if (outdated) aside.leave();
+        else this.#open.set(state.id, aside);
+        return answer;
+      });
+    } catch (error) {
+      key?.close();
+      throw error;
+    }
     return aside;
   }
 
@@ -311,6 +333,9 @@ export class Asides {
     const aside = new Aside(this.#parts, this.#shared, state);
     this.#open.set(state.id, aside);
     try {
+      const keys = this.#parts.room()?.whisperKeys;
+      if (keys) aside.useKey(await keys.open(state));
+      else if (state.commit !== undefined) throw new HubbubError(409, "conflict", "an encrypted voice whisper needs an encrypted room");
       await aside.join();
       if (!this.listens) aside.leave(); // the UI would not show it
       else if (!aside.ended) this.#parts.incoming(aside);

@@ -13,15 +13,17 @@ export function preferOpus(transceiver: RTCRtpTransceiver): void {
 /**
  * Prefers VP8, which every browser decodes and whose temporal layers the SFU can drop. Other codecs follow in the
  * browser's order. Codecs that the server does not forward are omitted, because all profiles on a dozen m-lines would
- * exceed the signaling frame limit (65,536 bytes).
+ * exceed the signaling frame limit (65,536 bytes). An `encrypted` connection has only VP8: the packetizers of H.264 and
+ * AV1 parse the payload.
  */
-export function preferVideo(transceiver: RTCRtpTransceiver): void {
+export function preferVideo(transceiver: RTCRtpTransceiver, encrypted: boolean): void {
   const side = transceiver.direction === "sendonly" ? "RTCRtpSender" : "RTCRtpReceiver";
-  const supported = capabilities(side, "video").filter(isSupported);
+  const isOffered = (codec: RTCRtpCodec) => (encrypted ? ["vp8", "rtx"].includes(nameOf(codec)) : isSupported(codec));
+  const supported = capabilities(side, "video").filter(isOffered);
   const first = supported.filter((codec) => nameOf(codec) === "vp8");
   if (!prefer(transceiver, [...first, ...supported.filter((codec) => !first.includes(codec))]) && side === "RTCRtpSender") {
     // Before 2024, browsers validated preferences against receiver capabilities regardless of direction.
-    const received = capabilities("RTCRtpReceiver", "video").filter(isSupported);
+    const received = capabilities("RTCRtpReceiver", "video").filter(isOffered);
     prefer(transceiver, received.sort((a, b) => Number(nameOf(b) === "vp8") - Number(nameOf(a) === "vp8")));
   }
 }

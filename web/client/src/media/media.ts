@@ -1,5 +1,6 @@
 import type { Hint } from "../connection/environment.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
+import type { FrameContext } from "../encryption/frames/frame-worker.js";
 import type { ConnectionQuality, MediaProblem, MediaState } from "./room-options.js";
 import { Peer, type Offer } from "./peer.js";
 import { Playback, type Listening } from "./playback.js";
@@ -58,6 +59,8 @@ export class Media {
   readonly #handlers: MediaHandlers;
   readonly #slotCount: number;
   readonly listening: Listening = { deafened: false, speaker: "" };
+  /** Set if new connections are end-to-end encrypted. */
+  #frames: FrameContext | undefined;
   #peer: Peer | undefined;
   #playback: Playback | undefined;
   #state: MediaState = "none";
@@ -121,7 +124,8 @@ export class Media {
   async prepare(): Promise<Prepared | undefined> {
     let peer: Peer | undefined;
     try {
-      peer = new Peer(await this.#handlers.configuration(), this.#slotCount, this.#videoSlots, (changed) => this.#peerChanged(changed));
+      const configuration = await this.#handlers.configuration();
+      peer = new Peer(configuration, this.#slotCount, this.#videoSlots, (changed) => this.#peerChanged(changed), this.#frames?.connection());
       peer.music = this.#music;
       return { peer, description: await peer.offer() };
     } catch {
@@ -171,6 +175,19 @@ export class Media {
     old.playback?.close();
     old.peer?.close();
     if (this.#closed) peer.close();
+    else void this.#replaceIfOutdated();
+  }
+
+  /** Encrypts all connections end to end. Call it before `prepare`. */
+  encrypt(frames: FrameContext): void {
+    this.#frames = frames;
+  }
+
+  /** Replaces the encrypted connection with a plain one, because transforms have no passthrough mode. */
+  async stopEncrypting(): Promise<void> {
+    this.#frames = undefined;
+    // There is no connection if the worker could not be created.
+    await (this.#problem === "unsupported" ? this.start() : this.#replaceIfOutdated());
   }
 
   /** Applies a full or partial `slots` update. */
@@ -328,6 +345,15 @@ export class Media {
     this.#state = "none";
   }
 
+  get #isOutdated(): boolean {
+    return this.#peer?.encrypted === true && !this.#frames;
+  }
+
+  async #replaceIfOutdated(): Promise<void> {
+    await this.#recovery;
+    if (this.#isOutdated) await this.#recover();
+  }
+
   async #send(): Promise<void> {
     const sources = Object.keys(this.#tracks) as Source[];
     await Promise.all(sources.map((source) => this.#peer?.send(source, this.#outgoing(source))));
@@ -389,7 +415,7 @@ export class Media {
   }
 
   #recover({ replace = false } = {}): Promise<void> {
-    this.#recovery ??= (replace || !this.#peer ? this.#replace() : this.#restart(this.#peer)).finally(() => (this.#recovery = undefined));
+    this.#recovery ??= (replace || !this.#peer || this.#isOutdated ? this.#replace() : this.#restart(this.#peer)).finally(() => (this.#recovery = undefined));
     return this.#recovery;
   }
 

@@ -1,6 +1,7 @@
 import { preferOpus } from "./codecs.js";
 import { announceMusic, requestStereo, limitTo } from "./opus.js";
 import type { Source } from "../core/protocol.js";
+import type { ConnectionCipher } from "../encryption/frames/frame-worker.js";
 import { TrackSender } from "./track-sender.js";
 import { acceptedReceivers, VideoTransceivers } from "./video-transceivers.js";
 
@@ -21,6 +22,7 @@ export class Peer {
   readonly #microphone: TrackSender;
   readonly #slots: RTCRtpTransceiver[] = [];
   readonly #changed: (peer: Peer) => void;
+  readonly #cipher: ConnectionCipher | undefined;
   #video: VideoTransceivers | undefined;
   /** Video slot counts of the last offer and the last answered offer. Undefined without video. */
   #offeredSlots: number | undefined;
@@ -32,9 +34,13 @@ export class Peer {
   /** The server's last SDP answer. */
   #answer = "";
 
-  /** Throws if WebRTC is unsupported. An undefined `videoSlots` starts without video. */
-  constructor(configuration: RTCConfiguration, slots: number, videoSlots: number | undefined, changed: (peer: Peer) => void) {
+  /**
+   * Throws if WebRTC is unsupported. An undefined `videoSlots` starts without video. With a `cipher`, every m-line is
+   * end-to-end encrypted for the connection's lifetime.
+   */
+  constructor(configuration: RTCConfiguration, slots: number, videoSlots: number | undefined, changed: (peer: Peer) => void, cipher?: ConnectionCipher) {
     this.#changed = changed;
+    this.#cipher = cipher;
     this.#connection = new RTCPeerConnection({ ...configuration, bundlePolicy: "max-bundle" });
     this.#connection.onconnectionstatechange = () => {
       if (this.state === "connected") this.#everConnected = true;
@@ -44,7 +50,13 @@ export class Peer {
     this.#microphone = new TrackSender("microphone", this.#connection.addTransceiver("audio", { direction: "sendonly" }));
     for (let i = 0; i < slots; i++) this.#slots.push(this.#connection.addTransceiver("audio", { direction: "recvonly" }));
     for (const transceiver of [this.#microphone.transceiver, ...this.#slots]) preferOpus(transceiver);
+    cipher?.encrypt(this.#microphone.transceiver.sender, "microphone");
+    for (const { receiver } of this.#slots) cipher?.decrypt(receiver, "audio");
     if (videoSlots !== undefined) this.#addVideo(videoSlots);
+  }
+
+  get encrypted(): boolean {
+    return this.#cipher !== undefined;
   }
 
   get state(): RTCPeerConnectionState {
@@ -167,7 +179,7 @@ export class Peer {
   }
 
   #addVideo(slots: number): void {
-    this.#video ??= new VideoTransceivers(this.#connection);
+    this.#video ??= new VideoTransceivers(this.#connection, this.#cipher);
     this.#video.grow(slots);
   }
 }

@@ -1,9 +1,10 @@
 import type { Ended } from "../core/options.js";
 import type { LeaveReason, Message, Participant, RunningRecording, Slot } from "../core/protocol.js";
+import type { EncryptionOptions, EncryptionStatus } from "../encryption/options.js";
 import type { CameraError } from "./camera.js";
 import type { MicrophoneError } from "./microphone.js";
 
-export interface JoinOptions {
+export interface JoinOptions extends EncryptionOptions {
   /**
    * `true` opens the default microphone with voice constraints; `join` rejects with a `MicrophoneError` if that fails.
    * Absent or `false` joins without one until `setMicrophone` or `setMuted(false)`. A track you pass in is never
@@ -94,6 +95,8 @@ export type RoomEvents = {
   participants: () => void;
   /** The room was locked or unlocked. */
   locked: (locked: boolean) => void;
+  /** `Room.encryption` has changed. */
+  encryption: (status: EncryptionStatus) => void;
   /** A recording started or stopped. */
   recording: (recording: RunningRecording | undefined) => void;
   /** A message that was sent since we joined, in order of `seq`; one's own too. */

@@ -1,3 +1,4 @@
+import type { ConnectionCipher } from "../encryption/frames/frame-worker.js";
 import { preferOpus, preferVideo } from "./codecs.js";
 import { addCamera, addScreen, tuneCamera, tuneScreen } from "./encodings.js";
 import { TrackSender } from "./track-sender.js";
@@ -9,17 +10,20 @@ import { TrackSender } from "./track-sender.js";
 export class VideoTransceivers {
   readonly sending: readonly TrackSender[];
   readonly #connection: RTCPeerConnection;
+  readonly #cipher: ConnectionCipher | undefined;
   readonly #slots: RTCRtpTransceiver[] = [];
 
-  constructor(connection: RTCPeerConnection) {
+  constructor(connection: RTCPeerConnection, cipher: ConnectionCipher | undefined) {
     this.#connection = connection;
+    this.#cipher = cipher;
     const camera = addCamera(connection);
     const screen = addScreen(connection);
     const audio = connection.addTransceiver("audio", { direction: "sendonly" });
-    preferVideo(camera);
-    preferVideo(screen);
+    preferVideo(camera, cipher !== undefined);
+    preferVideo(screen, cipher !== undefined);
     preferOpus(audio);
     this.sending = [new TrackSender("camera", camera, tuneCamera), new TrackSender("screen", screen, tuneScreen), new TrackSender("screen_audio", audio)];
+    for (const { source, transceiver } of this.sending) cipher?.encrypt(transceiver.sender, source);
   }
 
   get slots(): number {
@@ -30,7 +34,8 @@ export class VideoTransceivers {
   grow(slots: number): void {
     while (this.#slots.length < slots) {
       const slot = this.#connection.addTransceiver("video", { direction: "recvonly" });
-      preferVideo(slot);
+      preferVideo(slot, this.#cipher !== undefined);
+      this.#cipher?.decrypt(slot.receiver, "video");
       this.#slots.push(slot);
     }
   }

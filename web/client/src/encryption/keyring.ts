@@ -1,0 +1,115 @@
+import { bigEndian, concat, decode, encode, randomBytes, utf8, type Bytes } from "./crypto/bytes.js";
+import {
+  agree, generateKeyPair, importAesKey, kdf, KEY_LENGTH, NONCE_LENGTH, open, PUBLIC_KEY_LENGTH, seal, sha256, TAG_LENGTH, type KeyPair,
+} from "./crypto/primitives.js";
+
+const MAC_LENGTH = 32;
+export const KEY_PACKAGE_LENGTH = PUBLIC_KEY_LENGTH + MAC_LENGTH;
+const ID_LENGTH = 16;
+const WRAPPED_LENGTH = KEY_LENGTH + TAG_LENGTH;
+/** A member's index is one byte of the SFrame key ID. */
+const MAX_MEMBERS = 256;
+
+/** Separates the keys that two members share. */
+export type Purpose = "room" | "voice whisper" | "text whisper";
+
+/** A client that has proved that it knows the room key. */
+export interface Member {
+  readonly id: string;
+  readonly user: string;
+  readonly publicKey: Bytes;
+  readonly sharedSecret: Bytes;
+}
+
+/** A decrypted commit. */
+export interface Epoch {
+  readonly number: number;
+  readonly secret: Bytes;
+  /** The committer first. */
+  readonly memberIds: readonly string[];
+  /** Our position in `memberIds`. */
+  readonly index: number;
+}
+
+interface Keys {
+  readonly id: string;
+  readonly keyId: string;
+  readonly pair: KeyPair;
+  readonly auth: Bytes;
+  readonly mac: CryptoKey;
+  readonly chat: CryptoKey;
+}
+
+/** The key schedule of one client in one encrypted room. It holds no protocol state. */
+export class Keyring {
+  /** Our member ID. */
+  readonly id: string;
+  /** The `keyId` of `join`. */
+  readonly keyId: string;
+  readonly chatKey: CryptoKey;
+  readonly #keys: Keys;
+
+  private constructor(keys: Keys) {
+    this.#keys = keys;
+    ({ id: this.id, keyId: this.keyId, chat: this.chatKey } = keys);
+  }
+
+  /** `pair` is for test vectors. Reusing one across joins would reuse frame nonces. */
+  static async create(roomKey: string, room: string, pair?: KeyPair): Promise<Keyring> {
+    const derive = (label: string, length: number) => kdf(decode(roomKey), utf8(room), label, length);
+    const [own, keyId, auth, chat] = await Promise.all([pair ?? generateKeyPair(), derive("key id", 16), derive("auth", 32), derive("chat", KEY_LENGTH)]);
+    const mac = await crypto.subtle.importKey("raw", auth, { name: "HMAC", hash: "SHA-256" }, false, ["sign", "verify"]);
+    return new Keyring({ id: await memberId(own.publicKey), keyId: encode(keyId), pair: own, auth, mac, chat: await importAesKey(chat) });
+  }
+
+  /** Our public key, authenticated for this user. */
+  async keyPackage(user: string): Promise<Bytes> {
+    const { pair: { publicKey }, mac } = this.#keys;
+    return concat(publicKey, new Uint8Array(await crypto.subtle.sign("HMAC", mac, concat(publicKey, utf8(user)))));
+  }
+
+  /** Returns undefined unless the key package was made for this user with the room key. */
+  async verify(user: string, keyPackage: Bytes): Promise<Member | undefined> {
+    if (keyPackage.length !== KEY_PACKAGE_LENGTH) return undefined;
+    const publicKey = keyPackage.slice(0, PUBLIC_KEY_LENGTH);
+    if (!(await crypto.subtle.verify("HMAC", this.#keys.mac, keyPackage.subarray(PUBLIC_KEY_LENGTH), concat(publicKey, utf8(user))))) return undefined;
+    const sharedSecret = await agree(this.#keys.pair, publicKey).catch(() => undefined);
+    return sharedSecret && { id: await memberId(publicKey), user, publicKey, sharedSecret };
+  }
+
+  /** The key for messages in one direction between us and another member. */
+  async pairwiseKey(purpose: Purpose, direction: "to" | "from", other: Member): Promise<CryptoKey> {
+    const [sender, recipient] = direction === "to" ? [this.id, other.id] : [other.id, this.id];
+    return importAesKey(await kdf(other.sharedSecret, this.#keys.auth, purpose, KEY_LENGTH, concat(decode(sender), decode(recipient))));
+  }
+
+  /** Encrypts a new secret for each of `members`, who include us. */
+  async commit(purpose: Purpose, epoch: number, members: readonly Member[]): Promise<string> {
+    const ordered = [...members].sort((a, b) => Number(b.id === this.id) - Number(a.id === this.id));
+    const [nonce, secret] = [randomBytes(NONCE_LENGTH), randomBytes(KEY_LENGTH)];
+    const header = concat(nonce, ...ordered.map(({ id }) => decode(id)));
+    const authenticated = concat(bigEndian(epoch, 8), header);
+    const wrapped = ordered.map(async (member) => seal(await this.pairwiseKey(purpose, "to", member), nonce, authenticated, secret));
+    return encode(concat(header, ...(await Promise.all(wrapped))));
+  }
+
+  /** Returns undefined unless the commit is authentic, includes us, and was made by one of `members`. */
+  async openCommit(purpose: Purpose, epoch: number, commit: string, members: readonly Member[]): Promise<Epoch | undefined> {
+    const bytes = decode(commit);
+    const count = (bytes.length - NONCE_LENGTH) / (ID_LENGTH + WRAPPED_LENGTH);
+    if (!Number.isInteger(count) || count < 1 || count > MAX_MEMBERS || !Number.isSafeInteger(epoch) || epoch < 1) return undefined;
+    const header = bytes.subarray(0, NONCE_LENGTH + count * ID_LENGTH);
+    const memberIds = Array.from({ length: count }, (_, i) => encode(header.subarray(NONCE_LENGTH + i * ID_LENGTH).subarray(0, ID_LENGTH)));
+    const index = memberIds.indexOf(this.id);
+    const committer = members.find(({ id }) => id === memberIds[0]);
+    if (index < 0 || !committer || new Set(memberIds).size < count) return undefined;
+    const wrapped = bytes.subarray(header.length + index * WRAPPED_LENGTH).subarray(0, WRAPPED_LENGTH);
+    const key = await this.pairwiseKey(purpose, "from", committer);
+    const secret = await open(key, header.subarray(0, NONCE_LENGTH), concat(bigEndian(epoch, 8), header), wrapped);
+    return secret && { number: epoch, secret, memberIds, index };
+  }
+}
+
+async function memberId(publicKey: Bytes): Promise<string> {
+  return encode((await sha256(publicKey)).subarray(0, ID_LENGTH));
+}

@@ -1,0 +1,90 @@
+import type { Message, Participant, WhisperReceipt } from "../core/protocol.js";
+import type { RequestFn } from "../connection/rpc-types.js";
+import { notHere, type EncryptedChat } from "../encryption/encrypted-chat.js";
+import type { HistoryOptions } from "../media/room-options.js";
+import { ChatLog } from "./chat-log.js";
+import { newNonce } from "./nonce.js";
+
+export interface RoomChatHandlers {
+  request: RequestFn;
+  self: () => Participant;
+  participants: () => ReadonlyMap<string, Participant>;
+  /** Called in order for each message sent after we joined. */
+  message: (message: Message) => void;
+  /** Likewise for each text whisper to us in an encrypted room. */
+  whisper: (message: Message) => void;
+  /** `messages` was replaced. */
+  changed: () => void;
+}
+
+/** Sends and receives a room's chat. In an encrypted room, all text passes through `EncryptedChat`. */
+export class RoomChat {
+  readonly #cipher: EncryptedChat | undefined;
+  readonly #handlers: RoomChatHandlers;
+  readonly #log: ChatLog;
+
+  constructor(cipher: EncryptedChat | undefined, handlers: RoomChatHandlers) {
+    this.#cipher = cipher;
+    this.#handlers = handlers;
+    this.#log = new ChatLog({
+      history: (after) => this.#fetch(after === undefined ? { limit: 200 } : { after, limit: 200 }),
+      message: (message) => {
+        const kind = cipher?.kindOf(message) ?? "chat";
+        if (kind === "chat") handlers.message(message);
+        else if (kind === "whisper") handlers.whisper(message);
+      },
+      changed: handlers.changed,
+    });
+  }
+
+  get messages(): readonly Message[] {
+    return this.#cipher?.visible(this.#log.messages) ?? this.#log.messages;
+  }
+
+  /** Adds a message from a notification. */
+  receive(message: Message): void {
+    if (this.#cipher) void this.#cipher.open(message).then((opened) => this.#log.receive(opened));
+    else this.#log.receive(message);
+  }
+
+  /** See `ChatLog.catchUp`. */
+  catchUp(): void {
+    this.#log.catchUp();
+  }
+
+  /** See `ChatLog.restart`. */
+  restart(): void {
+    this.#log.restart();
+  }
+
+  async send(text: string): Promise<Message> {
+    const sent = this.#cipher ? await this.#cipher.seal(this.#handlers.self().user, text) : text;
+    const { id, seq, time } = await this.#handlers.request("chat", { text: sent, nonce: newNonce() }, { repeat: true });
+    const { id: participant, user, name } = this.#handlers.self();
+    const message: Message = { id, seq, participant, user: { id: user, name }, text, time };
+    this.#log.receive(message);
+    return message;
+  }
+
+  /** Only in an encrypted room. A reconnecting recipient may come back with another key pair, so they are refused. */
+  async whisper(to: string, text: string): Promise<WhisperReceipt> {
+    const isConnected = [...this.#handlers.participants().values()].some(({ user, state }) => user === to && state === "active");
+    if (!this.#cipher || !isConnected) throw notHere();
+    const sealed = await this.#cipher.sealWhisper(this.#handlers.self().user, to, text);
+    const { id, time } = await this.#handlers.request("chat", { text: sealed, nonce: newNonce() }, { repeat: true });
+    return { id, time, status: "delivered" };
+  }
+
+  /** Fetches older messages, and prepends those that precede `messages`. */
+  async history(options: HistoryOptions): Promise<Message[]> {
+    const found = await (this.#cipher?.history(options, (page) => this.#fetch(page)) ?? this.#fetch(options));
+    this.#log.prepend(found);
+    return [...(this.#cipher?.visible(found) ?? found)];
+  }
+
+  async #fetch(options: HistoryOptions): Promise<Message[]> {
+    const { messages } = await this.#handlers.request("history", options, { repeat: true });
+    const cipher = this.#cipher;
+    return cipher ? Promise.all(messages.map((message) => cipher.open(message))) : [...messages];
+  }
+}
