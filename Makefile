@@ -139,7 +139,7 @@ WITH_SERVER := $(addprefix hubbub/,test/blackbox/cluster cmd/hubbub test/blackbo
 WITHOUT_RACE := $(WITH_SERVER) $(addprefix hubbub/,cluster/ownership cmd/internal/chat/plain cmd/internal/chat/screen cmd/apigen docs \
 	internal/imaging internal/imaging/geotag room room/replica sfu/bandwidth sfu/rewrite sfu/opus sfu/relay/format sfu/sdp sfu/speech \
 	sfu/video/encoding api/caller service/push/webpush internal/cors internal/clientip \
-	service/recording/oggopus service/conversation/tokenizer)
+	service/recording/oggopus service/conversation/tokenizer signaling/client/e2ee)
 
 # test/sizes belongs to `make sizes`.
 TESTED = $(filter-out hubbub/test/sizes,$(shell go list ./...))
@@ -165,6 +165,7 @@ test-web: $(NPM_STAMP) ## Tests: TypeScript unit tests
 
 .PHONY: e2e
 e2e: build ## Tests: Quick Chromium tests; E2E='-g mute' for some, ALL=yes for all
+	go build -o bin/test/encryptedecho ./test/encryptedecho
 	cd web/e2e && npm run chromium -- $(if $(ALL),,--project=page) $(or $(E2E),$(if $(ALL),,--grep=@quick))
 
 .PHONY: e2e-firefox
@@ -176,7 +177,7 @@ e2e-firefox: build ## Tests: Firefox tests, in a network namespace (root or sudo
 kills: ## Release checks: Kill servers and databases 200 times, and check that no acknowledged message is lost (10 min)
 	go test -run=SurvivesKill -count=1 -timeout=60m ./cmd/hubbub -kills=100
 
-MEASUREMENTS := join-time first-picture lip-sync noise lossy-sound merged-sound call-conditions
+MEASUREMENTS := join-time first-picture lip-sync noise lossy-sound merged-sound call-conditions encryption
 
 .PHONY: measure $(MEASUREMENTS)
 measure: build ## Benchmarks: Measure in Chromium; WHAT=join-time, or another from web/e2e/README.md

@@ -41,6 +41,12 @@
     return `${unread > 0 ? `(${unread}) ` : ""}${room ? `${room} · ` : ""}Hubbub`;
   });
 
+  function onpopstate() {
+    page.keys.readUrl(location);
+    if (home.open) home.syncFromUrl();
+    else rooms.syncFromUrl();
+  }
+
   $effect.pre(() => {
     const root = document.documentElement;
     root.dataset["theme"] = theme;
@@ -51,7 +57,7 @@
 </script>
 
 <svelte:head><title>{title}</title></svelte:head>
-<svelte:window onpopstate={() => (home.open ? home.syncFromUrl() : rooms.syncFromUrl())} onhashchange={() => rooms.reloadOnNewToken()} ondragover={preventFileNavigation} ondrop={preventFileNavigation} />
+<svelte:window {onpopstate} onhashchange={() => rooms.reloadOnNewToken()} ondragover={preventFileNavigation} ondrop={preventFileNavigation} />
 
 <!-- Shown while the previous sign-in is verified. -->
 {#snippet opening()}<LoadingScreen testid="opening" text={home.unreachable ? language.t.home.unreachable : language.t.home.opening} />{/snippet}

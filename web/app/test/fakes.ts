@@ -24,6 +24,8 @@ export class Room extends Source<RoomEvents> {
   participants = new Map([["me", this.self], ["ben", person("ben")]]);
   messages = [];
   mediaState = "connected";
+  key: string | undefined;
+  encryption = { state: "on", withoutKey: [] };
   camera: MediaStreamTrack | null = null;
   screen: MediaStream | null = null;
   muted = false;

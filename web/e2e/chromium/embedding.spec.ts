@@ -10,6 +10,7 @@ import { extractExample, readExample } from "../src/example.ts";
 import { expect, test } from "../src/fixtures.ts";
 import { expectToHear, expectToHearEachOther } from "../src/hearing.ts";
 import type { Person } from "../src/person.ts";
+import { newRoomKey } from "../src/room-key.ts";
 import { Server } from "../src/server.ts";
 import { ownerLink, PASSWORD } from "../src/signing-in.ts";
 import { Site } from "../src/site.ts";
@@ -38,6 +39,23 @@ async function open(person: Person, at: Site, path: string, page: string): Promi
 
 const button = (person: Person, name: string) => person.page.getByRole("button", { name, exact: true });
 const part = (person: Person, name: string) => person.page.locator(`hubbub-room [part~="${name}"]`);
+
+test("an embedded room with a key is end-to-end encrypted, and never goes on without it", async ({ person, room }) => {
+  const key = newRoomKey();
+  const [ada, ben] = [await person("Ada", { origin: site.origin }), await person("Ben", { origin: server.url })];
+  await ben.enter(room, "talk", key);
+  await open(ada, site, "/encrypted", `<script type="module" src="${EXAMPLE}/hubbub-room.js"></script><hubbub-room room="${room}" name="Ada"></hubbub-room>`);
+  const element = ada.page.locator("hubbub-room");
+  await button(ada, "Join").click();
+  await expect(part(ada, "message")).toContainText("You need its key");
+  await element.evaluate((room: HubbubRoom, key) => (room.roomKey = key), key);
+  await button(ada, "Join").click();
+  await expect(part(ada, "encryption")).toHaveText("End-to-end encrypted");
+  await expectToHearEachOther(ada, ben);
+  await element.evaluate((room) => room.removeAttribute("room-key"));
+  await expect(button(ada, "Join")).toBeVisible();
+  await expectToHear(ben, []);
+});
 
 test("a third-party page embeds a room in ten lines, which survives a reload", async ({ person }) => {
   const ben = await person("Ben", { origin: server.url });

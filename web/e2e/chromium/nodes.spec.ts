@@ -2,6 +2,7 @@ import { randomBytes, randomInt } from "node:crypto";
 import { expectToHear, expectToHearEachOther } from "../src/hearing.ts";
 import { expectToSee } from "../src/seeing.ts";
 import { expect, test as base } from "../src/fixtures.ts";
+import { newRoomKey } from "../src/room-key.ts";
 import { Server } from "../src/server.ts";
 
 /** Cluster nodes by name. Their participants must leave before the test ends. */
@@ -30,10 +31,11 @@ async function ownerOf(room: string, { adminPort }: Server): Promise<string | un
   return rooms[room]?.owner;
 }
 
-test("participants on three nodes see and hear each other, also after owner node failover", async ({ nodes, sdkPerson, room }) => {
+for (const encrypted of [false, true]) test(`participants on three nodes see and hear each other, also after owner node failover${encrypted ? ", end-to-end encrypted" : ""}`, async ({ nodes, sdkPerson, room }) => {
+  const keyed = encrypted ? { key: newRoomKey() } : {};
   const opener = await sdkPerson("Opener", { server: nodes.get("node0")! });
   await opener.talk(false);
-  await opener.join(room, { slots: 0 });
+  await opener.join(room, { slots: 0, ...keyed });
   const owner = (await ownerOf(room, nodes.get("node0")!))!;
   const [here, there] = [...nodes].filter(([name]) => name !== owner).map(([, node]) => node) as [Server, Server];
   const [ada, ben, cleo] = [
@@ -42,13 +44,13 @@ test("participants on three nodes see and hear each other, also after owner node
     await sdkPerson("Cleo", { server: nodes.get(owner)! }),
   ];
   for (const someone of [ada, ben]) {
-    await someone.join(room, { slots: 2, video: 3 });
+    await someone.join(room, { slots: 2, video: 3, ...keyed });
     await someone.camera(true);
   }
   await Promise.all([expectToSee(ada, [ben.picture]), expectToSee(ben, [ada.picture])]);
   await expectToHear(ada, [ben.tone]);
   await cleo.talk(false);
-  await cleo.join(room, { slots: 2, video: 3 });
+  await cleo.join(room, { slots: 2, video: 3, ...keyed });
   await cleo.shareScreen();
   await Promise.all([expectToSee(cleo, [ada.picture, ben.picture]), expectToSee(ada, [ben.picture, cleo.screenPicture])]);
   for (const someone of [cleo, opener]) await someone.page.close();

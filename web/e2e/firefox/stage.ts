@@ -1,6 +1,7 @@
 import type { Browser } from "puppeteer-core";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
 import { PICTURES } from "../src/pictures.ts";
+import { newRoomKey } from "../src/room-key.ts";
 import { Server } from "../src/server.ts";
 import { SLOW_DISPLAY } from "../src/slow-display.ts";
 import { TONES } from "../src/tones.ts";
@@ -18,6 +19,8 @@ if (!mediaIP) throw new Error("run this with `make e2e-firefox`: Firefox needs a
 export interface Stage {
   /** Joins one participant per given browser to a new room. */
   meet(...browsers: ("firefox" | "chromium")[]): Promise<Person[]>;
+  /** Likewise, in an end-to-end encrypted room. */
+  meetEncrypted(...browsers: ("firefox" | "chromium")[]): Promise<Person[]>;
 }
 
 /** Call once, at the top of a test file. */
@@ -48,15 +51,15 @@ export function setStage(): Stage {
     expect(leaving.flatMap((person) => person.problems)).toEqual([]);
   });
 
-  return {
-    async meet(...kinds) {
-      const address = `${server.url}/r/firefox-${process.pid}-${++rooms}`;
-      for (const [i, kind] of kinds.entries()) {
-        const person = await Person.arrive(browsers[kind], address, NAMES[i]!, TONES[i]!, PICTURES[i]!, SLOW_DISPLAY);
-        people.push(person);
-        await person.join();
-      }
-      return people;
-    },
-  };
+  async function meet(kinds: ("firefox" | "chromium")[], fragment = ""): Promise<Person[]> {
+    const address = `${server.url}/r/firefox-${process.pid}-${++rooms}${fragment}`;
+    for (const [i, kind] of kinds.entries()) {
+      const person = await Person.arrive(browsers[kind], address, NAMES[i]!, TONES[i]!, PICTURES[i]!, SLOW_DISPLAY);
+      people.push(person);
+      await person.join();
+    }
+    return people;
+  }
+
+  return { meet: (...kinds) => meet(kinds), meetEncrypted: (...kinds) => meet(kinds, `#k=${newRoomKey()}`) };
 }

@@ -3,7 +3,7 @@ import { setStage } from "./stage.ts";
 
 // Browser launches and page loads dominate the run time, so the tests share one file and reuse their pages for many
 // steps.
-const { meet } = setStage();
+const { meet, meetEncrypted } = setStage();
 
 describe("Firefox", () => {
   it("Firefox and Chromium users hear exactly the other unmuted participants", async () => {
@@ -21,6 +21,22 @@ describe("Firefox", () => {
     await cleo!.click("mute");
     await ada!.hears(ben!, cleo!);
     await ben!.hears(ada!, cleo!);
+  });
+
+  it("exchanges end-to-end encrypted audio, video and chat with Chromium", async () => {
+    const [ada, ben] = await meetEncrypted("firefox", "chromium");
+    await ada!.hears(ben!);
+    await ben!.hears(ada!);
+    await ada!.say("sealed");
+    await ben!.openChat();
+    await ben!.reads("chat-message", "sealed");
+    await ada!.click("mute");
+    await ada!.getsMergedSound(ben!);
+    await ada!.hears(ben!);
+    await ada!.click("camera");
+    await ben!.click("camera");
+    await ada!.sees(ben!);
+    await ben!.sees(ada!);
   });
 
   it("exchanges video, audio and chat with Chromium", async () => {

@@ -5,7 +5,7 @@ import { Person } from "./person.ts";
 import { PICTURES } from "./pictures.ts";
 import { Proxy } from "./proxy.ts";
 import { SDKPerson } from "./sdk-person.ts";
-import { bundleSDK, serveSDKPage } from "./sdk-page.ts";
+import { type Bundle, bundleSDK, serveSDKPage } from "./sdk-page.ts";
 import { Server, type ServerOptions } from "./server.ts";
 import { SLOW_DISPLAY } from "./slow-display.ts";
 import { SlowLine } from "./slow-line.ts";
@@ -56,7 +56,7 @@ export interface WorkerFixtures {
   /** Whether pages render at the full frame rate, as in measurements. */
   fastDisplay: boolean;
   sharedServer: Server;
-  sdk: string;
+  sdk: Bundle;
 }
 
 /** Fixtures used only by the fixtures above. */

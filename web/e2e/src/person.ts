@@ -44,9 +44,10 @@ export class Person implements Listener, Viewer {
     return this.page.getByTestId(testId);
   }
 
-  /** Opens a room link and stops at the lobby. */
-  async open(room: string): Promise<void> {
-    await this.page.goto(`${this.origin}/r/${encodeURIComponent(room)}${this.token ? `#token=${this.token}` : ""}`);
+  /** Opens a room link and stops at the lobby. `key` is that of an end-to-end encrypted room. */
+  async open(room: string, key?: string): Promise<void> {
+    const fragment = [key && `k=${key}`, this.token && `token=${this.token}`].filter(Boolean).join("&");
+    await this.page.goto(`${this.origin}/r/${encodeURIComponent(room)}${fragment && `#${fragment}`}`);
     await expect(this.get("lobby")).toBeVisible();
   }
 
@@ -115,8 +116,8 @@ export class Person implements Listener, Viewer {
     else await this.get("lobby-name").fill(this.name);
   }
 
-  async enter(room: string, mode: JoinMode = "talk"): Promise<void> {
-    await this.open(room);
+  async enter(room: string, mode: JoinMode = "talk", key?: string): Promise<void> {
+    await this.open(room, key);
     await this.join(mode);
   }
 

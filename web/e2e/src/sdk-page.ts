@@ -5,18 +5,22 @@ import { build, type Rolldown } from "vite";
 const ENTRY = fileURLToPath(new URL("../../client/src/index.ts", import.meta.url));
 const PATH = "/sdk-page";
 
-/** Bundles the client SDK into one module, as a third-party page would load it. */
-export async function bundleSDK(): Promise<string> {
+/** JavaScript modules by file name. */
+export type Bundle = Record<string, string>;
+
+/** Bundles the client SDK into `sdk.js` and its worker, as a third-party page would load them. */
+export async function bundleSDK(): Promise<Bundle> {
   const result = (await build({
     configFile: false,
     logLevel: "warn",
-    build: { write: false, minify: false, target: "es2022", lib: { entry: ENTRY, formats: ["es"] } },
+    base: `${PATH}/`,
+    build: { write: false, minify: false, target: "es2022", lib: { entry: ENTRY, formats: ["es"], fileName: () => "sdk.js" } },
   })) as Rolldown.RolldownOutput[];
-  return result[0]!.output[0].code;
+  return Object.fromEntries(result[0]!.output.map((file) => [file.fileName, file.type === "chunk" ? file.code : String(file.source)]));
 }
 
 /** Serves an empty page on the server's origin with the SDK at `window.sdk`, and returns its URL. */
-export async function serveSDKPage(context: BrowserContext, origin: string, bundle: string): Promise<string> {
+export async function serveSDKPage(context: BrowserContext, origin: string, bundle: Bundle): Promise<string> {
   await context.route(`${origin}${PATH}`, (route) =>
     route.fulfill({
       contentType: "text/html",
@@ -26,6 +30,8 @@ export async function serveSDKPage(context: BrowserContext, origin: string, bund
       </script>`,
     }),
   );
-  await context.route(`${origin}${PATH}/sdk.js`, (route) => route.fulfill({ contentType: "text/javascript", body: bundle }));
+  for (const [name, body] of Object.entries(bundle)) {
+    await context.route(`${origin}${PATH}/${name}`, (route) => route.fulfill({ contentType: "text/javascript", body }));
+  }
   return `${origin}${PATH}`;
 }

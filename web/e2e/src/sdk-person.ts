@@ -21,6 +21,8 @@ export interface SDKJoinOptions {
   muted?: boolean;
   /** Video slots. If omitted, `showVideo` requests them. */
   video?: number;
+  /** The key of an end-to-end encrypted room. */
+  key?: string;
 }
 
 /** A participant that uses the client SDK directly, without the web app. */

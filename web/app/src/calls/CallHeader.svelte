@@ -3,6 +3,7 @@
   import { usePage } from "../state/context";
   import type { CurrentCall } from "../state/room/navigation.svelte";
   import type { Session } from "../state/room/session.svelte";
+  import EncryptionBadge from "../room/EncryptionBadge.svelte";
   import PersonMenu from "../room/PersonMenu.svelte";
   import PictureInPictureButton from "../room/PictureInPictureButton.svelte";
   import Icon, { type IconName } from "../ui/Icon.svelte";
@@ -41,7 +42,7 @@
     <div class="facts">
       <span class="kind">{video ? t.call.video : t.call.audio}</span>
       <span class="time" role="timer" aria-label={t.call.lasted} data-testid="call-duration">{duration(now - current.since)}</span>
-      {#if session}<ConnectionButton {session} />{/if}
+      {#if session}<EncryptionBadge {session} /><ConnectionButton {session} />{/if}
     </div>
   {/snippet}
   {#snippet tools()}
@@ -61,8 +62,9 @@
 <style>
   .facts {
     display: flex;
+    flex-wrap: wrap;
     align-items: center;
-    gap: 12px;
+    gap: 0 12px;
     min-height: 28px;
   }
   .kind {

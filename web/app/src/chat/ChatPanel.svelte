@@ -22,7 +22,7 @@
       {#snippet empty()}
         <Icon name="chat" size={34} />
         <p>{t.empty}</p>
-        <p class="hint">{t.emptyHint}</p>
+        <p class="hint">{session.key === undefined ? t.emptyHint : language.t.encryption.chatHint}</p>
       {/snippet}
     </MessageLog>
   {/key}

@@ -15,6 +15,7 @@
   type Step = "join" | "home" | "sign-in";
   const steps: Record<EndReason, Step> = {
     left: "join", removed: "join", replaced: "join", room_full: "join", locked: "join", flooding: "join", idle: "join", unavailable: "join", error: "join",
+    key_required: "home", wrong_key: "home", not_encrypted: "home", cannot_encrypt: "home",
     banned: "home", forbidden: "home", unauthorized: "sign-in",
   };
   const step = $derived(steps[reason]);

@@ -2,6 +2,7 @@
   import type { RoomSummary } from "@hubbub/client";
   import { useNavigation, usePage, useRooms } from "../state/context";
   import { openPerson } from "../state/app/global-dialogs.svelte";
+  import EncryptionNotice from "../ui/EncryptionNotice.svelte";
   import Icon from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";
   import RecordingNotice from "../ui/RecordingNotice.svelte";
@@ -9,7 +10,7 @@
 
   /** The participants of a viewed room, and its join button. */
   let { name, room }: { name: string; room: RoomSummary | undefined } = $props();
-  const { language } = usePage();
+  const { keys, language } = usePage();
   const rooms = useRooms();
   const navigation = useNavigation();
   const t = $derived(language.t.home);
@@ -26,6 +27,7 @@
 </script>
 
 {#if room?.recorded}<div class="recorded"><RecordingNotice testid="inside-recorded" /></div>{/if}
+{#if keys.of(name) !== undefined && !room?.lasting}<div class="recorded"><EncryptionNotice /></div>{/if}
 <section class:lit={count > 0} aria-label={t.inside(count)} data-testid="inside-room">
   {#if count > 0}
     <ul>

@@ -18,7 +18,7 @@
   }
   /** A room viewed without joining its voice. Remount it for each room. */
   let { name, seq, onback }: Props = $props();
-  const { language, titles } = usePage();
+  const { keys, language, titles } = usePage();
   const home = useHome();
   const connection = useConnection();
   const navigation = useNavigation();
@@ -30,6 +30,7 @@
   let missing = $state<"" | "ephemeral" | "closed" | "unavailable">("");
   const room = $derived(home.rooms.get(name));
   const { client } = $derived(connection);
+  const encrypted = $derived(keys.of(name) !== undefined);
   const mayManage = $derived(home.mayManage(name));
   /** Why the user was disconnected from this room, unless they left. */
   const ended = $derived(navigation.place.kind === "ended" && navigation.place.room === name && navigation.place.reason !== "left" ? navigation.place.reason : null);
@@ -37,7 +38,9 @@
   // Reload when the room becomes persistent or ephemeral.
   $effect(() => {
     void room?.lasting?.conversation;
-    if (client) void open(client);
+    // Text that is typed under a link with a key must not go to a stored conversation.
+    if (encrypted) [conversation, missing] = [null, "ephemeral"];
+    else if (client) void open(client);
   });
 
   async function open(from: NonNullable<typeof client>) {
@@ -52,7 +55,7 @@
 
   // Names get passed on verbally and phones capitalize them, so fall back to a room with an equivalent name.
   $effect(() => {
-    if (room || navigation.room === name) return;
+    if (room || encrypted || navigation.room === name) return;
     const match = [...home.rooms.keys()].find((other) => isSameRoom(other, name));
     if (match !== undefined) untrack(() => home.show({ kind: "room", room: match, ...(seq !== undefined && { seq }) }));
   });
@@ -81,7 +84,7 @@
     {/if}
     <JoinBar {name} {room} />
   </div>
-  {#if conversation && client && missing !== "closed"}
+  {#if conversation && client && missing !== "closed" && !encrypted}
     {#key `${conversation.id} ${connection.generation}`}
       <ChatPane {client} id={conversation.id} {seq} people={() => room?.people ?? []} placeholder={t.writeInRoom} mayDelete={mayManage}>
         {#snippet empty()}

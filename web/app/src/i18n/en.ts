@@ -4,6 +4,7 @@ import { bots } from "./en/bots";
 import { call, connection, online } from "./en/calls";
 import { chat, emoji } from "./en/chat";
 import { confirm } from "./en/confirm";
+import { encryption } from "./en/encryption";
 import { banner, ended } from "./en/ends";
 import { files } from "./en/files";
 import { home } from "./en/home";
@@ -40,6 +41,7 @@ export const en = {
   chat,
   confirm,
   emoji,
+  encryption,
   home,
   account,
   bots,

@@ -5,6 +5,7 @@ import { bots } from "./zh/bots";
 import { call, connection, online } from "./zh/calls";
 import { chat, emoji } from "./zh/chat";
 import { confirm } from "./zh/confirm";
+import { encryption } from "./zh/encryption";
 import { banner, ended } from "./zh/ends";
 import { files } from "./zh/files";
 import { home } from "./zh/home";
@@ -41,6 +42,7 @@ export const zh: Dictionary = {
   chat,
   confirm,
   emoji,
+  encryption,
   home,
   account,
   bots,

@@ -1,10 +1,11 @@
 <script lang="ts">
   import { usePage } from "../state/context";
   import { openSignIn } from "../state/app/global-dialogs.svelte";
+  import type { KeyProblem } from "../state/room/navigation.svelte";
   import type { DenialReason } from "./pre-join.svelte";
 
   interface Props {
-    refusal: DenialReason;
+    refusal: DenialReason | KeyProblem;
     room: string;
     /** The server has accounts. */
     accounts: boolean;

@@ -5,6 +5,7 @@
   import { openSignIn } from "../state/app/global-dialogs.svelte";
   import { isSameRoom, toRoomName } from "../text/room-name";
   import Doorway from "../ui/Doorway.svelte";
+  import EncryptionNotice from "../ui/EncryptionNotice.svelte";
   import Icon from "../ui/Icon.svelte";
   import Logo from "../ui/Logo.svelte";
   import RecordingNotice from "../ui/RecordingNotice.svelte";
@@ -32,7 +33,8 @@
   /** A room link hides the room picker. */
   const single = $derived(fixed || (rooms.invited && name !== ""));
   /** A locked room readmits earlier participants, which the pre-join info cannot tell for guests. */
-  const denied = $derived(preJoin.denial !== undefined && preJoin.denial !== "locked");
+  const denial = $derived(preJoin.keyProblem ?? preJoin.denial);
+  const denied = $derived(denial !== undefined && denial !== "locked");
   const recorded = $derived(preJoin.selected?.recorded === true && isSameRoom(preJoin.selected.room, name));
   let notice = $state<HTMLElement>();
   let nameField = $state<HTMLInputElement>();
@@ -85,6 +87,7 @@
       const meant = await preJoin.resolveRoomName();
       if (preJoin.closed || denied) return;
       rooms.name = meant;
+      if (preJoin.key !== undefined) page.keys.set(meant, preJoin.key);
     }
     await rooms.join(noticeShown);
     if (!page.name) nameField?.focus();
@@ -170,7 +173,8 @@
 
         <div class="go">
           {#if recorded}<div bind:this={notice}><RecordingNotice testid="lobby-recorded" /></div>{/if}
-          {#if preJoin.denial}<JoinDenied refusal={preJoin.denial} room={titles.of(name)} accounts={preJoin.server !== undefined} />{/if}
+          {#if single && preJoin.key !== undefined && !denial}<EncryptionNotice />{/if}
+          {#if denial}<JoinDenied refusal={denial} room={titles.of(name)} accounts={preJoin.server !== undefined} />{/if}
           {#if rooms.error}
             <p class="error" role="alert" data-testid="lobby-error"><Icon name="alert" size={18} /> {rooms.error}</p>
           {/if}

@@ -1,8 +1,11 @@
 <script lang="ts">
+  import { generateRoomKey } from "@hubbub/client";
   import { tick } from "svelte";
   import { usePage, useRooms } from "../state/context";
-  import { isSameRoom, pathOfRoom, suggestRoomName, toRoomName } from "../text/room-name";
+  import { linkFragment } from "../text/room-key";
+  import { defaultRoom, isSameRoom, pathOfRoom, suggestRoomName, toRoomName } from "../text/room-name";
   import { copy } from "../ui/copy";
+  import EncryptionSwitch from "../ui/EncryptionSwitch.svelte";
   import Icon from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";
   import RecordingNotice from "../ui/RecordingNotice.svelte";
@@ -29,7 +32,16 @@
 
   function choose(room: string) {
     typing = false;
+    preJoin.newKey = undefined;
     rooms.name = room;
+  }
+
+  function setEncrypted(encrypted: boolean) {
+    page.keys.forget(name);
+    preJoin.newKey = encrypted ? generateRoomKey() : undefined;
+    // Only an empty room can become encrypted, and the default one must stay open to visitors.
+    if (encrypted && (inside || name === defaultRoom)) rooms.name = suggestRoomName();
+    typing = true;
   }
 
   async function suggest() {
@@ -40,7 +52,8 @@
   }
 
   async function copyLink() {
-    const done = await copy(location.origin + pathOfRoom(preJoin.selected?.room ?? name));
+    const { key, selected } = preJoin;
+    const done = await copy(location.origin + pathOfRoom(key === undefined ? (selected?.room ?? name) : name) + linkFragment({ key }));
     toasts.show(done ? t.lobby.copied : t.lobby.copyFailed);
   }
 </script>
@@ -98,6 +111,7 @@
       </div>
     </div>
     <p class="hint" id="room-hint" data-testid={inside ? "lobby-inside" : undefined}>{inside ? describeParticipants(inside, language) : page.claims ? "" : t.lobby.roomHint}</p>
+    <EncryptionSwitch bind:checked={() => preJoin.key !== undefined, setEncrypted} />
   </div>
 {/if}
 

@@ -1,5 +1,6 @@
-import { HubbubError, lookAround, lookAt, lookInside, type Door, type Home } from "@hubbub/client";
+import { canEncrypt, HubbubError, isRoomKey, lookAround, lookAt, lookInside, type Door, type Home } from "@hubbub/client";
 import type { Page } from "../state/app/page.svelte";
+import type { KeyProblem } from "../state/room/navigation.svelte";
 import type { Rooms } from "../state/room/rooms.svelte";
 import { takeToken } from "../text/access-token";
 import { isSameRoom, defaultRoom, toRoomName } from "../text/room-name";
@@ -21,6 +22,8 @@ export class PreJoin {
   denial: DenialReason | undefined = $state();
   /** Occupied rooms, busiest first. */
   activeRooms: readonly Door[] = $state.raw([]);
+  /** The key that the encryption switch made, for whichever room is named. */
+  newKey: string | undefined = $state();
   #refused = $state(false);
   #listed = false;
 
@@ -34,6 +37,22 @@ export class PreJoin {
 
   /** The server requires an invitation or account, and the user has neither. */
   readonly closed = $derived.by(() => !this.#page.claims && (this.#refused || this.server?.guests === false));
+
+  /** The key with which the selected room would be joined. */
+  get key(): string | undefined {
+    return this.#page.keys.of(toRoomName(this.#rooms.name)) ?? this.newKey;
+  }
+
+  /** Why end-to-end encryption keeps the user out of the selected room, as far as is known before joining. */
+  get keyProblem(): KeyProblem | undefined {
+    const { key } = this;
+    const room = toRoomName(this.#rooms.name);
+    const selected = this.selected && isSameRoom(this.selected.room, room) ? this.selected : undefined;
+    if (key === undefined) return selected?.encrypted ? "key_required" : undefined;
+    if (!isRoomKey(key)) return "wrong_key";
+    if (!canEncrypt()) return "cannot_encrypt";
+    return selected?.room === room && selected.participants > 0 && !selected.encrypted ? "not_encrypted" : undefined;
+  }
 
   /** Refreshes everything that the lobby shows. */
   async refresh(): Promise<void> {
@@ -61,9 +80,10 @@ export class PreJoin {
     }
   }
 
-  /** Resolves the typed name to an existing room, ignoring case. */
+  /** Resolves the typed name to an existing room, ignoring case. A key belongs to one exact name. */
   async resolveRoomName(): Promise<string> {
     const room = toRoomName(this.#rooms.name);
+    if (this.key !== undefined) return room;
     const known = () => (this.selected && isSameRoom(this.selected.room, room) ? this.selected.room : undefined);
     if (!known()) await Promise.race([this.refreshRoom(), new Promise((resolve) => setTimeout(resolve, timeoutMs))]);
     return known() ?? room;

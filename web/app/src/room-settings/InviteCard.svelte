@@ -16,7 +16,7 @@
   /** Creates and copies a room link, and shows whom it admits and for how long. */
   let { room, anchor }: Props = $props();
   const onclose = currentDialogCloser();
-  const { language } = usePage();
+  const { keys, language } = usePage();
   const connection = useConnection();
   const home = useHome();
   const navigation = useNavigation();
@@ -31,6 +31,7 @@
   let link = $state.raw<RoomLink>();
   let copied = $state(false);
   const locked = $derived(navigation.room === room && navigation.session?.locked === true);
+  const key = $derived(navigation.room === room ? navigation.session?.key : keys.of(room));
   const words = $derived.by(() => {
     if (!link) return t.makingLink;
     const { audience: opens } = link;
@@ -46,7 +47,7 @@
     if (!client) return;
     copied = false;
     await attempt.run(async () => {
-      const making = createRoomLink(room, client, home.rooms.get(room)?.lasting, ttl);
+      const making = createRoomLink(room, client, home.rooms.get(room)?.lasting, ttl, key);
       copied = await copy(making.then(({ url: address }) => address));
       link = await making;
     });
@@ -60,7 +61,7 @@
 <Popover {anchor} label={t.inviteTo} testid="invite-card" {onclose}>
   <div class="card">
     <h2>{copied ? language.t.lobby.copied : t.inviteTo}</h2>
-    <p role="status" data-testid="invite-words" data-for={link?.audience.for}>{words}{#if locked}{" "}{language.t.room.butLocked}{/if}</p>
+    <p role="status" data-testid="invite-words" data-for={link?.audience.for}>{words}{#if key !== undefined}{" "}{language.t.encryption.invite}{/if}{#if locked}{" "}{language.t.room.butLocked}{/if}</p>
     {#if link}
       <div class="link">
         <input class="input" readonly value={link.url} aria-label={t.theLink} data-testid="invite-link" onfocus={(event) => event.currentTarget.select()} />

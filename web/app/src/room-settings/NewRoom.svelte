@@ -1,25 +1,28 @@
 <script lang="ts">
+  import { generateRoomKey } from "@hubbub/client";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { useConnection, useHome, usePage } from "../state/context";
   import { isSameRoom, suggestRoomName, toRoomName } from "../text/room-name";
   import { toName } from "../text/display-name";
+  import EncryptionSwitch from "../ui/EncryptionSwitch.svelte";
   import Field from "../ui/Field.svelte";
   import Modal from "../ui/Modal.svelte";
   import FormError from "../ui/FormError.svelte";
   import RoomFields, { defaultPolicy } from "./RoomFields.svelte";
 
   let { onclose }: { onclose: () => void } = $props();
-  const { language } = usePage();
+  const { keys, language } = usePage();
   const connection = useConnection();
   const home = useHome();
   const t = $derived(language.t.house.room);
   const attempt = new FormRequest(() => language.t.account.problem);
   let typed = $state("");
   let terms = $state({ ...defaultPolicy });
+  let encrypted = $state(false);
   let tried = $state(false);
   let form: HTMLFormElement;
   const title = $derived(toName(typed));
-  const taken = $derived([...home.rooms.values()].some(({ name, lasting }) => lasting && (isSameRoom(name, toRoomName(title)) || lasting.title === title)));
+  const taken = $derived([...home.rooms.values()].some(({ name, lasting }) => (lasting || encrypted) && (isSameRoom(name, toRoomName(title)) || lasting?.title === title)));
   const problem = $derived(title === "" ? t.nameMissing : taken ? t.nameTaken : undefined);
 
   async function onsubmit(event: SubmitEvent) {
@@ -29,7 +32,10 @@
     // A title without letters or digits yields no URL name.
     const name = toRoomName(title) || suggestRoomName();
     const settings = { ...terms, ...(title !== name && { title }) };
-    const made = await attempt.run(() => connection.client!.lastingRooms.make(name, settings), { conflict: t.nameTaken, forbidden: t.nameTaken });
+    // An encrypted room is not stored: it comes into being when someone joins with the key.
+    if (encrypted) keys.set(name, generateRoomKey());
+    else keys.forget(name);
+    const made = encrypted || await attempt.run(() => connection.client!.lastingRooms.make(name, settings), { conflict: t.nameTaken, forbidden: t.nameTaken });
     if (!made) return;
     home.show({ kind: "room", room: name });
     onclose();
@@ -38,7 +44,7 @@
 
 <Modal title={t.newTitle} testid="new-room-dialog" {onclose}>
   <form {onsubmit} bind:this={form} novalidate>
-    <p>{t.newText}</p>
+    {#if !encrypted}<p>{t.newText}</p>{/if}
     <Field
       label={t.name}
       testid="new-room-name"
@@ -49,7 +55,8 @@
       autocomplete="off"
       required
     />
-    <RoomFields bind:terms folded />
+    <EncryptionSwitch bind:checked={encrypted} />
+    {#if !encrypted}<RoomFields bind:terms folded />{/if}
     <FormError text={attempt.problem} testid="new-room-problem" />
     <button class="button primary" type="submit" data-testid="make-room" disabled={attempt.busy}>{attempt.busy ? t.making : t.make}</button>
   </form>

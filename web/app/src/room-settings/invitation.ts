@@ -1,5 +1,6 @@
 import { HubbubError, type LastingRoom } from "@hubbub/client";
 import type { VoiceClient } from "../state/app/voice-client";
+import { linkFragment } from "../text/room-key";
 import { pathOfRoom } from "../text/room-name";
 
 /** Whom a room link admits. */
@@ -18,14 +19,15 @@ export interface RoomLink {
 
 /**
  * Creates the most permissive room link that the user may create. `ttl` is in milliseconds and applies if the link
- * needs a token.
+ * needs a token. `key` is that of an end-to-end encrypted room.
  */
-export async function createRoomLink(room: string, client: VoiceClient, lasting: LastingRoom | undefined, ttl: number): Promise<RoomLink> {
-  const address = location.origin + pathOfRoom(room);
+export async function createRoomLink(room: string, client: VoiceClient, lasting: LastingRoom | undefined, ttl: number, key?: string): Promise<RoomLink> {
+  const addressWith = (token?: string) => location.origin + pathOfRoom(room) + linkFragment({ key, token });
+  const address = addressWith();
   try {
     const { token, expires } = await client.lastingRooms.invite(room, ttl);
     if (token === undefined) return { url: address, audience: { for: "anyone" } };
-    return { url: `${address}#token=${token}`, audience: { for: "anyone", ...(expires !== undefined && { until: expires }) } };
+    return { url: addressWith(token), audience: { for: "anyone", ...(expires !== undefined && { until: expires }) } };
   } catch (error) {
     if (!(error instanceof HubbubError) || error.reason !== "forbidden") throw error;
     // Only hosts may invite. The plain link still works for users who need no invitation.

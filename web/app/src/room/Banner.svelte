@@ -15,13 +15,11 @@
   const kind = $derived(
     session.connection === "reconnecting" || session.connection === "connecting"
       ? "reconnecting"
-      : session.playbackBlocked
-        ? "playback"
-        : session.mediaProblem
-          ? "media"
-          : silenced
-            ? "silenced"
-            : null,
+      : session.encryption.state === "failed" ? "encryption"
+      : session.playbackBlocked ? "playback"
+      : session.mediaProblem ? "media"
+      : silenced ? "silenced"
+      : null,
   );
   const mediaText = $derived(
     session.mediaProblem === "blocked" ? t.mediaBlocked : session.mediaProblem === "unsupported" ? t.mediaUnsupported : t.media,
@@ -42,6 +40,8 @@
       {#if kind === "reconnecting"}
         <span class="pulse"></span>
         {seconds > 1 ? t.retryIn(seconds) : t.reconnecting}
+      {:else if kind === "encryption"}
+        <span role="alert">{language.t.encryption.failed}</span>
       {:else if kind === "playback"}
         {t.playback}
         <button type="button" class="button primary" data-testid="resume-playback" onclick={() => session.resumePlayback()}>{t.resume}</button>

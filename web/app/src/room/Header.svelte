@@ -5,6 +5,7 @@
   import Icon from "../ui/Icon.svelte";
   import Logo from "../ui/Logo.svelte";
   import TopBar from "../ui/TopBar.svelte";
+  import EncryptionBadge from "./EncryptionBadge.svelte";
   import HostTools from "./HostTools.svelte";
   import RecordButton from "./RecordButton.svelte";
   import PictureInPictureButton from "./PictureInPictureButton.svelte";
@@ -28,11 +29,12 @@
     {:else if !inHome}<Logo size={30} />{/if}
   {/snippet}
   {#snippet line()}
-    <p>
-      <span data-testid="room-count">{t.people(session.people.length)}</span>
+    <div class="facts" class:encrypted={session.key !== undefined}>
+      <span class="count" data-testid="room-count">{t.people(session.people.length)}</span>
+      <EncryptionBadge {session} />
       {#if session.recording}<span class="recorded" data-testid="room-recorded" title={language.t.recording.by(session.recording.by.name)}><Icon name="record" size={15} /> {language.t.recording.on}</span>{/if}
       {#if session.locked}<span class="locked" data-testid="room-locked" title={t.nowLocked}><Icon name="lock" size={15} /> {t.locked}</span>{/if}
-    </p>
+    </div>
   {/snippet}
   {#snippet tools()}
     <button type="button" class="button" data-testid="copy-link" aria-haspopup="dialog" onclick={(event) => openInvite(session.name, event.currentTarget)}>
@@ -57,8 +59,9 @@
 </TopBar>
 
 <style>
-  p {
+  .facts {
     display: flex;
+    align-items: center;
     gap: 10px;
     white-space: nowrap;
   }
@@ -86,13 +89,15 @@
       padding: 0 14px;
     }
     /* There is no room for both, and the buttons would cover the recording label. */
-    p:has(.recorded) > :not(.recorded) {
+    .facts:has(.recorded) > :global(:not(.recorded)),
+    .encrypted > .count {
       display: none;
     }
   }
   /* The recording indicator must be visible at every size. */
   @media (max-height: 480px) {
-    p > :not(.recorded) {
+    .facts > span:not(.recorded),
+    .facts:not(.encrypted) > :global(button) {
       display: none;
     }
   }

@@ -43,7 +43,7 @@
 {#if anchor}
   <Popover {anchor} label={t.person.hostTools} testid="host-menu" onclose={() => (anchor = null)}>
     <MenuItem icon="mute-everyone" testid="mute-everyone" disabled={!anyUnmuted} onclick={ask}>{t.hall.muteEveryone}</MenuItem>
-    <MenuItem icon="door" testid="move-everyone" disabled={session.people.length < 2} onclick={move}>{t.moves.moveEveryone}</MenuItem>
+    <MenuItem icon="door" testid="move-everyone" disabled={session.people.length < 2 || session.key !== undefined} onclick={move}>{t.moves.moveEveryone}</MenuItem>
     <MenuItem icon={session.locked ? "unlock" : "lock"} testid="lock" onclick={lock}>{session.locked ? t.room.unlock : t.room.lock}</MenuItem>
     {#if session.recording || session.mayRecord}
       <MenuItem icon={session.recording ? "stop" : "record"} testid="record-room" onclick={record}>{session.recording ? t.recording.stop : t.recording.start}</MenuItem>

@@ -122,7 +122,7 @@
         {/each}
       </div>
       <MenuItem icon="microphone-off" testid="person-mute" disabled={person.muted} onclick={mute}>{t.mute}</MenuItem>
-      <MenuItem icon="door" testid="person-move" onclick={() => (asking = "move")}>{language.t.moves.move}</MenuItem>
+      <MenuItem icon="door" testid="person-move" disabled={session.key !== undefined} onclick={() => (asking = "move")}>{language.t.moves.move}</MenuItem>
       <MenuItem icon="remove" colour="alarm" testid="person-remove" onclick={() => (asking = "remove")}>{t.remove}</MenuItem>
       <MenuItem icon="ban" colour="alarm" testid="person-ban" onclick={() => (asking = "ban")}>{t.ban}</MenuItem>
     {/if}

@@ -50,6 +50,7 @@ export class App {
     this.home = new Home(this.page, this.connection, this.navigation);
     this.notifications = new Notifications(this.page, this.connection, this.home, this.calls);
     this.#persistGuestIdentity();
+    this.page.keys.readUrl(location);
     followWhisperKey(this.page, () => this.navigation.session?.whispers);
     // Must run before the client's own pagehide listener, which is added on first connect and ends the session.
     window.addEventListener("pagehide", (event) => {

@@ -1,4 +1,5 @@
 import { tabStorage } from "../storage/tab";
+import { keyFromUrl, linkFragment } from "./room-key";
 
 const key = "hubbub.token";
 
@@ -12,7 +13,7 @@ export function hasTokenInUrl(url: Location): boolean {
  */
 export function takeToken(url: Location = location, storage = tabStorage()): string | undefined {
   const token = new URLSearchParams(url.hash.slice(1)).get("token");
-  if (token) history.replaceState(null, "", url.pathname + url.search);
+  if (token) history.replaceState(null, "", url.pathname + url.search + linkFragment({ key: keyFromUrl(url) }));
   try {
     if (token) storage?.setItem(key, token);
     return token ?? storage?.getItem(key) ?? undefined;

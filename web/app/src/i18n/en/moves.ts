@@ -19,6 +19,7 @@ export const moves = {
     banned: "they’re banned from that room",
     locked: "the room is locked",
     full: "the room is full",
+    encrypted: "no one can be moved into or out of an encrypted room",
     old: "their app is out of date",
     gone: "they’ve just left",
     forbidden: "no access to that room",

@@ -18,6 +18,7 @@ export const moves: typeof en.moves = {
     banned: "对方已被该房间封禁",
     locked: "房间已锁定",
     full: "房间已满",
+    encrypted: "无法将成员移入或移出加密房间",
     old: "对方的应用版本过旧",
     gone: "对方刚刚离开",
     forbidden: "没有该房间的访问权限",

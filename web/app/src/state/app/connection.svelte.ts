@@ -3,7 +3,7 @@ import { TabMemory } from "./tab-memory";
 import type { VoiceClient } from "./voice-client";
 
 /** A private message. Stored ones may have attachments. */
-export type PrivateMessage = Whisper & Pick<Post, "files">;
+export type PrivateMessage = Whisper & Pick<Post, "files"> & { readonly encrypted?: true };
 
 /** Creates a client. `resume` is the previous page's resume token, and `guest` is a guest token. */
 export type Connect = (name: string, resume?: string, guest?: string) => VoiceClient;

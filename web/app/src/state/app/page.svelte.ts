@@ -32,6 +32,7 @@ export class Page {
   readonly drafts = new Map<string, string>();
   readonly trays = new Trays();
   readonly memory = new TabMemory();
+  readonly keys = this.memory.keys;
   readonly dialog = $state<{ open: Dialog | null }>({ open: null });
 
   /** The signed-in account's name; empty for guests. */

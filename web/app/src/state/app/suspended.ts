@@ -23,6 +23,8 @@ export interface ChatState {
 /** A room session that another page can resume, after a reload or in another tab. */
 export interface SuspendedSession extends Suspended {
   readonly room: string;
+  /** Set if the room is end-to-end encrypted. */
+  readonly key?: string | undefined;
   readonly microphone: boolean;
   readonly camera: boolean;
   /** Whether the user is unmuted, or will be after undeafening. */

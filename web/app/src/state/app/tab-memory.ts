@@ -1,4 +1,5 @@
 import type { User } from "@hubbub/client";
+import { RoomKeys } from "./room-keys";
 import type { ChatState } from "./suspended";
 import { tabStorage } from "../../storage/tab";
 
@@ -21,10 +22,11 @@ interface Stored {
   readonly whisper?: { readonly user: string; readonly to: readonly User[] } | undefined;
   readonly whisperHeld?: boolean;
   readonly deafened?: Deafened | undefined;
+  readonly keys?: RoomKeys["entries"];
 }
 
 /**
- * Per-tab state: the guest token, voice whisper recipients and private messages by room.
+ * Per-tab state: the guest token, voice whisper recipients, and private messages and encryption keys by room.
  *
  * It is in `sessionStorage` only while the tab is hidden. A duplicated tab is therefore usually a new guest, while a
  * discarded tab reloads as the same one.
@@ -35,6 +37,7 @@ export class TabMemory {
   /** The whisper key or button was down when it was last seen, so the next session starts muted. */
   whisperHeld = false;
   deafened: Deafened | undefined;
+  readonly keys = new RoomKeys();
   #whisper: Stored["whisper"];
   /** The user that `#chats` belongs to. */
   #user = "";
@@ -65,6 +68,7 @@ export class TabMemory {
   save(storage = tabStorage()): void {
     const stored: Stored = {
       guest: this.guest, user: this.#user, chats: [...this.#chats], whisper: this.#whisper, whisperHeld: this.whisperHeld, deafened: this.deafened,
+      keys: this.keys.entries,
     };
     try {
       storage?.setItem(key, JSON.stringify(stored));
@@ -76,7 +80,7 @@ export class TabMemory {
   /** Loads and removes the state saved by the previous page. */
   load(storage = tabStorage()): void {
     try {
-      const { guest, user = "", chats = [], whisper, whisperHeld = false, deafened } = (JSON.parse(storage?.getItem(key) ?? "null") ?? {}) as Stored;
+      const { guest, user = "", chats = [], whisper, whisperHeld = false, deafened, keys = [] } = (JSON.parse(storage?.getItem(key) ?? "null") ?? {}) as Stored;
       storage?.removeItem(key);
       this.guest = guest;
       this.#user = user;
@@ -84,6 +88,7 @@ export class TabMemory {
       this.#whisper = whisper;
       this.whisperHeld = whisperHeld;
       this.deafened = deafened;
+      for (const [room, roomKey] of keys) this.keys.set(room, roomKey);
     } catch {
       // Storage is blocked or corrupt.
     }

@@ -1,11 +1,11 @@
 import type { Accounts, Aside, Asides, Bots, Client, Files, LastingRooms, Notifications, Room, Sounds } from "@hubbub/client";
 
 /** Members that are public only for use within the SDK. */
-type Internal = "close" | "hasLeft" | "banned" | "notification" | "hint" | "rejoin" | "holdBack" | "onhearing" | "volumeOfUser";
+type Internal = "close" | "hasLeft" | "banned" | "notification" | "hint" | "rejoin" | "holdBack" | "onhearing" | "volumeOfUser" | "onwhisper" | "whisper" | "whisperKeys";
 
 /** The subset of the SDK that the app uses and the development fixture fakes. */
 export type VoiceRoom = Pick<Room, Exclude<keyof Room, Internal | "inspect" | "sendAllOut" | "acquireMicrophone">>; // the app does these itself, or not at all
-export type VoiceAside = Pick<Aside, Exclude<keyof Aside, "connect" | "join" | "receive" | "apply" | "close">>;
+export type VoiceAside = Pick<Aside, Exclude<keyof Aside, "connect" | "join" | "useKey" | "receive" | "apply" | "close">>;
 export interface VoiceAsides extends Pick<Asides, "listens" | "setDeafened" | "setSpeaker" | "setVolumes"> {
   begin(to: readonly string[]): Promise<VoiceAside>;
   nobody(): VoiceAside;

@@ -4,6 +4,7 @@ import { mayNotify, notify } from "../../notifications/platform/system";
 import { othersIn } from "../../text/others";
 import { describeFiles } from "../../text/files";
 import { plain } from "../../text/plain";
+import { linkFragment } from "../../text/room-key";
 import { pathOfView, viewFromUrl, type View } from "../../text/view";
 import type { Connection } from "../app/connection.svelte";
 import type { Navigation } from "../room/navigation.svelte";
@@ -160,7 +161,8 @@ export class Home {
     this.peopleDrawer = false;
     const path = pathOfView(view);
     lastView.keep(path);
-    if (location.pathname !== path || location.hash !== "") history.pushState(null, "", path + location.search);
+    const fragment = linkFragment({ key: view.kind === "room" ? this.#page.keys.of(view.room) : undefined });
+    if (location.pathname !== path || location.hash !== fragment) history.pushState(null, "", path + location.search + fragment);
   }
 
   /** Navigates to a message, by default the newest. A room's conversation opens in its room. */

@@ -11,6 +11,8 @@ import { LinkPlaceholders } from "./link-placeholders.svelte";
 import type { VoiceClient } from "../app/voice-client";
 
 export interface ChatOptions {
+  /** End-to-end. Only the browser may translate then. */
+  readonly encrypted?: boolean;
   /** Unsent text by conversation. */
   readonly drafts: Map<string, string>;
   /** Unsent attachments by conversation. */
@@ -96,7 +98,7 @@ export class Chat {
   constructor(client: VoiceClient, options: ChatOptions) {
     this.client = client;
     this.options = options;
-    this.translations = new Translations(client);
+    this.translations = new Translations(options.encrypted ? { home: undefined, translate: (text, to) => client.translate(text, to) } : client);
     this.files = new ChatFiles(client, options.trays.own, () => this.entries);
   }
 

@@ -36,7 +36,7 @@ export class RoomChat extends Chat {
   readonly #chimes = new Chimes();
 
   constructor(client: VoiceClient, room: VoiceRoom, options: RoomChatOptions) {
-    super(client, options);
+    super(client, { ...options, encrypted: room.key !== undefined });
     this.#preferences = options.preferences;
     this.panel = new ChatPanel(options.preferences);
     this.#room = room;
@@ -44,7 +44,7 @@ export class RoomChat extends Chat {
     this.#stopReading = client.conversations?.on("list", () => this.#readElsewhere());
     this.follow(this.#ephemeral);
     this.loaded = true;
-    if (client.home && !options.inCall) void this.#openStored();
+    if (client.home && !options.inCall && room.key === undefined) void this.#openStored();
   }
 
   protected override extraEntries(): readonly Entry[] {
@@ -146,6 +146,7 @@ export class RoomChat extends Chat {
   }
 
   override async commands(): Promise<readonly BotCommand[]> {
+    if (this.#room.key !== undefined) return [];
     return this.kept || !this.client.home ? super.commands() : this.client.bots.commands({ room: this.#room.name });
   }
 
@@ -183,7 +184,7 @@ export class RoomChat extends Chat {
       const { status, time } = await this.client.whisper(entry.peer!.user, entry.text, uploads);
       this.#change(said, { delivery: status, time, ...(uploads.length > 0 && { files: uploads.map(({ file }) => file) }) });
       // The server announces the new direct conversation only to the user's other devices.
-      if (this.client.home?.account) await this.client.conversations.open({ user: entry.peer!.user }).catch(() => {});
+      if (this.client.home?.account && this.#room.key === undefined) await this.client.conversations.open({ user: entry.peer!.user }).catch(() => {});
     } catch {
       this.#change(entry, { delivery: "failed" });
     }

@@ -1,7 +1,7 @@
-import { HubbubError } from "@hubbub/client";
+import { HubbubError, isRoomKey } from "@hubbub/client";
 import { hasTokenInUrl } from "../../text/access-token";
 import { describeFiles } from "../../text/files";
-import { pathOfRoom, roomFromPath, defaultRoom, toRoomName } from "../../text/room-name";
+import { roomFromPath, defaultRoom, toRoomName } from "../../text/room-name";
 import type { Calls } from "./calls.svelte";
 import type { Connection, PrivateMessage } from "../app/connection.svelte";
 import type { EndReason, Navigation } from "./navigation.svelte";
@@ -154,7 +154,7 @@ export class Rooms {
     this.#navigation.go({ kind: "lobby" });
     this.invited = false;
     this.name = this.#page.claims?.room ?? defaultRoom;
-    this.#pushPath("/");
+    this.#pushAddress("");
   }
 
   /** Saves the session on page unload so that the next page can resume it. */
@@ -184,7 +184,7 @@ export class Rooms {
     const room = roomFromPath(location.pathname);
     this.invited = room !== "";
     if (room) this.name = room;
-    if (place.kind === "room" && place.session.name === room) return;
+    if (place.kind === "room" && place.session.name === room && place.session.key === this.#page.keys.of(room)) return;
     this.#navigation.go({ kind: "lobby" });
     if (place.kind === "room") void this.#connection.finish(place.session.leave());
   }
@@ -225,7 +225,8 @@ export class Rooms {
 
   async #resume(suspended: SuspendedSession): Promise<void> {
     const { microphone, claims: pass, preferences } = this.#page;
-    const { name, room, resume } = suspended;
+    const { name, room, resume, key } = suspended;
+    if (key !== undefined && this.#page.keys.of(room) === undefined) this.#page.keys.set(room, key);
     this.#navigation.go({ kind: "returning", room });
     if (!pass?.name) preferences.name = name;
     this.name = room;
@@ -270,17 +271,19 @@ export class Rooms {
     before?.close();
     try {
       const client = this.#connection.open(userName);
-      const room = await client.join(name, { muted: !track || !talks, ...(track && { microphone: track }) });
+      const key = this.#page.keys.of(name);
+      if (key !== undefined && !isRoomKey(key)) throw new HubbubError(403, "forbidden", "the link's key is damaged", { encryption: "wrong_key" });
+      const room = await client.join(name, { muted: !track || !talks, ...(track && { microphone: track }), ...(key !== undefined && { key }) });
       // The user went elsewhere meanwhile, or accepted a call.
       if (this.#navigation.place !== place) return void room.leave();
       const ended = (reason: string) => this.#end(endReason(reason), name);
       const session = new Session(this.#page, this.#connection, room, { inCall: false, ended, onIdle: (to) => void this.removeIdle(to) });
-      for (const whisper of this.#whispers.splice(0)) session.chat.receive(whisper);
+      if (key === undefined) for (const whisper of this.#whispers.splice(0)) session.chat.receive(whisper);
       this.moved = null;
       this.#navigation.go({ kind: "room", session });
       // Joining any room dismisses a call's offer to return.
       this.#calls.dismiss();
-      this.#pushPath(pathOfRoom(name));
+      this.#pushAddress(name);
       return session;
     } catch (error) {
       if (this.#navigation.place === place) refused(error);
@@ -291,7 +294,7 @@ export class Rooms {
   #onJoinFailed(error: unknown, room: string): void {
     if (!(error instanceof HubbubError)) this.#end("error", room);
     else if (error.reason === "invalid") this.#showError(error.message);
-    else this.#end(error.data["locked"] === true ? "locked" : endReason(error.reason), room);
+    else this.#end(error.data["locked"] === true ? "locked" : endReason(String(error.data["encryption"] ?? error.reason)), room);
   }
 
   /** Hands the session over to another tab. */
@@ -307,12 +310,16 @@ export class Rooms {
   #onPrivateMessage(whisper: PrivateMessage): void {
     const { place } = this.#navigation;
     // Signed-in users see these as direct messages, and in the chat only of the room they were sent from.
-    const elsewhere = place.kind !== "room" || place.session.name !== whisper.room;
+    // The chat of an encrypted room shows nothing that the server could have read or written.
+    const outside = place.kind === "room" && place.session.key !== undefined && !whisper.encrypted;
+    const elsewhere = place.kind !== "room" || place.session.name !== whisper.room || outside;
     if (this.#connection.home?.account && whisper.conversation !== undefined && elsewhere) return;
-    if (place.kind === "room") return place.session.chat.receive(whisper);
+    if (place.kind === "room" && !outside) return place.session.chat.receive(whisper);
     this.#whispers = [...this.#whispers.slice(-199), whisper];
     const { language, toasts } = this.#page;
-    if (!this.joining) toasts.show(`${language.t.chat.whispersToYou(whisper.from.name)}: ${whisper.text || describeFiles(whisper.files ?? [], language.t.files)}`);
+    const text = whisper.text || describeFiles(whisper.files ?? [], language.t.files);
+    if (outside) toasts.show(language.t.encryption.outsideWhisper(whisper.from.name, text));
+    else if (!this.joining) toasts.show(`${language.t.chat.whispersToYou(whisper.from.name)}: ${text}`);
   }
 
   /** Shows the lobby with a validation error. */
@@ -325,15 +332,21 @@ export class Rooms {
     this.#navigation.go({ kind: "ended", reason, room });
   }
 
-  #pushPath(path: string): void {
-    if (location.pathname !== path) history.pushState(null, "", path + location.search);
+  /** Shows a room's address, or the root for "". */
+  #pushAddress(room: string): void {
+    const address = this.#page.keys.addressOf(room);
+    if (location.pathname !== address.split(/[?#]/u)[0]) history.pushState(null, "", address);
+    else if (address.includes("#")) history.replaceState(null, "", address);
   }
 }
 
 function endReason(reason: string): EndReason {
   switch (reason) {
     case "left": case "removed": case "banned": case "replaced": case "room_full": case "locked": case "forbidden": case "unauthorized": case "flooding":
+    case "key_required": case "wrong_key": case "not_encrypted":
       return reason;
+    case "unsupported":
+      return "cannot_encrypt";
     case "unavailable": case "unreachable": case "disconnected": case "timeout": case "closed":
       return "unavailable";
     default:

@@ -1,6 +1,6 @@
 import { HubbubError } from "@hubbub/client";
 import type {
-  ConnectionQuality, ConnectionState, MediaProblem, MediaState, Moderation, Participant, QualityScore, Role, RoomLeftReason,
+  ConnectionQuality, ConnectionState, EncryptionStatus, MediaProblem, MediaState, Moderation, Participant, QualityScore, Role, RoomLeftReason,
   RunningRecording,
 } from "@hubbub/client";
 import { SvelteSet } from "svelte/reactivity";
@@ -12,6 +12,7 @@ import type { Named } from "../../text/markdown";
 import { Announcer } from "../app/announcer.svelte";
 import { VoiceWhispers } from "./voice-whispers.svelte";
 import type { Connection } from "../app/connection.svelte";
+import { reportCallEncryption } from "./encryption-notice";
 import { IdleMonitor } from "./idle.svelte";
 import { LargeRoomLayout } from "./large-room-layout.svelte";
 import { RaisedHand } from "./raised-hand";
@@ -27,7 +28,8 @@ import { watchPrivateRecipient } from "./private-recipient";
 import { keepAwake } from "./wake-lock";
 
 /** Maps a join error to the reason why a user could not be moved. */
-function moveFailureReason({ code, data }: { readonly code: number; readonly data: { readonly banned?: unknown; readonly locked?: unknown } }): keyof Dictionary["moves"]["why"] {
+function moveFailureReason({ code, data }: { readonly code: number; readonly data: { readonly banned?: unknown; readonly locked?: unknown; readonly encryption?: unknown } }): keyof Dictionary["moves"]["why"] {
+  if (data.encryption) return "encrypted";
   if (data.banned) return "banned";
   if (data.locked) return "locked";
   switch (code) {
@@ -55,6 +57,8 @@ export interface SessionOptions {
 export class Session {
   readonly name: string;
   readonly inCall: boolean;
+  /** The key of an end-to-end encrypted room. */
+  readonly key: string | undefined;
   readonly rings: SpeakingRings;
   readonly chat: RoomChat;
   readonly voice: Voice;
@@ -76,6 +80,7 @@ export class Session {
   self = $state.raw() as Participant;
   /** The latest local connection quality. */
   quality = $state.raw<ConnectionQuality>();
+  encryption = $state.raw() as EncryptionStatus;
   playbackBlocked = $state(false);
   /** New participants cannot join. */
   locked = $state(false);
@@ -117,6 +122,8 @@ export class Session {
     this.#role = room.self.role;
     this.name = room.name;
     this.inCall = inCall;
+    this.key = room.key;
+    this.encryption = room.encryption;
     this.rings = new SpeakingRings((id) => (id === this.self.id && (this.voice.muted || this.listener) ? 0 : room.level(id)));
     this.chat = new RoomChat(client, room, { preferences: page.preferences, drafts: page.drafts, trays: page.trays, inCall, people: () => this.#mentionable() });
     this.chat.onmessage = ({ kind, name, text }) => {
@@ -124,7 +131,7 @@ export class Session {
       if (page.preferences.sounds) this.#chimes.whisper();
       this.announcer.announce(`${page.language.t.chat.whispersToYou(name)}: ${text}`);
     };
-    const whispered = inCall ? undefined : page.memory.chatOf(room.self.user, room.name);
+    const whispered = inCall ? undefined : page.memory.chatOf(room.self.user, this.#chatId);
     if (whispered) this.chat.restore(whispered);
     this.#hand = new RaisedHand(room, (why) => page.toasts.show(page.language.t.hall.lowered[why]));
     const publisher = new AttributePublisher((attributes) => void room.setAttributes(attributes).catch(() => {}));
@@ -133,7 +140,7 @@ export class Session {
     this.whispers = new VoiceWhispers({ page, client, room, voice: this.voice, inCall, announce: (sentence) => this.announcer.announce(sentence) });
     this.soundboard = inCall ? undefined : new Soundboard({ page, client, room: room.name, voice: this.voice, announce: (sentence) => this.announcer.announce(sentence) });
     this.idle = new IdleMonitor({
-      settings: () => (client.roomSettings?.room === room.name && !inCall ? client.roomSettings : undefined),
+      settings: () => (client.roomSettings?.room === room.name && !inCall && this.key === undefined ? client.roomSettings : undefined),
       // Listening needs no input.
       isActive: () => this.listener || this.isSpeaking(this.self) || this.video.camera !== null || this.people.some(({ screen }) => screen),
       onWarning: (to) => {
@@ -149,6 +156,11 @@ export class Session {
     const gone = (name: string, typed: boolean) => page.toasts.show((typed ? t.goneWhileTyping : t.gone)(name));
     this.#stops = [...this.#subscribe(publisher), keepAwake(), watchPrivateRecipient(this.chat, room, client, gone)];
     for (const part of [this.idle, this.chat, this.whispers, this.voice, this.video, this.announcer, this.#chimes, this.#hand, publisher, this.soundboard]) this.#stops.push(() => part?.close());
+    if (inCall) {
+      const report = reportCallEncryption(page, (sentence) => this.announcer.announce(sentence));
+      report(room.encryption);
+      this.#stops.push(room.on("encryption", report));
+    }
     this.#readRoster();
     if (room.recording) this.#onRecordingChanged(room.recording, true);
     // Their `speaking` events fired before we subscribed.
@@ -314,7 +326,7 @@ export class Session {
   suspend(): SuspendedSession | undefined {
     const { name, voice, video } = this;
     const suspended = {
-      room: name, name: this.self.name, at: Date.now(), microphone: voice.hasMicrophone, camera: video.camera !== null,
+      room: name, key: this.key, name: this.self.name, at: Date.now(), microphone: voice.hasMicrophone, camera: video.camera !== null,
       talks: voice.talks, deafened: voice.deafened, texts: this.chat.snapshot(), whisperTo: this.whispers.to,
     };
     this.close();
@@ -344,8 +356,13 @@ export class Session {
     const { kept, target } = this.chat;
     const { draft, entries } = this.chat.snapshot();
     const whispers = entries.filter(({ kind }) => kind === "whisper");
-    this.#page.memory.saveChat(this.self.user, this.name, { entries: whispers, draft: kept && !target ? "" : draft, target });
+    this.#page.memory.saveChat(this.self.user, this.#chatId, { entries: whispers, draft: kept && !target ? "" : draft, target });
     if (target) this.chat.draft = "";
+  }
+
+  /** Keeps the unsent text of an encrypted room out of a later, unencrypted one of the same name. */
+  get #chatId(): string {
+    return this.key === undefined ? this.name : `${this.name} encrypted`;
   }
 
   #subscribe(publisher: AttributePublisher): (() => void)[] {
@@ -385,6 +402,7 @@ export class Session {
         this.announcer.announce(locked ? language.t.room.nowLocked : language.t.room.nowUnlocked);
       }),
       room.on("recording", (recording) => this.#onRecordingChanged(recording)),
+      room.on("encryption", (status) => (this.encryption = status)),
       room.on("playbackBlocked", (blocked) => (this.playbackBlocked = blocked)),
       room.on("quality", (quality) => {
         this.quality = quality;

@@ -1,8 +1,7 @@
 import { SvelteMap } from "svelte/reactivity";
-import type { VoiceClient } from "../app/voice-client";
 import type { Entry } from "../../text/timeline";
 import { seemsForeign } from "../../text/foreign";
-import { canTranslate, translate, type Translated } from "./translator";
+import { canTranslate, translate, type Server, type Translated } from "./translator";
 
 export interface Translation {
   /** The source text. Editing the message invalidates the translation. */
@@ -13,10 +12,10 @@ export interface Translation {
 
 /** The message translations of one chat. */
 export class Translations {
-  readonly #client: VoiceClient;
+  readonly #client: Server;
   readonly #shown = new SvelteMap<string, Translation>();
 
-  constructor(client: VoiceClient) {
+  constructor(client: Server) {
     this.#client = client;
   }
 

@@ -16,7 +16,7 @@ export interface Translated {
   readonly from: string;
 }
 
-type Server = Pick<VoiceClient, "home" | "translate">;
+export type Server = Pick<VoiceClient, "home" | "translate">;
 
 /** Whether the browser or the server can translate. */
 export function canTranslate(server: Server): boolean {

@@ -1,0 +1,32 @@
+import type * as en from "../en/encryption";
+
+export const encryption: typeof en.encryption = {
+  switch: "端到端加密",
+  switchHint: "只有持有完整链接的人才能收听和阅读。不支持录制、文件和机器人。",
+  temporary: "所有人离开后，房间及其聊天记录将消失。",
+  state: { on: "已端到端加密", pending: "正在加密…", off: "未端到端加密", failed: "加密失败" },
+  short: { on: "已加密", pending: "正在加密…", off: "未加密", failed: "加密失败" },
+  room: "只有持有此房间完整链接的人才能听到、看到或读到这里的内容，服务器无法获取。",
+  roomUnavailable: "录制、直播、文件、链接预览、服务器翻译、机器人和移动成员均不可用。悄悄话只能发给本房间的成员。",
+  roomRemoved: "被移出或封禁的人仍然知道链接。如需彻底阻止他们，请新建房间。",
+  roomOff: "音频、视频和聊天在您与服务器之间加密，服务器可以访问这些内容。如需对服务器保密，请新建端到端加密房间。",
+  call: "只有你们两人能听到和看到此通话。文字消息未端到端加密。",
+  callOff: "其中一方的浏览器或应用不支持此功能。通话仅在各自与服务器之间加密。",
+  code: "安全码",
+  codeHint: "请互相念出核对。如果不一致，可能有人在窃听。",
+  codeIs: (digits) => `安全码：${digits}`,
+  codeChanged: "安全码已更改，请重新核对。",
+  pending: "密钥就绪之前不会发送任何内容。",
+  failed: "加密失败，音频和视频已停止。请离开后重试。",
+  withoutKey: (names) => `以下成员没有有效密钥，无法听到您：${names}`,
+  limitsTitle: "局限",
+  limits: [
+    "成员可以录下自己听到的内容。",
+    "服务器能看到昵称、谁在何时说话以及音效的使用。",
+    "此应用由服务器提供，运营者可以修改它。",
+    "此设计未经独立审计。",
+  ],
+  invite: "链接包含房间密钥，请私下分享。",
+  chatHint: "消息已端到端加密。文件、链接预览和机器人不可用。",
+  outsideWhisper: (name, text) => `${name}发来的未加密消息：${text}`,
+};

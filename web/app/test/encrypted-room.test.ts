@@ -1,0 +1,59 @@
+import { afterEach, expect, test, vi } from "vitest";
+import { App } from "../src/state/app.svelte";
+import type { VoiceClient } from "../src/state/app/voice-client";
+import { takeToken } from "../src/text/access-token";
+import { keyFromUrl } from "../src/text/room-key";
+import { Client, fakePage, Room } from "./fakes";
+
+const key = "AAECAwQFBgcICQoLDA0ODw";
+
+function open(address: string): { app: App; client: Client } {
+  fakePage();
+  vi.stubGlobal("location", new URL(address, "http://localhost"));
+  vi.stubGlobal("history", { pushState: vi.fn(), replaceState: vi.fn() });
+  vi.stubGlobal("sessionStorage", { getItem: () => null, setItem: () => {}, removeItem: () => {} });
+  vi.stubGlobal("BroadcastChannel", class { postMessage(): void {} });
+  const client = new Client();
+  client.join.mockImplementation(async (name, options) => Object.assign(new Room(), { name, key: (options as { key?: string }).key }));
+  const app = new App(() => client as unknown as VoiceClient);
+  app.page.preferences.name = "me";
+  app.page.preferences.joinAs = "listen";
+  return { app, client };
+}
+
+afterEach(() => void vi.unstubAllGlobals());
+
+test.each([
+  [`#k=${key}`, key], [`#token=a.b&k=${key}`, key], [`#k=${key}).`, key], [`#k=${key}%E3%80%82`, key], ["#k=", ""], ["#token=a.b", undefined], ["", undefined],
+])("the key in %j is %j", (hash, expected) => {
+  expect(keyFromUrl({ hash })).toBe(expected);
+});
+
+test("taking the token out of a link leaves its key", () => {
+  open(`/r/tea#k=${key}&token=a.b.c`);
+  expect(takeToken()).toBe("a.b.c");
+  expect(history.replaceState).toHaveBeenCalledWith(null, "", `/r/tea#k=${key}`);
+});
+
+test("joining again after leaving uses the link's key", async () => {
+  const { app, client } = open(`/r/tea#k=${key}`);
+  await app.rooms.join(true);
+  app.rooms.leave();
+  await app.rooms.joinFromList("tea", true);
+  expect(client.join.mock.calls.map(([, options]) => options)).toMatchObject([{ key }, { key }]);
+});
+
+test.each(["", key.slice(1)])("a link with the damaged key %j joins nothing", async (damaged) => {
+  const { app, client } = open(`/r/tea#k=${damaged}`);
+  await app.rooms.join(true);
+  expect([client.join.mock.calls, app.navigation.place]).toEqual([[], { kind: "ended", reason: "wrong_key", room: "tea" }]);
+});
+
+test("the chat of an encrypted room shows only encrypted whispers", async () => {
+  const { app, client } = open(`/r/tea#k=${key}`);
+  await app.rooms.join(true);
+  const whisper = { from: { id: "u-ben", name: "Ben" }, to: "u-me", time: 1, room: "tea" };
+  client.emit("whisper", { ...whisper, id: "w1", text: "by the server" });
+  client.emit("whisper", { ...whisper, id: "w2", text: "by Ben", encrypted: true });
+  expect(app.navigation.session!.chat.entries.map(({ text }) => text)).toEqual(["by Ben"]);
+});
