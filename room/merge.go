@@ -22,6 +22,10 @@ func (r *Room) Adopt(_ time.Time, m MemberSnapshot) (Participant, bool, []Event)
 		return Participant{}, false, nil
 	}
 	adopted := &member{Participant: m.Participant, granted: m.Granted, origin: m.Origin, keyID: m.KeyID, deadline: m.Deadline}
+	if d := r.mutes.of(subject{user: adopted.User}); d.State != "" {
+		adopted.ServerMuted = d.State == StateServerMuted
+		adopted.Participant = adopted.enforced()
+	}
 	if _, taken := r.csrcs[adopted.CSRC]; taken || adopted.CSRC == 0 {
 		adopted.CSRC = r.newCSRC()
 	}

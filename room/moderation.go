@@ -17,6 +17,9 @@ const (
 	Lock    Action = "lock"   // newcomers may not join; no Target
 	Unlock  Action = "unlock" // no Target
 
+	ServerMute   Action = "server_mute"   // only a moderator can undo it
+	ServerUnmute Action = "server_unmute" // they stay muted until they unmute themselves
+
 	LowerHand    Action = "lower_hand"
 	MuteEveryone Action = "mute_everyone" // except hosts and the moderator; no Target
 
@@ -35,6 +38,8 @@ type ModerationRequest struct {
 	Target string // participant id
 	Action Action
 	Role   Role // for SetRole
+	// ByUser is the moderator's user ID, if known.
+	ByUser string `json:",omitempty"`
 }
 
 // Moderate performs a moderation request. Hosts and admins may moderate anyone, but cannot remove or ban themselves. A
@@ -65,6 +70,8 @@ func (r *Room) Moderate(now time.Time, o ModerationRequest) ([]Event, error) {
 		next := target.Participant
 		next.Muted = true
 		return r.update(target, next), nil
+	case ServerMute, ServerUnmute:
+		return r.setServerMute(now, target, o)
 	case LowerHand:
 		next := target.Participant
 		next.Hand, next.HandSince = false, time.Time{}

@@ -50,6 +50,9 @@ type Participant struct {
 	Role  Role
 	Muted bool
 	Hand  bool // raised
+	// ServerMuted and Restriction keep Muted set. See Silenced.
+	ServerMuted bool        `json:",omitempty"`
+	Restriction Restriction `json:",omitempty"`
 	// HandSince is when the hand was raised, or zero. It orders the queue of raised hands.
 	HandSince time.Time `json:",omitzero"`
 	// Camera and Screen are advisory. They do not start or stop media.
@@ -63,15 +66,18 @@ type Participant struct {
 }
 
 // MayPublish reports whether the participant's audio is forwarded: an unmuted speaker or host.
-func (p Participant) MayPublish() bool { return !p.Muted && p.Role != Listener }
+func (p Participant) MayPublish() bool { return !p.Muted && p.Role != Listener && !p.Silenced() }
 
 // MayPublishVideo reports whether the participant's video is forwarded. Muting affects only audio.
-func (p Participant) MayPublishVideo() bool { return p.Role != Listener }
+func (p Participant) MayPublishVideo() bool {
+	return p.Role != Listener && p.Restriction == Unrestricted
+}
 
 // Equal reports whether two participants have the same visible state.
 func (p Participant) Equal(q Participant) bool {
 	return p.ID == q.ID && p.User == q.User && p.Name == q.Name && p.CSRC == q.CSRC &&
 		p.Role == q.Role && p.Muted == q.Muted && p.Hand == q.Hand && p.HandSince.Equal(q.HandSince) &&
+		p.ServerMuted == q.ServerMuted && p.Restriction == q.Restriction &&
 		p.Camera == q.Camera && p.Screen == q.Screen &&
 		p.State == q.State && p.JoinedAt.Equal(q.JoinedAt) && p.KeyPackage == q.KeyPackage &&
 		maps.Equal(p.Attributes, q.Attributes)
@@ -86,11 +92,14 @@ type Change struct {
 }
 
 // Update applies a participant's own change. An unmuted listener is still not heard; see MayPublish. It fails with
-// ErrNotFound.
+// ErrNotFound, or with ErrSilenced if a silenced participant unmutes.
 func (r *Room) Update(now time.Time, id string, c Change) (Participant, []Event, error) {
 	m, ok := r.byID[id]
 	if !ok {
 		return Participant{}, nil, fmt.Errorf("updating %q: %w", id, ErrNotFound)
+	}
+	if c.Muted != nil && !*c.Muted && m.Silenced() {
+		return Participant{}, nil, m.CheckVoice()
 	}
 	next := m.Participant
 	assign(&next.Name, c.Name)
@@ -124,6 +133,7 @@ func (r *Room) nextHandTime(now time.Time) time.Time {
 
 // update replaces a member's participant and returns an event if the change is visible.
 func (r *Room) update(m *member, next Participant) []Event {
+	next = next.enforced()
 	if m.Equal(next) {
 		return nil
 	}

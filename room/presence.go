@@ -23,6 +23,8 @@ type JoinRequest struct {
 	Since time.Time `json:",omitzero"`
 	// Admin means that the user's token lets them moderate every room.
 	Admin bool
+	// Restriction is set by the user's node.
+	Restriction Restriction `json:",omitempty"`
 	// KeyID is a one-way hash of the key of an end-to-end encrypted room, or empty without a key. It proves that the
 	// client has the key, so it is never sent to clients.
 	KeyID      string `json:",omitempty"`
@@ -93,6 +95,8 @@ func (r *Room) Join(now time.Time, j JoinRequest) (Participant, []Event, error) 
 	if d := r.decidedFor(j); d.State == StateListenOnly && d.Granted == granted {
 		m.Role = Listener
 	}
+	m.ServerMuted, m.Restriction = r.isServerMuted(j), j.Restriction
+	m.Participant = m.enforced()
 	if r.mayBePromoted(m) && !r.hasHost() {
 		m.Role = Host
 	}
@@ -103,7 +107,7 @@ func (r *Room) Join(now time.Time, j JoinRequest) (Participant, []Event, error) 
 func (r *Room) takeOver(m *member, j JoinRequest, granted Role) []Event {
 	next := m.Participant
 	next.State, next.Name, next.Muted, next.KeyPackage = Active, j.Name, j.Muted, j.KeyPackage
-	next.Camera, next.Screen = false, false
+	next.Camera, next.Screen, next.Restriction = false, false, j.Restriction
 	m.origin = j.Origin
 	if granted != "" && granted != m.granted {
 		next.Role, m.granted = granted, granted

@@ -69,6 +69,7 @@ type Room struct {
 	chat chatLog
 
 	decisions decisions
+	mutes     decisions // server mutes
 	locked    bool
 	lockedAt  time.Time // last change of locked
 	inside    []string  // see Rules.Inside

@@ -51,12 +51,14 @@ type Rules struct {
 	Quality    int        `json:",omitempty"` // the hosts' choice, see QualityOf
 	QualityAt  time.Time  `json:",omitzero"`  // last change of Quality, or zero
 	Decisions  []Decision // ordered by each subject's first decision; at most maxDecisions
+	// Mutes are the server mutes, which are independent of Decisions and ordered like them.
+	Mutes []Decision `json:",omitempty"`
 }
 
 // Since returns the rules in r that are newer than those in other.
 func (r Rules) Since(other Rules) Rules {
 	known := newDecisions(other.Decisions)
-	var newer Rules
+	newer := Rules{Mutes: mutesSince(r.Mutes, other.Mutes)}
 	if r.LockedAt.After(other.LockedAt) {
 		newer.Locked, newer.LockedAt, newer.Inside = r.Locked, r.LockedAt, r.Inside
 	}
@@ -86,7 +88,7 @@ func (r Rules) OriginWith(d Decision) string {
 
 // Empty reports whether no decision was made.
 func (r Rules) Empty() bool {
-	return r.LockedAt.IsZero() && r.InvitingAt.IsZero() && r.QualityAt.IsZero() && len(r.Decisions) == 0
+	return r.LockedAt.IsZero() && r.InvitingAt.IsZero() && r.QualityAt.IsZero() && len(r.Decisions)+len(r.Mutes) == 0
 }
 
 // maxDecisions limits the decisions per room. The oldest is evicted first.
@@ -164,14 +166,14 @@ func (m *member) guestOrigin() string {
 func (r *Room) Rules() Rules {
 	return Rules{
 		Locked: r.locked, LockedAt: r.lockedAt, Inside: r.inside, Inviting: r.inviting, InvitingAt: r.invitingAt,
-		Quality: r.quality, QualityAt: r.qualityAt, Decisions: r.decisions.all(),
+		Quality: r.quality, QualityAt: r.qualityAt, Decisions: r.decisions.all(), Mutes: append([]Decision(nil), r.mutes.all()...),
 	}
 }
 
 // NextDecisionTime returns a strictly increasing timestamp for a new decision, even with clock skew between nodes or
 // several decisions in one millisecond.
 func (r *Room) NextDecisionTime(now time.Time) time.Time {
-	for _, earlier := range []time.Time{r.decisions.newest, r.lockedAt, r.invitingAt} {
+	for _, earlier := range []time.Time{r.decisions.newest, r.mutes.newest, r.lockedAt, r.invitingAt} {
 		if !now.After(earlier) {
 			now = earlier.Add(time.Millisecond)
 		}
@@ -213,6 +215,7 @@ func (r *Room) decide(now time.Time, m *member, state ModerationState) {
 // exempt lets a leaving participant rejoin despite a decision about their address, which was made while they were
 // already in the room.
 func (r *Room) exempt(now time.Time, m *member) {
+	r.exemptFromMute(now, m)
 	if d := r.decided(m.User, m.guestOrigin()); d.Origin != "" && d.State != StateUnrestricted && m.Role != Listener {
 		r.decisions.add(Decision{User: m.User, State: StateUnrestricted, Time: now})
 	}
@@ -290,5 +293,6 @@ func (r *Room) AdoptRules(_ time.Time, rules Rules) []Event {
 			events = append(events, r.update(m, next)...)
 		}
 	}
+	events = append(events, r.adoptMutes(rules.Mutes)...)
 	return append(events, r.ensureHost(nil)...)
 }

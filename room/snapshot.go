@@ -63,7 +63,7 @@ func Restore(s Snapshot, cfg Config) *Room {
 		r.chat.add(m.Message, m.Nonce)
 	}
 	r.chat.seq = s.Seq // differs if the exporting node kept no messages
-	r.decisions = newDecisions(s.Rules.Decisions)
+	r.decisions, r.mutes = newDecisions(s.Rules.Decisions), newDecisions(s.Rules.Mutes)
 	r.locked, r.lockedAt, r.inside = s.Rules.Locked, s.Rules.LockedAt, s.Rules.Inside
 	r.inviting, r.invitingAt = s.Rules.Inviting, s.Rules.InvitingAt
 	r.quality, r.qualityAt = s.Rules.Quality, s.Rules.QualityAt

@@ -104,6 +104,26 @@ func accessRows() []accessRow {
 		{name: "sounds", params: vault, want: readers(403), private: privateMark},
 		{name: "add_sound", params: `{"room":"vault","file":"FILE","name":"Horn","emoji":"📯"}`, want: outcomes{403, 404, 403, 403, 403, 404}},
 
+		{name: "pins", params: conversation, want: readers(403)},
+		{name: "pin", params: `{"conversation":"CONVERSATION","seq":1,"pinned":true}`, want: moderators},
+
+		// Blocks, status, timeouts, groups and remote control.
+		{name: "block", params: `{"user":"offline"}`, want: anyone},
+		{name: "unblock", params: `{"user":"offline"}`, want: anyone},
+		{name: "set_status", params: `{"status":"online"}`, want: anyone},
+		{name: "timeout", params: `{"user":"offline","duration":0}`, want: moderators},
+		{name: "timeouts", want: moderators},
+		{name: "groups", want: outcomes{403}},
+		{name: "make_group", params: `{"name":""}`, want: outcomes{403, 403, 403, 403, 403, 400}},
+		{name: "group_members", params: `{"group":"unknown"}`, want: outcomes{403, 403, 403, 403, 403, 404}},
+		{name: "change_group", params: `{"group":"unknown"}`, want: outcomes{403, 403, 403, 403, 403, 404}},
+		{name: "remove_group", params: `{"group":"unknown"}`, want: outcomes{403, 403, 403, 403, 403, 404}},
+		{name: "set_room_group", params: `{"room":"vault","group":"unknown"}`, want: outcomes{404, 403, 404, 404, 404, 404}},
+		{name: "arrange_rooms", params: `{"rooms":["vault"]}`, want: moderators},
+		{name: "make_remote_token", want: anyone},
+		{name: "revoke_remote_token", want: anyone},
+		{name: "POST /v1/remote/{action}", path: "/v1/remote/press", want: all(401)},
+
 		// Files and exports.
 		{name: "GET /v1/files/{id}", path: "/v1/files/FILE", want: readers(404)},
 		{name: "GET /v1/files/{id}", path: "/v1/files/RECORDING", want: readers(404)},

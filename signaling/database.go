@@ -22,6 +22,7 @@ func (s *Server) addStored() {
 		pages = linkpreview.New(s.cfg.AllowRequestsTo)
 	}
 	s.posts = conversation.New(s.ctx, conversation.Config{
+		Groups: s.groups, Privacy: s.privacy,
 		Rooms: s.catalog, Notifier: func() conversation.Notifier { return s.notices }, OnFilesReleased: s.attached.Sweep,
 		Storage: s.cfg.Storage, Hub: s.sessions.hub, Whispers: s.whispers, Inbox: s.inbox, Tasks: s.tasks, Pages: pages, Hooks: s.hooks, Log: s.log,
 		OnMessage: func(p postdb.Post, room string, users []string) {
@@ -34,7 +35,7 @@ func (s *Server) addStored() {
 	measure(s.metrics, "waiting_posts", "Messages buffered while the database is unavailable.", func() float64 { return float64(s.posts.Buffered()) })
 	s.whispers.SetMessageStore(s.posts)
 	s.notices = push.New(s.ctx, push.Config{
-		DB: s.cfg.Storage, Nodes: s.cfg.Nodes, Conversations: s.posts, Calls: s.calls, Address: s.cfg.Address,
+		DB: s.cfg.Storage, Nodes: s.cfg.Nodes, Conversations: s.posts, Calls: s.calls, Privacy: s.privacy, Address: s.cfg.Address,
 		Allowed: s.cfg.AllowRequestsTo, Tasks: s.tasks, Counts: s.metrics.pushes, Log: s.log,
 	})
 	// Images are resized one at a time, since each takes a lot of memory.
@@ -45,10 +46,12 @@ func (s *Server) addStored() {
 		DB: s.cfg.Storage, Nodes: s.cfg.Nodes, Sessions: s.sessions, Address: s.cfg.Address, Origins: s.allowedOrigins,
 		Guests: s.sessions.tokens.HaveGuests(), Translation: s.cfg.Translator != nil, LinkPreviews: pages != nil,
 		Network: s.quotaNetworkOf, Invited: s.catalog.Invite, PasswordCost: s.cfg.PasswordCost,
-		OIDC: s.cfg.SignInBy, AllowRequestsTo: s.cfg.AllowRequestsTo, Tasks: s.tasks, Log: s.log,
+		OIDC: s.cfg.SignInBy, SyncGroups: s.groups.SyncProvider, AllowRequestsTo: s.cfg.AllowRequestsTo, Tasks: s.tasks, Log: s.log,
 		UserData: append([]accounts.UserDataProvider{
 			{Name: "posts", Export: s.posts.Export, Erase: s.forgetPosts},
 			{Name: "rooms", Export: s.catalog.Export, Erase: s.catalog.EraseUser},
+			{Name: "groups", Export: s.groups.Export, Erase: s.records.EraseUser},
+			{Name: "blocks", Export: s.privacy.Export, Erase: s.records.EraseUser},
 			{Name: "sounds", Export: s.sounds.Export, Erase: s.sounds.Forget},
 		}, belongings...),
 		Endpoints: s.notices.Endpoints(), OnFormerKey: s.sessions.tokens.AcceptInvitationsOf,

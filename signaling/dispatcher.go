@@ -237,7 +237,7 @@ func (c *request) caller() caller.Caller {
 	if s == nil {
 		return caller.Caller{Received: c.received, Origin: c.browser.origin, QuotaKey: quota.Key{Network: c.network}}
 	}
-	return caller.Caller{Identity: s.Identity, Received: c.received, Session: s.id, Origin: c.browser.origin, QuotaKey: s.QuotaKey(), Seat: s.seat}
+	return caller.Caller{Identity: s.Identity, Received: c.received, Session: s.id, Origin: c.browser.origin, QuotaKey: s.QuotaKey(), Seat: s.seat, CheckBlocks: c.server.privacy.CheckBlocks}
 }
 
 // serve reads until the connection ends, then ends the session or holds it for the grace period.
@@ -316,7 +316,14 @@ func (d *dispatcher) admit(now time.Time, method string) (wait time.Duration, fl
 func (d *dispatcher) run(ctx context.Context, c *request, run handler) {
 	d.server.metrics.received(c.Method)
 	ctx, c.traced = d.server.cfg.Tracer.Request(ctx, c.Method)
-	c.complete(func() (any, error) { return run(ctx, c, c.Params) })
+	c.complete(func() (any, error) {
+		if isBarredByTimeout(c.Method) {
+			if err := c.checkTimeout(); err != nil {
+				return nil, err
+			}
+		}
+		return run(ctx, c, c.Params)
+	})
 	d.limiter.Charge(c.received, c.responseBytes)
 }
 

@@ -26,6 +26,9 @@ func callUser(ctx context.Context, c *request, in callParams) (any, error) {
 	case in.To == from.ID:
 		return nil, wire.Invalid("to is the caller")
 	}
+	if err := c.refuseCall(in); err != nil {
+		return nil, err
+	}
 	return nil, c.server.calls.Ring(ctx, call.Call{
 		From: from.ID, FromName: from.Name, To: in.To, Media: in.Media, Network: c.session.network,
 	}, c.received, func(r call.Result) {

@@ -30,6 +30,8 @@ type connectParams struct {
 	Groups bool `json:"groups,omitempty"`
 	// The client follows a host's move: see `moved`.
 	Moves bool `json:"moves,omitempty"`
+	// The client obeys `remote_control`.
+	Remote bool `json:"remote,omitempty"`
 	// The client's `{name, version}`. The server ignores it.
 	Client any `json:"client,omitempty"`
 }
@@ -73,6 +75,8 @@ type connectResult struct {
 	Guests bool `json:"guests"`
 	// Server and account information; absent without a database.
 	Home *accounts.Home `json:"home,omitempty"`
+	// Absent without a database.
+	UserState *userStateObject `json:"userState,omitempty"`
 }
 
 // grantsObject is a session's permissions. All fields are always present.
@@ -121,7 +125,7 @@ func connect(ctx context.Context, c *request, in connectParams) (any, error) {
 		return nil, err
 	}
 	s := c.server.sessions.newSession(who, origin, c.network, c.conn)
-	s.batched, s.client.SupportsMoves = in.Groups, in.Moves
+	s.batched, s.client.SupportsMoves, s.client.SupportsRemote = in.Groups, in.Moves, in.Remote
 	if c.server.posts != nil {
 		s.client.ReadsConversations = in.Conversations
 		c.server.posts.RegisterUser(ctx, s.identity(), c.network)
@@ -157,7 +161,7 @@ func connect(ctx context.Context, c *request, in connectParams) (any, error) {
 				Slots: c.server.cfg.Slots, VideoSlots: c.server.cfg.VideoSlots, RatePerSecond: wire.RatePerSecond,
 			},
 			Grants: grantsOnWire(s), Expires: s.expiresOnWire(), Guests: c.server.sessions.tokens.HaveGuests(),
-			Home: home,
+			Home: home, UserState: c.server.userStateOf(s.client),
 		})
 		s.client.MarkReady()
 	})

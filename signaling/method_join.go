@@ -166,6 +166,11 @@ func update(ctx context.Context, c *request, in updateParams) (any, error) {
 		}
 		change.KeyPackage = in.KeyPackage
 	}
+	if in.Name != nil && *in.Name != c.session.User.Name { // a name is a way to write to the room
+		if err := c.checkTimeout(); err != nil {
+			return nil, err
+		}
+	}
 	if in.Name != nil && c.session.Named && *in.Name != c.session.User.Name {
 		return nil, wire.Forbidden("the name is fixed by the token")
 	}

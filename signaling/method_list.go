@@ -16,6 +16,7 @@ import (
 	"hubbub/cluster/redisconn"
 	"hubbub/room"
 	"hubbub/service/call"
+	"hubbub/service/privacy"
 	"hubbub/service/roomcatalog"
 )
 
@@ -28,6 +29,8 @@ type onlineObject struct {
 	Name string `json:"name"`
 	// The room they are in; absent if the caller may not see it.
 	Room string `json:"room,omitempty"`
+	// Absent for `online`. `dnd` is do not disturb.
+	Status string `json:"status,omitempty" enum:"idle,dnd"`
 }
 
 type usersParams struct {
@@ -65,9 +68,19 @@ func usersOfRoom(ctx context.Context, c *request, name string) ([]onlineObject, 
 	}
 	listed := make([]onlineObject, len(people))
 	for i, p := range people {
-		listed[i] = onlineObject(p)
+		listed[i] = onlineObject{ID: p.ID, Name: p.Name, Room: p.Room}
 	}
-	return listed, nil
+	return c.server.withStatus(listed), nil
+}
+
+// withStatus fills in the users' status.
+func (s *Server) withStatus(listed []onlineObject) []onlineObject {
+	for i, user := range listed {
+		if status := s.privacy.Status(user.ID); status != privacy.Online {
+			listed[i].Status = status
+		}
+	}
+	return listed
 }
 
 // viewer returns the session's user and network for access checks. Any goroutine may call it.
@@ -151,7 +164,7 @@ func (ss *sessions) online(ctx context.Context) ([]onlineObject, error) {
 		}
 	}
 	listed := people.sorted()
-	return listed[:min(len(listed), maxListed)], nil
+	return ss.server.withStatus(listed[:min(len(listed), maxListed)]), nil
 }
 
 // handleOnline lists this node's users for another node, truncated to fit one response.

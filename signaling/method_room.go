@@ -116,7 +116,7 @@ type moderateParams struct {
 	Participant string `json:"participant,omitempty"`
 	// Their user id.
 	User   string      `json:"user,omitempty"`
-	Action room.Action `json:"action" enum:"mute,lower_hand,remove,ban,role"`
+	Action room.Action `json:"action" enum:"mute,server_mute,server_unmute,lower_hand,remove,ban,role"`
 	// The new one; needed for the action `role`.
 	Role room.Role `json:"role,omitempty" enum:"host,speaker,listener"`
 	// For a persistent room's audit log.
@@ -124,7 +124,7 @@ type moderateParams struct {
 }
 
 // moderate mutes, removes or bans a participant, lowers its hand, or gives it another role. It is
-// for hosts, and tokens with `admin`.
+// for hosts, and tokens with `admin`. Only `server_unmute` undoes a `server_mute`.
 func moderate(ctx context.Context, c *request, in moderateParams) (any, error) {
 	if in.Action == room.SetRole && in.Role == "" {
 		return nil, wire.InvalidParams("role is missing")
@@ -137,6 +137,9 @@ func moderate(ctx context.Context, c *request, in moderateParams) (any, error) {
 			return nil, err
 		}
 	}
+	if in.Action == room.ServerMute || in.Action == room.ServerUnmute {
+		return c.serverMute(ctx, in)
+	}
 	o := room.ModerationRequest{Target: in.Participant, Action: in.Action, Role: in.Role}
 	return nil, c.moderate(ctx, in.roomParams, in.User, o, in.Reason)
 }
@@ -144,6 +147,13 @@ func moderate(ctx context.Context, c *request, in moderateParams) (any, error) {
 // moderate applies a moderation action, which a persistent room stores. user is the target, unless o names a
 // participant.
 func (c *request) moderate(ctx context.Context, in roomParams, user string, o room.ModerationRequest, reason string) error {
+	return c.moderateThen(ctx, in, user, o, reason, func(live.Person, time.Time) { c.reply(struct{}{}) })
+}
+
+// moderateThen is moderate without a response. then gets the target's previous state and must not block.
+func (c *request) moderateThen(
+	ctx context.Context, in roomParams, user string, o room.ModerationRequest, reason string, then func(live.Person, time.Time),
+) error {
 	name, outside, err := c.targetRoom(in)
 	if err != nil {
 		return err
@@ -154,7 +164,7 @@ func (c *request) moderate(ctx context.Context, in roomParams, user string, o ro
 	done := func(about live.Person, at time.Time) {
 		// Record it before another decision can follow.
 		c.server.catalog.Moderated(name, c.session.Identity, o, about, reason, at)
-		c.reply(struct{}{})
+		then(about, at)
 	}
 	if outside {
 		err = c.moderateRemotely(ctx, name, user, o, done)

@@ -13,12 +13,13 @@ import (
 	"hubbub/service/call"
 	"hubbub/service/conversation"
 	"hubbub/service/files"
+	"hubbub/service/groups"
 	"hubbub/service/moves"
 	"hubbub/service/push"
+	"hubbub/service/remote"
 	"hubbub/service/roomcatalog"
 	"hubbub/service/soundboard"
 	"hubbub/service/voicewhisper"
-
 	"hubbub/service/whisper"
 )
 
@@ -52,6 +53,9 @@ func (s *Server) topics(database, translator bool) []Topic {
 		{"Bots", when(database, s.people.BotMethods(), s.bots.Methods()), bots.Notifications(), nil},
 		{"Persistent rooms", adapt(s.catalog.Methods()), roomcatalog.Notifications(), nil},
 		{"Conversations", when(database, s.posts.Methods()), conversation.Notifications(), nil},
+		{"Timeouts, blocks and status", when(database, s.timeouts.Methods(), s.privacy.Methods()), []wire.NotificationSpec{noticeUserState.Spec()}, nil},
+		{"Groups", when(database, s.groups.Methods()), groups.Notifications(), nil},
+		{"Remote control", when(database, s.remote.Methods()), remote.Notifications(), s.remote.Routes()},
 		{"Files", nil, nil, (*files.Files)(nil).Routes()},
 		{"Soundboard", adapt(s.sounds.Methods()), soundboard.Notifications(), nil},
 		{"Recordings", adapt(s.recordings.Methods()), nil, nil},

@@ -71,6 +71,10 @@ func encodeUsers(listed []onlineObject) *encodedUsers {
 			e.json = append(e.json, wire.Encode(user.Room)...)
 			e.rooms = append(e.rooms, roomField{user.Room, start, len(e.json)})
 		}
+		if user.Status != "" {
+			e.json = append(e.json, `,"status":`...)
+			e.json = append(e.json, wire.Encode(user.Status)...)
+		}
 		e.json = append(e.json, '}')
 	}
 	e.json = append(e.json, "]}"...)

@@ -44,6 +44,7 @@ import (
 	"hubbub/service/moves"
 	"hubbub/service/push"
 	"hubbub/service/recording"
+	"hubbub/service/remote"
 	"hubbub/service/roomcatalog"
 	"hubbub/service/soundboard"
 	"hubbub/service/translation"
@@ -142,6 +143,7 @@ type Server struct {
 
 	recordings *recording.Recordings
 	sounds     *soundboard.Sounds
+	community
 
 	// untrustedProxy logs an untrusted proxy only once.
 	untrustedProxy sync.Once
@@ -179,10 +181,12 @@ func New(cfg Config) *Server {
 		Nodes: cfg.Nodes, Presence: cfg.Presence, In: func(room string) []*online.Client { return s.sessions.clientsIn(room) }, Tasks: s.tasks, Lost: s.metrics.droppedEvents, Log: cfg.Logger,
 	})
 	s.sessions = newSessions(s, tokens, hub)
+	s.addRules(hub)
 	s.hooks = webhook.New(webhook.Config{
 		Settings: cfg.Webhooks, Storage: cfg.Storage, Nodes: cfg.Nodes, Grace: cfg.Grace, Guard: s.guard, Metrics: s.metrics, Log: cfg.Logger,
 	})
 	s.rooms = live.New(ctx, live.Config{
+		Restriction: s.restrictionOf, Blocks: s.privacy.BlockedIDs,
 		Policy: func(room string) live.Policy { return s.catalog.Policy(room) },
 		Nodes:  cfg.Nodes, SFU: cfg.SFU, Slots: cfg.Slots, VideoSlots: cfg.VideoSlots, Limit: cfg.RoomLimit, Quality: cfg.RoomQuality,
 		Grace: cfg.Grace, Guests: len(cfg.Keys) == 0 || cfg.AutomaticHosts, Encoder: objects.Encoder{}, Left: s.sessions.leftRoom, EventSink: s.hooks.Witness(),
@@ -191,8 +195,8 @@ func New(cfg Config) *Server {
 	})
 	s.catalog = roomcatalog.New(ctx, roomcatalog.Config{
 		Nodes: cfg.Nodes, Storage: cfg.Storage, Live: s.rooms, Quality: cfg.RoomQuality, Tasks: s.tasks, Log: cfg.Logger,
-		Identify: viewerOf,
-		Sweep:    func() { s.posts.Store().Sweep() },
+		Identify: viewerOf, Records: s.records, Groups: s.groups,
+		Sweep: func() { s.posts.Store().Sweep() },
 	})
 	inbox, earlier := cfg.Inbox, whisper.Inbox(nil)
 	if cfg.Storage != nil {
@@ -210,11 +214,11 @@ func New(cfg Config) *Server {
 		Changed: s.callChanged, Reachable: s.reachable,
 	})
 	s.moves = s.newMoves()
-	s.voiceWhispers = voicewhisper.New(ctx, voicewhisper.Config{Hub: hub, Rooms: s.rooms, Mode: s.catalog.Asides, Tasks: s.tasks})
+	s.voiceWhispers = voicewhisper.New(ctx, voicewhisper.Config{Hub: hub, Rooms: s.rooms, Mode: s.catalog.Asides, HasBlocked: s.privacy.HasBlocked, Tasks: s.tasks})
 	if cfg.Storage != nil {
 		s.attached = s.openFiles()
 	}
-	s.sounds = soundboard.New(soundboard.Config{Hub: hub, Rooms: s.catalog, DB: cfg.Storage, Files: s.attached})
+	s.sounds = soundboard.New(soundboard.Config{Hub: hub, Rooms: s.catalog, DB: cfg.Storage, Files: s.attached, Privacy: s.privacy})
 	if cfg.Storage != nil {
 		s.addStored()
 	}
@@ -222,6 +226,7 @@ func New(cfg Config) *Server {
 		DB: cfg.Storage, Files: s.attached, Live: s.rooms, Rooms: s.catalog, Posts: s.posts, Lost: s.metrics.unrecorded, Tasks: s.tasks, Log: cfg.Logger,
 	})
 	s.echoes = echo.New(ctx, echo.Config{SFU: cfg.SFU, Tasks: s.tasks})
+	s.addControls(hub)
 	for _, topic := range s.topics(cfg.Storage != nil, cfg.Translator != nil) {
 		s.add(topic.Methods...)
 	}
@@ -237,6 +242,7 @@ func (s *Server) Route(mux *http.ServeMux) {
 	mux.Handle("GET /v1/openapi.json", specHandler(spec.OpenAPI))
 	api := http.NewServeMux()
 	api.Handle("POST "+rpcPath, s.RPC())
+	api.Handle(remote.Pattern, s.remote)
 	api.Handle("GET /v1/door", s.PreJoin())
 	api.Handle("GET /v1/rooms", s.Lobby())
 	api.Handle(FilesPath, s.Files())

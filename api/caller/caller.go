@@ -22,9 +22,12 @@ type Caller struct {
 	Origin   string     // web origin, such as https://example.org; empty for non-browser clients
 	QuotaKey quota.Key  // the key that the client's quotas are charged to
 	Seat     *live.Seat // the session's room membership
+	// CheckBlocks returns an error if either of two users has blocked the other. It may be nil.
+	CheckBlocks func(from, to string) error
 }
 
-// MayWhisper returns an error if the caller's token does not allow private messages to the user.
+// MayWhisper returns an error if the caller's token does not allow private messages to the user, or either
+// has blocked the other.
 func (c Caller) MayWhisper(to string) error {
 	switch scope := c.Grants.Whisper; {
 	case scope == identity.WhisperAny:
@@ -34,7 +37,15 @@ func (c Caller) MayWhisper(to string) error {
 	default:
 		return wire.Forbidden("token does not allow whispers")
 	}
-	return nil
+	return c.MayContact(to)
+}
+
+// MayContact returns an error if the caller has blocked the user or is blocked by them.
+func (c Caller) MayContact(to string) error {
+	if c.CheckBlocks == nil {
+		return nil
+	}
+	return c.CheckBlocks(c.User.ID, to)
 }
 
 // PersonOf converts an identity to its database representation.

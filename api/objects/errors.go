@@ -45,6 +45,10 @@ func ErrorOf(err error) *wire.Error {
 		return locked
 	case errors.Is(err, room.ErrRecorded):
 		return wire.Conflict("%s", room.ErrRecorded)
+	case errors.Is(err, room.ErrSilenced):
+		silenced := wire.Forbidden("%s", err)
+		silenced.Data.ServerMuted = true
+		return silenced
 	case errors.Is(err, room.ErrForbidden):
 		return wire.Forbidden("%s", err)
 	case errors.Is(err, room.ErrInvalid):

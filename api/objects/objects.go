@@ -26,6 +26,10 @@ type (
 		Role  room.Role `json:"role"`
 		Muted bool      `json:"muted"`
 		Hand  bool      `json:"hand"`
+		// `muted` is enforced, by a server mute, a timeout or a text-only room. They cannot unmute.
+		ServerMuted bool `json:"serverMuted,omitempty"`
+		// A server moderator has timed them out.
+		TimedOut bool `json:"timedOut,omitempty"`
 		// When the hand was raised, in Unix milliseconds; absent while it is down.
 		HandSince int64      `json:"handSince,omitempty"`
 		Camera    bool       `json:"camera"`
@@ -115,6 +119,7 @@ func ParticipantOf(p room.Participant) Participant {
 	return Participant{
 		ID: p.ID, User: p.User, Name: p.Name, CSRC: p.CSRC, Role: p.Role,
 		Muted: p.Muted, Hand: p.Hand, HandSince: handSince, Camera: p.Camera, Screen: p.Screen,
+		ServerMuted: p.Silenced(), TimedOut: p.Restriction == room.InTimeout,
 		State: p.State, JoinedAt: p.JoinedAt.UnixMilli(), Attributes: attributes, KeyPackage: p.KeyPackage,
 	}
 }

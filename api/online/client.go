@@ -22,6 +22,8 @@ type Client struct {
 	ReadsConversations bool
 	// SupportsMoves means that the client follows a host's request to move to another room.
 	SupportsMoves bool
+	// SupportsRemote means that the client obeys remote control notifications.
+	SupportsRemote bool
 
 	ready        atomic.Bool
 	disconnected bool // disconnected but may resume; guarded by Hub.mu

@@ -77,6 +77,14 @@ type ErrorData struct {
 	Locked bool `json:"locked,omitempty"`
 	// The client is banned from the room.
 	Banned bool `json:"banned,omitempty"`
+	// The caller is under a server mute or a timeout, or in a text-only room.
+	ServerMuted bool `json:"serverMuted,omitempty"`
+	// When the caller's timeout ends, in Unix milliseconds.
+	TimeoutUntil int64 `json:"timeoutUntil,omitempty"`
+	// The caller or the recipient has blocked the other.
+	Blocked bool `json:"blocked,omitempty"`
+	// The callee's status is do not disturb.
+	DoNotDisturb bool `json:"doNotDisturb,omitempty"`
 	// The state of an account that cannot sign in.
 	State string `json:"state,omitempty"`
 	// Set if end-to-end encryption is the cause.

@@ -35,7 +35,7 @@ func securitySchemes() schema {
 			"type": "http", "scheme": "basic", "description": "An API key (`--api-key=ID:SECRET`): the ID is the user name, the secret the password.",
 		},
 		bearerToken: schema{
-			"type": "http", "scheme": "bearer", "description": "An access token (JWT), or the token of a signed-in device or a bot, as for the method `connect`.",
+			"type": "http", "scheme": "bearer", "description": "An access token (JWT), or the token of a signed-in device or a bot, as for the method `connect`. `/v1/remote` takes only a remote-control token.",
 		},
 		cookie: schema{"type": "apiKey", "in": "cookie", "name": "hubbub_device", "description": "Set in a browser that has signed in."},
 		filesCookie: schema{
@@ -101,8 +101,12 @@ func (p *protocol) exchanges() map[string]exchange {
 		},
 		"GET /v1/openrpc.json": description,
 		"GET /v1/openapi.json": description,
-		"GET /v1/door":         {security: visitor},
-		"GET /v1/rooms":        {security: visitor},
+		"POST /v1/remote/{action}": {
+			id: "controlRemotely", security: anyOf(bearerToken), body: schema{},
+			responses: schema{"204": schema{"description": "The action was sent to the user's voice session."}},
+		},
+		"GET /v1/door":  {security: visitor},
+		"GET /v1/rooms": {security: visitor},
 
 		"POST /v1/files": {
 			id: "createUpload", security: uploader, body: schema{},

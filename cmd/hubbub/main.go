@@ -30,6 +30,7 @@ type commandLine struct {
 	Serve      serveCommand      `cmd:"" help:"Run the server."`
 	Loadtest   loadtestCommand   `cmd:"" help:"Load test a server."`
 	Chat       chatCommand       `cmd:"" help:"Chat from a terminal or a script."`
+	Remote     remoteCommand     `cmd:"" help:"Press push-to-talk, or toggle mute or deafen, from a hotkey tool."`
 	Invite     inviteCommand     `cmd:"" help:"Print an invitation link for a room."`
 	Account    accountCommand    `cmd:"" help:"Manage user accounts."`
 	Check      checkCommand      `cmd:"" help:"Diagnose connectivity from this machine to a server."`

@@ -44,6 +44,9 @@ func (r *liveRoom) broadcastEvents(events []room.Event, except *member) {
 		r.snapshot = snapshot{} // rebuilding is cheaper than applying so many changes
 	}
 	for _, e := range events {
+		if e.Kind == room.Joined {
+			r.ignoreNewcomer(e.Participant.User)
+		}
 		// Stop forwarding before announcing the leave, because closing the media takes longer.
 		if gone := r.members[e.Participant.ID]; e.Kind == room.Left && gone != nil {
 			gone.stopForwarding()

@@ -148,7 +148,7 @@ func (o *localOwner) replicate(e replica.Entry) {
 	for _, f := range o.followers {
 		switch {
 		case !f.welcomed:
-		case e.Command.Kind.Generation() > f.generation:
+		case e.Generation() > f.generation:
 			// The follower would reject the entry and close the stream, which interrupts audio.
 			f.write(roomFrame{Welcome: catchUpFrom(o.latest, replica.Position{}, f.generation)})
 		default:

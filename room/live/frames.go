@@ -54,7 +54,7 @@ type rejectFrame struct {
 
 // catchUpFrom returns what a replica at the given position and [replica.Generation] needs to match r.
 func catchUpFrom(r *replica.Replica, at replica.Position, generation int) *catchUp {
-	isUnknown := func(e replica.Entry) bool { return e.Command.Kind.Generation() > generation }
+	isUnknown := func(e replica.Entry) bool { return e.Generation() > generation }
 	if entries, ok := r.Since(at); ok && !slices.ContainsFunc(entries, isUnknown) {
 		return &catchUp{Entries: entries}
 	}

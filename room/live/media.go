@@ -198,7 +198,12 @@ func (r *liveRoom) publish(m *member) {
 }
 
 // applyPermissions forwards a member's media as far as the participant's role and mute allow.
-func (m *member) applyPermissions(p room.Participant) { m.forward(p.MayPublish(), p.MayPublishVideo()) }
+func (m *member) applyPermissions(p room.Participant) {
+	if p.Restriction == room.Unrestricted { // the replica may lag behind this node's decision
+		p.Restriction = m.room.rooms.restrictionOf(m.room.name, m.who)
+	}
+	m.forward(p.MayPublish(), p.MayPublishVideo())
+}
 
 // stopForwarding blocks a member's audio and video.
 func (m *member) stopForwarding() { m.forward(false, false) }
@@ -217,6 +222,7 @@ func (m *member) forward(audio, video bool) {
 // attach connects a member's new media to the room's router. If md is nil, the current media continues. Slot
 // notifications are held until [slotFeed.release].
 func (r *liveRoom) attach(m *member, md *media, p room.Participant) error {
+	defer r.applyBlocks(m)
 	if md == nil {
 		m.slots.hold()
 		m.applyPermissions(p)

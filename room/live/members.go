@@ -17,6 +17,9 @@ type member struct {
 	seat  *Seat     // of the current session
 	peer  *sfu.Peer // nil without media
 	slots *slotFeed // of peer
+
+	who     room.JoinRequest // of the last join
+	blocked []string         // see Config.Blocks
 }
 
 // joining is a join in progress.
@@ -85,6 +88,7 @@ func (r *liveRoom) deliverJoin(o replica.Outcome, q *request) {
 		r.afterUnlock(old.client.Ended)
 		m.seat = seat
 	}
+	m.who = q.joining.Who
 	r.addMember(m)
 	seat.setMember(m)
 	if err := r.attach(m, md, p); err != nil {

@@ -45,7 +45,7 @@ func (r *liveRoom) observeMute(c *replica.Command) {
 	}
 	report := func(m *member) { r.rooms.observe(func(o Observer) { o.MutedByModerator(m.seat) }) }
 	switch c.Moderation.Action {
-	case room.Mute:
+	case room.Mute, room.ServerMute:
 		if m := r.members[c.Moderation.Target]; m != nil {
 			report(m)
 		}

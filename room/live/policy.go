@@ -45,6 +45,7 @@ func (rs *Rooms) Configure(name string) {
 	if r := rs.find(name); r != nil {
 		rs.observe(func(o Observer) { o.Configured(name) })
 		r.do(r.configure)
+		r.do(r.applyRestrictions)
 	}
 }
 

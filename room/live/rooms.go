@@ -57,6 +57,10 @@ type Config struct {
 	// block.
 	Policy  func(room string) Policy
 	Encoder Encoder
+	// Restriction returns what silences a user in a room, and Blocks the sorted IDs of the users they have blocked. Both
+	// may be nil. They are called with a lock held and must not block.
+	Restriction func(room string, who room.JoinRequest) room.Restriction
+	Blocks      func(user string) []string
 	// Left is called for each participant who leaves a room replicated on this node. It must not block.
 	Left func(room, user string)
 	// EventSink may be nil.
@@ -130,6 +134,9 @@ type JoinRequest struct {
 // Join adds a session to a room. If the session is already in it, entered is false and it only gets a new response,
 // plus new media if it sent an offer.
 func (rs *Rooms) Join(ctx context.Context, seat *Seat, name string, j JoinRequest) (entered bool, err error) {
+	if j.Who.Restriction = rs.restrictionOf(name, j.Who); j.Who.Restriction != room.Unrestricted {
+		j.Muted = new(true) // for an owner node of an older release
+	}
 	m := seat.current()
 	if m != nil && m.room.name != name {
 		return false, ConflictError("already in another room: leave it first")

@@ -45,6 +45,10 @@ type Occupant struct {
 	ID       string `json:"id"` // of the user
 	Name     string `json:"name"`
 	Speaking bool   `json:"speaking,omitempty"`
+	Muted    bool   `json:"muted,omitempty"`
+	// Only a moderator can undo the mute.
+	ServerMuted bool `json:"serverMuted,omitempty"`
+	Deafened    bool `json:"deafened,omitempty"`
 }
 
 // Config holds the dependencies of a Tracker.
@@ -194,10 +198,11 @@ func (n *entry) next(name string, model *room.Room, speaking []string) *entry {
 		now.ids = append(now.ids, p.ID)
 		now.People = append(now.People, Occupant{
 			ID: p.User, Name: p.Name, Speaking: p.State == room.Active && slices.Contains(speaking, p.ID),
+			Muted: p.Muted || p.Role == room.Listener, ServerMuted: p.Silenced(), Deafened: p.Attributes["deafened"] == "yes",
 		})
 	}
 	if n != nil && n.Participants == now.Participants && n.Recorded == now.Recorded && slices.Equal(n.People, now.People) {
-		n.model, n.version, n.ids = now.model, now.version, now.ids // an invisible change, such as a mute
+		n.model, n.version, n.ids = now.model, now.version, now.ids // an invisible change, such as a raised hand
 		return n
 	}
 	return now

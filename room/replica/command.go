@@ -32,6 +32,8 @@ const (
 	SetQuality     Kind = "tune"       // the audio bitrate changed: Quality
 	Announce       Kind = "announce"   // a message from outside: User and Name in Join.Request, Text, Nonce
 
+	Restrict Kind = "restrict" // a participant's restriction changed: Restriction
+
 	Record        Kind = "record"         // a recording begins: Recording
 	StopRecording Kind = "stop_recording" // it ends: the ID of Recording
 
@@ -77,8 +79,9 @@ type Command struct {
 	Override   *room.RoleOverride      `json:"ruling,omitempty"`
 	Quality    int                     `json:"quality,omitempty"`
 
-	Recording *room.Recording `json:"recording,omitempty"`
-	Keys      *room.Keys      `json:"keys,omitempty"`
+	Recording   *room.Recording  `json:"recording,omitempty"`
+	Restriction room.Restriction `json:"restriction,omitempty"`
+	Keys        *room.Keys       `json:"keys,omitempty"`
 	// Automatic marks the message of a bot. It does not affect the replica.
 	Automatic bool `json:"automatic,omitempty"`
 }
@@ -128,6 +131,19 @@ type Entry struct {
 	Time    int64   `json:"time"`           // Unix milliseconds
 	Seed    []byte  `json:"seed,omitempty"` // 32 random bytes, for commands that generate IDs
 	Command Command `json:"command"`
+	// Silencing marks an entry that concerns a server mute or a restriction, which an older node would apply differently.
+	Silencing bool `json:"silencing,omitempty"`
+}
+
+// silencingGeneration introduced server mutes and restrictions.
+const silencingGeneration = 2
+
+// Generation returns the oldest generation that can apply the entry.
+func (e *Entry) Generation() int {
+	if e.Silencing {
+		return max(silencingGeneration, e.Command.Kind.Generation())
+	}
+	return e.Command.Kind.Generation()
 }
 
 func (e *Entry) now() time.Time { return time.UnixMilli(e.Time) }

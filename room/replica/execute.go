@@ -9,6 +9,15 @@ import (
 
 // execute applies an entry's command to the model and the seats.
 func (r *Replica) execute(e *Entry) (Outcome, error) {
+	o, err := r.executeCommand(e)
+	c := &e.Command
+	e.Silencing = e.Silencing || c.Kind == Restrict || o.Participant.Silenced() ||
+		c.Moderation != nil && (c.Moderation.Action == room.ServerMute || c.Moderation.Action == room.ServerUnmute) ||
+		c.Diverged != nil && len(c.Diverged.Rules.Mutes) > 0
+	return o, err
+}
+
+func (r *Replica) executeCommand(e *Entry) (Outcome, error) {
 	c := &e.Command
 	switch c.Kind {
 	case Join:
@@ -72,6 +81,9 @@ func (r *Replica) execute(e *Entry) (Outcome, error) {
 		}
 		p, events, err := r.model.Update(e.now(), c.Participant, *c.Change)
 		return Outcome{Participant: p, Events: events}, err
+	case Restrict:
+		events, err := r.model.Restrict(c.Participant, c.Restriction)
+		return Outcome{Events: events}, err
 	case Publish:
 		seat := r.seats[c.Participant]
 		seat.Media, seat.Sources = true, c.Sources
@@ -194,7 +206,15 @@ func (r *Replica) resume(e *Entry, id string) (Outcome, error) {
 		return Outcome{}, err
 	}
 	o.Events = append(o.Events, events...)
-	o.Participant, events, err = r.model.Update(e.now(), id, room.Change{Muted: in.Muted, KeyPackage: &in.Request.KeyPackage})
+	if events, err = r.model.Restrict(id, in.Request.Restriction); err != nil {
+		return Outcome{}, err
+	}
+	o.Events = append(o.Events, events...)
+	muted := in.Muted
+	if p, _ := r.model.Participant(id); p.Silenced() {
+		muted = nil // the client may not know yet, and must still be able to resume
+	}
+	o.Participant, events, err = r.model.Update(e.now(), id, room.Change{Muted: muted, KeyPackage: &in.Request.KeyPackage})
 	if err != nil {
 		return Outcome{}, err
 	}

@@ -109,6 +109,8 @@ type Config struct {
 	OnFormerKey func(identity.APIKey)
 	// OIDC configures an optional OpenID Connect provider.
 	OIDC oidc.Settings
+	// SyncGroups is called with the current values of a user's role claim.
+	SyncGroups func(ctx context.Context, user string, values []string) error
 	// AllowRequestsTo lists hosts exempt from SSRF protection when fetching avatars.
 	AllowRequestsTo safehttp.Hosts
 	// PasswordCost is the password hashing cost. Hashes with another cost cannot be verified.

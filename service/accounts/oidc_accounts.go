@@ -71,6 +71,9 @@ func (p *Service) signInOIDC(ctx context.Context, r *request, e oidcState, who o
 	if err == nil {
 		a, err = p.syncProfile(ctx, a, &by, who)
 	}
+	if err == nil && !who.RolesUnknown {
+		err = p.cfg.SyncGroups(ctx, a.User, who.RoleValues)
+	}
 	if err == nil {
 		err = p.saveSession(ctx, by.ID, who)
 	}

@@ -244,7 +244,7 @@ func (r *revalidator) syncRole(ctx context.Context, l accountdb.Lease, renewal o
 	if role != a.Role {
 		_, err = r.applyChanges(ctx, a, accountdb.Changes{Role: &role})
 	}
-	return admitted, err
+	return admitted, errors.Join(err, r.cfg.SyncGroups(ctx, l.User, values))
 }
 
 // expire ends a session without a token at the maximum age, but not while the provider is unavailable

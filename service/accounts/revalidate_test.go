@@ -415,3 +415,25 @@ func TestNodesShareRevalidation(t *testing.T) {
 	}
 	require.Zero(t, at.Counts().Reused)
 }
+
+func TestGroupsFollowTheProvider(t *testing.T) {
+	testSSO(t, refreshing, nil, func(t *testing.T, s *sso) {
+		mira := s.enter("mira", "1").connect(client.ConnectParams{})
+		var made struct{ Group client.UserGroup }
+		mira.MustCall("make_group", object{"name": "Raid team", "oidc": "raiders", "add": []string{"friend"}}, &made)
+		members := func() int {
+			all, err := mira.GroupMembers(t.Context(), made.Group.ID)
+			require.NoError(t, err)
+			return len(all)
+		}
+		s.at.Change("mira", openid.Claims{"groups": []string{"hosts", "raiders"}})
+		time.Sleep(revalidateEvery)
+		require.Equal(t, 2, members())
+		s.at.Change("mira", openid.Claims{"groups": nil, "hasgroups": true})
+		time.Sleep(revalidateEvery)
+		require.Equal(t, 2, members(), "a withheld claim changes nothing")
+		s.at.Change("mira", openid.Claims{"groups": []string{"hosts"}, "hasgroups": nil})
+		time.Sleep(revalidateEvery)
+		require.Equal(t, 1, members())
+	})
+}

@@ -1,6 +1,7 @@
 package conversation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/netip"
@@ -179,4 +180,17 @@ func parseID(text string) (postdb.ID, error) {
 		return 0, errNoConversation
 	}
 	return id, nil
+}
+
+// checkBlocks returns an error for a direct conversation in which either user has blocked the other.
+func (at scope) checkBlocks(c caller.Caller) error {
+	if at.kind != postdb.Direct {
+		return nil
+	}
+	return c.MayContact(at.other(c.User.ID))
+}
+
+// mayWrite returns an error if a block or an announcement room keeps the caller from writing.
+func (p *Service) mayWrite(c caller.Caller, sc scope) error {
+	return cmp.Or(sc.checkBlocks(c), p.Rooms.MayPost(sc.room, c.Identity))
 }

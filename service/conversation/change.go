@@ -51,10 +51,16 @@ func checkMentions(mentions []string) error {
 
 // effectiveMentions filters a message's mentions. In a group only members count, and postdb.Everyone expands to all of
 // them. In a room only a host can mention postdb.Everyone; the access of mentioned users is checked on delivery.
+// A named group adds its members. Users who have blocked the sender are left out.
 func (p *Service) effectiveMentions(c caller.Caller, sc scope, mentions []string) []string {
+	mentions = p.scopedMentions(c, sc, p.Groups.ExpandMentions(c.Identity, mentions))
+	return slices.DeleteFunc(mentions, func(user string) bool { return p.Privacy.HasBlocked(user, c.User.ID) })
+}
+
+func (p *Service) scopedMentions(c caller.Caller, sc scope, mentions []string) []string {
 	if sc.kind != postdb.Room {
 		if slices.Contains(mentions, postdb.Everyone) {
-			return sc.users
+			return slices.Clone(sc.users)
 		}
 		return slices.DeleteFunc(slices.Clone(mentions), func(user string) bool { return !slices.Contains(sc.users, user) })
 	}
@@ -91,6 +97,7 @@ func (p *Service) open(ctx context.Context, c caller.Caller, in openParams) (cal
 		if err := identity.CheckIdentifier("user", user); err != nil {
 			return nil, err
 		}
+		c.CheckBlocks = nil // the history stays readable
 		if err := c.MayWhisper(user); err != nil {
 			return nil, err
 		}
@@ -349,6 +356,9 @@ func (p *Service) edit(ctx context.Context, c caller.Caller, in editParams) (cal
 	}
 	return func() (any, error) {
 		return p.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
+			if err := p.mayWrite(c, sc); err != nil {
+				return postdb.Post{}, err
+			}
 			post, newMentions, err := p.store.Edit(ctx, id, seq, c.User.ID, text, p.effectiveMentions(c, sc, mentions))
 			if err != nil {
 				return post, err
@@ -431,7 +441,10 @@ func (p *Service) react(ctx context.Context, c caller.Caller, in reactParams) (c
 		return nil, err
 	}
 	return func() (any, error) {
-		return p.updatePost(ctx, c, id, func(scope) (postdb.Post, error) {
+		return p.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
+			if err := sc.checkBlocks(c); err != nil {
+				return postdb.Post{}, err
+			}
 			return p.store.React(ctx, id, in.Seq, caller.PersonOf(c.Identity), emoji, in.Remove)
 		})
 	}, nil
@@ -454,6 +467,9 @@ func (p *Service) typing(_ context.Context, c caller.Caller, in typingParams) (c
 	sc, known := p.cachedScope(c, d, id)
 	if !known {
 		return nil, errNoConversation
+	}
+	if err := p.mayWrite(c, sc); err != nil {
+		return nil, err
 	}
 	if !d.allowTyping(c.Received) || p.typingLimit.Admit(c.Received, c.QuotaKey.Network) > 0 {
 		return nil, nil

@@ -42,6 +42,9 @@ func (p *Service) Chat(c caller.Caller, room, text, nonce string) (caller.Contin
 	if !persistent {
 		return nil, wire.NotFound("room not found")
 	}
+	if err := p.Rooms.MayPost(room, c.Identity); err != nil {
+		return nil, err
+	}
 	s, err := p.newPendingPost(c, text, nonce)
 	if err != nil {
 		return nil, err

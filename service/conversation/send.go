@@ -193,7 +193,7 @@ type postParams struct {
 	Files []string `json:"files,omitempty"`
 	// The `seq` of the message being replied to.
 	Reply int `json:"reply,omitempty"`
-	// User IDs. Room hosts can use `*` for everyone.
+	// User IDs, or `group:` and a group's ID. Room hosts can use `*` for everyone.
 	Mentions []string `json:"mentions,omitempty"`
 	// Marks the message as sent by a bot or integration.
 	Automatic bool `json:"automatic,omitempty"`
@@ -231,6 +231,9 @@ func (p *Service) post(_ context.Context, c caller.Caller, in postParams) (calle
 	return s.inOrder(func(ctx context.Context, next func()) (any, error) {
 		var err error
 		if s.scope, err = p.resolveScope(ctx, c, s.device, id); err != nil {
+			return nil, err
+		}
+		if err := p.mayWrite(c, s.scope); err != nil {
 			return nil, err
 		}
 		s.draft.Mentions = p.effectiveMentions(c, s.scope, in.Mentions)
@@ -419,6 +422,13 @@ func (p *Service) RecordCall(c Call) {
 			p.Log.Warn("failed to store call record", "call", c.ID, "err", err)
 		}
 	})
+}
+
+// RecordRefusedCall is like RecordCall, within the caller's rate limit for messages.
+func (p *Service) RecordRefusedCall(by caller.Caller, c Call) {
+	if p.admit(by, "") == nil {
+		p.RecordCall(c)
+	}
 }
 
 // callTimeout limits storing a call record.

@@ -19,7 +19,9 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 	"hubbub/service/conversation/postdb"
+	"hubbub/service/groups"
 	"hubbub/service/linkpreview"
+	"hubbub/service/privacy"
 	"hubbub/service/roomcatalog"
 	"hubbub/service/webhook"
 	"hubbub/service/whisper"
@@ -29,6 +31,8 @@ import (
 type Config struct {
 	Storage *storage.DB
 	Rooms   *roomcatalog.Rooms
+	Groups  *groups.Service
+	Privacy *privacy.Service
 	// Notifier returns the push notifier for offline users. It is not called before the first message.
 	Notifier func() Notifier
 	Hub      *online.Hub
@@ -136,6 +140,8 @@ func (p *Service) Methods() []caller.Method {
 		caller.Serve[postResult]("delete", p.remove, wire.UsesDatabase),
 		caller.Serve[postResult]("react", p.react, wire.UsesDatabase),
 		caller.Serve[postResult]("remove_preview", p.removePreview, wire.UsesDatabase),
+		caller.Serve[postResult]("pin", p.pin, wire.UsesDatabase),
+		caller.Serve[pinsResult]("pins", p.pins, wire.UsesDatabase, wire.LargeResponse),
 		caller.Serve[struct{}]("read", p.markRead, wire.UsesDatabase),
 		caller.Serve[struct{}]("typing", p.typing, wire.UsesDatabase),
 		caller.Serve[struct{}]("looking", p.looking, wire.UsesDatabase, wire.NeedsConnection),

@@ -29,7 +29,9 @@ type postObject struct {
 	// When it was last edited, as Unix time in milliseconds.
 	Edited  int64 `json:"edited,omitempty"`
 	Deleted bool  `json:"deleted,omitempty"`
-	// User IDs. `*` means everyone.
+	// When it was pinned, as Unix time in milliseconds.
+	Pinned int64 `json:"pinned,omitempty"`
+	// User IDs. `*` means everyone. `group:` and an ID names a group, whose members are listed too.
 	Mentions []string `json:"mentions,omitempty"`
 	// Whether a bot or integration sent it.
 	Automatic bool             `json:"automatic,omitempty"`
@@ -186,7 +188,7 @@ func postOnWire(p postdb.Post) postObject {
 	o := postObject{
 		Conversation: p.Conversation.String(), Seq: p.Seq, Change: p.Change, From: userOnWire(p.From), Time: caller.Millis(p.Time),
 		Kind: p.Kind, Text: p.Text, Reply: p.Reply, Edited: caller.Millis(p.Edited), Deleted: p.Deleted, Mentions: p.Mentions, Automatic: p.Automatic,
-		Room: p.Room, Files: p.Files,
+		Room: p.Room, Files: p.Files, Pinned: caller.Millis(p.Pinned),
 	}
 	for _, r := range p.Reactions {
 		o.Reactions = append(o.Reactions, reactionObject(r))

@@ -25,6 +25,7 @@ import (
 	"hubbub/service/accounts/accountdb"
 	"hubbub/service/call"
 	"hubbub/service/conversation"
+	"hubbub/service/privacy"
 	"hubbub/service/push/pushdb"
 	"hubbub/service/push/webpush"
 )
@@ -35,6 +36,7 @@ type Config struct {
 	Nodes         *cluster.Nodes
 	Conversations *conversation.Service
 	Calls         *call.Calls
+	Privacy       *privacy.Service
 	// Address is the configured public URL of the web app, if any.
 	Address string
 	// Allowed lists push services that are exempt from SSRF protection.

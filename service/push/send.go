@@ -19,6 +19,7 @@ import (
 	"hubbub/internal/redact"
 	"hubbub/internal/retry"
 	"hubbub/service/conversation/postdb"
+	"hubbub/service/privacy"
 	"hubbub/service/push/pushdb"
 	"hubbub/service/push/webpush"
 )
@@ -187,6 +188,9 @@ func (n *Notifier) isWanted(ctx context.Context, p pushdb.Push) (bool, error) {
 	}
 	if p.Over == pushdb.Corrected { // the device shows it already
 		return true, nil
+	}
+	if n.Privacy.Status(p.User) == privacy.DoNotDisturb {
+		return false, nil
 	}
 	quiet, err := n.store.Quiet(ctx, p.User)
 	if err != nil {

@@ -32,6 +32,7 @@ type catalog struct {
 type entry struct {
 	roomdb.Room
 	people map[string]roomdb.Decision // by user ID; Role is "" if revoked
+	groups []groupRole
 	// networkBans holds the newest guest ban per network. It is built lazily.
 	networkBans atomic.Pointer[map[string]room.Decision]
 }
@@ -44,8 +45,8 @@ func (c *catalog) sorted() []*entry {
 	return slices.SortedFunc(maps.Values(c.byName), func(a, b *entry) int { return cmp.Compare(a.Name, b.Name) })
 }
 
-// role returns the user's assigned role, or "".
-func (e *entry) role(user string) string { return e.people[user].Role }
+// role returns the role assigned to the user, or else to their groups, or "".
+func (e *entry) role(user string) string { return cmp.Or(e.people[user].Role, e.roleByGroups(user)) }
 
 const (
 	roleBanned   = "banned"
@@ -110,12 +111,17 @@ func (r *Rooms) Policy(name string) live.Policy {
 	if e == nil {
 		return live.Policy{}
 	}
-	return live.Policy{Persistent: true, Limit: e.Limit, Rules: e.rules()}
+	rules := e.rules()
+	rules.Mutes = r.serverMutes(e)
+	return live.Policy{Persistent: true, Limit: e.Limit, Rules: rules}
 }
 
 // Asides returns a room's voice whisper setting. Ephemeral rooms hide voice whispers.
 func (r *Rooms) Asides(name string) string {
 	if e := r.current.Load().byName[name]; e != nil {
+		if e.TextOnly {
+			return voicewhisper.Off
+		}
 		return e.Asides
 	}
 	return voicewhisper.Hidden
@@ -292,6 +298,7 @@ func (r *Rooms) applyChanges(c roomdb.Changes, full bool) (changed []string) {
 	for _, a := range r.unsaved {
 		next.apply(a)
 	}
+	r.attachGroups(next)
 	if full {
 		next.reuse(before)
 	}
@@ -327,7 +334,7 @@ func (n *catalogBuilder) modify(key int64) *entry {
 	if e == nil || n.copied[key] {
 		return e
 	}
-	e = &entry{Room: e.Room, people: maps.Clone(e.people)}
+	e = &entry{Room: e.Room, people: maps.Clone(e.people), groups: e.groups}
 	n.put(e)
 	return e
 }
@@ -356,7 +363,8 @@ func (n *catalogBuilder) setRoom(now roomdb.Room) {
 // reuse shares the unchanged entries of the previous catalog.
 func (n *catalogBuilder) reuse(before *catalog) {
 	for name, e := range n.byName {
-		if old := before.byName[name]; old != nil && old.Room == e.Room && maps.Equal(old.people, e.people) {
+		if old := before.byName[name]; old != nil && old.Room == e.Room && maps.Equal(old.people, e.people) &&
+			slices.EqualFunc(old.groups, e.groups, groupRole.equal) {
 			n.put(old)
 		}
 	}

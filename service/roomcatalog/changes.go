@@ -19,18 +19,21 @@ func changeEntry(by person.Person, before, after roomdb.Settings) (roomdb.AuditR
 	// The summary lists free text last: clients rely on that to display entries without changes.
 	var summary []string
 	changes := changesObject{settingsParams{
-		Enter:    ifChanged(&summary, "enter", before.Enter, after.Enter),
-		Speak:    ifChanged(&summary, "speak", before.Speak, after.Speak),
-		Keep:     ifChanged(&summary, "keep", before.Keep, after.Keep),
-		Limit:    ifChanged(&summary, "limit", before.Limit, after.Limit),
-		Asides:   ifChanged(&summary, "asides", before.Asides, after.Asides),
-		Sounds:   ifChanged(&summary, "sounds", before.Sounds, after.Sounds),
-		Record:   ifChanged(&summary, "record", before.Record, after.Record),
-		Quality:  ifChanged(&summary, "quality", before.Quality, after.Quality),
-		Idle:     ifChanged(&summary, "idle", before.IdleAfter, after.IdleAfter),
-		IdleRoom: ifChanged(&summary, "idleRoom", before.IdleRoom, after.IdleRoom),
-		Title:    ifChanged(&summary, "title", before.Title, after.Title),
-		Topic:    ifChanged(&summary, "topic", before.Topic, after.Topic),
+		Enter:        ifChanged(&summary, "enter", before.Enter, after.Enter),
+		Speak:        ifChanged(&summary, "speak", before.Speak, after.Speak),
+		Keep:         ifChanged(&summary, "keep", before.Keep, after.Keep),
+		Limit:        ifChanged(&summary, "limit", before.Limit, after.Limit),
+		Asides:       ifChanged(&summary, "asides", before.Asides, after.Asides),
+		Sounds:       ifChanged(&summary, "sounds", before.Sounds, after.Sounds),
+		Record:       ifChanged(&summary, "record", before.Record, after.Record),
+		Quality:      ifChanged(&summary, "quality", before.Quality, after.Quality),
+		Idle:         ifChanged(&summary, "idle", before.IdleAfter, after.IdleAfter),
+		IdleRoom:     ifChanged(&summary, "idleRoom", before.IdleRoom, after.IdleRoom),
+		TextOnly:     ifChanged(&summary, "textOnly", before.TextOnly, after.TextOnly),
+		Announcement: ifChanged(&summary, "announcement", before.Announcement, after.Announcement),
+		Category:     ifChanged(&summary, "category", before.Category, after.Category),
+		Title:        ifChanged(&summary, "title", before.Title, after.Title),
+		Topic:        ifChanged(&summary, "topic", before.Topic, after.Topic),
 	}}
 	encoded, err := json.Marshal(changes)
 	if err != nil {

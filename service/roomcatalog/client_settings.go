@@ -14,6 +14,10 @@ type roomSettingsEvent struct {
 	IdleRoom string `json:"idleRoom"`
 	// Who may use the soundboard.
 	Sounds string `json:"sounds" enum:"all,members,hosts,off"`
+	// The room has no voice or video.
+	TextOnly bool `json:"textOnly,omitempty"`
+	// Only hosts and server moderators may post.
+	Announcement bool `json:"announcement,omitempty"`
 }
 
 // A persistent room's client-side settings. Sent on join and on every change.
@@ -23,7 +27,7 @@ func settingsOf(e *entry) roomSettingsEvent {
 	if e == nil {
 		return roomSettingsEvent{}
 	}
-	return roomSettingsEvent{Room: e.Name, Idle: e.IdleAfter, IdleRoom: e.IdleRoom, Sounds: e.Sounds}
+	return roomSettingsEvent{Room: e.Name, Idle: e.IdleAfter, IdleRoom: e.IdleRoom, Sounds: e.Sounds, TextOnly: e.TextOnly, Announcement: e.Announcement}
 }
 
 // SendSettings sends a persistent room's settings to a client that has joined.

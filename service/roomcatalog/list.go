@@ -43,6 +43,14 @@ type roomObject struct {
 	Idle int `json:"idle,omitempty"`
 	// The room that idle participants are moved to, if any.
 	IdleRoom string `json:"idleRoom,omitempty"`
+	// The heading under which the room list shows it.
+	Category string `json:"category,omitempty"`
+	// The room has no voice or video. Participants are `serverMuted`.
+	TextOnly bool `json:"textOnly,omitempty"`
+	// Only hosts and server moderators may post.
+	Announcement bool `json:"announcement,omitempty"`
+	// Its place in the room list, from 1. Rooms without one come last. See `arrange_rooms`.
+	Position int `json:"position,omitempty"`
 	// The ID of the room's conversation.
 	Conversation string `json:"conversation"`
 	// Unix time in milliseconds.
@@ -55,6 +63,7 @@ func roomOnWire(e *entry, role string) roomObject {
 	return roomObject{
 		Name: e.Name, Title: e.Title, Topic: e.Topic, Enter: e.Enter, Speak: e.Speak, Keep: e.Keep, Limit: e.Limit, Asides: e.Asides, Quality: e.Quality,
 		Sounds: e.Sounds, Record: e.Record, Idle: e.IdleAfter, IdleRoom: e.IdleRoom,
+		Category: e.Category, Position: e.Position, TextOnly: e.TextOnly, Announcement: e.Announcement,
 		Conversation: e.Conversation.String(), CreatedAt: e.CreatedAt.UnixMilli(), Role: role,
 	}
 }

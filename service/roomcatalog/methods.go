@@ -1,6 +1,7 @@
 package roomcatalog
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -42,6 +43,8 @@ func (r *Rooms) Methods() []caller.Method {
 		caller.Serve[struct{}]("remove_room", r.removeRoom, wire.UsesDatabase),
 		caller.Serve[roomPeopleResult]("room_people", r.roomPeople, wire.UsesDatabase),
 		caller.Serve[struct{}]("set_room_role", r.setRoomRole, wire.UsesDatabase),
+		caller.Serve[struct{}]("set_room_group", r.setRoomGroup, wire.UsesDatabase),
+		caller.Serve[struct{}]("arrange_rooms", r.arrangeRooms, wire.UsesDatabase),
 		caller.Serve[roomLogResult]("room_log", r.roomLog, wire.UsesDatabase),
 	}
 }
@@ -81,6 +84,12 @@ type settingsParams struct {
 	Idle *int `json:"idle,omitempty"`
 	// The room that idle participants are moved to. If empty, they leave the call.
 	IdleRoom *string `json:"idleRoom,omitempty"`
+	// The heading under which the room list shows it.
+	Category *string `json:"category,omitempty"`
+	// The room has no voice or video. Participants are `serverMuted`.
+	TextOnly *bool `json:"textOnly,omitempty"`
+	// Only hosts and server moderators may post.
+	Announcement *bool `json:"announcement,omitempty"`
 }
 
 // createRoom creates a persistent room. It requires an account or access token. An occupied ephemeral room can be made
@@ -175,6 +184,9 @@ func (r *Rooms) create(ctx context.Context, c caller.Caller, name string, s room
 	}
 	if err != nil {
 		return nil, err
+	}
+	if err := r.importServerMutes(ctx, key, c.QuotaKey, earlier.Mutes); err != nil {
+		r.log.Warn("failed to store server mutes, they last until the room is empty", "room", name, "err", err)
 	}
 	r.log.Info("persistent room created", "room", name, "by", c.User.ID)
 	if err := r.refresh(ctx); err != nil {
@@ -337,7 +349,7 @@ func (r *Rooms) removeRoom(ctx context.Context, c caller.Caller, in removeRoomPa
 		}
 		r.cfg.Sweep()
 		r.log.Info("persistent room removed", "room", name, "by", c.User.ID)
-		return struct{}{}, nil
+		return struct{}{}, r.removeRecords(ctx, e.Key)
 	}, nil
 }
 
@@ -380,7 +392,13 @@ func (r *Rooms) apply(in settingsParams, name string, s roomdb.Settings) (roomdb
 	if in.Record != nil {
 		s.Record = *in.Record
 	}
-	if err := setIdle(in, name, &s); err != nil {
+	if in.TextOnly != nil {
+		s.TextOnly = *in.TextOnly
+	}
+	if in.Announcement != nil {
+		s.Announcement = *in.Announcement
+	}
+	if err := cmp.Or(setCategory(in.Category, &s), setIdle(in, name, &s)); err != nil {
 		return s, err
 	}
 	upper := r.live.Limit()

@@ -51,10 +51,22 @@ func (r *Rooms) MayPlaySounds(name string, who identity.Identity, role room.Role
 func (r *Rooms) MayRecord(name string, who identity.Identity, role room.Role) error {
 	allowed := Hosts
 	if e := r.current.Load().byName[name]; e != nil {
+		if e.TextOnly {
+			return wire.Forbidden("a text-only room cannot be recorded")
+		}
 		allowed = cmp.Or(e.Record, Hosts)
 	}
 	if !isPermitted(allowed, who, role) {
 		return wire.Forbidden("only %s can record this room", allowed)
+	}
+	return nil
+}
+
+// MayPost returns a protocol error if the room is an announcement room that the user does not moderate. It does not
+// block.
+func (r *Rooms) MayPost(name string, who identity.Identity) error {
+	if e := r.current.Load().byName[name]; e != nil && e.Announcement && !e.isModeratedBy(who) {
+		return wire.Forbidden("only hosts can post in an announcement room")
 	}
 	return nil
 }

@@ -49,7 +49,7 @@ func (r *Rooms) Occupied(ctx context.Context, who identity.Identity, network net
 	open := []View{}
 	for name, occupancy := range r.live.Occupancy(ctx, occupancyMaxAge) {
 		e := known.byName[name]
-		if e == nil || !e.isShownTo(Viewer{who, network}) || !e.canJoin(who, occupancy.Participants, r.live.Limit()) {
+		if e == nil || e.TextOnly || !e.isShownTo(Viewer{who, network}) || !e.canJoin(who, occupancy.Participants, r.live.Limit()) {
 			continue
 		}
 		people := make([]identity.User, len(occupancy.People))

@@ -34,6 +34,8 @@ type roomPeopleParams struct {
 
 type roomPeopleResult struct {
 	People []personObject `json:"people"`
+	// The groups with a role.
+	Groups []roomGroupObject `json:"groups,omitempty"`
 }
 
 // roomPeople lists the roles and bans of a persistent room. It is for the room's hosts and server moderators.
@@ -54,7 +56,7 @@ func (r *Rooms) roomPeople(ctx context.Context, c caller.Caller, in roomPeoplePa
 		for i, m := range found {
 			people[i] = personObject{User: identity.User{ID: m.ID, Name: m.Name}, Role: m.Role, By: userOf(m.By), Time: m.At.UnixMilli()}
 		}
-		return roomPeopleResult{people}, nil
+		return roomPeopleResult{people, r.groupsOf(e)}, nil
 	}, nil
 }
 
@@ -151,7 +153,7 @@ func (r *Rooms) nextDecisionTime(of int64, user string) time.Time {
 }
 
 func (e *entry) isLastHost(user string) bool {
-	if e.role(user) != roleHost {
+	if e.people[user].Role != roleHost {
 		return false
 	}
 	for id, d := range e.people {
@@ -175,7 +177,7 @@ type logObject struct {
 	// Absent if the account was deleted.
 	By *identity.User `json:"by,omitempty"`
 	// `make`, `change`, `lock`, `unlock`, `open_invites`, `close_invites`, `mute_everyone`,
-	// `close`, or an action of `moderate`.
+	// `close`, `group_role`, or an action of `moderate`.
 	Action string         `json:"action"`
 	Target *identity.User `json:"target,omitempty"`
 	// The new role, a moderator's reason, or a summary of what was changed. It can contain user text:

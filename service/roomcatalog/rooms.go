@@ -17,6 +17,8 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 	"hubbub/room/live"
+	"hubbub/service/groups"
+	"hubbub/service/records"
 	"hubbub/service/roomcatalog/roomdb"
 )
 
@@ -37,9 +39,11 @@ const (
 // Config configures Rooms.
 type Config struct {
 	Nodes   *cluster.Nodes
-	Storage *storage.DB // nil disables persistent rooms
-	Live    *live.Rooms // occupied rooms
-	Quality int         // highest audio bitrate cap; see live.Config
+	Storage *storage.DB    // nil disables persistent rooms
+	Live    *live.Rooms    // occupied rooms
+	Records *records.Store // server mutes and group roles
+	Groups  *groups.Service
+	Quality int // highest audio bitrate cap; see live.Config
 	// Identify returns a seat's current user. It must not block.
 	Identify func(*live.Seat) Viewer
 	// Sweep is called when messages may have expired. It must not block.
@@ -85,6 +89,7 @@ func New(ctx context.Context, cfg Config) *Rooms {
 	if cfg.Storage == nil {
 		return r
 	}
+	cfg.Records.Subscribe(r.groupsChanged)
 	cluster.Handle(cfg.Nodes, kindCatalog, r.handleCatalog)
 	ctx, cancel := context.WithTimeout(ctx, initialLoadTimeout)
 	defer cancel()

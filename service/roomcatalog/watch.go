@@ -155,7 +155,10 @@ func samePeople(a, b *occupancy.Occupancy) bool {
 		return true
 	}
 	return a != nil && b != nil && a.Participants == b.Participants &&
-		slices.EqualFunc(a.People, b.People, func(p, q occupancy.Occupant) bool { return p.ID == q.ID && p.Name == q.Name })
+		slices.EqualFunc(a.People, b.People, func(p, q occupancy.Occupant) bool {
+			p.Speaking = q.Speaking
+			return p == q
+		})
 }
 
 // Markers in a view key.

@@ -1,6 +1,7 @@
 package soundboard
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -38,7 +39,7 @@ func (s *Sounds) playSound(ctx context.Context, c caller.Caller, in playParams) 
 		return nil, err
 	}
 	name := c.Seat.Room()
-	if err := s.cfg.Rooms.MayPlaySounds(name, c.Identity, own.Role); err != nil {
+	if err := cmp.Or(own.CheckVoice(), s.cfg.Rooms.MayPlaySounds(name, c.Identity, own.Role)); err != nil {
 		return nil, err
 	}
 	event := playedEvent{Room: name, Sound: in.Sound, By: identity.User{ID: own.User, Name: own.Name}}

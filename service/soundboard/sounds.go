@@ -18,6 +18,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/room"
 	"hubbub/service/files/filedb"
+	"hubbub/service/privacy"
 	"hubbub/service/roomcatalog"
 	"hubbub/service/soundboard/sounddb"
 )
@@ -35,10 +36,11 @@ const (
 
 // Config holds the dependencies of Sounds.
 type Config struct {
-	Hub   *online.Hub
-	Rooms *roomcatalog.Rooms
-	DB    *storage.DB
-	Files *filedb.Store // nil: built-in sounds only
+	Hub     *online.Hub
+	Rooms   *roomcatalog.Rooms
+	DB      *storage.DB
+	Privacy *privacy.Service
+	Files   *filedb.Store // nil: built-in sounds only
 }
 
 // Sounds is the soundboard service. It is safe for concurrent use.
@@ -103,7 +105,9 @@ func (s *Sounds) play(c caller.Caller, n playedEvent) error {
 func (s *Sounds) notifyLocal(n playedEvent) {
 	frame := noticePlayed.Frame(soundEvent{Sound: n.Sound, By: n.By})
 	for _, c := range s.cfg.Hub.In(n.Room) {
-		c.Send(frame)
+		if !s.cfg.Privacy.HasBlocked(c.User, n.By.ID) {
+			c.Send(frame)
+		}
 	}
 }
 

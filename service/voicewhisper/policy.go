@@ -2,6 +2,7 @@ package voicewhisper
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"hubbub/api/caller"
@@ -44,7 +45,7 @@ func mayTalk(own room.Participant) error {
 	if own.Role == room.Listener {
 		return wire.Forbidden("listeners may not send voice whispers")
 	}
-	return nil
+	return own.CheckVoice()
 }
 
 // heardBy counts the other users' whispers that a session is in. a.mu is held.
@@ -64,6 +65,9 @@ func (p *member) mayStay() bool {
 	}
 	if !p.isOpener() {
 		return true
+	}
+	if slices.ContainsFunc(p.whisper.to, func(user string) bool { return p.service.HasBlocked(user, p.own.User) }) {
+		return false
 	}
 	// A narrower grant ends the whisper, because its recipients were admitted under the wider one.
 	grant := p.client.Identify().Grants.Whisper
@@ -123,7 +127,7 @@ func (a *Service) update(seat *live.Seat, change func(*member)) {
 func (a *Service) Updated(seat *live.Seat, own room.Participant) {
 	a.update(seat, func(p *member) {
 		switch {
-		case own.Role == room.Listener && p.speaking:
+		case mayTalk(own) != nil && p.speaking:
 			p.muted, p.speaking = true, false // a later promotion must not reopen the microphone
 		case p.own.Muted && !own.Muted:
 			p.muted = false
@@ -184,4 +188,13 @@ func (a *Service) membersIn(name string) (found []*member) {
 		found = append(found, members...)
 	}
 	return slices.DeleteFunc(found, func(p *member) bool { return p.room != name })
+}
+
+// BlocksChanged ends the whispers of local senders whom a recipient has blocked. It does not block.
+func (a *Service) BlocksChanged() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, p := range slices.Concat(slices.Collect(maps.Values(a.bySeat))...) {
+		a.enforce(p)
+	}
 }

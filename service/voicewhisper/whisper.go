@@ -53,6 +53,9 @@ func IsRoom(name string) bool { return strings.HasPrefix(name, roomPrefix) }
 
 // Config holds the dependencies of a Service.
 type Config struct {
+	// HasBlocked reports whether a user has blocked another. It must not block.
+	HasBlocked func(user, other string) bool
+
 	Hub   *online.Hub
 	Rooms *live.Rooms
 	// Mode returns a room's setting: Hidden, Shown or Off. It must not block.

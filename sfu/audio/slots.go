@@ -207,7 +207,7 @@ func (s *Slots) deliver(now time.Duration, d *delivery) {
 // forward sends p if its track has or wins a slot.
 func (s *Slots) forward(now time.Duration, p *Packet) {
 	defer worker.RecoverDelivery(s.client, p.Sender, &p.Fault)
-	if p.Track.Participant == s.own || p.Track.IsGone() {
+	if p.Track.Participant == s.own || p.Track.IsGone() || s.client.ignores(p.Track.Participant) {
 		return
 	}
 	counters := &s.queue.Counters

@@ -39,6 +39,8 @@ type Client struct {
 	Loss       Loss          // downlink
 	UplinkLoss atomic.Uint32 // uplink fraction lost in the last report, in 1/256
 	slotStats  atomic.Pointer[[]*SlotStats]
+
+	ignored atomic.Pointer[[]string] // see Ignore
 }
 
 // SetPublishing sets whether the client's audio is forwarded.

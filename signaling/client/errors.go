@@ -47,6 +47,10 @@ type Error struct {
 	// Encryption is set if end-to-end encryption is the cause: "key_required", "wrong_key", "not_encrypted" or
 	// "plaintext_refused".
 	Encryption string
+	// ServerMuted means that the caller cannot speak, and Blocked that one user has blocked the other.
+	ServerMuted, Blocked bool
+	DoNotDisturb         bool  // the callee's status refused the call
+	TimeoutUntil         int64 // when the caller's timeout ends, in Unix milliseconds
 }
 
 func (e *Error) Error() string {
@@ -62,24 +66,32 @@ func (e *Error) UnmarshalJSON(data []byte) error {
 		Code    int    `json:"code"`
 		Message string `json:"message"`
 		Data    struct {
-			Reason     string  `json:"reason"`
-			RetryAfter float64 `json:"retryAfter"` // ms
-			Locked     bool    `json:"locked"`
-			State      string  `json:"state"`
-			Encryption string  `json:"encryption"`
+			Reason       string  `json:"reason"`
+			RetryAfter   float64 `json:"retryAfter"` // ms
+			Locked       bool    `json:"locked"`
+			State        string  `json:"state"`
+			Encryption   string  `json:"encryption"`
+			ServerMuted  bool    `json:"serverMuted"`
+			Blocked      bool    `json:"blocked"`
+			DoNotDisturb bool    `json:"doNotDisturb"`
+			TimeoutUntil int64   `json:"timeoutUntil"`
 		} `json:"data"`
 	}
 	if err := json.Unmarshal(data, &wire); err != nil {
 		return fmt.Errorf("decoding an error object: %w", err)
 	}
 	*e = Error{
-		Code:       wire.Code,
-		Message:    wire.Message,
-		Reason:     wire.Data.Reason,
-		RetryAfter: time.Duration(wire.Data.RetryAfter * float64(time.Millisecond)),
-		Locked:     wire.Data.Locked,
-		State:      wire.Data.State,
-		Encryption: wire.Data.Encryption,
+		Code:         wire.Code,
+		Message:      wire.Message,
+		Reason:       wire.Data.Reason,
+		RetryAfter:   time.Duration(wire.Data.RetryAfter * float64(time.Millisecond)),
+		Locked:       wire.Data.Locked,
+		State:        wire.Data.State,
+		Encryption:   wire.Data.Encryption,
+		ServerMuted:  wire.Data.ServerMuted,
+		Blocked:      wire.Data.Blocked,
+		DoNotDisturb: wire.Data.DoNotDisturb,
+		TimeoutUntil: wire.Data.TimeoutUntil,
 	}
 	return nil
 }

@@ -49,6 +49,7 @@ type Post struct {
 	Text         string     `json:"text"`
 	Reply        int        `json:"reply"`
 	Edited       int64      `json:"edited"`
+	Pinned       int64      `json:"pinned"` // when it was pinned, in Unix milliseconds; 0: it is not
 	Deleted      bool       `json:"deleted"`
 	Mentions     []string   `json:"mentions"`
 	Automatic    bool       `json:"automatic"` // sent by a bot or script

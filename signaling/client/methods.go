@@ -18,6 +18,8 @@ type ConnectParams struct {
 	Conversations bool `json:"conversations,omitempty"`
 	// Groups batches participant changes in large rooms: see [ParticipantsEvent].
 	Groups bool `json:"groups,omitempty"`
+	// Remote declares that the client obeys a [RemoteControlEvent].
+	Remote bool `json:"remote,omitempty"`
 	// Moves declares that the client follows a host's move: see [MovedEvent].
 	Moves bool `json:"moves,omitempty"`
 }
@@ -40,6 +42,7 @@ type ConnectResult struct {
 	ICEServers json.RawMessage `json:"iceServers"` // RTCIceServer dictionaries
 	Calls      []Call          `json:"calls"`      // the user's active calls
 	Limits     Limits          `json:"limits"`
+	UserState  UserState       `json:"userState"` // zero without a database
 	Grants     Grants          `json:"grants"`
 	Expires    int64           `json:"expires"` // when the session's token expires, in Unix milliseconds; 0: never
 	Guests     bool            `json:"guests"`  // the server admits users without a token
@@ -225,7 +228,7 @@ type Order struct {
 	Room        string `json:"room,omitempty"`        // "": the current room
 	Participant string `json:"participant,omitempty"` // ID
 	User        string `json:"user,omitempty"`        // ID
-	Action      string `json:"action"`                // "mute", "lower_hand", "remove", "ban", "role"
+	Action      string `json:"action"`                // "mute", "server_mute", "server_unmute", "lower_hand", "remove", "ban", "role"
 	Role        string `json:"role,omitempty"`        // for the action "role"
 	Reason      string `json:"reason,omitempty"`      // human-readable
 }

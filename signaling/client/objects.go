@@ -26,7 +26,10 @@ type Participant struct {
 	State      string            `json:"state"`    // "active", "reconnecting"
 	JoinedAt   int64             `json:"joinedAt"` // Unix milliseconds
 	Attributes map[string]string `json:"attributes"`
-	KeyPackage string            `json:"keyPackage"` // their public key, with end-to-end encryption
+	// ServerMuted means that they cannot unmute, because of a server mute, a timeout (TimedOut) or a text-only room.
+	ServerMuted bool   `json:"serverMuted"`
+	TimedOut    bool   `json:"timedOut"`
+	KeyPackage  string `json:"keyPackage"` // their public key, with end-to-end encryption
 }
 
 // Room is the snapshot of a room.
@@ -121,9 +124,10 @@ type Slot struct {
 
 // OnlineUser is an entry of the list of users.
 type OnlineUser struct {
-	ID   string `json:"id"`
-	Name string `json:"name"`
-	Room string `json:"room,omitempty"`
+	ID     string `json:"id"`
+	Name   string `json:"name"`
+	Room   string `json:"room,omitempty"`
+	Status string `json:"status,omitempty"` // "idle", "dnd"; "" for online
 }
 
 // RoomSummary is an entry of the list of rooms.

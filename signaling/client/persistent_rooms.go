@@ -20,6 +20,10 @@ type LastingRoom struct {
 	Conversation string `json:"conversation"`
 	CreatedAt    int64  `json:"createdAt"` // Unix milliseconds
 	Role         string `json:"role"`      // the caller's role, or ""
+	Category     string `json:"category"`
+	Position     int    `json:"position"` // in the room list, from 1; 0: after the arranged rooms
+	TextOnly     bool   `json:"textOnly"`
+	Announcement bool   `json:"announcement"` // only hosts post
 }
 
 // RoomSettings are the params of make_room and change_room; nil fields are unchanged.
@@ -40,6 +44,10 @@ type RoomSettings struct {
 	// Idle and IdleRoom set when idle participants are moved out, and where to.
 	Idle     *int    `json:"idle,omitempty"`
 	IdleRoom *string `json:"idleRoom,omitempty"`
+	// Category is the heading in the room list. A TextOnly room has no voice, and only hosts post in an Announcement room.
+	Category     *string `json:"category,omitempty"`
+	TextOnly     *bool   `json:"textOnly,omitempty"`
+	Announcement *bool   `json:"announcement,omitempty"`
 }
 
 // RoomSettingsEvent is the params of room_settings: the settings of a persistent room that clients apply themselves.
@@ -125,9 +133,12 @@ type RoomView struct {
 
 // PersonView is a participant as shown in the room list.
 type PersonView struct {
-	ID       string `json:"id"` // user ID
-	Name     string `json:"name"`
-	Speaking bool   `json:"speaking"`
+	ID          string `json:"id"` // user ID
+	Name        string `json:"name"`
+	Speaking    bool   `json:"speaking"`
+	Muted       bool   `json:"muted"`
+	ServerMuted bool   `json:"serverMuted"`
+	Deafened    bool   `json:"deafened"`
 }
 
 // RoomsEvent is the params of the notification rooms.

@@ -31,10 +31,14 @@ type Settings struct {
 type Roles struct {
 	Claim                       string
 	Owners, Moderators, Members []string
+	// Wanted reports whether the claim is needed for something besides roles. It may be nil.
+	Wanted func() bool
 }
 
-// used reports whether any mapping is configured.
-func (r Roles) used() bool { return len(r.Owners)+len(r.Moderators)+len(r.Members) > 0 }
+// used reports whether the claim is needed.
+func (r Roles) used() bool {
+	return len(r.Owners)+len(r.Moderators)+len(r.Members) > 0 || r.Wanted != nil && r.Wanted()
+}
 
 // claimValues returns a claim's values. Nested claims use dotted names, such as Keycloak's realm_access.roles; a
 // claim's own name may contain dots too.

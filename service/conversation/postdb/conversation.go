@@ -110,9 +110,10 @@ type Post struct {
 	Room         string // the room that a whisper was sent from
 	Call         *Call
 	Files        []filedb.File
-	Link         *Link // preview of the first URL in the text
-	NoLink       bool  // the preview was removed
-	Tag          any   // Draft.Tag; set only for Config callbacks
+	Link         *Link     // preview of the first URL in the text
+	NoLink       bool      // the preview was removed
+	Pinned       time.Time // when it was pinned; zero: it is not
+	Tag          any       // Draft.Tag; set only for Config callbacks
 }
 
 // searchText returns the indexed text: the body and file names.

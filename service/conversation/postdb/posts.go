@@ -26,6 +26,7 @@ type details struct {
 	Files  []filedb.File `json:"files,omitempty"`
 	Link   *Link         `json:"link,omitempty"`
 	NoLink bool          `json:"nolink,omitempty"`
+	Pinned int64         `json:"pinned,omitempty"` // Unix ms
 }
 
 type callDetails struct {
@@ -42,6 +43,9 @@ func detailsOf(p Post) string {
 	d := details{
 		Reply: p.Reply, Deleted: p.Deleted, Mentions: p.Mentions, Room: p.Room, Program: p.Automatic, Files: p.Files,
 		Link: p.Link, NoLink: p.NoLink,
+	}
+	if !p.Pinned.IsZero() {
+		d.Pinned = p.Pinned.UnixMilli()
 	}
 	if !p.Edited.IsZero() {
 		d.Edited = p.Edited.UnixMilli()
@@ -86,6 +90,9 @@ func (p *Post) setDetails(text string) error {
 	p.Reply, p.Deleted, p.Mentions, p.Room, p.Automatic = d.Reply, d.Deleted, d.Mentions, d.Room, d.Program
 	p.Files = d.Files
 	p.Link, p.NoLink = d.Link, d.NoLink
+	if d.Pinned != 0 {
+		p.Pinned = time.UnixMilli(d.Pinned)
+	}
 	if d.Edited != 0 {
 		p.Edited = time.UnixMilli(d.Edited)
 	}

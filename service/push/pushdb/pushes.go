@@ -11,6 +11,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/service/conversation/postdb"
+	"hubbub/service/privacy"
 )
 
 // Limits per account and per device. The oldest entry is evicted.
@@ -190,7 +191,12 @@ const fromRecipients = ` FROM (
 		UNION SELECT m.person FROM mentions n CROSS JOIN members m WHERE n.conversation = $1 AND n.seq = $2 AND n.person = 0
 			AND m.conversation = n.conversation AND m.notify = 'mentions' AND m.read_seq < $2) AS m
 	JOIN push_devices d ON d.person = m.person JOIN conversations c ON c.id = $1
-	WHERE c.keep <> 0 AND m.person <> COALESCE((SELECT key FROM people WHERE id = $3), 0)`
+	WHERE c.keep <> 0 AND m.person <> COALESCE((SELECT key FROM people WHERE id = $3), 0)
+	AND NOT EXISTS (` + selectBlock + `$3)`
+
+// selectBlock finds member m's block of a user, whose ID completes it.
+const selectBlock = `SELECT 1 FROM people u JOIN records b ON b.owner = u.id
+	WHERE u.key = m.person AND b.kind = '` + string(privacy.KindBlock) + `' AND b.value <> '' AND b.subject = `
 
 // Announce schedules pushes for an unread message and reports whether there are any recipients.
 func (s *Store) Announce(ctx context.Context, p Post, due, until time.Time) (found bool, err error) {
@@ -224,6 +230,7 @@ func (s *Store) AnnounceMention(ctx context.Context, p Post, users []string, due
 			err := do(`WITH concerned AS (SELECT d.device, m.conversation FROM push_devices d
 					JOIN members m ON m.person = d.person JOIN conversations c ON c.id = m.conversation
 					WHERE m.conversation = $1 AND c.keep <> 0 AND m.notify <> 'nothing' AND m.person <> COALESCE((SELECT key FROM people WHERE id = $2), 0)
+					AND NOT EXISTS (`+selectBlock+`$2)
 					AND (CAST($3 AS TEXT) = '`+postdb.Everyone+`' OR m.person = (SELECT key FROM people WHERE id = CAST($3 AS TEXT))))
 				INSERT INTO pushes (device, conversation, call, seq, over, due_at, attempts, shown, until)
 				SELECT device, conversation, '', CAST($4 AS INTEGER), '', CAST($5 AS BIGINT), 0, 0, CAST($6 AS BIGINT) FROM concerned WHERE true

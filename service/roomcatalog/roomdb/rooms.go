@@ -34,6 +34,10 @@ type Settings struct {
 	Quality      int    // as room.Rules.Quality
 	IdleAfter    int    // idle timeout in minutes; 0 disables it
 	IdleRoom     string // destination for idle participants, if any
+	Category     string // heading in the room list, if any
+	Position     int    // in the room list, from 1; 0: not arranged
+	TextOnly     bool
+	Announcement bool // only hosts post
 }
 
 // Room is a persistent room.
@@ -210,7 +214,7 @@ func unlessOlder(_ postdb.ID, err error) error {
 // Remove deletes a room with its messages and roles. A tombstone remains for other nodes until [Expire] deletes it.
 func Remove(ctx context.Context, q storage.Querier, room int64, now time.Time) error {
 	conv, err := update(ctx, q, `
-		UPDATE rooms SET changed = $1, removed_at = $2, title = '', topic = '', network = '', maker = NULL
+		UPDATE rooms SET changed = $1, removed_at = $2, title = '', topic = '', category = '', network = '', maker = NULL
 		WHERE key = $3 AND removed_at = 0`, now.UnixMilli(), room)
 	if err != nil {
 		return err

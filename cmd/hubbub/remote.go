@@ -1,0 +1,86 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"os/signal"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"hubbub/api/wire"
+	"hubbub/internal/task"
+)
+
+// remoteCommand controls the user's voice session, for hotkey tools.
+type remoteCommand struct {
+	Action string        `arg:"" enum:"press,release,hold,mute,deafen" help:"press or release push-to-talk; hold it until standard input closes or the command is stopped; toggle mute or deafen."`
+	URL    string        `name:"url" env:"HUBBUB_REMOTE_URL" required:"" help:"The server's URL."`
+	Token  string        `env:"HUBBUB_REMOTE_TOKEN" required:"" help:"The remote-control token from the app's settings."`
+	For    time.Duration `default:"2s" help:"How long a press lasts without a release or another press, up to 1m."`
+}
+
+// remoteTimeout limits one request.
+const remoteTimeout = 5 * time.Second
+
+// Run sends the action.
+func (c *remoteCommand) Run() error {
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
+	defer stop()
+	if c.Action != "hold" {
+		return c.send(ctx, c.Action)
+	}
+	go func() { // ends with the process
+		_, _ = io.Copy(io.Discard, os.Stdin)
+		stop()
+	}()
+	return c.hold(ctx)
+}
+
+// hold renews a press until ctx ends. A press in flight is completed first, so that it cannot overtake the release.
+func (c *remoteCommand) hold(ctx context.Context) error {
+	for {
+		if err := c.send(context.WithoutCancel(ctx), "press"); err != nil {
+			return err
+		}
+		if task.Sleep(ctx, c.For/3) != nil {
+			return c.send(context.WithoutCancel(ctx), "release")
+		}
+	}
+}
+
+func (c *remoteCommand) send(ctx context.Context, action string) error {
+	server, err := url.Parse(strings.TrimSpace(c.URL))
+	if err != nil || server.Host == "" {
+		return fmt.Errorf("--url is %q, must be like https://voice.example.org", c.URL)
+	}
+	endpoint := url.URL{Scheme: server.Scheme, Host: server.Host, Path: "/v1/remote/" + action}
+	if action == "press" {
+		endpoint.RawQuery = "hold=" + strconv.FormatInt(c.For.Milliseconds(), 10)
+	}
+	ctx, cancel := context.WithTimeout(ctx, remoteTimeout)
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, endpoint.String(), http.NoBody)
+	if err != nil {
+		return err
+	}
+	request.Header.Set("Authorization", "Bearer "+strings.TrimSpace(c.Token))
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close() //nolint:errcheck // it was read
+	if response.StatusCode == http.StatusNoContent {
+		return nil
+	}
+	var refusal struct{ Error wire.Error }
+	_ = json.NewDecoder(io.LimitReader(response.Body, 1<<16)).Decode(&refusal) // a proxy's error page has only its status
+	return fmt.Errorf("%s: %s", action, cmp.Or(refusal.Error.Message, response.Status))
+}

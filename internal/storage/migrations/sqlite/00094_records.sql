@@ -1,0 +1,17 @@
+-- +goose Up
+-- Small records that every node caches: blocks, statuses, timeouts, server mutes, groups and remote-control tokens.
+CREATE TABLE records (
+  kind       TEXT NOT NULL,
+  owner      TEXT NOT NULL,
+  subject    TEXT NOT NULL,
+  value      TEXT NOT NULL, -- '': deleted. The row stays for a day, so that all nodes notice
+  network    TEXT NOT NULL, -- whose quota the record counts against; '' for none
+  expires_at INTEGER NOT NULL, -- 0: never
+  changed    INTEGER NOT NULL, -- record_changes.last when the row changed last
+  PRIMARY KEY (kind, owner, subject)
+) WITHOUT ROWID;
+CREATE INDEX records_changed ON records (changed);
+
+-- One row. Writers raise it first, so that changes commit in the order of their numbers.
+CREATE TABLE record_changes (last INTEGER NOT NULL);
+INSERT INTO record_changes (last) VALUES (0);

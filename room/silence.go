@@ -1,0 +1,119 @@
+package room
+
+import (
+	"errors"
+	"fmt"
+	"time"
+)
+
+// Restriction silences a participant for a reason outside the room. The participant's node decides it.
+type Restriction string
+
+// Restrictions. The values are sent between nodes.
+const (
+	Unrestricted Restriction = ""
+	InTimeout    Restriction = "timeout"   // a server moderator has timed the user out
+	InTextRoom   Restriction = "text_room" // the room has no voice
+)
+
+// StateServerMuted is the state of a server mute in Rules.Mutes. StateUnrestricted lifts it.
+const StateServerMuted ModerationState = "server_muted"
+
+// ErrSilenced means that a participant may not unmute or make any other sound.
+var ErrSilenced = errors.New("you cannot speak")
+
+// Silenced reports whether the participant is muted and cannot undo it.
+func (p Participant) Silenced() bool { return p.ServerMuted || p.Restriction != Unrestricted }
+
+// CheckVoice returns ErrSilenced, with the cause, if the participant is silenced.
+func (p Participant) CheckVoice() error {
+	switch {
+	case p.Restriction == InTextRoom:
+		return fmt.Errorf("%w: this room is text-only", ErrSilenced)
+	case p.Restriction != Unrestricted:
+		return fmt.Errorf("%w: a moderator has timed you out", ErrSilenced)
+	case p.ServerMuted:
+		return fmt.Errorf("%w: a host has server muted you", ErrSilenced)
+	}
+	return nil
+}
+
+// enforced returns p with the state that its silencing implies. Muted stays set when the silencing ends, so that a
+// moderator never opens a microphone.
+func (p Participant) enforced() Participant {
+	p.Muted = p.Muted || p.Silenced()
+	if p.Restriction != Unrestricted {
+		p.Camera, p.Screen = false, false
+	}
+	return p
+}
+
+// Restrict sets or lifts a participant's restriction. It fails with ErrNotFound.
+func (r *Room) Restrict(id string, to Restriction) ([]Event, error) {
+	m, ok := r.byID[id]
+	if !ok {
+		return nil, fmt.Errorf("restricting %q: %w", id, ErrNotFound)
+	}
+	next := m.Participant
+	next.Restriction = to
+	return r.update(m, next), nil
+}
+
+// setServerMute records the decision for the user and, since a guest can get a new ID, for a guest's address.
+func (r *Room) setServerMute(now time.Time, target *member, o ModerationRequest) ([]Event, error) {
+	if target.ID == o.By || target.User == o.ByUser {
+		return nil, fmt.Errorf("%w: another moderator has to change your server mute", ErrForbidden)
+	}
+	next := target.Participant
+	next.ServerMuted = o.Action == ServerMute
+	d := Decision{User: target.User, State: StateUnrestricted, Time: now}
+	if next.ServerMuted {
+		d.State = StateServerMuted
+	}
+	r.mutes.add(d)
+	if origin := target.guestOrigin(); origin != "" {
+		d.User, d.Origin = "", origin
+		r.mutes.add(d)
+	}
+	return r.update(target, next), nil
+}
+
+// isServerMuted reports whether a joining user is server muted, by ID or else by address.
+func (r *Room) isServerMuted(j JoinRequest) bool {
+	if d := r.mutes.of(subject{user: j.User}); d.State != "" || j.guestOrigin() == "" {
+		return d.State == StateServerMuted
+	}
+	d := r.mutes.of(subject{origin: j.Origin})
+	return d.State == StateServerMuted && d.AppliesTo(j.Since)
+}
+
+// exemptFromMute lets a leaving guest rejoin with a voice, although another guest at their address is server muted.
+func (r *Room) exemptFromMute(now time.Time, m *member) {
+	if origin := m.guestOrigin(); origin != "" && !m.ServerMuted && r.mutes.of(subject{origin: origin}).State == StateServerMuted {
+		r.mutes.add(Decision{User: m.User, State: StateUnrestricted, Time: now})
+	}
+}
+
+// adoptMutes merges the server mutes of a diverged replica. The newer decision about a subject wins.
+func (r *Room) adoptMutes(mutes []Decision) (events []Event) {
+	for _, d := range mutes {
+		r.mutes.add(d)
+		if m, here := r.byUser[d.User]; here {
+			next := m.Participant
+			next.ServerMuted = r.mutes.of(d.subject()).State == StateServerMuted
+			events = append(events, r.update(m, next)...)
+		}
+	}
+	return events
+}
+
+// mutesSince returns the server mute decisions that are newer than those in other.
+func mutesSince(mutes, other []Decision) (newer []Decision) {
+	known := newDecisions(other)
+	for _, d := range mutes {
+		if there := known.of(d.subject()); d.State != there.State && d.replaces(there) {
+			newer = append(newer, d)
+		}
+	}
+	return newer
+}

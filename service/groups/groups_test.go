@@ -1,0 +1,51 @@
+package groups_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"hubbub/signaling/client"
+	"hubbub/test/inprocess"
+	"hubbub/test/people"
+	"hubbub/test/scenario"
+)
+
+type (
+	server = inprocess.Server
+	object = map[string]any
+)
+
+func TestGroupGrantsAccessAndRolesOnAllNodes(t *testing.T) {
+	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *server) {
+		mod, ada, ben := a.Member(t, "mod", people.Grants{"admin": true}), b.Reader(t, "ada"), b.Reader(t, "ben")
+		id := mod.MakesRoom("raid", client.RoomSettings{Enter: new("invited")}).Conversation
+		team, err := mod.MakeGroup(t.Context(), "Raid team", "ada", "ben")
+		require.NoError(t, err)
+		_, err = mod.MakeGroup(t.Context(), "raid TEAM ")
+		people.WantError(t, err, 409)
+		people.WantError(t, ada.TryJoin("raid"), 403)
+
+		require.NoError(t, mod.SetRoomGroup(t.Context(), "raid", team.ID, "speaker"))
+		require.Equal(t, "speaker", ada.In("raid").Joined.Participant.Role)
+		mod.Says(id, "@Raid team go", team.Mention())
+		require.Equal(t, []string{team.Mention(), "ada", "ben"}, ben.WantPost("@Raid team go").Mentions)
+
+		require.NoError(t, mod.SetRoomGroup(t.Context(), "raid", team.ID, "host"))
+		people.Await(ada, "participant_updated", func(e client.ParticipantEvent) bool { return e.Participant.Role == "host" })
+		listed, err := ada.RoomGroups(t.Context(), "raid")
+		require.NoError(t, err)
+		require.Equal(t, []client.RoomGroup{{ID: team.ID, Name: "Raid team", Role: "host"}}, listed)
+		require.NoError(t, mod.SetRoomRole(t.Context(), "raid", "ben", "banned"))
+		people.WantError(t, ben.TryJoin("raid"), 403)
+
+		_, err = mod.ChangeGroup(t.Context(), team.ID, client.GroupChange{Remove: []string{"ada"}, Add: []string{"cy"}})
+		require.NoError(t, err)
+		ada.WantClosed(client.CloseRemoved)
+		require.Equal(t, 403, b.Reader(t, "ada").ErrorCode("posts", object{"conversation": id}))
+		cy := b.Reader(t, "cy")
+		cy.MustCall("posts", object{"conversation": id}, nil)
+		require.NoError(t, mod.RemoveGroup(t.Context(), team.ID))
+		require.Equal(t, 403, cy.ErrorCode("posts", object{"conversation": id}))
+	})
+}

@@ -1,0 +1,268 @@
+// Package records is a small key-value table that every node caches in memory, for rules that requests and media
+// consult without waiting for the database: blocks, timeouts, server mutes, groups and the like.
+//
+// A write returns once all reachable nodes have applied it. A node that misses one catches up within 15 s.
+package records
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"maps"
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+
+	"hubbub/api/identity"
+	"hubbub/api/wire"
+	"hubbub/cluster"
+	"hubbub/internal/quota"
+	"hubbub/internal/storage"
+	"hubbub/internal/task"
+)
+
+// Kind names a feature's records. The values are stored.
+type Kind string
+
+// Record is a value about a subject, filed under an owner. Subject is empty where an owner has one record of a kind.
+// Records travel between nodes as JSON.
+type Record struct {
+	Kind    Kind   `json:"kind"`
+	Owner   string `json:"owner"`
+	Subject string `json:"subject,omitempty"`
+	Value   string `json:"value,omitempty"`   // writing "" deletes the record
+	Expires int64  `json:"expires,omitempty"` // Unix milliseconds; 0: never
+	Network string `json:"network,omitempty"` // set by Store.Write
+}
+
+func (r Record) isLive() bool {
+	return r.Value != "" && (r.Expires == 0 || r.Expires > time.Now().UnixMilli())
+}
+
+// guestRetention limits a guest's records. Their ID ends after a day offline.
+const guestRetention = 30 * 24 * time.Hour
+
+// ExpiryFor returns the Expires of a user's own records.
+func ExpiryFor(who identity.Identity) int64 {
+	if !who.Guest {
+		return 0
+	}
+	return time.Now().Add(guestRetention).UnixMilli()
+}
+
+const (
+	// capacity limits the records that are charged to a network. One network may hold as many as remain free.
+	capacity = 200_000
+	// Per-network rate limit for writes, each of which every node reloads.
+	writesPerSecond = 3
+	writeBurst      = 50
+)
+
+// Config configures a Store.
+type Config struct {
+	DB    *storage.DB // nil: the store is empty and refuses writes
+	Nodes *cluster.Nodes
+	Tasks *task.Group
+	Log   *slog.Logger
+}
+
+// Store is the table and its cache. It is safe for concurrent use. Reads do not block.
+type Store struct {
+	cfg   Config
+	rate  *quota.NetworkLimiter
+	stale chan struct{} // signals a pending reload
+
+	loadMu      sync.Mutex // held while loading and while subscribers run
+	last        int64      // last change number read
+	fullLoadAt  time.Time
+	subscribers []func(changed []Record)
+
+	mu        sync.RWMutex
+	loaded    bool
+	table     map[Kind]map[string]map[string]Record // by kind, owner and subject
+	byNetwork map[string]int
+	total     int
+}
+
+// New loads the records and keeps them current until ctx is done. Call it before cfg.Nodes starts.
+func New(ctx context.Context, cfg Config) *Store {
+	s := &Store{
+		cfg: cfg, rate: quota.NewNetworkLimiter(time.Second/writesPerSecond, writeBurst), stale: make(chan struct{}, 1),
+		table: make(map[Kind]map[string]map[string]Record), byNetwork: make(map[string]int),
+	}
+	if cfg.DB != nil {
+		s.start(ctx)
+	}
+	return s
+}
+
+// Subscribe calls f with each batch of changed records, after reads reflect it. f must not write or block.
+func (s *Store) Subscribe(f func(changed []Record)) {
+	s.loadMu.Lock()
+	defer s.loadMu.Unlock()
+	s.subscribers = append(s.subscribers, f)
+}
+
+// Get returns a record, unless it is missing or has expired.
+func (s *Store) Get(kind Kind, owner, subject string) (Record, bool) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if r := s.table[kind][owner][subject]; r.isLive() {
+		return r, true
+	}
+	return Record{}, false
+}
+
+// Of returns an owner's records, sorted by subject.
+func (s *Store) Of(kind Kind, owner string) []Record {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return sorted(appendLive(nil, s.table[kind][owner]))
+}
+
+// All returns the records of a kind, sorted by owner and subject.
+func (s *Store) All(kind Kind) []Record {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	var all []Record
+	for _, owned := range s.table[kind] {
+		all = appendLive(all, owned)
+	}
+	return sorted(all)
+}
+
+func appendLive(to []Record, owned map[string]Record) []Record {
+	for _, r := range owned {
+		if r.isLive() {
+			to = append(to, r)
+		}
+	}
+	return to
+}
+
+func compare(a, b Record) int {
+	return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Owner, b.Owner), cmp.Compare(a.Subject, b.Subject))
+}
+
+func sorted(all []Record) []Record {
+	slices.SortFunc(all, compare)
+	return all
+}
+
+// Deleted returns the records with their values cleared, which Write deletes.
+func Deleted(all ...Record) []Record {
+	deleted := slices.Clone(all)
+	for i := range deleted {
+		deleted[i].Value = ""
+	}
+	return deleted
+}
+
+// Write stores records in one transaction and applies them on all nodes. They count against the rate limit and the
+// quota of a valid network. A caller that passes the zero Prefix must bound its records itself.
+func (s *Store) Write(ctx context.Context, by netip.Prefix, all ...Record) error {
+	if len(all) == 0 {
+		return nil
+	}
+	if s.cfg.DB == nil {
+		return wire.Unavailable("this requires a database")
+	}
+	network := ""
+	if by.IsValid() {
+		network = by.String()
+		if wait := s.rate.Admit(time.Now(), by); wait > 0 {
+			return wire.RateLimited(wait)
+		}
+		if !s.hasQuota(network, all) {
+			return wire.Unavailable("the quota of blocks and other settings for this address is exhausted")
+		}
+	}
+	return s.commit(ctx, func(q storage.Querier) error { return put(ctx, q, network, all) })
+}
+
+func (s *Store) hasQuota(network string, all []Record) bool {
+	added := 0
+	for _, r := range all {
+		if _, exists := s.Get(r.Kind, r.Owner, r.Subject); !exists && r.Value != "" {
+			added++
+		}
+	}
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return added == 0 || s.byNetwork[network]+added <= capacity-s.total
+}
+
+// EraseUser deletes the records that a user owns or is the subject of.
+func (s *Store) EraseUser(ctx context.Context, user string) error {
+	return s.commit(ctx, func(q storage.Querier) error { return erase(ctx, q, user) })
+}
+
+// apply updates the cache and notifies the subscribers. If full is set, all is a complete snapshot. s.loadMu is held.
+func (s *Store) apply(all []Record, full bool) {
+	if full {
+		sorted(all)
+		missing := slices.DeleteFunc(s.cached(), func(known Record) bool {
+			_, kept := slices.BinarySearchFunc(all, known, compare)
+			return kept
+		})
+		all = append(all, Deleted(missing...)...)
+	}
+	s.mu.Lock()
+	changed := slices.DeleteFunc(all, func(r Record) bool { return !s.set(r) })
+	s.loaded = true
+	s.mu.Unlock()
+	if len(changed) == 0 {
+		return
+	}
+	for _, f := range s.subscribers {
+		f(changed)
+	}
+}
+
+// cached returns all cached records, including expired ones.
+func (s *Store) cached() []Record {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	all := make([]Record, 0, s.total)
+	for _, owners := range s.table {
+		for _, owned := range owners {
+			all = slices.AppendSeq(all, maps.Values(owned))
+		}
+	}
+	return all
+}
+
+// set caches or removes a record and reports whether that changed anything. s.mu is held.
+func (s *Store) set(r Record) bool {
+	owners := s.table[r.Kind]
+	if owners == nil {
+		owners = make(map[string]map[string]Record)
+		s.table[r.Kind] = owners
+	}
+	before, existed := owners[r.Owner][r.Subject]
+	if before == r || !existed && r.Value == "" {
+		return false
+	}
+	if existed {
+		s.count(before.Network, -1)
+		if delete(owners[r.Owner], r.Subject); len(owners[r.Owner]) == 0 {
+			delete(owners, r.Owner)
+		}
+	}
+	if r.Value != "" {
+		s.count(r.Network, 1)
+		if owners[r.Owner] == nil {
+			owners[r.Owner] = make(map[string]Record, 1)
+		}
+		owners[r.Owner][r.Subject] = r
+	}
+	return true
+}
+
+func (s *Store) count(network string, change int) {
+	s.total += change
+	if s.byNetwork[network] += change; s.byNetwork[network] == 0 {
+		delete(s.byNetwork, network)
+	}
+}

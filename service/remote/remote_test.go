@@ -1,0 +1,79 @@
+package remote_test
+
+import (
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"hubbub/signaling/client"
+	"hubbub/test/inprocess"
+	"hubbub/test/people"
+	"hubbub/test/scenario"
+)
+
+type (
+	server = inprocess.Server
+)
+
+func control(t *testing.T, s *server, token, action string) int {
+	t.Helper()
+	request, err := http.NewRequest(http.MethodPost, s.URL+"/v1/remote/"+action, http.NoBody)
+	require.NoError(t, err)
+	request.Header.Set("Authorization", "Bearer "+token)
+	response, err := s.HTTP.Do(request)
+	require.NoError(t, err)
+	require.NoError(t, response.Body.Close())
+	return response.StatusCode
+}
+
+func actions(p *people.Person) (all []string) {
+	time.Sleep(100 * time.Millisecond)
+	for _, e := range people.Received[client.RemoteControlEvent](p, "remote_control") {
+		all = append(all, e.Action)
+	}
+	return all
+}
+
+func TestRemoteControlReachesOneSessionAndFailsClosed(t *testing.T) {
+	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *server) {
+		device := func(s *server) *people.Person {
+			return s.Connect(t, client.ConnectParams{Token: people.Token(t, "ada", nil), Remote: true})
+		}
+		forgotten, ada := device(a), device(b)
+		token, err := ada.MakeRemoteToken(t.Context())
+		require.NoError(t, err)
+		require.Equal(t, 409, control(t, a, token, "press"))
+		require.Equal(t, 401, a.ConnectErrorCode(t, client.ConnectParams{Token: token}), "the token does nothing else")
+		forgotten.In("garden")
+		time.Sleep(time.Second)
+		ada.MustJoin(client.JoinParams{Room: "tea", Muted: true})
+		for action, code := range map[string]int{"press?hold=60001": 400, "press?hold=soon": 400, "leave": 404} {
+			require.Equal(t, code, control(t, a, token, action), action)
+		}
+		for _, action := range []string{"press", "release", "mute", "deafen"} {
+			require.Equal(t, 204, control(t, a, token, action), action)
+		}
+		require.Equal(t, []string{"press", "release", "mute", "deafen"}, actions(ada))
+
+		// The client unmutes and freezes, and the release is lost.
+		muted := func() bool { return ada.MustUpdate(client.Change{Hand: new(true)}).Muted }
+		require.Equal(t, 204, control(t, a, token, "press"))
+		ada.MustUpdate(client.Change{Muted: new(false)})
+		for range 3 {
+			time.Sleep(time.Second)
+			require.Equal(t, 204, control(t, a, token, "press"))
+		}
+		require.False(t, muted())
+		time.Sleep(3 * time.Second)
+		require.True(t, muted())
+
+		require.Equal(t, 204, control(t, a, token, "press?hold=60000"))
+		require.NoError(t, ada.RevokeRemoteToken(t.Context()))
+		all := actions(ada)
+		require.Equal(t, []string{"release", "press", "release"}, all[len(all)-3:])
+		require.Equal(t, 401, control(t, a, token, "press"))
+		require.Empty(t, actions(forgotten))
+	})
+}

@@ -1,0 +1,113 @@
+package roomcatalog_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"hubbub/signaling/client"
+	"hubbub/test/inprocess"
+	"hubbub/test/people"
+	"hubbub/test/scenario"
+)
+
+func TestServerMuteHoldsAcrossDevicesNodesAndEmptyRooms(t *testing.T) {
+	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
+		host := a.Member(t, "host", nil)
+		host.MakesRoom("tea", client.RoomSettings{})
+		host.In("tea")
+		troll := b.Member(t, "troll", people.Grants{"role": "host"}).In("tea")
+		host.MustModerate(client.Order{User: "troll", Action: "server_mute"})
+		wantSilenced := func(p *people.Person) {
+			t.Helper()
+			now := p.MustUpdate(client.Change{Hand: new(true)})
+			require.True(t, now.Muted && now.ServerMuted)
+			for method, params := range map[string]map[string]any{
+				"update": {"muted": false}, "play_sound": {"sound": "bell"}, "aside": {"to": []string{"host"}, "offer": "v=0"},
+				"moderate": {"user": "troll", "action": "server_unmute"},
+			} {
+				require.Equal(t, 403, p.ErrorCode(method, params), method)
+			}
+			p.MustChat("text still works")
+		}
+		wantSilenced(troll)
+		outside := a.Member(t, "troll", people.Grants{"role": "host"})
+		require.Equal(t, 403, outside.ErrorCode("moderate", map[string]any{"room": "tea", "user": "troll", "action": "server_unmute"}))
+
+		resumed := b.Connect(t, client.ConnectParams{Resume: troll.Hello.Resume})
+		resumed.MustCall("join", map[string]any{"room": "tea", "muted": false}, nil)
+		wantSilenced(resumed)
+		wantSilenced(outside.In("tea"))
+		outside.MustLeaveRoom()
+		host.MustLeaveRoom()
+		time.Sleep(time.Minute)
+		require.False(t, outside.In("garden").Joined.Participant.ServerMuted, "a host's power ends at the room")
+
+		back := b.Member(t, "troll", nil).In("tea")
+		wantSilenced(back)
+		host.MustModerate(client.Order{Room: "tea", User: "troll", Action: "server_unmute"})
+		require.True(t, back.MustUpdate(client.Change{Hand: new(false)}).Muted, "only the user opens their microphone")
+		require.False(t, back.MustUpdate(client.Change{Muted: new(false)}).Muted)
+		back.MustLeaveRoom()
+		time.Sleep(time.Minute)
+		require.False(t, back.In("tea").Joined.Participant.ServerMuted)
+	})
+}
+
+func TestServerMuteFollowsAGuestsAddress(t *testing.T) {
+	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
+		home := s.From("198.51.100.7")
+		host := s.Member(t, "host", people.Grants{"role": "host"}).In("tea")
+		troll, sibling := home.Guest(t, "Troll").In("tea"), home.Guest(t, "Sibling").In("tea")
+		host.MustModerate(client.Order{Participant: troll.ID(), Action: "server_mute"})
+		sibling.MustLeaveRoom()
+		require.False(t, sibling.In("tea").Joined.Participant.ServerMuted)
+		require.False(t, s.From("203.0.113.9").Guest(t, "Other").In("tea").Joined.Participant.ServerMuted)
+
+		host.MakesRoom("tea", client.RoomSettings{})
+		s = s.Restart(t, scenario.TokensAndGuests)
+		again := s.From("198.51.100.7").Guest(t, "Troll again").In("tea")
+		require.True(t, again.Joined.Participant.ServerMuted)
+		s.Member(t, "host", nil).In("tea").MustModerate(client.Order{Participant: again.ID(), Action: "server_unmute"})
+		s = s.Restart(t, scenario.TokensAndGuests)
+		require.False(t, s.From("198.51.100.7").Guest(t, "Forgiven").In("tea").Joined.Participant.ServerMuted)
+	})
+}
+
+func TestSilencedAndBlockedAudioIsNotForwarded(t *testing.T) {
+	t.Parallel()
+	s := inprocess.Start(t, scenario.TokensAndGuests)
+	mod := s.Member(t, "mod", people.Grants{"admin": true})
+	mod.MakesRoom("tea", client.RoomSettings{})
+	mod.WithSlots("tea", 2)
+	ada, troll := s.Member(t, "ada", nil).WithSlots("tea", 2), s.Member(t, "troll", nil).WithSlots("tea", 2)
+	moderate := func(action string) func() error {
+		return func() error { return mod.Moderate(t.Context(), client.Order{User: "troll", Action: action}) }
+	}
+	timeout := func(d time.Duration) func() error {
+		return func() error { return mod.SetTimeout(t.Context(), "troll", d) }
+	}
+	for _, c := range []struct{ begin, end func() error }{
+		{moderate("server_mute"), moderate("server_unmute")},
+		{timeout(time.Hour), timeout(0)},
+		{func() error { return ada.Block(t.Context(), "troll") }, func() error { return ada.Unblock(t.Context(), "troll") }},
+	} {
+		ada.WantHears(troll)
+		require.NoError(t, c.begin())
+		ada.WantNoAudioFrom(troll, mod)
+		troll.MustLeaveRoom()
+		troll = s.Member(t, "troll", nil).WithSlots("tea", 2)
+		troll.WantHears(mod)
+		ada.WantNoAudioFrom(troll, mod)
+		require.NoError(t, c.end())
+		troll.MustUpdate(client.Change{Muted: new(false)})
+	}
+	ada.WantHears(troll)
+
+	require.NoError(t, ada.Block(t.Context(), "troll"))
+	mod.WantHears(troll)
+	own, _ := troll.StartVoiceWhisper(people.Engine(t, client.EngineConfig{}), mod)
+	require.NoError(t, moderate("server_mute")())
+	people.WantError(t, troll.SpeakAside(t.Context(), own.ID, true), 404)
+}

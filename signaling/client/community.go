@@ -1,0 +1,80 @@
+package client
+
+import (
+	"context"
+	"time"
+)
+
+// UserState is the user's own status and restrictions. It is in [ConnectResult], and the params of user_state.
+type UserState struct {
+	Status       string `json:"status"` // "online", "idle", "dnd"
+	Blocked      []User `json:"blocked"`
+	TimeoutUntil int64  `json:"timeoutUntil"` // Unix milliseconds; 0: no timeout
+	RemoteToken  bool   `json:"remoteToken"`  // the user has a remote-control token
+}
+
+// Block stops a user's calls, private messages, voice whispers, notifications and audio.
+func (c *Client) Block(ctx context.Context, user string) error {
+	return c.Call(ctx, "block", object{"user": user}, nil)
+}
+
+// Unblock removes a block.
+func (c *Client) Unblock(ctx context.Context, user string) error {
+	return c.Call(ctx, "unblock", object{"user": user}, nil)
+}
+
+// SetStatus sets the status to "online", "idle" or "dnd", which refuses calls and stops push notifications.
+func (c *Client) SetStatus(ctx context.Context, status string) error {
+	return c.Call(ctx, "set_status", object{"status": status}, nil)
+}
+
+// Timeout is a user who may not speak or write for a time.
+type Timeout struct {
+	User  User  `json:"user"`
+	Until int64 `json:"until"` // Unix milliseconds
+}
+
+// SetTimeout bars a user from speaking and writing for a duration; 0 ends that. It requires a server moderator.
+func (c *Client) SetTimeout(ctx context.Context, user string, d time.Duration) error {
+	return c.Call(ctx, "timeout", object{"user": user, "duration": d.Milliseconds()}, nil)
+}
+
+// Timeouts lists the active timeouts. It requires a server moderator.
+func (c *Client) Timeouts(ctx context.Context) ([]Timeout, error) {
+	return invokeField[[]Timeout](ctx, c, "timeouts", "timeouts", object{})
+}
+
+// Pin pins or unpins a message. In a room it requires a host.
+func (c *Client) Pin(ctx context.Context, conversation string, seq int, pinned bool) (Post, error) {
+	return invokeField[Post](ctx, c, "post", "pin", object{"conversation": conversation, "seq": seq, "pinned": pinned})
+}
+
+// Pins returns a conversation's pinned messages, most recently pinned first.
+func (c *Client) Pins(ctx context.Context, conversation string) ([]Post, error) {
+	return invokeField[[]Post](ctx, c, "posts", "pins", object{"conversation": conversation})
+}
+
+// ArrangeRooms puts persistent rooms in the given order, and moves those in categories, which may be nil, to another
+// category. It requires a server moderator.
+func (c *Client) ArrangeRooms(ctx context.Context, rooms []string, categories map[string]string) error {
+	return c.Call(ctx, "arrange_rooms", struct {
+		Rooms      []string          `json:"rooms"`
+		Categories map[string]string `json:"categories,omitempty"`
+	}{rooms, categories}, nil)
+}
+
+// RemoteControlEvent is the params of remote_control. It is only sent to clients that set [ConnectParams.Remote].
+type RemoteControlEvent struct {
+	Action string `json:"action"` // "press", "release", or "mute" and "deafen", which toggle
+	Hold   int64  `json:"hold"`   // milliseconds after which a press must be released, unless it is renewed
+}
+
+// MakeRemoteToken creates the user's remote-control token, and revokes any earlier one.
+func (c *Client) MakeRemoteToken(ctx context.Context) (string, error) {
+	return invokeField[string](ctx, c, "token", "make_remote_token", object{})
+}
+
+// RevokeRemoteToken revokes the user's remote-control token.
+func (c *Client) RevokeRemoteToken(ctx context.Context) error {
+	return c.Call(ctx, "revoke_remote_token", object{}, nil)
+}

@@ -1,0 +1,126 @@
+package signaling
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/online"
+	"hubbub/api/wire"
+	"hubbub/room"
+	"hubbub/room/live"
+	"hubbub/service/conversation"
+	"hubbub/service/groups"
+	"hubbub/service/privacy"
+	"hubbub/service/records"
+	"hubbub/service/remote"
+	"hubbub/service/timeouts"
+)
+
+// community holds the services whose rules every node caches in package records.
+type community struct {
+	records  *records.Store
+	privacy  *privacy.Service
+	groups   *groups.Service
+	timeouts *timeouts.Service
+	remote   *remote.Service
+	// wired is set once the whole server exists. Until then it has no clients, and changes need not be applied.
+	wired atomic.Bool
+}
+
+// addRules creates the services that rooms and messages consult.
+func (s *Server) addRules(hub *online.Hub) {
+	s.records = records.New(s.ctx, records.Config{DB: s.cfg.Storage, Nodes: s.cfg.Nodes, Tasks: s.tasks, Log: s.log})
+	s.privacy = privacy.New(privacy.Config{DB: s.cfg.Storage, Records: s.records, Changed: s.privacyChanged})
+	s.groups = groups.New(groups.Config{DB: s.cfg.Storage, Records: s.records, Hub: hub, Log: s.log})
+	s.cfg.SignInBy.Roles.Wanted = s.groups.FollowsProvider
+}
+
+// addControls creates the services that act on rooms and sessions. It comes last.
+func (s *Server) addControls(hub *online.Hub) {
+	s.remote = remote.New(s.ctx, remote.Config{
+		Records: s.records, Hub: hub, Network: s.quotaNetworkOf, Changed: s.notifyUserState, Guard: s.guard, Log: s.log,
+	})
+	s.timeouts = timeouts.New(s.ctx, timeouts.Config{
+		DB: s.cfg.Storage, Records: s.records, Hub: hub, Rooms: s.rooms, Changed: s.sendUserState, Tasks: s.tasks, Log: s.log,
+	})
+	s.wired.Store(true)
+}
+
+func (s *Server) privacyChanged(users []string) {
+	if !s.wired.Load() {
+		return
+	}
+	s.rooms.ApplyBlocks(users)
+	s.voiceWhispers.BlocksChanged()
+	for _, user := range users {
+		s.notifyUserState(user)
+	}
+}
+
+// restrictionOf implements [live.Config.Restriction].
+func (s *Server) restrictionOf(name string, who room.JoinRequest) room.Restriction {
+	if timeouts.Until(s.records, who.User, who.Origin, who.Since) != 0 {
+		return room.InTimeout
+	}
+	if persistent, _ := s.catalog.Find(name); persistent.TextOnly {
+		return room.InTextRoom
+	}
+	return room.Unrestricted
+}
+
+// isBarredByTimeout reports whether a method lets a user say something to others.
+func isBarredByTimeout(method string) bool {
+	switch method {
+	case "chat", "whisper", "post", "edit", "react", "pin", "typing", "press", "call", "aside", "play_sound", "add_sound",
+		"make_room", "change_room":
+		return true
+	}
+	return false
+}
+
+// checkTimeout returns an error if the caller is in a timeout.
+func (c *request) checkTimeout() error {
+	s := c.session
+	if until := timeouts.Until(c.server.records, s.User.ID, s.network.String(), s.Since); until != 0 {
+		return timeouts.Refusal(until)
+	}
+	return nil
+}
+
+// serverMute applies or lifts a server mute. It takes effect at once, and the response waits until it is stored.
+func (c *request) serverMute(ctx context.Context, in moderateParams) (any, error) {
+	name, _, err := c.targetRoom(in.roomParams)
+	if err != nil {
+		return nil, err
+	}
+	var target live.Person
+	var at time.Time
+	o := room.ModerationRequest{Target: in.Participant, Action: in.Action, ByUser: c.session.User.ID}
+	if err := c.moderateThen(ctx, in.roomParams, in.User, o, in.Reason, func(about live.Person, when time.Time) { target, at = about, when }); err != nil {
+		return nil, err
+	}
+	if !c.server.storesMessages(name) {
+		return struct{}{}, nil
+	}
+	by := c.session.QuotaKey()
+	return c.withDatabase(context.WithoutCancel(ctx), func(ctx context.Context) (caller.Continuation, error) {
+		return func() (any, error) {
+			return struct{}{}, c.server.catalog.SaveServerMute(ctx, name, by, target, in.Action == room.ServerMute, at)
+		}, nil
+	})
+}
+
+// refuseCall returns an error if a block or the callee's status stops a call. Do not disturb leaves a missed call in
+// their conversation.
+func (c *request) refuseCall(in callParams) error {
+	if err := c.caller().MayContact(in.To); err != nil || c.server.privacy.Status(in.To) != privacy.DoNotDisturb {
+		return err
+	}
+	c.server.posts.RecordRefusedCall(c.caller(), conversation.Call{ID: identity.NewID(), From: c.session.User, To: in.To, Media: in.Media, State: "missed"})
+	e := wire.Busy.Error("this user's status is do not disturb")
+	e.Data.DoNotDisturb = true
+	return e
+}

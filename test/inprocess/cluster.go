@@ -1,0 +1,36 @@
+package inprocess
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"hubbub/cluster"
+	"hubbub/signaling"
+	"hubbub/test/database"
+	"hubbub/test/gossip"
+	"hubbub/test/simulated"
+)
+
+// TestPair runs a parallel test with a cluster of two nodes that share a database. change may be nil.
+func TestPair(t *testing.T, change func(*signaling.Config), test func(t *testing.T, a, b *Server)) {
+	t.Helper()
+	TestNode(t, func(t *testing.T, network *simulated.Network, start func(func(*signaling.Config)) *Server) {
+		db := database.File(t)
+		var nodes []*cluster.Nodes
+		var servers []*Server
+		for _, name := range []string{"a", "b"} {
+			own := gossip.Listen(t, network, name, nodes...)
+			s := start(func(cfg *signaling.Config) {
+				if change != nil {
+					change(cfg)
+				}
+				cfg.Nodes, cfg.ClusterKeys, cfg.Storage = own, [][]byte{gossip.Key}, db
+			})
+			require.NoError(t, own.Start(s.Node.Rooms()))
+			nodes, servers = append(nodes, own), append(servers, s)
+		}
+		gossip.Meet(t, nodes...)
+		test(t, servers[0], servers[1])
+	})
+}
