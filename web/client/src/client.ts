@@ -10,6 +10,7 @@ import { onPageGone } from "./connection/environment.js";
 import { wantsEncryption } from "./encryption/room-encryption.js";
 import { HubbubError } from "./core/errors.js";
 import { Files } from "./messaging/files.js";
+import { Groups } from "./groups.js";
 import { Http } from "./connection/http.js";
 import { LastingRooms } from "./lasting-rooms.js";
 import { acquireMicrophone } from "./media/microphone.js";
@@ -19,11 +20,13 @@ import type { Link } from "./connection/link.js";
 import type { ClientEvents } from "./client-events.js";
 import type { ClientOptions, ConnectionState, Ended, StateDetail } from "./core/options.js";
 import type { JoinOptions } from "./media/room-options.js";
+import { OwnState } from "./own-state.js";
 import { RoomList } from "./room-list.js";
 import { Room } from "./room.js";
 import type { NotifyFn, RequestFn, ServerNotification } from "./connection/rpc-types.js";
 import { Session } from "./connection/session.js";
 import { Sounds } from "./sounds.js";
+import { Timeouts } from "./timeouts.js";
 import { httpOrigin, signalUrl } from "./connection/url.js";
 import type { Upload } from "./messaging/upload.js";
 import { Whispers } from "./messaging/whispers.js";
@@ -52,6 +55,10 @@ export class Client extends Emitter<ClientEvents> {
   readonly asides: Asides;
   /** The soundboard. */
   readonly sounds: Sounds;
+  /** Status, blocks and remote control. */
+  readonly ownState: OwnState;
+  readonly groups: Groups;
+  readonly timeouts: Timeouts;
   readonly #session: Session;
   readonly #whispers: Whispers;
   readonly #calls: Calls;
@@ -73,6 +80,7 @@ export class Client extends Emitter<ClientEvents> {
       welcomed: (welcome) => {
         this.#calls.restore(welcome.calls);
         this.asides.connectionChanged();
+        this.ownState.restore(welcome.userState);
         this.emit("home", welcome.home);
       },
       notification: (link, ...notification) => this.#dispatch(link, ...notification),
@@ -101,6 +109,9 @@ export class Client extends Emitter<ClientEvents> {
     this.lastingRooms = new LastingRooms(request);
     this.bots = new Bots(request);
     this.sounds = new Sounds(request);
+    this.ownState = new OwnState(request);
+    this.groups = new Groups(request);
+    this.timeouts = new Timeouts(request);
     this.notifications = new Notifications({ request, notify });
     const cookies = cookiesFor(httpOrigin(url));
     this.accounts = this.#makeAccounts(httpOrigin(url), cookies, request);
@@ -342,6 +353,7 @@ export class Client extends Emitter<ClientEvents> {
       this.roomList.connected();
       if (this.#syncsConversations && this.home) this.#syncConversations();
     }
+    if (state !== "connected") this.ownState.release();
     if (state !== "connected") this.asides.connectionChanged();
     this.emit("state", state, detail);
   }
@@ -369,6 +381,7 @@ export class Client extends Emitter<ClientEvents> {
       return this.emit("roomSettings", params);
     }
     if (method === "person") return this.emit("person", params.person);
+    if (this.ownState.receive(...notification) || this.groups.receive(...notification)) return;
     if (this.notifications.receive(...notification) || this.sounds.receive(...notification)) return;
     if (method === "post") this.#postedInRoom(link, params.post);
     if (!this.conversations.notification(...notification)) this.room?.notification(link, ...notification);

@@ -25,6 +25,12 @@ export interface RoomSettings {
   record?: LastingRoom["record"];
   /** Who may play and add soundboard sounds. Defaults to `all`. */
   sounds?: LastingRoom["sounds"];
+  /** The heading in the room list. Empty for none. */
+  category?: string;
+  /** The room has no voice or video. */
+  textOnly?: boolean;
+  /** Only hosts may post. */
+  announcement?: boolean;
 }
 
 const read = { repeat: true };
@@ -53,6 +59,11 @@ export class LastingRooms {
   /** Updates only the given settings. */
   async change(room: string, settings: RoomSettings): Promise<LastingRoom> {
     return (await this.#request("change_room", { room, ...settings }, read)).room;
+  }
+
+  /** Server moderators only. Puts rooms in this order, and moves those named in `categories` to another category. */
+  async arrange(rooms: readonly string[], categories: Readonly<Record<string, string>> = {}): Promise<void> {
+    await this.#request("arrange_rooms", { rooms, categories }, read);
   }
 
   /** Deletes the room and its messages. */

@@ -15,6 +15,7 @@ import type { Rejoin, Session } from "./connection/session.js";
 import type { HeldBack } from "./media/held-back.js";
 import type { MicrophoneOptions } from "./media/microphone.js";
 import { RoomAudio } from "./media/audio.js";
+import type { ScreenMode } from "./media/screen.js";
 import { Video } from "./media/video.js";
 import type { RequestFn, ServerNotification } from "./connection/rpc-types.js";
 
@@ -299,6 +300,11 @@ export class Room extends Emitter<RoomEvents> {
     await this.#video.shareScreen(stream);
   }
 
+  /** Chooses between sharp text (the default) and smooth motion, for the current screen share and later ones. */
+  setScreenMode(mode: ScreenMode): Promise<void> {
+    return this.#video.setScreenMode(mode);
+  }
+
   async stopScreen(): Promise<void> {
     await this.#video.stopScreen();
   }
@@ -319,6 +325,11 @@ export class Room extends Emitter<RoomEvents> {
   /** Ducks the room's audio, such as during a voice whisper. */
   setLowered(lowered: boolean): void {
     this.#audio.media.setLowered(lowered);
+  }
+
+  /** Places each voice at its own position between left and right. Meant for headphones. */
+  setStereoPlacement(placed: boolean): void {
+    this.#audio.setStereoPlacement(placed);
   }
 
   /** Silences playback. Does not mute the microphone. */

@@ -337,6 +337,7 @@ export class Session {
     const params: Mutable<Params<"connect">> = { groups: true };
     if (conversations) params.conversations = true;
     if (moves) params.moves = true;
+    if (this.#options.remote) params.remote = true;
     if (client) params.client = client;
     if (this.#name !== undefined) params.name = this.#name;
     if (this.#resume !== undefined) params.resume = this.#resume;

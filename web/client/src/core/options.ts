@@ -30,6 +30,8 @@ export interface ClientOptions {
   conversations?: boolean;
   /** Lets hosts move the user. The application must handle `moved` by joining that room. */
   moves?: boolean;
+  /** Accepts remote control. The application must handle the `pushToTalk` and `toggle` events of `Client.ownState`. */
+  remote?: boolean;
   /** Identifies the application in server logs. */
   client?: { name: string; version: string };
 }

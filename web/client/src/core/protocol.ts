@@ -12,7 +12,7 @@ export type ParticipantState = Participant["state"];
 export type LeaveReason = Departure["reason"];
 export type Source = NonNullable<Methods["join"]["params"]["sources"]>[string];
 
-/** A host's action on a participant. Muted participants may unmute themselves. */
+/** A host's action on a participant. They can undo `mute`, but not `server_mute`. */
 export type Moderation = Methods["moderate"]["params"]["action"];
 
 export type CallMedia = Call["media"];

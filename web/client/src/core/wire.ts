@@ -210,6 +210,8 @@ export interface ConnectResult {
   readonly guests: boolean;
   /** Server and account information; absent without a database. */
   readonly home?: Home;
+  /** Absent without a database. */
+  readonly userState?: UserState;
 }
 
 /** The audio quality of a participant's connection. */
@@ -225,6 +227,16 @@ export interface Connection {
   readonly lossDown: number;
   /** Uplink packet loss, from 0 to 1. */
   readonly lossUp: number;
+}
+
+export interface ControlEvent {
+  /** `mute` and `deafen` toggle. */
+  readonly action: "press" | "release" | "mute" | "deafen";
+  /**
+   * For `press`: the milliseconds after which the client must release, unless another `press`
+   * renews it.
+   */
+  readonly hold?: number;
 }
 
 /** The message history of a persistent room, two users or a group. */
@@ -333,6 +345,14 @@ export interface ErrorData {
   readonly locked?: true;
   /** The client is banned from the room. */
   readonly banned?: true;
+  /** The caller is under a server mute or a timeout, or in a text-only room. */
+  readonly serverMuted?: true;
+  /** When the caller's timeout ends, in Unix milliseconds. */
+  readonly timeoutUntil?: number;
+  /** The caller or the recipient has blocked the other. */
+  readonly blocked?: true;
+  /** The callee's status is do not disturb. */
+  readonly doNotDisturb?: true;
   /** The state of an account that cannot sign in. */
   readonly state?: string;
   /** Set if end-to-end encryption is the cause. */
@@ -373,6 +393,27 @@ export interface Grants {
   readonly admin: boolean;
   /** Change the display name; false if the token sets it. */
   readonly rename: boolean;
+}
+
+/** A user in a group. */
+export interface GroupMember {
+  readonly user: User;
+  /** The OIDC provider added them, and will remove them. */
+  readonly oidc?: true;
+}
+
+export interface GroupResult {
+  readonly group: UserGroup;
+}
+
+export interface GroupsChangedEvent {
+  /** Their IDs. */
+  readonly groups: readonly string[];
+}
+
+export interface GroupsResult {
+  /** Sorted by name. */
+  readonly groups: readonly UserGroup[];
 }
 
 /** A room's messages, oldest first. */
@@ -504,6 +545,14 @@ export interface LastingRoom {
   readonly idle?: number;
   /** The room that idle participants are moved to, if any. */
   readonly idleRoom?: string;
+  /** The heading under which the room list shows it. */
+  readonly category?: string;
+  /** The room has no voice or video. Participants are `serverMuted`. */
+  readonly textOnly?: true;
+  /** Only hosts and server moderators may post. */
+  readonly announcement?: true;
+  /** Its place in the room list, from 1. Rooms without one come last. See `arrange_rooms`. */
+  readonly position?: number;
   /** The ID of the room's conversation. */
   readonly conversation: string;
   /** Unix time in milliseconds. */
@@ -573,6 +622,10 @@ export interface MadeBotResult {
   readonly bot: Bot;
   /** For `connect` and the HTTP API. It is shown only once. */
   readonly token?: string;
+}
+
+export interface MembersResult {
+  readonly members: readonly GroupMember[];
 }
 
 /** A chat message in a room. */
@@ -677,6 +730,10 @@ export interface Occupant {
   readonly id: string;
   readonly name: string;
   readonly speaking?: true;
+  readonly muted?: true;
+  /** Only a moderator can undo the mute. */
+  readonly serverMuted?: true;
+  readonly deafened?: true;
 }
 
 /** A connected user. */
@@ -685,6 +742,8 @@ export interface OnlineUser {
   readonly name: string;
   /** The room they are in; absent if the caller may not see it. */
   readonly room?: string;
+  /** Absent for `online`. `dnd` is do not disturb. */
+  readonly status?: "idle" | "dnd";
 }
 
 /** The caller's account with its devices and credentials. */
@@ -718,6 +777,10 @@ export interface Participant {
   readonly role: "host" | "speaker" | "listener";
   readonly muted: boolean;
   readonly hand: boolean;
+  /** `muted` is enforced, by a server mute, a timeout or a text-only room. They cannot unmute. */
+  readonly serverMuted?: true;
+  /** A server moderator has timed them out. */
+  readonly timedOut?: true;
   /** When the hand was raised, in Unix milliseconds; absent while it is down. */
   readonly handSince?: number;
   readonly camera: boolean;
@@ -815,6 +878,11 @@ export interface PingResult {
   readonly time: number;
 }
 
+export interface PinsResult {
+  /** Most recently pinned first. */
+  readonly posts: readonly Post[];
+}
+
 /** A message or call record in a conversation. */
 export interface Post {
   readonly conversation: string;
@@ -832,7 +900,11 @@ export interface Post {
   /** When it was last edited, as Unix time in milliseconds. */
   readonly edited?: number;
   readonly deleted?: true;
-  /** User IDs. `*` means everyone. */
+  /** When it was pinned, as Unix time in milliseconds. */
+  readonly pinned?: number;
+  /**
+   * User IDs. `*` means everyone. `group:` and an ID names a group, whose members are listed too.
+   */
   readonly mentions?: readonly string[];
   /** Whether a bot or integration sent it. */
   readonly automatic?: true;
@@ -968,6 +1040,11 @@ export interface RecordedTalk {
   readonly turns: PartOfFile;
 }
 
+export interface RemoteTokenResult {
+  /** It is returned only once. */
+  readonly token: string;
+}
+
 /** The updated fields of the connect result. */
 export interface RenewResult {
   readonly resume: string;
@@ -1005,11 +1082,25 @@ export interface RoomChanges {
   readonly idle?: number;
   /** The room that idle participants are moved to. If empty, they leave the call. */
   readonly idleRoom?: string;
+  /** The heading under which the room list shows it. */
+  readonly category?: string;
+  /** The room has no voice or video. Participants are `serverMuted`. */
+  readonly textOnly?: boolean;
+  /** Only hosts and server moderators may post. */
+  readonly announcement?: boolean;
 }
 
 export interface RoomEvent {
   readonly room: RoomInfo;
   readonly version: number;
+}
+
+/** A group's role in a persistent room. */
+export interface RoomGroup {
+  /** The group's ID. */
+  readonly id: string;
+  readonly name: string;
+  readonly role: "host" | "speaker" | "listener";
 }
 
 /** A room without its participants. */
@@ -1048,7 +1139,7 @@ export interface RoomLogEntry {
   readonly by?: User;
   /**
    * `make`, `change`, `lock`, `unlock`, `open_invites`, `close_invites`, `mute_everyone`, `close`,
-   * or an action of `moderate`.
+   * `group_role`, or an action of `moderate`.
    */
   readonly action: string;
   readonly target?: User;
@@ -1067,6 +1158,8 @@ export interface RoomLogResult {
 
 export interface RoomPeopleResult {
   readonly people: readonly RoomPerson[];
+  /** The groups with a role. */
+  readonly groups?: readonly RoomGroup[];
 }
 
 /** A user's role or ban in a persistent room. */
@@ -1092,6 +1185,10 @@ export interface RoomSettingsEvent {
   readonly idleRoom: string;
   /** Who may use the soundboard. */
   readonly sounds: "all" | "members" | "hosts" | "off";
+  /** The room has no voice or video. */
+  readonly textOnly?: true;
+  /** Only hosts and server moderators may post. */
+  readonly announcement?: true;
 }
 
 /** A room with all its participants. */
@@ -1235,6 +1332,22 @@ export interface ThinnedEvent {
   readonly most: number;
 }
 
+/** A user who may not speak or write for a time. */
+export interface Timeout {
+  readonly user: User;
+  /** When it ends, in Unix milliseconds. */
+  readonly until: number;
+}
+
+export interface TimeoutResult {
+  /** When the timeout ends, in Unix milliseconds. Absent if it was ended. */
+  readonly until?: number;
+}
+
+export interface TimeoutsResult {
+  readonly timeouts: readonly Timeout[];
+}
+
 /** A translated text. */
 export interface Translation {
   readonly text: string;
@@ -1251,6 +1364,28 @@ export interface TypingEvent {
 export interface User {
   readonly id: string;
   readonly name: string;
+}
+
+/** A named set of users. `group:` and its ID mentions them. */
+export interface UserGroup {
+  readonly id: string;
+  readonly name: string;
+  /** The number of members. */
+  readonly members: number;
+  /** The value of the OIDC role claim that it follows. Only server moderators get it. */
+  readonly oidc?: string;
+}
+
+/** The caller's own status and restrictions, shared by their devices. */
+export interface UserState {
+  /** `dnd` is do not disturb. */
+  readonly status: "online" | "idle" | "dnd";
+  /** The users that they have blocked. */
+  readonly blocked: readonly User[];
+  /** When their timeout ends, in Unix milliseconds. */
+  readonly timeoutUntil?: number;
+  /** They have a remote-control token. */
+  readonly remoteToken?: true;
 }
 
 export interface UsersResult {
@@ -1373,6 +1508,8 @@ export interface Methods {
       readonly groups?: boolean | null;
       /** The client follows a host's move: see `moved`. */
       readonly moves?: boolean | null;
+      /** The client obeys `remote_control`. */
+      readonly remote?: boolean | null;
       /** The client's `{name, version}`. The server ignores it. */
       readonly client?: unknown;
     };
@@ -1474,7 +1611,7 @@ export interface Methods {
   };
   /**
    * Mutes, removes or bans a participant, lowers its hand, or gives it another role. It is for
-   * hosts, and tokens with `admin`.
+   * hosts, and tokens with `admin`. Only `server_unmute` undoes a `server_mute`.
    */
   readonly moderate: {
     readonly params: {
@@ -1484,7 +1621,7 @@ export interface Methods {
       readonly participant?: string | null;
       /** Their user id. */
       readonly user?: string | null;
-      readonly action: "mute" | "lower_hand" | "remove" | "ban" | "role";
+      readonly action: "mute" | "server_mute" | "server_unmute" | "lower_hand" | "remove" | "ban" | "role";
       /** The new one; needed for the action `role`. */
       readonly role?: "host" | "speaker" | "listener" | null;
       /** For a persistent room's audit log. */
@@ -2011,6 +2148,12 @@ export interface Methods {
       readonly idle?: number | null;
       /** The room that idle participants are moved to. If empty, they leave the call. */
       readonly idleRoom?: string | null;
+      /** The heading under which the room list shows it. */
+      readonly category?: string | null;
+      /** The room has no voice or video. Participants are `serverMuted`. */
+      readonly textOnly?: boolean | null;
+      /** Only hosts and server moderators may post. */
+      readonly announcement?: boolean | null;
     };
     readonly result: RoomResult;
   };
@@ -2047,6 +2190,12 @@ export interface Methods {
       readonly idle?: number | null;
       /** The room that idle participants are moved to. If empty, they leave the call. */
       readonly idleRoom?: string | null;
+      /** The heading under which the room list shows it. */
+      readonly category?: string | null;
+      /** The room has no voice or video. Participants are `serverMuted`. */
+      readonly textOnly?: boolean | null;
+      /** Only hosts and server moderators may post. */
+      readonly announcement?: boolean | null;
     };
     readonly result: RoomResult;
   };
@@ -2081,6 +2230,33 @@ export interface Methods {
       readonly user: string;
       /** Null revokes the role or ban. */
       readonly role?: "host" | "speaker" | "listener" | "banned" | null;
+    };
+    readonly result: object;
+  };
+  /**
+   * Gives a group's members access to a persistent room, with a role. A user's own role or ban
+   * takes precedence. It is for the room's hosts and server moderators.
+   */
+  readonly set_room_group: {
+    readonly params: {
+      readonly room: string;
+      /** The group's ID. */
+      readonly group: string;
+      /** Null revokes the role. */
+      readonly role?: "host" | "speaker" | "listener" | null;
+    };
+    readonly result: object;
+  };
+  /**
+   * Sets the `position` of persistent rooms to their order in the request. It is for server
+   * moderators.
+   */
+  readonly arrange_rooms: {
+    readonly params: {
+      /** Up to 500 persistent rooms, in their new order. */
+      readonly rooms: readonly string[];
+      /** The new category of some of these rooms, by name; empty for none. */
+      readonly categories?: Readonly<Record<string, string>> | null;
     };
     readonly result: object;
   };
@@ -2159,7 +2335,7 @@ export interface Methods {
       readonly files?: readonly string[] | null;
       /** The `seq` of the message being replied to. */
       readonly reply?: number | null;
-      /** User IDs. Room hosts can use `*` for everyone. */
+      /** User IDs, or `group:` and a group's ID. Room hosts can use `*` for everyone. */
       readonly mentions?: readonly string[] | null;
       /** Marks the message as sent by a bot or integration. */
       readonly automatic?: boolean | null;
@@ -2213,6 +2389,26 @@ export interface Methods {
     };
     readonly result: ChangedPost;
   };
+  /**
+   * Pins or unpins a message, up to 50 in a conversation. In a room it is for hosts and server
+   * moderators.
+   */
+  readonly pin: {
+    readonly params: {
+      readonly conversation: string;
+      /** The message's sequence number. */
+      readonly seq: number;
+      readonly pinned: boolean;
+    };
+    readonly result: ChangedPost;
+  };
+  /** Returns a conversation's pinned messages. */
+  readonly pins: {
+    readonly params: {
+      readonly conversation: string;
+    };
+    readonly result: PinsResult;
+  };
   /** Marks all messages up to `seq` as read and notifies the user's other devices. */
   readonly read: {
     readonly params: {
@@ -2255,6 +2451,118 @@ export interface Methods {
       readonly limit?: number | null;
     };
     readonly result: SearchResult;
+  };
+  /**
+   * Bars a user from speaking, writing and calling on the whole server. It is for server
+   * moderators.
+   */
+  readonly timeout: {
+    readonly params: {
+      /** The user ID. */
+      readonly user: string;
+      /** In milliseconds, from 1,000 to 28 days. 0 ends the timeout. */
+      readonly duration: number;
+    };
+    readonly result: TimeoutResult;
+  };
+  /** Returns the active timeouts. It is for server moderators. */
+  readonly timeouts: {
+    readonly params: object;
+    readonly result: TimeoutsResult;
+  };
+  /**
+   * Stops a user's calls, private messages, voice whispers and notifications, and their audio in
+   * rooms.
+   */
+  readonly block: {
+    readonly params: {
+      /** The user ID. */
+      readonly user: string;
+    };
+    readonly result: object;
+  };
+  /** Removes a block, if there is one. */
+  readonly unblock: {
+    readonly params: {
+      /** The user ID. */
+      readonly user: string;
+    };
+    readonly result: object;
+  };
+  /**
+   * Sets the caller's status on all devices. Do not disturb refuses calls and stops push
+   * notifications.
+   */
+  readonly set_status: {
+    readonly params: {
+      /** `dnd` is do not disturb. */
+      readonly status: "online" | "idle" | "dnd";
+    };
+    readonly result: object;
+  };
+  /** Returns all groups. It requires an account, or a token with `list`. */
+  readonly groups: {
+    readonly params: object;
+    readonly result: GroupsResult;
+  };
+  /** Lists a group's members. It is for server moderators. */
+  readonly group_members: {
+    readonly params: {
+      /** The group's ID. */
+      readonly group: string;
+    };
+    readonly result: MembersResult;
+  };
+  /** Creates a group. It is for server moderators. */
+  readonly make_group: {
+    readonly params: {
+      /** Up to 64 characters, and unique regardless of case. */
+      readonly name: string;
+      /** A value of the OIDC role claim. Its users become members. */
+      readonly oidc?: string | null;
+      /** The members' user IDs. */
+      readonly add?: readonly string[] | null;
+    };
+    readonly result: GroupResult;
+  };
+  /** Renames a group or changes its members. It is for server moderators. */
+  readonly change_group: {
+    readonly params: {
+      /** The group's ID. */
+      readonly group: string;
+      readonly name?: string | null;
+      /**
+       * As in `make_group`; empty follows none. A change removes the members that the provider
+       * added.
+       */
+      readonly oidc?: string | null;
+      /** User IDs to add. */
+      readonly add?: readonly string[] | null;
+      /** User IDs to remove. */
+      readonly remove?: readonly string[] | null;
+    };
+    readonly result: GroupResult;
+  };
+  /**
+   * Deletes a group. Its members lose the access and roles that it gave them. It is for server
+   * moderators.
+   */
+  readonly remove_group: {
+    readonly params: {
+      /** The group's ID. */
+      readonly group: string;
+    };
+    readonly result: object;
+  };
+  /** Creates the caller's remote-control token, and revokes any earlier one. */
+  readonly make_remote_token: {
+    readonly params: object;
+    readonly result: RemoteTokenResult;
+  };
+  /** Revokes the caller's remote-control token, if there is one, and releases its press. */
+  readonly revoke_remote_token: {
+    readonly params: object;
+    readonly result: object;
   };
   /**
    * Plays a sound to everyone in the room, including the caller. The room's settings must allow it.
@@ -2427,6 +2735,12 @@ export interface Notices {
   readonly read: ReadEvent;
   /** A user is typing. */
   readonly typing: TypingEvent;
+  /** The user's status, blocks, timeout or remote-control token changed. */
+  readonly user_state: UserState;
+  /** Groups were created, renamed or removed. Reload them with `groups`. */
+  readonly groups_changed: GroupsChangedEvent;
+  /** The user's remote control acts. Only clients that connected with `remote` get it. */
+  readonly remote_control: ControlEvent;
   /**
    * A participant played a sound, which clients should play immediately. The sender receives it
    * too.

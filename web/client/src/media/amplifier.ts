@@ -3,6 +3,8 @@ import { keepInDocument } from "./audio-element.js";
 interface Amplified {
   readonly source: MediaStreamAudioSourceNode;
   readonly gain: GainNode;
+  /** Present while the track is off center. */
+  panner?: StereoPannerNode | undefined;
 }
 
 /** Gain ramp duration in seconds, to avoid clicks. */
@@ -15,7 +17,7 @@ const RAMP_SECONDS = 0.05;
  * Chromium feeds a remote track to Web Audio only while an element, possibly muted, also plays it (crbug.com/933677).
  * On desktop, echo cancellation covers all browser output ("Chrome-wide echo cancellation", quoted in
  * github.com/webrtc/samples/issues/1243), but Android relies on the device's. Only tracks that need a gain above 1
- * therefore take this path.
+ * or a stereo position therefore take this path.
  */
 export class Amplifier {
   readonly #context = new AudioContext({ latencyHint: "interactive" });
@@ -47,17 +49,27 @@ export class Amplifier {
     return this.#context.state === "running" && !this.#element.paused;
   }
 
-  /** Plays the track with the given linear gain. */
-  amplify(track: MediaStreamTrack, factor: number): void {
-    const { gain } = this.#amplified.get(track) ?? this.#add(track);
-    gain.gain.setTargetAtTime(factor, this.#context.currentTime, RAMP_SECONDS / 3);
+  /** Plays the track with the given linear gain, at a stereo position from -1 to 1. */
+  amplify(track: MediaStreamTrack, factor: number, pan = 0): void {
+    const amplified = this.#amplified.get(track) ?? this.#add(track);
+    const { gain } = amplified;
+    if ((pan !== 0) !== (amplified.panner !== undefined)) {
+      gain.disconnect();
+      amplified.panner?.disconnect();
+      amplified.panner = pan === 0 ? undefined : new StereoPannerNode(this.#context, { channelCount: 1, channelCountMode: "explicit" });
+      (amplified.panner ? gain.connect(amplified.panner) : gain).connect(this.#limiter);
+    }
+    if (amplified.panner) amplified.panner.pan.value = pan;
+    // Equal-power panning has half the power of the same signal on both channels.
+    gain.gain.setTargetAtTime(pan === 0 ? factor : factor * Math.SQRT2, this.#context.currentTime, RAMP_SECONDS / 3);
   }
 
   drop(track: MediaStreamTrack): void {
-    const { source, gain } = this.#amplified.get(track) ?? {};
+    const { source, gain, panner } = this.#amplified.get(track) ?? {};
     this.#amplified.delete(track);
     source?.disconnect();
     gain?.disconnect();
+    panner?.disconnect();
   }
 
   get output(): HTMLAudioElement {

@@ -7,6 +7,7 @@ import type { ConnectionQuality, RoomEvents } from "./room-options.js";
 import { OwnVoice } from "./local-level.js";
 import type { Offer } from "./peer.js";
 import type { NegotiateResult, Participant, Slot } from "../core/protocol.js";
+import { Placement } from "./placement.js";
 import { Speakers } from "./speakers.js";
 import type { HeldBack } from "./held-back.js";
 
@@ -44,6 +45,7 @@ export class RoomAudio {
   readonly #qualityTimer: ReturnType<typeof setInterval>;
   #wanted: boolean;
   #muted = false;
+  #placement: Placement | undefined;
   readonly #held = new Set<HeldBack>();
   #quality: ConnectionQuality | undefined;
   #closed = false;
@@ -63,6 +65,7 @@ export class RoomAudio {
       playbackBlocked: (blocked) => handlers.emit("playbackBlocked", blocked),
       receivers: (receivers) => this.#speakers.attach(receivers),
       volume: (participant) => this.volume(participant),
+      pan: (participant) => this.#placement?.of(participant, handlers.participants()) ?? 0,
     });
     this.#voice = new OwnVoice((speaking) => handlers.emit("speaking", handlers.selfId(), speaking));
     this.#speakers = new Speakers({
@@ -183,6 +186,11 @@ export class RoomAudio {
     const participant = this.#handlers.participants().get(participantId);
     if (!participant) return;
     this.#volumes.set(participant.user, Math.max(0, Math.min(2, volume)));
+    this.media.applyVolumes();
+  }
+
+  setStereoPlacement(placed: boolean): void {
+    this.#placement = placed ? (this.#placement ?? new Placement()) : undefined;
     this.media.applyVolumes();
   }
 

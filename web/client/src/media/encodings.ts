@@ -18,6 +18,8 @@ const TWO_LAYERS = 480;
 const THREE_LAYERS = 960;
 
 const SCREEN_BITRATE = 2_500_000;
+/** For 1080p at 60 fps. */
+const MOTION_BITRATE = 6_000_000;
 
 /** Scalability modes in order of preference. The SFU drops temporal layers under congestion. */
 const SCALABILITY = ["L1T3", "L1T2", undefined];
@@ -43,9 +45,12 @@ export async function tuneCamera(sender: RTCRtpSender, track: MediaStreamTrack):
   });
 }
 
-/** Favors resolution, to keep text sharp. */
-export async function tuneScreen(sender: RTCRtpSender): Promise<void> {
-  await tune(sender, "maintain-resolution", (encodings) => encodings.forEach((encoding) => (encoding.maxBitrate = SCREEN_BITRATE)));
+/** Favors resolution to keep text sharp, or frame rate if the track's content hint is `motion`. */
+export async function tuneScreen(sender: RTCRtpSender, track?: MediaStreamTrack): Promise<void> {
+  const motion = track?.contentHint === "motion";
+  await tune(sender, motion ? "maintain-framerate" : "maintain-resolution", (encodings) => {
+    for (const encoding of encodings) encoding.maxBitrate = motion ? MOTION_BITRATE : SCREEN_BITRATE;
+  });
 }
 
 /**

@@ -34,6 +34,8 @@ export interface MediaHandlers {
   videoReceivers: (receivers: ReadonlyMap<string, RTCRtpReceiver>) => void;
   /** 0..2 */
   volume: (participant: string) => number;
+  /** The stereo position of a voice, from -1 to 1. */
+  pan?: (participant: string) => number;
 }
 
 /** Milliseconds allowed for connecting after an answer, and for an ICE restart. */
@@ -212,7 +214,10 @@ export class Media {
   }
 
   applyVolumes(): void {
-    for (const [mid, participant] of this.#occupants) this.#playback?.setVolume(mid, this.#handlers.volume(participant));
+    for (const [mid, participant] of this.#occupants) {
+      const isVoice = this.slots.find((slot) => slot.mid === mid)?.source !== "screen_audio";
+      this.#playback?.setVolume(mid, this.#handlers.volume(participant), isVoice ? this.#handlers.pan?.(participant) : 0);
+    }
   }
 
   /** Connects media after a `join` without an offer. */

@@ -13,15 +13,16 @@ export interface Listening {
 /** Gain while ducked. */
 const LOWERED = 0.35;
 
-/** Plays a connection's slots, one `<audio>` element each. Web Audio is used only for volumes above 1. */
+/** Plays a connection's slots, one `<audio>` element each. Web Audio is used only for volumes above 1 and stereo placement. */
 export class Playback {
   readonly #elements = new Map<string, HTMLAudioElement>();
   readonly #removals: (() => void)[] = [];
   readonly #listening: Listening;
   readonly #blockedChanged: () => void;
   readonly #volumes = new Map<string, number>();
+  readonly #pans = new Map<string, number>();
   readonly #tracks = new Map<string, MediaStreamTrack>();
-  /** Created when a volume first exceeds 1. */
+  /** Created when it is first needed. */
   #amplifier: Amplifier | undefined;
   #audible = false;
 
@@ -58,9 +59,10 @@ export class Playback {
     this.resume();
   }
 
-  /** Sets a slot's volume, from 0 to 2. */
-  setVolume(mid: string, volume: number): void {
-    if ((this.#volumes.get(mid) ?? 1) === volume) return;
+  /** Sets a slot's volume, from 0 to 2, and its stereo position, from -1 to 1. */
+  setVolume(mid: string, volume: number, pan = 0): void {
+    if ((this.#volumes.get(mid) ?? 1) === volume && (this.#pans.get(mid) ?? 0) === pan) return;
+    this.#pans.set(mid, pan);
     this.#volumes.set(mid, volume);
     this.apply();
   }
@@ -107,7 +109,8 @@ export class Playback {
   /** Returns whether Web Audio plays the slot, in which case its element must be muted. */
   #amplifies(mid: string, volume: number): boolean {
     const track = this.#tracks.get(mid)!;
-    if (volume <= 1 || typeof AudioContext === "undefined") {
+    const pan = this.#pans.get(mid) ?? 0;
+    if (volume === 0 || (volume <= 1 && pan === 0) || typeof AudioContext === "undefined") {
       this.#amplifier?.drop(track);
       return false;
     }
@@ -115,7 +118,7 @@ export class Playback {
       this.#amplifier = new Amplifier(() => this.apply());
       if (this.#listening.speaker) void this.#route(this.#amplifier.output).catch(() => undefined);
     }
-    this.#amplifier.amplify(track, volume);
+    this.#amplifier.amplify(track, volume, pan);
     return this.#amplifier.running;
   }
 

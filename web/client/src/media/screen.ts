@@ -7,6 +7,18 @@ import { FrameRepeater } from "./frame-repeater.js";
  */
 export type ScreenProblem = "denied" | "unsupported" | "failed";
 
+/**
+ * - `text`: the screen's own resolution at up to 30 fps. Congestion lowers the frame rate.
+ * - `motion`: up to 1080p at 60 fps. Congestion lowers the resolution.
+ */
+export type ScreenMode = "text" | "motion";
+
+/** The content hint also selects the encoding; see `tuneScreen`. */
+const MODES: Record<ScreenMode, { hint: string; constraints: MediaTrackConstraints }> = {
+  text: { hint: "detail", constraints: { frameRate: { ideal: 30, max: 30 } } },
+  motion: { hint: "motion", constraints: { width: { max: 1920 }, height: { max: 1080 }, frameRate: { ideal: 60, max: 60 } } },
+};
+
 export class ScreenError extends Error {
   readonly reason: ScreenProblem;
 
@@ -31,7 +43,6 @@ interface ScreenOptions extends DisplayMediaStreamOptions {
 }
 
 const OPTIONS: ScreenOptions = {
-  video: { frameRate: { ideal: 30, max: 30 } },
   // Unprocessed audio, excluding the room's playback to avoid echo.
   audio: { echoCancellation: false, noiseSuppression: false, autoGainControl: false, channelCount: { ideal: 2 }, restrictOwnAudio: true },
   surfaceSwitching: "include",
@@ -47,6 +58,7 @@ export class ScreenShare {
   readonly #changed: (stream: MediaStream | null) => void;
   #stream: MediaStream | null = null;
   #owned = false;
+  #mode: ScreenMode = "text";
   #repeater: FrameRepeater | undefined;
   #unwatch: (() => void) | undefined;
   /** Request counter, used to discard the result of a superseded prompt. */
@@ -75,14 +87,14 @@ export class ScreenShare {
    */
   async share(given?: MediaStream): Promise<void> {
     const generation = ++this.#generation;
-    const stream = given ?? (await promptForScreen());
+    const stream = given ?? (await promptForScreen(this.#mode));
     if (generation !== this.#generation) return given ? undefined : stopAll(stream);
     const [video] = stream.getVideoTracks();
     if (!video) {
       if (!given) stopAll(stream);
       throw new ScreenError("failed", "stream has no video track");
     }
-    video.contentHint ||= "detail";
+    video.contentHint ||= MODES[this.#mode].hint;
     for (const audio of stream.getAudioTracks()) audio.contentHint ||= "music";
     this.#release();
     this.#stream = stream;
@@ -97,6 +109,15 @@ export class ScreenShare {
     // Browsers keep an idle display capture going themselves.
     if (given && !video.getSettings().displaySurface) this.#repeater = FrameRepeater.of(video);
     this.#changed(stream);
+  }
+
+  /** Sets the mode of the current share and of later ones. */
+  async setMode(mode: ScreenMode): Promise<void> {
+    this.#mode = mode;
+    const [source] = this.#stream?.getVideoTracks() ?? [];
+    for (const track of [source, this.video]) if (track) track.contentHint = MODES[mode].hint;
+    // A source that cannot change its format still gets the other encoding.
+    if (this.#owned) await source?.applyConstraints(MODES[mode].constraints).catch(() => undefined);
   }
 
   stop(): void {
@@ -122,10 +143,10 @@ export class ScreenShare {
   }
 }
 
-async function promptForScreen(): Promise<MediaStream> {
+async function promptForScreen(mode: ScreenMode): Promise<MediaStream> {
   if (!canShareScreen()) throw new ScreenError("unsupported", "this browser cannot share screens");
   try {
-    return await navigator.mediaDevices.getDisplayMedia(OPTIONS);
+    return await navigator.mediaDevices.getDisplayMedia({ ...OPTIONS, video: MODES[mode].constraints });
   } catch (cause) {
     const { name, message } = cause as { name?: string; message?: string };
     const reason = name === "NotAllowedError" || name === "SecurityError" ? "denied" : "failed";

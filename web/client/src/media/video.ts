@@ -5,7 +5,7 @@ import type { Media } from "./media.js";
 import type { RoomEvents } from "./room-options.js";
 import { RemoteVideo, type VideoSource } from "./remote-video.js";
 import type { Participant, Slot } from "../core/protocol.js";
-import { ScreenShare } from "./screen.js";
+import { ScreenShare, type ScreenMode } from "./screen.js";
 
 /** The video state signaled to other participants. */
 export type VideoState = Record<VideoSource, boolean>;
@@ -95,6 +95,14 @@ export class Video {
   async shareScreen(stream?: MediaStream): Promise<void> {
     await this.#screen.share(stream);
     await this.#applied.screen;
+  }
+
+  async setScreenMode(mode: ScreenMode): Promise<void> {
+    await this.#screen.setMode(mode);
+    if (!this.screen) return;
+    // The encoder is tuned when it gets a track.
+    await this.#media.setTrack("screen", null);
+    await this.#media.setTrack("screen", this.#screen.video);
   }
 
   async stopScreen(): Promise<void> {

@@ -172,6 +172,16 @@ export class ConversationTimeline extends Emitter<TimelineEvents> implements Tim
     await this.#change("react", { conversation: this.id, seq, emoji, ...(remove && { remove }) });
   }
 
+  /** Pins or unpins a message. In a room it is for hosts. Rejects with `conflict` beyond 50 pins. */
+  async pin(seq: number, pinned = true): Promise<void> {
+    await this.#change("pin", { conversation: this.id, seq, pinned });
+  }
+
+  /** Fetches the pinned messages, most recently pinned first. */
+  async pins(): Promise<readonly Post[]> {
+    return (await this.#requests.request("pins", { conversation: this.id }, { repeat: true })).posts;
+  }
+
   /** Permanently removes a message's link preview. */
   async removePreview(seq: number): Promise<void> {
     await this.#change("remove_preview", { conversation: this.id, seq });
@@ -256,7 +266,7 @@ export class ConversationTimeline extends Emitter<TimelineEvents> implements Tim
     }
   }
 
-  async #change<M extends "edit" | "delete" | "react" | "remove_preview">(method: M, params: Params<M>): Promise<void> {
+  async #change<M extends "edit" | "delete" | "react" | "pin" | "remove_preview">(method: M, params: Params<M>): Promise<void> {
     const { post } = await this.#requests.request(method, params, { repeat: true });
     this.#place(post);
     this.#onLocalChange(post);

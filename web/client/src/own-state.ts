@@ -1,0 +1,89 @@
+import { Emitter } from "./core/emitter.js";
+import type { UserState } from "./core/protocol.js";
+import type { RequestFn, ServerNotification } from "./connection/rpc-types.js";
+
+export type Status = UserState["status"];
+
+export type OwnStateEvents = {
+  /** `current` has changed, on any of the user's devices. */
+  changed: (state: UserState | undefined) => void;
+  /** The remote control holds or releases push-to-talk. A release is emitted even if the server's is lost. */
+  pushToTalk: (held: boolean) => void;
+  /** The remote control toggles mute or deafen. */
+  toggle: (what: "mute" | "deafen") => void;
+};
+
+const repeatable = { repeat: true };
+
+/** The user's status, blocks, timeout and remote control. The server needs a database. Methods reject with a `HubbubError`. */
+export class OwnState extends Emitter<OwnStateEvents> {
+  readonly #request: RequestFn;
+  #current: UserState | undefined;
+  /** Set while the remote control holds push-to-talk. */
+  #lease: ReturnType<typeof setTimeout> | undefined;
+
+  /** @internal Use `Client.ownState`. */
+  constructor(request: RequestFn) {
+    super();
+    this.#request = request;
+  }
+
+  /** Undefined until connected, and on a server without a database. */
+  get current(): UserState | undefined {
+    return this.#current;
+  }
+
+  /** Stops a user's calls, private messages, voice whispers, notifications and audio. */
+  async block(user: string): Promise<void> {
+    await this.#request("block", { user }, repeatable);
+  }
+
+  async unblock(user: string): Promise<void> {
+    await this.#request("unblock", { user }, repeatable);
+  }
+
+  /** `dnd` (do not disturb) refuses calls and stops push notifications. */
+  async setStatus(status: Status): Promise<void> {
+    await this.#request("set_status", { status }, repeatable);
+  }
+
+  /** Creates the remote-control token, and revokes any earlier one. See `ClientOptions.remote`. */
+  async makeRemoteToken(): Promise<string> {
+    return (await this.#request("make_remote_token", {}, repeatable)).token;
+  }
+
+  async revokeRemoteToken(): Promise<void> {
+    await this.#request("revoke_remote_token", {}, repeatable);
+  }
+
+  /** @internal */
+  restore(state: UserState | undefined): void {
+    this.emit("changed", (this.#current = state));
+  }
+
+  /** @internal Returns false for unrelated notifications. */
+  receive(...[method, params]: ServerNotification): boolean {
+    if (method === "user_state") this.restore(params);
+    else if (method !== "remote_control") return false;
+    else if (params.action === "press") this.#press(params.hold ?? 0);
+    else if (params.action === "release") this.release();
+    else this.emit("toggle", params.action);
+    return true;
+  }
+
+  /** @internal Ends a remote press. */
+  release(): void {
+    if (this.#lease === undefined) return;
+    clearTimeout(this.#lease);
+    this.#lease = undefined;
+    this.emit("pushToTalk", false);
+  }
+
+  /** A renewal emits nothing, so it does not undo a mute during the press. */
+  #press(hold: number): void {
+    const renewal = this.#lease !== undefined;
+    clearTimeout(this.#lease);
+    this.#lease = setTimeout(() => this.release(), hold);
+    if (!renewal) this.emit("pushToTalk", true);
+  }
+}
