@@ -1,7 +1,7 @@
 <script lang="ts">
   import { MediaQuery } from "svelte/reactivity";
   import CallOutcome from "./calls/CallOutcome.svelte";
-  import CallView from "./calls/CallView.svelte";
+  import CallScreen from "./calls/CallScreen.svelte";
   import IncomingCall from "./calls/IncomingCall.svelte";
   import OutgoingCall from "./calls/OutgoingCall.svelte";
   import DeviceDialog from "./dialogs/DeviceDialog.svelte";
@@ -14,6 +14,7 @@
   import MiniPlayer from "./recordings/MiniPlayer.svelte";
   import { Playback, providePlayback } from "./recordings/playback.svelte";
   import Room from "./room/Room.svelte";
+  import TextRoom from "./room/TextRoom.svelte";
   import type { App } from "./state/app.svelte";
   import ToastList from "./ui/ToastList.svelte";
   import LoadingScreen from "./ui/LoadingScreen.svelte";
@@ -62,8 +63,8 @@
 <!-- Shown while the previous sign-in is verified. -->
 {#snippet opening()}<LoadingScreen testid="opening" text={home.unreachable ? language.t.home.unreachable : language.t.home.opening} />{/snippet}
 
-{#if route.kind === "call"}
-  <div class="full"><CallView current={route.call} session={route.session} /></div>
+{#if route.kind === "call" && !home.open}
+  <div class="full"><CallScreen current={route.call} session={route.session} /></div>
 {:else if home.open}
   {#await import("./home/Home.svelte")}{@render opening()}{:then { default: Home }}<Home />{:catch}{@render opening()}{/await}
 {:else if home.opening && route.kind === "lobby"}
@@ -72,7 +73,7 @@
   {@const room = titles.of(route.room)}
   <LoadingScreen testid={room ? "returning" : "call-returning"} text={room ? language.t.room.returning(room) : language.t.call.returning} />
 {:else if route.kind === "room"}
-  <div class="full">{#key route.session}<Room session={route.session} />{/key}</div>
+  <div class="full">{#key route.session}{#if route.session.settings?.textOnly}<TextRoom session={route.session} />{:else}<Room session={route.session} />{/if}{/key}</div>
 {:else if route.kind === "ended"}
   <Ended reason={route.reason} room={route.room} />
 {:else}

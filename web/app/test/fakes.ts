@@ -1,4 +1,4 @@
-import { Emitter, type Call, type ClientEvents, type MicrophoneError, type Participant, type RoomEvents, type Sound, type SoundsEvents } from "@hubbub/client";
+import { Emitter, OwnState, type Call, type ClientEvents, type MicrophoneError, type Participant, type RoomEvents, type Sound, type SoundsEvents } from "@hubbub/client";
 import { vi } from "vitest";
 import { FakeAsides } from "../src/fixture/fake-voice-whispers";
 import { Connection } from "../src/state/app/connection.svelte";
@@ -36,6 +36,7 @@ export class Room extends Source<RoomEvents> {
   setAttributes = async () => {};
   setVolume = vi.fn();
   setLowered = vi.fn();
+  setScreenMode = vi.fn(async () => {});
   readonly leave = vi.fn(async () => {});
   readonly showVideo = vi.fn(async () => {});
   readonly videoOf = vi.fn((): MediaStreamTrack | null => track);
@@ -73,6 +74,7 @@ export class Client extends Source<ClientEvents> {
   calls: Call[] = [];
   readonly asides = new FakeAsides([person("ben"), person("cem")]);
   readonly sounds = new Sounds();
+  readonly ownState = new OwnState(() => Promise.reject(new Error("unexpected request")));
   readonly files = { load: async () => new Blob() };
   suspend = () => "resume-1";
   readonly connect = vi.fn(async () => this.user);

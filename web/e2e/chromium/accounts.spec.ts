@@ -158,6 +158,7 @@ test("a members-only room rejects guests until the host opens it", async ({ pers
   await expect(ben.get("lobby-refused")).toHaveAttribute("data-reason", "forbidden");
 
   await ada.get("room-settings").click();
+  await ada.get("room-access").click();
   await ada.get("room-enter-link").check();
   await ada.get("save-room").click();
   await expect(ada.get("save-room")).toBeEnabled();

@@ -89,7 +89,6 @@ test("a recording is announced before joining at any screen size, and its only h
   await ask(ada.page, [["make_room", { name: "den" }]]);
   await ada.get("room-row").click();
   await ada.get("join-voice").click();
-  await ada.get("host-tools").click();
   await ada.get("record-room").click();
   await ada.get("confirm").click();
   await expect(ada.get("room-recorded")).toBeVisible();

@@ -20,7 +20,6 @@ test("a room is recorded, everyone is notified, and each voice plays back from t
   await expectToHearEachOther(ada, ben);
 
   await test.step("the host starts recording, and the others see an indicator and a notice", async () => {
-    await ada.get("host-tools").click();
     await ada.get("record-room").click();
     await expect(ada.get("confirm-dialog")).toContainText("Everyone will be notified");
     await ada.get("confirm").click();
@@ -37,7 +36,6 @@ test("a room is recorded, everyone is notified, and each voice plays back from t
 
   await test.step("the finished recording is posted to the room", async () => {
     await ben.page.waitForTimeout(3000); // record this much of both speakers
-    await ada.get("host-tools").click();
     await ada.get("record-room").click();
     await expect(ben.get("room-recorded")).toHaveCount(0);
     await ada.get("leave").click();

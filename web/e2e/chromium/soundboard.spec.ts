@@ -108,6 +108,7 @@ test("everyone hears a soundboard clip unless they opted out", async ({ person, 
     await expect(ben.get("own-sound")).toHaveText(["🎵Horn"]);
     await ben.page.keyboard.press("Escape");
     await ada.get("room-settings").click();
+    await ada.get("room-voice").click();
     await ada.get("room-sounds").selectOption("off");
     await ada.get("save-room").click();
     await expect(ben.get("soundboard")).toHaveCount(0);

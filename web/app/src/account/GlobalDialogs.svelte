@@ -5,6 +5,7 @@
   import { closeGlobalDialog, globalDialogs, openSignIn } from "../state/app/global-dialogs.svelte";
   import InviteCard from "../room-settings/InviteCard.svelte";
   import NewRoom from "../room-settings/NewRoom.svelte";
+  import OrganizeRooms from "../room-settings/OrganizeRooms.svelte";
   import RoomSettings from "../room-settings/RoomSettings.svelte";
   import AccountDialog from "./AccountDialog.svelte";
   import JoinPage from "./JoinPage.svelte";
@@ -15,6 +16,7 @@
   import { oidcResult } from "../state/app/oidc-result.svelte";
   import { secretIn } from "./secret";
   import SignIn from "./SignIn.svelte";
+  import TimeoutDialog from "./TimeoutDialog.svelte";
 
   /** Renders the global dialogs and the page for account links. */
   let secret = $state(secretIn(location));
@@ -62,6 +64,8 @@
 {:else if dialog?.kind === "person"}{#key dialog}<PersonCard person={dialog.person} anchor={dialog.anchor} />{/key}
 {:else if dialog?.kind === "invite"}{#key dialog}<InviteCard room={dialog.room} anchor={dialog.anchor} />{/key}
 {:else if dialog?.kind === "connection"}<ConnectionTest onclose={closeGlobalDialog} />
+{:else if dialog?.kind === "timeout"}{#key dialog}<TimeoutDialog person={dialog.person} onclose={closeGlobalDialog} />{/key}
+{:else if dialog?.kind === "organize"}<OrganizeRooms onclose={closeGlobalDialog} />
 {:else if dialog?.kind === "new-room"}<NewRoom onclose={closeGlobalDialog} />
 {:else if dialog?.kind === "room-settings"}<RoomSettings name={dialog.room} onclose={closeGlobalDialog} />
 {/if}

@@ -6,6 +6,7 @@
   import Sections from "../ui/Sections.svelte";
   import Accounts from "./Accounts.svelte";
   import Bots from "./Bots.svelte";
+  import Groups from "./Groups.svelte";
   import Invitations from "./Invitations.svelte";
   import ServerSettings from "./ServerSettings.svelte";
 
@@ -16,7 +17,7 @@
   const home = useHome();
   const t = $derived(language.t.house);
   const owner = $derived(home.account?.role === "owner");
-  let section = $state<"people" | "invitations" | "bots" | "server">("people");
+  let section = $state<"people" | "groups" | "invitations" | "bots" | "server">("people");
   let waiting = $state.raw<readonly Account[]>([]);
 
   onMount(async () => {
@@ -35,12 +36,14 @@
     bind:value={section}
     sections={[
       { value: "people", label: t.people, count: waiting.length },
+      { value: "groups", label: language.t.groups.title },
       { value: "invitations", label: t.invitations },
       { value: "bots", label: language.t.bots.title },
       ...(owner ? [{ value: "server" as const, label: t.server }] : []),
     ]}
   >
     {#if section === "people"}<Accounts {owner} {waiting} ondecided={(person) => (waiting = waiting.filter(({ id }) => id !== person.id))} />
+    {:else if section === "groups"}<Groups />
     {:else if section === "invitations"}<Invitations />
     {:else if section === "bots"}<Bots />
     {:else}<ServerSettings again onnamed={() => toasts.show(language.t.account.saved)} />{/if}

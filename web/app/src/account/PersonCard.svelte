@@ -6,6 +6,7 @@
   import Icon from "../ui/Icon.svelte";
   import MenuItem from "../ui/MenuItem.svelte";
   import Popover from "../ui/Popover.svelte";
+  import SafetyActions from "../ui/SafetyActions.svelte";
   import Avatar from "../ui/Avatar.svelte";
 
   /** A user's profile card. */
@@ -33,7 +34,7 @@
   /** The session from which the user can voice whisper to them, in any room. */
   const voice = $derived.by(() => {
     const { session } = navigation;
-    return place && session && !session.inCall && !session.listener && session.mayWhisper ? session : undefined;
+    return place && session && !session.inCall && !session.listener && !session.self.serverMuted && session.mayWhisper ? session : undefined;
   });
 
   function call(media: CallMedia) {
@@ -78,6 +79,7 @@
     {#if voice}
       <MenuItem icon="ear" colour="dusk" testid="person-aside" onclick={toggleVoiceWhisper}>{voice.whispers.isFor(person.id) ? t.aside.stop : t.aside.choose}</MenuItem>
     {/if}
+    <SafetyActions {person} {onclose} />
   {/if}
 </Popover>
 

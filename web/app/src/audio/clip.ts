@@ -57,16 +57,24 @@ export function secondsOf(samples: Float32Array): number {
   return samples.length / rate;
 }
 
-/** Cuts up to `maxClipSeconds` starting at `from`, fading out if truncated and trimming trailing silence. */
-export function cut(samples: Float32Array, from: number): { readonly samples: Float32Array; readonly rate: number } {
+/** Cuts up to `seconds` starting at `from`, fading out if truncated and trimming trailing silence. */
+export function cut(samples: Float32Array, from: number, seconds = maxClipSeconds): { readonly samples: Float32Array; readonly rate: number } {
   const begin = Math.round(from * rate);
-  const part = samples.slice(begin, begin + maxClipSeconds * rate);
+  const part = samples.slice(begin, begin + Math.round(seconds * rate));
   if (begin + part.length < samples.length) {
     const fade = Math.min(part.length, rate / 5);
     for (let i = 1; i <= fade; i++) part[part.length - i]! *= i / fade;
   }
   const last = part.findLastIndex((sample) => Math.abs(sample) >= audible);
   return { samples: part.subarray(0, Math.min(part.length, last + 1 + rate / 20)), rate };
+}
+
+/** The peaks of 120 equal parts, relative to the highest, for drawing a waveform. */
+export function peaksOf(samples: Float32Array): number[] {
+  const size = Math.ceil(samples.length / 120);
+  const peaks = Array.from({ length: 120 }, (_, i) => samples.subarray(i * size, (i + 1) * size).reduce((peak, sample) => Math.max(peak, Math.abs(sample)), 0));
+  const highest = Math.max(audible, ...peaks);
+  return peaks.map((peak) => peak / highest);
 }
 
 /** Target RMS of a clip's loudest part, about that of speech. */

@@ -5,11 +5,17 @@
   import type { Session } from "../state/room/session.svelte";
   import ControlBar from "../room/ControlBar.svelte";
   import ControlButton from "../ui/ControlButton.svelte";
+  import { shortcutFor } from "../ui/shortcuts";
   import VideoControls from "../video/VideoControls.svelte";
 
-  let { session }: { session: Session | null } = $props();
+  interface Props {
+    session: Session | null;
+    chat: { readonly shown: boolean; readonly unread: number; readonly toggle: () => void };
+  }
+  let { session, chat }: Props = $props();
   const { language } = usePage();
   const calls = useCalls();
+  const t = $derived(language.t.controls);
 </script>
 
 <ControlBar {session}>
@@ -19,6 +25,17 @@
       <DevicesButton {session} />
     </div>
     <VideoControls {session} flip />
+    <ControlButton
+      icon={session.voice.deafened ? "headphones-off" : "headphones"}
+      label={session.voice.deafened ? t.undeafen : t.deafen}
+      testid="deafen"
+      shortcut={shortcutFor("deafen")}
+      pressed={session.voice.deafened}
+      onclick={() => session.voice.toggleDeafened()}
+    />
+    <ControlButton icon="chat" label={chat.unread > 0 ? `${t.chat}, ${language.t.chat.unreadCount(chat.unread)}` : t.chat} testid="chat-toggle" expanded={chat.shown} onclick={chat.toggle}>
+      {#if chat.unread > 0}<span class="tally" data-testid="chat-unread">{chat.unread > 99 ? "99+" : chat.unread}</span>{/if}
+    </ControlButton>
   {/if}
   <ControlButton icon="phone-off" label={language.t.call.hangUp} testid="hang-up" tone="hang-up" onclick={() => calls.hangUp()} />
 </ControlBar>
@@ -26,5 +43,10 @@
 <style>
   .voice {
     display: flex;
+  }
+  .tally {
+    position: absolute;
+    top: 3px;
+    right: 2px;
   }
 </style>

@@ -19,8 +19,9 @@
     /** Whether a video fills the stage. */
     hasVideo: boolean;
     fullScreen: FullScreen;
+    onback?: (() => void) | undefined;
   }
-  let { current, session, other, hasVideo, fullScreen }: Props = $props();
+  let { current, session, other, hasVideo, fullScreen, onback }: Props = $props();
   const { dialog, language } = usePage();
   const t = $derived(language.t);
   const video = $derived(current.media === "video" || hasVideo || Boolean(session?.video.camera));
@@ -38,6 +39,7 @@
 {/snippet}
 
 <TopBar title={current.person.name} over={hasVideo}>
+  {#snippet mark()}{#if onback}{@render tool("back", "back", t.home.back, "", onback)}{/if}{/snippet}
   {#snippet line()}
     <div class="facts">
       <span class="kind">{video ? t.call.video : t.call.audio}</span>
@@ -49,7 +51,7 @@
     {#if hasVideo && other}{@render tool("call-volume", "speaker", t.video.volume(current.person.name), "", (event) => (anchor = event.currentTarget))}{/if}
     {#if session}<PictureInPictureButton {session} over={hasVideo} />{/if}
     {#if fullScreen.supported && (hasVideo || fullScreen.on)}
-      {@render tool("fullscreen", fullScreen.on ? "shrink" : "expand", fullScreen.on ? t.video.leaveFullscreen : t.video.fullscreen, "F", () => fullScreen.toggle())}
+      {@render tool("fullscreen", fullScreen.on ? "shrink" : "expand", fullScreen.on ? t.video.leaveFullscreen : t.video.fullscreen, "F", (event) => fullScreen.toggle(event.currentTarget.closest("main")!))}
     {/if}
     {@render tool("settings", "settings", t.controls.settings, ",", () => (dialog.open = "settings"))}
   {/snippet}

@@ -12,7 +12,7 @@
   const navigation = useNavigation();
   const rooms = useRooms();
   const t = $derived(language.t.call);
-  const again = $derived(outcome.kind === "missed" ? t.callBack : outcome.kind === "elsewhere" || outcome.kind === "forbidden" || outcome.kind === "busy" ? "" : t.again);
+  const again = $derived(outcome.kind === "missed" ? t.callBack : outcome.kind === "elsewhere" || outcome.kind === "forbidden" || outcome.kind === "busy" || outcome.kind === "dnd" ? "" : t.again);
   async function goBack() {
     const { place } = navigation;
     await rooms.rejoin(outcome.back);

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { ComponentProps } from "svelte";
   import { usePage } from "../state/context";
   import type { CurrentCall } from "../state/room/navigation.svelte";
   import type { Session } from "../state/room/session.svelte";
@@ -16,8 +17,15 @@
   import VideoThumbnails from "./VideoThumbnails.svelte";
   import { AutoHide } from "./auto-hide.svelte";
 
-  /** `session` is set once the call's room is joined. */
-  let { current, session }: { current: CurrentCall; session: Session | null } = $props();
+  interface Props {
+    current: CurrentCall;
+    /** Set once the call's room is joined. */
+    session: Session | null;
+    chat: ComponentProps<typeof CallControls>["chat"];
+    onback?: (() => void) | undefined;
+  }
+  let { current, session, chat, onback }: Props = $props();
+  let scene: HTMLElement;
   const { dialog, language } = usePage();
   const t = $derived(language.t.call);
   const { person } = $derived(current);
@@ -92,7 +100,8 @@
     {session}
     onkey={(action) => {
       if (action === "shortcuts") dialog.open = action;
-      if (action === "fullscreen" && (hasVideo || fullScreen.on)) fullScreen.toggle();
+      if (action === "fullscreen" && (hasVideo || fullScreen.on)) fullScreen.toggle(scene);
+      if (action === "deafen") session.voice.toggleDeafened();
     }}
   />
 {/if}
@@ -101,6 +110,7 @@
 <!-- svelte-ignore a11y_click_events_have_key_events,
      a11y_no_noninteractive_element_interactions -->
 <main
+  bind:this={scene}
   bind:clientWidth={width}
   bind:clientHeight={height}
   class:has-video={hasVideo}
@@ -128,7 +138,7 @@
   {/if}
 
   <div class="head" bind:clientHeight={headerHeight}>
-    <CallHeader {current} {session} {other} {hasVideo} {fullScreen} />
+    <CallHeader {current} {session} {other} {hasVideo} {fullScreen} {onback} />
     <div class="banner">
       {#if session}<Banner {session} />{/if}
     </div>
@@ -153,7 +163,7 @@
     {/if}
   </div>
 
-  <div class="foot" bind:clientHeight={dockHeight}><CallControls {session} /></div>
+  <div class="foot" bind:clientHeight={dockHeight}><CallControls {session} {chat} /></div>
 
   {#if session && seats.small.length > 0}
     <VideoThumbnails seats={seats.small} {session} {person} top={still ? 0 : headerHeight - (hasVideo ? 16 : 0)} bottom={still ? 0 : dockHeight - 8} onfront={(seat) => (front = seat)} />
@@ -170,10 +180,11 @@
     position: relative;
     display: grid;
     grid-template: auto minmax(0, 1fr) auto / minmax(0, 1fr);
-    height: 100dvh;
+    container-type: size;
+    height: 100%;
     overflow: hidden;
     color: var(--ink);
-    background: radial-gradient(ellipse 75% 60% at 50% 0, var(--lamp), transparent 75%);
+    background: radial-gradient(ellipse 75% 60% at 50% 0, var(--lamp), transparent 75%), var(--paper);
   }
   .has-video {
     background: var(--paper-deep);
@@ -214,7 +225,7 @@
     padding: 12px 20px;
   }
   .other {
-    --tile: min(46vh, 62vw, 380px);
+    --tile: clamp(56px, min(100cqh - 260px, 46cqh, 62cqw), 380px);
     display: grid;
     justify-items: center;
     align-content: center;
@@ -265,6 +276,21 @@
       padding-right: 96px;
       padding-left: 96px;
       min-height: 4.5em;
+    }
+  }
+  /* A landscape phone, or above the chat on a portrait one. */
+  @container (max-height: 420px) {
+    .stage {
+      padding-block: 0;
+    }
+    .other {
+      --tile: clamp(56px, 100cqh - 240px, 160px);
+    }
+    .status {
+      min-height: 0;
+    }
+    .own {
+      --tile: 56px;
     }
   }
 </style>

@@ -4,6 +4,8 @@
   import Icon from "../ui/Icon.svelte";
   import Composer from "./Composer.svelte";
   import MessageLog from "./MessageLog.svelte";
+  import PinsButton from "./PinsButton.svelte";
+  import WriteGuard from "./WriteGuard.svelte";
 
   /** A room's chat, as a side panel or drawer. */
   let { session, onclose }: { session: Session; onclose: () => void } = $props();
@@ -15,6 +17,7 @@
 <aside data-testid="chat" aria-label={t.title}>
   <header class="panel-head">
     <h2>{t.title}</h2>
+    <PinsButton chat={session.chat} />
     <button type="button" class="icon-button" aria-label={t.close} title={t.close} onclick={onclose}><Icon name="close" /></button>
   </header>
   {#key session.chat.kept}
@@ -26,7 +29,9 @@
       {/snippet}
     </MessageLog>
   {/key}
-  <Composer chat={session.chat} room={session.chat} {others} placeholder={t.placeholder} />
+  <WriteGuard chat={session.chat} hostsOnly={session.settings?.announcement && !session.mayModerate && !session.chat.target}>
+    <Composer chat={session.chat} room={session.chat} {others} placeholder={t.placeholder} />
+  </WriteGuard>
 </aside>
 
 <style>

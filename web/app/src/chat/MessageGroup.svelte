@@ -3,7 +3,7 @@
   import Attachments from "../files/Attachments.svelte";
   import TranslatedText from "./TranslatedText.svelte";
   import LinkPreview from "./LinkPreview.svelte";
-  import { useHome, usePage, usePeople } from "../state/context";
+  import { useConnection, useHome, usePage, usePeople } from "../state/context";
   import { openPerson } from "../state/app/global-dialogs.svelte";
   import type { Chat } from "../state/room/chat.svelte";
   import type { RoomChat } from "../state/room/room-chat.svelte";
@@ -38,6 +38,9 @@
   const t = $derived(language.t.chat);
   const first = $derived(entries[0]!);
   const last = $derived(entries.at(-1)!);
+  const connection = useConnection();
+  let revealed = $state(false);
+  const hidden = $derived(!revealed && connection.hasBlocked(first.user));
   const whisper = $derived(first.kind === "whisper");
   const peer = $derived(first.peer);
   const byTouch = matchMedia("(hover: none)").matches;
@@ -89,7 +92,13 @@
   {/if}
 {/snippet}
 
-<article class:whisper class:own={first.own}>
+{#if hidden}
+  <p class="status blocked" data-testid="blocked-messages">
+    <Icon name="ban" size={15} /> {language.t.safety.blockedMessages(entries.length)}
+    <button type="button" onclick={() => (revealed = true)}>{language.t.safety.show}</button>
+  </p>
+{/if}
+<article {hidden} class:whisper class:own={first.own}>
   <header>
     <span class="face"><Avatar person={{ id: first.user, name: first.name }} size="34px" /></span>
     <div class="line">
@@ -113,7 +122,7 @@
       {/if}
     </p>
   {/if}
-  {#each entries as entry (entry.key)}
+  {#each hidden ? [] : entries as entry (entry.key)}
     <!-- The toolbar provides keyboard access. -->
     <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
     <div
@@ -130,6 +139,7 @@
       title={language.when.exact(entry.time)}
       onclick={(event) => ontouch(event, entry)}
     >
+      {#if entry.pinned}<p class="status" data-testid="message-pinned"><Icon name="pin" size={15} /> {language.t.organize.pinned}</p>{/if}
       {#if entry.reply}<ReplyQuote seq={entry.reply} {chat} />{/if}
       {#if entry.room}<p class="status"><Icon name="whisper" size={15} /> {t.whisperedIn(titles.of(entry.room))}</p>{/if}
       {#if entry.deleted}
@@ -344,5 +354,15 @@
   }
   .privately button:hover {
     background: color-mix(in srgb, var(--dusk) 14%, transparent);
+  }
+  article[hidden] {
+    display: none;
+  }
+  .blocked {
+    padding: 8px 12px;
+  }
+  .blocked button {
+    min-height: 24px;
+    text-decoration: underline;
   }
 </style>

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { HubbubError } from "@hubbub/client";
   import Confirm from "../dialogs/Confirm.svelte";
   import { useHome, usePage } from "../state/context";
   import type { Chat } from "../state/room/chat.svelte";
@@ -44,6 +45,15 @@
     onclose();
     chat.startEdit(entry);
   }
+  function togglePin() {
+    const request = chat.kept!.pin(entry.seq!, !entry.pinned);
+    void page.attempt(request.catch((error: HubbubError) => {
+      if (error.reason !== "conflict") throw error;
+      page.toasts.show(page.language.t.organize.tooManyPins);
+    }));
+    onclose();
+  }
+
   function translate() {
     void chat.translations.show(entry, page.language.locale);
     onclose();
@@ -81,6 +91,9 @@
     {/if}
     {#if chat.translations.offers(entry, page.language.locale)}
       <MenuItem icon="language" testid="message-translate" onclick={translate}>{page.language.t.reading.translate}</MenuItem>
+    {/if}
+    {#if mayDelete || (chat.conversation && chat.conversation.kind !== "room")}
+      <MenuItem icon="pin" testid="message-pin" onclick={togglePin}>{entry.pinned ? page.language.t.organize.unpin : page.language.t.organize.pin}</MenuItem>
     {/if}
     {#if entry.own}
       <MenuItem icon="pencil" testid="message-edit" onclick={edit}>{t.edit}</MenuItem>

@@ -5,12 +5,14 @@
   import { testSpeaker } from "../audio/speaker-test";
   import { useCalls, useNavigation, usePage, useRooms } from "../state/context";
   import { noiseLevels, processing } from "../state/app/preferences.svelte";
+  import BlurSwitch from "../ui/BlurSwitch.svelte";
   import Choices from "../ui/Choices.svelte";
   import DevicePicker from "../ui/DevicePicker.svelte";
   import Icon from "../ui/Icon.svelte";
   import Meter from "../ui/Meter.svelte";
   import VideoTrack from "../video/VideoTrack.svelte";
   import DeviceHelp from "./DeviceHelp.svelte";
+  import InputSettings from "./InputSettings.svelte";
 
   /** Selects and tests the microphone, speaker and camera without publishing them. */
   const page = usePage();
@@ -108,6 +110,7 @@
   {:else}
     <button type="button" class="button try" data-testid="settings-try" onclick={() => open("microphone")} disabled={microphone.opening}><Icon name="microphone" size={18} /> {t.try}</button>
   {/if}
+  <InputSettings />
   <MusicSwitch testid="settings-music" onchange={() => pickMicrophone(preferences.microphone)} />
   <Choices
     disabled={preferences.music}
@@ -128,6 +131,7 @@
     <DevicePicker kind="speaker" testid="settings-speaker" onpick={(id) => (session ? session.voice.useSpeaker(id) : (preferences.speaker = id))} />
   {/if}
   <button type="button" class="button try" data-testid="settings-try-speaker" onclick={trySpeaker} disabled={playing}><Icon name="speaker" size={18} /> {t.trySpeaker}</button>
+  <label class="check"><input type="checkbox" data-testid="settings-stereo" bind:checked={preferences.stereo} /> {language.t.input.stereo}</label>
 </div>
 
 {#if devices.cameras.length > 0}
@@ -135,6 +139,7 @@
     <DevicePicker kind="camera" testid="settings-camera" onpick={pickCamera} />
     {#if camera.track}
       <div class="picture"><VideoTrack person={{ id: "", name: page.name }} track={camera.track} own mirrored={!camera.isRear} /></div>
+      <BlurSwitch />
     {:else if camera.error}
       <DeviceHelp device="camera" trouble={camera.error} onretry={() => open("camera")} inLobby={false} />
     {:else}

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import BlockedUsers from "./BlockedUsers.svelte";
   import GeneralSettings from "./GeneralSettings.svelte";
   import NotificationSettings from "./NotificationSettings.svelte";
   import { useConnection, useNavigation, usePage } from "../state/context";
@@ -18,11 +19,12 @@
   /** A guest can sign in or sign up, even mid-room. */
   const guest = $derived(connection.home !== undefined && !account && !page.claims);
   let name = $state(preferences.name);
-  let section = $state<"voice" | "notifications" | "general">("voice");
+  let section = $state<"voice" | "notifications" | "general" | "blocked">("voice");
   const sections = $derived([
     { value: "voice" as const, label: t.sound },
     ...(account ? [{ value: "notifications" as const, label: language.t.notifications.title }] : []),
     { value: "general" as const, label: t.general },
+    ...(connection.userState?.blocked.length || section === "blocked" ? [{ value: "blocked" as const, label: language.t.safety.blocked }] : []),
   ]);
 
   function rename() {
@@ -72,6 +74,7 @@
     <Sections label={t.title} testid="settings" bind:value={section} {sections}>
       {#if section === "voice"}<VoiceSettings />
       {:else if section === "notifications"}<NotificationSettings />
+      {:else if section === "blocked"}<BlockedUsers />
       {:else}<GeneralSettings onclose={close} />{/if}
     </Sections>
   </div>

@@ -2,6 +2,7 @@
   import { useNavigation, usePage } from "../state/context";
   import type { TalkMode } from "../state/app/preferences.svelte";
   import DeviceSettings from "./DeviceSettings.svelte";
+  import RemoteControl from "./RemoteControl.svelte";
   import TalkKeyField from "./TalkKeyField.svelte";
 
   /** Devices and input mode. */
@@ -31,6 +32,7 @@
     <TalkKeyField />
     <p class="hint" role="status" data-testid="settings-talk-hint">{page.talkHint}</p>
   {/if}
+  <RemoteControl />
   <label class="check">
     <input type="checkbox" data-testid="settings-sounds" bind:checked={preferences.sounds} />
     {t.sounds}

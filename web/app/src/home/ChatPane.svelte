@@ -3,6 +3,7 @@
   import { flushSync, untrack } from "svelte";
   import Composer from "../chat/Composer.svelte";
   import MessageLog from "../chat/MessageLog.svelte";
+  import WriteGuard from "../chat/WriteGuard.svelte";
   import { Chat } from "../state/room/chat.svelte";
   import { useHome, useNavigation, usePage } from "../state/context";
   import type { VoiceClient } from "../state/app/voice-client";
@@ -17,10 +18,14 @@
     people: () => readonly Named[];
     placeholder: string;
     mayDelete?: boolean;
+    /** Only hosts may post, and the user is none. */
+    hostsOnly?: boolean | undefined;
+    /** Gets the chat, for the tools in a header. */
+    onchat?: (chat: Chat) => void;
     empty: Snippet;
   }
   /** A conversation's messages and composer. Remount it for each conversation. */
-  let { client, id, seq, people, placeholder, mayDelete = false, empty }: Props = $props();
+  let { client, id, seq, people, placeholder, mayDelete = false, hostsOnly, onchat, empty }: Props = $props();
   const { drafts, language, trays, preferences } = usePage();
   const home = useHome();
   const navigation = useNavigation();
@@ -38,6 +43,7 @@
     });
   });
   $effect(() => () => chat.close());
+  $effect(() => onchat?.(chat));
 
   // Typing anywhere goes to the composer, except for the push-to-talk key. The composer must have focus before the
   // browser inserts the character.
@@ -55,7 +61,7 @@
 <div class="pane" data-testid="conversation" data-id={id} data-loaded={chat.loaded}>
   <h2 class="unseen">{language.t.chat.title}</h2>
   <MessageLog {chat} {mayDelete} {empty} />
-  <Composer {chat} {placeholder} />
+  <WriteGuard {chat} {hostsOnly}><Composer {chat} {placeholder} /></WriteGuard>
 </div>
 
 <style>

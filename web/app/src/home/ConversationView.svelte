@@ -5,6 +5,8 @@
   import BotBadge from "../ui/BotBadge.svelte";
   import Icon from "../ui/Icon.svelte";
   import TopBar from "../ui/TopBar.svelte";
+  import PinsButton from "../chat/PinsButton.svelte";
+  import type { Chat } from "../state/room/chat.svelte";
   import ChatPane from "./ChatPane.svelte";
   import ConversationMenu from "./ConversationMenu.svelte";
   import AvatarStack from "./AvatarStack.svelte";
@@ -23,6 +25,7 @@
   const calls = useCalls();
   const people = usePeople();
   const t = $derived(language.t.home);
+  let chat = $state.raw<Chat>();
   const { client } = $derived(connection);
   const conversation = $derived(home.conversations.find((other) => other.id === id));
   const others = $derived(conversation ? othersIn(conversation, home.account?.id ?? "") : []);
@@ -42,6 +45,7 @@
       {#if conversation?.kind === "group"}<p class="people cut">{conversation.name ? language.list(conversation.people.map((person) => person.name)) : language.t.room.people(conversation.people.length)}</p>{/if}
     {/snippet}
     {#snippet tools()}
+      {#if chat}<PinsButton {chat} />{/if}
       {#if conversation?.kind === "group"}<PeopleButton />{/if}
       {#if single && !people.of(single.id)?.bot}
         <button type="button" class="icon-button" data-testid="conversation-call" title={language.t.call.audio} aria-label={language.t.call.callName(name)} disabled={calls.busy} onclick={() => calls.place(single)}><Icon name="phone" /></button>
@@ -55,7 +59,7 @@
   <NotificationPrompt />
   {#if client && conversation}
     {#key `${id} ${connection.generation}`}
-      <ChatPane {client} {id} {seq} people={() => conversation.people} placeholder={t.write(name)}>
+      <ChatPane {client} onchat={(now) => (chat = now)} {id} {seq} people={() => conversation.people} placeholder={t.write(name)}>
         {#snippet empty()}
           <AvatarStack people={others} size={64} />
           <p>{t.emptyConversation(name)}</p>

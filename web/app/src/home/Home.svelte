@@ -3,10 +3,12 @@
   import { MediaQuery } from "svelte/reactivity";
   import KeyboardShortcuts from "../room/KeyboardShortcuts.svelte";
   import Room from "../room/Room.svelte";
+  import TextRoom from "../room/TextRoom.svelte";
   import IdlePrompt from "../room/IdlePrompt.svelte";
   import { useHome, useNavigation, usePage } from "../state/context";
   import ConversationView from "./ConversationView.svelte";
   import { openRoomSettings } from "../state/app/global-dialogs.svelte";
+  import HomeCall from "./HomeCall.svelte";
   import PeoplePanel from "./PeoplePanel.svelte";
   import PhoneLists from "./PhoneLists.svelte";
   import RoomPreview from "./RoomPreview.svelte";
@@ -24,11 +26,14 @@
   const navigation = useNavigation();
   const { dialog, preferences, titles } = usePage();
   const narrow = new MediaQuery(narrowWindow);
-  const session = $derived(navigation.room ? navigation.session : null);
+  const session = $derived(navigation.session);
+  const call = $derived(home.callShown ? navigation.call : null);
+  /** Whether the joined room or the call is in view, with its own controls. */
+  const inVoice = $derived(call !== null || home.inVoiceRoom);
   // In wider windows a screen share is readable beside the sidebar.
   const small = new MediaQuery("max-width: 2000px");
   const shared = $derived(session?.video.presenter !== undefined);
-  const sidebar = new SidebarState(() => shared && home.inVoiceRoom && small.current);
+  const sidebar = new SidebarState(() => shared && inVoice && small.current);
   $effect(() => {
     if (!shared) sidebar.resetOverride();
   });
@@ -44,19 +49,19 @@
     const lasting = [...home.rooms.values()].map(({ name, lasting }) => ({ room: name, title: lasting?.title }));
     untrack(() => titles.update(lasting));
   });
-  const reading = $derived(home.view.kind !== "start");
+  const reading = $derived(home.view.kind !== "start" || call !== null);
   /** The joined room already shows its participants. */
-  const people = $derived(reading && !home.inVoiceRoom && (narrow.current ? home.peopleDrawer : preferences.peopleOpen));
+  const people = $derived(reading && !inVoice && (narrow.current ? home.peopleDrawer : preferences.peopleOpen));
 </script>
 
 <svelte:window {onkeydown} />
 
 <!-- Voice shortcuts work in every view. The joined room mounts its own. -->
-{#if session && !home.inVoiceRoom}
+{#if session && !inVoice}
   <KeyboardShortcuts
     {session}
     onkey={(action) => {
-      if (action === "hand") void session.toggleHand();
+      if (action === "hand" && !session.inCall) void session.toggleHand();
       else if (action === "deafen") session.voice.toggleDeafened();
       else if (action === "shortcuts") dialog.open = action;
     }}
@@ -68,9 +73,12 @@
   {#if !narrow.current && !folded}<Sidebar />{/if}
   <div class="middle">
     {#if !narrow.current}<SidebarToggle {sidebar} />{/if}
-    {#if session && !home.inVoiceRoom}<IdlePrompt {session} over />{/if}
-    {#if home.view.kind === "room"}
-      {#if session && home.inVoiceRoom}
+    {#if session && !inVoice}<IdlePrompt {session} over />{/if}
+    {#if call}<HomeCall current={call} {onback} />
+    {:else if home.view.kind === "room"}
+      {#if session?.settings?.textOnly && home.inVoiceRoom}
+        {#key session}<TextRoom {session} />{/key}
+      {:else if session && home.inVoiceRoom}
         {@const { name } = session}
         {#key session}<Room {session} {onback} inHome onmanage={home.mayManage(name) ? () => openRoomSettings(name) : undefined} />{/key}
       {:else}
@@ -83,7 +91,7 @@
   </div>
   {#if people}<PeoplePanel onclose={() => (narrow.current ? (home.peopleDrawer = false) : (preferences.peopleOpen = false))} />{/if}
   {#if narrow.current || folded}
-    {#if session && !home.inVoiceRoom}<div class="voice"><VoiceBar {session} /></div>{/if}
+    {#if session && !inVoice}<div class="voice"><VoiceBar {session} /></div>{/if}
     {#if narrow.current && !reading}<Tabs />{/if}
   {/if}
 </div>

@@ -24,6 +24,7 @@
   const elsewhere = $derived(rooms.tabs.has(name));
   /** After a reload, the room is rejoined automatically. */
   const joining = $derived(rooms.joining || navigation.place.kind === "returning");
+  const inCall = $derived(navigation.call !== null);
 </script>
 
 {#if room?.recorded}<div class="recorded"><RecordingNotice testid="inside-recorded" /></div>{/if}
@@ -39,7 +40,7 @@
   {/if}
   <p class:told={count > 0 && !elsewhere}>{elsewhere ? language.t.lobby.elsewhere : count > 0 ? t.areInside(names, count) : t.nobodyInside}</p>
   {#if !elsewhere}<span class="mute"><JoinMutedButton /></span>{/if}
-  <button type="button" class="button primary" data-testid="join-voice" disabled={joining} onclick={() => (elsewhere ? rooms.takeOver() : rooms.joinFromList(name, room?.recorded === true))}>
+  <button type="button" class="button primary" data-testid="join-voice" disabled={joining || inCall} onclick={() => (elsewhere ? rooms.takeOver() : rooms.joinFromList(name, room?.recorded === true))}>
     <Icon name="microphone" size={19} />
     {joining ? t.joining : elsewhere ? language.t.lobby.takeOver : t.joinVoice}
   </button>

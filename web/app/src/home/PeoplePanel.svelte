@@ -4,6 +4,7 @@
   import { openPerson } from "../state/app/global-dialogs.svelte";
   import BotBadge from "../ui/BotBadge.svelte";
   import Icon from "../ui/Icon.svelte";
+  import StatusDot from "../ui/StatusDot.svelte";
   import Avatar from "../ui/Avatar.svelte";
 
   /** The members of the viewed room or group, and other online users. */
@@ -19,6 +20,7 @@
   const backoffPerUserMs = 10;
   const maxShown = 200;
   let online = $state.raw<readonly OnlineUser[]>([]);
+  const statuses = $derived(new Map(online.map(({ id, status }) => [id, status])));
   const { client } = $derived(connection);
 
   $effect(() => {
@@ -78,6 +80,7 @@
         <h3>{title} <span>{count}</span></h3>
         <ul class:away>
           {#each people as person (person.id)}
+            {@const status = statuses.get(person.id)}
             <li>
               <button type="button" class="line-button" data-testid="panel-person" data-name={person.name} aria-haspopup="dialog" onclick={(event) => openPerson(person, event.currentTarget)}>
                 <Avatar {person} size="34px" speaking={person.speaking === true} />
@@ -86,6 +89,7 @@
                   {#if person.elsewhere}<small class="cut">{t.isIn(titles.of(person.elsewhere))}</small>{/if}
                 </span>
                 <BotBadge user={person.id} />
+                {#if status}<span title={language.t.safety.statuses[status]}><StatusDot {status} /><span class="unseen">{language.t.safety.statuses[status]}</span></span>{/if}
               </button>
             </li>
           {/each}

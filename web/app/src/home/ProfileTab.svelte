@@ -3,6 +3,7 @@
   import Icon, { type IconName } from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";
   import SignOut from "../account/SignOut.svelte";
+  import StatusButton from "./StatusButton.svelte";
   import { openAccount, openConnectionTest, openPeople } from "../state/app/global-dialogs.svelte";
 
   /** A phone's profile tab. */
@@ -20,6 +21,7 @@
     <Avatar person={home.account} size="104px" />
     <h1>{home.account.name}</h1>
     {#if home.account.about}<p>{home.account.about}</p>{/if}
+    <StatusButton labelled />
     <ul>
       {@render item("pencil", t.home.profile, "own-account", openAccount)}
       {@render item("settings", t.controls.settings, "home-settings", () => (dialog.open = "settings"))}

@@ -6,6 +6,8 @@
   import Icon from "../ui/Icon.svelte";
   import TopBar from "../ui/TopBar.svelte";
   import RoomNotificationLevel from "../notifications/RoomNotificationLevel.svelte";
+  import PinsButton from "../chat/PinsButton.svelte";
+  import type { Chat } from "../state/room/chat.svelte";
   import ChatPane from "./ChatPane.svelte";
   import { openInvite, openRoomSettings } from "../state/app/global-dialogs.svelte";
   import JoinBar from "./JoinBar.svelte";
@@ -24,6 +26,7 @@
   const navigation = useNavigation();
   const rooms = useRooms();
   const t = $derived(language.t.home);
+  let chat = $state.raw<Chat>();
 
   let conversation = $state.raw<Conversation | null>(null);
   /** Why there is no conversation. */
@@ -68,7 +71,8 @@
     {/snippet}
     {#snippet line()}<p class="topic cut" title={room?.lasting?.topic}>{room?.lasting?.topic || (room?.participants ? t.inside(room.participants) : "")}</p>{/snippet}
     {#snippet tools()}
-      <button type="button" class="button" data-testid="room-invite" aria-haspopup="dialog" onclick={(event) => openInvite(name, event.currentTarget)}><Icon name="invite" size={18} /> {language.t.room.invite}</button>
+      <button type="button" class="button" data-testid="room-invite" aria-haspopup="dialog" onclick={(event) => openInvite(name, event.currentTarget)}><Icon name="invite" size={18} /> <span>{language.t.room.invite}</span></button>
+      {#if chat}<PinsButton {chat} />{/if}
       <PeopleButton />
       <RoomNotificationLevel room={name} />
       {#if mayManage}
@@ -82,11 +86,11 @@
         {#if ended}<strong>{language.t.ended[ended].title}</strong> {language.t.ended[ended].text(titles.of(name))}{:else}{rooms.error}{/if}
       </p>
     {/if}
-    <JoinBar {name} {room} />
+    {#if !room?.lasting?.textOnly}<JoinBar {name} {room} />{/if}
   </div>
   {#if conversation && client && missing !== "closed" && !encrypted}
     {#key `${conversation.id} ${connection.generation}`}
-      <ChatPane {client} id={conversation.id} {seq} people={() => room?.people ?? []} placeholder={t.writeInRoom} mayDelete={mayManage}>
+      <ChatPane {client} onchat={(now) => (chat = now)} id={conversation.id} {seq} people={() => room?.people ?? []} placeholder={t.writeInRoom} mayDelete={mayManage} hostsOnly={room?.lasting?.announcement && !mayManage}>
         {#snippet empty()}
           <Icon name="chat" size={34} />
           <p><strong>{t.emptyRoom}</strong></p>
@@ -123,7 +127,13 @@
   @container page (max-width: 520px) {
     .button {
       margin-right: 0;
-      padding: 0 14px;
+      padding: 0 11px;
+    }
+    .button span {
+      position: absolute;
+      width: 1px;
+      overflow: hidden;
+      clip-path: inset(50%);
     }
   }
   .ended {

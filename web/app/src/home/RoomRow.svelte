@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { RoomSummary } from "@hubbub/client";
   import { useHome, useNavigation, usePage } from "../state/context";
+  import { attributesOf } from "../state/room/attributes";
   import Icon from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";
   import UnreadBadge from "./UnreadBadge.svelte";
@@ -14,16 +15,21 @@
   const navigation = useNavigation();
   const t = $derived(language.t.home);
 
-  /** Avatars per row, including the overflow count. */
+  /** Lines of participants, including the overflow count. */
   const rowSize = 7;
   const conversation = $derived(home.ofRoom(room.name));
   const session = $derived(navigation.room === room.name ? navigation.session : null);
   /** The joined room uses the session's live roster. */
   const people = $derived(
     session
-      ? session.people.slice(0, rowSize).map((person) => ({ id: person.user, name: person.name, speaking: session.isSpeaking(person) }))
-      : (room.people ?? []).map((person) => ({ ...person, speaking: person.speaking === true })),
+      ? session.people.slice(0, rowSize).map((person) => ({
+        id: person.user, name: person.name, speaking: session.isSpeaking(person),
+        muted: person.muted || person.role === "listener", serverMuted: person.serverMuted, deafened: attributesOf(person).deafened,
+      }))
+      : (room.people ?? []),
   );
+  const textOnly = $derived(room.lasting?.textOnly === true);
+  const kind = $derived(room.lasting?.announcement ? language.t.organize.announcements : textOnly ? language.t.organize.textOnly : "");
   const count = $derived(session ? session.people.length : room.participants);
   const maxShown = $derived(count > rowSize ? rowSize - 1 : rowSize);
 
@@ -31,7 +37,7 @@
   const own = $derived(navigation.session?.mayModerate && !navigation.session.inCall ? navigation.session : undefined);
   let over = $state(false);
   function ondragover(event: DragEvent) {
-    over = own !== undefined && own !== session && hasDraggedUser(event);
+    over = own !== undefined && own !== session && !textOnly && hasDraggedUser(event);
     if (over) event.preventDefault();
   }
   function ondrop(event: DragEvent) {
@@ -43,19 +49,31 @@
 </script>
 
 <ListLink to={{ kind: "room", room: room.name }} unread={!!conversation?.unread} picture={20} data-testid="room-row" data-room={room.name} data-inside={count} data-over={over} {ondragover} {ondrop} ondragleave={() => (over = false)}>
-  <svg class="door" class:lit={count > 0} viewBox="0 0 20 22" width="20" height="22" aria-hidden="true">
-    <path d="M3 20.500V10a7 7 0 0 1 14 0v10.500Z" />
-  </svg>
-  <span class="name cut">{titles.of(room.name)}</span>
+  {#if room.lasting?.announcement || textOnly}
+    <span class="kind" title={kind}><Icon name={room.lasting?.announcement ? "megaphone" : "hash"} size={20} /></span>
+  {:else}
+    <svg class="door" class:lit={count > 0} viewBox="0 0 20 22" width="20" height="22" aria-hidden="true">
+      <path d="M3 20.500V10a7 7 0 0 1 14 0v10.500Z" />
+    </svg>
+  {/if}
+  <span class="title">
+    <span class="name cut">{titles.of(room.name)}</span>
+    {#if kind}<span class="unseen">, {kind}</span>{/if}
+    {#if session ? session.recording : room.recorded}<span class="recorded" title={language.t.recording.before} data-testid="row-recorded"><Icon name="record" size={16} /><span class="unseen">{language.t.recording.on}</span></span>{/if}
+  </span>
   {#if conversation}<UnreadBadge {conversation} />{/if}
-  {#if count > 0}
+  {#if count > 0 && !textOnly}
     <span class="inside">
-      {#if session ? session.recording : room.recorded}<span class="recorded" title={language.t.recording.before} data-testid="row-recorded"><Icon name="record" size={16} /><span class="unseen">{language.t.recording.on}</span></span>{/if}
+      <span class="unseen">, {t.inside(count)}:</span>
       {#each people.slice(0, maxShown) as person (person.id)}
-        <span title={person.name} draggable={own !== undefined && own === session && person.id !== own.self.user} ondragstart={(event) => setDraggedUser(event, person.id)} role="presentation" data-testid="inside" data-name={person.name} data-speaking={person.speaking}><Avatar {person} size="26px" speaking={person.speaking} /></span>
+        {@const state = person.deafened ? language.t.tile.deafened : person.serverMuted ? language.t.safety.serverMuted : person.muted ? language.t.tile.muted : ""}
+        <span class="person" draggable={own !== undefined && own === session && person.id !== own.self.user} ondragstart={(event) => setDraggedUser(event, person.id)} role="presentation" data-testid="inside" data-name={person.name} data-speaking={person.speaking === true} data-muted={person.muted === true}>
+          <Avatar {person} size="22px" speaking={person.speaking === true} />
+          <span class="cut">{person.name}</span>
+          {#if state}<span class:enforced={person.serverMuted} title={state}><Icon name={person.deafened ? "headphones-off" : "microphone-off"} size={15} /><span class="unseen">{state}</span></span>{/if}
+        </span>
       {/each}
-      {#if count > Math.min(maxShown, people.length)}<span class="more" aria-hidden="true">+{count - Math.min(maxShown, people.length)}</span>{/if}
-      <span class="unseen">, {t.inside(count)}: {language.list(people.slice(0, maxShown).map(({ name }) => name))}</span>
+      {#if count > Math.min(maxShown, people.length)}<span class="more">{t.more(count - Math.min(maxShown, people.length))}</span>{/if}
     </span>
   {/if}
 </ListLink>
@@ -82,11 +100,35 @@
   }
   .inside {
     grid-column: 2 / -1;
-    display: flex;
-    flex-wrap: wrap;
-    align-items: center;
-    gap: 5px;
+    position: relative;
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 4px;
     padding: 1px 0 3px;
+  }
+  .title,
+  .person {
+    position: relative;
+    display: flex;
+    align-items: center;
+    gap: 8px;
+    min-width: 0;
+  }
+  .person {
+    font-size: 0.875rem;
+    color: var(--ink-soft);
+  }
+  .person .cut {
+    flex: 1;
+  }
+  .person[data-speaking="true"] {
+    color: var(--ink);
+  }
+  .kind {
+    color: var(--ink-soft);
+  }
+  .enforced {
+    color: var(--alarm);
   }
   .more {
     padding-left: 2px;

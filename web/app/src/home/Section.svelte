@@ -12,9 +12,11 @@
     /** The empty state's text. */
     empty: string;
     count: number;
+    /** A button beside the add button. */
+    tool?: Snippet;
     children: Snippet;
   }
-  let { title, add, testid, onadd, empty, count, children }: Props = $props();
+  let { title, add, testid, onadd, empty, count, tool, children }: Props = $props();
   const { language } = usePage();
   const id = $props.id();
 
@@ -61,6 +63,7 @@
 <section aria-labelledby={id} style:--rows={count}>
   <header>
     <h2 {id}>{title}</h2>
+    {@render tool?.()}
     <button type="button" class="icon-button" data-testid={testid} title={add} aria-label={add} onclick={onadd}><Icon name="plus" size={20} /></button>
   </header>
   {#if count > 0}
@@ -89,6 +92,7 @@
     padding: 4px 10px 2px 20px;
   }
   h2 {
+    flex: 1;
     font-size: 1rem;
     letter-spacing: -0.01em;
   }

@@ -5,6 +5,7 @@
   import Avatar from "../ui/Avatar.svelte";
   import { openAccount } from "../state/app/global-dialogs.svelte";
   import JoinMutedButton from "./JoinMutedButton.svelte";
+  import StatusButton from "./StatusButton.svelte";
 
   let { account }: { account: Account } = $props();
   const { dialog, language } = usePage();
@@ -20,6 +21,7 @@
       {#if account.about}<span class="about cut">{account.about}</span>{/if}
     </span>
   </button>
+  <StatusButton />
   <!-- In a room, the voice bar above has the mute button. -->
   {#if !navigation.session}<JoinMutedButton />{/if}
   <button type="button" class="icon-button" data-testid="home-settings" title={t.controls.settings} aria-label={t.controls.settings} onclick={() => (dialog.open = "settings")}><Icon name="settings" /></button>
@@ -29,7 +31,6 @@
   .self {
     display: flex;
     align-items: center;
-    gap: 4px;
   }
   .who {
     flex: 1;

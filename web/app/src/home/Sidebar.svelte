@@ -14,7 +14,7 @@
   const home = useHome();
   const navigation = useNavigation();
   const t = $derived(language.t.home);
-  const session = $derived(navigation.room ? navigation.session : null);
+  const session = $derived(navigation.session);
 </script>
 
 <nav aria-label={t.navigation}>

@@ -1,27 +1,30 @@
 <script lang="ts">
-  import { useHome, usePage, useRooms } from "../state/context";
+  import { useCalls, useHome, usePage, useRooms } from "../state/context";
   import type { Session } from "../state/room/session.svelte";
   import VoiceWhisperBar from "../room/VoiceWhisperBar.svelte";
   import Icon from "../ui/Icon.svelte";
   import { shortcutFor } from "../ui/shortcuts";
 
-  /** Controls for the joined room while the user views something else. */
+  /** Controls for the joined room or the call while the user views something else. */
   let { session }: { session: Session } = $props();
   const { language, titles } = usePage();
   const home = useHome();
   const rooms = useRooms();
+  const calls = useCalls();
+  const call = $derived(session.inCall ? calls.current : null);
   const t = $derived(language.t.controls);
   const silent = $derived(session.voice.muted || !session.voice.hasMicrophone || session.listener);
   const label = $derived(silent ? t.unmute : t.mute);
+  const leave = $derived(call ? language.t.call.hangUp : t.leave);
   const hearing = $derived(session.voice.deafened ? t.undeafen : t.deafen);
 </script>
 
 <section aria-label={language.t.home.talkingIn} data-testid="voice-bar" data-room={session.name} data-state={session.connection}>
-  <button type="button" class="where" data-testid="voice-room" onclick={() => home.show({ kind: "room", room: session.name })}>
+  <button type="button" class="where" data-testid="voice-room" onclick={() => (call ? home.showCall() : home.show({ kind: "room", room: session.name }))}>
     <span class="lamp" class:silent class:away={session.connection === "reconnecting"}><span {@attach session.rings.attach(session.self.id)}></span></span>
     <span class="words">
-      <span class="label cut" class:recorded={session.recording}>{session.connection === "reconnecting" ? language.t.tile.reconnecting : session.recording ? `● ${language.t.recording.on}` : language.t.home.talkingIn}</span>
-      <strong class="cut">{titles.of(session.name)}</strong>
+      <span class="label cut" class:recorded={session.recording}>{session.connection === "reconnecting" ? language.t.tile.reconnecting : session.recording ? `● ${language.t.recording.on}` : session.voice.remote && session.voice.pushing ? language.t.input.remoteTalking : language.t.home.talkingIn}</span>
+      <strong class="cut">{call ? call.person.name : titles.of(session.name)}</strong>
     </span>
   </button>
   <div class="controls">
@@ -31,9 +34,9 @@
     <button type="button" class:off={session.voice.deafened} data-testid="voice-deafen" aria-pressed={session.voice.deafened} title={hearing} aria-label={hearing} onclick={() => session.voice.toggleDeafened()}>
       <Icon name={session.voice.deafened ? "headphones-off" : "headphones"} size={21} />
     </button>
-    <button type="button" class="leave" data-testid="voice-leave" title={t.leave} aria-label={t.leave} onclick={() => rooms.requestLeave()}><Icon name="leave" size={21} /></button>
+    <button type="button" class="leave" data-testid="voice-leave" title={leave} aria-label={leave} onclick={() => (call ? calls.hangUp() : rooms.requestLeave())}><Icon name={call ? "phone-off" : "leave"} size={21} /></button>
   </div>
-  {#if !home.inVoiceRoom}<VoiceWhisperBar {session} />{/if}
+  {#if !home.inVoiceRoom && !home.callShown}<VoiceWhisperBar {session} />{/if}
 </section>
 
 <style>
@@ -108,7 +111,7 @@
     background: color-mix(in srgb, var(--ink) 9%, transparent);
   }
   .on {
-    color: var(--ember);
+    color: var(--moss);
   }
   .off {
     color: var(--alarm);

@@ -18,6 +18,10 @@ import { reading } from "./en/reading";
 import { recording } from "./en/recording";
 import { controls, hall, person, room, tile, video } from "./en/room";
 import { settings, shortcuts, test, voice } from "./en/settings";
+import { safety } from "./en/safety";
+import { groups } from "./en/groups";
+import { organize } from "./en/organize";
+import { input } from "./en/input";
 import { sounds } from "./en/sounds";
 
 /** Every text of the page in English; its shape is what other languages must fill. */
@@ -65,6 +69,10 @@ export const en = {
   voice,
   music,
   sounds,
+  input,
+  organize,
+  groups,
+  safety,
 };
 
 export type Dictionary = typeof en;

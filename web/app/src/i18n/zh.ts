@@ -19,6 +19,10 @@ import { reading } from "./zh/reading";
 import { recording } from "./zh/recording";
 import { controls, hall, person, room, tile, video } from "./zh/room";
 import { settings, shortcuts, test, voice } from "./zh/settings";
+import { safety } from "./zh/safety";
+import { groups } from "./zh/groups";
+import { organize } from "./zh/organize";
+import { input } from "./zh/input";
 import { sounds } from "./zh/sounds";
 
 /** 简体中文。 */
@@ -66,4 +70,8 @@ export const zh: Dictionary = {
   voice,
   music,
   sounds,
+  input,
+  organize,
+  groups,
+  safety,
 };

@@ -56,7 +56,7 @@
       required
     />
     <EncryptionSwitch bind:checked={encrypted} />
-    {#if !encrypted}<RoomFields bind:terms folded />{/if}
+    {#if !encrypted}<RoomFields bind:terms part="new" />{/if}
     <FormError text={attempt.problem} testid="new-room-problem" />
     <button class="button primary" type="submit" data-testid="make-room" disabled={attempt.busy}>{attempt.busy ? t.making : t.make}</button>
   </form>

@@ -1,15 +1,18 @@
 <script lang="ts" module>
   import type { LastingRoom } from "@hubbub/client";
 
-  export type RoomPolicy = { -readonly [K in "topic" | "enter" | "speak" | "keep" | "limit" | "quality" | "asides" | "sounds" | "record"]: LastingRoom[K] } & { idle: number; idleRoom: string };
+  export type RoomPolicy = { -readonly [K in "topic" | "enter" | "speak" | "keep" | "limit" | "quality" | "asides" | "sounds" | "record"]: LastingRoom[K] } & { idle: number; idleRoom: string; category: string; textOnly: boolean; announcement: boolean };
+  /** A section of a room's settings. */
+  export type RoomPart = "settings" | "access" | "voice";
 
-  export const defaultPolicy: RoomPolicy = { topic: "", enter: "link", speak: "all", keep: -1, limit: 0, quality: 0, asides: "hidden", sounds: "all", record: "hosts", idle: 0, idleRoom: "" };
+  export const defaultPolicy: RoomPolicy = { topic: "", enter: "link", speak: "all", keep: -1, limit: 0, quality: 0, asides: "hidden", sounds: "all", record: "hosts", idle: 0, idleRoom: "", category: "", textOnly: false, announcement: false };
 </script>
 
 <script lang="ts">
-  import { useConnection, usePage } from "../state/context";
+  import { useConnection, useHome, usePage } from "../state/context";
   import Choices from "../ui/Choices.svelte";
   import Field from "../ui/Field.svelte";
+  import Segments from "../ui/Segments.svelte";
   import { describeRetention } from "./changes";
   import IdleFields from "./IdleFields.svelte";
   import QualityField from "./QualityField.svelte";
@@ -18,17 +21,20 @@
     terms: RoomPolicy;
     /** The room's name, if it exists. */
     name?: string;
-    /** Collapses the advanced settings. */
-    folded?: boolean;
+    /** `new` has all sections, with the advanced settings collapsed. */
+    part: RoomPart | "new";
     disabled?: boolean;
   }
   /** A room's topic and permissions. */
-  let { terms = $bindable(), name, folded = false, disabled = false }: Props = $props();
+  let { terms = $bindable(), name, part, disabled = false }: Props = $props();
   const { language } = usePage();
   const t = $derived(language.t.house.room);
   const id = $props.id();
 
   const connection = useConnection();
+  const home = useHome();
+  const words = $derived(language.t.organize);
+  const categories = $derived(new Set([...home.rooms.values()].flatMap(({ lasting }) => lasting?.category ?? [])));
   /** If the server admits only invited guests, "link" and "members" are equivalent. */
   const closed = $derived(connection.home?.guests === false);
   const offered = $derived((["link", "members", "invited"] as const).filter((value) => !closed || value !== "members" || terms.enter === "members"));
@@ -37,28 +43,51 @@
   const days = $derived(retentionPresets.includes(terms.keep) ? retentionPresets : [terms.keep, ...retentionPresets]);
 </script>
 
-<Field label={t.topic} testid="room-topic" bind:value={terms.topic} placeholder={t.topicPlaceholder} maxlength={200} autocomplete="off" {disabled} />
-<Choices legend={t.enter} testid="room-enter" bind:value={terms.enter} choices={enters} {disabled} />
-{#snippet others()}
-  <div class="field">
-    <label for="{id}-speak">{t.speak}</label>
-    <select id="{id}-speak" class="input" data-testid="room-speak" bind:value={terms.speak} {disabled} aria-describedby="{id}-speak-hint">
-      {#each ["all", "members", "hosts"] as const as value (value)}<option {value}>{t.speaks[value]}</option>{/each}
-    </select>
-    {#if terms.speak !== "all"}<p id="{id}-speak-hint">{t.speakHint}</p>{/if}
-  </div>
+{#snippet basics()}
+  <Field label={t.topic} testid="room-topic" bind:value={terms.topic} placeholder={t.topicPlaceholder} maxlength={200} autocomplete="off" {disabled} />
+  <fieldset {disabled}>
+    <Segments
+      legend={words.type} testid="room-type" choices={[{ value: "voice", label: words.voice, icon: "door" }, { value: "text", label: words.textOnly, icon: "hash" }]}
+      bind:value={() => (terms.textOnly ? "text" : "voice"), (type) => (terms.textOnly = type === "text")}
+    />
+  </fieldset>
+{/snippet}
+
+{#snippet listing()}
   <div class="pair">
+    <Field label={words.category} testid="room-category" list="{id}-categories" bind:value={terms.category} placeholder={words.noCategory} maxlength={64} autocomplete="off" {disabled} />
     <div class="field">
       <label for="{id}-keep">{t.keep}</label>
       <select id="{id}-keep" class="input" data-testid="room-keep" bind:value={terms.keep} {disabled}>
         {#each days as value (value)}<option {value}>{describeRetention(value, t)}</option>{/each}
       </select>
     </div>
+  </div>
+  <datalist id="{id}-categories">{#each categories as value (value)}<option {value}></option>{/each}</datalist>
+{/snippet}
+
+{#snippet entry()}
+  <Choices legend={t.enter} testid="room-enter" bind:value={terms.enter} choices={enters} {disabled} />
+{/snippet}
+
+{#snippet rights()}
+  {#if !terms.textOnly}
+    <div class="field">
+      <label for="{id}-speak">{t.speak}</label>
+      <select id="{id}-speak" class="input" data-testid="room-speak" bind:value={terms.speak} {disabled} aria-describedby="{id}-speak-hint">
+        {#each ["all", "members", "hosts"] as const as value (value)}<option {value}>{t.speaks[value]}</option>{/each}
+      </select>
+      {#if terms.speak !== "all"}<p id="{id}-speak-hint">{t.speakHint}</p>{/if}
+    </div>
     <div class="field">
       <label for="{id}-limit">{t.limit}</label>
       <input id="{id}-limit" class="input" type="number" min="1" step="1" inputmode="numeric" placeholder={t.noLimit} data-testid="room-limit" bind:value={() => terms.limit || null, (most: number | null) => (terms.limit = most ?? 0)} {disabled} />
     </div>
-  </div>
+  {/if}
+  <label class="check"><input type="checkbox" data-testid="room-announcement" bind:checked={terms.announcement} {disabled} /> {words.announcement}</label>
+{/snippet}
+
+{#snippet voice()}
   <QualityField testid="room-quality" bind:quality={terms.quality} {disabled} />
   <IdleFields bind:terms {name} {disabled} />
   <div class="field">
@@ -82,14 +111,17 @@
     </div>
   {/if}
 {/snippet}
-{#if folded}
+
+{#if part === "new"}
+  {@render basics()}
+  {@render entry()}
   <details>
     <summary>{t.more}</summary>
-    <div class="others">{@render others()}</div>
+    <div class="others">{@render listing()}{@render rights()}{#if !terms.textOnly}{@render voice()}{/if}</div>
   </details>
-{:else}
-  {@render others()}
-{/if}
+{:else if part === "settings"}{@render basics()}{@render listing()}
+{:else if part === "access"}{@render entry()}{@render rights()}
+{:else}{@render voice()}{/if}
 
 <style>
   .others {

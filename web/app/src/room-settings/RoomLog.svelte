@@ -30,9 +30,9 @@
   function sentence({ action, by, target, detail }: RoomLogEntry): string {
     const [who, whom] = [by?.name ?? t.somebody, target?.name ?? t.somebody];
     switch (action) {
-      case "make": case "change": case "lock": case "unlock": case "open_invites": case "close_invites": case "mute_everyone": case "move_everyone": case "close":
+      case "make": case "change": case "lock": case "unlock": case "open_invites": case "close_invites": case "mute_everyone": case "move_everyone": case "close": case "group_role":
         return t.did[action](who);
-      case "mute": case "remove": case "ban": case "move":
+      case "mute": case "server_mute": case "server_unmute": case "remove": case "ban": case "move":
         return t.did[action](who, whom);
       case "role":
         if (detail === "banned") return t.did.ban(who, whom);

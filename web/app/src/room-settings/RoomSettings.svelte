@@ -4,6 +4,8 @@
   import Modal from "../ui/Modal.svelte";
   import FormError from "../ui/FormError.svelte";
   import Sections from "../ui/Sections.svelte";
+  import type { RoomPart } from "./RoomFields.svelte";
+  import RoomGroups from "./RoomGroups.svelte";
   import RoomLog from "./RoomLog.svelte";
   import RoomPeople from "./RoomPeople.svelte";
   import RoomPolicyForm from "./RoomPolicyForm.svelte";
@@ -16,7 +18,13 @@
   const attempt = new FormRequest(() => language.t.account.problem);
   const room = $derived(home.rooms.get(name)?.lasting);
   const mayChange = $derived(room?.role === "host" || home.account?.role === "owner" || home.account?.role === "moderator");
-  let section = $state<"settings" | "people" | "log">("settings");
+  let section = $state<RoomPart | "people" | "log">("settings");
+  const sections = $derived([
+    { value: "settings" as const, label: language.t.organize.general },
+    { value: "access" as const, label: language.t.organize.access },
+    ...(room?.textOnly ? [] : [{ value: "voice" as const, label: language.t.organize.voiceSection }]),
+    ...(mayChange ? [{ value: "people" as const, label: t.people }, { value: "log" as const, label: t.log }] : []),
+  ]);
 
   async function keep() {
     if (await attempt.run(() => connection.client!.lastingRooms.make(name))) toasts.show(t.stayed);
@@ -28,19 +36,12 @@
     <p>{t.passing}</p>
     <button type="button" class="button primary" data-testid="keep-room" disabled={attempt.busy} onclick={keep}>{t.stay}</button>
     <FormError text={attempt.problem} />
-  {:else if !mayChange}
-    <p>{t.readOnly}</p>
-    <RoomPolicyForm {room} readonly {onclose} />
   {:else}
-    <Sections
-      label={t.sections}
-      testid="room"
-      bind:value={section}
-      sections={[{ value: "settings", label: t.settings }, { value: "people", label: t.people }, { value: "log", label: t.log }]}
-    >
-      {#if section === "settings"}<RoomPolicyForm {room} {onclose} />
-      {:else if section === "people"}<RoomPeople {room} />
-      {:else}<RoomLog room={name} />{/if}
+    {#if !mayChange}<p>{t.readOnly}</p>{/if}
+    <Sections label={t.sections} testid="room" bind:value={section} {sections}>
+      {#if section === "people"}<RoomPeople {room} /><RoomGroups {room} />
+      {:else if section === "log"}<RoomLog room={name} />
+      {:else}<RoomPolicyForm {room} part={section} readonly={!mayChange} {onclose} />{/if}
     </Sections>
   {/if}
 </Modal>

@@ -35,6 +35,8 @@ function describeValue(name: string, value: string, t: Messages): string {
       return t.mayRecord[value as keyof Messages["mayRecord"]] ?? value;
     case "sounds":
       return t.mayPlay[value as keyof Messages["mayPlay"]] ?? value;
+    case "textOnly": case "announcement":
+      return value === "true" ? t.on : t.off;
     case "limit":
       return value === "0" ? t.noLimit : value;
     case "quality":

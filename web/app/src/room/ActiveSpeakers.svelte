@@ -3,7 +3,6 @@
   import type { Session } from "../state/room/session.svelte";
   import { hueOf } from "../text/hue";
   import HandQueue from "./HandQueue.svelte";
-  import Soundboard from "./Soundboard.svelte";
 
   /** Names the active speakers, whose tiles may be scrolled out of view. */
   let { session }: { session: Session } = $props();
@@ -28,7 +27,6 @@
       {#if speakers.length > shown.length}<span>+{speakers.length - shown.length}</span>{/if}
     {/if}
   </p>
-  <div class="sounds">{#if session.soundboard}<Soundboard {session} board={session.soundboard} />{/if}</div>
 </div>
 <p class="unseen" aria-live="polite" data-testid="announcer">{session.announcer.text}</p>
 
@@ -48,7 +46,7 @@
   }
   @container page (max-width: 640px) {
     .line {
-      grid-template-columns: fit-content(40%) minmax(0, 1fr) 40px;
+      grid-template-columns: fit-content(40%) minmax(0, 1fr);
     }
     .hands:empty {
       display: none;
@@ -56,10 +54,6 @@
     .hands:empty + .who {
       grid-column: 1 / 3;
     }
-  }
-  .sounds {
-    display: flex;
-    justify-content: flex-end;
   }
   .who {
     display: flex;

@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Snippet } from "svelte";
   import Hints from "./Hints.svelte";
+  import ScreenPreview from "./ScreenPreview.svelte";
   import VoiceWhisperBar from "./VoiceWhisperBar.svelte";
   import ToastList from "../ui/ToastList.svelte";
   import { usePage } from "../state/context";
@@ -16,6 +17,7 @@
     {#if session && !session.inCall}<ToastList low />{/if}
     {#if session}<Hints {session} />{/if}
   </div>
+  {#if session?.video.screen}<ScreenPreview {session} stream={session.video.screen} />{/if}
   {#if session}<VoiceWhisperBar {session} />{/if}
   <div class="bar" role="group" aria-label={language.t.controls.label}>{@render children()}</div>
 </div>
@@ -52,6 +54,11 @@
     opacity: var(--controls-opacity, 1);
     transition: opacity 0.3s;
   }
+  @container page (max-width: 780px) {
+    .bar {
+      gap: 2px;
+    }
+  }
   @container page (max-width: 520px) {
     .dock {
       padding: 6px 8px max(12px, env(safe-area-inset-bottom));
@@ -63,9 +70,20 @@
       justify-content: space-between;
     }
   }
+  /* On landscape phones, voice whispers sit beside the controls and leave the height to the stage. */
   @media (max-height: 480px) {
     .dock {
+      flex-flow: row wrap;
+      justify-content: center;
+      padding-top: 2px;
       padding-bottom: max(8px, env(safe-area-inset-bottom));
+    }
+    .bar {
+      padding: 2px;
+    }
+    .dock > :global([role="group"]:not(.bar)) {
+      flex: 1 1 190px;
+      max-width: max-content;
     }
   }
 </style>

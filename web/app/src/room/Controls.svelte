@@ -6,6 +6,7 @@
   import VideoControls from "../video/VideoControls.svelte";
   import DevicesButton from "./DevicesButton.svelte";
   import MuteButton from "./MuteButton.svelte";
+  import Soundboard from "./Soundboard.svelte";
   import { shortcutFor } from "../ui/shortcuts";
 
   interface Props {
@@ -26,6 +27,7 @@
     <DevicesButton {session} />
   </div>
   <VideoControls {session} />
+  {#if session.soundboard}<Soundboard {session} board={session.soundboard} />{/if}
   <ControlButton icon="hand" label={session.self.hand ? t.handDown : t.hand} testid="hand" shortcut={shortcutFor("hand")} pressed={session.self.hand} onclick={() => session.toggleHand()} />
   <ControlButton
     icon={session.voice.deafened ? "headphones-off" : "headphones"}

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import BlurSwitch from "../ui/BlurSwitch.svelte";
   import MusicSwitch from "../ui/MusicSwitch.svelte";
   import { usePage } from "../state/context";
   import type { Session } from "../state/room/session.svelte";
@@ -34,6 +35,7 @@
       {/if}
       {#if devices.cameras.length > 0}
         <DevicePicker kind="camera" testid="room-camera" onpick={(id) => session.video.useCamera(id)} />
+        <BlurSwitch />
       {/if}
     </div>
   </Popover>

@@ -42,7 +42,8 @@
       <span>{t.invite}</span>
     </button>
     <span class="wide"><PictureInPictureButton {session} /></span>
-    {#if session.mayModerate}<HostTools {session} />{:else if session.mayRecord}<RecordButton {session} />{/if}
+    {#if session.mayRecord || (session.mayModerate && session.recording)}<RecordButton {session} />{/if}
+    {#if session.mayModerate}<HostTools {session} />{/if}
     {#if onmanage}
       <button type="button" class="icon-button" data-testid="room-settings" title={language.t.home.roomSettings} aria-label={language.t.home.roomSettings} onclick={onmanage}><Icon name="room-settings" /></button>
     {/if}
@@ -86,7 +87,13 @@
     }
     .button {
       margin-right: 0;
-      padding: 0 14px;
+      padding: 0 11px;
+    }
+    .button span {
+      position: absolute;
+      width: 1px;
+      overflow: hidden;
+      clip-path: inset(50%);
     }
     /* There is no room for both, and the buttons would cover the recording label. */
     .facts:has(.recorded) > :global(:not(.recorded)),

@@ -25,7 +25,7 @@
   });
 
   let shown = $state(false);
-  const listening = $derived(session.voice.muted && session.voice.hasMicrophone && !session.listener && !session.voice.deafened && preferences.talkMode === "open");
+  const listening = $derived(session.voice.muted && session.voice.hasMicrophone && !session.listener && !session.self.serverMuted && !session.voice.deafened && preferences.talkMode === "open");
 
   // Detects talking while muted. Speech is bursty, so loud samples add up and quiet ones decay slowly.
   $effect(() => {
@@ -50,7 +50,11 @@
 </script>
 
 <div class="place" role="status">
-  {#if asked}
+  {#if session.whySilenced}
+    <p class="plain" data-testid="server-muted" transition:fly={{ y: 8, duration: 180 }}>{session.whySilenced}</p>
+  {:else if session.voice.remote && session.voice.pushing}
+    <p class="plain" data-testid="remote-talking" transition:fly={{ y: 8, duration: 180 }}>{language.t.input.remoteTalking}</p>
+  {:else if asked}
     <p data-testid="may-speak" transition:fly={{ y: 8, duration: 180 }}>
       {language.t.voice.maySpeak}
       {#if preferences.talkMode === "push" && session.voice.hasMicrophone}{session.voice.hint}
@@ -112,6 +116,11 @@
     border-radius: 999px;
     font-weight: 700;
     background: color-mix(in srgb, var(--paper) 16%, transparent);
+  }
+  .plain {
+    padding: 10px 18px;
+    border-radius: 22px;
+    text-align: center;
   }
   .close {
     padding: 0 9px;

@@ -14,7 +14,6 @@
   let anchor = $state<HTMLElement | null>(null);
   let asking = $state(false);
   let moving = $state(false);
-  let askingToRecord = $state(false);
   /** Whether "mute everyone" would mute anyone. */
   const anyUnmuted = $derived(session.people.some(({ id, muted, role }) => !muted && role === "speaker" && id !== session.self.id));
 
@@ -25,11 +24,6 @@
   function move() {
     moving = true;
     anchor = null;
-  }
-  function record() {
-    anchor = null;
-    if (session.recording) void session.record(false);
-    else askingToRecord = true;
   }
   function ask() {
     asking = true;
@@ -45,15 +39,9 @@
     <MenuItem icon="mute-everyone" testid="mute-everyone" disabled={!anyUnmuted} onclick={ask}>{t.hall.muteEveryone}</MenuItem>
     <MenuItem icon="door" testid="move-everyone" disabled={session.people.length < 2 || session.key !== undefined} onclick={move}>{t.moves.moveEveryone}</MenuItem>
     <MenuItem icon={session.locked ? "unlock" : "lock"} testid="lock" onclick={lock}>{session.locked ? t.room.unlock : t.room.lock}</MenuItem>
-    {#if session.recording || session.mayRecord}
-      <MenuItem icon={session.recording ? "stop" : "record"} testid="record-room" onclick={record}>{session.recording ? t.recording.stop : t.recording.start}</MenuItem>
-    {/if}
   </Popover>
 {/if}
 {#if moving}<MoveDialog {session} onclose={() => (moving = false)} />{/if}
-{#if askingToRecord}
-  <Confirm title={t.recording.askTitle} text={t.recording.askText} yes={t.recording.yes} onyes={() => session.record(true)} onclose={() => (askingToRecord = false)} />
-{/if}
 {#if asking}
   <Confirm title={t.hall.muteTitle} text={t.hall.muteText} yes={t.hall.muteEveryone} onyes={() => session.muteEveryone()} onclose={() => (asking = false)} />
 {/if}

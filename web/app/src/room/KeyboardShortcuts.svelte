@@ -88,7 +88,7 @@
 
   function onblur() {
     held = undefined;
-    session.voice.pushEnd();
+    if (!session.voice.remote) session.voice.pushEnd();
   }
 </script>
 

@@ -14,7 +14,8 @@
   // On touch devices, the button itself is the push-to-talk control.
   const byTouch = matchMedia("(hover: none)").matches;
   const appearance = $derived.by((): { icon: IconName; label: string; shown: string } => {
-    if (session.listener) return { icon: "headphones", label: t.listenerHint, shown: t.listening };
+    if (session.listener) return { icon: "ear", label: t.listenerHint, shown: t.listening };
+    if (session.whySilenced) return { icon: "microphone-off", label: session.whySilenced, shown: t.unmute };
     if (!session.voice.hasMicrophone) return { icon: "microphone-off", label: t.microphoneOn, shown: t.unmute };
     const hint = byTouch ? t.pushToTalk : session.voice.hint;
     if (pushMode) return { icon: silent ? "microphone-off" : "microphone", label: hint, shown: silent ? hint : t.talking };
@@ -52,9 +53,11 @@
 <button
   type="button"
   class:silent
+  class:listening={session.listener}
   class:pushing={session.voice.pushing}
   data-testid="mute"
   aria-pressed={silent}
+  aria-disabled={session.self.serverMuted || undefined}
   aria-keyshortcuts={shortcutFor("mute").aria}
   title={pushMode ? appearance.label : `${appearance.label} (${shortcutFor("mute").text})`}
   aria-label={appearance.label}
@@ -86,14 +89,15 @@
     font-weight: 700;
     font-size: 1.0625rem;
     line-height: 1.15;
-    background: var(--ember);
-    color: var(--ember-ink);
+    /* Green is live and red is muted, as in other conferencing apps. */
+    background: var(--moss);
+    color: var(--surface);
     user-select: none;
     touch-action: manipulation;
     transition: background-color 0.15s, color 0.15s, transform 0.15s var(--ease), box-shadow 0.2s;
   }
   button:hover {
-    background: color-mix(in oklab, var(--ember), var(--ink) 12%);
+    background: color-mix(in oklab, var(--moss), var(--ink) 12%);
   }
   button:active {
     transform: scale(0.97);
@@ -115,13 +119,19 @@
     color: var(--ink);
     box-shadow: inset 0 0 0 1.5px var(--line-strong);
   }
+  .silent:not(.listening) :global(svg) {
+    color: var(--alarm);
+  }
+  [aria-disabled] {
+    opacity: 0.6;
+  }
   .silent:hover {
     background: color-mix(in oklab, var(--paper-deep), var(--ink) 8%);
   }
   .pushing {
-    box-shadow: 0 0 0 5px color-mix(in srgb, var(--ember) 35%, transparent);
+    box-shadow: 0 0 0 5px color-mix(in srgb, var(--moss) 35%, transparent);
   }
-  @container page (max-width: 710px) {
+  @container page (max-width: 780px) {
     button {
       min-width: 0;
       padding: 0 14px 0 12px;
@@ -133,6 +143,8 @@
       height: 48px;
       padding: 0;
     }
+  }
+  @container page (max-width: 600px) {
     .words {
       display: none;
     }

@@ -1,9 +1,10 @@
 <script lang="ts">
   import { onDestroy } from "svelte";
-  import { leadingSilence, cut, isSilent, maxClipSeconds, open, secondsOf } from "../audio/clip";
+  import { leadingSilence, cut, isSilent, maxClipSeconds, open, peaksOf, secondsOf } from "../audio/clip";
   import { SoundPlayer } from "../audio/sound-player";
   import { wave } from "../audio/wave";
   import EmojiPicker from "../chat/EmojiPicker.svelte";
+  import Waveform from "../files/Waveform.svelte";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { useConnection, usePage } from "../state/context";
   import Field from "../ui/Field.svelte";
@@ -25,6 +26,9 @@
   let samples = $state.raw<Float32Array>();
   /** The clip's start in seconds. */
   let from = $state(0);
+  /** Its length in seconds, unless the file ends first. */
+  let length = $state(maxClipSeconds);
+  let fileName = $state("");
   let name = $state("");
   /** The name derived from the last file. Another file replaces it, unless the user has edited it. */
   let suggestedName = "";
@@ -32,7 +36,10 @@
   let picking = $state<HTMLElement | null>(null);
   let problem = $state("");
   const latest = $derived(samples ? Math.max(0, secondsOf(samples) - 1) : 0);
-  const silent = $derived(samples !== undefined && isSilent(cut(samples, from).samples));
+  const total = $derived(samples ? secondsOf(samples) : 0);
+  const until = $derived(Math.min(total, from + length));
+  const levels = $derived(samples ? peaksOf(samples) : []);
+  const silent = $derived(samples !== undefined && isSilent(cut(samples, from, length).samples));
 
   async function choose() {
     const file = input.files?.[0];
@@ -46,13 +53,15 @@
     if (typeof sound === "string") return void (problem = t.problem[sound]);
     samples = sound;
     from = leadingSilence(sound);
+    length = maxClipSeconds;
+    fileName = file.name;
     const edited = name.trim() !== "" && name !== suggestedName;
     suggestedName = file.name.replace(/\.[^.]*$/u, "").replace(/[_-]+/gu, " ").trim().slice(0, 24);
     if (!edited) name = suggestedName;
   }
 
   function listen() {
-    const part = cut(samples!, from);
+    const part = cut(samples!, from, length);
     const sound = new AudioBuffer({ length: part.samples.length, sampleRate: part.rate });
     sound.copyToChannel(new Float32Array(part.samples), 0);
     player.setVolume(preferences.soundboard || 0.5);
@@ -65,7 +74,7 @@
     event.preventDefault();
     const { client } = connection;
     if (!client || !samples || silent || name.trim() === "") return;
-    const part = cut(samples, from);
+    const part = cut(samples, from, length);
     const added = await attempt.run(async () => {
       const file = new File([wave(part.samples, part.rate)], `${name.trim()}.wav`, { type: "audio/wav" });
       const { id } = await client.files.upload(file).finished();
@@ -83,11 +92,22 @@
       <Icon name="clip" size={18} /> {reading ? t.reading : samples ? t.another : t.choose}
     </button>
     {#if samples}
+      <figure>
+        <figcaption class="label cut" data-testid="sound-file-name">{fileName}</figcaption>
+        <div class="wave">
+          <Waveform {levels} />
+          <span style:left="{(100 * from) / total}%" style:right="{100 - (100 * until) / total}%"></span>
+        </div>
+      </figure>
       <div class="part">
-        {#if secondsOf(samples) > maxClipSeconds}
+        {#if total > 1}
           <label>
             <span class="label">{t.begins} <output>{t.seconds(from)}</output></span>
             <input type="range" min="0" max={latest} step="0.1" bind:value={from} aria-valuetext={t.seconds(from)} data-testid="sound-from" />
+          </label>
+          <label>
+            <span class="label">{t.ends} <output>{t.seconds(until)}</output></span>
+            <input type="range" min="0.2" max={Math.min(maxClipSeconds, Math.ceil(total))} step="0.1" value={length} oninput={(event) => (length = event.currentTarget.valueAsNumber)} aria-valuetext={t.seconds(until)} data-testid="sound-until" />
           </label>
         {/if}
         <button type="button" class="button" data-testid="listen-sound" onclick={listen}><Icon name="play" size={18} /> {t.listen}</button>
@@ -120,6 +140,21 @@
   }
   .button {
     min-height: 48px;
+  }
+  figure {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 6px;
+    margin: 0;
+  }
+  .wave {
+    position: relative;
+  }
+  .wave span {
+    position: absolute;
+    inset-block: -3px;
+    border-inline: 2px solid var(--ember);
+    background: color-mix(in srgb, var(--ember) 18%, transparent);
   }
   .part {
     display: flex;

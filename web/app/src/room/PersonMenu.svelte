@@ -1,10 +1,11 @@
 <script lang="ts">
-  import type { CallMedia, Participant, Role } from "@hubbub/client";
+  import type { CallMedia, Moderation, Participant, Role } from "@hubbub/client";
   import { useCalls, usePage, usePeople } from "../state/context";
   import type { Session } from "../state/room/session.svelte";
   import Icon from "../ui/Icon.svelte";
   import MenuItem from "../ui/MenuItem.svelte";
   import Popover from "../ui/Popover.svelte";
+  import SafetyActions from "../ui/SafetyActions.svelte";
   import MoveDialog from "./MoveDialog.svelte";
   import Confirm from "../dialogs/Confirm.svelte";
 
@@ -55,8 +56,8 @@
     void session.lock(!session.locked);
     onclose();
   }
-  function mute() {
-    void session.moderate(person.id, "mute");
+  function moderate(action: Moderation) {
+    void session.moderate(person.id, action);
     onclose();
   }
 </script>
@@ -93,7 +94,7 @@
       {/if}
       {#if session.mayWhisper}
         <MenuItem icon="whisper" colour="dusk" testid="person-whisper" onclick={whisper}>{t.whisper}</MenuItem>
-        {#if !session.listener}
+        {#if !session.listener && !session.self.serverMuted}
           <MenuItem icon="ear" colour="dusk" testid="person-aside" onclick={toggleVoiceWhisper}>{session.whispers.isFor(person.user) ? language.t.aside.stop : language.t.aside.choose}</MenuItem>
         {/if}
       {/if}
@@ -121,11 +122,15 @@
           </button>
         {/each}
       </div>
-      <MenuItem icon="microphone-off" testid="person-mute" disabled={person.muted} onclick={mute}>{t.mute}</MenuItem>
+      <MenuItem icon="microphone-off" testid="person-mute" disabled={person.muted} onclick={() => moderate("mute")}>{t.mute}</MenuItem>
+      {#if !person.timedOut}
+        <MenuItem icon="mute-everyone" testid="person-server-mute" onclick={() => moderate(person.serverMuted ? "server_unmute" : "server_mute")}>{person.serverMuted ? language.t.safety.serverUnmute : language.t.safety.serverMute}</MenuItem>
+      {/if}
       <MenuItem icon="door" testid="person-move" disabled={session.key !== undefined} onclick={() => (asking = "move")}>{language.t.moves.move}</MenuItem>
       <MenuItem icon="remove" colour="alarm" testid="person-remove" onclick={() => (asking = "remove")}>{t.remove}</MenuItem>
       <MenuItem icon="ban" colour="alarm" testid="person-ban" onclick={() => (asking = "ban")}>{t.ban}</MenuItem>
     {/if}
+    {#if !own}<SafetyActions person={{ id: person.user, name: person.name }} {onclose} />{/if}
   </Popover>
 {/if}
 

@@ -4,6 +4,7 @@
   import { useConnection, useHome, usePage } from "../state/context";
   import type { Session } from "../state/room/session.svelte";
   import type { Soundboard } from "../state/room/soundboard.svelte";
+  import ControlButton from "../ui/ControlButton.svelte";
   import Icon from "../ui/Icon.svelte";
   import Popover from "../ui/Popover.svelte";
   import NewSound from "./NewSound.svelte";
@@ -21,6 +22,7 @@
 
   /** Why the user may not play sounds; empty if they may. */
   const deniedReason = $derived.by(() => {
+    if (session.whySilenced) return session.whySilenced;
     if (session.mayModerate) return "";
     if (session.listener) return t.listener;
     if (board.allowed === "hosts") return t.hostsOnly;
@@ -51,9 +53,7 @@
 </script>
 
 {#if board.allowed !== "off"}
-  <button type="button" class="icon-button" data-testid="soundboard" title={t.title} aria-label={t.title} aria-haspopup="dialog" aria-expanded={anchor !== null} onclick={(event) => (anchor = event.currentTarget)}>
-    <Icon name="sounds" size={21} />
-  </button>
+  <ControlButton icon="sounds" label={t.title} testid="soundboard" expanded={anchor !== null} onclick={(event) => (anchor = event.currentTarget)} />
 {/if}
 {#if anchor}
   <Popover {anchor} label={t.title} testid="soundboard-popover" onclose={close}>
@@ -92,10 +92,6 @@
 {#if adding}<NewSound room={session.name} onclose={() => (adding = false)} />{/if}
 
 <style>
-  /* Match the row's height. */
-  .icon-button {
-    height: 34px;
-  }
   ul {
     display: grid;
     grid-template-columns: repeat(4, minmax(0, 1fr));

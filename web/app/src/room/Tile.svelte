@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Participant } from "@hubbub/client";
-  import { usePage, usePeople } from "../state/context";
+  import { useConnection, usePage, usePeople } from "../state/context";
   import type { Session } from "../state/room/session.svelte";
   import { initials } from "../text/initials";
   import { frameOf } from "../video/framing";
@@ -32,6 +32,8 @@
 
   const { camera, language } = usePage();
   const people = usePeople();
+  const connection = useConnection();
+  const blocked = $derived(connection.hasBlocked(person.user));
   /** The user's profile. */
   const profile = $derived(people.of(person.user));
   const t = $derived(language.t.tile);
@@ -42,7 +44,7 @@
   const deafened = $derived(own ? session.voice.deafened : published.deafened);
   const quality = $derived(own ? (session.qualityScore ?? "unknown") : published.quality);
   const away = $derived(person.state === "reconnecting");
-  const track = $derived(session.video.of(person, "camera"));
+  const track = $derived(blocked ? null : session.video.of(person, "camera"));
   const listener = $derived(person.role === "listener");
   /** The position in the hand queue, if several hands are raised. */
   const place = $derived(person.hand && session.layout.hands.length > 1 ? session.layout.hands.findIndex(({ id }) => id === person.id) + 1 : 0);
@@ -65,7 +67,8 @@
       profile?.bot && language.t.bots.mark,
       listener && t.listener,
       away && t.reconnecting,
-      muted && !listener && t.muted,
+      person.serverMuted ? language.t.safety.serverMuted : muted && !listener && t.muted,
+      blocked && language.t.safety.blocked,
       person.camera && t.camera,
       person.hand && (place > 0 ? `${t.hand}, ${language.t.hall.place(place)}` : t.hand),
       deafened && t.deafened,
@@ -154,6 +157,10 @@
     {/if}
     {#if session.whispering.has(person.id)}
       <span class="chip state" data-testid="tile-whispering" title={language.t.aside.seen}><Icon name="whisper" size={density === "compact" ? 14 : 18} /></span>
+    {:else if blocked}
+      <span class="chip state" data-testid="tile-blocked" title={language.t.safety.blocked}><Icon name="ban" size={density === "compact" ? 14 : 18} /></span>
+    {:else if person.serverMuted}
+      <span class="chip state enforced" data-testid="tile-server-muted" title={language.t.safety.serverMuted}><Icon name="microphone-off" size={density === "compact" ? 14 : 18} /></span>
     {:else if deafened}
       <span class="chip state" title={t.deafened}><Icon name="headphones-off" size={density === "compact" ? 14 : 18} /></span>
     {:else if listener}
@@ -371,5 +378,9 @@
     78% {
       transform: rotate(-8deg);
     }
+  }
+  .chip.enforced {
+    background: var(--alarm);
+    color: var(--alarm-ink);
   }
 </style>

@@ -5,6 +5,7 @@ import { Calls } from "./room/calls.svelte";
 import { Connection, type Connect } from "./app/connection.svelte";
 import { provideCalls, provideConnection, provideHome, provideNavigation, provideNotifications, providePage, providePeople, provideRooms } from "./context";
 import { Home } from "./home/home.svelte";
+import { followMediaSession } from "./room/media-session.svelte";
 import { Navigation } from "./room/navigation.svelte";
 import { Notifications } from "./home/notifications.svelte";
 import { People } from "./app/people.svelte";
@@ -82,6 +83,11 @@ export class App {
     const { camera, devices, microphone, preferences } = page;
     $effect(() => preferences.save());
     $effect(() => devices.watch());
+    $effect(() => microphone.applyInputSettings());
+    $effect(() => void camera.setBlur(preferences.blur));
+    $effect(() => navigation.session?.voice.setStereoPlacement(preferences.stereo));
+    $effect(() => void (page.quiet.doNotDisturb = connection.userState?.status === "dnd"));
+    followMediaSession(navigation);
     // Device labels are empty until permission is granted for that kind of device.
     $effect(() => {
       void [microphone.track, camera.track];
@@ -137,6 +143,11 @@ export class App {
       if (!client) return void untrack(() => home.reconnect());
       return untrack(() => home.follow(client));
     });
+    const callPartner = $derived(home.open ? navigation.call?.person : undefined);
+    $effect(() => {
+      const person = callPartner;
+      untrack(() => void home.followCall(person));
+    });
     // Show the room that was just joined.
     $effect(() => {
       const { room } = navigation;
@@ -149,6 +160,6 @@ function connectByToken(current: () => string | undefined): Connect {
   const client = { name: "hubbub-app", version: "1" };
   return (name, resume, guest) => {
     const token = current();
-    return new Client({ name, client, conversations: true, moves: true, ...(token && { token }), ...(resume && { resume }), ...(guest && { guest }) });
+    return new Client({ name, client, conversations: true, moves: true, remote: true, ...(token && { token }), ...(resume && { resume }), ...(guest && { guest }) });
   };
 }

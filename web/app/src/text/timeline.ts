@@ -23,6 +23,8 @@ export interface Entry {
   /** The last edit, in Unix milliseconds. */
   edited?: number;
   deleted?: boolean;
+  /** When it was pinned, in Unix milliseconds. */
+  pinned?: number;
   /** User ids; `*` is everyone. */
   mentions?: readonly string[];
   reactions?: readonly Reaction[];

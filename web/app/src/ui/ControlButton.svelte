@@ -16,7 +16,7 @@
     unavailable?: boolean;
     /** `leave` and `hang-up` show their label if there is space. */
     tone?: "plain" | "leave" | "hang-up";
-    onclick: () => void;
+    onclick: (event: MouseEvent & { currentTarget: HTMLElement }) => void;
     /** A badge. */
     children?: Snippet;
   }
@@ -96,7 +96,10 @@
   .leave span {
     white-space: nowrap;
   }
-  @container page (max-width: 710px) {
+  @container page (max-width: 780px) {
+    button {
+      min-width: 44px;
+    }
     .leave {
       padding: 0;
     }

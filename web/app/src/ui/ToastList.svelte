@@ -67,6 +67,18 @@
     position: fixed;
     inset: calc(68px + env(safe-area-inset-top)) 16px auto;
   }
+  /* On a phone, the space above the controls has names and hints. The top of the stage has neither. */
+  @media (max-width: 520px) {
+    .low {
+      position: fixed;
+      inset: calc(58px + env(safe-area-inset-top)) 12px auto;
+      gap: 4px;
+    }
+    .low p {
+      padding: 6px 14px;
+      font-size: 0.875rem;
+    }
+  }
   /* Over a dialog's title. Reset the default popover border and background. */
   div[popover] {
     position: fixed;

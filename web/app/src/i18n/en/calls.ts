@@ -28,6 +28,7 @@ export const call = {
   backTo: (room: string) => `Back to ${room}`,
   outcome: {
     declined: (name: string) => `${name} declined.`,
+    dnd: (name: string) => `${name} has Do not disturb on.`,
     busy: (name: string) => `${name} is in another call.`,
     offline: (name: string) => `${name} is offline.`,
     unanswered: (name: string) => `${name} didn’t answer.`,

@@ -18,6 +18,7 @@ export const sounds = {
   another: "Choose another file",
   hint: (seconds: number) => `Up to ${seconds} seconds of a song, a clip or a recording. Everyone in this room can play it.`,
   reading: "Loading file…",
+  ends: "End",
   begins: "Start",
   seconds: (seconds: number) => `${seconds.toFixed(1)} s`,
   listen: "Preview",

@@ -29,6 +29,7 @@ export const call: typeof en.call = {
   backTo: (room) => `返回“${room}”`,
   outcome: {
     declined: (name) => `${name}拒绝了通话。`,
+    dnd: (name) => `${name}已开启请勿打扰。`,
     busy: (name) => `${name}正在通话中。`,
     offline: (name) => `${name}已离线。`,
     unanswered: (name) => `${name}没有接听。`,

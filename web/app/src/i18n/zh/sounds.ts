@@ -19,6 +19,7 @@ export const sounds: typeof en.sounds = {
   another: "换一个文件",
   hint: (seconds) => `从歌曲、视频或录音中截取最多 ${seconds} 秒。房间里的所有人都可以播放。`,
   reading: "正在读取文件…",
+  ends: "结束",
   begins: "起点",
   seconds: (seconds) => `${seconds.toFixed(1)} 秒`,
   listen: "试听",

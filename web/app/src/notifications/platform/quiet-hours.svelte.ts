@@ -7,10 +7,12 @@ const repeatWindowMs = 3 * 60_000;
 /** Applies the user's quiet hours to local sounds. */
 export class QuietHoursPolicy {
   hours = $state.raw<QuietHours | null>(null);
+  /** The status that silences everything. The server then refuses calls. */
+  doNotDisturb = $state(false);
   readonly #silent = new Map<string, number>();
 
   get active(): boolean {
-    return this.hours !== null && isQuiet(this.hours, new Date());
+    return this.doNotDisturb || (this.hours !== null && isQuiet(this.hours, new Date()));
   }
 
   /** Whether a call should ring. Call once per call, since it records the attempt. */

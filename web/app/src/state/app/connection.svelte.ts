@@ -1,4 +1,4 @@
-import type { Call, Ended, Home, MovedEvent, Post, User, Whisper } from "@hubbub/client";
+import type { Call, Ended, Home, MovedEvent, Post, User, UserState, Whisper } from "@hubbub/client";
 import { TabMemory } from "./tab-memory";
 import type { VoiceClient } from "./voice-client";
 
@@ -15,6 +15,8 @@ export class Connection {
   user = $state.raw<User | null>(null);
   /** The server's latest capabilities and the signed-in account. */
   home = $state.raw<Home | undefined>();
+  /** The user's status, blocks and timeout; undefined if the server has no database. */
+  userState = $state.raw<UserState | undefined>();
   /** Incremented for each new client, to invalidate data loaded by the previous one. */
   generation = $state(0);
   connecting = $state(false);
@@ -49,6 +51,7 @@ export class Connection {
       client.on("moved", (move) => this.onmoved(move)),
       client.on("home", (home) => (this.home = home)),
       client.on("ended", (why) => this.#ended(client, why)),
+      client.ownState.on("changed", (state) => (this.userState = state)),
       // Stored private messages arrive as `post` events.
       client.conversations?.on("post", (post, conversation) => {
         if (conversation?.kind === "direct" && post.kind === "text") this.onwhisper(asWhisper(post, client.user?.id ?? ""));
@@ -71,6 +74,10 @@ export class Connection {
     } finally {
       this.connecting = false;
     }
+  }
+
+  hasBlocked(user: string): boolean {
+    return this.userState?.blocked.some(({ id }) => id === user) ?? false;
   }
 
   /** Records a name change made on the open connection. */
@@ -102,6 +109,7 @@ export class Connection {
     for (const stop of this.#stops.splice(0)) stop();
     const { client } = this;
     this.client = this.user = null;
+    this.userState = undefined;
     void client?.close().catch(() => {});
   }
 }

@@ -14,6 +14,9 @@ export type GlobalDialog =
   | { readonly kind: "people" }
   /** A profile card anchored to a user's name. */
   | { readonly kind: "person"; readonly person: User; readonly anchor: HTMLElement }
+  | { readonly kind: "timeout"; readonly person: User }
+  /** For moderators: the order and categories of rooms. */
+  | { readonly kind: "organize" }
   | { readonly kind: "connection" };
 
 /** `open` is the visible dialog. `offer` is set while a guest who left is offered an account, and declines that offer. */
@@ -27,6 +30,8 @@ export const openRoomSettings = (room: string): void => void (globalDialogs.open
 export const openInvite = (room: string, anchor: HTMLElement): void => void (globalDialogs.open = { kind: "invite", room, anchor });
 export const openPeople = (): void => void (globalDialogs.open = { kind: "people" });
 export const openPerson = (person: User, anchor: HTMLElement): void => void (globalDialogs.open = { kind: "person", person, anchor });
+export const openTimeout = (person: User): void => void (globalDialogs.open = { kind: "timeout", person });
+export const openOrganize = (): void => void (globalDialogs.open = { kind: "organize" });
 export const openConnectionTest = (): void => void (globalDialogs.open = { kind: "connection" });
 /**
  * Returns a function that closes the current dialog but not a later one. A popover's light-dismiss event fires after

@@ -1,5 +1,7 @@
 import { acquireMicrophone, createLevelMeter, microphonePermission, type LevelMeter } from "@hubbub/client";
 import { untrack } from "svelte";
+import type { GateReading, InputSettings } from "../../audio/input/gate";
+import { InputProcessor } from "../../audio/input/processor";
 import type { NoiseFilter } from "../../audio/noise/filter";
 import { Capture } from "./capture.svelte";
 import { processing, type Preferences } from "./preferences.svelte";
@@ -16,11 +18,17 @@ export class Microphone extends Capture {
   /** Strong noise suppression has failed, and the plain microphone is in use. */
   filterFailed = $state(false);
   onfilterfailed: () => void = () => {};
+  /** Input sensitivity and volume cannot be applied, and the microphone is used without them. */
+  oninputfailed: () => void = () => {};
   readonly #preferences: Preferences;
   #meter: LevelMeter | undefined;
   #meterEnd: ReturnType<typeof setTimeout> | undefined;
   #filter: NoiseFilter | undefined;
   #starting: AbortController | undefined;
+  /** The track before input sensitivity and volume: the device's or the noise filter's. */
+  #source: MediaStreamTrack | null = null;
+  #input: InputProcessor | undefined;
+  #inputFailed = false;
 
   constructor(preferences: Preferences) {
     super("microphone", preferences);
@@ -30,6 +38,17 @@ export class Microphone extends Capture {
   /** The current level, 0 to 1. Read it in requestAnimationFrame. */
   get level(): number {
     return this.#useMeter()?.level ?? 0;
+  }
+
+  /** The state of input sensitivity, while it is active. Read it in requestAnimationFrame. */
+  get gateReading(): GateReading | undefined {
+    return this.#input?.reading;
+  }
+
+  /** Call from an effect, which then depends on the settings. With the defaults, nothing is processed. */
+  applyInputSettings(): void {
+    const { gate, threshold, inputVolume: volume } = this.#preferences;
+    untrack(() => this.#process({ gate, threshold, volume }));
   }
 
   /** Whether it can be opened without a permission prompt. */
@@ -58,10 +77,15 @@ export class Microphone extends Capture {
   protected override setTrack(track: MediaStreamTrack | null): void {
     this.heard = this.filtered = this.filterFailed = false;
     this.#starting?.abort();
+    const lost = !track && this.device?.readyState === "ended";
+    this.#stopInput(lost);
     this.#filter?.close();
     this.#filter = undefined;
     this.#meter?.setTrack(track);
     super.setTrack(track);
+    this.#source = track;
+    this.#inputFailed = false;
+    untrack(() => this.applyInputSettings());
     if (track && track.contentHint !== "music" && this.#preferences.noise === "strong") void this.#startFilter(track);
   }
 
@@ -87,7 +111,7 @@ export class Microphone extends Capture {
       if (signal.aborted || this.filterFailed) return;
       // Not all browsers can change this on a live track.
       void device.applyConstraints({ noiseSuppression: true }).catch(() => {});
-      if (this.#filter) this.#replace(device);
+      if (this.#filter) this.#setSource(device);
       this.#filter?.close();
       this.#filter = undefined;
       this.filtered = false;
@@ -100,10 +124,40 @@ export class Microphone extends Capture {
       if (signal.aborted || this.filterFailed) return filter.close();
       this.#filter = filter;
       this.filtered = true;
-      this.#replace(filter.track);
+      this.#setSource(filter.track);
     } catch {
       fallBack();
     }
+  }
+
+  #setSource(track: MediaStreamTrack): void {
+    this.#source = track;
+    this.#replace(track);
+    this.#stopInput();
+    this.applyInputSettings();
+  }
+
+  #process(settings: InputSettings): void {
+    const source = this.#source;
+    if (!source || source.contentHint === "music" || this.#inputFailed) return;
+    const bypass = () => {
+      if (this.track !== source) this.#replace(source);
+      this.#stopInput();
+    };
+    if (settings.gate === "off" && settings.volume === 1) return void (this.#input && bypass());
+    if (this.#input) return this.#input.set(settings);
+    const input: InputProcessor = new InputProcessor(source, settings, () => this.#replace(input.track), () => {
+      this.#inputFailed = true;
+      bypass();
+      this.oninputfailed();
+    });
+    this.#input = input;
+  }
+
+  #stopInput(lost = false): void {
+    const input = this.#input;
+    this.#input = undefined;
+    input?.close(lost);
   }
 
   #replace(track: MediaStreamTrack): void {

@@ -44,6 +44,7 @@ export class Page {
   constructor(claims: TokenClaims | null) {
     this.claims = claims;
     this.microphone.onfilterfailed = () => this.toasts.show(this.language.t.voice.noiseFailed);
+    this.microphone.oninputfailed = () => this.toasts.show(this.language.t.input.failed);
   }
 
   /** Discards an access token that the server rejected. */
@@ -70,10 +71,12 @@ export class Page {
     try {
       await request;
     } catch (error) {
-      const { room } = this.language.t;
-      const { reason } = error as HubbubError;
+      const { room, safety } = this.language.t;
+      const { reason, data } = error as Partial<HubbubError>;
       // The banner already reports the lost connection.
       if (reason === "disconnected" || reason === "closed") return;
+      if (data?.["blocked"]) return this.toasts.show(safety.unreachable);
+      if (data?.["timeoutUntil"]) return this.toasts.show(safety.inTimeout);
       this.toasts.show(reason === "rate_limited" ? room.rateLimited : reason === "forbidden" ? room.notAllowed : room.failed);
     }
   }

@@ -1,3 +1,5 @@
+import type { ScreenMode } from "@hubbub/client";
+import { defaultInput, maxThreshold, minThreshold, type Gate } from "../../audio/input/gate";
 import type { Locale } from "../../i18n/language.svelte";
 
 export type JoinAs = "talk" | "muted" | "listen";
@@ -47,6 +49,17 @@ export class Preferences {
   autoGainControl = $state(true);
   /** Music mode, which bypasses all the processing above. */
   music = $state(false);
+  /** Input sensitivity, its manual threshold in dBFS, and input volume from 0 to 2. */
+  gate = $state<Gate>(defaultInput.gate);
+  threshold = $state(defaultInput.threshold);
+  inputVolume = $state(defaultInput.volume);
+  /** Stereo placement of voices. */
+  stereo = $state(false);
+  /** Background blur, where the browser provides it. */
+  blur = $state(false);
+  screenMode = $state<ScreenMode>("text");
+  /** The room list's collapsed categories. */
+  collapsed = $state.raw<readonly string[]>([]);
   talkMode = $state<TalkMode>("open");
   talkKey = $state.raw<TalkKey>(space);
   sounds = $state(true);
@@ -86,6 +99,13 @@ export class Preferences {
     // Earlier releases stored only `noiseSuppression`.
     this.noise = noiseLevels.find((noise) => noise === saved.noise) ?? (saved.noiseSuppression === false ? "off" : "light");
     this.music = saved.music === true;
+    this.gate = oneOf(saved.gate, ["off", "auto", "manual"]);
+    if (typeof saved.threshold === "number" && saved.threshold >= minThreshold && saved.threshold <= maxThreshold) this.threshold = saved.threshold;
+    if (typeof saved.inputVolume === "number" && saved.inputVolume >= 0 && saved.inputVolume <= 2) this.inputVolume = saved.inputVolume;
+    this.stereo = saved.stereo === true;
+    this.blur = saved.blur === true;
+    this.screenMode = oneOf(saved.screenMode, ["text", "motion"]);
+    if (Array.isArray(saved.collapsed)) this.collapsed = saved.collapsed.filter((name) => typeof name === "string");
     if (Array.isArray(saved.volumes)) this.volumes = saved.volumes.filter(isVolume).slice(-maxVolumes);
     this.corner = corners.find((corner) => corner === saved.corner) ?? "bottom-right";
   }
@@ -107,9 +127,10 @@ export class Preferences {
   /** Call from an effect, which then depends on every preference. */
   save(): void {
     const { name, locale, theme, microphone, speaker, camera, joinAs, talkMode, talkKey, sounds, soundboard, chatOpen, peopleOpen, reachable, corner, emoji, volumes, noise, echoCancellation, autoGainControl, music } = this;
+    const { gate, threshold, inputVolume, stereo, blur, screenMode, collapsed } = this;
     const text = JSON.stringify({
       name, locale, theme, microphone, speaker, camera, joinAs, talkMode, talkKey, sounds, soundboard, chatOpen, peopleOpen, reachable, corner, emoji, volumes,
-      noise, echoCancellation, autoGainControl, music,
+      noise, echoCancellation, autoGainControl, music, gate, threshold, inputVolume, stereo, blur, screenMode, collapsed,
     });
     try {
       localStorage.setItem(key, text);

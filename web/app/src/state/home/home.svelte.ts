@@ -34,6 +34,12 @@ export class Home {
   rooms = $state.raw<ReadonlyMap<string, RoomSummary>>(new Map());
   /** On phones, the people drawer covers the view until the selection changes. */
   peopleDrawer = $state(false);
+  /** The current call covers the view, until the user selects something else. */
+  callShown = $state(false);
+  /** Whether the call's chat is open. */
+  callChat = $state(false);
+  /** The ID of the direct conversation with the other person of the call, if both have accounts. */
+  callConversation = $state<string>();
   readonly search: Search;
 
   readonly #page: Page;
@@ -76,6 +82,7 @@ export class Home {
   /** The conversation being read. */
   get reading(): Conversation | undefined {
     const { view } = this;
+    if (this.callShown) return this.callChat ? this.conversations.find(({ id }) => id === this.callConversation) : undefined;
     // The joined room's chat may be closed.
     if (view.kind === "start" || (this.inVoiceRoom && !this.#navigation.session?.chat.shown)) return undefined;
     return view.kind === "room" ? this.ofRoom(view.room) : this.conversations.find(({ id }) => id === view.id);
@@ -143,7 +150,7 @@ export class Home {
     ];
     read();
     list();
-    if (this.view.kind === "start") this.syncFromUrl();
+    if (this.view.kind === "start") this.view = viewFromUrl(location);
     return () => stops.forEach((stop) => stop());
   }
 
@@ -159,10 +166,36 @@ export class Home {
   show(view: View): void {
     this.view = view;
     this.peopleDrawer = false;
+    this.callShown = view.kind === "conversation" && view.id === this.callConversation;
+    this.callChat ||= this.callShown;
     const path = pathOfView(view);
     lastView.keep(path);
     const fragment = linkFragment({ key: view.kind === "room" ? this.#page.keys.of(view.room) : undefined });
     if (location.pathname !== path || location.hash !== fragment) history.pushState(null, "", path + location.search + fragment);
+  }
+
+  /** Shows a call that has begun, and finds its conversation. `person` is undefined when it has ended. */
+  async followCall(person: User | undefined): Promise<void> {
+    this.callConversation = undefined;
+    this.callChat = false;
+    this.callShown = person !== undefined;
+    const { client } = this.#connection;
+    if (!person || !client) return;
+    try {
+      const [known] = await client.accounts.people([person.id]);
+      const conversation = known?.account ? await client.conversations.open({ user: person.id }) : undefined;
+      if (this.#navigation.call?.person === person) this.callConversation = conversation?.id;
+      if (this.callShown) this.showCall();
+    } catch {
+      // The call has its own chat, which is not stored.
+    }
+  }
+
+  showCall(): void {
+    const { callChat, callConversation: id } = this;
+    if (id !== undefined) this.show({ kind: "conversation", id });
+    this.callChat = callChat;
+    this.callShown = true;
   }
 
   /** Navigates to a message, by default the newest. A room's conversation opens in its room. */
@@ -203,6 +236,7 @@ export class Home {
   /** Handles the browser's back and forward buttons. */
   syncFromUrl(): void {
     this.view = viewFromUrl(location);
+    this.callShown = false;
   }
 
   async #connectWithRetry(): Promise<void> {
@@ -224,7 +258,7 @@ export class Home {
   }
 
   #onPost(post: Post, conversation: Conversation | undefined): void {
-    if (!conversation || conversation.notify === "nothing") return;
+    if (!conversation || conversation.notify === "nothing" || this.#connection.hasBlocked(post.from.id)) return;
     const forUser = conversation.notify === "all";
     const mentioned = post.mentions?.some((id) => id === "*" || id === this.account?.id);
     if ((!forUser && !mentioned) || post.kind === "call") return;

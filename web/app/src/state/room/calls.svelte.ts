@@ -10,7 +10,7 @@ import { callVideoSlots } from "./video.svelte";
 
 /** How a call ended. */
 export type OutcomeKind =
-  | "declined" | "busy" | "offline" | "unanswered" // outgoing
+  | "declined" | "busy" | "dnd" | "offline" | "unanswered" // outgoing
   | "missed" | "elsewhere" // incoming
   | "ended" | "forbidden" | "failed";
 
@@ -343,6 +343,7 @@ export class Calls {
 }
 
 function reasonOf(error: unknown): OutcomeKind {
+  if (error instanceof HubbubError && error.data["doNotDisturb"]) return "dnd";
   const reason = error instanceof HubbubError ? error.reason : "failed";
   return reason === "busy" || reason === "offline" || reason === "forbidden" ? reason : "failed";
 }

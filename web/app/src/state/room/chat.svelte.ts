@@ -41,6 +41,8 @@ export class Chat {
   failed = $state(false);
   /** Mention candidates found by search. */
   #found = $state.raw<readonly Named[]>([]);
+  /** The groups that can be mentioned in a persistent room. */
+  #groups = $state.raw<readonly Named[]>([]);
   /** Unread counts for the conversation and for `extraEntries`. */
   #unread = $state(0);
   protected unreadOthers = $state(0);
@@ -74,7 +76,7 @@ export class Chat {
   people = $derived.by(() => {
     const named = new Map(this.options.people().map((person) => [person.id, person]));
     for (const { from } of this.#posts) if (!named.has(from.id)) named.set(from.id, from);
-    for (const person of this.#found) if (!named.has(person.id)) named.set(person.id, person);
+    for (const person of [...this.#groups, ...this.#found]) if (!named.has(person.id)) named.set(person.id, person);
     named.delete(this.self);
     return [...named.values()];
   });
@@ -182,6 +184,7 @@ export class Chat {
     const stored = conversations.timeline(id);
     this.loaded = false;
     this.follow(stored);
+    if (conversations.get(id)?.kind === "room" && this.client.home?.account) this.#followGroups();
     if (this.draft === "") this.draft = this.options.drafts.get(id) ?? "";
     await this.#load(async () => {
       if (seq !== undefined) await stored.around(seq);
@@ -324,6 +327,15 @@ export class Chat {
   /** Reserves space for the link preview, which arrives a few seconds after the message. */
   #awaitLink(said: Pick<Entry, "key" | "text" | "link">): void {
     if (!said.link && this.kept && this.client.home?.previews) this.links.reserve(said);
+  }
+
+  #followGroups(): void {
+    const read = async () => {
+      const groups = await this.client.groups.list().catch(() => []);
+      this.#groups = groups.map(({ id, name }) => ({ id: `group:${id}`, name }));
+    };
+    this.#stops.push(this.client.groups.on("changed", () => void read()));
+    void read();
   }
 
   async #quote(seq: number): Promise<void> {

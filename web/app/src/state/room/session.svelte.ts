@@ -1,6 +1,6 @@
 import { HubbubError } from "@hubbub/client";
 import type {
-  ConnectionQuality, ConnectionState, EncryptionStatus, MediaProblem, MediaState, Moderation, Participant, QualityScore, Role, RoomLeftReason,
+  ConnectionQuality, ConnectionState, EncryptionStatus, MediaProblem, MediaState, Moderation, Participant, QualityScore, Role, RoomLeftReason, RoomSettingsEvent,
   RunningRecording,
 } from "@hubbub/client";
 import { SvelteSet } from "svelte/reactivity";
@@ -97,6 +97,8 @@ export class Session {
   readonly speaking = new SvelteSet<string>();
   /** Ids of participants in a voice whisper, if the room shows them. */
   readonly whispering = new SvelteSet<string>();
+  /** The settings of a persistent room that clients apply. */
+  settings = $state.raw<RoomSettingsEvent>();
   /** The user was promoted from listener and has not responded to the prompt. */
   maySpeakNow = $state(false);
 
@@ -110,6 +112,7 @@ export class Session {
   readonly #stops: (() => void)[];
   /** The role last announced to the user. */
   #role: Role;
+  #serverMuted = false;
   #rosterTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(page: Page, connection: Connection, room: VoiceRoom, { inCall, ended, onIdle: dismiss = () => {} }: SessionOptions) {
@@ -128,7 +131,7 @@ export class Session {
     this.chat = new RoomChat(client, room, { preferences: page.preferences, drafts: page.drafts, trays: page.trays, inCall, people: () => this.#mentionable() });
     this.chat.onmessage = ({ kind, name, text }) => {
       if (kind !== "whisper") return;
-      if (page.preferences.sounds) this.#chimes.whisper();
+      if (page.preferences.sounds && !page.quiet.doNotDisturb) this.#chimes.whisper();
       this.announcer.announce(`${page.language.t.chat.whispersToYou(name)}: ${text}`);
     };
     const whispered = inCall ? undefined : page.memory.chatOf(room.self.user, this.#chatId);
@@ -136,6 +139,7 @@ export class Session {
     this.#hand = new RaisedHand(room, (why) => page.toasts.show(page.language.t.hall.lowered[why]));
     const publisher = new AttributePublisher((attributes) => void room.setAttributes(attributes).catch(() => {}));
     this.voice = new Voice(page, room, publisher, inCall);
+    this.voice.whySilenced = () => this.whySilenced;
     this.video = new Video(page, room, () => this.people, inCall);
     this.whispers = new VoiceWhispers({ page, client, room, voice: this.voice, inCall, announce: (sentence) => this.announcer.announce(sentence) });
     this.soundboard = inCall ? undefined : new Soundboard({ page, client, room: room.name, voice: this.voice, announce: (sentence) => this.announcer.announce(sentence) });
@@ -162,6 +166,8 @@ export class Session {
       this.#stops.push(room.on("encryption", report));
     }
     this.#readRoster();
+    this.#readSettings();
+    this.#syncServerMute();
     if (room.recording) this.#onRecordingChanged(room.recording, true);
     // Their `speaking` events fired before we subscribed.
     for (const person of this.people) if (room.isSpeaking(person.id)) this.#onSpeaking(person.id);
@@ -213,6 +219,15 @@ export class Session {
 
   get listener(): boolean {
     return this.self.role === "listener";
+  }
+
+  /** Why the user is muted and cannot undo it; empty if that is not so. */
+  get whySilenced(): string {
+    const { t, when } = this.#page.language;
+    const until = this.#connection.userState?.timeoutUntil;
+    if (!this.self.serverMuted) return "";
+    if (this.self.timedOut) return until ? t.safety.youAreTimedOut(when.exact(until)) : t.safety.inTimeout;
+    return this.settings?.textOnly ? t.organize.isTextOnly : t.safety.youAreServerMuted;
   }
 
   person(id: string): Participant | undefined {
@@ -274,7 +289,7 @@ export class Session {
   /** Whether the user may record and the server supports it. */
   get mayRecord(): boolean {
     const lasting = this.#client.roomList?.rooms.get(this.name)?.lasting;
-    if (!lasting || lasting.keep === 0 || this.inCall || !this.#client.home?.files?.recording) return false;
+    if (!lasting || lasting.keep === 0 || lasting.textOnly || this.inCall || !this.#client.home?.files?.recording) return false;
     if (this.mayModerate) return true;
     return !this.listener && (lasting.record === "all" || (lasting.record === "members" && this.#client.guest === undefined));
   }
@@ -379,6 +394,9 @@ export class Session {
       room.on("left", (reason, why) => {
         if (reason !== "closed") this.#end(why?.locked ? "locked" : reason);
       }),
+      this.#client.on("roomSettings", () => this.#readSettings()),
+      this.#client.ownState.on("pushToTalk", (held) => this.voice.pushRemotely(held)),
+      this.#client.ownState.on("toggle", (what) => void (what === "mute" ? this.voice.toggleMuted() : this.voice.toggleDeafened())),
       room.on("participants", () => this.#rosterChanged()),
       room.on("participantJoined", (person) => this.#joined(person)),
       room.on("participantUpdated", (person, before) => this.#updated(person, before)),
@@ -464,6 +482,22 @@ export class Session {
     if (role !== "speaker" || before !== "listener") toasts.show(t.room.madeRole[role]);
   }
 
+  #readSettings(): void {
+    const settings = this.#client.roomSettings;
+    this.settings = settings?.room === this.name ? settings : undefined;
+    if (this.settings?.textOnly) void this.video.stopPublishing();
+  }
+
+  /** A server mute cancels every pending unmute, so its end opens no microphone. */
+  #syncServerMute(): void {
+    const { serverMuted = false, timedOut } = this.#room.self;
+    if (timedOut) void this.video.stopPublishing();
+    if (serverMuted === this.#serverMuted) return;
+    this.#serverMuted = serverMuted;
+    if (serverMuted) this.voice.silence();
+    else this.#page.toasts.show(this.#page.language.t.safety.youMayUnmute);
+  }
+
   #applyVolume({ id, user }: Participant): void {
     const volume = this.#page.preferences.volumeOf(user);
     if (volume !== 1) this.#room.setVolume(id, volume);
@@ -471,6 +505,7 @@ export class Session {
 
   #rosterChanged(): void {
     this.#syncRole();
+    this.#syncServerMute();
     if (!this.layout.active) return this.#readRoster();
     // Local changes are not throttled.
     this.self = this.#room.self;

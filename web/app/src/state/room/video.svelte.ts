@@ -1,4 +1,4 @@
-import { canShareScreen, type Participant, type VideoQuality } from "@hubbub/client";
+import { canShareScreen, type Participant, type ScreenMode, type VideoQuality } from "@hubbub/client";
 import { toCaptureError } from "../app/capture.svelte";
 import type { Page } from "../app/page.svelte";
 import type { VoiceRoom } from "../app/voice-client";
@@ -63,7 +63,7 @@ export class Video {
     ];
   }
 
-  /** The track to render, or null to show the avatar. The local screen share is never rendered. */
+  /** The track to render, or null to show the avatar. The local screen share has a preview of its own. */
   of(person: Participant, source: VideoSource): MediaStreamTrack | null {
     if (this.#isOwn(person)) return source === "camera" ? this.camera : null;
     void this.#changes;
@@ -74,6 +74,7 @@ export class Video {
   /** The localized reason why the user cannot publish; empty if they can. */
   refusal(source: VideoSource): string {
     void this.#people();
+    if (this.#room.self.timedOut) return this.#page.language.t.safety.inTimeout;
     if (this.#room.self.role !== "listener") return "";
     const { voice } = this.#page.language.t;
     return source === "camera" ? voice.cameraWhileListening : voice.screenWhileListening;
@@ -144,6 +145,7 @@ export class Video {
     if (this.screen) return this.#attempt(this.#room.stopScreen());
     const deniedReason = this.refusal("screen");
     if (deniedReason) return this.#page.toasts.show(deniedReason);
+    void this.#room.setScreenMode(this.#page.preferences.screenMode); // not awaited: the picker needs the gesture
     await this.#attempt(
       this.#room.shareScreen().catch((error: unknown) => {
         // The user cancelled the picker.
@@ -152,6 +154,11 @@ export class Video {
     );
     // The user became a listener while the picker was open.
     if (this.refusal("screen") && this.screen) await this.#attempt(this.#room.stopScreen());
+  }
+
+  useScreenMode(mode: ScreenMode): Promise<void> {
+    this.#page.preferences.screenMode = mode;
+    return this.#attempt(this.#room.setScreenMode(mode));
   }
 
   close(): void {

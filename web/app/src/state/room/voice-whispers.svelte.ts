@@ -302,7 +302,7 @@ export class VoiceWhispers {
       // The user's own whisper has its own button, and shows a reply only while it lasts.
       if (name === undefined || (own && !speaker)) return [];
       const audience = this.#othersIn(aside);
-      const mayReply = !own && audience.length > 0 && !aside.listenOnly && room.self.role !== "listener" && !this.#deafened;
+      const mayReply = !own && audience.length > 0 && !aside.listenOnly && room.self.role !== "listener" && !room.self.serverMuted && !this.#deafened;
       return [{ aside, name, speaking: speaker !== undefined, own, audience, mayReply }];
     });
     const speaks = (list: readonly IncomingWhisper[]) => list.some(({ speaking }) => speaking);

@@ -12,6 +12,10 @@ export class Voice {
   /** Push-to-talk is held. */
   pushing = $state(false);
 
+  /** The remote control is what holds push-to-talk. */
+  remote = $state(false);
+  /** Explains a server mute; empty without one. */
+  whySilenced: () => string = () => "";
   /** Called when `deafened` or the output device has changed. */
   onplaybackchange: () => void = () => {};
 
@@ -60,8 +64,9 @@ export class Voice {
     return this.#holds > 0;
   }
 
-  get #listener(): boolean {
-    return this.#room.self.role === "listener";
+  /** Whether the user cannot unmute: as a listener, or under a server mute. */
+  get #barred(): boolean {
+    return this.#room.self.role === "listener" || this.#room.self.serverMuted === true;
   }
 
   /** The local input level, 0 to 1, even while muted. */
@@ -88,7 +93,7 @@ export class Voice {
       if (released) return;
       released = true;
       if (--this.#holds > 0) return;
-      if (this.#unmuteAfterHold && this.muted && this.hasMicrophone && !this.deafened && !this.#listener) void this.#setMuted(false);
+      if (this.#unmuteAfterHold && this.muted && this.hasMicrophone && !this.deafened && !this.#barred) void this.#setMuted(false);
     };
   }
 
@@ -104,14 +109,14 @@ export class Voice {
   /** Saves the mute state for the next join. */
   saveJoinState(): void {
     // Calls always start unmuted.
-    if (this.#inCall || this.pushing || this.#heldBack || this.#listener) return;
+    if (this.#inCall || this.pushing || this.#heldBack || this.#barred) return;
     const { preferences } = this.#page;
     if (!this.muted) preferences.joinAs = "talk";
     else if (preferences.joinAs === "talk") preferences.joinAs = "muted";
   }
 
   async toggleMuted(): Promise<void> {
-    if (this.#listener) return this.#page.toasts.show(this.#page.language.t.controls.listenerHint);
+    if (this.#barred) return this.#page.toasts.show(this.whySilenced() || this.#page.language.t.controls.listenerHint);
     if (this.#heldBack) return this.#page.toasts.show(this.#page.language.t.files.unheardHint);
     // Unmuting also undeafens.
     if (this.deafened) this.#deafen(false);
@@ -128,12 +133,22 @@ export class Voice {
 
   /** Unmutes while a key or the button is held. Has no effect when the microphone is open. */
   pushStart(): void {
-    if (this.#heldBack || this.pushing || !this.muted || !this.hasMicrophone || this.#listener || this.deafened) return;
+    if (this.#heldBack || this.pushing || !this.muted || !this.hasMicrophone || this.#barred || this.deafened) return;
     this.pushing = true;
+    this.remote = false;
     void this.#setMuted(false);
   }
 
+  /** Follows the remote control's push-to-talk. */
+  pushRemotely(held: boolean): void {
+    if (held && !this.pushing) {
+      this.pushStart();
+      this.remote = this.pushing;
+    } else if (!held && this.remote) this.pushEnd();
+  }
+
   pushEnd(): void {
+    this.remote = false;
     if (!this.pushing) return;
     this.pushing = false;
     void this.#setMuted(true);
@@ -142,7 +157,7 @@ export class Voice {
   /** Deafens and mutes, or restores both. */
   toggleDeafened(): void {
     if (this.deafened) {
-      const talks = !this.#heldBack && this.#unmuteLater && this.hasMicrophone && !this.#listener;
+      const talks = !this.#heldBack && this.#unmuteLater && this.hasMicrophone && !this.#barred;
       this.#deafen(false);
       if (talks) void this.#setMuted(false);
       return;
@@ -154,7 +169,7 @@ export class Voice {
 
   /** Restores the deafened state from a previous page. `talks` unmutes on undeafen. */
   restoreDeafened(talks: boolean): void {
-    this.#deafen(true, talks && !this.#listener && this.#page.preferences.talkMode !== "push");
+    this.#deafen(true, talks && !this.#barred && this.#page.preferences.talkMode !== "push");
     if (!this.muted) void this.#setMuted(true);
   }
 
@@ -172,6 +187,10 @@ export class Voice {
     if (!this.hasMicrophone && !microphone.track) return void (preferences.microphone = deviceId);
     const track = await microphone.choose(deviceId);
     if (track && this.hasMicrophone) await this.#page.attempt(this.#room.setMicrophone(track));
+  }
+
+  setStereoPlacement(placed: boolean): void {
+    this.#room.setStereoPlacement(placed);
   }
 
   async stopMusic(): Promise<void> {
@@ -210,7 +229,7 @@ export class Voice {
     if (!this.hasMicrophone) return; // lost already
     if (preferences.talkMode === "push") return toasts.show(this.hint);
     // The permission prompt may have been open for a long time.
-    if (!this.#listener && !this.deafened && !this.#heldBack) await this.#setMuted(false);
+    if (!this.#barred && !this.deafened && !this.#heldBack) await this.#setMuted(false);
   }
 
   #onMuted(muted: boolean): void {
@@ -220,7 +239,7 @@ export class Voice {
     // A host's mute overrides a held push-to-talk key.
     this.pushing = false;
     this.#mutedLocally = true;
-    this.#page.toasts.show(this.#page.language.t.room.mutedByHost);
+    if (!this.#room.self.serverMuted) this.#page.toasts.show(this.#page.language.t.room.mutedByHost);
   }
 
   #onMicrophoneChanged(track: MediaStreamTrack | null, error: MicrophoneError | undefined): void {

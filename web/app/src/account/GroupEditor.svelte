@@ -1,0 +1,111 @@
+<script lang="ts">
+  import type { GroupChange, GroupMember, Person, UserGroup } from "@hubbub/client";
+  import { onMount } from "svelte";
+  import { FormRequest } from "../state/app/form-request.svelte";
+  import { useConnection, usePage } from "../state/context";
+  import { useConfirm } from "../state/use-confirm";
+  import Avatar from "../ui/Avatar.svelte";
+  import Field from "../ui/Field.svelte";
+  import FormError from "../ui/FormError.svelte";
+  import Icon from "../ui/Icon.svelte";
+
+  /** A group's members and settings. */
+  let { group, onchanged }: { group: UserGroup; onchanged: () => Promise<void> } = $props();
+  const { language } = usePage();
+  const connection = useConnection();
+  const confirm = useConfirm();
+  const t = $derived(language.t.groups);
+  const attempt = new FormRequest(() => language.t.account.problem);
+  const debounceMs = 250;
+
+  // svelte-ignore state_referenced_locally -- initial value
+  const settings = $state({ name: group.name, oidc: group.oidc ?? "" });
+  const edited = $derived(settings.name !== group.name || settings.oidc !== (group.oidc ?? ""));
+  let members = $state.raw<readonly GroupMember[]>([]);
+  let search = $state("");
+  let found = $state.raw<readonly Person[]>([]);
+  const candidates = $derived(found.filter(({ id }) => !members.some(({ user }) => user.id === id)).slice(0, 6));
+
+  const read = async () => void (members = await connection.client!.groups.members(group.id));
+  onMount(() => attempt.run(read));
+
+  $effect(() => {
+    const text = search.trim();
+    if (text === "") return void (found = []);
+    const timer = setTimeout(async () => {
+      const now = await connection.client!.accounts.find(text).catch(() => []);
+      if (text === search.trim()) found = now;
+    }, debounceMs);
+    return () => clearTimeout(timer);
+  });
+
+  const change = (what: GroupChange) =>
+    attempt.run(async () => {
+      await connection.client!.groups.change(group.id, what);
+      search = "";
+      await Promise.all([read(), onchanged()]);
+    }, { conflict: t.nameTaken });
+
+  async function remove() {
+    if (!(await confirm({ title: t.removeTitle(group.name), text: t.removeText, yes: t.remove }))) return;
+    await attempt.run(() => connection.client!.groups.remove(group.id).then(onchanged));
+  }
+</script>
+
+<div class="editor">
+  <input class="input" type="search" aria-label={t.addMember} placeholder={t.addMember} autocomplete="off" data-testid="group-add" bind:value={search} />
+  <ul>
+    {#each candidates as person (person.id)}
+      <li>
+        <button type="button" class="line-button" data-testid="group-add-person" aria-label={language.t.house.room.addName(person.name)} onclick={() => change({ add: [person.id] })}>
+          <Avatar {person} size="30px" /> <span class="cut">{person.name}</span> <Icon name="plus" size={18} />
+        </button>
+      </li>
+    {/each}
+    {#each members as { user, oidc } (user.id)}
+      <li class="member" data-testid="group-member">
+        <Avatar person={user} size="30px" /> <span class="cut">{user.name}</span>
+        {#if oidc}<small>{t.fromProvider}</small>
+        {:else}<button type="button" class="icon-button" title={t.removeMember(user.name)} aria-label={t.removeMember(user.name)} onclick={() => change({ remove: [user.id] })}><Icon name="close" size={18} /></button>{/if}
+      </li>
+    {/each}
+  </ul>
+  <form onsubmit={(event) => (event.preventDefault(), change({ ...settings }))}>
+    <Field label={t.name} testid="group-rename" maxlength={64} autocomplete="off" bind:value={settings.name} />
+    {#if connection.home?.provider || group.oidc}<Field label={t.oidc} hint={t.oidcHint} testid="group-oidc" autocomplete="off" bind:value={settings.oidc} />{/if}
+    <FormError text={attempt.problem} />
+    <div class="actions">
+      <button type="submit" class="button" disabled={!edited || attempt.busy}>{t.save}</button>
+      <button type="button" class="button quiet" data-testid="remove-group" onclick={remove}><Icon name="bin" size={18} /> {t.remove}</button>
+    </div>
+  </form>
+</div>
+
+<style>
+  .editor,
+  form {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 8px;
+  }
+  .editor {
+    padding: 4px 0 14px;
+  }
+  .member {
+    display: flex;
+    align-items: center;
+    gap: 12px;
+    min-height: 44px;
+    padding-left: 10px;
+  }
+  .cut {
+    flex: 1;
+  }
+  small {
+    color: var(--ink-soft);
+  }
+  .actions {
+    display: flex;
+    justify-content: space-between;
+  }
+</style>

@@ -1,0 +1,45 @@
+<script lang="ts">
+  import type { Snippet } from "svelte";
+  import { useConnection, usePage } from "../state/context";
+  import type { Chat } from "../state/room/chat.svelte";
+
+  interface Props {
+    chat: Chat;
+    /** Only hosts may post here, and the user is none. */
+    hostsOnly?: boolean | undefined;
+    children: Snippet;
+  }
+  /** Shows the composer, or why the user cannot write. The draft is kept. */
+  let { chat, hostsOnly = false, children }: Props = $props();
+  const page = usePage();
+  const connection = useConnection();
+  const t = $derived(page.language.t);
+  const until = $derived(connection.userState?.timeoutUntil);
+  const blocked = $derived(chat.conversation?.kind === "direct" ? chat.conversation.people.find(({ id }) => connection.hasBlocked(id)) : undefined);
+</script>
+
+{#if until || blocked || hostsOnly}
+  <p role="status" data-testid="cannot-write">
+    {until ? t.safety.youAreTimedOut(page.language.when.exact(until)) : blocked ? t.safety.youBlocked(blocked.name) : t.organize.onlyHostsPost}
+    {#if blocked && !until}<button type="button" class="button" onclick={() => page.attempt(connection.client!.ownState.unblock(blocked.id))}>{t.safety.unblock}</button>{/if}
+  </p>
+{:else}
+  {@render children()}
+{/if}
+
+<style>
+  p {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    justify-content: center;
+    gap: 6px 14px;
+    min-height: 54px;
+    margin: 6px 14px max(14px, env(safe-area-inset-bottom));
+    padding: 6px 16px;
+    border-radius: 22px;
+    background: var(--paper-deep);
+    color: var(--ink-soft);
+    text-align: center;
+  }
+</style>

@@ -1,0 +1,43 @@
+<script lang="ts">
+  import CallScreen from "../calls/CallScreen.svelte";
+  import { useConnection, useHome, useNavigation, usePage } from "../state/context";
+  import type { CurrentCall } from "../state/room/navigation.svelte";
+  import Icon from "../ui/Icon.svelte";
+  import ChatPane from "./ChatPane.svelte";
+
+  /** A call in the signed-in view, with the conversation of its two people. */
+  let { current, onback }: { current: CurrentCall; onback?: (() => void) | undefined } = $props();
+  const { language } = usePage();
+  const home = useHome();
+  const connection = useConnection();
+  const navigation = useNavigation();
+  const t = $derived(language.t);
+  const stored = $derived(home.conversations.find(({ id }) => id === home.callConversation));
+</script>
+
+{#snippet conversation()}
+  <aside aria-label={t.chat.title} data-testid="chat">
+    <header class="panel-head">
+      <h2>{t.chat.title}</h2>
+      <button type="button" class="icon-button" aria-label={t.chat.close} title={t.chat.close} onclick={() => (home.callChat = false)}><Icon name="close" /></button>
+    </header>
+    {#if connection.client && stored}
+      {#key connection.generation}
+        <ChatPane client={connection.client} id={stored.id} people={() => [current.person]} placeholder={t.home.write(current.person.name)}>
+          {#snippet empty()}<p>{t.home.emptyConversation(current.person.name)}</p>{/snippet}
+        </ChatPane>
+      {/key}
+    {/if}
+  </aside>
+{/snippet}
+
+<CallScreen {current} session={navigation.session} bind:chatShown={home.callChat} conversation={stored && conversation} unread={stored?.unread} {onback} />
+
+<style>
+  aside {
+    container: page / inline-size;
+    display: grid;
+    grid-template: auto minmax(0, 1fr) / minmax(0, 1fr);
+    min-height: 0;
+  }
+</style>

@@ -1,0 +1,26 @@
+import type * as en from "../en/groups";
+
+export const groups: typeof en.groups = {
+  title: "用户组",
+  hint: "用户组可以获得房间的访问权限、担任主持人，也可以被 @ 提及。",
+  name: "用户组名称",
+  placeholder: "开荒团",
+  create: "创建用户组",
+  nameTaken: "已存在同名用户组，或已达到数量上限。",
+  count: (members) => `${members} 位成员`,
+  edit: "编辑",
+  editName: (name) => `编辑${name}`,
+  save: "保存",
+  oidc: "单点登录用户组",
+  oidcHint: "该组的用户登录后会自动成为成员。",
+  fromProvider: "来自单点登录",
+  addMember: "添加成员",
+  removeMember: (name) => `移除${name}`,
+  remove: "删除用户组",
+  removeTitle: (name) => `删除${name}？`,
+  removeText: "成员将失去通过该用户组获得的房间权限和角色。",
+  noRole: "无角色",
+  revokeTitle: (name) => `移除${name}的角色？`,
+  revokeText: "没有其他访问权限的成员将被移出此房间。",
+  revoke: "移除角色",
+};

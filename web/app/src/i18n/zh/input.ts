@@ -1,0 +1,33 @@
+import type * as en from "../en/input";
+
+export const input: typeof en.input = {
+  volume: "输入音量",
+  sensitivity: "输入灵敏度",
+  gates: {
+    off: "始终传输",
+    auto: "自动",
+    manual: "手动",
+  },
+  threshold: "阈值",
+  sensitivityHint: "只有超过标记的声音才会被传输。",
+  level: "输入电平",
+  failed: "输入灵敏度和音量调节不可用，正在直接使用麦克风。",
+  stereo: "立体声定位人声（适合耳机）",
+  blur: "背景虚化",
+  preview: "您的屏幕",
+  hidePreview: "隐藏预览",
+  showPreview: "显示预览",
+  screenMode: "优化方式",
+  screenModes: {
+    text: "文字清晰",
+    motion: "画面流畅",
+  },
+  remote: "在其他应用中按键说话",
+  remoteHint: "游戏处于前台时，快捷键工具可以控制按键说话、静音和耳机静音。其令牌无法执行其他操作。",
+  createToken: "创建令牌",
+  replaceToken: "更换令牌",
+  revokeToken: "撤销",
+  tokenShown: "请立即复制令牌，它只显示一次。",
+  tokenUse: "让工具在按下按键时发送以下请求，松开时将“press”改为“release”：",
+  remoteTalking: "正在通过遥控说话",
+};

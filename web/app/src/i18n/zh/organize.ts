@@ -1,0 +1,26 @@
+import type * as en from "../en/organize";
+
+export const organize: typeof en.organize = {
+  title: "整理房间",
+  category: "类别",
+  categoryOf: (room) => `${room}的类别`,
+  noCategory: "无类别",
+  moveUp: (name) => `上移${name}`,
+  moveDown: (name) => `下移${name}`,
+  type: "房间类型",
+  voice: "语音和文字",
+  textOnly: "仅文字",
+  isTextOnly: "此房间仅限文字。",
+  announcement: "公告房间：仅主持人可发消息",
+  announcements: "公告",
+  onlyHostsPost: "只有主持人可以在此房间发消息。",
+  general: "常规",
+  access: "权限",
+  voiceSection: "语音",
+  pin: "置顶消息",
+  unpin: "取消置顶",
+  pinned: "已置顶",
+  pins: "置顶消息",
+  noPins: "暂无置顶消息。",
+  tooManyPins: "置顶消息已达 50 条，请先取消一条。",
+};
