@@ -163,7 +163,7 @@ func (c *Client) joinEncrypted(ctx context.Context, p JoinParams) (JoinResult, e
 	e.current = room
 	e.mu.Unlock()
 	c.setKeyedRoom(room)
-	go c.rotateKeys(room) //nolint:contextcheck,gosec // it outlives the join
+	go c.rotateKeys(room) //nolint:contextcheck // it outlives the join
 	return r, nil
 }
 
