@@ -208,6 +208,7 @@ export class Client extends Emitter<ClientEvents> {
    */
   whisper(to: string, text: string, files: readonly Upload[] = []): Promise<WhisperReceipt> {
     if (this.room?.key === undefined) return this.#whispers.send(to, text, files);
+    if (this.#hasBlocked(to)) return Promise.reject(new HubbubError(403, "forbidden", "you have blocked this user", { blocked: true }));
     if (files.length === 0) return this.room.whisper(to, text);
     return Promise.reject(new HubbubError(409, "conflict", "files are not available in an end-to-end encrypted room", { encryption: "plaintext_refused" }));
   }
@@ -314,11 +315,16 @@ export class Client extends Emitter<ClientEvents> {
     }
     this.#room = room;
     room.onhearing = () => this.asides.apply();
-    room.onwhisper = (whisper) => this.emit("whisper", { ...whisper, encrypted: true });
+    // The server cannot tell whom an encrypted whisper is for, so blocks are enforced here.
+    room.onwhisper = (whisper) => this.#hasBlocked(whisper.from.id) || this.emit("whisper", { ...whisper, encrypted: true });
     if (room.key !== undefined) this.asides.connectionChanged(); // those from before are not encrypted
     this.asides.apply();
     this.files.giveWay();
     return room;
+  }
+
+  #hasBlocked(user: string): boolean {
+    return this.ownState.current?.blocked.some(({ id }) => id === user) === true;
   }
 
   #makeFiles(origin: string, cookies: Cookies): Files {

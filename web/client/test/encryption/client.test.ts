@@ -1,0 +1,67 @@
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { Client } from "../../src/client.js";
+import { decode } from "../../src/encryption/crypto/bytes.js";
+import { Keyring } from "../../src/encryption/keyring.js";
+import { sealWhisper } from "../../src/encryption/message-cipher.js";
+import { generateRoomKey } from "../../src/encryption/room-key.js";
+import { fakeBrowser } from "../fakes/browser.js";
+import { FakeServer } from "../fakes/server.js";
+
+const key = generateRoomKey();
+let server: FakeServer;
+let client: Client;
+
+beforeEach(() => {
+  fakeBrowser();
+  vi.stubGlobal("RTCRtpScriptTransform", class {});
+  vi.stubGlobal("Worker", class {
+    postMessage(): void {}
+    terminate(): void {}
+  });
+  server = new FakeServer();
+  server.room = { ...server.room, encrypted: true };
+  client = new Client({ url: "https://voice.example", name: "Ann" });
+});
+
+afterEach(async () => {
+  await client.close();
+  vi.unstubAllGlobals();
+});
+
+it("leaves a server that ignores the key", async () => {
+  server = new FakeServer();
+  await expect(client.join("lounge", { key, slots: 0 })).rejects.toMatchObject({ code: 409, data: { encryption: "not_encrypted" } });
+  expect([client.room, server.connection.count("leave")]).toEqual([undefined, 1]);
+});
+
+it.each([
+  [{ key: "short" }, "invalid"], [{ key, encryption: "off" }, "invalid"], [{ encryption: "required" }, "invalid"], [{ key }, "unsupported"],
+] as const)("rejects %j as %s before connecting", async (options, reason) => {
+  if (reason === "unsupported") vi.stubGlobal("RTCRtpScriptTransform", undefined);
+  await expect(client.join("lounge", options)).rejects.toMatchObject({ reason });
+  expect(server.connections).toEqual([]);
+});
+
+it("lets the server neither move it out of the room nor get text to translate", async () => {
+  const moved = vi.fn();
+  client.on("moved", moved);
+  await client.join("lounge", { key, slots: 0 });
+  server.connection.notify("moved", { id: "m1", from: "lounge", room: "open", by: { id: "u-eve", name: "Eve" } });
+  await expect(client.translate("secret", "de")).rejects.toMatchObject({ data: { encryption: "plaintext_refused" } });
+  expect([moved.mock.calls, server.connection.count("translate")]).toEqual([[], 0]);
+});
+
+it("drops the whispers of blocked users", async () => {
+  const whispers: string[] = [];
+  client.on("whisper", ({ text }) => whispers.push(text));
+  await client.join("lounge", { key, slots: 0 });
+  server.connection.notify("user_state", { status: "online", blocked: [{ id: "u-eve", name: "Eve" }] });
+  const keyPackage = decode(server.connection.last("join")!.params["keyPackage"] as string);
+  for (const [i, user] of ["u-eve", "u-ben"].entries()) {
+    const sender = await Keyring.create(key, "lounge");
+    const text = await sealWhisper(sender, user, (await sender.verify("u-ann", keyPackage))!, `from ${user}`);
+    server.connection.notify("chat", { id: `m${i}`, seq: i + 1, participant: user, user: { id: user, name: user }, text, time: 1 });
+  }
+  await vi.waitFor(() => expect(whispers).toEqual(["from u-ben"]), { timeout: 30_000 });
+  await expect(client.whisper("u-eve", "psst")).rejects.toMatchObject({ data: { blocked: true } });
+}, 60_000);
