@@ -84,7 +84,7 @@ linters:
         pure:
           files:
             - "${base-path}/{room,room/replica,cluster/node,cluster/ownership,signaling/client/vp8,signaling/client/e2ee}/*.go"
-            - "${base-path}/sfu/{bandwidth,opus,rewrite,speech,video/encoding}/*.go"
+            - "${base-path}/sfu/{bandwidth,codec,mix,opus,rewrite,speech,video/encoding}/*.go"
             - "${base-path}/internal/imaging/**.go"
             - "!$test"
           deny:

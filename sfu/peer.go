@@ -34,6 +34,10 @@ type Peer struct {
 	idle   *time.Timer
 	close  func() error
 
+	endpoint Endpoint
+	heardAt  atomic.Int64           // see Idle
+	viewer   atomic.Pointer[Viewer] // set in an Audience
+
 	streams    atomic.Pointer[streamTable]
 	subscriber atomic.Pointer[subscriber] // nil before Attach
 	receives   atomic.Bool                // some of the client's media is forwarded
@@ -52,8 +56,9 @@ type Peer struct {
 	mu           sync.Mutex // held while negotiating and attaching
 	ended        bool
 	router       *Router // nil before Attach
-	fingerprint  transport.Fingerprint
-	session      uint64 // SDP session ID
+	offered      transport.Parameters
+	answer       *sdp.Answer // retained only for an endpoint
+	session      uint64      // SDP session ID
 	version      int
 	plan         sdp.Plan
 	sources      []*audio.Source
@@ -85,13 +90,13 @@ func newPeer(s *SFU, l *mediaWorker) *Peer {
 // wraps ErrBadOffer for an invalid offer, ErrOtherConnection for one from another PeerConnection, and ErrClosed if the
 // peer has ended.
 func (p *Peer) Negotiate(ctx context.Context, o Offer) (answer string, err error) {
-	offer, err := sdp.ParseOffer(o.SDP)
+	offer, sources, err := o.parse(&p.sfu.cfg)
 	if err != nil {
 		return "", err
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.version > 0 && p.fingerprint != offer.Transport.Fingerprint {
+	if p.version > 0 && p.offered.Fingerprint != offer.Transport.Fingerprint {
 		return "", fmt.Errorf("negotiate: %w", ErrOtherConnection)
 	}
 	if p.ended {
@@ -101,9 +106,9 @@ func (p *Peer) Negotiate(ctx context.Context, o Offer) (answer string, err error
 	if err != nil {
 		return "", fmt.Errorf("negotiate: %w", err)
 	}
-	p.fingerprint = offer.Transport.Fingerprint
+	p.offered = offer.Transport
 	p.version++
-	plan, description := sdp.Negotiate(offer, o.Sources, p.sfu.cfg.Slots, p.sfu.cfg.VideoSlots, p.plan)
+	plan, description := sdp.Negotiate(offer, sources, p.sfu.cfg.Slots, p.sfu.cfg.VideoSlots, p.plan)
 	p.plan = plan
 	p.sources = p.audio.Configure(p.sources, plan.Sources)
 	p.videoSources = p.video.Configure(plan.VideoSources)
@@ -113,7 +118,10 @@ func (p *Peer) Negotiate(ctx context.Context, o Offer) (answer string, err error
 		p.router.renegotiated(p)
 	}
 	description.Session, description.Version, description.Quality = p.session, p.version, o.Quality
-	description.Transport, description.Addresses = server, candidates(p.worker.Port.Addresses(), o.Remote)
+	description.Transport, description.Addresses = server, o.candidates(p.worker.Port.Addresses())
+	if p.endpoint != Client {
+		p.answer = description
+	}
 	return description.String(), nil
 }
 

@@ -72,6 +72,7 @@ func (p *Peer) sampleUnwanted(b []byte) bool {
 
 // ReceiveRTP implements transport.Handler.
 func (p *Peer) ReceiveRTP(b []byte) {
+	p.heard()
 	counters := &p.worker.Counters
 	streams := p.streams.Load()
 	if len(b) > 1 && streams.videoTypes.has(b[1]&0x7f) {
@@ -95,6 +96,7 @@ func (p *Peer) ReceiveRTP(b []byte) {
 
 // ReceiveRTCP implements transport.Handler. For audio it uses only the sender's clock and the loss figures.
 func (p *Peer) ReceiveRTCP(b []byte) {
+	p.heard()
 	now := p.worker.Now()
 	if second := now / time.Second; p.reportSecond != second {
 		p.reportSecond, p.reportCount = second, 0
@@ -143,6 +145,9 @@ func (p *Peer) report(now time.Duration) {
 	var packets []rtcp.Packet
 	if s := p.subscriber.Load(); s != nil {
 		packets = s.audio.AppendReports(packets, now)
+	}
+	if v := p.viewer.Load(); v != nil {
+		packets = v.appendReport(packets, now)
 	}
 	blocks := p.audio.AppendReports(nil, now, p.streams.Load().sources)
 	if r := p.video.Receiver.Load(); r != nil {

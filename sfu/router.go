@@ -22,6 +22,7 @@ type Router struct {
 	registry    *track.Registry
 	subscribers []*subscriber
 	relays      []*Relay
+	feeds       []*Feed
 	merging     bool // listeners may get merged packets; see package audio
 }
 
@@ -138,6 +139,9 @@ func (r *Router) updateFanout() {
 	relays := make(map[audio.Sink]*audio.Queue, len(r.relays))
 	for _, l := range r.relays {
 		relays[l.link] = l.link.Worker
+	}
+	for _, f := range r.feeds {
+		relays[f.audio] = f.audio.Queue
 	}
 	r.audioFanout.Update(slots, relays, r.registry.Tracks)
 	r.updateMerging()

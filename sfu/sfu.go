@@ -80,6 +80,9 @@ type Offer struct {
 	Remote bool
 	// Quality is the room's audio bitrate cap in kbit/s; 0 means unlimited.
 	Quality int
+	// Endpoint is the kind of client. From and To are the source and destination of an endpoint's HTTP request.
+	Endpoint Endpoint
+	From, To netip.Addr
 }
 
 // Slot is a recvonly m-line of a peer and the source it currently carries.
@@ -212,7 +215,7 @@ func (s *SFU) closeWorkers() error {
 // NewPeer creates a Peer and answers its first offer. The Peer is closed unless [Router.Attach] is called within 30
 // seconds. The error wraps ErrBadOffer for an invalid offer.
 func (s *SFU) NewPeer(ctx context.Context, o Offer) (p *Peer, answer string, err error) {
-	if p, err = s.openPeer(); err != nil {
+	if p, err = s.openPeer(o.Endpoint); err != nil {
 		return nil, "", fmt.Errorf("open peer: %w", err)
 	}
 	if answer, err = p.Negotiate(ctx, o); err != nil {
@@ -221,8 +224,10 @@ func (s *SFU) NewPeer(ctx context.Context, o Offer) (p *Peer, answer string, err
 	return p, answer, nil
 }
 
-func (s *SFU) openPeer() (*Peer, error) {
+func (s *SFU) openPeer(kind Endpoint) (*Peer, error) {
 	p := newPeer(s, s.leastLoadedWorker())
+	p.endpoint = kind
+	p.heard()
 	var err error
 	if p.client.Transport, err = s.newTransport(p.worker.Worker, p); err != nil {
 		return nil, err

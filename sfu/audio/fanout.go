@@ -30,7 +30,7 @@ type subscriberGroup struct {
 	plainValid bool
 }
 
-// Sink relays a room's audio to another node. All methods are called on its worker.
+// Sink passes a room's audio to another node or to a Feed's consumer. All methods are called on its worker.
 type Sink interface {
 	// WriteAudio is called for every packet in the room, including those the sink itself received.
 	WriteAudio(now time.Duration, p *Packet)

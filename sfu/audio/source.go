@@ -27,6 +27,14 @@ const dtxPayload = 3
 // floor current.
 const observeEvery = 8
 
+// IngestBitrateCap replaces the room's bitrate cap for broadcast encoders, in kbit/s. They cannot be asked to send less,
+// and dropping packets would only distort them.
+const IngestBitrateCap = 320
+
+// ingestLoudness, in dBov, is assumed for a broadcast encoder without audio levels. No speaker is loud enough to take
+// its slot.
+const ingestLoudness = -6
+
 // Client is the audio state of one client: its sources and its receiver reports.
 type Client struct {
 	*worker.Client
@@ -165,7 +173,7 @@ func (s *Source) Receive(now time.Duration, h *wire.Header) {
 		counters.Drop(metrics.Silent)
 		return
 	}
-	if bitrateCap := int(s.client.Fanout.bitrateCap.Load()); !s.policer.allow(now, len(h.Payload), bitrateCap) {
+	if bitrateCap := s.bitrateCap(); !s.policer.allow(now, len(h.Payload), bitrateCap) {
 		s.sequencer.Drop(h.Seq, h.Timestamp)
 		counters.Drop(metrics.Excess)
 		if s.policer.shouldNotify(now) {
@@ -185,11 +193,22 @@ func (s *Source) Receive(now time.Duration, h *wire.Header) {
 	s.client.Fanout.Distribute(packet, s.client.Client)
 }
 
+// bitrateCap returns the source's limit in kbit/s; 0 means unlimited.
+func (s *Source) bitrateCap() int {
+	if s.Plan.Ingest {
+		return IngestBitrateCap
+	}
+	return int(s.client.Fanout.bitrateCap.Load())
+}
+
 // detectVoice runs VAD on a packet. Without the audio level extension, only the length reveals silence. For music, the
 // sender's voice flag is ignored.
 func (s *Source) detectVoice(now time.Duration, h *wire.Header) speech.VADResult {
 	if !h.Level.Present && len(h.Payload) <= dtxPayload {
 		return speech.VADResult{Activity: speech.Quiet}
+	}
+	if s.Plan.Ingest && !h.Level.Present {
+		return speech.VADResult{Activity: speech.Loud, Voice: true, Established: true, Loudness: ingestLoudness}
 	}
 	level := h.Level
 	if music := s.music.Load(); music || s.musicMode {

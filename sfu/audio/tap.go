@@ -122,7 +122,7 @@ func (s *Source) record(now time.Duration, h *wire.Header, t *track.Track, vad s
 		return
 	}
 	s.tapState.tap = tap
-	if !s.tapState.allow(now, len(h.Payload), int(s.client.Fanout.bitrateCap.Load())) {
+	if !s.tapState.allow(now, len(h.Payload), s.bitrateCap()) {
 		return
 	}
 	p := NewPacket(h.Payload)

@@ -41,15 +41,7 @@ func (a *Answer) String() string {
 	t.line("o=- ", decimal(a.Session), " ", decimal(a.Version), " IN IP4 127.0.0.1")
 	t.line("s=-")
 	t.line("t=0 0")
-	if a.offer.bundled {
-		t.WriteString("a=group:BUNDLE")
-		for _, s := range a.sections {
-			if !s.rejected {
-				t.WriteString(" " + s.mid)
-			}
-		}
-		t.line()
-	}
+	a.writeBundle(&t)
 	t.line("a=ice-lite")
 	if a.offer.mixed {
 		t.line("a=extmap-allow-mixed")
@@ -89,6 +81,19 @@ func (a *Answer) String() string {
 	return t.String()
 }
 
+func (a *Answer) writeBundle(t *sdpBuilder) {
+	if !a.offer.bundled {
+		return
+	}
+	t.WriteString("a=group:BUNDLE")
+	for _, s := range a.sections {
+		if !s.rejected {
+			t.WriteString(" " + s.mid)
+		}
+	}
+	t.line()
+}
+
 // sdpBuilder builds SDP without fmt, which is slow for an answer's 100+ lines.
 type sdpBuilder struct{ strings.Builder }
 
@@ -106,9 +111,12 @@ func decimal[T uint8 | uint16 | uint32 | uint64 | int](n T) string {
 
 // transportLines returns the ICE credential and fingerprint lines shared by all m-lines.
 func (a *Answer) transportLines() string {
-	t := &a.Transport
+	t, setup := &a.Transport, "passive"
+	if a.offer.Transport.Passive {
+		setup = "active"
+	}
 	return "a=ice-ufrag:" + t.ICEUfrag + "\r\na=ice-pwd:" + t.ICEPassword +
-		"\r\na=fingerprint:" + t.Fingerprint.Algorithm + " " + t.Fingerprint.Value + "\r\na=setup:passive\r\n"
+		"\r\na=fingerprint:" + t.Fingerprint.Algorithm + " " + t.Fingerprint.Value + "\r\na=setup:" + setup + "\r\n"
 }
 
 // writeRejected writes a rejected m-line. Some stacks need more than RFC 8829, section 5.3.1, requires: GStreamer the

@@ -61,6 +61,7 @@ type section struct {
 	muxed       bool // a=rtcp-mux
 	reduced     bool // a=rtcp-rsize (RFC 5506)
 	acceptable  bool // enabled, bundled, and has a supported codec
+	ingest      bool // sent by a broadcast encoder
 	payloadType uint8
 	// redType is the payload type of RED for Opus (RFC 2198), or 0.
 	redType uint8
@@ -75,6 +76,27 @@ type section struct {
 // ParseOffer parses an offer. Errors wrap ErrBadOffer. Unsupported m-lines are not an error; they are marked
 // unacceptable.
 func ParseOffer(text string) (*Offer, error) {
+	offer, err := parseOffer(text)
+	switch {
+	case err != nil:
+		return nil, err
+	case offer.Transport.Passive:
+		return nil, badSetup("passive")
+	}
+	if err := offer.requireCodec(); err != nil {
+		return nil, err
+	}
+	return offer, nil
+}
+
+func (o *Offer) requireCodec() error {
+	if !slices.ContainsFunc(o.sections, func(s section) bool { return s.acceptable }) {
+		return badOffer("no audio m-line with Opus and no video m-line with VP8, H264, VP9 or AV1")
+	}
+	return nil
+}
+
+func parseOffer(text string) (*Offer, error) {
 	if len(text) > maxOfferBytes {
 		return nil, badOffer("offer too large: %d bytes (limit %d)", len(text), maxOfferBytes)
 	}
@@ -116,9 +138,6 @@ func ParseOffer(text string) (*Offer, error) {
 		return nil, badOffer("BUNDLE group starts with unknown mid %q", truncate(bundle[0]))
 	}
 	offer.readVideo(description)
-	if !slices.ContainsFunc(offer.sections, func(s section) bool { return s.acceptable }) {
-		return nil, badOffer("no audio m-line with Opus and no video m-line with VP8, H264, VP9 or AV1")
-	}
 	offer.Transport, err = parseTransport(description, tagged)
 	return offer, err
 }
@@ -356,9 +375,16 @@ func parseTransport(session *description, media *mediaDescription) (transport.Pa
 	switch setup := attribute(sdp.AttrKeyConnectionSetup); setup {
 	case "", "actpass", "active":
 		return t, nil
+	case "passive": // FFmpeg's default, which RFC 9725, section 4.4.4, lets a WHIP endpoint accept
+		t.Passive = true
+		return t, nil
 	default:
-		return t, badOffer("unsupported a=setup:%s; the offer must be actpass or active", truncate(setup))
+		return t, badSetup(setup)
 	}
+}
+
+func badSetup(setup string) error {
+	return badOffer("unsupported a=setup:%s; the offer must be actpass or active", truncate(setup))
 }
 
 func isICEString(s string, least int) bool {

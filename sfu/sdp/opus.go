@@ -27,7 +27,7 @@ func (s *answerSection) writeOpus(t *sdpBuilder, quality int) {
 	case s.source == track.ScreenAudio:
 		channels, rate = "useinbandfec=1;usedtx=0;stereo=0;sprop-stereo=0", screenRate
 	}
-	if quality != 0 {
+	if quality != 0 && !s.ingest {
 		rate = min(rate, quality)
 	}
 	t.line("a=fmtp:", decimal(s.payloadType), " minptime=10;", channels, ";maxaveragebitrate=", decimal(rate*1000))

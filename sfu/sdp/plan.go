@@ -39,6 +39,7 @@ type Source struct {
 	PayloadType uint8
 	SSRCs       []uint32 // from the offer; may be empty
 	Music       bool     // the client sends music, in stereo if available
+	Ingest      bool     // the client is a broadcast encoder
 }
 
 // Equal reports whether two sources are the same stream, ignoring Music.
@@ -74,7 +75,7 @@ func Negotiate(offer *Offer, names map[string]track.Source, slots, videoSlots in
 			if a.source != track.ScreenAudio {
 				a.source = track.Microphone
 			}
-			plan.Sources = append(plan.Sources, Source{Mid: strings.Clone(s.mid), Kind: a.source, PayloadType: s.payloadType, SSRCs: s.ssrcs, Music: s.music})
+			plan.Sources = append(plan.Sources, Source{Mid: strings.Clone(s.mid), Kind: a.source, PayloadType: s.payloadType, SSRCs: s.ssrcs, Music: s.music, Ingest: s.ingest})
 		default:
 			a.rejected = true
 		}

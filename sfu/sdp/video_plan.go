@@ -43,6 +43,8 @@ type VideoSource struct {
 	// encoding.
 	SSRCs []SSRCPair
 	IDs   wire.ExtensionIDs // header extensions of its packets
+	// Ingest is set for a broadcast encoder, which may ignore keyframe requests.
+	Ingest bool
 }
 
 // Equal reports whether two sources are identical.
@@ -80,7 +82,7 @@ func (m *Plan) planVideo(a *answerSection, name track.Source, slots int, before 
 		a.direction = sdp.AttrKeyRecvOnly
 		m.VideoSources = append(m.VideoSources, VideoSource{
 			Mid: strings.Clone(a.mid), Kind: kind,
-			Codecs: a.video.codecs, RIDs: a.video.rids, SSRCs: a.video.ssrcs, IDs: a.video.ids,
+			Codecs: a.video.codecs, RIDs: a.video.rids, SSRCs: a.video.ssrcs, IDs: a.video.ids, Ingest: a.ingest,
 		})
 	}
 }

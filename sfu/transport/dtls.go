@@ -105,10 +105,33 @@ func handshake(ctx context.Context, pipe *dtlsPipe, certificate tls.Certificate,
 	if err != nil {
 		return nil, nil, fmt.Errorf("create DTLS server: %w", err)
 	}
+	return establish(ctx, conn, false)
+}
+
+// dial runs the client side of DTLS-SRTP, for a peer that only acts as the DTLS server. Its certificate must match the
+// fingerprint in its offer.
+func dial(ctx context.Context, pipe *dtlsPipe, certificate tls.Certificate, peer Fingerprint, logs logging.LoggerFactory) (*dtls.Conn, *srtpContexts, error) {
+	conn, err := dtls.ClientWithOptions(pipe, pipe.remote,
+		dtls.WithCertificates(certificate),
+		dtls.WithSRTPProtectionProfiles(SRTPProfiles...),
+		dtls.WithInsecureSkipVerify(true), // self-signed; verify checks the fingerprint
+		dtls.WithVerifyPeerCertificate(peer.verify),
+		dtls.WithExtendedMasterSecret(dtls.RequireExtendedMasterSecret),
+		dtls.WithMTU(dtlsMTU),
+		dtls.WithLoggerFactory(logs),
+	)
+	if err != nil {
+		return nil, nil, fmt.Errorf("create DTLS client: %w", err)
+	}
+	return establish(ctx, conn, true)
+}
+
+// establish runs the handshake of a new connection, and closes it on failure.
+func establish(ctx context.Context, conn *dtls.Conn, isClient bool) (*dtls.Conn, *srtpContexts, error) {
 	if err := conn.HandshakeContext(ctx); err != nil {
 		return nil, nil, errors.Join(fmt.Errorf("DTLS handshake: %w", err), conn.Close())
 	}
-	contexts, err := exportKeys(conn)
+	contexts, err := exportKeys(conn, isClient)
 	if err != nil {
 		return nil, nil, errors.Join(err, conn.Close())
 	}
@@ -131,7 +154,7 @@ func (f Fingerprint) verify(certificates [][]byte, _ [][]*x509.Certificate) erro
 }
 
 // exportKeys derives the SRTP keys (RFC 5764, section 4.2).
-func exportKeys(conn *dtls.Conn) (*srtpContexts, error) {
+func exportKeys(conn *dtls.Conn, isClient bool) (*srtpContexts, error) {
 	chosen, ok := conn.SelectedSRTPProtectionProfile()
 	if !ok {
 		return nil, errors.New("no common SRTP profile")
@@ -141,7 +164,7 @@ func exportKeys(conn *dtls.Conn) (*srtpContexts, error) {
 		return nil, errors.New("export SRTP keys: no DTLS connection state")
 	}
 	config := srtp.Config{Profile: srtp.ProtectionProfile(chosen)}
-	if err := config.ExtractSessionKeysFromDTLS(&state, false); err != nil {
+	if err := config.ExtractSessionKeysFromDTLS(&state, isClient); err != nil {
 		return nil, fmt.Errorf("export SRTP keys: %w", err)
 	}
 	keys := config.Keys

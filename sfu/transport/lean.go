@@ -205,7 +205,7 @@ func (t *lean) selectPath() {
 	}
 	t.dtlsStarted, t.renewed = true, false
 	t.countPublic(path)
-	pipe, client := t.pipe, t.offered.Fingerprint
+	pipe, client := t.pipe, t.offered
 	t.done.Go(func() {
 		if err := t.runHandshake(pipe, client); err != nil {
 			t.gone()
@@ -244,6 +244,9 @@ func (t *lean) markAuthenticated(datagram []byte) {
 	}
 }
 
+// ConsentAt returns when the client was last known to be there, by the transport's clock, to within a second.
+func (t *lean) ConsentAt() time.Duration { return time.Duration(t.consent.Load()) }
+
 // Tick implements Transport.
 func (t *lean) Tick() {
 	defer t.handler.RecoverPanic()
@@ -259,11 +262,15 @@ func (t *lean) Tick() {
 }
 
 // runHandshake performs the DTLS handshake, installs the SRTP keys and suspends the DTLS connection.
-func (t *lean) runHandshake(pipe *dtlsPipe, client Fingerprint) error {
+func (t *lean) runHandshake(pipe *dtlsPipe, client Parameters) error {
 	defer t.handler.RecoverPanic()
 	ctx, cancel := context.WithTimeout(t.ctx, HandshakeTimeout)
 	defer cancel()
-	conn, contexts, err := handshake(ctx, pipe, t.opener.identity.Certificate, client, t.opener.logs)
+	run := handshake
+	if client.Passive {
+		run = dial
+	}
+	conn, contexts, err := run(ctx, pipe, t.opener.identity.Certificate, client.Fingerprint, t.opener.logs)
 	if err != nil {
 		return err
 	}
@@ -276,6 +283,9 @@ func (t *lean) runHandshake(pipe *dtlsPipe, client Fingerprint) error {
 	session, unprocessed, err := suspend(conn, pipe, t.opener.identity.Certificate, t.opener.logs)
 	if err != nil {
 		return err
+	}
+	if client.Passive {
+		session.lastFlight = nil // the DTLS server sends the last flight
 	}
 	t.mu.Lock()
 	t.pipe, t.session = nil, session
@@ -314,7 +324,7 @@ func (t *lean) receiveDTLS(datagram []byte) {
 // trigger it. The old keys stay in use until it completes.
 func (t *lean) restartHandshake(hello []byte) {
 	t.renewed = false
-	pipe, client := newDTLSPipe(&net.UDPAddr{}, t.sendNow), t.offered.Fingerprint
+	pipe, client := newDTLSPipe(&net.UDPAddr{}, t.sendNow), t.offered
 	_, _ = pipe.Write(hello)
 	t.pipe = pipe
 	t.done.Go(func() {

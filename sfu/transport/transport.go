@@ -68,6 +68,8 @@ type Parameters struct {
 	ICEUfrag    string
 	ICEPassword string
 	Fingerprint Fingerprint
+	// Passive is set if the client insists on being the DTLS server (a=setup:passive).
+	Passive bool
 }
 
 // Fingerprint is the hash of a certificate (RFC 8122, section 5).

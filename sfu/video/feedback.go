@@ -25,9 +25,9 @@ func (s *Subscriber) ReceiveFeedback(now time.Duration, packet rtcp.Packet) {
 	case *rtcp.TransportLayerNack:
 		s.handleNACK(now, f)
 	case *rtcp.PictureLossIndication:
-		s.handlePLI(func(ssrc uint32) bool { return f.MediaSSRC == ssrc })
+		s.handlePLI(now, func(ssrc uint32) bool { return f.MediaSSRC == ssrc })
 	case *rtcp.FullIntraRequest:
-		s.handlePLI(func(ssrc uint32) bool {
+		s.handlePLI(now, func(ssrc uint32) bool {
 			return slices.ContainsFunc(f.FIR, func(entry rtcp.FIREntry) bool { return entry.SSRC == ssrc })
 		})
 	}
@@ -49,7 +49,7 @@ func (s *Subscriber) handleTWCC(now time.Duration, f *rtcp.TransportLayerCC) {
 }
 
 // handlePLI requests keyframes from the publishers of the slots whose SSRC lost matches.
-func (s *Subscriber) handlePLI(lost func(ssrc uint32) bool) {
+func (s *Subscriber) handlePLI(now time.Duration, lost func(ssrc uint32) bool) {
 	for _, t := range s.slots {
 		if t.occupant == nil || !lost(t.plan.SSRC) {
 			continue
@@ -57,6 +57,7 @@ func (s *Subscriber) handlePLI(lost func(ssrc uint32) bool) {
 		s.counters.Video.KeyframeRequestsIn.Add(1)
 		if stream, ok := t.stream.Current(); ok {
 			t.occupant.RequestKeyframe(stream)
+			t.replayAgain(now)
 		}
 	}
 }

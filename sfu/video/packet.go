@@ -18,6 +18,9 @@ type Packet struct {
 	// 7.4.5), Oriented says whether the packet had one.
 	Orientation uint8
 	Oriented    bool
+
+	gop       *gop // the cache that has the packet, or nil
+	gopNumber uint64
 }
 
 var packetPool = sync.Pool{New: func() any { return new(Packet) }}
@@ -34,6 +37,7 @@ func NewPacket(payload []byte) *Packet {
 func (p *Packet) Release() {
 	if p.Unref() {
 		p.Packet, p.Layer, p.Orientation, p.Oriented = encoding.Packet{}, 0, 0, false
+		p.gop, p.gopNumber = nil, 0
 		packetPool.Put(p)
 	}
 }

@@ -123,6 +123,9 @@ func (r *Receiver) unpublish() {
 	sources := r.sources
 	r.mu.Unlock()
 	for _, s := range sources {
+		for _, t := range s.streams {
+			t.gop.reset()
+		}
 		if t := s.Input.Track(); t != nil && t.Release(&s.Input) {
 			r.client.Fanout.End(r.client.Worker.Now(), t)
 		}
@@ -228,6 +231,9 @@ func (t *stream) buildPacket(now time.Duration, c *track.Track, codec encoding.C
 	}
 	p.Track, p.Sender, p.Layer = c, t.source.receiver.client.Client, t.layer
 	p.Orientation, p.Oriented = h.Orientation, h.Oriented
+	if t.gop != nil {
+		t.gop.add(p)
+	}
 	return p, metrics.None
 }
 

@@ -132,6 +132,9 @@ func (s *Subscriber) next(now time.Duration) (header *rtp.Header, payload []byte
 	if s.pacer == nil {
 		return nil, nil, false
 	}
+	for _, t := range s.slots {
+		s.continueReplay(now, t)
+	}
 	if v, probe, ok := s.pacer.Pop(now); ok {
 		if v.rtx {
 			header, payload = s.retransmit(now, v, probe)
@@ -158,6 +161,12 @@ func (s *Subscriber) next(now time.Duration) (header *rtp.Header, payload []byte
 // probe builds a probe packet on the slot's RTX stream: a recent packet, which may be useful, or padding where a large
 // packet would delay audio. header is nil if the slot has nothing to probe with.
 func (s *Subscriber) probe(now time.Duration, t *slot, bytes int, probe uint32) (header *rtp.Header, payload []byte) {
+	if t.packets == 0 && t.occupant != nil {
+		// The video has never fit the estimate, which only a probe can raise.
+		format, _ := t.codec(encoding.Codec(t.occupant.Codec.Load()))
+		t.payloadType, t.sent.Timestamp = format.RTXPayloadType, t.stream.TimestampAt(now)
+		return s.pad(now, t, bytes, probe)
+	}
 	if bytes < smallProbe {
 		return s.pad(now, t, bytes, probe)
 	}
@@ -169,7 +178,7 @@ func (s *Subscriber) probe(now time.Duration, t *slot, bytes int, probe uint32) 
 
 // pad builds a padding-only packet (RFC 3550, section 5.1) as close to the given size as possible.
 func (s *Subscriber) pad(now time.Duration, t *slot, bytes int, probe uint32) (*rtp.Header, []byte) {
-	if t.packets == 0 || t.plan.RTXSSRC == 0 || t.payloadType == 0 {
+	if t.plan.RTXSSRC == 0 || t.payloadType == 0 {
 		return nil, nil
 	}
 	header := &s.writer.plain

@@ -33,6 +33,8 @@ type slot struct {
 
 	stream  *encoding.Stream // nil until the slot has had a track
 	history *encoding.History[*Packet]
+	replay  replay
+	cached  bool // the track's last packet is in a gop
 
 	packets, octets uint32 // for sender reports
 	sent            encoding.Out
@@ -72,6 +74,7 @@ func (t *slot) occupy(sink Sink, c *track.Track) {
 		t.stream.Pause()
 	}
 	t.occupant, t.used, t.paused, t.wanted = c, 0, false, track.Encoding{}
+	t.replay, t.cached = replay{}, false
 	if c != nil && t.stream == nil {
 		t.stream = encoding.NewStream(wire.InitialSeq(), rand.Uint32())
 		t.history = encoding.NewHistory(historyLength, (*Packet).Release)

@@ -47,6 +47,7 @@ type stream struct {
 	clock     encoding.Clock
 	meter     meter
 	stats     wire.ReceptionStats
+	gop       *gop // nil unless the source is a broadcast encoder
 
 	width, height uint16
 	keyframeDue   bool          // a PLI is pending
@@ -61,6 +62,9 @@ func newSource(r *Receiver, plan sdp.VideoSource) *Source {
 		s.streams = append(s.streams, &stream{
 			source: s, layer: uint8(layer), keyframeAt: -KeyframeInterval, stats: wire.ReceptionStats{Clock: wire.VideoClock},
 		})
+		if plan.Ingest {
+			s.streams[layer].gop = &gop{number: 1}
+		}
 	}
 	return s
 }
@@ -70,6 +74,7 @@ func (t *stream) begin(ssrc uint32, id uint64) {
 	t.ssrc, t.id = ssrc, id
 	t.numbers, t.reception, t.clock = encoding.Unwrapper{}, encoding.NACKTracker{}, encoding.NewClock(wire.VideoClock)
 	t.meter = meter{}
+	t.gop.reset()
 	t.width, t.height = 0, 0
 }
 

@@ -19,6 +19,7 @@ const (
 	allocationInterval = 100 * time.Millisecond
 	// unmeasuredRate is the fixed budget in bits per second for clients without TWCC.
 	unmeasuredRate = 1_500_000
+	fastLinkRate   = 25_000_000 // see AssumeFastLink
 
 	// allTemporalLayers selects every temporal layer, including those not yet measured.
 	allTemporalLayers = 1<<8 - 1
@@ -31,6 +32,7 @@ type Subscriber struct {
 	own      *track.Participant // never sent their own video
 	changed  func([]track.Slot)
 	counters *metrics.Worker
+	fastLink bool
 
 	mu            sync.Mutex
 	ended         bool
@@ -200,18 +202,8 @@ func (s *Subscriber) WriteVideo(now time.Duration, p *Packet) {
 		t.wanted.Stream = p.Source
 		t.stream.Replace(p.Source)
 	}
-	out, ok := t.stream.Next(now, &p.Packet)
-	if ok {
-		t.sending = p.Layer
-		p.Retain()
-		if !s.pacer.Push(queuedPacket{slot: t, out: out, packet: p}, p.Length+packetOverhead) {
-			// The packet already has a sequence number, so the client will NACK it. Nothing else is sent until the next
-			// keyframe.
-			t.history.Put(out, p)
-			t.stream.Break()
-			s.counters.Drop(metrics.QueueFull)
-		}
-	}
+	ok := t.defersTo(now, p) || s.enqueue(now, t, p)
+	s.continueReplay(now, t)
 	if stream, needed := t.stream.NeedsKeyframe(); needed {
 		t.occupant.RequestKeyframe(stream)
 	}
@@ -223,9 +215,34 @@ func (s *Subscriber) WriteVideo(now time.Duration, p *Packet) {
 	}
 }
 
+// enqueue passes a packet to the pacer, unless the slot's stream drops it.
+func (s *Subscriber) enqueue(now time.Duration, t *slot, p *Packet) bool {
+	out, ok := t.stream.Next(now, &p.Packet)
+	if !ok {
+		return false
+	}
+	t.sending = p.Layer
+	p.Retain()
+	if !s.pacer.Push(queuedPacket{slot: t, out: out, packet: p}, p.Length+packetOverhead) {
+		// The packet already has a sequence number, so the client will NACK it. Nothing else is sent until the next
+		// keyframe.
+		t.history.Put(out, p)
+		t.stream.Break()
+		s.counters.Drop(metrics.QueueFull)
+	}
+	return true
+}
+
+// AssumeFastLink lifts the budget of a client that lacks TWCC or RTX, and so cannot be probed. It is for restreaming
+// servers, which would otherwise never get a broadcast of several Mbit/s. Call it before Configure.
+func (s *Subscriber) AssumeFastLink() { s.fastLink = true }
+
 // budget returns how many bits/s of video the client may be sent.
 func (s *Subscriber) budget(now time.Duration) int {
-	if s.twccID == 0 {
+	switch {
+	case s.fastLink && (s.twccID == 0 || len(s.slots) > 0 && s.slots[0].plan.RTXSSRC == 0):
+		return fastLinkRate
+	case s.twccID == 0:
 		return unmeasuredRate
 	}
 	return s.estimator.Rate(now)
@@ -290,7 +307,7 @@ func (s *Subscriber) pause(t *slot, congested bool) {
 	if congested && !t.paused {
 		s.counters.Video.Pauses.Add(1)
 	}
-	t.paused = congested
+	t.paused, t.replay.active = congested, false
 	t.stream.Pause()
 	t.updateWanted(s)
 }

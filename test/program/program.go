@@ -25,3 +25,19 @@ func Find(t testing.TB, name string, patterns ...string) string {
 	t.Fatalf("%s is not installed: scripts/install-test-deps all installs it", name)
 	return ""
 }
+
+// FindCondaTool is like Find, for a binary that scripts/install-media-tools installs from conda-forge because Debian's
+// is missing or too old. It skips the test if the binary is missing, since that script needs micromamba.
+func FindCondaTool(t testing.TB, name string) string {
+	t.Helper()
+	if testing.Short() {
+		t.Skipf("requires %s: make test-all runs it", name)
+	}
+	for dir, _ := filepath.Abs("."); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if path, err := exec.LookPath(filepath.Join(dir, ".cache/media-tools/bin", name)); err == nil {
+			return path
+		}
+	}
+	t.Skipf("requires %s: scripts/install-media-tools installs it", name)
+	return ""
+}

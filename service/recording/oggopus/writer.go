@@ -150,6 +150,14 @@ func (w *Writer) flush(kind byte, samples int64) {
 	w.pageStart, w.segments, w.body = w.end, w.segments[:0], w.body[:0]
 }
 
+// Flush ends the current page, so that a live listener gets its packets now.
+func (w *Writer) Flush() error {
+	if len(w.segments) > 0 {
+		w.flush(0, w.end)
+	}
+	return w.err
+}
+
 // Close pads the stream with silence up to until and ends it.
 func (w *Writer) Close(until int64) error {
 	w.last = 0

@@ -172,6 +172,9 @@ func (s *Stream) advance(now, captured time.Duration) uint32 {
 	return timestamp
 }
 
+// TimestampAt returns the timestamp of a frame captured now, if it is the first.
+func (s *Stream) TimestampAt(now time.Duration) uint32 { return s.anchor + ticks(now) }
+
 // ticks converts a time to units of the timestamp, modulo 2^32.
 func ticks(d time.Duration) uint32 {
 	return uint32(int64(d/time.Second)*clockRate + int64(d%time.Second)*clockRate/int64(time.Second))
