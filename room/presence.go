@@ -210,6 +210,7 @@ func (r *Room) remove(m *member, reason LeaveReason) []Event {
 	delete(r.csrcs, m.CSRC)
 	if len(r.members) == 0 {
 		r.keys = Keys{} // a join can arrive before the room is discarded
+		r.broadcast.Keys = nil
 	}
 	return []Event{r.record(Left, m.Participant, reason)}
 }

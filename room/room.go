@@ -80,6 +80,7 @@ type Room struct {
 	quality   int       // the hosts' choice; 0: none
 	qualityAt time.Time // last change of quality
 	recording Recording
+	broadcast Broadcast
 	keys      Keys
 }
 
@@ -121,6 +122,7 @@ type Info struct {
 	Inviting  bool // all participants may invite, not only hosts
 	Quality   int  // audio bitrate per participant, in kbit/s
 	Recording Recording
+	Broadcast BroadcastStatus
 	Encrypted bool // end-to-end
 	Keys      Keys
 }
@@ -129,7 +131,7 @@ type Info struct {
 func (r *Room) Info() Info {
 	return Info{
 		Name: r.name, Version: r.version, CreatedAt: r.createdAt, Limit: r.limit(), Locked: r.locked, Inviting: r.inviting,
-		Quality: r.Quality(), Recording: r.recording, Encrypted: r.Encrypted(), Keys: r.keys,
+		Quality: r.Quality(), Recording: r.recording, Broadcast: r.broadcastStatus(), Encrypted: r.Encrypted(), Keys: r.keys,
 	}
 }
 

@@ -12,6 +12,7 @@ type Snapshot struct {
 	Messages  []MessageSnapshot
 	Rules     Rules
 	Recording Recording `json:",omitzero"`
+	Broadcast Broadcast `json:",omitzero"`
 	Keys      Keys      `json:",omitzero"`
 }
 
@@ -37,7 +38,7 @@ func (r *Room) Export() Snapshot {
 		Members:  make([]MemberSnapshot, 0, len(r.members)),
 		Seq:      r.chat.seq,
 		Messages: make([]MessageSnapshot, 0, len(r.chat.entries)),
-		Rules:    r.Rules(), Recording: r.recording, Keys: r.keys,
+		Rules:    r.Rules(), Recording: r.recording, Broadcast: r.broadcast, Keys: r.keys,
 	}
 	for _, m := range r.members {
 		s.Members = append(s.Members, MemberSnapshot{
@@ -68,5 +69,6 @@ func Restore(s Snapshot, cfg Config) *Room {
 	r.inviting, r.invitingAt = s.Rules.Inviting, s.Rules.InvitingAt
 	r.quality, r.qualityAt = s.Rules.Quality, s.Rules.QualityAt
 	r.recording, r.keys = s.Recording, s.Keys
+	r.broadcast = s.Broadcast
 	return r
 }

@@ -129,6 +129,7 @@ func accessRows() []accessRow {
 		{name: "GET /v1/files/{id}", path: "/v1/files/RECORDING", want: readers(404)},
 		{name: "GET /v1/files/{id}/preview", path: "/v1/files/FILE/preview", want: readers(404)},
 		{name: "GET /v1/files/{id}/parts/{part}", path: "/v1/files/RECORDING/parts/0", want: readers(404)},
+		{name: "GET /v1/files/{id}/mix", path: "/v1/files/RECORDING/mix", want: readers(404)},
 		{name: "HEAD /v1/files/{id}", path: "/v1/files/RECORDING", want: all(404)},
 		{name: "PATCH /v1/files/{id}", path: "/v1/files/RECORDING", params: "x", want: all(404)},
 		{name: "DELETE /v1/files/{id}", path: "/v1/files/RECORDING", want: all(404)},
@@ -181,6 +182,19 @@ func accessRows() []accessRow {
 		{name: "make_bot", params: `{"name":"Another"}`, want: moderators},
 		{name: "change_bot", params: `{"user":"SPARE_BOT","token":"new"}`, want: moderators},
 		{name: "remove_bot", params: `{"user":"SPARE_BOT"}`, want: moderators},
+
+		// Broadcast. Only a bearer token counts, so the API key is 401 for routes.
+		{name: "broadcast_settings", params: vault, want: moderators},
+		{name: "create_stream_key", params: `{"room":"vault","name":"OBS"}`, want: moderators},
+		{name: "revoke_stream_key", params: `{"room":"vault","key":"unknown"}`, want: outcomes{403, 403, 403, 403, 403, 404}},
+		{name: "set_listen_link", params: `{"room":"vault","enabled":false}`, want: moderators},
+		{name: "POST /v1/whip/{room}", path: "/v1/whip/vault", want: outcomes{401, 415, 403, 403, 403, 401}},
+		{name: "POST /v1/whep/{room}", path: "/v1/whep/vault", want: outcomes{401, 415, 403, 403, 403, 401}},
+		{name: "GET /v1/listen/{room}", path: "/v1/listen/call:1", want: all(404)}, // a stream never ends; see service/broadcast
+		{name: "PATCH /v1/whip/{room}/{session}", path: "/v1/whip/vault/unknown", want: all(415)},
+		{name: "PATCH /v1/whep/{room}/{session}", path: "/v1/whep/vault/unknown", want: all(415)},
+		{name: "DELETE /v1/whip/{room}/{session}", path: "/v1/whip/vault/unknown", want: all(404)},
+		{name: "DELETE /v1/whep/{room}/{session}", path: "/v1/whep/vault/unknown", want: all(404)},
 
 		// Moderation of the room from outside.
 		{name: "make_room", params: `{"name":"vault"}`, want: outcomes{403, 409, 409, 409, 409, 409}},

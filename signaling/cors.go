@@ -5,12 +5,13 @@ import (
 	"strings"
 
 	"hubbub/api/wire"
+	"hubbub/service/broadcast"
 )
 
 // Headers that web pages of other origins may send and read.
 const (
-	corsRequestHeaders  = "Authorization, Content-Type, Range, Tus-Resumable, Upload-Length, Upload-Metadata, Upload-Offset, X-HTTP-Method-Override"
-	corsResponseHeaders = "Content-Range, Location, Retry-After, Tus-Extension, Tus-Max-Size, Tus-Resumable, Tus-Version, Upload-Length, Upload-Metadata, Upload-Offset"
+	corsRequestHeaders  = "Authorization, Content-Type, If-Match, Range, Tus-Resumable, Upload-Length, Upload-Metadata, Upload-Offset, X-HTTP-Method-Override"
+	corsResponseHeaders = "Accept-Patch, Content-Range, ETag, Link, Location, Retry-After, Tus-Extension, Tus-Max-Size, Tus-Resumable, Tus-Version, Upload-Length, Upload-Metadata, Upload-Offset"
 )
 
 // withCORS refuses requests from origins that the settings do not allow, adds the CORS headers for
@@ -33,8 +34,8 @@ func (s *Server) withCORS(next http.Handler) http.Handler {
 			h.Set("Access-Control-Allow-Methods", "GET, HEAD, POST, PUT, PATCH, DELETE")
 			h.Set("Access-Control-Allow-Headers", corsRequestHeaders)
 			h.Set("Access-Control-Max-Age", "86400")
-			// tus clients discover the upload limits with OPTIONS.
-			if s.files == nil || !strings.HasPrefix(r.URL.Path, FilesPath) {
+			// tus clients discover the upload limits with OPTIONS, and WHIP clients the ICE servers.
+			if (s.files == nil || !strings.HasPrefix(r.URL.Path, FilesPath)) && !broadcast.ServesOptions(r.URL.Path) {
 				w.WriteHeader(http.StatusNoContent)
 				return
 			}

@@ -31,6 +31,7 @@ func (s *Server) Drain(ctx context.Context) {
 	if !s.hasDrainTarget() {
 		return
 	}
+	s.broadcasts.Close()
 	defer s.whispers.HandOver(ctx)
 	deadline, _ := ctx.Deadline()
 	tick := time.NewTicker(drainInterval)

@@ -59,6 +59,7 @@ func (s *Server) topics(database, translator bool) []Topic {
 		{"Files", nil, nil, (*files.Files)(nil).Routes()},
 		{"Soundboard", adapt(s.sounds.Methods()), soundboard.Notifications(), nil},
 		{"Recordings", adapt(s.recordings.Methods()), nil, nil},
+		{"Broadcast", adapt(s.broadcasts.Methods()), nil, s.broadcasts.Routes()},
 		{"Push notifications", when(database, s.notices.Methods()), push.Notifications(), push.Routes()},
 		{"Translation", when(translator, s.cfg.Translator.Methods()), nil, nil},
 	}

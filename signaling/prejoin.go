@@ -83,6 +83,10 @@ func (s *Server) preJoinView(ctx context.Context, who visitor, name string) (vie
 	}
 	view = s.catalog.ViewOf(name, len(inside.Users), usersOf(inside.Users[:min(len(inside.Users), maxPreJoinUsers)]))
 	view.Recorded, view.Encrypted = inside.Recorded, inside.Encrypted
+	if len(inside.Users) == 0 {
+		inside.Broadcast = s.broadcasts.Waiting(name)
+	}
+	view.Broadcast = inside.Broadcast.OrNil()
 	return view, nil
 }
 

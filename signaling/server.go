@@ -36,6 +36,7 @@ import (
 	"hubbub/service/accounts/oidc"
 	"hubbub/service/accounts/password"
 	"hubbub/service/bots"
+	"hubbub/service/broadcast"
 	"hubbub/service/call"
 	"hubbub/service/conversation"
 	"hubbub/service/echo"
@@ -144,6 +145,7 @@ type Server struct {
 	recordings *recording.Recordings
 	sounds     *soundboard.Sounds
 	community
+	broadcasts *broadcast.Service
 
 	// untrustedProxy logs an untrusted proxy only once.
 	untrustedProxy sync.Once
@@ -187,7 +189,7 @@ func New(cfg Config) *Server {
 	})
 	s.rooms = live.New(ctx, live.Config{
 		Restriction: s.restrictionOf, Blocks: s.privacy.BlockedIDs,
-		Policy: func(room string) live.Policy { return s.catalog.Policy(room) },
+		Policy: s.policyOf,
 		Nodes:  cfg.Nodes, SFU: cfg.SFU, Slots: cfg.Slots, VideoSlots: cfg.VideoSlots, Limit: cfg.RoomLimit, Quality: cfg.RoomQuality,
 		Grace: cfg.Grace, Guests: len(cfg.Keys) == 0 || cfg.AutomaticHosts, Encoder: objects.Encoder{}, Left: s.sessions.leftRoom, EventSink: s.hooks.Witness(),
 		Recorder:      func() live.Recorder { return s.recordings },
@@ -225,6 +227,7 @@ func New(cfg Config) *Server {
 	s.recordings = recording.New(ctx, recording.Config{
 		DB: cfg.Storage, Files: s.attached, Live: s.rooms, Rooms: s.catalog, Posts: s.posts, Lost: s.metrics.unrecorded, Tasks: s.tasks, Log: cfg.Logger,
 	})
+	s.broadcasts = s.newBroadcasts()
 	s.echoes = echo.New(ctx, echo.Config{SFU: cfg.SFU, Tasks: s.tasks})
 	s.addControls(hub)
 	for _, topic := range s.topics(cfg.Storage != nil, cfg.Translator != nil) {
@@ -247,6 +250,7 @@ func (s *Server) Route(mux *http.ServeMux) {
 	api.Handle("GET /v1/rooms", s.Lobby())
 	api.Handle(FilesPath, s.Files())
 	api.Handle(FilesPath+"/", s.Files())
+	s.broadcasts.Route(api)
 	api.Handle("/v1/", s.AccountsHandler())
 	mux.Handle("/v1/", s.withCORS(api))
 }
@@ -305,6 +309,7 @@ func (s *Server) Stopping() bool {
 // Shutdown closes every connection with 1012, waits until they have ended, and frees the rooms. It
 // returns ctx's error if that ends first. Call it once.
 func (s *Server) Shutdown(ctx context.Context) error {
+	s.broadcasts.Close()
 	s.mu.Lock()
 	s.stopping = true
 	for c := range s.conns {

@@ -49,6 +49,8 @@ func ErrorOf(err error) *wire.Error {
 		silenced := wire.Forbidden("%s", err)
 		silenced.Data.ServerMuted = true
 		return silenced
+	case errors.Is(err, room.ErrTooManyKeys):
+		return wire.Conflict("%s", err)
 	case errors.Is(err, room.ErrForbidden):
 		return wire.Forbidden("%s", err)
 	case errors.Is(err, room.ErrInvalid):

@@ -61,6 +61,8 @@ type (
 		Quality int `json:"quality"`
 		// The recording in progress, if any.
 		Recording *recordingObject `json:"recording,omitempty"`
+		// Present while the room is being broadcast.
+		Broadcast *room.BroadcastStatus `json:"broadcast,omitempty"`
 		// The room is end-to-end encrypted.
 		Encrypted bool `json:"encrypted,omitempty"`
 		// The current key epoch of an encrypted room.
@@ -139,6 +141,8 @@ type roomInfoObject struct {
 	Quality int `json:"quality"`
 	// The recording in progress, if any.
 	Recording *recordingObject `json:"recording,omitempty"`
+	// Present while the room is being broadcast.
+	Broadcast *room.BroadcastStatus `json:"broadcast,omitempty"`
 	// The room is end-to-end encrypted.
 	Encrypted bool `json:"encrypted,omitempty"`
 	// The current key epoch of an encrypted room.
@@ -183,7 +187,7 @@ func roomInfoOf(info room.Info) roomInfoObject {
 	return roomInfoObject{
 		Name: info.Name, CreatedAt: info.CreatedAt.UnixMilli(), Limit: info.Limit, Locked: info.Locked, Inviting: info.Inviting,
 		Quality:   info.Quality,
-		Recording: recordingOf(info.Recording),
+		Recording: recordingOf(info.Recording), Broadcast: info.Broadcast.OrNil(),
 		Encrypted: info.Encrypted, Keys: keysOf(info.Keys),
 	}
 }
@@ -311,7 +315,7 @@ func (Encoder) Room(to []byte, info room.Info, participants [][]byte) []byte {
 		Name: info.Name, Participants: []Participant{}, Version: info.Version,
 		CreatedAt: info.CreatedAt.UnixMilli(), Limit: info.Limit, Locked: info.Locked, Inviting: info.Inviting,
 		Quality:   info.Quality,
-		Recording: recordingOf(info.Recording),
+		Recording: recordingOf(info.Recording), Broadcast: info.Broadcast.OrNil(),
 		Encrypted: info.Encrypted, Keys: keysOf(info.Keys),
 	})
 	before, after, _ := bytes.Cut(empty, []byte("[]")) // room names cannot contain brackets

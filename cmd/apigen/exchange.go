@@ -91,7 +91,7 @@ func (p *protocol) exchanges() map[string]exchange {
 		security:  public,
 		responses: schema{"200": schema{"description": "The document.", "content": inJSON(schema{"type": "object"})}, "304": notModified()},
 	}
-	return map[string]exchange{
+	return withBroadcast(map[string]exchange{
 		"POST /v1/rpc": {
 			id: "callMethod", security: anyOf(apiKey, bearerToken), body: inJSON(p.rpcRequests()),
 			responses: schema{
@@ -142,6 +142,10 @@ func (p *protocol) exchanges() map[string]exchange {
 		"POST /v1/files/access":           {security: uploader, body: schema{}},
 		"GET /v1/files/{id}":              download("downloadFile", reader, "*/*"),
 		"GET /v1/files/{id}/parts/{part}": download("downloadRecordingPart", reader, "*/*"),
+		"GET /v1/files/{id}/mix": {
+			id: "downloadRecordingMix", security: reader,
+			responses: schema{"200": schema{"description": "The mixed recording.", "content": binary("audio/ogg")}},
+		},
 		"GET /v1/files/{id}/preview": {
 			id: "downloadThumbnail", security: reader,
 			responses: schema{"200": schema{"description": "The thumbnail.", "content": binary("image/*")}, "304": notModified()},
@@ -165,7 +169,7 @@ func (p *protocol) exchanges() map[string]exchange {
 		"POST /v1/notifications/conversations/{id}/told": {security: user},
 		"GET /v1/notifications/calls/{id}":               {security: user},
 		"POST /v1/notifications/calls/{id}/decline":      {security: user},
-	}
+	})
 }
 
 func notModified() schema { return schema{"description": "The `If-None-Match` header matches."} }

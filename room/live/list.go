@@ -39,15 +39,17 @@ type rosterResponse struct {
 	Found bool   `json:"found"`
 	Users []User `json:"users"`
 	// Recorded is set while the room is being recorded.
-	Recorded  bool            `json:"recorded,omitempty"`
-	Encrypted bool            `json:"encrypted,omitempty"`
-	Refused   json.RawMessage `json:"refused,omitempty"` // why Who may not join, from Encoder.EncodeError
+	Recorded  bool                 `json:"recorded,omitempty"`
+	Encrypted bool                 `json:"encrypted,omitempty"`
+	Broadcast room.BroadcastStatus `json:"broadcast,omitzero"`
+	Refused   json.RawMessage      `json:"refused,omitempty"` // why Who may not join, from Encoder.EncodeError
 }
 
 func (rs *Rooms) serveRoster(_ context.Context, _ node.Process, q rosterRequest) (rosterResponse, error) {
 	a := rosterResponse{Users: []User{}}
 	rs.read(q.Room, func(state *replica.Replica) {
 		a.Found, a.Recorded, a.Encrypted = true, state.Room().Recording().ID != "", state.Room().Encrypted()
+		a.Broadcast = state.Room().Info().Broadcast
 		if q.Who != nil {
 			if err := state.Room().Admissible(*q.Who); err != nil {
 				a.Refused = rs.cfg.Encoder.EncodeError(err)
@@ -71,6 +73,7 @@ func (rs *Rooms) Roster(ctx context.Context, name string) ([]User, bool) {
 type Preview struct {
 	Users               []User
 	Recorded, Encrypted bool
+	Broadcast           room.BroadcastStatus
 }
 
 // Preview describes a room to a user who is about to join. If that user may not join, even with the key of an
@@ -81,7 +84,7 @@ func (rs *Rooms) Preview(ctx context.Context, name string, who room.JoinRequest)
 	case a.Refused != nil:
 		return Preview{}, RefusedError(a.Refused)
 	case a.Found:
-		return Preview{Users: a.Users, Recorded: a.Recorded, Encrypted: a.Encrypted}, nil
+		return Preview{Users: a.Users, Recorded: a.Recorded, Encrypted: a.Encrypted, Broadcast: a.Broadcast}, nil
 	}
 	settings, policy := rs.policy(name)
 	opened := room.Restore(room.Snapshot{Name: name, Rules: policy.Rules}, room.Config{Limit: settings.Limit})

@@ -13,6 +13,8 @@ type Policy struct {
 	Limit      int  // participants; 0: the server default
 	// Rules is the moderation state with which the room opens.
 	Rules room.Rules
+	// ListenLink is set if a persistent room has a public listen link.
+	ListenLink bool
 }
 
 // policy returns a room's effective settings and the policy they derive from.
@@ -59,6 +61,7 @@ func (r *liveRoom) configure() {
 	if settings != o.latest.Settings() {
 		r.post(&request{command: replica.Command{Kind: replica.Configure, Settings: &settings}})
 	}
+	r.configureBroadcast(o.latest.Room().Broadcast(), policy)
 	if quality := policy.Rules.Quality; policy.Persistent && quality != o.latest.Room().ChosenQuality() {
 		r.post(&request{command: replica.Command{Kind: replica.SetQuality, Quality: quality}})
 	}

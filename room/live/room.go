@@ -45,6 +45,8 @@ type liveRoom struct {
 	recorded recorded
 	draining int // participants who moved to another node but still have media here
 
+	broadcasting broadcasting
+
 	deferred []func() // run before the lock is released
 	unlocked []func() // run in order after the lock is released
 	ended    bool
@@ -74,11 +76,12 @@ func (r *liveRoom) newReplica() *replica.Replica {
 		Limit: settings.Limit, Grace: r.rooms.cfg.Grace, Guests: settings.Guests, Quality: r.rooms.cfg.Quality,
 		History: roomHistory, HistoryBytes: roomHistoryBytes,
 	}
-	if policy.Rules.Empty() {
+	if policy.Rules.Empty() && !policy.ListenLink {
 		return replica.New(r.name, time.Now(), cfg)
 	}
 	return replica.Restore(replica.Snapshot{Config: cfg, Model: room.Snapshot{
 		Name: r.name, CreatedAt: time.UnixMilli(time.Now().UnixMilli()), Rules: policy.Rules,
+		Broadcast: room.Broadcast{StoredLink: policy.ListenLink},
 	}})
 }
 
@@ -110,6 +113,7 @@ func (r *liveRoom) locked(f func()) []func() {
 		r.deferred = r.deferred[1:]
 		next()
 	}
+	r.syncBroadcast()
 	r.endIfUnused()
 	r.syncRecording()
 	if r.snapshot.replica != r.replica {
@@ -149,7 +153,7 @@ func (r *liveRoom) afterUnlock(f func()) { r.unlocked = append(r.unlocked, f) }
 // endIfUnused ends the room on this node if it has no local or joining participants and no other node depends on it.
 func (r *liveRoom) endIfUnused() {
 	if r.ended || len(r.members) > 0 || r.requests.len() > 0 ||
-		r.arriving > 0 || r.draining > 0 || r.relays.areClosing() {
+		r.arriving > 0 || r.broadcasting.audience != nil || r.draining > 0 || r.relays.areClosing() {
 		return
 	}
 	if o, isLocal := r.owner.(*localOwner); isLocal && o.isNeeded() {

@@ -112,6 +112,7 @@ func New(ctx context.Context, cfg Config) *Rooms {
 	cluster.Handle(cfg.Nodes, kindReplica, rs.serveReplica)
 	cluster.Handle(cfg.Nodes, kindExternal, rs.serveExternal)
 	cluster.Handle(cfg.Nodes, kindInspect, rs.serveInspect)
+	cluster.Handle(cfg.Nodes, kindBroadcastKeys, rs.serveBroadcastKeys)
 	return rs
 }
 

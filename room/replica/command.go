@@ -38,6 +38,7 @@ const (
 	StopRecording Kind = "stop_recording" // it ends: the ID of Recording
 
 	RotateKeys Kind = "rotate_keys" // a participant of an encrypted room starts a key epoch: Keys
+	Broadcast  Kind = "broadcast"   // the stream keys, the listen link or the listeners changed: Broadcast
 )
 
 // Generation is the version of the command set. An older node would reject an entry of an unknown kind, so it is sent a
@@ -49,7 +50,7 @@ func (k Kind) Generation() int {
 	switch k {
 	case SetQuality, Announce, Record, StopRecording:
 		return 1
-	case RotateKeys:
+	case Broadcast, RotateKeys:
 		return 2
 	default:
 		return 0
@@ -82,6 +83,8 @@ type Command struct {
 	Recording   *room.Recording  `json:"recording,omitempty"`
 	Restriction room.Restriction `json:"restriction,omitempty"`
 	Keys        *room.Keys       `json:"keys,omitempty"`
+
+	Broadcast *room.BroadcastChange `json:"broadcast,omitempty"`
 	// Automatic marks the message of a bot. It does not affect the replica.
 	Automatic bool `json:"automatic,omitempty"`
 }

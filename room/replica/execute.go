@@ -52,6 +52,12 @@ func (r *Replica) executeCommand(e *Entry) (Outcome, error) {
 		}
 		who := c.Join.Request
 		return messageOutcome(r.model.Announce(e.now(), who.User, who.Name, c.Text, c.Nonce)), nil
+	case Broadcast:
+		if c.Broadcast == nil {
+			return Outcome{}, nil
+		}
+		events, err := r.model.ChangeBroadcast(e.now(), *c.Broadcast)
+		return Outcome{Events: events}, err
 	case Record, StopRecording:
 		return r.record(e)
 	default: // session commands are handled below

@@ -77,6 +77,7 @@ type Files struct {
 	pixels    *quota.NetworkLimiter // megapixels resized
 	receiving *quota.Pool
 	sending   *quota.Pool
+	mixdowns  mixdowns
 	finishing singleflight.Group // by file ID
 }
 
@@ -86,7 +87,7 @@ func New(cfg Config) *Files {
 		cfg: cfg, mux: http.NewServeMux(),
 		begins: quota.NewNetworkLimiter(time.Second/uploadsPerSecond, uploadBurst), volume: quota.NewNetworkLimiter(time.Second/kilobytesPerSecond, kilobyteBurst),
 		reads: quota.NewNetworkLimiter(time.Second/readsPerSecond, readBurst), pixels: quota.NewNetworkLimiter(time.Second/megapixelsPerSecond, megapixelBurst),
-		receiving: quota.NewPool(maxConcurrentUploads), sending: quota.NewPool(maxConcurrentDownloads),
+		receiving: quota.NewPool(maxConcurrentUploads), sending: quota.NewPool(maxConcurrentDownloads), mixdowns: newMixdowns(),
 	}
 	for _, r := range f.requests() {
 		f.mux.HandleFunc(r.Pattern, f.serve(r.handle))
@@ -124,6 +125,7 @@ func (f *Files) requests() []request {
 		requestOf[none, content]("GET "+one, f.send),
 		requestOf[none, content]("GET "+one+"/preview", f.sendPreview),
 		requestOf[none, content]("GET "+one+"/parts/{part}", f.sendPart),
+		requestOf[none, content]("GET "+one+"/mix", f.sendMix),
 	}
 }
 

@@ -16,6 +16,8 @@ type OutsideView struct {
 	Participants int    `json:"participants"`
 	People       []User `json:"people"` // the first 12
 	Recorded     bool   `json:"recorded"`
+
+	Broadcast *BroadcastStatus `json:"broadcast"` // nil unless the room is being broadcast
 }
 
 // Door returns the pre-join info of a room that the caller may join. The room's actual name may differ in case or

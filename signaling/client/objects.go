@@ -46,6 +46,8 @@ type Room struct {
 	Recording *Recording `json:"recording"` // nil unless a recording is in progress
 	Encrypted bool       `json:"encrypted"` // end-to-end
 	Keys      *RoomKeys  `json:"keys"`      // nil unless the room is encrypted
+
+	Broadcast *BroadcastStatus `json:"broadcast"` // nil unless the room is being broadcast
 }
 
 // RoomInfo is a room without its participants.
@@ -60,6 +62,8 @@ type RoomInfo struct {
 	Recording *Recording `json:"recording"` // nil unless a recording is in progress
 	Encrypted bool       `json:"encrypted"` // end-to-end
 	Keys      *RoomKeys  `json:"keys"`      // nil unless the room is encrypted
+
+	Broadcast *BroadcastStatus `json:"broadcast"` // nil unless the room is being broadcast
 }
 
 // RoomKeys is the current key epoch of an end-to-end encrypted room.

@@ -129,6 +129,8 @@ type RoomView struct {
 	People       []PersonView `json:"people"` // the first 12
 	Lasting      *LastingRoom `json:"lasting"`
 	Recorded     bool         `json:"recorded"` // the room is being recorded
+
+	Broadcast *BroadcastStatus `json:"broadcast"` // nil unless the room is being broadcast
 }
 
 // PersonView is a participant as shown in the room list.

@@ -9,7 +9,8 @@ type Recording struct {
 	Since int64  `json:"since"`
 }
 
-// RecordedTalk describes the ZIP file of a room recording.
+// RecordedTalk describes the ZIP file of a room recording. To fetch it as one mixed Ogg Opus file with
+// [HTTP.Download], append "/mix" to the file's ID.
 type RecordedTalk struct {
 	Duration int64             `json:"duration"`
 	End      string            `json:"end"` // "stopped", "empty", "long", "full", "lost"

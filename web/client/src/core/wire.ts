@@ -123,6 +123,22 @@ export interface BotsResult {
   readonly bots: readonly Bot[];
 }
 
+/** The stream keys and the listen link of a room. */
+export interface BroadcastSettings {
+  /** Oldest first. */
+  readonly streamKeys: readonly StreamKey[];
+  /** The token of the public listen link; absent while it is off. */
+  readonly listenToken?: string;
+}
+
+/** Describes who can listen to a room from outside. */
+export interface BroadcastStatus {
+  /** The number of players that get the room's mix, by WHEP or the listen link. */
+  readonly listeners: number;
+  /** The public listen link is on. */
+  readonly public: boolean;
+}
+
 /** A call from one user to another. */
 export interface Call {
   readonly id: string;
@@ -317,6 +333,8 @@ export interface Door {
   readonly people: readonly User[];
   /** Whether the room is being recorded. */
   readonly recorded?: true;
+  /** Present while the room is being broadcast. */
+  readonly broadcast?: BroadcastStatus;
   /** Whether the room is end-to-end encrypted, so that joining needs its key. */
   readonly encrypted?: true;
 }
@@ -693,6 +711,13 @@ export interface NewPasskeyResult {
   /** For `navigator.credentials.create`, as WebAuthn level 3 JSON. */
   readonly options?: unknown;
   readonly passkeys?: readonly Passkey[];
+}
+
+/** A stream key with its secret. */
+export interface NewStreamKey {
+  readonly key: StreamKey;
+  /** The bearer token for WHIP. It cannot be retrieved again. */
+  readonly token: string;
 }
 
 /**
@@ -1118,6 +1143,8 @@ export interface RoomInfo {
   readonly quality: number;
   /** The recording in progress, if any. */
   readonly recording?: RunningRecording;
+  /** Present while the room is being broadcast. */
+  readonly broadcast?: BroadcastStatus;
   /** The room is end-to-end encrypted. */
   readonly encrypted?: true;
   /** The current key epoch of an encrypted room. */
@@ -1209,6 +1236,8 @@ export interface RoomSnapshot {
   readonly quality: number;
   /** The recording in progress, if any. */
   readonly recording?: RunningRecording;
+  /** Present while the room is being broadcast. */
+  readonly broadcast?: BroadcastStatus;
   /** The room is end-to-end encrypted. */
   readonly encrypted?: true;
   /** The current key epoch of an encrypted room. */
@@ -1223,6 +1252,8 @@ export interface RoomSummary {
   readonly people?: readonly Occupant[];
   /** Whether the room is being recorded. */
   readonly recorded?: true;
+  /** Present while the room is being broadcast. */
+  readonly broadcast?: BroadcastStatus;
   /** The settings of a persistent room. Absent for an ephemeral room. */
   readonly lasting?: LastingRoom;
 }
@@ -1325,6 +1356,17 @@ export interface Stayed {
   readonly user: User;
   /** The reason. */
   readonly error: ErrorObject;
+}
+
+/** A revocable credential for WHIP. */
+export interface StreamKey {
+  readonly id: string;
+  /** The display name of the participant that streams with it. */
+  readonly name: string;
+  /** That participant's user ID. */
+  readonly user: string;
+  /** Unix milliseconds. */
+  readonly createdAt: number;
 }
 
 export interface ThinnedEvent {
@@ -2626,6 +2668,50 @@ export interface Methods {
       readonly recording: boolean;
     };
     readonly result: object;
+  };
+  /**
+   * Returns a room's stream keys and listen link. Allowed for its hosts and tokens with `admin`,
+   * who must be in the room unless it is persistent.
+   */
+  readonly broadcast_settings: {
+    readonly params: {
+      /** The room's name. */
+      readonly room: string;
+    };
+    readonly result: BroadcastSettings;
+  };
+  /** Creates a key with which an encoder can stream into the room by WHIP. A room has up to 10. */
+  readonly create_stream_key: {
+    readonly params: {
+      /** The room's name. */
+      readonly room: string;
+      /** The display name of the stream's participant. */
+      readonly name: string;
+    };
+    readonly result: NewStreamKey;
+  };
+  /** Deletes a stream key, and ends the stream that uses it. */
+  readonly revoke_stream_key: {
+    readonly params: {
+      /** The room's name. */
+      readonly room: string;
+      /** The key's ID. */
+      readonly key: string;
+    };
+    readonly result: BroadcastSettings;
+  };
+  /** Switches the room's public listen link on or off, and notifies all participants. */
+  readonly set_listen_link: {
+    readonly params: {
+      /** The room's name. */
+      readonly room: string;
+      /**
+       * False revokes the link and disconnects its listeners. Switching it on again creates a new
+       * one.
+       */
+      readonly enabled: boolean;
+    };
+    readonly result: BroadcastSettings;
   };
   /** Returns the device's push subscription status and the account's quiet hours. */
   readonly notifications: {

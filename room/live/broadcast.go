@@ -1,0 +1,260 @@
+package live
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"hubbub/cluster"
+	"hubbub/cluster/node"
+	"hubbub/internal/quota"
+	"hubbub/room"
+	"hubbub/room/replica"
+	"hubbub/sfu"
+)
+
+// orphanGrace is how long the listeners of a node that has stopped following the room still count. It outlasts
+// relayOverlap, during which that node still gets media.
+const orphanGrace = 2 * relayOverlap
+
+// Audience is this node's outside listeners of one room. They get the room's media only while the room's state counts
+// them, so participants are notified before they are heard.
+//
+// An Audience ends when the room empties, so listeners never keep a room open. It is safe for concurrent use.
+type Audience struct {
+	room *liveRoom
+
+	// Guarded by the room lock.
+	count int
+	feed  *sfu.Feed // nil while the listeners are not announced
+	err   error     // why it has ended
+}
+
+// broadcasting is a room's broadcast state on this node. Guarded by the room lock.
+type broadcasting struct {
+	audience  *Audience
+	pending   *request // announces the number of listeners
+	refusedBy owner    // rejected the last announcement
+	orphans   *time.Timer
+}
+
+// OpenAudience announces listeners to an occupied room on any node. There can be one Audience per room on a node, which
+// the caller must close. It returns ErrEmptyRoom if the room has no participants.
+func (rs *Rooms) OpenAudience(name string, listeners int, opener quota.Key) (*Audience, error) {
+	r := rs.find(name)
+	if r == nil {
+		if rs.nodes.IsStandalone() {
+			return nil, ErrEmptyRoom
+		}
+		if claim, known := rs.nodes.Directory.Known(name); !known || claim.Owner == rs.self {
+			return nil, ErrEmptyRoom
+		}
+		var err error
+		if r, err = rs.open(name, opener); err != nil {
+			return nil, err
+		}
+	}
+	a, err := &Audience{room: r, count: listeners}, error(nil)
+	r.do(func() {
+		switch {
+		case r.ended:
+			err = ErrEmptyRoom
+		case r.broadcasting.audience != nil:
+			err = ConflictError("the room already has an audience on this node")
+		default:
+			r.broadcasting.audience, r.broadcasting.refusedBy = a, nil
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	return a, nil
+}
+
+// SetListeners changes the number of listeners, which must be positive.
+func (a *Audience) SetListeners(n int) { a.room.do(func() { a.count = n }) }
+
+// Feed returns the room's media, or nil while the listeners are not announced. Once the Audience has ended it returns
+// why: ErrEmptyRoom, an error that wraps room.ErrNeedsPlaintext, or the owner node's refusal.
+func (a *Audience) Feed() (*sfu.Feed, error) {
+	a.room.mu.Lock()
+	defer a.room.mu.Unlock()
+	return a.feed, a.err
+}
+
+// Close ends the Audience. It is idempotent.
+func (a *Audience) Close() { a.room.do(func() { a.end(ErrEmptyRoom) }) }
+
+func (a *Audience) end(why error) {
+	if a.err != nil {
+		return
+	}
+	a.err, a.room.broadcasting.audience = why, nil
+	a.setAnnounced(false)
+}
+
+func (a *Audience) setAnnounced(announced bool) {
+	switch {
+	case announced && a.feed == nil:
+		a.feed = a.room.router.OpenFeed()
+	case !announced && a.feed != nil:
+		a.feed.Close()
+		a.feed = nil
+	}
+}
+
+func nodeID(p node.Process) string { return p.Name + "/" + p.Boot }
+
+// syncBroadcast makes the room's state count this node's listeners, and lets media reach them only while it does. It
+// runs after every change, with the room locked.
+func (r *liveRoom) syncBroadcast() {
+	b := &r.broadcasting
+	if r.replica == nil || r.ended || b.audience == nil && b.pending == nil && len(r.replica.Room().Broadcast().Listeners) == 0 {
+		return
+	}
+	if a := b.audience; a != nil {
+		switch model := r.replica.Room(); {
+		case model.Encrypted():
+			a.end(fmt.Errorf("listening is %w", room.ErrNeedsPlaintext))
+		case model.Len() == 0:
+			a.end(ErrEmptyRoom)
+		}
+	}
+	r.settleAnnouncement()
+	self := room.NodeListeners{Node: nodeID(r.rooms.self)}
+	if b.audience != nil {
+		self.Count = b.audience.count
+	}
+	announced := func() int { return r.replica.Room().Broadcast().ListenersOn(self.Node) }
+	if b.pending == nil && r.owner != nil && r.owner != b.refusedBy && announced() != self.Count {
+		b.pending = broadcastRequest(room.BroadcastChange{Listeners: &self})
+		r.post(b.pending)
+		r.settleAnnouncement()
+	}
+	if b.audience != nil {
+		b.audience.setAnnounced(announced() > 0)
+	}
+	r.watchOrphans()
+}
+
+func broadcastRequest(c room.BroadcastChange) *request {
+	return &request{command: replica.Command{Kind: replica.Broadcast, Broadcast: &c}}
+}
+
+// settleAnnouncement takes the outcome of the pending announcement, if it has one.
+func (r *liveRoom) settleAnnouncement() {
+	b := &r.broadcasting
+	if b.pending == nil || r.requests.has(b.pending.command.Request) {
+		return
+	}
+	var err error
+	select {
+	case err = <-b.pending.result:
+	default:
+	}
+	b.pending = nil
+	if err == nil {
+		return
+	}
+	b.refusedBy = r.owner
+	if b.audience != nil {
+		b.audience.end(fmt.Errorf("announce listeners: %w", err))
+	}
+}
+
+// watchOrphans makes the owner forget the listeners of nodes that no longer follow it.
+func (r *liveRoom) watchOrphans() {
+	if r.broadcasting.orphans != nil || len(r.orphans()) == 0 {
+		return
+	}
+	r.broadcasting.orphans = r.after(orphanGrace, func() {
+		r.broadcasting.orphans = nil
+		for _, id := range r.orphans() {
+			r.post(broadcastRequest(room.BroadcastChange{Listeners: &room.NodeListeners{Node: id}}))
+		}
+	})
+}
+
+func (r *liveRoom) orphans() (nodes []string) {
+	o, isLocal := r.owner.(*localOwner)
+	if !isLocal || !o.isSequencing() {
+		return nil
+	}
+	for _, l := range o.latest.Room().Broadcast().Listeners {
+		present := l.Node == nodeID(r.rooms.self)
+		for p := range o.followers {
+			present = present || l.Node == nodeID(p)
+		}
+		if !present {
+			nodes = append(nodes, l.Node)
+		}
+	}
+	return nodes
+}
+
+// configureBroadcast applies the policy's listen link. This node owns the room, which must be locked.
+func (r *liveRoom) configureBroadcast(now room.Broadcast, policy Policy) {
+	if now.StoredLink != policy.ListenLink || policy.Persistent && len(now.Keys) > 0 {
+		r.post(broadcastRequest(room.BroadcastChange{StoredLink: &policy.ListenLink}))
+	}
+}
+
+// ChangeBroadcast adds or removes a key of the session's ephemeral room.
+func (s *Seat) ChangeBroadcast(ctx context.Context, c room.BroadcastChange) error {
+	err := s.execute(ctx, replica.Command{Kind: replica.Broadcast, Broadcast: &c}, nil)
+	if errors.Is(err, errRoomEnded) {
+		return replica.ErrNotSeated
+	}
+	return err
+}
+
+type keysResponse struct {
+	Keys []room.BroadcastKey `json:"keys"`
+}
+
+// kindBroadcastKeys is the RPC that returns the keys of an ephemeral room.
+const kindBroadcastKeys = "broadcast_keys"
+
+func (rs *Rooms) serveBroadcastKeys(_ context.Context, _ node.Process, q replicaRequest) (a keysResponse, _ error) {
+	rs.read(q.Room, func(state *replica.Replica) { a.Keys = state.Room().Broadcast().Keys })
+	return a, nil
+}
+
+// BroadcastKeys returns the stream keys and the listen link of an ephemeral room on any node. Do not modify them.
+func (rs *Rooms) BroadcastKeys(ctx context.Context, name string) ([]room.BroadcastKey, error) {
+	if r := rs.find(name); r != nil && r.hasReplica() || rs.nodes.IsStandalone() {
+		a, err := rs.serveBroadcastKeys(ctx, rs.self, replicaRequest{Room: name})
+		return a.Keys, err
+	}
+	claim, known := rs.nodes.Directory.Known(name)
+	if !known || claim.Owner == rs.self {
+		return nil, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	a, err := cluster.Call[keysResponse](ctx, rs.nodes, claim.Owner, kindBroadcastKeys, replicaRequest{Room: name})
+	if err != nil {
+		return nil, UnavailableError("owner node is unavailable")
+	}
+	return a.Keys, nil
+}
+
+// Peer returns the session's media connection, or nil.
+func (s *Seat) Peer() (peer *sfu.Peer) {
+	if m := s.current(); m != nil {
+		m.room.mu.Lock()
+		defer m.room.mu.Unlock()
+		if _, err := m.room.check(m, s); err == nil {
+			peer = m.peer
+		}
+	}
+	return peer
+}
+
+// Banned reports whether the local replica of a room bans a user.
+func (rs *Rooms) Banned(name string, who room.JoinRequest) bool {
+	var err error
+	rs.read(name, func(state *replica.Replica) { err = state.Room().Admissible(who) })
+	return errors.Is(err, room.ErrBanned) || errors.Is(err, room.ErrAddressBanned)
+}

@@ -1,0 +1,76 @@
+// Package keydb stores the stream keys and listen links of persistent rooms.
+package keydb
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"hubbub/internal/storage"
+	"hubbub/room"
+)
+
+// ErrNoRoom means that the persistent room does not exist.
+var ErrNoRoom = errors.New("persistent room not found")
+
+// All returns the keys of all rooms by room name, oldest first.
+func All(ctx context.Context, q storage.Querier) (map[string]Keys, error) { return read(ctx, q, "") }
+
+// Keys are the keys of one room.
+type Keys struct {
+	Room int64 // its database key, which a later room of the same name does not share
+	All  []room.BroadcastKey
+}
+
+func read(ctx context.Context, q storage.Querier, condition string, args ...any) (map[string]Keys, error) {
+	all := make(map[string]Keys)
+	err := storage.Each(ctx, q, `SELECT r.name, k.room, k.id, k.name, k.secret, k.created_at FROM broadcast_keys k
+		JOIN rooms r ON r.key = k.room WHERE r.removed_at = 0 `+condition+` ORDER BY k.created_at, k.id`, args, func(scan func(...any) error) error {
+		var name string
+		var roomKey, created int64
+		var k room.BroadcastKey
+		err := scan(&name, &roomKey, &k.ID, &k.Name, &k.Secret, &created)
+		k.CreatedAt = time.UnixMilli(created)
+		all[name] = Keys{Room: roomKey, All: append(all[name].All, k)}
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read broadcast keys: %w", err)
+	}
+	return all, nil
+}
+
+// Add adds a key unless one has its ID. It fails with ErrNoRoom and room.ErrTooManyKeys.
+func Add(ctx context.Context, q storage.Querier, roomKey int64, k room.BroadcastKey) error {
+	// Lock the room row to serialize the limit check.
+	result, err := q.ExecContext(ctx, `UPDATE rooms SET key = key WHERE key = $1 AND removed_at = 0`, roomKey)
+	if err != nil {
+		return fmt.Errorf("add broadcast key: %w", err)
+	}
+	if n, err := result.RowsAffected(); err != nil || n == 0 {
+		return errors.Join(ErrNoRoom, err)
+	}
+	present, err := read(ctx, q, "AND k.room = $1", roomKey)
+	if err != nil {
+		return err
+	}
+	for _, others := range present {
+		if err := k.CheckRoomFor(others.All); err != nil {
+			return err
+		}
+	}
+	if _, err := q.ExecContext(ctx, `INSERT INTO broadcast_keys (room, id, name, secret, created_at) VALUES ($1, $2, $3, $4, $5)
+		ON CONFLICT DO NOTHING`, roomKey, k.ID, k.Name, k.Secret, k.CreatedAt.UnixMilli()); err != nil {
+		return fmt.Errorf("add broadcast key: %w", err)
+	}
+	return nil
+}
+
+// Remove deletes a key, if it exists.
+func Remove(ctx context.Context, q storage.Querier, roomKey int64, id string) error {
+	if _, err := q.ExecContext(ctx, `DELETE FROM broadcast_keys WHERE room = $1 AND id = $2`, roomKey, id); err != nil {
+		return fmt.Errorf("remove broadcast key: %w", err)
+	}
+	return nil
+}

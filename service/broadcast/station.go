@@ -1,0 +1,216 @@
+package broadcast
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"hubbub/api/wire"
+	"hubbub/internal/quota"
+	"hubbub/room/live"
+	"hubbub/sfu"
+	"hubbub/sfu/codec"
+	"hubbub/sfu/mix"
+)
+
+const (
+	// MonoBitrate and StereoBitrate are those of the mix, in bit/s.
+	MonoBitrate, StereoBitrate = 64_000, 128_000
+
+	// followInterval is how often a station looks for its room and selects the video.
+	followInterval = 200 * time.Millisecond
+	// countInterval limits how often participants are notified of the number of listeners.
+	countInterval = time.Second
+	// maxCatchUp is how much of the mix is made up for after the process was stalled.
+	maxCatchUp = 200 * time.Millisecond
+
+	// framesPerBatch is the number of packets that HTTP listeners get together, in one Ogg page.
+	framesPerBatch = 5
+	// maxBatches is how far an HTTP listener may fall behind before it is dropped: 5 s.
+	maxBatches = 50
+)
+
+var errTooSlow = errors.New("listener is too slow")
+
+// station mixes one room for all its players on this node. It runs while there are any, and sends silence while the
+// room is empty.
+type station struct {
+	service *Service
+	room    string
+	opener  quota.Key // charged for the mix
+	viewers *sfu.Audience
+	players int // guarded by Service.mu
+
+	ctx    context.Context // its cause is why the players must leave
+	cancel context.CancelCauseFunc
+
+	mu     sync.Mutex
+	feed   *sfu.Feed // nil while the room is empty
+	queues map[*queue]struct{}
+}
+
+// queue carries the mix to one HTTP listener. Batches are shared, and must not be modified.
+type queue struct {
+	batches chan [][]byte
+	drop    func(why error)
+}
+
+// tuneIn adds a player to a room's station, starting it if necessary. The caller must call leave once.
+func (s *Service) tuneIn(g grant) (st *station, leave func(), err error) {
+	key := g.quotaKey()
+	if !s.listeners.Acquire(key, 1) {
+		return nil, nil, quotaExceeded("listeners")
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if st = s.stations[g.room]; st == nil || st.ctx.Err() != nil {
+		if !s.mixes.Acquire(key, 1) {
+			s.listeners.Release(key, 1)
+			return nil, nil, quotaExceeded("broadcast rooms")
+		}
+		st = &station{service: s, room: g.room, opener: key, viewers: s.cfg.SFU.NewAudience(), queues: make(map[*queue]struct{})}
+		st.ctx, st.cancel = context.WithCancelCause(s.ctx)
+		s.stations[g.room] = st
+		s.cfg.Tasks.Go(st.mix)
+		s.cfg.Tasks.Go(st.follow)
+	}
+	st.players++
+	return st, func() {
+		s.listeners.Release(key, 1)
+		st.leave()
+	}, nil
+}
+
+func quotaExceeded(what string) error {
+	e := wire.RateLimited(10 * time.Second)
+	e.Message = "too many " + what + " on this server or from this address"
+	return e
+}
+
+func (st *station) leave() {
+	s := st.service
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if st.players--; st.players > 0 {
+		return
+	}
+	st.cancel(nil)
+	s.mixes.Release(st.opener, 1)
+	if s.stations[st.room] == st {
+		delete(s.stations, st.room)
+	}
+}
+
+func (st *station) playerCount() int {
+	st.service.mu.Lock()
+	defer st.service.mu.Unlock()
+	return max(st.players, 1) // 0 only as the station ends
+}
+
+// follow keeps the station attached to its room. It is separate from mix, which must never wait for the room's lock.
+func (st *station) follow() {
+	var audience *live.Audience
+	defer func() {
+		st.cancel(errors.New("station failed")) // only after a panic
+		st.viewers.Show(nil)
+		if audience != nil {
+			audience.Close()
+		}
+	}()
+	tick := time.NewTicker(followInterval)
+	defer tick.Stop()
+	var countedAt time.Time
+	for st.ctx.Err() == nil {
+		if audience == nil {
+			// On failure the room is empty, or this is temporary.
+			audience, _ = st.service.cfg.Live.OpenAudience(st.room, st.playerCount(), st.opener)
+		} else if time.Since(countedAt) >= countInterval {
+			audience.SetListeners(st.playerCount())
+			countedAt = time.Now()
+		}
+		var feed *sfu.Feed
+		if audience != nil {
+			var err error
+			if feed, err = audience.Feed(); errors.Is(err, live.ErrEmptyRoom) {
+				audience = nil
+			} else if err != nil {
+				st.cancel(err)
+			}
+		}
+		st.mu.Lock()
+		st.feed = feed
+		st.mu.Unlock()
+		st.viewers.Show(feed)
+		select {
+		case <-tick.C:
+		case <-st.ctx.Done():
+		}
+	}
+}
+
+// mix sends one frame every 20 ms.
+func (st *station) mix() {
+	defer st.cancel(errors.New("mixer failed")) // only after a panic
+	mixer := mix.New(codec.NewDecoder)
+	output := mix.NewOutput(codec.NewEncoder(codec.EncoderConfig{MonoBitrate: MonoBitrate, StereoBitrate: StereoBitrate}))
+	push, failed := mixer.Push, false
+	var batch [][]byte
+	timer := time.NewTimer(0)
+	defer timer.Stop()
+	for due := time.Now(); ; timer.Reset(time.Until(due)) {
+		select {
+		case <-timer.C:
+		case <-st.ctx.Done():
+			return
+		}
+		st.mu.Lock()
+		feed := st.feed
+		st.mu.Unlock()
+		if feed != nil {
+			feed.Drain(push)
+		}
+		frame := mixer.Next()
+		packet, err := output.Encode(frame, "")
+		if err != nil && !failed {
+			failed = true
+			st.service.cfg.Log.Error("failed to encode the mix", "room", st.room, "err", err)
+		}
+		st.viewers.SendAudio(packet, frame)
+		if batch = append(batch, bytes.Clone(packet)); len(batch) == framesPerBatch {
+			st.publish(batch)
+			batch = make([][]byte, 0, framesPerBatch)
+		}
+		if due = due.Add(codec.FrameDuration); time.Since(due) > maxCatchUp {
+			due = time.Now()
+		}
+	}
+}
+
+// publish queues a batch for every HTTP listener, and drops those whose queue is full.
+func (st *station) publish(batch [][]byte) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	for q := range st.queues {
+		select {
+		case q.batches <- batch:
+		default:
+			q.drop(errTooSlow)
+			delete(st.queues, q)
+		}
+	}
+}
+
+// subscribe returns the mix for an HTTP listener. drop must not block.
+func (st *station) subscribe(drop func(why error)) (batches <-chan [][]byte, unsubscribe func()) {
+	q := &queue{batches: make(chan [][]byte, maxBatches), drop: drop}
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	st.queues[q] = struct{}{}
+	return q.batches, func() {
+		st.mu.Lock()
+		defer st.mu.Unlock()
+		delete(st.queues, q)
+	}
+}

@@ -1,0 +1,98 @@
+package broadcast
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+
+	"hubbub/api/caller"
+	"hubbub/api/wire"
+	"hubbub/internal/quota"
+	"hubbub/room"
+	"hubbub/room/live"
+	"hubbub/sfu"
+)
+
+// publish streams into the room by WHIP (RFC 9725). The stream joins as a participant, and replaces an earlier one of
+// the same stream key or user.
+func (s *Service) publish(w http.ResponseWriter, r *http.Request) error {
+	g, err := s.authorize(r.Context(), s.credentialOf(r, true))
+	if err != nil {
+		return err
+	}
+	offer, err := s.readOffer(w, r)
+	if err != nil {
+		return err
+	}
+	offer.Endpoint = sfu.Ingest
+	if !s.streams.Acquire(g.quotaKey(), 1) {
+		return quotaExceeded("streams")
+	}
+	ss := newSession(s.ctx, g)
+	seat := live.NewSeat(ss.id, publisher{ss}, live.Origin{})
+	leave := func() {
+		seat.Leave(context.WithoutCancel(s.ctx), "")
+		s.streams.Release(g.quotaKey(), 1)
+	}
+	answer, err := s.join(r.Context(), ss, seat, offer)
+	if err != nil {
+		ss.cancel(err)
+		leave()
+		return err
+	}
+	s.journal.Write(g.network, "stream started", "room", g.room, "user", g.who.User.ID, "name", g.who.User.Name, "address", offer.From)
+	err = s.start(ss, func(why error) {
+		leave()
+		s.journal.Write(g.network, "stream ended", "room", g.room, "user", g.who.User.ID, "why", why.Error())
+	})
+	if err != nil {
+		return err
+	}
+	s.respondCreated(w, r, ss, answer)
+	return nil
+}
+
+var errMayNotSpeak = wire.Forbidden("listeners cannot stream into this room")
+
+// join seats a stream and sets its session's peer.
+func (s *Service) join(ctx context.Context, ss *session, seat *live.Seat, offer sfu.Offer) (answer string, err error) {
+	name, who := ss.grant.room, s.joinRequest(ss.grant)
+	if who.Role == room.Listener {
+		return "", errMayNotSpeak
+	}
+	// An encoder that reconnects by itself must not undo a host's mute.
+	muted := s.cfg.Live.FindUser(name, who.User).Muted
+	var joined room.Participant
+	_, err = s.cfg.Live.Join(ctx, seat, name, live.JoinRequest{
+		Who: who, Offer: &offer, Muted: &muted, Reply: func(j live.Joined) { answer, joined = j.Answer, j.Participant },
+	})
+	switch {
+	case err != nil && s.cfg.Live.Encrypted(ctx, name):
+		return "", caller.NeedsPlaintext("streaming")
+	case err != nil:
+		return "", err
+	case joined.Role == room.Listener: // by a host's decision
+		return "", errMayNotSpeak
+	case joined.Restriction != room.Unrestricted:
+		return "", wire.Forbidden("this user is server-muted or timed out, or the room is text-only")
+	}
+	if ss.peer = seat.Peer(); ss.peer == nil {
+		return "", wire.Conflict("another connection has replaced this stream")
+	}
+	screen := slices.Contains(ss.peer.Sources(), sfu.Screen)
+	return answer, seat.Update(ctx, room.Change{Screen: &screen, Attributes: &map[string]string{"source": "whip"}}, func(room.Participant) {})
+}
+
+// publisher is the live.Client of a stream, which has no signaling connection.
+type publisher struct{ *session }
+
+func (p publisher) QuotaKey() quota.Key  { return p.grant.quotaKey() }
+func (p publisher) Connected() bool      { return true }
+func (p publisher) Notify([]byte)        {}
+func (p publisher) AcceptsBatches() bool { return true }
+func (p publisher) Replaced()            { p.cancel(errors.New("replaced by another connection")) }
+func (p publisher) Removed()             { p.cancel(errors.New("removed by a host")) }
+func (p publisher) Ended()               { p.cancel(errors.New("left the room")) }
+
+func (p publisher) LeftRoom(string, room.LeaveReason) {}

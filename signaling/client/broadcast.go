@@ -1,0 +1,50 @@
+package client
+
+import "context"
+
+// BroadcastStatus describes who can listen to a room from outside.
+type BroadcastStatus struct {
+	Listeners int  `json:"listeners"` // players of the room's mix
+	Public    bool `json:"public"`    // the public listen link is on
+}
+
+// StreamKey is a revocable credential for streaming into a room by WHIP.
+type StreamKey struct {
+	ID        string `json:"id"`
+	Name      string `json:"name"`      // of the stream's participant
+	User      string `json:"user"`      // that participant's user ID
+	CreatedAt int64  `json:"createdAt"` // Unix milliseconds
+}
+
+// NewStreamKey is a stream key with its secret.
+type NewStreamKey struct {
+	Key   StreamKey `json:"key"`
+	Token string    `json:"token"` // the bearer token; it cannot be retrieved again
+}
+
+// BroadcastSettings has a room's stream keys and listen link.
+type BroadcastSettings struct {
+	StreamKeys  []StreamKey `json:"streamKeys"`
+	ListenToken string      `json:"listenToken"` // empty while the public link is off
+}
+
+// BroadcastSettings returns a room's stream keys and listen link. Like the methods that change them, it requires a host
+// or admin, who must be in the room unless it is persistent.
+func (c *Client) BroadcastSettings(ctx context.Context, room string) (BroadcastSettings, error) {
+	return invoke[BroadcastSettings](ctx, c, "broadcast_settings", object{"room": room})
+}
+
+// CreateStreamKey creates a stream key. Its stream joins under the given name.
+func (c *Client) CreateStreamKey(ctx context.Context, room, name string) (NewStreamKey, error) {
+	return invoke[NewStreamKey](ctx, c, "create_stream_key", object{"room": room, "name": name})
+}
+
+// RevokeStreamKey deletes the stream key with this ID, and ends its stream.
+func (c *Client) RevokeStreamKey(ctx context.Context, room, key string) (BroadcastSettings, error) {
+	return invoke[BroadcastSettings](ctx, c, "revoke_stream_key", object{"room": room, "key": key})
+}
+
+// SetListenLink switches a room's public listen link on or off.
+func (c *Client) SetListenLink(ctx context.Context, room string, enabled bool) (BroadcastSettings, error) {
+	return invoke[BroadcastSettings](ctx, c, "set_listen_link", object{"room": room, "enabled": enabled})
+}
