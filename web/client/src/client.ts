@@ -25,6 +25,7 @@ import { RoomList } from "./room-list.js";
 import { Room } from "./room.js";
 import type { NotifyFn, RequestFn, ServerNotification } from "./connection/rpc-types.js";
 import { Session } from "./connection/session.js";
+import { Broadcasts } from "./broadcasts.js";
 import { Sounds } from "./sounds.js";
 import { Timeouts } from "./timeouts.js";
 import { httpOrigin, signalUrl } from "./connection/url.js";
@@ -59,6 +60,8 @@ export class Client extends Emitter<ClientEvents> {
   readonly ownState: OwnState;
   readonly groups: Groups;
   readonly timeouts: Timeouts;
+  /** Stream keys and listen links. */
+  readonly broadcasts: Broadcasts;
   readonly #session: Session;
   readonly #whispers: Whispers;
   readonly #calls: Calls;
@@ -112,6 +115,7 @@ export class Client extends Emitter<ClientEvents> {
     this.ownState = new OwnState(request);
     this.groups = new Groups(request);
     this.timeouts = new Timeouts(request);
+    this.broadcasts = new Broadcasts(request, httpOrigin(url));
     this.notifications = new Notifications({ request, notify });
     const cookies = cookiesFor(httpOrigin(url));
     this.accounts = this.#makeAccounts(httpOrigin(url), cookies, request);

@@ -50,6 +50,7 @@ export class Membership {
   /** Last emitted values. */
   #locked = false;
   #recording: string | undefined;
+  #broadcast: string | undefined;
   #left = false;
 
   constructor(parts: MembershipParts) {
@@ -217,6 +218,7 @@ export class Membership {
     this.#locked = joined.room.locked;
     audio.media.setQuality(joined.room.quality);
     this.#recording = joined.room.recording?.id;
+    this.#broadcast = JSON.stringify(joined.room.broadcast);
     video.joined(joined.participant);
     if (prepared) void audio.media.adopt(prepared, joined);
     this.#parts.encryption?.roomChanged();
@@ -246,6 +248,11 @@ export class Membership {
     if (recording?.id !== this.#recording) {
       this.#recording = recording?.id;
       this.#parts.emit("recording", recording);
+    }
+    const broadcast = JSON.stringify(this.info.broadcast);
+    if (broadcast !== this.#broadcast) {
+      this.#broadcast = broadcast;
+      this.#parts.emit("broadcast", this.info.broadcast);
     }
     if (locked === this.#locked) return;
     this.#locked = locked;

@@ -10,7 +10,7 @@ import type { Link } from "./connection/link.js";
 import { Membership } from "./membership.js";
 import type { ConnectionQuality, HistoryOptions, JoinOptions, MediaProblem, MediaState, RoomEvents, RoomLeftReason } from "./media/room-options.js";
 import type { Ended } from "./core/options.js";
-import type { Interior, Invitation, Message, Moderation, Participant, Role, RunningRecording, Slot, Whisper, WhisperReceipt } from "./core/protocol.js";
+import type { BroadcastStatus, Interior, Invitation, Message, Moderation, Participant, Role, RunningRecording, Slot, Whisper, WhisperReceipt } from "./core/protocol.js";
 import type { Rejoin, Session } from "./connection/session.js";
 import type { HeldBack } from "./media/held-back.js";
 import type { MicrophoneOptions } from "./media/microphone.js";
@@ -109,6 +109,11 @@ export class Room extends Emitter<RoomEvents> {
 
   get limit(): number {
     return this.#membership.info.limit;
+  }
+
+  /** Set while the public listen link is on, or anyone listens from outside. Show it to the user. */
+  get broadcast(): BroadcastStatus | undefined {
+    return this.#membership.info.broadcast;
   }
 
   /** The recording in progress, if any. */

@@ -86,7 +86,11 @@ test("a room is recorded, everyone is notified, and each voice plays back from t
   await test.step("it can be downloaded, and deleting its message removes it for everyone", async () => {
     const saved = ben.page.waitForEvent("download");
     await ben.get("download-recording").click();
-    expect((await saved).suggestedFilename()).toMatch(/^den .*\.zip$/);
+    expect((await saved).suggestedFilename()).toMatch(/^den .*\.ogg$/);
+    expect(await (await saved).failure()).toBeNull();
+    const tracks = ben.page.waitForEvent("download");
+    await ben.get("download-tracks").click();
+    expect((await tracks).suggestedFilename()).toMatch(/^den .*\.zip$/);
     const address = (await ben.get("download-recording").getAttribute("href"))!;
     const status = () => ben.page.evaluate(async (address) => (await fetch(address, { cache: "no-store" })).status, address);
     expect(await status()).toBe(200);

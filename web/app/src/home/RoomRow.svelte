@@ -60,6 +60,7 @@
     <span class="name cut">{titles.of(room.name)}</span>
     {#if kind}<span class="unseen">, {kind}</span>{/if}
     {#if session ? session.recording : room.recorded}<span class="recorded" title={language.t.recording.before} data-testid="row-recorded"><Icon name="record" size={16} /><span class="unseen">{language.t.recording.on}</span></span>{/if}
+    {#if session ? session.broadcast : room.broadcast}<span class="recorded" title={language.t.broadcast.notice} data-testid="row-broadcast"><Icon name="broadcast" size={16} /><span class="unseen">{language.t.broadcast.live}</span></span>{/if}
   </span>
   {#if conversation}<UnreadBadge {conversation} />{/if}
   {#if count > 0 && !textOnly}

@@ -1,6 +1,7 @@
 import { account } from "./en/account";
 import { aside } from "./en/aside";
 import { bots } from "./en/bots";
+import { broadcast } from "./en/broadcast";
 import { call, connection, online } from "./en/calls";
 import { chat, emoji } from "./en/chat";
 import { confirm } from "./en/confirm";
@@ -53,6 +54,7 @@ export const en = {
   files,
   reading,
   recording,
+  broadcast,
   house,
   idle,
   moves,

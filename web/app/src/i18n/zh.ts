@@ -2,6 +2,7 @@ import type { Dictionary } from "./en";
 import { account } from "./zh/account";
 import { aside } from "./zh/aside";
 import { bots } from "./zh/bots";
+import { broadcast } from "./zh/broadcast";
 import { call, connection, online } from "./zh/calls";
 import { chat, emoji } from "./zh/chat";
 import { confirm } from "./zh/confirm";
@@ -54,6 +55,7 @@ export const zh: Dictionary = {
   files,
   reading,
   recording,
+  broadcast,
   house,
   idle,
   moves,

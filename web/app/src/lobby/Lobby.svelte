@@ -8,6 +8,7 @@
   import EncryptionNotice from "../ui/EncryptionNotice.svelte";
   import Icon from "../ui/Icon.svelte";
   import Logo from "../ui/Logo.svelte";
+  import BroadcastNotice from "../broadcast/BroadcastNotice.svelte";
   import RecordingNotice from "../ui/RecordingNotice.svelte";
   import Segments from "../ui/Segments.svelte";
   import InviteOnly from "./InviteOnly.svelte";
@@ -36,7 +37,9 @@
   const denial = $derived(preJoin.keyProblem ?? preJoin.denial);
   const denied = $derived(denial !== undefined && denial !== "locked");
   const recorded = $derived(preJoin.selected?.recorded === true && isSameRoom(preJoin.selected.room, name));
+  const broadcast = $derived(preJoin.selected && isSameRoom(preJoin.selected.room, name) ? preJoin.selected.broadcast : undefined);
   let notice = $state<HTMLElement>();
+  let broadcastNotice = $state<HTMLElement>();
   let nameField = $state<HTMLInputElement>();
 
   /** The polling interval, and the debounce for the room name field. */
@@ -83,13 +86,14 @@
     const form = event.currentTarget as HTMLFormElement;
     // Enter in a field submits the form while the notice may be scrolled out of view or under the keyboard.
     const noticeShown = isInView(notice);
+    const broadcastShown = isInView(broadcastNotice);
     if (page.name !== "" && name !== "") {
       const meant = await preJoin.resolveRoomName();
       if (preJoin.closed || denied) return;
       rooms.name = meant;
       if (preJoin.key !== undefined) page.keys.set(meant, preJoin.key);
     }
-    await rooms.join(noticeShown);
+    await rooms.join(noticeShown, broadcastShown);
     if (!page.name) nameField?.focus();
     else if (!toRoomName(rooms.name)) form.querySelector<HTMLElement>("#room")?.focus();
   }
@@ -173,6 +177,7 @@
 
         <div class="go">
           {#if recorded}<div bind:this={notice}><RecordingNotice testid="lobby-recorded" /></div>{/if}
+          {#if broadcast}<div bind:this={broadcastNotice}><BroadcastNotice status={broadcast} testid="lobby-broadcast" /></div>{/if}
           {#if single && preJoin.key !== undefined && !denial}<EncryptionNotice />{/if}
           {#if denial}<JoinDenied refusal={denial} room={titles.of(name)} accounts={preJoin.server !== undefined} />{/if}
           {#if rooms.error}

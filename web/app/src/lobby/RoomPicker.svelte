@@ -8,6 +8,7 @@
   import EncryptionSwitch from "../ui/EncryptionSwitch.svelte";
   import Icon from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";
+  import BroadcastNotice from "../broadcast/BroadcastNotice.svelte";
   import RecordingNotice from "../ui/RecordingNotice.svelte";
   import type { PreJoin } from "./pre-join.svelte";
   import { describeParticipants } from "./participants";
@@ -68,6 +69,7 @@
           <strong class="cut">{door.title ?? door.room}</strong>
           <span class="cut">{describeParticipants(door, language)}</span>
           {#if door.recorded}<RecordingNotice testid="lively-recorded" compact />{/if}
+          {#if door.broadcast}<BroadcastNotice status={door.broadcast} testid="lively-broadcast" compact />{/if}
         </span>
         <span class="faces" aria-hidden="true">{#each door.people.slice(0, maxAvatars) as person (person.id)}<Avatar {person} size="30px" />{/each}</span>
       </label>

@@ -73,7 +73,7 @@
     <Icon name="record" size={18} />
     <strong>{t.title}</strong>
     <span class="time" data-testid="recorded-time">{talk && (talk.playing || talk.time > 0) ? `${clock(talk.time)} / ` : ""}{duration(about.duration)}</span>
-    <a class="icon-button" href={files.url(file, "download") || undefined} download={file.name} data-testid="download-recording" title={t.downloadAll} aria-label={t.downloadAll}><Icon name="download" size={20} /></a>
+    <a class="icon-button" href={files.mixUrl(file) || undefined} download data-testid="download-recording" title={t.download} aria-label={t.download}><Icon name="download" size={20} /></a>
   </header>
   {#if about.speakers.length === 0}<p>{t.nobody}</p>
   {:else}
@@ -98,6 +98,7 @@
       <button type="button" class="pill" class:chosen={talk?.skipSilence} data-testid="skip-silence" aria-pressed={talk?.skipSilence ?? true} disabled={!talk} onclick={() => talk && (talk.skipSilence = !talk.skipSilence)}>{t.skip}</button>
       {#if talk?.playing}<span class="now cut">{talk.speaking.length > 0 ? t.speaking(language.list(talk.speaking.map((i) => names[i]!))) : "\u00a0"}</span>{/if}
     </div>
+    <p><a class="tracks" href={files.url(file, "download") || undefined} download={file.name} title={t.downloadAll} data-testid="download-tracks">{t.tracks}</a></p>
     {#if failed}<p role="alert">{t.failed} <button type="button" class="again" onclick={load}>{language.t.app.retry}</button></p>
     {:else if talk?.broken}<p role="alert">{t.unplayable}</p>{/if}
   {/if}
@@ -301,5 +302,10 @@
     .now {
       flex-basis: 100%;
     }
+  }
+  .tracks {
+    display: inline-block;
+    padding: 3px 0;
+    color: inherit;
   }
 </style>

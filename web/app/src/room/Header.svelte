@@ -6,6 +6,7 @@
   import Logo from "../ui/Logo.svelte";
   import TopBar from "../ui/TopBar.svelte";
   import EncryptionBadge from "./EncryptionBadge.svelte";
+  import BroadcastNotice from "../broadcast/BroadcastNotice.svelte";
   import HostTools from "./HostTools.svelte";
   import RecordButton from "./RecordButton.svelte";
   import PictureInPictureButton from "./PictureInPictureButton.svelte";
@@ -33,6 +34,7 @@
       <span class="count" data-testid="room-count">{t.people(session.people.length)}</span>
       <EncryptionBadge {session} />
       {#if session.recording}<span class="recorded" data-testid="room-recorded" title={language.t.recording.by(session.recording.by.name)}><Icon name="record" size={15} /> {language.t.recording.on}</span>{/if}
+      {#if session.broadcast}<span class="recorded"><BroadcastNotice status={session.broadcast} testid="room-broadcast" compact /></span>{/if}
       {#if session.locked}<span class="locked" data-testid="room-locked" title={t.nowLocked}><Icon name="lock" size={15} /> {t.locked}</span>{/if}
     </div>
   {/snippet}

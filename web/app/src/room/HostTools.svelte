@@ -1,4 +1,5 @@
 <script lang="ts">
+  import BroadcastDialog from "../broadcast/BroadcastDialog.svelte";
   import Confirm from "../dialogs/Confirm.svelte";
   import { usePage } from "../state/context";
   import type { Session } from "../state/room/session.svelte";
@@ -14,6 +15,7 @@
   let anchor = $state<HTMLElement | null>(null);
   let asking = $state(false);
   let moving = $state(false);
+  let broadcasting = $state(false);
   /** Whether "mute everyone" would mute anyone. */
   const anyUnmuted = $derived(session.people.some(({ id, muted, role }) => !muted && role === "speaker" && id !== session.self.id));
 
@@ -23,6 +25,10 @@
   }
   function move() {
     moving = true;
+    anchor = null;
+  }
+  function broadcast() {
+    broadcasting = true;
     anchor = null;
   }
   function ask() {
@@ -39,9 +45,11 @@
     <MenuItem icon="mute-everyone" testid="mute-everyone" disabled={!anyUnmuted} onclick={ask}>{t.hall.muteEveryone}</MenuItem>
     <MenuItem icon="door" testid="move-everyone" disabled={session.people.length < 2 || session.key !== undefined} onclick={move}>{t.moves.moveEveryone}</MenuItem>
     <MenuItem icon={session.locked ? "unlock" : "lock"} testid="lock" onclick={lock}>{session.locked ? t.room.unlock : t.room.lock}</MenuItem>
+    {#if !session.inCall && session.encryption.state === "off"}<MenuItem icon="broadcast" testid="broadcast-room" onclick={broadcast}>{t.broadcast.open}</MenuItem>{/if}
   </Popover>
 {/if}
 {#if moving}<MoveDialog {session} onclose={() => (moving = false)} />{/if}
+{#if broadcasting}<BroadcastDialog {session} onclose={() => (broadcasting = false)} />{/if}
 {#if asking}
   <Confirm title={t.hall.muteTitle} text={t.hall.muteText} yes={t.hall.muteEveryone} onyes={() => session.muteEveryone()} onclose={() => (asking = false)} />
 {/if}

@@ -19,6 +19,7 @@
         {t.brought(moved.by, titles.of(moved.from))}
         {#if moved.screenStopped}{t.screenStopped}{/if}
         {#if session.recording}<strong data-testid="brought-recorded">{language.t.lobby.recorded}</strong>{/if}
+        {#if session.broadcast}<strong>{language.t.broadcast.notice}</strong>{/if}
       </span>
       <button type="button" class="button" data-testid="go-back" disabled={rooms.joining} onclick={() => rooms.goBack()}>{t.back}</button>
       <button type="button" class="icon-button" data-testid="brought-close" title={language.t.app.close} aria-label={language.t.app.close} onclick={() => (rooms.moved = null)}><Icon name="close" size={18} /></button>

@@ -194,6 +194,7 @@ export class HubbubRoom extends Base {
       playbackBlocked: room?.playbackBlocked ?? false,
       recorded: this.#controller.recorded,
       encrypted: room?.encryption.state === "on",
+      listeners: this.#controller.broadcast?.listeners,
       microphones: this.#controller.microphones,
       microphone: room?.microphone?.getSettings().deviceId ?? "",
       message: this.#message(room),

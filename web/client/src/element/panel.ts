@@ -25,6 +25,8 @@ export interface View {
   readonly recorded: boolean;
   /** End-to-end. */
   readonly encrypted: boolean;
+  /** The number of outside listeners, while the room is being broadcast. */
+  readonly listeners: number | undefined;
   readonly microphones: readonly AudioDevice[];
   /** The selected device id. */
   readonly microphone: string;
@@ -45,11 +47,12 @@ export class Panel {
   readonly #root: ShadowRoot;
   readonly #recorded = make("p", { part: "recording", id: "recording" });
   readonly #encrypted = make("p", { part: "encryption" });
+  readonly #broadcast = make("p", { part: "broadcast", id: "broadcast" });
   readonly #people = make("ul", { part: "people", role: "list" });
   readonly #shown = new Map<string, HTMLLIElement>();
   readonly #joinForm = make("form", { part: "entrance" });
   readonly #name = make("input", { part: "name", required: "", maxlength: "64", autocomplete: "nickname" });
-  readonly #join = make("button", { part: "button join", "aria-describedby": "recording" });
+  readonly #join = make("button", { part: "button join", "aria-describedby": "recording broadcast" });
   readonly #controls = make("div", { part: "controls" });
   readonly #listen = make("button", { part: "button listen", type: "button" });
   readonly #mute = make("button", { part: "button mute", type: "button" });
@@ -67,7 +70,7 @@ export class Panel {
     root.adoptedStyleSheets = [sheet];
     this.#joinForm.append(this.#name, this.#join);
     this.#controls.append(this.#listen, this.#mute, this.#microphone, this.#leave);
-    root.append(this.#recorded, this.#encrypted, this.#people, this.#joinForm, this.#controls, this.#message, this.#announcement);
+    root.append(this.#recorded, this.#broadcast, this.#encrypted, this.#people, this.#joinForm, this.#controls, this.#message, this.#announcement);
     this.#joinForm.addEventListener("submit", (event) => {
       event.preventDefault();
       actions.join(this.#name.value.trim());
@@ -85,6 +88,9 @@ export class Panel {
     const recorded = view.recorded ? words.recorded : "";
     if (recorded !== this.#recorded.textContent) this.announce((this.#recorded.textContent = recorded));
     this.#encrypted.textContent = view.encrypted ? words.encrypted : "";
+    if (view.listeners !== undefined && this.#broadcast.textContent === "") this.announce(words.broadcast);
+    this.#broadcast.textContent = view.listeners === undefined ? "" : `${words.broadcast} ${words.outsideListeners}${view.listeners}`;
+    this.#broadcast.hidden = view.listeners === undefined;
     this.#people.hidden = !inside;
     this.#people.setAttribute("aria-label", words.people);
     this.#showPeople(view);

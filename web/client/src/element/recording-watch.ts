@@ -1,4 +1,5 @@
 import { lookInside } from "../connection/http.js";
+import type { BroadcastStatus, Door } from "../core/protocol.js";
 import type { Token } from "./credentials.js";
 import { acceptsThisPage } from "./origin.js";
 
@@ -12,9 +13,9 @@ export interface WatchedRoom {
   readonly token: Token;
 }
 
-/** Polls whether a room is being recorded, while an element is on screen. */
+/** Polls whether a room is being recorded or broadcast, while an element is on screen. */
 export class RecordingWatch {
-  readonly #report: (recorded: boolean) => void;
+  readonly #report: (recorded: boolean, broadcast: BroadcastStatus | undefined) => void;
   readonly #observer: IntersectionObserver;
   #target: WatchedRoom;
   /** The last result of the token function, reused until a request fails. */
@@ -26,7 +27,7 @@ export class RecordingWatch {
   /** Invalidates a poll that is in flight. */
   #run = 0;
 
-  constructor(element: Element, target: WatchedRoom, report: (recorded: boolean) => void) {
+  constructor(element: Element, target: WatchedRoom, report: (recorded: boolean, broadcast: BroadcastStatus | undefined) => void) {
     this.#target = target;
     this.#report = report;
     this.#observer = new IntersectionObserver((entries) => {
@@ -64,20 +65,20 @@ export class RecordingWatch {
   };
 
   async #poll(run: number): Promise<void> {
-    const recorded = await this.#isRecorded().catch(() => (this.#fetched = undefined));
+    const door = await this.#look().catch(() => (this.#fetched = undefined));
     if (run !== this.#run) return;
-    const interval = recorded === undefined ? INTERVAL.failed : ++this.#polls < POLLS_UNTIL_IDLE ? INTERVAL.first : INTERVAL.idle;
+    const interval = door === undefined ? INTERVAL.failed : ++this.#polls < POLLS_UNTIL_IDLE ? INTERVAL.first : INTERVAL.idle;
     this.#timer = setTimeout(() => void this.#poll(run), interval);
-    if (recorded !== undefined) this.#report(recorded);
+    if (door !== undefined) this.#report(door.recorded === true, door.broadcast);
   }
 
   /** Undefined if the server is unreachable, or refuses this page. */
-  async #isRecorded(): Promise<boolean | undefined> {
+  async #look(): Promise<Pick<Door, "recorded" | "broadcast"> | undefined> {
     const { server, room, token } = this.#target;
     this.#accepted ||= await acceptsThisPage(server);
     if (!this.#accepted) return undefined;
     const door = await lookInside(room, typeof token === "function" ? (this.#fetched ??= await token()) : token, server);
     // The response may describe a room with a similar name, which the element does not join.
-    return door.room === room && door.recorded === true;
+    return door.room === room ? door : {};
   }
 }

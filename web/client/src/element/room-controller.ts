@@ -7,6 +7,7 @@ import type { Room } from "../room.js";
 import { continues, Credentials, type Token } from "./credentials.js";
 import type { HubbubRoomEvents } from "./events.js";
 import { refusesThisPage } from "./origin.js";
+import type { BroadcastStatus } from "../core/protocol.js";
 import { RecordingWatch } from "./recording-watch.js";
 import { roomIdOf, saveSession, takeSavedSession, type SavedSession } from "./saved-session.js";
 import { problemOf, type Problem } from "./words.js";
@@ -68,6 +69,8 @@ export class RoomController {
   #watch: RecordingWatch | undefined;
   /** The `#roomId` of the room that was last known to be recorded. */
   #recordedRoomId: string | undefined;
+  /** The result of the last poll, and the `#roomId` of its room. */
+  #polledBroadcast: { id: string; status: BroadcastStatus | undefined } | undefined;
   /** Guest token, to keep the identity when rejoining that server. */
   #guest: { server: string | undefined; token: string } | undefined;
   #problem: Problem | undefined;
@@ -95,6 +98,12 @@ export class RoomController {
   /** Whether the user was muted on joining because of a recording. */
   get mutedForRecording(): boolean {
     return this.#mutedForRecording;
+  }
+
+  /** The broadcast of the joined room, or else of the element's room. */
+  get broadcast(): BroadcastStatus | undefined {
+    if (this.#room) return this.#room.broadcast;
+    return this.#polledBroadcast?.id === this.#roomId ? this.#polledBroadcast.status : undefined;
   }
 
   /** Whether the joined room, or else the element's room, is being recorded. */
@@ -303,6 +312,7 @@ export class RoomController {
     const muteListener = () => room.self.role === "listener" && !room.muted && this.#mute();
     client.on("state", noteState);
     room.on("recording", noteRecording);
+    room.on("broadcast", () => this.#view.render());
     room.on("participants", () => {
       muteListener();
       show();
@@ -378,7 +388,8 @@ export class RoomController {
     this.#watch?.close();
     this.#watch = undefined;
     if (!wanted) return;
-    this.#watch = new RecordingWatch(this.#element, target, (recorded) => {
+    this.#watch = new RecordingWatch(this.#element, target, (recorded, status) => {
+      this.#polledBroadcast = { id: roomIdOf(target.server, target.room), status };
       this.#recordedRoomId = recorded ? roomIdOf(target.server, target.room) : undefined;
       this.#view.render();
     });

@@ -22,7 +22,7 @@ li { display: inline-flex; align-items: center; gap: 0.35em; max-width: 100%; pa
 svg { flex: none; width: 1em; height: 1em; }
 p { margin: 0.6em 0 0; }
 p:empty { display: none; }
-[part~=recording], [part~=encryption] { margin: 0 0 0.6em; }
-[part~=recording]::before { content: "● "; color: #d33; }
+[part~=recording], [part~=broadcast], [part~=encryption] { margin: 0 0 0.6em; }
+[part~=recording]::before, [part~=broadcast]::before { content: "● "; color: #d33; }
 .unseen { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); white-space: nowrap; }
 `;

@@ -1,5 +1,5 @@
 import type { Ended } from "../core/options.js";
-import type { LeaveReason, Message, Participant, RunningRecording, Slot } from "../core/protocol.js";
+import type { BroadcastStatus, LeaveReason, Message, Participant, RunningRecording, Slot } from "../core/protocol.js";
 import type { EncryptionOptions, EncryptionStatus } from "../encryption/options.js";
 import type { CameraError } from "./camera.js";
 import type { MicrophoneError } from "./microphone.js";
@@ -99,6 +99,8 @@ export type RoomEvents = {
   encryption: (status: EncryptionStatus) => void;
   /** A recording started or stopped. */
   recording: (recording: RunningRecording | undefined) => void;
+  /** A broadcast started or stopped, or its number of listeners changed. */
+  broadcast: (status: BroadcastStatus | undefined) => void;
   /** A message that was sent since we joined, in order of `seq`; one's own too. */
   message: (message: Message) => void;
   /** `messages` has changed: a new one, or older ones from the history. */

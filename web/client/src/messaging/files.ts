@@ -92,6 +92,11 @@ export class Files {
     return `${this.#parts.origin}${pathOf(id)}/parts/${speaker}${as ? "?download" : ""}`;
   }
 
+  /** Returns the URL that downloads a recording as one mixed Ogg Opus file. */
+  mixOf(id: string): string {
+    return `${this.#parts.origin}${pathOf(id)}/mix`;
+  }
+
   /** Returns each speaker's speech intervals in a recording, in milliseconds. */
   async turnsOf(id: string): Promise<[from: number, to: number][][]> {
     const turns = await this.#parts.http.download(`${pathOf(id)}/parts/turns`);

@@ -41,6 +41,11 @@ export class ChatFiles {
     return this.url(file) && this.#client.files.soundOf(file.id, speaker, "download");
   }
 
+  /** Returns the download URL of a recording as one mixed file, or "" until access is granted. */
+  mixUrl(file: PostFile): string {
+    return this.url(file) && this.#client.files.mixOf(file.id);
+  }
+
   /** Returns each speaker's speech intervals and track URL for a recording. */
   async recordingTracks(file: PostFile): Promise<{ turns: [from: number, to: number][][]; urls: string[] }> {
     const turns = await this.#client.files.turnsOf(file.id);

@@ -24,7 +24,7 @@ export interface Moved {
 }
 
 /** Whether the user agreed to join a recorded room. Joining after seeing the notice counts as agreeing. */
-type Consent = "given" | "declined" | "not asked";
+type Consent = "given" | "broadcast only" | "declined" | "not asked";
 
 /** Joins and leaves rooms: from the lobby, by URL, after a reload, or by taking over from another tab. */
 export class Rooms {
@@ -58,8 +58,8 @@ export class Rooms {
     connection.onmoved = ({ by, from, room }) => void this.moveTo({ by: by.name, from, room });
   }
 
-  /** Joins the room called `name`. `noticeShown`: the user has seen that it is being recorded. */
-  async join(noticeShown = false): Promise<void> {
+  /** Joins the room called `name`. `noticeShown`: the user has seen that it is being recorded; `broadcastShown` likewise. */
+  async join(noticeShown = false, broadcastShown = false): Promise<void> {
     const { language: { t }, name, claims: pass, preferences } = this.#page;
     const room = toRoomName(this.name);
     if (this.joining) return;
@@ -67,14 +67,15 @@ export class Rooms {
     if (name === "") return this.#showError(t.lobby.nameMissing);
     if (room === "") return this.#showError(t.lobby.roomMissing);
     if (!pass?.name) preferences.name = name;
-    await this.#joinAsPreferred(room, noticeShown ? "given" : this.#confirmJoining(room));
+    await this.#joinAsPreferred(room, noticeShown ? "given" : this.#confirmJoining(room, broadcastShown));
   }
 
   /** Joins a room of the live room list. `noticeShown`: the list says that it is being recorded. */
   async joinFromList(room: string, noticeShown: boolean): Promise<void> {
     if (!(await this.confirmLeaving()) || this.joining) return;
     this.error = "";
-    await this.#joinAsPreferred(room, noticeShown ? "given" : "not asked");
+    const broadcastShown = this.#connection.client?.roomList?.rooms.get(room)?.broadcast !== undefined;
+    await this.#joinAsPreferred(room, noticeShown ? "given" : broadcastShown ? "broadcast only" : "not asked");
   }
 
   /** Moves the user to another room and announces it. */
@@ -189,20 +190,23 @@ export class Rooms {
     if (place.kind === "room") void this.#connection.finish(place.session.leave());
   }
 
-  /** Asks before the user joins a room that is being recorded. */
-  async #confirmJoining(room: string): Promise<Consent> {
+  /** Asks before the user joins a room that is being recorded or broadcast. */
+  async #confirmJoining(room: string, broadcastShown = false): Promise<Consent> {
     const { place } = this.#navigation;
     const preJoin = await previewRoom(this.#page, room);
     if (this.#navigation.place !== place) return "declined";
-    if (!preJoin?.recorded) return "not asked";
-    const words = this.#page.language.t.confirm.joinRecorded;
-    return (await this.#page.confirmation.ask({ ...words, title: words.title(preJoin.title ?? room) })) ? "given" : "declined";
+    if (!preJoin?.recorded && (broadcastShown || !preJoin?.broadcast)) return broadcastShown ? "broadcast only" : "not asked";
+    const { confirm, broadcast } = this.#page.language.t;
+    const words = preJoin.recorded ? confirm.joinRecorded : broadcast.join;
+    const text = preJoin.recorded && preJoin.broadcast ? `${words.text} ${broadcast.notice}` : words.text;
+    if (!(await this.#page.confirmation.ask({ ...words, text, title: words.title(preJoin.title ?? room) }))) return "declined";
+    return preJoin.recorded ? "given" : "broadcast only";
   }
 
-  /** Mutes a user who joined a recorded room without a notice: the lookup failed, or the recording had just started. */
+  /** Mutes a user who joined a recorded room, or one with outside listeners, without a notice: the lookup failed, or that had just begun. */
   #muteIfUninformed(consent: Consent): void {
     const { session } = this.#navigation;
-    if (session?.recording && consent !== "given") session.voice.silence();
+    if ((session?.recording && consent !== "given") || (session?.broadcast?.listeners && consent === "not asked")) session.voice.silence();
   }
 
   /** Joins in the preferred microphone state: unmuted, muted or listen-only. */

@@ -2,6 +2,7 @@ import { HubbubError } from "@hubbub/client";
 import type {
   ConnectionQuality, ConnectionState, EncryptionStatus, MediaProblem, MediaState, Moderation, Participant, QualityScore, Role, RoomLeftReason, RoomSettingsEvent,
   RunningRecording,
+  BroadcastStatus,
 } from "@hubbub/client";
 import { SvelteSet } from "svelte/reactivity";
 import { Chimes } from "../../audio/chimes";
@@ -89,6 +90,7 @@ export class Session {
   /** The per-participant audio bitrate cap in kbit/s. */
   soundQuality = $state(0);
   recording = $state.raw<RunningRecording>();
+  broadcast = $state.raw<BroadcastStatus>();
   /** A server restart has ended the recording, and the user has not dismissed the notice. */
   recordingInterrupted = $state(false);
   /** Creation time of the room in which the last recording ran. It changes with a server restart. */
@@ -169,6 +171,7 @@ export class Session {
     this.#readSettings();
     this.#syncServerMute();
     if (room.recording) this.#onRecordingChanged(room.recording, true);
+    this.#onBroadcastChanged(room.broadcast);
     // Their `speaking` events fired before we subscribed.
     for (const person of this.people) if (room.isSpeaking(person.id)) this.#onSpeaking(person.id);
     this.connection = client.state;
@@ -421,6 +424,7 @@ export class Session {
       }),
       room.on("recording", (recording) => this.#onRecordingChanged(recording)),
       room.on("encryption", (status) => (this.encryption = status)),
+      room.on("broadcast", (status) => this.#onBroadcastChanged(status)),
       room.on("playbackBlocked", (blocked) => (this.playbackBlocked = blocked)),
       room.on("quality", (quality) => {
         this.quality = quality;
@@ -443,6 +447,16 @@ export class Session {
     const { id, name } = recording.by;
     this.#chimes.recording();
     toasts.show(onJoin ? t.recording.runs(name) : id === this.self.user ? t.recording.ownBegins : t.recording.begins(name));
+  }
+
+  /** Announces the start and the end of a broadcast, but not each listener. */
+  #onBroadcastChanged(status: BroadcastStatus | undefined): void {
+    const { language: { t }, toasts } = this.#page;
+    if (status && !this.broadcast) {
+      this.#chimes.recording();
+      toasts.show(t.broadcast.begins);
+    } else if (!status && this.broadcast) toasts.show(t.broadcast.over);
+    this.broadcast = status;
   }
 
   #mentionable(): Named[] {

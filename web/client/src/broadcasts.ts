@@ -1,0 +1,45 @@
+import type { RequestFn } from "./connection/rpc-types.js";
+import type { BroadcastSettings, NewStreamKey } from "./core/protocol.js";
+
+const repeatable = { repeat: true };
+const once = { repeat: false };
+
+/**
+ * Stream keys and listen links, for a room's hosts. They must be in the room unless it is persistent. Methods reject with
+ * a `HubbubError`.
+ */
+export class Broadcasts {
+  readonly #request: RequestFn;
+  readonly #origin: string;
+
+  /** @internal Use `Client.broadcasts`. */
+  constructor(request: RequestFn, origin: string) {
+    this.#request = request;
+    this.#origin = origin;
+  }
+
+  settings(room: string): Promise<BroadcastSettings> {
+    return this.#request("broadcast_settings", { room }, repeatable);
+  }
+
+  /** Creates a key whose stream joins as `name`. Its token cannot be retrieved again. */
+  createStreamKey(room: string, name: string): Promise<NewStreamKey> {
+    return this.#request("create_stream_key", { room, name }, once);
+  }
+
+  /** Deletes the stream key with this id, and ends its stream. */
+  revokeStreamKey(room: string, key: string): Promise<BroadcastSettings> {
+    return this.#request("revoke_stream_key", { room, key }, once);
+  }
+
+  /** Switching the link off disconnects its listeners, and switching it on again creates a new one. */
+  setListenLink(room: string, enabled: boolean): Promise<BroadcastSettings> {
+    return this.#request("set_listen_link", { room, enabled }, repeatable);
+  }
+
+  /** Returns a room's WHIP endpoint, WHEP endpoint or Ogg Opus stream. `token` is for players that cannot send a header. */
+  url(kind: "whip" | "whep" | "listen", room: string, token?: string): string {
+    const query = token === undefined ? "" : `?token=${encodeURIComponent(token)}`;
+    return `${this.#origin || location.origin}/v1/${kind}/${encodeURIComponent(room)}${query}`;
+  }
+}
