@@ -63,10 +63,10 @@ func (c *runCommand) Run(ctx context.Context) error {
 			return err
 		}
 	}
-	for range c.Runs {
+	for round := range c.Runs {
 		for _, scenario := range chosen {
-			for _, name := range c.Subjects {
-				if name == floorName && !scenario.floor {
+			for i, name := range c.Subjects {
+				if name == floorName && !scenario.floor || scenario.once && (round > 0 || i < len(c.Subjects)-1) {
 					continue
 				}
 				figures, err := c.measure(ctx, bench, scenario, name, all.runs(scenario.name, name))

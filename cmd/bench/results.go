@@ -39,6 +39,14 @@ const (
 	cpuUnrecorded    figure = "cpuUnrecordedUs" // of the target, for each packet received
 	cpuRecorded      figure = "cpuRecordedUs"   // the same while the room is recorded
 	timesUnrecorded  figure = "timesUnrecorded" // ratio of the two
+
+	mixShare        figure = "mixPercent"        // of a core, for the mix and its first player
+	httpPlayerShare figure = "httpPlayerPercent" // of a core, for each further player
+	whepPlayerShare figure = "whepPlayerPercent" //
+	mixDelay        figure = "mixDelayMs"        // from a speaker's send to a WHEP player
+	mixdownTime     figure = "mixdownCPUSec"     // for the whole recording
+	heapAfterMinute figure = "heapAfterMinuteKiB"
+	heapAfterHour   figure = "heapAfterHourKiB"
 )
 
 // String lists the figures.

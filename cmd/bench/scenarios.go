@@ -21,6 +21,7 @@ type scenario struct {
 	nodes       int      // cluster size, or 0 for a standalone server
 	measured    int      // index of the measured node; the speakers are on node 0
 	optIn       bool     // runs only when named on the command line
+	once        bool     // runs once, for one target, since it needs no server
 	measure     func(ctx context.Context, b *bench, target string, s *scenario, run uint64) (figures, error)
 }
 
@@ -75,6 +76,9 @@ var scenarios = []*scenario{
 		plan: speaking(1, 50, 1, slots), measure: measureRecording},
 	{name: "recorded3", title: "one room of 50, 3 speak, recorded", optIn: true, flags: recordingFlags,
 		plan: speaking(1, 50, 3, slots), measure: measureRecording},
+	{name: "mix", title: "3 speak, mixed for players",
+		plan: silent(1, 3), measure: measureMix},
+	{name: "mixdown", title: "one hour, 5 speakers", once: true, measure: measureMixdown},
 	{name: "joins", title: "50 people join a room",
 		plan: silent(1, 50), measure: measureJoins},
 	{name: "quiet-dtx", title: "50 open microphones, nobody speaks, with DTX",

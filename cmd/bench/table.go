@@ -16,6 +16,9 @@ var tables = []struct {
 	{"Latency in ms from the speaker's send to the listener's socket: p50 / p99", "%.2f", []figure{latencyP50, latencyP99}},
 	{"Whole server: CPU ms/s / packets/s to listeners / p99 forwarding delay in ms", "%.4g", []figure{cpuPerSecond, packetsPerSecond, serverP99}},
 	{"Recording: CPU µs per packet before / during / ratio", "%.2f", []figure{cpuUnrecorded, cpuRecorded, timesUnrecorded}},
+	{"Mix: % of a core with one player / for each further HTTP player / for each WHEP player / delay in ms", "%.3g",
+		[]figure{mixShare, httpPlayerShare, whepPlayerShare, mixDelay}},
+	{"Mixing a recording: CPU s / heap in KiB after one minute / at the end", "%.0f", []figure{mixdownTime, heapAfterMinute, heapAfterHour}},
 	{"Joins: CPU ms per join / ms until media flows", "%.2f", []figure{cpuPerJoin, joinP50}},
 	{"Mass join: server CPU ms per join, including audio / slowest join in ms / failed joins / " +
 		"longest audio gap in ms, if over 100", "%.4g", []figure{cpuPerJoin, slowestJoin, refused, longestGap}},
