@@ -1,4 +1,4 @@
-import type { Accounts, Aside, Asides, Bots, Client, Files, LastingRooms, Notifications, Room, Sounds } from "@hubbub/client";
+import type { Accounts, Aside, Asides, Bots, Broadcasts, Client, Files, LastingRooms, Notifications, Room, Sounds } from "@hubbub/client";
 
 /** Members that are public only for use within the SDK. */
 type Internal = "close" | "hasLeft" | "banned" | "notification" | "hint" | "rejoin" | "holdBack" | "onhearing" | "volumeOfUser" | "onwhisper" | "whisper" | "whisperKeys";
@@ -10,10 +10,11 @@ export interface VoiceAsides extends Pick<Asides, "listens" | "setDeafened" | "s
   begin(to: readonly string[]): Promise<VoiceAside>;
   nobody(): VoiceAside;
 }
-export type VoiceClient = Pick<Client, Exclude<keyof Client, "join" | "setToken" | "room" | "asides" | "accounts" | "bots" | "files" | "lastingRooms" | "notifications" | "sounds">> & {
+export type VoiceClient = Pick<Client, Exclude<keyof Client, "join" | "setToken" | "room" | "asides" | "accounts" | "bots" | "broadcasts" | "files" | "lastingRooms" | "notifications" | "sounds">> & {
   readonly asides: VoiceAsides;
   readonly accounts: Pick<Accounts, keyof Accounts>;
   readonly bots: Pick<Bots, keyof Bots>;
+  readonly broadcasts: Pick<Broadcasts, keyof Broadcasts>;
   readonly files: Pick<Files, Exclude<keyof Files, "giveWay">>;
   readonly lastingRooms: Pick<LastingRooms, keyof LastingRooms>;
   readonly notifications: Pick<Notifications, Exclude<keyof Notifications, "receive">>;
