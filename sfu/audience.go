@@ -37,6 +37,7 @@ type Audience struct {
 	viewers map[*mediaWorker][]*Viewer
 	feed    *Feed // whose video the spotlight gets, or nil
 	header  rtp.Header
+	black   *video.Placeholder
 }
 
 // Viewer is a receive-only Peer of an Audience.
@@ -44,6 +45,7 @@ type Viewer struct {
 	*Peer
 
 	audience *Audience
+	sink     video.Sink // in the spotlight; nil without a video m-line
 	// The audio stream. Worker only.
 	ssrc, timestamp uint32 // ssrc is 0 without an audio m-line
 	payloadType     uint8
@@ -54,12 +56,15 @@ type Viewer struct {
 
 // NewAudience returns an Audience without viewers. The caller must end it with Show(nil).
 func (s *SFU) NewAudience() *Audience {
-	return &Audience{sfu: s, spotlight: &video.Spotlight{}, viewers: make(map[*mediaWorker][]*Viewer)}
+	return &Audience{sfu: s, spotlight: &video.Spotlight{}, black: video.NewPlaceholder(), viewers: make(map[*mediaWorker][]*Viewer)}
 }
 
 // NewViewer answers an offer with up to one audio and one video m-line. The caller must close the Viewer. The error
 // wraps ErrBadOffer for an invalid offer.
-func (a *Audience) NewViewer(ctx context.Context, o Offer) (v *Viewer, answer string, err error) {
+//
+// A browser gets a black picture while the room has no video. Other players get none, since they may not follow the
+// change of codec when a video starts.
+func (a *Audience) NewViewer(ctx context.Context, o Offer, browser bool) (v *Viewer, answer string, err error) {
 	o.Endpoint = Playback
 	p, answer, err := a.sfu.NewPeer(ctx, o)
 	if err != nil {
@@ -79,7 +84,10 @@ func (a *Audience) NewViewer(ctx context.Context, o Offer) (v *Viewer, answer st
 		subscriber.AssumeFastLink()
 		subscriber.Configure(p.plan.VideoSlots)
 		p.video.Subscriber.Store(subscriber)
-		a.spotlight.Join(a.sfu.group.Now(), subscriber)
+		if v.sink = subscriber; browser {
+			v.sink = a.black.Wrap(subscriber)
+		}
+		a.spotlight.Join(a.sfu.group.Now(), v.sink)
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -94,7 +102,7 @@ func (v *Viewer) Close() error {
 	a.viewers[v.worker] = slices.DeleteFunc(a.viewers[v.worker], func(other *Viewer) bool { return other == v })
 	a.mu.Unlock()
 	if subscriber := v.video.Subscriber.Load(); subscriber != nil {
-		a.spotlight.Leave(subscriber)
+		a.spotlight.Leave(v.sink)
 		subscriber.Close()
 	}
 	return v.Peer.Close()
@@ -176,4 +184,5 @@ func (a *Audience) Show(f *Feed) {
 		f.router.videoFanout.Expire(now)
 		a.spotlight.Follow(now, f.voicedAt())
 	}
+	a.black.Write(now, a.spotlight)
 }

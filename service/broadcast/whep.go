@@ -16,7 +16,7 @@ func (s *Service) play(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	viewer, answer, err := st.viewers.NewViewer(r.Context(), offer)
+	viewer, answer, err := st.viewers.NewViewer(r.Context(), offer, r.Header.Get("Origin") != "")
 	if err != nil {
 		leave()
 		return err

@@ -152,6 +152,14 @@ func TestRevokingKeyEndsStream(t *testing.T) {
 	require.Equal(t, http.StatusUnauthorized, post(t, s.Endpoint, "/v1/whip/tea", key.Token, idleOffer("H264")).status)
 }
 
+func TestTextOnlyRoomRefusesStream(t *testing.T) {
+	s := newStudio(t, "")
+	s.host.MustCall("make_room", map[string]any{"name": tea, "textOnly": true}, nil)
+	got := post(t, s.Endpoint, "/v1/whip/tea", streamKey(s.host).Token, idleOffer("H264"))
+	require.Equal(t, http.StatusForbidden, got.status)
+	require.Contains(t, got.body, "text-only")
+}
+
 func TestVanishedPublisherIsRemoved(t *testing.T) {
 	wait.Slow(t)
 	s := newStudio(t, "")

@@ -33,7 +33,7 @@ test("a host's listen link plays in a browser, and everyone is notified", async 
   await ada.enter(room);
   await openDialog(ada);
   await ada.get("listen-link-switch").check();
-  const link = await ada.get("listen-link").inputValue();
+  const [link, whep] = [await ada.get("listen-link").inputValue(), await ada.get("whep-link").inputValue()];
   await expect(ada.get("room-broadcast")).toContainText("0 listening");
 
   await cem.open(room);
@@ -45,6 +45,14 @@ test("a host's listen link plays in a browser, and everyone is notified", async 
   await expect(ben.get("lobby-broadcast")).toContainText("This room is being broadcast. 1 listening");
   await ben.join();
   await expectToHear(cem, [ada.tone, ben.tone]);
+
+  await cem.open(room);
+  await playWHEP(cem.page, whep);
+  await expectToHear(cem, [ada.tone, ben.tone]);
+  const width = () => cem.page.evaluate(() => document.querySelector<HTMLVideoElement>("body > video")!.videoWidth);
+  await expect.poll(width, { message: "a placeholder while there is no video" }).toBe(160);
+  await ben.use("screen");
+  await expect.poll(width).not.toBe(160);
 
   await ada.get("listen-link-switch").uncheck();
   await expectToHear(cem, []);
