@@ -167,7 +167,8 @@ func (s *Service) respondCreated(w http.ResponseWriter, r *http.Request, ss *ses
 	h.Set("Content-Length", strconv.Itoa(len(answer)))
 	s.addICEServers(h, ss.grant)
 	w.WriteHeader(http.StatusCreated)
-	_, _ = io.WriteString(w, answer) // if the client has gone, the session times out
+	// If the client has gone, the session times out.
+	_, _ = io.WriteString(w, answer) //nolint:gosec // SDP of validated tokens, not HTML
 }
 
 // addICEServers adds the TURN servers as links (RFC 9725, section 4.6). Anonymous listeners of one network share one
@@ -218,7 +219,6 @@ func (s *Service) end(w http.ResponseWriter, r *http.Request) error {
 	if _, err := s.forward(r.Context(), sessionRequest{Method: r.Method, Room: r.PathValue("room"), ID: r.PathValue("session")}); err != nil {
 		return err
 	}
-	// OBS accepts no other status, and FFmpeg reports an empty body as an error.
-	wire.WriteJSON(w, http.StatusOK, struct{}{})
+	wire.WriteJSON(w, http.StatusOK, struct{}{}) // OBS accepts no other status
 	return nil
 }

@@ -18,7 +18,7 @@ const (
 	// at once and survives as much jitter.
 	leadIn = 25
 	// minPacket pads the stream to its mono bitrate. Players buffer by bytes, and would otherwise stall in silence.
-	minPacket = MonoBitrate / 8 / 50
+	minPacket = monoBitrate / 8 / 50
 	// writeTimeout drops a listener that has stopped reading.
 	writeTimeout = 5 * time.Second
 )

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"log/slog"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -201,9 +202,7 @@ func do(t testing.TB, at people.Endpoint, method, path, token, body string, head
 	t.Helper()
 	r, err := http.NewRequestWithContext(t.Context(), method, at.URL+path, strings.NewReader(body))
 	require.NoError(t, err)
-	for name, values := range at.Header {
-		r.Header[name] = values
-	}
+	maps.Copy(r.Header, at.Header)
 	if token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)
 	}

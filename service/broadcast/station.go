@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// MonoBitrate and StereoBitrate are those of the mix, in bit/s.
-	MonoBitrate, StereoBitrate = 64_000, 128_000
+	// The bitrates of the mix, in bit/s.
+	monoBitrate, stereoBitrate = 64_000, 128_000
 
 	// followInterval is how often a station looks for its room and selects the video.
 	followInterval = 200 * time.Millisecond
@@ -154,7 +154,7 @@ func (st *station) follow() {
 func (st *station) mix() {
 	defer st.cancel(errors.New("mixer failed")) // only after a panic
 	mixer := mix.New(codec.NewDecoder)
-	output := mix.NewOutput(codec.NewEncoder(codec.EncoderConfig{MonoBitrate: MonoBitrate, StereoBitrate: StereoBitrate}))
+	output := mix.NewOutput(codec.NewEncoder(codec.EncoderConfig{MonoBitrate: monoBitrate, StereoBitrate: stereoBitrate}))
 	push, failed := mixer.Push, false
 	var batch [][]byte
 	timer := time.NewTimer(0)

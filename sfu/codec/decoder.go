@@ -44,8 +44,7 @@ func (d *decoder) Conceal(pcm []float32, next []byte) ([]float32, error) {
 
 // run appends the given number of samples per channel.
 func (d *decoder) run(pcm []float32, samples int, packet []byte, fec bool) (result []float32, err error) {
-	result = pcm
-	defer recoverInto(&err, func() { d.library = nil })
+	defer recoverInto(&err, func() { d.library, result = nil, pcm })
 	channels := 1
 	if d.stereo {
 		channels = Channels

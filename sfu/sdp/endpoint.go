@@ -50,7 +50,8 @@ func ParseIngestOffer(text string, video bool) (*Offer, map[string]track.Source,
 			s.ingest, sources[s.mid] = true, track.Screen
 		}
 	}
-	return offer, sources, offer.requireCodec()
+	err = offer.requireCodec()
+	return offer, sources, err
 }
 
 // ParsePlaybackOffer parses a WHEP offer. Players may offer sendrecv (draft-ietf-wish-whep-03), but only receive.
@@ -71,7 +72,8 @@ func ParsePlaybackOffer(text string) (*Offer, error) {
 			s.direction, s.redType = sdp.AttrKeyRecvOnly, 0
 		}
 	}
-	return offer, offer.requireCodec()
+	err = offer.requireCodec()
+	return offer, err
 }
 
 func parseEndpointOffer(text string) (*Offer, error) {

@@ -34,7 +34,7 @@ func FindCondaTool(t testing.TB, name string) string {
 		t.Skipf("requires %s: make test-all runs it", name)
 	}
 	for dir, _ := filepath.Abs("."); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if path, err := exec.LookPath(filepath.Join(dir, ".cache/media-tools/bin", name)); err == nil {
+		if path, err := exec.LookPath(filepath.Join(dir, ".cache", "media-tools", "bin", name)); err == nil {
 			return path
 		}
 	}

@@ -124,12 +124,12 @@ func (t *track) next() ([]float32, error) {
 	t.pcm, t.sound = t.pcm[:copy(t.pcm, t.pcm[t.taken:])], max(t.sound-t.taken, 0)
 	t.taken = codec.FrameSize
 	for len(t.pcm) < codec.FrameSize {
-		packet, err := t.packets.Next()
-		if errors.Is(err, io.EOF) {
+		switch packet, err := t.packets.Next(); {
+		case errors.Is(err, io.EOF):
 			t.addSilence(codec.FrameSamples)
-		} else if err != nil {
+		case err != nil:
 			return nil, err
-		} else {
+		default:
 			t.decode(packet)
 		}
 	}

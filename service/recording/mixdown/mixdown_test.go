@@ -55,7 +55,8 @@ func TestTracksAreMixedInPlace(t *testing.T) {
 	require.Len(t, pcm, 200*codec.FrameSize)
 	for second, want := range [][2]float64{{tone.Amplitude, 0}, {tone.Amplitude, tone.Amplitude}, {0, tone.Amplitude}, {0, 0}} {
 		part := pcm[second*50*codec.FrameSize:][:50*codec.FrameSize]
-		require.InDeltaSlice(t, want[:], []float64{tone.Level(part, 400), tone.Level(part, 700)}, 0.02, "second %d", second)
+		levels := []float64{tone.Level(part, 400), tone.Level(part, 700)}
+		require.InDeltaSlice(t, want[:], levels, 0.02, "second %d", second)
 	}
 }
 
