@@ -112,7 +112,7 @@
         {/if}
       </div>
     </div>
-    <p class="hint" id="room-hint" data-testid={inside ? "lobby-inside" : undefined}>{inside ? describeParticipants(inside, language) : page.claims ? "" : t.lobby.roomHint}</p>
+    <p class="hint" id="room-hint" data-testid={inside ? "lobby-inside" : undefined}>{inside ? describeParticipants(inside, language) : page.claims || preJoin.key !== undefined ? "" : t.lobby.roomHint}</p>
     <EncryptionSwitch bind:checked={() => preJoin.key !== undefined, setEncrypted} />
   </div>
 {/if}

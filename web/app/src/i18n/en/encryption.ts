@@ -1,6 +1,6 @@
 export const encryption = {
   switch: "End-to-end encryption",
-  switchHint: "Only people with the full link can listen or read. No recording, files or bots.",
+  switchHint: "The room’s link contains a key, and only people who have it can listen or read. No recording, files or bots.",
   temporary: "The room and its chat disappear when everyone has left.",
   state: { on: "End-to-end encrypted", pending: "Encrypting…", off: "Not end-to-end encrypted", failed: "Encryption failed" },
   short: { on: "Encrypted", pending: "Encrypting…", off: "Not encrypted", failed: "Encryption failed" },
