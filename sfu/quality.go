@@ -1,6 +1,10 @@
 package sfu
 
-import "time"
+import (
+	"time"
+
+	"hubbub/sfu/transport"
+)
 
 // Quality describes a client's connection quality, from RTCP reports. It round-trips through JSON.
 type Quality struct {
@@ -9,6 +13,8 @@ type Quality struct {
 	// Missed and Lost are the downlink and uplink audio loss, from 0 to 1, over the last few seconds with audio.
 	Missed float64 `json:"missed"`
 	Lost   float64 `json:"lost"`
+
+	Route transport.Route `json:"route,omitzero"`
 }
 
 // Quality returns the peer's connection quality.
@@ -18,5 +24,8 @@ func (p *Peer) Quality() Quality {
 		Missed:    float64(p.audio.Loss.Last()) / 256, Lost: float64(p.audio.UplinkLoss.Load()) / 256,
 	}
 	q.RoundTrip, _ = p.client.MeasuredRoundTrip()
+	if routed, is := p.client.Transport.(transport.Routed); is {
+		q.Route = routed.Route()
+	}
 	return q
 }

@@ -51,7 +51,9 @@ func (ss *sessions) byToken(ctx context.Context, by credentials) (who identity.I
 		who, err = ss.server.people.Authenticate(ctx, by.token, by.network)
 		return who, true, err
 	case by.token != "" && ss.tokens.HaveTokens():
-		who, err = ss.tokens.ByToken(by.token, by.name)
+		if who, err = ss.tokens.ByToken(by.token, by.name); err == nil {
+			err = ss.server.people.CheckBan(who)
+		}
 		return who, true, err
 	}
 	if by.token != "" && ss.server.people != nil {
@@ -99,6 +101,18 @@ func (ss *sessions) SignOut(user string, ended func(device string) bool) {
 		s.close(closeSignedOut)
 		ss.broadcastEnded(s.id)
 		ss.retire(s) // in case it has no connection
+	}
+}
+
+// disconnectTokenUser ends the sessions that a user has without an account.
+func (ss *sessions) disconnectTokenUser(user string) {
+	for _, c := range ss.hub.Known(user) {
+		if s := sessionOf(c.Seat); s.identity().Device == "" {
+			s.invalidate()
+			s.close(closeRemoved)
+			ss.broadcastEnded(s.id)
+			ss.retire(s) // in case it has no connection
+		}
 	}
 }
 

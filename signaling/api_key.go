@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"hubbub/api/identity"
+	"hubbub/api/wire"
 	"hubbub/internal/quota"
 )
 
@@ -23,8 +24,16 @@ func (s *Server) byAPIKey(r *http.Request) (who identity.Identity, given bool, e
 	if !isBasic || !s.sessions.tokens.HasKey(id) {
 		return who, false, nil
 	}
-	who, err = s.sessions.tokens.ByKey(id, secret)
+	who, err = s.authenticateKey(r, id, secret)
 	return who, true, err
+}
+
+// requireAPIKey authenticates a request that only an API key may make.
+func (s *Server) requireAPIKey(r *http.Request) (identity.Identity, error) {
+	if id, secret, isBasic := r.BasicAuth(); isBasic {
+		return s.authenticateKey(r, id, secret)
+	}
+	return identity.Identity{}, wire.Unauthorized("authentication required: use Authorization: Basic with an API key")
 }
 
 // rateLimit charges an amount to a rate limit and returns 0, or returns how long the caller must
@@ -34,7 +43,8 @@ type rateLimit func(now time.Time, amount int) (wait time.Duration)
 // rateLimitOf returns the limit of the request's API key if it has a valid one, and otherwise that of
 // its address in perAddress.
 func (s *Server) rateLimitOf(r *http.Request, perAddress *quota.NetworkLimiter) rateLimit {
-	if key, given, err := s.byAPIKey(r); given && err == nil && !s.cfg.Unlimited {
+	id, secret, _ := r.BasicAuth()
+	if key, err := s.sessions.tokens.ByKey(id, secret); err == nil && !s.cfg.Unlimited {
 		return func(now time.Time, amount int) time.Duration {
 			return s.httpLimits.keys.AdmitAmount(now, key.User.ID, amount)
 		}

@@ -55,7 +55,9 @@ func (s *Server) addStored() {
 			{Name: "sounds", Export: s.sounds.Export, Erase: s.sounds.Forget},
 		}, belongings...),
 		Endpoints: s.notices.Endpoints(), OnFormerKey: s.sessions.tokens.AcceptInvitationsOf,
+		ClientAddress: s.clientAddress, AuthenticateKey: s.requireAPIKey, Disconnect: s.sessions.disconnectTokenUser, Audit: s.audit, Hooks: s.hooks,
 	})
+	s.admin = s.newAdmin()
 }
 
 // forgetPosts deletes a user's messages. Recordings go first, since they would become new messages.

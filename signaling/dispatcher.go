@@ -78,6 +78,7 @@ type request struct {
 	later         bool // the continuation runs in the background
 	responseBytes int  // response size in bytes
 	traced        tracing.Done
+	audit         *pendingAudit // nil for most methods
 }
 
 // reply queues the response. A handler calls it to order the response relative to notifications. Otherwise the
@@ -94,6 +95,9 @@ func (c *request) reply(result any) {
 // finish responds with a handler's result or error.
 func (c *request) finish(result any, err error) {
 	failure := ""
+	if err == nil && !c.later {
+		c.recordAudit(result)
+	}
 	switch {
 	case err != nil:
 		e := objects.ErrorOf(err)
@@ -316,6 +320,7 @@ func (d *dispatcher) admit(now time.Time, method string) (wait time.Duration, fl
 func (d *dispatcher) run(ctx context.Context, c *request, run handler) {
 	d.server.metrics.received(c.Method)
 	ctx, c.traced = d.server.cfg.Tracer.Request(ctx, c.Method)
+	c.audit = c.prepareAudit()
 	c.complete(func() (any, error) {
 		if isBarredByTimeout(c.Method) {
 			if err := c.checkTimeout(); err != nil {

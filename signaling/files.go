@@ -99,7 +99,7 @@ func (s *Server) identify(ctx context.Context, r *http.Request, token string) (i
 		if err != nil {
 			return who, wire.Unauthorized("the session of this resume token has ended")
 		}
-		return who, nil
+		return who, s.people.CheckBan(who)
 	}
 	by := credentials{token: token, network: s.quotaNetworkOf(r), name: "Visitor", named: true}
 	if token == "" {

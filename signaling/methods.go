@@ -50,6 +50,7 @@ func (s *Server) topics(database, translator bool) []Topic {
 		{"Whispers and calls", talkMethods(), append(whisper.Notifications(), call.Notifications()...), nil},
 		{"Voice whispers", adapt(s.voiceWhispers.Methods()), voicewhisper.Notifications(), nil},
 		{"Accounts", when(database, s.people.Methods()), accounts.Notifications(), s.people.Routes()},
+		{"Administration", when(database, s.admin.Methods(), s.people.TokenUserMethods()), nil, nil},
 		{"Bots", when(database, s.people.BotMethods(), s.bots.Methods()), bots.Notifications(), nil},
 		{"Persistent rooms", adapt(s.catalog.Methods()), roomcatalog.Notifications(), nil},
 		{"Conversations", when(database, s.posts.Methods()), conversation.Notifications(), nil},

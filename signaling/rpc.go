@@ -136,7 +136,7 @@ func (s *Server) call(w http.ResponseWriter, r *http.Request) (answer []byte, er
 // sender authenticates a request by token or API key. Cookies are ignored, to prevent CSRF.
 func (s *Server) sender(ctx context.Context, r *http.Request) (who identity.Identity, err error) {
 	if id, secret, is := r.BasicAuth(); is {
-		return s.sessions.tokens.ByKey(id, secret)
+		return s.authenticateKey(r, id, secret)
 	}
 	token, is := wire.Bearer(r)
 	if _, err := s.sessions.tokens.ReadResume(token); !is || err == nil {

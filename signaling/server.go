@@ -35,6 +35,8 @@ import (
 	"hubbub/service/accounts"
 	"hubbub/service/accounts/oidc"
 	"hubbub/service/accounts/password"
+	"hubbub/service/admin"
+	"hubbub/service/audit"
 	"hubbub/service/bots"
 	"hubbub/service/broadcast"
 	"hubbub/service/call"
@@ -108,6 +110,10 @@ type Config struct {
 	Webhooks webhook.Settings
 	// SignInBy configures the OpenID Connect provider for sign-in.
 	SignInBy oidc.Settings
+	// AuditRetention is how long the audit log retains entries. 0 turns it off.
+	AuditRetention time.Duration
+	// Host describes the process, for the admin view.
+	Host admin.Host
 	// Tracer traces requests. It may be nil.
 	Tracer *tracing.Tracer
 	// PasswordCost lowers the hashing cost in tests. Leave it zero in production.
@@ -147,6 +153,10 @@ type Server struct {
 	community
 	broadcasts *broadcast.Service
 
+	admin      *admin.Service // nil without storage
+	audit      *audit.Log
+	auditRules map[string][]auditRule
+
 	// untrustedProxy logs an untrusted proxy only once.
 	untrustedProxy sync.Once
 	refusedOrigins refusedOrigins
@@ -179,6 +189,7 @@ func New(cfg Config) *Server {
 	s.metrics = newMetrics(s)
 	s.guard = task.NewGuard(cfg.Logger, s.metrics.panics)
 	s.tasks = task.NewGroup(s.guard)
+	s.audit, s.auditRules = audit.New(ctx, audit.Config{DB: cfg.Storage, Retention: cfg.AuditRetention, Tasks: s.tasks, Log: cfg.Logger}), auditRules()
 	hub := online.NewHub(ctx, online.Config{
 		Nodes: cfg.Nodes, Presence: cfg.Presence, In: func(room string) []*online.Client { return s.sessions.clientsIn(room) }, Tasks: s.tasks, Lost: s.metrics.droppedEvents, Log: cfg.Logger,
 	})

@@ -73,6 +73,11 @@ func (ss *sessions) begin(ctx context.Context, s *session) error {
 	if err := ss.registry.add(s); err != nil {
 		return err
 	}
+	// After add, so that a concurrent ban either finds the session or is found here.
+	if err := ss.server.people.CheckBan(s.identity()); err != nil {
+		ss.disconnected(s, left)
+		return err
+	}
 	ss.expireLater(s)
 	ss.setRoom(ctx, s, "")
 	return nil

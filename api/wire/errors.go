@@ -75,7 +75,7 @@ type ErrorData struct {
 	RetryAfter int64 `json:"retryAfter,omitempty"`
 	// The room is locked.
 	Locked bool `json:"locked,omitempty"`
-	// The client is banned from the room.
+	// The client is banned from the room, or from the server.
 	Banned bool `json:"banned,omitempty"`
 	// The caller is under a server mute or a timeout, or in a text-only room.
 	ServerMuted bool `json:"serverMuted,omitempty"`

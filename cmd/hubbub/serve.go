@@ -131,7 +131,7 @@ func serve(ctx context.Context, cfg *settings.Server, stdout io.Writer, log *slo
 		return err
 	}
 	front := signaling.New(signaling.Config{
-		Tracer:     tracer,
+		Tracer: tracer, AuditRetention: time.Duration(cfg.AuditRetention), Host: describeHost(cfg, backups, publicLn),
 		NoPreviews: cfg.LinkPreviews == "off", Translator: translator, Webhooks: hooks,
 		Files: files, FileLimits: fileLimits(cfg), Storage: database, Address: publicURL(cfg, listener.Addr()), AllowRequestsTo: cfg.AllowRequestsTo,
 		SFU: media, Inbox: deps.inbox, Calls: deps.calls, Presence: deps.presence,

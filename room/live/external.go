@@ -30,7 +30,7 @@ const errOlderRelease = UnavailableError("not supported: the room's owner node r
 // externalCommand is a command from a non-participant. It is sent between nodes as JSON.
 type externalCommand struct {
 	Room    string          `json:"room"`
-	Command replica.Command `json:"command"` // Moderate or Announce
+	Command replica.Command `json:"command"` // Moderate, Announce, Record or StopRecording
 	// User is the moderation target, unless the command names a participant.
 	User string `json:"user,omitempty"`
 }
@@ -64,6 +64,16 @@ func (rs *Rooms) Announce(ctx context.Context, name string, from room.JoinReques
 		Kind: replica.Announce, Join: &replica.JoinParams{Request: from}, Text: text, Nonce: nonce, Automatic: automatic,
 	}})
 	return result.Message, err
+}
+
+// SetRecording starts or stops a recording from outside the room. It returns ErrEmptyRoom if the room is empty.
+func (rs *Rooms) SetRecording(ctx context.Context, name string, r room.Recording, start bool) error {
+	command := replica.Command{Kind: replica.StopRecording, Recording: &r}
+	if start {
+		command.Kind = replica.Record
+	}
+	_, err := rs.execute(ctx, externalCommand{Room: name, Command: command})
+	return err
 }
 
 // execute runs a command on the owner node, retrying during a failover.
@@ -152,7 +162,7 @@ func (r *liveRoom) executeExternal(ctx context.Context, a externalCommand) (resu
 			// Older releases accept moderation commands only from a session in the room. Any session will do.
 			seat, _ := o.latest.Seat(people[0].ID)
 			c.Moderation, c.Participant, c.Session = &order, people[0].ID, seat.Session
-		case c.Kind != replica.Announce:
+		case c.Kind != replica.Announce && c.Kind != replica.Record && c.Kind != replica.StopRecording:
 			return nil, room.ErrInvalid
 		}
 		return &request{command: c, then: func(o replica.Outcome) {

@@ -32,6 +32,8 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 	"hubbub/service/accounts/accountdb"
+	"hubbub/service/audit"
+	"hubbub/service/webhook"
 )
 
 // Sessions gives access to this node's client sessions.
@@ -105,6 +107,14 @@ type Config struct {
 	Invited   func(ctx context.Context, who identity.User, rooms []string) error
 	UserData  []UserDataProvider
 	Endpoints []Endpoint
+	// ClientAddress returns a request's client address, for the audit log.
+	ClientAddress func(*http.Request) netip.Addr
+	// AuthenticateKey returns a request's API key, or a protocol error.
+	AuthenticateKey func(*http.Request) (identity.Identity, error)
+	// Disconnect ends the sessions that a user has without an account, on this node. It does not block.
+	Disconnect func(user string)
+	Audit      *audit.Log
+	Hooks      *webhook.Hooks
 	// OnFormerKey, if not nil, receives the key that signed invitations before the database was migrated.
 	OnFormerKey func(identity.APIKey)
 	// OIDC configures an optional OpenID Connect provider.
@@ -153,6 +163,7 @@ type Service struct {
 	reads          readGuard                        // of accounts and devices
 	rechecks       chan deviceRef
 	signOuts       pendingSignOuts
+	bans           banList
 	serverSettings atomic.Pointer[serverSettings]
 	hasher         *password.Hasher
 	attempts       *password.Attempts
@@ -200,6 +211,7 @@ func New(ctx context.Context, cfg Config) *Service {
 	p.Handler = p.routes()
 	cluster.Handle(cfg.Nodes, kindAccountEvent, p.handleEvent)
 	p.initSettings(ctx)
+	p.initBans(ctx)
 	cfg.Tasks.Loop(ctx, func() { p.recheckLoop(ctx) })
 	if p.managingIssuer() != "" {
 		p.revalidator = newRevalidator(p)

@@ -151,6 +151,7 @@ func (p *Service) changePerson(ctx context.Context, c caller.Caller, in changePe
 			p.publish(ctx, accountEvent{User: user})
 			return result, nil
 		}
+		p.cfg.Hooks.AccountUpdated(accountForWebhook(a))
 		if err := p.store.RemoveOtherDevices(ctx, user, ""); err != nil {
 			return nil, err
 		}
@@ -244,7 +245,7 @@ func ResetLink(ctx context.Context, db *storage.DB, login string) (string, error
 	if err := store.AddLink(ctx, resetLink(a.User, time.Now()), secret); err != nil {
 		return "", err
 	}
-	return settings[accountdb.Address] + joinPath + secret, nil
+	return settings[accountdb.Address] + joinPath + secret, auditCommand(ctx, db, "link.created", a.User, map[string]any{"kind": accountdb.ResetLink})
 }
 
 func (in linkParams) checkInvitation(l *accountdb.Link) error {

@@ -99,6 +99,7 @@ func (p *Service) createBot(ctx context.Context, c caller.Caller, in makeBotPara
 			return nil, err
 		}
 		p.cfg.Log.Info("bot created", "by", me.User, "user", created.User, "name", created.Name)
+		p.cfg.Hooks.AccountCreated(accountForWebhook(created))
 		return madeBotResult{botOnWire(accountdb.Bot{Account: created, HasToken: true}), device.token}, nil
 	})
 }
@@ -187,6 +188,7 @@ func (p *Service) removeBot(ctx context.Context, c caller.Caller, in removeBotPa
 		}
 		p.signOutBot(ctx, in.User)
 		p.cfg.Log.Info("bot removed", "by", me.User, "user", in.User)
+		p.cfg.Hooks.AccountDeleted(in.User)
 		return p.listBots(ctx)
 	})
 }

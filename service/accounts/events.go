@@ -44,6 +44,9 @@ func (event accountEvent) ForRetry() any {
 // receive it later.
 func (p *Service) publish(ctx context.Context, event accountEvent) {
 	ctx = context.WithoutCancel(ctx)
+	if event.User != "" && event == (accountEvent{User: event.User}) {
+		p.reportUpdate(ctx, event.User)
+	}
 	_ = p.applyEvent(ctx, event) // on a database error, devices are reloaded when they next connect
 	ctx, cancel := context.WithTimeout(ctx, publishTimeout)
 	defer cancel()

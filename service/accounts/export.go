@@ -15,6 +15,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/service/accounts/accountdb"
+	"hubbub/service/audit/auditdb"
 )
 
 const (
@@ -34,12 +35,20 @@ func (p *Service) export(ctx context.Context, r *request) (int, any, error) {
 	if err != nil {
 		return 0, nil, err
 	}
-	user := who.User.ID
+	return 0, nil, p.download(ctx, r, who.User.ID, func(ctx context.Context) (ownData, error) {
+		p.audit(r, auditdb.Event{Action: "account.exported", Actor: who.User.ID})
+		data, err := p.accountData(ctx, who.User.ID)
+		return ownData{who: who, name: data.Account.Login, head: data}, err
+	})
+}
+
+// download responds with a user's export, within the limits on concurrent exports.
+func (p *Service) download(ctx context.Context, r *request, user string, read func(context.Context) (ownData, error)) error {
 	if _, busy := p.exporting.LoadOrStore(user, nil); busy {
 		// Not 503, which a proxy may take for a failure of the whole node.
 		refused := wire.RateLimited(time.Second)
 		refused.Message = "an export of this account is already in progress"
-		return 0, nil, refused
+		return refused
 	}
 	defer p.exporting.Delete(user)
 	quotaKey := r.quotaKey
@@ -47,30 +56,29 @@ func (p *Service) export(ctx context.Context, r *request) (int, any, error) {
 	withFiles := r.URL.Query().Get("files") == "true"
 	if withFiles {
 		if !p.archives.Acquire(quotaKey, 1) {
-			return 0, nil, errExports
+			return errExports
 		}
 		defer p.archives.Release(quotaKey, 1)
 	}
 	if !p.exports.Acquire(quotaKey, 1) {
-		return 0, nil, errExports
+		return errExports
 	}
 	// Release the database permit before sending files, which is slow and needs few queries.
 	readDone := sync.OnceFunc(func() { p.exports.Release(quotaKey, 1) })
 	defer readDone()
-	own, err := p.ownData(ctx, user)
+	own, err := read(ctx)
 	if err != nil {
-		return 0, nil, err
+		return err
 	}
-	own.who = who
 	contentType, extension, write := "application/json", ".json", p.writeJSON
 	if withFiles {
 		contentType, extension, write = "application/zip", ".zip", p.writeArchive
 	}
 	h := r.w.Header()
 	h.Set("Content-Type", contentType)
-	h.Set("Content-Disposition", "attachment; filename*=UTF-8''hubbub-"+url.PathEscape(own.Account.Login)+extension)
+	h.Set("Content-Disposition", "attachment; filename*=UTF-8''hubbub-"+url.PathEscape(own.name)+extension)
 	if r.Method == http.MethodHead {
-		return 0, nil, nil
+		return nil
 	}
 	to := wire.DeadlineWriter{ResponseWriter: r.w, Timeout: stallTimeout}
 	defer to.Done()
@@ -78,23 +86,28 @@ func (p *Service) export(ctx context.Context, r *request) (int, any, error) {
 		p.cfg.Log.Warn("account export aborted", "user", user, "err", err)
 		panic(http.ErrAbortHandler) // so that the client sees the download as truncated
 	}
-	return 0, nil, nil
+	return nil
 }
 
 var errExports = wire.Unavailable("too many concurrent exports: try again later")
 
-// ownData is the user data that this package stores.
+// ownData is what an export starts with.
 type ownData struct {
+	who  identity.Identity // for access checks
+	name string            // for the file name
+	head any               // a JSON object, to which the data of other packages is added
+}
+
+// accountData is the user data that this package stores.
+type accountData struct {
 	Account    accountObject    `json:"account"`
 	Devices    []deviceObject   `json:"devices"`
 	Passkeys   []passkeyObject  `json:"passkeys"`
 	Identities []identityObject `json:"identities"`
 	Picture    string           `json:"picture,omitempty"` // a data: URL
-
-	who identity.Identity // for access checks
 }
 
-func (p *Service) ownData(ctx context.Context, user string) (own ownData, err error) {
+func (p *Service) accountData(ctx context.Context, user string) (own accountData, err error) {
 	a, err := p.store.ByUser(ctx, user)
 	if err != nil {
 		return own, err
@@ -111,7 +124,7 @@ func (p *Service) ownData(ctx context.Context, user string) (own ownData, err er
 	if err != nil {
 		return own, err
 	}
-	own = ownData{
+	own = accountData{
 		Account: accountOnWire(a), Devices: devicesOnWire(devices, ""), Passkeys: passkeysOnWire(keys), Identities: identitiesOnWire(identities),
 	}
 	if a.Avatar == "" {
@@ -131,7 +144,7 @@ func (p *Service) writeJSON(ctx context.Context, to io.Writer, own ownData, read
 	ctx, cancel := context.WithTimeout(ctx, exportTimeout)
 	defer cancel()
 	w := bufio.NewWriterSize(to, 32<<10)
-	text, err := json.Marshal(own)
+	text, err := json.Marshal(own.head)
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"mime"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"slices"
 	"strings"
@@ -30,6 +31,7 @@ type request struct {
 	body     json.RawMessage // nil if empty
 	w        http.ResponseWriter
 	quotaKey quota.Key
+	from     netip.Addr // zero if unknown
 }
 
 // handler serves a request. The result is encoded as the JSON response.
@@ -83,6 +85,7 @@ func (p *Service) endpoints() []endpoint {
 		rawEndpoint[none, file, pictureResult]("PUT /v1/account/picture", p.putAvatar),
 		rawEndpoint[none, none, none]("DELETE /v1/account/picture", p.deleteAvatar),
 		rawEndpoint[exportQuery, none, file]("GET /v1/account/export", p.export),
+		rawEndpoint[exportQuery, none, file]("GET /v1/users/{id}/export", p.exportUser),
 		rawEndpoint[none, none, Home]("GET /v1/home", p.home),
 	}
 }
@@ -134,7 +137,7 @@ func (p *Service) handle(limit *quota.NetworkLimiter, read func(*request) error,
 		defer cancel()
 		w.Header().Set("Cache-Control", "no-store")
 		network := p.cfg.Network(r)
-		in := &request{Request: r, w: w, quotaKey: quota.Key{Network: network}}
+		in := &request{Request: r, w: w, quotaKey: quota.Key{Network: network}, from: p.cfg.ClientAddress(r)}
 		if wait := limit.Admit(time.Now(), network); wait > 0 {
 			wire.WriteError(w, wire.RateLimited(wait))
 			return

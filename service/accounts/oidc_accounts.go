@@ -23,6 +23,7 @@ import (
 	"hubbub/internal/safehttp"
 	"hubbub/service/accounts/accountdb"
 	"hubbub/service/accounts/oidc"
+	"hubbub/service/audit/auditdb"
 )
 
 func subjectOf(s oidc.Subject) accountdb.OIDCSubject { return accountdb.OIDCSubject(s) }
@@ -134,7 +135,7 @@ func (p *Service) provision(
 			return a, by, err
 		}
 	}
-	p.onCreated(ctx, a, rooms)
+	p.onCreated(ctx, r, a, rooms)
 	return a, by, nil
 }
 
@@ -272,6 +273,7 @@ func (p *Service) applyChanges(ctx context.Context, a accountdb.Account, changes
 	}
 	if changed.Role != a.Role {
 		p.cfg.Log.Info("role changed by the provider", "user", a.User, "from", a.Role, "to", changed.Role)
+		p.cfg.Audit.Record(auditdb.Event{Class: auditdb.Admin, Action: "account.changed", Target: a.User, Details: map[string]any{"role": changed.Role, "via": "oidc"}})
 	}
 	p.publish(ctx, accountEvent{User: a.User})
 	return changed, nil

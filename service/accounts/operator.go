@@ -9,6 +9,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/service/accounts/accountdb"
 	"hubbub/service/accounts/password"
+	"hubbub/service/audit/auditdb"
 )
 
 // Create creates an active account from a's login, name and role, for operators with database access. With a nil
@@ -30,8 +31,17 @@ func Create(ctx context.Context, db *storage.DB, a accountdb.Account, secret *st
 	}
 	a.User, a.State = identity.NewID(), accountdb.Active
 	store := accountdb.New(db)
-	if a, _, err = store.Create(ctx, a, "", time.Now()); err != nil || a.Role != accountdb.Owner {
+	if a, _, err = store.Create(ctx, a, "", time.Now()); err == nil && a.Role == accountdb.Owner {
+		err = store.RemoveOwnerLink(ctx)
+	}
+	if err != nil {
 		return a, err
 	}
-	return a, store.RemoveOwnerLink(ctx)
+	return a, auditCommand(ctx, db, "account.created", a.User, map[string]any{"role": a.Role})
+}
+
+// auditCommand records an action on the command line.
+func auditCommand(ctx context.Context, db *storage.DB, action, target string, details map[string]any) error {
+	details["via"] = "cli"
+	return auditdb.Add(ctx, db, auditdb.Event{At: time.Now(), Class: auditdb.Admin, Action: action, Target: target, Details: details})
 }

@@ -322,6 +322,7 @@ func (p *Service) deleteOwn(ctx context.Context, c caller.Caller, in deleteParam
 			return nil, err
 		}
 		p.cfg.Log.Info("account deleted by its user", "user", c.User.ID)
+		p.cfg.Hooks.AccountDeleted(c.User.ID)
 		return caller.Last{Result: struct{}{}, Then: func() {
 			p.publish(ctx, accountEvent{User: c.User.ID, SignedOut: true, Others: true})
 		}}, nil

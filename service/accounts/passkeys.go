@@ -179,7 +179,7 @@ type passkeySignInResult struct {
 // signInByPasskey signs in with a passkey in two steps: the first request returns the options, and the second verifies
 // the credential.
 func (p *Service) signInByPasskey(ctx context.Context, r *request, in passkeyBody) (status int, result any, err error) {
-	defer func() { p.countRejection(err) }()
+	defer func() { p.countRejection(r, "passkey", "", err) }()
 	const purpose = "sign in"
 	party := p.passkeys.relyingParty(originOf(r.Request))
 	if party == nil {

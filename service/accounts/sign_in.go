@@ -95,7 +95,7 @@ func (p *Service) signUp(ctx context.Context, r *request, in signUpBody) (int, a
 	if err != nil {
 		return 0, nil, err
 	}
-	p.onCreated(ctx, a, rooms)
+	p.onCreated(ctx, r, a, rooms)
 	if a.State == accountdb.Waiting {
 		return http.StatusAccepted, signedInResult{Account: accountOnWire(a)}, nil
 	}
@@ -103,7 +103,9 @@ func (p *Service) signUp(ctx context.Context, r *request, in signUpBody) (int, a
 }
 
 // onCreated logs a new account and adds it to its invitation's rooms.
-func (p *Service) onCreated(ctx context.Context, a accountdb.Account, rooms []string) {
+func (p *Service) onCreated(ctx context.Context, r *request, a accountdb.Account, rooms []string) {
+	p.auditOwn(r, a, "account.created", map[string]any{"role": a.Role, "state": a.State})
+	p.cfg.Hooks.AccountCreated(accountForWebhook(a))
 	p.cfg.Log.Info("account created", "login", a.Login, "user", a.User, "role", a.Role, "state", a.State)
 	if len(rooms) > 0 && p.cfg.Invited != nil {
 		if err := p.cfg.Invited(ctx, identity.User{ID: a.User, Name: a.Name}, rooms); err != nil {
@@ -197,6 +199,7 @@ func (p *Service) completeSignIn(ctx context.Context, r *request, a accountdb.Ac
 	p.deviceCache.Add(device.ID, cached)
 	p.cfg.Sessions.Renew(cached.identity(device.ID))
 	p.publishSignIn(ctx, a.User, device.ID)
+	p.auditOwn(r, a, "sign_in.succeeded", map[string]any{"device": device.Label})
 	setCookie(r, device.token)
 	return status, signedInResult{Token: device.token, Account: accountOnWire(a)}, nil
 }
@@ -210,13 +213,14 @@ type signInBody struct {
 //
 // It takes equally long for unknown logins.
 func (p *Service) signIn(ctx context.Context, r *request, in signInBody) (status int, result any, err error) {
-	defer func() { p.countRejection(err) }()
+	var a accountdb.Account
+	defer func() { p.countRejection(r, "password", a.User, err) }()
 	secret := in.Password
 	login, err := checkLogin(in.Login)
 	if err != nil {
 		return 0, nil, err
 	}
-	a, err := p.store.ByLogin(ctx, login)
+	a, err = p.store.ByLogin(ctx, login)
 	if err != nil && !errors.Is(err, accountdb.ErrNotFound) {
 		return 0, nil, err
 	}
@@ -230,13 +234,6 @@ func (p *Service) signIn(ctx context.Context, r *request, in signInBody) (status
 	device := newDevice(r)
 	device.Password = a.Password
 	return p.completeSignIn(ctx, r, a, device, http.StatusOK)
-}
-
-// countRejection counts a rejected sign-in. Sign-in handlers defer it with their error.
-func (p *Service) countRejection(err error) {
-	if protoErr, cached := errors.AsType[*wire.Error](err); cached && protoErr.Code < http.StatusInternalServerError {
-		p.cfg.Refused.Inc()
-	}
 }
 
 // verifyPassword checks a login's password, with backoff after failures.
@@ -277,6 +274,8 @@ func (p *Service) reset(ctx context.Context, r *request, in resetBody) (int, any
 		return 0, nil, err
 	}
 	p.cfg.Log.Info("password reset", "login", a.Login, "user", a.User)
+	p.auditOwn(r, a, "account.password_reset", nil)
+	p.reportUpdate(ctx, a.User)
 	device := newDevice(r)
 	p.publish(ctx, accountEvent{User: a.User, SignedOut: true, Others: true, Device: device.ID})
 	if err := p.recoverManaged(ctx, a.User); err != nil {

@@ -325,6 +325,7 @@ func (p *Service) updatePost(
 	if err != nil {
 		return nil, toProtocolError(err)
 	}
+	p.Hooks.Wake()
 	o := postOnWire(post)
 	p.publish(event{Conversation: id, Room: sc.room, Users: union(sc.users...), Except: c.Session, Frame: postFrame(o)})
 	return postResult{o}, nil

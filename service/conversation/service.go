@@ -108,7 +108,7 @@ func New(ctx context.Context, cfg Config) *Service {
 		unknownUserLimit: quota.NewNetworkLimiter(time.Second/unknownUsersPerSecond, unknownUserBurst), typingLimit: quota.NewNetworkLimiter(time.Second/typingPerSecond, typingBurst),
 		activity: make(map[postdb.ID]event),
 	}
-	p.store = postdb.New(ctx, postdb.Config{DB: cfg.Storage, InTransaction: p.writeOutbox, Committed: p.committed, Log: cfg.Log}, cfg.Tasks)
+	p.store = postdb.New(ctx, postdb.Config{DB: cfg.Storage, InTransaction: p.writeOutbox, InRevision: p.enqueueRevision, Committed: p.committed, Log: cfg.Log}, cfg.Tasks)
 	p.outage = newOutageBuffer(p)
 	p.registrar = newRegistrar(p)
 	p.previews = newPreviewer(p)

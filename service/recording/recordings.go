@@ -91,10 +91,12 @@ func (r *Recordings) Enabled() bool { return r != nil && r.Files != nil && r.Fil
 
 // Methods returns the package's RPC methods.
 func (r *Recordings) Methods() []caller.Method {
-	return []caller.Method{caller.Serve[struct{}]("record", r.record, wire.UsesDatabase, wire.NeedsConnection)}
+	return []caller.Method{caller.Serve[struct{}]("record", r.record, wire.UsesDatabase)}
 }
 
 type recordParams struct {
+	// A room that the caller moderates without being in it. By default, the current room.
+	Room string `json:"room,omitempty"`
 	// False stops the recording.
 	Recording bool `json:"recording"`
 }
@@ -103,6 +105,9 @@ type recordParams struct {
 // is posted to the room's conversation. Allowed for hosts, tokens with `admin`, and users whom the hosts permit to
 // record.
 func (r *Recordings) record(ctx context.Context, c caller.Caller, in recordParams) (caller.Continuation, error) {
+	if in.Room != "" && in.Room != c.Seat.Room() {
+		return r.recordFromOutside(ctx, c, in)
+	}
 	own, err := c.Seat.Participant()
 	if err != nil {
 		return nil, err
@@ -113,11 +118,16 @@ func (r *Recordings) record(ctx context.Context, c caller.Caller, in recordParam
 	if err := r.Rooms.MayRecord(c.Seat.Room(), c.Identity, own.Role); err != nil {
 		return nil, err
 	}
-	running := c.Seat.Recording()
-	if !in.Recording {
-		return func() (any, error) { return struct{}{}, c.Seat.StopRecording(ctx, running.ID) }, nil
+	return r.switchRecording(ctx, c, c.Seat, in.Recording)
+}
+
+// switchRecording starts or stops a recording for a caller who may do so.
+func (r *Recordings) switchRecording(ctx context.Context, c caller.Caller, seat target, start bool) (caller.Continuation, error) {
+	running := seat.Recording()
+	if !start {
+		return func() (any, error) { return struct{}{}, seat.StopRecording(ctx, running.ID) }, nil
 	}
-	name := c.Seat.Room()
+	name := seat.Room()
 	found, persistent := r.Rooms.Find(name)
 	switch {
 	case !r.Enabled():
@@ -141,10 +151,10 @@ func (r *Recordings) record(ctx context.Context, c caller.Caller, in recordParam
 	if rec.Holder == "" {
 		rec.Holder = c.User.ID
 	}
-	return func() (any, error) { return struct{}{}, r.begin(ctx, c.Seat, rec) }, nil
+	return func() (any, error) { return struct{}{}, r.begin(ctx, seat, rec) }, nil
 }
 
-func (r *Recordings) begin(ctx context.Context, seat *live.Seat, rec recorddb.Recording) error {
+func (r *Recordings) begin(ctx context.Context, seat target, rec recorddb.Recording) error {
 	err := r.DB.Write(ctx, func(q storage.Querier) error {
 		if err := r.Files.Reserve(ctx, q, rec.Holder, rec.Conversation, rec.Space); err != nil {
 			return err

@@ -15,7 +15,7 @@ import (
 type Receiver struct {
 	Name   string
 	URL    string
-	Events []string // event types or their prefixes before a dot; empty means all
+	Events []string // patterns, see matches; empty means the default types
 	// Secrets each add a signature. There are several during rotation.
 	Secrets []Secret
 }
@@ -36,7 +36,7 @@ const secretPrefix = "whsec_"
 
 var (
 	receiverName = regexp.MustCompile(`^[A-Za-z0-9_-]{1,40}$`)
-	eventName    = regexp.MustCompile(`^[a-z._]{0,30}$`)
+	eventName    = regexp.MustCompile(`^[a-z._*]{0,30}$`)
 )
 
 // UnmarshalText parses NAME=URL, or NAME=URL#EVENT+EVENT to filter events. Errors never include the URL, which may
@@ -64,19 +64,21 @@ func (r *Receiver) UnmarshalText(text []byte) error {
 			if !eventName.MatchString(wanted) {
 				wanted = "…" // the rest of a credential that contains #
 			}
-			return fmt.Errorf("%s: unknown event %q, expected one of %s", name, wanted, strings.Join(Kinds(), ", "))
+			return fmt.Errorf("%s: unknown event %q, expected GROUP.* or one of %s", name, wanted, strings.Join(Kinds(), ", "))
 		}
 	}
 	return nil
 }
 
-// matches reports whether wanted is kind or its group, as room is for room.began.
+// matches reports whether a pattern selects an event type. A pattern is a type; a group such as "message" or "default",
+// for its default types; or "message.*" or "*", for all types including future ones.
 func matches(wanted, kind string) bool {
-	return wanted == kind || strings.HasPrefix(kind, wanted+".")
+	group, _, _ := strings.Cut(kind, ".")
+	return wanted == kind || wanted == "*" || wanted == group+".*" || isDefault(kind) && (wanted == group || wanted == "default")
 }
 
 func (r *Receiver) wants(kind string) bool {
-	return len(r.Events) == 0 || slices.ContainsFunc(r.Events, func(wanted string) bool { return matches(wanted, kind) })
+	return len(r.Events) == 0 && isDefault(kind) || slices.ContainsFunc(r.Events, func(wanted string) bool { return matches(wanted, kind) })
 }
 
 // host is where requests to the receiver go, for [outward.Hosts].

@@ -72,7 +72,10 @@ func TestParseReceiversAndSecrets(t *testing.T) {
 func TestReceiversChooseEvents(t *testing.T) {
 	t.Parallel()
 	for fragment, wanted := range map[string]string{
-		"": strings.Join(Kinds(), " "), "#room": "room.began room.ended", "#room.ended+message": "room.ended message.created",
+		"":   "room.began room.ended participant.joined participant.left message.created recording.ready call.changed",
+		"#*": strings.Join(Kinds(), " "), "#message.*": "message.created message.edited message.deleted",
+		"#default+account.deleted": "room.began room.ended participant.joined participant.left message.created recording.ready call.changed account.deleted",
+		"#room":                    "room.began room.ended", "#room.ended+message": "room.ended message.created",
 	} {
 		var r Receiver
 		require.NoError(t, r.UnmarshalText([]byte("crm=https://a.example/"+fragment)))

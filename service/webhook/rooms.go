@@ -27,13 +27,18 @@ const (
 
 // OnEvents implements [live.EventSink].
 func (h *Hooks) OnEvents(name string, at time.Time, events []room.Event, messages []room.Message, automatic bool) {
-	events = slices.DeleteFunc(slices.Clone(events), func(e room.Event) bool { return e.Kind != room.Joined && e.Kind != room.Left })
+	events = slices.DeleteFunc(slices.Clone(events), func(e room.Event) bool {
+		return e.Kind != room.Joined && e.Kind != room.Left && (e.Kind != room.Updated || !h.reportsChanges)
+	})
 	if len(events)+len(messages) == 0 || room.IsCall(name) {
 		return
 	}
 	h.enqueue(newRoomNote(name, at, func(w *eventTx) error {
 		for _, e := range events {
 			act := w.enter
+			if e.Kind == room.Updated {
+				act = w.update
+			}
 			if e.Kind == room.Left {
 				act = func(name string, p room.Participant) error { return w.leave(name, objects.ParticipantOf(p), e.Reason) }
 			}
@@ -76,7 +81,11 @@ func (h *Hooks) OnOwnership(name string, at time.Time, inside []room.Participant
 		w.quiet = !h.isShared() // the previous owner reported them in its own database
 		defer func() { w.quiet = false }()
 		for _, p := range inside {
-			if err := w.enter(name, p); err != nil {
+			err := w.enter(name, p)
+			if err == nil && h.reportsChanges {
+				err = w.update(name, p)
+			}
+			if err != nil {
 				return err
 			}
 		}

@@ -3,6 +3,7 @@ package webhook
 import (
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"hubbub/api/wire"
@@ -80,7 +81,7 @@ func (h *Hooks) AdminHandler() http.Handler {
 	of := func(r *http.Request) webhookdb.Queue {
 		return webhookdb.Queue{Receiver: r.PathValue("receiver"), Subject: r.URL.Query().Get("about")}
 	}
-	serve("GET /", h.view)
+	serve("GET /", func(r *http.Request) (any, error) { return h.View(r.Context()) })
 	serve("PUT /{receiver}", func(r *http.Request) (any, error) {
 		err := h.store.Resume(r.Context(), r.PathValue("receiver"))
 		if err != nil {
@@ -98,20 +99,24 @@ func (h *Hooks) AdminHandler() http.Handler {
 	return mux
 }
 
-func (h *Hooks) view(r *http.Request) (any, error) {
-	waiting, err := h.store.Count(r.Context())
-	if err != nil {
-		return nil, err
+// View returns the state of the receivers and their backlog.
+func (h *Hooks) View(ctx context.Context) (View, error) {
+	if h == nil {
+		return View{}, nil
 	}
-	queues, err := h.store.List(r.Context(), maxQueues)
+	waiting, err := h.store.Count(ctx)
 	if err != nil {
-		return nil, err
+		return View{}, err
+	}
+	queues, err := h.store.List(ctx, maxQueues)
+	if err != nil {
+		return View{}, err
 	}
 	v := View{Queues: make([]QueueView, 0, len(queues))}
 	for _, to := range h.receivers {
-		one, err := to.view(r.Context())
+		one, err := to.view(ctx)
 		if err != nil {
-			return nil, err
+			return View{}, err
 		}
 		one.Waiting = waiting[to.Name]
 		v.Receivers = append(v.Receivers, one)
@@ -129,7 +134,7 @@ func (r *receiver) view(ctx context.Context) (ReceiverView, error) {
 	h := r.hooks
 	v := ReceiverView{Name: r.Name, URL: redact.URL(r.URL), Events: r.Events, Gone: h.isGone(r.Receiver)}
 	if len(v.Events) == 0 {
-		v.Events = Kinds()
+		v.Events = slices.DeleteFunc(Kinds(), func(kind string) bool { return !isDefault(kind) })
 	}
 	status, err := h.store.Status(ctx, r.endpoint())
 	if err != nil {

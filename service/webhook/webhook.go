@@ -72,6 +72,7 @@ type Hooks struct {
 	calls     *call.Calls
 
 	ordersMessages bool
+	reportsChanges bool            // see wantsParticipantChanges
 	missingCalls   map[string]bool // ids not found in the last run of maintain, its only user
 
 	mu      sync.Mutex
@@ -119,6 +120,7 @@ func New(cfg Config) *Hooks {
 			ConstLabels: prometheus.Labels{"receiver": r.Name},
 		}, func() float64 { return float64(h.waitingFor(r.Name)) })
 	}
+	h.reportsChanges = h.wantsParticipantChanges()
 	return h
 }
 

@@ -81,7 +81,17 @@ func (s *Server) AllocatePacketConn(request turn.AllocateListenerConfig) (net.Pa
 		release()
 		return nil, nil, fmt.Errorf("open TURN relay socket: %w", err)
 	}
-	return &relay{UDPConn: conn, media: to, release: release}, conn.LocalAddr(), nil
+	address := netip.AddrPortFrom(from, conn.LocalAddr().(*net.UDPAddr).AddrPort().Port())
+	s.relayed.Store(address, nil)
+	return &relay{UDPConn: conn, media: to, release: func() { s.relayed.Delete(address); release() }}, conn.LocalAddr(), nil
+}
+
+// Relays returns the addresses of the current allocations, from which the media ports receive their clients' packets.
+func (s *Server) Relays() (all []netip.AddrPort) {
+	for address := range s.relayed.Range {
+		all = append(all, address.(netip.AddrPort))
+	}
+	return all
 }
 
 // AllocateListener rejects TCP allocations (RFC 6062).

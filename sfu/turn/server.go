@@ -11,6 +11,7 @@ import (
 	"io"
 	"net"
 	"net/netip"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -54,6 +55,7 @@ type Server struct {
 	server      *turn.Server
 	listeners   []*listener
 	relays      *quota.Pool // allocations, by user
+	relayed     sync.Map    // the netip.AddrPort of each allocation
 	counters    counters
 }
 

@@ -124,8 +124,8 @@ func start(t testing.TB, media *sfu.SFU, change func(*signaling.Config)) *Server
 		SFU: media, Nodes: cluster.Standalone(node.Process{Name: "test", Boot: "1"}),
 		Proxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}, Address: url + "/",
 		Grace: Grace, Slots: 2, Logger: slog.New(slog.DiscardHandler), PasswordCost: password.Cost{Memory: 8, Iterations: 1},
-		Storage: database.File(t),
-		Files:   files, FileLimits: filedb.Limits{File: 20 << 20, Person: 100 << 20, Total: 1 << 30, Room: 50 << 20},
+		Storage: database.File(t), AuditRetention: 90 * 24 * time.Hour,
+		Files: files, FileLimits: filedb.Limits{File: 20 << 20, Person: 100 << 20, Total: 1 << 30, Room: 50 << 20},
 	}
 	if change != nil {
 		change(&cfg)

@@ -18,7 +18,7 @@ func (p *Period) UnmarshalText(text []byte) error {
 		n, err = strconv.ParseUint(days, 10, 16)
 		d = time.Duration(n) * 24 * time.Hour
 	}
-	if err != nil {
+	if err != nil || d < 0 {
 		return fmt.Errorf("expected a duration such as 30d, 12h or 45m but got %q", text)
 	}
 	*p = Period(d)

@@ -78,15 +78,16 @@ type Server struct {
 	LinkPreviews    string             `group:"Integrations" default:"on" enum:"on,off" help:"Fetch linked pages to show their title and image in messages: on or off."`
 	TranslateURL    string             `group:"Integrations" name:"translate-url" placeholder:"URL" unset:"none" help:"LibreTranslate server for browsers without built-in translation. It receives the messages being translated."`
 	TranslateKey    string             `group:"Integrations" placeholder:"KEY" unset:"none" help:"API key for --translate-url. Set it in the environment, since other local users can see flags."`
-	Webhook         []webhook.Receiver `group:"Integrations" placeholder:"NAME=URL" unset:"none" help:"Webhook receiver (Standard Webhooks), such as crm=https://crm.example.org/hubbub. Append #room+participant.left to send only those events. Repeatable."`
+	Webhook         []webhook.Receiver `group:"Integrations" placeholder:"NAME=URL" unset:"none" help:"Webhook receiver (Standard Webhooks), such as crm=https://crm.example.org/hubbub. Append #room+participant.left to send only those events, or #* for all types. Repeatable."`
 	WebhookSecret   []webhook.Secret   `group:"Integrations" placeholder:"NAME=SECRET" unset:"none" help:"Signing secret for a --webhook, such as crm=whsec_…. Generate the part after whsec_ with openssl rand -base64 32. Repeat a name to rotate its secret."`
 	AllowRequestsTo []string           `group:"Integrations" placeholder:"HOST[:PORT]" unset:"none" help:"Private hosts exempt from SSRF protection, such as your own push service. Otherwise, client-supplied URLs may only point to public addresses. Repeatable."`
 
-	Config      string        `group:"Operations" placeholder:"FILE" unset:"none" help:"YAML configuration file."`
-	AdminListen string        `group:"Operations" default:"127.0.0.1:8081" help:"Listen address for /healthz, /readyz, /metrics, /debug/pprof and /debug/cluster. It has no authentication: do not expose it."`
-	LogLevel    level         `group:"Operations" default:"info" help:"Minimum log level: debug, info, warn or error."`
-	Grace       time.Duration `group:"Operations" default:"30s" help:"Grace period in which a dropped connection can be resumed."`
-	Limits      string        `group:"Operations" default:"default" enum:"default,off" help:"Client rate limits: default, or off for load tests from one machine."`
+	Config         string        `group:"Operations" placeholder:"FILE" unset:"none" help:"YAML configuration file."`
+	AdminListen    string        `group:"Operations" default:"127.0.0.1:8081" help:"Listen address for /healthz, /readyz, /metrics, /debug/pprof and /debug/cluster. It has no authentication: do not expose it."`
+	LogLevel       level         `group:"Operations" default:"info" help:"Minimum log level: debug, info, warn or error."`
+	Grace          time.Duration `group:"Operations" default:"30s" help:"Grace period in which a dropped connection can be resumed."`
+	AuditRetention Period        `group:"Operations" placeholder:"DURATION" default:"90d" help:"How long the audit log retains entries. 0 turns it off."`
+	Limits         string        `group:"Operations" default:"default" enum:"default,off" help:"Client rate limits: default, or off for load tests from one machine."`
 
 	Traces Traces `embed:"" group:"Operations"`
 

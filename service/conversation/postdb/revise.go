@@ -44,7 +44,7 @@ func (s *Store) Edit(ctx context.Context, id ID, seq int, by, text string, menti
 			if err := addEditMentions(ctx, q, p, keysOf(newMentions, people)); err != nil {
 				return false, err
 			}
-			return true, s.reindex(ctx, q, p, keys)
+			return true, s.finishRevision(ctx, q, p, keys, by)
 		})
 		return err
 	})
@@ -61,7 +61,7 @@ func (s *Store) Delete(ctx context.Context, id ID, seq int, by string, moderator
 			if err := clearContent(ctx, q, p); err != nil {
 				return false, err
 			}
-			return true, s.reindex(ctx, q, p, nil)
+			return true, s.finishRevision(ctx, q, p, nil, by)
 		})
 		return err
 	})

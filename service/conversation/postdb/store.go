@@ -13,6 +13,8 @@ type Config struct {
 	DB *storage.DB
 	// InTransaction writes related rows in the transaction of new posts; see [storage.DB.Write]. Optional.
 	InTransaction func(ctx context.Context, q storage.Querier, posts []Post) error
+	// InRevision is InTransaction for a post that a user has edited or deleted. Optional.
+	InRevision func(ctx context.Context, q storage.Querier, p Post, by string) error
 	// Committed is called with new posts, in each conversation's order, before their senders get a result. It must not
 	// block or call the store.
 	Committed func([]Post)

@@ -78,3 +78,18 @@ func Occupied(ctx context.Context, q storage.Querier) (all []Owned, err error) {
 	})
 	return all, wrap("read the occupied rooms", err)
 }
+
+// Reported returns the Body of a participant, or "" if their join was not recorded.
+func Reported(ctx context.Context, q storage.Querier, participant string) (body string, err error) {
+	err = q.QueryRowContext(ctx, `SELECT body FROM webhook_people WHERE participant = $1`, participant).Scan(&body)
+	if errors.Is(err, sql.ErrNoRows) {
+		return "", nil
+	}
+	return body, wrap("read a participant", err)
+}
+
+// SetReported replaces the Body of a participant.
+func SetReported(ctx context.Context, q storage.Querier, participant, body string) error {
+	_, err := q.ExecContext(ctx, `UPDATE webhook_people SET body = $1 WHERE participant = $2`, body, participant)
+	return wrap("update a participant", err)
+}

@@ -1,5 +1,6 @@
 import { Accounts } from "./account.js";
 import { Asides } from "./media/asides.js";
+import { Admin } from "./admin.js";
 import { Bots } from "./bots.js";
 import { Calls } from "./calls.js";
 import { testConnection, type TestFinding } from "./media/connection-test.js";
@@ -48,6 +49,7 @@ export class Client extends Emitter<ClientEvents> {
   readonly accounts: Accounts;
   readonly lastingRooms: LastingRooms;
   readonly bots: Bots;
+  readonly admin: Admin;
   /** Attachments: images, voice messages and other files. */
   readonly files: Files;
   /** Web Push notifications. */
@@ -111,6 +113,7 @@ export class Client extends Emitter<ClientEvents> {
     this.conversations = new Conversations({ request, notify, self: () => this.user });
     this.lastingRooms = new LastingRooms(request);
     this.bots = new Bots(request);
+    this.admin = new Admin(request);
     this.sounds = new Sounds(request);
     this.ownState = new OwnState(request);
     this.groups = new Groups(request);

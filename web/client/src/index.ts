@@ -40,6 +40,8 @@ export type {
   Account, AsidePerson, Bot, BotCommand, BroadcastSettings, BroadcastStatus, Call, CallMedia, CallRecord, CallState, Connection, Conversation, Device, Door, Grants, Home, Identity, Insider, Interior, Invitation, Invited, LastingRoom, LatestPost, LeaveReason, Limits, Link, Message, Moderation, MovedEvent, MoveResult, NewStreamKey, NotificationSettings, OnlineUser, OwnAccount, Participant, ParticipantState, PartOfFile, Passkey, Person, Post, PostFile, Provider, QuietHours, Reaction, RecordedSpeaker, RecordedTalk, Role, RoomLogEntry, RoomPerson, RoomSettingsEvent, RoomSummary, RunningRecording, SearchResult, Slot, Sound, SoundEvent, Source, StreamKey, User, WebPage, Whisper, WhisperReceipt,
 } from "./core/protocol.js";
 export type { Accounts, ByProvider, NewLink, Profile, SignUp } from "./account.js";
+export type { Admin, AuditQuery } from "./admin.js";
+export type { AuditEntry, LiveParticipant, LiveRoom, LoadSample, NodeStatus, ServerStatus } from "./core/protocol.js";
 export type { BotChange, Bots, MadeBot } from "./bots.js";
 export type { LastingRooms, RoomSettings } from "./lasting-rooms.js";
 export { OwnState } from "./own-state.js";

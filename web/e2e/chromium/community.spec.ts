@@ -49,6 +49,10 @@ test("moderation, blocking and voice controls decide who is heard", async ({ per
     await expect(ben.get("gate-meter")).toHaveAttribute("data-open", "true");
     await expectToHear(ada, [ben.tone]);
     await ben.get("settings-threshold").fill("-10");
+    // The tone is too quiet to open the gate, but loud enough to hold it open.
+    await ben.talk(false);
+    await expect(ben.get("gate-meter")).toHaveAttribute("data-open", "false");
+    await ben.talk(true);
     await expectToHear(ada, []);
     await ben.get("settings-gate-auto").check();
     await expectToHear(ada, [ben.tone]);

@@ -4,7 +4,7 @@
   import Avatar from "../ui/Avatar.svelte";
   import SignOut from "../account/SignOut.svelte";
   import StatusButton from "./StatusButton.svelte";
-  import { openAccount, openConnectionTest, openPeople } from "../state/app/global-dialogs.svelte";
+  import { openAccount, openAdmin, openConnectionTest, openPeople } from "../state/app/global-dialogs.svelte";
 
   /** A phone's profile tab. */
   const { dialog, language } = usePage();
@@ -27,6 +27,7 @@
       {@render item("settings", t.controls.settings, "home-settings", () => (dialog.open = "settings"))}
       {@render item("speaker", t.home.connectionTest, "connection-test", openConnectionTest)}
       {#if home.isModerator}{@render item("house", t.home.people, "people", openPeople)}{/if}
+      {#if home.account.role === "owner"}{@render item("pulse", t.admin.title, "admin", openAdmin)}{/if}
     </ul>
     <div><SignOut /></div>
   </section>

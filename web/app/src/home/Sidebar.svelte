@@ -2,7 +2,7 @@
   import { useHome, useNavigation, usePage } from "../state/context";
   import Icon from "../ui/Icon.svelte";
   import Logo from "../ui/Logo.svelte";
-  import { openPeople } from "../state/app/global-dialogs.svelte";
+  import { openAdmin, openPeople } from "../state/app/global-dialogs.svelte";
   import MessageList from "./MessageList.svelte";
   import RoomList from "./RoomList.svelte";
   import SearchField from "./SearchField.svelte";
@@ -20,6 +20,9 @@
 <nav aria-label={t.navigation}>
   <header>
     <button type="button" class="house" data-testid="server-name" onclick={() => home.show({ kind: "start" })}><Logo size={28} /> <span class="cut">{home.serverName}</span></button>
+    {#if home.account?.role === "owner"}
+      <button type="button" class="icon-button status" data-testid="admin" title={language.t.admin.title} aria-label={language.t.admin.title} onclick={openAdmin}><Icon name="pulse" /></button>
+    {/if}
     {#if home.isModerator}
       <button type="button" class="icon-button" data-testid="people" title={t.people} aria-label={t.people} onclick={openPeople}><Icon name="house" /></button>
     {/if}
@@ -53,6 +56,9 @@
     justify-content: space-between;
     gap: 4px;
     padding: 14px 0 10px 4px;
+  }
+  .status {
+    margin: 0 -6px 0 auto;
   }
   .house {
     display: flex;

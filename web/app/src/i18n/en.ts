@@ -1,4 +1,5 @@
 import { account } from "./en/account";
+import { admin } from "./en/admin";
 import { aside } from "./en/aside";
 import { bots } from "./en/bots";
 import { broadcast } from "./en/broadcast";
@@ -49,6 +50,7 @@ export const en = {
   encryption,
   home,
   account,
+  admin,
   bots,
   provider,
   files,

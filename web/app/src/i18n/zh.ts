@@ -1,5 +1,6 @@
 import type { Dictionary } from "./en";
 import { account } from "./zh/account";
+import { admin } from "./zh/admin";
 import { aside } from "./zh/aside";
 import { bots } from "./zh/bots";
 import { broadcast } from "./zh/broadcast";
@@ -50,6 +51,7 @@ export const zh: Dictionary = {
   encryption,
   home,
   account,
+  admin,
   bots,
   provider,
   files,

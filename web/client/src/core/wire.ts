@@ -81,6 +81,46 @@ export interface AsideResult {
   readonly aside: Aside;
 }
 
+/** An administrative or security event. */
+export interface AuditEntry {
+  readonly id: number;
+  /** Unix time in milliseconds. */
+  readonly time: number;
+  /** What happened, as in `account.created`. New actions may be added. */
+  readonly action: string;
+  /**
+   * Absent for the server itself, the command line and failed sign-ins. The name is empty for API
+   * keys and deleted users.
+   */
+  readonly actor?: User;
+  /** The client's IP address. */
+  readonly address?: string;
+  readonly target?: User;
+  readonly room?: string;
+  /** Parameters of the action. `omitted` counts earlier events that exceeded a rate limit. */
+  readonly details?: Readonly<Record<string, unknown>>;
+}
+
+export interface AuditResult {
+  /** Up to 100 entries, newest first. */
+  readonly entries: readonly AuditEntry[];
+  /** How long entries are retained, in milliseconds. 0: the audit log is off. */
+  readonly retention: number;
+}
+
+/** The state of scheduled backups. */
+export interface BackupStatus {
+  /** The newest verified backup, as Unix time in milliseconds. Absent if there is none. */
+  readonly last?: number;
+  /** Why the last attempt failed. Absent if it succeeded. */
+  readonly error?: string;
+}
+
+export interface BansResult {
+  /** Up to 100 bans, ordered by user ID. */
+  readonly bans: readonly ServerBan[];
+}
+
 /** A bot account as moderators see it. */
 export interface Bot {
   /** The user ID. */
@@ -361,7 +401,7 @@ export interface ErrorData {
   readonly retryAfter?: number;
   /** The room is locked. */
   readonly locked?: true;
-  /** The client is banned from the room. */
+  /** The client is banned from the room, or from the server. */
   readonly banned?: true;
   /** The caller is under a server mute or a timeout, or in a text-only room. */
   readonly serverMuted?: true;
@@ -630,6 +670,62 @@ export interface LinksResult {
   readonly links: readonly Link[];
 }
 
+/** A participant and their media connection. */
+export interface LiveParticipant {
+  readonly user: User;
+  readonly role: "host" | "speaker" | "listener";
+  readonly muted: boolean;
+  /** As `sound` in `inspect_room`. `none`: the participant has no media connection. */
+  readonly quality: "lost" | "poor" | "fair" | "good" | "none";
+  /**
+   * `tcp` and `turn` (the server's relay, over TCP or TLS) are fallbacks for networks that block
+   * UDP, and turn packet loss into delay. Absent until the connection is established.
+   */
+  readonly transport?: "udp" | "tcp" | "turn";
+  /** Round-trip time in milliseconds; absent until measured. */
+  readonly roundTrip?: number;
+  /**
+   * Packet loss from the participant to the server, from 0 to 1. It affects how they sound to
+   * others.
+   */
+  readonly lossUp: number;
+  /** Packet loss from the server to the participant. It affects what they hear. */
+  readonly lossDown: number;
+}
+
+/** A room with participants, for the server's owners. */
+export interface LiveRoom {
+  readonly name: string;
+  /** The number of participants. */
+  readonly participants: number;
+  readonly recording?: true;
+  /**
+   * Up to 50 of the first 1,000 participants, the worst connections first. Empty if the room's
+   * nodes did not respond.
+   */
+  readonly people: readonly LiveParticipant[];
+}
+
+export interface LiveRoomsResult {
+  /** The 50 largest rooms, those with the worst connection first. */
+  readonly rooms: readonly LiveRoom[];
+  /** The number of matching rooms. */
+  readonly total: number;
+}
+
+/** A node's load, averaged over the 30 seconds before `time`. */
+export interface LoadSample {
+  /** Unix time in milliseconds. */
+  readonly time: number;
+  readonly participants: number;
+  /** The share of the node's CPUs that the server used, from 0 to 1. */
+  readonly cpu: number;
+  /** Audio and video sent to clients, in bits per second. */
+  readonly bitrate: number;
+  /** Audio packets that clients reported as lost, from 0 to 1. */
+  readonly loss: number;
+}
+
 export interface LobbyResult {
   /** Up to 50, by descending participant count. */
   readonly rooms: readonly Door[];
@@ -739,6 +835,19 @@ export interface NewsResult {
   readonly posts: readonly Post[];
   /** The user's unread count across all conversations. */
   readonly unread: number;
+}
+
+/** One process of the server. */
+export interface NodeStatus {
+  readonly name: string;
+  readonly version: string;
+  /** `unknown`: the node did not respond, or runs an older release. */
+  readonly state: "up" | "draining" | "unknown";
+  readonly participants: number;
+  /** Unix time in milliseconds. */
+  readonly started?: number;
+  /** Up to one hour, oldest first. */
+  readonly history: readonly LoadSample[];
 }
 
 /** The push settings of the caller's device. */
@@ -1301,6 +1410,27 @@ export interface SearchResult {
   readonly next?: string;
 }
 
+/** A server-wide ban of a user without an account. */
+export interface ServerBan {
+  readonly user: string;
+  readonly reason?: string;
+  /** Unix time in milliseconds. */
+  readonly createdAt: number;
+  /** Unix time in milliseconds. Absent if the ban never expires. */
+  readonly expires?: number;
+}
+
+/** The state of the server, for its owners. */
+export interface ServerStatus {
+  /** Ordered by name. */
+  readonly nodes: readonly NodeStatus[];
+  readonly storage: StorageStatus;
+  /** Empty while the database is unavailable. */
+  readonly webhooks: readonly WebhookStatus[];
+  /** Absent without scheduled backups. */
+  readonly backup?: BackupStatus;
+}
+
 /** The response to a successful sign-in. */
 export interface SignedInResult {
   /** The device token, for `connect` and HTTP requests. Browsers also receive it as a cookie. */
@@ -1356,6 +1486,20 @@ export interface Stayed {
   readonly user: User;
   /** The reason. */
   readonly error: ErrorObject;
+}
+
+/** Sizes in bytes, each absent where it does not apply. */
+export interface StorageStatus {
+  readonly database: "sqlite" | "postgres" | "memory";
+  /** The database responds. */
+  readonly available: boolean;
+  readonly databaseSize?: number;
+  /** Uploads and recordings, and their quota. */
+  readonly filesSize?: number;
+  readonly filesLimit?: number;
+  /** The disk of the data folder. */
+  readonly diskFree?: number;
+  readonly diskSize?: number;
 }
 
 /** A revocable credential for WHIP. */
@@ -1445,6 +1589,22 @@ export interface WebPage {
   readonly picture?: string;
 }
 
+/** An account as webhook receivers see it. */
+export interface WebhookAccount {
+  /** The user ID. */
+  readonly id: string;
+  readonly login: string;
+  readonly name: string;
+  readonly role: "owner" | "moderator" | "member";
+  readonly state: "active" | "waiting" | "disabled";
+  readonly bot?: true;
+}
+
+/** An account after a change. */
+export interface WebhookAccountChange {
+  readonly account: WebhookAccount;
+}
+
 /** A call between two people. */
 export interface WebhookCall {
   readonly id: string;
@@ -1452,6 +1612,23 @@ export interface WebhookCall {
   readonly to: User;
   readonly media: "audio" | "video";
   readonly state: "ringing" | "accepted" | "declined" | "cancelled" | "missed" | "ended";
+}
+
+/** The user who was deleted. */
+export interface WebhookDeletedAccount {
+  /** The user ID. */
+  readonly user: string;
+}
+
+/** A message that was deleted. */
+export interface WebhookDeletedMessage {
+  readonly room: string;
+  /** The id of the message. */
+  readonly id: string;
+  readonly conversation: string;
+  readonly seq: number;
+  /** The user ID of the author or moderator who deleted it. */
+  readonly by: string;
 }
 
 /** The participant who joined. */
@@ -1463,7 +1640,7 @@ export interface WebhookJoined {
 /** The participant who left, and why. */
 export interface WebhookLeft {
   readonly room: string;
-  /** After a node failure, the state at join time. */
+  /** After a node failure, the state that was last reported. */
   readonly participant: Participant;
   /**
    * `timeout` means the connection was lost and not resumed. `removed` and `banned` are moderator
@@ -1482,6 +1659,12 @@ export interface WebhookMessage {
   readonly automatic?: true;
 }
 
+/** The participant whose mute state changed. */
+export interface WebhookMuted {
+  readonly room: string;
+  readonly participant: Participant;
+}
+
 /** A recording that can be fetched. */
 export interface WebhookRecording {
   readonly room: string;
@@ -1491,9 +1674,27 @@ export interface WebhookRecording {
   readonly file: PostFile;
 }
 
+/** The participant whose role changed. */
+export interface WebhookRole {
+  readonly room: string;
+  readonly participant: Participant;
+  /** The role before the change. */
+  readonly previous: "host" | "speaker" | "listener";
+}
+
 /** The room that an event is about. */
 export interface WebhookRoom {
   readonly room: string;
+}
+
+/** The deliveries to one webhook receiver. */
+export interface WebhookStatus {
+  readonly name: string;
+  readonly state: "ok" | "unconfirmed" | "failing" | "paused" | "gone";
+  /** Undelivered events. */
+  readonly waiting: number;
+  /** The last error of its oldest failing queue. */
+  readonly error?: string;
 }
 
 /** A private message from one user to another. */
@@ -2078,6 +2279,86 @@ export interface Methods {
       readonly registration?: "invite" | "approve" | "open" | "closed" | null;
     };
     readonly result: HomeResult;
+  };
+  /**
+   * Returns the nodes with their load in the last hour, the storage, the webhook backlog and the
+   * last backup. Requires the owner role or an API key.
+   */
+  readonly server_status: {
+    readonly params: object;
+    readonly result: ServerStatus;
+  };
+  /**
+   * Returns the rooms that have participants, with each one's connection quality and transport.
+   * Calls and voice whispers are not included. Requires the owner role or an API key.
+   */
+  readonly live_rooms: {
+    readonly params: {
+      /** Only rooms whose name contains this text. */
+      readonly search?: string | null;
+    };
+    readonly result: LiveRoomsResult;
+  };
+  /** Returns a page of the server's audit log. Requires the owner role or an API key. */
+  readonly audit_log: {
+    readonly params: {
+      /** The `id` of the last entry of the previous page. */
+      readonly before?: number | null;
+      /** An action such as `sign_in.failed`, or a group such as `sign_in`. */
+      readonly action?: string | null;
+      /** A user ID, as the actor or the target. */
+      readonly user?: string | null;
+      readonly room?: string | null;
+    };
+    readonly result: AuditResult;
+  };
+  /**
+   * Bans a user without an account from the whole server. Their sessions end on all nodes, and
+   * their access tokens are refused with 403. Requires an API key, or the moderator or owner role.
+   */
+  readonly ban_user: {
+    readonly params: {
+      /** The `sub` of the user's access tokens. */
+      readonly user: string;
+      /** Up to 200 characters. The user does not see it. */
+      readonly reason?: string | null;
+      /** The duration in milliseconds. The ban never expires if omitted. */
+      readonly ttl?: number | null;
+    };
+    readonly result: object;
+  };
+  /**
+   * Lifts a server-wide ban. It succeeds if there is none. Requires an API key, or the moderator or
+   * owner role.
+   */
+  readonly unban_user: {
+    readonly params: {
+      /** The `sub` of the user's access tokens. */
+      readonly user: string;
+    };
+    readonly result: object;
+  };
+  /**
+   * Returns a page of the server-wide bans. Requires an API key, or the moderator or owner role.
+   */
+  readonly banned_users: {
+    readonly params: {
+      /** The last user ID of the previous page. */
+      readonly after?: string | null;
+    };
+    readonly result: BansResult;
+  };
+  /**
+   * Ends the sessions of a user without an account, and deletes what `delete_account` deletes:
+   * messages, reactions, files, roles and the name. A server-wide ban remains. It can be repeated.
+   * Requires an API key.
+   */
+  readonly erase_user: {
+    readonly params: {
+      /** The `sub` of the user's access tokens. */
+      readonly user: string;
+    };
+    readonly result: object;
   };
   /** Lists the bot accounts. Requires the moderator or owner role. */
   readonly bots: {
@@ -2664,6 +2945,8 @@ export interface Methods {
    */
   readonly record: {
     readonly params: {
+      /** A room that the caller moderates without being in it. By default, the current room. */
+      readonly room?: string | null;
       /** False stops the recording. */
       readonly recording: boolean;
     };

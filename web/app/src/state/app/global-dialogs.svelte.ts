@@ -12,6 +12,8 @@ export type GlobalDialog =
   | { readonly kind: "invite"; readonly room: string; readonly anchor: HTMLElement }
   /** For moderators: accounts, invitations and the server name. */
   | { readonly kind: "people" }
+  /** For owners: live rooms, the server's state and the audit log. */
+  | { readonly kind: "admin" }
   /** A profile card anchored to a user's name. */
   | { readonly kind: "person"; readonly person: User; readonly anchor: HTMLElement }
   | { readonly kind: "timeout"; readonly person: User }
@@ -29,6 +31,7 @@ export const openNewRoom = (): void => void (globalDialogs.open = { kind: "new-r
 export const openRoomSettings = (room: string): void => void (globalDialogs.open = { kind: "room-settings", room });
 export const openInvite = (room: string, anchor: HTMLElement): void => void (globalDialogs.open = { kind: "invite", room, anchor });
 export const openPeople = (): void => void (globalDialogs.open = { kind: "people" });
+export const openAdmin = (): void => void (globalDialogs.open = { kind: "admin" });
 export const openPerson = (person: User, anchor: HTMLElement): void => void (globalDialogs.open = { kind: "person", person, anchor });
 export const openTimeout = (person: User): void => void (globalDialogs.open = { kind: "timeout", person });
 export const openOrganize = (): void => void (globalDialogs.open = { kind: "organize" });

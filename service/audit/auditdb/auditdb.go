@@ -1,0 +1,134 @@
+// Package auditdb stores the server's audit log.
+package auditdb
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"hubbub/internal/storage"
+)
+
+// Class separates events by who can cause them. Each class has its own limits, so that no flood of events evicts those
+// of more trusted users.
+type Class string
+
+// The classes of events.
+const (
+	Admin   Class = "admin"   // by owners, moderators, API keys and the operator
+	User    Class = "user"    // by other users
+	Failure Class = "failure" // by unauthenticated clients
+)
+
+// Event is an entry of the audit log. Only At, Class and Action are required.
+type Event struct {
+	At      time.Time
+	Class   Class
+	Action  string // GROUP.VERB, as in account.created
+	Actor   string // user ID
+	Address netip.Addr
+	Target  string // user ID
+	Room    string
+	Details map[string]any
+}
+
+// Entry is a stored Event, with the current names of its users.
+type Entry struct {
+	Event
+
+	ID                    int64
+	ActorName, TargetName string
+}
+
+// Add stores events.
+func Add(ctx context.Context, db *storage.DB, events ...Event) error {
+	var rows []any
+	for _, e := range events {
+		address, details := "", []byte(nil)
+		if e.Address.IsValid() {
+			address = e.Address.String()
+		}
+		if len(e.Details) > 0 {
+			var err error
+			if details, err = json.Marshal(e.Details); err != nil {
+				return fmt.Errorf("encode the details of %s: %w", e.Action, err)
+			}
+		}
+		rows = append(rows, e.At.UnixMilli(), string(e.Class), e.Action, e.Actor, address, e.Target, e.Room, string(details))
+	}
+	return db.Write(ctx, func(q storage.Querier) error {
+		return storage.Insert(ctx, q, `INSERT INTO audit_log (at, class, action, actor, address, target, room, details)`, slices.Repeat([]string{"$"}, 8), rows)
+	})
+}
+
+// Query selects entries. Zero fields other than Limit select all.
+type Query struct {
+	Before int64  // an ID
+	Action string // or its group
+	User   string // as the actor or the target
+	Room   string
+	Limit  int
+}
+
+// List returns entries, newest first.
+func List(ctx context.Context, db *storage.DB, filter Query) (entries []Entry, err error) {
+	conditions, args := []string{"TRUE"}, []any{}
+	where := func(given bool, condition string, value any) {
+		if given {
+			args = append(args, value)
+			conditions = append(conditions, strings.ReplaceAll(condition, "$", "$"+strconv.Itoa(len(args))))
+		}
+	}
+	where(filter.Before > 0, `l.id < $`, filter.Before)
+	where(filter.Action != "", `substr(l.action || '.', 1, length(CAST($ AS TEXT))) = $`, filter.Action+".")
+	where(filter.User != "", `(l.actor = $ OR l.target = $)`, filter.User)
+	where(filter.Room != "", `l.room = $`, filter.Room)
+	query := `SELECT l.id, l.at, l.action, l.actor, l.address, l.target, l.room, l.details, COALESCE(a.name, ''), COALESCE(t.name, '')
+		FROM audit_log l LEFT JOIN people a ON a.id = l.actor LEFT JOIN people t ON t.id = l.target
+		WHERE ` + strings.Join(conditions, " AND ") + ` ORDER BY l.id DESC LIMIT ` + strconv.Itoa(filter.Limit)
+	err = db.Read(ctx, func(q storage.Querier) error {
+		return storage.Each(ctx, q, query, args, func(scan func(...any) error) error {
+			var e Entry
+			var at int64
+			var address, details string
+			if err := scan(&e.ID, &at, &e.Action, &e.Actor, &address, &e.Target, &e.Room, &details, &e.ActorName, &e.TargetName); err != nil {
+				return err
+			}
+			e.At = time.UnixMilli(at)
+			e.Address, _ = netip.ParseAddr(address) // may be empty
+			if details != "" {
+				if err := json.Unmarshal([]byte(details), &e.Details); err != nil {
+					return err
+				}
+			}
+			entries = append(entries, e)
+			return nil
+		})
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read the audit log: %w", err)
+	}
+	return entries, nil
+}
+
+// Prune deletes the entries from before a time, and of each class all but the newest.
+func Prune(ctx context.Context, db *storage.DB, before time.Time, newest int) error {
+	return db.Write(ctx, func(q storage.Querier) error {
+		if _, err := q.ExecContext(ctx, `DELETE FROM audit_log WHERE at < $1`, before.UnixMilli()); err != nil {
+			return err
+		}
+		for _, class := range []Class{Admin, User, Failure} {
+			_, err := q.ExecContext(ctx, `DELETE FROM audit_log WHERE class = $1
+				AND id <= (SELECT id FROM audit_log WHERE class = $1 ORDER BY id DESC LIMIT 1 OFFSET $2)`, string(class), newest)
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}

@@ -1,0 +1,76 @@
+package client
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"net/url"
+	"time"
+)
+
+// AuditEntry is an entry of the server's audit log.
+type AuditEntry struct {
+	ID      int            `json:"id"`
+	Time    int64          `json:"time"`   // Unix ms
+	Action  string         `json:"action"` // such as "account.created"
+	Actor   User           `json:"actor"`  // this and the following are zero where they do not apply
+	Address string         `json:"address"`
+	Target  User           `json:"target"`
+	Room    string         `json:"room"`
+	Details map[string]any `json:"details"`
+}
+
+// AuditQuery selects entries of the audit log. The zero value selects the newest.
+type AuditQuery struct {
+	Before int    `json:"before,omitempty"` // the ID of the last entry of the previous page
+	Action string `json:"action,omitempty"` // an action, or a group such as "sign_in"
+	User   string `json:"user,omitempty"`   // as the actor or the target
+	Room   string `json:"room,omitempty"`
+}
+
+// AuditLog returns up to 100 entries, newest first. It requires an API key or an owner's token.
+func (h HTTP) AuditLog(ctx context.Context, q AuditQuery) ([]AuditEntry, error) {
+	var page struct {
+		Entries []AuditEntry `json:"entries"`
+	}
+	err := h.Call(ctx, "audit_log", q, &page)
+	return page.Entries, err
+}
+
+// BanUser bans a user without an account from the whole server. A duration of 0 means forever.
+func (h HTTP) BanUser(ctx context.Context, user, reason string, duration time.Duration) error {
+	params := map[string]any{"user": user, "reason": reason}
+	if duration != 0 {
+		params["ttl"] = duration.Milliseconds()
+	}
+	return h.Call(ctx, "ban_user", params, nil)
+}
+
+// UnbanUser lifts a server-wide ban.
+func (h HTTP) UnbanUser(ctx context.Context, user string) error {
+	return h.Call(ctx, "unban_user", map[string]any{"user": user}, nil)
+}
+
+// EraseUser deletes the data of a user without an account. It requires an API key.
+func (h HTTP) EraseUser(ctx context.Context, user string) error {
+	return h.Call(ctx, "erase_user", map[string]any{"user": user}, nil)
+}
+
+// ExportUser returns the data of a user without an account as JSON or, with files, as a ZIP. It requires an API key.
+// The caller closes the result.
+func (h HTTP) ExportUser(ctx context.Context, user string, files bool) (io.ReadCloser, error) {
+	path := "/v1/users/" + url.PathEscape(user) + "/export"
+	if files {
+		path += "?files=true"
+	}
+	response, err := h.Request(ctx, http.MethodGet, path, http.NoBody, http.Header{})
+	if err != nil {
+		return nil, err
+	}
+	return response.Body, nil
+}
+
+// Record starts or stops recording a persistent room that the caller moderates.
+func (h HTTP) Record(ctx context.Context, room string, recording bool) error {
+	return h.Call(ctx, "record", map[string]any{"room": room, "recording": recording}, nil)
+}

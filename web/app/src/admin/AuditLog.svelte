@@ -1,0 +1,149 @@
+<script lang="ts">
+  import type { AuditEntry, AuditQuery, User } from "@hubbub/client";
+  import { untrack } from "svelte";
+  import { errorMessage } from "../state/app/form-request.svelte";
+  import { useConnection, usePage } from "../state/context";
+  import FormError from "../ui/FormError.svelte";
+  import Icon from "../ui/Icon.svelte";
+
+  /** The server's audit log, filtered by kind of action and by user. */
+  const { language, titles } = usePage();
+  const connection = useConnection();
+  const t = $derived(language.t.admin.audit);
+  const id = $props.id();
+
+  /** Must match the server's page size. */
+  const pageSize = 100;
+  let group = $state("");
+  let user = $state.raw<User>();
+  let groupField = $state<HTMLElement>();
+  let entries = $state.raw<readonly AuditEntry[]>();
+  let retention = $state(0);
+  let more = $state(false);
+  let problem = $state("");
+  /** Counts requests, so that only the latest response is shown. */
+  let requests = 0;
+
+  const query = $derived<AuditQuery>({ ...(group && { action: group }), ...(user && { user: user.id }) });
+  $effect(() => {
+    const filter = query;
+    untrack(() => void read(filter, []));
+  });
+
+  async function read(filter: AuditQuery, shown: readonly AuditEntry[]) {
+    const request = ++requests;
+    const before = shown.at(-1)?.id;
+    try {
+      const page = await connection.client?.admin?.auditLog({ ...filter, ...(before && { before }) });
+      if (request !== requests || !page) return;
+      [entries, retention, more, problem] = [[...shown, ...page.entries], page.retention, page.entries.length === pageSize, ""];
+    } catch (error) {
+      if (request === requests) problem = errorMessage(error, language.t.account.problem);
+    }
+  }
+
+  /** The button that was pressed may disappear. */
+  function filterBy(who: User | undefined) {
+    user = who;
+    groupField?.focus();
+  }
+
+  const nameOf = ({ id, name }: User) => name || (id.startsWith("key:") ? t.apiKey(id.slice("key:".length)) : id);
+  /** Actions of newer servers show their identifier. */
+  const labelOf = (action: string) => (t.action as Record<string, string>)[action] ?? action;
+  const detailsOf = ({ details = {} }: AuditEntry) => Object.entries(details).map(([name, value]) => `${name}: ${typeof value === "string" ? value : JSON.stringify(value)}`);
+</script>
+
+{#snippet person(label: string, who: User)}
+  <span>{label} <button type="button" title={t.filterBy(nameOf(who))} onclick={() => filterBy(who)}>{nameOf(who)}</button></span>
+{/snippet}
+
+<div class="filters">
+  <div class="field">
+    <label for={id}>{t.filter}</label>
+    <select {id} class="input" data-testid="audit-filter" bind:this={groupField} bind:value={group}>
+      <option value="">{t.all}</option>
+      {#each Object.entries(t.group) as [value, label] (value)}<option {value}>{label}</option>{/each}
+    </select>
+  </div>
+  {#if user}
+    <button type="button" class="button" data-testid="audit-all-users" aria-label={t.clear(nameOf(user))} onclick={() => filterBy(undefined)}>
+      <span class="cut">{nameOf(user)}</span><Icon name="close" size={16} />
+    </button>
+  {/if}
+</div>
+<FormError text={problem} />
+{#if entries}
+  <ol>
+    {#each entries as entry (entry.id)}
+      {@const details = detailsOf(entry)}
+      <li data-testid="audit-entry" data-action={entry.action}>
+        <strong class:bad={entry.action === "sign_in.failed"}>{labelOf(entry.action)}</strong>
+        <time datetime={new Date(entry.time).toISOString()} title={language.when.exact(entry.time)}>{language.when.ago(entry.time, Date.now())}</time>
+        <p>
+          {#if entry.actor}{@render person(t.actor, entry.actor)}{/if}
+          {#if entry.target}{@render person(t.target, entry.target)}{/if}
+          {#if entry.room}<span>{t.room} {titles.of(entry.room)}</span>{/if}
+          {#if entry.address}<span>{t.address} {entry.address}</span>{/if}
+        </p>
+        {#if details.length > 0}<p>{#each details as detail (detail)}<span>{detail}</span>{/each}</p>{/if}
+      </li>
+    {:else}
+      <li>{t.none}</li>
+    {/each}
+  </ol>
+  {#if more}<button type="button" class="button" onclick={() => read(query, entries ?? [])}>{t.older}</button>{/if}
+  <p>{retention > 0 ? t.retention(Math.ceil(retention / 86_400_000)) : t.off}</p>
+{/if}
+
+<style>
+  .filters {
+    display: flex;
+    align-items: end;
+    gap: 10px;
+    margin-bottom: 10px;
+  }
+  .filters .field {
+    flex: 1;
+  }
+  .filters .button {
+    max-width: 45%;
+    min-height: 48px;
+  }
+  li {
+    display: grid;
+    grid-template-columns: 1fr auto;
+    column-gap: 16px;
+    padding: 10px 0;
+    border-bottom: 1px solid var(--line);
+    overflow-wrap: anywhere;
+  }
+  ol {
+    margin-bottom: 12px;
+  }
+  strong {
+    font-weight: 600;
+  }
+  .bad {
+    color: var(--alarm);
+  }
+  time,
+  p {
+    font-size: 0.875rem;
+    color: var(--ink-soft);
+  }
+  p {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: baseline;
+    grid-column: 1 / -1;
+    column-gap: 14px;
+  }
+  p button {
+    min-width: 24px;
+    min-height: 24px;
+    color: var(--ink);
+    text-align: start;
+    text-decoration: underline;
+  }
+</style>
