@@ -2,6 +2,9 @@ package signaling
 
 import (
 	"context"
+	"encoding/json"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -71,12 +74,36 @@ func (s *Server) restrictionOf(name string, who room.JoinRequest) room.Restricti
 	return room.Unrestricted
 }
 
-// isBarredByTimeout reports whether a method lets a user say something to others.
-func isBarredByTimeout(method string) bool {
+// isBarredByTimeout reports whether a request lets a user say something to others, or act on them as a host.
+func isBarredByTimeout(method string, params json.RawMessage) bool {
 	switch method {
 	case "chat", "whisper", "post", "edit", "react", "pin", "typing", "press", "call", "aside", "play_sound", "add_sound",
-		"make_room", "change_room":
+		"make_room", "change_room", "remove_room", "set_room_role", "set_room_group", "remove_sound", "create_stream_key",
+		"moderate", "mute_everyone", "move", "close_room", "lock", "invite", "allow_inviting", "set_quality":
 		return true
+	case "open_conversation":
+		return hasAny(params, "name", "users")
+	case "change_conversation":
+		return hasAny(params, "name", "add")
+	case "change_account":
+		return hasAny(params, "name", "about")
+	case "record":
+		return hasAny(params, "recording") // stopping stays possible
+	case "set_listen_link":
+		return hasAny(params, "enabled")
+	}
+	return false
+}
+
+// hasAny reports whether one of the params is given and is neither null nor false. It
+// ignores the case of names, as encoding/json does.
+func hasAny(params json.RawMessage, names ...string) bool {
+	var given map[string]json.RawMessage
+	_ = json.Unmarshal(params, &given) // the method rejects malformed params
+	for name, value := range given {
+		if string(value) != "null" && string(value) != "false" && slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, name) }) {
+			return true
+		}
 	}
 	return false
 }

@@ -322,7 +322,7 @@ func (d *dispatcher) run(ctx context.Context, c *request, run handler) {
 	ctx, c.traced = d.server.cfg.Tracer.Request(ctx, c.Method)
 	c.audit = c.prepareAudit()
 	c.complete(func() (any, error) {
-		if isBarredByTimeout(c.Method) {
+		if isBarredByTimeout(c.Method, c.Params) {
 			if err := c.checkTimeout(); err != nil {
 				return nil, err
 			}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/service/timeouts"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/people"
@@ -33,6 +34,13 @@ func TestTimeoutBarsVoiceAndTextUntilItEnds(t *testing.T) {
 		} {
 			require.Equal(t, 403, troll.ErrorCode(method, params), method)
 		}
+		for method, params := range map[string]object{
+			"open_conversation": {"users": []string{"mod", "ann"}, "name": "rude"}, "change_conversation": {"conversation": id, "name": "rude"},
+			"change_account": {"about": "rude"}, "moderate": {"user": "mod", "action": "mute"}, "remove_room": {"room": "tea"}, "invite": {},
+		} {
+			require.ErrorContains(t, troll.Call(t.Context(), method, params, nil), timeouts.Refusal(until).Message, method)
+		}
+		troll.MustCall("open_conversation", object{"room": "tea"}, nil)
 		troll.MustCall("posts", object{"conversation": id}, nil)
 		phone := a.Member(t, "troll", nil).In("elsewhere")
 		require.True(t, phone.Joined.Participant.TimedOut)

@@ -1,6 +1,7 @@
 import { violations } from "../src/accessible.ts";
 import { expect, test } from "../src/fixtures.ts";
 import { expectToHear, expectToHearEachOther } from "../src/hearing.ts";
+import { House } from "../src/house.ts";
 import type { Person } from "../src/person.ts";
 import { newRoomKey } from "../src/room-key.ts";
 import { expectToSee } from "../src/seeing.ts";
@@ -146,3 +147,32 @@ for (const [name, what, script] of [
     await ada.use("hang-up");
   });
 }
+
+test.describe("with accounts", () => {
+  test.use({ serverOptions: { flags: ["--limits=off"] } });
+
+  test("a signed-in user creates an encrypted room, whose key outlasts a reload and other pages", async ({ person, server }) => {
+    const [ada, ben] = [await person("Ada", { viewport: { width: 1280, height: 800 } }), await person("Ben")];
+    await new House(server).settle(ada);
+    await ada.get("first-room").click();
+    await ada.get("new-room-name").fill("plans");
+    await ada.get("encrypt").check();
+    await ada.get("make-room").click();
+    await expect(ada.get("encryption-notice")).toBeVisible();
+    await ada.get("join-voice").click();
+    await expect(ada.get("encryption")).toHaveAttribute("data-state", "on");
+    const link = ada.page.url();
+    await ben.enter("plans", "talk", link.split("#k=")[1]);
+    await expectToHearEachOther(ada, ben);
+
+    await ada.page.reload();
+    await expect(ada.get("encryption")).toHaveAttribute("data-state", "on");
+    await ada.page.goBack();
+    await ada.page.locator("[data-testid=room-row][data-room=plans]").getByText("plans").click();
+    await expect(ada.page).toHaveURL(link);
+    await expectToHearEachOther(ada, ben);
+    await ada.say("still private");
+    await ben.openChat();
+    await expect(ben.get("chat-message")).toContainText("still private");
+  });
+});

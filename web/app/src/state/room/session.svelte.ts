@@ -508,8 +508,11 @@ export class Session {
     if (timedOut) void this.video.stopPublishing();
     if (serverMuted === this.#serverMuted) return;
     this.#serverMuted = serverMuted;
-    if (serverMuted) this.voice.silence();
-    else this.#page.toasts.show(this.#page.language.t.safety.youMayUnmute);
+    if (serverMuted) {
+      this.voice.silence();
+      // The mute is reported before the participant says that it cannot be undone.
+      this.#page.toasts.withdraw(this.#page.language.t.room.mutedByHost, this.#page.language.t.safety.youMayUnmute);
+    } else this.#page.toasts.show(this.#page.language.t.safety.youMayUnmute);
   }
 
   #applyVolume({ id, user }: Participant): void {
