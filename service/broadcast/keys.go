@@ -161,7 +161,7 @@ func (ks *keyStore) find(ctx context.Context, name, token string) (room.Broadcas
 			return k, nil
 		}
 	}
-	return room.BroadcastKey{}, wire.Unauthorized("this %s has been revoked, or is not for this room", what)
+	return room.BroadcastKey{}, wire.Unauthorized("this %s is invalid, has been revoked, or is not for this room", what)
 }
 
 func hashOf(streamKey string) string {

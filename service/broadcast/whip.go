@@ -74,7 +74,7 @@ func (s *Service) join(ctx context.Context, ss *session, seat *live.Seat, offer 
 		return "", err
 	case joined.Role == room.Listener: // by a host's decision
 		return "", errMayNotSpeak
-	case joined.Restriction != room.Unrestricted:
+	case joined.Silenced():
 		return "", wire.Forbidden("this user is server-muted or timed out, or the room is text-only")
 	}
 	if ss.peer = seat.Peer(); ss.peer == nil {

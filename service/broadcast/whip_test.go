@@ -152,6 +152,16 @@ func TestRevokingKeyEndsStream(t *testing.T) {
 	require.Equal(t, http.StatusUnauthorized, post(t, s.Endpoint, "/v1/whip/tea", key.Token, idleOffer("H264")).status)
 }
 
+func TestServerMutedStreamIsRefused(t *testing.T) {
+	s := newStudio(t, "")
+	key := streamKey(s.host)
+	publishLikeOBS(t, s.Endpoint, key.Token, "actpass")
+	s.host.MustModerate(client.Order{User: key.Key.User, Action: "server_mute"})
+	got := post(t, s.Endpoint, "/v1/whip/tea", key.Token, idleOffer("H264"))
+	require.Equal(t, http.StatusForbidden, got.status)
+	require.Contains(t, got.body, "server-muted")
+}
+
 func TestTextOnlyRoomRefusesStream(t *testing.T) {
 	s := newStudio(t, "")
 	s.host.MustCall("make_room", map[string]any{"name": tea, "textOnly": true}, nil)

@@ -6,7 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/service/timeouts"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/people"
@@ -38,7 +37,7 @@ func TestTimeoutBarsVoiceAndTextUntilItEnds(t *testing.T) {
 			"open_conversation": {"users": []string{"mod", "ann"}, "name": "rude"}, "change_conversation": {"conversation": id, "name": "rude"},
 			"change_account": {"about": "rude"}, "moderate": {"user": "mod", "action": "mute"}, "remove_room": {"room": "tea"}, "invite": {},
 		} {
-			require.ErrorContains(t, troll.Call(t.Context(), method, params, nil), timeouts.Refusal(until).Message, method)
+			require.ErrorContains(t, troll.Call(t.Context(), method, params, nil), "timed you out", method)
 		}
 		troll.MustCall("open_conversation", object{"room": "tea"}, nil)
 		troll.MustCall("posts", object{"conversation": id}, nil)
