@@ -77,7 +77,7 @@ func New(ctx context.Context, cfg Config) *Service {
 		_, at := s.localSession(user)
 		return at, nil
 	})
-	cluster.Handle(cfg.Hub.Nodes, kindCommand, func(_ context.Context, _ node.Process, c command) (bool, error) { return s.deliver(c), nil })
+	cluster.Handle(cfg.Hub.Nodes, kindCommand, func(_ context.Context, _ node.Process, c command) (bool, error) { return s.deliver(c), nil }) //nolint:contextcheck // a press expires after its request
 	cfg.Records.Subscribe(func(changed []records.Record) {
 		for _, r := range changed {
 			if r.Kind == kindToken {
@@ -117,7 +117,7 @@ func (s *Service) localSession(user string) (found *online.Client, at location) 
 func (s *Service) route(ctx context.Context, c command) bool {
 	nodes := s.cfg.Hub.Nodes
 	if c.Action == release {
-		here := s.deliver(c)
+		here := s.deliver(c) //nolint:contextcheck // a press expires after its request
 		ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 		defer cancel()
 		return slices.Contains(cluster.CallAll[bool](ctx, nodes, kindCommand, c), true) || here
@@ -131,7 +131,7 @@ func (s *Service) route(ctx context.Context, c command) bool {
 		}
 	}
 	if newest.JoinedAt == 0 || newest.Node == nodes.Self() {
-		return s.deliver(c)
+		return s.deliver(c) //nolint:contextcheck // a press expires after its request
 	}
 	sending, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
