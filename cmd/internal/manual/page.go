@@ -19,11 +19,11 @@ func Page(root *kong.Node, version string, date time.Time, describe func(*kong.V
 		if len(n.Children) > 0 {
 			continue
 		}
-		usage := pathOf(n)
+		usage := []string{pathOf(n)}
 		for _, argument := range n.Positional {
-			usage += " " + strings.ToUpper(argument.Name)
+			usage = append(usage, strings.ToUpper(argument.Name))
 		}
-		fmt.Fprintf(&b, ".SS \"%s\"\n%s\n", roff(usage), roff(n.Help))
+		fmt.Fprintf(&b, ".SS \"%s\"\n%s\n", roff(strings.Join(usage, " ")), roff(n.Help))
 		for _, argument := range n.Positional {
 			fmt.Fprintf(&b, ".TP\n.I %s\n%s\n", roff(strings.ToUpper(argument.Name)), roff(argument.Help))
 		}
