@@ -46,7 +46,8 @@ func TestDefaults(t *testing.T) {
 		Listen: "127.0.0.1:8080", MediaPort: 7880, Grace: 30 * time.Second, DrainTimeout: time.Minute, VideoSlots: 8, MergeSoundAbove: 100, RoomLimit: 2000,
 		Transport: "auto", Limits: "default", AdminListen: "127.0.0.1:8081", RedirectListen: ":80",
 		TURNLifetime: 24 * time.Hour, FileSize: 100 << 20, FilesPerPerson: 2 << 30, FilesTotal: 20 << 30, RecordingsPerRoom: 1 << 30, LinkPreviews: "on",
-		OIDC: OIDC{Scope: []string{"profile"}, RoleClaim: "groups", Revalidate: time.Hour, MaxAge: 24 * time.Hour},
+		OIDC:    OIDC{Scope: []string{"profile"}, RoleClaim: "groups", Revalidate: time.Hour, MaxAge: 24 * time.Hour},
+		Backups: Backups{Interval: Period(24 * time.Hour), Keep: 7}, AuditRetention: Period(90 * 24 * time.Hour),
 	}
 	require.NoError(t, err)
 	assert.Equal(t, want, got)
@@ -72,6 +73,7 @@ func TestEverySetting(t *testing.T) {
 		"oidc-issuer": "https://auth/realms/main" + discovery, "oidc-client-id": "hubbub", "oidc-client-secret": "s", "oidc-name": "Keycloak",
 		"oidc-scope": "profile,groups", "oidc-sign-up": "yes", "oidc-role-claim": "realm_access.roles", "oidc-owner": "o,p", "oidc-moderator": "m,n", "oidc-member": "a,b",
 		"oidc-client-secret-file": "9", "oidc-revalidate": "10m", "oidc-max-age": "8h",
+		"backups": "saved", "backup-interval": "6h", "backup-keep": "14", "audit-retention": "2d",
 		"translate-key-file": "6", "acme-binding-file": "7", "webhook-secret-file": "8", // no file is read: the contents are given
 	}
 	want := Server{
@@ -97,6 +99,7 @@ func TestEverySetting(t *testing.T) {
 		},
 		SecretFiles: SecretFiles{OIDCSecret: "9", APIKey: "1", ClusterKey: "2", Database: "3", Files: "4", Redis: "5", TranslateKey: "6", ACMEBinding: "7", WebhookSecret: "8"},
 		Traces:      Traces{OTLPEndpoint: "http://c:4318"},
+		Backups:     Backups{Folder: "saved", Interval: Period(6 * time.Hour), Keep: 14}, AuditRetention: Period(48 * time.Hour),
 	}
 	for name := range flags() {
 		_, listed := texts[name]
