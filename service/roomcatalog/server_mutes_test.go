@@ -12,12 +12,17 @@ import (
 	"hubbub/test/scenario"
 )
 
+// gossipTime is the virtual time in which the other node learns who owns a room.
+const gossipTime = 5 * time.Second
+
 func TestServerMuteHoldsAcrossDevicesNodesAndEmptyRooms(t *testing.T) {
 	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
 		host := a.Member(t, "host", nil)
 		host.MakesRoom("tea", client.RoomSettings{})
 		host.In("tea")
+		time.Sleep(gossipTime)
 		troll := b.Member(t, "troll", people.Grants{"role": "host"}).In("tea")
+		people.Await(host, "participant_joined", func(e client.ParticipantEvent) bool { return e.Participant.User == "troll" })
 		host.MustModerate(client.Order{User: "troll", Action: "server_mute"})
 		wantSilenced := func(p *people.Person) {
 			t.Helper()
@@ -46,6 +51,7 @@ func TestServerMuteHoldsAcrossDevicesNodesAndEmptyRooms(t *testing.T) {
 
 		back := b.Member(t, "troll", nil).In("tea")
 		wantSilenced(back)
+		time.Sleep(gossipTime)
 		host.MustModerate(client.Order{Room: "tea", User: "troll", Action: "server_unmute"})
 		require.True(t, back.MustUpdate(client.Change{Hand: new(false)}).Muted, "only the user opens their microphone")
 		require.False(t, back.MustUpdate(client.Change{Muted: new(false)}).Muted)
