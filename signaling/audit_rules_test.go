@@ -35,8 +35,8 @@ func TestAuditRulesMatchTheProtocol(t *testing.T) {
 		require.NotNil(t, params[method], method)
 		for _, rule := range rules {
 			assert.Subset(t, params[method], strings.Fields(rule.details+" "+rule.when), method)
-			assert.True(t, strings.Contains(docs, "`"+rule.action+"`"), "%s is not documented", rule.action)
-			assert.True(t, strings.Contains(labels, `"`+rule.action+`"`), "%s has no label", rule.action)
+			assert.Contains(t, docs, "`"+rule.action+"`", "%s is not documented", rule.action)
+			assert.Contains(t, labels, `"`+rule.action+`"`, "%s has no label", rule.action)
 		}
 	}
 }
