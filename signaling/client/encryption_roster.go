@@ -11,7 +11,7 @@ import (
 type keyedRoom struct {
 	encryption *Encryption
 	changed    chan struct{} // signaled after each change
-	ended      chan struct{} // closed when the connection leaves the room or joins anew
+	ended      chan struct{} // closed when the connection leaves the room or rejoins
 
 	mu    sync.Mutex
 	room  *Room          // nil until the join's result has been read

@@ -34,7 +34,7 @@ test("an encrypted room: one switch, a link, and nothing that the server can rea
   expect(ada.page.url()).toBe(link);
   const key = link.slice(-22);
 
-  await test.step("people without the key are told why they cannot join", async () => {
+  await test.step("people without the key see why they cannot join", async () => {
     await cleo.open(room);
     await expect(cleo.get("lobby-refused")).toHaveAttribute("data-reason", "key_required");
     await cleo.open(room, key.slice(1));
