@@ -15,6 +15,8 @@ type Recording struct {
 	By    string // ID of the user who started it
 	Name  string // of that user
 	Since time.Time
+	// Transcript means that the recording will be transcribed when it ends.
+	Transcript bool `json:",omitempty"`
 }
 
 // Recording returns the active recording, or the zero value.

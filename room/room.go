@@ -82,6 +82,8 @@ type Room struct {
 	recording Recording
 	broadcast Broadcast
 	keys      Keys
+
+	captionDemands []CaptionDemand
 }
 
 // member is a participant with its private state.
@@ -123,6 +125,7 @@ type Info struct {
 	Quality   int  // audio bitrate per participant, in kbit/s
 	Recording Recording
 	Broadcast BroadcastStatus
+	Captions  Captions
 	Encrypted bool // end-to-end
 	Keys      Keys
 }
@@ -132,6 +135,7 @@ func (r *Room) Info() Info {
 	return Info{
 		Name: r.name, Version: r.version, CreatedAt: r.createdAt, Limit: r.limit(), Locked: r.locked, Inviting: r.inviting,
 		Quality: r.Quality(), Recording: r.recording, Broadcast: r.broadcastStatus(), Encrypted: r.Encrypted(), Keys: r.keys,
+		Captions: r.Captions(),
 	}
 }
 

@@ -14,6 +14,8 @@ type Snapshot struct {
 	Recording Recording `json:",omitzero"`
 	Broadcast Broadcast `json:",omitzero"`
 	Keys      Keys      `json:",omitzero"`
+
+	CaptionDemands []CaptionDemand `json:",omitempty"`
 }
 
 // MemberSnapshot is a participant with its private state.
@@ -39,6 +41,7 @@ func (r *Room) Export() Snapshot {
 		Seq:      r.chat.seq,
 		Messages: make([]MessageSnapshot, 0, len(r.chat.entries)),
 		Rules:    r.Rules(), Recording: r.recording, Broadcast: r.broadcast, Keys: r.keys,
+		CaptionDemands: r.captionDemands,
 	}
 	for _, m := range r.members {
 		s.Members = append(s.Members, MemberSnapshot{
@@ -70,5 +73,6 @@ func Restore(s Snapshot, cfg Config) *Room {
 	r.quality, r.qualityAt = s.Rules.Quality, s.Rules.QualityAt
 	r.recording, r.keys = s.Recording, s.Keys
 	r.broadcast = s.Broadcast
+	r.captionDemands = s.CaptionDemands
 	return r
 }

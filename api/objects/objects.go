@@ -63,6 +63,8 @@ type (
 		Recording *recordingObject `json:"recording,omitempty"`
 		// Present while the room is being broadcast.
 		Broadcast *room.BroadcastStatus `json:"broadcast,omitempty"`
+		// Present while somebody has captions turned on.
+		Captions *room.CaptionStatus `json:"captions,omitempty"`
 		// The room is end-to-end encrypted.
 		Encrypted bool `json:"encrypted,omitempty"`
 		// The current key epoch of an encrypted room.
@@ -143,6 +145,8 @@ type roomInfoObject struct {
 	Recording *recordingObject `json:"recording,omitempty"`
 	// Present while the room is being broadcast.
 	Broadcast *room.BroadcastStatus `json:"broadcast,omitempty"`
+	// Present while somebody has captions turned on.
+	Captions *room.CaptionStatus `json:"captions,omitempty"`
 	// The room is end-to-end encrypted.
 	Encrypted bool `json:"encrypted,omitempty"`
 	// The current key epoch of an encrypted room.
@@ -169,13 +173,15 @@ type recordingObject struct {
 	By identity.User `json:"by"`
 	// Unix milliseconds.
 	Since int64 `json:"since"`
+	// It will be sent to the server's speech-to-text service when it ends, and stored with a transcript.
+	Transcript bool `json:"transcript,omitempty"`
 }
 
 func recordingOf(r room.Recording) *recordingObject {
 	if r.ID == "" {
 		return nil
 	}
-	return &recordingObject{ID: r.ID, By: identity.User{ID: r.By, Name: r.Name}, Since: r.Since.UnixMilli()}
+	return &recordingObject{ID: r.ID, By: identity.User{ID: r.By, Name: r.Name}, Since: r.Since.UnixMilli(), Transcript: r.Transcript}
 }
 
 type roomEvent struct {
@@ -187,7 +193,7 @@ func roomInfoOf(info room.Info) roomInfoObject {
 	return roomInfoObject{
 		Name: info.Name, CreatedAt: info.CreatedAt.UnixMilli(), Limit: info.Limit, Locked: info.Locked, Inviting: info.Inviting,
 		Quality:   info.Quality,
-		Recording: recordingOf(info.Recording), Broadcast: info.Broadcast.OrNil(),
+		Recording: recordingOf(info.Recording), Broadcast: info.Broadcast.OrNil(), Captions: info.Captions.Status(),
 		Encrypted: info.Encrypted, Keys: keysOf(info.Keys),
 	}
 }
@@ -315,7 +321,7 @@ func (Encoder) Room(to []byte, info room.Info, participants [][]byte) []byte {
 		Name: info.Name, Participants: []Participant{}, Version: info.Version,
 		CreatedAt: info.CreatedAt.UnixMilli(), Limit: info.Limit, Locked: info.Locked, Inviting: info.Inviting,
 		Quality:   info.Quality,
-		Recording: recordingOf(info.Recording), Broadcast: info.Broadcast.OrNil(),
+		Recording: recordingOf(info.Recording), Broadcast: info.Broadcast.OrNil(), Captions: info.Captions.Status(),
 		Encrypted: info.Encrypted, Keys: keysOf(info.Keys),
 	})
 	before, after, _ := bytes.Cut(empty, []byte("[]")) // room names cannot contain brackets

@@ -39,11 +39,13 @@ const (
 
 	RotateKeys Kind = "rotate_keys" // a participant of an encrypted room starts a key epoch: Keys
 	Broadcast  Kind = "broadcast"   // the stream keys, the listen link or the listeners changed: Broadcast
+
+	Captions Kind = "captions" // a node's demand for captions changed: Captions
 )
 
 // Generation is the version of the command set. An older node would reject an entry of an unknown kind, so it is sent a
 // snapshot instead.
-const Generation = 2
+const Generation = 3
 
 // Generation returns the generation that introduced the kind.
 func (k Kind) Generation() int {
@@ -52,6 +54,8 @@ func (k Kind) Generation() int {
 		return 1
 	case Broadcast, RotateKeys:
 		return 2
+	case Captions:
+		return 3
 	default:
 		return 0
 	}
@@ -85,6 +89,7 @@ type Command struct {
 	Keys        *room.Keys       `json:"keys,omitempty"`
 
 	Broadcast *room.BroadcastChange `json:"broadcast,omitempty"`
+	Captions  *room.CaptionDemand   `json:"captions,omitempty"`
 	// Automatic marks the message of a bot. It does not affect the replica.
 	Automatic bool `json:"automatic,omitempty"`
 }

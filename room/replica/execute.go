@@ -58,6 +58,11 @@ func (r *Replica) executeCommand(e *Entry) (Outcome, error) {
 		}
 		events, err := r.model.ChangeBroadcast(e.now(), *c.Broadcast)
 		return Outcome{Events: events}, err
+	case Captions:
+		if c.Captions == nil {
+			return Outcome{}, nil
+		}
+		return Outcome{Events: r.model.SetCaptionDemand(e.now(), *c.Captions)}, nil
 	case Record, StopRecording:
 		return r.record(e)
 	default: // session commands are handled below

@@ -48,6 +48,7 @@ type Room struct {
 	Keys      *RoomKeys  `json:"keys"`      // nil unless the room is encrypted
 
 	Broadcast *BroadcastStatus `json:"broadcast"` // nil unless the room is being broadcast
+	Captions  *CaptionStatus   `json:"captions"`  // nil unless somebody has captions turned on
 }
 
 // RoomInfo is a room without its participants.
@@ -64,6 +65,7 @@ type RoomInfo struct {
 	Keys      *RoomKeys  `json:"keys"`      // nil unless the room is encrypted
 
 	Broadcast *BroadcastStatus `json:"broadcast"` // nil unless the room is being broadcast
+	Captions  *CaptionStatus   `json:"captions"`  // nil unless somebody has captions turned on
 }
 
 // RoomKeys is the current key epoch of an end-to-end encrypted room.

@@ -7,6 +7,8 @@ type Recording struct {
 	ID    string `json:"id"`
 	By    User   `json:"by"` // who started it
 	Since int64  `json:"since"`
+	// Transcript means that it will be transcribed when it ends.
+	Transcript bool `json:"transcript"`
 }
 
 // RecordedTalk describes the ZIP file of a room recording. To fetch it as one mixed Ogg Opus file with

@@ -206,6 +206,15 @@ export interface CallResult {
   readonly call: Call;
 }
 
+/** Describes a room in which somebody has turned captions on. */
+export interface CaptionStatus {
+  /**
+   * The server sends the speakers' audio to its speech-to-text service. Show this to every
+   * participant. If false, captions come only from clients.
+   */
+  readonly transcribing: boolean;
+}
+
 /** The current state of a message. */
 export interface ChangedPost {
   readonly post: Post;
@@ -1254,6 +1263,8 @@ export interface RoomInfo {
   readonly recording?: RunningRecording;
   /** Present while the room is being broadcast. */
   readonly broadcast?: BroadcastStatus;
+  /** Present while somebody has captions turned on. */
+  readonly captions?: CaptionStatus;
   /** The room is end-to-end encrypted. */
   readonly encrypted?: true;
   /** The current key epoch of an encrypted room. */
@@ -1347,6 +1358,8 @@ export interface RoomSnapshot {
   readonly recording?: RunningRecording;
   /** Present while the room is being broadcast. */
   readonly broadcast?: BroadcastStatus;
+  /** Present while somebody has captions turned on. */
+  readonly captions?: CaptionStatus;
   /** The room is end-to-end encrypted. */
   readonly encrypted?: true;
   /** The current key epoch of an encrypted room. */
@@ -1400,6 +1413,11 @@ export interface RunningRecording {
   readonly by: User;
   /** Unix milliseconds. */
   readonly since: number;
+  /**
+   * It will be sent to the server's speech-to-text service when it ends, and stored with a
+   * transcript.
+   */
+  readonly transcript?: true;
 }
 
 /** A page of messages. */
