@@ -1,7 +1,8 @@
 // Package codec decodes and encodes Opus without cgo. It is the only package that imports the codec library, and it
 // turns the library's panics into errors.
 //
-// Audio is interleaved stereo float32 PCM at 48 kHz, with a nominal range of -1 to 1.
+// Audio is float32 PCM with a nominal range of -1 to 1. Except for MonoDecoder and MonoEncoder, it is interleaved stereo
+// at 48 kHz.
 package codec
 
 import (
