@@ -1,4 +1,3 @@
-import { HubbubError } from "@hubbub/client";
 import type {
   ConnectionQuality, ConnectionState, EncryptionStatus, MediaProblem, MediaState, Moderation, Participant, QualityScore, Role, RoomLeftReason, RoomSettingsEvent,
   RunningRecording,
@@ -7,19 +6,22 @@ import type {
 import { SvelteSet } from "svelte/reactivity";
 import { Chimes } from "../../audio/chimes";
 import { SpeakingRings } from "../../audio/speaking-rings";
-import type { Dictionary } from "../../i18n/en";
 import { notify } from "../../notifications/platform/system";
 import type { Named } from "../../text/markdown";
 import { Announcer } from "../app/announcer.svelte";
 import { VoiceWhispers } from "./voice-whispers.svelte";
 import type { Connection } from "../app/connection.svelte";
+import { CaptureNotices } from "./capture-notices.svelte";
 import { reportCallEncryption } from "./encryption-notice";
 import { IdleMonitor } from "./idle.svelte";
 import { LargeRoomLayout } from "./large-room-layout.svelte";
+import { moveUsers } from "./move-users";
 import { RaisedHand } from "./raised-hand";
 import type { Page } from "../app/page.svelte";
 import { AttributePublisher } from "./attributes";
 import { RoomChat } from "./room-chat.svelte";
+import { announceRosterChanges } from "./roster-announcements";
+import { SpeakingPermission } from "./speaking-permission.svelte";
 import type { SuspendedSession } from "../app/suspended";
 import { Soundboard } from "./soundboard.svelte";
 import { Video } from "./video.svelte";
@@ -27,20 +29,6 @@ import { Voice } from "./voice.svelte";
 import type { VoiceClient, VoiceRoom } from "../app/voice-client";
 import { watchPrivateRecipient } from "./private-recipient";
 import { keepAwake } from "./wake-lock";
-
-/** Maps a join error to the reason why a user could not be moved. */
-function moveFailureReason({ code, data }: { readonly code: number; readonly data: { readonly banned?: unknown; readonly locked?: unknown; readonly encryption?: unknown } }): keyof Dictionary["moves"]["why"] {
-  if (data.encryption) return "encrypted";
-  if (data.banned) return "banned";
-  if (data.locked) return "locked";
-  switch (code) {
-    case 403: return "forbidden";
-    case 404: return "gone";
-    case 409: return "old";
-    case 507: return "full";
-    default: return "other";
-  }
-}
 
 /** Throttles roster updates in large rooms. */
 const rosterThrottleMs = 250;
@@ -89,20 +77,12 @@ export class Session {
   inviting = $state(false);
   /** The per-participant audio bitrate cap in kbit/s. */
   soundQuality = $state(0);
-  recording = $state.raw<RunningRecording>();
-  broadcast = $state.raw<BroadcastStatus>();
-  /** A server restart has ended the recording, and the user has not dismissed the notice. */
-  recordingInterrupted = $state(false);
-  /** Creation time of the room in which the last recording ran. It changes with a server restart. */
-  #recordedRoom = 0;
   /** Ids of participants with voice activity; see `isSpeaking`. */
   readonly speaking = new SvelteSet<string>();
   /** Ids of participants in a voice whisper, if the room shows them. */
   readonly whispering = new SvelteSet<string>();
   /** The settings of a persistent room that clients apply. */
   settings = $state.raw<RoomSettingsEvent>();
-  /** The user was promoted from listener and has not responded to the prompt. */
-  maySpeakNow = $state(false);
 
   readonly #page: Page;
   readonly #connection: Connection;
@@ -111,10 +91,9 @@ export class Session {
   readonly #ended: SessionOptions["ended"];
   readonly #chimes = new Chimes();
   readonly #hand: RaisedHand;
+  readonly #capture: CaptureNotices;
+  readonly #permission: SpeakingPermission;
   readonly #stops: (() => void)[];
-  /** The role last announced to the user. */
-  #role: Role;
-  #serverMuted = false;
   #rosterTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(page: Page, connection: Connection, room: VoiceRoom, { inCall, ended, onIdle: dismiss = () => {} }: SessionOptions) {
@@ -124,7 +103,6 @@ export class Session {
     this.#client = client;
     this.#room = room;
     this.#ended = ended;
-    this.#role = room.self.role;
     this.name = room.name;
     this.inCall = inCall;
     this.key = room.key;
@@ -143,6 +121,7 @@ export class Session {
     this.voice = new Voice(page, room, publisher, inCall);
     this.voice.whySilenced = () => this.whySilenced;
     this.video = new Video(page, room, () => this.people, inCall);
+    this.#permission = new SpeakingPermission(page, room, this.voice, this.video);
     this.whispers = new VoiceWhispers({ page, client, room, voice: this.voice, inCall, announce: (sentence) => this.announcer.announce(sentence) });
     this.soundboard = inCall ? undefined : new Soundboard({ page, client, room: room.name, voice: this.voice, announce: (sentence) => this.announcer.announce(sentence) });
     this.idle = new IdleMonitor({
@@ -169,9 +148,9 @@ export class Session {
     }
     this.#readRoster();
     this.#readSettings();
-    this.#syncServerMute();
-    if (room.recording) this.#onRecordingChanged(room.recording, true);
-    this.#onBroadcastChanged(room.broadcast);
+    this.#permission.sync();
+    this.#capture = new CaptureNotices(page, client, room, this.#chimes);
+    this.#stops.push(() => this.#capture.close());
     // Their `speaking` events fired before we subscribed.
     for (const person of this.people) if (room.isSpeaking(person.id)) this.#onSpeaking(person.id);
     this.connection = client.state;
@@ -186,6 +165,32 @@ export class Session {
     }
     const { speaker } = page.preferences;
     if (speaker) void room.setSpeaker(speaker).catch(() => {});
+  }
+
+  get recording(): RunningRecording | undefined {
+    return this.#capture.recording;
+  }
+
+  get broadcast(): BroadcastStatus | undefined {
+    return this.#capture.broadcast;
+  }
+
+  /** See `CaptureNotices.recordingInterrupted`. Set it to false to dismiss the notice. */
+  get recordingInterrupted(): boolean {
+    return this.#capture.recordingInterrupted;
+  }
+
+  set recordingInterrupted(interrupted: boolean) {
+    this.#capture.recordingInterrupted = interrupted;
+  }
+
+  /** See `SpeakingPermission.maySpeakNow`. Set it to false to dismiss the prompt. */
+  get maySpeakNow(): boolean {
+    return this.#permission.maySpeakNow;
+  }
+
+  set maySpeakNow(prompted: boolean) {
+    this.#permission.maySpeakNow = prompted;
   }
 
   get qualityScore(): QualityScore | undefined {
@@ -312,23 +317,8 @@ export class Session {
   }
 
   /** Moves `users`, or by default everyone else, to another room. */
-  async move(room: string, users?: readonly string[]): Promise<void> {
-    const { language, titles, toasts } = this.#page;
-    const t = language.t.moves;
-    try {
-      const { moved, away, stayed } = await this.#client.move(room, users && { users });
-      const gone = [...moved, ...away].map(({ name }) => name);
-      if (gone.length > 0) toasts.show(t.gone(gone.length > 3 ? t.people(gone.length) : language.list(gone), titles.of(room), gone.length));
-      for (const { user, error } of stayed.slice(0, 2)) toasts.show(t.stayed(user.name || this.#nameOf(user.id), t.why[moveFailureReason(error)]));
-      if (gone.length + stayed.length === 0) toasts.show(t.nobody);
-    } catch (error) {
-      if (!(error instanceof HubbubError) || error.isConnectionLoss) return; // the banner reports it
-      toasts.show(error.code === 429 ? language.t.room.rateLimited : t.notThere(titles.of(room), t.why[moveFailureReason(error)]));
-    }
-  }
-
-  #nameOf(user: string): string {
-    return this.people.find((person) => person.user === user)?.name ?? "";
+  move(room: string, users?: readonly string[]): Promise<void> {
+    return moveUsers(this.#page, this.#client, this.people, room, users);
   }
 
   resumePlayback(): Promise<void> {
@@ -401,9 +391,11 @@ export class Session {
       this.#client.ownState.on("pushToTalk", (held) => this.voice.pushRemotely(held)),
       this.#client.ownState.on("toggle", (what) => void (what === "mute" ? this.voice.toggleMuted() : this.voice.toggleDeafened())),
       room.on("participants", () => this.#rosterChanged()),
-      room.on("participantJoined", (person) => this.#joined(person)),
-      room.on("participantUpdated", (person, before) => this.#updated(person, before)),
-      room.on("participantLeft", (person, reason) => this.#left(person, reason)),
+      room.on("participantJoined", (person) => this.#applyVolume(person)),
+      room.on("participantUpdated", (person, before) => {
+        if (before.role === "listener" && person.role !== "listener") this.layout.promote(person.id);
+      }),
+      ...announceRosterChanges(this.#page, this.#client, room, this.#chimes, this),
       room.on("media", (state, problem) => {
         this.media = state;
         if (problem || state === "connected") this.mediaProblem = problem;
@@ -422,41 +414,13 @@ export class Session {
         this.locked = locked;
         this.announcer.announce(locked ? language.t.room.nowLocked : language.t.room.nowUnlocked);
       }),
-      room.on("recording", (recording) => this.#onRecordingChanged(recording)),
       room.on("encryption", (status) => (this.encryption = status)),
-      room.on("broadcast", (status) => this.#onBroadcastChanged(status)),
       room.on("playbackBlocked", (blocked) => (this.playbackBlocked = blocked)),
       room.on("quality", (quality) => {
         this.quality = quality;
         publisher.quality(quality.score);
       }),
     ];
-  }
-
-  /** Announces recording changes regardless of the sound preferences. */
-  #onRecordingChanged(recording: RunningRecording | undefined, onJoin = false): void {
-    const { language: { t }, toasts } = this.#page;
-    this.recording = recording;
-    this.recordingInterrupted = !recording && this.#room.createdAt !== this.#recordedRoom;
-    if (!recording) {
-      const rooms = this.#client.roomList?.rooms;
-      const discarded = rooms?.has(this.name) && !rooms.get(this.name)?.lasting?.keep;
-      return toasts.show(this.recordingInterrupted ? t.recording.end.lost : discarded ? t.recording.discarded : t.recording.over);
-    }
-    this.#recordedRoom = this.#room.createdAt;
-    const { id, name } = recording.by;
-    this.#chimes.recording();
-    toasts.show(onJoin ? t.recording.runs(name) : id === this.self.user ? t.recording.ownBegins : t.recording.begins(name));
-  }
-
-  /** Announces the start and the end of a broadcast, but not each listener. */
-  #onBroadcastChanged(status: BroadcastStatus | undefined): void {
-    const { language: { t }, toasts } = this.#page;
-    if (status && !this.broadcast) {
-      this.#chimes.recording();
-      toasts.show(t.broadcast.begins);
-    } else if (!status && this.broadcast) toasts.show(t.broadcast.over);
-    this.broadcast = status;
   }
 
   #mentionable(): Named[] {
@@ -475,44 +439,10 @@ export class Session {
     if (person && this.isSpeaking(person)) this.layout.promote(id);
   }
 
-  /**
-   * Applies a role change, whether by a host, room policy or token, or while disconnected. A listener is muted with
-   * video off, and stays so after promotion until they opt in.
-   */
-  #syncRole(): void {
-    const { role } = this.#room.self;
-    const before = this.#role;
-    if (role === before) return;
-    const { language: { t }, toasts } = this.#page;
-    this.#role = role;
-    this.maySpeakNow = before === "listener";
-    if (role === "listener") {
-      this.voice.silence();
-      void this.video.stopPublishing();
-    } else if (before === "listener") {
-      this.voice.saveJoinState();
-      toasts.withdraw(t.room.madeRole.listener, t.controls.listenerHint, t.voice.cameraWhileListening, t.voice.screenWhileListening);
-    }
-    if (role !== "speaker" || before !== "listener") toasts.show(t.room.madeRole[role]);
-  }
-
   #readSettings(): void {
     const settings = this.#client.roomSettings;
     this.settings = settings?.room === this.name ? settings : undefined;
     if (this.settings?.textOnly) void this.video.stopPublishing();
-  }
-
-  /** A server mute cancels every pending unmute, so its end opens no microphone. */
-  #syncServerMute(): void {
-    const { serverMuted = false, timedOut } = this.#room.self;
-    if (timedOut) void this.video.stopPublishing();
-    if (serverMuted === this.#serverMuted) return;
-    this.#serverMuted = serverMuted;
-    if (serverMuted) {
-      this.voice.silence();
-      // The mute is reported before the participant says that it cannot be undone.
-      this.#page.toasts.withdraw(this.#page.language.t.room.mutedByHost, this.#page.language.t.safety.youMayUnmute);
-    } else this.#page.toasts.show(this.#page.language.t.safety.youMayUnmute);
   }
 
   #applyVolume({ id, user }: Participant): void {
@@ -521,8 +451,7 @@ export class Session {
   }
 
   #rosterChanged(): void {
-    this.#syncRole();
-    this.#syncServerMute();
+    this.#permission.sync();
     if (!this.layout.active) return this.#readRoster();
     // Local changes are not throttled.
     this.self = this.#room.self;
@@ -547,36 +476,6 @@ export class Session {
     this.layout.update(this.people);
     void this.video.follow(this.people);
     for (const id of this.speaking) if (!participants.has(id)) this.speaking.delete(id);
-  }
-
-  #joined(person: Participant): void {
-    this.#applyVolume(person);
-    // Not announced in calls or large rooms.
-    if (this.inCall || this.layout.active) return;
-    this.announcer.announce(this.#page.language.t.room.joined(person.name));
-    if (this.#page.preferences.sounds) this.#chimes.joined();
-  }
-
-  #left(person: Participant, reason: "left" | "timeout" | "removed" | "banned"): void {
-    if (this.inCall || this.layout.active || person.user === this.#client.user?.id) return;
-    const { room } = this.#page.language.t;
-    const sentence = reason === "left" ? room.left : reason === "timeout" ? room.timedOut : room.wasRemoved;
-    this.announcer.announce(sentence(person.name));
-    if (this.#page.preferences.sounds) this.#chimes.left();
-  }
-
-  #updated(person: Participant, before: Participant): void {
-    const { t } = this.#page.language;
-    const promoted = before.role === "listener" && person.role !== "listener";
-    if (promoted) this.layout.promote(person.id);
-    if (person.id !== this.self.id) {
-      if (promoted && this.layout.active) this.announcer.announce(t.hall.cameUp(person.name));
-      // In large rooms, raised hands are announced only to moderators.
-      if (person.hand && !before.hand && (!this.layout.active || this.mayModerate)) this.announcer.announce(t.room.raisedHand(person.name));
-      if (person.camera !== before.camera) this.announcer.announce((person.camera ? t.video.cameraOn : t.video.cameraOff)(person.name));
-      if (person.screen !== before.screen) this.announcer.announce((person.screen ? t.video.screenOn : t.video.screenOff)(person.name));
-      return;
-    }
   }
 
   #speakerAnnouncement(): string {

@@ -1,0 +1,64 @@
+import type { RequestFn } from "./connection/rpc-types.js";
+import type { Interior, Invitation, Moderation, Role } from "./core/protocol.js";
+import { RoomMedia } from "./room-media.js";
+
+/** The part of `Room` that hosts use: moderation, room settings, recording and invitations. */
+export abstract class RoomHosting extends RoomMedia {
+  /** @internal Throws once the room has been left. */
+  protected abstract readonly request: RequestFn;
+
+  /** Host only. `role` applies to the `role` action. */
+  async moderate(participantId: string, action: Moderation, role?: Role): Promise<void> {
+    const params = role === undefined ? { participant: participantId, action } : { participant: participantId, action, role };
+    await this.request("moderate", params, { repeat: false });
+  }
+
+  /** Host only. Mutes everyone except the hosts and the caller. They may unmute themselves. */
+  async muteEveryone(): Promise<void> {
+    await this.request("mute_everyone", {}, { repeat: false });
+  }
+
+  /** Host only. While the room is locked, a new participant's `join` rejects with `forbidden` and `data.locked`. */
+  async lock(locked: boolean): Promise<void> {
+    await this.request("lock", { locked }, { repeat: true });
+  }
+
+  /**
+   * Host only. Sets the audio bitrate cap per participant, in kbit/s: 16 suits poor connections, 256 music, and 0
+   * selects the default of 128.
+   */
+  async setSoundQuality(quality: number): Promise<void> {
+    await this.request("set_quality", { quality }, { repeat: true });
+  }
+
+  /** Host only. Removes all other participants. */
+  async sendAllOut(): Promise<void> {
+    await this.request("close_room", {}, { repeat: true });
+  }
+
+  /** Host only. Returns the participants and their connection statistics. */
+  async inspect(): Promise<Interior> {
+    return this.request("inspect_room", {}, { repeat: true });
+  }
+
+  /**
+   * Host only, in persistent rooms. Starts or stops recording and notifies all participants. The finished recording is
+   * posted to the room's conversation.
+   */
+  async record(recording: boolean): Promise<void> {
+    await this.request("record", { recording }, { repeat: false });
+  }
+
+  /** Host only. Sets whether non-hosts may invite. */
+  async allowInviting(allowed: boolean): Promise<void> {
+    await this.request("allow_inviting", { allowed }, { repeat: true });
+  }
+
+  /**
+   * Creates an invitation that admits any holder for `ttl` milliseconds (default one day, at most 366 days). Host only,
+   * unless `inviting` is set.
+   */
+  async invite(ttl?: number): Promise<Invitation> {
+    return this.request("invite", ttl === undefined ? {} : { ttl }, { repeat: true });
+  }
+}

@@ -1,0 +1,213 @@
+import { Emitter } from "./core/emitter.js";
+import type { Slot } from "./core/protocol.js";
+import type { RoomAudio } from "./media/audio.js";
+import type { CameraOptions } from "./media/camera.js";
+import type { HeldBack } from "./media/held-back.js";
+import type { MicrophoneOptions } from "./media/microphone.js";
+import type { ConnectionQuality, MediaProblem, MediaState, RoomEvents } from "./media/room-options.js";
+import type { ScreenMode } from "./media/screen.js";
+import type { Video } from "./media/video.js";
+
+/** The part of `Room` that controls the microphone, camera, screen share and playback. */
+export abstract class RoomMedia extends Emitter<RoomEvents> {
+  /** @internal Called after `setDeafened` and `setVolume`, which apply to voice whispers too. */
+  onhearing: () => void = () => {};
+  /** @internal */
+  protected abstract readonly audio: RoomAudio;
+  /** @internal */
+  protected abstract readonly video: Video;
+
+  /** @internal Throws once the room has been left. */
+  protected abstract assertJoined(): void;
+
+  get slots(): readonly Slot[] {
+    return this.audio.media.slots;
+  }
+
+  get mediaState(): MediaState {
+    return this.audio.media.state;
+  }
+
+  get mediaProblem(): MediaProblem | undefined {
+    return this.audio.media.problem;
+  }
+
+  get deafened(): boolean {
+    return this.audio.media.listening.deafened;
+  }
+
+  get microphone(): MediaStreamTrack | null {
+    return this.audio.microphone;
+  }
+
+  /** Microphone input level from 0 to 1, even while muted (for a "you are muted" hint). */
+  get microphoneLevel(): number {
+    return this.audio.microphoneLevel;
+  }
+
+  /** Whether the autoplay policy blocks audio. Call `resumePlayback` in a user gesture. */
+  get playbackBlocked(): boolean {
+    return this.audio.media.playbackBlocked;
+  }
+
+  /**
+   * Replaces or removes the microphone track without interrupting the connection. The caller owns the track. If it
+   * ends, `microphone` is emitted, and the participant is muted unless a listener sets another.
+   */
+  async setMicrophone(track: MediaStreamTrack | null): Promise<void> {
+    this.assertJoined();
+    await this.audio.setMicrophone(track);
+  }
+
+  /**
+   * Acquires or switches the microphone. The room stops the track when it is replaced or on leaving, and falls back to
+   * another device if it is unplugged. On failure, rejects with a `MicrophoneError` and changes nothing.
+   */
+  async acquireMicrophone(options?: MicrophoneOptions): Promise<void> {
+    this.assertJoined();
+    await this.audio.switchMicrophone(options);
+  }
+
+  /**
+   * Switches music mode without a gap: stereo, quiet passages included, at the bitrate that `soundQuality` allows. Use
+   * a suitable track, such as from `acquireMicrophone({ music: true })`.
+   */
+  async setMusic(music: boolean): Promise<void> {
+    await this.audio.media.setMusic(music);
+  }
+
+  /** Whether the microphone is sent as music. */
+  get music(): boolean {
+    return this.audio.media.music;
+  }
+
+  /**
+   * Receives up to `slots` videos. The first call, or the first local camera or screen, renegotiates the connection
+   * once; cameras and screens then start and stop without renegotiation. The slot count never shrinks. Rejects if the
+   * server refuses.
+   */
+  async showVideo(slots: number): Promise<void> {
+    this.assertJoined();
+    await this.video.showVideo(slots);
+  }
+
+  /** The local camera track, or null while the camera is off. */
+  get camera(): MediaStreamTrack | null {
+    return this.video.camera;
+  }
+
+  /**
+   * Publishes this track, or none, without interrupting the connection, and updates `participant.camera`. The caller
+   * owns the track.
+   */
+  async setCamera(track: MediaStreamTrack | null): Promise<void> {
+    this.assertJoined();
+    await this.video.setCamera(track);
+  }
+
+  /**
+   * Acquires or switches the camera. The room stops the track on `setCamera(null)`, on replacement and on leaving. On
+   * failure, rejects with a `CameraError` and changes nothing.
+   */
+  async acquireCamera(options?: CameraOptions): Promise<void> {
+    this.assertJoined();
+    await this.video.acquireCamera(options);
+  }
+
+  /** The local screen share, including its audio, if any. */
+  get screen(): MediaStream | null {
+    return this.video.screen;
+  }
+
+  /**
+   * Shares `stream`, which the caller owns, or prompts for a screen, which needs a user gesture. Updates
+   * `participant.screen`. Ends with `stopScreen` or the browser's stop button. Rejects with a `ScreenError`.
+   */
+  async shareScreen(stream?: MediaStream): Promise<void> {
+    this.assertJoined();
+    await this.video.shareScreen(stream);
+  }
+
+  /** Chooses between sharp text (the default) and smooth motion, for the current screen share and later ones. */
+  setScreenMode(mode: ScreenMode): Promise<void> {
+    return this.video.setScreenMode(mode);
+  }
+
+  async stopScreen(): Promise<void> {
+    await this.video.stopScreen();
+  }
+
+  /**
+   * Returns a remote video track, or null. Play it in a muted `<video>`. Slots reuse their tracks for other
+   * participants, so call this again on each `video` event. `participant.camera` may change slightly earlier.
+   */
+  videoOf(participantId: string, source: "camera" | "screen"): MediaStreamTrack | null {
+    return this.video.of(participantId, source);
+  }
+
+  /** @internal Diverts the microphone to `Asides`. */
+  holdBack(): HeldBack | undefined {
+    return this.audio.holdBack();
+  }
+
+  /** Ducks the room's audio, such as during a voice whisper. */
+  setLowered(lowered: boolean): void {
+    this.audio.media.setLowered(lowered);
+  }
+
+  /** Places each voice at its own position between left and right. Meant for headphones. */
+  setStereoPlacement(placed: boolean): void {
+    this.audio.setStereoPlacement(placed);
+  }
+
+  /** Silences playback. Does not mute the microphone. */
+  setDeafened(deafened: boolean): void {
+    this.audio.media.setDeafened(deafened);
+    this.onhearing();
+  }
+
+  /**
+   * Sets a participant's volume, from 0 to 2, until the room is left. Values above 1 amplify. iOS ignores values
+   * between 0 and 1.
+   */
+  setVolume(participantId: string, volume: number): void {
+    this.audio.setVolume(participantId, volume);
+    this.onhearing();
+  }
+
+  volume(participantId: string): number {
+    return this.audio.volume(participantId);
+  }
+
+  /** @internal */
+  volumeOfUser(user: string): number {
+    return this.audio.volumeOfUser(user);
+  }
+
+  /**
+   * Selects an output device from `listSpeakers`, or the system default if empty. Rejects with `unsupported` unless
+   * `canSelectSpeaker`.
+   */
+  setSpeaker(deviceId: string): Promise<void> {
+    return this.audio.setSpeaker(deviceId);
+  }
+
+  resumePlayback(): Promise<void> {
+    return this.audio.resumePlayback();
+  }
+
+  /** Smoothed audio level from 0 to 1. Suitable for polling in requestAnimationFrame. */
+  level(participantId: string): number {
+    return this.audio.level(participantId);
+  }
+
+  /** Stays true across short pauses between words. */
+  isSpeaking(participantId: string): boolean {
+    return this.audio.isSpeaking(participantId);
+  }
+
+  /** Returns the latest sample. Quality is sampled every two seconds. */
+  quality(): Promise<ConnectionQuality> {
+    return this.audio.quality();
+  }
+}
