@@ -40,6 +40,10 @@ type ModerationRequest struct {
 	Role   Role // for SetRole
 	// ByUser is the moderator's user ID, if known.
 	ByUser string `json:",omitempty"`
+	// ByModerator means that the request is from a server moderator, who may lift their own server mute.
+	ByModerator bool `json:",omitempty"`
+	// TargetUser is the user of a ServerUnmute, in case they are not in the room.
+	TargetUser string `json:",omitempty"`
 }
 
 // Moderate performs a moderation request. Hosts and admins may moderate anyone, but cannot remove or ban themselves. A
@@ -62,6 +66,9 @@ func (r *Room) Moderate(now time.Time, o ModerationRequest) ([]Event, error) {
 	default:
 	}
 	target, ok := r.byID[o.Target]
+	if !ok && o.Action == ServerUnmute && o.TargetUser != "" {
+		return r.liftAbsentMute(now, o)
+	}
 	if !ok {
 		return nil, fmt.Errorf("moderating %q: %w", o.Target, ErrNotFound)
 	}

@@ -59,10 +59,47 @@ func (r *Room) Restrict(id string, to Restriction) ([]Event, error) {
 	return r.update(m, next), nil
 }
 
+// CheckNotOwn returns ErrForbidden if the request changes its sender's own server mute, which only a server moderator
+// may lift.
+func (o ModerationRequest) CheckNotOwn(user string) error {
+	if user == o.ByUser && (!o.ByModerator || o.Action != ServerUnmute) {
+		return fmt.Errorf("%w: another moderator has to change your server mute", ErrForbidden)
+	}
+	return nil
+}
+
+// liftAbsentMute lifts the server mute of a user who is not in the room. For a guest it also lifts that of their address.
+func (r *Room) liftAbsentMute(now time.Time, o ModerationRequest) (events []Event, err error) {
+	mute := r.mutes.of(subject{user: o.TargetUser})
+	if mute.State == "" {
+		return nil, fmt.Errorf("lifting the server mute of %q: %w", o.TargetUser, ErrNotFound)
+	}
+	if err := o.CheckNotOwn(o.TargetUser); err != nil || mute.State != StateServerMuted {
+		return nil, err
+	}
+	origin := Rules{Decisions: r.mutes.all()}.OriginWith(mute)
+	r.mutes.add(Decision{User: o.TargetUser, State: StateUnrestricted, Time: now})
+	if origin == "" {
+		return nil, nil
+	}
+	r.mutes.add(Decision{Origin: origin, State: StateUnrestricted, Time: now})
+	for _, m := range r.members {
+		if m.guestOrigin() == origin && r.mutes.of(subject{user: m.User}).State == "" {
+			next := m.Participant
+			next.ServerMuted = false
+			events = append(events, r.update(m, next)...)
+		}
+	}
+	return events, nil
+}
+
 // setServerMute records the decision for the user and, since a guest can get a new ID, for a guest's address.
 func (r *Room) setServerMute(now time.Time, target *member, o ModerationRequest) ([]Event, error) {
-	if target.ID == o.By || target.User == o.ByUser {
-		return nil, fmt.Errorf("%w: another moderator has to change your server mute", ErrForbidden)
+	if target.ID == o.By {
+		o.ByUser = target.User
+	}
+	if err := o.CheckNotOwn(target.User); err != nil {
+		return nil, err
 	}
 	next := target.Participant
 	next.ServerMuted = o.Action == ServerMute

@@ -1,20 +1,17 @@
 package signaling
 
 import (
-	"context"
 	"encoding/json"
 	"slices"
 	"strings"
 	"sync/atomic"
-	"time"
 
-	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/api/wire"
 	"hubbub/room"
-	"hubbub/room/live"
 	"hubbub/service/conversation"
+	"hubbub/service/directory"
 	"hubbub/service/groups"
 	"hubbub/service/privacy"
 	"hubbub/service/records"
@@ -24,11 +21,12 @@ import (
 
 // community holds the services whose rules every node caches in package records.
 type community struct {
-	records  *records.Store
-	privacy  *privacy.Service
-	groups   *groups.Service
-	timeouts *timeouts.Service
-	remote   *remote.Service
+	records   *records.Store
+	directory *directory.Directory
+	privacy   *privacy.Service
+	groups    *groups.Service
+	timeouts  *timeouts.Service
+	remote    *remote.Service
 	// wired is set once the whole server exists. Until then it has no clients, and changes need not be applied.
 	wired atomic.Bool
 }
@@ -36,8 +34,9 @@ type community struct {
 // addRules creates the services that rooms and messages consult.
 func (s *Server) addRules(hub *online.Hub) {
 	s.records = records.New(s.ctx, records.Config{DB: s.cfg.Storage, Nodes: s.cfg.Nodes, Tasks: s.tasks, Log: s.log})
-	s.privacy = privacy.New(privacy.Config{DB: s.cfg.Storage, Records: s.records, Changed: s.privacyChanged})
-	s.groups = groups.New(groups.Config{DB: s.cfg.Storage, Records: s.records, Hub: hub, Log: s.log})
+	s.directory = directory.New(s.cfg.Storage, hub)
+	s.privacy = privacy.New(privacy.Config{Users: s.directory, Records: s.records, Changed: s.privacyChanged})
+	s.groups = groups.New(groups.Config{DB: s.cfg.Storage, Records: s.records, Users: s.directory, Hub: hub, Log: s.log})
 	s.cfg.SignInBy.Roles.Wanted = s.groups.FollowsProvider
 }
 
@@ -47,7 +46,7 @@ func (s *Server) addControls(hub *online.Hub) {
 		Records: s.records, Hub: hub, Network: s.quotaNetworkOf, Changed: s.notifyUserState, Guard: s.guard, Log: s.log,
 	})
 	s.timeouts = timeouts.New(s.ctx, timeouts.Config{
-		DB: s.cfg.Storage, Records: s.records, Hub: hub, Rooms: s.rooms, Changed: s.sendUserState, Tasks: s.tasks, Log: s.log,
+		DB: s.cfg.Storage, Records: s.records, Users: s.directory, Hub: hub, Rooms: s.rooms, Changed: s.sendUserState, Tasks: s.tasks, Log: s.log,
 	})
 	s.wired.Store(true)
 }
@@ -60,7 +59,12 @@ func (s *Server) privacyChanged(users []string) {
 	s.voiceWhispers.BlocksChanged()
 	for _, user := range users {
 		s.notifyUserState(user)
+		s.endUnwantedCalls(user)
 	}
+}
+
+func (s *Server) endUnwantedCalls(user string) {
+	s.calls.EndUnwanted(user, s.privacy.HasBlocked, s.privacy.Status(user) == privacy.DoNotDisturb)
 }
 
 // restrictionOf implements [live.Config.Restriction].
@@ -115,29 +119,6 @@ func (c *request) checkTimeout() error {
 		return timeouts.Refusal(until)
 	}
 	return nil
-}
-
-// serverMute applies or lifts a server mute. It takes effect at once, and the response waits until it is stored.
-func (c *request) serverMute(ctx context.Context, in moderateParams) (any, error) {
-	name, _, err := c.targetRoom(in.roomParams)
-	if err != nil {
-		return nil, err
-	}
-	var target live.Person
-	var at time.Time
-	o := room.ModerationRequest{Target: in.Participant, Action: in.Action, ByUser: c.session.User.ID}
-	if err := c.moderateThen(ctx, in.roomParams, in.User, o, in.Reason, func(about live.Person, when time.Time) { target, at = about, when }); err != nil {
-		return nil, err
-	}
-	if !c.server.storesMessages(name) {
-		return struct{}{}, nil
-	}
-	by := c.session.QuotaKey()
-	return c.withDatabase(context.WithoutCancel(ctx), func(ctx context.Context) (caller.Continuation, error) {
-		return func() (any, error) {
-			return struct{}{}, c.server.catalog.SaveServerMute(ctx, name, by, target, in.Action == room.ServerMute, at)
-		}, nil
-	})
 }
 
 // refuseCall returns an error if a block or the callee's status stops a call. Do not disturb leaves a missed call in

@@ -29,6 +29,7 @@ func callUser(ctx context.Context, c *request, in callParams) (any, error) {
 	if err := c.refuseCall(in); err != nil {
 		return nil, err
 	}
+	defer c.server.endUnwantedCalls(in.To) // a block may arrive while the call is created
 	return nil, c.server.calls.Ring(ctx, call.Call{
 		From: from.ID, FromName: from.Name, To: in.To, Media: in.Media, Network: c.session.network,
 	}, c.received, func(r call.Result) {

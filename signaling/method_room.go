@@ -124,7 +124,8 @@ type moderateParams struct {
 }
 
 // moderate mutes, removes or bans a participant, lowers its hand, or gives it another role. It is
-// for hosts, and tokens with `admin`. Only `server_unmute` undoes a `server_mute`.
+// for hosts, and tokens with `admin`. Only `server_unmute` undoes a `server_mute`. With `user`, it also
+// works while they are absent.
 func moderate(ctx context.Context, c *request, in moderateParams) (any, error) {
 	if in.Action == room.SetRole && in.Role == "" {
 		return nil, wire.InvalidParams("role is missing")

@@ -17,6 +17,7 @@ import (
 
 	"hubbub/api/wire"
 	"hubbub/internal/task"
+	"hubbub/service/remote"
 )
 
 // remoteCommand controls the user's voice session, for hotkey tools.
@@ -29,6 +30,14 @@ type remoteCommand struct {
 
 // remoteTimeout limits one request.
 const remoteTimeout = 5 * time.Second
+
+// Validate checks the flags before any request.
+func (c *remoteCommand) Validate() error {
+	if c.For < remote.MinHold || c.For > remote.MaxHold {
+		return fmt.Errorf("--for is %s, must be from %s to %s", c.For, remote.MinHold, remote.MaxHold)
+	}
+	return nil
+}
 
 // Run sends the action.
 func (c *remoteCommand) Run() error {

@@ -361,3 +361,37 @@ func TestPushesFollowEditsAndDeletions(t *testing.T) {
 	wantPush(push{Seq: who})
 	phone.wantShown(c, "@Ben, do you come?")
 }
+
+func TestBlockAndDoNotDisturbSuppressPushes(t *testing.T) {
+	t.Parallel()
+	h := servePush(t, nil)
+	ctx, ada := t.Context(), h.ada()
+	phone, ben := h.member(ada, "ben")
+	sleeper, cem := h.member(ada, "cem")
+	trolling, troll := h.member(ada, "troll")
+	onPhone := h.subscribe(phone)
+	h.subscribe(sleeper)
+	p := phone.connect(client.ConnectParams{})
+	require.NoError(t, p.Block(ctx, troll))
+	p.MustLeave()
+	p = sleeper.connect(client.ConnectParams{})
+	require.NoError(t, p.SetStatus(ctx, "dnd"))
+	p.MustLeave()
+
+	quiet, mixed := ada.Opens(client.OpenParams{Users: []string{ben, cem, troll}}), ada.Opens(client.OpenParams{Users: []string{ben, cem, troll}})
+	p = trolling.connect(client.ConnectParams{Conversations: true})
+	p.Says(quiet.ID, "from a blocked user", ben)
+	require.Equal(t, http.StatusForbidden, p.ErrorCode("call", object{"to": ben, "media": "audio"}))
+	require.Equal(t, 486, p.ErrorCode("call", object{"to": cem, "media": "audio"}))
+	p.Says(mixed.ID, "from a blocked user")
+	ada.Says(mixed.ID, "hello", cem)
+	require.Equal(t, map[string]push{onPhone: {Conversation: mixed.ID, Seq: 2}}, h.next(1))
+	var shown struct{ Posts []client.Post }
+	require.NoError(t, phone.Do(ctx, http.MethodGet, "/v1/notifications/conversations/"+mixed.ID, "", nil, &shown))
+	require.Len(t, shown.Posts, 1, "the notification quotes no blocked user")
+
+	// Pushes are sent in order, so any for the earlier messages would precede this one.
+	last := ada.Opens(client.OpenParams{User: ben})
+	ada.Says(last.ID, "the last")
+	require.Equal(t, map[string]push{onPhone: {Conversation: last.ID, Seq: 1}}, h.next(1))
+}

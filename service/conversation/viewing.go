@@ -69,7 +69,7 @@ type NewsResult struct {
 // maxDigestPosts is how many messages fit in a notification.
 const maxDigestPosts = 3
 
-// UnreadDigest returns the user's unread messages in a conversation, filtered by their notification level.
+// UnreadDigest returns the user's unread messages in a conversation, filtered by their notification level and blocks.
 func (p *Service) UnreadDigest(ctx context.Context, who identity.Identity, id postdb.ID) (any, error) {
 	found, err := p.find(ctx, caller.Caller{Identity: who}, id)
 	if err != nil {
@@ -91,7 +91,9 @@ func (p *Service) UnreadDigest(ctx context.Context, who identity.Identity, id po
 		}
 		slices.SortFunc(unread, func(a, b postdb.Post) int { return a.Seq - b.Seq })
 	}
-	unread = slices.DeleteFunc(unread, func(post postdb.Post) bool { return post.From.ID == who.User.ID || post.IsQuiet() })
+	unread = slices.DeleteFunc(unread, func(post postdb.Post) bool {
+		return post.From.ID == who.User.ID || post.IsQuiet() || p.Privacy.HasBlocked(who.User.ID, post.From.ID)
+	})
 	if len(unread) > maxDigestPosts {
 		unread = unread[len(unread)-maxDigestPosts:]
 	}

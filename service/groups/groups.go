@@ -12,6 +12,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/internal/storage"
+	"hubbub/service/directory"
 	"hubbub/service/records"
 )
 
@@ -50,6 +51,7 @@ func IsChange(r records.Record) bool {
 type Config struct {
 	DB      *storage.DB
 	Records *records.Store
+	Users   *directory.Directory
 	Hub     *online.Hub
 	Log     *slog.Logger
 }
@@ -99,14 +101,18 @@ func (s *Service) Members(id string) (users []string) {
 	return users
 }
 
-// ExpandMentions adds the members of the mentioned groups, up to the size of one group.
+// ExpandMentions adds the members of the mentioned groups, up to the size of one group. It drops the mentions of groups
+// that do not exist or that the user may not mention.
 func (s *Service) ExpandMentions(by identity.Identity, mentions []string) []string {
 	var members []string
-	for _, mention := range mentions {
-		if id, is := strings.CutPrefix(mention, MentionPrefix); is && maySee(by) {
-			members = append(members, s.Members(id)...)
+	mentions = slices.DeleteFunc(slices.Clone(mentions), func(mention string) bool {
+		id, isGroup := strings.CutPrefix(mention, MentionPrefix)
+		if _, exists := s.Name(id); !isGroup || !exists || !maySee(by) {
+			return isGroup
 		}
-	}
+		members = append(members, s.Members(id)...)
+		return false
+	})
 	slices.Sort(members)
 	members = slices.DeleteFunc(slices.Compact(members), func(user string) bool { return slices.Contains(mentions, user) })
 	return slices.Concat(mentions, members[:min(len(members), maxMembers)])

@@ -39,13 +39,27 @@ func TestGroupGrantsAccessAndRolesOnAllNodes(t *testing.T) {
 		require.NoError(t, mod.SetRoomRole(t.Context(), "raid", "ben", "banned"))
 		people.WantError(t, ben.TryJoin("raid"), 403)
 
+		cy := b.Reader(t, "cy")
 		_, err = mod.ChangeGroup(t.Context(), team.ID, client.GroupChange{Remove: []string{"ada"}, Add: []string{"cy"}})
 		require.NoError(t, err)
 		ada.WantClosed(client.CloseRemoved)
 		require.Equal(t, 403, b.Reader(t, "ada").ErrorCode("posts", object{"conversation": id}))
-		cy := b.Reader(t, "cy")
 		cy.MustCall("posts", object{"conversation": id}, nil)
 		require.NoError(t, mod.RemoveGroup(t.Context(), team.ID))
 		require.Equal(t, 403, cy.ErrorCode("posts", object{"conversation": id}))
+	})
+}
+
+func TestOnlyUsersWhoSeeAGroupMentionIt(t *testing.T) {
+	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *server) {
+		mod, ada := s.Member(t, "mod", people.Grants{"admin": true}), s.Reader(t, "ada")
+		id := mod.MakesRoom("tea", client.RoomSettings{}).Conversation
+		team, err := mod.MakeGroup(t.Context(), "Team", "ada")
+		require.NoError(t, err)
+		ada.In("tea")
+		s.Guest(t, "Guest").In("tea").Says(id, "from a guest", team.Mention(), "mod")
+		require.Equal(t, []string{"mod"}, ada.WantPost("from a guest").Mentions)
+		mod.Says(id, "to no group", "group:unknown")
+		require.Empty(t, ada.WantPost("to no group").Mentions)
 	})
 }

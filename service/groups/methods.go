@@ -190,6 +190,13 @@ func (s *Service) save(ctx context.Context, c caller.Caller, in changeGroupParam
 			}
 			changes = append(changes, member)
 		}
+		added := slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(in.Add))), func(user string) bool {
+			_, isMember := s.cfg.Records.Get(kindMember, keyOf(in.Group), user)
+			return isMember
+		})
+		if _, err := s.cfg.Users.Names(ctx, c, added...); err != nil {
+			return nil, err
+		}
 		if err := s.cfg.Records.Write(ctx, netip.Prefix{}, changes...); err != nil {
 			return nil, err
 		}

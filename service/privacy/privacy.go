@@ -9,8 +9,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
-	"hubbub/internal/storage"
-	"hubbub/internal/storage/person"
+	"hubbub/service/directory"
 	"hubbub/service/records"
 )
 
@@ -30,9 +29,9 @@ const (
 	DoNotDisturb = "dnd"
 )
 
-// Config holds the dependencies of a Service. DB is nil on a server that does not serve its methods.
+// Config holds the dependencies of a Service.
 type Config struct {
-	DB      *storage.DB
+	Users   *directory.Directory
 	Records *records.Store
 	// Changed is called on every node with the users whose blocks or status changed. It must not block.
 	Changed func(users []string)
@@ -126,7 +125,8 @@ type blockParams struct {
 	User string `json:"user"`
 }
 
-// block stops a user's calls, private messages, voice whispers and notifications, and their audio in rooms.
+// block stops a user's calls, private messages, voice whispers and notifications, and their audio in rooms. It ends
+// a call between the two.
 func (s *Service) block(ctx context.Context, c caller.Caller, in blockParams) (caller.Continuation, error) {
 	if err := identity.CheckIdentifier("user", in.User); err != nil {
 		return nil, err
@@ -135,23 +135,18 @@ func (s *Service) block(ctx context.Context, c caller.Caller, in blockParams) (c
 		return nil, wire.Invalid("user is the caller")
 	}
 	return func() (any, error) {
-		if !s.HasBlocked(c.User.ID, in.User) && len(s.cfg.Records.Of(KindBlock, c.User.ID)) >= maxBlocks {
+		if s.HasBlocked(c.User.ID, in.User) {
+			return struct{}{}, nil
+		}
+		if len(s.cfg.Records.Of(KindBlock, c.User.ID)) >= maxBlocks {
 			return nil, wire.Conflict("block limit reached (%d users): unblock someone first", maxBlocks)
 		}
-		var other person.Person
-		if err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-			other, _, err = person.Get(ctx, q, in.User)
-			return err
-		}); err != nil {
+		names, err := s.cfg.Users.Names(ctx, c, in.User)
+		if err != nil {
 			return nil, err
 		}
-		for _, p := range c.Seat.Participants() { // guests are not stored until they write
-			if p.User == in.User {
-				other.Name = p.Name
-			}
-		}
 		return struct{}{}, s.cfg.Records.Write(ctx, c.QuotaKey.Network, records.Record{
-			Kind: KindBlock, Owner: c.User.ID, Subject: in.User, Value: cmp.Or(other.Name, in.User), Expires: records.ExpiryFor(c.Identity),
+			Kind: KindBlock, Owner: c.User.ID, Subject: in.User, Value: cmp.Or(names[in.User], in.User), Expires: records.ExpiryFor(c.Identity),
 		})
 	}, nil
 }

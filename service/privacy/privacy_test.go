@@ -70,3 +70,31 @@ func TestDoNotDisturbRefusesCalls(t *testing.T) {
 		ada.WantCall(ben.Rings("ada", "audio").ID, "ringing")
 	})
 }
+
+func TestBlockAndDoNotDisturbEndCalls(t *testing.T) {
+	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *server) {
+		ctx, ada, troll := t.Context(), s.Reader(t, "ada"), s.Reader(t, "troll")
+		for _, c := range []struct {
+			accept bool
+			act    func() error
+			want   string
+		}{
+			{false, func() error { return ada.Block(ctx, "troll") }, "declined"},
+			{false, func() error { return troll.Block(ctx, "ada") }, "cancelled"},
+			{true, func() error { return ada.Block(ctx, "troll") }, "ended"},
+			{false, func() error { return ada.SetStatus(ctx, "dnd") }, "missed"},
+		} {
+			id := troll.Rings("ada", "audio").ID
+			states := []string{"ringing", c.want}
+			if c.accept {
+				states = []string{"ringing", "accepted", c.want}
+				ada.MustCall("answer", object{"call": id, "accept": true}, nil)
+			}
+			require.NoError(t, c.act())
+			ada.WantCall(id, states...)
+			troll.WantCall(id, states...)
+			require.NoError(t, ada.Unblock(ctx, "troll"))
+			require.NoError(t, troll.Unblock(ctx, "ada"))
+		}
+	})
+}

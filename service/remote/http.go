@@ -11,10 +11,14 @@ import (
 // Pattern is the route of [Service.ServeHTTP].
 const Pattern = "POST /v1/remote/{action}"
 
+// The range of a press's duration.
+const (
+	MinHold = 100 * time.Millisecond
+	MaxHold = time.Minute
+)
+
 const (
 	defaultHold = 2 * time.Second
-	minHold     = 100 * time.Millisecond
-	maxHold     = time.Minute
 
 	// Per-network rate limit. A LAN party shares one address.
 	requestsPerSecond = 50
@@ -32,7 +36,8 @@ func (s *Service) Routes() []wire.Route {
 }
 
 // ServeHTTP controls the voice session of a remote-control token's user. The action is `press` or `release` for
-// push-to-talk, or `mute` or `deafen`, which toggle. The response is 409 if the user is not in voice.
+// push-to-talk, or `mute` or `deafen`, which toggle. The response is 409 if the user is not in voice or
+// presses while deafened, and 403 if they may not speak.
 func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	if err := s.control(r); err != nil {
@@ -57,16 +62,17 @@ func (s *Service) control(r *http.Request) *wire.Error {
 		c.Hold = defaultHold
 		if given := r.URL.Query().Get("hold"); given != "" {
 			ms, err := strconv.ParseInt(given, 10, 32)
-			if c.Hold = time.Duration(ms) * time.Millisecond; err != nil || c.Hold < minHold || c.Hold > maxHold {
-				return wire.Invalid("hold is %.20q, must be %d to %d ms", given, minHold.Milliseconds(), maxHold.Milliseconds())
+			if c.Hold = time.Duration(ms) * time.Millisecond; err != nil || c.Hold < MinHold || c.Hold > MaxHold {
+				return wire.Invalid("hold is %.20q, must be %d to %d ms", given, MinHold.Milliseconds(), MaxHold.Milliseconds())
 			}
 		}
 	case release, mute, deafen:
 	default:
 		return wire.NotFound("no action %.20q: use press, release, mute or deafen", c.Action)
 	}
-	if !s.route(r.Context(), c) {
+	result := s.route(r.Context(), c)
+	if result.Refusal == nil && !result.Found {
 		return wire.Conflict("you are not in a voice room or call, or your client does not support remote control")
 	}
-	return nil
+	return result.Refusal
 }

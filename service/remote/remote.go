@@ -5,14 +5,15 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"net/http"
 	"net/netip"
-	"slices"
 	"sync"
 	"time"
 
+	"hubbub/api/objects"
 	"hubbub/api/online"
 	"hubbub/api/wire"
 	"hubbub/cluster"
@@ -77,7 +78,7 @@ func New(ctx context.Context, cfg Config) *Service {
 		_, at := s.localSession(user)
 		return at, nil
 	})
-	cluster.Handle(cfg.Hub.Nodes, kindCommand, func(_ context.Context, _ node.Process, c command) (bool, error) { return s.deliver(c), nil }) //nolint:contextcheck // a press expires after its request
+	cluster.Handle(cfg.Hub.Nodes, kindCommand, func(_ context.Context, _ node.Process, c command) (outcome, error) { return s.deliver(c), nil }) //nolint:contextcheck // a press expires after its request
 	cfg.Records.Subscribe(func(changed []records.Record) {
 		for _, r := range changed {
 			if r.Kind == kindToken {
@@ -102,6 +103,12 @@ type command struct {
 	Hold   time.Duration `json:"hold"` // of a press
 }
 
+// outcome is the result of a command on one node. It is sent between nodes as JSON.
+type outcome struct {
+	Found   bool        `json:"found"`             // the user has a voice session
+	Refusal *wire.Error `json:"refusal,omitempty"` // why the command has no effect there
+}
+
 // localSession returns the user's client on this node that joined a room last, or nil.
 func (s *Service) localSession(user string) (found *online.Client, at location) {
 	for _, c := range s.cfg.Hub.Of(user) {
@@ -112,15 +119,15 @@ func (s *Service) localSession(user string) (found *online.Client, at location) 
 	return found, at
 }
 
-// route delivers a command to one session in the cluster, and reports whether there was one. A release goes to all
-// nodes, since the user may have joined a room elsewhere since the press.
-func (s *Service) route(ctx context.Context, c command) bool {
+// route delivers a command to one session in the cluster. A release goes to all nodes,
+// since the user may have joined a room elsewhere since the press.
+func (s *Service) route(ctx context.Context, c command) outcome {
 	nodes := s.cfg.Hub.Nodes
 	if c.Action == release {
 		here := s.deliver(c) //nolint:contextcheck // a press expires after its request
 		ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 		defer cancel()
-		return slices.Contains(cluster.CallAll[bool](ctx, nodes, kindCommand, c), true) || here
+		return cmp.Or(append(cluster.CallAll[outcome](ctx, nodes, kindCommand, c), here)...)
 	}
 	_, newest := s.localSession(c.User)
 	finding, cancel := context.WithTimeout(ctx, rpcTimeout)
@@ -135,8 +142,11 @@ func (s *Service) route(ctx context.Context, c command) bool {
 	}
 	sending, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
-	delivered, err := cluster.Call[bool](sending, nodes, newest.Node, kindCommand, c)
-	return delivered && err == nil
+	result, err := cluster.Call[outcome](sending, nodes, newest.Node, kindCommand, c)
+	if err != nil {
+		return outcome{Refusal: wire.Unavailable("the node of your voice session did not respond")}
+	}
+	return result
 }
 
 type controlEvent struct {
@@ -152,17 +162,34 @@ const noticeControl wire.Notice[controlEvent] = "remote_control"
 // Notifications returns the notifications that this package sends.
 func Notifications() []wire.NotificationSpec { return []wire.NotificationSpec{noticeControl.Spec()} }
 
-// deliver sends a command to the user's voice session on this node, and reports whether there is one.
-func (s *Service) deliver(c command) bool {
+// refusal returns why an action cannot open a participant's microphone, or nil. Toggling mute also undeafens.
+func refusal(p room.Participant, action string) *wire.Error {
+	switch err := p.CheckVoice(); {
+	case action == deafen:
+	case err != nil:
+		return objects.ErrorOf(err)
+	case p.Role == room.Listener:
+		return wire.Forbidden("you cannot speak: you are a listener in this room")
+	case action == press && p.Attributes["deafened"] == "yes":
+		return wire.Conflict("you cannot speak: you are deafened")
+	}
+	return nil
+}
+
+// deliver sends a command to the user's voice session on this node.
+func (s *Service) deliver(c command) outcome {
 	client, _ := s.localSession(c.User)
 	if c.Action == release {
 		s.end(c.User)
-		return client != nil
+		return outcome{Found: client != nil}
 	}
 	if client == nil {
-		return false
+		return outcome{}
 	}
 	p, _ := client.Seat.Participant()
+	if err := refusal(p, c.Action); err != nil {
+		return outcome{Found: true, Refusal: err}
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	before := s.leases[c.User]
@@ -179,7 +206,7 @@ func (s *Service) deliver(c command) bool {
 		s.leases[c.User] = l
 	}
 	client.Send(noticeControl.Frame(controlEvent{c.Action, c.Hold.Milliseconds()}))
-	return true
+	return outcome{Found: true}
 }
 
 // end releases a user's press, if there is one. The client mutes itself.

@@ -77,3 +77,39 @@ func TestRemoteControlReachesOneSessionAndFailsClosed(t *testing.T) {
 		require.Empty(t, actions(forgotten))
 	})
 }
+
+func TestRemoteControlReportsWhyTheUserCannotSpeak(t *testing.T) {
+	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *server) {
+		ctx, mod := t.Context(), b.Member(t, "mod", people.Grants{"admin": true})
+		ada := b.Connect(t, client.ConnectParams{Token: people.Token(t, "ada", nil), Remote: true})
+		token, err := ada.MakeRemoteToken(ctx)
+		require.NoError(t, err)
+		moderate := func(o client.Order) func(string) {
+			return func(room string) { o.Room, o.User = room, "ada"; mod.MustModerate(o) }
+		}
+		for _, c := range []struct {
+			room        string
+			prepare     func(room string)
+			press, mute int
+		}{
+			{"server-muted", moderate(client.Order{Action: "server_mute"}), 403, 403},
+			{"listener", moderate(client.Order{Action: "role", Role: "listener"}), 403, 403},
+			{"text-only", func(room string) { mod.MakesRoom(room, client.RoomSettings{TextOnly: new(true)}) }, 403, 403},
+			{"deafened", func(string) {
+				ada.MustCall("update", map[string]any{"attributes": map[string]string{"deafened": "yes"}}, nil)
+			}, 409, 204},
+			{"timeout", func(string) { require.NoError(t, mod.SetTimeout(ctx, "ada", time.Hour)) }, 403, 403},
+		} {
+			ada.In(c.room)
+			c.prepare(c.room)
+			time.Sleep(time.Second)
+			for _, s := range []*server{a, b} {
+				for action, want := range map[string]int{"press": c.press, "mute": c.mute, "release": 204, "deafen": 204} {
+					require.Equal(t, want, control(t, s, token, action), "%s: %s", c.room, action)
+				}
+			}
+			ada.MustLeaveRoom()
+		}
+		require.NotContains(t, actions(ada), "press")
+	})
+}

@@ -44,6 +44,9 @@ func (r *Rooms) arrangeRooms(ctx context.Context, c caller.Caller, in arrangePar
 	if err := r.charge(c.QuotaKey); err != nil {
 		return nil, err
 	}
+	if err := r.resolveCategories(in); err != nil {
+		return nil, err
+	}
 	return func() (any, error) {
 		return struct{}{}, r.write(ctx, func(q storage.Querier) error {
 			for i, key := range keys {
@@ -80,6 +83,60 @@ func setCategory(wanted *string, s *roomdb.Settings) error {
 	}
 	if err := identity.CheckTitle("category", s.Category); err != nil {
 		return err
+	}
+	return nil
+}
+
+// foldCategory returns what identifies a category: case and the amount of white space do not count.
+func foldCategory(category string) string {
+	return strings.ToLower(strings.Join(strings.Fields(category), " "))
+}
+
+// resolveCategory replaces a room's wanted category, if given, by its existing spelling. Only server moderators may
+// create a category, or respell that of its only room.
+func (r *Rooms) resolveCategory(c caller.Caller, name string, wanted *string) error {
+	if wanted == nil || strings.TrimSpace(*wanted) == "" {
+		return nil
+	}
+	key := foldCategory(*wanted)
+	for _, e := range r.current.Load().byName {
+		counts := c.Grants.Admin && e.Name != name || !c.Grants.Admin && e.admits(Viewer{c.Identity, c.QuotaKey.Network})
+		if counts && foldCategory(e.Category) == key {
+			*wanted = e.Category
+			return nil
+		}
+	}
+	if !c.Grants.Admin {
+		return wire.Forbidden("there is no category %.64q, and only server moderators may create one", *wanted)
+	}
+	return nil
+}
+
+// resolveCategories gives each category of a request one spelling: that of a room which stays in it, or else that of its
+// first room.
+func (r *Rooms) resolveCategories(in arrangeParams) error {
+	for name := range in.Categories {
+		if !slices.Contains(in.Rooms, name) {
+			return wire.Invalid("categories has the room %.64q, which is not in rooms", name)
+		}
+	}
+	spellings := make(map[string]string)
+	spell := func(category string) string {
+		key := foldCategory(category)
+		if _, known := spellings[key]; !known {
+			spellings[key] = category
+		}
+		return spellings[key]
+	}
+	for name, e := range r.current.Load().byName {
+		if _, moved := in.Categories[name]; !moved {
+			spell(e.Category)
+		}
+	}
+	for _, name := range in.Rooms {
+		if category, moved := in.Categories[name]; moved {
+			in.Categories[name] = spell(category)
+		}
 	}
 	return nil
 }

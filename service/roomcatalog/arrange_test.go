@@ -54,3 +54,29 @@ func TestTextOnlyRoomAdmitsVoiceClientsSilently(t *testing.T) {
 	require.NoError(t, err)
 	require.True(t, old.MustUpdate(client.Change{Hand: new(true)}).Muted)
 }
+
+func TestCategoriesHaveOneSpellingAndAreCreatedByModerators(t *testing.T) {
+	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
+		ctx, mod, ada := t.Context(), s.Member(t, "mod", people.Grants{"admin": true, "list": true}), s.Member(t, "ada", nil)
+		mod.MakesRoom("chess", client.RoomSettings{Category: new("Board games")})
+		mod.MakesRoom("staff", client.RoomSettings{Category: new("Staff"), Enter: new("invited")})
+		require.Equal(t, "Board games", ada.MakesRoom("go", client.RoomSettings{Category: new(" board  GAMES")}).Category)
+		for _, category := range []string{"Mine", "Staff"} {
+			require.Equal(t, 403, ada.ErrorCode("make_room", map[string]any{"name": "new", "category": category}))
+			require.Equal(t, 403, ada.ErrorCode("change_room", map[string]any{"room": "go", "category": category}))
+		}
+		categories := func() (all []string) {
+			rooms, err := mod.WatchRooms(ctx, false)
+			require.NoError(t, err)
+			for _, r := range rooms {
+				all = append(all, r.Lasting.Category)
+			}
+			return all
+		}
+		require.NoError(t, mod.ArrangeRooms(ctx, []string{"staff"}, map[string]string{"staff": "BOARD GAMES"}))
+		require.Equal(t, []string{"Board games", "Board games", "Board games"}, categories())
+		require.NoError(t, mod.ArrangeRooms(ctx, []string{"go", "chess", "staff"}, map[string]string{"go": "Board Games", "chess": "board games", "staff": ""}))
+		require.Equal(t, []string{"Board Games", "Board Games", ""}, categories())
+		people.WantError(t, mod.ArrangeRooms(ctx, []string{"go"}, map[string]string{"typo": "Games"}), 400)
+	})
+}

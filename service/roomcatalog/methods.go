@@ -84,7 +84,7 @@ type settingsParams struct {
 	Idle *int `json:"idle,omitempty"`
 	// The room that idle participants are moved to. If empty, they leave the call.
 	IdleRoom *string `json:"idleRoom,omitempty"`
-	// The heading under which the room list shows it.
+	// The heading under which the room list shows it, regardless of case. Only server moderators may create one.
 	Category *string `json:"category,omitempty"`
 	// The room has no voice or video. Participants are `serverMuted`.
 	TextOnly *bool `json:"textOnly,omitempty"`
@@ -116,6 +116,9 @@ func (r *Rooms) createRoom(ctx context.Context, c caller.Caller, in makeRoomPara
 		return nil, errExists
 	}
 	if err := r.charge(c.QuotaKey); err != nil {
+		return nil, err
+	}
+	if err := r.resolveCategory(c, name, &settings.Category); err != nil {
 		return nil, err
 	}
 	return func() (any, error) {
@@ -185,7 +188,7 @@ func (r *Rooms) create(ctx context.Context, c caller.Caller, name string, s room
 	if err != nil {
 		return nil, err
 	}
-	if err := r.importServerMutes(ctx, key, c.QuotaKey, earlier.Mutes); err != nil {
+	if err := r.importServerMutes(ctx, name, key, c.QuotaKey, earlier.Mutes); err != nil {
 		r.log.Warn("failed to store server mutes, they last until the room is empty", "room", name, "err", err)
 	}
 	r.log.Info("persistent room created", "room", name, "by", c.User.ID)
@@ -273,6 +276,9 @@ func (r *Rooms) changeRoom(ctx context.Context, c caller.Caller, in changeRoomPa
 		return nil, err
 	}
 	if err := r.charge(c.QuotaKey); err != nil {
+		return nil, err
+	}
+	if err := r.resolveCategory(c, name, in.Category); err != nil {
 		return nil, err
 	}
 	return func() (any, error) {

@@ -36,9 +36,11 @@ type roomPeopleResult struct {
 	People []personObject `json:"people"`
 	// The groups with a role.
 	Groups []roomGroupObject `json:"groups,omitempty"`
+	// The server muted users, present or not.
+	ServerMutes []serverMuteObject `json:"serverMutes,omitempty"`
 }
 
-// roomPeople lists the roles and bans of a persistent room. It is for the room's hosts and server moderators.
+// roomPeople lists the roles, bans and server mutes of a persistent room. It is for the room's hosts and server moderators.
 func (r *Rooms) roomPeople(ctx context.Context, c caller.Caller, in roomPeopleParams) (caller.Continuation, error) {
 	e, err := r.moderated(c, in.Room)
 	if err != nil {
@@ -56,7 +58,7 @@ func (r *Rooms) roomPeople(ctx context.Context, c caller.Caller, in roomPeoplePa
 		for i, m := range found {
 			people[i] = personObject{User: identity.User{ID: m.ID, Name: m.Name}, Role: m.Role, By: userOf(m.By), Time: m.At.UnixMilli()}
 		}
-		return roomPeopleResult{people, r.groupsOf(e)}, nil
+		return roomPeopleResult{people, r.groupsOf(e), r.serverMutesOnWire(e)}, nil
 	}, nil
 }
 

@@ -1,12 +1,14 @@
 package roomcatalog
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"net/netip"
 	"time"
 
+	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
@@ -22,13 +24,45 @@ const kindServerMute records.Kind = "server_mute"
 type storedMute struct {
 	At     int64  `json:"at"`               // Unix milliseconds
 	Origin string `json:"origin,omitempty"` // a guest's address
+	Name   string `json:"name,omitempty"`
+}
+
+func decodeMute(record records.Record) (stored storedMute) {
+	_ = json.Unmarshal([]byte(record.Value), &stored) // without its details, the user is still muted
+	stored.Name = cmp.Or(stored.Name, record.Subject)
+	return stored
+}
+
+// serverMuteObject is a ServerMute of the protocol: a user who is server muted in a persistent room.
+type serverMuteObject struct {
+	User identity.User `json:"user"`
+	// Unix time in milliseconds.
+	Time int64 `json:"time"`
+}
+
+func (r *Rooms) serverMutesOnWire(e *entry) (all []serverMuteObject) {
+	for _, record := range r.cfg.Records.Of(kindServerMute, recordOwner(e.Key)) {
+		stored := decodeMute(record)
+		all = append(all, serverMuteObject{identity.User{ID: record.Subject, Name: stored.Name}, stored.At})
+	}
+	return all
+}
+
+// ServerMuted returns the user of a persistent room's stored server mute, or false if there is none. It does not block.
+func (r *Rooms) ServerMuted(name, user string) (live.Person, bool) {
+	e := r.current.Load().byName[name]
+	if e == nil {
+		return live.Person{}, false
+	}
+	record, found := r.cfg.Records.Get(kindServerMute, recordOwner(e.Key), user)
+	stored := decodeMute(record)
+	return live.Person{Participant: room.Participant{User: user, Name: stored.Name}, Origin: stored.Origin, Guest: stored.Origin != ""}, found
 }
 
 // serverMutes returns the server mutes with which a persistent room opens.
 func (r *Rooms) serverMutes(e *entry) (all []room.Decision) {
 	for _, record := range r.cfg.Records.Of(kindServerMute, recordOwner(e.Key)) {
-		var stored storedMute
-		_ = json.Unmarshal([]byte(record.Value), &stored) // without its details, the user is still muted
+		stored := decodeMute(record)
 		d := room.Decision{User: record.Subject, State: room.StateServerMuted, Time: time.UnixMilli(stored.At)}
 		all = append(all, d)
 		if stored.Origin != "" {
@@ -39,8 +73,8 @@ func (r *Rooms) serverMutes(e *entry) (all []room.Decision) {
 	return all
 }
 
-func muteRecord(key int64, user, origin string, at time.Time) records.Record {
-	record := records.Record{Kind: kindServerMute, Owner: recordOwner(key), Subject: user, Value: string(wire.Encode(storedMute{at.UnixMilli(), origin}))}
+func muteRecord(key int64, user, name, origin string, at time.Time) records.Record {
+	record := records.Record{Kind: kindServerMute, Owner: recordOwner(key), Subject: user, Value: string(wire.Encode(storedMute{at.UnixMilli(), origin, name}))}
 	if origin != "" {
 		record.Expires = at.Add(guestRetention).UnixMilli()
 	}
@@ -58,12 +92,12 @@ func (r *Rooms) SaveServerMute(ctx context.Context, name string, by quota.Key, t
 	if target.Guest {
 		origin = target.Origin
 	}
-	changes := []records.Record{muteRecord(e.Key, target.User, origin, at)}
+	changes := []records.Record{muteRecord(e.Key, target.User, target.Name, origin, at)}
 	if !muted {
 		mutes := room.Rules{Decisions: r.serverMutes(e)}
 		for _, d := range mutes.Decisions { // the guest may have been muted under an earlier ID
 			if d.User != "" && origin != "" && mutes.OriginWith(d) == origin {
-				changes = append(changes, muteRecord(e.Key, d.User, "", at))
+				changes = append(changes, muteRecord(e.Key, d.User, "", "", at))
 			}
 		}
 		changes = records.Deleted(changes...)
@@ -76,11 +110,11 @@ func (r *Rooms) SaveServerMute(ctx context.Context, name string, by quota.Key, t
 }
 
 // importServerMutes stores the server mutes of a room that has just become persistent.
-func (r *Rooms) importServerMutes(ctx context.Context, key int64, by quota.Key, mutes []room.Decision) error {
+func (r *Rooms) importServerMutes(ctx context.Context, name string, key int64, by quota.Key, mutes []room.Decision) error {
 	var all []records.Record
 	for _, d := range mutes {
 		if d.User != "" && d.State == room.StateServerMuted {
-			all = append(all, muteRecord(key, d.User, room.Rules{Decisions: mutes}.OriginWith(d), d.Time))
+			all = append(all, muteRecord(key, d.User, r.live.FindUser(name, d.User).Name, room.Rules{Decisions: mutes}.OriginWith(d), d.Time))
 		}
 	}
 	return r.cfg.Records.Write(ctx, by.Network, all...)

@@ -117,3 +117,65 @@ func TestSilencedAndBlockedAudioIsNotForwarded(t *testing.T) {
 	require.NoError(t, moderate("server_mute")())
 	people.WantError(t, troll.SpeakAside(t.Context(), own.ID, true), 404)
 }
+
+func TestServerModeratorsAreNotServerMuted(t *testing.T) {
+	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
+		host := a.Member(t, "host", nil)
+		host.MakesRoom("tea", client.RoomSettings{})
+		host.In("tea")
+		time.Sleep(gossipTime)
+		mod, outside := b.Member(t, "mod", people.Grants{"admin": true}).In("tea"), a.Member(t, "host", nil)
+		ben := a.Member(t, "ben", nil).In("tea")
+		for _, by := range []*people.Person{host, outside} {
+			for _, target := range []client.Order{{User: "mod"}, {Participant: mod.ID()}, {Participant: mod.ID(), User: "ben"}} {
+				target.Room, target.Action = "tea", "server_mute"
+				require.ErrorContains(t, by.Moderate(t.Context(), target), "moderator cannot be server muted")
+			}
+		}
+
+		// A user who becomes a moderator lifts their own.
+		host.MustModerate(client.Order{Participant: ben.ID(), Action: "server_mute"})
+		ben = a.Member(t, "ben", people.Grants{"admin": true}).In("tea")
+		require.True(t, ben.Joined.Participant.ServerMuted)
+		ben.MustModerate(client.Order{Participant: ben.ID(), Action: "server_unmute"})
+		require.False(t, ben.MustUpdate(client.Change{Muted: new(false)}).Muted)
+	})
+}
+
+func TestStoredServerMuteIsListedAndLiftedInAbsence(t *testing.T) {
+	for name, occupied := range map[string]bool{"empty room": false, "occupied room": true} {
+		t.Run(name, func(t *testing.T) {
+			inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
+				ctx, host, home := t.Context(), s.Member(t, "host", nil), s.From("198.51.100.7")
+				host.MakesRoom("tea", client.RoomSettings{})
+				require.NoError(t, host.SetRoomRole(ctx, "tea", "troll", "host"))
+				host.In("tea")
+				guest, troll := home.Guest(t, "Guest").In("tea"), s.Member(t, "troll", nil).In("tea")
+				for _, p := range []*people.Person{guest, troll} {
+					host.MustModerate(client.Order{Participant: p.ID(), Action: "server_mute"})
+					p.MustLeaveRoom()
+				}
+				if !occupied {
+					host.MustLeaveRoom()
+				}
+				time.Sleep(time.Minute)
+				listed, err := host.ServerMutes(ctx, "tea")
+				require.NoError(t, err)
+				require.Len(t, listed, 2)
+				require.Equal(t, []client.User{guest.Hello.User, troll.Hello.User}, []client.User{listed[0].User, listed[1].User})
+
+				lift := func(user string) client.Order { return client.Order{Room: "tea", User: user, Action: "server_unmute"} }
+				people.WantError(t, troll.Moderate(ctx, lift("troll")), 403)
+				people.WantError(t, guest.Moderate(ctx, lift("troll")), 403)
+				people.WantError(t, host.Moderate(ctx, lift("typo")), 404)
+				host.MustModerate(lift("troll"))
+				host.MustModerate(lift(guest.User()))
+				listed, err = host.ServerMutes(ctx, "tea")
+				require.NoError(t, err)
+				require.Empty(t, listed)
+				require.False(t, troll.In("tea").Joined.Participant.ServerMuted)
+				require.False(t, home.Guest(t, "Guest again").In("tea").Joined.Participant.ServerMuted)
+			})
+		})
+	}
+}

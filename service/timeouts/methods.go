@@ -12,8 +12,8 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
-	"hubbub/cluster"
 	"hubbub/service/accounts/accountdb"
+	"hubbub/service/directory"
 	"hubbub/service/records"
 )
 
@@ -62,7 +62,7 @@ func (s *Service) set(ctx context.Context, c caller.Caller, in timeoutParams) (c
 		if ms == 0 {
 			addresses = records.Deleted(addresses...)
 		} else {
-			who, err := s.describe(ctx, in.User)
+			who, err := s.describe(ctx, c, in.User)
 			if err != nil {
 				return nil, err
 			}
@@ -86,38 +86,22 @@ func (s *Service) set(ctx context.Context, c caller.Caller, in timeoutParams) (c
 	}, nil
 }
 
-// target describes the user of a timeout. It is sent between nodes as JSON.
-type target struct {
-	Name      string `json:"name,omitempty"`
-	Network   string `json:"network,omitempty"` // of a connected guest
-	Moderator bool   `json:"moderator,omitempty"`
-}
-
-// local returns the zero target unless the user is connected to this node.
-func (s *Service) local(user string) (t target) {
-	for _, c := range s.cfg.Hub.Known(user) {
-		who := c.Identify()
-		t.Name, t.Moderator = who.User.Name, t.Moderator || who.Grants.Admin
-		if who.Guest && c.Network.IsValid() {
-			t.Network = c.Network.String()
-		}
-	}
-	return t
-}
-
-func (s *Service) describe(ctx context.Context, user string) (target, error) {
+// describe returns what is known about the user of a timeout, or a not-found error.
+func (s *Service) describe(ctx context.Context, c caller.Caller, user string) (directory.Connection, error) {
 	switch a, err := accountdb.New(s.cfg.DB).ByUser(ctx, user); {
 	case err == nil:
-		return target{Name: a.Name, Moderator: a.Role == accountdb.Owner || a.Role == accountdb.Moderator}, nil
+		return directory.Connection{Name: a.Name, Moderator: a.Role == accountdb.Owner || a.Role == accountdb.Moderator}, nil
 	case !errors.Is(err, accountdb.ErrNotFound):
-		return target{}, err
+		return directory.Connection{}, err
 	}
-	if t := s.local(user); t != (target{}) {
-		return t, nil
+	if connected, found := s.cfg.Users.Connected(ctx, user)[user]; found {
+		return connected, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, locateTimeout)
-	defer cancel()
-	return cmp.Or(cluster.CallAll[target](ctx, s.cfg.Hub.Nodes, kindLocate, user)...), nil
+	if active, found := s.cfg.Records.Get(kindUser, user, ""); found {
+		return directory.Connection{Name: active.Value}, nil
+	}
+	names, err := s.cfg.Users.Names(ctx, c, user)
+	return directory.Connection{Name: names[user]}, err
 }
 
 // timeoutObject is a Timeout of the protocol: a user who may not speak or write for a time.

@@ -11,11 +11,10 @@ import (
 
 	"hubbub/api/online"
 	"hubbub/api/wire"
-	"hubbub/cluster"
-	"hubbub/cluster/node"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 	"hubbub/room/live"
+	"hubbub/service/directory"
 	"hubbub/service/records"
 )
 
@@ -25,10 +24,6 @@ const (
 	// kindAddress extends a guest's timeout to later guests from their network, which owns the record. Its subject is
 	// the guest, and its value the start in Unix milliseconds.
 	kindAddress records.Kind = "timeout_address"
-
-	// kindLocate is the RPC that describes a user who is connected to a node.
-	kindLocate    = "timeout target"
-	locateTimeout = time.Second
 
 	minDuration = time.Second
 	maxDuration = 28 * 24 * time.Hour
@@ -41,6 +36,7 @@ const (
 type Config struct {
 	DB      *storage.DB
 	Records *records.Store
+	Users   *directory.Directory
 	Hub     *online.Hub
 	Rooms   *live.Rooms
 	// Changed is called with a local client whose timeout has begun, changed or ended. It must not block.
@@ -58,10 +54,9 @@ type Service struct {
 	until map[*online.Client]int64 // of the local clients in a timeout, as last reported
 }
 
-// New starts a Service that runs until ctx is done. Call it before the node joins the cluster.
+// New starts a Service that runs until ctx is done.
 func New(ctx context.Context, cfg Config) *Service {
 	s := &Service{cfg: cfg, wake: make(chan struct{}, 1)}
-	cluster.Handle(cfg.Hub.Nodes, kindLocate, func(_ context.Context, _ node.Process, user string) (target, error) { return s.local(user), nil })
 	cfg.Records.Subscribe(func(changed []records.Record) {
 		if slices.ContainsFunc(changed, func(r records.Record) bool { return r.Kind == kindUser }) {
 			s.apply()

@@ -92,6 +92,17 @@ func (c *Client) RoomPeople(ctx context.Context, room string) ([]RoomPerson, err
 	return invokeField[[]RoomPerson](ctx, c, "people", "room_people", object{"room": room})
 }
 
+// ServerMute is a user who is server muted in a persistent room.
+type ServerMute struct {
+	User User  `json:"user"`
+	Time int64 `json:"time"` // Unix milliseconds
+}
+
+// ServerMutes lists the server mutes of a persistent room. It requires a host.
+func (c *Client) ServerMutes(ctx context.Context, room string) ([]ServerMute, error) {
+	return invokeField[[]ServerMute](ctx, c, "serverMutes", "room_people", object{"room": room})
+}
+
 // SetRoomRole assigns a user's role in a persistent room; "" removes the assignment.
 func (c *Client) SetRoomRole(ctx context.Context, room, user, role string) error {
 	params := object{"room": room, "user": user, "role": nil}

@@ -37,7 +37,7 @@ export type * from "./client-events.js";
 export type * from "./media/room-options.js";
 export type * from "./encryption/options.js";
 export type {
-  Account, AsidePerson, Bot, BotCommand, BroadcastSettings, BroadcastStatus, Call, CallMedia, CallRecord, CallState, Connection, Conversation, Device, Door, Grants, Home, Identity, Insider, Interior, Invitation, Invited, LastingRoom, LatestPost, LeaveReason, Limits, Link, Message, Moderation, MovedEvent, MoveResult, NewStreamKey, NotificationSettings, OnlineUser, OwnAccount, Participant, ParticipantState, PartOfFile, Passkey, Person, Post, PostFile, Provider, QuietHours, Reaction, RecordedSpeaker, RecordedTalk, Role, RoomLogEntry, RoomPerson, RoomSettingsEvent, RoomSummary, RunningRecording, SearchResult, Slot, Sound, SoundEvent, Source, StreamKey, User, WebPage, Whisper, WhisperReceipt,
+  Account, AsidePerson, Bot, BotCommand, BroadcastSettings, BroadcastStatus, Call, CallMedia, CallRecord, CallState, Connection, Conversation, Device, Door, Grants, Home, Identity, Insider, Interior, Invitation, Invited, LastingRoom, LatestPost, LeaveReason, Limits, Link, Message, Moderation, MovedEvent, MoveResult, NewStreamKey, NotificationSettings, OnlineUser, OwnAccount, Participant, ParticipantState, PartOfFile, Passkey, Person, Post, PostFile, Provider, QuietHours, Reaction, RecordedSpeaker, RecordedTalk, Role, RoomLogEntry, RoomPerson, RoomSettingsEvent, RoomSummary, RunningRecording, SearchResult, ServerMute, Slot, Sound, SoundEvent, Source, StreamKey, User, WebPage, Whisper, WhisperReceipt,
 } from "./core/protocol.js";
 export type { Accounts, ByProvider, NewLink, Profile, SignUp } from "./account.js";
 export type { Admin, AuditQuery } from "./admin.js";

@@ -1,4 +1,4 @@
-import type { Invitation, LastingRoom, Role, RoomLogEntry, RoomPerson } from "./core/protocol.js";
+import type { Invitation, LastingRoom, Role, RoomLogEntry, RoomPerson, ServerMute } from "./core/protocol.js";
 import type { RequestFn } from "./connection/rpc-types.js";
 
 export interface RoomSettings {
@@ -79,6 +79,16 @@ export class LastingRooms {
   /** Lists users with a role or ban. */
   async people(room: string): Promise<readonly RoomPerson[]> {
     return (await this.#request("room_people", { room }, read)).people;
+  }
+
+  /** Lists the server muted users, present or not. */
+  async serverMutes(room: string): Promise<readonly ServerMute[]> {
+    return (await this.#request("room_people", { room }, read)).serverMutes ?? [];
+  }
+
+  /** Lifts a user's server mute, also while they are absent. */
+  async liftServerMute(room: string, user: string): Promise<void> {
+    await this.#request("moderate", { room, user, action: "server_unmute" }, { repeat: false });
   }
 
   /** `null` revokes a role or ban. */

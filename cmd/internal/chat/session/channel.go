@@ -145,7 +145,10 @@ func (s *Session) setConversation(raw json.RawMessage) (*Channel, error) {
 	p.Muted = c.Notify == "nothing"
 	if p.Kind != Room {
 		p.Users, p.Name = c.People, c.Name
-		if p.Name == "" {
+		switch {
+		case p.Kind == Direct && len(c.People) < 2:
+			p.Name = "Deleted user"
+		case p.Name == "":
 			p.Name = s.nameOf(c.People)
 		}
 	}

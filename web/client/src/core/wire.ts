@@ -1225,7 +1225,10 @@ export interface RoomChanges {
   readonly idle?: number;
   /** The room that idle participants are moved to. If empty, they leave the call. */
   readonly idleRoom?: string;
-  /** The heading under which the room list shows it. */
+  /**
+   * The heading under which the room list shows it, regardless of case. Only server moderators may
+   * create one.
+   */
   readonly category?: string;
   /** The room has no voice or video. Participants are `serverMuted`. */
   readonly textOnly?: boolean;
@@ -1307,6 +1310,8 @@ export interface RoomPeopleResult {
   readonly people: readonly RoomPerson[];
   /** The groups with a role. */
   readonly groups?: readonly RoomGroup[];
+  /** The server muted users, present or not. */
+  readonly serverMutes?: readonly ServerMute[];
 }
 
 /** A user's role or ban in a persistent room. */
@@ -1436,6 +1441,13 @@ export interface ServerBan {
   readonly createdAt: number;
   /** Unix time in milliseconds. Absent if the ban never expires. */
   readonly expires?: number;
+}
+
+/** A user who is server muted in a persistent room. */
+export interface ServerMute {
+  readonly user: User;
+  /** Unix time in milliseconds. */
+  readonly time: number;
 }
 
 /** The state of the server, for its owners. */
@@ -1872,7 +1884,8 @@ export interface Methods {
   };
   /**
    * Mutes, removes or bans a participant, lowers its hand, or gives it another role. It is for
-   * hosts, and tokens with `admin`. Only `server_unmute` undoes a `server_mute`.
+   * hosts, and tokens with `admin`. Only `server_unmute` undoes a `server_mute`. With `user`, it
+   * also works while they are absent.
    */
   readonly moderate: {
     readonly params: {
@@ -2489,7 +2502,10 @@ export interface Methods {
       readonly idle?: number | null;
       /** The room that idle participants are moved to. If empty, they leave the call. */
       readonly idleRoom?: string | null;
-      /** The heading under which the room list shows it. */
+      /**
+       * The heading under which the room list shows it, regardless of case. Only server moderators
+       * may create one.
+       */
       readonly category?: string | null;
       /** The room has no voice or video. Participants are `serverMuted`. */
       readonly textOnly?: boolean | null;
@@ -2531,7 +2547,10 @@ export interface Methods {
       readonly idle?: number | null;
       /** The room that idle participants are moved to. If empty, they leave the call. */
       readonly idleRoom?: string | null;
-      /** The heading under which the room list shows it. */
+      /**
+       * The heading under which the room list shows it, regardless of case. Only server moderators
+       * may create one.
+       */
       readonly category?: string | null;
       /** The room has no voice or video. Participants are `serverMuted`. */
       readonly textOnly?: boolean | null;
@@ -2550,8 +2569,8 @@ export interface Methods {
     readonly result: object;
   };
   /**
-   * Lists the roles and bans of a persistent room. It is for the room's hosts and server
-   * moderators.
+   * Lists the roles, bans and server mutes of a persistent room. It is for the room's hosts and
+   * server moderators.
    */
   readonly room_people: {
     readonly params: {
@@ -2813,7 +2832,7 @@ export interface Methods {
   };
   /**
    * Stops a user's calls, private messages, voice whispers and notifications, and their audio in
-   * rooms.
+   * rooms. It ends a call between the two.
    */
   readonly block: {
     readonly params: {
