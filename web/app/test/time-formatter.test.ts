@@ -13,6 +13,8 @@ test("English", () => {
   expect(when.until(now + 86_400_000, now)).toMatch(/^tomorrow 3:00/);
   expect(when.until(now + 7 * 86_400_000, now)).toMatch(/^Wednesday, June 10 3:00/);
   expect(when.until(now + 365 * 86_400_000, now)).toBe("June 3, 2027");
+  expect(when.end(now + 3_600_000, now)).toMatch(/^4:00\sPM$/);
+  expect(when.end(now + 7 * 86_400_000, now)).toMatch(/^Jun 10, 3:00\sPM$/);
   expect(when.day(now - 86_400_000, now)).toBe("yesterday");
   expect(when.day(new Date(2026, 5, 1).getTime(), now)).toBe("Monday, June 1");
 });

@@ -1,6 +1,7 @@
 import { expect, test } from "../src/fixtures.ts";
 import { expectToHear, expectToHearEachOther } from "../src/hearing.ts";
 import { ask, House } from "../src/house.ts";
+import { balanceOf } from "../src/stereo.ts";
 
 const WIDE = { width: 1280, height: 800 };
 
@@ -27,7 +28,15 @@ test("moderation, blocking and voice controls decide who is heard", async ({ per
     await ben.get("mute").click({ force: true });
     await expectToHear(ada, []);
     await expect(ada.page.locator("[data-testid=inside][data-name=Ben]")).toHaveAttribute("data-muted", "true");
-    await choose("person-server-mute");
+    await ben.get("screen").click();
+    await expect(ben.get("sharing")).toBeVisible();
+    await ben.get("stop-sharing").click();
+    await ada.get("room-settings").click();
+    await ada.get("room-people").click();
+    await expect(ada.get("room-server-mute")).toContainText("Ben");
+    await ada.get("lift-server-mute").click();
+    await expect(ada.get("room-server-mute")).toHaveCount(0);
+    await ada.page.keyboard.press("Escape");
     await expect(ben.get("server-muted")).toHaveCount(0);
     await ben.get("mute").click();
     await expectToHear(ada, [ben.tone]);
@@ -45,6 +54,9 @@ test("moderation, blocking and voice controls decide who is heard", async ({ per
 
   await test.step("input sensitivity and input volume apply to what is sent", async () => {
     await ben.get("home-settings").click();
+    await ben.get("settings-sounds").scrollIntoViewIfNeeded();
+    await expect(ben.get("settings-general")).toBeInViewport();
+    await expect(ben.get("settings-dialog").getByRole("button", { name: "Close" })).toBeInViewport();
     await ben.get("settings-gate-manual").check();
     await expect(ben.get("gate-meter")).toHaveAttribute("data-open", "true");
     await expectToHear(ada, [ben.tone]);
@@ -86,7 +98,17 @@ test("moderation, blocking and voice controls decide who is heard", async ({ per
     await ben.get("screen").click();
     await expect(ben.get("screen-preview").locator("video")).toBeVisible();
     await expect.poll(encodings).toEqual(["maintain-resolution"]);
+    const asked = await ben.page.evaluateHandle(() => {
+      const asked: (MediaTrackConstraints | undefined)[] = [];
+      const { applyConstraints } = MediaStreamTrack.prototype;
+      MediaStreamTrack.prototype.applyConstraints = function (constraints) {
+        asked.push(constraints);
+        return applyConstraints.call(this, constraints);
+      };
+      return asked;
+    });
     await ben.get("screen-mode-motion").check();
+    await expect.poll(() => asked.jsonValue()).toEqual([{ width: { max: 1920 }, height: { max: 1080 }, frameRate: { ideal: 60, max: 60 } }]);
     await expect.poll(encodings).toEqual(["maintain-framerate"]);
     await expect.poll(() => ada.seen()).toEqual([ben.appearance.screen]);
     await ben.get("screen").click();
@@ -172,4 +194,30 @@ test("rooms are organized, a group opens one, and a call stays inside the app", 
     await ben.use("hang-up");
     await expect(ada.get("read-conversation")).toContainText("the link");
   });
+});
+
+test("stereo placement pans the arriving voices, and the browser's microphone button mutes", async ({ person, room }) => {
+  const [ada, ben, cy] = [await person("Ada"), await person("Ben"), await person("Cy")];
+  await ada.page.addInitScript(() => {
+    const { mediaSession } = navigator;
+    const register = mediaSession.setActionHandler.bind(mediaSession);
+    mediaSession.setActionHandler = (action, handler) => {
+      register(action, handler);
+      if ((action as string) === "togglemicrophone") Object.assign(window, { pressMicrophoneButton: () => handler?.({ action }) });
+    };
+  });
+  for (const one of [ada, ben, cy]) await one.enter(room);
+  await expectToHear(ada, [ben.tone, cy.tone]);
+  const sides = async () => (await ada.page.evaluate(balanceOf, [ben.tone, cy.tone])).map((dB) => (dB < -4 ? "left" : dB > 4 ? "right" : Math.abs(dB) < 1 ? "center" : "unclear")).sort();
+  await expect.poll(sides).toEqual(["center", "center"]);
+  await ada.get("settings").click();
+  await ada.get("settings-stereo").check();
+  await expect.poll(sides).toEqual(["left", "right"]);
+  await ada.get("settings-stereo").uncheck();
+  await expect.poll(sides).toEqual(["center", "center"]);
+
+  await ada.page.evaluate("pressMicrophoneButton()");
+  await expectToHear(ben, [cy.tone]);
+  await ada.page.evaluate("pressMicrophoneButton()");
+  await expectToHear(ben, [ada.tone, cy.tone]);
 });

@@ -33,3 +33,25 @@ export async function heardOnSides(tones: readonly number[]): Promise<[left: num
   await audio.close();
   return heard as [number[], number[]];
 }
+
+/** Runs in the page: how much louder each tone is on the right channel than on the left, in dB, in what is played. */
+export async function balanceOf(tones: readonly number[]): Promise<number[]> {
+  const audio = new AudioContext();
+  await audio.resume();
+  const sides = [0, 1].map(() => new AnalyserNode(audio, { fftSize: 8192, smoothingTimeConstant: 0 }));
+  const mix = new GainNode(audio, { channelCount: 2, channelCountMode: "explicit" });
+  const splitter = new ChannelSplitterNode(audio, { numberOfOutputs: 2 });
+  mix.connect(splitter);
+  sides.forEach((side, i) => splitter.connect(side, i));
+  for (const { srcObject, muted, paused, volume } of document.querySelectorAll("audio")) {
+    if (srcObject instanceof MediaStream && !muted && !paused && volume > 0) new MediaStreamAudioSourceNode(audio, { mediaStream: srcObject }).connect(mix);
+  }
+  await new Promise((resolve) => setTimeout(resolve, 400));
+  const [left, right] = sides.map((side) => {
+    const spectrum = new Float32Array(side.frequencyBinCount);
+    side.getFloatFrequencyData(spectrum);
+    return tones.map((tone) => spectrum[Math.round((tone * side.fftSize) / audio.sampleRate)]!);
+  });
+  await audio.close();
+  return tones.map((_, i) => right![i]! - left![i]!);
+}

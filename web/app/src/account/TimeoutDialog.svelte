@@ -27,7 +27,7 @@
   async function set(ms: number) {
     const { id, name } = person;
     if (!(await attempt.run(() => connection.client!.timeouts.set(id, ms), { forbidden: t.notModerators }))) return;
-    toasts.show(ms === 0 ? t.timeoutRemoved(name) : t.timedOutUntil(name, language.when.exact(Date.now() + ms)));
+    toasts.show(ms === 0 ? t.timeoutRemoved(name) : t.timedOutUntil(name, language.when.end(Date.now() + ms, Date.now())));
     onclose();
   }
 </script>
@@ -46,7 +46,7 @@
     <FormError text={attempt.problem} />
     <button type="submit" class="button alarm" data-testid="timeout-set" disabled={attempt.busy}>{t.timeout}</button>
     {#if until}
-      <p role="status">{t.timedOutUntil(person.name, language.when.exact(until))}</p>
+      <p role="status">{t.timedOutUntil(person.name, language.when.end(until, Date.now()))}</p>
       <button type="button" class="button" data-testid="timeout-remove" disabled={attempt.busy} onclick={() => set(0)}>{t.removeTimeout}</button>
     {/if}
   </form>

@@ -2,6 +2,7 @@
   import type { Snippet } from "svelte";
   import { useConnection, usePage } from "../state/context";
   import type { Chat } from "../state/room/chat.svelte";
+  import { isWithDeletedUser } from "../text/others";
 
   interface Props {
     chat: Chat;
@@ -15,12 +16,13 @@
   const connection = useConnection();
   const t = $derived(page.language.t);
   const until = $derived(connection.userState?.timeoutUntil);
+  const deleted = $derived(chat.conversation !== undefined && isWithDeletedUser(chat.conversation));
   const blocked = $derived(chat.conversation?.kind === "direct" ? chat.conversation.people.find(({ id }) => connection.hasBlocked(id)) : undefined);
 </script>
 
-{#if until || blocked || hostsOnly}
+{#if until || blocked || deleted || hostsOnly}
   <p role="status" data-testid="cannot-write">
-    {until ? t.safety.youAreTimedOut(page.language.when.exact(until)) : blocked ? t.safety.youBlocked(blocked.name) : t.organize.onlyHostsPost}
+    {until ? t.safety.youAreTimedOut(page.language.when.end(until, Date.now())) : blocked ? t.safety.youBlocked(blocked.name) : deleted ? t.home.accountDeleted : t.organize.onlyHostsPost}
     {#if blocked && !until}<button type="button" class="button" onclick={() => page.attempt(connection.client!.ownState.unblock(blocked.id))}>{t.safety.unblock}</button>{/if}
   </p>
 {:else}

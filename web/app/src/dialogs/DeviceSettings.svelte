@@ -1,5 +1,6 @@
 <script lang="ts">
   import { createLevelMeter, type LevelMeter } from "@hubbub/client";
+  import type { Snippet } from "svelte";
   import { echo, type EchoPhase } from "../audio/echo";
   import MusicSwitch from "../ui/MusicSwitch.svelte";
   import { testSpeaker } from "../audio/speaker-test";
@@ -15,6 +16,7 @@
   import InputSettings from "./InputSettings.svelte";
 
   /** Selects and tests the microphone, speaker and camera without publishing them. */
+  let { inputMode }: { inputMode: Snippet } = $props();
   const page = usePage();
   const { camera, devices, language, microphone, preferences } = page;
   const navigation = useNavigation();
@@ -110,6 +112,7 @@
   {:else}
     <button type="button" class="button try" data-testid="settings-try" onclick={() => open("microphone")} disabled={microphone.opening}><Icon name="microphone" size={18} /> {t.try}</button>
   {/if}
+  {@render inputMode()}
   <InputSettings />
   <MusicSwitch testid="settings-music" onchange={() => pickMicrophone(preferences.microphone)} />
   <Choices
@@ -152,9 +155,9 @@
   .device {
     display: grid;
     gap: 10px;
-  }
-  .device + .device {
-    margin-top: 6px;
+    margin-bottom: 16px;
+    padding-bottom: 16px;
+    border-bottom: 1px solid var(--line);
   }
   .try {
     justify-self: start;

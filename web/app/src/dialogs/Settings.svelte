@@ -82,7 +82,8 @@
 
 <style>
   .groups {
-    display: grid;
+    display: flex;
+    flex-direction: column;
     gap: 14px;
   }
   .guest {

@@ -18,34 +18,29 @@
   }
 </script>
 
-<DeviceSettings />
-<section>
-  <div class="field">
-    <label for="settings-talk-mode">{t.talkMode}</label>
-    <select id="settings-talk-mode" class="input" data-testid="settings-talk-mode" bind:value={() => preferences.talkMode, talk}>
-      <option value="open">{t.talkOpen}</option>
-      <option value="push">{t.talkPush}</option>
-      <option value="toggle">{t.talkToggle}</option>
-    </select>
-  </div>
-  {#if preferences.talkMode !== "open"}
-    <TalkKeyField />
-    <p class="hint" role="status" data-testid="settings-talk-hint">{page.talkHint}</p>
-  {/if}
-  <RemoteControl />
-  <label class="check">
-    <input type="checkbox" data-testid="settings-sounds" bind:checked={preferences.sounds} />
-    {t.sounds}
-  </label>
-</section>
+<DeviceSettings>
+  {#snippet inputMode()}
+    <div class="field">
+      <label for="settings-talk-mode">{t.talkMode}</label>
+      <select id="settings-talk-mode" class="input" data-testid="settings-talk-mode" bind:value={() => preferences.talkMode, talk}>
+        <option value="open">{t.talkOpen}</option>
+        <option value="push">{t.talkPush}</option>
+        <option value="toggle">{t.talkToggle}</option>
+      </select>
+    </div>
+    {#if preferences.talkMode !== "open"}
+      <TalkKeyField />
+      <p class="hint" role="status" data-testid="settings-talk-hint">{page.talkHint}</p>
+    {/if}
+    <RemoteControl />
+  {/snippet}
+</DeviceSettings>
+<label class="check">
+  <input type="checkbox" data-testid="settings-sounds" bind:checked={preferences.sounds} />
+  {t.sounds}
+</label>
 
 <style>
-  section {
-    display: grid;
-    gap: 14px;
-    padding-top: 16px;
-    border-top: 1px solid var(--line);
-  }
   .hint {
     color: var(--ink-soft);
   }

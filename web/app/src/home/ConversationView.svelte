@@ -1,6 +1,6 @@
 <script lang="ts">
   import { useCalls, useConnection, useHome, usePage, usePeople } from "../state/context";
-  import { othersIn } from "../text/others";
+  import { isWithDeletedUser, othersIn } from "../text/others";
   import NotificationPrompt from "../notifications/NotificationPrompt.svelte";
   import BotBadge from "../ui/BotBadge.svelte";
   import Icon from "../ui/Icon.svelte";
@@ -28,9 +28,9 @@
   let chat = $state.raw<Chat>();
   const { client } = $derived(connection);
   const conversation = $derived(home.conversations.find((other) => other.id === id));
-  const others = $derived(conversation ? othersIn(conversation, home.account?.id ?? "") : []);
+  const others = $derived(conversation ? othersIn(conversation, home.account?.id ?? "", t.deletedUser) : []);
   const name = $derived(conversation ? home.nameOf(conversation) : "");
-  const single = $derived(conversation?.kind === "direct" ? others[0] : undefined);
+  const single = $derived(conversation?.kind === "direct" && !isWithDeletedUser(conversation) ? others[0] : undefined);
   let menu = $state<HTMLElement | null>(null);
 </script>
 

@@ -11,7 +11,7 @@
   const { language } = usePage();
   const home = useHome();
   const name = $derived(home.nameOf(conversation));
-  const others = $derived(othersIn(conversation, home.account?.id ?? ""));
+  const others = $derived(othersIn(conversation, home.account?.id ?? "", language.t.home.deletedUser));
 
   const latest = $derived(conversation.latest ? summarize(conversation.latest, home.account?.id ?? "", others, language.t) : "");
 </script>

@@ -69,7 +69,7 @@
       {#each people.slice(0, maxShown) as person (person.id)}
         {@const state = person.deafened ? language.t.tile.deafened : person.serverMuted ? language.t.safety.serverMuted : person.muted ? language.t.tile.muted : ""}
         <span class="person" draggable={own !== undefined && own === session && person.id !== own.self.user} ondragstart={(event) => setDraggedUser(event, person.id)} role="presentation" data-testid="inside" data-name={person.name} data-speaking={person.speaking === true} data-muted={person.muted === true}>
-          <Avatar {person} size="22px" speaking={person.speaking === true} />
+          <Avatar {person} size="20px" speaking={person.speaking === true} />
           <span class="cut">{person.name}</span>
           {#if state}<span class:enforced={person.serverMuted} title={state}><Icon name={person.deafened ? "headphones-off" : "microphone-off"} size={15} /><span class="unseen">{state}</span></span>{/if}
         </span>
@@ -104,8 +104,11 @@
     position: relative;
     display: grid;
     grid-template-columns: minmax(0, 1fr);
-    gap: 4px;
-    padding: 1px 0 3px;
+    /* Two speaking rings fit between neighbors. */
+    --ring: 2px;
+    --halo-size: 0px;
+    gap: 7px;
+    padding: 2px 0 5px;
   }
   .title,
   .person {

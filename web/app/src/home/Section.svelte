@@ -24,13 +24,19 @@
   let above = $state.raw<HTMLElement>();
   let below = $state.raw<HTMLElement>();
 
-  /** Tracks off-screen unread badges as the list scrolls or changes. */
+  /** Whether rows are scrolled out of view at each edge. */
+  let moreAbove = $state(false);
+  let moreBelow = $state(false);
+
+  /** Tracks off-screen rows and unread badges as the list scrolls or changes. */
   function watch(element: HTMLElement) {
     let frame = 0;
     const measure = () => {
       frame = 0;
       const box = element.getBoundingClientRect();
       const counts = [...element.querySelectorAll<HTMLElement>("[data-testid=unread-count]")];
+      moreAbove = element.scrollTop > 1;
+      moreBelow = element.scrollTop + element.clientHeight < element.scrollHeight - 8;
       above = counts.findLast((each) => each.getBoundingClientRect().bottom < box.top);
       below = counts.find((each) => each.getBoundingClientRect().top > box.bottom);
     };
@@ -67,9 +73,10 @@
     <button type="button" class="icon-button" data-testid={testid} title={add} aria-label={add} onclick={onadd}><Icon name="plus" size={20} /></button>
   </header>
   {#if count > 0}
-    <ul {@attach watch}>{@render children()}</ul>
+    <ul class:more-above={moreAbove} class:more-below={moreBelow} {@attach watch}>{@render children()}</ul>
     {#if above}{@render beyond(above, "up")}{/if}
-    {#if below}{@render beyond(below, "down")}{/if}
+    {#if below}{@render beyond(below, "down")}
+    {:else if moreBelow}<span class="hint" data-testid="more-below" aria-hidden="true"><Icon name="down" size={16} /></span>{/if}
   {:else}
     <div class="empty">
       <p>{empty}</p>
@@ -103,7 +110,26 @@
     gap: 2px;
     padding: 2px 10px 8px;
     overflow: hidden auto;
-    scroll-padding: 8px;
+    scroll-padding: 28px;
+    scrollbar-width: thin;
+  }
+  /* Overlay scrollbars are invisible at rest, so rows fade out where the list goes on. */
+  .more-above,
+  .more-below {
+    mask-image: linear-gradient(transparent, #000 var(--top, 0px), #000 calc(100% - var(--bottom, 0px)), transparent);
+  }
+  .more-above {
+    --top: 20px;
+  }
+  .more-below {
+    --bottom: 36px;
+  }
+  .hint {
+    position: absolute;
+    bottom: -4px;
+    left: calc(50% - 8px);
+    color: var(--ink-soft);
+    pointer-events: none;
   }
   .empty {
     display: grid;

@@ -94,6 +94,15 @@
     padding: 12px 10px;
     overflow: hidden auto;
   }
+  @media (max-height: 800px) {
+    .lists {
+      gap: 4px;
+      padding-top: 4px;
+    }
+    .lists > :global(section + section) {
+      min-height: min(27%, calc(60px * var(--rows) + 54px));
+    }
+  }
   @media (max-height: 560px) {
     .lists {
       display: block;

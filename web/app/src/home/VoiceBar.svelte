@@ -44,16 +44,16 @@
     display: flex;
     flex-wrap: wrap;
     align-items: center;
-    gap: 6px;
-    padding: 6px 6px 6px 12px;
+    gap: 6px 2px;
+    padding: 4px 4px 4px 10px;
     border-radius: 18px;
     background: var(--ember-wash);
   }
   .where {
-    flex: 1 0 130px;
+    flex: 1 0 100px;
     display: flex;
     align-items: center;
-    gap: 12px;
+    gap: 7px;
     min-width: 0;
     min-height: 44px;
     text-align: left;
@@ -96,7 +96,7 @@
   .controls button {
     display: grid;
     place-items: center;
-    width: 38px;
+    width: 32px;
     height: 40px;
     border-radius: 999px;
     transition: background-color 0.15s;

@@ -2,7 +2,7 @@
   import { tick } from "svelte";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { useConnection, useHome, usePage } from "../state/context";
-  import { categoriesOf } from "../text/room-order";
+  import { categoriesOf, foldCategory } from "../text/room-order";
   import FormError from "../ui/FormError.svelte";
   import Icon from "../ui/Icon.svelte";
   import Modal from "../ui/Modal.svelte";
@@ -31,9 +31,10 @@
   async function recategorize(from: string[], room: string, typed: string) {
     const name = typed.trim();
     from.splice(from.indexOf(room), 1);
-    const existing = categories.find((category) => category.name === name);
-    if (existing) existing.rooms.push(room);
-    else categories.push({ name, rooms: [room] });
+    const existing = categories.find((category) => foldCategory(category.name) === foldCategory(name));
+    if (!existing) categories.push({ name, rooms: [room] });
+    // Retyping a category in another case renames it.
+    else if (existing.rooms.push(room) === 1 || existing.rooms === from) existing.name = name;
     await tick();
     if (document.activeElement === document.body) document.getElementById(`${id}-${room}`)?.focus();
   }
@@ -50,6 +51,7 @@
 {/snippet}
 
 <Modal title={t.title} testid="organize-dialog" wide {onclose}>
+  <p>{t.hint}</p>
   {#each shown as category, i (category.name)}
     {@const [before, after] = [shown[i - 1], shown[i + 1]]}
     <section aria-label={category.name || t.noCategory}>
@@ -65,7 +67,10 @@
           {@const [above, below] = [category.rooms[j - 1], category.rooms[j + 1]]}
           <li class="line" data-testid="organize-room" data-room={room}>
             <span class="cut">{titles.of(room)}</span>
-            <input id="{id}-{room}" class="input" list={id} value={category.name} aria-label={t.categoryOf(titles.of(room))} placeholder={t.category} maxlength="64" autocomplete="off" onchange={(event) => recategorize(category.rooms, room, event.currentTarget.value)} />
+            <label>
+              {t.category}
+              <input id="{id}-{room}" class="input" list={id} value={category.name} aria-label={t.categoryOf(titles.of(room))} maxlength="64" autocomplete="off" onchange={(event) => recategorize(category.rooms, room, event.currentTarget.value)} />
+            </label>
             {@render arrow("up", titles.of(room), above === undefined ? undefined : (button) => swap(category.rooms, room, above, button))}
             {@render arrow("down", titles.of(room), below === undefined ? undefined : (button) => swap(category.rooms, room, below, button))}
           </li>
@@ -99,8 +104,30 @@
   .cut {
     flex: 1;
   }
+  p {
+    margin-bottom: 8px;
+    color: var(--ink-soft);
+  }
+  label {
+    display: flex;
+    align-items: center;
+    gap: 8px;
+    width: 48%;
+    font-size: 0.8125rem;
+    color: var(--ink-soft);
+    white-space: nowrap;
+  }
+  @media (max-width: 520px) {
+    label {
+      display: grid;
+      gap: 0;
+      width: 40%;
+      margin-bottom: 6px;
+    }
+  }
   input {
-    width: 36%;
+    min-width: 0;
+    font-size: 1rem;
     min-height: 36px;
     padding-block: 0;
   }

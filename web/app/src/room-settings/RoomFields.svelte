@@ -34,7 +34,7 @@
   const connection = useConnection();
   const home = useHome();
   const words = $derived(language.t.organize);
-  const categories = $derived(new Set([...home.rooms.values()].flatMap(({ lasting }) => lasting?.category ?? [])));
+  const categories = $derived(new Set([...home.rooms.values()].flatMap(({ lasting }) => lasting?.category || [])));
   /** If the server admits only invited guests, "link" and "members" are equivalent. */
   const closed = $derived(connection.home?.guests === false);
   const offered = $derived((["link", "members", "invited"] as const).filter((value) => !closed || value !== "members" || terms.enter === "members"));
@@ -55,7 +55,17 @@
 
 {#snippet listing()}
   <div class="pair">
-    <Field label={words.category} testid="room-category" list="{id}-categories" bind:value={terms.category} placeholder={words.noCategory} maxlength={64} autocomplete="off" {disabled} />
+    {#if home.isModerator}
+      <Field label={words.category} testid="room-category" list="{id}-categories" bind:value={terms.category} placeholder={words.noCategory} maxlength={64} autocomplete="off" {disabled} />
+    {:else if categories.size > 0}
+      <div class="field">
+        <label for="{id}-category">{words.category}</label>
+        <select id="{id}-category" class="input" data-testid="room-category" bind:value={terms.category} {disabled}>
+          <option value="">{words.noCategory}</option>
+          {#each categories as value (value)}<option {value}>{value}</option>{/each}
+        </select>
+      </div>
+    {/if}
     <div class="field">
       <label for="{id}-keep">{t.keep}</label>
       <select id="{id}-keep" class="input" data-testid="room-keep" bind:value={terms.keep} {disabled}>

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { LastingRoom, Person, RoomPerson } from "@hubbub/client";
+  import type { LastingRoom, Person, RoomPerson, ServerMute } from "@hubbub/client";
   import { onMount } from "svelte";
   import { useConfirm } from "../state/use-confirm";
   import { FormRequest } from "../state/app/form-request.svelte";
@@ -10,7 +10,7 @@
   import FormError from "../ui/FormError.svelte";
   import Row from "../ui/Row.svelte";
 
-  /** A room's role assignments and bans. */
+  /** A room's role assignments, server mutes and bans. */
   let { room }: { room: LastingRoom } = $props();
   const { language } = usePage();
   const connection = useConnection();
@@ -22,13 +22,17 @@
   const debounceMs = 250;
   const maxShown = 6;
   let people = $state.raw<readonly RoomPerson[]>();
+  let mutes = $state.raw<readonly ServerMute[]>([]);
   let search = $state("");
   let found = $state.raw<readonly Person[]>([]);
   const members = $derived(people?.filter(({ role }) => role !== "banned") ?? []);
   const banned = $derived(people?.filter(({ role }) => role === "banned") ?? []);
   const others = $derived(found.filter(({ id }) => !people?.some(({ user }) => user.id === id)).slice(0, maxShown));
 
-  const read = async () => void (people = await connection.client!.lastingRooms.people(room.name));
+  async function read() {
+    const { lastingRooms } = connection.client!;
+    [people, mutes] = await Promise.all([lastingRooms.people(room.name), lastingRooms.serverMutes(room.name)]);
+  }
   onMount(() => attempt.run(read));
 
   $effect(() => {
@@ -44,6 +48,12 @@
   const set = (user: string, role: RoomPerson["role"] | null) =>
     attempt.run(async () => {
       await connection.client!.lastingRooms.setRole(room.name, user, role);
+      await read();
+    });
+
+  const lift = (user: string) =>
+    attempt.run(async () => {
+      await connection.client!.lastingRooms.liftServerMute(room.name, user);
       await read();
     });
 
@@ -102,6 +112,21 @@
       <li class="none">{t.noPeople}</li>
     {/each}
   </ul>
+  {#if mutes.length > 0}
+    <h3>{language.t.safety.serverMutes}</h3>
+    <ul>
+      {#each mutes as { user, time } (user.id)}
+        <Row title={user.name} line={language.when.ago(time, Date.now())} data-testid="room-server-mute" data-name={user.name}>
+          {#snippet mark()}<Avatar person={user} size="36px" />{/snippet}
+          {#snippet tools()}
+            {#if user.id !== home.account?.id || home.isModerator}
+              <button type="button" class="button" data-testid="lift-server-mute" disabled={attempt.busy} onclick={() => lift(user.id)}>{language.t.safety.serverUnmute}</button>
+            {/if}
+          {/snippet}
+        </Row>
+      {/each}
+    </ul>
+  {/if}
   {#if banned.length > 0}
     <h3>{t.bans}</h3>
     <ul>

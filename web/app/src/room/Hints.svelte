@@ -69,11 +69,6 @@
     <p data-testid="without-microphone" transition:fly={{ y: 8, duration: 180 }}>
       {why} <button type="button" onclick={() => session.voice.toggleMuted()}>{t.microphoneOn}</button>
     </p>
-  {:else if session.video.screen}
-    <p class="calm" data-testid="sharing" transition:fly={{ y: 8, duration: 180 }}>
-      {language.t.video.sharing}
-      <button type="button" data-testid="stop-sharing" onclick={() => session.video.toggleScreen()}>{language.t.video.stopSharing} <kbd>{shortcutFor("screen").text}</kbd></button>
-    </p>
   {:else if preferences.music && session.voice.hasMicrophone && !session.voice.muted}
     <p class="calm" data-testid="music-on" transition:fly={{ y: 8, duration: 180 }}>
       {language.t.music.on} <button type="button" data-testid="stop-music" onclick={() => session.voice.stopMusic()}>{language.t.music.stop}</button>

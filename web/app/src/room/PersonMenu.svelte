@@ -26,6 +26,7 @@
   const people = usePeople();
   const t = $derived(language.t.person);
   const own = $derived(person.id === session.self.id);
+  const isModerator = $derived(["owner", "moderator"].includes(people.of(person.user)?.role ?? ""));
   const percent = $derived(Math.round(session.volumeOf(person.id) * 100));
   const roles: { role: Role; testid: string }[] = [
     { role: "host", testid: "person-role-host" },
@@ -84,6 +85,9 @@
       {#if session.mayRename}
         <MenuItem icon="pencil" onclick={rename}>{t.changeName}</MenuItem>
       {/if}
+      {#if isModerator && person.serverMuted}
+        <MenuItem icon="mute-everyone" testid="person-server-mute" onclick={() => moderate("server_unmute")}>{language.t.safety.serverUnmute}</MenuItem>
+      {/if}
       {#if session.mayModerate && !session.inCall}
         <MenuItem icon={session.locked ? "unlock" : "lock"} testid="room-lock" onclick={lock}>{session.locked ? language.t.room.unlock : language.t.room.lock}</MenuItem>
       {/if}
@@ -123,7 +127,7 @@
         {/each}
       </div>
       <MenuItem icon="microphone-off" testid="person-mute" disabled={person.muted} onclick={() => moderate("mute")}>{t.mute}</MenuItem>
-      {#if !person.timedOut}
+      {#if !person.timedOut && (person.serverMuted || !isModerator)}
         <MenuItem icon="mute-everyone" testid="person-server-mute" onclick={() => moderate(person.serverMuted ? "server_unmute" : "server_mute")}>{person.serverMuted ? language.t.safety.serverUnmute : language.t.safety.serverMute}</MenuItem>
       {/if}
       <MenuItem icon="door" testid="person-move" disabled={session.key !== undefined} onclick={() => (asking = "move")}>{language.t.moves.move}</MenuItem>

@@ -3,12 +3,13 @@
   import type { Session } from "../state/room/session.svelte";
   import Icon from "../ui/Icon.svelte";
   import Segments from "../ui/Segments.svelte";
+  import { shortcutFor } from "../ui/shortcuts";
 
-  /** The presenter's view of their own screen share, with its mode. */
+  /** The presenter's notice of their own screen share, with a preview and its mode. It takes space, and covers nothing. */
   let { session, stream }: { session: Session; stream: MediaStream } = $props();
   const { language, preferences } = usePage();
   const t = $derived(language.t.input);
-  let shown = $state(true);
+  let shown = $state(!matchMedia("(max-height: 480px)").matches);
   const toggle = $derived(shown ? t.hidePreview : t.showPreview);
   const choices = $derived((["text", "motion"] as const).map((value) => ({ value, label: t.screenModes[value] })));
 
@@ -19,56 +20,79 @@
 </script>
 
 <section aria-label={t.preview} class:shown data-testid="screen-preview">
-  <button type="button" class="icon-button over" title={toggle} aria-label={toggle} onclick={() => (shown = !shown)}><Icon name={shown ? "down" : "screen"} size={18} /></button>
+  {#if shown}<video autoplay muted playsinline aria-hidden="true" data-preview {@attach play}></video>{/if}
+  <div class="line" data-testid="sharing">
+    <p role="status">{language.t.video.sharing}</p>
+    <button type="button" class="button" data-testid="stop-sharing" title={shortcutFor("screen").text} onclick={() => session.video.toggleScreen()}>{language.t.video.stopSharing}</button>
+    <button type="button" class="icon-button" title={toggle} aria-label={toggle} onclick={() => (shown = !shown)}><Icon name={shown ? "down" : "up"} size={18} /></button>
+  </div>
   {#if shown}
-    <video autoplay muted playsinline aria-hidden="true" data-preview {@attach play}></video>
     <Segments legend={t.screenMode} testid="screen-mode" {choices} bind:value={() => preferences.screenMode, (mode) => void session.video.useScreenMode(mode)} />
   {/if}
 </section>
 
 <style>
   section {
-    position: absolute;
-    z-index: 2;
-    bottom: calc(100% + 56px);
-    left: 16px;
-  }
-  .shown {
-    width: min(248px, 60%);
+    display: grid;
+    align-items: center;
+    gap: 4px 10px;
+    max-width: 100%;
     padding: 6px;
     border-radius: 20px;
     background: var(--surface);
+    color: var(--ink);
     box-shadow: inset 0 0 0 1px var(--line), var(--shadow);
   }
+  .shown {
+    grid-template-columns: auto minmax(0, 1fr);
+  }
   video {
-    display: block;
-    width: 100%;
+    grid-row: span 2;
+    width: 160px;
     aspect-ratio: 16 / 9;
     border-radius: var(--radius);
     background: #110c0a;
   }
-  button {
+  .line {
+    display: flex;
+    align-items: center;
+    gap: 6px;
+  }
+  p {
+    flex: 1;
+    padding: 0 6px;
+    font-size: 0.9375rem;
+    font-weight: 600;
+    line-height: 1.2;
+  }
+  .button {
+    flex: none;
+    min-height: 34px;
+    padding: 0 12px;
+    font-size: 0.875rem;
+  }
+  .icon-button {
+    flex: none;
     width: 32px;
     height: 32px;
   }
-  .shown button {
-    position: absolute;
-    z-index: 1;
-    top: 10px;
-    right: 10px;
-  }
+  /* The choices explain themselves, so only screen readers get the legend. */
   section :global(legend) {
-    margin: 6px 6px 4px;
-    font-size: 0.75rem;
+    position: absolute;
+    clip-path: inset(50%);
   }
   section :global(.segment) {
     min-height: 32px;
-    padding: 0 4px;
+    padding: 0 6px;
     font-size: 0.8125rem;
   }
-  @media (max-height: 480px) {
+  @container page (max-width: 560px) {
+    .line {
+      grid-area: 1 / 1 / 2 / -1;
+    }
     video {
-      height: 64px;
+      grid-row: auto;
+      width: 96px;
     }
   }
 </style>

@@ -182,13 +182,13 @@
 <style>
   .tile {
     /* The speaking ring's extent: less than the gap between tiles and above the caption. */
-    --reach: 9px;
+    --reach: min(9px, var(--gap, 20px) / 2 - 1px);
     --shape: var(--arch);
     width: var(--tile);
     transition: opacity 0.4s;
   }
   .compact {
-    --reach: 5px;
+    --reach: min(5px, var(--gap, 20px) / 2 - 1px);
   }
   .pane {
     --shape: 18px;

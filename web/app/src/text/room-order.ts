@@ -6,17 +6,23 @@ export interface Category {
   readonly rooms: RoomSummary[];
 }
 
+/** What identifies a category, as on the server: case and the amount of white space do not count. */
+export function foldCategory(name: string): string {
+  return name.trim().replace(/\s+/gu, " ").toLowerCase();
+}
+
 /**
  * Groups the room list. Rooms without a category come first, and categories follow in the order of their first rooms.
  * Within one, arranged rooms precede the other persistent rooms, and ephemeral rooms come last. `byTitle` breaks ties.
  */
 export function categoriesOf(rooms: readonly RoomSummary[], byTitle: (a: string, b: string) => number): Category[] {
   const rank = ({ lasting }: RoomSummary) => (lasting ? (lasting.position ?? 1e6) : 2e6);
-  const all = new Map<string, RoomSummary[]>([["", []]]);
+  const all = new Map<string, Category>([["", { name: "", rooms: [] }]]);
   for (const room of rooms.toSorted((a, b) => rank(a) - rank(b) || byTitle(a.name, b.name))) {
     const name = room.lasting?.category ?? "";
-    if (!all.has(name)) all.set(name, []);
-    all.get(name)!.push(room);
+    const key = foldCategory(name);
+    if (!all.has(key)) all.set(key, { name, rooms: [] });
+    all.get(key)!.rooms.push(room);
   }
-  return [...all].filter(([, rooms]) => rooms.length > 0).map(([name, rooms]) => ({ name, rooms }));
+  return [...all.values()].filter(({ rooms }) => rooms.length > 0);
 }

@@ -6,6 +6,7 @@ export class TimeFormatter {
   readonly #farDay: Intl.DateTimeFormat;
   readonly #weekday: Intl.DateTimeFormat;
   readonly #date: Intl.DateTimeFormat;
+  readonly #dateAndClock: Intl.DateTimeFormat;
   readonly #relative: Intl.RelativeTimeFormat;
 
   constructor(locale: string) {
@@ -15,6 +16,7 @@ export class TimeFormatter {
     this.#farDay = new Intl.DateTimeFormat(locale, { dateStyle: "long" });
     this.#weekday = new Intl.DateTimeFormat(locale, { weekday: "short" });
     this.#date = new Intl.DateTimeFormat(locale, { month: "short", day: "numeric" });
+    this.#dateAndClock = new Intl.DateTimeFormat(locale, { month: "short", day: "numeric", hour: "numeric", minute: "2-digit" });
     this.#relative = new Intl.RelativeTimeFormat(locale, { numeric: "auto", style: "short" });
   }
 
@@ -52,6 +54,11 @@ export class TimeFormatter {
     const days = Math.round((midnight(time) - midnight(now)) / 86_400_000);
     if (days > 300) return this.#farDay.format(time);
     return `${days <= 1 ? this.#relative.format(days, "day") : this.#day.format(time)} ${this.#clock.format(time)}`;
+  }
+
+  /** The end of a timeout: "10:35" today, otherwise "Jun 10, 10:35". */
+  end(time: number, now: number): string {
+    return (midnight(time) === midnight(now) ? this.#clock : this.#dateAndClock).format(time);
   }
 
   /** "today", "yesterday", then the date. */

@@ -67,7 +67,7 @@
     object-fit: cover;
   }
   .speaking {
-    box-shadow: 0 0 0 2.5px var(--ember-bright), 0 0 12px 3px var(--halo);
+    box-shadow: 0 0 0 var(--ring, 2.5px) var(--ember-bright), 0 0 calc(4 * var(--halo-size, 3px)) var(--halo-size, 3px) var(--halo);
   }
   .ringing::after {
     content: "";

@@ -77,7 +77,7 @@
         <button type="button" class="icon-button" aria-label={language.t.app.close} onclick={onclose}><Icon name="close" /></button>
       {/if}
     </header>
-    <div id="{id}-content">{@render children()}</div>
+    <div class="content" id="{id}-content">{@render children()}</div>
   </div>
 </dialog>
 
@@ -106,7 +106,28 @@
     background: var(--scrim);
   }
   .sheet {
-    padding: 22px 24px 24px;
+    --bottom: 24px;
+    padding: 22px 24px var(--bottom);
+  }
+  /* Only the content scrolls, so that Close stays in view. */
+  dialog[open]:not(.asking),
+  dialog:not(.asking) .sheet {
+    display: flex;
+    flex-direction: column;
+    min-height: 0;
+  }
+  dialog:not(.asking) .sheet {
+    flex: auto;
+  }
+  dialog:not(.asking) .content {
+    flex: auto;
+    margin: -6px -24px calc(-1 * var(--bottom));
+    padding: 6px 24px var(--bottom);
+    overflow: hidden auto;
+    overscroll-behavior: contain;
+  }
+  .content:has(:global([role="tablist"])) {
+    scroll-padding-top: 72px;
   }
   header {
     display: flex;
@@ -145,9 +166,18 @@
   dialog:has(:global([role="tablist"])) {
     margin-top: calc((100dvh - min(720px, 100dvh - 24px)) / 2);
   }
+  @media (max-height: 480px) {
+    dialog:not(.asking) .sheet {
+      padding-top: 8px;
+    }
+    header {
+      margin-bottom: 6px;
+    }
+  }
   @media (max-width: 520px) {
     dialog:has(:global([role="tablist"])) {
       height: calc(100dvh - 24px);
+      margin-top: auto;
     }
     dialog {
       width: 100vw;
@@ -157,7 +187,7 @@
       border-bottom-right-radius: 0;
     }
     .sheet {
-      padding-bottom: calc(24px + env(safe-area-inset-bottom));
+      --bottom: calc(24px + env(safe-area-inset-bottom));
     }
   }
 </style>

@@ -44,8 +44,13 @@
 <div {id} role="tabpanel" aria-labelledby="{id}-{value}">{@render children()}</div>
 
 <style>
+  /* The shadows hide the content that scrolls past. */
   .segments {
+    position: sticky;
+    z-index: 2;
+    top: 0;
     margin-bottom: 20px;
+    box-shadow: 0 0 0 8px var(--surface), -20px 0 0 8px var(--surface), 20px 0 0 8px var(--surface);
     overflow-x: auto;
     scrollbar-width: none;
   }

@@ -34,6 +34,8 @@ export const home = {
   writeInRoom: "Message this room",
   emptyRoom: "No messages here yet.",
   emptyRoomHint: "People who join later can read what you send.",
+  deletedUser: "Deleted user",
+  accountDeleted: "This account was deleted.",
   emptyConversation: (name: string) => `This is the start of your conversation with ${name}.`,
   keepsNothing: "Message history is off in this room.",
   keepsNothingHint: "Join voice to talk and chat.",

@@ -1,6 +1,7 @@
 /** Categories, room types and pinned messages. */
 export const organize = {
   title: "Organize rooms",
+  hint: "Type a new name to create a category.",
   category: "Category",
   categoryOf: (room: string) => `Category of ${room}`,
   noCategory: "No category",

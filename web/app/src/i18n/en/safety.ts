@@ -2,6 +2,7 @@
 export const safety = {
   serverMute: "Server mute",
   serverUnmute: "Remove server mute",
+  serverMutes: "Server muted",
   serverMuted: "server muted",
   youAreServerMuted: "A host has server muted you. Only a host can undo it.",
   youMayUnmute: "You can unmute again.",

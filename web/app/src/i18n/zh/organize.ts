@@ -2,6 +2,7 @@ import type * as en from "../en/organize";
 
 export const organize: typeof en.organize = {
   title: "整理房间",
+  hint: "输入新名称即可创建类别。",
   category: "类别",
   categoryOf: (room) => `${room}的类别`,
   noCategory: "无类别",

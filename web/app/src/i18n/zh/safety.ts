@@ -3,6 +3,7 @@ import type * as en from "../en/safety";
 export const safety: typeof en.safety = {
   serverMute: "服务器静音",
   serverUnmute: "解除服务器静音",
+  serverMutes: "服务器静音名单",
   serverMuted: "已被服务器静音",
   youAreServerMuted: "您已被主持人服务器静音，只有主持人可以解除。",
   youMayUnmute: "您现在可以取消静音了。",

@@ -103,7 +103,8 @@ export class Home {
   /** A conversation's name, or else its members' names. */
   nameOf(conversation: Conversation): string {
     if (conversation.room !== undefined) return this.titleOf(conversation.room);
-    return conversation.name || this.#page.language.list(othersIn(conversation, this.account?.id ?? "").map(({ name }) => name));
+    const { language } = this.#page;
+    return conversation.name || language.list(othersIn(conversation, this.account?.id ?? "", language.t.home.deletedUser).map(({ name }) => name));
   }
 
   /** The conversation of a persistent room. */

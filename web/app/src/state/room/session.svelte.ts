@@ -234,7 +234,7 @@ export class Session {
     const { t, when } = this.#page.language;
     const until = this.#connection.userState?.timeoutUntil;
     if (!this.self.serverMuted) return "";
-    if (this.self.timedOut) return until ? t.safety.youAreTimedOut(when.exact(until)) : t.safety.inTimeout;
+    if (this.self.timedOut) return until ? t.safety.youAreTimedOut(when.end(until, Date.now())) : t.safety.inTimeout;
     return this.settings?.textOnly ? t.organize.isTextOnly : t.safety.youAreServerMuted;
   }
 
