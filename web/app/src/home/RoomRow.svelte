@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { RoomSummary } from "@hubbub/client";
+  import { MediaQuery } from "svelte/reactivity";
   import { useHome, useNavigation, usePage } from "../state/context";
   import { attributesOf } from "../state/room/attributes";
   import Icon from "../ui/Icon.svelte";
@@ -15,8 +16,9 @@
   const navigation = useNavigation();
   const t = $derived(language.t.home);
 
-  /** Lines of participants, including the overflow count. */
-  const rowSize = 7;
+  const short = new MediaQuery("max-height: 760px");
+  /** Lines of participants, including the overflow count. A short window leaves space for the other rooms. */
+  const rowSize = $derived(short.current ? 5 : 7);
   const conversation = $derived(home.ofRoom(room.name));
   const session = $derived(navigation.room === room.name ? navigation.session : null);
   /** The joined room uses the session's live roster. */

@@ -50,7 +50,7 @@
     grid-row: span 2;
     width: 160px;
     aspect-ratio: 16 / 9;
-    border-radius: var(--radius);
+    border-radius: 12px;
     background: #110c0a;
   }
   .line {
