@@ -1,32 +1,26 @@
-import { beforeEach, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { SpeakingRings } from "../src/audio/speaking-rings";
 
-let frame: ((at: number) => void) | undefined;
-let at = 0;
-
-beforeEach(() => {
-  frame = undefined;
+test("a ring follows the level, and no timer runs while the page is hidden or nobody speaks", () => {
+  vi.useFakeTimers();
+  const page = Object.assign(new EventTarget(), { hidden: false });
+  vi.stubGlobal("document", page);
   vi.stubGlobal("matchMedia", () => ({ matches: false }));
-  vi.stubGlobal("requestAnimationFrame", (draw: (at: number) => void) => ((frame = draw), 1));
-  vi.stubGlobal("cancelAnimationFrame", () => (frame = undefined));
-});
-
-const draw = (milliseconds: number, every = 20) => {
-  for (const end = at + milliseconds; at < end; at += every) frame?.(at);
-};
-
-test("a muted speaker's ring fades out after its tile is reattached", () => {
-  let level = 0.8;
-  const rings = new SpeakingRings(() => level);
+  const hide = (hidden: boolean) => Object.assign(page, { hidden }).dispatchEvent(new Event("visibilitychange"));
+  let level = 0.9;
   const element = { style: { opacity: "", transform: "" } } as unknown as HTMLElement;
-  const stop = rings.attach("me")(element) as () => void;
-  draw(400);
-  expect(Number(element.style.opacity)).toBeGreaterThan(0.8);
+  const stop = new SpeakingRings(() => level).attach("me")(element) as () => void;
+  vi.advanceTimersByTime(100);
+  expect(element.style).toEqual({ opacity: "1", transform: "scale(1.00)" });
 
-  // The participant's object is replaced when they are muted, and with it what follows the tile.
-  level = 0;
+  hide(true);
+  expect(vi.getTimerCount()).toBe(0);
+  level = 0.25;
+  hide(false);
+  vi.advanceTimersByTime(100);
+  expect(element.style).toEqual({ opacity: "0.625", transform: "scale(0.98)" });
+
   stop();
-  rings.attach("me")(element);
-  draw(1_000, 200); // on a busy machine
-  expect(element.style.opacity).toBe("0");
+  expect(element.style).toEqual({ opacity: "", transform: "" });
+  expect(vi.getTimerCount()).toBe(0);
 });

@@ -1,61 +1,50 @@
 import type { Attachment } from "svelte/attachments";
 
-interface Ring {
-  id: string;
-  element: HTMLElement;
-  level: number;
-}
+/** Each update that changes a ring costs the main thread a frame. Syllables last about twice this long. */
+const intervalMs = 100;
+/** Levels are rounded to this many steps, so that a steady voice changes nothing. */
+const steps = 4;
 
-/** Smoothing factors per 60 Hz frame, for rising and falling levels. */
-const attack = 0.55;
-const decay = 0.14;
-
-/**
- * Animates the speaking rings from audio levels. One animation frame updates them all, writes only `opacity` and
- * `transform`, and skips silent participants.
- */
+/** Sizes the rings of those who speak by their audio level. Its timer runs only while one is attached and the page is visible. */
 export class SpeakingRings {
   readonly #levelOf: (id: string) => number;
-  readonly #rings = new Set<Ring>();
-  /** The last level per element, preserved across reattachment. */
-  readonly #shown = new WeakMap<HTMLElement, number>();
+  readonly #rings = new Set<{ id: string; element: HTMLElement; shown?: number }>();
   readonly #reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
-  #frame = 0;
-  #drawnAt = 0;
+  #timer: ReturnType<typeof setInterval> | undefined;
 
   constructor(levelOf: (id: string) => number) {
     this.#levelOf = levelOf;
   }
 
+  /** Attach it only while the participant speaks. It sets `opacity` and `transform`, and resets both afterwards. */
   attach(id: string): Attachment<HTMLElement> {
     return (element) => {
-      // The attachment reruns whenever the participant changes.
-      const ring = { id, element, level: this.#shown.get(element) ?? 0 };
+      const ring = { id, element };
       this.#rings.add(ring);
-      if (this.#rings.size === 1) this.#frame = requestAnimationFrame(this.#draw);
+      document.addEventListener("visibilitychange", this.#schedule);
+      this.#schedule();
       return () => {
         this.#rings.delete(ring);
-        if (this.#rings.size === 0) cancelAnimationFrame(this.#frame);
+        element.style.opacity = element.style.transform = "";
+        if (this.#rings.size === 0) document.removeEventListener("visibilitychange", this.#schedule);
+        this.#schedule();
       };
     };
   }
 
-  readonly #draw = (at: number) => {
-    // Scale by elapsed time so that the decay does not depend on the frame rate.
-    const frames = Math.min(60, (at - this.#drawnAt) * 0.06);
-    this.#drawnAt = at;
+  readonly #schedule = () => {
+    if (this.#rings.size > 0 && !document.hidden) this.#timer ??= setInterval(this.#draw, intervalMs);
+    else this.#timer = void clearInterval(this.#timer);
+  };
+
+  readonly #draw = () => {
     for (const ring of this.#rings) {
-      const now = Math.min(1, Math.max(0, this.#levelOf(ring.id)));
-      const level = ring.level + (now - ring.level) * (1 - (1 - (now > ring.level ? attack : decay)) ** frames);
-      const next = level < 0.004 ? 0 : level;
-      if (next === ring.level) continue;
-      ring.level = next;
-      this.#shown.set(ring.element, next);
       // Speech levels cluster low; the square root spreads them out.
-      const shown = Math.sqrt(next);
-      ring.element.style.opacity = next === 0 ? "0" : (0.25 + 0.75 * shown).toFixed(3);
-      if (!this.#reducedMotion.matches) ring.element.style.transform = `scale(${(0.96 + 0.04 * shown).toFixed(4)})`;
+      const shown = Math.round(steps * Math.sqrt(Math.min(1, Math.max(0, this.#levelOf(ring.id))))) / steps;
+      if (shown === ring.shown) continue;
+      ring.shown = shown;
+      ring.element.style.opacity = String(0.25 + 0.75 * shown);
+      if (!this.#reducedMotion.matches) ring.element.style.transform = `scale(${(0.96 + 0.04 * shown).toFixed(2)})`;
     }
-    this.#frame = requestAnimationFrame(this.#draw);
   };
 }

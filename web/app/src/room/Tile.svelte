@@ -37,6 +37,7 @@
   /** The user's profile. */
   const profile = $derived(people.of(person.user));
   const t = $derived(language.t.tile);
+  const id = $derived(person.id);
   const own = $derived(person.id === session.self.id);
   const muted = $derived(own ? session.voice.muted || !session.voice.hasMicrophone : person.muted);
   const speaking = $derived(session.isSpeaking(person));
@@ -133,7 +134,7 @@
     {ondblclick}
     {oncontextmenu}
   >
-    <span class="glow" {@attach session.rings.attach(person.id)}></span>
+    <span class="glow" {@attach speaking && session.rings.attach(id)}></span>
     <span class="window" data-initials={profile?.picture ? "" : initials(person.name)}>
       {#if profile?.picture && !track}<img src={profile.picture} alt="" />{/if}
       {#if track}
@@ -270,6 +271,10 @@
     inset: calc(-1 * var(--reach));
     opacity: 0;
     background: color-mix(in srgb, var(--halo) 75%, transparent);
+    transform: scale(0.96);
+  }
+  /* Only these get a compositor layer: the cost of each frame grows with their number. */
+  .speaking .glow {
     will-change: transform, opacity;
   }
   .pane .glow {

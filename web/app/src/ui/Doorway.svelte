@@ -5,7 +5,7 @@
     /** The name whose initials are shown. */
     name?: string;
     /** The audio level from 0 to 1, read on each frame. */
-    level?: () => number;
+    level?: (() => number) | undefined;
     dark?: boolean;
   }
   let { name = "", level, dark = false }: Props = $props();
@@ -20,7 +20,7 @@
     if (!level) return;
     let shown = 0;
     let frame = requestAnimationFrame(function draw() {
-      const now = Math.sqrt(Math.min(1, level()));
+      const now = Math.sqrt(Math.min(1, level?.() ?? 0));
       shown += (now - shown) * (now > shown ? 0.5 : 0.09);
       // Louder audio lights more arches, from the inside out.
       lights.forEach((light, i) => {
@@ -29,7 +29,10 @@
       });
       frame = requestAnimationFrame(draw);
     });
-    return () => cancelAnimationFrame(frame);
+    return () => {
+      cancelAnimationFrame(frame);
+      for (const light of lights) light?.style.removeProperty("opacity");
+    };
   });
 </script>
 
