@@ -5,6 +5,7 @@ import (
 	"compress/gzip"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io/fs"
 	"mime"
@@ -19,6 +20,8 @@ const (
 	indexName = "index.html"
 	// hashedDir is where Vite puts the files whose names carry a hash of their content.
 	hashedDir = "assets/"
+	// brotliSuffix marks a copy of a file that the build has compressed. Go's standard library has no Brotli encoder.
+	brotliSuffix = ".br"
 )
 
 // contentTypes covers the files of a Vite build. The system's MIME table is only a fallback: it varies between
@@ -50,6 +53,7 @@ type asset struct {
 	cacheControl string
 	etag         string // without the quotes
 	plain        []byte
+	brotli       []byte        // nil unless the build made it
 	gzipped      func() []byte // made at the first call; nil when compression does not make it smaller
 }
 
@@ -103,7 +107,7 @@ func loadAssets(root fs.FS) (map[string]*asset, error) {
 		if err != nil {
 			return err
 		}
-		if entry.IsDir() {
+		if entry.IsDir() || strings.HasSuffix(name, brotliSuffix) {
 			return nil
 		}
 		content, err := fs.ReadFile(root, name)
@@ -111,7 +115,10 @@ func loadAssets(root fs.FS) (map[string]*asset, error) {
 			return err
 		}
 		assets[name] = newAsset(name, content)
-		return nil
+		if assets[name].brotli, err = fs.ReadFile(root, name+brotliSuffix); errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+		return err
 	})
 	if err != nil {
 		return nil, fmt.Errorf("load the page's files: %w", err)
@@ -119,15 +126,19 @@ func loadAssets(root fs.FS) (map[string]*asset, error) {
 	return assets, nil
 }
 
-// serve sends the asset, gzipped if accepted. [http.ServeContent] handles conditional and range requests.
+// serve sends the asset, compressed if accepted. [http.ServeContent] handles conditional and range requests.
 func (a *asset) serve(w http.ResponseWriter, r *http.Request) {
 	header := w.Header()
 	header.Set("Content-Type", a.contentType)
 	header.Set("Cache-Control", a.cacheControl)
 	body, etag := a.plain, a.etag
-	if gzipped := a.gzipped(); gzipped != nil {
+	if a.brotli != nil && accepts(r.Header, "br") {
 		header.Set("Vary", "Accept-Encoding")
-		if acceptsGzip(r.Header) {
+		header.Set("Content-Encoding", "br")
+		body, etag = a.brotli, a.etag+"-br"
+	} else if gzipped := a.gzipped(); gzipped != nil {
+		header.Set("Vary", "Accept-Encoding")
+		if accepts(r.Header, "gzip") {
 			header.Set("Content-Encoding", "gzip")
 			body, etag = gzipped, a.etag+"-gzip" // another representation needs another strong tag (RFC 9110, 8.8.3.3)
 		}
@@ -136,12 +147,12 @@ func (a *asset) serve(w http.ResponseWriter, r *http.Request) {
 	http.ServeContent(w, r, a.name, time.Time{}, bytes.NewReader(body))
 }
 
-// acceptsGzip reads Accept-Encoding (RFC 9110, 12.5.3) as far as every browser writes it: gzip by
+// accepts reads Accept-Encoding (RFC 9110, 12.5.3) as far as every browser writes it: the coding by
 // name, not refused by a weight of zero.
-func acceptsGzip(h http.Header) bool {
+func accepts(h http.Header, wanted string) bool {
 	for coding := range strings.SplitSeq(strings.Join(h.Values("Accept-Encoding"), ","), ",") {
 		name, weight, _ := strings.Cut(coding, ";")
-		if !strings.EqualFold(strings.TrimSpace(name), "gzip") {
+		if !strings.EqualFold(strings.TrimSpace(name), wanted) {
 			continue
 		}
 		q, weighted := strings.CutPrefix(strings.ReplaceAll(weight, " ", ""), "q=")

@@ -1,8 +1,8 @@
 // Package web embeds and serves the web app.
 //
-// Vite builds the single-page app from web/app into web/dist/app. Files are read and hashed at startup and compressed
-// on first request. A binary built without Node serves a placeholder page, so that `go build ./cmd/hubbub` always
-// works.
+// Vite builds the single-page app from web/app into web/dist/app. Files are read and hashed at startup. The build
+// provides Brotli copies, and gzip is made on first request. A binary built without Node serves a placeholder page, so
+// that `go build ./cmd/hubbub` always works.
 package web
 
 import (

@@ -89,6 +89,24 @@ func TestOnlyGETAndHEAD(t *testing.T) {
 	assert.Empty(t, body(t, res.Body))
 }
 
+func TestPrecompressedBrotli(t *testing.T) {
+	const path = "/assets/index-Bx1a2b.js"
+	app := builtApp()
+	app[path[1:]+".br"] = &fstest.MapFile{Data: []byte("from the build")}
+	tags := make(map[string]string)
+	for accept, want := range map[string]string{"gzip, deflate, br, zstd": "br", "gzip, br;q=0": "gzip", "": ""} {
+		r := get(path)
+		r.Header.Set("Accept-Encoding", accept)
+		res := serve(t, app, r)
+		assert.Equal(t, want, res.Header.Get("Content-Encoding"), accept)
+		assert.Equal(t, "Accept-Encoding", res.Header.Get("Vary"))
+		assert.Equal(t, want == "br", body(t, res.Body) == "from the build")
+		tags[res.Header.Get("ETag")] = want
+	}
+	assert.Len(t, tags, 3, "each representation has its own ETag")
+	assert.Equal(t, http.StatusNotFound, serve(t, app, get(path+".br")).StatusCode)
+}
+
 func TestCompression(t *testing.T) {
 	for _, c := range []struct {
 		accept string

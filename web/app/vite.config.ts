@@ -1,11 +1,12 @@
 import { svelte } from "@sveltejs/vite-plugin-svelte";
 import { defineConfig } from "vitest/config";
 import { completeLicenses, licensesFile } from "./licenses/plugin.js";
+import { precompress } from "./scripts/brotli.js";
 
 const server = process.env.HUBBUB_URL ?? "http://127.0.0.1:8080";
 
 export default defineConfig({
-  plugins: [svelte(), completeLicenses()],
+  plugins: [svelte(), completeLicenses(), precompress()],
   build: {
     outDir: "../dist/app",
     emptyOutDir: true,
@@ -14,6 +15,9 @@ export default defineConfig({
     // Inline no assets, so that the CSP need not allow data: URLs.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
+    // What the entry imports is one file, which compresses better than the chunks that it would share with lazy ones.
+    rolldownOptions: { output: { codeSplitting: { groups: [{ name: "app", tags: ["$initial"] }] } } },
+    reportCompressedSize: false,
     // The bundled dependencies' licenses require attribution.
     license: { fileName: licensesFile },
   },

@@ -1,27 +1,22 @@
 <script lang="ts">
+  import { untrack } from "svelte";
   import { MediaQuery } from "svelte/reactivity";
   import CallOutcome from "./calls/CallOutcome.svelte";
-  import CallScreen from "./calls/CallScreen.svelte";
   import IncomingCall from "./calls/IncomingCall.svelte";
   import OutgoingCall from "./calls/OutgoingCall.svelte";
-  import DeviceDialog from "./dialogs/DeviceDialog.svelte";
+  import type { Chunks } from "./chunks";
   import PendingConfirmation from "./dialogs/PendingConfirmation.svelte";
-  import Settings from "./dialogs/Settings.svelte";
-  import Shortcuts from "./dialogs/Shortcuts.svelte";
   import Ended from "./ended/Ended.svelte";
   import { preventFileNavigation } from "./files/transfer";
   import Lobby from "./lobby/Lobby.svelte";
-  import MiniPlayer from "./recordings/MiniPlayer.svelte";
   import { Playback, providePlayback } from "./recordings/playback.svelte";
-  import Room from "./room/Room.svelte";
-  import TextRoom from "./room/TextRoom.svelte";
   import type { App } from "./state/app.svelte";
+  import { globalDialogs } from "./state/app/global-dialogs.svelte";
+  import { oidcResult } from "./state/app/oidc-result.svelte";
   import ToastList from "./ui/ToastList.svelte";
   import LoadingScreen from "./ui/LoadingScreen.svelte";
 
-  let { app }: { app: App } = $props();
-  // Account features load lazily, so that guests get the room first.
-  // svelte-ignore state_referenced_locally -- `app` never changes
+  let { app, chunks }: { app: App; chunks: Chunks } = $props();
   // svelte-ignore state_referenced_locally -- there is one for the page's whole life
   const { calls, home, navigation, page, rooms } = app;
   // svelte-ignore state_referenced_locally
@@ -40,6 +35,24 @@
     const unread = home.open ? home.unread : (navigation.session?.chat.unread ?? 0);
     const room = home.open ? home.title : titles.of(route.kind === "ended" ? route.room : navigation.room);
     return `${unread > 0 ? `(${unread}) ` : ""}${room ? `${room} · ` : ""}Hubbub`;
+  });
+
+  const voice = $derived(chunks.voice.module);
+  const Home = $derived(chunks.home.module?.default);
+  const GlobalDialogs = $derived(chunks.dialogs.module?.default);
+  /** A room or call keeps its own view until the signed-in one is there, and if that fails to load. */
+  const inHome = $derived(home.open && (Home !== undefined || !(route.kind === "room" || route.kind === "call")));
+  $effect(() => {
+    const signedIn = home.open || home.opening;
+    const beyondLobby = signedIn || route.kind !== "lobby";
+    if (signedIn) void chunks.home.load();
+    if (beyondLobby || dialog.open || calls.busy) void chunks.voice.load();
+    if (beyondLobby || globalDialogs.open || oidcResult.outcome || location.pathname === "/join") void chunks.dialogs.load();
+  });
+  $effect(() => {
+    if (!(dialog.open && chunks.voice.failed) && !(globalDialogs.open && chunks.dialogs.failed)) return;
+    dialog.open = globalDialogs.open = null;
+    untrack(() => page.toasts.show(language.t.app.loadFailed));
   });
 
   function onpopstate() {
@@ -61,34 +74,38 @@
 <svelte:window {onpopstate} onhashchange={() => rooms.reloadOnNewToken()} ondragover={preventFileNavigation} ondrop={preventFileNavigation} />
 
 <!-- Shown while the previous sign-in is verified. -->
-{#snippet opening()}<LoadingScreen testid="opening" text={home.unreachable ? language.t.home.unreachable : language.t.home.opening} />{/snippet}
+{#snippet opening()}<LoadingScreen testid="opening" text={chunks.home.failed ? language.t.app.loadFailed : home.unreachable ? language.t.home.unreachable : language.t.home.opening} />{/snippet}
 
-{#if route.kind === "call" && !home.open}
-  <div class="full"><CallScreen current={route.call} session={route.session} /></div>
-{:else if home.open}
-  {#await import("./home/Home.svelte")}{@render opening()}{:then { default: Home }}<Home />{:catch}{@render opening()}{/await}
+{#if inHome}
+  {#if Home}<Home />{:else}{@render opening()}{/if}
+{:else if route.kind === "call"}
+  {#if voice}<div class="full"><voice.CallScreen current={route.call} session={route.session} /></div>{:else}{@render opening()}{/if}
 {:else if home.opening && route.kind === "lobby"}
   {@render opening()}
 {:else if route.kind === "returning"}
   {@const room = titles.of(route.room)}
   <LoadingScreen testid={room ? "returning" : "call-returning"} text={room ? language.t.room.returning(room) : language.t.call.returning} />
 {:else if route.kind === "room"}
-  <div class="full">{#key route.session}{#if route.session.settings?.textOnly}<TextRoom session={route.session} />{:else}<Room session={route.session} />{/if}{/key}</div>
+  {#if voice}
+    <div class="full">{#key route.session}{#if route.session.settings?.textOnly}<voice.TextRoom session={route.session} />{:else}<voice.Room session={route.session} />{/if}{/key}</div>
+  {/if}
 {:else if route.kind === "ended"}
   <Ended reason={route.reason} room={route.room} />
 {:else}
-  <Lobby />
+  <Lobby onready={() => void chunks.prefetch()} />
 {/if}
 
-{#if dialog.open === "settings"}<Settings />
-{:else if dialog.open === "shortcuts"}<Shortcuts />
-{:else if dialog.open}<DeviceDialog device={dialog.open} />{/if}
+{#if voice}
+  {#if dialog.open === "settings"}<voice.Settings />
+  {:else if dialog.open === "shortcuts"}<voice.Shortcuts />
+  {:else if dialog.open}<voice.DeviceDialog device={dialog.open} />{/if}
+{/if}
 
-{#await import("./account/GlobalDialogs.svelte") then { default: GlobalDialogs }}<GlobalDialogs />{/await}
+{#if GlobalDialogs}<GlobalDialogs />{/if}
 
 <PendingConfirmation />
 
-<MiniPlayer />
+{#if voice}<voice.MiniPlayer />{/if}
 
 {#if calls.incoming[0]}
   {#key calls.incoming[0].id}<IncomingCall call={calls.incoming[0]} />{/key}
@@ -98,7 +115,7 @@
 {#if calls.outcome}<CallOutcome outcome={calls.outcome} />{/if}
 
 <!-- A room renders its own toasts. -->
-{#if route.kind !== "room" || (home.open && !home.inVoiceRoom)}<ToastList />{/if}
+{#if route.kind !== "room" || (inHome && !home.inVoiceRoom)}<ToastList />{/if}
 
 <style>
   /* Children respond to this container's width, not the viewport's. */

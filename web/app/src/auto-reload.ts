@@ -6,29 +6,38 @@ const retryDelayMs = 4_000;
 const minReloadIntervalMs = 60_000;
 
 /**
- * Reloads the page when a lazy chunk is gone after a server upgrade, unless that would lose a draft. Rooms and calls
- * resume afterwards. See https://vite.dev/guide/build#load-error-handling
+ * Reports a lazy chunk that failed to load, after a server upgrade or during a network outage. Once the server responds,
+ * it reloads the page, unless that would interrupt a room or call or lose a draft. See
+ * https://vite.dev/guide/build#load-error-handling
  */
-export function reloadWhenOutdated({ home, page }: App): void {
+export function reloadWhenOutdated({ calls, navigation, page }: App): void {
   let waiting = false;
   window.addEventListener("vite:preloadError", async () => {
     if (waiting) return;
     waiting = true;
-    // A network outage raises the same event.
-    while (!(await serverResponds())) await new Promise((resolve) => setTimeout(resolve, retryDelayMs));
+    let html = await fetchPage();
+    const reported = html === undefined;
+    if (reported) page.toasts.show(page.language.t.app.loadFailed);
+    while (html === undefined) {
+      await new Promise((resolve) => setTimeout(resolve, retryDelayMs));
+      html = await fetchPage();
+    }
     waiting = false;
     const hasDraft = [...document.querySelectorAll("textarea")].some(({ value }) => value.trim() !== "");
-    const empty = home.open && !document.querySelector("[data-testid=home]");
-    if ((hasDraft && !empty) || !mayReload()) return page.toasts.show(page.language.t.home.outdated);
-    location.reload();
+    if (!hasDraft && !navigation.session && !calls.busy && mayReload()) return location.reload();
+    const upgraded = !html.includes(document.querySelector("script[type=module]")?.getAttribute("src") ?? "");
+    if (upgraded) page.toasts.show(page.language.t.home.outdated);
+    else if (!reported) page.toasts.show(page.language.t.app.loadFailed);
   });
 }
 
-async function serverResponds(): Promise<boolean> {
+/** Returns the server's current page, or undefined if it does not respond. */
+async function fetchPage(): Promise<string | undefined> {
   try {
-    return (await fetch("/", { method: "HEAD", cache: "no-store" })).ok;
+    const response = await fetch("/", { cache: "no-store" });
+    return response.ok ? await response.text() : undefined;
   } catch {
-    return false;
+    return undefined;
   }
 }
 

@@ -5,19 +5,27 @@ import "./styles/base.css";
 import AppView from "./App.svelte";
 import { output } from "./audio/output-context";
 import { reloadWhenOutdated } from "./auto-reload";
+import { Chunks } from "./chunks";
 import { App } from "./state/app.svelte";
 
-async function start(): Promise<void> {
+async function createApp(): Promise<App> {
   // The development fixture. The condition removes it from production builds.
   if (import.meta.env.DEV && new URLSearchParams(location.search).has("fixture")) {
     const { fixtureApp } = await import("./fixture/scenario");
-    mount(AppView, { target: document.body, props: { app: await fixtureApp(new URLSearchParams(location.search)) } });
-    return;
+    return fixtureApp(new URLSearchParams(location.search));
   }
   output.unlockOnGesture(window);
   const app = new App();
   reloadWhenOutdated(app);
-  mount(AppView, { target: document.body, props: { app } });
+  return app;
+}
+
+async function start(): Promise<void> {
+  const app = await createApp();
+  const chunks = new Chunks(app.connection);
+  app.navigation.loadSession = async () => (await chunks.voice.load())?.Session;
+  await app.page.language.load();
+  mount(AppView, { target: document.body, props: { app, chunks } });
 }
 
 void start();

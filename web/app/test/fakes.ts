@@ -3,6 +3,8 @@ import { vi } from "vitest";
 import { FakeAsides } from "../src/fixture/fake-voice-whispers";
 import { Connection } from "../src/state/app/connection.svelte";
 import { Page } from "../src/state/app/page.svelte";
+// The app imports this on joining. Compiling it then could outlast the timeout of a `waitFor`.
+import "../src/state/room/session.svelte";
 import type { VoiceClient, VoiceRoom } from "../src/state/app/voice-client";
 
 export const person = (id: string, on: Partial<Participant> = {}) =>

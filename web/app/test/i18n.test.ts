@@ -1,6 +1,9 @@
 import { expect, test } from "vitest";
 import { en } from "../src/i18n/en";
-import { dictionaries, Language, preferredLocale, regional } from "../src/i18n/language.svelte";
+import { Language, preferredLocale, regional } from "../src/i18n/language.svelte";
+import { zh } from "../src/i18n/zh";
+
+const dictionaries = { en, "zh-CN": zh };
 import { TimeFormatter } from "../src/text/time-formatter";
 
 /** Every text's path with what kind it is, functions called with plausible arguments. */
@@ -45,5 +48,10 @@ test.each([
 
 test("lists", () => {
   expect(new Language(() => "en").list(["A", "B", "C"])).toBe("A, B, and C");
-  expect(new Language(() => "zh-CN").list(["A", "B", "C"])).toBe("A、B和C");
+});
+
+test("another language replaces English once it is loaded", async () => {
+  const language = new Language(() => "zh-CN");
+  await language.load();
+  expect([language.locale, language.t.app.close, language.list(["A", "B", "C"])]).toEqual(["zh-CN", zh.app.close, "A、B和C"]);
 });

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 
-const BINARY = fileURLToPath(new URL("../../../bin/hubbub", import.meta.url));
+export const BINARY = fileURLToPath(new URL("../../../bin/hubbub", import.meta.url));
 const LANES = 2;
 const START_TIMEOUT = 60_000;
 /** The server exits within 5 s of SIGTERM. The rest is margin for a loaded machine. */

@@ -34,6 +34,7 @@ export const en = {
     close: "Close",
     cancel: "Cancel",
     retry: "Try again",
+    loadFailed: "Part of the app couldn’t be loaded. Check your connection, then reload the page.",
   },
   lobby,
   microphone,

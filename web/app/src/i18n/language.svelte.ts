@@ -1,10 +1,10 @@
 import { TimeFormatter } from "../text/time-formatter";
 import { en, type Dictionary } from "./en";
-import { zh } from "./zh";
 
 export type Locale = "en" | "zh-CN";
 
-export const dictionaries: Record<Locale, Dictionary> = { en, "zh-CN": zh };
+/** English is built in, as the fallback when a download fails. */
+const loaders: Record<Locale, () => Promise<Dictionary>> = { en: async () => en, "zh-CN": async () => (await import("./zh")).zh };
 
 /** The first of the browser's languages that there is a dictionary for. */
 export function preferredLocale(languages: readonly string[]): Locale {
@@ -37,15 +37,24 @@ export function regional(locale: Locale, languages: readonly string[]): string {
 /** The language that the page speaks: texts, times and lists. It follows the locale. */
 export class Language {
   readonly #choose: () => Locale;
-  readonly locale: Locale = $derived.by(() => this.#choose());
+  #loaded = $state.raw<Partial<Record<Locale, Dictionary>>>({ en });
+  /** The chosen locale once its dictionary is loaded, and English until then. */
+  readonly locale: Locale = $derived.by(() => (this.#choose() in this.#loaded ? this.#choose() : "en"));
   /** For times, dates and numbers. */
   readonly formats = $derived(regional(this.locale, globalThis.navigator?.languages ?? []));
-  readonly t: Dictionary = $derived(dictionaries[this.locale]);
+  readonly t: Dictionary = $derived(this.#loaded[this.locale]!);
   readonly when = $derived(new TimeFormatter(this.formats));
   readonly #list = $derived(new Intl.ListFormat(this.formats, { type: "conjunction" }));
 
   constructor(choose: () => Locale) {
     this.#choose = choose;
+  }
+
+  /** Loads the chosen locale's dictionary. It never rejects. */
+  async load(): Promise<void> {
+    const locale = this.#choose();
+    const dictionary = await loaders[locale]().catch(() => undefined);
+    if (dictionary && !(locale in this.#loaded)) this.#loaded = { ...this.#loaded, [locale]: dictionary };
   }
 
   list(items: string[]): string {

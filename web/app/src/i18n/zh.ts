@@ -35,6 +35,7 @@ export const zh: Dictionary = {
     close: "关闭",
     cancel: "取消",
     retry: "重试",
+    loadFailed: "部分内容加载失败。请检查网络连接，然后刷新页面。",
   },
   lobby,
   microphone,

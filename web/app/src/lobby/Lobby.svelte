@@ -20,6 +20,8 @@
   import JoinDenied from "./JoinDenied.svelte";
   import RoomPicker from "./RoomPicker.svelte";
 
+  /** `onready` is called once the form is shown. */
+  let { onready }: { onready: () => void } = $props();
   const page = usePage();
   const { language, microphone, preferences, titles } = page;
   const connection = useConnection();
@@ -47,7 +49,10 @@
   const debounceMs = 400;
 
   onMount(() => {
-    void preJoin.refresh().then(() => !page.name && nameField?.focus());
+    void preJoin.refresh().then(() => {
+      if (!page.name) nameField?.focus();
+      onready();
+    });
     const look = setInterval(() => document.visibilityState === "visible" && void preJoin.refresh(), interval);
     return () => clearInterval(look);
   });
@@ -115,7 +120,7 @@
     </button>
   </header>
 
-  <div class="doorway"><Doorway name={preJoin.closed ? "" : page.name} dark={preJoin.closed} level={() => microphone.level} /></div>
+  <div class="doorway"><Doorway name={preJoin.closed ? "" : page.name} dark={preJoin.closed} level={microphone.track ? () => microphone.level : undefined} /></div>
 
   {#if preJoin.closed}
     <main><InviteOnly server={preJoin.server} invitationExpired={preJoin.invitationExpired} /></main>

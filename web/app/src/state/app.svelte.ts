@@ -1,4 +1,4 @@
-import { Client } from "@hubbub/client";
+import type { Client as SDKClient } from "@hubbub/client";
 import { untrack } from "svelte";
 import { readToken, takeToken } from "../text/access-token";
 import { Calls } from "./room/calls.svelte";
@@ -43,7 +43,7 @@ export class App {
 
   constructor(connect?: Connect, token = connect ? undefined : takeToken()) {
     this.page = new Page(token ? readToken(token) : null);
-    this.connection = new Connection(connect ?? connectByToken(() => (this.page.claims ? token : undefined)), this.page.memory);
+    this.connection = connect ? new Connection(connect, this.page.memory) : connectionByToken(this.page, token);
     this.navigation = new Navigation(this.page.dialog);
     this.calls = new Calls(this.page, this.connection, this.navigation);
     this.people = new People(this.connection);
@@ -82,6 +82,7 @@ export class App {
 
     const { camera, devices, microphone, preferences } = page;
     $effect(() => preferences.save());
+    $effect(() => void page.language.load());
     $effect(() => devices.watch());
     $effect(() => microphone.applyInputSettings());
     $effect(() => void camera.setBlur(preferences.blur));
@@ -156,10 +157,13 @@ export class App {
   }
 }
 
-function connectByToken(current: () => string | undefined): Connect {
+/** Returns a connection whose client is downloaded when it is first needed. */
+function connectionByToken(page: Page, given: string | undefined): Connection {
   const client = { name: "hubbub-app", version: "1" };
-  return (name, resume, guest) => {
-    const token = current();
+  let Client: typeof SDKClient;
+  const connect: Connect = (name, resume, guest) => {
+    const token = page.claims ? given : undefined;
     return new Client({ name, client, conversations: true, moves: true, remote: true, ...(token && { token }), ...(resume && { resume }), ...(guest && { guest }) });
   };
+  return new Connection(connect, page.memory, async () => void ({ Client } = await import("./app/client-chunk")));
 }

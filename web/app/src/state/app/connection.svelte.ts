@@ -29,15 +29,24 @@ export class Connection {
 
   readonly #connect: Connect;
   readonly #memory: TabMemory;
+  readonly #load: () => Promise<void>;
+  #loading: Promise<void> | undefined;
   #name = "";
   #stops: (() => void)[] = [];
 
-  constructor(connect: Connect, memory = new TabMemory()) {
+  /** `load` downloads what `connect` needs. */
+  constructor(connect: Connect, memory = new TabMemory(), load = async () => {}) {
+    this.#load = load;
     this.#connect = connect;
     this.#memory = memory;
   }
 
-  /** Returns a client for this name, reusing the current one if possible. The caller awaits `connect`. */
+  /** Resolves once `open` can be called, to its callers in order. It rejects if the client cannot be downloaded. */
+  prepare(): Promise<void> {
+    return (this.#loading ??= this.#load());
+  }
+
+  /** Returns a client for this name, reusing the current one if possible. The caller awaits `prepare` first, and then `connect`. */
   open(name: string, resume?: string): VoiceClient {
     const same = this.#name === name || this.home?.account !== undefined;
     if (resume === undefined && this.client && same && this.client.state !== "closed") return this.client;
@@ -65,8 +74,10 @@ export class Connection {
   async connect(name: string): Promise<void> {
     if (name === "" || this.connecting) return;
     this.connecting = true;
-    const client = this.open(name);
+    let client: VoiceClient | undefined;
     try {
+      await this.prepare();
+      client = this.open(name);
       await client.connect();
       this.user = client.user ?? null;
     } catch {

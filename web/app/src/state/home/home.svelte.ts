@@ -246,6 +246,7 @@ export class Home {
 
   async #tryConnect(): Promise<boolean> {
     try {
+      await this.#connection.prepare();
       const { client } = this.#connection;
       // After a reload, the client may already be resuming a call or room.
       await (client && client.state !== "closed" ? client : this.#connection.open(this.#page.name || "Hubbub")).connect();

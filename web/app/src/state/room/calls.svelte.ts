@@ -4,9 +4,7 @@ import { CallNotification } from "./call-notification";
 import type { Connection } from "../app/connection.svelte";
 import type { CurrentCall, Navigation } from "./navigation.svelte";
 import type { Page } from "../app/page.svelte";
-import { Session } from "./session.svelte";
 import { suspendedCall } from "../app/suspended";
-import { callVideoSlots } from "./video.svelte";
 
 /** How a call ended. */
 export type OutcomeKind =
@@ -32,6 +30,8 @@ interface JoinState {
   readonly camera?: boolean;
 }
 
+/** The other person's camera and screen. */
+const callVideoSlots = 2;
 /** How long an outcome is shown, in milliseconds; longer when there is a room to go back to. */
 const outcomeDurationMs = 9_000;
 const outcomeWithReturnDurationMs = 60_000;
@@ -197,6 +197,7 @@ export class Calls {
     this.#navigation.go({ kind: "returning", room: "" });
     let begun = suspended.with;
     try {
+      await this.#connection.prepare();
       const client = this.#connection.open(suspended.name, suspended.resume);
       const user = await client.connect();
       const call = client.calls.find(({ id, state }) => id === suspended.call && state === "accepted");
@@ -276,13 +277,16 @@ export class Calls {
   /** Joins the call's room. A room that the user is in is left. */
   async #enter(call: Call, person: User, entry: JoinState): Promise<void> {
     const { since = Date.now(), back = this.#navigation.room || this.#returnRoom, muted = false, camera = false } = entry;
-    const { microphone: { track }, preferences } = this.#page;
     const current = { id: call.id, person, media: call.media, since, back };
     this.#ring.stop();
     if (this.#navigation.session?.video.screen) this.#page.toasts.show(this.#page.language.t.moves.screenStopped);
     this.#navigation.session?.voice.saveForReturn();
     this.#navigation.session?.close();
     this.#navigation.go({ kind: "call", call: current, session: null });
+    const Session = await this.#navigation.loadSession();
+    if (this.current !== current) return; // hung up meanwhile
+    if (!Session) throw new Error("the code for calls could not be loaded");
+    const { microphone: { track }, preferences } = this.#page;
     const silent = muted || !track || preferences.talkMode !== "open";
     const options = { muted: silent, slots: 2, video: callVideoSlots, ...(track && { microphone: track }) };
     const room = await this.#connection.client!.join(call.room, options);

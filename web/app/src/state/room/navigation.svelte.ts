@@ -33,6 +33,9 @@ export type Route =
   | { readonly kind: "ended"; readonly reason: EndReason; readonly room: string };
 
 export class Navigation {
+  /** Loads the code for rooms and calls, or resolves to undefined if that fails. The app adds their views. */
+  loadSession: () => Promise<typeof Session | undefined> = async () => (await import("./session.svelte")).Session;
+
   #route = $state.raw<Route>({ kind: "lobby" });
   readonly #dialog: { open: Dialog | null };
 

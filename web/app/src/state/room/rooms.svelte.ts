@@ -8,7 +8,7 @@ import type { EndReason, Navigation } from "./navigation.svelte";
 import type { Page } from "../app/page.svelte";
 import type { People } from "../app/people.svelte";
 import { previewRoom } from "./room-preview";
-import { Session } from "./session.svelte";
+import type { Session } from "./session.svelte";
 import { suspendedSession, type SuspendedSession } from "../app/suspended";
 import { Tabs } from "./tabs.svelte";
 import { isUnattended } from "./unattended-recording";
@@ -215,6 +215,7 @@ export class Rooms {
     const { microphone, name, preferences } = this.#page;
     this.name = room;
     this.joining = true;
+    void this.#navigation.loadSession(); // while the microphone opens
     try {
       if (preferences.joinAs === "listen") microphone.close();
       // Without a microphone the user joins muted, and the room says so.
@@ -236,7 +237,7 @@ export class Rooms {
     this.name = room;
     const talks = suspended.talks && !suspended.deafened;
     // Connect first, since the grace period is short. Joining reports any failure.
-    const connected = this.#connection.open(name, resume).connect().catch(() => {});
+    const connected = this.#connection.prepare().then(() => this.#connection.open(name, resume).connect()).catch(() => {});
     // If the browser would prompt for permission, join first.
     const asks = suspended.microphone && !(await microphone.allowed());
     if (suspended.microphone && !asks) await microphone.open();
@@ -270,11 +271,14 @@ export class Rooms {
 
   async #enter(userName: string, name: string, talks: boolean, refused = (error: unknown) => this.#onJoinFailed(error, name)): Promise<Session | undefined> {
     const { place, session: before } = this.#navigation;
-    const { track } = this.#page.microphone;
     if (before?.video.screen) this.#page.toasts.show(this.#page.language.t.moves.screenStopped);
     before?.close();
     try {
+      const Session = await this.#navigation.loadSession();
+      if (this.#navigation.place !== place) return;
+      if (!Session) return void this.#showError(this.#page.language.t.app.loadFailed);
       const client = this.#connection.open(userName);
+      const { track } = this.#page.microphone;
       const key = this.#page.keys.of(name);
       if (key !== undefined && !isRoomKey(key)) throw new HubbubError(403, "forbidden", "the link's key is damaged", { encryption: "wrong_key" });
       const room = await client.join(name, { muted: !track || !talks, ...(track && { microphone: track }), ...(key !== undefined && { key }) });

@@ -5,9 +5,8 @@ import type { VoiceRoom } from "../app/voice-client";
 
 export type VideoSource = "camera" | "screen";
 
-/** Maximum received video tracks in a room, and in a call (camera and screen). */
+/** Maximum received video tracks in a room. */
 const roomVideoSlots = 8;
-export const callVideoSlots = 2;
 
 /** Local and remote cameras and screen shares in a room. */
 export class Video {
