@@ -214,6 +214,7 @@ fuzz: ## Tests: Run property tests with new seeds, and each fuzz target for FUZZ
 .PHONY: bench
 bench: bench-build ## Benchmarks: Benchmark forwarding against a minimal forwarder; BENCH='50x3 calls' RUNS=1 for less (15 min)
 	bin/bench/bench run $(BENCH) --runs=$(RUNS) --json=bin/bench/results.json $(BENCHFLAGS)
+	@echo 'The web app is measured in Chromium: make first-load main-thread (2 min)'
 
 .PHONY: bench-quick
 bench-quick: ## Benchmarks: One short run without large rooms (2 min)
