@@ -16,7 +16,7 @@ import (
 	"hubbub/cmd/internal/loadtest"
 )
 
-// floorName names the baseline target, a minimal SRTP forwarder.
+// floorName names the reference target, a minimal SRTP forwarder.
 const floorName = "floor"
 
 // socketBuffer is the socket buffer size in bytes, the same as the server's.

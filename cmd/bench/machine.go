@@ -17,7 +17,7 @@ import (
 )
 
 // loadThreads is GOMAXPROCS for the load generator. It exceeds its one core so that sending never waits for receiving.
-const loadThreads = 3
+const loadThreads = 4
 
 // cores assigns one CPU core to the target and one to the load generator.
 type cores struct{ target, load unix.CPUSet }

@@ -1,6 +1,6 @@
 //go:build linux
 
-// Command bench measures the server's cost of forwarding audio. See README.md.
+// Command bench measures the server's cost of forwarding media. See README.md.
 package main
 
 import (
@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"slices"
 	"syscall"
 	"time"
 
@@ -17,14 +18,15 @@ import (
 
 type commandLine struct {
 	Run   runCommand   `cmd:"" default:"withargs" help:"Run the benchmarks and print the results."`
-	Floor floorCommand `cmd:"" hidden:"" help:"Run the baseline forwarder with peers from standard input."`
+	Floor floorCommand `cmd:"" hidden:"" help:"Run the minimal forwarder with peers from standard input."`
 }
 
 // runCommand measures scenarios.
 type runCommand struct {
 	Scenarios []string      `arg:"" optional:"" help:"Scenarios to run. Default: the standard set."`
 	Server    string        `default:"bin/bench/hubbub" help:"The server's binary."`
-	Subjects  []string      `default:"floor,lean,pion" help:"Targets: the floor (baseline forwarder) and the server with each transport."`
+	Baseline  string        `type:"existingfile" placeholder:"BINARY" help:"Another build of the server to compare with, as a further target."`
+	Subjects  []string      `default:"floor,lean,pion" help:"Targets: the floor (a minimal forwarder) and the server with each transport."`
 	Runs      int           `default:"3" help:"Runs per scenario and target."`
 	Duration  time.Duration `default:"8s" help:"Measurement time per run."`
 	Retries   int           `default:"3" help:"Maximum retries of a run disturbed by other processes."`
@@ -53,9 +55,12 @@ func (c *runCommand) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	bench, err := newBench(c.Server, c.Duration)
+	bench, err := newBench(c.Server, c.Baseline, c.Duration)
 	if err != nil {
 		return err
+	}
+	if c.Baseline != "" {
+		c.Subjects = slices.Insert(c.Subjects, slices.Index(c.Subjects, floorName)+1, baselineName)
 	}
 	var all results
 	if c.Add {

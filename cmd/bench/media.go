@@ -31,10 +31,18 @@ func measureMedia(ctx context.Context, b *bench, name string, s *scenario, run u
 	plan := s.plan
 	plan.Seed = run // same for all targets within a run
 	err = b.withTarget(ctx, name, s, plan, func(t *target, g *loadtest.Generator) error {
+		empty, err := residentMemory(t.ID())
+		if err != nil {
+			return err
+		}
 		if _, err := t.join(ctx, g, loadtest.Pace{Concurrency: maxConcurrentJoins}); err != nil {
 			return err
 		}
-		f, err = b.measureForwarding(ctx, t, g, plan)
+		if f, err = b.measureForwarding(ctx, t, g, plan); err != nil || plan.Video.Bitrate == 0 {
+			return err
+		}
+		memory, err := residentMemory(t.ID())
+		f[videoMemoryEach] = (memory - empty) / float64(plan.Rooms*plan.Participants)
 		return err
 	})
 	return f, err
@@ -87,6 +95,11 @@ func (b *bench) measureForwarding(ctx context.Context, t *target, g *loadtest.Ge
 		loadShare:    100 * cost.load.Seconds() / cost.elapsed.Seconds(),
 		sendingLate:  milliseconds(received.SendingLate),
 		othersShare:  100 * cost.others.Seconds() / cost.elapsed.Seconds(),
+	}
+	if video := received.Video; video.Packets > 0 {
+		f[videoP50], f[videoP99] = milliseconds(video.Latency.P50), milliseconds(video.Latency.P99)
+		stats.Packets += video.Packets
+		stats.Lost += video.Lost
 	}
 	if stats.Packets > 0 {
 		f[cpuPerPacket] = float64(cost.target.Nanoseconds()) / 1000 / float64(stats.Packets)

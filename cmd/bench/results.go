@@ -40,6 +40,11 @@ const (
 	cpuRecorded      figure = "cpuRecordedUs"   // the same while the room is recorded
 	timesUnrecorded  figure = "timesUnrecorded" // ratio of the two
 
+	videoP50        figure = "videoP50Ms"         // from the camera's send to the receiver's socket
+	videoP99        figure = "videoP99Ms"         //
+	videoMemoryEach figure = "videoMemoryEachKiB" // RSS above that of the empty target, for each participant
+	timesBaseline   figure = "timesBaseline"      // cpuPerJoin or cpuPerPacket relative to the baseline's preceding run
+
 	mixShare        figure = "mixPercent"        // of a core, for the mix and its first player
 	httpPlayerShare figure = "httpPlayerPercent" // of a core, for each further player
 	whepPlayerShare figure = "whepPlayerPercent" //
@@ -68,11 +73,18 @@ type result struct {
 	Figures  figures `json:"figures"`
 }
 
-// add records a run and its ratio to the floor's run in the same round, because a VM's speed drifts.
+// add records a run and its ratios to the floor's and the baseline's run in the same round, because a VM's speed drifts.
 func (r *results) add(scenario, target string, f figures) {
 	floors, round := r.of(scenario, floorName), r.runs(scenario, target)
 	if target != floorName && round < len(floors) && f[cpuPerPacket] > 0 {
 		f[timesFloor] = f[cpuPerPacket] / floors[round][cpuPerPacket]
+	}
+	if baselines := r.of(scenario, baselineName); target != baselineName && round < len(baselines) {
+		for _, cost := range []figure{cpuPerJoin, cpuPerPacket} {
+			if f[cost] > 0 && baselines[round][cost] > 0 {
+				f[timesBaseline] = f[cost] / baselines[round][cost]
+			}
+		}
 	}
 	r.all = append(r.all, result{scenario, target, f})
 }

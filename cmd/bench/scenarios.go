@@ -39,6 +39,13 @@ func varied(plan loadtest.Plan) loadtest.Plan {
 	return plan
 }
 
+// videoCalls is a plan of 1:1 calls in which both sides send audio and 1.5 Mbit/s of video.
+func videoCalls(calls int, paced bool) loadtest.Plan {
+	plan := speaking(calls, 2, 2, slots)
+	plan.Video = loadtest.Video{Bitrate: 1_500_000, Paced: paced}
+	return plan
+}
+
 // speakersOnFirstNode is a room with 30 listeners per node and three speakers on the first node.
 func speakersOnFirstNode(nodes int) loadtest.Plan {
 	const listeners, speakers = 30, 3
@@ -72,6 +79,16 @@ var scenarios = []*scenario{
 		plan: speaking(3, 15, 1, slots), measure: measureMedia},
 	{name: "calls", title: "20 calls of two, both speak", floor: true,
 		plan: speaking(20, 2, 2, slots), measure: measureMedia},
+	{name: "calls250", title: "250 calls of two, both speak", optIn: true,
+		plan: speaking(250, 2, 2, slots), measure: measureMedia},
+	{name: "calls500", title: "500 calls of two, both speak", floor: true,
+		plan: speaking(500, 2, 2, slots), measure: measureMedia},
+	{name: "calls750", title: "750 calls of two, both speak", optIn: true,
+		plan: speaking(750, 2, 2, slots), measure: measureMedia},
+	{name: "video", title: "10 video calls, frames as bursts", floor: true,
+		plan: videoCalls(10, false), measure: measureMedia},
+	{name: "video-paced", title: "10 video calls, paced senders", floor: true,
+		plan: videoCalls(10, true), measure: measureMedia},
 	{name: "recorded1", title: "one room of 50, 1 speaks, recorded", optIn: true, flags: recordingFlags,
 		plan: speaking(1, 50, 1, slots), measure: measureRecording},
 	{name: "recorded3", title: "one room of 50, 3 speak, recorded", optIn: true, flags: recordingFlags,

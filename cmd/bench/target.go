@@ -23,15 +23,19 @@ import (
 
 const startTimeout = 15 * time.Second
 
+// baselineName names the target that runs another build of the server, with the lean transport.
+const baselineName = "baseline"
+
 // bench holds the configuration shared by all measurements.
 type bench struct {
 	cores    cores
 	server   string // path of the server's binary
+	baseline string // path of the binary to compare with, or ""
 	self     string // path of this binary, which also runs the floor
 	duration time.Duration
 }
 
-func newBench(server string, duration time.Duration) (*bench, error) {
+func newBench(server, baseline string, duration time.Duration) (*bench, error) {
 	c, err := splitCores()
 	if err != nil {
 		return nil, err
@@ -40,7 +44,7 @@ func newBench(server string, duration time.Duration) (*bench, error) {
 	if err != nil {
 		return nil, fmt.Errorf("find the floor: %w", err)
 	}
-	return &bench{cores: c, server: server, self: self, duration: duration}, nil
+	return &bench{cores: c, server: server, baseline: baseline, self: self, duration: duration}, nil
 }
 
 // target is the process under test: the floor, or the server with one of its transports. The
@@ -59,7 +63,11 @@ type target struct {
 // start starts a scenario's target on its core and waits until it is ready. The participants of g
 // are those that will join the floor.
 func (b *bench) start(ctx context.Context, name string, s *scenario, g *loadtest.Generator, plan loadtest.Plan) (t *target, err error) {
-	command := append([]string{b.server, "serve", "--data=memory", "--transport=" + name, "--lanes=1", "--limits=off"}, s.flags...)
+	server, transport := b.server, name
+	if name == baselineName {
+		server, transport = b.baseline, "lean"
+	}
+	command := append([]string{server, "serve", "--data=memory", "--transport=" + transport, "--lanes=1", "--limits=off"}, s.flags...)
 	if s.nodes > 0 {
 		return b.startNodes(ctx, name, s, command)
 	}

@@ -31,6 +31,7 @@ type Generator struct {
 	sockets      *sockets
 	certificate  tls.Certificate // of all participants
 	receiver     *receiver
+	video        *videoReceiver
 	sender       *sender
 
 	joined, failed atomic.Int64 // participants
@@ -50,7 +51,7 @@ func New(plan Plan) (*Generator, error) {
 	if err != nil {
 		return nil, fmt.Errorf("generate DTLS certificate: %w", err)
 	}
-	g := &Generator{plan: plan, certificate: certificate, receiver: newReceiver(plan)}
+	g := &Generator{plan: plan, certificate: certificate, receiver: newReceiver(plan), video: newVideoReceiver(plan)}
 	if g.sockets, err = openSockets(plan); err != nil {
 		return nil, err
 	}
@@ -70,8 +71,11 @@ func (g *Generator) Close() error {
 	return errors.Join(g.leave(), g.sockets.close())
 }
 
-// Speak starts sending audio until Close. Each speaker starts once it has joined.
-func (g *Generator) Speak() { g.running.Go(func() { g.sender.run(g.ctx) }) }
+// Speak starts sending audio and video until Close. Each speaker starts once it has joined.
+func (g *Generator) Speak() {
+	g.running.Go(func() { g.sender.run(g.ctx) })
+	g.running.Go(func() { g.sendVideo(g.ctx) })
+}
 
 // AwaitSpeakers waits until every participant receives the speakers that it should.
 func (g *Generator) AwaitSpeakers(ctx context.Context) error {
@@ -79,6 +83,9 @@ func (g *Generator) AwaitSpeakers(ctx context.Context) error {
 	defer tick.Stop()
 	for {
 		missing := g.receiver.missing(g.hasJoined)
+		g.receiver.mu.Lock()
+		missing += g.video.missing()
+		g.receiver.mu.Unlock()
 		if missing == 0 {
 			return nil
 		}
@@ -96,12 +103,16 @@ func (g *Generator) hasJoined(number int) bool { return g.participants[number].i
 func (g *Generator) StartMeasuring() {
 	g.sender.late.reset()
 	g.receiver.start()
+	g.receiver.mu.Lock()
+	defer g.receiver.mu.Unlock()
+	g.video.reset()
 }
 
 // Measurement holds the receive statistics since StartMeasuring, overall and by node name.
 type Measurement struct {
 	Statistics
 	Nodes map[string]Statistics
+	Video VideoStatistics
 	// SendingLate is the p99 send delay, which is caused by the generator and not by the server.
 	SendingLate time.Duration
 }
@@ -109,7 +120,9 @@ type Measurement struct {
 // StopMeasuring returns the statistics since StartMeasuring.
 func (g *Generator) StopMeasuring() Measurement {
 	all, nodes := g.receiver.stop()
-	return Measurement{Statistics: all, Nodes: nodes, SendingLate: g.sender.late.quantiles().P99}
+	g.receiver.mu.Lock()
+	defer g.receiver.mu.Unlock()
+	return Measurement{Statistics: all, Nodes: nodes, Video: g.video.statistics(), SendingLate: g.sender.late.quantiles().P99}
 }
 
 // Port is the local UDP port of a participant.
@@ -152,6 +165,14 @@ func (g *Generator) datagramReceived(number int, datagram []byte, at time.Time) 
 			return
 		}
 		p.reporter.rtpReceived(&p.received, at)
-		g.receiver.packetReceived(number, plain[p.received.MarshalSize():], at)
+		switch payload := plain[p.received.MarshalSize():]; p.received.PayloadType {
+		case rtxPayloadType: // a probe; only its transport-wide number matters
+		case vp8PayloadType:
+			if !g.video.packetReceived(number, payload, at) {
+				g.receiver.tallies[number].Unexpected++
+			}
+		default:
+			g.receiver.packetReceived(number, payload, at)
+		}
 	}
 }

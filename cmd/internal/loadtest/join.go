@@ -53,6 +53,9 @@ const (
 func (g *Generator) Join(ctx context.Context, s Server, pace Pace) []Join {
 	g.running.Go(func() { g.keepConsent(g.ctx) })
 	g.running.Go(func() { g.sendReports(g.ctx) })
+	if g.plan.Video.Bitrate > 0 {
+		g.running.Go(func() { g.sendFeedback(g.ctx) })
+	}
 	rooms := "load-" + strings.ToLower(rand.Text()[:8])
 	joins := make([]Join, len(g.participants))
 	var joining errgroup.Group
@@ -117,6 +120,9 @@ func (g *Generator) signal(ctx context.Context, p *participant, s Server, room s
 	params := client.JoinParams{Room: room, Offer: g.offer(p)}
 	if g.plan.hasMicrophone(p.number) {
 		params.Sources = map[string]string{"0": "microphone"}
+	}
+	if g.plan.hasCamera(p.number) {
+		params.Sources[cameraMid] = "camera"
 	}
 	var connected struct {
 		Node string `json:"node"`

@@ -1,6 +1,7 @@
 package loadtest
 
 import (
+	"sync"
 	"sync/atomic"
 
 	"github.com/pion/dtls/v3"
@@ -19,8 +20,9 @@ type participant struct {
 	number  int
 	sockets *sockets
 
-	// Packets flow once these are set. The receiving goroutine uses in, the sending one out.
+	// Packets flow once these are set. The receiving goroutine uses in, the sending ones out.
 	in, out  atomic.Pointer[srtp.Context]
+	sending  sync.Mutex // held while out is used
 	received rtp.Header // of the packet that is being received
 	sent     rtp.Header // of the packet that is being sent
 	levelID  uint8      // of the audio level extension; 0: not negotiated
@@ -54,6 +56,16 @@ func (p *participant) start(out, in *srtp.Context, levelID uint8) {
 }
 
 func (p *participant) send(datagram []byte) { p.sockets.send(p.number, datagram) }
+
+// sendRTP encrypts a packet into sealed and sends it. The participant must have started.
+func (p *participant) sendRTP(plain, sealed []byte) {
+	p.sending.Lock()
+	sealed, err := p.out.Load().EncryptRTP(sealed, plain, nil)
+	p.sending.Unlock()
+	if err == nil { // otherwise it counts as lost
+		p.send(sealed)
+	}
+}
 
 // ssrcOf is different for each participant, and never 0.
 func ssrcOf(number int) uint32 { return 1_000_000 + uint32(number) }

@@ -15,7 +15,8 @@ type Plan struct {
 	Microphones  int // per room, including speakers; the others only receive
 	Slots        int // audio slots per participant
 	Audio        Audio
-	Addresses    int // source addresses in 127.0.0.0/8 (Linux only); 0 for the default
+	Video        Video // sent by each speaker and received by everyone else in the room
+	Addresses    int   // source addresses in 127.0.0.0/8 (Linux only); 0 for the default
 	// SpeakersTogether connects a room's speakers to one node instead of round-robin.
 	SpeakersTogether bool
 	Seed             uint64 // seeds the speakers' send offsets within an interval
@@ -98,6 +99,7 @@ func (p Plan) index(number int) int { return number % p.Participants }
 func (p Plan) room(number int) int           { return number / p.Participants }
 func (p Plan) speaks(number int) bool        { return p.index(number) < p.Speakers }
 func (p Plan) hasMicrophone(number int) bool { return p.index(number) < p.Microphones }
+func (p Plan) hasCamera(number int) bool     { return p.Video.Bitrate > 0 && p.speaks(number) }
 
 // isForwarded reports whether the server forwards the audio and the receiver can parse it.
 func (p Plan) isForwarded() bool {

@@ -16,10 +16,11 @@ const (
 	opusPayloadType = 111
 	levelID         = 1 // of the audio level extension, as offered
 	levelURI        = "urn:ietf:params:rtp-hdrext:ssrc-audio-level"
+	cameraMid       = "camera"
 )
 
-// offer is a browser's offer without the attributes that Hubbub ignores: a microphone, if the
-// participant has one, and the slots.
+// offer is a browser's offer without the attributes that Hubbub ignores: a microphone and a camera, if the
+// participant has them, and the slots.
 func (g *Generator) offer(p *participant) string {
 	var b strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\r\n", args...) }
@@ -34,15 +35,42 @@ func (g *Generator) offer(p *participant) string {
 	for mid := range directions {
 		fmt.Fprintf(&b, " %d", mid)
 	}
+	var videos []string // mids
+	if g.plan.Video.Bitrate > 0 {
+		for i := range g.plan.Speakers {
+			videos = append(videos, "v"+strconv.Itoa(i))
+		}
+	}
+	if g.plan.hasCamera(p.number) {
+		videos[0] = cameraMid // it needs no slot for its own video
+	}
+	for _, mid := range videos {
+		b.WriteString(" " + mid)
+	}
 	line("")
-	for mid, direction := range directions {
-		line("m=audio 9 UDP/TLS/RTP/SAVPF %d\r\nc=IN IP4 0.0.0.0\r\na=mid:%d", opusPayloadType, mid)
+	transport := func() {
 		line("a=ice-ufrag:%s\r\na=ice-pwd:%s", p.ice.ufrag, p.ice.password)
 		line("a=fingerprint:sha-256 %s\r\na=setup:actpass", fingerprint)
+	}
+	for mid, direction := range directions {
+		line("m=audio 9 UDP/TLS/RTP/SAVPF %d\r\nc=IN IP4 0.0.0.0\r\na=mid:%d", opusPayloadType, mid)
+		transport()
 		line("a=%s\r\na=rtcp-mux\r\na=extmap:%d %s", direction, levelID, levelURI)
 		line("a=rtpmap:%[1]d opus/48000/2\r\na=fmtp:%[1]d minptime=10;useinbandfec=1;usedtx=1", opusPayloadType)
 		if direction == "sendonly" {
 			line("a=ssrc:%d cname:load", ssrcOf(p.number))
+		}
+	}
+	for _, mid := range videos {
+		line("m=video 9 UDP/TLS/RTP/SAVPF %d %d\r\nc=IN IP4 0.0.0.0\r\na=mid:%s", vp8PayloadType, rtxPayloadType, mid)
+		transport()
+		line("a=rtcp-mux\r\na=extmap:%d %s", transportID, transportURI)
+		line("a=rtpmap:%[1]d VP8/90000\r\na=rtpmap:%[2]d rtx/90000\r\na=fmtp:%[2]d apt=%[1]d", vp8PayloadType, rtxPayloadType)
+		line("a=rtcp-fb:%[1]d transport-cc\r\na=rtcp-fb:%[1]d nack\r\na=rtcp-fb:%[1]d nack pli", vp8PayloadType)
+		if mid == cameraMid {
+			line("a=sendonly\r\na=ssrc:%d cname:load", videoSSRCOf(p.number))
+		} else {
+			line("a=recvonly")
 		}
 	}
 	return b.String()

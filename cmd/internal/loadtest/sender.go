@@ -65,8 +65,7 @@ func (s *sender) run(ctx context.Context) {
 
 // send sends one packet of a speaker that has joined.
 func (s *sender) send(from *speaker) {
-	out := from.out.Load()
-	if out == nil {
+	if from.out.Load() == nil {
 		return
 	}
 	h := &from.sent
@@ -88,11 +87,7 @@ func (s *sender) send(from *speaker) {
 	if len(payload) >= payloadHeaderBytes {
 		payloadHeader{uint32(from.number), from.packets, time.Duration(time.Now().UnixNano())}.marshalTo(payload)
 	}
-	sealed, err := out.EncryptRTP(s.sealed, s.plain[:n+len(payload)], nil)
-	if err != nil {
-		return
-	}
-	from.participant.send(sealed)
+	from.sendRTP(s.plain[:n+len(payload)], s.sealed)
 	from.packets++
 	h.SequenceNumber++
 	h.Timestamp += uint32(s.audio.Interval * 48 / time.Millisecond)
