@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -41,6 +42,8 @@ type DB struct {
 	lock     func()       // releases the file
 	opening  *pendingOpen // nil if the database was available at startup
 	counts   counts
+
+	statements sync.Map // see ReadPrepared
 }
 
 // Open opens a database and brings its schema up to date. A database of a newer schema is an error.

@@ -148,7 +148,7 @@ func (in *Database) Pending(ctx context.Context, user string) ([]Whisper, error)
 func (in *Database) All(ctx context.Context) ([]Whisper, error) { return in.read(ctx, `true`) }
 
 func (in *Database) read(ctx context.Context, which string, args ...any) (pending []Whisper, err error) {
-	err = in.db.Read(ctx, func(q storage.Querier) error {
+	err = in.db.ReadPrepared(ctx, func(q storage.Querier) error {
 		pending = nil
 		return storage.Each(ctx, q, `SELECT body FROM whispers WHERE settled = 0 AND ends_at > $1 AND `+which+` ORDER BY number`,
 			append([]any{in.now().UnixMilli()}, args...), func(scan func(...any) error) error {

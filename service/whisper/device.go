@@ -92,7 +92,10 @@ func (w *Whispers) wake(d *Device, change func()) {
 	d.sending = d.sending || start
 	d.mu.Unlock()
 	if start {
-		d.conn.Start(func() { w.send(d) }) // fails only if the connection is closing
+		d.conn.Start(func() { // fails only if the connection is closing
+			task.GrowStack() // reading the inbox needs a deep stack
+			w.send(d)
+		})
 	}
 }
 

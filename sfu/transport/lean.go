@@ -13,6 +13,7 @@ import (
 	"github.com/pion/logging"
 	"github.com/pion/rtp"
 
+	"hubbub/internal/task"
 	"hubbub/sfu/metrics"
 	"hubbub/sfu/port"
 	"hubbub/sfu/wire"
@@ -264,6 +265,7 @@ func (t *lean) Tick() {
 // runHandshake performs the DTLS handshake, installs the SRTP keys and suspends the DTLS connection.
 func (t *lean) runHandshake(pipe *dtlsPipe, client Parameters) error {
 	defer t.handler.RecoverPanic()
+	task.GrowStack()
 	ctx, cancel := context.WithTimeout(t.ctx, HandshakeTimeout)
 	defer cancel()
 	run := handshake
