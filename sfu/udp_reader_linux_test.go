@@ -20,7 +20,7 @@ func TestSocketErrorsAreRetried(t *testing.T) {
 	var log written.Text
 	s, r := newTestRoom(t, Config{Workers: 1, Logger: slog.New(slog.NewTextHandler(&log, nil))})
 	anna, boris := talkingPair(t, s, r)
-	socket := s.workers[0].Port.Readers[0].Conn.UDPConn
+	socket := s.workers[0].Port.Readers[0].Conn
 	raw, err := socket.SyscallConn()
 	require.NoError(t, err)
 	// With this option the kernel reports refused datagrams to the socket.
@@ -37,7 +37,7 @@ func TestSocketErrorsAreRetried(t *testing.T) {
 	address := refusing.LocalAddr().(*net.UDPAddr).AddrPort()
 	errors := &s.workers[0].Counters.SocketErrors
 	wait.Until(t, "reading has failed a few times", func() bool {
-		_, _ = socket.WriteToUDPAddrPort([]byte("nobody is there"), address) // may fail because of the previous datagram
+		_, _ = socket.WriteToAddrPort([]byte("nobody is there"), address) // may fail because of the previous datagram
 		return errors.Load() > 3
 	})
 	requireBothHear(t, anna, boris)

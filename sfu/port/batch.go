@@ -1,9 +1,11 @@
 package port
 
 import (
+	"io"
 	"net"
 	"net/netip"
 	"sync"
+	"syscall"
 )
 
 const (
@@ -24,6 +26,10 @@ const (
 // goroutines in between, such as STUN responses, are delayed only until the end of the worker's burst.
 type Conn struct {
 	*net.UDPConn
+	socket interface { // UDPConn, or what replaces it in Port.Serve
+		io.Closer
+		syscall.Conn
+	}
 
 	mu       sync.Mutex
 	batching bool
@@ -35,8 +41,14 @@ func newBatchingConn(conn *net.UDPConn) (*Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Conn{UDPConn: conn, batch: batch}, nil
+	return &Conn{UDPConn: conn, socket: conn, batch: batch}, nil
 }
+
+// Close closes the socket.
+func (c *Conn) Close() error { return c.socket.Close() }
+
+// SyscallConn implements syscall.Conn.
+func (c *Conn) SyscallConn() (syscall.RawConn, error) { return c.socket.SyscallConn() }
 
 func (c *Conn) begin() {
 	c.mu.Lock()
@@ -58,12 +70,13 @@ func (c *Conn) WriteToAddrPort(b []byte, to netip.AddrPort) (int, error) { retur
 
 // write sends a datagram from the source address in the control message. If that is nil, the kernel chooses.
 func (c *Conn) write(b, control []byte, to netip.AddrPort) (int, error) {
-	if len(b) > MaxDatagram {
-		return c.WriteToUDPAddrPort(b, to)
-	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if full := c.batch.add(b, control, to); full || !c.batching {
+	oversized := len(b) > MaxDatagram
+	if oversized {
+		c.batch.send()
+	}
+	if full := c.batch.add(b, control, to); full || oversized || !c.batching {
 		c.batch.send()
 	}
 	return len(b), nil

@@ -51,3 +51,6 @@ func (b *outgoingBatch) add(datagram, _ []byte, to netip.AddrPort) (full bool) {
 }
 
 func (b *outgoingBatch) send() {}
+
+// detach returns the function that reads the socket until it is closed.
+func (r *Reader) detach() (run func()) { return r.run }

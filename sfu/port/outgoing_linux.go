@@ -96,7 +96,7 @@ func (b *outgoingBatch) clear() {
 	b.sent, b.count, b.space, b.size = firstMessage, firstMessage, b.whole, 0
 }
 
-// add appends a datagram of at most MaxDatagram bytes and reports whether the batch is now full.
+// add appends a datagram and reports whether the batch is now full. One of more than MaxDatagram bytes must be alone.
 func (b *outgoingBatch) add(datagram, srcControl []byte, to netip.AddrPort) (full bool) {
 	if len(srcControl) != len(b.anySource) {
 		srcControl = b.anySource

@@ -106,10 +106,11 @@ func (p *Port) Addresses() []netip.AddrPort { return *p.addresses.Load() }
 // LocalAddrs returns the local addresses on which packets can arrive.
 func (p *Port) LocalAddrs() []netip.Addr { return *p.localAddrs.Load() }
 
-// Serve starts dispatching datagrams to clients, until the port is closed.
+// Serve starts dispatching datagrams to clients, until the port is closed. Call it before anything is sent. Afterwards,
+// a Conn can only send by WriteToAddrPort.
 func (p *Port) Serve() {
 	for _, r := range p.Readers {
-		p.reading.Go(r.run)
+		p.reading.Go(r.detach())
 	}
 }
 

@@ -84,10 +84,15 @@ func (r *Reader) Wait() (int, error) {
 		case errors.Is(err, net.ErrClosed):
 			return 0, net.ErrClosed
 		}
-		r.counters.SocketErrors.Add(1)
-		r.failures.report(err)
-		if failed > 0 {
-			time.Sleep(readRetryDelay)
-		}
+		r.fail(err, failed > 0)
+	}
+}
+
+// fail records a failed read, and delays the retry if the previous one failed too.
+func (r *Reader) fail(err error, again bool) {
+	r.counters.SocketErrors.Add(1)
+	r.failures.report(err)
+	if again {
+		time.Sleep(readRetryDelay)
 	}
 }
