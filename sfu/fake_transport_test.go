@@ -130,6 +130,8 @@ func (c *fakeClient) feedback(packets ...rtcp.Packet) {
 	c.t.Helper()
 	b, err := rtcp.Marshal(packets)
 	require.NoError(c.t, err)
+	c.peer.worker.Enter()
+	defer c.peer.worker.Leave()
 	c.peer.ReceiveRTCP(b)
 }
 

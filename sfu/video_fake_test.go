@@ -55,6 +55,7 @@ func (r *videoRoom) wait(d time.Duration) {
 		for _, p := range r.people {
 			if !p.gone {
 				p.peer.worker.video.Tick(&p.peer.video)
+				p.peer.worker.Do(func() {}) // the worker's goroutine may be sending
 				p.downlink.carry(p, r.clock())
 			}
 		}
@@ -66,11 +67,12 @@ func (r *videoRoom) clock() time.Duration { return time.Duration(r.now.Load()) }
 // videoPerson is a peer with a fake transport that may have a camera, a screen and video slots.
 type videoPerson struct {
 	*fakeClient
-	room     *videoRoom
-	id       string
-	gone     bool
-	taken    int // of the packets sent to it
-	reported int // RTCP
+	room      *videoRoom
+	id        string
+	gone      bool
+	elsewhere bool // their packets are handled as if by another worker
+	taken     int  // of the packets sent to it
+	reported  int  // RTCP
 
 	transportNumber uint16
 	downlink        testLink
@@ -340,6 +342,10 @@ func (p *videoPerson) sendVideo(h rtp.Header, mid, rid, repaired string, payload
 	}
 	b, err := (&rtp.Packet{Header: h, Payload: payload}).Marshal()
 	require.NoError(p.t, err)
+	if !p.elsewhere {
+		p.peer.worker.Enter()
+		defer p.peer.worker.Leave()
+	}
 	p.peer.ReceiveRTP(b)
 }
 

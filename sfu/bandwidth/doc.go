@@ -17,6 +17,8 @@
 // The server is application-limited by what cameras produce, so only probes (short bursts at a higher rate) can show
 // that a higher layer would fit.
 //
+// Pacing protects a slow link. Where packet dispersion shows a much faster one (burst.go), whole frames pass at once.
+//
 // pion/interceptor/pkg/gcc is not used because it collapses to 100 kbit/s at 10% random loss, grows without bound while
 // application-limited, does not probe, and reads the wall clock on its own goroutines, which rules out simulation.
 package bandwidth

@@ -42,6 +42,7 @@ type Estimator struct {
 	trend        trendline
 	acked        ackedRate
 	queue        queueDelay
+	bursts       burstMeter
 	rtt          time.Duration
 	standing     time.Duration // queuing delay at the last feedback
 	feedbackAt   time.Duration // time of the last feedback
@@ -97,6 +98,9 @@ func (e *Estimator) Feedback(now time.Duration, f *rtcp.TransportLayerCC) error 
 
 	var newest *sentPacket
 	for _, r := range e.feedback.reports {
+		if !r.arrived {
+			e.bursts.congested(now)
+		}
 		if e.applyReport(r) && (newest == nil || r.packet.at > newest.at) {
 			newest = r.packet
 		}
@@ -129,6 +133,7 @@ func (e *Estimator) applyReport(r report) bool {
 	p.state = received
 	e.acked.add(r.arrival, int(p.bytes))
 	e.queue.add(p.at, r.arrival)
+	e.bursts.add(p.at, r.arrival, int(p.bytes))
 	if p.probe != 0 {
 		e.trend.reset() // probes build a queue on purpose
 	} else {
@@ -141,6 +146,9 @@ func (e *Estimator) applyReport(r report) bool {
 func (e *Estimator) adjust(now time.Duration) {
 	before := e.estimate()
 	e.standing = e.queue.standing()
+	if e.standing >= minOveruseQueue {
+		e.bursts.congested(now)
+	}
 	e.aimd.update(now, e.trend.state, e.standing, e.rtt, &e.acked)
 	e.loss.update(before)
 	e.aimd.rate = min(max(e.aimd.rate, float64(e.cfg.Min)), float64(e.cfg.Max))
@@ -179,6 +187,16 @@ func (e *Estimator) timeoutFactor(now time.Duration) float64 {
 // feedback, it is halved after 1.5 s and then every second.
 func (e *Estimator) Rate(now time.Duration) int {
 	return int(max(e.estimate()*e.timeoutFactor(now), float64(e.cfg.Min)))
+}
+
+// Burst returns how many bytes the link takes at once without delaying audio, for Pacer.SetBurst. It is 0 until that is
+// measured, and for a few seconds after loss or queuing.
+func (e *Estimator) Burst(now time.Duration) int { return e.bursts.allowance(now) }
+
+// Received reports whether feedback has confirmed the arrival of a packet.
+func (e *Estimator) Received(number uint16) bool {
+	p := e.history.find(number)
+	return p != nil && p.state == received
 }
 
 // RTT returns the smoothed time from sending a packet to its feedback. This includes part of the feedback interval (50

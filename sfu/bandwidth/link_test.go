@@ -171,6 +171,7 @@ func (d *downlink) answer() {
 func (d *downlink) control() {
 	rate := d.estimator.Rate(d.now)
 	d.pacer.SetRate(rate)
+	d.pacer.SetBurst(d.estimator.Burst(d.now))
 	for _, bytes := range d.pictures.frames(d.now, rate) {
 		d.pacer.Push(bytes, bytes)
 	}

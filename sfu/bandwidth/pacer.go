@@ -5,6 +5,8 @@ import "time"
 const (
 	paceFactor = 1.2
 	paceSlack  = 10 * time.Millisecond // how late a caller may be and still catch up
+	// maxBurst limits a burst, as time at the pacing rate. It covers an ordinary frame, but not a keyframe.
+	maxBurst = 40 * time.Millisecond
 
 	maxQueueDelay   = time.Second
 	minQueueBytes   = 32 << 10 // bytes
@@ -37,6 +39,7 @@ const (
 // bytes.
 type Pacer[T any] struct {
 	rate       float64 // pacing rate outside probes, in bits per second
+	burst      int     // bytes; see SetBurst
 	nextSendAt time.Duration
 	rtx, media fifo[T]
 
@@ -56,6 +59,10 @@ func NewPacer[T any](rate int) *Pacer[T] {
 // SetRate sets the target rate in bits per second, normally Estimator.Rate. Packets are paced at 1.2 times that to
 // absorb uneven frames; the average stays within the estimate.
 func (p *Pacer[T]) SetRate(rate int) { p.rate = paceFactor * float64(max(rate, 1000)) }
+
+// SetBurst sets how many bytes may be sent at once after a pause, normally Estimator.Burst. The limit is between 10 and
+// 40 ms of the pacing rate regardless, and the average rate is unchanged.
+func (p *Pacer[T]) SetBurst(bytes int) { p.burst = bytes }
 
 // Push queues a packet. It returns false if 1,024 packets are queued, or if the queue would exceed both 32 KiB and 1 s.
 // This fits a screen keyframe at moderate rates and a small keyframe at the lowest. On false, the caller must drop the
@@ -97,13 +104,14 @@ func (p *Pacer[T]) Pop(now time.Duration) (item T, probe uint32, ok bool) {
 // onSent accounts for a sent packet and returns the ID of its probe, or 0.
 func (p *Pacer[T]) onSent(now time.Duration, bytes int) (probe uint32) {
 	rate := p.rate
+	slack := min(max(time.Duration(float64(p.burst)*8/rate*float64(time.Second)), paceSlack), maxBurst)
 	if p.probing {
-		rate, probe = float64(p.probe.Rate), p.probe.ID
+		rate, probe, slack = float64(p.probe.Rate), p.probe.ID, paceSlack
 		p.bytes += bytes
 		p.packets++
 		p.probing = p.bytes < p.probe.Bytes || p.packets < p.probe.Packets
 	}
-	p.nextSendAt = max(p.nextSendAt, now-paceSlack) + time.Duration(float64(bytes)*8/rate*float64(time.Second))
+	p.nextSendAt = max(p.nextSendAt, now-slack) + time.Duration(float64(bytes)*8/rate*float64(time.Second))
 	return probe
 }
 

@@ -2,7 +2,8 @@
 // each connection.
 //
 // Start with [Receiver], which takes a publisher's packets and detects loss, and passes them through the room's
-// [Fanout] to each [Subscriber]. Video is sent separately from audio, which it never delays.
+// [Fanout] to each [Subscriber]. The goroutine that received a packet also sends it, after any audio, unless the
+// subscriber's pacer holds it back for the [Scheduler].
 //
 // Cameras send up to three layers, from which package encoding builds one decodable stream per slot. Ten times a
 // second, package bandwidth selects the layers. If none fits, video pauses and audio continues.

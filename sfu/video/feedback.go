@@ -41,6 +41,7 @@ func (s *Subscriber) handleTWCC(now time.Duration, f *rtcp.TransportLayerCC) {
 		s.counters.Drop(metrics.Malformed)
 		return
 	}
+	s.pacer.SetBurst(s.estimator.Burst(now))
 	if rate := s.estimator.Rate(now); rate < s.rate {
 		s.allocate(now) // downgrade immediately
 	} else if s.rate > 0 {
@@ -79,8 +80,9 @@ func (s *Subscriber) handleNACK(now time.Duration, f *rtcp.TransportLayerNack) {
 	for _, pair := range f.Nacks {
 		pair.Range(func(number uint16) bool {
 			requested++
-			out, packet, ok := slot.history.Get(now, number, rtt)
+			out, kept, ok := slot.history.Get(now, number, rtt)
 			if ok {
+				packet := kept.Packet
 				packet.Retain()
 				v := queuedPacket{slot: slot, out: out, packet: packet, rtx: true}
 				if !s.pacer.PushRTX(v, packet.Length+packetOverhead) {
@@ -94,4 +96,5 @@ func (s *Subscriber) handleNACK(now time.Duration, f *rtcp.TransportLayerNack) {
 		}
 	}
 	s.client.schedule()
+	s.client.dispatch(s.pacer.Wait(now))
 }

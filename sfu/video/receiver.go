@@ -217,6 +217,9 @@ func (t *stream) buildPacket(now time.Duration, c *track.Track, codec encoding.C
 	if !fresh {
 		return nil, metrics.Duplicate
 	}
+	if t.reception.Waiting() {
+		t.source.receiver.client.hurry()
+	}
 	t.meter.observe(now, len(payload)+packetOverhead, info.Temporal)
 	if info.Keyframe {
 		t.keyframeDue = false

@@ -81,6 +81,20 @@ func (r *Receiver) busy(now time.Duration) bool {
 	return false
 }
 
+// urgent reports whether a NACK or PLI may be due soon.
+func (r *Receiver) urgent() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, s := range r.sources {
+		for _, t := range s.streams {
+			if t.ssrc != 0 && (t.keyframeDue || t.reception.Waiting()) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // AppendReports appends blocks for receiver reports about the streams with new packets.
 func (r *Receiver) AppendReports(to []rtcp.ReceptionReport, now time.Duration) []rtcp.ReceptionReport {
 	r.mu.Lock()

@@ -14,9 +14,11 @@ import (
 )
 
 const (
-	// tickInterval is how often a worker sends queued video, adding half that in delay on average. With frames every 33
-	// ms, a shorter interval is not worth the wakeups.
+	// tickInterval is how often a worker sends the video that pacers have held back, and requests missing packets. With
+	// frames every 33 ms, a shorter interval is not worth the wakeups.
 	tickInterval = 5 * time.Millisecond
+	// calmInterval replaces it while there is only periodic work.
+	calmInterval = feedbackInterval / 2
 	// burstLength is the number of video packets sent before audio gets a turn.
 	burstLength = 8
 )
@@ -28,6 +30,7 @@ type Client struct {
 	Fanout     *Fanout                    // the room's; set before Subscriber or an active input
 	Publishing atomic.Bool                // the client's video is forwarded
 	scheduled  atomic.Bool                // the client is in Scheduler.clients
+	deferred   atomic.Bool                // the client is in the worker's backlog
 	Receiver   atomic.Pointer[Receiver]   // nil until the client has a source
 	Subscriber atomic.Pointer[Subscriber] // nil until the client is in a room
 }
@@ -61,6 +64,45 @@ func (c *Client) schedule() {
 	c.Scheduler.add(c)
 }
 
+// hurry is like schedule, for work that should not wait for calmInterval.
+func (c *Client) hurry() {
+	c.schedule()
+	task.Wake(c.Scheduler.wake)
+}
+
+// dispatch has queued packets sent, given the pacer's Wait: by the worker if they are due, otherwise by the Scheduler.
+func (c *Client) dispatch(wait time.Duration) {
+	switch {
+	case wait > 0:
+		c.hurry()
+	case wait == 0 && !c.deferred.Swap(true):
+		c.Worker.Defer(c)
+	}
+}
+
+// SendDeferred implements worker.Deferred.
+func (c *Client) SendDeferred(limit int) int {
+	defer c.RecoverPanic()
+	c.deferred.Store(false)
+	v := c.Subscriber.Load()
+	if v == nil {
+		return 0
+	}
+	now := c.Worker.Now()
+	sent := v.send(now, limit)
+	c.dispatch(v.wait(now))
+	return sent
+}
+
+// urgent reports whether the client has work that should not wait for calmInterval.
+func (c *Client) urgent() bool {
+	if r := c.Receiver.Load(); r != nil && r.urgent() {
+		return true
+	}
+	v := c.Subscriber.Load()
+	return v != nil && v.wait(c.Worker.Now()) >= 0
+}
+
 // Busy reports whether the client may soon need video or RTCP feedback.
 func (c *Client) Busy() bool {
 	select {
@@ -75,8 +117,8 @@ func (c *Client) Busy() bool {
 	return v != nil && v.busy()
 }
 
-// Scheduler is the goroutine that sends a worker's video and the feedback to publishers. It sends in small bursts so
-// that audio is not delayed, and sleeps while all clients are idle.
+// Scheduler is the goroutine that sends the video that pacers have held back, and the feedback to publishers. It sends
+// in small bursts so that audio is not delayed, and sleeps while all clients are idle.
 type Scheduler struct {
 	worker *worker.Worker
 	wake   chan struct{} // capacity 1
@@ -109,25 +151,32 @@ func (k *Scheduler) add(c *Client) {
 }
 
 func (k *Scheduler) run() {
-	ticker := time.NewTicker(tickInterval)
-	defer ticker.Stop()
+	timer := time.NewTimer(calmInterval)
+	defer timer.Stop()
 	var clients []*Client
 	for {
 		clear(clients) // release closed clients for GC
-		if clients = k.all(clients[:0]); len(clients) == 0 {
-			ticker.Stop()
-			select {
-			case <-k.wake:
-				ticker.Reset(tickInterval)
-				continue
-			case <-k.stop:
-				return
-			}
-		}
+		clients = k.all(clients[:0])
+		began := time.Now()
 		k.Tick(clients...)
 		k.removeIdle(clients)
+		wake := k.wake
+		switch {
+		case len(clients) == 0:
+			timer.Stop()
+		case slices.ContainsFunc(clients, (*Client).urgent):
+			wake = nil
+			timer.Reset(tickInterval - time.Since(began))
+		default:
+			timer.Reset(calmInterval - time.Since(began))
+		}
 		select {
-		case <-ticker.C:
+		case <-timer.C:
+		case <-wake:
+			// Under load, something is urgent all the time.
+			if early := tickInterval - time.Since(began); early > 0 && len(clients) > 0 {
+				time.Sleep(early)
+			}
 		case <-k.stop:
 			return
 		}
@@ -210,7 +259,7 @@ func (k *Scheduler) feedback(c *Client) (packets []rtcp.Packet) {
 func (k *Scheduler) send(c *Client) {
 	defer c.RecoverPanic()
 	v := c.Subscriber.Load()
-	for more := v != nil && v.ready(k.worker.Now()); more; {
-		k.worker.Send(func() { more = v.send(k.worker.Now(), burstLength) })
+	for more := v != nil && v.wait(k.worker.Now()) == 0; more; {
+		k.worker.Send(func() { more = v.send(k.worker.Now(), burstLength) == burstLength })
 	}
 }

@@ -28,7 +28,7 @@ type queuedPacket struct {
 	rtx    bool // a retransmission
 }
 
-// writer is scratch space for building a subscriber's packets. Scheduler only.
+// writer is scratch space for building a subscriber's packets. It is used with the worker locked.
 type writer struct {
 	plain, oriented rtp.Header // without and with the extension for the orientation
 	number          [2]byte    // the transport-wide number, an extension of both
@@ -96,20 +96,22 @@ func (s *Subscriber) busy() bool {
 	return s.rate > 0 || s.pacer != nil && s.pacer.Len() > 0
 }
 
-// ready reports whether the pacer allows a packet now.
-func (s *Subscriber) ready(now time.Duration) bool {
+// wait returns the time until the pacer allows a packet. It is negative if there is none.
+func (s *Subscriber) wait(now time.Duration) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.pacer != nil && s.pacer.Wait(now) == 0
+	if s.pacer == nil {
+		return -1
+	}
+	return s.pacer.Wait(now)
 }
 
-// send sends up to the given number of packets that the pacer allows, and reports whether more may be due. The worker
-// is locked.
-func (s *Subscriber) send(now time.Duration, packets int) (more bool) {
-	for range packets {
+// send sends up to the given number of packets that the pacer allows, and returns their number. The worker is locked.
+func (s *Subscriber) send(now time.Duration, packets int) int {
+	for i := range packets {
 		header, payload, ok := s.next(now)
 		if !ok {
-			return false
+			return i
 		}
 		if header == nil {
 			continue
@@ -121,7 +123,7 @@ func (s *Subscriber) send(now time.Duration, packets int) (more bool) {
 		s.counters.Video.PacketsOut.Add(1)
 		s.counters.Video.BytesOut.Add(uint64(len(payload)))
 	}
-	return true
+	return packets
 }
 
 // next builds the next packet, valid until the next call. ok is false if there is none. header is nil if the packet was
@@ -209,7 +211,9 @@ func (s *Subscriber) write(now time.Duration, v queuedPacket, probe uint32) (*rt
 	t.packets++
 	t.octets += uint32(len(payload))
 	t.sent, t.captured, t.sentAt = v.out, v.packet.Captured, now
-	t.history.Put(v.out, v.packet)
+	t.history.Put(v.out, retainedPacket{v.packet, s.number, s.twccID != 0})
+	// Packets that have arrived will not be NACKed, and they are most of a video call's memory.
+	t.history.Release(v.out.Number-minHistory, func(p retainedPacket) bool { return p.numbered && s.estimator.Received(p.number) })
 	return header, payload
 }
 
@@ -273,8 +277,8 @@ func (t *slot) padding(now time.Duration) (v queuedPacket, ok bool) {
 	for range paddingRepeats {
 		number := t.sent.Number - t.repeated%paddingRepeats
 		t.repeated++
-		if out, packet, ok := t.history.Get(now, number, 0); ok {
-			return queuedPacket{slot: t, out: out, packet: packet, rtx: true}, true
+		if out, kept, ok := t.history.Get(now, number, 0); ok {
+			return queuedPacket{slot: t, out: out, packet: kept.Packet, rtx: true}, true
 		}
 	}
 	return v, false

@@ -16,6 +16,9 @@ const (
 	// historyLength is the retransmission buffer size per slot: one second of the largest videos. The packets are
 	// shared by all subscribers.
 	historyLength = 512
+	// minHistory is the number of packets after which one is released if TWCC feedback has confirmed it: a third of a
+	// second at 1.5 Mbit/s. Others stay until they are overwritten.
+	minHistory = 64
 	// paddingRepeats is the number of recent packets resent in rotation for probing.
 	paddingRepeats = 16
 	// reportInterval is the sender report interval. Browsers need two reports for A/V sync.
@@ -32,7 +35,7 @@ type slot struct {
 	sending  uint8          // layer of the last forwarded packet
 
 	stream  *encoding.Stream // nil until the slot has had a track
-	history *encoding.History[*Packet]
+	history *encoding.History[retainedPacket]
 	replay  replay
 	cached  bool // the track's last packet is in a gop
 
@@ -44,6 +47,13 @@ type slot struct {
 	rtxSeq          uint16 // last RTX sequence number
 	payloadType     uint8  // RTX payload type of the last codec; 0: none
 	repeated        uint16 // number of packets resent as probes
+}
+
+// retainedPacket is a history entry. It holds a reference to the packet.
+type retainedPacket struct {
+	*Packet
+	number   uint16 // transport-wide, of its first transmission
+	numbered bool
 }
 
 func newSlot(plan sdp.VideoSlot) *slot {
@@ -77,7 +87,7 @@ func (t *slot) occupy(sink Sink, c *track.Track) {
 	t.replay, t.cached = replay{}, false
 	if c != nil && t.stream == nil {
 		t.stream = encoding.NewStream(wire.InitialSeq(), rand.Uint32())
-		t.history = encoding.NewHistory(historyLength, (*Packet).Release)
+		t.history = encoding.NewHistory(historyLength, retainedPacket.Release)
 	}
 }
 

@@ -89,7 +89,7 @@ func (s *Source) RequestKeyframe(stream uint64) {
 	}
 	s.receiver.mu.Unlock()
 	if due {
-		s.receiver.client.schedule()
+		s.receiver.client.hurry()
 	}
 }
 

@@ -212,6 +212,7 @@ func (s *Subscriber) WriteVideo(now time.Duration, p *Packet) {
 	}
 	if ok {
 		s.client.schedule()
+		s.client.dispatch(s.pacer.Wait(now))
 	}
 }
 
@@ -226,7 +227,7 @@ func (s *Subscriber) enqueue(now time.Duration, t *slot, p *Packet) bool {
 	if !s.pacer.Push(queuedPacket{slot: t, out: out, packet: p}, p.Length+packetOverhead) {
 		// The packet already has a sequence number, so the client will NACK it. Nothing else is sent until the next
 		// keyframe.
-		t.history.Put(out, p)
+		t.history.Put(out, retainedPacket{Packet: p})
 		t.stream.Break()
 		s.counters.Drop(metrics.QueueFull)
 	}
@@ -299,6 +300,7 @@ func (s *Subscriber) allocate(now time.Duration) {
 	}
 	if probe, ok := s.estimator.Probe(now, allocation.Wanted); ok {
 		s.pacer.Start(probe)
+		s.client.hurry()
 	}
 }
 

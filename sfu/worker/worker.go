@@ -43,6 +43,7 @@ type Worker struct {
 	Opener     transport.Opener // opens the clients' transports
 	Reports    *time.Ticker     // triggers Report; tests may call it directly
 	audioQueue Queue
+	backlog    backlog
 
 	entered atomic.Int32  // goroutines between Enter and Leave
 	wake    chan struct{} // capacity 1; wakes the worker's goroutine to drain the queue
@@ -137,22 +138,25 @@ func (l *Worker) Notify() {
 	}
 }
 
-// Enter marks the start of handling received datagrams. Audio queued until Leave is sent by that call, without waking
+// Enter marks the start of handling received datagrams. What is queued until Leave is sent by that call, without waking
 // the worker's goroutine.
 func (l *Worker) Enter() { l.entered.Add(1) }
 
-// Leave ends an Enter and sends one burst of queued audio. The worker's goroutine sends the rest, or all of it if the
-// lock is contended.
+// Leave ends an Enter and sends one burst of queued audio and one of deferred packets. The worker's goroutine sends the
+// rest, or all of it if the lock is contended.
 func (l *Worker) Leave() {
-	if l.audioQueue.Ready() && l.mu.TryLock() {
+	if l.ready() && l.mu.TryLock() {
 		l.burst()
+		l.sendBacklog()
 		l.mu.Unlock()
 	}
 	l.entered.Add(-1)
-	if l.audioQueue.Ready() {
+	if l.ready() {
 		task.Wake(l.wake)
 	}
 }
+
+func (l *Worker) ready() bool { return l.audioQueue.Ready() || l.backlog.ready() }
 
 // Do runs f with the worker locked, unless it is closed. f must not block or call Do.
 func (l *Worker) Do(f func()) {
@@ -180,8 +184,9 @@ func (l *Worker) run() {
 		case <-l.wake:
 			l.mu.Lock()
 			l.burst()
+			l.sendBacklog()
 			l.mu.Unlock()
-			if l.audioQueue.Ready() {
+			if l.ready() {
 				task.Wake(l.wake)
 			}
 		case <-l.Reports.C:

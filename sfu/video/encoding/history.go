@@ -54,6 +54,14 @@ func (h *History[T]) Get(now time.Duration, number uint16, rtt time.Duration) (o
 	return e.out, e.packet, true
 }
 
+// Release releases the packet with a sequence number, if it is stored and unneeded approves.
+func (h *History[T]) Release(number uint16, unneeded func(T) bool) {
+	if e := &h.entries[int(number)&(len(h.entries)-1)]; e.kept && e.out.Number == number && unneeded(e.packet) {
+		h.release(e.packet)
+		*e = sentPacket[T]{}
+	}
+}
+
 // Clear releases all packets.
 func (h *History[T]) Clear() {
 	for i := range h.entries {
