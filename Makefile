@@ -212,13 +212,18 @@ fuzz: ## Tests: Run property tests with new seeds, and each fuzz target for FUZZ
 	scripts/fuzz
 
 .PHONY: bench
-bench: bench-build ## Benchmarks: Benchmark forwarding against a minimal forwarder; BENCH='50x3 calls' RUNS=1 for less (15 min)
+bench: bench-build ## Benchmarks: Benchmark forwarding against a minimal forwarder; BENCH='50x3 calls' RUNS=1 for less (20 min)
 	bin/bench/bench run $(BENCH) --runs=$(RUNS) --json=bin/bench/results.json $(BENCHFLAGS)
 	@echo 'The web app is measured in Chromium: make first-load main-thread (2 min)'
 
 .PHONY: bench-quick
 bench-quick: ## Benchmarks: One short run without large rooms (2 min)
-	$(MAKE) bench RUNS=1 BENCH='50x1 50x3 20open 3x15 calls joins quiet' BENCHFLAGS="--duration=3s --retries=0"
+	$(MAKE) bench RUNS=1 BENCH='50x1 50x3 20open 3x15 calls video joins quiet' BENCHFLAGS="--duration=3s --retries=0"
+
+.PHONY: bench-figures
+bench-figures: ## Benchmarks: Measure the server figures of docs/performance.md (7 min)
+	$(MAKE) bench BENCH='50x1 50x3 20open calls calls500 video video-paced joins idle1000 rush 1500x3' \
+		BENCHFLAGS="--subjects=floor,lean --duration=3s --retries=1 $(BENCHFLAGS)"
 
 .PHONY: firewalls
 firewalls: build ## Benchmarks: Measure the time to first audio behind three firewalls, in Chromium and Firefox
