@@ -23,6 +23,8 @@ const (
 	Ingest
 	// Playback is a player (WHEP); see Audience.
 	Playback
+	// Gateway is a bridge inside this process, such as a phone call. Its offer has no SDP; see Peer.Inject.
+	Gateway
 )
 
 // ErrUnsupported is wrapped by errors about a well-formed Ingest or Playback offer that cannot be served.

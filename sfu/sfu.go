@@ -215,6 +215,10 @@ func (s *SFU) closeWorkers() error {
 // NewPeer creates a Peer and answers its first offer. The Peer is closed unless [Router.Attach] is called within 30
 // seconds. The error wraps ErrBadOffer for an invalid offer.
 func (s *SFU) NewPeer(ctx context.Context, o Offer) (p *Peer, answer string, err error) {
+	if o.Endpoint == Gateway {
+		p, err = s.newGatewayPeer()
+		return p, "", err
+	}
 	if p, err = s.openPeer(o.Endpoint); err != nil {
 		return nil, "", fmt.Errorf("open peer: %w", err)
 	}
@@ -229,7 +233,9 @@ func (s *SFU) openPeer(kind Endpoint) (*Peer, error) {
 	p.endpoint = kind
 	p.heard()
 	var err error
-	if p.client.Transport, err = s.newTransport(p.worker.Worker, p); err != nil {
+	if kind == Gateway {
+		p.client.Transport = &gatewayTransport{}
+	} else if p.client.Transport, err = s.newTransport(p.worker.Worker, p); err != nil {
 		return nil, err
 	}
 	p.client.Transport.SetReceiving(false) // until it is attached
