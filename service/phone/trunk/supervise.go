@@ -1,0 +1,117 @@
+package trunk
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/emiago/sipgo/sip"
+)
+
+const (
+	checkInterval = 2 * time.Second
+	// mediaTimeout is how long a call may be without RTP before we ask whether it still exists. Phones that are muted
+	// or on hold may send none.
+	mediaTimeout = 30 * time.Second
+	// maxSilence ends such a call anyway, since some proxies answer for calls that have ended.
+	maxSilence = time.Hour
+)
+
+// ErrNoMedia means that no RTP has ever arrived.
+var ErrNoMedia = errors.New("no audio received")
+
+var (
+	errExpired = errors.New("session timer expired")
+	errLost    = errors.New("the trunk no longer knows the call")
+	errSilent  = errors.New("no audio received for an hour")
+)
+
+// supervise keeps the call alive, and returns why it must end.
+func (c *Call) supervise() error {
+	tick := time.NewTicker(checkInterval)
+	defer tick.Stop()
+	var probedAt time.Time
+	for {
+		select {
+		case <-c.ctx.Done():
+			return context.Cause(c.ctx)
+		case now := <-tick.C:
+			if err := c.check(now, c.Line.Status().Idle, &probedAt); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// check does what is due at a time. idle is the time without RTP.
+func (c *Call) check(now time.Time, idle time.Duration, probedAt *time.Time) error {
+	t, due, expired := c.timer.check(now)
+	switch media := c.Line.Status(); {
+	case expired:
+		return errExpired
+	case due:
+		return c.refresh(t)
+	case idle < mediaTimeout || now.Sub(*probedAt) < mediaTimeout:
+		return nil
+	case !media.Received && !media.Held && media.Ignored.IsValid():
+		return fmt.Errorf("%w from %s, but from %s: add that address to --sip-allow", ErrNoMedia, media.Remote, media.Ignored)
+	case !media.Received && !media.Held:
+		return fmt.Errorf("%w at %s from %s: open --sip-media-ports for UDP in the firewall, and check --media-ip", ErrNoMedia, media.Local, media.Remote)
+	case idle >= maxSilence:
+		return errSilent
+	}
+	*probedAt = now
+	e, err := c.dialog.agent.transact(c.ctx, func() *sip.Request { return c.dialog.request(sip.OPTIONS) }, nil)
+	return isLost(e, err)
+}
+
+// isLost returns an error if the outcome of a request ends its dialog (RFC 3261, section 12.2.1.2).
+func isLost(e exchange, err error) error {
+	if err == nil && (e.res.StatusCode == sip.StatusCallTransactionDoesNotExists || e.res.StatusCode == sip.StatusRequestTimeout) {
+		return errLost
+	}
+	return err
+}
+
+// refresh renews the session by UPDATE, or else by a re-INVITE. After a rejection, the next check tries again.
+func (c *Call) refresh(t terms) error {
+	select {
+	case c.negotiating <- struct{}{}:
+		defer func() { <-c.negotiating }()
+	default:
+		return nil
+	}
+	a, method := c.dialog.agent, sip.UPDATE
+	var offer []byte
+	if !c.canUpdate.Load() {
+		method, offer = sip.INVITE, c.Line.Offer()
+	}
+	e, err := a.transact(c.ctx, func() *sip.Request {
+		req := c.dialog.request(method)
+		describeUs(req, a.contactFor(c.dialog.nextHop()), offer)
+		req.AppendHeader(sip.NewHeader("Session-Expires", seconds(t.interval)+";refresher=uac"))
+		return req
+	}, nil)
+	switch {
+	case err != nil:
+		return err
+	case e.res.StatusCode == sip.StatusMethodNotAllowed || e.res.StatusCode == sip.StatusNotImplemented:
+		c.canUpdate.Store(false)
+		return nil
+	case !e.res.IsSuccess():
+		return isLost(e, nil)
+	}
+	if confirmed := termsIn(e.res); confirmed.interval > 0 {
+		t = confirmed
+	}
+	c.timer.restart(t)
+	if offer == nil {
+		return nil
+	}
+	c.dialog.acknowledge(e)
+	if answer := sdpIn(e.res); answer != nil {
+		return c.Line.Accept(answer)
+	}
+	return nil
+}
