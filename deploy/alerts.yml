@@ -153,6 +153,14 @@ groups:
           summary: "The webhook receiver {{ $labels.receiver }} responded with 410 Gone and gets no events"
           description: "Run `hubbub webhooks retry NAME` to enable it again, or remove it from --webhook. Events are not queued in the meantime."
 
+      - alert: HubbubTrunkNotRegistered
+        expr: max by(job) (hubbub_phone_registered) == 0 and max by(job) (max_over_time(hubbub_phone_registered[1d])) == 1
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "No node is registered at the SIP trunk, so nobody can call in"
+          description: "The log line `failed to register at the SIP trunk` names the cause."
+
       - alert: HubbubNodesApart
         expr: hubbub_cluster_members < on(job) group_left() count by(job) (hubbub_cluster_members)
         for: 5m

@@ -196,6 +196,11 @@ func accessRows() []accessRow {
 		{name: "create_stream_key", params: `{"room":"vault","name":"OBS"}`, want: moderators},
 		{name: "revoke_stream_key", params: `{"room":"vault","key":"unknown"}`, want: outcomes{403, 403, 403, 403, 403, 404}},
 		{name: "set_listen_link", params: `{"room":"vault","enabled":false}`, want: moderators},
+		// This server has no trunk, so those who are allowed get 404.
+		{name: "dial_in", params: vault, want: outcomes{403, 403, 403, 403, 403, 404}},
+		{name: "set_dial_in", params: `{"room":"vault","enabled":true}`, want: outcomes{403, 403, 403, 403, 403, 404}},
+		{name: "call_phone", params: `{"room":"vault","number":"+15550100"}`, want: outcomes{403, 403, 403, 403, 403, 404}},
+		{name: "cancel_phone_call", params: `{"call":"unknown"}`, want: all(404)},
 		{name: "POST /v1/whip/{room}", path: "/v1/whip/vault", want: outcomes{401, 415, 403, 403, 403, 401}},
 		{name: "POST /v1/whep/{room}", path: "/v1/whep/vault", want: outcomes{401, 415, 403, 403, 403, 401}},
 		{name: "GET /v1/listen/{room}", path: "/v1/listen/call:1", want: all(404)}, // a stream never ends; see service/broadcast

@@ -50,6 +50,9 @@ func auditRules() map[string][]auditRule {
 		"revoke_stream_key": {{action: "link.stream_key_revoked", inRoom: true}},
 		"set_listen_link":   {{action: "link.listen_link_on", when: "enabled", inRoom: true}, {action: "link.listen_link_off", inRoom: true}},
 
+		"set_dial_in": {{action: "link.dial_in_on", when: "enabled"}, {action: "link.dial_in_off"}},
+		"call_phone":  {{action: "link.phone_called", details: "number"}},
+
 		"make_link":     {{action: "link.created", details: "kind rooms uses ttl"}},
 		"remove_link":   {{action: "link.revoked", details: "link"}},
 		"invite":        {{action: "link.room_invitation", details: "ttl", inRoom: true}},

@@ -36,12 +36,16 @@ func (s *Server) authenticateEndpoint(ctx context.Context, token string, network
 }
 
 func (s *Server) isInvitation(token string) bool {
-	var serverKey []byte
-	if s.people != nil {
-		serverKey = s.people.InvitationKey()
-	}
-	_, is := s.sessions.tokens.InvitedTo(token, serverKey)
+	_, is := s.sessions.tokens.InvitedTo(token, s.serverKey())
 	return is
+}
+
+// serverKey returns the key that is stored in the database, or nil without one.
+func (s *Server) serverKey() []byte {
+	if s.people == nil {
+		return nil
+	}
+	return s.people.InvitationKey()
 }
 
 // policyOf returns a room's policy for [live.Config].

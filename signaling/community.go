@@ -82,7 +82,7 @@ func (s *Server) restrictionOf(name string, who room.JoinRequest) room.Restricti
 func isBarredByTimeout(method string, params json.RawMessage) bool {
 	switch method {
 	case "chat", "whisper", "post", "edit", "react", "pin", "typing", "press", "call", "aside", "play_sound", "add_sound",
-		"make_room", "change_room", "remove_room", "set_room_role", "set_room_group", "remove_sound", "create_stream_key",
+		"make_room", "change_room", "remove_room", "set_room_role", "set_room_group", "remove_sound", "create_stream_key", "call_phone",
 		"moderate", "mute_everyone", "move", "close_room", "lock", "invite", "allow_inviting", "set_quality":
 		return true
 	case "open_conversation":
@@ -93,7 +93,7 @@ func isBarredByTimeout(method string, params json.RawMessage) bool {
 		return hasAny(params, "name", "about")
 	case "record":
 		return hasAny(params, "recording") // stopping stays possible
-	case "set_listen_link":
+	case "set_listen_link", "set_dial_in":
 		return hasAny(params, "enabled")
 	}
 	return false

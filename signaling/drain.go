@@ -24,6 +24,7 @@ type reconnectNotice struct {
 // ctx ends. Without another node it returns immediately. Call [Server.Shutdown] afterwards.
 func (s *Server) Drain(ctx context.Context) {
 	s.draining.Store(true)
+	s.phone.Drain()
 	if s.cfg.Nodes.IsStandalone() {
 		return
 	}
@@ -47,7 +48,7 @@ func (s *Server) Drain(ctx context.Context) {
 			}
 		}
 		s.rooms.HandOver(ctx)
-		if s.connections() == 0 && !s.rooms.NeedNode() || !s.hasDrainTarget() {
+		if s.connections()+s.phone.Calls() == 0 && !s.rooms.NeedNode() || !s.hasDrainTarget() {
 			return
 		}
 		select {

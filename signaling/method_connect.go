@@ -73,6 +73,8 @@ type connectResult struct {
 	Expires int64 `json:"expires,omitempty"`
 	// The server admits users without a token.
 	Guests bool `json:"guests"`
+	// The server takes phone calls; see `dial_in`.
+	Phone bool `json:"phone,omitempty"`
 	// Server and account information; absent without a database.
 	Home *accounts.Home `json:"home,omitempty"`
 	// Absent without a database.
@@ -161,7 +163,7 @@ func connect(ctx context.Context, c *request, in connectParams) (any, error) {
 				Slots: c.server.cfg.Slots, VideoSlots: c.server.cfg.VideoSlots, RatePerSecond: wire.RatePerSecond,
 			},
 			Grants: grantsOnWire(s), Expires: s.expiresOnWire(), Guests: c.server.sessions.tokens.HaveGuests(),
-			Home: home, UserState: c.server.userStateOf(s.client),
+			Phone: c.server.phone.Enabled(), Home: home, UserState: c.server.userStateOf(s.client),
 		})
 		s.client.MarkReady()
 	})

@@ -15,6 +15,7 @@ import (
 	"hubbub/service/files"
 	"hubbub/service/groups"
 	"hubbub/service/moves"
+	"hubbub/service/phone"
 	"hubbub/service/push"
 	"hubbub/service/remote"
 	"hubbub/service/roomcatalog"
@@ -61,6 +62,7 @@ func (s *Server) topics(database, translator bool) []Topic {
 		{"Soundboard", adapt(s.sounds.Methods()), soundboard.Notifications(), nil},
 		{"Recordings", adapt(s.recordings.Methods()), nil, nil},
 		{"Broadcast", adapt(s.broadcasts.Methods()), nil, s.broadcasts.Routes()},
+		{"Phone calls", adapt(s.phone.Methods()), phone.Notifications(), nil},
 		{"Push notifications", when(database, s.notices.Methods()), push.Notifications(), push.Routes()},
 		{"Translation", when(translator, s.cfg.Translator.Methods()), nil, nil},
 	}

@@ -20,6 +20,7 @@ func (s *Server) newMoves() *moves.Moves {
 			}
 			return err
 		},
+		Gateways:    func(room string) []moves.Gateway { return s.phone.In(room) },
 		IsEncrypted: s.rooms.Encrypted,
 		IsFree: func(ctx context.Context, room string) bool {
 			_, lasts := s.catalog.Find(room)

@@ -45,6 +45,7 @@ import (
 	"hubbub/service/files"
 	"hubbub/service/files/filedb"
 	"hubbub/service/moves"
+	"hubbub/service/phone"
 	"hubbub/service/push"
 	"hubbub/service/recording"
 	"hubbub/service/remote"
@@ -106,6 +107,8 @@ type Config struct {
 	NoPreviews bool
 	// Translator translates messages. It may be nil.
 	Translator *translation.Translator
+	// Phone configures phone calls, which need Storage.
+	Phone phone.Settings
 	// Webhooks configures the webhook receivers.
 	Webhooks webhook.Settings
 	// SignInBy configures the OpenID Connect provider for sign-in.
@@ -152,6 +155,7 @@ type Server struct {
 	sounds     *soundboard.Sounds
 	community
 	broadcasts *broadcast.Service
+	phone      *phone.Service
 
 	admin      *admin.Service // nil without storage
 	audit      *audit.Log
@@ -241,6 +245,7 @@ func New(cfg Config) *Server {
 	s.broadcasts = s.newBroadcasts()
 	s.echoes = echo.New(ctx, echo.Config{SFU: cfg.SFU, Tasks: s.tasks})
 	s.addControls(hub)
+	s.phone = s.newPhone(hub)
 	for _, topic := range s.topics(cfg.Storage != nil, cfg.Translator != nil) {
 		s.add(topic.Methods...)
 	}
@@ -321,6 +326,7 @@ func (s *Server) Stopping() bool {
 // returns ctx's error if that ends first. Call it once.
 func (s *Server) Shutdown(ctx context.Context) error {
 	s.broadcasts.Close()
+	s.phone.Close()
 	s.mu.Lock()
 	s.stopping = true
 	for c := range s.conns {

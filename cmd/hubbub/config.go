@@ -77,6 +77,11 @@ func checkEnvironment(cfg *settings.Server, log *slog.Logger) error {
 			return &settings.Error{Setting: "backups", Problem: err.Error()}
 		}
 	}
+	if cfg.SIP.Prompts != "" {
+		if _, err := loadPrompts(cfg); err != nil {
+			return err
+		}
+	}
 	_, closeTracer, err := openTracer(ctx, cfg, "check", log)
 	if err != nil {
 		return &settings.Error{Setting: "otlp-endpoint", Problem: err.Error()}

@@ -130,7 +130,12 @@ func serve(ctx context.Context, cfg *settings.Server, stdout io.Writer, log *slo
 	if err != nil {
 		return err
 	}
+	calls, err := openPhone(ctx, cfg, media, publicLn, log)
+	if err != nil {
+		return err
+	}
 	front := signaling.New(signaling.Config{
+		Phone:  calls,
 		Tracer: tracer, AuditRetention: time.Duration(cfg.AuditRetention), Host: describeHost(cfg, backups, publicLn),
 		NoPreviews: cfg.LinkPreviews == "off", Translator: translator, Webhooks: hooks,
 		Files: files, FileLimits: fileLimits(cfg), Storage: database, Address: publicURL(cfg, listener.Addr()), AllowRequestsTo: cfg.AllowRequestsTo,

@@ -39,6 +39,12 @@ func (s *Seat) Participant() (p room.Participant, err error) {
 	return p, err
 }
 
+// State returns the session's participant together with its room.
+func (s *Seat) State() (p room.Participant, info room.Info, err error) {
+	err = s.read(func(own room.Participant, model *room.Room) { p, info = own, model.Info() })
+	return p, info, err
+}
+
 // MayInvite reports whether all participants of the session's room may invite others.
 func (s *Seat) MayInvite() (may bool) {
 	// Outside of a room, may stays false.

@@ -38,6 +38,8 @@ type rosterRequest struct {
 type rosterResponse struct {
 	Found bool   `json:"found"`
 	Users []User `json:"users"`
+	// Created is when the room opened, in Unix milliseconds.
+	Created int64 `json:"created,omitempty"`
 	// Recorded is set while the room is being recorded.
 	Recorded  bool                 `json:"recorded,omitempty"`
 	Encrypted bool                 `json:"encrypted,omitempty"`
@@ -50,6 +52,7 @@ func (rs *Rooms) serveRoster(_ context.Context, _ node.Process, q rosterRequest)
 	rs.read(q.Room, func(state *replica.Replica) {
 		a.Found, a.Recorded, a.Encrypted = true, state.Room().Recording().ID != "", state.Room().Encrypted()
 		a.Broadcast = state.Room().Info().Broadcast
+		a.Created = state.Room().Info().CreatedAt.UnixMilli()
 		if q.Who != nil {
 			if err := state.Room().Admissible(*q.Who); err != nil {
 				a.Refused = rs.cfg.Encoder.EncodeError(err)
@@ -67,6 +70,14 @@ func (rs *Rooms) serveRoster(_ context.Context, _ node.Process, q rosterRequest)
 func (rs *Rooms) Roster(ctx context.Context, name string) ([]User, bool) {
 	a := rs.queryRoster(ctx, rosterRequest{Room: name})
 	return a.Users, a.Found
+}
+
+// CreatedAt returns when an occupied room, on any node, opened, in Unix milliseconds. It is 0 for any other room.
+func (rs *Rooms) CreatedAt(ctx context.Context, name string) int64 {
+	if a := rs.queryRoster(ctx, rosterRequest{Room: name}); len(a.Users) > 0 {
+		return a.Created
+	}
+	return 0
 }
 
 // Preview is what a user learns about a room before joining.

@@ -1,6 +1,6 @@
 // Package moves lets a host move participants to another room.
 //
-// The server does not move anyone itself, because the client has to send a new offer. It checks that each user may join
+// The server does not move a client itself, because the client has to send a new offer. It checks that each user may join
 // the destination and sends them the moved notification. A move is broadcast to all nodes, and each notifies its own
 // clients. Nodes remember it for as long as a disconnected client may resume, and notify that client then.
 package moves
@@ -52,6 +52,8 @@ type Config struct {
 	PersistentRooms PersistentRooms
 	// In returns the local clients with a participant in the room, including disconnected ones.
 	In func(room string) []*online.Client
+	// Gateways returns the local participants of a room who have no client. It may be nil.
+	Gateways func(room string) []Gateway
 	// Admit returns the error that the user would get when joining the room from that network.
 	Admit func(ctx context.Context, who identity.Identity, network netip.Prefix, room string) error
 	// IsEncrypted reports whether a room is end-to-end encrypted.
@@ -133,7 +135,7 @@ func (m *Moves) execute(ctx context.Context, o moveRequest) []outcome {
 			User: who.User, Guest: who.Guest, Away: !c.Seat.Client().Connected(), Refused: m.moveClient(ctx, o, c, who),
 		})
 	}
-	return outcomes
+	return append(outcomes, m.moveGateways(ctx, o)...)
 }
 
 // moveClient sends a client the moved notification, or returns why its user cannot move.

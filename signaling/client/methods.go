@@ -46,6 +46,7 @@ type ConnectResult struct {
 	Grants     Grants          `json:"grants"`
 	Expires    int64           `json:"expires"` // when the session's token expires, in Unix milliseconds; 0: never
 	Guests     bool            `json:"guests"`  // the server admits users without a token
+	Phone      bool            `json:"phone"`   // the server takes phone calls
 	Home       *Home           `json:"home"`    // nil if the server has no database
 }
 

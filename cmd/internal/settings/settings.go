@@ -93,6 +93,8 @@ type Server struct {
 
 	OIDC OIDC `embed:"" prefix:"oidc-" group:"Single sign-on (OIDC)"`
 
+	SIP SIP `embed:"" prefix:"sip-" group:"Phone calls (SIP)"`
+
 	SecretFiles SecretFiles `embed:"" group:"Secrets from files"`
 
 	// OwnKey is true if the server generated APIKey itself, so no external backend has it.

@@ -47,6 +47,7 @@ func TestDefaults(t *testing.T) {
 		Transport: "auto", Limits: "default", AdminListen: "127.0.0.1:8081", RedirectListen: ":80",
 		TURNLifetime: 24 * time.Hour, FileSize: 100 << 20, FilesPerPerson: 2 << 30, FilesTotal: 20 << 30, RecordingsPerRoom: 1 << 30, LinkPreviews: "on",
 		OIDC:    OIDC{Scope: []string{"profile"}, RoleClaim: "groups", Revalidate: time.Hour, MaxAge: 24 * time.Hour},
+		SIP:     SIP{MaxCalls: 100, MaxOutgoing: 4, MediaPorts: portRange{20000, 20999}, SRTP: "auto"},
 		Backups: Backups{Interval: Period(24 * time.Hour), Keep: 7}, AuditRetention: Period(90 * 24 * time.Hour),
 	}
 	require.NoError(t, err)
@@ -73,6 +74,9 @@ func TestEverySetting(t *testing.T) {
 		"oidc-issuer": "https://auth/realms/main" + discovery, "oidc-client-id": "hubbub", "oidc-client-secret": "s", "oidc-name": "Keycloak",
 		"oidc-scope": "profile,groups", "oidc-sign-up": "yes", "oidc-role-claim": "realm_access.roles", "oidc-owner": "o,p", "oidc-moderator": "m,n", "oidc-member": "a,b",
 		"oidc-client-secret-file": "9", "oidc-revalidate": "10m", "oidc-max-age": "8h",
+		"sip-trunk": "sip:u:p@h", "sip-listen": "127.0.0.1:11", "sip-tls-listen": "127.0.0.1:12", "sip-allow": "192.0.2.1", "sip-number": "+1 555 0100",
+		"sip-domain": "d", "sip-caller-id": "+15550100", "sip-dial-prefix": "+49,030", "sip-max-calls": "15", "sip-max-outgoing": "16",
+		"sip-media-ports": "17-18", "sip-srtp": "optional", "sip-prompts": "prompts", "sip-trunk-file": "19",
 		"backups": "saved", "backup-interval": "6h", "backup-keep": "14", "audit-retention": "2d",
 		"translate-key-file": "6", "acme-binding-file": "7", "webhook-secret-file": "8", // no file is read: the contents are given
 	}
@@ -97,7 +101,12 @@ func TestEverySetting(t *testing.T) {
 			RoleClaim: "realm_access.roles", Owner: []string{"o", "p"}, Moderator: []string{"m", "n"}, Member: []string{"a", "b"},
 			Revalidate: 10 * time.Minute, MaxAge: 8 * time.Hour,
 		},
-		SecretFiles: SecretFiles{OIDCSecret: "9", APIKey: "1", ClusterKey: "2", Database: "3", Files: "4", Redis: "5", TranslateKey: "6", ACMEBinding: "7", WebhookSecret: "8"},
+		SIP: SIP{
+			Trunk: "sip:u:p@h", Listen: "127.0.0.1:11", TLSListen: "127.0.0.1:12", Allow: []proxyRange{proxyRange(netip.MustParsePrefix("192.0.2.1/32"))},
+			Number: []string{"+1 555 0100"}, Domain: "d", CallerID: "+15550100", DialPrefix: []string{"+49", "030"}, MaxCalls: 15, MaxOutgoing: 16,
+			MediaPorts: portRange{17, 18}, SRTP: "optional", Prompts: "prompts",
+		},
+		SecretFiles: SecretFiles{SIPTrunk: "19", OIDCSecret: "9", APIKey: "1", ClusterKey: "2", Database: "3", Files: "4", Redis: "5", TranslateKey: "6", ACMEBinding: "7", WebhookSecret: "8"},
 		Traces:      Traces{OTLPEndpoint: "http://c:4318"},
 		Backups:     Backups{Folder: "saved", Interval: Period(6 * time.Hour), Keep: 14}, AuditRetention: Period(48 * time.Hour),
 	}

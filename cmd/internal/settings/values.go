@@ -46,7 +46,7 @@ func (k *clusterKey) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// proxyRange is a CIDR range or single address of trusted proxies.
+// proxyRange is a CIDR range or single address of trusted proxies or SIP trunks.
 type proxyRange netip.Prefix
 
 // UnmarshalText parses an IP address or a CIDR range.

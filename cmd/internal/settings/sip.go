@@ -1,0 +1,128 @@
+package settings
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"strconv"
+	"strings"
+
+	"hubbub/service/phone"
+	"hubbub/service/phone/line"
+	"hubbub/service/phone/trunk"
+)
+
+// SIP are the settings of phone calls.
+type SIP struct {
+	Trunk       string       `placeholder:"URI" unset:"none" help:"SIP provider or PBX: sip:USER:PASSWORD@HOST[:PORT], optionally with ;transport=tcp or ;transport=tls. With a password, the server registers there. Set it in the environment, since other local users can see flags."`
+	Listen      string       `placeholder:"HOST:PORT" unset:"a free UDP port" help:"Listen address for SIP over UDP and TCP, such as :5060, for a trunk without registration."`
+	TLSListen   string       `name:"tls-listen" placeholder:"HOST:PORT" unset:"none" help:"Listen address for SIP over TLS, such as :5061, with the certificate of --domain."`
+	Allow       []proxyRange `placeholder:"IP[/BITS]" unset:"only the host of --sip-trunk" help:"Addresses or CIDR ranges that may send calls and their audio. Repeatable."`
+	Number      []string     `placeholder:"NUMBER" unset:"the trunk's user, if it starts with +" help:"Phone number to show in invitations. Repeatable."`
+	Domain      string       `placeholder:"NAME" unset:"the host of --sip-trunk" help:"Domain in the From and To headers, for a provider whose domain differs from its proxy."`
+	CallerID    string       `name:"caller-id" placeholder:"NUMBER" unset:"the user of --sip-trunk" help:"Number in the From header of outgoing calls."`
+	DialPrefix  []string     `placeholder:"PREFIX" unset:"none (no outgoing calls)" help:"Hosts may call numbers that start with this, such as +4930. Repeatable."`
+	MaxCalls    int          `placeholder:"NUMBER" default:"100" help:"Maximum simultaneous phone calls per node."`
+	MaxOutgoing int          `placeholder:"NUMBER" default:"4" help:"Maximum simultaneous outgoing calls."`
+	MediaPorts  portRange    `placeholder:"FIRST-LAST" default:"20000-20999" help:"UDP ports for the audio of phone calls. Each call takes an even one."`
+	SRTP        string       `name:"srtp" default:"auto" enum:"auto,optional" help:"auto requires SRTP in calls over TLS. optional also permits plain RTP there, and offers it in outgoing calls."`
+	Prompts     string       `placeholder:"FOLDER" unset:"built in, English" help:"Folder of WAV files that replace the spoken prompts."`
+}
+
+// portRange is an inclusive range of ports.
+type portRange line.Ports
+
+// UnmarshalText parses FIRST-LAST.
+func (r *portRange) UnmarshalText(text []byte) error {
+	from, to, _ := strings.Cut(string(text), "-")
+	first, firstErr := strconv.ParseUint(strings.TrimSpace(from), 10, 16)
+	last, lastErr := strconv.ParseUint(strings.TrimSpace(to), 10, 16)
+	if firstErr != nil || lastErr != nil || first == 0 || last <= first {
+		return fmt.Errorf("expected a range such as 20000-20999 but got %q", text)
+	}
+	*r = portRange{uint16(first), uint16(last)}
+	return nil
+}
+
+// Enabled reports whether phone calls are configured.
+func (s SIP) Enabled() bool { return s.Trunk != "" || s.Listen != "" || s.TLSListen != "" }
+
+// Agent returns the part of the configuration that the settings determine. They must have passed Check.
+func (s SIP) Agent() trunk.Config {
+	cfg := trunk.Config{
+		Domain: s.Domain, Listen: s.Listen, TLSListen: s.TLSListen, Ports: line.Ports(s.MediaPorts), OptionalSRTP: s.SRTP == "optional",
+	}
+	cfg.Trunk, _ = trunk.ParseURI(s.Trunk) // zero without a trunk
+	cfg.CallerID, _ = phone.ParseNumber(s.CallerID)
+	for _, allowed := range s.Allow {
+		cfg.Allow = append(cfg.Allow, netip.Prefix(allowed))
+	}
+	return cfg
+}
+
+// Phone is like Agent, for the phone service.
+func (s SIP) Phone() phone.Settings {
+	cfg := phone.Settings{Numbers: s.Number, MaxCalls: s.MaxCalls, MaxOutgoing: s.MaxOutgoing}
+	if user := s.Agent().Trunk.User; len(cfg.Numbers) == 0 && strings.HasPrefix(user, "+") {
+		cfg.Numbers = []string{user}
+	}
+	for _, text := range s.DialPrefix {
+		prefix, _ := phone.ParseNumber(text)
+		cfg.DialPrefixes = append(cfg.DialPrefixes, prefix)
+	}
+	return cfg
+}
+
+func (s *Server) checkSIPTrunk() error {
+	if s.SIP.Enabled() && s.ClusterListen != "" && s.Database == "" {
+		return errors.New("phone calls need --database: a cluster without one cannot store PINs")
+	}
+	if s.SIP.Trunk == "" {
+		return nil
+	}
+	uri, err := trunk.ParseURI(s.SIP.Trunk)
+	if err == nil && !uri.Registers() && s.SIP.Listen == "" && s.SIP.TLSListen == "" && len(s.SIP.DialPrefix) == 0 {
+		return errors.New("without a password the server does not register, so no call can arrive: add one, or set --sip-listen")
+	}
+	return err
+}
+
+func (s *Server) checkSIPTLS() error {
+	if s.SIP.TLSListen != "" && !s.Secure() {
+		return errors.New("needs --domain, whose certificate it uses")
+	}
+	return checkOptionalAddress(s.SIP.TLSListen)
+}
+
+func (s SIP) checkAllow() error {
+	if s.Enabled() && s.Trunk == "" && len(s.Allow) == 0 {
+		return errors.New("name the addresses of your trunk, or nobody can call")
+	}
+	return nil
+}
+
+func (s SIP) checkDomain() error {
+	if s.Domain != "" && !trunk.IsHost(s.Domain) {
+		return fmt.Errorf("expected a name such as sip.example.org but got %q", s.Domain)
+	}
+	return nil
+}
+
+func (s SIP) checkCallerID() error {
+	if _, ok := phone.ParseNumber(s.CallerID); !ok && s.CallerID != "" {
+		return fmt.Errorf("expected a phone number but got %q", s.CallerID)
+	}
+	return nil
+}
+
+func (s SIP) checkDialPrefixes() error {
+	for _, text := range s.DialPrefix {
+		if _, ok := phone.ParseNumber(text); !ok {
+			return fmt.Errorf("expected digits after an optional + but got %q", text)
+		}
+	}
+	if len(s.DialPrefix) > 0 && s.Trunk == "" {
+		return errors.New("needs --sip-trunk, through which calls are placed")
+	}
+	return nil
+}

@@ -1,0 +1,47 @@
+package moves
+
+import (
+	"context"
+	"net/netip"
+
+	"hubbub/api/identity"
+	"hubbub/api/objects"
+	"hubbub/api/wire"
+)
+
+// Gateway is a participant without a client, such as a phone caller, whom the server moves itself.
+type Gateway struct {
+	identity.Identity
+
+	// Move starts the move. It must not block.
+	Move func(to string) error
+}
+
+// moveGateways moves the local gateways that a move applies to.
+func (m *Moves) moveGateways(ctx context.Context, o moveRequest) (outcomes []outcome) {
+	if m.cfg.Gateways == nil {
+		return nil
+	}
+	for _, g := range m.cfg.Gateways(o.From) {
+		if !o.appliesTo(g.User.ID) {
+			continue
+		}
+		result := outcome{User: g.User}
+		if err := m.moveGateway(ctx, o, g); err != nil {
+			result.Refused = objects.ErrorOf(err)
+		}
+		outcomes = append(outcomes, result)
+	}
+	return outcomes
+}
+
+func (m *Moves) moveGateway(ctx context.Context, o moveRequest, g Gateway) error {
+	if !o.Invites {
+		return wire.Forbidden("only a host of the destination can move a phone caller")
+	}
+	g.Grants.Room = o.To
+	if err := m.cfg.Admit(ctx, g.Identity, netip.Prefix{}, o.To); err != nil {
+		return err
+	}
+	return g.Move(o.To)
+}
