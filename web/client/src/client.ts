@@ -27,6 +27,7 @@ import { Room } from "./room.js";
 import type { NotifyFn, RequestFn, ServerNotification } from "./connection/rpc-types.js";
 import { Session } from "./connection/session.js";
 import { Broadcasts } from "./broadcasts.js";
+import { Phone } from "./phone.js";
 import { Sounds } from "./sounds.js";
 import { Timeouts } from "./timeouts.js";
 import { httpOrigin, signalUrl } from "./connection/url.js";
@@ -64,6 +65,8 @@ export class Client extends Emitter<ClientEvents> {
   readonly timeouts: Timeouts;
   /** Stream keys and listen links. */
   readonly broadcasts: Broadcasts;
+  /** Dial-in, and calls to phones. */
+  readonly phone: Phone;
   readonly #session: Session;
   readonly #whispers: Whispers;
   readonly #calls: Calls;
@@ -119,6 +122,7 @@ export class Client extends Emitter<ClientEvents> {
     this.groups = new Groups(request);
     this.timeouts = new Timeouts(request);
     this.broadcasts = new Broadcasts(request, httpOrigin(url));
+    this.phone = new Phone(request, () => this.#session.known?.phone === true);
     this.notifications = new Notifications({ request, notify });
     const cookies = cookiesFor(httpOrigin(url));
     this.accounts = this.#makeAccounts(httpOrigin(url), cookies, request);
@@ -394,7 +398,7 @@ export class Client extends Emitter<ClientEvents> {
       return this.emit("roomSettings", params);
     }
     if (method === "person") return this.emit("person", params.person);
-    if (this.ownState.receive(...notification) || this.groups.receive(...notification)) return;
+    if (this.ownState.receive(...notification) || this.groups.receive(...notification) || this.phone.receive(...notification)) return;
     if (this.notifications.receive(...notification) || this.sounds.receive(...notification)) return;
     if (method === "post") this.#postedInRoom(link, params.post);
     if (!this.conversations.notification(...notification)) this.room?.notification(link, ...notification);

@@ -51,6 +51,8 @@ export type { GroupChange, GroupsEvents } from "./groups.js";
 export { Timeouts } from "./timeouts.js";
 export type { GroupMember, RoomGroup, Timeout, UserGroup, UserState } from "./core/protocol.js";
 export { Broadcasts } from "./broadcasts.js";
+export { Phone, type PhoneEvents } from "./phone.js";
+export type { DialIn, PhoneCall } from "./core/protocol.js";
 export { Sounds } from "./sounds.js";
 export type { SoundsEvents } from "./sounds.js";
 export { Notifications } from "./messaging/notifications.js";

@@ -15,6 +15,7 @@ import { help, lobby, microphone } from "./en/lobby";
 import { idle, moves } from "./en/moves";
 import { music } from "./en/music";
 import { notifications } from "./en/notifications";
+import { phone } from "./en/phone";
 import { provider } from "./en/provider";
 import { reading } from "./en/reading";
 import { recording } from "./en/recording";
@@ -58,6 +59,7 @@ export const en = {
   reading,
   recording,
   broadcast,
+  phone,
   house,
   idle,
   moves,

@@ -16,6 +16,7 @@ import { help, lobby, microphone } from "./zh/lobby";
 import { idle, moves } from "./zh/moves";
 import { music } from "./zh/music";
 import { notifications } from "./zh/notifications";
+import { phone } from "./zh/phone";
 import { provider } from "./zh/provider";
 import { reading } from "./zh/reading";
 import { recording } from "./zh/recording";
@@ -59,6 +60,7 @@ export const zh: Dictionary = {
   reading,
   recording,
   broadcast,
+  phone,
   house,
   idle,
   moves,

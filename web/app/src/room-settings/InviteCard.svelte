@@ -7,6 +7,7 @@
   import Icon from "../ui/Icon.svelte";
   import Popover from "../ui/Popover.svelte";
   import FormError from "../ui/FormError.svelte";
+  import DialIn from "./DialIn.svelte";
   import { createRoomLink, type RoomLink } from "./invitation";
 
   interface Props {
@@ -30,6 +31,7 @@
   let ttl = $state(7 * day);
   let link = $state.raw<RoomLink>();
   let copied = $state(false);
+  const phone = $derived(connection.client?.phone);
   const locked = $derived(navigation.room === room && navigation.session?.locked === true);
   const key = $derived(navigation.room === room ? navigation.session?.key : keys.of(room));
   const words = $derived.by(() => {
@@ -77,6 +79,7 @@
       {/if}
     {/if}
     <FormError text={attempt.problem} />
+    {#if phone?.available && key === undefined && !home.rooms.get(room)?.lasting?.textOnly}<DialIn {phone} {room} link={link?.url} />{/if}
     {#if home.isModerator}<button type="button" class="button quiet" data-testid="invite-accounts" onclick={openPeople}>{t.inviteForAccount}</button>{/if}
   </div>
 </Popover>

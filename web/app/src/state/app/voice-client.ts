@@ -10,11 +10,13 @@ export interface VoiceAsides extends Pick<Asides, "listens" | "setDeafened" | "s
   begin(to: readonly string[]): Promise<VoiceAside>;
   nobody(): VoiceAside;
 }
-export type VoiceClient = Pick<Client, Exclude<keyof Client, "join" | "setToken" | "room" | "asides" | "accounts" | "admin" | "bots" | "broadcasts" | "files" | "lastingRooms" | "notifications" | "sounds">> & {
+export type VoiceClient = Pick<Client, Exclude<keyof Client, "join" | "setToken" | "room" | "asides" | "accounts" | "admin" | "bots" | "broadcasts" | "files" | "lastingRooms" | "notifications" | "phone" | "sounds">> & {
   readonly asides: VoiceAsides;
   readonly accounts: Pick<Accounts, keyof Accounts>;
   /** The fixture has none. */
   readonly admin?: Client["admin"];
+  /** The fixture has none. */
+  readonly phone?: Client["phone"];
   readonly bots: Pick<Bots, keyof Bots>;
   readonly broadcasts: Pick<Broadcasts, keyof Broadcasts>;
   readonly files: Pick<Files, Exclude<keyof Files, "giveWay">>;

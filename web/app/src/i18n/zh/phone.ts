@@ -1,0 +1,36 @@
+import type * as en from "../en/phone";
+
+export const phone: typeof en.phone = {
+  title: "通过电话加入",
+  hint: "任何知道 PIN 码的人都可以拨入。关闭后 PIN 码即失效。",
+  dial: "拨入号码",
+  pin: "PIN 码",
+  noNumber: "请向服务器所有者询问号码。",
+  copy: "复制加入信息",
+  copied: "已复制",
+  info: (link, numbers, pin) => `加入：${link}\n或${numbers ? `拨打：${numbers}` : "通过电话拨入"}\nPIN 码：${pin}`,
+  number: "呼叫电话",
+  prefixes: (prefixes) => `以 ${prefixes} 开头的号码`,
+  call: "呼叫",
+  hangUp: "挂断",
+  hangUpOn: (number) => `挂断 ${number}`,
+  invalid: "请输入由数字组成的电话号码。",
+  notAllowed: (prefixes) => `此服务器只能呼叫以 ${prefixes} 开头的号码。`,
+  noLine: "此号码正在通话中，或所有线路均已占用。",
+  state: {
+    calling: "正在呼叫…",
+    answered: "已接听，等待对方按 1…",
+    joined: "已在房间中",
+    ended: "通话已结束",
+  },
+  reason: {
+    busy: "占线",
+    no_answer: "无人接听",
+    unknown_number: "此号码不存在",
+    failed: "呼叫失败",
+    declined: "对方已拒绝",
+    refused: "房间已锁定或已满，或对方已被封禁",
+    canceled: "已取消",
+    left: "通话已结束",
+  },
+};
