@@ -56,6 +56,7 @@ func readSpeech() (packets [][]byte, err error) {
 type show struct {
 	*target
 	engine   *client.Engine
+	host     *client.Client
 	token    string
 	speakers []*client.Media
 	closers  []func()
@@ -139,7 +140,7 @@ func (sh *show) open(ctx context.Context) (err error) {
 			if err != nil {
 				return err
 			}
-			sh.token = settings.ListenToken
+			sh.host, sh.token = c, settings.ListenToken
 		}
 	}
 	return nil

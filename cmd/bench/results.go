@@ -52,6 +52,10 @@ const (
 	mixdownTime     figure = "mixdownCPUSec"     // for the whole recording
 	heapAfterMinute figure = "heapAfterMinuteKiB"
 	heapAfterHour   figure = "heapAfterHourKiB"
+
+	firstCallerShare   figure = "firstCallerPercent"   // of a core, for a room's mixer and its first caller, who talks
+	talkingCallerShare figure = "talkingCallerPercent" // of a core, for each further caller
+	mutedCallerShare   figure = "mutedCallerPercent"   //
 )
 
 // String lists the figures.

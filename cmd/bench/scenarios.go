@@ -21,7 +21,7 @@ type scenario struct {
 	nodes       int      // cluster size, or 0 for a standalone server
 	measured    int      // index of the measured node; the speakers are on node 0
 	optIn       bool     // runs only when named on the command line
-	once        bool     // runs once, for one target, since it needs no server
+	once        bool     // runs once, for one target, since the transport does not matter
 	measure     func(ctx context.Context, b *bench, target string, s *scenario, run uint64) (figures, error)
 }
 
@@ -93,6 +93,8 @@ var scenarios = []*scenario{
 		plan: speaking(1, 50, 3, slots), measure: measureRecording},
 	{name: "mix", title: "3 speak, mixed for players",
 		plan: silent(1, 3), measure: measureMix},
+	{name: "phone", title: "3 speak, with G.711 callers", flags: phoneFlags, once: true,
+		plan: silent(1, 3), measure: measurePhone},
 	{name: "mixdown", title: "one hour, 5 speakers", once: true, measure: measureMixdown},
 	{name: "joins", title: "50 people join a room",
 		plan: silent(1, 50), measure: measureJoins},

@@ -20,6 +20,8 @@ var tables = []struct {
 	{"Recording: CPU µs per packet before / during / ratio", "%.2f", []figure{cpuUnrecorded, cpuRecorded, timesUnrecorded}},
 	{"Mix: % of a core with one player / for each further HTTP player / for each WHEP player / delay in ms", "%.3g",
 		[]figure{mixShare, httpPlayerShare, whepPlayerShare, mixDelay}},
+	{"Phone: % of a core for the mixer and its first caller / for each further talking caller / for each muted one", "%.2f",
+		[]figure{firstCallerShare, talkingCallerShare, mutedCallerShare}},
 	{"Mixing a recording: CPU s / heap in KiB after one minute / at the end", "%.0f", []figure{mixdownTime, heapAfterMinute, heapAfterHour}},
 	{"Joins: CPU ms per join / ms until media flows", "%.2f", []figure{cpuPerJoin, joinP50}},
 	{"Mass join: server CPU ms per join, including audio / slowest join in ms / failed joins / " +
