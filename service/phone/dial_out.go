@@ -113,7 +113,7 @@ func (s *Service) serveDial(_ context.Context, _ node.Process, q dialRequest) (d
 		return dialResponse{wire.Conflict("this server places at most %d calls at a time", s.cfg.MaxOutgoing)}, nil
 	}
 	if err := s.takeLine(); err != nil {
-		return dialResponse{wire.Unavailable("%s", err)}, nil //nolint:nilerr // the refusal is the response
+		return dialResponse{wire.Unavailable("%s", err)}, nil
 	}
 	if wait := s.userDials.Admit(time.Now(), q.By); wait > 0 {
 		s.freeLine()

@@ -69,7 +69,8 @@ func TestOutcomesOfCalls(t *testing.T) {
 		"486 Busy Here": "busy", "480 Unavailable": "no_answer", "603 Decline": "declined", "404 Not Found": "unknown_number", "403 No Credit": "failed",
 	} {
 		callee.RespondWith(func(handset.Message) string { return status })
-		assert.Equal(t, reason, wantCall(o.host, o.call("+15550101234"), "ended"))
+		got := wantCall(o.host, o.call("+15550101234"), "ended")
+		assert.Equal(t, reason, got)
 	}
 	assert.Contains(t, o.log.String(), "403 No Credit")
 

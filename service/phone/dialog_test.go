@@ -52,7 +52,8 @@ func TestCallSurvivesWhatTrunksSend(t *testing.T) {
 	for _, junk := range []string{"\r\n\r\n", "INVITE sip:a SIP/2.0\r\n\r\n", "SIP/2.0 200 OK\r\nVia: x\r\n\r\n", "BYE sip:[ SIP/2.0\r\nContent-Length: 9\r\n\r\n"} {
 		c.Send(o.agent.Address(), junk)
 	}
-	assert.Equal(t, c.request("INVITE", offer).Body(), c.request("INVITE", offer).Body(), "a refresh changed the session")
+	session := c.request("INVITE", offer).Body()
+	assert.Equal(t, session, c.request("INVITE", offer).Body(), "a refresh changed the session")
 	witness.wantTones(hostTone, callerTone)
 	c.wantTones(hostTone)
 }

@@ -123,7 +123,7 @@ func (l *Line) Send(c Codec, payload []byte) {
 	}
 	l.header.PayloadType = l.sending.payloadType
 	size, err := l.header.MarshalTo(l.plain)
-	packet := append(l.plain[:size], payload...)
+	packet := l.plain[:size+copy(l.plain[size:], payload)]
 	if err == nil && l.out.context != nil {
 		l.encoded, err = l.out.context.EncryptRTP(l.encoded[:0], packet, nil)
 		packet = l.encoded

@@ -84,7 +84,7 @@ func (a *Agent) transact(ctx context.Context, build func() *sip.Request, progres
 		// A repeated challenge means a wrong password, unless it only renews the nonce.
 		if challenge == nil || challenges[header] != nil && !challenge.Stale || attempt == maxChallenges ||
 			!a.cfg.Trunk.Registers() || !a.servers.has(sourceOf(e.res).address.Addr()) || ctx.Err() != nil {
-			return e, nil
+			return e, nil //nolint:nilerr // the response is the outcome, even if ctx has ended
 		}
 		challenges[header] = challenge
 	}
