@@ -222,7 +222,7 @@ bench-quick: ## Benchmarks: One short run without large rooms (2 min)
 
 .PHONY: bench-figures
 bench-figures: ## Benchmarks: Measure the server figures of docs/performance.md (7 min)
-	$(MAKE) bench BENCH='50x1 50x3 20open calls calls500 video video-paced joins idle1000 rush 1500x3' \
+	$(MAKE) bench BENCH='50x1 50x3 calls calls500 video video-paced joins idle1000 rush 1500x3' \
 		BENCHFLAGS="--subjects=floor,lean --duration=3s --retries=1 $(BENCHFLAGS)"
 
 .PHONY: firewalls
