@@ -24,6 +24,7 @@ type Router struct {
 	relays      []*Relay
 	feeds       []*Feed
 	merging     bool // listeners may get merged packets; see package audio
+	mixing      bool // runMix is running
 }
 
 // Attachment describes a peer's identity and publish permissions in a room.
@@ -111,6 +112,7 @@ func (r *Router) configure(s *subscriber) {
 	}
 	s.inputs = inputs
 	s.video.Configure(p.plan.VideoSlots)
+	p.audio.WatchesVideo.Store(len(p.plan.VideoSlots) > 0)
 	r.updateFanout()
 	for _, f := range inputs {
 		f.Activate()

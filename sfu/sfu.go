@@ -55,6 +55,9 @@ type Config struct {
 	// MergeAbove is the number of a room's participants on this node above which listeners get merged packets (see
 	// package audio). 0 disables merging.
 	MergeAbove int
+	// MixAbove is the number of a room's participants on this node that must accept the mix before it starts (see
+	// Peer.AcceptMix). 0 disables it.
+	MixAbove int
 	// Transport is "auto" (the default), "pion" or "lean", the built-in ICE-lite transport.
 	Transport string
 	// Logger may be nil to discard logs.

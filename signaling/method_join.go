@@ -20,6 +20,8 @@ type joinParams struct {
 	// What the m-lines send, by their mid.
 	Sources map[string]string `json:"sources,omitempty" enum:"microphone,camera,screen,screen_audio"`
 	Muted   *bool             `json:"muted,omitempty"`
+	// The client accepts the room's mix in place of separate streams; see `set_mix`.
+	Mix bool `json:"mix,omitempty"`
 	// Derived from the key of an end-to-end encrypted room. The first participant's makes the room encrypted, and all
 	// others need the same.
 	KeyID string `json:"keyId,omitempty"`
@@ -40,6 +42,7 @@ func join(ctx context.Context, c *request, in joinParams) (any, error) {
 		if err := c.checkEncryption(in); err != nil {
 			return nil, err
 		}
+		s.seat.AcceptMix(in.Mix)
 		who := s.joinRequest(name)
 		who.KeyID, who.KeyPackage = in.KeyID, in.KeyPackage
 		entered, err = c.server.rooms.Join(ctx, s.seat, name, live.JoinRequest{
@@ -114,6 +117,17 @@ func negotiate(ctx context.Context, c *request, in negotiateParams) (any, error)
 	return nil, c.session.seat.Negotiate(ctx, *offer, func(answer string, slots []sfu.Slot) {
 		c.reply(negotiateResult{Answer: answer, Slots: objects.SlotsOf(slots)})
 	})
+}
+
+type setMixParams struct {
+	Enabled bool `json:"enabled"`
+}
+
+// setMix changes what `mix` in `join` has set. In a very large room, a client that accepts the mix and does not speak gets
+// all speakers as one stream. Turn it off to play speakers at different volumes.
+func setMix(_ context.Context, c *request, in setMixParams) (any, error) {
+	c.session.seat.AcceptMix(in.Enabled)
+	return struct{}{}, nil
 }
 
 // leave leaves the room. The connection stays open for another `join`.

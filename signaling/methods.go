@@ -100,6 +100,7 @@ func roomMethods() []method {
 func mediaMethods() []method {
 	return []method{
 		serve[negotiateResult]("negotiate", negotiate, wire.NeedsConnection),
+		serve[struct{}]("set_mix", setMix, wire.NeedsConnection),
 		serve[iceServersResult]("ice_servers", iceServersAgain, wire.BeforeConnect, wire.NeedsConnection),
 	}
 }

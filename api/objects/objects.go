@@ -93,6 +93,8 @@ type (
 		// The participant ID; null if the slot is unused.
 		Participant *string `json:"participant"`
 		Source      *string `json:"source"`
+		// The slot carries the room's mix, and its packets name the current speakers; see `set_mix`.
+		Mix bool `json:"mix,omitempty"`
 	}
 
 	// ChatResult is the message that was sent.
@@ -210,7 +212,7 @@ func MessageOf(m room.Message) Message {
 func SlotsOf(slots []sfu.Slot) []Slot {
 	out := make([]Slot, 0, len(slots))
 	for _, s := range slots {
-		o := Slot{Mid: s.Mid, Kind: s.Kind}
+		o := Slot{Mid: s.Mid, Kind: s.Kind, Mix: s.Mix}
 		if s.Participant != "" {
 			participant, source := s.Participant, string(s.Source)
 			o.Participant, o.Source = &participant, &source

@@ -25,6 +25,7 @@ type loadtestCommand struct {
 	Speakers         int             `default:"1" help:"Participants per room who speak continuously."`
 	SpeakersTogether bool            `help:"Connect all speakers of a room to the same node."`
 	Slots            int             `default:"8" help:"Audio slots (concurrent speakers received) per participant."`
+	Mix              bool            `help:"Listeners accept the server's mix, as the web app does. Its latency is not measured."`
 	Duration         time.Duration   `default:"30s" help:"Measurement time after all participants have joined."`
 	RampUp           time.Duration   `default:"5s" help:"Time over which the participants join."`
 	Rush             bool            `help:"Join on schedule without waiting for earlier joins, and also measure audio during ramp-up."`
@@ -51,7 +52,7 @@ func (c *loadtestCommand) Run(stdout io.Writer) error {
 	report, err := loadtest.Run(ctx, loadtest.Config{
 		Plan: loadtest.Plan{
 			Rooms: c.Rooms, Participants: c.Participants, Speakers: c.Speakers, Microphones: c.Speakers,
-			Slots: c.Slots, Audio: speech, Addresses: c.Addresses, SpeakersTogether: c.SpeakersTogether,
+			Slots: c.Slots, Audio: speech, Addresses: c.Addresses, SpeakersTogether: c.SpeakersTogether, Mix: c.Mix,
 		},
 		Server:   loadtest.Server{URLs: c.URL, Token: c.token()},
 		Duration: c.Duration, RampUp: c.RampUp, Rush: c.Rush, Progress: showProgress,

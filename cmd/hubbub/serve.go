@@ -73,9 +73,13 @@ func serve(ctx context.Context, cfg *settings.Server, stdout io.Writer, log *slo
 	}
 	defer adminListener.Close() //nolint:errcheck // as above
 
+	mixAbove := cfg.MixAbove
+	if cfg.MergeSoundAbove == 0 { // the operator has asked for the lowest delay
+		mixAbove = 0
+	}
 	media, err := sfu.New(sfu.Config{
 		MediaPort: cfg.MediaPort, MediaIPs: cfg.MediaIP, DynamicAddresses: cfg.MediaByName, Workers: cfg.Lanes, Slots: slots, VideoSlots: cfg.VideoSlots, MergeAbove: cfg.MergeSoundAbove,
-		Transport: cfg.Transport, Logger: log,
+		MixAbove: mixAbove, Transport: cfg.Transport, Logger: log,
 	})
 	if err != nil {
 		return fmt.Errorf("start SFU on --media-port %d: %w", cfg.MediaPort, err)

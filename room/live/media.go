@@ -222,6 +222,7 @@ func (m *member) forward(audio, video bool) {
 // attach connects a member's new media to the room's router. If md is nil, the current media continues. Slot
 // notifications are held until [slotFeed.release].
 func (r *liveRoom) attach(m *member, md *media, p room.Participant) error {
+	defer r.applyMix(m) // after the blocks
 	defer r.applyBlocks(m)
 	if md == nil {
 		m.slots.hold()

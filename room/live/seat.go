@@ -3,6 +3,7 @@ package live
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"hubbub/sfu"
 )
@@ -13,6 +14,8 @@ type Seat struct {
 	session string // id
 	client  Client
 	gate    *Gate // nil: only the participant's state controls forwarding
+
+	acceptsMix atomic.Bool // see AcceptMix
 
 	mu        sync.Mutex
 	member    *member // nil outside of a room

@@ -22,4 +22,9 @@
 //
 // A lost merged packet is a 40 ms gap, of which in-band FEC recovers only the last 20 ms. Subscribers with more than 1%
 // downlink loss therefore get plain packets. Uplink loss does not count.
+//
+// # The mix
+//
+// In a larger room still, listeners who accept it get one stream in packets of 60 ms, which package sfu mixes and encodes
+// once. It costs them about 100 ms of delay. See [Mix].
 package audio

@@ -17,13 +17,21 @@ type Fanout struct {
 	merger     merger
 	tap        atomic.Pointer[Tap] // nil unless recording
 	filled     []*track.Track      // tracks of the last fill; accessed only by Update and Remove
+	mixing     atomic.Bool         // between DistributeMix and EndMix
+	mixChanges atomic.Uint64       // increases when subscribers have entered or left the mix
 }
 
 // subscriberGroup holds the subscribers on one worker.
 type subscriberGroup struct {
+	fanout *Fanout
 	queue  *Queue
 	slots  []*Slots
 	relays []Sink
+
+	// Caches of listenersOf and separate. Worker only.
+	phases     [MixPhases][]*Slots
+	unmixed    []*Slots
+	mixChanges uint64
 
 	// Cache of the slots that get unmerged packets. Worker only.
 	plain      []*Slots
@@ -54,6 +62,9 @@ func (a *Fanout) SetMerging(merging bool) { a.merging.Store(merging) }
 // flooding publisher degrades only its own audio.
 func (a *Fanout) SetBitrateCap(kbit int) { a.bitrateCap.Store(int32(kbit)) }
 
+// BitrateCap returns what SetBitrateCap has set.
+func (a *Fanout) BitrateCap() int { return int(a.bitrateCap.Load()) }
+
 // Update replaces the subscribers and, if there are enough slots, preassigns one to each microphone. Screen audio gets
 // a slot only once packets arrive, since clients negotiate its m-line long before they share. Update and Remove must
 // not be called concurrently.
@@ -66,7 +77,7 @@ func (a *Fanout) Update(slots []*Slots, relays map[Sink]*Queue, tracks []*track.
 		i := slices.IndexFunc(lanes, func(other *subscriberGroup) bool { return other.queue == l })
 		if i < 0 {
 			i = len(lanes)
-			lanes = append(lanes, &subscriberGroup{queue: l})
+			lanes = append(lanes, &subscriberGroup{fanout: a, queue: l})
 		}
 		return lanes[i]
 	}
@@ -148,9 +159,9 @@ func (a *Fanout) deliver(d delivery) {
 // plainSubscribers returns the subscribers that get unmerged packets. The result is cached so that a large room, where
 // most get merged packets, is not scanned for each packet.
 func (l *subscriberGroup) plainSubscribers() []*Slots {
-	if !l.plainValid {
+	if separate := l.separate(); !l.plainValid {
 		l.plain, l.plainValid = l.plain[:0], true
-		for _, s := range l.slots {
+		for _, s := range separate {
 			if s.wantsPlain() {
 				l.plain = append(l.plain, s)
 			}

@@ -1,6 +1,10 @@
 package audio
 
-import "github.com/pion/rtp"
+import (
+	"github.com/pion/rtp"
+
+	"hubbub/sfu/speech"
+)
 
 // headers holds scratch RTP headers. All streams of a worker share them so that they stay in the CPU cache.
 type headers struct {
@@ -18,21 +22,28 @@ type leveledHeader struct {
 // build returns the header for p in stream s, valid until the next call. The caller sets the sequence number and
 // timestamp.
 func (h *headers) build(s *slotStream, p *Packet) *rtp.Header {
+	header := h.leveledFor(s, p.Level)
+	h.csrc[0] = p.Track.Participant.CSRC
+	header.CSRC, header.Marker = h.csrc[:], p.Marker
+	return header
+}
+
+// leveledFor is like build, but leaves the CSRC list and the marker to the caller too.
+func (h *headers) leveledFor(s *slotStream, level speech.Level) *rtp.Header {
 	header := &h.bare
-	if p.Level.Present && s.levelID != 0 {
+	if level.Present && s.levelID != 0 {
 		leveled := h.leveled[s.levelID]
 		if leveled == nil {
 			leveled = newLeveledHeader(s.levelID)
 			h.leveled[s.levelID] = leveled
 		}
-		leveled.level[0] = p.Level.Attenuation
-		if p.Level.Voice {
+		leveled.level[0] = level.Attenuation
+		if level.Voice {
 			leveled.level[0] |= 0x80
 		}
 		header = &leveled.Header
 	}
-	h.csrc[0] = p.Track.Participant.CSRC
-	header.Version, header.PayloadType, header.SSRC, header.CSRC, header.Marker = 2, s.payloadType, s.ssrc, h.csrc[:], p.Marker
+	header.Version, header.PayloadType, header.SSRC = 2, s.payloadType, s.ssrc
 	return header
 }
 

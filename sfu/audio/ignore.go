@@ -15,6 +15,11 @@ func (c *Client) Ignore(participants []string) {
 	c.ignored.Store(&participants)
 }
 
+func (c *Client) ignoresAny(participants []string) bool {
+	ignored := c.ignored.Load()
+	return ignored != nil && slices.ContainsFunc(participants, func(id string) bool { return slices.Contains(*ignored, id) })
+}
+
 func (c *Client) ignores(p *track.Participant) bool {
 	ignored := c.ignored.Load()
 	return ignored != nil && slices.Contains(*ignored, p.ID)

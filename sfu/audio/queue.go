@@ -26,19 +26,24 @@ type Queue struct {
 	deliveries  *deliveryQueue
 	arrivals    []time.Duration // arrival times of the packets in the current burst
 	headers     headers
-	prefetchSum int // keeps the compiler from eliminating the loads in prefetch
+	subscribed  atomic.Uint32 // counts subscribers, to spread them over the phases of a mix
+	prefetchSum int           // keeps the compiler from eliminating the loads in prefetch
 }
 
 // delivery holds packets for a room's subscribers on one worker.
 type delivery struct {
 	packet    *Packet // plain packet, or nil
 	merged    *Packet // list of merged packets, or nil
+	mix       *Mix    // instead of the above, or nil
 	plainOnly bool    // packet is only for subscribers of plain packets
 	drained   bool    // the merger holds no packet after this delivery
 	group     *subscriberGroup
 }
 
 func (d *delivery) retain() {
+	if d.mix != nil {
+		d.mix.references.Add(1)
+	}
 	for _, p := range [...]*Packet{d.packet, d.merged} {
 		if p != nil {
 			p.Retain()
@@ -47,6 +52,9 @@ func (d *delivery) retain() {
 }
 
 func (d *delivery) release() {
+	if d.mix != nil {
+		d.mix.release()
+	}
 	for _, p := range [...]*Packet{d.packet, d.merged} {
 		if p != nil {
 			p.release()
@@ -85,7 +93,12 @@ func (l *Queue) Send() {
 		}
 		now := l.Now()
 		to := d.group
-		slots := to.slots
+		if d.mix != nil {
+			l.sendMix(now, to, d.mix)
+			d.release()
+			return // a burst of its own, since it is long
+		}
+		slots := to.separate()
 		switch {
 		case d.plainOnly:
 			slots = to.plainSubscribers()

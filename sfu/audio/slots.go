@@ -34,6 +34,7 @@ type Slots struct {
 	fitMerged   bool          // every slot's maxptime permits merged packets
 	takesMerged bool          // streams get merged packets once warmed up
 	warmingUp   bool          // at least one stream is warming up
+	mix         mixState
 
 	slots      []sdp.Slot
 	reportedAt time.Duration // time of the last sender reports
@@ -46,7 +47,7 @@ type Slots struct {
 // NewSlots returns the slots of a client. Tracks of own, the client's participant, are excluded. changed is called on
 // the worker with all slots whenever the assignment may have changed.
 func NewSlots(c *Client, l *Queue, own *track.Participant, changed func([]track.Slot)) *Slots {
-	return &Slots{Selection: NewSelection(own, 0), client: c, queue: l, changed: changed}
+	return &Slots{Selection: NewSelection(own, 0), client: c, queue: l, changed: changed, mix: mixState{phase: int(l.subscribed.Add(1) % MixPhases)}}
 }
 
 // slotStream is the outgoing RTP stream of a slot, which is a recvonly m-line of the client.
@@ -99,6 +100,7 @@ func (s *Slots) Configure(plans []sdp.Slot) {
 	old, streams := s.slots, s.streams
 	s.slots, s.streams = slices.Clone(plans), make([]*slotStream, len(plans))
 	s.fitMerged = !slices.ContainsFunc(plans, func(plan sdp.Slot) bool { return plan.MaxDuration != 0 && plan.MaxDuration < MergedDuration })
+	s.mix.fits = !slices.ContainsFunc(plans, func(plan sdp.Slot) bool { return plan.MaxDuration != 0 && plan.MaxDuration < MixDuration })
 	kept := true
 	for i := range plans {
 		at := slices.IndexFunc(old, func(o sdp.Slot) bool { return o.Mid == plans[i].Mid })
@@ -182,6 +184,9 @@ func (s *Slots) prefetch() int {
 		}
 		sum += int(stream.newest)
 	}
+	if last := len(s.streams) - 1; s.mix.on && last >= 0 && s.streams[last] != nil {
+		sum += int(s.streams[last].newest)
+	}
 	return sum
 }
 
@@ -224,12 +229,10 @@ func (s *Slots) forward(now time.Duration, p *Packet) {
 		counters.Drop(metrics.Unsent)
 		return
 	}
-	stream := s.streams[i]
-	if stream == nil {
-		stream = newSlotStream(now, &s.slots[i], s.client.statsFor(s.slots[i].SSRC))
-		s.streams[i] = stream
-		s.warmingUp = true
+	if s.mix.shown && i == len(s.slots)-1 {
+		s.hideMix()
 	}
+	stream := s.streamOf(now, i)
 	seq, timestamp, ok := stream.rewriter.Next(now, p.Position)
 	if !ok {
 		counters.Drop(metrics.Late)
@@ -241,18 +244,32 @@ func (s *Slots) forward(now time.Duration, p *Packet) {
 	if stream.redType != 0 && s.client.Loss.Severe() {
 		payload = stream.encodeRED(header, payload)
 	}
+	if s.transmit(now, stream, header, payload) && p.Position.Merged > 0 {
+		counters.Merged.Add(1)
+	}
+}
+
+// streamOf returns a slot's stream, which starts with its first packet.
+func (s *Slots) streamOf(now time.Duration, slot int) *slotStream {
+	if s.streams[slot] == nil {
+		s.streams[slot], s.warmingUp = newSlotStream(now, &s.slots[slot], s.client.statsFor(s.slots[slot].SSRC)), true
+	}
+	return s.streams[slot]
+}
+
+// transmit sends and counts a packet, and reports whether it was sent.
+func (s *Slots) transmit(now time.Duration, stream *slotStream, header *rtp.Header, payload []byte) bool {
+	counters := &s.queue.Counters
 	if err := s.client.Transport.SendRTP(header, payload); err != nil {
 		counters.Drop(metrics.Unsent)
-		return
+		return false
 	}
-	stream.count(seq)
+	stream.count(header.SequenceNumber)
 	stream.octets += uint32(len(payload))
 	stream.sentAt = now
 	counters.PacketsOut.Add(1)
 	counters.BytesOut.Add(uint64(len(payload)))
-	if p.Position.Merged > 0 {
-		counters.Merged.Add(1)
-	}
+	return true
 }
 
 // count records a sent packet and any sequence numbers skipped before it.
@@ -272,7 +289,9 @@ func (s *Slots) publish() {
 	slots := make([]track.Slot, len(s.slots))
 	for i, slot := range s.slots {
 		slots[i] = track.Slot{Mid: slot.Mid, Kind: "audio"}
-		if t := s.occupant(i); t != nil {
+		if s.mix.shown && i == len(s.slots)-1 {
+			slots[i].Mix = true
+		} else if t := s.occupant(i); t != nil {
 			slots[i].Participant, slots[i].Source = t.Participant.ID, t.Source
 		}
 	}

@@ -49,6 +49,8 @@ type Client struct {
 	slotStats  atomic.Pointer[[]*SlotStats]
 
 	ignored atomic.Pointer[[]string] // see Ignore
+
+	AcceptsMix, WatchesVideo atomic.Bool // see WantsMix
 }
 
 // SetPublishing sets whether the client's audio is forwarded.

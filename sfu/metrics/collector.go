@@ -50,6 +50,8 @@ var families = []family{
 	count("hubbub_sfu_merged_packets_total",
 		"Outbound audio packets that merge two Opus packets, sent to listeners in large rooms.",
 		func(l *Worker) *atomic.Uint64 { return &l.Merged }),
+	count("hubbub_sfu_mixed_packets_total", "Outbound audio packets with a room's mix, sent to listeners in very large rooms.",
+		func(l *Worker) *atomic.Uint64 { return &l.Mixed }),
 	count("hubbub_sfu_reported_packets_total", "Outbound audio packets covered by clients' RTCP receiver reports.",
 		func(l *Worker) *atomic.Uint64 { return &l.Reported }),
 	count("hubbub_sfu_reported_lost_packets_total", "Outbound audio packets that clients reported as lost.",

@@ -67,6 +67,7 @@ type Worker struct {
 	PacketsIn, BytesIn   atomic.Uint64 // decrypted audio RTP; payload bytes
 	PacketsOut, BytesOut atomic.Uint64 // the same, before encryption
 	Merged               atomic.Uint64 // merged packets among PacketsOut
+	Mixed                atomic.Uint64 // packets of a room's mix among PacketsOut
 	Reported             atomic.Uint64 // audio packets covered by receiver reports
 	Lost                 atomic.Uint64 // lost packets among Reported
 	Drops                [Causes]atomic.Uint64

@@ -21,4 +21,5 @@ type Slot struct {
 	Kind        string // "audio" or "video"
 	Participant string
 	Source      Source
+	Mix         bool // it carries the room's mix instead
 }

@@ -54,7 +54,7 @@ type Packet struct {
 	Timestamp      uint32 // 48 kHz
 	PayloadType    uint8
 	Marker         bool
-	CSRC           []uint32 // only the speaker's
+	CSRC           []uint32 // the speaker's; in a room's mix, those of all current speakers
 	HasLevel       bool     // the audio level extension is present
 	Level          uint8    // -dBov
 	Voice          bool

@@ -78,6 +78,8 @@ type JoinParams struct {
 	Offer   string            `json:"offer,omitempty"`   // SDP
 	Sources map[string]string `json:"sources,omitempty"` // by mid
 	Muted   bool              `json:"muted,omitempty"`
+	// Mix accepts all speakers as one stream while the room is very large and this participant does not speak.
+	Mix bool `json:"mix,omitempty"`
 	// Encryption joins an end-to-end encrypted room, or creates it. The join fails rather than enter an unencrypted one.
 	Encryption *Encryption `json:"-"`
 
@@ -105,6 +107,12 @@ func (c *Client) Join(ctx context.Context, p JoinParams) (JoinResult, error) {
 		c.setKeyedRoom(nil)
 	}
 	return r, err
+}
+
+// SetMix changes JoinParams.Mix, until the next join.
+func (c *Client) SetMix(ctx context.Context, enabled bool) error {
+	_, err := invoke[struct{}](ctx, c, "set_mix", object{"enabled": enabled})
+	return err
 }
 
 // NegotiateParams carry an offer that restarts ICE or adds media.

@@ -126,6 +126,7 @@ type Slot struct {
 	Kind        string `json:"kind"`        // "audio", "video"
 	Participant string `json:"participant"` // "" when empty (null on the wire)
 	Source      string `json:"source"`      // "microphone", …; "" when empty
+	Mix         bool   `json:"mix"`         // it carries the room's mix
 }
 
 // OnlineUser is an entry of the list of users.

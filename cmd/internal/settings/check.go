@@ -56,6 +56,7 @@ func (s *Server) Check() error {
 		{"lanes", func() error { return checkRange(s.Lanes, maxLanes) }},
 		{"video-slots", func() error { return checkRange(s.VideoSlots, maxVideoSlots) }},
 		{"merge-sound-above", func() error { return checkRange(s.MergeSoundAbove, maxParticipants) }},
+		{"mix-above", func() error { return checkRange(s.MixAbove, maxParticipants) }},
 		{"room-limit", s.checkRoomLimit},
 		{"room-quality", s.checkRoomQuality},
 		{"node", s.checkNode},

@@ -66,6 +66,7 @@ type Server struct {
 	RoomLimit       int           `group:"Media" default:"2000" placeholder:"PEOPLE" help:"Maximum participants per room, across all nodes. Every participant is notified of all others."`
 	RoomQuality     int           `group:"Media" placeholder:"KBIT" unset:"no cap" help:"Audio bitrate cap per participant in kbit/s, 16 to 256. Hosts can set a lower cap for their rooms."`
 	MergeSoundAbove int           `group:"Media" default:"100" placeholder:"PEOPLE" help:"When a room has more participants than this on one node, those not speaking receive 40 ms audio packets instead of 20 ms, which nearly halves the forwarding cost. 0 disables this."`
+	MixAbove        int           `group:"Media" default:"200" placeholder:"PEOPLE" help:"When a room has more participants than this on one node, those not speaking receive all speakers as one mixed stream, about 100 ms later. 0 disables this, and so does --merge-sound-above=0."`
 	Transport       string        `group:"Media" default:"auto" enum:"auto,pion,lean" help:"Media transport: lean (built-in ICE-lite), pion (one PeerConnection per participant, which sends to any candidate address the client offers), or auto, which selects lean."`
 
 	ClusterListen string        `group:"Cluster" placeholder:"HOST:PORT" unset:"none" help:"Listen address for other nodes. Enables clustering. Gossip uses this port (TCP and UDP), node links the next one (UDP)."`

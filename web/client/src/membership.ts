@@ -261,7 +261,7 @@ export class Membership {
 
   #requestJoin(link: Link, offer: Offer | undefined, muted = this.muted): Promise<JoinResult> {
     // Never send `muted: false`: a host may have muted us while we were disconnected.
-    const params = { room: this.#parts.name, ...offer, ...(muted ? { muted } : {}) };
+    const params = { room: this.#parts.name, ...offer, ...(muted ? { muted } : {}), ...(this.#parts.audio.acceptsMix ? { mix: true } : {}) };
     return this.#parts.encryption ? this.#requestEncryptedJoin(link, params, this.#parts.encryption) : link.request("join", params);
   }
 

@@ -52,6 +52,8 @@ export class Room extends RoomHosting {
       negotiate: (offer) => this.#membership.link!.request("negotiate", offer),
       join: (offer) => this.#membership.joinAgain(offer),
       ready: () => session.ready(),
+      // If this fails, the next `join` has the value, or the server is too old to mix.
+      acceptsMix: (enabled) => void session.request("set_mix", { enabled }, { repeat: true }).catch(() => undefined),
       slots: (now) => {
         this.video.setSlots(now);
         emit("slots", now);

@@ -1507,6 +1507,8 @@ export interface Slot {
   /** The participant ID; null if the slot is unused. */
   readonly participant: string | null;
   readonly source: string | null;
+  /** The slot carries the room's mix, and its packets name the current speakers; see `set_mix`. */
+  readonly mix?: true;
 }
 
 export interface SlotsEvent {
@@ -1850,6 +1852,8 @@ export interface Methods {
       /** What the m-lines send, by their mid. */
       readonly sources?: Readonly<Record<string, "microphone" | "camera" | "screen" | "screen_audio">> | null;
       readonly muted?: boolean | null;
+      /** The client accepts the room's mix in place of separate streams; see `set_mix`. */
+      readonly mix?: boolean | null;
       /**
        * Derived from the key of an end-to-end encrypted room. The first participant's makes the
        * room encrypted, and all others need the same.
@@ -2066,6 +2070,17 @@ export interface Methods {
       readonly sources?: Readonly<Record<string, "microphone" | "camera" | "screen" | "screen_audio">> | null;
     };
     readonly result: NegotiateResult;
+  };
+  /**
+   * Changes what `mix` in `join` has set. In a very large room, a client that accepts the mix and
+   * does not speak gets all speakers as one stream. Turn it off to play speakers at different
+   * volumes.
+   */
+  readonly set_mix: {
+    readonly params: {
+      readonly enabled: boolean;
+    };
+    readonly result: object;
   };
   /**
    * Issues fresh TURN credentials, for an ICE restart long after connect or a connection test

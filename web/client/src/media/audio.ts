@@ -16,6 +16,8 @@ export interface AudioHandlers {
   negotiate: (offer: Offer) => Promise<NegotiateResult>;
   join: (offer: Offer) => Promise<Answered>;
   ready: () => Promise<unknown>;
+  /** `acceptsMix` changed. */
+  acceptsMix: (accepts: boolean) => void;
   /** The audio and video slot assignments changed. */
   slots: (slots: readonly Slot[]) => void;
   videoReceivers: (receivers: ReadonlyMap<string, RTCRtpReceiver>) => void;
@@ -48,6 +50,7 @@ export class RoomAudio {
   #placement: Placement | undefined;
   readonly #held = new Set<HeldBack>();
   #quality: ConnectionQuality | undefined;
+  #acceptsMix = true;
   #closed = false;
 
   /** `wanted`: connect media with the first `join`. Otherwise it connects once a microphone or video is needed. */
@@ -74,6 +77,7 @@ export class RoomAudio {
         if (participant) this.media.setOccupant(mid, participant.id);
       },
       isVoice: (mid) => this.media.slots.find((slot) => slot.mid === mid)?.source !== "screen_audio",
+      isMix: (mid) => this.media.slots.find((slot) => slot.mid === mid)?.mix === true,
       assigned: (mid) => handlers.participants().get(this.media.slots.find((slot) => slot.mid === mid)?.participant ?? "")?.csrc,
       speaking: (csrc, speaking) => {
         const participant = this.#byCsrc(csrc);
@@ -186,12 +190,25 @@ export class RoomAudio {
     const participant = this.#handlers.participants().get(participantId);
     if (!participant) return;
     this.#volumes.set(participant.user, Math.max(0, Math.min(2, volume)));
-    this.media.applyVolumes();
+    this.#volumesChanged();
   }
 
   setStereoPlacement(placed: boolean): void {
     this.#placement = placed ? (this.#placement ?? new Placement()) : undefined;
+    this.#volumesChanged();
+  }
+
+  /** Whether all speakers are played alike, so that the server may send them as one stream. */
+  get acceptsMix(): boolean {
+    return this.#acceptsMix;
+  }
+
+  #volumesChanged(): void {
     this.media.applyVolumes();
+    const accepts = !this.#placement && [...this.#volumes.values()].every((volume) => volume === 1);
+    if (accepts === this.#acceptsMix) return;
+    this.#acceptsMix = accepts;
+    this.#handlers.acceptsMix(accepts);
   }
 
   volume(participantId: string): number {

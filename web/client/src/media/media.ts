@@ -198,6 +198,7 @@ export class Media {
     const slots = new Map(this.#slots.map((slot) => [slot.mid, slot]));
     for (const slot of changed) {
       slots.set(slot.mid, slot);
+      if (slot.mix) this.#playback?.setVolume(slot.mid, 1);
       if (slot.participant === null) this.#occupants.delete(slot.mid);
       else this.#occupants.set(slot.mid, slot.participant);
     }

@@ -5,6 +5,8 @@ export interface SpeakersHandlers {
   occupant: (mid: string, csrc: number) => void;
   /** Whether the slot carries a voice. Screen audio does not count as speaking. */
   isVoice: (mid: string) => boolean;
+  /** Whether the slot carries the room's mix, whose packets name all current speakers. */
+  isMix: (mid: string) => boolean;
   /** The CSRC of the slot's occupant according to signaling; undefined for an empty slot. */
   assigned: (mid: string) => number | undefined;
   speaking: (csrc: number, speaking: boolean) => void;
@@ -20,6 +22,8 @@ const TICK = 100;
 const EVICT_AFTER = 30_000;
 /** Milliseconds within which two timestamps of a receiver are those of one packet. */
 const SAME_PACKET = 5;
+/** -40 dBov, linear. */
+const SPEECH_LEVEL = 0.01;
 
 interface Voice {
   readonly follower: LevelFollower;
@@ -83,7 +87,8 @@ export class Speakers {
     if (now - this.#readAt < CACHE_DURATION) return;
     this.#readAt = now;
     for (const [mid, receiver] of this.#receivers) {
-      if (this.#handlers.isVoice(mid)) this.#readSlot(mid, receiver, now);
+      if (this.#handlers.isMix(mid)) this.#readMix(mid, receiver, now);
+      else if (this.#handlers.isVoice(mid)) this.#readSlot(mid, receiver, now);
     }
     for (const [csrc, voice] of this.#voices) {
       const before = voice.detector.speaking;
@@ -91,6 +96,20 @@ export class Speakers {
       if (speaking !== before) this.#handlers.speaking(csrc, speaking);
       if (now - voice.lastActiveAt > EVICT_AFTER) this.#voices.delete(csrc);
     }
+  }
+
+  /** All speakers of a packet share its level, which is the loudest one's. */
+  #readMix(mid: string, receiver: RTCRtpReceiver, now: number): void {
+    const read = this.#latest.get(mid) ?? -Infinity;
+    let latest = read;
+    for (const { source, timestamp, audioLevel } of receiver.getContributingSources()) {
+      if (timestamp <= read) continue;
+      latest = Math.max(latest, timestamp);
+      // The packet that named a speaker may no longer be the newest, so its level is at least that of speech.
+      this.#recordPacket(source, timestamp, Math.max(audioLevel ?? receiver.getSynchronizationSources()[0]?.audioLevel ?? 0, SPEECH_LEVEL), now);
+    }
+    this.#latest.set(mid, latest);
+    this.#occupants.delete(mid);
   }
 
   #readSlot(mid: string, receiver: RTCRtpReceiver, now: number): void {
