@@ -30,6 +30,11 @@ const (
 func measureMedia(ctx context.Context, b *bench, name string, s *scenario, run uint64) (f figures, err error) {
 	plan := s.plan
 	plan.Seed = run // same for all targets within a run
+	if plan.Mix && name != floorName {
+		if plan.Recording, err = readSpeech(); err != nil {
+			return nil, err
+		}
+	}
 	err = b.withTarget(ctx, name, s, plan, func(t *target, g *loadtest.Generator) error {
 		empty, err := residentMemory(t.ID())
 		if err != nil {
@@ -103,8 +108,14 @@ func (b *bench) measureForwarding(ctx context.Context, t *target, g *loadtest.Ge
 	}
 	if stats.Packets > 0 {
 		f[cpuPerPacket] = float64(cost.target.Nanoseconds()) / 1000 / float64(stats.Packets)
+		f[kbitEach] = float64(stats.Bytes) * 8 / 1000 / stats.Elapsed.Seconds() / float64(plan.Rooms*plan.Participants)
 		f[packetsPerSecond] = float64(stats.Packets) / stats.Elapsed.Seconds()
 		f[latencyP50], f[latencyP99] = milliseconds(stats.Latency.P50), milliseconds(stats.Latency.P99)
+		if plan.Recording != nil { // the mix has no send times
+			delete(f, latencyP50)
+			delete(f, latencyP99)
+			f[longestGap] = milliseconds(stats.LongestGap)
+		}
 		f[loss] = 100 * float64(stats.Lost) / float64(stats.Packets+stats.Lost)
 	}
 	after, err := t.delays(ctx)

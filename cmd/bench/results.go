@@ -21,6 +21,7 @@ const (
 	timesFloor       figure = "timesFloor"      // cpuPerPacket relative to the floor's preceding run
 	cpuPerSecond     figure = "cpuPerSecondMs"  // of the target
 	packetsPerSecond figure = "packetsPerSec"   // received by all participants together
+	kbitEach         figure = "kbitEach"        // received per second and participant, with UDP and IPv4 headers
 	latencyP50       figure = "latencyP50Ms"    // from the speaker's send to the receiver's socket
 	latencyP99       figure = "latencyP99Ms"    //
 	serverP99        figure = "serverP99Ms"     // from decryption to send, from the server's metrics

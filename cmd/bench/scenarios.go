@@ -46,6 +46,12 @@ func videoCalls(calls int, paced bool) loadtest.Plan {
 	return plan
 }
 
+// mixed is a plan in which the listeners accept the server's mix, as those of the web app do.
+func mixed(plan loadtest.Plan) loadtest.Plan {
+	plan.Mix = true
+	return plan
+}
+
 // speakersOnFirstNode is a room with 30 listeners per node and three speakers on the first node.
 func speakersOnFirstNode(nodes int) loadtest.Plan {
 	const listeners, speakers = 30, 3
@@ -111,6 +117,11 @@ var scenarios = []*scenario{
 	// The server merges two packets into one by default at this size. The floor does not.
 	{name: "1000x3", title: "one room of 1,003, 3 speak", floor: true,
 		plan: speaking(1, 1003, 3, slots), measure: measureMedia},
+	// The cost per packet is for each of the speakers' packets that the mix replaces.
+	{name: "1000x3-mix", title: "one room of 1,003, 3 speak, mixed", floor: true,
+		plan: mixed(speaking(1, 1003, 3, slots)), measure: measureMedia},
+	{name: "4000x3-mix", title: "one room of 4,003, 3 speak, mixed", optIn: true, flags: []string{"--room-limit=4003"},
+		plan: mixed(speaking(1, 4003, 3, slots)), measure: measureMedia},
 	{name: "1000x3-20ms", title: "one room of 1,003, 3 speak, plain packets", floor: true, flags: neverMerge,
 		plan: speaking(1, 1003, 3, slots), measure: measureMedia},
 	{name: "1000x3-sizes", title: "one room of 1,003, 3 speak, packets of 40 to 120 bytes", floor: true, optIn: true,

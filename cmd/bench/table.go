@@ -17,6 +17,7 @@ var tables = []struct {
 	{"Video: latency in ms, p50 / p99 / RSS in KiB per participant", "%.4g", []figure{videoP50, videoP99, videoMemoryEach}},
 	{"CPU per packet or join, relative to the baseline (median of per-round ratios)", "%.2f", []figure{timesBaseline}},
 	{"Whole server: CPU ms/s / packets/s to listeners / p99 forwarding delay in ms", "%.4g", []figure{cpuPerSecond, packetsPerSecond, serverP99}},
+	{"Bandwidth: kbit/s per participant, with headers", "%.1f", []figure{kbitEach}},
 	{"Recording: CPU µs per packet before / during / ratio", "%.2f", []figure{cpuUnrecorded, cpuRecorded, timesUnrecorded}},
 	{"Mix: % of a core with one player / for each further HTTP player / for each WHEP player / delay in ms", "%.3g",
 		[]figure{mixShare, httpPlayerShare, whepPlayerShare, mixDelay}},

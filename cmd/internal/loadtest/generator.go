@@ -14,8 +14,8 @@ import (
 	"github.com/pion/srtp/v3"
 )
 
-// maxDatagram is the maximum datagram size in bytes.
-const maxDatagram = 1500
+// maxDatagram is the maximum datagram size, and udpOverhead the size of the UDP and IPv4 headers, in bytes.
+const maxDatagram, udpOverhead = 1500, 28
 
 // Generator simulates all participants of a run. It is not safe for concurrent use. Call New, Join, Speak,
 // AwaitSpeakers, StartMeasuring, StopMeasuring and Close in that order.
@@ -165,6 +165,7 @@ func (g *Generator) datagramReceived(number int, datagram []byte, at time.Time) 
 			return
 		}
 		p.reporter.rtpReceived(&p.received, at)
+		g.receiver.tallies[number].Bytes += uint64(len(datagram) + udpOverhead)
 		switch payload := plain[p.received.MarshalSize():]; p.received.PayloadType {
 		case rtxPayloadType: // a probe; only its transport-wide number matters
 		case vp8PayloadType:
@@ -172,7 +173,11 @@ func (g *Generator) datagramReceived(number int, datagram []byte, at time.Time) 
 				g.receiver.tallies[number].Unexpected++
 			}
 		default:
-			g.receiver.packetReceived(number, payload, at)
+			if g.plan.Mix && !g.plan.speaks(number) && isMix(payload) {
+				g.receiver.mixReceived(number, &p.received, payload, at)
+			} else if g.plan.Recording == nil {
+				g.receiver.packetReceived(number, payload, at)
+			}
 		}
 	}
 }

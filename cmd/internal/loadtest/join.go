@@ -117,7 +117,7 @@ func (g *Generator) signal(ctx context.Context, p *participant, s Server, room s
 	if err != nil {
 		return a, err
 	}
-	params := client.JoinParams{Room: room, Offer: g.offer(p)}
+	params := client.JoinParams{Room: room, Offer: g.offer(p), Mix: g.plan.Mix}
 	if g.plan.hasMicrophone(p.number) {
 		params.Sources = map[string]string{"0": "microphone"}
 	}

@@ -17,6 +17,11 @@ type Plan struct {
 	Audio        Audio
 	Video        Video // sent by each speaker and received by everyone else in the room
 	Addresses    int   // source addresses in 127.0.0.0/8 (Linux only); 0 for the default
+	// Mix lets the participants accept the server's mix.
+	Mix bool
+	// Recording has Opus packets that the speakers send in a loop, in place of packets with send times. Only the mix is
+	// evaluated then.
+	Recording [][]byte
 	// SpeakersTogether connects a room's speakers to one node instead of round-robin.
 	SpeakersTogether bool
 	Seed             uint64 // seeds the speakers' send offsets within an interval

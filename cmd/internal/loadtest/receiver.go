@@ -24,6 +24,7 @@ type receiver struct {
 	since     time.Time
 	nodes     map[string]*tally // by name; "" for participants whose node is not known
 	tallies   []*tally          // by participant: that of its node
+	mixes     []mixedStream     // by participant
 	streams   [][]stream        // by receiving participant and the speaker's index in the room
 }
 
@@ -46,6 +47,7 @@ type stream struct {
 func newReceiver(plan Plan) *receiver {
 	r := &receiver{
 		plan: plan, nodes: make(map[string]*tally), tallies: make([]*tally, plan.total()), streams: make([][]stream, plan.total()),
+		mixes: make([]mixedStream, plan.total()),
 	}
 	for i := range r.streams {
 		r.streams[i] = make([]stream, plan.Speakers)
@@ -155,7 +157,7 @@ func (r *receiver) missingByNode(joined func(number int) bool) map[string]int {
 	defer r.mu.Unlock()
 	missing := make(map[*tally]int)
 	for number, streams := range r.streams {
-		if !joined(number) {
+		if !joined(number) || r.mixes[number].begun || r.plan.Recording != nil && r.plan.speaks(number) {
 			continue
 		}
 		others := speakers[r.plan.room(number)]

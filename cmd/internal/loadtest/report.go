@@ -43,6 +43,7 @@ type Reception struct {
 
 	Received      uint64  `json:"received"`      // packets, counted before merging
 	Merged        uint64  `json:"merged"`        // packets merged into their predecessor
+	Mixed         uint64  `json:"mixed"`         // packets that arrived as part of the server's mix
 	Lost          uint64  `json:"lost"`          // packets of speakers who had a slot
 	LossPercent   float64 `json:"lossPercent"`   // of the packets that should have arrived
 	Latency       Times   `json:"latencyMs"`     // from a speaker's sending to a receiver's socket
@@ -102,7 +103,7 @@ func (r *Report) add(m Measurement, unheard map[string]int) {
 
 func receptionOf(s Statistics) Reception {
 	h := Reception{
-		Received: s.Packets, Merged: s.Merged, Lost: s.Lost, Gaps: s.Gaps,
+		Received: s.Packets, Merged: s.Merged, Mixed: s.Mixed, Lost: s.Lost, Gaps: s.Gaps,
 		Latency: Times{
 			P50: milliseconds(s.Latency.P50), P95: milliseconds(s.Latency.P95),
 			P99: milliseconds(s.Latency.P99), Max: milliseconds(s.Latency.Max),
@@ -139,6 +140,9 @@ func (r *Report) Print(w io.Writer) error {
 	fmt.Fprintf(t, "\nparticipants %d, failed %d\n", r.Participants, r.Failed)
 	fmt.Fprintf(t, "received %d packets (%.0f/s), %d of them merged with the one before, lost %d (%.3f %%), jitter %.2f ms\n",
 		r.Received, r.PacketsPerSec, r.Merged, r.Lost, r.LossPercent, r.JitterMs)
+	if r.Mixed > 0 {
+		fmt.Fprintf(t, "%d of them arrived as part of the mix, which has no latency figures\n", r.Mixed)
+	}
 	fmt.Fprintf(t, "gaps over 100 ms: %d, the longest %.0f ms, speakers not heard at all: %d\n",
 		r.Gaps, r.LongestGapMs, r.Unheard)
 	fmt.Fprintf(t, "the load generator sent %.1f ms late (p99)\n", r.SendingLateMs)

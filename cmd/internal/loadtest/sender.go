@@ -11,12 +11,13 @@ import (
 
 // sender sends audio for all speakers. Each has a random phase within the interval, determined by the seed.
 type sender struct {
-	audio    Audio
-	speakers []speaker // by phase
-	random   *rand.Rand
-	late     *durations
-	plain    []byte
-	sealed   []byte
+	audio     Audio
+	recording [][]byte
+	speakers  []speaker // by phase
+	random    *rand.Rand
+	late      *durations
+	plain     []byte
+	sealed    []byte
 }
 
 type speaker struct {
@@ -27,7 +28,7 @@ type speaker struct {
 
 func newSender(plan Plan, participants []*participant) *sender {
 	s := &sender{
-		audio: plan.Audio, late: newDurations(),
+		audio: plan.Audio, recording: plan.Recording, late: newDurations(),
 		plain: make([]byte, maxDatagram), sealed: make([]byte, 0, maxDatagram),
 		random: rand.New(rand.NewPCG(plan.Seed, 0)),
 	}
@@ -84,7 +85,9 @@ func (s *sender) send(from *speaker) {
 		return
 	}
 	payload := s.plain[n : n+s.audio.PayloadBytes-s.audio.Spread+s.random.IntN(2*s.audio.Spread+1)]
-	if len(payload) >= payloadHeaderBytes {
+	if s.recording != nil { // each speaker is at another place in it
+		payload = append(payload[:0], s.recording[(int(from.packets)+from.number*len(s.recording)/len(s.speakers))%len(s.recording)]...)
+	} else if len(payload) >= payloadHeaderBytes {
 		payloadHeader{uint32(from.number), from.packets, time.Duration(time.Now().UnixNano())}.marshalTo(payload)
 	}
 	from.sendRTP(s.plain[:n+len(payload)], s.sealed)

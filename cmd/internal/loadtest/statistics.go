@@ -11,6 +11,8 @@ import (
 type Statistics struct {
 	Packets    uint64 // counted before merging
 	Merged     uint64 // packets that the server merged into their predecessor
+	Mixed      uint64 // packets that arrived as part of the server's mix
+	Bytes      uint64 // of all RTP packets, with their UDP and IPv4 headers
 	Lost       uint64 // missing between two packets that were received
 	Unexpected uint64 // not from another speaker in the room
 	Elapsed    time.Duration
@@ -27,6 +29,8 @@ type Quantiles struct{ P50, P95, P99, Max time.Duration }
 func (s *Statistics) add(other *Statistics) {
 	s.Packets += other.Packets
 	s.Merged += other.Merged
+	s.Mixed += other.Mixed
+	s.Bytes += other.Bytes
 	s.Lost += other.Lost
 	s.Unexpected += other.Unexpected
 	s.Gaps += other.Gaps
