@@ -84,7 +84,7 @@ describe("muting", () => {
     await room.setMuted(true);
     server.connection.close(1006);
     await vi.advanceTimersByTimeAsync(600);
-    expect(server.connection.last("join")?.params).toEqual({ room: "lounge", muted: true });
+    expect(server.connection.last("join")?.params).toEqual({ room: "lounge", mix: true, muted: true });
     await vi.advanceTimersByTimeAsync(1_000);
     expect(room.muted).toBe(true);
   });

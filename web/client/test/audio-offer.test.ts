@@ -39,7 +39,7 @@ describe("the offer", () => {
   it("is omitted for a text-only join, and sent once there is a microphone", async () => {
     const { room } = await enter({ slots: 0 });
     expect(FakePeerConnection.made).toEqual([]);
-    expect(server.connection.last("join")?.params).toEqual({ room: "lounge", muted: true });
+    expect(server.connection.last("join")?.params).toEqual({ room: "lounge", mix: true, muted: true });
     expect(room.mediaState).toBe("none");
     await room.setMicrophone(track());
     await settle();

@@ -128,7 +128,7 @@ describe("the roster", () => {
     server.room = { ...server.room, version: 7 };
     server.connection.notify("participant_left", { version: 7, id: "x", reason: "left" });
     await settle();
-    expect(server.connection.last("join")?.params).toEqual({ room: "lounge" });
+    expect(server.connection.last("join")?.params).toEqual({ room: "lounge", mix: true });
     expect([room.participants.size, server.connection.count("join")]).toEqual([1, 2]);
   });
 });

@@ -169,7 +169,7 @@ describe("reconnecting", () => {
     expect(client.state).toBe("reconnecting");
     await soon();
     expect(server.connection.requests[0]?.params).toMatchObject({ resume: "resume-1", name: "Ann" });
-    expect(server.connection.last("join")?.params).toEqual({ room: "lounge" });
+    expect(server.connection.last("join")?.params).toEqual({ room: "lounge", mix: true });
     expect(states).toEqual(["connecting", "connected", "reconnecting", "connected"]);
     expect(FakePeerConnection.made).toHaveLength(1);
     expect(client.room).toBe(room);
