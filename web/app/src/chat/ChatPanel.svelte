@@ -2,6 +2,7 @@
   import { usePage } from "../state/context";
   import type { Session } from "../state/room/session.svelte";
   import Icon from "../ui/Icon.svelte";
+  import { isGatewayUser } from "../text/gateway-user";
   import Composer from "./Composer.svelte";
   import MessageLog from "./MessageLog.svelte";
   import PinsButton from "./PinsButton.svelte";
@@ -11,7 +12,7 @@
   let { session, onclose }: { session: Session; onclose: () => void } = $props();
   const { language } = usePage();
   const t = $derived(language.t.chat);
-  const others = $derived(session.people.filter((person) => person.user !== session.self.user));
+  const others = $derived(session.people.filter((person) => person.user !== session.self.user && !isGatewayUser(person.user)));
 </script>
 
 <aside data-testid="chat" aria-label={t.title}>

@@ -2,6 +2,7 @@
   import type { CallMedia, Moderation, Participant, Role } from "@hubbub/client";
   import { useCalls, usePage, usePeople } from "../state/context";
   import type { Session } from "../state/room/session.svelte";
+  import { isGatewayUser } from "../text/gateway-user";
   import Icon from "../ui/Icon.svelte";
   import MenuItem from "../ui/MenuItem.svelte";
   import Popover from "../ui/Popover.svelte";
@@ -91,7 +92,7 @@
       {#if session.mayModerate && !session.inCall}
         <MenuItem icon={session.locked ? "unlock" : "lock"} testid="room-lock" onclick={lock}>{session.locked ? language.t.room.unlock : language.t.room.lock}</MenuItem>
       {/if}
-    {:else if !session.inCall}
+    {:else if !session.inCall && !isGatewayUser(person.user)}
       {#if session.mayCall && !people.of(person.user)?.bot}
         <MenuItem icon="phone" testid="person-call" onclick={() => call("audio")}>{language.t.call.call}</MenuItem>
         <MenuItem icon="video" testid="person-call-video" onclick={() => call("video")}>{language.t.call.video}</MenuItem>
