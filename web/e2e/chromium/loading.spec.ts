@@ -1,6 +1,7 @@
 import { loadFirstTime } from "../src/first-load.ts";
 import { expect, test } from "../src/fixtures.ts";
 import { expectToHearEachOther } from "../src/hearing.ts";
+import { House } from "../src/house.ts";
 import type { Person } from "../src/person.ts";
 
 /** In bytes, with fonts and headers. `make measure WHAT=first-load` lists the files. */
@@ -59,4 +60,21 @@ test("the app falls back to English if its language cannot be loaded", async ({ 
   await lose(mei, "zh");
   await mei.enter(room);
   await expect(mei.get("leave")).toContainText("Leave");
+});
+
+test.describe("with accounts", () => {
+  test.use({ serverOptions: { flags: ["--limits=off"] } });
+
+  test("a signed-in user keeps a room's controls if the home view cannot be loaded", async ({ person, server }) => {
+    const [ada, ben] = [await person("Ada"), await person("Ben")];
+    await ben.enter("den");
+    await new House(server).settle(ada, "/r/den");
+    await ada.get("join-voice").click();
+    await ada.expectConnected();
+    await lose(ada, "Home");
+    await ada.page.reload();
+    await expect(ada.get("toast").filter({ hasText: "couldn’t be loaded" })).toBeVisible();
+    await expect(ada.get("mute")).toBeVisible();
+    await expectToHearEachOther(ada, ben);
+  });
 });

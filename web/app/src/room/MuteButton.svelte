@@ -149,4 +149,14 @@
       display: none;
     }
   }
+  /* On landscape phones this leaves space for the voice whisper prompt beside the controls. */
+  @media (max-height: 480px) {
+    button {
+      min-width: 62px;
+      padding: 0;
+    }
+    .words {
+      display: none;
+    }
+  }
 </style>

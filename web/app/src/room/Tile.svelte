@@ -271,7 +271,6 @@
     inset: calc(-1 * var(--reach));
     opacity: 0;
     background: color-mix(in srgb, var(--halo) 75%, transparent);
-    transform: scale(0.96);
   }
   /* Only these get a compositor layer: the cost of each frame grows with their number. */
   .speaking .glow {
