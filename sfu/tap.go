@@ -2,7 +2,7 @@ package sfu
 
 import "hubbub/sfu/audio"
 
-// Tap collects the audio of a room's local participants for a recording.
+// Tap collects the audio of a room's local participants for a recording or for captions.
 type Tap = audio.Tap
 
 // TapPacket is a packet read from a Tap.
@@ -10,4 +10,7 @@ type TapPacket = audio.TapPacket
 
 // Tap starts collecting the audio of the room's local participants, except muted ones and listeners. The caller must
 // close it.
-func (r *Router) Tap() *Tap { return r.audioFanout.Tap(r.sfu.group.Now()) }
+func (r *Router) Tap() *Tap { return r.audioFanout.Tap(audio.RecordingTap, r.sfu.group.Now()) }
+
+// SpeechTap is like Tap, but leaves out screen audio, music mode and long silences. A room can have one of each.
+func (r *Router) SpeechTap() *Tap { return r.audioFanout.Tap(audio.SpeechTap, r.sfu.group.Now()) }

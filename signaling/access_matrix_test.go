@@ -27,6 +27,7 @@ import (
 	"hubbub/test/people"
 	"hubbub/test/pushservice"
 	"hubbub/test/scenario"
+	"hubbub/test/spoken"
 	"hubbub/test/wait"
 )
 
@@ -83,6 +84,7 @@ func newMatrix(t *testing.T) matrix {
 	s := inprocess.Start(t, func(cfg *signaling.Config) {
 		cfg.Origins, cfg.AllowRequestsTo = []string{origin}, []string{push.Host()}
 		scenario.TokensAndGuests(cfg)
+		cfg.Transcription = new(spoken.Engine).Settings()
 		scenario.Unlimited(cfg)
 		cfg.NoPreviews, cfg.Translator = true, translation.New(translator.URL, "", slog.New(slog.DiscardHandler))
 	})
@@ -111,7 +113,7 @@ func newMatrix(t *testing.T) matrix {
 
 	// The banned user starts the recording, and so owns its file.
 	host.WithSlots("vault", 2)
-	banned.In("vault").MustCall("record", object{"recording": true}, nil)
+	banned.In("vault").MustCall("record", object{"recording": true, "transcript": true}, nil)
 	scenario.SetRole(host, "vault", banned.User(), "banned")
 	banned.WantClosed(4003)
 	host.Voice.Say(25, people.Loud, true)

@@ -72,7 +72,7 @@ func auditRules() map[string][]auditRule {
 		"allow_inviting": {{action: "room.changed", details: "allowed", inRoom: true}},
 		"close_room":     {{action: "room.closed", inRoom: true}},
 		"move":           {{action: "room.moved_users", details: "users from"}},
-		"record":         {{action: "recording.started", when: "recording", inRoom: true}, {action: "recording.stopped", inRoom: true}},
+		"record":         {{action: "recording.started", when: "recording", details: "transcript", inRoom: true}, {action: "recording.stopped", inRoom: true}},
 		"delete":         {{action: "message.deleted", details: "conversation seq", target: "post.from.id", others: true}},
 	}
 }

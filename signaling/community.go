@@ -81,7 +81,7 @@ func (s *Server) restrictionOf(name string, who room.JoinRequest) room.Restricti
 // isBarredByTimeout reports whether a request lets a user say something to others, or act on them as a host.
 func isBarredByTimeout(method string, params json.RawMessage) bool {
 	switch method {
-	case "chat", "whisper", "post", "edit", "react", "pin", "typing", "press", "call", "aside", "play_sound", "add_sound",
+	case "chat", "whisper", "post", "edit", "react", "pin", "typing", "press", "call", "aside", "play_sound", "add_sound", "send_caption",
 		"make_room", "change_room", "remove_room", "set_room_role", "set_room_group", "remove_sound", "create_stream_key", "call_phone",
 		"moderate", "mute_everyone", "move", "close_room", "lock", "invite", "allow_inviting", "set_quality":
 		return true

@@ -1,6 +1,7 @@
 package signaling
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"io"
@@ -24,6 +25,9 @@ func (s *Server) exportedFiles(store *filedb.Store) accounts.UserDataProvider {
 			return s.eachExportedFile(ctx, store, who, func(k filedb.Stored) error {
 				// The ZIP puts the id and a hyphen before it.
 				name := files.FitName(k.Name, files.MaxName-len(k.ID)-1)
+				if err := exportTranscript(ctx, store, k, each); err != nil {
+					return err
+				}
 				return each(accounts.File{ID: k.ID, Name: name, Open: func(ctx context.Context) (io.ReadCloser, error) {
 					content := store.Open(ctx, k)
 					err := content.Check()
@@ -49,4 +53,18 @@ func (s *Server) eachExportedFile(ctx context.Context, store *filedb.Store, who 
 		}
 		return visit(k)
 	})
+}
+
+// exportTranscript exports a file's transcript, if it has one.
+func exportTranscript(ctx context.Context, store *filedb.Store, k filedb.Stored, each func(accounts.File) error) error {
+	if k.Recording == nil || k.Recording.Transcript == "" {
+		return nil
+	}
+	lines, err := store.Transcript(ctx, k)
+	if err != nil {
+		return err
+	}
+	return each(accounts.File{ID: k.ID, Name: "transcript.vtt", Open: func(context.Context) (io.ReadCloser, error) {
+		return io.NopCloser(bytes.NewReader(files.WebVTT(k.Recording, lines))), nil
+	}})
 }

@@ -75,6 +75,8 @@ type connectResult struct {
 	Guests bool `json:"guests"`
 	// The server takes phone calls; see `dial_in`.
 	Phone bool `json:"phone,omitempty"`
+	// The server has a speech-to-text service, for captions and transcripts.
+	Transcribes bool `json:"transcribes,omitempty"`
 	// Server and account information; absent without a database.
 	Home *accounts.Home `json:"home,omitempty"`
 	// Absent without a database.
@@ -163,7 +165,7 @@ func connect(ctx context.Context, c *request, in connectParams) (any, error) {
 				Slots: c.server.cfg.Slots, VideoSlots: c.server.cfg.VideoSlots, RatePerSecond: wire.RatePerSecond,
 			},
 			Grants: grantsOnWire(s), Expires: s.expiresOnWire(), Guests: c.server.sessions.tokens.HaveGuests(),
-			Phone: c.server.phone.Enabled(), Home: home, UserState: c.server.userStateOf(s.client),
+			Phone: c.server.phone.Enabled(), Transcribes: c.server.engine != nil, Home: home, UserState: c.server.userStateOf(s.client),
 		})
 		s.client.MarkReady()
 	})

@@ -11,6 +11,7 @@ import (
 	"hubbub/service/accounts"
 	"hubbub/service/bots"
 	"hubbub/service/call"
+	"hubbub/service/caption"
 	"hubbub/service/conversation"
 	"hubbub/service/files"
 	"hubbub/service/groups"
@@ -61,6 +62,7 @@ func (s *Server) topics(database, translator bool) []Topic {
 		{"Files", nil, nil, (*files.Files)(nil).Routes()},
 		{"Soundboard", adapt(s.sounds.Methods()), soundboard.Notifications(), nil},
 		{"Recordings", adapt(s.recordings.Methods()), nil, nil},
+		{"Captions", adapt(s.captions.Methods()), caption.Notifications(), nil},
 		{"Broadcast", adapt(s.broadcasts.Methods()), nil, s.broadcasts.Routes()},
 		{"Phone calls", adapt(s.phone.Methods()), phone.Notifications(), nil},
 		{"Push notifications", when(database, s.notices.Methods()), push.Notifications(), push.Routes()},

@@ -82,7 +82,7 @@ func (s *Server) preJoinView(ctx context.Context, who visitor, name string) (vie
 		return view, err
 	}
 	view = s.catalog.ViewOf(name, len(inside.Users), usersOf(inside.Users[:min(len(inside.Users), maxPreJoinUsers)]))
-	view.Recorded, view.Encrypted = inside.Recorded, inside.Encrypted
+	view.Recorded, view.Encrypted, view.Transcribing = inside.Recorded, inside.Encrypted, inside.Transcribing
 	if len(inside.Users) == 0 {
 		inside.Broadcast = s.broadcasts.Waiting(name)
 	}

@@ -40,6 +40,7 @@ import (
 	"hubbub/service/bots"
 	"hubbub/service/broadcast"
 	"hubbub/service/call"
+	"hubbub/service/caption/stt"
 	"hubbub/service/conversation"
 	"hubbub/service/echo"
 	"hubbub/service/files"
@@ -109,6 +110,8 @@ type Config struct {
 	Translator *translation.Translator
 	// Phone configures phone calls, which need Storage.
 	Phone phone.Settings
+	// Transcription configures the speech-to-text service for captions and transcripts.
+	Transcription stt.Settings
 	// Webhooks configures the webhook receivers.
 	Webhooks webhook.Settings
 	// SignInBy configures the OpenID Connect provider for sign-in.
@@ -154,6 +157,7 @@ type Server struct {
 	recordings *recording.Recordings
 	sounds     *soundboard.Sounds
 	community
+	speechToText
 	broadcasts *broadcast.Service
 	phone      *phone.Service
 
@@ -202,11 +206,13 @@ func New(cfg Config) *Server {
 	s.hooks = webhook.New(webhook.Config{
 		Settings: cfg.Webhooks, Storage: cfg.Storage, Nodes: cfg.Nodes, Grace: cfg.Grace, Guard: s.guard, Metrics: s.metrics, Log: cfg.Logger,
 	})
+	s.addCaptions()
 	s.rooms = live.New(ctx, live.Config{
 		Restriction: s.restrictionOf, Blocks: s.privacy.BlockedIDs,
 		Policy: s.policyOf,
 		Nodes:  cfg.Nodes, SFU: cfg.SFU, Slots: cfg.Slots, VideoSlots: cfg.VideoSlots, Limit: cfg.RoomLimit, Quality: cfg.RoomQuality,
 		Grace: cfg.Grace, Guests: len(cfg.Keys) == 0 || cfg.AutomaticHosts, Encoder: objects.Encoder{}, Left: s.sessions.leftRoom, EventSink: s.hooks.Witness(),
+		Transcriber:   s.captions.Transcriber(),
 		Recorder:      func() live.Recorder { return s.recordings },
 		MediaTimeouts: s.metrics.unreached, Tasks: s.tasks, Guard: s.guard, Log: cfg.Logger,
 	})
@@ -239,8 +245,10 @@ func New(cfg Config) *Server {
 	if cfg.Storage != nil {
 		s.addStored()
 	}
+	s.addTranscripts()
 	s.recordings = recording.New(ctx, recording.Config{
-		DB: cfg.Storage, Files: s.attached, Live: s.rooms, Rooms: s.catalog, Posts: s.posts, Lost: s.metrics.unrecorded, Tasks: s.tasks, Log: cfg.Logger,
+		Transcripts: s.transcripts,
+		DB:          cfg.Storage, Files: s.attached, Live: s.rooms, Rooms: s.catalog, Posts: s.posts, Lost: s.metrics.unrecorded, Tasks: s.tasks, Log: cfg.Logger,
 	})
 	s.broadcasts = s.newBroadcasts()
 	s.echoes = echo.New(ctx, echo.Config{SFU: cfg.SFU, Tasks: s.tasks})

@@ -141,7 +141,7 @@ func serve(ctx context.Context, cfg *settings.Server, stdout io.Writer, log *slo
 	front := signaling.New(signaling.Config{
 		Phone:  calls,
 		Tracer: tracer, AuditRetention: time.Duration(cfg.AuditRetention), Host: describeHost(cfg, backups, publicLn),
-		NoPreviews: cfg.LinkPreviews == "off", Translator: translator, Webhooks: hooks,
+		NoPreviews: cfg.LinkPreviews == "off", Translator: translator, Transcription: cfg.Transcription(), Webhooks: hooks,
 		Files: files, FileLimits: fileLimits(cfg), Storage: database, Address: publicURL(cfg, listener.Addr()), AllowRequestsTo: cfg.AllowRequestsTo,
 		SFU: media, Inbox: deps.inbox, Calls: deps.calls, Presence: deps.presence,
 		Nodes: deps.nodes, Keys: cfg.APIKey, Audience: cfg.TokenAudience, Guests: cfg.AllowGuests, Origins: cfg.Origins(), Proxies: cfg.Proxies(), Grace: cfg.Grace,

@@ -141,5 +141,6 @@ func (r *liveRoom) addMember(m *member) {
 
 func (r *liveRoom) deleteMember(m *member) {
 	delete(r.members, m.id)
+	r.setViewer(m, false)
 	delete(r.unbatched, m.id)
 }

@@ -182,11 +182,7 @@ func (r *liveRoom) orphans() (nodes []string) {
 		return nil
 	}
 	for _, l := range o.latest.Room().Broadcast().Listeners {
-		present := l.Node == nodeID(r.rooms.self)
-		for p := range o.followers {
-			present = present || l.Node == nodeID(p)
-		}
-		if !present {
+		if !o.hasNode(l.Node) {
 			nodes = append(nodes, l.Node)
 		}
 	}

@@ -148,6 +148,8 @@ func (r *liveRoom) receive(from node.Process, stream *link.Stream, frame roomFra
 		err = r.acknowledge(stream)
 		r.deliver(outcome)
 		return err
+	case frame.Caption != nil:
+		r.relayCaption(*frame.Caption, from)
 	case frame.Reject != nil:
 		r.requests.reject(frame.Reject.Request, RefusedError(frame.Reject.Error))
 	}

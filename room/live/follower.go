@@ -117,6 +117,8 @@ func (o *localOwner) receive(f *follower, frame roomFrame) {
 	case frame.Ack != nil:
 		f.acked = max(f.acked, frame.Ack.Index)
 		o.commitUntil(f.acked)
+	case frame.Caption != nil:
+		o.room.relayCaption(*frame.Caption, f.node)
 	case frame.Command != nil && f.welcomed:
 		c := *frame.Command
 		c.From = f.node // trust the authenticated stream, not the frame

@@ -17,6 +17,7 @@ import (
 //	CatchUp (reply to Want)
 //	Command                     Entry or Reject
 //	Ack                         Moved
+//	Caption                     Caption
 type roomFrame struct {
 	Hello   *helloFrame `json:"hello,omitempty"`
 	Route   *uint32     `json:"route,omitempty"` // the owner's media route
@@ -30,6 +31,7 @@ type roomFrame struct {
 	Ack     *replica.Position `json:"ack,omitempty"` // last position the follower applied
 	Reject  *rejectFrame      `json:"reject,omitempty"`
 	Moved   *ownership.Claim  `json:"moved,omitempty"` // of the new owner
+	Caption *Caption          `json:"caption,omitempty"`
 }
 
 type helloFrame struct {

@@ -41,10 +41,11 @@ type rosterResponse struct {
 	// Created is when the room opened, in Unix milliseconds.
 	Created int64 `json:"created,omitempty"`
 	// Recorded is set while the room is being recorded.
-	Recorded  bool                 `json:"recorded,omitempty"`
-	Encrypted bool                 `json:"encrypted,omitempty"`
-	Broadcast room.BroadcastStatus `json:"broadcast,omitzero"`
-	Refused   json.RawMessage      `json:"refused,omitempty"` // why Who may not join, from Encoder.EncodeError
+	Recorded     bool                 `json:"recorded,omitempty"`
+	Encrypted    bool                 `json:"encrypted,omitempty"`
+	Broadcast    room.BroadcastStatus `json:"broadcast,omitzero"`
+	Transcribing bool                 `json:"transcribing,omitempty"`
+	Refused      json.RawMessage      `json:"refused,omitempty"` // why Who may not join, from Encoder.EncodeError
 }
 
 func (rs *Rooms) serveRoster(_ context.Context, _ node.Process, q rosterRequest) (rosterResponse, error) {
@@ -53,6 +54,7 @@ func (rs *Rooms) serveRoster(_ context.Context, _ node.Process, q rosterRequest)
 		a.Found, a.Recorded, a.Encrypted = true, state.Room().Recording().ID != "", state.Room().Encrypted()
 		a.Broadcast = state.Room().Info().Broadcast
 		a.Created = state.Room().Info().CreatedAt.UnixMilli()
+		a.Transcribing = state.Room().Captions().Transcribing
 		if q.Who != nil {
 			if err := state.Room().Admissible(*q.Who); err != nil {
 				a.Refused = rs.cfg.Encoder.EncodeError(err)
@@ -84,6 +86,7 @@ func (rs *Rooms) CreatedAt(ctx context.Context, name string) int64 {
 type Preview struct {
 	Users               []User
 	Recorded, Encrypted bool
+	Transcribing        bool
 	Broadcast           room.BroadcastStatus
 }
 
@@ -95,7 +98,7 @@ func (rs *Rooms) Preview(ctx context.Context, name string, who room.JoinRequest)
 	case a.Refused != nil:
 		return Preview{}, RefusedError(a.Refused)
 	case a.Found:
-		return Preview{Users: a.Users, Recorded: a.Recorded, Encrypted: a.Encrypted, Broadcast: a.Broadcast}, nil
+		return Preview{Users: a.Users, Recorded: a.Recorded, Encrypted: a.Encrypted, Transcribing: a.Transcribing, Broadcast: a.Broadcast}, nil
 	}
 	settings, policy := rs.policy(name)
 	opened := room.Restore(room.Snapshot{Name: name, Rules: policy.Rules}, room.Config{Limit: settings.Limit})

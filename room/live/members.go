@@ -2,6 +2,7 @@ package live
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"hubbub/room"
@@ -83,6 +84,9 @@ func (r *liveRoom) deliverJoin(o replica.Outcome, q *request) {
 		m.peer, m.slots = nil, nil
 	}
 	if old := m.seat; old != seat {
+		if !slices.Contains(o.Entry.Command.Join.Resumes, old.session) {
+			r.setViewer(m, false) // another device
+		}
 		old.vacate(m)
 		old.client.Replaced()
 		r.afterUnlock(old.client.Ended)

@@ -1,8 +1,6 @@
 package live
 
 import (
-	"slices"
-
 	"hubbub/room"
 	"hubbub/room/replica"
 )
@@ -78,7 +76,7 @@ func (r *liveRoom) ignoreBlocked(m *member) {
 // ignoreNewcomer applies the members' blocks to a user who has just joined. The room must be locked.
 func (r *liveRoom) ignoreNewcomer(user string) {
 	for _, m := range r.members {
-		if _, blocked := slices.BinarySearch(m.blocked, user); blocked {
+		if m.hasBlocked(user) {
 			r.ignoreBlocked(m)
 		}
 	}

@@ -46,6 +46,7 @@ type liveRoom struct {
 	draining int // participants who moved to another node but still have media here
 
 	broadcasting broadcasting
+	captioning   captioning
 
 	deferred []func() // run before the lock is released
 	unlocked []func() // run in order after the lock is released
@@ -114,8 +115,10 @@ func (r *liveRoom) locked(f func()) []func() {
 		next()
 	}
 	r.syncBroadcast()
+	r.syncCaptions()
 	r.endIfUnused()
 	r.syncRecording()
+	r.syncTranscription()
 	if r.snapshot.replica != r.replica {
 		r.snapshot = snapshot{} // do not retain the previous replica
 	}

@@ -67,6 +67,8 @@ type Config struct {
 	EventSink EventSink
 	// Recorder returns the recorder. It is not called until a room is recorded.
 	Recorder func() Recorder
+	// Transcriber is nil on a node without a speech-to-text service.
+	Transcriber Transcriber
 	// MediaTimeouts counts participants whose media never connected.
 	MediaTimeouts prometheus.Counter
 	Tasks         *task.Group // waits for all goroutines of the rooms

@@ -38,6 +38,7 @@ type Occupancy struct {
 	Participants int        `json:"participants"` // 0: the room has emptied
 	People       []Occupant `json:"people,omitempty"`
 	Recorded     bool       `json:"recorded,omitempty"` // the room is being recorded
+	Transcribing bool       `json:"transcribing,omitempty"`
 
 	Broadcast room.BroadcastStatus `json:"broadcast,omitzero"`
 }
@@ -196,7 +197,7 @@ func (n *entry) next(name string, model *room.Room, speaking []string) *entry {
 		return n
 	}
 	now := &entry{Occupancy: &Occupancy{Name: name, Participants: model.Len(), Recorded: model.Recording().ID != ""}, model: model, version: version}
-	now.Broadcast = model.Info().Broadcast
+	now.Broadcast, now.Transcribing = model.Info().Broadcast, model.Captions().Transcribing
 	for _, p := range model.First(maxOccupants) {
 		now.ids = append(now.ids, p.ID)
 		now.People = append(now.People, Occupant{
@@ -204,7 +205,8 @@ func (n *entry) next(name string, model *room.Room, speaking []string) *entry {
 			Muted: p.Muted || p.Role == room.Listener, ServerMuted: p.Silenced(), Deafened: p.Attributes["deafened"] == "yes",
 		})
 	}
-	if n != nil && n.Participants == now.Participants && n.Recorded == now.Recorded && n.Broadcast == now.Broadcast && slices.Equal(n.People, now.People) {
+	if n != nil && n.Participants == now.Participants && n.Recorded == now.Recorded && n.Broadcast == now.Broadcast &&
+		n.Transcribing == now.Transcribing && slices.Equal(n.People, now.People) {
 		n.model, n.version, n.ids = now.model, now.version, now.ids // an invisible change, such as a raised hand
 		return n
 	}

@@ -16,7 +16,9 @@ import (
 	"hubbub/sfu/codec"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
+	"hubbub/test/database"
 	"hubbub/test/people"
+	"hubbub/test/tone"
 	"hubbub/test/wait"
 )
 
@@ -200,7 +202,12 @@ func TestRecordingWithStreamDownloadsMixed(t *testing.T) {
 	hum(t, s.host.Media, 400)
 	publishLikeOBS(t, s.Endpoint, streamKey(s.host).Token, "actpass")
 	require.NoError(t, s.host.Record(t.Context(), true))
-	time.Sleep(2 * time.Second) // the recording's length
+	second := len(bytes.Join(append(tone.Packets(400), tone.Packets(1000)...), nil))
+	wait.Until(t, "about a second of both tones to be stored", func() bool {
+		var stored int
+		database.Scan(t, s.DB, &stored, `SELECT bytes FROM recordings`)
+		return stored > second
+	})
 	require.NoError(t, s.host.Record(t.Context(), false))
 	file := people.Await(reader, "post", func(e client.PostEvent) bool { return len(e.Post.Files) > 0 }).Post.Files[0]
 

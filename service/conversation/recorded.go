@@ -2,9 +2,11 @@ package conversation
 
 import (
 	"context"
+	"errors"
 
 	"hubbub/internal/storage/person"
 	"hubbub/service/conversation/postdb"
+	"hubbub/service/files/filedb"
 )
 
 // Recording is a room recording whose file is stored.
@@ -22,5 +24,18 @@ func (p *Service) PostRecording(ctx context.Context, r Recording) error {
 	_, _, err := p.store.Append(postdb.Draft{
 		Conversation: postdb.ID(r.Conversation), From: r.From, Files: []string{r.ID}, Recording: true, Nonce: "\x01recorded " + r.ID, Tag: s,
 	}).Wait(ctx)
+	return err
+}
+
+// FinishTranscript sets the state of a recording's transcript, makes it searchable, and publishes the changed message.
+// It does nothing if that was deleted.
+func (p *Service) FinishTranscript(ctx context.Context, file, state string) error {
+	post, room, err := p.store.FinishTranscript(ctx, file, state)
+	if errors.Is(err, postdb.ErrNotFound) || errors.Is(err, filedb.ErrNotFound) {
+		return nil
+	}
+	if err == nil {
+		p.publish(event{Conversation: post.Conversation, Room: room, Frame: postFrame(postOnWire(post))})
+	}
 	return err
 }

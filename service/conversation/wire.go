@@ -10,6 +10,7 @@ import (
 	"hubbub/internal/storage/person"
 	"hubbub/service/conversation/postdb"
 	"hubbub/service/files/filedb"
+	"hubbub/service/transcript/transcriptdb"
 )
 
 // postObject is a Post of the protocol: a message or call record in a conversation.
@@ -46,6 +47,8 @@ type postObject struct {
 	Pending string `json:"pending,omitempty"`
 
 	Files []filedb.File `json:"files,omitempty"`
+	// In a search result, the matching line of the recording's transcript.
+	Spoken *transcriptdb.Line `json:"spoken,omitempty"`
 }
 
 // reactionObject is a Reaction of the protocol: an emoji reaction to a message.
@@ -188,7 +191,8 @@ func postOnWire(p postdb.Post) postObject {
 	o := postObject{
 		Conversation: p.Conversation.String(), Seq: p.Seq, Change: p.Change, From: userOnWire(p.From), Time: caller.Millis(p.Time),
 		Kind: p.Kind, Text: p.Text, Reply: p.Reply, Edited: caller.Millis(p.Edited), Deleted: p.Deleted, Mentions: p.Mentions, Automatic: p.Automatic,
-		Room: p.Room, Files: p.Files, Pinned: caller.Millis(p.Pinned),
+		Spoken: p.Spoken,
+		Room:   p.Room, Files: p.Files, Pinned: caller.Millis(p.Pinned),
 	}
 	for _, r := range p.Reactions {
 		o.Reactions = append(o.Reactions, reactionObject(r))

@@ -69,16 +69,17 @@ const (
 
 // Files serves everything below Path. It is safe for concurrent use.
 type Files struct {
-	cfg       Config
-	mux       *http.ServeMux
-	begins    *quota.NetworkLimiter
-	volume    *quota.NetworkLimiter
-	reads     *quota.NetworkLimiter
-	pixels    *quota.NetworkLimiter // megapixels resized
-	receiving *quota.Pool
-	sending   *quota.Pool
-	mixdowns  mixdowns
-	finishing singleflight.Group // by file ID
+	cfg         Config
+	mux         *http.ServeMux
+	begins      *quota.NetworkLimiter
+	volume      *quota.NetworkLimiter
+	reads       *quota.NetworkLimiter
+	pixels      *quota.NetworkLimiter // megapixels resized
+	receiving   *quota.Pool
+	sending     *quota.Pool
+	mixdowns    mixdowns
+	transcripts *quota.Pool
+	finishing   singleflight.Group // by file ID
 }
 
 // New returns a Files.
@@ -88,6 +89,7 @@ func New(cfg Config) *Files {
 		begins: quota.NewNetworkLimiter(time.Second/uploadsPerSecond, uploadBurst), volume: quota.NewNetworkLimiter(time.Second/kilobytesPerSecond, kilobyteBurst),
 		reads: quota.NewNetworkLimiter(time.Second/readsPerSecond, readBurst), pixels: quota.NewNetworkLimiter(time.Second/megapixelsPerSecond, megapixelBurst),
 		receiving: quota.NewPool(maxConcurrentUploads), sending: quota.NewPool(maxConcurrentDownloads), mixdowns: newMixdowns(),
+		transcripts: quota.NewPool(maxTranscriptDownloads),
 	}
 	for _, r := range f.requests() {
 		f.mux.HandleFunc(r.Pattern, f.serve(r.handle))
@@ -126,6 +128,9 @@ func (f *Files) requests() []request {
 		requestOf[none, content]("GET "+one+"/preview", f.sendPreview),
 		requestOf[none, content]("GET "+one+"/parts/{part}", f.sendPart),
 		requestOf[none, content]("GET "+one+"/mix", f.sendMix),
+		requestOf[none, transcriptObject]("GET "+one+"/transcript", f.sendTranscript),
+		requestOf[none, content]("GET "+one+"/transcript.vtt", f.sendWebVTT),
+		requestOf[none, content]("GET "+one+"/transcript.txt", f.sendTranscriptText),
 	}
 }
 

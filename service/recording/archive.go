@@ -18,6 +18,7 @@ import (
 	"hubbub/service/files/filedb"
 	"hubbub/service/recording/oggopus"
 	"hubbub/service/recording/recorddb"
+	"hubbub/service/transcript/transcriptdb"
 	"hubbub/sfu/opus"
 )
 
@@ -25,6 +26,8 @@ const (
 	// turnPause is the silence that ends a turn.
 	turnPause    = oggopus.Rate
 	samplesPerMs = oggopus.Rate / 1000 // in a millisecond
+	// musicPause, in milliseconds, separates two intervals of music. It bounds their number.
+	musicPause = 5000
 )
 
 // archive builds a recording's ZIP file, with one Ogg file per speaker. Entries are uncompressed, so a player can read
@@ -56,6 +59,7 @@ type track struct {
 	first, end int64 // of the audio; first is -1 while there is none
 	turns      [][2]int64
 	spoken     int64
+	music      transcriptdb.Intervals
 }
 
 // Write implements io.Writer.
@@ -126,7 +130,20 @@ func (t *track) write(at int64, p *packet) error {
 	if !p.silent {
 		t.speak(at/samplesPerMs, t.end)
 	}
+	if last := len(t.music) - 1; p.music && last >= 0 && at/samplesPerMs-t.music[last][1] < musicPause {
+		t.music[last][1] = t.end
+	} else if p.music {
+		t.music = append(t.music, [2]int64{at / samplesPerMs, t.end})
+	}
 	return t.ogg.Write(at, p.content)
+}
+
+// music returns when each track was in music mode. Call it after finish.
+func (f *archive) music() (all []transcriptdb.Intervals) {
+	for _, t := range f.tracks {
+		all = append(all, t.music)
+	}
+	return all
 }
 
 // speak records a speech interval in milliseconds.
@@ -156,6 +173,9 @@ func (c *countingWriter) Write(b []byte) (int, error) {
 // finish assembles the ZIP file, which the caller must discard.
 func (f *archive) finish(of recorddb.Recording) (*os.File, filedb.Recording, error) {
 	meta := filedb.Recording{End: of.Cause, Speakers: []filedb.Speaker{}}
+	if of.Transcript {
+		meta.Transcript = filedb.TranscriptPending
+	}
 	meta.Duration = max(0, of.Ended.Sub(of.Began).Milliseconds())
 	for _, t := range f.tracks {
 		if err := t.timeline.flush(); err != nil {

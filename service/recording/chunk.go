@@ -16,8 +16,8 @@ const (
 	entrySpeaker = 1 // number, user id, name, 1 for screen audio
 	entryPacket  = 2 // the speaker's number, arrival in samples since the recording began, packet
 
-	timingSpeaker = 0 // the stream in place of the arrival; sequence number, timestamp, 1 for silence
-	timingSize    = 7
+	timingSpeaker = 0 // the stream in place of the arrival; sequence number, timestamp, 1 for silence, 1 for music
+	timingSize    = 7 // without the last, which older nodes omit
 )
 
 var errCorruptChunk = errors.New("corrupt recording chunk")
@@ -42,14 +42,18 @@ type timing struct {
 	sequence  uint16
 	timestamp uint32
 	silent    bool // no part of a turn
+	music     bool // not transcribed
 }
 
 func appendTiming(to []byte, t timing) []byte {
-	var b [timingSize]byte
+	var b [timingSize + 1]byte
 	binary.BigEndian.PutUint16(b[:], t.sequence)
 	binary.BigEndian.PutUint32(b[2:], t.timestamp)
 	if t.silent {
 		b[6] = 1
+	}
+	if t.music {
+		b[7] = 1
 	}
 	return appendPacket(to, timingSpeaker, int64(t.stream), b[:])
 }
@@ -119,7 +123,10 @@ func readChunk(data []byte, onSpeaker func(number int, s speaker), onPacket func
 				break
 			}
 			if number == timingSpeaker && len(content) >= timingSize {
-				next = timing{uint64(at), binary.BigEndian.Uint16(content), binary.BigEndian.Uint32(content[2:]), content[6] == 1}
+				next = timing{
+					stream: uint64(at), sequence: binary.BigEndian.Uint16(content), timestamp: binary.BigEndian.Uint32(content[2:]),
+					silent: content[6] == 1, music: len(content) > timingSize && content[7] == 1,
+				}
 				timed = true
 				break
 			}

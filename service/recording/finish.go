@@ -15,6 +15,7 @@ import (
 	"hubbub/service/files"
 	"hubbub/service/files/filedb"
 	"hubbub/service/recording/recorddb"
+	"hubbub/service/transcript/transcriptdb"
 )
 
 const (
@@ -125,9 +126,16 @@ func (r *Recordings) finishOne(ctx context.Context, of recorddb.Recording) error
 	if err != nil {
 		return err
 	}
-	if err := r.forget(ctx, of); err != nil {
+	err = r.DB.Write(ctx, func(q storage.Querier) error {
+		if err := r.remove(ctx, q, of); err != nil || !of.Transcript {
+			return err
+		}
+		return transcriptdb.AddJob(ctx, q, of.ID, f.music(), time.Now())
+	})
+	if err != nil {
 		return err
 	}
+	r.Transcripts.Wake()
 	r.Log.Info("recording finished", "room", of.Room, "recording", of.ID, "length", time.Duration(meta.Duration)*time.Millisecond,
 		"speakers", len(meta.Speakers), "end", meta.End)
 	return nil

@@ -28,6 +28,7 @@ import (
 	"hubbub/service/files/filedb"
 	"hubbub/service/recording/recorddb"
 	"hubbub/service/roomcatalog"
+	"hubbub/service/transcript"
 	"hubbub/sfu"
 )
 
@@ -57,8 +58,10 @@ type Config struct {
 	Rooms *roomcatalog.Rooms
 	Posts *conversation.Service
 	Lost  prometheus.Counter // packets dropped while the database was unavailable
-	Tasks *task.Group
-	Log   *slog.Logger
+	// Transcripts is nil without a speech-to-text service.
+	Transcripts *transcript.Service
+	Tasks       *task.Group
+	Log         *slog.Logger
 }
 
 // Recordings manages this node's recordings. It implements live.Recorder and is safe for concurrent use.
@@ -99,6 +102,8 @@ type recordParams struct {
 	Room string `json:"room,omitempty"`
 	// False stops the recording.
 	Recording bool `json:"recording"`
+	// Also transcribe the recording, once it is posted. It needs a server with `transcribes`.
+	Transcript bool `json:"transcript,omitempty"`
 }
 
 // record starts or stops recording the caller's persistent room and notifies all participants. The finished recording
@@ -118,13 +123,13 @@ func (r *Recordings) record(ctx context.Context, c caller.Caller, in recordParam
 	if err := r.Rooms.MayRecord(c.Seat.Room(), c.Identity, own.Role); err != nil {
 		return nil, err
 	}
-	return r.switchRecording(ctx, c, c.Seat, in.Recording)
+	return r.switchRecording(ctx, c, c.Seat, in)
 }
 
 // switchRecording starts or stops a recording for a caller who may do so.
-func (r *Recordings) switchRecording(ctx context.Context, c caller.Caller, seat target, start bool) (caller.Continuation, error) {
+func (r *Recordings) switchRecording(ctx context.Context, c caller.Caller, seat target, in recordParams) (caller.Continuation, error) {
 	running := seat.Recording()
-	if !start {
+	if !in.Recording {
 		return func() (any, error) { return struct{}{}, seat.StopRecording(ctx, running.ID) }, nil
 	}
 	name := seat.Room()
@@ -132,6 +137,8 @@ func (r *Recordings) switchRecording(ctx context.Context, c caller.Caller, seat 
 	switch {
 	case !r.Enabled():
 		return nil, wire.Unavailable("recording is disabled on this server")
+	case in.Transcript && r.Transcripts == nil:
+		return nil, wire.Unavailable("this server has no speech-to-text service, so it cannot write a transcript")
 	case !persistent:
 		return nil, wire.Conflict("only persistent rooms can be recorded")
 	case found.Keep == 0:
@@ -146,7 +153,7 @@ func (r *Recordings) switchRecording(ctx context.Context, c caller.Caller, seat 
 	}
 	rec := recorddb.Recording{
 		ID: rand.Text(), Conversation: int64(found.Conversation), Room: name, Owner: caller.PersonOf(c.Identity), Holder: found.Maker, Space: reserveStep,
-		Began: time.Now(),
+		Began: time.Now(), Transcript: in.Transcript,
 	}
 	if rec.Holder == "" {
 		rec.Holder = c.User.ID
@@ -167,7 +174,7 @@ func (r *Recordings) begin(ctx context.Context, seat target, rec recorddb.Record
 	if err != nil {
 		return err
 	}
-	err = seat.Record(ctx, room.Recording{ID: rec.ID, By: rec.Owner.ID, Name: rec.Owner.Name})
+	err = seat.Record(ctx, room.Recording{ID: rec.ID, By: rec.Owner.ID, Name: rec.Owner.Name, Transcript: rec.Transcript})
 	if err != nil {
 		return errors.Join(err, r.forget(context.WithoutCancel(ctx), rec))
 	}

@@ -65,7 +65,7 @@ func (r *Recordings) recordFromOutside(ctx context.Context, c caller.Caller, in 
 		if err != nil {
 			return nil, asEmpty(err)
 		}
-		rest, err := r.switchRecording(ctx, c, outside{r.Live, found.Info}, in.Recording)
+		rest, err := r.switchRecording(ctx, c, outside{r.Live, found.Info}, in)
 		if err != nil {
 			return nil, err
 		}

@@ -119,7 +119,7 @@ func (w *writer) add(speaker int, s sfu.TapPacket) {
 		w.lost++
 		return
 	}
-	w.pending = appendTiming(w.pending, timing{stream: s.Stream, sequence: s.Sequence, timestamp: s.Timestamp, silent: s.Silent})
+	w.pending = appendTiming(w.pending, timing{stream: s.Stream, sequence: s.Sequence, timestamp: s.Timestamp, silent: s.Silent, music: s.Music})
 	w.pending = appendPacket(w.pending, speaker, arrival, s.Payload)
 }
 

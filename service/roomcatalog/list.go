@@ -85,6 +85,8 @@ type summaryObject struct {
 	People []occupancy.Occupant `json:"people,omitempty"`
 	// Whether the room is being recorded.
 	Recorded bool `json:"recorded,omitempty"`
+	// Whether the server is transcribing the room for live captions.
+	Transcribing bool `json:"transcribing,omitempty"`
 	// Present while the room is being broadcast.
 	Broadcast *room.BroadcastStatus `json:"broadcast,omitempty"`
 	// The settings of a persistent room. Absent for an ephemeral room.
@@ -106,7 +108,7 @@ func (l *row) json(role string) []byte {
 	o := summaryObject{Name: l.name}
 	if l.occupancy != nil {
 		o.Participants, o.People, o.Recorded = l.occupancy.Participants, l.occupancy.People, l.occupancy.Recorded
-		o.Broadcast = l.occupancy.Broadcast.OrNil()
+		o.Broadcast, o.Transcribing = l.occupancy.Broadcast.OrNil(), l.occupancy.Transcribing
 	}
 	if l.entry != nil {
 		persistent := roomOnWire(l.entry, role)

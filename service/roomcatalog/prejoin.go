@@ -30,6 +30,8 @@ type View struct {
 	People []identity.User `json:"people"`
 	// Whether the room is being recorded.
 	Recorded bool `json:"recorded,omitempty"`
+	// Whether the server is transcribing the room for live captions.
+	Transcribing bool `json:"transcribing,omitempty"`
 	// Present while the room is being broadcast.
 	Broadcast *room.BroadcastStatus `json:"broadcast,omitempty"`
 	// Whether the room is end-to-end encrypted, so that joining needs its key.
@@ -59,7 +61,7 @@ func (r *Rooms) Occupied(ctx context.Context, who identity.Identity, network net
 			people[i] = identity.User{ID: p.ID, Name: p.Name}
 		}
 		seen := r.ViewOf(name, occupancy.Participants, people)
-		seen.Recorded, seen.Broadcast = occupancy.Recorded, occupancy.Broadcast.OrNil()
+		seen.Recorded, seen.Transcribing, seen.Broadcast = occupancy.Recorded, occupancy.Transcribing, occupancy.Broadcast.OrNil()
 		open = append(open, seen)
 	}
 	slices.SortFunc(open, func(a, b View) int {

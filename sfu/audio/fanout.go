@@ -15,10 +15,10 @@ type Fanout struct {
 	merging    atomic.Bool
 	bitrateCap atomic.Int32 // kbit/s per source; 0: unlimited
 	merger     merger
-	tap        atomic.Pointer[Tap] // nil unless recording
-	filled     []*track.Track      // tracks of the last fill; accessed only by Update and Remove
-	mixing     atomic.Bool         // between DistributeMix and EndMix
-	mixChanges atomic.Uint64       // increases when subscribers have entered or left the mix
+	taps       [tapKinds]atomic.Pointer[Tap] // nil unless recording or transcribing
+	filled     []*track.Track                // tracks of the last fill; accessed only by Update and Remove
+	mixing     atomic.Bool                   // between DistributeMix and EndMix
+	mixChanges atomic.Uint64                 // increases when subscribers have entered or left the mix
 }
 
 // subscriberGroup holds the subscribers on one worker.

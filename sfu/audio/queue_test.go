@@ -45,7 +45,7 @@ func TestDeliveryQueueWithManyWriters(t *testing.T) {
 
 func TestFullTapDropsNewest(t *testing.T) {
 	t.Parallel()
-	tap := NewFanout().Tap(time.Minute)
+	tap := NewFanout().Tap(RecordingTap, time.Minute)
 	sent := &track.Track{Participant: &track.Participant{ID: "anna"}, Source: track.Microphone}
 	for i := range maxTapped + 2 {
 		p := NewPacket([]byte{byte(i)})

@@ -76,7 +76,7 @@ type Source struct {
 	// musicMode is set while the detector uses only the audio level.
 	musicMode     bool
 	policer       policer
-	tapState      tapState
+	tapStates     [tapKinds]tapState
 	sequencer     *rewrite.Source
 	stream        uint64 // stream ID of the sequencer
 	ssrc          uint32

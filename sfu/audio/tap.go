@@ -24,14 +24,26 @@ const (
 	maxPacketRate  = 450 // per second; the shortest Opus frames make 400
 )
 
-// Tap collects the audio of a room's clients on this node for a recording. It gets every packet of a
+// TapKind says what a Tap is for. A room has at most one of each kind.
+type TapKind int
+
+// Kinds of taps.
+const (
+	// RecordingTap gets all sources.
+	RecordingTap TapKind = iota
+	// SpeechTap gets only microphones that are not in music mode, and nothing after some seconds without voice.
+	SpeechTap
+	tapKinds
+)
+
+// Tap collects the audio of a room's clients on this node. It gets every packet of a
 // publishing source from the first audible one on, whether or not the source holds a slot. Audio
 // relayed from other nodes is not in it. Forwarding never blocks on it: when it is full, further
 // packets are dropped and counted.
 type Tap struct {
 	packets *deliveryQueue
-	fanout  *Fanout
-	epoch   time.Time // zero of the workers' clock
+	slot    *atomic.Pointer[Tap] // in the Fanout
+	epoch   time.Time            // zero of the workers' clock
 	waiting atomic.Int32
 	lost    atomic.Uint64
 }
@@ -47,18 +59,19 @@ type TapPacket struct {
 	Timestamp uint32
 	Arrival   time.Time
 	Silent    bool   // the source has had no voice for some seconds
+	Music     bool   // the source is in music mode
 	Payload   []byte // an Opus packet
 }
 
-// Tap starts collecting the audio of local publishers, replacing any previous Tap. now is the workers' clock.
-func (a *Fanout) Tap(now time.Duration) *Tap {
-	t := &Tap{packets: newDeliveryQueue(maxTapped), fanout: a, epoch: time.Now().Add(-now)}
-	a.tap.Store(t)
+// Tap starts collecting the audio of local publishers, replacing any previous Tap of the kind. now is the workers' clock.
+func (a *Fanout) Tap(kind TapKind, now time.Duration) *Tap {
+	t := &Tap{packets: newDeliveryQueue(maxTapped), slot: &a.taps[kind], epoch: time.Now().Add(-now)}
+	t.slot.Store(t)
 	return t
 }
 
 // Close stops collecting. Queued packets can still be read.
-func (t *Tap) Close() { t.fanout.tap.CompareAndSwap(t, nil) }
+func (t *Tap) Close() { t.slot.CompareAndSwap(t, nil) }
 
 // put enqueues a packet with its own reference.
 func (t *Tap) put(p *Packet) {
@@ -84,7 +97,7 @@ func (t *Tap) Drain(f func(TapPacket)) {
 		f(TapPacket{
 			Participant: p.Track.Participant.ID, Source: p.Track.Source,
 			Stream: p.Position.Source, Sequence: uint16(p.Position.Number), Timestamp: p.Position.Timestamp,
-			Arrival: t.epoch.Add(p.Arrival), Silent: p.VAD.Activity == speech.Silent, Payload: p.Payload(),
+			Arrival: t.epoch.Add(p.Arrival), Silent: p.VAD.Activity == speech.Silent, Music: p.music, Payload: p.Payload(),
 		})
 		d.release()
 	}
@@ -93,7 +106,7 @@ func (t *Tap) Drain(f func(TapPacket)) {
 // Lost returns the number of packets dropped on overflow since the last call.
 func (t *Tap) Lost() int { return int(t.lost.Swap(0)) }
 
-// tapState is a Source's state while its room is recorded.
+// tapState is a Source's state in one Tap.
 type tapState struct {
 	tap *Tap // set after the source's first audible packet
 	// paidUntil is when the packets so far would have been sent at the highest allowed rate.
@@ -104,29 +117,47 @@ func isAudible(l speech.Level) bool {
 	return l.Attenuation < audibleLevel || l.Voice && l.Attenuation < flaggedLevel
 }
 
-// isTapped reports whether a recording needs a packet with this level.
-func (s *Source) isTapped(level speech.Level) bool {
-	tap := s.client.Fanout.tap.Load()
-	return tap != nil && (s.tapState.tap == tap || isAudible(level))
+// tap returns the room's Tap of a kind if it takes this source, or nil.
+func (s *Source) tap(kind TapKind) *Tap {
+	tap := s.client.Fanout.taps[kind].Load()
+	if tap != nil && kind == SpeechTap && (s.Plan.Kind != track.Microphone || s.music.Load()) {
+		return nil
+	}
+	return tap
 }
 
-// record copies a packet into the room's Tap, if there is one.
+// isTapped reports whether a Tap needs a packet with this level.
+func (s *Source) isTapped(level speech.Level) bool {
+	for kind := range tapKinds {
+		if tap := s.tap(kind); tap != nil && (s.tapStates[kind].tap == tap || isAudible(level)) {
+			return true
+		}
+	}
+	return false
+}
+
+// record copies a packet into the room's taps, if there are any.
 func (s *Source) record(now time.Duration, h *wire.Header, t *track.Track, vad speech.VADResult) {
-	tap := s.client.Fanout.tap.Load()
-	if tap == nil {
-		s.tapState.tap = nil
-		return
+	for kind := range tapKinds {
+		if tap := s.tap(kind); tap == nil || kind == SpeechTap && vad.Activity == speech.Silent {
+			s.tapStates[kind].tap = nil
+		} else {
+			s.recordTo(tap, &s.tapStates[kind], now, h, t, vad)
+		}
 	}
+}
+
+func (s *Source) recordTo(tap *Tap, state *tapState, now time.Duration, h *wire.Header, t *track.Track, vad speech.VADResult) {
 	audible := isAudible(h.Level) && (h.Level.Present || len(h.Payload) > dtxPayload)
-	if !audible && (s.tapState.tap != tap || tap.waiting.Load() >= maxTapped/2) {
+	if !audible && (state.tap != tap || tap.waiting.Load() >= maxTapped/2) {
 		return
 	}
-	s.tapState.tap = tap
-	if !s.tapState.allow(now, len(h.Payload), s.bitrateCap()) {
+	state.tap = tap
+	if !state.allow(now, len(h.Payload), s.bitrateCap()) {
 		return
 	}
 	p := NewPacket(h.Payload)
-	p.Arrival, p.Track, p.VAD = now, t, vad
+	p.Arrival, p.Track, p.VAD, p.music = now, t, vad, s.music.Load()
 	p.Position = rewrite.Packet{Source: s.stream, Number: int64(h.Seq), Timestamp: h.Timestamp}
 	tap.put(p)
 	p.release()

@@ -16,6 +16,7 @@ type OutsideView struct {
 	Participants int    `json:"participants"`
 	People       []User `json:"people"` // the first 12
 	Recorded     bool   `json:"recorded"`
+	Transcribing bool   `json:"transcribing"` // for live captions
 
 	Broadcast *BroadcastStatus `json:"broadcast"` // nil unless the room is being broadcast
 }

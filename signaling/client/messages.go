@@ -40,25 +40,27 @@ type CallEnd struct {
 
 // Post is a message in a conversation.
 type Post struct {
-	Conversation string     `json:"conversation"`
-	Seq          int        `json:"seq"` // 0 while the database is unavailable; see Pending
-	Change       int        `json:"change"`
-	From         User       `json:"from"`
-	Time         int64      `json:"time"`
-	Kind         string     `json:"kind"` // "text", "call"
-	Text         string     `json:"text"`
-	Reply        int        `json:"reply"`
-	Edited       int64      `json:"edited"`
-	Pinned       int64      `json:"pinned"` // when it was pinned, in Unix milliseconds; 0: it is not
-	Deleted      bool       `json:"deleted"`
-	Mentions     []string   `json:"mentions"`
-	Automatic    bool       `json:"automatic"` // sent by a bot or script
-	Reactions    []Reaction `json:"reactions"`
-	Room         string     `json:"room"`
-	Pending      string     `json:"pending"`
-	Files        []File     `json:"files"`
-	Link         *WebPage   `json:"link"`
-	Call         *CallEnd   `json:"call"`
+	Conversation string `json:"conversation"`
+	Seq          int    `json:"seq"` // 0 while the database is unavailable; see Pending
+	Change       int    `json:"change"`
+	From         User   `json:"from"`
+	Time         int64  `json:"time"`
+	Kind         string `json:"kind"` // "text", "call"
+	Text         string `json:"text"`
+	Reply        int    `json:"reply"`
+	Edited       int64  `json:"edited"`
+	Pinned       int64  `json:"pinned"` // when it was pinned, in Unix milliseconds; 0: it is not
+	// Spoken is, in a search result, the matching line of the recording's transcript.
+	Spoken    *TranscriptLine `json:"spoken"`
+	Deleted   bool            `json:"deleted"`
+	Mentions  []string        `json:"mentions"`
+	Automatic bool            `json:"automatic"` // sent by a bot or script
+	Reactions []Reaction      `json:"reactions"`
+	Room      string          `json:"room"`
+	Pending   string          `json:"pending"`
+	Files     []File          `json:"files"`
+	Link      *WebPage        `json:"link"`
+	Call      *CallEnd        `json:"call"`
 }
 
 // WebPage is the preview of a message's first link.

@@ -32,22 +32,23 @@ type Agent struct {
 
 // ConnectResult is the result of connect.
 type ConnectResult struct {
-	Session    string          `json:"session"`
-	User       User            `json:"user"`
-	Resume     string          `json:"resume"` // resume token, valid within the grace period
-	Resumed    bool            `json:"resumed"`
-	Guest      string          `json:"guest"`      // guest token, valid for a day; empty for other users
-	ServerTime int64           `json:"serverTime"` // Unix milliseconds
-	Node       string          `json:"node"`
-	ICEServers json.RawMessage `json:"iceServers"` // RTCIceServer dictionaries
-	Calls      []Call          `json:"calls"`      // the user's active calls
-	Limits     Limits          `json:"limits"`
-	UserState  UserState       `json:"userState"` // zero without a database
-	Grants     Grants          `json:"grants"`
-	Expires    int64           `json:"expires"` // when the session's token expires, in Unix milliseconds; 0: never
-	Guests     bool            `json:"guests"`  // the server admits users without a token
-	Phone      bool            `json:"phone"`   // the server takes phone calls
-	Home       *Home           `json:"home"`    // nil if the server has no database
+	Session     string          `json:"session"`
+	User        User            `json:"user"`
+	Resume      string          `json:"resume"` // resume token, valid within the grace period
+	Resumed     bool            `json:"resumed"`
+	Guest       string          `json:"guest"`      // guest token, valid for a day; empty for other users
+	ServerTime  int64           `json:"serverTime"` // Unix milliseconds
+	Node        string          `json:"node"`
+	ICEServers  json.RawMessage `json:"iceServers"` // RTCIceServer dictionaries
+	Calls       []Call          `json:"calls"`      // the user's active calls
+	Limits      Limits          `json:"limits"`
+	UserState   UserState       `json:"userState"` // zero without a database
+	Grants      Grants          `json:"grants"`
+	Expires     int64           `json:"expires"`     // when the session's token expires, in Unix milliseconds; 0: never
+	Guests      bool            `json:"guests"`      // the server admits users without a token
+	Phone       bool            `json:"phone"`       // the server takes phone calls
+	Home        *Home           `json:"home"`        // nil if the server has no database
+	Transcribes bool            `json:"transcribes"` // the server has a speech-to-text service
 }
 
 // Connect authenticates the connection. It must be the first call.

@@ -139,7 +139,8 @@ type RoomView struct {
 	Participants int          `json:"participants"`
 	People       []PersonView `json:"people"` // the first 12
 	Lasting      *LastingRoom `json:"lasting"`
-	Recorded     bool         `json:"recorded"` // the room is being recorded
+	Recorded     bool         `json:"recorded"`     // the room is being recorded
+	Transcribing bool         `json:"transcribing"` // for live captions
 
 	Broadcast *BroadcastStatus `json:"broadcast"` // nil unless the room is being broadcast
 }

@@ -35,6 +35,7 @@ func TestTypesMatchProtocol(t *testing.T) {
 		"RoomSummary": RoomView{}, "RoomsEvent": RoomsEvent{}, "Slot": Slot{}, "SlotsEvent": SlotsEvent{}, "TypingEvent": TypingEvent{},
 		"User": User{}, "Whisper": Whisper{}, "WhisperReceipt": WhisperReceipt{}, "WhisperingEvent": WhisperingEvent{},
 		"Aside": Aside{}, "AsideEvent": AsideEvent{}, "AsidePerson": AsidePerson{}, "AsideResult": AsideResult{},
+		"Caption": Caption{}, "CaptionProblem": CaptionProblem{}, "CaptionStatus": CaptionStatus{}, "TranscriptLine": TranscriptLine{},
 		"PartOfFile": PartOfFile{}, "RecordedSpeaker": RecordedSpeaker{}, "RecordedTalk": RecordedTalk{}, "RunningRecording": Recording{},
 	} {
 		members := make(map[string]reflect.Type)

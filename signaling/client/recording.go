@@ -18,6 +18,8 @@ type RecordedTalk struct {
 	End      string            `json:"end"` // "stopped", "empty", "long", "full", "lost"
 	Speakers []RecordedSpeaker `json:"speakers"`
 	Turns    PartOfFile        `json:"turns"` // JSON: each speaker's speech intervals
+	// Transcript is "pending", "ready" or "failed", or empty if the host chose none. See [HTTP.Transcript].
+	Transcript string `json:"transcript"`
 }
 
 // RecordedSpeaker is one audio track of a recording.

@@ -12,7 +12,7 @@ const maxMediaAttempts = 3
 
 var errLeftRoom = errors.New("the client has left the room")
 
-// seat is a session's room membership. Only session.run changes it, except for leaving; room changes under session.mu.
+// seat is a session's room membership. Only session.run changes it, except for leaving and captions; room changes under session.mu.
 type seat struct {
 	room        string
 	participant string // id
@@ -22,6 +22,7 @@ type seat struct {
 	encryption  *Encryption
 	attempts    int // failed replacements of media in a row
 	leaving     atomic.Bool
+	captions    atomic.Bool // see Client.SetCaptions
 }
 
 // liveMedia returns the seat's Media, or nil if there is none or it is closed.
@@ -88,6 +89,7 @@ func (s *session) join(ctx context.Context, p JoinParams, media *Media) (r JoinR
 		st := &seat{room: p.Room, media: media, encryption: p.Encryption}
 		if previous := s.currentSeat(); p.Offer == "" && previous != nil && previous.room == p.Room {
 			st.media = previous.media
+			st.captions.Store(previous.captions.Load())
 		} else if previous.liveMedia() != media {
 			s.dropSeat(errors.New("another join has replaced this media"))
 		}
@@ -188,6 +190,7 @@ func (s *session) enter(ctx context.Context, conn *Client, st *seat, room string
 		return nil, err
 	}
 	st.noteJoined(r)
+	st.restoreCaptions(conn)
 	return next, nil
 }
 

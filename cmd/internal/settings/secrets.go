@@ -19,6 +19,7 @@ type SecretFiles struct {
 	Redis         string `name:"redis-url-file" of:"redis" placeholder:"FILE" unset:"none" help:"Read --redis from this file."`
 	WebhookSecret string `name:"webhook-secret-file" of:"webhook-secret" placeholder:"FILE" unset:"none" help:"Read --webhook-secret from this file, one per line."`
 	TranslateKey  string `name:"translate-key-file" of:"translate-key" placeholder:"FILE" unset:"none" help:"Read --translate-key from this file."`
+	TranscribeKey string `name:"transcribe-key-file" of:"transcribe-key" placeholder:"FILE" unset:"none" help:"Read --transcribe-key from this file."`
 	OIDCSecret    string `name:"oidc-client-secret-file" of:"oidc-client-secret" placeholder:"FILE" unset:"none" help:"Read --oidc-client-secret from this file."`
 	SIPTrunk      string `name:"sip-trunk-file" of:"sip-trunk" placeholder:"FILE" unset:"none" help:"Read --sip-trunk from this file."`
 	ACMEBinding   string `name:"acme-binding-file" of:"acme-binding" placeholder:"FILE" unset:"none" help:"Read --acme-binding from this file."`

@@ -76,12 +76,17 @@ type Server struct {
 	Redis         string        `group:"Cluster" placeholder:"URL" unset:"none (in memory)" help:"Redis URL for presence and private messages shared by all nodes: redis://, rediss://, redis+sentinel:// or redis+cluster://."`
 	DrainTimeout  time.Duration `group:"Cluster" default:"60s" help:"How long shutdown waits for clients to move to another node."`
 
-	LinkPreviews    string             `group:"Integrations" default:"on" enum:"on,off" help:"Fetch linked pages to show their title and image in messages: on or off."`
-	TranslateURL    string             `group:"Integrations" name:"translate-url" placeholder:"URL" unset:"none" help:"LibreTranslate server for browsers without built-in translation. It receives the messages being translated."`
-	TranslateKey    string             `group:"Integrations" placeholder:"KEY" unset:"none" help:"API key for --translate-url. Set it in the environment, since other local users can see flags."`
-	Webhook         []webhook.Receiver `group:"Integrations" placeholder:"NAME=URL" unset:"none" help:"Webhook receiver (Standard Webhooks), such as crm=https://crm.example.org/hubbub. Append #room+participant.left to send only those events, or #* for all types. Repeatable."`
-	WebhookSecret   []webhook.Secret   `group:"Integrations" placeholder:"NAME=SECRET" unset:"none" help:"Signing secret for a --webhook, such as crm=whsec_…. Generate the part after whsec_ with openssl rand -base64 32. Repeat a name to rotate its secret."`
-	AllowRequestsTo []string           `group:"Integrations" placeholder:"HOST[:PORT]" unset:"none" help:"Private hosts exempt from SSRF protection, such as your own push service. Otherwise, client-supplied URLs may only point to public addresses. Repeatable."`
+	LinkPreviews          string             `group:"Integrations" default:"on" enum:"on,off" help:"Fetch linked pages to show their title and image in messages: on or off."`
+	TranslateURL          string             `group:"Integrations" name:"translate-url" placeholder:"URL" unset:"none" help:"LibreTranslate server for browsers without built-in translation. It receives the messages being translated."`
+	TranslateKey          string             `group:"Integrations" placeholder:"KEY" unset:"none" help:"API key for --translate-url. Set it in the environment, since other local users can see flags."`
+	TranscribeURL         string             `group:"Integrations" name:"transcribe-url" placeholder:"URL" unset:"none" help:"OpenAI-compatible speech-to-text service for captions and transcripts, such as http://127.0.0.1:8000/v1. It receives the speech in rooms that have captions on."`
+	TranscribeKey         string             `group:"Integrations" placeholder:"KEY" unset:"none" help:"API key for --transcribe-url. Set it in the environment, since other local users can see flags."`
+	TranscribeModel       string             `group:"Integrations" placeholder:"NAME" default:"whisper-1" help:"Model to request from --transcribe-url."`
+	TranscribeLanguage    string             `group:"Integrations" placeholder:"CODE" unset:"detected" help:"Language spoken on this server, as an ISO 639-1 code such as en or zh. Short utterances are recognized better with it."`
+	TranscribeConcurrency int                `group:"Integrations" placeholder:"N" default:"4" help:"Simultaneous requests to --transcribe-url, per node."`
+	Webhook               []webhook.Receiver `group:"Integrations" placeholder:"NAME=URL" unset:"none" help:"Webhook receiver (Standard Webhooks), such as crm=https://crm.example.org/hubbub. Append #room+participant.left to send only those events, or #* for all types. Repeatable."`
+	WebhookSecret         []webhook.Secret   `group:"Integrations" placeholder:"NAME=SECRET" unset:"none" help:"Signing secret for a --webhook, such as crm=whsec_…. Generate the part after whsec_ with openssl rand -base64 32. Repeat a name to rotate its secret."`
+	AllowRequestsTo       []string           `group:"Integrations" placeholder:"HOST[:PORT]" unset:"none" help:"Private hosts exempt from SSRF protection, such as your own push service. Otherwise, client-supplied URLs may only point to public addresses. Repeatable."`
 
 	Config         string        `group:"Operations" placeholder:"FILE" unset:"none" help:"YAML configuration file."`
 	AdminListen    string        `group:"Operations" default:"127.0.0.1:8081" help:"Listen address for /healthz, /readyz, /metrics, /debug/pprof and /debug/cluster. It has no authentication: do not expose it."`

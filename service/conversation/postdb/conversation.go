@@ -14,6 +14,7 @@ import (
 
 	"hubbub/internal/storage/person"
 	"hubbub/service/files/filedb"
+	"hubbub/service/transcript/transcriptdb"
 )
 
 // Errors returned in addition to storage.ErrUnavailable.
@@ -114,6 +115,8 @@ type Post struct {
 	NoLink       bool      // the preview was removed
 	Pinned       time.Time // when it was pinned; zero: it is not
 	Tag          any       // Draft.Tag; set only for Config callbacks
+	// Spoken is the line of a recording's transcript that a search has found.
+	Spoken *transcriptdb.Line
 }
 
 // searchText returns the indexed text: the body and file names.

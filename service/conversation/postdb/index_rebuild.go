@@ -7,7 +7,6 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/transfer"
-	"hubbub/service/conversation/tokenizer"
 )
 
 // DerivedTables returns how to rebuild the search index in PostgreSQL. SQLite's index does not store its words.
@@ -37,7 +36,11 @@ func eachIndexRow(ctx context.Context, q storage.Querier, emit func(...any) erro
 			}
 			mentioned = append(mentioned, key)
 		}
-		words := append(tokenizer.Tokens(p.searchText()), strings.Fields(metaTokens(p.Conversation, p.sender, mentioned))...)
+		words, err := p.tokens(ctx, q)
+		if err != nil {
+			return err
+		}
+		words = append(words, strings.Fields(metaTokens(p.Conversation, p.sender, mentioned))...)
 		return emit(p.id, int64(p.Conversation), int64(p.Seq), words)
 	})
 }

@@ -9,7 +9,6 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
-	"hubbub/service/conversation/tokenizer"
 	"hubbub/service/files/filedb"
 	"hubbub/service/webhook/webhookdb"
 )
@@ -173,9 +172,13 @@ func setMentions(ctx context.Context, q storage.Querier, p *stored, mentions []s
 
 // reindex updates a post's index entry.
 func (s *Store) reindex(ctx context.Context, q storage.Querier, p *stored, mentioned []int64) error {
+	tokens, err := p.tokens(ctx, q)
+	if err != nil {
+		return err
+	}
 	return s.index.replace(ctx, q, entry{
 		id: p.id, conversation: p.Conversation, seq: p.Seq,
-		words: strings.Join(tokenizer.Tokens(p.searchText()), " ") + metaTokens(p.Conversation, p.sender, mentioned),
+		words: strings.Join(tokens, " ") + metaTokens(p.Conversation, p.sender, mentioned),
 	})
 }
 

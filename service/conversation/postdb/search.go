@@ -43,7 +43,7 @@ func (s *Store) Search(ctx context.Context, query Search) (posts []Post, next st
 			return nil
 		}
 		limit := min(max(query.Limit, 1), maxPage)
-		for queries := 0; cur.before > 0 && len(posts) < limit && queries < maxIndexQueries; queries++ {
+		for queries, searched := 0, 0; cur.before > 0 && len(posts) < limit && searched < maxSearchedBytes && queries < maxIndexQueries; queries++ {
 			var hits []hit
 			if hits, cur, err = s.index.find(ctx, q, tokens, conversations, cur, limit); err != nil {
 				return err
@@ -54,11 +54,17 @@ func (s *Store) Search(ctx context.Context, query Search) (posts []Post, next st
 			}
 			slices.SortFunc(found, func(a, b stored) int { return byID(b, a) })
 			for _, p := range found {
-				if len(posts) == limit {
+				if len(posts) == limit || searched >= maxSearchedBytes {
 					cur.before = max(cur.before, p.id+1)
 					break
 				}
-				if !p.Deleted && parsed.Matches(p.searchText()) {
+				text, lines, err := p.fullText(ctx, q)
+				if err != nil {
+					return err
+				}
+				searched += len(text)
+				if !p.Deleted && parsed.Matches(text) {
+					p.Spoken = findLine(lines, query.Text)
 					posts = append(posts, p.Post)
 				}
 			}

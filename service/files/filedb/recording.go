@@ -26,6 +26,8 @@ type Recording struct {
 	Speakers []Speaker `json:"speakers"`
 	// The location of the JSON timeline of who speaks when.
 	Turns Part `json:"turns"`
+	// The state of its transcript, if the host chose one. A failed transcript may have some lines.
+	Transcript string `json:"transcript,omitempty" enum:"pending,ready,failed"`
 }
 
 // Find returns a part by its URL name: "turns", or a speaker's index. r may be nil.

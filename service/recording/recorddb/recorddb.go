@@ -25,6 +25,7 @@ type Recording struct {
 	Began        time.Time
 	Ended        time.Time // zero while it runs
 	Cause        string    // why it ended
+	Transcript   bool      // it is transcribed once it is posted
 
 	Heartbeat time.Time // last heartbeat
 	Space     int64     // reserved bytes
@@ -47,9 +48,13 @@ func Begin(ctx context.Context, q storage.Querier, r Recording) error {
 	if r.Owner.Guest {
 		guest = 1
 	}
-	_, err := q.ExecContext(ctx, `INSERT INTO recordings (id, conversation, room, owner, name, guest, holder, space, began_at, heard_at)
-		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $9)`,
-		r.ID, r.Conversation, r.Room, r.Owner.ID, r.Owner.Name, guest, r.Holder, r.Space, r.Began.UnixMilli())
+	transcript := 0
+	if r.Transcript {
+		transcript = 1
+	}
+	_, err := q.ExecContext(ctx, `INSERT INTO recordings (id, conversation, room, owner, name, guest, holder, space, began_at, heard_at, transcript)
+		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $9, $10)`,
+		r.ID, r.Conversation, r.Room, r.Owner.ID, r.Owner.Name, guest, r.Holder, r.Space, r.Began.UnixMilli(), transcript)
 	if err != nil {
 		return fmt.Errorf("begin a recording: %w", err)
 	}
@@ -117,12 +122,13 @@ func StartedBy(ctx context.Context, q storage.Querier, user string) ([]Recording
 }
 
 func list(ctx context.Context, q storage.Querier, condition string, args ...any) (found []Recording, err error) {
-	err = storage.Each(ctx, q, `SELECT id, conversation, room, owner, name, guest, holder, space, bytes, began_at, heard_at, ended_at, cause
+	err = storage.Each(ctx, q, `SELECT id, conversation, room, owner, name, guest, holder, space, bytes, began_at, heard_at, ended_at, cause, transcript
 		FROM recordings WHERE `+condition+` ORDER BY began_at`, args,
 		func(scan func(...any) error) error {
 			var r Recording
-			var guest, began, heard, ended int64
-			err := scan(&r.ID, &r.Conversation, &r.Room, &r.Owner.ID, &r.Owner.Name, &guest, &r.Holder, &r.Space, &r.Bytes, &began, &heard, &ended, &r.Cause)
+			var guest, began, heard, ended, transcript int64
+			err := scan(&r.ID, &r.Conversation, &r.Room, &r.Owner.ID, &r.Owner.Name, &guest, &r.Holder, &r.Space, &r.Bytes, &began, &heard, &ended, &r.Cause, &transcript)
+			r.Transcript = transcript != 0
 			r.Owner.Guest, r.Began, r.Heartbeat, r.Ended = guest != 0, asTime(began), asTime(heard), asTime(ended)
 			found = append(found, r)
 			return err

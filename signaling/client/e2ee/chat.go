@@ -13,6 +13,7 @@ const chatPrefix = "e2ee1:"
 const (
 	kindChat    = 0
 	kindWhisper = 1
+	kindCaption = 2
 )
 
 // Text is a decrypted message.
@@ -22,9 +23,24 @@ type Text struct {
 }
 
 // SealChat encrypts a chat message from this user for everyone with the room key.
-func (g *Group) SealChat(user, text string) string {
+func (g *Group) SealChat(user, text string) string { return g.sealText(kindChat, user, text) }
+
+// SealCaption encrypts a caption of this user's speech for everyone with the room key.
+func (g *Group) SealCaption(user, text string) string { return g.sealText(kindCaption, user, text) }
+
+// OpenCaption decrypts a caption of this user. It returns false if it is forged or another kind of message.
+func (g *Group) OpenCaption(user, sealed string) (string, bool) {
+	encoded, found := strings.CutPrefix(sealed, chatPrefix)
+	content, ok := openWithNonce(g.keys.chat, decode(encoded), user)
+	if !found || !ok || len(content) == 0 || content[0] != kindCaption {
+		return "", false
+	}
+	return string(content[1:]), true
+}
+
+func (g *Group) sealText(kind byte, user, text string) string {
 	nonce := random(nonceSize)
-	return chatPrefix + encode(g.keys.chat.Seal(slices.Clone(nonce), nonce, append([]byte{kindChat}, text...), []byte(user)))
+	return chatPrefix + encode(g.keys.chat.Seal(slices.Clone(nonce), nonce, append([]byte{kind}, text...), []byte(user)))
 }
 
 // OpenChat decrypts a message from this user. It returns false if the message is forged, of an unknown kind, or a

@@ -206,6 +206,34 @@ export interface CallResult {
   readonly call: Call;
 }
 
+/** The text of one utterance. */
+export interface Caption {
+  /** A caption replaces an earlier one with the same ID. */
+  readonly id: string;
+  /** The speaker's participant ID. They may have left since. */
+  readonly participant: string;
+  readonly user: User;
+  /** One line. In an end-to-end encrypted room it is encrypted. */
+  readonly text: string;
+  /** False while the utterance continues. */
+  readonly final: boolean;
+  /** When the utterance began, or when the server got it from a client, in Unix milliseconds. */
+  readonly time: number;
+  /** In milliseconds. Absent in captions from clients. */
+  readonly duration?: number;
+  /** A BCP 47 language tag, if the sender has named one. */
+  readonly language?: string;
+  /** Who sent it. Absent if the server transcribed it. */
+  readonly by?: User;
+}
+
+/** The speech-to-text service is slow or has failed. */
+export interface CaptionProblem {
+  readonly problem: "slow" | "failed";
+  /** A speaker who is affected. */
+  readonly participant: string;
+}
+
 /** Describes a room in which somebody has turned captions on. */
 export interface CaptionStatus {
   /**
@@ -273,8 +301,8 @@ export interface ConnectResult {
   readonly expires?: number;
   /** The server admits users without a token. */
   readonly guests: boolean;
-  /** The server takes phone calls; see `dial_in`. */
-  readonly phone?: true;
+  /** The server has a speech-to-text service, for captions and transcripts. */
+  readonly transcribes?: true;
   /** Server and account information; absent without a database. */
   readonly home?: Home;
   /** Absent without a database. */
@@ -369,21 +397,6 @@ export interface DevicesResult {
   readonly devices: readonly Device[];
 }
 
-/** How to join a room by phone. */
-export interface DialIn {
-  /** The numbers to call, as the operator wrote them. It may be empty. */
-  readonly numbers: readonly string[];
-  /** Ten digits; absent while dial-in is off. */
-  readonly pin?: string;
-  /** The caller may use `set_dial_in`. */
-  readonly host: boolean;
-  /**
-   * The beginnings of the numbers that the caller may pass to `call_phone`; empty if there are
-   * none.
-   */
-  readonly prefixes: readonly string[];
-}
-
 /** A room's pre-join info. */
 export interface Door {
   /**
@@ -399,6 +412,8 @@ export interface Door {
   readonly people: readonly User[];
   /** Whether the room is being recorded. */
   readonly recorded?: true;
+  /** Whether the server is transcribing the room for live captions. */
+  readonly transcribing?: true;
   /** Present while the room is being broadcast. */
   readonly broadcast?: BroadcastStatus;
   /** Whether the room is end-to-end encrypted, so that joining needs its key. */
@@ -1022,21 +1037,6 @@ export interface PersonEvent {
   readonly person: Person;
 }
 
-/** A call that a host has placed. */
-export interface PhoneCall {
-  readonly id: string;
-  readonly room: string;
-  /** The number as it was dialed. */
-  readonly number: string;
-  /** After `answered`, the person is asked to press 1 to join. */
-  readonly state: "calling" | "answered" | "joined" | "ended";
-  /**
-   * Why the call has ended. `declined` includes not pressing 1, and `refused` means that the room
-   * did not let them in.
-   */
-  readonly reason?: "busy" | "no_answer" | "unknown_number" | "failed" | "declined" | "refused" | "canceled" | "left";
-}
-
 export interface PictureResult {
   /** The avatar's path on the server. */
   readonly picture: string;
@@ -1095,6 +1095,8 @@ export interface Post {
    */
   readonly pending?: string;
   readonly files?: readonly PostFile[];
+  /** In a search result, the matching line of the recording's transcript. */
+  readonly spoken?: TranscriptLine;
 }
 
 /** A message attachment, such as an image or voice message. */
@@ -1213,6 +1215,10 @@ export interface RecordedTalk {
   readonly speakers: readonly RecordedSpeaker[];
   /** The location of the JSON timeline of who speaks when. */
   readonly turns: PartOfFile;
+  /**
+   * The state of its transcript, if the host chose one. A failed transcript may have some lines.
+   */
+  readonly transcript?: "pending" | "ready" | "failed";
 }
 
 export interface RemoteTokenResult {
@@ -1411,6 +1417,8 @@ export interface RoomSummary {
   readonly people?: readonly Occupant[];
   /** Whether the room is being recorded. */
   readonly recorded?: true;
+  /** Whether the server is transcribing the room for live captions. */
+  readonly transcribing?: true;
   /** Present while the room is being broadcast. */
   readonly broadcast?: BroadcastStatus;
   /** The settings of a persistent room. Absent for an ephemeral room. */
@@ -1596,6 +1604,22 @@ export interface TimeoutResult {
 
 export interface TimeoutsResult {
   readonly timeouts: readonly Timeout[];
+}
+
+/** What was said in a recording. */
+export interface Transcript {
+  /** In order of `start`. Lines of different speakers may overlap. */
+  readonly lines: readonly TranscriptLine[];
+}
+
+/** One utterance in a recording. */
+export interface TranscriptLine {
+  /** The index in the recording's `speakers`. */
+  readonly speaker: number;
+  /** Milliseconds since the recording began. */
+  readonly start: number;
+  readonly end: number;
+  readonly text: string;
 }
 
 /** A translated text. */
@@ -3033,6 +3057,42 @@ export interface Methods {
       readonly room?: string | null;
       /** False stops the recording. */
       readonly recording: boolean;
+      /** Also transcribe the recording, once it is posted. It needs a server with `transcribes`. */
+      readonly transcript?: boolean | null;
+    };
+    readonly result: object;
+  };
+  /**
+   * Turns the `caption` notifications of the current room on or off. While anyone has them on, the
+   * room has `captions`, and a server with a speech-to-text service transcribes it. Repeat it after
+   * each `join`.
+   */
+  readonly captions: {
+    readonly params: {
+      readonly enabled: boolean;
+    };
+    readonly result: object;
+  };
+  /**
+   * Sends a caption to those in the room who have captions on. It is not stored. The speaker must
+   * be allowed to speak.
+   */
+  readonly send_caption: {
+    readonly params: {
+      /** Up to 500 characters. */
+      readonly text: string;
+      /**
+       * Names the utterance, in up to 32 characters, so that a later caption can replace this one.
+       */
+      readonly id?: string | null;
+      /** The utterance continues. It needs an `id`, and a busy room drops it. */
+      readonly partial?: boolean | null;
+      /** A BCP 47 language tag. */
+      readonly language?: string | null;
+      /**
+       * The speaker, by default the caller. Naming another needs a host or a token with `admin`.
+       */
+      readonly participant?: string | null;
     };
     readonly result: object;
   };
@@ -3079,57 +3139,6 @@ export interface Methods {
       readonly enabled: boolean;
     };
     readonly result: BroadcastSettings;
-  };
-  /**
-   * Returns the numbers and the PIN with which phones join a room. Allowed for whoever may `invite`
-   * to it, and for all participants of a room that guests can join without an invitation.
-   */
-  readonly dial_in: {
-    readonly params: {
-      /** The room's name. */
-      readonly room: string;
-    };
-    readonly result: DialIn;
-  };
-  /**
-   * Switches dial-in on or off for a room. Allowed for its hosts and tokens with `admin`. An
-   * ephemeral room's PIN ends with the room.
-   */
-  readonly set_dial_in: {
-    readonly params: {
-      /** The room's name. */
-      readonly room: string;
-      /**
-       * False revokes the PIN; callers who are in the room stay. Switching it on again creates a
-       * new one.
-       */
-      readonly enabled: boolean;
-    };
-    readonly result: DialIn;
-  };
-  /**
-   * Calls a number and invites it into a room, whether or not dial-in is on. Allowed for the room's
-   * hosts except guests, and for tokens with `admin`. The outcome follows in `phone_call`
-   * notifications.
-   */
-  readonly call_phone: {
-    readonly params: {
-      /** The room's name. */
-      readonly room: string;
-      /**
-       * Digits after an optional `+`. Spaces, dashes, dots, slashes and parentheses are ignored.
-       */
-      readonly number: string;
-    };
-    readonly result: PhoneCall;
-  };
-  /** Hangs up a call that this user has placed. */
-  readonly cancel_phone_call: {
-    readonly params: {
-      /** The call's ID. */
-      readonly call: string;
-    };
-    readonly result: object;
   };
   /** Returns the device's push subscription status and the account's quiet hours. */
   readonly notifications: {
@@ -3252,11 +3261,10 @@ export interface Notices {
   readonly sound: SoundEvent;
   /** The room's custom sounds changed. Reload them with `sounds`. */
   readonly sounds_changed: SoundsChangedEvent;
-  /**
-   * The state of a call that this user has placed has changed. It may arrive before the response to
-   * `call_phone`.
-   */
-  readonly phone_call: PhoneCall;
+  /** Somebody said something. Only for clients that have turned `captions` on. */
+  readonly caption: Caption;
+  /** The server's captions are late or missing. Repeated with later utterances while this lasts. */
+  readonly caption_problem: CaptionProblem;
   /** Another of the user's devices changed the quiet hours. */
   readonly quiet_hours: QuietEvent;
 }

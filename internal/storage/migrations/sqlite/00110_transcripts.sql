@@ -1,0 +1,25 @@
+-- +goose Up
+
+-- 1: the recording is transcribed once it is posted.
+ALTER TABLE recordings ADD COLUMN transcript INTEGER NOT NULL DEFAULT 0;
+
+-- Recordings whose transcript is not finished.
+CREATE TABLE transcript_jobs (
+  file     TEXT NOT NULL PRIMARY KEY REFERENCES files (id) ON DELETE CASCADE,
+  music    TEXT NOT NULL, -- JSON: for each track, the intervals in which it was sent as music
+  speaker  INTEGER NOT NULL DEFAULT 0, -- the track to continue with
+  done_ms  INTEGER NOT NULL DEFAULT 0, -- how much of that track is done
+  bytes    INTEGER NOT NULL DEFAULT 0, -- of the lines so far
+  failures INTEGER NOT NULL DEFAULT 0, -- attempts in a row without progress
+  due_at   INTEGER NOT NULL -- when a node may claim it; identifies the claim
+) WITHOUT ROWID;
+
+-- What was said in a recording.
+CREATE TABLE transcript_lines (
+  file     TEXT NOT NULL REFERENCES files (id) ON DELETE CASCADE,
+  start_ms INTEGER NOT NULL,
+  speaker  INTEGER NOT NULL, -- the index of the track
+  end_ms   INTEGER NOT NULL,
+  body     TEXT NOT NULL,
+  PRIMARY KEY (file, start_ms, speaker)
+) WITHOUT ROWID;

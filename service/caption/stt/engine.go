@@ -1,0 +1,184 @@
+// Package stt is the client of the operator's speech-to-text service, which implements OpenAI's
+// POST /v1/audio/transcriptions. Each request has one utterance as a WAV file.
+package stt
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/url"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+	"golang.org/x/time/rate"
+
+	"hubbub/internal/quota"
+	"hubbub/internal/redact"
+	"hubbub/internal/retry"
+	"hubbub/internal/task"
+)
+
+const (
+	// attempts and firstBackoff are the defaults of OpenAI's own clients (openai-python, _constants.py).
+	attempts       = 3
+	firstBackoff   = 500 * time.Millisecond
+	maxRetryAfter  = time.Minute
+	requestTimeout = time.Minute
+	// maxWaiting limits the requests that wait for a permit.
+	maxWaiting = 256
+	// A background request waits up to maxYield for a moment without live requests.
+	maxYield, yieldInterval = 5 * time.Second, 100 * time.Millisecond
+)
+
+// ErrBusy means that a request was not sent, because too many others were ahead of it.
+var ErrBusy = errors.New("too many transcription requests are waiting")
+
+// Settings are the operator's choices. Without a URL, transcription is off.
+type Settings struct {
+	URL      string // see Endpoint
+	Key      string
+	Model    string
+	Language string // ISO 639-1; empty: the service decides
+	// Concurrency limits the simultaneous requests of this node.
+	Concurrency int
+	// Transport replaces the default in tests.
+	Transport http.RoundTripper
+}
+
+// Endpoint returns the URL to post to. address is a host, a base URL such as https://api.openai.com/v1, or the
+// endpoint itself, which whisper.cpp calls /inference.
+func Endpoint(address string) (string, error) {
+	u, err := url.Parse(address)
+	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+		return "", fmt.Errorf("expected an address such as http://127.0.0.1:8000/v1 but got %q", redact.Malformed(address))
+	}
+	switch path := strings.TrimSuffix(u.Path, "/"); {
+	case path == "":
+		u.Path = "/v1/audio/transcriptions"
+	case strings.HasSuffix(path, "/transcriptions"), strings.HasSuffix(path, "/inference"):
+		u.Path = path
+	default:
+		u.Path = path + "/audio/transcriptions"
+	}
+	return u.String(), nil
+}
+
+// Engine sends utterances to the service. It is safe for concurrent use.
+type Engine struct {
+	settings Settings
+	endpoint string
+	client   *http.Client
+	queue    *quota.FairQueue
+	live     atomic.Int32 // calls of Transcribe in progress
+
+	requests  *prometheus.CounterVec
+	audio     prometheus.Counter
+	durations prometheus.Histogram
+	log       *slog.Logger
+	logLimit  rate.Sometimes
+
+	mu          sync.Mutex
+	pausedUntil time.Time // by a Retry-After header
+}
+
+// New returns nil unless s has a valid URL. It registers the metrics in either case.
+func New(s Settings, metrics prometheus.Registerer, log *slog.Logger) *Engine {
+	in := promauto.With(metrics)
+	e := &Engine{
+		settings: s, queue: quota.NewFairQueue(max(s.Concurrency, 1), maxWaiting), log: log, logLimit: rate.Sometimes{Interval: time.Minute},
+		// A redirect would take the audio to a host that the operator has not named.
+		client: &http.Client{Transport: s.Transport, Timeout: requestTimeout, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }},
+		requests: in.NewCounterVec(prometheus.CounterOpts{
+			Namespace: "hubbub", Name: "transcription_requests_total", Help: "Requests to the speech-to-text service, by outcome: ok or failed.",
+		}, []string{"outcome"}),
+		audio: in.NewCounter(prometheus.CounterOpts{
+			Namespace: "hubbub", Name: "transcription_audio_seconds_total", Help: "Audio that the speech-to-text service has transcribed.",
+		}),
+		durations: in.NewHistogram(prometheus.HistogramOpts{
+			Namespace: "hubbub", Name: "transcription_duration_seconds", Help: "Response time of the speech-to-text service.",
+			Buckets: prometheus.ExponentialBuckets(0.125, 2, 9),
+		}),
+	}
+	e.requests.WithLabelValues("ok")
+	e.requests.WithLabelValues("failed")
+	var err error
+	if e.endpoint, err = Endpoint(s.URL); err != nil {
+		return nil
+	}
+	return e
+}
+
+// Transcribe returns the words of an utterance, or "" if it has none. pcm is mono at utterance.Rate. Waiting requests
+// are served fairly by key. A transient failure is retried while ctx allows it.
+func (e *Engine) Transcribe(ctx context.Context, key quota.Key, pcm []int16) (string, error) {
+	e.live.Add(1)
+	defer e.live.Add(-1)
+	return e.transcribe(ctx, key, pcm)
+}
+
+// TranscribeInBackground is like Transcribe, but lets live captions go first.
+func (e *Engine) TranscribeInBackground(ctx context.Context, pcm []int16) (string, error) {
+	for waited := time.Duration(0); e.live.Load() > 0 && waited < maxYield; waited += yieldInterval {
+		if err := task.Sleep(ctx, yieldInterval); err != nil {
+			return "", err
+		}
+	}
+	return e.transcribe(ctx, quota.Key{}, pcm)
+}
+
+func (e *Engine) transcribe(ctx context.Context, key quota.Key, pcm []int16) (string, error) {
+	for attempt := 1; ; attempt++ {
+		text, err := e.attempt(ctx, key, pcm)
+		if err == nil || attempt == attempts || ctx.Err() != nil || !isTransient(err) {
+			return text, err
+		}
+		if task.Sleep(ctx, retry.Jitter(retry.Backoff(attempt, firstBackoff, maxRetryAfter))) != nil {
+			return "", err
+		}
+	}
+}
+
+func (e *Engine) attempt(ctx context.Context, key quota.Key, pcm []int16) (string, error) {
+	done, ok := e.queue.Acquire(ctx, key)
+	if !ok {
+		return "", ErrBusy
+	}
+	defer done()
+	if task.Sleep(ctx, e.pause(0)) != nil {
+		return "", ErrBusy
+	}
+	began := time.Now()
+	text, err := e.post(ctx, pcm)
+	if errors.Is(ctx.Err(), context.Canceled) {
+		return "", ctx.Err() // nobody needs the text any more
+	}
+	if err != nil {
+		if refused, ok := errors.AsType[*ResponseError](err); ok {
+			e.pause(refused.retryAfter)
+		}
+		e.requests.WithLabelValues("failed").Inc()
+		e.logLimit.Do(func() { e.log.Warn("speech-to-text request failed", "url", redact.URL(e.endpoint), "err", err) })
+		return "", err
+	}
+	e.requests.WithLabelValues("ok").Inc()
+	e.audio.Add(durationOf(pcm).Seconds())
+	e.durations.Observe(time.Since(began).Seconds())
+	return clean(text), nil
+}
+
+// pause holds back all requests for at least d, and returns how long they are held back.
+func (e *Engine) pause(d time.Duration) time.Duration {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	now := time.Now()
+	if until := now.Add(d); until.After(e.pausedUntil) {
+		e.pausedUntil = until
+	}
+	return e.pausedUntil.Sub(now)
+}
