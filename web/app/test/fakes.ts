@@ -1,5 +1,6 @@
 import { Emitter, OwnState, type Call, type ClientEvents, type MicrophoneError, type Participant, type RoomEvents, type Sound, type SoundsEvents } from "@hubbub/client";
 import { vi } from "vitest";
+import { fakeCaptions } from "../src/fixture/fake-captions";
 import { FakeAsides } from "../src/fixture/fake-voice-whispers";
 import { Connection } from "../src/state/app/connection.svelte";
 import { Page } from "../src/state/app/page.svelte";
@@ -33,6 +34,7 @@ export class Room extends Source<RoomEvents> {
   muted = false;
   deafened = false;
   microphone: MediaStreamTrack | null = track;
+  readonly captions = fakeCaptions(() => []);
   isSpeaking = () => false;
   level = () => 0;
   setAttributes = async () => {};

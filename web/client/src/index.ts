@@ -53,6 +53,10 @@ export type { GroupMember, RoomGroup, Timeout, UserGroup, UserState } from "./co
 export { Broadcasts } from "./broadcasts.js";
 export { Phone, type PhoneEvents } from "./phone.js";
 export type { DialIn, PhoneCall } from "./core/protocol.js";
+export { Captions } from "./captions/captions.js";
+export type { CaptionOptions, CaptionsEvents, DeviceCaptionState } from "./captions/captions.js";
+export { canCaptionOnDevice } from "./captions/recognition.js";
+export type { Caption, CaptionProblem, CaptionStatus, TranscriptLine } from "./core/protocol.js";
 export { Sounds } from "./sounds.js";
 export type { SoundsEvents } from "./sounds.js";
 export { Notifications } from "./messaging/notifications.js";

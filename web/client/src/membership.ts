@@ -1,3 +1,4 @@
+import type { Captions } from "./captions/captions.js";
 import type { RoomChat } from "./messaging/room-chat.js";
 import type { RoomEncryption } from "./encryption/room-encryption.js";
 import { HubbubError } from "./core/errors.js";
@@ -27,6 +28,7 @@ export interface MembershipParts {
   audio: RoomAudio;
   video: Video;
   chat: RoomChat;
+  captions: Captions;
   encryption: RoomEncryption | undefined;
   emit: <K extends keyof RoomEvents>(event: K, ...args: Parameters<RoomEvents[K]>) => void;
 }
@@ -155,6 +157,7 @@ export class Membership {
     }
     this.#link = link;
     this.#joined(joined);
+    this.#parts.captions.rejoined();
     if (prepared) return { mediaReady: audio.media.adopt(prepared, joined) };
     audio.media.setSlots(joined.slots);
     audio.media.recoverIfNeeded();
@@ -176,6 +179,8 @@ export class Membership {
     else if (method === "slots") this.#parts.audio.media.setSlots(params.slots);
     else if (method === "whispering") this.#parts.emit("whispering", params.participant, params.whispering);
     else if (method === "chat") this.#parts.chat.receive(params);
+    else if (method === "caption") this.#parts.captions.receive(params);
+    else if (method === "caption_problem") this.#parts.captions.setProblem(params.problem);
     else this.#roster.apply(...notification);
   }
 
@@ -222,6 +227,7 @@ export class Membership {
     video.joined(joined.participant);
     if (prepared) void audio.media.adopt(prepared, joined);
     this.#parts.encryption?.roomChanged();
+    this.#parts.captions.sync();
     chat.catchUp();
   }
 
@@ -243,6 +249,7 @@ export class Membership {
     this.#parts.audio.media.setQuality(quality);
     this.#parts.video.rosterChanged();
     this.#parts.encryption?.roomChanged();
+    this.#parts.captions.sync();
     this.#parts.emit("participants");
     const { recording } = this.info;
     if (recording?.id !== this.#recording) {
@@ -282,6 +289,7 @@ export class Membership {
 
   #mutedChanged(muted: boolean): void {
     this.#parts.audio.setMuted(muted);
+    if (this.#roster) this.#parts.captions.sync();
     this.#roster?.patch(this.#selfId, { muted });
     this.#parts.emit("muted", muted);
   }

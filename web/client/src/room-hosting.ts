@@ -43,10 +43,10 @@ export abstract class RoomHosting extends RoomMedia {
 
   /**
    * Host only, in persistent rooms. Starts or stops recording and notifies all participants. The finished recording is
-   * posted to the room's conversation.
+   * posted to the room's conversation. `transcript` also has it transcribed, if `captions.hasEngine`.
    */
-  async record(recording: boolean): Promise<void> {
-    await this.request("record", { recording }, { repeat: false });
+  async record(recording: boolean, { transcript = false }: { transcript?: boolean } = {}): Promise<void> {
+    await this.request("record", { recording, ...(transcript && { transcript }) }, { repeat: false });
   }
 
   /** Host only. Sets whether non-hosts may invite. */

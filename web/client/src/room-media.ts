@@ -73,7 +73,7 @@ export abstract class RoomMedia extends Emitter<RoomEvents> {
    * a suitable track, such as from `acquireMicrophone({ music: true })`.
    */
   async setMusic(music: boolean): Promise<void> {
-    await this.audio.media.setMusic(music);
+    await this.audio.setMusic(music);
   }
 
   /** Whether the microphone is sent as music. */

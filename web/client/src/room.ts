@@ -1,3 +1,4 @@
+import { Captions } from "./captions/captions.js";
 import { RoomChat } from "./messaging/room-chat.js";
 import type { Keyring } from "./encryption/keyring.js";
 import type { EncryptionStatus } from "./encryption/options.js";
@@ -23,6 +24,8 @@ const DEFAULT_SLOTS = 10;
  */
 export class Room extends RoomHosting {
   readonly name: string;
+  /** Live captions. */
+  readonly captions: Captions;
   /** @internal Receives the text whispers of an encrypted room. */
   onwhisper: (whisper: Whisper) => void = () => {};
   /** @internal */
@@ -63,6 +66,8 @@ export class Room extends RoomHosting {
       participants: () => this.#membership.participants,
       selfId: () => this.#membership.selfId,
       microphoneLost: () => this.#membership.mute(),
+      // The initial track is set before there is a room state.
+      voiceChanged: () => void (this.#membership.link && this.captions.sync()),
       roundTrip: () => this.#membership.link?.roundTrip,
       emit,
     });
@@ -90,7 +95,15 @@ export class Room extends RoomHosting {
       whisper: ({ id, user, text, time }) => this.onwhisper({ id, from: user, to: this.self.user, text, time, room: name }),
       changed: () => emit("messages"),
     });
-    this.#membership = new Membership({ session, name, audio: this.audio, video: this.video, chat: this.#chat, encryption: this.#encryption, emit });
+    const sealer = this.#encryption?.chat;
+    this.captions = new Captions({
+      request: this.request,
+      hasEngine: () => session.known?.transcribes === true,
+      status: () => this.#membership.info.captions,
+      audibleVoice: () => (this.self.role === "listener" ? null : this.audio.voice),
+      cipher: sealer && { seal: (text) => sealer.sealCaption(this.self.user, text), open: (user, sealed) => sealer.openCaption(user, sealed) },
+    });
+    this.#membership = new Membership({ session, name, captions: this.captions, audio: this.audio, video: this.video, chat: this.#chat, encryption: this.#encryption, emit });
   }
 
   /** @internal Use `Client.join`. `owned`: the room may stop the track. */
@@ -270,6 +283,7 @@ export class Room extends RoomHosting {
 
   #release(): void {
     this.#membership.release();
+    this.captions.close();
     this.audio.close();
     this.video.close();
     this.#encryption?.close();

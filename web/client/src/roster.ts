@@ -65,8 +65,8 @@ export class Roster {
         this.#applyBatch(params);
         break;
       case "room_updated": {
-        // The update omits `recording` and `broadcast` when none is in progress.
-        const { recording, broadcast, ...known } = this.#info;
+        // The update omits `recording`, `broadcast` and `captions` when none is in progress.
+        const { recording, broadcast, captions, ...known } = this.#info;
         this.#info = { ...known, ...params.room };
         break;
       }

@@ -4,7 +4,7 @@ import { fakeBrowser } from "./fakes/browser.js";
 import { FakeServer, participant, settle } from "./fakes/server.js";
 
 let server: FakeServer;
-let element: { server: string; room: string; name: string; readonly muted: boolean };
+let element: { server: string; room: string; name: string; captions: boolean; readonly muted: boolean };
 let controller: RoomController;
 let events: string[];
 
@@ -14,7 +14,7 @@ beforeEach(() => {
   server = new FakeServer();
   events = [];
   element = {
-    server: "https://voice.example", room: "lounge", name: "Ann",
+    server: "https://voice.example", room: "lounge", name: "Ann", captions: false,
     get muted() {
       return controller.muted;
     },
@@ -68,4 +68,23 @@ it("leaves when the element is removed", async () => {
   controller.detached();
   await settle();
   expect(events).toEqual(["joined", "left"]);
+});
+
+it("turns captions on with its property, and off again if the server refuses", async () => {
+  server.answers["captions"] = () => ({ result: {} });
+  element.captions = true;
+  const room = await controller.join();
+  await settle();
+  expect(server.connection.last("captions")?.params).toEqual({ enabled: true });
+  server.connection.notify("room_updated", { version: 2, room: { ...server.room, captions: { transcribing: true } } });
+  server.connection.notify("caption", { id: "1", participant: "p", user: { id: "bob", name: "Bob" }, text: "Hello", final: true, time: 0 });
+  expect([controller.transcribing, room.captions.lines.length, events]).toEqual([true, 1, ["joined", "caption"]]);
+  server.connection.notify("room_updated", { version: 3, room: server.room });
+  expect(controller.transcribing).toBe(false);
+
+  await controller.leave();
+  server.answers["captions"] = () => ({ error: { code: -32601, message: "method not found" } });
+  await controller.join();
+  await settle();
+  expect([element.captions, events.at(-1)]).toEqual([false, "failed"]);
 });

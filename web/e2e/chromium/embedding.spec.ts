@@ -57,6 +57,18 @@ test("an embedded room with a key is end-to-end encrypted, and never goes on wit
   await expectToHear(ben, []);
 });
 
+test("an embedded room shows the captions that clients send", async ({ person, room }) => {
+  const ada = await person("Ada", { origin: site.origin });
+  await open(ada, site, "/captions", `<script type="module" src="${EXAMPLE}/hubbub-room.js"></script><hubbub-room room="${room}" name="Ada"></hubbub-room>`);
+  await button(ada, "Join").click();
+  await button(ada, "Captions").click();
+  await expect(part(ada, "captions-notice")).toContainText("caption their own speech");
+  await ada.page.locator("hubbub-room").evaluate((element: HubbubRoom) => element.joined!.captions.send("<b>Hello</b>"));
+  await expect(part(ada, "caption")).toHaveText("Ada <b>Hello</b>");
+  await ada.page.reload();
+  await expect(button(ada, "Captions")).toHaveAttribute("aria-pressed", "true");
+});
+
 test("a third-party page embeds a room in ten lines, which survives a reload", async ({ person }) => {
   const ben = await person("Ben", { origin: server.url });
   await ben.enter("author");

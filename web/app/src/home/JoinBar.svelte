@@ -5,6 +5,7 @@
   import EncryptionNotice from "../ui/EncryptionNotice.svelte";
   import Icon from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";
+  import TranscribingNotice from "../ui/TranscribingNotice.svelte";
   import BroadcastNotice from "../broadcast/BroadcastNotice.svelte";
   import RecordingNotice from "../ui/RecordingNotice.svelte";
   import JoinMutedButton from "./JoinMutedButton.svelte";
@@ -30,6 +31,7 @@
 
 {#if room?.recorded}<div class="recorded"><RecordingNotice testid="inside-recorded" /></div>{/if}
 {#if keys.of(name) !== undefined && !room?.lasting}<div class="recorded"><EncryptionNotice /></div>{/if}
+{#if room?.transcribing}<div class="recorded"><TranscribingNotice testid="inside-transcribing" /></div>{/if}
 {#if room?.broadcast}<div class="recorded"><BroadcastNotice status={room.broadcast} testid="inside-broadcast" /></div>{/if}
 <section class:lit={count > 0} aria-label={t.inside(count)} data-testid="inside-room">
   {#if count > 0}

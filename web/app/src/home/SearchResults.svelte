@@ -1,5 +1,6 @@
 <script lang="ts">
   import AttachmentSummary from "../files/AttachmentSummary.svelte";
+  import { usePlayback } from "../recordings/playback.svelte";
   import { useConnection, useHome, usePage } from "../state/context";
   import { excerpt } from "../text/excerpt";
   import { fold } from "../text/fold";
@@ -12,6 +13,7 @@
   const { language } = usePage();
   const home = useHome();
   const connection = useConnection();
+  const playback = usePlayback();
   const { search } = home;
   const t = $derived(language.t.home);
   let opened = $state("");
@@ -76,6 +78,7 @@
   <ul>
     {#each search.posts as post (`${post.conversation}-${post.seq}`)}
       {@const key = `${post.conversation}-${post.seq}`}
+      {@const file = post.files?.[0]}
       <li>
         <button
           type="button"
@@ -84,11 +87,15 @@
           class:current={opened === key}
           onclick={() => {
             opened = key;
+            if (post.spoken && file) playback.found = { id: file.id, start: post.spoken.start };
             home.showConversation(post.conversation, post.seq);
           }}
         >
           <span class="head"><strong>{post.from.name}</strong> <span class="where">{where(post.conversation)}</span> <time datetime={new Date(post.time).toISOString()}>{language.when.lately(post.time, Date.now())}</time></span>
           <span class="text">{#if post.files?.length}<AttachmentSummary files={post.files} text={post.text} urlOf={(file, as) => connection.client?.files.address(file.id, as) ?? ""} />{/if}{#each excerpt(plain(post.text), search.text) as part, i (i)}{#if part.found}<mark>{part.text}</mark>{:else}{part.text}{/if}{/each}</span>
+          {#if post.spoken}
+            <span class="text" data-testid="found-spoken"><bdi class="where">{file?.recording?.speakers[post.spoken.speaker]?.user.name}</bdi> {#each excerpt(post.spoken.text, search.text) as part, i (i)}{#if part.found}<mark>{part.text}</mark>{:else}{part.text}{/if}{/each}</span>
+          {/if}
         </button>
       </li>
     {/each}

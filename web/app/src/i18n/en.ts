@@ -4,6 +4,7 @@ import { aside } from "./en/aside";
 import { bots } from "./en/bots";
 import { broadcast } from "./en/broadcast";
 import { call, connection, online } from "./en/calls";
+import { captions } from "./en/captions";
 import { chat, emoji } from "./en/chat";
 import { confirm } from "./en/confirm";
 import { encryption } from "./en/encryption";
@@ -60,6 +61,7 @@ export const en = {
   recording,
   broadcast,
   phone,
+  captions,
   house,
   idle,
   moves,

@@ -5,6 +5,7 @@ import { aside } from "./zh/aside";
 import { bots } from "./zh/bots";
 import { broadcast } from "./zh/broadcast";
 import { call, connection, online } from "./zh/calls";
+import { captions } from "./zh/captions";
 import { chat, emoji } from "./zh/chat";
 import { confirm } from "./zh/confirm";
 import { encryption } from "./zh/encryption";
@@ -61,6 +62,7 @@ export const zh: Dictionary = {
   recording,
   broadcast,
   phone,
+  captions,
   house,
   idle,
   moves,

@@ -53,6 +53,19 @@
     return () => playback.shown.delete(shown);
   });
 
+  let reading = $state(false);
+  $effect(() => {
+    if (playback.found?.id !== id || !talk) return;
+    const { start } = playback.found;
+    playback.found = undefined;
+    reading = true;
+    untrack(() => talk?.seek(start / 1000));
+  });
+  function playFrom(seconds: number) {
+    talk?.seek(seconds);
+    if (!talk?.playing) toggle();
+  }
+
   function toggle() {
     files.player.pause();
     if (talk?.playing) talk.pause();
@@ -96,8 +109,19 @@
       <button type="button" class="play" data-testid="play-recording" data-playing={talk?.playing ?? false} disabled={!talk} title={talk?.playing ? language.t.files.pause : language.t.files.play} aria-label={talk?.playing ? language.t.files.pause : language.t.files.play} onclick={toggle}><Icon name={talk?.playing ? "pause" : "play"} size={20} /></button>
       <button type="button" class="pill" data-testid="recording-rate" disabled={!talk} aria-label={language.t.files.rate(talk?.rate ?? 1)} title={language.t.files.rate(talk?.rate ?? 1)} onclick={() => talk?.changeRate()}>{talk?.rate ?? 1}×</button>
       <button type="button" class="pill" class:chosen={talk?.skipSilence} data-testid="skip-silence" aria-pressed={talk?.skipSilence ?? true} disabled={!talk} onclick={() => talk && (talk.skipSilence = !talk.skipSilence)}>{t.skip}</button>
+      {#if about.transcript === "ready" || about.transcript === "failed"}
+        <button type="button" class="pill" class:chosen={reading} data-testid="show-transcript" aria-expanded={reading} onclick={() => (reading = !reading)}>{language.t.captions.transcript.title}</button>
+      {/if}
       {#if talk?.playing}<span class="now cut">{talk.speaking.length > 0 ? t.speaking(language.list(talk.speaking.map((i) => names[i]!))) : "\u00a0"}</span>{/if}
     </div>
+    {#if about.transcript && about.transcript !== "ready"}<p data-testid="transcript-state">{language.t.captions.transcript[about.transcript]}</p>{/if}
+    {#if reading}
+      {#await import("./Transcript.svelte") then { default: Transcript }}
+        <Transcript {file} {about} {files} time={talk?.time ?? 0} onseek={playFrom} />
+      {:catch}
+        <p role="alert">{language.t.captions.transcript.loadFailed}</p>
+      {/await}
+    {/if}
     <p><a class="tracks" href={files.url(file, "download") || undefined} download={file.name} title={t.downloadAll} data-testid="download-tracks">{t.tracks}</a></p>
     {#if failed}<p role="alert">{t.failed} <button type="button" class="again" onclick={load}>{language.t.app.retry}</button></p>
     {:else if talk?.broken}<p role="alert">{t.unplayable}</p>{/if}

@@ -21,6 +21,8 @@ export class Playback {
   current = $state.raw<Played>();
   /** The recordings whose messages are on the page. */
   readonly shown = new SvelteSet<string>();
+  /** A line that a search has found, until its recording shows it. `start` is in milliseconds. */
+  found = $state.raw<{ readonly id: string; readonly start: number }>();
   /** The least recently played first. */
   readonly #played = new Map<string, Played>();
 

@@ -55,6 +55,12 @@
       grid-column: 1 / 3;
     }
   }
+  /* The captions button is at the right end. */
+  @container page (max-width: 520px) {
+    .line {
+      padding-right: 58px;
+    }
+  }
   .who {
     display: flex;
     align-items: center;

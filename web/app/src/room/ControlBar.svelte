@@ -17,6 +17,15 @@
     {#if session && !session.inCall}<ToastList low />{/if}
     {#if session}<Hints {session} />{/if}
   </div>
+  <!-- In the dock, so that notices do not cover captions. -->
+  {#if session?.captions && (session.captions.enabled || (session.captions.offersDevice && !session.listener))}
+    {@const { captions, listener } = session}
+    {#await import("../captions/CaptionPanel.svelte") then { default: CaptionPanel }}
+      <CaptionPanel {captions} speaks={!listener} />
+    {:catch}
+      <p role="alert">{language.t.captions.loadFailed}</p>
+    {/await}
+  {/if}
   {#if session?.video.screen}<ScreenPreview {session} stream={session.video.screen} />{/if}
   {#if session}<VoiceWhisperBar {session} />{/if}
   <div class="bar" role="group" aria-label={language.t.controls.label}>{@render children()}</div>

@@ -28,6 +28,12 @@
   </div>
   <VideoControls {session} />
   {#if session.soundboard}<Soundboard {session} board={session.soundboard} />{/if}
+  {#if session.captions}
+    {@const { captions } = session}
+    <div class="captions">
+      <ControlButton icon="captions" label={captions.enabled ? language.t.captions.turnOff : language.t.captions.turnOn} testid="captions-toggle" pressed={captions.enabled} onclick={() => captions.toggle()} />
+    </div>
+  {/if}
   <ControlButton icon="hand" label={session.self.hand ? t.handDown : t.hand} testid="hand" shortcut={shortcutFor("hand")} pressed={session.self.hand} onclick={() => session.toggleHand()} />
   <ControlButton
     icon={session.voice.deafened ? "headphones-off" : "headphones"}
@@ -48,6 +54,9 @@
     display: flex;
     margin-right: 4px;
   }
+  .captions {
+    display: flex;
+  }
   .unread {
     position: absolute;
     top: 3px;
@@ -56,6 +65,18 @@
   @container page (max-width: 520px) {
     .voice {
       margin-right: 0;
+    }
+    /* The bar is full, so this button goes above it, beside the active speakers. */
+    .captions {
+      position: absolute;
+      right: 8px;
+      bottom: calc(100% - 4px);
+      border-radius: 999px;
+      background: var(--surface);
+      box-shadow: inset 0 0 0 1px var(--line);
+    }
+    .captions > :global(button) {
+      height: 38px;
     }
   }
 </style>

@@ -33,8 +33,11 @@
     <div class="facts" class:encrypted={session.key !== undefined}>
       <span class="count" data-testid="room-count">{t.people(session.people.length)}</span>
       <EncryptionBadge {session} />
-      {#if session.recording}<span class="recorded" data-testid="room-recorded" title={language.t.recording.by(session.recording.by.name)}><Icon name="record" size={15} /> {language.t.recording.on}</span>{/if}
+      {#if session.recording}<span class="recorded" data-testid="room-recorded" title="{language.t.recording.by(session.recording.by.name)}{session.recording.transcript ? ` · ${language.t.captions.transcript.notice}` : ""}"><Icon name="record" size={15} /> {language.t.recording.on}</span>{/if}
       {#if session.broadcast}<span class="recorded"><BroadcastNotice status={session.broadcast} testid="room-broadcast" compact /></span>{/if}
+      {#if session.transcribing}
+        <span class="recorded" data-testid="room-transcribing" title={language.t.captions.notice}><Icon name="captions" size={16} /> <span class:unseen={session.recording || session.broadcast}>{language.t.captions.transcribing}</span></span>
+      {/if}
       {#if session.locked}<span class="locked" data-testid="room-locked" title={t.nowLocked}><Icon name="lock" size={15} /> {t.locked}</span>{/if}
     </div>
   {/snippet}

@@ -1,7 +1,7 @@
 import type { HubbubError } from "../core/errors.js";
 import type { MicrophoneError } from "../media/microphone.js";
 import type { RoomLeftReason } from "../media/room-options.js";
-import type { Participant } from "../core/protocol.js";
+import type { Caption, Participant } from "../core/protocol.js";
 import type { Room } from "../room.js";
 
 /** The element's events: `CustomEvent`s that do not bubble. */
@@ -15,6 +15,8 @@ export interface HubbubRoomEvents {
   speaking: CustomEvent<{ readonly participant: Participant; readonly speaking: boolean }>;
   /** The mute state changed, possibly by a host. */
   muted: CustomEvent<boolean>;
+  /** A caption arrived, while `captions` is on. It replaces an earlier one with the same `id`. */
+  caption: CustomEvent<Caption>;
   /** Joining or opening the microphone failed. The element also shows the error. */
   failed: CustomEvent<HubbubError | MicrophoneError>;
 }

@@ -24,13 +24,13 @@ declare global {
 const Base = typeof HTMLElement === "undefined" ? (class {} as unknown as typeof HTMLElement) : HTMLElement;
 
 /** Attributes that are properties, too. */
-const NAMES = ["server", "room", "name", "token", "muted"] as const;
+const NAMES = ["server", "room", "name", "token", "muted", "captions"] as const;
 
 /**
  * `<hubbub-room>`: an embeddable voice room.
  *
  * Attributes: `server` (`https://host`, by default the page's origin); `room`; `name` or `token` (with neither, the
- * user enters a name); `room-key` for end-to-end encryption; `muted`; `lang`, which is inherited.
+ * user enters a name); `room-key` for end-to-end encryption; `muted`; `captions`; `lang`, which is inherited.
  *
  * Changes made in one task are applied together after it, except that muting is immediate.
  */
@@ -116,6 +116,15 @@ export class HubbubRoom extends Base {
     if (!this.#controller.active) this.#set("muted", mute ? "" : undefined);
   }
 
+  /** Whether captions are shown. The user's button changes it too. */
+  get captions(): boolean {
+    return isSet(this.getAttribute("captions"));
+  }
+
+  set captions(shown: boolean | undefined) {
+    if (shown !== undefined && shown !== null) this.#set("captions", Boolean(shown) || String(shown) === "" ? "" : undefined);
+  }
+
   /** The joined `Room`. */
   get joined(): Room | undefined {
     return this.#controller.room;
@@ -150,6 +159,13 @@ export class HubbubRoom extends Base {
       },
       leave: () => void this.leave(),
       mute: () => (this.muted = !this.muted),
+      toggleCaptions: () => (this.captions = !this.captions),
+      toggleOwnCaptions: () => {
+        const captions = this.joined?.captions;
+        // Browsers name their recognition languages with a region.
+        const { language, region } = new Intl.Locale(languageOf(this)).maximize();
+        void captions?.captionOnDevice(captions.device === "on" || captions.device === "installing" ? null : `${language}-${region}`);
+      },
       listen: () => void this.#controller.room?.resumePlayback(),
       choose: (deviceId) => this.#controller.selectMicrophone(deviceId),
     });
@@ -193,6 +209,8 @@ export class HubbubRoom extends Base {
       canSpeak: room?.self.role !== "listener",
       playbackBlocked: room?.playbackBlocked ?? false,
       recorded: this.#controller.recorded,
+      transcribing: this.#controller.transcribing,
+      room,
       encrypted: room?.encryption.state === "on",
       listeners: this.#controller.broadcast?.listeners,
       microphones: this.#controller.microphones,

@@ -14,6 +14,7 @@ interface HubbubRoomProps extends EventProps {
   /** A function needs React 19. In React 18, set the property through a ref. */
   token?: HubbubRoom["token"];
   muted?: boolean | undefined;
+  captions?: boolean | undefined;
   /** React 18 does not map `className` for custom elements. */
   class?: string | undefined;
 }

@@ -1,5 +1,8 @@
 import type { AudioDevice } from "../media/microphone.js";
 import type { Participant } from "../core/protocol.js";
+import type { Room } from "../room.js";
+import { CaptionView } from "./caption-view.js";
+import { make } from "./make.js";
 import { style } from "./style.js";
 import type { Words } from "./words.js";
 
@@ -23,6 +26,10 @@ export interface View {
   /** Whether the autoplay policy blocks audio. */
   readonly playbackBlocked: boolean;
   readonly recorded: boolean;
+  /** The server transcribes the room for live captions. */
+  readonly transcribing: boolean;
+  /** The joined room, for its captions. */
+  readonly room: Room | undefined;
   /** End-to-end. */
   readonly encrypted: boolean;
   /** The number of outside listeners, while the room is being broadcast. */
@@ -39,6 +46,8 @@ export interface Actions {
   leave: () => void;
   mute: () => void;
   listen: () => void;
+  toggleCaptions: () => void;
+  toggleOwnCaptions: () => void;
   choose: (microphone: string) => void;
 }
 
@@ -48,11 +57,13 @@ export class Panel {
   readonly #recorded = make("p", { part: "recording", id: "recording" });
   readonly #encrypted = make("p", { part: "encryption" });
   readonly #broadcast = make("p", { part: "broadcast", id: "broadcast" });
+  readonly #transcribing = make("p", { part: "transcribing", id: "transcribing" });
+  readonly #captions: CaptionView;
   readonly #people = make("ul", { part: "people", role: "list" });
   readonly #shown = new Map<string, HTMLLIElement>();
   readonly #joinForm = make("form", { part: "entrance" });
   readonly #name = make("input", { part: "name", required: "", maxlength: "64", autocomplete: "nickname" });
-  readonly #join = make("button", { part: "button join", "aria-describedby": "recording broadcast" });
+  readonly #join = make("button", { part: "button join", "aria-describedby": "recording broadcast transcribing" });
   readonly #controls = make("div", { part: "controls" });
   readonly #listen = make("button", { part: "button listen", type: "button" });
   readonly #mute = make("button", { part: "button mute", type: "button" });
@@ -68,9 +79,11 @@ export class Panel {
     const sheet = new CSSStyleSheet();
     sheet.replaceSync(style);
     root.adoptedStyleSheets = [sheet];
+    this.#captions = new CaptionView(actions);
     this.#joinForm.append(this.#name, this.#join);
-    this.#controls.append(this.#listen, this.#mute, this.#microphone, this.#leave);
-    root.append(this.#recorded, this.#broadcast, this.#encrypted, this.#people, this.#joinForm, this.#controls, this.#message, this.#announcement);
+    this.#controls.append(this.#listen, this.#mute, this.#microphone, ...this.#captions.buttons, this.#leave);
+    root.append(this.#recorded, this.#broadcast, this.#transcribing, this.#encrypted, this.#people, this.#captions.lines, this.#joinForm, this.#controls);
+    root.append(this.#captions.notice, this.#message, this.#announcement);
     this.#joinForm.addEventListener("submit", (event) => {
       event.preventDefault();
       actions.join(this.#name.value.trim());
@@ -85,8 +98,11 @@ export class Panel {
     const { words, phase } = view;
     const inside = phase === "in";
     const focused = this.#root.activeElement;
-    const recorded = view.recorded ? words.recorded : "";
+    const recorded = view.recorded ? (view.room?.recording?.transcript ? words.recordedWithTranscript : words.recorded) : "";
     if (recorded !== this.#recorded.textContent) this.announce((this.#recorded.textContent = recorded));
+    const transcribing = view.transcribing ? words.captions.transcribing : "";
+    if (transcribing !== this.#transcribing.textContent) this.announce((this.#transcribing.textContent = transcribing));
+    this.#captions.show(view.room, words);
     this.#encrypted.textContent = view.encrypted ? words.encrypted : "";
     if (view.listeners !== undefined && this.#broadcast.textContent === "") this.announce(words.broadcast);
     this.#broadcast.textContent = view.listeners === undefined ? "" : `${words.broadcast} ${words.outsideListeners}${view.listeners}`;
@@ -160,14 +176,6 @@ export class Panel {
     if (!isSame) this.#microphone.replaceChildren(...options);
     this.#microphone.value = microphone;
   }
-}
-
-/** Creates an element without parsing HTML, which the embedding page's CSP may block. */
-function make<K extends keyof HTMLElementTagNameMap>(tag: K, attributes: Record<string, string> = {}, text = ""): HTMLElementTagNameMap[K] {
-  const element = document.createElement(tag);
-  for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);
-  element.textContent = text;
-  return element;
 }
 
 function icon(path: string): SVGElement {

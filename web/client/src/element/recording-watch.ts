@@ -1,5 +1,5 @@
 import { lookInside } from "../connection/http.js";
-import type { BroadcastStatus, Door } from "../core/protocol.js";
+import type { Door } from "../core/protocol.js";
 import type { Token } from "./credentials.js";
 import { acceptsThisPage } from "./origin.js";
 
@@ -7,15 +7,18 @@ import { acceptsThisPage } from "./origin.js";
 const INTERVAL = { first: 5_000, idle: 15_000, failed: 30_000 };
 const POLLS_UNTIL_IDLE = 12;
 
+/** What takes a room's audio beyond its participants. */
+export type Capture = Pick<Door, "recorded" | "broadcast" | "transcribing">;
+
 export interface WatchedRoom {
   readonly server: string | undefined;
   readonly room: string;
   readonly token: Token;
 }
 
-/** Polls whether a room is being recorded or broadcast, while an element is on screen. */
+/** Polls whether a room is being recorded, broadcast or transcribed, while an element is on screen. */
 export class RecordingWatch {
-  readonly #report: (recorded: boolean, broadcast: BroadcastStatus | undefined) => void;
+  readonly #report: (capture: Capture) => void;
   readonly #observer: IntersectionObserver;
   #target: WatchedRoom;
   /** The last result of the token function, reused until a request fails. */
@@ -27,7 +30,7 @@ export class RecordingWatch {
   /** Invalidates a poll that is in flight. */
   #run = 0;
 
-  constructor(element: Element, target: WatchedRoom, report: (recorded: boolean, broadcast: BroadcastStatus | undefined) => void) {
+  constructor(element: Element, target: WatchedRoom, report: (capture: Capture) => void) {
     this.#target = target;
     this.#report = report;
     this.#observer = new IntersectionObserver((entries) => {
@@ -69,11 +72,11 @@ export class RecordingWatch {
     if (run !== this.#run) return;
     const interval = door === undefined ? INTERVAL.failed : ++this.#polls < POLLS_UNTIL_IDLE ? INTERVAL.first : INTERVAL.idle;
     this.#timer = setTimeout(() => void this.#poll(run), interval);
-    if (door !== undefined) this.#report(door.recorded === true, door.broadcast);
+    if (door !== undefined) this.#report(door);
   }
 
   /** Undefined if the server is unreachable, or refuses this page. */
-  async #look(): Promise<Pick<Door, "recorded" | "broadcast"> | undefined> {
+  async #look(): Promise<Capture | undefined> {
     const { server, room, token } = this.#target;
     this.#accepted ||= await acceptsThisPage(server);
     if (!this.#accepted) return undefined;

@@ -8,7 +8,7 @@ import { continues, Credentials, type Token } from "./credentials.js";
 import type { HubbubRoomEvents } from "./events.js";
 import { refusesThisPage } from "./origin.js";
 import type { BroadcastStatus } from "../core/protocol.js";
-import { RecordingWatch } from "./recording-watch.js";
+import { RecordingWatch, type Capture } from "./recording-watch.js";
 import { roomIdOf, saveSession, takeSavedSession, type SavedSession } from "./saved-session.js";
 import { problemOf, type Problem } from "./words.js";
 
@@ -39,6 +39,7 @@ export interface ControlledElement extends Element {
   readonly name: string;
   readonly token: Token;
   readonly muted: boolean;
+  captions: boolean;
   readonly people: readonly Participant[];
 }
 
@@ -70,7 +71,7 @@ export class RoomController {
   /** The `#roomId` of the room that was last known to be recorded. */
   #recordedRoomId: string | undefined;
   /** The result of the last poll, and the `#roomId` of its room. */
-  #polledBroadcast: { id: string; status: BroadcastStatus | undefined } | undefined;
+  #polled: (Capture & { id: string }) | undefined;
   /** Guest token, to keep the identity when rejoining that server. */
   #guest: { server: string | undefined; token: string } | undefined;
   #problem: Problem | undefined;
@@ -103,7 +104,12 @@ export class RoomController {
   /** The broadcast of the joined room, or else of the element's room. */
   get broadcast(): BroadcastStatus | undefined {
     if (this.#room) return this.#room.broadcast;
-    return this.#polledBroadcast?.id === this.#roomId ? this.#polledBroadcast.status : undefined;
+    return this.#polled?.id === this.#roomId ? this.#polled.broadcast : undefined;
+  }
+
+  /** Whether the server transcribes the joined room, or else the element's room. */
+  get transcribing(): boolean {
+    return (this.#room ? this.#room.captions.status?.transcribing : this.#polled?.id === this.#roomId && this.#polled.transcribing) === true;
   }
 
   /** Whether the joined room, or else the element's room, is being recorded. */
@@ -187,7 +193,17 @@ export class RoomController {
       this.#unmuting = false;
       void this.#acquire((room) => room.setMuted(false));
     }
+    if (this.#room && this.#room.captions.enabled !== this.#element.captions) this.#applyCaptions(this.#room);
     this.#watchRecording();
+  }
+
+  #applyCaptions(room: Room): void {
+    const wanted = this.#element.captions;
+    room.captions.setEnabled(wanted).catch((cause: unknown) => {
+      if (!wanted || room !== this.#room) return;
+      this.#element.captions = false;
+      this.#view.emit("failed", toHubbubError(cause));
+    });
   }
 
   /** Continues the session that the same user had before a reload. The token and the key may be set late. */
@@ -197,6 +213,7 @@ export class RoomController {
     const saved = this.#element.isConnected && !this.#entering ? takeSavedSession(this.#roomId, fits) : undefined;
     if (!saved) return;
     this.enteredName = saved.name;
+    if (saved.captions) this.#element.captions = true;
     if (saved.recorded) this.#recordedRoomId = this.#roomId;
     this.#entering = this.#enter({ saved, muted: saved.muted });
     this.#entering.catch(() => undefined); // it is shown
@@ -313,6 +330,13 @@ export class RoomController {
     client.on("state", noteState);
     room.on("recording", noteRecording);
     room.on("broadcast", () => this.#view.render());
+    room.captions.on("change", show);
+    room.captions.on("caption", (caption) => {
+      show();
+      this.#view.emit("caption", caption);
+    });
+    // A resumed participant may still have the choice of the previous page.
+    if (room.captions.status) this.#applyCaptions(room);
     room.on("participants", () => {
       muteListener();
       show();
@@ -388,9 +412,9 @@ export class RoomController {
     this.#watch?.close();
     this.#watch = undefined;
     if (!wanted) return;
-    this.#watch = new RecordingWatch(this.#element, target, (recorded, status) => {
-      this.#polledBroadcast = { id: roomIdOf(target.server, target.room), status };
-      this.#recordedRoomId = recorded ? roomIdOf(target.server, target.room) : undefined;
+    this.#watch = new RecordingWatch(this.#element, target, (capture) => {
+      this.#polled = { ...capture, id: roomIdOf(target.server, target.room) };
+      this.#recordedRoomId = capture.recorded ? roomIdOf(target.server, target.room) : undefined;
       this.#view.render();
     });
   }
@@ -422,7 +446,7 @@ export class RoomController {
     const [visit, room] = [this.#visit, this.#room];
     if (!visit?.client || !room) return;
     const { subject } = visit.credentials;
-    const saved = { at: Date.now(), name: this.#element.name, muted: room.muted, recorded: room.recording !== undefined, encrypted: visit.key !== undefined };
+    const saved = { at: Date.now(), name: this.#element.name, muted: room.muted, recorded: room.recording !== undefined, encrypted: visit.key !== undefined, captions: room.captions.enabled };
     this.#forget();
     const resume = visit.client.suspend();
     if (resume !== undefined && subject !== undefined) saveSession(roomIdOf(visit.server, visit.room), { ...saved, resume, subject });

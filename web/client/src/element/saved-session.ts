@@ -14,6 +14,7 @@ export interface SavedSession {
   readonly recorded: boolean;
   /** The room is end-to-end encrypted. Its key is not saved. */
   readonly encrypted?: boolean;
+  readonly captions?: boolean;
 }
 
 /** Identifies a room among those of all servers. */

@@ -22,7 +22,11 @@ li { display: inline-flex; align-items: center; gap: 0.35em; max-width: 100%; pa
 svg { flex: none; width: 1em; height: 1em; }
 p { margin: 0.6em 0 0; }
 p:empty { display: none; }
-[part~=recording], [part~=broadcast], [part~=encryption] { margin: 0 0 0.6em; }
-[part~=recording]::before, [part~=broadcast]::before { content: "● "; color: #d33; }
+[part~=recording], [part~=broadcast], [part~=transcribing], [part~=encryption] { margin: 0 0 0.6em; }
+[part~=recording]::before, [part~=broadcast]::before, [part~=transcribing]::before { content: "● "; color: #d33; }
+button[aria-pressed=true] { border-color: var(--hubbub-accent, currentColor); box-shadow: inset 0 0 0 1px var(--hubbub-accent, currentColor); }
+[part~=captions] { min-height: 3em; margin: 0 0 0.6em; padding: 0.5em 0.8em; border-radius: var(--hubbub-radius, 0.5em); background: var(--tint); overflow-wrap: anywhere; }
+[part~=caption] { margin: 0; }
+[part~=caption-speaker] { font-weight: 600; }
 .unseen { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); white-space: nowrap; }
 `;

@@ -1,7 +1,7 @@
 import { HubbubError } from "../core/errors.js";
 import type { Message } from "../core/protocol.js";
 import type { GroupAgreement } from "./group-agreement.js";
-import { openText, sealChat, sealWhisper } from "./message-cipher.js";
+import { openCaption, openText, sealCaption, sealChat, sealWhisper } from "./message-cipher.js";
 
 /** The server's limit on a message, in code points, which it cannot check in ciphertext. */
 const MAX_TEXT = 4_000;
@@ -41,6 +41,14 @@ export class EncryptedChat {
     const recipient = this.#group.members.find((member) => member.user === to);
     if (!recipient) throw notHere();
     return sealWhisper(this.#group.keyring, user, recipient, text);
+  }
+
+  sealCaption(user: string, text: string): Promise<string> {
+    return sealCaption(this.#group.keyring, user, text);
+  }
+
+  openCaption(user: string, sealed: string): Promise<string | undefined> {
+    return openCaption(this.#group.keyring, user, sealed);
   }
 
   /** Decrypts a message. The results resolve in the order of the calls. */

@@ -27,6 +27,8 @@ export interface AudioHandlers {
   selfId: () => string;
   /** The microphone was lost and has no replacement. */
   microphoneLost: () => void;
+  /** `voice` may have changed. */
+  voiceChanged: () => void;
   /** Signaling RTT in milliseconds. */
   roundTrip: () => number | undefined;
   emit: <K extends keyof RoomEvents>(event: K, ...args: Parameters<RoomEvents[K]>) => void;
@@ -92,6 +94,7 @@ export class RoomAudio {
         this.#voice.setTrack(track);
         // Only a non-audio track is rejected, which `setMicrophone` reports.
         this.media.setTrack("microphone", track).catch(() => undefined);
+        handlers.voiceChanged();
         handlers.emit("microphone", track, error);
         // A listener may have set another track.
         if (error && !this.#capture.track) handlers.microphoneLost();
@@ -106,6 +109,11 @@ export class RoomAudio {
 
   get microphone(): MediaStreamTrack | null {
     return this.#capture.track;
+  }
+
+  /** The microphone, unless it is muted, withheld for a voice whisper, or in music mode. */
+  get voice(): MediaStreamTrack | null {
+    return this.#muted || this.#held.size > 0 || this.media.music ? null : this.microphone;
   }
 
   get microphoneLevel(): number {
@@ -158,6 +166,10 @@ export class RoomAudio {
     void this.media.setMuted(muted);
   }
 
+  async setMusic(music: boolean): Promise<void> {
+    await this.media.setMusic(music).finally(this.#handlers.voiceChanged);
+  }
+
   /** Withholds the microphone from the room until `release`, without signaling a mute. */
   holdBack(): HeldBack | undefined {
     const source = this.microphone;
@@ -173,10 +185,12 @@ export class RoomAudio {
         track.stop();
         if (this.#held.size > 0) return;
         source.enabled = true;
+        this.#handlers.voiceChanged();
         void this.media.setHeldBack(false).catch(() => undefined);
       },
     };
     this.#held.add(held);
+    this.#handlers.voiceChanged();
     void this.media.setHeldBack(true).catch(() => undefined);
     return held;
   }

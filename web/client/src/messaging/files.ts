@@ -1,7 +1,7 @@
 import { HubbubError } from "../core/errors.js";
 import { Pace, type ConnectionStats } from "./pace.js";
 import type { Http } from "../connection/http.js";
-import type { PostFile } from "../core/protocol.js";
+import type { PostFile, Transcript, TranscriptLine } from "../core/protocol.js";
 import { Upload, type UploadOptions, type UploadParts } from "./upload.js";
 
 export interface FilesParts {
@@ -101,6 +101,17 @@ export class Files {
   async turnsOf(id: string): Promise<[from: number, to: number][][]> {
     const turns = await this.#parts.http.download(`${pathOf(id)}/parts/turns`);
     return JSON.parse(await turns.text());
+  }
+
+  /** Returns the transcript of a recording whose `file.recording.transcript` is set, in order of time. */
+  async transcriptOf(id: string): Promise<readonly TranscriptLine[]> {
+    const transcript = await this.#parts.http.download(`${pathOf(id)}/transcript`);
+    return (JSON.parse(await transcript.text()) as Transcript).lines;
+  }
+
+  /** Returns the URL that downloads a recording's transcript as WebVTT or plain text. */
+  transcriptAddress(id: string, format: "vtt" | "txt"): string {
+    return `${this.#parts.origin}${pathOf(id)}/transcript.${format}`;
   }
 
   /** Downloads a file or its thumbnail, for cross-origin pages. */

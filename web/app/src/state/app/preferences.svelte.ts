@@ -65,6 +65,10 @@ export class Preferences {
   sounds = $state(true);
   /** Soundboard volume; 0 is off. */
   soundboard = $state(0.7);
+  /** Whether live captions are shown. */
+  captions = $state(false);
+  /** The language in which this device captions the user's speech; empty if it does not. */
+  captionLanguage = $state("");
   /** Whether the chat panel is open on wide screens. */
   chatOpen = $state(true);
   /** Whether the people panel is open on wide screens. */
@@ -91,6 +95,8 @@ export class Preferences {
     if (typeof code === "string" && typeof name === "string") this.talkKey = { code, name };
     this.sounds = saved.sounds !== false;
     if (typeof saved.soundboard === "number" && saved.soundboard >= 0 && saved.soundboard <= 1) this.soundboard = saved.soundboard;
+    this.captions = saved.captions === true;
+    if (typeof saved.captionLanguage === "string") this.captionLanguage = saved.captionLanguage;
     this.chatOpen = saved.chatOpen !== false;
     this.peopleOpen = saved.peopleOpen === true;
     this.reachable = saved.reachable === true;
@@ -127,10 +133,10 @@ export class Preferences {
   /** Call from an effect, which then depends on every preference. */
   save(): void {
     const { name, locale, theme, microphone, speaker, camera, joinAs, talkMode, talkKey, sounds, soundboard, chatOpen, peopleOpen, reachable, corner, emoji, volumes, noise, echoCancellation, autoGainControl, music } = this;
-    const { gate, threshold, inputVolume, stereo, blur, screenMode, collapsed } = this;
+    const { gate, threshold, inputVolume, stereo, blur, screenMode, collapsed, captions, captionLanguage } = this;
     const text = JSON.stringify({
       name, locale, theme, microphone, speaker, camera, joinAs, talkMode, talkKey, sounds, soundboard, chatOpen, peopleOpen, reachable, corner, emoji, volumes,
-      noise, echoCancellation, autoGainControl, music, gate, threshold, inputVolume, stereo, blur, screenMode, collapsed,
+      noise, echoCancellation, autoGainControl, music, gate, threshold, inputVolume, stereo, blur, screenMode, collapsed, captions, captionLanguage,
     });
     try {
       localStorage.setItem(key, text);

@@ -7,6 +7,7 @@ import type { VoiceClient, VoiceRoom } from "../app/voice-client";
 export class CaptureNotices {
   recording = $state.raw<RunningRecording>();
   broadcast = $state.raw<BroadcastStatus>();
+  transcribing = $state(false);
   /** A server restart has ended the recording, and the user has not dismissed the notice. */
   recordingInterrupted = $state(false);
   /** Creation time of the room in which the last recording ran. It changes with a server restart. */
@@ -25,9 +26,11 @@ export class CaptureNotices {
     this.#stops = [
       room.on("recording", (recording) => this.#onRecordingChanged(recording)),
       room.on("broadcast", (status) => this.#onBroadcastChanged(status)),
+      room.captions.on("change", () => this.#onCaptionsChanged()),
     ];
     if (room.recording) this.#onRecordingChanged(room.recording, true);
     this.#onBroadcastChanged(room.broadcast);
+    this.#onCaptionsChanged(true);
   }
 
   close(): void {
@@ -47,7 +50,20 @@ export class CaptureNotices {
     this.#recordedRoom = this.#room.createdAt;
     const { id, name } = recording.by;
     this.#chimes.recording();
-    toasts.show(onJoin ? t.recording.runs(name) : id === this.#room.self.user ? t.recording.ownBegins : t.recording.begins(name));
+    const notice = onJoin ? t.recording.runs(name) : id === this.#room.self.user ? t.recording.ownBegins : t.recording.begins(name);
+    toasts.show(recording.transcript ? `${notice} ${t.captions.transcript.notice}` : notice);
+  }
+
+  /** Announces that the server begins to transcribe. The header shows it until it ends. */
+  #onCaptionsChanged(onJoin = false): void {
+    const { language: { t }, toasts } = this.#page;
+    const { status, enabled } = this.#room.captions;
+    const transcribing = status?.transcribing === true;
+    if (transcribing === this.transcribing) return;
+    this.transcribing = transcribing;
+    if (!transcribing) return toasts.withdraw(t.captions.begins, t.captions.ownBegins);
+    if (!enabled) this.#chimes.recording();
+    toasts.show(enabled && !onJoin ? t.captions.ownBegins : t.captions.begins);
   }
 
   /** Announces the start and the end of a broadcast, but not each listener. */

@@ -1,4 +1,4 @@
-import type { PostFile, Upload } from "@hubbub/client";
+import type { PostFile, TranscriptLine, Upload } from "@hubbub/client";
 import { Player, type AudioItem } from "../../audio/player.svelte";
 import type { Entry } from "../../text/timeline";
 import type { SentMediaCache } from "../../files/uploads/sent-media-cache";
@@ -50,6 +50,15 @@ export class ChatFiles {
   async recordingTracks(file: PostFile): Promise<{ turns: [from: number, to: number][][]; urls: string[] }> {
     const turns = await this.#client.files.turnsOf(file.id);
     return { turns, urls: turns.map((_, speaker) => this.#client.files.soundOf(file.id, speaker)) };
+  }
+
+  transcriptOf(file: PostFile): Promise<readonly TranscriptLine[]> {
+    return this.#client.files.transcriptOf(file.id);
+  }
+
+  /** Returns the download URL of a recording's transcript, or "" until access is granted. */
+  transcriptUrl(file: PostFile, format: "vtt" | "txt"): string {
+    return this.url(file) && this.#client.files.transcriptAddress(file.id, format);
   }
 
   /** Renews the authorization after a failed fetch. */

@@ -11,6 +11,7 @@ import type { Named } from "../../text/markdown";
 import { Announcer } from "../app/announcer.svelte";
 import { VoiceWhispers } from "./voice-whispers.svelte";
 import type { Connection } from "../app/connection.svelte";
+import { RoomCaptions } from "./captions.svelte";
 import { CaptureNotices } from "./capture-notices.svelte";
 import { reportCallEncryption } from "./encryption-notice";
 import { IdleMonitor } from "./idle.svelte";
@@ -56,6 +57,8 @@ export class Session {
   readonly whispers: VoiceWhispers;
   /** Undefined in calls. */
   readonly soundboard: Soundboard | undefined;
+  /** Undefined in calls. */
+  readonly captions: RoomCaptions | undefined;
   readonly announcer = new Announcer();
   readonly layout = new LargeRoomLayout();
   connection = $state<ConnectionState>("connected");
@@ -124,6 +127,7 @@ export class Session {
     this.#permission = new SpeakingPermission(page, room, this.voice, this.video);
     this.whispers = new VoiceWhispers({ page, client, room, voice: this.voice, inCall, announce: (sentence) => this.announcer.announce(sentence) });
     this.soundboard = inCall ? undefined : new Soundboard({ page, client, room: room.name, voice: this.voice, announce: (sentence) => this.announcer.announce(sentence) });
+    this.captions = inCall ? undefined : new RoomCaptions(page, room.captions);
     this.idle = new IdleMonitor({
       settings: () => (client.roomSettings?.room === room.name && !inCall && this.key === undefined ? client.roomSettings : undefined),
       // Listening needs no input.
@@ -140,7 +144,7 @@ export class Session {
     const { voice: t } = page.language.t;
     const gone = (name: string, typed: boolean) => page.toasts.show((typed ? t.goneWhileTyping : t.gone)(name));
     this.#stops = [...this.#subscribe(publisher), keepAwake(), watchPrivateRecipient(this.chat, room, client, gone)];
-    for (const part of [this.idle, this.chat, this.whispers, this.voice, this.video, this.announcer, this.#chimes, this.#hand, publisher, this.soundboard]) this.#stops.push(() => part?.close());
+    for (const part of [this.idle, this.chat, this.whispers, this.voice, this.video, this.announcer, this.#chimes, this.#hand, publisher, this.soundboard, this.captions]) this.#stops.push(() => part?.close());
     if (inCall) {
       const report = reportCallEncryption(page, (sentence) => this.announcer.announce(sentence));
       report(room.encryption);
@@ -169,6 +173,11 @@ export class Session {
 
   get recording(): RunningRecording | undefined {
     return this.#capture.recording;
+  }
+
+  /** Whether the server transcribes the room for live captions. */
+  get transcribing(): boolean {
+    return this.#capture.transcribing;
   }
 
   get broadcast(): BroadcastStatus | undefined {
@@ -303,8 +312,8 @@ export class Session {
   }
 
   /** Starts or stops recording. */
-  record(recording: boolean): Promise<void> {
-    return this.#page.attempt(this.#room.record(recording));
+  record(...args: Parameters<VoiceRoom["record"]>): Promise<void> {
+    return this.#page.attempt(this.#room.record(...args));
   }
 
   /** Participants can unmute themselves afterwards. */

@@ -1,0 +1,91 @@
+<script lang="ts">
+  import { usePage } from "../state/context";
+  import type { RoomCaptions } from "../state/room/captions.svelte";
+  import { hueOf } from "../text/hue";
+  import OwnCaptions from "./OwnCaptions.svelte";
+
+  /** The live captions below the stage. Loaded on demand. */
+  let { captions, speaks }: { captions: RoomCaptions; speaks: boolean } = $props();
+  const { language } = usePage();
+  const t = $derived(language.t.captions);
+  let log = $state<HTMLElement>();
+  /** False while the user has scrolled back. */
+  let following = true;
+
+  $effect(() => {
+    if (captions.lines.length > 0 && following) log?.scrollTo({ top: log.scrollHeight });
+  });
+  function onscroll({ currentTarget: { scrollHeight, scrollTop, clientHeight } }: { currentTarget: HTMLElement }) {
+    following = scrollHeight - scrollTop - clientHeight < 24;
+  }
+</script>
+
+<section aria-label={t.title} data-testid="captions">
+  {#if captions.enabled}
+    <!-- A scrollable region must be keyboard focusable. -->
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+    <div class="log" role="log" tabindex="0" aria-label={t.title} bind:this={log} {onscroll}>
+      {#each captions.lines as { id, user, by, text, final, language: lang } (id)}
+        {@const sender = by && by.id !== user.id ? by : undefined}
+        <!-- Screen readers get each utterance once. -->
+        <p data-testid="caption" data-speaker={user.name} class:partial={!final} aria-hidden={!final}>
+          <bdi class="name" style:--hue={hueOf(user.id)}>{sender ? t.by(user.name, sender.name) : user.name}</bdi>
+          <bdi {lang}>{text}</bdi>
+        </p>
+      {:else}
+        <p class="empty">{captions.fromDevices ? t.fromDevices : t.waiting}</p>
+      {/each}
+    </div>
+    <p class="problem" role="status" data-testid="caption-problem">{captions.problem ? t[captions.problem] : ""}</p>
+  {/if}
+  {#if speaks && captions.offersDevice}<OwnCaptions {captions} />{/if}
+</section>
+
+<style>
+  section {
+    width: min(760px, 100%);
+    border-radius: var(--radius);
+    background: var(--surface);
+    box-shadow: inset 0 0 0 1px var(--line);
+  }
+  /* A fixed height, so that the stage does not move with each line. */
+  .log {
+    height: 6.6em;
+    padding: 0.5em 14px;
+    overflow-y: auto;
+    border-radius: inherit;
+    font-size: 1.0625rem;
+    line-height: 1.4;
+    overflow-wrap: anywhere;
+  }
+  .name {
+    margin-right: 0.25em;
+    font-weight: 700;
+    color: color-mix(in oklab, oklch(var(--swatch-l) 0.13 var(--hue)), var(--ink) 45%);
+  }
+  .partial,
+  .empty {
+    color: var(--ink-soft);
+  }
+  .empty {
+    font-size: 0.9375rem;
+  }
+  .problem {
+    font-size: 0.875rem;
+    font-weight: 600;
+    color: var(--alarm);
+  }
+  .problem:not(:empty) {
+    padding: 4px 14px 8px;
+  }
+  @media (max-height: 480px) {
+    section {
+      width: 100%;
+    }
+    .log {
+      height: 3.4em;
+      padding-block: 0.3em;
+      font-size: 0.9375rem;
+    }
+  }
+</style>

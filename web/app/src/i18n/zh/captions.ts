@@ -1,0 +1,38 @@
+import type * as en from "../en/captions";
+
+export const captions: typeof en.captions = {
+  title: "字幕",
+  turnOn: "开启字幕",
+  turnOff: "关闭字幕",
+  transcribing: "转写中",
+  notice: "此房间正在转写，以生成实时字幕。",
+  begins: "实时字幕已开启，发言会发送到此服务器的转写服务。静音时不会被转写。",
+  ownBegins: "字幕已开启，所有成员都能看到此房间正在转写。",
+  waiting: "每句话说完后，字幕会显示在这里。",
+  fromDevices: "服务器不会转写此房间。成员为自己的发言生成字幕后，会显示在这里。",
+  slow: "转写服务繁忙，字幕有延迟。",
+  failed: "转写服务出现故障，部分字幕缺失。",
+  loadFailed: "字幕加载失败，请刷新页面。",
+  by: (speaker, sender) => `${speaker}（字幕由 ${sender} 提供）`,
+  own: {
+    wanted: "有人开启了字幕。您的设备可以为您的发言生成字幕。",
+    off: "您的设备可以为您的发言生成字幕，音频不会发送到语音识别服务。",
+    installing: "正在准备语音识别…",
+    on: "未静音时，此设备会为您的发言生成字幕。",
+    unavailable: "此浏览器无法在设备上识别该语言。",
+    language: "发言语言",
+    start: "为我生成字幕",
+    stop: "停止",
+  },
+  transcript: {
+    title: "转写文稿",
+    choose: "同时生成转写文稿",
+    notice: "录音还将被转写为文字。",
+    pending: "正在转写…",
+    failed: "转写未能完成。",
+    empty: "未识别到语音。",
+    loadFailed: "转写文稿加载失败。",
+    download: "下载转写文稿：",
+    text: "纯文本",
+  },
+};

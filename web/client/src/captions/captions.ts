@@ -1,0 +1,210 @@
+import type { RequestFn } from "../connection/rpc-types.js";
+import { Emitter } from "../core/emitter.js";
+import { HubbubError } from "../core/errors.js";
+import type { Caption, CaptionProblem, CaptionStatus } from "../core/protocol.js";
+import type { DeviceCaptioner } from "./device-captioner.js";
+import { localRecognition } from "./recognition.js";
+
+/** The length of `Captions.lines`. */
+const MAX_LINES = 200;
+/** Milliseconds for which a problem is shown unless the server repeats it. */
+const PROBLEM_LIFETIME = 15_000;
+
+export type CaptionsEvents = {
+  /** A new caption, or a new text for an earlier `id`. */
+  caption: (caption: Caption) => void;
+  /** `enabled`, `status`, `problem` or `device` has changed. */
+  change: () => void;
+};
+
+export interface CaptionOptions {
+  /** Names the utterance, so that a later caption can replace this one. */
+  id?: string;
+  /** The utterance continues. It needs an `id`. */
+  partial?: boolean;
+  /** A BCP 47 tag. */
+  language?: string;
+  /** The speaker, if not the local participant. Host only, and not in an encrypted room. */
+  participant?: string;
+}
+
+/** The state of captioning one's own speech. `unavailable`: the browser cannot recognize the language on the device. */
+export type DeviceCaptionState = "off" | "installing" | "on" | "unavailable";
+
+/** @internal */
+export interface CaptionsParts {
+  request: RequestFn;
+  hasEngine: () => boolean;
+  status: () => CaptionStatus | undefined;
+  /** The microphone, while the room hears it as a voice. */
+  audibleVoice: () => MediaStreamTrack | null;
+  /** Set in an encrypted room. */
+  cipher: { seal: (text: string) => Promise<string>; open: (user: string, sealed: string) => Promise<string | undefined> } | undefined;
+}
+
+/** The live captions of a room: `Room.captions`. Calls have none. */
+export class Captions extends Emitter<CaptionsEvents> {
+  readonly #parts: CaptionsParts;
+  #enabled = false;
+  #lines: readonly Caption[] = [];
+  #problem: CaptionProblem["problem"] | undefined;
+  #problemTimer: ReturnType<typeof setTimeout> | undefined;
+  /** The last emitted `status`, as JSON. */
+  #status: string | undefined;
+  #device: DeviceCaptionState = "off";
+  #captioner: DeviceCaptioner | undefined;
+  /** Invalidates a `captionOnDevice` that is under way. */
+  #deviceCalls = 0;
+  /** Encryption is asynchronous, and must keep the order of captions. */
+  #sealed: Promise<unknown> = Promise.resolve();
+  #opened: Promise<unknown> = Promise.resolve();
+
+  /** @internal Use `Room.captions`. */
+  constructor(parts: CaptionsParts) {
+    super();
+    this.#parts = parts;
+  }
+
+  /** Whether the server has a speech-to-text service. It is not used in encrypted rooms. */
+  get hasEngine(): boolean {
+    return this.#parts.hasEngine();
+  }
+
+  /** Set while anyone in the room has captions on. Show every user if it is `transcribing`. */
+  get status(): CaptionStatus | undefined {
+    return this.#parts.status();
+  }
+
+  /** Whether this client receives captions. */
+  get enabled(): boolean {
+    return this.#enabled;
+  }
+
+  /** The last 200 captions since they were turned on. A new array after each `caption`. */
+  get lines(): readonly Caption[] {
+    return this.#lines;
+  }
+
+  /** Set while the server's captions are late or missing. */
+  get problem(): CaptionProblem["problem"] | undefined {
+    return this.#problem;
+  }
+
+  get device(): DeviceCaptionState {
+    return this.#device;
+  }
+
+  /** Turns receiving captions on or off. The choice survives reconnects. On failure they stay off. */
+  async setEnabled(enabled: boolean): Promise<void> {
+    this.#setEnabled(enabled);
+    try {
+      await this.#parts.request("captions", { enabled }, { repeat: true });
+    } catch (error) {
+      if (enabled) this.#setEnabled(false);
+      throw error;
+    }
+  }
+
+  /** Sends a caption of up to 500 characters to those who have captions on. It is encrypted in an encrypted room. */
+  async send(text: string, options: CaptionOptions = {}): Promise<void> {
+    const sealed = this.#sealed.then(() => this.#parts.cipher?.seal(text) ?? text);
+    this.#sealed = sealed.catch(() => undefined);
+    await this.#parts.request("send_caption", { ...options, text: await sealed }, { repeat: false });
+  }
+
+  /**
+   * Captions the local microphone with the browser's on-device recognition, never with a cloud service. `language` is
+   * a tag such as `en-US`, or null to stop. Call it in a user gesture, since the browser may download the language.
+   *
+   * Recognition runs only while somebody has captions on, the server does not transcribe, and the room hears the
+   * microphone. The outcome is in `device`.
+   */
+  async captionOnDevice(language: string | null): Promise<void> {
+    const call = ++this.#deviceCalls;
+    this.#captioner?.close();
+    this.#captioner = undefined;
+    if (language === null) return this.#setDevice("off");
+    const recognition = localRecognition();
+    if (!recognition) return this.#setDevice("unavailable");
+    this.#setDevice("installing");
+    const loaded = await import("./device-captioner.js").then(async (module) => ((await module.install(recognition, language)) ? module : undefined)).catch(() => undefined);
+    if (call !== this.#deviceCalls) return;
+    if (!loaded) return this.#setDevice("unavailable");
+    this.#captioner = new loaded.DeviceCaptioner(recognition, language, {
+      send: (text, id, partial) => void this.send(text, { id, partial, language }).catch(() => undefined), // the next one may pass
+      failed: () => {
+        this.#captioner = undefined;
+        this.#setDevice("unavailable");
+      },
+    });
+    this.#setDevice("on");
+    this.sync();
+  }
+
+  /** @internal Call it when the room's state or the microphone has changed. */
+  sync(): void {
+    const { status } = this;
+    this.#captioner?.listenTo(status && !status.transcribing ? this.#parts.audibleVoice() : null);
+    if (JSON.stringify(status) === this.#status) return;
+    this.#status = JSON.stringify(status);
+    this.emit("change");
+  }
+
+  /** @internal The server forgets the choice when the participant or its node changes. */
+  rejoined(): void {
+    if (!this.#enabled) return;
+    this.#parts.request("captions", { enabled: true }, { repeat: true }).catch((error: unknown) => {
+      if (!(error instanceof HubbubError && error.isConnectionLoss)) this.#setEnabled(false);
+    });
+  }
+
+  /** @internal */
+  receive(caption: Caption): void {
+    const { cipher } = this.#parts;
+    if (!cipher) return this.#add(caption);
+    // Only the speaker can have encrypted it, whatever the server says.
+    const opening = cipher.open(caption.user.id, caption.text).catch(() => undefined);
+    this.#opened = this.#opened.then(async () => {
+      const text = await opening;
+      if (text !== undefined) this.#add({ ...caption, text, by: caption.user });
+    });
+  }
+
+  /** @internal */
+  setProblem(problem: CaptionProblem["problem"] | undefined): void {
+    clearTimeout(this.#problemTimer);
+    if (problem) this.#problemTimer = setTimeout(() => this.setProblem(undefined), PROBLEM_LIFETIME);
+    if (problem === this.#problem) return;
+    this.#problem = problem;
+    this.emit("change");
+  }
+
+  /** @internal */
+  close(): void {
+    clearTimeout(this.#problemTimer);
+    this.#deviceCalls++;
+    this.#captioner?.close();
+    this.#captioner = undefined;
+  }
+
+  #add(caption: Caption): void {
+    if (!this.#enabled) return;
+    const lines = this.#lines;
+    this.#lines = lines.some(({ id }) => id === caption.id) ? lines.map((line) => (line.id === caption.id ? caption : line)) : [...lines.slice(1 - MAX_LINES), caption];
+    if (!caption.by && this.#problem === "failed") this.setProblem(undefined);
+    this.emit("caption", caption);
+  }
+
+  #setEnabled(enabled: boolean): void {
+    if (enabled === this.#enabled) return;
+    this.#enabled = enabled;
+    this.#lines = [];
+    this.setProblem(undefined);
+    this.emit("change");
+  }
+
+  #setDevice(state: DeviceCaptionState): void {
+    this.#device = state;
+    this.emit("change");
+  }
+}

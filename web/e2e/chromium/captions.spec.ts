@@ -1,0 +1,140 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { expectAccessible } from "../src/accessible.ts";
+import { expect, test as base } from "../src/fixtures.ts";
+import { ask, House } from "../src/house.ts";
+import { newRoomKey } from "../src/room-key.ts";
+import { speak, speech } from "../src/speech.ts";
+
+/** A speech-to-text service that numbers the utterances, or fails with `status`. */
+interface Engine {
+  url: string;
+  status: number;
+}
+
+const test = base.extend<{ engine: Engine }>({
+  engine: async ({}, use) => {
+    let count = 0;
+    const service = createServer((request, response) => {
+      request.resume().on("end", () => response.writeHead(engine.status).end(JSON.stringify({ text: `Marmalade number ${++count}, <b>please</b>.` })));
+    }).listen(0, "127.0.0.1");
+    await once(service, "listening");
+    const engine = { url: `http://127.0.0.1:${(service.address() as AddressInfo).port}`, status: 200 };
+    await use(engine);
+    service.close();
+  },
+  serverOptions: async ({ engine }, use) => use({ flags: ["--limits=off", `--transcribe-url=${engine.url}`] }),
+});
+
+test("captions name the speaker, everyone is notified, and a recording gets a transcript", async ({ person, server, engine }) => {
+  const viewport = { width: 1280, height: 800 };
+  const [ada, ben] = [await person("Ada", { viewport }), await person("Ben", { viewport })];
+  const house = new House(server);
+  await house.settle(ada);
+  await ask(ada.page, [["make_room", { name: "den" }]]);
+  await ada.page.goto(`${server.url}/r/den`);
+  await house.settle(ben, "/r/den");
+  await ada.page.evaluate(speak, await speech());
+  await ben.get("join-voice").click();
+  await ben.expectConnected();
+  await ben.use("mute");
+  await ben.get("captions-toggle").click();
+  await expect(ada.get("inside-transcribing")).toBeVisible();
+  await ada.get("join-voice").click();
+  await expect(ada.get("room-transcribing")).toBeVisible();
+  await expect(ada.get("toast").filter({ hasText: "Live captions are on" })).toBeVisible();
+
+  await ada.get("record-room").click();
+  await ada.get("record-transcript").check();
+  await ada.get("confirm").click();
+  await expect(ben.get("toast").filter({ hasText: "It will also be transcribed" })).toBeVisible();
+  await expect(ben.get("caption").first()).toHaveText(/^Ada Marmalade number \d, <b>please<\/b>\.$/u);
+  await expect(ada.get("captions")).toHaveCount(0);
+  await expectAccessible(ben.page);
+
+  await test.step("the choice survives a reload, and a failing service is reported", async () => {
+    await ben.page.reload();
+    await expect(ben.get("caption").first()).toContainText("Ada");
+    engine.status = 401;
+    await expect(ben.get("caption-problem")).toContainText("Some captions are missing");
+    engine.status = 200;
+    await ben.get("captions-toggle").click();
+    await expect(ada.get("room-transcribing")).toHaveCount(0);
+  });
+
+  await test.step("search opens the transcript, and a line plays from its start", async () => {
+    await ada.get("record-room").click();
+    for (const one of [ada, ben]) await one.get("leave").click();
+    await expect(ben.get("show-transcript")).toBeVisible();
+    await ben.get("search").fill("marmalade");
+    await expect(ben.get("found-spoken")).toContainText("Ada Marmalade");
+    await ben.get("search-result").click();
+    const lines = ben.get("transcript-line");
+    await expect(lines.first()).toHaveAttribute("aria-current", "true");
+    await expectAccessible(ben.page);
+    await lines.nth(1).click();
+    await expect(lines.nth(1)).toHaveAttribute("aria-current", "true");
+    await expect(ben.get("play-recording")).toHaveAttribute("data-playing", "true");
+  });
+
+  await test.step("the browser's own parser reads the WebVTT file", async () => {
+    const speakers = await ben.page.evaluate(async (src) => {
+      const track = Object.assign(document.createElement("track"), { src: src! });
+      document.createElement("video").append(track);
+      track.track.mode = "hidden";
+      await new Promise((resolve) => track.addEventListener("load", resolve));
+      return [...track.track.cues!].map((cue) => (cue as VTTCue).getCueAsHTML().querySelector("span")!.title);
+    }, await ben.get("download-vtt").getAttribute("href"));
+    expect(speakers).toEqual(Array(await ben.get("transcript-line").count()).fill("Ada"));
+  });
+});
+
+/** Runs in the page. Language packs need a download, so this recognizer hears the same words for as long as it runs. */
+function stubRecognition(): void {
+  class Recognition {
+    static available = async () => "available";
+    onresult?: (event: object) => void;
+    onend?: () => void;
+    #timer = 0;
+    #local = false;
+    set processLocally(local: boolean) {
+      this.#local = local;
+    }
+    start(track: MediaStreamTrack): void {
+      const transcript = this.#local && track.kind === "audio" ? "heard on the device" : "sent to a cloud";
+      document.body.dataset["recognizing"] = "yes";
+      this.#timer = window.setInterval(() => this.onresult?.({ resultIndex: 0, results: [Object.assign([{ transcript }], { isFinal: true })] }), 500);
+    }
+    stop(): void {
+      clearInterval(this.#timer);
+      document.body.dataset["recognizing"] = "no";
+      this.onend?.();
+    }
+  }
+  Object.assign(window, { SpeechRecognition: Recognition });
+}
+
+test("in an encrypted room, speakers caption themselves and the server sees no text", async ({ person, room }) => {
+  const [ada, ben, key] = [await person("Ada"), await person("Ben"), newRoomKey()];
+  const frames: string[] = [];
+  ada.page.on("websocket", (socket) => socket.on("framesent", ({ payload }) => frames.push(String(payload))));
+  await ada.page.addInitScript(stubRecognition);
+  for (const one of [ada, ben]) await one.enter(room, "talk", key);
+  await ben.get("captions-toggle").click();
+  await expect(ada.get("own-captions")).toContainText("Someone turned on captions");
+  await expect(ada.get("room-transcribing")).toHaveCount(0);
+  await expectAccessible(ada.page);
+  await ada.get("caption-self").click();
+  await expect(ben.get("caption")).toHaveText("Ada heard on the device");
+  expect(frames.join()).toContain("send_caption");
+  expect(frames.join()).not.toContain("heard");
+
+  const body = ada.page.locator("body");
+  await ada.use("mute");
+  await expect(body).toHaveAttribute("data-recognizing", "no");
+  await ada.use("mute");
+  await expect(body).toHaveAttribute("data-recognizing", "yes");
+  await ben.get("captions-toggle").click();
+  await expect(body).toHaveAttribute("data-recognizing", "no");
+});
