@@ -23,7 +23,7 @@
   <button type="button" class="where" data-testid="voice-room" onclick={() => (call ? home.showCall() : home.show({ kind: "room", room: session.name }))}>
     <span class="lamp" class:silent class:away={session.connection === "reconnecting"}><span {@attach session.isSpeaking(session.self) && session.rings.attach(session.self.id)}></span></span>
     <span class="words">
-      <span class="label cut" class:recorded={session.recording || session.broadcast}>{session.connection === "reconnecting" ? language.t.tile.reconnecting : session.recording ? `● ${language.t.recording.on}` : session.broadcast ? `● ${language.t.broadcast.live}` : session.voice.remote && session.voice.pushing ? language.t.input.remoteTalking : language.t.home.talkingIn}</span>
+      <span class="label cut" class:recorded={session.recording || session.broadcast || session.transcribing}>{session.connection === "reconnecting" ? language.t.tile.reconnecting : session.recording ? `● ${language.t.recording.on}` : session.broadcast ? `● ${language.t.broadcast.live}` : session.transcribing ? `● ${language.t.captions.transcribing}` : session.voice.remote && session.voice.pushing ? language.t.input.remoteTalking : language.t.home.talkingIn}</span>
       <strong class="cut">{call ? call.person.name : titles.of(session.name)}</strong>
     </span>
   </button>

@@ -8,6 +8,7 @@
   import EncryptionNotice from "../ui/EncryptionNotice.svelte";
   import Icon from "../ui/Icon.svelte";
   import Logo from "../ui/Logo.svelte";
+  import TranscribingNotice from "../ui/TranscribingNotice.svelte";
   import BroadcastNotice from "../broadcast/BroadcastNotice.svelte";
   import RecordingNotice from "../ui/RecordingNotice.svelte";
   import Segments from "../ui/Segments.svelte";
@@ -41,6 +42,7 @@
   const recorded = $derived(preJoin.selected?.recorded === true && isSameRoom(preJoin.selected.room, name));
   const broadcast = $derived(preJoin.selected && isSameRoom(preJoin.selected.room, name) ? preJoin.selected.broadcast : undefined);
   let notice = $state<HTMLElement>();
+  const transcribing = $derived(preJoin.selected?.transcribing && isSameRoom(preJoin.selected.room, name));
   let broadcastNotice = $state<HTMLElement>();
   let nameField = $state<HTMLInputElement>();
 
@@ -183,6 +185,7 @@
         <div class="go">
           {#if recorded}<div bind:this={notice}><RecordingNotice testid="lobby-recorded" /></div>{/if}
           {#if broadcast}<div bind:this={broadcastNotice}><BroadcastNotice status={broadcast} testid="lobby-broadcast" /></div>{/if}
+          {#if transcribing}<TranscribingNotice testid="lobby-transcribing" />{/if}
           {#if single && preJoin.key !== undefined && !denial}<EncryptionNotice />{/if}
           {#if denial}<JoinDenied refusal={denial} room={titles.of(name)} accounts={preJoin.server !== undefined} />{/if}
           {#if rooms.error}
