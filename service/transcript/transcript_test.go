@@ -141,7 +141,9 @@ func TestTranscriptIsSearchableAndDeletedWithItsRecording(t *testing.T) {
 		if !db.Postgres() {
 			wantMigratedWord(t, db, "700")
 		}
-		export := readAll(t)(s.HTTPClient(people.TestKey.Flag()).ExportUser(t.Context(), ada.User(), true))
+		backend := s.HTTPClient("")
+		backend.Key = people.TestKey.Flag()
+		export := readAll(t)(backend.ExportUser(t.Context(), ada.User(), true))
 		packed, err := zip.NewReader(bytes.NewReader(export), int64(len(export)))
 		require.NoError(t, err)
 		require.Equal(t, vtt, readAll(t)(packed.Open("files/"+file.ID+"-transcript.vtt")))

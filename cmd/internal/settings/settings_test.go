@@ -45,7 +45,7 @@ func TestDefaults(t *testing.T) {
 	want := Server{
 		Listen: "127.0.0.1:8080", MediaPort: 7880, Grace: 30 * time.Second, DrainTimeout: time.Minute, VideoSlots: 8, MergeSoundAbove: 100, MixAbove: 200, RoomLimit: 2000,
 		Transport: "auto", Limits: "default", AdminListen: "127.0.0.1:8081", RedirectListen: ":80",
-		TURNLifetime: 24 * time.Hour, FileSize: 100 << 20, FilesPerPerson: 2 << 30, FilesTotal: 20 << 30, RecordingsPerRoom: 1 << 30, LinkPreviews: "on",
+		TURNLifetime: 24 * time.Hour, FileSize: 100 << 20, FilesPerPerson: 2 << 30, FilesTotal: 20 << 30, RecordingsPerRoom: 1 << 30, LinkPreviews: "on", TranscribeModel: "whisper-1", TranscribeConcurrency: 4,
 		OIDC:    OIDC{Scope: []string{"profile"}, RoleClaim: "groups", Revalidate: time.Hour, MaxAge: 24 * time.Hour},
 		SIP:     SIP{MaxCalls: 100, MaxOutgoing: 4, MediaPorts: portRange{20000, 20999}, SRTP: "auto"},
 		Backups: Backups{Interval: Period(24 * time.Hour), Keep: 7}, AuditRetention: Period(90 * 24 * time.Hour),

@@ -17,12 +17,14 @@ func DerivedTables() map[string]transfer.Derived {
 // eachIndexRow computes the index entries of an SQLite database. The posts of erased users have none.
 func eachIndexRow(ctx context.Context, q storage.Querier, emit func(...any) error) error {
 	const query = `SELECT id, conversation, seq, sender, body, details, COALESCE(CASE WHEN details <> '' THEN
-			(SELECT group_concat(person, ' ') FROM mentions m WHERE m.conversation = p.conversation AND m.seq = p.seq) END, '')
+			(SELECT group_concat(person, ' ') FROM mentions m WHERE m.conversation = p.conversation AND m.seq = p.seq) END, ''),
+		COALESCE(CASE WHEN details <> '' THEN (SELECT group_concat(l.body, char(10)) FROM files f JOIN transcript_lines l ON l.file = f.id
+			WHERE f.conversation = p.conversation AND f.conversation > 0 AND f.seq = p.seq AND f.expires_at IS NULL) END, '')
 		FROM posts p WHERE sender <> 0`
 	return storage.Each(ctx, q, query, nil, func(scan func(...any) error) error {
 		var p stored
-		var details, keys string
-		if err := scan(&p.id, &p.Conversation, &p.Seq, &p.sender, &p.Text, &details, &keys); err != nil {
+		var details, keys, transcript string
+		if err := scan(&p.id, &p.Conversation, &p.Seq, &p.sender, &p.Text, &details, &keys, &transcript); err != nil {
 			return err
 		}
 		if err := p.setDetails(details); err != nil {
@@ -36,11 +38,7 @@ func eachIndexRow(ctx context.Context, q storage.Querier, emit func(...any) erro
 			}
 			mentioned = append(mentioned, key)
 		}
-		words, err := p.tokens(ctx, q)
-		if err != nil {
-			return err
-		}
-		words = append(words, strings.Fields(metaTokens(p.Conversation, p.sender, mentioned))...)
+		words := append(indexTokens(p.searchText()+"\n"+transcript), strings.Fields(metaTokens(p.Conversation, p.sender, mentioned))...)
 		return emit(p.id, int64(p.Conversation), int64(p.Seq), words)
 	})
 }

@@ -172,13 +172,13 @@ func setMentions(ctx context.Context, q storage.Querier, p *stored, mentions []s
 
 // reindex updates a post's index entry.
 func (s *Store) reindex(ctx context.Context, q storage.Querier, p *stored, mentioned []int64) error {
-	tokens, err := p.tokens(ctx, q)
+	text, _, err := p.fullText(ctx, q)
 	if err != nil {
 		return err
 	}
 	return s.index.replace(ctx, q, entry{
 		id: p.id, conversation: p.Conversation, seq: p.Seq,
-		words: strings.Join(tokens, " ") + metaTokens(p.Conversation, p.sender, mentioned),
+		words: strings.Join(indexTokens(text), " ") + metaTokens(p.Conversation, p.sender, mentioned),
 	})
 }
 

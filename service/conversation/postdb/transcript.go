@@ -62,16 +62,15 @@ func (p Post) fullText(ctx context.Context, q storage.Querier) (string, []transc
 	return strings.Join(parts, "\n"), lines, err
 }
 
-// tokens returns the words under which a stored post is indexed.
-func (p Post) tokens(ctx context.Context, q storage.Querier) ([]string, error) {
-	text, _, err := p.fullText(ctx, q)
+// indexTokens returns the words under which a post's full text is indexed.
+func indexTokens(text string) []string {
 	tokens, size := tokenizer.Tokens(text), 0
 	for i, token := range tokens {
 		if size += len(token); size > maxIndexedBytes {
-			return tokens[:i], err
+			return tokens[:i]
 		}
 	}
-	return tokens, err
+	return tokens
 }
 
 // findLine returns the first line that matches a search, or else the first with one of its words, or nil.

@@ -301,6 +301,8 @@ export interface ConnectResult {
   readonly expires?: number;
   /** The server admits users without a token. */
   readonly guests: boolean;
+  /** The server takes phone calls; see `dial_in`. */
+  readonly phone?: true;
   /** The server has a speech-to-text service, for captions and transcripts. */
   readonly transcribes?: true;
   /** Server and account information; absent without a database. */
@@ -395,6 +397,21 @@ export interface Device {
 
 export interface DevicesResult {
   readonly devices: readonly Device[];
+}
+
+/** How to join a room by phone. */
+export interface DialIn {
+  /** The numbers to call, as the operator wrote them. It may be empty. */
+  readonly numbers: readonly string[];
+  /** Ten digits; absent while dial-in is off. */
+  readonly pin?: string;
+  /** The caller may use `set_dial_in`. */
+  readonly host: boolean;
+  /**
+   * The beginnings of the numbers that the caller may pass to `call_phone`; empty if there are
+   * none.
+   */
+  readonly prefixes: readonly string[];
 }
 
 /** A room's pre-join info. */
@@ -1035,6 +1052,21 @@ export interface Person {
 
 export interface PersonEvent {
   readonly person: Person;
+}
+
+/** A call that a host has placed. */
+export interface PhoneCall {
+  readonly id: string;
+  readonly room: string;
+  /** The number as it was dialed. */
+  readonly number: string;
+  /** After `answered`, the person is asked to press 1 to join. */
+  readonly state: "calling" | "answered" | "joined" | "ended";
+  /**
+   * Why the call has ended. `declined` includes not pressing 1, and `refused` means that the room
+   * did not let them in.
+   */
+  readonly reason?: "busy" | "no_answer" | "unknown_number" | "failed" | "declined" | "refused" | "canceled" | "left";
 }
 
 export interface PictureResult {
@@ -3140,6 +3172,57 @@ export interface Methods {
     };
     readonly result: BroadcastSettings;
   };
+  /**
+   * Returns the numbers and the PIN with which phones join a room. Allowed for whoever may `invite`
+   * to it, and for all participants of a room that guests can join without an invitation.
+   */
+  readonly dial_in: {
+    readonly params: {
+      /** The room's name. */
+      readonly room: string;
+    };
+    readonly result: DialIn;
+  };
+  /**
+   * Switches dial-in on or off for a room. Allowed for its hosts and tokens with `admin`. An
+   * ephemeral room's PIN ends with the room.
+   */
+  readonly set_dial_in: {
+    readonly params: {
+      /** The room's name. */
+      readonly room: string;
+      /**
+       * False revokes the PIN; callers who are in the room stay. Switching it on again creates a
+       * new one.
+       */
+      readonly enabled: boolean;
+    };
+    readonly result: DialIn;
+  };
+  /**
+   * Calls a number and invites it into a room, whether or not dial-in is on. Allowed for the room's
+   * hosts except guests, and for tokens with `admin`. The outcome follows in `phone_call`
+   * notifications.
+   */
+  readonly call_phone: {
+    readonly params: {
+      /** The room's name. */
+      readonly room: string;
+      /**
+       * Digits after an optional `+`. Spaces, dashes, dots, slashes and parentheses are ignored.
+       */
+      readonly number: string;
+    };
+    readonly result: PhoneCall;
+  };
+  /** Hangs up a call that this user has placed. */
+  readonly cancel_phone_call: {
+    readonly params: {
+      /** The call's ID. */
+      readonly call: string;
+    };
+    readonly result: object;
+  };
   /** Returns the device's push subscription status and the account's quiet hours. */
   readonly notifications: {
     readonly params: object;
@@ -3265,6 +3348,11 @@ export interface Notices {
   readonly caption: Caption;
   /** The server's captions are late or missing. Repeated with later utterances while this lasts. */
   readonly caption_problem: CaptionProblem;
+  /**
+   * The state of a call that this user has placed has changed. It may arrive before the response to
+   * `call_phone`.
+   */
+  readonly phone_call: PhoneCall;
   /** Another of the user's devices changed the quiet hours. */
   readonly quiet_hours: QuietEvent;
 }
