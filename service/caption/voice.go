@@ -104,7 +104,7 @@ func (v *voice) add(p sfu.TapPacket) {
 	case gap < 0:
 		return
 	}
-	v.stream, v.next = p.Stream, p.Timestamp+uint32(parsed.Duration())
+	v.stream, v.next = p.Stream, p.Timestamp+parsed.Duration()
 	if !v.pay(p.Arrival, gap+rtpDuration(int64(parsed.Duration()))) {
 		return
 	}

@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"io"
+	"io/fs"
 	"net/http"
 	"slices"
 	"testing"
@@ -146,7 +147,8 @@ func TestTranscriptIsSearchableAndDeletedWithItsRecording(t *testing.T) {
 		export := readAll(t)(backend.ExportUser(t.Context(), ada.User(), true))
 		packed, err := zip.NewReader(bytes.NewReader(export), int64(len(export)))
 		require.NoError(t, err)
-		require.Equal(t, vtt, readAll(t)(packed.Open("files/"+file.ID+"-transcript.vtt")))
+		_, err = packed.Open("files/" + file.ID + "-transcript.vtt")
+		require.ErrorIs(t, err, fs.ErrNotExist, "a backend's export has no token that opens the room")
 
 		_, err = ada.Delete(t.Context(), post.Conversation, post.Seq)
 		require.NoError(t, err)
