@@ -29,6 +29,8 @@ type JoinRequest struct {
 	// client has the key, so it is never sent to clients.
 	KeyID      string `json:",omitempty"`
 	KeyPackage string `json:",omitempty"` // see Participant
+	// Attributes are those of a new participant. The map must not be modified afterwards.
+	Attributes map[string]string `json:",omitempty"`
 }
 
 // guestOrigin returns the address if address-based decisions apply to this user. It is empty for users with a role from
@@ -90,7 +92,7 @@ func (r *Room) Join(now time.Time, j JoinRequest) (Participant, []Event, error) 
 
 	m := &member{granted: granted, origin: j.Origin, keyID: j.KeyID, Participant: Participant{
 		ID: r.newID(), User: j.User, Name: j.Name, CSRC: r.newCSRC(), Role: j.Role, Muted: j.Muted,
-		State: Active, JoinedAt: now, KeyPackage: j.KeyPackage,
+		State: Active, JoinedAt: now, KeyPackage: j.KeyPackage, Attributes: j.Attributes,
 	}}
 	if d := r.decidedFor(j); d.State == StateListenOnly && d.Granted == granted {
 		m.Role = Listener

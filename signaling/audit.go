@@ -21,6 +21,7 @@ type auditRule struct {
 	details string // the params to record, separated by spaces; never secrets or messages
 	inRoom  bool   // without `room`, it applies to the caller's room
 	target  string // the path of the target's user ID in the result, as in "bot.id"
+	result  string // a field of the result to record
 	others  bool   // only if the target is not the caller
 }
 
@@ -51,7 +52,7 @@ func auditRules() map[string][]auditRule {
 		"set_listen_link":   {{action: "link.listen_link_on", when: "enabled", inRoom: true}, {action: "link.listen_link_off", inRoom: true}},
 
 		"set_dial_in": {{action: "link.dial_in_on", when: "enabled"}, {action: "link.dial_in_off"}},
-		"call_phone":  {{action: "link.phone_called", details: "number"}},
+		"call_phone":  {{action: "link.phone_called", result: "number"}},
 
 		"make_link":     {{action: "link.created", details: "kind rooms uses ttl"}},
 		"remove_link":   {{action: "link.revoked", details: "link"}},
@@ -147,6 +148,9 @@ func (c *request) recordAudit(result any) {
 	}
 	if p.target != "" {
 		p.Target = textAt(result, p.target)
+	}
+	if p.result != "" {
+		p.Details[p.result] = textAt(result, p.result)
 	}
 	if !p.others || p.Target != p.Actor {
 		c.server.audit.Record(p.Event)

@@ -14,7 +14,7 @@ import (
 func (s *Server) newBroadcasts() *broadcast.Service {
 	b := broadcast.New(s.ctx, broadcast.Config{
 		Nodes: s.cfg.Nodes, SFU: s.cfg.SFU, Live: s.rooms, Catalog: s.catalog, DB: s.cfg.Storage,
-		Authenticate: s.authenticateEndpoint, JoinRequest: s.sessions.joinRequest,
+		Authenticate: s.authenticateEndpoint, CheckBan: s.people.CheckBan, JoinRequest: s.sessions.joinRequest,
 		Client: s.cfg.Proxies.ClientOf, Network: s.quotaNetworkOf, ICEServers: s.iceServers, Tasks: s.tasks, Log: s.log,
 	})
 	measure(s.metrics, "broadcast_streams", "Streams that arrive by WHIP.", func() float64 { return float64(b.Usage().Streams) })

@@ -15,7 +15,7 @@ import (
 func (s *Server) newPhone(hub *online.Hub) *phone.Service {
 	p := phone.New(s.ctx, phone.Config{
 		Settings: s.cfg.Phone, Nodes: s.cfg.Nodes, Hub: hub, Live: s.rooms, Catalog: s.catalog, Records: s.records,
-		JoinRequest: s.sessions.joinRequest, Secret: s.serverKey, Tasks: s.tasks, Log: s.log,
+		JoinRequest: s.sessions.joinRequest, Secret: s.serverKey, CheckBan: s.people.CheckBan, Tasks: s.tasks, Log: s.log,
 		IsOpen: func(name string) bool {
 			stranger := identity.Identity{Guest: true, Grants: identity.Grants{Room: "*"}}
 			return s.sessions.tokens.HaveGuests() && s.catalog.Admit(name, stranger, netip.Prefix{}) == nil

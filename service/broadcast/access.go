@@ -71,6 +71,9 @@ func (s *Service) authorize(ctx context.Context, c credential) (g grant, err err
 			User: identity.User{ID: streamUserPrefix + key.ID, Name: key.Name}, Named: true,
 			Grants: identity.Grants{Room: c.room, Role: room.Speaker},
 		}
+		if err := s.cfg.CheckBan(g.who); err != nil {
+			return g, err
+		}
 	default:
 		if g.who, err = s.cfg.Authenticate(ctx, c.token, c.network); err != nil {
 			return g, err

@@ -46,6 +46,8 @@ type Config struct {
 	DB      *storage.DB
 	// Authenticate returns the user of an access token or device token. network is charged for the lookup.
 	Authenticate func(ctx context.Context, token string, network netip.Prefix) (identity.Identity, error)
+	// CheckBan returns an error for a user who is banned from the server.
+	CheckBan func(identity.Identity) error
 	// JoinRequest returns how a user would join a room.
 	JoinRequest func(name string, who identity.Identity, network netip.Prefix) room.JoinRequest
 	// Client returns a request's source address, and Network the network whose quotas it counts against.

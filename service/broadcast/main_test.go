@@ -119,7 +119,7 @@ func wantStatus(p *people.Person, want client.BroadcastStatus) {
 // wantStream waits until a user's stream has joined.
 func wantStream(p *people.Person, user string) client.Participant {
 	p.T.Helper()
-	return people.Await(p, "participant_updated", func(e client.ParticipantEvent) bool {
+	return people.Await(p, "participant_joined", func(e client.ParticipantEvent) bool {
 		return e.Participant.User == user && e.Participant.Attributes["source"] == "whip"
 	}).Participant
 }

@@ -63,6 +63,7 @@ func (s *Service) join(ctx context.Context, ss *session, seat *live.Seat, offer 
 	}
 	// An encoder that reconnects by itself must not undo a host's mute.
 	muted := s.cfg.Live.FindUser(name, who.User).Muted
+	who.Attributes = map[string]string{"source": "whip"}
 	var joined room.Participant
 	_, err = s.cfg.Live.Join(ctx, seat, name, live.JoinRequest{
 		Who: who, Offer: &offer, Muted: &muted, Reply: func(j live.Joined) { answer, joined = j.Answer, j.Participant },
@@ -81,7 +82,7 @@ func (s *Service) join(ctx context.Context, ss *session, seat *live.Seat, offer 
 		return "", wire.Conflict("another connection has replaced this stream")
 	}
 	screen := slices.Contains(ss.peer.Sources(), sfu.Screen)
-	return answer, seat.Update(ctx, room.Change{Screen: &screen, Attributes: &map[string]string{"source": "whip"}}, func(room.Participant) {})
+	return answer, seat.Update(ctx, room.Change{Screen: &screen, Attributes: &who.Attributes}, func(room.Participant) {})
 }
 
 // publisher is the live.Client of a stream, which has no signaling connection.

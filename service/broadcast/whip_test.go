@@ -45,7 +45,8 @@ func TestStreamIsParticipant(t *testing.T) {
 			key := streamKey(s.host)
 			obs := publishLikeOBS(t, s.Endpoint, key.Token, c[1])
 			stream := wantStream(s.host, key.Key.User)
-			require.Equal(t, []any{"Show", "speaker", true}, []any{stream.Name, stream.Role, stream.Screen})
+			require.Equal(t, []string{"Show", "speaker"}, []string{stream.Name, stream.Role})
+			people.Await(s.host, "participant_updated", func(e client.ParticipantEvent) bool { return e.Participant.ID == stream.ID && e.Participant.Screen })
 			hearing(s, "bea").want(t, 1000)
 
 			require.Equal(t, http.StatusOK, request(t, s.Endpoint, http.MethodDelete, obs.location(), key.Token, "").status)

@@ -1,6 +1,7 @@
 package phone
 
 import (
+	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/rand"
@@ -76,7 +77,7 @@ func guestOf(user identity.User, name string) identity.Identity {
 // joinRequest returns how a phone joins. It never becomes host by being first.
 func (s *Service) joinRequest(name string, who identity.Identity) room.JoinRequest {
 	j := s.cfg.JoinRequest(name, who, netip.Prefix{})
-	j.RoleFixed = true
+	j.RoleFixed, j.Attributes = true, map[string]string{"source": "phone"}
 	return j
 }
 
@@ -97,7 +98,7 @@ func (s *Service) admit(ctx context.Context, p trunk.Party, name string) (who id
 		if i > 1 {
 			line.User.ID += "-" + strconv.Itoa(i)
 		}
-		if err := s.cfg.Catalog.Admit(name, line, netip.Prefix{}); err != nil {
+		if err := cmp.Or(s.cfg.CheckBan(line), s.cfg.Catalog.Admit(name, line, netip.Prefix{})); err != nil {
 			return who, err
 		}
 		if _, err := s.cfg.Live.Preview(ctx, name, s.joinRequest(name, line)); err != nil && objects.ErrorOf(err).Data.Banned {

@@ -1,6 +1,8 @@
 package phone_test
 
 import (
+	"net/http"
+	"net/http/httptest"
 	"net/netip"
 	"strings"
 	"testing"
@@ -11,6 +13,8 @@ import (
 	"hubbub/service/phone"
 	"hubbub/service/phone/prompt"
 	"hubbub/service/phone/trunk"
+	"hubbub/sfu/codec/resample"
+	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/handset"
 	"hubbub/test/people"
@@ -92,6 +96,41 @@ func TestHostsModerateCallers(t *testing.T) {
 	late := o.dial("+15550109999")
 	late.Press(o.pin)
 	late.wantFarewell(prompt.Locked)
+}
+
+func TestServerWideBanEndsACall(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t, nil).open()
+	c := o.join("+15550101234")
+	backend := o.HTTPClient("")
+	backend.Key = people.TestKey.Flag()
+	require.NoError(t, backend.Call(wait.Context(t), "ban_user", map[string]string{"user": c.User}, nil))
+	c.wantFarewell(prompt.Removed)
+	again := o.dial("+15550101234")
+	again.Press(o.pin)
+	again.wantFarewell(prompt.Refused)
+}
+
+func TestCallersAreCaptionedAndNotified(t *testing.T) {
+	t.Parallel()
+	engine := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = w.Write([]byte(`{"text":"good morning"}`))
+	}))
+	t.Cleanup(engine.Close)
+	o := newOffice(t, nil, func(cfg *signaling.Config) { cfg.Transcription.URL = engine.URL })
+	o.host.MakesRoom(tea, client.RoomSettings{})
+	c := o.open().join("+15550101234")
+	require.NoError(t, o.host.Record(wait.Context(t), true))
+	c.wantPrompts(prompt.Recorded)
+	require.NoError(t, o.host.SetCaptions(wait.Context(t), true))
+	c.wantPrompts(prompt.Transcribed)
+
+	builtIn, err := prompt.Load("")
+	require.NoError(t, err)
+	c.Play(append(resample.Convert(builtIn[prompt.Locked], prompt.Rate, 8000), make([]float32, 2*8000)...))
+	caption := people.Await(o.host, "caption", func(e client.Caption) bool { return e.Participant == c.ID })
+	assert.Equal(t, "☎ …1234", caption.User.Name)
 }
 
 func TestCallsFromOneNumber(t *testing.T) {

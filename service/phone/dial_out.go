@@ -150,11 +150,11 @@ func (s *Service) place(ctx context.Context, q dialRequest) (reason string) {
 	}
 	s.notify(q, stateAnswered, "")
 	s.serve(direction, call, func(ss *session) error {
-		reason = reasonDeclined
+		reason, ss.room = reasonDeclined, q.To.Room
 		err := ss.askToJoin()
 		if err == nil {
 			ss.onJoined = func() { s.notify(q, stateJoined, "") }
-			if err, reason = ss.attend(q.To, true), reasonLeft; ss.room == "" {
+			if err, reason = ss.attend(q.To, true), reasonLeft; !ss.joined {
 				reason = reasonRefused
 			}
 		}
@@ -162,7 +162,7 @@ func (s *Service) place(ctx context.Context, q dialRequest) (reason string) {
 			reason = reasonCanceled
 		}
 		return err
-	})
+	}, "by", q.By)
 	return reason
 }
 

@@ -89,7 +89,7 @@ type office struct {
 }
 
 // newOffice starts a server. change may be nil.
-func newOffice(t *testing.T, change func(*trunk.Config, *phone.Settings)) *office {
+func newOffice(t *testing.T, change func(*trunk.Config, *phone.Settings), more ...func(*signaling.Config)) *office {
 	t.Helper()
 	media, err := sfu.New(sfu.Config{MediaIPs: []netip.Addr{loopback}, Workers: 1, Slots: 4})
 	require.NoError(t, err)
@@ -113,6 +113,9 @@ func newOffice(t *testing.T, change func(*trunk.Config, *phone.Settings)) *offic
 	o.Server = inprocess.Start(t, func(cfg *signaling.Config) {
 		cfg.Keys, cfg.Guests = []identity.APIKey{{ID: people.TestKey.ID, Secret: people.TestKey.Secret}}, true
 		cfg.SFU, cfg.Slots, cfg.Phone, cfg.Logger, cfg.Unlimited = media, 4, settings, log, true
+		for _, f := range more {
+			f(cfg)
+		}
 	})
 	o.host = o.Member(t, "ada", people.Grants{"role": "host", "admin": true})
 	return o
@@ -238,7 +241,7 @@ func nextPhone(observer *people.Person, start func()) client.Participant {
 	observer.T.Helper()
 	before := people.Received[client.ParticipantEvent](observer, "participant_joined")
 	start()
-	return people.Await(observer, "participant_updated", func(e client.ParticipantEvent) bool {
+	return people.Await(observer, "participant_joined", func(e client.ParticipantEvent) bool {
 		return e.Participant.Attributes["source"] == "phone" &&
 			!slices.ContainsFunc(before, func(b client.ParticipantEvent) bool { return b.Participant.ID == e.Participant.ID })
 	}).Participant

@@ -100,7 +100,12 @@ func (s *Service) dialIn(ctx context.Context, c caller.Caller, in dialInParams) 
 	if err != nil {
 		return nil, err
 	}
-	return func() (any, error) { return s.dialInOf(ctx, c, in.Room, hosts), nil }, nil
+	return func() (any, error) {
+		if _, err := s.pins.locate(ctx, in.Room); err != nil {
+			return nil, err
+		}
+		return s.dialInOf(ctx, c, in.Room, hosts), nil
+	}, nil
 }
 
 type setDialInParams struct {

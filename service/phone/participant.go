@@ -24,9 +24,10 @@ const (
 	muteAbove = 20
 	// commandPatience is how long * waits for the key that completes a command.
 	commandPatience = 5 * time.Second
-	// companyInterval is how often an outgoing call checks that somebody other than a phone is in the room. It ends
-	// after two checks in vain, since it costs money.
-	companyInterval = 30 * time.Second
+	// checkInterval is how often a call checks for a server-wide ban.
+	checkInterval = time.Second
+	// maxUnattended ends an outgoing call in a room with only phones, since it costs money.
+	maxUnattended = time.Minute
 )
 
 // participant is a call's stay in one room, and its live.Client. It is confined to the session's goroutine, except for
@@ -53,7 +54,7 @@ func (p *participant) Notify([]byte)                     { task.Wake(p.changed) 
 func (p *participant) AcceptsBatches() bool              { return true }
 func (p *participant) LeftRoom(string, room.LeaveReason) {}
 func (p *participant) Replaced()                         { p.end(endWith(prompt.Goodbye, "replaced by another call")) }
-func (p *participant) Removed()                          { p.end(endWith(prompt.Removed, "removed by a host")) }
+func (p *participant) Removed()                          { p.end(endWith(prompt.Removed, "removed or banned by a host")) }
 func (p *participant) Ended()                            { p.end(endWith(prompt.Goodbye, "left the room")) }
 
 // attend keeps the caller in a room, and in those that hosts move them to, and returns why that has ended.
@@ -75,7 +76,7 @@ func (ss *session) attend(to destination, outgoing bool) error {
 func (p *participant) visit(muted bool, greeting prompt.Name, stillThere func(context.Context) bool, outgoing bool) (next string, err error) {
 	ctx, end := context.WithCancelCause(p.call.Context())
 	defer end(nil)
-	p.end, p.seat = end, live.NewSeat(identity.NewID(), p, live.Origin{})
+	p.room, p.end, p.seat = p.name, end, live.NewSeat(identity.NewID(), p, live.Origin{})
 	defer p.seat.Leave(context.WithoutCancel(ctx), "")
 	if err := p.join(ctx, muted); err != nil {
 		return "", refusal(err)
@@ -83,10 +84,10 @@ func (p *participant) visit(muted bool, greeting prompt.Name, stillThere func(co
 	if !stillThere(ctx) {
 		return "", endWith(prompt.Refused, "the room has ended")
 	}
-	if p.room == "" && p.onJoined != nil {
+	if !p.joined && p.onJoined != nil {
 		p.onJoined()
 	}
-	p.room = p.name
+	p.joined = true
 	defer p.register()()
 	p.earpiece.Interrupt()
 	p.earpiece.Listen(p.peer.Router(), p.self.ID)
@@ -115,7 +116,7 @@ func (p *participant) join(ctx context.Context, muted bool) (err error) {
 	if p.peer = p.seat.Peer(); p.peer == nil {
 		return errors.New("replaced by another call")
 	}
-	return p.seat.Update(ctx, room.Change{Attributes: &map[string]string{"source": "phone"}}, func(room.Participant) {})
+	return nil
 }
 
 // refusal tells the caller why they cannot join.
@@ -161,14 +162,10 @@ func noticesFor(info room.Info) (notices []prompt.Name) {
 
 // run serves the caller's keys and follows the room.
 func (p *participant) run(ctx context.Context, outgoing bool) (next string, err error) {
-	var check <-chan time.Time
-	if outgoing {
-		tick := time.NewTicker(companyInterval)
-		defer tick.Stop()
-		check = tick.C
-	}
+	check := time.NewTicker(checkInterval)
+	defer check.Stop()
 	var starAt time.Time
-	for wasAlone := false; ; {
+	for attendedAt := time.Now(); ; {
 		select {
 		case <-ctx.Done():
 			return "", context.Cause(ctx)
@@ -190,15 +187,22 @@ func (p *participant) run(ctx context.Context, outgoing bool) (next string, err 
 			if starAt = (time.Time{}); key == '*' {
 				starAt = time.Now()
 			}
-		case <-check:
-			users, _ := p.cfg.Live.Roster(ctx, p.name)
-			alone := !slices.ContainsFunc(users, func(u live.User) bool { return !strings.HasPrefix(u.ID, userPrefix) })
-			if alone && wasAlone {
+		case now := <-check.C:
+			if err := p.cfg.CheckBan(p.who); err != nil {
+				return "", &farewell{prompt.Removed, err}
+			}
+			if !outgoing || p.hasCompany() {
+				attendedAt = now
+			} else if now.Sub(attendedAt) >= maxUnattended {
 				return "", endWith(prompt.Goodbye, "only phones are left in the room")
 			}
-			wasAlone = alone
 		}
 	}
+}
+
+// hasCompany reports whether somebody other than a phone is in the room.
+func (p *participant) hasCompany() bool {
+	return slices.ContainsFunc(p.seat.Participants(), func(other room.Participant) bool { return !strings.HasPrefix(other.User, userPrefix) })
 }
 
 // command handles the key after *. The keys are those of Zoom.

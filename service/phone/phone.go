@@ -54,6 +54,8 @@ type Config struct {
 	Records *records.Store
 	// JoinRequest returns how a user would join a room.
 	JoinRequest func(name string, who identity.Identity, network netip.Prefix) room.JoinRequest
+	// CheckBan returns an error for a user who is banned from the server. It does not block.
+	CheckBan func(identity.Identity) error
 	// IsOpen reports whether anyone can join a room as a guest.
 	IsOpen func(name string) bool
 	// Secret returns a key that all nodes share and that outlasts restarts, or nil while there is none.
@@ -182,6 +184,6 @@ func (s *Service) report(direction, result string, p trunk.Party, why error, arg
 		level = slog.LevelWarn
 	}
 	if s.logLimit.AllowN(time.Now(), 1) {
-		s.cfg.Log.Log(s.ctx, level, "phone call ended", append([]any{"direction", direction, "result", result, "caller", nameOf(p), "why", why}, args...)...)
+		s.cfg.Log.Log(s.ctx, level, "phone call ended", append([]any{"direction", direction, "result", result, "phone", nameOf(p), "why", why}, args...)...)
 	}
 }

@@ -19,7 +19,8 @@ type session struct {
 	call       *trunk.Call
 	earpiece   *bridge.Earpiece
 	microphone bridge.Microphone
-	room       string // the last one that it has joined
+	room       string // the last one that it has tried to join
+	joined     bool   // it has been in a room
 	onJoined   func() // called after the first join; may be nil
 }
 
@@ -34,8 +35,8 @@ func (f *farewell) Unwrap() error { return f.cause }
 
 func endWith(name prompt.Name, why string) error { return &farewell{name, errors.New(why)} }
 
-// serve runs a call until converse returns, and then hangs up and reports it.
-func (s *Service) serve(direction string, call *trunk.Call, converse func(*session) error) {
+// serve runs a call until converse returns, and then hangs up and reports it, with further fields for the log.
+func (s *Service) serve(direction string, call *trunk.Call, converse func(*session) error, fields ...any) {
 	ss := &session{Service: s, call: call, earpiece: s.mixers.NewEarpiece(call.Line)}
 	defer call.HangUp()
 	defer ss.earpiece.Close()
@@ -52,11 +53,11 @@ func (s *Service) serve(direction string, call *trunk.Call, converse func(*sessi
 		}
 	}
 	result, media := resultNotJoined, call.Line.Status()
-	if ss.room != "" {
+	if ss.joined {
 		result = resultJoined
 	}
-	s.report(direction, result, call.Party, why,
-		"room", ss.room, "duration", time.Since(began).Round(time.Second), "codec", media.Codec.String(), "srtp", media.Encrypted)
+	s.report(direction, result, call.Party, why, append(fields,
+		"room", ss.room, "duration", time.Since(began).Round(time.Second).String(), "codec", media.Codec.String(), "srtp", media.Encrypted)...)
 }
 
 // play queues a prompt. The result is closed when it has ended.

@@ -99,7 +99,7 @@ func (s Set) replace(folder string) error {
 			return fmt.Errorf("%s: %w", file.Name(), err)
 		}
 		if len(s[name]) == 0 && name.IsNotice() {
-			return fmt.Errorf("%s is empty, but callers must be told when they are captured", file.Name())
+			return fmt.Errorf("%s is empty, but callers must be notified when they are captured", file.Name())
 		}
 		replaced++
 	}

@@ -55,7 +55,7 @@ func TestReplacingPrompts(t *testing.T) {
 		"good-bye.wav is not the name of a prompt": {"good-bye.wav": second},
 		"goodbye.wav: not a WAV file":              {"goodbye.wav": "ID3"},
 		"goodbye.wav: too long":                    {"goodbye.wav": people.Wave(500, 31*time.Second)},
-		"callers must be told":                     {"recorded.wav": people.Wave(500, 0)},
+		"callers must be notified":                 {"recorded.wav": people.Wave(500, 0)},
 		"has no WAV files":                         {"goodbye.mp3": ""},
 	} {
 		_, err := Load(folderWith(t, files))

@@ -40,10 +40,11 @@ func (a *Agent) Register(ctx context.Context) {
 	defer r.remove(ctx)
 	pause, logged := firstRetry, ""
 	for ctx.Err() == nil {
+		before := r.contact
 		granted, err := r.renew(ctx)
 		wasRegistered := a.registered.Swap(err == nil)
 		if err == nil {
-			if !wasRegistered {
+			if !wasRegistered || before.Address.String() != r.contact.Address.String() {
 				a.cfg.Log.Info("registered at the SIP trunk", "server", r.peer.address, "contact", r.contact.Address.String())
 			}
 			pause, logged = firstRetry, ""
@@ -58,7 +59,7 @@ func (a *Agent) Register(ctx context.Context) {
 		}
 		if ctx.Err() == nil && err.Error() != logged {
 			logged = err.Error()
-			a.cfg.Log.Warn("failed to register at the SIP trunk", "err", err, "hint", hint, "retry", pause)
+			a.cfg.Log.Warn("failed to register at the SIP trunk", "err", err, "hint", hint, "retry", pause.String())
 		}
 		_ = task.Sleep(ctx, pause) // the loop checks ctx
 		pause = min(2*pause, lastRetry)

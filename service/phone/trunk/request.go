@@ -109,6 +109,9 @@ func challengeIn(res *sip.Response) (string, *digest.Challenge) {
 // await runs one transaction. That of an INVITE lives on, to handle retransmitted responses.
 func (a *Agent) await(ctx context.Context, e *exchange, progress func(*sip.Response)) (err error) {
 	if e.tx, err = a.library.TransactionLayer().Request(ctx, e.req.Clone()); err != nil {
+		if network, is := errors.AsType[*net.OpError](err); is {
+			err = network.Err // without the library's layers
+		}
 		return fmt.Errorf("%w: %w", ErrNoResponse, err)
 	}
 	defer func() {

@@ -57,7 +57,7 @@ func (c *Call) check(now time.Time, idle time.Duration, probedAt *time.Time) err
 	case !media.Received && !media.Held && media.Ignored.IsValid():
 		return fmt.Errorf("%w from %s, but from %s: add that address to --sip-allow", ErrNoMedia, media.Remote, media.Ignored)
 	case !media.Received && !media.Held:
-		return fmt.Errorf("%w at %s from %s: open --sip-media-ports for UDP in the firewall, and check --media-ip", ErrNoMedia, media.Local, media.Remote)
+		return fmt.Errorf("%w at %s from %s: open --sip-media-ports for UDP in the firewall, forward them if behind NAT, and check --media-ip", ErrNoMedia, media.Local, media.Remote)
 	case idle >= maxSilence:
 		return errSilent
 	}
