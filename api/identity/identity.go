@@ -175,7 +175,7 @@ func (ts *Tokens) ByKey(id, secret string) (Identity, error) {
 			Room: "*", Role: room.Speaker, Whisper: WhisperAny, Call: true, List: true, Admin: true,
 		}, Named: true, Key: true}, nil
 	}
-	return Identity{}, wire.Unauthorized("no such API key")
+	return Identity{}, wire.Unauthorized("no such API key, or a wrong secret")
 }
 
 func unverified(err error) error {

@@ -318,6 +318,7 @@ func warnAboutConfig(cfg *settings.Server, log *slog.Logger) {
 	if port := cfg.BlockedTURNPort(); port != 0 {
 		log.Warn("browsers block TURN on this port", "turn-listen", cfg.TURNListen, "hint", "use 443, 80, 53, or 1024 and above")
 	}
+	warnAboutPhone(cfg.SIP, log)
 	if !edge.IsLoopback(cfg.AdminListen) {
 		log.Warn("admin endpoint is unauthenticated and reachable from other machines", "admin-listen", cfg.AdminListen)
 	}

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"log/slog"
 	"net/netip"
+	"slices"
 
 	"hubbub/cmd/internal/settings"
 	"hubbub/service/phone"
@@ -39,6 +40,20 @@ func openPhone(ctx context.Context, cfg *settings.Server, media *sfu.SFU, public
 	}
 	log.Info("serving phone calls", "sip", calls.Agent.Address().String(), "tls", calls.Agent.TLSAddress())
 	return calls, nil
+}
+
+// warnAboutPhone logs SIP settings that are valid but probably not intended.
+func warnAboutPhone(cfg settings.SIP, log *slog.Logger) {
+	agent := cfg.Agent()
+	switch calls := int(agent.Ports.Last)/2 - (int(agent.Ports.First)+1)/2 + 1; {
+	case !cfg.Enabled() && len(cfg.Number)+len(cfg.Allow) > 0:
+		log.Warn("phone calls are off: set --sip-trunk or --sip-listen")
+	case cfg.Enabled() && calls < cfg.MaxCalls:
+		log.Warn("--sip-media-ports has fewer even ports than --sip-max-calls", "calls", calls)
+	}
+	if slices.ContainsFunc(agent.Allow, func(p netip.Prefix) bool { return p.Bits() == 0 }) {
+		log.Warn("--sip-allow permits every address: anyone can guess PINs, forge caller IDs and take over a call's audio")
+	}
 }
 
 func loadPrompts(cfg *settings.Server) (prompt.Set, error) {

@@ -38,7 +38,7 @@ func (r *portRange) UnmarshalText(text []byte) error {
 	first, firstErr := strconv.ParseUint(strings.TrimSpace(from), 10, 16)
 	last, lastErr := strconv.ParseUint(strings.TrimSpace(to), 10, 16)
 	if firstErr != nil || lastErr != nil || first == 0 || last <= first {
-		return fmt.Errorf("expected a range such as 20000-20999 but got %q", text)
+		return fmt.Errorf("expected a range of at least two ports, such as 20000-20999, but got %q", text)
 	}
 	*r = portRange{uint16(first), uint16(last)}
 	return nil
