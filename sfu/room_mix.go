@@ -14,8 +14,8 @@ const (
 	mixBitrate = 40_000
 	// Rooms whose bitrate cap is below minMixCap, in kbit/s, save bandwidth and are not mixed.
 	minMixCap = 32
-	// A source above musicBitrate, in bit/s, or in stereo would suffer in the mix, and turns it off for musicHold frames.
-	musicBitrate, musicHold = 56_000, 1500
+	// musicHold is the number of frames for which music turns the mix off.
+	musicHold = 1500
 	// Durations in frames: between surveys of the room, for which an ended mix still sends its tail, and between two
 	// visits to the listeners in silence.
 	surveyInterval, mixLinger, idleInterval = 50, 4 * audio.MixPhases, 16 * audio.MixPhases
@@ -68,13 +68,14 @@ type roomMix struct {
 	voices *mix.Mixer
 	output *mix.Output
 	packer mixPacker
+	music  musicDetector
 
 	frames int
 	// From the last survey. needed falls below four fifths of Config.MixAbove, which ends the mixer.
 	needed, worthwhile, video bool
-	bytes                     map[mix.Source]int // since then
-	musicUntil                int
-	lingerUntil               int
+
+	musicUntil  int
+	lingerUntil int
 }
 
 // runMix returns when the room has shrunk. After a panic, the room is never mixed again.
@@ -86,7 +87,7 @@ func (r *Router) runMix() {
 		}
 	}()
 	m := &roomMix{
-		router: r, feed: r.OpenFeed(), voices: mix.New(codec.NewDecoder), bytes: make(map[mix.Source]int),
+		router: r, feed: r.OpenFeed(), voices: mix.New(codec.NewDecoder),
 		output: mix.NewOutput(codec.NewEncoder(codec.EncoderConfig{MonoBitrate: mixBitrate, StereoBitrate: mixBitrate})),
 		packer: mixPacker{stream: r.sfu.group.Streams.Add(1)},
 	}
@@ -115,8 +116,7 @@ func (m *roomMix) tick() bool {
 	}
 	running := m.frames < m.lingerUntil
 	m.feed.Drain(func(p mix.Packet) {
-		const stereoFlag = 0x04 // of the TOC byte (RFC 6716, section 3.1)
-		if m.bytes[p.Source] += len(p.Payload); p.Payload[0]&stereoFlag != 0 || 8*m.bytes[p.Source] > musicBitrate {
+		if m.music.observe(p) {
 			m.musicUntil = m.frames + musicHold
 		}
 		if running {
@@ -145,7 +145,7 @@ func (m *roomMix) survey() {
 	r := m.router
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	clear(m.bytes)
+
 	m.video = false
 	for _, t := range r.registry.Tracks {
 		m.video = m.video || t.Live.Load()

@@ -189,6 +189,17 @@ func TestMixOverlapsTheSeparateStreams(t *testing.T) {
 	assert.Less(t, int(onLastSlot[len(onLastSlot)-1]-onLastSlot[0]), len(onLastSlot)+5, "the time outside the mix looks like loss")
 }
 
+func TestMusicIsJudgedByTheAudiosOwnBitrate(t *testing.T) {
+	for size, want := range map[int]bool{80: false, 135: false, 160: true} {
+		var d musicDetector
+		found := false
+		for range 500 { // all at once, as after a stall
+			found = d.observe(mix.Packet{Payload: append([]byte{voice20}, make([]byte, size-1)...)}) || found
+		}
+		assert.Equal(t, want, found, "%d bytes per 20 ms", size)
+	}
+}
+
 func TestMixPackets(t *testing.T) {
 	var p mixPacker
 	voice := func(id string, csrc uint32, kind track.Source, amplitude float64) mix.Voice {
