@@ -419,8 +419,9 @@ func TestNodesShareRevalidation(t *testing.T) {
 func TestGroupsFollowTheProvider(t *testing.T) {
 	testSSO(t, refreshing, nil, func(t *testing.T, s *sso) {
 		mira := s.enter("mira", "1").connect(client.ConnectParams{})
+		friend := s.enter("friend", "2").connect(client.ConnectParams{})
 		var made struct{ Group client.UserGroup }
-		mira.MustCall("make_group", object{"name": "Raid team", "oidc": "raiders", "add": []string{"friend"}}, &made)
+		mira.MustCall("make_group", object{"name": "Raid team", "oidc": "raiders", "add": []string{friend.User()}}, &made)
 		members := func() int {
 			all, err := mira.GroupMembers(t.Context(), made.Group.ID)
 			require.NoError(t, err)

@@ -59,7 +59,10 @@ func TestFFmpegPublishesAndListens(t *testing.T) {
 			s := newStudio(t, transport)
 			url, key := s.serveTCP(), streamKey(s.host)
 			startFFmpeg(t, ffmpeg, url, key.Token, video)
-			require.Equal(t, video, wantStream(s.host, key.Key.User).Screen)
+			stream := wantStream(s.host, key.Key.User)
+			if video {
+				wantScreen(s.host, stream)
+			}
 			hearing(s, "bea").want(t, 1000)
 			hum(t, s.host.Media, 400)
 			link := url + "/v1/listen/tea?token=" + setLink(s.host, true)

@@ -124,6 +124,12 @@ func wantStream(p *people.Person, user string) client.Participant {
 	}).Participant
 }
 
+// wantScreen waits until a stream's video is announced, which follows its join.
+func wantScreen(p *people.Person, stream client.Participant) {
+	p.T.Helper()
+	people.Await(p, "participant_updated", func(e client.ParticipantEvent) bool { return e.Participant.ID == stream.ID && e.Participant.Screen })
+}
+
 // every20ms calls f with a count, until the test ends or stop is called.
 func every20ms(t testing.TB, f func(n int)) (stop func()) {
 	ctx, cancel := context.WithCancel(t.Context())

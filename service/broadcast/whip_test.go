@@ -46,7 +46,7 @@ func TestStreamIsParticipant(t *testing.T) {
 			obs := publishLikeOBS(t, s.Endpoint, key.Token, c[1])
 			stream := wantStream(s.host, key.Key.User)
 			require.Equal(t, []string{"Show", "speaker"}, []string{stream.Name, stream.Role})
-			people.Await(s.host, "participant_updated", func(e client.ParticipantEvent) bool { return e.Participant.ID == stream.ID && e.Participant.Screen })
+			wantScreen(s.host, stream)
 			hearing(s, "bea").want(t, 1000)
 
 			require.Equal(t, http.StatusOK, request(t, s.Endpoint, http.MethodDelete, obs.location(), key.Token, "").status)
