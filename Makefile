@@ -214,15 +214,20 @@ fuzz: ## Tests: Run property tests with new seeds, and each fuzz target for FUZZ
 .PHONY: bench
 bench: bench-build ## Benchmarks: Benchmark forwarding against a minimal forwarder; BENCH='50x3 calls' RUNS=1 for less (20 min)
 	bin/bench/bench run $(BENCH) --runs=$(RUNS) --json=bin/bench/results.json $(BENCHFLAGS)
-	@echo 'The web app is measured in Chromium: make first-load main-thread (2 min)'
+	@echo 'The web app is measured in Chromium: make measure WHAT=first-load, and WHAT=main-thread'
+
+.PHONY: bench-release
+bench-release: ## Benchmarks: Compare with an earlier release; RELEASE=commit BENCH='joins 50x3'
+	$(MAKE) $(RELEASED)
+	$(MAKE) bench BENCHFLAGS="--subjects=lean --baseline=$(RELEASED) $(BENCHFLAGS)"
 
 .PHONY: bench-quick
 bench-quick: ## Benchmarks: One short run without large rooms (2 min)
 	$(MAKE) bench RUNS=1 BENCH='50x1 50x3 20open 3x15 calls video joins quiet' BENCHFLAGS="--duration=3s --retries=0"
 
 .PHONY: bench-figures
-bench-figures: ## Benchmarks: Measure the server figures of docs/performance.md (7 min)
-	$(MAKE) bench BENCH='50x1 50x3 calls calls500 video video-paced joins idle1000 rush 1500x3' \
+bench-figures: ## Benchmarks: Measure the server figures of docs/performance.md (25 min)
+	$(MAKE) bench BENCH='50x1 50x3 calls calls500 video video-paced joins idle1000 rush 1000x3 1000x3-mix 1500x3 4000x3-mix phone' \
 		BENCHFLAGS="--subjects=floor,lean --duration=3s --retries=1 $(BENCHFLAGS)"
 
 .PHONY: firewalls
