@@ -11,12 +11,26 @@
   let log = $state<HTMLElement>();
   /** False while the user has scrolled back. */
   let following = true;
+  /** The log's size at the last layout. A resize scrolls too, and must not count as scrolling back. */
+  let size = "";
+  const sizeOf = ({ clientWidth, clientHeight }: HTMLElement) => `${clientWidth}x${clientHeight}`;
 
+  function follow() {
+    if (!log) return;
+    size = sizeOf(log);
+    if (following) log.scrollTo({ top: log.scrollHeight });
+  }
   $effect(() => {
-    if (captions.lines.length > 0 && following) log?.scrollTo({ top: log.scrollHeight });
+    if (captions.lines.length > 0) follow();
   });
-  function onscroll({ currentTarget: { scrollHeight, scrollTop, clientHeight } }: { currentTarget: HTMLElement }) {
-    following = scrollHeight - scrollTop - clientHeight < 24;
+  $effect(() => {
+    if (!log) return;
+    const observer = new ResizeObserver(follow);
+    observer.observe(log);
+    return () => observer.disconnect();
+  });
+  function onscroll({ currentTarget: box }: { currentTarget: HTMLElement }) {
+    if (sizeOf(box) === size) following = box.scrollHeight - box.scrollTop - box.clientHeight < 24;
   }
 </script>
 

@@ -58,6 +58,10 @@
     const look = setInterval(() => document.visibilityState === "visible" && void preJoin.refresh(), interval);
     return () => clearInterval(look);
   });
+  // Typing a name or signing in resolves this error.
+  $effect(() => {
+    if (page.name && rooms.error === t.lobby.nameMissing) rooms.error = "";
+  });
   $effect(() => {
     void name;
     if (!untrack(() => preJoin.loaded)) return;

@@ -42,7 +42,7 @@ export const house = {
   makeLink: "Generate link",
   made: "Here’s your link. Copy it now: it won’t be shown again.",
   copy: "Copy",
-  copied: "Copied.",
+  copied: "Copied",
   links: "Active links",
   noLinks: "No active links.",
   left: (n: number) => plural(n, "use left", "uses left"),

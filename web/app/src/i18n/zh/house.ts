@@ -41,7 +41,7 @@ export const house: typeof en.house = {
   makeLink: "生成链接",
   made: "链接已生成。请立即复制，它只显示一次。",
   copy: "复制",
-  copied: "已复制。",
+  copied: "已复制",
   links: "有效链接",
   noLinks: "暂无有效链接。",
   left: (n) => `剩余 ${n} 次`,
