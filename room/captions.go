@@ -26,6 +26,9 @@ func (c Captions) Status() *CaptionStatus {
 	return &CaptionStatus{Transcribing: c.Transcribing}
 }
 
+// Transcribed reports whether speech reaches a speech-to-text service, now or when the recording ends.
+func (i Info) Transcribed() bool { return i.Captions.Transcribing || i.Recording.Transcript }
+
 // CaptionDemand says whether one node has participants who read captions. It is sent between nodes as JSON.
 type CaptionDemand struct {
 	Node   string

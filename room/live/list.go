@@ -54,7 +54,7 @@ func (rs *Rooms) serveRoster(_ context.Context, _ node.Process, q rosterRequest)
 		a.Found, a.Recorded, a.Encrypted = true, state.Room().Recording().ID != "", state.Room().Encrypted()
 		a.Broadcast = state.Room().Info().Broadcast
 		a.Created = state.Room().Info().CreatedAt.UnixMilli()
-		a.Transcribing = state.Room().Captions().Transcribing
+		a.Transcribing = state.Room().Info().Transcribed()
 		if q.Who != nil {
 			if err := state.Room().Admissible(*q.Who); err != nil {
 				a.Refused = rs.cfg.Encoder.EncodeError(err)

@@ -197,7 +197,7 @@ func (n *entry) next(name string, model *room.Room, speaking []string) *entry {
 		return n
 	}
 	now := &entry{Occupancy: &Occupancy{Name: name, Participants: model.Len(), Recorded: model.Recording().ID != ""}, model: model, version: version}
-	now.Broadcast, now.Transcribing = model.Info().Broadcast, model.Captions().Transcribing
+	now.Broadcast, now.Transcribing = model.Info().Broadcast, model.Info().Transcribed()
 	for _, p := range model.First(maxOccupants) {
 		now.ids = append(now.ids, p.ID)
 		now.People = append(now.People, Occupant{

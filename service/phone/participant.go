@@ -151,7 +151,7 @@ func noticesFor(info room.Info) (notices []prompt.Name) {
 	if info.Recording.ID != "" {
 		notices = append(notices, prompt.Recorded)
 	}
-	if info.Captions.Transcribing {
+	if info.Transcribed() {
 		notices = append(notices, prompt.Transcribed)
 	}
 	if info.Broadcast.OrNil() != nil {

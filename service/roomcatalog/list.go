@@ -85,7 +85,7 @@ type summaryObject struct {
 	People []occupancy.Occupant `json:"people,omitempty"`
 	// Whether the room is being recorded.
 	Recorded bool `json:"recorded,omitempty"`
-	// Whether the server is transcribing the room for live captions.
+	// Whether speech in the room is transcribed, for live captions or for a recording.
 	Transcribing bool `json:"transcribing,omitempty"`
 	// Present while the room is being broadcast.
 	Broadcast *room.BroadcastStatus `json:"broadcast,omitempty"`

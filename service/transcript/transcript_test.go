@@ -99,6 +99,20 @@ func count(t *testing.T, db *storage.DB, table string) (n int) {
 	return n
 }
 
+func TestTranscriptIsDisclosedBeforeJoining(t *testing.T) {
+	t.Parallel()
+	s := newStudio(t, database.File(t))
+	transcribing := func() bool {
+		door, err := s.HTTPClient(people.Token(t, "ada", nil)).Door(t.Context(), tea)
+		require.NoError(t, err)
+		return door.Transcribing
+	}
+	require.NoError(t, s.ada.RecordWithTranscript(t.Context()))
+	wait.Until(t, "the pre-join info to show the transcript", transcribing)
+	require.NoError(t, s.ada.Record(t.Context(), false))
+	wait.Until(t, "the notice to end", func() bool { return !transcribing() })
+}
+
 func TestTranscriptIsSearchableAndDeletedWithItsRecording(t *testing.T) {
 	t.Parallel()
 	database.Each(t, func(t *testing.T, db *storage.DB) {

@@ -16,7 +16,7 @@ type OutsideView struct {
 	Participants int    `json:"participants"`
 	People       []User `json:"people"` // the first 12
 	Recorded     bool   `json:"recorded"`
-	Transcribing bool   `json:"transcribing"` // for live captions
+	Transcribing bool   `json:"transcribing"` // for live captions or a recording
 
 	Broadcast *BroadcastStatus `json:"broadcast"` // nil unless the room is being broadcast
 }

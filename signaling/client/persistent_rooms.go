@@ -140,7 +140,7 @@ type RoomView struct {
 	People       []PersonView `json:"people"` // the first 12
 	Lasting      *LastingRoom `json:"lasting"`
 	Recorded     bool         `json:"recorded"`     // the room is being recorded
-	Transcribing bool         `json:"transcribing"` // for live captions
+	Transcribing bool         `json:"transcribing"` // for live captions or a recording
 
 	Broadcast *BroadcastStatus `json:"broadcast"` // nil unless the room is being broadcast
 }

@@ -53,6 +53,16 @@ test("captions name the speaker, everyone is notified, and a recording gets a tr
   await expect(ada.get("captions")).toHaveCount(0);
   await expectAccessible(ben.page);
 
+  await test.step("the newest caption stays in view after the window narrows", async () => {
+    const log = ben.get("captions").getByRole("log");
+    await ben.page.addStyleTag({ content: "[data-testid=caption] { min-height: 15vh }" });
+    await ben.page.setViewportSize({ width: 390, height: 1400 });
+    const shown = await ben.get("caption").count();
+    await expect(ben.get("caption").nth(shown)).toBeAttached();
+    await expect.poll(() => log.evaluate((box) => box.scrollHeight - box.scrollTop - box.clientHeight)).toBeLessThan(2);
+    await ben.page.setViewportSize(viewport);
+  });
+
   await test.step("the choice survives a reload, and a failing service is reported", async () => {
     await ben.page.reload();
     await expect(ben.get("caption").first()).toContainText("Ada");
@@ -60,11 +70,13 @@ test("captions name the speaker, everyone is notified, and a recording gets a tr
     await expect(ben.get("caption-problem")).toContainText("Some captions are missing");
     engine.status = 200;
     await ben.get("captions-toggle").click();
-    await expect(ada.get("room-transcribing")).toHaveCount(0);
+    await expect(ada.get("toast").filter({ hasText: "Live captions are on" })).toHaveCount(0);
+    await expect(ada.get("room-transcribing"), "the recording is still transcribed").toBeVisible();
   });
 
   await test.step("search opens the transcript, and a line plays from its start", async () => {
     await ada.get("record-room").click();
+    await expect(ada.get("room-transcribing")).toHaveCount(0);
     for (const one of [ada, ben]) await one.get("leave").click();
     await expect(ben.get("show-transcript")).toBeVisible();
     await ben.get("search").fill("marmalade");

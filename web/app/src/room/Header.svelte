@@ -36,7 +36,7 @@
       {#if session.recording}<span class="recorded" data-testid="room-recorded" title="{language.t.recording.by(session.recording.by.name)}{session.recording.transcript ? ` · ${language.t.captions.transcript.notice}` : ""}"><Icon name="record" size={15} /> {language.t.recording.on}</span>{/if}
       {#if session.broadcast}<span class="recorded"><BroadcastNotice status={session.broadcast} testid="room-broadcast" compact /></span>{/if}
       {#if session.transcribing}
-        <span class="recorded" data-testid="room-transcribing" title={language.t.captions.notice}><Icon name="captions" size={16} /> <span class:unseen={session.recording || session.broadcast}>{language.t.captions.transcribing}</span></span>
+        <span class="recorded" data-testid="room-transcribing" title={language.t.captions.notice}><Icon name="captions" size={16} /> <span class:crowded={session.recording || session.broadcast}>{language.t.captions.transcribing}</span></span>
       {/if}
       {#if session.locked}<span class="locked" data-testid="room-locked" title={t.nowLocked}><Icon name="lock" size={15} /> {t.locked}</span>{/if}
     </div>
@@ -85,6 +85,15 @@
   .button {
     min-height: 40px;
     margin-right: 6px;
+  }
+  /* Beside another notice, only the icon fits. Screen readers still get the label. */
+  @container page (max-width: 1100px) {
+    .crowded {
+      position: absolute;
+      width: 1px;
+      overflow: hidden;
+      clip-path: inset(50%);
+    }
   }
   @container page (max-width: 520px) {
     .wide {

@@ -429,7 +429,7 @@ export interface Door {
   readonly people: readonly User[];
   /** Whether the room is being recorded. */
   readonly recorded?: true;
-  /** Whether the server is transcribing the room for live captions. */
+  /** Whether speech in the room is transcribed, for live captions or for a recording. */
   readonly transcribing?: true;
   /** Present while the room is being broadcast. */
   readonly broadcast?: BroadcastStatus;
@@ -1449,7 +1449,7 @@ export interface RoomSummary {
   readonly people?: readonly Occupant[];
   /** Whether the room is being recorded. */
   readonly recorded?: true;
-  /** Whether the server is transcribing the room for live captions. */
+  /** Whether speech in the room is transcribed, for live captions or for a recording. */
   readonly transcribing?: true;
   /** Present while the room is being broadcast. */
   readonly broadcast?: BroadcastStatus;

@@ -26,7 +26,7 @@ export interface View {
   /** Whether the autoplay policy blocks audio. */
   readonly playbackBlocked: boolean;
   readonly recorded: boolean;
-  /** The server transcribes the room for live captions. */
+  /** The server transcribes the room, for live captions or a recording. */
   readonly transcribing: boolean;
   /** The joined room, for its captions. */
   readonly room: Room | undefined;

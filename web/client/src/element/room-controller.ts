@@ -109,7 +109,8 @@ export class RoomController {
 
   /** Whether the server transcribes the joined room, or else the element's room. */
   get transcribing(): boolean {
-    return (this.#room ? this.#room.captions.status?.transcribing : this.#polled?.id === this.#roomId && this.#polled.transcribing) === true;
+    if (this.#room) return this.#room.captions.status?.transcribing === true || this.#room.recording?.transcript === true;
+    return this.#polled?.id === this.#roomId && this.#polled.transcribing === true;
   }
 
   /** Whether the joined room, or else the element's room, is being recorded. */

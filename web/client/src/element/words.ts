@@ -23,7 +23,7 @@ const en = {
   captions: {
     title: "Captions",
     own: "Caption my speech",
-    transcribing: "This room is being transcribed for live captions.",
+    transcribing: "This room is being transcribed.",
     fromClients: "You’ll see captions only from people who caption their own speech.",
     slow: "Captions are delayed because the transcription service is busy.",
     failed: "Some captions are missing because the transcription service isn’t working.",
@@ -90,7 +90,7 @@ const zh: Words = {
   captions: {
     title: "字幕",
     own: "为我生成字幕",
-    transcribing: "此房间正在转写，以生成实时字幕。",
+    transcribing: "此房间的语音正在被转写为文字。",
     fromClients: "只会显示成员为自己的发言生成的字幕。",
     slow: "转写服务繁忙，字幕有延迟。",
     failed: "转写服务出现故障，部分字幕缺失。",

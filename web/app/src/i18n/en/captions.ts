@@ -4,7 +4,7 @@ export const captions = {
   turnOn: "Turn on captions",
   turnOff: "Turn off captions",
   transcribing: "Transcribing",
-  notice: "This room is being transcribed for live captions.",
+  notice: "This room is being transcribed.",
   begins: "Live captions are on, so speech is sent to this server’s transcription service. You aren’t transcribed while muted.",
   ownBegins: "Captions are on. Everyone can see that the room is being transcribed.",
   waiting: "Captions appear here after each sentence.",

@@ -5,7 +5,7 @@ export const captions: typeof en.captions = {
   turnOn: "开启字幕",
   turnOff: "关闭字幕",
   transcribing: "转写中",
-  notice: "此房间正在转写，以生成实时字幕。",
+  notice: "此房间的语音正在被转写为文字。",
   begins: "实时字幕已开启，发言会发送到此服务器的转写服务。静音时不会被转写。",
   ownBegins: "字幕已开启，所有成员都能看到此房间正在转写。",
   waiting: "每句话说完后，字幕会显示在这里。",

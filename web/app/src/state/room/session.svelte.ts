@@ -175,9 +175,9 @@ export class Session {
     return this.#capture.recording;
   }
 
-  /** Whether the server transcribes the room for live captions. */
+  /** Whether the server transcribes the room, for live captions or a recording. */
   get transcribing(): boolean {
-    return this.#capture.transcribing;
+    return this.#capture.transcribing || this.recording?.transcript === true;
   }
 
   get broadcast(): BroadcastStatus | undefined {
