@@ -55,7 +55,8 @@ test("captions name the speaker, everyone is notified, and a recording gets a tr
 
   await test.step("the newest caption stays in view after the window narrows", async () => {
     const log = ben.get("captions").getByRole("log");
-    await ben.page.addStyleTag({ content: "[data-testid=caption] { min-height: 15vh }" });
+    // Makes the lines grow with the resize, as long ones do when they wrap.
+    await ben.page.evaluate(async () => document.adoptedStyleSheets.push(await new CSSStyleSheet().replace("[data-testid=caption] { min-height: 15vh }")));
     await ben.page.setViewportSize({ width: 390, height: 1400 });
     const shown = await ben.get("caption").count();
     await expect(ben.get("caption").nth(shown)).toBeAttached();
