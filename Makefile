@@ -227,7 +227,7 @@ bench-quick: ## Benchmarks: One short run without large rooms (2 min)
 
 .PHONY: bench-figures
 bench-figures: ## Benchmarks: Measure the server figures of docs/performance.md (25 min)
-	$(MAKE) bench BENCH='50x1 50x3 calls calls500 video video-paced joins idle1000 rush 1000x3 1000x3-mix 1500x3 4000x3-mix phone' \
+	$(MAKE) bench BENCH='50x1 50x3 calls calls250 calls500 video video-paced joins idle1000 rush 1000x3 1000x3-mix 1500x3 4000x3-mix phone' \
 		BENCHFLAGS="--subjects=floor,lean --duration=3s --retries=1 $(BENCHFLAGS)"
 
 .PHONY: firewalls
