@@ -138,8 +138,8 @@ WITH_SERVER := $(addprefix hubbub/,test/blackbox/cluster cmd/hubbub test/blackbo
 # These run without the race detector: they test the server binary, which has it, or have no concurrency.
 WITHOUT_RACE := $(WITH_SERVER) $(addprefix hubbub/,cluster/ownership cmd/internal/chat/plain cmd/internal/chat/screen cmd/apigen docs \
 	internal/imaging internal/imaging/geotag room room/replica sfu/bandwidth sfu/rewrite sfu/opus sfu/relay/format sfu/sdp sfu/speech \
-	sfu/video/encoding api/caller service/push/webpush internal/cors internal/clientip \
-	service/recording/oggopus service/conversation/tokenizer signaling/client/e2ee)
+	sfu/video/encoding api/caller service/chat/push/webpush internal/cors internal/clientip \
+	sfu/opus/oggopus service/chat/conversation/tokenizer signaling/client/e2ee)
 
 # test/sizes belongs to `make sizes`.
 TESTED = $(filter-out hubbub/test/sizes,$(shell go list ./...))

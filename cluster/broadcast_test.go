@@ -13,7 +13,7 @@ import (
 	"hubbub/cluster"
 	"hubbub/cluster/node"
 	"hubbub/test/gossip"
-	"hubbub/test/simulated"
+	"hubbub/test/simnet"
 	"hubbub/test/wait"
 )
 
@@ -22,7 +22,7 @@ type fresh string
 func (f fresh) ForRetry() any { return f + ", late" }
 
 func TestBroadcastRetriesMissedEvents(t *testing.T) {
-	simulated.Test(t, func(t *testing.T, network *simulated.Network) {
+	simnet.Test(t, func(t *testing.T, network *simnet.Network) {
 		sender := gossip.Listen(t, network, "teller")
 		busy := gossip.Listen(t, network, "busy", sender)
 		var (

@@ -12,7 +12,7 @@ import (
 
 	"hubbub/cluster/node"
 	"hubbub/cluster/ownership"
-	"hubbub/test/gathered"
+	"hubbub/test/metricstest"
 	"hubbub/test/wait"
 )
 
@@ -40,7 +40,7 @@ func TestDirectoryRejectsMalformedMessages(t *testing.T) {
 	wait.Until(t, "garbled gossip is counted", func() bool { return d.counts.malformed.Load() == 1 })
 	gossipDelegate{nodes[0].members}.MergeRemoteState([]byte("nonsense"), true)
 	assert.EqualValues(t, 2, d.counts.malformed.Load())
-	require.GreaterOrEqual(t, len(gathered.Values(t, d, "")), 8)
+	require.GreaterOrEqual(t, len(metricstest.Values(t, d, "")), 8)
 	for _, body := range []string{"", "{}", `{"kind":"locate"}`, `{"kind":"what","room":"a"}`, `{"kind":"succeed","room":"a"}`, `{"kind":"take","room":"a"}`} {
 		_, err := d.ServeRequest(t.Context(), nodes[0].members.Self().Process, []byte(body))
 		require.ErrorIs(t, err, errMalformedRequest, "%q", body)

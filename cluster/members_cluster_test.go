@@ -14,14 +14,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster/node"
-	"hubbub/test/simulated"
+	"hubbub/test/simnet"
 	"hubbub/test/wait"
 )
 
 // testNet is an in-process cluster whose nodes make requests by direct calls. They gossip over loopback sockets, where
 // no test may wait for failure detection, or over a simulated network; see inBubble.
 type testNet struct {
-	memory *simulated.Network // nil: sockets
+	memory *simnet.Network // nil: sockets
 
 	mu    sync.Mutex
 	nodes map[node.Process]*testNode
@@ -52,7 +52,7 @@ func newTestNet() *testNet {
 // inBubble runs a test on a simulated network with virtual time.
 func inBubble(t *testing.T, test func(t *testing.T, n *testNet)) {
 	t.Helper()
-	simulated.Test(t, func(t *testing.T, memory *simulated.Network) {
+	simnet.Test(t, func(t *testing.T, memory *simnet.Network) {
 		n := newTestNet()
 		n.memory = memory
 		test(t, n)

@@ -14,7 +14,7 @@ import (
 	"hubbub/cluster/link"
 	"hubbub/cluster/node"
 	"hubbub/test/gossip"
-	"hubbub/test/simulated"
+	"hubbub/test/simnet"
 	"hubbub/test/wait"
 )
 
@@ -35,7 +35,7 @@ func startNodes(t *testing.T, network cluster.Network, prepare func(*cluster.Nod
 type greeting struct{ Question, Asker, Node string }
 
 func TestCallBetweenNodes(t *testing.T) {
-	simulated.Test(t, func(t *testing.T, network *simulated.Network) {
+	simnet.Test(t, func(t *testing.T, network *simnet.Network) {
 		nodes := startNodes(t, network, func(n *cluster.Nodes) {
 			cluster.Handle(n, "greet", func(_ context.Context, from node.Process, question string) (greeting, error) {
 				if question == "not b" && n.Self().Name == "b" {
@@ -75,7 +75,7 @@ func TestCallBetweenNodes(t *testing.T) {
 }
 
 func TestHasDeparted(t *testing.T) {
-	simulated.Test(t, func(t *testing.T, network *simulated.Network) {
+	simnet.Test(t, func(t *testing.T, network *simnet.Network) {
 		nodes := startNodes(t, network, func(*cluster.Nodes) {}, "a", "b")
 		a, b := nodes[0], nodes[1].Self()
 		_, alive := a.Find(b)

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/test/inprocess"
-	"hubbub/test/written"
+	"hubbub/test/logcapture"
 )
 
 // frame matches a frame in the docs: after an arrow, with indented continuation lines.
@@ -25,7 +25,7 @@ func TestPagesShowFramesThatTheServerKnows(t *testing.T) {
 	sent := 0
 	for _, page := range pages {
 		ada := server.Guest(t, "Ada")
-		for _, found := range frame.FindAllStringSubmatch(written.File(t, page), -1) {
+		for _, found := range frame.FindAllStringSubmatch(logcapture.File(t, page), -1) {
 			text := strings.ReplaceAll(found[2], "\n", "")
 			if found[1] == "←" { // "…" stands for omitted fields
 				text = strings.NewReplacer(",…", "", "[…]", "[]", "{…}", "{}").Replace(text)

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/written"
+	"hubbub/test/logcapture"
 )
 
 var (
@@ -28,7 +28,7 @@ var (
 func TestLinksLeadSomewhere(t *testing.T) {
 	known := make(map[string]map[string]bool) // the anchors of pages
 	for _, page := range pages(t) {
-		text := code.ReplaceAllString(written.File(t, page), "")
+		text := code.ReplaceAllString(logcapture.File(t, page), "")
 		for _, found := range link.FindAllStringSubmatch(text, -1) {
 			path, to, _ := strings.Cut(found[1], "#")
 			if strings.Contains(path, ":") {
@@ -43,7 +43,7 @@ func TestLinksLeadSomewhere(t *testing.T) {
 				continue
 			}
 			if to != "" && known[target] == nil {
-				known[target] = anchors(written.File(t, target))
+				known[target] = anchors(logcapture.File(t, target))
 			}
 			assert.True(t, to == "" || known[target][to], "%s: %s has no such heading", page, found[1])
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/written"
+	"hubbub/test/logcapture"
 )
 
 const unitPath = "lib/systemd/system/hubbub.service"
@@ -18,8 +18,8 @@ const unitPath = "lib/systemd/system/hubbub.service"
 // install runs scripts/install with a stand-in for the binary.
 func install(t *testing.T, destdir, prefix string) (output string, err error) {
 	t.Helper()
-	written.File(t, "../scripts/install") // invalidates the cached result when these change
-	written.File(t, "../deploy/hubbub.service")
+	logcapture.File(t, "../scripts/install") // invalidates the cached result when these change
+	logcapture.File(t, "../deploy/hubbub.service")
 	binary := filepath.Join(t.TempDir(), "hubbub")
 	require.NoError(t, os.WriteFile(binary, []byte("#!/bin/sh\n"), 0o700))
 	cmd := exec.Command("../scripts/install", binary, prefix)
@@ -42,7 +42,7 @@ func TestInstalledUnitStartsTheInstalledBinary(t *testing.T) {
 		output, err := install(t, destdir, c.prefix)
 		require.NoError(t, err, output)
 		assert.FileExists(t, filepath.Join(destdir, c.folder, "bin", "hubbub"))
-		if unit := written.File(t, filepath.Join(destdir, c.folder, unitPath)); c.command != "" {
+		if unit := logcapture.File(t, filepath.Join(destdir, c.folder, unitPath)); c.command != "" {
 			assert.Contains(t, unit, "\nExecStart="+c.command+" serve --config=/etc/hubbub/hubbub.yaml\n")
 		}
 	}

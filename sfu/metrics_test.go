@@ -5,12 +5,12 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"hubbub/test/gathered"
+	"hubbub/test/metricstest"
 )
 
 func requireMetrics(t *testing.T, s *SFU, want map[string]float64) {
 	t.Helper()
-	got := gathered.Values(t, s, "lane")
+	got := metricstest.Values(t, s, "lane")
 	for name, value := range want {
 		assert.InDelta(t, value, got["hubbub_sfu_"+name], 0, name)
 	}

@@ -14,8 +14,8 @@ import (
 
 	"hubbub/sfu/transport"
 	"hubbub/sfu/worker"
+	"hubbub/test/logcapture"
 	"hubbub/test/wait"
-	"hubbub/test/written"
 )
 
 // fragileTransport panics on sending audio once broken.
@@ -34,7 +34,7 @@ func (f *fragileTransport) SendRTP(header *rtp.Header, payload []byte) error {
 // A panic while handling a client's packet closes only that connection and logs the stack.
 func TestPanicClosesOnlyOneClient(t *testing.T) {
 	t.Parallel()
-	var log written.Text
+	var log logcapture.Text
 	s, r := newTestRoom(t, Config{Workers: 1, Logger: slog.New(slog.NewTextHandler(&log, nil))})
 	anna, boris := talkingPair(t, s, r)
 	var last *fragileTransport

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/metrics"
-	"hubbub/test/gathered"
+	"hubbub/test/metricstest"
 	"hubbub/test/wait"
 )
 
@@ -162,5 +162,5 @@ func TestReportsFromManySSRCs(t *testing.T) {
 		lost(1, 200, highest)
 		return c.peer.audio.Loss.Last() == 200
 	})
-	assert.Positive(t, gathered.Values(t, s, "lane")["hubbub_sfu_reported_packets_total"])
+	assert.Positive(t, metricstest.Values(t, s, "lane")["hubbub_sfu_reported_packets_total"])
 }

@@ -10,14 +10,14 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
+	"hubbub/test/logcapture"
 	"hubbub/test/wait"
-	"hubbub/test/written"
 )
 
 // Reading continues after socket errors, since every client on the port depends on it.
 func TestSocketErrorsAreRetried(t *testing.T) {
 	t.Parallel()
-	var log written.Text
+	var log logcapture.Text
 	s, r := newTestRoom(t, Config{Workers: 1, Logger: slog.New(slog.NewTextHandler(&log, nil))})
 	anna, boris := talkingPair(t, s, r)
 	socket := s.workers[0].Port.Readers[0].Conn

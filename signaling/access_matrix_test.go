@@ -20,14 +20,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/wire"
-	"hubbub/service/translation"
+	"hubbub/service/chat/translation"
 	"hubbub/signaling"
 	"hubbub/signaling/client"
+	"hubbub/test/fakestt"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
 	"hubbub/test/pushservice"
 	"hubbub/test/scenario"
-	"hubbub/test/spoken"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -84,7 +84,7 @@ func newMatrix(t *testing.T) matrix {
 	s := inprocess.Start(t, func(cfg *signaling.Config) {
 		cfg.Origins, cfg.AllowRequestsTo = []string{origin}, []string{push.Host()}
 		scenario.TokensAndGuests(cfg)
-		cfg.Transcription = new(spoken.Engine).Settings()
+		cfg.Transcription = new(fakestt.Engine).Settings()
 		scenario.Unlimited(cfg)
 		cfg.NoPreviews, cfg.Translator = true, translation.New(translator.URL, "", slog.New(slog.DiscardHandler))
 	})
@@ -109,16 +109,16 @@ func newMatrix(t *testing.T) matrix {
 	file := upload(privateMark+".png", picture.String())
 	host.MustCall("post", object{"conversation": vault.Conversation, "text": privateMark + " plans", "files": []string{file}}, nil)
 	var added struct{ Sound struct{ ID string } }
-	host.MustCall("add_sound", object{"room": "vault", "file": upload("horn.wav", people.Wave(440, time.Second/10)), "name": privateMark, "emoji": "📯"}, &added)
+	host.MustCall("add_sound", object{"room": "vault", "file": upload("horn.wav", testclient.Wave(440, time.Second/10)), "name": privateMark, "emoji": "📯"}, &added)
 
 	// The banned user starts the recording, and so owns its file.
 	host.WithSlots("vault", 2)
 	banned.In("vault").MustCall("record", object{"recording": true, "transcript": true}, nil)
 	scenario.SetRole(host, "vault", banned.User(), "banned")
 	banned.WantClosed(4003)
-	host.Voice.Say(25, people.Loud, true)
+	host.Voice.Say(25, testclient.Loud, true)
 	host.MustCall("record", object{"recording": false}, nil)
-	recording := people.Await(host, "post", func(e client.PostEvent) bool {
+	recording := testclient.Await(host, "post", func(e client.PostEvent) bool {
 		return len(e.Post.Files) > 0 && e.Post.Files[0].Recording != nil
 	}).Post.Files[0]
 
@@ -132,14 +132,14 @@ func newMatrix(t *testing.T) matrix {
 		return matrixCaller{name, s.Connect(t, client.ConnectParams{Token: token, Conversations: true}), s.HTTPClient(token), insider}
 	}
 	key := s.HTTPClient("")
-	key.Key = people.TestKey.Flag()
+	key.Key = testclient.TestKey.Flag()
 	require.Equal(t, 401, s.ConnectErrorCode(t, client.ConnectParams{Token: key.Key}), "an API key opens no WebSocket")
 	return matrix{
 		callers: []matrixCaller{
 			{name: "guest", socket: guest, http: s.HTTPClient(guest.Hello.Resume)},
 			byToken("member", memberToken, true),
 			byToken("banned", bannedToken, false),
-			byToken("token user", people.Token(t, "token-user", people.Grants{"list": true}), false),
+			byToken("token user", testclient.Token(t, "token-user", testclient.Grants{"list": true}), false),
 			byToken("bot", bot.Token, false),
 			{name: "API key", http: key, insider: true},
 		},

@@ -209,7 +209,7 @@ func accessRows() []accessRow {
 		{name: "cancel_phone_call", params: `{"call":"unknown"}`, want: all(404)},
 		{name: "POST /v1/whip/{room}", path: "/v1/whip/vault", want: outcomes{401, 415, 403, 403, 403, 401}},
 		{name: "POST /v1/whep/{room}", path: "/v1/whep/vault", want: outcomes{401, 415, 403, 403, 403, 401}},
-		{name: "GET /v1/listen/{room}", path: "/v1/listen/call:1", want: all(404)}, // a stream never ends; see service/broadcast
+		{name: "GET /v1/listen/{room}", path: "/v1/listen/call:1", want: all(404)}, // a stream never ends; see service/media/broadcast
 		{name: "PATCH /v1/whip/{room}/{session}", path: "/v1/whip/vault/unknown", want: all(415)},
 		{name: "PATCH /v1/whep/{room}/{session}", path: "/v1/whep/vault/unknown", want: all(415)},
 		{name: "DELETE /v1/whip/{room}/{session}", path: "/v1/whip/vault/unknown", want: all(404)},

@@ -13,8 +13,8 @@ import (
 	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
 	"hubbub/test/scenario"
+	"hubbub/test/testclient"
 )
 
 func TestGuestNeedsOnlyAName(t *testing.T) {
@@ -39,7 +39,7 @@ func TestGuestNeedsOnlyAName(t *testing.T) {
 		require.Equal(t, time.Now().UnixMilli(), now)
 
 		_, err = p.Connect(t.Context(), client.ConnectParams{Name: "Bea"})
-		people.WantError(t, err, 409)
+		testclient.WantError(t, err, 409)
 		p.WantOpen()
 		nobody := s.MustDial(t)
 		_, err = nobody.Connect(t.Context(), client.ConnectParams{})
@@ -68,10 +68,10 @@ func TestUserAndRoomNamesAreValidated(t *testing.T) {
 }
 
 func TestTokenIsHS256JWTWithKeyIDInKidOrIss(t *testing.T) {
-	second := people.Key{ID: "second", Secret: "another secret of at least thirty-two bytes"}
-	sign := func(t *testing.T, method jwt.SigningMethod, k people.Key, where string, claims jwt.MapClaims) string {
+	second := testclient.Key{ID: "second", Secret: "another secret of at least thirty-two bytes"}
+	sign := func(t *testing.T, method jwt.SigningMethod, k testclient.Key, where string, claims jwt.MapClaims) string {
 		t.Helper()
-		all := jwt.MapClaims{"sub": "李明", "name": "Ada", "exp": time.Now().Add(time.Hour).Unix(), "hubbub": people.Speaker(nil)}
+		all := jwt.MapClaims{"sub": "李明", "name": "Ada", "exp": time.Now().Add(time.Hour).Unix(), "hubbub": testclient.Speaker(nil)}
 		maps.Copy(all, claims)
 		token := jwt.NewWithClaims(method, all)
 		switch where {
@@ -91,7 +91,7 @@ func TestTokenIsHS256JWTWithKeyIDInKidOrIss(t *testing.T) {
 	inprocess.Test(t, func(cfg *signaling.Config) {
 		cfg.Keys = []identity.APIKey{scenario.APIKey, {ID: second.ID, Secret: second.Secret}}
 	}, func(t *testing.T, s *server) {
-		first, hour := people.TestKey, time.Now().Add(time.Hour).Unix()
+		first, hour := testclient.TestKey, time.Now().Add(time.Hour).Unix()
 		for name, c := range map[string]struct {
 			token string
 			code  int
@@ -100,8 +100,8 @@ func TestTokenIsHS256JWTWithKeyIDInKidOrIss(t *testing.T) {
 			"iss":                   {sign(t, jwt.SigningMethodHS256, first, "iss", nil), 0},
 			"second key":            {sign(t, jwt.SigningMethodHS256, second, "kid", nil), 0},
 			"no key id":             {sign(t, jwt.SigningMethodHS256, first, "", nil), 401},
-			"unknown key":           {sign(t, jwt.SigningMethodHS256, people.Key{ID: "third", Secret: first.Secret}, "kid", nil), 401},
-			"secret of another key": {sign(t, jwt.SigningMethodHS256, people.Key{ID: first.ID, Secret: second.Secret}, "kid", nil), 401},
+			"unknown key":           {sign(t, jwt.SigningMethodHS256, testclient.Key{ID: "third", Secret: first.Secret}, "kid", nil), 401},
+			"secret of another key": {sign(t, jwt.SigningMethodHS256, testclient.Key{ID: first.ID, Secret: second.Secret}, "kid", nil), 401},
 			"a clock ahead":         {sign(t, jwt.SigningMethodHS256, first, "kid", jwt.MapClaims{"nbf": time.Now().Add(5 * time.Second).Unix()}), 0},
 			"a clock behind":        {sign(t, jwt.SigningMethodHS256, first, "kid", jwt.MapClaims{"exp": time.Now().Add(-5 * time.Second).Unix()}), 0},
 			"for any audience":      {sign(t, jwt.SigningMethodHS256, first, "kid", jwt.MapClaims{"aud": "whoever"}), 0},
@@ -120,10 +120,10 @@ func TestTokenIsHS256JWTWithKeyIDInKidOrIss(t *testing.T) {
 
 func TestTokenSetsIdentityAndGrants(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *server) {
-		ming := s.Member(t, "李明", people.Grants{"room": "tea", "role": "listener"})
+		ming := s.Member(t, "李明", testclient.Grants{"room": "tea", "role": "listener"})
 		require.Equal(t, client.User{ID: "李明", Name: "Name of 李明"}, ming.Hello.User)
 		require.False(t, ming.Hello.Guests || ming.Hello.Grants.Rename)
-		people.WantError(t, ming.TryJoin("coffee"), 403)
+		testclient.WantError(t, ming.TryJoin("coffee"), 403)
 		ming.In("tea")
 		require.Equal(t, []string{"李明", "Name of 李明", "listener"},
 			[]string{ming.Joined.Participant.User, ming.Joined.Participant.Name, ming.Joined.Participant.Role})
@@ -132,12 +132,12 @@ func TestTokenSetsIdentityAndGrants(t *testing.T) {
 		}
 		ming.Abort()
 		again := s.Connect(t, client.ConnectParams{Resume: ming.Hello.Resume, Name: "Root"})
-		people.WantError(t, again.TryJoin("coffee"), 403)
+		testclient.WantError(t, again.TryJoin("coffee"), 403)
 		again.In("tea")
 		require.Equal(t, 403, again.ErrorCode("update", object{"name": "Root"}))
 		again.MustUpdate(client.Change{Name: &ming.Hello.User.Name})
 
-		nameless := people.Sign(t, people.TestKey, jwt.MapClaims{"sub": "b", "exp": time.Now().Add(time.Hour).Unix(), "hubbub": people.Speaker(nil)})
+		nameless := testclient.Sign(t, testclient.TestKey, jwt.MapClaims{"sub": "b", "exp": time.Now().Add(time.Hour).Unix(), "hubbub": testclient.Speaker(nil)})
 		bea := s.Connect(t, client.ConnectParams{Token: nameless, Name: "Bea"}).In("tea")
 		require.True(t, bea.Hello.Grants.Rename)
 		require.Equal(t, "Bee", bea.MustUpdate(client.Change{Name: new("Bee")}).Name)
@@ -155,10 +155,10 @@ func TestWhisperRoomAllowsUsersInTheSameRoomOnly(t *testing.T) {
 		}{
 			{"room", "near", 0}, {"room", "far", 403}, {"room", "lobby", 403}, {"none", "near", 403}, {"any", "far", 0}, {"any", "lobby", 0},
 		} {
-			p := s.Member(t, "whisperer", people.Grants{"whisper": c.grant}).In("tea")
+			p := s.Member(t, "whisperer", testclient.Grants{"whisper": c.grant}).In("tea")
 			require.Equal(t, c.code, p.ErrorCode("whisper", object{"to": c.to, "text": "psst"}), "%+v", c)
 		}
-		alone := s.Member(t, "alone", people.Grants{"whisper": "room"})
+		alone := s.Member(t, "alone", testclient.Grants{"whisper": "room"})
 		require.Equal(t, 403, alone.ErrorCode("whisper", object{"to": "near", "text": "psst"}))
 	})
 }
@@ -197,7 +197,7 @@ func TestNewerDeviceReplacesParticipantWith4010(t *testing.T) {
 		first.WantClosed(client.CloseReplaced)
 		require.Equal(t, first.Joined.Participant, second.Joined.Participant)
 		require.Len(t, second.Joined.Room.Participants, 2)
-		require.Empty(t, people.Received[client.LeftEvent](watcher, "participant_left"))
+		require.Empty(t, testclient.Received[client.LeftEvent](watcher, "participant_left"))
 		second.MustChat("still here")
 		elsewhere.WantOpen()
 	})
@@ -208,7 +208,7 @@ func TestSessionExpiresWithToken(t *testing.T) {
 		witness := s.Member(t, "witness", nil).In("tea")
 		end := time.Now().Add(8 * time.Second)
 		until := func(user string) *person {
-			return s.Connect(t, client.ConnectParams{Token: people.TokenUntil(t, user, end, people.Grants{"admin": true})}).In("tea")
+			return s.Connect(t, client.ConnectParams{Token: testclient.TokenUntil(t, user, end, testclient.Grants{"admin": true})}).In("tea")
 		}
 		ada, bea, away := until("ada"), until("bea"), until("cem")
 		require.Equal(t, end.UnixMilli(), ada.Hello.Expires)
@@ -232,20 +232,20 @@ func TestClientWithoutRenewReconnectsWithNewToken(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *server) {
 		witness := s.Member(t, "witness", nil).In("tea")
 		end := time.Now().Add(time.Minute)
-		ada := s.Connect(t, client.ConnectParams{Token: people.TokenUntil(t, "ada", end, nil)}).In("tea")
-		asked := people.Await(ada, "reconnect", func(client.ReconnectEvent) bool { return true })
+		ada := s.Connect(t, client.ConnectParams{Token: testclient.TokenUntil(t, "ada", end, nil)}).In("tea")
+		asked := testclient.Await(ada, "reconnect", func(client.ReconnectEvent) bool { return true })
 		require.Equal(t, client.ReconnectEvent{Reason: "token", After: float64(time.Until(end).Milliseconds())}, asked)
-		again := s.Connect(t, client.ConnectParams{Resume: ada.Hello.Resume, Token: people.Token(t, "ada", nil)}).In("tea")
+		again := s.Connect(t, client.ConnectParams{Resume: ada.Hello.Resume, Token: testclient.Token(t, "ada", nil)}).In("tea")
 		ada.Abort()
 		time.Sleep(time.Until(end.Add(time.Second)))
 		again.WantOpen()
 		require.Equal(t, ada.ID(), again.ID())
-		require.Empty(t, people.Received[client.LeftEvent](witness, "participant_left"))
+		require.Empty(t, testclient.Received[client.LeftEvent](witness, "participant_left"))
 
 		// Reusing the token triggers no second reconnect request, and the session expires on time.
-		bea := s.Connect(t, client.ConnectParams{Token: people.TokenUntil(t, "bea", time.Now().Add(7*time.Second), nil)}).In("tea")
+		bea := s.Connect(t, client.ConnectParams{Token: testclient.TokenUntil(t, "bea", time.Now().Add(7*time.Second), nil)}).In("tea")
 		bea.WantClosed(client.CloseUnauthorized)
-		require.Empty(t, people.Received[client.ReconnectEvent](bea, "reconnect"))
+		require.Empty(t, testclient.Received[client.ReconnectEvent](bea, "reconnect"))
 	})
 }
 
@@ -253,19 +253,19 @@ func TestRenewExtendsSession(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *server) {
 		witness := s.Member(t, "witness", nil).In("tea")
 		end := time.Now().Add(8 * time.Second)
-		ada := s.Connect(t, client.ConnectParams{Token: people.TokenUntil(t, "ada", end, people.Grants{"role": "host"})}).In("tea")
+		ada := s.Connect(t, client.ConnectParams{Token: testclient.TokenUntil(t, "ada", end, testclient.Grants{"role": "host"})}).In("tea")
 		for token, code := range map[string]int{
-			people.Token(t, "bea", nil): 403, people.Token(t, "ada", people.Grants{"room": "coffee"}): 403, "no token": 401,
+			testclient.Token(t, "bea", nil): 403, testclient.Token(t, "ada", testclient.Grants{"room": "coffee"}): 403, "no token": 401,
 		} {
 			_, err := ada.Renew(t.Context(), token)
-			people.WantError(t, err, code)
+			testclient.WantError(t, err, code)
 		}
-		renewed, err := ada.Renew(t.Context(), people.Token(t, "ada", nil))
+		renewed, err := ada.Renew(t.Context(), testclient.Token(t, "ada", nil))
 		require.NoError(t, err)
 		require.Equal(t, time.Now().Add(time.Hour).UnixMilli(), renewed.Expires)
 		require.Equal(t, "speaker", renewed.Grants.Role)
 		for _, p := range []*person{witness, ada} { // the new token's grants apply immediately
-			people.Await(p, "participant_updated", func(e client.ParticipantEvent) bool {
+			testclient.Await(p, "participant_updated", func(e client.ParticipantEvent) bool {
 				return e.Participant.ID == ada.ID() && e.Participant.Role == "speaker"
 			})
 		}
@@ -277,10 +277,10 @@ func TestRenewExtendsSession(t *testing.T) {
 
 		// A new connection may present both a resume token and an access token.
 		again.Abort()
-		third := s.Connect(t, client.ConnectParams{Resume: again.Hello.Resume, Token: people.Token(t, "ada", people.Grants{"list": true})})
+		third := s.Connect(t, client.ConnectParams{Resume: again.Hello.Resume, Token: testclient.Token(t, "ada", testclient.Grants{"list": true})})
 		require.True(t, third.Hello.Resumed && third.Hello.Grants.List)
 		require.Equal(t, ada.ID(), third.In("tea").ID())
-		other := s.Connect(t, client.ConnectParams{Resume: third.Hello.Resume, Token: people.Token(t, "bea", nil)})
+		other := s.Connect(t, client.ConnectParams{Resume: third.Hello.Resume, Token: testclient.Token(t, "bea", nil)})
 		require.False(t, other.Hello.Resumed)
 		require.Equal(t, "bea", other.User())
 	})

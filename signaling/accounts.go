@@ -9,8 +9,8 @@ import (
 	"hubbub/api/objects"
 	"hubbub/api/wire"
 	"hubbub/room"
-	"hubbub/service/accounts"
-	"hubbub/service/conversation"
+	"hubbub/service/chat/conversation"
+	"hubbub/service/user/accounts"
 )
 
 // browserInfo is what a handshake reveals about the web page that sent it.

@@ -3,13 +3,13 @@ package signaling
 import (
 	"context"
 
-	"hubbub/service/admin"
-	"hubbub/service/webhook"
+	"hubbub/service/admin/serverstatus"
+	"hubbub/service/integration/webhook"
 )
 
 // newAdmin creates the service behind the admin view. It needs a database, since only accounts can be owners.
-func (s *Server) newAdmin() *admin.Service {
-	return admin.New(s.ctx, admin.Config{
+func (s *Server) newAdmin() *serverstatus.Service {
+	return serverstatus.New(s.ctx, serverstatus.Config{
 		Host: s.cfg.Host, Nodes: s.cfg.Nodes, Rooms: s.rooms, Media: s.cfg.SFU, DB: s.cfg.Storage, Files: s.attached, Audit: s.audit,
 		Webhooks:  func(ctx context.Context) (webhook.View, error) { return s.hooks.View(ctx) },
 		Authorize: s.people.RequireOwner, Draining: s.Draining, Tasks: s.tasks,

@@ -11,14 +11,14 @@ import (
 	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
+	"hubbub/test/logcapture"
 	"hubbub/test/scenario"
-	"hubbub/test/written"
+	"hubbub/test/testclient"
 )
 
 func TestAPIKeyHasOwnRateLimit(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *server) {
-		backend, key, ping := s.From("203.0.113.1"), basic(people.TestKey), method("ping", `{}`)
+		backend, key, ping := s.From("203.0.113.1"), basic(testclient.TestKey), method("ping", `{}`)
 		const rooms = 120 // exceeds the per-address burst for changes
 		for i := range rooms {
 			require.Zero(t, callBy(t, backend, "", method("make_room", fmt.Sprintf(`{"name":"room%d"}`, i)), key).code)
@@ -29,17 +29,17 @@ func TestAPIKeyHasOwnRateLimit(t *testing.T) {
 		}
 		require.Equal(t, 5000, served)
 		require.Equal(t, 429, callBy(t, s.From("203.0.113.2"), "", ping, key).status, "the limit follows the key")
-		require.Equal(t, 200, callBy(t, backend, people.Token(t, "ada", nil), ping, nil).status, "the address has its own")
+		require.Equal(t, 200, callBy(t, backend, testclient.Token(t, "ada", nil), ping, nil).status, "the address has its own")
 	})
 }
 
 func TestAuthorizationHeaderForms(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *server) {
-		token := people.Token(t, "ada", people.Grants{"list": true})
-		wrongSecret := basic(people.Key{ID: people.TestKey.ID, Secret: "wrong"}).Get("Authorization")
+		token := testclient.Token(t, "ada", testclient.Grants{"list": true})
+		wrongSecret := basic(testclient.Key{ID: testclient.TestKey.ID, Secret: "wrong"}).Get("Authorization")
 		for header, want := range map[string]int{
 			"bearer " + token: 0, "BEARER  " + token: 0, "Digest " + token: 401, wrongSecret: 401,
-			strings.Replace(basic(people.TestKey).Get("Authorization"), "Basic", "basic", 1): 0,
+			strings.Replace(basic(testclient.TestKey).Get("Authorization"), "Basic", "basic", 1): 0,
 		} {
 			web := s.HTTPClient("")
 			web.Header = http.Header{"Authorization": {header}}
@@ -85,7 +85,7 @@ func TestEveryRouteHasCORSWithAndWithoutADatabase(t *testing.T) {
 }
 
 func TestGuestCannotFloodLog(t *testing.T) {
-	var log written.Text
+	var log logcapture.Text
 	inprocess.Test(t, func(cfg *signaling.Config) { cfg.Logger = log.Logger() }, func(t *testing.T, s *server) {
 		for i := range 10 {
 			guest := s.From("203.0.113.1").Guest(t, "Noisy").In(fmt.Sprint("room", i))

@@ -10,7 +10,7 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/room"
-	"hubbub/service/audit/auditdb"
+	"hubbub/service/admin/audit/auditdb"
 )
 
 // auditRule turns a successful request into an entry of the audit log. The params `user` and `room` become its target

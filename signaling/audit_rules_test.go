@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/spec"
-	"hubbub/test/written"
+	"hubbub/test/logcapture"
 )
 
 // TestAuditRulesMatchTheProtocol checks that each rule names a method and its params, and that its action is documented
@@ -30,7 +30,7 @@ func TestAuditRulesMatchTheProtocol(t *testing.T) {
 			params[m.Name] = append(params[m.Name], p.Name)
 		}
 	}
-	docs, labels := written.File(t, "../docs/audit-log.md"), written.File(t, "../web/app/src/i18n/en/admin.ts")
+	docs, labels := logcapture.File(t, "../docs/audit-log.md"), logcapture.File(t, "../web/app/src/i18n/en/admin.ts")
 	for method, rules := range auditRules() {
 		require.NotNil(t, params[method], method)
 		for _, rule := range rules {

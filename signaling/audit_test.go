@@ -16,12 +16,12 @@ import (
 	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
+	"hubbub/test/logcapture"
 	"hubbub/test/scenario"
-	"hubbub/test/written"
+	"hubbub/test/testclient"
 )
 
-func owner(t *testing.T, s *server, at people.Endpoint) *person {
+func owner(t *testing.T, s *server, at testclient.Endpoint) *person {
 	t.Helper()
 	link, err := s.Node.FirstOwner(t.Context())
 	require.NoError(t, err)
@@ -62,12 +62,12 @@ func TestAuditLogRecordsSuccessfulActions(t *testing.T) {
 		boss.MustCall("change_account", object{"password": "another horse", "current": "correct horse"}, nil)
 		boss.MakesBot("Dice")
 		_, err := s.From("203.0.113.9").HTTPClient("").SignIn(t.Context(), "boss", "correct horse")
-		people.WantError(t, err, 401)
+		testclient.WantError(t, err, 401)
 		_, err = s.From("203.0.113.9").HTTPClient("").SignIn(t.Context(), "my-secret-password", "boss")
-		people.WantError(t, err, 401)
+		testclient.WantError(t, err, 401)
 		wrong := backend(s)
 		wrong.Key += "x"
-		people.WantError(t, wrong.Call(t.Context(), "ping", nil, nil), 401)
+		testclient.WantError(t, wrong.Call(t.Context(), "ping", nil, nil), 401)
 
 		const by = " Boss 198.51.100.1"
 		all := audited(t, s, client.AuditQuery{})
@@ -94,15 +94,15 @@ func TestAuditLogRecordsSuccessfulActions(t *testing.T) {
 }
 
 func TestFailedSignInsAreLoggedAtABoundedRate(t *testing.T) {
-	var log written.Text
+	var log logcapture.Text
 	inprocess.Test(t, func(cfg *signaling.Config) {
 		scenario.TokensOnly(cfg)
 		cfg.Logger, cfg.AuditRetention = slog.New(slog.NewJSONHandler(&log, nil)), 2*time.Hour
 	}, func(t *testing.T, s *server) {
 		guess := func(from string) {
 			h := s.From(from).HTTPClient("")
-			h.Key = people.TestKey.ID + ":guess"
-			people.WantError(t, h.Call(t.Context(), "ping", nil, nil), 401)
+			h.Key = testclient.TestKey.ID + ":guess"
+			testclient.WantError(t, h.Call(t.Context(), "ping", nil, nil), 401)
 		}
 		for range 50 {
 			guess("203.0.113.9")
@@ -121,7 +121,7 @@ func TestFailedSignInsAreLoggedAtABoundedRate(t *testing.T) {
 func TestAddressOfUndeclaredProxyIsNotLogged(t *testing.T) {
 	inprocess.Test(t, func(cfg *signaling.Config) { scenario.TokensOnly(cfg); cfg.Proxies = nil }, func(t *testing.T, s *server) {
 		_, err := s.From("203.0.113.9").HTTPClient("").SignIn(t.Context(), "boss", "correct horse")
-		people.WantError(t, err, 401)
+		testclient.WantError(t, err, 401)
 		assert.Equal(t, []string{`sign_in.failed {"method":"password"}`}, audited(t, s, client.AuditQuery{}))
 	})
 }

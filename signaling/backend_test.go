@@ -8,14 +8,14 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
 	"hubbub/test/scenario"
+	"hubbub/test/testclient"
 )
 
 // backend is a backend that calls methods over HTTP with an API key.
 func backend(s *server) client.HTTP {
 	h := s.HTTPClient("")
-	h.Key = people.TestKey.Flag()
+	h.Key = testclient.TestKey.Flag()
 	return h
 }
 
@@ -31,7 +31,7 @@ func TestBackendModeratesWithoutJoining(t *testing.T) {
 
 		require.NoError(t, key.Call(ctx, "chat", object{"room": "court", "text": "Lunch is ready"}, nil))
 		for _, p := range []*person{host, ada} {
-			sent := people.Await(p, "chat", func(client.Message) bool { return true })
+			sent := testclient.Await(p, "chat", func(client.Message) bool { return true })
 			require.Equal(t, client.User{ID: "key:tests", Name: "tests"}, sent.User)
 			require.Empty(t, sent.Participant)
 		}
@@ -50,7 +50,7 @@ func TestBackendModeratesWithoutJoining(t *testing.T) {
 		// A ban covers guests from that address until it is lifted.
 		require.NoError(t, key.Call(ctx, "moderate", client.Order{Room: "court", Participant: ada.ID(), Action: "ban"}, nil))
 		ada.WantClosed(client.CloseRemoved)
-		people.WantError(t, home.Guest(t, "Again").TryJoin("court"), 403)
+		testclient.WantError(t, home.Guest(t, "Again").TryJoin("court"), 403)
 		require.NoError(t, key.Call(ctx, "set_room_role", object{"room": "court", "user": ada.User(), "role": nil}, nil))
 		ada = home.Guest(t, "Again").In("court")
 
@@ -62,12 +62,12 @@ func TestBackendModeratesWithoutJoining(t *testing.T) {
 			"moderate": {"user": "ada", "action": "mute"}, "set_room_role": {"user": "ada", "role": "banned"},
 		} {
 			params["room"] = "court"
-			people.WantError(t, key.Call(ctx, method, params, nil), 404)
+			testclient.WantError(t, key.Call(ctx, method, params, nil), 404)
 			delete(params, "room")
 			require.Error(t, key.Call(ctx, method, params, nil), method)
 		}
 		key.Key += "x"
-		people.WantError(t, key.Call(ctx, "ping", object{}, nil), 401)
+		testclient.WantError(t, key.Call(ctx, "ping", object{}, nil), 401)
 	})
 }
 
@@ -82,7 +82,7 @@ func TestHostModeratesPersistentRoomWithoutJoining(t *testing.T) {
 		require.NoError(t, backend(s).Call(ctx, "lock", object{"room": "tea", "locked": false}, nil))
 		ben.In("tea")
 		require.NoError(t, ada.Call(ctx, "chat", object{"room": "tea", "text": "Hello in there"}, nil))
-		people.Await(ben, "chat", func(m client.Message) bool { return m.Text == "Hello in there" && m.User.ID == "ada" })
+		testclient.Await(ben, "chat", func(m client.Message) bool { return m.Text == "Hello in there" && m.User.ID == "ada" })
 		require.Equal(t, 403, ben.ErrorCode("close_room", object{}), "for hosts")
 		cleo := s.Member(t, "cleo", nil).In("kitchen")
 		for _, params := range []object{{"room": "tea"}, {"room": "elsewhere"}} {

@@ -7,7 +7,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/room/live"
-	"hubbub/service/broadcast"
+	"hubbub/service/media/broadcast"
 )
 
 // newBroadcasts creates the service for WHIP, WHEP and listen links.

@@ -1,9 +1,9 @@
 package signaling
 
 import (
-	"hubbub/service/caption"
-	"hubbub/service/caption/stt"
-	"hubbub/service/transcript"
+	"hubbub/service/media/caption"
+	"hubbub/service/media/caption/stt"
+	"hubbub/service/media/transcript"
 )
 
 // speechToText holds the services that turn speech into text.

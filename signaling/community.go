@@ -8,15 +8,15 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/api/online"
+	"hubbub/api/records"
 	"hubbub/api/wire"
 	"hubbub/room"
-	"hubbub/service/conversation"
-	"hubbub/service/directory"
-	"hubbub/service/groups"
-	"hubbub/service/privacy"
-	"hubbub/service/records"
-	"hubbub/service/remote"
-	"hubbub/service/timeouts"
+	"hubbub/service/admin/timeouts"
+	"hubbub/service/chat/conversation"
+	"hubbub/service/user/directory"
+	"hubbub/service/user/groups"
+	"hubbub/service/user/privacy"
+	"hubbub/service/voice/remotecontrol"
 )
 
 // community holds the services whose rules every node caches in package records.
@@ -26,7 +26,7 @@ type community struct {
 	privacy   *privacy.Service
 	groups    *groups.Service
 	timeouts  *timeouts.Service
-	remote    *remote.Service
+	remote    *remotecontrol.Service
 	// wired is set once the whole server exists. Until then it has no clients, and changes need not be applied.
 	wired atomic.Bool
 }
@@ -42,7 +42,7 @@ func (s *Server) addRules(hub *online.Hub) {
 
 // addControls creates the services that act on rooms and sessions. It comes last.
 func (s *Server) addControls(hub *online.Hub) {
-	s.remote = remote.New(s.ctx, remote.Config{
+	s.remote = remotecontrol.New(s.ctx, remotecontrol.Config{
 		Records: s.records, Hub: hub, Network: s.quotaNetworkOf, Changed: s.notifyUserState, Guard: s.guard, Log: s.log,
 	})
 	s.timeouts = timeouts.New(s.ctx, timeouts.Config{

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"hubbub/api/wire"
-	"hubbub/service/broadcast"
+	"hubbub/service/media/broadcast"
 )
 
 // Headers that web pages of other origins may send and read.

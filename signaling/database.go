@@ -6,13 +6,13 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/internal/quota"
-	"hubbub/service/accounts"
-	"hubbub/service/bots"
-	"hubbub/service/call"
-	"hubbub/service/conversation"
-	"hubbub/service/conversation/postdb"
-	"hubbub/service/linkpreview"
-	"hubbub/service/push"
+	"hubbub/service/chat/conversation"
+	"hubbub/service/chat/conversation/postdb"
+	"hubbub/service/chat/linkpreview"
+	"hubbub/service/chat/push"
+	"hubbub/service/integration/bots"
+	"hubbub/service/user/accounts"
+	"hubbub/service/voice/call"
 )
 
 // addStored sets up the features that need a database: messages, files, accounts and Web Push.

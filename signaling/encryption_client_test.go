@@ -14,8 +14,8 @@ import (
 	"hubbub/signaling/client"
 	"hubbub/signaling/client/e2ee"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
 	"hubbub/test/scenario"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -69,11 +69,11 @@ func dumpTable(t *testing.T, q storage.Querier, table string, to *strings.Builde
 	require.NoError(t, rows.Err())
 }
 
-func joinEncrypted(p *people.Person, key string) *client.Encryption {
+func joinEncrypted(p *testclient.Person, key string) *client.Encryption {
 	p.T.Helper()
 	encryption, err := client.NewEncryption("secret", key)
 	require.NoError(p.T, err)
-	p.JoinWith(client.JoinParams{Room: "secret", Encryption: encryption}, people.Engine(p.T, client.EngineConfig{}), client.MediaConfig{Slots: 2})
+	p.JoinWith(client.JoinParams{Room: "secret", Encryption: encryption}, testclient.Engine(p.T, client.EngineConfig{}), client.MediaConfig{Slots: 2})
 	require.NoError(p.T, encryption.Ready(wait.Context(p.T)))
 	return encryption
 }
@@ -85,10 +85,10 @@ func TestServerLearnsNothingOfAnEncryptedRoom(t *testing.T) {
 		scenario.TokensAndGuests(cfg)
 		cfg.Logger = slog.New(slog.NewTextHandler(&seen, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	})
-	tapped := func(user string) *people.Person {
+	tapped := func(user string) *testclient.Person {
 		p, err := s.Dial(t.Context(), t, client.Options{OnFrame: func(_ bool, frame []byte) { _, _ = seen.Write(frame) }})
 		require.NoError(t, err)
-		p.MustConnect(client.ConnectParams{Token: people.Token(t, user, nil)})
+		p.MustConnect(client.ConnectParams{Token: testclient.Token(t, user, nil)})
 		return p
 	}
 	key := client.GenerateRoomKey()
@@ -104,7 +104,7 @@ func TestServerLearnsNothingOfAnEncryptedRoom(t *testing.T) {
 	require.NoError(t, err)
 	keyID, _ := group.JoinParams("")
 	var forwarded transcript
-	tap, err := people.Engine(t, client.EngineConfig{}).NewMedia(client.MediaConfig{Slots: 2, OnPacket: func(p client.Packet) { _, _ = forwarded.Write(p.Payload) }})
+	tap, err := testclient.Engine(t, client.EngineConfig{}).NewMedia(client.MediaConfig{Slots: 2, OnPacket: func(p client.Packet) { _, _ = forwarded.Write(p.Payload) }})
 	require.NoError(t, err)
 	defer tap.Close() //nolint:errcheck // the test is over
 	offer, sources, err := tap.Offer(false)
@@ -114,14 +114,14 @@ func TestServerLearnsNothingOfAnEncryptedRoom(t *testing.T) {
 	require.NoError(t, tap.Answer(joined.Answer))
 	const speech = "recognizable speech"
 	wait.Until(t, "the operator receives audio", func() bool {
-		require.NoError(t, ada.Media.Send(client.Frame{Payload: []byte("\x78" + speech), Level: people.Loud, Voice: true}))
+		require.NoError(t, ada.Media.Send(client.Frame{Payload: []byte("\x78" + speech), Level: testclient.Loud, Voice: true}))
 		return len(forwarded.String()) > 10*len(speech)
 	})
 	require.NotContains(t, forwarded.String(), speech)
 
 	const message = "meet at dawn"
 	ada.MustChat(message)
-	text, whisper, ok := beasKeys.Open(people.Await(bea, "chat", func(client.Message) bool { return true }))
+	text, whisper, ok := beasKeys.Open(testclient.Await(bea, "chat", func(client.Message) bool { return true }))
 	require.Equal(t, []any{message, false, true}, []any{text, whisper, ok})
 	_, err = ada.Whisper(t.Context(), "bea", message, "")
 	require.ErrorIs(t, err, client.ErrNeedsPlaintext)
@@ -136,7 +136,7 @@ func TestGoClientKeepsHearingAcrossARemovalAndAResume(t *testing.T) {
 	t.Parallel()
 	s := inprocess.Start(t, scenario.TokensAndGuests)
 	key := client.GenerateRoomKey()
-	ada, bea, cem := s.Member(t, "ada", people.Grants{"role": "host"}), s.Member(t, "bea", nil), s.Member(t, "cem", nil)
+	ada, bea, cem := s.Member(t, "ada", testclient.Grants{"role": "host"}), s.Member(t, "bea", nil), s.Member(t, "cem", nil)
 	joinEncrypted(ada, key)
 	beasKeys := joinEncrypted(bea, key)
 	joinEncrypted(cem, key)
@@ -146,7 +146,7 @@ func TestGoClientKeepsHearingAcrossARemovalAndAResume(t *testing.T) {
 	bea.Abort()
 	ada.WantState(bea.ID(), "reconnecting")
 	ada.MustModerate(client.Order{Participant: cem.ID(), Action: "remove"})
-	people.Await(ada, "room_updated", func(e client.RoomEvent) bool { return e.Room.Keys.Epoch == 4 })
+	testclient.Await(ada, "room_updated", func(e client.RoomEvent) bool { return e.Room.Keys.Epoch == 4 })
 
 	resumed := s.Connect(t, client.ConnectParams{Resume: bea.Hello.Resume})
 	resumed.MustJoin(client.JoinParams{Room: "secret", Encryption: beasKeys})
@@ -159,7 +159,7 @@ func TestGoClientNeverSendsPlaintextWithAKey(t *testing.T) {
 	t.Parallel()
 	s := inprocess.Start(t, scenario.TokensAndGuests)
 	s.Guest(t, "Bea").In("open")
-	ada, engine := s.Guest(t, "Ada"), people.Engine(t, client.EngineConfig{})
+	ada, engine := s.Guest(t, "Ada"), testclient.Engine(t, client.EngineConfig{})
 	params := func(room string) client.JoinParams {
 		encryption, err := client.NewEncryption(room, client.GenerateRoomKey())
 		require.NoError(t, err)
@@ -169,7 +169,7 @@ func TestGoClientNeverSendsPlaintextWithAKey(t *testing.T) {
 	_, err := client.NewEncryption("secret", "short")
 	require.ErrorIs(t, err, e2ee.ErrInvalidKey)
 	_, err = ada.Join(t.Context(), params("open"))
-	people.WantError(t, err, client.CodeConflict)
+	testclient.WantError(t, err, client.CodeConflict)
 
 	ada.PrepareMedia(engine, client.MediaConfig{AddsVideo: true})
 	_, err = ada.Media.Join(t.Context(), ada.Client, params("secret"))

@@ -11,13 +11,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/room"
-	"hubbub/service/translation"
+	"hubbub/service/chat/translation"
 	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/media"
-	"hubbub/test/people"
 	"hubbub/test/scenario"
+	"hubbub/test/testclient"
 )
 
 // The server treats key IDs, key packages and commits as opaque, so these tests use placeholders. Real keys and audio
@@ -40,14 +40,14 @@ func joinWithKey(name, keyID, keyPackage string) map[string]any {
 	return map[string]any{"room": name, "keyId": keyID, "keyPackage": keyPackage}
 }
 
-func inEncrypted(p *people.Person, name string) *people.Person {
+func inEncrypted(p *testclient.Person, name string) *testclient.Person {
 	p.T.Helper()
 	p.MustCall("join", joinWithKey(name, "keyA", "pack"), nil)
 	return p
 }
 
 // encryptionError returns the code and the cause of a failed request.
-func encryptionError(p *people.Person, method string, params any) string {
+func encryptionError(p *testclient.Person, method string, params any) string {
 	p.T.Helper()
 	err := p.Call(p.T.Context(), method, params, nil)
 	refused, ok := errors.AsType[*client.Error](err)
@@ -61,7 +61,7 @@ func TestEncryptedRoomAdmitsOnlyItsKey(t *testing.T) {
 	ada := inEncrypted(s.Guest(t, "Ada"), "secret")
 	s.Guest(t, "Bea").In("open")
 	s.Member(t, "cem", nil).MakesRoom("stored", client.RoomSettings{})
-	visitor := s.Member(t, "root", people.Grants{"admin": true})
+	visitor := s.Member(t, "root", testclient.Grants{"admin": true})
 	for _, c := range []struct {
 		params map[string]any
 		want   string
@@ -105,7 +105,7 @@ func TestKeyRotationIsCompareAndSet(t *testing.T) {
 
 	ada.MustCall("rotate_keys", rotation(1, "adas"), nil)
 	ada.MustCall("rotate_keys", rotation(1, "adas"), nil)
-	people.Await(bea, "room_updated", func(e encryptedState) bool { return e.Room.Keys.Commit == "adas" })
+	testclient.Await(bea, "room_updated", func(e encryptedState) bool { return e.Room.Keys.Commit == "adas" })
 	for _, epoch := range []int{0, 1, 3} {
 		require.Equal(t, "409", encryptionError(bea, "rotate_keys", rotation(epoch, "beas")))
 	}
@@ -130,10 +130,10 @@ func TestEncryptedRoomRefusesPlaintextFeatures(t *testing.T) {
 		scenario.TokensAndGuests(cfg)
 		cfg.Translator = translation.New("http://translator.invalid", "", slog.New(slog.DiscardHandler))
 	})
-	ada, bea := inEncrypted(s.Member(t, "ada", people.Grants{"role": "host"}), "secret"), inEncrypted(s.Member(t, "bea", nil), "secret")
-	admin := s.Member(t, "root", people.Grants{"admin": true}).In("open")
+	ada, bea := inEncrypted(s.Member(t, "ada", testclient.Grants{"role": "host"}), "secret"), inEncrypted(s.Member(t, "bea", nil), "secret")
+	admin := s.Member(t, "root", testclient.Grants{"admin": true}).In("open")
 	for _, c := range []struct {
-		by     *people.Person
+		by     *testclient.Person
 		method string
 		params map[string]any
 	}{
@@ -154,7 +154,7 @@ func TestEncryptedRoomRefusesPlaintextFeatures(t *testing.T) {
 
 	longest := room.CiphertextPrefix + strings.Repeat("a", 21_600)
 	ada.MustChat(longest)
-	people.Await(bea, "chat", func(m client.Message) bool { return m.Text == longest })
+	testclient.Await(bea, "chat", func(m client.Message) bool { return m.Text == longest })
 	require.Equal(t, "400", encryptionError(ada, "chat", map[string]any{"text": room.CiphertextPrefix + "hello, Bea"}))
 }
 
@@ -163,14 +163,14 @@ func TestVoiceWhispersStayOnTheirSideOfEncryption(t *testing.T) {
 	s := inprocess.Start(t, scenario.TokensAndGuests)
 	ada, bea := inEncrypted(s.Member(t, "ada", nil), "secret"), inEncrypted(s.Member(t, "bea", nil), "secret")
 	cem, dora := s.Member(t, "cem", nil).In("open"), inEncrypted(s.Member(t, "dora", nil), "other")
-	begin := func(p *people.Person, commit string, to ...string) map[string]any {
+	begin := func(p *testclient.Person, commit string, to ...string) map[string]any {
 		var r client.AsideResult
 		p.MustCall("aside", map[string]any{"to": to, "offer": media.Offer(1), "commit": commit}, &r)
 		return map[string]any{"aside": r.Aside.ID, "offer": media.Offer(1)}
 	}
 
 	encrypted := begin(ada, "keys", "bea", "cem", "dora")
-	people.Await(bea, "aside", func(e struct{ Aside struct{ Commit string } }) bool { return e.Aside.Commit == "keys" })
+	testclient.Await(bea, "aside", func(e struct{ Aside struct{ Commit string } }) bool { return e.Aside.Commit == "keys" })
 	bea.MustCall("join_aside", encrypted, nil)
 	require.Equal(t, "409 not_encrypted", encryptionError(cem, "join_aside", encrypted))
 	require.Equal(t, "403", encryptionError(dora, "join_aside", encrypted))
@@ -192,7 +192,7 @@ func TestCallRelaysKeyPackages(t *testing.T) {
 	require.Equal(t, []struct{ KeyPackage string }{{"hash"}, {""}}, joined.Room.Participants)
 	for _, keyPackage := range []string{"revealed", ""} {
 		ada.MustCall("update", map[string]any{"keyPackage": keyPackage}, nil)
-		people.Await(bea, "participant_updated", func(e struct{ Participant struct{ KeyPackage string } }) bool {
+		testclient.Await(bea, "participant_updated", func(e struct{ Participant struct{ KeyPackage string } }) bool {
 			return e.Participant.KeyPackage == keyPackage
 		})
 	}

@@ -8,10 +8,10 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/internal/storage/blob"
-	"hubbub/service/accounts"
-	"hubbub/service/conversation/postdb"
-	"hubbub/service/files"
-	"hubbub/service/files/filedb"
+	"hubbub/service/chat/conversation/postdb"
+	"hubbub/service/chat/files"
+	"hubbub/service/chat/files/filedb"
+	"hubbub/service/user/accounts"
 )
 
 // exportedFiles returns how the files of an account are exported and deleted.

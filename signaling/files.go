@@ -10,12 +10,12 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/internal/quota"
-	"hubbub/service/accounts"
-	"hubbub/service/files"
-	"hubbub/service/recording"
+	"hubbub/service/chat/files"
+	"hubbub/service/media/recording"
+	"hubbub/service/user/accounts"
 
 	"hubbub/internal/storage/blob"
-	"hubbub/service/files/filedb"
+	"hubbub/service/chat/files/filedb"
 )
 
 // FilesPath is where [Server.Files] is.

@@ -13,8 +13,8 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
 	"hubbub/test/scenario"
+	"hubbub/test/testclient"
 )
 
 func TestBadFramesGetErrorsWithoutClosing(t *testing.T) {
@@ -247,7 +247,7 @@ func TestFloodingClientIsClosedWith4029(t *testing.T) {
 			l.wantClosed(client.CloseFlooding)
 			require.InDelta(t, 10, time.Since(began).Seconds(), 2)
 		}
-		require.Len(t, people.Received[client.ParticipantEvent](watcher, "participant_updated"), 3, "the client may resume")
+		require.Len(t, testclient.Received[client.ParticipantEvent](watcher, "participant_updated"), 3, "the client may resume")
 	})
 }
 

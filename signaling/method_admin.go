@@ -12,7 +12,7 @@ import (
 	"hubbub/api/wire"
 	"hubbub/room"
 	"hubbub/room/live"
-	"hubbub/service/roomcatalog"
+	"hubbub/service/voice/roomcatalog"
 )
 
 // roomParams name the room that a request is about.

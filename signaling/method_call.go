@@ -5,7 +5,7 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/api/wire"
-	"hubbub/service/call"
+	"hubbub/service/voice/call"
 )
 
 type callParams struct {

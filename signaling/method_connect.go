@@ -10,8 +10,8 @@ import (
 	"hubbub/api/objects"
 	"hubbub/api/wire"
 	"hubbub/room"
-	"hubbub/service/accounts"
-	"hubbub/service/call"
+	"hubbub/service/user/accounts"
+	"hubbub/service/voice/call"
 	"hubbub/sfu/turn"
 )
 

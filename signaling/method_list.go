@@ -15,9 +15,9 @@ import (
 	"hubbub/cluster/node"
 	"hubbub/cluster/redisconn"
 	"hubbub/room"
-	"hubbub/service/call"
-	"hubbub/service/privacy"
-	"hubbub/service/roomcatalog"
+	"hubbub/service/user/privacy"
+	"hubbub/service/voice/call"
+	"hubbub/service/voice/roomcatalog"
 )
 
 // maxListed limits the result of users.

@@ -10,7 +10,7 @@ import (
 	"hubbub/api/wire"
 	"hubbub/room"
 	"hubbub/room/live"
-	"hubbub/service/bots"
+	"hubbub/service/integration/bots"
 )
 
 type chatParams struct {

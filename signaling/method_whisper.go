@@ -6,7 +6,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
-	"hubbub/service/whisper"
+	"hubbub/service/chat/whisper"
 )
 
 type whisperParams struct {

@@ -8,21 +8,21 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/objects"
 	"hubbub/api/wire"
-	"hubbub/service/accounts"
-	"hubbub/service/bots"
-	"hubbub/service/call"
-	"hubbub/service/caption"
-	"hubbub/service/conversation"
-	"hubbub/service/files"
-	"hubbub/service/groups"
-	"hubbub/service/moves"
-	"hubbub/service/phone"
-	"hubbub/service/push"
-	"hubbub/service/remote"
-	"hubbub/service/roomcatalog"
-	"hubbub/service/soundboard"
-	"hubbub/service/voicewhisper"
-	"hubbub/service/whisper"
+	"hubbub/service/chat/conversation"
+	"hubbub/service/chat/files"
+	"hubbub/service/chat/push"
+	"hubbub/service/chat/whisper"
+	"hubbub/service/integration/bots"
+	"hubbub/service/media/caption"
+	"hubbub/service/media/phone"
+	"hubbub/service/user/accounts"
+	"hubbub/service/user/groups"
+	"hubbub/service/voice/call"
+	"hubbub/service/voice/moves"
+	"hubbub/service/voice/remotecontrol"
+	"hubbub/service/voice/roomcatalog"
+	"hubbub/service/voice/soundboard"
+	"hubbub/service/voice/voicewhisper"
 )
 
 // Topic is a section of the protocol reference.
@@ -58,7 +58,7 @@ func (s *Server) topics(database, translator bool) []Topic {
 		{"Conversations", when(database, s.posts.Methods()), conversation.Notifications(), nil},
 		{"Timeouts, blocks and status", when(database, s.timeouts.Methods(), s.privacy.Methods()), []wire.NotificationSpec{noticeUserState.Spec()}, nil},
 		{"Groups", when(database, s.groups.Methods()), groups.Notifications(), nil},
-		{"Remote control", when(database, s.remote.Methods()), remote.Notifications(), s.remote.Routes()},
+		{"Remote control", when(database, s.remote.Methods()), remotecontrol.Notifications(), s.remote.Routes()},
 		{"Files", nil, nil, (*files.Files)(nil).Routes()},
 		{"Soundboard", adapt(s.sounds.Methods()), soundboard.Notifications(), nil},
 		{"Recordings", adapt(s.recordings.Methods()), nil, nil},

@@ -7,8 +7,8 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
 	"hubbub/test/scenario"
+	"hubbub/test/testclient"
 )
 
 func TestModerateRequiresHostAndValidParams(t *testing.T) {
@@ -22,7 +22,7 @@ func TestModerateRequiresHostAndValidParams(t *testing.T) {
 		require.Equal(t, 400, host.ErrorCode("moderate", object{"participant": ada.ID(), "action": "role", "role": "king"}))
 
 		host.MustModerate(client.Order{Participant: ada.ID(), Action: "mute", Reason: "an echo"})
-		notified := people.Received[client.ParticipantEvent](bea, "participant_updated")
+		notified := testclient.Received[client.ParticipantEvent](bea, "participant_updated")
 		require.Len(t, notified, 1)
 		require.True(t, notified[0].Participant.Muted)
 		require.False(t, ada.MustUpdate(client.Change{Muted: new(false)}).Muted, "one may unmute oneself")
@@ -64,9 +64,9 @@ func TestBanIsPerRoomAndCoversGuestAddress(t *testing.T) {
 		host.MustModerate(client.Order{Participant: rude.ID(), Action: "ban"})
 		rude.WantClosed(client.CloseRemoved)
 		require.Equal(t, "banned", host.WantLeft(rude.ID()).Reason)
-		people.WantError(t, home.Guest(t, "Innocent").TryJoin("tea"), 403)
+		testclient.WantError(t, home.Guest(t, "Innocent").TryJoin("tea"), 403)
 		// The banned guest is recognized from any address; other guests are not.
-		people.WantError(t, away.Connect(t, client.ConnectParams{Name: "Again", Guest: rude.Hello.Guest}).TryJoin("tea"), 403)
+		testclient.WantError(t, away.Connect(t, client.ConnectParams{Name: "Again", Guest: rude.Hello.Guest}).TryJoin("tea"), 403)
 		away.Guest(t, "Neighbour").In("tea")
 		home.Guest(t, "Innocent").In("elsewhere")
 
@@ -78,11 +78,11 @@ func TestBanIsPerRoomAndCoversGuestAddress(t *testing.T) {
 
 func TestTokenUserIsBannedUntilRoomEnds(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *server) {
-		host := s.Member(t, "host", people.Grants{"admin": true}).In("tea") // without being host
+		host := s.Member(t, "host", testclient.Grants{"admin": true}).In("tea") // without being host
 		ada := s.Member(t, "ada", nil).In("tea")
 		host.MustModerate(client.Order{Participant: ada.ID(), Action: "ban"})
 		ada.WantClosed(client.CloseRemoved)
-		people.WantError(t, s.Member(t, "ada", nil).TryJoin("tea"), 403)
+		testclient.WantError(t, s.Member(t, "ada", nil).TryJoin("tea"), 403)
 		host.MustLeaveRoom()
 		s.Member(t, "ada", nil).In("tea")
 	})
@@ -90,16 +90,16 @@ func TestTokenUserIsBannedUntilRoomEnds(t *testing.T) {
 
 func TestLockedRoomRejectsNewParticipants(t *testing.T) {
 	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *server) {
-		host := s.Member(t, "host", people.Grants{"role": "host"}).In("tea")
+		host := s.Member(t, "host", testclient.Grants{"role": "host"}).In("tea")
 		ada, bea := s.Guest(t, "Ada").In("tea"), s.Guest(t, "Bea")
-		people.WantError(t, ada.Lock(t.Context(), true), 403)
+		testclient.WantError(t, ada.Lock(t.Context(), true), 403)
 		require.NoError(t, host.Lock(t.Context(), true))
-		notified := people.Received[client.RoomEvent](ada, "room_updated")
+		notified := testclient.Received[client.RoomEvent](ada, "room_updated")
 		require.Len(t, notified, 1)
 		require.Equal(t, ada.Joined.Room.Version+1, notified[0].Version)
 		require.True(t, notified[0].Room.Locked)
 		err := bea.TryJoin("tea")
-		people.WantError(t, err, 403)
+		testclient.WantError(t, err, 403)
 		var refused *client.Error
 		require.ErrorAs(t, err, &refused)
 		require.True(t, refused.Locked)
@@ -108,8 +108,8 @@ func TestLockedRoomRejectsNewParticipants(t *testing.T) {
 		again := s.Connect(t, client.ConnectParams{Resume: ada.Hello.Resume}).In("tea")
 		require.Equal(t, ada.ID(), again.ID())
 		host.MustLeave()
-		s.Member(t, "admin", people.Grants{"admin": true}).In("tea")
-		host = s.Member(t, "host", people.Grants{"role": "host"}).In("tea")
+		s.Member(t, "admin", testclient.Grants{"admin": true}).In("tea")
+		host = s.Member(t, "host", testclient.Grants{"role": "host"}).In("tea")
 		require.NoError(t, host.Lock(t.Context(), false))
 		require.False(t, bea.In("tea").Joined.Room.Locked)
 	})

@@ -7,7 +7,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/online"
-	"hubbub/service/moves"
+	"hubbub/service/voice/moves"
 )
 
 func (s *Server) newMoves() *moves.Moves {

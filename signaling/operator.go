@@ -10,7 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"hubbub/api/wire"
-	"hubbub/service/call"
+	"hubbub/service/voice/call"
 )
 
 // RoomView is a room as operators see it.

@@ -10,7 +10,7 @@ import (
 	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
-	"hubbub/test/written"
+	"hubbub/test/logcapture"
 )
 
 func wantStatus(t *testing.T, err error, status int) {
@@ -69,7 +69,7 @@ func TestHandshakeLimitIsolatesFloodingAddress(t *testing.T) {
 }
 
 func TestUntrustedProxyIsNotLimitedAsOneClient(t *testing.T) {
-	var log written.Text
+	var log logcapture.Text
 	inprocess.Test(t, func(cfg *signaling.Config) { cfg.Proxies, cfg.Logger = nil, log.Logger() }, func(t *testing.T, s *server) {
 		refused, _ := knock(t, s, "203.0.113.7", 6000)
 		require.Zero(t, refused)

@@ -10,13 +10,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/wire"
-	"hubbub/service/call"
-	"hubbub/service/whisper"
+	"hubbub/service/chat/whisper"
+	"hubbub/service/voice/call"
 	"hubbub/signaling"
-	"hubbub/test/gathered"
 	"hubbub/test/inprocess"
+	"hubbub/test/logcapture"
+	"hubbub/test/metricstest"
 	"hubbub/test/scenario"
-	"hubbub/test/written"
 )
 
 // trapCalls panics on a call lookup.
@@ -39,7 +39,7 @@ func (i *trapInbox) Pending(ctx context.Context, user string) ([]whisper.Whisper
 }
 
 func TestPanicAffectsOnlyOneClient(t *testing.T) {
-	var log written.Text
+	var log logcapture.Text
 	inbox := new(trapInbox)
 	inprocess.Test(t, func(cfg *signaling.Config) {
 		inbox.Inbox = whisper.NewDatabase(cfg.Storage, whisper.DefaultLimits(), time.Now)
@@ -56,7 +56,7 @@ func TestPanicAffectsOnlyOneClient(t *testing.T) {
 		target := s.Guest(t, "Target")
 		target.WantClosed(websocket.CloseInternalServerErr)
 		require.Zero(t, bystander.call("chat", `{"text":"still here"}`).code())
-		require.InDelta(t, 2, gathered.Values(t, s.Node, "")["hubbub_signaling_panics_total"], 0)
+		require.InDelta(t, 2, metricstest.Values(t, s.Node, "")["hubbub_signaling_panics_total"], 0)
 	})
 }
 

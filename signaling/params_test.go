@@ -9,15 +9,15 @@ import (
 
 	"hubbub/test/contract"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
 	"hubbub/test/scenario"
+	"hubbub/test/testclient"
 )
 
 func TestUnknownParametersAreAcceptedWithAWarning(t *testing.T) {
 	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *server) {
 		// These requests differ from the description on purpose.
 		backend := s.HTTPClient("")
-		backend.Key, backend.Client = people.TestKey.Flag(), &http.Client{Transport: s.HTTP.Transport.(contract.HTTP).RoundTripper}
+		backend.Key, backend.Client = testclient.TestKey.Flag(), &http.Client{Transport: s.HTTP.Transport.(contract.HTTP).RoundTripper}
 		var made struct {
 			Room     struct{ Name string }
 			Warnings []string

@@ -8,7 +8,7 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/api/online"
-	"hubbub/service/phone"
+	"hubbub/service/media/phone"
 )
 
 // newPhone creates the service for phone calls.

@@ -11,7 +11,7 @@ import (
 	"hubbub/api/wire"
 	"hubbub/room"
 	"hubbub/room/live"
-	"hubbub/service/roomcatalog"
+	"hubbub/service/voice/roomcatalog"
 )
 
 const (

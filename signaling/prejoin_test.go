@@ -9,8 +9,8 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
 	"hubbub/test/scenario"
+	"hubbub/test/testclient"
 )
 
 // A user who may not join gets the error that join would return.
@@ -21,7 +21,7 @@ func TestPreJoinHidesInaccessibleRooms(t *testing.T) {
 		s.Member(t, "ben", nil).In("small")
 		s.Member(t, "cleo", nil).In("small")
 		inside := s.From("203.0.113.1").Guest(t, "Inside").In("court")
-		host := s.Member(t, "host", people.Grants{"role": "host"}).In("court")
+		host := s.Member(t, "host", testclient.Grants{"role": "host"}).In("court")
 		rude := s.From("203.0.113.2").Guest(t, "Rude").In("court")
 		host.MustModerate(client.Order{Participant: rude.ID(), Action: "ban"})
 		require.NoError(t, host.Lock(t.Context(), true))
@@ -35,10 +35,10 @@ func TestPreJoinHidesInaccessibleRooms(t *testing.T) {
 			"a locked room":                     {"203.0.113.3", "", "court", 403, true},
 			"banned":                            {"203.0.113.2", "", "court", 403, false},
 			"full":                              {"203.0.113.3", "", "small", 507, false},
-			"another room's token":              {"203.0.113.3", people.Token(t, "dan", people.Grants{"room": "elsewhere"}), "small", 403, false},
-			"a user who may enter locked rooms": {"203.0.113.3", people.Token(t, "boss", people.Grants{"role": "host"}), "court", 0, false},
+			"another room's token":              {"203.0.113.3", testclient.Token(t, "dan", testclient.Grants{"room": "elsewhere"}), "small", 403, false},
+			"a user who may enter locked rooms": {"203.0.113.3", testclient.Token(t, "boss", testclient.Grants{"role": "host"}), "court", 0, false},
 			"a former participant":              {"203.0.113.3", inside.Hello.Guest, "court", 0, false},
-			"a participant of the full room":    {"203.0.113.3", people.Token(t, "ben", nil), "small", 0, false},
+			"a participant of the full room":    {"203.0.113.3", testclient.Token(t, "ben", nil), "small", 0, false},
 		} {
 			seen, err := s.From(c.address).HTTPClient(c.token).Door(t.Context(), c.room)
 			if c.code == 0 {
@@ -46,7 +46,7 @@ func TestPreJoinHidesInaccessibleRooms(t *testing.T) {
 				require.Positive(t, seen.Participants, name)
 				continue
 			}
-			people.WantError(t, err, c.code)
+			testclient.WantError(t, err, c.code)
 			var refused *client.Error
 			require.ErrorAs(t, err, &refused, name)
 			require.Equal(t, c.locked, refused.Locked, name)
@@ -54,7 +54,7 @@ func TestPreJoinHidesInaccessibleRooms(t *testing.T) {
 		}
 		s.Connect(t, client.ConnectParams{Name: "Again", Guest: inside.Hello.Guest}).In("court")
 		_, err := s.Another(t, scenario.TokensOnly).HTTPClient("").Door(t.Context(), "court")
-		people.WantError(t, err, 401)
+		testclient.WantError(t, err, 401)
 	})
 }
 
@@ -110,14 +110,14 @@ func TestLobbyListsAccessiblePersistentRooms(t *testing.T) {
 		}
 		for want, token := range map[string]string{
 			"fullest open":                        "",
-			"fullest members open":                people.Token(t, "ben", people.Grants{"list": true}),
-			"fullest invited locked members open": people.Token(t, "ada", people.Grants{"list": true}),
-			"invited":                             people.Token(t, "ben", people.Grants{"room": "invited"}),
+			"fullest members open":                testclient.Token(t, "ben", testclient.Grants{"list": true}),
+			"fullest invited locked members open": testclient.Token(t, "ada", testclient.Grants{"list": true}),
+			"invited":                             testclient.Token(t, "ben", testclient.Grants{"room": "invited"}),
 		} {
 			require.Equal(t, want, lobby("203.0.113.9", token))
 		}
-		require.Empty(t, lobby("203.0.113.9", people.Token(t, "ben", nil)), "without the list grant")
-		require.Empty(t, lobby("203.0.113.9", people.Token(t, "ben", people.Grants{"room": "passing"})))
+		require.Empty(t, lobby("203.0.113.9", testclient.Token(t, "ben", nil)), "without the list grant")
+		require.Empty(t, lobby("203.0.113.9", testclient.Token(t, "ben", testclient.Grants{"room": "passing"})))
 		s.Member(t, "ada", nil).In("fullest").MustModerate(client.Order{Participant: ben.ID(), Action: "ban"})
 		require.Equal(t, "open", lobby("203.0.113.1", ""), "the room is hidden from banned users")
 	})
@@ -130,7 +130,7 @@ func TestPreJoinIsRateLimited(t *testing.T) {
 		for ; err == nil; looks++ {
 			_, err = s.From("203.0.113.1").HTTPClient("").Lobby(t.Context())
 		}
-		people.WantError(t, err, 429)
+		testclient.WantError(t, err, 429)
 		require.Equal(t, 101, looks)
 		_, err = s.From("203.0.113.2").HTTPClient("").Door(t.Context(), "tea")
 		require.NoError(t, err)

@@ -8,21 +8,21 @@ import (
 	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
 	"hubbub/test/scenario"
+	"hubbub/test/testclient"
 )
 
 func TestHostSetsRoomQuality(t *testing.T) {
 	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *server) {
-		host := s.Member(t, "host", people.Grants{"role": "host"}).In("tea")
+		host := s.Member(t, "host", testclient.Grants{"role": "host"}).In("tea")
 		require.Equal(t, 128, host.Joined.Room.Quality)
 		ada := s.Guest(t, "Ada").In("tea")
-		people.WantError(t, ada.SetQuality(t.Context(), 16), 403)
+		testclient.WantError(t, ada.SetQuality(t.Context(), 16), 403)
 		for _, wrong := range []int{-1, 15, 257} {
-			people.WantError(t, host.SetQuality(t.Context(), wrong), 400)
+			testclient.WantError(t, host.SetQuality(t.Context(), wrong), 400)
 		}
 		require.NoError(t, host.SetQuality(t.Context(), 16))
-		notified := people.Received[client.RoomEvent](ada, "room_updated")
+		notified := testclient.Received[client.RoomEvent](ada, "room_updated")
 		require.Len(t, notified, 1)
 		require.Equal(t, 16, notified[0].Room.Quality)
 		require.Equal(t, 16, s.Guest(t, "Bea").In("tea").Joined.Room.Quality)
@@ -39,8 +39,8 @@ func TestPersistentRoomKeepsItsQuality(t *testing.T) {
 		require.Equal(t, 64, ada.Joined.Room.Quality)
 		bea := s.Guest(t, "Bea").In("tea")
 		require.NoError(t, ada.SetQuality(t.Context(), 256))
-		people.WantError(t, bea.SetQuality(t.Context(), 16), 403)
-		notified := people.Received[client.RoomEvent](bea, "room_updated")
+		testclient.WantError(t, bea.SetQuality(t.Context(), 16), 403)
+		notified := testclient.Received[client.RoomEvent](bea, "room_updated")
 		require.Equal(t, 256, notified[len(notified)-1].Room.Quality)
 		ada.MustLeaveRoom()
 		bea.MustLeaveRoom()
@@ -52,15 +52,15 @@ func TestPersistentRoomKeepsItsQuality(t *testing.T) {
 func TestServerConfigCapsRoomQuality(t *testing.T) {
 	limited := func(cfg *signaling.Config) { scenario.TokensAndGuests(cfg); cfg.RoomQuality = 32 }
 	inprocess.Test(t, limited, func(t *testing.T, s *server) {
-		host := s.Member(t, "host", people.Grants{"role": "host"}).In("tea")
+		host := s.Member(t, "host", testclient.Grants{"role": "host"}).In("tea")
 		require.Equal(t, 32, host.Joined.Room.Quality)
-		people.WantError(t, host.SetQuality(t.Context(), 64), 400)
+		testclient.WantError(t, host.SetQuality(t.Context(), 64), 400)
 	})
 }
 
 func TestMusicBitrateFollowsRoomCap(t *testing.T) {
 	s := inprocess.Start(t, scenario.TokensAndGuests)
-	host := s.Member(t, "host", people.Grants{"role": "host"}).InWith("tea", client.EngineConfig{}, client.MediaConfig{Music: true})
+	host := s.Member(t, "host", testclient.Grants{"role": "host"}).InWith("tea", client.EngineConfig{}, client.MediaConfig{Music: true})
 	require.Contains(t, host.Joined.Answer, "stereo=1;sprop-stereo=0;maxaveragebitrate=128000")
 	require.NoError(t, host.SetQuality(t.Context(), 16))
 	again, err := host.Media.Renegotiate(t.Context(), host.Client)

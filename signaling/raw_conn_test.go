@@ -11,7 +11,7 @@ import (
 
 	"hubbub/signaling"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -20,7 +20,7 @@ import (
 
 type (
 	server = inprocess.Server
-	person = people.Person
+	person = testclient.Person
 	object = map[string]any
 )
 

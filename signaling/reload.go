@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"hubbub/api/identity"
-	"hubbub/service/files/filedb"
-	"hubbub/service/webhook"
+	"hubbub/service/chat/files/filedb"
+	"hubbub/service/integration/webhook"
 )
 
 // Changes are the settings that can be reloaded at run time. See Config for each.

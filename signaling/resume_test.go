@@ -16,9 +16,9 @@ import (
 	"hubbub/signaling/client"
 	"hubbub/test/gossip"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
 	"hubbub/test/scenario"
-	"hubbub/test/simulated"
+	"hubbub/test/simnet"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -41,8 +41,8 @@ func TestResumeKeepsParticipant(t *testing.T) {
 			watcher.WantState(ada.ID(), "active")
 			again.MustLeaveRoom()
 		}
-		require.Len(t, people.Received[client.ParticipantEvent](watcher, "participant_joined"), 4)
-		require.Len(t, people.Received[client.LeftEvent](watcher, "participant_left"), 4)
+		require.Len(t, testclient.Received[client.ParticipantEvent](watcher, "participant_joined"), 4)
+		require.Len(t, testclient.Received[client.LeftEvent](watcher, "participant_left"), 4)
 	})
 }
 
@@ -55,7 +55,7 @@ func TestParticipantTimesOutAfterGracePeriod(t *testing.T) {
 		idle := scenario.Resume(s, host) // which stops nothing unless they join
 		time.Sleep(inprocess.Grace/2 + time.Second)
 		require.Equal(t, "timeout", watcher.WantLeft(host.ID()).Reason)
-		updates := people.Received[client.ParticipantEvent](watcher, "participant_updated")
+		updates := testclient.Received[client.ParticipantEvent](watcher, "participant_updated")
 		require.Equal(t, "host", updates[len(updates)-1].Participant.Role, "another participant becomes host")
 		require.WithinDuration(t, began.Add(inprocess.Grace), time.Now(), 2*time.Second)
 		require.NotEqual(t, host.ID(), idle.In("tea").ID())
@@ -77,7 +77,7 @@ func TestResumeWhileOldConnectionIsOpen(t *testing.T) {
 		require.Equal(t, client.CodeConflict, late.ErrorCode("join", client.JoinParams{Room: "tea"}))
 		last.MustChat("I am the one")
 		for _, method := range []string{"participant_left", "participant_updated"} {
-			require.Empty(t, people.Received[any](watcher, method))
+			require.Empty(t, testclient.Received[any](watcher, method))
 		}
 	})
 }
@@ -108,7 +108,7 @@ func TestMalformedOrForeignResumeTokenIs401(t *testing.T) {
 		for _, resume := range []string{"garbage", string(tampered), own[:len(own)-1], foreign} {
 			require.Equal(t, 401, s.ConnectErrorCode(t, client.ConnectParams{Resume: resume}), resume)
 		}
-		require.False(t, s.Connect(t, client.ConnectParams{Resume: "garbage", Token: people.Token(t, "bea", nil)}).Hello.Resumed)
+		require.False(t, s.Connect(t, client.ConnectParams{Resume: "garbage", Token: testclient.Token(t, "bea", nil)}).Hello.Resumed)
 	})
 }
 
@@ -127,7 +127,7 @@ func TestReloadKeepsParticipantAndClosedPageLeavesEarly(t *testing.T) {
 		time.Sleep(5 * time.Second) // of the 6 s that a reload may take
 		require.Equal(t, ada.ID(), scenario.Resume(s, ada).In("tea").ID())
 		time.Sleep(2 * time.Second)
-		gone := people.Received[client.LeftEvent](watcher, "participant_left")
+		gone := testclient.Received[client.LeftEvent](watcher, "participant_left")
 		require.Len(t, gone, 1)
 		require.Equal(t, []string{ben.ID(), "left"}, []string{gone[0].ID, gone[0].Reason})
 		// A call waits longer, because it would end for both parties.
@@ -152,7 +152,7 @@ func TestGuestTokenRestoresIdentity(t *testing.T) {
 
 func TestGuestTokenGrantsNoAccess(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *server) {
-		host := s.Member(t, "host", people.Grants{"role": "host"}).In("tea")
+		host := s.Member(t, "host", testclient.Grants{"role": "host"}).In("tea")
 		require.Empty(t, host.Hello.Guest, "a user with a token is not a guest")
 		token := scenario.Invite(host, 0).Token
 		ada := s.Connect(t, client.ConnectParams{Name: "Ada", Token: token})
@@ -161,13 +161,13 @@ func TestGuestTokenGrantsNoAccess(t *testing.T) {
 		again := s.Connect(t, client.ConnectParams{Name: "Ada", Token: token, Guest: ada.Hello.Guest})
 		require.Equal(t, ada.User(), again.User())
 		require.Equal(t, ada.Hello.Grants, again.Hello.Grants)
-		require.Equal(t, "ben", s.Connect(t, client.ConnectParams{Token: people.Token(t, "ben", nil), Guest: ada.Hello.Guest}).User())
+		require.Equal(t, "ben", s.Connect(t, client.ConnectParams{Token: testclient.Token(t, "ben", nil), Guest: ada.Hello.Guest}).User())
 	})
 }
 
 // A live but slow node may still have the session, so the client must retry rather than start a new one.
 func TestResumeIsRetryableOnNodeTimeout(t *testing.T) {
-	inprocess.TestNode(t, func(t *testing.T, network *simulated.Network, start func(func(*signaling.Config)) *inprocess.Server) {
+	inprocess.TestNode(t, func(t *testing.T, network *simnet.Network, start func(func(*signaling.Config)) *inprocess.Server) {
 		own := gossip.Listen(t, network, "own")
 		s := start(func(cfg *signaling.Config) {
 			cfg.Nodes, cfg.ClusterKeys, cfg.Keys, cfg.Unlimited = own, [][]byte{gossip.Key}, []identity.APIKey{scenario.APIKey}, true

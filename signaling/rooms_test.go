@@ -13,8 +13,8 @@ import (
 	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
 	"hubbub/test/scenario"
+	"hubbub/test/testclient"
 )
 
 func TestJoinReturnsRoomAndSelf(t *testing.T) {
@@ -35,8 +35,8 @@ func TestJoinReturnsRoomAndSelf(t *testing.T) {
 		}, bea.Joined.Room)
 		require.Empty(t, bea.Joined.Answer)
 		require.Equal(t, []client.ParticipantEvent{{Version: bea.Joined.Room.Version, Participant: me}},
-			people.Received[client.ParticipantEvent](ada, "participant_joined"))
-		require.Empty(t, people.Received[client.ParticipantEvent](bea, "participant_joined"))
+			testclient.Received[client.ParticipantEvent](ada, "participant_joined"))
+		require.Empty(t, testclient.Received[client.ParticipantEvent](bea, "participant_joined"))
 
 		// Rejoining returns a snapshot and changes nothing.
 		bea.MustUpdate(client.Change{Hand: new(true)})
@@ -46,9 +46,9 @@ func TestJoinReturnsRoomAndSelf(t *testing.T) {
 		require.Equal(t, bea.Joined.Room.Version+1, again.Joined.Room.Version)
 		require.True(t, again.Joined.Room.Participants[1].Hand)
 		bea.MustUpdate(client.Change{Hand: new(false)})
-		notified := people.Received[client.ParticipantEvent](ada, "participant_updated")
+		notified := testclient.Received[client.ParticipantEvent](ada, "participant_updated")
 		require.Equal(t, again.Joined.Room.Version+1, notified[len(notified)-1].Version)
-		people.WantError(t, ada.TryJoin("coffee"), 409)
+		testclient.WantError(t, ada.TryJoin("coffee"), 409)
 	})
 }
 
@@ -75,7 +75,7 @@ func TestLeaveKeepsConnectionAndClose1000LeavesImmediately(t *testing.T) {
 		bea.In("tea").MustLeave()
 		require.Equal(t, 1000, client.CloseCode(bea.Err()), "the close frame is echoed")
 		require.Equal(t, "left", ada.WantLeft(bea.ID()).Reason)
-		require.Empty(t, people.Received[client.ParticipantEvent](ada, "participant_updated"), "no grace period")
+		require.Empty(t, testclient.Received[client.ParticipantEvent](ada, "participant_updated"), "no grace period")
 
 		// The room and its chat end when the last participant leaves.
 		ada.MustChat("first life")
@@ -167,7 +167,7 @@ func TestUpdateNotifiesEveryoneIncludingCaller(t *testing.T) {
 		require.Equal(t, want, got)
 		for _, p := range []*person{ada, bea} {
 			require.Equal(t, []client.ParticipantEvent{{Version: bea.Joined.Room.Version + 1, Participant: want}},
-				people.Received[client.ParticipantEvent](p, "participant_updated"))
+				testclient.Received[client.ParticipantEvent](p, "participant_updated"))
 		}
 		fits := strings.Repeat("x", 1024-len(`{"a":""}`))
 		require.Zero(t, ada.ErrorCode("update", object{"attributes": object{"a": fits}}))
@@ -184,9 +184,9 @@ func TestChatReachesAllButSendingConnection(t *testing.T) {
 		require.NoError(t, err)
 		want := client.Message{ID: r.ID, Seq: 1, Participant: ada.ID(), User: ada.Hello.User, Text: text, Time: time.Now().UnixMilli()}
 		for _, p := range []*person{bea, cem} {
-			require.Equal(t, []client.Message{want}, people.Received[client.Message](p, "chat"))
+			require.Equal(t, []client.Message{want}, testclient.Received[client.Message](p, "chat"))
 		}
-		require.Empty(t, people.Received[client.Message](ada, "chat"))
+		require.Empty(t, testclient.Received[client.Message](ada, "chat"))
 
 		// The same nonce returns the same result and sends nothing, even after a reconnect.
 		ada.Abort()
@@ -222,7 +222,7 @@ func TestFullRoomIs507(t *testing.T) {
 		first := s.Guest(t, "First").In("tea")
 		s.Guest(t, "Second").In("tea").Abort() // participants in their grace period count too
 		late := s.Guest(t, "Late")
-		people.WantError(t, late.TryJoin("tea"), 507)
+		testclient.WantError(t, late.TryJoin("tea"), 507)
 		first.MustLeaveRoom()
 		late.In("tea")
 	})
@@ -295,7 +295,7 @@ func TestLargeRoomBatchesChanges(t *testing.T) {
 		}
 		host.MustModerate(client.Order{Participant: removed.ID(), Action: "remove"})
 		removed.WantClosed(client.CloseRemoved)
-		last := people.Received[client.ParticipantsEvent](removed, "participants")
+		last := testclient.Received[client.ParticipantsEvent](removed, "participants")
 		require.Equal(t, []client.Departure{{ID: removed.ID(), Reason: "removed"}}, last[len(last)-1].Left)
 		for _, p := range crowd[:35] {
 			p.MustLeave()

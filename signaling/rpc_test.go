@@ -22,9 +22,9 @@ import (
 	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
+	"hubbub/test/logcapture"
 	"hubbub/test/scenario"
-	"hubbub/test/written"
+	"hubbub/test/testclient"
 )
 
 // outcome is the response to an HTTP method call. code is the JSON-RPC error code.
@@ -35,7 +35,7 @@ type outcome struct {
 }
 
 // callBy sends a body over HTTP. header overrides or adds request headers.
-func callBy(t *testing.T, at people.Endpoint, token, body string, header http.Header) outcome {
+func callBy(t *testing.T, at testclient.Endpoint, token, body string, header http.Header) outcome {
 	t.Helper()
 	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, at.URL+"/v1/rpc", io.NopCloser(strings.NewReader(body)))
 	require.NoError(t, err)
@@ -67,7 +67,7 @@ func callBy(t *testing.T, at people.Endpoint, token, body string, header http.He
 	return got
 }
 
-func basic(k people.Key) http.Header {
+func basic(k testclient.Key) http.Header {
 	return http.Header{"Authorization": {"Basic " + base64.StdEncoding.EncodeToString([]byte(k.Flag()))}}
 }
 
@@ -81,13 +81,13 @@ func TestHTTPChatReachesRoom(t *testing.T) {
 		tea := ada.MakesRoom("tea", client.RoomSettings{})
 		ada.In("tea")
 		ben := s.WithAcks().Member(t, "ben", nil).In("tea")
-		bot := people.Token(t, "bot", people.Grants{"list": true})
+		bot := testclient.Token(t, "bot", testclient.Grants{"list": true})
 		got := callBy(t, s.Endpoint, bot, method("open_conversation", `{"room":"tea"}`), nil)
 		require.Contains(t, string(got.result), `"id":"`+tea.Conversation+`"`)
 		got = callBy(t, s.Endpoint, bot, method("post", `{"conversation":"`+tea.Conversation+`","text":"The build is green"}`), nil)
 		require.Contains(t, string(got.result), `"seq":1`)
 		require.Equal(t, "bot", ada.WantPost("The build is green").From.ID)
-		people.Await(ben, "chat", func(e struct{ Text string }) bool { return e.Text == "The build is green" })
+		testclient.Await(ben, "chat", func(e struct{ Text string }) bool { return e.Text == "The build is green" })
 		got = callBy(t, s.Endpoint, bot, method("posts", `{"conversation":"`+tea.Conversation+`"}`), nil)
 		require.Contains(t, string(got.result), "The build is green")
 
@@ -109,12 +109,12 @@ func TestHTTPAuthentication(t *testing.T) {
 		_, link, _ = strings.Cut(link, "/join#")
 		owner, err := s.HTTPClient("").SignUp(t.Context(), client.NewAccount{Login: "owner", Password: "correct horse", Name: "Owner", Link: link})
 		require.NoError(t, err)
-		ada := people.Token(t, "ada", nil)
+		ada := testclient.Token(t, "ada", nil)
 		guest := s.Guest(t, "Gus")
 		cookie := func(origin string) http.Header {
 			return http.Header{"Cookie": {"hubbub_device=" + owner.Token}, "Origin": {origin}}
 		}
-		other := people.Key{ID: people.TestKey.ID, Secret: "another secret of at least thirty-two bytes"}
+		other := testclient.Key{ID: testclient.TestKey.ID, Secret: "another secret of at least thirty-two bytes"}
 		for name, c := range map[string]struct {
 			token  string
 			header http.Header
@@ -128,14 +128,14 @@ func TestHTTPAuthentication(t *testing.T) {
 			"a cookie without an origin": {"", http.Header{"Cookie": {"hubbub_device=" + owner.Token}}, 401},
 			"a foreign origin":           {ada, http.Header{"Origin": {"https://evil.example"}}, 403},
 			"a cookie from there":        {"", cookie("https://evil.example"), 403},
-			"an API key":                 {"", basic(people.TestKey), 200},
+			"an API key":                 {"", basic(testclient.TestKey), 200},
 			"an unknown key":             {"", basic(other), 401},
 			"another scheme":             {"", http.Header{"Authorization": {"Basic " + ada}}, 401},
 			"no scheme":                  {"", http.Header{"Authorization": {ada}}, 401},
 			"an unknown device":          {owner.Token[:len(owner.Token)-2] + "zz", nil, 401},
-			"an expired token":           {people.TokenUntil(t, "ada", time.Now().Add(-time.Hour), nil), nil, 401},
-			"a token of another key":     {people.Sign(t, other, jwt.MapClaims{"sub": "ada"}), nil, 401},
-			"an invitation":              {people.Sign(t, people.TestKey, jwt.MapClaims{"hubbub": people.Speaker(nil)}), nil, 401},
+			"an expired token":           {testclient.TokenUntil(t, "ada", time.Now().Add(-time.Hour), nil), nil, 401},
+			"a token of another key":     {testclient.Sign(t, other, jwt.MapClaims{"sub": "ada"}), nil, 401},
+			"an invitation":              {testclient.Sign(t, testclient.TestKey, jwt.MapClaims{"hubbub": testclient.Speaker(nil)}), nil, 401},
 			"a resume token":             {guest.Hello.Resume, nil, 401},
 			"a guest token":              {guest.Hello.Guest, nil, 401},
 		} {
@@ -154,7 +154,7 @@ func TestHTTPAuthentication(t *testing.T) {
 
 func TestHTTPErrorsMatchWebSocket(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *server) {
-		ada := people.Token(t, "ada", people.Grants{"list": true})
+		ada := testclient.Token(t, "ada", testclient.Grants{"list": true})
 		for body, want := range map[string][2]int{
 			`{"jsonrpc":"2.0","method":"ping"}`:     {204, 0},
 			`{"jsonrpc":"2.0","method":"nonsense"}`: {204, 0},
@@ -179,10 +179,10 @@ func TestHTTPErrorsMatchWebSocket(t *testing.T) {
 
 // No method fails for the lack of a connection.
 func TestEachMethodWorksOverHTTPOrRequiresWebSocket(t *testing.T) {
-	var log written.Text
+	var log logcapture.Text
 	inprocess.Test(t, func(cfg *signaling.Config) { scenario.TokensOnly(cfg); cfg.Logger = log.Logger() }, func(t *testing.T, s *server) {
 		room := s.Member(t, "ada", nil).MakesRoom("tea", client.RoomSettings{})
-		ada := people.Token(t, "ada", people.Grants{"list": true, "admin": true})
+		ada := testclient.Token(t, "ada", testclient.Grants{"list": true, "admin": true})
 		params := `{"room":"tea","name":"tea","conversation":"` + room.Conversation + `","seq":1,"to":"ben","text":"x","user":"ben","users":["ben"],"emoji":"x",` +
 			`"offer":"","token":"","whisper":"","call":"","participant":"","action":"mute","locked":true,"allowed":true,"accept":true}`
 		for _, topic := range signaling.Protocol() {
@@ -202,7 +202,7 @@ func TestEachMethodWorksOverHTTPOrRequiresWebSocket(t *testing.T) {
 
 func TestHTTPCallsAreRateLimited(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *server) {
-		ada, body := people.Token(t, "ada", people.Grants{"list": true}), method("ping", `{}`)
+		ada, body := testclient.Token(t, "ada", testclient.Grants{"list": true}), method("ping", `{}`)
 		greedy := s.From("203.0.113.1")
 		for range 500 {
 			require.Equal(t, 200, callBy(t, greedy, ada, body, nil).status)
@@ -248,11 +248,11 @@ func TestHTTPExamplesRun(t *testing.T) {
 			file := filepath.Join(t.TempDir(), c.file)
 			require.NoError(t, os.WriteFile(file, example[1], 0o600))
 			program := exec.CommandContext(t.Context(), c.command[0], append(c.command[1:], file)...)
-			program.Env = append(os.Environ(), "HUBBUB="+web.URL, "KEY="+people.TestKey.Flag())
+			program.Env = append(os.Environ(), "HUBBUB="+web.URL, "KEY="+testclient.TestKey.Flag())
 			output, err := program.CombinedOutput()
 			require.NoError(t, err, string(output))
 			require.Contains(t, string(output), "seq", "the answer")
-			people.Await(ada, "chat", func(e struct{ Text string }) bool { return e.Text == "Hello from "+needs })
+			testclient.Await(ada, "chat", func(e struct{ Text string }) bool { return e.Text == "Hello from "+needs })
 		})
 	}
 }

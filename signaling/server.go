@@ -32,30 +32,30 @@ import (
 	"hubbub/internal/task"
 	"hubbub/internal/tracing"
 	"hubbub/room/live"
-	"hubbub/service/accounts"
-	"hubbub/service/accounts/oidc"
-	"hubbub/service/accounts/password"
-	"hubbub/service/admin"
-	"hubbub/service/audit"
-	"hubbub/service/bots"
-	"hubbub/service/broadcast"
-	"hubbub/service/call"
-	"hubbub/service/caption/stt"
-	"hubbub/service/conversation"
-	"hubbub/service/echo"
-	"hubbub/service/files"
-	"hubbub/service/files/filedb"
-	"hubbub/service/moves"
-	"hubbub/service/phone"
-	"hubbub/service/push"
-	"hubbub/service/recording"
-	"hubbub/service/remote"
-	"hubbub/service/roomcatalog"
-	"hubbub/service/soundboard"
-	"hubbub/service/translation"
-	"hubbub/service/voicewhisper"
-	"hubbub/service/webhook"
-	"hubbub/service/whisper"
+	"hubbub/service/admin/audit"
+	"hubbub/service/admin/serverstatus"
+	"hubbub/service/chat/conversation"
+	"hubbub/service/chat/files"
+	"hubbub/service/chat/files/filedb"
+	"hubbub/service/chat/push"
+	"hubbub/service/chat/translation"
+	"hubbub/service/chat/whisper"
+	"hubbub/service/integration/bots"
+	"hubbub/service/integration/webhook"
+	"hubbub/service/media/broadcast"
+	"hubbub/service/media/caption/stt"
+	"hubbub/service/media/phone"
+	"hubbub/service/media/recording"
+	"hubbub/service/user/accounts"
+	"hubbub/service/user/accounts/oidc"
+	"hubbub/service/user/accounts/password"
+	"hubbub/service/voice/call"
+	"hubbub/service/voice/echotest"
+	"hubbub/service/voice/moves"
+	"hubbub/service/voice/remotecontrol"
+	"hubbub/service/voice/roomcatalog"
+	"hubbub/service/voice/soundboard"
+	"hubbub/service/voice/voicewhisper"
 	"hubbub/sfu"
 	"hubbub/sfu/turn"
 )
@@ -119,7 +119,7 @@ type Config struct {
 	// AuditRetention is how long the audit log retains entries. 0 turns it off.
 	AuditRetention time.Duration
 	// Host describes the process, for the admin view.
-	Host admin.Host
+	Host serverstatus.Host
 	// Tracer traces requests. It may be nil.
 	Tracer *tracing.Tracer
 	// PasswordCost lowers the hashing cost in tests. Leave it zero in production.
@@ -136,7 +136,7 @@ type Server struct {
 	inbox         *whisper.Database // nil without storage
 	calls         *call.Calls
 	moves         *moves.Moves
-	echoes        *echo.Echoes
+	echoes        *echotest.Echoes
 	voiceWhispers *voicewhisper.Service
 	posts         *conversation.Service // nil without storage
 	people        *accounts.Service     // nil without storage
@@ -161,7 +161,7 @@ type Server struct {
 	broadcasts *broadcast.Service
 	phone      *phone.Service
 
-	admin      *admin.Service // nil without storage
+	admin      *serverstatus.Service // nil without storage
 	audit      *audit.Log
 	auditRules map[string][]auditRule
 
@@ -251,7 +251,7 @@ func New(cfg Config) *Server {
 		DB:          cfg.Storage, Files: s.attached, Live: s.rooms, Rooms: s.catalog, Posts: s.posts, Lost: s.metrics.unrecorded, Tasks: s.tasks, Log: cfg.Logger,
 	})
 	s.broadcasts = s.newBroadcasts()
-	s.echoes = echo.New(ctx, echo.Config{SFU: cfg.SFU, Tasks: s.tasks})
+	s.echoes = echotest.New(ctx, echotest.Config{SFU: cfg.SFU, Tasks: s.tasks})
 	s.addControls(hub)
 	s.phone = s.newPhone(hub)
 	for _, topic := range s.topics(cfg.Storage != nil, cfg.Translator != nil) {
@@ -269,7 +269,7 @@ func (s *Server) Route(mux *http.ServeMux) {
 	mux.Handle("GET /v1/openapi.json", specHandler(spec.OpenAPI))
 	api := http.NewServeMux()
 	api.Handle("POST "+rpcPath, s.RPC())
-	api.Handle(remote.Pattern, s.remote)
+	api.Handle(remotecontrol.Pattern, s.remote)
 	api.Handle("GET /v1/door", s.PreJoin())
 	api.Handle("GET /v1/rooms", s.Lobby())
 	api.Handle(FilesPath, s.Files())

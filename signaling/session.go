@@ -13,8 +13,8 @@ import (
 	"hubbub/internal/quota"
 	"hubbub/room"
 	"hubbub/room/live"
-	"hubbub/service/roomcatalog"
-	"hubbub/service/whisper"
+	"hubbub/service/chat/whisper"
+	"hubbub/service/voice/roomcatalog"
 )
 
 // session is one successful connect: a user on one device. It outlives its connection by the grace period.

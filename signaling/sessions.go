@@ -14,8 +14,8 @@ import (
 	"hubbub/internal/task"
 	"hubbub/room"
 	"hubbub/room/live"
-	"hubbub/service/voicewhisper"
-	"hubbub/service/whisper"
+	"hubbub/service/chat/whisper"
+	"hubbub/service/voice/voicewhisper"
 )
 
 // sessions begins, resumes and ends the sessions of this node's clients. Safe for concurrent use.

@@ -13,13 +13,13 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
 	"hubbub/test/scenario"
+	"hubbub/test/testclient"
 )
 
 func TestBannedTokenUserLosesAllAccess(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *server) {
-		ctx, token := t.Context(), people.Token(t, "ada", nil)
+		ctx, token := t.Context(), testclient.Token(t, "ada", nil)
 		ben, ada, phone := s.Reader(t, "ben").In("tea"), s.Reader(t, "ada").In("tea"), s.Reader(t, "ada")
 		require.NoError(t, backend(s).BanUser(ctx, "ada", "spam", 0))
 		require.NoError(t, backend(s).BanUser(ctx, "cleo", "", time.Minute))
@@ -30,17 +30,17 @@ func TestBannedTokenUserLosesAllAccess(t *testing.T) {
 			t.Helper()
 			assert.Equal(t, 403, s.ConnectErrorCode(t, client.ConnectParams{Token: token}))
 			assert.Equal(t, 401, s.ConnectErrorCode(t, client.ConnectParams{Resume: ada.Hello.Resume}))
-			people.WantError(t, s.HTTPClient(token).Call(ctx, "ping", nil, nil), 403)
+			testclient.WantError(t, s.HTTPClient(token).Call(ctx, "ping", nil, nil), 403)
 			_, err := s.HTTPClient(token).Upload(ctx, "note.txt", strings.NewReader("hello"))
-			people.WantError(t, err, 403)
+			testclient.WantError(t, err, 403)
 			_, err = s.HTTPClient(token).Door(ctx, "tea")
-			people.WantError(t, err, 403)
+			testclient.WantError(t, err, 403)
 		}
 		wantRefused()
 		s = s.Restart(t, scenario.TokensOnly)
 		wantRefused()
 
-		assert.Equal(t, 403, s.ConnectErrorCode(t, client.ConnectParams{Token: people.Token(t, "cleo", nil)}))
+		assert.Equal(t, 403, s.ConnectErrorCode(t, client.ConnectParams{Token: testclient.Token(t, "cleo", nil)}))
 		time.Sleep(time.Minute + time.Second)
 		s.Reader(t, "cleo")
 		var listed struct {
@@ -53,10 +53,10 @@ func TestBannedTokenUserLosesAllAccess(t *testing.T) {
 
 		boss := owner(t, s, s.Endpoint)
 		for user, code := range map[string]int{boss.User(): 409, "key:tests": 400, "a b": 400} {
-			people.WantError(t, backend(s).BanUser(ctx, user, "", 0), code)
-			people.WantError(t, backend(s).EraseUser(ctx, user), code)
+			testclient.WantError(t, backend(s).BanUser(ctx, user, "", 0), code)
+			testclient.WantError(t, backend(s).EraseUser(ctx, user), code)
 			_, err := backend(s).ExportUser(ctx, user, false)
-			people.WantError(t, err, code)
+			testclient.WantError(t, err, code)
 		}
 		assert.Equal(t, 403, boss.ErrorCode("erase_user", object{"user": "ada"}), "only the product may erase its users")
 	})
@@ -91,7 +91,7 @@ func TestExportAndEraseTokenUser(t *testing.T) {
 		require.Len(t, archive.File, 2)
 		assert.Equal(t, "files/"+file+"-note.txt", archive.File[1].Name)
 		_, err = key.ExportUser(ctx, "nobody", false)
-		people.WantError(t, err, 404)
+		testclient.WantError(t, err, 404)
 
 		require.NoError(t, key.EraseUser(ctx, "ada"))
 		require.NoError(t, key.EraseUser(ctx, "ada"))
@@ -102,7 +102,7 @@ func TestExportAndEraseTokenUser(t *testing.T) {
 		assert.Empty(t, posts[0].Text+posts[0].From.ID)
 		assert.Equal(t, "by ben", posts[1].Text)
 		_, err = key.Download(ctx, file)
-		people.WantError(t, err, 404)
+		testclient.WantError(t, err, 404)
 
 		again := s.Reader(t, "ada")
 		again.Opens(client.OpenParams{Room: "tea"})

@@ -4,7 +4,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/api/wire"
-	"hubbub/service/timeouts"
+	"hubbub/service/admin/timeouts"
 )
 
 // userStateObject is a UserState of the protocol: the caller's own status and restrictions, shared by their devices.

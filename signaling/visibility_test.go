@@ -14,9 +14,9 @@ import (
 	"hubbub/signaling/client"
 	"hubbub/test/gossip"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
 	"hubbub/test/scenario"
-	"hubbub/test/simulated"
+	"hubbub/test/simnet"
+	"hubbub/test/testclient"
 )
 
 // listsShow reports whether the methods rooms and users name a room to a user. They must agree.
@@ -33,7 +33,7 @@ func listsShow(p *person, room string) bool {
 
 func TestListsShowOnlyAccessibleRooms(t *testing.T) {
 	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *server) {
-		host := s.Member(t, "host", people.Grants{"list": true})
+		host := s.Member(t, "host", testclient.Grants{"list": true})
 		host.MakesRoom("open", client.RoomSettings{})
 		host.MakesRoom("club", client.RoomSettings{Enter: new("members")})
 		host.In("open")
@@ -50,8 +50,8 @@ func TestListsShowOnlyAccessibleRooms(t *testing.T) {
 			"a member":                      {host, []string{"open", "club", "ephemeral"}},
 			"a guest":                       {s.From("203.0.113.2").Guest(t, "Polite"), []string{"open", "ephemeral"}},
 			"a banned guest with a new id":  {s.From("203.0.113.1").Guest(t, "Rude again"), []string{"ephemeral"}},
-			"a token for one room":          {s.Member(t, "cleo", people.Grants{"list": true, "room": "club"}), []string{"club", "ephemeral"}},
-			"an admin token without a room": {s.Member(t, "ops", people.Grants{"list": true, "admin": true, "room": ""}), []string{"open", "club", "ephemeral"}},
+			"a token for one room":          {s.Member(t, "cleo", testclient.Grants{"list": true, "room": "club"}), []string{"club", "ephemeral"}},
+			"an admin token without a room": {s.Member(t, "ops", testclient.Grants{"list": true, "admin": true, "room": ""}), []string{"open", "club", "ephemeral"}},
 		} {
 			var sees []string
 			for _, room := range []string{"open", "club", "ephemeral"} {
@@ -73,7 +73,7 @@ func TestDeletingPrivateRoomKeepsItsCallPrivate(t *testing.T) {
 			if err := s.Guest(t, "Stranger").TryJoin(room); enter == "link" {
 				require.NoError(t, err)
 			} else {
-				people.WantError(t, err, 403)
+				testclient.WantError(t, err, 403)
 			}
 			host.MustLeaveRoom()
 		}
@@ -90,7 +90,7 @@ func TestInvitationIsInvalidForRecreatedRoom(t *testing.T) {
 		private := client.RoomSettings{Enter: new("invited")}
 		owner := firstOwner(t, s)
 		_, device := signsUp(owner, "mallory")
-		early := s.Member(t, "early", people.Grants{"role": "host"})
+		early := s.Member(t, "early", testclient.Grants{"role": "host"})
 		toEphemeral := invitation(early)
 		time.Sleep(time.Second)
 		early.MakesRoom("board", private)
@@ -105,7 +105,7 @@ func TestInvitationIsInvalidForRecreatedRoom(t *testing.T) {
 			token string
 			want  int
 		}{{toEphemeral, 403}, {toDeleted, 403}, {invitation(owner), 0}} {
-			for _, at := range []people.Endpoint{s.Endpoint, browser} {
+			for _, at := range []testclient.Endpoint{s.Endpoint, browser} {
 				p := at.Connect(t, client.ConnectParams{Token: c.token, Name: "Mallory"})
 				require.Equal(t, c.want, p.ErrorCode("posts", object{"conversation": board.Conversation}))
 				require.Equal(t, c.want, client.Code(p.TryJoin("board")))
@@ -118,14 +118,14 @@ func TestInvitationIsInvalidForRecreatedRoom(t *testing.T) {
 
 func TestRemovingARoleRestoresTheDefaultRole(t *testing.T) {
 	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *server) {
-		admin := s.Member(t, "admin", people.Grants{"admin": true, "role": "host"})
+		admin := s.Member(t, "admin", testclient.Grants{"admin": true, "role": "host"})
 		admin.MakesRoom("stage", client.RoomSettings{Speak: new("members")})
 		for room, guestRole := range map[string]string{"stage": "listener", "ephemeral": "speaker"} {
 			admin.In(room)
 			for p, want := range map[*person]string{
 				s.Guest(t, "Guest"):        guestRole,
 				s.Member(t, "member", nil): "speaker",
-				s.Member(t, "audience", people.Grants{"role": "listener"}): "listener",
+				s.Member(t, "audience", testclient.Grants{"role": "listener"}): "listener",
 			} {
 				p.In(room)
 				scenario.SetRole(admin, room, p.User(), "host")
@@ -148,12 +148,12 @@ func TestMoveSkipsLaterJoiners(t *testing.T) {
 		late.Abort()
 		host.WantState(late.ID(), "reconnecting")
 		back := s.Connect(t, client.ConnectParams{Resume: late.Hello.Resume, Moves: true}).In("tea")
-		require.Empty(t, people.Received[client.MovedEvent](back, "moved"))
+		require.Empty(t, testclient.Received[client.MovedEvent](back, "moved"))
 	})
 }
 
 func TestDefaultRoleComesFromParticipantsNode(t *testing.T) {
-	inprocess.TestNode(t, func(t *testing.T, network *simulated.Network, start func(func(*signaling.Config)) *server) {
+	inprocess.TestNode(t, func(t *testing.T, network *simnet.Network, start func(func(*signaling.Config)) *server) {
 		serve := func(nodes *cluster.Nodes) *server {
 			s := start(func(cfg *signaling.Config) {
 				scenario.TokensOnly(cfg)
@@ -168,11 +168,11 @@ func TestDefaultRoleComesFromParticipantsNode(t *testing.T) {
 		there := serve(second)
 		gossip.Meet(t, first, second)
 
-		admin := here.Member(t, "admin", people.Grants{"admin": true}).In("tea")
-		audience := there.Member(t, "audience", people.Grants{"role": "listener"}).In("tea")
+		admin := here.Member(t, "admin", testclient.Grants{"admin": true}).In("tea")
+		audience := there.Member(t, "audience", testclient.Grants{"role": "listener"}).In("tea")
 		for _, step := range [][2]string{{"host", "host"}, {"", "listener"}} {
 			scenario.SetRole(admin, "tea", "audience", step[0])
-			people.Await(audience, "participant_updated", func(e struct{ Participant client.Participant }) bool {
+			testclient.Await(audience, "participant_updated", func(e struct{ Participant client.Participant }) bool {
 				return e.Participant.ID == audience.ID() && e.Participant.Role == step[1]
 			})
 		}

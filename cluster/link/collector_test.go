@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster/node"
-	"hubbub/test/gathered"
+	"hubbub/test/metricstest"
 	"hubbub/test/wait"
 )
 
@@ -23,7 +23,7 @@ func TestMetrics(t *testing.T) {
 		a.metrics.served.count(string(number(i)), nil)
 	}
 
-	values := gathered.Values(t, a, "")
+	values := metricstest.Values(t, a, "")
 	for name, want := range map[string]float64{
 		"hubbub_link_connections b":                                  2,
 		"hubbub_link_streams b":                                      0,

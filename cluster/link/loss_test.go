@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster/node"
-	"hubbub/test/simulated"
+	"hubbub/test/simnet"
 	"hubbub/test/wait"
 )
 
@@ -22,7 +22,7 @@ func lost(into chan node.Process) func(*Config) {
 }
 
 // simulatedAt gives a node a port of a simulated network, and the idle timeout of a server.
-func simulatedAt(t *testing.T, network *simulated.Network, port uint16) func(*Config) {
+func simulatedAt(t *testing.T, network *simnet.Network, port uint16) func(*Config) {
 	t.Helper()
 	socket, err := network.ListenLinks("", netip.AddrPortFrom(anyPort.Addr(), port))
 	require.NoError(t, err)
@@ -34,7 +34,7 @@ func kill(m *Mesh) { _ = m.cfg.Socket.Close() }
 
 // The peer dies with a request and a stream open.
 func TestKilledPeerIsDetected(t *testing.T) {
-	simulated.Test(t, func(t *testing.T, network *simulated.Network) {
+	simnet.Test(t, func(t *testing.T, network *simnet.Network) {
 		asked := make(chan struct{})
 		b := newMesh(t, "b", handler{
 			request: func(ctx context.Context, _ node.Process, _ string, _ []byte) ([]byte, error) {

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"hubbub/api/wire"
-	"hubbub/service/webhook"
+	"hubbub/service/integration/webhook"
 	"hubbub/signaling"
 )
 

@@ -19,8 +19,8 @@ import (
 
 	"hubbub/cmd/internal/loadtest"
 	"hubbub/internal/task"
-	"hubbub/service/recording/oggopus"
 	"hubbub/sfu/codec"
+	"hubbub/sfu/opus/oggopus"
 	"hubbub/signaling/client"
 	"hubbub/test/tone"
 )

@@ -10,9 +10,9 @@ import (
 	"runtime"
 	"time"
 
-	"hubbub/service/recording/mixdown"
-	"hubbub/service/recording/oggopus"
+	"hubbub/service/media/recording/mixdown"
 	"hubbub/sfu/codec"
+	"hubbub/sfu/opus/oggopus"
 )
 
 // The recording that is mixed. Its speakers take turns, each overlapping the next by a fifth.

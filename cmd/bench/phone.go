@@ -14,7 +14,7 @@ import (
 	"hubbub/internal/task"
 	"hubbub/sfu/codec"
 	"hubbub/sfu/codec/g711"
-	"hubbub/test/handset"
+	"hubbub/test/sipphone"
 )
 
 const (
@@ -89,7 +89,7 @@ func (sh *show) addCallers(ctx context.Context, count int, voice []float32, mute
 		return err
 	}
 	for i := range count {
-		h, err := handset.New(server.Addr(), fmt.Sprintf("+155501%d%03d", batch, i))
+		h, err := sipphone.New(server.Addr(), fmt.Sprintf("+155501%d%03d", batch, i))
 		if err != nil {
 			return err
 		}

@@ -10,8 +10,8 @@ import (
 
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/storage"
-	"hubbub/service/accounts"
-	"hubbub/service/accounts/accountdb"
+	"hubbub/service/user/accounts"
+	"hubbub/service/user/accounts/accountdb"
 )
 
 // accountCommand manages accounts without the web app.

@@ -14,8 +14,8 @@ import (
 
 	"hubbub/api/wire"
 	"hubbub/internal/storage"
-	"hubbub/service/accounts"
-	"hubbub/service/accounts/accountdb"
+	"hubbub/service/user/accounts"
+	"hubbub/service/user/accounts/accountdb"
 )
 
 // createCommand creates an account, also before the server's first start.

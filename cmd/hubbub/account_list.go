@@ -8,7 +8,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"hubbub/service/accounts/accountdb"
+	"hubbub/service/user/accounts/accountdb"
 )
 
 type listAccountsCommand struct {

@@ -11,7 +11,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/test/database"
-	"hubbub/test/written"
+	"hubbub/test/logcapture"
 )
 
 // putFile adds an uploaded file to a server's data directory.
@@ -34,7 +34,7 @@ func TestOnlineBackupAndRestore(t *testing.T) {
 	other := startServer(t, nil, "--data="+second)
 	require.Equal(t, http.StatusUnauthorized, other.account("sign_in", owner))
 	require.Contains(t, runBinary(t, nil, "restore", file, "--data="+second).printed(t), "when you restart it")
-	require.Equal(t, "hello", written.File(t, filepath.Join(second, "files", "ab", "abc.1")))
+	require.Equal(t, "hello", logcapture.File(t, filepath.Join(second, "files", "ab", "abc.1")))
 	require.Equal(t, http.StatusUnauthorized, other.account("sign_in", owner))
 	other.signal(syscall.SIGTERM)
 	other = startServer(t, nil, "--data="+second)

@@ -15,18 +15,18 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/test/logcapture"
 	"hubbub/test/loopback"
-	"hubbub/test/people"
 	"hubbub/test/process"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
-	"hubbub/test/written"
 )
 
 // aSecret has the minimum length of an API key secret.
 const aSecret = "0123456789abcdef0123456789abcdef"
 
 // testKey makes a server accept tokens from package people.
-var testKey = "--api-key=" + people.TestKey.Flag()
+var testKey = "--api-key=" + testclient.TestKey.Flag()
 
 // binary is the path of the command under test, built once by TestMain.
 var binary string
@@ -59,7 +59,7 @@ func command(t *testing.T, env []string, args ...string) *exec.Cmd {
 type child struct {
 	*testing.T
 	cmd            *exec.Cmd
-	stdout, stderr written.Text
+	stdout, stderr logcapture.Text
 	ended          chan struct{} // closed once the process has exited and its output is read
 }
 
@@ -83,7 +83,7 @@ func launch(t *testing.T, cmd *exec.Cmd) *child {
 }
 
 // await waits for a pattern in the command's output and returns its first group.
-func (c *child) await(in *written.Text, pattern string) string {
+func (c *child) await(in *logcapture.Text, pattern string) string {
 	c.Helper()
 	wanted := regexp.MustCompile(pattern)
 	wait.Until(c, pattern, func() bool { return wait.IsClosed(c.ended) || wanted.MatchString(in.String()) })
@@ -126,7 +126,7 @@ func runHere(t *testing.T, env []string, args ...string) result {
 		name, value, _ := strings.Cut(variable, "=")
 		t.Setenv(name, value)
 	}
-	var stdout, stderr written.Text
+	var stdout, stderr logcapture.Text
 	ended := make(chan int, 1)
 	go func() { ended <- run(args, &stdout, &stderr) }()
 	code := wait.Receive(t, "the command exits", ended)
@@ -159,7 +159,7 @@ func serving(more ...string) []string {
 // server is a running `hubbub serve`.
 type server struct {
 	*child
-	people.Endpoint
+	testclient.Endpoint
 	admin string // without a trailing slash
 }
 

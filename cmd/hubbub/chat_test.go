@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -27,13 +27,13 @@ func chatServer(t *testing.T, args ...string) *server {
 // tokenOf returns a token whose user ID is the lowercased name.
 func tokenOf(t *testing.T, name string) string {
 	t.Helper()
-	return people.Sign(t, people.TestKey, jwt.MapClaims{
-		"sub": strings.ToLower(name), "name": name, "exp": time.Now().Add(time.Hour).Unix(), "hubbub": people.Speaker(people.Grants{"list": true}),
+	return testclient.Sign(t, testclient.TestKey, jwt.MapClaims{
+		"sub": strings.ToLower(name), "name": name, "exp": time.Now().Add(time.Hour).Unix(), "hubbub": testclient.Speaker(testclient.Grants{"list": true}),
 	})
 }
 
 // beaInTea has Bea, in another client, make the room tea and read its conversation.
-func (s *server) beaInTea() (bea *people.Person, tea string) {
+func (s *server) beaInTea() (bea *testclient.Person, tea string) {
 	s.Helper()
 	bea = s.Connect(s.T, client.ConnectParams{Token: tokenOf(s.T, "Bea"), Conversations: true})
 	bea.MakesRoom("tea", client.RoomSettings{})
@@ -47,7 +47,7 @@ func (s *server) adaInTea() *terminal {
 }
 
 // postsIn returns the newest posts of a conversation.
-func postsIn(who *people.Person, conversation string) []client.Post {
+func postsIn(who *testclient.Person, conversation string) []client.Post {
 	who.T.Helper()
 	posts, err := who.Posts(wait.Context(who.T), client.PostsParams{Conversation: conversation, Limit: 200})
 	require.NoError(who.T, err)
@@ -268,7 +268,7 @@ func (s *server) program(name string, args ...string) *child {
 }
 
 // greets posts greetings until the programs respond, which is the only sign that they are ready.
-func greets(who *people.Person, conversation string, noticed func() bool) {
+func greets(who *testclient.Person, conversation string, noticed func() bool) {
 	who.T.Helper()
 	pace := time.NewTicker(300 * time.Millisecond) // stay under the rate limit
 	defer pace.Stop()
@@ -312,7 +312,7 @@ func TestChatProgramsReplyOnlyToHumans(t *testing.T) {
 	// answers reports whether both programs have replied to this message or a later one.
 	answers := func(from int) bool {
 		automatic := make(map[string]bool)
-		for _, e := range people.Received[client.PostEvent](bea, "post") {
+		for _, e := range testclient.Received[client.PostEvent](bea, "post") {
 			if e.Post.Reply >= from {
 				automatic[e.Post.Text] = e.Post.Automatic
 			}

@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cmd/internal/settings"
-	"hubbub/test/written"
+	"hubbub/test/logcapture"
 )
 
 var (
@@ -31,7 +31,7 @@ var (
 // mention.
 func TestDocumentedCommandsExist(t *testing.T) {
 	t.Parallel()
-	makefile := written.File(t, "../../Makefile")
+	makefile := logcapture.File(t, "../../Makefile")
 	var targets []string
 	for _, found := range makeTarget.FindAllStringSubmatch(makefile, -1) {
 		targets = append(targets, found[1])
@@ -75,7 +75,7 @@ func documentedCommands(t *testing.T) map[string][]string {
 		require.NoError(t, err)
 		require.NotEmpty(t, paths, pattern)
 		for _, path := range paths {
-			text := strings.ReplaceAll(written.File(t, path), "\\\n", " ") // a command on several lines
+			text := strings.ReplaceAll(logcapture.File(t, path), "\\\n", " ") // a command on several lines
 			var lines []string
 			for _, block := range shellBlock.FindAllStringSubmatch(text, -1) {
 				lines = append(lines, strings.Split(block[1], "\n")...)
@@ -130,7 +130,7 @@ func hasScript(t *testing.T, document string, args []string) bool {
 		return true // npm's own
 	}
 	var found struct{ Scripts map[string]string }
-	require.NoError(t, json.Unmarshal([]byte(written.File(t, filepath.Join(folder, "package.json"))), &found))
+	require.NoError(t, json.Unmarshal([]byte(logcapture.File(t, filepath.Join(folder, "package.json"))), &found))
 	return found.Scripts[script] != ""
 }
 
@@ -141,7 +141,7 @@ func TestExampleEnvVarsAreValidSettings(t *testing.T) {
 	for _, pattern := range []string{"../../README.md", "../../docs/*.md", "../../deploy/*.*", "../../deploy/*file*", "../../deploy/*/*"} {
 		paths, _ := filepath.Glob(pattern)
 		for _, path := range paths {
-			for _, name := range variable.FindAllString(written.File(t, path), -1) {
+			for _, name := range variable.FindAllString(logcapture.File(t, path), -1) {
 				assert.Contains(t, known, name, path)
 			}
 		}

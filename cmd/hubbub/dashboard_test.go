@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/people"
+	"hubbub/test/logcapture"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
-	"hubbub/test/written"
 )
 
 var (
@@ -36,7 +36,7 @@ func TestAlertsAndDashboardUseExportedMetrics(t *testing.T) {
 	}
 	for _, path := range []string{"../../deploy/alerts.yml", "../../deploy/grafana-dashboard.json"} {
 		var file any
-		require.NoError(t, yaml.Unmarshal([]byte(written.File(t, path)), &file), path) // JSON is YAML
+		require.NoError(t, yaml.Unmarshal([]byte(logcapture.File(t, path)), &file), path) // JSON is YAML
 		queries := queriesIn(file)
 		require.Greater(t, len(queries), 10, path)
 		for _, query := range queries {
@@ -77,7 +77,7 @@ func scrapeAllMetrics(t *testing.T) string {
 	public.invitation() // there is a certificate
 	nodes := startNodes(t, 2, append(newHook(t).arguments()[1:], "--data=memory")...)
 	t.Cleanup(func() { assert.NoError(t, nodes.Stop()) })
-	people.Endpoint{URL: nodes[0].URL}.Guest(t, "Ana").ErrorCode("nonsense", nil)
+	testclient.Endpoint{URL: nodes[0].URL}.Guest(t, "Ana").ErrorCode("nonsense", nil)
 
 	_, served := get(t, public.admin+"/metrics")
 	wait.Until(t, "the nodes have a link", func() bool {

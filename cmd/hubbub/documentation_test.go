@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cmd/internal/settings"
-	"hubbub/test/written"
+	"hubbub/test/logcapture"
 )
 
 var update = flag.Bool("update", false, "write the tables of flags in docs/ instead of comparing them")
@@ -42,7 +42,7 @@ func TestDocumentationHasTheFlags(t *testing.T) {
 	require.NoError(t, err)
 	found := make(map[string]bool)
 	for _, page := range pages {
-		text := written.File(t, page)
+		text := logcapture.File(t, page)
 		want := flagTable.ReplaceAllStringFunc(text, func(part string) string {
 			match := flagTable.FindStringSubmatch(part)
 			found[match[2]] = true

@@ -16,7 +16,7 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/database"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -135,7 +135,7 @@ func (s *stubborn) once(f func(context.Context, *client.Client) error) (err erro
 		if s.conn, err = client.Dial(ctx, s.server.Load().WebSocket(), client.Options{}); err != nil {
 			return err
 		}
-		if _, err := s.conn.Connect(ctx, client.ConnectParams{Token: people.Token(s, s.name, nil), Conversations: true}); err != nil {
+		if _, err := s.conn.Connect(ctx, client.ConnectParams{Token: testclient.Token(s, s.name, nil), Conversations: true}); err != nil {
 			return err
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cmd/internal/settings"
-	"hubbub/test/written"
+	"hubbub/test/logcapture"
 )
 
 // TestKubernetesBaseMatchesTheServer gives the pod's environment to the server's parser, and compares the resulting
@@ -45,8 +45,8 @@ func TestKubernetesBaseMatchesTheServer(t *testing.T) {
 			}
 		}
 	}
-	require.NoError(t, yaml.Unmarshal([]byte(written.File(t, "../../deploy/kubernetes/kustomization.yaml")), &base))
-	require.NoError(t, yaml.Unmarshal([]byte(written.File(t, "../../deploy/kubernetes/statefulset.yaml")), &set))
+	require.NoError(t, yaml.Unmarshal([]byte(logcapture.File(t, "../../deploy/kubernetes/kustomization.yaml")), &base))
+	require.NoError(t, yaml.Unmarshal([]byte(logcapture.File(t, "../../deploy/kubernetes/statefulset.yaml")), &set))
 	pod := set.Spec.Template.Spec
 	container := pod.Containers[0]
 	env := map[string]string{

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cmd/internal/loadtest"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -43,7 +43,7 @@ func TestLoadtest(t *testing.T) {
 		assert.WithinRange(t, began.Add(measured), began.Add(2*time.Second), time.Now())
 	})
 	t.Run("a violated threshold is named and gives exit code 1", func(t *testing.T) {
-		got := runBinary(t, []string{"HUBBUB_API_KEY=" + people.TestKey.Flag()}, with("--max-join=1ns")...)
+		got := runBinary(t, []string{"HUBBUB_API_KEY=" + testclient.TestKey.Flag()}, with("--max-join=1ns")...)
 		assert.Equal(t, exitFailed, got.code)
 		assert.Contains(t, got.stderr, "--max-join")
 		assert.Contains(t, got.stdout, "latency")

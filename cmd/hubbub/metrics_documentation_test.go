@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/written"
+	"hubbub/test/logcapture"
 )
 
 var (
@@ -26,7 +26,7 @@ var (
 func TestDocumentationHasTheMetrics(t *testing.T) {
 	t.Parallel()
 	const page = "../../docs/monitoring.md"
-	text := written.File(t, page)
+	text := logcapture.File(t, page)
 	rows := make(map[string]string)
 	for _, row := range metricsRow.FindAllStringSubmatch(text, -1) {
 		rows[row[1]] = row[0]

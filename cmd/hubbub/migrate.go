@@ -19,9 +19,9 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
 	"hubbub/internal/storage/transfer"
-	"hubbub/service/accounts/accountdb"
-	"hubbub/service/conversation/postdb"
-	"hubbub/service/files/filedb"
+	"hubbub/service/chat/conversation/postdb"
+	"hubbub/service/chat/files/filedb"
+	"hubbub/service/user/accounts/accountdb"
 )
 
 // migrateCommand copies a stopped server's SQLite database to PostgreSQL, and its files to S3.

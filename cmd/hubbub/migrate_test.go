@@ -22,8 +22,8 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/signaling/client"
 	"hubbub/test/database"
-	"hubbub/test/people"
 	"hubbub/test/s3"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -50,7 +50,7 @@ type passkey struct {
 	key   virtualwebauthn.Credential
 }
 
-func addPasskey(t *testing.T, who *people.Person, origin string) passkey {
+func addPasskey(t *testing.T, who *testclient.Person, origin string) passkey {
 	t.Helper()
 	p := passkey{
 		Authenticator: virtualwebauthn.NewAuthenticatorWithOptions(virtualwebauthn.AuthenticatorOptions{UserHandle: []byte(who.User())}),
@@ -112,7 +112,7 @@ func TestMigrateServerIntoCluster(t *testing.T) {
 	room := boss.MakesRoom("tea", client.RoomSettings{})
 	boss.WithSlots(room.Name, 1)
 	require.NoError(t, boss.Record(t.Context(), true))
-	boss.Voice.Say(150, people.Loud, true)
+	boss.Voice.Say(150, testclient.Loud, true)
 	awaitPieces(t, storage.Location{File: filepath.Join(data, databaseFile)}, 1)
 	require.NoError(t, boss.Record(t.Context(), false))
 	track := recorded(t, boss, room.Name).Files[0].ID + "/parts/0"

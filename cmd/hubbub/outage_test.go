@@ -10,7 +10,7 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/database"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -106,13 +106,13 @@ func testOutage(t *testing.T, postgres *database.Postgres, end, resume func()) {
 	require.Zero(t, dan.MustChat("hello room").Seq)
 	bea.WantPost("hello room")
 	dan.Whispers("bea", "psst")
-	people.Await(bea, "whisper", func(w client.Whisper) bool { return w.Text == "psst" })
+	testclient.Await(bea, "whisper", func(w client.Whisper) bool { return w.Text == "psst" })
 	bea.Declines(ada.Rings("bea", "audio").ID)
 	require.ErrorContains(t, wait.Receive(t, "the search response", asked), "503")
 
 	resume()
 	kept := func(kind, text string) client.Post {
-		return people.Await(bea, "post", func(e client.PostEvent) bool {
+		return testclient.Await(bea, "post", func(e client.PostEvent) bool {
 			return e.Post.Kind == kind && e.Post.Text == text && e.Post.Seq > 0
 		}).Post
 	}

@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/people"
+	"hubbub/test/logcapture"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
-	"hubbub/test/written"
 )
 
 // programOf returns the path of a Prometheus binary, and skips the test if it is missing:
@@ -65,7 +65,7 @@ func TestEveryPanelHasDataByPrometheus(t *testing.T) {
 
 	launch(t, command(t, nil, "loadtest", "--url="+nodes[0].URL, "--url="+nodes[1].URL, "--participants=6", "--speakers=2", "--duration=5m"))
 	_, _ = get(t, nodes[0].URL+"/v1/nowhere") // error responses over HTTP and WebSocket
-	people.Endpoint{URL: nodes[0].URL}.Guest(t, "Ana").ErrorCode("nonsense", nil)
+	testclient.Endpoint{URL: nodes[0].URL}.Guest(t, "Ana").ErrorCode("nonsense", nil)
 
 	var dashboard struct {
 		Panels []struct {
@@ -73,7 +73,7 @@ func TestEveryPanelHasDataByPrometheus(t *testing.T) {
 			Targets []struct{ Expr string }
 		}
 	}
-	require.NoError(t, json.Unmarshal([]byte(written.File(t, "../../deploy/grafana-dashboard.json")), &dashboard))
+	require.NoError(t, json.Unmarshal([]byte(logcapture.File(t, "../../deploy/grafana-dashboard.json")), &dashboard))
 	// Queries filtered by > 0 return data only on failures.
 	fill := strings.NewReplacer("$job", "hubbub", "$instance", ".*", "$__rate_interval", "10s", " > 0", "")
 	var empty []string

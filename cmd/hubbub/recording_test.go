@@ -14,9 +14,9 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/signaling/client"
 	"hubbub/test/database"
-	"hubbub/test/people"
 	"hubbub/test/process"
 	"hubbub/test/s3"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -32,7 +32,7 @@ func TestRecordingSurvivesServerLoss(t *testing.T) {
 	room := ada.MakesRoom("tea", client.RoomSettings{}).Name
 	ada.WithSlots(room, 1)
 	require.NoError(t, ada.Record(t.Context(), true))
-	ada.Voice.Say(150, people.Loud, true)
+	ada.Voice.Say(150, testclient.Loud, true)
 	awaitPieces(t, storage.Location{File: filepath.Join(data, databaseFile)}, 1)
 	s.signal(syscall.SIGKILL)
 
@@ -79,13 +79,13 @@ func awaitPieces(t *testing.T, at storage.Location, nodes int) {
 }
 
 // recorded waits for the recording of a room.
-func recorded(t *testing.T, who *people.Person, room string) client.Post {
+func recorded(t *testing.T, who *testclient.Person, room string) client.Post {
 	t.Helper()
 	conversation := who.Opens(client.OpenParams{Room: room}).ID
 	if posts := postsIn(who, conversation); len(posts) > 0 {
 		return posts[0]
 	}
-	return people.Await(who, "post", func(e client.PostEvent) bool { return e.Post.Conversation == conversation }).Post
+	return testclient.Await(who, "post", func(e client.PostEvent) bool { return e.Post.Conversation == conversation }).Post
 }
 
 // TestRecordingSurvivesNodeLoss kills the owner node while both nodes have speakers. The recording continues and includes
@@ -97,15 +97,17 @@ func TestRecordingSurvivesNodeLoss(t *testing.T) {
 	postgres := database.PostgresURL(t)
 	nodes := startNodes(t, 2, "--database="+postgres, files, testKey)
 	t.Cleanup(func() { _ = nodes.Stop() }) // one of them was killed
-	on := func(n process.Node, user string) *people.Person { return people.Endpoint{URL: n.URL}.Reader(t, user) }
+	on := func(n process.Node, user string) *testclient.Person {
+		return testclient.Endpoint{URL: n.URL}.Reader(t, user)
+	}
 	ada, ben := on(nodes[0], "ada"), on(nodes[1], "ben")
 	room := ada.MakesRoom("tea", client.RoomSettings{}).Name
 	ada.WithSlots(room, 2)
 	ben.WithSlots(room, 2)
 	require.NoError(t, ada.Record(t.Context(), true))
-	people.Await(ben, "room_updated", func(e client.RoomEvent) bool { return e.Room.Recording != nil })
+	testclient.Await(ben, "room_updated", func(e client.RoomEvent) bool { return e.Room.Recording != nil })
 	stop := ben.Voice.Talk(t)
-	ada.Voice.Say(150, people.Loud, true)
+	ada.Voice.Say(150, testclient.Loud, true)
 	awaitPieces(t, storage.Location{Postgres: postgres}, 2)
 	require.NoError(t, nodes[0].Kill())
 

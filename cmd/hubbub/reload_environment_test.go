@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
+	"hubbub/test/logcapture"
 	"hubbub/test/wait"
-	"hubbub/test/written"
 )
 
 // validKeys returns which of the API keys "old" and "new" the server accepts.
@@ -31,7 +31,7 @@ func (s *server) validKeys() (valid []string) {
 // execReload runs the unit's ExecReload= command as systemd would, with the variables of secrets.env.
 func (s *server) execReload(runtimeDirectory string, variables ...string) {
 	s.Helper()
-	unit := written.File(s, "../../deploy/hubbub.service")
+	unit := logcapture.File(s, "../../deploy/hubbub.service")
 	require.Contains(s, unit, "\nRuntimeDirectory=%N\n")
 	line := regexp.MustCompile(`(?m)^ExecReload=(\S+) (\S+) '(.*)' (\S+) %t/%N \$MAINPID$`).FindStringSubmatch(unit)
 	require.NotNil(s, line, "the format of ExecReload= changed")

@@ -15,8 +15,8 @@ import (
 
 	"hubbub/cmd/internal/settings"
 	"hubbub/signaling/client"
+	"hubbub/test/logcapture"
 	"hubbub/test/wait"
-	"hubbub/test/written"
 )
 
 // hangUp sends SIGHUP and waits until the reload result has been logged n times.
@@ -102,7 +102,7 @@ func TestExitsWhenTerminalCloses(t *testing.T) {
 }
 
 func TestReloadableSettingsAreDocumented(t *testing.T) {
-	_, section, found := strings.Cut(written.File(t, "../../docs/configuration.md"), "## Reload without a restart\n")
+	_, section, found := strings.Cut(logcapture.File(t, "../../docs/configuration.md"), "## Reload without a restart\n")
 	require.True(t, found)
 	section, _, _ = strings.Cut(section, "\n## ")
 	for _, name := range settings.Reloadable() {

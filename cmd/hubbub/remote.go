@@ -17,7 +17,7 @@ import (
 
 	"hubbub/api/wire"
 	"hubbub/internal/task"
-	"hubbub/service/remote"
+	"hubbub/service/voice/remotecontrol"
 )
 
 // remoteCommand controls the user's voice session, for hotkey tools.
@@ -33,8 +33,8 @@ const remoteTimeout = 5 * time.Second
 
 // Validate checks the flags before any request.
 func (c *remoteCommand) Validate() error {
-	if c.For < remote.MinHold || c.For > remote.MaxHold {
-		return fmt.Errorf("--for is %s, must be from %s to %s", c.For, remote.MinHold, remote.MaxHold)
+	if c.For < remotecontrol.MinHold || c.For > remotecontrol.MaxHold {
+		return fmt.Errorf("--for is %s, must be from %s to %s", c.For, remotecontrol.MinHold, remotecontrol.MaxHold)
 	}
 	return nil
 }

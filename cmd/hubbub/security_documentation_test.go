@@ -10,12 +10,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/written"
+	"hubbub/test/logcapture"
 )
 
 // TestSecurityDocumentationNamesItsTests checks that the tests cited in docs/security.md exist.
 func TestSecurityDocumentationNamesItsTests(t *testing.T) {
-	text := written.File(t, "../../docs/security.md")
+	text := logcapture.File(t, "../../docs/security.md")
 	promised := make(map[string]bool)
 	for _, name := range regexp.MustCompile("`((?:Test|Fuzz)[A-Z]\\w*)`").FindAllStringSubmatch(text, -1) {
 		promised[name[1]] = true

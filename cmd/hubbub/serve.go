@@ -22,7 +22,7 @@ import (
 
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/edge"
-	"hubbub/service/translation"
+	"hubbub/service/chat/translation"
 	"hubbub/sfu"
 	"hubbub/signaling"
 	"hubbub/web"

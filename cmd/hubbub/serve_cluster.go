@@ -16,8 +16,8 @@ import (
 	"hubbub/internal/edge/certs"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
-	"hubbub/service/call"
-	"hubbub/service/whisper"
+	"hubbub/service/chat/whisper"
+	"hubbub/service/voice/call"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
-	"hubbub/service/files/filedb"
+	"hubbub/service/chat/files/filedb"
 )
 
 // filesFolder is the subfolder of --data for uploaded files.

@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"hubbub/cmd/internal/settings"
-	"hubbub/service/phone"
-	"hubbub/service/phone/prompt"
-	"hubbub/service/phone/trunk"
+	"hubbub/service/media/phone"
+	"hubbub/service/media/phone/prompt"
+	"hubbub/service/media/phone/trunk"
 	"hubbub/sfu"
 )
 

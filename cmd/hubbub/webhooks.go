@@ -11,7 +11,7 @@ import (
 
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/storage"
-	"hubbub/service/webhook"
+	"hubbub/service/integration/webhook"
 )
 
 // openWebhooks configures the webhook receivers. Without a database, pending events are queued in memory.

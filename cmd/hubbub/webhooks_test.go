@@ -20,7 +20,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/signaling/client"
 	"hubbub/test/database"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -179,14 +179,14 @@ func TestWebhooksFollowTheCommitOrderOfPostgres(t *testing.T) {
 	h := newHook(t)
 	nodes := startNodes(t, 3, append(h.arguments(), "--database="+database.PostgresURL(t), "--files=none")...)
 	t.Cleanup(func() { assert.NoError(t, nodes.Stop()) })
-	host := people.Endpoint{URL: nodes[0].URL}.Reader(t, "host")
+	host := testclient.Endpoint{URL: nodes[0].URL}.Reader(t, "host")
 	host.MakesRoom("tea", client.RoomSettings{})
 	host.In("tea")
 	const writers, messages = 6, 8
 	stays, bySeq := make([][]string, writers), make([]string, writers*messages)
 	var all sync.WaitGroup
 	for i := range writers {
-		p := people.Endpoint{URL: nodes[i%len(nodes)].URL}.Reader(t, fmt.Sprint("writer", i)).In("tea")
+		p := testclient.Endpoint{URL: nodes[i%len(nodes)].URL}.Reader(t, fmt.Sprint("writer", i)).In("tea")
 		stays[i] = []string{"participant.joined " + p.ID()}
 		all.Go(func() {
 			for n := range messages {
@@ -219,8 +219,8 @@ func TestNewOwnerSendsLeaveWebhooks(t *testing.T) {
 	db := database.Open(t, storage.Location{Postgres: postgres})
 	nodes := startNodes(t, 2, append(h.arguments(), "--database="+postgres, "--grace=2s", "--files=none")...)
 	t.Cleanup(func() { _ = nodes.Stop() }) // one of them was killed
-	ada := people.Endpoint{URL: nodes[0].URL}.Reader(t, "ada").In("tea")
-	bea := people.Endpoint{URL: nodes[1].URL}.Reader(t, "bea").In("tea")
+	ada := testclient.Endpoint{URL: nodes[0].URL}.Reader(t, "ada").In("tea")
+	bea := testclient.Endpoint{URL: nodes[1].URL}.Reader(t, "bea").In("tea")
 	h.wants("participant.joined " + bea.ID())
 	require.NoError(t, nodes[0].Kill())
 	// A node killed while sending holds the queue's lease for most of a minute. Expire it.

@@ -8,7 +8,7 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/botserver"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 )
 
 func TestExampleRollsDice(t *testing.T) {
@@ -21,10 +21,10 @@ func TestExampleRollsDice(t *testing.T) {
 	ada.WantCommand(tea.ID, "roll")
 	sent, err := ada.Post(t.Context(), client.PostParams{Conversation: tea.ID, Text: "/roll 3d2"})
 	require.NoError(t, err)
-	answer := people.Await(ada, "post", func(e client.PostEvent) bool { return e.Post.Reply == sent.Seq })
+	answer := testclient.Await(ada, "post", func(e client.PostEvent) bool { return e.Post.Reply == sent.Seq })
 	require.Regexp(t, `^Boss rolled \*\*[3-6]\*\* \[Again\]\(/roll 3d2\)$`, answer.Post.Text)
 	require.NoError(t, ada.Press(t.Context(), tea.ID, answer.Post.Seq, "/roll 3d2"))
-	people.Await(ada, "post", func(e client.PostEvent) bool { return e.Post.Seq == answer.Post.Seq+1 })
+	testclient.Await(ada, "post", func(e client.PostEvent) bool { return e.Post.Seq == answer.Post.Seq+1 })
 	leave()
 	require.ErrorIs(t, <-ended, context.Canceled)
 }

@@ -10,7 +10,7 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/botserver"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -24,7 +24,7 @@ func TestExamplePlaysAudio(t *testing.T) {
 
 	room := ada.MakesRoom("kitchen", client.RoomSettings{})
 	heard := make(chan []byte, 10_000)
-	ear, err := people.Engine(t, client.EngineConfig{}).NewMedia(client.MediaConfig{Slots: 1, OnPacket: func(p client.Packet) { heard <- bytes.Clone(p.Payload) }})
+	ear, err := testclient.Engine(t, client.EngineConfig{}).NewMedia(client.MediaConfig{Slots: 1, OnPacket: func(p client.Packet) { heard <- bytes.Clone(p.Payload) }})
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, ear.Close()) })
 	_, err = ear.Join(wait.Context(t), ada.Client, client.JoinParams{Room: room.Name})
@@ -44,7 +44,7 @@ func TestExamplePlaysAudio(t *testing.T) {
 		content = content[at+len(packet):]
 	}
 	ada.Says(room.Conversation, "/stop")
-	people.Await(ada, "participant_left", func(client.LeftEvent) bool { return true })
+	testclient.Await(ada, "participant_left", func(client.LeftEvent) bool { return true })
 	leave()
 	require.ErrorIs(t, <-ended, context.Canceled)
 }

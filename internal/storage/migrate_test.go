@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage"
-	"hubbub/service/accounts/accountdb"
-	"hubbub/service/conversation/postdb"
-	"hubbub/service/roomcatalog/roomdb"
+	"hubbub/service/chat/conversation/postdb"
+	"hubbub/service/user/accounts/accountdb"
+	"hubbub/service/voice/roomcatalog/roomdb"
 	"hubbub/test/database"
 )
 

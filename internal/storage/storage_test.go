@@ -10,7 +10,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/test/database"
-	"hubbub/test/gathered"
+	"hubbub/test/metricstest"
 )
 
 func TestWriteAndRead(t *testing.T) {
@@ -27,7 +27,7 @@ func TestWriteAndRead(t *testing.T) {
 		require.Equal(t, "你好", value)
 
 		require.Error(t, db.Read(t.Context(), func(q storage.Querier) error { return q.QueryRowContext(t.Context(), `SELECT nonsense`).Scan(&value) }))
-		seen := gathered.Values(t, db, "")
+		seen := metricstest.Values(t, db, "")
 		require.InDelta(t, 1, seen["hubbub_database_up"], 0)
 		require.InDelta(t, 1, seen["hubbub_database_errors_total failed"], 0, "a duplicate row is not a database failure")
 	})
@@ -74,7 +74,7 @@ func TestPostgresOutageAndRecovery(t *testing.T) {
 	require.NoError(t, write("before"))
 	server.Kill()
 	require.ErrorIs(t, write("away"), storage.ErrUnavailable)
-	seen := gathered.Values(t, db, "")
+	seen := metricstest.Values(t, db, "")
 	require.Zero(t, seen["hubbub_database_up"])
 	require.Positive(t, seen["hubbub_database_errors_total away"])
 	server.Restart()

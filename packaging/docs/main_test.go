@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/written"
+	"hubbub/test/logcapture"
 )
 
 func TestShippedDocsHaveNoBrokenLinksOrTests(t *testing.T) {
@@ -25,7 +25,7 @@ func TestShippedDocsHaveNoBrokenLinksOrTests(t *testing.T) {
 		require.NoError(t, err)
 		assert.NotRegexp(t, `[-_.]test\.`, entry.Name())
 		if strings.HasSuffix(file, ".md") {
-			for _, found := range link.FindAllStringSubmatch(code.ReplaceAllString(written.File(t, file), ""), -1) {
+			for _, found := range link.FindAllStringSubmatch(code.ReplaceAllString(logcapture.File(t, file), ""), -1) {
 				_, err := os.Stat(filepath.Join(filepath.Dir(file), found[1]))
 				assert.NoError(t, err, "link in %s", file)
 			}

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/written"
+	"hubbub/test/logcapture"
 )
 
 const (
@@ -32,7 +32,7 @@ func licensesByName(components []component) map[string]string {
 }
 
 func TestEveryGoDependencyHasARecognizedLicense(t *testing.T) {
-	written.File(t, repository+"/go.mod") // invalidates the cached result when dependencies change
+	logcapture.File(t, repository+"/go.mod") // invalidates the cached result when dependencies change
 	t.Setenv("GOOS", "linux")
 	t.Setenv("CGO_ENABLED", "0")
 	components, err := goComponents(t.Context(), repository)
@@ -140,6 +140,6 @@ func TestSBOMGetsLicensesAndStandardLibrary(t *testing.T) {
 			{"bom-ref": "pkg:golang/stdlib@1.26.1", "purl": "pkg:golang/stdlib@1.26.1", "type": "library", "scope": "required",
 			 "name": "stdlib", "version": "go1.26.1", "licenses": [{"license": {"id": "BSD-3-Clause"}}]}],
 		"dependencies": [{"ref": "main", "dependsOn": ["a", "pkg:golang/stdlib@1.26.1"]}, {"ref": "pkg:golang/stdlib@1.26.1"}]}`,
-		written.File(t, file))
+		logcapture.File(t, file))
 	assert.ErrorContains(t, completeSBOM(writeFile(t, bom), linked[:1]), "a.example/a v1.0.0 is not in the notices")
 }

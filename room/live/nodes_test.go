@@ -15,13 +15,13 @@ import (
 	"hubbub/room/replica"
 	"hubbub/sfu"
 	"hubbub/test/gossip"
-	"hubbub/test/simulated"
+	"hubbub/test/simnet"
 	"hubbub/test/wait"
 )
 
 // testCluster holds the state that a test's nodes share.
 type testCluster struct {
-	*simulated.Network
+	*simnet.Network
 	media *sfu.SFU
 }
 
@@ -30,7 +30,7 @@ func inCluster(t *testing.T, test func(*testing.T, testCluster)) {
 	t.Helper()
 	t.Parallel()
 	media := openMedia(t) // outside the bubble, since blocking on real sockets would stop virtual time
-	simulated.Test(t, func(t *testing.T, network *simulated.Network) { test(t, testCluster{network, media}) })
+	simnet.Test(t, func(t *testing.T, network *simnet.Network) { test(t, testCluster{network, media}) })
 }
 
 // start starts nodes with rooms, which know each other.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/service/recording/oggopus"
 	"hubbub/sfu/codec"
+	"hubbub/sfu/opus/oggopus"
 	"hubbub/test/program"
 	"hubbub/test/tone"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -23,7 +23,7 @@ func TestMediaPortIgnoresRandomDatagrams(t *testing.T) {
 	wantTalk(a, b)
 
 	firstOfA, firstOfB := a.Voice.Count()+1, b.Voice.Count()+1
-	tick := time.NewTicker(people.FrameTime)
+	tick := time.NewTicker(testclient.FrameTime)
 	defer tick.Stop()
 	attack := hostileDatagrams()
 	for n := range 100 {
@@ -33,8 +33,8 @@ func TestMediaPortIgnoresRandomDatagrams(t *testing.T) {
 			sendDatagram(t, s.MediaPorts, attack[(10*n+i)%len(attack)]())
 		}
 		connectInVain(t, s.MediaPorts[n%lanes], n)
-		a.Voice.Send(people.Loud, true)
-		b.Voice.Send(people.Loud, true)
+		a.Voice.Send(testclient.Loud, true)
+		b.Voice.Send(testclient.Loud, true)
 		<-tick.C
 		wait.Until(t, "every frame is received", func() bool {
 			return len(a.AudioSink.HeardFrom(b.Voice, firstOfB)) == n+1 && len(b.AudioSink.HeardFrom(a.Voice, firstOfA)) == n+1

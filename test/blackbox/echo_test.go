@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -24,12 +24,12 @@ func TestEchoWithoutRoom(t *testing.T) {
 		{"TCP", client.EngineConfig{TCP: true}, client.MediaConfig{Slots: 1}},
 		{"TURN", client.EngineConfig{}, client.MediaConfig{Slots: 1, Relays: ana.Hello.ICEServers}},
 	} {
-		media, heard := people.Device(t, people.Engine(t, way.engine), way.media)
+		media, heard := testclient.Device(t, testclient.Engine(t, way.engine), way.media)
 		got, err := media.Echo(wait.Context(t), ana.Client)
 		require.NoError(t, err, way.name)
 		require.Empty(t, got.Reached, "no client connects over the internet here")
 		require.NoError(t, media.Connected(wait.Context(t)), way.name)
-		own := people.NewVoice(media)
+		own := testclient.NewVoice(media)
 		stop := own.Talk(t)
 		wait.Until(t, "sound comes back by "+way.name, func() bool { return len(heard.Heard(own, 0)) > 10 })
 		stop()
@@ -40,15 +40,15 @@ func TestEchoWithoutRoom(t *testing.T) {
 
 func TestWatchersReceiveActiveSpeakers(t *testing.T) {
 	t.Parallel()
-	s := start(t, "--api-key", people.TestKey.Flag())
-	ada, watcher := s.Member(t, "ada", nil), s.Member(t, "watcher", people.Grants{"list": true})
+	s := start(t, "--api-key", testclient.TestKey.Flag())
+	ada, watcher := s.Member(t, "ada", nil), s.Member(t, "watcher", testclient.Grants{"list": true})
 	ada.MakesRoom("tea", client.RoomSettings{})
 	_, err := watcher.WatchRooms(wait.Context(t), true)
 	require.NoError(t, err)
 	stop := ada.WithSlots("tea", 0).Voice.Talk(t)
 	for _, speaking := range []bool{true, false} {
 		wait.Until(t, "they are reported as speaking, then as silent", func() bool {
-			notified := people.Received[client.RoomsEvent](watcher, "rooms")
+			notified := testclient.Received[client.RoomsEvent](watcher, "rooms")
 			if len(notified) == 0 {
 				return false
 			}

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 )
 
 // TestPionExampleReceivesAudio runs the example in docs/native-clients.md unmodified.
@@ -29,7 +29,7 @@ func TestPionExampleReceivesAudio(t *testing.T) {
 	failed, err := exec.CommandContext(t.Context(), "go", "build", "-trimpath", "-o", program, source).CombinedOutput()
 	require.NoError(t, err, string(failed))
 
-	room := people.Unique("pion")
+	room := testclient.Unique("pion")
 	ada := theServer(t).Guest(t, "Ada").InWith(room, client.EngineConfig{}, client.MediaConfig{})
 	t.Cleanup(ada.Voice.Talk(t))
 	url, _ := strings.CutSuffix(theServer(t).WebSocket(), "/v1/signal")

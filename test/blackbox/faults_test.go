@@ -18,7 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -55,7 +55,7 @@ func TestDroppedClientIsCleanedUpAfterGracePeriod(t *testing.T) {
 	baseline := settledGoroutines(t, s)
 
 	watcher := s.Guest(t, "Watcher").WithSlots("tea", 2)
-	var gone []*people.Person
+	var gone []*testclient.Person
 	for range 5 {
 		gone = append(gone, s.Guest(t, "Gone").WithSlots("tea", 2))
 	}
@@ -79,14 +79,14 @@ func TestDroppedClientIsCleanedUpAfterGracePeriod(t *testing.T) {
 }
 
 // wantSlotsEmpty waits for a notification that the client's slots are empty.
-func wantSlotsEmpty(p *people.Person) {
+func wantSlotsEmpty(p *testclient.Person) {
 	p.T.Helper()
 	wait.Until(p.T, "empty slots", func() bool {
 		return !slices.ContainsFunc(slices.Collect(maps.Values(p.Slots())), func(s client.Slot) bool { return s.Participant != "" })
 	})
 }
 
-func leaveAll(t *testing.T, everyone ...*people.Person) {
+func leaveAll(t *testing.T, everyone ...*testclient.Person) {
 	t.Helper()
 	for _, p := range everyone {
 		assert.NoError(t, errors.Join(p.Leave(), p.Media.Close()))

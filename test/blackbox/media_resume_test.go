@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 )
 
 func TestRejoinAndResumeWithoutOfferKeepPeerConnection(t *testing.T) {
@@ -18,7 +18,7 @@ func TestRejoinAndResumeWithoutOfferKeepPeerConnection(t *testing.T) {
 	at := a.AudioSink.Count()
 	stop := b.Voice.Talk(t)
 	id := b.ID()
-	joinAgain := func(p *people.Person) {
+	joinAgain := func(p *testclient.Person) {
 		p.In(room)
 		assert.Equal(t, id, p.ID())
 		assert.Empty(t, p.Joined.Answer)
@@ -61,7 +61,7 @@ func TestResumeWithoutOfferOrMediaReturns409(t *testing.T) {
 	wantSlotsEmpty(a)
 	b.Abort()
 	c := theServer(t).Connect(t, client.ConnectParams{Resume: b.Hello.Resume})
-	people.WantError(t, c.TryJoin(room), 409)
+	testclient.WantError(t, c.TryJoin(room), 409)
 	c.WithSlots(room, 2)
 	assert.Equal(t, b.ID(), c.ID())
 	a.WantHears(c)
@@ -77,12 +77,12 @@ func TestSecondDeviceTakesOverAudio(t *testing.T) {
 
 func TestMediaIsDroppedAfterLeave(t *testing.T) {
 	t.Parallel()
-	for name, leave := range map[string]func(t *testing.T, host, p *people.Person){
-		"leave": func(_ *testing.T, _, p *people.Person) { p.MustLeaveRoom() },
-		"close 1000": func(t *testing.T, _, p *people.Person) {
+	for name, leave := range map[string]func(t *testing.T, host, p *testclient.Person){
+		"leave": func(_ *testing.T, _, p *testclient.Person) { p.MustLeaveRoom() },
+		"close 1000": func(t *testing.T, _, p *testclient.Person) {
 			require.NoError(t, p.Close(websocket.CloseNormalClosure, ""))
 		},
-		"removed": func(_ *testing.T, host, p *people.Person) {
+		"removed": func(_ *testing.T, host, p *testclient.Person) {
 			host.MustModerate(client.Order{Participant: p.ID(), Action: "remove"})
 		},
 	} {
@@ -96,7 +96,7 @@ func TestMediaIsDroppedAfterLeave(t *testing.T) {
 			// Their media close shortly afterwards. Audio sent until then may still arrive.
 			atHost := host.AudioSink.Count()
 			for quiet, rounds := 0, 0; quiet < 10; rounds++ {
-				_ = b.Media.Send(client.Frame{Payload: []byte("gone"), Level: people.Loud, Voice: true}) // may be closed already
+				_ = b.Media.Send(client.Frame{Payload: []byte("gone"), Level: testclient.Loud, Voice: true}) // may be closed already
 				heard := b.AudioSink.Count()
 				c.WantHears(host)
 				host.WantHears(c)

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -29,31 +29,31 @@ func TestAudioIsForwardedWithoutEcho(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			room := people.Unique("two")
+			room := testclient.Unique("two")
 			cfg := client.MediaConfig{Slots: 3, SendRecv: c.sendrecv}
 			a := theServer(t).Guest(t, "Ada").InWith(room, c.engine, cfg)
 			b := theServer(t).Guest(t, "Bea").InWith(room, c.engine, cfg)
 			wantTalk(a, b)
 
 			at := b.AudioSink.Count()
-			first := a.Voice.Say(50, people.Loud, true)
-			heard := func() []people.AudioFrame {
-				return slices.DeleteFunc(b.AudioSink.HeardFrom(a.Voice, first), func(s people.AudioFrame) bool { return s.Number >= first+50 })
+			first := a.Voice.Say(50, testclient.Loud, true)
+			heard := func() []testclient.AudioFrame {
+				return slices.DeleteFunc(b.AudioSink.HeardFrom(a.Voice, first), func(s testclient.AudioFrame) bool { return s.Number >= first+50 })
 			}
 			// The server drops packets queued for TCP for 200 ms, which a busy machine can cause. Later packets are
 			// then late too, so send 50 more.
 			for range 20 {
-				if b.WantHears(a); !c.engine.TCP || len(heard()) == 50 || people.LongestDelay(b.AudioSink.From(at)) < 100*time.Millisecond {
+				if b.WantHears(a); !c.engine.TCP || len(heard()) == 50 || testclient.LongestDelay(b.AudioSink.From(at)) < 100*time.Millisecond {
 					break
 				}
-				at, first = b.AudioSink.Count(), a.Voice.Say(50, people.Loud, true)
+				at, first = b.AudioSink.Count(), a.Voice.Say(50, testclient.Loud, true)
 			}
 			wait.Until(t, "all 50 frames are received", func() bool { return len(heard()) == 50 })
 			for _, s := range b.AudioSink.Heard(a.Voice, 0) {
 				require.Equal(t, []uint32{a.Joined.Participant.CSRC}, s.CSRC)
 				require.True(t, s.PayloadType == 111 && s.SSRC != 0, "received as %+v", s.Packet)
 				require.True(t, slices.ContainsFunc(b.Joined.Slots, func(slot client.Slot) bool { return slot.Mid == s.Mid }), "no slot is %q", s.Mid)
-				require.True(t, c.engine.NoAudioLevel || s.HasLevel && s.Level == people.Loud && s.Voice, "the level was received as %+v", s.Packet)
+				require.True(t, c.engine.NoAudioLevel || s.HasLevel && s.Level == testclient.Loud && s.Voice, "the level was received as %+v", s.Packet)
 			}
 			a.WantContinuous()
 			b.WantContinuous()
@@ -67,7 +67,7 @@ func TestAnswerIsICELiteWithCandidatesAndSlotSSRCs(t *testing.T) {
 	s := theServer(t)
 	p := s.Guest(t, "Ada")
 	limit := p.Hello.Limits.Slots
-	answer := p.WithSlots(people.Unique("answer"), limit+2).Joined.Answer
+	answer := p.WithSlots(testclient.Unique("answer"), limit+2).Joined.Answer
 	assert.Contains(t, answer, "a=ice-lite")
 	host := fmt.Sprintf(`\d+ 127\.0\.0\.1 (%d|%d) typ host`, s.MediaPorts[0], s.MediaPorts[1])
 	assert.Regexp(t, `a=candidate:\S+ 1 (udp|UDP) `+host, answer)
@@ -114,7 +114,7 @@ func TestServerDropsMutedAndListenerAudio(t *testing.T) {
 	wantTalk(a, b) // without a new offer
 
 	d := theServer(t).Guest(t, "Dan")
-	d.JoinWith(client.JoinParams{Room: room, Muted: true}, people.Engine(t, client.EngineConfig{}), client.MediaConfig{Slots: 3})
+	d.JoinWith(client.JoinParams{Room: room, Muted: true}, testclient.Engine(t, client.EngineConfig{}), client.MediaConfig{Slots: 3})
 	a.WantNoAudioFrom(d, c)
 	d.MustUpdate(client.Change{Muted: new(false)})
 	a.WantHears(d)
@@ -122,10 +122,10 @@ func TestServerDropsMutedAndListenerAudio(t *testing.T) {
 
 func TestNegotiateAddsMediaAfterTextOnlyJoin(t *testing.T) {
 	t.Parallel()
-	room := people.Unique("added")
+	room := testclient.Unique("added")
 	a := theServer(t).Guest(t, "Ada").WithSlots(room, 2)
 	b := theServer(t).Guest(t, "Bea").In(room)
-	b.PrepareMedia(people.Engine(t, client.EngineConfig{}), client.MediaConfig{Slots: 2})
+	b.PrepareMedia(testclient.Engine(t, client.EngineConfig{}), client.MediaConfig{Slots: 2})
 	_, err := b.Media.Renegotiate(wait.Context(t), b.Client)
 	require.NoError(t, err)
 	wantTalk(a, b)

@@ -18,7 +18,7 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/signaling/client/vp8"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -102,7 +102,7 @@ func TestAudioLatencyOnCongestedTCP(t *testing.T) {
 			var late []uint64
 			var sentAt []time.Time
 			var delays []time.Duration // to be printed
-			seen := new(people.VideoSink)
+			seen := new(testclient.VideoSink)
 			cfg := client.MediaConfig{Slots: 1, VideoSlots: 1, OnPicture: seen.Add, OnPacket: func(p client.Packet) {
 				if len(p.Payload) != 8 {
 					return
@@ -120,7 +120,7 @@ func TestAudioLatencyOnCongestedTCP(t *testing.T) {
 				through := narrowLink(t, net.JoinHostPort("127.0.0.1", strconv.Itoa(relay)), line)
 				cfg.Relays = relayPort.ReplaceAll(bytes.Clone(ben.Hello.ICEServers), []byte("${1}"+strconv.Itoa(through)))
 			}
-			media, err := people.Engine(t, client.EngineConfig{TCP: way == "ICE-TCP"}).NewMedia(cfg)
+			media, err := testclient.Engine(t, client.EngineConfig{TCP: way == "ICE-TCP"}).NewMedia(cfg)
 			require.NoError(t, err)
 			defer media.Close() //nolint:errcheck // the test is over
 			offer, sources, err := media.Offer(false)
@@ -135,23 +135,23 @@ func TestAudioLatencyOnCongestedTCP(t *testing.T) {
 			require.NoError(t, media.Answer(answer))
 			require.NoError(t, media.Connected(wait.Context(t)))
 
-			people.SendVideo(t, ana.Media.Camera())
-			tick := time.NewTicker(people.FrameTime)
+			testclient.SendVideo(t, ana.Media.Camera())
+			tick := time.NewTicker(testclient.FrameTime)
 			defer tick.Stop()
 			pictures := 0
-			for number := range uint64(wait.Timeout / people.FrameTime) {
-				if number >= uint64((settling+talking)/people.FrameTime) && seen.Count()-pictures > 30 {
+			for number := range uint64(wait.Timeout / testclient.FrameTime) {
+				if number >= uint64((settling+talking)/testclient.FrameTime) && seen.Count()-pictures > 30 {
 					break
 				}
 				<-tick.C
 				mu.Lock()
 				sent, sentAt = number, append(sentAt, time.Now())
-				if number == uint64(settling/people.FrameTime) {
+				if number == uint64(settling/testclient.FrameTime) {
 					from, pictures = number, seen.Count()
 				}
 				mu.Unlock()
 				payload := binary.BigEndian.AppendUint64(nil, number)
-				require.NoError(t, ana.Media.Send(client.Frame{Payload: payload, Level: people.Loud, Voice: true}))
+				require.NoError(t, ana.Media.Send(client.Frame{Payload: payload, Level: testclient.Loud, Voice: true}))
 			}
 			mu.Lock()
 			defer mu.Unlock()
@@ -161,7 +161,7 @@ func TestAudioLatencyOnCongestedTCP(t *testing.T) {
 			at := func(share float64) int { return int(share * float64(len(late)-1)) }
 			t.Logf("%s: %d of %d audio packets arrived, after %v (median), %v (95 %%), %v (last); %d video frames",
 				way, len(late), sent-from+1, delays[at(0.5)], delays[at(0.95)], delays[at(1)], seen.Count()-pictures)
-			require.Less(t, late[at(0.95)], uint64(500*time.Millisecond/people.FrameTime))
+			require.Less(t, late[at(0.95)], uint64(500*time.Millisecond/testclient.FrameTime))
 			require.Greater(t, len(late), int(sent-from+1)*8/10)
 			require.Greater(t, seen.Count()-pictures, 30, "video continues")
 		})

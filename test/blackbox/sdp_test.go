@@ -11,14 +11,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
 // goodOffer is a real offer with a microphone and two slots.
 func goodOffer(t *testing.T) string {
 	t.Helper()
-	m, _ := people.Device(t, people.Engine(t, client.EngineConfig{}), client.MediaConfig{Slots: 2})
+	m, _ := testclient.Device(t, testclient.Engine(t, client.EngineConfig{}), client.MediaConfig{Slots: 2})
 	sdp, _, err := m.Offer(false)
 	require.NoError(t, err)
 	return sdp
@@ -36,7 +36,7 @@ func replace(sdp, pattern, by string) string {
 func TestMaliciousOfferIsRejectedWithoutSideEffects(t *testing.T) {
 	t.Parallel()
 	s := start(t, "--limits", "off")
-	room := people.Unique("hostile")
+	room := testclient.Unique("hostile")
 	watcher := s.Guest(t, "Watcher").WithSlots(room, 2)
 	speaker := s.Guest(t, "Speaker").WithSlots(room, 2)
 	watcher.WantHears(speaker)
@@ -128,13 +128,13 @@ func lastSection(sdp string) string { return sdp[strings.LastIndex(sdp, "m="):] 
 
 func TestRejectedOfferEmitsNoEvents(t *testing.T) {
 	t.Parallel()
-	room := people.Unique("unseen")
+	room := testclient.Unique("unseen")
 	watcher := theServer(t).Guest(t, "Watcher").In(room)
 	p := theServer(t).Guest(t, "Hostile")
 	_, err := p.Join(wait.Context(t), client.JoinParams{Room: room, Offer: "garbage"})
-	people.WantError(t, err, 400)
+	testclient.WantError(t, err, 400)
 	p.In(room)
-	people.Await(watcher, "participant_joined", func(e client.ParticipantEvent) bool {
+	testclient.Await(watcher, "participant_joined", func(e client.ParticipantEvent) bool {
 		return e.Participant.ID == p.ID() && e.Version == watcher.Joined.Room.Version+1
 	})
 }
@@ -144,7 +144,7 @@ func TestNegotiateRejectsBadOfferAndKeepsMedia(t *testing.T) {
 	a, b := two(t)
 	for _, sdp := range []string{"garbage", "v=0\r\n", without(goodOffer(t), "a=fingerprint")} {
 		_, err := b.Negotiate(wait.Context(t), client.NegotiateParams{Offer: sdp})
-		people.WantError(t, err, 400)
+		testclient.WantError(t, err, 400)
 	}
 	wantTalk(a, b)
 	_, err := b.Media.Restart(wait.Context(t), b.Client)
@@ -156,13 +156,13 @@ func TestInvalidSourcesAreRejected(t *testing.T) {
 	t.Parallel()
 	p := theServer(t).Guest(t, "Ada")
 	_, err := p.Join(wait.Context(t), client.JoinParams{
-		Room: people.Unique("sources"), Offer: goodOffer(t), Sources: map[string]string{"0": "trumpet"},
+		Room: testclient.Unique("sources"), Offer: goodOffer(t), Sources: map[string]string{"0": "trumpet"},
 	})
 	assert.Contains(t, []int{400, -32602}, client.Code(err), "a source called trumpet gives %v", err)
-	room := people.Unique("sources")
+	room := testclient.Unique("sources")
 	a := theServer(t).Guest(t, "Ada").WithSlots(room, 1)
 	b := theServer(t).Guest(t, "Bea")
-	b.PrepareMedia(people.Engine(t, client.EngineConfig{}), client.MediaConfig{Slots: 1})
+	b.PrepareMedia(testclient.Engine(t, client.EngineConfig{}), client.MediaConfig{Slots: 1})
 	offer, _, err := b.Media.Offer(false)
 	require.NoError(t, err)
 	b.MustJoin(client.JoinParams{Room: room, Offer: offer}) // an audio one not named is the microphone

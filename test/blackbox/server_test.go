@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/people"
 	"hubbub/test/process"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -24,7 +24,7 @@ const lanes = 2
 type server struct {
 	*process.Process
 	process.Addresses
-	people.Endpoint
+	testclient.Endpoint
 }
 
 // launch starts a server on ephemeral ports and waits until it is ready.
@@ -62,9 +62,9 @@ func start(t *testing.T, args ...string) *server {
 }
 
 // meet joins this many clients, with as many slots, to a new room. The first is its host.
-func meet(t *testing.T, number int) (everyone []*people.Person) {
+func meet(t *testing.T, number int) (everyone []*testclient.Person) {
 	t.Helper()
-	room := people.Unique("room")
+	room := testclient.Unique("room")
 	for i := range number {
 		everyone = append(everyone, theServer(t).Guest(t, fmt.Sprint("P", i+1)).WithSlots(room, number))
 	}
@@ -72,7 +72,7 @@ func meet(t *testing.T, number int) (everyone []*people.Person) {
 }
 
 // two returns two clients in a room that exchange audio.
-func two(t *testing.T) (a, b *people.Person) {
+func two(t *testing.T) (a, b *testclient.Person) {
 	t.Helper()
 	both := meet(t, 2)
 	wantTalk(both[0], both[1])
@@ -80,7 +80,7 @@ func two(t *testing.T) (a, b *people.Person) {
 }
 
 // wantTalk checks that two clients receive each other's audio, with no gaps in their slots so far.
-func wantTalk(a, b *people.Person) {
+func wantTalk(a, b *testclient.Person) {
 	a.T.Helper()
 	a.WantHears(b)
 	b.WantHears(a)

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -18,7 +18,7 @@ func TestTURNOnlyClientsReceiveAudio(t *testing.T) {
 	t.Parallel()
 	s := start(t, "--turn-listen=127.0.0.1:0")
 	const room = "behind-firewalls"
-	var everyone []*people.Person
+	var everyone []*testclient.Person
 	for _, name := range []string{"Ana", "Ben"} {
 		p := s.Guest(t, name)
 		everyone = append(everyone, p.InWith(room, client.EngineConfig{}, client.MediaConfig{Slots: 4, Relays: p.Hello.ICEServers}))
@@ -43,7 +43,7 @@ func TestMediaFailureIsLogged(t *testing.T) {
 	wait.Slow(t)
 	s := start(t)
 	p := s.Guest(t, "Ana")
-	p.PrepareMedia(people.Engine(t, client.EngineConfig{LocalIP: func(net.IP) bool { return false }}), client.MediaConfig{Slots: 1})
+	p.PrepareMedia(testclient.Engine(t, client.EngineConfig{LocalIP: func(net.IP) bool { return false }}), client.MediaConfig{Slots: 1})
 	_, err := p.Media.Join(wait.Context(t), p.Client, client.JoinParams{Room: "silent"})
 	require.NoError(t, err)
 	s.wantMetric(t, "hubbub_unreached_participants_total", "1")

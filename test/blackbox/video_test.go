@@ -9,27 +9,27 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/signaling/client/vp8"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
 func TestNegotiateAddsVideo(t *testing.T) {
 	t.Parallel()
-	room := people.Unique("video")
+	room := testclient.Unique("video")
 	cfg := client.MediaConfig{Slots: 1, AddsVideo: true}
 	a := theServer(t).Guest(t, "Ada").InWith(room, client.EngineConfig{}, cfg)
 	b := theServer(t).Guest(t, "Bea").InWith(room, client.EngineConfig{}, cfg)
 	a.WantHears(b)
-	for _, p := range []*people.Person{a, b} {
+	for _, p := range []*testclient.Person{a, b} {
 		require.NoError(t, p.Media.AddVideo(vp8.SimulcastCamera(), vp8.SingleEncoding(500_000), 3))
 		r, err := p.Media.Renegotiate(wait.Context(t), p.Client)
 		require.NoError(t, err)
 		assert.Len(t, slices.DeleteFunc(r.Slots, func(s client.Slot) bool { return s.Kind != "video" }), 3)
 	}
-	for _, p := range []*people.Person{a, b} {
-		people.SendVideo(t, p.Media.Camera())
+	for _, p := range []*testclient.Person{a, b} {
+		testclient.SendVideo(t, p.Media.Camera())
 	}
-	people.SendVideo(t, b.Media.Screen())
+	testclient.SendVideo(t, b.Media.Screen())
 	b.WantSees(a, a.Media.Camera())
 	a.WantSees(b, b.Media.Camera())
 	a.WantSees(b, b.Media.Screen())
@@ -42,14 +42,14 @@ func TestNegotiateAddsVideo(t *testing.T) {
 
 func TestListenerVideoIsDroppedUntilPromoted(t *testing.T) {
 	t.Parallel()
-	room := people.Unique("video")
+	room := testclient.Unique("video")
 	cfg := client.MediaConfig{Slots: 1, Camera: vp8.SingleEncoding(300_000), VideoSlots: 2}
 	host := theServer(t).Guest(t, "Host").InWith(room, client.EngineConfig{}, cfg)
 	shy := theServer(t).Guest(t, "Shy").InWith(room, client.EngineConfig{}, cfg)
 	role := func(role string) { host.MustModerate(client.Order{Participant: shy.ID(), Action: "role", Role: role}) }
 	role("listener")
-	people.SendVideo(t, shy.Media.Camera())
-	people.SendVideo(t, host.Media.Camera())
+	testclient.SendVideo(t, shy.Media.Camera())
+	testclient.SendVideo(t, host.Media.Camera())
 	for range 4 {
 		shy.WantSees(host, host.Media.Camera())
 	}
@@ -59,7 +59,7 @@ func TestListenerVideoIsDroppedUntilPromoted(t *testing.T) {
 
 	// Muting affects only audio.
 	host.MustModerate(client.Order{Participant: shy.ID(), Action: "mute"})
-	people.Await(host, "participant_updated", func(e client.ParticipantEvent) bool { return e.Participant.ID == shy.ID() && e.Participant.Muted })
+	testclient.Await(host, "participant_updated", func(e client.ParticipantEvent) bool { return e.Participant.ID == shy.ID() && e.Participant.Muted })
 	host.WantSees(shy, shy.Media.Camera())
 
 	role("listener")

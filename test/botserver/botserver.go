@@ -9,11 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 )
 
 // Start starts a server with a bot, sets HUBBUB and TOKEN for it, and returns the server's owner.
-func Start(t *testing.T, bot string) *people.Person {
+func Start(t *testing.T, bot string) *testclient.Person {
 	t.Helper()
 	server := inprocess.Start(t, nil)
 	mux := http.NewServeMux()

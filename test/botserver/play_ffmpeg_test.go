@@ -18,7 +18,7 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -81,7 +81,7 @@ func TestFilesFromFFmpegAreHeardOrConvertible(t *testing.T) {
 			var first, last *uint32 // timestamps
 			writer, err := oggwriter.NewWith(&heard, 48_000, 2)
 			require.NoError(t, err)
-			media, err := people.Engine(t, client.EngineConfig{}).NewMedia(client.MediaConfig{Slots: 1, OnPacket: func(p client.Packet) {
+			media, err := testclient.Engine(t, client.EngineConfig{}).NewMedia(client.MediaConfig{Slots: 1, OnPacket: func(p client.Packet) {
 				mu.Lock()
 				defer mu.Unlock()
 				if last = &p.Timestamp; first == nil {

@@ -10,12 +10,12 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
 // longSong lasts longer than any test waits.
-func longSong(t *testing.T) io.Reader { return people.Song(t, 10_000, 100, 1) }
+func longSong(t *testing.T) io.Reader { return testclient.Song(t, 10_000, 100, 1) }
 
 // numbers returns 0 to n-1.
 func numbers(n int) []int {
@@ -30,7 +30,7 @@ func TestPlayInDeliversEveryFrameOfLargePackets(t *testing.T) {
 	t.Parallel()
 	s := inprocess.Start(t, nil)
 	audience := s.Guest(t, "Ada").ListensToSongs("tea")
-	require.NoError(t, s.Guest(t, "Player").PlayIn(wait.Context(t), "tea", people.Song(t, 24, 320, 6)))
+	require.NoError(t, s.Guest(t, "Player").PlayIn(wait.Context(t), "tea", testclient.Song(t, 24, 320, 6)))
 	wait.Until(t, "the last frame", func() bool { return len(audience.Frames()) >= 24 })
 	require.Equal(t, numbers(24), audience.Frames())
 }
@@ -41,7 +41,7 @@ func TestPlayInRejectsAFileBeforeJoining(t *testing.T) {
 		err := s.Guest(t, "Player").PlayIn(t.Context(), "tea", strings.NewReader("ID3 and so on"))
 		require.ErrorIs(t, err, client.ErrUnplayable)
 		require.ErrorContains(t, err, "convert it with: ffmpeg -i INPUT")
-		require.Empty(t, people.Received[any](ada, "participant_joined"))
+		require.Empty(t, testclient.Received[any](ada, "participant_joined"))
 	})
 }
 
@@ -55,7 +55,7 @@ func TestPlayInReportsABitrateAboveTheCap(t *testing.T) {
 	t.Cleanup(player.Abort)
 	_, err = player.Connect(t.Context(), client.ConnectParams{Name: "Player"})
 	require.NoError(t, err)
-	err = player.PlayIn(wait.Context(t), "tea", people.Song(t, 3000, 1000, 1))
+	err = player.PlayIn(wait.Context(t), "tea", testclient.Song(t, 3000, 1000, 1))
 	require.ErrorIs(t, err, client.ErrUnplayable)
 	require.ErrorContains(t, err, "-b:a 16k")
 }

@@ -15,14 +15,14 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
 // testBot is a bot under RunBot, whose network the test controls.
 type testBot struct {
 	t        *testing.T
-	owner    *people.Person
+	owner    *testclient.Person
 	user     string
 	lobby    string // a conversation
 	sessions chan botSession
@@ -116,9 +116,9 @@ func (b *testBot) play(bot botSession, room string, song io.Reader) <-chan error
 }
 
 // wantState waits until p's room reports the bot's next state.
-func (b *testBot) wantState(p *people.Person, state string, after int) client.ParticipantEvent {
+func (b *testBot) wantState(p *testclient.Person, state string, after int) client.ParticipantEvent {
 	b.t.Helper()
-	return people.Await(p, "participant_updated", func(e client.ParticipantEvent) bool {
+	return testclient.Await(p, "participant_updated", func(e client.ParticipantEvent) bool {
 		return e.Participant.User == b.user && e.Participant.State == state && e.Version > after
 	})
 }
@@ -140,7 +140,7 @@ func TestBotKeepsPlayingAcrossALostConnection(t *testing.T) {
 	audience.WantMore(5)
 	frames := audience.Frames()
 	require.Equal(t, numbers(frames[0] + len(frames))[frames[0]:], frames)
-	require.Empty(t, people.Received[any](b.owner, "participant_left"))
+	require.Empty(t, testclient.Received[any](b.owner, "participant_left"))
 	require.Same(t, bot.Client, b.session().Client)
 }
 
@@ -187,7 +187,7 @@ func TestBotStaysMutedWhenItIsMoved(t *testing.T) {
 		b.owner.MustModerate(client.Order{User: b.user, Action: "mute"})
 		_, err = b.owner.Move(t.Context(), client.MoveParams{Room: "garden"})
 		require.NoError(t, err)
-		arrived := people.Await(ada, "participant_joined", func(client.ParticipantEvent) bool { return true })
+		arrived := testclient.Await(ada, "participant_joined", func(client.ParticipantEvent) bool { return true })
 		require.True(t, arrived.Participant.Muted)
 		require.ErrorContains(t, bot.Respond(t.Context(), client.CommandEvent{Room: "tea"}, "for tea"), "no longer in tea")
 	})
@@ -207,7 +207,7 @@ func TestBotSessions(t *testing.T) {
 			require.Equal(t, b.owner.WantPost("once").Seq+1, b.owner.Says(b.lobby, "next").Seq)
 			_, err := bot.Chat(t.Context(), "still here", "")
 			require.NoError(t, err)
-			require.Empty(t, people.Received[any](b.owner, "participant_left"))
+			require.Empty(t, testclient.Received[any](b.owner, "participant_left"))
 		},
 		"a move during an outage is followed": func(t *testing.T, b *testBot, bot botSession) {
 			s := b.server.Swap(nil)
@@ -217,7 +217,7 @@ func TestBotSessions(t *testing.T) {
 			_, err := b.owner.Move(t.Context(), client.MoveParams{Room: "garden"})
 			require.NoError(t, err)
 			b.server.Store(s)
-			people.Await(ada, "participant_joined", func(e client.ParticipantEvent) bool { return e.Participant.User == b.user })
+			testclient.Await(ada, "participant_joined", func(e client.ParticipantEvent) bool { return e.Participant.User == b.user })
 		},
 		"a leave during an outage is completed": func(t *testing.T, b *testBot, bot botSession) {
 			s := b.server.Swap(nil)
@@ -226,7 +226,7 @@ func TestBotSessions(t *testing.T) {
 			defer cancel()
 			require.ErrorIs(t, bot.LeaveRoom(ctx), context.DeadlineExceeded)
 			b.server.Store(s)
-			require.Equal(t, "left", people.Await(b.owner, "participant_left", func(client.LeftEvent) bool { return true }).Reason)
+			require.Equal(t, "left", testclient.Await(b.owner, "participant_left", func(client.LeftEvent) bool { return true }).Reason)
 		},
 		"a long outage ends the session": func(t *testing.T, b *testBot, bot botSession) {
 			s := b.server.Swap(nil)
@@ -235,14 +235,14 @@ func TestBotSessions(t *testing.T) {
 			require.Error(t, bot.ctx.Err())
 			b.server.Store(s)
 			require.NotSame(t, bot.Client, b.session().Client)
-			require.Len(t, people.Received[any](b.owner, "participant_joined"), 1)
+			require.Len(t, testclient.Received[any](b.owner, "participant_joined"), 1)
 		},
 		"a removed bot does not rejoin": func(t *testing.T, b *testBot, bot botSession) {
 			b.owner.MustModerate(client.Order{User: b.user, Action: "remove"})
 			wait.Receive(t, "the session ends", bot.ctx.Done())
 			require.Equal(t, client.CloseRemoved, client.CloseCode(bot.Err()))
 			b.session()
-			require.Len(t, people.Received[any](b.owner, "participant_joined"), 1)
+			require.Len(t, testclient.Received[any](b.owner, "participant_joined"), 1)
 		},
 		"a revoked token ends RunBot": func(t *testing.T, b *testBot, _ botSession) {
 			_, err := b.owner.ChangeBot(t.Context(), client.BotChange{User: b.user, Token: "none"})

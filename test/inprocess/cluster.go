@@ -9,13 +9,13 @@ import (
 	"hubbub/signaling"
 	"hubbub/test/database"
 	"hubbub/test/gossip"
-	"hubbub/test/simulated"
+	"hubbub/test/simnet"
 )
 
 // TestPair runs a parallel test with a cluster of two nodes that share a database. change may be nil.
 func TestPair(t *testing.T, change func(*signaling.Config), test func(t *testing.T, a, b *Server)) {
 	t.Helper()
-	TestNode(t, func(t *testing.T, network *simulated.Network, start func(func(*signaling.Config)) *Server) {
+	TestNode(t, func(t *testing.T, network *simnet.Network, start func(func(*signaling.Config)) *Server) {
 		db := database.File(t)
 		var nodes []*cluster.Nodes
 		var servers []*Server

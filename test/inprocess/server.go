@@ -18,14 +18,14 @@ import (
 	"hubbub/cluster/node"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
-	"hubbub/service/accounts/password"
-	"hubbub/service/files/filedb"
+	"hubbub/service/chat/files/filedb"
+	"hubbub/service/user/accounts/password"
 	"hubbub/sfu"
 	"hubbub/signaling"
 	"hubbub/test/contract"
 	"hubbub/test/database"
-	"hubbub/test/people"
-	"hubbub/test/simulated"
+	"hubbub/test/simnet"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -34,7 +34,7 @@ const Grace = 20 * time.Second
 
 // Server is an in-process node.
 type Server struct {
-	people.Endpoint
+	testclient.Endpoint
 
 	Node *signaling.Server
 	DB   *storage.DB
@@ -66,11 +66,11 @@ func Test(t *testing.T, change func(*signaling.Config), test func(t *testing.T, 
 }
 
 // TestNode runs a parallel test on a simulated network. The change passed to start must set Config.Nodes.
-func TestNode(t *testing.T, test func(t *testing.T, network *simulated.Network, start func(change func(*signaling.Config)) *Server)) {
+func TestNode(t *testing.T, test func(t *testing.T, network *simnet.Network, start func(change func(*signaling.Config)) *Server)) {
 	t.Helper()
 	t.Parallel()
 	media := openMedia(t)
-	simulated.Test(t, func(t *testing.T, network *simulated.Network) {
+	simnet.Test(t, func(t *testing.T, network *simnet.Network) {
 		test(t, network, func(change func(*signaling.Config)) *Server { return start(t, media, offline(change)) })
 	})
 }
@@ -136,7 +136,7 @@ func start(t testing.TB, media *sfu.SFU, change func(*signaling.Config)) *Server
 	web, listener := &http.Server{Handler: mux, ReadHeaderTimeout: wait.Timeout}, newMemListener()
 	go func() { _ = web.Serve(listener) }() // until it is closed
 	transport := &http.Transport{DialContext: listener.dial}
-	s.Endpoint = people.Endpoint{CheckContract: true, URL: url, NetDial: listener.dial, HTTP: &http.Client{Transport: contract.HTTP{RoundTripper: transport, T: t}}}
+	s.Endpoint = testclient.Endpoint{CheckContract: true, URL: url, NetDial: listener.dial, HTTP: &http.Client{Transport: contract.HTTP{RoundTripper: transport, T: t}}}
 	s.stop = sync.OnceFunc(func() {
 		transport.CloseIdleConnections()
 		require.NoError(t, s.Node.Shutdown(context.WithoutCancel(t.Context())))

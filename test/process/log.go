@@ -3,12 +3,12 @@ package process
 import (
 	"sync"
 
-	"hubbub/test/written"
+	"hubbub/test/logcapture"
 )
 
 // log collects what the process writes, and looks for its addresses there.
 type log struct {
-	written.Text
+	logcapture.Text
 
 	mu      sync.Mutex
 	serving chan Addresses // once, from the line that has them

@@ -13,10 +13,10 @@ import (
 	"syscall"
 	"testing"
 
+	"hubbub/test/logcapture"
 	"hubbub/test/loopback"
 	"hubbub/test/program"
 	"hubbub/test/wait"
-	"hubbub/test/written"
 )
 
 // Server is one redis-server. Call its methods only from the test goroutine.
@@ -37,7 +37,7 @@ const (
 type process struct {
 	cmd   *exec.Cmd
 	stdin io.Closer
-	log   *written.Text
+	log   *logcapture.Text
 }
 
 // Start runs a server with further options as on redis-server's command line ("--maxmemory",
@@ -109,7 +109,7 @@ func (s *Server) launch() {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	started := &process{cmd: cmd, stdin: stdin, log: new(written.Text)}
+	started := &process{cmd: cmd, stdin: stdin, log: new(logcapture.Text)}
 	cmd.Stdout, cmd.Stderr = started.log, started.log
 	if err := cmd.Start(); err != nil {
 		s.t.Fatalf("starting redis-server: %v", err)

@@ -9,11 +9,11 @@ import (
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/media"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 )
 
 // Resume connects with the resume token of an earlier connection.
-func Resume(s *inprocess.Server, p *people.Person) *people.Person {
+func Resume(s *inprocess.Server, p *testclient.Person) *testclient.Person {
 	p.T.Helper()
 	again := s.Connect(p.T, client.ConnectParams{Resume: p.Hello.Resume})
 	require.True(p.T, again.Hello.Resumed)
@@ -23,7 +23,7 @@ func Resume(s *inprocess.Server, p *people.Person) *people.Person {
 }
 
 // History returns the messages of the user's current room.
-func History(p *people.Person) (texts []string) {
+func History(p *testclient.Person) (texts []string) {
 	p.T.Helper()
 	messages, err := p.History(p.T.Context(), client.HistoryParams{})
 	require.NoError(p.T, err)
@@ -34,7 +34,7 @@ func History(p *people.Person) (texts []string) {
 }
 
 // Invite creates an invitation to the user's current room.
-func Invite(p *people.Person, ttl time.Duration) client.Invitation {
+func Invite(p *testclient.Person, ttl time.Duration) client.Invitation {
 	p.T.Helper()
 	invitation, err := p.Invite(p.T.Context(), ttl)
 	require.NoError(p.T, err)
@@ -42,7 +42,7 @@ func Invite(p *people.Person, ttl time.Duration) client.Invitation {
 }
 
 // ChangeRoom updates a persistent room's settings.
-func ChangeRoom(by *people.Person, room string, to client.RoomSettings) client.LastingRoom {
+func ChangeRoom(by *testclient.Person, room string, to client.RoomSettings) client.LastingRoom {
 	by.T.Helper()
 	changed, err := by.ChangeRoom(by.T.Context(), room, to)
 	require.NoError(by.T, err)
@@ -50,13 +50,13 @@ func ChangeRoom(by *people.Person, room string, to client.RoomSettings) client.L
 }
 
 // SetRole sets a user's role in a persistent room; "" removes it.
-func SetRole(by *people.Person, room, user, role string) {
+func SetRole(by *testclient.Person, room, user, role string) {
 	by.T.Helper()
 	require.NoError(by.T, by.SetRoomRole(by.T.Context(), room, user, role))
 }
 
 // AuditLog returns a room's whole audit log, newest first.
-func AuditLog(p *people.Person, room string) (entries []string) {
+func AuditLog(p *testclient.Person, room string) (entries []string) {
 	p.T.Helper()
 	p.At.Settle() // audit entries are written asynchronously
 	for before := 0; before != 1; {
@@ -74,13 +74,13 @@ func AuditLog(p *people.Person, room string) (entries []string) {
 }
 
 // MovableGuest connects a guest whose client supports moves.
-func MovableGuest(t *testing.T, s *inprocess.Server, name string) *people.Person {
+func MovableGuest(t *testing.T, s *inprocess.Server, name string) *testclient.Person {
 	t.Helper()
 	return s.Connect(t, client.ConnectParams{Name: name, Moves: true})
 }
 
 // Move has a host move participants, and returns the outcomes.
-func Move(by *people.Person, p client.MoveParams) client.MoveResult {
+func Move(by *testclient.Person, p client.MoveParams) client.MoveResult {
 	by.T.Helper()
 	result, err := by.Move(by.T.Context(), p)
 	require.NoError(by.T, err)
@@ -88,7 +88,7 @@ func Move(by *people.Person, p client.MoveParams) client.MoveResult {
 }
 
 // JoinVoiceWhisper waits for the invitation to a voice whisper and accepts it without connecting media.
-func JoinVoiceWhisper(p *people.Person, a client.Aside) {
+func JoinVoiceWhisper(p *testclient.Person, a client.Aside) {
 	p.T.Helper()
 	p.WantVoiceWhisper(a.ID, func(client.Aside) bool { return true })
 	p.MustCall("join_aside", map[string]any{"aside": a.ID, "offer": media.Offer(1)}, nil)

@@ -7,11 +7,11 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/signaling"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 )
 
-// APIKey is [people.TestKey] as the server configures it.
-var APIKey = identity.APIKey{ID: people.TestKey.ID, Secret: people.TestKey.Secret}
+// APIKey is [testclient.TestKey] as the server configures it.
+var APIKey = identity.APIKey{ID: testclient.TestKey.ID, Secret: testclient.TestKey.Secret}
 
 // LongText has the maximum message length.
 var LongText = strings.Repeat("😀", 4000)

@@ -12,7 +12,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
 	"hubbub/internal/storage/person"
-	"hubbub/service/conversation/postdb"
+	"hubbub/service/chat/conversation/postdb"
 	"hubbub/signaling/client"
 	"hubbub/test/database"
 )

@@ -18,7 +18,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
 	"hubbub/internal/task"
-	"hubbub/service/conversation/postdb"
+	"hubbub/service/chat/conversation/postdb"
 	"hubbub/signaling/client"
 	"hubbub/test/database"
 )

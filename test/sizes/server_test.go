@@ -24,8 +24,8 @@ import (
 
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
-	"hubbub/service/accounts/accountdb"
-	"hubbub/service/accounts/password"
+	"hubbub/service/user/accounts/accountdb"
+	"hubbub/service/user/accounts/password"
 	"hubbub/signaling/client"
 	"hubbub/test/process"
 	"hubbub/test/wait"

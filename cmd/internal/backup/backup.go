@@ -11,7 +11,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
-	"hubbub/service/files/filedb"
+	"hubbub/service/chat/files/filedb"
 )
 
 // FilesSuffix is appended to a backup's path to name the folder of uploaded files.

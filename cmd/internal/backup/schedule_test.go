@@ -15,7 +15,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
 	testdb "hubbub/test/database"
-	"hubbub/test/written"
+	"hubbub/test/logcapture"
 )
 
 const day = 24 * time.Hour
@@ -75,7 +75,7 @@ func TestRotationAndRestart(t *testing.T) {
 		f.want("hubbub-20000102-000000", "hubbub-20000103-000000", "hubbub-20991231-000000", "photos")
 		s := f.runFor(day)
 		f.want("hubbub-20000103-000000", "hubbub-20000104-000000", "hubbub-20991231-000000", "photos")
-		assert.Equal(t, "hello", written.File(t, blob.Path(filepath.Join(f.Folder, "hubbub-20000104-000000", database+FilesSuffix), "abc.1")))
+		assert.Equal(t, "hello", logcapture.File(t, blob.Path(filepath.Join(f.Folder, "hubbub-20000104-000000", database+FilesSuffix), "abc.1")))
 		last, failure := s.Status()
 		require.NoError(t, failure)
 		assert.Equal(t, "hubbub-20000104-000000", last.UTC().Format(nameLayout))

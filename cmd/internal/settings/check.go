@@ -14,7 +14,7 @@ import (
 	"hubbub/internal/edge"
 	"hubbub/internal/redact"
 	"hubbub/internal/storage/blob"
-	"hubbub/service/webhook"
+	"hubbub/service/integration/webhook"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"hubbub/internal/redact"
-	"hubbub/service/accounts/oidc"
+	"hubbub/service/user/accounts/oidc"
 )
 
 // OIDC configures single sign-on with an OpenID Connect provider.

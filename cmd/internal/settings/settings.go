@@ -12,7 +12,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"hubbub/api/identity"
-	"hubbub/service/webhook"
+	"hubbub/service/integration/webhook"
 )
 
 // Special values of settings.

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/identity"
-	"hubbub/service/webhook"
+	"hubbub/service/integration/webhook"
 )
 
 // aClusterKey is 32 bytes in base64.

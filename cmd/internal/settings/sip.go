@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"hubbub/service/phone"
-	"hubbub/service/phone/line"
-	"hubbub/service/phone/trunk"
+	"hubbub/service/media/phone"
+	"hubbub/service/media/phone/line"
+	"hubbub/service/media/phone/trunk"
 )
 
 // SIP are the settings of phone calls.

@@ -5,7 +5,7 @@ import (
 
 	"golang.org/x/text/language"
 
-	"hubbub/service/caption/stt"
+	"hubbub/service/media/caption/stt"
 )
 
 const maxTranscribeConcurrency = 256

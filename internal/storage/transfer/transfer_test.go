@@ -15,7 +15,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/transfer"
-	"hubbub/service/conversation/postdb"
+	"hubbub/service/chat/conversation/postdb"
 	"hubbub/test/database"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/database"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 )
 
 func TestBotFollowsADrainAndKeepsPlaying(t *testing.T) {
@@ -20,7 +20,7 @@ func TestBotFollowsADrainAndKeepsPlaying(t *testing.T) {
 	c := begin(t, layout{nodes: 2, args: []string{"--database", database.NewPostgres(t).URL(), "--drain-timeout=1h"}})
 	draining, staying := c.members[0], c.members[1]
 	var made client.MadeBot
-	backend := client.HTTP{URL: staying.place().URL, Key: people.TestKey.Flag()}
+	backend := client.HTTP{URL: staying.place().URL, Key: testclient.TestKey.Flag()}
 	require.NoError(t, backend.Call(t.Context(), "make_bot", map[string]string{"name": "Gramophone"}, &made))
 	ada := staying.member(t, "ada")
 	tea := ada.MakesRoom("tea", client.RoomSettings{}).Conversation
@@ -35,7 +35,7 @@ func TestBotFollowsADrainAndKeepsPlaying(t *testing.T) {
 		}
 		return new(net.Dialer).DialContext(ctx, network, target.listens())
 	}
-	song := people.Song(t, 20_000, 100, 1)
+	song := testclient.Song(t, 20_000, 100, 1)
 	ctx, stop := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -57,6 +57,6 @@ func TestBotFollowsADrainAndKeepsPlaying(t *testing.T) {
 	frames := audience.Frames()
 	require.Len(t, slices.Compact(slices.Sorted(slices.Values(frames))), len(frames), "a part of the song was repeated")
 	t.Logf("%d of %d frames arrived", len(frames), slices.Max(frames)+1)
-	require.Len(t, people.Received[any](ada, "participant_joined"), 1)
-	require.Empty(t, people.Received[any](ada, "participant_left"))
+	require.Len(t, testclient.Received[any](ada, "participant_joined"), 1)
+	require.Empty(t, testclient.Received[any](ada, "participant_left"))
 }

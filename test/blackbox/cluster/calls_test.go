@@ -10,12 +10,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
 // member connects a user who is in no room and may list all others.
-func (n *node) member(t *testing.T, user string) *people.Person {
+func (n *node) member(t *testing.T, user string) *testclient.Person {
 	t.Helper()
 	return n.place().Connect(t, client.ConnectParams{Token: token(t, user, "speaker")})
 }
@@ -24,13 +24,13 @@ func (n *node) member(t *testing.T, user string) *people.Person {
 // role is host.
 func token(t *testing.T, user, role string) string {
 	t.Helper()
-	return people.Token(t, user, people.Grants{"role": role, "list": true})
+	return testclient.Token(t, user, testclient.Grants{"role": role, "list": true})
 }
 
 // two connects two users who are on different nodes.
-func (c *cluster) two(t *testing.T) (ada, bea *people.Person) {
+func (c *cluster) two(t *testing.T) (ada, bea *testclient.Person) {
 	t.Helper()
-	return c.members[0].member(t, people.Unique("ada")), c.members[1].member(t, people.Unique("bea"))
+	return c.members[0].member(t, testclient.Unique("ada")), c.members[1].member(t, testclient.Unique("bea"))
 }
 
 // talkIn joins the call's room with audio from another device.
@@ -46,7 +46,7 @@ func TestCallRingsOnAllNodesAndOneDeviceAnswers(t *testing.T) {
 	c := theCluster(t)
 	for range full(50, 5) {
 		ada, bea := c.two(t)
-		devices := []*people.Person{bea, c.members[0].member(t, bea.User()), c.members[2].member(t, bea.User())}
+		devices := []*testclient.Person{bea, c.members[0].member(t, bea.User()), c.members[2].member(t, bea.User())}
 		call := ada.Rings(bea.User(), "audio")
 		for _, d := range devices {
 			d.WantCall(call.ID, "ringing")
@@ -60,12 +60,12 @@ func TestCallRingsOnAllNodesAndOneDeviceAnswers(t *testing.T) {
 		lost := slices.DeleteFunc(errs, func(err error) bool { return err == nil })
 		require.Len(t, lost, len(devices)-1, "devices that do not have the call")
 		for _, err := range lost {
-			people.WantError(t, err, 409)
+			testclient.WantError(t, err, 409)
 		}
 		late := c.members[1].member(t, ada.User())
 		require.Len(t, late.Hello.Calls, 1, "another device of the caller")
 		assert.Equal(t, "accepted", late.Hello.Calls[0].State)
-		cem := c.members[2].member(t, people.Unique("cem"))
+		cem := c.members[2].member(t, testclient.Unique("cem"))
 		assert.Equal(t, 486, cem.ErrorCode("call", map[string]string{"to": bea.User(), "media": "audio"}))
 		late.HangsUp(call.ID)
 		for _, d := range append(devices, ada) {

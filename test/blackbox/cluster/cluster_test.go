@@ -15,9 +15,9 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/loopback"
-	"hubbub/test/people"
 	"hubbub/test/process"
 	"hubbub/test/program"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -111,7 +111,7 @@ func launch(l layout) (*cluster, error) {
 
 // start runs a node with the given nodes, except itself, as seeds.
 func (c *cluster) start(n *node, through []*node) error {
-	n.args = slices.Concat([]string{"--api-key", people.TestKey.Flag()}, c.args)
+	n.args = slices.Concat([]string{"--api-key", testclient.TestKey.Flag()}, c.args)
 	if c.redis != nil {
 		n.args = append(n.args, "--redis", "redis://"+c.redis.address())
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -60,7 +60,7 @@ func TestDrainEndsWhenEmptyOrTimedOut(t *testing.T) {
 	c.startAgain(t, short)
 	require.NoError(t, c.settle())
 
-	room := people.Unique("room")
+	room := testclient.Unique("room")
 	both := []*person{c.someone(t, "ada").talking().stay(long, room), c.someone(t, "ben").talking().stay(short, room)}
 	require.NoError(t, long.terminate())
 	asked := wait.Receive(t, "the reconnect notification", both[0].seat().reconnect)

@@ -11,7 +11,7 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/database"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -19,7 +19,7 @@ func TestEncryptedRoomSurvivesADrain(t *testing.T) {
 	t.Parallel()
 	c := begin(t, layout{nodes: 2, args: []string{"--database", database.NewPostgres(t).URL(), "--drain-timeout=1h"}})
 	draining, staying := c.members[0], c.members[1]
-	key, engine := client.GenerateRoomKey(), people.Engine(t, client.EngineConfig{})
+	key, engine := client.GenerateRoomKey(), testclient.Engine(t, client.EngineConfig{})
 	params := func() client.JoinParams {
 		encryption, err := client.NewEncryption("secret", key)
 		require.NoError(t, err)
@@ -28,7 +28,7 @@ func TestEncryptedRoomSurvivesADrain(t *testing.T) {
 
 	// A bot, which reconnects by itself, is in the room on the node that drains.
 	var made client.MadeBot
-	backend := client.HTTP{URL: staying.place().URL, Key: people.TestKey.Flag()}
+	backend := client.HTTP{URL: staying.place().URL, Key: testclient.TestKey.Flag()}
 	require.NoError(t, backend.Call(t.Context(), "make_bot", map[string]string{"name": "Echo"}, &made))
 	var dials atomic.Int32
 	balance := func(ctx context.Context, network, _ string) (net.Conn, error) {
@@ -53,7 +53,7 @@ func TestEncryptedRoomSurvivesADrain(t *testing.T) {
 	tea := ada.MakesRoom("tea", client.RoomSettings{}).Conversation
 	ada.WantCommand(tea, "come")
 	ada.Says(tea, "/come")
-	bot := &people.Person{T: t, Client: wait.Receive(t, "the command", bots)}
+	bot := &testclient.Person{T: t, Client: wait.Receive(t, "the command", bots)}
 	bot.JoinWith(params(), engine, client.MediaConfig{Slots: 2})
 	ada.JoinWith(params(), engine, client.MediaConfig{Slots: 2})
 	ada.WantHears(bot)
@@ -63,5 +63,5 @@ func TestEncryptedRoomSurvivesADrain(t *testing.T) {
 	late.JoinWith(params(), engine, client.MediaConfig{Slots: 2})
 	late.WantHears(bot)
 	bot.WantHears(ada)
-	require.Empty(t, people.Received[any](ada, "participant_left"))
+	require.Empty(t, testclient.Received[any](ada, "participant_left"))
 }

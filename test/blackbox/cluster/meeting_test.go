@@ -10,14 +10,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
 // meet joins clients with audio to a new room, round-robin across nodes, so the first node owns it.
 func (c *cluster) meet(t *testing.T, number int, nodes ...*node) (room string, all []*person) {
 	t.Helper()
-	room = people.Unique("room")
+	room = testclient.Unique("room")
 	for i := range number {
 		all = append(all, c.enter(t, nodes[i%len(nodes)], room, fmt.Sprintf("p%d", i+1)))
 	}

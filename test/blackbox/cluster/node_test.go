@@ -16,8 +16,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/people"
 	"hubbub/test/process"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -44,10 +44,10 @@ type node struct {
 	args    []string // what all nodes of the cluster share
 }
 
-func (n *node) listens() string        { return fmt.Sprintf("%s:%d", n.address, httpPort) }
-func (n *node) place() people.Endpoint { return people.Endpoint{URL: "http://" + n.listens()} }
-func (n *node) admin() string          { return fmt.Sprintf("http://%s:%d", n.address, adminPort) }
-func (n *node) gossip() string         { return net.JoinHostPort(n.links, strconv.Itoa(gossipPort)) }
+func (n *node) listens() string            { return fmt.Sprintf("%s:%d", n.address, httpPort) }
+func (n *node) place() testclient.Endpoint { return testclient.Endpoint{URL: "http://" + n.listens()} }
+func (n *node) admin() string              { return fmt.Sprintf("http://%s:%d", n.address, adminPort) }
+func (n *node) gossip() string             { return net.JoinHostPort(n.links, strconv.Itoa(gossipPort)) }
 
 // start runs the node, without waiting for it.
 func (n *node) start() error {

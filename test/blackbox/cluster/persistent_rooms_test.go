@@ -8,7 +8,7 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/database"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -19,11 +19,11 @@ func TestPersistentRoomsAreConsistentAcrossNodes(t *testing.T) {
 	c := begin(t, layout{nodes: 2, args: []string{"--database", postgres.URL()}})
 	one, two := c.members[0], c.members[1]
 	ctx := t.Context() // the test may outlast a single request timeout
-	join := func(p *people.Person) client.JoinResult { return p.In("tea").Joined }
+	join := func(p *testclient.Person) client.JoinResult { return p.In("tea").Joined }
 
 	ada, ben := one.member(t, "ada"), two.member(t, "ben")
 	ada.MakesRoom("tea", client.RoomSettings{Enter: new("invited")})
-	people.WantError(t, ben.TryJoin("tea"), 403)
+	testclient.WantError(t, ben.TryJoin("tea"), 403)
 	require.NoError(t, ada.SetRoomRole(ctx, "tea", "ben", "speaker"))
 	require.Equal(t, "speaker", join(ben).Participant.Role)
 	require.Equal(t, "host", join(ada).Participant.Role)
@@ -43,7 +43,7 @@ func TestPersistentRoomsAreConsistentAcrossNodes(t *testing.T) {
 
 	// Everyone hears a sound, on whichever node.
 	require.NoError(t, ben.PlaySound(ctx, "drum"))
-	people.Await(ada, "sound", func(e client.SoundEvent) bool { return e.Sound == "drum" && e.By.ID == "ben" })
+	testclient.Await(ada, "sound", func(e client.SoundEvent) bool { return e.Sound == "drum" && e.By.ID == "ben" })
 
 	// Joining and moderation work during a database outage.
 	postgres.Kill()
@@ -65,8 +65,8 @@ func TestPersistentRoomsAreConsistentAcrossNodes(t *testing.T) {
 		c.startAgain(t, n)
 	}
 	require.NoError(t, c.settle())
-	people.WantError(t, two.member(t, "cleo").TryJoin("tea"), 403)
-	people.WantError(t, one.member(t, "dan").TryJoin("tea"), 403)
+	testclient.WantError(t, two.member(t, "cleo").TryJoin("tea"), 403)
+	testclient.WantError(t, one.member(t, "dan").TryJoin("tea"), 403)
 	again := join(one.member(t, "ben"))
 	require.Equal(t, "host", again.Participant.Role)
 	require.True(t, again.Room.Locked)
@@ -78,5 +78,5 @@ func TestPersistentRoomsAreConsistentAcrossNodes(t *testing.T) {
 	require.NoError(t, c.settle())
 	ben, cleo = two.member(t, "ben"), two.member(t, "cleo")
 	wait.Success(t, "ben is admitted", func() error { return ben.TryJoin("tea") })
-	people.WantError(t, cleo.TryJoin("tea"), 403)
+	testclient.WantError(t, cleo.TryJoin("tea"), 403)
 }

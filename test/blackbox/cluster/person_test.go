@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -24,10 +24,10 @@ type person struct {
 	cluster  *cluster
 	user     string
 	room     string
-	voice    *people.Voice // nil without media
-	mute     func()        // ends the voice
-	quiet    []func()      // stop the chat and whisper senders
-	ear      *people.AudioSink
+	voice    *testclient.Voice // nil without media
+	mute     func()            // ends the voice
+	quiet    []func()          // stop the chat and whisper senders
+	ear      *testclient.AudioSink
 	guest    bool // connects without a token
 	stubborn bool // ignores reconnect requests
 
@@ -50,7 +50,7 @@ type person struct {
 // someone returns a client that is not connected yet.
 func (c *cluster) someone(t *testing.T, name string) *person {
 	return &person{
-		t: t, cluster: c, user: people.Unique(name), ear: people.NewAudioSink(c.network != nil), leaving: make(chan struct{}),
+		t: t, cluster: c, user: testclient.Unique(name), ear: testclient.NewAudioSink(c.network != nil), leaving: make(chan struct{}),
 		chat: make(map[int]client.Message),
 	}
 }
@@ -69,7 +69,7 @@ func (c *cluster) enterText(t *testing.T, n *node, room, name string) *person {
 
 // talking enables audio before the client connects.
 func (p *person) talking() *person {
-	p.voice = people.NewVoice()
+	p.voice = testclient.NewVoice()
 	return p
 }
 

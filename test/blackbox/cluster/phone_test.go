@@ -10,14 +10,14 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/database"
-	"hubbub/test/handset"
-	"hubbub/test/people"
+	"hubbub/test/sipphone"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
 // registered returns the contacts that a trunk has, oldest first.
-func registered(trunk *handset.Handset) (contacts []netip.AddrPort) {
-	for _, m := range trunk.Received(func(m handset.Message) bool { return m.Is("REGISTER") }) {
+func registered(trunk *sipphone.Handset) (contacts []netip.AddrPort) {
+	for _, m := range trunk.Received(func(m sipphone.Message) bool { return m.Is("REGISTER") }) {
 		_, address, _ := strings.Cut(m.Header("Contact"), "@")
 		address, parameters, _ := strings.Cut(address, ">")
 		contact := netip.MustParseAddrPort(address)
@@ -30,8 +30,8 @@ func registered(trunk *handset.Handset) (contacts []netip.AddrPort) {
 
 func TestAnotherNodeTakesOverTheTrunk(t *testing.T) {
 	t.Parallel()
-	newHandset := func(number string) *handset.Handset {
-		h, err := handset.New(netip.MustParseAddr("127.0.0.1"), number)
+	newHandset := func(number string) *sipphone.Handset {
+		h, err := sipphone.New(netip.MustParseAddr("127.0.0.1"), number)
 		require.NoError(t, err)
 		t.Cleanup(h.Close)
 		return h
@@ -64,9 +64,9 @@ func TestAnotherNodeTakesOverTheTrunk(t *testing.T) {
 		require.NoError(t, err)
 		h.Hum(700)
 		h.Press(dialIn.PIN)
-		p := people.Await(ada, "participant_joined", func(e client.ParticipantEvent) bool { return strings.HasSuffix(e.Participant.Name, number[8:]) }).Participant
+		p := testclient.Await(ada, "participant_joined", func(e client.ParticipantEvent) bool { return strings.HasSuffix(e.Participant.Name, number[8:]) }).Participant
 		wait.Until(t, "the caller's audio", func() bool {
-			return slices.ContainsFunc(ada.AudioSink.From(0), func(f people.AudioFrame) bool { return f.CSRC[0] == p.CSRC })
+			return slices.ContainsFunc(ada.AudioSink.From(0), func(f testclient.AudioFrame) bool { return f.CSRC[0] == p.CSRC })
 		})
 		return p
 	}
@@ -75,9 +75,9 @@ func TestAnotherNodeTakesOverTheTrunk(t *testing.T) {
 	// The host's node has the leader place the call.
 	call, err := ada.CallPhone(wait.Context(t), "tea", "+15550102222")
 	require.NoError(t, err)
-	people.Await(ada, "phone_call", func(e client.PhoneCall) bool { return e.State == "answered" })
+	testclient.Await(ada, "phone_call", func(e client.PhoneCall) bool { return e.State == "answered" })
 	require.NoError(t, ada.CancelPhoneCall(wait.Context(t), call.ID))
-	people.Await(ada, "phone_call", func(e client.PhoneCall) bool { return e.Reason == "canceled" })
+	testclient.Await(ada, "phone_call", func(e client.PhoneCall) bool { return e.Reason == "canceled" })
 
 	require.NoError(t, leader.Kill())
 	wait.Until(t, "the other node's registration", func() bool { return len(registered(trunk)) == 2 })

@@ -18,7 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -27,7 +27,7 @@ var errHandshake = errors.New("the proxy refused a handshake")
 // visit joins a room through the proxy from the given client IP.
 func (p *proxy) visit(t *testing.T, from, token, room string, header http.Header) (client.ConnectResult, error) {
 	t.Helper()
-	at := people.Endpoint{URL: p.origin(), Header: header, NetDial: p.dial(from)}
+	at := testclient.Endpoint{URL: p.origin(), Header: header, NetDial: p.dial(from)}
 	visitor, err := at.Dial(wait.Context(t), t, client.Options{Header: http.Header{"Origin": {p.origin()}}, TLS: p.tls})
 	if err != nil {
 		return client.ConnectResult{}, fmt.Errorf("%w: %w", errHandshake, err)
@@ -70,7 +70,7 @@ func TestClientIPBehindProxies(t *testing.T) {
 		direct := &proxy{ip: c.members[0].address, port: httpPort} // forwarding headers are not trusted on direct connections
 		for _, p := range []*proxy{inner, outer, direct} {
 			for _, header := range []http.Header{nil, forged} {
-				c.wantKnown(t, p, token(t, people.Unique("ada"), "speaker"), header)
+				c.wantKnown(t, p, token(t, testclient.Unique("ada"), "speaker"), header)
 			}
 			status, page := p.get(t, c.local.Host(77), "/")
 			assert.Equal(t, http.StatusOK, status)
@@ -109,13 +109,13 @@ func TestProxiesSendNobodyToANodeThatDrainsOrIsDead(t *testing.T) {
 		c := begin(t, layout{nodes: 3, args: []string{"--drain-timeout=1h"}})
 		drains, dead, sound := c.members[0], c.members[1], c.members[2]
 		p := start(c, place{last: 30}, drains.listens(), dead.listens(), sound.listens())
-		stubborn := c.someone(t, "stubborn").stay(drains, people.Unique("room"))
+		stubborn := c.someone(t, "stubborn").stay(drains, testclient.Unique("room"))
 		require.NoError(t, dead.Kill())
 		require.NoError(t, drains.terminate())
 		wait.Until(t, "the node drains", func() bool { return !drains.ready() })
 		for range 10 { // the one that drains has the fewest connections of all
 			wait.Until(t, "a client connects", func() bool {
-				hello, err := p.visit(t, c.local.Host(77), token(t, people.Unique("ada"), "speaker"), "tea", nil)
+				hello, err := p.visit(t, c.local.Host(77), token(t, testclient.Unique("ada"), "speaker"), "tea", nil)
 				if errors.Is(err, errHandshake) && mayRefuse {
 					return false
 				}
@@ -151,7 +151,7 @@ func TestOneServerBehindAProxyHasOneSetting(t *testing.T) {
 		require.True(t, home.Passkeys)
 
 		_, err = p.visit(t, c.local.Host(77), "", "tea", nil)
-		people.WantError(t, err, http.StatusUnauthorized)
+		testclient.WantError(t, err, http.StatusUnauthorized)
 		link, err := exec.Command(serverBinary, "invite", "tea", "--data", data).Output()
 		require.NoError(t, err)
 		address, token, _ := strings.Cut(strings.TrimSpace(string(link)), "#token=")

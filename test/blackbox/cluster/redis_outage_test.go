@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -18,7 +18,7 @@ func TestRedisOutageAndRecovery(t *testing.T) {
 	t.Parallel()
 	repeat(t, func(t *testing.T, f *measurements) {
 		c := beginFaultScenario(t)
-		outside := c.members[0].attentive(t, people.Unique("outside")) // in no room: without Redis only their node knows of them
+		outside := c.members[0].attentive(t, testclient.Unique("outside")) // in no room: without Redis only their node knows of them
 		from := time.Now()
 		c.redis.kill()
 		for i, p := range c.people[:3] {
@@ -28,7 +28,7 @@ func TestRedisOutageAndRecovery(t *testing.T) {
 		f.add(t, "Redis away: joining", time.Since(from), 0)
 		everyone := slices.Concat(c.people, []*person{newcomer})
 		wantAllHeard(t, everyone)
-		other := c.enter(t, c.members[2], people.Unique("room"), "other") // a new room opens
+		other := c.enter(t, c.members[2], testclient.Unique("room"), "other") // a new room opens
 		other.leave()
 		pass(time.Until(from.Add(full(30*time.Second, 6*time.Second)))) // presence renewal fails
 		wantAllWhispers(t, c.people...)
@@ -44,7 +44,7 @@ func TestRedisOutageAndRecovery(t *testing.T) {
 			}
 		}
 		// Two users outside any room find each other through presence alone.
-		whisper(t, c.members[2].member(t, people.Unique("stranger")), outside.User(), "are you there?", "delivered")
+		whisper(t, c.members[2].member(t, testclient.Unique("stranger")), outside.User(), "are you there?", "delivered")
 		f.add(t, "Redis back: presence is whole, and a whisper to another node delivered", time.Since(back), 15*time.Second)
 		c.people = everyone
 		c.wantRecovered(t)
@@ -57,8 +57,8 @@ func TestWhispersDuringRedisOutage(t *testing.T) {
 	wait.Slow(t)
 	t.Parallel()
 	c := begin(t, layout{nodes: 3, redis: true})
-	ada, bea := c.members[0].member(t, people.Unique("ada")), c.members[1].attentive(t, people.Unique("bea"))
-	other, gone := c.members[1].member(t, people.Unique("cem")), people.Unique("dora")
+	ada, bea := c.members[0].member(t, testclient.Unique("ada")), c.members[1].attentive(t, testclient.Unique("bea"))
+	other, gone := c.members[1].member(t, testclient.Unique("cem")), testclient.Unique("dora")
 	whisper(t, ada, "absent", "before", "stored")
 	whisper(t, other, bea.User(), "one that waits", "delivered")
 	c.redis.kill()
@@ -87,7 +87,7 @@ func TestCallsWithoutRedis(t *testing.T) {
 	t.Parallel()
 	c := begin(t, layout{nodes: 2, redis: true})
 	ada, bea := c.two(t)
-	cem, dora := c.members[0].member(t, people.Unique("cem")), c.members[0].member(t, people.Unique("dora"))
+	cem, dora := c.members[0].member(t, testclient.Unique("cem")), c.members[0].member(t, testclient.Unique("dora"))
 	call := bea.Accepts(ada.Rings(bea.User(), "audio").ID)
 	c.redis.kill()
 	// An accepted call continues and can be ended.

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -35,7 +35,7 @@ func TestAudioAcrossNodes(t *testing.T) {
 func TestRoomStateIsConsistentAcrossNodes(t *testing.T) {
 	t.Parallel()
 	c := theCluster(t)
-	room := people.Unique("room")
+	room := testclient.Unique("room")
 	var all []*person
 	for i, n := range append(c.members, c.members...) {
 		all = append(all, c.enterText(t, n, room, fmt.Sprintf("p%d", i)))
@@ -66,13 +66,13 @@ func TestRoomStateIsConsistentAcrossNodes(t *testing.T) {
 func TestRolesAndModerationApplyAcrossNodes(t *testing.T) {
 	t.Parallel()
 	c := theCluster(t)
-	room := people.Unique("room")
+	room := testclient.Unique("room")
 	host := c.someone(t, "host").arrive(c.members[1], room, "host")
 	a := c.enterText(t, c.members[0], room, "ada")
 	b := c.enterText(t, c.members[2], room, "bea")
 	d := c.enterText(t, c.members[0], room, "dan")
 
-	people.WantError(t, a.seat().Moderate(wait.Context(t), client.Order{Participant: b.id(), Action: "mute"}), 403)
+	testclient.WantError(t, a.seat().Moderate(wait.Context(t), client.Order{Participant: b.id(), Action: "mute"}), 403)
 	host.seat().MustModerate(client.Order{Participant: a.id(), Action: "mute", Reason: "an echo"})
 	host.seat().MustModerate(client.Order{Participant: b.id(), Action: "role", Role: "listener"})
 	host.seat().MustModerate(client.Order{Participant: d.id(), Action: "role", Role: "host"})
@@ -88,7 +88,7 @@ func TestRolesAndModerationApplyAcrossNodes(t *testing.T) {
 	back.user = a.user
 	back.arrive(c.members[2], room, "speaker") // removed is not banned
 	for _, n := range c.members {
-		people.WantError(t, n.member(t, b.user).TryJoin(room), 403)
+		testclient.WantError(t, n.member(t, b.user).TryJoin(room), 403)
 	}
 	wantOneRoster(t, []*person{host, d, back})
 	wantRegular(t, []*person{host, d, back})
@@ -109,7 +109,7 @@ func TestConcurrentRoomCreationElectsOneOwner(t *testing.T) {
 // openConcurrently has one client per node join a new room concurrently, and leave after the checks.
 func openConcurrently(t *testing.T, c *cluster, all []*person) {
 	t.Helper()
-	room := people.Unique("new")
+	room := testclient.Unique("new")
 	ctx := wait.Context(t)
 	marks, joins := make([]int, len(all)), make([]*client.Pending, len(all))
 	for i, p := range all {

@@ -6,13 +6,13 @@ import (
 	"fmt"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
 // seat is one connection of a person to a node, with its media.
 type seat struct {
-	*people.Person
+	*testclient.Person
 
 	person    *person
 	number    int // of the person's connections

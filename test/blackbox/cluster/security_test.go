@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -82,11 +82,11 @@ func TestNoResumeAfterLeaveAndNodeLoss(t *testing.T) {
 func TestGuestIPBanAppliesAcrossNodes(t *testing.T) {
 	t.Parallel()
 	c := theCluster(t)
-	room := people.Unique("guests")
-	host := c.members[0].place().Connect(t, client.ConnectParams{Token: token(t, people.Unique("host"), "host")}).In(room)
+	room := testclient.Unique("guests")
+	host := c.members[0].place().Connect(t, client.ConnectParams{Token: token(t, testclient.Unique("host"), "host")}).In(room)
 	invitation, err := host.Invite(wait.Context(t), time.Hour)
 	require.NoError(t, err)
-	guest := func(n *node) *people.Person {
+	guest := func(n *node) *testclient.Person {
 		t.Helper()
 		return n.place().Connect(t, client.ConnectParams{Token: invitation.Token, Name: "Rude"})
 	}
@@ -94,7 +94,7 @@ func TestGuestIPBanAppliesAcrossNodes(t *testing.T) {
 	host.MustModerate(client.Order{Participant: rude.ID(), Action: "ban"})
 	rude.WantClosed(client.CloseRemoved)
 	for _, n := range c.members {
-		people.WantError(t, guest(n).TryJoin(room), 403)
+		testclient.WantError(t, guest(n).TryJoin(room), 403)
 	}
 }
 
@@ -102,15 +102,15 @@ func TestGuestIPBanAppliesAcrossNodes(t *testing.T) {
 func TestTokenExpiryAppliesWhileDisconnectedAndAcrossNodes(t *testing.T) {
 	t.Parallel()
 	c := theCluster(t)
-	room := people.Unique("away")
-	witness := c.members[0].member(t, people.Unique("witness")).In(room)
+	room := testclient.Unique("away")
+	witness := c.members[0].member(t, testclient.Unique("witness")).In(room)
 	end := time.Now().Add(12 * time.Second) // enough to join, but less than the grace period
-	short := c.members[1].place().Connect(t, client.ConnectParams{Token: people.TokenUntil(t, people.Unique("short"), end, nil)}).In(room)
-	other := c.members[1].member(t, people.Unique("other")).In(room) // whose token does not expire
+	short := c.members[1].place().Connect(t, client.ConnectParams{Token: testclient.TokenUntil(t, testclient.Unique("short"), end, nil)}).In(room)
+	other := c.members[1].member(t, testclient.Unique("other")).In(room) // whose token does not expire
 	short.Abort()
 	other.Abort()
 	witness.WantLeft(short.ID())
-	assert.Len(t, people.Received[client.LeftEvent](witness, "participant_left"), 1, "they got the same grace period as a client with a valid token")
+	assert.Len(t, testclient.Received[client.LeftEvent](witness, "participant_left"), 1, "they got the same grace period as a client with a valid token")
 	for _, n := range c.members {
 		assert.Equal(t, client.CodeUnauthorized, n.place().ConnectErrorCode(t, client.ConnectParams{Resume: short.Hello.Resume}), n.name)
 	}
@@ -122,8 +122,8 @@ func TestResumeBeforeJoinCompletes(t *testing.T) {
 	t.Parallel()
 	c := theCluster(t)
 	for _, path := range [][]int{{1, 2, 0}, {1, 1, 2}, {1, 2, 1, 1, 2, 0, 2}} {
-		room := people.Unique("room")
-		witness, p := c.members[2].member(t, people.Unique("witness")).In(room), c.members[0].member(t, people.Unique("ada")).In(room)
+		room := testclient.Unique("room")
+		witness, p := c.members[2].member(t, testclient.Unique("witness")).In(room), c.members[0].member(t, testclient.Unique("ada")).In(room)
 		was := p.MustUpdate(client.Change{Muted: new(true)})
 		for _, next := range path {
 			p.Abort()
@@ -132,6 +132,6 @@ func TestResumeBeforeJoinCompletes(t *testing.T) {
 		}
 		assert.Equal(t, was, p.In(room).Joined.Participant, "after the path %v", path)
 		witness.WantOpen()
-		assert.Empty(t, people.Received[client.LeftEvent](witness, "participant_left"))
+		assert.Empty(t, testclient.Received[client.LeftEvent](witness, "participant_left"))
 	}
 }

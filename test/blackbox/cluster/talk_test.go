@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -46,13 +46,13 @@ func (p *person) keepSending(pause time.Duration, kept *[]acknowledged, send fun
 	done := make(chan struct{})
 	var running sync.WaitGroup
 	running.Go(func() {
-		for text := people.Unique(p.user); ; {
+		for text := testclient.Unique(p.user); ; {
 			ctx, cancel := context.WithTimeout(context.Background(), wait.Timeout)
 			a, err := send(ctx, text)
 			cancel()
 			if err == nil {
 				p.mu.Lock()
-				*kept, text = append(*kept, a), people.Unique(p.user)
+				*kept, text = append(*kept, a), testclient.Unique(p.user)
 				p.mu.Unlock()
 			} else if code := client.Code(err); code != 0 && code != client.CodeUnavailable && code != client.CodeConflict {
 				p.recordError("%v", err)

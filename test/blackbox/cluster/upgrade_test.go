@@ -12,7 +12,7 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/database"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -35,17 +35,17 @@ func TestAnUpgradeLosesNobody(t *testing.T) {
 	guest.guest = true
 	inPassing = append(inPassing, guest.talking().arrive(two, passing, ""))
 
-	persistent := people.Unique("lasting")
+	persistent := testclient.Unique("lasting")
 	maker := one.member(t, "maker")
 	releaseHasThem := maker.ErrorCode("set_quality", map[string]any{"quality": 96}) != client.CodeMethodNotFound
 	maker.MakesRoom(persistent, client.RoomSettings{})
 	inPersistent := []*person{c.enter(t, three, persistent, "ada"), c.enter(t, one, persistent, "ben")}
 
-	caller, called := two.member(t, people.Unique("caller")), three.attentive(t, people.Unique("called"))
+	caller, called := two.member(t, testclient.Unique("caller")), three.attentive(t, testclient.Unique("called"))
 	call := called.Accepts(caller.Rings(called.User(), "audio").ID)
 	inCall := []*person{c.talkIn(t, two, call.Room, caller.User()), c.talkIn(t, three, call.Room, called.User())}
 
-	for _, p := range []*people.Person{maker, caller, called} { // a draining node waits for clients that stay
+	for _, p := range []*testclient.Person{maker, caller, called} { // a draining node waits for clients that stay
 		p.MustLeave()
 	}
 
@@ -112,19 +112,19 @@ func (c *cluster) wantNewerFeatures(t *testing.T, n *node, all []*person, releas
 		if works {
 			assert.NoError(t, err, what)
 		} else {
-			people.WantError(t, err, 503)
+			testclient.WantError(t, err, 503)
 			assert.ErrorContains(t, err, "older release", what)
 		}
 	}
 	want("quality", isNew || lasts, host.seat().SetQuality(ctx, 96))
-	robot := n.place().HTTPClient(people.Token(t, "robot", people.Grants{"admin": true}))
+	robot := n.place().HTTPClient(testclient.Token(t, "robot", testclient.Grants{"admin": true}))
 	want("a word from outside", isNew || lasts, robot.Call(ctx, "chat", map[string]any{"room": host.room, "text": "hello from " + n.name}, nil))
 	want("an order from outside", isNew, robot.Call(ctx, "moderate", map[string]any{"room": host.room, "user": host.user, "action": "mute"}, nil))
 	_, err := host.seat().InspectRoom(ctx, "")
 	require.NoError(t, err)
-	_, err = host.seat().Move(ctx, client.MoveParams{Room: people.Unique("elsewhere")})
+	_, err = host.seat().Move(ctx, client.MoveParams{Room: testclient.Unique("elsewhere")})
 	require.NoError(t, err)
-	media, _ := people.Device(t, c.engine, client.MediaConfig{Slots: 1})
+	media, _ := testclient.Device(t, c.engine, client.MediaConfig{Slots: 1})
 	aside, err := media.Aside(ctx, host.seat().Client, all[0].user)
 	if assert.NoError(t, err) {
 		assert.NoError(t, host.seat().LeaveAside(ctx, aside.ID))
@@ -144,7 +144,7 @@ func (c *cluster) wantNewerFeatures(t *testing.T, n *node, all []*person, releas
 // wantCall places a call between users on two nodes.
 func wantCall(t *testing.T, from, to *node) {
 	t.Helper()
-	caller, called := from.member(t, people.Unique("caller")), to.member(t, people.Unique("called"))
+	caller, called := from.member(t, testclient.Unique("caller")), to.member(t, testclient.Unique("called"))
 	call := caller.Rings(called.User(), "audio")
 	called.WantCall(call.ID, "ringing")
 	called.Accepts(call.ID)
@@ -158,9 +158,9 @@ func wantCall(t *testing.T, from, to *node) {
 // wantWhisperStored checks that a stored whisper reaches a user who reconnects on a third node.
 func wantWhisperStored(t *testing.T, from, before, after *node) {
 	t.Helper()
-	away := before.member(t, people.Unique("away"))
+	away := before.member(t, testclient.Unique("away"))
 	away.MustLeave()
-	writer := from.member(t, people.Unique("writer"))
+	writer := from.member(t, testclient.Unique("writer"))
 	require.Equal(t, "stored", writer.Whispers(away.User(), "for later"))
 	writer.MustLeave()
 	back := after.member(t, away.User())

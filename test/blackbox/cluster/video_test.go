@@ -9,7 +9,7 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/signaling/client/vp8"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -19,17 +19,17 @@ func videoConfig() client.MediaConfig {
 }
 
 // enterVideo connects a user, joins a room and starts sending audio and video.
-func (c *cluster) enterVideo(t *testing.T, n *node, room, user string) *people.Person {
+func (c *cluster) enterVideo(t *testing.T, n *node, room, user string) *testclient.Person {
 	t.Helper()
 	p := n.member(t, user)
 	p.JoinWith(client.JoinParams{Room: room}, c.engine, videoConfig())
 	p.Voice.Talk(t)
-	people.SendVideo(t, p.Media.Camera())
+	testclient.SendVideo(t, p.Media.Camera())
 	return p
 }
 
 // wantTogether waits until all clients receive each other's audio and video, and checks that all frames were intact.
-func wantTogether(t *testing.T, everyone ...*people.Person) {
+func wantTogether(t *testing.T, everyone ...*testclient.Person) {
 	t.Helper()
 	for _, p := range everyone {
 		pictures, sounds := p.VideoSink.Count(), p.AudioSink.Count()
@@ -46,7 +46,7 @@ func wantTogether(t *testing.T, everyone ...*people.Person) {
 
 // gaps returns the longest media gaps from a participant across connections. Without -faults, audio uses the longest
 // loss; see longestSilence.
-func gaps(p, of *people.Person, from time.Time) (pictures, sounds time.Duration) {
+func gaps(p, of *testclient.Person, from time.Time) (pictures, sounds time.Duration) {
 	sounds, _ = full(p.AudioSink.Silence, p.AudioSink.Loss)(of.Voice, from, time.Now())
 	return p.VideoSink.Longest(of.Joined.Participant.CSRC, from), sounds
 }
@@ -57,11 +57,11 @@ func TestCrossNodeVideoCallRoomClosesWithCall(t *testing.T) {
 	ada, bea := c.two(t)
 	call := bea.Accepts(ada.Rings(bea.User(), "video").ID)
 	wantTogether(t, c.enterVideo(t, c.members[0], call.Room, ada.User()), c.enterVideo(t, c.members[2], call.Room, bea.User()))
-	people.WantError(t, c.members[2].member(t, people.Unique("eve")).TryJoin(call.Room), 404)
+	testclient.WantError(t, c.members[2].member(t, testclient.Unique("eve")).TryJoin(call.Room), 404)
 	bea.HangsUp(call.ID)
 	ada.WantCall(call.ID, "ringing", "accepted", "ended")
 	c.wantGone(t, call.Room)
-	people.WantError(t, ada.TryJoin(call.Room), 404)
+	testclient.WantError(t, ada.TryJoin(call.Room), 404)
 }
 
 // TestVideoContinuesDuringDrain drains the owner node. Like the web app, the migrating client sends video on both
@@ -71,21 +71,21 @@ func TestVideoContinuesDuringDrain(t *testing.T) {
 	t.Parallel()
 	repeat(t, func(t *testing.T, f *measurements) {
 		c := begin(t, layout{nodes: 3, redis: true})
-		room := people.Unique("video")
-		mover := c.enterVideo(t, c.members[0], room, people.Unique("ada"))
-		bea := c.enterVideo(t, c.members[1], room, people.Unique("bea"))
-		cem := c.enterVideo(t, c.members[2], room, people.Unique("cem"))
+		room := testclient.Unique("video")
+		mover := c.enterVideo(t, c.members[0], room, testclient.Unique("ada"))
+		bea := c.enterVideo(t, c.members[1], room, testclient.Unique("bea"))
+		cem := c.enterVideo(t, c.members[2], room, testclient.Unique("cem"))
 		wantTogether(t, mover, bea, cem)
 		from := time.Now()
 		require.NoError(t, c.members[0].terminate())
-		people.Await(mover, "reconnect", func(client.ReconnectEvent) bool { return true })
+		testclient.Await(mover, "reconnect", func(client.ReconnectEvent) bool { return true })
 		moved := c.members[1].place().Connect(t, client.ConnectParams{Resume: mover.Hello.Resume})
 		moved.JoinWith(client.JoinParams{Room: room}, c.engine, videoConfig())
 		assert.Equal(t, mover.ID(), moved.ID())
 		assert.Equal(t, mover.Joined.Participant.CSRC, moved.Joined.Participant.CSRC)
 		moved.Voice = mover.Voice
 		moved.Voice.Into(mover.Media, moved.Media)
-		people.SendVideo(t, moved.Media.Camera())
+		testclient.SendVideo(t, moved.Media.Camera())
 		wantTogether(t, moved, bea, cem)
 		moved.Voice.Into(moved.Media)
 		mover.MustLeave()
@@ -93,8 +93,8 @@ func TestVideoContinuesDuringDrain(t *testing.T) {
 		assert.NoError(t, c.members[0].Wait(wait.Timeout))
 		wantTogether(t, moved, bea, cem)
 		var videoGap, audioGap time.Duration
-		for _, p := range []*people.Person{bea, cem} {
-			for _, of := range []*people.Person{moved, bea, cem} {
+		for _, p := range []*testclient.Person{bea, cem} {
+			for _, of := range []*testclient.Person{moved, bea, cem} {
 				if p != of {
 					pictures, sounds := gaps(p, of, from)
 					videoGap, audioGap = max(videoGap, pictures), max(audioGap, sounds)

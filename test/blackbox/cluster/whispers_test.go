@@ -10,13 +10,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/people"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
 // whisper sends a whisper and checks its status. On a busy machine the 2 s ack timeout may expire, so that it is
 // stored.
-func whisper(t *testing.T, from *people.Person, to, text, status string) {
+func whisper(t *testing.T, from *testclient.Person, to, text, status string) {
 	t.Helper()
 	began := time.Now()
 	got := from.Whispers(to, text)
@@ -24,7 +24,7 @@ func whisper(t *testing.T, from *people.Person, to, text, status string) {
 }
 
 // attentive connects a device that acknowledges whispers immediately.
-func (n *node) attentive(t *testing.T, user string) *people.Person {
+func (n *node) attentive(t *testing.T, user string) *testclient.Person {
 	t.Helper()
 	return n.place().WithAcks().Connect(t, client.ConnectParams{Token: token(t, user, "speaker")})
 }
@@ -54,9 +54,9 @@ func TestWhispersBetweenNodes(t *testing.T) {
 			t.Run("are stored for offline users and delivered once, in order", func(t *testing.T) { whispersWait(t, c) })
 			t.Run("with the same nonce are sent once", func(t *testing.T) { whispersAreSentOnce(t, c) })
 			t.Run("are stored for users who are moving", func(t *testing.T) {
-				bea := c.members[1].member(t, people.Unique("bea"))
+				bea := c.members[1].member(t, testclient.Unique("bea"))
 				bea.Abort()
-				whisper(t, c.members[0].member(t, people.Unique("ada")), bea.User(), "are you there?", "stored")
+				whisper(t, c.members[0].member(t, testclient.Unique("ada")), bea.User(), "are you there?", "stored")
 				again := c.members[2].place().WithAcks().Connect(t, client.ConnectParams{Resume: bea.Hello.Resume})
 				again.WantWhispers("are you there?")
 			})
@@ -64,7 +64,7 @@ func TestWhispersBetweenNodes(t *testing.T) {
 				return
 			}
 			t.Run("outlive a node that drains", func(t *testing.T) {
-				ada, n := c.members[2].member(t, people.Unique("ada")), c.members[2]
+				ada, n := c.members[2].member(t, testclient.Unique("ada")), c.members[2]
 				whisper(t, ada, "absent", "before I go", "stored")
 				ada.Abort()
 				n.drain(t)
@@ -75,8 +75,8 @@ func TestWhispersBetweenNodes(t *testing.T) {
 }
 
 func whispersReachAll(t *testing.T, c *cluster) {
-	ada, bea := c.members[0].member(t, people.Unique("ada")), people.Unique("bea")
-	var devices []*people.Person
+	ada, bea := c.members[0].member(t, testclient.Unique("ada")), testclient.Unique("bea")
+	var devices []*testclient.Person
 	for _, n := range c.members {
 		devices = append(devices, n.attentive(t, bea))
 	}
@@ -98,10 +98,10 @@ func whispersReachAll(t *testing.T, c *cluster) {
 }
 
 func whispersWait(t *testing.T, c *cluster) {
-	absent := people.Unique("absent")
+	absent := testclient.Unique("absent")
 	var texts []string
 	for i, n := range c.members {
-		from := n.member(t, people.Unique("ada"))
+		from := n.member(t, testclient.Unique("ada"))
 		for j := range 5 {
 			texts = append(texts, fmt.Sprint("while you were away ", i, j))
 			whisper(t, from, absent, texts[len(texts)-1], "stored")
@@ -121,7 +121,7 @@ func whispersWait(t *testing.T, c *cluster) {
 
 // whispersAreSentOnce retries one whisper on different nodes, like a client that lost the response.
 func whispersAreSentOnce(t *testing.T, c *cluster) {
-	ada, bea := people.Unique("ada"), people.Unique("bea")
+	ada, bea := testclient.Unique("ada"), testclient.Unique("bea")
 	var first client.WhisperReceipt
 	again := func(i int) (status string) {
 		t.Helper()
@@ -148,7 +148,7 @@ func whispersAreSentOnce(t *testing.T, c *cluster) {
 func TestWhispersReachMigratingUser(t *testing.T) {
 	t.Parallel()
 	c := theCluster(t)
-	room := people.Unique("room")
+	room := testclient.Unique("room")
 	ada, bea := c.enterText(t, c.members[0], room, "ada"), c.enterText(t, c.members[1], room, "bea")
 	ada.whisperTo(bea, 20*time.Millisecond)
 	bea.whisperTo(ada, 20*time.Millisecond)
@@ -168,11 +168,11 @@ func TestWhispersReachMigratingUser(t *testing.T) {
 func TestPresenceAcrossNodes(t *testing.T) {
 	t.Parallel()
 	c := theCluster(t)
-	room := people.Unique("room")
-	var all []*people.Person
+	room := testclient.Unique("room")
+	var all []*testclient.Person
 	var users []string
 	for _, n := range c.members {
-		all = append(all, n.member(t, people.Unique("p")).In(room))
+		all = append(all, n.member(t, testclient.Unique("p")).In(room))
 		users = append(users, all[len(all)-1].User())
 	}
 	for _, p := range all {
@@ -188,7 +188,7 @@ func TestPresenceAcrossNodes(t *testing.T) {
 
 // wantOnline waits until a client's node lists these users as online, in a room or ("")
 // anywhere.
-func wantOnline(t *testing.T, p *people.Person, room string, users ...string) {
+func wantOnline(t *testing.T, p *testclient.Person, room string, users ...string) {
 	t.Helper()
 	wait.Until(t, fmt.Sprintf("%v are online on %s", users, p.Hello.Node), func() bool {
 		seen := online(p, room)
@@ -197,7 +197,7 @@ func wantOnline(t *testing.T, p *people.Person, room string, users ...string) {
 }
 
 // online returns the users that a person's node lists.
-func online(p *people.Person, room string) (ids []string) {
+func online(p *testclient.Person, room string) (ids []string) {
 	users, _ := p.Users(wait.Context(p.T), room) // the node may still be reconnecting to Redis
 	for _, u := range users {
 		ids = append(ids, u.ID)

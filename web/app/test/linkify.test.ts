@@ -5,7 +5,7 @@ import { linkify } from "../src/text/linkify";
 const links = (text: string) => linkify(text).filter((p) => p.kind === "link").map((p) => p.text);
 
 /** Texts with the first address in each, which previews on the server are tested with too. */
-const cases = JSON.parse(readFileSync(new URL("../../../service/linkpreview/testdata/links.json", import.meta.url), "utf8")) as [string, string][];
+const cases = JSON.parse(readFileSync(new URL("../../../service/chat/linkpreview/testdata/links.json", import.meta.url), "utf8")) as [string, string][];
 test.each(cases)("%s", (text, expected) => expect(links(text)[0] ?? "").toBe(expected));
 
 test("finds all URLs in a text", () => {

@@ -7,7 +7,7 @@ interface BuiltinSound {
   readonly make: (to: AudioNode) => void;
 }
 
-/** The built-in sounds. The server has the same names (`service/soundboard`). */
+/** The built-in sounds. The server has the same names (`service/voice/soundboard`). */
 export const builtinSounds = {
   applause: { emoji: "👏", duration: 2.5, make: applause },
   fanfare: { emoji: "🎺", duration: 1.5, make: fanfare },

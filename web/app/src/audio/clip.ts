@@ -1,4 +1,4 @@
-/** Maximum clip length. Must match `service/soundboard`. */
+/** Maximum clip length. Must match `service/voice/soundboard`. */
 export const maxClipSeconds = 6;
 /** Sample rate of custom clips. Little above 16 kHz is audible. */
 const rate = 32_000;

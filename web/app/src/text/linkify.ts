@@ -12,9 +12,9 @@ const trailing = /[.,;:!?*~'|([{]+$/u;
 /**
  * Splits a text into plain parts and links. Only http and https URLs become links, never `javascript:`.
  *
- * URL boundaries must match `service/linkpreview/address.go`, which finds the link to preview. Both follow GitHub's
+ * URL boundaries must match `service/chat/linkpreview/address.go`, which finds the link to preview. Both follow GitHub's
  * autolinks (GFM 6.9) and linkify-it, except that a trailing `_` is part of the URL.
- * `service/linkpreview/testdata/links.json` has shared test cases.
+ * `service/chat/linkpreview/testdata/links.json` has shared test cases.
  */
 export function linkify(text: string): TextPart[] {
   const parts: TextPart[] = [];

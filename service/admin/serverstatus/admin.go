@@ -1,0 +1,89 @@
+// Package serverstatus serves the admin view: the state of the nodes and their storage (status.go), live rooms with each
+// participant's connection (rooms.go), and the audit log (audit.go). Only owners and API keys may read them.
+package serverstatus
+
+import (
+	"context"
+	"net/netip"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/wire"
+	"hubbub/cluster"
+	"hubbub/internal/storage"
+	"hubbub/internal/task"
+	"hubbub/room/live"
+	"hubbub/service/admin/audit"
+	"hubbub/service/chat/files/filedb"
+	"hubbub/service/integration/webhook"
+)
+
+// Host describes the process around the server. All fields are optional.
+type Host struct {
+	Version    string
+	DataFolder string
+	// Backup returns the time of the last good scheduled backup and the error of the last attempt.
+	Backup func() (last time.Time, failure error)
+	// Relays returns the addresses from which this node's TURN server sends for its clients.
+	Relays func() []netip.AddrPort
+}
+
+// Config configures a Service. Files may be nil.
+type Config struct {
+	Host
+
+	Nodes    *cluster.Nodes
+	Rooms    *live.Rooms
+	Media    prometheus.Collector // the SFU
+	DB       *storage.DB
+	Files    *filedb.Store
+	Audit    *audit.Log
+	Webhooks func(context.Context) (webhook.View, error)
+	// Authorize returns a protocol error unless the caller may use the service.
+	Authorize func(context.Context, identity.Identity) error
+	Draining  func() bool
+	Tasks     *task.Group
+}
+
+// queryTimeout limits the wait for the database and for other nodes. The view is needed most when they fail.
+const queryTimeout = 2 * time.Second
+
+// Service is safe for concurrent use.
+type Service struct {
+	cfg     Config
+	started time.Time
+	history *history
+}
+
+// New returns a Service that samples this node's load until ctx is done.
+func New(ctx context.Context, cfg Config) *Service {
+	s := &Service{cfg: cfg, started: time.Now(), history: newHistory(cfg.Media, cfg.Rooms.Participants)}
+	cluster.Handle(cfg.Nodes, kindStatus, s.serveStatus)
+	cluster.Handle(cfg.Nodes, kindRelays, s.serveRelays)
+	cfg.Tasks.Loop(ctx, func() { s.history.run(ctx) })
+	return s
+}
+
+// Methods returns the package's RPC methods.
+func (s *Service) Methods() []caller.Method {
+	return []caller.Method{
+		caller.Serve[statusResult]("server_status", s.status, wire.LargeResponse),
+		caller.Serve[liveRoomsResult]("live_rooms", s.liveRooms, wire.LargeResponse),
+		caller.Serve[auditResult]("audit_log", s.auditLog, wire.UsesDatabase),
+	}
+}
+
+// authorized returns a continuation that runs f for an owner or an API key.
+func (s *Service) authorized(ctx context.Context, c caller.Caller, f func() (any, error)) (caller.Continuation, error) {
+	return func() (any, error) {
+		ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+		defer cancel()
+		if err := s.cfg.Authorize(ctx, c.Identity); err != nil {
+			return nil, err
+		}
+		return f()
+	}, nil
+}

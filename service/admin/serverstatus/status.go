@@ -1,0 +1,153 @@
+package serverstatus
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+
+	"hubbub/api/caller"
+	"hubbub/cluster"
+	"hubbub/cluster/node"
+	"hubbub/internal/storage/disk"
+	"hubbub/service/integration/webhook"
+)
+
+// kindStatus is the RPC that returns a node's nodeStatus.
+const kindStatus = "status"
+
+// statusResult is a ServerStatus of the protocol: the state of the server, for its owners.
+type statusResult struct {
+	// Ordered by name.
+	Nodes   []nodeStatus  `json:"nodes"`
+	Storage storageStatus `json:"storage"`
+	// Empty while the database is unavailable.
+	Webhooks []receiverStatus `json:"webhooks"`
+	// Absent without scheduled backups.
+	Backup *backupStatus `json:"backup,omitempty"`
+}
+
+// nodeStatus is a NodeStatus of the protocol: one process of the server.
+type nodeStatus struct {
+	Name    string `json:"name"`
+	Version string `json:"version"`
+	// `unknown`: the node did not respond, or runs an older release.
+	State        string `json:"state" enum:"up,draining,unknown"`
+	Participants int    `json:"participants"`
+	// Unix time in milliseconds.
+	Started int64 `json:"started,omitempty"`
+	// Up to one hour, oldest first.
+	History []loadSample `json:"history"`
+}
+
+// storageStatus is a StorageStatus of the protocol: sizes in bytes, each absent where it does not apply.
+type storageStatus struct {
+	Database string `json:"database" enum:"sqlite,postgres,memory"`
+	// The database responds.
+	Available    bool  `json:"available"`
+	DatabaseSize int64 `json:"databaseSize,omitempty"`
+	// Uploads and recordings, and their quota.
+	FilesSize  int64 `json:"filesSize,omitempty"`
+	FilesLimit int64 `json:"filesLimit,omitempty"`
+	// The disk of the data folder.
+	DiskFree int64 `json:"diskFree,omitempty"`
+	DiskSize int64 `json:"diskSize,omitempty"`
+}
+
+// receiverStatus is a WebhookStatus of the protocol: the deliveries to one webhook receiver.
+type receiverStatus struct {
+	Name  string        `json:"name"`
+	State webhook.State `json:"state" enum:"ok,unconfirmed,failing,paused,gone"`
+	// Undelivered events.
+	Waiting int `json:"waiting"`
+	// The last error of its oldest failing queue.
+	Error string `json:"error,omitempty"`
+}
+
+// backupStatus is a BackupStatus of the protocol: the state of scheduled backups.
+type backupStatus struct {
+	// The newest verified backup, as Unix time in milliseconds. Absent if there is none.
+	Last int64 `json:"last,omitempty"`
+	// Why the last attempt failed. Absent if it succeeded.
+	Error string `json:"error,omitempty"`
+}
+
+// status returns the nodes with their load in the last hour, the storage, the webhook backlog and the last backup.
+// Requires the owner role or an API key.
+func (s *Service) status(ctx context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
+	return s.authorized(ctx, c, func() (any, error) {
+		ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+		defer cancel()
+		var result statusResult
+		var asking sync.WaitGroup
+		asking.Go(func() { result.Nodes = s.nodes(ctx) })
+		result.Storage, result.Webhooks = s.storage(ctx), s.webhooks(ctx)
+		asking.Wait()
+		if s.cfg.Backup != nil {
+			last, failure := s.cfg.Backup()
+			if result.Backup = (&backupStatus{Last: caller.Millis(last)}); failure != nil {
+				result.Backup.Error = failure.Error()
+			}
+		}
+		return result, nil
+	})
+}
+
+func (s *Service) nodes(ctx context.Context) []nodeStatus {
+	all := append(cluster.CallAll[nodeStatus](ctx, s.cfg.Nodes, kindStatus, struct{}{}), s.own())
+	for _, other := range s.cfg.Nodes.Others() {
+		if !slices.ContainsFunc(all, func(n nodeStatus) bool { return n.Name == other.Name }) {
+			all = append(all, nodeStatus{Name: other.Name, Version: other.Version, State: "unknown", Participants: other.Load, History: []loadSample{}})
+		}
+	}
+	slices.SortFunc(all, func(a, b nodeStatus) int { return cmp.Compare(a.Name, b.Name) })
+	return all
+}
+
+func (s *Service) serveStatus(context.Context, node.Process, struct{}) (nodeStatus, error) {
+	return s.own(), nil
+}
+
+func (s *Service) own() nodeStatus {
+	n := nodeStatus{
+		Name: s.cfg.Nodes.Self().Name, Version: s.cfg.Version, State: "up", Participants: s.cfg.Rooms.Participants(),
+		Started: s.started.UnixMilli(), History: s.history.all(),
+	}
+	if s.cfg.Draining() {
+		n.State = "draining"
+	}
+	return n
+}
+
+func (s *Service) storage(ctx context.Context) storageStatus {
+	status := storageStatus{Database: "sqlite"}
+	if s.cfg.DB.Postgres() {
+		status.Database = "postgres"
+	} else if !s.cfg.DB.Persistent() {
+		status.Database = "memory"
+	}
+	size, err := s.cfg.DB.Size(ctx)
+	status.DatabaseSize, status.Available = size, err == nil
+	if s.cfg.Files != nil && status.Available {
+		if used, err := s.cfg.Files.Used(ctx); err == nil {
+			status.FilesSize, status.FilesLimit = used, s.cfg.Files.Limits().Total
+		}
+	}
+	if free, size, err := disk.Space(s.cfg.DataFolder); err == nil {
+		status.DiskFree, status.DiskSize = int64(free), int64(size)
+	}
+	return status
+}
+
+func (s *Service) webhooks(ctx context.Context) []receiverStatus {
+	all := []receiverStatus{}
+	view, _ := s.cfg.Webhooks(ctx) // storageStatus reports an outage
+	for _, r := range view.Receivers {
+		status := receiverStatus{Name: r.Name, State: r.State, Waiting: r.Waiting}
+		if i := slices.IndexFunc(view.Queues, func(q webhook.QueueView) bool { return q.Receiver == r.Name && q.Error != "" }); i >= 0 {
+			status.Error = view.Queues[i].Error
+		}
+		all = append(all, status)
+	}
+	return all
+}

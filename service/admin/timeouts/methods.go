@@ -1,0 +1,130 @@
+package timeouts
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/netip"
+	"slices"
+	"strconv"
+	"time"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/records"
+	"hubbub/api/wire"
+	"hubbub/service/user/accounts/accountdb"
+	"hubbub/service/user/directory"
+)
+
+// Methods returns the protocol methods.
+func (s *Service) Methods() []caller.Method {
+	return []caller.Method{
+		caller.Serve[timeoutResult]("timeout", s.set, wire.UsesDatabase),
+		caller.Serve[timeoutsResult]("timeouts", s.list, wire.LargeResponse),
+	}
+}
+
+type timeoutParams struct {
+	// The user ID.
+	User string `json:"user"`
+	// In milliseconds, from 1,000 to 28 days. 0 ends the timeout.
+	Duration int `json:"duration"`
+}
+
+type timeoutResult struct {
+	// When the timeout ends, in Unix milliseconds. Absent if it was ended.
+	Until int64 `json:"until,omitempty"`
+}
+
+var errNotModerator = wire.Forbidden("only server moderators may manage timeouts")
+
+// set bars a user from speaking, writing and calling on the whole server. It is for server moderators.
+func (s *Service) set(ctx context.Context, c caller.Caller, in timeoutParams) (caller.Continuation, error) {
+	if !c.Grants.Admin {
+		return nil, errNotModerator
+	}
+	if err := identity.CheckIdentifier("user", in.User); err != nil {
+		return nil, err
+	}
+	ms := int64(in.Duration)
+	switch {
+	case in.User == c.User.ID:
+		return nil, wire.Invalid("user is the caller")
+	case ms != 0 && (ms < minDuration.Milliseconds() || ms > maxDuration.Milliseconds()):
+		return nil, wire.Invalid("duration is %d, must be 0 or %d to %d ms", ms, minDuration.Milliseconds(), maxDuration.Milliseconds())
+	case ms != 0 && len(s.cfg.Records.All(kindUser)) >= maxActive:
+		return nil, wire.Conflict("%d users are in a timeout already", maxActive)
+	}
+	return func() (any, error) {
+		own := records.Record{Kind: kindUser, Owner: in.User}
+		addresses := slices.DeleteFunc(s.cfg.Records.All(kindAddress), func(r records.Record) bool { return r.Subject != in.User })
+		if ms == 0 {
+			addresses = records.Deleted(addresses...)
+		} else {
+			who, err := s.describe(ctx, c, in.User)
+			if err != nil {
+				return nil, err
+			}
+			if who.Moderator {
+				return nil, wire.Forbidden("a server moderator cannot be timed out")
+			}
+			now := time.Now().UnixMilli()
+			own.Value, own.Expires = cmp.Or(who.Name, in.User), now+ms
+			if who.Network != "" && len(addresses) == 0 {
+				addresses = []records.Record{{Kind: kindAddress, Owner: who.Network, Subject: in.User, Value: strconv.FormatInt(now, 10)}}
+			}
+			for i := range addresses {
+				addresses[i].Expires = own.Expires
+			}
+		}
+		if err := s.cfg.Records.Write(ctx, netip.Prefix{}, append(addresses, own)...); err != nil {
+			return nil, err
+		}
+		s.cfg.Log.Info("timeout set", "user", in.User, "by", c.User.ID, "duration", time.Duration(ms)*time.Millisecond)
+		return timeoutResult{own.Expires}, nil
+	}, nil
+}
+
+// describe returns what is known about the user of a timeout, or a not-found error.
+func (s *Service) describe(ctx context.Context, c caller.Caller, user string) (directory.Connection, error) {
+	switch a, err := accountdb.New(s.cfg.DB).ByUser(ctx, user); {
+	case err == nil:
+		return directory.Connection{Name: a.Name, Moderator: a.Role == accountdb.Owner || a.Role == accountdb.Moderator}, nil
+	case !errors.Is(err, accountdb.ErrNotFound):
+		return directory.Connection{}, err
+	}
+	if connected, found := s.cfg.Users.Connected(ctx, user)[user]; found {
+		return connected, nil
+	}
+	if active, found := s.cfg.Records.Get(kindUser, user, ""); found {
+		return directory.Connection{Name: active.Value}, nil
+	}
+	names, err := s.cfg.Users.Names(ctx, c, user)
+	return directory.Connection{Name: names[user]}, err
+}
+
+// timeoutObject is a Timeout of the protocol: a user who may not speak or write for a time.
+type timeoutObject struct {
+	User identity.User `json:"user"`
+	// When it ends, in Unix milliseconds.
+	Until int64 `json:"until"`
+}
+
+type timeoutsResult struct {
+	Timeouts []timeoutObject `json:"timeouts"`
+}
+
+// list returns the active timeouts. It is for server moderators.
+func (s *Service) list(_ context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
+	if !c.Grants.Admin {
+		return nil, errNotModerator
+	}
+	return func() (any, error) {
+		all := []timeoutObject{}
+		for _, r := range s.cfg.Records.All(kindUser) {
+			all = append(all, timeoutObject{identity.User{ID: r.Owner, Name: r.Value}, r.Expires})
+		}
+		return timeoutsResult{all}, nil
+	}, nil
+}

@@ -1,0 +1,126 @@
+// Package timeouts lets server moderators bar a user from speaking and writing, on the whole server, for a chosen time.
+package timeouts
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"hubbub/api/online"
+	"hubbub/api/records"
+	"hubbub/api/wire"
+	"hubbub/internal/storage"
+	"hubbub/internal/task"
+	"hubbub/room/live"
+	"hubbub/service/user/directory"
+)
+
+const (
+	// kindUser is a user's timeout. Its value is their name.
+	kindUser records.Kind = "timeout"
+	// kindAddress extends a guest's timeout to later guests from their network, which owns the record. Its subject is
+	// the guest, and its value the start in Unix milliseconds.
+	kindAddress records.Kind = "timeout_address"
+
+	minDuration = time.Second
+	maxDuration = 28 * 24 * time.Hour
+	maxActive   = 5000
+	// checkInterval is how often active timeouts are applied again, which also ends the expired ones.
+	checkInterval = time.Second
+)
+
+// Config holds the dependencies of a Service. All are required.
+type Config struct {
+	DB      *storage.DB
+	Records *records.Store
+	Users   *directory.Directory
+	Hub     *online.Hub
+	Rooms   *live.Rooms
+	// Changed is called with a local client whose timeout has begun, changed or ended. It must not block.
+	Changed func(*online.Client)
+	Tasks   *task.Group
+	Log     *slog.Logger
+}
+
+// Service stores and applies timeouts. It is safe for concurrent use.
+type Service struct {
+	cfg  Config
+	wake chan struct{}
+
+	mu    sync.Mutex
+	until map[*online.Client]int64 // of the local clients in a timeout, as last reported
+}
+
+// New starts a Service that runs until ctx is done.
+func New(ctx context.Context, cfg Config) *Service {
+	s := &Service{cfg: cfg, wake: make(chan struct{}, 1)}
+	cfg.Records.Subscribe(func(changed []records.Record) {
+		if slices.ContainsFunc(changed, func(r records.Record) bool { return r.Kind == kindUser }) {
+			s.apply()
+			task.Wake(s.wake)
+		}
+	})
+	cfg.Tasks.Loop(ctx, func() { s.watch(ctx) })
+	return s
+}
+
+// watch applies the timeouts periodically while there are any.
+func (s *Service) watch(ctx context.Context) {
+	for {
+		for active := true; active; {
+			active = len(s.cfg.Records.All(kindUser)) > 0
+			s.apply()
+			if active && task.Sleep(ctx, checkInterval) != nil {
+				return
+			}
+		}
+		select {
+		case <-s.wake:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+func (s *Service) apply() {
+	s.cfg.Rooms.ApplyRestrictions()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := make(map[*online.Client]int64)
+	for _, c := range s.cfg.Hub.All() {
+		until := Until(s.cfg.Records, c.User, c.Network.String(), c.Identify().Since)
+		if until != 0 {
+			now[c] = until
+		}
+		if until != s.until[c] {
+			s.cfg.Changed(c)
+		}
+	}
+	s.until = now
+}
+
+// Until returns when a user's timeout ends in Unix milliseconds, or 0. since is when a guest was first seen, and zero
+// for other users. It does not block.
+func Until(store *records.Store, user, network string, since time.Time) int64 {
+	own, _ := store.Get(kindUser, user, "")
+	until := own.Expires
+	if since.IsZero() {
+		return until
+	}
+	for _, r := range store.Of(kindAddress, network) {
+		if start, err := strconv.ParseInt(r.Value, 10, 64); err == nil && since.UnixMilli() >= start {
+			until = max(until, r.Expires)
+		}
+	}
+	return until
+}
+
+// Refusal returns the error for a request during a timeout that ends at until.
+func Refusal(until int64) error {
+	e := wire.Forbidden("a moderator has timed you out until %s", time.UnixMilli(until).UTC().Format(time.RFC3339))
+	e.Data.TimeoutUntil = until
+	return e
+}

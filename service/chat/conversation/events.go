@@ -1,0 +1,155 @@
+package conversation
+
+import (
+	"encoding/json"
+	"slices"
+	"time"
+
+	"hubbub/api/online"
+	"hubbub/service/chat/conversation/postdb"
+)
+
+const (
+	// kindEvents is the topic for conversation events.
+	kindEvents = "posts"
+	// activityInterval is how often clients are notified of new messages in rooms they have not opened.
+	activityInterval = 5 * time.Second
+)
+
+// event is a notification with its recipients. It travels between nodes as JSON.
+type event struct {
+	Conversation postdb.ID `json:"conversation"`
+	// Room addresses everyone in the room and everyone who has opened its conversation.
+	Room string `json:"room,omitempty"`
+	// Only restricts delivery to those Users who may enter Room.
+	Only bool `json:"only,omitempty"`
+	// Users addresses all devices of these users.
+	Users  []string `json:"users,omitempty"`
+	Except string   `json:"except,omitempty"` // a session to skip
+	// Frame is for clients that support conversations.
+	Frame json.RawMessage `json:"frame"`
+	// Chat is for the room's other clients. If nil, they receive nothing.
+	Chat json.RawMessage `json:"chat,omitempty"`
+	// Last and LastAt describe the newest message in a room's conversation.
+	Last   int   `json:"last,omitempty"`
+	LastAt int64 `json:"lastAt,omitempty"`
+	// People is a group's new member list, or nil if unchanged.
+	People []string `json:"people"`
+}
+
+// publish sends an event to clients on all nodes. It does not block.
+func (p *Service) publish(e event) {
+	to := e.Users
+	if e.Room != "" && !e.Only {
+		to = nil
+	}
+	p.events.Publish(to, []event{e})
+}
+
+// handleEvents delivers events to this node's clients.
+func (p *Service) handleEvents(events []event) {
+	for _, e := range events {
+		p.deliver(e)
+		if e.Last > 0 {
+			p.activity[e.Conversation] = e
+		}
+	}
+}
+
+// activityLoop periodically notifies clients of new messages in rooms they have not opened.
+func (p *Service) activityLoop() {
+	ticker := time.NewTicker(activityInterval)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-p.ctx.Done():
+			return
+		case <-ticker.C:
+			p.Hub.Enqueue(p.flushActivity)
+		}
+	}
+}
+
+// deliver sends an event to its recipients on this node. Room access is checked every time: it may have been revoked
+// since a device subscribed, and a mentioned user may never have had it.
+func (p *Service) deliver(e event) {
+	notified := make(map[*online.Client]struct{})
+	for _, user := range e.Users {
+		for _, c := range p.Hub.Of(user) {
+			if d := p.audience.device(c.Session); d != nil && e.People != nil {
+				d.updateMembers(e.Conversation, e.People)
+			}
+			if e.Room != "" && !p.canRead(c, e.Room) {
+				continue
+			}
+			notified[c] = struct{}{}
+			if c.ReadsConversations && c.Session != e.Except {
+				c.Send(e.Frame)
+			}
+		}
+	}
+	if e.Room == "" || e.Only {
+		return
+	}
+	for _, c := range p.Hub.In(e.Room) {
+		if _, already := notified[c]; already && c.ReadsConversations {
+			continue
+		}
+		notified[c] = struct{}{}
+		switch {
+		case c.Session == e.Except:
+		case c.ReadsConversations:
+			c.Send(e.Frame)
+		case e.Chat != nil:
+			c.Send(e.Chat)
+		}
+	}
+	for _, d := range p.audience.readersOf(e.Conversation) {
+		if _, already := notified[d.Client]; !already && d.Session != e.Except && p.canRead(d.Client, e.Room) {
+			d.Send(e.Frame)
+		}
+	}
+}
+
+type roundEvent struct {
+	Conversation roundObject `json:"conversation"`
+}
+
+// roundObject is a NewsOfRoom of the protocol: a partial update of a room conversation that the client has not opened.
+// Other fields are unchanged.
+type roundObject struct {
+	ID string `json:"id"`
+	// The `seq` of the newest message.
+	Last int `json:"last"`
+	// When it was sent, as Unix time in milliseconds.
+	LastAt int64 `json:"lastAt"`
+}
+
+// flushActivity notifies devices that show a conversation list of the rooms with new messages since the last flush.
+func (p *Service) flushActivity() {
+	if len(p.activity) == 0 {
+		return
+	}
+	listers := p.audience.listers()
+	for id, e := range p.activity {
+		frame := noticeActivity.Frame(roundEvent{roundObject{ID: id.String(), Last: e.Last, LastAt: e.LastAt}})
+		for _, d := range listers {
+			if d.follows(id) && p.canRead(d.Client, e.Room) {
+				d.Send(frame)
+			}
+		}
+	}
+	clear(p.activity)
+}
+
+// follows reports whether the client knows the conversation.
+func (d *device) follows(id postdb.ID) bool {
+	_, known := d.cachedScope(id)
+	return known
+}
+
+// union sorts and deduplicates user IDs.
+func union(users ...string) []string {
+	slices.Sort(users)
+	return slices.Compact(users)
+}

@@ -1,0 +1,23 @@
+package conversation
+
+import (
+	"context"
+	"slices"
+
+	"hubbub/api/identity"
+	"hubbub/service/chat/conversation/postdb"
+	"hubbub/service/chat/files/filedb"
+)
+
+// Export calls write with every message that the user has written, including those in rooms they can no longer enter. A
+// recording belongs to the room, so it requires read access.
+func (p *Service) Export(ctx context.Context, who identity.Identity, write func(any) error) error {
+	return p.store.Export(ctx, who.User.ID, func(post postdb.Post) error {
+		if slices.ContainsFunc(post.Files, func(f filedb.File) bool { return f.Recording != nil }) {
+			if _, readable, err := p.View(ctx, who, post.Conversation); !readable {
+				return err
+			}
+		}
+		return write(postOnWire(post))
+	})
+}

@@ -1,0 +1,65 @@
+package conversation
+
+import (
+	"context"
+	"errors"
+
+	"hubbub/api/caller"
+	"hubbub/api/wire"
+	"hubbub/service/chat/conversation/postdb"
+)
+
+type pinParams struct {
+	seqParams
+	Pinned bool `json:"pinned"`
+}
+
+// pin pins or unpins a message, up to 50 in a conversation. In a room it is for hosts and server moderators.
+func (p *Service) pin(ctx context.Context, c caller.Caller, in pinParams) (caller.Continuation, error) {
+	id, err := parseID(in.Conversation)
+	if err != nil {
+		return nil, err
+	}
+	if err := p.admit(c, ""); err != nil {
+		return nil, err
+	}
+	return func() (any, error) {
+		return p.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
+			if sc.kind == postdb.Room && !p.Rooms.MayModerate(sc.room, c.Identity) {
+				return postdb.Post{}, wire.Forbidden("only hosts can pin messages in a room")
+			}
+			if err := sc.checkBlocks(c); err != nil {
+				return postdb.Post{}, err
+			}
+			post, err := p.store.Pin(ctx, id, in.Seq, in.Pinned)
+			if errors.Is(err, postdb.ErrTooManyPins) {
+				err = wire.Conflict("%s (%d messages): unpin one first", err, postdb.MaxPins)
+			}
+			return post, err
+		})
+	}, nil
+}
+
+type pinsParams struct {
+	Conversation string `json:"conversation"`
+}
+
+type pinsResult struct {
+	// Most recently pinned first.
+	Posts []postObject `json:"posts"`
+}
+
+// pins returns a conversation's pinned messages.
+func (p *Service) pins(ctx context.Context, c caller.Caller, in pinsParams) (caller.Continuation, error) {
+	id, err := parseID(in.Conversation)
+	if err != nil {
+		return nil, err
+	}
+	return func() (any, error) {
+		if _, err := p.find(ctx, c, id); err != nil {
+			return nil, err
+		}
+		found, err := p.store.Pins(ctx, id)
+		return pinsResult{postsOnWire(found, "").Posts}, err
+	}, nil
+}

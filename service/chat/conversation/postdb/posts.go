@@ -1,0 +1,242 @@
+package postdb
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"hubbub/internal/storage"
+	"hubbub/service/chat/files/filedb"
+)
+
+const maxPage = 200 // posts per response
+
+// details holds a post's rarely set fields, stored as JSON.
+type details struct {
+	Reply    int          `json:"reply,omitempty"`
+	Edited   int64        `json:"edited,omitempty"` // Unix ms
+	Deleted  bool         `json:"deleted,omitempty"`
+	Mentions []string     `json:"mentions,omitempty"`
+	Room     string       `json:"room,omitempty"`
+	Program  bool         `json:"program,omitempty"` // Post.Automatic
+	Call     *callDetails `json:"call,omitempty"`
+
+	Files  []filedb.File `json:"files,omitempty"`
+	Link   *Link         `json:"link,omitempty"`
+	NoLink bool          `json:"nolink,omitempty"`
+	Pinned int64         `json:"pinned,omitempty"` // Unix ms
+}
+
+type callDetails struct {
+	Media    string `json:"media"`
+	State    string `json:"state"`
+	Duration int64  `json:"ms,omitempty"`
+}
+
+// deletedDetails are the details of a deleted post.
+const deletedDetails = `{"deleted":true}`
+
+// detailsOf returns "" for most posts.
+func detailsOf(p Post) string {
+	d := details{
+		Reply: p.Reply, Deleted: p.Deleted, Mentions: p.Mentions, Room: p.Room, Program: p.Automatic, Files: p.Files,
+		Link: p.Link, NoLink: p.NoLink,
+	}
+	if !p.Pinned.IsZero() {
+		d.Pinned = p.Pinned.UnixMilli()
+	}
+	if !p.Edited.IsZero() {
+		d.Edited = p.Edited.UnixMilli()
+	}
+	if p.Call != nil {
+		d.Call = &callDetails{p.Call.Media, p.Call.State, p.Call.Duration.Milliseconds()}
+	}
+	return asJSON(d)
+}
+
+// IsQuiet reports whether a post never counts as unread: it is deleted, or a call that was not missed.
+func (p Post) IsQuiet() bool { return p.Deleted || p.Call != nil && !p.Call.missed() }
+
+// missed reports whether the callee did not get to answer.
+func (c Call) missed() bool { return c.State == CallMissed || c.State == CallCancelled }
+
+func quietOf(p Post) int {
+	if p.IsQuiet() {
+		return 1
+	}
+	return 0
+}
+
+// asJSON returns "" for an empty value.
+func asJSON(v any) string {
+	text, err := json.Marshal(v)
+	if empty := string(text); err != nil || empty == "{}" || empty == "[]" || empty == "null" {
+		return "" // these types always encode
+	}
+	return string(text)
+}
+
+func (p *Post) setDetails(text string) error {
+	p.Kind = KindText
+	if text == "" {
+		return nil
+	}
+	var d details
+	if err := json.Unmarshal([]byte(text), &d); err != nil {
+		return fmt.Errorf("decode details of post %d in %s: %w", p.Seq, p.Conversation, err)
+	}
+	p.Reply, p.Deleted, p.Mentions, p.Room, p.Automatic = d.Reply, d.Deleted, d.Mentions, d.Room, d.Program
+	p.Files = d.Files
+	p.Link, p.NoLink = d.Link, d.NoLink
+	if d.Pinned != 0 {
+		p.Pinned = time.UnixMilli(d.Pinned)
+	}
+	if d.Edited != 0 {
+		p.Edited = time.UnixMilli(d.Edited)
+	}
+	if d.Call != nil {
+		p.Kind = KindCall
+		p.Call = &Call{d.Call.Media, d.Call.State, time.Duration(d.Call.Duration) * time.Millisecond}
+	}
+	return nil
+}
+
+// stored is a post with its row keys.
+type stored struct {
+	Post
+	id, sender int64
+	at         *lockedRow // set by [Store.revise]
+}
+
+const (
+	columns = `SELECT p.conversation, p.seq, p.change, p.id, p.sender, p.at, p.body, p.details, p.reactions,
+		COALESCE(u.id, ''), COALESCE(u.name, ''), COALESCE(u.guest, 0) `
+	fromPosts = columns + `FROM posts p LEFT JOIN people u ON u.key = p.sender `
+)
+
+// load runs a query that selects the columns above.
+func load(ctx context.Context, q storage.Querier, query string, args ...any) (posts []stored, err error) {
+	err = storage.Each(ctx, q, query, args, func(scan func(...any) error) error {
+		var p stored
+		var at int64
+		var guest int
+		var details, reactions string
+		err := scan(&p.Conversation, &p.Seq, &p.Change, &p.id, &p.sender, &at, &p.Text, &details, &reactions,
+			&p.From.ID, &p.From.Name, &guest)
+		if err != nil {
+			return err
+		}
+		p.Time, p.From.Guest = time.UnixMilli(at), guest != 0
+		if reactions != "" {
+			if err := json.Unmarshal([]byte(reactions), &p.Reactions); err != nil {
+				return fmt.Errorf("decode reactions of post %d in %s: %w", p.Seq, p.Conversation, err)
+			}
+		}
+		if err := p.setDetails(details); err != nil {
+			return err
+		}
+		posts = append(posts, p)
+		return nil
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read posts: %w", err)
+	}
+	return posts, nil
+}
+
+func withoutKeys(all []stored) []Post {
+	posts := make([]Post, len(all))
+	for i, p := range all {
+		posts[i] = p.Post
+	}
+	return posts
+}
+
+// Posts returns at most 200 posts of a conversation. It does not check read access.
+func (s *Store) Posts(ctx context.Context, query Query) ([]Post, error) {
+	limit := min(max(query.Limit, 1), maxPage)
+	var posts []stored
+	err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
+		posts, err = page(ctx, q, query, limit)
+		return err
+	})
+	return withoutKeys(posts), err
+}
+
+func page(ctx context.Context, q storage.Querier, query Query, limit int) ([]stored, error) {
+	const (
+		newest  = fromPosts + `WHERE p.conversation = $1 ORDER BY p.seq DESC LIMIT $2`
+		before  = fromPosts + `WHERE p.conversation = $1 AND p.seq < $2 ORDER BY p.seq DESC LIMIT $3`
+		after   = fromPosts + `WHERE p.conversation = $1 AND p.seq > $2 ORDER BY p.seq LIMIT $3`
+		changed = fromPosts + `WHERE p.conversation = $1 AND p.change > $2 ORDER BY p.change LIMIT $3`
+	)
+	id := int64(query.Conversation)
+	switch {
+	case query.Changed != nil:
+		return load(ctx, q, changed, id, *query.Changed, limit)
+	case query.After != nil:
+		return load(ctx, q, after, id, *query.After, limit)
+	case query.Around != nil:
+		later, err := load(ctx, q, after, id, *query.Around-1, limit-limit/2)
+		if err != nil {
+			return nil, err
+		}
+		earlier, err := load(ctx, q, before, id, *query.Around, limit-len(later))
+		slices.Reverse(earlier)
+		return append(earlier, later...), err
+	}
+	text, args := newest, []any{id, limit}
+	if query.Before != nil {
+		text, args = before, []any{id, *query.Before, limit}
+	}
+	posts, err := load(ctx, q, text, args...)
+	slices.Reverse(posts)
+	return posts, err
+}
+
+// post returns one post.
+func (s *Store) post(ctx context.Context, id ID, seq int) (Post, error) {
+	var p stored
+	err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
+		p, err = find(ctx, q, id, seq)
+		return err
+	})
+	return p.Post, err
+}
+
+func find(ctx context.Context, q storage.Querier, id ID, seq int) (stored, error) {
+	posts, err := load(ctx, q, fromPosts+`WHERE p.conversation = $1 AND p.seq = $2`, int64(id), seq)
+	if err == nil && len(posts) == 0 {
+		err = ErrNotFound
+	}
+	if err != nil {
+		return stored{}, err
+	}
+	return posts[0], nil
+}
+
+// findAll returns the posts that exist, in any order.
+func findAll(ctx context.Context, q storage.Querier, hits []hit) ([]stored, error) {
+	rows := make([][]int64, len(hits))
+	for i, h := range hits {
+		rows[i] = []int64{int64(h.conversation), int64(h.seq)}
+	}
+	if len(rows) == 0 {
+		return nil, nil
+	}
+	table, args := storage.Numbers(rows)
+	posts, err := load(ctx, q, columns+`FROM `+table+` AS v CROSS JOIN posts p LEFT JOIN people u ON u.key = p.sender
+		WHERE p.conversation = v.column1 AND p.seq = v.column2`, args...)
+	if err != nil {
+		return nil, err
+	}
+	// The table is padded by repeating its last row.
+	seen := make(map[int64]bool, len(posts))
+	return slices.DeleteFunc(posts, func(p stored) bool {
+		duplicate := seen[p.id]
+		seen[p.id] = true
+		return duplicate
+	}), nil
+}

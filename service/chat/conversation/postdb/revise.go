@@ -1,0 +1,236 @@
+package postdb
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"hubbub/internal/storage"
+	"hubbub/internal/storage/person"
+	"hubbub/service/chat/files/filedb"
+	"hubbub/service/integration/webhook/webhookdb"
+)
+
+// maxReactionUsers is how many users a Reaction lists.
+const maxReactionUsers = 100
+
+// Edit replaces a post's text. by must be the author. newMentions are the users mentioned for the first time.
+func (s *Store) Edit(ctx context.Context, id ID, seq int, by, text string, mentions []string) (p Post, newMentions []string, err error) {
+	err = s.cfg.DB.Write(ctx, func(q storage.Querier) (err error) {
+		p, err = s.revise(ctx, q, id, seq, func(p *stored) (changed bool, err error) {
+			if p.From.ID != by || p.Kind != KindText {
+				return false, ErrForbidden
+			}
+			if text == "" && len(p.Files) == 0 {
+				return false, ErrEmpty
+			}
+			p.Text, p.Edited = clean(text), time.Now().Truncate(time.Millisecond)
+			if p.Link != nil && !strings.Contains(p.Text, p.Link.URL) {
+				p.Link = nil
+			}
+			before := p.Mentions
+			keys, err := setMentions(ctx, q, p, mentions)
+			if err != nil {
+				return false, err
+			}
+			newMentions = slices.DeleteFunc(slices.Clone(mentions), func(user string) bool { return slices.Contains(before, user) || user == by })
+			people, err := person.FindAll(ctx, q, newMentions)
+			if err != nil {
+				return false, err
+			}
+			if err := addEditMentions(ctx, q, p, keysOf(newMentions, people)); err != nil {
+				return false, err
+			}
+			return true, s.finishRevision(ctx, q, p, keys, by)
+		})
+		return err
+	})
+	return p, newMentions, err
+}
+
+// Delete clears a post's content and keeps its sequence number. by must be the author unless moderator is true.
+func (s *Store) Delete(ctx context.Context, id ID, seq int, by string, moderator bool) (p Post, err error) {
+	err = s.cfg.DB.Write(ctx, func(q storage.Querier) (err error) {
+		p, err = s.revise(ctx, q, id, seq, func(p *stored) (changed bool, err error) {
+			if p.From.ID != by && !moderator {
+				return false, ErrForbidden
+			}
+			if err := clearContent(ctx, q, p); err != nil {
+				return false, err
+			}
+			return true, s.finishRevision(ctx, q, p, nil, by)
+		})
+		return err
+	})
+	return p, err
+}
+
+// React adds or removes an emoji reaction.
+func (s *Store) React(ctx context.Context, id ID, seq int, by person.Person, emoji string, remove bool) (p Post, err error) {
+	emoji = clean(emoji)
+	err = s.cfg.DB.Write(ctx, func(q storage.Querier) error {
+		people, err := person.UpsertAll(ctx, q, []person.Person{by}, time.Now())
+		if err != nil {
+			return err
+		}
+		p, err = s.revise(ctx, q, id, seq, func(p *stored) (changed bool, err error) {
+			return react(ctx, q, p, people[by.ID], emoji, remove)
+		})
+		return err
+	})
+	return p, err
+}
+
+// revise applies change to a post that is not deleted, and stores it with a new Change number if change returns true.
+func (s *Store) revise(ctx context.Context, q storage.Querier, id ID, seq int, change func(*stored) (changed bool, err error)) (Post, error) {
+	locked, err := s.lock(ctx, q, id)
+	if err != nil {
+		return Post{}, fmt.Errorf("lock conversation: %w", err)
+	}
+	if locked[id] == nil {
+		return Post{}, ErrNotFound
+	}
+	p, err := find(ctx, q, id, seq)
+	if err != nil {
+		return Post{}, err
+	}
+	if p.Deleted {
+		return Post{}, ErrNotFound
+	}
+	before := p.Post
+	p.Change, p.at = locked[id].changes+1, locked[id]
+	changed, err := change(&p)
+	if err != nil || !changed {
+		return before, err
+	}
+	if _, err := q.ExecContext(ctx, `UPDATE conversations SET changes = $1 WHERE id = $2`, p.Change, int64(id)); err != nil {
+		return Post{}, fmt.Errorf("update change counter: %w", err)
+	}
+	return p.Post, write(ctx, q, p)
+}
+
+func write(ctx context.Context, q storage.Querier, p stored) error {
+	_, err := q.ExecContext(ctx, `UPDATE posts SET change = $1, sender = $2, body = $3, details = $4, reactions = $5, quiet = $6
+		WHERE conversation = $7 AND seq = $8`,
+		p.Change, p.sender, p.Text, detailsOf(p.Post), asJSON(p.Reactions), quietOf(p.Post), int64(p.Conversation), p.Seq)
+	if err != nil {
+		return fmt.Errorf("update post: %w", err)
+	}
+	return nil
+}
+
+// clearContent removes a post's content, except from the index.
+func clearContent(ctx context.Context, q storage.Querier, p *stored) error {
+	if len(p.Reactions) > 0 {
+		if _, err := q.ExecContext(ctx, `DELETE FROM reactions WHERE conversation = $1 AND seq = $2`, int64(p.Conversation), p.Seq); err != nil {
+			return fmt.Errorf("remove reactions: %w", err)
+		}
+	}
+	if _, err := setMentions(ctx, q, p, nil); err != nil {
+		return err
+	}
+	if len(p.Files) > 0 {
+		if err := filedb.Release(ctx, q, int64(p.Conversation), p.Seq, p.Seq); err != nil {
+			return err
+		}
+	}
+	if err := webhookdb.EraseMessages(ctx, q, int64(p.Conversation), p.Seq, p.Seq); err != nil {
+		return err
+	}
+	p.Post = Post{Conversation: p.Conversation, Seq: p.Seq, Change: p.Change, From: p.From, Time: p.Time, Kind: KindText, Deleted: true}
+	return nil
+}
+
+// setMentions replaces a post's mentions and returns their keys.
+func setMentions(ctx context.Context, q storage.Querier, p *stored, mentions []string) (keys []int64, err error) {
+	people, err := person.FindAll(ctx, q, slices.Concat(mentions, p.Mentions))
+	if err != nil {
+		return nil, err
+	}
+	for _, key := range keysOf(p.Mentions, people) {
+		if _, err := q.ExecContext(ctx, `DELETE FROM mentions WHERE conversation = $1 AND person = $2 AND seq = $3`,
+			int64(p.Conversation), key, p.Seq); err != nil {
+			return nil, fmt.Errorf("remove mention: %w", err)
+		}
+	}
+	keys = keysOf(mentions, people)
+	if err := removeEditMentions(ctx, q, p, keysOf(p.Mentions, people), keys); err != nil {
+		return nil, err
+	}
+	p.Mentions = mentions
+	var rows []any
+	for _, key := range keys {
+		rows = append(rows, int64(p.Conversation), key, p.Seq)
+	}
+	if err := storage.Insert(ctx, q, insertMentions, columnsOf(3), rows); err != nil {
+		return nil, fmt.Errorf("insert mentions: %w", err)
+	}
+	return keys, nil
+}
+
+// reindex updates a post's index entry.
+func (s *Store) reindex(ctx context.Context, q storage.Querier, p *stored, mentioned []int64) error {
+	text, _, err := p.fullText(ctx, q)
+	if err != nil {
+		return err
+	}
+	return s.index.replace(ctx, q, entry{
+		id: p.id, conversation: p.Conversation, seq: p.Seq,
+		words: strings.Join(indexTokens(text), " ") + metaTokens(p.Conversation, p.sender, mentioned),
+	})
+}
+
+// react adds or removes a reaction and reports whether anything changed.
+func react(ctx context.Context, q storage.Querier, p *stored, by int64, emoji string, remove bool) (changed bool, err error) {
+	at := slices.IndexFunc(p.Reactions, func(r Reaction) bool { return r.Emoji == emoji })
+	if at < 0 && !remove && len(p.Reactions) >= MaxEmoji {
+		return false, errTooManyEmoji
+	}
+	query, args := `INSERT INTO reactions (conversation, seq, emoji, person, change) VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING`,
+		[]any{int64(p.Conversation), p.Seq, emoji, by, p.Change}
+	if remove {
+		query, args = `DELETE FROM reactions WHERE conversation = $1 AND seq = $2 AND emoji = $3 AND person = $4`, args[:4]
+	}
+	result, err := q.ExecContext(ctx, query, args...)
+	if err != nil {
+		return false, fmt.Errorf("change a reaction: %w", err)
+	}
+	if n, err := result.RowsAffected(); err != nil || n == 0 {
+		return false, err
+	}
+	now, err := countReaction(ctx, q, p, emoji)
+	switch {
+	case err != nil:
+		return false, err
+	case now.Count == 0:
+		p.Reactions = slices.DeleteFunc(p.Reactions, func(r Reaction) bool { return r.Emoji == emoji })
+	case at < 0:
+		p.Reactions = append(p.Reactions, now)
+	default:
+		p.Reactions[at] = now
+	}
+	return true, nil
+}
+
+func countReaction(ctx context.Context, q storage.Querier, p *stored, emoji string) (Reaction, error) {
+	r := Reaction{Emoji: emoji}
+	args := []any{int64(p.Conversation), p.Seq, emoji}
+	err := q.QueryRowContext(ctx, `SELECT count(*) FROM reactions WHERE conversation = $1 AND seq = $2 AND emoji = $3`, args...).Scan(&r.Count)
+	if err != nil {
+		return r, fmt.Errorf("count reactions: %w", err)
+	}
+	err = storage.Each(ctx, q, `SELECT u.id FROM reactions r JOIN people u ON u.key = r.person
+		WHERE r.conversation = $1 AND r.seq = $2 AND r.emoji = $3 ORDER BY r.change LIMIT $4`, append(args, maxReactionUsers),
+		func(scan func(...any) error) error {
+			var id string
+			err := scan(&id)
+			r.Users = append(r.Users, id)
+			return err
+		})
+	if err != nil {
+		return r, fmt.Errorf("read reacting users: %w", err)
+	}
+	return r, nil
+}

@@ -1,0 +1,173 @@
+package conversation
+
+import (
+	"context"
+	"errors"
+	"strconv"
+
+	"hubbub/api/caller"
+	"hubbub/api/wire"
+	"hubbub/internal/storage"
+	"hubbub/internal/storage/person"
+	"hubbub/service/chat/conversation/postdb"
+)
+
+const (
+	maxConversations = 500
+	maxPage          = 200
+	defaultPage      = 50
+	maxQuery         = 200 // code points
+)
+
+// list returns the caller's conversations and subscribes the client to their new messages.
+func (p *Service) list(ctx context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
+	d, err := p.deviceOf(c)
+	if err != nil {
+		return nil, err
+	}
+	p.audience.addLister(d) // before reading, so that no message is missed
+	return func() (any, error) {
+		if !c.Guest { // refresh the stored name
+			err := p.Storage.Write(ctx, func(q storage.Querier) error {
+				_, err := person.Upsert(ctx, q, caller.PersonOf(c.Identity), c.Received)
+				return err
+			})
+			if err != nil {
+				return nil, err
+			}
+		}
+		found, err := p.store.List(ctx, c.User.ID, maxConversations)
+		if err != nil {
+			return nil, err
+		}
+		if err := p.store.AddLatest(ctx, found); err != nil {
+			return nil, err
+		}
+		listed := make([]conversationObject, 0, len(found))
+		for _, one := range found {
+			if one.Kind == postdb.Room {
+				if _, persistent := p.Rooms.Find(one.Room); !persistent || p.mayRead(one.Room, c) != nil {
+					continue
+				}
+			}
+			d.cacheScope(one.ID, scopeOf(one))
+			listed = append(listed, conversationOnWire(one))
+		}
+		return conversationsResult{listed}, nil
+	}, nil
+}
+
+type postsParams struct {
+	Conversation string `json:"conversation"`
+	// Only messages with a lower `seq`.
+	Before *int `json:"before,omitempty"`
+	// Only messages with a higher `seq`.
+	After *int `json:"after,omitempty"`
+	// Messages on both sides of this `seq`.
+	Around *int `json:"around,omitempty"`
+	// Only messages with a higher `change`, in that order.
+	Changed *int `json:"changed,omitempty"`
+	// The page size, 1 to 200. Defaults to 50.
+	Limit *int `json:"limit,omitempty"`
+}
+
+// read returns a page of a conversation's messages, oldest first. Without a cursor it returns the newest page.
+func (p *Service) read(ctx context.Context, c caller.Caller, in postsParams) (caller.Continuation, error) {
+	q := postdb.Query{Before: in.Before, After: in.After, Around: in.Around, Changed: in.Changed}
+	var err error
+	if q.Conversation, err = parseID(in.Conversation); err != nil {
+		return nil, err
+	}
+	if q.Limit, err = pageSize(in.Limit); err != nil {
+		return nil, err
+	}
+	return func() (any, error) {
+		if _, err := p.find(ctx, c, q.Conversation); err != nil {
+			return nil, err
+		}
+		found, err := p.store.Posts(ctx, q)
+		return postsOnWire(found, ""), err
+	}, nil
+}
+
+// pageSize validates a limit and applies the default.
+func pageSize(limit *int) (int, error) {
+	switch {
+	case limit == nil:
+		return defaultPage, nil
+	case *limit < 1 || *limit > maxPage:
+		return 0, wire.Invalid("limit is %d, must be between 1 and %d", *limit, maxPage)
+	}
+	return *limit, nil
+}
+
+type searchParams struct {
+	// Words that must all match. May be empty if `from` is set.
+	Text string `json:"text"`
+	// Only in this conversation.
+	Conversation *string `json:"conversation,omitempty"`
+	// Only messages from this user.
+	From string `json:"from,omitempty"`
+	// The `next` cursor of a previous response, for older results.
+	Before string `json:"before,omitempty"`
+	// The page size, 1 to 200. Defaults to 50.
+	Limit *int `json:"limit,omitempty"`
+}
+
+// search finds messages in all conversations that the caller may read, newest first.
+func (p *Service) search(ctx context.Context, c caller.Caller, in searchParams) (caller.Continuation, error) {
+	q := postdb.Search{Who: c.User.ID, Text: in.Text, From: in.From, Before: in.Before}
+	var err error
+	if q.Limit, err = pageSize(in.Limit); err != nil {
+		return nil, err
+	}
+	if in.Conversation != nil {
+		if q.Only, err = parseID(*in.Conversation); err != nil {
+			return nil, err
+		}
+	}
+	if n := len([]rune(q.Text)); n > maxQuery {
+		return nil, wire.Invalid("text has %d characters, the maximum is %d", n, maxQuery)
+	}
+	if _, err := strconv.ParseInt(q.Before, 10, 64); q.Before != "" && err != nil {
+		return nil, wire.Invalid("before is not a valid search cursor")
+	}
+	for _, room := range p.readable(c) {
+		q.Rooms = append(q.Rooms, room.Conversation)
+	}
+	return func() (any, error) {
+		if q.Only != 0 {
+			if _, err := p.find(ctx, c, q.Only); err != nil {
+				return nil, err
+			}
+		}
+		found, next, err := p.store.Search(ctx, q)
+		return postsOnWire(found, next), toProtocolError(err)
+	}, nil
+}
+
+// markRead marks all messages up to `seq` as read and notifies the user's other devices.
+func (p *Service) markRead(ctx context.Context, c caller.Caller, in seqParams) (caller.Continuation, error) {
+	id, err := parseID(in.Conversation)
+	if err != nil {
+		return nil, err
+	}
+	seq := in.Seq
+	return func() (any, error) {
+		found, err := p.find(ctx, c, id)
+		if err != nil {
+			return nil, err
+		}
+		unread, mentions, err := p.store.Read(ctx, id, c.User.ID, seq)
+		if errors.Is(err, postdb.ErrForbidden) && found.Kind == postdb.Room {
+			// The caller is in the room but has not opened its conversation yet. All messages so far count as read.
+			return struct{}{}, p.follow(ctx, c, id)
+		}
+		if err != nil {
+			return nil, toProtocolError(err)
+		}
+		p.Notifier().Read(c.User.ID, c.Device, id, seq)
+		p.publish(event{Conversation: id, Users: []string{c.User.ID}, Except: c.Session, Frame: noticeRead.Frame(readEvent{id.String(), seq, unread, mentions})})
+		return struct{}{}, nil
+	}, nil
+}

@@ -1,0 +1,162 @@
+// Package conversation implements persistent messaging in rooms, groups and direct conversations. It serves the
+// conversation methods and delivers each message to its recipients on all nodes.
+//
+// [Service] is the entry point. A message enters in send.go, is stored by package postdb, and is published in
+// events.go. During a database outage, outage.go buffers it.
+package conversation
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net/netip"
+	"time"
+
+	"hubbub/api/caller"
+	"hubbub/api/online"
+	"hubbub/api/wire"
+	"hubbub/internal/quota"
+	"hubbub/internal/storage"
+	"hubbub/internal/task"
+	"hubbub/service/chat/conversation/postdb"
+	"hubbub/service/chat/linkpreview"
+	"hubbub/service/chat/whisper"
+	"hubbub/service/integration/webhook"
+	"hubbub/service/user/groups"
+	"hubbub/service/user/privacy"
+	"hubbub/service/voice/roomcatalog"
+)
+
+// Config configures a Service. All fields but Pages and Hooks are required.
+type Config struct {
+	Storage *storage.DB
+	Rooms   *roomcatalog.Rooms
+	Groups  *groups.Service
+	Privacy *privacy.Service
+	// Notifier returns the push notifier for offline users. It is not called before the first message.
+	Notifier func() Notifier
+	Hub      *online.Hub
+	Whispers *whisper.Whispers // for clients without conversation support
+	Inbox    *whisper.Database // queues direct messages for undelivered devices
+	Tasks    *task.Group       // owns all goroutines
+	// Pages fetches link previews. Nil disables them.
+	Pages *linkpreview.Fetcher
+	// Hooks sends webhooks for room messages. Nil disables them.
+	Hooks *webhook.Hooks
+	// OnMessage is called with each new text message from a human, and its room or recipients. It must not block.
+	OnMessage func(p postdb.Post, room string, users []string)
+	// OnFilesReleased is called after a message's files are detached. It must not block.
+	OnFilesReleased func()
+	Log             *slog.Logger
+}
+
+// Notifier sends push notifications to offline users. Its methods must not block.
+type Notifier interface {
+	// Posted is called with each new message and its sender's network.
+	Posted(p postdb.Post, from netip.Prefix)
+	// Mentioned is called with the users that an edit mentions for the first time.
+	Mentioned(p postdb.Post, users []string)
+	// Changed is called for each edited or deleted message.
+	Changed(id postdb.ID, seq int)
+	// Read is called with a user's read position and device, which may be empty.
+	Read(user, device string, id postdb.ID, seq int)
+}
+
+const (
+	// Per-network rate limits for messages and their bytes. Many users may share a network; a single connection is
+	// bounded by its request rate limit.
+	postBurst      = 500
+	postsPerSecond = 50
+	bytesPerDay    = 64 << 20
+	secondsPerDay  = 24 * 60 * 60
+	// postOverhead approximates a message's storage beyond its text.
+	postOverhead = 200
+	// Per-network rate limit for typing notifications.
+	typingPerSecond = 50
+	typingBurst     = 100
+	// Per-network rate limit for starting conversations with unknown users.
+	unknownUserBurst      = 30
+	unknownUsersPerSecond = 1
+)
+
+// Service serves conversations to this node's clients. It is safe for concurrent use.
+type Service struct {
+	Config
+
+	ctx       context.Context
+	store     *postdb.Store
+	audience  *audience
+	outage    *outageBuffer
+	registrar *registrar
+	previews  *previewer
+	postLimit *quota.NetworkLimiter // messages and other changes, by network
+	byteLimit *quota.NetworkLimiter // their bytes
+	// unknownUserLimit limits how many unknown user IDs a network can add to the database.
+	unknownUserLimit *quota.NetworkLimiter
+	typingLimit      *quota.NetworkLimiter
+	events           *online.Topic[[]event]
+	// activity holds the newest event of each room with new messages since the last flush. It is accessed only from
+	// functions that the hub serializes.
+	activity map[postdb.ID]event
+}
+
+// New returns a Service that runs until ctx is done.
+func New(ctx context.Context, cfg Config) *Service {
+	p := &Service{
+		Config: cfg, ctx: ctx, audience: newAudience(),
+		postLimit: quota.NewNetworkLimiter(time.Second/postsPerSecond, postBurst), byteLimit: quota.NewNetworkLimiter(time.Second/(bytesPerDay/secondsPerDay), bytesPerDay),
+		unknownUserLimit: quota.NewNetworkLimiter(time.Second/unknownUsersPerSecond, unknownUserBurst), typingLimit: quota.NewNetworkLimiter(time.Second/typingPerSecond, typingBurst),
+		activity: make(map[postdb.ID]event),
+	}
+	p.store = postdb.New(ctx, postdb.Config{DB: cfg.Storage, InTransaction: p.writeOutbox, InRevision: p.enqueueRevision, Committed: p.committed, Log: cfg.Log}, cfg.Tasks)
+	p.outage = newOutageBuffer(p)
+	p.registrar = newRegistrar(p)
+	p.previews = newPreviewer(p)
+	p.events = online.Subscribe(p.Hub, kindEvents, p.handleEvents)
+	p.Tasks.Loop(p.ctx, p.activityLoop)
+	p.Tasks.Loop(p.ctx, p.outage.run)
+	p.Tasks.Loop(p.ctx, p.registrar.run)
+	return p
+}
+
+// Store returns the underlying message store.
+func (p *Service) Store() *postdb.Store { return p.store }
+
+// EraseUser deletes the messages of a user whose account is being deleted; see [postdb.Store.EraseUser].
+func (p *Service) EraseUser(ctx context.Context, who string) error {
+	return errors.Join(p.Inbox.Forget(ctx, who), p.store.EraseUser(ctx, who))
+}
+
+// Methods returns the conversation RPC methods.
+func (p *Service) Methods() []caller.Method {
+	return []caller.Method{
+		caller.Serve[conversationsResult]("conversations", p.list, wire.UsesDatabase, wire.LargeResponse),
+		caller.Serve[conversationResult]("open_conversation", p.open, wire.UsesDatabase),
+		caller.Serve[conversationResult]("change_conversation", p.change, wire.UsesDatabase),
+		caller.Serve[postsResult]("posts", p.read, wire.UsesDatabase, wire.LargeResponse),
+		// post waits for the connection's earlier messages and has its own rate limit.
+		caller.Serve[postedObject]("post", p.post),
+		caller.Serve[postResult]("edit", p.edit, wire.UsesDatabase),
+		caller.Serve[postResult]("delete", p.remove, wire.UsesDatabase),
+		caller.Serve[postResult]("react", p.react, wire.UsesDatabase),
+		caller.Serve[postResult]("remove_preview", p.removePreview, wire.UsesDatabase),
+		caller.Serve[postResult]("pin", p.pin, wire.UsesDatabase),
+		caller.Serve[pinsResult]("pins", p.pins, wire.UsesDatabase, wire.LargeResponse),
+		caller.Serve[struct{}]("read", p.markRead, wire.UsesDatabase),
+		caller.Serve[struct{}]("typing", p.typing, wire.UsesDatabase),
+		caller.Serve[struct{}]("looking", p.looking, wire.UsesDatabase, wire.NeedsConnection),
+		caller.Serve[postsResult]("search", p.search, wire.UsesDatabase, wire.LargeResponse),
+	}
+}
+
+// admit charges a message or other change to the rate limits of the caller's network.
+func (p *Service) admit(c caller.Caller, text string) error {
+	now := c.Received
+	if wait := p.postLimit.Admit(now, c.QuotaKey.Network); wait > 0 {
+		return wire.RateLimited(wait)
+	}
+	if wait := p.byteLimit.AdmitAmount(now, c.QuotaKey.Network, postOverhead+len(text)); wait > 0 {
+		return wire.RateLimited(wait)
+	}
+	return nil
+}

@@ -1,0 +1,115 @@
+package conversation
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/online"
+	"hubbub/api/wire"
+	"hubbub/service/chat/conversation/postdb"
+)
+
+type lookingParams struct {
+	// Omit it if the user is viewing none.
+	Conversation *string `json:"conversation,omitempty"`
+}
+
+// looking records which conversation the user is viewing on this connection, until the next `looking`. It can be sent
+// as a notification.
+func (p *Service) looking(_ context.Context, c caller.Caller, in lookingParams) (caller.Continuation, error) {
+	id := postdb.ID(0)
+	if in.Conversation != nil {
+		var err error
+		if id, err = parseID(*in.Conversation); err != nil {
+			return nil, err
+		}
+	}
+	d, err := p.deviceOf(c)
+	if err != nil {
+		return nil, err
+	}
+	d.viewing.Store(int64(id))
+	return func() (any, error) { return struct{}{}, nil }, nil
+}
+
+// IsViewing reports whether a user is viewing a conversation on a connection to this node.
+func (p *Service) IsViewing(user string, id postdb.ID) bool {
+	return slices.ContainsFunc(p.Hub.Of(user), func(c *online.Client) bool {
+		d := p.audience.device(c.Session)
+		return d != nil && d.viewing.Load() == int64(id)
+	})
+}
+
+// NotifyUser sends a notification to all of a user's connections except one session. It does not block.
+func (p *Service) NotifyUser(user, except string, frame []byte) {
+	p.publish(event{Users: []string{user}, Except: except, Frame: frame})
+}
+
+// View returns a user's view of a conversation, or false if they may not read it.
+func (p *Service) View(ctx context.Context, who identity.Identity, id postdb.ID) (postdb.Conversation, bool, error) {
+	found, err := p.find(ctx, caller.Caller{Identity: who}, id)
+	if _, refused := errors.AsType[*wire.Error](err); refused {
+		return found, false, nil
+	}
+	return found, err == nil, err
+}
+
+// NewsResult is the content of a push notification for a conversation.
+type NewsResult struct {
+	Conversation conversationObject `json:"conversation"`
+	// Up to 3 unread messages, newest last.
+	Posts []postObject `json:"posts"`
+	// The user's unread count across all conversations.
+	Unread int `json:"unread"`
+}
+
+// maxDigestPosts is how many messages fit in a notification.
+const maxDigestPosts = 3
+
+// UnreadDigest returns the user's unread messages in a conversation, filtered by their notification level and blocks.
+func (p *Service) UnreadDigest(ctx context.Context, who identity.Identity, id postdb.ID) (any, error) {
+	found, err := p.find(ctx, caller.Caller{Identity: who}, id)
+	if err != nil {
+		return nil, err
+	}
+	unread, err := p.store.UnreadMentions(ctx, found, who.User.ID, maxDigestPosts)
+	if err != nil {
+		return nil, err
+	}
+	if found.Notify == postdb.NotifyAll {
+		newest, err := p.store.Posts(ctx, postdb.Query{Conversation: id, Limit: defaultPage})
+		if err != nil {
+			return nil, err
+		}
+		for _, post := range newest {
+			if post.Seq > found.Read && !slices.ContainsFunc(unread, func(other postdb.Post) bool { return other.Seq == post.Seq }) {
+				unread = append(unread, post)
+			}
+		}
+		slices.SortFunc(unread, func(a, b postdb.Post) int { return a.Seq - b.Seq })
+	}
+	unread = slices.DeleteFunc(unread, func(post postdb.Post) bool {
+		return post.From.ID == who.User.ID || post.IsQuiet() || p.Privacy.HasBlocked(who.User.ID, post.From.ID)
+	})
+	if len(unread) > maxDigestPosts {
+		unread = unread[len(unread)-maxDigestPosts:]
+	}
+	digest := NewsResult{Conversation: conversationOnWire(found), Posts: postsOnWire(unread, "").Posts}
+	all, err := p.store.List(ctx, who.User.ID, maxConversations)
+	for _, c := range all {
+		if c.Kind == postdb.Room && p.mayRead(c.Room, caller.Caller{Identity: who}) != nil {
+			continue
+		}
+		switch c.Notify {
+		case postdb.NotifyAll:
+			digest.Unread += c.Unread
+		case postdb.NotifyMentions:
+			digest.Unread += c.Mentions
+		case postdb.NotifyNothing:
+		}
+	}
+	return digest, err
+}

@@ -1,0 +1,63 @@
+package conversation
+
+import (
+	"context"
+	"time"
+
+	"hubbub/service/chat/conversation/postdb"
+)
+
+// awaitStoredTimeout bounds how long a slow database can delay a participant's departure.
+const awaitStoredTimeout = 2 * time.Second
+
+// AwaitStored waits until the messages that a session has sent to rooms are stored. Call it before
+// the session leaves its room, so that message.created precedes participant.left for a client that
+// does not wait for responses. It returns immediately unless a webhook receiver gets both.
+func (p *Service) AwaitStored(session string) {
+	if !p.Hooks.OrdersMessages() {
+		return
+	}
+	d := p.audience.device(session)
+	if d == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(p.ctx, awaitStoredTimeout)
+	defer cancel()
+	await := func(done <-chan struct{}) {
+		select {
+		case <-done:
+		case <-ctx.Done():
+		}
+	}
+	if queued := d.order.tail(); queued != nil {
+		await(queued)
+	}
+	if stored := d.storing.Load(); stored != nil {
+		await(*stored)
+	}
+}
+
+// tail returns a channel that is closed once all queued requests have proceeded, or nil if there were none.
+func (l *sequencer) tail() <-chan struct{} {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.last
+}
+
+// beginStoring marks a message as being stored until done is called.
+func (d *device) beginStoring() (done func()) {
+	stored := make(chan struct{})
+	d.storing.Store(&stored)
+	return func() { close(stored) }
+}
+
+// syncHooks calls [webhook.Hooks.Sync] once for each room that one of the messages is for.
+func (p *Service) syncHooks(messages []*pendingPost) {
+	synced := make(map[string]bool)
+	for _, s := range messages {
+		if s.scope.kind == postdb.Room && !synced[s.scope.room] {
+			synced[s.scope.room] = true
+			p.Hooks.Sync(p.ctx, s.scope.room)
+		}
+	}
+}

@@ -1,0 +1,126 @@
+package webhook
+
+import (
+	"crypto/sha256"
+	"encoding/base32"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"hubbub/api/identity"
+	"hubbub/api/wire"
+	"hubbub/internal/storage"
+	"hubbub/service/integration/webhook/webhookdb"
+	"hubbub/service/voice/call"
+)
+
+// Called queues the event for a call's new state. It does not block.
+func (h *Hooks) Called(c call.Call) {
+	if h == nil || !h.wants(string(callChanged)) {
+		return
+	}
+	data := callData{
+		ID: c.ID, From: identity.User{ID: c.From, Name: c.FromName}, To: identity.User{ID: c.To, Name: c.ToName}, Media: c.Media, State: c.State,
+	}
+	h.enqueue(newNote(time.Now(), func(w *eventTx) error { return w.changeCall(data) }))
+}
+
+func stageOf(s call.State) webhookdb.Stage {
+	switch s {
+	case call.Ringing:
+		return webhookdb.Ringing
+	case call.Accepted:
+		return webhookdb.Accepted
+	default:
+		return webhookdb.Finished
+	}
+}
+
+// changeCall queues a call's state unless it is stale. Any node can change a call, so a state may be
+// committed before its predecessor; the predecessor is then queued here, first.
+func (w *eventTx) changeCall(data callData) error {
+	body, err := json.Marshal(data)
+	if err != nil {
+		return fmt.Errorf("encode a call: %w", err)
+	}
+	h, stage := w.hooks, stageOf(data.State)
+	before, err := webhookdb.AdvanceCall(w.ctx, w.q, webhookdb.Call{ID: data.ID, Stage: stage, Owner: h.self, Body: string(body)}, time.Now())
+	if err != nil || before >= stage {
+		return err
+	}
+	var states []call.State
+	if h.isShared() || h.Nodes.IsStandalone() { // otherwise another node may have sent the predecessors
+		if before < webhookdb.Ringing && stage > webhookdb.Ringing {
+			states = append(states, call.Ringing)
+		}
+		if before < webhookdb.Accepted && data.State == call.Ended {
+			states = append(states, call.Accepted)
+		}
+	}
+	for _, state := range append(states, data.State) {
+		data.State = state
+		about := data.ID + " " + string(state)
+		w.ids[eventKey(string(callChanged), about)] = derivedID(about)
+		if err := emit(w, callChanged, aboutCall+data.ID, about, data); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// derivedID returns an event id that is the same on all nodes, even without a shared database.
+func derivedID(of string) string {
+	sum := sha256.Sum256([]byte(of))
+	return idPrefix + base32.StdEncoding.EncodeToString(sum[:])[:26]
+}
+
+// abandonedCall returns the final state of a call that ended without a report.
+func abandonedCall(open webhookdb.Call) (data callData, err error) {
+	if err := json.Unmarshal([]byte(open.Body), &data); err != nil {
+		return data, fmt.Errorf("decode a call: %w", err)
+	}
+	data.State = call.Cancelled
+	if open.Stage == webhookdb.Accepted {
+		data.State = call.Ended
+	}
+	return data, nil
+}
+
+// endedCalls returns notes for the calls that receivers believe open but that are over: their node
+// died, or both people disconnected and the call expired in its store. A live node checks its own
+// calls, since it may be the only one that has them.
+func (h *Hooks) endedCalls() (notes []*note, err error) {
+	var calls []webhookdb.Call
+	err = h.store.Read(h.ctx, func(q storage.Querier) (err error) {
+		calls, err = webhookdb.OpenCalls(h.ctx, q)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	missing := make(map[string]bool)
+	for _, open := range calls {
+		if open.Owner != h.self && h.isAlive(open.Owner) {
+			continue
+		}
+		data, err := abandonedCall(open)
+		if err != nil {
+			return notes, err
+		}
+		found, err := h.calls.Find(h.ctx, data.From.ID, data.ID)
+		switch refused, _ := errors.AsType[*wire.Error](err); {
+		case err == nil && found.Call.State.Finished():
+			data.State = found.Call.State
+		case refused == nil || refused.Code != http.StatusNotFound:
+			continue // it goes on, or its store is unavailable
+		case !h.missingCalls[data.ID] && (open.Owner == h.self || !h.Nodes.IsStandalone()):
+			missing[data.ID] = true // nodes put back a call that Redis has lost, so look again
+			continue
+		}
+		notes = append(notes, newNote(time.Now(), func(w *eventTx) error { return w.changeCall(data) }))
+	}
+	h.missingCalls = missing
+	return notes, nil
+}

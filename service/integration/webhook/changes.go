@@ -1,0 +1,108 @@
+package webhook
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"hubbub/api/objects"
+	"hubbub/internal/storage"
+	"hubbub/room"
+	"hubbub/service/integration/webhook/webhookdb"
+)
+
+// aboutAccount is the prefix of the subject of an account's events.
+const aboutAccount = "account "
+
+// AccountCreated queues account.created. It does not block.
+func (h *Hooks) AccountCreated(a Account) { h.account(accountCreated, a) }
+
+// AccountUpdated queues account.updated. It does not block.
+func (h *Hooks) AccountUpdated(a Account) { h.account(accountUpdated, a) }
+
+// WantsAccountUpdates reports whether AccountUpdated has an effect.
+func (h *Hooks) WantsAccountUpdates() bool { return h != nil && h.wants(string(accountUpdated)) }
+
+func (h *Hooks) account(kind Event[accountData], a Account) {
+	if h != nil && h.wants(string(kind)) {
+		h.enqueue(newNote(time.Now(), func(w *eventTx) error {
+			// With an author, the event is erased with the account.
+			return emitMessage(w, kind, aboutAccount+a.ID, "", webhookdb.Message{Author: a.ID}, accountData{a})
+		}))
+	}
+}
+
+// AccountDeleted queues account.deleted. It does not block.
+func (h *Hooks) AccountDeleted(user string) {
+	if h != nil && h.wants(string(accountDeleted)) {
+		h.enqueue(newNote(time.Now(), func(w *eventTx) error {
+			return emit(w, accountDeleted, aboutAccount+user, "", deletedAccountData{user})
+		}))
+	}
+}
+
+// WantsRevisions reports whether QueueEdit or QueueDeletion has an effect.
+func (h *Hooks) WantsRevisions() bool {
+	return h != nil && (h.wants(string(messageEdited)) || h.wants(string(messageDeleted)))
+}
+
+// QueueEdit queues message.edited in the transaction that stores the edit. Call [Hooks.Wake] after it.
+func (h *Hooks) QueueEdit(ctx context.Context, q storage.Querier, m StoredMessage) error {
+	w := eventTx{note: newNote(m.At, nil), ctx: ctx, q: q, hooks: h}
+	source := webhookdb.Message{Conversation: m.Conversation, Seq: m.Message.Seq, Author: m.Message.User.ID}
+	if err := emitMessage(&w, messageEdited, aboutRoom+m.Room, "", source, messageData{Room: m.Room, Message: m.Message, Files: m.Files, Automatic: m.Automatic}); err != nil {
+		return err
+	}
+	return webhookdb.Add(ctx, q, w.events)
+}
+
+// QueueDeletion is QueueEdit for message.deleted. by is a user ID.
+func (h *Hooks) QueueDeletion(ctx context.Context, q storage.Querier, m StoredMessage, by string) error {
+	w := eventTx{note: newNote(m.At, nil), ctx: ctx, q: q, hooks: h}
+	data := deletedMessageData{Room: m.Room, ID: m.Message.ID, Conversation: m.Message.Conversation, Seq: m.Message.Seq, By: by}
+	if err := emit(&w, messageDeleted, aboutRoom+m.Room, "", data); err != nil {
+		return err
+	}
+	return webhookdb.Add(ctx, q, w.events)
+}
+
+// wantsParticipantChanges reports whether a receiver gets mute or role changes.
+func (h *Hooks) wantsParticipantChanges() bool {
+	return h.wants(string(participantMuted)) || h.wants(string(participantUnmuted)) || h.wants(string(participantRoleChanged))
+}
+
+// update emits how a participant's mute state and role differ from what was last reported.
+func (w *eventTx) update(name string, p room.Participant) error {
+	stored, err := webhookdb.Reported(w.ctx, w.q, p.ID)
+	if err != nil || stored == "" {
+		return err
+	}
+	var before objects.Participant
+	if err := json.Unmarshal([]byte(stored), &before); err != nil {
+		return fmt.Errorf("read a participant: %w", err)
+	}
+	now := objects.ParticipantOf(p)
+	if now.Role == before.Role && now.Muted == before.Muted {
+		return nil
+	}
+	if now.Role != before.Role {
+		if err := emit(w, participantRoleChanged, aboutRoom+name, p.ID+string(now.Role), roleData{name, now, before.Role}); err != nil {
+			return err
+		}
+	}
+	if now.Muted != before.Muted {
+		kind := participantUnmuted
+		if now.Muted {
+			kind = participantMuted
+		}
+		if err := emit(w, kind, aboutRoom+name, p.ID, mutedData{name, now}); err != nil {
+			return err
+		}
+	}
+	body, err := json.Marshal(now)
+	if err != nil {
+		return fmt.Errorf("encode a participant: %w", err)
+	}
+	return webhookdb.SetReported(w.ctx, w.q, p.ID, string(body))
+}

@@ -1,0 +1,229 @@
+package webhook
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"hubbub/api/objects"
+	"hubbub/cluster"
+	"hubbub/cluster/node"
+	"hubbub/internal/storage"
+	"hubbub/room"
+	"hubbub/room/live"
+	"hubbub/service/chat/files/filedb"
+	"hubbub/service/integration/webhook/webhookdb"
+)
+
+// Prefixes of event subjects.
+const (
+	aboutRoom = "room "
+	aboutCall = "call "
+)
+
+// OnEvents implements [live.EventSink].
+func (h *Hooks) OnEvents(name string, at time.Time, events []room.Event, messages []room.Message, automatic bool) {
+	events = slices.DeleteFunc(slices.Clone(events), func(e room.Event) bool {
+		return e.Kind != room.Joined && e.Kind != room.Left && (e.Kind != room.Updated || !h.reportsChanges)
+	})
+	if len(events)+len(messages) == 0 || room.IsCall(name) {
+		return
+	}
+	h.enqueue(newRoomNote(name, at, func(w *eventTx) error {
+		for _, e := range events {
+			act := w.enter
+			if e.Kind == room.Updated {
+				act = w.update
+			}
+			if e.Kind == room.Left {
+				act = func(name string, p room.Participant) error { return w.leave(name, objects.ParticipantOf(p), e.Reason) }
+			}
+			if err := act(name, e.Participant); err != nil {
+				return err
+			}
+		}
+		for _, m := range messages {
+			data := messageData{Room: name, Message: objects.MessageOf(m), Automatic: automatic}
+			if err := emitMessage(w, messageCreated, aboutRoom+name, m.ID, webhookdb.Message{Author: m.User}, data); err != nil {
+				return err
+			}
+		}
+		return nil
+	}))
+}
+
+// OnOwnership implements [live.EventSink]. The previous owner node may have failed before reporting everything, so it emits the
+// difference from the reported state.
+func (h *Hooks) OnOwnership(name string, at time.Time, inside []room.Participant) {
+	if room.IsCall(name) {
+		return
+	}
+	h.enqueue(newRoomNote(name, at, func(w *eventTx) error {
+		known, err := webhookdb.Participants(w.ctx, w.q, name, "")
+		if err != nil {
+			return err
+		}
+		here := make(map[string]bool, len(inside))
+		for _, p := range inside {
+			here[p.ID] = true
+		}
+		for _, p := range known {
+			if !here[p.Participant] {
+				if err := w.leaveStored(p); err != nil {
+					return err
+				}
+			}
+		}
+		w.quiet = !h.isShared() // the previous owner reported them in its own database
+		defer func() { w.quiet = false }()
+		for _, p := range inside {
+			err := w.enter(name, p)
+			if err == nil && h.reportsChanges {
+				err = w.update(name, p)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return webhookdb.SetOwner(w.ctx, w.q, name, h.self)
+	}))
+}
+
+// enter emits a join unless it was already reported.
+func (w *eventTx) enter(name string, p room.Participant) error {
+	o := objects.ParticipantOf(p)
+	body, err := json.Marshal(o)
+	if err != nil {
+		return fmt.Errorf("encode a participant: %w", err)
+	}
+	entered, first, err := webhookdb.Enter(w.ctx, w.q, webhookdb.Person{Participant: p.ID, Room: name, Owner: w.hooks.self, Body: string(body)})
+	if err != nil || !entered {
+		return err
+	}
+	if first {
+		if err := emit(w, roomBegan, aboutRoom+name, p.ID, roomData{name}); err != nil {
+			return err
+		}
+	}
+	return emit(w, participantJoined, aboutRoom+name, p.ID, joinedData{Room: name, Participant: o})
+}
+
+// leave emits a departure if the join was reported.
+func (w *eventTx) leave(name string, p objects.Participant, why room.LeaveReason) error {
+	left, last, err := webhookdb.Leave(w.ctx, w.q, p.ID)
+	if err != nil || !left {
+		return err
+	}
+	if err := emit(w, participantLeft, aboutRoom+name, p.ID, leftData{Room: name, Participant: p, Reason: why}); err != nil {
+		return err
+	}
+	if !last {
+		return nil
+	}
+	return emit(w, roomEnded, aboutRoom+name, p.ID, roomData{name})
+}
+
+// leaveStored is leave for a participant known only from the database.
+func (w *eventTx) leaveStored(p webhookdb.Person) error {
+	var o objects.Participant
+	if err := json.Unmarshal([]byte(p.Body), &o); err != nil {
+		return fmt.Errorf("read a participant: %w", err)
+	}
+	return w.leave(p.Room, o, room.TimedOut)
+}
+
+// vacate queues the departure of all participants that one owner node has reported in a room.
+func (w *eventTx) vacate(r webhookdb.Owned) error {
+	people, err := webhookdb.Participants(w.ctx, w.q, r.Room, r.Owner)
+	for _, p := range people {
+		err = errors.Join(err, w.leaveStored(p))
+	}
+	return err
+}
+
+// orphanedRooms returns notes that vacate the rooms of dead nodes, unless another node took over in time.
+func (h *Hooks) orphanedRooms() (some []*note, err error) {
+	var rooms []webhookdb.Owned
+	err = h.store.Read(h.ctx, func(q storage.Querier) (err error) {
+		rooms, err = webhookdb.Occupied(h.ctx, q)
+		return err
+	})
+	now, missed := time.Now(), make(map[webhookdb.Owned]time.Time)
+	for _, r := range rooms {
+		since, before := h.missed[r]
+		switch {
+		case r.Owner == h.self || h.isAlive(r.Owner):
+		case h.isAlone() || before && now.Sub(since) > h.Grace+takeoverTime:
+			some = append(some, newNote(now, func(w *eventTx) error { return w.vacate(r) }))
+		case before:
+			missed[r] = since
+		default:
+			missed[r] = now
+		}
+	}
+	h.missed = missed
+	return some, err
+}
+
+// takeoverTime is a generous upper bound on room failover.
+const takeoverTime = 15 * time.Second
+
+// isAlive reports whether a [node.Process], in string form, is still running.
+func (h *Hooks) isAlive(process string) bool {
+	_, alive := h.findNode(process)
+	return alive
+}
+
+func (h *Hooks) findNode(process string) (member cluster.Node, alive bool) {
+	if i := strings.LastIndex(process, "/"); i >= 0 {
+		return h.Nodes.Find(node.Process{Name: process[:i], Boot: process[i+1:]})
+	}
+	return member, false
+}
+
+// StoredMessage is a message being persisted.
+type StoredMessage struct {
+	Room         string
+	Conversation int64
+	At           time.Time
+	Message      objects.Message
+	Files        []filedb.File
+	Automatic    bool
+}
+
+// QueueMessages queues message events in the transaction that stores the messages. Call [Hooks.Sync] before the
+// transaction and [Hooks.Wake] after it.
+func (h *Hooks) QueueMessages(ctx context.Context, q storage.Querier, messages []StoredMessage) error {
+	if h == nil || len(messages) == 0 || !h.wants(string(messageCreated)) && !h.wants(string(recordingReady)) {
+		return nil
+	}
+	w := eventTx{ctx: ctx, q: q, hooks: h}
+	for _, m := range messages {
+		w.note = newNote(m.At, nil)
+		source := webhookdb.Message{Conversation: m.Conversation, Seq: m.Message.Seq, Author: m.Message.User.ID}
+		if err := emitMessage(&w, messageCreated, aboutRoom+m.Room, "", source, messageData{Room: m.Room, Message: m.Message, Files: m.Files, Automatic: m.Automatic}); err != nil {
+			return err
+		}
+		for _, f := range m.Files {
+			if f.Recording == nil {
+				continue
+			}
+			if err := emitMessage(&w, recordingReady, aboutRoom+m.Room, f.ID, source, recordingData{Room: m.Room, Message: m.Message.ID, File: f}); err != nil {
+				return err
+			}
+		}
+	}
+	return webhookdb.Add(ctx, q, w.events)
+}
+
+// Witness returns h as a room observer, or nil if h is nil.
+func (h *Hooks) Witness() live.EventSink {
+	if h == nil {
+		return nil
+	}
+	return h
+}

@@ -1,0 +1,118 @@
+// Package broadcast connects rooms to standard streaming software: WHIP ingest (whip.go), and WHEP (whep.go) and Ogg
+// Opus over HTTP (listen.go) for the room's mix.
+//
+// A WHIP stream is an ordinary participant. Players are not: a node mixes a room once for all of them (station.go), and
+// the room only counts them. Requests are authorized by an access token, or by a stream key or listen link that a host
+// has created (keys.go), and are authorized again for as long as they last (access.go).
+package broadcast
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"net/netip"
+	"sync"
+	"time"
+
+	"hubbub/api/identity"
+	"hubbub/cluster"
+	"hubbub/internal/accesslog"
+	"hubbub/internal/quota"
+	"hubbub/internal/storage"
+	"hubbub/internal/task"
+	"hubbub/room"
+	"hubbub/room/live"
+	"hubbub/service/voice/roomcatalog"
+	"hubbub/sfu"
+	"hubbub/sfu/turn"
+)
+
+// Limits per node. An address or user may hold as many as remain free; see quota.Pool.
+const (
+	maxStreams   = 64
+	maxListeners = 4000 // WHEP and HTTP together
+	maxMixes     = 32
+	// The rate limit of an address.
+	requestsPerSecond = 10
+	requestBurst      = 200
+)
+
+// Config configures a Service. Only DB may be nil.
+type Config struct {
+	Nodes   *cluster.Nodes
+	SFU     *sfu.SFU
+	Live    *live.Rooms
+	Catalog *roomcatalog.Rooms
+	DB      *storage.DB
+	// Authenticate returns the user of an access token or device token. network is charged for the lookup.
+	Authenticate func(ctx context.Context, token string, network netip.Prefix) (identity.Identity, error)
+	// CheckBan returns an error for a user who is banned from the server.
+	CheckBan func(identity.Identity) error
+	// JoinRequest returns how a user would join a room.
+	JoinRequest func(name string, who identity.Identity, network netip.Prefix) room.JoinRequest
+	// Client returns a request's source address, and Network the network whose quotas it counts against.
+	Client     func(*http.Request) netip.Addr
+	Network    func(*http.Request) netip.Prefix
+	ICEServers func(user string) []turn.ICEServer
+	Tasks      *task.Group
+	Log        *slog.Logger
+}
+
+// Service serves the streams and players of this node. It is safe for concurrent use.
+type Service struct {
+	cfg     Config
+	ctx     context.Context // ends with Close
+	cancel  context.CancelFunc
+	keys    *keyStore
+	journal *accesslog.Logger
+
+	requests                  *quota.NetworkLimiter
+	streams, listeners, mixes *quota.Pool
+	running                   sync.WaitGroup // sessions; added to under mu
+
+	mu       sync.Mutex
+	sessions map[string]*session // by ID
+	stations map[string]*station // by room
+}
+
+// New starts a Service that runs until Close. Call it before cfg.Nodes starts.
+func New(ctx context.Context, cfg Config) *Service {
+	s := &Service{
+		cfg: cfg, journal: accesslog.New(cfg.Log), requests: quota.NewNetworkLimiter(time.Second/requestsPerSecond, requestBurst),
+		streams: quota.NewPool(maxStreams), listeners: quota.NewPool(maxListeners), mixes: quota.NewPool(maxMixes),
+		sessions: make(map[string]*session), stations: make(map[string]*station),
+	}
+	s.ctx, s.cancel = context.WithCancel(ctx)
+	s.keys = newKeyStore(s.ctx, &s.cfg)
+	cluster.Handle(cfg.Nodes, kindSession, s.serveSession)
+	return s
+}
+
+// Close ends all streams and players, so that they reconnect to another node, and refuses new ones. It waits until the
+// streams have left their rooms, and is idempotent.
+func (s *Service) Close() {
+	s.mu.Lock()
+	s.cancel()
+	s.mu.Unlock()
+	s.running.Wait()
+}
+
+// HasListenLink reports whether a persistent room's public listen link is on. It does not block.
+func (s *Service) HasListenLink(name string) bool { return s != nil && s.keys.hasStoredLink(name) }
+
+// Waiting returns the status of a room without participants: its link, and the players that wait on this node.
+func (s *Service) Waiting(name string) room.BroadcastStatus {
+	status := room.BroadcastStatus{Public: s.HasListenLink(name)}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if st := s.stations[name]; st != nil {
+		status.Listeners = st.players
+	}
+	return status
+}
+
+// Usage counts a node's streams, players and mixed rooms.
+type Usage struct{ Streams, Listeners, Mixes int }
+
+// Usage returns this node's current usage.
+func (s *Service) Usage() Usage { return Usage{s.streams.Used(), s.listeners.Used(), s.mixes.Used()} }

@@ -1,0 +1,254 @@
+package broadcast_test
+
+import (
+	"context"
+	"io"
+	"log/slog"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"hubbub/api/identity"
+	"hubbub/sfu"
+	"hubbub/sfu/codec"
+	"hubbub/sfu/opus/oggopus"
+	"hubbub/signaling"
+	"hubbub/signaling/client"
+	"hubbub/test/inprocess"
+	"hubbub/test/testclient"
+	"hubbub/test/tone"
+	"hubbub/test/wait"
+)
+
+const tea = "tea"
+
+func withKeys(cfg *signaling.Config) {
+	cfg.Keys, cfg.Guests = []identity.APIKey{{ID: testclient.TestKey.ID, Secret: testclient.TestKey.Secret}}, true
+}
+
+// studio is a server with media, and the host of its room tea.
+type studio struct {
+	*inprocess.Server
+
+	t    *testing.T
+	host *testclient.Person
+	log  *logBuffer
+}
+
+type logBuffer struct {
+	mu   sync.Mutex
+	text strings.Builder
+}
+
+func (l *logBuffer) Write(b []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.Write(b)
+}
+
+func (l *logBuffer) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.String()
+}
+
+// newStudio runs the test in parallel. transport is as in sfu.Config.
+func newStudio(t *testing.T, transport string) studio {
+	t.Helper()
+	t.Parallel()
+	media, err := sfu.New(sfu.Config{MediaIPs: []netip.Addr{netip.MustParseAddr("127.0.0.1")}, Workers: 1, Slots: 4, VideoSlots: 2, Transport: transport})
+	require.NoError(t, err)
+	t.Cleanup(func() { assert.NoError(t, media.Close()) })
+	s := studio{t: t, log: new(logBuffer)}
+	s.Server = inprocess.Start(t, func(cfg *signaling.Config) {
+		withKeys(cfg)
+		cfg.SFU, cfg.Slots, cfg.VideoSlots = media, 4, 2
+		cfg.Logger = slog.New(slog.NewTextHandler(s.log, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	})
+	s.host = s.Member(t, "ada", testclient.Grants{"role": "host"}).WithSlots(tea, 4)
+	return s
+}
+
+// serveTCP returns a URL for other programs.
+func (s studio) serveTCP() string {
+	mux := http.NewServeMux()
+	s.Node.Route(mux)
+	web := httptest.NewServer(mux)
+	s.t.Cleanup(func() {
+		web.CloseClientConnections()
+		web.Close()
+	})
+	return web.URL
+}
+
+func streamKey(host *testclient.Person) client.NewStreamKey {
+	host.T.Helper()
+	key, err := host.CreateStreamKey(wait.Context(host.T), tea, "Show")
+	require.NoError(host.T, err)
+	return key
+}
+
+func setLink(host *testclient.Person, enabled bool) (token string) {
+	host.T.Helper()
+	settings, err := host.SetListenLink(wait.Context(host.T), tea, enabled)
+	require.NoError(host.T, err)
+	return settings.ListenToken
+}
+
+// wantStatus waits until the last notification has this broadcast status.
+func wantStatus(p *testclient.Person, want client.BroadcastStatus) {
+	p.T.Helper()
+	wait.Until(p.T, "the broadcast status", func() bool {
+		now := p.Joined.Room.Broadcast
+		for _, e := range testclient.Received[struct{ Room client.RoomInfo }](p, "room_updated") {
+			now = e.Room.Broadcast
+		}
+		return now == nil && want == client.BroadcastStatus{} || now != nil && *now == want
+	})
+}
+
+// wantStream waits until a user's stream has joined.
+func wantStream(p *testclient.Person, user string) client.Participant {
+	p.T.Helper()
+	return testclient.Await(p, "participant_joined", func(e client.ParticipantEvent) bool {
+		return e.Participant.User == user && e.Participant.Attributes["source"] == "whip"
+	}).Participant
+}
+
+// wantScreen waits until a stream's video is announced, which follows its join.
+func wantScreen(p *testclient.Person, stream client.Participant) {
+	p.T.Helper()
+	testclient.Await(p, "participant_updated", func(e client.ParticipantEvent) bool { return e.Participant.ID == stream.ID && e.Participant.Screen })
+}
+
+// every20ms calls f with a count, until the test ends or stop is called.
+func every20ms(t testing.TB, f func(n int)) (stop func()) {
+	ctx, cancel := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	running.Go(func() {
+		for n, start := 0, time.Now(); ctx.Err() == nil; n++ {
+			f(n)
+			time.Sleep(time.Until(start.Add(time.Duration(n+1) * codec.FrameDuration)))
+		}
+	})
+	stop = func() {
+		cancel()
+		running.Wait()
+	}
+	t.Cleanup(stop)
+	return stop
+}
+
+// hum sends a tone through a microphone.
+func hum(t testing.TB, m *client.Media, frequency float64) (stop func()) {
+	packets := tone.Packets(frequency)
+	return every20ms(t, func(n int) {
+		_ = m.Send(client.Frame{Payload: packets[n%len(packets)], Level: testclient.Loud, Voice: true})
+	})
+}
+
+// ear holds the last half second of decoded audio.
+type ear struct {
+	mu      sync.Mutex
+	decoder codec.Decoder
+	pcm     []float32
+	ended   chan struct{}
+}
+
+const earSize = 25 * codec.FrameSize
+
+func newEar() *ear { return &ear{decoder: codec.NewDecoder(), ended: make(chan struct{})} }
+
+func (e *ear) add(packet []byte) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.pcm, _ = e.decoder.Decode(e.pcm, packet) // a damaged packet shows as a missing tone
+	e.pcm = e.pcm[max(len(e.pcm)-earSize, 0):]
+}
+
+// want waits until exactly the given ones of the tests' tones are heard.
+func (e *ear) want(t testing.TB, frequencies ...float64) {
+	t.Helper()
+	wait.Until(t, "the tones", func() bool {
+		time.Sleep(100 * time.Millisecond) // measuring is expensive
+		e.mu.Lock()
+		pcm := slices.Clone(e.pcm)
+		e.mu.Unlock()
+		return len(pcm) == earSize && hasTones(pcm, frequencies...)
+	})
+}
+
+func hasTones(pcm []float32, frequencies ...float64) bool {
+	for _, f := range []float64{400, 700, 1000} {
+		if wanted := slices.Contains(frequencies, f); wanted && !tone.Heard(pcm, f) || !wanted && !tone.Absent(pcm, f) {
+			return false
+		}
+	}
+	return true
+}
+
+// response is a complete HTTP response.
+type response struct {
+	status int
+	header http.Header
+	body   string
+}
+
+// do sends a request. header has pairs of name and value.
+func do(t testing.TB, at testclient.Endpoint, method, path, token, body string, header ...string) *http.Response {
+	t.Helper()
+	r, err := http.NewRequestWithContext(t.Context(), method, at.URL+path, strings.NewReader(body))
+	require.NoError(t, err)
+	maps.Copy(r.Header, at.Header)
+	if token != "" {
+		r.Header.Set("Authorization", "Bearer "+token)
+	}
+	for pair := range slices.Chunk(header, 2) {
+		r.Header.Set(pair[0], pair[1])
+	}
+	web := at.HTTP
+	if web == nil {
+		web = http.DefaultClient
+	}
+	answer, err := web.Do(r)
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = answer.Body.Close() })
+	return answer
+}
+
+func request(t testing.TB, at testclient.Endpoint, method, path, token, body string, header ...string) response {
+	t.Helper()
+	answer := do(t, at, method, path, token, body, header...)
+	if answer.Header.Get("Content-Type") == "audio/ogg" {
+		require.NoError(t, answer.Body.Close())
+		return response{answer.StatusCode, answer.Header, ""}
+	}
+	text, err := io.ReadAll(answer.Body)
+	require.NoError(t, err)
+	return response{answer.StatusCode, answer.Header, string(text)}
+}
+
+// listen opens the listen link of tea.
+func listen(t testing.TB, at testclient.Endpoint, token string) (e *ear, stop func()) {
+	t.Helper()
+	answer := do(t, at, http.MethodGet, "/v1/listen/tea?token="+token, "", "")
+	require.Equal(t, http.StatusOK, answer.StatusCode)
+	e = newEar()
+	go func() {
+		defer close(e.ended)
+		packets := oggopus.NewReader(answer.Body)
+		for packet, err := packets.Next(); err == nil; packet, err = packets.Next() {
+			e.add(packet)
+		}
+	}()
+	return e, func() { _ = answer.Body.Close() }
+}

@@ -1,0 +1,222 @@
+package caption
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+	"unicode/utf8"
+
+	"golang.org/x/text/language"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/wire"
+	"hubbub/room"
+	"hubbub/room/live"
+	"hubbub/service/media/caption/stt"
+)
+
+const (
+	// Rate limit for being the first in a room to turn captions on, per network. Everyone is notified each time.
+	startInterval, startBurst = 10 * time.Second, 10
+	// Rate limits for captions from clients, per second, with a burst of twice that.
+	captionsPerUser, captionsPerNetwork, partialsPerRoom = 5, 25, 20
+
+	maxID       = 32 // code points
+	maxLanguage = 35 // bytes (RFC 5646, section 4.4.1)
+	// maxCiphertext has room for stt.MaxText characters of four bytes each.
+	maxCiphertext = 2800
+)
+
+// Problems of the speech-to-text service.
+const (
+	problemSlow   = "slow"
+	problemFailed = "failed"
+)
+
+const (
+	// Somebody said something. Only for clients that have turned `captions` on.
+	noticeCaption wire.Notice[captionEvent] = "caption"
+	// The server's captions are late or missing. Repeated with later utterances while this lasts.
+	noticeProblem wire.Notice[problemEvent] = "caption_problem"
+)
+
+// captionEvent is a Caption of the protocol: the text of one utterance.
+type captionEvent struct {
+	// A caption replaces an earlier one with the same ID.
+	ID string `json:"id"`
+	// The speaker's participant ID. They may have left since.
+	Participant string        `json:"participant"`
+	User        identity.User `json:"user"`
+	// One line. In an end-to-end encrypted room it is encrypted.
+	Text string `json:"text"`
+	// False while the utterance continues.
+	Final bool `json:"final"`
+	// When the utterance began, or when the server got it from a client, in Unix milliseconds.
+	Time int64 `json:"time"`
+	// In milliseconds. Absent in captions from clients.
+	Duration int64 `json:"duration,omitempty"`
+	// A BCP 47 language tag, if the sender has named one.
+	Language string `json:"language,omitempty"`
+	// Who sent it. Absent if the server transcribed it.
+	By *identity.User `json:"by,omitempty"`
+}
+
+// problemEvent is a CaptionProblem of the protocol: the speech-to-text service is slow or has failed.
+type problemEvent struct {
+	Problem string `json:"problem" enum:"slow,failed"`
+	// A speaker who is affected.
+	Participant string `json:"participant"`
+}
+
+// Notifications lists the caption notifications.
+func Notifications() []wire.NotificationSpec {
+	return []wire.NotificationSpec{noticeCaption.Spec(), noticeProblem.Spec()}
+}
+
+// Methods returns the package's RPC methods.
+func (s *Service) Methods() []caller.Method {
+	return []caller.Method{
+		caller.Serve[struct{}]("captions", s.captions, wire.NeedsConnection),
+		caller.Serve[struct{}]("send_caption", s.sendCaption, wire.NeedsConnection),
+	}
+}
+
+// errCall is due to end-to-end encryption: calls have no key for text.
+var errCall = wire.Conflict("captions are not available in calls")
+
+type captionsParams struct {
+	Enabled bool `json:"enabled"`
+}
+
+// captions turns the `caption` notifications of the current room on or off. While anyone has them on, the room has
+// `captions`, and a server with a speech-to-text service transcribes it. Repeat it after each `join`.
+func (s *Service) captions(ctx context.Context, c caller.Caller, in captionsParams) (caller.Continuation, error) {
+	name := c.Seat.Room()
+	if room.IsCall(name) {
+		return nil, errCall
+	}
+	if in.Enabled && name != "" && !c.Seat.Captions().Wanted {
+		if wait := s.starts.Admit(c.Received, roomNetwork{name, c.QuotaKey.Network}); wait > 0 {
+			return nil, wire.RateLimited(wait)
+		}
+	}
+	announced, err := c.Seat.WatchCaptions(in.Enabled)
+	if err != nil {
+		return nil, err
+	}
+	return func() (any, error) { return struct{}{}, announced(ctx) }, nil
+}
+
+type sendParams struct {
+	// Up to 500 characters.
+	Text string `json:"text"`
+	// Names the utterance, in up to 32 characters, so that a later caption can replace this one.
+	ID string `json:"id,omitempty"`
+	// The utterance continues. It needs an `id`, and a busy room drops it.
+	Partial bool `json:"partial,omitempty"`
+	// A BCP 47 language tag.
+	Language string `json:"language,omitempty"`
+	// The speaker, by default the caller. Naming another needs a host or a token with `admin`.
+	Participant string `json:"participant,omitempty"`
+}
+
+// sendCaption sends a caption to those in the room who have captions on. It is not stored. The speaker must be allowed
+// to speak.
+func (s *Service) sendCaption(_ context.Context, c caller.Caller, in sendParams) (caller.Continuation, error) {
+	if err := in.check(); err != nil {
+		return nil, err
+	}
+	if wait := s.byUser.Admit(c.Received, c.User.ID); wait > 0 {
+		return nil, wire.RateLimited(wait)
+	}
+	if wait := s.byNetwork.Admit(c.Received, c.QuotaKey.Network); wait > 0 {
+		return nil, wire.RateLimited(wait)
+	}
+	err := c.Seat.SendCaption(func(own room.Participant, model *room.Room) (live.Caption, error) {
+		speaker, err := speakerOf(in.Participant, own, c.Grants.Admin, model)
+		if err != nil {
+			return live.Caption{}, err
+		}
+		text, err := textOf(in.Text, model.Encrypted())
+		if err != nil {
+			return live.Caption{}, err
+		}
+		if in.Partial && s.partials.Admit(c.Received, model.Info().Name) > 0 {
+			return live.Caption{}, errDropped
+		}
+		return live.Caption{Users: []string{speaker.User, own.User}, Frame: noticeCaption.Frame(captionEvent{
+			ID: own.ID + ":" + cmp.Or(in.ID, identity.NewID()), Participant: speaker.ID, User: userOf(speaker), Text: text, Final: !in.Partial,
+			Time: c.Received.UnixMilli(), Language: in.Language, By: new(userOf(own)),
+		})}, nil
+	})
+	if errors.Is(err, errDropped) {
+		return nil, nil
+	}
+	return nil, err
+}
+
+// errDropped is not reported, since the final caption replaces a partial one anyway.
+var errDropped = errors.New("partial caption dropped")
+
+func (in sendParams) check() error {
+	if n := utf8.RuneCountInString(in.ID); n > maxID {
+		return wire.Invalid("id has %d characters, must be at most %d", n, maxID)
+	}
+	if in.Partial && in.ID == "" {
+		return wire.Invalid("a partial caption needs an id")
+	}
+	if in.Language == "" {
+		return nil
+	}
+	if _, err := language.Parse(in.Language); len(in.Language) > maxLanguage || err != nil {
+		return wire.Invalid("language is not a valid language tag: %.32q", in.Language)
+	}
+	return nil
+}
+
+// speakerOf returns whom a participant captions. A muted speaker is accepted, because the text follows the speech: with
+// push-to-talk, the last words always arrive after the mute.
+func speakerOf(id string, own room.Participant, admin bool, model *room.Room) (room.Participant, error) {
+	speaker := own
+	if room.IsCall(model.Info().Name) {
+		return speaker, errCall
+	}
+	if id != "" && id != own.ID {
+		var here bool
+		switch speaker, here = model.Participant(id); {
+		case own.Role != room.Host && !admin:
+			return speaker, wire.Forbidden("only hosts may caption other participants")
+		case model.Encrypted():
+			return speaker, caller.NeedsPlaintext("captioning another participant")
+		case !here:
+			return speaker, room.ErrNotFound
+		}
+	}
+	if speaker.Role == room.Listener {
+		return speaker, wire.Forbidden("listeners have no captions")
+	}
+	return speaker, cmp.Or(own.CheckVoice(), speaker.CheckVoice())
+}
+
+func textOf(text string, encrypted bool) (string, error) {
+	if encrypted {
+		if !room.IsCiphertext(text) {
+			return "", caller.NeedsPlaintext("an unencrypted caption")
+		}
+		if err := caller.CheckOpaque("text", text[len(room.CiphertextPrefix):], maxCiphertext); err != nil {
+			return "", err
+		}
+		return text, nil
+	}
+	if n := utf8.RuneCountInString(text); n > stt.MaxText {
+		return "", wire.TooLarge("text has %d characters, must be 1 to %d", n, stt.MaxText)
+	}
+	if text = stt.OneLine(text); text == "" {
+		return "", wire.Invalid("text is empty, must be 1 to %d characters", stt.MaxText)
+	}
+	return text, nil
+}
+
+func userOf(p room.Participant) identity.User { return identity.User{ID: p.User, Name: p.Name} }

@@ -1,0 +1,131 @@
+package caption
+
+import (
+	"sync"
+	"time"
+
+	"hubbub/room/live"
+	"hubbub/service/media/caption/utterance"
+	"hubbub/sfu"
+	"hubbub/sfu/codec"
+	"hubbub/sfu/opus"
+)
+
+const (
+	// idleAfter is how long a voice keeps its decoder without packets.
+	idleAfter = 5 * time.Second
+	// maxAhead is how far a voice's audio may run ahead of real time, as after a network stall. More is dropped, so that
+	// a sender cannot multiply the cost of decoding and transcribing.
+	maxAhead = 5 * time.Second
+	// maxReordered is how late a packet may be and still belong to the same run of timestamps.
+	maxReordered = time.Second
+)
+
+// transcribedRoom holds the voices of one room's local participants.
+type transcribedRoom struct {
+	*live.Transcription
+
+	service *Service
+	voices  map[string]*voice // by participant; Service.run only
+
+	mu       sync.Mutex
+	reported map[string]time.Time // when each problem was last reported
+}
+
+// voice turns one participant's packets into utterances. Service.run only.
+type voice struct {
+	requests  *requests
+	decoder   *codec.MonoDecoder
+	segmenter *utterance.Segmenter
+	pcm       []float32
+
+	stream    uint64
+	next      uint32    // the expected RTP timestamp
+	arrival   time.Time // of the last packet
+	origin    time.Time // of the segmenter's positions
+	paidUntil time.Time // when the audio so far would have ended in real time
+}
+
+// collect processes the packets that have arrived, and ends the utterances of those who have stopped sending.
+func (r *transcribedRoom) collect(now time.Time) {
+	r.Tap.Drain(func(p sfu.TapPacket) {
+		if v := r.voiceOf(p.Participant, now); v != nil {
+			v.add(p)
+		}
+	})
+	for id, v := range r.voices {
+		idle := now.Sub(v.arrival)
+		if v.segmenter.Pause()+idle >= utterance.EndPause {
+			v.segmenter.Flush()
+		}
+		if idle >= idleAfter && v.requests.isIdle() {
+			r.forget(id)
+		}
+	}
+}
+
+// voiceOf returns nil if the participant has left, or the node has too many voices.
+func (r *transcribedRoom) voiceOf(id string, now time.Time) *voice {
+	if v := r.voices[id]; v != nil {
+		return v
+	}
+	speaker, key, here := r.Speaker(id)
+	if !here {
+		return nil
+	}
+	if !r.service.voices.Acquire(key, 1) {
+		r.report(problemSlow, speaker)
+		return nil
+	}
+	v := &voice{requests: &requests{room: r, speaker: speaker, key: key}, decoder: codec.NewMonoDecoder(utterance.Rate), arrival: now}
+	v.segmenter = utterance.NewSegmenter(func(u utterance.Utterance) {
+		v.requests.add(queued{pcm: u.PCM, began: v.origin.Add(u.Start), duration: u.Duration()})
+	})
+	r.voices[id] = v
+	return v
+}
+
+func (r *transcribedRoom) forget(id string) {
+	r.service.voices.Release(r.voices[id].requests.key, 1)
+	delete(r.voices, id)
+}
+
+// add decodes a packet at the position that its timestamp gives it. Lost and late packets leave silence.
+func (v *voice) add(p sfu.TapPacket) {
+	parsed, valid := opus.Parse(p.Payload)
+	if !valid {
+		return
+	}
+	gap := rtpDuration(int64(int32(p.Timestamp - v.next)))
+	switch {
+	case p.Stream != v.stream || gap < -maxReordered || gap >= utterance.EndPause:
+		v.segmenter.Flush()
+		gap = 0
+	case gap < 0:
+		return
+	}
+	v.stream, v.next = p.Stream, p.Timestamp+parsed.Duration()
+	if !v.pay(p.Arrival, gap+rtpDuration(int64(parsed.Duration()))) {
+		return
+	}
+	v.segmenter.Skip(gap)
+	v.pcm, _ = v.decoder.Decode(v.pcm[:0], p.Payload) // a damaged packet adds nothing
+	v.segmenter.Write(v.pcm)
+	v.arrival, v.origin = p.Arrival, p.Arrival.Add(-v.segmenter.Position())
+}
+
+// pay charges audio against real time. The discount allows for a fast clock.
+func (v *voice) pay(now time.Time, audio time.Duration) bool {
+	if v.paidUntil.Before(now) {
+		v.paidUntil = now
+	}
+	if v.paidUntil.Sub(now) > maxAhead {
+		return false
+	}
+	v.paidUntil = v.paidUntil.Add(audio * 9 / 10)
+	return true
+}
+
+func rtpDuration(samples int64) time.Duration {
+	return time.Duration(samples) * time.Second / codec.Rate
+}

@@ -1,0 +1,149 @@
+package phone
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"hubbub/internal/quota"
+	"hubbub/internal/task"
+	"hubbub/service/media/phone/prompt"
+	"hubbub/service/media/phone/trunk"
+)
+
+const (
+	attemptsPerCall = 3
+	// The limits of wrong PINs: from one number, and from all callers together, since numbers can be forged.
+	numberGuessInterval, numberGuessBurst = 6 * time.Minute, 9
+	totalGuessInterval, totalGuessBurst   = time.Second, 60
+
+	// keyPatience is how long we wait for each key.
+	keyPatience = 10 * time.Second
+	// lobbyTimeout limits a call outside a room.
+	lobbyTimeout = 2 * time.Minute
+)
+
+var errNoKeys = errors.New("no keys received: the trunk must send DTMF by RFC 4733 or SIP INFO, not as tones")
+
+type guessLimits struct {
+	byNumber *quota.Limiter[string]
+	total    *quota.Limiter[struct{}]
+}
+
+func newGuessLimits() guessLimits {
+	return guessLimits{quota.NewLimiter[string](numberGuessInterval, numberGuessBurst), quota.NewLimiter[struct{}](totalGuessInterval, totalGuessBurst)}
+}
+
+// answer serves an incoming call.
+func (s *Service) answer(in *trunk.Incoming) {
+	const direction = "in"
+	release, err := s.admitCall(canonical(in.Number))
+	if err != nil {
+		if errors.Is(err, errShuttingDown) {
+			in.Unavailable()
+		} else {
+			in.Busy()
+		}
+		s.report(direction, resultRejected, in.Party, err)
+		return
+	}
+	defer release()
+	call, err := in.Answer(s.ctx)
+	if err != nil {
+		s.report(direction, resultFailed, in.Party, err)
+		return
+	}
+	s.serve(direction, call, func(ss *session) error {
+		to, err := ss.askForPIN()
+		if err != nil {
+			return err
+		}
+		return ss.attend(to, false)
+	})
+}
+
+// admitCall reserves a line for a number. Callers without one share a quarter of the lines.
+func (s *Service) admitCall(number string) (release func(), err error) {
+	limit := linesPerNumber
+	if number == "" {
+		limit = max(s.cfg.MaxCalls/4, linesPerNumber)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.byNumber[number] >= limit {
+		return nil, errors.New("too many calls from this number")
+	}
+	if err := s.takeLine(); err != nil {
+		return nil, err
+	}
+	s.byNumber[number]++
+	return func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if s.byNumber[number]--; s.byNumber[number] == 0 {
+			delete(s.byNumber, number)
+		}
+		s.freeLine()
+	}, nil
+}
+
+// askForPIN returns the room whose PIN the caller enters.
+func (ss *session) askForPIN() (destination, error) {
+	ctx, cancel := context.WithTimeoutCause(ss.call.Context(), lobbyTimeout, endWith(prompt.Goodbye, "no PIN entered in time"))
+	defer cancel()
+	var why error = &farewell{prompt.Goodbye, errNoKeys}
+	for attempt := range attemptsPerCall {
+		pin, err := ss.readPIN(ctx)
+		if err != nil {
+			return destination{}, err
+		}
+		if pin == "" {
+			continue
+		}
+		if to, found, err := ss.tryPIN(ctx, pin); found || err != nil {
+			return to, err
+		}
+		if why = endWith(prompt.TooManyAttempts, "wrong PIN"); attempt < attemptsPerCall-1 {
+			ss.play(prompt.WrongPIN)
+		}
+	}
+	return destination{}, why
+}
+
+// readPIN collects digits until there are enough, # is pressed, or the caller stops. * starts over.
+func (ss *session) readPIN(ctx context.Context) (string, error) {
+	var digits []byte
+	for played := ss.play(prompt.EnterPIN); len(digits) < pinLength; {
+		key, err := ss.key(ctx, played, keyPatience)
+		switch {
+		case key == 0 || key == '#' && len(digits) > 0:
+			return string(digits), err
+		case key == '#': // it follows the previous attempt's last digit
+		case key == '*':
+			ss.earpiece.Interrupt()
+			digits, played = digits[:0], ss.play(prompt.EnterPIN)
+		default:
+			ss.earpiece.Interrupt()
+			digits, played = append(digits, key), nil
+		}
+	}
+	return string(digits), nil
+}
+
+// tryPIN counts an attempt, unless it succeeds. When all callers together have guessed too often, each waits its turn.
+func (ss *session) tryPIN(ctx context.Context, pin string) (to destination, found bool, err error) {
+	number := canonical(ss.call.Number)
+	if number != "" && ss.guesses.byNumber.Admit(time.Now(), number) > 0 {
+		return to, false, endWith(prompt.TooManyAttempts, "too many wrong PINs from this number")
+	}
+	for wait := ss.guesses.total.Admit(time.Now(), struct{}{}); wait > 0; wait = ss.guesses.total.Admit(time.Now(), struct{}{}) {
+		if task.Sleep(ctx, wait) != nil {
+			return to, false, context.Cause(ctx)
+		}
+	}
+	if to, found = ss.pins.find(ctx, pin); found {
+		ss.guesses.byNumber.Refund(number, 1)
+		ss.guesses.total.Refund(struct{}{}, 1)
+	}
+	return to, found, nil
+}

@@ -1,0 +1,189 @@
+// Package phone lets phone callers take part in rooms, through a SIP trunk.
+//
+// A caller enters a room's PIN (dial_in.go, pins.go), or a host calls them (dial_out.go). They then are an ordinary
+// participant (participant.go), whose audio package bridge converts. In a cluster, one node registers at the trunk and
+// places the calls (leader.go).
+package phone
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net/netip"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/time/rate"
+
+	"hubbub/api/identity"
+	"hubbub/api/online"
+	"hubbub/api/records"
+	"hubbub/cluster"
+	"hubbub/internal/quota"
+	"hubbub/internal/task"
+	"hubbub/room"
+	"hubbub/room/live"
+	"hubbub/service/media/phone/bridge"
+	"hubbub/service/media/phone/prompt"
+	"hubbub/service/media/phone/trunk"
+	"hubbub/service/voice/roomcatalog"
+)
+
+// Settings are the operator's choices. Without an Agent, phone calls are off.
+type Settings struct {
+	// Agent is started by New and closed by Close.
+	Agent   *trunk.Agent
+	Prompts prompt.Set
+	// Numbers are shown in invitations.
+	Numbers []string
+	// DialPrefixes are the beginnings of the numbers that hosts may call.
+	DialPrefixes []string
+	// MaxCalls limits the calls of this node, and MaxOutgoing those that hosts have placed.
+	MaxCalls, MaxOutgoing int
+}
+
+// Config configures a Service.
+type Config struct {
+	Settings
+
+	Nodes   *cluster.Nodes
+	Hub     *online.Hub
+	Live    *live.Rooms
+	Catalog *roomcatalog.Rooms
+	Records *records.Store
+	// JoinRequest returns how a user would join a room.
+	JoinRequest func(name string, who identity.Identity, network netip.Prefix) room.JoinRequest
+	// CheckBan returns an error for a user who is banned from the server. It does not block.
+	CheckBan func(identity.Identity) error
+	// IsOpen reports whether anyone can join a room as a guest.
+	IsOpen func(name string) bool
+	// Secret returns a key that all nodes share and that outlasts restarts, or nil while there is none.
+	Secret func() []byte
+	// Calls counts finished calls by direction and result.
+	Calls *prometheus.CounterVec
+	Tasks *task.Group
+	Log   *slog.Logger
+}
+
+// Service serves the phone calls of this node. It is safe for concurrent use.
+type Service struct {
+	cfg    Config
+	ctx    context.Context // ends with Close
+	cancel context.CancelCauseFunc
+	mixers *bridge.Mixers
+	pins   *pinStore
+	events *online.Topic[userEvent]
+	leader leadership
+
+	guesses   guessLimits
+	userDials *quota.Limiter[string]
+	logLimit  *rate.Limiter
+	running   sync.WaitGroup // calls and the election; added to under mu
+
+	mu        sync.Mutex
+	draining  bool
+	calls     int
+	byNumber  map[string]int // incoming calls
+	outgoing  map[string]*outgoingCall
+	attendees map[*participant]struct{}
+}
+
+var errShuttingDown = errors.New("server is shutting down")
+
+// New starts a Service that runs until Close. Call it before cfg.Nodes starts.
+func New(ctx context.Context, cfg Config) *Service {
+	s := &Service{
+		cfg: cfg, mixers: bridge.NewMixers(cfg.Tasks), pins: &pinStore{cfg.Records, cfg.Catalog, cfg.Live},
+		guesses: newGuessLimits(), userDials: quota.NewLimiter[string](dialInterval, dialBurst), logLimit: rate.NewLimiter(1, 100),
+		byNumber: make(map[string]int), outgoing: make(map[string]*outgoingCall), attendees: make(map[*participant]struct{}),
+	}
+	s.ctx, s.cancel = context.WithCancelCause(ctx)
+	s.events = online.Subscribe(cfg.Hub, kindCallEvent, s.deliver)
+	if cfg.Agent == nil {
+		return s
+	}
+	cluster.Handle(cfg.Nodes, kindCandidate, s.serveCandidate)
+	cluster.Handle(cfg.Nodes, kindDial, s.serveDial)
+	cluster.Handle(cfg.Nodes, kindCancel, s.serveCancel)
+	cfg.Agent.Start(cfg.Tasks, s.answer)
+	if cfg.Agent.Trunk().Host != "" {
+		s.startElection()
+	}
+	return s
+}
+
+// Enabled reports whether the operator has set up phone calls.
+func (s *Service) Enabled() bool { return s.cfg.Agent != nil }
+
+// Drain refuses new calls and leaves the registration to another node. Running calls continue.
+func (s *Service) Drain() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.draining = true
+	s.leader.resign()
+}
+
+// Close hangs up all calls, removes the registration and closes the Agent. It is idempotent.
+func (s *Service) Close() {
+	s.Drain()
+	s.cancel(errShuttingDown)
+	s.running.Wait()
+	if s.cfg.Agent != nil {
+		s.cfg.Agent.Close()
+	}
+}
+
+// Calls returns the number of calls on this node.
+func (s *Service) Calls() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.calls
+}
+
+// Registered reports whether this node is registered at the trunk.
+func (s *Service) Registered() bool { return s.Enabled() && s.cfg.Agent.Registered() }
+
+var errNoLine = errors.New("all lines are in use")
+
+// takeLine reserves one of the node's calls. After a success, call freeLine once. s.mu is held.
+func (s *Service) takeLine() error {
+	switch {
+	case s.draining:
+		return errShuttingDown
+	case s.calls >= s.cfg.MaxCalls:
+		return errNoLine
+	}
+	s.calls++
+	s.running.Add(1)
+	return nil
+}
+
+// freeLine undoes takeLine. s.mu is held.
+func (s *Service) freeLine() {
+	s.calls--
+	s.running.Done()
+}
+
+// Results of a call, for metrics and logs.
+const (
+	resultJoined    = "joined"
+	resultNotJoined = "not_joined" // hung up, wrong PIN, refused by the room, or no answer
+	resultRejected  = "rejected"   // by a limit
+	resultFailed    = "failed"
+)
+
+// report counts and logs a finished call. The log has only the masked number.
+func (s *Service) report(direction, result string, p trunk.Party, why error, args ...any) {
+	if errors.Is(why, trunk.ErrNoMedia) {
+		result = resultFailed
+	}
+	s.cfg.Calls.WithLabelValues(direction, result).Inc()
+	level := slog.LevelInfo
+	if result == resultFailed {
+		level = slog.LevelWarn
+	}
+	if s.logLimit.AllowN(time.Now(), 1) {
+		s.cfg.Log.Log(s.ctx, level, "phone call ended", append([]any{"direction", direction, "result", result, "phone", nameOf(p), "why", why}, args...)...)
+	}
+}

@@ -1,0 +1,191 @@
+package recording
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"hubbub/internal/storage"
+	"hubbub/internal/storage/blob"
+	"hubbub/internal/storage/person"
+	"hubbub/service/chat/conversation"
+	"hubbub/service/chat/conversation/postdb"
+	"hubbub/service/chat/files"
+	"hubbub/service/chat/files/filedb"
+	"hubbub/service/media/recording/recorddb"
+	"hubbub/service/media/transcript/transcriptdb"
+)
+
+const (
+	// pollInterval is how often a node checks for ended recordings.
+	pollInterval = 5 * time.Second
+	// heartbeatTimeout is how long a recording may lack heartbeats before its nodes are presumed dead.
+	heartbeatTimeout = 4 * heartbeatInterval
+	// flushGrace is how long other nodes have to write their last chunks.
+	flushGrace = 10 * time.Second
+	// claimTTL is how long a node has to build the file before another one tries.
+	claimTTL = 10 * time.Minute
+)
+
+// finish finalizes ended recordings until the context is done.
+func (r *Recordings) finish() {
+	silent, claimed := heartbeatTimeout, claimTTL
+	if !r.DB.Postgres() {
+		silent, claimed = 0, 0 // no other process shares the database, so leftover recordings have ended
+	}
+	failing := false
+	ticker := time.NewTicker(pollInterval)
+	defer ticker.Stop()
+	for ; ; silent, claimed = heartbeatTimeout, claimTTL {
+		err := r.finishAll(r.ctx, time.Now(), silent, claimed)
+		if err != nil && !failing && r.ctx.Err() == nil && !errors.Is(err, storage.ErrUnavailable) {
+			r.Log.Warn("failed to post recording, will retry", "err", err)
+		}
+		failing = err != nil
+		select {
+		case <-ticker.C:
+		case <-r.waiting:
+		case <-r.ctx.Done():
+			return
+		}
+	}
+}
+
+// finishAll finalizes all recordings that have ended or lack a recent heartbeat.
+func (r *Recordings) finishAll(ctx context.Context, now time.Time, silent, claimed time.Duration) error {
+	var over []recorddb.Recording
+	err := r.DB.Read(ctx, func(q storage.Querier) (err error) {
+		over, err = recorddb.Ended(ctx, q, now.Add(-silent), now.Add(-claimed))
+		return err
+	})
+	for _, found := range over {
+		ready, failed := r.claim(ctx, &found, now, now.Add(-claimed))
+		if failed == nil && ready {
+			if failed = r.finishOne(ctx, found); failed != nil {
+				failed = errors.Join(failed, r.DB.Write(ctx, func(q storage.Querier) error { return recorddb.Unclaim(ctx, q, found.ID) }))
+			}
+		}
+		if failed != nil {
+			err = errors.Join(err, fmt.Errorf("recording %s of %s: %w", found.ID, found.Room, failed))
+		}
+	}
+	return err
+}
+
+// finishOne builds and posts a recording's file. It is idempotent, so another node can retry after a crash.
+func (r *Recordings) finishOne(ctx context.Context, of recorddb.Recording) error {
+	f := archive{blobs: r.Files.Blobs}
+	defer f.discard()
+	err := r.DB.Read(ctx, func(q storage.Querier) (err error) {
+		if retains, err := recorddb.Retains(ctx, q, of.Conversation); err != nil || !retains {
+			return cmp.Or(err, errNotRetained)
+		}
+		// Posting stores the sender's name, which must not undo a rename during the recording.
+		known, err := person.GetAll(ctx, q, []string{of.Owner.ID})
+		if err != nil {
+			return err
+		}
+		if owner := known[of.Owner.ID]; owner.At.After(of.Began) {
+			of.Owner = owner.Person
+		}
+		f.excluded, err = recorddb.Excluded(ctx, q, of.ID)
+		return err
+	})
+	if errors.Is(err, errNotRetained) {
+		return r.discard(ctx, of, err)
+	}
+	if err != nil {
+		return err
+	}
+	if err := r.readChunks(ctx, of, &f); err != nil {
+		return err
+	}
+	content, meta, err := f.finish(of)
+	if err != nil {
+		return err
+	}
+	defer blob.Discard(content)
+	info, err := content.Stat()
+	if err != nil {
+		return err
+	}
+	u := filedb.Upload{Owner: of.Owner.ID, QuotaKey: of.Holder, Length: info.Size(), File: filedb.File{
+		ID: of.ID, Name: files.FitName(of.Room+" "+of.Began.UTC().Format("2006-01-02 15-04")+".zip", files.MaxName), Type: "application/zip",
+		Size: info.Size(), Kind: filedb.KindFile, Recording: &meta,
+	}}
+	err = r.Files.StoreRecording(ctx, u, of.Conversation, content, func(q storage.Querier) error { return r.releaseSpace(ctx, q, of) })
+	if err != nil {
+		return err
+	}
+	err = r.Posts.PostRecording(ctx, conversation.Recording{ID: of.ID, From: of.Owner, Conversation: of.Conversation, Room: of.Room})
+	if errors.Is(err, postdb.ErrNotFound) || errors.Is(err, postdb.ErrNoFile) {
+		return r.discard(ctx, of, err)
+	}
+	if err != nil {
+		return err
+	}
+	err = r.DB.Write(ctx, func(q storage.Querier) error {
+		if err := r.remove(ctx, q, of); err != nil || !of.Transcript {
+			return err
+		}
+		return transcriptdb.AddJob(ctx, q, of.ID, f.music(), time.Now())
+	})
+	if err != nil {
+		return err
+	}
+	r.Transcripts.Wake()
+	r.Log.Info("recording finished", "room", of.Room, "recording", of.ID, "length", time.Duration(meta.Duration)*time.Millisecond,
+		"speakers", len(meta.Speakers), "end", meta.End)
+	return nil
+}
+
+// claim reports whether this node should finalize a recording now.
+func (r *Recordings) claim(ctx context.Context, of *recorddb.Recording, now, claimed time.Time) (ready bool, err error) {
+	if of.Ended.IsZero() {
+		for _, w := range r.all() {
+			if w.ID == of.ID {
+				return false, nil // still running here; the database outage suppressed its heartbeats
+			}
+		}
+		of.Ended, of.Cause = of.Heartbeat, filedb.EndLost
+	}
+	err = r.DB.Write(ctx, func(q storage.Querier) error {
+		ready = false
+		writing, err := recorddb.Writing(ctx, q, of.ID)
+		if err != nil || writing && of.Cause != filedb.EndLost && now.Sub(of.Ended) < flushGrace {
+			return err
+		}
+		ready, err = recorddb.Claim(ctx, q, of.ID, now, claimed)
+		return err
+	})
+	return ready, err
+}
+
+// readBatch is the number of chunks per query.
+const readBatch = 100
+
+// readChunks adds all chunks of a recording to the archive.
+func (r *Recordings) readChunks(ctx context.Context, of recorddb.Recording, f *archive) error {
+	for last := (recorddb.Chunk{}); ; {
+		var pieces []recorddb.Chunk
+		err := r.DB.Read(ctx, func(q storage.Querier) (err error) {
+			pieces, err = recorddb.Chunks(ctx, q, of.ID, last, readBatch)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		for _, last = range pieces {
+			if err := f.add(last); errors.Is(err, errCorruptChunk) {
+				r.Log.Error("skipping corrupt recording chunk", "recording", of.ID, "writer", last.Writer, "number", last.Number)
+			} else if err != nil {
+				return err
+			}
+		}
+		if len(pieces) < readBatch {
+			return nil
+		}
+	}
+}

@@ -1,0 +1,337 @@
+// Package recording records the audio of persistent rooms.
+//
+// Each node captures the Opus packets of its own participants without decoding them (writer.go) and persists them every
+// half second, so a crash loses only the last moment. When the recording ends, one node aligns the packets
+// (timeline.go), builds the file and posts it to the room's conversation (finish.go). A recording whose room or starter
+// is deleted is discarded (discard.go). Audio of muted participants, listeners, voice whispers and calls never reaches
+// this package.
+package recording
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"hubbub/api/caller"
+	"hubbub/api/wire"
+	"hubbub/internal/storage"
+	"hubbub/internal/task"
+	"hubbub/room"
+	"hubbub/room/live"
+	"hubbub/service/chat/conversation"
+	"hubbub/service/chat/files/filedb"
+	"hubbub/service/media/recording/recorddb"
+	"hubbub/service/media/transcript"
+	"hubbub/service/voice/roomcatalog"
+	"hubbub/sfu"
+)
+
+const (
+	// MaxLength is the longest recording.
+	MaxLength = 4 * time.Hour
+
+	collectInterval = 100 * time.Millisecond
+	writeInterval   = 500 * time.Millisecond
+	// heartbeatInterval is how often a node writes during silence.
+	heartbeatInterval = 5 * time.Second
+	// writeTimeout limits each database write.
+	writeTimeout = 10 * time.Second
+	// shutdownTimeout limits the final flush.
+	shutdownTimeout = 3 * time.Second
+	// reserveStep is the increment in which storage is reserved.
+	reserveStep = 1 << 20
+	// maxRunning limits concurrent recordings per node.
+	maxRunning = 200
+)
+
+// Config configures Recordings.
+type Config struct {
+	DB    *storage.DB
+	Files *filedb.Store // nil disables recording
+	Live  *live.Rooms
+	Rooms *roomcatalog.Rooms
+	Posts *conversation.Service
+	Lost  prometheus.Counter // packets dropped while the database was unavailable
+	// Transcripts is nil without a speech-to-text service.
+	Transcripts *transcript.Service
+	Tasks       *task.Group
+	Log         *slog.Logger
+}
+
+// Recordings manages this node's recordings. It implements live.Recorder and is safe for concurrent use.
+type Recordings struct {
+	Config
+
+	ctx     context.Context
+	ready   chan struct{} // wakes the write loop
+	waiting chan struct{} // wakes the finish loop
+
+	mu      sync.Mutex
+	writers map[string]*writer // by the recording's id
+}
+
+// New starts Recordings, which run until ctx is done.
+func New(ctx context.Context, cfg Config) *Recordings {
+	r := &Recordings{
+		Config: cfg, ctx: ctx, ready: make(chan struct{}, 1), waiting: make(chan struct{}, 1), writers: make(map[string]*writer),
+	}
+	if r.Enabled() {
+		cfg.Tasks.Loop(ctx, r.collect)
+		cfg.Tasks.Loop(ctx, r.write)
+		cfg.Tasks.Loop(ctx, r.finish)
+	}
+	return r
+}
+
+// Enabled reports whether the server supports recording.
+func (r *Recordings) Enabled() bool { return r != nil && r.Files != nil && r.Files.Limits().Room > 0 }
+
+// Methods returns the package's RPC methods.
+func (r *Recordings) Methods() []caller.Method {
+	return []caller.Method{caller.Serve[struct{}]("record", r.record, wire.UsesDatabase)}
+}
+
+type recordParams struct {
+	// A room that the caller moderates without being in it. By default, the current room.
+	Room string `json:"room,omitempty"`
+	// False stops the recording.
+	Recording bool `json:"recording"`
+	// Also transcribe the recording, once it is posted. It needs a server with `transcribes`.
+	Transcript bool `json:"transcript,omitempty"`
+}
+
+// record starts or stops recording the caller's persistent room and notifies all participants. The finished recording
+// is posted to the room's conversation. Allowed for hosts, tokens with `admin`, and users whom the hosts permit to
+// record.
+func (r *Recordings) record(ctx context.Context, c caller.Caller, in recordParams) (caller.Continuation, error) {
+	if in.Room != "" && in.Room != c.Seat.Room() {
+		return r.recordFromOutside(ctx, c, in)
+	}
+	own, err := c.Seat.Participant()
+	if err != nil {
+		return nil, err
+	}
+	if c.Seat.Encrypted() {
+		return nil, caller.NeedsPlaintext("recording")
+	}
+	if err := r.Rooms.MayRecord(c.Seat.Room(), c.Identity, own.Role); err != nil {
+		return nil, err
+	}
+	return r.switchRecording(ctx, c, c.Seat, in)
+}
+
+// switchRecording starts or stops a recording for a caller who may do so.
+func (r *Recordings) switchRecording(ctx context.Context, c caller.Caller, seat target, in recordParams) (caller.Continuation, error) {
+	running := seat.Recording()
+	if !in.Recording {
+		return func() (any, error) { return struct{}{}, seat.StopRecording(ctx, running.ID) }, nil
+	}
+	name := seat.Room()
+	found, persistent := r.Rooms.Find(name)
+	switch {
+	case !r.Enabled():
+		return nil, wire.Unavailable("recording is disabled on this server")
+	case in.Transcript && r.Transcripts == nil:
+		return nil, wire.Unavailable("this server has no speech-to-text service, so it cannot write a transcript")
+	case !persistent:
+		return nil, wire.Conflict("only persistent rooms can be recorded")
+	case found.Keep == 0:
+		return nil, wire.Conflict("this room retains no messages, so its recording would be lost: change `keep` first")
+	case running.ID != "":
+		return nil, wire.Conflict("%s", room.ErrRecorded)
+	case r.running() >= maxRunning:
+		return nil, wire.Unavailable("concurrent recording limit reached")
+	}
+	if err := r.Rooms.MayChange(name, c.QuotaKey); err != nil {
+		return nil, err
+	}
+	rec := recorddb.Recording{
+		ID: rand.Text(), Conversation: int64(found.Conversation), Room: name, Owner: caller.PersonOf(c.Identity), Holder: found.Maker, Space: reserveStep,
+		Began: time.Now(), Transcript: in.Transcript,
+	}
+	if rec.Holder == "" {
+		rec.Holder = c.User.ID
+	}
+	return func() (any, error) { return struct{}{}, r.begin(ctx, seat, rec) }, nil
+}
+
+func (r *Recordings) begin(ctx context.Context, seat target, rec recorddb.Recording) error {
+	err := r.DB.Write(ctx, func(q storage.Querier) error {
+		if err := r.Files.Reserve(ctx, q, rec.Holder, rec.Conversation, rec.Space); err != nil {
+			return err
+		}
+		return recorddb.Begin(ctx, q, rec)
+	})
+	if errors.Is(err, filedb.ErrQuota) {
+		return wire.StorageFull.Error("not enough storage for a recording: delete files or recordings")
+	}
+	if err != nil {
+		return err
+	}
+	err = seat.Record(ctx, room.Recording{ID: rec.ID, By: rec.Owner.ID, Name: rec.Owner.Name, Transcript: rec.Transcript})
+	if err != nil {
+		return errors.Join(err, r.forget(context.WithoutCancel(ctx), rec))
+	}
+	r.Log.Info("recording started", "room", rec.Room, "by", rec.Owner.ID, "recording", rec.ID)
+	return nil
+}
+
+// forget deletes a recording's state, but not its file.
+func (r *Recordings) forget(ctx context.Context, gone recorddb.Recording) error {
+	return r.DB.Write(ctx, func(q storage.Querier) error { return r.remove(ctx, q, gone) })
+}
+
+func (r *Recordings) remove(ctx context.Context, q storage.Querier, gone recorddb.Recording) error {
+	if err := r.releaseSpace(ctx, q, gone); err != nil {
+		return err
+	}
+	return recorddb.Remove(ctx, q, gone.ID)
+}
+
+// releaseSpace releases a recording's reserved storage.
+func (r *Recordings) releaseSpace(ctx context.Context, q storage.Querier, of recorddb.Recording) error {
+	space, err := recorddb.ReleaseSpace(ctx, q, of.ID)
+	if err != nil || space == 0 {
+		return err
+	}
+	return filedb.Unreserve(ctx, q, of.Holder, space)
+}
+
+func (r *Recordings) running() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.writers)
+}
+
+func (r *Recordings) all() []*writer {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	all := make([]*writer, 0, len(r.writers))
+	for _, w := range r.writers {
+		all = append(all, w)
+	}
+	return all
+}
+
+// Begin implements live.Recorder.
+func (r *Recordings) Begin(name string, rec room.Recording, tap *sfu.Tap) {
+	if !r.Enabled() {
+		return
+	}
+	w := newWriter(name, rec, tap, func(id string) (room.Participant, string, bool) { return r.Live.Participant(name, id) })
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.writers[w.id] = w
+	task.Wake(r.ready)
+}
+
+// End implements live.Recorder.
+func (r *Recordings) End(ended room.Recording, why live.RecordingEnd) {
+	for _, w := range r.all() {
+		if w.ID == ended.ID {
+			w.end(why)
+		}
+	}
+	task.Wake(r.ready)
+}
+
+// collect periodically drains the audio taps.
+func (r *Recordings) collect() {
+	task.Every(r.ctx, collectInterval, func() {
+		for _, w := range r.all() {
+			w.collect()
+		}
+	})
+}
+
+// write persists audio until the context is done, then flushes the rest.
+func (r *Recordings) write() {
+	ticker := time.NewTicker(writeInterval)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ticker.C:
+		case <-r.ready:
+		case <-r.ctx.Done():
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(r.ctx), shutdownTimeout)
+			for _, w := range r.all() {
+				w.end(live.Elsewhere)
+				r.save(ctx, w)
+			}
+			cancel()
+			return
+		}
+		for _, w := range r.all() {
+			ctx, cancel := context.WithTimeout(r.ctx, writeTimeout)
+			r.save(ctx, w)
+			cancel()
+		}
+	}
+}
+
+// save persists a writer's pending data. Failed writes are retried on the next call.
+func (r *Recordings) save(ctx context.Context, w *writer) {
+	now := time.Now()
+	ended := w.hasEnded()
+	if ended {
+		w.collect()
+	}
+	p, due := w.next(now, ended)
+	// The cached settings may be stale, so they only make the database decide sooner.
+	if settings, persistent := r.Rooms.Find(w.room); !due && persistent && settings.Keep != 0 {
+		return
+	}
+	var stored recorddb.Recording
+	cause := w.cause(now)
+	add := func(q storage.Querier) (err error) {
+		if stored, err = recorddb.Add(ctx, q, p, now); err != nil {
+			return err
+		}
+		if retains, err := recorddb.Retains(ctx, q, stored.Conversation); err != nil || !retains {
+			return cmp.Or(err, errNotRetained)
+		}
+		if stored.Bytes > stored.Space && cause == "" {
+			if err := r.Files.Reserve(ctx, q, stored.Holder, stored.Conversation, reserveStep); err != nil {
+				return err
+			}
+			err = recorddb.AddSpace(ctx, q, p.Recording, reserveStep)
+		}
+		if err == nil && cause != "" {
+			err = recorddb.End(ctx, q, p.Recording, cause, now)
+		}
+		return err
+	}
+	err := r.DB.Write(ctx, add)
+	if errors.Is(err, filedb.ErrQuota) {
+		cause = filedb.EndFull
+		err = r.DB.Write(ctx, add)
+	}
+	if errors.Is(err, errNotRetained) {
+		err = cmp.Or(r.discard(ctx, stored, err), recorddb.ErrGone)
+	}
+	gone := errors.Is(err, recorddb.ErrGone)
+	if err != nil && !gone {
+		if !w.failing {
+			r.Log.Warn("failed to persist recording, buffering audio", "room", w.room, "err", err)
+		}
+		w.failing = true
+		return
+	}
+	w.failing = false
+	r.Lost.Add(float64(w.written(p, now)))
+	if ended || gone {
+		r.mu.Lock()
+		delete(r.writers, w.id)
+		r.mu.Unlock()
+		task.Wake(r.waiting)
+	}
+	if !ended && (gone || cause != "" || !stored.Ended.IsZero()) {
+		r.Live.StopRecording(w.room, w.ID)
+	}
+}

@@ -1,0 +1,142 @@
+package transcript
+
+import (
+	"context"
+	"errors"
+	"io"
+	"time"
+
+	"hubbub/internal/storage"
+	"hubbub/service/chat/files/filedb"
+	"hubbub/service/media/caption/stt"
+	"hubbub/service/media/caption/utterance"
+	"hubbub/service/media/transcript/transcriptdb"
+	"hubbub/sfu/codec"
+	"hubbub/sfu/opus"
+	"hubbub/sfu/opus/oggopus"
+)
+
+// maxRejected is how many utterances in a row the service may refuse before its configuration is presumed wrong.
+const maxRejected = 3
+
+var (
+	errTurnOver = errors.New("other transcripts may be waiting")
+	errTooLong  = errors.New("transcript is too long")
+)
+
+// turn is one node's work on a claimed job.
+type turn struct {
+	Config
+
+	job      transcriptdb.Job // as last saved
+	ends     time.Time
+	rejected int // utterances in a row
+}
+
+// transcribe continues the job until all tracks are done. Screen audio is left out.
+func (t *turn) transcribe(ctx context.Context) error {
+	file, err := t.Files.Get(ctx, t.job.File)
+	if err != nil {
+		return err
+	}
+	for t.job.Speaker < len(file.Recording.Speakers) {
+		if speaker := file.Recording.Speakers[t.job.Speaker]; !speaker.Screen {
+			if err := t.transcribeTrack(ctx, file, speaker.Sound); err != nil {
+				return err
+			}
+		}
+		next := t.job
+		next.Speaker, next.Done = next.Speaker+1, 0
+		if err := t.save(ctx, next, claimTTL, nil); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t *turn) transcribeTrack(ctx context.Context, file filedb.Stored, track filedb.Part) (failed error) {
+	content := t.Files.OpenPart(ctx, file, track)
+	defer content.Close() //nolint:errcheck // it was read
+	segmenter := utterance.NewSegmenter(func(u utterance.Utterance) {
+		if failed == nil {
+			failed = t.add(ctx, u)
+		}
+	})
+	var music transcriptdb.Intervals
+	if t.job.Speaker < len(t.job.Music) {
+		music = t.job.Music[t.job.Speaker]
+	}
+	packets, decoder, done := oggopus.NewReader(content), codec.NewMonoDecoder(utterance.Rate), t.job.Done
+	var pcm []float32
+	for at := time.Duration(0); failed == nil; {
+		packet, err := packets.Next()
+		if errors.Is(err, io.EOF) {
+			segmenter.Flush()
+			break
+		}
+		if err := errors.Join(err, ctx.Err()); err != nil {
+			return err
+		}
+		for len(music) > 0 && music[0][1] <= at.Milliseconds() {
+			music = music[1:]
+		}
+		pcm = pcm[:0]
+		if at >= done && !oggopus.IsFiller(packet) && (len(music) == 0 || at.Milliseconds() < music[0][0]) {
+			pcm, _ = decoder.Decode(pcm, packet) // a damaged packet is skipped
+		}
+		if parsed, valid := opus.Parse(packet); valid {
+			at += time.Duration(parsed.Duration()) * time.Second / codec.Rate
+		}
+		if len(pcm) > 0 {
+			segmenter.Skip(at - segmenter.Position() - time.Duration(len(pcm))*time.Second/utterance.Rate)
+			segmenter.Write(pcm)
+		}
+	}
+	return failed
+}
+
+// add transcribes an utterance and stores the progress.
+func (t *turn) add(ctx context.Context, u utterance.Utterance) error {
+	// The audio of a deleted recording must not leave the server.
+	if _, err := t.Files.Get(ctx, t.job.File); err != nil {
+		return err
+	}
+	text, err := t.Engine.TranscribeInBackground(ctx, u.PCM)
+	if stt.IsRejected(err) && t.rejected+1 < maxRejected {
+		t.rejected++
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	t.rejected = 0
+	next := t.job
+	next.Done, next.Failures = u.Start+u.Duration(), 0
+	var line *transcriptdb.Line
+	if text != "" {
+		line = &transcriptdb.Line{Speaker: next.Speaker, Start: u.Start.Milliseconds(), End: next.Done.Milliseconds(), Text: text}
+		next.Bytes += lineOverhead + len(text)
+	}
+	if next.Bytes > maxBytes {
+		return errTooLong
+	}
+	if err := t.save(ctx, next, claimTTL, line); err != nil || time.Now().Before(t.ends) {
+		return err
+	}
+	return errTurnOver
+}
+
+// save stores the job, which is due again after a time, and a line unless it is nil.
+func (t *turn) save(ctx context.Context, job transcriptdb.Job, after time.Duration, line *transcriptdb.Line) error {
+	var saved transcriptdb.Job
+	err := t.DB.Write(ctx, func(q storage.Querier) (err error) {
+		if saved, err = transcriptdb.Save(ctx, q, job, time.Now().Add(after)); err != nil || line == nil {
+			return err
+		}
+		return transcriptdb.AddLine(ctx, q, job.File, *line)
+	})
+	if err == nil {
+		t.job = saved
+	}
+	return err
+}

@@ -1,0 +1,248 @@
+package groups
+
+import (
+	"cmp"
+	"context"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/records"
+	"hubbub/api/wire"
+	"hubbub/internal/storage"
+	"hubbub/internal/storage/person"
+)
+
+// Methods returns the protocol methods.
+func (s *Service) Methods() []caller.Method {
+	return []caller.Method{
+		caller.Serve[groupsResult]("groups", s.list),
+		caller.Serve[membersResult]("group_members", s.members, wire.UsesDatabase, wire.LargeResponse),
+		caller.Serve[groupResult]("make_group", s.create, wire.UsesDatabase),
+		caller.Serve[groupResult]("change_group", s.change, wire.UsesDatabase),
+		caller.Serve[struct{}]("remove_group", s.remove, wire.UsesDatabase),
+	}
+}
+
+type groupsChangedEvent struct {
+	// Their IDs.
+	Groups []string `json:"groups"`
+}
+
+// Groups were created, renamed or removed. Reload them with `groups`.
+const noticeChanged wire.Notice[groupsChangedEvent] = "groups_changed"
+
+// Notifications returns the notifications that this package sends.
+func Notifications() []wire.NotificationSpec { return []wire.NotificationSpec{noticeChanged.Spec()} }
+
+// groupObject is a UserGroup of the protocol: a named set of users. `group:` and its ID mentions them.
+type groupObject struct {
+	ID   string `json:"id"`
+	Name string `json:"name"`
+	// The number of members.
+	Members int `json:"members"`
+	// The value of the OIDC role claim that it follows. Only server moderators get it.
+	OIDC string `json:"oidc,omitempty"`
+}
+
+type groupResult struct {
+	Group groupObject `json:"group"`
+}
+
+type groupsResult struct {
+	// Sorted by name.
+	Groups []groupObject `json:"groups"`
+}
+
+func (s *Service) object(id string, viewer identity.Identity) groupObject {
+	name, _ := s.Name(id)
+	o := groupObject{ID: id, Name: name, Members: len(s.Members(id))}
+	if claim, _ := s.cfg.Records.Get(kindClaim, keyOf(id), ""); viewer.Grants.Admin {
+		o.OIDC = claim.Value
+	}
+	return o
+}
+
+// list returns all groups. It requires an account, or a token with `list`.
+func (s *Service) list(_ context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
+	if !maySee(c.Identity) {
+		return nil, wire.Forbidden("listing groups requires an account or the list grant")
+	}
+	return func() (any, error) {
+		all := []groupObject{}
+		for _, r := range s.cfg.Records.All(kindName) {
+			all = append(all, s.object(idOf(r.Owner), c.Identity))
+		}
+		slices.SortFunc(all, func(a, b groupObject) int { return cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
+		return groupsResult{all}, nil
+	}, nil
+}
+
+type groupParams struct {
+	// The group's ID.
+	Group string `json:"group"`
+}
+
+// memberObject is a GroupMember of the protocol: a user in a group.
+type memberObject struct {
+	User identity.User `json:"user"`
+	// The OIDC provider added them, and will remove them.
+	OIDC bool `json:"oidc,omitempty"`
+}
+
+type membersResult struct {
+	Members []memberObject `json:"members"`
+}
+
+var errNotModerator = wire.Forbidden("only server moderators may manage groups")
+
+// managed returns an error unless the caller may manage the group and it exists.
+func (s *Service) managed(c caller.Caller, id string) error {
+	if !c.Grants.Admin {
+		return errNotModerator
+	}
+	if _, exists := s.Name(id); !exists {
+		return wire.NotFound("group not found")
+	}
+	return nil
+}
+
+// members lists a group's members. It is for server moderators.
+func (s *Service) members(ctx context.Context, c caller.Caller, in groupParams) (caller.Continuation, error) {
+	if err := s.managed(c, in.Group); err != nil {
+		return nil, err
+	}
+	return func() (any, error) {
+		var known map[string]person.Seen
+		if err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
+			known, err = person.GetAll(ctx, q, s.Members(in.Group))
+			return err
+		}); err != nil {
+			return nil, err
+		}
+		all := []memberObject{}
+		for _, r := range s.cfg.Records.Of(kindMember, keyOf(in.Group)) {
+			all = append(all, memberObject{identity.User{ID: r.Subject, Name: cmp.Or(known[r.Subject].Name, r.Subject)}, r.Value == byProvider})
+		}
+		return membersResult{all}, nil
+	}, nil
+}
+
+type makeGroupParams struct {
+	// Up to 64 characters, and unique regardless of case.
+	Name string `json:"name"`
+	// A value of the OIDC role claim. Its users become members.
+	OIDC string `json:"oidc,omitempty"`
+	// The members' user IDs.
+	Add []string `json:"add,omitempty"`
+}
+
+// create creates a group. It is for server moderators.
+func (s *Service) create(ctx context.Context, c caller.Caller, in makeGroupParams) (caller.Continuation, error) {
+	if !c.Grants.Admin {
+		return nil, errNotModerator
+	}
+	if len(s.cfg.Records.All(kindName)) >= maxGroups {
+		return nil, wire.Conflict("group limit reached (%d)", maxGroups)
+	}
+	return s.save(ctx, c, changeGroupParams{Group: identity.NewID()[:12], Name: &in.Name, OIDC: &in.OIDC, Add: in.Add}), nil
+}
+
+type changeGroupParams struct {
+	// The group's ID.
+	Group string  `json:"group"`
+	Name  *string `json:"name,omitempty"`
+	// As in `make_group`; empty follows none. A change removes the members that the provider added.
+	OIDC *string `json:"oidc,omitempty"`
+	// User IDs to add.
+	Add []string `json:"add,omitempty"`
+	// User IDs to remove.
+	Remove []string `json:"remove,omitempty"`
+}
+
+// change renames a group or changes its members. It is for server moderators.
+func (s *Service) change(ctx context.Context, c caller.Caller, in changeGroupParams) (caller.Continuation, error) {
+	if err := s.managed(c, in.Group); err != nil {
+		return nil, err
+	}
+	return s.save(ctx, c, in), nil
+}
+
+func (s *Service) save(ctx context.Context, c caller.Caller, in changeGroupParams) caller.Continuation {
+	return func() (any, error) {
+		changes, err := s.settingChanges(in)
+		if err != nil {
+			return nil, err
+		}
+		members := slices.DeleteFunc(s.Members(in.Group), func(user string) bool { return slices.Contains(in.Remove, user) })
+		if n := len(slices.Compact(slices.Sorted(slices.Values(append(members, in.Add...))))); n > maxMembers {
+			return nil, wire.Conflict("the group would have %d members, the maximum is %d", n, maxMembers)
+		}
+		for i, user := range slices.Concat(in.Remove, in.Add) {
+			if err := identity.CheckIdentifier("user", user); err != nil {
+				return nil, err
+			}
+			member := records.Record{Kind: kindMember, Owner: keyOf(in.Group), Subject: user}
+			if i >= len(in.Remove) {
+				member.Value = byModerator
+			}
+			changes = append(changes, member)
+		}
+		added := slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(in.Add))), func(user string) bool {
+			_, isMember := s.cfg.Records.Get(kindMember, keyOf(in.Group), user)
+			return isMember
+		})
+		if _, err := s.cfg.Users.Names(ctx, c, added...); err != nil {
+			return nil, err
+		}
+		if err := s.cfg.Records.Write(ctx, netip.Prefix{}, changes...); err != nil {
+			return nil, err
+		}
+		s.cfg.Log.Info("group saved", "group", in.Group, "by", c.User.ID, "added", len(in.Add), "removed", len(in.Remove))
+		return groupResult{s.object(in.Group, c.Identity)}, nil
+	}
+}
+
+// settingChanges validates a group's name and claim value, and returns the records to write for them.
+func (s *Service) settingChanges(in changeGroupParams) (changes []records.Record, err error) {
+	key := keyOf(in.Group)
+	if in.Name != nil {
+		name := strings.TrimSpace(*in.Name)
+		if err := identity.CheckName(name); err != nil {
+			return nil, err
+		}
+		if slices.ContainsFunc(s.cfg.Records.All(kindName), func(r records.Record) bool { return r.Owner != key && strings.EqualFold(r.Value, name) }) {
+			return nil, wire.Conflict("a group of that name already exists")
+		}
+		changes = append(changes, records.Record{Kind: kindName, Owner: key, Value: name})
+	}
+	before, _ := s.cfg.Records.Get(kindClaim, key, "")
+	if in.OIDC == nil || strings.TrimSpace(*in.OIDC) == before.Value {
+		return changes, nil
+	}
+	claim := strings.TrimSpace(*in.OIDC)
+	if len(claim) > maxClaim || strings.ContainsFunc(claim, func(r rune) bool { return r < ' ' }) {
+		return nil, wire.Invalid("oidc must have at most %d bytes and no control characters", maxClaim)
+	}
+	provided := slices.DeleteFunc(s.cfg.Records.Of(kindMember, key), func(r records.Record) bool { return r.Value != byProvider })
+	return append(append(changes, records.Deleted(provided...)...), records.Record{Kind: kindClaim, Owner: key, Value: claim}), nil
+}
+
+// remove deletes a group. Its members lose the access and roles that it gave them. It is for server moderators.
+func (s *Service) remove(ctx context.Context, c caller.Caller, in groupParams) (caller.Continuation, error) {
+	if err := s.managed(c, in.Group); err != nil {
+		return nil, err
+	}
+	return func() (any, error) {
+		key, store := keyOf(in.Group), s.cfg.Records
+		all := slices.Concat(store.Of(kindName, key), store.Of(kindClaim, key), store.Of(kindMember, key),
+			slices.DeleteFunc(store.All(KindRoomRole), func(r records.Record) bool { return r.Subject != in.Group }))
+		if err := store.Write(ctx, netip.Prefix{}, records.Deleted(all...)...); err != nil {
+			return nil, err
+		}
+		s.cfg.Log.Info("group removed", "group", in.Group, "by", c.User.ID)
+		return struct{}{}, nil
+	}, nil
+}

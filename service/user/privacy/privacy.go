@@ -1,0 +1,176 @@
+// Package privacy lets users decide who reaches them: by blocking others, and by their status.
+package privacy
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/records"
+	"hubbub/api/wire"
+	"hubbub/service/user/directory"
+)
+
+const (
+	// KindBlock is a block. The owner has blocked the subject, and the value is the subject's name at that time.
+	KindBlock records.Kind = "block"
+	// kindStatus is a status other than Online.
+	kindStatus records.Kind = "status"
+
+	maxBlocks = 1000 // per user
+)
+
+// Statuses. The values are part of the protocol.
+const (
+	Online       = "online"
+	Idle         = "idle"
+	DoNotDisturb = "dnd"
+)
+
+// Config holds the dependencies of a Service.
+type Config struct {
+	Users   *directory.Directory
+	Records *records.Store
+	// Changed is called on every node with the users whose blocks or status changed. It must not block.
+	Changed func(users []string)
+}
+
+// Service stores blocks and statuses. It is safe for concurrent use, and its queries do not block.
+type Service struct{ cfg Config }
+
+// New returns a Service.
+func New(cfg Config) *Service {
+	cfg.Records.Subscribe(func(changed []records.Record) {
+		var users []string
+		for _, r := range changed {
+			if r.Kind == KindBlock || r.Kind == kindStatus {
+				users = append(users, r.Owner)
+			}
+		}
+		if slices.Sort(users); len(users) > 0 {
+			cfg.Changed(slices.Compact(users))
+		}
+	})
+	return &Service{cfg}
+}
+
+// HasBlocked reports whether a user has blocked another.
+func (s *Service) HasBlocked(user, other string) bool {
+	_, blocked := s.cfg.Records.Get(KindBlock, user, other)
+	return blocked
+}
+
+// Blocked returns the users that a user has blocked, sorted by ID.
+func (s *Service) Blocked(user string) []identity.User {
+	blocked := []identity.User{}
+	for _, r := range s.cfg.Records.Of(KindBlock, user) {
+		blocked = append(blocked, identity.User{ID: r.Subject, Name: r.Value})
+	}
+	return blocked
+}
+
+// BlockedIDs is like Blocked, with the IDs alone.
+func (s *Service) BlockedIDs(user string) (ids []string) {
+	for _, r := range s.cfg.Records.Of(KindBlock, user) {
+		ids = append(ids, r.Subject)
+	}
+	return ids
+}
+
+// CheckBlocks returns a protocol error if either user has blocked the other. A block works both ways, so that nobody
+// gets messages that they cannot answer.
+func (s *Service) CheckBlocks(from, to string) error {
+	var e *wire.Error
+	switch {
+	case s.HasBlocked(from, to):
+		e = wire.Forbidden("you have blocked this user: unblock them first")
+	case s.HasBlocked(to, from):
+		e = wire.Forbidden("this user does not accept messages or calls from you")
+	default:
+		return nil
+	}
+	e.Data.Blocked = true
+	return e
+}
+
+// Status returns a user's status.
+func (s *Service) Status(user string) string {
+	r, _ := s.cfg.Records.Get(kindStatus, user, "")
+	return cmp.Or(r.Value, Online)
+}
+
+// Export calls write with each user that a user has blocked.
+func (s *Service) Export(_ context.Context, who identity.Identity, write func(any) error) error {
+	for _, blocked := range s.Blocked(who.User.ID) {
+		if err := write(blocked); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Methods returns the protocol methods.
+func (s *Service) Methods() []caller.Method {
+	return []caller.Method{
+		caller.Serve[struct{}]("block", s.block, wire.UsesDatabase),
+		caller.Serve[struct{}]("unblock", s.unblock, wire.UsesDatabase),
+		caller.Serve[struct{}]("set_status", s.setStatus, wire.UsesDatabase),
+	}
+}
+
+type blockParams struct {
+	// The user ID.
+	User string `json:"user"`
+}
+
+// block stops a user's calls, private messages, voice whispers and notifications, and their audio in rooms. It ends
+// a call between the two.
+func (s *Service) block(ctx context.Context, c caller.Caller, in blockParams) (caller.Continuation, error) {
+	if err := identity.CheckIdentifier("user", in.User); err != nil {
+		return nil, err
+	}
+	if in.User == c.User.ID {
+		return nil, wire.Invalid("user is the caller")
+	}
+	return func() (any, error) {
+		if s.HasBlocked(c.User.ID, in.User) {
+			return struct{}{}, nil
+		}
+		if len(s.cfg.Records.Of(KindBlock, c.User.ID)) >= maxBlocks {
+			return nil, wire.Conflict("block limit reached (%d users): unblock someone first", maxBlocks)
+		}
+		names, err := s.cfg.Users.Names(ctx, c, in.User)
+		if err != nil {
+			return nil, err
+		}
+		return struct{}{}, s.cfg.Records.Write(ctx, c.QuotaKey.Network, records.Record{
+			Kind: KindBlock, Owner: c.User.ID, Subject: in.User, Value: cmp.Or(names[in.User], in.User), Expires: records.ExpiryFor(c.Identity),
+		})
+	}, nil
+}
+
+// unblock removes a block, if there is one.
+func (s *Service) unblock(ctx context.Context, c caller.Caller, in blockParams) (caller.Continuation, error) {
+	if err := identity.CheckIdentifier("user", in.User); err != nil {
+		return nil, err
+	}
+	return func() (any, error) {
+		return struct{}{}, s.cfg.Records.Write(ctx, c.QuotaKey.Network, records.Record{Kind: KindBlock, Owner: c.User.ID, Subject: in.User})
+	}, nil
+}
+
+type statusParams struct {
+	// `dnd` is do not disturb.
+	Status string `json:"status" enum:"online,idle,dnd"`
+}
+
+// setStatus sets the caller's status on all devices. Do not disturb refuses calls and stops push notifications.
+func (s *Service) setStatus(ctx context.Context, c caller.Caller, in statusParams) (caller.Continuation, error) {
+	r := records.Record{Kind: kindStatus, Owner: c.User.ID, Expires: records.ExpiryFor(c.Identity)}
+	if in.Status != Online {
+		r.Value = in.Status
+	}
+	return func() (any, error) { return struct{}{}, s.cfg.Records.Write(ctx, c.QuotaKey.Network, r) }, nil
+}

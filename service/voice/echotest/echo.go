@@ -1,0 +1,123 @@
+// Package echotest implements an echo test: it loops a client's audio back, outside any room, so that the client can test
+// each media transport.
+package echotest
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"hubbub/api/caller"
+	"hubbub/api/wire"
+	"hubbub/internal/quota"
+	"hubbub/internal/task"
+	"hubbub/sfu"
+)
+
+const (
+	// lifetime is enough for a browser to connect and measure for a few seconds.
+	lifetime = 20 * time.Second
+	// maxEchoes limits concurrent tests across all clients. A client that tests every transport uses three.
+	maxEchoes = 600
+)
+
+// Config holds the dependencies of Echoes.
+type Config struct {
+	SFU *sfu.SFU
+	// Tasks owns the goroutines, which end with New's context.
+	Tasks *task.Group
+}
+
+// Echoes runs echo tests. It is safe for concurrent use.
+type Echoes struct {
+	cfg     Config
+	ctx     context.Context
+	permits *quota.Pool
+}
+
+// New returns an echo service whose tests end with ctx.
+func New(ctx context.Context, cfg Config) *Echoes {
+	return &Echoes{cfg: cfg, ctx: ctx, permits: quota.NewPool(maxEchoes)}
+}
+
+// Methods returns the service's protocol methods.
+func (e *Echoes) Methods() []caller.Method {
+	return []caller.Method{caller.Serve[echoResult]("echo", e.begin, wire.BeforeConnect, wire.NeedsConnection)}
+}
+
+type echoParams struct {
+	// The SDP offer of a dedicated PeerConnection.
+	Offer string `json:"offer"`
+}
+
+type echoResult struct {
+	// The SDP answer.
+	Answer string `json:"answer"`
+	// The protocols over which any client has reached this node's media ports from the internet.
+	Reached []string `json:"reached" enum:"udp,tcp"`
+	// The node's UDP and TCP media ports.
+	Ports []int `json:"ports"`
+}
+
+// begin starts an echo test, which loops the client's audio back outside any room to test a media transport.
+func (e *Echoes) begin(_ context.Context, c caller.Caller, in echoParams) (caller.Continuation, error) {
+	return func() (any, error) {
+		if !e.permits.Acquire(c.QuotaKey, 1) {
+			return nil, wire.RateLimited(lifetime)
+		}
+		room := e.cfg.SFU.NewRouter()
+		peer, answer, err := e.cfg.SFU.NewPeer(e.ctx, sfu.Offer{SDP: in.Offer, Remote: c.HasRemoteOrigin()})
+		if err == nil {
+			err = room.Attach(peer, sfu.Attachment{Participant: c.Session, CSRC: 1, Publishing: true, Loopback: true})
+		}
+		end := func() {
+			defer e.permits.Release(c.QuotaKey, 1)
+			if peer != nil {
+				_ = peer.Close() // nothing depends on a clean close
+			}
+			room.Close()
+		}
+		if err != nil {
+			end()
+			return nil, fmt.Errorf("answer an offer: %w", err)
+		}
+		e.cfg.Tasks.Go(func() {
+			defer end()
+			e.await(peer)
+		})
+		return echoResult{Answer: answer, Reached: e.reached(), Ports: e.ports()}, nil
+	}, nil
+}
+
+// await returns when the client closes the connection or the test times out.
+func (e *Echoes) await(peer *sfu.Peer) {
+	timer := time.NewTimer(lifetime)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-peer.Done():
+	case <-e.ctx.Done():
+	}
+}
+
+func (e *Echoes) reached() []string {
+	protocols := []string{}
+	udp, tcp := e.cfg.SFU.Reached()
+	if udp {
+		protocols = append(protocols, "udp")
+	}
+	if tcp {
+		protocols = append(protocols, "tcp")
+	}
+	return protocols
+}
+
+func (e *Echoes) ports() []int {
+	ports := []int{}
+	for _, a := range e.cfg.SFU.Addresses() {
+		ports = append(ports, int(a.Port()))
+	}
+	slices.Sort(ports)
+	return slices.Compact(ports)
+}

@@ -1,0 +1,239 @@
+// Package remotecontrol lets a hotkey tool press push-to-talk and toggle mute and deafen in a user's voice session, since a
+// web page cannot see global keys. It authenticates with a token that can do nothing else.
+//
+// A press is a lease. Unless it is renewed, the client releases it, and so does the server.
+package remotecontrol
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"net/http"
+	"net/netip"
+	"sync"
+	"time"
+
+	"hubbub/api/objects"
+	"hubbub/api/online"
+	"hubbub/api/records"
+	"hubbub/api/wire"
+	"hubbub/cluster"
+	"hubbub/cluster/node"
+	"hubbub/internal/quota"
+	"hubbub/internal/task"
+	"hubbub/room"
+)
+
+// Actions. The values are part of the protocol.
+const (
+	press   = "press"
+	release = "release"
+	mute    = "mute"
+	deafen  = "deafen"
+)
+
+const (
+	// kindFind and kindCommand are the RPCs that find a user's voice session on a node and send it a command.
+	kindFind    = "remote session"
+	kindCommand = "remote command"
+	rpcTimeout  = 500 * time.Millisecond
+
+	muteTimeout = 5 * time.Second
+)
+
+// Config holds the dependencies of a Service. All are required.
+type Config struct {
+	Records *records.Store
+	Hub     *online.Hub
+	// Network returns the network that a request is charged to.
+	Network func(*http.Request) netip.Prefix
+	// Changed is called on every node with a user whose token was created or revoked. It must not block.
+	Changed func(user string)
+	Guard   *task.Guard
+	Log     *slog.Logger
+}
+
+// Service serves remote control. It is safe for concurrent use.
+type Service struct {
+	cfg  Config
+	ctx  context.Context
+	rate *quota.NetworkLimiter
+
+	mu     sync.Mutex
+	leases map[string]*lease // by user
+}
+
+// lease is a press of push-to-talk that has not ended.
+type lease struct {
+	client *online.Client
+	timer  *time.Timer
+	// opened means that the participant was muted before the press, so the press is why they are heard.
+	opened bool
+}
+
+// New returns a Service that runs until ctx is done. Call it before the node joins the cluster.
+func New(ctx context.Context, cfg Config) *Service {
+	s := &Service{cfg: cfg, ctx: ctx, rate: quota.NewNetworkLimiter(time.Second/requestsPerSecond, requestBurst), leases: make(map[string]*lease)}
+	cluster.Handle(cfg.Hub.Nodes, kindFind, func(_ context.Context, _ node.Process, user string) (location, error) {
+		_, at := s.localSession(user)
+		return at, nil
+	})
+	cluster.Handle(cfg.Hub.Nodes, kindCommand, func(_ context.Context, _ node.Process, c command) (outcome, error) { return s.deliver(c), nil }) //nolint:contextcheck // a press expires after its request
+	cfg.Records.Subscribe(func(changed []records.Record) {
+		for _, r := range changed {
+			if r.Kind == kindToken {
+				s.end(r.Owner)
+				cfg.Changed(r.Owner)
+			}
+		}
+	})
+	return s
+}
+
+// location says where a user's voice session is. It is sent between nodes as JSON.
+type location struct {
+	Node     node.Process `json:"node"`
+	JoinedAt int64        `json:"joinedAt"` // Unix milliseconds; 0: there is no session
+}
+
+// command is an action for a user's voice session. It is sent between nodes as JSON.
+type command struct {
+	User   string        `json:"user"`
+	Action string        `json:"action"`
+	Hold   time.Duration `json:"hold"` // of a press
+}
+
+// outcome is the result of a command on one node. It is sent between nodes as JSON.
+type outcome struct {
+	Found   bool        `json:"found"`             // the user has a voice session
+	Refusal *wire.Error `json:"refusal,omitempty"` // why the command has no effect there
+}
+
+// localSession returns the user's client on this node that joined a room last, or nil.
+func (s *Service) localSession(user string) (found *online.Client, at location) {
+	for _, c := range s.cfg.Hub.Of(user) {
+		if p, err := c.Seat.Participant(); err == nil && c.SupportsRemote && p.JoinedAt.UnixMilli() > at.JoinedAt {
+			found, at = c, location{s.cfg.Hub.Nodes.Self(), p.JoinedAt.UnixMilli()}
+		}
+	}
+	return found, at
+}
+
+// route delivers a command to one session in the cluster. A release goes to all nodes,
+// since the user may have joined a room elsewhere since the press.
+func (s *Service) route(ctx context.Context, c command) outcome {
+	nodes := s.cfg.Hub.Nodes
+	if c.Action == release {
+		here := s.deliver(c) //nolint:contextcheck // a press expires after its request
+		ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
+		defer cancel()
+		return cmp.Or(append(cluster.CallAll[outcome](ctx, nodes, kindCommand, c), here)...)
+	}
+	_, newest := s.localSession(c.User)
+	finding, cancel := context.WithTimeout(ctx, rpcTimeout)
+	defer cancel()
+	for _, at := range cluster.CallAll[location](finding, nodes, kindFind, c.User) {
+		if at.JoinedAt > newest.JoinedAt {
+			newest = at
+		}
+	}
+	if newest.JoinedAt == 0 || newest.Node == nodes.Self() {
+		return s.deliver(c) //nolint:contextcheck // a press expires after its request
+	}
+	sending, cancel := context.WithTimeout(ctx, rpcTimeout)
+	defer cancel()
+	result, err := cluster.Call[outcome](sending, nodes, newest.Node, kindCommand, c)
+	if err != nil {
+		return outcome{Refusal: wire.Unavailable("the node of your voice session did not respond")}
+	}
+	return result
+}
+
+type controlEvent struct {
+	// `mute` and `deafen` toggle.
+	Action string `json:"action" enum:"press,release,mute,deafen"`
+	// For `press`: the milliseconds after which the client must release, unless another `press` renews it.
+	Hold int64 `json:"hold,omitempty"`
+}
+
+// The user's remote control acts. Only clients that connected with `remote` get it.
+const noticeControl wire.Notice[controlEvent] = "remote_control"
+
+// Notifications returns the notifications that this package sends.
+func Notifications() []wire.NotificationSpec { return []wire.NotificationSpec{noticeControl.Spec()} }
+
+// refusal returns why an action cannot open a participant's microphone, or nil. Toggling mute also undeafens.
+func refusal(p room.Participant, action string) *wire.Error {
+	switch err := p.CheckVoice(); {
+	case action == deafen:
+	case err != nil:
+		return objects.ErrorOf(err)
+	case p.Role == room.Listener:
+		return wire.Forbidden("you cannot speak: you are a listener in this room")
+	case action == press && p.Attributes["deafened"] == "yes":
+		return wire.Conflict("you cannot speak: you are deafened")
+	}
+	return nil
+}
+
+// deliver sends a command to the user's voice session on this node.
+func (s *Service) deliver(c command) outcome {
+	client, _ := s.localSession(c.User)
+	if c.Action == release {
+		s.end(c.User)
+		return outcome{Found: client != nil}
+	}
+	if client == nil {
+		return outcome{}
+	}
+	p, _ := client.Seat.Participant()
+	if err := refusal(p, c.Action); err != nil {
+		return outcome{Found: true, Refusal: err}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	before := s.leases[c.User]
+	if before != nil && before.client != client { // it ends by its own timer
+		before = nil
+	}
+	if before != nil && c.Action != deafen { // a press renews it, and after a toggle the microphone is the user's choice
+		before.timer.Stop()
+		delete(s.leases, c.User)
+	}
+	if c.Action == press {
+		l := &lease{client: client, opened: p.Muted || before != nil && before.opened}
+		l.timer = time.AfterFunc(c.Hold, func() { s.cfg.Guard.Run(func() { s.expire(c.User, l) }) })
+		s.leases[c.User] = l
+	}
+	client.Send(noticeControl.Frame(controlEvent{c.Action, c.Hold.Milliseconds()}))
+	return outcome{Found: true}
+}
+
+// end releases a user's press, if there is one. The client mutes itself.
+func (s *Service) end(user string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if l := s.leases[user]; l != nil {
+		l.timer.Stop()
+		delete(s.leases, user)
+		l.client.Send(noticeControl.Frame(controlEvent{Action: release}))
+	}
+}
+
+// expire ends a press whose release was lost. The server mutes too, in case the client is frozen or disconnected.
+func (s *Service) expire(user string, l *lease) {
+	s.mu.Lock()
+	if s.leases[user] == l {
+		delete(s.leases, user)
+	}
+	l.client.Send(noticeControl.Frame(controlEvent{Action: release}))
+	s.mu.Unlock()
+	if !l.opened {
+		return
+	}
+	ctx, cancel := context.WithTimeout(s.ctx, muteTimeout)
+	defer cancel()
+	if err := l.client.Seat.Update(ctx, room.Change{Muted: new(true)}, func(room.Participant) {}); err != nil {
+		s.cfg.Log.Debug("failed to mute after an expired press", "user", user, "err", err) // usually, they have left
+	}
+}

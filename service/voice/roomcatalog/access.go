@@ -1,0 +1,110 @@
+package roomcatalog
+
+import (
+	"net/netip"
+
+	"hubbub/api/identity"
+	"hubbub/api/wire"
+	"hubbub/service/voice/roomcatalog/roomdb"
+)
+
+// Viewer is the subject of an access check. Guests are also banned by their network; the zero Prefix
+// is an unknown network.
+type Viewer struct {
+	identity.Identity
+
+	Network netip.Prefix
+}
+
+// access is the result of an access check.
+type access int
+
+const (
+	granted access = iota
+	deniedByToken
+	deniedByBan
+	deniedToGuests
+	deniedWithoutInvitation
+)
+
+// accessTo is the one access check for rooms: joins, lists, history, search, downloads, exports and
+// notifications all go through it. e is nil for an ephemeral room, whose bans and lock live in the
+// room itself and apply to joins only.
+func accessTo(name string, e *entry, v Viewer) access {
+	switch {
+	case !v.Grants.MayEnter(name):
+		return deniedByToken
+	case e == nil:
+		return granted
+	case e.bans(v.Identity, v.Network):
+		return deniedByBan
+	case e.role(v.User.ID) != "" || v.Grants.Names(name, e.CreatedAt) || e.isModeratedBy(v.Identity):
+		return granted
+	case e.Enter == EnterInvited:
+		return deniedWithoutInvitation
+	case e.Enter == EnterMembers && v.Guest:
+		return deniedToGuests
+	}
+	return granted
+}
+
+// admits reports whether the viewer may enter the room and read its content.
+func (e *entry) admits(v Viewer) bool { return accessTo(e.Name, e, v) == granted }
+
+// isListedFor reports whether lists may show a room and its participants to the viewer. That takes
+// the list grant or an invitation to the room, and for a persistent room also access to it.
+func isListedFor(name string, e *entry, v Viewer) bool {
+	if !v.Grants.List && (!hasInvitation(v.Identity) || v.Grants.Room != name) {
+		return false
+	}
+	if v.Grants.Admin { // moderates every room, whichever one the token may join
+		v.Grants.Room = "*"
+	}
+	return e == nil || e.admits(v)
+}
+
+// MayList reports whether a user sees any rooms: all with the list grant, or the one that an
+// invitation is for.
+func MayList(who identity.Identity) bool { return who.Grants.List || hasInvitation(who) }
+
+func hasInvitation(who identity.Identity) bool { return who.Guest && who.Grants.Room != "*" }
+
+// IsListed reports whether lists may show a room and its participants to the viewer. It is false for
+// every room until the catalog is loaded. It does not block.
+func (r *Rooms) IsListed(name string, v Viewer) bool {
+	c := r.current.Load()
+	return c.loaded && isListedFor(name, c.byName[name], v)
+}
+
+// Admit returns a protocol error unless the user may enter a room and read its content. It does not
+// block.
+func (r *Rooms) Admit(name string, who identity.Identity, network netip.Prefix) error {
+	c := r.current.Load()
+	switch accessTo(name, c.byName[name], Viewer{who, network}) {
+	case deniedByToken:
+		return wire.Forbidden("token is not valid for this room")
+	case deniedByBan:
+		return wire.Banned("you are banned from this room")
+	case deniedToGuests:
+		return wire.Forbidden("this room requires an account or an invitation")
+	case deniedWithoutInvitation:
+		return wire.Forbidden("this room requires an invitation")
+	case granted:
+	}
+	if !c.loaded {
+		return wire.Unavailable("database unavailable, room permissions are not loaded yet")
+	}
+	return nil
+}
+
+// Readable returns the persistent rooms that Admit would let the viewer into, sorted by name. It does
+// not block.
+func (r *Rooms) Readable(v Viewer) []roomdb.Room {
+	var readable []roomdb.Room
+	for _, e := range r.current.Load().sorted() {
+		if e.admits(v) {
+			readable = append(readable, e.Room)
+		}
+	}
+	return readable
+}

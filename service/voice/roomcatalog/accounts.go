@@ -1,0 +1,65 @@
+package roomcatalog
+
+import (
+	"context"
+	"time"
+
+	"hubbub/api/identity"
+	"hubbub/internal/storage"
+	"hubbub/internal/storage/person"
+	"hubbub/room"
+	"hubbub/service/voice/roomcatalog/roomdb"
+)
+
+// Invite grants a user access to rooms by assigning a role, unless they already have one. Ephemeral rooms are skipped.
+// The caller must authorize this.
+func (r *Rooms) Invite(ctx context.Context, who identity.User, names []string) error {
+	var open []*entry
+	for _, name := range names {
+		if e := r.current.Load().byName[name]; e != nil && e.role(who.ID) == "" {
+			open = append(open, e)
+		}
+	}
+	if len(open) == 0 {
+		return nil
+	}
+	target := person.Person{ID: who.ID, Name: who.Name}
+	return r.write(ctx, func(q storage.Querier) error {
+		for _, e := range open {
+			role := room.Speaker
+			if e.Speak == SpeakHosts {
+				role = room.Listener
+			}
+			if err := roomdb.Decide(ctx, q, e.Key, target, roomdb.RoleOverride{Role: string(role), At: r.nextDecisionTime(e.Key, who.ID)}, target); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// EraseUser revokes all of a user's roles and bans before their account is deleted.
+func (r *Rooms) EraseUser(ctx context.Context, user string) error {
+	return r.write(ctx, func(q storage.Querier) error { return roomdb.RevokeAll(ctx, q, user, nowMillis()) })
+}
+
+// Export calls write with the user's role in each room.
+func (r *Rooms) Export(ctx context.Context, who identity.Identity, write func(any) error) error {
+	var memberships []roomdb.Membership
+	if err := r.cfg.Storage.Read(ctx, func(q storage.Querier) (err error) {
+		memberships, err = roomdb.Memberships(ctx, q, who.User.ID)
+		return err
+	}); err != nil {
+		return err
+	}
+	for _, p := range memberships {
+		if err := write(struct {
+			Room string    `json:"room"`
+			Role string    `json:"role"`
+			Time time.Time `json:"time"`
+		}{p.Room, p.Role, p.At}); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,380 @@
+package roomcatalog
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"net/netip"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"hubbub/api/identity"
+	"hubbub/cluster"
+	"hubbub/cluster/node"
+	"hubbub/internal/storage"
+	"hubbub/internal/task"
+	"hubbub/room"
+	"hubbub/room/live"
+	"hubbub/service/voice/roomcatalog/roomdb"
+	"hubbub/service/voice/voicewhisper"
+)
+
+// catalog is an immutable snapshot of all persistent rooms. Successive snapshots share unchanged entries.
+type catalog struct {
+	byName map[string]*entry
+	byKey  map[int64]*entry
+	last   int64 // last change number read
+	loaded bool  // false until loaded from the database or a peer
+}
+
+// entry is a persistent room with its role and ban decisions.
+type entry struct {
+	roomdb.Room
+	people map[string]roomdb.Decision // by user ID; Role is "" if revoked
+	groups []groupRole
+	// networkBans holds the newest guest ban per network. It is built lazily.
+	networkBans atomic.Pointer[map[string]room.Decision]
+}
+
+func emptyCatalog(read bool) *catalog {
+	return &catalog{byName: make(map[string]*entry), byKey: make(map[int64]*entry), loaded: read}
+}
+
+func (c *catalog) sorted() []*entry {
+	return slices.SortedFunc(maps.Values(c.byName), func(a, b *entry) int { return cmp.Compare(a.Name, b.Name) })
+}
+
+// role returns the role assigned to the user, or else to their groups, or "".
+func (e *entry) role(user string) string { return cmp.Or(e.people[user].Role, e.roleByGroups(user)) }
+
+const (
+	roleBanned   = "banned"
+	roleHost     = string(room.Host)
+	roleSpeaker  = string(room.Speaker)
+	roleListener = string(room.Listener)
+)
+
+// isModeratedBy reports whether a user is a server moderator, or a host by assignment or token.
+func (e *entry) isModeratedBy(who identity.Identity) bool {
+	return who.Grants.Admin || who.Grants.MayEnter(e.Name) &&
+		(e.role(who.User.ID) == roleHost || !who.Guest && who.Grants.Role == room.Host && e.role(who.User.ID) == "")
+}
+
+// bans reports whether a user is banned by ID or, for a guest, by network.
+func (e *entry) bans(who identity.Identity, network netip.Prefix) bool {
+	if role := e.role(who.User.ID); role != "" || !who.Guest || !network.IsValid() {
+		return role == roleBanned
+	}
+	barred := e.networkBans.Load()
+	if barred == nil {
+		found := make(map[string]room.Decision)
+		for _, d := range e.people {
+			if d.Role == roleBanned && !found[d.Network].Time.After(d.At) {
+				found[d.Network] = room.Decision{Origin: d.Network, State: room.StateBanned, Time: d.At}
+			}
+		}
+		barred = &found
+		e.networkBans.Store(barred)
+	}
+	ban, banned := (*barred)[network.String()]
+	return banned && ban.AppliesTo(who.Since)
+}
+
+// joinsAs returns the role that a user joins with.
+func (e *entry) joinsAs(who identity.Identity) room.Role {
+	switch role := e.role(who.User.ID); {
+	case role != "" && role != roleBanned:
+		return room.Role(role)
+	case e.isModeratedBy(who) && who.Grants.Role == room.Host:
+		return room.Host
+	case who.Grants.Role == room.Listener:
+		return room.Listener
+	case who.Grants.Admin, e.Speak == SpeakAll, e.Speak == SpeakMembers && !who.Guest:
+		return room.Speaker
+	}
+	return room.Listener
+}
+
+// RoleFor returns the role that a user joins a persistent room with, or false for an ephemeral room.
+func (r *Rooms) RoleFor(name string, who identity.Identity) (room.Role, bool) {
+	e := r.current.Load().byName[name]
+	if e == nil {
+		return "", false
+	}
+	return e.joinsAs(who), true
+}
+
+// Policy returns a room's policy for [live.Config]. It is the zero value for an ephemeral room.
+func (r *Rooms) Policy(name string) live.Policy {
+	e := r.current.Load().byName[name]
+	if e == nil {
+		return live.Policy{}
+	}
+	rules := e.rules()
+	rules.Mutes = r.serverMutes(e)
+	return live.Policy{Persistent: true, Limit: e.Limit, Rules: rules}
+}
+
+// Asides returns a room's voice whisper setting. Ephemeral rooms hide voice whispers.
+func (r *Rooms) Asides(name string) string {
+	if e := r.current.Load().byName[name]; e != nil {
+		if e.TextOnly {
+			return voicewhisper.Off
+		}
+		return e.Asides
+	}
+	return voicewhisper.Hidden
+}
+
+// rules returns the initial moderation state of the live room. Plain roles are omitted, except for guests, whose ID
+// changes with each visit.
+func (e *entry) rules() room.Rules {
+	rules := room.Rules{Locked: e.Locked, LockedAt: e.LockedAt, Inviting: e.Inviting, InvitingAt: e.InvitingAt}
+	if e.Quality != 0 {
+		rules.Quality, rules.QualityAt = e.Quality, e.CreatedAt
+	}
+	people := slices.SortedFunc(maps.Values(e.people), func(a, b roomdb.Decision) int {
+		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.User, b.User))
+	})
+	for _, p := range people {
+		d := room.Decision{User: p.User, State: moderationState(p.Role), Time: p.At}
+		if p.Role == "" || d.State == room.StateUnrestricted && p.Network == "" {
+			continue
+		}
+		rules.Decisions = append(rules.Decisions, d)
+		if p.Network != "" {
+			d.User, d.Origin = "", p.Network
+			rules.Decisions = append(rules.Decisions, d)
+		}
+	}
+	return rules
+}
+
+// moderationState maps a stored role to a moderation state.
+func moderationState(role string) room.ModerationState {
+	switch role {
+	case roleBanned:
+		return room.StateBanned
+	case roleListener:
+		return room.StateListenOnly
+	}
+	return room.StateUnrestricted
+}
+
+const (
+	// kindChanged asks a node to reload changes from the database.
+	kindChanged = "rooms changed"
+
+	initialLoadTimeout = 10 * time.Second // for the initial load, which blocks startup
+	refreshTimeout     = 10 * time.Second
+	// refreshInterval is the polling interval. Other nodes announce changes immediately, but a notification can be
+	// lost.
+	refreshInterval = 15 * time.Second
+	retryInterval   = time.Second // during a database outage
+	rpcTimeout      = 2 * time.Second
+
+	// Retention periods; see [roomdb.Expire].
+	guestRetention     = 90 * 24 * time.Hour // addresses get reassigned
+	auditLogRetention  = 180 * 24 * time.Hour
+	tombstoneRetention = 24 * time.Hour
+	expireInterval     = 6 * time.Hour
+)
+
+type changedRequest struct{}
+
+// handleChanged reloads after another node's change.
+func (r *Rooms) handleChanged(ctx context.Context, _ node.Process, _ changedRequest) (struct{}, error) {
+	err := r.refresh(ctx)
+	if err != nil {
+		task.Wake(r.stale)
+	}
+	return struct{}{}, err
+}
+
+// broadcastChanged makes the other nodes reload, and waits for them for up to rpcTimeout.
+func (r *Rooms) broadcastChanged(ctx context.Context) {
+	if r.cfg.Nodes.IsStandalone() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
+	defer cancel()
+	cluster.CallAll[struct{}](ctx, r.cfg.Nodes, kindChanged, changedRequest{})
+}
+
+// refreshLoop reloads changes on notification, and periodically in case one was lost.
+func (r *Rooms) refreshLoop() {
+	timer := time.NewTimer(refreshInterval)
+	defer timer.Stop()
+	var expiredAt time.Time
+	unavailable := !r.current.Load().loaded // already logged
+	for {
+		select {
+		case <-r.ctx.Done():
+			return
+		case <-r.stale:
+		case <-timer.C:
+		}
+		ctx, cancel := context.WithTimeout(r.ctx, refreshTimeout)
+		err := r.refresh(ctx)
+		if err == nil && time.Since(expiredAt) > expireInterval {
+			err = r.expire(ctx)
+			expiredAt = time.Now()
+		}
+		cancel()
+		if err != nil && !r.current.Load().loaded {
+			r.syncFromPeer(r.ctx)
+		}
+		if err != nil && !unavailable && r.ctx.Err() == nil {
+			r.log.Warn("failed to refresh persistent rooms, using the cached catalog", "err", err)
+		}
+		unavailable = err != nil
+		if unavailable {
+			timer.Reset(retryInterval)
+		} else {
+			timer.Reset(refreshInterval)
+		}
+	}
+}
+
+// expire deletes data past its retention.
+func (r *Rooms) expire(ctx context.Context) error {
+	now := time.Now()
+	return r.cfg.Storage.Write(ctx, func(q storage.Querier) error {
+		return roomdb.Expire(ctx, q, now.Add(-guestRetention), now.Add(-auditLogRetention), now.Add(-tombstoneRetention))
+	})
+}
+
+// refresh loads changes from the database and applies them to live rooms.
+func (r *Rooms) refresh(ctx context.Context) error {
+	r.loadMu.Lock()
+	defer r.loadMu.Unlock()
+	before := r.current.Load()
+	after := before.last
+	if time.Since(r.fullLoadAt) > tombstoneRetention/2 {
+		after = 0 // full reload, before tombstones of removed rooms expire
+	}
+	var c roomdb.Changes
+	err := r.cfg.Storage.Read(ctx, func(q storage.Querier) (err error) {
+		c, err = roomdb.Since(ctx, q, after)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if after == 0 {
+		r.fullLoadAt = time.Now()
+	}
+	for _, name := range r.applyChanges(c, after == 0) {
+		r.live.Configure(name)
+		r.notifySettings(name, before.byName[name])
+	}
+	return nil
+}
+
+// applyChanges publishes a new catalog and returns the names of the changed rooms. If full is set, c is a complete
+// snapshot.
+func (r *Rooms) applyChanges(c roomdb.Changes, full bool) (changed []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	before := r.current.Load()
+	if len(c.Rooms)+len(c.People) == 0 && !full && before.loaded {
+		next := *before
+		next.last = c.Last
+		r.current.Store(&next)
+		return nil
+	}
+	next := newCatalogBuilder(before)
+	if full {
+		next = newCatalogBuilder(emptyCatalog(true))
+	}
+	next.last, next.loaded = c.Last, true
+	for _, room := range c.Rooms {
+		next.setRoom(room)
+	}
+	for _, d := range c.People {
+		next.decide(d)
+	}
+	for _, a := range r.unsaved {
+		next.apply(a)
+	}
+	r.attachGroups(next)
+	if full {
+		next.reuse(before)
+	}
+	r.current.Store(&next.catalog)
+	for name := range next.byName {
+		if next.byName[name] != before.byName[name] {
+			changed = append(changed, name)
+		}
+	}
+	for name := range before.byName {
+		if next.byName[name] == nil {
+			changed = append(changed, name)
+		}
+	}
+	return changed
+}
+
+// catalogBuilder builds the next catalog by copy-on-write.
+type catalogBuilder struct {
+	catalog
+	copied map[int64]bool // entries already copied, which may be modified
+}
+
+func newCatalogBuilder(of *catalog) *catalogBuilder {
+	next := &catalogBuilder{catalog: *of, copied: make(map[int64]bool)}
+	next.byName, next.byKey = maps.Clone(of.byName), maps.Clone(of.byKey)
+	return next
+}
+
+// modify returns a room's entry for writing, or nil.
+func (n *catalogBuilder) modify(key int64) *entry {
+	e := n.byKey[key]
+	if e == nil || n.copied[key] {
+		return e
+	}
+	e = &entry{Room: e.Room, people: maps.Clone(e.people), groups: e.groups}
+	n.put(e)
+	return e
+}
+
+func (n *catalogBuilder) put(e *entry) {
+	n.byKey[e.Key], n.byName[e.Name], n.copied[e.Key] = e, e, true
+}
+
+func (n *catalogBuilder) setRoom(now roomdb.Room) {
+	if other := n.byName[now.Name]; other != nil && other.Key != now.Key {
+		delete(n.byKey, other.Key) // removed and recreated
+	}
+	if now.Removed {
+		delete(n.byKey, now.Key)
+		delete(n.byName, now.Name)
+		return
+	}
+	e := n.modify(now.Key)
+	if e == nil {
+		e = &entry{people: make(map[string]roomdb.Decision)}
+	}
+	e.Room = now
+	n.put(e)
+}
+
+// reuse shares the unchanged entries of the previous catalog.
+func (n *catalogBuilder) reuse(before *catalog) {
+	for name, e := range n.byName {
+		if old := before.byName[name]; old != nil && old.Room == e.Room && maps.Equal(old.people, e.people) &&
+			slices.EqualFunc(old.groups, e.groups, groupRole.equal) {
+			n.put(old)
+		}
+	}
+}
+
+// decide applies a decision unless a newer one exists.
+func (n *catalogBuilder) decide(d roomdb.Decision) {
+	before := n.byKey[d.Room]
+	if before == nil || before.people[d.User].At.After(d.At) || before.people[d.User] == d {
+		return
+	}
+	n.modify(d.Room).people[d.User] = d
+}

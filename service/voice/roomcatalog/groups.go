@@ -1,0 +1,137 @@
+package roomcatalog
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+
+	"hubbub/api/caller"
+	"hubbub/api/records"
+	"hubbub/api/wire"
+	"hubbub/room"
+	"hubbub/service/user/groups"
+	"hubbub/service/voice/roomcatalog/roomdb"
+)
+
+// groupRole is a group's role in a room. Entries share members, so never modify it.
+type groupRole struct {
+	role    string
+	members []string // sorted
+}
+
+func (g groupRole) equal(other groupRole) bool {
+	return g.role == other.role && slices.Equal(g.members, other.members)
+}
+
+// recordOwner returns the owner of a room's records. It contains a space, so it is no user ID.
+func recordOwner(key int64) string { return "room " + strconv.FormatInt(key, 10) }
+
+// roleByGroups returns the highest role that a user's groups give, or "".
+func (e *entry) roleByGroups(user string) (role string) {
+	ranks := [...]string{roleListener, roleSpeaker, roleHost}
+	for _, g := range e.groups {
+		if _, is := slices.BinarySearch(g.members, user); is && slices.Index(ranks[:], g.role) > slices.Index(ranks[:], role) {
+			role = g.role
+		}
+	}
+	return role
+}
+
+// attachGroups brings the group roles of the catalog being built up to date.
+func (r *Rooms) attachGroups(n *catalogBuilder) {
+	members, byRoom := make(map[string][]string), make(map[string][]groupRole)
+	for _, grant := range r.cfg.Records.All(groups.KindRoomRole) {
+		if _, known := members[grant.Subject]; !known {
+			members[grant.Subject] = r.cfg.Groups.Members(grant.Subject)
+		}
+		byRoom[grant.Owner] = append(byRoom[grant.Owner], groupRole{grant.Value, members[grant.Subject]})
+	}
+	for key, e := range n.byKey {
+		if now := byRoom[recordOwner(key)]; !slices.EqualFunc(e.groups, now, groupRole.equal) {
+			n.modify(key).groups = now
+		}
+	}
+}
+
+// groupsChanged applies changed groups to the catalog and to this node's participants.
+func (r *Rooms) groupsChanged(changed []records.Record) {
+	if !slices.ContainsFunc(changed, groups.IsChange) {
+		return
+	}
+	r.mu.Lock()
+	before := r.current.Load()
+	next := newCatalogBuilder(before)
+	r.attachGroups(next)
+	r.current.Store(&next.catalog)
+	r.mu.Unlock()
+	for key := range next.copied {
+		r.cfg.Tasks.Go(func() { r.reseat(before.byKey[key], next.byKey[key]) })
+	}
+}
+
+// reseat removes the local participants who have lost access to a room, and gives the others their new roles.
+func (r *Rooms) reseat(before, now *entry) {
+	for _, seat := range r.live.Seats(now.Name) {
+		var err error
+		switch who := r.cfg.Identify(seat); {
+		case before.admits(who) && !now.admits(who):
+			_, _, err = r.live.Moderate(r.ctx, now.Name, who.User.ID, room.ModerationRequest{Action: room.Remove})
+		case before.joinsAs(who.Identity) != now.joinsAs(who.Identity):
+			err = seat.Renew(r.ctx, room.JoinRequest{Role: now.joinsAs(who.Identity), RoleFixed: true})
+		}
+		if err != nil {
+			r.log.Debug("failed to apply a group change to a participant", "room", now.Name, "err", err)
+		}
+	}
+}
+
+// roomGroupObject is a RoomGroup of the protocol: a group's role in a persistent room.
+type roomGroupObject struct {
+	// The group's ID.
+	ID   string `json:"id"`
+	Name string `json:"name"`
+	Role string `json:"role" enum:"host,speaker,listener"`
+}
+
+func (r *Rooms) groupsOf(e *entry) (all []roomGroupObject) {
+	for _, grant := range r.cfg.Records.Of(groups.KindRoomRole, recordOwner(e.Key)) {
+		if name, exists := r.cfg.Groups.Name(grant.Subject); exists {
+			all = append(all, roomGroupObject{grant.Subject, name, grant.Value})
+		}
+	}
+	return all
+}
+
+type roomGroupParams struct {
+	Room string `json:"room"`
+	// The group's ID.
+	Group string `json:"group"`
+	// Null revokes the role.
+	Role *string `json:"role,omitempty" enum:"host,speaker,listener"`
+}
+
+// setRoomGroup gives a group's members access to a persistent room, with a role. A user's own role or ban takes
+// precedence. It is for the room's hosts and server moderators.
+func (r *Rooms) setRoomGroup(ctx context.Context, c caller.Caller, in roomGroupParams) (caller.Continuation, error) {
+	e, err := r.moderated(c, in.Room)
+	if err != nil {
+		return nil, err
+	}
+	name, exists := r.cfg.Groups.Name(in.Group)
+	if !exists {
+		return nil, wire.NotFound("group not found")
+	}
+	grant := records.Record{Kind: groups.KindRoomRole, Owner: recordOwner(e.Key), Subject: in.Group}
+	if in.Role != nil {
+		grant.Value = *in.Role
+	}
+	return func() (any, error) {
+		if err := r.cfg.Records.Write(ctx, c.QuotaKey.Network, grant); err != nil {
+			return nil, err
+		}
+		detail := cmp.Or(grant.Value, "none") + ": " + name
+		r.enqueue(auditEntry{room: e.Key, record: roomdb.AuditRecord{By: caller.PersonOf(c.Identity), Action: "group_role", Detail: detail, At: nowMillis()}})
+		return struct{}{}, nil
+	}, nil
+}

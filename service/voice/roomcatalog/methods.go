@@ -1,0 +1,457 @@
+package roomcatalog
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/wire"
+	"hubbub/internal/quota"
+	"hubbub/internal/storage"
+	"hubbub/internal/storage/person"
+	"hubbub/internal/task"
+	"hubbub/room"
+	"hubbub/room/live"
+	"hubbub/service/voice/roomcatalog/roomdb"
+	"hubbub/service/voice/voicewhisper"
+)
+
+const (
+	// maxRooms limits persistent rooms per server. Creating one requires free quota.
+	maxRooms = 10_000
+	// maxPeople limits role assignments in all persistent rooms, which every node holds in memory. They count against
+	// the room creator's quota.
+	maxPeople = 200_000
+
+	maxTopic     = 200  // code points
+	maxRetention = 3650 // days
+
+	// Idle timeout range in minutes. Below the minimum, a quiet listener would count as idle.
+	minIdle, maxIdle = 5, 24 * 60
+)
+
+// Methods returns the persistent room RPC methods.
+func (r *Rooms) Methods() []caller.Method {
+	return []caller.Method{
+		caller.Serve[roomResult]("make_room", r.createRoom, wire.UsesDatabase),
+		caller.Serve[roomResult]("change_room", r.changeRoom, wire.UsesDatabase),
+		caller.Serve[struct{}]("remove_room", r.removeRoom, wire.UsesDatabase),
+		caller.Serve[roomPeopleResult]("room_people", r.roomPeople, wire.UsesDatabase),
+		caller.Serve[struct{}]("set_room_role", r.setRoomRole, wire.UsesDatabase),
+		caller.Serve[struct{}]("set_room_group", r.setRoomGroup, wire.UsesDatabase),
+		caller.Serve[struct{}]("arrange_rooms", r.arrangeRooms, wire.UsesDatabase),
+		caller.Serve[roomLogResult]("room_log", r.roomLog, wire.UsesDatabase),
+	}
+}
+
+type roomResult struct {
+	Room roomObject `json:"room"`
+}
+
+type makeRoomParams struct {
+	// The room's identifier in URLs.
+	Name string `json:"name"`
+	settingsParams
+}
+
+// settingsParams are a room's settings. Omitted fields are unchanged.
+type settingsParams struct {
+	// The display name.
+	Title *string `json:"title,omitempty"`
+	Topic *string `json:"topic,omitempty"`
+	// Who may enter.
+	Enter *string `json:"enter,omitempty" enum:"link,members,invited"`
+	// Who joins as a speaker.
+	Speak *string `json:"speak,omitempty" enum:"all,members,hosts"`
+	// Message retention in days. -1 is forever, and 0 stores nothing.
+	Keep *int `json:"keep,omitempty"`
+	// The maximum number of participants. 0 means the server's limit.
+	Limit *int `json:"limit,omitempty"`
+	// Voice whispers: hidden from other participants, shown to all, or disabled.
+	Asides *string `json:"asides,omitempty" enum:"hidden,shown,off"`
+	// Who may play and add soundboard sounds.
+	Sounds *string `json:"sounds,omitempty" enum:"all,members,hosts,off"`
+	// Who may record the room: all speakers, speakers with an account, or hosts.
+	Record *string `json:"record,omitempty" enum:"all,members,hosts"`
+	// The audio bitrate cap per participant, 16 to 256 kbit/s. 0 means the default for ephemeral rooms.
+	Quality *int `json:"quality,omitempty"`
+	// Minutes of inactivity after which clients move a participant out, 5 to 1,440. 0 disables it.
+	Idle *int `json:"idle,omitempty"`
+	// The room that idle participants are moved to. If empty, they leave the call.
+	IdleRoom *string `json:"idleRoom,omitempty"`
+	// The heading under which the room list shows it, regardless of case. Only server moderators may create one.
+	Category *string `json:"category,omitempty"`
+	// The room has no voice or video. Participants are `serverMuted`.
+	TextOnly *bool `json:"textOnly,omitempty"`
+	// Only hosts and server moderators may post.
+	Announcement *bool `json:"announcement,omitempty"`
+}
+
+// createRoom creates a persistent room. It requires an account or access token. An occupied ephemeral room can be made
+// persistent by one of its hosts.
+func (r *Rooms) createRoom(ctx context.Context, c caller.Caller, in makeRoomParams) (caller.Continuation, error) {
+	name := in.Name
+	settings, err := r.apply(in.settingsParams, name, roomdb.Settings{Enter: EnterLink, Speak: SpeakAll, Keep: -1, Asides: voicewhisper.Hidden, Sounds: Everyone, Record: Hosts})
+	if err != nil {
+		return nil, err
+	}
+	if err := identity.CheckIdentifier("name", name); err != nil {
+		return nil, err
+	}
+	switch {
+	case r.cfg.Storage == nil:
+		return nil, wire.Unavailable("persistent rooms require a database")
+	case c.Guest:
+		return nil, wire.Forbidden("sign in to create a persistent room")
+	case room.IsCall(name):
+		return nil, wire.Invalid("this room name is reserved for calls")
+	case !c.Grants.MayEnter(name):
+		return nil, wire.Forbidden("token is not valid for this room")
+	case r.current.Load().byName[name] != nil: // before takeOver, whose error says whether it is occupied
+		return nil, errExists
+	}
+	if err := r.charge(c.QuotaKey); err != nil {
+		return nil, err
+	}
+	if err := r.resolveCategory(c, name, &settings.Category); err != nil {
+		return nil, err
+	}
+	return func() (any, error) {
+		earlier, err := r.takeOver(ctx, c, name)
+		if err != nil {
+			return nil, err
+		}
+		e, err := r.create(ctx, c, name, settings, earlier)
+		if err != nil {
+			return nil, err
+		}
+		return roomResult{roomOnWire(e, e.role(c.User.ID))}, nil
+	}, nil
+}
+
+var errExists = wire.Conflict("a persistent room of that name already exists")
+
+// takeOver checks that the caller may make a room persistent, and returns its current moderation state. An occupied
+// room requires one of its hosts.
+func (r *Rooms) takeOver(ctx context.Context, c caller.Caller, name string) (earlier room.Rules, err error) {
+	if r.live.Encrypted(ctx, name) {
+		return room.Rules{}, caller.NeedsPlaintext("storing the room")
+	}
+	if c.Seat.Room() == name {
+		p, err := c.Seat.Participant()
+		if err != nil {
+			return room.Rules{}, err
+		}
+		if p.Role != room.Host && !c.Grants.Admin {
+			return room.Rules{}, wire.Forbidden("only a host can make this room persistent")
+		}
+		return c.Seat.Rules()
+	}
+	if people, found := r.live.Roster(ctx, name); found && len(people) > 0 && !c.Grants.Admin {
+		return room.Rules{}, wire.Forbidden("room is occupied: only a host in it can make it persistent")
+	}
+	return room.Rules{}, nil
+}
+
+func (r *Rooms) create(ctx context.Context, c caller.Caller, name string, s roomdb.Settings, earlier room.Rules) (*entry, error) {
+	if !r.hasQuota(c.QuotaKey, maxRooms, func(*entry) int { return 1 }) {
+		return nil, wire.Unavailable("persistent room quota exceeded")
+	}
+	if s.Quality == 0 {
+		s.Quality = earlier.Quality
+	}
+	made := roomdb.Room{Settings: s, Name: name, CreatedAt: nowMillis(), Locked: earlier.Locked, LockedAt: earlier.LockedAt,
+		Inviting: earlier.Inviting, InvitingAt: earlier.InvitingAt}
+	if c.QuotaKey.Network.IsValid() {
+		made.Network = c.QuotaKey.Network.String()
+	}
+	var key int64
+	err := r.cfg.Storage.Write(ctx, func(q storage.Querier) (err error) {
+		if key, err = roomdb.Create(ctx, q, made, caller.PersonOf(c.Identity)); err != nil {
+			return err
+		}
+		for _, about := range imported(earlier) {
+			if err := roomdb.Decide(ctx, q, key, person.Person{ID: about.User}, about.RoleOverride, caller.PersonOf(c.Identity)); err != nil {
+				return err
+			}
+		}
+		return roomdb.AppendLog(ctx, q, key, roomdb.AuditRecord{By: caller.PersonOf(c.Identity), Action: "make", At: made.CreatedAt})
+	})
+	if errors.Is(err, roomdb.ErrExists) {
+		return nil, errExists
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := r.importServerMutes(ctx, name, key, c.QuotaKey, earlier.Mutes); err != nil {
+		r.log.Warn("failed to store server mutes, they last until the room is empty", "room", name, "err", err)
+	}
+	r.log.Info("persistent room created", "room", name, "by", c.User.ID)
+	if err := r.refresh(ctx); err != nil {
+		return nil, err
+	}
+	r.broadcastChanged(ctx)
+	return r.require(name)
+}
+
+// importedDecision is a decision from when the room was ephemeral.
+type importedDecision struct {
+	User string
+	roomdb.RoleOverride
+}
+
+// imported returns the decisions that still matter once the room is empty.
+func imported(earlier room.Rules) []importedDecision {
+	const upper = 500 // the newest, in one transaction
+	var found []importedDecision
+	for _, d := range earlier.Decisions {
+		role := map[room.ModerationState]string{room.StateBanned: roleBanned, room.StateListenOnly: roleListener}[d.State]
+		if d.User == "" || role == "" {
+			continue
+		}
+		found = append(found, importedDecision{d.User, roomdb.RoleOverride{Role: role, At: d.Time, Network: earlier.OriginWith(d)}})
+	}
+	return found[max(0, len(found)-upper):]
+}
+
+// hasQuota reports whether one more item fits. A network and a user may each hold as much as remains free (see package
+// quota).
+func (r *Rooms) hasQuota(quotaKey quota.Key, capacity int, amount func(*entry) int) bool {
+	all, ofNetwork, ofUser := 0, 0, 0
+	for _, e := range r.current.Load().byName {
+		n := amount(e)
+		all += n
+		if quotaKey.Network.IsValid() && e.Network == quotaKey.Network.String() {
+			ofNetwork += n
+		}
+		if quotaKey.User != "" && e.Maker == quotaKey.User {
+			ofUser += n
+		}
+	}
+	return max(ofNetwork, ofUser)+1 <= capacity-all
+}
+
+// require returns a room's entry, or a not-found error.
+func (r *Rooms) require(name string) (*entry, error) {
+	if e := r.current.Load().byName[name]; e != nil {
+		return e, nil
+	}
+	return nil, wire.NotFound("persistent room not found")
+}
+
+// moderated returns the entry of a room that the caller moderates. It hides the room's existence from callers without
+// access.
+func (r *Rooms) moderated(c caller.Caller, name string) (*entry, error) {
+	e, err := r.require(name)
+	if err != nil {
+		return nil, err
+	}
+	if !e.isModeratedBy(c.Identity) {
+		if !e.admits(Viewer{c.Identity, c.QuotaKey.Network}) {
+			return nil, wire.NotFound("persistent room not found")
+		}
+		return nil, wire.Forbidden("requires the host role in this room")
+	}
+	return e, nil
+}
+
+type changeRoomParams struct {
+	Room string `json:"room"`
+	settingsParams
+}
+
+// changeRoom changes a persistent room's settings. It is for the room's hosts and server moderators.
+func (r *Rooms) changeRoom(ctx context.Context, c caller.Caller, in changeRoomParams) (caller.Continuation, error) {
+	name := in.Room
+	e, err := r.moderated(c, name)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := r.apply(in.settingsParams, name, e.Settings); err != nil {
+		return nil, err
+	}
+	if err := r.charge(c.QuotaKey); err != nil {
+		return nil, err
+	}
+	if err := r.resolveCategory(c, name, in.Category); err != nil {
+		return nil, err
+	}
+	return func() (any, error) {
+		if err := r.write(ctx, func(q storage.Querier) error {
+			before, err := roomdb.Current(ctx, q, e.Key)
+			if err != nil {
+				return err
+			}
+			settings, err := r.apply(in.settingsParams, name, before)
+			if err != nil {
+				return err
+			}
+			record, err := changeEntry(caller.PersonOf(c.Identity), before, settings)
+			if err != nil {
+				return err
+			}
+			if err := roomdb.AppendLog(ctx, q, e.Key, record); err != nil { // first: users are locked before conversations
+				return err
+			}
+			return roomdb.Change(ctx, q, e.Key, settings)
+		}); err != nil {
+			return nil, err
+		}
+		if in.Keep != nil {
+			r.cfg.Sweep()
+		}
+		now, err := r.require(name)
+		if err != nil {
+			return nil, err
+		}
+		return roomResult{roomOnWire(now, now.role(c.User.ID))}, nil
+	}, nil
+}
+
+// write runs a transaction and applies it on all nodes. Queued decisions are older, so they are flushed first.
+func (r *Rooms) write(ctx context.Context, f func(storage.Querier) error) error {
+	if _, err := r.saveAll(ctx); err != nil {
+		return err
+	}
+	err := r.cfg.Storage.Write(ctx, f)
+	if errors.Is(err, roomdb.ErrNotFound) {
+		task.Wake(r.stale)
+		return wire.NotFound("persistent room not found")
+	}
+	if err != nil {
+		return err
+	}
+	r.broadcastChanged(ctx)
+	return r.refresh(ctx)
+}
+
+type removeRoomParams struct {
+	Room string `json:"room"`
+}
+
+// removeRoom deletes a persistent room and its messages. It is for the room's hosts and server moderators.
+func (r *Rooms) removeRoom(ctx context.Context, c caller.Caller, in removeRoomParams) (caller.Continuation, error) {
+	name := in.Room
+	e, err := r.moderated(c, name)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.charge(c.QuotaKey); err != nil {
+		return nil, err
+	}
+	return func() (any, error) {
+		if e.Enter != EnterLink { // its call goes on as an ephemeral room, which anyone could join
+			if _, _, err := r.live.Moderate(ctx, name, "", room.ModerationRequest{Action: room.Lock}); err != nil && !errors.Is(err, live.ErrEmptyRoom) {
+				return nil, err
+			}
+		}
+		if err := r.write(ctx, func(q storage.Querier) error { return roomdb.Remove(ctx, q, e.Key, nowMillis()) }); err != nil {
+			return nil, err
+		}
+		r.cfg.Sweep()
+		r.log.Info("persistent room removed", "room", name, "by", c.User.ID)
+		return struct{}{}, r.removeRecords(ctx, e.Key)
+	}, nil
+}
+
+// apply validates the params and merges them into a room's settings.
+func (r *Rooms) apply(in settingsParams, name string, s roomdb.Settings) (roomdb.Settings, error) {
+	if in.Title != nil {
+		s.Title = strings.TrimSpace(*in.Title)
+		if s.Title == name {
+			s.Title = ""
+		}
+		if s.Title != "" {
+			if err := identity.CheckTitle("title", s.Title); err != nil {
+				return s, err
+			}
+		}
+	}
+	if in.Topic != nil {
+		s.Topic = *in.Topic
+		if n := utf8.RuneCountInString(s.Topic); n > maxTopic {
+			return s, wire.Invalid("topic has %d characters, the maximum is %d", n, maxTopic)
+		}
+		for _, c := range s.Topic {
+			if unicode.IsControl(c) {
+				return s, wire.Invalid("topic contains the control character %U", c)
+			}
+		}
+	}
+	if in.Enter != nil {
+		s.Enter = *in.Enter
+	}
+	if in.Speak != nil {
+		s.Speak = *in.Speak
+	}
+	if in.Asides != nil {
+		s.Asides = *in.Asides
+	}
+	if in.Sounds != nil {
+		s.Sounds = *in.Sounds
+	}
+	if in.Record != nil {
+		s.Record = *in.Record
+	}
+	if in.TextOnly != nil {
+		s.TextOnly = *in.TextOnly
+	}
+	if in.Announcement != nil {
+		s.Announcement = *in.Announcement
+	}
+	if err := cmp.Or(setCategory(in.Category, &s), setIdle(in, name, &s)); err != nil {
+		return s, err
+	}
+	upper := r.live.Limit()
+	if upper == 0 {
+		upper = maxRooms
+	}
+	if err := setWithin("keep", in.Keep, &s.Keep, -1, maxRetention); err != nil {
+		return s, err
+	}
+	if err := setWithin("limit", in.Limit, &s.Limit, 0, upper); err != nil || in.Quality == nil {
+		return s, err
+	}
+	s.Quality = *in.Quality
+	return s, r.CheckQuality(s.Quality)
+}
+
+// setIdle applies the idle settings.
+func setIdle(in settingsParams, name string, s *roomdb.Settings) error {
+	if in.IdleRoom != nil {
+		s.IdleRoom = *in.IdleRoom
+		switch {
+		case s.IdleRoom == "":
+		case s.IdleRoom == name:
+			return wire.Invalid("idleRoom must be a different room")
+		case room.IsCall(s.IdleRoom):
+			return wire.Invalid("idleRoom cannot be a call")
+		default:
+			if err := identity.CheckIdentifier("idleRoom", s.IdleRoom); err != nil {
+				return err
+			}
+		}
+	}
+	if in.Idle != nil && *in.Idle == 0 {
+		s.IdleAfter = 0
+		return nil
+	}
+	return setWithin("idle", in.Idle, &s.IdleAfter, minIdle, maxIdle)
+}
+
+// setWithin assigns wanted, if given, and checks its range.
+func setWithin(field string, wanted, value *int, lower, upper int) error {
+	if wanted == nil {
+		return nil
+	}
+	*value = *wanted
+	if *value < lower || *value > upper {
+		return wire.Invalid("%s is %d, must be between %d and %d", field, *value, lower, upper)
+	}
+	return nil
+}

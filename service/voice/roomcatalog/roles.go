@@ -1,0 +1,236 @@
+package roomcatalog
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/wire"
+	"hubbub/internal/quota"
+	"hubbub/internal/storage"
+	"hubbub/internal/storage/person"
+	"hubbub/room"
+	"hubbub/service/voice/roomcatalog/roomdb"
+)
+
+// auditPageSize is the number of audit log entries per response.
+const auditPageSize = 50
+
+// personObject is a RoomPerson of the protocol: a user's role or ban in a persistent room.
+type personObject struct {
+	User identity.User `json:"user"`
+	Role string        `json:"role" enum:"host,speaker,listener,banned"`
+	// Who assigned it. Absent if that account was deleted.
+	By *identity.User `json:"by,omitempty"`
+	// Unix time in milliseconds.
+	Time int64 `json:"time"`
+}
+
+type roomPeopleParams struct {
+	Room string `json:"room"`
+}
+
+type roomPeopleResult struct {
+	People []personObject `json:"people"`
+	// The groups with a role.
+	Groups []roomGroupObject `json:"groups,omitempty"`
+	// The server muted users, present or not.
+	ServerMutes []serverMuteObject `json:"serverMutes,omitempty"`
+}
+
+// roomPeople lists the roles, bans and server mutes of a persistent room. It is for the room's hosts and server moderators.
+func (r *Rooms) roomPeople(ctx context.Context, c caller.Caller, in roomPeopleParams) (caller.Continuation, error) {
+	e, err := r.moderated(c, in.Room)
+	if err != nil {
+		return nil, err
+	}
+	return func() (any, error) {
+		var found []roomdb.Member
+		if err := r.cfg.Storage.Read(ctx, func(q storage.Querier) (err error) {
+			found, err = roomdb.People(ctx, q, e.Key)
+			return err
+		}); err != nil {
+			return nil, err
+		}
+		people := make([]personObject, len(found))
+		for i, m := range found {
+			people[i] = personObject{User: identity.User{ID: m.ID, Name: m.Name}, Role: m.Role, By: userOf(m.By), Time: m.At.UnixMilli()}
+		}
+		return roomPeopleResult{people, r.groupsOf(e), r.serverMutesOnWire(e)}, nil
+	}, nil
+}
+
+func userOf(n *roomdb.Name) *identity.User {
+	if n == nil {
+		return nil
+	}
+	return &identity.User{ID: n.ID, Name: n.Name}
+}
+
+type roomRoleParams struct {
+	Room string `json:"room"`
+	// The user ID.
+	User string `json:"user"`
+	// Null revokes the role or ban.
+	Role *string `json:"role,omitempty" enum:"host,speaker,listener,banned"`
+}
+
+// setRoomRole assigns a role in a persistent room. The user need not be present, and the role grants access to an
+// invitation-only room. It is for the room's hosts and server moderators. Moderators can also use it on an ephemeral
+// room, where it lasts while the room is occupied.
+func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRoleParams) (caller.Continuation, error) {
+	name, user, role := in.Room, in.User, ""
+	if in.Role != nil {
+		role = *in.Role
+	}
+	if err := identity.CheckIdentifier("user", user); err != nil {
+		return nil, err
+	}
+	if c.Grants.Admin && r.current.Load().byName[name] == nil {
+		return func() (any, error) { return struct{}{}, r.decideEphemeral(ctx, name, user, role) }, nil
+	}
+	e, err := r.moderated(c, name)
+	if err != nil {
+		return nil, err
+	}
+	switch {
+	case role == roleBanned && user == c.User.ID:
+		return nil, wire.Invalid("you cannot ban yourself")
+	case role != roleHost && e.isLastHost(user):
+		return nil, wire.Conflict("cannot remove the last host: appoint another host first")
+	}
+	if err := r.charge(c.QuotaKey); err != nil {
+		return nil, err
+	}
+	if _, known := e.people[user]; !known && !r.hasQuota(creatorKey(e), maxPeople, func(e *entry) int { return len(e.people) }) {
+		return nil, wire.Unavailable("room role quota exceeded")
+	}
+	return func() (any, error) {
+		target, network := person.Person{ID: user, Guest: e.people[user].Guest}, e.people[user].Network
+		if inside := r.live.FindUser(name, user); inside.Guest {
+			target.Name, target.Guest, network = inside.Name, true, cmp.Or(network, inside.Origin)
+		}
+		override := roomdb.RoleOverride{Role: role, At: r.nextDecisionTime(e.Key, user)}
+		if target.Guest && role != "" { // a guest's ID changes with each visit
+			override.Network = network
+		}
+		record := roomdb.AuditRecord{By: caller.PersonOf(c.Identity), Action: string(room.SetRole), Target: &target, Detail: role, At: override.At}
+		if role == roleBanned {
+			record.Action, record.Detail = string(room.Ban), ""
+		}
+		if err := r.write(ctx, func(q storage.Querier) error {
+			if err := roomdb.Decide(ctx, q, e.Key, target, override, record.By); err != nil {
+				return err
+			}
+			return roomdb.AppendLog(ctx, q, e.Key, record)
+		}); err != nil {
+			return nil, err
+		}
+		// The new decision also supersedes any earlier one about the user's network.
+		override.Network = network
+		r.applyLive(ctx, name, decisionOf(e.Key, target, override))
+		return struct{}{}, nil
+	}, nil
+}
+
+// decideEphemeral assigns or revokes a role in an ephemeral room.
+func (r *Rooms) decideEphemeral(ctx context.Context, name, user, role string) error {
+	if people, found := r.live.Roster(ctx, name); !found || len(people) == 0 || room.IsCall(name) {
+		return wire.NotFound("room is empty and not persistent")
+	}
+	at := later(nowMillis(), r.live.DecidedAt(name, user))
+	r.applyLive(ctx, name, roomdb.Decision{User: user, Role: role, At: at})
+	return nil
+}
+
+// nextDecisionTime returns a timestamp after all earlier decisions about a user, including those in the live room.
+func (r *Rooms) nextDecisionTime(of int64, user string) time.Time {
+	e := r.current.Load().byKey[of]
+	if e == nil {
+		return nowMillis() // removed concurrently
+	}
+	return later(later(nowMillis(), e.people[user].At), r.live.DecidedAt(e.Name, user))
+}
+
+func (e *entry) isLastHost(user string) bool {
+	if e.people[user].Role != roleHost {
+		return false
+	}
+	for id, d := range e.people {
+		if id != user && d.Role == roleHost {
+			return false
+		}
+	}
+	return true
+}
+
+// creatorKey returns the quota key of a room's creator, which its role assignments count against.
+func creatorKey(e *entry) quota.Key {
+	return quota.Key{Network: parseNetwork(e.Network), User: e.Maker}
+}
+
+// logObject is a RoomLogEntry of the protocol: an entry in a persistent room's audit log.
+type logObject struct {
+	ID int64 `json:"id"`
+	// Unix time in milliseconds.
+	Time int64 `json:"time"`
+	// Absent if the account was deleted.
+	By *identity.User `json:"by,omitempty"`
+	// `make`, `change`, `lock`, `unlock`, `open_invites`, `close_invites`, `mute_everyone`,
+	// `close`, `group_role`, or an action of `moderate`.
+	Action string         `json:"action"`
+	Target *identity.User `json:"target,omitempty"`
+	// The new role, a moderator's reason, or a summary of what was changed. It can contain user text:
+	// do not parse it.
+	Detail string `json:"detail,omitempty"`
+	// For `change`. Absent in entries that earlier releases stored.
+	Changes *changesObject `json:"changes,omitempty"`
+}
+
+type roomLogParams struct {
+	Room string `json:"room"`
+	// Only entries with a lower `id`.
+	Before *int `json:"before,omitempty"`
+}
+
+type roomLogResult struct {
+	Entries []logObject `json:"entries"`
+}
+
+// roomLog returns 50 entries of a persistent room's audit log, newest first. It is for the room's hosts and server
+// moderators.
+func (r *Rooms) roomLog(ctx context.Context, c caller.Caller, in roomLogParams) (caller.Continuation, error) {
+	before := 0 // no cursor
+	if in.Before != nil {
+		before = *in.Before
+		if before < 1 {
+			return nil, wire.Invalid("before is %d, must be at least 1", before)
+		}
+	}
+	e, err := r.moderated(c, in.Room)
+	if err != nil {
+		return nil, err
+	}
+	return func() (any, error) {
+		var found []roomdb.Entry
+		if err := r.cfg.Storage.Read(ctx, func(q storage.Querier) (err error) {
+			found, err = roomdb.Log(ctx, q, e.Key, int64(before), auditPageSize)
+			return err
+		}); err != nil {
+			return nil, err
+		}
+		entries := make([]logObject, len(found))
+		for i, l := range found {
+			changes, err := decodeChanges(l.Changes)
+			if err != nil {
+				return nil, err
+			}
+			entries[i] = logObject{
+				ID: l.Key, Time: l.At.UnixMilli(), By: userOf(l.By), Action: l.Action, Target: userOf(l.Target), Detail: l.Detail, Changes: changes,
+			}
+		}
+		return roomLogResult{entries}, nil
+	}, nil
+}

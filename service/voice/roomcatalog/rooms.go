@@ -1,0 +1,124 @@
+// Package roomcatalog manages persistent rooms: their settings, access control and moderation decisions.
+//
+// [Rooms] caches all of them on every node, so that joins never wait for the database. catalog.go keeps the cache
+// current. The package also serves room lists and occupancy, for ephemeral rooms too (list.go, watch.go, prejoin.go).
+package roomcatalog
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"hubbub/api/identity"
+	"hubbub/api/records"
+	"hubbub/cluster"
+	"hubbub/internal/quota"
+	"hubbub/internal/storage"
+	"hubbub/internal/task"
+	"hubbub/room/live"
+	"hubbub/service/user/groups"
+	"hubbub/service/voice/roomcatalog/roomdb"
+)
+
+// Who may enter a persistent room.
+const (
+	EnterLink    = "link"    // anyone who could enter an ephemeral room
+	EnterMembers = "members" // users with an account, an access token or an invitation
+	EnterInvited = "invited" // users with a role or an invitation
+)
+
+// Who joins a persistent room as a speaker. Others are listeners until a host promotes them.
+const (
+	SpeakAll     = "all"
+	SpeakMembers = "members"
+	SpeakHosts   = "hosts"
+)
+
+// Config configures Rooms.
+type Config struct {
+	Nodes   *cluster.Nodes
+	Storage *storage.DB    // nil disables persistent rooms
+	Live    *live.Rooms    // occupied rooms
+	Records *records.Store // server mutes and group roles
+	Groups  *groups.Service
+	Quality int // highest audio bitrate cap; see live.Config
+	// Identify returns a seat's current user. It must not block.
+	Identify func(*live.Seat) Viewer
+	// Sweep is called when messages may have expired. It must not block.
+	Sweep func()
+	Tasks *task.Group
+	Log   *slog.Logger
+}
+
+// Rooms is the catalog of persistent rooms. It is safe for concurrent use.
+type Rooms struct {
+	cfg  Config
+	ctx  context.Context
+	live *live.Rooms
+	log  *slog.Logger
+	rate *quota.NetworkLimiter // changes, by network
+
+	current atomic.Pointer[catalog]
+
+	loadMu     sync.Mutex    // held while loading from the database
+	fullLoadAt time.Time     // time of the last full load
+	stale      chan struct{} // signals a pending reload
+
+	mu      sync.Mutex    // held while current is replaced
+	unsaved []auditEntry  // decisions not yet persisted, oldest first
+	saving  chan struct{} // signals that unsaved is not empty
+	saveMu  sync.Mutex    // held while unsaved is flushed; taken before mu
+	full    bool          // an overflow of unsaved has been logged
+
+	watch     watch
+	nameIndex nameIndex
+}
+
+// New loads the catalog and keeps it current until ctx is done. Call it before cfg.Nodes starts.
+func New(ctx context.Context, cfg Config) *Rooms {
+	r := &Rooms{
+		cfg: cfg, ctx: ctx, live: cfg.Live, log: cfg.Log, rate: quota.NewNetworkLimiter(time.Second/changesPerSecond, changeBurst),
+		stale: make(chan struct{}, 1), saving: make(chan struct{}, 1),
+	}
+	r.current.Store(emptyCatalog(cfg.Storage == nil))
+	cluster.Handle(cfg.Nodes, kindChanged, r.handleChanged)
+	cluster.Handle(cfg.Nodes, kindRoleOverride, r.handleRoleOverride)
+	cluster.Handle(cfg.Nodes, kindDefaultRole, r.handleDefaultRole)
+	if cfg.Storage == nil {
+		return r
+	}
+	cfg.Records.Subscribe(r.groupsChanged)
+	cluster.Handle(cfg.Nodes, kindCatalog, r.handleCatalog)
+	ctx, cancel := context.WithTimeout(ctx, initialLoadTimeout)
+	defer cancel()
+	if err := r.refresh(ctx); err != nil {
+		r.log.Warn("failed to load persistent rooms, rejecting joins until they are loaded", "err", err)
+		task.Wake(r.stale)
+	}
+	r.cfg.Tasks.Loop(r.ctx, r.refreshLoop)
+	r.cfg.Tasks.Loop(r.ctx, r.saveLoop)
+	return r
+}
+
+// Find returns a persistent room by name. It does not block.
+func (r *Rooms) Find(name string) (roomdb.Room, bool) {
+	e := r.current.Load().byName[name]
+	if e == nil {
+		return roomdb.Room{}, false
+	}
+	return e.Room, true
+}
+
+// NeedsInvitation reports whether guests need an invitation to a room.
+func (r *Rooms) NeedsInvitation(name string) bool {
+	e := r.current.Load().byName[name]
+	return e != nil && e.Enter != EnterLink
+}
+
+// MayModerate reports whether a user is a host of a persistent room or a server moderator. It does not block.
+func (r *Rooms) MayModerate(name string, who identity.Identity) bool {
+	e := r.current.Load().byName[name]
+	return e != nil && e.isModeratedBy(who)
+}

@@ -1,0 +1,127 @@
+package roomcatalog
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"net/netip"
+	"time"
+
+	"hubbub/api/identity"
+	"hubbub/api/records"
+	"hubbub/api/wire"
+	"hubbub/internal/quota"
+	"hubbub/internal/storage"
+	"hubbub/room"
+	"hubbub/room/live"
+	"hubbub/service/user/groups"
+)
+
+// kindServerMute is owned by a persistent room. Its subject is the muted user, and its value a storedMute.
+const kindServerMute records.Kind = "server_mute"
+
+type storedMute struct {
+	At     int64  `json:"at"`               // Unix milliseconds
+	Origin string `json:"origin,omitempty"` // a guest's address
+	Name   string `json:"name,omitempty"`
+}
+
+func decodeMute(record records.Record) (stored storedMute) {
+	_ = json.Unmarshal([]byte(record.Value), &stored) // without its details, the user is still muted
+	stored.Name = cmp.Or(stored.Name, record.Subject)
+	return stored
+}
+
+// serverMuteObject is a ServerMute of the protocol: a user who is server muted in a persistent room.
+type serverMuteObject struct {
+	User identity.User `json:"user"`
+	// Unix time in milliseconds.
+	Time int64 `json:"time"`
+}
+
+func (r *Rooms) serverMutesOnWire(e *entry) (all []serverMuteObject) {
+	for _, record := range r.cfg.Records.Of(kindServerMute, recordOwner(e.Key)) {
+		stored := decodeMute(record)
+		all = append(all, serverMuteObject{identity.User{ID: record.Subject, Name: stored.Name}, stored.At})
+	}
+	return all
+}
+
+// ServerMuted returns the user of a persistent room's stored server mute, or false if there is none. It does not block.
+func (r *Rooms) ServerMuted(name, user string) (live.Person, bool) {
+	e := r.current.Load().byName[name]
+	if e == nil {
+		return live.Person{}, false
+	}
+	record, found := r.cfg.Records.Get(kindServerMute, recordOwner(e.Key), user)
+	stored := decodeMute(record)
+	return live.Person{Participant: room.Participant{User: user, Name: stored.Name}, Origin: stored.Origin, Guest: stored.Origin != ""}, found
+}
+
+// serverMutes returns the server mutes with which a persistent room opens.
+func (r *Rooms) serverMutes(e *entry) (all []room.Decision) {
+	for _, record := range r.cfg.Records.Of(kindServerMute, recordOwner(e.Key)) {
+		stored := decodeMute(record)
+		d := room.Decision{User: record.Subject, State: room.StateServerMuted, Time: time.UnixMilli(stored.At)}
+		all = append(all, d)
+		if stored.Origin != "" {
+			d.User, d.Origin = "", stored.Origin
+			all = append(all, d)
+		}
+	}
+	return all
+}
+
+func muteRecord(key int64, user, name, origin string, at time.Time) records.Record {
+	record := records.Record{Kind: kindServerMute, Owner: recordOwner(key), Subject: user, Value: string(wire.Encode(storedMute{at.UnixMilli(), origin, name}))}
+	if origin != "" {
+		record.Expires = at.Add(guestRetention).UnixMilli()
+	}
+	return record
+}
+
+// SaveServerMute stores or lifts a server mute in a persistent room, so that it outlasts the room becoming empty. It
+// does nothing for an ephemeral room.
+func (r *Rooms) SaveServerMute(ctx context.Context, name string, by quota.Key, target live.Person, muted bool, at time.Time) error {
+	e := r.current.Load().byName[name]
+	if e == nil {
+		return nil
+	}
+	origin := ""
+	if target.Guest {
+		origin = target.Origin
+	}
+	changes := []records.Record{muteRecord(e.Key, target.User, target.Name, origin, at)}
+	if !muted {
+		mutes := room.Rules{Decisions: r.serverMutes(e)}
+		for _, d := range mutes.Decisions { // the guest may have been muted under an earlier ID
+			if d.User != "" && origin != "" && mutes.OriginWith(d) == origin {
+				changes = append(changes, muteRecord(e.Key, d.User, "", "", at))
+			}
+		}
+		changes = records.Deleted(changes...)
+	}
+	err := r.cfg.Records.Write(ctx, by.Network, changes...)
+	if errors.Is(err, storage.ErrUnavailable) {
+		return wire.Unavailable("database unavailable: this applies only until the room is empty")
+	}
+	return err
+}
+
+// importServerMutes stores the server mutes of a room that has just become persistent.
+func (r *Rooms) importServerMutes(ctx context.Context, name string, key int64, by quota.Key, mutes []room.Decision) error {
+	var all []records.Record
+	for _, d := range mutes {
+		if d.User != "" && d.State == room.StateServerMuted {
+			all = append(all, muteRecord(key, d.User, r.live.FindUser(name, d.User).Name, room.Rules{Decisions: mutes}.OriginWith(d), d.Time))
+		}
+	}
+	return r.cfg.Records.Write(ctx, by.Network, all...)
+}
+
+// removeRecords deletes the server mutes and group roles of a removed room.
+func (r *Rooms) removeRecords(ctx context.Context, key int64) error {
+	all := append(r.cfg.Records.Of(kindServerMute, recordOwner(key)), r.cfg.Records.Of(groups.KindRoomRole, recordOwner(key))...)
+	return r.cfg.Records.Write(ctx, netip.Prefix{}, records.Deleted(all...)...)
+}

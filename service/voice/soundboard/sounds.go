@@ -1,0 +1,170 @@
+// Package soundboard lets participants play short sounds to a room.
+//
+// Sounds are not sent as media. Clients preload them and play them on a notification, so everyone hears them together.
+// Built-in sounds ship with the client, and the server knows only their names. Users with an account can add custom
+// sounds to a persistent room.
+package soundboard
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/online"
+	"hubbub/api/wire"
+	"hubbub/internal/quota"
+	"hubbub/internal/storage"
+	"hubbub/room"
+	"hubbub/service/chat/files/filedb"
+	"hubbub/service/user/privacy"
+	"hubbub/service/voice/roomcatalog"
+	"hubbub/service/voice/soundboard/sounddb"
+)
+
+// BuiltIn returns the names of the built-in sounds.
+func BuiltIn() []string {
+	return []string{"bell", "drum", "fanfare", "applause", "trombone", "crickets", "pop", "laser"}
+}
+
+// Playback rate limits, as refill interval and burst.
+const (
+	userInterval, userBurst = 5 * time.Second, 6
+	roomInterval, roomBurst = 2 * time.Second, 12
+)
+
+// Config holds the dependencies of Sounds.
+type Config struct {
+	Hub     *online.Hub
+	Rooms   *roomcatalog.Rooms
+	DB      *storage.DB
+	Privacy *privacy.Service
+	Files   *filedb.Store // nil: built-in sounds only
+}
+
+// Sounds is the soundboard service. It is safe for concurrent use.
+type Sounds struct {
+	cfg     Config
+	played  *online.Topic[playedEvent]
+	changed *online.Topic[string] // the name of a room
+	byUser  *quota.Limiter[string]
+	byRoom  *quota.Limiter[string]
+}
+
+// Cluster event kinds. Nodes of earlier releases do not know them.
+const (
+	kindPlayed  = "sound played"
+	kindChanged = "sounds changed"
+)
+
+// playedEvent announces a played sound to other nodes.
+type playedEvent struct {
+	Room  string        `json:"room"`
+	Sound string        `json:"sound"`
+	By    identity.User `json:"by"`
+}
+
+// New returns the service. Call it before the node joins the cluster.
+func New(cfg Config) *Sounds {
+	s := &Sounds{cfg: cfg, byUser: quota.NewLimiter[string](userInterval, userBurst), byRoom: quota.NewLimiter[string](roomInterval, roomBurst)}
+	s.played = online.Subscribe(cfg.Hub, kindPlayed, func(n playedEvent) {
+		s.byRoom.AdmitAmount(time.Now(), n.Room, 1)
+		s.notifyLocal(n)
+	})
+	s.changed = online.Subscribe(cfg.Hub, kindChanged, func(name string) {
+		frame := noticeChanged.Frame(soundsChangedEvent{Room: name})
+		for _, c := range cfg.Hub.In(name) {
+			c.Send(frame)
+		}
+	})
+	return s
+}
+
+// play plays a sound to everyone in a room, unless the caller or the room is over its rate limit. Only
+// sounds that are played count. Guests get a new id with each visit, so those of a network count as
+// one person.
+func (s *Sounds) play(c caller.Caller, n playedEvent) error {
+	person, now := c.User.ID, time.Now()
+	if c.Guest && c.QuotaKey.Network.IsValid() {
+		person = c.QuotaKey.Network.String()
+	}
+	if wait := s.byUser.AdmitAmount(now, person, 1); wait > 0 {
+		return wire.RateLimited(wait)
+	}
+	if wait := s.byRoom.AdmitAmount(now, n.Room, 1); wait > 0 {
+		s.byUser.Refund(person, 1)
+		return wire.RateLimited(wait)
+	}
+	s.cfg.Hub.Enqueue(func() { s.notifyLocal(n) })
+	s.played.PublishRemote(nil, n)
+	return nil
+}
+
+// notifyLocal sends a played sound to the room's clients on this node.
+func (s *Sounds) notifyLocal(n playedEvent) {
+	frame := noticePlayed.Frame(soundEvent{Sound: n.Sound, By: n.By})
+	for _, c := range s.cfg.Hub.In(n.Room) {
+		if !s.cfg.Privacy.HasBlocked(c.User, n.By.ID) {
+			c.Send(frame)
+		}
+	}
+}
+
+type soundEvent struct {
+	// A built-in sound's name, or the id of one of the room's.
+	Sound string `json:"sound"`
+	// Who plays it.
+	By identity.User `json:"by"`
+}
+
+type soundsChangedEvent struct {
+	Room string `json:"room"`
+}
+
+const (
+	// A participant played a sound, which clients should play immediately. The sender receives it too.
+	noticePlayed wire.Notice[soundEvent] = "sound"
+	// The room's custom sounds changed. Reload them with `sounds`.
+	noticeChanged wire.Notice[soundsChangedEvent] = "sounds_changed"
+)
+
+// Notifications returns the soundboard's notification types.
+func Notifications() []wire.NotificationSpec {
+	return []wire.NotificationSpec{noticePlayed.Spec(), noticeChanged.Spec()}
+}
+
+// roleIn returns the caller's role in a room, or the role they would join with.
+func (s *Sounds) roleIn(name string, c caller.Caller) room.Role {
+	if c.Seat.Room() == name {
+		if p, err := c.Seat.Participant(); err == nil {
+			return p.Role
+		}
+	}
+	role, _ := s.cfg.Rooms.RoleFor(name, c.Identity)
+	return role
+}
+
+// Export calls write with each sound that a user has added to a room.
+func (s *Sounds) Export(ctx context.Context, who identity.Identity, write func(any) error) error {
+	var all []sounddb.Added
+	err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
+		all, err = sounddb.Of(ctx, q, who.User.ID)
+		return err
+	})
+	for _, one := range all {
+		if err := write(one); err != nil {
+			return err
+		}
+	}
+	return err
+}
+
+// Forget removes all sounds that a user has added.
+func (s *Sounds) Forget(ctx context.Context, user string) error {
+	err := s.cfg.DB.Write(ctx, func(q storage.Querier) error { return sounddb.Forget(ctx, q, user) })
+	s.cfg.Files.Sweep()
+	return err
+}
+
+func isBuiltIn(sound string) bool { return slices.Contains(BuiltIn(), sound) }
