@@ -3,13 +3,12 @@ package cluster
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"slices"
 	"sync"
 	"time"
 
-	"hubbub/cluster/link"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 )
 
 const (
@@ -25,24 +24,16 @@ const (
 	retryInterval = time.Second
 )
 
-// Perishable is an event that may be stale when redelivered.
-type Perishable interface {
-	// ForRetry returns the event to redeliver instead.
-	ForRetry() any
-}
-
-// Broadcast sends an event to all other nodes and waits until they have responded or ctx ends. Failed deliveries are
-// retried in the background, so events may be duplicated and reordered. Queued events count against the quota of
-// subject, a user or room. An empty subject, for events about many, has no quota of its own.
-func Broadcast(ctx context.Context, n *Nodes, kind, subject string, event any) {
+// Broadcast implements [rpc.Peers].
+func (n *Nodes) Broadcast(ctx context.Context, kind, subject string, event any) {
 	later := event
-	if p, is := event.(Perishable); is {
+	if p, is := event.(rpc.Perishable); is {
 		later = p.ForRetry()
 	}
 	var wg sync.WaitGroup
 	for _, other := range n.Others() {
 		wg.Go(func() {
-			if _, err := Call[struct{}](ctx, n, other.Process, kind, event); isDelivered(err) {
+			if _, err := rpc.Call[struct{}](ctx, n, other.Process, kind, event); rpc.IsDelivered(err) {
 				return
 			}
 			body, err := json.Marshal(later)
@@ -52,12 +43,6 @@ func Broadcast(ctx context.Context, n *Nodes, kind, subject string, event any) {
 		})
 	}
 	wg.Wait()
-}
-
-// isDelivered reports whether no retry is needed. An older release may not know the kind.
-func isDelivered(err error) bool {
-	remote, answered := errors.AsType[*link.RemoteError](err)
-	return err == nil || answered && remote.Code == CodeUnknownKind
 }
 
 type missedEvent struct{ kind, subject, body string }
@@ -133,9 +118,9 @@ func (b *backlog) redeliver(n *Nodes, to node.Process) {
 				break
 			}
 			ctx, cancel := context.WithTimeout(b.ctx, retryTimeout)
-			_, err := Call[struct{}](ctx, n, to, w.kind, json.RawMessage(w.body))
+			_, err := rpc.Call[struct{}](ctx, n, to, w.kind, json.RawMessage(w.body))
 			cancel()
-			delivered[w] = isDelivered(err)
+			delivered[w] = rpc.IsDelivered(err)
 		}
 	}
 }

@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/test/gossip"
 	"hubbub/test/simnet"
 	"hubbub/test/wait"
@@ -30,7 +30,7 @@ func TestBroadcastRetriesMissedEvents(t *testing.T) {
 			mu       sync.Mutex
 			received []string
 		)
-		cluster.Handle(busy, "news", func(_ context.Context, _ node.Process, event string) (struct{}, error) {
+		rpc.Handle(busy, "news", func(_ context.Context, _ node.Process, event string) (struct{}, error) {
 			if !back.Load() || event == "never taken" {
 				return struct{}{}, io.EOF
 			}
@@ -53,17 +53,17 @@ func TestBroadcastRetriesMissedEvents(t *testing.T) {
 		cancel()
 
 		for i := range 2000 { // more than the queue holds per kind
-			cluster.Broadcast(over, sender, "of a later release", "", i)
-			cluster.Broadcast(over, sender, "news", "noisy", i) // not a string, so the node always rejects them
+			sender.Broadcast(over, "of a later release", "", i)
+			sender.Broadcast(over, "news", "noisy", i) // not a string, so the node always rejects them
 		}
 		for _, event := range []any{"never taken", "twice", "twice", fresh("signed out")} {
-			cluster.Broadcast(t.Context(), sender, "news", "ada", event)
+			sender.Broadcast(t.Context(), "news", "ada", event)
 		}
 		back.Store(true)
 		awaitEvent("signed out, late")
-		cluster.Broadcast(over, sender, "news", "ada", "not in time")
+		sender.Broadcast(over, "news", "ada", "not in time")
 		awaitEvent("not in time")
-		cluster.Broadcast(t.Context(), sender, "news", "ada", fresh("at once"))
+		sender.Broadcast(t.Context(), "news", "ada", fresh("at once"))
 
 		mu.Lock()
 		defer mu.Unlock()

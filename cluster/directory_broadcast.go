@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"hubbub/cluster/node"
 	"hubbub/cluster/ownership"
 	"hubbub/internal/task"
 )
@@ -87,7 +88,7 @@ func (d *Directory) batchesOf(limit int) [][]byte {
 
 // sendBatches sends claims to one node. TCP batches are sent in the background, one call at a time per node; meanwhile
 // that node gets newer claims only by gossip.
-func (d *Directory) sendBatches(n Node, batches [][]byte) {
+func (d *Directory) sendBatches(n node.Member, batches [][]byte) {
 	if len(batches) > 0 && len(batches) <= maxPackets && len(batches[0]) <= maxBroadcast {
 		for _, p := range batches {
 			if err := d.members.send(n, p); err != nil {

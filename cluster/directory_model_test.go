@@ -28,7 +28,7 @@ type model struct {
 }
 
 type modelNode struct {
-	Node
+	node.Member
 	members *Members
 	dir     *Directory
 	dead    bool
@@ -48,7 +48,7 @@ func newModel(t *rapid.T, size int) *model {
 // boot creates a node that knows no other members.
 func (m *model) boot(name string, life int) *modelNode {
 	addr := netip.MustParseAddrPort("192.0.2.1:7946")
-	n := &modelNode{Node: Node{Process: node.Process{Name: name, Boot: fmt.Sprintf("%s-%d", name, life)}, Addr: addr, Link: addr}}
+	n := &modelNode{Member: node.Member{Process: node.Process{Name: name, Boot: fmt.Sprintf("%s-%d", name, life)}, Addr: addr, Link: addr}}
 	n.members = &Members{cfg: MembersConfig{Name: name}, log: slog.New(slog.DiscardHandler), lost: make(map[node.Process]lostMember), ready: make(chan struct{})}
 	n.members.setReady()
 	n.members.current.Store(newView(n.Node, nil))
@@ -228,7 +228,7 @@ func directoriesConverge(ctx context.Context, t *rapid.T) error {
 		"drain": func(*rapid.T) {
 			n := node()
 			n.Draining = !n.Draining
-			n.members.changeSelf(func(self *Node) { self.Draining = n.Draining })
+			n.members.changeSelf(func(self *node.Member) { self.Draining = n.Draining })
 		},
 		"wait":      func(*rapid.T) { time.Sleep(7 * time.Second) },
 		"wait long": func(*rapid.T) { time.Sleep(3 * pushPullInterval) },

@@ -20,23 +20,10 @@ import (
 	"hubbub/internal/task"
 )
 
-// Node is a cluster member: a process and its gossiped metadata.
-type Node struct {
-	node.Process
-	Addr netip.AddrPort // for gossip, UDP and TCP
-	Link netip.AddrPort // for links, UDP: the port after that of gossip
-	HTTP string         // where its clients connect, as configured
-	// Version is the release of the software.
-	Version string
-	// Draining means that the node is shutting down and gets no new rooms.
-	Draining bool
-	Load     int // participants; a few seconds stale
-}
-
 // MemberEvent is a change of another member. A node that restarts leaves and joins.
 type MemberEvent struct {
 	Kind MemberEventKind
-	Node Node
+	Node node.Member
 }
 
 // MemberEventKind is the kind of a MemberEvent.
@@ -101,7 +88,7 @@ type Members struct {
 	readyOnce sync.Once     // closes ready
 	ready     chan struct{} // closed when this node is Ready
 	closed    atomic.Bool
-	published Node // only used by publishChanges
+	published node.Member // only used by publishChanges
 	publish   chan struct{}
 	conflict  rate.Sometimes // rate limits warnings about duplicate names
 
@@ -126,7 +113,7 @@ func NewMembers(cfg MembersConfig) (*Members, error) {
 	m.ctx, m.cancel = context.WithCancel(context.Background())
 	var boot [8]byte
 	_, _ = rand.Read(boot[:])
-	self := Node{Process: node.Process{Name: cfg.Name, Boot: hex.EncodeToString(boot[:])}, HTTP: cfg.HTTP, Version: cfg.Version}
+	self := node.Member{Process: node.Process{Name: cfg.Name, Boot: hex.EncodeToString(boot[:])}, HTTP: cfg.HTTP, Version: cfg.Version}
 
 	if len(cfg.Keys) == 0 {
 		return nil, errors.New("cluster key is required")
@@ -171,13 +158,13 @@ func (m *Members) Start() error {
 }
 
 // Self returns this node as it is now.
-func (m *Members) Self() Node { return m.current.Load().self }
+func (m *Members) Self() node.Member { return m.current.Load().self }
 
 // Alive returns all nodes that are believed alive, by name. This node is one of them.
-func (m *Members) Alive() []Node { return slices.Clone(m.current.Load().sorted) }
+func (m *Members) Alive() []node.Member { return slices.Clone(m.current.Load().sorted) }
 
 // Find returns a node that is believed alive, by name.
-func (m *Members) Find(name string) (Node, bool) {
+func (m *Members) Find(name string) (node.Member, bool) {
 	n, ok := m.current.Load().nodes[name]
 	return n, ok
 }
@@ -215,13 +202,13 @@ func (m *Members) AwaitReady(ctx context.Context) {
 
 // SetDraining sets whether this node is shutting down. It propagates within a second.
 func (m *Members) SetDraining(draining bool) {
-	m.changeSelf(func(n *Node) { n.Draining = draining })
+	m.changeSelf(func(n *node.Member) { n.Draining = draining })
 	task.Wake(m.publish)
 }
 
 // SetLoad sets this node's participant count. It propagates within a few seconds.
 func (m *Members) SetLoad(participants int) {
-	m.changeSelf(func(n *Node) { n.Load = participants })
+	m.changeSelf(func(n *node.Member) { n.Load = participants })
 }
 
 // Close leaves the cluster gracefully, until ctx ends, and stops. It is idempotent.

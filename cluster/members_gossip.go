@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
+
+	"hubbub/cluster/node"
 )
 
 // Parameters of memberlist.
@@ -129,7 +131,7 @@ func (d gossipDelegate) MergeRemoteState(b []byte, _ bool) {
 }
 
 // send sends one packet to a member. There NotifyMsg gets it.
-func (m *Members) send(to Node, message []byte) error {
+func (m *Members) send(to node.Member, message []byte) error {
 	list := m.started.Load()
 	if list == nil {
 		return errNotStarted
@@ -138,7 +140,7 @@ func (m *Members) send(to Node, message []byte) error {
 }
 
 // sendReliably sends a message of any size by TCP. It takes up to streamTimeout.
-func (m *Members) sendReliably(to Node, message []byte) error {
+func (m *Members) sendReliably(to node.Member, message []byte) error {
 	list := m.started.Load()
 	if list == nil {
 		return errNotStarted

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
+	"hubbub/cluster/node"
 	"hubbub/cluster/ownership"
 )
 
@@ -23,7 +24,7 @@ var errMeta = errors.New("invalid node metadata")
 
 // encodeMeta encodes a node's metadata: version, flags, load, link address, boot id, version of the
 // software, HTTP address. Each string follows its length. memberlist allows 512 bytes.
-func encodeMeta(n Node) ([]byte, error) {
+func encodeMeta(n node.Member) ([]byte, error) {
 	link, err := n.Link.MarshalBinary()
 	if err != nil {
 		return nil, fmt.Errorf("encode the link address of %s: %w", n.Name, err)
@@ -46,13 +47,13 @@ func encodeMeta(n Node) ([]byte, error) {
 }
 
 // decodeNode decodes a node of memberlist.
-func decodeNode(n *memberlist.Node) (Node, error) {
+func decodeNode(n *memberlist.Node) (node.Member, error) {
 	if err := validName(n.Name); err != nil {
-		return Node{}, err
+		return node.Member{}, err
 	}
 	ip, ok := netip.AddrFromSlice(n.Addr)
 	if !ok {
-		return Node{}, fmt.Errorf("%w: address %q", errMeta, n.Addr)
+		return node.Member{}, fmt.Errorf("%w: address %q", errMeta, n.Addr)
 	}
 	node, err := decodeMeta(n.Meta)
 	node.Name = n.Name
@@ -60,33 +61,33 @@ func decodeNode(n *memberlist.Node) (Node, error) {
 	return node, err
 }
 
-func decodeMeta(b []byte) (Node, error) {
+func decodeMeta(b []byte) (node.Member, error) {
 	if len(b) < 2 || b[0] < metaVersion {
-		return Node{}, errMeta
+		return node.Member{}, errMeta
 	}
-	n := Node{Draining: b[1]&metaDraining != 0}
+	n := node.Member{Draining: b[1]&metaDraining != 0}
 	load, size := binary.Uvarint(b[2:])
 	if size <= 0 || load > 1<<31 {
-		return Node{}, errMeta
+		return node.Member{}, errMeta
 	}
 	n.Load = int(load)
 	b = b[2+size:]
 	var link string
 	for _, s := range []*string{&link, &n.Boot, &n.Version, &n.HTTP} {
 		if len(b) == 0 {
-			return Node{}, errMeta
+			return node.Member{}, errMeta
 		}
 		length := int(b[0])
 		if b = b[1:]; len(b) < length {
-			return Node{}, errMeta
+			return node.Member{}, errMeta
 		}
 		*s, b = string(b[:length]), b[length:]
 	}
 	if err := n.Link.UnmarshalBinary([]byte(link)); err != nil || !n.Link.IsValid() {
-		return Node{}, fmt.Errorf("%w: link address", errMeta)
+		return node.Member{}, fmt.Errorf("%w: link address", errMeta)
 	}
 	if n.Boot == "" || len(n.Boot) > ownership.MaxBoot {
-		return Node{}, fmt.Errorf("%w: boot id", errMeta)
+		return node.Member{}, fmt.Errorf("%w: boot id", errMeta)
 	}
 	return n, nil
 }

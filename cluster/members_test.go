@@ -208,7 +208,7 @@ func TestMembersConfiguration(t *testing.T) {
 
 func TestMetaRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		n := Node{
+		n := node.Member{
 			Process:  node.Process{Boot: rapid.StringN(1, 16, 32).Draw(t, "boot")},
 			HTTP:     rapid.StringN(0, 60, 200).Draw(t, "http"),
 			Version:  rapid.StringN(0, 20, 80).Draw(t, "version"),
@@ -225,7 +225,7 @@ func TestMetaRoundTrip(t *testing.T) {
 
 // decodeMeta must neither panic nor accept incomplete metadata.
 func FuzzMeta(f *testing.F) {
-	meta, err := encodeMeta(Node{Process: node.Process{Boot: "b"}, Link: netip.MustParseAddrPort("192.0.2.1:7947")})
+	meta, err := encodeMeta(node.Member{Process: node.Process{Boot: "b"}, Link: netip.MustParseAddrPort("192.0.2.1:7947")})
 	require.NoError(f, err)
 	f.Add(meta)
 	f.Fuzz(func(t *testing.T, meta []byte) {

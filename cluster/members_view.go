@@ -19,17 +19,17 @@ const maxMembers = 512
 
 // view is an immutable set of live nodes.
 type view struct {
-	self    Node
-	nodes   map[string]Node // by name, with this node
-	sorted  []Node          // by name
-	changed chan struct{}   // closed when there is a newer view
+	self    node.Member
+	nodes   map[string]node.Member // by name, with this node
+	sorted  []node.Member          // by name
+	changed chan struct{}          // closed when there is a newer view
 }
 
-func newView(self Node, others map[string]Node) *view {
-	v := &view{self: self, nodes: make(map[string]Node, len(others)+1), changed: make(chan struct{})}
+func newView(self node.Member, others map[string]node.Member) *view {
+	v := &view{self: self, nodes: make(map[string]node.Member, len(others)+1), changed: make(chan struct{})}
 	maps.Copy(v.nodes, others)
 	v.nodes[self.Name] = self
-	v.sorted = slices.SortedFunc(maps.Values(v.nodes), func(a, b Node) int { return strings.Compare(a.Name, b.Name) })
+	v.sorted = slices.SortedFunc(maps.Values(v.nodes), func(a, b node.Member) int { return strings.Compare(a.Name, b.Name) })
 	return v
 }
 
@@ -46,7 +46,7 @@ type lostMember struct {
 }
 
 // change replaces the current view by an edited copy.
-func (m *Members) change(edit func(nodes map[string]Node)) {
+func (m *Members) change(edit func(nodes map[string]node.Member)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	old := m.current.Load()
@@ -56,8 +56,8 @@ func (m *Members) change(edit func(nodes map[string]Node)) {
 	close(old.changed)
 }
 
-func (m *Members) changeSelf(edit func(*Node)) {
-	m.change(func(nodes map[string]Node) {
+func (m *Members) changeSelf(edit func(*node.Member)) {
+	m.change(func(nodes map[string]node.Member) {
 		self := nodes[m.cfg.Name]
 		edit(&self)
 		nodes[m.cfg.Name] = self
@@ -134,15 +134,15 @@ func changes(old, now *view) []MemberEvent {
 
 // NotifyJoin implements memberlist.EventDelegate. Like NotifyUpdate and NotifyLeave, it runs under memberlist's lock.
 func (e gossipEvents) NotifyJoin(n *memberlist.Node) {
-	node, err := decodeNode(n)
-	if err != nil || node.Name == e.m.cfg.Name {
+	joined, err := decodeNode(n)
+	if err != nil || joined.Name == e.m.cfg.Name {
 		return // NotifyAlive has refused it
 	}
-	e.m.change(func(nodes map[string]Node) {
-		if before, ok := nodes[node.Name]; ok && before.Boot != node.Boot {
+	e.m.change(func(nodes map[string]node.Member) {
+		if before, ok := nodes[joined.Name]; ok && before.Boot != joined.Boot {
 			e.m.rememberLost(before)
 		}
-		nodes[node.Name] = node
+		nodes[joined.Name] = joined
 	})
 }
 
@@ -154,7 +154,7 @@ func (e gossipEvents) NotifyLeave(n *memberlist.Node) {
 	if n.Name == e.m.cfg.Name {
 		return
 	}
-	e.m.change(func(nodes map[string]Node) {
+	e.m.change(func(nodes map[string]node.Member) {
 		if before, ok := nodes[n.Name]; ok {
 			e.m.rememberLost(before)
 			delete(nodes, n.Name)
@@ -184,7 +184,7 @@ func (e gossipEvents) NotifyConflict(existing, other *memberlist.Node) {
 }
 
 // rememberLost remembers a node that is gone, so that discover looks for it. m.mu is held.
-func (m *Members) rememberLost(n Node) {
+func (m *Members) rememberLost(n node.Member) {
 	if len(m.lost) >= maxMembers {
 		oldest := slices.MinFunc(slices.Collect(maps.Keys(m.lost)), func(a, b node.Process) int {
 			return m.lost[a].since.Compare(m.lost[b].since)

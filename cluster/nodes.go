@@ -15,14 +15,15 @@ import (
 
 	"hubbub/cluster/link"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 )
 
 // ownerProbeTimeout limits pinging an owner node that another node reported as unreachable.
 const ownerProbeTimeout = 300 * time.Millisecond
 
-// Nodes connects this node to the cluster. It tracks live nodes and carries RPCs; see [Call] and [Handle].
+// Nodes connects this node to the cluster. It tracks live nodes and carries RPCs; see [rpc.Peers].
 //
-// Create it with [New] or [Standalone], register handlers with [Handle], and call Start. After that it is safe for
+// Create it with [New] or [Standalone], register handlers with [rpc.Handle], and call Start. After that it is safe for
 // concurrent use.
 type Nodes struct {
 	// Members, Directory and Links are nil on a standalone node. Links is also nil before Start.
@@ -35,7 +36,7 @@ type Nodes struct {
 	keys     [][]byte
 	socket   net.PacketConn // for links
 	rooms    Rooms
-	handlers map[string]rpcHandler // by kind of request
+	handlers map[string]rpc.Handler // by kind of request
 	departed departureLog
 	missed   *backlog // nil on a standalone node
 }
@@ -51,7 +52,7 @@ type Rooms interface {
 
 // Standalone returns the Nodes of a single server, which need neither Start nor Close.
 func Standalone(self node.Process) *Nodes {
-	return &Nodes{self: self, log: slog.New(slog.DiscardHandler), handlers: make(map[string]rpcHandler)}
+	return &Nodes{self: self, log: slog.New(slog.DiscardHandler), handlers: make(map[string]rpc.Handler)}
 }
 
 // New opens two sockets: one for gossip, and one for links at the next port. The node sends nothing
@@ -60,7 +61,7 @@ func New(cfg MembersConfig) (*Nodes, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	n := &Nodes{log: cfg.Logger, keys: cfg.Keys, handlers: make(map[string]rpcHandler), missed: newBacklog()}
+	n := &Nodes{log: cfg.Logger, keys: cfg.Keys, handlers: make(map[string]rpc.Handler), missed: newBacklog()}
 	cfg.OnChange = func(e MemberEvent) {
 		if e.Kind == MemberLeft {
 			n.departed.record(e.Node.Process)
@@ -157,6 +158,13 @@ func (n *Nodes) Collectors() []prometheus.Collector {
 	return []prometheus.Collector{n.Links, n.Directory}
 }
 
+// AwaitReady blocks until the node has joined the cluster or ctx ends.
+func (n *Nodes) AwaitReady(ctx context.Context) {
+	if !n.IsStandalone() {
+		n.Members.AwaitReady(ctx)
+	}
+}
+
 // IsStandalone reports whether clustering is disabled.
 func (n *Nodes) IsStandalone() bool { return n.Members == nil }
 
@@ -164,11 +172,11 @@ func (n *Nodes) IsStandalone() bool { return n.Members == nil }
 func (n *Nodes) Self() node.Process { return n.self }
 
 // Others returns all other nodes that are alive.
-func (n *Nodes) Others() []Node {
+func (n *Nodes) Others() []node.Member {
 	if n.IsStandalone() {
 		return nil
 	}
-	var others []Node
+	var others []node.Member
 	for _, other := range n.Members.Alive() {
 		if other.Name != n.self.Name {
 			others = append(others, other)
@@ -178,9 +186,9 @@ func (n *Nodes) Others() []Node {
 }
 
 // Find returns the node of a process, or false if the process is not alive. A restarted node is a different process.
-func (n *Nodes) Find(p node.Process) (Node, bool) {
+func (n *Nodes) Find(p node.Process) (node.Member, bool) {
 	if n.IsStandalone() {
-		return Node{}, false
+		return node.Member{}, false
 	}
 	found, ok := n.Members.Find(p.Name)
 	return found, ok && found.Process == p

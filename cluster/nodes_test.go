@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster"
-	"hubbub/cluster/link"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/test/gossip"
 	"hubbub/test/simnet"
 	"hubbub/test/wait"
@@ -37,7 +37,7 @@ type greeting struct{ Question, Asker, Node string }
 func TestCallBetweenNodes(t *testing.T) {
 	simnet.Test(t, func(t *testing.T, network *simnet.Network) {
 		nodes := startNodes(t, network, func(n *cluster.Nodes) {
-			cluster.Handle(n, "greet", func(_ context.Context, from node.Process, question string) (greeting, error) {
+			rpc.Handle(n, "greet", func(_ context.Context, from node.Process, question string) (greeting, error) {
 				if question == "not b" && n.Self().Name == "b" {
 					return greeting{}, errors.New("not here")
 				}
@@ -45,13 +45,13 @@ func TestCallBetweenNodes(t *testing.T) {
 			})
 		}, "a", "b", "c")
 		a, b := nodes[0], nodes[1]
-		got, err := cluster.Call[greeting](t.Context(), a, b.Self(), "greet", "hello")
+		got, err := rpc.Call[greeting](t.Context(), a, b.Self(), "greet", "hello")
 		require.NoError(t, err)
 		assert.Equal(t, greeting{"hello", "a", "b"}, got)
-		_, err = cluster.Call[greeting](t.Context(), a, b.Self(), "another kind", "hello")
-		remote, ok := errors.AsType[*link.RemoteError](err)
+		_, err = rpc.Call[greeting](t.Context(), a, b.Self(), "another kind", "hello")
+		remote, ok := errors.AsType[*rpc.RemoteError](err)
 		assert.True(t, ok && remote.Code == "unknown_kind", "an unanswered request: %v", err)
-		_, err = cluster.Call[int](t.Context(), a, b.Self(), "greet", "hello")
+		_, err = rpc.Call[int](t.Context(), a, b.Self(), "greet", "hello")
 		require.Error(t, err, "a greeting was decoded as a number")
 
 		namesOf := func(answers []greeting) []string {
@@ -61,11 +61,11 @@ func TestCallBetweenNodes(t *testing.T) {
 			}
 			return slices.Sorted(slices.Values(names))
 		}
-		assert.Equal(t, []string{"b", "c"}, namesOf(cluster.CallAll[greeting](t.Context(), a, "greet", "hello")), "all other nodes")
-		assert.Equal(t, []string{"c"}, namesOf(cluster.CallAll[greeting](t.Context(), a, "greet", "not b")), "responses when b fails")
+		assert.Equal(t, []string{"b", "c"}, namesOf(rpc.CallAll[greeting](t.Context(), a, "greet", "hello")), "all other nodes")
+		assert.Equal(t, []string{"c"}, namesOf(rpc.CallAll[greeting](t.Context(), a, "greet", "not b")), "responses when b fails")
 		likely := []node.Process{b.Self(), a.Self(), b.Self(), {Name: "c", Boot: "of long ago"}}
 		for enough, want := range map[bool][]string{true: {"b"}, false: {"b", "c"}} {
-			answers := cluster.CallLikely(t.Context(), a, likely, "greet", "hello", func(first []greeting) bool {
+			answers := rpc.CallLikely(t.Context(), a, likely, "greet", "hello", func(first []greeting) bool {
 				assert.Equal(t, []string{"b"}, namesOf(first), "nodes queried first")
 				return enough
 			})
@@ -94,9 +94,9 @@ func TestHasDeparted(t *testing.T) {
 func TestStandaloneNodeMakesNoCalls(t *testing.T) {
 	n := cluster.Standalone(node.Process{Name: "a", Boot: "1"})
 	require.NoError(t, n.Start(gossip.NoRooms{}))
-	_, err := cluster.Call[int](t.Context(), n, node.Process{Name: "b", Boot: "1"}, "kind", nil)
+	_, err := rpc.Call[int](t.Context(), n, node.Process{Name: "b", Boot: "1"}, "kind", nil)
 	require.ErrorContains(t, err, "not part of a cluster")
-	assert.Empty(t, cluster.CallAll[int](t.Context(), n, "kind", nil))
+	assert.Empty(t, rpc.CallAll[int](t.Context(), n, "kind", nil))
 	assert.Empty(t, n.Others())
 	assert.NoError(t, n.Close(t.Context()))
 }

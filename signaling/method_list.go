@@ -10,10 +10,9 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/api/wire"
-	"hubbub/cluster"
-	"hubbub/cluster/link"
 	"hubbub/cluster/node"
 	"hubbub/cluster/redisconn"
+	"hubbub/cluster/rpc"
 	"hubbub/room"
 	"hubbub/service/user/privacy"
 	"hubbub/service/voice/call"
@@ -157,7 +156,7 @@ func (ss *sessions) online(ctx context.Context) ([]onlineObject, error) {
 	if noPresence {
 		ctx, cancel := context.WithTimeout(ctx, listTimeout)
 		defer cancel()
-		for _, theirs := range cluster.CallAll[[]onlineObject](ctx, ss.nodes, kindOnline, struct{}{}) {
+		for _, theirs := range rpc.CallAll[[]onlineObject](ctx, ss.nodes, kindOnline, struct{}{}) {
 			for _, o := range theirs {
 				people.add(o)
 			}
@@ -176,7 +175,7 @@ func (ss *sessions) handleOnline(context.Context, node.Process, struct{}) ([]onl
 		if err != nil {
 			return nil, err
 		}
-		if size += len(encoded) + len(","); size > link.MaxBody {
+		if size += len(encoded) + len(","); size > rpc.MaxBody {
 			return listed[:i], nil
 		}
 	}

@@ -107,7 +107,7 @@ func (g *registry) disconnected(s *session, mayResume bool) (waits bool) {
 func (g *registry) abandoned(s *session) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	isContinued := func(c *online.Client) bool { return c.Seat.Resumes(s.seat) }
+	isContinued := func(c *online.Client) bool { return sessionOf(c.Seat).seat.Resumes(s.seat) }
 	return s.waits != nil && !slices.ContainsFunc(g.hub.Of(s.User.ID), isContinued)
 }
 

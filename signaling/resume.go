@@ -8,8 +8,8 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/api/wire"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/room/live"
 )
 
@@ -114,7 +114,7 @@ func (ss *sessions) resumeElsewhere(ctx context.Context, r identity.Resume) (liv
 	q := sessionRequest{Sessions: append([]string{r.ID}, r.Continues...), User: r.User.ID}
 	if _, alive := ss.nodes.Find(r.Node); alive {
 		ctx, cancel := context.WithTimeout(ctx, homeTimeout)
-		a, err := cluster.Call[sessionResponse](ctx, ss.nodes, r.Node, kindSession, q)
+		a, err := rpc.Call[sessionResponse](ctx, ss.nodes, r.Node, kindSession, q)
 		cancel()
 		if err == nil && !a.Resumable {
 			return live.Origin{}, errInvalidResume
@@ -130,7 +130,7 @@ func (ss *sessions) resumeElsewhere(ctx context.Context, r identity.Resume) (liv
 		return origin, nil
 	}
 	ended := ss.ended.has(r.ID)
-	for _, a := range cluster.CallAll[sessionResponse](ctx, ss.nodes, kindSession, q) {
+	for _, a := range rpc.CallAll[sessionResponse](ctx, ss.nodes, kindSession, q) {
 		if a.Seated {
 			return origin, nil
 		}
@@ -176,7 +176,7 @@ func (ss *sessions) retireElsewhere(user string, ids []string) {
 		ctx, cancel := context.WithTimeout(ss.ctx, sessionTimeout)
 		defer cancel()
 		q := sessionRequest{Sessions: ids, User: user, Void: true}
-		cluster.Broadcast(ctx, ss.nodes, kindSession, user, q)
+		ss.nodes.Broadcast(ctx, kindSession, user, q)
 	})
 }
 
@@ -193,7 +193,7 @@ func (ss *sessions) broadcastEnded(id string) {
 	ss.tasks.Go(func() {
 		for batch := ss.ended.take(); len(batch) > 0; batch = ss.ended.take() {
 			ctx, cancel := context.WithTimeout(ss.ctx, sessionTimeout)
-			cluster.Broadcast(ctx, ss.nodes, kindEnded, "", endedNotice{Sessions: batch})
+			ss.nodes.Broadcast(ctx, kindEnded, "", endedNotice{Sessions: batch})
 			cancel()
 		}
 	})

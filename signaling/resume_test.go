@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/identity"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/gossip"
@@ -175,7 +175,7 @@ func TestResumeIsRetryableOnNodeTimeout(t *testing.T) {
 		require.NoError(t, own.Start(s.Node.Rooms()))
 		other := gossip.Listen(t, network, "other", own)
 		var answers atomic.Bool
-		cluster.Handle(other, "session", func(ctx context.Context, _ node.Process, _ struct{}) (struct{}, error) {
+		rpc.Handle(other, "session", func(ctx context.Context, _ node.Process, _ struct{}) (struct{}, error) {
 			if !answers.Load() {
 				<-ctx.Done()
 			}

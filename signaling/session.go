@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/api/wire"
@@ -188,11 +189,11 @@ func (s *session) Ended() { s.sessions.end(s) }
 
 // sessionOf returns the session of a seat that belongs to an [online.Client]. A seat taken from a room may have
 // another kind of [live.Client]; see [sessions.inRoom].
-func sessionOf(seat *live.Seat) *session { return seat.Client().(*session) }
+func sessionOf(seat caller.Seat) *session { return seat.(*live.Seat).Client().(*session) }
 
 // viewerOf returns the user of a seat. A participant without a session has no grants.
-func viewerOf(seat *live.Seat) roomcatalog.Viewer {
-	if s, ok := seat.Client().(*session); ok {
+func viewerOf(seat caller.Seat) roomcatalog.Viewer {
+	if s, ok := seat.(*live.Seat).Client().(*session); ok {
 		return s.viewer()
 	}
 	return roomcatalog.Viewer{}

@@ -10,6 +10,7 @@ import (
 	"hubbub/api/online"
 	"hubbub/api/wire"
 	"hubbub/cluster"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/accesslog"
 	"hubbub/internal/task"
 	"hubbub/room"
@@ -47,9 +48,9 @@ func newSessions(s *Server, tokens *identity.Tokens, hub *online.Hub) *sessions 
 		nodes: s.cfg.Nodes, grace: s.cfg.Grace, unlimited: s.cfg.Unlimited,
 		ctx: s.ctx, tasks: s.tasks, guard: s.guard, log: s.log, journal: accesslog.New(s.log),
 	}
-	cluster.Handle(ss.nodes, kindSession, ss.handleSession)
-	cluster.Handle(ss.nodes, kindEnded, ss.handleEnded)
-	cluster.Handle(ss.nodes, kindOnline, ss.handleOnline)
+	rpc.Handle(ss.nodes, kindSession, ss.handleSession)
+	rpc.Handle(ss.nodes, kindEnded, ss.handleEnded)
+	rpc.Handle(ss.nodes, kindOnline, ss.handleOnline)
 	ss.tasks.Loop(ss.ctx, ss.sweep)
 	return ss
 }

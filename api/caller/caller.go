@@ -3,13 +3,13 @@
 package caller
 
 import (
+	"net/netip"
 	"time"
 
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage/person"
-	"hubbub/room/live"
 )
 
 // Caller is a snapshot of the requesting session, taken when the request was read.
@@ -18,10 +18,18 @@ type Caller struct {
 
 	Received time.Time // when the request was read
 
-	Session  string     // session ID
-	Origin   string     // web origin, such as https://example.org; empty for non-browser clients
-	QuotaKey quota.Key  // the key that the client's quotas are charged to
-	Seat     *live.Seat // the session's room membership
+	Session  string    // session ID
+	Origin   string    // web origin, such as https://example.org; empty for non-browser clients
+	QuotaKey quota.Key // the key that the client's quotas are charged to
+	Seat     Seat      // the session's room membership
+
+	// Address is the client's source address, and Network its network. Unlike QuotaKey, they are also set without rate
+	// limits. Network is the zero Prefix for an API key, and behind a proxy that is missing from --trusted-proxies.
+	Address netip.Addr
+	Network netip.Prefix
+	// OverHTTP means that the request has no connection, and its session is in no room.
+	OverHTTP bool
+
 	// CheckBlocks returns an error if either of two users has blocked the other. It may be nil.
 	CheckBlocks func(from, to string) error
 }

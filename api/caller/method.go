@@ -22,12 +22,14 @@ type Method struct {
 	wire.Method
 
 	Begin func(ctx context.Context, c Caller, params json.RawMessage) (Continuation, error)
+	// Inline is set instead of Begin by [ServeInline].
+	Inline func(ctx context.Context, r Request, params json.RawMessage) (result any, err error)
 }
 
 // Serve declares a method handled by begin. R is the result type.
 func Serve[R, P any](name string, begin func(context.Context, Caller, P) (Continuation, error), flags ...wire.Flags) Method {
 	read := wire.ReaderOf[P]()
-	return Method{wire.Declare[R, P](name, begin, flags...), func(ctx context.Context, c Caller, params json.RawMessage) (Continuation, error) {
+	return Method{Method: wire.Declare[R, P](name, begin, flags...), Begin: func(ctx context.Context, c Caller, params json.RawMessage) (Continuation, error) {
 		in, err := read(params)
 		if err != nil {
 			return nil, err

@@ -4,8 +4,8 @@ import (
 	"net/netip"
 	"sync/atomic"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
-	"hubbub/room/live"
 )
 
 // Client is one connection of a user to this node. Notifications are discarded until MarkReady is called.
@@ -13,7 +13,7 @@ type Client struct {
 	Session string       // session ID
 	User    string       // user ID
 	Network netip.Prefix // source network
-	Seat    *live.Seat   // room membership
+	Seat    caller.Seat  // room membership
 	// Identify returns the connection's current identity. It does not block.
 	Identify func() identity.Identity
 	Conn     Conn

@@ -18,8 +18,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"hubbub/api/wire"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/task"
 )
 
@@ -28,7 +28,7 @@ const maxClients = 16
 
 // Config holds the dependencies of a Hub. Only Presence may be nil.
 type Config struct {
-	Nodes    *cluster.Nodes
+	Nodes    rpc.Peers
 	Presence *Presence // nil if nodes do not share presence
 	// In returns the local connections that have a participant in the room. It must not block.
 	In    func(room string) []*Client

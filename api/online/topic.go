@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 )
 
 const (
@@ -38,7 +38,7 @@ type envelope struct {
 // block. Events travel as JSON, and those from one node arrive in publication order. Subscribe must be called before
 // the node connects to its peers.
 func Subscribe[T any](h *Hub, kind string, handler func(T)) *Topic[T] {
-	cluster.Handle(h.Nodes, kind, func(_ context.Context, _ node.Process, event T) (struct{}, error) {
+	rpc.Handle(h.Nodes, kind, func(_ context.Context, _ node.Process, event T) (struct{}, error) {
 		h.Enqueue(func() { handler(event) })
 		return struct{}{}, nil
 	})
@@ -96,7 +96,7 @@ func (h *Hub) deliverLocal() {
 
 // routeRemote distributes envelopes to the per-peer queues.
 func (h *Hub) routeRemote() {
-	outboxes := make(map[node.Process]*cluster.Outbox)
+	outboxes := make(map[node.Process]*rpc.Outbox)
 	defer func() {
 		for _, queue := range outboxes {
 			queue.Close()
@@ -119,7 +119,7 @@ func (h *Hub) routeRemote() {
 			present[other.Process] = true
 			queue, known := outboxes[other.Process]
 			if !known {
-				queue = cluster.NewOutbox(h.Nodes, other.Process, maxQueuedEvents, h.Log)
+				queue = rpc.NewOutbox(h.Nodes, other.Process, maxQueuedEvents, h.Log)
 				outboxes[other.Process] = queue
 				h.Tasks.Go(func() { queue.Run(h.ctx) })
 			}

@@ -11,6 +11,7 @@ import (
 
 	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/test/gossip"
 	"hubbub/test/redis"
 	"hubbub/test/tasks"
@@ -48,7 +49,7 @@ func TestEventsReachRecipientNodesInOrder(t *testing.T) {
 		heard, refused := make(chan int, 2*most), false
 		others[name] = heard
 		to := startNode(t, name, []*cluster.Nodes{from}, func(nodes *cluster.Nodes) {
-			cluster.Handle(nodes, "lists", func(_ context.Context, _ node.Process, news []int) (struct{}, error) {
+			rpc.Handle(nodes, "lists", func(_ context.Context, _ node.Process, news []int) (struct{}, error) {
 				if name == "b" && !refused {
 					refused = true
 					return struct{}{}, errors.New("not now")
@@ -58,7 +59,7 @@ func TestEventsReachRecipientNodesInOrder(t *testing.T) {
 				}
 				return struct{}{}, nil
 			})
-			cluster.Handle(nodes, "single", func(_ context.Context, _ node.Process, n int) (struct{}, error) {
+			rpc.Handle(nodes, "single", func(_ context.Context, _ node.Process, n int) (struct{}, error) {
 				heard <- n
 				return struct{}{}, nil
 			})

@@ -16,7 +16,7 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/api/wire"
-	"hubbub/cluster"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
@@ -62,7 +62,7 @@ const (
 // Config configures a Store.
 type Config struct {
 	DB    *storage.DB // nil: the store is empty and refuses writes
-	Nodes *cluster.Nodes
+	Nodes rpc.Peers
 	Tasks *task.Group
 	Log   *slog.Logger
 }

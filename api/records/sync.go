@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 )
@@ -17,7 +17,7 @@ const (
 	kindChanged = "records changed"
 	// kindPage requests a node's cache, for a node that starts during a database outage.
 	kindPage = "records known"
-	// pageSize keeps a response within link.MaxBody.
+	// pageSize keeps a response within rpc.MaxBody.
 	pageSize = 1000
 
 	loadTimeout     = 10 * time.Second
@@ -29,10 +29,10 @@ const (
 )
 
 func (s *Store) start(ctx context.Context) {
-	cluster.Handle(s.cfg.Nodes, kindChanged, func(ctx context.Context, _ node.Process, _ struct{}) (struct{}, error) {
+	rpc.Handle(s.cfg.Nodes, kindChanged, func(ctx context.Context, _ node.Process, _ struct{}) (struct{}, error) {
 		return struct{}{}, s.refreshOrRetry(ctx)
 	})
-	cluster.Handle(s.cfg.Nodes, kindPage, s.servePage)
+	rpc.Handle(s.cfg.Nodes, kindPage, s.servePage)
 	if err := s.refreshOrRetry(ctx); err != nil {
 		s.cfg.Log.Debug("failed to load records", "err", err) // the outage is logged elsewhere
 	}
@@ -49,7 +49,7 @@ func (s *Store) commit(ctx context.Context, f func(storage.Querier) error) error
 	if !s.cfg.Nodes.IsStandalone() {
 		ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 		defer cancel()
-		cluster.CallAll[struct{}](ctx, s.cfg.Nodes, kindChanged, struct{}{})
+		rpc.CallAll[struct{}](ctx, s.cfg.Nodes, kindChanged, struct{}{})
 	}
 	return err
 }
@@ -146,7 +146,7 @@ func (s *Store) loadFromPeer(ctx context.Context) {
 
 func (s *Store) fetch(ctx context.Context, from node.Process) (all []Record, err error) {
 	for after := (Record{}); ; after = all[len(all)-1] {
-		page, err := cluster.Call[[]Record](ctx, s.cfg.Nodes, from, kindPage, after)
+		page, err := rpc.Call[[]Record](ctx, s.cfg.Nodes, from, kindPage, after)
 		if all = append(all, page...); err != nil || len(page) < pageSize {
 			return all, err
 		}

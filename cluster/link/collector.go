@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"hubbub/cluster/rpc"
 )
 
 var (
@@ -112,7 +114,7 @@ func (r *requestCounter) count(kind string, err error) {
 }
 
 func outcome(err error) string {
-	if _, ok := errors.AsType[*RemoteError](err); ok {
+	if _, ok := errors.AsType[*rpc.RemoteError](err); ok {
 		return "refused"
 	}
 	for _, known := range []struct {
@@ -125,7 +127,7 @@ func outcome(err error) string {
 		{ErrUnreachable, "unreachable"},
 		{ErrLost, "lost"},
 		{ErrBusy, "busy"},
-		{ErrTooLarge, "too_large"},
+		{rpc.ErrTooLarge, "too_large"},
 		{ErrClosed, "closed"},
 	} {
 		if errors.Is(err, known.err) {

@@ -10,6 +10,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/task"
 )
 
@@ -29,7 +30,7 @@ const (
 // SendDatagram sends b, of at most MaxDatagram bytes, on an existing connection. It never blocks and does not retain b.
 // With 1,024 datagrams queued, the oldest is dropped. Datagrams may be lost or reordered.
 //
-// It fails with ErrNotConnected or ErrTooLarge. Both are counted, so callers may ignore them.
+// It fails with ErrNotConnected or rpc.ErrTooLarge. Both are counted, so callers may ignore them.
 func (m *Mesh) SendDatagram(to node.Process, b []byte) error {
 	return m.sendDatagram(to, b, func(c *connection) *datagramRing { return &c.outgoing })
 }
@@ -42,7 +43,7 @@ func (m *Mesh) SendBulk(to node.Process, b []byte) error {
 func (m *Mesh) sendDatagram(to node.Process, b []byte, queue func(*connection) *datagramRing) error {
 	if len(b) > MaxDatagram {
 		m.metrics.dropped(dropTooLarge, 1)
-		return ErrTooLarge
+		return rpc.ErrTooLarge
 	}
 	c := m.connected(to)
 	if c == nil {

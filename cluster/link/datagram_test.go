@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/test/wait"
 )
 
@@ -24,7 +25,7 @@ func TestDatagramDelivery(t *testing.T) {
 	a := newMesh(t, "a", handler{})
 	require.ErrorIs(t, a.SendDatagram(b.peer(), nil), ErrNotConnected, "before connecting")
 	require.NoError(t, a.Ping(wait.Context(t), b.peer()))
-	require.ErrorIs(t, a.SendDatagram(b.peer(), make([]byte, MaxDatagram+1)), ErrTooLarge, "an oversized datagram")
+	require.ErrorIs(t, a.SendDatagram(b.peer(), make([]byte, MaxDatagram+1)), rpc.ErrTooLarge, "an oversized datagram")
 	largest := append([]byte("largest..."), make([]byte, MaxDatagram-10)...)
 	for _, sent := range []struct {
 		send    func(node.Process, []byte) error

@@ -7,6 +7,8 @@ import (
 	"io"
 
 	"github.com/quic-go/quic-go"
+
+	"hubbub/cluster/rpc"
 )
 
 var (
@@ -24,37 +26,19 @@ var (
 	ErrSlow = errors.New("link: stream too slow")
 	// ErrBusy means that the peer is serving too many concurrent requests from this node.
 	ErrBusy = errors.New("link: peer is busy")
-	// ErrTooLarge means that a body, frame or datagram is longer than its limit.
-	ErrTooLarge = errors.New("link: too large")
 	// ErrProtocol means that the peer has sent data that violates the protocol.
 	ErrProtocol = errors.New("link: protocol error")
 )
 
-// Codes of a RemoteError that come from this package. Handlers have codes of their own.
-const (
-	CodeInternal = "internal" // the handler failed with an error that is not a *RemoteError
-	CodeTimeout  = "timeout"  // the caller's deadline passed before the handler finished
-)
-
-// RemoteError is an error returned by a Handler on another node. A RemoteError, even if wrapped, reaches the caller as
-// is. Any other error arrives as its text, with CodeInternal or CodeTimeout.
-type RemoteError struct {
-	Code string // stable and machine-readable; at most 255 bytes
-	Text string // human-readable; truncated to 4 KiB
-}
-
-// Error implements error.
-func (e *RemoteError) Error() string { return fmt.Sprintf("remote: %s (%s)", e.Text, e.Code) }
-
-func remoteError(err error) *RemoteError {
-	if remote, ok := errors.AsType[*RemoteError](err); ok {
+func remoteError(err error) *rpc.RemoteError {
+	if remote, ok := errors.AsType[*rpc.RemoteError](err); ok {
 		return remote
 	}
-	code := CodeInternal
+	code := rpc.CodeInternal
 	if errors.Is(err, context.DeadlineExceeded) {
-		code = CodeTimeout
+		code = rpc.CodeTimeout
 	}
-	return &RemoteError{Code: code, Text: err.Error()}
+	return &rpc.RemoteError{Code: code, Text: err.Error()}
 }
 
 // Stream reset codes on the wire.

@@ -32,8 +32,8 @@ func check(p node.Process) error {
 // Handler serves the requests, streams and datagrams of other nodes. Its methods are called concurrently.
 type Handler interface {
 	// ServeRequest handles a request on its own goroutine; concurrency is limited per connection. ctx ends when the
-	// caller gives up, the connection is lost or the Mesh is closed. A *RemoteError reaches the caller as is. Bodies
-	// have at most MaxBody bytes, and the handler owns body.
+	// caller gives up, the connection is lost or the Mesh is closed. A *rpc.RemoteError reaches the caller as is. Bodies
+	// have at most rpc.MaxBody bytes, and the handler owns body.
 	ServeRequest(ctx context.Context, from node.Process, kind string, body []byte) ([]byte, error)
 	// ServeStream serves an incoming stream on its own goroutine. The stream is closed when it returns, which it should
 	// do immediately for an unknown kind. ctx ends when the connection is lost or the Mesh is closed.

@@ -9,19 +9,20 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 )
 
 // Request sends a request, at most once, and returns the response. It dials the peer if necessary. kind has 1 to
-// MaxKind bytes, body at most MaxBody. The deadline and cancellation of ctx propagate to the handler.
+// MaxKind bytes, body at most rpc.MaxBody. The deadline and cancellation of ctx propagate to the handler.
 //
-// Errors: *RemoteError if the handler failed; ErrUnreachable if nothing was sent; ErrLost if the connection ended
-// before the response; ErrBusy, ErrTooLarge, ErrClosed; and those of ctx.
+// Errors: *rpc.RemoteError if the handler failed; ErrUnreachable if nothing was sent; ErrLost if the connection ended
+// before the response; ErrBusy, rpc.ErrTooLarge, ErrClosed; and those of ctx.
 func (m *Mesh) Request(ctx context.Context, to node.Process, kind string, body []byte) ([]byte, error) {
 	if err := checkKind(kind); err != nil {
 		return nil, err
 	}
-	if len(body) > MaxBody {
-		return nil, fmt.Errorf("request %s: %w: %d bytes", kind, ErrTooLarge, len(body))
+	if len(body) > rpc.MaxBody {
+		return nil, fmt.Errorf("request %s: %w: %d bytes", kind, rpc.ErrTooLarge, len(body))
 	}
 	response, err := m.roundTrip(ctx, to, opRequest, kind, body)
 	m.metrics.sent.count(kind, err)
@@ -130,7 +131,7 @@ func (c *connection) exchange(ctx context.Context, op byte, kind string, body []
 }
 
 func exchangeError(err error) error {
-	if remote, ok := errors.AsType[*RemoteError](err); ok {
+	if remote, ok := errors.AsType[*rpc.RemoteError](err); ok {
 		return remote
 	}
 	if errors.Is(err, ErrProtocol) {
@@ -174,8 +175,8 @@ func (c *connection) serveRequest(q *quic.Stream, kind string) {
 	defer stop()
 
 	response, err := c.mesh.cfg.Handler.ServeRequest(ctx, c.peer, kind, body)
-	if err == nil && len(response) > MaxBody {
-		err = fmt.Errorf("%w: response of %d bytes", ErrTooLarge, len(response))
+	if err == nil && len(response) > rpc.MaxBody {
+		err = fmt.Errorf("%w: response of %d bytes", rpc.ErrTooLarge, len(response))
 	}
 	c.mesh.metrics.served.count(kind, err)
 	var message []byte

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/test/wait"
 )
 
@@ -36,23 +37,23 @@ func TestRequestRoundTrip(t *testing.T) {
 
 func TestHandlerErrorsReachCaller(t *testing.T) {
 	answers := map[string]error{
-		"own":     fmt.Errorf("wrapped: %w", &RemoteError{Code: "no_such_room", Text: "there is none"}),
+		"own":     fmt.Errorf("wrapped: %w", &rpc.RemoteError{Code: "no_such_room", Text: "there is none"}),
 		"other":   errors.New("broken"),
 		"timeout": fmt.Errorf("ask: %w", context.DeadlineExceeded),
-		"long":    &RemoteError{Code: strings.Repeat("c", 300), Text: strings.Repeat("t", 10_000)},
+		"long":    &rpc.RemoteError{Code: strings.Repeat("c", 300), Text: strings.Repeat("t", 10_000)},
 	}
 	b := newMesh(t, "b", handler{request: func(_ context.Context, _ node.Process, kind string, _ []byte) ([]byte, error) {
 		return nil, answers[kind]
 	}})
 	a := newMesh(t, "a", handler{})
-	for kind, want := range map[string]RemoteError{
+	for kind, want := range map[string]rpc.RemoteError{
 		"own":     {Code: "no_such_room", Text: "there is none"},
-		"other":   {Code: CodeInternal, Text: "broken"},
-		"timeout": {Code: CodeTimeout, Text: "ask: context deadline exceeded"},
+		"other":   {Code: rpc.CodeInternal, Text: "broken"},
+		"timeout": {Code: rpc.CodeTimeout, Text: "ask: context deadline exceeded"},
 		"long":    {Code: strings.Repeat("c", 255), Text: strings.Repeat("t", maxText)},
 	} {
 		_, err := a.Request(wait.Context(t), b.peer(), kind, nil)
-		got, ok := errors.AsType[*RemoteError](err)
+		got, ok := errors.AsType[*rpc.RemoteError](err)
 		assert.True(t, ok && *got == want, "%s: got %v, want %v", kind, err, want)
 	}
 }
@@ -89,18 +90,18 @@ func TestCancellationReachesHandler(t *testing.T) {
 func TestBodySizeLimit(t *testing.T) {
 	b := newMesh(t, "b", handler{request: func(_ context.Context, _ node.Process, kind string, body []byte) ([]byte, error) {
 		if kind == "more" {
-			return make([]byte, MaxBody+1), nil
+			return make([]byte, rpc.MaxBody+1), nil
 		}
 		return body, nil
 	}})
 	a := newMesh(t, "a", handler{})
-	answer, err := a.Request(wait.Context(t), b.peer(), "echo", make([]byte, MaxBody))
-	assert.True(t, err == nil && len(answer) == MaxBody, "the largest body: %d bytes, %v", len(answer), err)
-	_, err = a.Request(wait.Context(t), b.peer(), "echo", make([]byte, MaxBody+1))
-	require.ErrorIs(t, err, ErrTooLarge, "an oversized body")
+	answer, err := a.Request(wait.Context(t), b.peer(), "echo", make([]byte, rpc.MaxBody))
+	assert.True(t, err == nil && len(answer) == rpc.MaxBody, "the largest body: %d bytes, %v", len(answer), err)
+	_, err = a.Request(wait.Context(t), b.peer(), "echo", make([]byte, rpc.MaxBody+1))
+	require.ErrorIs(t, err, rpc.ErrTooLarge, "an oversized body")
 	_, err = a.Request(wait.Context(t), b.peer(), "more", nil)
-	remote, ok := errors.AsType[*RemoteError](err)
-	assert.True(t, ok && remote.Code == CodeInternal, "an oversized response: %v", err)
+	remote, ok := errors.AsType[*rpc.RemoteError](err)
+	assert.True(t, ok && remote.Code == rpc.CodeInternal, "an oversized response: %v", err)
 	for _, kind := range []string{"", strings.Repeat("k", MaxKind+1)} {
 		_, err := a.Request(wait.Context(t), b.peer(), kind, nil)
 		assert.Error(t, err, "a kind of %d bytes was sent", len(kind))

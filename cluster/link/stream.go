@@ -13,6 +13,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/task"
 )
 
@@ -120,7 +121,7 @@ func (s *Stream) Done() <-chan struct{} { return s.done }
 // a frame of any size.
 func (s *Stream) WriteFrame(b []byte) error {
 	if len(b) > MaxFrame {
-		return fmt.Errorf("write a frame of %d bytes: %w", len(b), ErrTooLarge)
+		return fmt.Errorf("write a frame of %d bytes: %w", len(b), rpc.ErrTooLarge)
 	}
 	s.mu.Lock()
 	if s.err != nil {

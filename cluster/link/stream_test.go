@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/cluster/rpc"
 	"hubbub/test/wait"
 )
 
@@ -114,7 +115,7 @@ func TestSlowReaderResetsStream(t *testing.T) {
 // The traffic is that of a new replica: a snapshot followed immediately by events.
 func TestCloseFlushesQueuedFrames(t *testing.T) {
 	near, far := streamPair(t)
-	require.ErrorIs(t, near.WriteFrame(make([]byte, MaxFrame+1)), ErrTooLarge, "an oversized frame")
+	require.ErrorIs(t, near.WriteFrame(make([]byte, MaxFrame+1)), rpc.ErrTooLarge, "an oversized frame")
 	large := bytes.Repeat([]byte("snapshot"), MaxFrame/8)
 	write(t, near, large)
 	wait.Until(t, "the frame is in flight", func() bool { return near.waiting() == 0 })

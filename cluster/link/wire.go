@@ -6,6 +6,8 @@ import (
 	"io"
 	"slices"
 	"time"
+
+	"hubbub/cluster/rpc"
 )
 
 // Wire format, all numbers big-endian:
@@ -33,8 +35,6 @@ const (
 )
 
 const (
-	// MaxBody limits a request or response body, in bytes.
-	MaxBody = 1 << 20
 	// MaxFrame limits a stream frame, in bytes.
 	MaxFrame = 32 << 20
 	// MaxKind limits the kind of a request or stream, in bytes.
@@ -85,7 +85,7 @@ func readRequest(r io.Reader) (timeout time.Duration, body []byte, err error) {
 	if _, err = io.ReadFull(r, head[:]); err != nil {
 		return 0, nil, unexpected(err)
 	}
-	body, err = readBounded(r, binary.BigEndian.Uint32(head[4:]), MaxBody)
+	body, err = readBounded(r, binary.BigEndian.Uint32(head[4:]), rpc.MaxBody)
 	return time.Duration(binary.BigEndian.Uint32(head[:])) * time.Millisecond, body, err
 }
 
@@ -95,7 +95,7 @@ func appendResponse(b, body []byte) []byte {
 	return append(b, body...)
 }
 
-func encodeError(e *RemoteError) []byte {
+func encodeError(e *rpc.RemoteError) []byte {
 	code, text := e.Code[:min(len(e.Code), maxCode)], e.Text[:min(len(e.Text), maxText)]
 	b := append(make([]byte, 0, 4+len(code)+len(text)), responseError, byte(len(code)))
 	b = append(b, code...)
@@ -103,7 +103,7 @@ func encodeError(e *RemoteError) []byte {
 	return append(b, text...)
 }
 
-// readResponse returns a *RemoteError for an error response.
+// readResponse returns a *rpc.RemoteError for an error response.
 func readResponse(r io.Reader) ([]byte, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(r, head[:1]); err != nil {
@@ -114,7 +114,7 @@ func readResponse(r io.Reader) ([]byte, error) {
 		if _, err := io.ReadFull(r, head[:]); err != nil {
 			return nil, unexpected(err)
 		}
-		return readBounded(r, binary.BigEndian.Uint32(head[:]), MaxBody)
+		return readBounded(r, binary.BigEndian.Uint32(head[:]), rpc.MaxBody)
 	case responseError:
 		if _, err := io.ReadFull(r, head[:1]); err != nil {
 			return nil, unexpected(err)
@@ -130,7 +130,7 @@ func readResponse(r io.Reader) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		return nil, &RemoteError{Code: string(code), Text: string(text)}
+		return nil, &rpc.RemoteError{Code: string(code), Text: string(text)}
 	default:
 		return nil, fmt.Errorf("%w: unknown response type %d", ErrProtocol, head[0])
 	}
@@ -149,7 +149,7 @@ func readFrame(r io.Reader) ([]byte, error) {
 // arrived, so a peer cannot use up memory by announcing a large length.
 func readBounded(r io.Reader, n, limit uint32) ([]byte, error) {
 	if n > limit {
-		return nil, fmt.Errorf("%w: %w: %d bytes announced, %d allowed", ErrProtocol, ErrTooLarge, n, limit)
+		return nil, fmt.Errorf("%w: %w: %d bytes announced, %d allowed", ErrProtocol, rpc.ErrTooLarge, n, limit)
 	}
 	b := make([]byte, 0, min(n, firstChunk))
 	for len(b) < int(n) {

@@ -11,6 +11,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
+
+	"hubbub/cluster/rpc"
 )
 
 func TestWireRoundTrip(t *testing.T) {
@@ -28,9 +30,9 @@ func TestWireRoundTrip(t *testing.T) {
 		require.True(t, got >= timeout && got < timeout+time.Millisecond, "timeout %v became %v", timeout, got)
 		answer, err := readResponse(bytes.NewReader(appendResponse(nil, body)))
 		require.True(t, err == nil && bytes.Equal(answer, body), "response: %d bytes, %v", len(answer), err)
-		want := RemoteError{Code: rapid.StringN(0, -1, maxCode).Draw(t, "code"), Text: rapid.StringN(0, -1, maxText).Draw(t, "text")}
+		want := rpc.RemoteError{Code: rapid.StringN(0, -1, maxCode).Draw(t, "code"), Text: rapid.StringN(0, -1, maxText).Draw(t, "text")}
 		_, err = readResponse(bytes.NewReader(encodeError(&want)))
-		remote, ok := errors.AsType[*RemoteError](err)
+		remote, ok := errors.AsType[*rpc.RemoteError](err)
 		require.True(t, ok && *remote == want, "error: %v", err)
 	})
 }
@@ -67,13 +69,13 @@ func TestAnnouncedLengthDoesNotAllocate(t *testing.T) {
 func TestLengthLimits(t *testing.T) {
 	length := func(n uint32) []byte { return binary.BigEndian.AppendUint32(nil, n) }
 	errOf := func(_ []byte, err error) error { return err }
-	_, _, body := readRequest(bytes.NewReader(append(make([]byte, 4), length(MaxBody+1)...)))
+	_, _, body := readRequest(bytes.NewReader(append(make([]byte, 4), length(rpc.MaxBody+1)...)))
 	_, _, kind := readPreamble(bytes.NewReader([]byte{opStream, MaxKind + 1}))
 	_, _, op := readPreamble(bytes.NewReader([]byte{99, 0}))
 	for what, err := range map[string]error{
 		"body": body, "kind": kind, "op": op,
 		"frame":  errOf(readFrame(bytes.NewReader(length(MaxFrame + 1)))),
-		"answer": errOf(readResponse(bytes.NewReader(append([]byte{responseBody}, length(MaxBody+1)...)))),
+		"answer": errOf(readResponse(bytes.NewReader(append([]byte{responseBody}, length(rpc.MaxBody+1)...)))),
 		"text":   errOf(readResponse(bytes.NewReader([]byte{responseError, 0, 0xff, 0xff}))),
 		"status": errOf(readResponse(bytes.NewReader([]byte{99}))),
 	} {
@@ -107,12 +109,12 @@ func FuzzRequest(f *testing.F) {
 
 func FuzzResponse(f *testing.F) {
 	f.Add(appendResponse(nil, []byte("body")))
-	f.Add(encodeError(&RemoteError{Code: "code", Text: "text"}))
+	f.Add(encodeError(&rpc.RemoteError{Code: "code", Text: "text"}))
 	f.Add([]byte{responseBody, 0xff, 0xff, 0xff, 0xff})
 	f.Fuzz(func(t *testing.T, data []byte) {
 		r := bytes.NewReader(data)
 		body, err := readResponse(r)
-		if remote, ok := errors.AsType[*RemoteError](err); ok {
+		if remote, ok := errors.AsType[*rpc.RemoteError](err); ok {
 			same(t, data, r, encodeError(remote))
 		} else if err == nil {
 			same(t, data, r, appendResponse(nil, body))

@@ -109,9 +109,7 @@ func (n *clusterDeps) ready() bool { return n.nodes.IsStandalone() || n.nodes.Me
 
 // awaitReady blocks until the node is ready. It returns false if ctx is done.
 func (n *clusterDeps) awaitReady(ctx context.Context) bool {
-	if !n.nodes.IsStandalone() {
-		n.nodes.Members.AwaitReady(ctx)
-	}
+	n.nodes.AwaitReady(ctx)
 	return ctx.Err() == nil
 }
 

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/quota"
 	"hubbub/room"
 	"hubbub/room/replica"
@@ -229,7 +229,7 @@ func (rs *Rooms) BroadcastKeys(ctx context.Context, name string) ([]room.Broadca
 	}
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
-	a, err := cluster.Call[keysResponse](ctx, rs.nodes, claim.Owner, kindBroadcastKeys, replicaRequest{Room: name})
+	a, err := rpc.Call[keysResponse](ctx, rs.nodes, claim.Owner, kindBroadcastKeys, replicaRequest{Room: name})
 	if err != nil {
 		return nil, UnavailableError("owner node is unavailable")
 	}

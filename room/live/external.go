@@ -6,9 +6,8 @@ import (
 	"errors"
 	"time"
 
-	"hubbub/cluster"
-	"hubbub/cluster/link"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/room"
 	"hubbub/room/replica"
 )
@@ -108,10 +107,10 @@ func (rs *Rooms) executeOnOwner(ctx context.Context, a externalCommand) (externa
 		}
 		return externalResult{}, errNotOwner
 	}
-	resp, err := cluster.Call[externalResponse](ctx, rs.nodes, claim.Owner, kindExternal, a)
-	remoteErr, refused := errors.AsType[*link.RemoteError](err)
+	resp, err := rpc.Call[externalResponse](ctx, rs.nodes, claim.Owner, kindExternal, a)
+	remoteErr, refused := errors.AsType[*rpc.RemoteError](err)
 	switch {
-	case refused && remoteErr.Code == cluster.CodeUnknownKind:
+	case refused && remoteErr.Code == rpc.CodeUnknownKind:
 		return externalResult{}, errOlderRelease
 	case err != nil:
 		return externalResult{}, errNotOwner

@@ -5,9 +5,8 @@ import (
 	"encoding/json"
 	"maps"
 
-	"hubbub/cluster"
-	"hubbub/cluster/link"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/room"
 	"hubbub/room/replica"
 	"hubbub/sfu"
@@ -40,7 +39,7 @@ func (rs *Rooms) Inspect(ctx context.Context, name string) (Inspection, error) {
 	if !rs.nodes.IsStandalone() {
 		ctx, cancel := context.WithTimeout(ctx, listTimeout)
 		defer cancel()
-		for _, remote := range cluster.CallAll[Inspection](ctx, rs.nodes, kindInspect, inspectRequest{name, found.Total == 0}) {
+		for _, remote := range rpc.CallAll[Inspection](ctx, rs.nodes, kindInspect, inspectRequest{name, found.Total == 0}) {
 			if remote.Info.Version > found.Info.Version {
 				found.Info, found.Total, found.First = remote.Info, remote.Total, remote.First
 			}
@@ -79,7 +78,7 @@ func (rs *Rooms) serveInspect(_ context.Context, _ node.Process, q inspectReques
 		if err != nil {
 			return in, err
 		}
-		if size += len(encoded); size > link.MaxBody*3/4 { // leave space for Qualities
+		if size += len(encoded); size > rpc.MaxBody*3/4 { // leave space for Qualities
 			in.First = in.First[:i]
 			break
 		}

@@ -6,8 +6,8 @@ import (
 	"maps"
 	"time"
 
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/room"
 	"hubbub/room/occupancy"
 	"hubbub/room/replica"
@@ -120,7 +120,7 @@ func (rs *Rooms) queryRoster(ctx context.Context, q rosterRequest) rosterRespons
 	}
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
-	a, err := cluster.Call[rosterResponse](ctx, rs.nodes, owner.Process, kindRoster, q)
+	a, err := rpc.Call[rosterResponse](ctx, rs.nodes, owner.Process, kindRoster, q)
 	if err != nil {
 		rs.log.Debug("roster request failed", "err", err)
 		return rosterResponse{}
@@ -144,7 +144,7 @@ func (rs *Rooms) List(ctx context.Context) map[string]int {
 // countRemote returns the participant counts of rooms owned by other nodes.
 func (rs *Rooms) countRemote(ctx context.Context) map[string]int {
 	all := make(map[string]int)
-	for _, remote := range cluster.CallAll[map[string]int](ctx, rs.nodes, kindRooms, struct{}{}) {
+	for _, remote := range rpc.CallAll[map[string]int](ctx, rs.nodes, kindRooms, struct{}{}) {
 		maps.Copy(all, remote)
 	}
 	return all

@@ -32,6 +32,7 @@ import (
 
 	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
 	"hubbub/room"
@@ -109,12 +110,12 @@ func New(ctx context.Context, cfg Config) *Rooms {
 	}
 	rs.limit.Store(int64(cfg.Limit))
 	rs.tracker = occupancy.New(occupancy.Config{Nodes: cfg.Nodes, VisitOwned: rs.visitOwned, Count: rs.countRemote, Log: cfg.Log})
-	cluster.Handle(cfg.Nodes, kindRoster, rs.serveRoster)
-	cluster.Handle(cfg.Nodes, kindRooms, rs.serveRooms)
-	cluster.Handle(cfg.Nodes, kindReplica, rs.serveReplica)
-	cluster.Handle(cfg.Nodes, kindExternal, rs.serveExternal)
-	cluster.Handle(cfg.Nodes, kindInspect, rs.serveInspect)
-	cluster.Handle(cfg.Nodes, kindBroadcastKeys, rs.serveBroadcastKeys)
+	rpc.Handle(cfg.Nodes, kindRoster, rs.serveRoster)
+	rpc.Handle(cfg.Nodes, kindRooms, rs.serveRooms)
+	rpc.Handle(cfg.Nodes, kindReplica, rs.serveReplica)
+	rpc.Handle(cfg.Nodes, kindExternal, rs.serveExternal)
+	rpc.Handle(cfg.Nodes, kindInspect, rs.serveInspect)
+	rpc.Handle(cfg.Nodes, kindBroadcastKeys, rs.serveBroadcastKeys)
 	return rs
 }
 

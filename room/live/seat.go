@@ -43,6 +43,12 @@ func NewSeat(session string, c Client, o Origin) *Seat {
 // Client returns the session that has the seat.
 func (s *Seat) Client() Client { return s.client }
 
+// Connected reports whether the seat's client has a connection.
+func (s *Seat) Connected() bool { return s.client.Connected() }
+
+// Notify queues a frame for the seat's client, or drops it while disconnected.
+func (s *Seat) Notify(frame []byte) { s.client.Notify(frame) }
+
 // NextOrigin returns the Origin for a session that resumes this one. If this session has not joined a room yet, its own
 // origin is passed on.
 func (s *Seat) NextOrigin() Origin {

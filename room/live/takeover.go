@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/room/replica"
 )
 
@@ -54,7 +54,7 @@ func (rs *Rooms) holders(name string, lost node.Process) []node.Process {
 		}
 	}
 	enough := func([]replicaResponse) bool { return true }
-	for _, a := range cluster.CallLikely(ctx, rs.nodes, others, kindReplica, replicaRequest{Room: name}, enough) {
+	for _, a := range rpc.CallLikely(ctx, rs.nodes, others, kindReplica, replicaRequest{Room: name}, enough) {
 		if !a.Holds {
 			others = slices.DeleteFunc(others, func(p node.Process) bool { return p == a.Node })
 		}

@@ -13,8 +13,8 @@ import (
 	"sync"
 	"time"
 
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/room"
 )
 
@@ -56,7 +56,7 @@ type Occupant struct {
 
 // Config holds the dependencies of a Tracker.
 type Config struct {
-	Nodes *cluster.Nodes
+	Nodes rpc.Peers
 	// VisitOwned calls visit, under the room lock, for each non-empty room that this node owns, with the IDs of its
 	// active speakers.
 	VisitOwned func(visit func(name string, model *room.Room, speaking []string))
@@ -87,7 +87,7 @@ type Tracker struct {
 // New creates a Tracker. It must be called before cfg.Nodes starts.
 func New(cfg Config) *Tracker {
 	b := &Tracker{cfg: cfg, own: make(map[string]*entry)}
-	cluster.Handle(cfg.Nodes, kindOccupancy, b.serve)
+	rpc.Handle(cfg.Nodes, kindOccupancy, b.serve)
 	return b
 }
 
@@ -274,7 +274,7 @@ func (b *Tracker) pollRemote(ctx context.Context, age time.Duration) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
-	responses := cluster.CallAll[response](ctx, b.cfg.Nodes, kindOccupancy, q)
+	responses := rpc.CallAll[response](ctx, b.cfg.Nodes, kindOccupancy, q)
 	for _, a := range responses {
 		known := alive[a.Boot]
 		if known == nil || a.Full {

@@ -12,7 +12,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
-	"hubbub/cluster"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 	"hubbub/room/live"
@@ -35,7 +35,7 @@ type Host struct {
 type Config struct {
 	Host
 
-	Nodes    *cluster.Nodes
+	Nodes    rpc.Peers
 	Rooms    *live.Rooms
 	Media    prometheus.Collector // the SFU
 	DB       *storage.DB
@@ -61,8 +61,8 @@ type Service struct {
 // New returns a Service that samples this node's load until ctx is done.
 func New(ctx context.Context, cfg Config) *Service {
 	s := &Service{cfg: cfg, started: time.Now(), history: newHistory(cfg.Media, cfg.Rooms.Participants)}
-	cluster.Handle(cfg.Nodes, kindStatus, s.serveStatus)
-	cluster.Handle(cfg.Nodes, kindRelays, s.serveRelays)
+	rpc.Handle(cfg.Nodes, kindStatus, s.serveStatus)
+	rpc.Handle(cfg.Nodes, kindRelays, s.serveRelays)
 	cfg.Tasks.Loop(ctx, func() { s.history.run(ctx) })
 	return s
 }

@@ -13,8 +13,8 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/objects"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/room"
 	"hubbub/room/live"
 )
@@ -137,7 +137,7 @@ func (s *Service) relays(ctx context.Context) map[netip.AddrPort]bool {
 	defer cancel()
 	own, _ := s.serveRelays(ctx, node.Process{}, struct{}{}) // never fails
 	all := make(map[netip.AddrPort]bool)
-	for _, addresses := range append(cluster.CallAll[[]netip.AddrPort](ctx, s.cfg.Nodes, kindRelays, struct{}{}), own) {
+	for _, addresses := range append(rpc.CallAll[[]netip.AddrPort](ctx, s.cfg.Nodes, kindRelays, struct{}{}), own) {
 		for _, a := range addresses {
 			all[a] = true
 		}

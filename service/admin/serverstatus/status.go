@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"hubbub/api/caller"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/storage/disk"
 	"hubbub/service/integration/webhook"
 )
@@ -94,7 +94,7 @@ func (s *Service) status(ctx context.Context, c caller.Caller, _ struct{}) (call
 }
 
 func (s *Service) nodes(ctx context.Context) []nodeStatus {
-	all := append(cluster.CallAll[nodeStatus](ctx, s.cfg.Nodes, kindStatus, struct{}{}), s.own())
+	all := append(rpc.CallAll[nodeStatus](ctx, s.cfg.Nodes, kindStatus, struct{}{}), s.own())
 	for _, other := range s.cfg.Nodes.Others() {
 		if !slices.ContainsFunc(all, func(n nodeStatus) bool { return n.Name == other.Name }) {
 			all = append(all, nodeStatus{Name: other.Name, Version: other.Version, State: "unknown", Participants: other.Load, History: []loadSample{}})

@@ -17,7 +17,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"hubbub/cluster"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/quota"
 	"hubbub/internal/safehttp"
 	"hubbub/internal/storage"
@@ -33,7 +33,7 @@ import (
 // Config configures a Notifier. All fields except Allowed are required.
 type Config struct {
 	DB            *storage.DB
-	Nodes         *cluster.Nodes
+	Nodes         rpc.Peers
 	Conversations *conversation.Service
 	Calls         *call.Calls
 	Privacy       *privacy.Service
@@ -103,7 +103,7 @@ func New(ctx context.Context, cfg Config) *Notifier {
 	n.lastAccepted, _ = lru.New[string, time.Time](cacheSize) // fails only for sizes below 1
 	n.lastRejected, _ = lru.New[string, time.Time](cacheSize)
 	n.suppressed, _ = lru.New[[2]string, time.Time](cacheSize)
-	cluster.Handle(n.Nodes, kindViewing, n.serveViewing)
+	rpc.Handle(n.Nodes, kindViewing, n.serveViewing)
 	n.Tasks.Loop(n.ctx, n.write)
 	n.Tasks.Loop(n.ctx, n.send)
 	return n

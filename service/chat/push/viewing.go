@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/service/chat/conversation/postdb"
 )
 
@@ -35,5 +35,5 @@ func (n *Notifier) isViewing(ctx context.Context, user string, id postdb.ID) boo
 	}
 	ctx, cancel := context.WithTimeout(ctx, viewingTimeout)
 	defer cancel()
-	return slices.Contains(cluster.CallAll[bool](ctx, n.Nodes, kindViewing, viewingRequest{user, id}), true)
+	return slices.Contains(rpc.CallAll[bool](ctx, n.Nodes, kindViewing, viewingRequest{user, id}), true)
 }

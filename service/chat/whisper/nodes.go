@@ -4,11 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
-	"hubbub/cluster"
-	"hubbub/cluster/link"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 )
 
 // Inter-node RPC kinds. The last two are used by nodes without a shared inbox, and by the previous release while its
@@ -23,8 +23,8 @@ const (
 const (
 	// nodeTimeout limits RPCs to other nodes. It is well below receiptTimeout.
 	nodeTimeout = time.Second
-	// maxCopyBytes limits one batch of copied whispers, well below link.MaxBody.
-	maxCopyBytes = link.MaxBody / 4
+	// maxCopyBytes limits one batch of copied whispers, well below rpc.MaxBody.
+	maxCopyBytes = rpc.MaxBody / 4
 )
 
 // deliverRequest delivers a whisper to its recipient's devices on another node. Without a whisper, it makes them read
@@ -77,7 +77,7 @@ func (s *Outgoing) deliverRemote() {
 		likely = append(likely, n)
 	}
 	here := s.devices
-	responses := cluster.CallLikely(ctx, w.Nodes, likely, kindWhisper, passing,
+	responses := rpc.CallLikely(ctx, w.Nodes, likely, kindWhisper, passing,
 		func(responses []deliverResponse) bool { return len(likely) > 0 && countDevices(responses)+here > 0 })
 	s.devices += countDevices(responses)
 	for _, a := range responses {
@@ -85,7 +85,7 @@ func (s *Outgoing) deliverRemote() {
 	}
 	if s.stored && s.devices == 0 && len(responses) < len(w.Nodes.Others()) {
 		// The unresponsive node may have a device, which would otherwise see the whisper only after reconnecting.
-		cluster.Broadcast(ctx, w.Nodes, kindWhisper, m.To, deliverRequest{User: m.To})
+		w.Nodes.Broadcast(ctx, kindWhisper, m.To, deliverRequest{User: m.To})
 	}
 }
 
@@ -127,15 +127,17 @@ func (w *Whispers) announce(to string, a acknowledgement, first bool) {
 	w.Tasks.Go(func() {
 		ctx, cancel := context.WithTimeout(w.ctx, nodeTimeout)
 		defer cancel()
-		switch n, alive := w.Nodes.Members.Find(to); {
-		case alive && a.Settled:
-			if _, err := cluster.Call[struct{}](ctx, w.Nodes, n.Process, kindAcknowledged, a); err != nil {
+		others := w.Nodes.Others()
+		i := slices.IndexFunc(others, func(n node.Member) bool { return n.Name == to })
+		switch {
+		case i >= 0 && a.Settled:
+			if _, err := rpc.Call[struct{}](ctx, w.Nodes, others[i].Process, kindAcknowledged, a); err != nil {
 				w.Log.Debug("failed to forward acknowledgement", "err", err)
 			}
 		case first && !a.Settled: // a node that misses it would deliver the whisper again
-			cluster.Broadcast(ctx, w.Nodes, kindAcknowledged, a.User, a)
+			w.Nodes.Broadcast(ctx, kindAcknowledged, a.User, a)
 		default:
-			cluster.CallAll[struct{}](ctx, w.Nodes, kindAcknowledged, a)
+			rpc.CallAll[struct{}](ctx, w.Nodes, kindAcknowledged, a)
 		}
 	})
 }
@@ -152,7 +154,7 @@ func (w *Whispers) collect(user string) {
 	}
 	ctx, cancel := context.WithTimeout(w.ctx, nodeTimeout)
 	defer cancel()
-	cluster.CallAll[struct{}](ctx, w.Nodes, kindCollect, collectRequest{User: user})
+	rpc.CallAll[struct{}](ctx, w.Nodes, kindCollect, collectRequest{User: user})
 }
 
 // handleCollect copies a user's pending whispers to the requesting node before it responds.
@@ -207,7 +209,7 @@ func (w *Whispers) copyTo(ctx context.Context, to node.Process, whispers []Whisp
 		if size < maxCopyBytes && i < len(whispers)-1 {
 			continue
 		}
-		if _, err := cluster.Call[struct{}](ctx, w.Nodes, to, kindKeep, batch); err != nil {
+		if _, err := rpc.Call[struct{}](ctx, w.Nodes, to, kindKeep, batch); err != nil {
 			return fmt.Errorf("copy %d whispers: %w", len(whispers), err)
 		}
 		batch, size = storeRequest{}, 0

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/online"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/quota"
 	"hubbub/test/database"
 	"hubbub/test/gossip"
@@ -64,7 +64,7 @@ func TestNodeThatMissesAWhisperSyncsLater(t *testing.T) {
 	simnet.Test(t, func(t *testing.T, network *simnet.Network) {
 		here := gossip.Listen(t, network, "here")
 		busy, looks := gossip.Listen(t, network, "busy", here), make(chan string, 8)
-		cluster.Handle(busy, kindWhisper, func(_ context.Context, _ node.Process, q deliverRequest) (deliverResponse, error) {
+		rpc.Handle(busy, kindWhisper, func(_ context.Context, _ node.Process, q deliverRequest) (deliverResponse, error) {
 			if q.Whisper == nil {
 				looks <- q.User
 			}

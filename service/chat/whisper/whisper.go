@@ -22,15 +22,15 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/api/wire"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
 )
 
 // Config holds the dependencies of Whispers. Only Legacy may be nil.
 type Config struct {
-	Nodes *cluster.Nodes
+	Nodes rpc.Peers
 	Inbox Inbox
 	// Legacy is the inbox of an earlier release, which nodes of that release may still write to. This node only reads
 	// and settles it.
@@ -100,10 +100,10 @@ func New(ctx context.Context, cfg Config) *Whispers {
 			})
 		})
 	}
-	cluster.Handle(cfg.Nodes, kindWhisper, w.handleDeliver)
-	cluster.Handle(cfg.Nodes, kindKeep, w.handleStore)
-	cluster.Handle(cfg.Nodes, kindCollect, w.handleCollect)
-	cluster.Handle(cfg.Nodes, kindAcknowledged, w.handleAcknowledged)
+	rpc.Handle(cfg.Nodes, kindWhisper, w.handleDeliver)
+	rpc.Handle(cfg.Nodes, kindKeep, w.handleStore)
+	rpc.Handle(cfg.Nodes, kindCollect, w.handleCollect)
+	rpc.Handle(cfg.Nodes, kindAcknowledged, w.handleAcknowledged)
 	return w
 }
 

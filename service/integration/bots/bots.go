@@ -22,8 +22,8 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/online"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
@@ -94,7 +94,7 @@ func New(ctx context.Context, cfg Config) *Bots {
 			c.Send(n.Frame)
 		}
 	})
-	cluster.Handle(cfg.Hub.Nodes, kindPresent, func(_ context.Context, _ node.Process, bots []string) ([]string, error) {
+	rpc.Handle(cfg.Hub.Nodes, kindPresent, func(_ context.Context, _ node.Process, bots []string) ([]string, error) {
 		return b.connectedLocally(bots), nil
 	})
 	cfg.Tasks.Loop(ctx, func() { b.run(ctx) })
@@ -223,5 +223,5 @@ func (b *Bots) connected(ctx context.Context, bots []string) []string {
 	}
 	ctx, cancel := context.WithTimeout(ctx, presenceTimeout)
 	defer cancel()
-	return slices.Concat(append(cluster.CallAll[[]string](ctx, b.cfg.Hub.Nodes, kindPresent, bots), present)...)
+	return slices.Concat(append(rpc.CallAll[[]string](ctx, b.cfg.Hub.Nodes, kindPresent, bots), present)...)
 }

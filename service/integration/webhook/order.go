@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 )
 
 // kindSync asks a room's owner node to commit the room's pending events.
@@ -46,7 +46,7 @@ func (h *Hooks) Sync(ctx context.Context, room string) {
 	defer cancel()
 	owner, remote := h.rooms.FlushEvents(ctx, room)
 	if remote && h.isShared() {
-		if _, err := cluster.Call[struct{}](ctx, h.Nodes, owner, kindSync, syncRequest{room}); err != nil {
+		if _, err := rpc.Call[struct{}](ctx, h.Nodes, owner, kindSync, syncRequest{room}); err != nil {
 			h.Log.Debug("webhook events not synchronized with the owner node", "room", room, "node", owner.Name, "err", err)
 		}
 	}

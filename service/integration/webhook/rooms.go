@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"hubbub/api/objects"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
 	"hubbub/internal/storage"
 	"hubbub/room"
@@ -178,7 +177,7 @@ func (h *Hooks) isAlive(process string) bool {
 	return alive
 }
 
-func (h *Hooks) findNode(process string) (member cluster.Node, alive bool) {
+func (h *Hooks) findNode(process string) (member node.Member, alive bool) {
 	if i := strings.LastIndex(process, "/"); i >= 0 {
 		return h.Nodes.Find(node.Process{Name: process[:i], Boot: process[i+1:]})
 	}

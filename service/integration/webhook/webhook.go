@@ -18,7 +18,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"hubbub/cluster"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 	"hubbub/room/live"
@@ -40,7 +40,7 @@ type Config struct {
 	Settings
 
 	Storage *storage.DB // nil: Memory is used
-	Nodes   *cluster.Nodes
+	Nodes   rpc.Peers
 	Grace   time.Duration // reconnect grace period
 	Guard   *task.Guard
 	Metrics prometheus.Registerer
@@ -131,7 +131,7 @@ func (h *Hooks) Start(rooms *live.Rooms, calls *call.Calls) {
 		return
 	}
 	h.rooms, h.calls = rooms, calls
-	cluster.Handle(h.Nodes, kindSync, h.serveSync)
+	rpc.Handle(h.Nodes, kindSync, h.serveSync)
 	h.tasks.Go(func() {
 		h.Guard.Run(h.resume)
 		h.tasks.Loop(h.ctx, h.write)

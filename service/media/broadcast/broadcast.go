@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"hubbub/api/identity"
-	"hubbub/cluster"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/accesslog"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
@@ -39,7 +39,7 @@ const (
 
 // Config configures a Service. Only DB may be nil.
 type Config struct {
-	Nodes   *cluster.Nodes
+	Nodes   rpc.Peers
 	SFU     *sfu.SFU
 	Live    *live.Rooms
 	Catalog *roomcatalog.Rooms
@@ -84,7 +84,7 @@ func New(ctx context.Context, cfg Config) *Service {
 	}
 	s.ctx, s.cancel = context.WithCancel(ctx)
 	s.keys = newKeyStore(s.ctx, &s.cfg)
-	cluster.Handle(cfg.Nodes, kindSession, s.serveSession)
+	rpc.Handle(cfg.Nodes, kindSession, s.serveSession)
 	return s
 }
 

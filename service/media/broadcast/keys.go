@@ -13,9 +13,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hubbub/api/caller"
 	"hubbub/api/wire"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 	"hubbub/room"
@@ -51,7 +52,7 @@ func newKeyStore(ctx context.Context, cfg *Config) *keyStore {
 	if cfg.DB == nil {
 		return ks
 	}
-	cluster.Handle(cfg.Nodes, kindKeysChanged, func(ctx context.Context, _ node.Process, _ struct{}) (struct{}, error) {
+	rpc.Handle(cfg.Nodes, kindKeysChanged, func(ctx context.Context, _ node.Process, _ struct{}) (struct{}, error) {
 		return struct{}{}, ks.reload(ctx)
 	})
 	_ = ks.reload(ctx) // retried below; the database logs its outages
@@ -118,10 +119,10 @@ func (ks *keyStore) list(ctx context.Context, name string) ([]room.BroadcastKey,
 }
 
 // change adds or removes a key, on all reachable nodes before it returns. For an ephemeral room, seat must be in it.
-func (ks *keyStore) change(ctx context.Context, name string, seat *live.Seat, c room.BroadcastChange) error {
+func (ks *keyStore) change(ctx context.Context, name string, seat caller.Seat, c room.BroadcastChange) error {
 	r, persistent := ks.cfg.Catalog.Find(name)
 	if !persistent {
-		return seat.ChangeBroadcast(ctx, c)
+		return seat.(*live.Seat).ChangeBroadcast(ctx, c)
 	}
 	err := ks.cfg.DB.Write(ctx, func(q storage.Querier) error {
 		if c.AddKey != nil {
@@ -140,7 +141,7 @@ func (ks *keyStore) change(ctx context.Context, name string, seat *live.Seat, c 
 	defer cancel()
 	err = ks.reload(ctx)
 	if !ks.cfg.Nodes.IsStandalone() {
-		cluster.CallAll[struct{}](ctx, ks.cfg.Nodes, kindKeysChanged, struct{}{})
+		rpc.CallAll[struct{}](ctx, ks.cfg.Nodes, kindKeysChanged, struct{}{})
 	}
 	return err
 }

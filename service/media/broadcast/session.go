@@ -11,8 +11,8 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/objects"
 	"hubbub/api/wire"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/sfu"
 )
 
@@ -125,7 +125,7 @@ func (s *Service) forward(ctx context.Context, q sessionRequest) (sessionRespons
 	defer cancel()
 	a, _ := s.serveSession(ctx, node.Process{}, q) // never fails
 	if !a.Found && !s.cfg.Nodes.IsStandalone() {
-		for _, remote := range cluster.CallAll[sessionResponse](ctx, s.cfg.Nodes, kindSession, q) {
+		for _, remote := range rpc.CallAll[sessionResponse](ctx, s.cfg.Nodes, kindSession, q) {
 			if remote.Found {
 				a = remote
 			}

@@ -97,12 +97,12 @@ func (s *Service) captions(ctx context.Context, c caller.Caller, in captionsPara
 	if room.IsCall(name) {
 		return nil, errCall
 	}
-	if in.Enabled && name != "" && !c.Seat.Captions().Wanted {
+	if in.Enabled && name != "" && !c.Seat.(*live.Seat).Captions().Wanted {
 		if wait := s.starts.Admit(c.Received, roomNetwork{name, c.QuotaKey.Network}); wait > 0 {
 			return nil, wire.RateLimited(wait)
 		}
 	}
-	announced, err := c.Seat.WatchCaptions(in.Enabled)
+	announced, err := c.Seat.(*live.Seat).WatchCaptions(in.Enabled)
 	if err != nil {
 		return nil, err
 	}
@@ -134,7 +134,7 @@ func (s *Service) sendCaption(_ context.Context, c caller.Caller, in sendParams)
 	if wait := s.byNetwork.Admit(c.Received, c.QuotaKey.Network); wait > 0 {
 		return nil, wire.RateLimited(wait)
 	}
-	err := c.Seat.SendCaption(func(own room.Participant, model *room.Room) (live.Caption, error) {
+	err := c.Seat.(*live.Seat).SendCaption(func(own room.Participant, model *room.Room) (live.Caption, error) {
 		speaker, err := speakerOf(in.Participant, own, c.Grants.Admin, model)
 		if err != nil {
 			return live.Caption{}, err

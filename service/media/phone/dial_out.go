@@ -11,8 +11,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"hubbub/api/wire"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/service/media/phone/prompt"
 	"hubbub/service/media/phone/trunk"
 )
@@ -85,12 +85,12 @@ func (s *Service) dial(ctx context.Context, q dialRequest) error {
 	if s.leader.leading.Load() || s.cfg.Nodes.IsStandalone() {
 		a, err = s.serveDial(ctx, s.cfg.Nodes.Self(), q)
 	} else {
-		others := cluster.CallAll[candidate](ctx, s.cfg.Nodes, kindCandidate, struct{}{})
+		others := rpc.CallAll[candidate](ctx, s.cfg.Nodes, kindCandidate, struct{}{})
 		i := slices.IndexFunc(others, func(c candidate) bool { return c.Leading })
 		if i < 0 {
 			return unavailable
 		}
-		a, err = cluster.Call[dialResponse](ctx, s.cfg.Nodes, others[i].Process, kindDial, q)
+		a, err = rpc.Call[dialResponse](ctx, s.cfg.Nodes, others[i].Process, kindDial, q)
 	}
 	switch {
 	case err != nil:

@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/task"
 )
 
@@ -64,9 +64,7 @@ func (s *Service) startElection() {
 	s.running.Add(1)
 	s.cfg.Tasks.Go(func() {
 		defer s.running.Done()
-		if !s.cfg.Nodes.IsStandalone() {
-			s.cfg.Nodes.Members.AwaitReady(ctx)
-		}
+		s.cfg.Nodes.AwaitReady(ctx)
 		for ctx.Err() == nil {
 			if s.isElected(ctx) {
 				s.lead(ctx)
@@ -83,7 +81,7 @@ func (s *Service) isElected(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, electionTimeout)
 	defer cancel()
 	self := candidate{Process: s.cfg.Nodes.Self(), Leading: s.leader.leading.Load()}
-	return shouldLead(self, cluster.CallAll[candidate](ctx, s.cfg.Nodes, kindCandidate, struct{}{}))
+	return shouldLead(self, rpc.CallAll[candidate](ctx, s.cfg.Nodes, kindCandidate, struct{}{}))
 }
 
 // lead returns when this node has lost an election or ctx has ended.

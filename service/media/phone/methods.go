@@ -7,7 +7,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
-	"hubbub/cluster"
+	"hubbub/cluster/rpc"
 	"hubbub/room"
 )
 
@@ -187,7 +187,7 @@ func (s *Service) cancelPhoneCall(ctx context.Context, c caller.Caller, in cance
 		defer cancel()
 		q := cancelRequest{ID: in.Call, By: c.User.ID}
 		found, _ := s.serveCancel(ctx, s.cfg.Nodes.Self(), q) // never fails
-		if !found && (s.cfg.Nodes.IsStandalone() || !slices.Contains(cluster.CallAll[bool](ctx, s.cfg.Nodes, kindCancel, q), true)) {
+		if !found && (s.cfg.Nodes.IsStandalone() || !slices.Contains(rpc.CallAll[bool](ctx, s.cfg.Nodes, kindCancel, q), true)) {
 			return nil, wire.NotFound("no such call")
 		}
 		return struct{}{}, nil

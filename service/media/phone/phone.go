@@ -19,7 +19,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/api/records"
-	"hubbub/cluster"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
 	"hubbub/room"
@@ -43,11 +43,18 @@ type Settings struct {
 	MaxCalls, MaxOutgoing int
 }
 
+// Cluster is the nodes that share the SIP trunk.
+type Cluster interface {
+	rpc.Peers
+	// AwaitReady blocks until this node has joined the cluster or ctx ends.
+	AwaitReady(ctx context.Context)
+}
+
 // Config configures a Service.
 type Config struct {
 	Settings
 
-	Nodes   *cluster.Nodes
+	Nodes   Cluster
 	Hub     *online.Hub
 	Live    *live.Rooms
 	Catalog *roomcatalog.Rooms
@@ -103,9 +110,9 @@ func New(ctx context.Context, cfg Config) *Service {
 	if cfg.Agent == nil {
 		return s
 	}
-	cluster.Handle(cfg.Nodes, kindCandidate, s.serveCandidate)
-	cluster.Handle(cfg.Nodes, kindDial, s.serveDial)
-	cluster.Handle(cfg.Nodes, kindCancel, s.serveCancel)
+	rpc.Handle(cfg.Nodes, kindCandidate, s.serveCandidate)
+	rpc.Handle(cfg.Nodes, kindDial, s.serveDial)
+	rpc.Handle(cfg.Nodes, kindCancel, s.serveCancel)
 	cfg.Agent.Start(cfg.Tasks, s.answer)
 	if cfg.Agent.Trunk().Host != "" {
 		s.startElection()

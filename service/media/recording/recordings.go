@@ -123,7 +123,7 @@ func (r *Recordings) record(ctx context.Context, c caller.Caller, in recordParam
 	if err := r.Rooms.MayRecord(c.Seat.Room(), c.Identity, own.Role); err != nil {
 		return nil, err
 	}
-	return r.switchRecording(ctx, c, c.Seat, in)
+	return r.switchRecording(ctx, c, c.Seat.(target), in)
 }
 
 // switchRecording starts or stops a recording for a caller who may do so.

@@ -23,17 +23,16 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/api/wire"
-	"hubbub/cluster"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/quota"
 	"hubbub/internal/safehttp"
-	"hubbub/service/user/accounts/oidc"
-	"hubbub/service/user/accounts/password"
-
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 	"hubbub/service/admin/audit"
 	"hubbub/service/integration/webhook"
 	"hubbub/service/user/accounts/accountdb"
+	"hubbub/service/user/accounts/oidc"
+	"hubbub/service/user/accounts/password"
 )
 
 // Sessions gives access to this node's client sessions.
@@ -89,7 +88,7 @@ func EndpointOf[Query, Response any](
 // Config configures a Service. Invited, UserData and Endpoints are optional.
 type Config struct {
 	DB       *storage.DB
-	Nodes    *cluster.Nodes
+	Nodes    rpc.Peers
 	Sessions Sessions
 	// Address is the web app's public URL, with a trailing slash.
 	Address string
@@ -209,7 +208,7 @@ func New(ctx context.Context, cfg Config) *Service {
 		cfg.Tasks.Loop(ctx, func() { p.provider.Run(ctx) })
 	}
 	p.Handler = p.routes()
-	cluster.Handle(cfg.Nodes, kindAccountEvent, p.handleEvent)
+	rpc.Handle(cfg.Nodes, kindAccountEvent, p.handleEvent)
 	p.initSettings(ctx)
 	p.initBans(ctx)
 	cfg.Tasks.Loop(ctx, func() { p.recheckLoop(ctx) })

@@ -7,8 +7,8 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/api/wire"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/task"
 	"hubbub/service/user/accounts/accountdb"
 )
@@ -56,7 +56,7 @@ func (p *Service) CheckBan(who identity.Identity) error {
 // initBans loads the bans before the first client connects, and keeps them current until ctx is done.
 func (p *Service) initBans(ctx context.Context) {
 	p.bans.loading, p.bans.expires = make(chan struct{}, 1), make(map[string]time.Time)
-	cluster.Handle(p.cfg.Nodes, kindUserEvent, func(ctx context.Context, _ node.Process, event userEvent) (struct{}, error) {
+	rpc.Handle(p.cfg.Nodes, kindUserEvent, func(ctx context.Context, _ node.Process, event userEvent) (struct{}, error) {
 		return struct{}{}, p.applyUserEvent(ctx, event)
 	})
 	err := p.loadBans(ctx, "")
@@ -131,6 +131,6 @@ func (p *Service) publishUserEvent(ctx context.Context, event userEvent) error {
 	err := p.applyUserEvent(ctx, event)
 	ctx, cancel := context.WithTimeout(ctx, publishTimeout)
 	defer cancel()
-	cluster.Broadcast(ctx, p.cfg.Nodes, kindUserEvent, event.User, event)
+	p.cfg.Nodes.Broadcast(ctx, kindUserEvent, event.User, event)
 	return err
 }

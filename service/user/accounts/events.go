@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"hubbub/cluster"
 	"hubbub/cluster/node"
 	"hubbub/service/user/accounts/accountdb"
 )
@@ -30,7 +29,7 @@ type accountEvent struct {
 	Check bool `json:"check,omitempty"`
 }
 
-// ForRetry implements [cluster.Perishable]. A late event must not sign out devices that signed in since, nor restore one
+// ForRetry implements [rpc.Perishable]. A late event must not sign out devices that signed in since, nor restore one
 // that signed out.
 func (event accountEvent) ForRetry() any {
 	if event.Others {
@@ -50,7 +49,7 @@ func (p *Service) publish(ctx context.Context, event accountEvent) {
 	_ = p.applyEvent(ctx, event) // on a database error, devices are reloaded when they next connect
 	ctx, cancel := context.WithTimeout(ctx, publishTimeout)
 	defer cancel()
-	cluster.Broadcast(ctx, p.cfg.Nodes, kindAccountEvent, event.User, event)
+	p.cfg.Nodes.Broadcast(ctx, kindAccountEvent, event.User, event)
 }
 
 func (p *Service) handleEvent(ctx context.Context, _ node.Process, event accountEvent) (struct{}, error) {

@@ -14,6 +14,7 @@ import (
 
 	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/storage"
 	"hubbub/signaling"
 	"hubbub/signaling/client"
@@ -82,11 +83,11 @@ func TestNodeRechecksDatabaseAfterMissedSignOut(t *testing.T) {
 	relay, b := gossip.Listen(t, nil, "relay", a), gossip.Listen(t, nil, "b")
 	back := gossip.Listen(t, nil, "back", b)
 	var busy atomic.Bool
-	cluster.Handle(relay, "people", func(ctx context.Context, _ node.Process, news json.RawMessage) (struct{}, error) {
+	rpc.Handle(relay, "people", func(ctx context.Context, _ node.Process, news json.RawMessage) (struct{}, error) {
 		if busy.Load() {
 			return struct{}{}, io.EOF
 		}
-		return cluster.Call[struct{}](ctx, back, b.Self(), "people", news)
+		return rpc.Call[struct{}](ctx, back, b.Self(), "people", news)
 	})
 	var nodes []*server
 	for _, pair := range [][2]*cluster.Nodes{{a, relay}, {b, back}} {

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"hubbub/api/caller"
 	"hubbub/internal/task"
-	"hubbub/room/live"
 )
 
 const (
@@ -26,17 +26,17 @@ type profileWatchers struct {
 	seed  maphash.Seed
 
 	mu      sync.Mutex
-	bySeat  map[*live.Seat][]uint64 // hashed user IDs, newest last
-	changed map[uint64][]byte       // pending notifications; nil while the goroutine is not running
-	swept   int                     // clients left after the last sweep
+	bySeat  map[caller.Seat][]uint64 // hashed user IDs, newest last
+	changed map[uint64][]byte        // pending notifications; nil while the goroutine is not running
+	swept   int                      // clients left after the last sweep
 }
 
 func newProfileWatchers(ctx context.Context, tasks *task.Group) *profileWatchers {
-	return &profileWatchers{ctx: ctx, tasks: tasks, seed: maphash.MakeSeed(), bySeat: make(map[*live.Seat][]uint64)}
+	return &profileWatchers{ctx: ctx, tasks: tasks, seed: maphash.MakeSeed(), bySeat: make(map[caller.Seat][]uint64)}
 }
 
 // add subscribes a client to users.
-func (s *profileWatchers) add(seat *live.Seat, users []string) {
+func (s *profileWatchers) add(seat caller.Seat, users []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	all := s.bySeat[seat]
@@ -54,7 +54,7 @@ func (s *profileWatchers) add(seat *live.Seat, users []string) {
 // sweep drops disconnected clients. They request profiles again after reconnecting.
 func (s *profileWatchers) sweep() {
 	for seat := range s.bySeat {
-		if !seat.Client().Connected() {
+		if !seat.Connected() {
 			delete(s.bySeat, seat)
 		}
 	}
@@ -94,7 +94,7 @@ func (s *profileWatchers) flush() bool {
 	for seat, users := range s.bySeat {
 		for user, frame := range s.changed {
 			if slices.Contains(users, user) {
-				seat.Client().Notify(frame)
+				seat.Notify(frame)
 			}
 		}
 	}

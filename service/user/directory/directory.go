@@ -11,8 +11,8 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/online"
 	"hubbub/api/wire"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
 )
@@ -39,7 +39,7 @@ type Directory struct {
 // New returns a Directory. db may be nil. Call it before the node joins the cluster.
 func New(db *storage.DB, hub *online.Hub) *Directory {
 	d := &Directory{db, hub}
-	cluster.Handle(hub.Nodes, kindConnected, func(_ context.Context, _ node.Process, users []string) (map[string]Connection, error) {
+	rpc.Handle(hub.Nodes, kindConnected, func(_ context.Context, _ node.Process, users []string) (map[string]Connection, error) {
 		return d.local(users), nil
 	})
 	return d
@@ -70,7 +70,7 @@ func (d *Directory) Connected(ctx context.Context, users ...string) map[string]C
 	}
 	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
-	for _, remote := range cluster.CallAll[map[string]Connection](ctx, d.hub.Nodes, kindConnected, elsewhere) {
+	for _, remote := range rpc.CallAll[map[string]Connection](ctx, d.hub.Nodes, kindConnected, elsewhere) {
 		maps.Copy(found, remote)
 	}
 	return found

@@ -17,8 +17,8 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/api/wire"
-	"hubbub/cluster"
 	"hubbub/cluster/redisconn"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/task"
 	"hubbub/room"
 )
@@ -71,7 +71,7 @@ type Calls struct {
 func New(ctx context.Context, cfg Config) *Calls {
 	cs := &Calls{Config: cfg, ctx: ctx, table: newTable(cfg.Store, cfg.Grace)}
 	cs.states = online.Subscribe(cfg.Hub, kindCall, cs.onRemoteState)
-	cluster.Handle(cfg.Hub.Nodes, kindReach, cs.handleReach)
+	rpc.Handle(cfg.Hub.Nodes, kindReach, cs.handleReach)
 	cfg.Tasks.Loop(ctx, cs.run)
 	return cs
 }

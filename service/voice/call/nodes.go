@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"hubbub/api/wire"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 )
 
 // Inter-node RPC kinds.
@@ -52,7 +52,7 @@ func (cs *Calls) findUser(ctx context.Context, user string, has func(reachRespon
 	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
 	defer cancel()
 	likely, _ := cs.Hub.NodesOf(ctx, user) // nodes missing due to an error are covered by the second round
-	responses := cluster.CallLikely(ctx, cs.Hub.Nodes, likely, kindReach, reachRequest{User: user},
+	responses := rpc.CallLikely(ctx, cs.Hub.Nodes, likely, kindReach, reachRequest{User: user},
 		func(responses []reachResponse) bool { return slices.ContainsFunc(responses, has) })
 	if i := slices.IndexFunc(responses, has); i >= 0 {
 		return responses[i], true

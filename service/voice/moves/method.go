@@ -8,7 +8,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
-	"hubbub/cluster"
+	"hubbub/cluster/rpc"
 	"hubbub/room"
 	"hubbub/room/live"
 )
@@ -106,7 +106,7 @@ func (m *Moves) check(c caller.Caller, from string, in moveParams) error {
 
 // broadcast executes a move on all nodes and merges their outcomes.
 func (m *Moves) broadcast(ctx context.Context, by identity.Identity, o moveRequest) moveResult {
-	all := slices.Concat(m.execute(ctx, o), slices.Concat(cluster.CallAll[[]outcome](ctx, m.cfg.Nodes, kindMove, o)...))
+	all := slices.Concat(m.execute(ctx, o), slices.Concat(rpc.CallAll[[]outcome](ctx, m.cfg.Nodes, kindMove, o)...))
 
 	result := moveResult{Moved: []identity.User{}, Away: []identity.User{}, Stayed: []stayed{}}
 	var moved []outcome

@@ -17,8 +17,8 @@ import (
 	"hubbub/api/objects"
 	"hubbub/api/online"
 	"hubbub/api/wire"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/quota"
 	"hubbub/room"
 	"hubbub/room/live"
@@ -48,7 +48,7 @@ type PersistentRooms interface {
 
 // Config holds the dependencies of Moves.
 type Config struct {
-	Nodes           *cluster.Nodes
+	Nodes           rpc.Peers
 	PersistentRooms PersistentRooms
 	// In returns the local clients with a participant in the room, including disconnected ones.
 	In func(room string) []*online.Client
@@ -85,7 +85,7 @@ type recentMove struct {
 // New creates the service. Call it before cfg.Nodes starts.
 func New(cfg Config) *Moves {
 	m := &Moves{cfg: cfg, rate: quota.NewNetworkLimiter(time.Second/movesPerSecond, movesBurst)}
-	cluster.Handle(cfg.Nodes, kindMove, func(ctx context.Context, _ node.Process, o moveRequest) ([]outcome, error) {
+	rpc.Handle(cfg.Nodes, kindMove, func(ctx context.Context, _ node.Process, o moveRequest) ([]outcome, error) {
 		return m.execute(ctx, o), nil
 	})
 	return m
@@ -132,7 +132,7 @@ func (m *Moves) execute(ctx context.Context, o moveRequest) []outcome {
 		}
 		who := c.Identify()
 		outcomes = append(outcomes, outcome{
-			User: who.User, Guest: who.Guest, Away: !c.Seat.Client().Connected(), Refused: m.moveClient(ctx, o, c, who),
+			User: who.User, Guest: who.Guest, Away: !c.Seat.Connected(), Refused: m.moveClient(ctx, o, c, who),
 		})
 	}
 	return append(outcomes, m.moveGateways(ctx, o)...)

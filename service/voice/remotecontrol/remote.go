@@ -17,11 +17,12 @@ import (
 	"hubbub/api/online"
 	"hubbub/api/records"
 	"hubbub/api/wire"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
 	"hubbub/room"
+	"hubbub/room/live"
 )
 
 // Actions. The values are part of the protocol.
@@ -74,11 +75,11 @@ type lease struct {
 // New returns a Service that runs until ctx is done. Call it before the node joins the cluster.
 func New(ctx context.Context, cfg Config) *Service {
 	s := &Service{cfg: cfg, ctx: ctx, rate: quota.NewNetworkLimiter(time.Second/requestsPerSecond, requestBurst), leases: make(map[string]*lease)}
-	cluster.Handle(cfg.Hub.Nodes, kindFind, func(_ context.Context, _ node.Process, user string) (location, error) {
+	rpc.Handle(cfg.Hub.Nodes, kindFind, func(_ context.Context, _ node.Process, user string) (location, error) {
 		_, at := s.localSession(user)
 		return at, nil
 	})
-	cluster.Handle(cfg.Hub.Nodes, kindCommand, func(_ context.Context, _ node.Process, c command) (outcome, error) { return s.deliver(c), nil }) //nolint:contextcheck // a press expires after its request
+	rpc.Handle(cfg.Hub.Nodes, kindCommand, func(_ context.Context, _ node.Process, c command) (outcome, error) { return s.deliver(c), nil }) //nolint:contextcheck // a press expires after its request
 	cfg.Records.Subscribe(func(changed []records.Record) {
 		for _, r := range changed {
 			if r.Kind == kindToken {
@@ -127,12 +128,12 @@ func (s *Service) route(ctx context.Context, c command) outcome {
 		here := s.deliver(c) //nolint:contextcheck // a press expires after its request
 		ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 		defer cancel()
-		return cmp.Or(append(cluster.CallAll[outcome](ctx, nodes, kindCommand, c), here)...)
+		return cmp.Or(append(rpc.CallAll[outcome](ctx, nodes, kindCommand, c), here)...)
 	}
 	_, newest := s.localSession(c.User)
 	finding, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
-	for _, at := range cluster.CallAll[location](finding, nodes, kindFind, c.User) {
+	for _, at := range rpc.CallAll[location](finding, nodes, kindFind, c.User) {
 		if at.JoinedAt > newest.JoinedAt {
 			newest = at
 		}
@@ -142,7 +143,7 @@ func (s *Service) route(ctx context.Context, c command) outcome {
 	}
 	sending, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
-	result, err := cluster.Call[outcome](sending, nodes, newest.Node, kindCommand, c)
+	result, err := rpc.Call[outcome](sending, nodes, newest.Node, kindCommand, c)
 	if err != nil {
 		return outcome{Refusal: wire.Unavailable("the node of your voice session did not respond")}
 	}
@@ -233,7 +234,7 @@ func (s *Service) expire(user string, l *lease) {
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, muteTimeout)
 	defer cancel()
-	if err := l.client.Seat.Update(ctx, room.Change{Muted: new(true)}, func(room.Participant) {}); err != nil {
+	if err := l.client.Seat.(*live.Seat).Update(ctx, room.Change{Muted: new(true)}, func(room.Participant) {}); err != nil {
 		s.cfg.Log.Debug("failed to mute after an expired press", "user", user, "err", err) // usually, they have left
 	}
 }

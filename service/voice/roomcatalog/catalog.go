@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"hubbub/api/identity"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 	"hubbub/room"
@@ -199,7 +199,7 @@ func (r *Rooms) broadcastChanged(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
-	cluster.CallAll[struct{}](ctx, r.cfg.Nodes, kindChanged, changedRequest{})
+	rpc.CallAll[struct{}](ctx, r.cfg.Nodes, kindChanged, changedRequest{})
 }
 
 // refreshLoop reloads changes on notification, and periodically in case one was lost.

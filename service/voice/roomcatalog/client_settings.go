@@ -1,8 +1,8 @@
 package roomcatalog
 
 import (
+	"hubbub/api/caller"
 	"hubbub/api/wire"
-	"hubbub/room/live"
 )
 
 // roomSettingsEvent has the room settings that clients enforce. Only they can detect user activity.
@@ -31,9 +31,9 @@ func settingsOf(e *entry) roomSettingsEvent {
 }
 
 // SendSettings sends a persistent room's settings to a client that has joined.
-func (r *Rooms) SendSettings(seat *live.Seat, name string) {
+func (r *Rooms) SendSettings(seat caller.Seat, name string) {
 	if now := settingsOf(r.current.Load().byName[name]); now.Room != "" {
-		seat.Client().Notify(noticeSettings.Frame(now))
+		seat.Notify(noticeSettings.Frame(now))
 	}
 }
 
@@ -44,6 +44,6 @@ func (r *Rooms) notifySettings(name string, before *entry) {
 		return
 	}
 	for _, seat := range r.live.Seats(name) {
-		seat.Client().Notify(noticeSettings.Frame(now))
+		seat.Notify(noticeSettings.Frame(now))
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
@@ -276,7 +275,7 @@ func (r *Rooms) applyLive(ctx context.Context, name string, d roomdb.Decision) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
-	cluster.Broadcast(ctx, r.cfg.Nodes, kindRoleOverride, name, roleOverrideRequest{Room: name, Ruling: override})
+	r.cfg.Nodes.Broadcast(ctx, kindRoleOverride, name, roleOverrideRequest{Room: name, Ruling: override})
 }
 
 // nowMillis returns the current time at the database's millisecond precision.

@@ -5,8 +5,8 @@ import (
 	"context"
 
 	"hubbub/api/identity"
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/room"
 )
 
@@ -29,7 +29,7 @@ func (r *Rooms) defaultRole(ctx context.Context, name, user string, guest bool) 
 	}
 	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
-	remote := cmp.Or(cluster.CallAll[room.Role](ctx, r.cfg.Nodes, kindDefaultRole, query)...)
+	remote := cmp.Or(rpc.CallAll[room.Role](ctx, r.cfg.Nodes, kindDefaultRole, query)...)
 	return cmp.Or(remote, r.defaultRoleOf(name, identity.Identity{Guest: guest}))
 }
 

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
 	"hubbub/service/voice/roomcatalog/roomdb"
 )
 
@@ -19,7 +19,7 @@ const (
 	kindCatalog = "rooms known"
 
 	// maxPageBytes approximately limits a response, which may exceed it by one room's decisions. Links between nodes
-	// carry 1 MiB (link.MaxBody).
+	// carry 1 MiB (rpc.MaxBody).
 	maxPageBytes = 400 << 10
 	// roomSize and decisionSize are approximate encoded sizes, excluding free text.
 	roomSize, decisionSize = 500, 200
@@ -83,7 +83,7 @@ func (r *Rooms) syncFromPeer(ctx context.Context) {
 
 func (r *Rooms) fetchCatalog(ctx context.Context, other node.Process) (snapshot roomdb.Changes, err error) {
 	for after := int64(0); ; {
-		page, err := cluster.Call[catalogResponse](ctx, r.cfg.Nodes, other, kindCatalog, catalogRequest{after})
+		page, err := rpc.Call[catalogResponse](ctx, r.cfg.Nodes, other, kindCatalog, catalogRequest{after})
 		if err != nil {
 			return snapshot, err
 		}

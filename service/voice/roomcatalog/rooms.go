@@ -11,9 +11,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/records"
-	"hubbub/cluster"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
@@ -38,14 +39,14 @@ const (
 
 // Config configures Rooms.
 type Config struct {
-	Nodes   *cluster.Nodes
+	Nodes   rpc.Peers
 	Storage *storage.DB    // nil disables persistent rooms
 	Live    *live.Rooms    // occupied rooms
 	Records *records.Store // server mutes and group roles
 	Groups  *groups.Service
 	Quality int // highest audio bitrate cap; see live.Config
 	// Identify returns a seat's current user. It must not block.
-	Identify func(*live.Seat) Viewer
+	Identify func(caller.Seat) Viewer
 	// Sweep is called when messages may have expired. It must not block.
 	Sweep func()
 	Tasks *task.Group
@@ -83,14 +84,14 @@ func New(ctx context.Context, cfg Config) *Rooms {
 		stale: make(chan struct{}, 1), saving: make(chan struct{}, 1),
 	}
 	r.current.Store(emptyCatalog(cfg.Storage == nil))
-	cluster.Handle(cfg.Nodes, kindChanged, r.handleChanged)
-	cluster.Handle(cfg.Nodes, kindRoleOverride, r.handleRoleOverride)
-	cluster.Handle(cfg.Nodes, kindDefaultRole, r.handleDefaultRole)
+	rpc.Handle(cfg.Nodes, kindChanged, r.handleChanged)
+	rpc.Handle(cfg.Nodes, kindRoleOverride, r.handleRoleOverride)
+	rpc.Handle(cfg.Nodes, kindDefaultRole, r.handleDefaultRole)
 	if cfg.Storage == nil {
 		return r
 	}
 	cfg.Records.Subscribe(r.groupsChanged)
-	cluster.Handle(cfg.Nodes, kindCatalog, r.handleCatalog)
+	rpc.Handle(cfg.Nodes, kindCatalog, r.handleCatalog)
 	ctx, cancel := context.WithTimeout(ctx, initialLoadTimeout)
 	defer cancel()
 	if err := r.refresh(ctx); err != nil {

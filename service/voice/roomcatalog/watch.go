@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"hubbub/api/caller"
 	"hubbub/api/wire"
-	"hubbub/room/live"
 	"hubbub/room/occupancy"
 )
 
@@ -26,7 +26,7 @@ const (
 // watch publishes room list updates. They are computed once for all clients, and only while there are watchers.
 type watch struct {
 	mu       sync.Mutex
-	watchers map[*live.Seat]struct{}
+	watchers map[caller.Seat]struct{}
 	// published is the state last sent, before filtering per viewer.
 	published map[string]*row
 	running   bool
@@ -34,7 +34,7 @@ type watch struct {
 
 // Watch subscribes a client to the room list until Unwatch or disconnection. reply is called with the current list
 // before the first notification.
-func (r *Rooms) Watch(ctx context.Context, seat *live.Seat, reply func(wire.Encoded)) {
+func (r *Rooms) Watch(ctx context.Context, seat caller.Seat, reply func(wire.Encoded)) {
 	w := &r.watch
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -45,7 +45,7 @@ func (r *Rooms) Watch(ctx context.Context, seat *live.Seat, reply func(wire.Enco
 		w.mu.Lock()
 	}
 	if !w.running {
-		w.published, w.watchers, w.running = rows(r.current.Load(), occupancy), make(map[*live.Seat]struct{}), true
+		w.published, w.watchers, w.running = rows(r.current.Load(), occupancy), make(map[caller.Seat]struct{}), true
 		r.cfg.Tasks.Loop(r.ctx, r.watchLoop)
 	}
 	w.watchers[seat] = struct{}{}
@@ -53,7 +53,7 @@ func (r *Rooms) Watch(ctx context.Context, seat *live.Seat, reply func(wire.Enco
 }
 
 // Unwatch ends a subscription. It is idempotent.
-func (r *Rooms) Unwatch(seat *live.Seat) {
+func (r *Rooms) Unwatch(seat caller.Seat) {
 	r.watch.mu.Lock()
 	defer r.watch.mu.Unlock()
 	delete(r.watch.watchers, seat)
@@ -81,7 +81,7 @@ func (w *watch) hasWatchers() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for seat := range w.watchers {
-		if !seat.Client().Connected() {
+		if !seat.Connected() {
 			delete(w.watchers, seat)
 		}
 	}
@@ -94,7 +94,7 @@ func (w *watch) hasWatchers() bool {
 // update is a changed room. Either side may be nil.
 type update struct{ before, now *row }
 
-func (w *watch) publish(now map[string]*row, identify func(*live.Seat) Viewer) {
+func (w *watch) publish(now map[string]*row, identify func(caller.Seat) Viewer) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	changed := w.diff(now)
@@ -115,7 +115,7 @@ func (w *watch) publish(now map[string]*row, identify func(*live.Seat) Viewer) {
 			frames[string(view)] = frame
 		}
 		if frame != nil {
-			seat.Client().Notify(frame)
+			seat.Notify(frame)
 		}
 	}
 }

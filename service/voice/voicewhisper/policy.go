@@ -31,7 +31,7 @@ func (a *Service) mayHear(own room.Participant, in, within string) error {
 
 // mayJoin is mayHear for a session that is about to enter a whisper. It also keeps plaintext out of encrypted rooms,
 // and ciphertext away from clients without a key. No lock is held.
-func (a *Service) mayJoin(own room.Participant, seat *live.Seat, s scope) error {
+func (a *Service) mayJoin(own room.Participant, seat caller.Seat, s scope) error {
 	switch encrypted := seat.Encrypted(); {
 	case encrypted && s.commit == "":
 		return caller.NeedsPlaintext("an unencrypted voice whisper")
@@ -49,7 +49,7 @@ func mayTalk(own room.Participant) error {
 }
 
 // heardBy counts the other users' whispers that a session is in. a.mu is held.
-func (a *Service) heardBy(seat *live.Seat) (n int) {
+func (a *Service) heardBy(seat caller.Seat) (n int) {
 	for _, p := range a.bySeat[seat] {
 		if !p.isOpener() {
 			n++
@@ -113,7 +113,7 @@ func (a *Service) evict(p *member) {
 }
 
 // update changes each of a session's memberships and enforces the rules on it.
-func (a *Service) update(seat *live.Seat, change func(*member)) {
+func (a *Service) update(seat caller.Seat, change func(*member)) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for _, p := range a.bySeat[seat] {
@@ -148,10 +148,10 @@ func (a *Service) MutedByModerator(seat *live.Seat) {
 func (a *Service) Vacated(seat *live.Seat) { a.update(seat, a.evict) }
 
 // Disconnected removes a disconnected session from its whispers. It does not block.
-func (a *Service) Disconnected(seat *live.Seat) { a.update(seat, a.evict) }
+func (a *Service) Disconnected(seat caller.Seat) { a.update(seat, a.evict) }
 
 // GrantsChanged applies a session's new grants to its whispers. It does not block.
-func (a *Service) GrantsChanged(seat *live.Seat) { a.update(seat, func(*member) {}) }
+func (a *Service) GrantsChanged(seat caller.Seat) { a.update(seat, func(*member) {}) }
 
 // Configured implements [live.Observer].
 func (a *Service) Configured(name string) {

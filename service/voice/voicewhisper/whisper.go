@@ -18,6 +18,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/api/wire"
@@ -75,15 +76,15 @@ type Service struct {
 	// mu may be acquired under a room's lock, so rooms must not be called while it is held.
 	mu      sync.Mutex
 	byID    map[string]*whisper
-	bySeat  map[*live.Seat][]*member // by the session's seat in its room
-	awaited map[string][]*whisper    // by recipient: whispers that the user cannot currently hear
+	bySeat  map[caller.Seat][]*member // by the session's seat in its room
+	awaited map[string][]*whisper     // by recipient: whispers that the user cannot currently hear
 }
 
 // New starts the service, which runs until ctx is done.
 func New(ctx context.Context, cfg Config) *Service {
 	a := &Service{
 		Config: cfg, startRate: quota.NewNetworkLimiter(time.Second/startsPerSecond, startsBurst),
-		byID: make(map[string]*whisper), bySeat: make(map[*live.Seat][]*member), awaited: make(map[string][]*whisper),
+		byID: make(map[string]*whisper), bySeat: make(map[caller.Seat][]*member), awaited: make(map[string][]*whisper),
 	}
 	cfg.Rooms.Observe(a)
 	a.retries = online.Subscribe(cfg.Hub, kindRetry, a.onRetry)

@@ -1,15 +1,14 @@
-package cluster
+package rpc
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"slices"
 	"testing"
 	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
-
-	"hubbub/cluster/link"
 )
 
 func TestOutboxMergesOnlyNonEmptyArrays(t *testing.T) {
@@ -26,10 +25,10 @@ func TestOutboxDropsOnlyRepeatedlyRejectedEvents(t *testing.T) {
 		attempts int
 	}{
 		"accepted":      {nil, 1},
-		"unreachable":   {link.ErrUnreachable, failures + 1},
-		"timeout":       {&link.RemoteError{Code: link.CodeTimeout}, failures + 1},
-		"too large":     {link.ErrTooLarge, maxRejections},
-		"handler error": {&link.RemoteError{Code: link.CodeInternal}, maxRejections},
+		"unreachable":   {errors.New("unreachable"), failures + 1},
+		"timeout":       {&RemoteError{Code: CodeTimeout}, failures + 1},
+		"too large":     {ErrTooLarge, maxRejections},
+		"handler error": {&RemoteError{Code: CodeInternal}, maxRejections},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -1,4 +1,4 @@
-package cluster
+package rpc
 
 import (
 	"context"
@@ -8,19 +8,20 @@ import (
 	"slices"
 	"time"
 
-	"hubbub/cluster/link"
 	"hubbub/cluster/node"
 )
 
 const (
 	// outboxTimeout limits one delivery attempt of an Outbox.
 	outboxTimeout = 2 * time.Second
+	// outboxRetryInterval is the delay before the next attempt.
+	outboxRetryInterval = time.Second
 	// maxRejections is how often a node may reject an event before it is dropped, so that it cannot block the queue.
 	maxRejections = 5
 )
 
 // Outbox delivers events to one node asynchronously and in order, and retries while the node is unreachable.
-// Consecutive events of one kind are merged if they are JSON arrays. Use [Broadcast] to wait for delivery.
+// Consecutive events of one kind are merged if they are JSON arrays. Use [Peers.Broadcast] to wait for delivery.
 type Outbox struct {
 	queue chan outboxEvent
 	send  func(context.Context, outboxEvent) error
@@ -34,7 +35,7 @@ type outboxEvent struct {
 }
 
 // NewOutbox returns an Outbox that holds up to capacity events. The caller runs [Outbox.Run].
-func NewOutbox(n *Nodes, to node.Process, capacity int, log *slog.Logger) *Outbox {
+func NewOutbox(n Peers, to node.Process, capacity int, log *slog.Logger) *Outbox {
 	return &Outbox{
 		queue: make(chan outboxEvent, capacity),
 		send: func(ctx context.Context, e outboxEvent) error {
@@ -68,7 +69,7 @@ func (o *Outbox) Run(ctx context.Context) {
 		for e.kind != "" {
 			var next outboxEvent // the first event that could not be merged
 			e.body = slices.Clone(e.body)
-			for next.kind == "" && len(o.queue) > 0 && len(e.body) < link.MaxBody/4 {
+			for next.kind == "" && len(o.queue) > 0 && len(e.body) < MaxBody/4 {
 				if more := <-o.queue; !e.merge(more) {
 					next = more
 				}
@@ -98,7 +99,7 @@ func (o *Outbox) deliver(ctx context.Context, e outboxEvent) {
 		attempt, cancel := context.WithTimeout(ctx, outboxTimeout)
 		err := o.send(attempt, e)
 		cancel()
-		if isDelivered(err) {
+		if IsDelivered(err) {
 			return
 		}
 		if isRejection(err) {
@@ -109,7 +110,7 @@ func (o *Outbox) deliver(ctx context.Context, e outboxEvent) {
 			return
 		}
 		select {
-		case <-time.After(retryInterval):
+		case <-time.After(outboxRetryInterval):
 		case <-ctx.Done():
 			return
 		}
@@ -121,6 +122,6 @@ func (o *Outbox) deliver(ctx context.Context, e outboxEvent) {
 
 // isRejection reports whether the event itself caused the error, and not the network or load.
 func isRejection(err error) bool {
-	remote, responded := errors.AsType[*link.RemoteError](err)
-	return errors.Is(err, link.ErrTooLarge) || responded && remote.Code != link.CodeTimeout
+	remote, responded := errors.AsType[*RemoteError](err)
+	return errors.Is(err, ErrTooLarge) || responded && remote.Code != CodeTimeout
 }
