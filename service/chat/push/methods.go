@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"hubbub/api/caller"
+	"hubbub/api/endpoint"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/service/chat/conversation"
-	"hubbub/service/user/accounts"
 	"hubbub/service/voice/call"
 
 	"hubbub/internal/storage"
@@ -189,12 +189,12 @@ func (n *Notifier) acknowledge(device string, id postdb.ID, seq int) {
 }
 
 // Endpoints returns the HTTP endpoints that the service worker uses to fetch and dismiss notifications.
-func (n *Notifier) Endpoints() []accounts.Endpoint {
-	return []accounts.Endpoint{
-		accounts.EndpointOf[struct{}, conversation.NewsResult]("GET /v1/notifications/conversations/{id}", n.showConversation),
-		accounts.EndpointOf[awayQuery, struct{}]("POST /v1/notifications/conversations/{id}/told", n.dismiss),
-		accounts.EndpointOf[struct{}, call.Result]("GET /v1/notifications/calls/{id}", n.showCall),
-		accounts.EndpointOf[struct{}, call.Result]("POST /v1/notifications/calls/{id}/decline", n.declineCall),
+func (n *Notifier) Endpoints() []endpoint.Endpoint {
+	return []endpoint.Endpoint{
+		endpoint.Of[struct{}, conversation.NewsResult]("GET /v1/notifications/conversations/{id}", n.showConversation),
+		endpoint.Of[awayQuery, struct{}]("POST /v1/notifications/conversations/{id}/told", n.dismiss),
+		endpoint.Of[struct{}, call.Result]("GET /v1/notifications/calls/{id}", n.showCall),
+		endpoint.Of[struct{}, call.Result]("POST /v1/notifications/calls/{id}/decline", n.declineCall),
 	}
 }
 

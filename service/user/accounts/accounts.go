@@ -21,6 +21,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/time/rate"
 
+	"hubbub/api/endpoint"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/cluster/rpc"
@@ -70,21 +71,6 @@ type File struct {
 // ErrGone means that a File was deleted after it was listed.
 var ErrGone = errors.New("file was deleted")
 
-// Endpoint is an authenticated HTTP route served by another package.
-type Endpoint struct {
-	wire.Route
-
-	// Serve returns the response or a protocol error.
-	Serve func(ctx context.Context, who identity.Identity, r *http.Request) (any, error)
-}
-
-// EndpointOf returns an Endpoint. The body of a POST is {}.
-func EndpointOf[Query, Response any](
-	pattern string, serve func(ctx context.Context, who identity.Identity, r *http.Request) (any, error),
-) Endpoint {
-	return Endpoint{wire.RouteOf[Query, none, Response](pattern, serve), serve}
-}
-
 // Config configures a Service. Invited, UserData and Endpoints are optional.
 type Config struct {
 	DB       *storage.DB
@@ -105,7 +91,7 @@ type Config struct {
 	// Invited is called for an account created through an invitation to rooms.
 	Invited   func(ctx context.Context, who identity.User, rooms []string) error
 	UserData  []UserDataProvider
-	Endpoints []Endpoint
+	Endpoints []endpoint.Endpoint
 	// ClientAddress returns a request's client address, for the audit log.
 	ClientAddress func(*http.Request) netip.Addr
 	// AuthenticateKey returns a request's API key, or a protocol error.

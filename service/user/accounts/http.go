@@ -37,8 +37,8 @@ type request struct {
 // handler serves a request. The result is encoded as the JSON response.
 type handler func(ctx context.Context, r *request) (status int, result any, err error)
 
-// endpoint is an HTTP route with its handler.
-type endpoint struct {
+// route is an HTTP route with its handler.
+type route struct {
 	wire.Route
 
 	serve  handler
@@ -47,9 +47,9 @@ type endpoint struct {
 }
 
 // jsonEndpoint returns an endpoint for a POST with a JSON body. R is the result type.
-func jsonEndpoint[R, B any](path string, f func(context.Context, *request, B) (int, any, error)) endpoint {
+func jsonEndpoint[R, B any](path string, f func(context.Context, *request, B) (int, any, error)) route {
 	read := wire.ReaderOf[B]()
-	return endpoint{wire.RouteOf[struct{}, B, R]("POST "+path, f), func(ctx context.Context, r *request) (int, any, error) {
+	return route{wire.RouteOf[struct{}, B, R]("POST "+path, f), func(ctx context.Context, r *request) (int, any, error) {
 		in, err := read(r.body)
 		if err != nil {
 			return 0, nil, err
@@ -59,8 +59,8 @@ func jsonEndpoint[R, B any](path string, f func(context.Context, *request, B) (i
 }
 
 // rawEndpoint returns an endpoint without a JSON body. Q, B and R are the query, body and result types.
-func rawEndpoint[Q, B, R any](pattern string, f handler) endpoint {
-	return endpoint{wire.RouteOf[Q, B, R](pattern, f), f, readNothing, false}
+func rawEndpoint[Q, B, R any](pattern string, f handler) route {
+	return route{wire.RouteOf[Q, B, R](pattern, f), f, readNothing, false}
 }
 
 // Body and result types: empty and binary.
@@ -69,10 +69,10 @@ type (
 	file = []byte
 )
 
-func (p *Service) endpoints() []endpoint {
+func (p *Service) endpoints() []route {
 	logout := rawEndpoint[none, file, none]("POST "+oidcPath+"/logout", p.backchannelLogout)
 	logout.bursty = true // a provider may sign out all of its users in one burst
-	return []endpoint{
+	return []route{
 		jsonEndpoint[signedInResult]("/v1/account/sign_up", p.signUp),
 		jsonEndpoint[signedInResult]("/v1/account/sign_in", p.signIn),
 		jsonEndpoint[passkeySignInResult]("/v1/account/passkey", p.signInByPasskey),
