@@ -13,7 +13,7 @@ import (
 // newBroadcasts creates the service for WHIP, WHEP and listen links.
 func (s *Server) newBroadcasts() *broadcast.Service {
 	b := broadcast.New(s.ctx, broadcast.Config{
-		Nodes: s.cfg.Nodes, SFU: s.cfg.SFU, Live: s.rooms, Catalog: s.catalog, DB: s.cfg.Storage,
+		Nodes: s.cfg.Nodes, NewAudience: s.cfg.SFU.NewAudience, Rooms: s.rooms, State: s.rooms, Catalog: s.catalog, DB: s.cfg.Storage,
 		Authenticate: s.authenticateEndpoint, CheckBan: s.people.CheckBan, JoinRequest: s.sessions.joinRequest,
 		Client: s.cfg.Proxies.ClientOf, Network: s.quotaNetworkOf, ICEServers: s.iceServers, Tasks: s.tasks, Log: s.log,
 	})
@@ -51,6 +51,6 @@ func (s *Server) serverKey() []byte {
 // policyOf returns a room's policy for [live.Config].
 func (s *Server) policyOf(room string) live.Policy {
 	policy := s.catalog.Policy(room)
-	policy.ListenLink = policy.Persistent && s.broadcasts.HasListenLink(room)
+	policy.ListenLink = policy.Persistent && s.broadcasts != nil && s.broadcasts.HasListenLink(room)
 	return policy
 }

@@ -16,7 +16,11 @@ type speechToText struct {
 // addCaptions creates the service for live captions, which rooms depend on.
 func (s *Server) addCaptions() {
 	s.engine = stt.New(s.cfg.Transcription, s.metrics, s.log)
-	s.captions = caption.New(s.ctx, caption.Config{Engine: s.engine, Metrics: s.metrics, Tasks: s.tasks})
+	cfg := caption.Config{Metrics: s.metrics, Tasks: s.tasks}
+	if s.engine != nil {
+		cfg.Transcribe = s.engine.Transcribe
+	}
+	s.captions = caption.New(s.ctx, cfg)
 }
 
 // addTranscripts creates the service that transcribes recordings. It needs files and conversations.

@@ -217,7 +217,7 @@ func New(cfg Config) *Server {
 		MediaTimeouts: s.metrics.unreached, Tasks: s.tasks, Guard: s.guard, Log: cfg.Logger,
 	})
 	s.catalog = roomcatalog.New(ctx, roomcatalog.Config{
-		Nodes: cfg.Nodes, Storage: cfg.Storage, Live: s.rooms, Quality: cfg.RoomQuality, Tasks: s.tasks, Log: cfg.Logger,
+		Nodes: cfg.Nodes, Storage: cfg.Storage, Occupancy: s.rooms, Moderation: s.rooms, Seats: roomcatalog.SeatsOf(s.rooms.Seats), Quality: cfg.RoomQuality, Tasks: s.tasks, Log: cfg.Logger,
 		Identify: viewerOf, Records: s.records, Groups: s.groups,
 		Sweep: func() { s.posts.Store().Sweep() },
 	})
@@ -237,11 +237,15 @@ func New(cfg Config) *Server {
 		Changed: s.callChanged, Reachable: s.reachable,
 	})
 	s.moves = s.newMoves()
-	s.voiceWhispers = voicewhisper.New(ctx, voicewhisper.Config{Hub: hub, Rooms: s.rooms, Mode: s.catalog.Asides, HasBlocked: s.privacy.HasBlocked, Tasks: s.tasks})
+	s.voiceWhispers = voicewhisper.New(ctx, voicewhisper.Config{Hub: hub, Join: s.rooms.Join, Observe: s.rooms.Observe, Mode: s.catalog.Asides, HasBlocked: s.privacy.HasBlocked, Tasks: s.tasks})
 	if cfg.Storage != nil {
 		s.attached = s.openFiles()
 	}
-	s.sounds = soundboard.New(soundboard.Config{Hub: hub, Rooms: s.catalog, DB: cfg.Storage, Files: s.attached, Privacy: s.privacy})
+	sounds := soundboard.Config{Hub: hub, Rooms: s.catalog, Access: s.catalog, DB: cfg.Storage, HasBlocked: s.privacy.HasBlocked}
+	if s.attached != nil {
+		sounds.Uploads = s.attached
+	}
+	s.sounds = soundboard.New(sounds)
 	if cfg.Storage != nil {
 		s.addStored()
 	}

@@ -82,7 +82,7 @@ func (s *Service) authorize(ctx context.Context, c credential) (g grant, err err
 	if err := s.cfg.Catalog.Admit(c.room, g.who, c.network); err != nil {
 		return g, err
 	}
-	if s.cfg.Live.Banned(c.room, s.joinRequest(g)) {
+	if s.cfg.State.Banned(c.room, s.joinRequest(g)) {
 		return g, room.ErrBanned
 	}
 	return g, nil
@@ -106,11 +106,11 @@ func (s *Service) admitListener(ctx context.Context, c credential) (grant, error
 		return g, err
 	}
 	if g.who.User.ID != "" {
-		if _, err := s.cfg.Live.Preview(ctx, g.room, s.joinRequest(g)); err != nil && objects.ErrorOf(err).Code != wire.RoomFull.Code {
+		if _, err := s.cfg.State.Preview(ctx, g.room, s.joinRequest(g)); err != nil && objects.ErrorOf(err).Code != wire.RoomFull.Code {
 			return g, err
 		}
 	}
-	if s.cfg.Live.Encrypted(ctx, g.room) {
+	if s.cfg.State.Encrypted(ctx, g.room) {
 		return g, caller.NeedsPlaintext("listening")
 	}
 	return g, nil

@@ -21,8 +21,6 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 	"hubbub/room"
-	"hubbub/room/live"
-	"hubbub/service/voice/roomcatalog"
 	"hubbub/sfu"
 	"hubbub/sfu/turn"
 )
@@ -40,10 +38,12 @@ const (
 // Config configures a Service. Only DB may be nil.
 type Config struct {
 	Nodes   rpc.Peers
-	SFU     *sfu.SFU
-	Live    *live.Rooms
-	Catalog *roomcatalog.Rooms
+	Rooms   Rooms
+	State   RoomState
+	Catalog Catalog
 	DB      *storage.DB
+	// NewAudience returns an empty set of WHEP viewers, which the caller must end with Show(nil). It does not block.
+	NewAudience func() *sfu.Audience
 	// Authenticate returns the user of an access token or device token. network is charged for the lookup.
 	Authenticate func(ctx context.Context, token string, network netip.Prefix) (identity.Identity, error)
 	// CheckBan returns an error for a user who is banned from the server.
@@ -98,7 +98,7 @@ func (s *Service) Close() {
 }
 
 // HasListenLink reports whether a persistent room's public listen link is on. It does not block.
-func (s *Service) HasListenLink(name string) bool { return s != nil && s.keys.hasStoredLink(name) }
+func (s *Service) HasListenLink(name string) bool { return s.keys.hasStoredLink(name) }
 
 // Waiting returns the status of a room without participants: its link, and the players that wait on this node.
 func (s *Service) Waiting(name string) room.BroadcastStatus {

@@ -123,7 +123,7 @@ func (s *Service) refuse(w http.ResponseWriter, r *http.Request, err error) {
 		s.cfg.Log.Error("request failed", "route", r.Pattern, "room", name, "err", err)
 	}
 	if r.Method == http.MethodPost || r.Method == http.MethodGet {
-		s.journal.Write(s.cfg.Network(r), "refused", "route", r.Pattern, "room", name, "why", fmt.Sprintf("%.200s", e.Message), "address", s.cfg.Client(r))
+		s.journal.Write(s.cfg.Network(r), "refused", "route", r.Pattern, "room", name, "reason", fmt.Sprintf("%.200s", e.Message), "address", s.cfg.Client(r))
 	}
 	wire.WriteError(w, e)
 }

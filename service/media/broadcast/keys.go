@@ -20,7 +20,6 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 	"hubbub/room"
-	"hubbub/room/live"
 	"hubbub/service/media/broadcast/keydb"
 )
 
@@ -72,21 +71,21 @@ func (ks *keyStore) reload(ctx context.Context) error {
 	defer cancel()
 	ks.loadMu.Lock()
 	defer ks.loadMu.Unlock()
-	var now map[string]keydb.Keys
+	var loaded map[string]keydb.Keys
 	err := ks.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-		now, err = keydb.All(ctx, q)
+		loaded, err = keydb.All(ctx, q)
 		return err
 	})
 	if ks.stale.Store(err != nil); err != nil {
 		return err
 	}
 	var before map[string]keydb.Keys
-	if old := ks.stored.Swap(&now); old != nil {
+	if old := ks.stored.Swap(&loaded); old != nil {
 		before = *old
 	}
-	for _, name := range slices.AppendSeq(slices.Collect(maps.Keys(now)), maps.Keys(before)) {
-		if hasLink(before[name].All) != hasLink(now[name].All) {
-			ks.cfg.Live.Configure(name)
+	for _, name := range slices.AppendSeq(slices.Collect(maps.Keys(loaded)), maps.Keys(before)) {
+		if hasLink(before[name].All) != hasLink(loaded[name].All) {
+			ks.cfg.Rooms.Configure(name)
 		}
 	}
 	return nil
@@ -106,7 +105,7 @@ func (ks *keyStore) hasStoredLink(name string) bool {
 func (ks *keyStore) list(ctx context.Context, name string) ([]room.BroadcastKey, error) {
 	r, persistent := ks.cfg.Catalog.Find(name)
 	if !persistent {
-		return ks.cfg.Live.BroadcastKeys(ctx, name)
+		return ks.cfg.State.BroadcastKeys(ctx, name)
 	}
 	stored := ks.stored.Load()
 	switch {
@@ -122,7 +121,7 @@ func (ks *keyStore) list(ctx context.Context, name string) ([]room.BroadcastKey,
 func (ks *keyStore) change(ctx context.Context, name string, seat caller.Seat, c room.BroadcastChange) error {
 	r, persistent := ks.cfg.Catalog.Find(name)
 	if !persistent {
-		return seat.(*live.Seat).ChangeBroadcast(ctx, c)
+		return seat.(Seat).ChangeBroadcast(ctx, c)
 	}
 	err := ks.cfg.DB.Write(ctx, func(q storage.Querier) error {
 		if c.AddKey != nil {

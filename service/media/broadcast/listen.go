@@ -64,7 +64,7 @@ func (s *Service) listen(w http.ResponseWriter, r *http.Request) error {
 			err = context.Cause(ctx)
 		}
 	}
-	s.cfg.Log.Debug("listener left", "room", g.room, "user", g.who.User.ID, "why", err)
+	s.cfg.Log.Debug("listener left", "room", g.room, "user", g.who.User.ID, "reason", err)
 	return nil
 }
 

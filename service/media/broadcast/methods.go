@@ -86,7 +86,7 @@ func (s *Service) mayOpen(c caller.Caller, name string) error {
 }
 
 func (s *Service) addKey(ctx context.Context, c caller.Caller, name string, k room.BroadcastKey) error {
-	if s.cfg.Live.Encrypted(ctx, name) {
+	if s.cfg.State.Encrypted(ctx, name) {
 		return caller.NeedsPlaintext("broadcasting")
 	}
 	return s.keys.change(ctx, name, c.Seat, room.BroadcastChange{AddKey: &k})

@@ -57,7 +57,7 @@ func newSession(parent context.Context, g grant) *session {
 func etagOf(restart int) string { return `"` + strconv.Itoa(restart) + `"` }
 
 // start supervises a session with media. end is called once when it ends, even if start fails.
-func (s *Service) start(ss *session, end func(why error)) error {
+func (s *Service) start(ss *session, end func(reason error)) error {
 	s.mu.Lock()
 	closed := s.ctx.Err() != nil
 	if !closed {

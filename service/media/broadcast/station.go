@@ -54,7 +54,7 @@ type station struct {
 // queue carries the mix to one HTTP listener. Batches are shared, and must not be modified.
 type queue struct {
 	batches chan [][]byte
-	drop    func(why error)
+	drop    func(reason error)
 }
 
 // tuneIn adds a player to a room's station, starting it if necessary. The caller must call leave once.
@@ -70,7 +70,7 @@ func (s *Service) tuneIn(g grant) (st *station, leave func(), err error) {
 			s.listeners.Release(key, 1)
 			return nil, nil, quotaExceeded("broadcast rooms")
 		}
-		st = &station{service: s, room: g.room, opener: key, viewers: s.cfg.SFU.NewAudience(), queues: make(map[*queue]struct{})}
+		st = &station{service: s, room: g.room, opener: key, viewers: s.cfg.NewAudience(), queues: make(map[*queue]struct{})}
 		st.ctx, st.cancel = context.WithCancelCause(s.ctx)
 		s.stations[g.room] = st
 		s.cfg.Tasks.Go(st.mix)
@@ -125,7 +125,7 @@ func (st *station) follow() {
 	for st.ctx.Err() == nil {
 		if audience == nil {
 			// On failure the room is empty, or this is temporary.
-			audience, _ = st.service.cfg.Live.OpenAudience(st.room, st.playerCount(), st.opener)
+			audience, _ = st.service.cfg.Rooms.OpenAudience(st.room, st.playerCount(), st.opener)
 		} else if time.Since(countedAt) >= countInterval {
 			audience.SetListeners(st.playerCount())
 			countedAt = time.Now()
@@ -203,7 +203,7 @@ func (st *station) publish(batch [][]byte) {
 }
 
 // subscribe returns the mix for an HTTP listener. drop must not block.
-func (st *station) subscribe(drop func(why error)) (batches <-chan [][]byte, unsubscribe func()) {
+func (st *station) subscribe(drop func(reason error)) (batches <-chan [][]byte, unsubscribe func()) {
 	q := &queue{batches: make(chan [][]byte, maxBatches), drop: drop}
 	st.mu.Lock()
 	defer st.mu.Unlock()

@@ -23,10 +23,10 @@ func (s *Service) play(w http.ResponseWriter, r *http.Request) error {
 	}
 	ss := newSession(st.ctx, g)
 	ss.peer = viewer.Peer
-	err = s.start(ss, func(why error) {
+	err = s.start(ss, func(reason error) {
 		err := viewer.Close()
 		leave()
-		s.cfg.Log.Debug("viewer left", "room", g.room, "user", g.who.User.ID, "why", why, "err", err)
+		s.cfg.Log.Debug("viewer left", "room", g.room, "user", g.who.User.ID, "reason", reason, "err", err)
 	})
 	if err != nil {
 		return err

@@ -42,9 +42,9 @@ func (s *Service) publish(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	s.journal.Write(g.network, "stream started", "room", g.room, "user", g.who.User.ID, "name", g.who.User.Name, "address", offer.From)
-	err = s.start(ss, func(why error) {
+	err = s.start(ss, func(reason error) {
 		leave()
-		s.journal.Write(g.network, "stream ended", "room", g.room, "user", g.who.User.ID, "why", why.Error())
+		s.journal.Write(g.network, "stream ended", "room", g.room, "user", g.who.User.ID, "reason", reason.Error())
 	})
 	if err != nil {
 		return err
@@ -62,14 +62,14 @@ func (s *Service) join(ctx context.Context, ss *session, seat *live.Seat, offer 
 		return "", errMayNotSpeak
 	}
 	// An encoder that reconnects by itself must not undo a host's mute.
-	muted := s.cfg.Live.FindUser(name, who.User).Muted
+	muted := s.cfg.State.FindUser(name, who.User).Muted
 	who.Attributes = map[string]string{"source": "whip"}
 	var joined room.Participant
-	_, err = s.cfg.Live.Join(ctx, seat, name, live.JoinRequest{
+	_, err = s.cfg.Rooms.Join(ctx, seat, name, live.JoinRequest{
 		Who: who, Offer: &offer, Muted: &muted, Reply: func(j live.Joined) { answer, joined = j.Answer, j.Participant },
 	})
 	switch {
-	case err != nil && s.cfg.Live.Encrypted(ctx, name):
+	case err != nil && s.cfg.State.Encrypted(ctx, name):
 		return "", caller.NeedsPlaintext("streaming")
 	case err != nil:
 		return "", err

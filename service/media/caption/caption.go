@@ -18,7 +18,6 @@ import (
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
 	"hubbub/room/live"
-	"hubbub/service/media/caption/stt"
 	"hubbub/sfu"
 )
 
@@ -31,9 +30,11 @@ const (
 
 // Config configures a Service.
 type Config struct {
-	Engine  *stt.Engine // nil: captions come only from clients
-	Metrics prometheus.Registerer
-	Tasks   *task.Group
+	// Transcribe returns the words of an utterance, or "" if it has none. pcm is mono at utterance.Rate. It blocks until
+	// ctx ends at the latest, and returns stt.ErrBusy if it is overloaded. If it is nil, captions come only from clients.
+	Transcribe func(ctx context.Context, key quota.Key, pcm []int16) (string, error)
+	Metrics    prometheus.Registerer
+	Tasks      *task.Group
 }
 
 // Service implements live.Transcriber and the caption methods. It is safe for concurrent use.
@@ -60,26 +61,26 @@ type roomNetwork struct {
 
 // New starts a Service, which runs until ctx is done.
 func New(ctx context.Context, cfg Config) *Service {
-	in := promauto.With(cfg.Metrics)
+	metrics := promauto.With(cfg.Metrics)
 	s := &Service{
 		cfg: cfg, voices: quota.NewPool(maxVoices), begun: make(chan struct{}, 1),
 		starts:    quota.NewLimiter[roomNetwork](startInterval, startBurst),
 		byUser:    quota.NewLimiter[string](time.Second/captionsPerUser, 2*captionsPerUser),
 		byNetwork: quota.NewNetworkLimiter(time.Second/captionsPerNetwork, 2*captionsPerNetwork),
 		partials:  quota.NewLimiter[string](time.Second/partialsPerRoom, 2*partialsPerRoom),
-		dropped: in.NewCounterVec(prometheus.CounterOpts{
+		dropped: metrics.NewCounterVec(prometheus.CounterOpts{
 			Namespace: "hubbub", Name: "caption_dropped_utterances_total", Help: "Utterances without a live caption, because the speech-to-text service was slow or failed.",
 		}, []string{"reason"}),
-		delays: in.NewHistogram(prometheus.HistogramOpts{
+		delays: metrics.NewHistogram(prometheus.HistogramOpts{
 			Namespace: "hubbub", Name: "caption_delay_seconds", Help: "Time from the end of an utterance to its live caption.",
 			Buckets: prometheus.ExponentialBuckets(0.5, 2, 7),
 		}),
 	}
 	s.dropped.WithLabelValues(problemSlow)
 	s.dropped.WithLabelValues(problemFailed)
-	in.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "hubbub", Name: "caption_rooms", Help: "Rooms that this node is transcribing."},
+	metrics.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "hubbub", Name: "caption_rooms", Help: "Rooms that this node is transcribing."},
 		func() float64 { return float64(len(s.running())) })
-	if cfg.Engine != nil {
+	if cfg.Transcribe != nil {
 		cfg.Tasks.Loop(ctx, func() { s.run(ctx) })
 	}
 	return s
@@ -87,7 +88,7 @@ func New(ctx context.Context, cfg Config) *Service {
 
 // Transcriber returns the value for live.Config.
 func (s *Service) Transcriber() live.Transcriber {
-	if s.cfg.Engine == nil {
+	if s.cfg.Transcribe == nil {
 		return nil
 	}
 	return s

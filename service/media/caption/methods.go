@@ -75,6 +75,21 @@ func Notifications() []wire.NotificationSpec {
 	return []wire.NotificationSpec{noticeCaption.Spec(), noticeProblem.Spec()}
 }
 
+// Seat is what captions need of the caller's seat in addition to [caller.Seat]. Its methods take the room's lock, and do
+// not wait for the network.
+type Seat interface {
+	// Captions returns the demand for captions in the current room.
+	Captions() room.Captions
+	// WatchCaptions starts or stops sending the room's captions to the session. It fails outside a room. announced
+	// waits until the room's state shows a new demand.
+	WatchCaptions(watch bool) (announced func(context.Context) error, err error)
+	// SendCaption sends what compose returns to the viewers on all nodes, or returns its error. compose runs under the
+	// room's lock, and must not block.
+	SendCaption(compose func(own room.Participant, model *room.Room) (live.Caption, error)) error
+}
+
+func seatOf(c caller.Caller) Seat { return c.Seat.(Seat) }
+
 // Methods returns the package's RPC methods.
 func (s *Service) Methods() []caller.Method {
 	return []caller.Method{
@@ -97,12 +112,12 @@ func (s *Service) captions(ctx context.Context, c caller.Caller, in captionsPara
 	if room.IsCall(name) {
 		return nil, errCall
 	}
-	if in.Enabled && name != "" && !c.Seat.(*live.Seat).Captions().Wanted {
+	if in.Enabled && name != "" && !seatOf(c).Captions().Wanted {
 		if wait := s.starts.Admit(c.Received, roomNetwork{name, c.QuotaKey.Network}); wait > 0 {
 			return nil, wire.RateLimited(wait)
 		}
 	}
-	announced, err := c.Seat.(*live.Seat).WatchCaptions(in.Enabled)
+	announced, err := seatOf(c).WatchCaptions(in.Enabled)
 	if err != nil {
 		return nil, err
 	}
@@ -134,7 +149,7 @@ func (s *Service) sendCaption(_ context.Context, c caller.Caller, in sendParams)
 	if wait := s.byNetwork.Admit(c.Received, c.QuotaKey.Network); wait > 0 {
 		return nil, wire.RateLimited(wait)
 	}
-	err := c.Seat.(*live.Seat).SendCaption(func(own room.Participant, model *room.Room) (live.Caption, error) {
+	err := seatOf(c).SendCaption(func(own room.Participant, model *room.Room) (live.Caption, error) {
 		speaker, err := speakerOf(in.Participant, own, c.Grants.Admin, model)
 		if err != nil {
 			return live.Caption{}, err

@@ -79,8 +79,8 @@ func (q *requests) take() []queued {
 
 func (q *requests) run() {
 	for batch := q.take(); batch != nil; batch = q.take() {
-		if now, _, here := q.room.Speaker(q.speaker.ID); here {
-			q.speaker = now
+		if current, _, here := q.room.Speaker(q.speaker.ID); here {
+			q.speaker = current
 		}
 		q.transcribe(batch, q.speaker)
 	}
@@ -95,7 +95,7 @@ func (q *requests) transcribe(batch []queued, speaker room.Participant) {
 	ctx, cancel := context.WithDeadline(r.Context(), ended.Add(staleAfter))
 	defer cancel()
 	slow := time.AfterFunc(time.Until(batch[0].ended().Add(slowAfter)), func() { r.report(problemSlow, speaker) })
-	text, err := r.service.cfg.Engine.Transcribe(ctx, q.key, pcm)
+	text, err := r.service.cfg.Transcribe(ctx, q.key, pcm)
 	slow.Stop()
 	switch {
 	case r.Context().Err() != nil:

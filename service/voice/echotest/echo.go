@@ -5,6 +5,7 @@ package echotest
 import (
 	"context"
 	"fmt"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -22,9 +23,21 @@ const (
 	maxEchoes = 600
 )
 
+// Media is this node's SFU. Only NewPeer may block.
+type Media interface {
+	// NewRouter creates a router, which the caller must close.
+	NewRouter() *sfu.Router
+	// NewPeer creates a peer and answers its offer. The error wraps sfu.ErrBadOffer for an invalid offer.
+	NewPeer(ctx context.Context, o sfu.Offer) (p *sfu.Peer, answer string, err error)
+	// Reached reports over which protocols clients have connected from public addresses.
+	Reached() (udp, tcp bool)
+	// Addresses returns the media addresses that SDP answers advertise.
+	Addresses() []netip.AddrPort
+}
+
 // Config holds the dependencies of Echoes.
 type Config struct {
-	SFU *sfu.SFU
+	SFU Media
 	// Tasks owns the goroutines, which end with New's context.
 	Tasks *task.Group
 }
@@ -66,17 +79,17 @@ func (e *Echoes) begin(_ context.Context, c caller.Caller, in echoParams) (calle
 		if !e.permits.Acquire(c.QuotaKey, 1) {
 			return nil, wire.RateLimited(lifetime)
 		}
-		room := e.cfg.SFU.NewRouter()
+		router := e.cfg.SFU.NewRouter()
 		peer, answer, err := e.cfg.SFU.NewPeer(e.ctx, sfu.Offer{SDP: in.Offer, Remote: c.HasRemoteOrigin()})
 		if err == nil {
-			err = room.Attach(peer, sfu.Attachment{Participant: c.Session, CSRC: 1, Publishing: true, Loopback: true})
+			err = router.Attach(peer, sfu.Attachment{Participant: c.Session, CSRC: 1, Publishing: true, Loopback: true})
 		}
 		end := func() {
 			defer e.permits.Release(c.QuotaKey, 1)
 			if peer != nil {
 				_ = peer.Close() // nothing depends on a clean close
 			}
-			room.Close()
+			router.Close()
 		}
 		if err != nil {
 			end()

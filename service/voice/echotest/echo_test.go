@@ -21,14 +21,14 @@ import (
 
 func TestMain(m *testing.M) { goroutines.Main(m) }
 
-func open(t *testing.T, places int) *Echoes {
+func open(t *testing.T, permits int) *Echoes {
 	t.Helper()
 	forwarder, err := sfu.New(sfu.Config{MediaIPs: media.Addresses("127.0.0.1"), Workers: 1, Slots: 2})
 	require.NoError(t, err)
 	tasks := task.NewGroup(task.NewGuard(slog.New(slog.DiscardHandler), prometheus.NewCounter(prometheus.CounterOpts{})))
 	ctx, cancel := context.WithCancel(t.Context())
 	e := New(ctx, Config{SFU: forwarder, Tasks: tasks})
-	e.permits = quota.NewPool(places)
+	e.permits = quota.NewPool(permits)
 	t.Cleanup(func() {
 		cancel()
 		tasks.Wait()
@@ -38,14 +38,14 @@ func open(t *testing.T, places int) *Echoes {
 	return e
 }
 
-func (e *Echoes) ask(t *testing.T, address, offer string) error {
+func (e *Echoes) request(t *testing.T, address, offer string) error {
 	t.Helper()
 	params, err := json.Marshal(map[string]string{"offer": offer})
 	require.NoError(t, err)
 	who := caller.Caller{Session: "s", QuotaKey: quota.Key{Network: quota.Network(netip.MustParseAddr(address))}}
-	rest, err := e.Methods()[0].Begin(t.Context(), who, params)
+	continuation, err := e.Methods()[0].Begin(t.Context(), who, params)
 	require.NoError(t, err)
-	_, err = rest()
+	_, err = continuation()
 	return err
 }
 
@@ -53,19 +53,19 @@ func TestEchoQuotaIsolatesFloodingNetwork(t *testing.T) {
 	t.Parallel()
 	e := open(t, 6)
 	for range 3 {
-		require.NoError(t, e.ask(t, "192.0.2.1", media.Offer(1)))
+		require.NoError(t, e.request(t, "192.0.2.1", media.Offer(1)))
 	}
 	var refused *wire.Error
-	require.ErrorAs(t, e.ask(t, "192.0.2.1", media.Offer(1)), &refused)
+	require.ErrorAs(t, e.request(t, "192.0.2.1", media.Offer(1)), &refused)
 	require.Equal(t, 429, refused.Code)
-	require.NoError(t, e.ask(t, "192.0.2.2", media.Offer(1)))
+	require.NoError(t, e.request(t, "192.0.2.2", media.Offer(1)))
 }
 
 func TestBadOfferReleasesPermit(t *testing.T) {
 	t.Parallel()
 	e := open(t, 2)
 	for range 3 {
-		require.ErrorIs(t, e.ask(t, "192.0.2.1", "v=0"), sfu.ErrBadOffer)
+		require.ErrorIs(t, e.request(t, "192.0.2.1", "v=0"), sfu.ErrBadOffer)
 	}
-	require.NoError(t, e.ask(t, "192.0.2.1", media.Offer(1)))
+	require.NoError(t, e.request(t, "192.0.2.1", media.Offer(1)))
 }

@@ -18,16 +18,16 @@ type Gateway struct {
 }
 
 // moveGateways moves the local gateways that a move applies to.
-func (m *Moves) moveGateways(ctx context.Context, o moveRequest) (outcomes []outcome) {
+func (m *Moves) moveGateways(ctx context.Context, req moveRequest) (outcomes []outcome) {
 	if m.cfg.Gateways == nil {
 		return nil
 	}
-	for _, g := range m.cfg.Gateways(o.From) {
-		if !o.appliesTo(g.User.ID) {
+	for _, g := range m.cfg.Gateways(req.From) {
+		if !req.appliesTo(g.User.ID) {
 			continue
 		}
 		result := outcome{User: g.User}
-		if err := m.moveGateway(ctx, o, g); err != nil {
+		if err := m.moveGateway(ctx, req, g); err != nil {
 			result.Refused = objects.ErrorOf(err)
 		}
 		outcomes = append(outcomes, result)
@@ -35,13 +35,13 @@ func (m *Moves) moveGateways(ctx context.Context, o moveRequest) (outcomes []out
 	return outcomes
 }
 
-func (m *Moves) moveGateway(ctx context.Context, o moveRequest, g Gateway) error {
-	if !o.Invites {
+func (m *Moves) moveGateway(ctx context.Context, req moveRequest, g Gateway) error {
+	if !req.Invites {
 		return wire.Forbidden("only a host of the destination can move a phone caller")
 	}
-	g.Grants.Room = o.To
-	if err := m.cfg.Admit(ctx, g.Identity, netip.Prefix{}, o.To); err != nil {
+	g.Grants.Room = req.To
+	if err := m.cfg.Admit(ctx, g.Identity, netip.Prefix{}, req.To); err != nil {
 		return err
 	}
-	return g.Move(o.To)
+	return g.Move(req.To)
 }

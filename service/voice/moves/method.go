@@ -68,9 +68,9 @@ func (m *Moves) move(ctx context.Context, c caller.Caller, in moveParams) (calle
 		if err := m.cfg.Admit(ctx, c.Identity, c.QuotaKey.Network, in.Room); err != nil {
 			return nil, err
 		}
-		o := moveRequest{ID: identity.NewID(), From: from, To: in.Room, By: c.User, Users: in.Users}
-		o.Invites = m.cfg.PersistentRooms.MayModerate(in.Room, c.Identity) || !c.Guest && m.cfg.IsFree(ctx, in.Room)
-		return m.broadcast(ctx, c.Identity, o), nil
+		req := moveRequest{ID: identity.NewID(), From: from, To: in.Room, By: c.User, Users: in.Users}
+		req.Invites = m.cfg.PersistentRooms.MayModerate(in.Room, c.Identity) || !c.Guest && m.cfg.IsFree(ctx, in.Room)
+		return m.broadcast(ctx, c.Identity, req), nil
 	}, nil
 }
 
@@ -105,8 +105,8 @@ func (m *Moves) check(c caller.Caller, from string, in moveParams) error {
 }
 
 // broadcast executes a move on all nodes and merges their outcomes.
-func (m *Moves) broadcast(ctx context.Context, by identity.Identity, o moveRequest) moveResult {
-	all := slices.Concat(m.execute(ctx, o), slices.Concat(rpc.CallAll[[]outcome](ctx, m.cfg.Nodes, kindMove, o)...))
+func (m *Moves) broadcast(ctx context.Context, by identity.Identity, req moveRequest) moveResult {
+	all := slices.Concat(m.execute(ctx, req), slices.Concat(rpc.CallAll[[]outcome](ctx, m.cfg.Nodes, kindMove, req)...))
 
 	result := moveResult{Moved: []identity.User{}, Away: []identity.User{}, Stayed: []stayed{}}
 	var moved []outcome
@@ -122,27 +122,27 @@ func (m *Moves) broadcast(ctx context.Context, by identity.Identity, o moveReque
 		}
 		moved = append(moved, one)
 	}
-	for _, id := range o.Users {
+	for _, id := range req.Users {
 		if !slices.ContainsFunc(all, func(one outcome) bool { return one.User.ID == id }) {
 			result.Stayed = append(result.Stayed, stayed{identity.User{ID: id}, *wire.NotFound("the user is not in the room, or their node did not respond")})
 		}
 	}
-	m.audit(by, o, moved)
-	m.cfg.Log.Info("moved", "room", o.From, "to", o.To, "by", o.By.ID, "moved", len(result.Moved), "stayed", len(result.Stayed))
+	m.audit(by, req, moved)
+	m.cfg.Log.Info("moved", "room", req.From, "to", req.To, "by", req.By.ID, "moved", len(result.Moved), "stayed", len(result.Stayed))
 	return result
 }
 
 // maxAuditEntries limits the users logged individually in a persistent room's audit log. A larger move is one entry.
 const maxAuditEntries = 5
 
-func (m *Moves) audit(by identity.Identity, o moveRequest, moved []outcome) {
+func (m *Moves) audit(by identity.Identity, req moveRequest, moved []outcome) {
 	now := time.UnixMilli(time.Now().UnixMilli())
 	if len(moved) > maxAuditEntries {
-		m.cfg.PersistentRooms.Moderated(o.From, by, room.ModerationRequest{Action: room.MoveEveryone}, live.Person{}, o.To, now)
+		m.cfg.PersistentRooms.Moderated(req.From, by, room.ModerationRequest{Action: room.MoveEveryone}, live.Person{}, req.To, now)
 		return
 	}
 	for _, one := range moved {
 		about := live.Person{Participant: room.Participant{User: one.User.ID, Name: one.User.Name}, Guest: one.Guest}
-		m.cfg.PersistentRooms.Moderated(o.From, by, room.ModerationRequest{Action: room.Move}, about, o.To, now)
+		m.cfg.PersistentRooms.Moderated(req.From, by, room.ModerationRequest{Action: room.Move}, about, req.To, now)
 	}
 }

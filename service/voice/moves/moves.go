@@ -39,10 +39,13 @@ const (
 	moveTimeout = 3 * time.Second
 )
 
-// PersistentRooms is the subset of [rooms.Rooms] that moves need.
+// PersistentRooms is the catalog of persistent rooms. No method blocks.
 type PersistentRooms interface {
+	// MayModerate reports whether a user moderates a room. It is false for an ephemeral room.
 	MayModerate(room string, who identity.Identity) bool
+	// MayChange charges a change to the rate limit, and returns a protocol error if that is exceeded.
 	MayChange(room string, by quota.Key) error
+	// Moderated queues an entry for a room's audit log. It does nothing for an ephemeral room.
 	Moderated(room string, by identity.Identity, o room.ModerationRequest, about live.Person, reason string, at time.Time)
 }
 
@@ -85,8 +88,8 @@ type recentMove struct {
 // New creates the service. Call it before cfg.Nodes starts.
 func New(cfg Config) *Moves {
 	m := &Moves{cfg: cfg, rate: quota.NewNetworkLimiter(time.Second/movesPerSecond, movesBurst)}
-	rpc.Handle(cfg.Nodes, kindMove, func(ctx context.Context, _ node.Process, o moveRequest) ([]outcome, error) {
-		return m.execute(ctx, o), nil
+	rpc.Handle(cfg.Nodes, kindMove, func(ctx context.Context, _ node.Process, req moveRequest) ([]outcome, error) {
+		return m.execute(ctx, req), nil
 	})
 	return m
 }
@@ -106,11 +109,11 @@ type moveRequest struct {
 	Invites bool `json:"invites,omitempty"`
 }
 
-func (o moveRequest) appliesTo(user string) bool {
-	if o.Users == nil {
-		return user != o.By.ID
+func (req moveRequest) appliesTo(user string) bool {
+	if req.Users == nil {
+		return user != req.By.ID
 	}
-	return slices.Contains(o.Users, user)
+	return slices.Contains(req.Users, user)
 }
 
 // outcome is the result of a move for one user.
@@ -123,34 +126,34 @@ type outcome struct {
 }
 
 // execute notifies the local clients that a move applies to.
-func (m *Moves) execute(ctx context.Context, o moveRequest) []outcome {
-	m.remember(o)
+func (m *Moves) execute(ctx context.Context, req moveRequest) []outcome {
+	m.remember(req)
 	outcomes := []outcome{}
-	for _, c := range m.cfg.In(o.From) {
-		if !o.appliesTo(c.User) {
+	for _, c := range m.cfg.In(req.From) {
+		if !req.appliesTo(c.User) {
 			continue
 		}
 		who := c.Identify()
 		outcomes = append(outcomes, outcome{
-			User: who.User, Guest: who.Guest, Away: !c.Seat.Connected(), Refused: m.moveClient(ctx, o, c, who),
+			User: who.User, Guest: who.Guest, Away: !c.Seat.Connected(), Refused: m.moveClient(ctx, req, c, who),
 		})
 	}
-	return append(outcomes, m.moveGateways(ctx, o)...)
+	return append(outcomes, m.moveGateways(ctx, req)...)
 }
 
 // moveClient sends a client the moved notification, or returns why its user cannot move.
-func (m *Moves) moveClient(ctx context.Context, o moveRequest, c *online.Client, who identity.Identity) *wire.Error {
+func (m *Moves) moveClient(ctx context.Context, req moveRequest, c *online.Client, who identity.Identity) *wire.Error {
 	if !c.SupportsMoves {
 		return wire.Conflict("their client does not support moves")
 	}
-	invited := o.Invites && who.Guest && !who.Grants.MayEnter(o.To)
+	invited := req.Invites && who.Guest && !who.Grants.MayEnter(req.To)
 	if invited {
-		who.Grants.Also = o.To
+		who.Grants.Also = req.To
 	}
-	if err := m.cfg.Admit(ctx, who, c.Network, o.To); err != nil {
+	if err := m.cfg.Admit(ctx, who, c.Network, req.To); err != nil {
 		return objects.ErrorOf(err)
 	}
-	event := movedEvent{ID: o.ID, From: o.From, Room: o.To, By: o.By}
+	event := movedEvent{ID: req.ID, From: req.From, Room: req.To, By: req.By}
 	if invited {
 		resume, err := m.cfg.Extend(c, who)
 		if err != nil {
@@ -163,19 +166,19 @@ func (m *Moves) moveClient(ctx context.Context, o moveRequest, c *online.Client,
 	return nil
 }
 
-func (m *Moves) remember(o moveRequest) {
+func (m *Moves) remember(req moveRequest) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.prune()
 	if len(m.recent) >= maxRecent {
 		m.recent = slices.Delete(m.recent, 0, 1)
 	}
-	m.recent = append(m.recent, recentMove{o, time.Now()})
+	m.recent = append(m.recent, recentMove{req, time.Now()})
 }
 
 // prune drops moves that no client can still resume into.
 func (m *Moves) prune() {
-	first := slices.IndexFunc(m.recent, func(o recentMove) bool { return time.Since(o.at) < m.cfg.Grace+disconnectDetection })
+	first := slices.IndexFunc(m.recent, func(req recentMove) bool { return time.Since(req.at) < m.cfg.Grace+disconnectDetection })
 	if first < 0 {
 		first = len(m.recent)
 	}
@@ -191,18 +194,18 @@ func (m *Moves) Resumed(ctx context.Context, c *online.Client, room string) {
 	}
 	m.mu.Lock()
 	m.prune()
-	var o moveRequest // the most recent one
+	var req moveRequest // the most recent one
 	for _, r := range m.recent {
 		if r.From == room && r.appliesTo(c.User) && !participant.JoinedAt.After(r.at) {
-			o = r.moveRequest
+			req = r.moveRequest
 		}
 	}
 	m.mu.Unlock()
-	if o.ID == "" {
+	if req.ID == "" {
 		return
 	}
-	if refused := m.moveClient(ctx, o, c, c.Identify()); refused != nil {
-		m.cfg.Log.Info("resumed client was not moved", "room", o.To, "user", c.User, "err", refused)
+	if refused := m.moveClient(ctx, req, c, c.Identify()); refused != nil {
+		m.cfg.Log.Info("resumed client was not moved", "room", req.To, "user", c.User, "err", refused)
 	}
 }
 

@@ -22,7 +22,6 @@ import (
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
 	"hubbub/room"
-	"hubbub/room/live"
 )
 
 // Actions. The values are part of the protocol.
@@ -41,6 +40,13 @@ const (
 
 	muteTimeout = 5 * time.Second
 )
+
+// Seat is what remote control needs of a client's seat in addition to [caller.Seat].
+type Seat interface {
+	// Update changes the participant's own state, and waits for the room's owner node or until ctx ends. It fails
+	// outside a room. reply must not block.
+	Update(ctx context.Context, change room.Change, reply func(room.Participant)) error
+}
 
 // Config holds the dependencies of a Service. All are required.
 type Config struct {
@@ -234,7 +240,7 @@ func (s *Service) expire(user string, l *lease) {
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, muteTimeout)
 	defer cancel()
-	if err := l.client.Seat.(*live.Seat).Update(ctx, room.Change{Muted: new(true)}, func(room.Participant) {}); err != nil {
+	if err := l.client.Seat.(Seat).Update(ctx, room.Change{Muted: new(true)}, func(room.Participant) {}); err != nil {
 		s.cfg.Log.Debug("failed to mute after an expired press", "user", user, "err", err) // usually, they have left
 	}
 }

@@ -54,17 +54,17 @@ func (r *Rooms) arrangeRooms(ctx context.Context, c caller.Caller, in arrangePar
 				if err != nil {
 					return err
 				}
-				now := before
-				now.Position = i + 1
+				after := before
+				after.Position = i + 1
 				if category, moved := in.Categories[in.Rooms[i]]; moved {
-					if err := setCategory(&category, &now); err != nil {
+					if err := setCategory(&category, &after); err != nil {
 						return err
 					}
 				}
-				if now == before {
+				if after == before {
 					continue
 				}
-				if err := roomdb.Change(ctx, q, key, now); err != nil {
+				if err := roomdb.Change(ctx, q, key, after); err != nil {
 					return err
 				}
 			}

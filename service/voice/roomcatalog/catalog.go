@@ -266,7 +266,7 @@ func (r *Rooms) refresh(ctx context.Context) error {
 		r.fullLoadAt = time.Now()
 	}
 	for _, name := range r.applyChanges(c, after == 0) {
-		r.live.Configure(name)
+		r.cfg.Moderation.Configure(name)
 		r.notifySettings(name, before.byName[name])
 	}
 	return nil
@@ -343,20 +343,20 @@ func (n *catalogBuilder) put(e *entry) {
 	n.byKey[e.Key], n.byName[e.Name], n.copied[e.Key] = e, e, true
 }
 
-func (n *catalogBuilder) setRoom(now roomdb.Room) {
-	if other := n.byName[now.Name]; other != nil && other.Key != now.Key {
+func (n *catalogBuilder) setRoom(stored roomdb.Room) {
+	if other := n.byName[stored.Name]; other != nil && other.Key != stored.Key {
 		delete(n.byKey, other.Key) // removed and recreated
 	}
-	if now.Removed {
-		delete(n.byKey, now.Key)
-		delete(n.byName, now.Name)
+	if stored.Removed {
+		delete(n.byKey, stored.Key)
+		delete(n.byName, stored.Name)
 		return
 	}
-	e := n.modify(now.Key)
+	e := n.modify(stored.Key)
 	if e == nil {
 		e = &entry{people: make(map[string]roomdb.Decision)}
 	}
-	e.Room = now
+	e.Room = stored
 	n.put(e)
 }
 

@@ -32,18 +32,18 @@ func settingsOf(e *entry) roomSettingsEvent {
 
 // SendSettings sends a persistent room's settings to a client that has joined.
 func (r *Rooms) SendSettings(seat caller.Seat, name string) {
-	if now := settingsOf(r.current.Load().byName[name]); now.Room != "" {
-		seat.Notify(noticeSettings.Frame(now))
+	if settings := settingsOf(r.current.Load().byName[name]); settings.Room != "" {
+		seat.Notify(noticeSettings.Frame(settings))
 	}
 }
 
 // notifySettings sends changed settings to the room's participants on this node.
 func (r *Rooms) notifySettings(name string, before *entry) {
-	now := settingsOf(r.current.Load().byName[name])
-	if now.Room == "" || now == settingsOf(before) {
+	settings := settingsOf(r.current.Load().byName[name])
+	if settings.Room == "" || settings == settingsOf(before) {
 		return
 	}
-	for _, seat := range r.live.Seats(name) {
-		seat.Notify(noticeSettings.Frame(now))
+	for _, seat := range r.cfg.Seats(name) {
+		seat.Notify(noticeSettings.Frame(settings))
 	}
 }

@@ -120,7 +120,7 @@ func (r *Rooms) charge(by quota.Key) error {
 }
 
 // Moderated persists a moderator's action in a persistent room, so that it outlasts the room becoming empty. target is
-// the participant before the action, or the zero Person for the room itself. at is the order's time in the room. It
+// the participant before the action, or the zero Person for the room itself. at is the request's time in the room. It
 // does not block on the database.
 func (r *Rooms) Moderated(name string, by identity.Identity, o room.ModerationRequest, target live.Person, reason string, at time.Time) {
 	e := r.current.Load().byName[name]
@@ -252,7 +252,7 @@ type roleOverrideRequest struct {
 }
 
 func (r *Rooms) handleRoleOverride(_ context.Context, _ node.Process, n roleOverrideRequest) (struct{}, error) {
-	r.live.ApplyOverride(n.Room, n.Ruling)
+	r.cfg.Moderation.ApplyOverride(n.Room, n.Ruling)
 	return struct{}{}, nil
 }
 
@@ -270,7 +270,7 @@ func (r *Rooms) applyLive(ctx context.Context, name string, d roomdb.Decision) {
 	case roleBanned:
 		override.Role = ""
 	}
-	if r.live.ApplyOverride(name, override) || r.cfg.Nodes.IsStandalone() {
+	if r.cfg.Moderation.ApplyOverride(name, override) || r.cfg.Nodes.IsStandalone() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)

@@ -39,7 +39,7 @@ func (r *Rooms) handleDefaultRole(_ context.Context, _ node.Process, q defaultRo
 
 // localDefaultRole returns "" unless the user is in the room through this node.
 func (r *Rooms) localDefaultRole(q defaultRoleQuery) room.Role {
-	for _, seat := range r.live.Seats(q.Room) {
+	for _, seat := range r.cfg.Seats(q.Room) {
 		if who := r.cfg.Identify(seat); who.User.ID == q.User {
 			return r.defaultRoleOf(q.Room, who.Identity)
 		}

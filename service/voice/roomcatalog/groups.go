@@ -48,8 +48,8 @@ func (r *Rooms) attachGroups(n *catalogBuilder) {
 		byRoom[grant.Owner] = append(byRoom[grant.Owner], groupRole{grant.Value, members[grant.Subject]})
 	}
 	for key, e := range n.byKey {
-		if now := byRoom[recordOwner(key)]; !slices.EqualFunc(e.groups, now, groupRole.equal) {
-			n.modify(key).groups = now
+		if roles := byRoom[recordOwner(key)]; !slices.EqualFunc(e.groups, roles, groupRole.equal) {
+			n.modify(key).groups = roles
 		}
 	}
 }
@@ -71,17 +71,17 @@ func (r *Rooms) groupsChanged(changed []records.Record) {
 }
 
 // reseat removes the local participants who have lost access to a room, and gives the others their new roles.
-func (r *Rooms) reseat(before, now *entry) {
-	for _, seat := range r.live.Seats(now.Name) {
+func (r *Rooms) reseat(before, after *entry) {
+	for _, seat := range r.cfg.Seats(after.Name) {
 		var err error
 		switch who := r.cfg.Identify(seat); {
-		case before.admits(who) && !now.admits(who):
-			_, _, err = r.live.Moderate(r.ctx, now.Name, who.User.ID, room.ModerationRequest{Action: room.Remove})
-		case before.joinsAs(who.Identity) != now.joinsAs(who.Identity):
-			err = seat.Renew(r.ctx, room.JoinRequest{Role: now.joinsAs(who.Identity), RoleFixed: true})
+		case before.admits(who) && !after.admits(who):
+			_, _, err = r.cfg.Moderation.Moderate(r.ctx, after.Name, who.User.ID, room.ModerationRequest{Action: room.Remove})
+		case before.joinsAs(who.Identity) != after.joinsAs(who.Identity):
+			err = seat.Renew(r.ctx, room.JoinRequest{Role: after.joinsAs(who.Identity), RoleFixed: true})
 		}
 		if err != nil {
-			r.log.Debug("failed to apply a group change to a participant", "room", now.Name, "err", err)
+			r.log.Debug("failed to apply a group change to a participant", "room", after.Name, "err", err)
 		}
 	}
 }

@@ -150,7 +150,7 @@ func rows(c *catalog, occupancy map[string]*occupancy.Occupancy) map[string]*row
 
 // List returns the rooms visible to a viewer, as an encoded [ListResult].
 func (r *Rooms) List(ctx context.Context, who Viewer) wire.Encoded {
-	return listed(rows(r.current.Load(), r.live.Occupancy(ctx, 0)), who)
+	return listed(rows(r.current.Load(), r.cfg.Occupancy.Occupancy(ctx, 0)), who)
 }
 
 func listed(all map[string]*row, who Viewer) wire.Encoded {

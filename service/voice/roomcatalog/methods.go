@@ -139,7 +139,7 @@ var errExists = wire.Conflict("a persistent room of that name already exists")
 // takeOver checks that the caller may make a room persistent, and returns its current moderation state. An occupied
 // room requires one of its hosts.
 func (r *Rooms) takeOver(ctx context.Context, c caller.Caller, name string) (earlier room.Rules, err error) {
-	if r.live.Encrypted(ctx, name) {
+	if r.cfg.Occupancy.Encrypted(ctx, name) {
 		return room.Rules{}, caller.NeedsPlaintext("storing the room")
 	}
 	if c.Seat.Room() == name {
@@ -152,7 +152,7 @@ func (r *Rooms) takeOver(ctx context.Context, c caller.Caller, name string) (ear
 		}
 		return c.Seat.Rules()
 	}
-	if people, found := r.live.Roster(ctx, name); found && len(people) > 0 && !c.Grants.Admin {
+	if people, found := r.cfg.Occupancy.Roster(ctx, name); found && len(people) > 0 && !c.Grants.Admin {
 		return room.Rules{}, wire.Forbidden("room is occupied: only a host in it can make it persistent")
 	}
 	return room.Rules{}, nil
@@ -305,11 +305,11 @@ func (r *Rooms) changeRoom(ctx context.Context, c caller.Caller, in changeRoomPa
 		if in.Keep != nil {
 			r.cfg.Sweep()
 		}
-		now, err := r.require(name)
+		updated, err := r.require(name)
 		if err != nil {
 			return nil, err
 		}
-		return roomResult{roomOnWire(now, now.role(c.User.ID))}, nil
+		return roomResult{roomOnWire(updated, updated.role(c.User.ID))}, nil
 	}, nil
 }
 
@@ -346,7 +346,7 @@ func (r *Rooms) removeRoom(ctx context.Context, c caller.Caller, in removeRoomPa
 	}
 	return func() (any, error) {
 		if e.Enter != EnterLink { // its call goes on as an ephemeral room, which anyone could join
-			if _, _, err := r.live.Moderate(ctx, name, "", room.ModerationRequest{Action: room.Lock}); err != nil && !errors.Is(err, live.ErrEmptyRoom) {
+			if _, _, err := r.cfg.Moderation.Moderate(ctx, name, "", room.ModerationRequest{Action: room.Lock}); err != nil && !errors.Is(err, live.ErrEmptyRoom) {
 				return nil, err
 			}
 		}
@@ -407,7 +407,7 @@ func (r *Rooms) apply(in settingsParams, name string, s roomdb.Settings) (roomdb
 	if err := cmp.Or(setCategory(in.Category, &s), setIdle(in, name, &s)); err != nil {
 		return s, err
 	}
-	upper := r.live.Limit()
+	upper := r.cfg.Occupancy.Limit()
 	if upper == 0 {
 		upper = maxRooms
 	}

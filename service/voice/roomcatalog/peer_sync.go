@@ -75,7 +75,7 @@ func (r *Rooms) syncFromPeer(ctx context.Context) {
 		}
 		r.log.Info("room catalog loaded from a peer until the database is available", "node", other.Name, "rooms", len(snapshot.Rooms))
 		for _, name := range r.applyChanges(snapshot, true) {
-			r.live.Configure(name)
+			r.cfg.Moderation.Configure(name)
 		}
 		return
 	}

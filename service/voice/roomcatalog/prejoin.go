@@ -51,9 +51,9 @@ func (r *Rooms) ViewOf(name string, participants int, people []identity.User) Vi
 func (r *Rooms) Occupied(ctx context.Context, who identity.Identity, network netip.Prefix) []View {
 	known := r.current.Load()
 	open := []View{}
-	for name, occupancy := range r.live.Occupancy(ctx, occupancyMaxAge) {
+	for name, occupancy := range r.cfg.Occupancy.Occupancy(ctx, occupancyMaxAge) {
 		e := known.byName[name]
-		if e == nil || e.TextOnly || !e.isShownTo(Viewer{who, network}) || !e.canJoin(who, occupancy.Participants, r.live.Limit()) {
+		if e == nil || e.TextOnly || !e.isShownTo(Viewer{who, network}) || !e.canJoin(who, occupancy.Participants, r.cfg.Occupancy.Limit()) {
 			continue
 		}
 		people := make([]identity.User, len(occupancy.People))
@@ -87,7 +87,7 @@ func (e *entry) canJoin(who identity.Identity, participants, serverLimit int) bo
 // NameVariants returns up to n persistent or occupied rooms whose names differ from name only in case or width, fullest
 // first.
 func (r *Rooms) NameVariants(ctx context.Context, name string, n int) []string {
-	occupancy := r.live.Occupancy(ctx, occupancyMaxAge)
+	occupancy := r.cfg.Occupancy.Occupancy(ctx, occupancyMaxAge)
 	found := r.nameIndex.find(name, func(each func(string)) {
 		for other := range occupancy {
 			if !room.IsCall(other) {

@@ -109,7 +109,7 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 	}
 	return func() (any, error) {
 		target, network := person.Person{ID: user, Guest: e.people[user].Guest}, e.people[user].Network
-		if inside := r.live.FindUser(name, user); inside.Guest {
+		if inside := r.cfg.Moderation.FindUser(name, user); inside.Guest {
 			target.Name, target.Guest, network = inside.Name, true, cmp.Or(network, inside.Origin)
 		}
 		override := roomdb.RoleOverride{Role: role, At: r.nextDecisionTime(e.Key, user)}
@@ -137,10 +137,10 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 
 // decideEphemeral assigns or revokes a role in an ephemeral room.
 func (r *Rooms) decideEphemeral(ctx context.Context, name, user, role string) error {
-	if people, found := r.live.Roster(ctx, name); !found || len(people) == 0 || room.IsCall(name) {
+	if people, found := r.cfg.Occupancy.Roster(ctx, name); !found || len(people) == 0 || room.IsCall(name) {
 		return wire.NotFound("room is empty and not persistent")
 	}
-	at := later(nowMillis(), r.live.DecidedAt(name, user))
+	at := later(nowMillis(), r.cfg.Moderation.DecidedAt(name, user))
 	r.applyLive(ctx, name, roomdb.Decision{User: user, Role: role, At: at})
 	return nil
 }
@@ -151,7 +151,7 @@ func (r *Rooms) nextDecisionTime(of int64, user string) time.Time {
 	if e == nil {
 		return nowMillis() // removed concurrently
 	}
-	return later(later(nowMillis(), e.people[user].At), r.live.DecidedAt(e.Name, user))
+	return later(later(nowMillis(), e.people[user].At), r.cfg.Moderation.DecidedAt(e.Name, user))
 }
 
 func (e *entry) isLastHost(user string) bool {

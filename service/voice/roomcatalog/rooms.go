@@ -18,8 +18,6 @@ import (
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
-	"hubbub/room/live"
-	"hubbub/service/user/groups"
 	"hubbub/service/voice/roomcatalog/roomdb"
 )
 
@@ -41,10 +39,14 @@ const (
 type Config struct {
 	Nodes   rpc.Peers
 	Storage *storage.DB    // nil disables persistent rooms
-	Live    *live.Rooms    // occupied rooms
 	Records *records.Store // server mutes and group roles
-	Groups  *groups.Service
+	Groups  Groups
 	Quality int // highest audio bitrate cap; see live.Config
+
+	Occupancy  Occupancy
+	Moderation Moderation
+	// Seats returns this node's seats in a room. It must not block.
+	Seats func(room string) []Seat
 	// Identify returns a seat's current user. It must not block.
 	Identify func(caller.Seat) Viewer
 	// Sweep is called when messages may have expired. It must not block.
@@ -57,7 +59,6 @@ type Config struct {
 type Rooms struct {
 	cfg  Config
 	ctx  context.Context
-	live *live.Rooms
 	log  *slog.Logger
 	rate *quota.NetworkLimiter // changes, by network
 
@@ -80,7 +81,7 @@ type Rooms struct {
 // New loads the catalog and keeps it current until ctx is done. Call it before cfg.Nodes starts.
 func New(ctx context.Context, cfg Config) *Rooms {
 	r := &Rooms{
-		cfg: cfg, ctx: ctx, live: cfg.Live, log: cfg.Log, rate: quota.NewNetworkLimiter(time.Second/changesPerSecond, changeBurst),
+		cfg: cfg, ctx: ctx, log: cfg.Log, rate: quota.NewNetworkLimiter(time.Second/changesPerSecond, changeBurst),
 		stale: make(chan struct{}, 1), saving: make(chan struct{}, 1),
 	}
 	r.current.Store(emptyCatalog(cfg.Storage == nil))

@@ -114,7 +114,7 @@ func (r *Rooms) importServerMutes(ctx context.Context, name string, key int64, b
 	var all []records.Record
 	for _, d := range mutes {
 		if d.User != "" && d.State == room.StateServerMuted {
-			all = append(all, muteRecord(key, d.User, r.live.FindUser(name, d.User).Name, room.Rules{Decisions: mutes}.OriginWith(d), d.Time))
+			all = append(all, muteRecord(key, d.User, r.cfg.Moderation.FindUser(name, d.User).Name, room.Rules{Decisions: mutes}.OriginWith(d), d.Time))
 		}
 	}
 	return r.cfg.Records.Write(ctx, by.Network, all...)

@@ -41,7 +41,7 @@ func (r *Rooms) Watch(ctx context.Context, seat caller.Seat, reply func(wire.Enc
 	var occupancy map[string]*occupancy.Occupancy
 	for !w.running && occupancy == nil { // otherwise published has it
 		w.mu.Unlock()
-		occupancy = r.live.Occupancy(ctx, 0)
+		occupancy = r.cfg.Occupancy.Occupancy(ctx, 0)
 		w.mu.Lock()
 	}
 	if !w.running {
@@ -72,7 +72,7 @@ func (r *Rooms) watchLoop() {
 		if !r.watch.hasWatchers() {
 			return
 		}
-		occupancy := r.live.Occupancy(r.ctx, watchMaxAge)
+		occupancy := r.cfg.Occupancy.Occupancy(r.ctx, watchMaxAge)
 		r.watch.publish(rows(r.current.Load(), occupancy), r.cfg.Identify)
 	}
 }
@@ -92,12 +92,12 @@ func (w *watch) hasWatchers() bool {
 }
 
 // update is a changed room. Either side may be nil.
-type update struct{ before, now *row }
+type update struct{ before, after *row }
 
-func (w *watch) publish(now map[string]*row, identify func(caller.Seat) Viewer) {
+func (w *watch) publish(current map[string]*row, identify func(caller.Seat) Viewer) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	changed := w.diff(now)
+	changed := w.diff(current)
 	if len(changed) == 0 {
 		return
 	}
@@ -121,9 +121,9 @@ func (w *watch) publish(now map[string]*row, identify func(caller.Seat) Viewer) 
 }
 
 // diff records and returns the changes since the last update.
-func (w *watch) diff(now map[string]*row) (changed []update) {
+func (w *watch) diff(current map[string]*row) (changed []update) {
 	var speaking []update
-	for name, l := range now {
+	for name, l := range current {
 		before := w.published[name]
 		switch {
 		case before == nil || before.entry != l.entry || !samePeople(before.occupancy, l.occupancy):
@@ -133,17 +133,17 @@ func (w *watch) diff(now map[string]*row) (changed []update) {
 		}
 	}
 	for name, before := range w.published {
-		if now[name] == nil {
+		if current[name] == nil {
 			changed = append(changed, update{before: before})
 		}
 	}
 	changed = append(changed, speaking[:min(len(speaking), maxSpeaking)]...)
 	changed = changed[:min(len(changed), maxUpdates)]
 	for _, n := range changed {
-		if n.now == nil {
+		if n.after == nil {
 			delete(w.published, n.before.name)
 		} else {
-			w.published[n.now.name] = n.now
+			w.published[n.after.name] = n.after
 		}
 	}
 	return changed
@@ -169,8 +169,8 @@ const (
 
 // appendView appends the viewer's key for a room: the first letter of their role, or a marker.
 func (n update) appendView(view []byte, who Viewer) []byte {
-	if n.now != nil {
-		if role, ok := n.now.visible(who); ok {
+	if n.after != nil {
+		if role, ok := n.after.visible(who); ok {
 			if role == "" {
 				return append(view, '.')
 			}
@@ -209,8 +209,8 @@ func encodeUpdates(changed []update, who Viewer) []byte {
 		case isGone:
 			published.Gone = append(published.Gone, n.before.name)
 		default:
-			role, _ := n.now.visible(who)
-			published.Rooms = append(published.Rooms, n.now.json(role))
+			role, _ := n.after.visible(who)
+			published.Rooms = append(published.Rooms, n.after.json(role))
 		}
 	}
 	if len(published.Rooms)+len(published.Gone) == 0 {

@@ -7,14 +7,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
-	"hubbub/room/live"
 	"hubbub/room/occupancy"
 )
 
 // viewer is a client subscribed to the room list.
 type viewer struct {
-	live.Client
+	caller.Seat
 
 	frames [][]byte
 }
@@ -23,7 +23,7 @@ func (v *viewer) Connected() bool     { return true }
 func (v *viewer) Notify(frame []byte) { v.frames = append(v.frames, frame) }
 
 // lister is a member who may see all rooms.
-func lister(*live.Seat) Viewer {
+func lister(caller.Seat) Viewer {
 	return Viewer{Identity: identity.Identity{User: identity.User{ID: "ada"}, Grants: identity.Grants{Room: "*", List: true}}}
 }
 
@@ -43,7 +43,7 @@ func crowd(n, speaker int) map[string]*occupancy.Occupancy {
 func TestRoomUpdatesAreSentInBoundedBatches(t *testing.T) {
 	t.Parallel()
 	v := new(viewer)
-	w := &watch{watchers: map[*live.Seat]struct{}{live.NewSeat("ada", v, live.Origin{}): {}}, published: make(map[string]*row), running: true}
+	w := &watch{watchers: map[caller.Seat]struct{}{v: {}}, published: make(map[string]*row), running: true}
 	publish := func(inside map[string]*occupancy.Occupancy) (rooms []string) {
 		v.frames = nil
 		w.publish(rows(emptyCatalog(true), inside), lister)

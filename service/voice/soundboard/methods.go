@@ -39,7 +39,7 @@ func (s *Sounds) playSound(ctx context.Context, c caller.Caller, in playParams) 
 		return nil, err
 	}
 	name := c.Seat.Room()
-	if err := cmp.Or(own.CheckVoice(), s.cfg.Rooms.MayPlaySounds(name, c.Identity, own.Role)); err != nil {
+	if err := cmp.Or(own.CheckVoice(), s.cfg.Access.MayPlaySounds(name, c.Identity, own.Role)); err != nil {
 		return nil, err
 	}
 	event := playedEvent{Room: name, Sound: in.Sound, By: identity.User{ID: own.User, Name: own.Name}}
@@ -99,7 +99,7 @@ func soundOnWire(of sounddb.Sound) soundObject {
 
 // list returns a room's custom sounds. Ephemeral rooms have none.
 func (s *Sounds) list(ctx context.Context, c caller.Caller, in soundsParams) (caller.Continuation, error) {
-	if err := s.cfg.Rooms.Admit(in.Room, c.Identity, c.QuotaKey.Network); err != nil {
+	if err := s.cfg.Access.Admit(in.Room, c.Identity, c.QuotaKey.Network); err != nil {
 		return nil, err
 	}
 	r, persistent := s.cfg.Rooms.Find(in.Room)
@@ -141,7 +141,7 @@ func (s *Sounds) add(ctx context.Context, c caller.Caller, in addParams) (caller
 	}
 	added := sounddb.Sound{ID: in.File, Name: strings.TrimSpace(in.Name), Emoji: in.Emoji, By: c.User.ID}
 	switch n := utf8.RuneCountInString(in.Emoji); {
-	case s.cfg.Files == nil:
+	case s.cfg.Uploads == nil:
 		return nil, wire.Unavailable("file uploads are disabled")
 	case c.Guest:
 		return nil, wire.Forbidden("sign in to add a sound")
@@ -153,10 +153,10 @@ func (s *Sounds) add(ctx context.Context, c caller.Caller, in addParams) (caller
 	if err := identity.CheckTitle("name", added.Name); err != nil {
 		return nil, err
 	}
-	if err := s.cfg.Rooms.MayPlaySounds(in.Room, c.Identity, s.roleIn(in.Room, c)); err != nil {
+	if err := s.cfg.Access.MayPlaySounds(in.Room, c.Identity, s.roleIn(in.Room, c)); err != nil {
 		return nil, err
 	}
-	if err := s.cfg.Rooms.MayChange(in.Room, c.QuotaKey); err != nil {
+	if err := s.cfg.Access.MayChange(in.Room, c.QuotaKey); err != nil {
 		return nil, err
 	}
 	return func() (any, error) {
@@ -174,7 +174,7 @@ func (s *Sounds) add(ctx context.Context, c caller.Caller, in addParams) (caller
 
 // checkFile verifies that a user's upload is usable as a sound.
 func (s *Sounds) checkFile(ctx context.Context, id, owner string) error {
-	file, err := s.cfg.Files.Get(ctx, id)
+	file, err := s.cfg.Uploads.Get(ctx, id)
 	switch {
 	case err != nil:
 		return toProtocolError(err)
@@ -183,7 +183,7 @@ func (s *Sounds) checkFile(ctx context.Context, id, owner string) error {
 	case file.Size > MaxSize:
 		return wire.TooLarge("file has %d bytes, maximum for a sound is %d", file.Size, MaxSize)
 	}
-	content := s.cfg.Files.Open(ctx, file)
+	content := s.cfg.Uploads.Open(ctx, file)
 	defer content.Close() //nolint:errcheck // it was read
 	return checkWave(content)
 }
@@ -201,7 +201,7 @@ func (s *Sounds) remove(ctx context.Context, c caller.Caller, in removeParams) (
 	if err != nil {
 		return nil, err
 	}
-	if err := s.cfg.Rooms.MayChange(in.Room, c.QuotaKey); err != nil {
+	if err := s.cfg.Access.MayChange(in.Room, c.QuotaKey); err != nil {
 		return nil, err
 	}
 	return func() (any, error) {
@@ -213,7 +213,7 @@ func (s *Sounds) remove(ctx context.Context, c caller.Caller, in removeParams) (
 		switch {
 		case i < 0:
 			return nil, errNoSound
-		case all[i].By != c.User.ID && !s.cfg.Rooms.MayModerate(in.Room, c.Identity):
+		case all[i].By != c.User.ID && !s.cfg.Access.MayModerate(in.Room, c.Identity):
 			return nil, wire.Forbidden("only hosts can remove other users' sounds")
 		}
 		var found bool
@@ -226,7 +226,7 @@ func (s *Sounds) remove(ctx context.Context, c caller.Caller, in removeParams) (
 		if !found { // removed concurrently
 			return nil, errNoSound
 		}
-		s.cfg.Files.Sweep()
+		s.sweep()
 		s.changed.Publish(nil, in.Room)
 		return struct{}{}, nil
 	}, nil
@@ -234,7 +234,7 @@ func (s *Sounds) remove(ctx context.Context, c caller.Caller, in removeParams) (
 
 // room returns a persistent room that the caller may enter.
 func (s *Sounds) room(name string, c caller.Caller) (roomdb.Room, error) {
-	if err := s.cfg.Rooms.Admit(name, c.Identity, c.QuotaKey.Network); err != nil {
+	if err := s.cfg.Access.Admit(name, c.Identity, c.QuotaKey.Network); err != nil {
 		return roomdb.Room{}, err
 	}
 	r, persistent := s.cfg.Rooms.Find(name)

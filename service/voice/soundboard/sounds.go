@@ -7,6 +7,7 @@ package soundboard
 
 import (
 	"context"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -16,10 +17,10 @@ import (
 	"hubbub/api/wire"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
+	"hubbub/internal/storage/blob"
 	"hubbub/room"
 	"hubbub/service/chat/files/filedb"
-	"hubbub/service/user/privacy"
-	"hubbub/service/voice/roomcatalog"
+	"hubbub/service/voice/roomcatalog/roomdb"
 	"hubbub/service/voice/soundboard/sounddb"
 )
 
@@ -34,13 +35,46 @@ const (
 	roomInterval, roomBurst = 2 * time.Second, 12
 )
 
+// Rooms is the catalog of persistent rooms. No method blocks.
+type Rooms interface {
+	// Find returns a persistent room, or false for any other name.
+	Find(name string) (roomdb.Room, bool)
+	// RoleFor returns the role that a user joins a persistent room with, or false for an ephemeral room.
+	RoleFor(name string, who identity.Identity) (room.Role, bool)
+}
+
+// Access decides what users may do in rooms. No method blocks, and all errors are protocol errors.
+type Access interface {
+	// Admit returns an error unless the user may enter a room and read its content.
+	Admit(name string, who identity.Identity, network netip.Prefix) error
+	// MayPlaySounds returns an error unless a user with that role may use the room's soundboard.
+	MayPlaySounds(name string, who identity.Identity, role room.Role) error
+	// MayModerate reports whether a user moderates a persistent room.
+	MayModerate(name string, who identity.Identity) bool
+	// MayChange charges a change to the rate limit, and returns an error if that is exceeded.
+	MayChange(name string, by quota.Key) error
+}
+
+// Uploads stores the files of custom sounds.
+type Uploads interface {
+	// Get reads a file's metadata from the database. The error is filedb.ErrNotFound if there is no such file.
+	Get(ctx context.Context, id string) (filedb.Stored, error)
+	// Open returns a file's content, which the caller must close. Its reads block until ctx ends at the latest.
+	Open(ctx context.Context, file filedb.Stored) *blob.Reader
+	// Sweep schedules the deletion of released files. It does not block.
+	Sweep()
+}
+
 // Config holds the dependencies of Sounds.
 type Config struct {
-	Hub     *online.Hub
-	Rooms   *roomcatalog.Rooms
-	DB      *storage.DB
-	Privacy *privacy.Service
-	Files   *filedb.Store // nil: built-in sounds only
+	Hub    *online.Hub
+	Rooms  Rooms
+	Access Access
+	DB     *storage.DB
+	// HasBlocked reports whether a user has blocked another. It must not block.
+	HasBlocked func(user, other string) bool
+	// Uploads is optional. Without it, no sounds can be added.
+	Uploads Uploads
 }
 
 // Sounds is the soundboard service. It is safe for concurrent use.
@@ -105,7 +139,7 @@ func (s *Sounds) play(c caller.Caller, n playedEvent) error {
 func (s *Sounds) notifyLocal(n playedEvent) {
 	frame := noticePlayed.Frame(soundEvent{Sound: n.Sound, By: n.By})
 	for _, c := range s.cfg.Hub.In(n.Room) {
-		if !s.cfg.Privacy.HasBlocked(c.User, n.By.ID) {
+		if !s.cfg.HasBlocked(c.User, n.By.ID) {
 			c.Send(frame)
 		}
 	}
@@ -163,8 +197,15 @@ func (s *Sounds) Export(ctx context.Context, who identity.Identity, write func(a
 // Forget removes all sounds that a user has added.
 func (s *Sounds) Forget(ctx context.Context, user string) error {
 	err := s.cfg.DB.Write(ctx, func(q storage.Querier) error { return sounddb.Forget(ctx, q, user) })
-	s.cfg.Files.Sweep()
+	s.sweep()
 	return err
+}
+
+// sweep schedules the deletion of the files of removed sounds.
+func (s *Sounds) sweep() {
+	if s.cfg.Uploads != nil {
+		s.cfg.Uploads.Sweep()
+	}
 }
 
 func isBuiltIn(sound string) bool { return slices.Contains(BuiltIn(), sound) }

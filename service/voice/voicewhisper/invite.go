@@ -18,71 +18,71 @@ const (
 )
 
 // watch repeats invitations and forgets whispers that no local session has joined.
-func (a *Service) watch() {
-	a.mu.Lock()
-	all := slices.Collect(maps.Values(a.byID))
-	a.mu.Unlock()
-	for _, s := range all {
-		a.reinvite(s)
-		a.mu.Lock()
-		if len(s.members) == 0 && time.Since(s.invitedAt) > forgetAfter {
-			a.forget(s)
+func (s *Service) watch() {
+	s.mu.Lock()
+	all := slices.Collect(maps.Values(s.byID))
+	s.mu.Unlock()
+	for _, w := range all {
+		s.reinvite(w)
+		s.mu.Lock()
+		if len(w.members) == 0 && time.Since(w.invitedAt) > forgetAfter {
+			s.forget(w)
 		}
-		a.mu.Unlock()
+		s.mu.Unlock()
 	}
 }
 
 // reinvite invites a whisper's missing recipients, if the session that started it is local.
-func (a *Service) reinvite(s *whisper) {
-	a.mu.Lock()
-	opener := s.members[s.opener]
+func (s *Service) reinvite(w *whisper) {
+	s.mu.Lock()
+	opener := w.members[w.opener]
 	ready := opener != nil && opener.ready
-	a.mu.Unlock()
+	s.mu.Unlock()
 	if ready {
-		a.inviteMissing(s, participants([]*member{opener}))
+		s.inviteMissing(w, participants([]*member{opener}))
 	}
 }
 
 // inviteMissing invites the recipients who are not present. The session that started the whisper is local.
-func (a *Service) inviteMissing(s *whisper, present []room.Participant) {
-	missing := slices.DeleteFunc(slices.Clone(s.to), func(user string) bool { return hasUser(present, user) })
+func (s *Service) inviteMissing(w *whisper, present []room.Participant) {
+	missing := slices.DeleteFunc(slices.Clone(w.to), func(user string) bool { return hasUser(present, user) })
 	if len(missing) > 0 {
-		a.events.Publish(missing, whisperEvent{Aside: s.id, Invited: missing, From: s.from, To: s.to, Opener: s.opener, Within: s.within, Commit: s.commit})
+		s.events.Publish(missing, whisperEvent{Aside: w.id, Invited: missing, From: w.from, To: w.to, Opener: w.opener, Within: w.within, Commit: w.commit})
 	}
 }
 
 // deliverInvitation sends an invitation to one eligible local client of each invited user.
-func (a *Service) deliverInvitation(n whisperEvent) {
+func (s *Service) deliverInvitation(n whisperEvent) {
 	heardIn := scope{within: n.Within, commit: n.Commit}
 	for _, user := range n.Invited {
-		clients := a.Hub.Of(user)
+		clients := s.Hub.Of(user)
 		if len(clients) == 0 {
 			continue
 		}
 		i := slices.IndexFunc(clients, func(c *online.Client) bool {
 			own, err := c.Seat.Participant()
-			return err == nil && a.mayJoin(own, c.Seat, heardIn) == nil
+			return err == nil && s.mayJoin(own, c.Seat, heardIn) == nil
 		})
-		a.mu.Lock()
-		s := a.byID[n.Aside]
-		if s == nil {
-			s = newWhisper(n.Aside, n.From, n.To, n.Opener, heardIn)
-			a.byID[n.Aside] = s
+		s.mu.Lock()
+		w := s.byID[n.Aside]
+		if w == nil {
+			w = newWhisper(n.Aside, n.From, n.To, n.Opener, heardIn)
+			s.byID[n.Aside] = w
 		}
-		s.invitedAt = time.Now()
+		w.invitedAt = time.Now()
 		if i < 0 {
-			a.await(s, user)
-		} else if c := clients[i]; s.members[c.Session] == nil && !s.declined[user] && a.heardBy(c.Seat) < maxHeard {
-			c.Send(noticeAside.Frame(Event{s.object()}))
+			s.await(w, user)
+		} else if c := clients[i]; w.members[c.Session] == nil && !w.declined[user] && s.heardBy(c.Seat) < maxHeard {
+			c.Send(noticeAside.Frame(Event{w.object()}))
 		}
-		a.mu.Unlock()
+		s.mu.Unlock()
 	}
 }
 
-// await records that a recipient cannot currently hear a whisper. a.mu is held.
-func (a *Service) await(s *whisper, user string) {
-	if a.byID[s.id] == s && !s.declined[user] && !slices.Contains(a.awaited[user], s) {
-		a.awaited[user] = append(a.awaited[user], s)
+// await records that a recipient cannot currently hear a whisper. s.mu is held.
+func (s *Service) await(w *whisper, user string) {
+	if s.byID[w.id] == w && !w.declined[user] && !slices.Contains(s.awaited[user], w) {
+		s.awaited[user] = append(s.awaited[user], w)
 	}
 }
 
@@ -93,17 +93,17 @@ type retry struct {
 }
 
 // retry is called when a user may have become able to hear whispers. It does not block.
-func (a *Service) retry(user string) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for _, s := range a.awaited[user] {
-		a.retries.Publish([]string{s.from.ID}, retry{s.id})
+func (s *Service) retry(user string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, w := range s.awaited[user] {
+		s.retries.Publish([]string{w.from.ID}, retry{w.id})
 	}
-	delete(a.awaited, user)
+	delete(s.awaited, user)
 }
 
-func (a *Service) onRetry(r retry) {
-	if s := a.find(r.Aside); s != nil {
-		a.reinvite(s)
+func (s *Service) onRetry(r retry) {
+	if w := s.find(r.Aside); w != nil {
+		s.reinvite(w)
 	}
 }

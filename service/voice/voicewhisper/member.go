@@ -38,26 +38,26 @@ type member struct {
 	shown      Object           // the last update
 }
 
-// newMember adds a session to a whisper. Its audio is not forwarded before [Service.enter]. a.mu is held.
-func (a *Service) newMember(s *whisper, c *online.Client, quotaKey quota.Key) *member {
-	p := &member{service: a, whisper: s, client: c, quotaKey: quotaKey, room: c.Seat.Room(), outsiders: c.Session != s.opener}
-	p.seat = live.NewGatedSeat(identity.NewID(), p, &p.gate)
-	s.members[c.Session] = p
-	a.bySeat[c.Seat] = append(a.bySeat[c.Seat], p)
-	return p
+// newMember adds a session to a whisper. Its audio is not forwarded before [Service.enter]. s.mu is held.
+func (s *Service) newMember(w *whisper, c *online.Client, quotaKey quota.Key) *member {
+	m := &member{service: s, whisper: w, client: c, quotaKey: quotaKey, room: c.Seat.Room(), outsiders: c.Session != w.opener}
+	m.seat = live.NewGatedSeat(identity.NewID(), m, &m.gate)
+	w.members[c.Session] = m
+	s.bySeat[c.Seat] = append(s.bySeat[c.Seat], m)
+	return m
 }
 
-func (p *member) isOpener() bool { return p.client.Session == p.whisper.opener }
+func (m *member) isOpener() bool { return m.client.Session == m.whisper.opener }
 
 // hasOutsiders reports whether one of these users is not in the session's room. No lock is held.
-func (p *member) hasOutsiders(present []room.Participant) bool {
-	return slices.ContainsFunc(present, func(other room.Participant) bool { return p.client.Seat.RoomWith(other.User) == "" })
+func (m *member) hasOutsiders(present []room.Participant) bool {
+	return slices.ContainsFunc(present, func(other room.Participant) bool { return m.client.Seat.RoomWith(other.User) == "" })
 }
 
 // slots returns the users in the session's slots, by mid. No lock is held.
-func (p *member) slots(present []room.Participant) map[string]string {
+func (m *member) slots(present []room.Participant) map[string]string {
 	users := make(map[string]string)
-	for _, slot := range p.seat.Slots() {
+	for _, slot := range m.seat.Slots() {
 		if i := slices.IndexFunc(present, func(one room.Participant) bool { return one.ID == slot.Participant }); i >= 0 {
 			users[slot.Mid] = present[i].User
 		}
@@ -66,75 +66,75 @@ func (p *member) slots(present []room.Participant) map[string]string {
 }
 
 // view returns the whisper as this session sees it. Service.mu is held.
-func (p *member) view(present []room.Participant, slots map[string]string) Object {
-	view := p.whisper.object()
-	view.Slots, view.Muted, view.ListenOnly = slots, p.muted, p.maySpeak() != nil
+func (m *member) view(present []room.Participant, slots map[string]string) Object {
+	view := m.whisper.object()
+	view.Slots, view.Muted, view.ListenOnly = slots, m.muted, m.maySpeak() != nil
 	for _, one := range present {
-		view.People = append(view.People, Person{ID: one.User, Name: one.Name, Speaking: p.whisper.speaking[one.User]})
+		view.People = append(view.People, Person{ID: one.User, Name: one.Name, Speaking: m.whisper.speaking[one.User]})
 	}
 	return view
 }
 
 // QuotaKey implements [live.Client].
-func (p *member) QuotaKey() quota.Key { return p.quotaKey }
+func (m *member) QuotaKey() quota.Key { return m.quotaKey }
 
 // Connected implements [live.Client].
-func (p *member) Connected() bool { return !p.left.Load() }
+func (m *member) Connected() bool { return !m.left.Load() }
 
 // Notify implements [live.Client]. It replaces notifications about the whisper's room with an update of the whisper.
-func (p *member) Notify([]byte) { p.service.changed(p.whisper) }
+func (m *member) Notify([]byte) { m.service.changed(m.whisper) }
 
 // AcceptsBatches implements [live.Client].
-func (p *member) AcceptsBatches() bool { return false }
+func (m *member) AcceptsBatches() bool { return false }
 
 // Replaced implements [live.Client]. Ended follows.
-func (p *member) Replaced() {}
+func (m *member) Replaced() {}
 
 // Removed implements [live.Client]. Whispers have no moderators.
-func (p *member) Removed() {}
+func (m *member) Removed() {}
 
 // LeftRoom implements [live.Client].
-func (p *member) LeftRoom(string, room.LeaveReason) {}
+func (m *member) LeftRoom(string, room.LeaveReason) {}
 
 // Ended implements [live.Client]: another of the user's devices has joined the whisper.
-func (p *member) Ended() { p.service.end(p) }
+func (m *member) Ended() { m.service.end(m) }
 
 // end removes a member. If it started the whisper, the whisper ends for everyone.
-func (a *Service) end(p *member) {
-	a.mu.Lock()
-	a.detach(p)
-	a.mu.Unlock()
-	a.leave(p)
+func (s *Service) end(m *member) {
+	s.mu.Lock()
+	s.detach(m)
+	s.mu.Unlock()
+	s.leave(m)
 }
 
-// detach permanently stops a member's audio. [Service.leave] must follow. a.mu is held.
-func (a *Service) detach(p *member) {
-	if p.detached {
+// detach permanently stops a member's audio. [Service.leave] must follow. s.mu is held.
+func (s *Service) detach(m *member) {
+	if m.detached {
 		return
 	}
-	s := p.whisper
-	p.detached = true
-	p.gate.Set(false)
-	a.announce(p, false)
-	unlist(a.bySeat, p.client.Seat, p)
-	if p.isOpener() {
-		a.events.Publish(s.users(), whisperEvent{Aside: s.id, Ended: true})
+	w := m.whisper
+	m.detached = true
+	m.gate.Set(false)
+	s.announce(m, false)
+	unlist(s.bySeat, m.client.Seat, m)
+	if m.isOpener() {
+		s.events.Publish(w.users(), whisperEvent{Aside: w.id, Ended: true})
 	}
 }
 
 // leave closes a detached member's media, removes it and notifies its client. No lock is held.
-func (a *Service) leave(p *member) {
-	if p.left.Swap(true) {
+func (s *Service) leave(m *member) {
+	if m.left.Swap(true) {
 		return
 	}
-	p.seat.Abandon()
-	final := p.whisper.object()
+	m.seat.Abandon()
+	final := m.whisper.object()
 	final.Ended = true
-	a.mu.Lock() // orders the end after the last update and before the next invitation
-	defer a.mu.Unlock()
-	delete(p.whisper.members, p.client.Session)
-	if !p.isOpener() {
-		a.await(p.whisper, p.client.User)
+	s.mu.Lock() // orders the end after the last update and before the next invitation
+	defer s.mu.Unlock()
+	delete(m.whisper.members, m.client.Session)
+	if !m.isOpener() {
+		s.await(m.whisper, m.client.User)
 	}
-	p.client.Send(noticeAside.Frame(Event{final}))
+	m.client.Send(noticeAside.Frame(Event{final}))
 }

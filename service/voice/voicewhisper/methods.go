@@ -15,12 +15,12 @@ import (
 )
 
 // Methods returns the service's protocol methods.
-func (a *Service) Methods() []caller.Method {
+func (s *Service) Methods() []caller.Method {
 	return []caller.Method{
-		caller.Serve[beginResult]("aside", a.begin, wire.NeedsConnection),
-		caller.Serve[joinResult]("join_aside", a.join, wire.NeedsConnection),
-		caller.Serve[struct{}]("speak_aside", a.speak, wire.NeedsConnection),
-		caller.Serve[struct{}]("leave_aside", a.leaveWhisper, wire.NeedsConnection),
+		caller.Serve[beginResult]("aside", s.begin, wire.NeedsConnection),
+		caller.Serve[joinResult]("join_aside", s.join, wire.NeedsConnection),
+		caller.Serve[struct{}]("speak_aside", s.speak, wire.NeedsConnection),
+		caller.Serve[struct{}]("leave_aside", s.leaveWhisper, wire.NeedsConnection),
 	}
 }
 
@@ -39,16 +39,16 @@ const maxCommit = 1024
 
 // scopeOf returns where a new whisper can be heard.
 func scopeOf(c caller.Caller, in beginParams) (scope, error) {
-	s := scope{commit: in.Commit}
+	result := scope{commit: in.Commit}
 	if in.Commit != "" {
 		if err := caller.CheckOpaque("commit", in.Commit, maxCommit); err != nil {
-			return s, err
+			return result, err
 		}
 	}
 	if in.Commit != "" || c.Grants.Whisper == identity.WhisperRoom {
-		s.within = c.Seat.Room()
+		result.within = c.Seat.Room()
 	}
-	return s, nil
+	return result, nil
 }
 
 // beginResult is an AsideResult of the protocol: a voice whisper that has started.
@@ -59,7 +59,7 @@ type beginResult struct {
 }
 
 // begin starts a voice whisper to the given users. It ends the session's previous one.
-func (a *Service) begin(ctx context.Context, c caller.Caller, in beginParams) (caller.Continuation, error) {
+func (s *Service) begin(ctx context.Context, c caller.Caller, in beginParams) (caller.Continuation, error) {
 	to := slices.Compact(slices.Sorted(slices.Values(in.To)))
 	switch {
 	case len(to) == 0 || len(to) > maxRecipients:
@@ -82,37 +82,37 @@ func (a *Service) begin(ctx context.Context, c caller.Caller, in beginParams) (c
 		return nil, err
 	}
 	heardIn, err := scopeOf(c, in)
-	if err := cmp.Or(err, a.mayJoin(own, c.Seat, heardIn), mayTalk(own)); err != nil {
+	if err := cmp.Or(err, s.mayJoin(own, c.Seat, heardIn), mayTalk(own)); err != nil {
 		return nil, err
 	}
-	client, err := a.clientOf(c)
+	client, err := s.clientOf(c)
 	if err != nil {
 		return nil, err
 	}
-	if wait := a.startRate.Admit(c.Received, c.QuotaKey.Network); wait > 0 {
+	if wait := s.startRate.Admit(c.Received, c.QuotaKey.Network); wait > 0 {
 		return nil, wire.RateLimited(wait)
 	}
 	return func() (any, error) {
-		s := newWhisper(identity.NewID(), c.User, to, c.Session, heardIn)
-		a.mu.Lock()
-		for _, earlier := range a.bySeat[c.Seat] {
+		w := newWhisper(identity.NewID(), c.User, to, c.Session, heardIn)
+		s.mu.Lock()
+		for _, earlier := range s.bySeat[c.Seat] {
 			if earlier.isOpener() {
-				a.evict(earlier)
+				s.evict(earlier)
 			}
 		}
-		a.byID[s.id] = s
-		p := a.newMember(s, client, c.QuotaKey)
-		a.mu.Unlock()
-		answer, err := a.enter(ctx, p, c, in.Offer)
+		s.byID[w.id] = w
+		m := s.newMember(w, client, c.QuotaKey)
+		s.mu.Unlock()
+		answer, err := s.enter(ctx, m, c, in.Offer)
 		if err != nil {
 			return nil, err
 		}
-		now := s.object()
-		now.People = append(now.People, Person{ID: c.User.ID, Name: c.User.Name})
+		started := w.object()
+		started.People = append(started.People, Person{ID: c.User.ID, Name: c.User.Name})
 		// Invite after responding, so that the response cannot be older than the first update.
-		return caller.Last{Result: beginResult{answer, now}, Then: func() {
-			a.responded(p, now)
-			a.inviteMissing(s, nil)
+		return caller.Last{Result: beginResult{answer, started}, Then: func() {
+			s.responded(m, started)
+			s.inviteMissing(w, nil)
 		}}, nil
 	}, nil
 }
@@ -131,84 +131,84 @@ type joinResult struct {
 }
 
 // join joins a voice whisper addressed to the user, or replaces the session's media connection to it.
-func (a *Service) join(ctx context.Context, c caller.Caller, in joinParams) (caller.Continuation, error) {
+func (s *Service) join(ctx context.Context, c caller.Caller, in joinParams) (caller.Continuation, error) {
 	if in.Offer == "" {
 		return nil, wire.Invalid("offer is empty")
 	}
-	s := a.find(in.Aside)
-	if s == nil || !s.isFor(c.User.ID) {
+	w := s.find(in.Aside)
+	if w == nil || !w.isFor(c.User.ID) {
 		return nil, errNoWhisper
 	}
 	own, err := c.Seat.Participant()
 	if err != nil {
 		return nil, err
 	}
-	if err := a.mayJoin(own, c.Seat, s.scope); err != nil {
+	if err := s.mayJoin(own, c.Seat, w.scope); err != nil {
 		return nil, err
 	}
-	client, err := a.clientOf(c)
+	client, err := s.clientOf(c)
 	if err != nil {
 		return nil, err
 	}
 	return func() (any, error) {
-		a.mu.Lock()
-		p := s.members[c.Session]
-		if p == nil && c.User.ID == s.from.ID || p != nil && p.detached || a.byID[s.id] != s {
-			a.mu.Unlock()
+		s.mu.Lock()
+		m := w.members[c.Session]
+		if m == nil && c.User.ID == w.from.ID || m != nil && m.detached || s.byID[w.id] != w {
+			s.mu.Unlock()
 			return nil, errNoWhisper
 		}
-		if p == nil && a.heardBy(c.Seat) >= maxHeard {
-			a.mu.Unlock()
+		if m == nil && s.heardBy(c.Seat) >= maxHeard {
+			s.mu.Unlock()
 			return nil, wire.Conflict("this session already hears %d voice whispers: leave one first", maxHeard)
 		}
-		if p == nil {
-			p = a.newMember(s, client, c.QuotaKey)
-			delete(s.declined, c.User.ID)
+		if m == nil {
+			m = s.newMember(w, client, c.QuotaKey)
+			delete(w.declined, c.User.ID)
 		}
-		a.mu.Unlock()
-		answer, err := a.enter(ctx, p, c, in.Offer)
+		s.mu.Unlock()
+		answer, err := s.enter(ctx, m, c, in.Offer)
 		if err != nil {
 			return nil, err
 		}
-		return caller.Last{Result: joinResult{answer}, Then: func() { a.responded(p, Object{}) }}, nil
+		return caller.Last{Result: joinResult{answer}, Then: func() { s.responded(m, Object{}) }}, nil
 	}, nil
 }
 
 // responded enables updates once the client has the response to its request. known is the state in that response.
-func (a *Service) responded(p *member, known Object) {
-	a.mu.Lock()
-	p.ready, p.shown = true, known
-	a.mu.Unlock()
-	a.changed(p.whisper)
+func (s *Service) responded(m *member, known Object) {
+	s.mu.Lock()
+	m.ready, m.shown = true, known
+	s.mu.Unlock()
+	s.changed(m.whisper)
 }
 
 var errNoWhisper = wire.NotFound("no such voice whisper")
 
 // enter connects a member's media and returns the SDP answer.
-func (a *Service) enter(ctx context.Context, p *member, c caller.Caller, offer string) (answer string, err error) {
-	p.joining.Lock()
-	defer p.joining.Unlock()
+func (s *Service) enter(ctx context.Context, m *member, c caller.Caller, offer string) (answer string, err error) {
+	m.joining.Lock()
+	defer m.joining.Unlock()
 	own, err := c.Seat.Participant()
 	if err == nil {
-		a.mu.Lock()
-		if p.own.ID == "" { // otherwise Updated has reported a state that is at least as new
-			p.own = own
+		s.mu.Lock()
+		if m.own.ID == "" { // otherwise Updated has reported a state that is at least as new
+			m.own = own
 		}
-		a.enforce(p)
-		a.mu.Unlock()
+		s.enforce(m)
+		s.mu.Unlock()
 		// Everyone is a speaker in the whisper's room: the gate follows the role in the session's room.
-		_, err = a.Rooms.Join(ctx, p.seat, roomPrefix+p.whisper.id, live.JoinRequest{
+		_, err = s.Join(ctx, m.seat, roomPrefix+m.whisper.id, live.JoinRequest{
 			Who:   room.JoinRequest{User: c.User.ID, Name: c.User.Name, Role: room.Speaker, RoleFixed: true},
 			Offer: &sfu.Offer{SDP: offer, Remote: c.HasRemoteOrigin()},
 			Reply: func(j live.Joined) { answer = j.Answer },
 		})
 	}
-	if err != nil && p.seat.Room() == "" {
-		a.end(p)
+	if err != nil && m.seat.Room() == "" {
+		s.end(m)
 		return "", err
 	}
-	if p.left.Load() { // the whisper ended in the meantime
-		p.seat.Abandon()
+	if m.left.Load() { // the whisper ended in the meantime
+		m.seat.Abandon()
 		return "", errNoWhisper
 	}
 	return answer, err
@@ -221,26 +221,26 @@ type speakParams struct {
 }
 
 // speak signals that the user starts or stops whispering. An error means that their audio is not forwarded.
-func (a *Service) speak(_ context.Context, c caller.Caller, in speakParams) (caller.Continuation, error) {
-	p, err := a.memberOf(c, in.Aside)
+func (s *Service) speak(_ context.Context, c caller.Caller, in speakParams) (caller.Continuation, error) {
+	m, err := s.memberOf(c, in.Aside)
 	if err != nil {
 		return nil, err
 	}
-	outsiders := in.Speaking && p.hasOutsiders(participants([]*member{p}))
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if p.detached {
+	outsiders := in.Speaking && m.hasOutsiders(participants([]*member{m}))
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if m.detached {
 		return nil, errNoWhisper
 	}
 	if in.Speaking {
-		p.outsiders = outsiders
-		if err = p.maySpeak(); err == nil && p.muted {
-			p.muted, p.shown = false, Object{} // the client gets an update even if another mute follows
+		m.outsiders = outsiders
+		if err = m.maySpeak(); err == nil && m.muted {
+			m.muted, m.shown = false, Object{} // the client gets an update even if another mute follows
 		}
 	}
-	p.speaking = in.Speaking && err == nil
-	a.enforce(p)
-	a.changed(p.whisper)
+	m.speaking = in.Speaking && err == nil
+	s.enforce(m)
+	s.changed(m.whisper)
 	return nil, err
 }
 
@@ -251,35 +251,35 @@ type leaveParams struct {
 
 // leaveWhisper leaves a voice whisper, and the user is not invited to it again. If the session started the whisper, it
 // ends for everyone.
-func (a *Service) leaveWhisper(_ context.Context, c caller.Caller, in leaveParams) (caller.Continuation, error) {
-	s := a.find(in.Aside)
-	if s == nil || !s.isFor(c.User.ID) {
+func (s *Service) leaveWhisper(_ context.Context, c caller.Caller, in leaveParams) (caller.Continuation, error) {
+	w := s.find(in.Aside)
+	if w == nil || !w.isFor(c.User.ID) {
 		return nil, errNoWhisper
 	}
-	a.mu.Lock()
-	s.declined[c.User.ID] = true
-	p := s.members[c.Session]
-	a.mu.Unlock()
-	if p != nil {
-		a.end(p)
+	s.mu.Lock()
+	w.declined[c.User.ID] = true
+	m := w.members[c.Session]
+	s.mu.Unlock()
+	if m != nil {
+		s.end(m)
 	}
 	return nil, nil
 }
 
-func (a *Service) memberOf(c caller.Caller, id string) (*member, error) {
-	if s := a.find(id); s != nil {
-		a.mu.Lock()
-		defer a.mu.Unlock()
-		if p := s.members[c.Session]; p != nil {
-			return p, nil
+func (s *Service) memberOf(c caller.Caller, id string) (*member, error) {
+	if w := s.find(id); w != nil {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if m := w.members[c.Session]; m != nil {
+			return m, nil
 		}
 	}
 	return nil, errNoWhisper
 }
 
 // clientOf returns the connection that a request arrived on.
-func (a *Service) clientOf(c caller.Caller) (*online.Client, error) {
-	clients := a.Hub.Of(c.User.ID)
+func (s *Service) clientOf(c caller.Caller) (*online.Client, error) {
+	clients := s.Hub.Of(c.User.ID)
 	i := slices.IndexFunc(clients, func(one *online.Client) bool { return one.Session == c.Session })
 	if i < 0 {
 		return nil, wire.Conflict("the connection is closed")

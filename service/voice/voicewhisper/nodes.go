@@ -31,21 +31,21 @@ type whisperEvent struct {
 }
 
 // onEvent handles a local or remote event.
-func (a *Service) onEvent(n whisperEvent) {
+func (s *Service) onEvent(n whisperEvent) {
 	if len(n.Invited) > 0 {
-		a.deliverInvitation(n)
+		s.deliverInvitation(n)
 		return
 	}
-	s := a.find(n.Aside)
+	w := s.find(n.Aside)
 	switch {
-	case s == nil:
+	case w == nil:
 	case n.Ended:
-		a.close(s)
+		s.close(w)
 	default:
-		a.mu.Lock()
-		s.speaking[n.User] = n.Speaking
-		a.mu.Unlock()
-		a.changed(s)
+		s.mu.Lock()
+		w.speaking[n.User] = n.Speaking
+		s.mu.Unlock()
+		s.changed(w)
 	}
 }
 
@@ -74,36 +74,36 @@ func Notifications() []wire.NotificationSpec {
 	return []wire.NotificationSpec{noticeAside.Spec(), noticeWhispering.Spec()}
 }
 
-func (a *Service) onIndicator(s indicator) {
-	frame := noticeWhispering.Frame(Whispering{Participant: s.Participant, Whispering: s.Whispering})
-	for _, c := range a.Hub.In(s.Room) {
-		if s.For == "" || s.For == c.User {
+func (s *Service) onIndicator(event indicator) {
+	frame := noticeWhispering.Frame(Whispering{Participant: event.Participant, Whispering: event.Whispering})
+	for _, c := range s.Hub.In(event.Room) {
+		if event.For == "" || event.For == c.User {
 			c.Send(frame)
 		}
 	}
 }
 
 // announce publishes a change in whether a member speaks: to the whisper, and to the session's room if that shows
-// whispers. a.mu is held.
-func (a *Service) announce(p *member, speaking bool) {
-	if speaking != p.announced {
-		p.announced = speaking
-		a.publishSpeaking(p)
+// whispers. s.mu is held.
+func (s *Service) announce(m *member, speaking bool) {
+	if speaking != m.announced {
+		m.announced = speaking
+		s.publishSpeaking(m)
 	}
-	switch shown := speaking && a.Mode(p.room) == Shown; {
-	case shown && p.whispering == nil:
-		p.whispering = &indicator{Room: p.room, Participant: p.own.ID, Whispering: true}
-		a.indicators.Publish(nil, *p.whispering)
-	case !shown && p.whispering != nil:
-		stopped := *p.whispering
-		stopped.Whispering, p.whispering = false, nil
+	switch shown := speaking && s.Mode(m.room) == Shown; {
+	case shown && m.whispering == nil:
+		m.whispering = &indicator{Room: m.room, Participant: m.own.ID, Whispering: true}
+		s.indicators.Publish(nil, *m.whispering)
+	case !shown && m.whispering != nil:
+		stopped := *m.whispering
+		stopped.Whispering, m.whispering = false, nil
 		// The indicator is per participant, who may be speaking in another whisper too.
-		if !slices.ContainsFunc(a.bySeat[p.client.Seat], func(other *member) bool { return other.whispering != nil }) {
-			a.indicators.Publish(nil, stopped)
+		if !slices.ContainsFunc(s.bySeat[m.client.Seat], func(other *member) bool { return other.whispering != nil }) {
+			s.indicators.Publish(nil, stopped)
 		}
 	}
 }
 
-func (a *Service) publishSpeaking(p *member) {
-	a.events.Publish(p.whisper.users(), whisperEvent{Aside: p.whisper.id, User: p.client.User, Speaking: p.announced})
+func (s *Service) publishSpeaking(m *member) {
+	s.events.Publish(m.whisper.users(), whisperEvent{Aside: m.whisper.id, User: m.client.User, Speaking: m.announced})
 }

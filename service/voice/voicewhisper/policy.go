@@ -17,9 +17,9 @@ func isDeafened(p room.Participant) bool { return p.Attributes["deafened"] == "y
 
 // mayHear returns why a participant may not be in a whisper, or nil. within is the room that the whisper is confined
 // to, if any.
-func (a *Service) mayHear(own room.Participant, in, within string) error {
+func (s *Service) mayHear(own room.Participant, in, within string) error {
 	switch {
-	case a.Mode(in) == Off:
+	case s.Mode(in) == Off:
 		return wire.Forbidden("voice whispers are turned off in this room")
 	case within != "" && in != within:
 		return wire.Forbidden("this voice whisper is limited to its sender's room")
@@ -31,14 +31,14 @@ func (a *Service) mayHear(own room.Participant, in, within string) error {
 
 // mayJoin is mayHear for a session that is about to enter a whisper. It also keeps plaintext out of encrypted rooms,
 // and ciphertext away from clients without a key. No lock is held.
-func (a *Service) mayJoin(own room.Participant, seat caller.Seat, s scope) error {
+func (s *Service) mayJoin(own room.Participant, seat caller.Seat, heardIn scope) error {
 	switch encrypted := seat.Encrypted(); {
-	case encrypted && s.commit == "":
+	case encrypted && heardIn.commit == "":
 		return caller.NeedsPlaintext("an unencrypted voice whisper")
-	case !encrypted && s.commit != "":
+	case !encrypted && heardIn.commit != "":
 		return wire.Conflict("an encrypted voice whisper needs an encrypted room").WithEncryption(wire.NotEncrypted)
 	}
-	return a.mayHear(own, seat.Room(), s.within)
+	return s.mayHear(own, seat.Room(), heardIn.within)
 }
 
 func mayTalk(own room.Participant) error {
@@ -48,10 +48,10 @@ func mayTalk(own room.Participant) error {
 	return own.CheckVoice()
 }
 
-// heardBy counts the other users' whispers that a session is in. a.mu is held.
-func (a *Service) heardBy(seat caller.Seat) (n int) {
-	for _, p := range a.bySeat[seat] {
-		if !p.isOpener() {
+// heardBy counts the other users' whispers that a session is in. s.mu is held.
+func (s *Service) heardBy(seat caller.Seat) (n int) {
+	for _, m := range s.bySeat[seat] {
+		if !m.isOpener() {
 			n++
 		}
 	}
@@ -59,142 +59,142 @@ func (a *Service) heardBy(seat caller.Seat) (n int) {
 }
 
 // mayStay reports whether the session may remain in the whisper. Service.mu is held.
-func (p *member) mayStay() bool {
-	if p.room == "" || p.service.mayHear(p.own, p.room, p.whisper.within) != nil {
+func (m *member) mayStay() bool {
+	if m.room == "" || m.service.mayHear(m.own, m.room, m.whisper.within) != nil {
 		return false
 	}
-	if !p.isOpener() {
+	if !m.isOpener() {
 		return true
 	}
-	if slices.ContainsFunc(p.whisper.to, func(user string) bool { return p.service.HasBlocked(user, p.own.User) }) {
+	if slices.ContainsFunc(m.whisper.to, func(user string) bool { return m.service.HasBlocked(user, m.own.User) }) {
 		return false
 	}
 	// A narrower grant ends the whisper, because its recipients were admitted under the wider one.
-	grant := p.client.Identify().Grants.Whisper
-	return mayTalk(p.own) == nil && (grant == identity.WhisperAny || grant == identity.WhisperRoom && p.whisper.within != "")
+	grant := m.client.Identify().Grants.Whisper
+	return mayTalk(m.own) == nil && (grant == identity.WhisperAny || grant == identity.WhisperRoom && m.whisper.within != "")
 }
 
 // maySpeak returns why the session's role or grant forbids it to speak, or nil. A reply reaches every member, so the
 // grant must cover them all. Service.mu is held.
-func (p *member) maySpeak() error {
+func (m *member) maySpeak() error {
 	var err error
-	switch p.client.Identify().Grants.Whisper {
+	switch m.client.Identify().Grants.Whisper {
 	case identity.WhisperAny:
 	case identity.WhisperRoom:
-		if p.outsiders {
+		if m.outsiders {
 			err = wire.Forbidden("token only allows whispers within the same room")
 		}
 	default:
 		err = wire.Forbidden("token does not allow whispers")
 	}
-	return cmp.Or(mayTalk(p.own), err)
+	return cmp.Or(mayTalk(m.own), err)
 }
 
 // enforce applies the current rules to a member. It is called whenever one of their inputs changes, and does not block.
-// a.mu is held.
-func (a *Service) enforce(p *member) {
-	if p.detached || p.own.ID == "" {
+// s.mu is held.
+func (s *Service) enforce(m *member) {
+	if m.detached || m.own.ID == "" {
 		return
 	}
-	if !p.mayStay() {
-		a.evict(p)
+	if !m.mayStay() {
+		s.evict(m)
 		return
 	}
-	allowed := !p.muted && p.maySpeak() == nil
-	a.announce(p, allowed && p.speaking)
-	p.gate.Set(allowed && (p.speaking || a.Mode(p.room) != Shown))
+	allowed := !m.muted && m.maySpeak() == nil
+	s.announce(m, allowed && m.speaking)
+	m.gate.Set(allowed && (m.speaking || s.Mode(m.room) != Shown))
 }
 
-// evict is [Service.end] for callers that hold a.mu, and perhaps a room's lock. The session's audio stops before it
+// evict is [Service.end] for callers that hold s.mu, and perhaps a room's lock. The session's audio stops before it
 // returns.
-func (a *Service) evict(p *member) {
-	a.detach(p)
-	a.Tasks.Go(func() { a.leave(p) })
+func (s *Service) evict(m *member) {
+	s.detach(m)
+	s.Tasks.Go(func() { s.leave(m) })
 }
 
 // update changes each of a session's memberships and enforces the rules on it.
-func (a *Service) update(seat caller.Seat, change func(*member)) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for _, p := range a.bySeat[seat] {
-		change(p)
-		a.enforce(p)
-		a.changed(p.whisper)
+func (s *Service) update(seat caller.Seat, change func(*member)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, m := range s.bySeat[seat] {
+		change(m)
+		s.enforce(m)
+		s.changed(m.whisper)
 	}
 }
 
 // Updated implements [live.Observer].
-func (a *Service) Updated(seat *live.Seat, own room.Participant) {
-	a.update(seat, func(p *member) {
+func (s *Service) Updated(seat *live.Seat, own room.Participant) {
+	s.update(seat, func(m *member) {
 		switch {
-		case mayTalk(own) != nil && p.speaking:
-			p.muted, p.speaking = true, false // a later promotion must not reopen the microphone
-		case p.own.Muted && !own.Muted:
-			p.muted = false
+		case mayTalk(own) != nil && m.speaking:
+			m.muted, m.speaking = true, false // a later promotion must not reopen the microphone
+		case m.own.Muted && !own.Muted:
+			m.muted = false
 		}
-		p.own = own
+		m.own = own
 	})
 	if !isDeafened(own) {
-		a.retry(own.User)
+		s.retry(own.User)
 	}
 }
 
 // MutedByModerator implements [live.Observer]. As in the room, the user may speak again by choice.
-func (a *Service) MutedByModerator(seat *live.Seat) {
-	a.update(seat, func(p *member) { p.muted, p.speaking = true, false })
+func (s *Service) MutedByModerator(seat *live.Seat) {
+	s.update(seat, func(m *member) { m.muted, m.speaking = true, false })
 }
 
 // Vacated implements [live.Observer].
-func (a *Service) Vacated(seat *live.Seat) { a.update(seat, a.evict) }
+func (s *Service) Vacated(seat *live.Seat) { s.update(seat, s.evict) }
 
 // Disconnected removes a disconnected session from its whispers. It does not block.
-func (a *Service) Disconnected(seat caller.Seat) { a.update(seat, a.evict) }
+func (s *Service) Disconnected(seat caller.Seat) { s.update(seat, s.evict) }
 
 // GrantsChanged applies a session's new grants to its whispers. It does not block.
-func (a *Service) GrantsChanged(seat caller.Seat) { a.update(seat, func(*member) {}) }
+func (s *Service) GrantsChanged(seat caller.Seat) { s.update(seat, func(*member) {}) }
 
 // Configured implements [live.Observer].
-func (a *Service) Configured(name string) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for _, p := range a.membersIn(name) {
-		a.enforce(p)
+func (s *Service) Configured(name string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, m := range s.membersIn(name) {
+		s.enforce(m)
 	}
 }
 
 // Joined implements [live.Observer]: a newcomer sees who is whispering already.
-func (a *Service) Joined(name, user string) {
+func (s *Service) Joined(name, user string) {
 	if IsRoom(name) {
 		return
 	}
-	a.retry(user)
-	if a.Mode(name) != Shown {
+	s.retry(user)
+	if s.Mode(name) != Shown {
 		return
 	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for _, p := range a.membersIn(name) {
-		if p.whispering != nil {
-			again := *p.whispering
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, m := range s.membersIn(name) {
+		if m.whispering != nil {
+			again := *m.whispering
 			again.For = user
-			a.indicators.Publish([]string{user}, again)
+			s.indicators.Publish([]string{user}, again)
 		}
 	}
 }
 
-// membersIn returns the members whose sessions are in a room. a.mu is held.
-func (a *Service) membersIn(name string) (found []*member) {
-	for _, members := range a.bySeat {
+// membersIn returns the members whose sessions are in a room. s.mu is held.
+func (s *Service) membersIn(name string) (found []*member) {
+	for _, members := range s.bySeat {
 		found = append(found, members...)
 	}
-	return slices.DeleteFunc(found, func(p *member) bool { return p.room != name })
+	return slices.DeleteFunc(found, func(m *member) bool { return m.room != name })
 }
 
 // BlocksChanged ends the whispers of local senders whom a recipient has blocked. It does not block.
-func (a *Service) BlocksChanged() {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for _, p := range slices.Concat(slices.Collect(maps.Values(a.bySeat))...) {
-		a.enforce(p)
+func (s *Service) BlocksChanged() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, m := range slices.Concat(slices.Collect(maps.Values(s.bySeat))...) {
+		s.enforce(m)
 	}
 }

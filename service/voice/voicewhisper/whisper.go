@@ -57,8 +57,12 @@ type Config struct {
 	// HasBlocked reports whether a user has blocked another. It must not block.
 	HasBlocked func(user, other string) bool
 
-	Hub   *online.Hub
-	Rooms *live.Rooms
+	Hub *online.Hub
+	// Join adds a seat to a room, or renegotiates its media if it is there already. It waits for the room's owner node
+	// or until ctx ends, and calls j.Reply before it succeeds.
+	Join func(ctx context.Context, seat *live.Seat, room string, j live.JoinRequest) (entered bool, err error)
+	// Observe registers the observer of all rooms. New calls it once.
+	Observe func(live.Observer)
 	// Mode returns a room's setting: Hidden, Shown or Off. It must not block.
 	Mode  func(room string) string
 	Tasks *task.Group // owns all goroutines
@@ -82,16 +86,16 @@ type Service struct {
 
 // New starts the service, which runs until ctx is done.
 func New(ctx context.Context, cfg Config) *Service {
-	a := &Service{
+	s := &Service{
 		Config: cfg, startRate: quota.NewNetworkLimiter(time.Second/startsPerSecond, startsBurst),
 		byID: make(map[string]*whisper), bySeat: make(map[caller.Seat][]*member), awaited: make(map[string][]*whisper),
 	}
-	cfg.Rooms.Observe(a)
-	a.retries = online.Subscribe(cfg.Hub, kindRetry, a.onRetry)
-	a.events = online.Subscribe(cfg.Hub, kindAside, a.onEvent)
-	a.indicators = online.Subscribe(cfg.Hub, kindWhispering, a.onIndicator)
-	cfg.Tasks.Loop(ctx, func() { task.Every(ctx, inviteInterval, a.watch) })
-	return a
+	cfg.Observe(s)
+	s.retries = online.Subscribe(cfg.Hub, kindRetry, s.onRetry)
+	s.events = online.Subscribe(cfg.Hub, kindAside, s.onEvent)
+	s.indicators = online.Subscribe(cfg.Hub, kindWhispering, s.onIndicator)
+	cfg.Tasks.Loop(ctx, func() { task.Every(ctx, inviteInterval, s.watch) })
+	return s
 }
 
 // whisper is one voice whisper, from one user to several.
@@ -121,18 +125,18 @@ type scope struct {
 	commit string
 }
 
-func newWhisper(id string, from identity.User, to []string, opener string, s scope) *whisper {
+func newWhisper(id string, from identity.User, to []string, opener string, heardIn scope) *whisper {
 	return &whisper{
-		id: id, from: from, to: to, opener: opener, scope: s, invitedAt: time.Now(),
+		id: id, from: from, to: to, opener: opener, scope: heardIn, invitedAt: time.Now(),
 		members: make(map[string]*member), speaking: make(map[string]bool), declined: make(map[string]bool),
 	}
 }
 
 // users returns the IDs of the sender and the recipients.
-func (s *whisper) users() []string { return append([]string{s.from.ID}, s.to...) }
+func (w *whisper) users() []string { return append([]string{w.from.ID}, w.to...) }
 
 // isFor reports whether a user is the sender or a recipient.
-func (s *whisper) isFor(user string) bool { return user == s.from.ID || slices.Contains(s.to, user) }
+func (w *whisper) isFor(user string) bool { return user == w.from.ID || slices.Contains(w.to, user) }
 
 // Object is an Aside of the protocol: a voice whisper, which only selected users hear.
 type Object struct {
@@ -164,8 +168,8 @@ type Person struct {
 	Speaking bool   `json:"speaking"`
 }
 
-func (s *whisper) object() Object {
-	return Object{ID: s.id, From: s.from, To: s.to, People: []Person{}, Commit: s.commit}
+func (w *whisper) object() Object {
+	return Object{ID: w.id, From: w.from, To: w.to, People: []Person{}, Commit: w.commit}
 }
 
 // Event is an AsideEvent of the protocol.
@@ -177,47 +181,47 @@ type Event struct {
 const noticeAside wire.Notice[Event] = "aside"
 
 // changed schedules an update for the whisper's local members. It does not block.
-func (a *Service) changed(s *whisper) {
-	if !s.stale.Swap(true) {
-		a.Hub.Enqueue(func() {
-			s.stale.Store(false)
-			a.sendUpdates(s)
+func (s *Service) changed(w *whisper) {
+	if !w.stale.Swap(true) {
+		s.Hub.Enqueue(func() {
+			w.stale.Store(false)
+			s.sendUpdates(w)
 		})
 	}
 }
 
 // sendUpdates sends each local member its current view, if that has changed. It ends the whisper when the sender is
 // gone.
-func (a *Service) sendUpdates(s *whisper) {
-	members := a.membersOf(s)
+func (s *Service) sendUpdates(w *whisper) {
+	members := s.membersOf(w)
 	present := participants(members)
 	if len(present) == 0 {
 		return // no local session has joined yet
 	}
-	if !hasUser(present, s.from.ID) {
-		a.close(s)
+	if !hasUser(present, w.from.ID) {
+		s.close(w)
 		return
 	}
-	a.mu.Lock()
-	maps.DeleteFunc(s.speaking, func(user string, _ bool) bool { return !hasUser(present, user) })
+	s.mu.Lock()
+	maps.DeleteFunc(w.speaking, func(user string, _ bool) bool { return !hasUser(present, user) })
 	grown := slices.ContainsFunc(present, func(p room.Participant) bool {
-		return !slices.ContainsFunc(s.present, func(known room.Participant) bool { return known.ID == p.ID })
+		return !slices.ContainsFunc(w.present, func(known room.Participant) bool { return known.ID == p.ID })
 	})
-	s.present = present
-	a.mu.Unlock()
-	for _, p := range members {
-		slots, outsiders := p.slots(present), p.hasOutsiders(present)
-		a.mu.Lock()
-		p.outsiders = outsiders
-		a.enforce(p)
-		if grown && p.announced { // the newcomer's node may have missed it
-			a.publishSpeaking(p)
+	w.present = present
+	s.mu.Unlock()
+	for _, m := range members {
+		slots, outsiders := m.slots(present), m.hasOutsiders(present)
+		s.mu.Lock()
+		m.outsiders = outsiders
+		s.enforce(m)
+		if grown && m.announced { // the newcomer's node may have missed it
+			s.publishSpeaking(m)
 		}
-		if view := p.view(present, slots); p.ready && !p.detached && !equal(p.shown, view) {
-			p.shown = view
-			p.client.Send(noticeAside.Frame(Event{view}))
+		if view := m.view(present, slots); m.ready && !m.detached && !equal(m.shown, view) {
+			m.shown = view
+			m.client.Send(noticeAside.Frame(Event{view}))
 		}
-		a.mu.Unlock()
+		s.mu.Unlock()
 	}
 }
 
@@ -232,48 +236,48 @@ func hasUser(present []room.Participant, user string) bool {
 
 // participants returns the connected participants of the members' whisper room.
 func participants(members []*member) []room.Participant {
-	for _, p := range members {
-		if present := p.seat.Participants(); len(present) > 0 {
+	for _, m := range members {
+		if present := m.seat.Participants(); len(present) > 0 {
 			return slices.DeleteFunc(present, func(one room.Participant) bool { return one.State != room.Active })
 		}
 	}
 	return nil
 }
 
-func (a *Service) membersOf(s *whisper) []*member {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return slices.Collect(maps.Values(s.members))
+func (s *Service) membersOf(w *whisper) []*member {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Collect(maps.Values(w.members))
 }
 
 // find returns a whisper known to this node, or nil.
-func (a *Service) find(id string) *whisper {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return a.byID[id]
+func (s *Service) find(id string) *whisper {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.byID[id]
 }
 
 // close ends a whisper for its local members.
-func (a *Service) close(s *whisper) {
-	a.mu.Lock()
-	a.forget(s)
-	members := slices.Collect(maps.Values(s.members))
-	for _, p := range members {
-		a.detach(p)
+func (s *Service) close(w *whisper) {
+	s.mu.Lock()
+	s.forget(w)
+	members := slices.Collect(maps.Values(w.members))
+	for _, m := range members {
+		s.detach(m)
 	}
-	a.mu.Unlock()
-	for _, p := range members {
-		a.leave(p)
+	s.mu.Unlock()
+	for _, m := range members {
+		s.leave(m)
 	}
 }
 
-// forget removes a whisper from this node's indexes. a.mu is held.
-func (a *Service) forget(s *whisper) {
-	if a.byID[s.id] == s {
-		delete(a.byID, s.id)
+// forget removes a whisper from this node's indexes. s.mu is held.
+func (s *Service) forget(w *whisper) {
+	if s.byID[w.id] == w {
+		delete(s.byID, w.id)
 	}
-	for _, user := range s.to {
-		unlist(a.awaited, user, s)
+	for _, user := range w.to {
+		unlist(s.awaited, user, w)
 	}
 }
 

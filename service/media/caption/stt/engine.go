@@ -89,18 +89,18 @@ type Engine struct {
 
 // New returns nil unless s has a valid URL. It registers the metrics in either case.
 func New(s Settings, metrics prometheus.Registerer, log *slog.Logger) *Engine {
-	in := promauto.With(metrics)
+	factory := promauto.With(metrics)
 	e := &Engine{
 		settings: s, queue: quota.NewFairQueue(max(s.Concurrency, 1), maxWaiting), log: log, logLimit: rate.Sometimes{Interval: time.Minute},
 		// A redirect would take the audio to a host that the operator has not named.
 		client: &http.Client{Transport: s.Transport, Timeout: requestTimeout, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }},
-		requests: in.NewCounterVec(prometheus.CounterOpts{
+		requests: factory.NewCounterVec(prometheus.CounterOpts{
 			Namespace: "hubbub", Name: "transcription_requests_total", Help: "Requests to the speech-to-text service, by outcome: ok or failed.",
 		}, []string{"outcome"}),
-		audio: in.NewCounter(prometheus.CounterOpts{
+		audio: factory.NewCounter(prometheus.CounterOpts{
 			Namespace: "hubbub", Name: "transcription_audio_seconds_total", Help: "Audio that the speech-to-text service has transcribed.",
 		}),
-		durations: in.NewHistogram(prometheus.HistogramOpts{
+		durations: factory.NewHistogram(prometheus.HistogramOpts{
 			Namespace: "hubbub", Name: "transcription_duration_seconds", Help: "Response time of the speech-to-text service.",
 			Buckets: prometheus.ExponentialBuckets(0.125, 2, 9),
 		}),

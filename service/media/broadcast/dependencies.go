@@ -1,0 +1,57 @@
+package broadcast
+
+import (
+	"context"
+	"net/netip"
+
+	"hubbub/api/identity"
+	"hubbub/internal/quota"
+	"hubbub/room"
+	"hubbub/room/live"
+	"hubbub/service/voice/roomcatalog/roomdb"
+)
+
+// Catalog has the persistent rooms. No method blocks, and all errors are protocol errors.
+type Catalog interface {
+	// Find returns a persistent room, or false for any other name.
+	Find(name string) (roomdb.Room, bool)
+	// Admit returns an error unless the user may enter a room.
+	Admit(name string, who identity.Identity, network netip.Prefix) error
+	// MayModerate reports whether a user moderates a persistent room.
+	MayModerate(name string, who identity.Identity) bool
+	// MayChange charges a change to the rate limit, and returns an error if that is exceeded.
+	MayChange(name string, by quota.Key) error
+}
+
+// RoomState describes occupied rooms. Methods with a context may query other nodes until it ends; the others read this
+// node's replica.
+type RoomState interface {
+	// Preview returns the error that joining a room would give the user.
+	Preview(ctx context.Context, name string, who room.JoinRequest) (live.Preview, error)
+	// Encrypted reports whether a room is end-to-end encrypted.
+	Encrypted(ctx context.Context, name string) bool
+	// BroadcastKeys returns the stream keys and the listen link of an ephemeral room. Do not modify them.
+	BroadcastKeys(ctx context.Context, name string) ([]room.BroadcastKey, error)
+	// Banned reports whether a room bans a user.
+	Banned(name string, who room.JoinRequest) bool
+	// FindUser returns a user in a room, or the zero Person.
+	FindUser(name, user string) live.Person
+}
+
+// Rooms connects streams and players to rooms.
+type Rooms interface {
+	// Join adds a seat to a room. It waits for the owner node or until ctx ends, and calls j.Reply before it succeeds.
+	Join(ctx context.Context, seat *live.Seat, name string, j live.JoinRequest) (entered bool, err error)
+	// OpenAudience announces this node's players to a room, or returns live.ErrEmptyRoom. The caller must close the
+	// Audience before it opens another for that room.
+	OpenAudience(name string, listeners int, opener quota.Key) (*live.Audience, error)
+	// Configure reapplies a room's policy, which includes [Service.HasListenLink]. It does not wait for other nodes.
+	Configure(name string)
+}
+
+// Seat is what broadcasting needs of the caller's seat in addition to [caller.Seat].
+type Seat interface {
+	// ChangeBroadcast adds or removes a key of the session's ephemeral room. It waits for the owner node or until ctx
+	// ends.
+	ChangeBroadcast(ctx context.Context, c room.BroadcastChange) error
+}
