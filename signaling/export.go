@@ -11,6 +11,7 @@ import (
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/files"
 	"hubbub/service/chat/files/filedb"
+	"hubbub/service/media/transcript"
 	"hubbub/service/user/accounts"
 )
 
@@ -25,7 +26,7 @@ func (s *Server) exportedFiles(store *filedb.Store) accounts.UserDataProvider {
 			return s.eachExportedFile(ctx, store, who, func(k filedb.Stored) error {
 				// The ZIP puts the id and a hyphen before it.
 				name := files.FitName(k.Name, files.MaxName-len(k.ID)-1)
-				if err := exportTranscript(ctx, store, k, each); err != nil {
+				if err := exportTranscript(ctx, transcript.Reader{DB: s.cfg.Storage}, k, each); err != nil {
 					return err
 				}
 				return each(accounts.File{ID: k.ID, Name: name, Open: func(ctx context.Context) (io.ReadCloser, error) {
@@ -56,15 +57,15 @@ func (s *Server) eachExportedFile(ctx context.Context, store *filedb.Store, who 
 }
 
 // exportTranscript exports a file's transcript, if it has one.
-func exportTranscript(ctx context.Context, store *filedb.Store, k filedb.Stored, each func(accounts.File) error) error {
+func exportTranscript(ctx context.Context, transcripts files.Transcripts, k filedb.Stored, each func(accounts.File) error) error {
 	if k.Recording == nil || k.Recording.Transcript == "" {
 		return nil
 	}
-	lines, err := store.Transcript(ctx, k)
+	lines, err := transcripts.Lines(ctx, k.ID)
 	if err != nil {
 		return err
 	}
 	return each(accounts.File{ID: k.ID, Name: "transcript.vtt", Open: func(context.Context) (io.ReadCloser, error) {
-		return io.NopCloser(bytes.NewReader(files.WebVTT(k.Recording, lines))), nil
+		return io.NopCloser(bytes.NewReader(transcripts.WebVTT(k.Recording, lines))), nil
 	}})
 }

@@ -12,6 +12,8 @@ import (
 	"hubbub/internal/quota"
 	"hubbub/service/chat/files"
 	"hubbub/service/media/recording"
+	"hubbub/service/media/recording/mixdown"
+	"hubbub/service/media/transcript"
 	"hubbub/service/user/accounts"
 
 	"hubbub/internal/storage/blob"
@@ -44,6 +46,7 @@ func (s *Server) serveFiles(store *filedb.Store, turns *quota.FairQueue) []accou
 	}
 	s.files = files.New(files.Config{
 		Store: store, Identify: s.identify, MayRead: s.posts.MayRead, Network: s.quotaNetworkOf,
+		Mixer: mixdown.NewMixer(), Transcripts: transcript.Reader{DB: s.cfg.Storage},
 		ImageQueue: turns, Refused: s.metrics.refusedFiles, Log: s.log,
 	})
 	measure(s.metrics, "files_limit_bytes", "Storage limit for all files (--files-total).", func() float64 { return float64(store.Limits().Total) })

@@ -14,8 +14,6 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/postdb"
-	"hubbub/service/voice/roomcatalog"
-	"hubbub/service/voice/roomcatalog/roomdb"
 )
 
 // guestPrefix starts guest IDs. A guest who signs up keeps the ID.
@@ -44,8 +42,8 @@ func (p *Service) mayRead(room string, c caller.Caller) error {
 }
 
 // readable returns the persistent rooms whose messages the caller may read.
-func (p *Service) readable(c caller.Caller) []roomdb.Room {
-	return p.Rooms.Readable(roomcatalog.Viewer{Identity: c.Identity, Network: c.QuotaKey.Network})
+func (p *Service) readable(c caller.Caller) []postdb.RoomConversation {
+	return p.Rooms.ReadableConversations(c.Identity, c.QuotaKey.Network)
 }
 
 // canRead reports whether a client outside a room may receive its messages.
@@ -62,7 +60,7 @@ func (p *Service) find(ctx context.Context, c caller.Caller, id postdb.ID) (post
 	case err != nil:
 		return found, err
 	case found.Kind == postdb.Room:
-		if _, persistent := p.Rooms.Find(found.Room); !persistent {
+		if _, persistent := p.Rooms.ConversationOf(found.Room); !persistent {
 			return found, errNoConversation
 		}
 		if err := p.mayRead(found.Room, c); err != nil {
@@ -78,8 +76,8 @@ func (p *Service) find(ctx context.Context, c caller.Caller, id postdb.ID) (post
 }
 
 // MayRead returns an error unless the caller may read the conversation.
-func (p *Service) MayRead(ctx context.Context, c caller.Caller, id postdb.ID) error {
-	_, err := p.find(ctx, c, id)
+func (p *Service) MayRead(ctx context.Context, c caller.Caller, conversation int64) error {
+	_, err := p.find(ctx, c, postdb.ID(conversation))
 	return err
 }
 
@@ -91,8 +89,8 @@ func (p *Service) cachedScope(c caller.Caller, d *device, id postdb.ID) (sc scop
 		return sc, sc.kind != postdb.Room || p.mayRead(sc.room, c) == nil
 	}
 	for _, room := range p.readable(c) {
-		if room.Conversation == id {
-			sc = scope{kind: postdb.Room, room: room.Name}
+		if room.ID == id {
+			sc = scope{kind: postdb.Room, room: room.Room}
 			d.cacheScope(id, sc)
 			return sc, true
 		}

@@ -138,14 +138,14 @@ func checkGroup(name string, users []string) error {
 }
 
 func (p *Service) openRoom(ctx context.Context, c caller.Caller, d *device, name string) (any, error) {
-	room, persistent := p.Rooms.Find(name)
+	room, persistent := p.Rooms.ConversationOf(name)
 	if !persistent {
 		return nil, wire.NotFound("room not found")
 	}
 	if err := p.mayRead(name, c); err != nil {
 		return nil, err
 	}
-	id := room.Conversation
+	id := room.ID
 	if d.ReadsConversations {
 		p.audience.open(id, d)
 	}

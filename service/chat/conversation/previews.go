@@ -64,7 +64,7 @@ func (l *previewer) schedule(post postdb.Post, sc scope, quotaKey quota.Key) {
 	if address == "" || post.Link != nil && post.Link.URL == address {
 		return
 	}
-	if room, persistent := l.posts.Rooms.Find(sc.room); sc.room != "" && (!persistent || room.Keep == 0) {
+	if room, persistent := l.posts.Rooms.ConversationOf(sc.room); sc.room != "" && (!persistent || room.Retention == 0) {
 		return
 	}
 	if l.fetchLimit.Admit(time.Now(), quotaKey.Network) > 0 || !l.permits.Acquire(quotaKey, 1) {

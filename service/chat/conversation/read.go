@@ -46,7 +46,7 @@ func (p *Service) list(ctx context.Context, c caller.Caller, _ struct{}) (caller
 		listed := make([]conversationObject, 0, len(found))
 		for _, one := range found {
 			if one.Kind == postdb.Room {
-				if _, persistent := p.Rooms.Find(one.Room); !persistent || p.mayRead(one.Room, c) != nil {
+				if _, persistent := p.Rooms.ConversationOf(one.Room); !persistent || p.mayRead(one.Room, c) != nil {
 					continue
 				}
 			}
@@ -133,7 +133,7 @@ func (p *Service) search(ctx context.Context, c caller.Caller, in searchParams) 
 		return nil, wire.Invalid("before is not a valid search cursor")
 	}
 	for _, room := range p.readable(c) {
-		q.Rooms = append(q.Rooms, room.Conversation)
+		q.Rooms = append(q.Rooms, room.ID)
 	}
 	return func() (any, error) {
 		if q.Only != 0 {

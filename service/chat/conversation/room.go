@@ -12,7 +12,7 @@ import (
 
 // IsPersistent reports whether a room's chat messages are stored in a conversation.
 func (p *Service) IsPersistent(room string) bool {
-	_, persistent := p.Rooms.Find(room)
+	_, persistent := p.Rooms.ConversationOf(room)
 	return persistent
 }
 
@@ -38,7 +38,7 @@ func chatID(o postObject) string {
 
 // Chat serves the chat method for a persistent room.
 func (p *Service) Chat(c caller.Caller, room, text, nonce string) (caller.Continuation, error) {
-	found, persistent := p.Rooms.Find(room)
+	found, persistent := p.Rooms.ConversationOf(room)
 	if !persistent {
 		return nil, wire.NotFound("room not found")
 	}
@@ -52,7 +52,7 @@ func (p *Service) Chat(c caller.Caller, room, text, nonce string) (caller.Contin
 	if err := p.admit(c, text); err != nil {
 		return nil, err
 	}
-	s.draft.Conversation = found.Conversation
+	s.draft.Conversation = found.ID
 	s.scope, s.participant = scope{kind: postdb.Room, room: room}, participantIn(c, room)
 	return s.inOrder(func(ctx context.Context, next func()) (any, error) {
 		done, err := s.persist(ctx, next)
@@ -68,12 +68,12 @@ func (p *Service) Chat(c caller.Caller, room, text, nonce string) (caller.Contin
 // History serves the history method for a persistent room. before and after may be nil.
 func (p *Service) History(ctx context.Context, room string, before, after *int, limit int) caller.Continuation {
 	return func() (any, error) {
-		found, persistent := p.Rooms.Find(room)
+		found, persistent := p.Rooms.ConversationOf(room)
 		if !persistent {
 			return nil, wire.NotFound("room not found")
 		}
 		posts, err := p.store.Posts(ctx, postdb.Query{
-			Conversation: found.Conversation, Before: before, After: after, Limit: limit,
+			Conversation: found.ID, Before: before, After: after, Limit: limit,
 		})
 		if err != nil {
 			return nil, err

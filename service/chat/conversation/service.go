@@ -24,13 +24,12 @@ import (
 	"hubbub/service/integration/webhook"
 	"hubbub/service/user/groups"
 	"hubbub/service/user/privacy"
-	"hubbub/service/voice/roomcatalog"
 )
 
 // Config configures a Service. All fields but Pages and Hooks are required.
 type Config struct {
 	Storage *storage.DB
-	Rooms   *roomcatalog.Rooms
+	Rooms   Rooms
 	Groups  *groups.Service
 	Privacy *privacy.Service
 	// Notifier returns the push notifier for offline users. It is not called before the first message.

@@ -10,7 +10,6 @@ import (
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/files/filedb"
-	"hubbub/service/media/transcript/transcriptdb"
 )
 
 // postObject is a Post of the protocol: a message or call record in a conversation.
@@ -48,7 +47,7 @@ type postObject struct {
 
 	Files []filedb.File `json:"files,omitempty"`
 	// In a search result, the matching line of the recording's transcript.
-	Spoken *transcriptdb.Line `json:"spoken,omitempty"`
+	Spoken *filedb.Line `json:"spoken,omitempty"`
 }
 
 // reactionObject is a Reaction of the protocol: an emoji reaction to a message.

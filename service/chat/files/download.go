@@ -14,7 +14,6 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
-	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/files/filedb"
 )
 
@@ -38,7 +37,7 @@ func (f *Files) find(r *http.Request) (c caller.Caller, stored filedb.Stored, er
 			}
 			continue
 		}
-		err := f.cfg.MayRead(r.Context(), c, postdb.ID(stored.Conversation))
+		err := f.cfg.MayRead(r.Context(), c, stored.Conversation)
 		if err == nil || errors.Is(err, storage.ErrUnavailable) {
 			return c, stored, err
 		}

@@ -30,7 +30,6 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
-	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/files/filedb"
 )
 
@@ -43,7 +42,10 @@ type Config struct {
 	// Identify authenticates a token or resume token. An empty token means the sign-in cookie.
 	Identify func(ctx context.Context, r *http.Request, token string) (identity.Identity, error)
 	// MayRead returns an error unless the caller may read a conversation.
-	MayRead func(ctx context.Context, c caller.Caller, id postdb.ID) error
+	MayRead func(ctx context.Context, c caller.Caller, conversation int64) error
+	// Mixer and Transcripts supply the other renditions of a recording.
+	Mixer       Mixer
+	Transcripts Transcripts
 	// Network returns the network whose quota a request counts against.
 	Network func(*http.Request) netip.Prefix
 	// ImageQueue schedules thumbnail generation.
@@ -77,7 +79,7 @@ type Files struct {
 	pixels      *quota.NetworkLimiter // megapixels resized
 	receiving   *quota.Pool
 	sending     *quota.Pool
-	mixdowns    mixdowns
+	mixdowns    *quota.Pool
 	transcripts *quota.Pool
 	finishing   singleflight.Group // by file ID
 }
@@ -88,7 +90,7 @@ func New(cfg Config) *Files {
 		cfg: cfg, mux: http.NewServeMux(),
 		begins: quota.NewNetworkLimiter(time.Second/uploadsPerSecond, uploadBurst), volume: quota.NewNetworkLimiter(time.Second/kilobytesPerSecond, kilobyteBurst),
 		reads: quota.NewNetworkLimiter(time.Second/readsPerSecond, readBurst), pixels: quota.NewNetworkLimiter(time.Second/megapixelsPerSecond, megapixelBurst),
-		receiving: quota.NewPool(maxConcurrentUploads), sending: quota.NewPool(maxConcurrentDownloads), mixdowns: newMixdowns(),
+		receiving: quota.NewPool(maxConcurrentUploads), sending: quota.NewPool(maxConcurrentDownloads), mixdowns: quota.NewPool(maxMixdowns),
 		transcripts: quota.NewPool(maxTranscriptDownloads),
 	}
 	for _, r := range f.requests() {

@@ -1,34 +1,27 @@
 package files
 
 import (
-	"bytes"
 	"context"
 	"io"
 	"net/http"
-	"runtime"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"hubbub/api/wire"
-	"hubbub/internal/quota"
 	"hubbub/service/chat/files/filedb"
-	"hubbub/service/media/recording/mixdown"
 )
 
 // maxMixdowns limits the concurrent downloads of mixed recordings. A network or user may hold as many as remain free.
 const maxMixdowns = 8
 
-// mixdowns has the limits on mixing recordings.
-type mixdowns struct {
-	permits *quota.Pool
-	// cpus leaves at least half of the CPUs to live media, unless there is only one.
-	cpus chan struct{}
-}
-
-func newMixdowns() mixdowns {
-	return mixdowns{permits: quota.NewPool(maxMixdowns), cpus: make(chan struct{}, max(runtime.GOMAXPROCS(0)/2, 1))}
+// Mixer mixes the tracks of a recording into one Ogg Opus file. It must be safe for concurrent use.
+type Mixer interface {
+	// Size returns the exact number of bytes that Mix writes. It does not block.
+	Size(title string, of *filedb.Recording) int64
+	// Mix writes the file from one track for each speaker. It blocks until the file is complete, a write fails or ctx
+	// ends. A failed write means that the client has gone, and is not an error.
+	Mix(ctx context.Context, to io.Writer, title string, of *filedb.Recording, tracks []io.Reader) error
 }
 
 // sendMix downloads a recording as one Ogg Opus file, which is mixed while it is sent. It does not support ranges.
@@ -41,10 +34,10 @@ func (f *Files) sendMix(w http.ResponseWriter, r *http.Request) error {
 	if recording == nil {
 		return wire.NotFound("this file is not a recording")
 	}
-	if !f.mixdowns.permits.Acquire(c.QuotaKey, 1) {
+	if !f.mixdowns.Acquire(c.QuotaKey, 1) {
 		return wire.RateLimited(10 * time.Second)
 	}
-	defer f.mixdowns.permits.Release(c.QuotaKey, 1)
+	defer f.mixdowns.Release(c.QuotaKey, 1)
 	tracks := make([]io.Reader, len(recording.Speakers))
 	for i, speaker := range recording.Speakers {
 		content := f.cfg.Store.OpenPart(r.Context(), stored, speaker.Sound)
@@ -54,16 +47,13 @@ func (f *Files) sendMix(w http.ResponseWriter, r *http.Request) error {
 		}
 		tracks[i] = content
 	}
-	plan := mixdown.Plan{
-		Title: strings.TrimSuffix(stored.Name, ".zip"), Duration: time.Duration(recording.Duration) * time.Millisecond,
-		Music: slices.ContainsFunc(recording.Speakers, func(s filedb.Speaker) bool { return s.Screen }),
-	}
+	title := strings.TrimSuffix(stored.Name, ".zip")
 	setSecurityHeaders(w, stored.ID)
 	h := w.Header()
 	h.Del("Etag") // another CPU or release may encode it differently
 	h.Set("Content-Type", "audio/ogg")
-	h.Set("Content-Disposition", disposition("attachment", plan.Title+".ogg"))
-	h.Set("Content-Length", strconv.FormatInt(plan.Size(), 10))
+	h.Set("Content-Disposition", disposition("attachment", title+".ogg"))
+	h.Set("Content-Length", strconv.FormatInt(f.cfg.Mixer.Size(title, recording), 10))
 	h.Set("Accept-Ranges", "none")
 	if r.Method == http.MethodHead {
 		return nil
@@ -73,34 +63,8 @@ func (f *Files) sendMix(w http.ResponseWriter, r *http.Request) error {
 	to := wire.DeadlineWriter{ResponseWriter: w, Timeout: stallTimeout}
 	defer to.Done()
 	// After a failure the body is shorter than announced, which tells the client.
-	if err := f.mixdowns.run(r.Context(), to, plan, tracks); err != nil && r.Context().Err() == nil {
+	if err := f.cfg.Mixer.Mix(r.Context(), to, title, recording, tracks); err != nil && r.Context().Err() == nil {
 		f.cfg.Log.Warn("failed to mix recording", "recording", stored.ID, "err", err)
 	}
 	return nil
-}
-
-// run writes a mixed file. It holds a CPU only while mixing, never while it waits for the client. A client that has
-// gone is not an error.
-func (m mixdowns) run(ctx context.Context, to io.Writer, plan mixdown.Plan, tracks []io.Reader) error {
-	var buffer bytes.Buffer
-	file := mixdown.New(&buffer, plan, tracks)
-	for {
-		done, err := m.step(ctx, file)
-		if err != nil {
-			return err
-		}
-		if _, gone := buffer.WriteTo(to); gone != nil || done {
-			return nil //nolint:nilerr // see above
-		}
-	}
-}
-
-func (m mixdowns) step(ctx context.Context, file *mixdown.Mixdown) (done bool, err error) {
-	select {
-	case m.cpus <- struct{}{}:
-	case <-ctx.Done():
-		return false, ctx.Err()
-	}
-	defer func() { <-m.cpus }()
-	return file.Step()
 }

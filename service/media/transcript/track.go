@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hubbub/internal/storage"
+	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/files/filedb"
 	"hubbub/service/media/caption/stt"
 	"hubbub/service/media/caption/utterance"
@@ -112,9 +113,9 @@ func (t *turn) add(ctx context.Context, u utterance.Utterance) error {
 	t.rejected = 0
 	next := t.job
 	next.Done, next.Failures = u.Start+u.Duration(), 0
-	var line *transcriptdb.Line
+	var line *filedb.Line
 	if text != "" {
-		line = &transcriptdb.Line{Speaker: next.Speaker, Start: u.Start.Milliseconds(), End: next.Done.Milliseconds(), Text: text}
+		line = &filedb.Line{Speaker: next.Speaker, Start: u.Start.Milliseconds(), End: next.Done.Milliseconds(), Text: text}
 		next.Bytes += lineOverhead + len(text)
 	}
 	if next.Bytes > maxBytes {
@@ -127,13 +128,13 @@ func (t *turn) add(ctx context.Context, u utterance.Utterance) error {
 }
 
 // save stores the job, which is due again after a time, and a line unless it is nil.
-func (t *turn) save(ctx context.Context, job transcriptdb.Job, after time.Duration, line *transcriptdb.Line) error {
+func (t *turn) save(ctx context.Context, job transcriptdb.Job, after time.Duration, line *filedb.Line) error {
 	var saved transcriptdb.Job
 	err := t.DB.Write(ctx, func(q storage.Querier) (err error) {
 		if saved, err = transcriptdb.Save(ctx, q, job, time.Now().Add(after)); err != nil || line == nil {
 			return err
 		}
-		return transcriptdb.AddLine(ctx, q, job.File, *line)
+		return postdb.AddTranscriptLine(ctx, q, job.File, *line)
 	})
 	if err == nil {
 		t.job = saved

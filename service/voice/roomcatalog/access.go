@@ -5,7 +5,6 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/api/wire"
-	"hubbub/service/voice/roomcatalog/roomdb"
 )
 
 // Viewer is the subject of an access check. Guests are also banned by their network; the zero Prefix
@@ -95,16 +94,4 @@ func (r *Rooms) Admit(name string, who identity.Identity, network netip.Prefix) 
 		return wire.Unavailable("database unavailable, room permissions are not loaded yet")
 	}
 	return nil
-}
-
-// Readable returns the persistent rooms that Admit would let the viewer into, sorted by name. It does
-// not block.
-func (r *Rooms) Readable(v Viewer) []roomdb.Room {
-	var readable []roomdb.Room
-	for _, e := range r.current.Load().sorted() {
-		if e.admits(v) {
-			readable = append(readable, e.Room)
-		}
-	}
-	return readable
 }

@@ -14,7 +14,6 @@ import (
 
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/files/filedb"
-	"hubbub/service/media/transcript/transcriptdb"
 )
 
 // Errors returned in addition to storage.ErrUnavailable.
@@ -116,7 +115,7 @@ type Post struct {
 	Pinned       time.Time // when it was pinned; zero: it is not
 	Tag          any       // Draft.Tag; set only for Config callbacks
 	// Spoken is the line of a recording's transcript that a search has found.
-	Spoken *transcriptdb.Line
+	Spoken *filedb.Line
 }
 
 // searchText returns the indexed text: the body and file names.
@@ -205,4 +204,12 @@ type Change struct {
 	Add    []person.Person // to a group
 	Notify Notify
 	Leave  bool
+}
+
+// RoomConversation is the conversation of a persistent room.
+type RoomConversation struct {
+	ID   ID
+	Room string
+	// Retention is the room's setting; see [SetRetention]. With 0, messages are not stored.
+	Retention int
 }

@@ -9,7 +9,6 @@ import (
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/tokenizer"
 	"hubbub/service/chat/files/filedb"
-	"hubbub/service/media/transcript/transcriptdb"
 )
 
 const (
@@ -50,11 +49,11 @@ func (s *Store) FinishTranscript(ctx context.Context, file, state string) (p Pos
 }
 
 // fullText returns searchText followed by the transcript of the post's recording, and the lines of that.
-func (p Post) fullText(ctx context.Context, q storage.Querier) (string, []transcriptdb.Line, error) {
+func (p Post) fullText(ctx context.Context, q storage.Querier) (string, []filedb.Line, error) {
 	if len(p.Files) != 1 || p.Files[0].Recording == nil {
 		return p.searchText(), nil, nil
 	}
-	lines, err := transcriptdb.Lines(ctx, q, p.Files[0].ID)
+	lines, err := TranscriptLines(ctx, q, p.Files[0].ID)
 	parts := []string{p.searchText()}
 	for _, l := range lines {
 		parts = append(parts, l.Text)
@@ -74,7 +73,7 @@ func indexTokens(text string) []string {
 }
 
 // findLine returns the first line that matches a search, or else the first with one of its words, or nil.
-func findLine(lines []transcriptdb.Line, search string) *transcriptdb.Line {
+func findLine(lines []filedb.Line, search string) *filedb.Line {
 	if len(lines) == 0 {
 		return nil
 	}
@@ -83,7 +82,7 @@ func findLine(lines []transcriptdb.Line, search string) *transcriptdb.Line {
 		if len(query.Tokens()) == 0 {
 			continue
 		}
-		if i := slices.IndexFunc(lines, func(l transcriptdb.Line) bool { return query.Matches(l.Text) }); i >= 0 {
+		if i := slices.IndexFunc(lines, func(l filedb.Line) bool { return query.Matches(l.Text) }); i >= 0 {
 			return new(lines[i])
 		}
 	}

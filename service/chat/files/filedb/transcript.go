@@ -8,7 +8,6 @@ import (
 	"fmt"
 
 	"hubbub/internal/storage"
-	"hubbub/service/media/transcript/transcriptdb"
 )
 
 // States of a recording's transcript.
@@ -18,13 +17,14 @@ const (
 	TranscriptFailed  = "failed"
 )
 
-// Transcript returns the lines of a recording's transcript so far.
-func (s *Store) Transcript(ctx context.Context, k Stored) (lines []transcriptdb.Line, err error) {
-	err = s.DB.Read(ctx, func(q storage.Querier) (err error) {
-		lines, err = transcriptdb.Lines(ctx, q, k.ID)
-		return err
-	})
-	return lines, err
+// Line is a TranscriptLine of the protocol: one utterance in a recording.
+type Line struct {
+	// The index in the recording's `speakers`.
+	Speaker int `json:"speaker"`
+	// Milliseconds since the recording began.
+	Start int64  `json:"start"`
+	End   int64  `json:"end"`
+	Text  string `json:"text"`
 }
 
 // PostOf returns the message that a file is attached to, or ErrNotFound.

@@ -1,5 +1,5 @@
-// Package transcriptdb stores the transcripts of recordings, and the jobs that write them. Both are deleted with the
-// recording's file.
+// Package transcriptdb stores the jobs that transcribe recordings. A job is deleted with the recording's file. The
+// resulting lines are part of the recording's message; see package postdb.
 package transcriptdb
 
 import (
@@ -15,42 +15,6 @@ import (
 
 // ErrNoJob means that no job is due, or that a claimed job was deleted or taken over.
 var ErrNoJob = errors.New("no transcript job")
-
-// Line is a TranscriptLine of the protocol: one utterance in a recording.
-type Line struct {
-	// The index in the recording's `speakers`.
-	Speaker int `json:"speaker"`
-	// Milliseconds since the recording began.
-	Start int64  `json:"start"`
-	End   int64  `json:"end"`
-	Text  string `json:"text"`
-}
-
-// Lines returns a recording's transcript so far, in order of time.
-func Lines(ctx context.Context, q storage.Querier, file string) ([]Line, error) {
-	lines := []Line{}
-	err := storage.Each(ctx, q, `SELECT speaker, start_ms, end_ms, body FROM transcript_lines WHERE file = $1 ORDER BY start_ms, speaker`, []any{file},
-		func(scan func(...any) error) error {
-			var l Line
-			err := scan(&l.Speaker, &l.Start, &l.End, &l.Text)
-			lines = append(lines, l)
-			return err
-		})
-	if err != nil {
-		return nil, fmt.Errorf("read a transcript: %w", err)
-	}
-	return lines, nil
-}
-
-// AddLine stores a line. Call it in the transaction of Save.
-func AddLine(ctx context.Context, q storage.Querier, file string, l Line) error {
-	_, err := q.ExecContext(ctx, `INSERT INTO transcript_lines (file, speaker, start_ms, end_ms, body) VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING`,
-		file, l.Speaker, l.Start, l.End, l.Text)
-	if err != nil {
-		return fmt.Errorf("store a transcript line: %w", err)
-	}
-	return nil
-}
 
 // Intervals are pairs of start and end, in milliseconds and in order.
 type Intervals [][2]int64

@@ -1,0 +1,33 @@
+package roomcatalog
+
+import (
+	"net/netip"
+
+	"hubbub/api/identity"
+	"hubbub/service/chat/conversation/postdb"
+)
+
+func (e *entry) conversation() postdb.RoomConversation {
+	return postdb.RoomConversation{ID: e.Conversation, Room: e.Name, Retention: e.Keep}
+}
+
+// ConversationOf returns a room's conversation, or false unless the room is persistent. It does not block.
+func (r *Rooms) ConversationOf(name string) (postdb.RoomConversation, bool) {
+	e := r.current.Load().byName[name]
+	if e == nil {
+		return postdb.RoomConversation{}, false
+	}
+	return e.conversation(), true
+}
+
+// ReadableConversations returns the conversations of the persistent rooms that Admit would let the user into, sorted by
+// room name. It does not block.
+func (r *Rooms) ReadableConversations(who identity.Identity, network netip.Prefix) []postdb.RoomConversation {
+	var readable []postdb.RoomConversation
+	for _, e := range r.current.Load().sorted() {
+		if e.admits(Viewer{who, network}) {
+			readable = append(readable, e.conversation())
+		}
+	}
+	return readable
+}
