@@ -35,8 +35,8 @@ type community struct {
 func (s *Server) addRules(hub *online.Hub) {
 	s.records = records.New(s.ctx, records.Config{DB: s.cfg.Storage, Nodes: s.cfg.Nodes, Tasks: s.tasks, Log: s.log})
 	s.directory = directory.New(s.cfg.Storage, hub)
-	s.privacy = privacy.New(privacy.Config{Users: s.directory, Records: s.records, Changed: s.privacyChanged})
-	s.groups = groups.New(groups.Config{DB: s.cfg.Storage, Records: s.records, Users: s.directory, Hub: hub, Log: s.log})
+	s.privacy = privacy.New(privacy.Config{Names: s.directory.Names, Records: s.records, Changed: s.privacyChanged})
+	s.groups = groups.New(groups.Config{DB: s.cfg.Storage, Records: s.records, Names: s.directory.Names, Hub: hub, Log: s.log})
 	s.cfg.SignInBy.Roles.Wanted = s.groups.FollowsProvider
 }
 
@@ -46,7 +46,7 @@ func (s *Server) addControls(hub *online.Hub) {
 		Records: s.records, Hub: hub, Network: s.quotaNetworkOf, Changed: s.notifyUserState, Guard: s.guard, Log: s.log,
 	})
 	s.timeouts = timeouts.New(s.ctx, timeouts.Config{
-		DB: s.cfg.Storage, Records: s.records, Users: s.directory, Hub: hub, Rooms: s.rooms, Changed: s.sendUserState, Tasks: s.tasks, Log: s.log,
+		DB: s.cfg.Storage, Records: s.records, Users: s.directory, Hub: hub, ApplyRestrictions: s.rooms.ApplyRestrictions, Changed: s.sendUserState, Tasks: s.tasks, Log: s.log,
 	})
 	s.wired.Store(true)
 }

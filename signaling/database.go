@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"hubbub/api/identity"
+	"hubbub/api/userdata"
 	"hubbub/internal/quota"
 	"hubbub/service/chat/conversation"
 	"hubbub/service/chat/conversation/postdb"
@@ -47,7 +48,7 @@ func (s *Server) addStored() {
 		Guests: s.sessions.tokens.HaveGuests(), Translation: s.cfg.Translator != nil, LinkPreviews: pages != nil,
 		Network: s.quotaNetworkOf, Invited: s.catalog.Invite, PasswordCost: s.cfg.PasswordCost,
 		OIDC: s.cfg.SignInBy, SyncGroups: s.groups.SyncProvider, AllowRequestsTo: s.cfg.AllowRequestsTo, Tasks: s.tasks, Log: s.log,
-		UserData: append([]accounts.UserDataProvider{
+		UserData: append([]userdata.Provider{
 			{Name: "posts", Export: s.posts.Export, Erase: s.forgetPosts},
 			{Name: "rooms", Export: s.catalog.Export, Erase: s.catalog.EraseUser},
 			{Name: "groups", Export: s.groups.Export, Erase: s.records.EraseUser},

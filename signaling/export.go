@@ -7,33 +7,33 @@ import (
 	"io"
 
 	"hubbub/api/identity"
+	"hubbub/api/userdata"
 	"hubbub/internal/storage/blob"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/files"
 	"hubbub/service/chat/files/filedb"
 	"hubbub/service/media/transcript"
-	"hubbub/service/user/accounts"
 )
 
 // exportedFiles returns how the files of an account are exported and deleted.
-func (s *Server) exportedFiles(store *filedb.Store) accounts.UserDataProvider {
-	return accounts.UserDataProvider{
+func (s *Server) exportedFiles(store *filedb.Store) userdata.Provider {
+	return userdata.Provider{
 		Name: "files",
 		Export: func(ctx context.Context, who identity.Identity, write func(any) error) error {
 			return s.eachExportedFile(ctx, store, who, func(k filedb.Stored) error { return write(k.File) })
 		},
-		Files: func(ctx context.Context, who identity.Identity, each func(accounts.File) error) error {
+		Files: func(ctx context.Context, who identity.Identity, each func(userdata.File) error) error {
 			return s.eachExportedFile(ctx, store, who, func(k filedb.Stored) error {
 				// The ZIP puts the id and a hyphen before it.
 				name := files.FitName(k.Name, files.MaxName-len(k.ID)-1)
 				if err := exportTranscript(ctx, transcript.Reader{DB: s.cfg.Storage}, k, each); err != nil {
 					return err
 				}
-				return each(accounts.File{ID: k.ID, Name: name, Open: func(ctx context.Context) (io.ReadCloser, error) {
+				return each(userdata.File{ID: k.ID, Name: name, Open: func(ctx context.Context) (io.ReadCloser, error) {
 					content := store.Open(ctx, k)
 					err := content.Check()
 					if errors.Is(err, blob.ErrNotFound) {
-						return nil, accounts.ErrGone
+						return nil, userdata.ErrGone
 					}
 					return content, err
 				}})
@@ -57,7 +57,7 @@ func (s *Server) eachExportedFile(ctx context.Context, store *filedb.Store, who 
 }
 
 // exportTranscript exports a file's transcript, if it has one.
-func exportTranscript(ctx context.Context, transcripts files.Transcripts, k filedb.Stored, each func(accounts.File) error) error {
+func exportTranscript(ctx context.Context, transcripts files.Transcripts, k filedb.Stored, each func(userdata.File) error) error {
 	if k.Recording == nil || k.Recording.Transcript == "" {
 		return nil
 	}
@@ -65,7 +65,7 @@ func exportTranscript(ctx context.Context, transcripts files.Transcripts, k file
 	if err != nil {
 		return err
 	}
-	return each(accounts.File{ID: k.ID, Name: "transcript.vtt", Open: func(context.Context) (io.ReadCloser, error) {
+	return each(userdata.File{ID: k.ID, Name: "transcript.vtt", Open: func(context.Context) (io.ReadCloser, error) {
 		return io.NopCloser(bytes.NewReader(transcripts.WebVTT(k.Recording, lines))), nil
 	}})
 }

@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"hubbub/api/identity"
+	"hubbub/api/userdata"
 	"hubbub/api/wire"
 	"hubbub/internal/quota"
 	"hubbub/service/chat/files"
 	"hubbub/service/media/recording"
 	"hubbub/service/media/recording/mixdown"
 	"hubbub/service/media/transcript"
-	"hubbub/service/user/accounts"
 
 	"hubbub/internal/storage/blob"
 	"hubbub/service/chat/files/filedb"
@@ -40,7 +40,7 @@ func (s *Server) openFiles() *filedb.Store {
 }
 
 // serveFiles sets up the file endpoints, if there is a store, and returns the export and deletion hooks for accounts.
-func (s *Server) serveFiles(store *filedb.Store, turns *quota.FairQueue) []accounts.UserDataProvider {
+func (s *Server) serveFiles(store *filedb.Store, turns *quota.FairQueue) []userdata.Provider {
 	if store == nil {
 		return nil
 	}
@@ -59,7 +59,7 @@ func (s *Server) serveFiles(store *filedb.Store, turns *quota.FairQueue) []accou
 		}
 		return float64(used)
 	})
-	return []accounts.UserDataProvider{s.exportedFiles(store)}
+	return []userdata.Provider{s.exportedFiles(store)}
 }
 
 // maxFileSize is the upload size limit, or 0 if uploads are disabled.

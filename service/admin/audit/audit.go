@@ -45,7 +45,7 @@ type Config struct {
 	Log       *slog.Logger
 }
 
-// Log is the audit log. It is safe for concurrent use. A nil *Log records nothing.
+// Log is the audit log. It is safe for concurrent use.
 type Log struct {
 	cfg             Config
 	users, failures *quota.NetworkLimiter
@@ -76,17 +76,12 @@ func New(ctx context.Context, cfg Config) *Log {
 
 // Record queues an event of the class Admin or User, and sets its time. It does not block.
 func (l *Log) Record(e auditdb.Event) {
-	if l != nil {
-		l.add(e, e.Class == auditdb.Admin || l.users.Admit(time.Now(), quota.Network(e.Address)) == 0)
-	}
+	l.add(e, e.Class == auditdb.Admin || l.users.Admit(time.Now(), quota.Network(e.Address)) == 0)
 }
 
 // SignInFailed logs and records rejected credentials. method names their kind, and user is the account if there is one.
 // The login as typed is left out, because users type passwords there. deploy/fail2ban matches the log line.
 func (l *Log) SignInFailed(from netip.Addr, method, user string) {
-	if l == nil {
-		return
-	}
 	admitted := l.failures.Admit(time.Now(), quota.Network(from)) == 0 && l.allFailures.Allow()
 	omitted := l.add(auditdb.Event{Class: auditdb.Failure, Action: "sign_in.failed", Address: from, Target: user, Details: map[string]any{"method": method}}, admitted)
 	if !admitted {

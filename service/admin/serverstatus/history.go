@@ -57,9 +57,9 @@ func newHistory(media prometheus.Collector, participants func() int) *history {
 func (h *history) run(ctx context.Context) {
 	before := h.read()
 	task.Every(ctx, sampleInterval, func() {
-		now := h.read()
-		sample := now.since(before)
-		sample.Participants, before = h.participants(), now
+		current := h.read()
+		sample := current.since(before)
+		sample.Participants, before = h.participants(), current
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		h.samples = append(h.samples[max(0, len(h.samples)-maxSamples+1):], sample)
@@ -92,10 +92,10 @@ func (h *history) read() totals {
 
 func (t totals) since(before totals) loadSample {
 	seconds := max(t.at.Sub(before.at).Seconds(), 1)
-	share := func(part, whole float64) float64 { return math.Round(min(max(part/max(whole, 1), 0), 1)*1e4) / 1e4 }
+	ratio := func(part, whole float64) float64 { return math.Round(min(max(part/max(whole, 1), 0), 1)*1e4) / 1e4 }
 	return loadSample{
-		Time: t.at.UnixMilli(), CPU: share((t.cpu - before.cpu).Seconds(), seconds*float64(runtime.GOMAXPROCS(0))),
-		Bitrate: int64((t.bytes - before.bytes) * 8 / seconds), Loss: share(t.lost-before.lost, t.reported-before.reported),
+		Time: t.at.UnixMilli(), CPU: ratio((t.cpu - before.cpu).Seconds(), seconds*float64(runtime.GOMAXPROCS(0))),
+		Bitrate: int64((t.bytes - before.bytes) * 8 / seconds), Loss: ratio(t.lost-before.lost, t.reported-before.reported),
 	}
 }
 

@@ -79,10 +79,10 @@ func (s *Service) status(ctx context.Context, c caller.Caller, _ struct{}) (call
 		ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 		defer cancel()
 		var result statusResult
-		var asking sync.WaitGroup
-		asking.Go(func() { result.Nodes = s.nodes(ctx) })
+		var querying sync.WaitGroup
+		querying.Go(func() { result.Nodes = s.nodes(ctx) })
 		result.Storage, result.Webhooks = s.storage(ctx), s.webhooks(ctx)
-		asking.Wait()
+		querying.Wait()
 		if s.cfg.Backup != nil {
 			last, failure := s.cfg.Backup()
 			if result.Backup = (&backupStatus{Last: caller.Millis(last)}); failure != nil {
@@ -94,7 +94,7 @@ func (s *Service) status(ctx context.Context, c caller.Caller, _ struct{}) (call
 }
 
 func (s *Service) nodes(ctx context.Context) []nodeStatus {
-	all := append(rpc.CallAll[nodeStatus](ctx, s.cfg.Nodes, kindStatus, struct{}{}), s.own())
+	all := append(rpc.CallAll[nodeStatus](ctx, s.cfg.Nodes, kindStatus, struct{}{}), s.local())
 	for _, other := range s.cfg.Nodes.Others() {
 		if !slices.ContainsFunc(all, func(n nodeStatus) bool { return n.Name == other.Name }) {
 			all = append(all, nodeStatus{Name: other.Name, Version: other.Version, State: "unknown", Participants: other.Load, History: []loadSample{}})
@@ -105,10 +105,10 @@ func (s *Service) nodes(ctx context.Context) []nodeStatus {
 }
 
 func (s *Service) serveStatus(context.Context, node.Process, struct{}) (nodeStatus, error) {
-	return s.own(), nil
+	return s.local(), nil
 }
 
-func (s *Service) own() nodeStatus {
+func (s *Service) local() nodeStatus {
 	n := nodeStatus{
 		Name: s.cfg.Nodes.Self().Name, Version: s.cfg.Version, State: "up", Participants: s.cfg.Rooms.Participants(),
 		Started: s.started.UnixMilli(), History: s.history.all(),
@@ -128,9 +128,9 @@ func (s *Service) storage(ctx context.Context) storageStatus {
 	}
 	size, err := s.cfg.DB.Size(ctx)
 	status.DatabaseSize, status.Available = size, err == nil
-	if s.cfg.Files != nil && status.Available {
-		if used, err := s.cfg.Files.Used(ctx); err == nil {
-			status.FilesSize, status.FilesLimit = used, s.cfg.Files.Limits().Total
+	if s.cfg.FileUsage != nil && status.Available {
+		if used, limit, err := s.cfg.FileUsage(ctx); err == nil {
+			status.FilesSize, status.FilesLimit = used, limit
 		}
 	}
 	if free, size, err := disk.Space(s.cfg.DataFolder); err == nil {
@@ -141,6 +141,9 @@ func (s *Service) storage(ctx context.Context) storageStatus {
 
 func (s *Service) webhooks(ctx context.Context) []receiverStatus {
 	all := []receiverStatus{}
+	if s.cfg.Webhooks == nil {
+		return all
+	}
 	view, _ := s.cfg.Webhooks(ctx) // storageStatus reports an outage
 	for _, r := range view.Receivers {
 		status := receiverStatus{Name: r.Name, State: r.State, Waiting: r.Waiting}

@@ -9,12 +9,12 @@ import (
 	"sync"
 	"time"
 
+	"hubbub/api/caller"
 	"hubbub/api/online"
 	"hubbub/api/records"
 	"hubbub/api/wire"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
-	"hubbub/room/live"
 	"hubbub/service/user/directory"
 )
 
@@ -32,13 +32,22 @@ const (
 	checkInterval = time.Second
 )
 
+// Directory resolves user IDs. Both methods may block until ctx ends.
+type Directory interface {
+	// Connected returns those of the users who are connected to any node.
+	Connected(ctx context.Context, users ...string) map[string]directory.Connection
+	// Names returns the users' names by ID, or a not-found error for an unknown user.
+	Names(ctx context.Context, c caller.Caller, users ...string) (map[string]string, error)
+}
+
 // Config holds the dependencies of a Service. All are required.
 type Config struct {
 	DB      *storage.DB
 	Records *records.Store
-	Users   *directory.Directory
+	Users   Directory
 	Hub     *online.Hub
-	Rooms   *live.Rooms
+	// ApplyRestrictions makes the rooms query [Until] for their local participants. It does not wait for other nodes.
+	ApplyRestrictions func()
 	// Changed is called with a local client whose timeout has begun, changed or ended. It must not block.
 	Changed func(*online.Client)
 	Tasks   *task.Group
@@ -86,20 +95,20 @@ func (s *Service) watch(ctx context.Context) {
 }
 
 func (s *Service) apply() {
-	s.cfg.Rooms.ApplyRestrictions()
+	s.cfg.ApplyRestrictions()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	now := make(map[*online.Client]int64)
+	current := make(map[*online.Client]int64)
 	for _, c := range s.cfg.Hub.All() {
 		until := Until(s.cfg.Records, c.User, c.Network.String(), c.Identify().Since)
 		if until != 0 {
-			now[c] = until
+			current[c] = until
 		}
 		if until != s.until[c] {
 			s.cfg.Changed(c)
 		}
 	}
-	s.until = now
+	s.until = current
 }
 
 // Until returns when a user's timeout ends in Unix milliseconds, or 0. since is when a guest was first seen, and zero

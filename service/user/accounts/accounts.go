@@ -9,7 +9,6 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
-	"io"
 	"log/slog"
 	"net/http"
 	"net/netip"
@@ -23,6 +22,7 @@ import (
 
 	"hubbub/api/endpoint"
 	"hubbub/api/identity"
+	"hubbub/api/userdata"
 	"hubbub/api/wire"
 	"hubbub/cluster/rpc"
 	"hubbub/internal/quota"
@@ -49,28 +49,6 @@ type Sessions interface {
 	Guest(ctx context.Context, resume string) (identity.User, bool)
 }
 
-// UserDataProvider exports and deletes one kind of user data stored by another package.
-type UserDataProvider struct {
-	Name string // key in the data export
-	// Export calls write with each of the user's records, which are encoded as JSON.
-	Export func(ctx context.Context, who identity.Identity, write func(record any) error) error
-	// Files calls each for every file of the user. Optional.
-	Files func(ctx context.Context, who identity.Identity, each func(File) error) error
-	// Erase deletes the user's data before the account is deleted. It must be idempotent.
-	Erase func(ctx context.Context, user string) error
-}
-
-// File is a user's file stored by another package.
-type File struct {
-	ID   string // alphanumeric
-	Name string // a valid file name when joined with ID
-	// Open returns the content, which the caller must close, or ErrGone.
-	Open func(ctx context.Context) (io.ReadCloser, error)
-}
-
-// ErrGone means that a File was deleted after it was listed.
-var ErrGone = errors.New("file was deleted")
-
 // Config configures a Service. Invited, UserData and Endpoints are optional.
 type Config struct {
 	DB       *storage.DB
@@ -90,7 +68,7 @@ type Config struct {
 	Network func(*http.Request) netip.Prefix
 	// Invited is called for an account created through an invitation to rooms.
 	Invited   func(ctx context.Context, who identity.User, rooms []string) error
-	UserData  []UserDataProvider
+	UserData  []userdata.Provider
 	Endpoints []endpoint.Endpoint
 	// ClientAddress returns a request's client address, for the audit log.
 	ClientAddress func(*http.Request) netip.Addr

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"time"
+
+	"hubbub/api/userdata"
 )
 
 const (
@@ -32,7 +34,7 @@ func (p *Service) writeArchive(ctx context.Context, to io.Writer, own ownData, r
 		if b.Files == nil {
 			continue
 		}
-		if err := b.Files(ctx, own.who, func(f File) error { return a.add(ctx, f) }); err != nil {
+		if err := b.Files(ctx, own.who, func(f userdata.File) error { return a.add(ctx, f) }); err != nil {
 			return err
 		}
 	}
@@ -59,7 +61,7 @@ func (a *archive) create(name string, method uint16) (io.Writer, error) {
 }
 
 // add writes a file to the ZIP, or records it as missing.
-func (a *archive) add(ctx context.Context, f File) error {
+func (a *archive) add(ctx context.Context, f userdata.File) error {
 	if a.files == a.limit {
 		if err := a.listMissing(); err != nil {
 			return err
@@ -73,7 +75,7 @@ func (a *archive) add(ctx context.Context, f File) error {
 	defer stallTimer.Stop()
 	content, err := f.Open(ctx)
 	stallTimer.Stop()
-	if errors.Is(err, ErrGone) {
+	if errors.Is(err, userdata.ErrGone) {
 		a.missing = append(a.missing, missingFile{f.ID, f.Name})
 		return nil
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/api/userdata"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/accounts/oidc"
 )
@@ -136,9 +137,9 @@ func TestArchiveListsOmittedFiles(t *testing.T) {
 	var file bytes.Buffer
 	a := archive{zip: zip.NewWriter(&file), limit: 2}
 	for _, id := range []string{"a", "gone", "c", "d"} {
-		require.NoError(t, a.add(t.Context(), File{ID: id, Name: "x", Open: func(context.Context) (io.ReadCloser, error) {
+		require.NoError(t, a.add(t.Context(), userdata.File{ID: id, Name: "x", Open: func(context.Context) (io.ReadCloser, error) {
 			if id == "gone" {
-				return nil, ErrGone
+				return nil, userdata.ErrGone
 			}
 			return io.NopCloser(strings.NewReader(id)), nil
 		}}))

@@ -9,11 +9,11 @@ import (
 	"slices"
 	"strings"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/api/records"
 	"hubbub/internal/storage"
-	"hubbub/service/user/directory"
 )
 
 const (
@@ -51,9 +51,10 @@ func IsChange(r records.Record) bool {
 type Config struct {
 	DB      *storage.DB
 	Records *records.Store
-	Users   *directory.Directory
-	Hub     *online.Hub
-	Log     *slog.Logger
+	// Names returns the users' names by ID, or a not-found error for an unknown user. It may block until ctx ends.
+	Names func(ctx context.Context, c caller.Caller, users ...string) (map[string]string, error)
+	Hub   *online.Hub
+	Log   *slog.Logger
 }
 
 // Service stores groups. It is safe for concurrent use, and its queries do not block.

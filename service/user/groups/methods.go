@@ -98,8 +98,8 @@ type membersResult struct {
 
 var errNotModerator = wire.Forbidden("only server moderators may manage groups")
 
-// managed returns an error unless the caller may manage the group and it exists.
-func (s *Service) managed(c caller.Caller, id string) error {
+// checkMayManage returns an error unless the caller may manage the group and it exists.
+func (s *Service) checkMayManage(c caller.Caller, id string) error {
 	if !c.Grants.Admin {
 		return errNotModerator
 	}
@@ -111,7 +111,7 @@ func (s *Service) managed(c caller.Caller, id string) error {
 
 // members lists a group's members. It is for server moderators.
 func (s *Service) members(ctx context.Context, c caller.Caller, in groupParams) (caller.Continuation, error) {
-	if err := s.managed(c, in.Group); err != nil {
+	if err := s.checkMayManage(c, in.Group); err != nil {
 		return nil, err
 	}
 	return func() (any, error) {
@@ -164,7 +164,7 @@ type changeGroupParams struct {
 
 // change renames a group or changes its members. It is for server moderators.
 func (s *Service) change(ctx context.Context, c caller.Caller, in changeGroupParams) (caller.Continuation, error) {
-	if err := s.managed(c, in.Group); err != nil {
+	if err := s.checkMayManage(c, in.Group); err != nil {
 		return nil, err
 	}
 	return s.save(ctx, c, in), nil
@@ -194,7 +194,7 @@ func (s *Service) save(ctx context.Context, c caller.Caller, in changeGroupParam
 			_, isMember := s.cfg.Records.Get(kindMember, keyOf(in.Group), user)
 			return isMember
 		})
-		if _, err := s.cfg.Users.Names(ctx, c, added...); err != nil {
+		if _, err := s.cfg.Names(ctx, c, added...); err != nil {
 			return nil, err
 		}
 		if err := s.cfg.Records.Write(ctx, netip.Prefix{}, changes...); err != nil {
@@ -232,7 +232,7 @@ func (s *Service) settingChanges(in changeGroupParams) (changes []records.Record
 
 // remove deletes a group. Its members lose the access and roles that it gave them. It is for server moderators.
 func (s *Service) remove(ctx context.Context, c caller.Caller, in groupParams) (caller.Continuation, error) {
-	if err := s.managed(c, in.Group); err != nil {
+	if err := s.checkMayManage(c, in.Group); err != nil {
 		return nil, err
 	}
 	return func() (any, error) {

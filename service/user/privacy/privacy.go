@@ -10,7 +10,6 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/records"
 	"hubbub/api/wire"
-	"hubbub/service/user/directory"
 )
 
 const (
@@ -31,8 +30,9 @@ const (
 
 // Config holds the dependencies of a Service.
 type Config struct {
-	Users   *directory.Directory
 	Records *records.Store
+	// Names returns the users' names by ID, or a not-found error for an unknown user. It may block until ctx ends.
+	Names func(ctx context.Context, c caller.Caller, users ...string) (map[string]string, error)
 	// Changed is called on every node with the users whose blocks or status changed. It must not block.
 	Changed func(users []string)
 }
@@ -71,7 +71,7 @@ func (s *Service) Blocked(user string) []identity.User {
 	return blocked
 }
 
-// BlockedIDs is like Blocked, with the IDs alone.
+// BlockedIDs is like Blocked, with only the IDs.
 func (s *Service) BlockedIDs(user string) (ids []string) {
 	for _, r := range s.cfg.Records.Of(KindBlock, user) {
 		ids = append(ids, r.Subject)
@@ -79,8 +79,8 @@ func (s *Service) BlockedIDs(user string) (ids []string) {
 	return ids
 }
 
-// CheckBlocks returns a protocol error if either user has blocked the other. A block works both ways, so that nobody
-// gets messages that they cannot answer.
+// CheckBlocks returns a protocol error if either user has blocked the other. A block works both ways, so that no user
+// receives messages that they cannot reply to.
 func (s *Service) CheckBlocks(from, to string) error {
 	var e *wire.Error
 	switch {
@@ -141,7 +141,7 @@ func (s *Service) block(ctx context.Context, c caller.Caller, in blockParams) (c
 		if len(s.cfg.Records.Of(KindBlock, c.User.ID)) >= maxBlocks {
 			return nil, wire.Conflict("block limit reached (%d users): unblock someone first", maxBlocks)
 		}
-		names, err := s.cfg.Users.Names(ctx, c, in.User)
+		names, err := s.cfg.Names(ctx, c, in.User)
 		if err != nil {
 			return nil, err
 		}

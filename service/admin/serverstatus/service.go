@@ -16,8 +16,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 	"hubbub/room/live"
-	"hubbub/service/admin/audit"
-	"hubbub/service/chat/files/filedb"
+	"hubbub/service/admin/audit/auditdb"
 	"hubbub/service/integration/webhook"
 )
 
@@ -31,16 +30,36 @@ type Host struct {
 	Relays func() []netip.AddrPort
 }
 
-// Config configures a Service. Files may be nil.
+// Rooms reports on the rooms that have participants.
+type Rooms interface {
+	// Participants counts this node's participants. It does not block.
+	Participants() int
+	// List returns the participant count of every room in the cluster, by name. The caller owns the map.
+	List(ctx context.Context) map[string]int
+	// Inspect collects a room's state from its nodes, and may block until ctx ends. It fails for an empty room.
+	Inspect(ctx context.Context, name string) (live.Inspection, error)
+}
+
+// AuditLog reads the audit log.
+type AuditLog interface {
+	// List returns entries, newest first. It blocks on the database, and may return [storage.ErrUnavailable].
+	List(ctx context.Context, filter auditdb.Query) ([]auditdb.Entry, error)
+	// Retention returns how long entries are retained.
+	Retention() time.Duration
+}
+
+// Config configures a Service.
 type Config struct {
 	Host
 
-	Nodes    rpc.Peers
-	Rooms    *live.Rooms
-	Media    prometheus.Collector // the SFU
-	DB       *storage.DB
-	Files    *filedb.Store
-	Audit    *audit.Log
+	Nodes rpc.Peers
+	Rooms Rooms
+	Media prometheus.Collector // the SFU
+	DB    *storage.DB
+	Audit AuditLog
+	// FileUsage returns the size of all stored files and their quota, in bytes. It is nil without file storage.
+	FileUsage func(context.Context) (used, limit int64, err error)
+	// Webhooks returns the state of webhook deliveries. It is nil without webhooks.
 	Webhooks func(context.Context) (webhook.View, error)
 	// Authorize returns a protocol error unless the caller may use the service.
 	Authorize func(context.Context, identity.Identity) error

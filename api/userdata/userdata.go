@@ -1,0 +1,32 @@
+// Package userdata defines how a service exports and erases what it stores about a user.
+package userdata
+
+import (
+	"context"
+	"errors"
+	"io"
+
+	"hubbub/api/identity"
+)
+
+// Provider exports and deletes one kind of user data.
+type Provider struct {
+	Name string // key in the data export
+	// Export calls write with each of the user's records, which are encoded as JSON.
+	Export func(ctx context.Context, who identity.Identity, write func(record any) error) error
+	// Files calls each for every file of the user. Optional.
+	Files func(ctx context.Context, who identity.Identity, each func(File) error) error
+	// Erase deletes the user's data before the account is deleted. It must be idempotent.
+	Erase func(ctx context.Context, user string) error
+}
+
+// File is a user's file.
+type File struct {
+	ID   string // alphanumeric
+	Name string // a valid file name when joined with ID
+	// Open returns the content, which the caller must close, or ErrGone.
+	Open func(ctx context.Context) (io.ReadCloser, error)
+}
+
+// ErrGone means that a File was deleted after it was listed.
+var ErrGone = errors.New("file was deleted")
