@@ -36,8 +36,8 @@ func tokenOf(t *testing.T, name string) string {
 func (s *server) beaInTea() (bea *testclient.Person, tea string) {
 	s.Helper()
 	bea = s.Connect(s.T, client.ConnectParams{Token: tokenOf(s.T, "Bea"), Conversations: true})
-	bea.MakesRoom("tea", client.RoomSettings{})
-	return bea, bea.Opens(client.OpenParams{Room: "tea"}).ID
+	bea.MustMakeRoom("tea", client.RoomSettings{})
+	return bea, bea.MustOpenConversation(client.OpenParams{Room: "tea"}).ID
 }
 
 // adaInTea has Ada open that room in a terminal.
@@ -98,8 +98,8 @@ func TestChatInteractive(t *testing.T) {
 	t.Parallel()
 	s := chatServer(t)
 	bea, tea := s.beaInTea()
-	bea.MakesRoom("茶馆", client.RoomSettings{})
-	bea.Says(tea, "还有谁在?")
+	bea.MustMakeRoom("茶馆", client.RoomSettings{})
+	bea.MustPost(tea, "还有谁在?")
 
 	ada := s.adaInTea()
 	ada.sees("#tea", "#茶馆", "Bea 还有谁在?")
@@ -120,7 +120,7 @@ func TestChatInteractive(t *testing.T) {
 	ada.sees("@Bea", "悄悄话")
 	ada.types(":j 茶\t\r")
 	ada.sees("No messages yet.")
-	bea.Says(whisper.Conversation, "听到了")
+	bea.MustPost(whisper.Conversation, "听到了")
 	ada.sees("Bea whispers: 听到了")
 	ada.types(":r 好的\r")
 	bea.WantPost("好的")
@@ -152,7 +152,7 @@ func TestTerminalPostsOnlyKnownSlashCommands(t *testing.T) {
 	t.Parallel()
 	s := chatServer(t)
 	bea, tea := s.beaInTea()
-	dice := s.Connect(t, client.ConnectParams{Token: s.Owner(t, s.ownersLink()).MakesBot("Dice").Token})
+	dice := s.Connect(t, client.ConnectParams{Token: s.Owner(t, s.ownersLink()).MustMakeBot("Dice").Token})
 	require.NoError(t, dice.SetCommands(t.Context(), map[string]string{"roll": "Rolls dice"}))
 	bea.WantCommand(tea, "roll")
 	ada := s.adaInTea()
@@ -175,7 +175,7 @@ func TestChatResumesWithoutMessageLoss(t *testing.T) {
 	bea, tea := s.beaInTea()
 	ada := s.adaInTea()
 	ada.sees("No messages yet.")
-	bea.Says(tea, "before")
+	bea.MustPost(tea, "before")
 	ada.sees("before")
 
 	s.signal(syscall.SIGKILL)
@@ -184,7 +184,7 @@ func TestChatResumesWithoutMessageLoss(t *testing.T) {
 	ada.sees("… written meanwhile")
 
 	bea = chatServer(t, arguments...).Reader(t, "bea")
-	bea.Says(bea.Opens(client.OpenParams{Room: "tea"}).ID, "after")
+	bea.MustPost(bea.MustOpenConversation(client.OpenParams{Room: "tea"}).ID, "after")
 	ada.seesNoMore("… written meanwhile") // the server has stored it, perhaps before Bea joined
 	ada.sees("before", "after", "written meanwhile")
 	ada.seesNoMore("Connection lost")
@@ -199,10 +199,10 @@ func TestChatStripsTerminalEscapes(t *testing.T) {
 	t.Parallel()
 	s := chatServer(t)
 	bea, tea := s.beaInTea()
-	bea.Says(tea, "\x1b]0;owned\x07\x1b[2J\x1b[?1049l\x07hi\u009b31m\x1b]52;c;b3duZWQ=\x07 there")
+	bea.MustPost(tea, "\x1b]0;owned\x07\x1b[2J\x1b[?1049l\x07hi\u009b31m\x1b]52;c;b3duZWQ=\x07 there")
 	ada := s.adaInTea()
 	ada.sees("Bea hi31m there", "#tea")
-	bea.Says(tea, "\x07\x1bc\x1b[Hlater")
+	bea.MustPost(tea, "\x07\x1bc\x1b[Hlater")
 	ada.sees("Bea hi31m there", "later", "#tea")
 	ada.mu.Lock()
 	defer ada.mu.Unlock()
@@ -273,7 +273,7 @@ func greets(who *testclient.Person, conversation string, noticed func() bool) {
 	pace := time.NewTicker(300 * time.Millisecond) // stay under the rate limit
 	defer pace.Stop()
 	wait.Until(who.T, "the bots read the room", func() bool {
-		who.Says(conversation, "hello")
+		who.MustPost(conversation, "hello")
 		<-pace.C
 		return noticed()
 	})
@@ -285,7 +285,7 @@ func TestChatFollowPrintsMessages(t *testing.T) {
 	bea, tea := s.beaInTea()
 	lines, objects := s.program("Reader"), s.program("Parser", "--json")
 	greets(bea, tea, func() bool { return lines.stdout.String() != "" && objects.stdout.String() != "" })
-	bea.Says(tea, "two\nlines \x1b[31m\u009b\\")
+	bea.MustPost(tea, "two\nlines \x1b[31m\u009b\\")
 	const lineWithTwo = `(.*two.*)\n`
 	fields := strings.Split(lines.await(&lines.stdout, lineWithTwo), "\t")
 	require.Equal(t, []string{"tea", "Bea", `two\nlines \\`}, fields[1:])
@@ -321,9 +321,9 @@ func TestChatProgramsReplyOnlyToHumans(t *testing.T) {
 	}
 	greets(bea, tea, func() bool { return answers(1) })
 
-	bea.Says(tea, "fail")
-	bea.Says(tea, "hang")
-	last := bea.Says(tea, "the end").Seq
+	bea.MustPost(tea, "fail")
+	bea.MustPost(tea, "hang")
+	last := bea.MustPost(tea, "the end").Seq
 	wait.Until(t, "both reply", func() bool { return answers(last) })
 	automatic := make(map[int]bool)
 	for _, p := range postsIn(bea, tea) {

@@ -109,7 +109,7 @@ func TestMigrateServerIntoCluster(t *testing.T) {
 	phone := addPasskey(t, boss, origin)
 	var signUp struct{ Secret string }
 	boss.MustCall("make_link", map[string]any{"kind": "invite"}, &signUp)
-	room := boss.MakesRoom("tea", client.RoomSettings{})
+	room := boss.MustMakeRoom("tea", client.RoomSettings{})
 	boss.WithSlots(room.Name, 1)
 	require.NoError(t, boss.Record(t.Context(), true))
 	boss.Voice.Say(150, testclient.Loud, true)
@@ -161,7 +161,7 @@ func TestMigrateServerIntoCluster(t *testing.T) {
 	assert.Equal(t, http.StatusCreated, s.account("sign_up", fmt.Sprintf(`{"login":"ben","password":"correct horse","name":"Ben","link":%q}`, signUp.Secret)))
 	assert.Equal(t, "agreed", downloaded(t, s.HTTPClient(session.Token), file))
 	assert.Equal(t, audio, downloaded(t, s.HTTPClient(session.Token), track))
-	assert.Equal(t, 3, again.Says(room.Conversation, "more oolong").Seq)
+	assert.Equal(t, 3, again.MustPost(room.Conversation, "more oolong").Seq)
 	for text, want := range map[string][]int{"oolong": {3, 2}, "乌龙": {2}, "minutes": {2}} {
 		found, _, err := again.Search(t.Context(), client.SearchParams{Text: text})
 		require.NoError(t, err)

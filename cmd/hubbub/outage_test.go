@@ -80,8 +80,8 @@ func TestExitsWhenDatabaseRefusesConnection(t *testing.T) {
 func testOutage(t *testing.T, postgres *database.Postgres, end, resume func()) {
 	s := startServer(t, nil, "--database="+postgres.URL(), testKey)
 	ada, bea, cem := s.Reader(t, "ada"), s.Reader(t, "bea"), s.Reader(t, "cem")
-	ada.MakesRoom("tea", client.RoomSettings{})
-	between := ada.Opens(client.OpenParams{User: "bea"}).ID
+	ada.MustMakeRoom("tea", client.RoomSettings{})
+	between := ada.MustOpenConversation(client.OpenParams{User: "bea"}).ID
 	ada.In("tea")
 	bea.In("tea")
 	write := func(text string) client.PostReceipt {
@@ -105,9 +105,9 @@ func testOutage(t *testing.T, postgres *database.Postgres, end, resume func()) {
 	require.NotEmpty(t, write("second").Pending)
 	require.Zero(t, dan.MustChat("hello room").Seq)
 	bea.WantPost("hello room")
-	dan.Whispers("bea", "psst")
+	dan.MustWhisper("bea", "psst")
 	testclient.Await(bea, "whisper", func(w client.Whisper) bool { return w.Text == "psst" })
-	bea.Declines(ada.Rings("bea", "audio").ID)
+	bea.MustDecline(ada.MustRing("bea", "audio").ID)
 	require.ErrorContains(t, wait.Receive(t, "the search response", asked), "503")
 
 	resume()

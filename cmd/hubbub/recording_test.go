@@ -29,7 +29,7 @@ func TestRecordingSurvivesServerLoss(t *testing.T) {
 	arguments := []string{"--data=" + data, testKey}
 	s := startServer(t, nil, arguments...)
 	ada := s.Reader(t, "ada")
-	room := ada.MakesRoom("tea", client.RoomSettings{}).Name
+	room := ada.MustMakeRoom("tea", client.RoomSettings{}).Name
 	ada.WithSlots(room, 1)
 	require.NoError(t, ada.Record(t.Context(), true))
 	ada.Voice.Say(150, testclient.Loud, true)
@@ -81,7 +81,7 @@ func awaitPieces(t *testing.T, at storage.Location, nodes int) {
 // recorded waits for the recording of a room.
 func recorded(t *testing.T, who *testclient.Person, room string) client.Post {
 	t.Helper()
-	conversation := who.Opens(client.OpenParams{Room: room}).ID
+	conversation := who.MustOpenConversation(client.OpenParams{Room: room}).ID
 	if posts := postsIn(who, conversation); len(posts) > 0 {
 		return posts[0]
 	}
@@ -101,7 +101,7 @@ func TestRecordingSurvivesNodeLoss(t *testing.T) {
 		return testclient.Endpoint{URL: n.URL}.Reader(t, user)
 	}
 	ada, ben := on(nodes[0], "ada"), on(nodes[1], "ben")
-	room := ada.MakesRoom("tea", client.RoomSettings{}).Name
+	room := ada.MustMakeRoom("tea", client.RoomSettings{}).Name
 	ada.WithSlots(room, 2)
 	ben.WithSlots(room, 2)
 	require.NoError(t, ada.Record(t.Context(), true))

@@ -103,7 +103,7 @@ func TestWebhooksAreDeliveredAfterCrashes(t *testing.T) {
 	arguments := append(h.arguments(), "--data="+t.TempDir())
 	s := startServer(t, nil, arguments...)
 	ada := s.Reader(t, "ada")
-	ada.MakesRoom("tea", client.RoomSettings{})
+	ada.MustMakeRoom("tea", client.RoomSettings{})
 	var texts []string
 	for kill := range 4 {
 		ada.In("tea")
@@ -161,7 +161,7 @@ func TestWebhooksSendEndEventsAfterRestart(t *testing.T) {
 	for _, signal := range []syscall.Signal{syscall.SIGKILL, syscall.SIGTERM} {
 		ada, bea := s.Reader(t, "ada").In("tea"), s.Reader(t, "bea")
 		h.wants("participant.joined " + ada.ID())
-		bea.Accepts(ada.Rings("bea", "audio").ID)
+		bea.MustAccept(ada.MustRing("bea", "audio").ID)
 		h.wants("call.changed accepted")
 		before := len(h.events())
 		s.signal(signal)
@@ -180,7 +180,7 @@ func TestWebhooksFollowTheCommitOrderOfPostgres(t *testing.T) {
 	nodes := startNodes(t, 3, append(h.arguments(), "--database="+database.PostgresURL(t), "--files=none")...)
 	t.Cleanup(func() { assert.NoError(t, nodes.Stop()) })
 	host := testclient.Endpoint{URL: nodes[0].URL}.Reader(t, "host")
-	host.MakesRoom("tea", client.RoomSettings{})
+	host.MustMakeRoom("tea", client.RoomSettings{})
 	host.In("tea")
 	const writers, messages = 6, 8
 	stays, bySeq := make([][]string, writers), make([]string, writers*messages)

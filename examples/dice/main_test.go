@@ -17,7 +17,7 @@ func TestExampleRollsDice(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() { ended <- run(ctx) }()
 
-	tea := ada.Opens(client.OpenParams{Room: ada.MakesRoom("tea", client.RoomSettings{}).Name})
+	tea := ada.MustOpenConversation(client.OpenParams{Room: ada.MustMakeRoom("tea", client.RoomSettings{}).Name})
 	ada.WantCommand(tea.ID, "roll")
 	sent, err := ada.Post(t.Context(), client.PostParams{Conversation: tea.ID, Text: "/roll 3d2"})
 	require.NoError(t, err)

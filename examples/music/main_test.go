@@ -22,7 +22,7 @@ func TestExamplePlaysAudio(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() { ended <- run(ctx) }()
 
-	room := ada.MakesRoom("kitchen", client.RoomSettings{})
+	room := ada.MustMakeRoom("kitchen", client.RoomSettings{})
 	heard := make(chan []byte, 10_000)
 	ear, err := testclient.Engine(t, client.EngineConfig{}).NewMedia(client.MediaConfig{Slots: 1, OnPacket: func(p client.Packet) { heard <- bytes.Clone(p.Payload) }})
 	require.NoError(t, err)
@@ -32,9 +32,9 @@ func TestExamplePlaysAudio(t *testing.T) {
 	require.NoError(t, ear.Connected(wait.Context(t)))
 
 	ada.WantCommand(room.Conversation, "play")
-	ada.Says(room.Conversation, "/play ../../nothing")
+	ada.MustPost(room.Conversation, "/play ../../nothing")
 	ada.WantPost("I can’t play that.")
-	ada.Says(room.Conversation, "/play speech")
+	ada.MustPost(room.Conversation, "/play speech")
 	content, err := os.ReadFile(folder + "/speech.opus")
 	require.NoError(t, err)
 	for i := range 50 { // a second
@@ -43,7 +43,7 @@ func TestExamplePlaysAudio(t *testing.T) {
 		require.GreaterOrEqual(t, at, 0, "packet %d is not the next of the file", i)
 		content = content[at+len(packet):]
 	}
-	ada.Says(room.Conversation, "/stop")
+	ada.MustPost(room.Conversation, "/stop")
 	testclient.Await(ada, "participant_left", func(client.LeftEvent) bool { return true })
 	leave()
 	require.ErrorIs(t, <-ended, context.Canceled)

@@ -42,7 +42,7 @@ func TestWatchersReceiveActiveSpeakers(t *testing.T) {
 	t.Parallel()
 	s := start(t, "--api-key", testclient.TestKey.Flag())
 	ada, watcher := s.Member(t, "ada", nil), s.Member(t, "watcher", testclient.Grants{"list": true})
-	ada.MakesRoom("tea", client.RoomSettings{})
+	ada.MustMakeRoom("tea", client.RoomSettings{})
 	_, err := watcher.WatchRooms(wait.Context(t), true)
 	require.NoError(t, err)
 	stop := ada.WithSlots("tea", 0).Voice.Talk(t)

@@ -1,6 +1,6 @@
 // Package blackbox tests the server process end to end: audio, video, sockets, signals and crashes. It runs the real
 // binary, with the race detector if the tests use it, and drives it with the Go client. Messaging is tested in-process
-// in package signaling.
+// in test/protocol.
 //
 // This package must not import the server's packages.
 package blackbox

@@ -15,15 +15,15 @@ import (
 // Start starts a server with a bot, sets HUBBUB and TOKEN for it, and returns the server's owner.
 func Start(t *testing.T, bot string) *testclient.Person {
 	t.Helper()
-	server := inprocess.Start(t, nil)
+	s := inprocess.Start(t, nil)
 	mux := http.NewServeMux()
-	server.Node.Route(mux)
+	s.Node.Route(mux)
 	web := httptest.NewServer(mux)
 	t.Cleanup(web.Close)
-	link, err := server.Node.FirstOwner(t.Context())
+	link, err := s.Node.FirstOwner(t.Context())
 	require.NoError(t, err)
-	owner := server.Owner(t, link)
+	owner := s.Owner(t, link)
 	t.Setenv("HUBBUB", web.URL)
-	t.Setenv("TOKEN", owner.MakesBot(bot).Token)
+	t.Setenv("TOKEN", owner.MustMakeBot(bot).Token)
 	return owner
 }

@@ -1,5 +1,5 @@
-// Package scenario holds the server configurations and client actions that the protocol tests in signaling and
-// service/* have in common. An action fails the test if the server rejects it.
+// Package scenario holds the server configurations and client actions that the packages of test/protocol have
+// in common. An action fails the test if the server rejects it.
 package scenario
 
 import (

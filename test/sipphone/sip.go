@@ -1,5 +1,5 @@
-// Package sipphone is a SIP phone for tests and benchmarks. It writes its messages as text, so that it shares no SIP code
-// with the server, and speaks µ-law over UDP on loopback.
+// Package sipphone is a SIP phone for tests and benchmarks. It writes its messages as text, so that it shares no SIP
+// code with the server, and speaks µ-law over UDP on loopback.
 package sipphone
 
 import (

@@ -21,8 +21,8 @@ func (p Endpoint) Owner(t testing.TB, link string) *Person {
 	return p.Connect(t, client.ConnectParams{Token: in.Token, Conversations: true})
 }
 
-// MakesBot creates a bot and returns its token.
-func (p *Person) MakesBot(name string) client.MadeBot {
+// MustMakeBot creates a bot and returns its token.
+func (p *Person) MustMakeBot(name string) client.MadeBot {
 	p.T.Helper()
 	made, err := p.MakeBot(wait.Context(p.T), name, "")
 	if err != nil {

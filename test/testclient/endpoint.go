@@ -1,5 +1,5 @@
-// Package testclient provides protocol-level test clients that record the notifications, audio and video they receive. The
-// server may be a process, a cluster node or an in-process handler.
+// Package testclient provides protocol-level test clients that record the notifications, audio and video they receive.
+// The server may be a process, a cluster node or an in-process handler.
 package testclient
 
 import (

@@ -42,8 +42,8 @@ type Audience struct {
 	frames []int
 }
 
-// ListensToSongs joins a room without a microphone.
-func (p *Person) ListensToSongs(room string) *Audience {
+// JoinAsAudience joins a room without a microphone.
+func (p *Person) JoinAsAudience(room string) *Audience {
 	p.T.Helper()
 	a := &Audience{t: p.T}
 	media, err := Engine(p.T, client.EngineConfig{}).NewMedia(client.MediaConfig{ListensOnly: true, Slots: 1, OnPacket: func(packet client.Packet) {

@@ -8,8 +8,8 @@ import (
 	"hubbub/test/wait"
 )
 
-// Rings calls a user, failing the test on error.
-func (p *Person) Rings(user, media string) client.Call {
+// MustRing calls a user, failing the test on error.
+func (p *Person) MustRing(user, media string) client.Call {
 	p.T.Helper()
 	c, err := p.Ring(wait.Context(p.T), user, media)
 	if err != nil {
@@ -18,19 +18,19 @@ func (p *Person) Rings(user, media string) client.Call {
 	return c
 }
 
-// Accepts answers a call, once it rings.
-func (p *Person) Accepts(call string) client.Call {
+// MustAccept answers a call, once it rings.
+func (p *Person) MustAccept(call string) client.Call {
 	p.T.Helper()
-	return p.answers(call, true)
+	return p.answer(call, true)
 }
 
-// Declines refuses a call, once it rings.
-func (p *Person) Declines(call string) client.Call {
+// MustDecline refuses a call, once it rings.
+func (p *Person) MustDecline(call string) client.Call {
 	p.T.Helper()
-	return p.answers(call, false)
+	return p.answer(call, false)
 }
 
-func (p *Person) answers(call string, accept bool) client.Call {
+func (p *Person) answer(call string, accept bool) client.Call {
 	p.T.Helper()
 	Await(p, "call", func(e client.CallEvent) bool { return e.Call.ID == call })
 	c, err := p.Answer(wait.Context(p.T), call, accept)
@@ -40,8 +40,8 @@ func (p *Person) answers(call string, accept bool) client.Call {
 	return c
 }
 
-// HangsUp ends a call.
-func (p *Person) HangsUp(call string) client.Call {
+// MustHangUp ends a call.
+func (p *Person) MustHangUp(call string) client.Call {
 	p.T.Helper()
 	c, err := p.HangUp(wait.Context(p.T), call)
 	if err != nil {
@@ -55,19 +55,19 @@ func (p *Person) WantCall(call string, states ...string) {
 	p.T.Helper()
 	Await(p, "call", func(e client.CallEvent) bool { return e.Call.ID == call && e.Call.State == states[len(states)-1] })
 	p.WantOpen() // flushes earlier notifications
-	var told []string
+	var received []string
 	for _, e := range Received[client.CallEvent](p, "call") {
 		if e.Call.ID == call {
-			told = append(told, e.Call.State)
+			received = append(received, e.Call.State)
 		}
 	}
-	if !slices.Equal(told, states) {
-		p.T.Errorf("%s received the states %v, want %v", p.Hello.User.Name, told, states)
+	if !slices.Equal(received, states) {
+		p.T.Errorf("%s received the states %v, want %v", p.Hello.User.Name, received, states)
 	}
 }
 
-// Whispers sends a whisper to a user, and returns "delivered" or "stored".
-func (p *Person) Whispers(user, text string) (status string) {
+// MustWhisper sends a whisper to a user, and returns "delivered" or "stored".
+func (p *Person) MustWhisper(user, text string) (status string) {
 	p.T.Helper()
 	r, err := p.Whisper(wait.Context(p.T), user, text, "")
 	if err != nil {
@@ -76,8 +76,8 @@ func (p *Person) Whispers(user, text string) (status string) {
 	return r.Status
 }
 
-// Whispered returns the texts of all whispers received on this connection.
-func (p *Person) Whispered() []string {
+// ReceivedWhispers returns the texts of all whispers received on this connection.
+func (p *Person) ReceivedWhispers() []string {
 	p.T.Helper()
 	var texts []string
 	for _, w := range Received[client.Whisper](p, "whisper") {
@@ -89,23 +89,23 @@ func (p *Person) Whispered() []string {
 // WantWhispers waits for whispers, and checks that these are all, in this order.
 func (p *Person) WantWhispers(texts ...string) {
 	p.T.Helper()
-	wait.Until(p.T, p.Hello.User.Name+" gets their whispers", func() bool { return len(p.Whispered()) >= len(texts) })
+	wait.Until(p.T, p.Hello.User.Name+" gets their whispers", func() bool { return len(p.ReceivedWhispers()) >= len(texts) })
 	p.WantOpen() // flushes any extra whisper
-	if got := p.Whispered(); !slices.Equal(got, texts) {
+	if got := p.ReceivedWhispers(); !slices.Equal(got, texts) {
 		p.T.Errorf("%s (%s) received %q, want %q", p.Hello.User.Name, p.Hello.Node, got, texts)
 	}
 }
 
-// Acknowledges acknowledges the i-th whisper received.
-func (p *Person) Acknowledges(i int) {
+// MustAck acknowledges the i-th whisper received.
+func (p *Person) MustAck(i int) {
 	p.T.Helper()
 	if err := p.Ack(wait.Context(p.T), Received[client.Whisper](p, "whisper")[i].ID); err != nil {
 		p.T.Error(err)
 	}
 }
 
-// Opens finds or creates a conversation.
-func (p *Person) Opens(params client.OpenParams) client.Conversation {
+// MustOpenConversation finds or creates a conversation.
+func (p *Person) MustOpenConversation(params client.OpenParams) client.Conversation {
 	p.T.Helper()
 	c, err := p.OpenConversation(wait.Context(p.T), params)
 	if err != nil {
@@ -114,8 +114,8 @@ func (p *Person) Opens(params client.OpenParams) client.Conversation {
 	return c
 }
 
-// Says posts a message, which must be persisted immediately.
-func (p *Person) Says(conversation, text string, mentions ...string) client.PostReceipt {
+// MustPost posts a message, which must be persisted immediately.
+func (p *Person) MustPost(conversation, text string, mentions ...string) client.PostReceipt {
 	p.T.Helper()
 	r, err := p.Post(wait.Context(p.T), client.PostParams{Conversation: conversation, Text: text, Mentions: mentions})
 	if err != nil || r.Pending != "" {
@@ -130,8 +130,8 @@ func (p *Person) WantPost(text string) client.Post {
 	return Await(p, "post", func(e client.PostEvent) bool { return e.Post.Text == text }).Post
 }
 
-// MakesRoom creates a persistent room.
-func (p *Person) MakesRoom(name string, s client.RoomSettings) client.LastingRoom {
+// MustMakeRoom creates a persistent room.
+func (p *Person) MustMakeRoom(name string, s client.RoomSettings) client.LastingRoom {
 	p.T.Helper()
 	made, err := p.MakeRoom(wait.Context(p.T), name, s)
 	if err != nil {

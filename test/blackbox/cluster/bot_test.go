@@ -23,8 +23,8 @@ func TestBotFollowsADrainAndKeepsPlaying(t *testing.T) {
 	backend := client.HTTP{URL: staying.place().URL, Key: testclient.TestKey.Flag()}
 	require.NoError(t, backend.Call(t.Context(), "make_bot", map[string]string{"name": "Gramophone"}, &made))
 	ada := staying.member(t, "ada")
-	tea := ada.MakesRoom("tea", client.RoomSettings{}).Conversation
-	audience := ada.ListensToSongs("tea")
+	tea := ada.MustMakeRoom("tea", client.RoomSettings{}).Conversation
+	audience := ada.JoinAsAudience("tea")
 
 	// Like a load balancer that notices the drain late, the first retry reaches the draining node too.
 	var dials atomic.Int32
@@ -49,7 +49,7 @@ func TestBotFollowsADrainAndKeepsPlaying(t *testing.T) {
 		})
 	})
 	ada.WantCommand(tea, "play")
-	ada.Says(tea, "/play")
+	ada.MustPost(tea, "/play")
 	audience.WantMore(10)
 
 	draining.drain(t)

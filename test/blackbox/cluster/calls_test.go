@@ -47,7 +47,7 @@ func TestCallRingsOnAllNodesAndOneDeviceAnswers(t *testing.T) {
 	for range full(50, 5) {
 		ada, bea := c.two(t)
 		devices := []*testclient.Person{bea, c.members[0].member(t, bea.User()), c.members[2].member(t, bea.User())}
-		call := ada.Rings(bea.User(), "audio")
+		call := ada.MustRing(bea.User(), "audio")
 		for _, d := range devices {
 			d.WantCall(call.ID, "ringing")
 		}
@@ -67,7 +67,7 @@ func TestCallRingsOnAllNodesAndOneDeviceAnswers(t *testing.T) {
 		assert.Equal(t, "accepted", late.Hello.Calls[0].State)
 		cem := c.members[2].member(t, testclient.Unique("cem"))
 		assert.Equal(t, 486, cem.ErrorCode("call", map[string]string{"to": bea.User(), "media": "audio"}))
-		late.HangsUp(call.ID)
+		late.MustHangUp(call.ID)
 		for _, d := range append(devices, ada) {
 			d.WantCall(call.ID, "ringing", "accepted", "ended")
 		}
@@ -81,8 +81,8 @@ func TestCallsEndAfterNodeLossAndGracePeriod(t *testing.T) {
 	c := begin(t, layout{nodes: 2, redis: true, args: []string{"--grace", "4s"}})
 	ada, bea := c.two(t)
 	cem, dora := c.two(t)
-	ringing := ada.Rings(bea.User(), "audio")
-	accepted := dora.Accepts(cem.Rings(dora.User(), "audio").ID)
+	ringing := ada.MustRing(bea.User(), "audio")
+	accepted := dora.MustAccept(cem.MustRing(dora.User(), "audio").ID)
 	cem.In(accepted.Room)
 	dora.In(accepted.Room)
 	bea.WantCall(ringing.ID, "ringing")

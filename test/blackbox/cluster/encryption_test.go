@@ -50,9 +50,9 @@ func TestEncryptedRoomSurvivesADrain(t *testing.T) {
 		})
 	})
 	ada := staying.member(t, "ada")
-	tea := ada.MakesRoom("tea", client.RoomSettings{}).Conversation
+	tea := ada.MustMakeRoom("tea", client.RoomSettings{}).Conversation
 	ada.WantCommand(tea, "come")
-	ada.Says(tea, "/come")
+	ada.MustPost(tea, "/come")
 	bot := &testclient.Person{T: t, Client: wait.Receive(t, "the command", bots)}
 	bot.JoinWith(params(), engine, client.MediaConfig{Slots: 2})
 	ada.JoinWith(params(), engine, client.MediaConfig{Slots: 2})

@@ -54,7 +54,7 @@ func TestAnotherNodeTakesOverTheTrunk(t *testing.T) {
 		leader, other = other, leader
 	}
 	ada := other.member(t, "ada")
-	ada.MakesRoom("tea", client.RoomSettings{})
+	ada.MustMakeRoom("tea", client.RoomSettings{})
 	ada.WithSlots("tea", 2)
 	dialIn, err := ada.SetDialIn(wait.Context(t), "tea", true)
 	require.NoError(t, err)

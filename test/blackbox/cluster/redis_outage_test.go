@@ -88,18 +88,18 @@ func TestCallsWithoutRedis(t *testing.T) {
 	c := begin(t, layout{nodes: 2, redis: true})
 	ada, bea := c.two(t)
 	cem, dora := c.members[0].member(t, testclient.Unique("cem")), c.members[0].member(t, testclient.Unique("dora"))
-	call := bea.Accepts(ada.Rings(bea.User(), "audio").ID)
+	call := bea.MustAccept(ada.MustRing(bea.User(), "audio").ID)
 	c.redis.kill()
 	// An accepted call continues and can be ended.
 	wantAllHeard(t, []*person{c.talkIn(t, c.members[0], call.Room, ada.User()), c.talkIn(t, c.members[1], call.Room, bea.User())})
 	for to, code := range map[string]int{bea.User(): 503, "nobody": 480, ada.User(): 486} { // the last is of the same node
 		assert.Equal(t, code, cem.ErrorCode("call", map[string]string{"to": to, "media": "audio"}), "calling %s", to)
 	}
-	ada.HangsUp(call.ID)
+	ada.MustHangUp(call.ID)
 	bea.WantCall(call.ID, "ringing", "accepted", "ended")
 
 	// Users on the same node can call each other.
-	local := dora.Accepts(cem.Rings(dora.User(), "audio").ID)
+	local := dora.MustAccept(cem.MustRing(dora.User(), "audio").ID)
 	require.NoError(t, c.redis.start())
 	// Redis restarted empty. Cross-node calls work again, and the local call ends normally.
 	var again client.Call
@@ -111,6 +111,6 @@ func TestCallsWithoutRedis(t *testing.T) {
 		_, err := bea.Answer(wait.Context(t), again.ID, true)
 		return err
 	})
-	cem.HangsUp(local.ID)
+	cem.MustHangUp(local.ID)
 	dora.WantCall(local.ID, "ringing", "accepted", "ended")
 }

@@ -38,11 +38,11 @@ func TestAnUpgradeLosesNobody(t *testing.T) {
 	persistent := testclient.Unique("lasting")
 	maker := one.member(t, "maker")
 	releaseHasThem := maker.ErrorCode("set_quality", map[string]any{"quality": 96}) != client.CodeMethodNotFound
-	maker.MakesRoom(persistent, client.RoomSettings{})
+	maker.MustMakeRoom(persistent, client.RoomSettings{})
 	inPersistent := []*person{c.enter(t, three, persistent, "ada"), c.enter(t, one, persistent, "ben")}
 
 	caller, called := two.member(t, testclient.Unique("caller")), three.attentive(t, testclient.Unique("called"))
-	call := called.Accepts(caller.Rings(called.User(), "audio").ID)
+	call := called.MustAccept(caller.MustRing(called.User(), "audio").ID)
 	inCall := []*person{c.talkIn(t, two, call.Room, caller.User()), c.talkIn(t, three, call.Room, called.User())}
 
 	for _, p := range []*testclient.Person{maker, caller, called} { // a draining node waits for clients that stay
@@ -145,11 +145,11 @@ func (c *cluster) wantNewerFeatures(t *testing.T, n *node, all []*person, releas
 func wantCall(t *testing.T, from, to *node) {
 	t.Helper()
 	caller, called := from.member(t, testclient.Unique("caller")), to.member(t, testclient.Unique("called"))
-	call := caller.Rings(called.User(), "audio")
+	call := caller.MustRing(called.User(), "audio")
 	called.WantCall(call.ID, "ringing")
-	called.Accepts(call.ID)
+	called.MustAccept(call.ID)
 	caller.WantCall(call.ID, "ringing", "accepted")
-	caller.HangsUp(call.ID)
+	caller.MustHangUp(call.ID)
 	called.WantCall(call.ID, "ringing", "accepted", "ended")
 	caller.MustLeave()
 	called.MustLeave()
@@ -161,7 +161,7 @@ func wantWhisperStored(t *testing.T, from, before, after *node) {
 	away := before.member(t, testclient.Unique("away"))
 	away.MustLeave()
 	writer := from.member(t, testclient.Unique("writer"))
-	require.Equal(t, "stored", writer.Whispers(away.User(), "for later"))
+	require.Equal(t, "stored", writer.MustWhisper(away.User(), "for later"))
 	writer.MustLeave()
 	back := after.member(t, away.User())
 	back.WantWhispers("for later")

@@ -19,7 +19,7 @@ import (
 func whisper(t *testing.T, from *testclient.Person, to, text, status string) {
 	t.Helper()
 	began := time.Now()
-	got := from.Whispers(to, text)
+	got := from.MustWhisper(to, text)
 	assert.True(t, got == status || status == "delivered" && time.Since(began) >= 2*time.Second, "the whisper %q is %q, want %q", text, got, status)
 }
 
@@ -35,8 +35,8 @@ func wantWaiting(t *testing.T, n *node, user string, texts ...string) {
 	wait.Until(t, fmt.Sprintf("%q wait for %s on %s", texts, user, n.name), func() bool {
 		late := n.member(t, user)
 		defer late.Abort()
-		poll(time.Second, func() bool { return len(late.Whispered()) >= max(1, len(texts)) })
-		return slices.Equal(late.Whispered(), texts)
+		poll(time.Second, func() bool { return len(late.ReceivedWhispers()) >= max(1, len(texts)) })
+		return slices.Equal(late.ReceivedWhispers(), texts)
 	})
 }
 
@@ -111,9 +111,9 @@ func whispersWait(t *testing.T, c *cluster) {
 	first.WantWhispers(texts...)
 	second.WantWhispers(texts...)
 	for i := range texts[:14] {
-		second.Acknowledges(i)
+		second.MustAck(i)
 	}
-	first.Acknowledges(0) // again, and late
+	first.MustAck(0) // again, and late
 	for _, n := range c.members {
 		wantWaiting(t, n, absent, texts[14:]...)
 	}
@@ -138,7 +138,7 @@ func whispersAreSentOnce(t *testing.T, c *cluster) {
 	}
 	device := c.members[2].member(t, bea)
 	device.WantWhispers("once")
-	device.Acknowledges(0)
+	device.MustAck(0)
 	// A sender that got "stored" may get it again; a retry after the whisper is settled reports the delivery.
 	wait.Until(t, "a duplicate is reported as delivered", func() bool { return again(0) == "delivered" })
 	device.WantWhispers("once")
