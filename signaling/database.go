@@ -18,20 +18,26 @@ import (
 
 // addStored sets up the features that need a database: messages, files, accounts and Web Push.
 func (s *Server) addStored() {
-	var pages *linkpreview.Fetcher
-	if !s.cfg.NoPreviews {
-		pages = linkpreview.New(s.cfg.AllowRequestsTo)
-	}
-	s.posts = conversation.New(s.ctx, conversation.Config{
+	cfg := conversation.Config{
 		Groups: s.groups, Privacy: s.privacy,
-		Rooms: s.catalog, Notifier: func() conversation.Notifier { return s.notices }, OnFilesReleased: s.attached.Sweep,
-		Storage: s.cfg.Storage, Hub: s.sessions.hub, Whispers: s.whispers, Inbox: s.inbox, Tasks: s.tasks, Pages: pages, Hooks: s.hooks, Log: s.log,
+		Rooms: s.catalog, Notifier: func() conversation.Notifier { return s.notices },
+		Storage: s.cfg.Storage, Hub: s.sessions.hub, Whispers: s.whispers, Inbox: s.inbox, Tasks: s.tasks, Log: s.log,
 		OnMessage: func(p postdb.Post, room string, users []string) {
 			s.bots.Dispatch(bots.Message{
 				From: identity.User{ID: p.From.ID, Name: p.From.Name}, Text: p.Text, Room: room, Users: users, Conversation: p.Conversation.String(), Seq: p.Seq,
 			})
 		},
-	})
+	}
+	if !s.cfg.NoPreviews {
+		cfg.FetchPreview = linkpreview.New(s.cfg.AllowRequestsTo).Fetch
+	}
+	if s.hooks != nil {
+		cfg.WebhookQueue, cfg.WebhookOrder = s.hooks, s.hooks
+	}
+	if s.attached != nil {
+		cfg.OnFilesReleased = s.attached.Sweep
+	}
+	s.posts = conversation.New(s.ctx, cfg)
 	s.bots = s.newBots()
 	measure(s.metrics, "waiting_posts", "Messages buffered while the database is unavailable.", func() float64 { return float64(s.posts.Buffered()) })
 	s.whispers.SetMessageStore(s.posts)
@@ -45,7 +51,7 @@ func (s *Server) addStored() {
 	s.people = accounts.New(s.ctx, accounts.Config{
 		ImageQueue: turns, MaxFileSize: s.maxFileSize, MaxRecordingDuration: s.longestRecording, Refused: s.metrics.refusedSignIns,
 		DB: s.cfg.Storage, Nodes: s.cfg.Nodes, Sessions: s.sessions, Address: s.cfg.Address, Origins: s.allowedOrigins,
-		Guests: s.sessions.tokens.HaveGuests(), Translation: s.cfg.Translator != nil, LinkPreviews: pages != nil,
+		Guests: s.sessions.tokens.HaveGuests(), Translation: s.cfg.Translator != nil, LinkPreviews: !s.cfg.NoPreviews,
 		Network: s.quotaNetworkOf, Invited: s.catalog.Invite, PasswordCost: s.cfg.PasswordCost,
 		OIDC: s.cfg.SignInBy, SyncGroups: s.groups.SyncProvider, AllowRequestsTo: s.cfg.AllowRequestsTo, Tasks: s.tasks, Log: s.log,
 		UserData: append([]userdata.Provider{

@@ -206,12 +206,16 @@ func New(cfg Config) *Server {
 	s.hooks = webhook.New(webhook.Config{
 		Settings: cfg.Webhooks, Storage: cfg.Storage, Nodes: cfg.Nodes, Grace: cfg.Grace, Guard: s.guard, Metrics: s.metrics, Log: cfg.Logger,
 	})
+	var eventSink live.EventSink
+	if s.hooks != nil {
+		eventSink = s.hooks
+	}
 	s.addCaptions()
 	s.rooms = live.New(ctx, live.Config{
 		Restriction: s.restrictionOf, Blocks: s.privacy.BlockedIDs,
 		Policy: s.policyOf,
 		Nodes:  cfg.Nodes, SFU: cfg.SFU, Slots: cfg.Slots, VideoSlots: cfg.VideoSlots, Limit: cfg.RoomLimit, Quality: cfg.RoomQuality,
-		Grace: cfg.Grace, Guests: len(cfg.Keys) == 0 || cfg.AutomaticHosts, Encoder: objects.Encoder{}, Left: s.sessions.leftRoom, EventSink: s.hooks.Witness(),
+		Grace: cfg.Grace, Guests: len(cfg.Keys) == 0 || cfg.AutomaticHosts, Encoder: objects.Encoder{}, Left: s.sessions.leftRoom, EventSink: eventSink,
 		Transcriber:   s.captions.Transcriber(),
 		Recorder:      func() live.Recorder { return s.recordings },
 		MediaTimeouts: s.metrics.unreached, Tasks: s.tasks, Guard: s.guard, Log: cfg.Logger,

@@ -325,7 +325,7 @@ func (p *Service) updatePost(
 	if err != nil {
 		return nil, toProtocolError(err)
 	}
-	p.Hooks.Wake()
+	p.wakeWebhooks()
 	o := postOnWire(post)
 	p.publish(event{Conversation: id, Room: sc.room, Users: union(sc.users...), Except: c.Session, Frame: postFrame(o)})
 	return postResult{o}, nil
@@ -405,7 +405,9 @@ func (p *Service) remove(ctx context.Context, c caller.Caller, in seqParams) (ca
 		return nil, err
 	}
 	return func() (any, error) {
-		defer p.OnFilesReleased()
+		if p.OnFilesReleased != nil {
+			defer p.OnFilesReleased()
+		}
 		return p.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
 			moderator := sc.kind == postdb.Room && p.Rooms.MayModerate(sc.room, c.Identity)
 			post, err := p.store.Delete(ctx, id, seq, c.User.ID, moderator)

@@ -87,20 +87,20 @@ type sequencer struct {
 	last chan struct{} // closed when the last request has proceeded; initially nil
 }
 
-// enqueue appends a request. The caller waits for turn and calls next to let the following request proceed. It must
+// enqueue appends a request. The caller waits for ready and calls next to let the following request proceed. It must
 // call next even if it gives up.
-func (l *sequencer) enqueue() (turn <-chan struct{}, next func()) {
+func (l *sequencer) enqueue() (ready <-chan struct{}, next func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	turn = l.last
-	if turn == nil {
+	ready = l.last
+	if ready == nil {
 		open := make(chan struct{})
 		close(open)
-		turn = open
+		ready = open
 	}
 	mine := make(chan struct{})
 	l.last = mine
-	return turn, sync.OnceFunc(func() { close(mine) })
+	return ready, sync.OnceFunc(func() { close(mine) })
 }
 
 // audience tracks this node's devices: which are subscribed to a room's conversation without joining it, and which show

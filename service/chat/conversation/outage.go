@@ -243,10 +243,10 @@ func (o *outageBuffer) drain() {
 	for persisted := 0; ; {
 		batch := o.nextBatch()
 		if len(batch) == 0 {
-			o.posts.Log.Info("database available again, buffered messages persisted", "kept", persisted)
+			o.posts.Log.Info("database available again, buffered messages persisted", "messages", persisted)
 			return
 		}
-		o.posts.syncHooks(batch)
+		o.posts.syncWebhooksOf(batch)
 		// Write in batches to outpace new messages.
 		appending := make([]*postdb.PendingAppend, len(batch))
 		var last *postdb.PendingAppend

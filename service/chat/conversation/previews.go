@@ -57,7 +57,7 @@ func newPreviewer(p *Service) *previewer {
 
 // schedule fetches a preview of the first URL in a persisted message. It does not block.
 func (l *previewer) schedule(post postdb.Post, sc scope, quotaKey quota.Key) {
-	if l.posts.Pages == nil || post.Kind != postdb.KindText || post.Seq == 0 || post.NoLink {
+	if l.posts.FetchPreview == nil || post.Kind != postdb.KindText || post.Seq == 0 || post.NoLink {
 		return
 	}
 	address := linkpreview.Find(post.Text)
@@ -79,7 +79,7 @@ func (l *previewer) schedule(post postdb.Post, sc scope, quotaKey quota.Key) {
 func (l *previewer) fetch(job previewJob) {
 	ctx, cancel := context.WithTimeout(l.posts.ctx, previewTimeout)
 	defer cancel()
-	page, err := l.posts.Pages.Fetch(ctx, job.address)
+	page, err := l.posts.FetchPreview(ctx, job.address)
 	if err != nil {
 		l.posts.Log.Debug("failed to fetch link preview", "err", err)
 		return

@@ -19,7 +19,7 @@ type Recording struct {
 
 // PostRecording posts a recording to its room's conversation. It is idempotent.
 func (p *Service) PostRecording(ctx context.Context, r Recording) error {
-	p.Hooks.Sync(ctx, r.Room)
+	p.syncWebhooks(ctx, r.Room)
 	s := &pendingPost{posts: p, scope: scope{kind: postdb.Room, room: r.Room}}
 	_, _, err := p.store.Append(postdb.Draft{
 		Conversation: postdb.ID(r.Conversation), From: r.From, Files: []string{r.ID}, Recording: true, Nonce: "\x01recorded " + r.ID, Tag: s,

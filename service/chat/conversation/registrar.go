@@ -91,7 +91,7 @@ func (a *registrar) run() {
 			err = a.posts.outage.try(a.posts.ctx, write)
 		}
 		if err != nil && a.posts.ctx.Err() == nil {
-			a.posts.Log.Warn("failed to persist connected users, they cannot receive direct messages", "people", len(batch), "err", err)
+			a.posts.Log.Warn("failed to persist connected users, they cannot receive direct messages", "users", len(batch), "err", err)
 		}
 		for _, one := range batch {
 			close(one.done)

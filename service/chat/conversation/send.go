@@ -17,7 +17,6 @@ import (
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/files/filedb"
 	"hubbub/service/chat/whisper"
-	"hubbub/service/integration/webhook"
 )
 
 // pendingPost is a message being stored and delivered.
@@ -69,11 +68,11 @@ type postOutcome struct {
 // inOrder runs f once the device's earlier messages are queued in their conversations. f may call next as soon as later
 // messages can proceed.
 func (s *pendingPost) inOrder(f func(ctx context.Context, next func()) (any, error)) caller.Continuation {
-	turn, next := s.device.order.enqueue()
+	ready, next := s.device.order.enqueue()
 	return func() (any, error) {
 		defer next()
 		select {
-		case <-turn:
+		case <-ready:
 			return f(s.posts.ctx, next)
 		case <-s.posts.ctx.Done():
 			return nil, s.posts.ctx.Err()
@@ -89,7 +88,7 @@ func (s *pendingPost) persist(ctx context.Context, queued func()) (postOutcome, 
 		return p.outage.buffer(s)
 	}
 	if s.scope.kind == postdb.Room {
-		p.Hooks.Sync(ctx, s.scope.room)
+		p.syncWebhooks(ctx, s.scope.room)
 		defer s.device.beginStoring()()
 	}
 	appending := p.store.Append(s.draft)
@@ -113,20 +112,6 @@ func (p *Service) writeOutbox(ctx context.Context, q storage.Querier, posts []po
 	return errors.Join(p.enqueueWhispers(ctx, q, posts), p.enqueueWebhooks(ctx, q, posts))
 }
 
-// enqueueWebhooks queues webhook events for room messages.
-func (p *Service) enqueueWebhooks(ctx context.Context, q storage.Querier, posts []postdb.Post) error {
-	var messages []webhook.StoredMessage
-	for _, post := range posts {
-		if s, ok := post.Tag.(*pendingPost); ok && s.scope.kind == postdb.Room {
-			messages = append(messages, webhook.StoredMessage{
-				Room: s.scope.room, Conversation: int64(post.Conversation), At: post.Time,
-				Message: chatOnWire(postOnWire(post), s.participant), Files: post.Files, Automatic: post.Automatic,
-			})
-		}
-	}
-	return p.Hooks.QueueMessages(ctx, q, messages)
-}
-
 // enqueueWhispers records direct messages that no device has acknowledged yet.
 func (p *Service) enqueueWhispers(ctx context.Context, q storage.Querier, posts []postdb.Post) error {
 	var whispers []whisper.Whisper
@@ -140,7 +125,7 @@ func (p *Service) enqueueWhispers(ctx context.Context, q storage.Querier, posts 
 
 // committed publishes new messages. The store calls it in each conversation's order.
 func (p *Service) committed(posts []postdb.Post) {
-	p.Hooks.Wake()
+	p.wakeWebhooks()
 	for _, post := range posts {
 		if s, ok := post.Tag.(*pendingPost); ok {
 			p.outage.cacheResult(s, post)

@@ -9,7 +9,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"net/netip"
 	"time"
 
 	"hubbub/api/caller"
@@ -20,45 +19,31 @@ import (
 	"hubbub/internal/task"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/linkpreview"
-	"hubbub/service/chat/whisper"
-	"hubbub/service/integration/webhook"
-	"hubbub/service/user/groups"
-	"hubbub/service/user/privacy"
 )
 
-// Config configures a Service. All fields but Pages and Hooks are required.
+// Config configures a Service. Fields are required unless they are marked optional.
 type Config struct {
 	Storage *storage.DB
 	Rooms   Rooms
-	Groups  *groups.Service
-	Privacy *privacy.Service
+	Groups  Groups
+	Privacy Privacy
 	// Notifier returns the push notifier for offline users. It is not called before the first message.
 	Notifier func() Notifier
 	Hub      *online.Hub
-	Whispers *whisper.Whispers // for clients without conversation support
-	Inbox    *whisper.Database // queues direct messages for undelivered devices
-	Tasks    *task.Group       // owns all goroutines
-	// Pages fetches link previews. Nil disables them.
-	Pages *linkpreview.Fetcher
-	// Hooks sends webhooks for room messages. Nil disables them.
-	Hooks *webhook.Hooks
+	Whispers Whispers
+	Inbox    Inbox
+	Tasks    *task.Group // owns all goroutines
+	// FetchPreview returns the preview of a web page. It blocks until ctx ends at the latest. Optional: without it,
+	// messages get no link previews.
+	FetchPreview func(ctx context.Context, address string) (linkpreview.Page, error)
+	// WebhookQueue and WebhookOrder are optional: without them, room messages cause no webhooks.
+	WebhookQueue WebhookQueue
+	WebhookOrder WebhookOrder
 	// OnMessage is called with each new text message from a human, and its room or recipients. It must not block.
-	OnMessage func(p postdb.Post, room string, users []string)
-	// OnFilesReleased is called after a message's files are detached. It must not block.
+	OnMessage func(post postdb.Post, room string, users []string)
+	// OnFilesReleased is called after a message's files are detached. It must not block. Optional.
 	OnFilesReleased func()
 	Log             *slog.Logger
-}
-
-// Notifier sends push notifications to offline users. Its methods must not block.
-type Notifier interface {
-	// Posted is called with each new message and its sender's network.
-	Posted(p postdb.Post, from netip.Prefix)
-	// Mentioned is called with the users that an edit mentions for the first time.
-	Mentioned(p postdb.Post, users []string)
-	// Changed is called for each edited or deleted message.
-	Changed(id postdb.ID, seq int)
-	// Read is called with a user's read position and device, which may be empty.
-	Read(user, device string, id postdb.ID, seq int)
 }
 
 const (

@@ -57,8 +57,8 @@ func (p *Service) View(ctx context.Context, who identity.Identity, id postdb.ID)
 	return found, err == nil, err
 }
 
-// NewsResult is the content of a push notification for a conversation.
-type NewsResult struct {
+// Digest is a NewsResult of the protocol: the content of a push notification for a conversation.
+type Digest struct {
 	Conversation conversationObject `json:"conversation"`
 	// Up to 3 unread messages, newest last.
 	Posts []postObject `json:"posts"`
@@ -97,7 +97,7 @@ func (p *Service) UnreadDigest(ctx context.Context, who identity.Identity, id po
 	if len(unread) > maxDigestPosts {
 		unread = unread[len(unread)-maxDigestPosts:]
 	}
-	digest := NewsResult{Conversation: conversationOnWire(found), Posts: postsOnWire(unread, "").Posts}
+	digest := Digest{Conversation: conversationOnWire(found), Posts: postsOnWire(unread, "").Posts}
 	all, err := p.store.List(ctx, who.User.ID, maxConversations)
 	for _, c := range all {
 		if c.Kind == postdb.Room && p.mayRead(c.Room, caller.Caller{Identity: who}) != nil {

@@ -14,7 +14,7 @@ const awaitStoredTimeout = 2 * time.Second
 // the session leaves its room, so that message.created precedes participant.left for a client that
 // does not wait for responses. It returns immediately unless a webhook receiver gets both.
 func (p *Service) AwaitStored(session string) {
-	if !p.Hooks.OrdersMessages() {
+	if p.WebhookOrder == nil || !p.WebhookOrder.OrdersMessages() {
 		return
 	}
 	d := p.audience.device(session)
@@ -51,13 +51,20 @@ func (d *device) beginStoring() (done func()) {
 	return func() { close(stored) }
 }
 
-// syncHooks calls [webhook.Hooks.Sync] once for each room that one of the messages is for.
-func (p *Service) syncHooks(messages []*pendingPost) {
+// syncWebhooks waits until a room's earlier webhook events are committed.
+func (p *Service) syncWebhooks(ctx context.Context, room string) {
+	if p.WebhookOrder != nil {
+		p.WebhookOrder.Sync(ctx, room)
+	}
+}
+
+// syncWebhooksOf calls syncWebhooks once for each room that one of the messages is for.
+func (p *Service) syncWebhooksOf(messages []*pendingPost) {
 	synced := make(map[string]bool)
 	for _, s := range messages {
 		if s.scope.kind == postdb.Room && !synced[s.scope.room] {
 			synced[s.scope.room] = true
-			p.Hooks.Sync(p.ctx, s.scope.room)
+			p.syncWebhooks(p.ctx, s.scope.room)
 		}
 	}
 }

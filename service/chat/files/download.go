@@ -67,7 +67,11 @@ func (f *Files) sendPart(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	name := r.PathValue("part")
-	part, ok := stored.Recording.Find(name)
+	var part filedb.Part
+	ok := false
+	if stored.Recording != nil {
+		part, ok = stored.Recording.Find(name)
+	}
 	if !ok {
 		return wire.NotFound("this file has no part %.64q", name)
 	}

@@ -191,8 +191,8 @@ func (n *Notifier) acknowledge(device string, id postdb.ID, seq int) {
 // Endpoints returns the HTTP endpoints that the service worker uses to fetch and dismiss notifications.
 func (n *Notifier) Endpoints() []endpoint.Endpoint {
 	return []endpoint.Endpoint{
-		endpoint.Of[struct{}, conversation.NewsResult]("GET /v1/notifications/conversations/{id}", n.showConversation),
-		endpoint.Of[awayQuery, struct{}]("POST /v1/notifications/conversations/{id}/told", n.dismiss),
+		endpoint.Of[struct{}, conversation.Digest]("GET /v1/notifications/conversations/{id}", n.showConversation),
+		endpoint.Of[dismissQuery, struct{}]("POST /v1/notifications/conversations/{id}/told", n.dismiss),
 		endpoint.Of[struct{}, call.Result]("GET /v1/notifications/calls/{id}", n.showCall),
 		endpoint.Of[struct{}, call.Result]("POST /v1/notifications/calls/{id}/decline", n.declineCall),
 	}
@@ -216,7 +216,7 @@ func (n *Notifier) showConversation(ctx context.Context, who identity.Identity, 
 	return n.Conversations.UnreadDigest(ctx, who, id)
 }
 
-type awayQuery struct {
+type dismissQuery struct {
 	// The newest message that the notification showed.
 	Seq int `json:"seq"`
 }

@@ -22,21 +22,18 @@ import (
 	"hubbub/internal/safehttp"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
-	"hubbub/service/chat/conversation"
 	"hubbub/service/chat/push/pushdb"
 	"hubbub/service/chat/push/webpush"
 	"hubbub/service/user/accounts/accountdb"
-	"hubbub/service/user/privacy"
-	"hubbub/service/voice/call"
 )
 
 // Config configures a Notifier. All fields except Allowed are required.
 type Config struct {
 	DB            *storage.DB
 	Nodes         rpc.Peers
-	Conversations *conversation.Service
-	Calls         *call.Calls
-	Privacy       *privacy.Service
+	Conversations Conversations
+	Calls         Calls
+	Privacy       Privacy
 	// Address is the configured public URL of the web app, if any.
 	Address string
 	// Allowed lists push services that are exempt from SSRF protection.

@@ -82,25 +82,25 @@ func (w *eventTx) update(name string, p room.Participant) error {
 	if err := json.Unmarshal([]byte(stored), &before); err != nil {
 		return fmt.Errorf("read a participant: %w", err)
 	}
-	now := objects.ParticipantOf(p)
-	if now.Role == before.Role && now.Muted == before.Muted {
+	after := objects.ParticipantOf(p)
+	if after.Role == before.Role && after.Muted == before.Muted {
 		return nil
 	}
-	if now.Role != before.Role {
-		if err := emit(w, participantRoleChanged, aboutRoom+name, p.ID+string(now.Role), roleData{name, now, before.Role}); err != nil {
+	if after.Role != before.Role {
+		if err := emit(w, participantRoleChanged, aboutRoom+name, p.ID+string(after.Role), roleData{name, after, before.Role}); err != nil {
 			return err
 		}
 	}
-	if now.Muted != before.Muted {
+	if after.Muted != before.Muted {
 		kind := participantUnmuted
-		if now.Muted {
+		if after.Muted {
 			kind = participantMuted
 		}
-		if err := emit(w, kind, aboutRoom+name, p.ID, mutedData{name, now}); err != nil {
+		if err := emit(w, kind, aboutRoom+name, p.ID, mutedData{name, after}); err != nil {
 			return err
 		}
 	}
-	body, err := json.Marshal(now)
+	body, err := json.Marshal(after)
 	if err != nil {
 		return fmt.Errorf("encode a participant: %w", err)
 	}

@@ -59,5 +59,5 @@ func (h *Hooks) serveSync(ctx context.Context, _ node.Process, r syncRequest) (s
 	return struct{}{}, nil
 }
 
-// Flush implements [live.EventSink].
+// Flush waits until the events queued for a room are committed, the database is unavailable, or ctx ends.
 func (h *Hooks) Flush(ctx context.Context, room string) { h.notes.await(ctx, room) }

@@ -13,7 +13,6 @@ import (
 	"hubbub/cluster/node"
 	"hubbub/internal/storage"
 	"hubbub/room"
-	"hubbub/room/live"
 	"hubbub/service/chat/files/filedb"
 	"hubbub/service/integration/webhook/webhookdb"
 )
@@ -24,7 +23,7 @@ const (
 	aboutCall = "call "
 )
 
-// OnEvents implements [live.EventSink].
+// OnEvents queues the committed events and messages of a room that this node owns. It does not block.
 func (h *Hooks) OnEvents(name string, at time.Time, events []room.Event, messages []room.Message, automatic bool) {
 	events = slices.DeleteFunc(slices.Clone(events), func(e room.Event) bool {
 		return e.Kind != room.Joined && e.Kind != room.Left && (e.Kind != room.Updated || !h.reportsChanges)
@@ -34,14 +33,14 @@ func (h *Hooks) OnEvents(name string, at time.Time, events []room.Event, message
 	}
 	h.enqueue(newRoomNote(name, at, func(w *eventTx) error {
 		for _, e := range events {
-			act := w.enter
+			apply := w.enter
 			if e.Kind == room.Updated {
-				act = w.update
+				apply = w.update
 			}
 			if e.Kind == room.Left {
-				act = func(name string, p room.Participant) error { return w.leave(name, objects.ParticipantOf(p), e.Reason) }
+				apply = func(name string, p room.Participant) error { return w.leave(name, objects.ParticipantOf(p), e.Reason) }
 			}
-			if err := act(name, e.Participant); err != nil {
+			if err := apply(name, e.Participant); err != nil {
 				return err
 			}
 		}
@@ -55,8 +54,8 @@ func (h *Hooks) OnEvents(name string, at time.Time, events []room.Event, message
 	}))
 }
 
-// OnOwnership implements [live.EventSink]. The previous owner node may have failed before reporting everything, so it emits the
-// difference from the reported state.
+// OnOwnership takes over a room's roster. The previous owner node may have failed before reporting everything, so it
+// queues the difference from the reported state. It does not block.
 func (h *Hooks) OnOwnership(name string, at time.Time, inside []room.Participant) {
 	if room.IsCall(name) {
 		return
@@ -112,12 +111,12 @@ func (w *eventTx) enter(name string, p room.Participant) error {
 }
 
 // leave emits a departure if the join was reported.
-func (w *eventTx) leave(name string, p objects.Participant, why room.LeaveReason) error {
+func (w *eventTx) leave(name string, p objects.Participant, reason room.LeaveReason) error {
 	left, last, err := webhookdb.Leave(w.ctx, w.q, p.ID)
 	if err != nil || !left {
 		return err
 	}
-	if err := emit(w, participantLeft, aboutRoom+name, p.ID, leftData{Room: name, Participant: p, Reason: why}); err != nil {
+	if err := emit(w, participantLeft, aboutRoom+name, p.ID, leftData{Room: name, Participant: p, Reason: reason}); err != nil {
 		return err
 	}
 	if !last {
@@ -137,8 +136,8 @@ func (w *eventTx) leaveStored(p webhookdb.Person) error {
 
 // vacate queues the departure of all participants that one owner node has reported in a room.
 func (w *eventTx) vacate(r webhookdb.Owned) error {
-	people, err := webhookdb.Participants(w.ctx, w.q, r.Room, r.Owner)
-	for _, p := range people {
+	participants, err := webhookdb.Participants(w.ctx, w.q, r.Room, r.Owner)
+	for _, p := range participants {
 		err = errors.Join(err, w.leaveStored(p))
 	}
 	return err
@@ -217,12 +216,4 @@ func (h *Hooks) QueueMessages(ctx context.Context, q storage.Querier, messages [
 		}
 	}
 	return webhookdb.Add(ctx, q, w.events)
-}
-
-// Witness returns h as a room observer, or nil if h is nil.
-func (h *Hooks) Witness() live.EventSink {
-	if h == nil {
-		return nil
-	}
-	return h
 }

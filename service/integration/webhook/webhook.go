@@ -21,9 +21,7 @@ import (
 	"hubbub/cluster/rpc"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
-	"hubbub/room/live"
 	"hubbub/service/integration/webhook/webhookdb"
-	"hubbub/service/voice/call"
 )
 
 // Settings is the operator's configuration.
@@ -68,8 +66,8 @@ type Hooks struct {
 	self      string
 	notes     *notes
 	receivers []*receiver
-	rooms     *live.Rooms
-	calls     *call.Calls
+	rooms     Rooms
+	calls     Calls
 
 	ordersMessages bool
 	reportsChanges bool            // see wantsParticipantChanges
@@ -126,7 +124,7 @@ func New(cfg Config) *Hooks {
 
 // Start begins to queue and deliver the events of these rooms and calls. It must be called before
 // the cluster starts.
-func (h *Hooks) Start(rooms *live.Rooms, calls *call.Calls) {
+func (h *Hooks) Start(rooms Rooms, calls Calls) {
 	if h == nil {
 		return
 	}

@@ -30,11 +30,8 @@ type Recording struct {
 	Transcript string `json:"transcript,omitempty" enum:"pending,ready,failed"`
 }
 
-// Find returns a part by its URL name: "turns", or a speaker's index. r may be nil.
+// Find returns a part by its URL name: "turns", or a speaker's index.
 func (r *Recording) Find(name string) (p Part, ok bool) {
-	if r == nil {
-		return p, false
-	}
 	if name == "turns" {
 		return r.Turns, true
 	}

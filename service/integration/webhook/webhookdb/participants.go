@@ -48,15 +48,15 @@ func Leave(ctx context.Context, q storage.Querier, participant string) (left, la
 }
 
 // Participants returns a room's reported participants, filtered by owner unless it is empty.
-func Participants(ctx context.Context, q storage.Querier, room, owner string) (people []Person, err error) {
+func Participants(ctx context.Context, q storage.Querier, room, owner string) (participants []Person, err error) {
 	err = storage.Each(ctx, q, `SELECT participant, owner, body FROM webhook_people
 		WHERE room = $1 AND (owner = $2 OR $2 = '') ORDER BY participant`, []any{room, owner}, func(scan func(...any) error) error {
 		p := Person{Room: room}
 		err := scan(&p.Participant, &p.Owner, &p.Body)
-		people = append(people, p)
+		participants = append(participants, p)
 		return err
 	})
-	return people, wrap("list participants", err)
+	return participants, wrap("list participants", err)
 }
 
 // SetOwner assigns a room's participants to a new owner node.
