@@ -11,8 +11,8 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/cluster/node"
-	"hubbub/cluster/redisconn"
 	"hubbub/cluster/rpc"
+	"hubbub/cluster/sharedstore"
 	"hubbub/room"
 	"hubbub/service/user/privacy"
 	"hubbub/service/voice/call"
@@ -145,7 +145,7 @@ func (ss *sessions) online(ctx context.Context) ([]onlineObject, error) {
 	people, noPresence := ss.localUsers(), ss.presence == nil
 	if !noPresence {
 		others, err := ss.presence.Online(ctx, maxListed)
-		if noPresence = errors.Is(err, redisconn.ErrUnavailable); err != nil && !noPresence {
+		if noPresence = errors.Is(err, sharedstore.ErrUnavailable); err != nil && !noPresence {
 			ss.log.Warn("failed to read presence", "err", err)
 			return nil, wire.Unavailable("presence cannot be read")
 		}

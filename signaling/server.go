@@ -67,8 +67,9 @@ const Subprotocol = "hubbub.v1"
 type Config struct {
 	SFU   *sfu.SFU
 	Nodes *cluster.Nodes // New registers its RPC handlers here
-	// Presence and Calls are shared by all nodes. If nil, calls work only within a node.
-	Presence *online.Presence
+	// Presence, Locator and Calls are shared by all nodes. If nil, calls work only within a node.
+	Presence Presence
+	Locator  online.Locator
 	Calls    call.Store
 	// Inbox stores whispers if Storage is nil. With Storage it is optional, and holds whispers of an earlier release
 	// that are delivered too.
@@ -199,7 +200,7 @@ func New(cfg Config) *Server {
 	s.tasks = task.NewGroup(s.guard)
 	s.audit, s.auditRules = audit.New(ctx, audit.Config{DB: cfg.Storage, Retention: cfg.AuditRetention, Tasks: s.tasks, Log: cfg.Logger}), auditRules()
 	hub := online.NewHub(ctx, online.Config{
-		Nodes: cfg.Nodes, Presence: cfg.Presence, In: func(room string) []*online.Client { return s.sessions.clientsIn(room) }, Tasks: s.tasks, Lost: s.metrics.droppedEvents, Log: cfg.Logger,
+		Nodes: cfg.Nodes, Locator: cfg.Locator, In: func(room string) []*online.Client { return s.sessions.clientsIn(room) }, Tasks: s.tasks, Lost: s.metrics.droppedEvents, Log: cfg.Logger,
 	})
 	s.sessions = newSessions(s, tokens, hub)
 	s.addRules(hub)

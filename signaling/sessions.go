@@ -26,7 +26,7 @@ type sessions struct {
 	registry   *registry
 	ended      endedSessions
 	tokens     *identity.Tokens
-	presence   *online.Presence // nil: see [online.Config]
+	presence   Presence // nil if nodes do not share presence
 	onlineList onlineList
 	nodes      *cluster.Nodes
 

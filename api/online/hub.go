@@ -4,8 +4,8 @@
 // node go through a [Topic]: [Subscribe] registers the handler and [Topic.Publish] delivers to it. Events from one node
 // arrive in publication order. Up to 10,000 are queued for an unreachable node and delivered later.
 //
-// [Presence] tracks which nodes each user is connected to, so that events go only to those. Events are broadcast to all
-// nodes without Redis, while Redis is unavailable, and for users unknown to Presence.
+// A [Locator] finds the nodes that a user is connected to, so that events go only to those. Events are broadcast to all
+// nodes without a Locator, while it is unavailable, and for users that it does not know.
 package online
 
 import (
@@ -26,10 +26,10 @@ import (
 // maxClients limits the connections per user.
 const maxClients = 16
 
-// Config holds the dependencies of a Hub. Only Presence may be nil.
+// Config holds the dependencies of a Hub. Only Locator may be nil.
 type Config struct {
-	Nodes    rpc.Peers
-	Presence *Presence // nil if nodes do not share presence
+	Nodes   rpc.Peers
+	Locator Locator // nil if nodes do not share presence
 	// In returns the local connections that have a participant in the room. It must not block.
 	In    func(room string) []*Client
 	Tasks *task.Group        // owns all goroutines
@@ -140,10 +140,10 @@ func (h *Hub) NodesOf(ctx context.Context, users ...string) (processes []node.Pr
 	if slices.ContainsFunc(users, h.Expects) {
 		processes = append(processes, h.Nodes.Self())
 	}
-	if h.Presence == nil {
+	if h.Locator == nil {
 		return processes, errNoPresence
 	}
-	sessions, err := h.Presence.Sessions(ctx, users...)
+	sessions, err := h.Locator.Sessions(ctx, users...)
 	for _, s := range sessions {
 		if !slices.Contains(processes, s.Process) {
 			processes = append(processes, s.Process)

@@ -147,17 +147,17 @@ func (h *Hub) recipients(envelopes []envelope) (shouldSend func(l envelope, to n
 		users = append(users, l.users...)
 	}
 	everywhere := func(envelope, node.Process) bool { return true }
-	if len(users) == 0 || h.Presence == nil {
+	if len(users) == 0 || h.Locator == nil {
 		return everywhere
 	}
 	ctx, cancel := context.WithTimeout(h.ctx, eventTimeout)
 	defer cancel()
-	known, err := h.Presence.Nodes(ctx)
+	known, err := h.Locator.Nodes(ctx)
 	if err != nil {
 		return everywhere
 	}
 	slices.Sort(users)
-	sessions, err := h.Presence.Sessions(ctx, slices.Compact(users)...)
+	sessions, err := h.Locator.Sessions(ctx, slices.Compact(users)...)
 	if err != nil {
 		return everywhere
 	}

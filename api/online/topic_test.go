@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -13,10 +14,24 @@ import (
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
 	"hubbub/test/gossip"
-	"hubbub/test/redis"
 	"hubbub/test/tasks"
 	"hubbub/test/wait"
 )
+
+// fakeLocator knows a fixed list of sessions.
+type fakeLocator struct{ sessions []Session }
+
+func (l *fakeLocator) Sessions(_ context.Context, users ...string) ([]Session, error) {
+	unwanted := func(s Session) bool { return !slices.Contains(users, s.User) }
+	return slices.DeleteFunc(slices.Clone(l.sessions), unwanted), nil
+}
+
+func (l *fakeLocator) Nodes(context.Context) (nodes []node.Process, _ error) {
+	for _, s := range l.sessions {
+		nodes = append(nodes, s.Process)
+	}
+	return nodes, nil
+}
 
 // startNode starts a node after answer has registered its handlers.
 func startNode(t *testing.T, name string, others []*cluster.Nodes, answer func(*cluster.Nodes)) *cluster.Nodes {
@@ -33,13 +48,13 @@ func TestEventsReachRecipientNodesInOrder(t *testing.T) {
 	t.Parallel()
 	const most = 1000
 	ctx, all := tasks.Group(t)
-	shared := redis.Open(t, redis.Start(t).URL())
+	locator := new(fakeLocator)
 	var lists *Topic[[]int]
 	var single *Topic[int]
 	here := make(chan int, most)
 	from := startNode(t, "a", nil, func(nodes *cluster.Nodes) {
 		hub := NewHub(ctx, Config{
-			Nodes: nodes, Presence: newPresence(t, shared, PresenceConfig{Self: nodes.Self()}), Tasks: all, Lost: prometheus.NewCounter(prometheus.CounterOpts{Name: "lost"}), Log: slog.New(slog.DiscardHandler),
+			Nodes: nodes, Locator: locator, Tasks: all, Lost: prometheus.NewCounter(prometheus.CounterOpts{Name: "lost"}), Log: slog.New(slog.DiscardHandler),
 		})
 		lists = Subscribe(hub, "lists", func(news []int) { here <- news[0] })
 		single = Subscribe(hub, "single", func(int) {})
@@ -64,7 +79,7 @@ func TestEventsReachRecipientNodesInOrder(t *testing.T) {
 				return struct{}{}, nil
 			})
 		})
-		require.NoError(t, newPresence(t, shared, PresenceConfig{Self: to.Self()}).Put(ctx, Session{ID: name, User: "user of " + name}))
+		locator.sessions = append(locator.sessions, Session{ID: name, User: "user of " + name, Process: to.Self()})
 	}
 	wait.Until(t, "the nodes discover each other", func() bool { return len(from.Others()) == 2 })
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"hubbub/cluster/sharedstore"
 	"hubbub/internal/task"
 )
 
@@ -23,10 +24,6 @@ const (
 	probeInterval = 250 * time.Millisecond
 )
 
-// ErrUnavailable means that Redis cannot be reached. It is returned within half a second, and Redis is probed in the
-// background.
-var ErrUnavailable = errors.New("Redis unavailable")
-
 // Config holds the Redis connection settings.
 type Config struct {
 	URL     string        // see CheckURL
@@ -36,9 +33,9 @@ type Config struct {
 
 // Redis is a connection to a single server, a Sentinel setup or a Redis Cluster. It is safe for concurrent use.
 //
-// It acts as a circuit breaker: after one failure, every operation returns ErrUnavailable immediately until a
-// background probe succeeds. In a Redis Cluster, losing one shard opens the breaker for all, since presence would
-// otherwise be incomplete.
+// It acts as a circuit breaker: after one failure, every operation returns [sharedstore.ErrUnavailable] immediately
+// until a background probe succeeds. In a Redis Cluster, losing one shard opens the breaker for all, since presence
+// would otherwise be incomplete.
 type Redis struct {
 	client  redis.UniversalClient
 	timeout time.Duration
@@ -174,13 +171,13 @@ type Command struct {
 }
 
 // Run runs scripts in one round trip, or two if one is not cached yet. The batch is not atomic: after a failure, some
-// may have taken effect. It returns ErrUnavailable during an outage or on timeout.
+// may have taken effect. It returns [sharedstore.ErrUnavailable] during an outage or on timeout.
 func (r *Redis) Run(ctx context.Context, commands ...*Command) error {
 	if len(commands) == 0 {
 		return nil
 	}
 	if r.unavailable.Load() {
-		return ErrUnavailable
+		return sharedstore.ErrUnavailable
 	}
 	bounded, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
@@ -194,7 +191,7 @@ func (r *Redis) Run(ctx context.Context, commands ...*Command) error {
 		return err
 	default:
 		r.trip(key, err)
-		return fmt.Errorf("%w: %w", ErrUnavailable, err)
+		return fmt.Errorf("%w: %w", sharedstore.ErrUnavailable, err)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster/redisconn"
+	"hubbub/cluster/sharedstore"
 	"hubbub/test/redis"
 )
 
@@ -76,6 +77,6 @@ func TestRedisTLSVerifiesBothPeers(t *testing.T) {
 	anonymous := "rediss://" + server.Address() + "?ca_file=" + certificates.CA
 	for _, url := range []string{strangers, anonymous, "rediss://" + server.Address(), server.URL()} {
 		ping := &redisconn.Command{Script: goredis.NewScript("return 1"), Keys: []string{"{a}"}}
-		assert.ErrorIs(t, redis.Open(t, url).Run(t.Context(), ping), redisconn.ErrUnavailable, url)
+		assert.ErrorIs(t, redis.Open(t, url).Run(t.Context(), ping), sharedstore.ErrUnavailable, url)
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"hubbub/cluster/redisconn"
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/edge/certs"
 	"hubbub/internal/storage"
@@ -30,7 +31,7 @@ type configCheckCommand struct {
 // connects to no database, so it can run beside the server.
 func (c *configCheckCommand) Run(stdout io.Writer, stderr diagnostics) error {
 	cfg := &c.Server
-	if err := cfg.Check(); err != nil {
+	if err := checkSettings(cfg); err != nil {
 		return err
 	}
 	log := slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: slog.LevelWarn, ReplaceAttr: withoutTime}))
@@ -114,3 +115,6 @@ func checkWritable(folder string) error {
 	}
 	return nil
 }
+
+// checkSettings validates the settings of a server.
+func checkSettings(cfg *settings.Server) error { return cfg.Check(redisconn.CheckURL) }

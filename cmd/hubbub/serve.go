@@ -46,7 +46,7 @@ type serveCommand struct {
 // Run serves until SIGTERM or SIGINT and then returns nil. A second signal kills the process. SIGHUP reloads the
 // settings.
 func (s *serveCommand) Run(stdout io.Writer, args arguments) error {
-	if err := s.Check(); err != nil {
+	if err := checkSettings(&s.Server); err != nil {
 		return err
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
@@ -143,7 +143,7 @@ func serve(ctx context.Context, cfg *settings.Server, stdout io.Writer, log *slo
 		Tracer: tracer, AuditRetention: time.Duration(cfg.AuditRetention), Host: describeHost(cfg, backups, publicLn),
 		NoPreviews: cfg.LinkPreviews == "off", Translator: translator, Transcription: cfg.Transcription(), Webhooks: hooks,
 		Files: files, FileLimits: fileLimits(cfg), Storage: database, Address: publicURL(cfg, listener.Addr()), AllowRequestsTo: cfg.AllowRequestsTo,
-		SFU: media, Inbox: deps.inbox, Calls: deps.calls, Presence: deps.presence,
+		SFU: media, Inbox: deps.inbox, Calls: deps.calls, Presence: deps.presence, Locator: deps.locator,
 		Nodes: deps.nodes, Keys: cfg.APIKey, Audience: cfg.TokenAudience, Guests: cfg.AllowGuests, Origins: cfg.Origins(), Proxies: cfg.Proxies(), Grace: cfg.Grace,
 		Slots: slots, VideoSlots: cfg.VideoSlots, RoomLimit: cfg.RoomLimit, RoomQuality: cfg.RoomQuality, Unlimited: cfg.Limits == "off", ClusterKeys: cfg.ClusterKeys(), Logger: log,
 		ICEServers: publicLn.iceServers, AutomaticHosts: cfg.OwnKey, SignInBy: cfg.OIDC.Provider(),

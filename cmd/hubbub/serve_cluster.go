@@ -16,8 +16,10 @@ import (
 	"hubbub/internal/edge/certs"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
+	"hubbub/server/redisstore"
 	"hubbub/service/chat/whisper"
 	"hubbub/service/voice/call"
+	"hubbub/signaling"
 )
 
 const (
@@ -32,11 +34,14 @@ const (
 type clusterDeps struct {
 	log      *slog.Logger
 	nodes    *cluster.Nodes
-	presence *online.Presence // nil without Redis: nodes query each other instead
-	inbox    whisper.Inbox    // nil: use the database
-	memory   *storage.DB      // in-memory database for a node-local inbox, or nil
-	calls    call.Store       // nil: in memory
-	redis    *redisconn.Redis // nil without --redis
+	presence signaling.Presence // nil without Redis: nodes query each other instead
+	locator  online.Locator     // nil without Redis: events go to all nodes
+	inbox    whisper.Inbox      // nil: use the database
+	memory   *storage.DB        // in-memory database for a node-local inbox, or nil
+	calls    call.Store         // nil: in memory
+	redis    *redisconn.Redis   // nil without --redis
+
+	closePresence func(context.Context) error // nil without Redis
 }
 
 // openCluster binds the cluster ports and opens the shared stores. No peer is contacted until nodes.Start.
@@ -71,8 +76,13 @@ func (n *clusterDeps) openStores(cfg *settings.Server) (err error) {
 	if n.redis, err = redisconn.Open(redisconn.Config{URL: cfg.Redis, Logger: n.log}); err != nil {
 		return fmt.Errorf("--redis: %w", err)
 	}
-	n.presence = online.NewPresence(n.redis, online.PresenceConfig{Self: n.nodes.Self(), Alive: n.alive, Logger: n.log})
-	inbox := whisper.NewRedisInbox(n.redis, whisper.SharedLimits(), time.Now)
+	presence := redisstore.NewPresence(n.redis, redisstore.PresenceConfig{
+		Self:   n.nodes.Self(),
+		Alive:  n.alive,
+		Logger: n.log,
+	})
+	n.presence, n.locator, n.closePresence = presence, presence, presence.Close
+	inbox := redisstore.NewInbox(n.redis, whisper.SharedLimits(), time.Now)
 	n.inbox = inbox
 	ctx, cancel := context.WithTimeout(context.Background(), migrateTimeout)
 	defer cancel()
@@ -83,7 +93,7 @@ func (n *clusterDeps) openStores(cfg *settings.Server) (err error) {
 	if err != nil { // the Redis outage is already logged; the next start retries
 		n.log.Debug("private message migration skipped", "err", err)
 	}
-	n.calls = call.NewRedisStore(n.redis, call.DefaultLimits(cfg.Grace), nil)
+	n.calls = redisstore.NewCalls(n.redis, call.DefaultLimits(cfg.Grace), nil)
 	return nil
 }
 
@@ -125,8 +135,8 @@ func (n *clusterDeps) close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), leaveTimeout)
 	defer cancel()
 	var errs []error
-	if n.presence != nil {
-		errs = append(errs, n.presence.Close(ctx))
+	if n.closePresence != nil {
+		errs = append(errs, n.closePresence(ctx))
 	}
 	errs = append(errs, n.nodes.Close(ctx))
 	if n.redis != nil {

@@ -28,7 +28,7 @@ func (a arguments) settings(src *settings.Sources) (*settings.Server, error) {
 		_, err = parser.Parse(a)
 	}
 	if err == nil {
-		err = commands.Serve.Check()
+		err = checkSettings(&commands.Serve.Server)
 	}
 	if settingErr, is := errors.AsType[*settings.Error](err); is {
 		err = errors.New(src.Explain(settingErr))

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"hubbub/cluster/redisconn"
 	"hubbub/internal/edge"
 	"hubbub/internal/redact"
 	"hubbub/internal/storage/blob"
@@ -38,8 +37,9 @@ type Error struct {
 
 func (e *Error) Error() string { return fmt.Sprintf("--%s: %s", e.Setting, e.Problem) }
 
-// Check validates ranges and combinations of settings. Errors are of type *[Error].
-func (s *Server) Check() error {
+// Check validates ranges and combinations of settings. Errors are of type *[Error]. The caller supplies
+// checkRedisURL, which keeps the Redis client out of this package.
+func (s *Server) Check(checkRedisURL func(string) error) error {
 	for _, check := range []struct {
 		setting  string
 		validate func() error
@@ -60,7 +60,7 @@ func (s *Server) Check() error {
 		{"room-limit", s.checkRoomLimit},
 		{"room-quality", s.checkRoomQuality},
 		{"node", s.checkNode},
-		{"redis", s.checkRedis},
+		{"redis", func() error { return s.checkRedis(checkRedisURL) }},
 		{"cluster-join", s.checkClusterJoin},
 		{"cluster-listen", s.checkClusterListen},
 		{"database", func() error { return CheckDatabase(s.Database) }},
@@ -152,11 +152,11 @@ func (s *Server) checkNode() error {
 	return nil
 }
 
-func (s *Server) checkRedis() error {
+func (s *Server) checkRedis(checkURL func(string) error) error {
 	if s.Redis == "" {
 		return nil
 	}
-	return redisconn.CheckURL(s.Redis)
+	return checkURL(s.Redis)
 }
 
 func (s *Server) checkClusterJoin() error {

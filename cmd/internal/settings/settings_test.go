@@ -52,7 +52,7 @@ func TestDefaults(t *testing.T) {
 	}
 	require.NoError(t, err)
 	assert.Equal(t, want, got)
-	assert.NoError(t, got.Check(), "the defaults are rejected")
+	assert.NoError(t, got.Check(anyRedisURL), "the defaults are rejected")
 }
 
 // TestEverySetting sets each setting by flag, environment and config file. It fails until a new setting is added here.
@@ -235,7 +235,7 @@ func TestExampleNodeConfigIsValid(t *testing.T) {
 		t.Setenv("HUBBUB_DATABASE", database)
 		got, err := parse(t, "--config=../../../deploy/hubbub.yaml")
 		require.NoError(t, err)
-		assert.Equal(t, good, got.Check() == nil, "with the database %q", database)
+		assert.Equal(t, good, got.Check(anyRedisURL) == nil, "with the database %q", database)
 	}
 }
 
@@ -247,3 +247,5 @@ func TestPortsThatBrowsersIgnore(t *testing.T) {
 		assert.Equal(t, ignored, (&Server{TURNListen: address}).BlockedTURNPort(), "--turn-listen=%q", address)
 	}
 }
+
+func anyRedisURL(string) error { return nil }

@@ -22,7 +22,7 @@ func TestInvalidSIPSettings(t *testing.T) {
 	} {
 		cfg, err := parse(t, strings.Fields(args)...)
 		if err == nil {
-			err = cfg.Check()
+			err = cfg.Check(anyRedisURL)
 		}
 		require.ErrorContains(t, err, want, args)
 		assert.NotContains(t, err.Error(), "hunter2")
@@ -32,7 +32,7 @@ func TestInvalidSIPSettings(t *testing.T) {
 func TestPhoneNumbersInYAMLStayText(t *testing.T) {
 	cfg, err := parse(t, "--config="+writeFile(t, "sip-trunk: sip:+15550100:secret@pbx\nsip-dial-prefix: [+49 30, 030]\n"))
 	require.NoError(t, err)
-	require.NoError(t, cfg.Check())
+	require.NoError(t, cfg.Check(anyRedisURL))
 	assert.Equal(t, []string{"+4930", "030"}, cfg.SIP.Phone().DialPrefixes)
 	assert.Equal(t, []string{"+15550100"}, cfg.SIP.Phone().Numbers)
 }

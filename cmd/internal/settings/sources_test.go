@@ -41,7 +41,7 @@ func TestExplicitValuesAreNotTakenAsUnset(t *testing.T) {
 			}
 			got, err := parse(t, c.args...)
 			require.NoError(t, err)
-			require.NoError(t, got.Check())
+			require.NoError(t, got.Check(anyRedisURL))
 			assert.Equal(t, c.want, values{got.Listen, got.RedirectListen, got.TranslateKey})
 		})
 	}

@@ -74,7 +74,7 @@ func (in *Database) add(ctx context.Context, q storage.Querier, whispers ...Whis
 		if w.Seq > 0 {
 			w.Text, size = "", 0
 		}
-		body, err := encode(w)
+		body, err := Encode(w)
 		if err != nil {
 			return 0, err
 		}
@@ -156,7 +156,7 @@ func (in *Database) read(ctx context.Context, which string, args ...any) (pendin
 				if err := scan(&body); err != nil {
 					return err
 				}
-				w, err := decode(body)
+				w, err := Decode(body)
 				pending = append(pending, w)
 				return err
 			})

@@ -107,7 +107,8 @@ type record struct {
 	Network netip.Prefix `json:"network,omitzero"`
 }
 
-func encode(w Whisper) (string, error) {
+// Encode returns the form in which an Inbox stores a whisper.
+func Encode(w Whisper) (string, error) {
 	text, err := json.Marshal(record(w))
 	if err != nil {
 		return "", fmt.Errorf("encode a whisper: %w", err)
@@ -115,7 +116,8 @@ func encode(w Whisper) (string, error) {
 	return string(text), nil
 }
 
-func decode(text string) (Whisper, error) {
+// Decode parses the result of [Encode].
+func Decode(text string) (Whisper, error) {
 	var r record
 	if err := json.Unmarshal([]byte(text), &r); err != nil {
 		return Whisper{}, fmt.Errorf("decode a whisper: %w", err)

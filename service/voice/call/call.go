@@ -17,8 +17,8 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/api/wire"
-	"hubbub/cluster/redisconn"
 	"hubbub/cluster/rpc"
+	"hubbub/cluster/sharedstore"
 	"hubbub/internal/task"
 	"hubbub/room"
 )
@@ -115,11 +115,11 @@ func (cs *Calls) Ring(ctx context.Context, c Call, now time.Time, reply func(Res
 	c.ID = identity.NewID()
 	c.Room, c.ToName, c.State = roomOf(c.ID), callee.name, Ringing
 	c.Expires = now.Add(ringTimeout).Truncate(time.Millisecond)
-	err = redisconn.ErrUnavailable
+	err = sharedstore.ErrUnavailable
 	if cs.table.shared != nil {
 		err = cs.table.shared.Create(ctx, c)
 	}
-	if errors.Is(err, redisconn.ErrUnavailable) && callee.local {
+	if errors.Is(err, sharedstore.ErrUnavailable) && callee.local {
 		switch {
 		case cs.table.isBusy(c.To):
 			err = ErrBusy
@@ -188,7 +188,7 @@ func (cs *Calls) HangUp(ctx context.Context, user, id string) (Result, error) {
 			to = Cancelled
 		}
 		now, changed, err := cs.transition(ctx, c, to)
-		if errors.Is(err, redisconn.ErrUnavailable) {
+		if errors.Is(err, sharedstore.ErrUnavailable) {
 			if ended, ok := cs.endWithoutStore(c, to); ok {
 				now, changed, err = ended, true, nil
 			}
@@ -233,7 +233,7 @@ func asError(err error) error {
 		return wire.RateLimited(FinishedRetention)
 	case errors.Is(err, ErrFull):
 		return wire.Unavailable("call limit reached")
-	case errors.Is(err, redisconn.ErrUnavailable):
+	case errors.Is(err, sharedstore.ErrUnavailable):
 		return wire.Unavailable("calls are temporarily unavailable")
 	}
 	return err
@@ -242,7 +242,7 @@ func asError(err error) error {
 // find reads a call from its store, falling back to the local table while the store is unavailable.
 func (cs *Calls) find(ctx context.Context, id string) (Call, error) {
 	c, err := cs.table.storeOf(id).Get(ctx, id)
-	if !errors.Is(err, redisconn.ErrUnavailable) {
+	if !errors.Is(err, sharedstore.ErrUnavailable) {
 		if known, ok := cs.table.find(id); ok && err == nil && progress(known.State) > progress(c.State) {
 			return known, nil // not yet reported to the store
 		}
@@ -368,7 +368,7 @@ func (cs *Calls) Begin(ctx context.Context, to *online.Client, reply func([]Obje
 func (cs *Calls) Admit(ctx context.Context, user, room string) error {
 	c, err := cs.find(ctx, callOf(room))
 	switch {
-	case errors.Is(err, redisconn.ErrUnavailable):
+	case errors.Is(err, sharedstore.ErrUnavailable):
 		return wire.Unavailable("call state is temporarily unavailable")
 	case err != nil && !errors.Is(err, ErrNoCall):
 		return err
@@ -420,7 +420,7 @@ func (cs *Calls) Left(room, user string) {
 			return
 		}
 		_, _, err = cs.transition(cs.ctx, c, Ended)
-		if errors.Is(err, redisconn.ErrUnavailable) {
+		if errors.Is(err, sharedstore.ErrUnavailable) {
 			cs.endWithoutStore(c, Ended)
 		} else if err != nil {
 			cs.Log.Warn("failed to end call", "err", err)

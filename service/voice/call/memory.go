@@ -174,19 +174,7 @@ func (m *MemoryStore) isInCall(user string) bool {
 }
 
 func (m *MemoryStore) expiryOf(c Call, now time.Time) time.Time {
-	return now.Add(ttlOf(c, m.limits, now))
-}
-
-// ttlOf returns how long a call is retained after entering its state.
-func ttlOf(c Call, limits Limits, now time.Time) time.Duration {
-	switch {
-	case c.State.Finished():
-		return FinishedRetention
-	case c.State == Accepted:
-		return limits.Lease
-	default:
-		return max(0, c.Expires.Sub(now)) + ringingRetention
-	}
+	return now.Add(m.limits.TTL(c, now))
 }
 
 // quotaKeyOf charges a call to the caller's network. Limits.PerCaller covers the user.

@@ -44,8 +44,8 @@ func (c Call) Involves(user string) bool { return user != "" && (user == c.From 
 // Store holds the authoritative state of all calls.
 //
 // Active calls are limited per user and in total. A network may hold only as many as remain free, both of all calls and
-// of those ringing for one user. Every method returns store.ErrUnavailable if the store is unreachable, in which case
-// the change may or may not have been applied.
+// of those ringing for one user. Every method returns sharedstore.ErrUnavailable if the store is unreachable, in which
+// case the change may or may not have been applied.
 type Store interface {
 	// Create adds a ringing call. These errors leave the store unchanged:
 	//   - ErrBusy: the callee is in an accepted call or has too many ringing calls, in total or from the caller's
@@ -92,6 +92,18 @@ type Limits struct {
 	PerCallee int           // ringing calls for one user
 	Total     int           // active calls of all users
 	Lease     time.Duration // how long an accepted call lasts without Renew
+}
+
+// TTL returns how long a Store retains a call that enters its state at now.
+func (l Limits) TTL(c Call, now time.Time) time.Duration {
+	switch {
+	case c.State.Finished():
+		return FinishedRetention
+	case c.State == Accepted:
+		return l.Lease
+	default:
+		return max(0, c.Expires.Sub(now)) + ringingRetention
+	}
 }
 
 // DefaultLimits are sized for human callers. The lease is slightly longer than the grace period, in which users may

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"hubbub/api/online"
-	"hubbub/cluster/redisconn"
+	"hubbub/cluster/sharedstore"
 	"hubbub/internal/task"
 )
 
@@ -379,7 +379,7 @@ func (t *table) read(ctx context.Context, user string) ([]Call, error) {
 		return calls, err
 	}
 	shared, err := t.shared.OfUser(ctx, user)
-	if errors.Is(err, redisconn.ErrUnavailable) {
+	if errors.Is(err, sharedstore.ErrUnavailable) {
 		return calls, nil
 	}
 	return append(calls, shared...), err

@@ -17,7 +17,7 @@ import (
 	"hubbub/api/online"
 	"hubbub/cluster"
 	"hubbub/cluster/node"
-	"hubbub/cluster/redisconn"
+	"hubbub/cluster/sharedstore"
 	"hubbub/test/tasks"
 )
 
@@ -74,7 +74,7 @@ type flakyStore struct {
 
 func (a *flakyStore) Renew(ctx context.Context, c Call) (Call, error) {
 	if a.unavailable {
-		return Call{}, redisconn.ErrUnavailable
+		return Call{}, sharedstore.ErrUnavailable
 	}
 	return a.MemoryStore.Renew(ctx, c)
 }

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"hubbub/cluster/redisconn"
+	"hubbub/cluster/sharedstore"
 )
 
 // run handles the timers of local users' calls: it times out unanswered calls, renews the leases of accepted ones and
@@ -63,7 +63,7 @@ func (cs *Calls) watchCaller(c Call) {
 func (cs *Calls) miss(c Call) {
 	now, _, err := cs.transition(cs.ctx, c, Missed)
 	switch {
-	case errors.Is(err, redisconn.ErrUnavailable):
+	case errors.Is(err, sharedstore.ErrUnavailable):
 		cs.endWithoutStore(c, Missed)
 	case errors.Is(err, ErrNoCall):
 		c.State = Missed
@@ -83,7 +83,7 @@ func (cs *Calls) renew(c Call) {
 	}
 	now, err := cs.table.renewInStore(cs.ctx, c)
 	if err != nil {
-		if !errors.Is(err, redisconn.ErrUnavailable) && !errors.Is(err, context.Canceled) {
+		if !errors.Is(err, sharedstore.ErrUnavailable) && !errors.Is(err, context.Canceled) {
 			cs.Log.Warn("failed to renew call lease", "err", err)
 		}
 		return

@@ -9,7 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/cluster/redisconn"
+	"hubbub/cluster/sharedstore"
+	"hubbub/server/redisstore"
 	"hubbub/service/chat/whisper"
 	"hubbub/signaling"
 	"hubbub/signaling/client"
@@ -178,14 +179,14 @@ func (i *flakyInbox) configure(cfg *signaling.Config) {
 
 func (i *flakyInbox) Store(ctx context.Context, w whisper.Whisper) (whisper.Deposit, error) {
 	if i.away.Load() {
-		return whisper.Deposit{}, redisconn.ErrUnavailable
+		return whisper.Deposit{}, sharedstore.ErrUnavailable
 	}
 	return i.Inbox.Store(ctx, w)
 }
 
 func (i *flakyInbox) Pending(ctx context.Context, user string) ([]whisper.Whisper, error) {
 	if i.away.Load() {
-		return nil, redisconn.ErrUnavailable
+		return nil, sharedstore.ErrUnavailable
 	}
 	time.Sleep(i.slow)
 	return i.Inbox.Pending(ctx, user)
@@ -243,7 +244,7 @@ func TestLegacyRedisWhispersAreDelivered(t *testing.T) {
 
 	s := inprocess.Start(t, func(cfg *signaling.Config) {
 		scenario.TokensOnly(cfg)
-		cfg.Inbox = whisper.NewRedisInbox(r, whisper.SharedLimits(), time.Now)
+		cfg.Inbox = redisstore.NewInbox(r, whisper.SharedLimits(), time.Now)
 	})
 	require.Equal(t, "stored", s.Member(t, "ada", nil).MustWhisper("bea", "from now"))
 	bea := s.Member(t, "bea", nil)

@@ -1,4 +1,4 @@
-package whisper
+package redisstore
 
 import (
 	"context"
@@ -11,16 +11,17 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"hubbub/cluster/redisconn"
+	"hubbub/service/chat/whisper"
 )
 
 var (
-	//go:embed inbox.lua
+	//go:embed lua/inbox.lua
 	inboxSource string
-	//go:embed inbox_store.lua
+	//go:embed lua/inbox_store.lua
 	inboxStoreSource string
-	//go:embed inbox_read.lua
+	//go:embed lua/inbox_read.lua
 	inboxReadSource string
-	//go:embed inbox_settle.lua
+	//go:embed lua/inbox_settle.lua
 	inboxSettleSource string
 
 	inboxStore  = redis.NewScript(inboxSource + inboxStoreSource)
@@ -36,29 +37,29 @@ const (
 	redisWhisperOverhead = 900
 )
 
-// RedisInbox is the Inbox shared by all nodes: see inbox.lua. It survives node restarts, and Redis restarts if
+// Inbox is the [whisper.Inbox] shared by all nodes: see inbox.lua. It survives node restarts, and Redis restarts if
 // persistence is enabled.
 //
 // It uses at most Limits.Bytes and at most a quarter of maxmemory, so whispers cannot crowd out presence and calls in
 // the same Redis.
-type RedisInbox struct {
+type Inbox struct {
 	redis      *redisconn.Redis
-	limits     Limits
+	limits     whisper.Limits
 	now        func() time.Time
 	partitions int
 }
 
-// NewRedisInbox returns an inbox backed by r. now is the clock for expiry, at millisecond resolution. limits should be
+// NewInbox returns an inbox backed by r. now is the clock for expiry, at millisecond resolution. limits should be
 // the same on all nodes.
-func NewRedisInbox(r *redisconn.Redis, limits Limits, now func() time.Time) *RedisInbox {
-	return &RedisInbox{redis: r, limits: limits, now: now, partitions: inboxPartitions}
+func NewInbox(r *redisconn.Redis, limits whisper.Limits, now func() time.Time) *Inbox {
+	return &Inbox{redis: r, limits: limits, now: now, partitions: inboxPartitions}
 }
 
-// Store implements Inbox.
-func (in *RedisInbox) Store(ctx context.Context, w Whisper) (Deposit, error) {
-	encoded, err := encode(w)
+// Store implements [whisper.Inbox].
+func (in *Inbox) Store(ctx context.Context, w whisper.Whisper) (whisper.Deposit, error) {
+	encoded, err := whisper.Encode(w)
 	if err != nil {
-		return Deposit{}, err
+		return whisper.Deposit{}, err
 	}
 	name, network := whisperName(w.To, w.ID), ""
 	if w.Network.IsValid() {
@@ -72,16 +73,16 @@ func (in *RedisInbox) Store(ctx context.Context, w Whisper) (Deposit, error) {
 	}}
 	if err := in.redis.Run(ctx, c); err != nil {
 		if redisconn.IsFull(err) {
-			return Deposit{}, fmt.Errorf("%w: %w", ErrFull, err)
+			return whisper.Deposit{}, fmt.Errorf("%w: %w", whisper.ErrFull, err)
 		}
-		return Deposit{}, fmt.Errorf("storing a whisper: %w", err)
+		return whisper.Deposit{}, fmt.Errorf("storing a whisper: %w", err)
 	}
 	d, err := readDeposit(c.Reply)
 	switch {
-	case errors.Is(err, ErrFull):
-		return Deposit{}, err
+	case errors.Is(err, whisper.ErrFull):
+		return whisper.Deposit{}, err
 	case err != nil:
-		return Deposit{}, fmt.Errorf("storing a whisper: %w", err)
+		return whisper.Deposit{}, fmt.Errorf("storing a whisper: %w", err)
 	}
 	if !d.Repeated {
 		d.Time = w.Time
@@ -90,26 +91,26 @@ func (in *RedisInbox) Store(ctx context.Context, w Whisper) (Deposit, error) {
 }
 
 // readDeposit parses the reply of inbox_store.lua, which has no time for a newly stored whisper.
-func readDeposit(reply *redis.Cmd) (d Deposit, err error) {
+func readDeposit(reply *redis.Cmd) (d whisper.Deposit, err error) {
 	parts, err := reply.StringSlice()
 	switch {
 	case err != nil:
-		return Deposit{}, err
+		return whisper.Deposit{}, err
 	case len(parts) == 1 && parts[0] == "full":
-		return Deposit{}, ErrFull
+		return whisper.Deposit{}, whisper.ErrFull
 	case len(parts) == 1:
-		return Deposit{}, nil
+		return whisper.Deposit{}, nil
 	}
 	if len(parts) != 2 {
-		return Deposit{}, fmt.Errorf("got %d values, want 1 or 2", len(parts))
+		return whisper.Deposit{}, fmt.Errorf("got %d values, want 1 or 2", len(parts))
 	}
 	d.Repeated, d.Settled = true, parts[0] == "settled"
 	d.Time, err = time.Parse(time.RFC3339Nano, parts[1])
 	return d, err
 }
 
-// Pending implements Inbox.
-func (in *RedisInbox) Pending(ctx context.Context, user string) ([]Whisper, error) {
+// Pending implements [whisper.Inbox].
+func (in *Inbox) Pending(ctx context.Context, user string) ([]whisper.Whisper, error) {
 	c := &redisconn.Command{Script: inboxRead, Keys: in.keys(user), Args: []any{in.now().UnixMilli(), user}}
 	if err := in.redis.Run(ctx, c); err != nil {
 		return nil, fmt.Errorf("reading an inbox: %w", err)
@@ -118,20 +119,20 @@ func (in *RedisInbox) Pending(ctx context.Context, user string) ([]Whisper, erro
 	if err != nil {
 		return nil, fmt.Errorf("reading an inbox: %w", err)
 	}
-	pending := make([]Whisper, len(reply))
+	pending := make([]whisper.Whisper, len(reply))
 	for i, encoded := range reply {
-		if pending[i], err = decode(encoded); err != nil {
+		if pending[i], err = whisper.Decode(encoded); err != nil {
 			return nil, err
 		}
 	}
 	return pending, nil
 }
 
-// Settle implements Inbox.
-func (in *RedisInbox) Settle(ctx context.Context, user string, ids ...string) (count int, err error) {
+// Settle implements [whisper.Inbox].
+func (in *Inbox) Settle(ctx context.Context, user string, ids ...string) (count int, err error) {
 	for _, id := range ids {
 		c := &redisconn.Command{Script: inboxSettle, Keys: in.keys(user), Args: []any{
-			in.now().UnixMilli(), whisperName(user, id), SettledRetention.Milliseconds(), in.limits.PerUser,
+			in.now().UnixMilli(), whisperName(user, id), whisper.SettledRetention.Milliseconds(), in.limits.PerUser,
 		}}
 		if err := in.redis.Run(ctx, c); err != nil {
 			return count, fmt.Errorf("settling a whisper: %w", err)
@@ -146,7 +147,7 @@ func (in *RedisInbox) Settle(ctx context.Context, user string, ids ...string) (c
 }
 
 // keys returns the keys of a user's partition. The hash tag in braces puts them in one Redis Cluster slot.
-func (in *RedisInbox) keys(user string) []string {
+func (in *Inbox) keys(user string) []string {
 	hash := fnv.New32a()
 	_, _ = hash.Write([]byte(user)) // never fails
 	partition := fmt.Sprintf("hubbub:{whispers:%d}:", hash.Sum32()%uint32(in.partitions))

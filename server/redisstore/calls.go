@@ -1,4 +1,4 @@
-package call
+package redisstore
 
 import (
 	"context"
@@ -13,18 +13,19 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"hubbub/cluster/redisconn"
+	"hubbub/service/voice/call"
 )
 
 var (
-	//go:embed calls.lua
+	//go:embed lua/calls.lua
 	callsSource string
-	//go:embed call_create.lua
+	//go:embed lua/call_create.lua
 	callCreateSource string
-	//go:embed call_transition.lua
+	//go:embed lua/call_transition.lua
 	callTransitionSource string
-	//go:embed call_keep.lua
+	//go:embed lua/call_renew.lua
 	callRenewSource string
-	//go:embed call_read.lua
+	//go:embed lua/call_read.lua
 	callReadSource string
 
 	callCreate     = redis.NewScript(callsSource + callCreateSource)
@@ -36,10 +37,10 @@ var (
 // callKeysLifetime is the TTL of the call keys after the last write, well above any lease or ring timeout.
 const callKeysLifetime = time.Hour
 
-// RedisStore is the Store that all nodes share.
-type RedisStore struct {
+// Calls is the [call.Store] that all nodes share.
+type Calls struct {
 	redis  *redisconn.Redis
-	limits Limits
+	limits call.Limits
 	now    func() time.Time
 }
 
@@ -57,25 +58,25 @@ type storedCall struct {
 	Network netip.Prefix `json:"network,omitzero"`
 }
 
-// NewRedisStore returns a store backed by r. now is the clock for expiry; nil uses Redis's, so that node clocks need
+// NewCalls returns a store backed by r. now is the clock for expiry; nil uses Redis's, so that node clocks need
 // not agree. limits should be the same on all nodes, with a lease below one hour.
-func NewRedisStore(r *redisconn.Redis, limits Limits, now func() time.Time) *RedisStore {
-	return &RedisStore{redis: r, limits: limits, now: now}
+func NewCalls(r *redisconn.Redis, limits call.Limits, now func() time.Time) *Calls {
+	return &Calls{redis: r, limits: limits, now: now}
 }
 
-// Create implements Store.
-func (m *RedisStore) Create(ctx context.Context, c Call) error {
+// Create implements [call.Store].
+func (s *Calls) Create(ctx context.Context, c call.Call) error {
 	encoded, err := encodeCall(c)
 	if err != nil {
 		return err
 	}
-	c.State = Ringing
+	c.State = call.Ringing
 	run := &redisconn.Command{Script: callCreate, Keys: callKeysOf(c), Args: []any{
-		m.clock(), c.ID, encoded, m.ttlMillis(c), m.limits.PerCaller, m.limits.PerCallee, m.limits.Total, callKeysLifetime.Milliseconds(),
+		s.clock(), c.ID, encoded, s.ttlMillis(c), s.limits.PerCaller, s.limits.PerCallee, s.limits.Total, callKeysLifetime.Milliseconds(),
 	}}
-	if err := m.redis.Run(ctx, run); err != nil {
+	if err := s.redis.Run(ctx, run); err != nil {
 		if redisconn.IsFull(err) {
-			return fmt.Errorf("%w: %w", ErrFull, err)
+			return fmt.Errorf("%w: %w", call.ErrFull, err)
 		}
 		return fmt.Errorf("creating a call: %w", err)
 	}
@@ -87,81 +88,81 @@ func (m *RedisStore) Create(ctx context.Context, c Call) error {
 	case "created":
 		return nil
 	case "busy":
-		return ErrBusy
+		return call.ErrBusy
 	case "in call":
-		return ErrInCall
-	case "there":
-		return ErrExists
-	case "many":
-		return ErrTooMany
+		return call.ErrInCall
+	case "exists":
+		return call.ErrExists
+	case "too many":
+		return call.ErrTooMany
 	case "full":
-		return ErrFull
+		return call.ErrFull
 	}
 	return fmt.Errorf("creating a call: unexpected reply %q", reply)
 }
 
-// Transition implements Store.
-func (m *RedisStore) Transition(ctx context.Context, c Call, to State) (Call, bool, error) {
+// Transition implements [call.Store].
+func (s *Calls) Transition(ctx context.Context, c call.Call, to call.State) (call.Call, bool, error) {
 	next := c
 	next.State = to
 	run := &redisconn.Command{Script: callTransition, Keys: callKeysOf(c), Args: []any{
-		m.clock(), c.ID, string(c.State), string(to), m.ttlMillis(next), m.limits.Total, callKeysLifetime.Milliseconds(),
+		s.clock(), c.ID, string(c.State), string(to), s.ttlMillis(next), s.limits.Total, callKeysLifetime.Milliseconds(),
 	}}
-	if err := m.redis.Run(ctx, run); err != nil {
-		return Call{}, false, fmt.Errorf("moving a call to %s: %w", to, err)
+	if err := s.redis.Run(ctx, run); err != nil {
+		return call.Call{}, false, fmt.Errorf("moving a call to %s: %w", to, err)
 	}
 	reply, err := run.Reply.StringSlice()
 	if err != nil {
-		return Call{}, false, fmt.Errorf("moving a call to %s: %w", to, err)
+		return call.Call{}, false, fmt.Errorf("moving a call to %s: %w", to, err)
 	}
 	if len(reply) != 2 {
-		return Call{}, false, ErrNoCall
+		return call.Call{}, false, call.ErrNoCall
 	}
-	now, err := decodeCall(reply[1])
+	current, err := decodeCall(reply[1])
 	if err == nil && reply[0] == "busy" {
-		err = ErrBusy
+		err = call.ErrBusy
 	}
-	return now, err == nil && reply[0] == "changed", err
+	return current, err == nil && reply[0] == "changed", err
 }
 
-// Renew implements Store.
-func (m *RedisStore) Renew(ctx context.Context, c Call) (Call, error) {
+// Renew implements [call.Store].
+func (s *Calls) Renew(ctx context.Context, c call.Call) (call.Call, error) {
 	encoded, err := encodeCall(c)
 	if err != nil {
-		return Call{}, err
+		return call.Call{}, err
 	}
 	run := &redisconn.Command{Script: callRenew, Keys: callKeysOf(c), Args: []any{
-		m.clock(), c.ID, encoded, m.limits.Lease.Milliseconds(), callKeysLifetime.Milliseconds(),
+		s.clock(), c.ID, encoded, s.limits.Lease.Milliseconds(), callKeysLifetime.Milliseconds(),
 	}}
-	if err := m.redis.Run(ctx, run); err != nil {
-		return Call{}, fmt.Errorf("renewing a call: %w", err)
+	if err := s.redis.Run(ctx, run); err != nil {
+		return call.Call{}, fmt.Errorf("renewing a call: %w", err)
 	}
 	record, err := run.Reply.Text()
 	if err != nil {
-		return Call{}, fmt.Errorf("renewing a call: %w", err)
+		return call.Call{}, fmt.Errorf("renewing a call: %w", err)
 	}
 	return decodeCall(record)
 }
 
-// Get implements Store.
-func (m *RedisStore) Get(ctx context.Context, id string) (Call, error) {
-	calls, err := m.read(ctx, callKeys(), m.clock(), id)
+// Get implements [call.Store].
+func (s *Calls) Get(ctx context.Context, id string) (call.Call, error) {
+	calls, err := s.read(ctx, callKeys(), s.clock(), id)
 	if err != nil {
-		return Call{}, fmt.Errorf("reading a call: %w", err)
+		return call.Call{}, fmt.Errorf("reading a call: %w", err)
 	}
 	if len(calls) == 0 {
-		return Call{}, ErrNoCall
+		return call.Call{}, call.ErrNoCall
 	}
 	return calls[0], nil
 }
 
-// OfUser implements Store.
-func (m *RedisStore) OfUser(ctx context.Context, user string) ([]Call, error) {
-	calls, err := m.read(ctx, callKeys(user), m.clock(), "")
+// OfUser implements [call.Store].
+func (s *Calls) OfUser(ctx context.Context, user string) ([]call.Call, error) {
+	calls, err := s.read(ctx, callKeys(user), s.clock(), "")
 	if err != nil {
 		return nil, fmt.Errorf("reading a user's calls: %w", err)
 	}
-	var live []Call
+	var live []call.Call
 	for _, c := range calls {
 		if !c.State.Finished() {
 			live = append(live, c)
@@ -170,16 +171,16 @@ func (m *RedisStore) OfUser(ctx context.Context, user string) ([]Call, error) {
 	return live, nil
 }
 
-func (m *RedisStore) read(ctx context.Context, keys []string, args ...any) ([]Call, error) {
+func (s *Calls) read(ctx context.Context, keys []string, args ...any) ([]call.Call, error) {
 	run := &redisconn.Command{Script: callRead, Keys: keys, Args: args}
-	if err := m.redis.Run(ctx, run); err != nil {
+	if err := s.redis.Run(ctx, run); err != nil {
 		return nil, err
 	}
 	records, err := run.Reply.StringSlice()
 	if err != nil {
 		return nil, err
 	}
-	calls := make([]Call, len(records))
+	calls := make([]call.Call, len(records))
 	for i, record := range records {
 		if calls[i], err = decodeCall(record); err != nil {
 			return nil, err
@@ -189,22 +190,22 @@ func (m *RedisStore) read(ctx context.Context, keys []string, args ...any) ([]Ca
 }
 
 // clock returns the time to pass to the scripts. 0 selects Redis's clock.
-func (m *RedisStore) clock() int64 {
-	if m.now == nil {
+func (s *Calls) clock() int64 {
+	if s.now == nil {
 		return 0
 	}
-	return m.now().UnixMilli()
+	return s.now().UnixMilli()
 }
 
-func (m *RedisStore) ttlMillis(c Call) int64 {
+func (s *Calls) ttlMillis(c call.Call) int64 {
 	now := time.Now
-	if m.now != nil {
-		now = m.now
+	if s.now != nil {
+		now = s.now
 	}
-	return ttlOf(c, m.limits, now()).Milliseconds()
+	return s.limits.TTL(c, now()).Milliseconds()
 }
 
-func encodeCall(c Call) ([]byte, error) {
+func encodeCall(c call.Call) ([]byte, error) {
 	encoded, err := json.Marshal(storedCall{
 		ID: c.ID, From: c.From, FromName: c.FromName, To: c.To, ToName: c.ToName,
 		Media: c.Media, Room: c.Room, Expires: c.Expires.UnixMilli(), Network: c.Network,
@@ -217,18 +218,18 @@ func encodeCall(c Call) ([]byte, error) {
 
 var errCallRecord = errors.New("decoding a call: missing state prefix")
 
-func decodeCall(record string) (Call, error) {
+func decodeCall(record string) (call.Call, error) {
 	state, encoded, found := strings.Cut(record, "\n")
 	if !found {
-		return Call{}, errCallRecord
+		return call.Call{}, errCallRecord
 	}
 	var c storedCall
 	if err := json.Unmarshal([]byte(encoded), &c); err != nil {
-		return Call{}, fmt.Errorf("decoding a call: %w", err)
+		return call.Call{}, fmt.Errorf("decoding a call: %w", err)
 	}
-	return Call{
+	return call.Call{
 		ID: c.ID, From: c.From, FromName: c.FromName, To: c.To, ToName: c.ToName,
-		Media: c.Media, Room: c.Room, State: State(state), Expires: time.UnixMilli(c.Expires),
+		Media: c.Media, Room: c.Room, State: call.State(state), Expires: time.UnixMilli(c.Expires),
 		Network: c.Network,
 	}, nil
 }
@@ -244,7 +245,7 @@ func callKeys(users ...string) []string {
 }
 
 // callKeysOf returns all keys that scripts need to change a call.
-func callKeysOf(c Call) []string {
+func callKeysOf(c call.Call) []string {
 	network := ""
 	if c.Network.IsValid() {
 		network = c.Network.String()

@@ -1,4 +1,4 @@
--- Adds a ringing call. Returns 'created', or the reason for rejecting it: 'busy', 'full', 'in call', 'there' or 'many'.
+-- Adds a ringing call. Returns 'created', or the reason for rejecting it: 'busy', 'full', 'in call', 'exists' or 'too many'.
 --
 -- ARGV[2]  call id
 -- ARGV[3]  call, in JSON
@@ -48,9 +48,9 @@ if busy then
 elseif engaged then
   return 'in call'
 elseif there then
-  return 'there'
+  return 'exists'
 elseif begun >= tonumber(ARGV[5]) then
-  return 'many'
+  return 'too many'
 elseif near >= tonumber(ARGV[6]) - waiting then
   return 'busy'
 end

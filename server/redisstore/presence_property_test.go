@@ -1,4 +1,4 @@
-package online
+package redisstore
 
 import (
 	"fmt"
@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"hubbub/api/online"
 	"hubbub/cluster/node"
 	"hubbub/cluster/redisconn"
 	"hubbub/test/redis"
@@ -24,7 +25,7 @@ type presenceModel struct {
 	nodes    [3]*Presence
 	starts   [3]int
 	ended    []*Presence
-	sessions map[string]Session
+	sessions map[string]online.Session
 }
 
 func (m *presenceModel) process(of int) node.Process {
@@ -32,7 +33,7 @@ func (m *presenceModel) process(of int) node.Process {
 }
 
 func (m *presenceModel) start(of int) {
-	maps.DeleteFunc(m.sessions, func(_ string, s Session) bool { return s.Process == m.process(of) })
+	maps.DeleteFunc(m.sessions, func(_ string, s online.Session) bool { return s.Process == m.process(of) })
 	m.starts[of]++
 	m.nodes[of] = NewPresence(m.redis, PresenceConfig{
 		Self: m.process(of), Lifetime: time.Hour,
@@ -62,7 +63,7 @@ func (m *presenceModel) actions(t *testing.T) map[string]func(*rapid.T) {
 			if before, known := m.sessions[id]; known {
 				user = before.User
 			}
-			s := Session{ID: id, User: user, Room: anyRoom.Draw(r, "room"), Process: m.process(node)}
+			s := online.Session{ID: id, User: user, Room: anyRoom.Draw(r, "room"), Process: m.process(node)}
 			require.NoError(r, m.nodes[node].Put(ctx, s))
 			m.sessions[s.ID] = s
 		},
@@ -97,20 +98,20 @@ func (m *presenceModel) check(t *testing.T, r *rapid.T) {
 	for _, p := range m.nodes {
 		for _, user := range []string{"ana", "ben", "cleo"} {
 			got, err := p.Sessions(t.Context(), user)
-			m.compare(r, "sessions of "+user, got, err, func(s Session) bool { return s.User == user && s.Process != p.cfg.Self })
+			m.compare(r, "sessions of "+user, got, err, func(s online.Session) bool { return s.User == user && s.Process != p.cfg.Self })
 		}
 		got, err := p.Online(t.Context(), 0)
-		m.compare(r, "online", got, err, func(s Session) bool { return s.Process != p.cfg.Self })
+		m.compare(r, "online", got, err, func(s online.Session) bool { return s.Process != p.cfg.Self })
 		limit := rapid.IntRange(1, 9).Draw(r, "limit")
 		some, err := p.Online(t.Context(), limit)
 		require.True(r, err == nil && len(some) == min(limit, len(got)), "online, %d at most: %+v, %v", limit, some, err)
 	}
 }
 
-func (m *presenceModel) compare(r *rapid.T, what string, got []Session, err error, belongs func(Session) bool) {
+func (m *presenceModel) compare(r *rapid.T, what string, got []online.Session, err error, belongs func(online.Session) bool) {
 	r.Helper()
 	require.NoError(r, err, what)
-	want := slices.DeleteFunc(slices.Collect(maps.Values(m.sessions)), func(s Session) bool { return !belongs(s) })
+	want := slices.DeleteFunc(slices.Collect(maps.Values(m.sessions)), func(s online.Session) bool { return !belongs(s) })
 	require.ElementsMatch(r, want, got, what)
 }
 
@@ -120,7 +121,7 @@ func TestRedisModel(t *testing.T) {
 	shared := redis.Open(t, redis.Start(t).URL())
 	rapid.Check(t, func(r *rapid.T) {
 		redis.Flush(t, shared)
-		m := &presenceModel{redis: shared, sessions: make(map[string]Session)}
+		m := &presenceModel{redis: shared, sessions: make(map[string]online.Session)}
 		for node := range m.nodes {
 			m.start(node)
 		}
@@ -165,7 +166,7 @@ func TestRedisConcurrently(t *testing.T) {
 func comeMoveAndGo(t *testing.T, on, from *Presence, user string, times int) {
 	for i := range times {
 		for room := range 3 {
-			s := Session{ID: fmt.Sprint(user, ".", i), User: user, Room: fmt.Sprint("room", room)}
+			s := online.Session{ID: fmt.Sprint(user, ".", i), User: user, Room: fmt.Sprint("room", room)}
 			require.NoError(t, on.Put(t.Context(), s))
 			some, err := from.Sessions(t.Context(), user)
 			assert.True(t, err == nil && len(some) == 1 && some[0].Room == s.Room, "after joining %s: %v, %v", s.Room, some, err)

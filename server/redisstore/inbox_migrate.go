@@ -1,4 +1,4 @@
-package whisper
+package redisstore
 
 import (
 	"context"
@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/redis/go-redis/v9"
+
+	"hubbub/service/chat/whisper"
 )
 
 const (
@@ -17,7 +19,7 @@ const (
 	pingTimeout = 500 * time.Millisecond
 )
 
-// Before [RedisInbox] was partitioned, each user had a stream of whispers and a hash of the pending ones. Both expire a
+// Before [Inbox] was partitioned, each user had a stream of whispers and a hash of the pending ones. Both expire a
 // week after the last whisper.
 const (
 	legacyInboxPattern  = "hubbub:{user:*}:inbox"
@@ -26,7 +28,7 @@ const (
 
 // Migrate moves pending whispers from the legacy keys into the inbox. During a rolling upgrade, each node does so at
 // startup.
-func (in *RedisInbox) Migrate(ctx context.Context) (moved int, err error) {
+func (in *Inbox) Migrate(ctx context.Context) (moved int, err error) {
 	pingCtx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
 	if err := in.redis.Client().Ping(pingCtx).Err(); err != nil {
@@ -47,7 +49,7 @@ func (in *RedisInbox) Migrate(ctx context.Context) (moved int, err error) {
 }
 
 // legacyInboxes returns the inbox keys written by older releases.
-func (in *RedisInbox) legacyInboxes(ctx context.Context) (keys []string, err error) {
+func (in *Inbox) legacyInboxes(ctx context.Context) (keys []string, err error) {
 	var mu sync.Mutex
 	scan := func(ctx context.Context, server *redis.Client) error {
 		found := server.Scan(ctx, 0, legacyInboxPattern, scanCount).Iterator()
@@ -68,7 +70,7 @@ func (in *RedisInbox) legacyInboxes(ctx context.Context) (keys []string, err err
 }
 
 // migrateInbox moves one user's whispers.
-func (in *RedisInbox) migrateInbox(ctx context.Context, key string) (moved int, err error) {
+func (in *Inbox) migrateInbox(ctx context.Context, key string) (moved int, err error) {
 	client := in.redis.Client()
 	pending, err := client.HGetAll(ctx, key+legacyPendingSuffix).Result()
 	if err != nil {
@@ -84,11 +86,11 @@ func (in *RedisInbox) migrateInbox(ctx context.Context, key string) (moved int, 
 			continue // already settled
 		}
 		text, _ := entry.Values["whisper"].(string)
-		w, err := decode(text)
+		w, err := whisper.Decode(text)
 		if err != nil {
 			return moved, err
 		}
-		if _, err := in.Store(ctx, w); errors.Is(err, ErrFull) {
+		if _, err := in.Store(ctx, w); errors.Is(err, whisper.ErrFull) {
 			return moved, nil // the rest stays until the next start
 		} else if err != nil {
 			return moved, err

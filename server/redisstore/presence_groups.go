@@ -1,4 +1,4 @@
-package online
+package redisstore
 
 import (
 	"encoding/json"
@@ -6,12 +6,13 @@ import (
 	"maps"
 	"slices"
 
+	"hubbub/api/online"
 	"hubbub/cluster/node"
 	"hubbub/cluster/redisconn"
 )
 
 // group is the Redis key prefix for the sessions of one user or one node, stored as a hash and a sorted set (see
-// put.lua). The hash tag in braces puts both keys in one Redis Cluster slot.
+// presence_put.lua). The hash tag in braces puts both keys in one Redis Cluster slot.
 type group string
 
 // nodesGroup has one entry for each node with sessions.
@@ -38,7 +39,7 @@ type storedSession struct {
 	Boot    string `json:"boot"`
 }
 
-func encodeSession(s Session) string {
+func encodeSession(s online.Session) string {
 	encoded, err := json.Marshal(storedSession{s.ID, s.User, s.Name, s.Room, s.Process.Name, s.Process.Boot})
 	if err != nil {
 		panic(err) // strings always marshal
@@ -46,38 +47,38 @@ func encodeSession(s Session) string {
 	return string(encoded)
 }
 
-func decodeSession(encoded string) (Session, error) {
+func decodeSession(encoded string) (online.Session, error) {
 	var s storedSession
 	if err := json.Unmarshal([]byte(encoded), &s); err != nil {
-		return Session{}, fmt.Errorf("decoding a session: %w", err)
+		return online.Session{}, fmt.Errorf("decoding a session: %w", err)
 	}
-	return Session{
+	return online.Session{
 		ID: s.Session, User: s.User, Name: s.Name, Room: s.Room,
 		Process: node.Process{Name: s.Node, Boot: s.Boot},
 	}, nil
 }
 
 // putCommands returns the commands that add local sessions to their groups and this node to nodesGroup.
-func (p *Presence) putCommands(sessions ...Session) []*redisconn.Command {
+func (p *Presence) putCommands(sessions ...online.Session) []*redisconn.Command {
 	if len(sessions) == 0 {
 		return nil
 	}
 	lifetime := p.cfg.Lifetime.Milliseconds()
 	entry := &redisconn.Command{Script: presencePut, Keys: nodesGroup.keys(), Args: []any{
-		lifetime, nodeEntry(p.cfg.Self), encodeSession(Session{Process: p.cfg.Self}),
+		lifetime, nodeEntry(p.cfg.Self), encodeSession(online.Session{Process: p.cfg.Self}),
 	}}
-	return append(inGroups(sessions, redisconn.Command{Script: presencePut, Args: []any{lifetime}}, func(s Session) []any {
+	return append(inGroups(sessions, redisconn.Command{Script: presencePut, Args: []any{lifetime}}, func(s online.Session) []any {
 		return []any{s.ID, encodeSession(s)}
 	}), entry)
 }
 
 // removeCommands returns the commands that remove sessions from their groups.
-func removeCommands(sessions ...Session) []*redisconn.Command {
-	return inGroups(sessions, redisconn.Command{Script: presenceRemove}, func(s Session) []any { return []any{s.ID} })
+func removeCommands(sessions ...online.Session) []*redisconn.Command {
+	return inGroups(sessions, redisconn.Command{Script: presenceRemove}, func(s online.Session) []any { return []any{s.ID} })
 }
 
 // inGroups builds one command per affected group, with the arguments of all its sessions.
-func inGroups(sessions []Session, command redisconn.Command, args func(Session) []any) []*redisconn.Command {
+func inGroups(sessions []online.Session, command redisconn.Command, args func(online.Session) []any) []*redisconn.Command {
 	groups := make(map[group]*redisconn.Command)
 	for _, s := range sessions {
 		for _, g := range []group{userGroup(s.User), nodeGroup(s.Process)} {

@@ -1,4 +1,4 @@
-package online
+package redisstore
 
 import (
 	"context"
@@ -13,8 +13,10 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
+	"hubbub/api/online"
 	"hubbub/cluster/node"
 	"hubbub/cluster/redisconn"
+	"hubbub/cluster/sharedstore"
 	"hubbub/test/goroutines"
 	"hubbub/test/redis"
 	"hubbub/test/wait"
@@ -68,7 +70,7 @@ func newTwoNodes(t *testing.T, url string, timeout, lifetime time.Duration) *two
 func (n *twoNodes) put(t *testing.T, node int, sessions ...string) {
 	t.Helper()
 	for _, s := range sessions {
-		require.NoError(t, n.on[node].Put(t.Context(), Session{ID: s, User: "ana", Room: "lobby"}))
+		require.NoError(t, n.on[node].Put(t.Context(), online.Session{ID: s, User: "ana", Room: "lobby"}))
 	}
 }
 
@@ -89,8 +91,8 @@ func (n *twoNodes) know(ctx context.Context, want int) error {
 		if err != nil || len(ofUser)+own(p) != want {
 			return fmt.Errorf("node %d, of the user: %v, %w", i, ofUser, err)
 		}
-		if online, err := p.Online(ctx, 0); err != nil || len(online)+own(p) != want {
-			return fmt.Errorf("node %d, online: %v, %w", i, online, err)
+		if all, err := p.Online(ctx, 0); err != nil || len(all)+own(p) != want {
+			return fmt.Errorf("node %d, online: %v, %w", i, all, err)
 		}
 	}
 	return nil
@@ -100,9 +102,9 @@ func (n *twoNodes) know(ctx context.Context, want int) error {
 func (n *twoNodes) wantAway(t *testing.T, ctx context.Context, local int) { //nolint:revive // the test's own context has no deadline
 	t.Helper()
 	_, err := n.on[0].Sessions(ctx, "ana")
-	require.ErrorIs(t, err, redisconn.ErrUnavailable)
+	require.ErrorIs(t, err, sharedstore.ErrUnavailable)
 	_, err = n.on[0].Online(ctx, 0)
-	require.ErrorIs(t, err, redisconn.ErrUnavailable)
+	require.ErrorIs(t, err, sharedstore.ErrUnavailable)
 	assert.Equal(t, local, own(n.on[0]))
 	assert.False(t, n.redis[0].Available(), "reported as available")
 }
@@ -116,9 +118,12 @@ func TestDeployments(t *testing.T) {
 			n.put(t, 0, "a1", "a2")
 			n.put(t, 1, "b1")
 			require.NoError(t, n.know(t.Context(), 3))
-			processes, err := (&Hub{Config: Config{Presence: n.on[0]}}).NodesOf(t.Context(), "nobody", "ana")
+			processes, err := (&online.Hub{Config: online.Config{Locator: n.on[0]}}).NodesOf(t.Context(), "nobody", "ana")
 			require.NoError(t, err)
 			require.ElementsMatch(t, []node.Process{{Name: "b", Boot: "b1"}}, processes)
+			others, err := n.on[0].Nodes(t.Context())
+			require.NoError(t, err)
+			require.Equal(t, processes, others)
 			require.NoError(t, n.on[0].Remove(t.Context(), "b1"), "a session belongs to the node that put it")
 			require.NoError(t, n.on[0].Remove(t.Context(), "a2"))
 			require.NoError(t, n.know(t.Context(), 2))
@@ -139,7 +144,7 @@ func TestRedisKilled(t *testing.T) {
 		n.wantAway(t, t.Context(), 3)
 		// An idle node misses the outage and rewrites its sessions at the next refresh.
 		_, err := n.on[1].Sessions(t.Context(), "ana")
-		require.ErrorIs(t, err, redisconn.ErrUnavailable, "on the other node")
+		require.ErrorIs(t, err, sharedstore.ErrUnavailable, "on the other node")
 		n.put(t, 0, "a4") // succeeds locally and is published later
 		require.NoError(t, n.on[0].Remove(t.Context(), "a1"))
 		n.wantAway(t, t.Context(), 3)
@@ -197,7 +202,7 @@ func TestRedisClusterLosesShard(t *testing.T) {
 	lost, since := 0, time.Now()
 	wait.Success(t, "a shard to be unreachable", func() error {
 		for i := range 50 {
-			if _, err := n.on[0].Sessions(t.Context(), fmt.Sprint("user", i)); errors.Is(err, redisconn.ErrUnavailable) {
+			if _, err := n.on[0].Sessions(t.Context(), fmt.Sprint("user", i)); errors.Is(err, sharedstore.ErrUnavailable) {
 				lost++
 			}
 		}
@@ -236,7 +241,7 @@ func TestRedisCloses(t *testing.T) {
 		r, err := redisconn.Open(redisconn.Config{URL: server.URL()})
 		require.NoError(t, err)
 		p := NewPresence(r, PresenceConfig{Self: node.Process{Name: "a", Boot: "a1"}})
-		require.NoError(t, p.Put(t.Context(), Session{ID: "s", User: "ana"}))
+		require.NoError(t, p.Put(t.Context(), online.Session{ID: "s", User: "ana"}))
 		if kill {
 			server.Kill()
 		}

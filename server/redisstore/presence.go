@@ -1,4 +1,4 @@
-package online
+package redisstore
 
 import (
 	"context"
@@ -12,16 +12,18 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"hubbub/api/online"
 	"hubbub/cluster/node"
 	"hubbub/cluster/redisconn"
+	"hubbub/cluster/sharedstore"
 )
 
 var (
-	//go:embed put.lua
+	//go:embed lua/presence_put.lua
 	presencePutSource string
-	//go:embed read.lua
+	//go:embed lua/presence_read.lua
 	presenceReadSource string
-	//go:embed remove.lua
+	//go:embed lua/presence_remove.lua
 	presenceRemoveSource string
 
 	presencePut    = redis.NewScript(presencePutSource)
@@ -41,15 +43,6 @@ type PresenceConfig struct {
 	// Lifetime is the TTL of a session's entry, which is refreshed three times per TTL. Zero means 15 s.
 	Lifetime time.Duration
 	Logger   *slog.Logger // nil discards
-}
-
-// Session is one connection of a user, on any node.
-type Session struct {
-	ID      string // unique
-	User    string
-	Name    string
-	Room    string       // empty if not in a room
-	Process node.Process // holds the connection
 }
 
 // Presence shares who is connected to which node through Redis. Each node periodically rewrites all its sessions, so
@@ -76,7 +69,7 @@ func NewPresence(r *redisconn.Redis, cfg PresenceConfig) *Presence {
 	ctx, stop := context.WithCancel(context.Background())
 	p := &Presence{redis: r, cfg: cfg, seed: maphash.MakeSeed(), stop: stop}
 	for i := range p.stripes {
-		p.stripes[i].sessions = make(map[string]Session)
+		p.stripes[i].sessions = make(map[string]online.Session)
 	}
 	recovered := r.Recovered()
 	p.writer.Go(func() { p.refreshLoop(ctx, recovered) })
@@ -85,7 +78,7 @@ func NewPresence(r *redisconn.Redis, cfg PresenceConfig) *Presence {
 
 // Put adds or updates a local session. It sets Process to this node; User must never change. If Redis is unavailable,
 // Put returns nil and the session is written on recovery.
-func (p *Presence) Put(ctx context.Context, s Session) error {
+func (p *Presence) Put(ctx context.Context, s online.Session) error {
 	s.Process = p.cfg.Self
 	shard := p.stripe(s.ID)
 	shard.mu.Lock()
@@ -108,7 +101,7 @@ func (p *Presence) Remove(ctx context.Context, session string) error {
 }
 
 // Sessions returns the sessions that users have on other nodes, in no particular order.
-func (p *Presence) Sessions(ctx context.Context, users ...string) ([]Session, error) {
+func (p *Presence) Sessions(ctx context.Context, users ...string) ([]online.Session, error) {
 	groups := make([]group, len(users))
 	for i, user := range users {
 		groups[i] = userGroup(user)
@@ -121,7 +114,7 @@ func (p *Presence) Sessions(ctx context.Context, users ...string) ([]Session, er
 }
 
 // Online returns up to limit sessions of other nodes, or all if limit is 0. Selection and order are unspecified.
-func (p *Presence) Online(ctx context.Context, limit int) ([]Session, error) {
+func (p *Presence) Online(ctx context.Context, limit int) ([]online.Session, error) {
 	nodes, err := p.Nodes(ctx)
 	if err != nil {
 		return nil, err
@@ -143,7 +136,7 @@ func (p *Presence) Online(ctx context.Context, limit int) ([]Session, error) {
 // ignoreUnavailable wraps a write error. It returns nil if Redis is unavailable, since the refresh loop catches up
 // later.
 func ignoreUnavailable(what string, err error) error {
-	if err == nil || errors.Is(err, redisconn.ErrUnavailable) {
+	if err == nil || errors.Is(err, sharedstore.ErrUnavailable) {
 		return nil
 	}
 	return fmt.Errorf("%s: %w", what, err)
@@ -163,7 +156,7 @@ func (p *Presence) Nodes(ctx context.Context) ([]node.Process, error) {
 }
 
 // read returns up to limit sessions per group, omitting those of this node and of dead nodes.
-func (p *Presence) read(ctx context.Context, limit int, groups []group) (found []Session, err error) {
+func (p *Presence) read(ctx context.Context, limit int, groups []group) (found []online.Session, err error) {
 	if len(groups) == 0 {
 		return nil, nil
 	}

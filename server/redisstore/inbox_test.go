@@ -1,4 +1,4 @@
-package whisper_test
+package redisstore
 
 import (
 	"errors"
@@ -14,20 +14,28 @@ import (
 	"hubbub/api/online"
 	"hubbub/cluster/node"
 	"hubbub/cluster/redisconn"
+	"hubbub/cluster/sharedstore"
 	"hubbub/service/chat/whisper"
 	"hubbub/service/voice/call"
+	"hubbub/test/inboxsuite"
 	"hubbub/test/redis"
 )
 
+// inOnePartition puts all users in one partition, so that a few whispers fill it.
+func inOnePartition(in *Inbox) *Inbox {
+	in.partitions = 1
+	return in
+}
+
 func TestRedisInbox(t *testing.T) {
 	redis.Each(t, func(t *testing.T, r *redisconn.Redis) {
-		testInbox(t, func(t *testing.T, limits whisper.Limits, now func() time.Time) whisper.Inbox {
+		inboxsuite.Run(t, func(t *testing.T, limits whisper.Limits, now func() time.Time) whisper.Inbox {
 			redis.Flush(t, r)
-			return whisper.NewRedisInbox(r, limits, now)
+			return NewInbox(r, limits, now)
 		})
-		testInboxSpace(t, func(t *testing.T, limits whisper.Limits, now func() time.Time) whisper.Inbox {
+		inboxsuite.RunSpace(t, func(t *testing.T, limits whisper.Limits, now func() time.Time) whisper.Inbox {
 			redis.Flush(t, r)
-			return whisper.InOnePartition(whisper.NewRedisInbox(r, limits, now))
+			return inOnePartition(NewInbox(r, limits, now))
 		})
 	})
 }
@@ -37,10 +45,10 @@ func TestRedisInboxKeysExpire(t *testing.T) {
 	t.Parallel()
 	r := redis.Open(t, redis.Start(t).URL())
 	limits := whisper.DefaultLimits()
-	in := &inbox{Inbox: whisper.NewRedisInbox(r, limits, time.Now), t: t}
-	in.store("ben", "1")
+	in := inboxsuite.Wrap(t, NewInbox(r, limits, time.Now))
+	in.MustStore("ben", "1")
 	redis.WantKeys(t, r, 4, limits.Age+time.Hour)
-	in.settle("ben", "1", true)
+	in.MustSettle("ben", "1", true)
 	// Settled IDs are retained for minutes, not for the days a pending whisper is.
 	redis.WantKeys(t, r, 4, 5*time.Minute)
 }
@@ -49,29 +57,29 @@ func TestRedisInboxKeysExpire(t *testing.T) {
 func TestRedisInboxSpace(t *testing.T) {
 	t.Parallel()
 	r := redis.Open(t, redis.Start(t, "--maxmemory-policy", "noeviction").URL())
-	in := &inbox{Inbox: whisper.NewRedisInbox(r, whisper.DefaultLimits(), time.Now), t: t}
-	in.store("ben", "1")
+	in := inboxsuite.Wrap(t, NewInbox(r, whisper.DefaultLimits(), time.Now))
+	in.MustStore("ben", "1")
 	redis.Do(t, r, "CONFIG", "SET", "maxmemory", "1")
-	require.False(t, in.send("ana", "", "ben", "2"))
+	require.False(t, in.Send("ana", "", "ben", "2"))
 	assert.True(t, r.Available(), "a full Redis counts as unavailable")
-	in.wantPending("ben", "1")
-	in.settle("ben", "1", true)
+	in.WantPending("ben", "1")
+	in.MustSettle("ben", "1", true)
 	redis.Do(t, r, "CONFIG", "SET", "maxmemory", "0")
-	in.store("ben", "2")
+	in.MustStore("ben", "2")
 }
 
 func TestRedisInboxUnavailable(t *testing.T) {
 	t.Parallel()
 	server := redis.Start(t)
-	in := &inbox{Inbox: whisper.NewRedisInbox(redis.Open(t, server.URL()), whisper.DefaultLimits(), time.Now), t: t}
-	in.store("ben", "1")
+	in := inboxsuite.Wrap(t, NewInbox(redis.Open(t, server.URL()), whisper.DefaultLimits(), time.Now))
+	in.MustStore("ben", "1")
 	server.Kill()
-	_, err := in.Store(t.Context(), newWhisper("ben", "2"))
-	require.ErrorIs(t, err, redisconn.ErrUnavailable)
+	_, err := in.Store(t.Context(), inboxsuite.NewWhisper("ben", "2"))
+	require.ErrorIs(t, err, sharedstore.ErrUnavailable)
 	_, err = in.Pending(t.Context(), "ben")
-	require.ErrorIs(t, err, redisconn.ErrUnavailable)
+	require.ErrorIs(t, err, sharedstore.ErrUnavailable)
 	_, err = in.Settle(t.Context(), "ben", "1")
-	require.ErrorIs(t, err, redisconn.ErrUnavailable)
+	require.ErrorIs(t, err, sharedstore.ErrUnavailable)
 }
 
 // flood stores whispers from one address to unknown users until well after the inbox is full. It returns how many were
@@ -107,16 +115,16 @@ func TestRedisInboxLeavesSpaceForPresenceAndCalls(t *testing.T) {
 			const maxmemory = 32 << 20
 			r := redis.Open(t, redis.Start(t, "--maxmemory", fmt.Sprint(maxmemory), "--maxmemory-policy", c.policy).URL())
 			limits := whisper.DefaultLimits()
-			in := whisper.NewRedisInbox(r, limits, time.Now)
+			in := NewInbox(r, limits, time.Now)
 			before := redis.UsedMemory(t, r)
 			taken := flood(t, in, c.text)
 			after := redis.UsedMemory(t, r)
 			require.Positive(t, taken)
 			assert.LessOrEqual(t, after-before, maxmemory/4, "bytes of whispers")
 
-			p := online.NewPresence(r, online.PresenceConfig{Self: node.Process{Name: "a", Boot: "a1"}})
+			p := NewPresence(r, PresenceConfig{Self: node.Process{Name: "a", Boot: "a1"}})
 			defer p.Close(t.Context()) //nolint:errcheck // the test is over
-			calls := call.NewRedisStore(r, call.DefaultLimits(time.Minute), nil)
+			calls := NewCalls(r, call.DefaultLimits(time.Minute), nil)
 			for i := range 100 {
 				ana, ben := fmt.Sprint("ana", i), fmt.Sprint("ben", i)
 				require.NoError(t, p.Put(t.Context(), online.Session{ID: ana, User: ana}), "presence")
@@ -127,7 +135,7 @@ func TestRedisInboxLeavesSpaceForPresenceAndCalls(t *testing.T) {
 				require.NoError(t, err, "another user's whisper")
 			}
 			for i := range 100 {
-				(&inbox{Inbox: in, t: t}).wantPending(fmt.Sprint("ben", i), fmt.Sprint("ana", i))
+				inboxsuite.Wrap(t, in).WantPending(fmt.Sprint("ben", i), fmt.Sprint("ana", i))
 			}
 		})
 	}
@@ -140,7 +148,7 @@ func TestRedisInboxSurvivesLostKeys(t *testing.T) {
 	r := redis.Open(t, redis.Start(t).URL())
 	limits := whisper.DefaultLimits()
 	limits.Bytes = 100_000
-	in := whisper.InOnePartition(whisper.NewRedisInbox(r, limits, time.Now))
+	in := inOnePartition(NewInbox(r, limits, time.Now))
 	for _, key := range []string{"records", "queues", "accounts", "deadlines"} {
 		require.GreaterOrEqual(t, flood(t, in, "psst"), 50, "whispers that fit")
 		redis.Do(t, r, "DEL", "hubbub:{whispers:0}:"+key)
@@ -166,7 +174,7 @@ func TestLegacyWhispersAreMigrated(t *testing.T) {
 				redis.Do(t, r, "HSET", inbox+":ids", text, entry)
 			}
 		}
-		in := whisper.NewRedisInbox(r, whisper.SharedLimits(), time.Now)
+		in := NewInbox(r, whisper.SharedLimits(), time.Now)
 		moved, err := in.Migrate(t.Context())
 		require.NoError(t, err)
 		require.Equal(t, 2, moved)

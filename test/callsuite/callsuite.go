@@ -1,4 +1,5 @@
-package call_test
+// Package callsuite is the conformance suite for implementations of [call.Store].
+package callsuite
 
 import (
 	"fmt"
@@ -23,8 +24,8 @@ type calls struct {
 
 var callLimits = call.Limits{PerCaller: 4, PerCallee: 3, Total: 12, Lease: 30 * time.Second}
 
-// testCalls is the conformance suite for call.Store. open returns an empty store.
-func testCalls(t *testing.T, open func(t *testing.T, limits call.Limits, now func() time.Time) call.Store) {
+// Run tests the contract of [call.Store]. open returns an empty store.
+func Run(t *testing.T, open func(t *testing.T, limits call.Limits, now func() time.Time) call.Store) {
 	for name, test := range map[string]func(m *calls){
 		"transition between states":   callsTransition,
 		"survive a round trip":        callsRoundTrip,

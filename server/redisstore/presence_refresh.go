@@ -1,4 +1,4 @@
-package online
+package redisstore
 
 import (
 	"context"
@@ -9,7 +9,9 @@ import (
 	"sync"
 	"time"
 
+	"hubbub/api/online"
 	"hubbub/cluster/redisconn"
+	"hubbub/cluster/sharedstore"
 )
 
 // writeBatchSize limits the sessions per Redis write, so that other requests can interleave.
@@ -19,7 +21,7 @@ const writeBatchSize = 100
 // happen in call order. That includes the refresh, which could otherwise resurrect a removed session.
 type stripe struct {
 	mu       sync.Mutex
-	sessions map[string]Session
+	sessions map[string]online.Session
 }
 
 func (p *Presence) stripe(session string) *stripe {
@@ -34,8 +36,8 @@ func (shard *stripe) ids() [][]string {
 }
 
 // lookup returns those of the sessions that are still in the stripe. The caller holds the lock.
-func (shard *stripe) lookup(ids []string) []Session {
-	some := make([]Session, 0, len(ids))
+func (shard *stripe) lookup(ids []string) []online.Session {
+	some := make([]online.Session, 0, len(ids))
 	for _, id := range ids {
 		if s, ok := shard.sessions[id]; ok {
 			some = append(some, s)
@@ -55,7 +57,7 @@ func (p *Presence) refreshLoop(ctx context.Context, recovered <-chan struct{}) {
 		case <-ticker.C:
 		case <-recovered:
 		}
-		if err := p.writeAll(ctx); err != nil && ctx.Err() == nil && !errors.Is(err, redisconn.ErrUnavailable) {
+		if err := p.writeAll(ctx); err != nil && ctx.Err() == nil && !errors.Is(err, sharedstore.ErrUnavailable) {
 			p.cfg.Logger.Warn("failed to refresh presence", "err", err)
 		}
 	}

@@ -1,4 +1,4 @@
-package online
+package redisstore
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/api/online"
 	"hubbub/cluster/node"
 	"hubbub/cluster/redisconn"
 	"hubbub/test/redis"
@@ -38,7 +39,7 @@ func TestRedisLeaksNoKeys(t *testing.T) {
 	r := redis.Open(t, redis.Start(t).URL())
 	p := NewPresence(r, PresenceConfig{Self: self})
 	for i := range 300 {
-		s := Session{ID: fmt.Sprint(i), User: fmt.Sprint("user", i%7), Room: fmt.Sprint("room", i%3)}
+		s := online.Session{ID: fmt.Sprint(i), User: fmt.Sprint("user", i%7), Room: fmt.Sprint("room", i%3)}
 		require.NoError(t, p.Put(t.Context(), s))
 	}
 	// Of users, the node and nodes.
@@ -52,9 +53,9 @@ func TestRedisOutOfMemory(t *testing.T) {
 	t.Parallel()
 	r := redis.Open(t, redis.Start(t, "--maxmemory-policy", "noeviction").URL())
 	p := newPresence(t, r, PresenceConfig{Self: self})
-	require.NoError(t, p.Put(t.Context(), Session{ID: "s", User: "ana"}))
+	require.NoError(t, p.Put(t.Context(), online.Session{ID: "s", User: "ana"}))
 	redis.Do(t, r, "CONFIG", "SET", "maxmemory", "1")
-	require.Error(t, p.Put(t.Context(), Session{ID: "t", User: "ana"}), "a permanently unwritable session is not an error")
+	require.Error(t, p.Put(t.Context(), online.Session{ID: "t", User: "ana"}), "a permanently unwritable session is not an error")
 	assert.True(t, r.Available(), "a full Redis counts as unavailable")
 	redis.Do(t, r, "CONFIG", "SET", "maxmemory", "0")
 }
@@ -70,13 +71,13 @@ func TestRedisPresenceExpires(t *testing.T) {
 	a := NewPresence(dying, PresenceConfig{Self: node.Process{Name: "a", Boot: "a1"}, Lifetime: lifetime})
 	r := redis.Open(t, server.URL())
 	b := newPresence(t, r, PresenceConfig{Self: node.Process{Name: "b", Boot: "b1"}, Lifetime: wait.Timeout})
-	require.NoError(t, a.Put(t.Context(), Session{ID: "s", User: "ana", Room: "lobby"}))
+	require.NoError(t, a.Put(t.Context(), online.Session{ID: "s", User: "ana", Room: "lobby"}))
 	known := func(want int) error {
 		if ofUser, err := b.Sessions(t.Context(), "ana"); err != nil || len(ofUser) != want {
 			return fmt.Errorf("sessions: %v, %w", ofUser, err)
 		}
-		if online, err := b.Online(t.Context(), 0); err != nil || len(online) != want {
-			return fmt.Errorf("online: %v, %w", online, err)
+		if all, err := b.Online(t.Context(), 0); err != nil || len(all) != want {
+			return fmt.Errorf("online: %v, %w", all, err)
 		}
 		return nil
 	}
