@@ -1,4 +1,5 @@
--- Adds a ringing call. Returns 'created', or the reason for rejecting it: 'busy', 'full', 'in call', 'exists' or 'too many'.
+-- Adds a ringing call. Returns 'created', or the reason for rejecting it:
+-- 'busy', 'full', 'in call', 'exists' or 'too many'.
 --
 -- ARGV[2]  call id
 -- ARGV[3]  call, in JSON
@@ -8,7 +9,7 @@
 -- ARGV[7]  maximum number of unfinished calls
 -- ARGV[8]  minimum TTL of the keys, in milliseconds
 for i = 2, 3 do
-  forget(KEYS[i], redis.call('ZRANGEBYSCORE', KEYS[i], '-inf', now, 'LIMIT', 0, 1000))
+  delete(KEYS[i], redis.call('ZRANGEBYSCORE', KEYS[i], '-inf', now, 'LIMIT', 0, 1000))
 end
 
 -- Calls visit with the state and data of each of a user's calls.
@@ -24,34 +25,34 @@ local function each(key, visit)
 end
 
 local new = cjson.decode(ARGV[3])
-local busy, engaged, there, begun, waiting, near = false, false, false, 0, 0, 0
+local busy, caller_busy, exists, placed, ringing, same_network = false, false, false, 0, 0, 0
 each(KEYS[5], function(state, call)
   busy = busy or state == 'accepted'
   if state == 'ringing' and call.to == new.to then
-    waiting = waiting + 1
+    ringing = ringing + 1
     if new.network and call.network == new.network then
-      near = near + 1
+      same_network = same_network + 1
     end
   end
 end)
 each(KEYS[4], function(state, call)
   if state == 'accepted' then
-    engaged = true
+    caller_busy = true
   elseif state == 'ringing' and (call.from == new.to or call.to == new.to) then
-    there = true
+    exists = true
   elseif call.from == new.from then
-    begun = begun + 1
+    placed = placed + 1
   end
 end)
 if busy then
   return 'busy'
-elseif engaged then
+elseif caller_busy then
   return 'in call'
-elseif there then
+elseif exists then
   return 'exists'
-elseif begun >= tonumber(ARGV[5]) then
+elseif placed >= tonumber(ARGV[5]) then
   return 'too many'
-elseif near >= tonumber(ARGV[6]) - waiting then
+elseif same_network >= tonumber(ARGV[6]) - ringing then
   return 'busy'
 end
 
@@ -65,8 +66,8 @@ if held >= tonumber(ARGV[7]) - redis.call('ZCARD', KEYS[2]) then
   return 'full'
 end
 
-keep(ARGV[2], 'ringing\n' .. ARGV[3], tonumber(ARGV[4]))
+write(ARGV[2], 'ringing\n' .. ARGV[3], tonumber(ARGV[4]))
 redis.call('SADD', KEYS[4], ARGV[2])
 redis.call('SADD', KEYS[5], ARGV[2])
-prolong(ARGV[8])
+extend_keys(ARGV[8])
 return 'created'

@@ -11,7 +11,7 @@ if not record then
   redis.call('SADD', KEYS[5], ARGV[2])
 end
 if string.match(record, '^%l+') == 'accepted' then
-  keep(ARGV[2], record, tonumber(ARGV[4]))
-  prolong(ARGV[5])
+  write(ARGV[2], record, tonumber(ARGV[4]))
+  extend_keys(ARGV[5])
 end
 return record

@@ -6,7 +6,7 @@
 -- ARGV[5]  TTL of the call in the new state, in milliseconds
 -- ARGV[6]  maximum number of retained finished calls
 -- ARGV[7]  minimum TTL of the keys, in milliseconds
-local id, from, to, life = ARGV[2], ARGV[3], ARGV[4], tonumber(ARGV[5])
+local id, from, to, ttl = ARGV[2], ARGV[3], ARGV[4], tonumber(ARGV[5])
 local state, record = read(id)
 if not state then
   return {}
@@ -24,16 +24,16 @@ if to == 'accepted' then
 end
 record = to .. string.sub(record, #state + 1)
 if to == 'accepted' then
-  keep(id, record, life)
+  write(id, record, ttl)
 else
   redis.call('ZREM', KEYS[2], id)
   redis.call('ZREM', KEYS[6], id)
   redis.call('HSET', KEYS[1], id, record)
-  redis.call('ZADD', KEYS[3], now + life, id)
-  local surplus = redis.call('ZCARD', KEYS[3]) - tonumber(ARGV[6])
-  if surplus > 0 then
-    forget(KEYS[3], redis.call('ZRANGE', KEYS[3], 0, math.min(surplus, 1000) - 1))
+  redis.call('ZADD', KEYS[3], now + ttl, id)
+  local excess = redis.call('ZCARD', KEYS[3]) - tonumber(ARGV[6])
+  if excess > 0 then
+    delete(KEYS[3], redis.call('ZRANGE', KEYS[3], 0, math.min(excess, 1000) - 1))
   end
 end
-prolong(ARGV[7])
+extend_keys(ARGV[7])
 return {'changed', record}

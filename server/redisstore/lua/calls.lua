@@ -32,21 +32,21 @@ local function read(id)
 end
 
 -- Writes an unfinished call with a TTL in milliseconds.
-local function keep(id, record, life)
+local function write(id, record, ttl)
   redis.call('HSET', KEYS[1], id, record)
-  redis.call('ZADD', KEYS[2], now + life, id)
-  redis.call('ZADD', KEYS[6], now + life, id)
+  redis.call('ZADD', KEYS[2], now + ttl, id)
+  redis.call('ZADD', KEYS[6], now + ttl, id)
 end
 
 -- Extends the TTL of all keys to at least the given milliseconds.
-local function prolong(life)
+local function extend_keys(ttl)
   for _, key in ipairs(KEYS) do
-    redis.call('PEXPIRE', key, life)
+    redis.call('PEXPIRE', key, ttl)
   end
 end
 
 -- Deletes the given calls of KEYS[2] or KEYS[3].
-local function forget(key, ids)
+local function delete(key, ids)
   if #ids > 0 then
     redis.call('HDEL', KEYS[1], unpack(ids))
     redis.call('ZREM', key, unpack(ids))

@@ -41,11 +41,11 @@ end
 -- Returns a whisper's entries in KEYS[2]. In an account's queue, settled whispers sort before pending ones.
 local function entries(w)
   local to, id = string.match(w.name, '^([^\n]*)\n(.*)$')
-  local of = accounts(w)
-  local waits = w.settled == 0
-  local all = {inbox(waits and 'waiting' or 'settled', to) .. of[1] .. '\n' .. w.sequence .. '\n' .. id}
-  for _, account in ipairs(of) do
-    all[#all + 1] = account .. '\n' .. (waits and 'waiting ' or 'settled ') .. w.sequence .. '\n' .. w.name
+  local charged = accounts(w)
+  local pending = w.settled == 0
+  local all = {inbox(pending and 'waiting' or 'settled', to) .. charged[1] .. '\n' .. w.sequence .. '\n' .. id}
+  for _, account in ipairs(charged) do
+    all[#all + 1] = account .. '\n' .. (pending and 'waiting ' or 'settled ') .. w.sequence .. '\n' .. w.name
   end
   return all
 end
@@ -86,9 +86,9 @@ local function add(w)
     redis.call('ZINCRBY', KEYS[3], w.size, account)
   end
   -- All keys expire with the last whisper.
-  local life = redis.call('ZREVRANGE', KEYS[4], 0, 0, 'WITHSCORES')[2] - now
+  local ttl = redis.call('ZREVRANGE', KEYS[4], 0, 0, 'WITHSCORES')[2] - now
   for _, key in ipairs(KEYS) do
-    redis.call('PEXPIRE', key, string.format('%d', life))
+    redis.call('PEXPIRE', key, string.format('%d', ttl))
   end
 end
 
@@ -104,25 +104,25 @@ end
 
 -- Returns the name of the oldest whisper of the account with the most whispers in an inbox queue. The queue is ordered by
 -- account, so 16 evenly spaced samples find every account that holds at least a sixteenth of it.
-local function surplus(queue, to, length)
-  local begin = redis.call('ZLEXCOUNT', KEYS[2], '-', '(' .. queue)
-  local most, sequence, id = 0, '', ''
-  local looks = math.min(length, 16)
-  for i = 0, looks - 1 do
-    local at = begin + math.floor(i * length / looks)
+local function eviction_candidate(queue, to, length)
+  local offset = redis.call('ZLEXCOUNT', KEYS[2], '-', '(' .. queue)
+  local largest, sequence, id = 0, '', ''
+  local samples = math.min(length, 16)
+  for i = 0, samples - 1 do
+    local at = offset + math.floor(i * length / samples)
     local entry = redis.call('ZRANGE', KEYS[2], at, at)[1]
-    local of = queue .. string.match(string.sub(entry, #queue + 1), '^[^\n]*\n')
-    local n = count(of)
-    local s, oldest = string.match(first(of), '^(%d+)\n(.*)$')
-    if n > most or n == most and s < sequence then
-      most, sequence, id = n, s, oldest
+    local prefix = queue .. string.match(string.sub(entry, #queue + 1), '^[^\n]*\n')
+    local n = count(prefix)
+    local s, oldest = string.match(first(prefix), '^(%d+)\n(.*)$')
+    if n > largest or n == largest and s < sequence then
+      largest, sequence, id = n, s, oldest
     end
   end
   return to .. '\n' .. id
 end
 
 -- Redis may have evicted one of the keys. The others are useless without it.
-local there = redis.call('EXISTS', unpack(KEYS))
-if there > 0 and there < #KEYS then
+local present = redis.call('EXISTS', unpack(KEYS))
+if present > 0 and present < #KEYS then
   redis.call('DEL', unpack(KEYS))
 end

@@ -13,6 +13,6 @@ add(w)
 local to = string.match(w.name, '^[^\n]*')
 local settled = count(inbox('settled', to))
 if settled > tonumber(ARGV[4]) then
-  drop(surplus(inbox('settled', to), to, settled))
+  drop(eviction_candidate(inbox('settled', to), to, settled))
 end
 return 1

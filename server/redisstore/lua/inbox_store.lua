@@ -10,16 +10,16 @@
 -- ARGV[8]  maximum number of pending whispers per user
 -- ARGV[9]  maximum size of the partition, in bytes
 -- ARGV[10] number of partitions
-local name, size, most = ARGV[2], tonumber(ARGV[6]), tonumber(ARGV[8])
+local name, size, max_pending = ARGV[2], tonumber(ARGV[6]), tonumber(ARGV[8])
 
 for _, old in ipairs(redis.call('ZRANGEBYSCORE', KEYS[4], '-inf', now, 'LIMIT', 0, 100)) do
   drop(old)
 end
-local known = read(name)
-if known and known.deadline > now then
-  return {known.settled > 0 and 'settled' or 'waiting', cjson.decode(known.json).time}
-elseif known then
-  remove(known)
+local existing = read(name)
+if existing and existing.deadline > now then
+  return {existing.settled > 0 and 'settled' or 'waiting', cjson.decode(existing.json).time}
+elseif existing then
+  remove(existing)
 end
 
 -- Returns the partition's byte limit. All partitions together get a quarter of Redis's maxmemory, and nothing while over three
@@ -46,11 +46,11 @@ end
 
 local new = {name = name, size = size, deadline = now + tonumber(ARGV[7]), settled = 0, network = ARGV[4], from = ARGV[5], json = ARGV[3]}
 local to = string.match(name, '^[^\n]*')
-local waiting = count(inbox('waiting', to))
-local old = waiting >= most and read(surplus(inbox('waiting', to), to, waiting)) or nil
+local pending = count(inbox('waiting', to))
+local old = pending >= max_pending and read(eviction_candidate(inbox('waiting', to), to, pending)) or nil
 
 -- Returns the partition's size in bytes once the new whisper has replaced the old one.
-local function after()
+local function size_after()
   local bytes = tonumber(redis.call('HGET', KEYS[1], 'bytes') or 0) + size
   if old and redis.call('HEXISTS', KEYS[1], old.name) == 1 then
     return bytes - old.size
@@ -60,21 +60,21 @@ end
 
 -- If space is short, evict from the largest account, settled whispers first. If that is the sender's own account and all of
 -- its whispers are pending, the new whisper is rejected.
-local may = limit()
-if size > may then
+local max_bytes = limit()
+if size > max_bytes then
   return {'full'}
 end
-local decided = false
-while after() > may do
+local admitted = false
+while size_after() > max_bytes do
   local heaviest = redis.call('ZREVRANGE', KEYS[3], 0, 0, 'WITHSCORES')
   local state, victim = string.match(first(heaviest[1] .. '\n'), '^(%l+) %d+\n(.*)$')
-  if state == 'waiting' and not decided then
+  if state == 'waiting' and not admitted then
     for _, account in ipairs(accounts(new)) do
       if tonumber(redis.call('ZSCORE', KEYS[3], account) or 0) >= tonumber(heaviest[2]) then
         return {'full'}
       end
     end
-    decided = true
+    admitted = true
   end
   drop(victim or '')
 end

@@ -10,10 +10,10 @@ local now = time[1] * 1000 + math.floor(time[2] / 1000)
 local lifetime = tonumber(ARGV[1])
 
 -- At most 1000 per call: unpack has a limit, and the next write follows soon.
-local late = redis.call('ZRANGEBYSCORE', KEYS[2], '-inf', now, 'LIMIT', 0, 1000)
-if #late > 0 then
-  redis.call('HDEL', KEYS[1], unpack(late))
-  redis.call('ZREM', KEYS[2], unpack(late))
+local expired = redis.call('ZRANGEBYSCORE', KEYS[2], '-inf', now, 'LIMIT', 0, 1000)
+if #expired > 0 then
+  redis.call('HDEL', KEYS[1], unpack(expired))
+  redis.call('ZREM', KEYS[2], unpack(expired))
 end
 
 for i = 2, #ARGV, 2 do

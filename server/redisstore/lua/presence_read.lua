@@ -13,8 +13,8 @@ local live = redis.call('ZRANGEBYSCORE', KEYS[2], string.format('(%d', now), '+i
 
 local records = {}
 for first = 1, #live, 1000 do -- unpack has a limit
-  local some = redis.call('HMGET', KEYS[1], unpack(live, first, math.min(first + 999, #live)))
-  for _, record in ipairs(some) do
+  local batch = redis.call('HMGET', KEYS[1], unpack(live, first, math.min(first + 999, #live)))
+  for _, record in ipairs(batch) do
     if record then
       records[#records + 1] = record
     end
