@@ -12,7 +12,7 @@ import (
 	"github.com/pressly/goose/v3/lock"
 )
 
-// migrations has a folder for each database. Files that a release has had never change.
+// migrations has a folder for each database. The statements of a released migration never change.
 //
 //go:embed migrations
 var migrations embed.FS

@@ -1,24 +1,24 @@
 -- +goose Up
 
--- People who sign in. "C" compares by bytes, as searches for the beginning of a name need it.
+-- Accounts. The "C" collation compares bytes, which prefix searches need.
 CREATE TABLE accounts (
   person     BIGINT NOT NULL PRIMARY KEY REFERENCES people (key),
-  login      TEXT NOT NULL,                    -- as its owner writes it
-  login_key  TEXT COLLATE "C" NOT NULL UNIQUE, -- as logins are compared
+  login      TEXT NOT NULL,                    -- as the user typed it
+  login_key  TEXT COLLATE "C" NOT NULL UNIQUE, -- normalized for comparison
   name       TEXT NOT NULL,
-  name_key   TEXT COLLATE "C" NOT NULL,        -- as names are searched
-  password   TEXT NOT NULL,                    -- its hash, in the PHC string format
+  name_key   TEXT COLLATE "C" NOT NULL,        -- normalized for search
+  password   TEXT NOT NULL,                    -- a hash in the PHC string format
   role       TEXT NOT NULL,                    -- owner, moderator or member
   state      TEXT NOT NULL,                    -- active, waiting or disabled
   about      TEXT NOT NULL,
   hue        INTEGER,
-  picture    TEXT,                             -- its id
+  picture    TEXT,                             -- the avatar's ID in pictures
   created_at BIGINT NOT NULL,
   seen_at    BIGINT
 );
 CREATE INDEX accounts_name ON accounts (name_key);
 
--- Where people are signed in.
+-- Signed-in devices.
 CREATE TABLE devices (
   id         TEXT NOT NULL PRIMARY KEY,
   person     BIGINT NOT NULL REFERENCES accounts (person) ON DELETE CASCADE,
@@ -30,7 +30,7 @@ CREATE TABLE devices (
 CREATE INDEX devices_person ON devices (person);
 
 CREATE TABLE passkeys (
-  id         TEXT NOT NULL PRIMARY KEY, -- the credential's, in base64url
+  id         TEXT NOT NULL PRIMARY KEY, -- the credential ID, in base64url
   person     BIGINT NOT NULL REFERENCES accounts (person) ON DELETE CASCADE,
   label      TEXT NOT NULL,
   credential TEXT NOT NULL,             -- JSON, with the public key
@@ -39,21 +39,21 @@ CREATE TABLE passkeys (
 );
 CREATE INDEX passkeys_person ON passkeys (person);
 
--- Links that make accounts, or give one back to whom it belongs.
+-- Links that create an account or reset its credentials.
 CREATE TABLE links (
   id         TEXT NOT NULL PRIMARY KEY,
-  secret     BYTEA NOT NULL UNIQUE, -- its SHA-256
-  printed    TEXT,                  -- the secret itself, of the first owner's link: each start prints it
+  secret     BYTEA NOT NULL UNIQUE, -- SHA-256 of the link's secret
+  printed    TEXT,                  -- the plain secret of the first owner's link, which each start prints
   kind       TEXT NOT NULL,         -- owner, invite or reset
-  person     BIGINT REFERENCES accounts (person) ON DELETE CASCADE, -- whose account is reset
+  person     BIGINT REFERENCES accounts (person) ON DELETE CASCADE, -- the account to reset
   rooms      TEXT NOT NULL,         -- a JSON array
-  uses       INTEGER,               -- that are left; NULL: without end
+  uses       INTEGER,               -- remaining uses; NULL: unlimited
   expires_at BIGINT,
   created_at BIGINT NOT NULL
 );
 
 CREATE TABLE pictures (
-  id      TEXT NOT NULL PRIMARY KEY, -- nobody can guess it
+  id      TEXT NOT NULL PRIMARY KEY, -- unguessable
   person  BIGINT NOT NULL UNIQUE REFERENCES accounts (person) ON DELETE CASCADE,
   type    TEXT NOT NULL,             -- image/jpeg or image/png
   content BYTEA NOT NULL

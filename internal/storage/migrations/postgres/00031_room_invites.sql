@@ -1,5 +1,5 @@
 -- +goose Up
 
--- Whether everyone in a room may invite others, and when that changed last; 0: never.
+-- Whether every participant may invite others, and when that last changed (0: never).
 ALTER TABLE rooms ADD COLUMN inviting BIGINT NOT NULL DEFAULT 0;
 ALTER TABLE rooms ADD COLUMN inviting_at BIGINT NOT NULL DEFAULT 0;

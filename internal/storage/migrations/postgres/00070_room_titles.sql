@@ -1,4 +1,4 @@
 -- +goose Up
 
--- A room's name as people write it; '' where that is the name itself.
+-- A room's display name; '' if it equals the name.
 ALTER TABLE rooms ADD COLUMN title TEXT NOT NULL DEFAULT '';

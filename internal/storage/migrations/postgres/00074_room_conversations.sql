@@ -1,8 +1,7 @@
 -- +goose Up
 
--- Each room has a conversation from its first moment on. Before, it got one a little later, or not at
--- all when the server ended meanwhile. Nodes of the earlier release write rooms without one until the
--- last of them is replaced: the trigger makes it for them.
+-- Every room has a conversation from its creation. During a rolling upgrade, nodes of the earlier release write rooms
+-- without one, so the trigger creates it.
 
 -- +goose StatementBegin
 CREATE FUNCTION open_room_conversation() RETURNS trigger LANGUAGE plpgsql AS $$

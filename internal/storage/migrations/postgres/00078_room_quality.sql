@@ -1,4 +1,4 @@
 -- +goose Up
 
--- The most kbit/s that one person's sound is to have in a room; 0: its hosts have chosen none.
+-- A room's audio bitrate cap per participant, in kbit/s; 0: not set.
 ALTER TABLE rooms ADD COLUMN quality INTEGER NOT NULL DEFAULT 0;

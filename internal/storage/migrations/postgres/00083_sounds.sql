@@ -1,7 +1,6 @@
 -- +goose Up
 
--- Short sounds that people in a lasting room play to one another. Each is a file in the room's
--- conversation, which is deleted with it.
+-- The soundboard of a persistent room. Each clip is a file in the room's conversation, and is deleted with it.
 CREATE TABLE room_sounds (
   file     TEXT NOT NULL PRIMARY KEY REFERENCES files (id) ON DELETE CASCADE,
   room     BIGINT NOT NULL REFERENCES rooms (key) ON DELETE CASCADE,
@@ -11,5 +10,5 @@ CREATE TABLE room_sounds (
 );
 CREATE INDEX room_sounds_room ON room_sounds (room, added_at);
 
--- Who may play them, and add some: all, members, hosts or off.
+-- Who may play and add clips: all, members, hosts or off.
 ALTER TABLE rooms ADD COLUMN sounds TEXT NOT NULL DEFAULT 'all';

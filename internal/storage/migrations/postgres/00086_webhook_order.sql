@@ -6,7 +6,7 @@ CREATE INDEX webhook_events_order ON webhook_events (receiver, subject, number) 
 -- The message that an event contains, so that deleting the message can erase the event.
 ALTER TABLE webhook_events ADD COLUMN conversation BIGINT; -- NULL: no message of a persistent room
 ALTER TABLE webhook_events ADD COLUMN seq BIGINT;
-ALTER TABLE webhook_events ADD COLUMN author TEXT; -- user id; NULL: no message
+ALTER TABLE webhook_events ADD COLUMN author TEXT; -- user ID; NULL: no message
 CREATE INDEX webhook_events_message ON webhook_events (conversation, seq) WHERE conversation IS NOT NULL;
 CREATE INDEX webhook_events_author ON webhook_events (author) WHERE author IS NOT NULL;
 
@@ -19,11 +19,11 @@ CREATE TABLE webhook_calls (
   body  TEXT NOT NULL     -- JSON; '' once the call has finished
 );
 
--- What all nodes need to know about a receiver's URL.
+-- The state of a receiver's URL, shared by all nodes.
 CREATE TABLE webhook_receivers (
   receiver     TEXT NOT NULL,
   url_hash     TEXT NOT NULL,
   confirmed    INTEGER NOT NULL, -- 1: it has accepted an event
-  paused_until BIGINT NOT NULL, -- it asked for no requests until then
+  paused_until BIGINT NOT NULL, -- from its Retry-After
   PRIMARY KEY (receiver, url_hash)
 );

@@ -7,11 +7,11 @@ CREATE TABLE records (
   value      TEXT NOT NULL, -- '': deleted. The row stays for a day, so that all nodes notice
   network    TEXT NOT NULL, -- whose quota the record counts against; '' for none
   expires_at BIGINT NOT NULL, -- 0: never
-  changed    BIGINT NOT NULL, -- record_changes.last when the row changed last
+  changed    BIGINT NOT NULL, -- record_changes.last at the row's last change
   PRIMARY KEY (kind, owner, subject)
 );
 CREATE INDEX records_changed ON records (changed);
 
--- One row. Writers raise it first, so that changes commit in the order of their numbers.
+-- A single counter. Writers increment it first, so that changes commit in the order of their numbers.
 CREATE TABLE record_changes (last BIGINT NOT NULL);
 INSERT INTO record_changes (last) VALUES (0);

@@ -14,7 +14,7 @@ CREATE TABLE transcript_jobs (
   due_at   BIGINT NOT NULL -- when a node may claim it; identifies the claim
 );
 
--- What was said in a recording.
+-- The transcript of a recording.
 CREATE TABLE transcript_lines (
   file     TEXT NOT NULL REFERENCES files (id) ON DELETE CASCADE,
   start_ms BIGINT NOT NULL,

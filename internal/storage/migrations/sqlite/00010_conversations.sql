@@ -2,23 +2,23 @@
 
 CREATE TABLE conversations (
   id         INTEGER PRIMARY KEY AUTOINCREMENT,
-  kind       TEXT NOT NULL,    -- room, direct, group; removed: its posts are being deleted
-  unique_key TEXT UNIQUE,      -- of a room its name, of two people their keys; NULL for groups
+  kind       TEXT NOT NULL,    -- room, direct or group; removed: its messages are being deleted
+  unique_key TEXT UNIQUE,      -- from a room's name, or the keys of two users; NULL for groups
   name       TEXT NOT NULL,    -- of a room or a group
-  maker      INTEGER NOT NULL, -- whoever opened it
+  maker      INTEGER NOT NULL, -- the creator
   last_seq   INTEGER NOT NULL DEFAULT 0,
   last_at    INTEGER NOT NULL,
   changes    INTEGER NOT NULL DEFAULT 0,
-  keep       INTEGER NOT NULL  -- days; -1: for ever
+  keep       INTEGER NOT NULL  -- retention in days; -1: unlimited
 );
 CREATE INDEX conversations_keep ON conversations (keep, id) WHERE keep >= 0;
 
--- Who is in a direct conversation or a group, and who has opened the conversation of a room.
+-- The members of direct conversations and groups, and the users who have opened a room's conversation.
 CREATE TABLE members (
   person       INTEGER NOT NULL,
   conversation INTEGER NOT NULL,
-  read_seq     INTEGER NOT NULL,             -- all up to it is read
-  hidden_seq   INTEGER NOT NULL DEFAULT -1,  -- it is listed once there are later posts
+  read_seq     INTEGER NOT NULL,             -- the read marker
+  hidden_seq   INTEGER NOT NULL DEFAULT -1,  -- the conversation is hidden until there is a later message
   notify       TEXT NOT NULL DEFAULT 'all',
   PRIMARY KEY (person, conversation)
 ) WITHOUT ROWID;
@@ -26,29 +26,29 @@ CREATE INDEX members_conversation ON members (conversation, person);
 
 CREATE TABLE posts (
   conversation INTEGER NOT NULL,
-  seq          INTEGER NOT NULL, -- counts the conversation's posts
-  change       INTEGER NOT NULL, -- the conversation's changes when the post was last changed
-  id           INTEGER NOT NULL, -- counts all posts, and names the post in search
-  sender       INTEGER NOT NULL, -- 0: somebody whose account was deleted
+  seq          INTEGER NOT NULL, -- sequence number within the conversation
+  change       INTEGER NOT NULL, -- conversations.changes at the message's last change
+  id           INTEGER NOT NULL, -- unique across conversations; the message's rowid in search
+  sender       INTEGER NOT NULL, -- 0: a deleted account
   at           INTEGER NOT NULL,
   body         TEXT NOT NULL,
-  details      TEXT NOT NULL,    -- JSON of what few posts have, or empty
-  reactions    TEXT NOT NULL,    -- JSON of a summary, or empty
+  details      TEXT NOT NULL,    -- JSON of the rarely used fields, or empty
+  reactions    TEXT NOT NULL,    -- JSON summary, or empty
   PRIMARY KEY (conversation, seq)
 ) WITHOUT ROWID;
 CREATE INDEX posts_change ON posts (conversation, change);
 
--- The last id of a post.
+-- The last message ID.
 CREATE TABLE post_ids (last INTEGER NOT NULL);
 INSERT INTO post_ids VALUES (0);
 
--- The words of each post, and its conversation, its sender and those whom it mentions as words too.
+-- The full-text index. A message's conversation, sender and mentioned users are indexed as words too.
 CREATE VIRTUAL TABLE search USING fts5 (
   words, conversation UNINDEXED, seq UNINDEXED,
   content='', contentless_delete=1, contentless_unindexed=1, detail=none, prefix=3, tokenize="ascii tokenchars '_'"
 );
 
--- Posts that mention somebody; 0: everyone.
+-- Mentions of users in messages. Person 0 means everyone.
 CREATE TABLE mentions (
   conversation INTEGER NOT NULL,
   person       INTEGER NOT NULL,
@@ -61,21 +61,21 @@ CREATE TABLE reactions (
   seq          INTEGER NOT NULL,
   emoji        TEXT NOT NULL,
   person       INTEGER NOT NULL,
-  change       INTEGER NOT NULL, -- the conversation's changes then
+  change       INTEGER NOT NULL, -- conversations.changes when it was added
   PRIMARY KEY (conversation, seq, emoji, person)
 ) WITHOUT ROWID;
 CREATE INDEX reactions_person ON reactions (person);
 
--- What was sent with a nonce in the last days, so that it is not kept twice.
+-- Idempotency keys of the messages that were sent with a nonce in the last days.
 CREATE TABLE sent (
   key          INTEGER PRIMARY KEY, -- a hash of conversation, sender and nonce
   conversation INTEGER NOT NULL,
   seq          INTEGER NOT NULL,
-  day          INTEGER NOT NULL     -- since 1970
+  day          INTEGER NOT NULL     -- days since 1970
 );
 
--- People whose posts are being deleted.
+-- Users whose messages are being deleted.
 CREATE TABLE forgotten (
   person INTEGER PRIMARY KEY,
-  id     TEXT NOT NULL -- the user id
+  id     TEXT NOT NULL -- the user ID
 );

@@ -1,24 +1,24 @@
 -- +goose Up
 
--- People who sign in.
+-- Accounts.
 CREATE TABLE accounts (
   person     INTEGER NOT NULL PRIMARY KEY REFERENCES people (key),
-  login      TEXT NOT NULL,                    -- as its owner writes it
-  login_key  TEXT NOT NULL UNIQUE, -- as logins are compared
+  login      TEXT NOT NULL,                    -- as the user typed it
+  login_key  TEXT NOT NULL UNIQUE, -- normalized for comparison
   name       TEXT NOT NULL,
-  name_key   TEXT NOT NULL,        -- as names are searched
-  password   TEXT NOT NULL,                    -- its hash, in the PHC string format
+  name_key   TEXT NOT NULL,        -- normalized for search
+  password   TEXT NOT NULL,                    -- a hash in the PHC string format
   role       TEXT NOT NULL,                    -- owner, moderator or member
   state      TEXT NOT NULL,                    -- active, waiting or disabled
   about      TEXT NOT NULL,
   hue        INTEGER,
-  picture    TEXT,                             -- its id
+  picture    TEXT,                             -- the avatar's ID in pictures
   created_at INTEGER NOT NULL,
   seen_at    INTEGER
 );
 CREATE INDEX accounts_name ON accounts (name_key);
 
--- Where people are signed in.
+-- Signed-in devices.
 CREATE TABLE devices (
   id         TEXT NOT NULL PRIMARY KEY,
   person     INTEGER NOT NULL REFERENCES accounts (person) ON DELETE CASCADE,
@@ -30,7 +30,7 @@ CREATE TABLE devices (
 CREATE INDEX devices_person ON devices (person);
 
 CREATE TABLE passkeys (
-  id         TEXT NOT NULL PRIMARY KEY, -- the credential's, in base64url
+  id         TEXT NOT NULL PRIMARY KEY, -- the credential ID, in base64url
   person     INTEGER NOT NULL REFERENCES accounts (person) ON DELETE CASCADE,
   label      TEXT NOT NULL,
   credential TEXT NOT NULL,             -- JSON, with the public key
@@ -39,21 +39,21 @@ CREATE TABLE passkeys (
 ) WITHOUT ROWID;
 CREATE INDEX passkeys_person ON passkeys (person);
 
--- Links that make accounts, or give one back to whom it belongs.
+-- Links that create an account or reset its credentials.
 CREATE TABLE links (
   id         TEXT NOT NULL PRIMARY KEY,
-  secret     BLOB NOT NULL UNIQUE, -- its SHA-256
-  printed    TEXT,                  -- the secret itself, of the first owner's link: each start prints it
+  secret     BLOB NOT NULL UNIQUE, -- SHA-256 of the link's secret
+  printed    TEXT,                  -- the plain secret of the first owner's link, which each start prints
   kind       TEXT NOT NULL,         -- owner, invite or reset
-  person     INTEGER REFERENCES accounts (person) ON DELETE CASCADE, -- whose account is reset
+  person     INTEGER REFERENCES accounts (person) ON DELETE CASCADE, -- the account to reset
   rooms      TEXT NOT NULL,         -- a JSON array
-  uses       INTEGER,               -- that are left; NULL: without end
+  uses       INTEGER,               -- remaining uses; NULL: unlimited
   expires_at INTEGER,
   created_at INTEGER NOT NULL
 ) WITHOUT ROWID;
 
 CREATE TABLE pictures (
-  id      TEXT NOT NULL PRIMARY KEY, -- nobody can guess it
+  id      TEXT NOT NULL PRIMARY KEY, -- unguessable
   person  INTEGER NOT NULL UNIQUE REFERENCES accounts (person) ON DELETE CASCADE,
   type    TEXT NOT NULL,             -- image/jpeg or image/png
   content BLOB NOT NULL

@@ -1,31 +1,31 @@
 -- +goose Up
 
--- Rooms that outlive the people in them.
+-- Persistent rooms.
 CREATE TABLE rooms (
   key          INTEGER PRIMARY KEY AUTOINCREMENT,
   name         TEXT NOT NULL UNIQUE,
   topic        TEXT NOT NULL,
   enter        TEXT NOT NULL,    -- link, members or invited
   speak        TEXT NOT NULL,    -- all, members or hosts
-  keep         INTEGER NOT NULL, -- days that texts are kept; -1: for ever; 0: not at all
-  places       INTEGER NOT NULL, -- participants at once; 0: as many as the server allows
-  conversation INTEGER NOT NULL, -- with its texts; 0: none yet
+  keep         INTEGER NOT NULL, -- message retention in days; -1: unlimited; 0: not stored
+  places       INTEGER NOT NULL, -- participant limit; 0: the server's limit
+  conversation INTEGER NOT NULL, -- holds its messages; 0: none yet
   locked       INTEGER NOT NULL,
-  locked_at    INTEGER NOT NULL, -- when locked changed last; 0: never
+  locked_at    INTEGER NOT NULL, -- when locked last changed; 0: never
   maker        INTEGER REFERENCES people ON DELETE SET NULL,
-  network      TEXT NOT NULL,    -- that the maker came from, whose share of all rooms this one takes
+  network      TEXT NOT NULL,    -- the creator's network, whose room quota it counts against
   created_at   INTEGER NOT NULL,
-  removed_at   INTEGER NOT NULL, -- 0: the room is there. The row stays for a while, so that all nodes notice
-  changed      INTEGER NOT NULL  -- room_changes.last when the row changed last
+  removed_at   INTEGER NOT NULL, -- 0: not deleted. The row remains as a tombstone until all nodes have seen it
+  changed      INTEGER NOT NULL  -- room_changes.last at the row's last change
 );
 CREATE INDEX rooms_changed ON rooms (changed);
 
--- What was decided about people in a room.
+-- Role assignments and bans in a room.
 CREATE TABLE room_people (
   room    INTEGER NOT NULL REFERENCES rooms ON DELETE CASCADE,
   person  INTEGER NOT NULL REFERENCES people ON DELETE CASCADE,
-  role    TEXT NOT NULL,    -- host, speaker, listener or banned; '' when it was taken back
-  network TEXT NOT NULL,    -- that the decision holds for too, for guests; '' for none
+  role    TEXT NOT NULL,    -- host, speaker, listener or banned; '' if revoked
+  network TEXT NOT NULL,    -- for guests, the network that it also applies to; '' for none
   made_by INTEGER REFERENCES people ON DELETE SET NULL,
   at      INTEGER NOT NULL,
   changed INTEGER NOT NULL, -- as in rooms
@@ -34,7 +34,7 @@ CREATE TABLE room_people (
 CREATE INDEX room_people_person ON room_people (person);
 CREATE INDEX room_people_changed ON room_people (changed);
 
--- What moderators have done.
+-- The moderation log of each room.
 CREATE TABLE room_log (
   key     INTEGER PRIMARY KEY AUTOINCREMENT,
   room    INTEGER NOT NULL REFERENCES rooms ON DELETE CASCADE,
@@ -46,7 +46,7 @@ CREATE TABLE room_log (
 );
 CREATE INDEX room_log_room ON room_log (room, key);
 
--- One row. Whoever changes rooms or room_people raises it first, so that changes are committed in
--- the order of their numbers.
+-- A single counter. Writers of rooms and room_people increment it first, so that changes commit in the order of their
+-- numbers.
 CREATE TABLE room_changes (last INTEGER NOT NULL);
 INSERT INTO room_changes (last) VALUES (0);

@@ -1,23 +1,23 @@
 -- +goose Up
 
--- Files that people send. Their bytes are not in the database: see storage/blob.
+-- Uploaded files. Their content is in the blob store: see internal/storage/blob.
 CREATE TABLE files (
-  id           TEXT NOT NULL PRIMARY KEY, -- nobody can guess it
-  owner        TEXT NOT NULL,    -- the user id of whoever sent it
-  holder       TEXT NOT NULL,    -- whose share of the space it takes: see file_space
-  space        INTEGER NOT NULL, -- how much of that, in bytes
-  length       INTEGER NOT NULL, -- what the sender said that it has, in bytes
-  received     INTEGER NOT NULL DEFAULT 0, -- how much of that has come
-  blobs        INTEGER NOT NULL DEFAULT 0, -- how many were made for it; they are numbered from 1
-  parts        TEXT NOT NULL DEFAULT '',   -- the numbers of those with what was received, in order
-  content      INTEGER NOT NULL DEFAULT 0, -- the blob with the file itself; 0: it has not come as a whole
-  preview      INTEGER NOT NULL DEFAULT 0, -- the blob with a smaller picture; 0: none
-  tidy         INTEGER NOT NULL DEFAULT 0, -- 1: there are no blobs but these two
-  metadata     TEXT NOT NULL,    -- of the upload, as its client has sent it
-  details      TEXT NOT NULL,    -- JSON, as clients are told of the file
-  conversation INTEGER NOT NULL DEFAULT 0, -- of the post that has it; 0: none
+  id           TEXT NOT NULL PRIMARY KEY, -- unguessable
+  owner        TEXT NOT NULL,    -- the uploader's user ID
+  holder       TEXT NOT NULL,    -- the quota that it counts against: see file_space
+  space        INTEGER NOT NULL, -- bytes charged to that quota
+  length       INTEGER NOT NULL, -- the declared size, in bytes
+  received     INTEGER NOT NULL DEFAULT 0, -- bytes received so far
+  blobs        INTEGER NOT NULL DEFAULT 0, -- number of blobs created for it, numbered from 1
+  parts        TEXT NOT NULL DEFAULT '',   -- the blobs with the received chunks, in order
+  content      INTEGER NOT NULL DEFAULT 0, -- the blob with the complete file; 0: incomplete
+  preview      INTEGER NOT NULL DEFAULT 0, -- the blob with the thumbnail; 0: none
+  tidy         INTEGER NOT NULL DEFAULT 0, -- 1: all other blobs have been deleted
+  metadata     TEXT NOT NULL,    -- the upload metadata, as the client sent it
+  details      TEXT NOT NULL,    -- JSON, as sent to clients
+  conversation INTEGER NOT NULL DEFAULT 0, -- of the message that it is attached to; 0: none
   seq          INTEGER NOT NULL DEFAULT 0,
-  expires_at   INTEGER           -- when it is deleted; NULL: with its post
+  expires_at   INTEGER           -- NULL: it is deleted with its message
 ) WITHOUT ROWID;
 CREATE INDEX files_post ON files (conversation, seq) WHERE conversation > 0;
 CREATE INDEX files_expiry ON files (expires_at) WHERE expires_at IS NOT NULL;
@@ -25,7 +25,7 @@ CREATE INDEX files_owner ON files (owner);
 CREATE INDEX files_loose ON files (holder) WHERE conversation = 0;
 CREATE INDEX files_untidy ON files (id) WHERE tidy = 0 AND content > 0;
 
--- How much of the space for files is taken, by all ('') and by each holder: a user, or a network of guests.
+-- File storage in use, in total ('') and per quota holder: a user, or a network of guests.
 CREATE TABLE file_space (
   holder TEXT NOT NULL PRIMARY KEY,
   bytes  INTEGER NOT NULL

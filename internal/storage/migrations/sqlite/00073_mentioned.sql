@@ -1,6 +1,6 @@
 -- +goose Up
 
--- A new post is told to those who want to hear of all, and to those whom it mentions: not each of
--- the thousands who follow a room is looked at.
+-- Find the users to notify of a new message (those it mentions, and those subscribed to all messages) without scanning
+-- a room's thousands of members.
 CREATE INDEX mentions_post ON mentions (conversation, seq);
 CREATE INDEX members_all ON members (conversation, person) WHERE notify = 'all';

@@ -1,7 +1,6 @@
 -- +goose Up
 
--- Each room has a conversation from its first moment on. Before, it got one a little later, or not at
--- all when the server ended meanwhile.
+-- Every room has a conversation from its creation. This adds the missing ones.
 INSERT INTO conversations (kind, unique_key, name, maker, last_at, keep)
   SELECT 'room', 'room ' || name, name, 0, created_at, keep FROM rooms
   WHERE removed_at = 0 AND conversation NOT IN (SELECT id FROM conversations WHERE kind = 'room')

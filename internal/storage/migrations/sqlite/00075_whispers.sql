@@ -1,15 +1,15 @@
 -- +goose Up
 
--- Whispers that no device has acknowledged yet, and for some minutes those that were.
+-- Pending whispers, and acknowledged ones for a few minutes.
 CREATE TABLE whispers (
-  number  INTEGER PRIMARY KEY, -- those of one sender are in their order
-  target  TEXT NOT NULL,    -- user id
+  number  INTEGER PRIMARY KEY, -- orders the whispers of one sender
+  target  TEXT NOT NULL,    -- user ID
   id      TEXT NOT NULL,
-  sender  TEXT NOT NULL,    -- user id
-  payer   TEXT NOT NULL,    -- the network that it came from, or else the sender
+  sender  TEXT NOT NULL,    -- user ID
+  payer   TEXT NOT NULL,    -- the quota key: the source network, or else the sender
   sent_at INTEGER NOT NULL,
-  ends_at INTEGER NOT NULL, -- when the row goes
-  size    INTEGER NOT NULL, -- bytes that count for payer and sender; 0: the text is a post's
+  ends_at INTEGER NOT NULL, -- expiry
+  size    INTEGER NOT NULL, -- bytes charged to payer and sender; 0: the text is stored as a message
   settled INTEGER NOT NULL DEFAULT 0, -- 1: a device has acknowledged it
   body    TEXT NOT NULL,    -- JSON
   UNIQUE (target, id)

@@ -1,35 +1,35 @@
 -- +goose Up
 
--- Recordings of rooms that run, or whose file is not in a post yet.
+-- Recordings that are running, or whose file is not posted yet.
 CREATE TABLE recordings (
-  id           TEXT NOT NULL PRIMARY KEY, -- of its file, too
+  id           TEXT NOT NULL PRIMARY KEY, -- also the ID of its file
   conversation INTEGER NOT NULL, -- of the room
   room         TEXT NOT NULL,    -- its name
-  owner        TEXT NOT NULL,    -- the user id of whoever has begun it
-  name         TEXT NOT NULL,    -- of that user
+  owner        TEXT NOT NULL,    -- ID of the user who started it
+  name         TEXT NOT NULL,    -- that user's name
   guest        INTEGER NOT NULL,
-  holder       TEXT NOT NULL,    -- whose share of the space for files it takes
-  space        INTEGER NOT NULL DEFAULT 0, -- how much of that, in bytes
+  holder       TEXT NOT NULL,    -- the storage quota that it counts against
+  space        INTEGER NOT NULL DEFAULT 0, -- bytes charged to that quota
   bytes        INTEGER NOT NULL DEFAULT 0, -- of its pieces
   began_at     INTEGER NOT NULL,
-  heard_at     INTEGER NOT NULL, -- when a node has last said that it runs
+  heard_at     INTEGER NOT NULL, -- the last heartbeat of a recording node
   ended_at     INTEGER NOT NULL DEFAULT 0,
-  cause        TEXT NOT NULL DEFAULT '', -- why it has ended
-  claimed_at   INTEGER NOT NULL DEFAULT 0 -- when a node has begun to make its file
+  cause        TEXT NOT NULL DEFAULT '', -- why it ended
+  claimed_at   INTEGER NOT NULL DEFAULT 0 -- when a node started to assemble its file
 ) WITHOUT ROWID;
 CREATE INDEX recordings_room ON recordings (conversation);
 
--- What people have said, as one node after the other has heard it.
+-- Chunks of recorded audio, from each node that recorded the room.
 CREATE TABLE recording_pieces (
   recording TEXT NOT NULL REFERENCES recordings (id) ON DELETE CASCADE,
-  at        INTEGER NOT NULL, -- milliseconds since the recording has begun
-  writer    TEXT NOT NULL,    -- the node, from when somebody there was in the room until nobody was
-  number    INTEGER NOT NULL, -- counts the writer's pieces
-  last      INTEGER NOT NULL, -- 1: the writer has ended
+  at        INTEGER NOT NULL, -- milliseconds since the start of the recording
+  writer    TEXT NOT NULL,    -- one period in which a node had participants in the room
+  number    INTEGER NOT NULL, -- sequence number within the writer
+  last      INTEGER NOT NULL, -- 1: the writer's final chunk
   content   BLOB NOT NULL,
   PRIMARY KEY (recording, at, writer, number)
 );
 
--- A file that is a recording counts for the conversation that it was made for.
+-- The conversation whose quota a recording's file counts against.
 ALTER TABLE files ADD COLUMN recorded INTEGER NOT NULL DEFAULT 0;
 CREATE INDEX files_recorded ON files (recorded) WHERE recorded > 0;

@@ -1,4 +1,4 @@
 -- +goose Up
 
--- Who may record what is said in a lasting room: all, members or hosts.
+-- Who may record a persistent room: all, members or hosts.
 ALTER TABLE rooms ADD COLUMN record TEXT NOT NULL DEFAULT 'hosts';

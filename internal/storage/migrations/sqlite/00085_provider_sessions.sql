@@ -4,7 +4,7 @@
 -- its issuer, subject and sid.
 CREATE TABLE provider_sessions (
   identity     TEXT NOT NULL REFERENCES identities (id) ON DELETE CASCADE,
-  sid          TEXT NOT NULL, -- empty if the provider names no sessions
+  sid          TEXT NOT NULL, -- empty if the provider has no session IDs
   token        BLOB, -- the encrypted refresh token; NULL: none
   signed_in_at INTEGER NOT NULL,
   confirmed_at INTEGER NOT NULL, -- the sign-in, or the last successful revalidation

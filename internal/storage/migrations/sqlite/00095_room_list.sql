@@ -4,7 +4,7 @@ ALTER TABLE rooms ADD COLUMN list_position INTEGER NOT NULL DEFAULT 0; -- 0: aft
 ALTER TABLE rooms ADD COLUMN text_only INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE rooms ADD COLUMN announcement INTEGER NOT NULL DEFAULT 0; -- only hosts post
 
--- An index of the posts whose details say that they are pinned.
+-- An index of the messages whose details mark them as pinned.
 CREATE TABLE pins (
   conversation INTEGER NOT NULL REFERENCES conversations (id) ON DELETE CASCADE,
   seq          INTEGER NOT NULL,
