@@ -3,17 +3,19 @@
 #   export HUBBUB_CLUSTER_KEY=$(head -c 32 /dev/urandom | base64)
 #   docker compose -f deploy/docker-compose.yml up --build
 #
-# Then http://localhost:8080/. For people on other machines: give nginx a certificate (deploy/nginx.conf says where), open the media ports, and set
+# Then open http://localhost:8080/. For clients on other machines, give nginx a certificate (see
+# deploy/nginx.conf), open the media ports, and set:
 #
 #   export PUBLIC_IP=203.0.113.7 HUBBUB_PUBLIC_URL=https://voice.example.org HUBBUB_ALLOW_GUESTS=false
 #
-# PUBLIC_IP is what they reach this machine by. `docker compose -f deploy/docker-compose.yml logs node1` then shows the link that makes you the owner.
+# PUBLIC_IP is this machine's public address. The link that creates the owner account then appears in
+# `docker compose -f deploy/docker-compose.yml logs node1`.
 
 x-node: &node
   image: hubbub
   restart: unless-stopped
   depends_on: [redis, postgres] # optional at startup: voice works while they are unavailable
-  # More than --drain-timeout: a stopped node drains first.
+  # Longer than --drain-timeout: a stopped node drains first.
   stop_grace_period: 90s
   read_only: true
   cap_drop: [ALL]
@@ -27,7 +29,7 @@ x-node: &node
 x-settings: &settings
   HUBBUB_LISTEN: 0.0.0.0:8080
   HUBBUB_ADMIN_LISTEN: 0.0.0.0:8081 # not published: only these containers reach it
-  HUBBUB_LANES: "2"
+  HUBBUB_MEDIA_WORKERS: "2"
   HUBBUB_CLUSTER_LISTEN: 0.0.0.0:7946
   # The same list on all nodes; each skips itself.
   HUBBUB_CLUSTER_JOIN: node1:7946,node2:7946,node3:7946
@@ -47,12 +49,12 @@ x-settings: &settings
   HUBBUB_TRUSTED_PROXIES: 172.28.77.10
 
 services:
-  # Media do not pass the proxy: each node has ports of its own on the machine, one per media worker, the
-  # same inside and outside. Without PUBLIC_IP, browsers on this machine reach them by 127.0.0.1, and
-  # Docker passes that on to the container's own address, at which the node listens only if it is named.
+  # Media bypasses the proxy: each node publishes its own ports, one per media worker, with the same
+  # numbers inside and outside. Without PUBLIC_IP, local browsers connect to 127.0.0.1, and Docker
+  # forwards that to the container's address, on which the node listens only if HUBBUB_MEDIA_IP lists it.
   node1:
     <<: *node
-    build: # the others take its image
+    build: # the other nodes use this image
       context: ..
       dockerfile: deploy/Dockerfile
     environment:
@@ -89,7 +91,7 @@ services:
     volumes: ["redis:/data"]
     networks: { default: { ipv4_address: 172.28.77.21 } }
     stop_grace_period: 15s
-    user: redis # root without its capabilities could not read the files again at the next start
+    user: redis # without capabilities, root could not read the data files after a restart
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
 
@@ -99,7 +101,7 @@ services:
     environment:
       POSTGRES_USER: hubbub
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:-hubbub}
-      POSTGRES_INITDB_ARGS: --locale=C --encoding=UTF8 # its indexes are good with the next image, too
+      POSTGRES_INITDB_ARGS: --locale=C --encoding=UTF8 # keeps indexes valid across glibc upgrades
     volumes: ["postgres:/var/lib/postgresql/data"]
     networks: { default: { ipv4_address: 172.28.77.22 } }
     stop_grace_period: 30s

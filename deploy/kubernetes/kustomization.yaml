@@ -9,5 +9,6 @@ configMapGenerator:
   - name: hubbub
     literals:
       - HUBBUB_PUBLIC_URL=https://voice.example.org
-      - HUBBUB_LANES=2 # one media port each: statefulset.yaml lists them
+      # Media workers, with one port each in statefulset.yaml. Overlays must override it by this name.
+      - HUBBUB_LANES=2
       - HUBBUB_DRAIN_TIMEOUT=60s

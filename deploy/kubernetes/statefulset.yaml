@@ -67,7 +67,7 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /data }
-            - { name: tmp, mountPath: /tmp } # uploads on their way to S3
+            - { name: tmp, mountPath: /tmp } # uploads are staged here for S3
       volumes:
         - { name: data, emptyDir: {} }
         - { name: tmp, emptyDir: {} }
