@@ -138,6 +138,7 @@ func hasScript(t *testing.T, document string, args []string) bool {
 func TestExampleEnvVarsAreValidSettings(t *testing.T) {
 	// These are of `hubbub nodes`, `hubbub chat` and `hubbub remote`.
 	known := slices.AppendSeq([]string{"HUBBUB_ADMIN", "HUBBUB_TOKEN", "HUBBUB_REMOTE_URL", "HUBBUB_REMOTE_TOKEN"}, maps.Values(settingsOfServe(t)))
+	known = append(known, "HUBBUB_LANES") // an alias
 	for _, pattern := range []string{"../../README.md", "../../docs/*.md", "../../deploy/*.*", "../../deploy/*file*", "../../deploy/*/*"} {
 		paths, _ := filepath.Glob(pattern)
 		for _, path := range paths {

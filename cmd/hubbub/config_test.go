@@ -16,6 +16,7 @@ func TestConfigCheck(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, []byte("\uFEFFroom-limit: 0\r\n"), 0o600))
 	for want, args := range map[string][]string{
 		"(from the file":      {"--config=" + file},
+		"its alias --lanes":   {"--lanes=1", "--media-workers=2"},
 		"unknown flag":        {"--nonsense"},
 		"--tls-cert":          {"--domain=127.0.0.1", "--tls-cert=" + file, "--tls-key=" + file},
 		"is not a folder":     {"--data=" + file},

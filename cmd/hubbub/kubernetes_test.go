@@ -69,8 +69,8 @@ func TestKubernetesBaseMatchesTheServer(t *testing.T) {
 		ports = append(ports, fmt.Sprintf("192.0.2.1:%d%s", p.Port, p.Protocol))
 	}
 	want := []string{cfg.Listen, cfg.ClusterListen, cfg.ClusterListen + "UDP", "192.0.2.1:7947UDP"}
-	for lane := range cfg.Lanes {
-		media := fmt.Sprint(cfg.MediaIP[0], ":", cfg.MediaPort+lane)
+	for worker := range cfg.MediaWorkers {
+		media := fmt.Sprint(cfg.MediaIP[0], ":", cfg.MediaPort+worker)
 		want = append(want, media, media+"UDP")
 	}
 	assert.ElementsMatch(t, want, ports)

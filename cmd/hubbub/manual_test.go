@@ -49,6 +49,8 @@ func TestCompletion(t *testing.T) {
 				"hubbub config check --backup-int":  "--backup-interval",
 				"hubbub serve --transport=pi":       "pion",
 				"hubbub account create --role mode": "moderator",
+				"hubbub serve --media-w":            "--media-workers",
+				"hubbub serve --lan":                "--lanes",
 				"hubbub migrate --data=sto":         "storage",
 				"hubbub restore scr":                "script",
 				"hubbub completion fi":              "fish",
@@ -69,6 +71,9 @@ func TestManPage(t *testing.T) {
 		assert.Contains(t, plain, `.SS "`+command.FullPath())
 		for _, f := range command.Flags {
 			assert.True(t, f.Hidden || strings.Contains(plain, `\fB--`+f.Name+`\fR`), f.Name)
+			for _, alias := range f.Aliases {
+				assert.Contains(t, plain, "--"+alias)
+			}
 		}
 	}
 	folder := t.TempDir()

@@ -74,11 +74,11 @@ func serve(ctx context.Context, cfg *settings.Server, stdout io.Writer, log *slo
 	defer adminListener.Close() //nolint:errcheck // as above
 
 	mixAbove := cfg.MixAbove
-	if cfg.MergeSoundAbove == 0 { // the operator has asked for the lowest delay
+	if cfg.MergeAudioAbove == 0 { // the operator has asked for the lowest delay
 		mixAbove = 0
 	}
 	media, err := sfu.New(sfu.Config{
-		MediaPort: cfg.MediaPort, MediaIPs: cfg.MediaIP, DynamicAddresses: cfg.MediaByName, Workers: cfg.Lanes, Slots: slots, VideoSlots: cfg.VideoSlots, MergeAbove: cfg.MergeSoundAbove,
+		MediaPort: cfg.MediaPort, MediaIPs: cfg.MediaIP, DynamicAddresses: cfg.MediaByName, Workers: cfg.MediaWorkers, Slots: slots, VideoSlots: cfg.VideoSlots, MergeAbove: cfg.MergeAudioAbove,
 		MixAbove: mixAbove, Transport: cfg.Transport, Logger: log,
 	})
 	if err != nil {

@@ -42,7 +42,7 @@ func newAddressWatcher(cfg *settings.Server, media *sfu.SFU, listener *publicLis
 func (w *addressWatcher) run(ctx context.Context) {
 	w.warnIfLoopbackOnly()
 	if i := slices.IndexFunc(w.advertised, func(a netip.AddrPort) bool { return settings.IsBlockedMediaPort(int(a.Port())) }); i >= 0 {
-		w.log.Warn("browsers block this media port: some clients will get no media", "port", w.advertised[i].Port(), "hint", "set --lanes=1, or a --media-port of 1024 or above")
+		w.log.Warn("browsers block this media port: some clients will get no media", "port", w.advertised[i].Port(), "hint", "set --media-workers=1, or a --media-port of 1024 or above")
 	}
 	task.Every(ctx, addressPollInterval, func() { w.poll(ctx) })
 }

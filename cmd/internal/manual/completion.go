@@ -10,6 +10,19 @@ import (
 // shellQuote quotes text for bash and zsh.
 func shellQuote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
 
+// withAliases adds a copy of each flag for each of its aliases.
+func withAliases(flags []*kong.Flag) (all []*kong.Flag) {
+	for _, f := range flags {
+		all = append(all, f)
+		for _, name := range f.Aliases {
+			alias, value := *f, *f.Value
+			value.Name, alias.Value = name, &value
+			all = append(all, &alias)
+		}
+	}
+	return all
+}
+
 // Bash returns a completion script that needs only bash 3.2, without the bash-completion package.
 func Bash(root *kong.Node) string {
 	var paths []string
@@ -21,7 +34,7 @@ func Bash(root *kong.Node) string {
 			arguments.words = append(arguments.words, child.Name)
 		}
 		var flags []string
-		for _, f := range flagsOf(n) {
+		for _, f := range withAliases(flagsOf(n)) {
 			flags = append(flags, "--"+f.Name)
 			if !f.IsBool() {
 				fmt.Fprintf(&ofFlags, "    %s) %s; return ;;\n", shellQuote(pathOf(n)+" --"+f.Name), bashReply(valuesOf(f.Value)))
@@ -72,7 +85,7 @@ func Zsh(root *kong.Node) string {
 	bracketed := strings.NewReplacer(`\`, `\\`, "[", `\[`, "]", `\]`, ":", `\:`)
 	for _, n := range commands(root) {
 		fmt.Fprintf(&b, "%s() {\n  local curcontext=$curcontext state line\n  _arguments -C", function(n))
-		for _, f := range flagsOf(n) {
+		for _, f := range withAliases(flagsOf(n)) {
 			spec := "--" + f.Name + "[" + bracketed.Replace(summary(f.Help)) + "]"
 			if !f.IsBool() {
 				spec = strings.Replace(spec, "[", "=[", 1) + ":" + f.Name + ":" + zshAction(valuesOf(f.Value))
@@ -130,7 +143,7 @@ func Fish(root *kong.Node) string {
 		if arguments := fishValues(argumentsOf(n)); arguments != "" {
 			fmt.Fprintf(&rules, "%s%s\n", rule, arguments)
 		}
-		for _, f := range flagsOf(n) {
+		for _, f := range withAliases(flagsOf(n)) {
 			value := ""
 			if !f.IsBool() {
 				value = " -x" + fishValues(valuesOf(f.Value))

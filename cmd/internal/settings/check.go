@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// maxLanes is far above any realistic CPU count.
-	maxLanes = 1024
+	// maxMediaWorkers is far above any realistic CPU count.
+	maxMediaWorkers = 1024
 	// maxVideoSlots is more video tiles than fit on a screen.
 	maxVideoSlots = 64
 	// maxParticipants is more than any node can serve.
@@ -35,7 +35,13 @@ type Error struct {
 	Problem string
 }
 
-func (e *Error) Error() string { return fmt.Sprintf("--%s: %s", e.Setting, e.Problem) }
+func (e *Error) Error() string {
+	name := "--" + e.Setting
+	if alias := aliasOf(e.Setting); alias != "" {
+		name += " (or --" + alias + ")"
+	}
+	return name + ": " + e.Problem
+}
 
 // Check validates ranges and combinations of settings. Errors are of type *[Error]. The caller supplies
 // checkRedisURL, which keeps the Redis client out of this package.
@@ -51,11 +57,11 @@ func (s *Server) Check(checkRedisURL func(string) error) error {
 		{"redirect-listen", func() error { return checkOptionalAddress(s.RedirectListen) }},
 		{"listen", s.checkListen},
 		{"admin-listen", func() error { return checkAddress(s.AdminListen) }},
-		{"media-port", func() error { return checkRange(s.MediaPort, 65535-max(s.Lanes-1, 0)) }},
+		{"media-port", func() error { return checkRange(s.MediaPort, 65535-max(s.MediaWorkers-1, 0)) }},
 		{"media-ip", s.checkMediaIP},
-		{"lanes", func() error { return checkRange(s.Lanes, maxLanes) }},
+		{"media-workers", func() error { return checkRange(s.MediaWorkers, maxMediaWorkers) }},
 		{"video-slots", func() error { return checkRange(s.VideoSlots, maxVideoSlots) }},
-		{"merge-sound-above", func() error { return checkRange(s.MergeSoundAbove, maxParticipants) }},
+		{"merge-audio-above", func() error { return checkRange(s.MergeAudioAbove, maxParticipants) }},
 		{"mix-above", func() error { return checkRange(s.MixAbove, maxParticipants) }},
 		{"room-limit", s.checkRoomLimit},
 		{"room-quality", s.checkRoomQuality},

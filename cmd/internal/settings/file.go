@@ -28,7 +28,7 @@ type settingsFile struct {
 func (s *Sources) readFile(ctx *kong.Context) (settingsFile, error) {
 	path, given := fromCommandLine(ctx, "config")
 	if !given {
-		path, s.found["config"] = s.fromEnvironment("config")
+		path, s.found["config"] = s.variable("config"), describeVariable("config")
 	}
 	file := settingsFile{path: path}
 	if file.path == "" {
@@ -71,7 +71,7 @@ func parseSettings(content []byte) (map[string]string, error) {
 	values := make(map[string]string, len(entries))
 	for _, key := range slices.Sorted(maps.Keys(entries)) {
 		name := strings.ReplaceAll(key, "_", "-")
-		flag := flags()[name]
+		flag := flagNamed(name)
 		if flag == nil || name == "config" {
 			if similar := similarTo(key); len(similar) > 0 {
 				return nil, fmt.Errorf("unknown key %q, did you mean %s?", key, similar[0])
@@ -89,7 +89,21 @@ func parseSettings(content []byte) (map[string]string, error) {
 			values[name] = noAddress // as with the flag; an empty value would select the default
 		}
 	}
-	return values, nil
+	return values, resolveAliases(values)
+}
+
+// resolveAliases copies the values of aliases to their settings.
+func resolveAliases(values map[string]string) error {
+	get := func(key string) string { return values[key] }
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		setting := flagNamed(key).Name
+		value, _, err := eitherName(setting, get, func(key string) string { return key })
+		if err != nil {
+			return err
+		}
+		values[setting] = value
+	}
+	return nil
 }
 
 // entry is a scalar or list in its source form, so that port 07100 and name 1.10 are not reinterpreted as numbers.

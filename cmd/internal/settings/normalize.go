@@ -15,7 +15,7 @@ func Arguments(args []string) []string {
 	for i, arg := range args {
 		arg = strings.TrimRight(arg, "\r") // from a script with CRLF line endings
 		name, value, given := strings.Cut(strings.TrimPrefix(arg, "--"), "=")
-		if flag := flags()[name]; given && flag != nil && strings.HasPrefix(arg, "--") {
+		if flag := flagNamed(name); given && flag != nil && strings.HasPrefix(arg, "--") {
 			arg = "--" + name + "=" + normalize(flag, value)
 		}
 		all[i] = arg

@@ -76,7 +76,7 @@ func TestConfigFileEncodings(t *testing.T) {
 		cfg, err := parse(t, "--config="+writeFile(t, content))
 		require.NoError(t, err, name)
 		require.Equal(t, "n", cfg.Node, name)
-		require.Equal(t, 3, cfg.Lanes, name)
+		require.Equal(t, 3, cfg.MediaWorkers, name)
 	}
 	_, err := parse(t, "--config="+writeFile(t, "api-key: a:"+aSecret+"\nnode: [\n"))
 	require.ErrorContains(t, err, "[2:")

@@ -29,7 +29,8 @@ const (
 // derive from these fields.
 //
 // The tags are kong's, plus "unset", which describes the behavior when a setting without a default value is omitted.
-// "group" names the section in --help and in the docs.
+// "group" names the section in --help and in the docs. "aliases" holds the one earlier name of a renamed setting, which
+// works in every source.
 type Server struct {
 	Domain         string       `group:"Network" placeholder:"NAME" unset:"none" help:"Public hostname or IP address. Serves HTTPS and TURN on --listen (default port 443) with a Let's Encrypt certificate, and requires an invitation to join."`
 	PublicURL      origin       `group:"Network" name:"public-url" placeholder:"URL" unset:"derived from --domain and --listen" help:"Public URL behind a reverse proxy that terminates TLS, such as https://voice.example.org. Like --domain, it requires an invitation to join."`
@@ -58,14 +59,14 @@ type Server struct {
 	Backups Backups `embed:"" group:"Storage"`
 
 	MediaIP         []netip.Addr  `group:"Media" name:"media-ip" placeholder:"IP" unset:"auto-detected" help:"IP address advertised to clients for audio and video (ICE candidate). Repeatable."`
-	MediaPort       int           `group:"Media" default:"7880" help:"First media port, UDP and TCP. Each media worker (--lanes) uses one port. 0 picks free ports."`
-	Lanes           int           `group:"Media" placeholder:"NUMBER" unset:"number of CPUs" help:"Number of media workers, each with its own port, socket and send goroutine."`
+	MediaPort       int           `group:"Media" default:"7880" help:"First media port, UDP and TCP. Each media worker (--media-workers) uses one port. 0 picks free ports."`
+	MediaWorkers    int           `group:"Media" aliases:"lanes" placeholder:"NUMBER" unset:"number of CPUs" help:"Number of media workers, each with its own port, socket and send goroutine. Alias: --lanes."`
 	TURNListen      string        `group:"Media" name:"turn-listen" placeholder:"HOST:PORT" unset:"none" help:"Dedicated TCP listen address for TURN, which relays media for clients on restrictive networks. Useful behind a proxy that terminates TLS. Uses TLS with --domain."`
 	TURNLifetime    time.Duration `group:"Media" name:"turn-lifetime" default:"24h" help:"Lifetime of TURN credentials. Existing allocations outlive it."`
 	VideoSlots      int           `group:"Media" default:"8" help:"Maximum video streams (cameras and screen shares) forwarded to each participant. 0 disables video."`
 	RoomLimit       int           `group:"Media" default:"2000" placeholder:"PEOPLE" help:"Maximum participants per room, across all nodes. Every participant is notified of all others."`
 	RoomQuality     int           `group:"Media" placeholder:"KBIT" unset:"no cap" help:"Audio bitrate cap per participant in kbit/s, 16 to 256. Hosts can set a lower cap for their rooms."`
-	MergeSoundAbove int           `group:"Media" default:"100" placeholder:"PEOPLE" help:"When a room has more participants than this on one node, those not speaking receive 40 ms audio packets instead of 20 ms, which nearly halves the forwarding cost. 0 disables this."`
+	MergeAudioAbove int           `group:"Media" aliases:"merge-sound-above" default:"100" placeholder:"PEOPLE" help:"When a room has more participants than this on one node, those not speaking receive 40 ms audio packets instead of 20 ms, which nearly halves the forwarding cost. 0 disables this. Alias: --merge-sound-above."`
 	MixAbove        int           `group:"Media" default:"200" placeholder:"PEOPLE" help:"When a room has more participants than this on one node, those not speaking receive all speakers as one mixed stream, about 100 ms later. 0 disables this, and so does --merge-sound-above=0."`
 	Transport       string        `group:"Media" default:"auto" enum:"auto,pion,lean" help:"Media transport: lean (built-in ICE-lite), pion (one PeerConnection per participant, which sends to any candidate address the client offers), or auto, which selects lean."`
 

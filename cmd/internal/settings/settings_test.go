@@ -43,7 +43,7 @@ func writeFile(t *testing.T, content string) string {
 func TestDefaults(t *testing.T) {
 	got, err := parse(t)
 	want := Server{
-		Listen: "127.0.0.1:8080", MediaPort: 7880, Grace: 30 * time.Second, DrainTimeout: time.Minute, VideoSlots: 8, MergeSoundAbove: 100, MixAbove: 200, RoomLimit: 2000,
+		Listen: "127.0.0.1:8080", MediaPort: 7880, Grace: 30 * time.Second, DrainTimeout: time.Minute, VideoSlots: 8, MergeAudioAbove: 100, MixAbove: 200, RoomLimit: 2000,
 		Transport: "auto", Limits: "default", AdminListen: "127.0.0.1:8081", RedirectListen: ":80",
 		TURNLifetime: 24 * time.Hour, FileSize: 100 << 20, FilesPerPerson: 2 << 30, FilesTotal: 20 << 30, RecordingsPerRoom: 1 << 30, LinkPreviews: "on", TranscribeModel: "whisper-1", TranscribeConcurrency: 4,
 		OIDC:    OIDC{Scope: []string{"profile"}, RoleClaim: "groups", Revalidate: time.Hour, MaxAge: 24 * time.Hour},
@@ -60,7 +60,7 @@ func TestEverySetting(t *testing.T) {
 	var key clusterKey
 	require.NoError(t, key.UnmarshalText([]byte(aClusterKey)))
 	texts := map[string]string{
-		"listen": "127.0.0.1:1", "media-port": "2", "media-ip": "192.0.2.1,2001:db8::1", "lanes": "3", "video-slots": "4", "merge-sound-above": "5", "mix-above": "50", "room-limit": "6", "room-quality": "64", "redis": "redis://h",
+		"listen": "127.0.0.1:1", "media-port": "2", "media-ip": "192.0.2.1,2001:db8::1", "media-workers": "3", "video-slots": "4", "merge-audio-above": "5", "mix-above": "50", "room-limit": "6", "room-quality": "64", "redis": "redis://h",
 		"node": "n", "cluster-listen": "127.0.0.1:4", "cluster-join": "a:1,b:2", "cluster-key": aClusterKey,
 		"api-key": "a:" + aSecret + ",c:" + aSecret + ":e", "allow-guests": "true", "origin": "https://a,https://b", "frame-origin": "https://*.c,d.e", "trusted-proxies": "192.0.2.1,10.1.0.0/16", "grace": "5s", "drain-timeout": "6s",
 		"transport": "pion", "limits": "off", "admin-listen": "127.0.0.1:7", "log-level": "debug",
@@ -83,7 +83,7 @@ func TestEverySetting(t *testing.T) {
 		"translate-key-file": "6", "acme-binding-file": "7", "webhook-secret-file": "8", // no file is read: the contents are given
 	}
 	want := Server{
-		Listen: "127.0.0.1:1", MediaPort: 2, Lanes: 3, VideoSlots: 4, MergeSoundAbove: 5, MixAbove: 50, RoomLimit: 6, RoomQuality: 64, Redis: "redis://h", Node: "n",
+		Listen: "127.0.0.1:1", MediaPort: 2, MediaWorkers: 3, VideoSlots: 4, MergeAudioAbove: 5, MixAbove: 50, RoomLimit: 6, RoomQuality: 64, Redis: "redis://h", Node: "n",
 		MediaIP:       []netip.Addr{netip.MustParseAddr("192.0.2.1"), netip.MustParseAddr("2001:db8::1")},
 		ClusterListen: "127.0.0.1:4", ClusterJoin: []string{"a:1", "b:2"}, ClusterKey: []clusterKey{key},
 		APIKey: []identity.APIKey{{ID: "a", Secret: aSecret}, {ID: "c", Secret: aSecret + ":e"}}, AllowGuests: true, Origin: []originPattern{"https://a", "https://b"}, FrameOrigin: []frameAncestor{"https://*.c", "https://d.e"},
@@ -158,17 +158,17 @@ func TestPrecedence(t *testing.T) {
 		want Server
 	}{
 		{"the file", nil, []string{"--config", file},
-			Server{Node: "file", Lanes: 7, Origin: []originPattern{"https://file"}, AllowGuests: true}},
+			Server{Node: "file", MediaWorkers: 7, Origin: []originPattern{"https://file"}, AllowGuests: true}},
 		{"the environment names the file", map[string]string{"HUBBUB_CONFIG": file}, nil,
-			Server{Node: "file", Lanes: 7, Origin: []originPattern{"https://file"}, AllowGuests: true}},
+			Server{Node: "file", MediaWorkers: 7, Origin: []originPattern{"https://file"}, AllowGuests: true}},
 		{"the environment beats the file", map[string]string{"HUBBUB_NODE": "env", "HUBBUB_ORIGIN": "https://env", "HUBBUB_ALLOW_GUESTS": "false"},
 			[]string{"--config", file},
-			Server{Node: "env", Lanes: 7, Origin: []originPattern{"https://env"}}},
+			Server{Node: "env", MediaWorkers: 7, Origin: []originPattern{"https://env"}}},
 		{"flags beat both", map[string]string{"HUBBUB_NODE": "env", "HUBBUB_LANES": "8"},
 			[]string{"--config", file, "--node=flag", "--origin=https://one", "--origin=https://two", "--allow-guests=false"},
-			Server{Node: "flag", Lanes: 8, Origin: []originPattern{"https://one", "https://two"}}},
+			Server{Node: "flag", MediaWorkers: 8, Origin: []originPattern{"https://one", "https://two"}}},
 		{"a flag overrides an unparsable value", map[string]string{"HUBBUB_LANES": "many"}, []string{"--lanes=2"},
-			Server{Lanes: 2}},
+			Server{MediaWorkers: 2}},
 		{"an empty variable is unset", map[string]string{"HUBBUB_NODE": "", "HUBBUB_CONFIG": ""}, nil, Server{}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -177,7 +177,7 @@ func TestPrecedence(t *testing.T) {
 			}
 			got, err := parse(t, c.args...)
 			require.NoError(t, err)
-			got = Server{Node: got.Node, Lanes: got.Lanes, Origin: got.Origin, AllowGuests: got.AllowGuests}
+			got = Server{Node: got.Node, MediaWorkers: got.MediaWorkers, Origin: got.Origin, AllowGuests: got.AllowGuests}
 			assert.Equal(t, c.want, got)
 		})
 	}

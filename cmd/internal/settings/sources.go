@@ -45,7 +45,11 @@ func (s *Sources) Resolve(ctx *kong.Context, path *kong.Path, flag *kong.Flag) (
 	if !isSetting(flag.Value) {
 		return nil, nil
 	}
-	value, source := s.fromEnvironment(flag.Name)
+	value, name, err := eitherName(flag.Name, s.variable, environmentName)
+	if err != nil {
+		return nil, err
+	}
+	source := describeVariable(name)
 	// Commands without --config read shared settings from the environment only.
 	if value == "" && hasConfigFlag(path) {
 		file, err := s.load(ctx)
@@ -55,7 +59,6 @@ func (s *Sources) Resolve(ctx *kong.Context, path *kong.Path, flag *kong.Flag) (
 		value, source = file.values[flag.Name], "the file "+file.path
 	}
 	if value == "" {
-		var err error
 		if value, source, err = s.fromSecretFile(ctx, path, flag.Name); err != nil {
 			return nil, err
 		}
@@ -87,7 +90,7 @@ func (s *Sources) lookUp(ctx *kong.Context, path *kong.Path, setting string) (st
 	if value, given := fromCommandLine(ctx, setting); given {
 		return value, nil
 	}
-	if value, _ := s.fromEnvironment(setting); value != "" || !hasConfigFlag(path) {
+	if value := s.variable(setting); value != "" || !hasConfigFlag(path) {
 		return value, nil
 	}
 	file, err := s.load(ctx)
@@ -110,15 +113,14 @@ func fromCommandLine(ctx *kong.Context, setting string) (value string, given boo
 	return "", false
 }
 
-// fromEnvironment returns the value of a setting's environment variable and a description of that source.
-func (s *Sources) fromEnvironment(setting string) (value, source string) {
-	name := environmentName(setting)
-	if value = s.getenv(name); value != "" && !serviceLink.MatchString(name+"="+value) {
-		value = normalize(flags()[setting], value)
-	} else {
-		value = ""
+// variable returns the normalized value of the environment variable for a setting or an alias.
+func (s *Sources) variable(name string) string {
+	variable := environmentName(name)
+	value := s.getenv(variable)
+	if value == "" || serviceLink.MatchString(variable+"="+value) {
+		return ""
 	}
-	return value, describeVariable(setting)
+	return normalize(flagNamed(name), value)
 }
 
 func describeVariable(setting string) string {

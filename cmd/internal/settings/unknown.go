@@ -21,6 +21,9 @@ func Unknown(environment []string) (unknown []string) {
 	known := map[string]bool{tokenVariable: true}
 	for setting := range flags() {
 		known[environmentName(setting)] = true
+		if alias := aliasOf(setting); alias != "" {
+			known[environmentName(alias)] = true
+		}
 	}
 	for _, variable := range environment {
 		name, value, _ := strings.Cut(variable, "=")
