@@ -37,58 +37,58 @@ func scopeOf(c postdb.Conversation) scope {
 var errNoConversation = wire.NotFound("conversation not found")
 
 // mayRead returns an error unless the caller may read a room's messages.
-func (p *Service) mayRead(room string, c caller.Caller) error {
-	return p.Rooms.Admit(room, c.Identity, c.QuotaKey.Network)
+func (s *Service) mayRead(room string, c caller.Caller) error {
+	return s.Rooms.Admit(room, c.Identity, c.QuotaKey.Network)
 }
 
 // readable returns the persistent rooms whose messages the caller may read.
-func (p *Service) readable(c caller.Caller) []postdb.RoomConversation {
-	return p.Rooms.ReadableConversations(c.Identity, c.QuotaKey.Network)
+func (s *Service) readable(c caller.Caller) []postdb.RoomConversation {
+	return s.Rooms.ReadableConversations(c.Identity, c.QuotaKey.Network)
 }
 
 // canRead reports whether a client outside a room may receive its messages.
-func (p *Service) canRead(c *online.Client, room string) bool {
-	return p.Rooms.Admit(room, c.Identify(), c.Network) == nil
+func (s *Service) canRead(c *online.Client, room string) bool {
+	return s.Rooms.Admit(room, c.Identify(), c.Network) == nil
 }
 
 // find returns a conversation that the caller may read. Others are reported as not found.
-func (p *Service) find(ctx context.Context, c caller.Caller, id postdb.ID) (postdb.Conversation, error) {
-	found, member, err := p.store.Get(ctx, id, c.User.ID)
+func (s *Service) find(ctx context.Context, c caller.Caller, id postdb.ID) (postdb.Conversation, error) {
+	found, member, err := s.store.Get(ctx, id, c.User.ID)
 	switch {
 	case errors.Is(err, postdb.ErrNotFound):
 		return found, errNoConversation
 	case err != nil:
 		return found, err
 	case found.Kind == postdb.Room:
-		if _, persistent := p.Rooms.ConversationOf(found.Room); !persistent {
+		if _, persistent := s.Rooms.ConversationOf(found.Room); !persistent {
 			return found, errNoConversation
 		}
-		if err := p.mayRead(found.Room, c); err != nil {
+		if err := s.mayRead(found.Room, c); err != nil {
 			return found, err
 		}
 	case !member:
 		return found, errNoConversation
 	}
-	if d := p.audience.device(c.Session); d != nil {
+	if d := s.audience.device(c.Session); d != nil {
 		d.cacheScope(id, scopeOf(found))
 	}
 	return found, nil
 }
 
 // MayRead returns an error unless the caller may read the conversation.
-func (p *Service) MayRead(ctx context.Context, c caller.Caller, conversation int64) error {
-	_, err := p.find(ctx, c, postdb.ID(conversation))
+func (s *Service) MayRead(ctx context.Context, c caller.Caller, conversation int64) error {
+	_, err := s.find(ctx, c, postdb.ID(conversation))
 	return err
 }
 
 // cachedScope returns a conversation's scope without querying the database. It knows rooms and the conversations that
 // the client has used. It returns false for others, and if the caller may not write.
-func (p *Service) cachedScope(c caller.Caller, d *device, id postdb.ID) (sc scope, ok bool) {
+func (s *Service) cachedScope(c caller.Caller, d *device, id postdb.ID) (sc scope, ok bool) {
 	sc, known := d.cachedScope(id)
 	if known {
-		return sc, sc.kind != postdb.Room || p.mayRead(sc.room, c) == nil
+		return sc, sc.kind != postdb.Room || s.mayRead(sc.room, c) == nil
 	}
-	for _, room := range p.readable(c) {
+	for _, room := range s.readable(c) {
 		if room.ID == id {
 			sc = scope{kind: postdb.Room, room: room.Room}
 			d.cacheScope(id, sc)
@@ -100,14 +100,14 @@ func (p *Service) cachedScope(c caller.Caller, d *device, id postdb.ID) (sc scop
 
 // resolveScope returns the scope of a conversation that the caller writes to. During a database outage it falls back to
 // cachedScope.
-func (p *Service) resolveScope(ctx context.Context, c caller.Caller, d *device, id postdb.ID) (scope, error) {
+func (s *Service) resolveScope(ctx context.Context, c caller.Caller, d *device, id postdb.ID) (scope, error) {
 	var found postdb.Conversation
-	err := p.outage.try(ctx, func(ctx context.Context) (err error) {
-		found, err = p.find(ctx, c, id)
+	err := s.outage.try(ctx, func(ctx context.Context) (err error) {
+		found, err = s.find(ctx, c, id)
 		return err
 	})
 	if errors.Is(err, storage.ErrUnavailable) {
-		sc, known := p.cachedScope(c, d, id)
+		sc, known := s.cachedScope(c, d, id)
 		if !known {
 			return scope{}, err
 		}
@@ -116,13 +116,13 @@ func (p *Service) resolveScope(ctx context.Context, c caller.Caller, d *device, 
 	if err != nil {
 		return scope{}, err
 	}
-	p.introduce(ctx, found)
+	s.introduce(ctx, found)
 	return scopeOf(found), nil
 }
 
 // connected returns a user connected to this node, who may not be in the database.
-func (p *Service) connected(user string) (who person.Person, is bool) {
-	for _, c := range p.Hub.Of(user) {
+func (s *Service) connected(user string) (who person.Person, is bool) {
+	for _, c := range s.Hub.Of(user) {
 		return caller.PersonOf(c.Identify()), true
 	}
 	return who, false
@@ -130,13 +130,13 @@ func (p *Service) connected(user string) (who person.Person, is bool) {
 
 // lookUp finds a user in the database, or else among this node's connections. For other users known is false, and Guest
 // is inferred from the ID.
-func (p *Service) lookUp(ctx context.Context, user string) (who person.Person, known bool, err error) {
-	err = p.Storage.Read(ctx, func(q storage.Querier) (err error) {
+func (s *Service) lookUp(ctx context.Context, user string) (who person.Person, known bool, err error) {
+	err = s.Storage.Read(ctx, func(q storage.Querier) (err error) {
 		who, known, err = person.Get(ctx, q, user)
 		return err
 	})
 	if err == nil && !known {
-		if here, is := p.connected(user); is {
+		if here, is := s.connected(user); is {
 			return here, true, nil
 		}
 		who = person.Person{ID: user, Name: user, Guest: strings.HasPrefix(user, guestPrefix)}
@@ -146,25 +146,25 @@ func (p *Service) lookUp(ctx context.Context, user string) (who person.Person, k
 
 // direct returns the direct conversation between two users. It returns false for two guests, whose messages are not
 // persisted. An unknown recipient counts against the network's rate limit.
-func (p *Service) direct(
+func (s *Service) direct(
 	ctx context.Context, from person.Person, to string, network netip.Prefix,
 ) (found postdb.Conversation, persisted bool, err error) {
-	target, known, err := p.lookUp(ctx, to)
+	target, known, err := s.lookUp(ctx, to)
 	if err != nil || from.Guest && target.Guest || to == from.ID {
 		return found, false, err
 	}
 	if !known {
-		if wait := p.unknownUserLimit.Admit(time.Now(), network); wait > 0 {
+		if wait := s.unknownUserLimit.Admit(time.Now(), network); wait > 0 {
 			return found, false, wire.RateLimited(wait)
 		}
 	}
-	found, err = p.store.OpenDirect(ctx, from, target)
+	found, err = s.store.OpenDirect(ctx, from, target)
 	return found, err == nil, err
 }
 
 // deviceOf returns the caller's device.
-func (p *Service) deviceOf(c caller.Caller) (*device, error) {
-	d := p.audience.device(c.Session)
+func (s *Service) deviceOf(c caller.Caller) (*device, error) {
+	d := s.audience.device(c.Session)
 	if d == nil {
 		return nil, wire.Conflict("connection closed")
 	}
@@ -181,14 +181,14 @@ func parseID(text string) (postdb.ID, error) {
 }
 
 // checkBlocks returns an error for a direct conversation in which either user has blocked the other.
-func (at scope) checkBlocks(c caller.Caller) error {
-	if at.kind != postdb.Direct {
+func (sc scope) checkBlocks(c caller.Caller) error {
+	if sc.kind != postdb.Direct {
 		return nil
 	}
-	return c.MayContact(at.other(c.User.ID))
+	return c.MayContact(sc.other(c.User.ID))
 }
 
 // mayWrite returns an error if a block or an announcement room keeps the caller from writing.
-func (p *Service) mayWrite(c caller.Caller, sc scope) error {
-	return cmp.Or(sc.checkBlocks(c), p.Rooms.MayPost(sc.room, c.Identity))
+func (s *Service) mayWrite(c caller.Caller, sc scope) error {
+	return cmp.Or(sc.checkBlocks(c), s.Rooms.MayPost(sc.room, c.Identity))
 }

@@ -52,12 +52,12 @@ func checkMentions(mentions []string) error {
 // effectiveMentions filters a message's mentions. In a group only members count, and postdb.Everyone expands to all of
 // them. In a room only a host can mention postdb.Everyone; the access of mentioned users is checked on delivery.
 // A named group adds its members. Users who have blocked the sender are left out.
-func (p *Service) effectiveMentions(c caller.Caller, sc scope, mentions []string) []string {
-	mentions = p.scopedMentions(c, sc, p.Groups.ExpandMentions(c.Identity, mentions))
-	return slices.DeleteFunc(mentions, func(user string) bool { return p.Privacy.HasBlocked(user, c.User.ID) })
+func (s *Service) effectiveMentions(c caller.Caller, sc scope, mentions []string) []string {
+	mentions = s.scopedMentions(c, sc, s.Groups.ExpandMentions(c.Identity, mentions))
+	return slices.DeleteFunc(mentions, func(user string) bool { return s.Privacy.HasBlocked(user, c.User.ID) })
 }
 
-func (p *Service) scopedMentions(c caller.Caller, sc scope, mentions []string) []string {
+func (s *Service) scopedMentions(c caller.Caller, sc scope, mentions []string) []string {
 	if sc.kind != postdb.Room {
 		if slices.Contains(mentions, postdb.Everyone) {
 			return slices.Clone(sc.users)
@@ -65,7 +65,7 @@ func (p *Service) scopedMentions(c caller.Caller, sc scope, mentions []string) [
 		return slices.DeleteFunc(slices.Clone(mentions), func(user string) bool { return !slices.Contains(sc.users, user) })
 	}
 	return slices.DeleteFunc(slices.Clone(mentions), func(user string) bool {
-		return user == postdb.Everyone && !p.Rooms.MayModerate(sc.room, c.Identity)
+		return user == postdb.Everyone && !s.Rooms.MayModerate(sc.room, c.Identity)
 	})
 }
 
@@ -81,9 +81,9 @@ type openParams struct {
 }
 
 // open returns a direct or room conversation, or creates a group of up to 50 members.
-func (p *Service) open(ctx context.Context, c caller.Caller, in openParams) (caller.Continuation, error) {
+func (s *Service) open(ctx context.Context, c caller.Caller, in openParams) (caller.Continuation, error) {
 	user, users, name := in.User, in.Users, in.Name
-	d, err := p.deviceOf(c)
+	d, err := s.deviceOf(c)
 	if err != nil {
 		return nil, err
 	}
@@ -92,7 +92,7 @@ func (p *Service) open(ctx context.Context, c caller.Caller, in openParams) (cal
 	}
 	switch {
 	case in.Room != nil:
-		return func() (any, error) { return p.openRoom(ctx, c, d, *in.Room) }, nil
+		return func() (any, error) { return s.openRoom(ctx, c, d, *in.Room) }, nil
 	case user != "":
 		if err := identity.CheckIdentifier("user", user); err != nil {
 			return nil, err
@@ -101,7 +101,7 @@ func (p *Service) open(ctx context.Context, c caller.Caller, in openParams) (cal
 		if err := c.MayWhisper(user); err != nil {
 			return nil, err
 		}
-		return func() (any, error) { return p.openDirect(ctx, c, user) }, nil
+		return func() (any, error) { return s.openDirect(ctx, c, user) }, nil
 	case len(users) == 0:
 		return nil, wire.InvalidParams("one of user, users and room is required")
 	}
@@ -113,10 +113,10 @@ func (p *Service) open(ctx context.Context, c caller.Caller, in openParams) (cal
 			return nil, err
 		}
 	}
-	if wait := p.unknownUserLimit.Admit(c.Received, c.QuotaKey.Network); wait > 0 {
+	if wait := s.unknownUserLimit.Admit(c.Received, c.QuotaKey.Network); wait > 0 {
 		return nil, wire.RateLimited(wait)
 	}
-	return func() (any, error) { return p.openGroup(ctx, c, users, name) }, nil
+	return func() (any, error) { return s.openGroup(ctx, c, users, name) }, nil
 }
 
 func checkGroup(name string, users []string) error {
@@ -137,60 +137,60 @@ func checkGroup(name string, users []string) error {
 	return nil
 }
 
-func (p *Service) openRoom(ctx context.Context, c caller.Caller, d *device, name string) (any, error) {
-	room, persistent := p.Rooms.ConversationOf(name)
+func (s *Service) openRoom(ctx context.Context, c caller.Caller, d *device, name string) (any, error) {
+	room, persistent := s.Rooms.ConversationOf(name)
 	if !persistent {
 		return nil, wire.NotFound("room not found")
 	}
-	if err := p.mayRead(name, c); err != nil {
+	if err := s.mayRead(name, c); err != nil {
 		return nil, err
 	}
 	id := room.ID
 	if d.ReadsConversations {
-		p.audience.open(id, d)
+		s.audience.open(id, d)
 	}
-	if err := p.follow(ctx, c, id); err != nil {
+	if err := s.follow(ctx, c, id); err != nil {
 		return nil, err
 	}
-	return p.describe(ctx, c, id)
+	return s.describe(ctx, c, id)
 }
 
 // follow adds a room to the caller's conversation list. Guests have no persistent list.
-func (p *Service) follow(ctx context.Context, c caller.Caller, id postdb.ID) error {
+func (s *Service) follow(ctx context.Context, c caller.Caller, id postdb.ID) error {
 	if c.Guest {
 		return nil
 	}
-	return p.store.Follow(ctx, id, caller.PersonOf(c.Identity))
+	return s.store.Follow(ctx, id, caller.PersonOf(c.Identity))
 }
 
 // describe returns a conversation that the caller may read, as a result.
-func (p *Service) describe(ctx context.Context, c caller.Caller, id postdb.ID) (any, error) {
-	found, err := p.find(ctx, c, id)
+func (s *Service) describe(ctx context.Context, c caller.Caller, id postdb.ID) (any, error) {
+	found, err := s.find(ctx, c, id)
 	if err != nil {
 		return nil, err
 	}
 	one := []postdb.Conversation{found}
-	if err := p.store.AddLatest(ctx, one); err != nil {
+	if err := s.store.AddLatest(ctx, one); err != nil {
 		return nil, err
 	}
 	return conversationResult{conversationOnWire(one[0])}, nil
 }
 
-func (p *Service) openDirect(ctx context.Context, c caller.Caller, user string) (any, error) {
-	found, persisted, err := p.direct(ctx, caller.PersonOf(c.Identity), user, c.QuotaKey.Network)
+func (s *Service) openDirect(ctx context.Context, c caller.Caller, user string) (any, error) {
+	found, persisted, err := s.direct(ctx, caller.PersonOf(c.Identity), user, c.QuotaKey.Network)
 	switch {
 	case err != nil:
 		return nil, err
 	case !persisted:
 		return nil, wire.Forbidden("messages between guests are not stored: use whisper")
 	}
-	return p.describe(ctx, c, found.ID)
+	return s.describe(ctx, c, found.ID)
 }
 
 // resolveUsers looks up users by ID. An unknown ID is an error, so that groups cannot be filled with nonexistent users.
-func (p *Service) resolveUsers(ctx context.Context, users []string) ([]person.Person, error) {
+func (s *Service) resolveUsers(ctx context.Context, users []string) ([]person.Person, error) {
 	var known map[string]person.Seen
-	err := p.Storage.Read(ctx, func(q storage.Querier) (err error) {
+	err := s.Storage.Read(ctx, func(q storage.Querier) (err error) {
 		known, err = person.GetAll(ctx, q, users)
 		return err
 	})
@@ -201,7 +201,7 @@ func (p *Service) resolveUsers(ctx context.Context, users []string) ([]person.Pe
 	for _, user := range users {
 		who, is := known[user]
 		if !is {
-			who.Person, is = p.connected(user)
+			who.Person, is = s.connected(user)
 		}
 		if !is {
 			return nil, wire.NotFound("user %q not found", user)
@@ -211,20 +211,20 @@ func (p *Service) resolveUsers(ctx context.Context, users []string) ([]person.Pe
 	return found, nil
 }
 
-func (p *Service) openGroup(ctx context.Context, c caller.Caller, users []string, name string) (any, error) {
+func (s *Service) openGroup(ctx context.Context, c caller.Caller, users []string, name string) (any, error) {
 	if c.Guest {
 		return nil, wire.Forbidden("guests cannot create groups")
 	}
-	with, err := p.resolveUsers(ctx, users)
+	with, err := s.resolveUsers(ctx, users)
 	if err != nil {
 		return nil, err
 	}
-	created, err := p.store.OpenGroup(ctx, caller.PersonOf(c.Identity), with, name)
+	created, err := s.store.OpenGroup(ctx, caller.PersonOf(c.Identity), with, name)
 	if err != nil {
 		return nil, toProtocolError(err)
 	}
-	p.introduce(ctx, created)
-	return p.describe(ctx, c, created.ID)
+	s.introduce(ctx, created)
+	return s.describe(ctx, c, created.ID)
 }
 
 type changeParams struct {
@@ -239,7 +239,7 @@ type changeParams struct {
 }
 
 // change renames a group, adds members, leaves a conversation, or sets its notification level.
-func (p *Service) change(ctx context.Context, c caller.Caller, in changeParams) (caller.Continuation, error) {
+func (s *Service) change(ctx context.Context, c caller.Caller, in changeParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
@@ -256,36 +256,36 @@ func (p *Service) change(ctx context.Context, c caller.Caller, in changeParams) 
 			return nil, err
 		}
 	}
-	if err := p.admit(c, name); err != nil {
+	if err := s.admit(c, name); err != nil {
 		return nil, err
 	}
 	return func() (any, error) {
-		before, err := p.find(ctx, c, id)
+		before, err := s.find(ctx, c, id)
 		if err != nil {
 			return nil, err
 		}
 		if before.Kind != postdb.Group && (in.Name != nil || len(add) > 0) {
 			return nil, wire.Invalid("only groups can be renamed or have members added")
 		}
-		with, err := p.resolveUsers(ctx, add)
+		with, err := s.resolveUsers(ctx, add)
 		if err != nil {
 			return nil, err
 		}
 		change := postdb.Change{Name: in.Name, Add: with, Notify: in.Notify, Leave: in.Leave}
-		now, err := p.store.Change(ctx, id, c.User.ID, change)
+		now, err := s.store.Change(ctx, id, c.User.ID, change)
 		if err != nil {
 			return nil, toProtocolError(err)
 		}
 		one := []postdb.Conversation{now}
-		if err := p.store.AddLatest(ctx, one); err != nil {
+		if err := s.store.AddLatest(ctx, one); err != nil {
 			return nil, err
 		}
 		now = one[0]
 		switch {
 		case now.Kind == postdb.Group && (change.Name != nil || len(add) > 0 || change.Leave):
-			p.notifyMembers(ctx, now, append(scopeOf(before).users, add...))
+			s.notifyMembers(ctx, now, append(scopeOf(before).users, add...))
 		case change.Leave:
-			p.publish(event{Conversation: id, Users: []string{c.User.ID}, Frame: leftFrame(id)})
+			s.publish(event{Conversation: id, Users: []string{c.User.ID}, Frame: leftFrame(id)})
 		}
 		return conversationResult{conversationOnWire(now)}, nil
 	}, nil
@@ -297,9 +297,9 @@ func leftFrame(id postdb.ID) []byte {
 }
 
 // notifyMembers sends each user their own view of a changed group.
-func (p *Service) notifyMembers(ctx context.Context, c postdb.Conversation, users []string) {
+func (s *Service) notifyMembers(ctx context.Context, c postdb.Conversation, users []string) {
 	for _, user := range union(users...) {
-		view, member, err := p.store.Get(ctx, c.ID, user)
+		view, member, err := s.store.Get(ctx, c.ID, user)
 		if err != nil && !errors.Is(err, postdb.ErrNotFound) { // a group is deleted when its last member leaves
 			continue // the client reloads its conversations on reconnect
 		}
@@ -308,15 +308,15 @@ func (p *Service) notifyMembers(ctx context.Context, c postdb.Conversation, user
 			view.Latest = c.Latest
 			e.Frame = noticeConversation.Frame(conversationResult{conversationOnWire(view)})
 		}
-		p.publish(e)
+		s.publish(e)
 	}
 }
 
 // updatePost changes a message and publishes the result.
-func (p *Service) updatePost(
+func (s *Service) updatePost(
 	ctx context.Context, c caller.Caller, id postdb.ID, change func(scope) (postdb.Post, error),
 ) (any, error) {
-	found, err := p.find(ctx, c, id)
+	found, err := s.find(ctx, c, id)
 	if err != nil {
 		return nil, err
 	}
@@ -325,9 +325,9 @@ func (p *Service) updatePost(
 	if err != nil {
 		return nil, toProtocolError(err)
 	}
-	p.wakeWebhooks()
+	s.wakeWebhooks()
 	o := postOnWire(post)
-	p.publish(event{Conversation: id, Room: sc.room, Users: union(sc.users...), Except: c.Session, Frame: postFrame(o)})
+	s.publish(event{Conversation: id, Room: sc.room, Users: union(sc.users...), Except: c.Session, Frame: postFrame(o)})
 	return postResult{o}, nil
 }
 
@@ -340,7 +340,7 @@ type editParams struct {
 }
 
 // edit changes the text of one of the caller's messages.
-func (p *Service) edit(ctx context.Context, c caller.Caller, in editParams) (caller.Continuation, error) {
+func (s *Service) edit(ctx context.Context, c caller.Caller, in editParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
@@ -352,42 +352,42 @@ func (p *Service) edit(ctx context.Context, c caller.Caller, in editParams) (cal
 	if err := checkText(text, 1); err != nil { // the store checks whether the message has files
 		return nil, err
 	}
-	if err := p.admit(c, text); err != nil {
+	if err := s.admit(c, text); err != nil {
 		return nil, err
 	}
 	return func() (any, error) {
-		return p.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
-			if err := p.mayWrite(c, sc); err != nil {
+		return s.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
+			if err := s.mayWrite(c, sc); err != nil {
 				return postdb.Post{}, err
 			}
-			post, newMentions, err := p.store.Edit(ctx, id, seq, c.User.ID, text, p.effectiveMentions(c, sc, mentions))
+			post, newMentions, err := s.store.Edit(ctx, id, seq, c.User.ID, text, s.effectiveMentions(c, sc, mentions))
 			if err != nil {
 				return post, err
 			}
-			p.previews.schedule(post, sc, c.QuotaKey)
-			p.Notifier().Changed(id, seq)
-			p.notifyMentioned(ctx, post, newMentions)
+			s.previews.schedule(post, sc, c.QuotaKey)
+			s.Notifier().Changed(id, seq)
+			s.notifyMentioned(ctx, post, newMentions)
 			return post, nil
 		})
 	}, nil
 }
 
 // notifyMentioned notifies users whom an edit mentions for the first time, as a new message would.
-func (p *Service) notifyMentioned(ctx context.Context, post postdb.Post, newMentions []string) {
+func (s *Service) notifyMentioned(ctx context.Context, post postdb.Post, newMentions []string) {
 	if len(newMentions) == 0 {
 		return
 	}
-	p.Notifier().Mentioned(post, newMentions)
+	s.Notifier().Mentioned(post, newMentions)
 	for _, user := range newMentions {
-		view, member, err := p.store.Get(ctx, post.Conversation, user)
+		view, member, err := s.store.Get(ctx, post.Conversation, user)
 		if err != nil || !member {
 			continue // postdb.Everyone, or the client reloads its conversations on reconnect
 		}
 		one := []postdb.Conversation{view}
-		if p.store.AddLatest(ctx, one) != nil {
+		if s.store.AddLatest(ctx, one) != nil {
 			continue
 		}
-		p.publish(event{
+		s.publish(event{
 			Conversation: post.Conversation, Room: view.Room, Only: true, Users: []string{user},
 			Frame: noticeConversation.Frame(conversationResult{conversationOnWire(one[0])}),
 		})
@@ -395,24 +395,24 @@ func (p *Service) notifyMentioned(ctx context.Context, post postdb.Post, newMent
 }
 
 // remove deletes one of the caller's messages. Room hosts can delete any message.
-func (p *Service) remove(ctx context.Context, c caller.Caller, in seqParams) (caller.Continuation, error) {
+func (s *Service) remove(ctx context.Context, c caller.Caller, in seqParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
 	}
 	seq := in.Seq
-	if err := p.admit(c, ""); err != nil {
+	if err := s.admit(c, ""); err != nil {
 		return nil, err
 	}
 	return func() (any, error) {
-		if p.OnFilesReleased != nil {
-			defer p.OnFilesReleased()
+		if s.OnFilesReleased != nil {
+			defer s.OnFilesReleased()
 		}
-		return p.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
-			moderator := sc.kind == postdb.Room && p.Rooms.MayModerate(sc.room, c.Identity)
-			post, err := p.store.Delete(ctx, id, seq, c.User.ID, moderator)
+		return s.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
+			moderator := sc.kind == postdb.Room && s.Rooms.MayModerate(sc.room, c.Identity)
+			post, err := s.store.Delete(ctx, id, seq, c.User.ID, moderator)
 			if err == nil {
-				p.Notifier().Changed(id, seq)
+				s.Notifier().Changed(id, seq)
 			}
 			return post, err
 		})
@@ -428,7 +428,7 @@ type reactParams struct {
 }
 
 // react adds or removes an emoji reaction. A message can have up to 20 distinct emoji.
-func (p *Service) react(ctx context.Context, c caller.Caller, in reactParams) (caller.Continuation, error) {
+func (s *Service) react(ctx context.Context, c caller.Caller, in reactParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
@@ -440,15 +440,15 @@ func (p *Service) react(ctx context.Context, c caller.Caller, in reactParams) (c
 	if err := identity.CheckName(emoji); err != nil {
 		return nil, wire.Invalid("emoji is not printable")
 	}
-	if err := p.admit(c, emoji); err != nil {
+	if err := s.admit(c, emoji); err != nil {
 		return nil, err
 	}
 	return func() (any, error) {
-		return p.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
+		return s.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
 			if err := sc.checkBlocks(c); err != nil {
 				return postdb.Post{}, err
 			}
-			return p.store.React(ctx, id, in.Seq, caller.PersonOf(c.Identity), emoji, in.Remove)
+			return s.store.React(ctx, id, in.Seq, caller.PersonOf(c.Identity), emoji, in.Remove)
 		})
 	}, nil
 }
@@ -458,25 +458,25 @@ type typingParams struct {
 }
 
 // typing shows a typing indicator to others for 5 s. It can be sent as a notification.
-func (p *Service) typing(_ context.Context, c caller.Caller, in typingParams) (caller.Continuation, error) {
+func (s *Service) typing(_ context.Context, c caller.Caller, in typingParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
 	}
-	d, err := p.deviceOf(c)
+	d, err := s.deviceOf(c)
 	if err != nil {
 		return nil, err
 	}
-	sc, known := p.cachedScope(c, d, id)
+	sc, known := s.cachedScope(c, d, id)
 	if !known {
 		return nil, errNoConversation
 	}
-	if err := p.mayWrite(c, sc); err != nil {
+	if err := s.mayWrite(c, sc); err != nil {
 		return nil, err
 	}
-	if !d.allowTyping(c.Received) || p.typingLimit.Admit(c.Received, c.QuotaKey.Network) > 0 {
+	if !d.allowTyping(c.Received) || s.typingLimit.Admit(c.Received, c.QuotaKey.Network) > 0 {
 		return nil, nil
 	}
-	p.publish(event{Conversation: id, Room: sc.room, Users: union(sc.users...), Except: c.Session, Frame: noticeTyping.Frame(typingEvent{id.String(), c.User})})
+	s.publish(event{Conversation: id, Room: sc.room, Users: union(sc.users...), Except: c.Session, Frame: noticeTyping.Frame(typingEvent{id.String(), c.User})})
 	return nil, nil
 }

@@ -55,7 +55,7 @@ type Notifier interface {
 type Whispers interface {
 	// Send starts delivering a whisper, after the sender's earlier ones. Unless stored is set, it first blocks to store
 	// the whisper in the inbox. Errors are protocol errors. The caller releases the result.
-	Send(ctx context.Context, m whisper.Whisper, stored bool, quotaKey quota.Key) (*whisper.Outgoing, error)
+	Send(ctx context.Context, m whisper.Whisper, stored bool, quotaKey quota.Key) (whisper.Outgoing, error)
 }
 
 // Inbox holds direct messages until a device acknowledges them. It is in the same database as the messages.

@@ -89,17 +89,17 @@ type sequencer struct {
 
 // enqueue appends a request. The caller waits for ready and calls next to let the following request proceed. It must
 // call next even if it gives up.
-func (l *sequencer) enqueue() (ready <-chan struct{}, next func()) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	ready = l.last
+func (q *sequencer) enqueue() (ready <-chan struct{}, next func()) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	ready = q.last
 	if ready == nil {
 		open := make(chan struct{})
 		close(open)
 		ready = open
 	}
 	mine := make(chan struct{})
-	l.last = mine
+	q.last = mine
 	return ready, sync.OnceFunc(func() { close(mine) })
 }
 
@@ -116,17 +116,17 @@ func newAudience() *audience {
 }
 
 // Begin registers a connected client until End is called.
-func (p *Service) Begin(c *online.Client) {
-	a := p.audience
+func (s *Service) Begin(c *online.Client) {
+	a := s.audience
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.bySession[c.Session] = &device{Client: c, scopes: make(map[postdb.ID]scope), opened: make(map[postdb.ID]struct{})}
 }
 
 // End unregisters a disconnected client.
-func (p *Service) End(c *online.Client) {
-	p.AwaitStored(c.Session)
-	a := p.audience
+func (s *Service) End(c *online.Client) {
+	s.AwaitStored(c.Session)
+	a := s.audience
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	d := a.bySession[c.Session]

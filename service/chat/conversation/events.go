@@ -38,48 +38,48 @@ type event struct {
 }
 
 // publish sends an event to clients on all nodes. It does not block.
-func (p *Service) publish(e event) {
+func (s *Service) publish(e event) {
 	to := e.Users
 	if e.Room != "" && !e.Only {
 		to = nil
 	}
-	p.events.Publish(to, []event{e})
+	s.events.Publish(to, []event{e})
 }
 
 // handleEvents delivers events to this node's clients.
-func (p *Service) handleEvents(events []event) {
+func (s *Service) handleEvents(events []event) {
 	for _, e := range events {
-		p.deliver(e)
+		s.deliver(e)
 		if e.Last > 0 {
-			p.activity[e.Conversation] = e
+			s.activity[e.Conversation] = e
 		}
 	}
 }
 
 // activityLoop periodically notifies clients of new messages in rooms they have not opened.
-func (p *Service) activityLoop() {
+func (s *Service) activityLoop() {
 	ticker := time.NewTicker(activityInterval)
 	defer ticker.Stop()
 	for {
 		select {
-		case <-p.ctx.Done():
+		case <-s.ctx.Done():
 			return
 		case <-ticker.C:
-			p.Hub.Enqueue(p.flushActivity)
+			s.Hub.Enqueue(s.flushActivity)
 		}
 	}
 }
 
 // deliver sends an event to its recipients on this node. Room access is checked every time: it may have been revoked
 // since a device subscribed, and a mentioned user may never have had it.
-func (p *Service) deliver(e event) {
+func (s *Service) deliver(e event) {
 	notified := make(map[*online.Client]struct{})
 	for _, user := range e.Users {
-		for _, c := range p.Hub.Of(user) {
-			if d := p.audience.device(c.Session); d != nil && e.People != nil {
+		for _, c := range s.Hub.Of(user) {
+			if d := s.audience.device(c.Session); d != nil && e.People != nil {
 				d.updateMembers(e.Conversation, e.People)
 			}
-			if e.Room != "" && !p.canRead(c, e.Room) {
+			if e.Room != "" && !s.canRead(c, e.Room) {
 				continue
 			}
 			notified[c] = struct{}{}
@@ -91,7 +91,7 @@ func (p *Service) deliver(e event) {
 	if e.Room == "" || e.Only {
 		return
 	}
-	for _, c := range p.Hub.In(e.Room) {
+	for _, c := range s.Hub.In(e.Room) {
 		if _, already := notified[c]; already && c.ReadsConversations {
 			continue
 		}
@@ -104,8 +104,8 @@ func (p *Service) deliver(e event) {
 			c.Send(e.Chat)
 		}
 	}
-	for _, d := range p.audience.readersOf(e.Conversation) {
-		if _, already := notified[d.Client]; !already && d.Session != e.Except && p.canRead(d.Client, e.Room) {
+	for _, d := range s.audience.readersOf(e.Conversation) {
+		if _, already := notified[d.Client]; !already && d.Session != e.Except && s.canRead(d.Client, e.Room) {
 			d.Send(e.Frame)
 		}
 	}
@@ -126,20 +126,20 @@ type roundObject struct {
 }
 
 // flushActivity notifies devices that show a conversation list of the rooms with new messages since the last flush.
-func (p *Service) flushActivity() {
-	if len(p.activity) == 0 {
+func (s *Service) flushActivity() {
+	if len(s.activity) == 0 {
 		return
 	}
-	listers := p.audience.listers()
-	for id, e := range p.activity {
+	listers := s.audience.listers()
+	for id, e := range s.activity {
 		frame := noticeActivity.Frame(roundEvent{roundObject{ID: id.String(), Last: e.Last, LastAt: e.LastAt}})
 		for _, d := range listers {
-			if d.follows(id) && p.canRead(d.Client, e.Room) {
+			if d.follows(id) && s.canRead(d.Client, e.Room) {
 				d.Send(frame)
 			}
 		}
 	}
-	clear(p.activity)
+	clear(s.activity)
 }
 
 // follows reports whether the client knows the conversation.

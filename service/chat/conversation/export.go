@@ -11,10 +11,10 @@ import (
 
 // Export calls write with every message that the user has written, including those in rooms they can no longer enter. A
 // recording belongs to the room, so it requires read access.
-func (p *Service) Export(ctx context.Context, who identity.Identity, write func(any) error) error {
-	return p.store.Export(ctx, who.User.ID, func(post postdb.Post) error {
+func (s *Service) Export(ctx context.Context, who identity.Identity, write func(any) error) error {
+	return s.store.Export(ctx, who.User.ID, func(post postdb.Post) error {
 		if slices.ContainsFunc(post.Files, func(f filedb.File) bool { return f.Recording != nil }) {
-			if _, readable, err := p.View(ctx, who, post.Conversation); !readable {
+			if _, readable, err := s.View(ctx, who, post.Conversation); !readable {
 				return err
 			}
 		}

@@ -8,24 +8,24 @@ import (
 )
 
 // Scope returns the room, or else the member IDs, of a conversation that the caller may read.
-func (p *Service) Scope(ctx context.Context, c caller.Caller, conversation string) (room string, users []string, err error) {
+func (s *Service) Scope(ctx context.Context, c caller.Caller, conversation string) (room string, users []string, err error) {
 	id, err := parseID(conversation)
 	if err != nil {
 		return "", nil, err
 	}
-	found, err := p.find(ctx, c, id)
+	found, err := s.find(ctx, c, id)
 	sc := scopeOf(found)
 	return sc.room, sc.users, err
 }
 
 // Author returns a message's author and current text. A deleted message is not found. It does not check read access.
-func (p *Service) Author(ctx context.Context, conversation string, seq int) (user, text string, err error) {
+func (s *Service) Author(ctx context.Context, conversation string, seq int) (user, text string, err error) {
 	id, err := parseID(conversation)
 	if err != nil {
 		return "", "", err
 	}
 	before := seq - 1
-	posts, err := p.store.Posts(ctx, postdb.Query{Conversation: id, After: &before, Limit: 1})
+	posts, err := s.store.Posts(ctx, postdb.Query{Conversation: id, After: &before, Limit: 1})
 	if err == nil && (len(posts) == 0 || posts[0].Seq != seq || posts[0].Deleted) {
 		err = postdb.ErrNotFound
 	}

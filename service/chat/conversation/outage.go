@@ -37,9 +37,9 @@ const (
 // outageBuffer buffers messages during a database outage and persists them in order afterwards. It is safe for
 // concurrent use.
 type outageBuffer struct {
-	posts *Service
-	space *quota.Pool
-	wake  chan struct{} // signals that messages are buffered; capacity 1
+	service *Service
+	space   *quota.Pool
+	wake    chan struct{} // signals that messages are buffered; capacity 1
 
 	mu       sync.Mutex
 	pending  []*pendingPost
@@ -57,13 +57,13 @@ type idempotencyKey struct {
 	to          string    // recipient's user ID, if there is no conversation yet
 }
 
-func (s *pendingPost) idempotencyKey() idempotencyKey {
-	return idempotencyKey{from: s.draft.From.ID, nonce: s.draft.Nonce, in: s.draft.Conversation, to: s.to}
+func (p *pendingPost) idempotencyKey() idempotencyKey {
+	return idempotencyKey{from: p.draft.From.ID, nonce: p.draft.Nonce, in: p.draft.Conversation, to: p.to}
 }
 
 // pendingID identifies a buffered message. A retry on another node gets the same ID, so recipients can deduplicate.
-func (u idempotencyKey) pendingID() string {
-	return whisper.ID(u.from, u.in.String()+" "+u.to, u.nonce)
+func (k idempotencyKey) pendingID() string {
+	return whisper.ID(k.from, k.in.String()+" "+k.to, k.nonce)
 }
 
 // try runs a query on a client's request path, as a circuit breaker. Right after a failure it returns
@@ -73,7 +73,7 @@ func (o *outageBuffer) try(ctx context.Context, query func(context.Context) erro
 		return storage.ErrUnavailable
 	}
 	timeout := lookupTimeoutSQLite
-	if o.posts.Storage.Postgres() {
+	if o.service.Storage.Postgres() {
 		timeout = lookupTimeout
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -101,10 +101,10 @@ func (o *outageBuffer) recentlyFailed() bool {
 	return time.Since(o.failedAt) < retryInterval
 }
 
-func newOutageBuffer(p *Service) *outageBuffer {
+func newOutageBuffer(s *Service) *outageBuffer {
 	written, _ := lru.New[idempotencyKey, postOutcome](resultCacheSize) // fails only for sizes below 1
 	return &outageBuffer{
-		posts: p, space: quota.NewPool(maxBufferedBytes), wake: make(chan struct{}, 1), results: make(map[idempotencyKey]postOutcome), committed: written,
+		service: s, space: quota.NewPool(maxBufferedBytes), wake: make(chan struct{}, 1), results: make(map[idempotencyKey]postOutcome), committed: written,
 	}
 }
 
@@ -116,33 +116,33 @@ func (o *outageBuffer) active() bool {
 }
 
 // Buffered returns the number of messages waiting for the database.
-func (p *Service) Buffered() int {
-	p.outage.mu.Lock()
-	defer p.outage.mu.Unlock()
-	return len(p.outage.pending)
+func (s *Service) Buffered() int {
+	s.outage.mu.Lock()
+	defer s.outage.mu.Unlock()
+	return len(s.outage.pending)
 }
 
-func (s *pendingPost) bufferedSize() int { return bufferedOverhead + len(s.draft.Text) }
+func (p *pendingPost) bufferedSize() int { return bufferedOverhead + len(p.draft.Text) }
 
 // buffer delivers a message to connected users and holds it until the database is available.
-func (o *outageBuffer) buffer(s *pendingPost) (postOutcome, error) {
-	if len(s.draft.Files) > 0 { // files can be neither authorized nor downloaded
+func (o *outageBuffer) buffer(p *pendingPost) (postOutcome, error) {
+	if len(p.draft.Files) > 0 { // files can be neither authorized nor downloaded
 		return postOutcome{}, wire.Unavailable("database unavailable: cannot send files")
 	}
-	if before, duplicate := o.previousResult(s); duplicate {
+	if before, duplicate := o.previousResult(p); duplicate {
 		return before, nil
 	}
-	if !o.space.Acquire(s.from.QuotaKey, s.bufferedSize()) {
+	if !o.space.Acquire(p.from.QuotaKey, p.bufferedSize()) {
 		return postOutcome{}, wire.Unavailable("database unavailable and message buffer full")
 	}
-	s.pending = s.idempotencyKey().pendingID()
+	p.pending = p.idempotencyKey().pendingID()
 	post := postdb.Post{
-		Conversation: s.draft.Conversation, From: s.draft.From, Time: s.draft.Time, Kind: s.draft.Kind, Text: s.draft.Text,
-		Reply: s.draft.Reply, Mentions: s.draft.Mentions, Automatic: s.draft.Automatic, Room: s.draft.Room,
+		Conversation: p.draft.Conversation, From: p.draft.From, Time: p.draft.Time, Kind: p.draft.Kind, Text: p.draft.Text,
+		Reply: p.draft.Reply, Mentions: p.draft.Mentions, Automatic: p.draft.Automatic, Room: p.draft.Room,
 	}
-	ev := s.event(post)
-	ev.Except = s.from.Session
-	return o.add(s, postOutcome{post: ackFields(post), pending: s.pending}, func() { o.posts.publish(ev) }), nil
+	ev := p.event(post)
+	ev.Except = p.from.Session
+	return o.add(p, postOutcome{post: ackFields(post), pending: p.pending}, func() { o.service.publish(ev) }), nil
 }
 
 // ackFields strips a message to the fields returned to its sender.
@@ -151,16 +151,16 @@ func ackFields(p postdb.Post) postdb.Post {
 }
 
 // previousResult returns the result of an earlier request with the same nonce.
-func (o *outageBuffer) previousResult(s *pendingPost) (before postOutcome, duplicate bool) {
+func (o *outageBuffer) previousResult(p *pendingPost) (before postOutcome, duplicate bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.find(s.idempotencyKey())
+	return o.find(p.idempotencyKey())
 }
 
 // cacheResult caches the result of a committed message. It must be called before the message is published, or a
 // retrying sender could wait for an event that has already passed.
-func (o *outageBuffer) cacheResult(s *pendingPost, post postdb.Post) {
-	o.committed.Add(cmp.Or(s.bufferKey, s.idempotencyKey()), postOutcome{post: ackFields(post)})
+func (o *outageBuffer) cacheResult(p *pendingPost, post postdb.Post) {
+	o.committed.Add(cmp.Or(p.bufferKey, p.idempotencyKey()), postOutcome{post: ackFields(post)})
 }
 
 // find returns the result of a recently committed message, or else of a buffered one. A message is briefly both. o.mu
@@ -174,22 +174,22 @@ func (o *outageBuffer) find(u idempotencyKey) (before postOutcome, found bool) {
 
 // add appends a message whose space is already reserved. It returns the result for the sender, which is the earlier one
 // for a duplicate. publish is called in message order.
-func (o *outageBuffer) add(s *pendingPost, result postOutcome, publish func()) postOutcome {
+func (o *outageBuffer) add(p *pendingPost, result postOutcome, publish func()) postOutcome {
 	o.mu.Lock()
-	s.bufferKey = s.idempotencyKey()
-	if before, duplicate := o.find(s.bufferKey); duplicate {
+	p.bufferKey = p.idempotencyKey()
+	if before, duplicate := o.find(p.bufferKey); duplicate {
 		o.mu.Unlock()
-		o.space.Release(s.from.QuotaKey, s.bufferedSize())
+		o.space.Release(p.from.QuotaKey, p.bufferedSize())
 		return before
 	}
 	first := len(o.pending) == 0
-	o.pending = append(o.pending, s)
-	o.results[s.bufferKey] = result
+	o.pending = append(o.pending, p)
+	o.results[p.bufferKey] = result
 	publish()
 	cause := o.cause
 	o.mu.Unlock()
 	if first {
-		o.posts.Log.Warn("database unavailable, buffering messages and delivering them to connected users", "err", cause)
+		o.service.Log.Warn("database unavailable, buffering messages and delivering them to connected users", "err", cause)
 		task.Wake(o.wake)
 	}
 	return result
@@ -197,30 +197,30 @@ func (o *outageBuffer) add(s *pendingPost, result postOutcome, publish func()) p
 
 // bufferUnresolved buffers a message or call record whose conversation is not known yet. It returns false if the buffer
 // is full.
-func (o *outageBuffer) bufferUnresolved(s *pendingPost, to string) (persisted bool) {
-	if !o.space.Acquire(s.from.QuotaKey, s.bufferedSize()) {
+func (o *outageBuffer) bufferUnresolved(p *pendingPost, to string) (persisted bool) {
+	if !o.space.Acquire(p.from.QuotaKey, p.bufferedSize()) {
 		return false
 	}
-	s.to = to
-	s.pending = s.idempotencyKey().pendingID()
-	o.add(s, postOutcome{pending: s.pending}, func() {})
+	p.to = to
+	p.pending = p.idempotencyKey().pendingID()
+	o.add(p, postOutcome{pending: p.pending}, func() {})
 	return true
 }
 
 // resolve finds the conversation of an unresolved message. persisted is false if nothing is to be stored, as between
 // two guests.
-func (s *pendingPost) resolve(ctx context.Context) (persisted bool, err error) {
-	if s.to == "" {
+func (p *pendingPost) resolve(ctx context.Context) (persisted bool, err error) {
+	if p.to == "" {
 		return true, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	found, persisted, err := s.posts.direct(ctx, s.draft.From, s.to, s.from.QuotaKey.Network)
+	found, persisted, err := p.service.direct(ctx, p.draft.From, p.to, p.from.QuotaKey.Network)
 	if err != nil || !persisted {
 		return false, err
 	}
-	s.posts.introduce(ctx, found)
-	s.scope, s.draft.Conversation, s.to = scopeOf(found), found.ID, ""
+	p.service.introduce(ctx, found)
+	p.scope, p.draft.Conversation, p.to = scopeOf(found), found.ID, ""
 	return true, nil
 }
 
@@ -229,7 +229,7 @@ func (o *outageBuffer) run() {
 	for {
 		select {
 		case <-o.wake:
-		case <-o.posts.ctx.Done():
+		case <-o.service.ctx.Done():
 			return
 		}
 		o.drain()
@@ -243,34 +243,34 @@ func (o *outageBuffer) drain() {
 	for persisted := 0; ; {
 		batch := o.nextBatch()
 		if len(batch) == 0 {
-			o.posts.Log.Info("database available again, buffered messages persisted", "messages", persisted)
+			o.service.Log.Info("database available again, buffered messages persisted", "messages", persisted)
 			return
 		}
-		o.posts.syncWebhooksOf(batch)
+		o.service.syncWebhooksOf(batch)
 		// Write in batches to outpace new messages.
 		appending := make([]*postdb.PendingAppend, len(batch))
 		var last *postdb.PendingAppend
-		for i, s := range batch {
-			resolved, err := s.resolve(o.posts.ctx)
+		for i, p := range batch {
+			resolved, err := p.resolve(o.service.ctx)
 			if errors.Is(err, storage.ErrUnavailable) {
 				batch = batch[:i]
 				break
 			}
 			if resolved {
-				last = o.posts.store.AppendAfter(last, s.draft)
+				last = o.service.store.AppendAfter(last, p.draft)
 				appending[i] = last
 			}
 		}
 		if len(batch) == 0 && !o.pause(retry) {
 			return
 		}
-		for i, s := range batch {
+		for i, p := range batch {
 			if appending[i] == nil {
-				s.redeliver(postdb.Post{})
-				o.remove(s)
+				p.redeliver(postdb.Post{})
+				o.remove(p)
 				continue
 			}
-			post, repeated, err := appending[i].Wait(o.posts.ctx)
+			post, repeated, err := appending[i].Wait(o.service.ctx)
 			if errors.Is(err, storage.ErrUnavailable) {
 				if !o.pause(retry) {
 					return
@@ -279,27 +279,27 @@ func (o *outageBuffer) drain() {
 			}
 			persisted++
 			if err != nil {
-				o.posts.Log.Warn("failed to persist a buffered message", "err", err)
-				o.remove(s)
+				o.service.Log.Warn("failed to persist a buffered message", "err", err)
+				o.remove(p)
 				continue
 			}
 			if repeated { // committed before the outage
-				o.cacheResult(s, post)
-				o.posts.publish(s.event(post))
+				o.cacheResult(p, post)
+				o.service.publish(p.event(post))
 			}
-			s.redeliver(post)
-			o.remove(s)
+			p.redeliver(post)
+			o.remove(p)
 		}
 	}
 }
 
 // redeliver sends a private message to devices that connected during the outage. A message between two guests is not
 // stored in a conversation, and is queued for its devices from now on.
-func (s *pendingPost) redeliver(post postdb.Post) {
-	if s.whisper == nil || s.delivered.Load() {
+func (p *pendingPost) redeliver(post postdb.Post) {
+	if p.whisper == nil || p.delivered.Load() {
 		return
 	}
-	if sent, err := s.sendWhisper(s.posts.ctx, post, post.Seq > 0); err == nil {
+	if sent, err := p.sendWhisper(p.service.ctx, post, post.Seq > 0); err == nil {
 		sent.Release()
 	}
 }
@@ -309,7 +309,7 @@ func (o *outageBuffer) pause(retry *time.Ticker) bool {
 	select {
 	case <-retry.C:
 		return true
-	case <-o.posts.ctx.Done():
+	case <-o.service.ctx.Done():
 		return false
 	}
 }
@@ -322,11 +322,11 @@ func (o *outageBuffer) nextBatch() []*pendingPost {
 }
 
 // remove dequeues the oldest message.
-func (o *outageBuffer) remove(s *pendingPost) {
+func (o *outageBuffer) remove(p *pendingPost) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.pending[0] = nil
 	o.pending = o.pending[1:]
-	delete(o.results, s.bufferKey)
-	o.space.Release(s.from.QuotaKey, s.bufferedSize())
+	delete(o.results, p.bufferKey)
+	o.space.Release(p.from.QuotaKey, p.bufferedSize())
 }

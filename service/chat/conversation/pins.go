@@ -15,23 +15,23 @@ type pinParams struct {
 }
 
 // pin pins or unpins a message, up to 50 in a conversation. In a room it is for hosts and server moderators.
-func (p *Service) pin(ctx context.Context, c caller.Caller, in pinParams) (caller.Continuation, error) {
+func (s *Service) pin(ctx context.Context, c caller.Caller, in pinParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
 	}
-	if err := p.admit(c, ""); err != nil {
+	if err := s.admit(c, ""); err != nil {
 		return nil, err
 	}
 	return func() (any, error) {
-		return p.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
-			if sc.kind == postdb.Room && !p.Rooms.MayModerate(sc.room, c.Identity) {
+		return s.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
+			if sc.kind == postdb.Room && !s.Rooms.MayModerate(sc.room, c.Identity) {
 				return postdb.Post{}, wire.Forbidden("only hosts can pin messages in a room")
 			}
 			if err := sc.checkBlocks(c); err != nil {
 				return postdb.Post{}, err
 			}
-			post, err := p.store.Pin(ctx, id, in.Seq, in.Pinned)
+			post, err := s.store.Pin(ctx, id, in.Seq, in.Pinned)
 			if errors.Is(err, postdb.ErrTooManyPins) {
 				err = wire.Conflict("%s (%d messages): unpin one first", err, postdb.MaxPins)
 			}
@@ -50,16 +50,16 @@ type pinsResult struct {
 }
 
 // pins returns a conversation's pinned messages.
-func (p *Service) pins(ctx context.Context, c caller.Caller, in pinsParams) (caller.Continuation, error) {
+func (s *Service) pins(ctx context.Context, c caller.Caller, in pinsParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
 	}
 	return func() (any, error) {
-		if _, err := p.find(ctx, c, id); err != nil {
+		if _, err := s.find(ctx, c, id); err != nil {
 			return nil, err
 		}
-		found, err := p.store.Pins(ctx, id)
+		found, err := s.store.Pins(ctx, id)
 		return pinsResult{postsOnWire(found, "").Posts}, err
 	}, nil
 }

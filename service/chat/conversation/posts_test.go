@@ -19,13 +19,13 @@ func TestPostRateLimitIsPerNetwork(t *testing.T) {
 		return caller.Caller{Received: now, QuotaKey: quota.Key{Network: quota.Network(netip.MustParseAddr(address))}}
 	}
 	for name, text := range map[string]string{"many": "x", "long": strings.Repeat("x", 1<<20)} {
-		p := &Service{postLimit: quota.NewNetworkLimiter(time.Second/postsPerSecond, postBurst), byteLimit: quota.NewNetworkLimiter(time.Second/(bytesPerDay/secondsPerDay), bytesPerDay)}
+		s := &Service{postLimit: quota.NewNetworkLimiter(time.Second/postsPerSecond, postBurst), byteLimit: quota.NewNetworkLimiter(time.Second/(bytesPerDay/secondsPerDay), bytesPerDay)}
 		taken := 0
-		for p.admit(from("192.0.2.1"), text) == nil {
+		for s.admit(from("192.0.2.1"), text) == nil {
 			taken++
 			require.LessOrEqual(t, taken, postBurst, name)
 		}
 		require.Positive(t, taken, name)
-		require.NoError(t, p.admit(from("192.0.2.2"), text), name)
+		require.NoError(t, s.admit(from("192.0.2.2"), text), name)
 	}
 }

@@ -33,7 +33,7 @@ const (
 
 // previewer adds link previews to messages in the background. A preview arrives as a message update.
 type previewer struct {
-	posts      *Service
+	service    *Service
 	permits    *quota.Pool
 	fetchLimit *quota.NetworkLimiter
 	imageLimit *quota.NetworkLimiter
@@ -47,76 +47,76 @@ type previewJob struct {
 	sc           scope
 }
 
-func newPreviewer(p *Service) *previewer {
+func newPreviewer(s *Service) *previewer {
 	return &previewer{
-		posts: p, permits: quota.NewPool(maxConcurrentPreviews),
+		service: s, permits: quota.NewPool(maxConcurrentPreviews),
 		fetchLimit: quota.NewNetworkLimiter(time.Minute/previewsPerMinute, previewBurst),
 		imageLimit: quota.NewNetworkLimiter(time.Second/imagesPerSecond, imageBurst),
 	}
 }
 
 // schedule fetches a preview of the first URL in a persisted message. It does not block.
-func (l *previewer) schedule(post postdb.Post, sc scope, quotaKey quota.Key) {
-	if l.posts.FetchPreview == nil || post.Kind != postdb.KindText || post.Seq == 0 || post.NoLink {
+func (p *previewer) schedule(post postdb.Post, sc scope, quotaKey quota.Key) {
+	if p.service.FetchPreview == nil || post.Kind != postdb.KindText || post.Seq == 0 || post.NoLink {
 		return
 	}
 	address := linkpreview.Find(post.Text)
 	if address == "" || post.Link != nil && post.Link.URL == address {
 		return
 	}
-	if room, persistent := l.posts.Rooms.ConversationOf(sc.room); sc.room != "" && (!persistent || room.Retention == 0) {
+	if room, persistent := p.service.Rooms.ConversationOf(sc.room); sc.room != "" && (!persistent || room.Retention == 0) {
 		return
 	}
-	if l.fetchLimit.Admit(time.Now(), quotaKey.Network) > 0 || !l.permits.Acquire(quotaKey, 1) {
+	if p.fetchLimit.Admit(time.Now(), quotaKey.Network) > 0 || !p.permits.Acquire(quotaKey, 1) {
 		return
 	}
-	l.posts.Tasks.Go(func() {
-		defer l.permits.Release(quotaKey, 1)
-		l.fetch(previewJob{post.Conversation, post.Seq, address, sc})
+	p.service.Tasks.Go(func() {
+		defer p.permits.Release(quotaKey, 1)
+		p.fetch(previewJob{post.Conversation, post.Seq, address, sc})
 	})
 }
 
-func (l *previewer) fetch(job previewJob) {
-	ctx, cancel := context.WithTimeout(l.posts.ctx, previewTimeout)
+func (p *previewer) fetch(job previewJob) {
+	ctx, cancel := context.WithTimeout(p.service.ctx, previewTimeout)
 	defer cancel()
-	page, err := l.posts.FetchPreview(ctx, job.address)
+	page, err := p.service.FetchPreview(ctx, job.address)
 	if err != nil {
-		l.posts.Log.Debug("failed to fetch link preview", "err", err)
+		p.service.Log.Debug("failed to fetch link preview", "err", err)
 		return
 	}
 	link := postdb.Link{URL: page.URL, Title: page.Title, Text: page.Text, Site: page.Site}
 	if page.Picture != nil {
 		link.Type, link.Image = page.Picture.Type, page.Picture.Content
 	}
-	post, added, err := l.posts.store.AddLink(ctx, job.conversation, job.seq, link)
+	post, added, err := p.service.store.AddLink(ctx, job.conversation, job.seq, link)
 	if err != nil || !added {
 		return // message deleted, or database unavailable
 	}
-	l.posts.publish(event{
+	p.service.publish(event{
 		Conversation: job.conversation, Room: job.sc.room, Users: union(job.sc.users...), Frame: postFrame(postOnWire(post)),
 	})
 }
 
 // removePreview permanently removes the link preview from one of the caller's messages. Room hosts can do so for any
 // message.
-func (p *Service) removePreview(ctx context.Context, c caller.Caller, in seqParams) (caller.Continuation, error) {
+func (s *Service) removePreview(ctx context.Context, c caller.Caller, in seqParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
 	}
 	return func() (any, error) {
-		return p.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
-			moderator := sc.kind == postdb.Room && p.Rooms.MayModerate(sc.room, c.Identity)
-			return p.store.RemoveLink(ctx, id, in.Seq, c.User.ID, moderator)
+		return s.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
+			moderator := sc.kind == postdb.Room && s.Rooms.MayModerate(sc.room, c.Identity)
+			return s.store.RemoveLink(ctx, id, in.Seq, c.User.ID, moderator)
 		})
 	}, nil
 }
 
 // ServeLink serves a link preview's image without authentication, rate limited by network. The content at a path never
 // changes.
-func (p *Service) ServeLink(w http.ResponseWriter, r *http.Request, network netip.Prefix) {
+func (s *Service) ServeLink(w http.ResponseWriter, r *http.Request, network netip.Prefix) {
 	w.Header().Set("Cache-Control", "no-store")
-	if p.previews.imageLimit.Admit(time.Now(), network) > 0 {
+	if s.previews.imageLimit.Admit(time.Now(), network) > 0 {
 		http.Error(w, "too many requests", http.StatusTooManyRequests)
 		return
 	}
@@ -126,7 +126,7 @@ func (p *Service) ServeLink(w http.ResponseWriter, r *http.Request, network neti
 		http.NotFound(w, r)
 		return
 	}
-	link, err := p.store.LinkImage(r.Context(), id, seq, r.PathValue("key"))
+	link, err := s.store.LinkImage(r.Context(), id, seq, r.PathValue("key"))
 	switch {
 	case errors.Is(err, postdb.ErrNotFound):
 		http.NotFound(w, r)

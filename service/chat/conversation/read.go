@@ -20,15 +20,15 @@ const (
 )
 
 // list returns the caller's conversations and subscribes the client to their new messages.
-func (p *Service) list(ctx context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
-	d, err := p.deviceOf(c)
+func (s *Service) list(ctx context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
+	d, err := s.deviceOf(c)
 	if err != nil {
 		return nil, err
 	}
-	p.audience.addLister(d) // before reading, so that no message is missed
+	s.audience.addLister(d) // before reading, so that no message is missed
 	return func() (any, error) {
 		if !c.Guest { // refresh the stored name
-			err := p.Storage.Write(ctx, func(q storage.Querier) error {
+			err := s.Storage.Write(ctx, func(q storage.Querier) error {
 				_, err := person.Upsert(ctx, q, caller.PersonOf(c.Identity), c.Received)
 				return err
 			})
@@ -36,17 +36,17 @@ func (p *Service) list(ctx context.Context, c caller.Caller, _ struct{}) (caller
 				return nil, err
 			}
 		}
-		found, err := p.store.List(ctx, c.User.ID, maxConversations)
+		found, err := s.store.List(ctx, c.User.ID, maxConversations)
 		if err != nil {
 			return nil, err
 		}
-		if err := p.store.AddLatest(ctx, found); err != nil {
+		if err := s.store.AddLatest(ctx, found); err != nil {
 			return nil, err
 		}
 		listed := make([]conversationObject, 0, len(found))
 		for _, one := range found {
 			if one.Kind == postdb.Room {
-				if _, persistent := p.Rooms.ConversationOf(one.Room); !persistent || p.mayRead(one.Room, c) != nil {
+				if _, persistent := s.Rooms.ConversationOf(one.Room); !persistent || s.mayRead(one.Room, c) != nil {
 					continue
 				}
 			}
@@ -72,7 +72,7 @@ type postsParams struct {
 }
 
 // read returns a page of a conversation's messages, oldest first. Without a cursor it returns the newest page.
-func (p *Service) read(ctx context.Context, c caller.Caller, in postsParams) (caller.Continuation, error) {
+func (s *Service) read(ctx context.Context, c caller.Caller, in postsParams) (caller.Continuation, error) {
 	q := postdb.Query{Before: in.Before, After: in.After, Around: in.Around, Changed: in.Changed}
 	var err error
 	if q.Conversation, err = parseID(in.Conversation); err != nil {
@@ -82,10 +82,10 @@ func (p *Service) read(ctx context.Context, c caller.Caller, in postsParams) (ca
 		return nil, err
 	}
 	return func() (any, error) {
-		if _, err := p.find(ctx, c, q.Conversation); err != nil {
+		if _, err := s.find(ctx, c, q.Conversation); err != nil {
 			return nil, err
 		}
-		found, err := p.store.Posts(ctx, q)
+		found, err := s.store.Posts(ctx, q)
 		return postsOnWire(found, ""), err
 	}, nil
 }
@@ -115,7 +115,7 @@ type searchParams struct {
 }
 
 // search finds messages in all conversations that the caller may read, newest first.
-func (p *Service) search(ctx context.Context, c caller.Caller, in searchParams) (caller.Continuation, error) {
+func (s *Service) search(ctx context.Context, c caller.Caller, in searchParams) (caller.Continuation, error) {
 	q := postdb.Search{Who: c.User.ID, Text: in.Text, From: in.From, Before: in.Before}
 	var err error
 	if q.Limit, err = pageSize(in.Limit); err != nil {
@@ -132,42 +132,42 @@ func (p *Service) search(ctx context.Context, c caller.Caller, in searchParams) 
 	if _, err := strconv.ParseInt(q.Before, 10, 64); q.Before != "" && err != nil {
 		return nil, wire.Invalid("before is not a valid search cursor")
 	}
-	for _, room := range p.readable(c) {
+	for _, room := range s.readable(c) {
 		q.Rooms = append(q.Rooms, room.ID)
 	}
 	return func() (any, error) {
 		if q.Only != 0 {
-			if _, err := p.find(ctx, c, q.Only); err != nil {
+			if _, err := s.find(ctx, c, q.Only); err != nil {
 				return nil, err
 			}
 		}
-		found, next, err := p.store.Search(ctx, q)
+		found, next, err := s.store.Search(ctx, q)
 		return postsOnWire(found, next), toProtocolError(err)
 	}, nil
 }
 
 // markRead marks all messages up to `seq` as read and notifies the user's other devices.
-func (p *Service) markRead(ctx context.Context, c caller.Caller, in seqParams) (caller.Continuation, error) {
+func (s *Service) markRead(ctx context.Context, c caller.Caller, in seqParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
 	}
 	seq := in.Seq
 	return func() (any, error) {
-		found, err := p.find(ctx, c, id)
+		found, err := s.find(ctx, c, id)
 		if err != nil {
 			return nil, err
 		}
-		unread, mentions, err := p.store.Read(ctx, id, c.User.ID, seq)
+		unread, mentions, err := s.store.Read(ctx, id, c.User.ID, seq)
 		if errors.Is(err, postdb.ErrForbidden) && found.Kind == postdb.Room {
 			// The caller is in the room but has not opened its conversation yet. All messages so far count as read.
-			return struct{}{}, p.follow(ctx, c, id)
+			return struct{}{}, s.follow(ctx, c, id)
 		}
 		if err != nil {
 			return nil, toProtocolError(err)
 		}
-		p.Notifier().Read(c.User.ID, c.Device, id, seq)
-		p.publish(event{Conversation: id, Users: []string{c.User.ID}, Except: c.Session, Frame: noticeRead.Frame(readEvent{id.String(), seq, unread, mentions})})
+		s.Notifier().Read(c.User.ID, c.Device, id, seq)
+		s.publish(event{Conversation: id, Users: []string{c.User.ID}, Except: c.Session, Frame: noticeRead.Frame(readEvent{id.String(), seq, unread, mentions})})
 		return struct{}{}, nil
 	}, nil
 }

@@ -18,24 +18,24 @@ type Recording struct {
 }
 
 // PostRecording posts a recording to its room's conversation. It is idempotent.
-func (p *Service) PostRecording(ctx context.Context, r Recording) error {
-	p.syncWebhooks(ctx, r.Room)
-	s := &pendingPost{posts: p, scope: scope{kind: postdb.Room, room: r.Room}}
-	_, _, err := p.store.Append(postdb.Draft{
-		Conversation: postdb.ID(r.Conversation), From: r.From, Files: []string{r.ID}, Recording: true, Nonce: "\x01recorded " + r.ID, Tag: s,
+func (s *Service) PostRecording(ctx context.Context, r Recording) error {
+	s.syncWebhooks(ctx, r.Room)
+	p := &pendingPost{service: s, scope: scope{kind: postdb.Room, room: r.Room}}
+	_, _, err := s.store.Append(postdb.Draft{
+		Conversation: postdb.ID(r.Conversation), From: r.From, Files: []string{r.ID}, Recording: true, Nonce: "\x01recorded " + r.ID, Tag: p,
 	}).Wait(ctx)
 	return err
 }
 
 // FinishTranscript sets the state of a recording's transcript, makes it searchable, and publishes the changed message.
 // It does nothing if that was deleted.
-func (p *Service) FinishTranscript(ctx context.Context, file, state string) error {
-	post, room, err := p.store.FinishTranscript(ctx, file, state)
+func (s *Service) FinishTranscript(ctx context.Context, file, state string) error {
+	post, room, err := s.store.FinishTranscript(ctx, file, state)
 	if errors.Is(err, postdb.ErrNotFound) || errors.Is(err, filedb.ErrNotFound) {
 		return nil
 	}
 	if err == nil {
-		p.publish(event{Conversation: post.Conversation, Room: room, Frame: postFrame(postOnWire(post))})
+		s.publish(event{Conversation: post.Conversation, Room: room, Frame: postFrame(postOnWire(post))})
 	}
 	return err
 }

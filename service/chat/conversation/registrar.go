@@ -37,28 +37,28 @@ type registration struct {
 
 // registrar persists access token users when they first connect, so that others can message them.
 type registrar struct {
-	posts   *Service
+	service *Service
 	queue   chan registration
 	limiter *quota.NetworkLimiter
 }
 
-func newRegistrar(p *Service) *registrar {
-	return &registrar{posts: p, queue: make(chan registration, registrarQueueSize), limiter: quota.NewNetworkLimiter(time.Second/newUsersPerSecond, newUserBurst)}
+func newRegistrar(s *Service) *registrar {
+	return &registrar{service: s, queue: make(chan registration, registrarQueueSize), limiter: quota.NewNetworkLimiter(time.Second/newUsersPerSecond, newUserBurst)}
 }
 
 // RegisterUser is called on connect, before the response is sent. Accounts are already persisted, and guests are
 // persisted with their first message.
-func (p *Service) RegisterUser(ctx context.Context, who identity.Identity, from netip.Prefix) {
+func (s *Service) RegisterUser(ctx context.Context, who identity.Identity, from netip.Prefix) {
 	if who.Guest || who.Device != "" {
 		return
 	}
 	a := registration{caller.PersonOf(who), from, make(chan struct{})}
 	select {
-	case p.registrar.queue <- a:
+	case s.registrar.queue <- a:
 	default:
 		return
 	}
-	if p.outage.recentlyFailed() || p.outage.active() {
+	if s.outage.recentlyFailed() || s.outage.active() {
 		return
 	}
 	timeout := time.NewTimer(registerTimeout)
@@ -71,27 +71,27 @@ func (p *Service) RegisterUser(ctx context.Context, who identity.Identity, from 
 }
 
 // run persists queued users, retrying through database outages.
-func (a *registrar) run() {
+func (r *registrar) run() {
 	retry := time.NewTicker(retryInterval)
 	defer retry.Stop()
 	for {
 		var batch []registration
 		select {
-		case <-a.posts.ctx.Done():
+		case <-r.service.ctx.Done():
 			return
-		case first := <-a.queue:
+		case first := <-r.queue:
 			batch = append(batch, first)
 		}
-		for len(batch) < registrarBatchSize && len(a.queue) > 0 {
-			batch = append(batch, <-a.queue)
+		for len(batch) < registrarBatchSize && len(r.queue) > 0 {
+			batch = append(batch, <-r.queue)
 		}
-		write := func(ctx context.Context) error { return a.write(ctx, batch) }
-		err := a.posts.outage.try(a.posts.ctx, write)
-		for errors.Is(err, storage.ErrUnavailable) && a.posts.outage.pause(retry) {
-			err = a.posts.outage.try(a.posts.ctx, write)
+		write := func(ctx context.Context) error { return r.write(ctx, batch) }
+		err := r.service.outage.try(r.service.ctx, write)
+		for errors.Is(err, storage.ErrUnavailable) && r.service.outage.pause(retry) {
+			err = r.service.outage.try(r.service.ctx, write)
 		}
-		if err != nil && a.posts.ctx.Err() == nil {
-			a.posts.Log.Warn("failed to persist connected users, they cannot receive direct messages", "users", len(batch), "err", err)
+		if err != nil && r.service.ctx.Err() == nil {
+			r.service.Log.Warn("failed to persist connected users, they cannot receive direct messages", "users", len(batch), "err", err)
 		}
 		for _, one := range batch {
 			close(one.done)
@@ -100,13 +100,13 @@ func (a *registrar) run() {
 }
 
 // write stores users who are new, were renamed, or have a stale last-seen time.
-func (a *registrar) write(ctx context.Context, batch []registration) error {
+func (r *registrar) write(ctx context.Context, batch []registration) error {
 	ids := make([]string, len(batch))
 	for i, one := range batch {
 		ids[i] = one.ID
 	}
 	var known map[string]person.Seen
-	err := a.posts.Storage.Read(ctx, func(q storage.Querier) (err error) {
+	err := r.service.Storage.Read(ctx, func(q storage.Querier) (err error) {
 		known, err = person.GetAll(ctx, q, ids)
 		return err
 	})
@@ -119,7 +119,7 @@ func (a *registrar) write(ctx context.Context, batch []registration) error {
 		before, found := known[one.ID]
 		switch {
 		case found && before.Person == one.Person && now.Sub(before.At) < lastSeenRefresh:
-		case !found && a.limiter.Admit(now, one.from) > 0: // persisted with their first message
+		case !found && r.limiter.Admit(now, one.from) > 0: // persisted with their first message
 		default:
 			changed = append(changed, one.Person)
 		}
@@ -127,7 +127,7 @@ func (a *registrar) write(ctx context.Context, batch []registration) error {
 	if len(changed) == 0 {
 		return nil
 	}
-	return a.posts.Storage.Write(ctx, func(q storage.Querier) error {
+	return r.service.Storage.Write(ctx, func(q storage.Querier) error {
 		_, err := person.UpsertAll(ctx, q, changed, now)
 		return err
 	})

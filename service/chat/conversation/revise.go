@@ -8,11 +8,11 @@ import (
 )
 
 // Revise implements [whisper.MessageStore]: it applies edits and deletions to queued private messages before delivery.
-func (p *Service) Revise(ctx context.Context, queued []whisper.Whisper) ([]whisper.Whisper, error) {
+func (s *Service) Revise(ctx context.Context, queued []whisper.Whisper) ([]whisper.Whisper, error) {
 	refs := make([]postdb.Ref, len(queued))
 	var all []postdb.Ref
 	for i, w := range queued {
-		ref, persisted, err := p.postOf(ctx, w)
+		ref, persisted, err := s.postOf(ctx, w)
 		if err != nil {
 			return queued, err
 		}
@@ -24,7 +24,7 @@ func (p *Service) Revise(ctx context.Context, queued []whisper.Whisper) ([]whisp
 	if len(all) == 0 {
 		return queued, nil
 	}
-	posts, err := p.store.At(ctx, all)
+	posts, err := s.store.At(ctx, all)
 	if err != nil {
 		return queued, err
 	}
@@ -43,7 +43,7 @@ func (p *Service) Revise(ctx context.Context, queued []whisper.Whisper) ([]whisp
 }
 
 // postOf finds the stored message behind a private message. Messages between guests have none.
-func (p *Service) postOf(ctx context.Context, w whisper.Whisper) (ref postdb.Ref, persisted bool, err error) {
+func (s *Service) postOf(ctx context.Context, w whisper.Whisper) (ref postdb.Ref, persisted bool, err error) {
 	if w.Seq > 0 {
 		id, ok := postdb.ParseID(w.Conversation)
 		return postdb.Ref{Conversation: id, Seq: w.Seq}, ok, nil
@@ -51,5 +51,5 @@ func (p *Service) postOf(ctx context.Context, w whisper.Whisper) (ref postdb.Ref
 	if w.Nonce == "" {
 		return ref, false, nil
 	}
-	return p.store.FindByNonce(ctx, w.From, w.To, w.Nonce)
+	return s.store.FindByNonce(ctx, w.From, w.To, w.Nonce)
 }

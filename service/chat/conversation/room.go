@@ -11,8 +11,8 @@ import (
 )
 
 // IsPersistent reports whether a room's chat messages are stored in a conversation.
-func (p *Service) IsPersistent(room string) bool {
-	_, persistent := p.Rooms.ConversationOf(room)
+func (s *Service) IsPersistent(room string) bool {
+	_, persistent := s.Rooms.ConversationOf(room)
 	return persistent
 }
 
@@ -37,25 +37,25 @@ func chatID(o postObject) string {
 }
 
 // Chat serves the chat method for a persistent room.
-func (p *Service) Chat(c caller.Caller, room, text, nonce string) (caller.Continuation, error) {
-	found, persistent := p.Rooms.ConversationOf(room)
+func (s *Service) Chat(c caller.Caller, room, text, nonce string) (caller.Continuation, error) {
+	found, persistent := s.Rooms.ConversationOf(room)
 	if !persistent {
 		return nil, wire.NotFound("room not found")
 	}
-	if err := p.Rooms.MayPost(room, c.Identity); err != nil {
+	if err := s.Rooms.MayPost(room, c.Identity); err != nil {
 		return nil, err
 	}
-	s, err := p.newPendingPost(c, text, nonce)
+	p, err := s.newPendingPost(c, text, nonce)
 	if err != nil {
 		return nil, err
 	}
-	if err := p.admit(c, text); err != nil {
+	if err := s.admit(c, text); err != nil {
 		return nil, err
 	}
-	s.draft.Conversation = found.ID
-	s.scope, s.participant = scope{kind: postdb.Room, room: room}, participantIn(c, room)
-	return s.inOrder(func(ctx context.Context, next func()) (any, error) {
-		done, err := s.persist(ctx, next)
+	p.draft.Conversation = found.ID
+	p.scope, p.participant = scope{kind: postdb.Room, room: room}, participantIn(c, room)
+	return p.inOrder(func(ctx context.Context, next func()) (any, error) {
+		done, err := p.persist(ctx, next)
 		if err != nil {
 			return nil, err
 		}
@@ -66,13 +66,13 @@ func (p *Service) Chat(c caller.Caller, room, text, nonce string) (caller.Contin
 }
 
 // History serves the history method for a persistent room. before and after may be nil.
-func (p *Service) History(ctx context.Context, room string, before, after *int, limit int) caller.Continuation {
+func (s *Service) History(ctx context.Context, room string, before, after *int, limit int) caller.Continuation {
 	return func() (any, error) {
-		found, persistent := p.Rooms.ConversationOf(room)
+		found, persistent := s.Rooms.ConversationOf(room)
 		if !persistent {
 			return nil, wire.NotFound("room not found")
 		}
-		posts, err := p.store.Posts(ctx, postdb.Query{
+		posts, err := s.store.Posts(ctx, postdb.Query{
 			Conversation: found.ID, Before: before, After: after, Limit: limit,
 		})
 		if err != nil {

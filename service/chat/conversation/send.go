@@ -21,11 +21,11 @@ import (
 
 // pendingPost is a message being stored and delivered.
 type pendingPost struct {
-	posts  *Service
-	from   caller.Caller
-	device *device
-	draft  postdb.Draft
-	scope  scope
+	service *Service
+	from    caller.Caller
+	device  *device
+	draft   postdb.Draft
+	scope   scope
 
 	participant string         // sender's participant ID in the room, for chat-only clients
 	pending     string         // temporary ID during a database outage
@@ -38,8 +38,8 @@ type pendingPost struct {
 }
 
 // newPendingPost validates a message.
-func (p *Service) newPendingPost(c caller.Caller, text, nonce string, files ...string) (*pendingPost, error) {
-	d, err := p.deviceOf(c)
+func (s *Service) newPendingPost(c caller.Caller, text, nonce string, files ...string) (*pendingPost, error) {
+	d, err := s.deviceOf(c)
 	if err != nil {
 		return nil, err
 	}
@@ -53,9 +53,9 @@ func (p *Service) newPendingPost(c caller.Caller, text, nonce string, files ...s
 		// The write may be retried, so it needs a nonce. Client nonces cannot have this prefix.
 		nonce = "\x01" + rand.Text()
 	}
-	s := &pendingPost{posts: p, from: c, device: d}
-	s.draft = postdb.Draft{From: caller.PersonOf(c.Identity), Kind: postdb.KindText, Text: text, Nonce: nonce, Time: c.Received, Tag: s, Files: files, Automatic: c.Bot}
-	return s, nil
+	p := &pendingPost{service: s, from: c, device: d}
+	p.draft = postdb.Draft{From: caller.PersonOf(c.Identity), Kind: postdb.KindText, Text: text, Nonce: nonce, Time: c.Received, Tag: p, Files: files, Automatic: c.Bot}
+	return p, nil
 }
 
 // postOutcome is the result of sending a message.
@@ -67,92 +67,92 @@ type postOutcome struct {
 
 // inOrder runs f once the device's earlier messages are queued in their conversations. f may call next as soon as later
 // messages can proceed.
-func (s *pendingPost) inOrder(f func(ctx context.Context, next func()) (any, error)) caller.Continuation {
-	ready, next := s.device.order.enqueue()
+func (p *pendingPost) inOrder(f func(ctx context.Context, next func()) (any, error)) caller.Continuation {
+	ready, next := p.device.order.enqueue()
 	return func() (any, error) {
 		defer next()
 		select {
 		case <-ready:
-			return f(s.posts.ctx, next)
-		case <-s.posts.ctx.Done():
-			return nil, s.posts.ctx.Err()
+			return f(p.service.ctx, next)
+		case <-p.service.ctx.Done():
+			return nil, p.service.ctx.Err()
 		}
 	}
 }
 
 // persist stores and publishes the message. During a database outage it is delivered to connected users and stored
 // later. queued is called once later messages can proceed.
-func (s *pendingPost) persist(ctx context.Context, queued func()) (postOutcome, error) {
-	p := s.posts
-	if p.outage.active() || p.outage.recentlyFailed() {
-		return p.outage.buffer(s)
+func (p *pendingPost) persist(ctx context.Context, queued func()) (postOutcome, error) {
+	s := p.service
+	if s.outage.active() || s.outage.recentlyFailed() {
+		return s.outage.buffer(p)
 	}
-	if s.scope.kind == postdb.Room {
-		p.syncWebhooks(ctx, s.scope.room)
-		defer s.device.beginStoring()()
+	if p.scope.kind == postdb.Room {
+		s.syncWebhooks(ctx, p.scope.room)
+		defer p.device.beginStoring()()
 	}
-	appending := p.store.Append(s.draft)
+	appending := s.store.Append(p.draft)
 	queued()
 	post, repeated, err := appending.Wait(ctx)
 	if errors.Is(err, storage.ErrUnavailable) {
-		p.outage.setCause(err)
-		return p.outage.buffer(s)
+		s.outage.setCause(err)
+		return s.outage.buffer(p)
 	}
 	if err != nil {
 		return postOutcome{}, toProtocolError(err)
 	}
 	if repeated { // new messages are cached on commit
-		p.outage.cacheResult(s, post)
+		s.outage.cacheResult(p, post)
 	}
 	return postOutcome{post: post, repeated: repeated}, nil
 }
 
 // writeOutbox queues deliveries for new messages, in the same transaction.
-func (p *Service) writeOutbox(ctx context.Context, q storage.Querier, posts []postdb.Post) error {
-	return errors.Join(p.enqueueWhispers(ctx, q, posts), p.enqueueWebhooks(ctx, q, posts))
+func (s *Service) writeOutbox(ctx context.Context, q storage.Querier, posts []postdb.Post) error {
+	return errors.Join(s.enqueueWhispers(ctx, q, posts), s.enqueueWebhooks(ctx, q, posts))
 }
 
 // enqueueWhispers records direct messages that no device has acknowledged yet.
-func (p *Service) enqueueWhispers(ctx context.Context, q storage.Querier, posts []postdb.Post) error {
+func (s *Service) enqueueWhispers(ctx context.Context, q storage.Querier, posts []postdb.Post) error {
 	var whispers []whisper.Whisper
 	for _, post := range posts {
-		if s, ok := post.Tag.(*pendingPost); ok && s.whisper != nil && !s.delivered.Load() {
-			whispers = append(whispers, s.whisperOf(post))
+		if p, ok := post.Tag.(*pendingPost); ok && p.whisper != nil && !p.delivered.Load() {
+			whispers = append(whispers, p.whisperOf(post))
 		}
 	}
-	return p.Inbox.AddInTx(ctx, q, whispers)
+	return s.Inbox.AddInTx(ctx, q, whispers)
 }
 
 // committed publishes new messages. The store calls it in each conversation's order.
-func (p *Service) committed(posts []postdb.Post) {
-	p.wakeWebhooks()
+func (s *Service) committed(posts []postdb.Post) {
+	s.wakeWebhooks()
 	for _, post := range posts {
-		if s, ok := post.Tag.(*pendingPost); ok {
-			p.outage.cacheResult(s, post)
-			p.Notifier().Posted(post, s.from.QuotaKey.Network)
-			p.publish(s.event(post))
-			p.previews.schedule(post, s.scope, s.from.QuotaKey)
+		if p, ok := post.Tag.(*pendingPost); ok {
+			s.outage.cacheResult(p, post)
+			s.Notifier().Posted(post, p.from.QuotaKey.Network)
+			s.publish(p.event(post))
+			s.previews.schedule(post, p.scope, p.from.QuotaKey)
 			if post.Kind == postdb.KindText && !post.Automatic {
-				p.OnMessage(post, s.scope.room, s.scope.users)
+				s.OnMessage(post, p.scope.room, p.scope.users)
 			}
 		}
 	}
 }
 
 // event returns the event for a stored or buffered message.
-func (s *pendingPost) event(post postdb.Post) event {
+func (p *pendingPost) event(post postdb.Post) event {
 	o := postOnWire(post)
-	o.Pending = s.pending
-	e := event{Conversation: post.Conversation, Room: s.scope.room, Except: s.from.Session, Frame: postFrame(o)}
-	if s.pending != "" {
+	o.Pending = p.pending
+	e := event{Conversation: post.Conversation, Room: p.scope.room, Except: p.from.Session, Frame: postFrame(o)}
+	if p.pending != "" {
 		e.Except = "" // the sender needs the final seq too
 	}
-	if s.scope.room == "" {
-		e.Users = union(s.scope.users...)
+	if p.scope.room == "" {
+		e.Users = union(p.scope.users...)
 		return e
 	}
 	e.Users = union(post.Mentions...)
-	e.Chat = objects.ChatNotice(chatOnWire(o, s.participant))
+	e.Chat = objects.ChatNotice(chatOnWire(o, p.participant))
 	e.Last, e.LastAt = post.Seq, caller.Millis(post.Time)
 	return e
 }
@@ -187,7 +187,7 @@ type postParams struct {
 }
 
 // post sends a message to a conversation.
-func (p *Service) post(_ context.Context, c caller.Caller, in postParams) (caller.Continuation, error) {
+func (s *Service) post(_ context.Context, c caller.Caller, in postParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
@@ -205,123 +205,123 @@ func (p *Service) post(_ context.Context, c caller.Caller, in postParams) (calle
 	if err := checkFiles(in.Files); err != nil {
 		return nil, err
 	}
-	s, err := p.newPendingPost(c, text, in.Nonce, in.Files...)
+	p, err := s.newPendingPost(c, text, in.Nonce, in.Files...)
 	if err != nil {
 		return nil, err
 	}
-	if err := p.admit(c, text); err != nil {
+	if err := s.admit(c, text); err != nil {
 		return nil, err
 	}
-	s.draft.Conversation, s.draft.Reply, s.draft.Automatic = id, in.Reply, in.Automatic || c.Bot
-	return s.inOrder(func(ctx context.Context, next func()) (any, error) {
+	p.draft.Conversation, p.draft.Reply, p.draft.Automatic = id, in.Reply, in.Automatic || c.Bot
+	return p.inOrder(func(ctx context.Context, next func()) (any, error) {
 		var err error
-		if s.scope, err = p.resolveScope(ctx, c, s.device, id); err != nil {
+		if p.scope, err = s.resolveScope(ctx, c, p.device, id); err != nil {
 			return nil, err
 		}
-		if err := p.mayWrite(c, s.scope); err != nil {
+		if err := s.mayWrite(c, p.scope); err != nil {
 			return nil, err
 		}
-		s.draft.Mentions = p.effectiveMentions(c, s.scope, in.Mentions)
-		if s.scope.kind == postdb.Direct {
-			return s.postDirect(ctx)
+		p.draft.Mentions = s.effectiveMentions(c, p.scope, in.Mentions)
+		if p.scope.kind == postdb.Direct {
+			return p.postDirect(ctx)
 		}
-		s.participant = participantIn(c, s.scope.room)
-		done, err := s.persist(ctx, next)
+		p.participant = participantIn(c, p.scope.room)
+		done, err := p.persist(ctx, next)
 		return done.onWire(), err
 	}), nil
 }
 
 // postDirect sends a direct message, also to devices that only support whispers.
-func (s *pendingPost) postDirect(ctx context.Context) (any, error) {
-	to := s.scope.other(s.from.User.ID)
-	if err := s.from.MayWhisper(to); err != nil {
+func (p *pendingPost) postDirect(ctx context.Context) (any, error) {
+	to := p.scope.other(p.from.User.ID)
+	if err := p.from.MayWhisper(to); err != nil {
 		return nil, err
 	}
-	s.address(to)
-	done, err := s.persist(ctx, func() {})
+	p.address(to)
+	done, err := p.persist(ctx, func() {})
 	if err != nil {
 		return nil, err
 	}
-	if sent, err := s.sendWhisper(ctx, done.post, !done.repeated); err == nil {
+	if sent, err := p.sendWhisper(ctx, done.post, !done.repeated); err == nil {
 		sent.Release() // the message is stored, so there is no need to wait for delivery
 	}
 	return done.onWire(), nil
 }
 
 // Whisper serves the whisper method: a direct message whose result reports delivery.
-func (p *Service) Whisper(c caller.Caller, to, text, nonce string, files []string) (caller.Continuation, error) {
+func (s *Service) Whisper(c caller.Caller, to, text, nonce string, files []string) (caller.Continuation, error) {
 	if err := checkFiles(files); err != nil {
 		return nil, err
 	}
-	s, err := p.newPendingPost(c, text, nonce, files...)
+	p, err := s.newPendingPost(c, text, nonce, files...)
 	if err != nil {
 		return nil, err
 	}
-	return s.inOrder(func(ctx context.Context, next func()) (any, error) {
+	return p.inOrder(func(ctx context.Context, next func()) (any, error) {
 		var found postdb.Conversation
 		var done postOutcome
 		persisted := false
-		s.address(to)
-		err := p.outage.try(ctx, func(ctx context.Context) (err error) {
-			found, persisted, err = p.direct(ctx, caller.PersonOf(c.Identity), to, c.QuotaKey.Network)
+		p.address(to)
+		err := s.outage.try(ctx, func(ctx context.Context) (err error) {
+			found, persisted, err = s.direct(ctx, caller.PersonOf(c.Identity), to, c.QuotaKey.Network)
 			return err
 		})
 		switch {
 		case errors.Is(err, storage.ErrUnavailable) && len(files) > 0:
 			return nil, toProtocolError(err)
 		case errors.Is(err, storage.ErrUnavailable):
-			s.unavailable = true
-			persisted = p.outage.bufferUnresolved(s, to) // delivered to connected devices either way
+			p.unavailable = true
+			persisted = s.outage.bufferUnresolved(p, to) // delivered to connected devices either way
 		case err != nil:
 			return nil, err
 		case persisted:
-			if err := p.admit(c, text); err != nil {
+			if err := s.admit(c, text); err != nil {
 				return nil, err
 			}
-			s.scope, s.draft.Conversation, s.draft.Room = scopeOf(found), found.ID, c.Seat.RoomWith(to)
-			p.introduce(ctx, found)
-			if done, err = s.persist(ctx, func() {}); err != nil {
+			p.scope, p.draft.Conversation, p.draft.Room = scopeOf(found), found.ID, c.Seat.RoomWith(to)
+			s.introduce(ctx, found)
+			if done, err = p.persist(ctx, func() {}); err != nil {
 				return nil, err
 			}
 		case len(files) > 0:
 			return nil, wire.Forbidden("messages between guests are not stored and cannot have files")
 		}
-		sent, err := s.sendWhisper(ctx, done.post, persisted && !done.repeated)
+		sent, err := p.sendWhisper(ctx, done.post, persisted && !done.repeated)
 		if err != nil {
 			if persisted {
-				return s.stored(), nil
+				return p.stored(), nil
 			}
 			return nil, err
 		}
 		defer sent.Release()
 		next()
 		result, err := sent.Wait(ctx)
-		s.delivered.Store(err == nil && result.Status == "delivered")
+		p.delivered.Store(err == nil && result.Status == "delivered")
 		if err != nil && persisted {
-			return s.stored(), nil
+			return p.stored(), nil
 		}
 		return result, err
 	}), nil
 }
 
 // stored is the result for a whisper that is stored but unacknowledged.
-func (s *pendingPost) stored() whisper.Result {
+func (p *pendingPost) stored() whisper.Result {
 	return whisper.Result{
-		ID: s.whisper.ID, Time: s.whisper.Time.UnixMilli(), Status: "stored",
+		ID: p.whisper.ID, Time: p.whisper.Time.UnixMilli(), Status: "stored",
 	}
 }
 
 // address prepares the whisper form of the message, for devices without conversation support.
-func (s *pendingPost) address(to string) {
-	s.whisper = &whisper.Whisper{
-		ID: whisper.ID(s.from.User.ID, to, s.draft.Nonce), From: s.from.User.ID, FromName: s.from.User.Name, To: to, Text: s.draft.Text,
-		Room: s.from.Seat.RoomWith(to), Origin: s.posts.Hub.Nodes.Self().Name, Time: s.from.Received, Network: s.from.QuotaKey.Network,
+func (p *pendingPost) address(to string) {
+	p.whisper = &whisper.Whisper{
+		ID: whisper.ID(p.from.User.ID, to, p.draft.Nonce), From: p.from.User.ID, FromName: p.from.User.Name, To: to, Text: p.draft.Text,
+		Room: p.from.Seat.RoomWith(to), Origin: p.service.Hub.Nodes.Self().Name, Time: p.from.Received, Network: p.from.QuotaKey.Network,
 	}
 }
 
 // whisperOf returns the whisper for a message, which may not be stored yet.
-func (s *pendingPost) whisperOf(post postdb.Post) whisper.Whisper {
-	m := *s.whisper
+func (p *pendingPost) whisperOf(post postdb.Post) whisper.Whisper {
+	m := *p.whisper
 	m.Text = withFiles(m.Text, post.Files)
 	if post.Seq > 0 {
 		m.Conversation, m.Seq, m.Time = post.Conversation.String(), post.Seq, post.Time
@@ -330,17 +330,17 @@ func (s *pendingPost) whisperOf(post postdb.Post) whisper.Whisper {
 }
 
 // sendWhisper delivers the message to devices that use whispers.
-func (s *pendingPost) sendWhisper(ctx context.Context, post postdb.Post, persisted bool) (*whisper.Outgoing, error) {
-	return s.posts.Whispers.Send(ctx, s.whisperOf(post), persisted, s.from.QuotaKey)
+func (p *pendingPost) sendWhisper(ctx context.Context, post postdb.Post, persisted bool) (whisper.Outgoing, error) {
+	return p.service.Whispers.Send(ctx, p.whisperOf(post), persisted, p.from.QuotaKey)
 }
 
-func (d postOutcome) onWire() postedObject {
-	return postedObject{Seq: d.post.Seq, Change: d.post.Change, Time: caller.Millis(d.post.Time), Pending: d.pending, Files: d.post.Files}
+func (o postOutcome) onWire() postedObject {
+	return postedObject{Seq: o.post.Seq, Change: o.post.Change, Time: caller.Millis(o.post.Time), Pending: o.pending, Files: o.post.Files}
 }
 
 // other returns the other member of a direct conversation.
-func (at scope) other(than string) string {
-	for _, user := range at.users {
+func (sc scope) other(than string) string {
+	for _, user := range sc.users {
 		if user != than {
 			return user
 		}
@@ -349,16 +349,16 @@ func (at scope) other(than string) string {
 }
 
 // introduce notifies the members of a conversation that has no messages yet.
-func (p *Service) introduce(ctx context.Context, c postdb.Conversation) {
+func (s *Service) introduce(ctx context.Context, c postdb.Conversation) {
 	if c.Last > 0 || c.Kind == postdb.Room {
 		return
 	}
 	for _, who := range c.People {
-		view, member, err := p.store.Get(ctx, c.ID, who.ID)
+		view, member, err := s.store.Get(ctx, c.ID, who.ID)
 		if err != nil || !member {
 			continue
 		}
-		p.publish(event{
+		s.publish(event{
 			Conversation: c.ID, Users: []string{who.ID},
 			Frame: noticeConversation.Frame(conversationResult{conversationOnWire(view)}),
 		})
@@ -376,43 +376,43 @@ type Call struct {
 }
 
 // RecordCall adds a missed or ended call to the two users' conversation.
-func (p *Service) RecordCall(c Call) {
-	p.Tasks.Go(func() {
-		ctx, cancel := context.WithTimeout(p.ctx, callTimeout)
+func (s *Service) RecordCall(c Call) {
+	s.Tasks.Go(func() {
+		ctx, cancel := context.WithTimeout(s.ctx, callTimeout)
 		defer cancel()
-		s := &pendingPost{posts: p, to: c.To}
-		s.draft = postdb.Draft{
+		p := &pendingPost{service: s, to: c.To}
+		p.draft = postdb.Draft{
 			From: person.Person{ID: c.From.ID, Name: c.From.Name, Guest: strings.HasPrefix(c.From.ID, guestPrefix)},
-			Kind: postdb.KindCall, Nonce: "\x01" + c.ID, Time: time.Now(), Tag: s,
+			Kind: postdb.KindCall, Nonce: "\x01" + c.ID, Time: time.Now(), Tag: p,
 			Call: &postdb.Call{Media: c.Media, State: c.State, Duration: c.Duration},
 		}
-		if p.outage.active() { // must not overtake buffered messages
-			p.outage.bufferUnresolved(s, c.To)
+		if s.outage.active() { // must not overtake buffered messages
+			s.outage.bufferUnresolved(p, c.To)
 			return
 		}
-		from, known, err := p.lookUp(ctx, c.From.ID)
+		from, known, err := s.lookUp(ctx, c.From.ID)
 		if known {
-			s.draft.From.Guest = from.Guest
+			p.draft.From.Guest = from.Guest
 		}
 		persisted := false
 		if err == nil {
-			persisted, err = s.resolve(ctx)
+			persisted, err = p.resolve(ctx)
 		}
 		if persisted {
-			_, _, err = p.store.Append(s.draft).Wait(ctx)
+			_, _, err = s.store.Append(p.draft).Wait(ctx)
 		}
 		if errors.Is(err, storage.ErrUnavailable) {
-			p.outage.bufferUnresolved(s, c.To)
+			s.outage.bufferUnresolved(p, c.To)
 		} else if err != nil {
-			p.Log.Warn("failed to store call record", "call", c.ID, "err", err)
+			s.Log.Warn("failed to store call record", "call", c.ID, "err", err)
 		}
 	})
 }
 
 // RecordRefusedCall is like RecordCall, within the caller's rate limit for messages.
-func (p *Service) RecordRefusedCall(by caller.Caller, c Call) {
-	if p.admit(by, "") == nil {
-		p.RecordCall(c)
+func (s *Service) RecordRefusedCall(by caller.Caller, c Call) {
+	if s.admit(by, "") == nil {
+		s.RecordCall(c)
 	}
 }
 

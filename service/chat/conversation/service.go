@@ -86,60 +86,60 @@ type Service struct {
 
 // New returns a Service that runs until ctx is done.
 func New(ctx context.Context, cfg Config) *Service {
-	p := &Service{
+	s := &Service{
 		Config: cfg, ctx: ctx, audience: newAudience(),
 		postLimit: quota.NewNetworkLimiter(time.Second/postsPerSecond, postBurst), byteLimit: quota.NewNetworkLimiter(time.Second/(bytesPerDay/secondsPerDay), bytesPerDay),
 		unknownUserLimit: quota.NewNetworkLimiter(time.Second/unknownUsersPerSecond, unknownUserBurst), typingLimit: quota.NewNetworkLimiter(time.Second/typingPerSecond, typingBurst),
 		activity: make(map[postdb.ID]event),
 	}
-	p.store = postdb.New(ctx, postdb.Config{DB: cfg.Storage, InTransaction: p.writeOutbox, InRevision: p.enqueueRevision, Committed: p.committed, Log: cfg.Log}, cfg.Tasks)
-	p.outage = newOutageBuffer(p)
-	p.registrar = newRegistrar(p)
-	p.previews = newPreviewer(p)
-	p.events = online.Subscribe(p.Hub, kindEvents, p.handleEvents)
-	p.Tasks.Loop(p.ctx, p.activityLoop)
-	p.Tasks.Loop(p.ctx, p.outage.run)
-	p.Tasks.Loop(p.ctx, p.registrar.run)
-	return p
+	s.store = postdb.New(ctx, postdb.Config{DB: cfg.Storage, InTransaction: s.writeOutbox, InRevision: s.enqueueRevision, Committed: s.committed, Log: cfg.Log}, cfg.Tasks)
+	s.outage = newOutageBuffer(s)
+	s.registrar = newRegistrar(s)
+	s.previews = newPreviewer(s)
+	s.events = online.Subscribe(s.Hub, kindEvents, s.handleEvents)
+	s.Tasks.Loop(s.ctx, s.activityLoop)
+	s.Tasks.Loop(s.ctx, s.outage.run)
+	s.Tasks.Loop(s.ctx, s.registrar.run)
+	return s
 }
 
 // Store returns the underlying message store.
-func (p *Service) Store() *postdb.Store { return p.store }
+func (s *Service) Store() *postdb.Store { return s.store }
 
 // EraseUser deletes the messages of a user whose account is being deleted; see [postdb.Store.EraseUser].
-func (p *Service) EraseUser(ctx context.Context, who string) error {
-	return errors.Join(p.Inbox.Forget(ctx, who), p.store.EraseUser(ctx, who))
+func (s *Service) EraseUser(ctx context.Context, who string) error {
+	return errors.Join(s.Inbox.Forget(ctx, who), s.store.EraseUser(ctx, who))
 }
 
 // Methods returns the conversation RPC methods.
-func (p *Service) Methods() []caller.Method {
+func (s *Service) Methods() []caller.Method {
 	return []caller.Method{
-		caller.Serve[conversationsResult]("conversations", p.list, wire.UsesDatabase, wire.LargeResponse),
-		caller.Serve[conversationResult]("open_conversation", p.open, wire.UsesDatabase),
-		caller.Serve[conversationResult]("change_conversation", p.change, wire.UsesDatabase),
-		caller.Serve[postsResult]("posts", p.read, wire.UsesDatabase, wire.LargeResponse),
+		caller.Serve[conversationsResult]("conversations", s.list, wire.UsesDatabase, wire.LargeResponse),
+		caller.Serve[conversationResult]("open_conversation", s.open, wire.UsesDatabase),
+		caller.Serve[conversationResult]("change_conversation", s.change, wire.UsesDatabase),
+		caller.Serve[postsResult]("posts", s.read, wire.UsesDatabase, wire.LargeResponse),
 		// post waits for the connection's earlier messages and has its own rate limit.
-		caller.Serve[postedObject]("post", p.post),
-		caller.Serve[postResult]("edit", p.edit, wire.UsesDatabase),
-		caller.Serve[postResult]("delete", p.remove, wire.UsesDatabase),
-		caller.Serve[postResult]("react", p.react, wire.UsesDatabase),
-		caller.Serve[postResult]("remove_preview", p.removePreview, wire.UsesDatabase),
-		caller.Serve[postResult]("pin", p.pin, wire.UsesDatabase),
-		caller.Serve[pinsResult]("pins", p.pins, wire.UsesDatabase, wire.LargeResponse),
-		caller.Serve[struct{}]("read", p.markRead, wire.UsesDatabase),
-		caller.Serve[struct{}]("typing", p.typing, wire.UsesDatabase),
-		caller.Serve[struct{}]("looking", p.looking, wire.UsesDatabase, wire.NeedsConnection),
-		caller.Serve[postsResult]("search", p.search, wire.UsesDatabase, wire.LargeResponse),
+		caller.Serve[postedObject]("post", s.post),
+		caller.Serve[postResult]("edit", s.edit, wire.UsesDatabase),
+		caller.Serve[postResult]("delete", s.remove, wire.UsesDatabase),
+		caller.Serve[postResult]("react", s.react, wire.UsesDatabase),
+		caller.Serve[postResult]("remove_preview", s.removePreview, wire.UsesDatabase),
+		caller.Serve[postResult]("pin", s.pin, wire.UsesDatabase),
+		caller.Serve[pinsResult]("pins", s.pins, wire.UsesDatabase, wire.LargeResponse),
+		caller.Serve[struct{}]("read", s.markRead, wire.UsesDatabase),
+		caller.Serve[struct{}]("typing", s.typing, wire.UsesDatabase),
+		caller.Serve[struct{}]("looking", s.looking, wire.UsesDatabase, wire.NeedsConnection),
+		caller.Serve[postsResult]("search", s.search, wire.UsesDatabase, wire.LargeResponse),
 	}
 }
 
 // admit charges a message or other change to the rate limits of the caller's network.
-func (p *Service) admit(c caller.Caller, text string) error {
+func (s *Service) admit(c caller.Caller, text string) error {
 	now := c.Received
-	if wait := p.postLimit.Admit(now, c.QuotaKey.Network); wait > 0 {
+	if wait := s.postLimit.Admit(now, c.QuotaKey.Network); wait > 0 {
 		return wire.RateLimited(wait)
 	}
-	if wait := p.byteLimit.AdmitAmount(now, c.QuotaKey.Network, postOverhead+len(text)); wait > 0 {
+	if wait := s.byteLimit.AdmitAmount(now, c.QuotaKey.Network, postOverhead+len(text)); wait > 0 {
 		return wire.RateLimited(wait)
 	}
 	return nil

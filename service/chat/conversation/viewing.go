@@ -19,7 +19,7 @@ type lookingParams struct {
 
 // looking records which conversation the user is viewing on this connection, until the next `looking`. It can be sent
 // as a notification.
-func (p *Service) looking(_ context.Context, c caller.Caller, in lookingParams) (caller.Continuation, error) {
+func (s *Service) looking(_ context.Context, c caller.Caller, in lookingParams) (caller.Continuation, error) {
 	id := postdb.ID(0)
 	if in.Conversation != nil {
 		var err error
@@ -27,7 +27,7 @@ func (p *Service) looking(_ context.Context, c caller.Caller, in lookingParams) 
 			return nil, err
 		}
 	}
-	d, err := p.deviceOf(c)
+	d, err := s.deviceOf(c)
 	if err != nil {
 		return nil, err
 	}
@@ -36,21 +36,21 @@ func (p *Service) looking(_ context.Context, c caller.Caller, in lookingParams) 
 }
 
 // IsViewing reports whether a user is viewing a conversation on a connection to this node.
-func (p *Service) IsViewing(user string, id postdb.ID) bool {
-	return slices.ContainsFunc(p.Hub.Of(user), func(c *online.Client) bool {
-		d := p.audience.device(c.Session)
+func (s *Service) IsViewing(user string, id postdb.ID) bool {
+	return slices.ContainsFunc(s.Hub.Of(user), func(c *online.Client) bool {
+		d := s.audience.device(c.Session)
 		return d != nil && d.viewing.Load() == int64(id)
 	})
 }
 
 // NotifyUser sends a notification to all of a user's connections except one session. It does not block.
-func (p *Service) NotifyUser(user, except string, frame []byte) {
-	p.publish(event{Users: []string{user}, Except: except, Frame: frame})
+func (s *Service) NotifyUser(user, except string, frame []byte) {
+	s.publish(event{Users: []string{user}, Except: except, Frame: frame})
 }
 
 // View returns a user's view of a conversation, or false if they may not read it.
-func (p *Service) View(ctx context.Context, who identity.Identity, id postdb.ID) (postdb.Conversation, bool, error) {
-	found, err := p.find(ctx, caller.Caller{Identity: who}, id)
+func (s *Service) View(ctx context.Context, who identity.Identity, id postdb.ID) (postdb.Conversation, bool, error) {
+	found, err := s.find(ctx, caller.Caller{Identity: who}, id)
 	if _, refused := errors.AsType[*wire.Error](err); refused {
 		return found, false, nil
 	}
@@ -70,17 +70,17 @@ type Digest struct {
 const maxDigestPosts = 3
 
 // UnreadDigest returns the user's unread messages in a conversation, filtered by their notification level and blocks.
-func (p *Service) UnreadDigest(ctx context.Context, who identity.Identity, id postdb.ID) (any, error) {
-	found, err := p.find(ctx, caller.Caller{Identity: who}, id)
+func (s *Service) UnreadDigest(ctx context.Context, who identity.Identity, id postdb.ID) (any, error) {
+	found, err := s.find(ctx, caller.Caller{Identity: who}, id)
 	if err != nil {
 		return nil, err
 	}
-	unread, err := p.store.UnreadMentions(ctx, found, who.User.ID, maxDigestPosts)
+	unread, err := s.store.UnreadMentions(ctx, found, who.User.ID, maxDigestPosts)
 	if err != nil {
 		return nil, err
 	}
 	if found.Notify == postdb.NotifyAll {
-		newest, err := p.store.Posts(ctx, postdb.Query{Conversation: id, Limit: defaultPage})
+		newest, err := s.store.Posts(ctx, postdb.Query{Conversation: id, Limit: defaultPage})
 		if err != nil {
 			return nil, err
 		}
@@ -92,15 +92,15 @@ func (p *Service) UnreadDigest(ctx context.Context, who identity.Identity, id po
 		slices.SortFunc(unread, func(a, b postdb.Post) int { return a.Seq - b.Seq })
 	}
 	unread = slices.DeleteFunc(unread, func(post postdb.Post) bool {
-		return post.From.ID == who.User.ID || post.IsQuiet() || p.Privacy.HasBlocked(who.User.ID, post.From.ID)
+		return post.From.ID == who.User.ID || post.IsQuiet() || s.Privacy.HasBlocked(who.User.ID, post.From.ID)
 	})
 	if len(unread) > maxDigestPosts {
 		unread = unread[len(unread)-maxDigestPosts:]
 	}
 	digest := Digest{Conversation: conversationOnWire(found), Posts: postsOnWire(unread, "").Posts}
-	all, err := p.store.List(ctx, who.User.ID, maxConversations)
+	all, err := s.store.List(ctx, who.User.ID, maxConversations)
 	for _, c := range all {
-		if c.Kind == postdb.Room && p.mayRead(c.Room, caller.Caller{Identity: who}) != nil {
+		if c.Kind == postdb.Room && s.mayRead(c.Room, caller.Caller{Identity: who}) != nil {
 			continue
 		}
 		switch c.Notify {

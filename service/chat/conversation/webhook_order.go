@@ -13,15 +13,15 @@ const awaitStoredTimeout = 2 * time.Second
 // AwaitStored waits until the messages that a session has sent to rooms are stored. Call it before
 // the session leaves its room, so that message.created precedes participant.left for a client that
 // does not wait for responses. It returns immediately unless a webhook receiver gets both.
-func (p *Service) AwaitStored(session string) {
-	if p.WebhookOrder == nil || !p.WebhookOrder.OrdersMessages() {
+func (s *Service) AwaitStored(session string) {
+	if s.WebhookOrder == nil || !s.WebhookOrder.OrdersMessages() {
 		return
 	}
-	d := p.audience.device(session)
+	d := s.audience.device(session)
 	if d == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(p.ctx, awaitStoredTimeout)
+	ctx, cancel := context.WithTimeout(s.ctx, awaitStoredTimeout)
 	defer cancel()
 	await := func(done <-chan struct{}) {
 		select {
@@ -38,10 +38,10 @@ func (p *Service) AwaitStored(session string) {
 }
 
 // tail returns a channel that is closed once all queued requests have proceeded, or nil if there were none.
-func (l *sequencer) tail() <-chan struct{} {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.last
+func (q *sequencer) tail() <-chan struct{} {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.last
 }
 
 // beginStoring marks a message as being stored until done is called.
@@ -52,19 +52,19 @@ func (d *device) beginStoring() (done func()) {
 }
 
 // syncWebhooks waits until a room's earlier webhook events are committed.
-func (p *Service) syncWebhooks(ctx context.Context, room string) {
-	if p.WebhookOrder != nil {
-		p.WebhookOrder.Sync(ctx, room)
+func (s *Service) syncWebhooks(ctx context.Context, room string) {
+	if s.WebhookOrder != nil {
+		s.WebhookOrder.Sync(ctx, room)
 	}
 }
 
 // syncWebhooksOf calls syncWebhooks once for each room that one of the messages is for.
-func (p *Service) syncWebhooksOf(messages []*pendingPost) {
+func (s *Service) syncWebhooksOf(messages []*pendingPost) {
 	synced := make(map[string]bool)
-	for _, s := range messages {
-		if s.scope.kind == postdb.Room && !synced[s.scope.room] {
-			synced[s.scope.room] = true
-			p.syncWebhooks(p.ctx, s.scope.room)
+	for _, p := range messages {
+		if p.scope.kind == postdb.Room && !synced[p.scope.room] {
+			synced[p.scope.room] = true
+			s.syncWebhooks(s.ctx, p.scope.room)
 		}
 	}
 }

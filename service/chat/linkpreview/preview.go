@@ -79,20 +79,20 @@ func New(allowed safehttp.Hosts) *Fetcher {
 }
 
 // Close closes idle connections.
-func (p *Fetcher) Close() {
-	p.pages.CloseIdleConnections()
-	p.images.CloseIdleConnections()
+func (f *Fetcher) Close() {
+	f.pages.CloseIdleConnections()
+	f.images.CloseIdleConnections()
 }
 
 // Fetch returns the preview of a page. Concurrent calls for one URL share a request.
-func (p *Fetcher) Fetch(ctx context.Context, address string) (Page, error) {
-	if known, ok := p.cache.Get(address); ok {
+func (f *Fetcher) Fetch(ctx context.Context, address string) (Page, error) {
+	if known, ok := f.cache.Get(address); ok {
 		return known.page, known.err
 	}
-	result, err, _ := p.inflight.Do(address, func() (any, error) {
-		page, err := p.fetch(ctx, address)
+	result, err, _ := f.inflight.Do(address, func() (any, error) {
+		page, err := f.fetch(ctx, address)
 		if ctx.Err() == nil {
-			p.cache.Add(address, outcome{page, err})
+			f.cache.Add(address, outcome{page, err})
 		}
 		return page, err
 	})
@@ -100,8 +100,8 @@ func (p *Fetcher) Fetch(ctx context.Context, address string) (Page, error) {
 	return page, err
 }
 
-func (p *Fetcher) fetch(ctx context.Context, address string) (Page, error) {
-	response, err := get(ctx, p.pages, address, "text/html,application/xhtml+xml")
+func (f *Fetcher) fetch(ctx context.Context, address string) (Page, error) {
+	response, err := get(ctx, f.pages, address, "text/html,application/xhtml+xml")
 	if err != nil {
 		return Page{}, err
 	}
@@ -120,7 +120,7 @@ func (p *Fetcher) fetch(ctx context.Context, address string) (Page, error) {
 		page.Site = sanitize(strings.TrimPrefix(final.Hostname(), "www."), maxSite)
 	}
 	if at := resolve(final, found.image); at != nil {
-		page.Picture, _ = p.fetchThumbnail(ctx, at) // the thumbnail is optional
+		page.Picture, _ = f.fetchThumbnail(ctx, at) // the thumbnail is optional
 	}
 	return page, nil
 }
@@ -143,8 +143,8 @@ func get(ctx context.Context, client *http.Client, address, accept string) (*htt
 	return response, nil
 }
 
-func (p *Fetcher) fetchThumbnail(ctx context.Context, at *url.URL) (*Picture, error) {
-	response, err := get(ctx, p.images, at.String(), "image/webp,image/jpeg,image/png,image/gif")
+func (f *Fetcher) fetchThumbnail(ctx context.Context, at *url.URL) (*Picture, error) {
+	response, err := get(ctx, f.images, at.String(), "image/webp,image/jpeg,image/png,image/gif")
 	if err != nil {
 		return nil, err
 	}
@@ -154,8 +154,8 @@ func (p *Fetcher) fetchThumbnail(ctx context.Context, at *url.URL) (*Picture, er
 		return nil, fmt.Errorf("read image: %w", err)
 	}
 	select {
-	case p.resizing <- struct{}{}: // one at a time, to limit memory use
-		defer func() { <-p.resizing }()
+	case f.resizing <- struct{}{}: // one at a time, to limit memory use
+		defer func() { <-f.resizing }()
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}

@@ -64,9 +64,9 @@ func (w *Whispers) handleDeliver(ctx context.Context, _ node.Process, q deliverR
 // deliverRemote sends the whisper to the recipient's devices on other nodes, located by presence and by the room that
 // both users share. It falls back to all nodes if presence fails or no device is found, since presence is briefly
 // incomplete after a Redis outage.
-func (s *Outgoing) deliverRemote() {
-	defer close(s.routed)
-	w, m := s.whispers, s.whisper
+func (o *outgoing) deliverRemote() {
+	defer close(o.routed)
+	w, m := o.whispers, o.whisper
 	ctx, cancel := context.WithTimeout(w.ctx, nodeTimeout)
 	defer cancel()
 	passing := deliverRequest{User: m.To, Whisper: &m, Passing: true}
@@ -76,14 +76,14 @@ func (s *Outgoing) deliverRemote() {
 	} else if n, seated := w.ProcessOf(m.Room, m.To); seated {
 		likely = append(likely, n)
 	}
-	here := s.devices
+	here := o.devices
 	responses := rpc.CallLikely(ctx, w.Nodes, likely, kindWhisper, passing,
 		func(responses []deliverResponse) bool { return len(likely) > 0 && countDevices(responses)+here > 0 })
-	s.devices += countDevices(responses)
+	o.devices += countDevices(responses)
 	for _, a := range responses {
-		s.merge(a.Known)
+		o.merge(a.Known)
 	}
-	if s.stored && s.devices == 0 && len(responses) < len(w.Nodes.Others()) {
+	if o.stored && o.devices == 0 && len(responses) < len(w.Nodes.Others()) {
 		// The unresponsive node may have a device, which would otherwise see the whisper only after reconnecting.
 		w.Nodes.Broadcast(ctx, kindWhisper, m.To, deliverRequest{User: m.To})
 	}

@@ -73,7 +73,7 @@ func TestNodeThatMissesAWhisperSyncsLater(t *testing.T) {
 		require.NoError(t, errors.Join(here.Start(gossip.NoRooms{}), busy.Start(gossip.NoRooms{})))
 		gossip.Meet(t, here, busy)
 		w := &Whispers{Config: Config{Nodes: here, Hub: new(online.Hub)}, ctx: t.Context()}
-		(&Outgoing{whispers: w, whisper: Whisper{To: "ben"}, stored: true, routed: make(chan struct{})}).deliverRemote()
+		(&outgoing{whispers: w, whisper: Whisper{To: "ben"}, stored: true, routed: make(chan struct{})}).deliverRemote()
 		require.Equal(t, "ben", wait.Receive(t, "an inbox read", looks))
 	})
 }

@@ -108,7 +108,15 @@ func New(ctx context.Context, cfg Config) *Whispers {
 }
 
 // Outgoing is a whisper whose sender awaits the outcome.
-type Outgoing struct {
+type Outgoing interface {
+	// Wait returns when a device acknowledges the whisper, when no device is connected, or 2 s after sending. It fails
+	// if ctx ends, or if the whisper was neither stored nor delivered.
+	Wait(ctx context.Context) (Result, error)
+	// Release returns the sender's permit. It must be called once, with or without Wait. Delivery continues.
+	Release()
+}
+
+type outgoing struct {
 	whispers *Whispers
 	whisper  Whisper
 	receipt  *receipt
@@ -167,54 +175,54 @@ var errNotStored = wire.Unavailable("the whisper cannot be stored")
 // Send stores a whisper in the inbox, unless the caller has (stored), and starts delivering it. On return, it is
 // ordered after the sender's earlier whispers. quotaKey is charged for the waiting sender. The caller must release the
 // result.
-func (w *Whispers) Send(ctx context.Context, m Whisper, stored bool, quotaKey quota.Key) (*Outgoing, error) {
+func (w *Whispers) Send(ctx context.Context, m Whisper, stored bool, quotaKey quota.Key) (Outgoing, error) {
 	m.Origin = w.Nodes.Self().Name
-	s := &Outgoing{whispers: w, whisper: m, quotaKey: quotaKey, stored: stored, routed: make(chan struct{})}
-	if s.receipt = w.receipts.claim(m.ID, m.To, quotaKey); s.receipt == nil {
+	o := &outgoing{whispers: w, whisper: m, quotaKey: quotaKey, stored: stored, routed: make(chan struct{})}
+	if o.receipt = w.receipts.claim(m.ID, m.To, quotaKey); o.receipt == nil {
 		return nil, wire.Unavailable("too many whispers are awaiting acknowledgement")
 	}
-	if !stored && s.store(ctx) {
-		close(s.routed)
-		return s, nil
+	if !stored && o.store(ctx) {
+		close(o.routed)
+		return o, nil
 	}
-	s.devices = w.deliver(s.whisper)
+	o.devices = w.deliver(o.whisper)
 	switch {
 	case w.Nodes.IsStandalone():
-		close(s.routed)
+		close(o.routed)
 	case w.localInbox != nil: // another node may have seen it already
-		s.deliverRemote()
+		o.deliverRemote()
 	default:
-		w.inOrder(m.From, s.deliverRemote)
+		w.inOrder(m.From, o.deliverRemote)
 	}
-	return s, nil
+	return o, nil
 }
 
 // store writes the whisper to the inbox and reports whether it was already acknowledged.
-func (s *Outgoing) store(ctx context.Context) (settled bool) {
+func (o *outgoing) store(ctx context.Context) (settled bool) {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
-	d, err := s.whispers.Inbox.Store(ctx, s.whisper)
+	d, err := o.whispers.Inbox.Store(ctx, o.whisper)
 	if err != nil {
 		if !errors.Is(err, ErrFull) {
-			s.whispers.Log.Warn("failed to store whisper", "err", err)
+			o.whispers.Log.Warn("failed to store whisper", "err", err)
 		}
 		return false
 	}
-	s.stored = true
-	s.merge(d)
+	o.stored = true
+	o.merge(d)
 	return d.Settled
 }
 
 // merge applies an inbox's record of an earlier attempt to send the whisper.
-func (s *Outgoing) merge(d Deposit) {
+func (o *outgoing) merge(d Deposit) {
 	if d.Repeated {
-		s.repeated = true
-		if d.Time.Before(s.whisper.Time) {
-			s.whisper.Time = d.Time
+		o.repeated = true
+		if d.Time.Before(o.whisper.Time) {
+			o.whisper.Time = d.Time
 		}
 	}
 	if d.Settled {
-		s.receipt.acknowledge()
+		o.receipt.acknowledge()
 	}
 }
 
@@ -242,43 +250,43 @@ func (w *Whispers) inOrder(sender string, do func()) {
 }
 
 // Wait returns when a device acknowledges the whisper, when no device is connected, or receiptTimeout after sending.
-func (s *Outgoing) Wait(ctx context.Context) (Result, error) {
-	timeout := time.NewTimer(max(0, time.Until(s.whisper.Time.Add(receiptTimeout))))
+func (o *outgoing) Wait(ctx context.Context) (Result, error) {
+	timeout := time.NewTimer(max(0, time.Until(o.whisper.Time.Add(receiptTimeout))))
 	defer timeout.Stop()
-	for routed := s.routed; ; routed = nil {
+	for routed := o.routed; ; routed = nil {
 		select {
-		case <-s.receipt.acknowledged:
+		case <-o.receipt.acknowledged:
 		case <-routed:
-			if s.devices > 0 {
+			if o.devices > 0 {
 				continue
 			}
 		case <-timeout.C:
 		case <-ctx.Done():
 			return Result{}, ctx.Err()
 		}
-		return s.result()
+		return o.result()
 	}
 }
 
-func (s *Outgoing) result() (Result, error) {
+func (o *outgoing) result() (Result, error) {
 	status := "stored"
 	select {
-	case <-s.receipt.acknowledged:
+	case <-o.receipt.acknowledged:
 		status = "delivered"
 	default:
-		if !s.stored {
-			s.whispers.count("refused")
+		if !o.stored {
+			o.whispers.count("refused")
 			return Result{}, errNotStored
 		}
 	}
-	if !s.repeated {
-		s.whispers.count(status)
+	if !o.repeated {
+		o.whispers.count(status)
 	}
-	return Result{ID: s.whisper.ID, Time: s.whisper.Time.UnixMilli(), Status: status}, nil
+	return Result{ID: o.whisper.ID, Time: o.whisper.Time.UnixMilli(), Status: status}, nil
 }
 
 // Release returns the sender's permit.
-func (s *Outgoing) Release() { s.whispers.receipts.release(s.receipt, s.quotaKey) }
+func (o *outgoing) Release() { o.whispers.receipts.release(o.receipt, o.quotaKey) }
 
 func (w *Whispers) count(status string) { w.Counts.WithLabelValues(status).Inc() }
 

@@ -117,7 +117,7 @@ type Message struct {
 	Network netip.Prefix
 }
 
-func (s Message) quotaKey() quota.Key { return quota.Key{Network: s.Network, User: s.From.ID} }
+func (m Message) quotaKey() quota.Key { return quota.Key{Network: m.Network, User: m.From.ID} }
 
 var (
 	commandPattern = regexp.MustCompile(`(?s)^/([\p{L}\p{M}\p{N}_-]{1,32})(?:\s+(.*))?$`)

@@ -24,7 +24,7 @@ func (h *Hooks) Called(c call.Call) {
 	data := callData{
 		ID: c.ID, From: identity.User{ID: c.From, Name: c.FromName}, To: identity.User{ID: c.To, Name: c.ToName}, Media: c.Media, State: c.State,
 	}
-	h.enqueue(newNote(time.Now(), func(w *eventTx) error { return w.changeCall(data) }))
+	h.enqueue(newNote(time.Now(), func(tx *eventTx) error { return tx.changeCall(data) }))
 }
 
 func stageOf(s call.State) webhookdb.Stage {
@@ -40,13 +40,13 @@ func stageOf(s call.State) webhookdb.Stage {
 
 // changeCall queues a call's state unless it is stale. Any node can change a call, so a state may be
 // committed before its predecessor; the predecessor is then queued here, first.
-func (w *eventTx) changeCall(data callData) error {
+func (tx *eventTx) changeCall(data callData) error {
 	body, err := json.Marshal(data)
 	if err != nil {
 		return fmt.Errorf("encode a call: %w", err)
 	}
-	h, stage := w.hooks, stageOf(data.State)
-	before, err := webhookdb.AdvanceCall(w.ctx, w.q, webhookdb.Call{ID: data.ID, Stage: stage, Owner: h.self, Body: string(body)}, time.Now())
+	h, stage := tx.hooks, stageOf(data.State)
+	before, err := webhookdb.AdvanceCall(tx.ctx, tx.q, webhookdb.Call{ID: data.ID, Stage: stage, Owner: h.self, Body: string(body)}, time.Now())
 	if err != nil || before >= stage {
 		return err
 	}
@@ -62,8 +62,8 @@ func (w *eventTx) changeCall(data callData) error {
 	for _, state := range append(states, data.State) {
 		data.State = state
 		about := data.ID + " " + string(state)
-		w.ids[eventKey(string(callChanged), about)] = derivedID(about)
-		if err := emit(w, callChanged, aboutCall+data.ID, about, data); err != nil {
+		tx.ids[eventKey(string(callChanged), about)] = derivedID(about)
+		if err := emit(tx, callChanged, aboutCall+data.ID, about, data); err != nil {
 			return err
 		}
 	}
@@ -119,7 +119,7 @@ func (h *Hooks) endedCalls() (notes []*note, err error) {
 			missing[data.ID] = true // nodes put back a call that Redis has lost, so look again
 			continue
 		}
-		notes = append(notes, newNote(time.Now(), func(w *eventTx) error { return w.changeCall(data) }))
+		notes = append(notes, newNote(time.Now(), func(tx *eventTx) error { return tx.changeCall(data) }))
 	}
 	h.missingCalls = missing
 	return notes, nil

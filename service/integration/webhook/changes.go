@@ -26,9 +26,9 @@ func (h *Hooks) WantsAccountUpdates() bool { return h != nil && h.wants(string(a
 
 func (h *Hooks) account(kind Event[accountData], a Account) {
 	if h != nil && h.wants(string(kind)) {
-		h.enqueue(newNote(time.Now(), func(w *eventTx) error {
+		h.enqueue(newNote(time.Now(), func(tx *eventTx) error {
 			// With an author, the event is erased with the account.
-			return emitMessage(w, kind, aboutAccount+a.ID, "", webhookdb.Message{Author: a.ID}, accountData{a})
+			return emitMessage(tx, kind, aboutAccount+a.ID, "", webhookdb.Message{Author: a.ID}, accountData{a})
 		}))
 	}
 }
@@ -36,8 +36,8 @@ func (h *Hooks) account(kind Event[accountData], a Account) {
 // AccountDeleted queues account.deleted. It does not block.
 func (h *Hooks) AccountDeleted(user string) {
 	if h != nil && h.wants(string(accountDeleted)) {
-		h.enqueue(newNote(time.Now(), func(w *eventTx) error {
-			return emit(w, accountDeleted, aboutAccount+user, "", deletedAccountData{user})
+		h.enqueue(newNote(time.Now(), func(tx *eventTx) error {
+			return emit(tx, accountDeleted, aboutAccount+user, "", deletedAccountData{user})
 		}))
 	}
 }
@@ -49,22 +49,22 @@ func (h *Hooks) WantsRevisions() bool {
 
 // QueueEdit queues message.edited in the transaction that stores the edit. Call [Hooks.Wake] after it.
 func (h *Hooks) QueueEdit(ctx context.Context, q storage.Querier, m StoredMessage) error {
-	w := eventTx{note: newNote(m.At, nil), ctx: ctx, q: q, hooks: h}
+	tx := eventTx{note: newNote(m.At, nil), ctx: ctx, q: q, hooks: h}
 	source := webhookdb.Message{Conversation: m.Conversation, Seq: m.Message.Seq, Author: m.Message.User.ID}
-	if err := emitMessage(&w, messageEdited, aboutRoom+m.Room, "", source, messageData{Room: m.Room, Message: m.Message, Files: m.Files, Automatic: m.Automatic}); err != nil {
+	if err := emitMessage(&tx, messageEdited, aboutRoom+m.Room, "", source, messageData{Room: m.Room, Message: m.Message, Files: m.Files, Automatic: m.Automatic}); err != nil {
 		return err
 	}
-	return webhookdb.Add(ctx, q, w.events)
+	return webhookdb.Add(ctx, q, tx.events)
 }
 
 // QueueDeletion is QueueEdit for message.deleted. by is a user ID.
 func (h *Hooks) QueueDeletion(ctx context.Context, q storage.Querier, m StoredMessage, by string) error {
-	w := eventTx{note: newNote(m.At, nil), ctx: ctx, q: q, hooks: h}
+	tx := eventTx{note: newNote(m.At, nil), ctx: ctx, q: q, hooks: h}
 	data := deletedMessageData{Room: m.Room, ID: m.Message.ID, Conversation: m.Message.Conversation, Seq: m.Message.Seq, By: by}
-	if err := emit(&w, messageDeleted, aboutRoom+m.Room, "", data); err != nil {
+	if err := emit(&tx, messageDeleted, aboutRoom+m.Room, "", data); err != nil {
 		return err
 	}
-	return webhookdb.Add(ctx, q, w.events)
+	return webhookdb.Add(ctx, q, tx.events)
 }
 
 // wantsParticipantChanges reports whether a receiver gets mute or role changes.
@@ -73,8 +73,8 @@ func (h *Hooks) wantsParticipantChanges() bool {
 }
 
 // update emits how a participant's mute state and role differ from what was last reported.
-func (w *eventTx) update(name string, p room.Participant) error {
-	stored, err := webhookdb.Reported(w.ctx, w.q, p.ID)
+func (tx *eventTx) update(name string, p room.Participant) error {
+	stored, err := webhookdb.Reported(tx.ctx, tx.q, p.ID)
 	if err != nil || stored == "" {
 		return err
 	}
@@ -87,7 +87,7 @@ func (w *eventTx) update(name string, p room.Participant) error {
 		return nil
 	}
 	if after.Role != before.Role {
-		if err := emit(w, participantRoleChanged, aboutRoom+name, p.ID+string(after.Role), roleData{name, after, before.Role}); err != nil {
+		if err := emit(tx, participantRoleChanged, aboutRoom+name, p.ID+string(after.Role), roleData{name, after, before.Role}); err != nil {
 			return err
 		}
 	}
@@ -96,7 +96,7 @@ func (w *eventTx) update(name string, p room.Participant) error {
 		if after.Muted {
 			kind = participantMuted
 		}
-		if err := emit(w, kind, aboutRoom+name, p.ID, mutedData{name, after}); err != nil {
+		if err := emit(tx, kind, aboutRoom+name, p.ID, mutedData{name, after}); err != nil {
 			return err
 		}
 	}
@@ -104,5 +104,5 @@ func (w *eventTx) update(name string, p room.Participant) error {
 	if err != nil {
 		return fmt.Errorf("encode a participant: %w", err)
 	}
-	return webhookdb.SetReported(w.ctx, w.q, p.ID, string(body))
+	return webhookdb.SetReported(tx.ctx, tx.q, p.ID, string(body))
 }

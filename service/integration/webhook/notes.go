@@ -182,27 +182,27 @@ const idPrefix = "msg_"
 func eventKey(kind, about string) string { return kind + " " + about }
 
 // emit queues an event for all subscribed receivers. about distinguishes events of one kind within a note.
-func emit[D any](w *eventTx, kind Event[D], subject, about string, data D) error {
-	return emitMessage(w, kind, subject, about, webhookdb.Message{}, data)
+func emit[D any](tx *eventTx, kind Event[D], subject, about string, data D) error {
+	return emitMessage(tx, kind, subject, about, webhookdb.Message{}, data)
 }
 
 // emitMessage is emit for an event that contains a message and is erased with it.
-func emitMessage[D any](w *eventTx, kind Event[D], subject, about string, m webhookdb.Message, data D) error {
+func emitMessage[D any](tx *eventTx, kind Event[D], subject, about string, m webhookdb.Message, data D) error {
 	name := string(kind)
-	if w.quiet || !w.hooks.wants(name) {
+	if tx.quiet || !tx.hooks.wants(name) {
 		return nil
 	}
 	key := eventKey(name, about)
-	if w.ids[key] == "" {
-		w.ids[key] = idPrefix + rand.Text()
+	if tx.ids[key] == "" {
+		tx.ids[key] = idPrefix + rand.Text()
 	}
-	body, err := json.Marshal(envelope[D]{name, w.at.UTC(), data})
+	body, err := json.Marshal(envelope[D]{name, tx.at.UTC(), data})
 	if err != nil {
 		return fmt.Errorf("encode an event: %w", err)
 	}
-	for _, r := range w.hooks.receivers {
-		if r.wants(name) && !w.hooks.isGone(r.Receiver) {
-			w.events = append(w.events, webhookdb.Event{Receiver: r.Name, Subject: subject, ID: w.ids[key], At: w.at, Body: string(body), Message: m})
+	for _, r := range tx.hooks.receivers {
+		if r.wants(name) && !tx.hooks.isGone(r.Receiver) {
+			tx.events = append(tx.events, webhookdb.Event{Receiver: r.Name, Subject: subject, ID: tx.ids[key], At: tx.at, Body: string(body), Message: m})
 		}
 	}
 	return nil
@@ -261,14 +261,14 @@ func (h *Hooks) commit(batch []*note) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(h.ctx), writeTimeout)
 	defer cancel()
 	err := h.store.Write(ctx, func(q storage.Querier) error {
-		w := eventTx{ctx: ctx, q: q, hooks: h}
+		tx := eventTx{ctx: ctx, q: q, hooks: h}
 		for _, n := range batch {
-			w.note = n
-			if err := n.write(&w); err != nil {
+			tx.note = n
+			if err := n.write(&tx); err != nil {
 				return err
 			}
 		}
-		return webhookdb.Add(ctx, q, w.events)
+		return webhookdb.Add(ctx, q, tx.events)
 	})
 	switch {
 	case err == nil:

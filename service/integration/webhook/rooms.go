@@ -31,14 +31,14 @@ func (h *Hooks) OnEvents(name string, at time.Time, events []room.Event, message
 	if len(events)+len(messages) == 0 || room.IsCall(name) {
 		return
 	}
-	h.enqueue(newRoomNote(name, at, func(w *eventTx) error {
+	h.enqueue(newRoomNote(name, at, func(tx *eventTx) error {
 		for _, e := range events {
-			apply := w.enter
+			apply := tx.enter
 			if e.Kind == room.Updated {
-				apply = w.update
+				apply = tx.update
 			}
 			if e.Kind == room.Left {
-				apply = func(name string, p room.Participant) error { return w.leave(name, objects.ParticipantOf(p), e.Reason) }
+				apply = func(name string, p room.Participant) error { return tx.leave(name, objects.ParticipantOf(p), e.Reason) }
 			}
 			if err := apply(name, e.Participant); err != nil {
 				return err
@@ -46,7 +46,7 @@ func (h *Hooks) OnEvents(name string, at time.Time, events []room.Event, message
 		}
 		for _, m := range messages {
 			data := messageData{Room: name, Message: objects.MessageOf(m), Automatic: automatic}
-			if err := emitMessage(w, messageCreated, aboutRoom+name, m.ID, webhookdb.Message{Author: m.User}, data); err != nil {
+			if err := emitMessage(tx, messageCreated, aboutRoom+name, m.ID, webhookdb.Message{Author: m.User}, data); err != nil {
 				return err
 			}
 		}
@@ -60,8 +60,8 @@ func (h *Hooks) OnOwnership(name string, at time.Time, inside []room.Participant
 	if room.IsCall(name) {
 		return
 	}
-	h.enqueue(newRoomNote(name, at, func(w *eventTx) error {
-		known, err := webhookdb.Participants(w.ctx, w.q, name, "")
+	h.enqueue(newRoomNote(name, at, func(tx *eventTx) error {
+		known, err := webhookdb.Participants(tx.ctx, tx.q, name, "")
 		if err != nil {
 			return err
 		}
@@ -71,74 +71,74 @@ func (h *Hooks) OnOwnership(name string, at time.Time, inside []room.Participant
 		}
 		for _, p := range known {
 			if !here[p.Participant] {
-				if err := w.leaveStored(p); err != nil {
+				if err := tx.leaveStored(p); err != nil {
 					return err
 				}
 			}
 		}
-		w.quiet = !h.isShared() // the previous owner reported them in its own database
-		defer func() { w.quiet = false }()
+		tx.quiet = !h.isShared() // the previous owner reported them in its own database
+		defer func() { tx.quiet = false }()
 		for _, p := range inside {
-			err := w.enter(name, p)
+			err := tx.enter(name, p)
 			if err == nil && h.reportsChanges {
-				err = w.update(name, p)
+				err = tx.update(name, p)
 			}
 			if err != nil {
 				return err
 			}
 		}
-		return webhookdb.SetOwner(w.ctx, w.q, name, h.self)
+		return webhookdb.SetOwner(tx.ctx, tx.q, name, h.self)
 	}))
 }
 
 // enter emits a join unless it was already reported.
-func (w *eventTx) enter(name string, p room.Participant) error {
+func (tx *eventTx) enter(name string, p room.Participant) error {
 	o := objects.ParticipantOf(p)
 	body, err := json.Marshal(o)
 	if err != nil {
 		return fmt.Errorf("encode a participant: %w", err)
 	}
-	entered, first, err := webhookdb.Enter(w.ctx, w.q, webhookdb.Person{Participant: p.ID, Room: name, Owner: w.hooks.self, Body: string(body)})
+	entered, first, err := webhookdb.Enter(tx.ctx, tx.q, webhookdb.Person{Participant: p.ID, Room: name, Owner: tx.hooks.self, Body: string(body)})
 	if err != nil || !entered {
 		return err
 	}
 	if first {
-		if err := emit(w, roomBegan, aboutRoom+name, p.ID, roomData{name}); err != nil {
+		if err := emit(tx, roomBegan, aboutRoom+name, p.ID, roomData{name}); err != nil {
 			return err
 		}
 	}
-	return emit(w, participantJoined, aboutRoom+name, p.ID, joinedData{Room: name, Participant: o})
+	return emit(tx, participantJoined, aboutRoom+name, p.ID, joinedData{Room: name, Participant: o})
 }
 
 // leave emits a departure if the join was reported.
-func (w *eventTx) leave(name string, p objects.Participant, reason room.LeaveReason) error {
-	left, last, err := webhookdb.Leave(w.ctx, w.q, p.ID)
+func (tx *eventTx) leave(name string, p objects.Participant, reason room.LeaveReason) error {
+	left, last, err := webhookdb.Leave(tx.ctx, tx.q, p.ID)
 	if err != nil || !left {
 		return err
 	}
-	if err := emit(w, participantLeft, aboutRoom+name, p.ID, leftData{Room: name, Participant: p, Reason: reason}); err != nil {
+	if err := emit(tx, participantLeft, aboutRoom+name, p.ID, leftData{Room: name, Participant: p, Reason: reason}); err != nil {
 		return err
 	}
 	if !last {
 		return nil
 	}
-	return emit(w, roomEnded, aboutRoom+name, p.ID, roomData{name})
+	return emit(tx, roomEnded, aboutRoom+name, p.ID, roomData{name})
 }
 
 // leaveStored is leave for a participant known only from the database.
-func (w *eventTx) leaveStored(p webhookdb.Person) error {
+func (tx *eventTx) leaveStored(p webhookdb.Person) error {
 	var o objects.Participant
 	if err := json.Unmarshal([]byte(p.Body), &o); err != nil {
 		return fmt.Errorf("read a participant: %w", err)
 	}
-	return w.leave(p.Room, o, room.TimedOut)
+	return tx.leave(p.Room, o, room.TimedOut)
 }
 
 // vacate queues the departure of all participants that one owner node has reported in a room.
-func (w *eventTx) vacate(r webhookdb.Owned) error {
-	participants, err := webhookdb.Participants(w.ctx, w.q, r.Room, r.Owner)
+func (tx *eventTx) vacate(r webhookdb.Owned) error {
+	participants, err := webhookdb.Participants(tx.ctx, tx.q, r.Room, r.Owner)
 	for _, p := range participants {
-		err = errors.Join(err, w.leaveStored(p))
+		err = errors.Join(err, tx.leaveStored(p))
 	}
 	return err
 }
@@ -156,7 +156,7 @@ func (h *Hooks) orphanedRooms() (some []*note, err error) {
 		switch {
 		case r.Owner == h.self || h.isAlive(r.Owner):
 		case h.isAlone() || before && now.Sub(since) > h.Grace+takeoverTime:
-			some = append(some, newNote(now, func(w *eventTx) error { return w.vacate(r) }))
+			some = append(some, newNote(now, func(tx *eventTx) error { return tx.vacate(r) }))
 		case before:
 			missed[r] = since
 		default:
@@ -199,21 +199,21 @@ func (h *Hooks) QueueMessages(ctx context.Context, q storage.Querier, messages [
 	if h == nil || len(messages) == 0 || !h.wants(string(messageCreated)) && !h.wants(string(recordingReady)) {
 		return nil
 	}
-	w := eventTx{ctx: ctx, q: q, hooks: h}
+	tx := eventTx{ctx: ctx, q: q, hooks: h}
 	for _, m := range messages {
-		w.note = newNote(m.At, nil)
+		tx.note = newNote(m.At, nil)
 		source := webhookdb.Message{Conversation: m.Conversation, Seq: m.Message.Seq, Author: m.Message.User.ID}
-		if err := emitMessage(&w, messageCreated, aboutRoom+m.Room, "", source, messageData{Room: m.Room, Message: m.Message, Files: m.Files, Automatic: m.Automatic}); err != nil {
+		if err := emitMessage(&tx, messageCreated, aboutRoom+m.Room, "", source, messageData{Room: m.Room, Message: m.Message, Files: m.Files, Automatic: m.Automatic}); err != nil {
 			return err
 		}
 		for _, f := range m.Files {
 			if f.Recording == nil {
 				continue
 			}
-			if err := emitMessage(&w, recordingReady, aboutRoom+m.Room, f.ID, source, recordingData{Room: m.Room, Message: m.Message.ID, File: f}); err != nil {
+			if err := emitMessage(&tx, recordingReady, aboutRoom+m.Room, f.ID, source, recordingData{Room: m.Room, Message: m.Message.ID, File: f}); err != nil {
 				return err
 			}
 		}
 	}
-	return webhookdb.Add(ctx, q, w.events)
+	return webhookdb.Add(ctx, q, tx.events)
 }

@@ -39,24 +39,24 @@ func (h *Hooks) Shutdown(ctx context.Context, last bool) {
 
 // endAll queues the end events of the rooms and calls of this node, and of the nodes that stop with
 // it. Those of unreachable nodes are left alone: they may go on beyond a network partition.
-func (w *eventTx) endAll() error {
-	h := w.hooks
+func (tx *eventTx) endAll() error {
+	h := tx.hooks
 	stops := func(owner string) bool {
 		member, alive := h.findNode(owner)
 		return owner == h.self || alive && member.Draining
 	}
-	rooms, err := webhookdb.Occupied(w.ctx, w.q)
+	rooms, err := webhookdb.Occupied(tx.ctx, tx.q)
 	if err != nil {
 		return err
 	}
 	for _, r := range rooms {
 		if stops(r.Owner) {
-			if err := w.vacate(r); err != nil {
+			if err := tx.vacate(r); err != nil {
 				return err
 			}
 		}
 	}
-	calls, err := webhookdb.OpenCalls(w.ctx, w.q)
+	calls, err := webhookdb.OpenCalls(tx.ctx, tx.q)
 	if err != nil {
 		return err
 	}
@@ -66,7 +66,7 @@ func (w *eventTx) endAll() error {
 		}
 		data, err := abandonedCall(open)
 		if err == nil {
-			err = w.changeCall(data)
+			err = tx.changeCall(data)
 		}
 		if err != nil {
 			return err
