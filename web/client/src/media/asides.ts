@@ -20,6 +20,14 @@ export interface AsidesParts {
   incoming: (aside: Aside) => void;
 }
 
+/** `heard` is an alias of `incoming`. Without `room`, no room's deafen, volumes or encryption apply. */
+type AsidesOptions = Omit<AsidesParts, "room" | "incoming"> &
+  Partial<Pick<AsidesParts, "room">> &
+  (
+    | { incoming: AsidesParts["incoming"]; heard?: AsidesParts["incoming"] }
+    | { incoming?: undefined; heard: AsidesParts["incoming"] }
+  );
+
 /** State shared by all voice whispers of a client. */
 interface Shared {
   readonly listening: Listening;
@@ -249,8 +257,16 @@ export class Asides {
   #deafened = false;
   readonly #open = new Map<string, Aside>();
 
-  constructor(parts: AsidesParts) {
-    this.#parts = parts;
+  constructor(parts: AsidesOptions) {
+    // Each is called as a method, since `parts` may be an instance of a class.
+    this.#parts = {
+      request: (method, params, options) => parts.request(method, params, options),
+      notify: (method, params) => parts.notify(method, params),
+      configuration: () => parts.configuration(),
+      holdBack: () => parts.holdBack(),
+      room: () => parts.room?.(),
+      incoming: (aside) => (parts.incoming ? parts.incoming(aside) : parts.heard(aside)),
+    };
   }
 
   /**
