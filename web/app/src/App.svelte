@@ -79,7 +79,7 @@
 {#if inHome}
   {#if Home}<Home />{:else}{@render opening()}{/if}
 {:else if route.kind === "call"}
-  {#if voice}<div class="full"><voice.CallScreen current={route.call} session={route.session} /></div>{:else}{@render opening()}{/if}
+  {#if voice}<div class="full"><voice.CallScreen current={route.call} /></div>{:else}{@render opening()}{/if}
 {:else if home.opening && route.kind === "lobby"}
   {@render opening()}
 {:else if route.kind === "returning"}
@@ -87,7 +87,7 @@
   <LoadingScreen testid={room ? "returning" : "call-returning"} text={room ? language.t.room.returning(room) : language.t.call.returning} />
 {:else if route.kind === "room"}
   {#if voice}
-    <div class="full">{#key route.session}{#if route.session.settings?.textOnly}<voice.TextRoom session={route.session} />{:else}<voice.Room session={route.session} />{/if}{/key}</div>
+    <div class="full">{#key route.session}{#if route.session.roomInfo.settings?.textOnly}<voice.TextRoom />{:else}<voice.Room />{/if}{/key}</div>
   {/if}
 {:else if route.kind === "ended"}
   <Ended reason={route.reason} room={route.room} />

@@ -41,7 +41,7 @@ beforeEach(() => {
   connection.open("me");
   connection.home = { account: me } as unknown as NonNullable<Connection["home"]>;
   const navigation = new Navigation({ open: null });
-  navigation.go({ kind: "room", session: { name: "tea", chat } as unknown as Session });
+  navigation.go({ kind: "room", session: { roomInfo: { name: "tea" }, chat } as unknown as Session });
   home = new Home(page, connection, navigation);
   home.follow(client);
 });

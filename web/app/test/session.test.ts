@@ -83,7 +83,7 @@ test("a suspended session resumes on another page", async () => {
 test("a media problem persists across retries until media connects", () => {
   const told = (["failed", "connecting", "failed", "connecting", "connected"] as const).map((state) => {
     room.emit("media", state, state === "failed" ? "blocked" : undefined);
-    return session.mediaProblem;
+    return session.transport.mediaProblem;
   });
   expect(told).toEqual(["blocked", "blocked", "blocked", "blocked", undefined]);
 });
@@ -136,7 +136,7 @@ describe("a listener", () => {
     room.emit("screen", (room.screen = {} as MediaStream));
     make("listener");
     await vi.waitFor(() => expect(room.stopScreen).toHaveBeenCalled());
-    expect([room.muted, room.camera, session.maySpeakNow]).toEqual([true, null, false]);
+    expect([room.muted, room.camera, session.speakingPermission.maySpeakNow]).toEqual([true, null, false]);
     expect(toasts()).toEqual([["You’re now a listener. A host can invite you to speak."]]);
 
     room.emit("screen", (room.screen = null));
@@ -152,7 +152,7 @@ describe("a listener", () => {
     ]);
 
     make("speaker");
-    expect([room.muted, room.camera, session.maySpeakNow, page.preferences.joinsTalking]).toEqual([true, null, true, false]);
+    expect([room.muted, room.camera, session.speakingPermission.maySpeakNow, page.preferences.joinsTalking]).toEqual([true, null, true, false]);
     expect(page.toasts.list, "what holds for listeners").toEqual([]);
     await session.voice.toggleMuted();
     expect(room.muted).toBe(false);
@@ -178,12 +178,12 @@ describe("a listener", () => {
 });
 
 test("a user's volume applies in every room", () => {
-  session.setVolume("ben", 1.5);
-  expect([room.setVolume.mock.calls, session.volumeOf("ben")]).toEqual([[["ben", 1.5]], 1.5]);
+  session.volumes.setVolume("ben", 1.5);
+  expect([room.setVolume.mock.calls, session.volumes.volumeOf("ben")]).toEqual([[["ben", 1.5]], 1.5]);
   const next = new Room();
   next.participants = new Map([["me", next.self], ["ben-again", { ...person("ben-again"), user: "u-ben" }]]);
   const later = enter(next);
-  expect([next.setVolume.mock.calls, later.volumeOf("ben-again"), later.volumeOf("me")]).toEqual([[["ben-again", 1.5]], 1.5, 1]);
+  expect([next.setVolume.mock.calls, later.volumes.volumeOf("ben-again"), later.volumes.volumeOf("me")]).toEqual([[["ben-again", 1.5]], 1.5, 1]);
   for (let i = 0; i < 300; i++) page.preferences.setVolume(`u-${i}`, 0.5);
   expect([page.preferences.volumes.length, page.preferences.volumeOf("u-299")]).toEqual([200, 0.5]);
 });
@@ -195,7 +195,7 @@ test.each([
   const running = { id: "r1", by: { id: "ben", name: "Ben" }, since: 0 };
   Object.assign(room, { createdAt: 1 }).emit("recording", running);
   Object.assign(room, { createdAt }).emit("recording", undefined);
-  expect(session.recordingInterrupted).toBe(interrupted);
+  expect(session.capture.recordingInterrupted).toBe(interrupted);
   room.emit("recording", { ...running, id: "r2" });
-  expect(session.recordingInterrupted).toBe(false);
+  expect(session.capture.recordingInterrupted).toBe(false);
 });

@@ -133,11 +133,11 @@ test("a reply names everyone who hears it, and pauses when somebody joins", () =
 
 test("a user at volume 0 is not heard or shown, and does not lower the room", () => {
   const setVolumes = vi.spyOn(client.asides, "setVolumes");
-  session!.setVolume("ben", 0);
+  session!.volumes.setVolume("ben", 0);
   whisperFrom("ben");
   expect(setVolumes).toHaveBeenLastCalledWith([["u-ben", 0]]);
   expect([session!.whispers.heard, room.setLowered.mock.calls]).toEqual([[], []]);
-  session!.setVolume("ben", 1);
+  session!.volumes.setVolume("ben", 1);
   expect(room.setLowered).toHaveBeenLastCalledWith(true);
 });
 

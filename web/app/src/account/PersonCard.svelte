@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { CallMedia, User } from "@hubbub/client";
-  import { useCalls, useHome, useNavigation, usePage, usePeople } from "../state/context";
+  import { useCalls, useHome, useOptionalRoomPart, usePage, usePeople } from "../state/context";
   import { currentDialogCloser, openAccount } from "../state/app/global-dialogs.svelte";
   import BotBadge from "../ui/BotBadge.svelte";
   import Icon from "../ui/Icon.svelte";
@@ -16,7 +16,10 @@
   const home = useHome();
   const calls = useCalls();
   const people = usePeople();
-  const navigation = useNavigation();
+  const roomInfo = $derived.by(useOptionalRoomPart("roomInfo"));
+  const roster = $derived.by(useOptionalRoomPart("roster"));
+  const permissions = $derived.by(useOptionalRoomPart("permissions"));
+  const whispers = $derived.by(useOptionalRoomPart("whispers"));
   const t = $derived(language.t);
   const known = $derived(people.of(person.id));
   const own = $derived(person.id === home.account?.id);
@@ -31,11 +34,8 @@
     return undefined;
   });
 
-  /** The session from which the user can voice whisper to them, in any room. */
-  const voice = $derived.by(() => {
-    const { session } = navigation;
-    return place && session && !session.inCall && !session.listener && !session.self.serverMuted && session.mayWhisper ? session : undefined;
-  });
+  /** Whether the user can voice whisper to them, in any room. */
+  const mayWhisper = $derived(place && permissions?.mayWhisper && !roomInfo?.inCall && !roster?.listener && !roster?.self.serverMuted);
 
   function call(media: CallMedia) {
     void calls.place(person, media);
@@ -46,7 +46,7 @@
     onclose();
   }
   function toggleVoiceWhisper() {
-    void voice!.whispers.toggle(person);
+    void whispers?.toggle(person);
     onclose();
   }
   function visit() {
@@ -76,8 +76,8 @@
         <button type="button" class="button round" title={t.call.video} aria-label={t.call.videoName(name)} disabled={calls.busy} onclick={() => call("video")}><Icon name="video" size={20} /></button>
       {/if}
     </div>
-    {#if voice}
-      <MenuItem icon="ear" colour="dusk" testid="person-aside" onclick={toggleVoiceWhisper}>{voice.whispers.isFor(person.id) ? t.aside.stop : t.aside.choose}</MenuItem>
+    {#if mayWhisper}
+      <MenuItem icon="ear" colour="dusk" testid="person-aside" onclick={toggleVoiceWhisper}>{whispers?.isFor(person.id) ? t.aside.stop : t.aside.choose}</MenuItem>
     {/if}
     <SafetyActions {person} {onclose} />
   {/if}

@@ -20,7 +20,7 @@ export class SignUpOffer {
 
   constructor(page: Page, connection: Connection, home: Home, navigation: Navigation) {
     const maySignUp = $derived(connection.home?.registration === "open" || connection.home?.registration === "approve");
-    const talking = $derived(navigation.place.kind === "room" && (navigation.session?.people.length ?? 0) > 1);
+    const talking = $derived(navigation.place.kind === "room" && (navigation.session?.roster.people.length ?? 0) > 1);
     this.#guest = $derived(maySignUp && !home.account && !page.claims);
     this.shown = $derived(this.#eligible && !this.#answered && this.#guest && navigation.place.kind === "ended" && navigation.place.reason === "left");
 

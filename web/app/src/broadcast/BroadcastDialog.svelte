@@ -2,23 +2,25 @@
   import type { BroadcastSettings, NewStreamKey } from "@hubbub/client";
   import { untrack } from "svelte";
   import { FormRequest } from "../state/app/form-request.svelte";
-  import { useConnection, usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { useConnection, usePage, useRoomPart } from "../state/context";
   import Field from "../ui/Field.svelte";
   import FormError from "../ui/FormError.svelte";
   import Modal from "../ui/Modal.svelte";
   import CopyField from "./CopyField.svelte";
 
   /** A host's controls for the public listen link and the stream keys. */
-  let { session, onclose }: { session: Session; onclose: () => void } = $props();
+  let { onclose }: { onclose: () => void } = $props();
   const { language } = usePage();
   const connection = useConnection();
+  const roomInfo = $derived.by(useRoomPart("roomInfo"));
+  const roster = $derived.by(useRoomPart("roster"));
+  const capture = $derived.by(useRoomPart("capture"));
   const t = $derived(language.t.broadcast);
   const attempt = new FormRequest(() => language.t.account.problem);
   const id = $props.id();
 
   const broadcasts = $derived(connection.client?.broadcasts);
-  const isPublic = $derived(session.broadcast?.public === true);
+  const isPublic = $derived(capture.broadcast?.public === true);
   let settings = $state.raw<BroadcastSettings>();
   let created = $state.raw<NewStreamKey>();
   let name = $state("");
@@ -26,7 +28,7 @@
   // Another host may switch the link too.
   $effect(() => {
     void isPublic;
-    untrack(() => void run((api) => api.settings(session.name)));
+    untrack(() => void run((api) => api.settings(roomInfo.name)));
   });
 
   async function run(request: (api: NonNullable<typeof broadcasts>) => Promise<BroadcastSettings>) {
@@ -35,16 +37,16 @@
   }
 
   async function switchLink({ currentTarget: input }: { currentTarget: HTMLInputElement }) {
-    await run((api) => api.setListenLink(session.name, input.checked));
+    await run((api) => api.setListenLink(roomInfo.name, input.checked));
     input.checked = settings?.listenToken !== undefined;
   }
 
   function createKey(event: SubmitEvent) {
     event.preventDefault();
     void run(async (api) => {
-      created = await api.createStreamKey(session.name, name.trim() || t.keys.defaultName);
+      created = await api.createStreamKey(roomInfo.name, name.trim() || t.keys.defaultName);
       name = "";
-      return api.settings(session.name);
+      return api.settings(roomInfo.name);
     });
   }
 
@@ -54,7 +56,7 @@
   }
 
   async function revoke(key: string) {
-    await run((api) => api.revokeStreamKey(session.name, key));
+    await run((api) => api.revokeStreamKey(roomInfo.name, key));
     document.getElementById(`${id}-keys`)?.focus(); // the button is gone
   }
 </script>
@@ -69,8 +71,8 @@
         </label>
         <p id="{id}-link" class="hint">{t.link.hint}</p>
         {#if settings.listenToken}
-          <CopyField label={t.link.audio} value={broadcasts.url("listen", session.name, settings.listenToken)} testid="listen-link" />
-          <CopyField label={t.link.whep} value={broadcasts.url("whep", session.name, settings.listenToken)} testid="whep-link" />
+          <CopyField label={t.link.audio} value={broadcasts.url("listen", roomInfo.name, settings.listenToken)} testid="listen-link" />
+          <CopyField label={t.link.whep} value={broadcasts.url("whep", roomInfo.name, settings.listenToken)} testid="whep-link" />
         {/if}
       </section>
       <section>
@@ -79,13 +81,13 @@
         {#each settings.streamKeys as key (key.id)}
           <div class="key" data-testid="stream-key">
             <strong class="cut">{key.name}</strong>
-            {#if session.people.some(({ user }) => user === key.user)}<span class="streaming">{t.keys.streaming}</span>{/if}
+            {#if roster.people.some(({ user }) => user === key.user)}<span class="streaming">{t.keys.streaming}</span>{/if}
             <button type="button" class="button" data-testid="revoke-stream-key" aria-label={t.keys.revokeOf(key.name)} onclick={() => revoke(key.id)}>{t.keys.revoke}</button>
           </div>
           {#if created?.key.id === key.id}
             <div class="created" role="group" aria-labelledby="{id}-steps" {@attach reveal}>
               <p id="{id}-steps">{t.obs.steps}</p>
-              <CopyField label={t.obs.server} value={broadcasts.url("whip", session.name)} testid="whip-url" />
+              <CopyField label={t.obs.server} value={broadcasts.url("whip", roomInfo.name)} testid="whip-url" />
               <CopyField label={t.obs.token} value={created.token} testid="stream-token" />
             </div>
           {/if}
@@ -95,7 +97,7 @@
           <button type="submit" class="button primary" data-testid="create-stream-key">{t.keys.create}</button>
         </form>
       </section>
-      {#if !connection.client?.roomList?.rooms.get(session.name)?.lasting}<p class="hint">{t.ephemeral}</p>{/if}
+      {#if !connection.client?.roomList?.rooms.get(roomInfo.name)?.lasting}<p class="hint">{t.ephemeral}</p>{/if}
     {/if}
     <FormError text={attempt.problem} />
   </div>

@@ -1,37 +1,36 @@
 <script lang="ts">
   import DevicesButton from "../room/DevicesButton.svelte";
   import MuteButton from "../room/MuteButton.svelte";
-  import { useCalls, usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { useCalls, useOptionalRoomPart, usePage } from "../state/context";
   import ControlBar from "../room/ControlBar.svelte";
   import ControlButton from "../ui/ControlButton.svelte";
   import { shortcutFor } from "../ui/shortcuts";
   import VideoControls from "../video/VideoControls.svelte";
 
   interface Props {
-    session: Session | null;
     chat: { readonly shown: boolean; readonly unread: number; readonly toggle: () => void };
   }
-  let { session, chat }: Props = $props();
+  let { chat }: Props = $props();
   const { language } = usePage();
   const calls = useCalls();
+  const voice = $derived.by(useOptionalRoomPart("voice"));
   const t = $derived(language.t.controls);
 </script>
 
-<ControlBar {session}>
-  {#if session}
+<ControlBar>
+  {#if voice}
     <div class="voice">
-      <MuteButton {session} />
-      <DevicesButton {session} />
+      <MuteButton />
+      <DevicesButton />
     </div>
-    <VideoControls {session} flip />
+    <VideoControls flip />
     <ControlButton
-      icon={session.voice.deafened ? "headphones-off" : "headphones"}
-      label={session.voice.deafened ? t.undeafen : t.deafen}
+      icon={voice.deafened ? "headphones-off" : "headphones"}
+      label={voice.deafened ? t.undeafen : t.deafen}
       testid="deafen"
       shortcut={shortcutFor("deafen")}
-      pressed={session.voice.deafened}
-      onclick={() => session.voice.toggleDeafened()}
+      pressed={voice.deafened}
+      onclick={() => voice.toggleDeafened()}
     />
     <ControlButton icon="chat" label={chat.unread > 0 ? `${t.chat}, ${language.t.chat.unreadCount(chat.unread)}` : t.chat} testid="chat-toggle" expanded={chat.shown} onclick={chat.toggle}>
       {#if chat.unread > 0}<span class="tally" data-testid="chat-unread">{chat.unread > 99 ? "99+" : chat.unread}</span>{/if}

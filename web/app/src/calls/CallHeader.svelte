@@ -1,8 +1,7 @@
 <script lang="ts">
   import type { Participant } from "@hubbub/client";
-  import { usePage } from "../state/context";
+  import { useOptionalRoomPart, usePage } from "../state/context";
   import type { CurrentCall } from "../state/room/navigation.svelte";
-  import type { Session } from "../state/room/session.svelte";
   import EncryptionBadge from "../room/EncryptionBadge.svelte";
   import PersonMenu from "../room/PersonMenu.svelte";
   import PictureInPictureButton from "../room/PictureInPictureButton.svelte";
@@ -14,17 +13,17 @@
 
   interface Props {
     current: CurrentCall;
-    session: Session | null;
     other: Participant | undefined;
     /** Whether a video fills the stage. */
     hasVideo: boolean;
     fullScreen: FullScreen;
     onback?: (() => void) | undefined;
   }
-  let { current, session, other, hasVideo, fullScreen, onback }: Props = $props();
+  let { current, other, hasVideo, fullScreen, onback }: Props = $props();
   const { dialog, language } = usePage();
+  const video = $derived.by(useOptionalRoomPart("video"));
   const t = $derived(language.t);
-  const video = $derived(current.media === "video" || hasVideo || Boolean(session?.video.camera));
+  const isVideoCall = $derived(current.media === "video" || hasVideo || Boolean(video?.camera));
 
   let now = $state(Date.now());
   $effect(() => {
@@ -42,14 +41,14 @@
   {#snippet mark()}{#if onback}{@render tool("back", "back", t.home.back, "", onback)}{/if}{/snippet}
   {#snippet line()}
     <div class="facts">
-      <span class="kind">{video ? t.call.video : t.call.audio}</span>
+      <span class="kind">{isVideoCall ? t.call.video : t.call.audio}</span>
       <span class="time" role="timer" aria-label={t.call.lasted} data-testid="call-duration">{duration(now - current.since)}</span>
-      {#if session}<EncryptionBadge {session} /><ConnectionButton {session} />{/if}
+      {#if video}<EncryptionBadge /><ConnectionButton />{/if}
     </div>
   {/snippet}
   {#snippet tools()}
     {#if hasVideo && other}{@render tool("call-volume", "speaker", t.video.volume(current.person.name), "", (event) => (anchor = event.currentTarget))}{/if}
-    {#if session}<PictureInPictureButton {session} over={hasVideo} />{/if}
+    {#if video}<PictureInPictureButton over={hasVideo} />{/if}
     {#if fullScreen.supported && (hasVideo || fullScreen.on)}
       {@render tool("fullscreen", fullScreen.on ? "shrink" : "expand", fullScreen.on ? t.video.leaveFullscreen : t.video.fullscreen, "F", (event) => fullScreen.toggle(event.currentTarget.closest("main")!))}
     {/if}
@@ -57,8 +56,8 @@
   {/snippet}
 </TopBar>
 
-{#if anchor && session && other}
-  <PersonMenu person={other} {session} {anchor} onclose={() => (anchor = null)} />
+{#if anchor && other}
+  <PersonMenu person={other} {anchor} onclose={() => (anchor = null)} />
 {/if}
 
 <style>

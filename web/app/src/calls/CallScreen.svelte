@@ -1,13 +1,12 @@
 <script lang="ts">
+  import { useOptionalRoomPart } from "../state/context";
   import type { Snippet } from "svelte";
   import ChatPanel from "../chat/ChatPanel.svelte";
   import type { CurrentCall } from "../state/room/navigation.svelte";
-  import type { Session } from "../state/room/session.svelte";
   import CallView from "./CallView.svelte";
 
   interface Props {
     current: CurrentCall;
-    session: Session | null;
     chatShown?: boolean;
     /** The stored conversation of the two people. Without one, the call has a chat that ends with it. */
     conversation?: Snippet | undefined;
@@ -17,17 +16,18 @@
     onback?: (() => void) | undefined;
   }
   /** A call with its chat beside it, or below it on a phone. */
-  let { current, session, chatShown = $bindable(false), conversation, unread = 0, onback }: Props = $props();
+  let { current, chatShown = $bindable(false), conversation, unread = 0, onback }: Props = $props();
+  const chat = $derived.by(useOptionalRoomPart("chat"));
 </script>
 
-<div class="screen" class:with-chat={chatShown && (conversation || session)}>
+<div class="screen" class:with-chat={chatShown && (conversation || chat)}>
   <div class="call">
-    <CallView {current} {session} {onback} chat={{ shown: chatShown, unread: conversation ? unread : (session?.chat.unread ?? 0), toggle: () => (chatShown = !chatShown) }} />
+    <CallView {current} {onback} chat={{ shown: chatShown, unread: conversation ? unread : (chat?.unread ?? 0), toggle: () => (chatShown = !chatShown) }} />
   </div>
   {#if chatShown}
     <div class="chat">
       {#if conversation}{@render conversation()}
-      {:else if session}<ChatPanel {session} onclose={() => (chatShown = false)} />{/if}
+      {:else if chat}<ChatPanel onclose={() => (chatShown = false)} />{/if}
     </div>
   {/if}
 </div>

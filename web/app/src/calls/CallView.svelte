@@ -1,8 +1,7 @@
 <script lang="ts">
   import type { ComponentProps } from "svelte";
-  import { usePage } from "../state/context";
+  import { useOptionalRoomPart, usePage } from "../state/context";
   import type { CurrentCall } from "../state/room/navigation.svelte";
-  import type { Session } from "../state/room/session.svelte";
   import Banner from "../room/Banner.svelte";
   import KeyboardShortcuts from "../room/KeyboardShortcuts.svelte";
   import PersonMenu from "../room/PersonMenu.svelte";
@@ -19,35 +18,38 @@
 
   interface Props {
     current: CurrentCall;
-    /** Set once the call's room is joined. */
-    session: Session | null;
     chat: ComponentProps<typeof CallControls>["chat"];
     onback?: (() => void) | undefined;
   }
-  let { current, session, chat, onback }: Props = $props();
+  let { current, chat, onback }: Props = $props();
   let scene: HTMLElement;
   const { dialog, language } = usePage();
+  const roster = $derived.by(useOptionalRoomPart("roster"));
+  const transport = $derived.by(useOptionalRoomPart("transport"));
+  const voice = $derived.by(useOptionalRoomPart("voice"));
+  const video = $derived.by(useOptionalRoomPart("video"));
+  const announcer = $derived.by(useOptionalRoomPart("announcer"));
   const t = $derived(language.t.call);
   const { person } = $derived(current);
-  const other = $derived(session?.people.find(({ id }) => id !== session.self.id));
-  const connected = $derived(session !== null && other !== undefined && session.media === "connected");
+  const other = $derived(roster?.people.find(({ id }) => id !== roster?.self.id));
+  const connected = $derived(other !== undefined && transport?.media === "connected");
 
   /** The seat that the user chose to enlarge. */
   let front = $state<Seat>();
-  const theirScreen = $derived(Boolean(session && other && session.video.of(other, "screen")));
-  const theirCamera = $derived(Boolean(session && other && session.video.of(other, "camera")));
-  const seats = $derived(seatsOf({ theirScreen, theirCamera, ownCamera: Boolean(session?.video.camera) }, front));
+  const theirScreen = $derived(Boolean(other && video?.of(other, "screen")));
+  const theirCamera = $derived(Boolean(other && video?.of(other, "camera")));
+  const seats = $derived(seatsOf({ theirScreen, theirCamera, ownCamera: Boolean(video?.camera) }, front));
   // New remote video takes the stage.
   $effect(() => {
     if (theirScreen || theirCamera) front = undefined;
   });
   const status = $derived(
-    !session ? t.connecting
+    !roster ? t.connecting
     : !other ? t.waiting(person.name)
     : other.state === "reconnecting" ? t.reconnecting(person.name)
-    : session.media === "connecting" ? t.connecting
+    : transport?.media === "connecting" ? t.connecting
     : other.muted ? t.theyAreMuted(person.name)
-    : other.camera && !session.video.of(other, "camera") ? language.t.video.onItsWay(person.name)
+    : other.camera && !video?.of(other, "camera") ? language.t.video.onItsWay(person.name)
     : "",
   );
 
@@ -95,13 +97,12 @@
 </script>
 
 <svelte:window onkeydown={onfocusin} />
-{#if session}
+{#if voice}
   <KeyboardShortcuts
-    {session}
     onkey={(action) => {
       if (action === "shortcuts") dialog.open = action;
       if (action === "fullscreen" && (hasVideo || fullScreen.on)) fullScreen.toggle(scene);
-      if (action === "deafen") session.voice.toggleDeafened();
+      if (action === "deafen") voice.toggleDeafened();
     }}
   />
 {/if}
@@ -118,8 +119,8 @@
   class:untouchable={still && byTouch}
   data-theme={hasVideo ? "dark" : undefined}
   data-testid="call"
-  data-state={session?.connection ?? "connecting"}
-  data-media={session?.media ?? "none"}
+  data-state={transport?.connection ?? "connecting"}
+  data-media={transport?.media ?? "none"}
   data-connected={connected}
   data-person={person.name}
   data-large={seats.large ?? "portrait"}
@@ -129,26 +130,26 @@
   {onfocusin}
   {onclick}
 >
-  {#if session && seats.large}
+  {#if roster && seats.large}
     <div class="large" style:top="{free.top}px" style:bottom="{free.bottom}px">
       <div class="frame" style:width="{frame.width}px" style:height="{frame.height}px">
-        <SeatVideo seat={seats.large} {session} {person} onaspect={(now) => (aspect = now)} />
+        <SeatVideo seat={seats.large} {person} onaspect={(now) => (aspect = now)} />
       </div>
     </div>
   {/if}
 
   <div class="head" bind:clientHeight={headerHeight}>
-    <CallHeader {current} {session} {other} {hasVideo} {fullScreen} {onback} />
+    <CallHeader {current} {other} {hasVideo} {fullScreen} {onback} />
     <div class="banner">
-      {#if session}<Banner {session} />{/if}
+      {#if roster}<Banner />{/if}
     </div>
   </div>
 
   <div class="stage">
     {#if !seats.large}
       <div class="other">
-        {#if session && other}
-          <Tile person={other} {session} density="roomy" onopen={(_, at) => (anchor = at)} />
+        {#if other}
+          <Tile person={other} density="roomy" onopen={(_, at) => (anchor = at)} />
         {:else}
           <Avatar {person} size="var(--tile)" />
           <p class="name" aria-hidden="true">{person.name}</p>
@@ -156,23 +157,23 @@
       </div>
     {/if}
     <p class="status" class:empty={!status} role="status" data-testid="call-status">{status}</p>
-    {#if session && !seats.large && seats.small.length === 0}
+    {#if roster && !seats.large && seats.small.length === 0}
       <div class="own">
-        <Tile person={session.self} {session} density="compact" onopen={() => (dialog.open = "settings")} />
+        <Tile person={roster.self} density="compact" onopen={() => (dialog.open = "settings")} />
       </div>
     {/if}
   </div>
 
-  <div class="foot" bind:clientHeight={dockHeight}><CallControls {session} {chat} /></div>
+  <div class="foot" bind:clientHeight={dockHeight}><CallControls {chat} /></div>
 
-  {#if session && seats.small.length > 0}
-    <VideoThumbnails seats={seats.small} {session} {person} top={still ? 0 : headerHeight - (hasVideo ? 16 : 0)} bottom={still ? 0 : dockHeight - 8} onfront={(seat) => (front = seat)} />
+  {#if roster && seats.small.length > 0}
+    <VideoThumbnails seats={seats.small} {person} top={still ? 0 : headerHeight - (hasVideo ? 16 : 0)} bottom={still ? 0 : dockHeight - 8} onfront={(seat) => (front = seat)} />
   {/if}
-  <p class="unseen" aria-live="polite" data-testid="announcer">{session?.announcer.text}</p>
+  <p class="unseen" aria-live="polite" data-testid="announcer">{announcer?.text}</p>
 </main>
 
-{#if anchor && session && other}
-  <PersonMenu person={other} {session} {anchor} onclose={() => (anchor = null)} />
+{#if anchor && other}
+  <PersonMenu person={other} {anchor} onclose={() => (anchor = null)} />
 {/if}
 
 <style>

@@ -1,6 +1,6 @@
 <script lang="ts">
   import DeviceHelp from "../dialogs/DeviceHelp.svelte";
-  import { useConnection, useNavigation, usePage } from "../state/context";
+  import { useConnection, useOptionalRoomPart, usePage } from "../state/context";
   import DevicePicker from "../ui/DevicePicker.svelte";
   import Icon from "../ui/Icon.svelte";
   import VideoTrack from "../video/VideoTrack.svelte";
@@ -8,13 +8,14 @@
   /** The camera preview before a call. `choices` adds device pickers. */
   let { choices = false }: { choices?: boolean } = $props();
   const page = usePage();
+  const voice = $derived.by(useOptionalRoomPart("voice"));
+  const video = $derived.by(useOptionalRoomPart("video"));
   const { camera, language, microphone } = page;
   const connection = useConnection();
-  const navigation = useNavigation();
   const t = $derived(language.t.video);
   const own = $derived(connection.user ?? { id: "", name: page.name });
   /** The camera may already be published in a room. */
-  const shown = $derived(navigation.session?.video.camera ? navigation.session.video : null);
+  const shown = $derived(video?.camera ? video : null);
 
   function toggle() {
     if (shown) void shown.toggleCamera();
@@ -27,7 +28,7 @@
   }
 
   function pickMicrophone(id: string) {
-    void (navigation.session ? navigation.session.voice.useMicrophone(id) : microphone.choose(id));
+    void (voice ? voice.useMicrophone(id) : microphone.choose(id));
   }
 </script>
 

@@ -1,18 +1,17 @@
 <script lang="ts">
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import QualityBars from "../ui/QualityBars.svelte";
   import Popover from "../ui/Popover.svelte";
 
   /** The connection quality indicator, with statistics in a popover. */
-  let { session }: { session: Session } = $props();
   const { language } = usePage();
+  const transport = $derived.by(useRoomPart("transport"));
+  const { quality: video } = $derived.by(useRoomPart("video"));
   const t = $derived(language.t.connection);
-  const score = $derived(session.qualityScore ?? "unknown");
+  const score = $derived(transport.qualityScore ?? "unknown");
   const words = $derived(language.t.tile.quality[score]);
   const figures = $derived.by(() => {
-    const { quality } = session;
-    const { quality: video } = session.video;
+    const { quality } = transport;
     const rows: [string, string][] = [];
     if (quality?.roundTrip !== undefined) rows.push([t.roundTrip, `${Math.round(quality.roundTrip)} ms`]);
     if (quality?.loss !== undefined) rows.push([t.loss, `${(quality.loss * 100).toFixed(1)} %`]);

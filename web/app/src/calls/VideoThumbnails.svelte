@@ -1,8 +1,7 @@
 <script lang="ts">
   import type { User } from "@hubbub/client";
-  import { usePage } from "../state/context";
+  import { usePage, useRoomPart } from "../state/context";
   import type { Corner } from "../state/app/preferences.svelte";
-  import type { Session } from "../state/room/session.svelte";
   import Icon from "../ui/Icon.svelte";
   import { thumbnailSize, type Size } from "../video/framing";
   import { cornerByKey, cornerNear, cornerPosition, type Point } from "./corner";
@@ -12,15 +11,17 @@
 
   interface Props {
     seats: readonly Seat[];
-    session: Session;
     person: User;
     /** Insets at the top and bottom, in CSS pixels. */
     top: number;
     bottom: number;
     onfront: (seat: Seat) => void;
   }
-  let { seats, session, person, top, bottom, onfront }: Props = $props();
+  let { seats, person, top, bottom, onfront }: Props = $props();
   const { language, preferences } = usePage();
+  const roster = $derived.by(useRoomPart("roster"));
+  const voice = $derived.by(useRoomPart("voice"));
+  const announcer = $derived.by(useRoomPart("announcer"));
   const t = $derived(language.t.video);
 
   let place = $state<Size>({ width: 0, height: 0 });
@@ -47,7 +48,7 @@
     dragged = null;
     if (corner === preferences.corner) return;
     preferences.corner = corner;
-    session.announcer.announce(t.moved[corner]);
+    announcer.announce(t.moved[corner]);
   }
 
   const moving = draggable({
@@ -84,14 +85,14 @@
         type="button"
         data-testid="call-small-picture"
         data-seat={seat}
-        class:speaking={own && session.isSpeaking(session.self)}
+        class:speaking={own && roster.isSpeaking(roster.self)}
         style:width="{width}px"
         style:height="{height}px"
         aria-label={seat.endsWith("portrait") ? names[seat]() : t.enlarge(names[seat]())}
         onclick={() => onfront(seat)}
       >
-        <SeatVideo {seat} {session} {person} portrait="{height * 0.66}px" onaspect={(aspect) => (aspects[seat] = aspect)} />
-        {#if own && (session.voice.muted || !session.voice.hasMicrophone)}
+        <SeatVideo {seat} {person} portrait="{height * 0.66}px" onaspect={(aspect) => (aspects[seat] = aspect)} />
+        {#if own && (voice.muted || !voice.hasMicrophone)}
           <span class="muted" title={language.t.tile.muted}><Icon name="microphone-off" size={16} /></span>
         {/if}
       </button>

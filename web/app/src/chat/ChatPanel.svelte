@@ -1,6 +1,5 @@
 <script lang="ts">
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import Icon from "../ui/Icon.svelte";
   import { isGatewayUser } from "../text/gateway-user";
   import Composer from "./Composer.svelte";
@@ -9,29 +8,33 @@
   import WriteGuard from "./WriteGuard.svelte";
 
   /** A room's chat, as a side panel or drawer. */
-  let { session, onclose }: { session: Session; onclose: () => void } = $props();
+  let { onclose }: { onclose: () => void } = $props();
   const { language } = usePage();
+  const roomInfo = $derived.by(useRoomPart("roomInfo"));
+  const roster = $derived.by(useRoomPart("roster"));
+  const permissions = $derived.by(useRoomPart("permissions"));
+  const chat = $derived.by(useRoomPart("chat"));
   const t = $derived(language.t.chat);
-  const others = $derived(session.people.filter((person) => person.user !== session.self.user && !isGatewayUser(person.user)));
+  const others = $derived(roster.people.filter((person) => person.user !== roster.self.user && !isGatewayUser(person.user)));
 </script>
 
 <aside data-testid="chat" aria-label={t.title}>
   <header class="panel-head">
     <h2>{t.title}</h2>
-    <PinsButton chat={session.chat} />
+    <PinsButton {chat} />
     <button type="button" class="icon-button" aria-label={t.close} title={t.close} onclick={onclose}><Icon name="close" /></button>
   </header>
-  {#key session.chat.kept}
-    <MessageLog chat={session.chat} room={session.chat} mayDelete={session.mayModerate}>
+  {#key chat.kept}
+    <MessageLog {chat} room={chat} mayDelete={permissions.mayModerate}>
       {#snippet empty()}
         <Icon name="chat" size={34} />
         <p>{t.empty}</p>
-        <p class="hint">{session.key === undefined ? t.emptyHint : language.t.encryption.chatHint}</p>
+        <p class="hint">{roomInfo.key === undefined ? t.emptyHint : language.t.encryption.chatHint}</p>
       {/snippet}
     </MessageLog>
   {/key}
-  <WriteGuard chat={session.chat} hostsOnly={session.settings?.announcement && !session.mayModerate && !session.chat.target}>
-    <Composer chat={session.chat} room={session.chat} {others} placeholder={t.placeholder} />
+  <WriteGuard {chat} hostsOnly={roomInfo.settings?.announcement && !permissions.mayModerate && !chat.target}>
+    <Composer {chat} room={chat} {others} placeholder={t.placeholder} />
   </WriteGuard>
 </aside>
 

@@ -1,13 +1,14 @@
 <script lang="ts">
-  import { useNavigation, usePage } from "../state/context";
+  import { useOptionalRoomPart, usePage } from "../state/context";
   import Modal from "../ui/Modal.svelte";
   import DeviceHelp from "./DeviceHelp.svelte";
 
   /** Explains why a device cannot be opened in a room or call. */
   let { device }: { device: "microphone" | "camera" } = $props();
   const page = usePage();
+  const voice = $derived.by(useOptionalRoomPart("voice"));
+  const video = $derived.by(useOptionalRoomPart("video"));
   const { dialog, language } = page;
-  const navigation = useNavigation();
   const { error: trouble } = $derived(page[device]);
 
   // Clear the error once it has been read.
@@ -17,7 +18,7 @@
 
   async function retry() {
     dialog.open = null;
-    await (device === "microphone" ? navigation.session?.voice.toggleMuted() : navigation.session?.video.cameraOn());
+    await (device === "microphone" ? voice?.toggleMuted() : video?.cameraOn());
   }
 </script>
 

@@ -4,7 +4,7 @@
   import { echo, type EchoPhase } from "../audio/echo";
   import MusicSwitch from "../ui/MusicSwitch.svelte";
   import { testSpeaker } from "../audio/speaker-test";
-  import { useCalls, useNavigation, usePage, useRooms } from "../state/context";
+  import { useCalls, useOptionalRoomPart, usePage, useRooms } from "../state/context";
   import { noiseLevels, processing } from "../state/app/preferences.svelte";
   import BlurSwitch from "../ui/BlurSwitch.svelte";
   import Choices from "../ui/Choices.svelte";
@@ -18,12 +18,12 @@
   /** Selects and tests the microphone, speaker and camera without publishing them. */
   let { inputMode }: { inputMode: Snippet } = $props();
   const page = usePage();
+  const voice = $derived.by(useOptionalRoomPart("voice"));
+  const video = $derived.by(useOptionalRoomPart("video"));
   const { camera, devices, language, microphone, preferences } = page;
-  const navigation = useNavigation();
   const calls = useCalls();
   const rooms = useRooms();
   const t = $derived(language.t.voice);
-  const session = $derived(navigation.session);
 
   let phase = $state<EchoPhase>("idle");
   let playing = $state(false);
@@ -57,19 +57,19 @@
 
   /** Closes a device unless a room or call now uses it. */
   function release(device: "microphone" | "camera") {
-    const used = device === "microphone" ? session?.voice.hasMicrophone : session?.video.camera;
+    const used = device === "microphone" ? voice?.hasMicrophone : video?.camera;
     if (opened[device] && !used && !rooms.joining && !calls.busy) page[device].close();
     opened[device] = false;
   }
 
   async function pickMicrophone(id: string) {
-    if (session) await session.voice.useMicrophone(id);
+    if (voice) await voice.useMicrophone(id);
     else if (microphone.track) await microphone.choose(id);
     else preferences.microphone = id;
   }
 
   async function pickCamera(id: string) {
-    if (session?.video.camera) await session.video.useCamera(id);
+    if (video?.camera) await video.useCamera(id);
     else if (camera.track) await camera.choose(id);
     else preferences.camera = id;
   }
@@ -77,7 +77,7 @@
   async function hearSelf() {
     const { track } = microphone;
     if (!track) return;
-    const releaseHold = session?.voice.holdBack();
+    const releaseHold = voice?.holdBack();
     await echo(track, preferences.speaker, (next) => {
       phase = next;
       if (next !== "recording") releaseHold?.();
@@ -101,7 +101,7 @@
     {/if}
     <Meter level={() => microphone.level} label={before ? t.noiseAfter : language.t.microphone.level} testid="settings-meter" />
     <div class="row">
-      <p>{session && !session.voice.muted ? t.tryHintOpen : t.tryHint}</p>
+      <p>{voice && !voice.muted ? t.tryHintOpen : t.tryHint}</p>
       <button type="button" class="button quiet" data-testid="settings-echo" onclick={hearSelf} disabled={phase !== "idle"}>
         <Icon name={phase === "recording" ? "microphone" : "ear"} size={18} />
         {phase === "recording" ? t.speakNow : phase === "playing" ? t.playing : t.hearSelf}
@@ -131,7 +131,7 @@
 
 <div class="device">
   {#if devices.canSelectSpeaker && devices.speakers.length > 0}
-    <DevicePicker kind="speaker" testid="settings-speaker" onpick={(id) => (session ? session.voice.useSpeaker(id) : (preferences.speaker = id))} />
+    <DevicePicker kind="speaker" testid="settings-speaker" onpick={(id) => (voice ? voice.useSpeaker(id) : (preferences.speaker = id))} />
   {/if}
   <button type="button" class="button try" data-testid="settings-try-speaker" onclick={trySpeaker} disabled={playing}><Icon name="speaker" size={18} /> {t.trySpeaker}</button>
   <label class="check"><input type="checkbox" data-testid="settings-stereo" bind:checked={preferences.stereo} /> {language.t.input.stereo}</label>

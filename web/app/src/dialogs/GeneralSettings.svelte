@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { useNavigation, usePage } from "../state/context";
+  import { useOptionalRoomPart, usePage } from "../state/context";
   import { openConnectionTest } from "../state/app/global-dialogs.svelte";
   import QualityField from "../room-settings/QualityField.svelte";
   import Segments from "../ui/Segments.svelte";
@@ -7,21 +7,22 @@
   /** Room settings, the connection test and appearance. */
   let { onclose }: { onclose: () => void } = $props();
   const { dialog, language, preferences } = usePage();
-  const navigation = useNavigation();
+  const roomInfo = $derived.by(useOptionalRoomPart("roomInfo"));
+  const permissions = $derived.by(useOptionalRoomPart("permissions"));
+  const hostActions = $derived.by(useOptionalRoomPart("hostActions"));
   const t = $derived(language.t.settings);
-  const session = $derived(navigation.session);
 </script>
 
-{#if session?.mayModerate && !session.inCall}
+{#if permissions?.mayModerate && roomInfo && !roomInfo.inCall}
   <section>
     <h3>{t.room}</h3>
-    {#if session.controlsInvites}
+    {#if permissions.controlsInvites}
       <label class="check">
-        <input type="checkbox" data-testid="settings-inviting" bind:checked={() => session.inviting, (allowed) => void session.allowInviting(allowed)} />
+        <input type="checkbox" data-testid="settings-inviting" bind:checked={() => roomInfo.inviting, (allowed) => void hostActions?.allowInviting(allowed)} />
         {t.inviting}
       </label>
     {/if}
-    <QualityField testid="settings-quality" bind:quality={() => session.soundQuality, (quality) => void session.setSoundQuality(quality)} />
+    <QualityField testid="settings-quality" bind:quality={() => roomInfo.soundQuality, (quality) => void hostActions?.setSoundQuality(quality)} />
   </section>
 {/if}
 

@@ -2,7 +2,7 @@
   import BlockedUsers from "./BlockedUsers.svelte";
   import GeneralSettings from "./GeneralSettings.svelte";
   import NotificationSettings from "./NotificationSettings.svelte";
-  import { useConnection, useNavigation, usePage } from "../state/context";
+  import { useConnection, useOptionalRoomPart, usePage } from "../state/context";
   import { openSignIn } from "../state/app/global-dialogs.svelte";
   import { toName } from "../text/display-name";
   import Modal from "../ui/Modal.svelte";
@@ -10,11 +10,12 @@
   import VoiceSettings from "./VoiceSettings.svelte";
 
   const page = usePage();
+  const roster = $derived.by(useOptionalRoomPart("roster"));
+  const permissions = $derived.by(useOptionalRoomPart("permissions"));
+  const ownActions = $derived.by(useOptionalRoomPart("ownActions"));
   const { dialog, language, preferences } = page;
-  const navigation = useNavigation();
   const t = $derived(language.t.settings);
   const connection = useConnection();
-  const session = $derived(navigation.session);
   const account = $derived(connection.home?.account);
   /** A guest can sign in or sign up, even mid-room. */
   const guest = $derived(connection.home !== undefined && !account && !page.claims);
@@ -30,9 +31,9 @@
   function rename() {
     const next = toName(name);
     if (next === "") name = preferences.name;
-    else if (next !== session?.self.name) {
+    else if (next !== roster?.self.name) {
       preferences.name = next;
-      void session?.rename(next);
+      void ownActions?.rename(next);
     }
   }
 
@@ -44,7 +45,7 @@
 
 <Modal title={t.title} testid="settings-dialog" onclose={close}>
   <div class="groups">
-    {#if !account && (session ? session.mayRename : !page.claims?.name)}
+    {#if !account && (permissions ? permissions.mayRename : !page.claims?.name)}
       <form
         class="field"
         onsubmit={(event) => {

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { useNavigation, usePage } from "../state/context";
+  import { useOptionalRoomPart, usePage } from "../state/context";
   import type { TalkMode } from "../state/app/preferences.svelte";
   import DeviceSettings from "./DeviceSettings.svelte";
   import RemoteControl from "./RemoteControl.svelte";
@@ -7,13 +7,12 @@
 
   /** Devices and input mode. */
   const page = usePage();
+  const voice = $derived.by(useOptionalRoomPart("voice"));
   const { language, preferences } = page;
-  const navigation = useNavigation();
   const t = $derived(language.t.settings);
-  const session = $derived(navigation.session);
 
   function talk(mode: TalkMode) {
-    if (session) session.voice.useTalkMode(mode);
+    if (voice) voice.useTalkMode(mode);
     else preferences.talkMode = mode;
   }
 </script>

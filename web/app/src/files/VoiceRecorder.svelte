@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Upload } from "@hubbub/client";
   import type { Chat } from "../state/room/chat.svelte";
-  import { useCalls, useNavigation, usePage } from "../state/context";
+  import { useCalls, useOptionalRoomPart, usePage } from "../state/context";
   import { duration } from "../text/duration";
   import type { Tray } from "./uploads/tray.svelte";
   import Icon from "../ui/Icon.svelte";
@@ -24,14 +24,14 @@
    */
   let { chat, tray, busy = $bindable(), onsend, onsent }: Props = $props();
   const { dialog, language, microphone } = usePage();
-  const navigation = useNavigation();
   const calls = useCalls();
+  const voice = $derived.by(useOptionalRoomPart("voice"));
   const t = $derived(language.t.files);
 
   const recorder = new Recorder({
     microphone,
-    holdBack: () => navigation.session?.voice.holdBack() ?? (() => {}),
-    isShared: () => calls.busy || navigation.session?.voice.hasMicrophone === true,
+    holdBack: () => voice?.holdBack() ?? (() => {}),
+    isShared: () => calls.busy || voice?.hasMicrophone === true,
   });
   // A recording can finish after the composer is destroyed, and must stay with its conversation.
   // svelte-ignore state_referenced_locally -- remounted for each conversation
@@ -68,7 +68,7 @@
   async function begin() {
     announcement = "";
     chat.files.player.pause();
-    if (await recorder.begin()) announcement = navigation.session ? t.recordingUnheard : t.recording;
+    if (await recorder.begin()) announcement = voice ? t.recordingUnheard : t.recording;
     else if (microphone.error) {
       held = null;
       dialog.open = "microphone";
@@ -161,7 +161,7 @@
   <Icon name={recorded ? "send" : recording && !held ? "check" : "microphone"} size={recorded ? 20 : 22} />
 </button>
 {#if held && recording}<span class="lock" aria-hidden="true"><Icon name="up" size={16} /> <Icon name="lock" size={18} /></span>{/if}
-{#if recording && navigation.session}<p class="unheard">{t.recordingUnheard}</p>{/if}
+{#if recording && voice}<p class="unheard">{t.recordingUnheard}</p>{/if}
 <p class="unseen" role="status">{announcement}</p>
 
 <style>

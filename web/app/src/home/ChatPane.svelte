@@ -5,7 +5,7 @@
   import MessageLog from "../chat/MessageLog.svelte";
   import WriteGuard from "../chat/WriteGuard.svelte";
   import { Chat } from "../state/room/chat.svelte";
-  import { useHome, useNavigation, usePage } from "../state/context";
+  import { useHome, useOptionalRoomPart, usePage } from "../state/context";
   import type { VoiceClient } from "../state/app/voice-client";
   import type { Named } from "../text/markdown";
   import { isTextInput, producesText } from "../ui/shortcuts";
@@ -28,7 +28,7 @@
   let { client, id, seq, people, placeholder, mayDelete = false, hostsOnly, onchat, empty }: Props = $props();
   const { drafts, language, trays, preferences } = usePage();
   const home = useHome();
-  const navigation = useNavigation();
+  const voice = $derived.by(useOptionalRoomPart("voice"));
   // svelte-ignore state_referenced_locally -- remounted for each client
   const chat = new Chat(client, { drafts, trays, people: () => people() });
 
@@ -48,7 +48,7 @@
   // Typing anywhere goes to the composer, except for the push-to-talk key. The composer must have focus before the
   // browser inserts the character.
   function onkeydown(event: KeyboardEvent) {
-    const talks = navigation.session !== null && event.code === preferences.talkKey.code;
+    const talks = voice !== undefined && event.code === preferences.talkKey.code;
     if (talks || event.isComposing || event.key === " " || !producesText(event) || isTextInput(event.target)) return;
     if (document.querySelector("dialog[open], :popover-open")) return;
     chat.focus();

@@ -5,7 +5,7 @@
   import Room from "../room/Room.svelte";
   import TextRoom from "../room/TextRoom.svelte";
   import IdlePrompt from "../room/IdlePrompt.svelte";
-  import { useHome, useNavigation, usePage } from "../state/context";
+  import { useHome, useNavigation, useOptionalRoomPart, usePage } from "../state/context";
   import ConversationView from "./ConversationView.svelte";
   import { openRoomSettings } from "../state/app/global-dialogs.svelte";
   import HomeCall from "./HomeCall.svelte";
@@ -25,23 +25,27 @@
   const home = useHome();
   const navigation = useNavigation();
   const { dialog, preferences, titles } = usePage();
+  const roomInfo = $derived.by(useOptionalRoomPart("roomInfo"));
+  const ownActions = $derived.by(useOptionalRoomPart("ownActions"));
+  const voice = $derived.by(useOptionalRoomPart("voice"));
+  const video = $derived.by(useOptionalRoomPart("video"));
+  const announcer = $derived.by(useOptionalRoomPart("announcer"));
   const narrow = new MediaQuery(narrowWindow);
-  const session = $derived(navigation.session);
   const call = $derived(home.callShown ? navigation.call : null);
   /** Whether the joined room or the call is in view, with its own controls. */
   const inVoice = $derived(call !== null || home.inVoiceRoom);
   // In wider windows a screen share is readable beside the sidebar.
   const small = new MediaQuery("max-width: 2000px");
-  const shared = $derived(session?.video.presenter !== undefined);
+  const shared = $derived(video?.presenter !== undefined);
   const sidebar = new SidebarState(() => shared && inVoice && small.current);
   $effect(() => {
     if (!shared) sidebar.resetOverride();
   });
   const folded = $derived(!narrow.current && sidebar.collapsed);
   const onback = $derived(narrow.current ? () => home.back() : undefined);
-  /** Handles the shortcuts dialog key while no session's `Keys` does. */
+  /** Handles the shortcuts dialog key while no `KeyboardShortcuts` does. */
   function onkeydown(event: KeyboardEvent) {
-    if (session || actionOf(event) !== "shortcuts") return;
+    if (roomInfo || actionOf(event) !== "shortcuts") return;
     event.preventDefault();
     dialog.open = "shortcuts";
   }
@@ -57,30 +61,29 @@
 <svelte:window {onkeydown} />
 
 <!-- Voice shortcuts work in every view. The joined room mounts its own. -->
-{#if session && !inVoice}
+{#if roomInfo && !inVoice}
   <KeyboardShortcuts
-    {session}
     onkey={(action) => {
-      if (action === "hand" && !session.inCall) void session.toggleHand();
-      else if (action === "deafen") session.voice.toggleDeafened();
+      if (action === "hand" && !roomInfo.inCall) void ownActions?.toggleHand();
+      else if (action === "deafen") voice?.toggleDeafened();
       else if (action === "shortcuts") dialog.open = action;
     }}
   />
-  <p class="unseen" aria-live="polite">{session.announcer.text}</p>
+  <p class="unseen" aria-live="polite">{announcer?.text}</p>
 {/if}
 
 <div class="home" class:narrow={narrow.current} class:folded data-testid="home">
   {#if !narrow.current && !folded}<Sidebar />{/if}
   <div class="middle">
     {#if !narrow.current}<SidebarToggle {sidebar} />{/if}
-    {#if session && !inVoice}<IdlePrompt {session} over />{/if}
+    {#if roomInfo && !inVoice}<IdlePrompt over />{/if}
     {#if call}<HomeCall current={call} {onback} />
     {:else if home.view.kind === "room"}
-      {#if session?.settings?.textOnly && home.inVoiceRoom}
-        {#key session}<TextRoom {session} />{/key}
-      {:else if session && home.inVoiceRoom}
-        {@const { name } = session}
-        {#key session}<Room {session} {onback} inHome onmanage={home.mayManage(name) ? () => openRoomSettings(name) : undefined} />{/key}
+      {#if roomInfo?.settings?.textOnly && home.inVoiceRoom}
+        {#key roomInfo}<TextRoom />{/key}
+      {:else if roomInfo && home.inVoiceRoom}
+        {@const { name } = roomInfo}
+        {#key roomInfo}<Room {onback} inHome onmanage={home.mayManage(name) ? () => openRoomSettings(name) : undefined} />{/key}
       {:else}
         {#key home.view.room}<RoomPreview name={home.view.room} seq={home.view.seq} {onback} />{/key}
       {/if}
@@ -91,7 +94,7 @@
   </div>
   {#if people}<PeoplePanel onclose={() => (narrow.current ? (home.peopleDrawer = false) : (preferences.peopleOpen = false))} />{/if}
   {#if narrow.current || folded}
-    {#if session && !inVoice}<div class="voice"><VoiceBar {session} /></div>{/if}
+    {#if roomInfo && !inVoice}<div class="voice"><VoiceBar /></div>{/if}
     {#if narrow.current && !reading}<Tabs />{/if}
   {/if}
 </div>

@@ -1,6 +1,6 @@
 <script lang="ts">
   import CallScreen from "../calls/CallScreen.svelte";
-  import { useConnection, useHome, useNavigation, usePage } from "../state/context";
+  import { useConnection, useHome, usePage } from "../state/context";
   import type { CurrentCall } from "../state/room/navigation.svelte";
   import Icon from "../ui/Icon.svelte";
   import ChatPane from "./ChatPane.svelte";
@@ -10,7 +10,6 @@
   const { language } = usePage();
   const home = useHome();
   const connection = useConnection();
-  const navigation = useNavigation();
   const t = $derived(language.t);
   const stored = $derived(home.conversations.find(({ id }) => id === home.callConversation));
 </script>
@@ -31,7 +30,7 @@
   </aside>
 {/snippet}
 
-<CallScreen {current} session={navigation.session} bind:chatShown={home.callChat} conversation={stored && conversation} unread={stored?.unread} {onback} />
+<CallScreen {current} bind:chatShown={home.callChat} conversation={stored && conversation} unread={stored?.unread} {onback} />
 
 <style>
   aside {

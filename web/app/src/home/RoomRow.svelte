@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { RoomSummary } from "@hubbub/client";
   import { MediaQuery } from "svelte/reactivity";
-  import { useHome, useNavigation, usePage } from "../state/context";
+  import { useHome, useNavigation, useOptionalRoomPart, usePage } from "../state/context";
   import { attributesOf } from "../state/room/attributes";
   import Icon from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";
@@ -14,39 +14,44 @@
   const { language, titles } = usePage();
   const home = useHome();
   const navigation = useNavigation();
+  const roomInfo = $derived.by(useOptionalRoomPart("roomInfo"));
+  const roster = $derived.by(useOptionalRoomPart("roster"));
+  const permissions = $derived.by(useOptionalRoomPart("permissions"));
+  const hostActions = $derived.by(useOptionalRoomPart("hostActions"));
+  const capture = $derived.by(useOptionalRoomPart("capture"));
   const t = $derived(language.t.home);
 
   const short = new MediaQuery("max-height: 760px");
   /** Lines of participants, including the overflow count. A short window leaves space for the other rooms. */
   const rowSize = $derived(short.current ? 5 : 7);
   const conversation = $derived(home.ofRoom(room.name));
-  const session = $derived(navigation.room === room.name ? navigation.session : null);
-  /** The joined room uses the session's live roster. */
+  const joined = $derived(navigation.room === room.name);
+  /** The joined room uses its live roster. */
   const people = $derived(
-    session
-      ? session.people.slice(0, rowSize).map((person) => ({
-        id: person.user, name: person.name, speaking: session.isSpeaking(person),
+    joined && roster
+      ? roster.people.slice(0, rowSize).map((person) => ({
+        id: person.user, name: person.name, speaking: roster.isSpeaking(person),
         muted: person.muted || person.role === "listener", serverMuted: person.serverMuted, deafened: attributesOf(person).deafened,
       }))
       : (room.people ?? []),
   );
   const textOnly = $derived(room.lasting?.textOnly === true);
   const kind = $derived(room.lasting?.announcement ? language.t.organize.announcements : textOnly ? language.t.organize.textOnly : "");
-  const count = $derived(session ? session.people.length : room.participants);
+  const count = $derived(joined && roster ? roster.people.length : room.participants);
   const maxShown = $derived(count > rowSize ? rowSize - 1 : rowSize);
 
-  /** The session from which the user may move participants. */
-  const own = $derived(navigation.session?.mayModerate && !navigation.session.inCall ? navigation.session : undefined);
+  /** Whether the user may move participants out of the joined room. */
+  const mayMove = $derived(permissions?.mayModerate === true && !roomInfo?.inCall);
   let over = $state(false);
   function ondragover(event: DragEvent) {
-    over = own !== undefined && own !== session && !textOnly && hasDraggedUser(event);
+    over = mayMove && !joined && !textOnly && hasDraggedUser(event);
     if (over) event.preventDefault();
   }
   function ondrop(event: DragEvent) {
     over = false;
-    if (!own || !hasDraggedUser(event)) return;
+    if (!mayMove || !hasDraggedUser(event)) return;
     event.preventDefault();
-    void own.move(room.name, [draggedUser(event)]);
+    void hostActions?.move(room.name, [draggedUser(event)]);
   }
 </script>
 
@@ -61,8 +66,8 @@
   <span class="title">
     <span class="name cut">{titles.of(room.name)}</span>
     {#if kind}<span class="unseen">, {kind}</span>{/if}
-    {#if session ? session.recording : room.recorded}<span class="recorded" title={language.t.recording.before} data-testid="row-recorded"><Icon name="record" size={16} /><span class="unseen">{language.t.recording.on}</span></span>{/if}
-    {#if session ? session.broadcast : room.broadcast}<span class="recorded" title={language.t.broadcast.notice} data-testid="row-broadcast"><Icon name="broadcast" size={16} /><span class="unseen">{language.t.broadcast.live}</span></span>{/if}
+    {#if joined ? capture?.recording : room.recorded}<span class="recorded" title={language.t.recording.before} data-testid="row-recorded"><Icon name="record" size={16} /><span class="unseen">{language.t.recording.on}</span></span>{/if}
+    {#if joined ? capture?.broadcast : room.broadcast}<span class="recorded" title={language.t.broadcast.notice} data-testid="row-broadcast"><Icon name="broadcast" size={16} /><span class="unseen">{language.t.broadcast.live}</span></span>{/if}
   </span>
   {#if conversation}<UnreadBadge {conversation} />{/if}
   {#if count > 0 && !textOnly}
@@ -70,7 +75,7 @@
       <span class="unseen">, {t.inside(count)}:</span>
       {#each people.slice(0, maxShown) as person (person.id)}
         {@const state = person.deafened ? language.t.tile.deafened : person.serverMuted ? language.t.safety.serverMuted : person.muted ? language.t.tile.muted : ""}
-        <span class="person" draggable={own !== undefined && own === session && person.id !== own.self.user} ondragstart={(event) => setDraggedUser(event, person.id)} role="presentation" data-testid="inside" data-name={person.name} data-speaking={person.speaking === true} data-muted={person.muted === true}>
+        <span class="person" draggable={mayMove && joined && person.id !== roster?.self.user} ondragstart={(event) => setDraggedUser(event, person.id)} role="presentation" data-testid="inside" data-name={person.name} data-speaking={person.speaking === true} data-muted={person.muted === true}>
           <Avatar {person} size="20px" speaking={person.speaking === true} />
           <span class="cut">{person.name}</span>
           {#if state}<span class:enforced={person.serverMuted} title={state}><Icon name={person.deafened ? "headphones-off" : "microphone-off"} size={15} /><span class="unseen">{state}</span></span>{/if}

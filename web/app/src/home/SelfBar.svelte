@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Account } from "@hubbub/client";
-  import { useNavigation, usePage } from "../state/context";
+  import { useOptionalRoomPart, usePage } from "../state/context";
   import Icon from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";
   import { openAccount } from "../state/app/global-dialogs.svelte";
@@ -9,7 +9,7 @@
 
   let { account }: { account: Account } = $props();
   const { dialog, language } = usePage();
-  const navigation = useNavigation();
+  const roomInfo = $derived.by(useOptionalRoomPart("roomInfo"));
   const t = $derived(language.t);
 </script>
 
@@ -23,7 +23,7 @@
   </button>
   <StatusButton />
   <!-- In a room, the voice bar above has the mute button. -->
-  {#if !navigation.session}<JoinMutedButton />{/if}
+  {#if !roomInfo}<JoinMutedButton />{/if}
   <button type="button" class="icon-button" data-testid="home-settings" title={t.controls.settings} aria-label={t.controls.settings} onclick={() => (dialog.open = "settings")}><Icon name="settings" /></button>
 </div>
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { useHome, useNavigation, usePage } from "../state/context";
+  import { useHome, useOptionalRoomPart, usePage } from "../state/context";
   import Icon from "../ui/Icon.svelte";
   import Logo from "../ui/Logo.svelte";
   import { openAdmin, openPeople } from "../state/app/global-dialogs.svelte";
@@ -12,9 +12,8 @@
 
   const { language } = usePage();
   const home = useHome();
-  const navigation = useNavigation();
+  const roomInfo = $derived.by(useOptionalRoomPart("roomInfo"));
   const t = $derived(language.t.home);
-  const session = $derived(navigation.session);
 </script>
 
 <nav aria-label={t.navigation}>
@@ -37,7 +36,7 @@
     <div class="results"><SearchResults /></div>
   {/if}
   <footer>
-    {#if session}<VoiceBar {session} />{/if}
+    {#if roomInfo}<VoiceBar />{/if}
     {#if home.account}<SelfBar account={home.account} />{/if}
   </footer>
 </nav>

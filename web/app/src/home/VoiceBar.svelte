@@ -1,42 +1,46 @@
 <script lang="ts">
-  import { useCalls, useHome, usePage, useRooms } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { useCalls, useHome, usePage, useRoomPart, useRooms } from "../state/context";
   import VoiceWhisperBar from "../room/VoiceWhisperBar.svelte";
   import Icon from "../ui/Icon.svelte";
   import { shortcutFor } from "../ui/shortcuts";
 
   /** Controls for the joined room or the call while the user views something else. */
-  let { session }: { session: Session } = $props();
   const { language, titles } = usePage();
   const home = useHome();
   const rooms = useRooms();
   const calls = useCalls();
-  const call = $derived(session.inCall ? calls.current : null);
+  const roomInfo = $derived.by(useRoomPart("roomInfo"));
+  const roster = $derived.by(useRoomPart("roster"));
+  const transport = $derived.by(useRoomPart("transport"));
+  const voice = $derived.by(useRoomPart("voice"));
+  const rings = $derived.by(useRoomPart("rings"));
+  const capture = $derived.by(useRoomPart("capture"));
+  const call = $derived(roomInfo.inCall ? calls.current : null);
   const t = $derived(language.t.controls);
-  const silent = $derived(session.voice.muted || !session.voice.hasMicrophone || session.listener);
+  const silent = $derived(voice.muted || !voice.hasMicrophone || roster.listener);
   const label = $derived(silent ? t.unmute : t.mute);
   const leave = $derived(call ? language.t.call.hangUp : t.leave);
-  const hearing = $derived(session.voice.deafened ? t.undeafen : t.deafen);
+  const hearing = $derived(voice.deafened ? t.undeafen : t.deafen);
 </script>
 
-<section aria-label={language.t.home.talkingIn} data-testid="voice-bar" data-room={session.name} data-state={session.connection}>
-  <button type="button" class="where" data-testid="voice-room" onclick={() => (call ? home.showCall() : home.show({ kind: "room", room: session.name }))}>
-    <span class="lamp" class:silent class:away={session.connection === "reconnecting"}><span {@attach session.isSpeaking(session.self) && session.rings.attach(session.self.id)}></span></span>
+<section aria-label={language.t.home.talkingIn} data-testid="voice-bar" data-room={roomInfo.name} data-state={transport.connection}>
+  <button type="button" class="where" data-testid="voice-room" onclick={() => (call ? home.showCall() : home.show({ kind: "room", room: roomInfo.name }))}>
+    <span class="lamp" class:silent class:away={transport.connection === "reconnecting"}><span {@attach roster.isSpeaking(roster.self) && rings.attach(roster.self.id)}></span></span>
     <span class="words">
-      <span class="label cut" class:recorded={session.recording || session.broadcast || session.transcribing}>{session.connection === "reconnecting" ? language.t.tile.reconnecting : session.recording ? `● ${language.t.recording.on}` : session.broadcast ? `● ${language.t.broadcast.live}` : session.transcribing ? `● ${language.t.captions.transcribing}` : session.voice.remote && session.voice.pushing ? language.t.input.remoteTalking : language.t.home.talkingIn}</span>
-      <strong class="cut">{call ? call.person.name : titles.of(session.name)}</strong>
+      <span class="label cut" class:recorded={capture.recording || capture.broadcast || capture.transcribing}>{transport.connection === "reconnecting" ? language.t.tile.reconnecting : capture.recording ? `● ${language.t.recording.on}` : capture.broadcast ? `● ${language.t.broadcast.live}` : capture.transcribing ? `● ${language.t.captions.transcribing}` : voice.remote && voice.pushing ? language.t.input.remoteTalking : language.t.home.talkingIn}</span>
+      <strong class="cut">{call ? call.person.name : titles.of(roomInfo.name)}</strong>
     </span>
   </button>
   <div class="controls">
-    <button type="button" class:on={!silent} data-testid="voice-mute" aria-pressed={silent} title="{label} ({shortcutFor("mute").text})" aria-label={label} onclick={() => session.voice.toggleMuted()}>
+    <button type="button" class:on={!silent} data-testid="voice-mute" aria-pressed={silent} title="{label} ({shortcutFor("mute").text})" aria-label={label} onclick={() => voice.toggleMuted()}>
       <Icon name={silent ? "microphone-off" : "microphone"} size={21} />
     </button>
-    <button type="button" class:off={session.voice.deafened} data-testid="voice-deafen" aria-pressed={session.voice.deafened} title={hearing} aria-label={hearing} onclick={() => session.voice.toggleDeafened()}>
-      <Icon name={session.voice.deafened ? "headphones-off" : "headphones"} size={21} />
+    <button type="button" class:off={voice.deafened} data-testid="voice-deafen" aria-pressed={voice.deafened} title={hearing} aria-label={hearing} onclick={() => voice.toggleDeafened()}>
+      <Icon name={voice.deafened ? "headphones-off" : "headphones"} size={21} />
     </button>
     <button type="button" class="leave" data-testid="voice-leave" title={leave} aria-label={leave} onclick={() => (call ? calls.hangUp() : rooms.requestLeave())}><Icon name={call ? "phone-off" : "leave"} size={21} /></button>
   </div>
-  {#if !home.inVoiceRoom && !home.callShown}<VoiceWhisperBar {session} />{/if}
+  {#if !home.inVoiceRoom && !home.callShown}<VoiceWhisperBar />{/if}
 </section>
 
 <style>

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { onMount, untrack } from "svelte";
   import DeviceHelp from "../dialogs/DeviceHelp.svelte";
-  import { useConnection, useNavigation, usePage, useRooms } from "../state/context";
+  import { useConnection, useOptionalRoomPart, usePage, useRooms } from "../state/context";
   import { openSignIn } from "../state/app/global-dialogs.svelte";
   import { isSameRoom, toRoomName } from "../text/room-name";
   import Doorway from "../ui/Doorway.svelte";
@@ -24,9 +24,9 @@
   /** `onready` is called once the form is shown. */
   let { onready }: { onready: () => void } = $props();
   const page = usePage();
+  const roomInfo = $derived.by(useOptionalRoomPart("roomInfo"));
   const { language, microphone, preferences, titles } = page;
   const connection = useConnection();
-  const navigation = useNavigation();
   const rooms = useRooms();
   const preJoin = new PreJoin(page, rooms);
   const t = $derived(language.t);
@@ -81,7 +81,7 @@
   });
 
   async function openIfAllowed() {
-    if (!(await microphone.allowed()) || rooms.joining || navigation.session || microphone.track || microphone.error) return;
+    if (!(await microphone.allowed()) || rooms.joining || roomInfo || microphone.track || microphone.error) return;
     await microphone.open();
   }
 

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { onMount } from "svelte";
   import { FormRequest } from "../state/app/form-request.svelte";
-  import { useConnection, useHome, useNavigation, usePage } from "../state/context";
+  import { useConnection, useHome, useNavigation, useOptionalRoomPart, usePage } from "../state/context";
   import { currentDialogCloser, openPeople } from "../state/app/global-dialogs.svelte";
   import { copy } from "../ui/copy";
   import Icon from "../ui/Icon.svelte";
@@ -21,6 +21,7 @@
   const connection = useConnection();
   const home = useHome();
   const navigation = useNavigation();
+  const roomInfo = $derived.by(useOptionalRoomPart("roomInfo"));
   const t = $derived(language.t.house);
   const attempt = new FormRequest(() => language.t.account.problem);
   const id = $props.id();
@@ -32,8 +33,8 @@
   let link = $state.raw<RoomLink>();
   let copied = $state(false);
   const phone = $derived(connection.client?.phone);
-  const locked = $derived(navigation.room === room && navigation.session?.locked === true);
-  const key = $derived(navigation.room === room ? navigation.session?.key : keys.of(room));
+  const locked = $derived(navigation.room === room && roomInfo?.locked === true);
+  const key = $derived(navigation.room === room ? roomInfo?.key : keys.of(room));
   const words = $derived.by(() => {
     if (!link) return t.makingLink;
     const { audience: opens } = link;

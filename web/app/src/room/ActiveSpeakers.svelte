@@ -1,34 +1,36 @@
 <script lang="ts">
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import { hueOf } from "../text/hue";
   import HandQueue from "./HandQueue.svelte";
 
   /** Names the active speakers, whose tiles may be scrolled out of view. */
-  let { session }: { session: Session } = $props();
   const { language } = usePage();
+  const roster = $derived.by(useRoomPart("roster"));
+  const layout = $derived.by(useRoomPart("layout"));
+  const soundboard = $derived.by(useRoomPart("soundboard"));
+  const announcer = $derived.by(useRoomPart("announcer"));
   const t = $derived(language.t.room);
-  const speakers = $derived(session.speakers);
+  const speakers = $derived(roster.speakers);
   const shown = $derived(speakers.slice(0, 3));
   /** Users who just played a sound and are not speaking. */
-  const players = $derived([...(session.soundboard?.played ?? [])].filter(([user]) => !shown.some((person) => person.user === user)).slice(0, 3 - shown.length));
+  const players = $derived([...(soundboard?.played ?? [])].filter(([user]) => !shown.some((person) => person.user === user)).slice(0, 3 - shown.length));
 </script>
 
 <div class="line">
-  <div class="hands">{#if !session.layout.active}<HandQueue {session} />{/if}</div>
+  <div class="hands">{#if !layout.active}<HandQueue />{/if}</div>
   <p class="who" data-testid="who-speaks" aria-hidden="true" class:quiet={speakers.length + players.length === 0}>
     {#if speakers.length + players.length === 0}
       {t.silence}
     {:else}
       {#each shown as person (person.id)}
-        <span class="speaker" style:--hue={hueOf(person.user)}><i></i>{session.soundboard?.played.get(person.user)?.emoji} {person.name}</span>
+        <span class="speaker" style:--hue={hueOf(person.user)}><i></i>{soundboard?.played.get(person.user)?.emoji} {person.name}</span>
       {/each}
       {#each players as [user, { name, emoji }] (user)}<span class="speaker" data-testid="sound-played">{emoji} {name}</span>{/each}
       {#if speakers.length > shown.length}<span>+{speakers.length - shown.length}</span>{/if}
     {/if}
   </p>
 </div>
-<p class="unseen" aria-live="polite" data-testid="announcer">{session.announcer.text}</p>
+<p class="unseen" aria-live="polite" data-testid="announcer">{announcer.text}</p>
 
 <style>
   /* Center the speakers regardless of the side content. */

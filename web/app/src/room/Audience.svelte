@@ -1,7 +1,6 @@
 <script lang="ts">
   import type { Participant } from "@hubbub/client";
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import Icon from "../ui/Icon.svelte";
   import { filterByName } from "./grid";
   import ParticipantGrid from "./ParticipantGrid.svelte";
@@ -9,21 +8,23 @@
   import PersonMenu from "./PersonMenu.svelte";
 
   /** A large room's audience, with search and raised hands. */
-  let { session }: { session: Session } = $props();
   const { language } = usePage();
+  const roster = $derived.by(useRoomPart("roster"));
+  const layout = $derived.by(useRoomPart("layout"));
+  const permissions = $derived.by(useRoomPart("permissions"));
   const t = $derived(language.t.hall);
-  const { audience, hands } = $derived(session.layout);
+  const { audience, hands } = $derived(layout);
 
   let search = $state("");
   const found = $derived(filterByName(audience, search));
 
   let opened = $state<{ id: string; anchor: HTMLElement } | null>(null);
-  const person = $derived(opened && session.person(opened.id));
+  const person = $derived(opened && roster.person(opened.id));
   function onopen({ id }: Participant, anchor: HTMLElement) {
     opened = { id, anchor };
   }
 
-  const place = $derived(hands.findIndex(({ id }) => id === session.self.id) + 1);
+  const place = $derived(hands.findIndex(({ id }) => id === roster.self.id) + 1);
 </script>
 
 <section aria-label={t.audience} data-testid="audience">
@@ -34,19 +35,19 @@
       <input type="search" data-testid="audience-search" placeholder={t.search} aria-label={t.search} autocomplete="off" enterkeyhint="search" bind:value={search} />
     </label>
   </header>
-  {#if session.listener}
+  {#if roster.listener}
     <p class="listening" data-testid="listening">
       <Icon name={place > 0 ? "hand" : "ear"} size={18} />
       <span role="status">{place > 0 ? t.inLine(place) : language.t.controls.listenerHint}</span>
     </p>
   {/if}
-  {#if session.mayModerate && hands.length > 0}<RaisedHands {session} {hands} {onopen} />{/if}
+  {#if permissions.mayModerate && hands.length > 0}<RaisedHands {hands} {onopen} />{/if}
   <p class={search.trim() && found.length === 0 ? "nobody" : "unseen"} role="status" data-testid="audience-found">{search.trim() ? t.found(found.length) : ""}</p>
-  <ParticipantGrid people={found} self={session.self.id} label="{t.audience}, {language.t.room.people(found.length)}" {onopen} />
+  <ParticipantGrid people={found} self={roster.self.id} label="{t.audience}, {language.t.room.people(found.length)}" {onopen} />
 </section>
 
 {#if opened && person}
-  <PersonMenu {person} {session} anchor={opened.anchor} onclose={() => (opened = null)} />
+  <PersonMenu {person} anchor={opened.anchor} onclose={() => (opened = null)} />
 {/if}
 
 <style>

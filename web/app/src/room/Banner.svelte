@@ -1,28 +1,30 @@
 <script lang="ts">
   import { fly } from "svelte/transition";
-  import { usePage } from "../state/context";
+  import { usePage, useRoomPart } from "../state/context";
   import { openConnectionTest } from "../state/app/global-dialogs.svelte";
-  import type { Session } from "../state/room/session.svelte";
 
-  let { session }: { session: Session } = $props();
   const { language, microphone, camera } = usePage();
+  const roomInfo = $derived.by(useRoomPart("roomInfo"));
+  const transport = $derived.by(useRoomPart("transport"));
+  const voice = $derived.by(useRoomPart("voice"));
+  const video = $derived.by(useRoomPart("video"));
   const t = $derived(language.t.banner);
 
   /** A device that the user has turned on but the system has muted. */
   const silenced = $derived(
-    microphone.silenced && session.voice.hasMicrophone && !session.voice.muted ? "microphone" : camera.silenced && session.video.camera ? "camera" : null,
+    microphone.silenced && voice.hasMicrophone && !voice.muted ? "microphone" : camera.silenced && video.camera ? "camera" : null,
   );
   const kind = $derived(
-    session.connection === "reconnecting" || session.connection === "connecting"
+    transport.connection === "reconnecting" || transport.connection === "connecting"
       ? "reconnecting"
-      : session.encryption.state === "failed" ? "encryption"
-      : session.playbackBlocked ? "playback"
-      : session.mediaProblem ? "media"
+      : roomInfo.encryption.state === "failed" ? "encryption"
+      : transport.playbackBlocked ? "playback"
+      : transport.mediaProblem ? "media"
       : silenced ? "silenced"
       : null,
   );
   const mediaText = $derived(
-    session.mediaProblem === "blocked" ? t.mediaBlocked : session.mediaProblem === "unsupported" ? t.mediaUnsupported : t.media,
+    transport.mediaProblem === "blocked" ? t.mediaBlocked : transport.mediaProblem === "unsupported" ? t.mediaUnsupported : t.media,
   );
 
   let now = $state(Date.now());
@@ -31,7 +33,7 @@
     const timer = setInterval(() => (now = Date.now()), 500);
     return () => clearInterval(timer);
   });
-  const seconds = $derived(session.retryAt ? Math.ceil((session.retryAt - now) / 1000) : 0);
+  const seconds = $derived(transport.retryAt ? Math.ceil((transport.retryAt - now) / 1000) : 0);
 </script>
 
 <div class="place">
@@ -44,7 +46,7 @@
         <span role="alert">{language.t.encryption.failed}</span>
       {:else if kind === "playback"}
         {t.playback}
-        <button type="button" class="button primary" data-testid="resume-playback" onclick={() => session.resumePlayback()}>{t.resume}</button>
+        <button type="button" class="button primary" data-testid="resume-playback" onclick={() => transport.resumePlayback()}>{t.resume}</button>
       {:else if silenced && kind === "silenced"}
         {t[silenced]}
         <button type="button" class="button primary" data-testid="reopen-{silenced}" onclick={() => ({ microphone, camera })[silenced].reopen()}>{t.reopen}</button>

@@ -4,30 +4,32 @@
   import ScreenPreview from "./ScreenPreview.svelte";
   import VoiceWhisperBar from "./VoiceWhisperBar.svelte";
   import ToastList from "../ui/ToastList.svelte";
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { useOptionalRoomPart, usePage } from "../state/context";
 
   /** The bottom bar of a room or call, with hints above it. */
-  let { session, children }: { session: Session | null; children: Snippet } = $props();
+  let { children }: { children: Snippet } = $props();
   const { language } = usePage();
+  const roomInfo = $derived.by(useOptionalRoomPart("roomInfo"));
+  const roster = $derived.by(useOptionalRoomPart("roster"));
+  const video = $derived.by(useOptionalRoomPart("video"));
+  const captions = $derived.by(useOptionalRoomPart("captions"));
 </script>
 
 <div class="dock">
   <div class="notices">
-    {#if session && !session.inCall}<ToastList low />{/if}
-    {#if session}<Hints {session} />{/if}
+    {#if roomInfo && !roomInfo.inCall}<ToastList low />{/if}
+    {#if roomInfo}<Hints />{/if}
   </div>
   <!-- In the dock, so that notices do not cover captions. -->
-  {#if session?.captions && (session.captions.enabled || (session.captions.offersDevice && !session.listener))}
-    {@const { captions, listener } = session}
+  {#if captions && (captions.enabled || (captions.offersDevice && !roster?.listener))}
     {#await import("../captions/CaptionPanel.svelte") then { default: CaptionPanel }}
-      <CaptionPanel {captions} speaks={!listener} />
+      <CaptionPanel {captions} speaks={!roster?.listener} />
     {:catch}
       <p role="alert">{language.t.captions.loadFailed}</p>
     {/await}
   {/if}
-  {#if session?.video.screen}<ScreenPreview {session} stream={session.video.screen} />{/if}
-  {#if session}<VoiceWhisperBar {session} />{/if}
+  {#if video?.screen}<ScreenPreview stream={video.screen} />{/if}
+  {#if roomInfo}<VoiceWhisperBar />{/if}
   <div class="bar" role="group" aria-label={language.t.controls.label}>{@render children()}</div>
 </div>
 

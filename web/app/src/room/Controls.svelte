@@ -1,6 +1,5 @@
 <script lang="ts">
-  import { usePage, useRooms } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart, useRooms } from "../state/context";
   import ControlBar from "./ControlBar.svelte";
   import ControlButton from "../ui/ControlButton.svelte";
   import VideoControls from "../video/VideoControls.svelte";
@@ -10,38 +9,42 @@
   import { shortcutFor } from "../ui/shortcuts";
 
   interface Props {
-    session: Session;
     chatShown: boolean;
     onchat: () => void;
   }
-  let { session, chatShown, onchat }: Props = $props();
+  let { chatShown, onchat }: Props = $props();
   const { language } = usePage();
   const rooms = useRooms();
+  const roster = $derived.by(useRoomPart("roster"));
+  const ownActions = $derived.by(useRoomPart("ownActions"));
+  const chat = $derived.by(useRoomPart("chat"));
+  const voice = $derived.by(useRoomPart("voice"));
+  const soundboard = $derived.by(useRoomPart("soundboard"));
+  const captions = $derived.by(useRoomPart("captions"));
   const t = $derived(language.t.controls);
-  const unread = $derived(session.chat.unread);
+  const unread = $derived(chat.unread);
 </script>
 
-<ControlBar {session}>
+<ControlBar>
   <div class="voice">
-    <MuteButton {session} />
-    <DevicesButton {session} />
+    <MuteButton />
+    <DevicesButton />
   </div>
-  <VideoControls {session} />
-  {#if session.soundboard}<Soundboard {session} board={session.soundboard} />{/if}
-  {#if session.captions}
-    {@const { captions } = session}
+  <VideoControls />
+  {#if soundboard}<Soundboard board={soundboard} />{/if}
+  {#if captions}
     <div class="captions">
       <ControlButton icon="captions" label={captions.enabled ? language.t.captions.turnOff : language.t.captions.turnOn} testid="captions-toggle" pressed={captions.enabled} onclick={() => captions.toggle()} />
     </div>
   {/if}
-  <ControlButton icon="hand" label={session.self.hand ? t.handDown : t.hand} testid="hand" shortcut={shortcutFor("hand")} pressed={session.self.hand} onclick={() => session.toggleHand()} />
+  <ControlButton icon="hand" label={roster.self.hand ? t.handDown : t.hand} testid="hand" shortcut={shortcutFor("hand")} pressed={roster.self.hand} onclick={() => ownActions.toggleHand()} />
   <ControlButton
-    icon={session.voice.deafened ? "headphones-off" : "headphones"}
-    label={session.voice.deafened ? t.undeafen : t.deafen}
+    icon={voice.deafened ? "headphones-off" : "headphones"}
+    label={voice.deafened ? t.undeafen : t.deafen}
     testid="deafen"
     shortcut={shortcutFor("deafen")}
-    pressed={session.voice.deafened}
-    onclick={() => session.voice.toggleDeafened()}
+    pressed={voice.deafened}
+    onclick={() => voice.toggleDeafened()}
   />
   <ControlButton icon="chat" label={unread > 0 ? `${t.chat}, ${language.t.chat.unreadCount(unread)}` : t.chat} testid="chat-toggle" expanded={chatShown} onclick={onchat}>
     {#if unread > 0}<span class="tally unread" data-testid="chat-unread">{unread > 99 ? "99+" : unread}</span>{/if}

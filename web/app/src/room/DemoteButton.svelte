@@ -1,17 +1,18 @@
 <script lang="ts">
   import type { Participant } from "@hubbub/client";
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import Icon from "../ui/Icon.svelte";
 
   /** A host's tile button that moves a speaker to the audience. */
-  let { person, session }: { person: Participant; session: Session } = $props();
+  let { person }: { person: Participant } = $props();
   const { language } = usePage();
+  const roster = $derived.by(useRoomPart("roster"));
+  const hostActions = $derived.by(useRoomPart("hostActions"));
   const label = $derived(language.t.hall.takeDown(person.name));
 </script>
 
-{#if person.role === "speaker" && person.id !== session.self.id}
-  <button type="button" data-testid="take-down" title={label} aria-label={label} onclick={() => session.moderate(person.id, "role", "listener")}>
+{#if person.role === "speaker" && person.id !== roster.self.id}
+  <button type="button" data-testid="take-down" title={label} aria-label={label} onclick={() => hostActions.moderate(person.id, "role", "listener")}>
     <Icon name="step-down" size={17} />
   </button>
 {/if}

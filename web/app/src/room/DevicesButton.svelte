@@ -1,15 +1,15 @@
 <script lang="ts">
   import BlurSwitch from "../ui/BlurSwitch.svelte";
   import MusicSwitch from "../ui/MusicSwitch.svelte";
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import DevicePicker from "../ui/DevicePicker.svelte";
   import Icon from "../ui/Icon.svelte";
   import Meter from "../ui/Meter.svelte";
   import Popover from "../ui/Popover.svelte";
 
-  let { session }: { session: Session } = $props();
   const { devices, language, preferences } = usePage();
+  const voice = $derived.by(useRoomPart("voice"));
+  const video = $derived.by(useRoomPart("video"));
   const label = $derived(language.t.controls.devices);
   let button: HTMLButtonElement | undefined = $state();
   let opened = $state(false);
@@ -27,14 +27,14 @@
 {#if opened && button}
   <Popover anchor={button} {label} testid="devices-popover" onclose={() => (opened = false)}>
     <div class="devices">
-      <DevicePicker kind="microphone" testid="room-microphone" onpick={(id) => session.voice.useMicrophone(id)} />
-      {#if session.voice.hasMicrophone}<Meter level={() => session.voice.microphoneLevel} label={language.t.microphone.level} />{/if}
-      <MusicSwitch testid="room-music" onchange={() => session.voice.useMicrophone(preferences.microphone)} />
+      <DevicePicker kind="microphone" testid="room-microphone" onpick={(id) => voice.useMicrophone(id)} />
+      {#if voice.hasMicrophone}<Meter level={() => voice.microphoneLevel} label={language.t.microphone.level} />{/if}
+      <MusicSwitch testid="room-music" onchange={() => voice.useMicrophone(preferences.microphone)} />
       {#if devices.canSelectSpeaker && devices.speakers.length > 0}
-        <DevicePicker kind="speaker" testid="room-speaker" onpick={(id) => session.voice.useSpeaker(id)} />
+        <DevicePicker kind="speaker" testid="room-speaker" onpick={(id) => voice.useSpeaker(id)} />
       {/if}
       {#if devices.cameras.length > 0}
-        <DevicePicker kind="camera" testid="room-camera" onpick={(id) => session.video.useCamera(id)} />
+        <DevicePicker kind="camera" testid="room-camera" onpick={(id) => video.useCamera(id)} />
         <BlurSwitch />
       {/if}
     </div>

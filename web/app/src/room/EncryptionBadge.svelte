@@ -1,18 +1,18 @@
 <script lang="ts">
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import Icon from "../ui/Icon.svelte";
   import Popover from "../ui/Popover.svelte";
 
   /** Whether a room or call is end-to-end encrypted, with the code and the limits in a popover. */
-  let { session }: { session: Session } = $props();
   const { language } = usePage();
+  const roomInfo = $derived.by(useRoomPart("roomInfo"));
+  const roster = $derived.by(useRoomPart("roster"));
   const t = $derived(language.t.encryption);
-  const status = $derived(session.encryption);
+  const status = $derived(roomInfo.encryption);
   const code = $derived(status.code && `${status.code.slice(0, 3)} ${status.code.slice(3)}`);
   /** Most rooms are not encrypted, so there it is only an icon. */
-  const quiet = $derived(status.state === "off" && !session.inCall);
-  const withoutKey = $derived(session.inCall ? [] : status.withoutKey.flatMap((id) => session.person(id)?.name ?? []));
+  const quiet = $derived(status.state === "off" && !roomInfo.inCall);
+  const withoutKey = $derived(roomInfo.inCall ? [] : status.withoutKey.flatMap((id) => roster.person(id)?.name ?? []));
 
   let button: HTMLButtonElement | undefined = $state();
   let opened = $state(false);
@@ -40,11 +40,11 @@
     <div class="card">
       <h2>{t.state[status.state]}</h2>
       {#if status.state === "off"}
-        <p>{session.inCall ? t.callOff : t.roomOff}</p>
+        <p>{roomInfo.inCall ? t.callOff : t.roomOff}</p>
       {:else if status.state !== "on"}
         <p>{t[status.state]}</p>
       {:else}
-        <p>{session.inCall ? t.call : t.room}</p>
+        <p>{roomInfo.inCall ? t.call : t.room}</p>
         {#if code}
           <h3>{t.code}</h3>
           <p class="digits large">{code}</p>
@@ -56,7 +56,7 @@
         <h3>{t.limitsTitle}</h3>
         <ul>
           {#each t.limits as limit (limit)}<li>{limit}</li>{/each}
-          {#if !session.inCall}<li>{t.roomRemoved}</li>{/if}
+          {#if !roomInfo.inCall}<li>{t.roomRemoved}</li>{/if}
         </ul>
       {/if}
     </div>

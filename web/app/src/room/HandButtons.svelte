@@ -1,19 +1,19 @@
 <script lang="ts">
   import type { Participant } from "@hubbub/client";
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import Icon from "../ui/Icon.svelte";
 
   /** A host's actions for a raised hand: promote the listener, or lower the hand. */
-  let { session, person }: { session: Session; person: Participant } = $props();
+  let { person }: { person: Participant } = $props();
   const { language } = usePage();
+  const hostActions = $derived.by(useRoomPart("hostActions"));
   const t = $derived(language.t.hall);
 </script>
 
 {#if person.role === "listener"}
-  <button type="button" class="up" data-testid="bring-up" aria-label={t.bringUpName(person.name)} onclick={() => session.moderate(person.id, "role", "speaker")}>{t.bringUp}</button>
+  <button type="button" class="up" data-testid="bring-up" aria-label={t.bringUpName(person.name)} onclick={() => hostActions.moderate(person.id, "role", "speaker")}>{t.bringUp}</button>
 {/if}
-<button type="button" class="icon-button" data-testid="lower-hand" title={t.lowerName(person.name)} aria-label={t.lowerName(person.name)} onclick={() => session.moderate(person.id, "lower_hand")}><Icon name="hand-down" size={19} /></button>
+<button type="button" class="icon-button" data-testid="lower-hand" title={t.lowerName(person.name)} aria-label={t.lowerName(person.name)} onclick={() => hostActions.moderate(person.id, "lower_hand")}><Icon name="hand-down" size={19} /></button>
 
 <style>
   .up {

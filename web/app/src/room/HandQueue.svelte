@@ -1,6 +1,5 @@
 <script lang="ts">
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import Icon from "../ui/Icon.svelte";
   import Popover from "../ui/Popover.svelte";
   import Avatar from "../ui/Avatar.svelte";
@@ -8,18 +7,20 @@
   import HandButtons from "./HandButtons.svelte";
 
   /** Raised hands in a small room. Hosts see the first and can open the queue; others see their own position. */
-  let { session }: { session: Session } = $props();
   const { language } = usePage();
+  const roster = $derived.by(useRoomPart("roster"));
+  const layout = $derived.by(useRoomPart("layout"));
+  const permissions = $derived.by(useRoomPart("permissions"));
   const t = $derived(language.t.hall);
-  const { hands } = $derived(session.layout);
-  const place = $derived(hands.findIndex(({ id }) => id === session.self.id) + 1);
+  const { hands } = $derived(layout);
+  const place = $derived(hands.findIndex(({ id }) => id === roster.self.id) + 1);
   let anchor = $state<HTMLElement | null>(null);
   $effect(() => {
     if (hands.length === 0) anchor = null;
   });
 </script>
 
-{#if session.mayModerate && hands[0]}
+{#if permissions.mayModerate && hands[0]}
   <button type="button" class="queue" data-testid="hand-queue" aria-haspopup="dialog" aria-expanded={anchor !== null} aria-label="{t.hands(hands.length)}: {language.list(hands.slice(0, 3).map(({ name }) => name))}" onclick={(event) => (anchor = anchor ? null : event.currentTarget)}>
     <Icon name="hand" size={17} /> <span class="name cut">{hands[0].name}</span>{#if hands.length > 1}<span class="more">+{hands.length - 1}</span>{/if}
   </button>
@@ -35,7 +36,7 @@
         <li data-testid="raised-hand" data-name={person.name}>
           <Avatar person={userOf(person)} size="30px" />
           <span class="name cut">{person.name}</span>
-          <HandButtons {session} {person} />
+          <HandButtons {person} />
         </li>
       {/each}
     </ol>

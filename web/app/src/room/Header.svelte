@@ -1,7 +1,6 @@
 <script lang="ts">
-  import { usePage } from "../state/context";
+  import { usePage, useRoomPart } from "../state/context";
   import { openInvite } from "../state/app/global-dialogs.svelte";
-  import type { Session } from "../state/room/session.svelte";
   import Icon from "../ui/Icon.svelte";
   import Logo from "../ui/Logo.svelte";
   import TopBar from "../ui/TopBar.svelte";
@@ -13,42 +12,45 @@
   import { shortcutFor } from "../ui/shortcuts";
 
   interface Props {
-    session: Session;
     onback?: (() => void) | undefined;
     onmanage?: (() => void) | undefined;
     inHome?: boolean;
   }
-  let { session, onback, onmanage, inHome = false }: Props = $props();
+  let { onback, onmanage, inHome = false }: Props = $props();
   const { dialog, language, titles } = usePage();
+  const roomInfo = $derived.by(useRoomPart("roomInfo"));
+  const roster = $derived.by(useRoomPart("roster"));
+  const permissions = $derived.by(useRoomPart("permissions"));
+  const capture = $derived.by(useRoomPart("capture"));
   const t = $derived(language.t.room);
 </script>
 
-<TopBar title={titles.of(session.name)} titleTestid="room-name">
+<TopBar title={titles.of(roomInfo.name)} titleTestid="room-name">
   {#snippet mark()}
     {#if onback}
       <button type="button" class="icon-button" data-testid="back" title={language.t.home.back} aria-label={language.t.home.back} onclick={onback}><Icon name="back" /></button>
     {:else if !inHome}<Logo size={30} />{/if}
   {/snippet}
   {#snippet line()}
-    <div class="facts" class:encrypted={session.key !== undefined}>
-      <span class="count" data-testid="room-count">{t.people(session.people.length)}</span>
-      <EncryptionBadge {session} />
-      {#if session.recording}<span class="recorded" data-testid="room-recorded" title="{language.t.recording.by(session.recording.by.name)}{session.recording.transcript ? ` · ${language.t.captions.transcript.notice}` : ""}"><Icon name="record" size={15} /> {language.t.recording.on}</span>{/if}
-      {#if session.broadcast}<span class="recorded"><BroadcastNotice status={session.broadcast} testid="room-broadcast" compact /></span>{/if}
-      {#if session.transcribing}
-        <span class="recorded" data-testid="room-transcribing" title={language.t.captions.notice}><Icon name="captions" size={16} /> <span class:crowded={session.recording || session.broadcast}>{language.t.captions.transcribing}</span></span>
+    <div class="facts" class:encrypted={roomInfo.key !== undefined}>
+      <span class="count" data-testid="room-count">{t.people(roster.people.length)}</span>
+      <EncryptionBadge />
+      {#if capture.recording}<span class="recorded" data-testid="room-recorded" title="{language.t.recording.by(capture.recording.by.name)}{capture.recording.transcript ? ` · ${language.t.captions.transcript.notice}` : ""}"><Icon name="record" size={15} /> {language.t.recording.on}</span>{/if}
+      {#if capture.broadcast}<span class="recorded"><BroadcastNotice status={capture.broadcast} testid="room-broadcast" compact /></span>{/if}
+      {#if capture.transcribing}
+        <span class="recorded" data-testid="room-transcribing" title={language.t.captions.notice}><Icon name="captions" size={16} /> <span class:crowded={capture.recording || capture.broadcast}>{language.t.captions.transcribing}</span></span>
       {/if}
-      {#if session.locked}<span class="locked" data-testid="room-locked" title={t.nowLocked}><Icon name="lock" size={15} /> {t.locked}</span>{/if}
+      {#if roomInfo.locked}<span class="locked" data-testid="room-locked" title={t.nowLocked}><Icon name="lock" size={15} /> {t.locked}</span>{/if}
     </div>
   {/snippet}
   {#snippet tools()}
-    <button type="button" class="button" data-testid="copy-link" aria-haspopup="dialog" onclick={(event) => openInvite(session.name, event.currentTarget)}>
+    <button type="button" class="button" data-testid="copy-link" aria-haspopup="dialog" onclick={(event) => openInvite(roomInfo.name, event.currentTarget)}>
       <Icon name="invite" size={18} />
       <span>{t.invite}</span>
     </button>
-    <span class="wide"><PictureInPictureButton {session} /></span>
-    {#if session.mayRecord || (session.mayModerate && session.recording)}<RecordButton {session} />{/if}
-    {#if session.mayModerate}<HostTools {session} />{/if}
+    <span class="wide"><PictureInPictureButton /></span>
+    {#if permissions.mayRecord || (permissions.mayModerate && capture.recording)}<RecordButton />{/if}
+    {#if permissions.mayModerate}<HostTools />{/if}
     {#if onmanage}
       <button type="button" class="icon-button" data-testid="room-settings" title={language.t.home.roomSettings} aria-label={language.t.home.roomSettings} onclick={onmanage}><Icon name="room-settings" /></button>
     {/if}

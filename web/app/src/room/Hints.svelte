@@ -1,12 +1,14 @@
 <script lang="ts">
   import { fly } from "svelte/transition";
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import Icon from "../ui/Icon.svelte";
   import { shortcutFor } from "../ui/shortcuts";
 
-  let { session }: { session: Session } = $props();
   const { language, microphone, preferences } = usePage();
+  const roster = $derived.by(useRoomPart("roster"));
+  const permissions = $derived.by(useRoomPart("permissions"));
+  const speakingPermission = $derived.by(useRoomPart("speakingPermission"));
+  const voice = $derived.by(useRoomPart("voice"));
   const t = $derived(language.t.controls);
 
   const speechLevel = 0.16;
@@ -15,17 +17,17 @@
   const hintDurationMs = 5000;
   const cooldownMs = 20_000;
 
-  const trouble = $derived(session.voice.hasMicrophone || session.listener ? null : microphone.error);
+  const trouble = $derived(voice.hasMicrophone || roster.listener ? null : microphone.error);
   const why = $derived(trouble === "denied" ? t.microphoneBlocked : trouble === "none" ? t.microphoneMissing : t.microphoneFailed);
 
   /** Prompts a promoted listener until they unmute or dismiss it. */
-  const asked = $derived(session.maySpeakNow && !session.listener);
+  const asked = $derived(speakingPermission.maySpeakNow && !roster.listener);
   $effect(() => {
-    if (!session.voice.muted) session.maySpeakNow = false;
+    if (!voice.muted) speakingPermission.maySpeakNow = false;
   });
 
   let shown = $state(false);
-  const listening = $derived(session.voice.muted && session.voice.hasMicrophone && !session.listener && !session.self.serverMuted && !session.voice.deafened && preferences.talkMode === "open");
+  const listening = $derived(voice.muted && voice.hasMicrophone && !roster.listener && !roster.self.serverMuted && !voice.deafened && preferences.talkMode === "open");
 
   // Detects talking while muted. Speech is bursty, so loud samples add up and quiet ones decay slowly.
   $effect(() => {
@@ -37,7 +39,7 @@
     let quietUntil = 0;
     const timer = setInterval(() => {
       const now = performance.now();
-      loudFor = Math.max(0, loudFor + (session.voice.microphoneLevel > speechLevel ? sampleMs : -sampleMs / 4));
+      loudFor = Math.max(0, loudFor + (voice.microphoneLevel > speechLevel ? sampleMs : -sampleMs / 4));
       if (loudFor >= minSpeechMs && now > quietUntil) {
         shown = true;
         quietUntil = now + cooldownMs;
@@ -50,32 +52,32 @@
 </script>
 
 <div class="place" role="status">
-  {#if session.whySilenced}
-    <p class="plain" data-testid="server-muted" transition:fly={{ y: 8, duration: 180 }}>{session.whySilenced}</p>
-  {:else if session.voice.remote && session.voice.pushing}
+  {#if permissions.whySilenced}
+    <p class="plain" data-testid="server-muted" transition:fly={{ y: 8, duration: 180 }}>{permissions.whySilenced}</p>
+  {:else if voice.remote && voice.pushing}
     <p class="plain" data-testid="remote-talking" transition:fly={{ y: 8, duration: 180 }}>{language.t.input.remoteTalking}</p>
   {:else if asked}
     <p data-testid="may-speak" transition:fly={{ y: 8, duration: 180 }}>
       {language.t.voice.maySpeak}
-      {#if preferences.talkMode === "push" && session.voice.hasMicrophone}{session.voice.hint}
-      {:else}<button type="button" data-testid="speak-now" onclick={() => session.voice.toggleMuted()}>{t.unmute} <kbd>{shortcutFor("mute").text}</kbd></button>{/if}
-      <button type="button" class="close" data-testid="speak-later" title={language.t.voice.notNow} aria-label={language.t.voice.notNow} onclick={() => (session.maySpeakNow = false)}><Icon name="close" size={18} /></button>
+      {#if preferences.talkMode === "push" && voice.hasMicrophone}{voice.hint}
+      {:else}<button type="button" data-testid="speak-now" onclick={() => voice.toggleMuted()}>{t.unmute} <kbd>{shortcutFor("mute").text}</kbd></button>{/if}
+      <button type="button" class="close" data-testid="speak-later" title={language.t.voice.notNow} aria-label={language.t.voice.notNow} onclick={() => (speakingPermission.maySpeakNow = false)}><Icon name="close" size={18} /></button>
     </p>
   {:else if shown}
     <p data-testid="talking-while-muted" transition:fly={{ y: 8, duration: 180 }}>
-      {t.talkingWhileMuted} <button type="button" onclick={() => session.voice.toggleMuted()}>{t.unmute} <kbd>{shortcutFor("mute").text}</kbd></button>
+      {t.talkingWhileMuted} <button type="button" onclick={() => voice.toggleMuted()}>{t.unmute} <kbd>{shortcutFor("mute").text}</kbd></button>
     </p>
   {:else if trouble}
     <p data-testid="without-microphone" transition:fly={{ y: 8, duration: 180 }}>
-      {why} <button type="button" onclick={() => session.voice.toggleMuted()}>{t.microphoneOn}</button>
+      {why} <button type="button" onclick={() => voice.toggleMuted()}>{t.microphoneOn}</button>
     </p>
-  {:else if preferences.music && session.voice.hasMicrophone && !session.voice.muted}
+  {:else if preferences.music && voice.hasMicrophone && !voice.muted}
     <p class="calm" data-testid="music-on" transition:fly={{ y: 8, duration: 180 }}>
-      {language.t.music.on} <button type="button" data-testid="stop-music" onclick={() => session.voice.stopMusic()}>{language.t.music.stop}</button>
+      {language.t.music.on} <button type="button" data-testid="stop-music" onclick={() => voice.stopMusic()}>{language.t.music.stop}</button>
     </p>
-  {:else if session.voice.deafened}
+  {:else if voice.deafened}
     <p class="calm" transition:fly={{ y: 8, duration: 180 }}>
-      {t.deafened} <button type="button" onclick={() => session.voice.toggleDeafened()}>{t.undeafen} <kbd>{shortcutFor("deafen").text}</kbd></button>
+      {t.deafened} <button type="button" onclick={() => voice.toggleDeafened()}>{t.undeafen} <kbd>{shortcutFor("deafen").text}</kbd></button>
     </p>
   {/if}
 </div>

@@ -1,20 +1,20 @@
 <script lang="ts">
   import { fly } from "svelte/transition";
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
 
   /** The idle prompt. `over` overlays it on another view. */
-  let { session, over = false }: { session: Session; over?: boolean } = $props();
+  let { over = false }: { over?: boolean } = $props();
   const { language, titles } = usePage();
+  const idle = $derived.by(useRoomPart("idle"));
   const t = $derived(language.t.idle);
-  const to = $derived(session.idle.asking);
+  const to = $derived(idle.asking);
 </script>
 
 <div class="place" class:over>
   {#if to !== null}
     <p data-testid="still-there" transition:fly={{ y: -10, duration: 220 }}>
       <span><strong>{t.title}</strong> {t.text(to && titles.of(to))}</span>
-      <button type="button" class="button primary" data-testid="stay" onclick={() => session.idle.markActive()}>{t.stay}</button>
+      <button type="button" class="button primary" data-testid="stay" onclick={() => idle.markActive()}>{t.stay}</button>
     </p>
   {/if}
 </div>

@@ -1,22 +1,22 @@
 <script lang="ts">
   import { onDestroy } from "svelte";
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import { hidesKeyup } from "../state/room/whisper-key";
   import { actionOf, isTextInput, wantsSpace, producesText, type KeyAction } from "../ui/shortcuts";
 
   interface Props {
-    session: Session;
     /** Called for the actions that this component does not handle. */
     onkey: (action: KeyAction) => void;
     /** Called before a character is typed outside a text field. */
     ontype?: () => void;
   }
-  let { session, onkey, ontype }: Props = $props();
+  let { onkey, ontype }: Props = $props();
   const { dialog, preferences } = usePage();
+  const voice = $derived.by(useRoomPart("voice"));
+  const video = $derived.by(useRoomPart("video"));
 
   // Set while the talk key is down, so that its release does not click the focused button.
-  let held: Session["voice"] | undefined;
+  let held: typeof voice | undefined;
   // Another view's Keys would not know that the key is down, and leave the microphone open.
   onDestroy(release);
   // Chromium makes a clicked button :focus-visible with the next key. Space would then click it
@@ -35,7 +35,7 @@
     const action = actionOf(event);
     const talks = event.code === preferences.talkKey.code && mayTalk(event);
     // A dialog or an input method keeps its keys, but a user who mutes must not remain audible.
-    const mutes = action === "mute" || action === "deafen" || (talks && preferences.talkMode === "toggle" && !session.voice.muted);
+    const mutes = action === "mute" || action === "deafen" || (talks && preferences.talkMode === "toggle" && !voice.muted);
     if (!mutes && (event.isComposing || dialog.open || document.querySelector("dialog[open]"))) return;
     if (action) {
       // Override the browser's shortcut.
@@ -61,17 +61,17 @@
 
   function act(action: KeyAction) {
     switch (action) {
-      case "mute": return void session.voice.toggleMuted();
-      case "camera": return void session.video.toggleCamera();
-      case "screen": return void (session.video.canShare && session.video.toggleScreen());
+      case "mute": return void voice.toggleMuted();
+      case "camera": return void video.toggleCamera();
+      case "screen": return void (video.canShare && video.toggleScreen());
       default: onkey(action);
     }
   }
 
   function talk() {
-    held = session.voice;
-    if (preferences.talkMode === "toggle") void session.voice.toggleMuted();
-    else session.voice.pushStart();
+    held = voice;
+    if (preferences.talkMode === "toggle") void voice.toggleMuted();
+    else voice.pushStart();
   }
 
   function onkeyup(event: KeyboardEvent) {
@@ -88,7 +88,7 @@
 
   function onblur() {
     held = undefined;
-    if (!session.voice.remote) session.voice.pushEnd();
+    if (!voice.remote) voice.pushEnd();
   }
 </script>
 

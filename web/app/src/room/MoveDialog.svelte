@@ -2,20 +2,20 @@
   import type { Participant } from "@hubbub/client";
   import { onDestroy } from "svelte";
   import { useConfirm } from "../state/use-confirm";
-  import { useConnection, usePage } from "../state/context";
+  import { useConnection, usePage, useRoomPart } from "../state/context";
   import { previewRoom } from "../state/room/room-preview";
-  import type { Session } from "../state/room/session.svelte";
   import { findRoom, toRoomName } from "../text/room-name";
   import Modal from "../ui/Modal.svelte";
 
   interface Props {
-    session: Session;
     /** The participant to move; everyone if absent. */
     person?: Participant;
     onclose: () => void;
   }
-  let { session, person, onclose }: Props = $props();
+  let { person, onclose }: Props = $props();
   const page = usePage();
+  const roomInfo = $derived.by(useRoomPart("roomInfo"));
+  const hostActions = $derived.by(useRoomPart("hostActions"));
   const { language, titles } = page;
   const connection = useConnection();
   const confirm = useConfirm();
@@ -27,17 +27,17 @@
   onDestroy(() => (closed = true));
   // Without permission to list rooms, the user types a name.
   $effect(() => {
-    void connection.client?.rooms().then((all) => (rooms = all.filter(({ name }) => name !== session.name)), () => {});
+    void connection.client?.rooms().then((all) => (rooms = all.filter(({ name }) => name !== roomInfo.name)), () => {});
   });
 
   function move(room: string) {
-    if (room === "" || room === session.name) return;
-    void session.move(room, person && [person.user]);
+    if (room === "" || room === roomInfo.name) return;
+    void hostActions.move(room, person && [person.user]);
     onclose();
   }
   async function onsubmit(event: SubmitEvent) {
     event.preventDefault();
-    const listed = findRoom(other, [session.name, ...rooms.map(({ name }) => name)], (room) => titles.of(room));
+    const listed = findRoom(other, [roomInfo.name, ...rooms.map(({ name }) => name)], (room) => titles.of(room));
     if (listed !== undefined) return move(listed);
     const room = toRoomName(other);
     // Not every room is in the user's list.

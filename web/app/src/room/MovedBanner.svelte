@@ -1,15 +1,16 @@
 <script lang="ts">
   import { fly } from "svelte/transition";
-  import { usePage, useRooms } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart, useRooms } from "../state/context";
   import Icon from "../ui/Icon.svelte";
 
   /** Shows who moved the user here, with a button to go back. */
-  let { session }: { session: Session } = $props();
   const { language, titles } = usePage();
   const rooms = useRooms();
+  const roomInfo = $derived.by(useRoomPart("roomInfo"));
+  const transport = $derived.by(useRoomPart("transport"));
+  const capture = $derived.by(useRoomPart("capture"));
   const t = $derived(language.t.moves);
-  const moved = $derived(rooms.moved?.room === session.name && session.connection === "connected" ? rooms.moved : null);
+  const moved = $derived(rooms.moved?.room === roomInfo.name && transport.connection === "connected" ? rooms.moved : null);
 </script>
 
 <div class="place">
@@ -18,8 +19,8 @@
       <span>
         {t.brought(moved.by, titles.of(moved.from))}
         {#if moved.screenStopped}{t.screenStopped}{/if}
-        {#if session.recording}<strong data-testid="brought-recorded">{language.t.lobby.recorded}</strong>{/if}
-        {#if session.broadcast}<strong>{language.t.broadcast.notice}</strong>{/if}
+        {#if capture.recording}<strong data-testid="brought-recorded">{language.t.lobby.recorded}</strong>{/if}
+        {#if capture.broadcast}<strong>{language.t.broadcast.notice}</strong>{/if}
       </span>
       <button type="button" class="button" data-testid="go-back" disabled={rooms.joining} onclick={() => rooms.goBack()}>{t.back}</button>
       <button type="button" class="icon-button" data-testid="brought-close" title={language.t.app.close} aria-label={language.t.app.close} onclick={() => (rooms.moved = null)}><Icon name="close" size={18} /></button>

@@ -1,43 +1,44 @@
 <script lang="ts">
   import { onDestroy } from "svelte";
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import Icon, { type IconName } from "../ui/Icon.svelte";
   import { shortcutFor } from "../ui/shortcuts";
 
-  let { session }: { session: Session } = $props();
   const { language, preferences } = usePage();
+  const roster = $derived.by(useRoomPart("roster"));
+  const permissions = $derived.by(useRoomPart("permissions"));
+  const voice = $derived.by(useRoomPart("voice"));
   const t = $derived(language.t.controls);
 
-  const pushMode = $derived(preferences.talkMode === "push" && session.voice.hasMicrophone);
-  const silent = $derived(session.voice.muted || !session.voice.hasMicrophone || session.listener);
+  const pushMode = $derived(preferences.talkMode === "push" && voice.hasMicrophone);
+  const silent = $derived(voice.muted || !voice.hasMicrophone || roster.listener);
   // On touch devices, the button itself is the push-to-talk control.
   const byTouch = matchMedia("(hover: none)").matches;
   const appearance = $derived.by((): { icon: IconName; label: string; shown: string } => {
-    if (session.listener) return { icon: "ear", label: t.listenerHint, shown: t.listening };
-    if (session.whySilenced) return { icon: "microphone-off", label: session.whySilenced, shown: t.unmute };
-    if (!session.voice.hasMicrophone) return { icon: "microphone-off", label: t.microphoneOn, shown: t.unmute };
-    const hint = byTouch ? t.pushToTalk : session.voice.hint;
+    if (roster.listener) return { icon: "ear", label: t.listenerHint, shown: t.listening };
+    if (permissions.whySilenced) return { icon: "microphone-off", label: permissions.whySilenced, shown: t.unmute };
+    if (!voice.hasMicrophone) return { icon: "microphone-off", label: t.microphoneOn, shown: t.unmute };
+    const hint = byTouch ? t.pushToTalk : voice.hint;
     if (pushMode) return { icon: silent ? "microphone-off" : "microphone", label: hint, shown: silent ? hint : t.talking };
     if (preferences.talkMode === "toggle" && silent && !byTouch) return { icon: "microphone-off", label: hint, shown: hint };
     return silent ? { icon: "microphone-off", label: t.unmute, shown: t.unmute } : { icon: "microphone", label: t.mute, shown: t.mute };
   });
   /** Every label that the button can show. It is sized for all of them to avoid layout shifts. */
   const words = $derived.by(() => {
-    if (session.listener) return [t.listening];
-    if (pushMode) return [byTouch ? t.pushToTalk : session.voice.hint, t.talking];
-    return [t.unmute, t.mute, ...(preferences.talkMode === "toggle" && !byTouch ? [session.voice.hint] : [])];
+    if (roster.listener) return [t.listening];
+    if (pushMode) return [byTouch ? t.pushToTalk : voice.hint, t.talking];
+    return [t.unmute, t.mute, ...(preferences.talkMode === "toggle" && !byTouch ? [voice.hint] : [])];
   });
 
   // In push-to-talk mode, holding the button talks and a click does nothing else.
-  let held: Session["voice"] | undefined;
+  let held: typeof voice | undefined;
   // The release would not reach a button that is gone, or has lost the focus.
   onDestroy(release);
   function press(event: PointerEvent | KeyboardEvent) {
-    if (!pushMode || session.listener) return;
+    if (!pushMode || roster.listener) return;
     if (event instanceof KeyboardEvent && (event.repeat || (event.key !== " " && event.key !== "Enter"))) return;
-    held = session.voice;
-    session.voice.pushStart();
+    held = voice;
+    voice.pushStart();
     event.preventDefault();
     event.stopPropagation();
   }
@@ -46,18 +47,18 @@
     held = undefined;
   }
   function click() {
-    if (session.listener || !pushMode || !session.voice.muted) void session.voice.toggleMuted();
+    if (roster.listener || !pushMode || !voice.muted) void voice.toggleMuted();
   }
 </script>
 
 <button
   type="button"
   class:silent
-  class:listening={session.listener}
-  class:pushing={session.voice.pushing}
+  class:listening={roster.listener}
+  class:pushing={voice.pushing}
   data-testid="mute"
   aria-pressed={silent}
-  aria-disabled={session.self.serverMuted || undefined}
+  aria-disabled={roster.self.serverMuted || undefined}
   aria-keyshortcuts={shortcutFor("mute").aria}
   title={pushMode ? appearance.label : `${appearance.label} (${shortcutFor("mute").text})`}
   aria-label={appearance.label}

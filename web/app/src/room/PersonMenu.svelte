@@ -1,7 +1,6 @@
 <script lang="ts">
   import type { CallMedia, Moderation, Participant, Role } from "@hubbub/client";
-  import { useCalls, usePage, usePeople } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { useCalls, usePage, usePeople, useRoomPart } from "../state/context";
   import { isGatewayUser } from "../text/gateway-user";
   import Icon from "../ui/Icon.svelte";
   import MenuItem from "../ui/MenuItem.svelte";
@@ -12,7 +11,6 @@
 
   interface Props {
     person: Participant;
-    session: Session;
     anchor: HTMLElement;
     /** Whether the participant is pinned. */
     large?: boolean;
@@ -20,15 +18,22 @@
     onenlarge?: (person: Participant) => void;
     onclose: () => void;
   }
-  let { person, session, anchor, large = false, onenlarge, onclose }: Props = $props();
+  let { person, anchor, large = false, onenlarge, onclose }: Props = $props();
 
   const { dialog, language } = usePage();
   const calls = useCalls();
   const people = usePeople();
+  const roomInfo = $derived.by(useRoomPart("roomInfo"));
+  const roster = $derived.by(useRoomPart("roster"));
+  const permissions = $derived.by(useRoomPart("permissions"));
+  const hostActions = $derived.by(useRoomPart("hostActions"));
+  const chat = $derived.by(useRoomPart("chat"));
+  const whispers = $derived.by(useRoomPart("whispers"));
+  const volumes = $derived.by(useRoomPart("volumes"));
   const t = $derived(language.t.person);
-  const own = $derived(person.id === session.self.id);
+  const own = $derived(person.id === roster.self.id);
   const isModerator = $derived(["owner", "moderator"].includes(people.of(person.user)?.role ?? ""));
-  const percent = $derived(Math.round(session.volumeOf(person.id) * 100));
+  const percent = $derived(Math.round(volumes.volumeOf(person.id) * 100));
   const roles: { role: Role; testid: string }[] = [
     { role: "host", testid: "person-role-host" },
     { role: "speaker", testid: "person-role-speaker" },
@@ -39,11 +44,11 @@
 
   // Each action closes last, because closing unsets `person`.
   function whisper() {
-    session.chat.whisperTo(person);
+    chat.whisperTo(person);
     onclose();
   }
   function toggleVoiceWhisper() {
-    void session.whispers.toggle({ id: person.user, name: person.name });
+    void whispers.toggle({ id: person.user, name: person.name });
     onclose();
   }
   function call(media: CallMedia) {
@@ -55,24 +60,24 @@
     onclose();
   }
   function lock() {
-    void session.lock(!session.locked);
+    void hostActions.lock(!roomInfo.locked);
     onclose();
   }
   function moderate(action: Moderation) {
-    void session.moderate(person.id, action);
+    void hostActions.moderate(person.id, action);
     onclose();
   }
 </script>
 
 {#if asking === "move"}
-  <MoveDialog {session} {person} {onclose} />
+  <MoveDialog {person} {onclose} />
 {:else if asking}
   {@const action = asking}
   <Confirm
     title={action === "ban" ? t.banTitle(person.name) : t.removeTitle(person.name)}
     text={action === "ban" ? t.banText : t.removeText}
     yes={action === "ban" ? t.ban : t.remove}
-    onyes={() => session.moderate(person.id, action)}
+    onyes={() => hostActions.moderate(person.id, action)}
     {onclose}
   />
 {:else}
@@ -83,24 +88,24 @@
       <MenuItem icon={large ? "everyone" : "enlarge"} testid="person-enlarge" onclick={() => onenlarge(person)}>{large ? t.shrink : t.enlarge}</MenuItem>
     {/if}
     {#if own}
-      {#if session.mayRename}
+      {#if permissions.mayRename}
         <MenuItem icon="pencil" onclick={rename}>{t.changeName}</MenuItem>
       {/if}
       {#if isModerator && person.serverMuted}
         <MenuItem icon="mute-everyone" testid="person-server-mute" onclick={() => moderate("server_unmute")}>{language.t.safety.serverUnmute}</MenuItem>
       {/if}
-      {#if session.mayModerate && !session.inCall}
-        <MenuItem icon={session.locked ? "unlock" : "lock"} testid="room-lock" onclick={lock}>{session.locked ? language.t.room.unlock : language.t.room.lock}</MenuItem>
+      {#if permissions.mayModerate && !roomInfo.inCall}
+        <MenuItem icon={roomInfo.locked ? "unlock" : "lock"} testid="room-lock" onclick={lock}>{roomInfo.locked ? language.t.room.unlock : language.t.room.lock}</MenuItem>
       {/if}
-    {:else if !session.inCall && !isGatewayUser(person.user)}
-      {#if session.mayCall && !people.of(person.user)?.bot}
+    {:else if !roomInfo.inCall && !isGatewayUser(person.user)}
+      {#if permissions.mayCall && !people.of(person.user)?.bot}
         <MenuItem icon="phone" testid="person-call" onclick={() => call("audio")}>{language.t.call.call}</MenuItem>
         <MenuItem icon="video" testid="person-call-video" onclick={() => call("video")}>{language.t.call.video}</MenuItem>
       {/if}
-      {#if session.mayWhisper}
+      {#if permissions.mayWhisper}
         <MenuItem icon="whisper" colour="dusk" testid="person-whisper" onclick={whisper}>{t.whisper}</MenuItem>
-        {#if !session.listener && !session.self.serverMuted}
-          <MenuItem icon="ear" colour="dusk" testid="person-aside" onclick={toggleVoiceWhisper}>{session.whispers.isFor(person.user) ? language.t.aside.stop : language.t.aside.choose}</MenuItem>
+        {#if !roster.listener && !roster.self.serverMuted}
+          <MenuItem icon="ear" colour="dusk" testid="person-aside" onclick={toggleVoiceWhisper}>{whispers.isFor(person.user) ? language.t.aside.stop : language.t.aside.choose}</MenuItem>
         {/if}
       {/if}
     {/if}
@@ -114,15 +119,15 @@
           step="5"
           value={percent}
           data-testid="person-volume"
-          oninput={(event) => session.setVolume(person.id, event.currentTarget.valueAsNumber / 100)}
+          oninput={(event) => volumes.setVolume(person.id, event.currentTarget.valueAsNumber / 100)}
         />
       </label>
     {/if}
-    {#if session.mayModerate && !own && !session.inCall}
+    {#if permissions.mayModerate && !own && !roomInfo.inCall}
       <h3>{t.hostTools}</h3>
       <div class="segments" role="group" aria-label={t.role}>
         {#each roles as { role, testid } (role)}
-          <button type="button" class="segment" aria-pressed={person.role === role} data-testid={testid} onclick={() => person.role !== role && session.moderate(person.id, "role", role)}>
+          <button type="button" class="segment" aria-pressed={person.role === role} data-testid={testid} onclick={() => person.role !== role && hostActions.moderate(person.id, "role", role)}>
             {roleName[role]}
           </button>
         {/each}
@@ -131,7 +136,7 @@
       {#if !person.timedOut && (person.serverMuted || !isModerator)}
         <MenuItem icon="mute-everyone" testid="person-server-mute" onclick={() => moderate(person.serverMuted ? "server_unmute" : "server_mute")}>{person.serverMuted ? language.t.safety.serverUnmute : language.t.safety.serverMute}</MenuItem>
       {/if}
-      <MenuItem icon="door" testid="person-move" disabled={session.key !== undefined} onclick={() => (asking = "move")}>{language.t.moves.move}</MenuItem>
+      <MenuItem icon="door" testid="person-move" disabled={roomInfo.key !== undefined} onclick={() => (asking = "move")}>{language.t.moves.move}</MenuItem>
       <MenuItem icon="remove" colour="alarm" testid="person-remove" onclick={() => (asking = "remove")}>{t.remove}</MenuItem>
       <MenuItem icon="ban" colour="alarm" testid="person-ban" onclick={() => (asking = "ban")}>{t.ban}</MenuItem>
     {/if}

@@ -1,31 +1,35 @@
 <script lang="ts">
   import { getAllContexts } from "svelte";
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import Icon from "../ui/Icon.svelte";
   import { PictureInPicture, pictureInPictureOf } from "../video/picture-in-picture.svelte";
   import PictureInPictureView from "../video/PictureInPictureView.svelte";
 
   /** Toggles picture-in-picture for a room or call. */
-  let { session, over = false }: { session: Session; over?: boolean } = $props();
+  let { over = false }: { over?: boolean } = $props();
   const { language } = usePage();
+  const roomInfo = $derived.by(useRoomPart("roomInfo"));
+  const roster = $derived.by(useRoomPart("roster"));
+  const layout = $derived.by(useRoomPart("layout"));
+  const voice = $derived.by(useRoomPart("voice"));
+  const video = $derived.by(useRoomPart("video"));
   const t = $derived(language.t.video);
   const context = getAllContexts();
-  const small = $derived(pictureInPictureOf(session));
+  const small = $derived(pictureInPictureOf(roomInfo));
 
   /** Without Document Picture-in-Picture, a video is required. */
-  const available = $derived(PictureInPicture.supportsDocument || (PictureInPicture.supported && session.people.some((person) => session.video.of(person, "screen") ?? session.video.of(person, "camera"))));
+  const available = $derived(PictureInPicture.supportsDocument || (PictureInPicture.supported && roster.people.some((person) => video.of(person, "screen") ?? video.of(person, "camera"))));
   const label = $derived(small.open ? t.closeSmallWindow : t.pictureInPicture);
   const largest = () => [...document.querySelectorAll<HTMLVideoElement>("main [data-testid=picture] video")].sort((a, b) => b.clientWidth * b.clientHeight - a.clientWidth * a.clientHeight)[0] ?? null;
 
   function toggle() {
     // This button may be unmounted before the window closes.
     const opened = small;
-    void opened.toggle(PictureInPictureView, { session, onended: () => opened.close() }, context, largest);
+    void opened.toggle(PictureInPictureView, { roomInfo, roster, layout, voice, video, onended: () => opened.close() }, context, largest);
   }
 </script>
 
-{#if available && session.people.length > 1}
+{#if available && roster.people.length > 1}
   <button type="button" class="icon-button" class:over data-testid="picture-in-picture" aria-pressed={small.open} title={label} aria-label={label} onclick={toggle}>
     <Icon name="small-window" />
   </button>

@@ -1,20 +1,18 @@
 <script lang="ts">
   import type { Participant } from "@hubbub/client";
   import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
   import Icon from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";
   import { userOf } from "./grid";
   import HandButtons from "./HandButtons.svelte";
 
   interface Props {
-    session: Session;
     /** Earliest first. */
     hands: readonly Participant[];
     onopen: (person: Participant, anchor: HTMLElement) => void;
   }
   /** A host's list of raised hands in a large room. */
-  let { session, hands, onopen }: Props = $props();
+  let { hands, onopen }: Props = $props();
   const { language } = usePage();
   const t = $derived(language.t.hall);
   const maxShown = 12;
@@ -29,7 +27,7 @@
         <button type="button" class="person" aria-haspopup="dialog" onclick={(event) => onopen(person, event.currentTarget)}>
           <Avatar person={userOf(person)} size="28px" /> <span class="name cut">{person.name}</span>
         </button>
-        <HandButtons {session} {person} />
+        <HandButtons {person} />
       </li>
     {/each}
     {#if hands.length > maxShown}<li class="more">{t.moreHands(hands.length - maxShown)}</li>{/if}

@@ -1,20 +1,22 @@
 <script lang="ts">
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import Icon from "../ui/Icon.svelte";
 
   /** Stays until it is closed or a new recording starts: a toast is easily missed during a reconnect. */
-  let { session }: { session: Session } = $props();
   const { language } = usePage();
+  const transport = $derived.by(useRoomPart("transport"));
+  const permissions = $derived.by(useRoomPart("permissions"));
+  const hostActions = $derived.by(useRoomPart("hostActions"));
+  const capture = $derived.by(useRoomPart("capture"));
   const t = $derived(language.t.recording);
 </script>
 
 <div class="place" role="alert">
-  {#if session.recordingInterrupted && session.connection === "connected"}
+  {#if capture.recordingInterrupted && transport.connection === "connected"}
     <p data-testid="recording-interrupted">
       <span>{t.interrupted}</span>
-      {#if session.mayRecord}<button type="button" class="button primary" data-testid="record-again" onclick={() => session.record(true)}>{t.again}</button>{/if}
-      <button type="button" class="icon-button" data-testid="recording-interrupted-close" title={language.t.app.close} aria-label={language.t.app.close} onclick={() => (session.recordingInterrupted = false)}><Icon name="close" size={18} /></button>
+      {#if permissions.mayRecord}<button type="button" class="button primary" data-testid="record-again" onclick={() => hostActions.record(true)}>{t.again}</button>{/if}
+      <button type="button" class="icon-button" data-testid="recording-interrupted-close" title={language.t.app.close} aria-label={language.t.app.close} onclick={() => (capture.recordingInterrupted = false)}><Icon name="close" size={18} /></button>
     </p>
   {/if}
 </div>

@@ -3,8 +3,7 @@
   import { flushSync, untrack } from "svelte";
   import { MediaQuery } from "svelte/reactivity";
   import ChatPanel from "../chat/ChatPanel.svelte";
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import Audience from "./Audience.svelte";
   import Banner from "./Banner.svelte";
   import MovedBanner from "./MovedBanner.svelte";
@@ -21,7 +20,6 @@
   import { swipe } from "../ui/swipe";
 
   interface Props {
-    session: Session;
     /** Returns to the room list on phones. */
     onback?: (() => void) | undefined;
     /** Opens a persistent room's settings, if the user may change them. */
@@ -29,22 +27,30 @@
     /** Rendered in the signed-in view, whose sidebar has the logo and settings. */
     inHome?: boolean;
   }
-  let { session, onback, onmanage, inHome = false }: Props = $props();
+  let { onback, onmanage, inHome = false }: Props = $props();
   const { dialog } = usePage();
+  const roster = $derived.by(useRoomPart("roster"));
+  const layout = $derived.by(useRoomPart("layout"));
+  const transport = $derived.by(useRoomPart("transport"));
+  const permissions = $derived.by(useRoomPart("permissions"));
+  const ownActions = $derived.by(useRoomPart("ownActions"));
+  const chat = $derived.by(useRoomPart("chat"));
+  const voice = $derived.by(useRoomPart("voice"));
+  const video = $derived.by(useRoomPart("video"));
   let width = $state(innerWidth);
   /** Whether the chat fits beside the stage. */
   const wide = $derived(width >= 760);
   /** On a landscape phone the chat is beside the stage, but only on demand. */
   const short = new MediaQuery("max-height: 480px");
   const docked = $derived(wide && !short.current);
-  const { panel } = $derived(session.chat);
+  const { panel } = $derived(chat);
   const chatShown = $derived(panel.shown(docked));
 
   // An empty chat collapses for a screen share. New messages then only increment its badge.
-  const sharing = $derived(session.video.presenter !== undefined);
-  const read = $derived(session.chat.entries.length > 0 && session.chat.unread === 0);
+  const sharing = $derived(video.presenter !== undefined);
+  const read = $derived(chat.entries.length > 0 && chat.unread === 0);
   $effect(() => {
-    panel.collapsed = sharing && untrack(() => session.chat.entries.length === 0 && !document.activeElement?.closest("aside"));
+    panel.collapsed = sharing && untrack(() => chat.entries.length === 0 && !document.activeElement?.closest("aside"));
   });
   // History loads shortly after joining.
   $effect(() => {
@@ -53,15 +59,15 @@
 
   function onkey(action: KeyAction) {
     switch (action) {
-      case "hand": return void session.toggleHand();
-      case "deafen": return session.voice.toggleDeafened();
+      case "hand": return void ownActions.toggleHand();
+      case "deafen": return voice.toggleDeafened();
       case "shortcuts": dialog.open = action; break;
     }
   }
 
   // Typing anywhere goes to the composer, which must have focus before the browser inserts the character.
   function ontype() {
-    session.chat.focus();
+    chat.focus();
     flushSync();
   }
 
@@ -75,7 +81,7 @@
   }
 </script>
 
-<KeyboardShortcuts {session} {onkey} {ontype} />
+<KeyboardShortcuts {onkey} {ontype} />
 
 <main
   bind:clientWidth={width}
@@ -83,27 +89,27 @@
   class:with-chat={chatShown && wide}
   class:sharing
   class:covered={chatShown && !wide}
-  class:dim={session.connection === "reconnecting"}
+  class:dim={transport.connection === "reconnecting"}
   data-testid="room"
-  data-state={session.connection}
-  data-media={session.media}
+  data-state={transport.connection}
+  data-media={transport.media}
 >
   <div class="scene">
-    <Header {session} {onback} {onmanage} {inHome} />
-    <RecordingInterrupted {session} />
-    <Banner {session} />
-    <MovedBanner {session} />
-    <IdlePrompt {session} />
-    <div class="stage" class:hall={session.layout.active} class:sharing inert={chatShown && !wide}>
-      {#snippet tool(person: Participant)}<DemoteButton {person} {session} />{/snippet}
-      <Stage {session} people={session.layout.active ? session.layout.stage : session.people} tool={session.layout.active && session.mayModerate ? tool : undefined} />
-      {#if session.layout.active}<Audience {session} />{/if}
+    <Header {onback} {onmanage} {inHome} />
+    <RecordingInterrupted />
+    <Banner />
+    <MovedBanner />
+    <IdlePrompt />
+    <div class="stage" class:hall={layout.active} class:sharing inert={chatShown && !wide}>
+      {#snippet tool(person: Participant)}<DemoteButton {person} />{/snippet}
+      <Stage people={layout.active ? layout.stage : roster.people} tool={layout.active && permissions.mayModerate ? tool : undefined} />
+      {#if layout.active}<Audience />{/if}
     </div>
-    <ActiveSpeakers {session} />
-    <Controls {session} {chatShown} onchat={() => panel.toggle(docked)} />
+    <ActiveSpeakers />
+    <Controls {chatShown} onchat={() => panel.toggle(docked)} />
   </div>
   {#if chatShown}
-    <ChatPanel {session} onclose={() => panel.toggle(docked)} />
+    <ChatPanel onclose={() => panel.toggle(docked)} />
   {/if}
 </main>
 

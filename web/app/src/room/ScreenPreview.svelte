@@ -1,21 +1,21 @@
 <script lang="ts">
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import Icon from "../ui/Icon.svelte";
   import Segments from "../ui/Segments.svelte";
   import { shortcutFor } from "../ui/shortcuts";
 
   /** The presenter's notice of their own screen share, with a preview and its mode. It takes space, and covers nothing. */
-  let { session, stream }: { session: Session; stream: MediaStream } = $props();
+  let { stream }: { stream: MediaStream } = $props();
   const { language, preferences } = usePage();
+  const video = $derived.by(useRoomPart("video"));
   const t = $derived(language.t.input);
   let shown = $state(!matchMedia("(max-height: 480px)").matches);
   const toggle = $derived(shown ? t.hidePreview : t.showPreview);
   const choices = $derived((["text", "motion"] as const).map((value) => ({ value, label: t.screenModes[value] })));
 
-  function play(video: HTMLVideoElement) {
-    video.srcObject = new MediaStream(stream.getVideoTracks());
-    return () => (video.srcObject = null);
+  function play(element: HTMLVideoElement) {
+    element.srcObject = new MediaStream(stream.getVideoTracks());
+    return () => (element.srcObject = null);
   }
 </script>
 
@@ -23,11 +23,11 @@
   {#if shown}<video autoplay muted playsinline aria-hidden="true" data-preview {@attach play}></video>{/if}
   <div class="line" data-testid="sharing">
     <p role="status">{language.t.video.sharing}</p>
-    <button type="button" class="button" data-testid="stop-sharing" title={shortcutFor("screen").text} onclick={() => session.video.toggleScreen()}>{language.t.video.stopSharing}</button>
+    <button type="button" class="button" data-testid="stop-sharing" title={shortcutFor("screen").text} onclick={() => video.toggleScreen()}>{language.t.video.stopSharing}</button>
     <button type="button" class="icon-button" title={toggle} aria-label={toggle} onclick={() => (shown = !shown)}><Icon name={shown ? "down" : "up"} size={18} /></button>
   </div>
   {#if shown}
-    <Segments legend={t.screenMode} testid="screen-mode" {choices} bind:value={() => preferences.screenMode, (mode) => void session.video.useScreenMode(mode)} />
+    <Segments legend={t.screenMode} testid="screen-mode" {choices} bind:value={() => preferences.screenMode, (mode) => void video.useScreenMode(mode)} />
   {/if}
 </section>
 

@@ -1,7 +1,6 @@
 <script lang="ts">
   import type { Participant } from "@hubbub/client";
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import Icon from "../ui/Icon.svelte";
   import { frameOf } from "../video/framing";
   import { FullScreen } from "../video/fullscreen.svelte";
@@ -10,11 +9,12 @@
   import PictureInPictureButton from "./PictureInPictureButton.svelte";
 
   /** A screen share on the stage, captioned with its presenter. */
-  let { presenter, session, onaspect }: { presenter: Participant; session: Session; onaspect: (aspect: number) => void } = $props();
+  let { presenter, onaspect }: { presenter: Participant; onaspect: (aspect: number) => void } = $props();
   const { language } = usePage();
+  const video = $derived.by(useRoomPart("video"));
   const t = $derived(language.t.video);
-  const { screens } = $derived(session.video);
-  const track = $derived(session.video.of(presenter, "screen"));
+  const { screens } = $derived(video);
+  const track = $derived(video.of(presenter, "screen"));
   const fullScreen = new FullScreen();
   $effect(() => fullScreen.follow());
 
@@ -49,7 +49,7 @@
       />
     {/if}
     <!-- On phones, the room header has no space for this. -->
-    <span class="small"><PictureInPictureButton {session} over /></span>
+    <span class="small"><PictureInPictureButton over /></span>
     {#if fullScreen.supported}
       <button type="button" class="icon-button over" data-testid="fullscreen" title={label} aria-label={label} onclick={() => fullScreen.toggle(frame)}>
         <Icon name={fullScreen.on ? "shrink" : "expand"} />
@@ -60,7 +60,7 @@
     {#if screens.length > 1}
       <div role="group" aria-label={t.choose}>
         {#each screens as person (person.id)}
-          <button type="button" class="choice cut" data-testid="shared-screen-choice" aria-pressed={person.id === presenter.id} onclick={() => session.video.choose(person)}>{t.screen(person.name)}</button>
+          <button type="button" class="choice cut" data-testid="shared-screen-choice" aria-pressed={person.id === presenter.id} onclick={() => video.choose(person)}>{t.screen(person.name)}</button>
         {/each}
       </div>
     {:else}

@@ -1,8 +1,7 @@
 <script lang="ts">
   import { builtinSounds, type BuiltinSoundName } from "../audio/builtin-sounds";
   import { useConfirm } from "../state/use-confirm";
-  import { useConnection, useHome, usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { useConnection, useHome, usePage, useRoomPart } from "../state/context";
   import type { Soundboard } from "../state/room/soundboard.svelte";
   import ControlButton from "../ui/ControlButton.svelte";
   import Icon from "../ui/Icon.svelte";
@@ -10,11 +9,14 @@
   import NewSound from "./NewSound.svelte";
 
   /** The soundboard button and popover. */
-  let { session, board }: { session: Session; board: Soundboard } = $props();
+  let { board }: { board: Soundboard } = $props();
   const { language, preferences } = usePage();
   const connection = useConnection();
   const home = useHome();
   const confirm = useConfirm();
+  const roomInfo = $derived.by(useRoomPart("roomInfo"));
+  const roster = $derived.by(useRoomPart("roster"));
+  const permissions = $derived.by(useRoomPart("permissions"));
   const t = $derived(language.t.sounds);
   let anchor = $state<HTMLElement | null>(null);
   let adding = $state(false);
@@ -22,14 +24,14 @@
 
   /** Why the user may not play sounds; empty if they may. */
   const deniedReason = $derived.by(() => {
-    if (session.whySilenced) return session.whySilenced;
-    if (session.mayModerate) return "";
-    if (session.listener) return t.listener;
+    if (permissions.whySilenced) return permissions.whySilenced;
+    if (permissions.mayModerate) return "";
+    if (roster.listener) return t.listener;
     if (board.allowed === "hosts") return t.hostsOnly;
     return board.allowed === "members" && connection.client?.guest !== undefined ? t.membersOnly : "";
   });
-  const mayAdd = $derived(home.open && home.rooms.get(session.name)?.lasting !== undefined && connection.client?.files.most !== undefined);
-  const mayRemove = (by: string) => session.mayModerate || by === session.self.user;
+  const mayAdd = $derived(home.open && home.rooms.get(roomInfo.name)?.lasting !== undefined && connection.client?.files.most !== undefined);
+  const mayRemove = (by: string) => permissions.mayModerate || by === roster.self.user;
   const percent = $derived(Math.round(preferences.soundboard * 100));
 
   function close() {
@@ -89,7 +91,7 @@
     {/if}
   </Popover>
 {/if}
-{#if adding}<NewSound room={session.name} onclose={() => (adding = false)} />{/if}
+{#if adding}<NewSound room={roomInfo.name} onclose={() => (adding = false)} />{/if}
 
 <style>
   ul {

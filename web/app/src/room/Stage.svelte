@@ -4,9 +4,8 @@
   import { flip } from "svelte/animate";
   import { prefersReducedMotion } from "svelte/motion";
   import { scale } from "svelte/transition";
-  import { usePage } from "../state/context";
+  import { usePage, useRoomPart } from "../state/context";
   import { openInvite } from "../state/app/global-dialogs.svelte";
-  import type { Session } from "../state/room/session.svelte";
   import { onEscape } from "../ui/escape";
   import Icon from "../ui/Icon.svelte";
   import { filmstripOrder, reuseIfEqual } from "../state/room/seating";
@@ -16,14 +15,18 @@
   import Tile from "./Tile.svelte";
 
   interface Props {
-    session: Session;
     /** The participants to show, a subset in large rooms. */
-    people?: readonly Participant[];
+    people: readonly Participant[];
     /** Overlays each tile's top right corner. */
     tool?: Snippet<[Participant]> | undefined;
   }
-  let { session, people = session.people, tool }: Props = $props();
+  let { people, tool }: Props = $props();
   const { language } = usePage();
+  const roomInfo = $derived.by(useRoomPart("roomInfo"));
+  const roster = $derived.by(useRoomPart("roster"));
+  const { recentSpeakers } = $derived.by(useRoomPart("layout"));
+  const permissions = $derived.by(useRoomPart("permissions"));
+  const video = $derived.by(useRoomPart("video"));
   const t = $derived(language.t.room);
 
   let scene: HTMLElement;
@@ -31,12 +34,12 @@
   let height = $state(0);
   let stageWidth = $state(0);
   let stageHeight = $state(0);
-  const alone = $derived(session.people.length === 1);
-  const { presenter } = $derived(session.video);
+  const alone = $derived(roster.people.length === 1);
+  const { presenter } = $derived(video);
 
   /** The pinned participant's id. A pin takes precedence over a screen share. */
   let pinnedId = $state("");
-  const pinned = $derived(alone ? undefined : session.person(pinnedId));
+  const pinned = $derived(alone ? undefined : roster.person(pinnedId));
   // A new screen share clears the pin.
   const presenting = $derived(presenter?.id);
   $effect(() => {
@@ -44,7 +47,7 @@
   });
   const others = $derived(pinned ? people.filter(({ id }) => id !== pinned.id) : people);
 
-  const hasCameras = $derived(others.some((person) => session.video.of(person, "camera")));
+  const hasCameras = $derived(others.some((person) => video.of(person, "camera")));
   const layout = $derived(layoutFor(others.length, width, alone ? height - 150 : height, hasCameras ? "videos" : "portraits"));
 
   /** The previous tile order, kept stable when tiles overflow or someone presents. */
@@ -54,13 +57,13 @@
     const seen = visibleCount(layout, width, height);
     if (!presenter && seen >= others.length) return others;
     const byId = new Map(others.map((person) => [person.id, person]));
-    seats = filmstripOrder(others, seats, session.layout.recentSpeakers, presenter?.id, seen);
+    seats = filmstripOrder(others, seats, recentSpeakers, presenter?.id, seen);
     return (before = reuseIfEqual(seats.map((id) => byId.get(id)!), before));
   });
 
   let screenAspect = $state(16 / 9);
   let pinnedAspect = $state(16 / 9);
-  const pinnedCamera = $derived(pinned && session.video.of(pinned, "camera"));
+  const pinnedCamera = $derived(pinned && video.of(pinned, "camera"));
   const largeAspect = $derived(!pinned ? screenAspect : pinnedCamera ? pinnedAspect : portraitAspect);
   const split = $derived(pinned || presenter ? splitFor(largeAspect, stageWidth, stageHeight) : undefined);
   let largeWidth = $state(0);
@@ -68,7 +71,7 @@
   const motion = $derived(prefersReducedMotion.current ? 0 : 260);
 
   let opened = $state<{ id: string; anchor: HTMLElement } | null>(null);
-  const person = $derived(opened && session.person(opened.id));
+  const person = $derived(opened && roster.person(opened.id));
 
   function onopen(person: Participant, anchor: HTMLElement) {
     opened = { id: person.id, anchor };
@@ -93,7 +96,6 @@
       {#key pinned.id}
         <Tile
           person={pinned}
-          {session}
           density="roomy"
           aspect={pinnedCamera ? pinnedAspect : undefined}
           large
@@ -105,7 +107,7 @@
       {/key}
     </div>
   {:else if presenter}
-    <SharedScreen {presenter} {session} onaspect={(now) => (screenAspect = now)} />
+    <SharedScreen {presenter} onaspect={(now) => (screenAspect = now)} />
   {/if}
   <section class="stage" aria-label={t.peopleList}>
     <div class="size" bind:clientWidth={width} bind:clientHeight={height}>
@@ -122,7 +124,6 @@
             <li animate:flip={{ duration: motion }} in:scale={{ duration: motion, start: 0.7 }} out:scale={{ duration: motion * 0.7, start: 0.8 }}>
               <Tile
                 {person}
-                {session}
                 density={layout.density}
                 aspect={hasCameras ? layout.aspect : undefined}
                 open={opened?.id === person.id}
@@ -137,8 +138,8 @@
       {#if alone}
         <div class="alone">
           <h2>{t.aloneTitle}</h2>
-          <p>{session.mayInvite ? t.alone : t.aloneWithAccess}</p>
-          <button type="button" class="button primary" aria-haspopup="dialog" onclick={(event) => openInvite(session.name, event.currentTarget)}><Icon name="invite" size={18} /> {t.invite}</button>
+          <p>{permissions.mayInvite ? t.alone : t.aloneWithAccess}</p>
+          <button type="button" class="button primary" aria-haspopup="dialog" onclick={(event) => openInvite(roomInfo.name, event.currentTarget)}><Icon name="invite" size={18} /> {t.invite}</button>
         </div>
       {/if}
     </div>
@@ -146,7 +147,7 @@
 </div>
 
 {#if opened && person}
-  <PersonMenu {person} {session} anchor={opened.anchor} large={pinned?.id === person.id} {onenlarge} onclose={() => (opened = null)} />
+  <PersonMenu {person} anchor={opened.anchor} large={pinned?.id === person.id} {onenlarge} onclose={() => (opened = null)} />
 {/if}
 
 <style>

@@ -1,7 +1,6 @@
 <script lang="ts">
   import type { Participant } from "@hubbub/client";
-  import { useConnection, usePage, usePeople } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { useConnection, usePage, usePeople, useRoomPart } from "../state/context";
   import { initials } from "../text/initials";
   import { frameOf } from "../video/framing";
   import VideoTrack from "../video/VideoTrack.svelte";
@@ -14,7 +13,6 @@
 
   interface Props {
     person: Participant;
-    session: Session;
     density: Layout["density"];
     /** The aspect ratio. Defaults to the arched avatar shape. */
     aspect?: number;
@@ -28,28 +26,36 @@
     /** Reports the camera's aspect ratio. */
     onaspect?: (aspect: number) => void;
   }
-  let { person, session, density, aspect, large = false, open = false, onopen, onenlarge, onaspect }: Props = $props();
+  let { person, density, aspect, large = false, open = false, onopen, onenlarge, onaspect }: Props = $props();
 
   const { camera, language } = usePage();
   const people = usePeople();
   const connection = useConnection();
+  const roster = $derived.by(useRoomPart("roster"));
+  const layout = $derived.by(useRoomPart("layout"));
+  const transport = $derived.by(useRoomPart("transport"));
+  const voice = $derived.by(useRoomPart("voice"));
+  const video = $derived.by(useRoomPart("video"));
+  const volumes = $derived.by(useRoomPart("volumes"));
+  const rings = $derived.by(useRoomPart("rings"));
+  const soundboard = $derived.by(useRoomPart("soundboard"));
   const blocked = $derived(connection.hasBlocked(person.user));
   /** The user's profile. */
   const profile = $derived(people.of(person.user));
   const t = $derived(language.t.tile);
   const id = $derived(person.id);
-  const own = $derived(person.id === session.self.id);
-  const muted = $derived(own ? session.voice.muted || !session.voice.hasMicrophone : person.muted);
-  const speaking = $derived(session.isSpeaking(person));
+  const own = $derived(person.id === roster.self.id);
+  const muted = $derived(own ? voice.muted || !voice.hasMicrophone : person.muted);
+  const speaking = $derived(roster.isSpeaking(person));
   const published = $derived(attributesOf(person));
-  const deafened = $derived(own ? session.voice.deafened : published.deafened);
-  const quality = $derived(own ? (session.qualityScore ?? "unknown") : published.quality);
+  const deafened = $derived(own ? voice.deafened : published.deafened);
+  const quality = $derived(own ? (transport.qualityScore ?? "unknown") : published.quality);
   const away = $derived(person.state === "reconnecting");
-  const track = $derived(blocked ? null : session.video.of(person, "camera"));
+  const track = $derived(blocked ? null : video.of(person, "camera"));
   const listener = $derived(person.role === "listener");
   /** The position in the hand queue, if several hands are raised. */
-  const place = $derived(person.hand && session.layout.hands.length > 1 ? session.layout.hands.findIndex(({ id }) => id === person.id) + 1 : 0);
-  const volume = $derived(session.volumeOf(person.id));
+  const place = $derived(person.hand && layout.hands.length > 1 ? layout.hands.findIndex(({ id }) => id === person.id) + 1 : 0);
+  const volume = $derived(volumes.volumeOf(person.id));
   let cameraAspect = $state(4 / 3);
   /** The video's size in percent of the tile, limited so that it is not cropped too much. */
   const frame = $derived.by(() => {
@@ -60,7 +66,7 @@
   // Compact tiles show only bad connection quality.
   const showBars = $derived(density === "compact" ? quality === "poor" || quality === "lost" : quality !== "unknown");
   /** The soundboard sound they just played. */
-  const sound = $derived(session.soundboard?.played.get(person.user));
+  const sound = $derived(soundboard?.played.get(person.user));
   const label = $derived(
     [
       own ? `${person.name} (${language.t.room.you})` : person.name,
@@ -134,7 +140,7 @@
     {ondblclick}
     {oncontextmenu}
   >
-    <span class="glow" {@attach speaking && session.rings.attach(id)}></span>
+    <span class="glow" {@attach speaking && rings.attach(id)}></span>
     <span class="window" data-initials={profile?.picture ? "" : initials(person.name)}>
       {#if profile?.picture && !track}<img src={profile.picture} alt="" />{/if}
       {#if track}
@@ -156,7 +162,7 @@
     {#if person.hand}
       <span class="chip hand" title={t.hand}><Icon name="hand" size={density === "compact" ? 15 : 20} />{#if place > 0}<b>{place}</b>{/if}</span>
     {/if}
-    {#if session.whispering.has(person.id)}
+    {#if roster.whispering.has(person.id)}
       <span class="chip state" data-testid="tile-whispering" title={language.t.aside.seen}><Icon name="whisper" size={density === "compact" ? 14 : 18} /></span>
     {:else if blocked}
       <span class="chip state" data-testid="tile-blocked" title={language.t.safety.blocked}><Icon name="ban" size={density === "compact" ? 14 : 18} /></span>

@@ -1,16 +1,15 @@
 <script lang="ts">
   import type { Attachment } from "svelte/attachments";
-  import { usePage } from "../state/context";
+  import { usePage, useRoomPart } from "../state/context";
   import type { VoiceAside } from "../state/app/voice-client";
-  import type { Session } from "../state/room/session.svelte";
   import { whisperKey as key } from "../state/room/whisper-key";
   import Icon from "../ui/Icon.svelte";
 
   /** Voice whispers: the chosen recipients, incoming whispers, and the buttons to hold. */
-  let { session }: { session: Session } = $props();
   const { language } = usePage();
+  const voice = $derived.by(useRoomPart("voice"));
   const t = $derived(language.t.aside);
-  const { whispers: asides } = $derived(session);
+  const asides = $derived.by(useRoomPart("whispers"));
 
   const names = (people: readonly { name: string }[]) => language.list(people.map(({ name }) => name));
   /** The label of the button that is held. */
@@ -22,7 +21,7 @@
   const holdsOwn = $derived(asides.held !== undefined && !holdsReply);
   const own = $derived.by(() => {
     if (holdsOwn) return status;
-    if (session.voice.deafened) return t.deafened;
+    if (voice.deafened) return t.deafened;
     return asides.reached.length > 0 ? t.hold(names(asides.reached)) : t.waiting(names(asides.to));
   });
 

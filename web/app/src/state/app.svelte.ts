@@ -3,7 +3,7 @@ import { untrack } from "svelte";
 import { readToken, takeToken } from "../text/access-token";
 import { Calls } from "./room/calls.svelte";
 import { Connection, type Connect } from "./app/connection.svelte";
-import { provideCalls, provideConnection, provideHome, provideNavigation, provideNotifications, providePage, providePeople, provideRooms } from "./context";
+import { provideCalls, provideConnection, provideHome, provideNavigation, provideNotifications, providePage, providePeople, provideRoomParts, provideRooms } from "./context";
 import { Home } from "./home/home.svelte";
 import { followMediaSession } from "./room/media-session.svelte";
 import { Navigation } from "./room/navigation.svelte";
@@ -73,6 +73,7 @@ export class App {
     providePage(page);
     provideConnection(connection);
     provideNavigation(navigation);
+    provideRoomParts(() => navigation.session);
     provideCalls(calls);
     provideRooms(rooms);
     providePeople(people);
@@ -88,7 +89,7 @@ export class App {
     $effect(() => void camera.setBlur(preferences.blur));
     $effect(() => navigation.session?.voice.setStereoPlacement(preferences.stereo));
     $effect(() => void (page.quiet.doNotDisturb = connection.userState?.status === "dnd"));
-    followMediaSession(navigation);
+    followMediaSession(() => navigation.session?.voice);
     // Device labels are empty until permission is granted for that kind of device.
     $effect(() => {
       void [microphone.track, camera.track];

@@ -1,31 +1,33 @@
 <script lang="ts">
-  import { useNavigation, usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { useOptionalRoomPart, usePage } from "../state/context";
+  import type { RoomParts } from "../state/room/parts";
   import { hueOf } from "../text/hue";
   import { initials } from "../text/initials";
   import Icon from "../ui/Icon.svelte";
 
+  // The parts are props because the window opens asynchronously, possibly after the room was left.
+  type Props = Pick<RoomParts, "roomInfo" | "roster" | "layout" | "voice" | "video"> & { onended: () => void };
   /** The picture-in-picture content: the screen share or active speaker, and a mute button. */
-  let { session, onended }: { session: Session; onended: () => void } = $props();
+  let { roomInfo, roster, layout, voice, video, onended }: Props = $props();
   const { language } = usePage();
-  const navigation = useNavigation();
+  const joined = $derived.by(useOptionalRoomPart("roomInfo"));
   $effect(() => {
-    if (navigation.session !== session) onended();
+    if (joined !== roomInfo) onended();
   });
   const t = $derived(language.t);
-  const { presenter } = $derived(session.video);
-  const others = $derived(session.people.filter(({ id }) => id !== session.self.id));
+  const { presenter } = $derived(video);
+  const others = $derived(roster.people.filter(({ id }) => id !== roster.self.id));
   /** The most recent speaker. */
-  const speaker = $derived(session.layout.recentSpeakers.map((id) => others.find((person) => person.id === id)).find(Boolean) ?? others[0]);
+  const speaker = $derived(layout.recentSpeakers.map((id) => others.find((person) => person.id === id)).find(Boolean) ?? others[0]);
   const person = $derived(presenter ?? speaker);
-  const track = $derived(person && session.video.of(person, presenter ? "screen" : "camera"));
-  const muted = $derived(session.voice.muted || !session.voice.hasMicrophone || session.listener);
+  const track = $derived(person && video.of(person, presenter ? "screen" : "camera"));
+  const muted = $derived(voice.muted || !voice.hasMicrophone || roster.listener);
   const label = $derived(muted ? t.controls.unmute : t.controls.mute);
 
-  const play = (track: MediaStreamTrack) => (video: HTMLVideoElement) => {
-    video.srcObject = new MediaStream([track]);
-    void video.play().catch(() => {});
-    return () => (video.srcObject = null);
+  const play = (track: MediaStreamTrack) => (element: HTMLVideoElement) => {
+    element.srcObject = new MediaStream([track]);
+    void element.play().catch(() => {});
+    return () => (element.srcObject = null);
   };
 </script>
 
@@ -34,11 +36,11 @@
     <!-- Audio plays in the main page. -->
     <video {@attach play(track)} class:whole={presenter} autoplay playsinline muted></video>
   {:else if person}
-    <span class="portrait" class:speaking={session.isSpeaking(person)} style:--hue={hueOf(person.user)}>{initials(person.name)}</span>
+    <span class="portrait" class:speaking={roster.isSpeaking(person)} style:--hue={hueOf(person.user)}>{initials(person.name)}</span>
   {/if}
   <footer>
-    <p class="cut">{presenter ? t.video.screen(presenter.name) : (person?.name ?? session.name)}</p>
-    <button type="button" class="icon-button over" data-testid="small-mute" aria-pressed={muted} title={label} aria-label={label} onclick={() => session.voice.toggleMuted()}><Icon name={muted ? "microphone-off" : "microphone"} /></button>
+    <p class="cut">{presenter ? t.video.screen(presenter.name) : (person?.name ?? roomInfo.name)}</p>
+    <button type="button" class="icon-button over" data-testid="small-mute" aria-pressed={muted} title={label} aria-label={label} onclick={() => voice.toggleMuted()}><Icon name={muted ? "microphone-off" : "microphone"} /></button>
   </footer>
 </main>
 

@@ -1,14 +1,13 @@
 <script lang="ts">
-  import { usePage } from "../state/context";
-  import type { Session } from "../state/room/session.svelte";
+  import { usePage, useRoomPart } from "../state/context";
   import { shortcutFor } from "../ui/shortcuts";
   import ControlButton from "../ui/ControlButton.svelte";
 
   /** The camera and screen share buttons. */
-  let { session, flip = false }: { session: Session; /** Adds a front/rear camera switch. */ flip?: boolean } = $props();
+  let { flip = false }: { /** Adds a front/rear camera switch. */ flip?: boolean } = $props();
   const { devices, language } = usePage();
   const t = $derived(language.t.video);
-  const { video } = $derived(session);
+  const video = $derived.by(useRoomPart("video"));
   /** Denied buttons stay clickable, since phones have no tooltips. */
   const refusal = $derived({ camera: video.refusal("camera"), screen: video.refusal("screen") });
   // Phones get a flip button instead of a device list.

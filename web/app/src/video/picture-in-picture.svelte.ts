@@ -77,9 +77,9 @@ export class PictureInPicture {
 
 const windows = new WeakMap<object, PictureInPicture>();
 
-/** A session's picture-in-picture window, which survives navigation within the app. */
-export function pictureInPictureOf(session: object): PictureInPicture {
-  let pip = windows.get(session);
-  if (!pip) windows.set(session, (pip = new PictureInPicture()));
+/** A joined room's picture-in-picture window, which survives navigation within the app. */
+export function pictureInPictureOf(room: object): PictureInPicture {
+  let pip = windows.get(room);
+  if (!pip) windows.set(room, (pip = new PictureInPicture()));
   return pip;
 }

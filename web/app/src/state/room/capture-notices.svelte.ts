@@ -7,9 +7,9 @@ import type { VoiceClient, VoiceRoom } from "../app/voice-client";
 export class CaptureNotices {
   recording = $state.raw<RunningRecording>();
   broadcast = $state.raw<BroadcastStatus>();
-  transcribing = $state(false);
   /** A server restart has ended the recording, and the user has not dismissed the notice. */
   recordingInterrupted = $state(false);
+  #captioning = $state(false);
   /** Creation time of the room in which the last recording ran. It changes with a server restart. */
   #recordedRoom = 0;
   readonly #page: Page;
@@ -31,6 +31,11 @@ export class CaptureNotices {
     if (room.recording) this.#onRecordingChanged(room.recording, true);
     this.#onBroadcastChanged(room.broadcast);
     this.#onCaptionsChanged(true);
+  }
+
+  /** Whether the server transcribes the room, for live captions or a recording. */
+  get transcribing(): boolean {
+    return this.#captioning || this.recording?.transcript === true;
   }
 
   close(): void {
@@ -59,8 +64,8 @@ export class CaptureNotices {
     const { language: { t }, toasts } = this.#page;
     const { status, enabled } = this.#room.captions;
     const transcribing = status?.transcribing === true;
-    if (transcribing === this.transcribing) return;
-    this.transcribing = transcribing;
+    if (transcribing === this.#captioning) return;
+    this.#captioning = transcribing;
     if (!transcribing) return toasts.withdraw(t.captions.begins, t.captions.ownBegins);
     if (!enabled) this.#chimes.recording();
     toasts.show(enabled && !onJoin ? t.captions.ownBegins : t.captions.begins);

@@ -1,4 +1,4 @@
-import type { Navigation } from "./navigation.svelte";
+import type { Voice } from "./voice.svelte";
 
 /** The video conferencing additions to Media Session (MDN, "MediaSession: setMicrophoneActive()"). */
 interface ConferenceSession {
@@ -7,11 +7,11 @@ interface ConferenceSession {
 }
 
 /** Connects the browser's own microphone button to mute. Call it during component initialization. */
-export function followMediaSession(navigation: Navigation): void {
+export function followMediaSession(currentVoice: () => Pick<Voice, "muted" | "toggleMuted"> | undefined): void {
   const media = navigator.mediaSession as unknown as ConferenceSession | undefined;
   if (!media?.setMicrophoneActive) return;
   $effect(() => {
-    const voice = navigation.session?.voice;
+    const voice = currentVoice();
     if (!voice) return;
     try {
       media.setActionHandler("togglemicrophone", ({ isActivating = voice.muted }) => {

@@ -64,6 +64,6 @@ export class Navigation {
 
   /** The joined room's name; empty in a call or outside a room. */
   get room(): string {
-    return this.place.kind === "room" ? this.place.session.name : "";
+    return this.place.kind === "room" ? this.place.session.roomInfo.name : "";
   }
 }

@@ -134,19 +134,19 @@ export class Rooms {
    */
   async confirmLeaving(): Promise<boolean> {
     const { session } = this.#navigation;
-    if (!session?.recording || !(session.mayModerate || session.mayRecord)) return true;
-    const others = session.people.filter(({ id }) => id !== session.self.id);
-    const mayRecord = this.#connection.client?.roomList?.rooms.get(session.name)?.lasting?.record;
+    if (!session?.capture.recording || !(session.permissions.mayModerate || session.permissions.mayRecord)) return true;
+    const others = session.roster.people.filter(({ id }) => id !== session.roster.self.id);
+    const mayRecord = this.#connection.client?.roomList?.rooms.get(session.roomInfo.name)?.lasting?.record;
     if (!isUnattended(others, mayRecord, (user) => this.#people.of(user)?.account === true)) return true;
     const answer = await this.#page.confirmation.choose(this.#page.language.t.confirm.leaveRecording);
-    if (answer === "yes" && session.recording) await session.record(false);
+    if (answer === "yes" && session.capture.recording) await session.hostActions.record(false);
     return answer !== "cancel" && this.#navigation.session === session;
   }
 
   leave(reason: "left" | "idle" = "left"): void {
     const { place } = this.#navigation;
     if (place.kind !== "room") return;
-    this.#end(reason, place.session.name);
+    this.#end(reason, place.session.roomInfo.name);
     void this.#connection.finish(place.session.leave());
   }
 
@@ -185,7 +185,7 @@ export class Rooms {
     const room = roomFromPath(location.pathname);
     this.invited = room !== "";
     if (room) this.name = room;
-    if (place.kind === "room" && place.session.name === room && place.session.key === this.#page.keys.of(room)) return;
+    if (place.kind === "room" && place.session.roomInfo.name === room && place.session.roomInfo.key === this.#page.keys.of(room)) return;
     this.#navigation.go({ kind: "lobby" });
     if (place.kind === "room") void this.#connection.finish(place.session.leave());
   }
@@ -206,7 +206,7 @@ export class Rooms {
   /** Mutes a user who joined a recorded room, or one with outside listeners, without a notice: the lookup failed, or that had just begun. */
   #muteIfUninformed(consent: Consent): void {
     const { session } = this.#navigation;
-    if ((session?.recording && consent !== "given") || (session?.broadcast?.listeners && consent === "not asked")) session.voice.silence();
+    if ((session?.capture.recording && consent !== "given") || (session?.capture.broadcast?.listeners && consent === "not asked")) session.voice.silence();
   }
 
   /** Joins in the preferred microphone state: unmuted, muted or listen-only. */
@@ -252,7 +252,7 @@ export class Rooms {
   async #switchRoom(room: string): Promise<boolean> {
     const { place } = this.#navigation;
     if (place.kind !== "room" || this.joining) return false;
-    const { name: before, voice: { talks, deafened }, video } = place.session;
+    const { roomInfo: { name: before }, voice: { talks, deafened }, video } = place.session;
     const camera = video.camera !== null;
     const { language, name, titles, toasts } = this.#page;
     let refused = false;
@@ -310,7 +310,7 @@ export class Rooms {
     const { place } = this.#navigation;
     if (place.kind !== "room" || this.#calls.busy) return undefined;
     const suspended = place.session.suspend();
-    this.#end("replaced", place.session.name);
+    this.#end("replaced", place.session.roomInfo.name);
     this.#connection.close();
     return suspended;
   }
@@ -319,8 +319,8 @@ export class Rooms {
     const { place } = this.#navigation;
     // Signed-in users see these as direct messages, and in the chat only of the room they were sent from.
     // The chat of an encrypted room shows nothing that the server could have read or written.
-    const outside = place.kind === "room" && place.session.key !== undefined && !whisper.encrypted;
-    const elsewhere = place.kind !== "room" || place.session.name !== whisper.room || outside;
+    const outside = place.kind === "room" && place.session.roomInfo.key !== undefined && !whisper.encrypted;
+    const elsewhere = place.kind !== "room" || place.session.roomInfo.name !== whisper.room || outside;
     if (this.#connection.home?.account && whisper.conversation !== undefined && elsewhere) return;
     if (place.kind === "room" && !outside) return place.session.chat.receive(whisper);
     this.#whispers = [...this.#whispers.slice(-199), whisper];

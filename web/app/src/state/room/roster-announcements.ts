@@ -1,22 +1,13 @@
-import type { Chimes } from "../../audio/chimes";
-import type { Announcer } from "../app/announcer.svelte";
-import type { Page } from "../app/page.svelte";
-import type { VoiceClient, VoiceRoom } from "../app/voice-client";
-import type { LargeRoomLayout } from "./large-room-layout.svelte";
-
-/** What the announcements read of a `Session`. */
-interface Audience {
-  readonly inCall: boolean;
-  readonly mayModerate: boolean;
-  readonly layout: LargeRoomLayout;
-  readonly announcer: Announcer;
-}
+import type { PartContext } from "./part-context";
+import type { RoomParts } from "./parts";
 
 /** Announces what other participants do, to screen readers and with chimes. Returns the functions that stop it. */
-export function announceRosterChanges(page: Page, client: VoiceClient, room: VoiceRoom, chimes: Chimes, session: Audience): (() => void)[] {
-  const { announcer, layout } = session;
+export function announceRosterChanges(
+  { page, client, room, inCall, chimes }: PartContext,
+  { announcer, layout, permissions, roster }: Pick<RoomParts, "announcer" | "layout" | "permissions" | "roster">,
+): (() => void)[] {
   // Joins and leaves are not announced in calls or large rooms.
-  const isQuiet = () => session.inCall || layout.active;
+  const isQuiet = () => inCall || layout.active;
   return [
     room.on("participantJoined", (person) => {
       if (isQuiet()) return;
@@ -35,9 +26,16 @@ export function announceRosterChanges(page: Page, client: VoiceClient, room: Voi
       const { t } = page.language;
       if (before.role === "listener" && person.role !== "listener" && layout.active) announcer.announce(t.hall.cameUp(person.name));
       // In large rooms, raised hands are announced only to moderators.
-      if (person.hand && !before.hand && (!layout.active || session.mayModerate)) announcer.announce(t.room.raisedHand(person.name));
+      if (person.hand && !before.hand && (!layout.active || permissions.mayModerate)) announcer.announce(t.room.raisedHand(person.name));
       if (person.camera !== before.camera) announcer.announce((person.camera ? t.video.cameraOn : t.video.cameraOff)(person.name));
       if (person.screen !== before.screen) announcer.announce((person.screen ? t.video.screenOn : t.video.screenOff)(person.name));
+    }),
+    room.on("speaking", () => {
+      // Announcing the speaker would be noise in a one-to-one call.
+      if (inCall) return;
+      const { language } = page;
+      const names = roster.speakers.map((person) => person.name);
+      announcer.speaking(names.length === 0 ? "" : language.t.room.speaks(language.list(names.slice(0, 3)), names.length));
     }),
   ];
 }

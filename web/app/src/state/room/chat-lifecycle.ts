@@ -1,0 +1,45 @@
+import type { Named } from "../../text/markdown";
+import type { PartContext } from "./part-context";
+import type { Permissions } from "./permissions";
+import { RoomChat } from "./room-chat.svelte";
+import type { Roster } from "./roster.svelte";
+
+/** Creates the chat of a joined room, with what `saveChat` stored on an earlier visit. */
+export function openChat(
+  { page, client, room, inCall, chimes, announce }: PartContext,
+  roster: Pick<Roster, "people">,
+  permissions: Pick<Permissions, "mayModerate">,
+): RoomChat {
+  const mentionable = (): Named[] => {
+    const people = roster.people.map(({ user, name }) => ({ id: user, name }));
+    return permissions.mayModerate ? [{ id: "*", name: page.language.t.chat.everyone }, ...people] : people;
+  };
+  const { preferences, drafts, trays } = page;
+  const chat = new RoomChat(client, room, { preferences, drafts, trays, inCall, people: mentionable });
+  chat.onmessage = ({ kind, name, text }) => {
+    if (kind !== "whisper") return;
+    if (preferences.sounds && !page.quiet.doNotDisturb) chimes.whisper();
+    announce(`${page.language.t.chat.whispersToYou(name)}: ${text}`);
+  };
+  const saved = inCall ? undefined : page.memory.chatOf(room.self.user, chatId(room));
+  if (saved) chat.restore(saved);
+  return chat;
+}
+
+/**
+ * Saves private messages for a later return, since the server does not store them for guests. A private draft must
+ * not become the room's draft, which is shown when reading the room without joining.
+ */
+export function saveChat({ page, room, inCall }: PartContext, user: string, chat: RoomChat): void {
+  if (inCall) return;
+  const { kept, target } = chat;
+  const { draft, entries } = chat.snapshot();
+  const whispers = entries.filter(({ kind }) => kind === "whisper");
+  page.memory.saveChat(user, chatId(room), { entries: whispers, draft: kept && !target ? "" : draft, target });
+  if (target) chat.draft = "";
+}
+
+/** Keeps the unsent text of an encrypted room out of a later, unencrypted one of the same name. */
+function chatId({ name, key }: PartContext["room"]): string {
+  return key === undefined ? name : `${name} encrypted`;
+}

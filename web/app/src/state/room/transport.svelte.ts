@@ -1,0 +1,59 @@
+import type { ConnectionQuality, ConnectionState, MediaProblem, MediaState, QualityScore } from "@hubbub/client";
+import type { Announcer } from "../app/announcer.svelte";
+import type { Page } from "../app/page.svelte";
+import type { VoiceClient, VoiceRoom } from "../app/voice-client";
+
+/** The state of a joined room's signaling and media connections. */
+export class Transport {
+  connection = $state<ConnectionState>("connected");
+  /** While reconnecting, the time of the next attempt in Unix milliseconds. */
+  retryAt = $state<number>();
+  media = $state<MediaState>("none");
+  /** Why media is not flowing. It persists across retries until media connects. */
+  mediaProblem = $state<MediaProblem>();
+  /** The latest local connection quality. */
+  quality = $state.raw<ConnectionQuality>();
+  playbackBlocked = $state(false);
+
+  readonly #page: Page;
+  readonly #client: VoiceClient;
+  readonly #room: VoiceRoom;
+
+  constructor(page: Page, client: VoiceClient, room: VoiceRoom) {
+    this.#page = page;
+    this.#client = client;
+    this.#room = room;
+    this.connection = client.state;
+    this.media = room.mediaState;
+    this.mediaProblem = room.mediaProblem;
+    this.playbackBlocked = room.playbackBlocked;
+  }
+
+  /** Tracks the connections and announces their loss and recovery. Returns the functions that stop it. */
+  subscribe(announcer: Announcer): (() => void)[] {
+    const room = this.#room;
+    return [
+      this.#client.on("state", (state, { retryAt }) => {
+        const t = this.#page.language.t.banner;
+        if (this.connection === "reconnecting" && state === "connected") announcer.announce(t.back);
+        if (this.connection !== "reconnecting" && state === "reconnecting") announcer.announce(t.reconnecting);
+        this.connection = state;
+        this.retryAt = retryAt;
+      }),
+      room.on("media", (state, problem) => {
+        this.media = state;
+        if (problem || state === "connected") this.mediaProblem = problem;
+      }),
+      room.on("playbackBlocked", (blocked) => (this.playbackBlocked = blocked)),
+      room.on("quality", (quality) => (this.quality = quality)),
+    ];
+  }
+
+  get qualityScore(): QualityScore | undefined {
+    return this.quality?.score;
+  }
+
+  resumePlayback(): Promise<void> {
+    return this.#page.attempt(this.#room.resumePlayback());
+  }
+}

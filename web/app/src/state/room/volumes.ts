@@ -1,0 +1,44 @@
+import type { Participant } from "@hubbub/client";
+import type { Page } from "../app/page.svelte";
+import type { VoiceRoom } from "../app/voice-client";
+import type { Roster } from "./roster.svelte";
+
+type StoredVolumes = Pick<Page["preferences"], "volumeOf" | "setVolume">;
+
+/** The playback volume of each participant, from 0 to 2. It is stored per user, across rooms. */
+export class Volumes {
+  readonly #stored: StoredVolumes;
+  readonly #room: VoiceRoom;
+  readonly #roster: Pick<Roster, "people" | "person">;
+  readonly #onChange: () => void;
+
+  constructor(stored: StoredVolumes, room: VoiceRoom, roster: Pick<Roster, "people" | "person">, onChange: () => void) {
+    this.#stored = stored;
+    this.#room = room;
+    this.#roster = roster;
+    this.#onChange = onChange;
+  }
+
+  /** Applies the stored volumes to current and future participants. Returns the function that stops it. */
+  subscribe(): () => void {
+    for (const person of this.#roster.people) this.#apply(person);
+    return this.#room.on("participantJoined", (person) => this.#apply(person));
+  }
+
+  volumeOf(id: string): number {
+    const person = this.#roster.person(id);
+    return person ? this.#stored.volumeOf(person.user) : 1;
+  }
+
+  setVolume(id: string, volume: number): void {
+    const person = this.#roster.person(id);
+    if (person) this.#stored.setVolume(person.user, volume);
+    this.#room.setVolume(id, volume);
+    this.#onChange();
+  }
+
+  #apply({ id, user }: Participant): void {
+    const volume = this.#stored.volumeOf(user);
+    if (volume !== 1) this.#room.setVolume(id, volume);
+  }
+}
