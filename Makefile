@@ -204,8 +204,14 @@ lint-go:
 	$(GOLANGCI) fmt --diff
 
 .PHONY: lint-web
-lint-web:
+lint-web: $(NPM_STAMP)
 	cd web && npm run check --workspaces --if-present
+	cd web && npm run format:check
+	cd web && npm run lint
+
+.PHONY: fmt-web
+fmt-web:
+	cd web && npm run format
 
 .PHONY: fuzz
 fuzz: ## Tests: Run property tests with new seeds, and each fuzz target for FUZZTIME (30s)

@@ -1,0 +1,2 @@
+// Keeps `go build ./...` out of node_modules, where the npm package flatted ships Go code.
+module hubbub/web/lint
