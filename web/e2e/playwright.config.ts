@@ -28,7 +28,11 @@ export default defineConfig({
     launchOptions: { executablePath: CHROMIUM, args: CHROMIUM_ARGS },
   },
   projects: [
-    { name: "page", grepInvert: /@browser/, use: { launchOptions: { executablePath: CHROMIUM_SHELL, args: CHROMIUM_SHELL_ARGS } } },
+    {
+      name: "page",
+      grepInvert: /@browser/,
+      use: { launchOptions: { executablePath: CHROMIUM_SHELL, args: CHROMIUM_SHELL_ARGS } },
+    },
     // Tests of browser prompts and UI.
     { name: "browser", grep: /@browser/ },
   ],

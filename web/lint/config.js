@@ -25,7 +25,9 @@ export default defineConfig(
   svelte.configs.prettier,
   {
     linterOptions: { reportUnusedDisableDirectives: "error" },
-    languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: web, extraFileExtensions: [".svelte"] } },
+    languageOptions: {
+      parserOptions: { projectService: true, tsconfigRootDir: web, extraFileExtensions: [".svelte"] },
+    },
     rules: {
       eqeqeq: ["error", "always", { null: "ignore" }],
       "@typescript-eslint/no-unused-vars": ["error", { argsIgnorePattern: "^_" }],

@@ -20,20 +20,35 @@ const read = (...path: string[]): string => readFileSync(join(...path), "utf8").
 
 /** What src/emoji/emoji.txt is made from. Emojibase has its names and keywords from CLDR. */
 const copiedData = (): Entry[] => [
-  { name: "emojibase-data", identifier: "MIT", source: "https://www.npmjs.com/package/emojibase-data", text: read(import.meta.dirname, "emojibase.txt") },
-  { name: "Unicode CLDR", identifier: "Unicode-3.0", source: "https://cldr.unicode.org/", text: read(import.meta.dirname, "unicode.txt") },
+  {
+    name: "emojibase-data",
+    identifier: "MIT",
+    source: "https://www.npmjs.com/package/emojibase-data",
+    text: read(import.meta.dirname, "emojibase.txt"),
+  },
+  {
+    name: "Unicode CLDR",
+    identifier: "Unicode-3.0",
+    source: "https://cldr.unicode.org/",
+    text: read(import.meta.dirname, "unicode.txt"),
+  },
 ];
 
 /** These packages declare MIT, but have no license file. opus-decoder embeds libopus as WebAssembly. */
 function addDecoderLicenses(entries: Entry[]): void {
   for (const entry of entries) {
-    if (entry.name === "opus-decoder" || entry.name === "@wasm-audio-decoders/common") entry.text ??= read(import.meta.dirname, "wasm-audio-decoders.txt");
+    if (entry.name === "opus-decoder" || entry.name === "@wasm-audio-decoders/common")
+      entry.text ??= read(import.meta.dirname, "wasm-audio-decoders.txt");
     if (entry.name === "opus-decoder") entry.notices = [`libopus\n\n${read(import.meta.dirname, "libopus.txt")}`];
   }
 }
 
 function describePackage(folder: string): Entry {
-  const { name, version, license } = JSON.parse(read(folder, "package.json")) as { name: string; version: string; license?: string };
+  const { name, version, license } = JSON.parse(read(folder, "package.json")) as {
+    name: string;
+    version: string;
+    license?: string;
+  };
   const file = readdirSync(folder).find((candidate) => /^(licen[sc]e|copying)/iu.test(candidate));
   return { name, version, identifier: license, text: file && read(folder, file) };
 }
@@ -55,7 +70,9 @@ export function completeLicenses(): Plugin {
             const folder = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/u.exec(original)?.[0];
             if (!folder) continue;
             const described = describePackage(resolve(this.environment.config.root, folder));
-            const entry = entries.find(({ name, version }) => name === described.name && version === described.version) ?? described;
+            const entry =
+              entries.find(({ name, version }) => name === described.name && version === described.version) ??
+              described;
             if (entry === described) entries.push(entry);
             const comments = asset.fileName.endsWith(".js") ? asText(asset.source).match(/\/\*!.*?\*\//gsu) : null;
             if (comments) entry.notices = [...(entry.notices ?? []), ...comments];

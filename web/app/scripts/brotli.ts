@@ -9,8 +9,12 @@ export function precompress(): Plugin {
   return {
     name: "precompress",
     async writeBundle({ dir }, bundle) {
-      const paths = Object.keys(bundle).filter((name) => /\.(js|css)$/u.test(name)).map((name) => join(dir!, name));
-      await Promise.all(paths.map(async (path) => writeFile(`${path}.br`, await promisify(brotliCompress)(await readFile(path)))));
+      const paths = Object.keys(bundle)
+        .filter((name) => /\.(js|css)$/u.test(name))
+        .map((name) => join(dir!, name));
+      await Promise.all(
+        paths.map(async (path) => writeFile(`${path}.br`, await promisify(brotliCompress)(await readFile(path)))),
+      );
     },
   };
 }

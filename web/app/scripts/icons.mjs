@@ -17,18 +17,36 @@ const full = (scale) =>
 const shape = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="4 5 56 56">${arches.replace(/#[0-9a-f]{6}/g, "#fff")}</svg>`;
 
 const icons = [
-  ["icon-192", 192, mark], ["icon-512", 512, mark], ["maskable-192", 192, full(0.78)], ["maskable-512", 512, full(0.78)],
-  ["apple-touch-icon", 180, full(0.9)], ["badge", 192, shape],
+  ["icon-192", 192, mark],
+  ["icon-512", 512, mark],
+  ["maskable-192", 192, full(0.78)],
+  ["maskable-512", 512, full(0.78)],
+  ["apple-touch-icon", 180, full(0.9)],
+  ["badge", 192, shape],
 ];
 
 const work = mkdtempSync(join(tmpdir(), "icons-"));
 mkdirSync(join(folder, "icons"), { recursive: true });
 for (const [name, size, svg] of icons) {
   const page = join(work, `${name}.html`);
-  writeFileSync(page, `<!doctype html><style>body{margin:0}svg{display:block;width:${size}px;height:${size}px}</style>${svg}`);
-  execFileSync(process.env.CHROMIUM ?? "/usr/bin/chromium", [
-    "--headless", "--no-sandbox", "--disable-gpu", "--hide-scrollbars", "--default-background-color=00000000", `--user-data-dir=${join(work, "profile")}`,
-    `--window-size=${size},${size}`, `--screenshot=${join(folder, "icons", `${name}.png`)}`, `file://${page}`,
-  ], { stdio: "ignore" });
+  writeFileSync(
+    page,
+    `<!doctype html><style>body{margin:0}svg{display:block;width:${size}px;height:${size}px}</style>${svg}`,
+  );
+  execFileSync(
+    process.env.CHROMIUM ?? "/usr/bin/chromium",
+    [
+      "--headless",
+      "--no-sandbox",
+      "--disable-gpu",
+      "--hide-scrollbars",
+      "--default-background-color=00000000",
+      `--user-data-dir=${join(work, "profile")}`,
+      `--window-size=${size},${size}`,
+      `--screenshot=${join(folder, "icons", `${name}.png`)}`,
+      `file://${page}`,
+    ],
+    { stdio: "ignore" },
+  );
 }
 rmSync(work, { recursive: true });

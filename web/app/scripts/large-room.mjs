@@ -23,11 +23,21 @@ const withFixture = {
   transform: (code, id) => (id.endsWith("/src/main.ts") ? code.replace("import.meta.env.DEV &&", "") : undefined),
 };
 await build({ root, logLevel: "error", plugins: [withFixture], build: { outDir, emptyOutDir: true } });
-const server = await preview({ root, logLevel: "error", build: { outDir }, preview: { host: "127.0.0.1", port: 5190 } });
-const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium", args: ["--no-sandbox"] });
+const server = await preview({
+  root,
+  logLevel: "error",
+  build: { outDir },
+  preview: { host: "127.0.0.1", port: 5190 },
+});
+const browser = await chromium.launch({
+  executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
+  args: ["--no-sandbox"],
+});
 
 async function measure(label, page, action) {
-  await browser.startTracing(page, { categories: ["toplevel", "devtools.timeline", "disabled-by-default-devtools.timeline"] });
+  await browser.startTracing(page, {
+    categories: ["toplevel", "devtools.timeline", "disabled-by-default-devtools.timeline"],
+  });
   const begin = Date.now();
   while (Date.now() - begin < seconds * 1000) await action();
   const took = (Date.now() - begin) / 1000;
@@ -35,12 +45,19 @@ async function measure(label, page, action) {
 
   const threadOf = ({ pid, tid }) => `${pid}:${tid}`;
   const threads = new Map();
-  for (const event of traceEvents) if (event.name === "thread_name" && event.args.name === "CrRendererMain") threads.set(threadOf(event), []);
-  for (const event of traceEvents) if (event.name === "ThreadControllerImpl::RunTask" && event.tdur) threads.get(threadOf(event))?.push(event.tdur / 1000);
+  for (const event of traceEvents)
+    if (event.name === "thread_name" && event.args.name === "CrRendererMain") threads.set(threadOf(event), []);
+  for (const event of traceEvents)
+    if (event.name === "ThreadControllerImpl::RunTask" && event.tdur)
+      threads.get(threadOf(event))?.push(event.tdur / 1000);
   const sum = (tasks) => tasks.reduce((total, ms) => total + ms, 0);
   const tasks = [...threads.values()].sort((a, b) => sum(b) - sum(a))[0];
   console.log(
-    `${label.padEnd(32)} ${(sum(tasks) / took).toFixed(0).padStart(4)} ms of CPU in a second, longest task ${Math.max(...tasks).toFixed(1).padStart(5)} ms,`,
+    `${label.padEnd(32)} ${(sum(tasks) / took).toFixed(0).padStart(4)} ms of CPU in a second, longest task ${Math.max(
+      ...tasks,
+    )
+      .toFixed(1)
+      .padStart(5)} ms,`,
     `${tasks.filter((ms) => ms * phoneSlowdown > 50).length} of ${tasks.length} tasks over 50 ms on a phoneSlowdown`,
   );
 }

@@ -47,7 +47,8 @@
     const beyondLobby = signedIn || route.kind !== "lobby";
     if (signedIn) void chunks.home.load();
     if (beyondLobby || dialog.open || calls.busy) void chunks.voice.load();
-    if (beyondLobby || globalDialogs.open || oidcResult.outcome || location.pathname === "/join") void chunks.dialogs.load();
+    if (beyondLobby || globalDialogs.open || oidcResult.outcome || location.pathname === "/join")
+      void chunks.dialogs.load();
   });
   $effect(() => {
     if (!(dialog.open && chunks.voice.failed) && !(globalDialogs.open && chunks.dialogs.failed)) return;
@@ -71,10 +72,22 @@
 </script>
 
 <svelte:head><title>{title}</title></svelte:head>
-<svelte:window {onpopstate} onhashchange={() => rooms.reloadOnNewToken()} ondragover={preventFileNavigation} ondrop={preventFileNavigation} />
+<svelte:window
+  {onpopstate}
+  onhashchange={() => rooms.reloadOnNewToken()}
+  ondragover={preventFileNavigation}
+  ondrop={preventFileNavigation}
+/>
 
 <!-- Shown while the previous sign-in is verified. -->
-{#snippet opening()}<LoadingScreen testid="opening" text={chunks.home.failed ? language.t.app.loadFailed : home.unreachable ? language.t.home.unreachable : language.t.home.opening} />{/snippet}
+{#snippet opening()}<LoadingScreen
+    testid="opening"
+    text={chunks.home.failed
+      ? language.t.app.loadFailed
+      : home.unreachable
+        ? language.t.home.unreachable
+        : language.t.home.opening}
+  />{/snippet}
 
 {#if inHome}
   {#if Home}<Home />{:else}{@render opening()}{/if}
@@ -84,10 +97,16 @@
   {@render opening()}
 {:else if route.kind === "returning"}
   {@const room = titles.of(route.room)}
-  <LoadingScreen testid={room ? "returning" : "call-returning"} text={room ? language.t.room.returning(room) : language.t.call.returning} />
+  <LoadingScreen
+    testid={room ? "returning" : "call-returning"}
+    text={room ? language.t.room.returning(room) : language.t.call.returning}
+  />
 {:else if route.kind === "room"}
   {#if voice}
-    <div class="full">{#key route.session}{#if route.session.roomInfo.settings?.textOnly}<voice.TextRoom />{:else}<voice.Room />{/if}{/key}</div>
+    <div class="full">
+      {#key route.session}{#if route.session.roomInfo.settings?.textOnly}<voice.TextRoom />{:else}<voice.Room
+          />{/if}{/key}
+    </div>
   {/if}
 {:else if route.kind === "ended"}
   <Ended reason={route.reason} room={route.room} />

@@ -16,7 +16,9 @@ export class Chunks {
 
   /** Loads what a guest is likely to need next, once the page has its fonts and is idle. */
   async prefetch(): Promise<void> {
-    await new Promise((resolve) => ("requestIdleCallback" in globalThis ? requestIdleCallback(resolve, { timeout: 500 }) : setTimeout(resolve, 100)));
+    await new Promise((resolve) =>
+      "requestIdleCallback" in globalThis ? requestIdleCallback(resolve, { timeout: 500 }) : setTimeout(resolve, 100),
+    );
     await document.fonts.ready;
     await this.voice.load();
     await this.dialogs.load();

@@ -9,21 +9,42 @@ import { FormRequest, errorMessage } from "../src/state/app/form-request.svelte"
 const words = en.account.problem;
 
 test.each([
-  ["/join", "#s3cret", "s3cret"], ["/join/", "#s3cret", "s3cret"], ["/join", "", ""], ["/r/join", "#s3cret", ""], ["/", "#token=x", ""],
+  ["/join", "#s3cret", "s3cret"],
+  ["/join/", "#s3cret", "s3cret"],
+  ["/join", "", ""],
+  ["/r/join", "#s3cret", ""],
+  ["/", "#token=x", ""],
 ])("%s%s has the secret %j", (pathname, hash, secret) => expect(secretIn({ pathname, hash })).toBe(secret));
 
 test.each([
-  ["Mira Halloran", "mira.halloran"], ["王小明", "王小明"], ["  Zoë  ", "zoë"], ["O’Neill, J.", "oneill.j"], ["🦊", ""], ["a".repeat(40), "a".repeat(32)],
+  ["Mira Halloran", "mira.halloran"],
+  ["王小明", "王小明"],
+  ["  Zoë  ", "zoë"],
+  ["O’Neill, J.", "oneill.j"],
+  ["🦊", ""],
+  ["a".repeat(40), "a".repeat(32)],
 ])("the name %j suggests the username %j", (name, login) => {
   expect(toLogin(name)).toBe(login);
   if (login) expect(isLogin(login)).toBe(true);
 });
 
-test.each([["a", false], ["ab", true], ["a b", false], ["a@b", false], ["x".repeat(33), false]])("%j as a username: %s", (login, right) => expect(isLogin(login)).toBe(right));
+test.each([
+  ["a", false],
+  ["ab", true],
+  ["a b", false],
+  ["a@b", false],
+  ["x".repeat(33), false],
+])("%j as a username: %s", (login, right) => expect(isLogin(login)).toBe(right));
 
 test.each([
-  ["Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/143.0.0.0 Safari/537.36", "Chrome, Linux"],
-  ["Mozilla/5.0 (iPhone; CPU iPhone OS 19_0 like Mac OS X) AppleWebKit/605.1.15 (KHTML, like Gecko) Version/19.0 Mobile/15E148 Safari/604.1", "Safari, iPhone"],
+  [
+    "Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/143.0.0.0 Safari/537.36",
+    "Chrome, Linux",
+  ],
+  [
+    "Mozilla/5.0 (iPhone; CPU iPhone OS 19_0 like Mac OS X) AppleWebKit/605.1.15 (KHTML, like Gecko) Version/19.0 Mobile/15E148 Safari/604.1",
+    "Safari, iPhone",
+  ],
   ["curl/8", "?"],
 ])("%s is called %s", (userAgent, name) => expect(deviceName(userAgent)).toBe(name));
 
@@ -35,10 +56,22 @@ describe("avatar crop", () => {
   });
 
   test.each([
-    [{ x: -50, y: 5_000, zoom: 1 }, { x: 300, y: 700, zoom: 1 }],
-    [{ x: 0, y: 0, zoom: 2 }, { x: 150, y: 150, zoom: 2 }],
-    [{ x: 300, y: 500, zoom: 99 }, { x: 300, y: 500, zoom: 4 }],
-    [{ x: 300, y: 500, zoom: 0.1 }, { x: 300, y: 500, zoom: 1 }],
+    [
+      { x: -50, y: 5_000, zoom: 1 },
+      { x: 300, y: 700, zoom: 1 },
+    ],
+    [
+      { x: 0, y: 0, zoom: 2 },
+      { x: 150, y: 150, zoom: 2 },
+    ],
+    [
+      { x: 300, y: 500, zoom: 99 },
+      { x: 300, y: 500, zoom: 4 },
+    ],
+    [
+      { x: 300, y: 500, zoom: 0.1 },
+      { x: 300, y: 500, zoom: 1 },
+    ],
   ])("%j leaves no empty corner: %j", (wanted, placed) => expect(clampCrop(tall, wanted)).toEqual(placed));
 });
 

@@ -4,20 +4,32 @@ import { type Inline, markdown, type TextBlock } from "../src/text/markdown";
 /** What is seen of a text: all letters, signs and numbers, without how they look. */
 function seen(text: string): string {
   const inlines = (nodes: readonly Inline[]): string =>
-    nodes.map((node) => {
-      if ("children" in node) return inlines(node.children);
-      // Where it leads to is seen when one points at it.
-      return node.kind === "link" && !/^(https?:|www)/iu.test(node.text) ? `[${node.text}](${node.href})` : node.text;
-    }).join("");
+    nodes
+      .map((node) => {
+        if ("children" in node) return inlines(node.children);
+        // Where it leads to is seen when one points at it.
+        return node.kind === "link" && !/^(https?:|www)/iu.test(node.text) ? `[${node.text}](${node.href})` : node.text;
+      })
+      .join("");
   const blocks = (all: readonly TextBlock[]): string =>
-    all.map((block) => {
-      switch (block.kind) {
-        case "code": return block.language ? `${block.language}\n${block.text}` : block.text;
-        case "quote": return blocks(block.children).replace(/^/gmu, "> ");
-        case "paragraph": return inlines(block.children);
-        case "list": return block.items.map((item, i) => `${block.start === null ? "•" : `${block.start + i}${block.delimiter}`} ${inlines(item)}`).join("\n");
-      }
-    }).join("\n");
+    all
+      .map((block) => {
+        switch (block.kind) {
+          case "code":
+            return block.language ? `${block.language}\n${block.text}` : block.text;
+          case "quote":
+            return blocks(block.children).replace(/^/gmu, "> ");
+          case "paragraph":
+            return inlines(block.children);
+          case "list":
+            return block.items
+              .map(
+                (item, i) => `${block.start === null ? "•" : `${block.start + i}${block.delimiter}`} ${inlines(item)}`,
+              )
+              .join("\n");
+        }
+      })
+      .join("\n");
   return blocks(markdown(text));
 }
 
@@ -26,11 +38,49 @@ const withoutMarks = (text: string) => text.replace(/[\s*_~`>•-]/gu, "");
 
 describe("text that is not markup is preserved", () => {
   test.each([
-    ["¯\\_(ツ)_/¯"], [">_<"], ["(>_<)"], ["-_-"], ["^_^ ^_^"], ["*_*"], ["T_T and T_T"], ["ಠ_ಠ"], ["_(:з」∠)_"], ["(*^_^*) ok (*^_^*)"], ["(´・ω・`) hi (´・ω・`)"], ["(*´▽`*)ノ hey (*´▽`*)"],
-    ["(*≧ω≦) yes (*≧ω≦)"], ["\\(^o^)/"], ["( ͡° ͜ʖ ͡°)"], [">:("], ["<3 <_<"], ["好的~~谢谢~~"],
-    ["__init__.py"], ["__init__.py and __main__.py"], ["snake_case_name"], ["文件_最终_版.docx"], ["C:\\_temp\\_x"], ["src/**/*.ts, test/**/*.ts"], ["*.txt,*.md"], ["f(*args, **kwargs)"],
-    ["2*3*4 = 24"], ["长*宽*高"], ["a ** b ** c"], ["王**、李**"], ["\\*not so\\*"], ["&amp; &lt;b&gt; <b>x</b>"], ["[a]: https://example.org/b"], ["# title"], ["|a|b|"],
-    ["1. yes\n2. no\n4. ask again"], ["2024. was good"], ["12. Dezember"], ["0. nothing\n1. one"], ["2) b\n1) a"], ["---"], ["```"], ["a\n```"],
+    ["¯\\_(ツ)_/¯"],
+    [">_<"],
+    ["(>_<)"],
+    ["-_-"],
+    ["^_^ ^_^"],
+    ["*_*"],
+    ["T_T and T_T"],
+    ["ಠ_ಠ"],
+    ["_(:з」∠)_"],
+    ["(*^_^*) ok (*^_^*)"],
+    ["(´・ω・`) hi (´・ω・`)"],
+    ["(*´▽`*)ノ hey (*´▽`*)"],
+    ["(*≧ω≦) yes (*≧ω≦)"],
+    ["\\(^o^)/"],
+    ["( ͡° ͜ʖ ͡°)"],
+    [">:("],
+    ["<3 <_<"],
+    ["好的~~谢谢~~"],
+    ["__init__.py"],
+    ["__init__.py and __main__.py"],
+    ["snake_case_name"],
+    ["文件_最终_版.docx"],
+    ["C:\\_temp\\_x"],
+    ["src/**/*.ts, test/**/*.ts"],
+    ["*.txt,*.md"],
+    ["f(*args, **kwargs)"],
+    ["2*3*4 = 24"],
+    ["长*宽*高"],
+    ["a ** b ** c"],
+    ["王**、李**"],
+    ["\\*not so\\*"],
+    ["&amp; &lt;b&gt; <b>x</b>"],
+    ["[a]: https://example.org/b"],
+    ["# title"],
+    ["|a|b|"],
+    ["1. yes\n2. no\n4. ask again"],
+    ["2024. was good"],
+    ["12. Dezember"],
+    ["0. nothing\n1. one"],
+    ["2) b\n1) a"],
+    ["---"],
+    ["```"],
+    ["a\n```"],
     ["  indented\n    more"],
   ])("%j", (text) => expect(seen(text)).toBe(text));
 });
@@ -56,9 +106,54 @@ function random(seed: number): (below: number) => number {
 }
 
 const pieces = [
-  ..."*_~`>-•\n\n\n ()[].,:'\"!\\1@#", "**", "__", "~~", "***", "```", "```js\n", "\n```", "\n```\n", "\n> ", "\n>> ", "\n- ", "\n  - ", "\n* ", "\n1. ", "\n2. ", "\n4) ", "\n007. ", "    ", "\t",
-  "tea", "cake and", "a", "L'Étranger", "重点", "你好，世界。", "これは", "한국어", "สวัสดี", "привет", "مرحبا", "नमस्ते", "🎉", "👩‍👩‍👧", "¯\\_(ツ)_/¯", "(*^_^*)", "_(:з」∠)_", "__init__.py", "@Ann", "&nbsp;", "<b>",
-  "https://example.org/a_b_", "http://intranet", "[the notes](https://example.org/n_(x))", "www.example.org", "`code`", "**bold**", "_it is_",
+  ..."*_~`>-•\n\n\n ()[].,:'\"!\\1@#",
+  "**",
+  "__",
+  "~~",
+  "***",
+  "```",
+  "```js\n",
+  "\n```",
+  "\n```\n",
+  "\n> ",
+  "\n>> ",
+  "\n- ",
+  "\n  - ",
+  "\n* ",
+  "\n1. ",
+  "\n2. ",
+  "\n4) ",
+  "\n007. ",
+  "    ",
+  "\t",
+  "tea",
+  "cake and",
+  "a",
+  "L'Étranger",
+  "重点",
+  "你好，世界。",
+  "これは",
+  "한국어",
+  "สวัสดี",
+  "привет",
+  "مرحبا",
+  "नमस्ते",
+  "🎉",
+  "👩‍👩‍👧",
+  "¯\\_(ツ)_/¯",
+  "(*^_^*)",
+  "_(:з」∠)_",
+  "__init__.py",
+  "@Ann",
+  "&nbsp;",
+  "<b>",
+  "https://example.org/a_b_",
+  "http://intranet",
+  "[the notes](https://example.org/n_(x))",
+  "www.example.org",
+  "`code`",
+  "**bold**",
+  "_it is_",
 ];
 
 test("rendering removes only markup from any input", () => {

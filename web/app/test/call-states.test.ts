@@ -9,7 +9,15 @@ import { asRoom, Client, connectionTo, fakePage, Room, track } from "./fakes";
 
 const ann = { id: "u-me", name: "me" };
 const bob = { id: "u-bob", name: "Bob" };
-const incoming: Call = { id: "c1", from: bob, to: ann, media: "audio", room: "call:c1", state: "ringing", expiresAt: 1 };
+const incoming: Call = {
+  id: "c1",
+  from: bob,
+  to: ann,
+  media: "audio",
+  room: "call:c1",
+  state: "ringing",
+  expiresAt: 1,
+};
 const outgoing: Call = { ...incoming, id: "c2", from: ann, to: bob };
 
 let client: Client;
@@ -40,7 +48,8 @@ async function place(): Promise<void> {
 }
 
 test.each([
-  ["declined", "declined"], ["missed", "unanswered"],
+  ["declined", "declined"],
+  ["missed", "unanswered"],
 ] as const)("an outgoing call that is %s ends and briefly shows its outcome", async (state, kind) => {
   await place();
   expect(calls.outgoing?.call).toEqual(outgoing);
@@ -68,7 +77,10 @@ test("a call cancelled before the response is hung up afterwards", async () => {
 });
 
 test.each([
-  ["accepted", "elsewhere"], ["declined", undefined], ["cancelled", "missed"], ["missed", "missed"],
+  ["accepted", "elsewhere"],
+  ["declined", undefined],
+  ["cancelled", "missed"],
+  ["missed", "missed"],
 ] as const)("an incoming call that is %s elsewhere stops ringing", (state, kind) => {
   client.emit("call", incoming);
   client.emit("call", incoming);
@@ -165,16 +177,19 @@ test("an outgoing call is joined only on the device that placed it", async () =>
   expect([calls.current, calls.outcome?.kind]).toEqual([null, "ended"]);
 });
 
-test.each(["before", "after"])("a call that crosses ours and arrives %s the refusal rings without an error", async (order) => {
-  client.call.mockImplementation(async () => {
-    if (order === "before") client.emit("call", incoming);
-    else setTimeout(() => client.emit("call", incoming), 100);
-    throw new HubbubError(409, "conflict", "there is a call between the two of you already");
-  });
-  void calls.place(bob);
-  await vi.advanceTimersByTimeAsync(3_000);
-  expect([calls.incoming, calls.outgoing, calls.outcome]).toEqual([[incoming], null, null]);
-});
+test.each(["before", "after"])(
+  "a call that crosses ours and arrives %s the refusal rings without an error",
+  async (order) => {
+    client.call.mockImplementation(async () => {
+      if (order === "before") client.emit("call", incoming);
+      else setTimeout(() => client.emit("call", incoming), 100);
+      throw new HubbubError(409, "conflict", "there is a call between the two of you already");
+    });
+    void calls.place(bob);
+    await vi.advanceTimersByTimeAsync(3_000);
+    expect([calls.incoming, calls.outgoing, calls.outcome]).toEqual([[incoming], null, null]);
+  },
+);
 
 test("a conflict without a crossing call is reported", async () => {
   client.call.mockRejectedValue(new HubbubError(409, "conflict", "in a call already"));
@@ -191,18 +206,24 @@ async function takeCallAndHangUp(): Promise<void> {
 }
 
 test.each<[string, () => Promise<unknown>]>([
-  ["placed and hung up", async () => {
-    await place();
-    becomes(outgoing, "accepted");
-    await vi.advanceTimersByTimeAsync(0);
-    calls.hangUp();
-  }],
+  [
+    "placed and hung up",
+    async () => {
+      await place();
+      becomes(outgoing, "accepted");
+      await vi.advanceTimersByTimeAsync(0);
+      calls.hangUp();
+    },
+  ],
   ["placed and cancelled", () => place().then(() => calls.cancel())],
   ["placed and declined", () => place().then(() => becomes(outgoing, "declined"))],
   ["taken", takeCallAndHangUp],
   ["missed", async () => [becomes(incoming, "ringing"), becomes(incoming, "missed")]],
 ])("the way back to the room survives another call that is %s", async (_, anotherCall) => {
-  navigation.go({ kind: "room", session: new Session(page, connectionTo(client), asRoom(new Room()), { inCall: false, ended: () => {} }) });
+  navigation.go({
+    kind: "room",
+    session: new Session(page, connectionTo(client), asRoom(new Room()), { inCall: false, ended: () => {} }),
+  });
   await takeCallAndHangUp();
   await anotherCall();
   expect(calls.outcome?.back).toBe("tea");

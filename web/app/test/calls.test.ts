@@ -4,7 +4,12 @@ import { suspendedCall, type SuspendedCall } from "../src/state/app/suspended";
 import { readToken, takeToken } from "../src/text/access-token";
 
 test.each([
-  [0, "00:00"], [999, "00:00"], [61_500, "01:01"], [3_599_999, "59:59"], [3_600_000, "1:00:00"], [-5, "00:00"],
+  [0, "00:00"],
+  [999, "00:00"],
+  [61_500, "01:01"],
+  [3_599_999, "59:59"],
+  [3_600_000, "1:00:00"],
+  [-5, "00:00"],
 ])("%i ms are %s", (ms, text) => expect(duration(ms)).toBe(text));
 
 /** As much of the browser's storage as is used. */
@@ -17,7 +22,16 @@ function storage(): Storage {
   } as unknown as Storage;
 }
 
-const kept: SuspendedCall = { call: "c1", resume: "r", name: "Ann", since: 1_000, at: 5_000, back: "", muted: false, camera: true };
+const kept: SuspendedCall = {
+  call: "c1",
+  resume: "r",
+  name: "Ann",
+  since: 1_000,
+  at: 5_000,
+  back: "",
+  muted: false,
+  camera: true,
+};
 
 test("a suspended call is restored once", () => {
   const tab = storage();

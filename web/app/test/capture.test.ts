@@ -82,7 +82,12 @@ test("a remembered device that is gone is replaced by the default", async () => 
   expect([capture.asked, capture.error]).toEqual([["gone", ""], null]);
 });
 
-test.each([["denied", "denied"], ["missing", "none"], ["busy", "busy"], ["?", "failed"]])("%s is explained as %s", async (reason, trouble) => {
+test.each([
+  ["denied", "denied"],
+  ["missing", "none"],
+  ["busy", "busy"],
+  ["?", "failed"],
+])("%s is explained as %s", async (reason, trouble) => {
   capture.answers = [() => Promise.reject(refusal(reason))];
   expect(await capture.open()).toBeNull();
   expect(capture.error).toBe(trouble);
@@ -108,6 +113,12 @@ test("reopen reacquires the same muted device", async () => {
   await vi.advanceTimersByTimeAsync(4_000);
   expect([capture.silenced, capture.asked]).toEqual([true, [""]]);
   await capture.reopen();
-  expect([capture.silenced, capture.asked, taken, capture.track, first.stop.mock.calls.length]).toEqual([false, ["", "chosen"], [second], second, 1]);
+  expect([capture.silenced, capture.asked, taken, capture.track, first.stop.mock.calls.length]).toEqual([
+    false,
+    ["", "chosen"],
+    [second],
+    second,
+    1,
+  ]);
   vi.useRealTimers();
 });

@@ -30,12 +30,24 @@ beforeEach(async () => {
   server = new FakeServer();
   kept = [];
   conversation = {
-    id: "7", kind: "group", name: "", people: [bob], last: 0, lastAt: 0, changes: 0, read: 0, unread: 0, mentions: 0, notify: "all",
+    id: "7",
+    kind: "group",
+    name: "",
+    people: [bob],
+    last: 0,
+    lastAt: 0,
+    changes: 0,
+    read: 0,
+    unread: 0,
+    mentions: 0,
+    notify: "all",
   };
   const home = { name: "", registration: "invite", lasting: true, passkeys: true, guests: false };
   server.answers["connect"] = () => ({ result: { ...server.welcome(false), home } });
   server.answers["conversations"] = () => ({ result: { conversations: [conversation] } });
-  server.answers["posts"] = ({ params }) => ({ result: { posts: kept.slice(Number(params["changed"] ?? params["after"] ?? 0)) } });
+  server.answers["posts"] = ({ params }) => ({
+    result: { posts: kept.slice(Number(params["changed"] ?? params["after"] ?? 0)) },
+  });
   server.answers["read"] = ({ params }) => {
     const read = Number(params["seq"]);
     conversation = { ...conversation, read, unread: conversation.last - read };
@@ -58,21 +70,30 @@ afterEach(async () => {
 
 // In each case the list of conversations counts a post before the chat can show it.
 describe.each<[string, () => void]>([
-  ["are written while the line is broken", () => {
-    server.connection.close(1006);
-    keep("two");
-    keep("three");
-  }],
+  [
+    "are written while the line is broken",
+    () => {
+      server.connection.close(1006);
+      keep("two");
+      keep("three");
+    },
+  ],
   ["overtake each other", () => [keep("two"), keep("three")].reverse().forEach(tell)],
-  ["come after one that was lost", () => {
-    keep("two");
-    tell(keep("three"));
-  }],
-  ["come after the news of their room", () => {
-    const posts = [keep("two"), keep("three")];
-    server.connection.notify("conversation", { conversation: { id: "7", last: 3, lastAt: 3 } });
-    posts.forEach(tell);
-  }],
+  [
+    "come after one that was lost",
+    () => {
+      keep("two");
+      tell(keep("three"));
+    },
+  ],
+  [
+    "come after the news of their room",
+    () => {
+      const posts = [keep("two"), keep("three")];
+      server.connection.notify("conversation", { conversation: { id: "7", last: 3, lastAt: 3 } });
+      posts.forEach(tell);
+    },
+  ],
 ])("messages that %s", (_, happen) => {
   test("are read on all devices while the end is in view", async () => {
     let changes = 0;

@@ -4,7 +4,9 @@ import { leadingSilence, cut, normalizationGain, isSilent, maxClipSeconds, secon
 const rate = 32_000;
 /** Seconds of silence, and then of a tone. */
 const sound = (silence: number, lasts: number, amplitude = 0.5) =>
-  Float32Array.from({ length: (silence + lasts) * rate }, (_, i) => (i < silence * rate ? 0 : amplitude * Math.sin((2 * Math.PI * 440 * i) / rate)));
+  Float32Array.from({ length: (silence + lasts) * rate }, (_, i) =>
+    i < silence * rate ? 0 : amplitude * Math.sin((2 * Math.PI * 440 * i) / rate),
+  );
 const loudest = (samples: Float32Array) => samples.reduce((most, sample) => Math.max(most, Math.abs(sample)), 0);
 
 test("a clip is trimmed of leading and trailing silence", () => {

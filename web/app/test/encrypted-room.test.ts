@@ -12,9 +12,16 @@ function open(address: string): { app: App; client: Client } {
   vi.stubGlobal("location", new URL(address, "http://localhost"));
   vi.stubGlobal("history", { pushState: vi.fn(), replaceState: vi.fn() });
   vi.stubGlobal("sessionStorage", { getItem: () => null, setItem: () => {}, removeItem: () => {} });
-  vi.stubGlobal("BroadcastChannel", class { postMessage(): void {} });
+  vi.stubGlobal(
+    "BroadcastChannel",
+    class {
+      postMessage(): void {}
+    },
+  );
   const client = new Client();
-  client.join.mockImplementation(async (name, options) => Object.assign(new Room(), { name, key: (options as { key?: string }).key }));
+  client.join.mockImplementation(async (name, options) =>
+    Object.assign(new Room(), { name, key: (options as { key?: string }).key }),
+  );
   const app = new App(() => client as unknown as VoiceClient);
   app.page.preferences.name = "me";
   app.page.preferences.joinAs = "listen";
@@ -24,7 +31,13 @@ function open(address: string): { app: App; client: Client } {
 afterEach(() => void vi.unstubAllGlobals());
 
 test.each([
-  [`#k=${key}`, key], [`#token=a.b&k=${key}`, key], [`#k=${key}).`, key], [`#k=${key}%E3%80%82`, key], ["#k=", ""], ["#token=a.b", undefined], ["", undefined],
+  [`#k=${key}`, key],
+  [`#token=a.b&k=${key}`, key],
+  [`#k=${key}).`, key],
+  [`#k=${key}%E3%80%82`, key],
+  ["#k=", ""],
+  ["#token=a.b", undefined],
+  ["", undefined],
 ])("the key in %j is %j", (hash, expected) => {
   expect(keyFromUrl({ hash })).toBe(expected);
 });
@@ -46,7 +59,10 @@ test("joining again after leaving uses the link's key", async () => {
 test.each(["", key.slice(1)])("a link with the damaged key %j joins nothing", async (damaged) => {
   const { app, client } = open(`/r/tea#k=${damaged}`);
   await app.rooms.join(true);
-  expect([client.join.mock.calls, app.navigation.place]).toEqual([[], { kind: "ended", reason: "wrong_key", room: "tea" }]);
+  expect([client.join.mock.calls, app.navigation.place]).toEqual([
+    [],
+    { kind: "ended", reason: "wrong_key", room: "tea" },
+  ]);
 });
 
 test("the chat of an encrypted room shows only encrypted whispers", async () => {

@@ -1,7 +1,10 @@
 import { expect, test } from "vitest";
 import { excerpt } from "../src/text/excerpt";
 
-const marked = (text: string, wanted: string) => excerpt(text, wanted).map((part) => (part.found ? `[${part.text}]` : part.text)).join("");
+const marked = (text: string, wanted: string) =>
+  excerpt(text, wanted)
+    .map((part) => (part.found ? `[${part.text}]` : part.text))
+    .join("");
 
 test.each([
   ["Tea at four, tea at five", "tea", "[Tea] at four, [tea] at five"],

@@ -1,4 +1,14 @@
-import { Emitter, OwnState, type Call, type ClientEvents, type MicrophoneError, type Participant, type RoomEvents, type Sound, type SoundsEvents } from "@hubbub/client";
+import {
+  Emitter,
+  OwnState,
+  type Call,
+  type ClientEvents,
+  type MicrophoneError,
+  type Participant,
+  type RoomEvents,
+  type Sound,
+  type SoundsEvents,
+} from "@hubbub/client";
 import { vi } from "vitest";
 import { fakeCaptions } from "../src/fixture/fake-captions";
 import { FakeAsides } from "../src/fixture/fake-voice-whispers";
@@ -24,7 +34,10 @@ class Source<Events extends Record<string, (...args: never[]) => void>> extends 
 export class Room extends Source<RoomEvents> {
   name = "tea";
   self = person("me");
-  participants = new Map([["me", this.self], ["ben", person("ben")]]);
+  participants = new Map([
+    ["me", this.self],
+    ["ben", person("ben")],
+  ]);
   messages = [];
   mediaState = "connected";
   key: string | undefined;
@@ -44,7 +57,9 @@ export class Room extends Source<RoomEvents> {
   readonly leave = vi.fn(async () => {});
   readonly showVideo = vi.fn(async () => {});
   readonly videoOf = vi.fn((): MediaStreamTrack | null => track);
-  readonly setCamera = vi.fn(async (next: MediaStreamTrack | null) => this.emit("camera", (this.camera = next), undefined));
+  readonly setCamera = vi.fn(async (next: MediaStreamTrack | null) =>
+    this.emit("camera", (this.camera = next), undefined),
+  );
   readonly shareScreen = vi.fn(async () => {});
   readonly stopScreen = vi.fn(async () => {});
 

@@ -67,7 +67,11 @@ test("a video resumes after a system interruption", () => {
     audioSession.dispatchEvent(new Event("statechange"));
   };
   const played = [video.paused];
-  for (const again of [() => become("active"), () => document.dispatchEvent(new Event("visibilitychange")), () => document.dispatchEvent(new Event("click"))]) {
+  for (const again of [
+    () => become("active"),
+    () => document.dispatchEvent(new Event("visibilitychange")),
+    () => document.dispatchEvent(new Event("click")),
+  ]) {
     become("interrupted");
     video.paused = true;
     again();

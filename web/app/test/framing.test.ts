@@ -11,7 +11,11 @@ test("a video that nearly fits covers its container", () => {
   expect(frameOf(9 / 16, phone)).toEqual(phone);
 });
 
-test.each([[16 / 9, phone], [9 / 16, desk], [21 / 9, phone]])("at least half of a video with aspect %d is visible", (aspect, place) => {
+test.each([
+  [16 / 9, phone],
+  [9 / 16, desk],
+  [21 / 9, phone],
+])("at least half of a video with aspect %d is visible", (aspect, place) => {
   const { width, height } = frameOf(aspect, place);
   expect(width).toBeLessThanOrEqual(place.width);
   expect(height).toBeLessThanOrEqual(place.height);
@@ -21,7 +25,11 @@ test.each([[16 / 9, phone], [9 / 16, desk], [21 / 9, phone]])("at least half of 
   expect(width === place.width || height === place.height).toBe(true);
 });
 
-test.each([[16 / 10, phone], [16 / 10, desk], [9 / 16, desk]])("a screen share with aspect %d is not cropped", (aspect, place) => {
+test.each([
+  [16 / 10, phone],
+  [16 / 10, desk],
+  [9 / 16, desk],
+])("a screen share with aspect %d is not cropped", (aspect, place) => {
   const { width, height } = frameOf(aspect, place, true);
   expect(width / height).toBeCloseTo(aspect);
   expect([width <= place.width + 0.01, height <= place.height + 0.01]).toEqual([true, true]);

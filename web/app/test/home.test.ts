@@ -8,16 +8,41 @@ import type { VoiceClient } from "../src/state/app/voice-client";
 import { Client, fakePage } from "./fakes";
 
 const heard = vi.hoisted(() => vi.fn());
-vi.mock("../src/audio/chimes", () => ({ Chimes: class { whisper = heard; close() {} } }));
+vi.mock("../src/audio/chimes", () => ({
+  Chimes: class {
+    whisper = heard;
+    close() {}
+  },
+}));
 
 const me = { id: "u-me", name: "me" };
 const ben = { id: "u-ben", name: "Ben" };
 const conversation = (id: string, more: Partial<Conversation>): Conversation => ({
-  id, kind: "direct", name: "", people: [me, ben], last: 9, lastAt: 9, changes: 9, read: 9, unread: 0, mentions: 0, notify: "all",
-  latest: { seq: 9, from: ben, kind: "text", text: "nine" }, ...more,
+  id,
+  kind: "direct",
+  name: "",
+  people: [me, ben],
+  last: 9,
+  lastAt: 9,
+  changes: 9,
+  read: 9,
+  unread: 0,
+  mentions: 0,
+  notify: "all",
+  latest: { seq: 9, from: ben, kind: "text", text: "nine" },
+  ...more,
 });
 const all = [conversation("1", {}), conversation("2", { kind: "room", room: "tea", notify: "mentions" })];
-const mention: Post = { conversation: "2", seq: 10, change: 10, from: ben, time: 10, kind: "text", text: "@me", mentions: [me.id] };
+const mention: Post = {
+  conversation: "2",
+  seq: 10,
+  change: 10,
+  from: ben,
+  time: 10,
+  kind: "text",
+  text: "@me",
+  mentions: [me.id],
+};
 
 let home: Home;
 let chat: { shown: boolean; panel: { open: () => void }; find: (seq: number) => void };
@@ -32,11 +57,17 @@ beforeEach(() => {
   chat = { shown: false, panel: { open: vi.fn(() => (chat.shown = true)) }, find: vi.fn() };
   const told = new Map<string, (...args: unknown[]) => void>();
   const conversations = {
-    list: all, loaded: true, get: (id: string) => all.find((each) => each.id === id),
+    list: all,
+    loaded: true,
+    get: (id: string) => all.find((each) => each.id === id),
     on: (event: string, listener: () => void) => (told.set(event, listener), () => {}),
   };
   say = (post) => told.get("post")!(post, conversations.get(post.conversation));
-  const client = Object.assign(new Client(), { conversations, roomList: { rooms: new Map(), on: () => () => {}, watch: () => () => {} }, notifications: { told: vi.fn() } }) as unknown as VoiceClient;
+  const client = Object.assign(new Client(), {
+    conversations,
+    roomList: { rooms: new Map(), on: () => () => {}, watch: () => () => {} },
+    notifications: { told: vi.fn() },
+  }) as unknown as VoiceClient;
   const connection = new Connection(() => client);
   connection.open("me");
   connection.home = { account: me } as unknown as NonNullable<Connection["home"]>;
@@ -50,7 +81,11 @@ test.each([
   ["in the room with its chat closed", () => home.show({ kind: "room", room: "tea" }), 1],
   ["in the room with its chat open", () => (home.show({ kind: "room", room: "tea" }), (chat.shown = true)), 0],
   ["in another conversation", () => home.show({ kind: "conversation", id: "1" }), 1],
-  ["in another window", () => (home.show({ kind: "room", room: "tea" }), (chat.shown = true), vi.stubGlobal("document", { hidden: true })), 1],
+  [
+    "in another window",
+    () => (home.show({ kind: "room", room: "tea" }), (chat.shown = true), vi.stubGlobal("document", { hidden: true })),
+    1,
+  ],
 ])("a mention chimes %s", (_, go, times) => {
   go();
   say(mention);

@@ -11,7 +11,9 @@ function texts(node: unknown, path = ""): Map<string, string> {
   const found = new Map<string, string>();
   if (typeof node === "string") found.set(path, node);
   else if (typeof node === "function") found.set(path, String(node(3, 3)));
-  else for (const [key, value] of Object.entries(node as object)) for (const [p, text] of texts(value, `${path}.${key}`)) found.set(p, text);
+  else
+    for (const [key, value] of Object.entries(node as object))
+      for (const [p, text] of texts(value, `${path}.${key}`)) found.set(p, text);
   return found;
 }
 
@@ -29,7 +31,11 @@ test("Chinese is not left in English", () => {
 });
 
 test.each([
-  [["zh-TW", "en"], "zh-CN"], [["de", "en-GB"], "en"], [["fr"], "en"], [[], "en"], [["zh"], "zh-CN"],
+  [["zh-TW", "en"], "zh-CN"],
+  [["de", "en-GB"], "en"],
+  [["fr"], "en"],
+  [[], "en"],
+  [["zh"], "zh-CN"],
 ])("a browser that speaks %j gets %s", (languages, locale) => expect(preferredLocale(languages)).toBe(locale));
 
 test.each([
@@ -53,5 +59,9 @@ test("lists", () => {
 test("another language replaces English once it is loaded", async () => {
   const language = new Language(() => "zh-CN");
   await language.load();
-  expect([language.locale, language.t.app.close, language.list(["A", "B", "C"])]).toEqual(["zh-CN", zh.app.close, "A、B和C"]);
+  expect([language.locale, language.t.app.close, language.list(["A", "B", "C"])]).toEqual([
+    "zh-CN",
+    zh.app.close,
+    "A、B和C",
+  ]);
 });

@@ -11,7 +11,12 @@ beforeEach(() => {
   vi.useFakeTimers();
   vi.stubGlobal("window", new EventTarget());
   [here, settings, told] = [false, { room: "tea", idle: 30, idleRoom: "garden" }, []];
-  idle = new IdleMonitor({ settings: () => settings, isActive: () => here, onWarning: (to) => told.push(`asked ${to}`), onIdle: (to) => told.push(`gone ${to}`) });
+  idle = new IdleMonitor({
+    settings: () => settings,
+    isActive: () => here,
+    onWarning: (to) => told.push(`asked ${to}`),
+    onIdle: (to) => told.push(`gone ${to}`),
+  });
 });
 afterEach(() => {
   idle.close();

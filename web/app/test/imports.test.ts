@@ -8,9 +8,14 @@ function importsIn(root: string): Map<string, string[]> {
   return new Map(
     files.map((file) => {
       const text = readFileSync(join(root, file), "utf8");
-      const named = [...text.matchAll(/\b(?:from|import)[\s(]*"(\.{1,2}\/[^"]+)"/g)].map(([, path]) => join(dirname(file), path!));
+      const named = [...text.matchAll(/\b(?:from|import)[\s(]*"(\.{1,2}\/[^"]+)"/g)].map(([, path]) =>
+        join(dirname(file), path!),
+      );
       // TypeScript leaves out ".ts", or writes ".js" for it.
-      return [file, named.flatMap((path) => files.filter((other) => other === path || other === `${path.replace(/\.js$/, "")}.ts`))];
+      return [
+        file,
+        named.flatMap((path) => files.filter((other) => other === path || other === `${path.replace(/\.js$/, "")}.ts`)),
+      ];
     }),
   );
 }

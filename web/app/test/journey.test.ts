@@ -16,7 +16,12 @@ beforeEach(() => {
   vi.stubGlobal("location", { pathname: "/r/tea", search: "", hash: "" });
   vi.stubGlobal("history", { pushState: vi.fn() });
   vi.stubGlobal("sessionStorage", { getItem: () => null, removeItem: () => {} });
-  vi.stubGlobal("BroadcastChannel", class { postMessage(): void {} });
+  vi.stubGlobal(
+    "BroadcastChannel",
+    class {
+      postMessage(): void {}
+    },
+  );
   client = new Client();
   app = new App(() => client as unknown as VoiceClient);
   app.page.preferences.name = "me";
@@ -55,7 +60,15 @@ test("an ended room reports its reason, and invalid input returns to the lobby",
 
 test("a user called out of a room can return to it", async () => {
   await app.rooms.join();
-  const call = { id: "c1", from: ben, to: client.user, media: "audio" as const, room: "call:c1", state: "ringing" as const, expiresAt: 1 };
+  const call = {
+    id: "c1",
+    from: ben,
+    to: client.user,
+    media: "audio" as const,
+    room: "call:c1",
+    state: "ringing" as const,
+    expiresAt: 1,
+  };
   client.emit("call", call);
   client.answer.mockResolvedValue({ ...call, state: "accepted" });
   await app.calls.accept(call);
@@ -71,7 +84,15 @@ test("a call that is accepted while a room is being joined is not left for it", 
   client.join.mockReturnValueOnce(new Promise((resolve) => (joined = resolve as typeof joined)));
   const joining = app.rooms.join();
   await vi.waitFor(() => expect(client.join).toHaveBeenCalledOnce());
-  const call = { id: "c1", from: ben, to: client.user, media: "audio" as const, room: "call:c1", state: "ringing" as const, expiresAt: 1 };
+  const call = {
+    id: "c1",
+    from: ben,
+    to: client.user,
+    media: "audio" as const,
+    room: "call:c1",
+    state: "ringing" as const,
+    expiresAt: 1,
+  };
   client.emit("call", call);
   client.answer.mockResolvedValue({ ...call, state: "accepted" });
   await app.calls.accept(call);
@@ -82,17 +103,46 @@ test("a call that is accepted while a room is being joined is not left for it", 
 });
 
 test("a call that ended during a reload is reported", async () => {
-  const suspended = { call: "c1", with: { person: ben, media: "audio" }, resume: "r", name: "Ada", since: 1, at: Date.now(), back: "tea", muted: false, camera: false };
-  vi.stubGlobal("sessionStorage", { getItem: (key: string) => (key === "hubbub.call" ? JSON.stringify(suspended) : null), setItem: () => {}, removeItem: () => {} });
+  const suspended = {
+    call: "c1",
+    with: { person: ben, media: "audio" },
+    resume: "r",
+    name: "Ada",
+    since: 1,
+    at: Date.now(),
+    back: "tea",
+    muted: false,
+    camera: false,
+  };
+  vi.stubGlobal("sessionStorage", {
+    getItem: (key: string) => (key === "hubbub.call" ? JSON.stringify(suspended) : null),
+    setItem: () => {},
+    removeItem: () => {},
+  });
   app = new App(() => client as unknown as VoiceClient);
   await vi.waitFor(() => expect(app.calls.outcome).toMatchObject({ kind: "ended", person: ben, back: "tea" }));
   expect(app.navigation.place.kind).toBe("lobby");
 });
 
 test("a call resumes after a reload when the account and guest names differ", async () => {
-  client.calls = [{ id: "c1", from: ben, to: client.user, media: "audio", room: "call:c1", state: "accepted", expiresAt: 1 }];
-  const suspended = { call: "c1", resume: "r", name: "Ada", since: 1, at: Date.now(), back: "", muted: false, camera: false };
-  const storage = (items: Record<string, string>) => ({ getItem: (key: string) => items[key] ?? null, setItem: () => {}, removeItem: () => {} });
+  client.calls = [
+    { id: "c1", from: ben, to: client.user, media: "audio", room: "call:c1", state: "accepted", expiresAt: 1 },
+  ];
+  const suspended = {
+    call: "c1",
+    resume: "r",
+    name: "Ada",
+    since: 1,
+    at: Date.now(),
+    back: "",
+    muted: false,
+    camera: false,
+  };
+  const storage = (items: Record<string, string>) => ({
+    getItem: (key: string) => items[key] ?? null,
+    setItem: () => {},
+    removeItem: () => {},
+  });
   vi.stubGlobal("sessionStorage", storage({ "hubbub.call": JSON.stringify(suspended) }));
   vi.stubGlobal("localStorage", storage({ "hubbub.signed-in": "yes" }));
   const connect = vi.fn((_name: string, _resume?: string) => client as unknown as VoiceClient);

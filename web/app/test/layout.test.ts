@@ -1,7 +1,22 @@
 import { describe, expect, test } from "vitest";
-import { gaps, largeTile, layoutFor, rowHeight, screenMargin, screenWidth, visibleCount, splitFor } from "../src/room/layout";
+import {
+  gaps,
+  largeTile,
+  layoutFor,
+  rowHeight,
+  screenMargin,
+  screenWidth,
+  visibleCount,
+  splitFor,
+} from "../src/room/layout";
 
-const screens = [[360, 460], [390, 560], [700, 600], [860, 580], [1400, 900]] as const;
+const screens = [
+  [360, 460],
+  [390, 560],
+  [700, 600],
+  [860, 580],
+  [1400, 900],
+] as const;
 
 describe.each(screens)("a stage of %i × %i", (width, height) => {
   test.each([1, 2, 3, 8, 17, 50])("%i people fit its width", (people) => {
@@ -24,7 +39,12 @@ test("a phone shows fifty people as compact tiles, several in a row", () => {
   expect(density).toBe("compact");
 });
 
-test.each([[2, 990, 640], [2, 1384, 640], [3, 1384, 640], [2, 590, 290]])("%i people sit side by side on a wide stage of %i × %i", (people, width, height) => {
+test.each([
+  [2, 990, 640],
+  [2, 1384, 640],
+  [3, 1384, 640],
+  [2, 590, 290],
+])("%i people sit side by side on a wide stage of %i × %i", (people, width, height) => {
   expect(layoutFor(people, width, height).columns).toBe(people);
   expect(layoutFor(people, width, height, "videos").columns).toBe(people);
 });
@@ -65,18 +85,30 @@ describe("a shared screen", () => {
 
   // The stage of a room in windows of these sizes, the chat open and the lists folded.
   test.each([
-    ["1280 × 720", 960, 510, 820], ["1920 × 1080", 1600, 870, 1380], ["1024 × 768", 704, 558, 676], ["a phone on its side", 844, 250, 370], ["a phone", 390, 600, 365],
+    ["1280 × 720", 960, 510, 820],
+    ["1920 × 1080", 1600, 870, 1380],
+    ["1024 × 768", 704, 558, 676],
+    ["a phone on its side", 844, 250, 370],
+    ["a phone", 390, 600, 365],
   ])("is large in a window of %s", (_, width, height, least) => {
     expect(widthIn(width, height)).toBeGreaterThanOrEqual(least);
   });
 
-  test.each([[960, 510], [700, 500], [390, 600], [844, 250], [2200, 1200]])("leaves room for people on a stage of %i × %i, and is seen whole", (width, height) => {
+  test.each([
+    [960, 510],
+    [700, 500],
+    [390, 600],
+    [844, 250],
+    [2200, 1200],
+  ])("leaves room for people on a stage of %i × %i, and is seen whole", (width, height) => {
     for (const aspect of [16 / 9, 4 / 3, 21 / 9, 9 / 16]) {
       const { beside, screen } = splitFor(aspect, width, height);
       expect((beside ? width : height) - screen).toBeGreaterThanOrEqual(beside ? 100 : 110);
       const seen = widthIn(width, height, aspect);
       expect(seen).toBeGreaterThan(0);
-      expect(seen / aspect + screenMargin.height + screenMargin.caption).toBeLessThanOrEqual((beside ? height : screen) + 1);
+      expect(seen / aspect + screenMargin.height + screenMargin.caption).toBeLessThanOrEqual(
+        (beside ? height : screen) + 1,
+      );
     }
   });
 });

@@ -6,7 +6,15 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 const entry = (text: string, link?: Entry["link"]): Entry => ({
-  key: "1", kind: "message", user: "u1", name: "Ada", own: false, text, time: 0, delivery: "sent", ...(link && { link }),
+  key: "1",
+  kind: "message",
+  user: "u1",
+  name: "Ada",
+  own: false,
+  text,
+  time: 0,
+  delivery: "sent",
+  ...(link && { link }),
 });
 const text = "see https://www.example.org/tea/ and https://example.com";
 const link = { url: "https://www.example.org/tea/", title: "Tea", site: "Leaves" };
@@ -15,7 +23,11 @@ it("reserves space for a new message's first link until its preview arrives", ()
   const places = new LinkPlaceholders();
   expect(places.of(entry(text))).toBeUndefined();
   places.reserve(entry(text));
-  expect(places.of(entry(text))).toEqual({ url: "https://www.example.org/tea/", site: "example.org", title: "example.org/tea" });
+  expect(places.of(entry(text))).toEqual({
+    url: "https://www.example.org/tea/",
+    site: "example.org",
+    title: "example.org/tea",
+  });
   places.fill([entry(text, link)]);
   expect(places.of(entry(text, link))).toEqual(link);
   expect(places.of(entry(text)), "it was removed").toBeUndefined();

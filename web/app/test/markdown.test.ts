@@ -3,31 +3,47 @@ import { isEmoji, markdown, type Inline, type TextBlock } from "../src/text/mark
 
 /** A short form of what was read, with the kinds as tags. */
 const inline = (nodes: readonly Inline[]): string =>
-  nodes.map((node) => {
-    switch (node.kind) {
-      case "text": return node.text;
-      case "link": return `<a ${node.href}>${node.text}</a>`;
-      case "button": return `<button ${node.command}>${node.text}</button>`;
-      case "code": case "mention": return `<${node.kind}>${node.text}</${node.kind}>`;
-      default: return `<${node.kind}>${inline(node.children)}</${node.kind}>`;
-    }
-  }).join("");
+  nodes
+    .map((node) => {
+      switch (node.kind) {
+        case "text":
+          return node.text;
+        case "link":
+          return `<a ${node.href}>${node.text}</a>`;
+        case "button":
+          return `<button ${node.command}>${node.text}</button>`;
+        case "code":
+        case "mention":
+          return `<${node.kind}>${node.text}</${node.kind}>`;
+        default:
+          return `<${node.kind}>${inline(node.children)}</${node.kind}>`;
+      }
+    })
+    .join("");
 const block = (node: TextBlock): string => {
   switch (node.kind) {
-    case "paragraph": return inline(node.children);
-    case "code": return `<pre${node.language ? ` ${node.language}` : ""}>${node.text}</pre>`;
-    case "quote": return `<quote>${node.children.map(block).join("|")}</quote>`;
-    case "list": return `<list ${node.depth > 0 ? `+${node.depth} ` : ""}${node.start}${node.delimiter === ")" ? ")" : ""}>${node.items.map(inline).join("|")}</list>`;
+    case "paragraph":
+      return inline(node.children);
+    case "code":
+      return `<pre${node.language ? ` ${node.language}` : ""}>${node.text}</pre>`;
+    case "quote":
+      return `<quote>${node.children.map(block).join("|")}</quote>`;
+    case "list":
+      return `<list ${node.depth > 0 ? `+${node.depth} ` : ""}${node.start}${node.delimiter === ")" ? ")" : ""}>${node.items.map(inline).join("|")}</list>`;
   }
 };
-const read = (text: string, mentioned?: Parameters<typeof markdown>[1]) => markdown(text, mentioned).map(block).join("¶");
+const read = (text: string, mentioned?: Parameters<typeof markdown>[1]) =>
+  markdown(text, mentioned).map(block).join("¶");
 
 test.each([
   ["plain text", "plain text"],
   ["two\nlines", "two\nlines"],
   ["code ends here\n```", "code ends here\n```"],
   ["a\n\n\nb", "a¶b"],
-  ["**bold** and *italic*, _so_ ~~not~~", "<bold>bold</bold> and <italic>italic</italic>, <italic>so</italic> <strike>not</strike>"],
+  [
+    "**bold** and *italic*, _so_ ~~not~~",
+    "<bold>bold</bold> and <italic>italic</italic>, <italic>so</italic> <strike>not</strike>",
+  ],
   ["**bold and *italic* in it**", "<bold>bold and <italic>italic</italic> in it</bold>"],
   ["这是**重点**内容", "这是<bold>重点</bold>内容"],
   ["snake_case_name and 2*3*4 = 24", "snake_case_name and 2*3*4 = 24"],
@@ -47,27 +63,44 @@ test.each([
   ["3. three\n4. four", "<list 3>three|four</list>"],
   ["1. one\n2. two\n4. four", "<list 1>one|two</list>¶<list 4>four</list>"],
   ["1) one\n2) two\n3. three", "<list 1)>one|two</list>¶<list 3>three</list>"],
-  ["- tea\n  - green\n  - black\n- cake", "<list null>tea</list>¶<list +1 null>green|black</list>¶<list null>cake</list>"],
+  [
+    "- tea\n  - green\n  - black\n- cake",
+    "<list null>tea</list>¶<list +1 null>green|black</list>¶<list null>cake</list>",
+  ],
   ["007. James\n---\n* * *", "007. James\n---\n* * *"],
   ["```js\nlet a = **1**;\n```\nafter", "<pre js>let a = **1**;</pre>¶after"],
   ["```one line```", "<pre>one line</pre>"],
   ["run ```npm i``` now, or ``a`b``", "run <code>npm i</code> now, or <code>a`b</code>"],
   ["so: ```\na = 1\n``` and then\n```b```", "so:¶<pre>a = 1</pre>¶and then¶<pre>b</pre>"],
-  ["```\nconst fence = \"```\";\n```", '<pre>const fence = "```";</pre>'],
+  ['```\nconst fence = "```";\n```', '<pre>const fence = "```";</pre>'],
   ["> ```\n> a\n> ```\n> b", "<quote><pre>a</pre>|b</quote>"],
   ["```\n> a\n- b", "<pre>> a\n- b</pre>"],
   ["1. run:\n```sh\nnpm i\n```\n2. wait", "<list 1>run:</list>¶<pre sh>npm i</pre>¶<list 2>wait</list>"],
-  ["***both*** and ***bold** of italic*", "<bold><italic>both</italic></bold> and <italic><bold>bold</bold> of italic</italic>"],
+  [
+    "***both*** and ***bold** of italic*",
+    "<bold><italic>both</italic></bold> and <italic><bold>bold</bold> of italic</italic>",
+  ],
   ["*see below, and *this*", "*see below, and <italic>this</italic>"],
-  ["~~**x y**~~ 使用**React**开发（**重点。**）", "<strike><bold>x y</bold></strike> 使用<bold>React</bold>开发（<bold>重点。</bold>）"],
+  [
+    "~~**x y**~~ 使用**React**开发（**重点。**）",
+    "<strike><bold>x y</bold></strike> 使用<bold>React</bold>开发（<bold>重点。</bold>）",
+  ],
   ["*Hamlet*'s, *one*. *two*.", "<italic>Hamlet</italic>'s, <italic>one</italic>. <italic>two</italic>."],
-  ["[tea](https://en.wikipedia.org/wiki/Tea_(meal)), it is", "<a https://en.wikipedia.org/wiki/Tea_(meal)>tea</a>, it is"],
+  [
+    "[tea](https://en.wikipedia.org/wiki/Tea_(meal)), it is",
+    "<a https://en.wikipedia.org/wiki/Tea_(meal)>tea</a>, it is",
+  ],
   ["", ""],
 ])("%j", (text, expected) => expect(read(text)).toBe(expected));
 
 it("highlights mentions, longest name first", () => {
-  const people = [{ id: "1", name: "Ann" }, { id: "2", name: "Ann Lee" }];
-  expect(read("@Ann Lee and @Ann, not @Bob", people)).toBe("<mention>@Ann Lee</mention> and <mention>@Ann</mention>, not @Bob");
+  const people = [
+    { id: "1", name: "Ann" },
+    { id: "2", name: "Ann Lee" },
+  ];
+  expect(read("@Ann Lee and @Ann, not @Bob", people)).toBe(
+    "<mention>@Ann Lee</mention> and <mention>@Ann</mention>, not @Bob",
+  );
 });
 
 describe("adversarial input", () => {
@@ -80,11 +113,36 @@ describe("adversarial input", () => {
     });
     return Math.min(...times);
   };
-  it.each(["*a ", "**", "(*", "*!*", "```a\n", "1. a\n", "x:```\n", "www.", "https://a@", "@", "_a", "`", "~~a ", "> ", "[a](", "@Ann ", "https://a.b/ ", "*a* "])("thousands of %j are read at once", (piece) => {
+  it.each([
+    "*a ",
+    "**",
+    "(*",
+    "*!*",
+    "```a\n",
+    "1. a\n",
+    "x:```\n",
+    "www.",
+    "https://a@",
+    "@",
+    "_a",
+    "`",
+    "~~a ",
+    "> ",
+    "[a](",
+    "@Ann ",
+    "https://a.b/ ",
+    "*a* ",
+  ])("thousands of %j are read at once", (piece) => {
     expect(work(piece.repeat(2_000))).toBeLessThan(400);
   });
   it("quote nesting is bounded", () => expect(read(`${">".repeat(3_000)} x`)).toContain("x"));
 });
 
-test.each([["🎉", true], ["👍🏽 ❤️", true], ["🇨🇳", true], ["1", false], ["ok 👍", false], [" ", false]])("%s is nothing but emoji: %s", (text, is) =>
-  expect(isEmoji(text)).toBe(is));
+test.each([
+  ["🎉", true],
+  ["👍🏽 ❤️", true],
+  ["🇨🇳", true],
+  ["1", false],
+  ["ok 👍", false],
+  [" ", false],
+])("%s is nothing but emoji: %s", (text, is) => expect(isEmoji(text)).toBe(is));

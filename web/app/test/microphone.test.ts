@@ -36,7 +36,11 @@ beforeEach(() => {
   vi.stubGlobal("localStorage", { getItem: () => null });
 });
 
-test.each([["strong", false], ["light", true], ["off", false]] as const)("with %s noise suppression, the browser's own is %s", async (noise, asked) => {
+test.each([
+  ["strong", false],
+  ["light", true],
+  ["off", false],
+] as const)("with %s noise suppression, the browser's own is %s", async (noise, asked) => {
   filter.start.mockRejectedValue(new Error("no AudioWorklet"));
   await opened(noise);
   expect(getUserMedia).toHaveBeenCalledWith({ audio: expect.objectContaining({ noiseSuppression: asked }) });
@@ -66,7 +70,9 @@ test("falls back to the browser's suppression if the model cannot run", async ()
 });
 
 test("a filter that is no longer needed is cancelled, and reports no failure", async () => {
-  filter.start.mockImplementation((_device, _failed, signal: AbortSignal) => new Promise((_, reject) => signal.addEventListener("abort", reject)));
+  filter.start.mockImplementation(
+    (_device, _failed, signal: AbortSignal) => new Promise((_, reject) => signal.addEventListener("abort", reject)),
+  );
   const microphone = await opened("strong");
   await vi.waitFor(() => expect(filter.start).toHaveBeenCalled());
   microphone.close();
@@ -75,7 +81,10 @@ test("a filter that is no longer needed is cancelled, and reports no failure", a
 });
 
 test.each([
-  ['{"noiseSuppression":false}', "off"], ['{"noiseSuppression":true}', "light"], ['{"noise":"strong"}', "strong"], ["{}", "light"],
+  ['{"noiseSuppression":false}', "off"],
+  ['{"noiseSuppression":true}', "light"],
+  ['{"noise":"strong"}', "strong"],
+  ["{}", "light"],
 ])("the stored preference %s migrates to %s", (kept, noise) => {
   vi.stubGlobal("localStorage", { getItem: () => kept });
   expect(new Preferences().noise).toBe(noise);

@@ -5,7 +5,9 @@ import { People } from "../src/state/app/people.svelte";
 
 const person = (id: string, picture = ""): Person => ({ id, name: id, account: true, picture });
 const listeners = new Map<string, (value: unknown) => void>();
-const ask = vi.fn(async (users: readonly string[]) => users.filter((id) => id !== "guest").map((id) => person(id, "old")));
+const ask = vi.fn(async (users: readonly string[]) =>
+  users.filter((id) => id !== "guest").map((id) => person(id, "old")),
+);
 const client = {
   home: {},
   accounts: { people: ask },

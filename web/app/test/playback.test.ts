@@ -2,7 +2,12 @@ import { expect, test, vi } from "vitest";
 import { Playback } from "../src/recordings/playback.svelte";
 import type { MultitrackPlayer } from "../src/recordings/multitrack-player.svelte";
 
-const recording = (id: string) => ({ id, timeline: undefined, seq: 1, talk: { play: vi.fn(), close: vi.fn() } as unknown as MultitrackPlayer });
+const recording = (id: string) => ({
+  id,
+  timeline: undefined,
+  seq: 1,
+  talk: { play: vi.fn(), close: vi.fn() } as unknown as MultitrackPlayer,
+});
 
 test("one recording plays at a time, and the other keeps its position", () => {
   const playback = new Playback();

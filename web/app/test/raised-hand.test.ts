@@ -9,7 +9,10 @@ afterEach(() => void vi.useRealTimers());
 /** A room of the user and Ada, as far as hands are concerned. */
 class Room extends Emitter<RoomEvents> {
   self = { id: "me", hand: true, muted: false, role: "speaker" } as Participant;
-  readonly participants = new Map([["me", this.self], ["ada", { id: "ada" } as Participant]]);
+  readonly participants = new Map([
+    ["me", this.self],
+    ["ada", { id: "ada" } as Participant],
+  ]);
   readonly #speaking = new Set<string>();
   readonly why: LowerReason[] = [];
   readonly hand = new RaisedHand(this as unknown as VoiceRoom, (why) => this.why.push(why));

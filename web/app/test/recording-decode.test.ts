@@ -29,14 +29,18 @@ test.each([0, 1, 399, 400, 3456.5, 7199])("second %s of a long track is found in
   const bytes = track(7200);
   const read = vi.fn(async (offset: number, length: number) => bytes.subarray(offset, offset + length));
   const { value } = await new OggFile(read, bytes.length).pagesFrom(second * rate).next();
-  expect([value.start / rate, Buffer.from(value.packets[0]).readUInt16LE()]).toEqual([Math.floor(second), Math.floor(second)]);
+  expect([value.start / rate, Buffer.from(value.packets[0]).readUInt16LE()]).toEqual([
+    Math.floor(second),
+    Math.floor(second),
+  ]);
   expect(read.mock.calls.length).toBeLessThan(12);
 });
 
 test("a truncated track is an error", async () => {
   const bytes = track(3).subarray(0, -5);
   const read = async () => {
-    for await (const page of new OggFile(async (offset) => bytes.subarray(offset), bytes.length).pagesFrom(0)) expect(page.packets).toHaveLength(1);
+    for await (const page of new OggFile(async (offset) => bytes.subarray(offset), bytes.length).pagesFrom(0))
+      expect(page.packets).toHaveLength(1);
   };
   await expect(read()).rejects.toThrow("no Ogg page");
 });
@@ -44,7 +48,8 @@ test("a truncated track is an error", async () => {
 test("a part that is decoded by itself sounds as it does within the whole", async () => {
   const file = readFileSync(new URL("../../e2e/src/speech.opus", import.meta.url));
   vi.stubGlobal("fetch", async () => new Response(file));
-  const samples = async (from: number, length: number) => new Int16Array(await (await decoderFor("/track", file.length)(from, length)).arrayBuffer(), 44);
+  const samples = async (from: number, length: number) =>
+    new Int16Array(await (await decoderFor("/track", file.length)(from, length)).arrayBuffer(), 44);
   const [whole, part] = [(await samples(0, 3)).subarray(2 * rate * 2), await samples(2, 1)];
   const energy = (values: Int16Array) => values.reduce((sum, value) => sum + value ** 2, 0);
   expect(part).toHaveLength(rate * 2);

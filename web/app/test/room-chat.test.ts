@@ -17,34 +17,70 @@ beforeEach(() => {
   read = vi.fn();
   conversations = Object.assign(new Emitter<{ list: () => void }>(), { read, get: () => undefined });
   const client = Object.assign(new Client(), {
-    conversations, files: {},
+    conversations,
+    files: {},
     whisper: async () => ({ id: "w", time: noon + 1000, status: "delivered" }),
   }) as unknown as VoiceClient;
-  const messages = [0, 2000].map((after, i) => ({ id: `m${i}`, seq: i + 1, participant: "ben", user: { id: "u-ben", name: "Ben" }, text: `${i}`, time: noon + after }));
+  const messages = [0, 2000].map((after, i) => ({
+    id: `m${i}`,
+    seq: i + 1,
+    participant: "ben",
+    user: { id: "u-ben", name: "Ben" },
+    text: `${i}`,
+    time: noon + after,
+  }));
   const room = Object.assign(new Room(), { messages }) as unknown as Emitter<RoomEvents> & Room;
-  chat = new RoomChat(client, asRoom(room), { drafts: new Map(), trays: new Trays(), people: () => [], preferences: { chatOpen: true, sounds: false }, inCall: false });
+  chat = new RoomChat(client, asRoom(room), {
+    drafts: new Map(),
+    trays: new Trays(),
+    people: () => [],
+    preferences: { chatOpen: true, sounds: false },
+    inCall: false,
+  });
 });
 
-test.each([0, 10 * minute, -10 * minute])("an own private message sorts correctly with a clock skew of %i ms", async (off) => {
-  vi.useFakeTimers({ now: noon + 2000 + off });
-  chat.send("psst", ben);
-  expect(chat.entries.map(({ text }) => text)).toEqual(["0", "1", "psst"]);
-  await vi.advanceTimersByTimeAsync(1);
-  expect(chat.entries.map(({ text }) => text)).toEqual(["0", "psst", "1"]); // the server has had it between the two
-  vi.useRealTimers();
-});
+test.each([0, 10 * minute, -10 * minute])(
+  "an own private message sorts correctly with a clock skew of %i ms",
+  async (off) => {
+    vi.useFakeTimers({ now: noon + 2000 + off });
+    chat.send("psst", ben);
+    expect(chat.entries.map(({ text }) => text)).toEqual(["0", "1", "psst"]);
+    await vi.advanceTimersByTimeAsync(1);
+    expect(chat.entries.map(({ text }) => text)).toEqual(["0", "psst", "1"]); // the server has had it between the two
+    vi.useRealTimers();
+  },
+);
 
 test("a private message read in the room is read everywhere", () => {
-  const whisper = { id: "7-3", from: { id: "u-ben", name: "Ben" }, to: "u-me", text: "psst", time: noon, conversation: "7", seq: 3 };
+  const whisper = {
+    id: "7-3",
+    from: { id: "u-ben", name: "Ben" },
+    to: "u-me",
+    text: "psst",
+    time: noon,
+    conversation: "7",
+    seq: 3,
+  };
   chat.receive(whisper);
   expect(read).not.toHaveBeenCalled();
   chat.watch(true);
   chat.receive({ ...whisper, id: "7-4", seq: 4 });
-  expect(read.mock.calls).toEqual([["7", 3], ["7", 4]]);
+  expect(read.mock.calls).toEqual([
+    ["7", 3],
+    ["7", 4],
+  ]);
 });
 
 test("a private message read elsewhere is read in the room", () => {
-  const whisper = { id: "7-3", from: { id: "u-ben", name: "Ben" }, to: "u-me", text: "psst", time: noon, conversation: "7", seq: 3 };
+  const whisper = {
+    id: "7-3",
+    from: { id: "u-ben", name: "Ben" },
+    to: "u-me",
+    text: "psst",
+    time: noon,
+    conversation: "7",
+    seq: 3,
+  };
   chat.receive(whisper);
   chat.receive({ ...whisper, id: "7-4", seq: 4 });
   expect(chat.unread).toBe(2);

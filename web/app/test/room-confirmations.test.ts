@@ -19,15 +19,29 @@ beforeEach(() => {
   vi.stubGlobal("location", new URL("http://localhost/r/tea"));
   vi.stubGlobal("history", { pushState: vi.fn() });
   vi.stubGlobal("sessionStorage", { getItem: () => null, removeItem: () => {} });
-  vi.stubGlobal("BroadcastChannel", class { postMessage(): void {} });
+  vi.stubGlobal(
+    "BroadcastChannel",
+    class {
+      postMessage(): void {}
+    },
+  );
   recorded = new Set(["tea"]);
   record.mockClear();
-  vi.stubGlobal("fetch", door.mockImplementation(async (url: string) => {
-    const room = new URL(url, "http://localhost").searchParams.get("room")!;
-    return Response.json({ room, participants: 1, people: [], ...(recorded.has(room) && { recorded: true }) });
-  }));
+  vi.stubGlobal(
+    "fetch",
+    door.mockImplementation(async (url: string) => {
+      const room = new URL(url, "http://localhost").searchParams.get("room")!;
+      return Response.json({ room, participants: 1, people: [], ...(recorded.has(room) && { recorded: true }) });
+    }),
+  );
   client = new Client();
-  client.join.mockImplementation(async (name) => Object.assign(new Room(), { name, record, self: person("me", { role: "host" }) }, recorded.has(name) && { recording }));
+  client.join.mockImplementation(async (name) =>
+    Object.assign(
+      new Room(),
+      { name, record, self: person("me", { role: "host" }) },
+      recorded.has(name) && { recording },
+    ),
+  );
   app = new App(() => client as unknown as VoiceClient);
   app.page.preferences.name = "me";
   vi.spyOn(app.page.microphone, "open").mockImplementation(async () => (app.page.microphone.track = track));
@@ -72,7 +86,11 @@ test.each<[string, boolean, () => Promise<void>]>([
   expect(app.navigation.session?.voice.muted).toBe(muted);
 });
 
-test.each([["cancel", "tea", []], ["alternative", "", []], ["yes", "", [[false]]]] as const)("the only host leaves a recording and answers %s", async (choice, room, requests) => {
+test.each([
+  ["cancel", "tea", []],
+  ["alternative", "", []],
+  ["yes", "", [[false]]],
+] as const)("the only host leaves a recording and answers %s", async (choice, room, requests) => {
   await app.rooms.join(true);
   await answer("Stop recording before you leave?", choice, app.rooms.requestLeave());
   expect([app.navigation.room, record.mock.calls]).toEqual([room, requests]);
@@ -87,11 +105,19 @@ test("the only host is asked before switching rooms, but not when nothing is rec
 });
 
 test.each<[Participant["role"] | "nobody", "hosts" | "members" | "all", boolean, boolean]>([
-  ["nobody", "hosts", true, false], ["host", "hosts", false, false], ["speaker", "hosts", true, true], ["speaker", "members", true, false],
-  ["speaker", "members", false, true], ["speaker", "all", false, false], ["listener", "all", true, true],
-])("with %s left where %s may record (account: %s), a recording is unattended: %s", (role, mayRecord, account, unattended) => {
-  expect(isUnattended(role === "nobody" ? [] : [{ role, user: "u" }], mayRecord, () => account)).toBe(unattended);
-});
+  ["nobody", "hosts", true, false],
+  ["host", "hosts", false, false],
+  ["speaker", "hosts", true, true],
+  ["speaker", "members", true, false],
+  ["speaker", "members", false, true],
+  ["speaker", "all", false, false],
+  ["listener", "all", true, true],
+])(
+  "with %s left where %s may record (account: %s), a recording is unattended: %s",
+  (role, mayRecord, account, unattended) => {
+    expect(isUnattended(role === "nobody" ? [] : [{ role, user: "u" }], mayRecord, () => account)).toBe(unattended);
+  },
+);
 
 test("a move, and a switch of rooms, say that they stopped the screen share", async () => {
   const share = () => (app.navigation.session!.video.screen = {} as MediaStream);
@@ -107,7 +133,10 @@ test("a move, and a switch of rooms, say that they stopped the screen share", as
 
 test("a new question cancels the pending one", async () => {
   const { confirmation } = app.page;
-  const [first, second] = [{ title: "1", text: "", yes: "" }, { title: "2", text: "", yes: "" }];
+  const [first, second] = [
+    { title: "1", text: "", yes: "" },
+    { title: "2", text: "", yes: "" },
+  ];
   const answers = Promise.all([confirmation.ask(first), confirmation.ask(second)]);
   confirmation.withdraw(first);
   confirmation.answer("yes");

@@ -5,7 +5,21 @@ import { categoriesOf } from "../src/text/room-order";
 const room = (name: string, lasting?: object) => ({ name, participants: 0, lasting }) as RoomSummary;
 
 test("rooms are grouped by category, in manual order and then by title", () => {
-  const rooms = [room("a"), room("b", { category: "games" }), room("c", { category: "Games", position: 2 }), room("d", { category: "Info", position: 1 }), room("z", {}), room("y", {})];
-  const listed = categoriesOf(rooms, (a, b) => a.localeCompare(b)).map(({ name, rooms }) => [name, rooms.map((one) => one.name).join("")]);
-  expect(listed).toEqual([["", "yza"], ["Info", "d"], ["Games", "cb"]]);
+  const rooms = [
+    room("a"),
+    room("b", { category: "games" }),
+    room("c", { category: "Games", position: 2 }),
+    room("d", { category: "Info", position: 1 }),
+    room("z", {}),
+    room("y", {}),
+  ];
+  const listed = categoriesOf(rooms, (a, b) => a.localeCompare(b)).map(({ name, rooms }) => [
+    name,
+    rooms.map((one) => one.name).join(""),
+  ]);
+  expect(listed).toEqual([
+    ["", "yza"],
+    ["Info", "d"],
+    ["Games", "cb"],
+  ]);
 });

@@ -4,8 +4,10 @@ import { columnsFor, rowHeight, visibleRows, step, filterByName } from "../src/r
 import { LargeRoomLayout } from "../src/state/room/large-room-layout.svelte";
 import { hasAudience, filmstripOrder, stageSize, handQueue, seat } from "../src/state/room/seating";
 
-const person = (id: string, change: Partial<Participant> = {}) => ({ id, name: id, role: "speaker", hand: false, camera: false, ...change }) as Participant;
-const many = (n: number, change: Partial<Participant> = {}) => Array.from({ length: n }, (_, i) => person(`p${i}`, change));
+const person = (id: string, change: Partial<Participant> = {}) =>
+  ({ id, name: id, role: "speaker", hand: false, camera: false, ...change }) as Participant;
+const many = (n: number, change: Partial<Participant> = {}) =>
+  Array.from({ length: n }, (_, i) => person(`p${i}`, change));
 const ids = (people: readonly Participant[]) => people.map(({ id }) => id);
 
 test("the large room threshold has hysteresis", () => {
@@ -16,7 +18,10 @@ test("the large room threshold has hysteresis", () => {
 
 describe("the stage", () => {
   test("has everyone who may speak, in join order", () => {
-    expect(seat([person("a"), person("b", { role: "listener" }), person("c", { role: "host" })], [], [])).toEqual(["a", "c"]);
+    expect(seat([person("a"), person("b", { role: "listener" }), person("c", { role: "host" })], [], [])).toEqual([
+      "a",
+      "c",
+    ]);
   });
 
   test("seats a new speaker on a full stage without moving the others", () => {
@@ -38,7 +43,10 @@ describe("the stage", () => {
   });
 
   test("gives the seats of leavers and listeners to newcomers", () => {
-    expect(seat([person("a", { role: "listener" }), person("c"), person("d")], ["a", "b", "c"], [])).toEqual(["d", "c"]);
+    expect(seat([person("a", { role: "listener" }), person("c"), person("d")], ["a", "b", "c"], [])).toEqual([
+      "d",
+      "c",
+    ]);
   });
 });
 
@@ -49,7 +57,11 @@ test("hands are ordered by when they were raised", () => {
 
 test("an unchanged hand queue keeps its identity", () => {
   const hall = new LargeRoomLayout();
-  const people = [person("host", { role: "host" }), person("ann", { role: "listener", hand: true, handSince: 1 }), ...many(30, { role: "listener" })];
+  const people = [
+    person("host", { role: "host" }),
+    person("ann", { role: "listener", hand: true, handSince: 1 }),
+    ...many(30, { role: "listener" }),
+  ];
   hall.update(people);
   const { hands } = hall;
   expect(ids(hands)).toEqual(["ann"]);
@@ -59,7 +71,11 @@ test("an unchanged hand queue keeps its identity", () => {
 
 test("a promoted listener joins the stage and stays queued until the hand is lowered", () => {
   const hall = new LargeRoomLayout();
-  const room = (...others: Participant[]) => [person("host", { role: "host" }), ...others, ...many(30, { role: "listener" })];
+  const room = (...others: Participant[]) => [
+    person("host", { role: "host" }),
+    ...others,
+    ...many(30, { role: "listener" }),
+  ];
   const [ann, ben] = [person("ann", { role: "listener", hand: true }), person("ben", { role: "listener", hand: true })];
   hall.update(room(ann, ben));
   expect([ids(hall.stage), ids(hall.hands), hall.audience.length]).toEqual([["host"], ["ann", "ben"], 32]);
@@ -73,7 +89,11 @@ test("a promoted listener joins the stage and stays queued until the hand is low
 
 test("a small room has the same queue, and speakers stand in it, too", () => {
   const hall = new LargeRoomLayout();
-  hall.update([person("host"), person("ann", { hand: true, handSince: 2 }), person("ben", { role: "listener", hand: true, handSince: 1 })]);
+  hall.update([
+    person("host"),
+    person("ann", { hand: true, handSince: 2 }),
+    person("ben", { role: "listener", hand: true, handSince: 1 }),
+  ]);
   expect([hall.active, ids(hall.hands)]).toEqual([false, ["ben", "ann"]]);
 });
 
@@ -102,7 +122,11 @@ describe("beside a shared screen", () => {
 
   test("a single visible tile shows the presenter, and listeners come last", () => {
     expect(filmstripOrder(people, [], ["eva"], "dan", 1)[0]).toBe("dan");
-    expect(filmstripOrder([person("ann", { role: "listener" }), ...people], [], [], "dan", 3).slice(0, 3)).toEqual(["dan", "me", "ada"]);
+    expect(filmstripOrder([person("ann", { role: "listener" }), ...people], [], [], "dan", 3).slice(0, 3)).toEqual([
+      "dan",
+      "me",
+      "ada",
+    ]);
   });
 });
 
@@ -114,7 +138,15 @@ describe("the participant grid", () => {
   });
 
   test.each([
-    ["ArrowRight", 5, 6], ["ArrowLeft", 0, 0], ["ArrowDown", 5, 9], ["ArrowUp", 5, 1], ["PageDown", 5, 13], ["End", 5, 19], ["Home", 5, 0], ["ArrowDown", 18, 19], ["a", 5, undefined],
+    ["ArrowRight", 5, 6],
+    ["ArrowLeft", 0, 0],
+    ["ArrowDown", 5, 9],
+    ["ArrowUp", 5, 1],
+    ["PageDown", 5, 13],
+    ["End", 5, 19],
+    ["Home", 5, 0],
+    ["ArrowDown", 18, 19],
+    ["a", 5, undefined],
   ])("%s leads from %i to %s", (key, at, to) => {
     expect(step(key, at, 20, 4, 2)).toBe(to);
   });

@@ -2,7 +2,9 @@ import { expect, test } from "vitest";
 import { seatsOf, type Seat, type ActiveVideos } from "../src/calls/seats";
 
 const on = (...pictures: (keyof ActiveVideos)[]): ActiveVideos => ({
-  theirScreen: pictures.includes("theirScreen"), theirCamera: pictures.includes("theirCamera"), ownCamera: pictures.includes("ownCamera"),
+  theirScreen: pictures.includes("theirScreen"),
+  theirCamera: pictures.includes("theirCamera"),
+  ownCamera: pictures.includes("ownCamera"),
 });
 
 test.each<[ActiveVideos, Seat | undefined, Seat | null, Seat[]]>([

@@ -8,7 +8,8 @@ let page: Page;
 let room: Room;
 let session: Session;
 
-const enter = (inRoom: Room) => new Session(page, connectionTo(new Client()), asRoom(inRoom), { inCall: false, ended: () => {} });
+const enter = (inRoom: Room) =>
+  new Session(page, connectionTo(new Client()), asRoom(inRoom), { inCall: false, ended: () => {} });
 const toasts = () => vi.mocked(page.toasts.show).mock.calls;
 
 beforeEach(() => {
@@ -57,7 +58,11 @@ test("unmuting also undeafens", async () => {
 
 test("a lost microphone mutes without blaming a host or opening another device", () => {
   room.loseMicrophone();
-  expect([session.voice.hasMicrophone, session.voice.muted, vi.mocked(page.microphone.open).mock.calls]).toEqual([false, true, []]);
+  expect([session.voice.hasMicrophone, session.voice.muted, vi.mocked(page.microphone.open).mock.calls]).toEqual([
+    false,
+    true,
+    [],
+  ]);
   expect(toasts()).toEqual([["Your microphone was disconnected, so you’re muted."]]);
 });
 
@@ -66,7 +71,14 @@ test("a suspended session resumes on another page", async () => {
   session.chat.receive({ id: "w1", from: { id: "u-ben", name: "ben" }, to: "u-me", text: "psst", time: 1 });
   session.voice.toggleDeafened();
   const stay = JSON.parse(JSON.stringify(session.suspend()));
-  expect(stay).toMatchObject({ room: "tea", name: "me", resume: "resume-1", microphone: true, talks: true, deafened: true });
+  expect(stay).toMatchObject({
+    room: "tea",
+    name: "me",
+    resume: "resume-1",
+    microphone: true,
+    talks: true,
+    deafened: true,
+  });
 
   const next = new Room();
   next.muted = true;
@@ -152,7 +164,12 @@ describe("a listener", () => {
     ]);
 
     make("speaker");
-    expect([room.muted, room.camera, session.speakingPermission.maySpeakNow, page.preferences.joinsTalking]).toEqual([true, null, true, false]);
+    expect([room.muted, room.camera, session.speakingPermission.maySpeakNow, page.preferences.joinsTalking]).toEqual([
+      true,
+      null,
+      true,
+      false,
+    ]);
     expect(page.toasts.list, "what holds for listeners").toEqual([]);
     await session.voice.toggleMuted();
     expect(room.muted).toBe(false);
@@ -181,9 +198,16 @@ test("a user's volume applies in every room", () => {
   session.volumes.setVolume("ben", 1.5);
   expect([room.setVolume.mock.calls, session.volumes.volumeOf("ben")]).toEqual([[["ben", 1.5]], 1.5]);
   const next = new Room();
-  next.participants = new Map([["me", next.self], ["ben-again", { ...person("ben-again"), user: "u-ben" }]]);
+  next.participants = new Map([
+    ["me", next.self],
+    ["ben-again", { ...person("ben-again"), user: "u-ben" }],
+  ]);
   const later = enter(next);
-  expect([next.setVolume.mock.calls, later.volumes.volumeOf("ben-again"), later.volumes.volumeOf("me")]).toEqual([[["ben-again", 1.5]], 1.5, 1]);
+  expect([next.setVolume.mock.calls, later.volumes.volumeOf("ben-again"), later.volumes.volumeOf("me")]).toEqual([
+    [["ben-again", 1.5]],
+    1.5,
+    1,
+  ]);
   for (let i = 0; i < 300; i++) page.preferences.setVolume(`u-${i}`, 0.5);
   expect([page.preferences.volumes.length, page.preferences.volumeOf("u-299")]).toEqual([200, 0.5]);
 });

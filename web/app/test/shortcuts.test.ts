@@ -4,17 +4,36 @@ import { actionOf, shortcutFor, talkKeyOf, producesText, type KeyState } from ".
 /** A key on a US keyboard unless told otherwise, with what is held beside it: Ctrl, Shift, Alt, Meta, AltGraph. */
 function pressed(key: string, held = "", code = key === " " ? "Space" : `Key${key.toUpperCase()}`): KeyState {
   const has = (modifier: string) => held.split(" ").includes(modifier);
-  return { key, code, ctrlKey: has("Ctrl"), metaKey: has("Meta"), altKey: has("Alt"), shiftKey: has("Shift"), getModifierState: has };
+  return {
+    key,
+    code,
+    ctrlKey: has("Ctrl"),
+    metaKey: has("Meta"),
+    altKey: has("Alt"),
+    shiftKey: has("Shift"),
+    getModifierState: has,
+  };
 }
 
 test("plain letters trigger no shortcuts", () => {
   for (const letter of "mvshdcoekf,?") {
-    expect([letter, actionOf(pressed(letter), false), producesText(pressed(letter), false)]).toEqual([letter, undefined, true]);
+    expect([letter, actionOf(pressed(letter), false), producesText(pressed(letter), false)]).toEqual([
+      letter,
+      undefined,
+      true,
+    ]);
   }
 });
 
 test.each([
-  ["M", "mute"], ["O", "camera"], ["E", "screen"], ["K", "hand"], ["D", "deafen"], ["F", "fullscreen"], ["N", undefined], ["V", undefined],
+  ["M", "mute"],
+  ["O", "camera"],
+  ["E", "screen"],
+  ["K", "hand"],
+  ["D", "deafen"],
+  ["F", "fullscreen"],
+  ["N", undefined],
+  ["V", undefined],
 ])("Ctrl+Shift+%s, Cmd+Shift on a Mac: %s", (letter, action) => {
   expect(actionOf(pressed(letter, "Ctrl Shift"), false)).toBe(action);
   expect(actionOf(pressed(letter, "Meta Shift"), true)).toBe(action);
@@ -30,14 +49,32 @@ test("non-Latin layouts use the physical key, and the slash uses the character",
 });
 
 test("shortcuts are formatted for the platform", () => {
-  expect(shortcutFor("camera", false)).toEqual({ keys: ["Ctrl", "Shift", "O"], text: "Ctrl+Shift+O", aria: "Control+Shift+O" });
+  expect(shortcutFor("camera", false)).toEqual({
+    keys: ["Ctrl", "Shift", "O"],
+    text: "Ctrl+Shift+O",
+    aria: "Control+Shift+O",
+  });
   expect(shortcutFor("camera", true)).toMatchObject({ text: "⌘⇧O", aria: "Meta+Shift+O" });
   expect(shortcutFor("shortcuts", false).text).toBe("Ctrl+/");
 });
 
 test("detects keys that produce text", () => {
-  for (const [key, held] of [["é", ""], ["Dead", ""], ["Process", ""], ["€", "Ctrl Alt AltGraph"], ["你", ""]] as const) expect(producesText(pressed(key, held), false)).toBe(true);
-  for (const [key, held] of [["F2", ""], ["Shift", "Shift"], ["c", "Ctrl"], ["f", "Alt"], ["ArrowUp", ""]] as const) expect(producesText(pressed(key, held), false)).toBe(false);
+  for (const [key, held] of [
+    ["é", ""],
+    ["Dead", ""],
+    ["Process", ""],
+    ["€", "Ctrl Alt AltGraph"],
+    ["你", ""],
+  ] as const)
+    expect(producesText(pressed(key, held), false)).toBe(true);
+  for (const [key, held] of [
+    ["F2", ""],
+    ["Shift", "Shift"],
+    ["c", "Ctrl"],
+    ["f", "Alt"],
+    ["ArrowUp", ""],
+  ] as const)
+    expect(producesText(pressed(key, held), false)).toBe(false);
   expect(producesText(pressed("ƒ", "Alt"), true)).toBe(true);
 });
 

@@ -16,7 +16,13 @@ beforeEach(async () => {
   [client, page, said] = [new Client(), fakePage(), []];
   client.sounds.of.mockResolvedValue([{ id: "s1", name: "Kettle", emoji: "🫖", by: "u-ben" }]);
   const voice = { deafened: true } as Voice;
-  board = new Soundboard({ page, client: client as unknown as VoiceClient, room: "tea", voice, announce: (sentence) => said.push(sentence) });
+  board = new Soundboard({
+    page,
+    client: client as unknown as VoiceClient,
+    room: "tea",
+    voice,
+    announce: (sentence) => said.push(sentence),
+  });
   await vi.advanceTimersByTimeAsync(0);
 });
 afterEach(() => {
@@ -28,7 +34,10 @@ test("played sounds show briefly, and others' are announced", () => {
   const play = (sound: string, id: string) => client.sounds.emit("played", { sound, by: { id, name: id } });
   play("s1", "u-ben");
   play("drum", "u-me");
-  expect([...board.played]).toEqual([["u-ben", { name: "u-ben", emoji: "🫖" }], ["u-me", { name: "u-me", emoji: "🥁" }]]);
+  expect([...board.played]).toEqual([
+    ["u-ben", { name: "u-ben", emoji: "🫖" }],
+    ["u-me", { name: "u-me", emoji: "🥁" }],
+  ]);
   expect(said).toEqual(["u-ben played Kettle"]);
   vi.advanceTimersByTime(3_000);
   play("pop", "u-ben");

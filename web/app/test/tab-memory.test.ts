@@ -28,7 +28,11 @@ test("a reloaded tab keeps its state, and a duplicated tab does not", () => {
   memory.save(storage);
   const next = new TabMemory();
   next.load(storage);
-  expect([next.guest, next.chatOf("u-me", "room-11"), next.chatOf("u-me", "room-1")]).toEqual(["proof", chat("draft 11"), undefined]);
+  expect([next.guest, next.chatOf("u-me", "room-11"), next.chatOf("u-me", "room-1")]).toEqual([
+    "proof",
+    chat("draft 11"),
+    undefined,
+  ]);
   expect(next.chatOf("u-other", "room-11"), "of somebody else").toBeUndefined();
   const copy = new TabMemory();
   copy.load(storage);
@@ -41,7 +45,10 @@ test("a reloaded tab keeps its state, and a duplicated tab does not", () => {
 
 test("the guest token is sent on each connection until sign-in", () => {
   const made: unknown[][] = [];
-  let client = Object.assign(new Client(), { guest: undefined as string | undefined, home: undefined as object | undefined });
+  let client = Object.assign(new Client(), {
+    guest: undefined as string | undefined,
+    home: undefined as object | undefined,
+  });
   const connection = new Connection((...how) => {
     made.push(how);
     return (client = Object.assign(new Client(), { guest: undefined, home: undefined })) as unknown as VoiceClient;
@@ -60,12 +67,18 @@ test("the guest token is sent on each connection until sign-in", () => {
   told(undefined, { account: { id: "a" } });
   connection.close();
   connection.open("Ada");
-  expect(made).toEqual([["Ada", undefined, undefined], ["Ada Lee", undefined, "first"], ["Ada Lee", undefined, "first"], ["Ada", undefined, undefined]]);
+  expect(made).toEqual([
+    ["Ada", undefined, undefined],
+    ["Ada Lee", undefined, "first"],
+    ["Ada Lee", undefined, "first"],
+    ["Ada", undefined, undefined],
+  ]);
 });
 
 test("rejoining a room restores private messages and the recipient", () => {
   const page = fakePage();
-  const enter = (room: Room) => new Session(page, connectionTo(new Client()), asRoom(room), { inCall: false, ended: () => {} });
+  const enter = (room: Room) =>
+    new Session(page, connectionTo(new Client()), asRoom(room), { inCall: false, ended: () => {} });
   const first = enter(new Room());
   first.chat.receive({ id: "w1", from: { id: "u-ben", name: "ben" }, to: "u-me", text: "psst", time: 1 });
   first.chat.whisperTo({ user: "u-ben", name: "ben" });
@@ -73,7 +86,11 @@ test("rejoining a room restores private messages and the recipient", () => {
   void first.leave();
   expect(first.chat.draft, "what the room's own draft becomes").toBe("");
   const again = enter(new Room());
-  expect([again.chat.entries.map(({ text }) => text), again.chat.target, again.chat.draft]).toEqual([["psst"], { user: "u-ben", name: "ben" }, "for ben"]);
+  expect([again.chat.entries.map(({ text }) => text), again.chat.target, again.chat.draft]).toEqual([
+    ["psst"],
+    { user: "u-ben", name: "ben" },
+    "for ben",
+  ]);
   expect(enter(Object.assign(new Room(), { name: "den" })).chat.entries).toEqual([]);
 });
 
@@ -97,5 +114,7 @@ test("the recipient is cleared once offline, and the draft stays private", async
   client.users.mockResolvedValue([]);
   await vi.advanceTimersByTimeAsync(10_000);
   expect([chat.target, chat.draft]).toEqual([null, '/w "ben" just for you']);
-  expect(vi.mocked(page.toasts.show).mock.lastCall).toEqual(["ben left. Your draft is saved and won’t be sent to anyone else."]);
+  expect(vi.mocked(page.toasts.show).mock.lastCall).toEqual([
+    "ben left. Your draft is saved and won’t be sent to anyone else.",
+  ]);
 });

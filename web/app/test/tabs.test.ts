@@ -9,12 +9,15 @@ const patience = 30_000;
 
 // Channels of Node keep the process alive, and hear those of other tests.
 const channels: BroadcastChannel[] = [];
-vi.stubGlobal("BroadcastChannel", class extends BroadcastChannel {
-  constructor(name: string) {
-    super(name);
-    channels.push(this);
-  }
-});
+vi.stubGlobal(
+  "BroadcastChannel",
+  class extends BroadcastChannel {
+    constructor(name: string) {
+      super(name);
+      channels.push(this);
+    }
+  },
+);
 /** Gives each lock to one after the other, as browsers do. */
 class Locks {
   readonly #last = new Map<string, Promise<unknown>>();
@@ -47,7 +50,8 @@ test("a crashed tab is dropped", async () => {
     Locks.prototype.request.call(locks, name, () => {
       callback();
       return new Promise<void>((resolve) => ended.add(resolve));
-    }));
+    }),
+  );
   new Tabs(() => undefined).enter("tea");
   await vi.waitFor(() => expect(other.has("tea")).toBe(true), patience);
   for (const end of ended) end();

@@ -4,14 +4,28 @@ import { insert, timeline, type Entry } from "../src/text/timeline";
 const noon = new Date(2026, 5, 1, 12).getTime();
 const minute = 60_000;
 const entry = (key: string, user: string, time: number, more: Partial<Entry> = {}): Entry => ({
-  key, kind: "message", user, name: user, own: false, text: key, time, delivery: "sent", ...more,
+  key,
+  kind: "message",
+  user,
+  name: user,
+  own: false,
+  text: key,
+  time,
+  delivery: "sent",
+  ...more,
 });
 const shape = (entries: Entry[], unread?: string) =>
   timeline(entries, unread).map((b) => (b.kind === "group" ? b.entries.map((e) => e.key).join("") : b.kind));
 
 test("one author's messages are grouped for five minutes", () => {
-  expect(shape([entry("a", "x", noon), entry("b", "x", noon + minute), entry("c", "x", noon + 9 * minute), entry("d", "y", noon + 9 * minute)]))
-    .toEqual(["day", "ab", "c", "d"]);
+  expect(
+    shape([
+      entry("a", "x", noon),
+      entry("b", "x", noon + minute),
+      entry("c", "x", noon + 9 * minute),
+      entry("d", "y", noon + 9 * minute),
+    ]),
+  ).toEqual(["day", "ab", "c", "d"]);
 });
 
 test("a new day has a separator", () => {
@@ -24,8 +38,14 @@ test("the unread marker precedes the first unread message, even within a group",
 
 test("private messages are grouped separately", () => {
   const to = (user: string) => ({ kind: "whisper" as const, peer: { user, name: user } });
-  expect(shape([entry("a", "x", noon), entry("b", "x", noon, to("y")), entry("c", "x", noon, to("z")), entry("d", "x", noon, to("z"))]))
-    .toEqual(["day", "a", "b", "cd"]);
+  expect(
+    shape([
+      entry("a", "x", noon),
+      entry("b", "x", noon, to("y")),
+      entry("c", "x", noon, to("z")),
+      entry("d", "x", noon, to("z")),
+    ]),
+  ).toEqual(["day", "a", "b", "cd"]);
 });
 
 test("a private message is inserted in time order", () => {

@@ -6,9 +6,12 @@ const withServer = { ...server, home: { translates: true } } as never;
 
 /** A browser that translates from these languages. */
 function browser(detected: string, ...known: string[]) {
-  vi.stubGlobal("LanguageDetector", { create: async () => ({ detect: async () => [{ detectedLanguage: detected, confidence: 1 }], destroy() {} }) });
+  vi.stubGlobal("LanguageDetector", {
+    create: async () => ({ detect: async () => [{ detectedLanguage: detected, confidence: 1 }], destroy() {} }),
+  });
   vi.stubGlobal("Translator", {
-    availability: async ({ sourceLanguage }: { sourceLanguage: string }) => (known.includes(sourceLanguage) ? "available" : "unavailable"),
+    availability: async ({ sourceLanguage }: { sourceLanguage: string }) =>
+      known.includes(sourceLanguage) ? "available" : "unavailable",
     create: async () => ({ translate: async (text: string) => `${text}, on the device`, destroy() {} }),
   });
 }

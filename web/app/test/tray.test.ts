@@ -43,10 +43,12 @@ const files: Uploader = {
     return uploads.at(-1) as unknown as Upload;
   },
 };
-const chosen = (count: number, size = 1) => Array.from({ length: count }, (_, i) => new File(["x".repeat(size)], `${i}.txt`));
+const chosen = (count: number, size = 1) =>
+  Array.from({ length: count }, (_, i) => new File(["x".repeat(size)], `${i}.txt`));
 /** The tray of a conversation as Ada has it. */
 const of = (trays: Trays, conversation: string) => trays.of(conversation, "ada", files);
-const names = (taken: readonly Upload[]) => taken.map((upload) => ((upload as unknown as FakeUpload).blob as File).name);
+const names = (taken: readonly Upload[]) =>
+  taken.map((upload) => ((upload as unknown as FakeUpload).blob as File).name);
 
 beforeEach(() => {
   uploads = [];
@@ -68,7 +70,11 @@ test("a message takes ten files, and the others stay for the next ones", () => {
 
 test("files beyond the pending limit are dropped and reported", () => {
   const tray = of(new Trays(), "den");
-  expect([tray.add(chosen(maxPendingFiles - 1), files), tray.add(chosen(3), files), uploads.length]).toEqual([0, 2, maxPendingFiles]);
+  expect([tray.add(chosen(maxPendingFiles - 1), files), tray.add(chosen(3), files), uploads.length]).toEqual([
+    0,
+    2,
+    maxPendingFiles,
+  ]);
 });
 
 test("empty files are accepted, and rejected ones keep their error without blocking others", () => {
@@ -85,14 +91,25 @@ test("empty files are accepted, and rejected ones keep their error without block
 test("a reload restores the same user's completed uploads", () => {
   const storage = new Map<string, string>();
   vi.stubGlobal("sessionStorage", {
-    getItem: (key: string) => storage.get(key) ?? null, setItem: (key: string, value: string) => storage.set(key, value), removeItem: (key: string) => storage.delete(key),
+    getItem: (key: string) => storage.get(key) ?? null,
+    setItem: (key: string, value: string) => storage.set(key, value),
+    removeItem: (key: string) => storage.delete(key),
   });
-  const [first, plan] = [new Trays(), { id: "1", name: "plan.txt", type: "text/plain", size: 11, kind: "file" } satisfies PostFile];
+  const [first, plan] = [
+    new Trays(),
+    { id: "1", name: "plan.txt", type: "text/plain", size: 11, kind: "file" } satisfies PostFile,
+  ];
   of(first, "den").add(chosen(2), files);
   uploads[0]!.finish(plan);
   first.save();
   const second = new Trays();
-  expect([of(second, "attic").items.length, second.of("den", "ada", files).take().map(({ file }) => file)]).toEqual([0, [plan]]);
+  expect([
+    of(second, "attic").items.length,
+    second
+      .of("den", "ada", files)
+      .take()
+      .map(({ file }) => file),
+  ]).toEqual([0, [plan]]);
   expect(of(new Trays(), "den").items, "it is there once").toEqual([]);
   first.save();
   expect(new Trays().of("den", "eve", files).items).toEqual([]);
@@ -104,6 +121,11 @@ test("recently sent images are served from a bounded cache", () => {
   const own = new SentMediaCache();
   const sent = Array.from({ length: 61 }, (_, i) => ({ file: { id: `id-${i}` } }) as unknown as Upload);
   for (const [i, upload] of sent.entries()) own.add(upload, `blob:${i}`);
-  expect([own.of("id-0"), own.of(sent[1]!), own.of("id-60"), own.of("")]).toEqual([undefined, "blob:1", "blob:60", undefined]);
+  expect([own.of("id-0"), own.of(sent[1]!), own.of("id-60"), own.of("")]).toEqual([
+    undefined,
+    "blob:1",
+    "blob:60",
+    undefined,
+  ]);
   expect(revoke.mock.calls).toEqual([["blob:0"]]);
 });

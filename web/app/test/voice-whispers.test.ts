@@ -29,7 +29,11 @@ function key(type: "keydown" | "keyup", more: Partial<KeyboardEvent> = {}): void
 /** `from` whispers to the user and to `others`. */
 function whisperFrom(from: string, ...others: string[]): FakeAside {
   const people = [from, "me", ...others].map((name) => ({ ...user(name), speaking: name === from }));
-  const aside = new FakeAside(user(from), people.slice(1).map(({ id }) => id), people);
+  const aside = new FakeAside(
+    user(from),
+    people.slice(1).map(({ id }) => id),
+    people,
+  );
   client.emit("aside", aside as unknown as Aside);
   return aside;
 }
@@ -49,16 +53,19 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-test.each([{}, { ctrlKey: true }, { altKey: true }, { metaKey: true }, { key: "Process" }])("the key whispers in a dialog, with %j", async (more) => {
-  const { whispers: asides } = session!;
-  await asides.toggle(user("ben"));
-  page.dialog.open = "settings";
-  key("keydown", more);
-  key("keyup", { key: "Control", code: "ControlLeft" });
-  expect(names(asides.audience)).toEqual(["ben"]);
-  key("keyup", more);
-  expect([asides.held, room.muted]).toEqual([undefined, false]);
-});
+test.each([{}, { ctrlKey: true }, { altKey: true }, { metaKey: true }, { key: "Process" }])(
+  "the key whispers in a dialog, with %j",
+  async (more) => {
+    const { whispers: asides } = session!;
+    await asides.toggle(user("ben"));
+    page.dialog.open = "settings";
+    key("keydown", more);
+    key("keyup", { key: "Control", code: "ControlLeft" });
+    expect(names(asides.audience)).toEqual(["ben"]);
+    key("keyup", more);
+    expect([asides.held, room.muted]).toEqual([undefined, false]);
+  },
+);
 
 test("the key holds the microphone back without recipients, and while they change", async () => {
   const { whispers: asides } = session!;
@@ -78,7 +85,11 @@ test("recipients outlast a move, a call, a reload and a change of tab, but not a
 
   const suspended = structuredClone(session!.suspend()!);
   let stored = "";
-  const storage = { setItem: (_: string, value: string) => (stored = value), getItem: () => stored, removeItem: () => {} } as unknown as Storage;
+  const storage = {
+    setItem: (_: string, value: string) => (stored = value),
+    getItem: () => stored,
+    removeItem: () => {},
+  } as unknown as Storage;
   page.memory.save(storage);
   const reloaded = new TabMemory();
   reloaded.load(storage);

@@ -1,8 +1,14 @@
 import { describe, expect, test } from "vitest";
 import { beginsWhisper, parseWhisper, suggest, type Recipient } from "../src/text/whisper-command";
 
-const people: Recipient[] = ["Anna", "Anna Lee", "Ben", "王小明", "李 娜", "İpek"].map((name, i) => ({ user: `u${i}`, name }));
-const twins: Recipient[] = [{ user: "a", name: "Alex" }, { user: "b", name: "alex" }];
+const people: Recipient[] = ["Anna", "Anna Lee", "Ben", "王小明", "李 娜", "İpek"].map((name, i) => ({
+  user: `u${i}`,
+  name,
+}));
+const twins: Recipient[] = [
+  { user: "a", name: "Alex" },
+  { user: "b", name: "alex" },
+];
 
 describe("parseWhisper", () => {
   test.each([
@@ -44,6 +50,13 @@ test("prefix matches are suggested first", () => {
   expect(suggest("", people)).toHaveLength(people.length);
 });
 
-test.each([["/", true], ["/Whis", true], ["/ms", true], ["", false], ["/wave", false], ["w", false]])("the menu offers /w for %j: %s", (input, offered) => {
+test.each([
+  ["/", true],
+  ["/Whis", true],
+  ["/ms", true],
+  ["", false],
+  ["/wave", false],
+  ["w", false],
+])("the menu offers /w for %j: %s", (input, offered) => {
   expect(beginsWhisper(input)).toBe(offered);
 });

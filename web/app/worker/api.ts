@@ -16,8 +16,18 @@ interface User {
 }
 
 export interface UnreadMessages {
-  readonly conversation: { readonly id: string; readonly kind: "room" | "direct" | "group"; readonly name: string; readonly room?: string };
-  readonly posts: readonly { readonly seq: number; readonly from: User; readonly text: string; readonly files?: readonly unknown[] }[];
+  readonly conversation: {
+    readonly id: string;
+    readonly kind: "room" | "direct" | "group";
+    readonly name: string;
+    readonly room?: string;
+  };
+  readonly posts: readonly {
+    readonly seq: number;
+    readonly from: User;
+    readonly text: string;
+    readonly files?: readonly unknown[];
+  }[];
   readonly unread: number;
 }
 
@@ -41,7 +51,8 @@ async function get<T>(path: string): Promise<T | undefined> {
   }
 }
 
-export const fetchUnread = (conversation: string) => get<UnreadMessages>(`conversations/${encodeURIComponent(conversation)}`);
+export const fetchUnread = (conversation: string) =>
+  get<UnreadMessages>(`conversations/${encodeURIComponent(conversation)}`);
 
 export const fetchCall = async (call: string) => (await get<{ call: Call }>(`calls/${encodeURIComponent(call)}`))?.call;
 
@@ -53,4 +64,5 @@ async function post(path: string): Promise<void> {
 export const decline = (call: string) => post(`calls/${encodeURIComponent(call)}/decline`);
 
 /** Acknowledges a conversation's messages up to `seq`, so that this device gets no more pushes for them. */
-export const acknowledge = (conversation: string, seq: number) => post(`conversations/${encodeURIComponent(conversation)}/told?seq=${seq}`);
+export const acknowledge = (conversation: string, seq: number) =>
+  post(`conversations/${encodeURIComponent(conversation)}/told?seq=${seq}`);

@@ -11,10 +11,16 @@ const shown = new Map<string, Shown>();
 let endpoint = "https://fcm.googleapis.com/fcm/send/x";
 const registration = {
   pushManager: { getSubscription: async () => ({ endpoint }) },
-  showNotification: async (title: string, { tag, data }: Omit<Shown, "title">) => void shown.set(tag, { title, tag, data }),
-  getNotifications: async ({ tag }: { tag: string }) => [...shown.values()].filter((one) => one.tag === tag).map((one) => ({ ...one, close: () => shown.delete(tag) })),
+  showNotification: async (title: string, { tag, data }: Omit<Shown, "title">) =>
+    void shown.set(tag, { title, tag, data }),
+  getNotifications: async ({ tag }: { tag: string }) =>
+    [...shown.values()].filter((one) => one.tag === tag).map((one) => ({ ...one, close: () => shown.delete(tag) })),
 };
-vi.stubGlobal("self", { location: { href: "https://hubbub.example/worker.js?en" }, clients: { matchAll: async () => [] }, registration });
+vi.stubGlobal("self", {
+  location: { href: "https://hubbub.example/worker.js?en" },
+  clients: { matchAll: async () => [] },
+  registration,
+});
 vi.stubGlobal("navigator", {});
 const { handlePush: pushed } = await import("./notifications");
 
@@ -93,9 +99,13 @@ test("with Apple's push service every push shows a notification, even if a page 
 
 test("updates to a notification are silent", async () => {
   const options: NotificationOptions[] = [];
-  vi.stubGlobal("fetch", async () => Response.json({
-    conversation: { id: "7", kind: "direct", name: "" }, posts: [{ seq: 1, from: { id: "u-ada", name: "Ada" }, text: "The tea is ready" }], unread: 1,
-  }));
+  vi.stubGlobal("fetch", async () =>
+    Response.json({
+      conversation: { id: "7", kind: "direct", name: "" },
+      posts: [{ seq: 1, from: { id: "u-ada", name: "Ada" }, text: "The tea is ready" }],
+      unread: 1,
+    }),
+  );
   const show = vi.spyOn(registration, "showNotification").mockImplementation(async (title, given) => {
     options.push(given);
     shown.set(given.tag, { title, ...given });
@@ -106,5 +116,8 @@ test("updates to a notification are silent", async () => {
   await pushed({ conversation: "7", seq: 1, quietly: true });
   show.mockRestore();
   expect(options).toHaveLength(2);
-  expect(options).toMatchObject([{ renotify: true, silent: false }, { renotify: false, silent: true, body: "The tea is ready" }]);
+  expect(options).toMatchObject([
+    { renotify: true, silent: false },
+    { renotify: false, silent: true, body: "The tea is ready" },
+  ]);
 });

@@ -62,7 +62,10 @@ async function close(tag: string): Promise<void> {
 /** Closes a notification after the browser's check. The push handler finishes before that. */
 function closeSoon(tag: string): void {
   clearTimeout(closing.get(tag));
-  closing.set(tag, setTimeout(() => (closing.delete(tag), void close(tag)), closeDelayMs));
+  closing.set(
+    tag,
+    setTimeout(() => (closing.delete(tag), void close(tag)), closeDelayMs),
+  );
 }
 
 export async function handlePush(push: Push): Promise<void> {
@@ -91,8 +94,18 @@ async function showMessages(id: string, renotify: boolean): Promise<void> {
     const excerpt = plain(text).replace(/\s+/gu, " ").slice(0, maxBodyLength) || (files ? shown.file : "");
     return kind === "direct" || from.id === last.from.id ? excerpt : `${from.name}: ${excerpt}`;
   });
-  const data: Target = { path: room === undefined ? `/c/${id}` : `/r/${encodeURIComponent(room)}`, conversation: id, seq: last.seq };
-  await show(place && kind !== "direct" ? shown.in(last.from.name, place) : last.from.name, { body: texts.join("\n"), tag, renotify, silent: !renotify, data });
+  const data: Target = {
+    path: room === undefined ? `/c/${id}` : `/r/${encodeURIComponent(room)}`,
+    conversation: id,
+    seq: last.seq,
+  };
+  await show(place && kind !== "direct" ? shown.in(last.from.name, place) : last.from.name, {
+    body: texts.join("\n"),
+    tag,
+    renotify,
+    silent: !renotify,
+    data,
+  });
   await navigator.setAppBadge?.(summary.unread).catch(() => undefined);
 }
 
@@ -119,8 +132,16 @@ async function ringUntilEnded(id: string, expiresAt: number): Promise<void> {
   const data: Target = { path: "/", call: id };
   const title = call ? shown.isCalling(call.from.name) : shown.call;
   const options = {
-    body: call ? shown[call.media] : "", tag, data, renotify: true, requireInteraction: true, vibrate: [400, 200, 400, 200, 400],
-    actions: [{ action: "accept", title: shown.accept }, { action: "decline", title: shown.decline }],
+    body: call ? shown[call.media] : "",
+    tag,
+    data,
+    renotify: true,
+    requireInteraction: true,
+    vibrate: [400, 200, 400, 200, 400],
+    actions: [
+      { action: "accept", title: shown.accept },
+      { action: "decline", title: shown.decline },
+    ],
   };
   await show(title, options);
   while (!must && Date.now() + ringIntervalMs < expiresAt) {
@@ -136,10 +157,19 @@ async function silence(id: string, state: string): Promise<void> {
   const tag = callTag(id);
   const missed = state === "missed" || state === "cancelled";
   const must = await mustShow();
-  if (!must && ((await isPageVisible()) || (!missed && (await self.registration.getNotifications({ tag })).length === 0))) return close(tag);
+  if (
+    !must &&
+    ((await isPageVisible()) || (!missed && (await self.registration.getNotifications({ tag })).length === 0))
+  )
+    return close(tag);
   const call = missed ? await fetchCall(id) : undefined;
   const data: Target = { path: "/" };
-  await show(missed ? shown.missed : shown.elsewhere, { body: call ? shown.missedFrom(call.from.name) : "", tag, silent: true, data });
+  await show(missed ? shown.missed : shown.elsewhere, {
+    body: call ? shown.missedFrom(call.from.name) : "",
+    tag,
+    silent: true,
+    data,
+  });
   if (missed) return;
   if (must) await close(tag);
   else closeSoon(tag);

@@ -16,8 +16,12 @@ self.addEventListener("activate", (event) => {
 function offlinePage(): Response {
   const words: Record<string, string> = { ...offline, lang: locale };
   const html = page.replace(/\{(lang|title|text|again)\}/gu, (_, name: string) => words[name] ?? "");
-  const policy = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; connect-src 'self'; img-src 'self'";
-  return new Response(html, { status: 503, headers: { "Content-Type": "text/html; charset=utf-8", "Content-Security-Policy": policy } });
+  const policy =
+    "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; connect-src 'self'; img-src 'self'";
+  return new Response(html, {
+    status: 503,
+    headers: { "Content-Type": "text/html; charset=utf-8", "Content-Security-Policy": policy },
+  });
 }
 
 self.addEventListener("fetch", (event) => {
@@ -35,7 +39,9 @@ self.addEventListener("notificationclick", (event) => {
   event.waitUntil(open(target));
 });
 
-self.addEventListener("notificationclose", (event) => event.waitUntil(handleDismiss((event.notification.data ?? {}) as Target)));
+self.addEventListener("notificationclose", (event) =>
+  event.waitUntil(handleDismiss((event.notification.data ?? {}) as Target)),
+);
 
 /** Opens a notification's target in an existing window, or else a new one. */
 async function open(target: Target): Promise<void> {

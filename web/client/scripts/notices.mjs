@@ -9,9 +9,11 @@ const { output } = await build({
   logLevel: "error",
   build: { write: false, license: { fileName: "licenses.json" } },
 });
-const notices = JSON.parse(output.find(({ fileName }) => fileName === "licenses.json").source).map(({ name, version, identifier, text }) => {
-  if (!text) throw new Error(`${name} is bundled, but has no license file`);
-  return `${name} ${version} (${identifier})\n\n${text}`;
-});
+const notices = JSON.parse(output.find(({ fileName }) => fileName === "licenses.json").source).map(
+  ({ name, version, identifier, text }) => {
+    if (!text) throw new Error(`${name} is bundled, but has no license file`);
+    return `${name} ${version} (${identifier})\n\n${text}`;
+  },
+);
 const body = notices.join("\n\n") || "This package bundles no third-party packages.";
 await writeFile(new URL("dist/THIRD-PARTY-NOTICES.txt", root), `THIRD-PARTY NOTICES\n\n${body}\n`);

@@ -2,7 +2,9 @@
 import { appendFile, copyFile, readFile, writeFile } from "node:fs/promises";
 
 const root = new URL("../", import.meta.url);
-const { name, version, description, license, type, sideEffects, exports } = JSON.parse(await readFile(new URL("package.json", root), "utf8"));
+const { name, version, description, license, type, sideEffects, exports } = JSON.parse(
+  await readFile(new URL("package.json", root), "utf8"),
+);
 const built = (source, ending) => source.replace(/^\.\/src\/(.*)\.ts$/u, `./$1${ending}`);
 const published = {
   name,
@@ -12,7 +14,12 @@ const published = {
   type,
   sideEffects: [...sideEffects.map((source) => built(source, ".js")), "./hubbub-room.js"],
   exports: {
-    ...Object.fromEntries(Object.entries(exports).map(([entry, source]) => [entry, { types: built(source, ".d.ts"), default: built(source, ".js") }])),
+    ...Object.fromEntries(
+      Object.entries(exports).map(([entry, source]) => [
+        entry,
+        { types: built(source, ".d.ts"), default: built(source, ".js") },
+      ]),
+    ),
     "./hubbub-room.js": "./hubbub-room.js",
   },
 };

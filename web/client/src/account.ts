@@ -108,7 +108,10 @@ export class Accounts {
    */
   async signUp(account: SignUp): Promise<Account> {
     const resume = this.#parts.guest();
-    const response = await this.#post<Partial<SignedIn> & Pick<SignedIn, "account">>("sign_up", { ...account, ...(resume !== undefined && { resume }) });
+    const response = await this.#post<Partial<SignedIn> & Pick<SignedIn, "account">>("sign_up", {
+      ...account,
+      ...(resume !== undefined && { resume }),
+    });
     if (response.token !== undefined) await this.#parts.signedIn(response.token);
     return response.account;
   }
@@ -131,7 +134,8 @@ export class Accounts {
    */
   async providerAddress(by: ByProvider = {}): Promise<string> {
     const resume = this.#parts.guest();
-    return (await this.#post<{ address: string }>("provider", { ...by, ...(resume !== undefined && { resume }) })).address;
+    return (await this.#post<{ address: string }>("provider", { ...by, ...(resume !== undefined && { resume }) }))
+      .address;
   }
 
   /** Sets a new password using a reset link from an owner, and signs out all other devices. */

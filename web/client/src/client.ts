@@ -16,7 +16,21 @@ import { Http } from "./connection/http.js";
 import { LastingRooms } from "./lasting-rooms.js";
 import { acquireMicrophone } from "./media/microphone.js";
 import { Notifications } from "./messaging/notifications.js";
-import type { Call, CallMedia, Grants, Home, Limits, MovedEvent, MoveResult, OnlineUser, Post, RoomSettingsEvent, RoomSummary, User, WhisperReceipt } from "./core/protocol.js";
+import type {
+  Call,
+  CallMedia,
+  Grants,
+  Home,
+  Limits,
+  MovedEvent,
+  MoveResult,
+  OnlineUser,
+  Post,
+  RoomSettingsEvent,
+  RoomSummary,
+  User,
+  WhisperReceipt,
+} from "./core/protocol.js";
 import type { Link } from "./connection/link.js";
 import type { ClientEvents } from "./client-events.js";
 import type { ClientOptions, ConnectionState, Ended, StateDetail } from "./core/options.js";
@@ -219,9 +233,14 @@ export class Client extends Emitter<ClientEvents> {
    */
   whisper(to: string, text: string, files: readonly Upload[] = []): Promise<WhisperReceipt> {
     if (this.room?.key === undefined) return this.#whispers.send(to, text, files);
-    if (this.#hasBlocked(to)) return Promise.reject(new HubbubError(403, "forbidden", "you have blocked this user", { blocked: true }));
+    if (this.#hasBlocked(to))
+      return Promise.reject(new HubbubError(403, "forbidden", "you have blocked this user", { blocked: true }));
     if (files.length === 0) return this.room.whisper(to, text);
-    return Promise.reject(new HubbubError(409, "conflict", "files are not available in an end-to-end encrypted room", { encryption: "plaintext_refused" }));
+    return Promise.reject(
+      new HubbubError(409, "conflict", "files are not available in an end-to-end encrypted room", {
+        encryption: "plaintext_refused",
+      }),
+    );
   }
 
   /**
@@ -260,7 +279,11 @@ export class Client extends Emitter<ClientEvents> {
    * room that we moderate. Each client performs its own move; `stayed` lists those that cannot.
    */
   move(room: string, { users, from }: { users?: readonly string[]; from?: string } = {}): Promise<MoveResult> {
-    return this.#session.request("move", { room, ...(users && { users }), ...(from !== undefined && { from }) }, { repeat: false });
+    return this.#session.request(
+      "move",
+      { room, ...(users && { users }), ...(from !== undefined && { from }) },
+      { repeat: false },
+    );
   }
 
   /**
@@ -269,7 +292,11 @@ export class Client extends Emitter<ClientEvents> {
    */
   translate(text: string, to: string): Promise<{ readonly text: string; readonly from: string }> {
     if (this.room?.key !== undefined) {
-      return Promise.reject(new HubbubError(409, "conflict", "translation is not available in an end-to-end encrypted room", { encryption: "plaintext_refused" }));
+      return Promise.reject(
+        new HubbubError(409, "conflict", "translation is not available in an end-to-end encrypted room", {
+          encryption: "plaintext_refused",
+        }),
+      );
     }
     return this.#session.request("translate", { text, to }, { repeat: true });
   }
@@ -280,14 +307,17 @@ export class Client extends Emitter<ClientEvents> {
    */
   testConnection(found: (finding: TestFinding) => void): Promise<void> {
     const session = this.#session;
-    return testConnection({
-      url: session.url,
-      connect: () => {
-        this.#stopListening ??= onPageGone(() => this.#shutdown());
-        return session.connect();
+    return testConnection(
+      {
+        url: session.url,
+        connect: () => {
+          this.#stopListening ??= onPageGone(() => this.#shutdown());
+          return session.connect();
+        },
+        request: (method, params) => session.request(method, params, { repeat: false }),
       },
-      request: (method, params) => session.request(method, params, { repeat: false }),
-    }, found);
+      found,
+    );
   }
 
   /** Leaves the room, disconnects immediately and releases all resources. The client can be reused. */
@@ -313,7 +343,10 @@ export class Client extends Emitter<ClientEvents> {
     const { microphone } = options;
     const owned = microphone === true;
     // In parallel, because the permission prompt may take a while.
-    const [track, connected] = await Promise.allSettled([owned ? acquireMicrophone() : trackOf(microphone), this.connect()]);
+    const [track, connected] = await Promise.allSettled([
+      owned ? acquireMicrophone() : trackOf(microphone),
+      this.connect(),
+    ]);
     if (track.status === "rejected") throw track.reason;
     if (connected.status === "rejected") {
       if (owned) track.value?.stop();
@@ -327,7 +360,8 @@ export class Client extends Emitter<ClientEvents> {
     this.#room = room;
     room.onhearing = () => this.asides.apply();
     // The server cannot tell whom an encrypted whisper is for, so blocks are enforced here.
-    room.onwhisper = (whisper) => this.#hasBlocked(whisper.from.id) || this.emit("whisper", { ...whisper, encrypted: true });
+    room.onwhisper = (whisper) =>
+      this.#hasBlocked(whisper.from.id) || this.emit("whisper", { ...whisper, encrypted: true });
     if (room.key !== undefined) this.asides.connectionChanged(); // those from before are not encrypted
     this.asides.apply();
     this.files.giveWay();
@@ -343,7 +377,9 @@ export class Client extends Emitter<ClientEvents> {
     // The resume token also authenticates guests.
     const token = async () => (signedIn() ? undefined : (this.#session.resume ?? tokenOf(this.#session)));
     return new Files({
-      origin, token, http: new Http(origin, token, cookies),
+      origin,
+      token,
+      http: new Http(origin, token, cookies),
       most: () => this.home?.files?.most,
       stats: () => this.room?.quality(),
     });
@@ -382,7 +418,11 @@ export class Client extends Emitter<ClientEvents> {
     const { link } = this.#session;
     this.conversations.connected().catch((error: HubbubError) => {
       // The database is unavailable. If the connection is lost, the next one syncs again.
-      if (error.code === 503) setTimeout(() => link === this.#session.link && link && this.#syncConversations(), error.retryAfter ?? SYNC_RETRY_DELAY);
+      if (error.code === 503)
+        setTimeout(
+          () => link === this.#session.link && link && this.#syncConversations(),
+          error.retryAfter ?? SYNC_RETRY_DELAY,
+        );
     });
   }
 
@@ -398,7 +438,12 @@ export class Client extends Emitter<ClientEvents> {
       return this.emit("roomSettings", params);
     }
     if (method === "person") return this.emit("person", params.person);
-    if (this.ownState.receive(...notification) || this.groups.receive(...notification) || this.phone.receive(...notification)) return;
+    if (
+      this.ownState.receive(...notification) ||
+      this.groups.receive(...notification) ||
+      this.phone.receive(...notification)
+    )
+      return;
     if (this.notifications.receive(...notification) || this.sounds.receive(...notification)) return;
     if (method === "post") this.#postedInRoom(link, params.post);
     if (!this.conversations.notification(...notification)) this.room?.notification(link, ...notification);

@@ -206,7 +206,8 @@ export class Membership {
       joined: (participant) => emit("participantJoined", participant),
       updated: (participant, before) => {
         // A host may have lowered it.
-        if (participant.id === this.#selfId && before.hand !== participant.hand) this.#published.hand = participant.hand;
+        if (participant.id === this.#selfId && before.hand !== participant.hand)
+          this.#published.hand = participant.hand;
         video.participantUpdated(participant, before);
         emit("participantUpdated", participant, before);
       },
@@ -268,8 +269,15 @@ export class Membership {
 
   #requestJoin(link: Link, offer: Offer | undefined, muted = this.muted): Promise<JoinResult> {
     // Never send `muted: false`: a host may have muted us while we were disconnected.
-    const params = { room: this.#parts.name, ...offer, ...(muted ? { muted } : {}), ...(this.#parts.audio.acceptsMix ? { mix: true } : {}) };
-    return this.#parts.encryption ? this.#requestEncryptedJoin(link, params, this.#parts.encryption) : link.request("join", params);
+    const params = {
+      room: this.#parts.name,
+      ...offer,
+      ...(muted ? { muted } : {}),
+      ...(this.#parts.audio.acceptsMix ? { mix: true } : {}),
+    };
+    return this.#parts.encryption
+      ? this.#requestEncryptedJoin(link, params, this.#parts.encryption)
+      : link.request("join", params);
   }
 
   async #requestEncryptedJoin(link: Link, params: Params<"join">, encryption: RoomEncryption): Promise<JoinResult> {

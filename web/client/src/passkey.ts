@@ -27,7 +27,9 @@ export function canUsePasskeys(): boolean {
 /** Registers a passkey. Takes and returns WebAuthn Level 3 JSON (section 5.1.8, `RegistrationResponseJSON`). */
 export function createPasskey(options: unknown): Promise<CredentialJSON> {
   return runCeremony(() => {
-    const publicKey = PublicKeyCredential.parseCreationOptionsFromJSON(options as PublicKeyCredentialCreationOptionsJSON);
+    const publicKey = PublicKeyCredential.parseCreationOptionsFromJSON(
+      options as PublicKeyCredentialCreationOptionsJSON,
+    );
     return navigator.credentials.create({ publicKey });
   });
 }
@@ -47,7 +49,12 @@ async function runCeremony(request: () => Promise<Credential | null>): Promise<C
     if (credential) return { ...(credential as PublicKeyCredential).toJSON() };
   } catch (cause) {
     const { name } = cause as DOMException;
-    const reason = name === "NotAllowedError" || name === "AbortError" ? "cancelled" : name === "InvalidStateError" ? "known" : "failed";
+    const reason =
+      name === "NotAllowedError" || name === "AbortError"
+        ? "cancelled"
+        : name === "InvalidStateError"
+          ? "known"
+          : "failed";
     throw new PasskeyError(reason, cause);
   }
   throw new PasskeyError("cancelled");

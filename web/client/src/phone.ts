@@ -66,7 +66,9 @@ export class Phone extends Emitter<PhoneEvents> {
 
   #update(call: PhoneCall): void {
     const known = this.#calls.some(({ id }) => id === call.id);
-    this.#calls = known ? this.#calls.map((other) => (other.id === call.id ? call : other)) : [...this.#calls, call].slice(-MAX_CALLS);
+    this.#calls = known
+      ? this.#calls.map((other) => (other.id === call.id ? call : other))
+      : [...this.#calls, call].slice(-MAX_CALLS);
     this.emit("call", call);
   }
 }

@@ -9,7 +9,8 @@ export abstract class RoomHosting extends RoomMedia {
 
   /** Host only. `role` applies to the `role` action. */
   async moderate(participantId: string, action: Moderation, role?: Role): Promise<void> {
-    const params = role === undefined ? { participant: participantId, action } : { participant: participantId, action, role };
+    const params =
+      role === undefined ? { participant: participantId, action } : { participant: participantId, action, role };
     await this.request("moderate", params, { repeat: false });
   }
 

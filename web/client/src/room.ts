@@ -9,7 +9,14 @@ import type { Link } from "./connection/link.js";
 import { Membership } from "./membership.js";
 import type { HistoryOptions, JoinOptions, RoomEvents, RoomLeftReason } from "./media/room-options.js";
 import type { Ended } from "./core/options.js";
-import type { BroadcastStatus, Message, Participant, RunningRecording, Whisper, WhisperReceipt } from "./core/protocol.js";
+import type {
+  BroadcastStatus,
+  Message,
+  Participant,
+  RunningRecording,
+  Whisper,
+  WhisperReceipt,
+} from "./core/protocol.js";
 import type { Rejoin, Session } from "./connection/session.js";
 import { RoomAudio } from "./media/audio.js";
 import { RoomHosting } from "./room-hosting.js";
@@ -47,7 +54,8 @@ export class Room extends RoomHosting {
     super();
     this.name = name;
     this.#session = session;
-    const emit = <K extends keyof RoomEvents>(event: K, ...args: Parameters<RoomEvents[K]>) => this.emit(event, ...args);
+    const emit = <K extends keyof RoomEvents>(event: K, ...args: Parameters<RoomEvents[K]>) =>
+      this.emit(event, ...args);
     const slots = Math.min(session.welcome.limits.slots, Math.max(0, options.slots ?? DEFAULT_SLOTS));
     const { video } = options;
     this.audio = new RoomAudio(slots, video, slots > 0 || Boolean(options.microphone) || video !== undefined, {
@@ -81,7 +89,11 @@ export class Room extends RoomHosting {
     if (wantsEncryption(name, options)) {
       this.#encryption = new RoomEncryption(name, options, keyring, {
         request,
-        room: () => ({ selfId: this.#membership.selfId, participants: [...this.participants.values()], keys: this.#membership.info.keys }),
+        room: () => ({
+          selfId: this.#membership.selfId,
+          participants: [...this.participants.values()],
+          keys: this.#membership.info.keys,
+        }),
         changed: (status) => emit("encryption", status),
         downgrade: () => void this.audio.media.stopEncrypting(),
       });
@@ -92,7 +104,8 @@ export class Room extends RoomHosting {
       self: () => this.self,
       participants: () => this.participants,
       message: (message) => emit("message", message),
-      whisper: ({ id, user, text, time }) => this.onwhisper({ id, from: user, to: this.self.user, text, time, room: name }),
+      whisper: ({ id, user, text, time }) =>
+        this.onwhisper({ id, from: user, to: this.self.user, text, time, room: name }),
       changed: () => emit("messages"),
     });
     const sealer = this.#encryption?.chat;
@@ -101,13 +114,31 @@ export class Room extends RoomHosting {
       hasEngine: () => session.known?.transcribes === true,
       status: () => this.#membership.info.captions,
       audibleVoice: () => (this.self.role === "listener" ? null : this.audio.voice),
-      cipher: sealer && { seal: (text) => sealer.sealCaption(this.self.user, text), open: (user, sealed) => sealer.openCaption(user, sealed) },
+      cipher: sealer && {
+        seal: (text) => sealer.sealCaption(this.self.user, text),
+        open: (user, sealed) => sealer.openCaption(user, sealed),
+      },
     });
-    this.#membership = new Membership({ session, name, captions: this.captions, audio: this.audio, video: this.video, chat: this.#chat, encryption: this.#encryption, emit });
+    this.#membership = new Membership({
+      session,
+      name,
+      captions: this.captions,
+      audio: this.audio,
+      video: this.video,
+      chat: this.#chat,
+      encryption: this.#encryption,
+      emit,
+    });
   }
 
   /** @internal Use `Client.join`. `owned`: the room may stop the track. */
-  static async enter(session: Session, name: string, options: JoinOptions, microphone: MediaStreamTrack | null, owned: boolean): Promise<Room> {
+  static async enter(
+    session: Session,
+    name: string,
+    options: JoinOptions,
+    microphone: MediaStreamTrack | null,
+    owned: boolean,
+  ): Promise<Room> {
     const keyring = RoomEncryption.keyringFor(name, options);
     const room = new Room(session, name, options, keyring && (await keyring));
     room.audio.begin(microphone, owned);

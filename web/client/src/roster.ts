@@ -157,7 +157,9 @@ export class Roster {
 }
 
 /** Also true for an unknown notification with a version, which must advance ours so that it leaves no gap. */
-function isVersioned(notification: ServerNotification): notification is Extract<ServerNotification, [string, { version: number }]> {
+function isVersioned(
+  notification: ServerNotification,
+): notification is Extract<ServerNotification, [string, { version: number }]> {
   const [, params] = notification;
   return "version" in params && typeof params.version === "number";
 }

@@ -42,7 +42,10 @@ export class Sounds extends Emitter<SoundsEvents> {
    * Adds a sound to a persistent room. `file` is the id of an upload not attached to any message: a WAV file of up to 6
    * seconds.
    */
-  async add(room: string, sound: { readonly file: string; readonly name: string; readonly emoji: string }): Promise<Sound> {
+  async add(
+    room: string,
+    sound: { readonly file: string; readonly name: string; readonly emoji: string },
+  ): Promise<Sound> {
     return (await this.#request("add_sound", { room, ...sound }, once)).sound;
   }
 

@@ -10,7 +10,15 @@ let server: FakeServer;
 let requested: { path: string; method: string; body: unknown; authorization: string | undefined; framed: boolean }[];
 let answers: Record<string, { status?: number; body?: unknown }>;
 
-const ann: Account = { id: "u-ann", name: "Ann", account: true, role: "member", login: "ann", createdAt: 1, state: "active" };
+const ann: Account = {
+  id: "u-ann",
+  name: "Ann",
+  account: true,
+  role: "member",
+  login: "ann",
+  createdAt: 1,
+  state: "active",
+};
 const home: Home = { name: "Tea house", registration: "open", lasting: true, passkeys: true, guests: false };
 
 beforeEach(() => {
@@ -24,10 +32,18 @@ beforeEach(() => {
     const path = url.replace("https://voice.example", "");
     const body = typeof init.body === "string" ? (JSON.parse(init.body) as unknown) : init.body;
     const headers = init.headers as Record<string, string>;
-    requested.push({ path, method: init.method!, body, authorization: headers["Authorization"], framed: "Hubbub-Frame" in headers });
+    requested.push({
+      path,
+      method: init.method!,
+      body,
+      authorization: headers["Authorization"],
+      framed: "Hubbub-Frame" in headers,
+    });
     const answer = answers[path.replace("/v1/account/", "")];
     if (!answer) throw new TypeError("no network");
-    return new Response(typeof answer.body === "string" ? answer.body : JSON.stringify(answer.body ?? {}), { status: answer.status ?? 200 });
+    return new Response(typeof answer.body === "string" ? answer.body : JSON.stringify(answer.body ?? {}), {
+      status: answer.status ?? 200,
+    });
   });
 });
 
@@ -41,11 +57,18 @@ function acceptTokens(token: string, account: Account, resumable: boolean): void
   server.answers["connect"] = ({ params }) => {
     const signedIn = params["token"] === token;
     const welcome = server.welcome(params["resume"] !== undefined && (resumable || !signedIn));
-    return { result: { ...welcome, user: signedIn ? { id: account.id, name: account.name } : welcome.user, home: { ...home, ...(signedIn && { account }) } } };
+    return {
+      result: {
+        ...welcome,
+        user: signedIn ? { id: account.id, name: account.name } : welcome.user,
+        home: { ...home, ...(signedIn && { account }) },
+      },
+    };
   };
 }
 
-const signUp = ({ client }: JoinedClient) => client.accounts.signUp({ login: "ann", password: "a long secret", name: "Ann", link: "s3cret" });
+const signUp = ({ client }: JoinedClient) =>
+  client.accounts.signUp({ login: "ann", password: "a long secret", name: "Ann", link: "s3cret" });
 
 describe("a guest in a room", () => {
   it("upgrades to an account without leaving or replacing the media connection", async () => {
@@ -63,7 +86,11 @@ describe("a guest in a room", () => {
     const answered = room.setHand(true); // sent on whichever connection is open
     await signed;
     await answered;
-    expect(requested[0]).toMatchObject({ path: "/v1/account/sign_up", method: "POST", body: { login: "ann", name: "Ann", link: "s3cret", resume: "resume-1" } });
+    expect(requested[0]).toMatchObject({
+      path: "/v1/account/sign_up",
+      method: "POST",
+      body: { login: "ann", name: "Ann", link: "s3cret", resume: "resume-1" },
+    });
     expect(server.connection.last("connect")?.params).toMatchObject({ resume: "resume-1", token: "t1" });
     expect(server.connection.last("join")?.params).not.toHaveProperty("offer");
     expect([person.states, person.ended, FakePeerConnection.open.length]).toEqual([["connecting", "connected"], [], 1]);
@@ -82,7 +109,11 @@ describe("a guest in a room", () => {
     expect(before!.closedByClient).toBeUndefined(); // it plays until the new media connection is up
     FakePeerConnection.last.become("connected");
     await signedIn;
-    expect([before!.closedByClient?.code, person.client.user?.id, person.client.room?.self.id]).toEqual([1000, "u-old", "p-new"]);
+    expect([before!.closedByClient?.code, person.client.user?.id, person.client.room?.self.id]).toEqual([
+      1000,
+      "u-old",
+      "p-new",
+    ]);
     expect([person.states, person.ended]).toEqual([["connecting", "connected"], []]);
   });
 
@@ -129,11 +160,22 @@ describe("accounts", () => {
   });
 
   // Cookies that the browser accepts: all (not in a cross-site frame), partitioned ones, or none.
-  it.each([["Lax", false, undefined], ["Partitioned", true, undefined], ["nothing", false, "t1"]])("work in a frame where the browser accepts %s", async (kept, framed, token) => {
+  it.each([
+    ["Lax", false, undefined],
+    ["Partitioned", true, undefined],
+    ["nothing", false, "t1"],
+  ])("work in a frame where the browser accepts %s", async (kept, framed, token) => {
     vi.stubGlobal("location", { origin: "https://voice.example" });
     vi.stubGlobal("parent", {});
     let cookie = "";
-    vi.stubGlobal("document", Object.defineProperty(document, "cookie", { configurable: true, get: () => cookie, set: (text: string) => (cookie = text.includes(kept) ? text : cookie) }));
+    vi.stubGlobal(
+      "document",
+      Object.defineProperty(document, "cookie", {
+        configurable: true,
+        get: () => cookie,
+        set: (text: string) => (cookie = text.includes(kept) ? text : cookie),
+      }),
+    );
     const client = new Client({ name: "Ann" });
     answers["sign_in"] = { body: { token: "t1", account: ann } };
     await client.accounts.signIn("ann", "a long secret");
@@ -171,17 +213,33 @@ describe("accounts", () => {
     const client = new Client({ url: "wss://voice.example/v1/signal" });
     await client.connect();
     server.answers["make_link"] = () => ({ result: { link: "https://voice.example/join#s3cret", secret: "s3cret" } });
-    expect(await client.accounts.makeLink({ kind: "invite", uses: 3 })).toEqual({ address: "https://voice.example/join#s3cret" });
+    expect(await client.accounts.makeLink({ kind: "invite", uses: 3 })).toEqual({
+      address: "https://voice.example/join#s3cret",
+    });
   });
 
   it.each([
-    [{ status: 401, body: { error: { code: 401, message: "no", data: { reason: "unauthorized" } } } }, { code: 401, reason: "unauthorized" }],
-    [{ status: 429, body: { error: { code: 429, message: "slow", data: { reason: "rate_limited", retryAfter: 500 } } } }, { reason: "rate_limited", retryAfter: 500 }],
-    [{ status: 502, body: "<html>" }, { code: 502, reason: "unavailable" }],
+    [
+      { status: 401, body: { error: { code: 401, message: "no", data: { reason: "unauthorized" } } } },
+      { code: 401, reason: "unauthorized" },
+    ],
+    [
+      {
+        status: 429,
+        body: { error: { code: 429, message: "slow", data: { reason: "rate_limited", retryAfter: 500 } } },
+      },
+      { reason: "rate_limited", retryAfter: 500 },
+    ],
+    [
+      { status: 502, body: "<html>" },
+      { code: 502, reason: "unavailable" },
+    ],
     [undefined, { code: 0, reason: "unreachable" }],
   ])("report the reason when rejected with %j", async (answer, error) => {
     if (answer) answers["sign_in"] = answer;
-    await expect(new Client({ url: "https://voice.example" }).accounts.signIn("ann", "wrong")).rejects.toMatchObject(error);
+    await expect(new Client({ url: "https://voice.example" }).accounts.signIn("ann", "wrong")).rejects.toMatchObject(
+      error,
+    );
   });
 });
 
@@ -204,7 +262,11 @@ describe("passkeys", () => {
     expect(requested.map(({ body }) => body)).toEqual([{}, { credential: { id: "k1" } }]);
   });
 
-  it.each([["NotAllowedError", "cancelled"], ["InvalidStateError", "known"], ["SecurityError", "failed"]])("map %s to %s", async (name, reason) => {
+  it.each([
+    ["NotAllowedError", "cancelled"],
+    ["InvalidStateError", "known"],
+    ["SecurityError", "failed"],
+  ])("map %s to %s", async (name, reason) => {
     prompt.mockRejectedValue(new DOMException("no", name));
     const client = new Client({ url: "https://voice.example" });
     await client.connect();
@@ -214,6 +276,8 @@ describe("passkeys", () => {
   it("are not requested if the browser lacks support", async () => {
     vi.stubGlobal("PublicKeyCredential", undefined);
     answers["passkey"] = { body: { options: {} } };
-    await expect(new Client({ url: "https://voice.example" }).accounts.signInWithPasskey()).rejects.toMatchObject({ reason: "unsupported" });
+    await expect(new Client({ url: "https://voice.example" }).accounts.signInWithPasskey()).rejects.toMatchObject({
+      reason: "unsupported",
+    });
   });
 });

@@ -146,7 +146,12 @@ describe("the microphone", () => {
     mine.end();
     await settle();
     expect(browser.devices.requested).toEqual([]);
-    expect([emitted, room.microphone, room.muted, FakePeerConnection.last.sending]).toEqual([[[null, "missing"]], null, true, null]);
+    expect([emitted, room.microphone, room.muted, FakePeerConnection.last.sending]).toEqual([
+      [[null, "missing"]],
+      null,
+      true,
+      null,
+    ]);
     expect(server.connection.last("update")?.params).toEqual({ muted: true });
   });
 
@@ -160,25 +165,28 @@ describe("the microphone", () => {
     expect([room.muted, FakePeerConnection.last.sending]).toEqual([false, other]);
   });
 
-  it.each(["before", "after"])("is reacquired if the room acquired it and it stays silent after a phone call reported %s the silence", async (order) => {
-    const phoneCall = async (track: FakeTrack) => {
-      if (order === "before") browser.audioSession.become("interrupted");
-      track.become(true);
-      browser.audioSession.become("interrupted");
-      await vi.advanceTimersByTimeAsync(60_000);
-      expect(room.microphone).toBe(track);
-      browser.audioSession.become("active");
-      await vi.advanceTimersByTimeAsync(4_000);
-    };
-    const first = (browser.devices.next = new FakeTrack());
-    const { room } = await enter({ microphone: true });
-    await phoneCall(first);
-    expect(room.microphone).not.toBe(first);
-    const mine = new FakeTrack();
-    await room.setMicrophone(mine as unknown as MediaStreamTrack);
-    await phoneCall(mine);
-    expect(room.microphone).toBe(mine);
-  });
+  it.each(["before", "after"])(
+    "is reacquired if the room acquired it and it stays silent after a phone call reported %s the silence",
+    async (order) => {
+      const phoneCall = async (track: FakeTrack) => {
+        if (order === "before") browser.audioSession.become("interrupted");
+        track.become(true);
+        browser.audioSession.become("interrupted");
+        await vi.advanceTimersByTimeAsync(60_000);
+        expect(room.microphone).toBe(track);
+        browser.audioSession.become("active");
+        await vi.advanceTimersByTimeAsync(4_000);
+      };
+      const first = (browser.devices.next = new FakeTrack());
+      const { room } = await enter({ microphone: true });
+      await phoneCall(first);
+      expect(room.microphone).not.toBe(first);
+      const mine = new FakeTrack();
+      await room.setMicrophone(mine as unknown as MediaStreamTrack);
+      await phoneCall(mine);
+      expect(room.microphone).toBe(mine);
+    },
+  );
 
   it("stays paused when paused through the browser UI, even after a phone call", async () => {
     const paused = (browser.devices.next = new FakeTrack());

@@ -20,7 +20,15 @@ afterEach(() => {
 
 const ann = { id: "u-ann", name: "Ann" };
 const bob = { id: "u-bob", name: "Bob" };
-const incoming: Call = { id: "c1", from: bob, to: ann, media: "audio", room: "call-c1", state: "ringing", expiresAt: 30_000 };
+const incoming: Call = {
+  id: "c1",
+  from: bob,
+  to: ann,
+  media: "audio",
+  room: "call-c1",
+  state: "ringing",
+  expiresAt: 30_000,
+};
 const outgoing: Call = { ...incoming, id: "c2", from: ann, to: bob, room: "call-c2" };
 
 /** Connects, and records the emitted call states. */
@@ -61,7 +69,10 @@ describe("calls", () => {
     expect([client.calls, emitted]).toEqual([[], ["c1 ringing", "c1 cancelled"]]);
   });
 
-  it.each([[true, "accepted"], [false, "declined"]] as const)("answered with %s are %s", async (accept, state) => {
+  it.each([
+    [true, "accepted"],
+    [false, "declined"],
+  ] as const)("answered with %s are %s", async (accept, state) => {
     const { client, emitted } = await connected();
     change(incoming, "ringing");
     server.answers["answer"] = () => ({ result: { call: { ...incoming, state } } });
@@ -70,7 +81,11 @@ describe("calls", () => {
     expect(emitted.at(-1)).toBe(`c1 ${state}`);
   });
 
-  it.each([[480, "offline"], [486, "busy"], [403, "forbidden"]])("report the reason when rejected with %i", async (code, reason) => {
+  it.each([
+    [480, "offline"],
+    [486, "busy"],
+    [403, "forbidden"],
+  ])("report the reason when rejected with %i", async (code, reason) => {
     const { client, emitted } = await connected();
     server.answers["call"] = () => ({ error: { code, message: "no", data: { reason } } });
     await expect(client.call("u-bob")).rejects.toMatchObject({ code, reason });

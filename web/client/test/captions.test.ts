@@ -8,7 +8,15 @@ import { openCaption, openText, sealCaption, sealChat } from "../src/encryption/
 import { generateRoomKey } from "../src/encryption/room-key.js";
 
 const ada = { id: "ada", name: "Ada" };
-const caption = (id: string, text: string, more: Partial<Caption> = {}): Caption => ({ id, text, participant: "p", user: ada, final: true, time: 0, ...more });
+const caption = (id: string, text: string, more: Partial<Caption> = {}): Caption => ({
+  id,
+  text,
+  participant: "p",
+  user: ada,
+  final: true,
+  time: 0,
+  ...more,
+});
 
 let started: FakeRecognition[];
 
@@ -44,7 +52,13 @@ function setUp(cipher?: CaptionsParts["cipher"]) {
   const request = vi.fn(async (_method: string, _params: Record<string, unknown>) => ({}));
   const microphone = { clone: () => ({ stop: vi.fn() }) } as unknown as MediaStreamTrack;
   const room: { status?: CaptionStatus; voice: MediaStreamTrack | null } = { voice: microphone };
-  const captions = new Captions({ request: request as unknown as RequestFn, hasEngine: () => false, status: () => room.status, audibleVoice: () => room.voice, cipher });
+  const captions = new Captions({
+    request: request as unknown as RequestFn,
+    hasEngine: () => false,
+    status: () => room.status,
+    audibleVoice: () => room.voice,
+    cipher,
+  });
   const change = (to: Partial<typeof room>) => {
     Object.assign(room, to);
     captions.sync();
@@ -79,7 +93,10 @@ test("lines are replaced by id and bounded, and the choice is repeated after a r
 
 test("an encrypted room shows only what the speaker has encrypted as a caption", async () => {
   const keyring = await Keyring.create(generateRoomKey(), "tea");
-  const { captions, sent } = setUp({ seal: (text) => sealCaption(keyring, "ada", text), open: (user, sealed) => openCaption(keyring, user, sealed) });
+  const { captions, sent } = setUp({
+    seal: (text) => sealCaption(keyring, "ada", text),
+    open: (user, sealed) => openCaption(keyring, user, sealed),
+  });
   await captions.setEnabled(true);
   await captions.send("secret");
   const sealed = String(sent()[0]!["text"]);
@@ -94,7 +111,12 @@ test("an encrypted room shows only what the speaker has encrypted as a caption",
 
 test("a browser that might use a cloud service is never asked", async () => {
   const start = vi.fn();
-  vi.stubGlobal("SpeechRecognition", class { start = start; });
+  vi.stubGlobal(
+    "SpeechRecognition",
+    class {
+      start = start;
+    },
+  );
   const { captions, change } = setUp();
   change({ status: { transcribing: false } });
   await captions.captionOnDevice("en-US");
@@ -116,7 +138,12 @@ test("on-device recognition runs only while it is wanted and the room hears the 
   change({ voice: null }); // muted, or whispering
   expect(recognition.track!.stop).toHaveBeenCalled();
   recognition.onend!();
-  await vi.waitFor(() => expect(sent().map(({ text, partial }) => [text, partial])).toEqual([["good", true], ["good morning", false]]));
+  await vi.waitFor(() =>
+    expect(sent().map(({ text, partial }) => [text, partial])).toEqual([
+      ["good", true],
+      ["good morning", false],
+    ]),
+  );
   expect(sent()[0]!["id"]).toBe(sent()[1]!["id"]);
   expect(started).toHaveLength(1);
 });

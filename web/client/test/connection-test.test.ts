@@ -5,7 +5,12 @@ import { fakeBrowser, FakePeerConnection } from "./fakes/browser.js";
 import { FakeServer } from "./fakes/server.js";
 
 const RELAY = { urls: "turns:voice.example:443?transport=tcp", username: "u", credential: "c" };
-const ANSWER = ["v=0", "a=candidate:1 1 UDP 2130706431 192.0.2.1 7880 typ host", "a=candidate:2 1 TCP 1671430143 192.0.2.1 7880 typ host tcptype passive", ""].join("\r\n");
+const ANSWER = [
+  "v=0",
+  "a=candidate:1 1 UDP 2130706431 192.0.2.1 7880 typ host",
+  "a=candidate:2 1 TCP 1671430143 192.0.2.1 7880 typ host tcptype passive",
+  "",
+].join("\r\n");
 
 /** The transports that work. Each connection infers its own from its remaining candidates. */
 let open: Set<string>;
@@ -18,8 +23,11 @@ class TestedConnection extends FakePeerConnection {
   override async setRemoteDescription(description?: { sdp: string }): Promise<void> {
     await super.setRemoteDescription();
     const relayed = this.configuration.iceTransportPolicy === "relay";
-    const protocols = [...(description?.sdp ?? "").matchAll(/a=candidate:\d 1 (\w+)/g)].map(([, protocol]) => protocol!.toLowerCase());
-    if (protocols.some((protocol) => open.has(relayed ? "turn" : protocol))) queueMicrotask(() => this.become("connected"));
+    const protocols = [...(description?.sdp ?? "").matchAll(/a=candidate:\d 1 (\w+)/g)].map(([, protocol]) =>
+      protocol!.toLowerCase(),
+    );
+    if (protocols.some((protocol) => open.has(relayed ? "turn" : protocol)))
+      queueMicrotask(() => this.become("connected"));
   }
 
   override async getStats(): Promise<Map<string, object>> {
@@ -39,7 +47,10 @@ beforeEach(() => {
   vi.useFakeTimers({ now: 1_000_000 });
   browser = fakeBrowser();
   vi.stubGlobal("RTCPeerConnection", TestedConnection);
-  vi.stubGlobal("fetch", vi.fn(async () => ({})));
+  vi.stubGlobal(
+    "fetch",
+    vi.fn(async () => ({})),
+  );
   server = new FakeServer();
   server.answers["connect"] = () => ({ result: { ...server.welcome(false), iceServers: [RELAY] } });
   server.answers["ping"] = () => ({ result: { time: Date.now() } });
@@ -64,21 +75,33 @@ async function test(url = "https://voice.example"): Promise<Map<TestStep, TestFi
   return found;
 }
 
-const results = (found: Map<TestStep, TestFinding>) => Object.fromEntries([...found].map(([step, { result, problem, side }]) => [step, [result, problem, side].filter(Boolean).join(" ")]));
+const results = (found: Map<TestStep, TestFinding>) =>
+  Object.fromEntries(
+    [...found].map(([step, { result, problem, side }]) => [step, [result, problem, side].filter(Boolean).join(" ")]),
+  );
 
 describe("the connection test", () => {
   it("passes when all transports work", async () => {
     const found = await test();
     expect(new Set(Object.values(results(found)))).toEqual(new Set(["good"]));
     expect([found.size, found.get("roundTrip")?.value, found.get("loss")?.value]).toEqual([9, 45, 0]);
-    expect(FakePeerConnection.made.map(({ configuration }) => configuration.iceTransportPolicy)).toEqual([undefined, undefined, "relay"]);
+    expect(FakePeerConnection.made.map(({ configuration }) => configuration.iceTransportPolicy)).toEqual([
+      undefined,
+      undefined,
+      "relay",
+    ]);
   });
 
   it("reports which side blocks a transport", async () => {
     open = new Set(["turn"]);
     const found = await test();
     // Other clients have connected over UDP, and none over TCP.
-    expect(results(found)).toMatchObject({ udp: "bad blocked network", tcp: "bad blocked server", turn: "good", roundTrip: "good" });
+    expect(results(found)).toMatchObject({
+      udp: "bad blocked network",
+      tcp: "bad blocked server",
+      turn: "good",
+      roundTrip: "good",
+    });
     expect(found.get("udp")?.ports).toEqual([7880, 7881]);
   });
 
@@ -91,26 +114,51 @@ describe("the connection test", () => {
 
   it("reports packet loss", async () => {
     lost = 30;
-    expect((await test()).get("loss")).toEqual({ step: "loss", result: "bad", problem: "lossy", side: "you", value: 0.2 });
+    expect((await test()).get("loss")).toEqual({
+      step: "loss",
+      result: "bad",
+      problem: "lossy",
+      side: "you",
+      value: 0.2,
+    });
   });
 
   it("requires an invitation if the server does", async () => {
     server.answers["connect"] = () => ({ error: { code: 401, message: "no token", data: { reason: "unauthorized" } } });
-    expect(results(await test())).toMatchObject({ certificate: "good", websocket: "bad uninvited you", udp: "skipped", loss: "skipped" });
+    expect(results(await test())).toMatchObject({
+      certificate: "good",
+      websocket: "bad uninvited you",
+      udp: "skipped",
+      loss: "skipped",
+    });
   });
 
   it("distinguishes an unreachable server from being offline", async () => {
-    vi.stubGlobal("fetch", vi.fn(async () => Promise.reject(new TypeError("failed to fetch"))));
+    vi.stubGlobal(
+      "fetch",
+      vi.fn(async () => Promise.reject(new TypeError("failed to fetch"))),
+    );
     expect(results(await test())).toMatchObject({ name: "bad unreachable server", websocket: "skipped" });
     vi.stubGlobal("navigator", { onLine: false });
     expect(results(await test())).toMatchObject({ name: "bad offline you" });
   });
 
   it("detects a server whose responses are blocked by CORS", async () => {
-    vi.stubGlobal("fetch", vi.fn(async () => Promise.reject(new TypeError("failed to fetch"))));
-    expect(results(await test("https://another.example"))).toMatchObject({ name: "good", certificate: "good", websocket: "good", udp: "good" });
+    vi.stubGlobal(
+      "fetch",
+      vi.fn(async () => Promise.reject(new TypeError("failed to fetch"))),
+    );
+    expect(results(await test("https://another.example"))).toMatchObject({
+      name: "good",
+      certificate: "good",
+      websocket: "good",
+      udp: "good",
+    });
     server.reachable = false;
-    expect(results(await test("https://another.example"))).toMatchObject({ name: "bad unreachable server", websocket: "skipped" });
+    expect(results(await test("https://another.example"))).toMatchObject({
+      name: "bad unreachable server",
+      websocket: "skipped",
+    });
   });
 
   it("reports what blocks WebSockets", async () => {
@@ -120,7 +168,13 @@ describe("the connection test", () => {
 
   it("detects clock skew", async () => {
     server.answers["ping"] = () => ({ result: { time: Date.now() - 120_000 } });
-    expect((await test()).get("clock")).toEqual({ step: "clock", result: "bad", problem: "wrong", side: "you", value: 120_000 });
+    expect((await test()).get("clock")).toEqual({
+      step: "clock",
+      result: "bad",
+      problem: "wrong",
+      side: "you",
+      value: 120_000,
+    });
   });
 
   it("reports that the microphone requires HTTPS", async () => {
@@ -130,7 +184,11 @@ describe("the connection test", () => {
 
   it("works without WebRTC", async () => {
     vi.stubGlobal("RTCPeerConnection", undefined);
-    expect(results(await test())).toMatchObject({ udp: "bad unsupported you", turn: "bad unsupported you", loss: "skipped" });
+    expect(results(await test())).toMatchObject({
+      udp: "bad unsupported you",
+      turn: "bad unsupported you",
+      loss: "skipped",
+    });
     expect(browser.devices.requested).toEqual([]);
   });
 });

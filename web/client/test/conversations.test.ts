@@ -16,9 +16,24 @@ beforeEach(() => {
   server = new FakeServer();
   kept = [];
   conversation = {
-    id: "7", kind: "direct", name: "", people: [ann, bob], last: 0, lastAt: 0, changes: 0, read: 0, unread: 0, mentions: 0, notify: "all",
+    id: "7",
+    kind: "direct",
+    name: "",
+    people: [ann, bob],
+    last: 0,
+    lastAt: 0,
+    changes: 0,
+    read: 0,
+    unread: 0,
+    mentions: 0,
+    notify: "all",
   };
-  server.answers["connect"] = () => ({ result: { ...server.welcome(false), home: { name: "", registration: "invite", lasting: true, passkeys: true, guests: false } } });
+  server.answers["connect"] = () => ({
+    result: {
+      ...server.welcome(false),
+      home: { name: "", registration: "invite", lasting: true, passkeys: true, guests: false },
+    },
+  });
   server.answers["conversations"] = () => ({ result: { conversations: [conversation] } });
   server.answers["posts"] = ({ params }) => ({ result: { posts: find(params as Record<string, number>) } });
 });
@@ -29,16 +44,32 @@ afterEach(() => {
 });
 
 function find({ before, after, changed, limit = 50 }: Record<string, number | undefined>): Post[] {
-  if (changed !== undefined) return kept.filter((p) => p.change > changed).sort((a, b) => a.change - b.change).slice(0, limit);
+  if (changed !== undefined)
+    return kept
+      .filter((p) => p.change > changed)
+      .sort((a, b) => a.change - b.change)
+      .slice(0, limit);
   if (after !== undefined) return kept.filter((p) => p.seq > after).slice(0, limit);
   return kept.filter((p) => p.seq < (before ?? Infinity)).slice(-limit);
 }
 
 /** Stores a message on the server. `broadcast` also notifies the client. */
-function addPost(text: string, { from = bob, broadcast = true, ...more }: Partial<Post> & { broadcast?: boolean } = {}): Post {
+function addPost(
+  text: string,
+  { from = bob, broadcast = true, ...more }: Partial<Post> & { broadcast?: boolean } = {},
+): Post {
   const seq = (kept.at(-1)?.seq ?? 0) + 1;
   conversation = { ...conversation, last: seq, lastAt: seq, changes: conversation.changes + 1 };
-  const post: Post = { conversation: "7", seq, change: conversation.changes, from, time: seq, kind: "text", text, ...more };
+  const post: Post = {
+    conversation: "7",
+    seq,
+    change: conversation.changes,
+    from,
+    time: seq,
+    kind: "text",
+    text,
+    ...more,
+  };
   kept.push(post);
   if (broadcast) server.connection.notify("post", { post });
   return post;
@@ -76,7 +107,10 @@ describe("a conversation", () => {
     expect(texts()).toEqual([]);
     server.connection.notify("post", { post: one });
     server.connection.notify("post", { post: one });
-    expect([texts(), emitted]).toEqual([["one", "two"], ["one", "two"]]);
+    expect([texts(), emitted]).toEqual([
+      ["one", "two"],
+      ["one", "two"],
+    ]);
   });
 
   it("fetches a gap that persists for a second", async () => {
@@ -98,7 +132,10 @@ describe("a conversation", () => {
     change(1, { text: "ONE", edited: 9 }, false);
     change(2, { text: "", deleted: true }, false);
     await soon();
-    expect([texts(), emitted]).toEqual([["ONE", "", "three"], ["one", "two", "three"]]);
+    expect([texts(), emitted]).toEqual([
+      ["ONE", "", "three"],
+      ["one", "two", "three"],
+    ]);
   });
 
   it("shows messages immediately when retention is off", async () => {
@@ -113,7 +150,13 @@ describe("a conversation", () => {
     for (let i = 1; i <= 120; i++) addPost(`p${i}`, { broadcast: false });
     kept = kept.slice(30);
     const { timeline } = await connected();
-    expect(await Promise.all([0, 31, 77.5, 120, 121].map((time) => timeline.since(time)))).toEqual([31, 31, 78, 120, undefined]);
+    expect(await Promise.all([0, 31, 77.5, 120, 121].map((time) => timeline.since(time)))).toEqual([
+      31,
+      31,
+      78,
+      120,
+      undefined,
+    ]);
   });
 
   it("loads a long history page by page", async () => {
@@ -131,7 +174,9 @@ describe("a conversation", () => {
     const [draft] = timeline.posts;
     expect(draft).toMatchObject({ text: "hello", seq: 0, status: "sending", reply: 3 });
     await settle();
-    expect(timeline.posts).toMatchObject([{ key: draft!.key, text: "hello", seq: 1, status: "sent", reply: 3, mentions: ["u-bob"] }]);
+    expect(timeline.posts).toMatchObject([
+      { key: draft!.key, text: "hello", seq: 1, status: "sent", reply: 3, mentions: ["u-bob"] },
+    ]);
   });
 
   it("shows a message once when the notification precedes the response", async () => {
@@ -167,12 +212,17 @@ describe("a conversation", () => {
     server.answers["post"] = () => ({ result: { seq: 0, change: 0, time: 5, pending: "x1" } });
     timeline.send("mine");
     await settle();
-    server.connection.notify("post", { post: { conversation: "7", seq: 0, change: 0, from: bob, time: 6, kind: "text", text: "theirs", pending: "x2" } });
+    server.connection.notify("post", {
+      post: { conversation: "7", seq: 0, change: 0, from: bob, time: 6, kind: "text", text: "theirs", pending: "x2" },
+    });
     const keys = timeline.posts.map(({ key }) => key);
     expect(timeline.posts.map(({ status }) => status)).toEqual(["unkept", "unkept"]);
     addPost("mine", { from: ann, pending: "x1" });
     addPost("theirs", { pending: "x2" });
-    expect(timeline.posts).toMatchObject([{ seq: 1, status: "sent", key: keys[0] }, { seq: 2, status: "sent", key: keys[1] }]);
+    expect(timeline.posts).toMatchObject([
+      { seq: 1, status: "sent", key: keys[0] },
+      { seq: 2, status: "sent", key: keys[1] },
+    ]);
     expect(emitted).toEqual(["theirs"]);
   });
 
@@ -203,13 +253,19 @@ describe("the conversation list", () => {
     client.conversations.read("7", 3);
     expect(counts()).toEqual([[0, 0]]);
     await soon();
-    expect(server.connection.requests.filter(({ method }) => method === "read").map(({ params }) => params)).toEqual([{ conversation: "7", seq: 3 }]);
+    expect(server.connection.requests.filter(({ method }) => method === "read").map(({ params }) => params)).toEqual([
+      { conversation: "7", seq: 3 },
+    ]);
     addPost("four");
     server.connection.notify("read", { conversation: "7", seq: 4, unread: 0, mentions: 0 });
     expect(counts()).toEqual([[0, 0]]);
   });
 
-  it.each([["room", 2], ["group", 2], ["direct", 1]] as const)("of kind %s counts %i unread when the first of two posts is missing", async (kind, unread) => {
+  it.each([
+    ["room", 2],
+    ["group", 2],
+    ["direct", 1],
+  ] as const)("of kind %s counts %i unread when the first of two posts is missing", async (kind, unread) => {
     conversation = { ...conversation, kind };
     const { client } = await connected();
     addPost("overtaken, or our own whisper", { broadcast: false });
@@ -234,11 +290,19 @@ describe("the conversation list", () => {
 
   it("reflects local sends and edits, which the server does not echo", async () => {
     server.answers["post"] = respondToPost;
-    server.answers["edit"] = ({ params }) => (change(1, { text: String(params["text"]), edited: 9 }, false), { result: { post: kept[0] } });
+    server.answers["edit"] = ({ params }) => (
+      change(1, { text: String(params["text"]), edited: 9 }, false),
+      { result: { post: kept[0] } }
+    );
     const { client, timeline } = await connected();
     timeline.send("mine");
     await settle();
-    expect(client.conversations.get("7")).toMatchObject({ last: 1, read: 1, unread: 0, latest: { from: ann, text: "mine" } });
+    expect(client.conversations.get("7")).toMatchObject({
+      last: 1,
+      read: 1,
+      unread: 0,
+      latest: { from: ann, text: "mine" },
+    });
     await timeline.edit(1, "my own");
     expect(client.conversations.get("7")?.latest?.text).toBe("my own");
   });
@@ -268,7 +332,9 @@ describe("the conversation list", () => {
 
   it("is requested again while the database is unavailable", async () => {
     const answer = server.answers["conversations"]!;
-    server.answers["conversations"] = () => ({ error: { code: 503, message: "away", data: { reason: "unavailable", retryAfter: 2_000 } } });
+    server.answers["conversations"] = () => ({
+      error: { code: 503, message: "away", data: { reason: "unavailable", retryAfter: 2_000 } },
+    });
     const { client } = await connected();
     expect(client.conversations.loaded).toBe(false);
     server.answers["conversations"] = answer;
@@ -282,11 +348,20 @@ describe("the conversation list", () => {
     client.conversations.on("post", ({ text }, found) => emitted.push([text, found?.id]));
     const fresh = { ...conversation, id: "8", last: 1, lastAt: 99, unread: 1 };
     server.answers["conversations"] = () => ({ result: { conversations: [conversation, fresh] } });
-    for (const seq of [1, 2]) server.connection.notify("post", { post: { conversation: "8", seq, change: seq, from: bob, time: 99, kind: "text", text: `hi ${seq}` } });
+    for (const seq of [1, 2])
+      server.connection.notify("post", {
+        post: { conversation: "8", seq, change: seq, from: bob, time: 99, kind: "text", text: `hi ${seq}` },
+      });
     await settle();
     // The second message arrived while the list was loading.
-    expect([client.conversations.list[0], server.connection.count("conversations")]).toMatchObject([{ ...fresh, last: 2, changes: 2, unread: 2, latest: { text: "hi 2" } }, 2]);
-    expect(emitted).toEqual([["hi 1", "8"], ["hi 2", "8"]]);
+    expect([client.conversations.list[0], server.connection.count("conversations")]).toMatchObject([
+      { ...fresh, last: 2, changes: 2, unread: 2, latest: { text: "hi 2" } },
+      2,
+    ]);
+    expect(emitted).toEqual([
+      ["hi 1", "8"],
+      ["hi 2", "8"],
+    ]);
   });
 
   it("counts new messages in a room that is not open", async () => {
@@ -355,7 +430,9 @@ describe("a persistent room", () => {
     await connected();
     server.connection.close(1006);
     await soon();
-    const requested = server.connection.requests.map(({ method }) => method).filter((method) => /conversation|posts/.test(method));
+    const requested = server.connection.requests
+      .map(({ method }) => method)
+      .filter((method) => /conversation|posts/.test(method));
     expect(requested).toEqual(["conversations", "open_conversation", "posts"]);
   });
 });

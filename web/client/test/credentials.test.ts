@@ -3,7 +3,8 @@ import { Client } from "../src/client.js";
 import { Credentials, type Token } from "../src/element/credentials.js";
 import { FakeServer, settle } from "./fakes/server.js";
 
-const jwt = (claims: object) => `e30.${btoa(String.fromCharCode(...new TextEncoder().encode(JSON.stringify(claims))))}.signature`;
+const jwt = (claims: object) =>
+  `e30.${btoa(String.fromCharCode(...new TextEncoder().encode(JSON.stringify(claims))))}.signature`;
 const [ada, adaLater, ben] = [jwt({ sub: "阿达", exp: 1 }), jwt({ sub: "阿达", exp: 2 }), jwt({ sub: "ben" })];
 const [invitation, invitationLater] = [jwt({ exp: 1 }), jwt({ exp: 2 })];
 
@@ -51,6 +52,9 @@ it("setToken renews the session in place, and later connections use the new toke
   expect([server.connections.length, server.connection.last("renew")?.params]).toEqual([1, { token: adaLater }]);
   server.connection.close(1006);
   await vi.advanceTimersByTimeAsync(2_000);
-  expect([server.connections.length, server.connection.last("connect")?.params]).toMatchObject([2, { token: adaLater, resume: "renewed" }]);
+  expect([server.connections.length, server.connection.last("connect")?.params]).toMatchObject([
+    2,
+    { token: adaLater, resume: "renewed" },
+  ]);
   await client.close();
 });

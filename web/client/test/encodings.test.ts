@@ -34,7 +34,11 @@ describe("layout", () => {
 describe("the camera's m-line", () => {
   it("has three layers with three temporal layers each", () => {
     const { encodings } = sender(addCamera(connection()));
-    expect(encodings.map(({ rid, scalabilityMode }) => [rid, scalabilityMode])).toEqual([["l", "L1T3"], ["m", "L1T3"], ["h", "L1T3"]]);
+    expect(encodings.map(({ rid, scalabilityMode }) => [rid, scalabilityMode])).toEqual([
+      ["l", "L1T3"],
+      ["m", "L1T3"],
+      ["h", "L1T3"],
+    ]);
   });
 
   it.each([
@@ -51,7 +55,9 @@ describe("the camera's m-line", () => {
     await tuneCamera(camera.sender, track({ width: 360, height: 640 }));
     const { encodings, degradationPreference } = sender(camera);
     expect(encodings.map(({ rid, active, scaleResolutionDownBy }) => [rid, active, scaleResolutionDownBy])).toEqual([
-      ["l", true, 2], ["m", true, 1], ["h", false, 1],
+      ["l", true, 2],
+      ["m", true, 1],
+      ["h", false, 1],
     ]);
     expect(degradationPreference).toBe("maintain-framerate");
     await tuneCamera(camera.sender, track({}));
@@ -63,7 +69,9 @@ describe("the camera's m-line", () => {
     FakeSender.refusedModes = ["L1T3"];
     await tuneCamera(camera.sender, track({ width: 320, height: 240 }));
     expect(sender(camera).encodings.map(({ active, scalabilityMode }) => [active, scalabilityMode])).toEqual([
-      [true, undefined], [false, undefined], [false, undefined],
+      [true, undefined],
+      [false, undefined],
+      [false, undefined],
     ]);
   });
 });
@@ -72,12 +80,16 @@ describe("the screen's m-line", () => {
   it("has one layer and maintains its resolution", async () => {
     const screen = addScreen(connection());
     await tuneScreen(screen.sender);
-    expect(sender(screen)).toMatchObject({ encodings: [{ maxBitrate: 2_500_000 }], degradationPreference: "maintain-resolution" });
+    expect(sender(screen)).toMatchObject({
+      encodings: [{ maxBitrate: 2_500_000 }],
+      degradationPreference: "maintain-resolution",
+    });
   });
 });
 
 describe("preferVideo", () => {
-  const names = (transceiver: FakeTransceiver) => transceiver.codecs.map(({ mimeType }) => mimeType.slice("video/".length));
+  const names = (transceiver: FakeTransceiver) =>
+    transceiver.codecs.map(({ mimeType }) => mimeType.slice("video/".length));
 
   it.each(["sendonly", "recvonly"])("puts VP8 first, then the server's other codecs (%s)", (direction) => {
     const transceiver = new FakeTransceiver("video", direction, []);

@@ -9,9 +9,26 @@ import { FakeTus } from "./fakes/tus.js";
 let server: FakeServer;
 let tus: FakeTus;
 
-const home = { name: "", registration: "open", lasting: true, passkeys: false, guests: true, files: { most: 1000 } } as const;
+const home = {
+  name: "",
+  registration: "open",
+  lasting: true,
+  passkeys: false,
+  guests: true,
+  files: { most: 1000 },
+} as const;
 const conversation: Conversation = {
-  id: "7", kind: "direct", name: "", people: [], last: 0, lastAt: 0, changes: 0, read: 0, unread: 0, mentions: 0, notify: "all",
+  id: "7",
+  kind: "direct",
+  name: "",
+  people: [],
+  last: 0,
+  lastAt: 0,
+  changes: 0,
+  read: 0,
+  unread: 0,
+  mentions: 0,
+  notify: "all",
 };
 const tea = () => new File(["kettle, cups, tea"], "shopping – 茶.txt", { type: "text/plain" });
 
@@ -39,7 +56,8 @@ async function connected() {
 
 /** Advances time until the upload ends. */
 async function over(upload: Upload): Promise<void> {
-  for (let i = 0; i < 5_000 && !["done", "failed", "cancelled"].includes(upload.state); i++) await vi.advanceTimersByTimeAsync(200);
+  for (let i = 0; i < 5_000 && !["done", "failed", "cancelled"].includes(upload.state); i++)
+    await vi.advanceTimersByTimeAsync(200);
 }
 
 describe("an upload", () => {
@@ -50,7 +68,9 @@ describe("an upload", () => {
     upload.on("change", () => emitted.push([upload.state, upload.progress]));
     await over(upload);
     expect([upload.state, tus.text()]).toEqual(["done", "kettle, cups, tea"]);
-    expect(new TextDecoder().decode(Uint8Array.from(atob(tus.only.metadata["filename"]!), (c) => c.charCodeAt(0)))).toBe("shopping – 茶.txt");
+    expect(
+      new TextDecoder().decode(Uint8Array.from(atob(tus.only.metadata["filename"]!), (c) => c.charCodeAt(0))),
+    ).toBe("shopping – 茶.txt");
     expect(await upload.finished()).toMatchObject({ id: "f1", name: "shopping – 茶.txt", kind: "file", size: 17 });
     expect(emitted.at(-1)).toEqual(["done", 1]);
     // A guest has no cookie, so the resume token authenticates.
@@ -120,7 +140,10 @@ describe("an upload", () => {
 
   it("reports the server's rejection, even if the first response was lost", async () => {
     const client = await connected();
-    tus.rejection = () => ({ status: 413, body: '{"error":{"code":413,"message":"too many pixels","data":{"reason":"too_large"}}}' });
+    tus.rejection = () => ({
+      status: 413,
+      body: '{"error":{"code":413,"message":"too many pixels","data":{"reason":"too_large"}}}',
+    });
     tus.loseResponse = true;
     const upload = client.files.upload(tea());
     await over(upload);
@@ -131,7 +154,9 @@ describe("an upload", () => {
   it("fails immediately for an unreadable file, such as a folder", async () => {
     const { files } = await connected();
     tus.away = true; // as the browser reports it
-    const upload = files.upload(Object.assign(tea(), { slice: () => ({ arrayBuffer: () => Promise.reject(new Error("NotFoundError")) }) }));
+    const upload = files.upload(
+      Object.assign(tea(), { slice: () => ({ arrayBuffer: () => Promise.reject(new Error("NotFoundError")) }) }),
+    );
     await over(upload);
     expect(upload.error?.reason).toBe("unreadable");
   });
@@ -146,7 +171,11 @@ describe("an upload", () => {
 
   it("carries the duration and waveform of a voice message", async () => {
     const waveform = Uint8Array.from([0, 128, 255]);
-    const upload = (await connected()).files.upload(new Blob(["opus"], { type: "audio/webm" }), { name: "voice.webm", duration: 1234.5, waveform });
+    const upload = (await connected()).files.upload(new Blob(["opus"], { type: "audio/webm" }), {
+      name: "voice.webm",
+      duration: 1234.5,
+      waveform,
+    });
     await over(upload);
     expect(tus.only.metadata).toMatchObject({ duration: btoa("1235"), waveform: "AID/" });
     expect(upload.file).toMatchObject({ kind: "voice", duration: 1234.5, waveform: "AID/" });
@@ -167,7 +196,9 @@ it("sends three files concurrently and queues the rest in order", async () => {
 describe("a message with files", () => {
   const kept = (id: string): PostFile => ({ id, name: "shopping", type: "text/plain", size: 17, kind: "file" });
   beforeEach(() => {
-    server.answers["post"] = ({ params }) => ({ result: { seq: 1, change: 1, time: 5, files: (params["files"] as string[]).map(kept) } });
+    server.answers["post"] = ({ params }) => ({
+      result: { seq: 1, change: 1, time: 5, files: (params["files"] as string[]).map(kept) },
+    });
   });
 
   async function writing() {
@@ -184,7 +215,9 @@ describe("a message with files", () => {
     expect(server.connection.count("post")).toBe(0);
     await vi.advanceTimersByTimeAsync(100);
     expect(server.connection.last("post")?.params).toMatchObject({ conversation: "7", text: "", files: ["f1", "f2"] });
-    expect(timeline.posts).toMatchObject([{ status: "sent", seq: 1, files: [{ id: "f1", name: "shopping" }, { id: "f2" }] }]);
+    expect(timeline.posts).toMatchObject([
+      { status: "sent", seq: 1, files: [{ id: "f1", name: "shopping" }, { id: "f2" }] },
+    ]);
   });
 
   it("fails if a file is rejected, and omits that file on retry", async () => {
@@ -215,9 +248,14 @@ describe("a message with files", () => {
     timeline.send("", { files: [a] });
     timeline.send("", { files: [b] });
     const self = client.user!;
-    server.connection.notify("post", { post: { conversation: "7", seq: 1, change: 1, from: self, time: 9, kind: "text", text: "", files: [kept("f2")] } });
+    server.connection.notify("post", {
+      post: { conversation: "7", seq: 1, change: 1, from: self, time: 9, kind: "text", text: "", files: [kept("f2")] },
+    });
     await settle();
-    expect(timeline.posts.map(({ status, files }) => [status, files![0]!.id])).toEqual([["sent", "f2"], ["sending", "f1"]]);
+    expect(timeline.posts.map(({ status, files }) => [status, files![0]!.id])).toEqual([
+      ["sent", "f2"],
+      ["sending", "f1"],
+    ]);
   });
 });
 
@@ -235,7 +273,9 @@ describe("loading files", () => {
     await files.allow(true);
     expect(requested.length).toBe(2);
     expect([files.most, files.address("a/b", "preview"), files.address("f1", "download")]).toEqual([
-      1000, "https://voice.example/v1/files/a%2Fb/preview", "https://voice.example/v1/files/f1?download",
+      1000,
+      "https://voice.example/v1/files/a%2Fb/preview",
+      "https://voice.example/v1/files/f1?download",
     ]);
     // The previous connection's resume token is no longer valid.
     server.answers["connect"] = () => ({ result: { ...server.welcome(true), home, resume: "resume-2" } });

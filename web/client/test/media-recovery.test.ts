@@ -26,7 +26,11 @@ describe("media recovery", () => {
     connection.become("disconnected");
     expect(room.mediaState).toBe("disconnected");
     await vi.advanceTimersByTimeAsync(500);
-    expect([connection.restarts, server.connection.last("negotiate")?.params["offer"], connection.answers]).toEqual([1, "restart", 2]);
+    expect([connection.restarts, server.connection.last("negotiate")?.params["offer"], connection.answers]).toEqual([
+      1,
+      "restart",
+      2,
+    ]);
     connection.become("connected");
     expect(room.mediaState).toBe("connected");
     await vi.advanceTimersByTimeAsync(30_000);
@@ -44,7 +48,9 @@ describe("media recovery", () => {
 
   it("restarts ICE with the latest TURN credentials", async () => {
     const relay = (username: string) => ({ urls: "turns:voice.example:443?transport=tcp", username, credential: "c" });
-    server.answers["connect"] = () => ({ result: { ...server.welcome(true), iceServers: [relay(`u${server.welcomes}`)] } });
+    server.answers["connect"] = () => ({
+      result: { ...server.welcome(true), iceServers: [relay(`u${server.welcomes}`)] },
+    });
     await enter({ microphone: true });
     const connection = FakePeerConnection.last;
     expect(connection.configuration.iceServers).toEqual([relay("u1")]);
@@ -56,9 +62,18 @@ describe("media recovery", () => {
   });
 
   it("requests new TURN credentials after they expire", async () => {
-    const relay = (ends: number) => ({ urls: "turns:voice.example:443?transport=tcp", username: `${ends / 1_000}:YW5u`, credential: "c" });
-    const [soon, later] = [Date.now() + 60_000, Date.now() + 1e8].map((time) => Math.round(time / 1_000) * 1_000) as [number, number];
-    server.answers["connect"] = () => ({ result: { ...server.welcome(false), serverTime: Date.now(), iceServers: [relay(soon)] } });
+    const relay = (ends: number) => ({
+      urls: "turns:voice.example:443?transport=tcp",
+      username: `${ends / 1_000}:YW5u`,
+      credential: "c",
+    });
+    const [soon, later] = [Date.now() + 60_000, Date.now() + 1e8].map((time) => Math.round(time / 1_000) * 1_000) as [
+      number,
+      number,
+    ];
+    server.answers["connect"] = () => ({
+      result: { ...server.welcome(false), serverTime: Date.now(), iceServers: [relay(soon)] },
+    });
     server.answers["ice_servers"] = () => ({ result: { iceServers: [relay(later)] } });
     await enter({ microphone: true });
     const connection = FakePeerConnection.last;
@@ -124,7 +139,11 @@ describe("media recovery", () => {
     await vi.advanceTimersByTimeAsync(2_000);
     expect([FakePeerConnection.made.length, FakePeerConnection.open.length]).toEqual([2, 1]);
     await vi.advanceTimersByTimeAsync(10_000);
-    expect(emitted).toEqual([["failed", "blocked"], ["connecting", undefined], ["failed", "blocked"]]);
+    expect(emitted).toEqual([
+      ["failed", "blocked"],
+      ["connecting", undefined],
+      ["failed", "blocked"],
+    ]);
     await vi.advanceTimersByTimeAsync(5_000);
     expect(FakePeerConnection.made).toHaveLength(3);
     FakePeerConnection.last.become("connected");

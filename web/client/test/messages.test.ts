@@ -108,7 +108,12 @@ describe("chat", () => {
     const { room } = await enter();
     await settle();
     server.answers["history"] = (request) => ({
-      result: { messages: request.params["after"] === 0 ? [{ id: "m1", seq: 1, participant: "p", user: { id: "u", name: "U" }, text: "missed", time: 1 }] : [] },
+      result: {
+        messages:
+          request.params["after"] === 0
+            ? [{ id: "m1", seq: 1, participant: "p", user: { id: "u", name: "U" }, text: "missed", time: 1 }]
+            : [],
+      },
     });
     server.connection.close(1006);
     await vi.advanceTimersByTimeAsync(600);

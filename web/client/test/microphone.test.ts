@@ -1,5 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { acquireMicrophone, listMicrophones, listSpeakers, microphonePermission, onDevicesChanged } from "../src/media/microphone.js";
+import {
+  acquireMicrophone,
+  listMicrophones,
+  listSpeakers,
+  microphonePermission,
+  onDevicesChanged,
+} from "../src/media/microphone.js";
 import { signalUrl } from "../src/connection/url.js";
 import { fakeBrowser, type FakeBrowser } from "./fakes/browser.js";
 
@@ -18,7 +24,13 @@ describe("acquireMicrophone", () => {
     await acquireMicrophone({ music: true });
     expect(browser.devices.requested).toEqual([
       { echoCancellation: true, noiseSuppression: true, autoGainControl: true, channelCount: { ideal: 1 } },
-      { echoCancellation: true, noiseSuppression: false, autoGainControl: true, channelCount: { ideal: 1 }, deviceId: { exact: "m1" } },
+      {
+        echoCancellation: true,
+        noiseSuppression: false,
+        autoGainControl: true,
+        channelCount: { ideal: 1 },
+        deviceId: { exact: "m1" },
+      },
       { echoCancellation: false, noiseSuppression: false, autoGainControl: false, channelCount: { ideal: 2 } },
     ]);
   });

@@ -87,7 +87,7 @@ describe("an upload during a call", () => {
     let sent = 0;
     const sentWithin = async (ms: number, lossUp: number) => {
       const before = sent;
-      for (const end = performance.now() + ms; performance.now() < end; ) {
+      for (const end = performance.now() + ms; performance.now() < end;) {
         reading = { roundTrip: 20, lossUp };
         await vi.advanceTimersByTimeAsync(2_000);
       }

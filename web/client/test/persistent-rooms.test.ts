@@ -32,7 +32,11 @@ it("sends the protocol's methods and params", async () => {
   expect(await lastingRooms.change("tea", { topic: "Oolong" })).toEqual(room);
   await lastingRooms.setRole("tea", "u-ben", "speaker");
   await lastingRooms.setRole("tea", "u-ben", null);
-  expect([await lastingRooms.people("tea"), await lastingRooms.log("tea"), await lastingRooms.log("tea", 7)]).toEqual([[], [], []]);
+  expect([await lastingRooms.people("tea"), await lastingRooms.log("tea"), await lastingRooms.log("tea", 7)]).toEqual([
+    [],
+    [],
+    [],
+  ]);
   await lastingRooms.remove("tea");
   expect(server.connection.requests.slice(2).map(({ method, params }) => [method, params])).toEqual([
     ["make_room", { name: "tea", enter: "members", keep: 30 }],

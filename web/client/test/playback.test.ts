@@ -21,13 +21,21 @@ afterEach(() => {
 });
 
 const track = () => new FakeTrack() as unknown as MediaStreamTrack;
-const slot = (mid: string, who: string | null): Slot => ({ mid, kind: "audio", participant: who, source: who && "microphone" });
+const slot = (mid: string, who: string | null): Slot => ({
+  mid,
+  kind: "audio",
+  participant: who,
+  source: who && "microphone",
+});
 
 describe("playback", () => {
   it("plays each slot in its own element", async () => {
     await enter({ slots: 2 });
     await settle();
-    expect(FakeAudio.open.map((a) => [a.dataset["hubbubSlot"], a.paused, a.muted])).toEqual([["1", false, false], ["2", false, false]]);
+    expect(FakeAudio.open.map((a) => [a.dataset["hubbubSlot"], a.paused, a.muted])).toEqual([
+      ["1", false, false],
+      ["2", false, false],
+    ]);
   });
 
   it("applies a volume to whichever slot carries the participant", async () => {
@@ -47,7 +55,10 @@ describe("playback", () => {
     await settle();
     room.setVolume("p-eve", 0.5);
     server.connection.notify("slots", { slots: [slot("1", "p-bob")] });
-    FakePeerConnection.last.slot(0).contributing = [{ source: 22, timestamp: 1 }, { source: 33, timestamp: 2 }];
+    FakePeerConnection.last.slot(0).contributing = [
+      { source: 22, timestamp: 1 },
+      { source: 33, timestamp: 2 },
+    ];
     await vi.advanceTimersByTimeAsync(100);
     expect(FakeAudio.slot("1").volume).toBe(0.5);
   });
@@ -64,7 +75,10 @@ describe("playback", () => {
     const { room } = await enter();
     room.setVolume("p-bob", 0.2);
     server.connection.notify("participant_left", { version: 2, id: "p-bob", reason: "left" });
-    server.connection.notify("participant_joined", { version: 3, participant: participant("p-bob2", { user: "u-bob" }) });
+    server.connection.notify("participant_joined", {
+      version: 3,
+      participant: participant("p-bob2", { user: "u-bob" }),
+    });
     expect(room.volume("p-bob2")).toBe(0.2);
   });
 
@@ -126,7 +140,11 @@ describe("playback", () => {
     FakeAudio.open.forEach((audio) => audio.pause());
     expect([room.playbackBlocked, emitted]).toEqual([true, [true]]);
     over();
-    expect([FakeAudio.open.some(({ paused }) => paused), room.playbackBlocked, emitted]).toEqual([false, false, [true, false]]);
+    expect([FakeAudio.open.some(({ paused }) => paused), room.playbackBlocked, emitted]).toEqual([
+      false,
+      false,
+      [true, false],
+    ]);
   });
 });
 
@@ -152,21 +170,34 @@ describe("speaking detection", () => {
     await vi.advanceTimersByTimeAsync(2_000);
     expect(room.level("p-bob")).toBeLessThan(0.3);
     await vi.advanceTimersByTimeAsync(1_000);
-    expect([room.level("p-bob"), emitted]).toEqual([0, [["p-bob", true], ["p-bob", false]]]);
+    expect([room.level("p-bob"), emitted]).toEqual([
+      0,
+      [
+        ["p-bob", true],
+        ["p-bob", false],
+      ],
+    ]);
   });
 
-  it.each([["from the start", 0], ["after packets with one", 400]])("uses the slot's occupant when packets have no CSRC, %s", async (_, before) => {
+  it.each([
+    ["from the start", 0],
+    ["after packets with one", 400],
+  ])("uses the slot's occupant when packets have no CSRC, %s", async (_, before) => {
     const { room } = await enter();
     await settle();
     await talk(33, 0.1, before);
-    server.connection.notify("slots", { slots: [{ mid: "1", kind: "audio", participant: "p-bob", source: "microphone" }] });
+    server.connection.notify("slots", {
+      slots: [{ mid: "1", kind: "audio", participant: "p-bob", source: "microphone" }],
+    });
     for (let t = 0; t < 3_000; t += 20) {
       FakePeerConnection.last.slot(0).synchronization = [{ source: 9, timestamp: Date.now(), audioLevel: 0.1 }];
       await vi.advanceTimersByTimeAsync(20);
     }
     expect([room.isSpeaking("p-bob"), room.isSpeaking("p-eve")]).toEqual([true, false]);
     await vi.advanceTimersByTimeAsync(3_000);
-    server.connection.notify("slots", { slots: [{ mid: "1", kind: "audio", participant: "p-eve", source: "microphone" }] });
+    server.connection.notify("slots", {
+      slots: [{ mid: "1", kind: "audio", participant: "p-eve", source: "microphone" }],
+    });
     await vi.advanceTimersByTimeAsync(200);
     expect([room.isSpeaking("p-bob"), room.level("p-eve")]).toEqual([false, 0]);
   });

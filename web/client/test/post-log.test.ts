@@ -3,7 +3,17 @@ import { PostLog } from "../src/messaging/post-log.js";
 import type { TimelinePost } from "../src/messaging/timeline.js";
 
 export function post(seq: number, change = seq): TimelinePost {
-  return { conversation: "c", seq, change, from: { id: "u", name: "U" }, time: seq, kind: "text", text: `p${seq}.${change}`, key: `${seq}`, status: "sent" };
+  return {
+    conversation: "c",
+    seq,
+    change,
+    from: { id: "u", name: "U" },
+    time: seq,
+    kind: "text",
+    text: `p${seq}.${change}`,
+    key: `${seq}`,
+    status: "sent",
+  };
 }
 const range = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, i) => post(from + i));
 const seqs = (log: PostLog) => log.posts.map(({ seq }) => seq);

@@ -54,14 +54,20 @@ describe("ReconnectPolicy", () => {
     [404, "not_found"],
     [507, "room_full"],
   ])("ends when refused with %i", (code, reason) => {
-    expect(policyAt(0).refused(new HubbubError(code, reason, "no"))).toEqual({ retry: false, ended: { code, reason, message: "no" } });
+    expect(policyAt(0).refused(new HubbubError(code, reason, "no"))).toEqual({
+      retry: false,
+      ended: { code, reason, message: "no" },
+    });
     const banned = new HubbubError(code, reason, "no", { banned: true });
     expect(policyAt(0).refused(banned)).toEqual({ retry: false, ended: { code, reason: "banned", message: "no" } });
   });
 
   it("ends when an attempt gets a final close code", () => {
     const error = new HubbubError(0, "disconnected", "", { closeCode: 4003, closeReason: "by a host" });
-    expect(policyAt(0).refused(error)).toEqual({ retry: false, ended: { code: 4003, reason: "removed", message: "by a host" } });
+    expect(policyAt(0).refused(error)).toEqual({
+      retry: false,
+      ended: { code: 4003, reason: "removed", message: "by a host" },
+    });
   });
 
   it("resets the backoff only after a stable connection", () => {

@@ -11,7 +11,12 @@ let receivers: FakeReceiver[];
 const attach = (...now: FakeReceiver[]) => {
   video.attach(new Map(now.map((receiver, i) => [String(i), receiver as unknown as RTCRtpReceiver])));
 };
-const slot = (mid: number, who: string | null, source = "camera"): Slot => ({ mid: String(mid), kind: "video", participant: who, source: who && source });
+const slot = (mid: number, who: string | null, source = "camera"): Slot => ({
+  mid: String(mid),
+  kind: "video",
+  participant: who,
+  source: who && source,
+});
 const bob = (camera: boolean, screen = false) => participant("bob", { camera, screen });
 const track = (i: number) => receivers[i]?.track;
 
@@ -82,7 +87,10 @@ describe("RemoteVideo", () => {
     ["the slot goes to the presenter's camera", () => video.setSlots([slot(0, "bob")])],
   ])("keeps the last frame of an idle screen until %s", (_, end) => {
     let sharing = true;
-    video = new RemoteVideo(() => changes++, () => sharing);
+    video = new RemoteVideo(
+      () => changes++,
+      () => sharing,
+    );
     attach(...receivers);
     track(0)?.become(false);
     video.setSlots([slot(0, "bob", "screen")]);

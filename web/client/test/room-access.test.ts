@@ -27,8 +27,14 @@ describe("room access", () => {
     room.on("locked", (locked) => emitted.push(locked));
     await room.lock(true);
     expect(server.connection.last("lock")?.params).toEqual({ locked: true });
-    server.connection.notify("room_updated", { version: 2, room: { name: "lounge", createdAt: 1, limit: 50, locked: true } });
-    server.connection.notify("room_updated", { version: 3, room: { name: "lounge", createdAt: 1, limit: 50, locked: true } });
+    server.connection.notify("room_updated", {
+      version: 2,
+      room: { name: "lounge", createdAt: 1, limit: 50, locked: true },
+    });
+    server.connection.notify("room_updated", {
+      version: 3,
+      room: { name: "lounge", createdAt: 1, limit: 50, locked: true },
+    });
     expect([emitted, room.locked]).toEqual([[true], true]);
     await client.close();
   });
@@ -39,7 +45,10 @@ describe("room access", () => {
     expect(server.connection.last("allow_inviting")?.params).toEqual({ allowed: true });
     let emitted = 0;
     room.on("participants", () => emitted++);
-    server.connection.notify("room_updated", { version: 2, room: { name: "lounge", createdAt: 1, limit: 50, locked: false, inviting: true } });
+    server.connection.notify("room_updated", {
+      version: 2,
+      room: { name: "lounge", createdAt: 1, limit: 50, locked: false, inviting: true },
+    });
     expect([room.inviting, emitted]).toEqual([true, 1]);
     await client.close();
   });
@@ -49,7 +58,8 @@ describe("room access", () => {
     await room.muteEveryone();
     await room.moderate("p-ben", "lower_hand");
     expect(server.connection.requests.slice(-2).map(({ method, params }) => [method, params])).toEqual([
-      ["mute_everyone", {}], ["moderate", { participant: "p-ben", action: "lower_hand" }],
+      ["mute_everyone", {}],
+      ["moderate", { participant: "p-ben", action: "lower_hand" }],
     ]);
     await client.close();
   });

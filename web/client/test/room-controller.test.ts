@@ -14,7 +14,10 @@ beforeEach(() => {
   server = new FakeServer();
   events = [];
   element = {
-    server: "https://voice.example", room: "lounge", name: "Ann", captions: false,
+    server: "https://voice.example",
+    room: "lounge",
+    name: "Ann",
+    captions: false,
     get muted() {
       return controller.muted;
     },
@@ -58,7 +61,9 @@ it("stays muted when it moves to another room", async () => {
 });
 
 it("joins muted if a recording was not shown beforehand", async () => {
-  server.answers["join"] = (request) => ({ result: { ...server.joined(request), room: { ...server.room, recording: { id: "r1" } } } });
+  server.answers["join"] = (request) => ({
+    result: { ...server.joined(request), room: { ...server.room, recording: { id: "r1" } } },
+  });
   const room = await controller.join();
   expect([room.muted, controller.mutedForRecording, controller.recorded]).toEqual([true, true, true]);
 });
@@ -77,7 +82,14 @@ it("turns captions on with its property, and off again if the server refuses", a
   await settle();
   expect(server.connection.last("captions")?.params).toEqual({ enabled: true });
   server.connection.notify("room_updated", { version: 2, room: { ...server.room, captions: { transcribing: true } } });
-  server.connection.notify("caption", { id: "1", participant: "p", user: { id: "bob", name: "Bob" }, text: "Hello", final: true, time: 0 });
+  server.connection.notify("caption", {
+    id: "1",
+    participant: "p",
+    user: { id: "bob", name: "Bob" },
+    text: "Hello",
+    final: true,
+    time: 0,
+  });
   expect([controller.transcribing, room.captions.lines.length, events]).toEqual([true, 1, ["joined", "caption"]]);
   server.connection.notify("room_updated", { version: 3, room: server.room });
   expect(controller.transcribing).toBe(false);

@@ -74,7 +74,14 @@ it("retains a failed message for retry or discard", async () => {
 });
 
 it("loads older messages until there are none", async () => {
-  room.older = Array.from({ length: 60 }, (_, i) => ({ id: `o${i}`, seq: i + 41, participant: "p", user: { id: "u", name: "U" }, text: `o${i}`, time: i }));
+  room.older = Array.from({ length: 60 }, (_, i) => ({
+    id: `o${i}`,
+    seq: i + 41,
+    participant: "p",
+    user: { id: "u", name: "U" },
+    text: `o${i}`,
+    time: i,
+  }));
   await timeline.older();
   expect([timeline.posts.length, timeline.hasOlder]).toEqual([50, true]);
   await timeline.older();

@@ -7,14 +7,17 @@ import { participant } from "./fakes/server.js";
 let events: string[];
 
 function roster(people: Participant[], version = 5): Roster {
-  return new Roster({ name: "r", version, createdAt: 1, limit: 50, locked: false, inviting: false, quality: 128, participants: people }, {
-    arriving: (p) => p,
-    joined: (p) => events.push(`joined ${p.id}`),
-    updated: (p, before) => events.push(`updated ${before.name}>${p.name}`),
-    left: (p, reason) => events.push(`left ${p.id} ${reason}`),
-    changed: () => events.push("changed"),
-    gap: () => events.push("gap"),
-  });
+  return new Roster(
+    { name: "r", version, createdAt: 1, limit: 50, locked: false, inviting: false, quality: 128, participants: people },
+    {
+      arriving: (p) => p,
+      joined: (p) => events.push(`joined ${p.id}`),
+      updated: (p, before) => events.push(`updated ${before.name}>${p.name}`),
+      left: (p, reason) => events.push(`left ${p.id} ${reason}`),
+      changed: () => events.push("changed"),
+      gap: () => events.push("gap"),
+    },
+  );
 }
 
 /** Untyped, so that tests can send what older and newer servers do. */
@@ -35,7 +38,15 @@ describe("Roster", () => {
     apply(r, "room_updated", { version: 9, room: { name: "r", createdAt: 1, limit: 7, locked: true, version: 9 } });
     expect(events.filter((e) => e !== "changed")).toEqual(["joined b", "updated b>bee", "left a timeout"]);
     expect([...r.participants.keys()]).toEqual(["b"]);
-    expect(r.info).toEqual({ name: "r", version: 9, createdAt: 1, limit: 7, locked: true, inviting: false, quality: 128 });
+    expect(r.info).toEqual({
+      name: "r",
+      version: 9,
+      createdAt: 1,
+      limit: 7,
+      locked: true,
+      inviting: false,
+      quality: 128,
+    });
   });
 
   it("knows whether the room is recorded", () => {
@@ -70,7 +81,16 @@ describe("Roster", () => {
     expect(events).toEqual(["gap"]);
     expect(r.participants.size).toBe(1);
 
-    r.reset({ name: "r", version: 8, createdAt: 1, limit: 50, locked: false, inviting: false, quality: 128, participants: [participant("b"), participant("c", { joinedAt: 2 })] });
+    r.reset({
+      name: "r",
+      version: 8,
+      createdAt: 1,
+      limit: 50,
+      locked: false,
+      inviting: false,
+      quality: 128,
+      participants: [participant("b"), participant("c", { joinedAt: 2 })],
+    });
     expect(events).toEqual(["gap", "left a left", "joined b", "joined c", "changed"]);
     apply(r, "participant_left", { version: 8, id: "b", reason: "left" }); // was in the snapshot
     apply(r, "participant_left", { version: 9, id: "b", reason: "left" });
@@ -87,16 +107,33 @@ describe("Roster", () => {
 
   it("reports no joins or leaves when the room was recreated", () => {
     const r = roster([participant("a")]);
-    r.reset({ name: "r", version: 1, createdAt: 2, limit: 50, locked: false, inviting: false, quality: 128, participants: [participant("z")] }, true);
+    r.reset(
+      {
+        name: "r",
+        version: 1,
+        createdAt: 2,
+        limit: 50,
+        locked: false,
+        inviting: false,
+        quality: 128,
+        participants: [participant("z")],
+      },
+      true,
+    );
     expect(events).toEqual(["changed"]);
   });
 
   it("applies a batch that overlaps known state", () => {
     const r = roster([participant("a"), participant("b"), participant("c")]);
     const group = {
-      after: 3, version: 9,
-      joined: [participant("c"), participant("d")], updated: [participant("a", { name: "ann" })],
-      left: [{ id: "b", reason: "left" }, { id: "never seen", reason: "timeout" }],
+      after: 3,
+      version: 9,
+      joined: [participant("c"), participant("d")],
+      updated: [participant("a", { name: "ann" })],
+      left: [
+        { id: "b", reason: "left" },
+        { id: "never seen", reason: "timeout" },
+      ],
     };
     apply(r, "participants", group);
     expect(events).toEqual(["joined d", "updated a>ann", "left b left", "changed"]);

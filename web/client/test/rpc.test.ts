@@ -43,8 +43,12 @@ describe("RpcConnection", () => {
   });
 
   it("maps errors with their reason and data", async () => {
-    server.answers["ping"] = () => ({ error: { code: 429, message: "too fast", data: { reason: "rate_limited", retryAfter: 40 } } });
-    const error = await open().request("ping", {}).catch((e: HubbubError) => e);
+    server.answers["ping"] = () => ({
+      error: { code: 429, message: "too fast", data: { reason: "rate_limited", retryAfter: 40 } },
+    });
+    const error = await open()
+      .request("ping", {})
+      .catch((e: HubbubError) => e);
     expect(error).toBeInstanceOf(HubbubError);
     expect(error).toMatchObject({ code: 429, reason: "rate_limited", message: "too fast", retryAfter: 40 });
   });
@@ -91,7 +95,13 @@ describe("RpcConnection", () => {
   it("forwards notifications and ignores malformed frames", async () => {
     open();
     await settle();
-    for (const data of ["{", "null", "7", '{"id":99,"result":{}}', '{"id":null,"error":{"code":-32600,"message":""}}']) {
+    for (const data of [
+      "{",
+      "null",
+      "7",
+      '{"id":99,"result":{}}',
+      '{"id":null,"error":{"code":-32600,"message":""}}',
+    ]) {
       server.connection.raw(data);
     }
     server.connection.notify("chat", { text: "hi" });

@@ -23,11 +23,21 @@ const soon = () => vi.advanceTimersByTimeAsync(600);
 
 describe("connecting", () => {
   it("sends one connect request for concurrent callers", async () => {
-    const client = new Client({ url: "https://voice.example", name: "Ann", token: async () => "t", client: { name: "test", version: "1" } });
+    const client = new Client({
+      url: "https://voice.example",
+      name: "Ann",
+      token: async () => "t",
+      client: { name: "test", version: "1" },
+    });
     const [user] = await Promise.all([client.connect(), client.connect()]);
     expect(user).toEqual({ id: "u-ann", name: "Ann" });
     expect(server.connections).toHaveLength(1);
-    expect(server.connection.requests[0]?.params).toEqual({ groups: true, name: "Ann", token: "t", client: { name: "test", version: "1" } });
+    expect(server.connection.requests[0]?.params).toEqual({
+      groups: true,
+      name: "Ann",
+      token: "t",
+      client: { name: "test", version: "1" },
+    });
     expect([client.state, client.limits?.text]).toEqual(["connected", 4000]);
     await client.close();
   });
@@ -63,15 +73,22 @@ describe("connecting", () => {
   it("retries while the server is draining", async () => {
     let refusals = 2;
     server.answers["connect"] = () =>
-      refusals-- > 0 ? { error: { code: 503, message: "draining", data: { reason: "unavailable", retryAfter: 1_000 } } } : { result: server.welcome(false) };
+      refusals-- > 0
+        ? { error: { code: 503, message: "draining", data: { reason: "unavailable", retryAfter: 1_000 } } }
+        : { result: server.welcome(false) };
     const connected = new Client({ url: "https://voice.example", name: "Ann" }).connect();
     await vi.advanceTimersByTimeAsync(2_500);
     await expect(connected).resolves.toMatchObject({ id: "u-ann" });
   });
 
   it("reports a refusal", async () => {
-    server.answers["connect"] = () => ({ error: { code: 401, message: "a token is needed", data: { reason: "unauthorized" } } });
-    await expect(new Client({ url: "https://voice.example" }).connect()).rejects.toMatchObject({ code: 401, reason: "unauthorized" });
+    server.answers["connect"] = () => ({
+      error: { code: 401, message: "a token is needed", data: { reason: "unauthorized" } },
+    });
+    await expect(new Client({ url: "https://voice.example" }).connect()).rejects.toMatchObject({
+      code: 401,
+      reason: "unauthorized",
+    });
   });
 
   it("releases the microphone it acquired when joining fails", async () => {
@@ -95,13 +112,21 @@ describe("connecting", () => {
 
 describe("expiring access tokens", () => {
   const welcomeUntil = (expires: number) => {
-    server.answers["connect"] = () => ({ result: { ...server.welcome(false), serverTime: Date.now() + 5_000, expires: Date.now() + 5_000 + expires } });
+    server.answers["connect"] = () => ({
+      result: { ...server.welcome(false), serverTime: Date.now() + 5_000, expires: Date.now() + 5_000 + expires },
+    });
   };
 
   it("are renewed on the same connection a minute before expiry", async () => {
     let tokens = 0;
     welcomeUntil(600_000);
-    server.answers["renew"] = () => ({ result: { resume: "renewed", grants: { ...server.welcome(false).grants, list: false }, expires: Date.now() + 5_000 + 600_000 } });
+    server.answers["renew"] = () => ({
+      result: {
+        resume: "renewed",
+        grants: { ...server.welcome(false).grants, list: false },
+        expires: Date.now() + 5_000 + 600_000,
+      },
+    });
     const client = new Client({ url: "https://voice.example", token: async () => `t${++tokens}` });
     await client.connect();
     await vi.advanceTimersByTimeAsync(539_000);
@@ -198,7 +223,9 @@ describe("reconnecting", () => {
     const { client } = await enter({ microphone: true });
     const first = FakePeerConnection.last;
     server.answers["join"] = (request) =>
-      request.params["offer"] === undefined ? { error: { code: 409, message: "not here", data: { reason: "conflict" } } } : { result: server.joined(request) };
+      request.params["offer"] === undefined
+        ? { error: { code: 409, message: "not here", data: { reason: "conflict" } } }
+        : { result: server.joined(request) };
     server.connection.close(1012);
     await soon();
     expect(server.connection.count("join")).toBe(2);
@@ -348,7 +375,9 @@ describe("reconnecting", () => {
     const { room, ended } = await enter();
     const left: unknown[] = [];
     room.on("left", (...why) => left.push(why));
-    server.answers["join"] = () => ({ error: { code: 403, message: "locked", data: { reason: "forbidden", locked: true } } });
+    server.answers["join"] = () => ({
+      error: { code: 403, message: "locked", data: { reason: "forbidden", locked: true } },
+    });
     server.connection.close(1006);
     await soon();
     const why = { code: 403, reason: "forbidden", message: "locked", locked: true };
@@ -376,7 +405,9 @@ describe("migrating to another node", () => {
     const { client, states } = await enter();
     let refusals = 2;
     server.answers["connect"] = () =>
-      refusals-- > 0 ? { error: { code: 503, message: "draining", data: { reason: "unavailable", retryAfter: 500 } } } : { result: server.welcome(true) };
+      refusals-- > 0
+        ? { error: { code: 503, message: "draining", data: { reason: "unavailable", retryAfter: 500 } } }
+        : { result: server.welcome(true) };
     server.connection.notify("reconnect", { reason: "draining", after: 30_000 });
     await vi.advanceTimersByTimeAsync(5_000);
     FakePeerConnection.last.become("connected");

@@ -1,6 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { Slot } from "../src/core/protocol.js";
-import { fakeBrowser, fakeCamera, FakeMediaStream, FakePeerConnection, FakeTrack, type FakeBrowser } from "./fakes/browser.js";
+import {
+  fakeBrowser,
+  fakeCamera,
+  FakeMediaStream,
+  FakePeerConnection,
+  FakeTrack,
+  type FakeBrowser,
+} from "./fakes/browser.js";
 import { enter } from "./fakes/client.js";
 import { FakeServer, participant, settle } from "./fakes/server.js";
 
@@ -21,10 +28,18 @@ afterEach(() => {
 
 const track = (fake: FakeTrack = fakeCamera()) => fake as unknown as MediaStreamTrack;
 const stream = (...tracks: FakeTrack[]) => new FakeMediaStream(tracks) as unknown as MediaStream;
-const seen = (mid: string, who: string | null, source = "camera"): Slot => ({ mid, kind: "video", participant: who, source: who && source });
+const seen = (mid: string, who: string | null, source = "camera"): Slot => ({
+  mid,
+  kind: "video",
+  participant: who,
+  source: who && source,
+});
 /** The camera and screen updates that the server received. */
 const updates = () => {
-  const events = server.connections.flatMap(({ requests }) => requests).filter(({ method }) => method === "update").map(({ params }) => params);
+  const events = server.connections
+    .flatMap(({ requests }) => requests)
+    .filter(({ method }) => method === "update")
+    .map(({ params }) => params);
   return events.filter((params) => !("muted" in params));
 };
 
@@ -33,10 +48,21 @@ describe("the video m-lines", () => {
     await enter({ slots: 2, video: 2 });
     const { transceivers, video } = FakePeerConnection.last;
     expect(transceivers.map(({ kind, direction }) => `${kind} ${direction}`)).toEqual([
-      "audio sendonly", "audio recvonly", "audio recvonly",
-      "video sendonly", "video sendonly", "audio sendonly", "video recvonly", "video recvonly",
+      "audio sendonly",
+      "audio recvonly",
+      "audio recvonly",
+      "video sendonly",
+      "video sendonly",
+      "audio sendonly",
+      "video recvonly",
+      "video recvonly",
     ]);
-    expect(server.connection.last("join")?.params["sources"]).toEqual({ 0: "microphone", 3: "camera", 4: "screen", 5: "screen_audio" });
+    expect(server.connection.last("join")?.params["sources"]).toEqual({
+      0: "microphone",
+      3: "camera",
+      4: "screen",
+      5: "screen_audio",
+    });
     expect([video.camera.codecs[0]?.mimeType, video.sound.codecs[0]?.mimeType]).toEqual(["video/VP8", "audio/opus"]);
     expect(server.connection.count("negotiate")).toBe(0);
   });
@@ -52,7 +78,12 @@ describe("the video m-lines", () => {
     await room.stopScreen();
     await room.showVideo(1);
     expect([FakePeerConnection.made.length, server.connection.count("negotiate")]).toEqual([1, 1]);
-    expect(server.connection.last("negotiate")?.params["sources"]).toEqual({ 0: "microphone", 2: "camera", 3: "screen", 4: "screen_audio" });
+    expect(server.connection.last("negotiate")?.params["sources"]).toEqual({
+      0: "microphone",
+      2: "camera",
+      3: "screen",
+      4: "screen_audio",
+    });
     expect(FakePeerConnection.last.video.slots).toHaveLength(2);
   });
 
@@ -69,7 +100,10 @@ describe("the video m-lines", () => {
     const { room } = await enter({ video: 1 }, { connected: false });
     const camera = track();
     await Promise.all([room.showVideo(1), room.setCamera(camera)]);
-    expect([server.connection.count("negotiate"), FakePeerConnection.last.video.camera.sender.track]).toEqual([0, camera]);
+    expect([server.connection.count("negotiate"), FakePeerConnection.last.video.camera.sender.track]).toEqual([
+      0,
+      camera,
+    ]);
   });
 
   it("are capped to fit a signaling frame", async () => {
@@ -135,7 +169,13 @@ describe("the camera", () => {
     const off = room.setCamera(null);
     expect(sender.history.at(-1)).toBeNull(); // immediately, before the server responds
     await off;
-    expect([updates(), events]).toEqual([[{ camera: true }, { camera: false }], [[camera, undefined], [null, undefined]]]);
+    expect([updates(), events]).toEqual([
+      [{ camera: true }, { camera: false }],
+      [
+        [camera, undefined],
+        [null, undefined],
+      ],
+    ]);
     expect(sender.encodings.map(({ rid }) => rid)).toEqual(["l", "m", "h"]);
   });
 
@@ -144,7 +184,9 @@ describe("the camera", () => {
     const { room } = await enter({ video: 1 });
     await room.setCamera(track(fakeCamera({ deviceId: "v1", width: 640, height: 480 })));
     await settle();
-    expect(FakePeerConnection.last.video.camera.sender.encodings).toMatchObject([{ scaleResolutionDownBy: 1, maxBitrate: 500_000 }]);
+    expect(FakePeerConnection.last.video.camera.sender.encodings).toMatchObject([
+      { scaleResolutionDownBy: 1, maxBitrate: 500_000 },
+    ]);
   });
 
   it("is stopped only if the room acquired it", async () => {
@@ -248,8 +290,16 @@ describe("the screen", () => {
     expect([videoTrack?.contentHint, sound?.contentHint]).toEqual(["detail", "music"]);
     expect(browser.devices.screenRequests[0]?.audio).toMatchObject({ echoCancellation: false, restrictOwnAudio: true });
     await room.stopScreen();
-    expect([video.screen.sender.track, video.sound.sender.track, videoTrack?.stopped, sound?.stopped]).toEqual([null, null, 1, 1]);
-    expect([events, updates()]).toEqual([[true, false], [{ screen: true }, { screen: false }]]);
+    expect([video.screen.sender.track, video.sound.sender.track, videoTrack?.stopped, sound?.stopped]).toEqual([
+      null,
+      null,
+      1,
+      1,
+    ]);
+    expect([events, updates()]).toEqual([
+      [true, false],
+      [{ screen: true }, { screen: false }],
+    ]);
   });
 
   it("sends no audio while muted", async () => {
@@ -314,7 +364,9 @@ describe("remote video", () => {
   it("retains slot notifications that arrive before the answer is applied", async () => {
     let take = () => {};
     const { setRemoteDescription } = FakePeerConnection.prototype;
-    vi.spyOn(FakePeerConnection.prototype, "setRemoteDescription").mockImplementation(async function (this: FakePeerConnection) {
+    vi.spyOn(FakePeerConnection.prototype, "setRemoteDescription").mockImplementation(async function (
+      this: FakePeerConnection,
+    ) {
       await new Promise<void>((resolve) => (take = resolve));
       await setRemoteDescription.call(this);
     });
@@ -336,9 +388,22 @@ describe("remote video", () => {
     const { track: received } = connection.video.slots[0]!.receiver;
     server.connection.notify("slots", { slots: [seen("5", "p-bob")] });
     received.become(false);
-    vi.spyOn(connection, "getStats").mockResolvedValue(new Map([
-      ["v", { type: "inbound-rtp", kind: "video", trackIdentifier: received.id, frameWidth: 640, frameHeight: 360, framesPerSecond: 24, freezeCount: 0 }],
-    ]));
+    vi.spyOn(connection, "getStats").mockResolvedValue(
+      new Map([
+        [
+          "v",
+          {
+            type: "inbound-rtp",
+            kind: "video",
+            trackIdentifier: received.id,
+            frameWidth: 640,
+            frameHeight: 360,
+            framesPerSecond: 24,
+            freezeCount: 0,
+          },
+        ],
+      ]),
+    );
     await vi.advanceTimersByTimeAsync(2_000);
     expect((await room.quality()).video).toEqual({ width: 640, height: 360, framesPerSecond: 24, freezes: 0 });
   });
@@ -372,7 +437,10 @@ describe("reconnecting", () => {
     const { camera } = await showing();
     server.connection.close(1006);
     await vi.advanceTimersByTimeAsync(1_000);
-    expect([FakePeerConnection.made.length, FakePeerConnection.last.video.camera.sender.history]).toEqual([1, [camera]]);
+    expect([FakePeerConnection.made.length, FakePeerConnection.last.video.camera.sender.history]).toEqual([
+      1,
+      [camera],
+    ]);
   });
 
   it("signals the video state again in a recreated room", async () => {
@@ -398,6 +466,9 @@ describe("reconnecting", () => {
     const connection = FakePeerConnection.last;
     browser.window.dispatchEvent(new Event("online"));
     await settle();
-    expect([connection.restarts, server.connection.last("negotiate")?.params["sources"]]).toEqual([1, { 0: "microphone", 2: "camera", 3: "screen", 4: "screen_audio" }]);
+    expect([connection.restarts, server.connection.last("negotiate")?.params["sources"]]).toEqual([
+      1,
+      { 0: "microphone", 2: "camera", 3: "screen", 4: "screen_audio" },
+    ]);
   });
 });

@@ -52,7 +52,10 @@ it("withholds the microphone from the room before speaking, and restores it afte
 it("never falls back to the room while the key is held", async () => {
   const { microphone, toRoom, toBea, aside, room } = await whispers();
   await aside.speak();
-  server.connection.send({ method: "aside", params: { aside: { id: "a1", from: bea, to: [], people: [], ended: true } } });
+  server.connection.send({
+    method: "aside",
+    params: { aside: { id: "a1", from: bea, to: [], people: [], ended: true } },
+  });
   await settle();
   expect([aside.ended, aside.connected, toBea.connectionState, toRoom.sending]).toEqual([true, false, "closed", null]);
   void room.setMuted(false);
@@ -88,17 +91,25 @@ it("joins incoming voice whispers as a listener", async () => {
 });
 
 const update = async (change: object) => {
-  server.connection.send({ method: "aside", params: { aside: { id: "a1", from: { id: "u-ann", name: "Ann" }, to: ["u-bea", "u-cem"], people: [bea], ...change } } });
+  server.connection.send({
+    method: "aside",
+    params: {
+      aside: { id: "a1", from: { id: "u-ann", name: "Ann" }, to: ["u-bea", "u-cem"], people: [bea], ...change },
+    },
+  });
   await settle();
 };
 
-it.each([{ muted: true }, { listenOnly: true }])("stops sending on %j, and keeps the microphone from the room", async (change) => {
-  const { toRoom, toBea, aside } = await whispers();
-  await aside.speak();
-  await update(change);
-  await update({});
-  expect([aside.speaking, toBea.sending, toRoom.sending]).toEqual([false, null, null]);
-});
+it.each([{ muted: true }, { listenOnly: true }])(
+  "stops sending on %j, and keeps the microphone from the room",
+  async (change) => {
+    const { toRoom, toBea, aside } = await whispers();
+    await aside.speak();
+    await update(change);
+    await update({});
+    expect([aside.speaking, toBea.sending, toRoom.sending]).toEqual([false, null, null]);
+  },
+);
 
 it.each(["asides", "room"] as const)("sends nothing and joins nothing while deafened by the %s", async (by) => {
   const { client, room, toRoom, toBea, aside } = await whispers();
@@ -122,7 +133,10 @@ it("cuts the tail of one whisper when the next one begins", async () => {
 it("plays each slot at its user's volume, and an unnamed slot at the lowest", async () => {
   const setVolume = vi.spyOn(Playback.prototype, "setVolume");
   const { client } = await whispers();
-  client.asides.setVolumes([["u-bea", 0], ["u-cem", 0.5]]);
+  client.asides.setVolumes([
+    ["u-bea", 0],
+    ["u-cem", 0.5],
+  ]);
   const [mid] = setVolume.mock.lastCall!;
   expect(setVolume).toHaveBeenLastCalledWith(mid, 0);
   await update({ slots: { [mid]: "u-cem" } });

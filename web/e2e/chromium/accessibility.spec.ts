@@ -65,11 +65,16 @@ test("the call list, dialogs and call view are accessible in light and dark them
 test.describe("with accounts", () => {
   test.use({ serverOptions: {} });
 
-  test("rooms, messages, search and message menus are accessible in light and dark themes and on a phone", async ({ person, server }) => {
+  test("rooms, messages, search and message menus are accessible in light and dark themes and on a phone", async ({
+    person,
+    server,
+  }) => {
     const ada = await person("Ada", { viewport: WIDE });
     await new House(server).settle(ada);
     await expectAccessible(ada.page);
-    const [{ room }] = (await ask(ada.page, [["make_room", { name: "den", topic: "For everyone" }]])) as [{ room: { conversation: string } }];
+    const [{ room }] = (await ask(ada.page, [["make_room", { name: "den", topic: "For everyone" }]])) as [
+      { room: { conversation: string } },
+    ];
     const { conversation } = room;
     await ask(ada.page, [
       ["post", { conversation, text: "**one** `two` https://example.org\n- three\n> four" }],

@@ -12,7 +12,11 @@ const RELAY_ONLY = `{
   };
 }`;
 
-test("the owner sees each participant's transport, the server's state and the audit log", async ({ person, server, room }) => {
+test("the owner sees each participant's transport, the server's state and the audit log", async ({
+  person,
+  server,
+  room,
+}) => {
   const ada = await person("Ada", { viewport: { width: 1280, height: 800 } });
   await new House(server).settle(ada);
   await ada.get("admin").click();
@@ -33,7 +37,9 @@ test("the owner sees each participant's transport, the server's state and the au
   await expect(ada.get("admin-storage")).toContainText("Files and recordings");
   await expectAccessible(ada.page);
 
-  const failed = await ben.page.request.post(`${server.url}/v1/account/sign_in`, { data: { login: "nobody", password: "wrong password" } });
+  const failed = await ben.page.request.post(`${server.url}/v1/account/sign_in`, {
+    data: { login: "nobody", password: "wrong password" },
+  });
   expect(failed.status()).toBe(401);
   await ada.get("admin-audit").click();
   const entries = ada.get("audit-entry");

@@ -7,13 +7,18 @@ test.use({ serverOptions: { flags: ["--limits=off"] } });
 /** Starts a bot that always rolls seven. Resolves when it accepts commands. */
 async function rollSevens(token: string): Promise<void> {
   const socket = new WebSocket(`${location.origin.replace("http", "ws")}/v1/signal`, "hubbub.v1");
-  const send = (id: number, method: string, params: object) => socket.send(JSON.stringify({ jsonrpc: "2.0", id, method, params }));
+  const send = (id: number, method: string, params: object) =>
+    socket.send(JSON.stringify({ jsonrpc: "2.0", id, method, params }));
   await new Promise((resolve) => (socket.onopen = resolve));
   send(1, "connect", { token });
   send(2, "set_commands", { commands: { roll: "Rolls dice" } });
   await new Promise<void>((resolve) => {
     socket.onmessage = ({ data }) => {
-      const { id, method, params } = JSON.parse(data as string) as { id?: number; method?: string; params: Record<string, unknown> };
+      const { id, method, params } = JSON.parse(data as string) as {
+        id?: number;
+        method?: string;
+        params: Record<string, unknown>;
+      };
       if (id === 2) resolve();
       if (method !== "command") return;
       const text = params["pressed"] ? "And a 7 again" : `A 7 with ${params["text"] as string} [Again](/roll)`;
@@ -22,7 +27,10 @@ async function rollSevens(token: string): Promise<void> {
   });
 }
 
-test("a bot created in the web app responds to a command and a button, and goes offline without its token", async ({ person, server }) => {
+test("a bot created in the web app responds to a command and a button, and goes offline without its token", async ({
+  person,
+  server,
+}) => {
   const ada = await person("Ada", { viewport: { width: 1280, height: 800 } });
   await new House(server).settle(ada);
   await ada.get("first-room").click();

@@ -20,11 +20,19 @@ async function openDialog(host: Person): Promise<void> {
 async function playWHEP(page: Page, url: string): Promise<void> {
   await page.evaluate(async (url) => {
     const peer = new RTCPeerConnection();
-    const tracks = ["audio", "video"].map((kind) => peer.addTransceiver(kind, { direction: "recvonly" }).receiver.track);
+    const tracks = ["audio", "video"].map(
+      (kind) => peer.addTransceiver(kind, { direction: "recvonly" }).receiver.track,
+    );
     await peer.setLocalDescription();
-    const response = await fetch(url, { method: "POST", headers: { "Content-Type": "application/sdp" }, body: peer.localDescription!.sdp });
+    const response = await fetch(url, {
+      method: "POST",
+      headers: { "Content-Type": "application/sdp" },
+      body: peer.localDescription!.sdp,
+    });
     await peer.setRemoteDescription({ type: "answer", sdp: await response.text() });
-    document.body.append(Object.assign(document.createElement("video"), { autoplay: true, srcObject: new MediaStream(tracks), peer }));
+    document.body.append(
+      Object.assign(document.createElement("video"), { autoplay: true, srcObject: new MediaStream(tracks), peer }),
+    );
   }, url);
 }
 
@@ -75,7 +83,15 @@ test("late viewers see an FFmpeg stream that ignores keyframe requests", async (
   const ffmpeg = spawn(FFMPEG, [...flags.split(/\s+/), ...target], { stdio: "ignore" });
   const exited = once(ffmpeg, "exit");
   const showsStream = (viewer: Person) =>
-    expect.poll(() => viewer.page.evaluate(() => [...document.querySelectorAll("video")].some((video) => video.videoWidth === 320 && video.getVideoPlaybackQuality().totalVideoFrames > 10))).toBe(true);
+    expect
+      .poll(() =>
+        viewer.page.evaluate(() =>
+          [...document.querySelectorAll("video")].some(
+            (video) => video.videoWidth === 320 && video.getVideoPlaybackQuality().totalVideoFrames > 10,
+          ),
+        ),
+      )
+      .toBe(true);
   try {
     await expect(ada.get("stream-key")).toContainText("Streaming");
     await expectToHear(ada, [tone]);

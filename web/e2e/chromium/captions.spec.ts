@@ -17,7 +17,13 @@ const test = base.extend<{ engine: Engine }>({
   engine: async ({}, use) => {
     let count = 0;
     const service = createServer((request, response) => {
-      request.resume().on("end", () => response.writeHead(engine.status).end(JSON.stringify({ text: `Marmalade number ${++count}, <b>please</b>.` })));
+      request
+        .resume()
+        .on("end", () =>
+          response
+            .writeHead(engine.status)
+            .end(JSON.stringify({ text: `Marmalade number ${++count}, <b>please</b>.` })),
+        );
     }).listen(0, "127.0.0.1");
     await once(service, "listening");
     const engine = { url: `http://127.0.0.1:${(service.address() as AddressInfo).port}`, status: 200 };
@@ -27,7 +33,11 @@ const test = base.extend<{ engine: Engine }>({
   serverOptions: async ({ engine }, use) => use({ flags: ["--limits=off", `--transcribe-url=${engine.url}`] }),
 });
 
-test("captions name the speaker, everyone is notified, and a recording gets a transcript", async ({ person, server, engine }) => {
+test("captions name the speaker, everyone is notified, and a recording gets a transcript", async ({
+  person,
+  server,
+  engine,
+}) => {
   const viewport = { width: 1280, height: 800 };
   const [ada, ben] = [await person("Ada", { viewport }), await person("Ben", { viewport })];
   const house = new House(server);
@@ -56,7 +66,9 @@ test("captions name the speaker, everyone is notified, and a recording gets a tr
   await test.step("the newest caption stays in view after the window narrows", async () => {
     const log = ben.get("captions").getByRole("log");
     // Makes the lines grow with the resize, as long ones do when they wrap.
-    await ben.page.evaluate(async () => document.adoptedStyleSheets.push(await new CSSStyleSheet().replace("[data-testid=caption] { min-height: 15vh }")));
+    await ben.page.evaluate(async () =>
+      document.adoptedStyleSheets.push(await new CSSStyleSheet().replace("[data-testid=caption] { min-height: 15vh }")),
+    );
     await ben.page.setViewportSize({ width: 390, height: 1400 });
     const shown = await ben.get("caption").count();
     await expect(ben.get("caption").nth(shown)).toBeAttached();
@@ -92,13 +104,16 @@ test("captions name the speaker, everyone is notified, and a recording gets a tr
   });
 
   await test.step("the browser's own parser reads the WebVTT file", async () => {
-    const speakers = await ben.page.evaluate(async (src) => {
-      const track = Object.assign(document.createElement("track"), { src: src! });
-      document.createElement("video").append(track);
-      track.track.mode = "hidden";
-      await new Promise((resolve) => track.addEventListener("load", resolve));
-      return [...track.track.cues!].map((cue) => (cue as VTTCue).getCueAsHTML().querySelector("span")!.title);
-    }, await ben.get("download-vtt").getAttribute("href"));
+    const speakers = await ben.page.evaluate(
+      async (src) => {
+        const track = Object.assign(document.createElement("track"), { src: src! });
+        document.createElement("video").append(track);
+        track.track.mode = "hidden";
+        await new Promise((resolve) => track.addEventListener("load", resolve));
+        return [...track.track.cues!].map((cue) => (cue as VTTCue).getCueAsHTML().querySelector("span")!.title);
+      },
+      await ben.get("download-vtt").getAttribute("href"),
+    );
     expect(speakers).toEqual(Array(await ben.get("transcript-line").count()).fill("Ada"));
   });
 });
@@ -117,7 +132,10 @@ function stubRecognition(): void {
     start(track: MediaStreamTrack): void {
       const transcript = this.#local && track.kind === "audio" ? "heard on the device" : "sent to a cloud";
       document.body.dataset["recognizing"] = "yes";
-      this.#timer = window.setInterval(() => this.onresult?.({ resultIndex: 0, results: [Object.assign([{ transcript }], { isFinal: true })] }), 500);
+      this.#timer = window.setInterval(
+        () => this.onresult?.({ resultIndex: 0, results: [Object.assign([{ transcript }], { isFinal: true })] }),
+        500,
+      );
     }
     stop(): void {
       clearInterval(this.#timer);

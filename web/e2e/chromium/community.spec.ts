@@ -80,7 +80,8 @@ test("moderation, blocking and voice controls decide who is heard", async ({ per
     await ben.get("remote-control").locator("summary").click();
     await ben.get("make-remote-token").click();
     const headers = { Authorization: `Bearer ${await ben.get("remote-token").inputValue()}` };
-    const press = async (hold: number) => expect((await fetch(`${server.url}/v1/remote/press?hold=${hold}`, { method: "POST", headers })).status).toBe(204);
+    const press = async (hold: number) =>
+      expect((await fetch(`${server.url}/v1/remote/press?hold=${hold}`, { method: "POST", headers })).status).toBe(204);
     await ben.page.keyboard.press("Escape");
     await expectToHear(ada, []);
     await press(60_000);
@@ -93,8 +94,13 @@ test("moderation, blocking and voice controls decide who is heard", async ({ per
   });
 
   await test.step("the presenter has a preview, and the mode changes the encoding", async () => {
-    const encodings = () => ben.page.evaluate(() =>
-      window.instrument.connections.flatMap((one) => one.getSenders()).filter(({ track }) => track?.kind === "video").map((sender) => sender.getParameters().degradationPreference));
+    const encodings = () =>
+      ben.page.evaluate(() =>
+        window.instrument.connections
+          .flatMap((one) => one.getSenders())
+          .filter(({ track }) => track?.kind === "video")
+          .map((sender) => sender.getParameters().degradationPreference),
+      );
     await ben.get("screen").click();
     await expect(ben.get("screen-preview").locator("video")).toBeVisible();
     await expect.poll(encodings).toEqual(["maintain-resolution"]);
@@ -108,7 +114,9 @@ test("moderation, blocking and voice controls decide who is heard", async ({ per
       return asked;
     });
     await ben.get("screen-mode-motion").check();
-    await expect.poll(() => asked.jsonValue()).toEqual([{ width: { max: 1920 }, height: { max: 1080 }, frameRate: { ideal: 60, max: 60 } }]);
+    await expect
+      .poll(() => asked.jsonValue())
+      .toEqual([{ width: { max: 1920 }, height: { max: 1080 }, frameRate: { ideal: 60, max: 60 } }]);
     await expect.poll(encodings).toEqual(["maintain-framerate"]);
     await expect.poll(() => ada.seen()).toEqual([ben.appearance.screen]);
     await ben.get("screen").click();
@@ -128,7 +136,11 @@ test("rooms are organized, a group opens one, and a call stays inside the app", 
   const [ada, ben] = [await person("Ada", { viewport: WIDE }), await person("Ben", { viewport: WIDE })];
   const house = new House(server);
   await house.settle(ada);
-  await ask(ada.page, [["make_room", { name: "den" }], ["make_room", { name: "raid", enter: "invited" }], ["make_room", { name: "news", textOnly: true, announcement: true }]]);
+  await ask(ada.page, [
+    ["make_room", { name: "den" }],
+    ["make_room", { name: "raid", enter: "invited" }],
+    ["make_room", { name: "news", textOnly: true, announcement: true }],
+  ]);
   await house.settle(ben, "/r/news");
   const row = (name: string) => `[data-testid=room-row][data-room=${name}]`;
 
@@ -157,7 +169,11 @@ test("rooms are organized, a group opens one, and a call stays inside the app", 
     await ada.page.keyboard.press("Tab");
     await ada.get("save-order").click();
     await expect(ben.get("room-category-toggle")).toHaveText("Games");
-    expect(await ben.get("room-row").evaluateAll((rows) => rows.map((one) => one.getAttribute("data-room")))).toEqual(["news", "den", "raid"]);
+    expect(await ben.get("room-row").evaluateAll((rows) => rows.map((one) => one.getAttribute("data-room")))).toEqual([
+      "news",
+      "den",
+      "raid",
+    ]);
   });
 
   await test.step("an announcement mentions a group and is pinned", async () => {
@@ -196,19 +212,26 @@ test("rooms are organized, a group opens one, and a call stays inside the app", 
   });
 });
 
-test("stereo placement pans the arriving voices, and the browser's microphone button mutes", async ({ person, room }) => {
+test("stereo placement pans the arriving voices, and the browser's microphone button mutes", async ({
+  person,
+  room,
+}) => {
   const [ada, ben, cy] = [await person("Ada"), await person("Ben"), await person("Cy")];
   await ada.page.addInitScript(() => {
     const { mediaSession } = navigator;
     const register = mediaSession.setActionHandler.bind(mediaSession);
     mediaSession.setActionHandler = (action, handler) => {
       register(action, handler);
-      if ((action as string) === "togglemicrophone") Object.assign(window, { pressMicrophoneButton: () => handler?.({ action }) });
+      if ((action as string) === "togglemicrophone")
+        Object.assign(window, { pressMicrophoneButton: () => handler?.({ action }) });
     };
   });
   for (const one of [ada, ben, cy]) await one.enter(room);
   await expectToHear(ada, [ben.tone, cy.tone]);
-  const sides = async () => (await ada.page.evaluate(balanceOf, [ben.tone, cy.tone])).map((dB) => (dB < -4 ? "left" : dB > 4 ? "right" : Math.abs(dB) < 1 ? "center" : "unclear")).sort();
+  const sides = async () =>
+    (await ada.page.evaluate(balanceOf, [ben.tone, cy.tone]))
+      .map((dB) => (dB < -4 ? "left" : dB > 4 ? "right" : Math.abs(dB) < 1 ? "center" : "unclear"))
+      .sort();
   await expect.poll(sides).toEqual(["center", "center"]);
   await ada.get("settings").click();
   await ada.get("settings-stereo").check();

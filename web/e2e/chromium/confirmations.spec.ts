@@ -14,9 +14,12 @@ test("destructive actions require confirmation, and canceling changes nothing", 
   const house = new House(server);
   await house.settle(ada);
   await house.settle(ben);
-  const [{ room }] = (await ask(ada.page, [["make_room", { name: "den", enter: "invited" }]])) as [{ room: { conversation: string } }];
+  const [{ room }] = (await ask(ada.page, [["make_room", { name: "den", enter: "invited" }]])) as [
+    { room: { conversation: string } },
+  ];
   await ask(ada.page, [["post", { conversation: room.conversation, text: "keep me" }]]);
-  const posts = async () => ((await ask(ada.page, [["posts", { conversation: room.conversation }]])) as [{ posts: unknown[] }])[0].posts;
+  const posts = async () =>
+    ((await ask(ada.page, [["posts", { conversation: room.conversation }]])) as [{ posts: unknown[] }])[0].posts;
   const dialog = ada.page.getByRole("alertdialog");
   await ada.get("room-row").click();
   await ada.get("room-settings").click();
@@ -82,8 +85,15 @@ test("destructive actions require confirmation, and canceling changes nothing", 
   });
 });
 
-test("a recording is announced before joining at any screen size, and its only host must confirm leaving", async ({ person, server }) => {
-  const [ada, ben, gus] = [await person("Ada", { viewport: WIDE }), await person("Ben", { viewport: PHONE }), await person("Gus", { viewport: PHONE })];
+test("a recording is announced before joining at any screen size, and its only host must confirm leaving", async ({
+  person,
+  server,
+}) => {
+  const [ada, ben, gus] = [
+    await person("Ada", { viewport: WIDE }),
+    await person("Ben", { viewport: PHONE }),
+    await person("Gus", { viewport: PHONE }),
+  ];
   const house = new House(server);
   await house.settle(ada);
   await ask(ada.page, [["make_room", { name: "den" }]]);
@@ -96,7 +106,10 @@ test("a recording is announced before joining at any screen size, and its only h
   await house.settle(ben, "/r/den");
   await gus.page.goto(server.url); // the lobby preselects the fullest room
   for (const size of [LANDSCAPE, PHONE]) {
-    for (const [one, button, notice] of [[ben, "join-voice", "inside-recorded"], [gus, "join", "lobby-recorded"]] as const) {
+    for (const [one, button, notice] of [
+      [ben, "join-voice", "inside-recorded"],
+      [gus, "join", "lobby-recorded"],
+    ] as const) {
       await one.page.setViewportSize(size);
       await one.get(button).scrollIntoViewIfNeeded();
       await expect(one.get(notice)).toBeInViewport({ ratio: 1 });

@@ -11,7 +11,9 @@ test.describe("with all transports reachable", () => {
     await page.getByTestId("settings-general").click();
     await page.getByTestId("settings-test").click();
     const dialog = page.getByTestId("connection-test");
-    const slow = dialog.locator("[data-testid=test-roundTrip][data-result=bad], [data-testid=test-loss][data-result=bad]");
+    const slow = dialog.locator(
+      "[data-testid=test-roundTrip][data-result=bad], [data-testid=test-loss][data-result=bad]",
+    );
     await expect(dialog).not.toHaveAttribute("data-result", "running");
     // A loaded machine makes the connection look slow. Retry, as a user would.
     while ((await slow.count()) > 0) {
@@ -40,7 +42,11 @@ test.describe("with media blocked", () => {
     await expect(banner).toHaveAttribute("data-kind", "media");
     const gone = await page.evaluate(async () => {
       let missing = 0;
-      for (const end = performance.now() + 8_000; performance.now() < end; await new Promise((resolve) => setTimeout(resolve, 50))) {
+      for (
+        const end = performance.now() + 8_000;
+        performance.now() < end;
+        await new Promise((resolve) => setTimeout(resolve, 50))
+      ) {
         if (!document.querySelector('[data-testid="banner"]')) missing++;
       }
       return missing;

@@ -17,7 +17,11 @@ test.describe("invitation-only server", () => {
   test.use({ serverOptions: { flags: [`--api-key=test:${"s".repeat(32)}`] } });
 
   test("the default invite link admits friends, and an expired one locks no one out", async ({ person, server }) => {
-    const [ada, ben, cleo] = [await person("Ada", { viewport: WIDE }), await person("Ben", { viewport: WIDE }), await person("Cleo", { viewport: WIDE })];
+    const [ada, ben, cleo] = [
+      await person("Ada", { viewport: WIDE }),
+      await person("Ben", { viewport: WIDE }),
+      await person("Cleo", { viewport: WIDE }),
+    ];
     await new House(server).settle(ada);
     await ada.get("first-room").click();
     await ada.page.keyboard.type("Reading room");
@@ -54,8 +58,16 @@ test.describe("invitation-only server", () => {
 test.describe("server with guest access", () => {
   test.use({ serverOptions: {} });
 
-  test("the base URL leads to the occupied room, and so does its name in a different case", async ({ person, server }) => {
-    const [ada, ben, cleo, dan] = [await person("Ada", { viewport: WIDE }), await person("Ben", { viewport: WIDE }), await person("Cleo", { viewport: WIDE }), await person("Dan", { viewport: WIDE })];
+  test("the base URL leads to the occupied room, and so does its name in a different case", async ({
+    person,
+    server,
+  }) => {
+    const [ada, ben, cleo, dan] = [
+      await person("Ada", { viewport: WIDE }),
+      await person("Ben", { viewport: WIDE }),
+      await person("Cleo", { viewport: WIDE }),
+      await person("Dan", { viewport: WIDE }),
+    ];
     await ada.page.goto(server.url);
     await expect(ada.get("lobby-verdict")).toBeVisible();
     await expect(ada.get("join"), "without scrolling").toBeInViewport({ ratio: 1 });

@@ -23,7 +23,14 @@ let [site, disallowedSite, server]: [Site, Site, Server] = [undefined!, undefine
 
 test.beforeAll(async () => {
   [site, disallowedSite] = await Promise.all([Site.start(), Site.start()]);
-  server = await Server.start({ flags: [`--origin=${site.origin}`, `--frame-origin=${site.origin}`, `--api-key=${API_KEY.id}:${API_KEY.secret}`, "--allow-guests"] });
+  server = await Server.start({
+    flags: [
+      `--origin=${site.origin}`,
+      `--frame-origin=${site.origin}`,
+      `--api-key=${API_KEY.id}:${API_KEY.secret}`,
+      "--allow-guests",
+    ],
+  });
 });
 
 test.afterAll(async () => {
@@ -44,7 +51,12 @@ test("an embedded room with a key is end-to-end encrypted, and never goes on wit
   const key = newRoomKey();
   const [ada, ben] = [await person("Ada", { origin: site.origin }), await person("Ben", { origin: server.url })];
   await ben.enter(room, "talk", key);
-  await open(ada, site, "/encrypted", `<script type="module" src="${EXAMPLE}/hubbub-room.js"></script><hubbub-room room="${room}" name="Ada"></hubbub-room>`);
+  await open(
+    ada,
+    site,
+    "/encrypted",
+    `<script type="module" src="${EXAMPLE}/hubbub-room.js"></script><hubbub-room room="${room}" name="Ada"></hubbub-room>`,
+  );
   const element = ada.page.locator("hubbub-room");
   await button(ada, "Join").click();
   await expect(part(ada, "message")).toContainText("You need its key");
@@ -59,11 +71,18 @@ test("an embedded room with a key is end-to-end encrypted, and never goes on wit
 
 test("an embedded room shows the captions that clients send", async ({ person, room }) => {
   const ada = await person("Ada", { origin: site.origin });
-  await open(ada, site, "/captions", `<script type="module" src="${EXAMPLE}/hubbub-room.js"></script><hubbub-room room="${room}" name="Ada"></hubbub-room>`);
+  await open(
+    ada,
+    site,
+    "/captions",
+    `<script type="module" src="${EXAMPLE}/hubbub-room.js"></script><hubbub-room room="${room}" name="Ada"></hubbub-room>`,
+  );
   await button(ada, "Join").click();
   await button(ada, "Captions").click();
   await expect(part(ada, "captions-notice")).toContainText("caption their own speech");
-  await ada.page.locator("hubbub-room").evaluate((element: HubbubRoom) => element.joined!.captions.send("<b>Hello</b>"));
+  await ada.page
+    .locator("hubbub-room")
+    .evaluate((element: HubbubRoom) => element.joined!.captions.send("<b>Hello</b>"));
   await expect(part(ada, "caption")).toHaveText("Ada <b>Hello</b>");
   await ada.page.reload();
   await expect(button(ada, "Captions")).toHaveAttribute("aria-pressed", "true");
@@ -107,12 +126,19 @@ test("the embedding site's users join with a token from its backend", async ({ p
   const file = info.outputPath("token.mjs");
   await extractExample("embedding.md", "Authentication", file);
   process.env.HUBBUB_API_KEY = `${API_KEY.id}:${API_KEY.secret}`;
-  const { voiceToken } = (await import(file)) as { voiceToken: (user: { id: string; name: string }, room: string) => string };
+  const { voiceToken } = (await import(file)) as {
+    voiceToken: (user: { id: string; name: string }, room: string) => string;
+  };
   const ada = await person("Ada", { origin: site.origin });
   site.pages.set("/voice-token", voiceToken({ id: "17", name: "Ada of Accounting" }, "desk"));
-  await open(ada, site, "/desk", `<!doctype html><html lang="zh-CN"><hubbub-room room="desk" muted></hubbub-room>
+  await open(
+    ada,
+    site,
+    "/desk",
+    `<!doctype html><html lang="zh-CN"><hubbub-room room="desk" muted></hubbub-room>
     <script>document.querySelector("hubbub-room").token = async () => (await fetch("/voice-token")).text()</script>
-    <script type="module" src="${EXAMPLE}/hubbub-room.js"></script>`);
+    <script type="module" src="${EXAMPLE}/hubbub-room.js"></script>`,
+  );
   await expect(ada.page.getByRole("textbox")).toHaveCount(0);
   await button(ada, "加入").click();
   await expect(part(ada, "person")).toHaveText(/^Ada of Accounting（您）/);
@@ -132,13 +158,22 @@ test("the embedding site's users join with a token from its backend", async ({ p
 
 /** Opens a page with an element for that token. */
 async function embed(person: Person, room: string, token: string): Promise<JSHandle<HubbubRoom>> {
-  await open(person, site, `/${person.name}`, `<!doctype html><hubbub-room room="${room}" token="${token}"></hubbub-room><script type="module" src="${EXAMPLE}/hubbub-room.js"></script>`);
+  await open(
+    person,
+    site,
+    `/${person.name}`,
+    `<!doctype html><hubbub-room room="${room}" token="${token}"></hubbub-room><script type="module" src="${EXAMPLE}/hubbub-room.js"></script>`,
+  );
   return person.page.evaluateHandle(() => document.querySelector<HubbubRoom>("hubbub-room")!);
 }
 
 /** "room user muted|open", or "out". */
 const stateOf = (element: JSHandle<HubbubRoom>) =>
-  expect.poll(() => element.evaluate(({ joined }) => (joined ? `${joined.name} ${joined.self.user} ${joined.muted ? "muted" : "open"}` : "out")));
+  expect.poll(() =>
+    element.evaluate(({ joined }) =>
+      joined ? `${joined.name} ${joined.self.user} ${joined.muted ? "muted" : "open"}` : "out",
+    ),
+  );
 
 test("changes by the page never unmute, apply together, and end another user's session", async ({ person }) => {
   const [ada, ben] = [await person("Ada", { origin: site.origin }), await person("Ben", { origin: server.url })];
@@ -172,7 +207,10 @@ test("changes by the page never unmute, apply together, and end another user's s
     await expectToHearEachOther(ada, ben);
     await element.evaluate((element, token) => element.setAttribute("token", token), accessToken("ada", "Ada", "host"));
     await expect.poll(() => room.evaluate((room) => room!.self.role)).toBe("host");
-    expect(await element.evaluate(({ joined }, room) => [joined === room, joined!.playbackBlocked], room)).toEqual([true, false]);
+    expect(await element.evaluate(({ joined }, room) => [joined === room, joined!.playbackBlocked], room)).toEqual([
+      true,
+      false,
+    ]);
   });
 
   await test.step("a listener who is promoted stays muted", async () => {
@@ -185,12 +223,16 @@ test("changes by the page never unmute, apply together, and end another user's s
 
   const switches: Record<string, (element: HubbubRoom, token: string) => void> = {
     "another user's token": (element, token) => void (element.token = token),
-    "another user's function, with another room": (element, token) => void Object.assign(element, { room: "three", token: async () => token }),
+    "another user's function, with another room": (element, token) =>
+      void Object.assign(element, { room: "three", token: async () => token }),
     "no token": (element) => void (element.token = undefined),
   };
   for (const [name, change] of Object.entries(switches)) {
     await test.step(`${name} ends the session and releases the microphone`, async () => {
-      const microphone = await element.evaluateHandle(async (element, token) => (await Object.assign(element, { token }).join()).microphone!, tokenFor("*"));
+      const microphone = await element.evaluateHandle(
+        async (element, token) => (await Object.assign(element, { token }).join()).microphone!,
+        tokenFor("*"),
+      );
       await element.evaluate(change, accessToken("eve", "Eve"));
       await expect(button(ada, "Join")).toBeVisible();
       expect(await microphone.evaluate(({ readyState }) => readyState)).toBe("ended");
@@ -200,7 +242,10 @@ test("changes by the page never unmute, apply together, and end another user's s
   }
 
   await test.step("a reload as another user resumes nothing", async () => {
-    await element.evaluate(async (element, token) => void (await Object.assign(element, { room: "two", token }).join()), tokenFor("*"));
+    await element.evaluate(
+      async (element, token) => void (await Object.assign(element, { room: "two", token }).join()),
+      tokenFor("*"),
+    );
     const next = await embed(ada, "two", accessToken("eve", "Eve"));
     await button(ada, "Join").click();
     await stateOf(next).toBe("two eve open");
@@ -208,14 +253,20 @@ test("changes by the page never unmute, apply together, and end another user's s
 });
 
 test("a recording is shown before joining, and an idle shared canvas reaches late joiners", async ({ person }) => {
-  const [ada, ben] = [await person("Ada", { origin: site.origin }), await person("Ben", { origin: site.origin, viewport: { width: 240, height: 400 } })];
+  const [ada, ben] = [
+    await person("Ada", { origin: site.origin }),
+    await person("Ben", { origin: site.origin, viewport: { width: 240, height: 400 } }),
+  ];
   const made = await fetch(`${server.url}/v1/rpc`, {
     method: "POST",
-    headers: { "Authorization": `Basic ${btoa(`${API_KEY.id}:${API_KEY.secret}`)}`, "Content-Type": "application/json" },
+    headers: { Authorization: `Basic ${btoa(`${API_KEY.id}:${API_KEY.secret}`)}`, "Content-Type": "application/json" },
     body: JSON.stringify({ jsonrpc: "2.0", id: 1, method: "make_room", params: { name: "studio", enter: "link" } }),
   });
   expect(await made.json()).toHaveProperty("result");
-  const [presenter, viewer] = [await embed(ada, "studio", accessToken("ada", "Ada", "host")), await embed(ben, "studio", accessToken("ben", "Ben"))];
+  const [presenter, viewer] = [
+    await embed(ada, "studio", accessToken("ada", "Ada", "host")),
+    await embed(ben, "studio", accessToken("ben", "Ben")),
+  ];
   await presenter.evaluate(async (element) => {
     const room = await element.join();
     const canvas = Object.assign(document.createElement("canvas"), { width: 320, height: 180 });
@@ -231,10 +282,15 @@ test("a recording is shown before joining, and an idle shared canvas reaches lat
 
   await test.step("the canvas, drawn once, is still being decoded after the server's timeout", async () => {
     await viewer.evaluate(({ joined }) => joined!.showVideo(1));
-    const decoded = () => ben.page.evaluate(async () => {
-      const stats = [...(await window.instrument.connections.at(-1)!.getStats()).values()] as { type: string; frameWidth?: number; framesDecoded?: number }[];
-      return stats.find(({ type, frameWidth }) => type === "inbound-rtp" && frameWidth === 320)?.framesDecoded ?? 0;
-    });
+    const decoded = () =>
+      ben.page.evaluate(async () => {
+        const stats = [...(await window.instrument.connections.at(-1)!.getStats()).values()] as {
+          type: string;
+          frameWidth?: number;
+          framesDecoded?: number;
+        }[];
+        return stats.find(({ type, frameWidth }) => type === "inbound-rtp" && frameWidth === 320)?.framesDecoded ?? 0;
+      });
     await expect.poll(decoded).toBeGreaterThan(8);
     const shown = () => viewer.evaluate(({ joined, people }) => joined!.videoOf(people[0]!.id, "screen") !== null);
     expect(await shown()).toBe(true);
@@ -260,7 +316,12 @@ test("a user without a microphone can listen and sees why", async ({ person }) =
       throw new DOMException("Permission denied", "NotAllowedError");
     };
   });
-  await open(ada, site, "/quiet", `<!doctype html><hubbub-room room="quiet" name="Ada"></hubbub-room><script type="module" src="${EXAMPLE}/hubbub-room.js"></script>`);
+  await open(
+    ada,
+    site,
+    "/quiet",
+    `<!doctype html><hubbub-room room="quiet" name="Ada"></hubbub-room><script type="module" src="${EXAMPLE}/hubbub-room.js"></script>`,
+  );
   await button(ada, "Join").click();
   await expect(part(ada, "message")).toContainText("The microphone is blocked");
   await expect(button(ada, "Unmute")).toBeVisible();
@@ -270,8 +331,15 @@ test("a user without a microphone can listen and sees why", async ({ person }) =
 test("a disallowed origin gets no room or frame, and the console shows the flag that allows it", async ({ person }) => {
   const ada = await person("Ada", { origin: disallowedSite.origin });
   ada.watch.allow(REFUSED);
-  const hint = ada.page.waitForEvent("console", (message) => message.text().includes(`--origin=${disallowedSite.origin}`));
-  await open(ada, disallowedSite, "/", `<!doctype html><hubbub-room room="author" name="Ada"></hubbub-room><script type="module" src="${EXAMPLE}/hubbub-room.js"></script>`);
+  const hint = ada.page.waitForEvent("console", (message) =>
+    message.text().includes(`--origin=${disallowedSite.origin}`),
+  );
+  await open(
+    ada,
+    disallowedSite,
+    "/",
+    `<!doctype html><hubbub-room room="author" name="Ada"></hubbub-room><script type="module" src="${EXAMPLE}/hubbub-room.js"></script>`,
+  );
   await button(ada, "Join").click();
   await expect(part(ada, "message")).toContainText("This page isn’t allowed to use the voice server.");
   await hint;
@@ -297,27 +365,45 @@ for (const storage of ["of its own", "forbidden"] as const) {
         navigator.serviceWorker.register = async () => refuse();
       });
     }
-    await open(ada, site, `/${room}`, `<!doctype html>${(await readExample("embedding.md", "iframe")).replace("/r/author", `/r/${room}`)}`);
+    await open(
+      ada,
+      site,
+      `/${room}`,
+      `<!doctype html>${(await readExample("embedding.md", "iframe")).replace("/r/author", `/r/${room}`)}`,
+    );
     const frame = ada.page.frameLocator("iframe");
     await frame.getByTestId("lobby-name").fill("Ada");
     await frame.getByTestId("join").click();
     await expect(frame.getByTestId("room")).toHaveAttribute("data-media", "connected");
     await ben.enter(room);
     const inside = ada.page.frames()[1]!;
-    await expectToHearEachOther({ name: "Ada", tone: ada.tone, heard: () => inside.evaluate(() => window.instrument.heard()) }, ben);
+    await expectToHearEachOther(
+      { name: "Ada", tone: ada.tone, heard: () => inside.evaluate(() => window.instrument.heard()) },
+      ben,
+    );
   });
 }
 
 test("users sign in within a cross-site frame, and stay signed in", async ({ person }) => {
   const ada = await person("Ada", { origin: site.origin });
   const frame = ada.page.frameLocator("iframe");
-  await open(ada, site, "/account", `<!doctype html><iframe allow="microphone; camera" src="${await ownerLink(server)}" width="900" height="600"></iframe>`);
+  await open(
+    ada,
+    site,
+    "/account",
+    `<!doctype html><iframe allow="microphone; camera" src="${await ownerLink(server)}" width="900" height="600"></iframe>`,
+  );
   await frame.getByTestId("new-name").fill("Ada");
   await frame.getByTestId("new-password").fill(PASSWORD);
   await frame.getByTestId("make-account").click();
   await frame.getByTestId("save-server").click();
   await expect(frame.getByTestId("home")).toBeVisible();
-  await open(ada, site, "/account", `<!doctype html><iframe allow="microphone; camera" src="${server.url}/" width="900" height="600"></iframe>`);
+  await open(
+    ada,
+    site,
+    "/account",
+    `<!doctype html><iframe allow="microphone; camera" src="${server.url}/" width="900" height="600"></iframe>`,
+  );
   await expect(frame.getByTestId("home")).toBeVisible();
 });
 
@@ -327,32 +413,56 @@ test("the package provides the element as a module and as a single file", async 
   const folder = info.outputPath("package");
   await run("npm", ["run", "build", "-w", "client"], { cwd: web });
   await run("mkdir", ["-p", folder]);
-  const { stdout } = await run("npm", ["pack", "--silent", "--pack-destination", folder, "./client/dist"], { cwd: web });
+  const { stdout } = await run("npm", ["pack", "--silent", "--pack-destination", folder, "./client/dist"], {
+    cwd: web,
+  });
   await run("tar", ["-xzf", stdout.trim()], { cwd: folder });
   await test.step("its types compile without React, and declare the element where React's types are", async () => {
-    const check = () => run(`${web}/node_modules/.bin/tsc`, ["--ignoreConfig", "--noEmit", "--strict", "--skipLibCheck", "false", "page.ts"], { cwd: folder });
-    await writeFile(`${folder}/page.ts`, 'import "./package/element/index.js"; document.querySelector("hubbub-room")!.muted = true;');
+    const check = () =>
+      run(
+        `${web}/node_modules/.bin/tsc`,
+        ["--ignoreConfig", "--noEmit", "--strict", "--skipLibCheck", "false", "page.ts"],
+        { cwd: folder },
+      );
+    await writeFile(
+      `${folder}/page.ts`,
+      'import "./package/element/index.js"; document.querySelector("hubbub-room")!.muted = true;',
+    );
     await check();
     await mkdir(`${folder}/node_modules/@types/react`, { recursive: true });
     await writeFile(`${folder}/node_modules/@types/react/package.json`, "{}");
-    await writeFile(`${folder}/node_modules/@types/react/index.d.ts`, `export = React; declare namespace React {
-      interface HTMLAttributes<T> { id?: string } type DetailedHTMLProps<E, T> = E; namespace JSX { interface IntrinsicElements {} } }`);
-    await writeFile(`${folder}/page.ts`, `import "./package/element/index.js"; import type { JSX } from "react";
-      export const props: JSX.IntrinsicElements["hubbub-room"] = { id: "voice", room: "tea", onpeople: ({ detail }) => detail.length };`);
+    await writeFile(
+      `${folder}/node_modules/@types/react/index.d.ts`,
+      `export = React; declare namespace React {
+      interface HTMLAttributes<T> { id?: string } type DetailedHTMLProps<E, T> = E; namespace JSX { interface IntrinsicElements {} } }`,
+    );
+    await writeFile(
+      `${folder}/page.ts`,
+      `import "./package/element/index.js"; import type { JSX } from "react";
+      export const props: JSX.IntrinsicElements["hubbub-room"] = { id: "voice", room: "tea", onpeople: ({ detail }) => detail.length };`,
+    );
     await check();
   });
   const shop = await Site.start(`${folder}/package`);
   const own = await Server.start({ flags: [`--origin=${shop.origin}`] });
   try {
-    const scripts = ['<script type="module">import "/element/index.js";</script>', '<script type="module" src="/hubbub-room.js"></script>'];
-    const people = await Promise.all(scripts.map(async (script, i) => {
-      const one = await person(["Ada", "Ben"][i]!, { origin: shop.origin });
-      one.watch.allow(new RegExp(`^request to another host: \\w+://${new URL(own.url).host}/`));
-      shop.pages.set(`/${i}`, `<!doctype html><hubbub-room server="${own.url}" room="shop" name="${one.name}"></hubbub-room>${script}`);
-      await one.page.goto(`${shop.origin}/${i}`);
-      await button(one, "Join").click();
-      return one;
-    }));
+    const scripts = [
+      '<script type="module">import "/element/index.js";</script>',
+      '<script type="module" src="/hubbub-room.js"></script>',
+    ];
+    const people = await Promise.all(
+      scripts.map(async (script, i) => {
+        const one = await person(["Ada", "Ben"][i]!, { origin: shop.origin });
+        one.watch.allow(new RegExp(`^request to another host: \\w+://${new URL(own.url).host}/`));
+        shop.pages.set(
+          `/${i}`,
+          `<!doctype html><hubbub-room server="${own.url}" room="shop" name="${one.name}"></hubbub-room>${script}`,
+        );
+        await one.page.goto(`${shop.origin}/${i}`);
+        await button(one, "Join").click();
+        return one;
+      }),
+    );
     await expectToHearEachOther(...people);
     await Promise.all(people.map(({ page }) => page.close()));
   } finally {

@@ -40,18 +40,24 @@ test("merged packets and RED decrypt", async ({ sdkPerson, room }) => {
   await expectToHear(ben, [ada.tone]);
 
   ben.line!.shape({ down: { rate: 10_000_000, loss: 0.2, delay: 5, queue: 250 } });
-  const inbound = () => ben.page.evaluate(async () => {
-    const stats = [...(await window.instrument.connections.at(-1)!.getStats()).values()] as RTCInboundRtpStreamStats[];
-    return stats.find(({ type }) => type === "inbound-rtp")!;
-  });
+  const inbound = () =>
+    ben.page.evaluate(async () => {
+      const stats = [
+        ...(await window.instrument.connections.at(-1)!.getStats()).values(),
+      ] as RTCInboundRtpStreamStats[];
+      return stats.find(({ type }) => type === "inbound-rtp")!;
+    });
   // Without RED a fifth of the audio is concealed or comes from in-band FEC, and all of it if RED does not decrypt.
   await expect(async () => {
     const [before, sent] = [await inbound(), await ada.stats()];
     await expect.poll(async () => (await ada.stats()).packetsSent).toBeGreaterThan(sent.packetsSent + 100);
     const [after, sentAfter] = [await inbound(), await ada.stats()];
-    const grew = (name: "bytesReceived" | "packetsReceived" | "concealedSamples" | "totalSamplesReceived") => after[name]! - before[name]!;
+    const grew = (name: "bytesReceived" | "packetsReceived" | "concealedSamples" | "totalSamplesReceived") =>
+      after[name]! - before[name]!;
     const sentSize = (sentAfter.bytesSent - sent.bytesSent) / (sentAfter.packetsSent - sent.packetsSent);
-    expect(grew("bytesReceived") / grew("packetsReceived"), "packets have three blocks").toBeGreaterThan(2.5 * sentSize);
+    expect(grew("bytesReceived") / grew("packetsReceived"), "packets have three blocks").toBeGreaterThan(
+      2.5 * sentSize,
+    );
     expect(grew("concealedSamples") / grew("totalSamplesReceived")).toBeLessThan(0.08);
   }).toPass();
   await expectToHear(ben, [ada.tone]);
@@ -61,7 +67,9 @@ test("keys rotate on each join and leave without a gap", async ({ sdkPerson, roo
   const key = newRoomKey();
   const [ada, ben, visitor] = [await sdkPerson("Ada"), await sdkPerson("Ben"), await sdkPerson("Visitor")];
   let epoch = 0;
-  ben.page.on("websocket", (socket) => socket.on("framereceived", ({ payload }) => (epoch = Number(/"epoch":(\d+)/.exec(String(payload))?.[1] ?? epoch))));
+  ben.page.on("websocket", (socket) =>
+    socket.on("framereceived", ({ payload }) => (epoch = Number(/"epoch":(\d+)/.exec(String(payload))?.[1] ?? epoch))),
+  );
   await ben.talk(false);
   await ada.join(room, { slots: 1, key });
   await ben.join(room, { slots: 1, key });
@@ -69,16 +77,21 @@ test("keys rotate on each join and leave without a gap", async ({ sdkPerson, roo
   // Longer than the delay before a sender switches to a new epoch.
   const rest = async () => {
     const { packetsReceived } = await ben.stats();
-    await expect.poll(async () => (await ben.stats()).packetsReceived, { intervals: [100] }).toBeGreaterThan(packetsReceived + 40);
+    await expect
+      .poll(async () => (await ben.stats()).packetsReceived, { intervals: [100] })
+      .toBeGreaterThan(packetsReceived + 40);
   };
   await expectChangesWithoutGaps({
     stats: () => ben.stats(),
     change: async () => {
       const before = epoch;
-      await visitor.page.evaluate(async ({ room, key }) => {
-        window.client ??= new window.sdk.Client({ name: "Visitor" });
-        await (window.client.room?.leave() ?? window.client.join(room, { slots: 0, key }));
-      }, { room, key });
+      await visitor.page.evaluate(
+        async ({ room, key }) => {
+          window.client ??= new window.sdk.Client({ name: "Visitor" });
+          await (window.client.room?.leave() ?? window.client.join(room, { slots: 0, key }));
+        },
+        { room, key },
+      );
       await expect.poll(() => epoch).toBeGreaterThan(before);
       await rest();
     },
@@ -107,7 +120,9 @@ test("the Go client exchanges audio and chat with a browser", async ({ sdkPerson
   const key = newRoomKey();
   const ada = await sdkPerson("Ada");
   await ada.join(room, { slots: 1, key });
-  const echo = spawn(ECHO, [`ws://127.0.0.1:${server.port}/v1/signal`, room, key], { stdio: ["ignore", "inherit", "inherit"] });
+  const echo = spawn(ECHO, [`ws://127.0.0.1:${server.port}/v1/signal`, room, key], {
+    stdio: ["ignore", "inherit", "inherit"],
+  });
   const exited = once(echo, "exit");
   try {
     await expectToHear(ada, [ada.tone]);
@@ -115,7 +130,9 @@ test("the Go client exchanges audio and chat with a browser", async ({ sdkPerson
       await window.room.chat("hello");
       await window.client.whisper([...window.room.participants.values()].at(-1)!.user, "psst");
     });
-    await expect.poll(() => ada.page.evaluate(() => window.room.messages.map(({ text }) => text).sort())).toEqual(["hello", "message: hello", "whisper: psst"]);
+    await expect
+      .poll(() => ada.page.evaluate(() => window.room.messages.map(({ text }) => text).sort()))
+      .toEqual(["hello", "message: hello", "whisper: psst"]);
   } finally {
     echo.kill();
     await exited;

@@ -8,70 +8,80 @@ import { expectToSee } from "../src/seeing.ts";
 
 /** Collects everything that a page sends to the server by HTTP, and all WebSocket frames. */
 function wiretap({ page }: Person, seen: string[]): void {
-  page.on("request", (request) => seen.push(request.url(), JSON.stringify(request.headers()), request.postData() ?? ""));
+  page.on("request", (request) =>
+    seen.push(request.url(), JSON.stringify(request.headers()), request.postData() ?? ""),
+  );
   page.on("websocket", (socket) => {
     socket.on("framesent", ({ payload }) => seen.push(String(payload)));
     socket.on("framereceived", ({ payload }) => seen.push(String(payload)));
   });
 }
 
-test("an encrypted room: one switch, a link, and nothing that the server can read", { tag: "@quick" }, async ({ person, server, room }) => {
-  const [ada, ben, cleo] = [await person("Ada"), await person("Ben"), await person("Cleo")];
-  const seen: string[] = [];
-  for (const someone of [ada, ben, cleo]) wiretap(someone, seen);
-  await ada.open(room);
-  await ada.get("lobby-other").click();
-  if (await ada.get("lobby-another").isVisible()) await ada.get("lobby-another").check();
-  await ada.get("lobby-room").fill(room);
-  await ada.get("encrypt").check();
-  await ada.join();
-  await expect(ada.get("encryption")).toHaveAttribute("data-state", "on");
-  await ada.say("said before Ben came");
-  await ada.get("copy-link").click();
-  const link = await ada.get("invite-link").inputValue();
-  await ada.page.keyboard.press("Escape");
-  expect(link).toMatch(new RegExp(`/r/${room}#k=[\\w-]{22}$`));
-  expect(ada.page.url()).toBe(link);
-  const key = link.slice(-22);
+test(
+  "an encrypted room: one switch, a link, and nothing that the server can read",
+  { tag: "@quick" },
+  async ({ person, server, room }) => {
+    const [ada, ben, cleo] = [await person("Ada"), await person("Ben"), await person("Cleo")];
+    const seen: string[] = [];
+    for (const someone of [ada, ben, cleo]) wiretap(someone, seen);
+    await ada.open(room);
+    await ada.get("lobby-other").click();
+    if (await ada.get("lobby-another").isVisible()) await ada.get("lobby-another").check();
+    await ada.get("lobby-room").fill(room);
+    await ada.get("encrypt").check();
+    await ada.join();
+    await expect(ada.get("encryption")).toHaveAttribute("data-state", "on");
+    await ada.say("said before Ben came");
+    await ada.get("copy-link").click();
+    const link = await ada.get("invite-link").inputValue();
+    await ada.page.keyboard.press("Escape");
+    expect(link).toMatch(new RegExp(`/r/${room}#k=[\\w-]{22}$`));
+    expect(ada.page.url()).toBe(link);
+    const key = link.slice(-22);
 
-  await test.step("people without the key see why they cannot join", async () => {
-    await cleo.open(room);
-    await expect(cleo.get("lobby-refused")).toHaveAttribute("data-reason", "key_required");
-    await cleo.open(room, key.slice(1));
-    await expect(cleo.get("lobby-refused")).toHaveAttribute("data-reason", "wrong_key");
-    await cleo.open(room, newRoomKey());
-    await cleo.get("lobby-name").fill("Cleo");
-    await cleo.get("join").click();
-    await expect(cleo.get("ended")).toHaveAttribute("data-reason", "wrong_key");
-  });
+    await test.step("people without the key see why they cannot join", async () => {
+      await cleo.open(room);
+      await expect(cleo.get("lobby-refused")).toHaveAttribute("data-reason", "key_required");
+      await cleo.open(room, key.slice(1));
+      await expect(cleo.get("lobby-refused")).toHaveAttribute("data-reason", "wrong_key");
+      await cleo.open(room, newRoomKey());
+      await cleo.get("lobby-name").fill("Cleo");
+      await cleo.get("join").click();
+      await expect(cleo.get("ended")).toHaveAttribute("data-reason", "wrong_key");
+    });
 
-  await ben.open(room, key);
-  await expect(ben.get("encryption-notice")).toBeVisible();
-  await ben.join();
-  await cleo.open(room, key);
-  await cleo.join("muted");
-  await Promise.all([expectToHearEachOther(ada, ben), expectToHear(cleo, [ada.tone, ben.tone])]);
+    await ben.open(room, key);
+    await expect(ben.get("encryption-notice")).toBeVisible();
+    await ben.join();
+    await cleo.open(room, key);
+    await cleo.join("muted");
+    await Promise.all([expectToHearEachOther(ada, ben), expectToHear(cleo, [ada.tone, ben.tone])]);
 
-  await test.step("chat has its history, and a whisper reaches only its recipient", async () => {
-    await ada.say("/w Ben for your eyes only");
-    await ada.say("said to everyone");
-    for (const someone of [ben, cleo]) {
-      await someone.openChat();
-      await expect(someone.get("chat-message")).toContainText(["said before Ben came", "said to everyone"]);
-    }
-    await expect(ben.get("whisper-message")).toContainText("for your eyes only");
-    await expect(cleo.get("chat")).not.toContainText("for your eyes only");
-  });
+    await test.step("chat has its history, and a whisper reaches only its recipient", async () => {
+      await ada.say("/w Ben for your eyes only");
+      await ada.say("said to everyone");
+      for (const someone of [ben, cleo]) {
+        await someone.openChat();
+        await expect(someone.get("chat-message")).toContainText(["said before Ben came", "said to everyone"]);
+      }
+      await expect(ben.get("whisper-message")).toContainText("for your eyes only");
+      await expect(cleo.get("chat")).not.toContainText("for your eyes only");
+    });
 
-  await ada.get("encryption").click();
-  await expect(ada.get("encryption-detail")).toContainText("independent audit");
-  expect(await violations(ada.page)).toEqual([]);
-  const everything = [...seen, server.log].join("\n");
-  expect(everything).toContain("e2ee1:");
-  for (const secret of [key, "said before", "said to everyone", "your eyes"]) expect(everything).not.toContain(secret);
-});
+    await ada.get("encryption").click();
+    await expect(ada.get("encryption-detail")).toContainText("independent audit");
+    expect(await violations(ada.page)).toEqual([]);
+    const everything = [...seen, server.log].join("\n");
+    expect(everything).toContain("e2ee1:");
+    for (const secret of [key, "said before", "said to everyone", "your eyes"])
+      expect(everything).not.toContain(secret);
+  },
+);
 
-test("in an encrypted room, video, screens and voice whispers continue across a reload and a kick", async ({ person, room }) => {
+test("in an encrypted room, video, screens and voice whispers continue across a reload and a kick", async ({
+  person,
+  room,
+}) => {
   const key = newRoomKey();
   const [ada, ben, cleo] = [await person("Ada"), await person("Ben"), await person("Cleo")];
   await ada.enter(room, "talk", key);
@@ -81,7 +91,10 @@ test("in an encrypted room, video, screens and voice whispers continue across a 
   await expectToSee(ben, [ada.picture]);
   await ada.get("camera").click();
   await ada.get("screen").click();
-  await Promise.all([expectToSee(ben, [ada.appearance.screen]), expectToHear(ben, [ada.tone, ada.appearance.screenTone])]);
+  await Promise.all([
+    expectToSee(ben, [ada.appearance.screen]),
+    expectToHear(ben, [ada.tone, ada.appearance.screenTone]),
+  ]);
   await ada.get("screen").click();
 
   await ada.openMenu(ben);
@@ -122,9 +135,16 @@ test("both sides of a call see one code, and a new one after a reload", async ({
   await ada.call(ben);
   await ben.accept();
   for (const reloads of [false, true]) {
-    if (reloads) await Promise.all([ben.page.reload(), expect(ada.get("toast")).toContainText("The verification code has changed")]);
+    if (reloads)
+      await Promise.all([
+        ben.page.reload(),
+        expect(ada.get("toast")).toContainText("The verification code has changed"),
+      ]);
     await expect(ben.get("encryption")).toHaveAttribute("data-code", /^\d{6}$/);
-    await expect(ada.get("encryption")).toHaveAttribute("data-code", (await ben.get("encryption").getAttribute("data-code"))!);
+    await expect(ada.get("encryption")).toHaveAttribute(
+      "data-code",
+      (await ben.get("encryption").getAttribute("data-code"))!,
+    );
     await expectToHearEachOther(ada, ben);
   }
   await ada.use("hang-up");
@@ -132,7 +152,11 @@ test("both sides of a call see one code, and a new one after a reload", async ({
 
 for (const [name, what, script] of [
   ["Olga", "has no encoded transforms", "delete window.RTCRtpScriptTransform"],
-  ["Wanda", "cannot load the worker", "window.Worker = class extends Worker { constructor() { super('/missing.js'); } }"],
+  [
+    "Wanda",
+    "cannot load the worker",
+    "window.Worker = class extends Worker { constructor() { super('/missing.js'); } }",
+  ],
 ] as const) {
   test(`a call with a browser that ${what} works, and both sides see that it is not encrypted`, async ({ person }) => {
     const [ada, ben] = [await person(`${name}'s friend`), await person(name)];
@@ -143,7 +167,11 @@ for (const [name, what, script] of [
     await ada.call(ben, "video");
     await ben.accept("video");
     for (const someone of [ada, ben]) await expect(someone.get("encryption")).toHaveText("Not encrypted");
-    await Promise.all([expectToHearEachOther(ada, ben), expectToSee(ada, [ben.picture]), expectToSee(ben, [ada.picture])]);
+    await Promise.all([
+      expectToHearEachOther(ada, ben),
+      expectToSee(ada, [ben.picture]),
+      expectToSee(ben, [ada.picture]),
+    ]);
     await ada.use("hang-up");
   });
 }
@@ -151,7 +179,10 @@ for (const [name, what, script] of [
 test.describe("with accounts", () => {
   test.use({ serverOptions: { flags: ["--limits=off"] } });
 
-  test("a signed-in user creates an encrypted room, whose key outlasts a reload and other pages", async ({ person, server }) => {
+  test("a signed-in user creates an encrypted room, whose key outlasts a reload and other pages", async ({
+    person,
+    server,
+  }) => {
     const [ada, ben] = [await person("Ada", { viewport: { width: 1280, height: 800 } }), await person("Ben")];
     await new House(server).settle(ada);
     await ada.get("first-room").click();

@@ -15,22 +15,36 @@ const WIDE = { width: 1280, height: 800 };
 test.use({ serverOptions: { flags: ["--limits=off", "--file-size=20MiB"] } });
 
 /** Renders a solid-color image of the given size in the browser. */
-async function picture(person: Person, name: string, width: number, height: number): Promise<{ name: string; mimeType: string; buffer: Buffer }> {
-  const url = await person.page.evaluate(([width, height]) => {
-    const canvas = Object.assign(document.createElement("canvas"), { width, height });
-    const context = canvas.getContext("2d")!;
-    context.fillStyle = "teal";
-    context.fillRect(0, 0, width!, height!);
-    return canvas.toDataURL("image/png");
-  }, [width, height]);
+async function picture(
+  person: Person,
+  name: string,
+  width: number,
+  height: number,
+): Promise<{ name: string; mimeType: string; buffer: Buffer }> {
+  const url = await person.page.evaluate(
+    ([width, height]) => {
+      const canvas = Object.assign(document.createElement("canvas"), { width, height });
+      const context = canvas.getContext("2d")!;
+      context.fillStyle = "teal";
+      context.fillRect(0, 0, width!, height!);
+      return canvas.toDataURL("image/png");
+    },
+    [width, height],
+  );
   return { name, mimeType: "image/png", buffer: Buffer.from(url.split(",")[1]!, "base64") };
 }
 
-const message = (person: Person, text: string | RegExp): Locator => person.get("chat-message").filter({ hasText: text });
+const message = (person: Person, text: string | RegExp): Locator =>
+  person.get("chat-message").filter({ hasText: text });
 const widthOf = (image: Locator) => image.evaluate((element) => (element as HTMLImageElement).naturalWidth);
 
 /** Sends an image, a file and text with one press of Enter, and waits until the recipient has all three. */
-async function sendBoth(from: Person, to: Person, text: string, as: "chat-message" | "whisper-message" = "chat-message"): Promise<void> {
+async function sendBoth(
+  from: Person,
+  to: Person,
+  text: string,
+  as: "chat-message" | "whisper-message" = "chat-message",
+): Promise<void> {
   const plan = { name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from("tea at four") };
   await from.get("attach-input").setInputFiles([await picture(from, "sea.png", 64, 48), plan]);
   await from.get("chat-input").fill(text);
@@ -53,7 +67,8 @@ async function expectToPlay(person: Person, tones: number[]): Promise<void> {
 /** Taps a button. On a loaded machine, a mouse click is slow enough to count as a long press. */
 const tap = (button: Locator) =>
   button.evaluate((element) => {
-    for (const type of ["pointerdown", "pointerup", "click"]) element.dispatchEvent(new PointerEvent(type, { bubbles: true }));
+    for (const type of ["pointerdown", "pointerup", "click"])
+      element.dispatchEvent(new PointerEvent(type, { bubbles: true }));
   });
 
 /** Ada creates a room, and both users open it. */
@@ -71,7 +86,9 @@ test("images and files can be sent, replied to and deleted", { tag: "@quick" }, 
 
   await test.step("several attachments with text", async () => {
     const plan = { name: "plan – 计划.txt", mimeType: "text/plain", buffer: Buffer.from("tea at four") };
-    await ada.get("attach-input").setInputFiles([await picture(ada, "sea.png", 1600, 900), await picture(ada, "cups.png", 300, 400), plan]);
+    await ada
+      .get("attach-input")
+      .setInputFiles([await picture(ada, "sea.png", 1600, 900), await picture(ada, "cups.png", 300, 400), plan]);
     await expect(ada.get("tray-item")).toHaveCount(3);
     await ada.get("chat-input").fill("The sea this morning");
     await ada.get("chat-input").press("Enter");
@@ -113,12 +130,15 @@ test("images and files can be sent, replied to and deleted", { tag: "@quick" }, 
     await clickTool(seen, "message-reply");
     await ben.get("chat-input").fill("Where is that?");
     await ben.get("chat-input").press("Enter");
-    await expect.poll(() => widthOf(message(ada, "Where is that?").getByTestId("answered").locator("img"))).toBeGreaterThan(0);
+    await expect
+      .poll(() => widthOf(message(ada, "Where is that?").getByTestId("answered").locator("img")))
+      .toBeGreaterThan(0);
   });
 
   await test.step("deleted files can no longer be downloaded", async () => {
     const address = (await seen.locator("img").first().getAttribute("src"))!;
-    const status = () => ben.page.evaluate(async (address) => (await fetch(address, { cache: "no-store" })).status, address);
+    const status = () =>
+      ben.page.evaluate(async (address) => (await fetch(address, { cache: "no-store" })).status, address);
     expect(await status()).toBe(200);
     await clickTool(message(ada, "The sea").first(), "message-more");
     await ada.get("message-delete").click();
@@ -147,7 +167,9 @@ test("text and files are sent together, regardless of earlier navigation", async
   await toRoom("den");
   await send("back from another room");
   await test.step("files selected before a reload", async () => {
-    await ada.get("attach-input").setInputFiles({ name: "before.txt", mimeType: "text/plain", buffer: Buffer.from("not sent yet") });
+    await ada
+      .get("attach-input")
+      .setInputFiles({ name: "before.txt", mimeType: "text/plain", buffer: Buffer.from("not sent yet") });
     await expect(ada.get("tray-item")).toHaveAttribute("data-state", "done");
     await ada.page.reload();
     await ada.expectConnected();
@@ -171,10 +193,19 @@ test("text and files are sent together, regardless of earlier navigation", async
   });
   await test.step("a new avatar appears immediately for the other user", async () => {
     const face = await picture(ada, "face.png", 64, 64);
-    await ada.page.evaluate(async (bytes) => {
-      await fetch("/v1/account/picture", { method: "PUT", body: new Uint8Array(bytes), headers: { "Content-Type": "image/png" } });
-    }, [...face.buffer]);
-    await expect(message(ben, "talking again").locator("xpath=ancestor::article").locator("header img")).toHaveAttribute("src", /\/v1\/pictures\//);
+    await ada.page.evaluate(
+      async (bytes) => {
+        await fetch("/v1/account/picture", {
+          method: "PUT",
+          body: new Uint8Array(bytes),
+          headers: { "Content-Type": "image/png" },
+        });
+      },
+      [...face.buffer],
+    );
+    await expect(
+      message(ben, "talking again").locator("xpath=ancestor::article").locator("header img"),
+    ).toHaveAttribute("src", /\/v1\/pictures\//);
   });
 });
 
@@ -182,15 +213,28 @@ test("an upload resumes after a disconnect, and its text waits for it", async ({
   const proxy = await Proxy.start(server.port);
   const ada = await person("Ada", { viewport: WIDE, origin: proxy.url });
   ada.watch.allow(/ERR_|WebSocket/);
-  await new House({ url: proxy.url, get log() { return server.log; } }).settle(ada);
+  await new House({
+    url: proxy.url,
+    get log() {
+      return server.log;
+    },
+  }).settle(ada);
   const [{ room }] = (await ask(ada.page, [["make_room", { name: "den" }]])) as [{ room: { conversation: string } }];
   await ada.page.locator('[data-testid=room-row][data-room="den"]').click();
   const devtools = await ada.page.context().newCDPSession(ada.page);
-  const limit = (uploadThroughput: number) => devtools.send("Network.emulateNetworkConditions", { offline: false, latency: 0, downloadThroughput: -1, uploadThroughput });
+  const limit = (uploadThroughput: number) =>
+    devtools.send("Network.emulateNetworkConditions", {
+      offline: false,
+      latency: 0,
+      downloadThroughput: -1,
+      uploadThroughput,
+    });
   await limit(500_000);
 
   const content = randomBytes(3_000_000);
-  await ada.get("attach-input").setInputFiles({ name: "film.bin", mimeType: "application/octet-stream", buffer: content });
+  await ada
+    .get("attach-input")
+    .setInputFiles({ name: "film.bin", mimeType: "application/octet-stream", buffer: content });
   await ada.get("chat-input").fill("slow but sure");
   await ada.get("chat-input").press("Enter");
   const sending = message(ada, "slow but sure");
@@ -202,7 +246,9 @@ test("an upload resumes after a disconnect, and its text waits for it", async ({
   proxy.mend();
   await expect(sending).toHaveAttribute("data-status", "sent");
 
-  const [{ posts }] = (await ask(ada.page, [["posts", { conversation: room.conversation }]])) as [{ posts: { files: { id: string }[] }[] }];
+  const [{ posts }] = (await ask(ada.page, [["posts", { conversation: room.conversation }]])) as [
+    { posts: { files: { id: string }[] }[] },
+  ];
   const hash = await ada.page.evaluate(async (id) => {
     const digest = await crypto.subtle.digest("SHA-256", await (await fetch(`/v1/files/${id}`)).arrayBuffer());
     return [...new Uint8Array(digest)].map((byte) => byte.toString(16).padStart(2, "0")).join("");
@@ -218,12 +264,14 @@ test("rejected files get a clear error, and the rest are sent", async ({ person,
   await ada.page.locator('[data-testid=room-row][data-room="den"]').click();
   ada.watch.allow(/status of 4\d\d/);
   const item = (name: string) => ada.page.locator(`[data-testid=tray-item][data-name="${name}"]`);
-  await ada.get("attach-input").setInputFiles([
-    { name: "holiday.mov", mimeType: "video/quicktime", buffer: Buffer.alloc(21 << 20) },
-    { name: "broken.png", mimeType: "image/png", buffer: Buffer.from("no picture") },
-    await picture(ada, "fine.png", 64, 64),
-    ...Array.from({ length: 10 }, (_, i) => ({ name: `${i}.txt`, mimeType: "text/plain", buffer: Buffer.alloc(i) })),
-  ]);
+  await ada
+    .get("attach-input")
+    .setInputFiles([
+      { name: "holiday.mov", mimeType: "video/quicktime", buffer: Buffer.alloc(21 << 20) },
+      { name: "broken.png", mimeType: "image/png", buffer: Buffer.from("no picture") },
+      await picture(ada, "fine.png", 64, 64),
+      ...Array.from({ length: 10 }, (_, i) => ({ name: `${i}.txt`, mimeType: "text/plain", buffer: Buffer.alloc(i) })),
+    ]);
   await expect(item("holiday.mov")).toContainText("File too large. The limit is 21 MB.");
   await expect(item("fine.png")).toHaveAttribute("data-state", "done");
   await expect(ada.get("tray-later")).toHaveText("You can attach 10 files per message. These 2 go with your next one.");
@@ -325,8 +373,13 @@ test("voice message: hold to record, slide to discard, release to stop, play", a
 test("a user exports everything they sent as one file", async ({ person, server }) => {
   const [ada, ben] = [await person("Ada", { viewport: WIDE }), await person("Ben", { viewport: WIDE })];
   await twoInDen(new House(server), ada, ben);
-  for (const [who, content] of [[ada, "tea at four"], [ben, "coffee at five"]] as const) {
-    await who.get("attach-input").setInputFiles({ name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from(content) });
+  for (const [who, content] of [
+    [ada, "tea at four"],
+    [ben, "coffee at five"],
+  ] as const) {
+    await who
+      .get("attach-input")
+      .setInputFiles({ name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from(content) });
     await expect(who.get("tray-item")).toHaveCount(1);
     await who.get("chat-input").press("Enter");
     await expect(who.get("tray")).toHaveCount(0);

@@ -15,66 +15,71 @@ const write = async (person: Person, text: string) => {
   await person.get("chat-input").fill(text);
   await person.get("chat-input").press("Enter");
 };
-const message = (person: Person, text: string | RegExp): Locator => person.get("chat-message").filter({ hasText: text });
+const message = (person: Person, text: string | RegExp): Locator =>
+  person.get("chat-message").filter({ hasText: text });
 const openMenu = (person: Person, text: string) => clickTool(message(person, text), "message-more");
 
-test("two users post, reply, edit, react and delete in a persistent room and stay in sync", { tag: "@quick" }, async ({ person, server }) => {
-  const house = new House(server);
-  const [ada, ben] = [await person("Ada", { viewport: WIDE }), await person("Ben", { viewport: WIDE })];
-  await house.settle(ada);
-  await ada.get("first-room").click();
-  await ada.get("new-room-name").fill("tea kitchen");
-  await ada.get("make-room").click();
-  await expect(ada.get("read-room")).toHaveAttribute("data-room", "tea-kitchen");
-  await write(ada, "The **kettle** is on");
-  await expect(message(ada, "The kettle is on")).toHaveAttribute("data-status", "sent");
+test(
+  "two users post, reply, edit, react and delete in a persistent room and stay in sync",
+  { tag: "@quick" },
+  async ({ person, server }) => {
+    const house = new House(server);
+    const [ada, ben] = [await person("Ada", { viewport: WIDE }), await person("Ben", { viewport: WIDE })];
+    await house.settle(ada);
+    await ada.get("first-room").click();
+    await ada.get("new-room-name").fill("tea kitchen");
+    await ada.get("make-room").click();
+    await expect(ada.get("read-room")).toHaveAttribute("data-room", "tea-kitchen");
+    await write(ada, "The **kettle** is on");
+    await expect(message(ada, "The kettle is on")).toHaveAttribute("data-status", "sent");
 
-  await house.settle(ben);
-  await ben.page.locator('[data-testid=room-row][data-room="tea-kitchen"]').click();
-  await expect(message(ben, "The kettle is on").locator("strong")).toHaveText("kettle");
+    await house.settle(ben);
+    await ben.page.locator('[data-testid=room-row][data-room="tea-kitchen"]').click();
+    await expect(message(ben, "The kettle is on").locator("strong")).toHaveText("kettle");
 
-  await test.step("a reply quotes the original", async () => {
-    await clickTool(message(ben, "kettle"), "message-reply");
-    await expect(ben.get("answer-target")).toContainText("Ada");
-    await write(ben, "Coming!");
-    await expect(message(ada, "Coming!").getByTestId("answered")).toContainText("kettle");
-  });
+    await test.step("a reply quotes the original", async () => {
+      await clickTool(message(ben, "kettle"), "message-reply");
+      await expect(ben.get("answer-target")).toContainText("Ada");
+      await write(ben, "Coming!");
+      await expect(message(ada, "Coming!").getByTestId("answered")).toContainText("kettle");
+    });
 
-  await test.step("reactions are counted, and a click removes one", async () => {
-    await openMenu(ada, "Coming!");
-    await ada.get("quick-reaction").first().click();
-    const reaction = message(ben, "Coming!").getByTestId("reaction");
-    await expect(reaction).toHaveText(/1$/);
-    await reaction.click();
-    await expect(message(ada, "Coming!").getByTestId("reaction")).toHaveText(/2$/);
-    await reaction.click();
-    await expect(message(ada, "Coming!").getByTestId("reaction")).toHaveText(/1$/);
-  });
+    await test.step("reactions are counted, and a click removes one", async () => {
+      await openMenu(ada, "Coming!");
+      await ada.get("quick-reaction").first().click();
+      const reaction = message(ben, "Coming!").getByTestId("reaction");
+      await expect(reaction).toHaveText(/1$/);
+      await reaction.click();
+      await expect(message(ada, "Coming!").getByTestId("reaction")).toHaveText(/2$/);
+      await reaction.click();
+      await expect(message(ada, "Coming!").getByTestId("reaction")).toHaveText(/1$/);
+    });
 
-  await test.step("ArrowUp edits the user's last message", async () => {
-    await ben.get("chat-input").press("ArrowUp");
-    await expect(ben.get("chat-input")).toHaveValue("Coming!");
-    await write(ben, "Coming at eight");
-    await expect(message(ada, "Coming at eight")).toContainText("edited");
-  });
+    await test.step("ArrowUp edits the user's last message", async () => {
+      await ben.get("chat-input").press("ArrowUp");
+      await expect(ben.get("chat-input")).toHaveValue("Coming!");
+      await write(ben, "Coming at eight");
+      await expect(message(ada, "Coming at eight")).toContainText("edited");
+    });
 
-  await test.step("the typing indicator appears", async () => {
-    // The indicator expires, so Ben keeps typing until Ada has seen it.
-    await expect(async () => {
-      await ben.get("chat-input").pressSequentially("wait ");
-      await expect(ada.get("typing")).toContainText("Ben", { timeout: 1000 });
-    }).toPass();
-    await ben.get("chat-input").fill("");
-  });
+    await test.step("the typing indicator appears", async () => {
+      // The indicator expires, so Ben keeps typing until Ada has seen it.
+      await expect(async () => {
+        await ben.get("chat-input").pressSequentially("wait ");
+        await expect(ada.get("typing")).toContainText("Ben", { timeout: 1000 });
+      }).toPass();
+      await ben.get("chat-input").fill("");
+    });
 
-  await test.step("a deleted message disappears for everyone", async () => {
-    await openMenu(ben, "Coming at eight");
-    await ben.get("message-delete").click();
-    await ben.get("confirm").click();
-    await expect(message(ada, "Coming at eight")).toHaveCount(0);
-    await expect(message(ada, "This message was deleted")).toHaveCount(1);
-  });
-});
+    await test.step("a deleted message disappears for everyone", async () => {
+      await openMenu(ben, "Coming at eight");
+      await ben.get("message-delete").click();
+      await ben.get("confirm").click();
+      await expect(message(ada, "Coming at eight")).toHaveCount(0);
+      await expect(message(ada, "This message was deleted")).toHaveCount(1);
+    });
+  },
+);
 
 test("unread counts sync across devices, and a mention counts in a room", async ({ person, server }) => {
   const house = new House(server);
@@ -92,12 +97,14 @@ test("unread counts sync across devices, and a mention counts in a room", async 
     await expect(ada.get("read-conversation")).toHaveAttribute("data-name", "Ben");
     await write(ada, "one");
     await write(ada, "two");
-    for (const page of [ben.page, phone]) await expect(page.getByTestId("message-row").getByTestId("unread-count")).toContainText("2");
+    for (const page of [ben.page, phone])
+      await expect(page.getByTestId("message-row").getByTestId("unread-count")).toContainText("2");
     await expect(ada.get("latest")).toHaveText("You: two");
     await ben.get("message-row").click();
     await expect(ben.get("unread-line")).toBeVisible();
     await expect(message(ben, "two")).toBeVisible();
-    for (const page of [ben.page, phone]) await expect(page.getByTestId("message-row").getByTestId("unread-count")).toHaveCount(0);
+    for (const page of [ben.page, phone])
+      await expect(page.getByTestId("message-row").getByTestId("unread-count")).toHaveCount(0);
   });
 
   await test.step("a mention in a previously opened room", async () => {
@@ -118,12 +125,23 @@ test("unread counts sync across devices, and a mention counts in a room", async 
   });
 });
 
-test("scrolling back through 250 messages never jumps, and search shows a result in context", async ({ person, server }) => {
+test("scrolling back through 250 messages never jumps, and search shows a result in context", async ({
+  person,
+  server,
+}) => {
   const ada = await person("Ada", { viewport: WIDE });
   await new House(server).settle(ada);
-  const [{ room }] = (await ask(ada.page, [["make_room", { name: "archive" }]])) as [{ room: { conversation: string } }];
-  const texts = Array.from({ length: 250 }, (_, i) => `line ${i + 1}${i % 7 === 0 ? "\n- with\n- a list" : ""}${i === 41 ? " 周四的读书会" : ""}`);
-  await ask(ada.page, texts.map((text) => ["post", { conversation: room.conversation, text }]));
+  const [{ room }] = (await ask(ada.page, [["make_room", { name: "archive" }]])) as [
+    { room: { conversation: string } },
+  ];
+  const texts = Array.from(
+    { length: 250 },
+    (_, i) => `line ${i + 1}${i % 7 === 0 ? "\n- with\n- a list" : ""}${i === 41 ? " 周四的读书会" : ""}`,
+  );
+  await ask(
+    ada.page,
+    texts.map((text) => ["post", { conversation: room.conversation, text }]),
+  );
   await ada.page.goto(`${server.url}/r/archive`);
   const line = (seq: number) => ada.page.locator(`[data-testid=chat-message][data-seq="${seq}"]`);
   await expect(line(250)).toBeInViewport();
@@ -142,7 +160,12 @@ test("scrolling back through 250 messages never jumps, and search shows a result
       // Long enough for older messages to load.
       for (let frames = 0; frames < 6; frames++) await new Promise(requestAnimationFrame);
       const same = log.querySelector(`[data-key="${seen.dataset["key"]}"]`)!;
-      return { by: same.getBoundingClientRect().top - before, scrolled, first: Number(log.querySelector<HTMLElement>("[data-seq]")!.dataset["seq"]), top: log.scrollTop };
+      return {
+        by: same.getBoundingClientRect().top - before,
+        scrolled,
+        first: Number(log.querySelector<HTMLElement>("[data-seq]")!.dataset["seq"]),
+        top: log.scrollTop,
+      };
     });
     expect(Math.abs(moved.by - moved.scrolled)).toBeLessThan(2);
     first = moved.top === 0 ? moved.first : Math.max(2, moved.first);
@@ -170,7 +193,10 @@ test("voice continues while browsing other rooms, and opening a room does not jo
   const house = new House(server);
   const [ada, ben] = [await person("Ada", { viewport: WIDE }), await person("Ben", { viewport: WIDE })];
   await house.settle(ada);
-  await ask(ada.page, [["make_room", { name: "den" }], ["make_room", { name: "attic" }]]);
+  await ask(ada.page, [
+    ["make_room", { name: "den" }],
+    ["make_room", { name: "attic" }],
+  ]);
   await house.settle(ben, "/r/den");
   const row = (room: string) => ada.page.locator(`[data-testid=room-row][data-room="${room}"]`);
 
@@ -187,7 +213,9 @@ test("voice continues while browsing other rooms, and opening a room does not jo
     await ada.get("home-settings").click();
     await ada.get("settings-try").click();
     const meter = ada.get("settings-meter");
-    await expect.poll(async () => Number(await meter.getAttribute("aria-valuenow")), { message: "microphone level" }).toBeGreaterThan(0);
+    await expect
+      .poll(async () => Number(await meter.getAttribute("aria-valuenow")), { message: "microphone level" })
+      .toBeGreaterThan(0);
     await ada.get("settings-try-camera").click();
     await expect.poll(() => page.evaluate(() => window.videoInstrument.ownSeen())).toEqual([ada.picture]);
     await page.keyboard.press("Escape");
@@ -259,11 +287,16 @@ test("phone: bottom navigation, full-screen rooms and persistent voice controls"
 
   await test.step("one swipe switches between participants and chat", async () => {
     const swipe = (from: number, to: number) =>
-      ada.get("room").evaluate((room, [from, to]) => {
-        const touch = (clientX: number) => new Touch({ identifier: 1, target: room, clientX, clientY: 300 });
-        room.dispatchEvent(new TouchEvent("touchstart", { touches: [touch(from!)], changedTouches: [touch(from!)], bubbles: true }));
-        room.dispatchEvent(new TouchEvent("touchend", { touches: [], changedTouches: [touch(to!)], bubbles: true }));
-      }, [from, to]);
+      ada.get("room").evaluate(
+        (room, [from, to]) => {
+          const touch = (clientX: number) => new Touch({ identifier: 1, target: room, clientX, clientY: 300 });
+          room.dispatchEvent(
+            new TouchEvent("touchstart", { touches: [touch(from!)], changedTouches: [touch(from!)], bubbles: true }),
+          );
+          room.dispatchEvent(new TouchEvent("touchend", { touches: [], changedTouches: [touch(to!)], bubbles: true }));
+        },
+        [from, to],
+      );
     await swipe(300, 100);
     await expect(ada.get("chat")).toBeVisible();
     await write(ada, "from the phone");
@@ -276,7 +309,9 @@ test("phone: bottom navigation, full-screen rooms and persistent voice controls"
   await expect(ada.get("voice-bar")).toContainText("den");
   await ada.get("tab-messages").click();
   await expect(ada.get("voice-bar")).toBeVisible();
-  expect(await ada.page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth)).toBeLessThanOrEqual(0);
+  expect(
+    await ada.page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth),
+  ).toBeLessThanOrEqual(0);
   await ada.get("voice-room").click();
   await expect(ada.get("room-name")).toHaveText("den");
 });
@@ -307,7 +342,10 @@ test("with many rooms, the open room, unread rooms and all users stay reachable"
   const house = new House(server);
   const [ada, ben] = [await person("Ada", { viewport: WIDE }), await person("Ben", { viewport: WIDE })];
   await house.settle(ada);
-  await ask(ada.page, Array.from({ length: 40 }, (_, i) => ["make_room", { name: `room-${10 + i}` }] as const));
+  await ask(
+    ada.page,
+    Array.from({ length: 40 }, (_, i) => ["make_room", { name: `room-${10 + i}` }] as const),
+  );
   await house.settle(ben);
   await ask(ben.page, [["change_account", { about: "Brews the tea" }]]);
 

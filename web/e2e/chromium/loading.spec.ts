@@ -20,7 +20,10 @@ for (const [locale, budget] of Object.entries(BUDGETS)) {
 /** Fails the requests for a chunk, and the probes for the server, as in a network outage. Returns a function that ends it. */
 async function lose({ page, watch }: Person, chunk: string): Promise<() => Promise<void>> {
   watch.allow(/ERR_FAILED/);
-  await page.route((url) => url.pathname === "/" || url.pathname.startsWith(`/assets/${chunk}-`), (route) => route.abort());
+  await page.route(
+    (url) => url.pathname === "/" || url.pathname.startsWith(`/assets/${chunk}-`),
+    (route) => route.abort(),
+  );
   return () => page.unrouteAll();
 }
 
@@ -45,7 +48,9 @@ test("a chunk that an upgrade has removed does not interrupt a room", async ({ p
   await ben.enter(room);
   ada.watch.allow(/404/);
   await ada.page.route("**/assets/*", (route) => route.fulfill({ status: 404 }));
-  await ada.page.route(`${server.url}/`, (route) => route.fulfill({ contentType: "text/html", body: "<title>A newer release</title>" }));
+  await ada.page.route(`${server.url}/`, (route) =>
+    route.fulfill({ contentType: "text/html", body: "<title>A newer release</title>" }),
+  );
   await ada.page.evaluate(() => (document.body.dataset["loaded"] = "once"));
   await ada.get("settings").click();
   await ada.get("settings-noise-strong").check();

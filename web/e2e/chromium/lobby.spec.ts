@@ -1,13 +1,19 @@
 import { boxOf, overlap } from "../src/geometry.ts";
 import { expect, test } from "../src/fixtures.ts";
 
-test("the lobby confirms microphone input, a room link offers only that room, and the name is remembered", async ({ person, room }) => {
+test("the lobby confirms microphone input, a room link offers only that room, and the name is remembered", async ({
+  person,
+  room,
+}) => {
   const ada = await person("Ada");
   await ada.open(room);
   // Microphone permission is already granted, so capture starts immediately.
   await expect(ada.get("lobby-verdict")).toHaveAttribute("data-heard", "true");
   await expect.poll(async () => Number(await ada.get("lobby-meter").getAttribute("aria-valuenow"))).toBeGreaterThan(5);
-  await expect(ada.get("lobby-microphone").locator("option")).toContainText(["Fake Audio Input 1", "Fake Audio Input 2"]);
+  await expect(ada.get("lobby-microphone").locator("option")).toContainText([
+    "Fake Audio Input 1",
+    "Fake Audio Input 2",
+  ]);
 
   await expect(ada.page.getByRole("heading", { level: 1 })).toContainText(room);
   await expect(ada.get("lobby-room")).toHaveCount(0);
@@ -17,19 +23,23 @@ test("the lobby confirms microphone input, a room link offers only that room, an
   await expect(ada.get("lobby-name")).toHaveValue("Ada");
 });
 
-test("a denied microphone shows help; Join enters muted without it and shows a notice", { tag: "@browser" }, async ({ person, room }) => {
-  const ada = await person("Ada", { microphone: false });
-  await ada.open(room);
-  await ada.get("lobby-check").click(); // permission has not been requested yet
-  await expect(ada.get("microphone-help")).toHaveAttribute("data-problem", "denied");
-  await ada.get("lobby-name").fill("Ada");
-  await ada.join();
-  await expect(ada.get("mute")).toHaveAttribute("aria-pressed", "true");
-  await expect(ada.tile(ada)).toHaveAttribute("data-muted", "true");
-  await expect(ada.get("without-microphone")).toContainText("Your microphone is blocked, so you’re muted.");
-  await ada.get("mute").click();
-  await expect(ada.get("microphone-dialog")).toBeVisible();
-});
+test(
+  "a denied microphone shows help; Join enters muted without it and shows a notice",
+  { tag: "@browser" },
+  async ({ person, room }) => {
+    const ada = await person("Ada", { microphone: false });
+    await ada.open(room);
+    await ada.get("lobby-check").click(); // permission has not been requested yet
+    await expect(ada.get("microphone-help")).toHaveAttribute("data-problem", "denied");
+    await ada.get("lobby-name").fill("Ada");
+    await ada.join();
+    await expect(ada.get("mute")).toHaveAttribute("aria-pressed", "true");
+    await expect(ada.tile(ada)).toHaveAttribute("data-muted", "true");
+    await expect(ada.get("without-microphone")).toContainText("Your microphone is blocked, so you’re muted.");
+    await ada.get("mute").click();
+    await expect(ada.get("microphone-dialog")).toBeVisible();
+  },
+);
 
 test("a missing microphone shows help", async ({ person, room }) => {
   const ada = await person("Ada");
@@ -50,23 +60,27 @@ test("an insecure origin shows help", async ({ person, room, server }) => {
   await expect(ada.get("microphone-help")).toHaveAttribute("data-problem", "insecure");
 });
 
-test("Chinese is selected by browser language or by the language switch", { tag: "@quick" }, async ({ person, room }) => {
-  const ada = await person("小明", { locale: "zh-CN" });
-  await ada.open(room);
-  await expect(ada.page.locator("html")).toHaveAttribute("lang", /^zh/);
-  await expect(ada.get("join")).toHaveText(/\p{Script=Han}/u);
-  await ada.join();
-  await expect(ada.tile(ada)).toBeVisible();
+test(
+  "Chinese is selected by browser language or by the language switch",
+  { tag: "@quick" },
+  async ({ person, room }) => {
+    const ada = await person("小明", { locale: "zh-CN" });
+    await ada.open(room);
+    await expect(ada.page.locator("html")).toHaveAttribute("lang", /^zh/);
+    await expect(ada.get("join")).toHaveText(/\p{Script=Han}/u);
+    await ada.join();
+    await expect(ada.tile(ada)).toBeVisible();
 
-  const ben = await person("Ben");
-  await ben.open(room);
-  await expect(ben.get("join")).toHaveText(/[A-Za-z]/);
-  const language = ben.get("language");
-  if ((await language.evaluate((element) => element.tagName)) === "SELECT") await language.selectOption("zh-CN");
-  else await language.click();
-  await expect(ben.get("join")).toHaveText(/\p{Script=Han}/u);
-  await expect(ben.page.locator("html")).toHaveAttribute("lang", /^zh/);
-});
+    const ben = await person("Ben");
+    await ben.open(room);
+    await expect(ben.get("join")).toHaveText(/[A-Za-z]/);
+    const language = ben.get("language");
+    if ((await language.evaluate((element) => element.tagName)) === "SELECT") await language.selectOption("zh-CN");
+    else await language.click();
+    await expect(ben.get("join")).toHaveText(/\p{Script=Han}/u);
+    await expect(ben.page.locator("html")).toHaveAttribute("lang", /^zh/);
+  },
+);
 
 test("keyboard-only use from the lobby to leaving", { tag: "@quick" }, async ({ person, room }) => {
   const ada = await person("Ada");
@@ -102,7 +116,8 @@ test("keyboard-only use from the lobby to leaving", { tag: "@quick" }, async ({ 
     await keyboard.press("Enter");
     await expect(ada.get("chat-message").last()).toContainText(text);
   }
-  for (const control of ["camera", "screen", "hand", "deafen"]) await expect(ada.get(control)).toHaveAttribute("aria-pressed", "false");
+  for (const control of ["camera", "screen", "hand", "deafen"])
+    await expect(ada.get(control)).toHaveAttribute("aria-pressed", "false");
   await expect(ada.get("mute")).toHaveAttribute("aria-pressed", "true");
 
   await focusReaches("leave");
@@ -112,7 +127,8 @@ test("keyboard-only use from the lobby to leaving", { tag: "@quick" }, async ({ 
 
 test("portrait phone and 200% zoom: nothing overflows or covers a field", async ({ person, room }) => {
   const ada = await person("Ada", { viewport: { width: 360, height: 640 } });
-  const overflow = () => ada.page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+  const overflow = () =>
+    ada.page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
   await ada.open(room);
   expect(await overflow()).toBeLessThanOrEqual(0);
   await ada.join();

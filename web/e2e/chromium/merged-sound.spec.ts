@@ -21,7 +21,10 @@ async function expectPackets(person: SDKPerson, speaker: SDKPerson, packets: "me
 
 const mute = (person: SDKPerson, muted: boolean) => person.page.evaluate((muted) => window.room.setMuted(muted), muted);
 
-test("muted participants in a large room receive merged packets, and toggling mute causes no concealment", async ({ sdkPerson, room }) => {
+test("muted participants in a large room receive merged packets, and toggling mute causes no concealment", async ({
+  sdkPerson,
+  room,
+}) => {
   const [ada, ben] = [await sdkPerson("Ada"), await sdkPerson("Ben")];
   await ben.talk(false);
   await ada.join(room, { slots: 1 });

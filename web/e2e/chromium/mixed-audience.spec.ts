@@ -9,12 +9,21 @@ test.use({ serverOptions: { flags: ["--mix-above=1"] } });
 const getsMix = (person: SDKPerson) => person.page.evaluate(() => window.room.slots.some((slot) => slot.mix));
 
 const speaking = (person: SDKPerson) =>
-  person.page.evaluate(() => [...window.room.participants.values()].filter(({ id }) => window.room.isSpeaking(id)).map(({ name }) => name));
+  person.page.evaluate(() =>
+    [...window.room.participants.values()].filter(({ id }) => window.room.isSpeaking(id)).map(({ name }) => name),
+  );
 
 const setVolume = (person: SDKPerson, of: SDKPerson, volume: number) =>
-  person.page.evaluate(([who, volume]) => window.room.setVolume([...window.room.participants.values()].find(({ name }) => name === who)!.id, volume), [of.name, volume] as const);
+  person.page.evaluate(
+    ([who, volume]) =>
+      window.room.setVolume([...window.room.participants.values()].find(({ name }) => name === who)!.id, volume),
+    [of.name, volume] as const,
+  );
 
-test("a listener hears the mix, sees who speaks, and leaves it to change a volume or to speak", async ({ sdkPerson, room }) => {
+test("a listener hears the mix, sees who speaks, and leaves it to change a volume or to speak", async ({
+  sdkPerson,
+  room,
+}) => {
   const [ada, ben, cem] = [await sdkPerson("Ada"), await sdkPerson("Ben"), await sdkPerson("Cem")];
   for (const speaker of [ada, ben]) await speaker.join(room, { slots: 4 });
   await cem.join(room, { slots: 4, muted: true });

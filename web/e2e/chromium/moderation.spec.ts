@@ -80,7 +80,11 @@ test.describe("with tokens", () => {
   test.use({ serverOptions: { flags: [`--api-key=${API_KEY.id}:${API_KEY.secret}`] } });
 
   test("a host's invite link admits users unless the room is locked", async ({ person, room, server }) => {
-    const [ada, ben, cleo] = [await person("Ada", { token: accessToken("ada", "Ada", "host") }), await person("Ben"), await person("Cleo")];
+    const [ada, ben, cleo] = [
+      await person("Ada", { token: accessToken("ada", "Ada", "host") }),
+      await person("Ben"),
+      await person("Cleo"),
+    ];
     await ada.enter(room);
 
     await ben.page.goto(`${server.url}/r/${room}`);
@@ -120,7 +124,10 @@ test.describe("with tokens", () => {
   });
 });
 
-test("participants moved by a host can talk immediately, keep their mute state and can go back", async ({ person, room }) => {
+test("participants moved by a host can talk immediately, keep their mute state and can go back", async ({
+  person,
+  room,
+}) => {
   const [ada, ben, cleo] = [await person("Ada"), await person("Ben"), await person("Cleo")];
   const other = `${room}-garden`;
   for (const one of [ada, ben]) await one.enter(room);

@@ -8,8 +8,15 @@ const [left, right] = [440, 1000];
 /** The browser's encoder bitrate in kbit/s. */
 const bitRate = ({ page }: Person) =>
   page.evaluate(async () => {
-    const stats = [...(await window.instrument.connections.at(-1)!.getStats()).values()] as { kind?: string; targetBitrate?: number; type: string; packetsSent?: number }[];
-    const sent = stats.filter(({ kind, type }) => kind === "audio" && type === "outbound-rtp").sort((a, b) => b.packetsSent! - a.packetsSent!);
+    const stats = [...(await window.instrument.connections.at(-1)!.getStats()).values()] as {
+      kind?: string;
+      targetBitrate?: number;
+      type: string;
+      packetsSent?: number;
+    }[];
+    const sent = stats
+      .filter(({ kind, type }) => kind === "audio" && type === "outbound-rtp")
+      .sort((a, b) => b.packetsSent! - a.packetsSent!);
     return sent[0]!.targetBitrate! / 1000;
   });
 
@@ -35,7 +42,11 @@ test("music mode sends stereo at the room's bitrate without interrupting the cal
     await ada.get("settings").click();
     await expect(ada.get("settings-noise-strong")).toBeDisabled();
     await ada.get("settings-general").click();
-    for (const [chosen, music, voice] of [["256", 256, 32], ["16", 16, 16], ["64", 64, 32]] as const) {
+    for (const [chosen, music, voice] of [
+      ["256", 256, 32],
+      ["16", 16, 16],
+      ["64", 64, 32],
+    ] as const) {
       await ada.get("settings-quality").selectOption(chosen);
       await expect.poll(() => bitRate(ada)).toBe(music);
       await expect.poll(() => bitRate(ben)).toBe(voice);
@@ -58,6 +69,9 @@ test("music mode sends stereo at the room's bitrate without interrupting the cal
     await ada.get("stop-music").click();
     await expect(ada.get("music-on")).toHaveCount(0);
     await expect.poll(() => bitRate(ada)).toBe(32);
-    await expect.poll(sides, { message: "voice is mono" }).toEqual([[left, right], [left, right]]);
+    await expect.poll(sides, { message: "voice is mono" }).toEqual([
+      [left, right],
+      [left, right],
+    ]);
   });
 });

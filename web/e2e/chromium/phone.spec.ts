@@ -10,10 +10,22 @@ test.use({
     const trunk = createSocket("udp4", (message, from) => {
       const request = message.toString();
       const headers = request.split("\r\n").filter((line) => /^(Via|From|To|Call-ID|CSeq):/.test(line));
-      if (request.startsWith("INVITE")) trunk.send(["SIP/2.0 486 Busy Here", ...headers, "Content-Length: 0", "", ""].join("\r\n"), from.port, from.address);
+      if (request.startsWith("INVITE"))
+        trunk.send(
+          ["SIP/2.0 486 Busy Here", ...headers, "Content-Length: 0", "", ""].join("\r\n"),
+          from.port,
+          from.address,
+        );
     });
     await once(trunk.bind(0, "127.0.0.1"), "listening");
-    await use({ flags: [`--sip-trunk=sip:127.0.0.1:${trunk.address().port}`, "--sip-listen=127.0.0.1:0", "--sip-number=+1 555 0199", "--sip-dial-prefix=+1555"] });
+    await use({
+      flags: [
+        `--sip-trunk=sip:127.0.0.1:${trunk.address().port}`,
+        "--sip-listen=127.0.0.1:0",
+        "--sip-number=+1 555 0199",
+        "--sip-dial-prefix=+1555",
+      ],
+    });
     trunk.close();
   },
 });
@@ -41,7 +53,10 @@ test("a host switches dial-in on and calls a phone, and invitations have the PIN
 
   await ben.get("copy-link").click();
   await expect(ben.get("dial-in-pin")).toHaveText(pin);
-  await expect(ben.page.getByRole("link", { name: "+1 555 0199" })).toHaveAttribute("href", `tel:+15550199,,${pin.replace(/\D/g, "")}%23`);
+  await expect(ben.page.getByRole("link", { name: "+1 555 0199" })).toHaveAttribute(
+    "href",
+    `tel:+15550199,,${pin.replace(/\D/g, "")}%23`,
+  );
   await expect(ben.get("dial-in-switch")).toHaveCount(0);
   await expect(ben.get("phone-number")).toHaveCount(0);
 });

@@ -19,7 +19,12 @@ async function signInThere({ page }: Person, login: string): Promise<void> {
   await page.getByRole("button", { name: "Sign in" }).click();
 }
 
-test("a user signs in through an OIDC provider that starts late, and returns to where they were", async ({ person, server, provider, room }) => {
+test("a user signs in through an OIDC provider that starts late, and returns to where they were", async ({
+  person,
+  server,
+  provider,
+  room,
+}) => {
   const mira = await person("Mira");
   mira.watch.allow(new RegExp(provider.url));
   await mira.open(room);
@@ -42,7 +47,8 @@ test("a user signs in through an OIDC provider that starts late, and returns to 
 });
 
 const revalidating = test.extend({
-  serverOptions: async ({ provider }, use) => use({ flags: [...provider.flags, "--oidc-scope=profile,offline_access", "--oidc-revalidate=1s"] }),
+  serverOptions: async ({ provider }, use) =>
+    use({ flags: [...provider.flags, "--oidc-scope=profile,offline_access", "--oidc-revalidate=1s"] }),
 });
 
 revalidating("a user who is disabled at the provider is signed out", async ({ person, server, provider }) => {

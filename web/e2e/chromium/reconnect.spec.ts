@@ -59,7 +59,11 @@ test.describe("with a 3 s grace period", () => {
     }
   });
 
-  test("recovers from a signaling and media outage; a crashed page shows as reconnecting, then leaves", async ({ person, room, server }) => {
+  test("recovers from a signaling and media outage; a crashed page shows as reconnecting, then leaves", async ({
+    person,
+    room,
+    server,
+  }) => {
     const [ada, ben] = [await person("Ada"), await person("Ben")];
     for (const someone of [ada, ben]) someone.watch.allow(LOST);
     await ada.enter(room);
@@ -80,29 +84,33 @@ test.describe("with a 3 s grace period", () => {
   });
 });
 
-test("a dropped connection resumes: audio continues and no one leaves", { tag: "@quick" }, async ({ person, room, server }) => {
-  const proxy = await Proxy.start(server.port);
-  try {
-    const [ada, ben] = [await person("Ada", { origin: proxy.url }), await person("Ben")];
-    ada.watch.allow(LOST);
-    await ada.enter(room);
-    await ben.enter(room);
-    await expectToHear(ada, [ben.tone]);
-    const id = await ben.tile(ada).getAttribute("data-participant-id");
+test(
+  "a dropped connection resumes: audio continues and no one leaves",
+  { tag: "@quick" },
+  async ({ person, room, server }) => {
+    const proxy = await Proxy.start(server.port);
+    try {
+      const [ada, ben] = [await person("Ada", { origin: proxy.url }), await person("Ben")];
+      ada.watch.allow(LOST);
+      await ada.enter(room);
+      await ben.enter(room);
+      await expectToHear(ada, [ben.tone]);
+      const id = await ben.tile(ada).getAttribute("data-participant-id");
 
-    proxy.cut();
-    await expect(ben.tile(ada)).toHaveAttribute("data-state", "reconnecting");
-    await expect(ada.get("room")).toHaveAttribute("data-state", "reconnecting");
-    await expectToHear(ada, [ben.tone]); // media bypasses the cut proxy
-    await ben.say("did you get this?");
-    proxy.mend();
-    await ada.expectConnected();
-    await expect(ben.tile(ada)).toHaveAttribute("data-state", "active");
-    await expect(ben.tile(ada)).toHaveAttribute("data-participant-id", id!);
-    await ada.openChat();
-    await expect(ada.get("chat-message")).toContainText("did you get this?");
-    await expectToHearEachOther(ada, ben);
-  } finally {
-    await proxy.stop();
-  }
-});
+      proxy.cut();
+      await expect(ben.tile(ada)).toHaveAttribute("data-state", "reconnecting");
+      await expect(ada.get("room")).toHaveAttribute("data-state", "reconnecting");
+      await expectToHear(ada, [ben.tone]); // media bypasses the cut proxy
+      await ben.say("did you get this?");
+      proxy.mend();
+      await ada.expectConnected();
+      await expect(ben.tile(ada)).toHaveAttribute("data-state", "active");
+      await expect(ben.tile(ada)).toHaveAttribute("data-participant-id", id!);
+      await ada.openChat();
+      await expect(ada.get("chat-message")).toContainText("did you get this?");
+      await expectToHearEachOther(ada, ben);
+    } finally {
+      await proxy.stop();
+    }
+  },
+);

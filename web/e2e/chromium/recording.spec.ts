@@ -9,11 +9,17 @@ const WIDE = { width: 1280, height: 800 };
 // Accounts are per server, so each test starts its own.
 test.use({ serverOptions: { flags: ["--limits=off"] } });
 
-test("a room is recorded, everyone is notified, and each voice plays back from the room's messages", async ({ person, server }) => {
+test("a room is recorded, everyone is notified, and each voice plays back from the room's messages", async ({
+  person,
+  server,
+}) => {
   const [ada, ben] = [await person("Ada", { viewport: WIDE }), await person("Ben", { viewport: WIDE })];
   const house = new House(server);
   await house.settle(ada);
-  await ask(ada.page, [["make_room", { name: "den" }], ["make_room", { name: "attic" }]]);
+  await ask(ada.page, [
+    ["make_room", { name: "den" }],
+    ["make_room", { name: "attic" }],
+  ]);
   await ada.page.goto(`${server.url}/r/den`);
   await house.settle(ben, "/r/den");
   for (const one of [ada, ben]) await one.get("join-voice").click();
@@ -46,7 +52,8 @@ test("a room is recorded, everyone is notified, and each voice plays back from t
 
   const plays = (tones: number[]) =>
     expect(async () => {
-      if ((await ben.get("play-recording").getAttribute("data-playing")) !== "true") await ben.get("play-recording").click();
+      if ((await ben.get("play-recording").getAttribute("data-playing")) !== "true")
+        await ben.get("play-recording").click();
       expect(await ben.heard()).toEqual([...tones].sort((a, b) => a - b));
     }).toPass();
   await test.step("all tracks or a single one can be played, also after a reload", async () => {
@@ -75,7 +82,11 @@ test("a room is recorded, everyone is notified, and each voice plays back from t
   });
 
   await test.step("it also plays in a browser without Ogg support, such as Safari 17", async () => {
-    await ben.page.route("**/parts/[01]", (route) => (route.request().resourceType() === "media" ? route.fulfill({ contentType: "audio/ogg", body: "unsupported" }) : route.fallback()));
+    await ben.page.route("**/parts/[01]", (route) =>
+      route.request().resourceType() === "media"
+        ? route.fulfill({ contentType: "audio/ogg", body: "unsupported" })
+        : route.fallback(),
+    );
     await ben.page.reload();
     await plays([ada.tone, ben.tone]);
     await ben.page.addInitScript(() => (HTMLMediaElement.prototype.canPlayType = () => ""));
@@ -92,7 +103,8 @@ test("a room is recorded, everyone is notified, and each voice plays back from t
     await ben.get("download-tracks").click();
     expect((await tracks).suggestedFilename()).toMatch(/^den .*\.zip$/);
     const address = (await ben.get("download-recording").getAttribute("href"))!;
-    const status = () => ben.page.evaluate(async (address) => (await fetch(address, { cache: "no-store" })).status, address);
+    const status = () =>
+      ben.page.evaluate(async (address) => (await fetch(address, { cache: "no-store" })).status, address);
     expect(await status()).toBe(200);
     await clickTool(ada.get("chat-message").filter({ has: ada.get("recorded") }), "message-more");
     await ada.get("message-delete").click();

@@ -28,7 +28,10 @@ test("a call over TURN outlives its credentials, and an ICE restart gets new one
   await ada!.page.evaluate(() => window.dispatchEvent(new Event("online")));
   await expect.poll(async () => (await relays()).at(-1), "the relay port changed").not.toBe(before);
   await expectToHearEachOther(ada!, ben!);
-  expect(await ada!.page.evaluate(() => window.instrument.connections.length), "peer connections (the existing one recovered)").toBe(1);
+  expect(
+    await ada!.page.evaluate(() => window.instrument.connections.length),
+    "peer connections (the existing one recovered)",
+  ).toBe(1);
 
   /** The ports of the TURN allocations in use. */
   async function relays(): Promise<number[]> {

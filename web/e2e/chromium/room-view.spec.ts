@@ -6,7 +6,11 @@ import { clickTool } from "../src/message-tools.ts";
 // Accounts are per server.
 test.use({ serverOptions: { flags: ["--limits=off"] } });
 
-test("laptop layout: large screen share next to the chat, toasts above dialogs, Escape closes one layer at a time", async ({ person, room, server }) => {
+test("laptop layout: large screen share next to the chat, toasts above dialogs, Escape closes one layer at a time", async ({
+  person,
+  room,
+  server,
+}) => {
   const [ada, ben] = [await person("Ada", { viewport: { width: 1280, height: 720 } }), await person("Ben")];
   await new House(server).settle(ada);
   await ask(ada.page, [["make_room", { name: room }]]);
@@ -39,7 +43,10 @@ test("laptop layout: large screen share next to the chat, toasts above dialogs, 
     await expect(ada.get("mute")).toHaveAttribute("aria-pressed", "true");
     await lists.click();
     await expect(ada.get("room")).toHaveCount(0);
-    await expect(small.getByTestId("small-view"), "it stays open while browsing elsewhere").toHaveAttribute("data-source", "screen");
+    await expect(small.getByTestId("small-view"), "it stays open while browsing elsewhere").toHaveAttribute(
+      "data-source",
+      "screen",
+    );
     await ada.get("voice-room").click();
     await ada.get("picture-in-picture").filter({ visible: true }).click();
     await expect.poll(() => small.isClosed()).toBe(true);
@@ -53,7 +60,9 @@ test("laptop layout: large screen share next to the chat, toasts above dialogs, 
     const tabs = dialog.getByRole("tab");
     // Wait for the entry animation.
     await dialog.evaluate(async () => {
-      const passing = document.getAnimations().filter((animation) => animation.effect?.getComputedTiming().endTime !== Infinity);
+      const passing = document
+        .getAnimations()
+        .filter((animation) => animation.effect?.getComputedTiming().endTime !== Infinity);
       await Promise.allSettled(passing.map(({ finished }) => finished));
     });
     const before = await boxOf(tabs.first());

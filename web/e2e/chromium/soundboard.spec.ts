@@ -10,15 +10,30 @@ const WIDE = { width: 1280, height: 800 };
 test.use({ serverOptions: { flags: ["--limits=off"] } });
 
 /** A typical WAV file: 44.1 kHz stereo with leading silence. */
-function wave(frequency: number, { amplitude, silence, lasts }: { amplitude: number; silence: number; lasts: number }): Buffer {
+function wave(
+  frequency: number,
+  { amplitude, silence, lasts }: { amplitude: number; silence: number; lasts: number },
+): Buffer {
   const rate = 44_100;
   const samples = Math.round((silence + lasts) * rate);
   const file = Buffer.alloc(44 + 4 * samples);
   file.write("RIFF");
   file.writeUInt32LE(36 + 4 * samples, 4);
   file.write("WAVEfmt ", 8);
-  for (const [at, value] of [[16, 16], [24, rate], [28, 4 * rate], [40, 4 * samples]] as const) file.writeUInt32LE(value, at);
-  for (const [at, value] of [[20, 1], [22, 2], [32, 4], [34, 16]] as const) file.writeUInt16LE(value, at);
+  for (const [at, value] of [
+    [16, 16],
+    [24, rate],
+    [28, 4 * rate],
+    [40, 4 * samples],
+  ] as const)
+    file.writeUInt32LE(value, at);
+  for (const [at, value] of [
+    [20, 1],
+    [22, 2],
+    [32, 4],
+    [34, 16],
+  ] as const)
+    file.writeUInt16LE(value, at);
   file.write("data", 36);
   for (let i = Math.round(silence * rate); i < samples; i++) {
     const sample = Math.round(32_767 * amplitude * Math.sin((2 * Math.PI * frequency * i) / rate));
@@ -39,7 +54,8 @@ test("everyone hears a soundboard clip unless they opted out", async ({ person, 
   for (const one of [ada, ben]) await one.get("join-voice").click();
   await expectToHearEachOther(ada, ben);
 
-  const choose = (name: string, buffer: Buffer) => ben.get("sound-file").setInputFiles({ name, mimeType: "audio/wav", buffer });
+  const choose = (name: string, buffer: Buffer) =>
+    ben.get("sound-file").setInputFiles({ name, mimeType: "audio/wav", buffer });
   const add = async () => {
     await ben.get("soundboard").click();
     await ben.get("add-sound").click();

@@ -4,7 +4,12 @@ import { expect, test } from "../src/fixtures.ts";
 import { expectToHearEachOther } from "../src/hearing.ts";
 import { WeriftClient } from "../src/werift-client.ts";
 
-test("the documented client for another WebRTC stack joins and is heard", async ({ person, room, server, voices }, info) => {
+test("the documented client for another WebRTC stack joins and is heard", async ({
+  person,
+  room,
+  server,
+  voices,
+}, info) => {
   const ada = await person("Ada");
   await ada.enter(room);
   const werift = await WeriftClient.join(info.outputPath("join.mjs"), server.url, room, voices(1)[0]!);
@@ -56,7 +61,10 @@ test.describe("with a dedicated server", () => {
         if (result?.participant) console.log("in the room");
       };
       process.stdin.resume().on("end", () => socket.close(1000));`;
-    await writeFile(file, `${before}\n${await readExample("protocol/reconnecting.md", "Resuming a session")}\nawait stay();`);
+    await writeFile(
+      file,
+      `${before}\n${await readExample("protocol/reconnecting.md", "Resuming a session")}\nawait stay();`,
+    );
     const ada = new Program(file, "Ada", room, server.url.replace(/^http/, "ws"));
     await expect.poll(() => ada.output).toBe("in the room\n");
     await server.kill();

@@ -5,7 +5,12 @@ import { expectToHear } from "../src/hearing.ts";
 /** Rooms with more participants use the stage and audience layout. */
 const SMALL = 25;
 
-test("in a large room, a listener raises a hand, is promoted with one click, unmutes, is heard and returns to the audience", async ({ browser, person, room, server }) => {
+test("in a large room, a listener raises a hand, is promoted with one click, unmutes, is heard and returns to the audience", async ({
+  browser,
+  person,
+  room,
+  server,
+}) => {
   const [ada, ben] = [await person("Ada"), await person("Ben")];
   await ada.enter(room);
   await ben.enter(room);
@@ -27,7 +32,12 @@ test("in a large room, a listener raises a hand, is promoted with one click, unm
     await expect(ben.get("hand")).toHaveAttribute("aria-pressed", "false");
   });
 
-  const guests = await Audience.enter(browser, server.url, room, Array.from({ length: SMALL - 1 }, (_, i) => `Guest ${i + 1}`));
+  const guests = await Audience.enter(
+    browser,
+    server.url,
+    room,
+    Array.from({ length: SMALL - 1 }, (_, i) => `Guest ${i + 1}`),
+  );
   await expect(ben.get("listening")).toContainText("Raise your hand to speak");
   await expect(ada.tile(ben)).toHaveCount(0);
   await ada.get("audience-search").fill("ben");

@@ -7,7 +7,10 @@ import { Website } from "../src/website.ts";
 test.use({ fastDisplay: true });
 test.use({ serverOptions: { flags: ["--limits=off", "--allow-requests-to=127.0.0.1"] } });
 
-for (const viewport of [{ width: 1280, height: 800 }, { width: 390, height: 780 }]) {
+for (const viewport of [
+  { width: 1280, height: 800 },
+  { width: 390, height: 780 },
+]) {
   test(`no layout shift when chat content grows, ${viewport.width} pixels wide`, async ({ person, server }) => {
     const site = await Website.start();
     const house = new House(server);
@@ -15,7 +18,11 @@ for (const viewport of [{ width: 1280, height: 800 }, { width: 390, height: 780 
     await house.settle(ada);
     const [{ room }] = (await ask(ada.page, [["make_room", { name: "den" }]])) as [{ room: { conversation: string } }];
     const { conversation } = room;
-    const say = (...texts: string[]) => ask(ada.page, texts.map((text) => ["post", { conversation, text }] as const));
+    const say = (...texts: string[]) =>
+      ask(
+        ada.page,
+        texts.map((text) => ["post", { conversation, text }] as const),
+      );
     const change = (method: string, params: object) => ask(ada.page, [[method, { conversation, ...params }]]);
     await say(...Array.from({ length: 60 }, (_, i) => (i === 9 ? "Long, long ago" : `line ${i + 1}`)));
     await house.settle(ben, "/r/den");
@@ -28,7 +35,10 @@ for (const viewport of [{ width: 1280, height: 800 }, { width: 390, height: 780 
     await test.step("a link preview fills its reserved space", async () => {
       await say(`Have a look: ${site.url}/tea`);
       // The server's fetch times out after 5 s, so run these concurrently. Ada posted from another device.
-      await Promise.all([expect(text(61)).toBeInViewport(), expect(ada.page.locator('[data-seq="61"]')).toBeInViewport()]);
+      await Promise.all([
+        expect(text(61)).toBeInViewport(),
+        expect(ada.page.locator('[data-seq="61"]')).toBeInViewport(),
+      ]);
       const watches = await Promise.all([watchTexts(log), watchTexts(ada.get("chat-messages"))]);
       await expect.poll(() => site.isAsked("/tea")).toBe(true);
       site.give("/tea");

@@ -4,7 +4,11 @@ import { expectToHear } from "../src/hearing.ts";
 // A reloading page has one sixth of the grace period to reconnect. The default 5 s is too short on a loaded machine.
 test.use({ serverOptions: { flags: ["--grace=3m"] } });
 
-test("a reload rejoins the room with the same identity, and another tab offers to take over", async ({ person, room, server }) => {
+test("a reload rejoins the room with the same identity, and another tab offers to take over", async ({
+  person,
+  room,
+  server,
+}) => {
   const [ada, ben] = [await person("Ada"), await person("Ben")];
   await ada.enter(room);
   await ben.enter(room);
@@ -12,7 +16,10 @@ test("a reload rejoins the room with the same identity, and another tab offers t
   await ada.openChat();
   await expect(ada.get("whisper-message")).toContainText("psst");
   await expect(ada.tile(ada)).toHaveAttribute("data-role", "host");
-  const look = () => ben.tile(ada).evaluate((tile) => [tile.dataset.participantId, tile.dataset.role, tile.style.getPropertyValue("--hue")]);
+  const look = () =>
+    ben
+      .tile(ada)
+      .evaluate((tile) => [tile.dataset.participantId, tile.dataset.role, tile.style.getPropertyValue("--hue")]);
   const before = await look();
 
   await test.step("a reload", async () => {

@@ -73,7 +73,10 @@ test.describe("with tokens", () => {
 
   test("video call: rings on both devices, and the accepting one sends video", async ({ person }) => {
     const ada = await person("Ada", { token: accessToken("ada", "Ada") });
-    const [phone, desk] = [await person("Ben", { token: accessToken("ben", "Ben") }), await person("Ben", { token: accessToken("ben", "Ben") })];
+    const [phone, desk] = [
+      await person("Ben", { token: accessToken("ben", "Ben") }),
+      await person("Ben", { token: accessToken("ben", "Ben") }),
+    ];
     for (const someone of [phone, desk, ada]) await someone.beOnline();
     await ada.call(phone, "video");
     await expect(phone.get("incoming-call")).toBeVisible();

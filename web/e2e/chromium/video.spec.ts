@@ -7,14 +7,18 @@ import type { SDKPerson } from "../src/sdk-person.ts";
 
 /** Counts renegotiations by the session version in the offer's o= line (RFC 8866, section 5.2). */
 function offers(person: SDKPerson): Promise<string | undefined> {
-  return person.page.evaluate(() => /^o=\S+ \d+ (\d+)/m.exec(window.instrument.connections.at(-1)!.localDescription!.sdp)?.[1]);
+  return person.page.evaluate(
+    () => /^o=\S+ \d+ (\d+)/m.exec(window.instrument.connections.at(-1)!.localDescription!.sdp)?.[1],
+  );
 }
 
 /** The video codecs that a participant receives. */
 function codecs(person: SDKPerson): Promise<string[]> {
   return person.page.evaluate(async () => {
     const stats = [...(await window.instrument.connections.at(-1)!.getStats()).values()];
-    const received = stats.filter(({ type, kind, framesDecoded }) => type === "inbound-rtp" && kind === "video" && framesDecoded > 0);
+    const received = stats.filter(
+      ({ type, kind, framesDecoded }) => type === "inbound-rtp" && kind === "video" && framesDecoded > 0,
+    );
     return received.map(({ codecId }) => stats.find(({ id }) => id === codecId).mimeType as string);
   });
 }
@@ -26,7 +30,10 @@ function ciphers(person: SDKPerson): Promise<string[]> {
   });
 }
 
-test("two participants see and hear only each other, and toggling the camera needs no renegotiation", async ({ sdkPerson, room }) => {
+test("two participants see and hear only each other, and toggling the camera needs no renegotiation", async ({
+  sdkPerson,
+  room,
+}) => {
   const [ada, ben] = [await sdkPerson("Ada"), await sdkPerson("Ben")];
   for (const someone of [ada, ben]) {
     await someone.join(room, { slots: 2, video: 2 });
@@ -41,7 +48,10 @@ test("two participants see and hear only each other, and toggling the camera nee
   for (let i = 0; i < 2; i++) {
     await ben.camera(false);
     await expectToSee(ada, []);
-    const withCamera = () => ada.page.evaluate(() => [...window.room.participants.values()].filter(({ camera }) => camera).map(({ name }) => name));
+    const withCamera = () =>
+      ada.page.evaluate(() =>
+        [...window.room.participants.values()].filter(({ camera }) => camera).map(({ name }) => name),
+      );
     await expect.poll(withCamera).toEqual(["Ada"]);
     await expectToHear(ada, [ben.tone]);
     await ben.camera(true);
@@ -63,7 +73,11 @@ test("cameras and a screen share with audio are added to an ongoing voice room",
   const after = await ada.stats();
   // Out of 50 packets per second. A loaded machine drops a few; a new connection would drop all of them for a while.
   expect(after.packetsLost - before.packetsLost, "audio packets lost meanwhile").toBeLessThan(10);
-  expect(await ada.page.evaluate(() => window.instrument.connections.filter(({ connectionState }) => connectionState !== "closed").length)).toBe(1);
+  expect(
+    await ada.page.evaluate(
+      () => window.instrument.connections.filter(({ connectionState }) => connectionState !== "closed").length,
+    ),
+  ).toBe(1);
 
   await ben.shareScreen();
   await expectToSee(ada, [ben.picture, ben.screenPicture]);
@@ -77,7 +91,10 @@ test("cameras and a screen share with audio are added to an ongoing voice room",
   await expectToSee(ada, [ben.picture]);
 });
 
-test("with fewer slots than cameras, the first is shown, then the next when it turns off", async ({ sdkPerson, room }) => {
+test("with fewer slots than cameras, the first is shown, then the next when it turns off", async ({
+  sdkPerson,
+  room,
+}) => {
   const [ada, ben, cleo] = [await sdkPerson("Ada"), await sdkPerson("Ben"), await sdkPerson("Cleo")];
   await ada.join(room, { slots: 2, video: 1 });
   await ben.join(room, { slots: 2, video: 2 });
@@ -103,7 +120,10 @@ for (const codec of ["VP9", "H264", "AV1"]) {
       const { setCodecPreferences } = RTCRtpTransceiver.prototype;
       RTCRtpTransceiver.prototype.setCodecPreferences = function (wished) {
         const is = ({ mimeType }: RTCRtpCodec) => mimeType === `video/${codec}`;
-        setCodecPreferences.call(this, [...wished].sort((a, b) => Number(is(b)) - Number(is(a))));
+        setCodecPreferences.call(
+          this,
+          [...wished].sort((a, b) => Number(is(b)) - Number(is(a))),
+        );
       };
     }, codec);
     await ada.join(room, { slots: 1, video: 1 });

@@ -50,7 +50,10 @@ test("two people hear each other, and never themselves, across audio controls", 
     await expectToHear(ben, [ada.tone]);
 
     await ben.page.evaluate(() => {
-      const { track } = window.instrument.connections.at(-1)!.getSenders().find(({ track }) => track?.kind === "audio")!;
+      const { track } = window.instrument.connections
+        .at(-1)!
+        .getSenders()
+        .find(({ track }) => track?.kind === "audio")!;
       Object.defineProperty(track, "muted", { value: true });
       track!.dispatchEvent(new Event("mute"));
     });
@@ -70,7 +73,10 @@ test("two people hear each other, and never themselves, across audio controls", 
   await test.step("strong noise suppression removes hiss and keeps the voice", async () => {
     const choose = (noise: string) => ben.get(`settings-noise-${noise}`).check({ force: true });
     await ben.get("settings").click();
-    const loudest = (seconds: number) => expect.poll(() => ada.page.evaluate((seconds) => window.instrument.loudest(seconds), seconds), { message: "hiss level in dB" });
+    const loudest = (seconds: number) =>
+      expect.poll(() => ada.page.evaluate((seconds) => window.instrument.loudest(seconds), seconds), {
+        message: "hiss level in dB",
+      });
     await ben.page.evaluate(() => window.instrument.setHissing(true));
     await choose("strong");
     await expect(ben.get("settings-meter-before")).toBeVisible();
@@ -85,10 +91,15 @@ test("two people hear each other, and never themselves, across audio controls", 
     await ben.page.evaluate(speak, await speech());
     await choose("strong");
     await expect(ben.get("settings-meter-before")).toBeVisible();
-    const energy = () => ben.page.evaluate(async () => {
-      const stats = [...(await window.instrument.connections.at(-1)!.getStats()).values()] as { kind?: string; totalAudioEnergy?: number; type: string }[];
-      return stats.find(({ kind, type }) => kind === "audio" && type === "media-source")!.totalAudioEnergy!;
-    });
+    const energy = () =>
+      ben.page.evaluate(async () => {
+        const stats = [...(await window.instrument.connections.at(-1)!.getStats()).values()] as {
+          kind?: string;
+          totalAudioEnergy?: number;
+          type: string;
+        }[];
+        return stats.find(({ kind, type }) => kind === "audio" && type === "media-source")!.totalAudioEnergy!;
+      });
     const before = await energy();
     await expect.poll(energy, { message: "energy of the sent audio" }).toBeGreaterThan(before + 0.005);
     await ben.page.evaluate((open) => void (navigator.mediaDevices.getUserMedia = open), open);
@@ -135,7 +146,10 @@ test("two people hear each other, and never themselves, across audio controls", 
       const open = mediaDevices.getUserMedia.bind(mediaDevices);
       const counted = Object.assign(window, { asked: 0 });
       mediaDevices.getUserMedia = (constraints) => (counted.asked++, open(constraints));
-      const sender = window.instrument.connections.at(-1)!.getSenders().find(({ track }) => track?.kind === "audio")!;
+      const sender = window.instrument.connections
+        .at(-1)!
+        .getSenders()
+        .find(({ track }) => track?.kind === "audio")!;
       sender.track!.dispatchEvent(new Event("ended")); // simulates unplugging the device
     });
     await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
@@ -197,7 +211,10 @@ test("a quiet participant can be boosted, and the boost persists when they rejoi
   await expectToHear(ada, [ben.tone]);
   const before = await loudness(ada.page, ben.tone);
   // Double amplitude is 6 dB.
-  const louder = () => expect.poll(async () => (await loudness(ada.page, ben.tone)) - before, { message: "Ben's gain in dB" }).toBeGreaterThan(4);
+  const louder = () =>
+    expect
+      .poll(async () => (await loudness(ada.page, ben.tone)) - before, { message: "Ben's gain in dB" })
+      .toBeGreaterThan(4);
   await ada.openMenu(ben);
   await ada.get("person-volume").fill("200");
   await louder();
@@ -211,7 +228,10 @@ test("a quiet participant can be boosted, and the boost persists when they rejoi
 test.describe("with a grace period longer than the assertion timeout", () => {
   test.use({ serverOptions: { flags: ["--grace=72s"] } });
 
-  test("three participants hear exactly the other two until one leaves and one closes the tab; a listener is not heard", async ({ person, room }) => {
+  test("three participants hear exactly the other two until one leaves and one closes the tab; a listener is not heard", async ({
+    person,
+    room,
+  }) => {
     const [ada, ben, cleo] = [await person("Ada"), await person("Ben"), await person("Cleo")];
     await ada.enter(room);
     await ben.enter(room);
@@ -258,58 +278,62 @@ test.describe("with a grace period longer than the assertion timeout", () => {
   });
 });
 
-test("push-to-talk transmits while the configured key is held, and a raised hand is visible", { tag: "@quick" }, async ({ person, room }) => {
-  const [ada, ben] = [await person("Ada"), await person("Ben")];
-  await ada.enter(room);
-  await ben.enter(room);
-  const { keyboard } = ben.page;
+test(
+  "push-to-talk transmits while the configured key is held, and a raised hand is visible",
+  { tag: "@quick" },
+  async ({ person, room }) => {
+    const [ada, ben] = [await person("Ada"), await person("Ben")];
+    await ada.enter(room);
+    await ben.enter(room);
+    const { keyboard } = ben.page;
 
-  await test.step("enabling it mutes immediately and shows a hint", async () => {
-    await ben.get("settings").click();
-    await ben.get("settings-talk-mode").selectOption("push");
-    await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
-    await expect(ben.get("settings-talk-hint")).toHaveText("Hold Space to talk");
-    await keyboard.press("Escape");
-    await expect(ben.get("mute")).toHaveText("Hold Space to talk");
-    await expectToHear(ada, []);
-  });
+    await test.step("enabling it mutes immediately and shows a hint", async () => {
+      await ben.get("settings").click();
+      await ben.get("settings-talk-mode").selectOption("push");
+      await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
+      await expect(ben.get("settings-talk-hint")).toHaveText("Hold Space to talk");
+      await keyboard.press("Escape");
+      await expect(ben.get("mute")).toHaveText("Hold Space to talk");
+      await expectToHear(ada, []);
+    });
 
-  await test.step("transmits while Space is held, until the window loses focus", async () => {
-    await keyboard.down("Space");
-    await expectToHear(ada, [ben.tone]);
-    await keyboard.up("Space");
-    await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
-    await keyboard.down("Space");
-    await expect(ada.tile(ben)).toHaveAttribute("data-muted", "false");
-    await ben.page.evaluate(() => window.dispatchEvent(new Event("blur")));
-    await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
-    await keyboard.up("Space");
-  });
+    await test.step("transmits while Space is held, until the window loses focus", async () => {
+      await keyboard.down("Space");
+      await expectToHear(ada, [ben.tone]);
+      await keyboard.up("Space");
+      await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
+      await keyboard.down("Space");
+      await expect(ada.tile(ben)).toHaveAttribute("data-muted", "false");
+      await ben.page.evaluate(() => window.dispatchEvent(new Event("blur")));
+      await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
+      await keyboard.up("Space");
+    });
 
-  await test.step("Space types a space in a text field", async () => {
-    await ben.openChat();
-    await ben.get("chat-input").focus();
-    await keyboard.type("a b");
-    await expect(ben.get("chat-input")).toHaveValue("a b");
-    await expect(ben.get("mute")).toHaveAttribute("aria-pressed", "true");
-  });
+    await test.step("Space types a space in a text field", async () => {
+      await ben.openChat();
+      await ben.get("chat-input").focus();
+      await keyboard.type("a b");
+      await expect(ben.get("chat-input")).toHaveValue("a b");
+      await expect(ben.get("mute")).toHaveAttribute("aria-pressed", "true");
+    });
 
-  await test.step("a custom key also works while typing, and can toggle transmission", async () => {
-    await ben.get("settings").click();
-    await ben.get("settings-talk-mode").selectOption("toggle");
-    await ben.get("settings-talk-key").click();
-    await keyboard.press("F8");
-    await expect(ben.get("settings-talk-hint")).toHaveText("Press F8 to talk");
-    await keyboard.press("Escape");
-    await ben.get("chat-input").focus();
-    await keyboard.press("F8");
-    await expect(ada.tile(ben)).toHaveAttribute("data-muted", "false");
-    await keyboard.press("F8");
-    await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
-  });
+    await test.step("a custom key also works while typing, and can toggle transmission", async () => {
+      await ben.get("settings").click();
+      await ben.get("settings-talk-mode").selectOption("toggle");
+      await ben.get("settings-talk-key").click();
+      await keyboard.press("F8");
+      await expect(ben.get("settings-talk-hint")).toHaveText("Press F8 to talk");
+      await keyboard.press("Escape");
+      await ben.get("chat-input").focus();
+      await keyboard.press("F8");
+      await expect(ada.tile(ben)).toHaveAttribute("data-muted", "false");
+      await keyboard.press("F8");
+      await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
+    });
 
-  await keyboard.press("Control+Shift+K");
-  await expect(ada.tile(ben)).toHaveAttribute("data-hand", "true");
-  await ben.get("hand").click();
-  await expect(ada.tile(ben)).toHaveAttribute("data-hand", "false");
-});
+    await keyboard.press("Control+Shift+K");
+    await expect(ada.tile(ben)).toHaveAttribute("data-hand", "true");
+    await ben.get("hand").click();
+    await expect(ada.tile(ben)).toHaveAttribute("data-hand", "false");
+  },
+);

@@ -27,8 +27,12 @@ describe("with only TCP port 443 open", () => {
       mediaIP: UNREACHABLE,
       env: authority.environment,
       flags: [
-        `--domain=${DOMAIN}`, `--listen=${address}:443`, `--redirect-listen=${address}:80`, `--acme-directory=${authority.directory}`,
-        `--data=${authority.subfolder("data")}`, "--allow-guests",
+        `--domain=${DOMAIN}`,
+        `--listen=${address}:443`,
+        `--redirect-listen=${address}:80`,
+        `--acme-directory=${authority.directory}`,
+        `--data=${authority.subfolder("data")}`,
+        "--allow-guests",
       ],
     });
     browsers = await Promise.all([launchFirefox(authority.firefoxProfile), launchChromium(authority.chromiumHome)]);
@@ -53,7 +57,14 @@ describe("with only TCP port 443 open", () => {
 
   it("Firefox and Chromium users hear each other", async () => {
     for (const [i, browser] of browsers.entries()) {
-      const person = await Person.arrive(browser, `https://${DOMAIN}/r/tea`, ["Ada", "Ben"][i]!, TONES[i]!, PICTURES[i]!, SLOW_DISPLAY);
+      const person = await Person.arrive(
+        browser,
+        `https://${DOMAIN}/r/tea`,
+        ["Ada", "Ben"][i]!,
+        TONES[i]!,
+        PICTURES[i]!,
+        SLOW_DISPLAY,
+      );
       people.push(person);
       const began = performance.now();
       await person.join();

@@ -53,7 +53,14 @@ export class Person {
   }
 
   /** Opens a room's lobby in a separate browser profile. `script` runs before the page's scripts. */
-  static async arrive(browser: Browser, address: string, name: string, tone: number, picture: string, script = ""): Promise<Person> {
+  static async arrive(
+    browser: Browser,
+    address: string,
+    name: string,
+    tone: number,
+    picture: string,
+    script = "",
+  ): Promise<Person> {
     const context = await browser.createBrowserContext();
     const page = await context.newPage();
     page.setDefaultTimeout(ANSWER);
@@ -119,7 +126,10 @@ export class Person {
   /** Waits for an element with the given text. */
   async reads(testId: string, text: string): Promise<void> {
     await expect
-      .poll(() => this.page.$$eval(byTestId(testId), (elements) => elements.map((e) => e.textContent).join("\n")), PATIENCE)
+      .poll(
+        () => this.page.$$eval(byTestId(testId), (elements) => elements.map((e) => e.textContent).join("\n")),
+        PATIENCE,
+      )
       .toContain(text);
   }
 
@@ -142,16 +152,29 @@ export class Person {
    */
   async getsMergedSound(...speakers: Person[]): Promise<void> {
     const stats = () => this.page.evaluate(() => window.instrument.stats());
-    const share = sharesOfPackets([stats, ...speakers.map(({ page }) => () => page.evaluate(() => window.instrument.stats()))]);
+    const share = sharesOfPackets([
+      stats,
+      ...speakers.map(
+        ({ page }) =>
+          () =>
+            page.evaluate(() => window.instrument.stats()),
+      ),
+    ]);
     let before = await stats();
     const played = async () => {
       const [packets, after] = [await share(), await stats()];
       const more = (name: keyof AudioStats) => after[name] - before[name];
-      const all = { merged: packets < 0.75, played: more("totalSamplesReceived") > 0, madeUp: more("concealedSamples") - more("silentConcealedSamples") };
+      const all = {
+        merged: packets < 0.75,
+        played: more("totalSamplesReceived") > 0,
+        madeUp: more("concealedSamples") - more("silentConcealedSamples"),
+      };
       before = after;
       return all;
     };
-    await expect.poll(played, { ...PATIENCE, interval: 500, message: `audio received by ${this.name}` }).toEqual({ merged: true, played: true, madeUp: 0 });
+    await expect
+      .poll(played, { ...PATIENCE, interval: 500, message: `audio received by ${this.name}` })
+      .toEqual({ merged: true, played: true, madeUp: 0 });
   }
 
   /** Waits until moving video of exactly these participants is visible. */

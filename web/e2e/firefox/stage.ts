@@ -31,7 +31,11 @@ export function setStage(): Stage {
   let rooms = 0;
 
   beforeAll(async () => {
-    const [started, firefox, chromium] = await Promise.all([Server.start({ mediaIP, flags: ["--merge-sound-above=1"] }), launchFirefox(), launchChromium()]);
+    const [started, firefox, chromium] = await Promise.all([
+      Server.start({ mediaIP, flags: ["--merge-sound-above=1"] }),
+      launchFirefox(),
+      launchChromium(),
+    ]);
     [server, browsers] = [started, { firefox, chromium }];
   });
 

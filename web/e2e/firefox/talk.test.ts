@@ -68,7 +68,10 @@ describe("Firefox", () => {
     await ben!.click("camera");
 
     // Strong noise suppression removes hiss.
-    const loudest = (seconds: number) => expect.poll(() => ben!.page.evaluate((seconds) => window.instrument.loudest(seconds), seconds), { timeout: 120_000 });
+    const loudest = (seconds: number) =>
+      expect.poll(() => ben!.page.evaluate((seconds) => window.instrument.loudest(seconds), seconds), {
+        timeout: 120_000,
+      });
     await ada!.page.evaluate(() => window.instrument.setHissing(true));
     await ada!.click("settings");
     await ada!.click("settings-noise-strong");

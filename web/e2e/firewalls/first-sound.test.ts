@@ -33,7 +33,10 @@ let browsers: [string, Browser][] = [];
 
 beforeAll(async () => {
   authority = await Authority.start(address, 443);
-  browsers = [["Chromium", await launchChromium(authority.chromiumHome)], ["Firefox", await launchFirefox(authority.firefoxProfile)]];
+  browsers = [
+    ["Chromium", await launchChromium(authority.chromiumHome)],
+    ["Firefox", await launchFirefox(authority.firefoxProfile)],
+  ];
 });
 
 afterAll(async () => {
@@ -43,10 +46,15 @@ afterAll(async () => {
 
 it.each(firewalls)("time from Join to first audio; firewall: $name", async ({ name, mediaIP, script }) => {
   const server = await Server.start({
-    mediaIP, env: authority.environment,
+    mediaIP,
+    env: authority.environment,
     flags: [
-      `--domain=${DOMAIN}`, `--listen=${address}:443`, `--redirect-listen=${address}:80`, `--acme-directory=${authority.directory}`,
-      `--data=${authority.subfolder("data")}`, "--allow-guests",
+      `--domain=${DOMAIN}`,
+      `--listen=${address}:443`,
+      `--redirect-listen=${address}:80`,
+      `--acme-directory=${authority.directory}`,
+      `--data=${authority.subfolder("data")}`,
+      "--allow-guests",
     ],
   });
   const room = `https://${DOMAIN}/r/tea`;

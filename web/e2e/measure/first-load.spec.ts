@@ -14,12 +14,26 @@ for (const locale of ["en-GB", "zh-CN"]) {
       await devtools.send("Network.enable");
       await devtools.send("Network.emulateNetworkConditions", SLOW_4G);
       const load = await loadFirstTime(page, `${server.url}/r/${room}`);
-      const all = await page.evaluate(() => (performance.getEntriesByType("resource") as PerformanceResourceTiming[]).map(({ transferSize, responseEnd }) => ({ transferSize, responseEnd })));
-      runs.push({ ...load, total: all.reduce((sum, { transferSize }) => sum + transferSize, 0), idle: Math.max(...all.map(({ responseEnd }) => responseEnd)) });
+      const all = await page.evaluate(() =>
+        (performance.getEntriesByType("resource") as PerformanceResourceTiming[]).map(
+          ({ transferSize, responseEnd }) => ({ transferSize, responseEnd }),
+        ),
+      );
+      runs.push({
+        ...load,
+        total: all.reduce((sum, { transferSize }) => sum + transferSize, 0),
+        idle: Math.max(...all.map(({ responseEnd }) => responseEnd)),
+      });
       await page.close();
     }
     const { time, bytes, files, total, idle } = runs.sort((a, b) => a.time - b.time)[Math.floor(RUNS / 2)]!;
-    console.log(`first load, ${locale}: ${(bytes / 1000).toFixed(0)} kB and ${time.toFixed(0)} ms until Join (median of ${RUNS}); with prefetching ${(total / 1000).toFixed(0)} kB after ${idle.toFixed(0)} ms`);
-    console.log(Object.entries(files).map(([path, size]) => `  ${(size / 1000).toFixed(1).padStart(6)} kB  ${path}`).join("\n"));
+    console.log(
+      `first load, ${locale}: ${(bytes / 1000).toFixed(0)} kB and ${time.toFixed(0)} ms until Join (median of ${RUNS}); with prefetching ${(total / 1000).toFixed(0)} kB after ${idle.toFixed(0)} ms`,
+    );
+    console.log(
+      Object.entries(files)
+        .map(([path, size]) => `  ${(size / 1000).toFixed(1).padStart(6)} kB  ${path}`)
+        .join("\n"),
+    );
   });
 }

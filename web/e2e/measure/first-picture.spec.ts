@@ -22,9 +22,14 @@ test("time from accepting a video call to the first remote frame", async ({ pers
     await ada.use("hang-up");
     await expect(ben.get("call-outcome")).toHaveAttribute("data-kind", "ended");
   }
-  for (const [who, times] of [["who accepts", atCallee], ["who called", atCaller]] as const) {
+  for (const [who, times] of [
+    ["who accepts", atCallee],
+    ["who called", atCaller],
+  ] as const) {
     times.sort((a, b) => a - b);
     const median = (times[CALLS / 2 - 1]! + times[CALLS / 2]!) / 2;
-    console.log(`accept to first frame, for ${who}: median ${median.toFixed(0)} ms of ${CALLS} (${times.map((t) => t.toFixed(0)).join(", ")})`);
+    console.log(
+      `accept to first frame, for ${who}: median ${median.toFixed(0)} ms of ${CALLS} (${times.map((t) => t.toFixed(0)).join(", ")})`,
+    );
   }
 });

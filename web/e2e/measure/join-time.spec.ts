@@ -17,5 +17,7 @@ test("time from Join to first audio", async ({ person, room }) => {
   }
   times.sort((a, b) => a - b);
   const median = (times[JOINS / 2 - 1]! + times[JOINS / 2]!) / 2;
-  console.log(`join to first audio: median ${median.toFixed(0)} ms of ${JOINS} (${times.map((t) => t.toFixed(0)).join(", ")})`);
+  console.log(
+    `join to first audio: median ${median.toFixed(0)} ms of ${JOINS} (${times.map((t) => t.toFixed(0)).join(", ")})`,
+  );
 });

@@ -18,7 +18,9 @@ test("audio/video offset at the receiver", async ({ sdkPerson, room }) => {
   await ben.camera(true);
   await expect.poll(async () => (await ada.videoStats()).received.framesDecoded).toBeGreaterThan(20);
   const seen = await watchFlashes(ada.page, SECONDS);
-  const offsets = distances(seen.beeps, seen.flashes).map((offset) => offset - own).sort((a, b) => a - b);
+  const offsets = distances(seen.beeps, seen.flashes)
+    .map((offset) => offset - own)
+    .sort((a, b) => a - b);
   const quantile = (q: number) => offsets[Math.floor(q * (offsets.length - 1))]!.toFixed(0);
   console.log(
     `video lags audio by ${median(offsets).toFixed(0)} ms (median of ${offsets.length}, p10 ${quantile(0.1)} ms, p90 ${quantile(0.9)} ms; ` +

@@ -14,7 +14,10 @@ test.use({ serverOptions: { flags: ["--merge-sound-above=1"] } });
 const SETTLED = 2 * 48_000;
 
 /** One row per measurement, comparing plain and merged packets. */
-const table = [["", "plain packets", "merged packets"], ["---", "---:", "---:"]];
+const table = [
+  ["", "plain packets", "merged packets"],
+  ["---", "---:", "---:"],
+];
 test.afterAll(() => console.log(["", ...table.map((cells) => `| ${cells.join(" | ")} |`), ""].join("\n")));
 const milliseconds = (time: number) => `${time.toFixed(0)} ms`;
 const percent = (share: number) => `${(100 * share).toFixed(1)} %`;
@@ -50,9 +53,14 @@ test("concealment right after joining", async ({ sdkPerson, room }) => {
     for (const listener of listeners) await listener.page.reload();
     await listen(listeners, room, SECONDS * 48_000);
     const heard = await Promise.all(listeners.map((listener) => listener.stats()));
-    rounds.push(heard.map(({ concealedSamples, silentConcealedSamples }) => (concealedSamples - silentConcealedSamples) / 48));
+    rounds.push(
+      heard.map(({ concealedSamples, silentConcealedSamples }) => (concealedSamples - silentConcealedSamples) / 48),
+    );
   }
-  table.push(["concealed in the first 5 s", ...listeners.map((_, i) => milliseconds(median(rounds.map((round) => round[i]!))))]);
+  table.push([
+    "concealed in the first 5 s",
+    ...listeners.map((_, i) => milliseconds(median(rounds.map((round) => round[i]!)))),
+  ]);
 });
 
 test("audio/video offset", async ({ sdkPerson, room }) => {
@@ -63,13 +71,18 @@ test("audio/video offset", async ({ sdkPerson, room }) => {
   await ben.camera(true);
   const listeners = [await sdkPerson("plain"), await sdkPerson("merged")];
   await listen(listeners, room);
-  for (const listener of listeners) await expect.poll(async () => (await listener.videoStats()).received.framesDecoded).toBeGreaterThan(20);
+  for (const listener of listeners)
+    await expect.poll(async () => (await listener.videoStats()).received.framesDecoded).toBeGreaterThan(20);
   // Browsers synchronize audio and video in steps, after several sender reports.
   const [FIRST, BETWEEN, LATER] = [12, 12, 30];
   const first = await watch(ben, listeners, FIRST);
   await ben.page.waitForTimeout(1000 * BETWEEN);
   const later = await watch(ben, listeners, LATER);
-  expectPackets(later.map(({ packets }) => packets), 1, 0.5);
+  expectPackets(
+    later.map(({ packets }) => packets),
+    1,
+    0.5,
+  );
   table.push(["audio/video offset, initially", ...first.map(({ lips }) => milliseconds(lips))]);
   table.push(["the same after 25 s", ...later.map(({ lips }) => milliseconds(lips))]);
 });
@@ -91,7 +104,12 @@ for (const loss of [0, 0.05]) {
     const packets = sharesOfPackets([listeners.at(-1)!, ben].map((person) => () => person.stats()));
     if (loss > 0) await expect.poll(packets, { intervals: [2000] }).toBeGreaterThan(0.9);
     const heard = await count(ben, listeners, () => ben.page.waitForTimeout(1000 * SECONDS));
-    expectPackets(heard.map(({ packets }) => packets), 1, 0.5, 1);
+    expectPackets(
+      heard.map(({ packets }) => packets),
+      1,
+      0.5,
+      1,
+    );
     const [plain, merged, asUsual] = heard.map(({ madeUp }) => percent(madeUp));
     table.push([`concealed at ${100 * loss} % packet loss`, plain!, merged!]);
     if (asUsual) table.push(["the same, with the server's fallback to plain packets", plain!, asUsual]);
@@ -104,12 +122,16 @@ async function listen(people: SDKPerson[], room: string, samples = SETTLED): Pro
     await person.talk(false);
     await person.join(room, { slots: 1, video: 1, muted: person.name !== "plain" });
   }
-  for (const person of people) await expect.poll(async () => (await person.stats()).jitterBufferEmittedCount, { intervals: [100] }).toBeGreaterThan(samples);
+  for (const person of people)
+    await expect
+      .poll(async () => (await person.stats()).jitterBufferEmittedCount, { intervals: [100] })
+      .toBeGreaterThan(samples);
 }
 
 /** Validates the setup by checking each listener's ratio of received to sent packets. */
 function expectPackets(packets: number[], ...shares: number[]): void {
-  for (const [i, share] of packets.entries()) expect(Math.abs(share - shares[i]!), `${share} packets received per packet sent`).toBeLessThan(0.1);
+  for (const [i, share] of packets.entries())
+    expect(Math.abs(share - shares[i]!), `${share} packets received per packet sent`).toBeLessThan(0.1);
 }
 
 interface Heard {
@@ -122,12 +144,17 @@ interface Heard {
 }
 
 /** Collects the listeners' receive statistics while `during` runs. */
-async function count<T>(speaker: SDKPerson, listeners: SDKPerson[], during: () => Promise<T>): Promise<(Heard & { result: T })[]> {
+async function count<T>(
+  speaker: SDKPerson,
+  listeners: SDKPerson[],
+  during: () => Promise<T>,
+): Promise<(Heard & { result: T })[]> {
   const all = () => Promise.all([speaker, ...listeners].map((person) => person.stats()));
   const [sentBefore, ...before] = await all();
   const result = await during();
   const [sentAfter, ...after] = await all();
-  const buffered = ({ jitterBufferDelay, jitterBufferEmittedCount }: AudioStats) => jitterBufferDelay * jitterBufferEmittedCount;
+  const buffered = ({ jitterBufferDelay, jitterBufferEmittedCount }: AudioStats) =>
+    jitterBufferDelay * jitterBufferEmittedCount;
   return listeners.map((_, i) => {
     const more = (name: keyof AudioStats) => after[i]![name] - before[i]![name];
     return {
@@ -146,7 +173,9 @@ interface Watched extends Heard {
 }
 
 async function watch(speaker: SDKPerson, listeners: SDKPerson[], seconds: number): Promise<Watched[]> {
-  const heard = await count(speaker, listeners, () => Promise.all([speaker, ...listeners].map(({ page }) => watchFlashes(page, seconds))));
+  const heard = await count(speaker, listeners, () =>
+    Promise.all([speaker, ...listeners].map(({ page }) => watchFlashes(page, seconds))),
+  );
   const lips = ({ beeps, flashes }: Flashes) => median(distances(beeps, flashes));
   return heard.map(({ result: [own, ...others], ...rest }, i) => ({
     ...rest,

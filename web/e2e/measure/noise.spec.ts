@@ -21,17 +21,26 @@ interface Heard {
 
 let server: ViteDevServer;
 test.beforeAll(async () => {
-  server = await createServer({ root: APP, logLevel: "warn", server: { port: 0, host: "127.0.0.1", proxy: {}, hmr: false } });
+  server = await createServer({
+    root: APP,
+    logLevel: "warn",
+    server: { port: 0, host: "127.0.0.1", proxy: {}, hmr: false },
+  });
   await server.listen();
 });
 test.afterAll(() => server.close());
 
 test("noise and voice attenuation of strong noise suppression", async ({ page }) => {
   test.setTimeout(300_000);
-  await page.route("**/noise", (route) => route.fulfill({ contentType: "text/html", body: "<!doctype html><title>Noise</title>" }));
+  await page.route("**/noise", (route) =>
+    route.fulfill({ contentType: "text/html", body: "<!doctype html><title>Noise</title>" }),
+  );
   await page.goto(`${server.resolvedUrls!.local[0]}noise`);
   const spoken = await speech();
-  const lines = [["noise", "between words", "the voice"], ["---", "---:", "---:"]];
+  const lines = [
+    ["noise", "between words", "the voice"],
+    ["---", "---:", "---:"],
+  ];
   const decibels = (change: number) => `${change.toFixed(1).replace("-", "−")} dB`;
   for (const noise of NOISES) {
     const heard = await page.evaluate(clean, { speech: spoken, noise });
@@ -47,12 +56,23 @@ test("noise and voice attenuation of strong noise suppression", async ({ page })
     times.push((processorSeconds() - before) / (60 * MINUTES));
   }
   const share = median([1, 3, 5].map((i) => times[i]! - times[i - 1]!));
-  console.log(["", ...lines.map((cells) => `| ${cells.join(" | ")} |`), "", `CPU usage: ${(100 * share).toFixed(1)} % of one core.`, ""].join("\n"));
+  console.log(
+    [
+      "",
+      ...lines.map((cells) => `| ${cells.join(" | ")} |`),
+      "",
+      `CPU usage: ${(100 * share).toFixed(1)} % of one core.`,
+      "",
+    ].join("\n"),
+  );
 });
 
 /** As in the app. */
 interface Model {
-  createCleaner(context: BaseAudioContext, failed: () => void): Promise<{ input: AudioNode; output: AudioNode; close(): void }>;
+  createCleaner(
+    context: BaseAudioContext,
+    failed: () => void,
+  ): Promise<{ input: AudioNode; output: AudioNode; close(): void }>;
 }
 
 interface Recording {
@@ -71,7 +91,8 @@ async function clean({ speech, noise, minutes, bypassed }: Recording): Promise<H
   const { createCleaner } = (await import("/src/audio/noise/model.ts" as string)) as Model;
   const { buffer } = Uint8Array.from(atob(speech), (character) => character.charCodeAt(0));
   const spoken = (await new OfflineAudioContext(1, 1, RATE).decodeAudioData(buffer)).getChannelData(0);
-  const power = (sound: Float32Array, from = 0, to = sound.length) => sound.subarray(from, to).reduce((sum, x) => sum + x * x, 0) / (to - from);
+  const power = (sound: Float32Array, from = 0, to = sound.length) =>
+    sound.subarray(from, to).reduce((sum, x) => sum + x * x, 0) / (to - from);
   let seed = 1;
   /** Deterministic values from -1 to 1. */
   const random = () => ((seed = (seed * 1_103_515_245 + 12_345) & 0x7fff_ffff), (seed / 0x7fff_ffff) * 2 - 1);
@@ -103,7 +124,8 @@ async function clean({ speech, noise, minutes, bypassed }: Recording): Promise<H
     }
   };
   const hum = (frequency: number, loudness: number) => {
-    for (let i = 0; i < length; i++) for (const n of [1, 2, 3]) played[i]! += (loudness / n) * Math.sin((2 * Math.PI * n * frequency * i) / RATE);
+    for (let i = 0; i < length; i++)
+      for (const n of [1, 2, 3]) played[i]! += (loudness / n) * Math.sin((2 * Math.PI * n * frequency * i) / RATE);
   };
   switch (noise) {
     case "fan":
@@ -120,7 +142,11 @@ async function clean({ speech, noise, minutes, bypassed }: Recording): Promise<H
       break;
     case "keyboard":
       for (let at = 0; at < length; at += Math.round(between(0.09, 0.25) * RATE)) {
-        for (const [later, part] of [[0, 1], [0.07, 0.5]] as const) ring(at + Math.round(later * RATE), between(1800, 3300), part * between(0.5, 1), 400, 0.6);
+        for (const [later, part] of [
+          [0, 1],
+          [0.07, 0.5],
+        ] as const)
+          ring(at + Math.round(later * RATE), between(1800, 3300), part * between(0.5, 1), 400, 0.6);
       }
       break;
     case "dishes":
@@ -131,7 +157,8 @@ async function clean({ speech, noise, minutes, bypassed }: Recording): Promise<H
     case "children": // five pitched-up copies of the voice
       for (let child = 0; child < 5; child++) {
         const pitch = between(1.35, 1.85);
-        for (let i = 0, at = between(0, spoken.length); i < length; i++, at = (at + pitch) % spoken.length) played[i]! += spoken[Math.floor(at)]!;
+        for (let i = 0, at = between(0, spoken.length); i < length; i++, at = (at + pitch) % spoken.length)
+          played[i]! += spoken[Math.floor(at)]!;
       }
       break;
   }

@@ -4,7 +4,12 @@ import { createHmac } from "node:crypto";
 export const API_KEY = { id: "tests", secret: "a secret of at least thirty-two bytes for tests" };
 
 /** Creates an access token with guest or host permissions (docs/protocol/identity.md). */
-export function accessToken(user: string, name: string, role: "listener" | "speaker" | "host" = "speaker", room = "*"): string {
+export function accessToken(
+  user: string,
+  name: string,
+  role: "listener" | "speaker" | "host" = "speaker",
+  room = "*",
+): string {
   const part = (value: object) => Buffer.from(JSON.stringify(value)).toString("base64url");
   const claims = {
     sub: user,

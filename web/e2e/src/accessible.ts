@@ -10,8 +10,12 @@ export async function violations(page: Page, rules?: string[]): Promise<string[]
   if (await page.evaluate(() => !("axe" in window))) await page.evaluate(axe.source);
   return page.evaluate(async (rules) => {
     const { axe } = window as unknown as { axe: typeof import("axe-core") };
-    const moving = () => document.getAnimations().filter(({ effect, playState }) => playState === "running" && effect?.getComputedTiming().endTime !== Infinity);
-    for (let now = moving(); now.length > 0; now = moving()) await Promise.all(now.map((animation) => animation.finished.catch(() => undefined)));
+    const moving = () =>
+      document
+        .getAnimations()
+        .filter(({ effect, playState }) => playState === "running" && effect?.getComputedTiming().endTime !== Infinity);
+    for (let now = moving(); now.length > 0; now = moving())
+      await Promise.all(now.map((animation) => animation.finished.catch(() => undefined)));
     const found = await axe.run(document, { resultTypes: ["violations"], ...(rules && { runOnly: rules }) });
     return found.violations.flatMap(({ id, help, nodes }) => nodes.map((node) => `${id}: ${help}: ${node.html}`));
   }, rules);

@@ -19,7 +19,9 @@ export class Authority {
   /** The CA validates every domain at this address. */
   static async start(address: string, port: number): Promise<Authority> {
     const folder = mkdtempSync(join(tmpdir(), "hubbub-authority-"));
-    const child = spawn(BINARY, [`-address=${address}`, `-port=${port}`, `-folder=${folder}`], { stdio: ["pipe", "pipe", "inherit"] });
+    const child = spawn(BINARY, [`-address=${address}`, `-port=${port}`, `-folder=${folder}`], {
+      stdio: ["pipe", "pipe", "inherit"],
+    });
     const [line] = (await Promise.race([
       once(child.stdout, "data"),
       once(child, "exit").then(() => Promise.reject(new Error("the test CA exited immediately (was it built?)"))),

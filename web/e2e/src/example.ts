@@ -26,7 +26,8 @@ export class Program {
   constructor(file: string, ...args: string[]) {
     const flags = "WebSocket" in globalThis ? [] : ["--experimental-websocket"]; // Node 20 needs a flag for WebSocket
     this.process = spawn(process.execPath, [...flags, file, ...args], { stdio: "pipe" });
-    for (const stream of [this.process.stdout, this.process.stderr]) stream!.on("data", (chunk: Buffer) => (this.output += chunk.toString()));
+    for (const stream of [this.process.stdout, this.process.stderr])
+      stream!.on("data", (chunk: Buffer) => (this.output += chunk.toString()));
   }
 
   type(line: string): void {

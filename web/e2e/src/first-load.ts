@@ -24,7 +24,10 @@ export async function loadFirstTime(page: Page, url: string): Promise<FirstLoad>
   return page.evaluate(async () => {
     await document.fonts.ready;
     const time = performance.getEntriesByName("join")[0]!.startTime;
-    const requests = [...performance.getEntriesByType("navigation"), ...performance.getEntriesByType("resource")] as PerformanceResourceTiming[];
+    const requests = [
+      ...performance.getEntriesByType("navigation"),
+      ...performance.getEntriesByType("resource"),
+    ] as PerformanceResourceTiming[];
     const needed = requests.filter(({ name, startTime }) => startTime <= time || name.endsWith(".woff2"));
     const files = Object.fromEntries(needed.map(({ name, transferSize }) => [new URL(name).pathname, transferSize]));
     return { time, bytes: needed.reduce((sum, { transferSize }) => sum + transferSize, 0), files };

@@ -148,7 +148,14 @@ export const test = base.extend<TestFixtures & Internals, WorkerFixtures>({
       await context.addInitScript({ content: instrumentScript(tones) });
       const shown = { cameras, screen: screen!, screenTone: screenTone!, camera: SMALL_CAMERA };
       await context.addInitScript({ content: videoInstrumentScript(shown) });
-      return new Person(await context.newPage(), name, { tones, screenTone: screenTone!, cameras, screen: screen! }, origin, watch, options.token);
+      return new Person(
+        await context.newPage(),
+        name,
+        { tones, screenTone: screenTone!, cameras, screen: screen! },
+        origin,
+        watch,
+        options.token,
+      );
     });
   },
 
@@ -160,7 +167,12 @@ export const test = base.extend<TestFixtures & Internals, WorkerFixtures>({
       const context = await browser.newContext({ permissions: ["microphone", "camera", "local-network-access"] });
       contexts.push(context);
       await context.addInitScript({ content: instrumentScript([tone!]) });
-      const shown = { cameras: [picture!], screen: screen!, screenTone: screenTone!, camera: { ...SMALL_CAMERA, ...options.camera } };
+      const shown = {
+        cameras: [picture!],
+        screen: screen!,
+        screenTone: screenTone!,
+        camera: { ...SMALL_CAMERA, ...options.camera },
+      };
       await context.addInitScript({ content: videoInstrumentScript(shown) });
       let line: SlowLine | undefined;
       if (options.line) {
@@ -176,7 +188,13 @@ export const test = base.extend<TestFixtures & Internals, WorkerFixtures>({
       const address = await serveSDKPage(context, origin, sdk);
       const page = await context.newPage();
       await page.goto(address);
-      return new SDKPerson(page, name, { tone: tone!, screenTone: screenTone!, picture: picture!, screenPicture: screen! }, watch, line);
+      return new SDKPerson(
+        page,
+        name,
+        { tone: tone!, screenTone: screenTone!, picture: picture!, screenPicture: screen! },
+        watch,
+        line,
+      );
     });
   },
 });

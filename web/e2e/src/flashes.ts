@@ -83,7 +83,9 @@ export function watchFlashes(page: Page, seconds: number): Promise<Flashes> {
     while (Date.now() === before);
     const clocks = Date.now() - performance.now();
 
-    const track = (document.querySelector<HTMLAudioElement>(`audio${own}`)!.srcObject as MediaStream).getAudioTracks()[0]!;
+    const track = (
+      document.querySelector<HTMLAudioElement>(`audio${own}`)!.srcObject as MediaStream
+    ).getAudioTracks()[0]!;
     const audio = new AudioContext({ sampleRate: 48_000, latencyHint: "interactive" });
     await audio.resume();
     const ear = `registerProcessor("ear", class extends AudioWorkletProcessor {
@@ -101,7 +103,9 @@ export function watchFlashes(page: Page, seconds: number): Promise<Flashes> {
     });`;
     await audio.audioWorklet.addModule(URL.createObjectURL(new Blob([ear], { type: "text/javascript" })));
     const node = new AudioWorkletNode(audio, "ear");
-    new MediaStreamAudioSourceNode(audio, { mediaStream: new MediaStream([track]) }).connect(node).connect(audio.destination);
+    new MediaStreamAudioSourceNode(audio, { mediaStream: new MediaStream([track]) })
+      .connect(node)
+      .connect(audio.destination);
     // The browser's estimate of when a sample reaches the speaker.
     node.port.onmessage = ({ data }) => {
       const { contextTime = 0, performanceTime = 0 } = audio.getOutputTimestamp();

@@ -80,7 +80,7 @@ export async function watchFluency(person: SDKPerson, seconds: number): Promise<
 async function pauses({ milliseconds, step }: { milliseconds: number; step: number }): Promise<number> {
   const begin = performance.now();
   let [frames, last, longest] = [-1, begin, 0];
-  for (let now = begin; now < begin + milliseconds; ) {
+  for (let now = begin; now < begin + milliseconds;) {
     const { received } = await window.videoInstrument.stats();
     now = performance.now();
     if (received.framesDecoded !== frames) [frames, last] = [received.framesDecoded, now];

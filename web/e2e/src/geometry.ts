@@ -22,10 +22,13 @@ export function overlap(a: Box, b: Box): boolean {
 /** Waits until two elements are side by side at the same height. */
 export async function expectSideBySide(a: Locator, b: Locator): Promise<void> {
   await expect
-    .poll(async () => {
-      const [first, second] = [await a.boundingBox(), await b.boundingBox()];
-      return first && second && Math.abs(first.y - second.y) < 1 && !overlap(first, second);
-    }, { message: "the elements are side by side" })
+    .poll(
+      async () => {
+        const [first, second] = [await a.boundingBox(), await b.boundingBox()];
+        return first && second && Math.abs(first.y - second.y) < 1 && !overlap(first, second);
+      },
+      { message: "the elements are side by side" },
+    )
     .toBe(true);
 }
 
@@ -64,10 +67,17 @@ export function coveredByRing(tile: Locator): Promise<string[]> {
       // The glyphs are shorter than the line box.
       const letters = name.getBoundingClientRect();
       const [top, end] = [letters.top + letters.height * 0.2, letters.bottom - letters.height * 0.2];
-      if (letters.right > x - beyond && letters.left < right + beyond && end > y - beyond && top < bottom + beyond) found.push(`the name ${name.textContent}`);
+      if (letters.right > x - beyond && letters.left < right + beyond && end > y - beyond && top < bottom + beyond)
+        found.push(`the name ${name.textContent}`);
     }
     const stage = element.closest("section")!.getBoundingClientRect();
-    if (x - beyond < stage.left || right + beyond > stage.right || y - beyond < stage.top || bottom + beyond > stage.bottom) found.push("the edge of the stage");
+    if (
+      x - beyond < stage.left ||
+      right + beyond > stage.right ||
+      y - beyond < stage.top ||
+      bottom + beyond > stage.bottom
+    )
+      found.push("the edge of the stage");
     return found;
   });
 }

@@ -20,5 +20,12 @@ export async function expectToHear(listener: Listener, tones: number[]): Promise
 
 /** Waits until each participant hears exactly the others. */
 export async function expectToHearEachOther(...people: (Listener & { readonly tone: number })[]): Promise<void> {
-  await Promise.all(people.map((listener) => expectToHear(listener, people.filter((other) => other !== listener).map(({ tone }) => tone))));
+  await Promise.all(
+    people.map((listener) =>
+      expectToHear(
+        listener,
+        people.filter((other) => other !== listener).map(({ tone }) => tone),
+      ),
+    ),
+  );
 }

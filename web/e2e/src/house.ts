@@ -18,12 +18,19 @@ export class House {
     await openWithoutApp(page, this.server.url);
     const link = this.invitation ?? (await ownerLink(this.server)).split("#")[1];
     const login = `${name.toLowerCase().replace(/[^a-z]/g, "")}-${++people}`;
-    const status = await page.evaluate(async (account) => {
-      const answer = await fetch("/v1/account/sign_up", { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(account) });
-      // The app sets this flag after sign-in.
-      localStorage.setItem("hubbub.signed-in", "yes");
-      return answer.status;
-    }, { login, password, name, link });
+    const status = await page.evaluate(
+      async (account) => {
+        const answer = await fetch("/v1/account/sign_up", {
+          method: "POST",
+          headers: { "Content-Type": "application/json" },
+          body: JSON.stringify(account),
+        });
+        // The app sets this flag after sign-in.
+        localStorage.setItem("hubbub.signed-in", "yes");
+        return answer.status;
+      },
+      { login, password, name, link },
+    );
     expect(status).toBe(201);
     if (!this.invitation) {
       const [{ secret }] = (await ask(page, [["make_link", { kind: "invite" }]])) as [{ secret: string }];

@@ -136,7 +136,10 @@ function install(options: InstrumentOptions, detect: typeof detectTones): void {
   /** White noise at -25 dBFS. */
   function playNoise(audio: AudioContext, to: AudioNode): AudioBufferSourceNode {
     const buffer = new AudioBuffer({ length: 2 * audio.sampleRate, sampleRate: audio.sampleRate });
-    buffer.copyToChannel(Float32Array.from({ length: buffer.length }, () => 0.2 * (Math.random() - 0.5)), 0);
+    buffer.copyToChannel(
+      Float32Array.from({ length: buffer.length }, () => 0.2 * (Math.random() - 0.5)),
+      0,
+    );
     const noise = new AudioBufferSourceNode(audio, { buffer, loop: true });
     noise.connect(to);
     noise.start();
@@ -217,8 +220,13 @@ function install(options: InstrumentOptions, detect: typeof detectTones): void {
     const audio = context();
     await audio.resume();
     let most = 0;
-    for (const end = audio.currentTime + seconds; audio.currentTime < end; await new Promise((resolve) => setTimeout(resolve, 200))) {
-      for (const [track, gain] of audible()) most = Math.max(most, (gain ** 2 * lastWindow(track).reduce((sum, sample) => sum + sample ** 2, 0)) / WINDOW);
+    for (
+      const end = audio.currentTime + seconds;
+      audio.currentTime < end;
+      await new Promise((resolve) => setTimeout(resolve, 200))
+    ) {
+      for (const [track, gain] of audible())
+        most = Math.max(most, (gain ** 2 * lastWindow(track).reduce((sum, sample) => sum + sample ** 2, 0)) / WINDOW);
     }
     return 10 * Math.log10(most + 1e-12);
   }

@@ -4,7 +4,9 @@ import type { Page } from "@playwright/test";
 export function loudness(page: Page, tone: number): Promise<number> {
   return page.evaluate(async (tone) => {
     const context = new AudioContext({ sampleRate: 48_000 });
-    const heard = [...document.querySelectorAll("audio")].filter(({ muted, paused, srcObject }) => !muted && !paused && srcObject instanceof MediaStream);
+    const heard = [...document.querySelectorAll("audio")].filter(
+      ({ muted, paused, srcObject }) => !muted && !paused && srcObject instanceof MediaStream,
+    );
     const nodes = heard.map((element) => {
       const analyser = new AnalyserNode(context, { fftSize: 32_768, smoothingTimeConstant: 0 });
       new MediaStreamAudioSourceNode(context, { mediaStream: element.srcObject as MediaStream }).connect(analyser);

@@ -35,6 +35,10 @@ declare module "oidc-provider" {
     constructor(issuer: string, configuration: Configuration);
     on(event: "refresh_token.consumed", listener: () => void): void;
     callback(): RequestListener;
-    interactionFinished(request: IncomingMessage, response: ServerResponse, result: { login: { accountId: string }; consent: Record<string, never> }): Promise<void>;
+    interactionFinished(
+      request: IncomingMessage,
+      response: ServerResponse,
+      result: { login: { accountId: string }; consent: Record<string, never> },
+    ): Promise<void>;
   }
 }

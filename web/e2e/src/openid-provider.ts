@@ -4,7 +4,8 @@ import { text } from "node:stream/consumers";
 import Provider from "oidc-provider";
 
 /** Login form. The package's default page loads fonts from other hosts. */
-const form = "<title>Teapot</title><form method=post><label>Who are you? <input name=login></label><button>Sign in</button></form>";
+const form =
+  "<title>Teapot</title><form method=post><label>Who are you? <input name=login></label><button>Sign in</button></form>";
 
 /** A certified OpenID Connect provider for tests. It accepts any login name. */
 export class OpenIDProvider {
@@ -32,7 +33,13 @@ export class OpenIDProvider {
 
   /** Server flags that enable sign-in through this provider. */
   get flags(): string[] {
-    return [`--oidc-issuer=${this.url}`, `--oidc-client-id=${this.client.id}`, `--oidc-client-secret=${this.client.secret}`, "--oidc-name=Teapot", "--oidc-sign-up"];
+    return [
+      `--oidc-issuer=${this.url}`,
+      `--oidc-client-id=${this.client.id}`,
+      `--oidc-client-secret=${this.client.secret}`,
+      "--oidc-name=Teapot",
+      "--oidc-sign-up",
+    ];
   }
 
   /** Registers the app's URL and enables sign-in. */
@@ -40,13 +47,17 @@ export class OpenIDProvider {
     const provider = new Provider(this.url, {
       clients: [
         {
-          client_id: this.client.id, client_secret: this.client.secret, redirect_uris: [`${page}/v1/account/provider`],
+          client_id: this.client.id,
+          client_secret: this.client.secret,
+          redirect_uris: [`${page}/v1/account/provider`],
           grant_types: ["authorization_code", "refresh_token"],
         },
       ],
       claims: { openid: ["sub"], profile: ["name", "preferred_username"] },
       findAccount: (_, sub) =>
-        this.disabled.has(sub) ? undefined : { accountId: sub, claims: () => ({ sub, preferred_username: sub, name: `${sub} of the Teapot` }) },
+        this.disabled.has(sub)
+          ? undefined
+          : { accountId: sub, claims: () => ({ sub, preferred_username: sub, name: `${sub} of the Teapot` }) },
       rotateRefreshToken: true,
       features: { devInteractions: { enabled: false } },
       interactions: { url: (_, { uid }) => `/interaction/${uid}` },
@@ -64,7 +75,12 @@ export class OpenIDProvider {
     this.#serve = (request, response) => {
       if (!request.url!.startsWith("/interaction/")) return void serve(request, response);
       if (request.method === "GET") return void response.setHeader("Content-Type", "text/html").end(form);
-      void text(request).then((body) => provider.interactionFinished(request, response, { login: { accountId: new URLSearchParams(body).get("login")! }, consent: {} }));
+      void text(request).then((body) =>
+        provider.interactionFinished(request, response, {
+          login: { accountId: new URLSearchParams(body).get("login")! },
+          consent: {},
+        }),
+      );
     };
   }
 

@@ -142,7 +142,12 @@ export class Person implements Listener, Viewer {
           if (tile.isConnected) return;
           observer.disconnect();
           resolve(states);
-        }).observe(document.body, { subtree: true, childList: true, attributes: true, attributeFilter: ["data-state"] });
+        }).observe(document.body, {
+          subtree: true,
+          childList: true,
+          attributes: true,
+          attributeFilter: ["data-state"],
+        });
       });
       return { gone };
     });

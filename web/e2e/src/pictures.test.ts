@@ -4,7 +4,11 @@ import { COLOURS, namePicture, PALETTE, PICTURES, type RGB } from "./pictures.ts
 const [WIDTH, HEIGHT] = [32, 18];
 
 /** Returns a pattern's pixels, each transformed by `disturb`. */
-function pixels(left: RGB, right: RGB, disturb: (value: number, x: number, y: number) => number = (value) => value): Uint8ClampedArray {
+function pixels(
+  left: RGB,
+  right: RGB,
+  disturb: (value: number, x: number, y: number) => number = (value) => value,
+): Uint8ClampedArray {
   const data = new Uint8ClampedArray(4 * WIDTH * HEIGHT);
   for (let y = 0; y < HEIGHT; y++) {
     for (let x = 0; x < WIDTH; x++) {

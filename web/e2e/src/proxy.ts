@@ -52,7 +52,8 @@ export class Proxy {
 
   private async passSlowly(line: SlowLine, near: Socket, far: Socket): Promise<void> {
     try {
-      for await (const data of near) await line.sendByTCP(data as Buffer, (segment) => far.writable && far.write(segment));
+      for await (const data of near)
+        await line.sendByTCP(data as Buffer, (segment) => far.writable && far.write(segment));
     } catch {
       // The connection failed, and the `close` handler closes the other side.
     }

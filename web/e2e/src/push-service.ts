@@ -9,7 +9,8 @@ const sha256 = (key: Buffer, ...data: (Buffer | string)[]) => {
   return hash.digest();
 };
 /** HKDF (RFC 5869) for up to 32 bytes. */
-const derive = (salt: Buffer, secret: Buffer, info: Buffer | string, length: number) => sha256(sha256(salt, secret), info, "\x01").subarray(0, length);
+const derive = (salt: Buffer, secret: Buffer, info: Buffer | string, length: number) =>
+  sha256(sha256(salt, secret), info, "\x01").subarray(0, length);
 
 /**
  * A local Web Push service, including the browser's side of the encryption (RFC 8291). The browsers' own services need

@@ -14,9 +14,16 @@ export async function bundleSDK(): Promise<Bundle> {
     configFile: false,
     logLevel: "warn",
     base: `${PATH}/`,
-    build: { write: false, minify: false, target: "es2022", lib: { entry: ENTRY, formats: ["es"], fileName: () => "sdk.js" } },
+    build: {
+      write: false,
+      minify: false,
+      target: "es2022",
+      lib: { entry: ENTRY, formats: ["es"], fileName: () => "sdk.js" },
+    },
   })) as Rolldown.RolldownOutput[];
-  return Object.fromEntries(result[0]!.output.map((file) => [file.fileName, file.type === "chunk" ? file.code : String(file.source)]));
+  return Object.fromEntries(
+    result[0]!.output.map((file) => [file.fileName, file.type === "chunk" ? file.code : String(file.source)]),
+  );
 }
 
 /** Serves an empty page on the server's origin with the SDK at `window.sdk`, and returns its URL. */

@@ -42,7 +42,12 @@ export class SDKPerson implements Listener, Viewer {
     /** The emulated link to the server, if any. */
     readonly line: SlowLine | undefined,
   ) {
-    ({ tone: this.tone, screenTone: this.screenTone, picture: this.picture, screenPicture: this.screenPicture } = shown);
+    ({
+      tone: this.tone,
+      screenTone: this.screenTone,
+      picture: this.picture,
+      screenPicture: this.screenPicture,
+    } = shown);
   }
 
   async join(room: string, options: SDKJoinOptions): Promise<void> {

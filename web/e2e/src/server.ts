@@ -27,8 +27,12 @@ interface Addresses {
 
 /** Parses the addresses from the server log. */
 function findAddresses(log: string): Addresses | undefined {
-  const found = /"msg":"serving".*"listen":"[^"]*:(\d+)","admin":"[^"]*:(\d+)","media":"[^"]*ports ([\d, ]+)\)/.exec(log);
-  return found ? { port: Number(found[1]), adminPort: Number(found[2]), mediaPorts: found[3]!.split(", ").map(Number) } : undefined;
+  const found = /"msg":"serving".*"listen":"[^"]*:(\d+)","admin":"[^"]*:(\d+)","media":"[^"]*ports ([\d, ]+)\)/.exec(
+    log,
+  );
+  return found
+    ? { port: Number(found[1]), adminPort: Number(found[2]), mediaPorts: found[3]!.split(", ").map(Number) }
+    : undefined;
 }
 
 /** A hubbub process on OS-assigned ports. */
@@ -77,7 +81,14 @@ export class Server {
   async start(): Promise<void> {
     const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("HUBBUB_")));
     const { port, adminPort } = this.addresses;
-    const flags = ["serve", "--data=memory", `--listen=127.0.0.1:${port}`, `--admin-listen=127.0.0.1:${adminPort}`, "--media-port=0", ...this.flags];
+    const flags = [
+      "serve",
+      "--data=memory",
+      `--listen=127.0.0.1:${port}`,
+      `--admin-listen=127.0.0.1:${adminPort}`,
+      "--media-port=0",
+      ...this.flags,
+    ];
     const child = spawn(BINARY, flags, { env: { ...env, ...this.env }, stdio: ["ignore", "pipe", "pipe"] });
     this.process = child;
     const killWithUs = () => child.kill("SIGKILL");

@@ -20,7 +20,11 @@ export async function makeAccount(person: Person): Promise<void> {
 }
 
 /** Creates the server's owner and sets the registration policy. */
-export async function becomeOwner(person: Person, server: Server, registration: "invite" | "open" = "invite"): Promise<void> {
+export async function becomeOwner(
+  person: Person,
+  server: Server,
+  registration: "invite" | "open" = "invite",
+): Promise<void> {
   await person.page.goto(await ownerLink(server));
   await expect(person.get("join-page")).toHaveAttribute("data-kind", "owner");
   await makeAccount(person);
@@ -44,6 +48,13 @@ export async function signIn(person: Person, server: Server): Promise<void> {
 export async function plugInPasskeys(page: Page): Promise<void> {
   const devtools = await page.context().newCDPSession(page);
   await devtools.send("WebAuthn.enable");
-  const options = { protocol: "ctap2", transport: "internal", hasResidentKey: true, hasUserVerification: true, isUserVerified: true, automaticPresenceSimulation: true } as const;
+  const options = {
+    protocol: "ctap2",
+    transport: "internal",
+    hasResidentKey: true,
+    hasUserVerification: true,
+    isUserVerified: true,
+    automaticPresenceSimulation: true,
+  } as const;
   await devtools.send("WebAuthn.addVirtualAuthenticator", { options });
 }

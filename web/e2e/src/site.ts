@@ -15,8 +15,14 @@ export class Site {
       const page = this.pages.get(path);
       if (page !== undefined) return void response.setHeader("Content-Type", "text/html; charset=utf-8").end(page);
       if (path === "/favicon.ico") return void response.writeHead(204).end();
-      const file = folder && path.endsWith(".js") ? readFile(join(folder, normalize(path))) : Promise.reject(new Error("no such file"));
-      file.then((content) => response.setHeader("Content-Type", "text/javascript").end(content), () => response.writeHead(404).end());
+      const file =
+        folder && path.endsWith(".js")
+          ? readFile(join(folder, normalize(path)))
+          : Promise.reject(new Error("no such file"));
+      file.then(
+        (content) => response.setHeader("Content-Type", "text/javascript").end(content),
+        () => response.writeHead(404).end(),
+      );
     });
   }
 

@@ -127,7 +127,9 @@ export class SlowLine {
     let far = this.far.get(key);
     if (!far) {
       far = createSocket("udp4");
-      far.on("message", (datagram) => this.down.send(datagram.length, () => near.send(datagram, page.port, page.address)));
+      far.on("message", (datagram) =>
+        this.down.send(datagram.length, () => near.send(datagram, page.port, page.address)),
+      );
       this.far.set(key, far);
     }
     return far;

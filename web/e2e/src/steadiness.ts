@@ -14,7 +14,12 @@ export async function watchTexts(log: Locator): Promise<{ moved: () => Promise<M
       const { top, bottom } = element.getBoundingClientRect();
       return bottom > box.top && top < box.bottom;
     });
-    const places = seen.map((element) => ({ key: element.dataset["key"]!, text: element.innerText.slice(0, 40), top: element.getBoundingClientRect().top, by: 0 }));
+    const places = seen.map((element) => ({
+      key: element.dataset["key"]!,
+      text: element.innerText.slice(0, 40),
+      top: element.getBoundingClientRect().top,
+      by: 0,
+    }));
     let frame = 0;
     let frames = 0;
     const read = () => {

@@ -44,7 +44,8 @@ export async function balanceOf(tones: readonly number[]): Promise<number[]> {
   mix.connect(splitter);
   sides.forEach((side, i) => splitter.connect(side, i));
   for (const { srcObject, muted, paused, volume } of document.querySelectorAll("audio")) {
-    if (srcObject instanceof MediaStream && !muted && !paused && volume > 0) new MediaStreamAudioSourceNode(audio, { mediaStream: srcObject }).connect(mix);
+    if (srcObject instanceof MediaStream && !muted && !paused && volume > 0)
+      new MediaStreamAudioSourceNode(audio, { mediaStream: srcObject }).connect(mix);
   }
   await new Promise((resolve) => setTimeout(resolve, 400));
   const [left, right] = sides.map((side) => {

@@ -135,7 +135,11 @@ function install(options: InstrumentOptions, name: typeof namePicture): void {
   }
 
   /** Returns a track with an animated pattern that runs while the track is in use. */
-  function show(picture: string, { width, height, framesPerSecond, detailed }: CameraOptions, real?: MediaStreamTrack): MediaStreamTrack {
+  function show(
+    picture: string,
+    { width, height, framesPerSecond, detailed }: CameraOptions,
+    real?: MediaStreamTrack,
+  ): MediaStreamTrack {
     const canvas = document.createElement("canvas");
     Object.assign(canvas, { width, height });
     const context = canvas.getContext("2d", { alpha: false })!;
@@ -151,7 +155,11 @@ function install(options: InstrumentOptions, name: typeof namePicture): void {
       if (details) {
         // Simulates the shake and noise of a handheld camera.
         context.globalAlpha = 0.4;
-        context.drawImage(details, -width / 2 + (width / 4) * Math.sin(frame / 40), -height / 2 + (height / 4) * Math.cos(frame / 31));
+        context.drawImage(
+          details,
+          -width / 2 + (width / 4) * Math.sin(frame / 40),
+          -height / 2 + (height / 4) * Math.cos(frame / 31),
+        );
         context.globalAlpha = 0.06;
         context.drawImage(details, -Math.random() * width, -Math.random() * height);
         context.globalAlpha = 1;
@@ -161,14 +169,24 @@ function install(options: InstrumentOptions, name: typeof namePicture): void {
     };
     draw();
     const timer = setInterval(draw, 1000 / framesPerSecond);
-    return used(canvas.captureStream().getVideoTracks()[0]!, { width, height, frameRate: framesPerSecond }, real, () => {
-      clearInterval(timer);
-      real?.stop();
-    });
+    return used(
+      canvas.captureStream().getVideoTracks()[0]!,
+      { width, height, frameRate: framesPerSecond },
+      real,
+      () => {
+        clearInterval(timer);
+        real?.stop();
+      },
+    );
   }
 
   /** Makes a track look like a device track, and stops its source when the last clone stops. */
-  function used(track: MediaStreamTrack, size: MediaTrackSettings, real: MediaStreamTrack | undefined, end: () => void): MediaStreamTrack {
+  function used(
+    track: MediaStreamTrack,
+    size: MediaTrackSettings,
+    real: MediaStreamTrack | undefined,
+    end: () => void,
+  ): MediaStreamTrack {
     const users = new Set<MediaStreamTrack>();
     const use = (one: MediaStreamTrack): MediaStreamTrack => {
       users.add(one);
@@ -232,7 +250,8 @@ function install(options: InstrumentOptions, name: typeof namePicture): void {
     });
   }
 
-  const frames = (element: HTMLVideoElement) => Math.max(element.getVideoPlaybackQuality().totalVideoFrames, drawn.get(element) ?? 0);
+  const frames = (element: HTMLVideoElement) =>
+    Math.max(element.getVideoPlaybackQuality().totalVideoFrames, drawn.get(element) ?? 0);
 
   /** The elements that are playing local or remote video. */
   function playing(ours: boolean): HTMLVideoElement[] {
@@ -273,8 +292,19 @@ function install(options: InstrumentOptions, name: typeof namePicture): void {
 
   async function stats(): Promise<VideoStats> {
     const received = {
-      bytes: 0, packets: 0, packetsLost: 0, retransmittedPackets: 0, framesDecoded: 0, keyFramesDecoded: 0, framesDropped: 0,
-      freezes: 0, freezeTime: 0, nacks: 0, plis: 0, width: 0, height: 0,
+      bytes: 0,
+      packets: 0,
+      packetsLost: 0,
+      retransmittedPackets: 0,
+      framesDecoded: 0,
+      keyFramesDecoded: 0,
+      framesDropped: 0,
+      freezes: 0,
+      freezeTime: 0,
+      nacks: 0,
+      plis: 0,
+      width: 0,
+      height: 0,
     };
     const sent: SentEncoding[] = [];
     for (const connection of window.instrument.connections) {
@@ -293,7 +323,8 @@ function install(options: InstrumentOptions, name: typeof namePicture): void {
           received.freezeTime += report.totalFreezesDuration ?? 0;
           received.nacks += report.nackCount ?? 0;
           received.plis += report.pliCount ?? 0;
-          if ((report.frameWidth ?? 0) > received.width) [received.width, received.height] = [report.frameWidth, report.frameHeight];
+          if ((report.frameWidth ?? 0) > received.width)
+            [received.width, received.height] = [report.frameWidth, report.frameHeight];
         }
         if (report.type === "outbound-rtp" && report.packetsSent > 0) {
           sent.push({
@@ -326,7 +357,8 @@ function install(options: InstrumentOptions, name: typeof namePicture): void {
   }
 
   async function firstPicture(): Promise<number> {
-    while (!playing(false).some((element) => frames(element) > 0)) await new Promise((resolve) => setTimeout(resolve, 4));
+    while (!playing(false).some((element) => frames(element) > 0))
+      await new Promise((resolve) => setTimeout(resolve, 4));
     return performance.timeOrigin + performance.now();
   }
 

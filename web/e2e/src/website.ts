@@ -10,7 +10,9 @@ export class Website {
     this.#server = createServer((request, response) => {
       this.#waiting.set(request.url!, () => {
         response.setHeader("Content-Type", "text/html; charset=utf-8");
-        response.end(`<title>About ${request.url}</title><meta name="description" content="What there is to know about it">`);
+        response.end(
+          `<title>About ${request.url}</title><meta name="description" content="What there is to know about it">`,
+        );
       });
     });
   }

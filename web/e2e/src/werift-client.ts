@@ -13,7 +13,12 @@ const WINDOW = RATE / 5;
 
 /** The exports of the werift example. */
 interface Example {
-  join: (url: string, room: string, microphone: MediaStreamTrack, hear: (packet: RtpPacket) => void) => Promise<() => Promise<void>>;
+  join: (
+    url: string,
+    room: string,
+    microphone: MediaStreamTrack,
+    hear: (packet: RtpPacket) => void,
+  ) => Promise<() => Promise<void>>;
 }
 
 /** A participant without a browser that also plays a tone. */
@@ -59,8 +64,17 @@ export class WeriftClient implements Listener {
     const timer = setInterval(() => {
       for (; frames * 20 <= Date.now() - began; frames++) {
         const sound = Buffer.alloc(2 * FRAME);
-        for (let i = 0; i < FRAME; i++) sound.writeInt16LE(Math.round(8_000 * Math.sin((2 * Math.PI * this.tone * (frames * FRAME + i)) / RATE)), 2 * i);
-        const header = new RtpHeader({ payloadType: 96, sequenceNumber: frames & 0xffff, timestamp: frames * FRAME, ssrc: 1 });
+        for (let i = 0; i < FRAME; i++)
+          sound.writeInt16LE(
+            Math.round(8_000 * Math.sin((2 * Math.PI * this.tone * (frames * FRAME + i)) / RATE)),
+            2 * i,
+          );
+        const header = new RtpHeader({
+          payloadType: 96,
+          sequenceNumber: frames & 0xffff,
+          timestamp: frames * FRAME,
+          ssrc: 1,
+        });
         microphone.writeRtp(new RtpPacket(header, Buffer.from(encoder.encode(sound, FRAME))));
       }
     }, 5);

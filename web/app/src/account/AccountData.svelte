@@ -26,7 +26,10 @@
   }
 
   async function remove() {
-    const deleted = await attempt.run(() => connection.client!.accounts.remove(password), { forbidden: passwordless ? language.t.provider.stale : t.problem.wrongCurrent, conflict: t.problem.lastOwner });
+    const deleted = await attempt.run(() => connection.client!.accounts.remove(password), {
+      forbidden: passwordless ? language.t.provider.stale : t.problem.wrongCurrent,
+      conflict: t.problem.lastOwner,
+    });
     if (!deleted) return;
     navigation.session?.close();
     connection.close();
@@ -44,11 +47,29 @@
 <section>
   <h3>{t.own.delete}</h3>
   <p>{t.own.deleteText}</p>
-  <button type="button" class="button" data-testid="delete-account" onclick={() => (asking = true)}><Icon name="bin" size={18} /> {t.own.delete}</button>
+  <button type="button" class="button" data-testid="delete-account" onclick={() => (asking = true)}>
+    <Icon name="bin" size={18} />
+    {t.own.delete}
+  </button>
 </section>
 {#if asking}
-  <Confirm title={language.t.confirm.deleteAccount.title} text={t.own.deleteText} yes={t.own.deleteGo} testid="delete-for-ever" disabled={attempt.busy || !(password || passwordless)} onyes={remove} onclose={cancel}>
-    {#if !passwordless}<Field label={t.field.password} testid="delete-password" password bind:value={password} maxlength={256} autocomplete="current-password" />{/if}
+  <Confirm
+    title={language.t.confirm.deleteAccount.title}
+    text={t.own.deleteText}
+    yes={t.own.deleteGo}
+    testid="delete-for-ever"
+    disabled={attempt.busy || !(password || passwordless)}
+    onyes={remove}
+    onclose={cancel}
+  >
+    {#if !passwordless}<Field
+        label={t.field.password}
+        testid="delete-password"
+        password
+        bind:value={password}
+        maxlength={256}
+        autocomplete="current-password"
+      />{/if}
     <FormError text={attempt.problem} testid="delete-problem" />
     {#if stale && provider}<OidcButton {provider} label={language.t.provider.again(provider.name)} />{/if}
   </Confirm>

@@ -30,25 +30,50 @@
   const disabled = $derived(person.state === "disabled");
   /** Owners manage everyone, moderators only members. */
   const mayManage = $derived(!self && (owner || (person.role ?? "member") === "member"));
-  const presence = $derived(online || self ? t.online : person.seenAt ? t.seen(language.when.ago(person.seenAt, Date.now())) : "");
+  const presence = $derived(
+    online || self ? t.online : person.seenAt ? t.seen(language.when.ago(person.seenAt, Date.now())) : "",
+  );
   const line = $derived([person.login, presence].filter(Boolean).join(" · "));
-  const badge = $derived(disabled ? t.closed : person.role && person.role !== "member" ? t.role[person.role] : undefined);
+  const badge = $derived(
+    disabled ? t.closed : person.role && person.role !== "member" ? t.role[person.role] : undefined,
+  );
 
   const change = (what: Partial<Pick<Account, "role" | "state">>) =>
-    attempt.run(async () => onchanged(await connection.client!.accounts.changePerson(person.id, what)), { conflict: language.t.account.problem.lastOwner });
+    attempt.run(async () => onchanged(await connection.client!.accounts.changePerson(person.id, what)), {
+      conflict: language.t.account.problem.lastOwner,
+    });
   async function disable() {
     const words = language.t.confirm.disableAccount;
     if (!(await confirm({ ...words, title: words.title(person.name) }))) return;
     await change({ state: "disabled" });
   }
-  const reset = () => attempt.run(async () => (link = (await connection.client!.accounts.makeLink({ kind: "reset", user: person.id })).address));
+  const reset = () =>
+    attempt.run(
+      async () => (link = (await connection.client!.accounts.makeLink({ kind: "reset", user: person.id })).address),
+    );
 </script>
 
-<Row title={self ? `${person.name} (${t.you})` : person.name} {line} {badge} data-testid="account" data-name={person.name} data-state={person.state}>
+<Row
+  title={self ? `${person.name} (${t.you})` : person.name}
+  {line}
+  {badge}
+  data-testid="account"
+  data-name={person.name}
+  data-state={person.state}
+>
   {#snippet mark()}<Avatar {person} size="36px" />{/snippet}
   {#snippet tools()}
     {#if mayManage}
-      <button type="button" class="icon-button" data-testid="manage" title={t.manage(person.name)} aria-label={t.manage(person.name)} aria-expanded={open} aria-controls={id} onclick={() => (open = !open)}>
+      <button
+        type="button"
+        class="icon-button"
+        data-testid="manage"
+        title={t.manage(person.name)}
+        aria-label={t.manage(person.name)}
+        aria-expanded={open}
+        aria-controls={id}
+        onclick={() => (open = !open)}
+      >
         <Icon name={open ? "up" : "down"} />
       </button>
     {/if}
@@ -58,15 +83,38 @@
       {#if owner}
         <div class="field">
           <label for="{id}-role">{t.roleOf(person.name)}</label>
-          <select id="{id}-role" class="input" data-testid="account-role" disabled={attempt.busy} bind:value={() => person.role ?? "member", (role) => void change({ role })}>
-            {#each ["member", "moderator", "owner"] as const as role (role)}<option value={role}>{t.role[role]}</option>{/each}
+          <select
+            id="{id}-role"
+            class="input"
+            data-testid="account-role"
+            disabled={attempt.busy}
+            bind:value={() => person.role ?? "member", (role) => void change({ role })}
+          >
+            {#each ["member", "moderator", "owner"] as const as role (role)}<option value={role}>
+                {t.role[role]}
+              </option>{/each}
           </select>
           <p>{t.roleHint}</p>
         </div>
       {/if}
       <div class="buttons">
-        {#if owner && !disabled}<button type="button" class="button" data-testid="make-reset" disabled={attempt.busy} onclick={reset}><Icon name="key" size={18} /> {t.reset}</button>{/if}
-        <button type="button" class="button" data-testid="toggle-account" disabled={attempt.busy} onclick={() => (disabled ? change({ state: "active" }) : disable())}>
+        {#if owner && !disabled}<button
+            type="button"
+            class="button"
+            data-testid="make-reset"
+            disabled={attempt.busy}
+            onclick={reset}
+          >
+            <Icon name="key" size={18} />
+            {t.reset}
+          </button>{/if}
+        <button
+          type="button"
+          class="button"
+          data-testid="toggle-account"
+          disabled={attempt.busy}
+          onclick={() => (disabled ? change({ state: "active" }) : disable())}
+        >
           <Icon name={disabled ? "unlock" : "ban"} size={18} />
           {disabled ? t.enable : t.disable}
         </button>

@@ -45,7 +45,10 @@
 
   async function load(text: string, after?: string) {
     try {
-      const page = await connection.client!.accounts.list({ ...(text && { search: text }), ...(after !== undefined && { after }) });
+      const page = await connection.client!.accounts.list({
+        ...(text && { search: text }),
+        ...(after !== undefined && { after }),
+      });
       if (text !== search.trim()) return; // stale response
       found = after === undefined ? page : [...(found ?? []), ...page];
       more = page.length === pageSize;
@@ -79,25 +82,58 @@
         <Row title={person.name} line={person.login} data-testid="waiting-person" data-name={person.name}>
           {#snippet mark()}<Avatar {person} size="36px" />{/snippet}
           {#snippet tools()}
-            <button type="button" class="button quiet" data-testid="refuse" disabled={attempt.busy} onclick={() => reject(person)}>{t.refuse}</button>
-            <button type="button" class="button primary" data-testid="approve" disabled={attempt.busy} onclick={() => decide(person, "active")}>{t.approve}</button>
+            <button
+              type="button"
+              class="button quiet"
+              data-testid="refuse"
+              disabled={attempt.busy}
+              onclick={() => reject(person)}
+            >
+              {t.refuse}
+            </button>
+            <button
+              type="button"
+              class="button primary"
+              data-testid="approve"
+              disabled={attempt.busy}
+              onclick={() => decide(person, "active")}
+            >
+              {t.approve}
+            </button>
           {/snippet}
         </Row>
       {/each}
     </ul>
   </section>
 {/if}
-<input class="input" type="search" data-testid="account-search" aria-label={t.search} placeholder={t.search} bind:value={search} autocomplete="off" spellcheck="false" />
+<input
+  class="input"
+  type="search"
+  data-testid="account-search"
+  aria-label={t.search}
+  placeholder={t.search}
+  bind:value={search}
+  autocomplete="off"
+  spellcheck="false"
+/>
 <FormError text={attempt.problem} />
 {#if found}
   <ul class="all">
     {#each shown as person (person.id)}
-      <AccountRow {person} {owner} self={person.id === home.account?.id} online={online.has(person.id)} onchanged={changed} />
+      <AccountRow
+        {person}
+        {owner}
+        self={person.id === home.account?.id}
+        online={online.has(person.id)}
+        onchanged={changed}
+      />
     {:else}
       <li class="nobody">{t.nobody}</li>
     {/each}
   </ul>
-  {#if more}<button type="button" class="button" onclick={() => load(search.trim(), found?.at(-1)?.login)}>{t.more}</button>{/if}
+  {#if more}<button type="button" class="button" onclick={() => load(search.trim(), found?.at(-1)?.login)}>
+      {t.more}
+    </button>{/if}
 {/if}
 
 <style>

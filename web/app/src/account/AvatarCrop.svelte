@@ -30,7 +30,8 @@
 
   const place = (change: Partial<Crop>) => (crop = clampCrop(bitmap, { ...crop, ...change }));
   /** Pans by fractions of the viewport. */
-  const move = (x: number, y: number) => place({ x: crop.x + x * sideOf(bitmap, crop.zoom), y: crop.y + y * sideOf(bitmap, crop.zoom) });
+  const move = (x: number, y: number) =>
+    place({ x: crop.x + x * sideOf(bitmap, crop.zoom), y: crop.y + y * sideOf(bitmap, crop.zoom) });
 
   function onpointermove(event: PointerEvent) {
     if (!canvas.hasPointerCapture(event.pointerId)) return;
@@ -46,8 +47,13 @@
   function onkeydown(event: KeyboardEvent) {
     const step = 0.05;
     const steps: Record<string, () => void> = {
-      ArrowLeft: () => move(-step, 0), ArrowRight: () => move(step, 0), ArrowUp: () => move(0, -step), ArrowDown: () => move(0, step),
-      "+": () => place({ zoom: crop.zoom * 1.1 }), "=": () => place({ zoom: crop.zoom * 1.1 }), "-": () => place({ zoom: crop.zoom / 1.1 }),
+      ArrowLeft: () => move(-step, 0),
+      ArrowRight: () => move(step, 0),
+      ArrowUp: () => move(0, -step),
+      ArrowDown: () => move(0, step),
+      "+": () => place({ zoom: crop.zoom * 1.1 }),
+      "=": () => place({ zoom: crop.zoom * 1.1 }),
+      "-": () => place({ zoom: crop.zoom / 1.1 }),
     };
     const act = steps[event.key];
     if (!act) return;
@@ -65,16 +71,32 @@
   <!-- svelte-ignore a11y_no_noninteractive_tabindex,
        a11y_no_noninteractive_element_interactions -- panned and zoomed with pointer, wheel and keys -->
   <div class="stage" role="application" tabindex="0" aria-label={t.stage} aria-describedby="{id}-hint" {onkeydown}>
-    <canvas bind:this={canvas} width={side} height={side} onpointerdown={(event) => canvas.setPointerCapture(event.pointerId)} {onpointermove} {onwheel}></canvas>
+    <canvas
+      bind:this={canvas}
+      width={side}
+      height={side}
+      onpointerdown={(event) => canvas.setPointerCapture(event.pointerId)}
+      {onpointermove}
+      {onwheel}
+    ></canvas>
   </div>
   <p id="{id}-hint">{t.hint}</p>
   <label class="size">
     <span class="label">{t.size}</span>
-    <input type="range" min="1" max={maxZoom} step="0.01" data-testid="crop-size" bind:value={() => crop.zoom, (zoom) => place({ zoom })} />
+    <input
+      type="range"
+      min="1"
+      max={maxZoom}
+      step="0.01"
+      data-testid="crop-size"
+      bind:value={() => crop.zoom, (zoom) => place({ zoom })}
+    />
   </label>
   <div class="buttons">
     <button type="button" class="button" onclick={oncancel}>{language.t.app.cancel}</button>
-    <button type="button" class="button primary" data-testid="use-picture" disabled={busy} onclick={use}>{t.use}</button>
+    <button type="button" class="button primary" data-testid="use-picture" disabled={busy} onclick={use}>
+      {t.use}
+    </button>
   </div>
 </div>
 

@@ -32,7 +32,8 @@
 
   onMount(() => {
     void attempt.run(async () => void (all = await connection.client!.bots.list()));
-    const refreshOnline = async () => void (online = new Set((await connection.client?.users().catch(() => []))?.map((user) => user.id)));
+    const refreshOnline = async () =>
+      void (online = new Set((await connection.client?.users().catch(() => []))?.map((user) => user.id)));
     void refreshOnline();
     const timer = setInterval(() => void refreshOnline(), 5_000);
     return () => clearInterval(timer);
@@ -44,13 +45,16 @@
     event.preventDefault();
     tried = true;
     if (toName(name) === "") return;
-    void attempt.run(async () => {
-      const { bot, token = "" } = await connection.client!.bots.make(toName(name), about.trim());
-      all = [...(all ?? []), bot].toSorted(byName);
-      made = { bot: bot.id, name: bot.name, token };
-      name = about = "";
-      tried = false;
-    }, { conflict: t.full });
+    void attempt.run(
+      async () => {
+        const { bot, token = "" } = await connection.client!.bots.make(toName(name), about.trim());
+        all = [...(all ?? []), bot].toSorted(byName);
+        made = { bot: bot.id, name: bot.name, token };
+        name = about = "";
+        tried = false;
+      },
+      { conflict: t.full },
+    );
   }
 
   const change = (bot: Bot, what: BotChange) =>
@@ -84,8 +88,23 @@
 <form {onsubmit}>
   <p>{t.text}</p>
   <div class="fields">
-    <Field label={t.name} testid="bot-name" bind:value={name} placeholder={t.namePlaceholder} problem={tried && toName(name) === "" ? t.nameMissing : undefined} maxlength={64} autocomplete="off" />
-    <Field label={t.about} testid="bot-about" bind:value={about} placeholder={t.aboutPlaceholder} maxlength={200} autocomplete="off" />
+    <Field
+      label={t.name}
+      testid="bot-name"
+      bind:value={name}
+      placeholder={t.namePlaceholder}
+      problem={tried && toName(name) === "" ? t.nameMissing : undefined}
+      maxlength={64}
+      autocomplete="off"
+    />
+    <Field
+      label={t.about}
+      testid="bot-about"
+      bind:value={about}
+      placeholder={t.aboutPlaceholder}
+      maxlength={200}
+      autocomplete="off"
+    />
   </div>
   <button class="button primary" type="submit" data-testid="make-bot" disabled={attempt.busy}>{t.make}</button>
   {#if made}{#key made.token}<CreatedLink address={made.token} text={t.token(made.name)} />{/key}{/if}
@@ -95,18 +114,61 @@
 {#if all}
   <ul>
     {#each all as bot (bot.id)}
-      <Row title={bot.name} line={subtitleOf(bot)} badge={bot.hasToken ? undefined : t.noToken} data-testid="bot" data-name={bot.name} data-online={String(online.has(bot.id))}>
+      <Row
+        title={bot.name}
+        line={subtitleOf(bot)}
+        badge={bot.hasToken ? undefined : t.noToken}
+        data-testid="bot"
+        data-name={bot.name}
+        data-online={String(online.has(bot.id))}
+      >
         {#snippet mark()}<Avatar person={bot} size="36px" />{/snippet}
         {#snippet tools()}
-          <button type="button" class="icon-button" data-testid="bot-options" title={t.options(bot.name)} aria-label={t.options(bot.name)} aria-expanded={open === bot.id} aria-controls="{id}-{bot.id}" onclick={() => (open = open === bot.id ? "" : bot.id)}>
+          <button
+            type="button"
+            class="icon-button"
+            data-testid="bot-options"
+            title={t.options(bot.name)}
+            aria-label={t.options(bot.name)}
+            aria-expanded={open === bot.id}
+            aria-controls="{id}-{bot.id}"
+            onclick={() => (open = open === bot.id ? "" : bot.id)}
+          >
             <Icon name={open === bot.id ? "up" : "down"} />
           </button>
         {/snippet}
         {#if open === bot.id}
           <div id="{id}-{bot.id}" class="options">
-            <button type="button" class="button" data-testid="bot-new-token" disabled={attempt.busy} onclick={() => changeToken(bot, "new")}><Icon name="key" size={18} /> {t.newToken}</button>
-            {#if bot.hasToken}<button type="button" class="button" data-testid="bot-revoke" disabled={attempt.busy} onclick={() => changeToken(bot, "none")}><Icon name="ban" size={18} /> {t.revoke}</button>{/if}
-            <button type="button" class="button" data-testid="bot-remove" disabled={attempt.busy} onclick={() => remove(bot)}><Icon name="remove" size={18} /> {t.remove}</button>
+            <button
+              type="button"
+              class="button"
+              data-testid="bot-new-token"
+              disabled={attempt.busy}
+              onclick={() => changeToken(bot, "new")}
+            >
+              <Icon name="key" size={18} />
+              {t.newToken}
+            </button>
+            {#if bot.hasToken}<button
+                type="button"
+                class="button"
+                data-testid="bot-revoke"
+                disabled={attempt.busy}
+                onclick={() => changeToken(bot, "none")}
+              >
+                <Icon name="ban" size={18} />
+                {t.revoke}
+              </button>{/if}
+            <button
+              type="button"
+              class="button"
+              data-testid="bot-remove"
+              disabled={attempt.busy}
+              onclick={() => remove(bot)}
+            >
+              <Icon name="remove" size={18} />
+              {t.remove}
+            </button>
             {#if bot.hasToken}<p>{t.newTokenText}</p>{/if}
           </div>
         {/if}

@@ -19,8 +19,17 @@
 <div class="made" role="group" aria-labelledby={id} data-testid="made-link">
   <p {id} role="status">{text}</p>
   <div>
-    <input class="input" readonly value={address} aria-labelledby={id} onfocus={(event) => event.currentTarget.select()} />
-    <button type="button" class="button primary" data-testid="copy-made-link" onclick={copyLink}><Icon name={copied ? "check" : "copy"} size={18} /> {copied ? t.copied : t.copy}</button>
+    <input
+      class="input"
+      readonly
+      value={address}
+      aria-labelledby={id}
+      onfocus={(event) => event.currentTarget.select()}
+    />
+    <button type="button" class="button primary" data-testid="copy-made-link" onclick={copyLink}>
+      <Icon name={copied ? "check" : "copy"} size={18} />
+      {copied ? t.copied : t.copy}
+    </button>
   </div>
 </div>
 

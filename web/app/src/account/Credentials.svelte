@@ -43,8 +43,15 @@
     event.preventDefault();
     tried = true;
     if (!isLogin(login) || short || (current === "" && !passwordless)) return;
-    const profile: Profile = { ...(!passwordless && { current }), ...(login !== account.login && { login }), ...(password && { password }) };
-    const done = await change.run(() => connection.client!.accounts.change(profile), { forbidden: passwordless ? language.t.provider.stale : t.problem.wrongCurrent, conflict: t.problem.taken });
+    const profile: Profile = {
+      ...(!passwordless && { current }),
+      ...(login !== account.login && { login }),
+      ...(password && { password }),
+    };
+    const done = await change.run(() => connection.client!.accounts.change(profile), {
+      forbidden: passwordless ? language.t.provider.stale : t.problem.wrongCurrent,
+      conflict: t.problem.taken,
+    });
     if (!done) return;
     if (password) onpassword();
     password = current = "";
@@ -53,14 +60,18 @@
   }
 
   async function add() {
-    const added = await keys.run(async () => onpasskeys(await connection.client!.accounts.addPasskey(deviceName(navigator.userAgent))));
+    const added = await keys.run(async () =>
+      onpasskeys(await connection.client!.accounts.addPasskey(deviceName(navigator.userAgent))),
+    );
     if (added) toasts.show(t.own.passkeyAdded);
   }
 
   async function remove(passkey: Passkey) {
     const words = language.t.confirm.removePasskey;
     if (!(await confirm({ ...words, title: words.title(passkey.label) }))) return;
-    await keys.run(async () => onpasskeys(await connection.client!.accounts.removePasskey(passkey.id)), { conflict: language.t.provider.own.lastWay });
+    await keys.run(async () => onpasskeys(await connection.client!.accounts.removePasskey(passkey.id)), {
+      conflict: language.t.provider.own.lastWay,
+    });
   }
 </script>
 
@@ -87,7 +98,15 @@
     autocomplete="new-password"
   />
   {#if changed && !passwordless}
-    <Field label={t.field.current} testid="current-password" password bind:value={current} problem={tried && current === "" ? t.field.passwordMissing : undefined} maxlength={256} autocomplete="current-password" />
+    <Field
+      label={t.field.current}
+      testid="current-password"
+      password
+      bind:value={current}
+      problem={tried && current === "" ? t.field.passwordMissing : undefined}
+      maxlength={256}
+      autocomplete="current-password"
+    />
   {/if}
   <FormError text={change.problem} testid="change-problem" />
   {#if stale && provider}<OidcButton {provider} label={language.t.provider.again(provider.name)} />{/if}
@@ -100,10 +119,22 @@
     <p>{t.own.passkeysHint}</p>
     <ul>
       {#each passkeys as passkey (passkey.id)}
-        <Row title={passkey.label} line={passkey.usedAt ? t.own.used(language.when.ago(passkey.usedAt, Date.now())) : t.own.neverUsed} data-testid="passkey">
+        <Row
+          title={passkey.label}
+          line={passkey.usedAt ? t.own.used(language.when.ago(passkey.usedAt, Date.now())) : t.own.neverUsed}
+          data-testid="passkey"
+        >
           {#snippet mark()}<span class="mark"><Icon name="key" /></span>{/snippet}
           {#snippet tools()}
-            <button type="button" class="icon-button" data-testid="remove-passkey" title={t.own.removeName(passkey.label)} aria-label={t.own.removeName(passkey.label)} disabled={keys.busy} onclick={() => remove(passkey)}>
+            <button
+              type="button"
+              class="icon-button"
+              data-testid="remove-passkey"
+              title={t.own.removeName(passkey.label)}
+              aria-label={t.own.removeName(passkey.label)}
+              disabled={keys.busy}
+              onclick={() => remove(passkey)}
+            >
               <Icon name="bin" />
             </button>
           {/snippet}
@@ -111,7 +142,10 @@
       {/each}
     </ul>
     <FormError text={keys.problem} testid="passkey-problem" />
-    {#if offered}<button type="button" class="button" data-testid="add-passkey" disabled={keys.busy} onclick={add}><Icon name="plus" size={18} /> {t.own.addPasskey}</button>{/if}
+    {#if offered}<button type="button" class="button" data-testid="add-passkey" disabled={keys.busy} onclick={add}>
+        <Icon name="plus" size={18} />
+        {t.own.addPasskey}
+      </button>{/if}
   </section>
 {/if}
 

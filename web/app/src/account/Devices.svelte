@@ -7,7 +7,8 @@
   import { FormRequest } from "../state/app/form-request.svelte";
 
   /** The account's signed-in devices. */
-  let { devices, ondevices }: { devices: readonly Device[]; ondevices: (devices: readonly Device[]) => void } = $props();
+  let { devices, ondevices }: { devices: readonly Device[]; ondevices: (devices: readonly Device[]) => void } =
+    $props();
   const { language } = usePage();
   const connection = useConnection();
   const confirm = useConfirm();
@@ -28,13 +29,24 @@
     <Row
       title={device.label}
       badge={device.current ? t.own.thisDevice : undefined}
-      line={device.current ? t.own.since(language.when.ago(device.createdAt, Date.now())) : t.own.used(language.when.ago(device.usedAt, Date.now()))}
+      line={device.current
+        ? t.own.since(language.when.ago(device.createdAt, Date.now()))
+        : t.own.used(language.when.ago(device.usedAt, Date.now()))}
       data-testid="device"
       data-current={String(device.current)}
     >
       {#snippet tools()}
         {#if !device.current}
-          <button type="button" class="button quiet" data-testid="sign-out-device" aria-label={t.own.signOutName(device.label)} disabled={attempt.busy} onclick={() => end(device)}>{t.signOut}</button>
+          <button
+            type="button"
+            class="button quiet"
+            data-testid="sign-out-device"
+            aria-label={t.own.signOutName(device.label)}
+            disabled={attempt.busy}
+            onclick={() => end(device)}
+          >
+            {t.signOut}
+          </button>
         {/if}
       {/snippet}
     </Row>

@@ -61,11 +61,16 @@
 {:else if dialog?.kind === "sign-in"}<SignIn signUp={dialog.signUp === true} onclose={closeGlobalDialog} />
 {:else if dialog?.kind === "account"}<AccountDialog onclose={closeGlobalDialog} />
 {:else if dialog?.kind === "people"}<PeopleDialog onclose={closeGlobalDialog} />
-{:else if dialog?.kind === "admin"}{#await import("../admin/AdminDialog.svelte") then { default: AdminDialog }}<AdminDialog onclose={closeGlobalDialog} />{:catch}<!-- auto-reload reports it -->{/await}
+{:else if dialog?.kind === "admin"}{#await import("../admin/AdminDialog.svelte") then { default: AdminDialog }}<AdminDialog
+      onclose={closeGlobalDialog}
+    />{:catch}<!-- auto-reload reports it -->{/await}
 {:else if dialog?.kind === "person"}{#key dialog}<PersonCard person={dialog.person} anchor={dialog.anchor} />{/key}
 {:else if dialog?.kind === "invite"}{#key dialog}<InviteCard room={dialog.room} anchor={dialog.anchor} />{/key}
 {:else if dialog?.kind === "connection"}<ConnectionTest onclose={closeGlobalDialog} />
-{:else if dialog?.kind === "timeout"}{#key dialog}<TimeoutDialog person={dialog.person} onclose={closeGlobalDialog} />{/key}
+{:else if dialog?.kind === "timeout"}{#key dialog}<TimeoutDialog
+      person={dialog.person}
+      onclose={closeGlobalDialog}
+    />{/key}
 {:else if dialog?.kind === "organize"}<OrganizeRooms onclose={closeGlobalDialog} />
 {:else if dialog?.kind === "new-room"}<NewRoom onclose={closeGlobalDialog} />
 {:else if dialog?.kind === "room-settings"}<RoomSettings name={dialog.room} onclose={closeGlobalDialog} />

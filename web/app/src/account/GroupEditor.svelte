@@ -40,11 +40,14 @@
   });
 
   const change = (what: GroupChange) =>
-    attempt.run(async () => {
-      await connection.client!.groups.change(group.id, what);
-      search = "";
-      await Promise.all([read(), onchanged()]);
-    }, { conflict: t.nameTaken });
+    attempt.run(
+      async () => {
+        await connection.client!.groups.change(group.id, what);
+        search = "";
+        await Promise.all([read(), onchanged()]);
+      },
+      { conflict: t.nameTaken },
+    );
 
   async function remove() {
     if (!(await confirm({ title: t.removeTitle(group.name), text: t.removeText, yes: t.remove }))) return;
@@ -53,12 +56,27 @@
 </script>
 
 <div class="editor">
-  <input class="input" type="search" aria-label={t.addMember} placeholder={t.addMember} autocomplete="off" data-testid="group-add" bind:value={search} />
+  <input
+    class="input"
+    type="search"
+    aria-label={t.addMember}
+    placeholder={t.addMember}
+    autocomplete="off"
+    data-testid="group-add"
+    bind:value={search}
+  />
   <ul>
     {#each candidates as person (person.id)}
       <li>
-        <button type="button" class="line-button" data-testid="group-add-person" aria-label={language.t.house.room.addName(person.name)} onclick={() => change({ add: [person.id] })}>
-          <Avatar {person} size="30px" /> <span class="cut">{person.name}</span> <Icon name="plus" size={18} />
+        <button
+          type="button"
+          class="line-button"
+          data-testid="group-add-person"
+          aria-label={language.t.house.room.addName(person.name)}
+          onclick={() => change({ add: [person.id] })}
+        >
+          <Avatar {person} size="30px" /> <span class="cut">{person.name}</span>
+          <Icon name="plus" size={18} />
         </button>
       </li>
     {/each}
@@ -66,17 +84,34 @@
       <li class="member" data-testid="group-member">
         <Avatar person={user} size="30px" /> <span class="cut">{user.name}</span>
         {#if oidc}<small>{t.fromProvider}</small>
-        {:else}<button type="button" class="icon-button" title={t.removeMember(user.name)} aria-label={t.removeMember(user.name)} onclick={() => change({ remove: [user.id] })}><Icon name="close" size={18} /></button>{/if}
+        {:else}<button
+            type="button"
+            class="icon-button"
+            title={t.removeMember(user.name)}
+            aria-label={t.removeMember(user.name)}
+            onclick={() => change({ remove: [user.id] })}
+          >
+            <Icon name="close" size={18} />
+          </button>{/if}
       </li>
     {/each}
   </ul>
   <form onsubmit={(event) => (event.preventDefault(), change({ ...settings }))}>
     <Field label={t.name} testid="group-rename" maxlength={64} autocomplete="off" bind:value={settings.name} />
-    {#if connection.home?.provider || group.oidc}<Field label={t.oidc} hint={t.oidcHint} testid="group-oidc" autocomplete="off" bind:value={settings.oidc} />{/if}
+    {#if connection.home?.provider || group.oidc}<Field
+        label={t.oidc}
+        hint={t.oidcHint}
+        testid="group-oidc"
+        autocomplete="off"
+        bind:value={settings.oidc}
+      />{/if}
     <FormError text={attempt.problem} />
     <div class="actions">
       <button type="submit" class="button" disabled={!edited || attempt.busy}>{t.save}</button>
-      <button type="button" class="button quiet" data-testid="remove-group" onclick={remove}><Icon name="bin" size={18} /> {t.remove}</button>
+      <button type="button" class="button quiet" data-testid="remove-group" onclick={remove}>
+        <Icon name="bin" size={18} />
+        {t.remove}
+      </button>
     </div>
   </form>
 </div>

@@ -22,25 +22,46 @@
 
   function create(event: SubmitEvent) {
     event.preventDefault();
-    void attempt.run(async () => {
-      open = (await connection.client!.groups.make(name)).id;
-      name = "";
-      await read();
-    }, { conflict: t.nameTaken });
+    void attempt.run(
+      async () => {
+        open = (await connection.client!.groups.make(name)).id;
+        name = "";
+        await read();
+      },
+      { conflict: t.nameTaken },
+    );
   }
 </script>
 
 <p>{t.hint}</p>
 <form onsubmit={create}>
-  <input class="input" aria-label={t.name} placeholder={t.placeholder} maxlength="64" autocomplete="off" data-testid="group-name" bind:value={name} />
-  <button type="submit" class="button primary" data-testid="make-group" disabled={attempt.busy || name.trim() === ""}>{t.create}</button>
+  <input
+    class="input"
+    aria-label={t.name}
+    placeholder={t.placeholder}
+    maxlength="64"
+    autocomplete="off"
+    data-testid="group-name"
+    bind:value={name}
+  />
+  <button type="submit" class="button primary" data-testid="make-group" disabled={attempt.busy || name.trim() === ""}>
+    {t.create}
+  </button>
 </form>
 <FormError text={attempt.problem} />
 <ul>
   {#each groups as group (group.id)}
     <Row title={group.name} line={t.count(group.members)} data-testid="group" data-name={group.name}>
       {#snippet tools()}
-        <button type="button" class="button" aria-label={t.editName(group.name)} aria-expanded={open === group.id} onclick={() => (open = open === group.id ? "" : group.id)}>{t.edit}</button>
+        <button
+          type="button"
+          class="button"
+          aria-label={t.editName(group.name)}
+          aria-expanded={open === group.id}
+          onclick={() => (open = open === group.id ? "" : group.id)}
+        >
+          {t.edit}
+        </button>
       {/snippet}
       {#if open === group.id}<GroupEditor {group} onchanged={read} />{/if}
     </Row>

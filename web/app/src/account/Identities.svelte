@@ -9,7 +9,10 @@
   import OidcButton from "./OidcButton.svelte";
 
   /** The linked OIDC identities. */
-  let { identities, onidentities }: { identities: readonly Identity[]; onidentities: (identities: readonly Identity[]) => void } = $props();
+  let {
+    identities,
+    onidentities,
+  }: { identities: readonly Identity[]; onidentities: (identities: readonly Identity[]) => void } = $props();
   const { language } = usePage();
   const connection = useConnection();
   const confirm = useConfirm();
@@ -22,7 +25,9 @@
   async function remove({ id, label }: Identity) {
     const words = language.t.confirm.removeIdentity;
     if (!(await confirm({ ...words, title: words.title(label) }))) return;
-    await attempt.run(async () => onidentities(await connection.client!.accounts.removeIdentity(id)), { conflict: t.provider.own.lastWay });
+    await attempt.run(async () => onidentities(await connection.client!.accounts.removeIdentity(id)), {
+      conflict: t.provider.own.lastWay,
+    });
   }
 </script>
 
@@ -36,7 +41,15 @@
         <Row title={identity.label} line={`${new URL(identity.issuer).host} · ${used}`} data-testid="identity">
           {#snippet mark()}<span class="mark"><Icon name="door" /></span>{/snippet}
           {#snippet tools()}
-            <button type="button" class="icon-button" data-testid="remove-identity" title={t.account.own.removeName(identity.label)} aria-label={t.account.own.removeName(identity.label)} disabled={attempt.busy} onclick={() => remove(identity)}>
+            <button
+              type="button"
+              class="icon-button"
+              data-testid="remove-identity"
+              title={t.account.own.removeName(identity.label)}
+              aria-label={t.account.own.removeName(identity.label)}
+              disabled={attempt.busy}
+              onclick={() => remove(identity)}
+            >
               <Icon name="bin" />
             </button>
           {/snippet}

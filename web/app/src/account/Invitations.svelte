@@ -19,7 +19,14 @@
 
   const hour = 3_600_000;
   const day = 24 * hour;
-  const ends = $derived([[hour, t.hour], [day, t.day], [7 * day, t.week], [30 * day, t.month], [365 * day, t.year], [0, t.forEver]] as const);
+  const ends = $derived([
+    [hour, t.hour],
+    [day, t.day],
+    [7 * day, t.week],
+    [30 * day, t.month],
+    [365 * day, t.year],
+    [0, t.forEver],
+  ] as const);
   const counts = [1, 5, 25, 0];
   let uses = $state(1);
   let ttl = $state(7 * day);
@@ -27,7 +34,9 @@
   let made = $state("");
   let links = $state.raw<readonly Link[]>();
   /** The invite-only rooms that an invitation can unlock. */
-  const closed = $derived([...home.rooms.values()].flatMap(({ lasting }) => (lasting?.enter === "invited" ? [lasting.name] : [])));
+  const closed = $derived(
+    [...home.rooms.values()].flatMap(({ lasting }) => (lasting?.enter === "invited" ? [lasting.name] : [])),
+  );
 
   const read = async () => void (links = await connection.client!.accounts.links());
   onMount(() => attempt.run(read));
@@ -35,7 +44,12 @@
   function onsubmit(event: SubmitEvent) {
     event.preventDefault();
     void attempt.run(async () => {
-      const { address } = await connection.client!.accounts.makeLink({ kind: "invite", ...(uses > 0 && { uses }), ...(ttl > 0 && { ttl }), ...(rooms.length > 0 && { rooms }) });
+      const { address } = await connection.client!.accounts.makeLink({
+        kind: "invite",
+        ...(uses > 0 && { uses }),
+        ...(ttl > 0 && { ttl }),
+        ...(rooms.length > 0 && { rooms }),
+      });
       made = address;
       await read();
     });
@@ -54,7 +68,10 @@
   }
 
   function subtitleOf({ createdAt, expires, rooms: opens }: Link): string {
-    const parts = [expires === undefined ? t.noEnd : t.ends(language.when.until(expires, Date.now())), t.madeAt(language.when.ago(createdAt, Date.now()))];
+    const parts = [
+      expires === undefined ? t.noEnd : t.ends(language.when.until(expires, Date.now())),
+      t.madeAt(language.when.ago(createdAt, Date.now())),
+    ];
     if (opens.length > 0) parts.push(language.list(opens.map((room) => titles.of(room))));
     return parts.join(" · ");
   }
@@ -69,7 +86,9 @@
     <div class="field">
       <label for="link-uses">{t.uses}</label>
       <select id="link-uses" class="input" data-testid="link-uses" bind:value={uses}>
-        {#each counts as count (count)}<option value={count}>{count === 0 ? t.anyNumber : t.usesOf(count)}</option>{/each}
+        {#each counts as count (count)}<option value={count}>
+            {count === 0 ? t.anyNumber : t.usesOf(count)}
+          </option>{/each}
       </select>
     </div>
     <div class="field">
@@ -83,7 +102,10 @@
     <fieldset>
       <legend class="label">{t.rooms}</legend>
       {#each closed as room (room)}
-        <label><input type="checkbox" value={room} bind:group={rooms} data-testid="link-room" /> <span>{titles.of(room)}</span></label>
+        <label>
+          <input type="checkbox" value={room} bind:group={rooms} data-testid="link-room" />
+          <span>{titles.of(room)}</span>
+        </label>
       {/each}
     </fieldset>
   {/if}
@@ -99,7 +121,16 @@
       {#each links as link (link.id)}
         <Row title={titleOf(link)} line={subtitleOf(link)} data-testid="open-link" data-kind={link.kind}>
           {#snippet tools()}
-            <button type="button" class="button quiet" data-testid="end-link" aria-label={t.endLink(titleOf(link))} disabled={attempt.busy} onclick={() => end(link)}>{t.end}</button>
+            <button
+              type="button"
+              class="button quiet"
+              data-testid="end-link"
+              aria-label={t.endLink(titleOf(link))}
+              disabled={attempt.busy}
+              onclick={() => end(link)}
+            >
+              {t.end}
+            </button>
           {/snippet}
         </Row>
       {:else}

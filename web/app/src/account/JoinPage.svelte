@@ -85,7 +85,16 @@
   }
 </script>
 
-<dialog class="whole" {@attach open} aria-labelledby="join-title" data-testid="join-page" data-kind={invited?.kind} data-step={inside ? "inside" : step} oncancel={(event) => event.preventDefault()} onkeydown={(event) => event.key === "Escape" && event.preventDefault()}>
+<dialog
+  class="whole"
+  {@attach open}
+  aria-labelledby="join-title"
+  data-testid="join-page"
+  data-kind={invited?.kind}
+  data-step={inside ? "inside" : step}
+  oncancel={(event) => event.preventDefault()}
+  onkeydown={(event) => event.key === "Escape" && event.preventDefault()}
+>
   <div class="page">
     <div class="doorway"><Doorway {name} dark={step === "gone" || step === "away"} /></div>
     <div class="words">
@@ -108,7 +117,10 @@
         {/if}
         <NewAccount link={secret} onname={(written) => (name = written)} onentered={entered} />
         {#if invited.kind === "invite"}
-          <p class="other">{language.t.account.in.haveOne} <button type="button" data-testid="join-sign-in" onclick={signIn}>{language.t.account.signIn}</button></p>
+          <p class="other">
+            {language.t.account.in.haveOne}
+            <button type="button" data-testid="join-sign-in" onclick={signIn}>{language.t.account.signIn}</button>
+          </p>
         {/if}
       {/if}
       {#if step !== "naming" && step !== "gone" && !inside}

@@ -49,7 +49,10 @@
     let account: Account | undefined;
     const invited = link === undefined ? {} : { link };
     const done = await attempt.run(
-      async () => (account = await authenticate(parts, (accounts) => accounts.signUp({ login, password, name: toName(name), ...invited }))),
+      async () =>
+        (account = await authenticate(parts, (accounts) =>
+          accounts.signUp({ login, password, name: toName(name), ...invited }),
+        )),
       { conflict: t.problem.taken, forbidden: t.problem.needsInvitation, not_found: t.problem.linkGone },
     );
     if (done && account) onentered(account);
@@ -57,7 +60,16 @@
 </script>
 
 <form {onsubmit} novalidate data-testid="new-account">
-  <Field label={t.field.name} testid="new-name" bind:value={name} hint={t.field.nameHint} problem={visibleErrors.name} maxlength={64} autocomplete="nickname" required />
+  <Field
+    label={t.field.name}
+    testid="new-name"
+    bind:value={name}
+    hint={t.field.nameHint}
+    problem={visibleErrors.name}
+    maxlength={64}
+    autocomplete="nickname"
+    required
+  />
   <Field
     label={t.field.login}
     testid="new-login"
@@ -70,9 +82,21 @@
     spellcheck="false"
     required
   />
-  <Field label={t.field.password} testid="new-password" password bind:value={password} hint={t.field.passwordHint} problem={visibleErrors.password} maxlength={256} autocomplete="new-password" required />
+  <Field
+    label={t.field.password}
+    testid="new-password"
+    password
+    bind:value={password}
+    hint={t.field.passwordHint}
+    problem={visibleErrors.password}
+    maxlength={256}
+    autocomplete="new-password"
+    required
+  />
   <FormError text={attempt.problem} testid="account-problem" />
-  <button class="button primary" type="submit" data-testid="make-account" disabled={attempt.busy}>{attempt.busy ? t.up.going : t.up.go}</button>
+  <button class="button primary" type="submit" data-testid="make-account" disabled={attempt.busy}>
+    {attempt.busy ? t.up.going : t.up.go}
+  </button>
 </form>
 
 <style>

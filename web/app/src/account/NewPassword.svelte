@@ -21,16 +21,33 @@
     tried = true;
     if (short) return;
     let account: Account | undefined;
-    if (await attempt.run(async () => (account = await authenticate(parts, (accounts) => accounts.reset(secret, password))), { not_found: t.problem.linkGone })) onentered(account!);
+    if (
+      await attempt.run(
+        async () => (account = await authenticate(parts, (accounts) => accounts.reset(secret, password))),
+        { not_found: t.problem.linkGone },
+      )
+    )
+      onentered(account!);
   }
 </script>
 
 <form {onsubmit} novalidate>
   <!-- Lets password managers associate the password with the username. -->
   <input class="unseen" value={login} autocomplete="username" readonly tabindex="-1" aria-hidden="true" />
-  <Field label={t.field.newPassword} testid="reset-password" password bind:value={password} hint={t.field.passwordHint} problem={tried && short ? t.field.passwordShort : undefined} maxlength={256} autocomplete="new-password" />
+  <Field
+    label={t.field.newPassword}
+    testid="reset-password"
+    password
+    bind:value={password}
+    hint={t.field.passwordHint}
+    problem={tried && short ? t.field.passwordShort : undefined}
+    maxlength={256}
+    autocomplete="new-password"
+  />
   <FormError text={attempt.problem} />
-  <button class="button primary" type="submit" data-testid="reset" disabled={attempt.busy}>{attempt.busy ? t.up.going : t.link.resetGo}</button>
+  <button class="button primary" type="submit" data-testid="reset" disabled={attempt.busy}>
+    {attempt.busy ? t.up.going : t.link.resetGo}
+  </button>
 </form>
 
 <style>

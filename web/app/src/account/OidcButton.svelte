@@ -20,7 +20,11 @@
   const { language } = page;
   const t = $derived(language.t.provider);
   const attempt = new FormRequest(() => language.t.account.problem);
-  const came = $derived(oidcResult.outcome && oidcResult.outcome !== "done" && oidcResult.outcome !== "added" ? t.came[oidcResult.outcome] : "");
+  const came = $derived(
+    oidcResult.outcome && oidcResult.outcome !== "done" && oidcResult.outcome !== "added"
+      ? t.came[oidcResult.outcome]
+      : "",
+  );
 
   async function go(more: ByProvider = {}) {
     const { accounts } = authClient({ page, connection });
@@ -35,7 +39,15 @@
 <div class="by">
   <FormError text={attempt.problem || came} testid="provider-problem" />
   {#if oidcResult.outcome === "namesake"}
-    <button type="button" class="button quiet" data-testid="provider-another" disabled={attempt.busy} onclick={() => go({ another: true })}>{t.another}</button>
+    <button
+      type="button"
+      class="button quiet"
+      data-testid="provider-another"
+      disabled={attempt.busy}
+      onclick={() => go({ another: true })}
+    >
+      {t.another}
+    </button>
   {/if}
   <button type="button" class="button" data-testid="sign-in-provider" disabled={attempt.busy} onclick={() => go()}>
     <Icon name="door" size={20} />

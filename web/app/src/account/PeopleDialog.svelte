@@ -42,7 +42,11 @@
       ...(owner ? [{ value: "server" as const, label: t.server }] : []),
     ]}
   >
-    {#if section === "people"}<Accounts {owner} {waiting} ondecided={(person) => (waiting = waiting.filter(({ id }) => id !== person.id))} />
+    {#if section === "people"}<Accounts
+        {owner}
+        {waiting}
+        ondecided={(person) => (waiting = waiting.filter(({ id }) => id !== person.id))}
+      />
     {:else if section === "groups"}<Groups />
     {:else if section === "invitations"}<Invitations />
     {:else if section === "bots"}<Bots />

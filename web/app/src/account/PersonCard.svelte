@@ -35,7 +35,9 @@
   });
 
   /** Whether the user can voice whisper to them, in any room. */
-  const mayWhisper = $derived(place && permissions?.mayWhisper && !roomInfo?.inCall && !roster?.listener && !roster?.self.serverMuted);
+  const mayWhisper = $derived(
+    place && permissions?.mayWhisper && !roomInfo?.inCall && !roster?.listener && !roster?.self.serverMuted,
+  );
 
   function call(media: CallMedia) {
     void calls.place(person, media);
@@ -64,20 +66,45 @@
     {#if known?.about}<p>{known.about}</p>{/if}
   </div>
   {#if place}
-    <MenuItem icon="door" testid="person-room" onclick={visit}><span class="cut">{t.home.isIn(titles.of(place.room))}</span></MenuItem>
+    <MenuItem icon="door" testid="person-room" onclick={visit}>
+      <span class="cut">{t.home.isIn(titles.of(place.room))}</span>
+    </MenuItem>
   {/if}
   {#if own}
     <MenuItem icon="pencil" onclick={openAccount}>{t.home.profile}</MenuItem>
   {:else}
     <div class="reach">
-      <button type="button" class="button primary" data-testid="person-write" onclick={write}><Icon name="chat" size={19} /> {t.home.start}</button>
+      <button type="button" class="button primary" data-testid="person-write" onclick={write}>
+        <Icon name="chat" size={19} />
+        {t.home.start}
+      </button>
       {#if !known?.bot}
-        <button type="button" class="button round" title={t.call.audio} aria-label={t.call.callName(name)} disabled={calls.busy} onclick={() => call("audio")}><Icon name="phone" size={20} /></button>
-        <button type="button" class="button round" title={t.call.video} aria-label={t.call.videoName(name)} disabled={calls.busy} onclick={() => call("video")}><Icon name="video" size={20} /></button>
+        <button
+          type="button"
+          class="button round"
+          title={t.call.audio}
+          aria-label={t.call.callName(name)}
+          disabled={calls.busy}
+          onclick={() => call("audio")}
+        >
+          <Icon name="phone" size={20} />
+        </button>
+        <button
+          type="button"
+          class="button round"
+          title={t.call.video}
+          aria-label={t.call.videoName(name)}
+          disabled={calls.busy}
+          onclick={() => call("video")}
+        >
+          <Icon name="video" size={20} />
+        </button>
       {/if}
     </div>
     {#if mayWhisper}
-      <MenuItem icon="ear" colour="dusk" testid="person-aside" onclick={toggleVoiceWhisper}>{whispers?.isFor(person.id) ? t.aside.stop : t.aside.choose}</MenuItem>
+      <MenuItem icon="ear" colour="dusk" testid="person-aside" onclick={toggleVoiceWhisper}>
+        {whispers?.isFor(person.id) ? t.aside.stop : t.aside.choose}
+      </MenuItem>
     {/if}
     <SafetyActions {person} {onclose} />
   {/if}

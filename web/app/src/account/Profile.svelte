@@ -20,7 +20,11 @@
   const group = $props.id();
 
   // svelte-ignore state_referenced_locally -- initial value
-  let { name, about = "", hue = hueOf(account.id) } = $state({ name: account.name, about: account.about, hue: account.hue });
+  let {
+    name,
+    about = "",
+    hue = hueOf(account.id),
+  } = $state({ name: account.name, about: account.about, hue: account.hue });
   let tried = $state(false);
   let picker = $state<HTMLInputElement>();
   /** The avatar being cropped. */
@@ -30,7 +34,13 @@
     event.preventDefault();
     tried = true;
     if (toName(name) === "") return;
-    const done = await attempt.run(() => connection.client!.accounts.change({ name: toName(name), about: about.trim(), ...(hue !== (account.hue ?? hueOf(account.id)) && { hue }) }));
+    const done = await attempt.run(() =>
+      connection.client!.accounts.change({
+        name: toName(name),
+        about: about.trim(),
+        ...(hue !== (account.hue ?? hueOf(account.id)) && { hue }),
+      }),
+    );
     if (done) toasts.show(t.saved);
   }
 
@@ -47,7 +57,11 @@
     }
   }
 
-  const setPicture = (picture: Blob | null) => attempt.run(() => connection.client!.accounts.setPicture(picture), { invalid: t.problem.picture, too_large: t.problem.picture });
+  const setPicture = (picture: Blob | null) =>
+    attempt.run(() => connection.client!.accounts.setPicture(picture), {
+      invalid: t.problem.picture,
+      too_large: t.problem.picture,
+    });
 
   async function removePicture() {
     if (await confirm(language.t.confirm.removePicture)) await setPicture(null);
@@ -65,20 +79,58 @@
   <div class="head">
     <Avatar person={account} size="96px" {hue} />
     <div>
-      <input type="file" accept="image/png,image/jpeg,image/gif,image/webp" hidden bind:this={picker} onchange={choose} data-testid="picture-file" />
-      <button type="button" class="button" data-testid="choose-picture" onclick={() => picker?.click()}>{account.picture ? t.own.otherPicture : t.own.picture}</button>
-      {#if account.picture}<button type="button" class="button quiet" data-testid="remove-picture" onclick={removePicture}>{t.own.noPicture}</button>{/if}
+      <input
+        type="file"
+        accept="image/png,image/jpeg,image/gif,image/webp"
+        hidden
+        bind:this={picker}
+        onchange={choose}
+        data-testid="picture-file"
+      />
+      <button type="button" class="button" data-testid="choose-picture" onclick={() => picker?.click()}>
+        {account.picture ? t.own.otherPicture : t.own.picture}
+      </button>
+      {#if account.picture}<button
+          type="button"
+          class="button quiet"
+          data-testid="remove-picture"
+          onclick={removePicture}
+        >
+          {t.own.noPicture}
+        </button>{/if}
     </div>
   </div>
   <form {onsubmit} novalidate>
-    <Field label={t.field.name} testid="profile-name" bind:value={name} problem={tried && toName(name) === "" ? t.field.nameMissing : undefined} maxlength={64} autocomplete="nickname" />
-    <Field label={t.own.about} testid="profile-about" bind:value={about} placeholder={t.own.aboutPlaceholder} maxlength={200} autocomplete="off" />
+    <Field
+      label={t.field.name}
+      testid="profile-name"
+      bind:value={name}
+      problem={tried && toName(name) === "" ? t.field.nameMissing : undefined}
+      maxlength={64}
+      autocomplete="nickname"
+    />
+    <Field
+      label={t.own.about}
+      testid="profile-about"
+      bind:value={about}
+      placeholder={t.own.aboutPlaceholder}
+      maxlength={200}
+      autocomplete="off"
+    />
     <fieldset>
       <legend class="label">{t.own.hue}</legend>
       <div class="hues">
         {#each hues as choice, i (choice)}
           <label style:--hue={choice} title={t.own.hueNames[i]}>
-            <input type="radio" class="covering" name={group} value={choice} bind:group={hue} aria-label={t.own.hueNames[i]} data-testid="hue-{choice}" />
+            <input
+              type="radio"
+              class="covering"
+              name={group}
+              value={choice}
+              bind:group={hue}
+              aria-label={t.own.hueNames[i]}
+              data-testid="hue-{choice}"
+            />
           </label>
         {/each}
       </div>
@@ -118,7 +170,9 @@
     cursor: pointer;
   }
   .hues label:has(:checked) {
-    box-shadow: 0 0 0 3px var(--surface), 0 0 0 6px var(--ink);
+    box-shadow:
+      0 0 0 3px var(--surface),
+      0 0 0 6px var(--ink);
   }
   .hues label:has(:focus-visible) {
     outline: 3px solid var(--ember);

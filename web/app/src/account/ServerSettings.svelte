@@ -15,20 +15,32 @@
   const attempt = new FormRequest(() => t.account.problem);
   let name = $state(connection.home?.name ?? "");
   let registration = $state<Home["registration"]>(connection.home?.registration ?? "invite");
-  const choices = $derived((["invite", "approve", "open", "closed"] as const).map((value) => ({ value, ...t.house.register[value] })));
+  const choices = $derived(
+    (["invite", "approve", "open", "closed"] as const).map((value) => ({ value, ...t.house.register[value] })),
+  );
 
   async function onsubmit(event: SubmitEvent) {
     event.preventDefault();
-    if (await attempt.run(() => connection.client!.accounts.changeServer({ name: toName(name), registration }))) onnamed();
+    if (await attempt.run(() => connection.client!.accounts.changeServer({ name: toName(name), registration })))
+      onnamed();
   }
 </script>
 
 <form {onsubmit}>
-  <Field label={again ? t.house.serverName : t.account.link.serverName} testid="server-name-field" bind:value={name} placeholder={t.account.link.serverPlaceholder} maxlength={64} autocomplete="off" />
+  <Field
+    label={again ? t.house.serverName : t.account.link.serverName}
+    testid="server-name-field"
+    bind:value={name}
+    placeholder={t.account.link.serverPlaceholder}
+    maxlength={64}
+    autocomplete="off"
+  />
   <Choices legend={t.house.registration} testid="registration" bind:value={registration} {choices} />
   <p>{connection.home?.guests ? t.house.guestsComeIn : t.house.guestsAreInvited}</p>
   <FormError text={attempt.problem} />
-  <button class="button primary" type="submit" data-testid="save-server" disabled={attempt.busy}>{again ? t.account.save : t.account.link.done}</button>
+  <button class="button primary" type="submit" data-testid="save-server" disabled={attempt.busy}>
+    {again ? t.account.save : t.account.link.done}
+  </button>
 </form>
 
 <style>

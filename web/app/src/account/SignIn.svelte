@@ -28,7 +28,9 @@
   let server = $state.raw<Home | null>();
 
   onMount(async () => {
-    server = (await authClient(parts).accounts.home().catch(() => undefined)) as Home | null | undefined;
+    server = (await authClient(parts)
+      .accounts.home()
+      .catch(() => undefined)) as Home | null | undefined;
   });
 
   const title = $derived({ in: t.in.title, up: t.up.title, waiting: t.up.waitingTitle }[view]);
@@ -67,7 +69,9 @@
     <p class="soft lead">{navigation.place.kind === "room" ? t.up.asGuest : t.up.text}</p>
     <NewAccount onentered={made} />
     {@render elsewhere()}
-    <p class="other">{t.in.haveOne} <button type="button" data-testid="to-sign-in" onclick={() => (view = "in")}>{t.signIn}</button></p>
+    <p class="other">
+      {t.in.haveOne} <button type="button" data-testid="to-sign-in" onclick={() => (view = "in")}>{t.signIn}</button>
+    </p>
   {:else}
     <form {onsubmit} novalidate>
       <Field
@@ -90,9 +94,17 @@
         autocomplete="current-password"
       />
       <FormError text={attempt.problem} testid="sign-in-problem" />
-      <button class="button primary wide" type="submit" data-testid="sign-in" disabled={attempt.busy}>{attempt.busy ? t.up.going : t.signIn}</button>
+      <button class="button primary wide" type="submit" data-testid="sign-in" disabled={attempt.busy}>
+        {attempt.busy ? t.up.going : t.signIn}
+      </button>
       {#if server?.passkeys && canUsePasskeys()}
-        <button type="button" class="button wide" data-testid="sign-in-passkey" disabled={attempt.busy} onclick={() => by((accounts) => accounts.signInWithPasskey())}>
+        <button
+          type="button"
+          class="button wide"
+          data-testid="sign-in-passkey"
+          disabled={attempt.busy}
+          onclick={() => by((accounts) => accounts.signInWithPasskey())}
+        >
           <Icon name="key" size={20} />
           {t.in.passkey}
         </button>
@@ -100,7 +112,9 @@
     </form>
     {@render elsewhere()}
     {#if maySignUp}
-      <p class="other">{t.in.new} <button type="button" data-testid="to-sign-up" onclick={() => (view = "up")}>{t.signUp}</button></p>
+      <p class="other">
+        {t.in.new} <button type="button" data-testid="to-sign-up" onclick={() => (view = "up")}>{t.signUp}</button>
+      </p>
     {:else if server}
       <p class="other">{server.registration === "closed" ? t.in.closed : t.in.byInvitation}</p>
     {/if}

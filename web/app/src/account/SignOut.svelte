@@ -17,5 +17,8 @@
   }
 </script>
 
-<button type="button" class="button" data-testid="sign-out" disabled={attempt.busy} {onclick}><Icon name="leave" size={18} /> {t.signOut}</button>
+<button type="button" class="button" data-testid="sign-out" disabled={attempt.busy} {onclick}>
+  <Icon name="leave" size={18} />
+  {t.signOut}
+</button>
 <FormError text={attempt.problem} />

@@ -15,7 +15,14 @@
   const id = $props.id();
 
   const unitMs = { minute: 60_000, hour: 3_600_000, day: 86_400_000, week: 604_800_000 };
-  const presets = [[1, "minute"], [5, "minute"], [10, "minute"], [1, "hour"], [1, "day"], [1, "week"]] as const;
+  const presets = [
+    [1, "minute"],
+    [5, "minute"],
+    [10, "minute"],
+    [1, "hour"],
+    [1, "day"],
+    [1, "week"],
+  ] as const;
   let duration = $state(5 * unitMs.minute);
   let until = $state<number>();
 
@@ -27,7 +34,9 @@
   async function set(ms: number) {
     const { id, name } = person;
     if (!(await attempt.run(() => connection.client!.timeouts.set(id, ms), { forbidden: t.notModerators }))) return;
-    toasts.show(ms === 0 ? t.timeoutRemoved(name) : t.timedOutUntil(name, language.when.end(Date.now() + ms, Date.now())));
+    toasts.show(
+      ms === 0 ? t.timeoutRemoved(name) : t.timedOutUntil(name, language.when.end(Date.now() + ms, Date.now())),
+    );
     onclose();
   }
 </script>
@@ -39,7 +48,9 @@
       <label for={id}>{t.duration}</label>
       <select {id} class="input" data-testid="timeout-duration" bind:value={duration}>
         {#each presets as [count, unit] (count + unit)}
-          <option value={count * unitMs[unit]}>{count.toLocaleString(language.formats, { style: "unit", unit, unitDisplay: "long" })}</option>
+          <option value={count * unitMs[unit]}>
+            {count.toLocaleString(language.formats, { style: "unit", unit, unitDisplay: "long" })}
+          </option>
         {/each}
       </select>
     </div>
@@ -47,7 +58,9 @@
     <button type="submit" class="button alarm" data-testid="timeout-set" disabled={attempt.busy}>{t.timeout}</button>
     {#if until}
       <p role="status">{t.timedOutUntil(person.name, language.when.end(until, Date.now()))}</p>
-      <button type="button" class="button" data-testid="timeout-remove" disabled={attempt.busy} onclick={() => set(0)}>{t.removeTimeout}</button>
+      <button type="button" class="button" data-testid="timeout-remove" disabled={attempt.busy} onclick={() => set(0)}>
+        {t.removeTimeout}
+      </button>
     {/if}
   </form>
 </Modal>

@@ -21,7 +21,10 @@ export function authClient({ page, connection }: Pick<Deps, "page" | "connection
  * Signs in with `how`. A connected guest becomes the account without leaving their room; otherwise a connection is
  * opened. Nothing changes if the account is pending approval.
  */
-export async function authenticate(deps: Deps, how: (accounts: VoiceClient["accounts"]) => Promise<Account>): Promise<Account> {
+export async function authenticate(
+  deps: Deps,
+  how: (accounts: VoiceClient["accounts"]) => Promise<Account>,
+): Promise<Account> {
   const client = authClient(deps);
   const account = await how(client.accounts);
   const { connection, home, page } = deps;
@@ -34,7 +37,15 @@ export async function authenticate(deps: Deps, how: (accounts: VoiceClient["acco
 }
 
 /** Leaves the room, signs out and shows the lobby. */
-export async function signOut({ connection, navigation, rooms }: { connection: Connection; navigation: Navigation; rooms: Rooms }): Promise<void> {
+export async function signOut({
+  connection,
+  navigation,
+  rooms,
+}: {
+  connection: Connection;
+  navigation: Navigation;
+  rooms: Rooms;
+}): Promise<void> {
   const { client } = connection;
   if (!client) return;
   if (navigation.place.kind === "room") rooms.leave();

@@ -9,8 +9,17 @@ const outside = /[^\p{L}\p{N}\-_.]+/gu;
 
 /** Suggests a username: "Mira Halloran" → "mira.halloran". */
 export function toLogin(name: string): string {
-  const login = name.normalize("NFC").trim().toLocaleLowerCase().replace(/\s+/gu, ".").replace(outside, "").replace(/\.{2,}/gu, ".");
-  return [...login].slice(0, 32).join("").replace(/^[.\-_]+|[.\-_]+$/gu, "");
+  const login = name
+    .normalize("NFC")
+    .trim()
+    .toLocaleLowerCase()
+    .replace(/\s+/gu, ".")
+    .replace(outside, "")
+    .replace(/\.{2,}/gu, ".");
+  return [...login]
+    .slice(0, 32)
+    .join("")
+    .replace(/^[.\-_]+|[.\-_]+$/gu, "");
 }
 
 export function isLogin(login: string): boolean {

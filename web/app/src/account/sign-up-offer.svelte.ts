@@ -22,7 +22,13 @@ export class SignUpOffer {
     const maySignUp = $derived(connection.home?.registration === "open" || connection.home?.registration === "approve");
     const talking = $derived(navigation.place.kind === "room" && (navigation.session?.roster.people.length ?? 0) > 1);
     this.#guest = $derived(maySignUp && !home.account && !page.claims);
-    this.shown = $derived(this.#eligible && !this.#answered && this.#guest && navigation.place.kind === "ended" && navigation.place.reason === "left");
+    this.shown = $derived(
+      this.#eligible &&
+        !this.#answered &&
+        this.#guest &&
+        navigation.place.kind === "ended" &&
+        navigation.place.reason === "left",
+    );
 
     $effect(() => {
       if (!talking || !this.#guest || this.#answered) return;

@@ -36,7 +36,12 @@
     try {
       const page = await connection.client?.admin?.auditLog({ ...filter, ...(before && { before }) });
       if (request !== requests || !page) return;
-      [entries, retention, more, problem] = [[...shown, ...page.entries], page.retention, page.entries.length === pageSize, ""];
+      [entries, retention, more, problem] = [
+        [...shown, ...page.entries],
+        page.retention,
+        page.entries.length === pageSize,
+        "",
+      ];
     } catch (error) {
       if (request === requests) problem = errorMessage(error, language.t.account.problem);
     }
@@ -51,11 +56,16 @@
   const nameOf = ({ id, name }: User) => name || (id.startsWith("key:") ? t.apiKey(id.slice("key:".length)) : id);
   /** Actions of newer servers show their identifier. */
   const labelOf = (action: string) => (t.action as Record<string, string>)[action] ?? action;
-  const detailsOf = ({ details = {} }: AuditEntry) => Object.entries(details).map(([name, value]) => `${name}: ${typeof value === "string" ? value : JSON.stringify(value)}`);
+  const detailsOf = ({ details = {} }: AuditEntry) =>
+    Object.entries(details).map(
+      ([name, value]) => `${name}: ${typeof value === "string" ? value : JSON.stringify(value)}`,
+    );
 </script>
 
 {#snippet person(label: string, who: User)}
-  <span>{label} <button type="button" title={t.filterBy(nameOf(who))} onclick={() => filterBy(who)}>{nameOf(who)}</button></span>
+  <span>
+    {label} <button type="button" title={t.filterBy(nameOf(who))} onclick={() => filterBy(who)}>{nameOf(who)}</button>
+  </span>
 {/snippet}
 
 <div class="filters">
@@ -67,7 +77,13 @@
     </select>
   </div>
   {#if user}
-    <button type="button" class="button" data-testid="audit-all-users" aria-label={t.clear(nameOf(user))} onclick={() => filterBy(undefined)}>
+    <button
+      type="button"
+      class="button"
+      data-testid="audit-all-users"
+      aria-label={t.clear(nameOf(user))}
+      onclick={() => filterBy(undefined)}
+    >
       <span class="cut">{nameOf(user)}</span><Icon name="close" size={16} />
     </button>
   {/if}
@@ -79,14 +95,18 @@
       {@const details = detailsOf(entry)}
       <li data-testid="audit-entry" data-action={entry.action}>
         <strong class:bad={entry.action === "sign_in.failed"}>{labelOf(entry.action)}</strong>
-        <time datetime={new Date(entry.time).toISOString()} title={language.when.exact(entry.time)}>{language.when.ago(entry.time, Date.now())}</time>
+        <time datetime={new Date(entry.time).toISOString()} title={language.when.exact(entry.time)}>
+          {language.when.ago(entry.time, Date.now())}
+        </time>
         <p>
           {#if entry.actor}{@render person(t.actor, entry.actor)}{/if}
           {#if entry.target}{@render person(t.target, entry.target)}{/if}
           {#if entry.room}<span>{t.room} {titles.of(entry.room)}</span>{/if}
           {#if entry.address}<span>{t.address} {entry.address}</span>{/if}
         </p>
-        {#if details.length > 0}<p>{#each details as detail (detail)}<span>{detail}</span>{/each}</p>{/if}
+        {#if details.length > 0}<p>
+            {#each details as detail (detail)}<span>{detail}</span>{/each}
+          </p>{/if}
       </li>
     {:else}
       <li>{t.none}</li>

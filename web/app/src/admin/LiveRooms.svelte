@@ -52,7 +52,12 @@
         <tbody>
           {#each room.people as person (person.user.id)}
             {@const causes = causesOf(person)}
-            <tr data-testid="live-participant" data-name={person.user.name} data-quality={person.quality} data-transport={person.transport}>
+            <tr
+              data-testid="live-participant"
+              data-name={person.user.name}
+              data-quality={person.quality}
+              data-transport={person.transport}
+            >
               <th scope="row">
                 <span class="who">
                   <QualityBars quality={person.quality === "none" ? "unknown" : person.quality} />
@@ -64,7 +69,9 @@
                 <td colspan="4">{t.noMedia}</td>
               {:else}
                 <td>{person.transport?.toUpperCase() ?? "–"}</td>
-                <td class:bad={causes.includes("delay")}>{person.roundTrip ? `${Math.max(1, Math.round(person.roundTrip))} ms` : "–"}</td>
+                <td class:bad={causes.includes("delay")}>
+                  {person.roundTrip ? `${Math.max(1, Math.round(person.roundTrip))} ms` : "–"}
+                </td>
                 <td class:bad={causes.includes("upload")}>{percent(person.lossUp, language.formats)}</td>
                 <td class:bad={causes.includes("download")}>{percent(person.lossDown, language.formats)}</td>
               {/if}
@@ -78,7 +85,9 @@
               </tr>
             {/if}
           {/each}
-          {#if room.participants > room.people.length}<tr><td colspan="5">{t.more(room.participants - room.people.length)}</td></tr>{/if}
+          {#if room.participants > room.people.length}<tr>
+              <td colspan="5">{t.more(room.participants - room.people.length)}</td>
+            </tr>{/if}
         </tbody>
       </table>
     {:else}

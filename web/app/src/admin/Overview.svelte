@@ -34,10 +34,20 @@
   <h3>{t.lastHour}</h3>
   {#if nodes.some(({ history }) => history.length > 1)}
     <div class="charts">
-      <Chart label={t.participants} points={combine(nodes, "participants", "sum")} format={(n) => n.toLocaleString(language.formats)} scale={5} />
+      <Chart
+        label={t.participants}
+        points={combine(nodes, "participants", "sum")}
+        format={(n) => n.toLocaleString(language.formats)}
+        scale={5}
+      />
       <Chart label={t.loss} points={combine(nodes, "loss", "max")} format={share} scale={0.05} />
       <Chart label={t.cpu} points={combine(nodes, "cpu", "max")} format={share} scale={0.25} />
-      <Chart label={t.bitrate} points={combine(nodes, "bitrate", "sum")} format={(bits) => bitrate(bits, language.formats)} scale={100_000} />
+      <Chart
+        label={t.bitrate}
+        points={combine(nodes, "bitrate", "sum")}
+        format={(bits) => bitrate(bits, language.formats)}
+        scale={100_000}
+      />
     </div>
     {#if nodes.length > 1}<p>{t.worstNode}</p>{/if}
   {:else}
@@ -47,18 +57,39 @@
   <h3>{t.nodes}</h3>
   <dl data-testid="admin-nodes">
     {#each nodes as node (node.name)}
-      {@const facts = [t.version(node.version), language.t.admin.rooms.participants(node.participants), ...(node.started ? [t.started(ago(node.started))] : [])]}
+      {@const facts = [
+        t.version(node.version),
+        language.t.admin.rooms.participants(node.participants),
+        ...(node.started ? [t.started(ago(node.started))] : []),
+      ]}
       {@render row(node.name, t.node[node.state], node.state === "unknown", facts.join(" · "))}
     {/each}
   </dl>
 
   <h3>{t.storage}</h3>
   <dl data-testid="admin-storage">
-    {@render row(t.database[storage.database], storage.available ? size(storage.databaseSize) : t.unavailable, !storage.available)}
-    {#if storage.filesLimit}{@render row(t.files, t.used(size(storage.filesSize), size(storage.filesLimit)), (storage.filesSize ?? 0) > nearQuota * storage.filesLimit)}{/if}
-    {#if storage.diskSize}{@render row(t.disk, t.free(size(storage.diskFree), size(storage.diskSize)), (storage.diskFree ?? 0) < lowDisk)}{/if}
+    {@render row(
+      t.database[storage.database],
+      storage.available ? size(storage.databaseSize) : t.unavailable,
+      !storage.available,
+    )}
+    {#if storage.filesLimit}{@render row(
+        t.files,
+        t.used(size(storage.filesSize), size(storage.filesLimit)),
+        (storage.filesSize ?? 0) > nearQuota * storage.filesLimit,
+      )}{/if}
+    {#if storage.diskSize}{@render row(
+        t.disk,
+        t.free(size(storage.diskFree), size(storage.diskSize)),
+        (storage.diskFree ?? 0) < lowDisk,
+      )}{/if}
     {#if backup}
-      {@render row(t.backup, backup.last ? ago(backup.last) : t.noBackup, backup.error !== undefined, backup.error && t.backupFailed(backup.error))}
+      {@render row(
+        t.backup,
+        backup.last ? ago(backup.last) : t.noBackup,
+        backup.error !== undefined,
+        backup.error && t.backupFailed(backup.error),
+      )}
     {:else if storage.database === "sqlite"}
       {@render row(t.backup, t.backupsOff, false, t.backupsHint)}
     {/if}
@@ -68,7 +99,12 @@
     <h3>{t.webhooks}</h3>
     <dl data-testid="admin-webhooks">
       {#each webhooks as { name, state, waiting, error } (name)}
-        {@render row(name, `${t.webhook[state]} · ${t.waiting(waiting)}`, state === "failing" || state === "gone", error)}
+        {@render row(
+          name,
+          `${t.webhook[state]} · ${t.waiting(waiting)}`,
+          state === "failing" || state === "gone",
+          error,
+        )}
       {/each}
     </dl>
   {/if}

@@ -12,7 +12,11 @@ export interface Point {
  * Combines a measure of all nodes, oldest first. Nodes sample at different moments, so samples are aligned to steps
  * before the newest one.
  */
-export function combine(nodes: readonly Pick<NodeStatus, "history">[], measure: Exclude<keyof LoadSample, "time">, how: "sum" | "max"): Point[] {
+export function combine(
+  nodes: readonly Pick<NodeStatus, "history">[],
+  measure: Exclude<keyof LoadSample, "time">,
+  how: "sum" | "max",
+): Point[] {
   const newest = Math.max(...nodes.map(({ history }) => history.at(-1)?.time ?? 0));
   const values = new Map<number, number>();
   for (const { history } of nodes) {
@@ -30,5 +34,10 @@ export function combine(nodes: readonly Pick<NodeStatus, "history">[], measure: 
 /** SVG polyline points for the hour up to the last point, in a box of 100 by 100 whose top is `top`. */
 export function polyline(points: readonly Point[], top: number): string {
   const end = points.at(-1)?.time ?? 0;
-  return points.map(({ time, value }) => `${(100 - ((end - time) / hour) * 100).toFixed(1)},${(100 - (value / top) * 100).toFixed(1)}`).join(" ");
+  return points
+    .map(
+      ({ time, value }) =>
+        `${(100 - ((end - time) / hour) * 100).toFixed(1)},${(100 - (value / top) * 100).toFixed(1)}`,
+    )
+    .join(" ");
 }

@@ -47,7 +47,11 @@ interface Tone {
 }
 
 /** Schedules a decaying tone. */
-function tone(out: AudioNode, at: number, { type = "sine", from, to = from, duration, loudness, attack = 0.005, vibrato = 0 }: Tone): void {
+function tone(
+  out: AudioNode,
+  at: number,
+  { type = "sine", from, to = from, duration, loudness, attack = 0.005, vibrato = 0 }: Tone,
+): void {
   const { context } = out;
   const source = new OscillatorNode(context, { type, frequency: from });
   source.frequency.setValueAtTime(from, at);
@@ -74,12 +78,25 @@ function envelope(out: AudioNode, at: number, duration: number, loudness: number
 /** A second of white noise. */
 function whiteNoise({ sampleRate }: BaseAudioContext): AudioBuffer {
   const hiss = new AudioBuffer({ length: sampleRate, sampleRate });
-  hiss.copyToChannel(Float32Array.from({ length: sampleRate }, () => Math.random() * 2 - 1), 0);
+  hiss.copyToChannel(
+    Float32Array.from({ length: sampleRate }, () => Math.random() * 2 - 1),
+    0,
+  );
   return hiss;
 }
 
 /** Schedules a band-passed noise burst. */
-function noise(out: AudioNode, at: number, { hiss, pitch, width, duration, loudness }: { hiss: AudioBuffer; pitch: number; width: number; duration: number; loudness: number }): void {
+function noise(
+  out: AudioNode,
+  at: number,
+  {
+    hiss,
+    pitch,
+    width,
+    duration,
+    loudness,
+  }: { hiss: AudioBuffer; pitch: number; width: number; duration: number; loudness: number },
+): void {
   const { context } = out;
   const source = new AudioBufferSourceNode(context, { buffer: hiss, loop: true });
   const filter = new BiquadFilterNode(context, { type: "bandpass", frequency: pitch, Q: width });
@@ -89,13 +106,21 @@ function noise(out: AudioNode, at: number, { hiss, pitch, width, duration, loudn
 }
 
 function bell(out: AudioNode): void {
-  for (const [ratio, loudness, duration] of [[1, 0.3, 1.8], [2.76, 0.16, 1.1], [5.4, 0.08, 0.6]] as const) tone(out, 0, { from: 740 * ratio, duration, loudness });
+  for (const [ratio, loudness, duration] of [
+    [1, 0.3, 1.8],
+    [2.76, 0.16, 1.1],
+    [5.4, 0.08, 0.6],
+  ] as const)
+    tone(out, 0, { from: 740 * ratio, duration, loudness });
 }
 
 /** A rimshot. */
 function drum(out: AudioNode): void {
   const hiss = whiteNoise(out.context);
-  for (const [when, from] of [[0, 210], [0.16, 170]] as const) {
+  for (const [when, from] of [
+    [0, 210],
+    [0.16, 170],
+  ] as const) {
     tone(out, when, { from, to: 55, duration: 0.22, loudness: 0.8 });
     noise(out, when, { hiss, pitch: 1800, width: 0.7, duration: 0.09, loudness: 0.5 });
   }
@@ -105,8 +130,14 @@ function drum(out: AudioNode): void {
 function fanfare(out: AudioNode): void {
   const horn = new BiquadFilterNode(out.context, { type: "lowpass", frequency: 2600 });
   horn.connect(out);
-  for (const [from, when, duration] of [[392, 0, 0.13], [392, 0.15, 0.13], [392, 0.3, 0.13], [523.25, 0.45, 0.95]] as const) {
-    for (const ratio of [1, 1.26, 1.498]) tone(horn, when, { type: "sawtooth", from: from * ratio, duration, loudness: 0.13, attack: 0.02 });
+  for (const [from, when, duration] of [
+    [392, 0, 0.13],
+    [392, 0.15, 0.13],
+    [392, 0.3, 0.13],
+    [523.25, 0.45, 0.95],
+  ] as const) {
+    for (const ratio of [1, 1.26, 1.498])
+      tone(horn, when, { type: "sawtooth", from: from * ratio, duration, loudness: 0.13, attack: 0.02 });
   }
 }
 
@@ -115,7 +146,13 @@ function applause(out: AudioNode): void {
   const hiss = whiteNoise(out.context);
   for (let i = 0; i < 180; i++) {
     const when = Math.random() * 2.35;
-    noise(out, when, { hiss, pitch: 800 + Math.random() * 1500, width: 1.5, duration: 0.03 + Math.random() * 0.04, loudness: 0.7 * (1 - (when / 2.5) ** 3) });
+    noise(out, when, {
+      hiss,
+      pitch: 800 + Math.random() * 1500,
+      width: 1.5,
+      duration: 0.03 + Math.random() * 0.04,
+      loudness: 0.7 * (1 - (when / 2.5) ** 3),
+    });
   }
 }
 
@@ -129,12 +166,22 @@ function trombone(out: AudioNode): void {
     wah.frequency.linearRampToValueAtTime(1300, when + 0.13);
     wah.frequency.linearRampToValueAtTime(450, when + duration);
     wah.connect(out);
-    tone(wah, when, { type: "sawtooth", from, to: last ? from * 0.94 : from, duration, loudness: 0.4, attack: 0.05, vibrato: last ? 7 : 0 });
+    tone(wah, when, {
+      type: "sawtooth",
+      from,
+      to: last ? from * 0.94 : from,
+      duration,
+      loudness: 0.4,
+      attack: 0.05,
+      vibrato: last ? 7 : 0,
+    });
   }
 }
 
 function crickets(out: AudioNode): void {
-  for (const song of [0, 0.6, 1.2]) for (let i = 0; i < 4; i++) tone(out, song + i * 0.07, { from: 4400, duration: 0.055, loudness: 0.2, attack: 0.02 });
+  for (const song of [0, 0.6, 1.2])
+    for (let i = 0; i < 4; i++)
+      tone(out, song + i * 0.07, { from: 4400, duration: 0.055, loudness: 0.2, attack: 0.02 });
 }
 
 function pop(out: AudioNode): void {

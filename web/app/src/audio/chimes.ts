@@ -42,7 +42,12 @@ export class Chimes {
 }
 
 /** Schedules one note at context time `at`. */
-export function note(context: AudioContext, frequency: number, at: number, { to = context.destination as AudioNode, loudness = 0.05 } = {}): OscillatorNode {
+export function note(
+  context: AudioContext,
+  frequency: number,
+  at: number,
+  { to = context.destination as AudioNode, loudness = 0.05 } = {},
+): OscillatorNode {
   const tone = context.createOscillator();
   const gain = context.createGain();
   tone.type = "sine";

@@ -58,7 +58,11 @@ export function secondsOf(samples: Float32Array): number {
 }
 
 /** Cuts up to `seconds` starting at `from`, fading out if truncated and trimming trailing silence. */
-export function cut(samples: Float32Array, from: number, seconds = maxClipSeconds): { readonly samples: Float32Array; readonly rate: number } {
+export function cut(
+  samples: Float32Array,
+  from: number,
+  seconds = maxClipSeconds,
+): { readonly samples: Float32Array; readonly rate: number } {
   const begin = Math.round(from * rate);
   const part = samples.slice(begin, begin + Math.round(seconds * rate));
   if (begin + part.length < samples.length) {
@@ -72,7 +76,9 @@ export function cut(samples: Float32Array, from: number, seconds = maxClipSecond
 /** The peaks of 120 equal parts, relative to the highest, for drawing a waveform. */
 export function peaksOf(samples: Float32Array): number[] {
   const size = Math.ceil(samples.length / 120);
-  const peaks = Array.from({ length: 120 }, (_, i) => samples.subarray(i * size, (i + 1) * size).reduce((peak, sample) => Math.max(peak, Math.abs(sample)), 0));
+  const peaks = Array.from({ length: 120 }, (_, i) =>
+    samples.subarray(i * size, (i + 1) * size).reduce((peak, sample) => Math.max(peak, Math.abs(sample)), 0),
+  );
   const highest = Math.max(audible, ...peaks);
   return peaks.map((peak) => peak / highest);
 }
@@ -96,7 +102,10 @@ export function normalizationGain(samples: Float32Array, sampleRate: number): nu
   const parts = Math.min(4, energies.length);
   let loudest = 0;
   for (let i = 0; i + parts <= energies.length; i++) {
-    loudest = Math.max(loudest, energies.slice(i, i + parts).reduce((sum, energy) => sum + energy, 0));
+    loudest = Math.max(
+      loudest,
+      energies.slice(i, i + parts).reduce((sum, energy) => sum + energy, 0),
+    );
   }
   if (peak === 0) return 0;
   return Math.min(targetRms / Math.sqrt(loudest / Math.min(samples.length, parts * step)), 0.95 / peak);

@@ -4,7 +4,12 @@ export type EchoPhase = "recording" | "playing" | "idle";
  * Records a few seconds of a track and plays them back, on the chosen speaker if supported. Rejects if the browser
  * cannot record or play.
  */
-export async function echo(track: MediaStreamTrack, speaker: string, onphase: (phase: EchoPhase) => void, signal: AbortSignal): Promise<void> {
+export async function echo(
+  track: MediaStreamTrack,
+  speaker: string,
+  onphase: (phase: EchoPhase) => void,
+  signal: AbortSignal,
+): Promise<void> {
   try {
     onphase("recording");
     const recording = await record(track, 3000, signal);

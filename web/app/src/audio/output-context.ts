@@ -17,9 +17,16 @@ export class OutputContext {
       // Not every key is a gesture, and browsers log a warning when they refuse.
       if (navigator.userActivation?.isActive === false) return;
       const { context, release } = this.hold();
-      void context.resume().then(() => unlocked.abort(), () => {}).finally(release);
+      void context
+        .resume()
+        .then(
+          () => unlocked.abort(),
+          () => {},
+        )
+        .finally(release);
     };
-    for (const type of ["click", "keydown"]) target.addEventListener(type, unlock, { capture: true, signal: unlocked.signal });
+    for (const type of ["click", "keydown"])
+      target.addEventListener(type, unlock, { capture: true, signal: unlocked.signal });
   }
 
   /** Without holders the context is suspended, since a running one costs CPU and battery. */
@@ -44,7 +51,13 @@ export class OutputContext {
     const running = await new Promise<boolean>((resolve) => {
       const timer = setTimeout(resolve, STALE, false);
       // Whatever `state` says: a suspend may be pending.
-      void context.resume().then(() => resolve(true), () => resolve(false)).finally(() => clearTimeout(timer));
+      void context
+        .resume()
+        .then(
+          () => resolve(true),
+          () => resolve(false),
+        )
+        .finally(() => clearTimeout(timer));
     });
     const last = running ? schedule(context) : undefined;
     if (last) last.addEventListener("ended", release);

@@ -114,12 +114,18 @@ export class Player {
 
   async #seek(audio: HTMLAudioElement, sound: AudioItem, to: number): Promise<void> {
     this.time = to;
-    if (audio.readyState === 0) await new Promise((resolve) => ["loadedmetadata", "error"].forEach((event) => audio.addEventListener(event, resolve, { once: true })));
+    if (audio.readyState === 0)
+      await new Promise((resolve) =>
+        ["loadedmetadata", "error"].forEach((event) => audio.addEventListener(event, resolve, { once: true })),
+      );
     if (this.current?.key !== sound.key) return; // another item was selected meanwhile
     if (audio.duration === Infinity) {
       const playing = !audio.paused;
       // If transcoding fails, the item is not seekable.
-      const wave = await fetch(sound.url).then((response) => response.blob()).then(toWave).catch(() => undefined);
+      const wave = await fetch(sound.url)
+        .then((response) => response.blob())
+        .then(toWave)
+        .catch(() => undefined);
       if (!wave || this.current?.key !== sound.key) return;
       this.#load(audio, URL.createObjectURL(wave), true);
       audio.currentTime = to;

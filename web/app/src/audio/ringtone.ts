@@ -27,9 +27,10 @@ export class Ringtone {
     void output.play((context) => {
       if (timer !== this.#timer) return undefined;
       const at = context.currentTime + 0.03;
-      this.#notes = kind === "outgoing"
-        ? [swell(context, 440, at, 1, 0.03)]
-        : [587.33, 880, 587.33, 880].map((frequency, i) => swell(context, frequency, at + i * 0.32, 0.7, 0.07));
+      this.#notes =
+        kind === "outgoing"
+          ? [swell(context, 440, at, 1, 0.03)]
+          : [587.33, 880, 587.33, 880].map((frequency, i) => swell(context, frequency, at + i * 0.32, 0.7, 0.07));
       return this.#notes.at(-1);
     });
   }

@@ -59,7 +59,9 @@ export class SoundPlayer {
 
   #start({ context, gain }: Output, sound: AudioBuffer, loudness: number): AudioBufferSourceNode {
     const source = new AudioBufferSourceNode(context, { buffer: sound });
-    const normalizer = new GainNode(context, { gain: loudness * normalizationGain(sound.getChannelData(0), sound.sampleRate) });
+    const normalizer = new GainNode(context, {
+      gain: loudness * normalizationGain(sound.getChannelData(0), sound.sampleRate),
+    });
     source.connect(normalizer).connect(gain);
     source.onended = () => {
       normalizer.disconnect();
@@ -74,7 +76,13 @@ export class SoundPlayer {
   #open(): Output {
     const { context, release } = output.hold();
     const gain = new GainNode(context, { gain: this.#volume });
-    const limiter = new DynamicsCompressorNode(context, { threshold: -3, knee: 0, ratio: 20, attack: 0.002, release: 0.1 });
+    const limiter = new DynamicsCompressorNode(context, {
+      threshold: -3,
+      knee: 0,
+      ratio: 20,
+      attack: 0.002,
+      release: 0.1,
+    });
     const destination = new MediaStreamAudioDestinationNode(context);
     gain.connect(limiter).connect(destination);
     const element: Output["element"] = document.createElement("audio");

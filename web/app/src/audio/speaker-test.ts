@@ -17,7 +17,9 @@ export async function testSpeaker(speaker: string): Promise<void> {
     element.srcObject = output.stream;
     if (speaker && "setSinkId" in element) await element.setSinkId(speaker);
     await Promise.all([context.resume(), element.play()]);
-    notes.forEach((frequency, i) => note(context, frequency, context.currentTime + 0.1 + i * step, { to: output, loudness: 0.25 }));
+    notes.forEach((frequency, i) =>
+      note(context, frequency, context.currentTime + 0.1 + i * step, { to: output, loudness: 0.25 }),
+    );
     await new Promise((resolve) => setTimeout(resolve, (notes.length * step + fade) * 1000));
   } finally {
     element.pause();

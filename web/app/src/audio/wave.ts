@@ -12,14 +12,19 @@ export async function toWave(recording: Blob): Promise<Blob> {
 
 /** Encodes float samples as 16-bit mono WAV. */
 export function wave(samples: Float32Array, sampleRate: number): Blob {
-  return pcmWave(Int16Array.from(samples, (sample) => Math.max(-1, Math.min(1, sample)) * 0x7fff), sampleRate, 1);
+  return pcmWave(
+    Int16Array.from(samples, (sample) => Math.max(-1, Math.min(1, sample)) * 0x7fff),
+    sampleRate,
+    1,
+  );
 }
 
 /** Interleaved 16-bit samples as a WAVE file. */
 export function pcmWave(samples: Int16Array<ArrayBuffer>, sampleRate: number, channels: number): Blob {
   const size = samples.byteLength;
   const header = new DataView(new ArrayBuffer(44));
-  const text = (at: number, letters: string) => [...letters].forEach((letter, i) => header.setUint8(at + i, letter.charCodeAt(0)));
+  const text = (at: number, letters: string) =>
+    [...letters].forEach((letter, i) => header.setUint8(at + i, letter.charCodeAt(0)));
   text(0, "RIFF");
   header.setUint32(4, 36 + size, true);
   text(8, "WAVEfmt ");

@@ -13,7 +13,9 @@ export function resample(levels: ArrayLike<number>, count: number): number[] {
 
 /** Encodes levels from 0 to 1 as a voice message waveform of up to 100 bytes. */
 export function toBytes(levels: readonly number[]): Uint8Array {
-  return Uint8Array.from(resample(levels, Math.min(maxLevels, levels.length)), (level) => Math.round(Math.min(1, level) * 255));
+  return Uint8Array.from(resample(levels, Math.min(maxLevels, levels.length)), (level) =>
+    Math.round(Math.min(1, level) * 255),
+  );
 }
 
 /** Decodes a waveform, normalized to a peak of 1 unless it is nearly silent. */

@@ -66,13 +66,28 @@
     {#if settings && broadcasts}
       <section>
         <label class="check">
-          <input type="checkbox" role="switch" data-testid="listen-link-switch" aria-describedby="{id}-link" checked={settings.listenToken !== undefined} onchange={switchLink} />
+          <input
+            type="checkbox"
+            role="switch"
+            data-testid="listen-link-switch"
+            aria-describedby="{id}-link"
+            checked={settings.listenToken !== undefined}
+            onchange={switchLink}
+          />
           {t.link.title}
         </label>
         <p id="{id}-link" class="hint">{t.link.hint}</p>
         {#if settings.listenToken}
-          <CopyField label={t.link.audio} value={broadcasts.url("listen", roomInfo.name, settings.listenToken)} testid="listen-link" />
-          <CopyField label={t.link.whep} value={broadcasts.url("whep", roomInfo.name, settings.listenToken)} testid="whep-link" />
+          <CopyField
+            label={t.link.audio}
+            value={broadcasts.url("listen", roomInfo.name, settings.listenToken)}
+            testid="listen-link"
+          />
+          <CopyField
+            label={t.link.whep}
+            value={broadcasts.url("whep", roomInfo.name, settings.listenToken)}
+            testid="whep-link"
+          />
         {/if}
       </section>
       <section>
@@ -81,8 +96,18 @@
         {#each settings.streamKeys as key (key.id)}
           <div class="key" data-testid="stream-key">
             <strong class="cut">{key.name}</strong>
-            {#if roster.people.some(({ user }) => user === key.user)}<span class="streaming">{t.keys.streaming}</span>{/if}
-            <button type="button" class="button" data-testid="revoke-stream-key" aria-label={t.keys.revokeOf(key.name)} onclick={() => revoke(key.id)}>{t.keys.revoke}</button>
+            {#if roster.people.some(({ user }) => user === key.user)}<span class="streaming">
+                {t.keys.streaming}
+              </span>{/if}
+            <button
+              type="button"
+              class="button"
+              data-testid="revoke-stream-key"
+              aria-label={t.keys.revokeOf(key.name)}
+              onclick={() => revoke(key.id)}
+            >
+              {t.keys.revoke}
+            </button>
           </div>
           {#if created?.key.id === key.id}
             <div class="created" role="group" aria-labelledby="{id}-steps" {@attach reveal}>
@@ -93,7 +118,14 @@
           {/if}
         {/each}
         <form onsubmit={createKey}>
-          <Field label={t.keys.name} placeholder={t.keys.defaultName} maxlength={64} autocomplete="off" testid="stream-name" bind:value={name} />
+          <Field
+            label={t.keys.name}
+            placeholder={t.keys.defaultName}
+            maxlength={64}
+            autocomplete="off"
+            testid="stream-name"
+            bind:value={name}
+          />
           <button type="submit" class="button primary" data-testid="create-stream-key">{t.keys.create}</button>
         </form>
       </section>

@@ -11,7 +11,9 @@
 </script>
 
 {#if compact}
-  <Notice icon="broadcast" compact nowrap title={text} {testid}>{t.live} · {status.listeners}<span class="unseen">{text}</span></Notice>
+  <Notice icon="broadcast" compact nowrap title={text} {testid}>
+    {t.live} · {status.listeners}<span class="unseen">{text}</span>
+  </Notice>
 {:else}
   <Notice icon="broadcast" role="status" {testid}>{text}</Notice>
 {/if}

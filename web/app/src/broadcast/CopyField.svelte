@@ -19,7 +19,15 @@
   <label for={id}>{label}</label>
   <div class="row">
     <input {id} class="input" readonly {value} data-testid={testid} onfocus={(event) => event.currentTarget.select()} />
-    <button type="button" class="icon-button" title={language.t.house.copy} aria-label={language.t.broadcast.copy(label)} onclick={copyValue}><Icon name={copied ? "check" : "copy"} size={20} /></button>
+    <button
+      type="button"
+      class="icon-button"
+      title={language.t.house.copy}
+      aria-label={language.t.broadcast.copy(label)}
+      onclick={copyValue}
+    >
+      <Icon name={copied ? "check" : "copy"} size={20} />
+    </button>
     <span class="unseen" role="status">{copied ? language.t.house.copied : ""}</span>
   </div>
 </div>

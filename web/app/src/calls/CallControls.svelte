@@ -32,11 +32,25 @@
       pressed={voice.deafened}
       onclick={() => voice.toggleDeafened()}
     />
-    <ControlButton icon="chat" label={chat.unread > 0 ? `${t.chat}, ${language.t.chat.unreadCount(chat.unread)}` : t.chat} testid="chat-toggle" expanded={chat.shown} onclick={chat.toggle}>
-      {#if chat.unread > 0}<span class="tally" data-testid="chat-unread">{chat.unread > 99 ? "99+" : chat.unread}</span>{/if}
+    <ControlButton
+      icon="chat"
+      label={chat.unread > 0 ? `${t.chat}, ${language.t.chat.unreadCount(chat.unread)}` : t.chat}
+      testid="chat-toggle"
+      expanded={chat.shown}
+      onclick={chat.toggle}
+    >
+      {#if chat.unread > 0}<span class="tally" data-testid="chat-unread">
+          {chat.unread > 99 ? "99+" : chat.unread}
+        </span>{/if}
     </ControlButton>
   {/if}
-  <ControlButton icon="phone-off" label={language.t.call.hangUp} testid="hang-up" tone="hang-up" onclick={() => calls.hangUp()} />
+  <ControlButton
+    icon="phone-off"
+    label={language.t.call.hangUp}
+    testid="hang-up"
+    tone="hang-up"
+    onclick={() => calls.hangUp()}
+  />
 </ControlBar>
 
 <style>

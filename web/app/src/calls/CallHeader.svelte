@@ -33,8 +33,24 @@
   let anchor = $state<HTMLElement | null>(null);
 </script>
 
-{#snippet tool(testid: string, icon: IconName, label: string, key: string, onclick: (event: MouseEvent & { currentTarget: HTMLElement }) => void)}
-  <button type="button" class="icon-button" class:over={hasVideo} data-testid={testid} title={key ? `${label} (${key})` : label} aria-label={label} {onclick}><Icon name={icon} /></button>
+{#snippet tool(
+  testid: string,
+  icon: IconName,
+  label: string,
+  key: string,
+  onclick: (event: MouseEvent & { currentTarget: HTMLElement }) => void,
+)}
+  <button
+    type="button"
+    class="icon-button"
+    class:over={hasVideo}
+    data-testid={testid}
+    title={key ? `${label} (${key})` : label}
+    aria-label={label}
+    {onclick}
+  >
+    <Icon name={icon} />
+  </button>
 {/snippet}
 
 <TopBar title={current.person.name} over={hasVideo}>
@@ -42,15 +58,29 @@
   {#snippet line()}
     <div class="facts">
       <span class="kind">{isVideoCall ? t.call.video : t.call.audio}</span>
-      <span class="time" role="timer" aria-label={t.call.lasted} data-testid="call-duration">{duration(now - current.since)}</span>
+      <span class="time" role="timer" aria-label={t.call.lasted} data-testid="call-duration">
+        {duration(now - current.since)}
+      </span>
       {#if video}<EncryptionBadge /><ConnectionButton />{/if}
     </div>
   {/snippet}
   {#snippet tools()}
-    {#if hasVideo && other}{@render tool("call-volume", "speaker", t.video.volume(current.person.name), "", (event) => (anchor = event.currentTarget))}{/if}
+    {#if hasVideo && other}{@render tool(
+        "call-volume",
+        "speaker",
+        t.video.volume(current.person.name),
+        "",
+        (event) => (anchor = event.currentTarget),
+      )}{/if}
     {#if video}<PictureInPictureButton over={hasVideo} />{/if}
     {#if fullScreen.supported && (hasVideo || fullScreen.on)}
-      {@render tool("fullscreen", fullScreen.on ? "shrink" : "expand", fullScreen.on ? t.video.leaveFullscreen : t.video.fullscreen, "F", (event) => fullScreen.toggle(event.currentTarget.closest("main")!))}
+      {@render tool(
+        "fullscreen",
+        fullScreen.on ? "shrink" : "expand",
+        fullScreen.on ? t.video.leaveFullscreen : t.video.fullscreen,
+        "F",
+        (event) => fullScreen.toggle(event.currentTarget.closest("main")!),
+      )}
     {/if}
     {@render tool("settings", "settings", t.controls.settings, ",", () => (dialog.open = "settings"))}
   {/snippet}

@@ -12,7 +12,16 @@
   const navigation = useNavigation();
   const rooms = useRooms();
   const t = $derived(language.t.call);
-  const again = $derived(outcome.kind === "missed" ? t.callBack : outcome.kind === "elsewhere" || outcome.kind === "forbidden" || outcome.kind === "busy" || outcome.kind === "dnd" ? "" : t.again);
+  const again = $derived(
+    outcome.kind === "missed"
+      ? t.callBack
+      : outcome.kind === "elsewhere" ||
+          outcome.kind === "forbidden" ||
+          outcome.kind === "busy" ||
+          outcome.kind === "dnd"
+        ? ""
+        : t.again,
+  );
   async function goBack() {
     const { place } = navigation;
     await rooms.rejoin(outcome.back);
@@ -39,14 +48,32 @@
   {#if outcome.back || mayCall}
     <div class="actions">
       {#if outcome.back}
-        <button type="button" class="button primary" data-testid="call-back-to-room" disabled={rooms.joining} onclick={goBack}>{t.backTo(titles.of(outcome.back))}</button>
+        <button
+          type="button"
+          class="button primary"
+          data-testid="call-back-to-room"
+          disabled={rooms.joining}
+          onclick={goBack}
+        >
+          {t.backTo(titles.of(outcome.back))}
+        </button>
       {/if}
       {#if mayCall}
-        <button type="button" class="button" data-testid="call-again" onclick={() => calls.place(outcome.person, outcome.media)}><Icon name={outcome.media === "video" ? "video" : "phone"} size={18} /> {again}</button>
+        <button
+          type="button"
+          class="button"
+          data-testid="call-again"
+          onclick={() => calls.place(outcome.person, outcome.media)}
+        >
+          <Icon name={outcome.media === "video" ? "video" : "phone"} size={18} />
+          {again}
+        </button>
       {/if}
     </div>
   {/if}
-  <button type="button" class="icon-button" aria-label={language.t.app.close} onclick={() => calls.dismiss()}><Icon name="close" size={20} /></button>
+  <button type="button" class="icon-button" aria-label={language.t.app.close} onclick={() => calls.dismiss()}>
+    <Icon name="close" size={20} />
+  </button>
 </aside>
 
 <style>
@@ -65,7 +92,9 @@
     padding: 10px 10px 10px 22px;
     border-radius: 28px;
     background: var(--surface);
-    box-shadow: inset 0 0 0 1px var(--line), var(--shadow-high);
+    box-shadow:
+      inset 0 0 0 1px var(--line),
+      var(--shadow-high);
   }
   p {
     flex: 1 1 auto;

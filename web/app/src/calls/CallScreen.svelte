@@ -22,7 +22,15 @@
 
 <div class="screen" class:with-chat={chatShown && (conversation || chat)}>
   <div class="call">
-    <CallView {current} {onback} chat={{ shown: chatShown, unread: conversation ? unread : (chat?.unread ?? 0), toggle: () => (chatShown = !chatShown) }} />
+    <CallView
+      {current}
+      {onback}
+      chat={{
+        shown: chatShown,
+        unread: conversation ? unread : (chat?.unread ?? 0),
+        toggle: () => (chatShown = !chatShown),
+      }}
+    />
   </div>
   {#if chatShown}
     <div class="chat">

@@ -44,13 +44,19 @@
     if (theirScreen || theirCamera) front = undefined;
   });
   const status = $derived(
-    !roster ? t.connecting
-    : !other ? t.waiting(person.name)
-    : other.state === "reconnecting" ? t.reconnecting(person.name)
-    : transport?.media === "connecting" ? t.connecting
-    : other.muted ? t.theyAreMuted(person.name)
-    : other.camera && !video?.of(other, "camera") ? language.t.video.onItsWay(person.name)
-    : "",
+    !roster
+      ? t.connecting
+      : !other
+        ? t.waiting(person.name)
+        : other.state === "reconnecting"
+          ? t.reconnecting(person.name)
+          : transport?.media === "connecting"
+            ? t.connecting
+            : other.muted
+              ? t.theyAreMuted(person.name)
+              : other.camera && !video?.of(other, "camera")
+                ? language.t.video.onItsWay(person.name)
+                : "",
   );
 
   let width = $state(0);
@@ -64,12 +70,18 @@
   // A camera may extend behind the header and controls. A screen share fits between them if there is space.
   const between = $derived(seats.large === "their-screen" && !fullScreen.on && height > 520);
   const free = $derived(between ? { top: headerHeight, bottom: dockHeight } : { top: 0, bottom: 0 });
-  const frame = $derived(frameOf(aspect, { width, height: height - free.top - free.bottom }, seats.large === "their-screen"));
+  const frame = $derived(
+    frameOf(aspect, { width, height: height - free.top - free.bottom }, seats.large === "their-screen"),
+  );
 
   // Controls auto-hide only over video, and not while hovered or focused.
   const held = "dialog[open], :popover-open, header :focus-visible, [role=group] :focus-visible";
   const hovered = "header button:hover, [role=group]:hover";
-  const autoHide = new AutoHide(() => document.querySelector(held) !== null || (matchMedia("(hover: hover)").matches && document.querySelector(hovered) !== null));
+  const autoHide = new AutoHide(
+    () =>
+      document.querySelector(held) !== null ||
+      (matchMedia("(hover: hover)").matches && document.querySelector(hovered) !== null),
+  );
   const hasVideo = $derived(seats.large !== null);
   $effect(() => {
     if (!hasVideo) return;
@@ -167,7 +179,13 @@
   <div class="foot" bind:clientHeight={dockHeight}><CallControls {chat} /></div>
 
   {#if roster && seats.small.length > 0}
-    <VideoThumbnails seats={seats.small} {person} top={still ? 0 : headerHeight - (hasVideo ? 16 : 0)} bottom={still ? 0 : dockHeight - 8} onfront={(seat) => (front = seat)} />
+    <VideoThumbnails
+      seats={seats.small}
+      {person}
+      top={still ? 0 : headerHeight - (hasVideo ? 16 : 0)}
+      bottom={still ? 0 : dockHeight - 8}
+      onfront={(seat) => (front = seat)}
+    />
   {/if}
   <p class="unseen" aria-live="polite" data-testid="announcer">{announcer?.text}</p>
 </main>

@@ -40,7 +40,15 @@
       <p role="status">{camera.track ? "" : camera.opening ? t.starting : t.isOff}</p>
       {#if camera.track}<VideoTrack person={own} track={camera.track} own mirrored={!camera.isRear} />{/if}
       {#if !choices}
-        <button type="button" class="icon-button over" data-testid="preview-toggle" aria-pressed={camera.track !== null} title={camera.track ? t.off : t.on} aria-label={camera.track ? t.off : t.on} onclick={toggle}>
+        <button
+          type="button"
+          class="icon-button over"
+          data-testid="preview-toggle"
+          aria-pressed={camera.track !== null}
+          title={camera.track ? t.off : t.on}
+          aria-label={camera.track ? t.off : t.on}
+          onclick={toggle}
+        >
           <Icon name={camera.track ? "video" : "video-off"} />
         </button>
       {/if}

@@ -28,7 +28,16 @@
 </script>
 
 {#if score !== "unknown"}
-  <button type="button" data-testid="call-quality" data-quality={score} bind:this={button} aria-haspopup="dialog" aria-expanded={opened} title={t.title} onclick={() => (opened = true)}>
+  <button
+    type="button"
+    data-testid="call-quality"
+    data-quality={score}
+    bind:this={button}
+    aria-haspopup="dialog"
+    aria-expanded={opened}
+    title={t.title}
+    onclick={() => (opened = true)}
+  >
     <span aria-hidden="true"><QualityBars quality={score} /></span>
     <span>{words}</span>
   </button>

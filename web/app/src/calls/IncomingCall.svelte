@@ -20,22 +20,55 @@
   }
 </script>
 
-<RingDialog person={call.from} media={call.media} title={t.isCalling(call.from.name)} testid="incoming-call" words={accepting ? t.connecting : t[call.media]} ringing={!accepting} leaving={t.leavesRoom}>
+<RingDialog
+  person={call.from}
+  media={call.media}
+  title={t.isCalling(call.from.name)}
+  testid="incoming-call"
+  words={accepting ? t.connecting : t[call.media]}
+  ringing={!accepting}
+  leaving={t.leavesRoom}
+>
   {#if previewed}
     <CameraPreview choices />
   {:else if video && !accepting}
-    <button type="button" class="button quiet" data-testid="call-preview" onclick={preview}><Icon name="settings" size={18} /> {t.preview}</button>
+    <button type="button" class="button quiet" data-testid="call-preview" onclick={preview}>
+      <Icon name="settings" size={18} />
+      {t.preview}
+    </button>
   {/if}
   {#snippet buttons()}
-    <button type="button" class="button ending" data-testid="call-decline" disabled={accepting} onclick={() => calls.decline(call)}>
-      <Icon name="phone-off" /> {t.decline}
+    <button
+      type="button"
+      class="button ending"
+      data-testid="call-decline"
+      disabled={accepting}
+      onclick={() => calls.decline(call)}
+    >
+      <Icon name="phone-off" />
+      {t.decline}
     </button>
-    <button type="button" class="button" class:primary={!video} data-testid="call-accept" disabled={accepting} onclick={() => calls.accept(call)}>
-      <Icon name="phone" /> {video ? t.acceptAudio : t.accept}
+    <button
+      type="button"
+      class="button"
+      class:primary={!video}
+      data-testid="call-accept"
+      disabled={accepting}
+      onclick={() => calls.accept(call)}
+    >
+      <Icon name="phone" />
+      {video ? t.acceptAudio : t.accept}
     </button>
     {#if video}
-      <button type="button" class="button primary" data-testid="call-accept-video" disabled={accepting} onclick={() => calls.accept(call, true)}>
-        <Icon name="video" /> {t.acceptVideo}
+      <button
+        type="button"
+        class="button primary"
+        data-testid="call-accept-video"
+        disabled={accepting}
+        onclick={() => calls.accept(call, true)}
+      >
+        <Icon name="video" />
+        {t.acceptVideo}
       </button>
     {/if}
   {/snippet}

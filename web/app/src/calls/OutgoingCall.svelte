@@ -12,11 +12,20 @@
   const rings = $derived(calls.outgoing?.call !== undefined);
 </script>
 
-<RingDialog {person} {media} title={t.calling(person.name)} testid="outgoing-call" words={rings ? t.ringing : t[media]} ringing={rings} leaving={t.willLeaveRoom}>
+<RingDialog
+  {person}
+  {media}
+  title={t.calling(person.name)}
+  testid="outgoing-call"
+  words={rings ? t.ringing : t[media]}
+  ringing={rings}
+  leaving={t.willLeaveRoom}
+>
   {#if media === "video"}<CameraPreview />{/if}
   {#snippet buttons()}
     <button type="button" class="button ending" data-testid="call-cancel" onclick={() => calls.cancel()}>
-      <Icon name="phone-off" /> {language.t.app.cancel}
+      <Icon name="phone-off" />
+      {language.t.app.cancel}
     </button>
   {/snippet}
 </RingDialog>

@@ -25,7 +25,15 @@
 </script>
 
 {#if who && track}
-  <VideoTrack person={who} {track} {source} {own} mirrored={own && !camera.isRear} whole={source === "screen"} {onaspect} />
+  <VideoTrack
+    person={who}
+    {track}
+    {source}
+    {own}
+    mirrored={own && !camera.isRear}
+    whole={source === "screen"}
+    {onaspect}
+  />
 {:else}
   <Avatar person={own ? { id: roster.self.user, name: roster.self.name } : person} size={portrait} />
 {/if}

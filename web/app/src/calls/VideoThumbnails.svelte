@@ -64,7 +64,13 @@
   });
 </script>
 
-<div class="floor" style:top="{top}px" style:bottom="{bottom}px" bind:clientWidth={null, (w) => (place.width = w ?? 0)} bind:clientHeight={null, (h) => (place.height = h ?? 0)}>
+<div
+  class="floor"
+  style:top="{top}px"
+  style:bottom="{bottom}px"
+  bind:clientWidth={null, (w) => (place.width = w ?? 0)}
+  bind:clientHeight={null, (h) => (place.height = h ?? 0)}
+>
   <div
     class="stack {preferences.corner}"
     class:dragged
@@ -135,7 +141,9 @@
     place-items: center;
     border-radius: 16px;
     background: var(--raised);
-    box-shadow: 0 0 0 1px rgb(17 12 10 / 0.25), var(--shadow-high);
+    box-shadow:
+      0 0 0 1px rgb(17 12 10 / 0.25),
+      var(--shadow-high);
     cursor: inherit;
     touch-action: none;
     user-select: none;
@@ -144,7 +152,9 @@
     pointer-events: none;
   }
   .speaking {
-    box-shadow: 0 0 0 3px var(--ember-bright), var(--shadow-high);
+    box-shadow:
+      0 0 0 3px var(--ember-bright),
+      var(--shadow-high);
   }
   .muted {
     position: absolute;

@@ -30,10 +30,15 @@ export function cornerNear(at: Point, speed: Point, container: Size, size: Size)
 export function cornerByKey(corner: Corner, key: string): Corner | undefined {
   const [vertical, horizontal] = corner.split("-") as ["top" | "bottom", "left" | "right"];
   switch (key) {
-    case "ArrowUp": return `top-${horizontal}`;
-    case "ArrowDown": return `bottom-${horizontal}`;
-    case "ArrowLeft": return `${vertical}-left`;
-    case "ArrowRight": return `${vertical}-right`;
-    default: return undefined;
+    case "ArrowUp":
+      return `top-${horizontal}`;
+    case "ArrowDown":
+      return `bottom-${horizontal}`;
+    case "ArrowLeft":
+      return `${vertical}-left`;
+    case "ArrowRight":
+      return `${vertical}-right`;
+    default:
+      return undefined;
   }
 }

@@ -8,9 +8,29 @@
   const { language, preferences } = usePage();
   const t = $derived(language.t.captions);
   /** Browsers cannot list their languages, and report an unknown one when it is chosen. */
-  const languages = ["en-US", "zh-CN", "zh-TW", "de-DE", "es-ES", "fr-FR", "hi-IN", "id-ID", "it-IT", "ja-JP", "ko-KR", "pl-PL", "pt-BR", "ru-RU", "th-TH", "tr-TR", "vi-VN"];
+  const languages = [
+    "en-US",
+    "zh-CN",
+    "zh-TW",
+    "de-DE",
+    "es-ES",
+    "fr-FR",
+    "hi-IN",
+    "id-ID",
+    "it-IT",
+    "ja-JP",
+    "ko-KR",
+    "pl-PL",
+    "pt-BR",
+    "ru-RU",
+    "th-TH",
+    "tr-TR",
+    "vi-VN",
+  ];
   const names = $derived(new Intl.DisplayNames([language.locale], { type: "language", languageDisplay: "standard" }));
-  let chosen = $state(preferences.captionLanguage || (languages.find((tag) => tag.startsWith(language.locale)) ?? "en-US"));
+  let chosen = $state(
+    preferences.captionLanguage || (languages.find((tag) => tag.startsWith(language.locale)) ?? "en-US"),
+  );
   const running = $derived(captions.device === "on" || captions.device === "installing");
 </script>
 
@@ -21,9 +41,24 @@
       {#each languages as tag (tag)}<option value={tag}>{names.of(tag)}</option>{/each}
     </select>
   {/if}
-  <button type="button" class="button" data-testid="caption-self" onclick={() => captions.captionOnDevice(running ? null : chosen)}>{running ? t.own.stop : t.own.start}</button>
+  <button
+    type="button"
+    class="button"
+    data-testid="caption-self"
+    onclick={() => captions.captionOnDevice(running ? null : chosen)}
+  >
+    {running ? t.own.stop : t.own.start}
+  </button>
   {#if !running && !captions.enabled}
-    <button type="button" class="icon-button" title={language.t.voice.notNow} aria-label={language.t.voice.notNow} onclick={() => (captions.declined = true)}><Icon name="close" size={18} /></button>
+    <button
+      type="button"
+      class="icon-button"
+      title={language.t.voice.notNow}
+      aria-label={language.t.voice.notNow}
+      onclick={() => (captions.declined = true)}
+    >
+      <Icon name="close" size={18} />
+    </button>
   {/if}
 </div>
 

@@ -31,7 +31,16 @@
   }
 </script>
 
-<button type="button" title={command} data-testid="bot-button" data-state={phase} aria-busy={phase === "sending"} {onclick}>{label}{#if phase === "sent"}<span><Icon name="check" size={12} /></span>{/if}</button>
+<button
+  type="button"
+  title={command}
+  data-testid="bot-button"
+  data-state={phase}
+  aria-busy={phase === "sending"}
+  {onclick}
+>
+  {label}{#if phase === "sent"}<span><Icon name="check" size={12} /></span>{/if}
+</button>
 
 <style>
   button {

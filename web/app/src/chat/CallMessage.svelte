@@ -20,9 +20,13 @@
 <p class:missed data-testid="call-message" data-state={call.state} data-seq={entry.seq} data-key={entry.key}>
   <Icon name={!taken ? "phone-off" : call.media === "video" ? "video" : "phone"} size={18} />
   <span>{words}</span>
-  <time datetime={new Date(entry.time).toISOString()} title={language.when.exact(entry.time)}>{language.when.short(entry.time, now)}</time>
+  <time datetime={new Date(entry.time).toISOString()} title={language.when.exact(entry.time)}>
+    {language.when.short(entry.time, now)}
+  </time>
   {#if other && !taken}
-    <button type="button" class="button" disabled={calls.busy} onclick={() => calls.place(other, call.media)}>{entry.own ? language.t.call.again : language.t.call.callBack}</button>
+    <button type="button" class="button" disabled={calls.busy} onclick={() => calls.place(other, call.media)}>
+      {entry.own ? language.t.call.again : language.t.call.callBack}
+    </button>
   {/if}
 </p>
 

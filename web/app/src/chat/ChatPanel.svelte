@@ -15,14 +15,18 @@
   const permissions = $derived.by(useRoomPart("permissions"));
   const chat = $derived.by(useRoomPart("chat"));
   const t = $derived(language.t.chat);
-  const others = $derived(roster.people.filter((person) => person.user !== roster.self.user && !isGatewayUser(person.user)));
+  const others = $derived(
+    roster.people.filter((person) => person.user !== roster.self.user && !isGatewayUser(person.user)),
+  );
 </script>
 
 <aside data-testid="chat" aria-label={t.title}>
   <header class="panel-head">
     <h2>{t.title}</h2>
     <PinsButton {chat} />
-    <button type="button" class="icon-button" aria-label={t.close} title={t.close} onclick={onclose}><Icon name="close" /></button>
+    <button type="button" class="icon-button" aria-label={t.close} title={t.close} onclick={onclose}>
+      <Icon name="close" />
+    </button>
   </header>
   {#key chat.kept}
     <MessageLog {chat} room={chat} mayDelete={permissions.mayModerate}>

@@ -41,13 +41,24 @@
   let emoji = $state<HTMLElement | null>(null);
 
   const target = $derived(room?.target ?? null);
-  const command = $derived(!room || target || chat.editing ? ({ kind: "none" } as const) : parseWhisper(chat.draft, others));
-  const mention = $derived(chat.kept && !target && command.kind === "none" ? mentionQuery(chat.draft, caret, chat.people) : null);
+  const command = $derived(
+    !room || target || chat.editing ? ({ kind: "none" } as const) : parseWhisper(chat.draft, others),
+  );
+  const mention = $derived(
+    chat.kept && !target && command.kind === "none" ? mentionQuery(chat.draft, caret, chat.people) : null,
+  );
   const bots = new BotCommands();
   /** The entries of the `/` menu. */
   const slashMenu = $derived.by((): Suggestion[] => {
     if (target || chat.editing || command.kind !== "none") return [];
-    const ofBots = commandsFor(chat.draft, bots.all).slice(0, 8).map(({ name, about, bot, away }) => ({ user: bot.id, name: `/${name}`, about: away ? language.t.bots.isAway(bot.name) : about, bot: bot.name }));
+    const ofBots = commandsFor(chat.draft, bots.all)
+      .slice(0, 8)
+      .map(({ name, about, bot, away }) => ({
+        user: bot.id,
+        name: `/${name}`,
+        about: away ? language.t.bots.isAway(bot.name) : about,
+        bot: bot.name,
+      }));
     const whispers = room && beginsWhisper(chat.draft) && !commandOf(chat.draft, bots.all);
     return whispers ? [{ user: "", name: "/w", about: t.whisperCommand, icon: "whisper" }, ...ofBots] : ofBots;
   });
@@ -60,7 +71,9 @@
   /** The recipient, if the message is private. */
   const recipient = $derived(target ?? (command.kind === "whisper" ? command.to : null));
   /** Private messages between guests are not stored, so they cannot have attachments. */
-  const isStored = $derived(!recipient || connection.home?.account !== undefined || people.of(recipient.user)?.account === true);
+  const isStored = $derived(
+    !recipient || connection.home?.account !== undefined || people.of(recipient.user)?.account === true,
+  );
   const tray = $derived(chat.editing || command.kind === "naming" || !isStored ? null : chat.tray);
   let recording = $state(false);
   const empty = $derived(chat.draft.trim() === "" && !tray?.ready.length);
@@ -194,7 +207,9 @@
     } else if (event.key === "Backspace" && chat.draft === "") {
       cancel();
     } else if (event.key === "ArrowUp" && chat.draft === "" && chat.kept && !target) {
-      const last = chat.entries.findLast((entry) => entry.own && entry.seq && !entry.deleted && entry.kind === "message");
+      const last = chat.entries.findLast(
+        (entry) => entry.own && entry.seq && !entry.deleted && entry.kind === "message",
+      );
       if (!last) return;
       event.preventDefault();
       chat.startEdit(last);
@@ -203,12 +218,22 @@
 
   function navigate(event: KeyboardEvent): boolean {
     switch (event.key) {
-      case "ArrowDown": highlighted = (highlighted + 1) % candidates.length; break;
-      case "ArrowUp": highlighted = (highlighted - 1 + candidates.length) % candidates.length; break;
-      case "Escape": dismissed = true; event.stopPropagation(); break;
+      case "ArrowDown":
+        highlighted = (highlighted + 1) % candidates.length;
+        break;
+      case "ArrowUp":
+        highlighted = (highlighted - 1 + candidates.length) % candidates.length;
+        break;
+      case "Escape":
+        dismissed = true;
+        event.stopPropagation();
+        break;
       case "Enter":
-      case "Tab": choose(candidates[highlighted]!); break;
-      default: return false;
+      case "Tab":
+        choose(candidates[highlighted]!);
+        break;
+      default:
+        return false;
     }
     event.preventDefault();
     return true;
@@ -223,19 +248,56 @@
   }}
 >
   {#if candidates.length > 0}
-    <Suggestions id={listId} {candidates} {highlighted} label={slashMenu.length > 0 ? language.t.bots.suggestions : mention ? t.mentionSuggestions : t.suggestions} onchoose={choose} />
+    <Suggestions
+      id={listId}
+      {candidates}
+      {highlighted}
+      label={slashMenu.length > 0 ? language.t.bots.suggestions : mention ? t.mentionSuggestions : t.suggestions}
+      onchoose={choose}
+    />
   {/if}
   {#if complaint}<p class="complaint" role="alert">{complaint}</p>{/if}
   {#if chat.typing.length > 0}
-    <p class="typing" role="status" data-testid="typing">{t.typing(language.list(chat.typing.slice(0, 3).map(({ name }) => name)), chat.typing.length)}</p>
+    <p class="typing" role="status" data-testid="typing">
+      {t.typing(language.list(chat.typing.slice(0, 3).map(({ name }) => name)), chat.typing.length)}
+    </p>
   {/if}
   <div class="box" class:whispering={target} class:recording={tray && recording}>
     {#if target}
-      <ComposerChip icon="whisper" text={t.whisperTo(target.name)} stop={t.stopWhisper} testid="whisper" to={target.name} private onstop={() => { cancel(); field.focus(); }} />
+      <ComposerChip
+        icon="whisper"
+        text={t.whisperTo(target.name)}
+        stop={t.stopWhisper}
+        testid="whisper"
+        to={target.name}
+        private
+        onstop={() => {
+          cancel();
+          field.focus();
+        }}
+      />
     {:else if chat.editing}
-      <ComposerChip icon="pencil" text={t.editing} stop={t.stopEditing} testid="edit" onstop={() => { cancel(); field.focus(); }} />
+      <ComposerChip
+        icon="pencil"
+        text={t.editing}
+        stop={t.stopEditing}
+        testid="edit"
+        onstop={() => {
+          cancel();
+          field.focus();
+        }}
+      />
     {:else if chat.replying}
-      <ComposerChip icon="reply" text={t.answering(chat.replying.name)} stop={t.stopAnswering} testid="answer" onstop={() => { cancel(); field.focus(); }} />
+      <ComposerChip
+        icon="reply"
+        text={t.answering(chat.replying.name)}
+        stop={t.stopAnswering}
+        testid="answer"
+        onstop={() => {
+          cancel();
+          field.focus();
+        }}
+      />
     {/if}
     {#if tray && tray.items.length > 0}<TrayList {tray} most={chat.fileApi.most ?? 0} />{/if}
     {#if tray}<AttachButton {chat} {tray} onadded={() => field.focus()} />{/if}
@@ -256,20 +318,50 @@
       aria-invalid={left < 0}
       enterkeyhint="send"
       autocomplete="off"
-      dir="auto"
-    ></textarea>
-    <button class="emoji" type="button" data-testid="chat-emoji" aria-label={language.t.emoji.title} title={language.t.emoji.title} aria-haspopup="dialog" onclick={(event) => (emoji = event.currentTarget)}><Icon name="smile" size={22} /></button>
+      dir="auto"></textarea>
+    <button
+      class="emoji"
+      type="button"
+      data-testid="chat-emoji"
+      aria-label={language.t.emoji.title}
+      title={language.t.emoji.title}
+      aria-haspopup="dialog"
+      onclick={(event) => (emoji = event.currentTarget)}
+    >
+      <Icon name="smile" size={22} />
+    </button>
     {#if tray && Recorder.supported && (empty || recording || tray.recorded)}
-      <VoiceRecorder {chat} {tray} onsend={(upload) => (room && recipient ? room.send("", recipient, [upload]) : chat.sendMessage("", [upload]))} bind:busy={recording} onsent={() => void tick().then(() => field.focus())} />
+      <VoiceRecorder
+        {chat}
+        {tray}
+        onsend={(upload) => (room && recipient ? room.send("", recipient, [upload]) : chat.sendMessage("", [upload]))}
+        bind:busy={recording}
+        onsent={() => void tick().then(() => field.focus())}
+      />
     {:else}
-      <button class="send" type="submit" data-testid="chat-send" aria-label={t.send} title={t.send} disabled={(empty && !chat.editing?.files) || left < 0}><Icon name="send" size={20} /></button>
+      <button
+        class="send"
+        type="submit"
+        data-testid="chat-send"
+        aria-label={t.send}
+        title={t.send}
+        disabled={(empty && !chat.editing?.files) || left < 0}
+      >
+        <Icon name="send" size={20} />
+      </button>
     {/if}
   </div>
-  {#if left < Math.min(200, chat.limit / 10)}<p class="left" class:over={left < 0} role="status">{t.charactersLeft(left)}</p>{/if}
+  {#if left < Math.min(200, chat.limit / 10)}<p class="left" class:over={left < 0} role="status">
+      {t.charactersLeft(left)}
+    </p>{/if}
 </form>
 
 {#if emoji}
-  <EmojiPicker anchor={emoji} onpick={(picked) => replace(field.selectionStart, field.selectionEnd, picked)} onclose={() => (emoji = null)} />
+  <EmojiPicker
+    anchor={emoji}
+    onpick={(picked) => replace(field.selectionStart, field.selectionEnd, picked)}
+    onclose={() => (emoji = null)}
+  />
 {/if}
 
 <style>
@@ -284,7 +376,9 @@
     border: 1px solid var(--line-strong);
     border-radius: 24px;
     background: var(--raised);
-    transition: border-color 0.15s, background-color 0.15s;
+    transition:
+      border-color 0.15s,
+      background-color 0.15s;
   }
   .box:focus-within {
     outline: 3px solid var(--ember);
@@ -338,7 +432,9 @@
     grid-column: 4;
     background: var(--ember);
     color: var(--ember-ink);
-    transition: opacity 0.15s, background-color 0.15s;
+    transition:
+      opacity 0.15s,
+      background-color 0.15s;
   }
   .whispering .send {
     background: var(--dusk);

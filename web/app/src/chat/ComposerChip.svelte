@@ -18,7 +18,9 @@
 <p class:secret data-testid="{testid}-target" data-to={to}>
   <Icon name={icon} size={17} />
   <span class="cut">{text}</span>
-  <button type="button" data-testid="{testid}-cancel" aria-label={stop} title={stop} onclick={onstop}><Icon name="close" size={16} /></button>
+  <button type="button" data-testid="{testid}-cancel" aria-label={stop} title={stop} onclick={onstop}>
+    <Icon name="close" size={16} />
+  </button>
 </p>
 
 <style>

@@ -25,8 +25,19 @@
 </script>
 
 <span>
-  <button type="button" title={language.t.chat.otherDay} data-testid="day" onclick={() => field.showPicker()}>{label}</button>
-  <input type="date" tabindex="-1" aria-label={language.t.chat.otherDay} data-testid="other-day" bind:this={field} value={dateOf(new Date(time))} max={dateOf(new Date())} onchange={pick} />
+  <button type="button" title={language.t.chat.otherDay} data-testid="day" onclick={() => field.showPicker()}>
+    {label}
+  </button>
+  <input
+    type="date"
+    tabindex="-1"
+    aria-label={language.t.chat.otherDay}
+    data-testid="other-day"
+    bind:this={field}
+    value={dateOf(new Date(time))}
+    max={dateOf(new Date())}
+    onchange={pick}
+  />
 </span>
 
 <style>

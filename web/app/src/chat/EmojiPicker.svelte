@@ -43,30 +43,58 @@
 </script>
 
 {#snippet one(emoji: string, name: string)}
-  <button type="button" tabindex="-1" title={name} aria-label={name} data-testid="emoji" data-emoji={emoji} onclick={() => pick(emoji)}>{emoji}</button>
+  <button
+    type="button"
+    tabindex="-1"
+    title={name}
+    aria-label={name}
+    data-testid="emoji"
+    data-emoji={emoji}
+    onclick={() => pick(emoji)}
+  >
+    {emoji}
+  </button>
 {/snippet}
 
 <Popover {anchor} label={t.title} testid="emoji-picker" {onclose}>
   <!-- Arrow keys move the focus within the grid. -->
   <!-- svelte-ignore a11y_no_static_element_interactions -->
   <div class="picker" {onkeydown}>
-    <input class="input" type="search" data-testid="emoji-search" bind:value={typed} placeholder={t.search} aria-label={t.search} autocomplete="off" />
+    <input
+      class="input"
+      type="search"
+      data-testid="emoji-search"
+      bind:value={typed}
+      placeholder={t.search}
+      aria-label={t.search}
+      autocomplete="off"
+    />
     {#await loaded then { all, search }}
-      {@const names = (word: { en: readonly string[]; zh: readonly string[] }) => (language.locale === "en" ? word.en : word.zh)[0]!}
+      {@const names = (word: { en: readonly string[]; zh: readonly string[] }) =>
+        (language.locale === "en" ? word.en : word.zh)[0]!}
       <div class="list">
         {#if typed.trim() !== ""}
           {@const found = search(typed).slice(0, 120)}
-          <div class="grid">{#each found as emoji (emoji.emoji)}{@render one(emoji.emoji, names(emoji))}{/each}</div>
+          <div class="grid">
+            {#each found as emoji (emoji.emoji)}{@render one(emoji.emoji, names(emoji))}{/each}
+          </div>
           {#if found.length === 0}<p role="status">{t.nothing}</p>{/if}
         {:else}
           {#if preferences.emoji.length > 0}
             <h3>{t.recent}</h3>
-            <div class="grid">{#each preferences.emoji as emoji (emoji)}{@render one(emoji, emoji)}{/each}</div>
+            <div class="grid">
+              {#each preferences.emoji as emoji (emoji)}{@render one(emoji, emoji)}{/each}
+            </div>
           {/if}
           {#each order as group (group)}
             <section>
               <h3>{t.groups[group]}</h3>
-              <div class="grid">{#each all.filter((emoji) => emoji.group === group) as emoji (emoji.emoji)}{@render one(emoji.emoji, names(emoji))}{/each}</div>
+              <div class="grid">
+                {#each all.filter((emoji) => emoji.group === group) as emoji (emoji.emoji)}{@render one(
+                    emoji.emoji,
+                    names(emoji),
+                  )}{/each}
+              </div>
             </section>
           {/each}
         {/if}

@@ -20,13 +20,28 @@
   }
 </script>
 
-<a href={link.url} target="_blank" rel="noopener noreferrer nofollow" data-testid="link-preview" data-awaited={awaited} {@attach watch} class:pictured={link.picture && !broken}>
+<a
+  href={link.url}
+  target="_blank"
+  rel="noopener noreferrer nofollow"
+  data-testid="link-preview"
+  data-awaited={awaited}
+  {@attach watch}
+  class:pictured={link.picture && !broken}
+>
   <span class="words">
     <span class="site cut">{link.site}</span>
     <span class="title cut" dir="auto">{link.title}</span>
     {#if link.text}<span class="about cut" dir="auto">{link.text}</span>{/if}
   </span>
-  {#if link.picture && !broken}<img src={link.picture} alt="" width="84" height="84" loading="lazy" onerror={() => (broken = true)} />{/if}
+  {#if link.picture && !broken}<img
+      src={link.picture}
+      alt=""
+      width="84"
+      height="84"
+      loading="lazy"
+      onerror={() => (broken = true)}
+    />{/if}
 </a>
 
 <style>

@@ -48,7 +48,8 @@
   // Without hover, tapping a message opens its menu.
   function ontouch(event: MouseEvent & { currentTarget: HTMLElement }, entry: Entry) {
     const on = event.target as Element;
-    if (byTouch && hasTools(entry) && !on.closest("a, button, input, video") && !getSelection()?.toString()) ontools(entry, event.currentTarget, "menu");
+    if (byTouch && hasTools(entry) && !on.closest("a, button, input, video") && !getSelection()?.toString())
+      ontools(entry, event.currentTarget, "menu");
   }
   const hasTools = (entry: Entry) => Boolean(chat.kept && entry.seq && !entry.deleted && entry.kind === "message");
   /** Whether the message can be resent without its rejected attachments. */
@@ -58,27 +59,43 @@
   };
   async function press(entry: Entry, command: string): Promise<boolean> {
     let received = false;
-    await page.attempt(chat.press(entry, command).then(() => (received = true), (error: HubbubError) => {
-      if (error.reason !== "offline") throw error;
-      page.toasts.show(language.t.bots.isAway(first.name));
-    }));
+    await page.attempt(
+      chat.press(entry, command).then(
+        () => (received = true),
+        (error: HubbubError) => {
+          if (error.reason !== "offline") throw error;
+          page.toasts.show(language.t.bots.isAway(first.name));
+        },
+      ),
+    );
     return received;
   }
   const mentioned = (entry: Entry) =>
-    entry.mentions ? [...chat.people.filter(({ id }) => entry.mentions!.includes(id)), ...(entry.mentions.includes(chat.self) ? chat.selfNamed : []), ...(entry.mentions.includes("*") ? everyone : [])] : [];
+    entry.mentions
+      ? [
+          ...chat.people.filter(({ id }) => entry.mentions!.includes(id)),
+          ...(entry.mentions.includes(chat.self) ? chat.selfNamed : []),
+          ...(entry.mentions.includes("*") ? everyone : []),
+        ]
+      : [];
   /** Matches `@everyone` in every supported language. */
   const everyone = ["everyone", "所有人"].map((name) => ({ id: "*", name }));
 </script>
 
 {#snippet when(entry: Entry)}
-  <time datetime={new Date(entry.time).toISOString()} title={language.when.exact(entry.time)}>{language.when.short(entry.time, now)}</time>
+  <time datetime={new Date(entry.time).toISOString()} title={language.when.exact(entry.time)}>
+    {language.when.short(entry.time, now)}
+  </time>
 {/snippet}
 
 {#snippet status(entry: Entry)}
   {#if entry.delivery === "failed"}
     <p class="status failed" role="alert">
-      <Icon name="alert" size={15} /> {t.failed}
-      <button type="button" onclick={() => chat.retry(entry)}>{canSendRest(entry) ? language.t.files.sendRest : t.retry}</button>
+      <Icon name="alert" size={15} />
+      {t.failed}
+      <button type="button" onclick={() => chat.retry(entry)}>
+        {canSendRest(entry) ? language.t.files.sendRest : t.retry}
+      </button>
       <button type="button" onclick={() => chat.discard(entry)}>{t.discard}</button>
     </p>
   {:else if entry.delivery === "unkept"}
@@ -94,7 +111,8 @@
 
 {#if hidden}
   <p class="status blocked" data-testid="blocked-messages">
-    <Icon name="ban" size={15} /> {language.t.safety.blockedMessages(entries.length)}
+    <Icon name="ban" size={15} />
+    {language.t.safety.blockedMessages(entries.length)}
     <button type="button" onclick={() => (revealed = true)}>{language.t.safety.show}</button>
   </p>
 {/if}
@@ -103,11 +121,29 @@
     <span class="face"><Avatar person={{ id: first.user, name: first.name }} size="34px" /></span>
     <div class="line">
       {#if !room && home.open && first.user}
-        <h3><button type="button" title={language.t.home.aboutPerson(first.name)} aria-haspopup="dialog" data-testid="message-author" onclick={(event) => openPerson({ id: first.user, name: first.name }, event.currentTarget)}>{first.name}</button></h3>
+        <h3>
+          <button
+            type="button"
+            title={language.t.home.aboutPerson(first.name)}
+            aria-haspopup="dialog"
+            data-testid="message-author"
+            onclick={(event) => openPerson({ id: first.user, name: first.name }, event.currentTarget)}
+          >
+            {first.name}
+          </button>
+        </h3>
       {:else if !room || whisper || first.own}
         <h3>{first.name}</h3>
       {:else}
-        <h3><button type="button" title={language.t.person.whisper} onclick={() => room.whisperTo({ user: first.user, name: first.name })}>{first.name}</button></h3>
+        <h3>
+          <button
+            type="button"
+            title={language.t.person.whisper}
+            onclick={() => room.whisperTo({ user: first.user, name: first.name })}
+          >
+            {first.name}
+          </button>
+        </h3>
       {/if}
       <BotBadge user={first.user} />
       {@render when(first)}
@@ -118,7 +154,10 @@
       <Icon name="whisper" size={17} />
       {t.onlyYouAnd(peer.name)}
       {#if !first.own && room}
-        <button type="button" data-testid="whisper-reply" onclick={() => room.whisperTo(peer)}><Icon name="reply" size={16} /> {t.reply}</button>
+        <button type="button" data-testid="whisper-reply" onclick={() => room.whisperTo(peer)}>
+          <Icon name="reply" size={16} />
+          {t.reply}
+        </button>
       {/if}
     </p>
   {/if}
@@ -139,9 +178,15 @@
       title={language.when.exact(entry.time)}
       onclick={(event) => ontouch(event, entry)}
     >
-      {#if entry.pinned}<p class="status" data-testid="message-pinned"><Icon name="pin" size={15} /> {language.t.organize.pinned}</p>{/if}
+      {#if entry.pinned}<p class="status" data-testid="message-pinned">
+          <Icon name="pin" size={15} />
+          {language.t.organize.pinned}
+        </p>{/if}
       {#if entry.reply}<ReplyQuote seq={entry.reply} {chat} />{/if}
-      {#if entry.room}<p class="status"><Icon name="whisper" size={15} /> {t.whisperedIn(titles.of(entry.room))}</p>{/if}
+      {#if entry.room}<p class="status">
+          <Icon name="whisper" size={15} />
+          {t.whisperedIn(titles.of(entry.room))}
+        </p>{/if}
       {#if entry.deleted}
         <p class="deleted">{t.deleted}</p>
       {:else}
@@ -150,7 +195,13 @@
         <!-- Reactions sit beside a short message to avoid a layout shift. -->
         <div class={link || entry.files?.length || chat.translations.of(entry) ? "long" : "short"}>
           <div>
-            {#if entry.text !== ""}<RichText text={entry.text} mentioned={mentioned(entry)} self={chat.self} after={entry.edited ? edited : undefined} onpress={people.of(entry.user)?.bot ? (command) => press(entry, command) : undefined} />{/if}
+            {#if entry.text !== ""}<RichText
+                text={entry.text}
+                mentioned={mentioned(entry)}
+                self={chat.self}
+                after={entry.edited ? edited : undefined}
+                onpress={people.of(entry.user)?.bot ? (command) => press(entry, command) : undefined}
+              />{/if}
             <TranslatedText {entry} translations={chat.translations} />
             {#if entry.files?.length}<Attachments {entry} {chat} />{/if}
             {#if link}<LinkPreview {link} awaited={!entry.link} onunseen={() => chat.links.unseen(entry.key)} />{/if}
@@ -161,9 +212,39 @@
       {@render status(entry)}
       {#if hasTools(entry)}
         <div class="tools">
-          <button type="button" tabindex="-1" title={t.react} aria-label={t.react} data-testid="message-react" onclick={(event) => ontools(entry, event.currentTarget, "emoji")}><Icon name="smile" size={18} /></button>
-          <button type="button" tabindex="-1" title={t.reply} aria-label={t.reply} data-testid="message-reply" onclick={() => chat.startReply(entry)}><Icon name="reply" size={18} /></button>
-          <button type="button" tabindex={entry.key === current ? 0 : -1} class="more" title={t.more} aria-label="{t.more}: {entry.name}, {entry.text.slice(0, 80) || describeFiles(entry.files ?? [], language.t.files)}" aria-haspopup="dialog" data-testid="message-more" onclick={(event) => ontools(entry, event.currentTarget, "menu")}><Icon name="more" size={18} /></button>
+          <button
+            type="button"
+            tabindex="-1"
+            title={t.react}
+            aria-label={t.react}
+            data-testid="message-react"
+            onclick={(event) => ontools(entry, event.currentTarget, "emoji")}
+          >
+            <Icon name="smile" size={18} />
+          </button>
+          <button
+            type="button"
+            tabindex="-1"
+            title={t.reply}
+            aria-label={t.reply}
+            data-testid="message-reply"
+            onclick={() => chat.startReply(entry)}
+          >
+            <Icon name="reply" size={18} />
+          </button>
+          <button
+            type="button"
+            tabindex={entry.key === current ? 0 : -1}
+            class="more"
+            title={t.more}
+            aria-label="{t.more}: {entry.name}, {entry.text.slice(0, 80) ||
+              describeFiles(entry.files ?? [], language.t.files)}"
+            aria-haspopup="dialog"
+            data-testid="message-more"
+            onclick={(event) => ontools(entry, event.currentTarget, "menu")}
+          >
+            <Icon name="more" size={18} />
+          </button>
         </div>
       {/if}
     </div>
@@ -290,7 +371,9 @@
     display: flex;
     border-radius: 999px;
     background: var(--raised);
-    box-shadow: inset 0 0 0 1px var(--line), var(--shadow);
+    box-shadow:
+      inset 0 0 0 1px var(--line),
+      var(--shadow);
     opacity: 0;
     pointer-events: none;
   }

@@ -43,7 +43,9 @@
   let chosen = $state("");
   /** The last own message that triggered a scroll to the bottom. */
   let lastSentKey = "";
-  const last = $derived(chat.entries.findLast((entry) => entry.seq && !entry.deleted && entry.kind === "message")?.key ?? "");
+  const last = $derived(
+    chat.entries.findLast((entry) => entry.seq && !entry.deleted && entry.kind === "message")?.key ?? "",
+  );
 
   $effect(() => {
     const timer = setInterval(() => (now = Date.now()), 30_000);
@@ -141,7 +143,9 @@
 
   function lastInView(): HTMLElement | undefined {
     const { bottom } = log.getBoundingClientRect();
-    return [...log.querySelectorAll<HTMLElement>("[data-key]")].findLast((element) => element.getBoundingClientRect().bottom <= bottom);
+    return [...log.querySelectorAll<HTMLElement>("[data-key]")].findLast(
+      (element) => element.getBoundingClientRect().bottom <= bottom,
+    );
   }
 
   let reading: ReturnType<typeof setTimeout> | undefined;
@@ -188,17 +192,33 @@
 <div class="place">
   <!-- A scrolling region must be reachable by keyboard. -->
   <!-- svelte-ignore a11y_no_noninteractive_tabindex, a11y_no_noninteractive_element_interactions -->
-  <div class="log" role="log" tabindex="0" aria-label={t.title} aria-busy={chat.loading} data-testid="chat-messages" bind:this={log} {onscroll} {onkeydown}>
+  <div
+    class="log"
+    role="log"
+    tabindex="0"
+    aria-label={t.title}
+    aria-busy={chat.loading}
+    data-testid="chat-messages"
+    bind:this={log}
+    {onscroll}
+    {onkeydown}
+  >
     <div class="texts" bind:this={texts}>
       {#if chat.entries.length > 0}
-        <p class="edge">{chat.failed ? t.loadFailed : chat.atBeginning ? t.beginning : chat.loading ? t.loadingOlder : ""}</p>
+        <p class="edge">
+          {chat.failed ? t.loadFailed : chat.atBeginning ? t.beginning : chat.loading ? t.loadingOlder : ""}
+        </p>
       {:else if !chat.loading}
         <div class="empty">{@render empty()}</div>
       {/if}
       {#each chat.blocks as block (block.key)}
         {#if block.kind === "day"}
           <p class="day">
-            {#if chat.kept}<DayPicker time={block.time} label={language.when.day(block.time, now)} onpick={(time) => chat.findTime(time)} />
+            {#if chat.kept}<DayPicker
+                time={block.time}
+                label={language.when.day(block.time, now)}
+                onpick={(time) => chat.findTime(time)}
+              />
             {:else}<span>{language.when.day(block.time, now)}</span>{/if}
           </p>
         {:else if block.kind === "unread"}
@@ -206,7 +226,15 @@
         {:else if block.entries[0]!.kind === "call"}
           <CallMessage entry={block.entries[0]!} {chat} {now} />
         {:else}
-          <MessageGroup entries={block.entries} {chat} {room} {now} {marked} current={chosen || last} ontools={(entry, anchor, what) => (tools = { entry, anchor, what })} />
+          <MessageGroup
+            entries={block.entries}
+            {chat}
+            {room}
+            {now}
+            {marked}
+            current={chosen || last}
+            ontools={(entry, anchor, what) => (tools = { entry, anchor, what })}
+          />
         {/if}
       {/each}
     </div>
@@ -214,7 +242,14 @@
 
   {#if !atBottom}
     <div class="newest">
-      <button type="button" class="button" data-testid="to-newest" title={t.toNewest} aria-label={chat.unread > 0 ? undefined : t.toNewest} onclick={toNewest}>
+      <button
+        type="button"
+        class="button"
+        data-testid="to-newest"
+        title={t.toNewest}
+        aria-label={chat.unread > 0 ? undefined : t.toNewest}
+        onclick={toNewest}
+      >
         <Icon name="down" size={20} />
         {#if chat.unread > 0}{t.unreadCount(chat.unread)}{/if}
       </button>
@@ -224,10 +259,22 @@
 
 {#if tools?.what === "menu"}
   {@const { entry, anchor } = tools}
-  <MessageMenu {entry} {chat} self={chat.self} {mayDelete} {anchor} onemoji={() => (tools = { entry, anchor, what: "emoji" })} onclose={() => tools?.what === "menu" && (tools = null)} />
+  <MessageMenu
+    {entry}
+    {chat}
+    self={chat.self}
+    {mayDelete}
+    {anchor}
+    onemoji={() => (tools = { entry, anchor, what: "emoji" })}
+    onclose={() => tools?.what === "menu" && (tools = null)}
+  />
 {:else if tools}
   {@const { entry, anchor } = tools}
-  <EmojiPicker {anchor} onpick={(emoji) => page.attempt(chat.kept!.react(entry.seq!, emoji))} onclose={() => (tools = null)} />
+  <EmojiPicker
+    {anchor}
+    onpick={(emoji) => page.attempt(chat.kept!.react(entry.seq!, emoji))}
+    onclose={() => (tools = null)}
+  />
 {/if}
 
 <style>
@@ -314,7 +361,9 @@
     padding: 0 11px;
     font-size: 0.875rem;
     white-space: nowrap;
-    box-shadow: inset 0 0 0 1px var(--line), var(--shadow);
+    box-shadow:
+      inset 0 0 0 1px var(--line),
+      var(--shadow);
   }
   @container log (max-width: 520px) {
     .texts {

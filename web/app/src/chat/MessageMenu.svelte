@@ -47,10 +47,12 @@
   }
   function togglePin() {
     const request = chat.kept!.pin(entry.seq!, !entry.pinned);
-    void page.attempt(request.catch((error: HubbubError) => {
-      if (error.reason !== "conflict") throw error;
-      page.toasts.show(page.language.t.organize.tooManyPins);
-    }));
+    void page.attempt(
+      request.catch((error: HubbubError) => {
+        if (error.reason !== "conflict") throw error;
+        page.toasts.show(page.language.t.organize.tooManyPins);
+      }),
+    );
     onclose();
   }
 
@@ -65,7 +67,9 @@
   async function copyLink() {
     const { id, room } = chat.conversation!;
     const path = pathOfMessage(room === undefined ? { kind: "conversation", id } : { kind: "room", room }, entry.seq!);
-    page.toasts.show((await copy(location.origin + path)) ? page.language.t.home.linkCopied : page.language.t.room.failed);
+    page.toasts.show(
+      (await copy(location.origin + path)) ? page.language.t.home.linkCopied : page.language.t.room.failed,
+    );
     onclose();
   }
 </script>
@@ -73,14 +77,28 @@
 {#if asking === "delete"}
   <Confirm {...deletion} onyes={() => page.attempt(chat.kept!.delete(entry.seq!))} {onclose} />
 {:else if asking === "preview"}
-  <Confirm {...page.language.t.confirm.removePreview} onyes={() => page.attempt(chat.kept!.removePreview(entry.seq!))} {onclose} />
+  <Confirm
+    {...page.language.t.confirm.removePreview}
+    onyes={() => page.attempt(chat.kept!.removePreview(entry.seq!))}
+    {onclose}
+  />
 {:else}
   <Popover {anchor} label={t.more} testid="message-menu" onclose={() => !asking && onclose()}>
     <div class="quick">
       {#each quick as emoji (emoji)}
-        <button type="button" data-testid="quick-reaction" aria-label="{t.react}: {emoji}" onclick={() => react(emoji)}>{emoji}</button>
+        <button type="button" data-testid="quick-reaction" aria-label="{t.react}: {emoji}" onclick={() => react(emoji)}>
+          {emoji}
+        </button>
       {/each}
-      <button type="button" data-testid="message-emoji" title={t.otherEmoji} aria-label={t.otherEmoji} onclick={onemoji}><Icon name="smile" size={21} /></button>
+      <button
+        type="button"
+        data-testid="message-emoji"
+        title={t.otherEmoji}
+        aria-label={t.otherEmoji}
+        onclick={onemoji}
+      >
+        <Icon name="smile" size={21} />
+      </button>
     </div>
     <MenuItem icon="reply" testid="message-answer" onclick={answer}>{t.reply}</MenuItem>
     {#if entry.text !== ""}
@@ -90,19 +108,27 @@
       <MenuItem icon="link" testid="message-link" onclick={copyLink}>{t.copyLink}</MenuItem>
     {/if}
     {#if chat.translations.offers(entry, page.language.locale)}
-      <MenuItem icon="language" testid="message-translate" onclick={translate}>{page.language.t.reading.translate}</MenuItem>
+      <MenuItem icon="language" testid="message-translate" onclick={translate}>
+        {page.language.t.reading.translate}
+      </MenuItem>
     {/if}
     {#if mayDelete || (chat.conversation && chat.conversation.kind !== "room")}
-      <MenuItem icon="pin" testid="message-pin" onclick={togglePin}>{entry.pinned ? page.language.t.organize.unpin : page.language.t.organize.pin}</MenuItem>
+      <MenuItem icon="pin" testid="message-pin" onclick={togglePin}>
+        {entry.pinned ? page.language.t.organize.unpin : page.language.t.organize.pin}
+      </MenuItem>
     {/if}
     {#if entry.own}
       <MenuItem icon="pencil" testid="message-edit" onclick={edit}>{t.edit}</MenuItem>
     {/if}
     {#if entry.link && (entry.own || mayDelete)}
-      <MenuItem icon="close" testid="remove-preview" onclick={() => (asking = "preview")}>{page.language.t.reading.removePreview}</MenuItem>
+      <MenuItem icon="close" testid="remove-preview" onclick={() => (asking = "preview")}>
+        {page.language.t.reading.removePreview}
+      </MenuItem>
     {/if}
     {#if entry.own || mayDelete}
-      <MenuItem icon="bin" colour="alarm" testid="message-delete" onclick={() => (asking = "delete")}>{t.delete}</MenuItem>
+      <MenuItem icon="bin" colour="alarm" testid="message-delete" onclick={() => (asking = "delete")}>
+        {t.delete}
+      </MenuItem>
     {/if}
   </Popover>
 {/if}

@@ -17,11 +17,19 @@
   const shown = $derived(posts.filter(({ from }) => !connection.hasBlocked(from.id)));
 
   // Pins among the loaded messages arrive as changes to them. Others are noticed when the list opens.
-  const loadedPins = $derived(chat.entries.filter(({ pinned }) => pinned).map(({ seq, edited }) => `${seq} ${edited}`).join());
+  const loadedPins = $derived(
+    chat.entries
+      .filter(({ pinned }) => pinned)
+      .map(({ seq, edited }) => `${seq} ${edited}`)
+      .join(),
+  );
   $effect(() => {
     void [loadedPins, anchor];
     let current = true;
-    chat.kept?.pins().then((now) => current && (posts = now), () => {}); // the list keeps what it had
+    chat.kept?.pins().then(
+      (now) => current && (posts = now),
+      () => {},
+    ); // the list keeps what it had
     return () => (current = false);
   });
 
@@ -32,7 +40,18 @@
 </script>
 
 {#if shown.length > 0 || anchor}
-  <button type="button" class="icon-button" data-testid="pins" title={t.organize.pins} aria-label={t.organize.pins} aria-haspopup="dialog" aria-expanded={anchor !== null} onclick={(event) => (anchor = event.currentTarget)}><Icon name="pin" /></button>
+  <button
+    type="button"
+    class="icon-button"
+    data-testid="pins"
+    title={t.organize.pins}
+    aria-label={t.organize.pins}
+    aria-haspopup="dialog"
+    aria-expanded={anchor !== null}
+    onclick={(event) => (anchor = event.currentTarget)}
+  >
+    <Icon name="pin" />
+  </button>
 {/if}
 {#if anchor}
   <Popover {anchor} label={t.organize.pins} testid="pins-popover" onclose={() => (anchor = null)}>

@@ -9,7 +9,9 @@
 
   /** The known names of the users who reacted. */
   function names(users: readonly string[], count: number): string {
-    const known = users.flatMap((id) => (id === self ? [language.t.room.you] : (chat.people.find((person) => person.id === id)?.name ?? [])));
+    const known = users.flatMap((id) =>
+      id === self ? [language.t.room.you] : (chat.people.find((person) => person.id === id)?.name ?? []),
+    );
     const shown = known.slice(0, 8);
     return language.list(count > shown.length ? [...shown, `+${count - shown.length}`] : shown);
   }
@@ -29,7 +31,8 @@
           title={names(users, count)}
           onclick={() => page.attempt(chat.kept!.react(entry.seq!, emoji, own))}
         >
-          <span>{emoji}</span> {count}
+          <span>{emoji}</span>
+          {count}
         </button>
       </li>
     {/each}

@@ -16,7 +16,13 @@
   <Icon name="reply" size={14} />
   {#if !entry}<span>{t.earlier}</span>
   {:else}<strong class="cut">{entry.name}</strong>
-    <span>{#if entry.files?.length && !entry.deleted}<AttachmentSummary files={entry.files} text={entry.text} urlOf={(file, as) => chat.files.url(file, as)} />{/if}{entry.deleted ? t.deleted : entry.call ? language.t.call[entry.call.media] : plain(entry.text)}</span>{/if}
+    <span>
+      {#if entry.files?.length && !entry.deleted}<AttachmentSummary
+          files={entry.files}
+          text={entry.text}
+          urlOf={(file, as) => chat.files.url(file, as)}
+        />{/if}{entry.deleted ? t.deleted : entry.call ? language.t.call[entry.call.media] : plain(entry.text)}
+    </span>{/if}
 </button>
 
 <style>

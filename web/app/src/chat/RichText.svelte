@@ -20,21 +20,49 @@
 </script>
 
 {#snippet inline(nodes: readonly Inline[])}
-  {#each nodes as node, i (i)}{#if node.kind === "text"}{node.text}{:else if node.kind === "link"}<a href={node.href} title={node.href} target="_blank" rel="noopener noreferrer nofollow">{node.text}</a>{:else if node.kind === "code"}<code>{node.text}</code>{:else if node.kind === "button"}{#if onpress}<BotButton label={node.text} command={node.command} {onpress} />{:else}[{node.text}]({node.command}){/if}{:else if node.kind === "mention"}<span class="mention" class:self={node.user === self || node.user === "*"}>{node.text}</span>{:else if node.kind === "bold"}<strong>{@render inline(node.children)}</strong>{:else if node.kind === "italic"}<em>{@render inline(node.children)}</em>{:else}<s>{@render inline(node.children)}</s>{/if}{/each}
+  {#each nodes as node, i (i)}{#if node.kind === "text"}{node.text}{:else if node.kind === "link"}<a
+        href={node.href}
+        title={node.href}
+        target="_blank"
+        rel="noopener noreferrer nofollow"
+      >
+        {node.text}
+      </a>{:else if node.kind === "code"}<code>
+        {node.text}
+      </code>{:else if node.kind === "button"}{#if onpress}<BotButton
+          label={node.text}
+          command={node.command}
+          {onpress}
+        />{:else}[{node.text}]({node.command}){/if}{:else if node.kind === "mention"}<span
+        class="mention"
+        class:self={node.user === self || node.user === "*"}
+      >
+        {node.text}
+      </span>{:else if node.kind === "bold"}<strong>
+        {@render inline(node.children)}
+      </strong>{:else if node.kind === "italic"}<em>{@render inline(node.children)}</em>{:else}<s>
+        {@render inline(node.children)}
+      </s>{/if}{/each}
 {/snippet}
 
 {#snippet all(nodes: readonly TextBlock[], after?: Snippet)}
   {#each nodes as node, i (i)}
     {#if node.kind === "paragraph"}
-      <p class:large dir="auto">{@render inline(node.children)}{#if i === nodes.length - 1}{@render after?.()}{/if}</p>
+      <p class:large dir="auto">
+        {@render inline(node.children)}{#if i === nodes.length - 1}{@render after?.()}{/if}
+      </p>
     {:else if node.kind === "code"}
       <pre dir="ltr">{#if node.language}<span>{node.language}</span>{/if}<code>{node.text}</code></pre>
     {:else if node.kind === "quote"}
       <blockquote>{@render all(node.children)}</blockquote>
     {:else if node.start === null}
-      <ul style:--depth={node.depth}>{#each node.items as item, at (at)}<li dir="auto">{@render inline(item)}</li>{/each}</ul>
+      <ul style:--depth={node.depth}>
+        {#each node.items as item, at (at)}<li dir="auto">{@render inline(item)}</li>{/each}
+      </ul>
     {:else}
-      <ol class:bracket={node.delimiter === ")"} style:--depth={node.depth} start={node.start}>{#each node.items as item, at (at)}<li dir="auto">{@render inline(item)}</li>{/each}</ol>
+      <ol class:bracket={node.delimiter === ")"} style:--depth={node.depth} start={node.start}>
+        {#each node.items as item, at (at)}<li dir="auto">{@render inline(item)}</li>{/each}
+      </ol>
     {/if}
   {/each}
 {/snippet}

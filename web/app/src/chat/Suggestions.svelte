@@ -38,8 +38,13 @@
       onpointerdown={(event) => event.preventDefault()}
       onclick={() => onchoose(person)}
     >
-      {#if person.icon}<Icon name={person.icon} size={26} />{:else}<Avatar person={{ id: person.user, name: person.bot ?? person.name }} size="26px" />{/if}
-      <span class="words"><span class="cut">{person.name}</span>{#if person.about}<small class="cut">{person.about}</small>{/if}</span>
+      {#if person.icon}<Icon name={person.icon} size={26} />{:else}<Avatar
+          person={{ id: person.user, name: person.bot ?? person.name }}
+          size="26px"
+        />{/if}
+      <span class="words">
+        <span class="cut">{person.name}</span>{#if person.about}<small class="cut">{person.about}</small>{/if}
+      </span>
       {#if person.bot}<small class="bot cut">{person.bot}</small>{/if}
     </button>
   {/each}
@@ -55,7 +60,9 @@
     padding: 6px;
     border-radius: 18px;
     background: var(--raised);
-    box-shadow: inset 0 0 0 1px var(--line), var(--shadow-high);
+    box-shadow:
+      inset 0 0 0 1px var(--line),
+      var(--shadow-high);
   }
   button {
     display: flex;

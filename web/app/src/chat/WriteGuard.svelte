@@ -17,13 +17,29 @@
   const t = $derived(page.language.t);
   const until = $derived(connection.userState?.timeoutUntil);
   const deleted = $derived(chat.conversation !== undefined && isWithDeletedUser(chat.conversation));
-  const blocked = $derived(chat.conversation?.kind === "direct" ? chat.conversation.people.find(({ id }) => connection.hasBlocked(id)) : undefined);
+  const blocked = $derived(
+    chat.conversation?.kind === "direct"
+      ? chat.conversation.people.find(({ id }) => connection.hasBlocked(id))
+      : undefined,
+  );
 </script>
 
 {#if until || blocked || deleted || hostsOnly}
   <p role="status" data-testid="cannot-write">
-    {until ? t.safety.youAreTimedOut(page.language.when.end(until, Date.now())) : blocked ? t.safety.youBlocked(blocked.name) : deleted ? t.home.accountDeleted : t.organize.onlyHostsPost}
-    {#if blocked && !until}<button type="button" class="button" onclick={() => page.attempt(connection.client!.ownState.unblock(blocked.id))}>{t.safety.unblock}</button>{/if}
+    {until
+      ? t.safety.youAreTimedOut(page.language.when.end(until, Date.now()))
+      : blocked
+        ? t.safety.youBlocked(blocked.name)
+        : deleted
+          ? t.home.accountDeleted
+          : t.organize.onlyHostsPost}
+    {#if blocked && !until}<button
+        type="button"
+        class="button"
+        onclick={() => page.attempt(connection.client!.ownState.unblock(blocked.id))}
+      >
+        {t.safety.unblock}
+      </button>{/if}
   </p>
 {:else}
   {@render children()}

@@ -5,7 +5,12 @@ import { describeFiles } from "../text/files";
 import { plain } from "../text/plain";
 
 /** Describes a call's outcome. `name` is the peer's, and `own` is true for an outgoing call. */
-export function describeCall({ state, duration: lasted = 0 }: CallRecord, own: boolean, name: string, t: Dictionary["chat"]): string {
+export function describeCall(
+  { state, duration: lasted = 0 }: CallRecord,
+  own: boolean,
+  name: string,
+  t: Dictionary["chat"],
+): string {
   if (state === "ended") return (own ? t.callTaken : t.callTakenByYou)(name, duration(lasted));
   if (state === "declined") return (own ? t.callDeclined : t.callDeclinedByYou)(name);
   if (!own) return t.callMissed(name);
@@ -18,7 +23,12 @@ export function isMissedCall({ state }: CallRecord, own: boolean): boolean {
 }
 
 /** A one-line summary of a conversation's latest message. It names the author in groups, and always names a caller. */
-export function summarize(post: LatestPost, self: string, others: readonly { readonly name: string }[], t: Dictionary): string {
+export function summarize(
+  post: LatestPost,
+  self: string,
+  others: readonly { readonly name: string }[],
+  t: Dictionary,
+): string {
   const own = post.from.id === self;
   if (post.call) return describeCall(post.call, own, own ? (others[0]?.name ?? "") : post.from.name, t.chat);
   const excerpt = plain(post.text).replace(/\s+/gu, " ") || describeFiles(post.files ?? [], t.files);

@@ -12,7 +12,15 @@
   {#each connection.userState?.blocked ?? [] as person (person.id)}
     <Row title={person.name} data-testid="blocked-user">
       {#snippet mark()}<Avatar {person} size="36px" />{/snippet}
-      {#snippet tools()}<button type="button" class="button" data-testid="unblock" aria-label={t.unblockName(person.name)} onclick={() => page.attempt(connection.client!.ownState.unblock(person.id))}>{t.unblock}</button>{/snippet}
+      {#snippet tools()}<button
+          type="button"
+          class="button"
+          data-testid="unblock"
+          aria-label={t.unblockName(person.name)}
+          onclick={() => page.attempt(connection.client!.ownState.unblock(person.id))}
+        >
+          {t.unblock}
+        </button>{/snippet}
     </Row>
   {/each}
 </ul>

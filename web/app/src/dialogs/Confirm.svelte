@@ -13,7 +13,18 @@
     /** Disables the confirming button. */
     disabled?: boolean;
   }
-  let { title, text, yes, alternative, testid = "confirm", onyes, onalternative, onclose, children, disabled = false }: Props = $props();
+  let {
+    title,
+    text,
+    yes,
+    alternative,
+    testid = "confirm",
+    onyes,
+    onalternative,
+    onclose,
+    children,
+    disabled = false,
+  }: Props = $props();
   const { language } = usePage();
   const id = $props.id();
 
@@ -31,8 +42,12 @@
     <div>
       <!-- The focus starts on the least destructive action (WAI-ARIA Authoring Practices, "Dialog (Modal) Pattern"). -->
       <!-- svelte-ignore a11y_autofocus -->
-      <button type="button" class="button" data-testid="confirm-cancel" autofocus={!children} onclick={onclose}>{language.t.app.cancel}</button>
-      {#if alternative}<button type="button" class="button" data-testid="confirm-alternative" onclick={onalternative}>{alternative}</button>{/if}
+      <button type="button" class="button" data-testid="confirm-cancel" autofocus={!children} onclick={onclose}>
+        {language.t.app.cancel}
+      </button>
+      {#if alternative}<button type="button" class="button" data-testid="confirm-alternative" onclick={onalternative}>
+          {alternative}
+        </button>{/if}
       <button type="submit" class="button alarm" data-testid={testid} {disabled}>{yes}</button>
     </div>
   </form>

@@ -13,7 +13,17 @@
   const connection = useConnection();
   const t = $derived(language.t.test);
 
-  const steps: readonly TestStep[] = ["name", "certificate", "websocket", "udp", "tcp", "turn", "roundTrip", "loss", "clock"];
+  const steps: readonly TestStep[] = [
+    "name",
+    "certificate",
+    "websocket",
+    "udp",
+    "tcp",
+    "turn",
+    "roundTrip",
+    "loss",
+    "clock",
+  ];
   let found = $state.raw<ReadonlyMap<TestStep, TestFinding>>(new Map());
   let running = $state(false);
   const result = $derived(running ? "running" : verdict(found));
@@ -56,14 +66,21 @@
         <span class="step">{t.steps[step]}</span>
         <span class="detail">{finding ? detailOf(t, finding) : ""}</span>
         {#if advice}
-          <p>{#if advice.side}<strong>{advice.side}</strong>{/if} {advice.text}</p>
+          <p>
+            {#if advice.side}<strong>{advice.side}</strong>{/if}
+            {advice.text}
+          </p>
         {/if}
       </li>
     {/each}
   </ul>
   <div class="actions">
-    <button type="button" class="button" data-testid="test-copy" disabled={running} onclick={copyReport}>{t.copy}</button>
-    <button type="button" class="button primary" data-testid="test-again" disabled={running} onclick={run}>{t.again}</button>
+    <button type="button" class="button" data-testid="test-copy" disabled={running} onclick={copyReport}>
+      {t.copy}
+    </button>
+    <button type="button" class="button primary" data-testid="test-again" disabled={running} onclick={run}>
+      {t.again}
+    </button>
   </div>
 </Modal>
 

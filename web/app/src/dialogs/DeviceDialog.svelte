@@ -23,7 +23,11 @@
 </script>
 
 {#if trouble}
-  <Modal title={device === "microphone" ? language.t.microphone.label : language.t.video.camera} testid="{device}-dialog" onclose={close}>
+  <Modal
+    title={device === "microphone" ? language.t.microphone.label : language.t.video.camera}
+    testid="{device}-dialog"
+    onclose={close}
+  >
     <DeviceHelp {device} {trouble} onretry={retry} inLobby={false} />
   </Modal>
 {/if}

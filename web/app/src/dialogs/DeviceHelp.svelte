@@ -22,16 +22,25 @@
   const choices = $derived(device === "microphone" ? devices.microphones : devices.cameras);
   const browser = detectBrowser(navigator.userAgent, navigator.maxTouchPoints);
   const steps = $derived({
-    chromium: t.deniedChromium, firefox: t.deniedFirefox, safari: t.deniedSafari, ios: t.deniedIos, android: t.deniedAndroid, other: t.deniedOther,
+    chromium: t.deniedChromium,
+    firefox: t.deniedFirefox,
+    safari: t.deniedSafari,
+    ios: t.deniedIos,
+    android: t.deniedAndroid,
+    other: t.deniedOther,
   });
-  const [title, text] = $derived(({
-    insecure: [t.insecureTitle, t.insecure(t.device[device])],
-    unsupported: [t.unsupportedTitle, t.unsupported],
-    denied: [t.deniedTitle, steps[browser](t.device[device])],
-    none: [t.noneTitle, t.none],
-    busy: [t.busyTitle, t.busy],
-    failed: [t.failedTitle, t.failed],
-  } as const)[trouble]);
+  const [title, text] = $derived(
+    (
+      {
+        insecure: [t.insecureTitle, t.insecure(t.device[device])],
+        unsupported: [t.unsupportedTitle, t.unsupported],
+        denied: [t.deniedTitle, steps[browser](t.device[device])],
+        none: [t.noneTitle, t.none],
+        busy: [t.busyTitle, t.busy],
+        failed: [t.failedTitle, t.failed],
+      } as const
+    )[trouble],
+  );
   const retryable = $derived(trouble !== "insecure" && trouble !== "unsupported");
 
   function tryOther(id: string) {

@@ -78,10 +78,15 @@
     const { track } = microphone;
     if (!track) return;
     const releaseHold = voice?.holdBack();
-    await echo(track, preferences.speaker, (next) => {
-      phase = next;
-      if (next !== "recording") releaseHold?.();
-    }, stop.signal).catch(() => {});
+    await echo(
+      track,
+      preferences.speaker,
+      (next) => {
+        phase = next;
+        if (next !== "recording") releaseHold?.();
+      },
+      stop.signal,
+    ).catch(() => {});
   }
 
   async function trySpeaker() {
@@ -99,10 +104,20 @@
       <Meter level={() => before?.level ?? 0} label={t.noiseBefore} testid="settings-meter-before" />
       <span class="label">{t.noiseAfter}</span>
     {/if}
-    <Meter level={() => microphone.level} label={before ? t.noiseAfter : language.t.microphone.level} testid="settings-meter" />
+    <Meter
+      level={() => microphone.level}
+      label={before ? t.noiseAfter : language.t.microphone.level}
+      testid="settings-meter"
+    />
     <div class="row">
       <p>{voice && !voice.muted ? t.tryHintOpen : t.tryHint}</p>
-      <button type="button" class="button quiet" data-testid="settings-echo" onclick={hearSelf} disabled={phase !== "idle"}>
+      <button
+        type="button"
+        class="button quiet"
+        data-testid="settings-echo"
+        onclick={hearSelf}
+        disabled={phase !== "idle"}
+      >
         <Icon name={phase === "recording" ? "microphone" : "ear"} size={18} />
         {phase === "recording" ? t.speakNow : phase === "playing" ? t.playing : t.hearSelf}
       </button>
@@ -110,20 +125,40 @@
   {:else if microphone.error}
     <DeviceHelp trouble={microphone.error} onretry={() => open("microphone")} inLobby={false} />
   {:else}
-    <button type="button" class="button try" data-testid="settings-try" onclick={() => open("microphone")} disabled={microphone.opening}><Icon name="microphone" size={18} /> {t.try}</button>
+    <button
+      type="button"
+      class="button try"
+      data-testid="settings-try"
+      onclick={() => open("microphone")}
+      disabled={microphone.opening}
+    >
+      <Icon name="microphone" size={18} />
+      {t.try}
+    </button>
   {/if}
   {@render inputMode()}
   <InputSettings />
   <MusicSwitch testid="settings-music" onchange={() => pickMicrophone(preferences.microphone)} />
   <Choices
     disabled={preferences.music}
-    legend={t.noise} choices={noiseLevels.map((value) => ({ value, ...t.noises[value] }))} testid="settings-noise"
-    bind:value={() => preferences.noise, (noise) => ((preferences.noise = noise), void pickMicrophone(preferences.microphone))}
+    legend={t.noise}
+    choices={noiseLevels.map((value) => ({ value, ...t.noises[value] }))}
+    testid="settings-noise"
+    bind:value={
+      () => preferences.noise, (noise) => ((preferences.noise = noise), void pickMicrophone(preferences.microphone))
+    }
   />
   {#if microphone.filterFailed}<p class="row" data-testid="settings-noise-failed">{t.noiseFailed}</p>{/if}
   {#each processing as kind (kind)}
     <label class="check">
-      <input type="checkbox" data-testid="settings-{kind}" disabled={preferences.music} bind:checked={() => preferences[kind], (on) => ((preferences[kind] = on), void pickMicrophone(preferences.microphone))} />
+      <input
+        type="checkbox"
+        data-testid="settings-{kind}"
+        disabled={preferences.music}
+        bind:checked={
+          () => preferences[kind], (on) => ((preferences[kind] = on), void pickMicrophone(preferences.microphone))
+        }
+      />
       {t[kind]}
     </label>
   {/each}
@@ -131,22 +166,43 @@
 
 <div class="device">
   {#if devices.canSelectSpeaker && devices.speakers.length > 0}
-    <DevicePicker kind="speaker" testid="settings-speaker" onpick={(id) => (voice ? voice.useSpeaker(id) : (preferences.speaker = id))} />
+    <DevicePicker
+      kind="speaker"
+      testid="settings-speaker"
+      onpick={(id) => (voice ? voice.useSpeaker(id) : (preferences.speaker = id))}
+    />
   {/if}
-  <button type="button" class="button try" data-testid="settings-try-speaker" onclick={trySpeaker} disabled={playing}><Icon name="speaker" size={18} /> {t.trySpeaker}</button>
-  <label class="check"><input type="checkbox" data-testid="settings-stereo" bind:checked={preferences.stereo} /> {language.t.input.stereo}</label>
+  <button type="button" class="button try" data-testid="settings-try-speaker" onclick={trySpeaker} disabled={playing}>
+    <Icon name="speaker" size={18} />
+    {t.trySpeaker}
+  </button>
+  <label class="check">
+    <input type="checkbox" data-testid="settings-stereo" bind:checked={preferences.stereo} />
+    {language.t.input.stereo}
+  </label>
 </div>
 
 {#if devices.cameras.length > 0}
   <div class="device">
     <DevicePicker kind="camera" testid="settings-camera" onpick={pickCamera} />
     {#if camera.track}
-      <div class="picture"><VideoTrack person={{ id: "", name: page.name }} track={camera.track} own mirrored={!camera.isRear} /></div>
+      <div class="picture">
+        <VideoTrack person={{ id: "", name: page.name }} track={camera.track} own mirrored={!camera.isRear} />
+      </div>
       <BlurSwitch />
     {:else if camera.error}
       <DeviceHelp device="camera" trouble={camera.error} onretry={() => open("camera")} inLobby={false} />
     {:else}
-      <button type="button" class="button try" data-testid="settings-try-camera" onclick={() => open("camera")} disabled={camera.opening}><Icon name="video" size={18} /> {t.tryCamera}</button>
+      <button
+        type="button"
+        class="button try"
+        data-testid="settings-try-camera"
+        onclick={() => open("camera")}
+        disabled={camera.opening}
+      >
+        <Icon name="video" size={18} />
+        {t.tryCamera}
+      </button>
     {/if}
   </div>
 {/if}

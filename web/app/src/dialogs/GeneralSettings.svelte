@@ -18,17 +18,31 @@
     <h3>{t.room}</h3>
     {#if permissions.controlsInvites}
       <label class="check">
-        <input type="checkbox" data-testid="settings-inviting" bind:checked={() => roomInfo.inviting, (allowed) => void hostActions?.allowInviting(allowed)} />
+        <input
+          type="checkbox"
+          data-testid="settings-inviting"
+          bind:checked={() => roomInfo.inviting, (allowed) => void hostActions?.allowInviting(allowed)}
+        />
         {t.inviting}
       </label>
     {/if}
-    <QualityField testid="settings-quality" bind:quality={() => roomInfo.soundQuality, (quality) => void hostActions?.setSoundQuality(quality)} />
+    <QualityField
+      testid="settings-quality"
+      bind:quality={() => roomInfo.soundQuality, (quality) => void hostActions?.setSoundQuality(quality)}
+    />
   </section>
 {/if}
 
 <section>
   <h3>{t.connection}</h3>
-  <button type="button" class="button test" data-testid="settings-test" onclick={() => (onclose(), openConnectionTest())}>{language.t.test.title}</button>
+  <button
+    type="button"
+    class="button test"
+    data-testid="settings-test"
+    onclick={() => (onclose(), openConnectionTest())}
+  >
+    {language.t.test.title}
+  </button>
 </section>
 
 <section>
@@ -51,7 +65,14 @@
       <option value="zh-CN" lang="zh-CN">中文（简体）</option>
     </select>
   </div>
-  <button type="button" class="button keys" data-testid="settings-shortcuts" onclick={() => (onclose(), (dialog.open = "shortcuts"))}>{language.t.controls.shortcuts}</button>
+  <button
+    type="button"
+    class="button keys"
+    data-testid="settings-shortcuts"
+    onclick={() => (onclose(), (dialog.open = "shortcuts"))}
+  >
+    {language.t.controls.shortcuts}
+  </button>
 </section>
 
 <style>

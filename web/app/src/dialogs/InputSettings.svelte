@@ -26,17 +26,44 @@
 <fieldset disabled={preferences.music}>
   <label class="field">
     <span class="label">{t.volume} <span aria-hidden="true">{percent} %</span></span>
-    <input type="range" min="0" max="200" step="5" value={percent} aria-valuetext="{percent} %" data-testid="settings-input-volume" oninput={(event) => (preferences.inputVolume = event.currentTarget.valueAsNumber / 100)} />
+    <input
+      type="range"
+      min="0"
+      max="200"
+      step="5"
+      value={percent}
+      aria-valuetext="{percent} %"
+      data-testid="settings-input-volume"
+      oninput={(event) => (preferences.inputVolume = event.currentTarget.valueAsNumber / 100)}
+    />
   </label>
   <Segments legend={t.sensitivity} testid="settings-gate" choices={gates} bind:value={preferences.gate} />
   {#if preferences.gate !== "off"}
     <div class="field">
-      <div class="meter" role="meter" aria-label={t.level} aria-valuemin={minThreshold} aria-valuemax={maxThreshold} aria-valuenow={level} aria-valuetext="{level} dB" data-testid="gate-meter" data-open={reading?.open ?? false}>
+      <div
+        class="meter"
+        role="meter"
+        aria-label={t.level}
+        aria-valuemin={minThreshold}
+        aria-valuemax={maxThreshold}
+        aria-valuenow={level}
+        aria-valuetext="{level} dB"
+        data-testid="gate-meter"
+        data-open={reading?.open ?? false}
+      >
         <span class="level" style:width={place(level)}></span>
         {#if threshold !== undefined}<span class="marker" style:left={place(threshold)}></span>{/if}
       </div>
       {#if preferences.gate === "manual"}
-        <input type="range" min={minThreshold} max={maxThreshold} aria-label={t.threshold} aria-valuetext="{preferences.threshold} dB" data-testid="settings-threshold" bind:value={preferences.threshold} />
+        <input
+          type="range"
+          min={minThreshold}
+          max={maxThreshold}
+          aria-label={t.threshold}
+          aria-valuetext="{preferences.threshold} dB"
+          data-testid="settings-threshold"
+          bind:value={preferences.threshold}
+        />
       {/if}
       <p>{t.sensitivityHint}</p>
     </div>

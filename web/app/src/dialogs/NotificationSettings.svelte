@@ -28,22 +28,53 @@
     {#if way === "blocked"}{t.allow[browser]}{/if}
   </p>
   {#if way === "off"}
-    <button type="button" class="button" data-testid="notifications-on" disabled={notifications.working} onclick={() => notifications.turnOn()}>{notifications.working ? t.working : t.turnOn}</button>
+    <button
+      type="button"
+      class="button"
+      data-testid="notifications-on"
+      disabled={notifications.working}
+      onclick={() => notifications.turnOn()}
+    >
+      {notifications.working ? t.working : t.turnOn}
+    </button>
   {:else if way === "push" || way === "page"}
-    <button type="button" class="button" data-testid="notifications-off" onclick={() => notifications.turnOff()}>{t.turnOff}</button>
+    <button type="button" class="button" data-testid="notifications-off" onclick={() => notifications.turnOff()}>
+      {t.turnOff}
+    </button>
   {/if}
   <label class="check">
     <input
       type="checkbox"
       data-testid="quiet-hours"
-      bind:checked={() => hours !== null, (on) => void notifications.setQuiet(on ? { from: 22 * 60, to: 7 * 60, zone: timeZone } : null)}
+      bind:checked={
+        () => hours !== null,
+        (on) => void notifications.setQuiet(on ? { from: 22 * 60, to: 7 * 60, zone: timeZone } : null)
+      }
     />
     {t.quiet}
   </label>
   {#if hours}
     <div class="hours">
-      <label>{t.from} <input type="time" class="input" data-testid="quiet-from" value={clockOf(hours.from)} onchange={(event) => change("from", event.currentTarget.value)} /></label>
-      <label>{t.to} <input type="time" class="input" data-testid="quiet-to" value={clockOf(hours.to)} onchange={(event) => change("to", event.currentTarget.value)} /></label>
+      <label>
+        {t.from}
+        <input
+          type="time"
+          class="input"
+          data-testid="quiet-from"
+          value={clockOf(hours.from)}
+          onchange={(event) => change("from", event.currentTarget.value)}
+        />
+      </label>
+      <label>
+        {t.to}
+        <input
+          type="time"
+          class="input"
+          data-testid="quiet-to"
+          value={clockOf(hours.to)}
+          onchange={(event) => change("to", event.currentTarget.value)}
+        />
+      </label>
     </div>
     <p class="hint">{t.quietHint} {hours.zone === timeZone ? "" : t.zone(hours.zone)}</p>
   {/if}

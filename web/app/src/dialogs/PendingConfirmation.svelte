@@ -15,5 +15,10 @@
 </script>
 
 {#each confirmation.question ? [confirmation.question] : [] as question (question)}
-  <Confirm {...question} onyes={() => confirmation.answer("yes")} onalternative={() => confirmation.answer("alternative")} onclose={() => confirmation.withdraw(question)} />
+  <Confirm
+    {...question}
+    onyes={() => confirmation.answer("yes")}
+    onalternative={() => confirmation.answer("alternative")}
+    onclose={() => confirmation.withdraw(question)}
+  />
 {/each}

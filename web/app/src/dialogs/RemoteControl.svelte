@@ -26,14 +26,27 @@
       <p>{t.remoteHint}</p>
       {#if token}
         <p {id} role="status"><strong>{t.tokenShown}</strong></p>
-        <input class="input" readonly value={token} aria-labelledby={id} data-testid="remote-token" onfocus={(event) => event.currentTarget.select()} />
+        <input
+          class="input"
+          readonly
+          value={token}
+          aria-labelledby={id}
+          data-testid="remote-token"
+          onfocus={(event) => event.currentTarget.select()}
+        />
         <p>{t.tokenUse}</p>
         <code>curl -X POST -H "Authorization: Bearer TOKEN" {location.origin}/v1/remote/press?hold=30000</code>
       {/if}
       <div class="actions">
-        {#if token}<button type="button" class="button primary" onclick={copyToken}>{page.language.t.house.copy}</button>{/if}
-        <button type="button" class="button" data-testid="make-remote-token" onclick={create}>{exists ? t.replaceToken : t.createToken}</button>
-        {#if exists}<button type="button" class="button quiet" data-testid="revoke-remote-token" onclick={revoke}>{t.revokeToken}</button>{/if}
+        {#if token}<button type="button" class="button primary" onclick={copyToken}>
+            {page.language.t.house.copy}
+          </button>{/if}
+        <button type="button" class="button" data-testid="make-remote-token" onclick={create}>
+          {exists ? t.replaceToken : t.createToken}
+        </button>
+        {#if exists}<button type="button" class="button quiet" data-testid="revoke-remote-token" onclick={revoke}>
+            {t.revokeToken}
+          </button>{/if}
       </div>
     </div>
   </details>

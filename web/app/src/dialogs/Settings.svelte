@@ -25,7 +25,9 @@
     { value: "voice" as const, label: t.sound },
     ...(account ? [{ value: "notifications" as const, label: language.t.notifications.title }] : []),
     { value: "general" as const, label: t.general },
-    ...(connection.userState?.blocked.length || section === "blocked" ? [{ value: "blocked" as const, label: language.t.safety.blocked }] : []),
+    ...(connection.userState?.blocked.length || section === "blocked"
+      ? [{ value: "blocked" as const, label: language.t.safety.blocked }]
+      : []),
   ]);
 
   function rename() {
@@ -54,7 +56,14 @@
         }}
       >
         <label for="settings-name">{t.name}</label>
-        <input id="settings-name" class="input" data-testid="settings-name" bind:value={name} maxlength="64" autocomplete="nickname" />
+        <input
+          id="settings-name"
+          class="input"
+          data-testid="settings-name"
+          bind:value={name}
+          maxlength="64"
+          autocomplete="nickname"
+        />
       </form>
     {/if}
     {#if guest}
@@ -67,8 +76,10 @@
           onclick={() => {
             close();
             openSignIn();
-          }}>{language.t.account.signInOrUp}</button
+          }}
         >
+          {language.t.account.signInOrUp}
+        </button>
       </p>
     {/if}
 

@@ -26,7 +26,9 @@
 {#snippet sheet(rows: readonly (readonly [readonly string[], string])[])}
   <dl>
     {#each rows as [keys, does] (does)}
-      <dt>{#each keys as key, i (key)}{#if i > 0}<span aria-hidden="true"> + </span>{/if}<kbd>{key}</kbd>{/each}</dt>
+      <dt>
+        {#each keys as key, i (key)}{#if i > 0}<span aria-hidden="true"> + </span>{/if}<kbd>{key}</kbd>{/each}
+      </dt>
       <dd>{does}</dd>
     {/each}
   </dl>

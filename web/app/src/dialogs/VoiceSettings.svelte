@@ -21,7 +21,12 @@
   {#snippet inputMode()}
     <div class="field">
       <label for="settings-talk-mode">{t.talkMode}</label>
-      <select id="settings-talk-mode" class="input" data-testid="settings-talk-mode" bind:value={() => preferences.talkMode, talk}>
+      <select
+        id="settings-talk-mode"
+        class="input"
+        data-testid="settings-talk-mode"
+        bind:value={() => preferences.talkMode, talk}
+      >
         <option value="open">{t.talkOpen}</option>
         <option value="push">{t.talkPush}</option>
         <option value="toggle">{t.talkToggle}</option>

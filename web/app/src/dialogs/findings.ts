@@ -14,7 +14,8 @@ export type Verdict = "good" | "detour" | "closed" | "away";
 export function verdict(found: ReadonlyMap<TestStep, TestFinding>): Verdict {
   const is = (step: TestStep, result: TestFinding["result"]) => found.get(step)?.result === result;
   const transports: readonly TestStep[] = ["udp", "tcp", "turn"];
-  if (!transports.some((step) => is(step, "good"))) return transports.some((step) => is(step, "bad")) ? "closed" : "away";
+  if (!transports.some((step) => is(step, "good")))
+    return transports.some((step) => is(step, "bad")) ? "closed" : "away";
   return [...found.values()].some(({ result }) => result === "bad") ? "detour" : "good";
 }
 
@@ -23,14 +24,20 @@ export function detailOf(t: Messages, { step, result, value }: TestFinding): str
   if (result === "skipped") return t.skipped;
   if (value === undefined) return "";
   switch (step) {
-    case "loss": return `${(value * 100).toFixed(value > 0 && value < 0.1 ? 1 : 0)} %`;
-    case "clock": return t.seconds(Math.round(Math.abs(value) / 1000));
-    default: return t.milliseconds(Math.round(value));
+    case "loss":
+      return `${(value * 100).toFixed(value > 0 && value < 0.1 ? 1 : 0)} %`;
+    case "clock":
+      return t.seconds(Math.round(Math.abs(value) / 1000));
+    default:
+      return t.milliseconds(Math.round(value));
   }
 }
 
 /** The suggested fix and who must apply it; undefined if there is no problem. */
-export function adviceFor(t: Messages, { step, problem, side, ports }: TestFinding): { side: string; text: string } | undefined {
+export function adviceFor(
+  t: Messages,
+  { step, problem, side, ports }: TestFinding,
+): { side: string; text: string } | undefined {
   if (!problem) return undefined;
   const text = problem === "blocked" ? blocked(t, step, side, range(ports ?? [])) : t.advice[problem];
   return { side: side ? t.sides[side] : "", text };

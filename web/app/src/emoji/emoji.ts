@@ -9,10 +9,13 @@ export interface Emoji {
   readonly zh: readonly string[];
 }
 
-export const all: readonly Emoji[] = data.trimEnd().split("\n").map((line) => {
-  const [emoji = "", group = "", en = "", zh = ""] = line.split("\t");
-  return { emoji, group: Number(group), en: en.split("|"), zh: zh.split("|") };
-});
+export const all: readonly Emoji[] = data
+  .trimEnd()
+  .split("\n")
+  .map((line) => {
+    const [emoji = "", group = "", en = "", zh = ""] = line.split("\t");
+    return { emoji, group: Number(group), en: en.split("|"), zh: zh.split("|") };
+  });
 
 /** Searches in English and Chinese. Exact matches rank before prefix matches. */
 export function search(typed: string): Emoji[] {
@@ -22,7 +25,9 @@ export function search(typed: string): Emoji[] {
     const words = [...emoji.en, ...emoji.zh];
     let rank = 0;
     for (const part of wanted) {
-      const best = words.findIndex((word) => word.startsWith(part) || word.includes(` ${part}`) || (isChinese(part) && word.includes(part)));
+      const best = words.findIndex(
+        (word) => word.startsWith(part) || word.includes(` ${part}`) || (isChinese(part) && word.includes(part)),
+      );
       if (best < 0) {
         rank = -1;
         break;

@@ -14,19 +14,36 @@
 
   type Step = "join" | "home" | "sign-in";
   const steps: Record<EndReason, Step> = {
-    left: "join", removed: "join", replaced: "join", room_full: "join", locked: "join", flooding: "join", idle: "join", unavailable: "join", error: "join",
-    key_required: "home", wrong_key: "home", not_encrypted: "home", cannot_encrypt: "home",
-    banned: "home", forbidden: "home", unauthorized: "sign-in",
+    left: "join",
+    removed: "join",
+    replaced: "join",
+    room_full: "join",
+    locked: "join",
+    flooding: "join",
+    idle: "join",
+    unavailable: "join",
+    error: "join",
+    key_required: "home",
+    wrong_key: "home",
+    not_encrypted: "home",
+    cannot_encrypt: "home",
+    banned: "home",
+    forbidden: "home",
+    unauthorized: "sign-in",
   };
   const step = $derived(steps[reason]);
   const label = $derived(
     rooms.joining
       ? language.t.lobby.joining
-      : step === "home" ? t.otherRoom
-      : step === "sign-in" ? language.t.account.signIn
-      : reason === "replaced" ? t.useHere
-      : reason === "room_full" || reason === "locked" || reason === "unavailable" ? t.tryAgain
-      : t.rejoin,
+      : step === "home"
+        ? t.otherRoom
+        : step === "sign-in"
+          ? language.t.account.signIn
+          : reason === "replaced"
+            ? t.useHere
+            : reason === "room_full" || reason === "locked" || reason === "unavailable"
+              ? t.tryAgain
+              : t.rejoin,
   );
 
   let heading: HTMLElement;
@@ -51,15 +68,23 @@
   <h1 tabindex="-1" bind:this={heading}>{words.title}</h1>
   <p>{words.text(titles.of(room))}</p>
   <div class="actions">
-    <button type="button" class="button primary" data-testid="ended-primary" onclick={go} disabled={rooms.joining}>{label}</button>
+    <button type="button" class="button primary" data-testid="ended-primary" onclick={go} disabled={rooms.joining}>
+      {label}
+    </button>
     {#if reason === "unavailable"}
-      <button type="button" class="button" data-testid="test-connection" onclick={openConnectionTest}>{language.t.test.title}</button>
+      <button type="button" class="button" data-testid="test-connection" onclick={openConnectionTest}>
+        {language.t.test.title}
+      </button>
     {/if}
     {#if step !== "home"}
-      <button type="button" class="button quiet" data-testid="ended-secondary" onclick={() => rooms.goHome()}>{t.otherRoom}</button>
+      <button type="button" class="button quiet" data-testid="ended-secondary" onclick={() => rooms.goHome()}>
+        {t.otherRoom}
+      </button>
     {/if}
     {#if reason === "forbidden"}
-      <button type="button" class="button" data-testid="ended-sign-in" onclick={openSignIn}>{language.t.account.signIn}</button>
+      <button type="button" class="button" data-testid="ended-sign-in" onclick={openSignIn}>
+        {language.t.account.signIn}
+      </button>
     {/if}
   </div>
   {#if globalDialogs.offer}

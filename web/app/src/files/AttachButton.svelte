@@ -67,7 +67,17 @@
 
 <svelte:window {onpaste} />
 
-<button type="button" class="attach" data-testid="attach" title={t.attach} aria-label={t.attach} {@attach droppable} onclick={() => input.click()}><Icon name="clip" size={22} /></button>
+<button
+  type="button"
+  class="attach"
+  data-testid="attach"
+  title={t.attach}
+  aria-label={t.attach}
+  {@attach droppable}
+  onclick={() => input.click()}
+>
+  <Icon name="clip" size={22} />
+</button>
 <input
   type="file"
   multiple
@@ -80,7 +90,14 @@
   }}
 />
 {#if over}
-  <div class="over" data-testid="drop" style:left="{over.left}px" style:top="{over.top}px" style:width="{over.width}px" style:height="{over.height}px">
+  <div
+    class="over"
+    data-testid="drop"
+    style:left="{over.left}px"
+    style:top="{over.top}px"
+    style:width="{over.width}px"
+    style:height="{over.height}px"
+  >
     <div>
       <Icon name="picture" size={40} />
       <p><strong>{t.drop}</strong></p>

@@ -16,7 +16,13 @@
   const source = $derived(picture && urlOf(picture, picture.preview && "preview"));
 </script>
 
-{#if source}<img src={source} alt={text === "" ? "" : describeFiles(files, language.t.files)} loading="lazy" />{/if}{#if text === "" || !source}<span class="words">{describeFiles(files, language.t.files)}{text === "" ? "" : " · "}</span>{/if}
+{#if source}<img
+    src={source}
+    alt={text === "" ? "" : describeFiles(files, language.t.files)}
+    loading="lazy"
+  />{/if}{#if text === "" || !source}<span class="words">
+    {describeFiles(files, language.t.files)}{text === "" ? "" : " · "}
+  </span>{/if}
 
 <style>
   img {

@@ -17,7 +17,14 @@
   const { language } = usePage();
   const t = $derived(language.t.files);
 
-  const all = $derived((entry.files ?? []).map((file, i) => ({ file, upload: entry.uploads?.[i], width: file.width ?? 4, height: file.height ?? 3 })));
+  const all = $derived(
+    (entry.files ?? []).map((file, i) => ({
+      file,
+      upload: entry.uploads?.[i],
+      width: file.width ?? 4,
+      height: file.height ?? 3,
+    })),
+  );
   const pictures = $derived(all.filter(({ file }) => isInlineImage(file)));
   const rows = $derived(mosaic(pictures));
   const rest = $derived(all.filter(({ file }) => !isInlineImage(file)));
@@ -51,7 +58,9 @@
       {#each rows as row, i (i)}
         <div class="row" style:aspect-ratio={row.reduce((sum, { ratio }) => sum + ratio, 0)}>
           {#each row as { item, ratio }, at (at)}
-            <div class="cell" style:flex-grow={ratio}><InlineImage file={item.file} upload={item.upload} {chat} name={entry.name} onopen={view} /></div>
+            <div class="cell" style:flex-grow={ratio}>
+              <InlineImage file={item.file} upload={item.upload} {chat} name={entry.name} onopen={view} />
+            </div>
           {/each}
         </div>
       {/each}
@@ -78,10 +87,20 @@
       <FileRow {file} files={chat.files} sending={Boolean(upload)} />
     {/if}
   {/each}
-  {#if entry.uploads && entry.delivery !== "sent"}<UploadProgress uploads={entry.uploads} failed={entry.delivery === "failed"} beside={endsWithRow} onstop={() => chat.discard(entry)} />{/if}
+  {#if entry.uploads && entry.delivery !== "sent"}<UploadProgress
+      uploads={entry.uploads}
+      failed={entry.delivery === "failed"}
+      beside={endsWithRow}
+      onstop={() => chat.discard(entry)}
+    />{/if}
 </div>
 
-{#if viewed}<ImageViewer pictures={viewed.pictures} at={viewed.at} files={chat.files} onclose={() => (viewed = null)} />{/if}
+{#if viewed}<ImageViewer
+    pictures={viewed.pictures}
+    at={viewed.at}
+    files={chat.files}
+    onclose={() => (viewed = null)}
+  />{/if}
 
 <style>
   .files {

@@ -34,7 +34,14 @@
 <div class="sound" class:voice role="group" aria-label={voice ? t.voiceFrom(name) : file.name} data-testid="post-sound">
   {#if !voice}
     <span class="name cut" title={file.name}>{file.name}</span>
-    {#if !upload}<a href={files.url(file, "download") || undefined} download={file.name} title={t.download} aria-label={t.downloadName(file.name)}><Icon name="download" size={18} /></a>{/if}
+    {#if !upload}<a
+        href={files.url(file, "download") || undefined}
+        download={file.name}
+        title={t.download}
+        aria-label={t.downloadName(file.name)}
+      >
+        <Icon name="download" size={18} />
+      </a>{/if}
   {/if}
   <AudioPlayer player={files.player} {sound} {levels} />
 </div>

@@ -18,11 +18,22 @@
 </script>
 
 <div class="playing">
-  <button type="button" class="play" data-testid="play" data-playing={playing} aria-label={playing ? t.pause : t.play} title={playing ? t.pause : t.play} disabled={!sound.url} onclick={() => player.toggle(sound)}>
+  <button
+    type="button"
+    class="play"
+    data-testid="play"
+    data-playing={playing}
+    aria-label={playing ? t.pause : t.play}
+    title={playing ? t.pause : t.play}
+    disabled={!sound.url}
+    onclick={() => player.toggle(sound)}
+  >
     <Icon name={playing ? "pause" : "play"} size={20} />
   </button>
   <div class="where">
-    {#if levels.length > 0}<Waveform {levels} progress={heard} />{:else}<div class="bar"><div style:width="{heard * 100}%"></div></div>{/if}
+    {#if levels.length > 0}<Waveform {levels} progress={heard} />{:else}<div class="bar">
+        <div style:width="{heard * 100}%"></div>
+      </div>{/if}
     <input
       type="range"
       min="0"
@@ -47,7 +58,16 @@
   {:else}
     <span class="time">{length > 0 || current ? clock(current ? player.time : length) : ""}</span>
     {#if current}
-      <button type="button" class="rate" data-testid="rate" aria-label={t.rate(player.rate)} title={t.rate(player.rate)} onclick={() => player.changeRate()}>{player.rate}×</button>
+      <button
+        type="button"
+        class="rate"
+        data-testid="rate"
+        aria-label={t.rate(player.rate)}
+        title={t.rate(player.rate)}
+        onclick={() => player.changeRate()}
+      >
+        {player.rate}×
+      </button>
     {/if}
   {/if}
 </div>

@@ -7,7 +7,9 @@
   const sign = $derived(extension(name));
 </script>
 
-<span aria-hidden="true">{#if sign}{sign}{:else}<Icon name="file" />{/if}</span>
+<span aria-hidden="true">
+  {#if sign}{sign}{:else}<Icon name="file" />{/if}
+</span>
 
 <style>
   span {

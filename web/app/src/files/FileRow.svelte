@@ -17,7 +17,16 @@
   <span class="name cut" title={file.name}>{file.name}</span>
   <span class="size">{fileSize(file.size, language.formats)}</span>
   {#if !sending}
-    <a class="icon-button" href={files.url(file, "download") || undefined} download={file.name} data-testid="download" title={t.download} aria-label={t.downloadName(file.name)}><Icon name="download" /></a>
+    <a
+      class="icon-button"
+      href={files.url(file, "download") || undefined}
+      download={file.name}
+      data-testid="download"
+      title={t.download}
+      aria-label={t.downloadName(file.name)}
+    >
+      <Icon name="download" />
+    </a>
   {/if}
 </div>
 

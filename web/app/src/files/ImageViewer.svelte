@@ -43,13 +43,22 @@
 
   function zoom(factor: number, clientX?: number, clientY?: number) {
     const box = stage.getBoundingClientRect();
-    const at = clientX === undefined || clientY === undefined ? { x: 0, y: 0 } : { x: clientX - box.left - box.width / 2, y: clientY - box.top - box.height / 2 };
+    const at =
+      clientX === undefined || clientY === undefined
+        ? { x: 0, y: 0 }
+        : { x: clientX - box.left - box.width / 2, y: clientY - box.top - box.height / 2 };
     view = zoomed(view, factor, at, boxOf(), room());
   }
 
   const keys: Record<string, () => void> = {
-    ArrowLeft: () => go(-1), ArrowRight: () => go(1), Home: () => go(-index), End: () => go(pictures.length - 1 - index),
-    "+": () => zoom(1.5), "=": () => zoom(1.5), "-": () => zoom(1 / 1.5), "0": () => (view = fitted),
+    ArrowLeft: () => go(-1),
+    ArrowRight: () => go(1),
+    Home: () => go(-index),
+    End: () => go(pictures.length - 1 - index),
+    "+": () => zoom(1.5),
+    "=": () => zoom(1.5),
+    "-": () => zoom(1 / 1.5),
+    "0": () => (view = fitted),
   };
   function onkeydown(event: KeyboardEvent) {
     event.stopPropagation(); // keep it from the composer and the voice shortcuts
@@ -112,7 +121,9 @@
     }
     // A click outside the image closes the viewer, and a double tap toggles zoom.
     const on = picture?.getBoundingClientRect();
-    const beside = on && (event.clientX < on.left || event.clientX > on.right || event.clientY < on.top || event.clientY > on.bottom);
+    const beside =
+      on &&
+      (event.clientX < on.left || event.clientX > on.right || event.clientY < on.top || event.clientY > on.bottom);
     if (beside && !touched) return onclose();
     const twice = event.timeStamp - tappedAt < 350;
     tappedAt = twice ? 0 : event.timeStamp;
@@ -124,10 +135,29 @@
   const gone = $derived(Math.min(0.8, Math.abs(drag.y) / 500));
 </script>
 
-<dialog class="whole" {@attach open} data-theme="dark" aria-label={t.viewer} data-testid="viewer" data-at={index} onclose={() => onclose()} {onkeydown}>
+<dialog
+  class="whole"
+  {@attach open}
+  data-theme="dark"
+  aria-label={t.viewer}
+  data-testid="viewer"
+  data-at={index}
+  onclose={() => onclose()}
+  {onkeydown}
+>
   <!-- Keys and buttons provide the same actions. -->
   <!-- svelte-ignore a11y_no_static_element_interactions -->
-  <div class="stage" class:moving bind:this={stage} {@attach wheelZoom} onpointerdown={ondown} onpointermove={onmove} onpointerup={onup} onpointercancel={onup} style:--scrim={1 - gone}>
+  <div
+    class="stage"
+    class:moving
+    bind:this={stage}
+    {@attach wheelZoom}
+    onpointerdown={ondown}
+    onpointermove={onmove}
+    onpointerup={onup}
+    onpointercancel={onup}
+    style:--scrim={1 - gone}
+  >
     {#key file.id}
       <div
         class="picture"
@@ -145,17 +175,77 @@
   <header>
     <div>
       <p class="who cut">{entry.name}</p>
-      <p class="what"><time datetime={new Date(entry.time).toISOString()}>{language.when.day(entry.time, Date.now())}, {language.when.short(entry.time, Date.now())}</time></p>
+      <p class="what">
+        <time datetime={new Date(entry.time).toISOString()}>
+          {language.when.day(entry.time, Date.now())}, {language.when.short(entry.time, Date.now())}
+        </time>
+      </p>
     </div>
     <p class="position" role="status">{pictures.length > 1 ? t.position(index + 1, pictures.length) : ""}</p>
-    <button type="button" class="icon-button over wide" data-testid="zoom-out" title={t.zoomOut} aria-label={t.zoomOut} disabled={view.scale <= 1} onclick={() => zoom(1 / 1.5)}><Icon name="minus" /></button>
-    <button type="button" class="icon-button over wide" data-testid="zoom-in" title={t.zoomIn} aria-label={t.zoomIn} onclick={() => zoom(1.5)}><Icon name="plus" /></button>
-    <a class="icon-button over" href={files.url(file, "download")} download={file.name} data-testid="viewer-download" title={t.download} aria-label={t.downloadName(file.name)}><Icon name="download" /></a>
+    <button
+      type="button"
+      class="icon-button over wide"
+      data-testid="zoom-out"
+      title={t.zoomOut}
+      aria-label={t.zoomOut}
+      disabled={view.scale <= 1}
+      onclick={() => zoom(1 / 1.5)}
+    >
+      <Icon name="minus" />
+    </button>
+    <button
+      type="button"
+      class="icon-button over wide"
+      data-testid="zoom-in"
+      title={t.zoomIn}
+      aria-label={t.zoomIn}
+      onclick={() => zoom(1.5)}
+    >
+      <Icon name="plus" />
+    </button>
+    <a
+      class="icon-button over"
+      href={files.url(file, "download")}
+      download={file.name}
+      data-testid="viewer-download"
+      title={t.download}
+      aria-label={t.downloadName(file.name)}
+    >
+      <Icon name="download" />
+    </a>
     <!-- svelte-ignore a11y_autofocus -- the dialog was just opened, and its keys do the rest -->
-    <button type="button" class="icon-button over" autofocus data-testid="viewer-close" title={language.t.app.close} aria-label={language.t.app.close} onclick={() => onclose()}><Icon name="close" /></button>
+    <button
+      type="button"
+      class="icon-button over"
+      autofocus
+      data-testid="viewer-close"
+      title={language.t.app.close}
+      aria-label={language.t.app.close}
+      onclick={() => onclose()}
+    >
+      <Icon name="close" />
+    </button>
   </header>
-  {#if index > 0}<button type="button" class="icon-button over side left" data-testid="viewer-previous" title={t.previous} aria-label={t.previous} onclick={() => go(-1)}><Icon name="back" /></button>{/if}
-  {#if index < pictures.length - 1}<button type="button" class="icon-button over side right" data-testid="viewer-next" title={t.next} aria-label={t.next} onclick={() => go(1)}><Icon name="forward" /></button>{/if}
+  {#if index > 0}<button
+      type="button"
+      class="icon-button over side left"
+      data-testid="viewer-previous"
+      title={t.previous}
+      aria-label={t.previous}
+      onclick={() => go(-1)}
+    >
+      <Icon name="back" />
+    </button>{/if}
+  {#if index < pictures.length - 1}<button
+      type="button"
+      class="icon-button over side right"
+      data-testid="viewer-next"
+      title={t.next}
+      aria-label={t.next}
+      onclick={() => go(1)}
+    >
+      <Icon name="forward" />
+    </button>{/if}
 </dialog>
 
 <style>

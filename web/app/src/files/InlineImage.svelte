@@ -18,7 +18,11 @@
   const t = $derived(language.t.files);
 
   /** Small animations are shown in full instead of as a thumbnail. */
-  const animated = $derived((file.type === "image/gif" || file.type === "image/apng") && file.size < 8_000_000 && !matchMedia("(prefers-reduced-motion: reduce)").matches);
+  const animated = $derived(
+    (file.type === "image/gif" || file.type === "image/apng") &&
+      file.size < 8_000_000 &&
+      !matchMedia("(prefers-reduced-motion: reduce)").matches,
+  );
   const imageUrl = $derived(chat.files.url(file, file.preview && !animated ? "preview" : undefined, upload));
   let missing = $state(false);
   /** The file exists but the browser cannot decode it. */
@@ -30,7 +34,10 @@
   async function onerror() {
     if (tries % 2 === 0) return load();
     missing = true;
-    undecodable = await fetch(source, { method: "HEAD" }).then(({ ok }) => ok, () => false);
+    undecodable = await fetch(source, { method: "HEAD" }).then(
+      ({ ok }) => ok,
+      () => false,
+    );
   }
   async function load() {
     await chat.files.reauthorize();
@@ -40,7 +47,16 @@
 </script>
 
 {#if undecodable}
-  <a class="picture" href={chat.files.url(file, "download")} download={file.name} data-testid="download" title={file.name} aria-label={t.downloadName(file.name)}><Icon name="download" size={30} /></a>
+  <a
+    class="picture"
+    href={chat.files.url(file, "download")}
+    download={file.name}
+    data-testid="download"
+    title={file.name}
+    aria-label={t.downloadName(file.name)}
+  >
+    <Icon name="download" size={30} />
+  </a>
 {:else}
   <button
     type="button"

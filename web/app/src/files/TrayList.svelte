@@ -15,32 +15,71 @@
   const firstLater = $derived(tray.ready[mostInPost]);
 
   const stateOf = ({ state, progress, error: refusal }: Attachment) =>
-    refusal ? describeUploadError(refusal, language, most) : state === "interrupted" ? t.interrupted : state === "done" ? t.ready : state === "waiting" ? t.waiting : t.sent(Math.floor(progress * 100));
+    refusal
+      ? describeUploadError(refusal, language, most)
+      : state === "interrupted"
+        ? t.interrupted
+        : state === "done"
+          ? t.ready
+          : state === "waiting"
+            ? t.waiting
+            : t.sent(Math.floor(progress * 100));
 </script>
 
 <ul aria-label={t.tray} data-testid="tray">
   {#each tray.items as item (item)}
     {@const shown = item.previewable && !item.error}
     {#if item === firstLater}
-      <li class="later" data-testid="tray-later"><span role="status">{t.later(mostInPost, tray.ready.length - mostInPost)}</span></li>
+      <li class="later" data-testid="tray-later">
+        <span role="status">{t.later(mostInPost, tray.ready.length - mostInPost)}</span>
+      </li>
     {/if}
-    <li class:refused={item.error} class:shown data-testid="tray-item" data-name={item.name} data-state={item.state} title="{item.name}, {fileSize(item.size, language.formats)}">
+    <li
+      class:refused={item.error}
+      class:shown
+      data-testid="tray-item"
+      data-name={item.name}
+      data-state={item.state}
+      title="{item.name}, {fileSize(item.size, language.formats)}"
+    >
       {#if shown && item.kind === "image"}<img src={item.url} alt={item.name} />
       {:else if shown}<video src={item.url} muted playsinline preload="metadata" aria-label={item.name}></video>
       {:else}
-        {#if item.error}<span class="alert"><Icon name="alert" size={20} /></span>{:else}<FileIcon name={item.name} />{/if}
+        {#if item.error}<span class="alert"><Icon name="alert" size={20} /></span>{:else}<FileIcon
+            name={item.name}
+          />{/if}
         <span class="name cut">{item.name}</span>
         <span class="size">{item.error ? stateOf(item) : fileSize(item.size, language.formats)}</span>
       {/if}
-      <span class="unseen" role={item.error ? "alert" : undefined}>{item.error ? `${item.name}: ` : ""}{stateOf(item)}</span>
+      <span class="unseen" role={item.error ? "alert" : undefined}>
+        {item.error ? `${item.name}: ` : ""}{stateOf(item)}
+      </span>
       {#if item.state === "sending" || item.state === "waiting" || item.state === "interrupted"}
-        <span class="progress" class:interrupted={item.state === "interrupted"} aria-hidden="true"><span style:width="{item.progress * 100}%"></span></span>
+        <span class="progress" class:interrupted={item.state === "interrupted"} aria-hidden="true">
+          <span style:width="{item.progress * 100}%"></span>
+        </span>
       {/if}
       <span class="tools">
         {#if item.error === "unreachable" || item.error === "failed"}
-          <button type="button" data-testid="tray-retry" title={t.load} aria-label={t.tryAgain(item.name)} onclick={() => item.retry()}><Icon name="flip" size={15} /></button>
+          <button
+            type="button"
+            data-testid="tray-retry"
+            title={t.load}
+            aria-label={t.tryAgain(item.name)}
+            onclick={() => item.retry()}
+          >
+            <Icon name="flip" size={15} />
+          </button>
         {/if}
-        <button type="button" data-testid="tray-remove" title={t.remove(item.name)} aria-label={t.remove(item.name)} onclick={() => tray.remove(item)}><Icon name="close" size={15} /></button>
+        <button
+          type="button"
+          data-testid="tray-remove"
+          title={t.remove(item.name)}
+          aria-label={t.remove(item.name)}
+          onclick={() => tray.remove(item)}
+        >
+          <Icon name="close" size={15} />
+        </button>
       </span>
     </li>
   {/each}

@@ -34,7 +34,9 @@
 
 {#if failed}
   {#each uploads as { error, file }, i (i)}
-    {#if error}<p class="refused">{file.name ? `${file.name}: ` : ""}{describeUploadError(toUploadError(error), language)}</p>{/if}
+    {#if error}<p class="refused">
+        {file.name ? `${file.name}: ` : ""}{describeUploadError(toUploadError(error), language)}
+      </p>{/if}
   {/each}
 {:else if progress < 1 || interrupted}
   <div class="sending" class:beside data-testid="post-sending">

@@ -129,14 +129,30 @@
   <!-- svelte-ignore a11y_no_static_element_interactions -- its buttons have the keys -->
   <div class="bar" data-testid="recording" data-state={recorded ? "review" : recorder.state} {onkeydown}>
     {#if !held}
-      <button type="button" class="away" data-testid="recording-cancel" title={t.throwAway} aria-label={t.throwAway} onclick={throwAway}><Icon name="bin" size={20} /></button>
+      <button
+        type="button"
+        class="away"
+        data-testid="recording-cancel"
+        title={t.throwAway}
+        aria-label={t.throwAway}
+        onclick={throwAway}
+      >
+        <Icon name="bin" size={20} />
+      </button>
     {/if}
     {#if recorded}
-      <AudioPlayer player={chat.files.player} sound={{ key: recorded.url, url: recorded.url, duration: recorded.duration }} levels={[...recorded.waveform].map((level) => level / Math.max(32, ...recorded.waveform))} />
+      <AudioPlayer
+        player={chat.files.player}
+        sound={{ key: recorded.url, url: recorded.url, duration: recorded.duration }}
+        levels={[...recorded.waveform].map((level) => level / Math.max(32, ...recorded.waveform))}
+      />
     {:else}
       <span class="dot"></span>
       <span class="time">{duration(recorder.elapsed)}</span>
-      {#if held}<span class="hint" style:transform="translateX({moved.x / 2}px)" style:opacity={1 + moved.x / away}><Icon name="back" size={16} /> {t.slideToCancel}</span>
+      {#if held}<span class="hint" style:transform="translateX({moved.x / 2}px)" style:opacity={1 + moved.x / away}>
+          <Icon name="back" size={16} />
+          {t.slideToCancel}
+        </span>
       {:else}<span class="wave"><Waveform levels={recorder.levels.slice(-60)} progress={1} /></span>{/if}
     {/if}
   </div>
@@ -160,7 +176,10 @@
 >
   <Icon name={recorded ? "send" : recording && !held ? "check" : "microphone"} size={recorded ? 20 : 22} />
 </button>
-{#if held && recording}<span class="lock" aria-hidden="true"><Icon name="up" size={16} /> <Icon name="lock" size={18} /></span>{/if}
+{#if held && recording}<span class="lock" aria-hidden="true">
+    <Icon name="up" size={16} />
+    <Icon name="lock" size={18} />
+  </span>{/if}
 {#if recording && voice}<p class="unheard">{t.recordingUnheard}</p>{/if}
 <p class="unseen" role="status">{announcement}</p>
 
@@ -253,7 +272,9 @@
     padding: 8px 0 10px;
     border-radius: 999px;
     background: var(--raised);
-    box-shadow: inset 0 0 0 1px var(--line), var(--shadow);
+    box-shadow:
+      inset 0 0 0 1px var(--line),
+      var(--shadow);
     color: var(--ink-soft);
   }
   .unheard {

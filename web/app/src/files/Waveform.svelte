@@ -24,7 +24,14 @@
 
 <div aria-hidden="true" bind:clientWidth={width}>
   {#each [false, true] as over (over)}
-    <svg viewBox="0 0 {bars * pitch} 32" preserveAspectRatio="none" class:over style:clip-path={over ? `inset(0 ${((1 - progress) * 100).toFixed(2)}% 0 0)` : undefined}><path d={path} /></svg>
+    <svg
+      viewBox="0 0 {bars * pitch} 32"
+      preserveAspectRatio="none"
+      class:over
+      style:clip-path={over ? `inset(0 ${((1 - progress) * 100).toFixed(2)}% 0 0)` : undefined}
+    >
+      <path d={path} />
+    </svg>
   {/each}
 </div>
 

@@ -29,7 +29,9 @@ export function mosaic<T extends { width?: number; height?: number }>(items: rea
       rows.at(-1)!.push(one);
     });
     const height = rows.reduce((sum, row) => sum + heightOf(row), 0);
-    const cost = rows.reduce((sum, row) => sum + Math.log(heightOf(row) / ideal) ** 2, 0) / rows.length + Math.max(0, height - 1) ** 2;
+    const cost =
+      rows.reduce((sum, row) => sum + Math.log(heightOf(row) / ideal) ** 2, 0) / rows.length +
+      Math.max(0, height - 1) ** 2;
     if (cost < least) [best, least] = [rows, cost];
   }
   return best;

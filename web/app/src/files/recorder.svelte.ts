@@ -96,7 +96,8 @@ export class Recorder {
       this.#release();
       if (!this.#wanted) return;
       const blob = new Blob(chunks, { type: recorder.mimeType.split(";")[0]! });
-      if (blob.size > 0) this.onfinished({ blob, url: URL.createObjectURL(blob), duration, waveform: toBytes(this.levels) });
+      if (blob.size > 0)
+        this.onfinished({ blob, url: URL.createObjectURL(blob), duration, waveform: toBytes(this.levels) });
     };
     this.#recorder = recorder;
     this.state = "recording";
@@ -106,6 +107,8 @@ export class Recorder {
 
 /** Safari's WebM output does not always play, but its MP4 plays everywhere. */
 function format(): string {
-  const wanted = navigator.vendor.startsWith("Apple") ? ["audio/mp4", "audio/webm;codecs=opus"] : ["audio/webm;codecs=opus", "audio/mp4"];
+  const wanted = navigator.vendor.startsWith("Apple")
+    ? ["audio/mp4", "audio/webm;codecs=opus"]
+    : ["audio/webm;codecs=opus", "audio/mp4"];
   return wanted.find((type) => MediaRecorder.isTypeSupported(type)) ?? "";
 }

@@ -11,8 +11,14 @@ export interface Transferred {
 
 /** Extracts the files. Pasted images all have the same name, so they are renamed by timestamp. */
 export function filesIn(transfer: DataTransfer | null, now = new Date()): Transferred {
-  const time = new Date(now.getTime() - now.getTimezoneOffset() * 60_000).toISOString().slice(0, 19).replace("T", " ").replaceAll(":", ".");
-  const entries = [...(transfer?.items ?? [])].flatMap((item) => (item.kind === "file" ? (item.webkitGetAsEntry?.() ?? []) : []));
+  const time = new Date(now.getTime() - now.getTimezoneOffset() * 60_000)
+    .toISOString()
+    .slice(0, 19)
+    .replace("T", " ")
+    .replaceAll(":", ".");
+  const entries = [...(transfer?.items ?? [])].flatMap((item) =>
+    item.kind === "file" ? (item.webkitGetAsEntry?.() ?? []) : [],
+  );
   const folders = new Set(entries.filter(({ isDirectory }) => isDirectory).map(({ name }) => name));
   const files = [...(transfer?.files ?? [])]
     .filter(({ name }) => !folders.has(name))

@@ -14,7 +14,13 @@ export const fitted: View = { scale: 1, x: 0, y: 0 };
 const maxScale = 8;
 
 /** Zooms by `factor` around a fixed point, given relative to the viewport's center. */
-export function zoomed({ scale, x, y }: View, factor: number, at: { x: number; y: number }, picture: Box, viewport: Box): View {
+export function zoomed(
+  { scale, x, y }: View,
+  factor: number,
+  at: { x: number; y: number },
+  picture: Box,
+  viewport: Box,
+): View {
   const next = Math.min(maxScale, Math.max(1, scale * factor));
   const by = next / scale;
   return clampView({ scale: next, x: at.x - (at.x - x) * by, y: at.y - (at.y - y) * by }, picture, viewport);
@@ -24,5 +30,9 @@ export function zoomed({ scale, x, y }: View, factor: number, at: { x: number; y
 export function clampView({ scale, x, y }: View, picture: Box, viewport: Box): View {
   const spare = (size: number, room: number) => Math.max(0, (size * scale - room) / 2);
   const clamp = (value: number, limit: number) => Math.min(limit, Math.max(-limit, value));
-  return { scale, x: clamp(x, spare(picture.width, viewport.width)), y: clamp(y, spare(picture.height, viewport.height)) };
+  return {
+    scale,
+    x: clamp(x, spare(picture.width, viewport.width)),
+    y: clamp(y, spare(picture.height, viewport.height)),
+  };
 }

@@ -9,7 +9,8 @@
   import Segments from "../ui/Segments.svelte";
   import NewMessage from "./NewMessage.svelte";
 
-  let { conversation, anchor, onclose }: { conversation: Conversation; anchor: HTMLElement; onclose: () => void } = $props();
+  let { conversation, anchor, onclose }: { conversation: Conversation; anchor: HTMLElement; onclose: () => void } =
+    $props();
   const page = usePage();
   const home = useHome();
   const connection = useConnection();
@@ -33,10 +34,21 @@
 </script>
 
 {#if step === "add"}
-  <NewMessage title={t.addPeople} action={t.addPeople} ondone={(people) => change({ add: people.map(({ id }) => id) })} {onclose} />
+  <NewMessage
+    title={t.addPeople}
+    action={t.addPeople}
+    ondone={(people) => change({ add: people.map(({ id }) => id) })}
+    {onclose}
+  />
 {:else if step === "leave"}
   {@const words = page.language.t.confirm.leaveGroup}
-  <Confirm title={words.title} text={conversation.people.some(({ id }) => id !== home.account?.id) ? words.text : words.textLast} yes={words.yes} onyes={leave} {onclose} />
+  <Confirm
+    title={words.title}
+    text={conversation.people.some(({ id }) => id !== home.account?.id) ? words.text : words.textLast}
+    yes={words.yes}
+    onyes={leave}
+    {onclose}
+  />
 {:else}
   <Popover {anchor} label={t.options} testid="conversation-options" onclose={() => step === "menu" && onclose()}>
     <div class="options">
@@ -60,15 +72,27 @@
           }}
         >
           <label for="group-name">{t.groupName}</label>
-          <input id="group-name" class="input" data-testid="group-name" bind:value={name} onblur={rename} maxlength="64" autocomplete="off" />
+          <input
+            id="group-name"
+            class="input"
+            data-testid="group-name"
+            bind:value={name}
+            onblur={rename}
+            maxlength="64"
+            autocomplete="off"
+          />
         </form>
         <h3>{t.members}</h3>
         <ul>
-          {#each conversation.people as person (person.id)}<li><Avatar {person} size="26px" /> <span class="cut">{person.name}</span></li>{/each}
+          {#each conversation.people as person (person.id)}<li>
+              <Avatar {person} size="26px" /> <span class="cut">{person.name}</span>
+            </li>{/each}
         </ul>
         <div class="acts">
           <MenuItem icon="plus" testid="add-people" onclick={() => (step = "add")}>{t.addPeople}</MenuItem>
-          <MenuItem icon="leave" testid="leave-group" colour="alarm" onclick={() => (step = "leave")}>{t.leaveGroup}</MenuItem>
+          <MenuItem icon="leave" testid="leave-group" colour="alarm" onclick={() => (step = "leave")}>
+            {t.leaveGroup}
+          </MenuItem>
         </div>
       {/if}
     </div>

@@ -37,29 +37,79 @@
 <main data-testid="read-conversation" data-name={name}>
   <TopBar title={name} titleTestid="conversation-title">
     {#snippet mark()}
-      {#if onback}<button type="button" class="icon-button" data-testid="back" title={t.back} aria-label={t.back} onclick={onback}><Icon name="back" /></button>{/if}
+      {#if onback}<button
+          type="button"
+          class="icon-button"
+          data-testid="back"
+          title={t.back}
+          aria-label={t.back}
+          onclick={onback}
+        >
+          <Icon name="back" />
+        </button>{/if}
       <AvatarStack people={others} size={36} />
     {/snippet}
     {#snippet line()}
       {#if single}<BotBadge user={single.id} />{/if}
-      {#if conversation?.kind === "group"}<p class="people cut">{conversation.name ? language.list(conversation.people.map((person) => person.name)) : language.t.room.people(conversation.people.length)}</p>{/if}
+      {#if conversation?.kind === "group"}<p class="people cut">
+          {conversation.name
+            ? language.list(conversation.people.map((person) => person.name))
+            : language.t.room.people(conversation.people.length)}
+        </p>{/if}
     {/snippet}
     {#snippet tools()}
       {#if chat}<PinsButton {chat} />{/if}
       {#if conversation?.kind === "group"}<PeopleButton />{/if}
       {#if single && !people.of(single.id)?.bot}
-        <button type="button" class="icon-button" data-testid="conversation-call" title={language.t.call.audio} aria-label={language.t.call.callName(name)} disabled={calls.busy} onclick={() => calls.place(single)}><Icon name="phone" /></button>
-        <button type="button" class="icon-button" data-testid="conversation-call-video" title={language.t.call.video} aria-label={language.t.call.videoName(name)} disabled={calls.busy} onclick={() => calls.place(single, "video")}><Icon name="video" /></button>
+        <button
+          type="button"
+          class="icon-button"
+          data-testid="conversation-call"
+          title={language.t.call.audio}
+          aria-label={language.t.call.callName(name)}
+          disabled={calls.busy}
+          onclick={() => calls.place(single)}
+        >
+          <Icon name="phone" />
+        </button>
+        <button
+          type="button"
+          class="icon-button"
+          data-testid="conversation-call-video"
+          title={language.t.call.video}
+          aria-label={language.t.call.videoName(name)}
+          disabled={calls.busy}
+          onclick={() => calls.place(single, "video")}
+        >
+          <Icon name="video" />
+        </button>
       {/if}
       {#if conversation}
-        <button type="button" class="icon-button" data-testid="conversation-menu" title={t.options} aria-label={t.options} aria-haspopup="dialog" onclick={(event) => (menu = event.currentTarget)}><Icon name="more" /></button>
+        <button
+          type="button"
+          class="icon-button"
+          data-testid="conversation-menu"
+          title={t.options}
+          aria-label={t.options}
+          aria-haspopup="dialog"
+          onclick={(event) => (menu = event.currentTarget)}
+        >
+          <Icon name="more" />
+        </button>
       {/if}
     {/snippet}
   </TopBar>
   <NotificationPrompt />
   {#if client && conversation}
     {#key `${id} ${connection.generation}`}
-      <ChatPane {client} onchat={(now) => (chat = now)} {id} {seq} people={() => conversation.people} placeholder={t.write(name)}>
+      <ChatPane
+        {client}
+        onchat={(now) => (chat = now)}
+        {id}
+        {seq}
+        people={() => conversation.people}
+        placeholder={t.write(name)}
+      >
         {#snippet empty()}
           <AvatarStack people={others} size={64} />
           <p>{t.emptyConversation(name)}</p>

@@ -83,7 +83,11 @@
         {#key roomInfo}<TextRoom />{/key}
       {:else if roomInfo && home.inVoiceRoom}
         {@const { name } = roomInfo}
-        {#key roomInfo}<Room {onback} inHome onmanage={home.mayManage(name) ? () => openRoomSettings(name) : undefined} />{/key}
+        {#key roomInfo}<Room
+            {onback}
+            inHome
+            onmanage={home.mayManage(name) ? () => openRoomSettings(name) : undefined}
+          />{/key}
       {:else}
         {#key home.view.room}<RoomPreview name={home.view.room} seq={home.view.seq} {onback} />{/key}
       {/if}
@@ -92,7 +96,9 @@
     {:else if narrow.current}<PhoneLists />
     {:else}<Welcome />{/if}
   </div>
-  {#if people}<PeoplePanel onclose={() => (narrow.current ? (home.peopleDrawer = false) : (preferences.peopleOpen = false))} />{/if}
+  {#if people}<PeoplePanel
+      onclose={() => (narrow.current ? (home.peopleDrawer = false) : (preferences.peopleOpen = false))}
+    />{/if}
   {#if narrow.current || folded}
     {#if roomInfo && !inVoice}<div class="voice"><VoiceBar /></div>{/if}
     {#if narrow.current && !reading}<Tabs />{/if}

@@ -18,11 +18,24 @@
   <aside aria-label={t.chat.title} data-testid="chat">
     <header class="panel-head">
       <h2>{t.chat.title}</h2>
-      <button type="button" class="icon-button" aria-label={t.chat.close} title={t.chat.close} onclick={() => (home.callChat = false)}><Icon name="close" /></button>
+      <button
+        type="button"
+        class="icon-button"
+        aria-label={t.chat.close}
+        title={t.chat.close}
+        onclick={() => (home.callChat = false)}
+      >
+        <Icon name="close" />
+      </button>
     </header>
     {#if connection.client && stored}
       {#key connection.generation}
-        <ChatPane client={connection.client} id={stored.id} people={() => [current.person]} placeholder={t.home.write(current.person.name)}>
+        <ChatPane
+          client={connection.client}
+          id={stored.id}
+          people={() => [current.person]}
+          placeholder={t.home.write(current.person.name)}
+        >
           {#snippet empty()}<p>{t.home.emptyConversation(current.person.name)}</p>{/snippet}
         </ChatPane>
       {/key}
@@ -30,7 +43,13 @@
   </aside>
 {/snippet}
 
-<CallScreen {current} bind:chatShown={home.callChat} conversation={stored && conversation} unread={stored?.unread} {onback} />
+<CallScreen
+  {current}
+  bind:chatShown={home.callChat}
+  conversation={stored && conversation}
+  unread={stored?.unread}
+  {onback}
+/>
 
 <style>
   aside {

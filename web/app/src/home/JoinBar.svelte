@@ -21,7 +21,9 @@
   const count = $derived(room?.participants ?? 0);
   const names = $derived.by(() => {
     const named = people.slice(0, 3).map((person) => person.name);
-    return count > named.length ? t.amongOthers(language.series(named), count, count - named.length) : language.list(named);
+    return count > named.length
+      ? t.amongOthers(language.series(named), count, count - named.length)
+      : language.list(named);
   });
   const elsewhere = $derived(rooms.tabs.has(name));
   /** After a reload, the room is rejoined automatically. */
@@ -32,19 +34,39 @@
 {#if room?.recorded}<div class="recorded"><RecordingNotice testid="inside-recorded" /></div>{/if}
 {#if keys.of(name) !== undefined && !room?.lasting}<div class="recorded"><EncryptionNotice /></div>{/if}
 {#if room?.transcribing}<div class="recorded"><TranscribingNotice testid="inside-transcribing" /></div>{/if}
-{#if room?.broadcast}<div class="recorded"><BroadcastNotice status={room.broadcast} testid="inside-broadcast" /></div>{/if}
+{#if room?.broadcast}<div class="recorded">
+    <BroadcastNotice status={room.broadcast} testid="inside-broadcast" />
+  </div>{/if}
 <section class:lit={count > 0} aria-label={t.inside(count)} data-testid="inside-room">
   {#if count > 0}
     <ul>
       {#each people as person (person.id)}
-        <li><button type="button" title={person.name} aria-label={person.name} aria-haspopup="dialog" onclick={(event) => openPerson(person, event.currentTarget)}><Avatar {person} size="42px" speaking={person.speaking === true} /></button></li>
+        <li>
+          <button
+            type="button"
+            title={person.name}
+            aria-label={person.name}
+            aria-haspopup="dialog"
+            onclick={(event) => openPerson(person, event.currentTarget)}
+          >
+            <Avatar {person} size="42px" speaking={person.speaking === true} />
+          </button>
+        </li>
       {/each}
     </ul>
     {#if !elsewhere}<span class="count" aria-hidden="true"><Icon name="people" size={17} /> {count}</span>{/if}
   {/if}
-  <p class:told={count > 0 && !elsewhere}>{elsewhere ? language.t.lobby.elsewhere : count > 0 ? t.areInside(names, count) : t.nobodyInside}</p>
+  <p class:told={count > 0 && !elsewhere}>
+    {elsewhere ? language.t.lobby.elsewhere : count > 0 ? t.areInside(names, count) : t.nobodyInside}
+  </p>
   {#if !elsewhere}<span class="mute"><JoinMutedButton /></span>{/if}
-  <button type="button" class="button primary" data-testid="join-voice" disabled={joining || inCall} onclick={() => (elsewhere ? rooms.takeOver() : rooms.joinFromList(name, room?.recorded === true))}>
+  <button
+    type="button"
+    class="button primary"
+    data-testid="join-voice"
+    disabled={joining || inCall}
+    onclick={() => (elsewhere ? rooms.takeOver() : rooms.joinFromList(name, room?.recorded === true))}
+  >
     <Icon name="microphone" size={19} />
     {joining ? t.joining : elsewhere ? language.t.lobby.takeOver : t.joinVoice}
   </button>

@@ -6,7 +6,13 @@
   const page = usePage();
   const { language, preferences, toasts } = page;
   const silent = $derived(!preferences.joinsTalking);
-  const label = $derived(preferences.talkMode !== "open" ? page.talkHint : silent ? language.t.voice.unmuteBefore : language.t.voice.muteBefore);
+  const label = $derived(
+    preferences.talkMode !== "open"
+      ? page.talkHint
+      : silent
+        ? language.t.voice.unmuteBefore
+        : language.t.voice.muteBefore,
+  );
 
   function toggle() {
     // Key-based talk modes always join muted.
@@ -15,7 +21,16 @@
   }
 </script>
 
-<button type="button" class="icon-button" class:silent data-testid="mute-before" aria-pressed={silent} title={label} aria-label={label} onclick={toggle}>
+<button
+  type="button"
+  class="icon-button"
+  class:silent
+  data-testid="mute-before"
+  aria-pressed={silent}
+  title={label}
+  aria-label={label}
+  onclick={toggle}
+>
   <Icon name={silent ? "microphone-off" : "microphone"} />
 </button>
 

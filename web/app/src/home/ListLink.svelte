@@ -29,7 +29,19 @@
   }
 </script>
 
-<a {href} class="line-button" class:current class:unread aria-current={current ? "page" : undefined} style:--picture="{picture}px" {...rest} {onclick} {@attach inView}>{@render children()}</a>
+<a
+  {href}
+  class="line-button"
+  class:current
+  class:unread
+  aria-current={current ? "page" : undefined}
+  style:--picture="{picture}px"
+  {...rest}
+  {onclick}
+  {@attach inView}
+>
+  {@render children()}
+</a>
 
 <style>
   a {

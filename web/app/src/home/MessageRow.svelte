@@ -13,13 +13,23 @@
   const name = $derived(home.nameOf(conversation));
   const others = $derived(othersIn(conversation, home.account?.id ?? "", language.t.home.deletedUser));
 
-  const latest = $derived(conversation.latest ? summarize(conversation.latest, home.account?.id ?? "", others, language.t) : "");
+  const latest = $derived(
+    conversation.latest ? summarize(conversation.latest, home.account?.id ?? "", others, language.t) : "",
+  );
 </script>
 
-<ListLink to={{ kind: "conversation", id: conversation.id }} unread={conversation.unread > 0} picture={34} data-testid="message-row" data-name={name}>
+<ListLink
+  to={{ kind: "conversation", id: conversation.id }}
+  unread={conversation.unread > 0}
+  picture={34}
+  data-testid="message-row"
+  data-name={name}
+>
   <span class="who"><AvatarStack people={others} size={32} /></span>
   <span class="name cut">{name}</span>
-  {#if conversation.lastAt > 0}<time datetime={new Date(conversation.lastAt).toISOString()}>{language.when.lately(conversation.lastAt, Date.now())}</time>{/if}
+  {#if conversation.lastAt > 0}<time datetime={new Date(conversation.lastAt).toISOString()}>
+      {language.when.lately(conversation.lastAt, Date.now())}
+    </time>{/if}
   {#if latest}<span class="latest cut" dir="auto" data-testid="latest">{latest}</span>{/if}
   {#if conversation.unread > 0}<span class="news"><UnreadBadge {conversation} /></span>{/if}
 </ListLink>

@@ -30,7 +30,10 @@
   let field = $state<HTMLInputElement>();
 
   // Candidates are online users, including guests, and all accounts.
-  void connection.client?.users().then((users) => (online = users), () => {});
+  void connection.client?.users().then(
+    (users) => (online = users),
+    () => {},
+  );
   $effect(() => field?.focus());
   $effect(() => {
     const name = typed.trim();
@@ -85,8 +88,14 @@
       <ul class="chosen">
         {#each chosen as person (person.id)}
           <li>
-            <button type="button" title={t.remove(person.name)} aria-label={t.remove(person.name)} onclick={() => (chosen = chosen.filter(({ id }) => id !== person.id))}>
-              {person.name} <Icon name="close" size={15} />
+            <button
+              type="button"
+              title={t.remove(person.name)}
+              aria-label={t.remove(person.name)}
+              onclick={() => (chosen = chosen.filter(({ id }) => id !== person.id))}
+            >
+              {person.name}
+              <Icon name="close" size={15} />
             </button>
           </li>
         {/each}
@@ -94,17 +103,36 @@
     {/if}
     <div class="field">
       <label for="find-people">{t.toWhom}</label>
-      <input id="find-people" class="input" data-testid="find-people" bind:this={field} bind:value={typed} placeholder={t.findPeople} autocomplete="off" {onkeydown} />
+      <input
+        id="find-people"
+        class="input"
+        data-testid="find-people"
+        bind:this={field}
+        bind:value={typed}
+        placeholder={t.findPeople}
+        autocomplete="off"
+        {onkeydown}
+      />
     </div>
     <ul class="found">
       {#each candidates as person (person.id)}
         <li>
-          <button type="button" class="line-button" data-testid="found-person" data-name={person.name} onclick={() => choose(person)}><Avatar {person} size="32px" /> <span class="cut">{person.name}</span></button>
+          <button
+            type="button"
+            class="line-button"
+            data-testid="found-person"
+            data-name={person.name}
+            onclick={() => choose(person)}
+          >
+            <Avatar {person} size="32px" /> <span class="cut">{person.name}</span>
+          </button>
         </li>
       {/each}
     </ul>
     {#if searched && typed.trim() !== "" && candidates.length === 0}<p role="status">{t.nobodyFound}</p>{/if}
-    <button type="submit" class="button primary" data-testid="start-writing" disabled={chosen.length === 0}>{action}</button>
+    <button type="submit" class="button primary" data-testid="start-writing" disabled={chosen.length === 0}>
+      {action}
+    </button>
   </form>
 </Modal>
 

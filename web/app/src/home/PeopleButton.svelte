@@ -16,7 +16,18 @@
   }
 </script>
 
-<button type="button" class="icon-button" class:shown data-testid="people-toggle" title={t.showPeople} aria-label={t.showPeople} aria-expanded={shown} onclick={toggle}><Icon name="people" /></button>
+<button
+  type="button"
+  class="icon-button"
+  class:shown
+  data-testid="people-toggle"
+  title={t.showPeople}
+  aria-label={t.showPeople}
+  aria-expanded={shown}
+  onclick={toggle}
+>
+  <Icon name="people" />
+</button>
 
 <style>
   @media (min-width: 760px) and (min-height: 480.1px) {

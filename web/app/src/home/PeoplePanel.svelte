@@ -43,22 +43,36 @@
     elsewhere?: string | undefined;
   }
   const byName = (a: User, b: User) => a.name.localeCompare(b.name, language.locale) || (a.id < b.id ? -1 : 1);
-  const part = (title: string, people: Row[]) => ({ title, people: people.toSorted(byName).slice(0, maxShown), count: people.length });
+  const part = (title: string, people: Row[]) => ({
+    title,
+    people: people.toSorted(byName).slice(0, maxShown),
+    count: people.length,
+  });
   const parts = $derived.by((): { title: string; people: Row[]; count: number; away?: true }[] => {
     const { view } = home;
     const lines = new Map<string, Row>(online.map(({ id, name, room }) => [id, { id, name, elsewhere: room }]));
     if (view.kind === "conversation") {
       const people = home.conversations.find(({ id }) => id === view.id)?.people ?? [];
       const [here, away] = [people.filter(({ id }) => lines.has(id)), people.filter(({ id }) => !lines.has(id))];
-      return [part(t.online, here.map((person) => lines.get(person.id)!)), { ...part(t.offline, away), away: true }];
+      return [
+        part(
+          t.online,
+          here.map((person) => lines.get(person.id)!),
+        ),
+        { ...part(t.offline, away), away: true },
+      ];
     }
     if (view.kind !== "room") return [];
     const room = home.rooms.get(view.room);
     const inside = new Map<string, Row>();
-    for (const person of lines.values()) if (person.elsewhere === view.room) inside.set(person.id, { id: person.id, name: person.name });
+    for (const person of lines.values())
+      if (person.elsewhere === view.room) inside.set(person.id, { id: person.id, name: person.name });
     for (const { id, name, speaking } of room?.people ?? []) inside.set(id, { id, name, speaking: speaking === true });
     const others = [...lines.values()].filter(({ id }) => !inside.has(id) && id !== home.account?.id);
-    return [{ ...part(t.insideNow, [...inside.values()]), count: Math.max(inside.size, room?.participants ?? 0) }, part(t.online, others)];
+    return [
+      { ...part(t.insideNow, [...inside.values()]), count: Math.max(inside.size, room?.participants ?? 0) },
+      part(t.online, others),
+    ];
   });
   const empty = $derived(parts.every(({ count }) => count === 0));
 
@@ -71,7 +85,15 @@
 <aside aria-label={t.showPeople} data-testid="people-panel" {onkeydown}>
   <header class="panel-head">
     <h2>{t.showPeople}</h2>
-    <button type="button" class="icon-button" title={language.t.app.close} aria-label={language.t.app.close} onclick={onclose}><Icon name="close" /></button>
+    <button
+      type="button"
+      class="icon-button"
+      title={language.t.app.close}
+      aria-label={language.t.app.close}
+      onclick={onclose}
+    >
+      <Icon name="close" />
+    </button>
   </header>
   <div class="lists">
     {#if empty}<p>{t.nobodyOnline}</p>{/if}
@@ -82,14 +104,23 @@
           {#each people as person (person.id)}
             {@const status = statuses.get(person.id)}
             <li>
-              <button type="button" class="line-button" data-testid="panel-person" data-name={person.name} aria-haspopup="dialog" onclick={(event) => openPerson(person, event.currentTarget)}>
+              <button
+                type="button"
+                class="line-button"
+                data-testid="panel-person"
+                data-name={person.name}
+                aria-haspopup="dialog"
+                onclick={(event) => openPerson(person, event.currentTarget)}
+              >
                 <Avatar {person} size="34px" speaking={person.speaking === true} />
                 <span class="words">
                   <span class="cut">{person.name}</span>
                   {#if person.elsewhere}<small class="cut">{t.isIn(titles.of(person.elsewhere))}</small>{/if}
                 </span>
                 <BotBadge user={person.id} />
-                {#if status}<span title={language.t.safety.statuses[status]}><StatusDot {status} /><span class="unseen">{language.t.safety.statuses[status]}</span></span>{/if}
+                {#if status}<span title={language.t.safety.statuses[status]}>
+                    <StatusDot {status} /><span class="unseen">{language.t.safety.statuses[status]}</span>
+                  </span>{/if}
               </button>
             </li>
           {/each}

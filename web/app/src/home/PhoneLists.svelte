@@ -15,7 +15,10 @@
   {#if home.tab === "you"}
     <div class="scrolling"><ProfileTab /></div>
   {:else}
-    <header><Logo size={28} /> <h1 class="cut">{home.serverName}</h1></header>
+    <header>
+      <Logo size={28} />
+      <h1 class="cut">{home.serverName}</h1>
+    </header>
     <div class="search"><SearchField /></div>
     {#if home.search.state !== "idle"}<div class="scrolling"><SearchResults /></div>
     {:else if home.tab === "rooms"}<RoomList />

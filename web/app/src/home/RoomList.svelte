@@ -23,22 +23,42 @@
   const mayOrganize = $derived(home.isModerator && rooms.filter(({ lasting }) => lasting).length > 2);
 
   /** A collapsed category still shows the rooms that are viewed, joined or unread. */
-  const isActive = ({ name }: RoomSummary) => navigation.room === name || (home.view.kind === "room" && home.view.room === name) || Boolean(home.ofRoom(name)?.unread);
+  const isActive = ({ name }: RoomSummary) =>
+    navigation.room === name ||
+    (home.view.kind === "room" && home.view.room === name) ||
+    Boolean(home.ofRoom(name)?.unread);
 
   function toggle(name: string) {
-    const others = preferences.collapsed.filter((other) => other !== name && categories.some((category) => category.name === other));
+    const others = preferences.collapsed.filter(
+      (other) => other !== name && categories.some((category) => category.name === other),
+    );
     preferences.collapsed = preferences.collapsed.includes(name) ? others : [...others, name];
   }
 </script>
 
 <Section title={t.rooms} add={t.newRoom} testid="new-room" onadd={openNewRoom} empty={t.noRooms} count={rooms.length}>
   {#snippet tool()}
-    {#if mayOrganize}<button type="button" class="icon-button" data-testid="organize-rooms" title={language.t.organize.title} aria-label={language.t.organize.title} onclick={openOrganize}><Icon name="sort" size={18} /></button>{/if}
+    {#if mayOrganize}<button
+        type="button"
+        class="icon-button"
+        data-testid="organize-rooms"
+        title={language.t.organize.title}
+        aria-label={language.t.organize.title}
+        onclick={openOrganize}
+      >
+        <Icon name="sort" size={18} />
+      </button>{/if}
   {/snippet}
   {#each categories as { name, rooms } (name)}
     {@const open = !preferences.collapsed.includes(name)}
     {#if name}
-      <li><h3><button type="button" data-testid="room-category-toggle" aria-expanded={open} onclick={() => toggle(name)}><Icon name={open ? "down" : "forward"} size={14} /><span class="cut">{name}</span></button></h3></li>
+      <li>
+        <h3>
+          <button type="button" data-testid="room-category-toggle" aria-expanded={open} onclick={() => toggle(name)}>
+            <Icon name={open ? "down" : "forward"} size={14} /><span class="cut">{name}</span>
+          </button>
+        </h3>
+      </li>
     {/if}
     {#each open ? rooms : rooms.filter(isActive) as room (room.name)}<li><RoomRow {room} /></li>{/each}
   {/each}

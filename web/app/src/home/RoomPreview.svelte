@@ -36,7 +36,11 @@
   const encrypted = $derived(keys.of(name) !== undefined);
   const mayManage = $derived(home.mayManage(name));
   /** Why the user was disconnected from this room, unless they left. */
-  const ended = $derived(navigation.place.kind === "ended" && navigation.place.room === name && navigation.place.reason !== "left" ? navigation.place.reason : null);
+  const ended = $derived(
+    navigation.place.kind === "ended" && navigation.place.room === name && navigation.place.reason !== "left"
+      ? navigation.place.reason
+      : null,
+  );
 
   // Reload when the room becomes persistent or ephemeral.
   $effect(() => {
@@ -67,36 +71,83 @@
 <main data-testid="read-room" data-room={name}>
   <TopBar title={titles.of(name)} titleTestid="room-title">
     {#snippet mark()}
-      {#if onback}<button type="button" class="icon-button" data-testid="back" title={t.back} aria-label={t.back} onclick={onback}><Icon name="back" /></button>{/if}
+      {#if onback}<button
+          type="button"
+          class="icon-button"
+          data-testid="back"
+          title={t.back}
+          aria-label={t.back}
+          onclick={onback}
+        >
+          <Icon name="back" />
+        </button>{/if}
     {/snippet}
-    {#snippet line()}<p class="topic cut" title={room?.lasting?.topic}>{room?.lasting?.topic || (room?.participants ? t.inside(room.participants) : "")}</p>{/snippet}
+    {#snippet line()}<p class="topic cut" title={room?.lasting?.topic}>
+        {room?.lasting?.topic || (room?.participants ? t.inside(room.participants) : "")}
+      </p>{/snippet}
     {#snippet tools()}
-      <button type="button" class="button" data-testid="room-invite" aria-haspopup="dialog" onclick={(event) => openInvite(name, event.currentTarget)}><Icon name="invite" size={18} /> <span>{language.t.room.invite}</span></button>
+      <button
+        type="button"
+        class="button"
+        data-testid="room-invite"
+        aria-haspopup="dialog"
+        onclick={(event) => openInvite(name, event.currentTarget)}
+      >
+        <Icon name="invite" size={18} /> <span>{language.t.room.invite}</span>
+      </button>
       {#if chat}<PinsButton {chat} />{/if}
       <PeopleButton />
       <RoomNotificationLevel room={name} />
       {#if mayManage}
-        <button type="button" class="icon-button" data-testid="room-settings" title={t.roomSettings} aria-label={t.roomSettings} onclick={() => openRoomSettings(name)}><Icon name="room-settings" /></button>
+        <button
+          type="button"
+          class="icon-button"
+          data-testid="room-settings"
+          title={t.roomSettings}
+          aria-label={t.roomSettings}
+          onclick={() => openRoomSettings(name)}
+        >
+          <Icon name="room-settings" />
+        </button>
       {/if}
     {/snippet}
   </TopBar>
   <div>
     {#if ended || rooms.error}
       <p class="ended" role="alert" data-testid="voice-ended" data-reason={ended}>
-        {#if ended}<strong>{language.t.ended[ended].title}</strong> {language.t.ended[ended].text(titles.of(name))}{:else}{rooms.error}{/if}
+        {#if ended}<strong>{language.t.ended[ended].title}</strong>
+          {language.t.ended[ended].text(titles.of(name))}{:else}{rooms.error}{/if}
       </p>
     {/if}
     {#if !room?.lasting?.textOnly}<JoinBar {name} {room} />{/if}
   </div>
   {#if conversation && client && missing !== "closed" && !encrypted}
     {#key `${conversation.id} ${connection.generation}`}
-      <ChatPane {client} onchat={(now) => (chat = now)} id={conversation.id} {seq} people={() => room?.people ?? []} placeholder={t.writeInRoom} mayDelete={mayManage} hostsOnly={room?.lasting?.announcement && !mayManage}>
+      <ChatPane
+        {client}
+        onchat={(now) => (chat = now)}
+        id={conversation.id}
+        {seq}
+        people={() => room?.people ?? []}
+        placeholder={t.writeInRoom}
+        mayDelete={mayManage}
+        hostsOnly={room?.lasting?.announcement && !mayManage}
+      >
         {#snippet empty()}
           <Icon name="chat" size={34} />
           <p><strong>{t.emptyRoom}</strong></p>
           <p>{t.emptyRoomHint}</p>
           {#if !room?.participants}
-            <button type="button" class="button primary first" data-testid="first-invite" aria-haspopup="dialog" onclick={(event) => openInvite(name, event.currentTarget)}><Icon name="invite" size={18} /> {language.t.house.inviteTo}</button>
+            <button
+              type="button"
+              class="button primary first"
+              data-testid="first-invite"
+              aria-haspopup="dialog"
+              onclick={(event) => openInvite(name, event.currentTarget)}
+            >
+              <Icon name="invite" size={18} />
+              {language.t.house.inviteTo}
+            </button>
           {/if}
         {/snippet}
       </ChatPane>
@@ -104,7 +155,9 @@
   {:else if missing}
     <div class="nothing">
       <Icon name="door" size={40} />
-      <p><strong>{missing === "closed" ? t.closed : missing === "ephemeral" ? t.keepsNothing : t.unavailable}</strong></p>
+      <p>
+        <strong>{missing === "closed" ? t.closed : missing === "ephemeral" ? t.keepsNothing : t.unavailable}</strong>
+      </p>
       {#if missing !== "unavailable"}<p>{missing === "closed" ? t.closedHint : t.keepsNothingHint}</p>{/if}
     </div>
   {/if}

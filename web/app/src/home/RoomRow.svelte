@@ -30,13 +30,19 @@
   const people = $derived(
     joined && roster
       ? roster.people.slice(0, rowSize).map((person) => ({
-        id: person.user, name: person.name, speaking: roster.isSpeaking(person),
-        muted: person.muted || person.role === "listener", serverMuted: person.serverMuted, deafened: attributesOf(person).deafened,
-      }))
+          id: person.user,
+          name: person.name,
+          speaking: roster.isSpeaking(person),
+          muted: person.muted || person.role === "listener",
+          serverMuted: person.serverMuted,
+          deafened: attributesOf(person).deafened,
+        }))
       : (room.people ?? []),
   );
   const textOnly = $derived(room.lasting?.textOnly === true);
-  const kind = $derived(room.lasting?.announcement ? language.t.organize.announcements : textOnly ? language.t.organize.textOnly : "");
+  const kind = $derived(
+    room.lasting?.announcement ? language.t.organize.announcements : textOnly ? language.t.organize.textOnly : "",
+  );
   const count = $derived(joined && roster ? roster.people.length : room.participants);
   const maxShown = $derived(count > rowSize ? rowSize - 1 : rowSize);
 
@@ -55,7 +61,18 @@
   }
 </script>
 
-<ListLink to={{ kind: "room", room: room.name }} unread={!!conversation?.unread} picture={20} data-testid="room-row" data-room={room.name} data-inside={count} data-over={over} {ondragover} {ondrop} ondragleave={() => (over = false)}>
+<ListLink
+  to={{ kind: "room", room: room.name }}
+  unread={!!conversation?.unread}
+  picture={20}
+  data-testid="room-row"
+  data-room={room.name}
+  data-inside={count}
+  data-over={over}
+  {ondragover}
+  {ondrop}
+  ondragleave={() => (over = false)}
+>
   {#if room.lasting?.announcement || textOnly}
     <span class="kind" title={kind}><Icon name={room.lasting?.announcement ? "megaphone" : "hash"} size={20} /></span>
   {:else}
@@ -66,22 +83,55 @@
   <span class="title">
     <span class="name cut">{titles.of(room.name)}</span>
     {#if kind}<span class="unseen">, {kind}</span>{/if}
-    {#if joined ? capture?.recording : room.recorded}<span class="recorded" title={language.t.recording.before} data-testid="row-recorded"><Icon name="record" size={16} /><span class="unseen">{language.t.recording.on}</span></span>{/if}
-    {#if joined ? capture?.broadcast : room.broadcast}<span class="recorded" title={language.t.broadcast.notice} data-testid="row-broadcast"><Icon name="broadcast" size={16} /><span class="unseen">{language.t.broadcast.live}</span></span>{/if}
+    {#if joined ? capture?.recording : room.recorded}<span
+        class="recorded"
+        title={language.t.recording.before}
+        data-testid="row-recorded"
+      >
+        <Icon name="record" size={16} /><span class="unseen">{language.t.recording.on}</span>
+      </span>{/if}
+    {#if joined ? capture?.broadcast : room.broadcast}<span
+        class="recorded"
+        title={language.t.broadcast.notice}
+        data-testid="row-broadcast"
+      >
+        <Icon name="broadcast" size={16} /><span class="unseen">{language.t.broadcast.live}</span>
+      </span>{/if}
   </span>
   {#if conversation}<UnreadBadge {conversation} />{/if}
   {#if count > 0 && !textOnly}
     <span class="inside">
       <span class="unseen">, {t.inside(count)}:</span>
       {#each people.slice(0, maxShown) as person (person.id)}
-        {@const state = person.deafened ? language.t.tile.deafened : person.serverMuted ? language.t.safety.serverMuted : person.muted ? language.t.tile.muted : ""}
-        <span class="person" draggable={mayMove && joined && person.id !== roster?.self.user} ondragstart={(event) => setDraggedUser(event, person.id)} role="presentation" data-testid="inside" data-name={person.name} data-speaking={person.speaking === true} data-muted={person.muted === true}>
+        {@const state = person.deafened
+          ? language.t.tile.deafened
+          : person.serverMuted
+            ? language.t.safety.serverMuted
+            : person.muted
+              ? language.t.tile.muted
+              : ""}
+        <span
+          class="person"
+          draggable={mayMove && joined && person.id !== roster?.self.user}
+          ondragstart={(event) => setDraggedUser(event, person.id)}
+          role="presentation"
+          data-testid="inside"
+          data-name={person.name}
+          data-speaking={person.speaking === true}
+          data-muted={person.muted === true}
+        >
           <Avatar {person} size="20px" speaking={person.speaking === true} />
           <span class="cut">{person.name}</span>
-          {#if state}<span class:enforced={person.serverMuted} title={state}><Icon name={person.deafened ? "headphones-off" : "microphone-off"} size={15} /><span class="unseen">{state}</span></span>{/if}
+          {#if state}<span class:enforced={person.serverMuted} title={state}>
+              <Icon name={person.deafened ? "headphones-off" : "microphone-off"} size={15} /><span class="unseen">
+                {state}
+              </span>
+            </span>{/if}
         </span>
       {/each}
-      {#if count > Math.min(maxShown, people.length)}<span class="more">{t.more(count - Math.min(maxShown, people.length))}</span>{/if}
+      {#if count > Math.min(maxShown, people.length)}<span class="more">
+          {t.more(count - Math.min(maxShown, people.length))}
+        </span>{/if}
     </span>
   {/if}
 </ListLink>
@@ -92,7 +142,9 @@
     stroke: var(--line-strong);
     stroke-width: 1.6;
     stroke-linejoin: round;
-    transition: fill 0.4s, stroke 0.4s;
+    transition:
+      fill 0.4s,
+      stroke 0.4s;
   }
   .lit {
     fill: var(--halo);

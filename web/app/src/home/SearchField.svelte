@@ -11,10 +11,17 @@
     if (event.isComposing || search.state === "idle") return;
     const first = document.querySelector<HTMLElement>("#search-results :is(a, li button)");
     switch (event.key) {
-      case "Escape": search.clear(); break;
-      case "Enter": first?.click(); break;
-      case "ArrowDown": first?.focus(); break;
-      default: return;
+      case "Escape":
+        search.clear();
+        break;
+      case "Enter":
+        first?.click();
+        break;
+      case "ArrowDown":
+        first?.focus();
+        break;
+      default:
+        return;
     }
     event.preventDefault();
   }
@@ -43,7 +50,17 @@
     enterkeyhint="search"
   />
   {#if search.state !== "idle"}
-    <button type="button" title={t.stopSearching} aria-label={t.stopSearching} onclick={() => { search.clear(); field.focus(); }}><Icon name="close" size={17} /></button>
+    <button
+      type="button"
+      title={t.stopSearching}
+      aria-label={t.stopSearching}
+      onclick={() => {
+        search.clear();
+        field.focus();
+      }}
+    >
+      <Icon name="close" size={17} />
+    </button>
   {/if}
 </div>
 

@@ -13,14 +13,26 @@
   let chosen = $state.raw<readonly User[]>([]);
   /** Conversation partners, name matches and the authors of results. */
   const people = $derived.by(() => {
-    const all = [...chosen, ...home.conversations.flatMap((conversation) => conversation.people), ...search.people, ...search.posts.map(({ from }) => from)];
+    const all = [
+      ...chosen,
+      ...home.conversations.flatMap((conversation) => conversation.people),
+      ...search.people,
+      ...search.posts.map(({ from }) => from),
+    ];
     const named = new Map(all.filter(({ id }) => id !== "").map((person): [string, User] => [person.id, person]));
     return [...named.values()].sort(byName);
   });
   const rooms = $derived(
-    [...home.rooms.values()].flatMap(({ name, lasting }) => (lasting ? [{ id: lasting.conversation, name: home.titleOf(name) }] : [])).sort(byName),
+    [...home.rooms.values()]
+      .flatMap(({ name, lasting }) => (lasting ? [{ id: lasting.conversation, name: home.titleOf(name) }] : []))
+      .sort(byName),
   );
-  const others = $derived(home.conversations.filter(({ kind }) => kind !== "room").map((conversation) => ({ id: conversation.id, name: home.nameOf(conversation) })).sort(byName));
+  const others = $derived(
+    home.conversations
+      .filter(({ kind }) => kind !== "room")
+      .map((conversation) => ({ id: conversation.id, name: home.nameOf(conversation) }))
+      .sort(byName),
+  );
 
   function choose(id: string) {
     chosen = people.filter((person) => person.id === id);
@@ -29,14 +41,32 @@
 </script>
 
 <div>
-  <select class="input" class:chosen={search.from} data-testid="search-from" aria-label={t.searchFrom} value={search.from} onchange={(event) => choose(event.currentTarget.value)}>
+  <select
+    class="input"
+    class:chosen={search.from}
+    data-testid="search-from"
+    aria-label={t.searchFrom}
+    value={search.from}
+    onchange={(event) => choose(event.currentTarget.value)}
+  >
     <option value="">{t.fromAnyone}</option>
     {#each people as { id, name } (id)}<option value={id}>{t.fromPerson(name)}</option>{/each}
   </select>
-  <select class="input" class:chosen={search.within} data-testid="search-within" aria-label={t.searchWithin} value={search.within} onchange={(event) => search.filter({ within: event.currentTarget.value })}>
+  <select
+    class="input"
+    class:chosen={search.within}
+    data-testid="search-within"
+    aria-label={t.searchWithin}
+    value={search.within}
+    onchange={(event) => search.filter({ within: event.currentTarget.value })}
+  >
     <option value="">{t.everywhere}</option>
-    {#if rooms.length > 0}<optgroup label={t.rooms}>{#each rooms as { id, name } (id)}<option value={id}>{name}</option>{/each}</optgroup>{/if}
-    {#if others.length > 0}<optgroup label={t.messages}>{#each others as { id, name } (id)}<option value={id}>{name}</option>{/each}</optgroup>{/if}
+    {#if rooms.length > 0}<optgroup label={t.rooms}>
+        {#each rooms as { id, name } (id)}<option value={id}>{name}</option>{/each}
+      </optgroup>{/if}
+    {#if others.length > 0}<optgroup label={t.messages}>
+        {#each others as { id, name } (id)}<option value={id}>{name}</option>{/each}
+      </optgroup>{/if}
   </select>
 </div>
 

@@ -28,7 +28,11 @@
       .sort((a, b) => Math.min(a.at, 1) - Math.min(b.at, 1) || a.title.localeCompare(b.title, language.locale))
       .slice(0, maxShown),
   );
-  const groups = $derived(home.conversations.filter((each) => each.kind === "group" && each.name !== "" && fold(each.name).includes(query)).slice(0, maxShown));
+  const groups = $derived(
+    home.conversations
+      .filter((each) => each.kind === "group" && each.name !== "" && fold(each.name).includes(query))
+      .slice(0, maxShown),
+  );
   const people = $derived(search.people.filter(({ id }) => id !== home.account?.id).slice(0, maxShown));
 
   function go(event: MouseEvent, view: View) {
@@ -49,11 +53,25 @@
     <ul class="places">
       {#each rooms as { name, title } (name)}
         {@const view = { kind: "room", room: name } as const}
-        <li><a class="line-button" href={pathOfView(view)} data-testid="found-room" data-room={name} onclick={(event) => go(event, view)}><span class="mark"><Icon name="door" size={20} /></span> <span class="cut">{title}</span></a></li>
+        <li>
+          <a
+            class="line-button"
+            href={pathOfView(view)}
+            data-testid="found-room"
+            data-room={name}
+            onclick={(event) => go(event, view)}
+          >
+            <span class="mark"><Icon name="door" size={20} /></span> <span class="cut">{title}</span>
+          </a>
+        </li>
       {/each}
       {#each groups as group (group.id)}
         {@const view = { kind: "conversation", id: group.id } as const}
-        <li><a class="line-button" href={pathOfView(view)} onclick={(event) => go(event, view)}><span class="mark"><Icon name="people" size={20} /></span> <span class="cut">{group.name}</span></a></li>
+        <li>
+          <a class="line-button" href={pathOfView(view)} onclick={(event) => go(event, view)}>
+            <span class="mark"><Icon name="people" size={20} /></span> <span class="cut">{group.name}</span>
+          </a>
+        </li>
       {/each}
       {#each people as person (person.id)}
         <li>
@@ -65,15 +83,23 @@
             onclick={() => {
               search.clear();
               void home.openConversationWith([person]);
-            }}><span class="mark"><Avatar {person} size="26px" /></span> <span class="cut">{person.name}</span></button
+            }}
           >
+            <span class="mark"><Avatar {person} size="26px" /></span> <span class="cut">{person.name}</span>
+          </button>
         </li>
       {/each}
     </ul>
   {/if}
   <SearchFilters />
   <p role="status">
-    {search.state === "looking" ? t.searching : search.state === "failed" ? t.searchFailed : search.posts.length === 0 ? t.nothingFound : t.found(search.posts.length, search.hasMore)}
+    {search.state === "looking"
+      ? t.searching
+      : search.state === "failed"
+        ? t.searchFailed
+        : search.posts.length === 0
+          ? t.nothingFound
+          : t.found(search.posts.length, search.hasMore)}
   </p>
   <ul>
     {#each search.posts as post (`${post.conversation}-${post.seq}`)}
@@ -91,10 +117,26 @@
             home.showConversation(post.conversation, post.seq);
           }}
         >
-          <span class="head"><strong>{post.from.name}</strong> <span class="where">{where(post.conversation)}</span> <time datetime={new Date(post.time).toISOString()}>{language.when.lately(post.time, Date.now())}</time></span>
-          <span class="text">{#if post.files?.length}<AttachmentSummary files={post.files} text={post.text} urlOf={(file, as) => connection.client?.files.address(file.id, as) ?? ""} />{/if}{#each excerpt(plain(post.text), search.text) as part, i (i)}{#if part.found}<mark>{part.text}</mark>{:else}{part.text}{/if}{/each}</span>
+          <span class="head">
+            <strong>{post.from.name}</strong> <span class="where">{where(post.conversation)}</span>
+            <time datetime={new Date(post.time).toISOString()}>{language.when.lately(post.time, Date.now())}</time>
+          </span>
+          <span class="text">
+            {#if post.files?.length}<AttachmentSummary
+                files={post.files}
+                text={post.text}
+                urlOf={(file, as) => connection.client?.files.address(file.id, as) ?? ""}
+              />{/if}{#each excerpt(plain(post.text), search.text) as part, i (i)}{#if part.found}<mark>
+                  {part.text}
+                </mark>{:else}{part.text}{/if}{/each}
+          </span>
           {#if post.spoken}
-            <span class="text" data-testid="found-spoken"><bdi class="where">{file?.recording?.speakers[post.spoken.speaker]?.user.name}</bdi> {#each excerpt(post.spoken.text, search.text) as part, i (i)}{#if part.found}<mark>{part.text}</mark>{:else}{part.text}{/if}{/each}</span>
+            <span class="text" data-testid="found-spoken">
+              <bdi class="where">{file?.recording?.speakers[post.spoken.speaker]?.user.name}</bdi>
+              {#each excerpt(post.spoken.text, search.text) as part, i (i)}{#if part.found}<mark>
+                    {part.text}
+                  </mark>{:else}{part.text}{/if}{/each}
+            </span>
           {/if}
         </button>
       </li>

@@ -61,8 +61,15 @@
 
 {#snippet beyond(to: HTMLElement, icon: "up" | "down")}
   <!-- Keyboard users reach the rows directly. -->
-  <button type="button" class="beyond {icon}" tabindex="-1" data-testid="unread-{icon}" onclick={() => to.closest("li")?.scrollIntoView({ block: "center" })}>
-    <Icon name={icon} size={15} /> {language.t.chat.unread}
+  <button
+    type="button"
+    class="beyond {icon}"
+    tabindex="-1"
+    data-testid="unread-{icon}"
+    onclick={() => to.closest("li")?.scrollIntoView({ block: "center" })}
+  >
+    <Icon name={icon} size={15} />
+    {language.t.chat.unread}
   </button>
 {/snippet}
 
@@ -70,13 +77,17 @@
   <header>
     <h2 {id}>{title}</h2>
     {@render tool?.()}
-    <button type="button" class="icon-button" data-testid={testid} title={add} aria-label={add} onclick={onadd}><Icon name="plus" size={20} /></button>
+    <button type="button" class="icon-button" data-testid={testid} title={add} aria-label={add} onclick={onadd}>
+      <Icon name="plus" size={20} />
+    </button>
   </header>
   {#if count > 0}
     <ul class:more-above={moreAbove} class:more-below={moreBelow} {@attach watch}>{@render children()}</ul>
     {#if above}{@render beyond(above, "up")}{/if}
     {#if below}{@render beyond(below, "down")}
-    {:else if moreBelow}<span class="hint" data-testid="more-below" aria-hidden="true"><Icon name="down" size={16} /></span>{/if}
+    {:else if moreBelow}<span class="hint" data-testid="more-below" aria-hidden="true">
+        <Icon name="down" size={16} />
+      </span>{/if}
   {:else}
     <div class="empty">
       <p>{empty}</p>

@@ -24,7 +24,16 @@
   <StatusButton />
   <!-- In a room, the voice bar above has the mute button. -->
   {#if !roomInfo}<JoinMutedButton />{/if}
-  <button type="button" class="icon-button" data-testid="home-settings" title={t.controls.settings} aria-label={t.controls.settings} onclick={() => (dialog.open = "settings")}><Icon name="settings" /></button>
+  <button
+    type="button"
+    class="icon-button"
+    data-testid="home-settings"
+    title={t.controls.settings}
+    aria-label={t.controls.settings}
+    onclick={() => (dialog.open = "settings")}
+  >
+    <Icon name="settings" />
+  </button>
 </div>
 
 <style>

@@ -18,12 +18,32 @@
 
 <nav aria-label={t.navigation}>
   <header>
-    <button type="button" class="house" data-testid="server-name" onclick={() => home.show({ kind: "start" })}><Logo size={28} /> <span class="cut">{home.serverName}</span></button>
+    <button type="button" class="house" data-testid="server-name" onclick={() => home.show({ kind: "start" })}>
+      <Logo size={28} /> <span class="cut">{home.serverName}</span>
+    </button>
     {#if home.account?.role === "owner"}
-      <button type="button" class="icon-button status" data-testid="admin" title={language.t.admin.title} aria-label={language.t.admin.title} onclick={openAdmin}><Icon name="pulse" /></button>
+      <button
+        type="button"
+        class="icon-button status"
+        data-testid="admin"
+        title={language.t.admin.title}
+        aria-label={language.t.admin.title}
+        onclick={openAdmin}
+      >
+        <Icon name="pulse" />
+      </button>
     {/if}
     {#if home.isModerator}
-      <button type="button" class="icon-button" data-testid="people" title={t.people} aria-label={t.people} onclick={openPeople}><Icon name="house" /></button>
+      <button
+        type="button"
+        class="icon-button"
+        data-testid="people"
+        title={t.people}
+        aria-label={t.people}
+        onclick={openPeople}
+      >
+        <Icon name="house" />
+      </button>
     {/if}
   </header>
   <SearchField />

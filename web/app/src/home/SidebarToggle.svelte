@@ -12,7 +12,15 @@
   const hasUnread = $derived(sidebar.collapsed && home.unread > 0);
 </script>
 
-<button type="button" class="icon-button" data-testid="sidebar-toggle" title={label} aria-label={hasUnread ? `${label}, ${language.t.chat.unreadCount(home.unread)}` : label} aria-expanded={!sidebar.collapsed} onclick={() => sidebar.toggle()}>
+<button
+  type="button"
+  class="icon-button"
+  data-testid="sidebar-toggle"
+  title={label}
+  aria-label={hasUnread ? `${label}, ${language.t.chat.unreadCount(home.unread)}` : label}
+  aria-expanded={!sidebar.collapsed}
+  onclick={() => sidebar.toggle()}
+>
   <Icon name="sidebar" size={20} />
   {#if hasUnread}<span></span>{/if}
 </button>

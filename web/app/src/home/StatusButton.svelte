@@ -21,16 +21,34 @@
 
 {#if status}
   {@const label = t.statusIs(t.statuses[status])}
-  <button type="button" class={labelled ? "button" : "icon-button"} data-testid="status" data-status={status} title={label} aria-label={label} aria-haspopup="dialog" aria-expanded={anchor !== null} onclick={(event) => (anchor = event.currentTarget)}>
+  <button
+    type="button"
+    class={labelled ? "button" : "icon-button"}
+    data-testid="status"
+    data-status={status}
+    title={label}
+    aria-label={label}
+    aria-haspopup="dialog"
+    aria-expanded={anchor !== null}
+    onclick={(event) => (anchor = event.currentTarget)}
+  >
     <StatusDot {status} />{#if labelled}{t.statuses[status]}{/if}
   </button>
 {/if}
 {#if anchor}
   <Popover {anchor} label={t.status} testid="status-menu" onclose={() => (anchor = null)}>
     {#each ["online", "idle", "dnd"] as const as value (value)}
-      <button type="button" class="line-button" data-testid="status-{value}" aria-pressed={value === status} onclick={() => set(value)}>
+      <button
+        type="button"
+        class="line-button"
+        data-testid="status-{value}"
+        aria-pressed={value === status}
+        onclick={() => set(value)}
+      >
         <StatusDot status={value} />
-        <span>{t.statuses[value]}{#if value === "dnd"}<small>{t.dndHint}</small>{/if}</span>
+        <span>
+          {t.statuses[value]}{#if value === "dnd"}<small>{t.dndHint}</small>{/if}
+        </span>
       </button>
     {/each}
   </Popover>

@@ -10,17 +10,31 @@
   const t = $derived(language.t.home);
   const waiting = $derived({
     rooms: home.conversations.some(({ kind, mentions }) => kind === "room" && mentions > 0),
-    messages: home.conversations.some(({ kind, unread, notify }) => kind !== "room" && unread > 0 && notify !== "nothing"),
+    messages: home.conversations.some(
+      ({ kind, unread, notify }) => kind !== "room" && unread > 0 && notify !== "nothing",
+    ),
     you: false,
   });
-  const tabs: { tab: Tab; icon: IconName }[] = [{ tab: "rooms", icon: "door" }, { tab: "messages", icon: "chat" }, { tab: "you", icon: "people" }];
+  const tabs: { tab: Tab; icon: IconName }[] = [
+    { tab: "rooms", icon: "door" },
+    { tab: "messages", icon: "chat" },
+    { tab: "you", icon: "people" },
+  ];
 </script>
 
 <nav aria-label={t.navigation}>
   {#each tabs as { tab, icon } (tab)}
-    <button type="button" data-testid="tab-{tab}" aria-current={home.tab === tab ? "page" : undefined} onclick={() => (home.tab = tab)}>
+    <button
+      type="button"
+      data-testid="tab-{tab}"
+      aria-current={home.tab === tab ? "page" : undefined}
+      onclick={() => (home.tab = tab)}
+    >
       <span class="icon">
-        {#if tab === "you" && home.account}<Avatar person={home.account} size="24px" />{:else}<Icon name={icon} size={24} />{/if}
+        {#if tab === "you" && home.account}<Avatar person={home.account} size="24px" />{:else}<Icon
+            name={icon}
+            size={24}
+          />{/if}
         {#if waiting[tab]}<span class="dot"></span>{/if}
       </span>
       {t[tab]}

@@ -11,7 +11,11 @@
 </script>
 
 {#if counted > 0}
-  <span class="tally" data-testid="unread-count"><span aria-hidden="true">{counted > 99 ? "99+" : counted}</span><span class="unseen">, {kind === "room" ? t.mentions(counted) : t.unread(counted)}</span></span>
+  <span class="tally" data-testid="unread-count">
+    <span aria-hidden="true">{counted > 99 ? "99+" : counted}</span><span class="unseen">
+      , {kind === "room" ? t.mentions(counted) : t.unread(counted)}
+    </span>
+  </span>
 {:else if unread > 0}
   <span class="dot" data-testid="unread-dot"><span class="unseen">, {t.unread(unread)}</span></span>
 {/if}

@@ -23,22 +23,71 @@
   const hearing = $derived(voice.deafened ? t.undeafen : t.deafen);
 </script>
 
-<section aria-label={language.t.home.talkingIn} data-testid="voice-bar" data-room={roomInfo.name} data-state={transport.connection}>
-  <button type="button" class="where" data-testid="voice-room" onclick={() => (call ? home.showCall() : home.show({ kind: "room", room: roomInfo.name }))}>
-    <span class="lamp" class:silent class:away={transport.connection === "reconnecting"}><span {@attach roster.isSpeaking(roster.self) && rings.attach(roster.self.id)}></span></span>
+<section
+  aria-label={language.t.home.talkingIn}
+  data-testid="voice-bar"
+  data-room={roomInfo.name}
+  data-state={transport.connection}
+>
+  <button
+    type="button"
+    class="where"
+    data-testid="voice-room"
+    onclick={() => (call ? home.showCall() : home.show({ kind: "room", room: roomInfo.name }))}
+  >
+    <span class="lamp" class:silent class:away={transport.connection === "reconnecting"}>
+      <span {@attach roster.isSpeaking(roster.self) && rings.attach(roster.self.id)}></span>
+    </span>
     <span class="words">
-      <span class="label cut" class:recorded={capture.recording || capture.broadcast || capture.transcribing}>{transport.connection === "reconnecting" ? language.t.tile.reconnecting : capture.recording ? `● ${language.t.recording.on}` : capture.broadcast ? `● ${language.t.broadcast.live}` : capture.transcribing ? `● ${language.t.captions.transcribing}` : voice.remote && voice.pushing ? language.t.input.remoteTalking : language.t.home.talkingIn}</span>
+      <span class="label cut" class:recorded={capture.recording || capture.broadcast || capture.transcribing}>
+        {transport.connection === "reconnecting"
+          ? language.t.tile.reconnecting
+          : capture.recording
+            ? `● ${language.t.recording.on}`
+            : capture.broadcast
+              ? `● ${language.t.broadcast.live}`
+              : capture.transcribing
+                ? `● ${language.t.captions.transcribing}`
+                : voice.remote && voice.pushing
+                  ? language.t.input.remoteTalking
+                  : language.t.home.talkingIn}
+      </span>
       <strong class="cut">{call ? call.person.name : titles.of(roomInfo.name)}</strong>
     </span>
   </button>
   <div class="controls">
-    <button type="button" class:on={!silent} data-testid="voice-mute" aria-pressed={silent} title="{label} ({shortcutFor("mute").text})" aria-label={label} onclick={() => voice.toggleMuted()}>
+    <button
+      type="button"
+      class:on={!silent}
+      data-testid="voice-mute"
+      aria-pressed={silent}
+      title="{label} ({shortcutFor('mute').text})"
+      aria-label={label}
+      onclick={() => voice.toggleMuted()}
+    >
       <Icon name={silent ? "microphone-off" : "microphone"} size={21} />
     </button>
-    <button type="button" class:off={voice.deafened} data-testid="voice-deafen" aria-pressed={voice.deafened} title={hearing} aria-label={hearing} onclick={() => voice.toggleDeafened()}>
+    <button
+      type="button"
+      class:off={voice.deafened}
+      data-testid="voice-deafen"
+      aria-pressed={voice.deafened}
+      title={hearing}
+      aria-label={hearing}
+      onclick={() => voice.toggleDeafened()}
+    >
       <Icon name={voice.deafened ? "headphones-off" : "headphones"} size={21} />
     </button>
-    <button type="button" class="leave" data-testid="voice-leave" title={leave} aria-label={leave} onclick={() => (call ? calls.hangUp() : rooms.requestLeave())}><Icon name={call ? "phone-off" : "leave"} size={21} /></button>
+    <button
+      type="button"
+      class="leave"
+      data-testid="voice-leave"
+      title={leave}
+      aria-label={leave}
+      onclick={() => (call ? calls.hangUp() : rooms.requestLeave())}
+    >
+      <Icon name={call ? "phone-off" : "leave"} size={21} />
+    </button>
   </div>
   {#if !home.inVoiceRoom && !home.callShown}<VoiceWhisperBar />{/if}
 </section>

@@ -13,7 +13,12 @@
   const t = $derived(language.t.home);
   const maxShown = 4;
   /** Busiest first. */
-  const lively = $derived([...home.rooms.values()].filter(({ participants }) => participants > 0).sort((a, b) => b.participants - a.participants || a.name.localeCompare(b.name)).slice(0, maxShown));
+  const lively = $derived(
+    [...home.rooms.values()]
+      .filter(({ participants }) => participants > 0)
+      .sort((a, b) => b.participants - a.participants || a.name.localeCompare(b.name))
+      .slice(0, maxShown),
+  );
 
   function onclick(event: MouseEvent, room: string) {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
@@ -28,8 +33,14 @@
   <p>{home.rooms.size > 0 ? t.welcomeHint : t.firstHint}</p>
   {#if home.rooms.size === 0}
     <div class="actions">
-      <button type="button" class="button primary" data-testid="first-room" onclick={openNewRoom}><Icon name="door" size={19} /> {t.newRoom}</button>
-      {#if home.isModerator}<button type="button" class="button" onclick={openPeople}><Icon name="house" size={19} /> {t.people}</button>{/if}
+      <button type="button" class="button primary" data-testid="first-room" onclick={openNewRoom}>
+        <Icon name="door" size={19} />
+        {t.newRoom}
+      </button>
+      {#if home.isModerator}<button type="button" class="button" onclick={openPeople}>
+          <Icon name="house" size={19} />
+          {t.people}
+        </button>{/if}
     </div>
   {:else if lively.length > 0}
     <section aria-labelledby="lively">
@@ -37,9 +48,26 @@
       <ul>
         {#each lively as { name, participants, people = [], recorded } (name)}
           <li>
-            <a href={pathOfRoom(name)} data-testid="lively-room" data-room={name} onclick={(event) => onclick(event, name)}>
-              <span class="words"><strong class="cut">{titles.of(name)}</strong> <span class="count">{t.inside(participants)}</span>{#if recorded}<RecordingNotice testid="lively-recorded" compact />{/if}</span>
-              <span class="faces" aria-hidden="true">{#each people.slice(0, 5) as person (person.id)}<Avatar {person} size="36px" speaking={person.speaking === true} />{/each}</span>
+            <a
+              href={pathOfRoom(name)}
+              data-testid="lively-room"
+              data-room={name}
+              onclick={(event) => onclick(event, name)}
+            >
+              <span class="words">
+                <strong class="cut">{titles.of(name)}</strong>
+                <span class="count">{t.inside(participants)}</span>{#if recorded}<RecordingNotice
+                    testid="lively-recorded"
+                    compact
+                  />{/if}
+              </span>
+              <span class="faces" aria-hidden="true">
+                {#each people.slice(0, 5) as person (person.id)}<Avatar
+                    {person}
+                    size="36px"
+                    speaking={person.speaking === true}
+                  />{/each}
+              </span>
             </a>
           </li>
         {/each}

@@ -4,7 +4,10 @@ import { en, type Dictionary } from "./en";
 export type Locale = "en" | "zh-CN";
 
 /** English is built in, as the fallback when a download fails. */
-const loaders: Record<Locale, () => Promise<Dictionary>> = { en: async () => en, "zh-CN": async () => (await import("./zh")).zh };
+const loaders: Record<Locale, () => Promise<Dictionary>> = {
+  en: async () => en,
+  "zh-CN": async () => (await import("./zh")).zh,
+};
 
 /** The first of the browser's languages that there is a dictionary for. */
 export function preferredLocale(languages: readonly string[]): Locale {
@@ -31,7 +34,9 @@ export function regional(locale: Locale, languages: readonly string[]): string {
     }
   });
   const home = own.find((other) => other.language === language) ?? own[0];
-  return new Intl.Locale(language, { ...(script && { script }), region: home?.region ?? region! }).minimize().toString();
+  return new Intl.Locale(language, { ...(script && { script }), region: home?.region ?? region! })
+    .minimize()
+    .toString();
 }
 
 /** The language that the page speaks: texts, times and lists. It follows the locale. */

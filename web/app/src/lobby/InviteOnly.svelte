@@ -20,8 +20,12 @@
   <p>{invitationExpired ? t.lobby.ranOut : server ? t.lobby.signInOrOpen : t.lobby.uninvited}</p>
   {#if server}
     <div>
-      <button type="button" class="button primary" data-testid="open-sign-in" onclick={openSignIn}>{t.account.signIn}</button>
-      {#if maySignUp}<button type="button" class="button" data-testid="open-sign-up" onclick={openSignUp}>{t.account.signUp}</button>{/if}
+      <button type="button" class="button primary" data-testid="open-sign-in" onclick={openSignIn}>
+        {t.account.signIn}
+      </button>
+      {#if maySignUp}<button type="button" class="button" data-testid="open-sign-up" onclick={openSignUp}>
+          {t.account.signUp}
+        </button>{/if}
     </div>
     <p class="small">{t.lobby.uninvited}</p>
   {/if}

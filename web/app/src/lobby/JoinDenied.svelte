@@ -19,7 +19,9 @@
 
 <section role="status" data-testid="lobby-refused" data-reason={refusal}>
   <h2>{t.ended[refusal].title}</h2>
-  <p>{t.ended[refusal].text(room)}{#if temporary}{" "}{t.lobby.keepsLooking}{/if}</p>
+  <p>
+    {t.ended[refusal].text(room)}{#if temporary}{" "}{t.lobby.keepsLooking}{/if}
+  </p>
   {#if refusal === "forbidden" && accounts}
     <button type="button" class="button" data-testid="refused-sign-in" onclick={openSignIn}>{t.account.signIn}</button>
   {/if}

@@ -40,7 +40,9 @@
   const denial = $derived(preJoin.keyProblem ?? preJoin.denial);
   const denied = $derived(denial !== undefined && denial !== "locked");
   const recorded = $derived(preJoin.selected?.recorded === true && isSameRoom(preJoin.selected.room, name));
-  const broadcast = $derived(preJoin.selected && isSameRoom(preJoin.selected.room, name) ? preJoin.selected.broadcast : undefined);
+  const broadcast = $derived(
+    preJoin.selected && isSameRoom(preJoin.selected.room, name) ? preJoin.selected.broadcast : undefined,
+  );
   let notice = $state<HTMLElement>();
   const transcribing = $derived(preJoin.selected?.transcribing && isSameRoom(preJoin.selected.room, name));
   let broadcastNotice = $state<HTMLElement>();
@@ -113,7 +115,14 @@
 <div class="lobby" class:closed={preJoin.closed}>
   <header>
     <span class="brand"><Logo size={30} /> <span class="cut">{preJoin.server?.name || "Hubbub"}</span></span>
-    {#if !page.claims?.name && !preJoin.closed}<button type="button" class="button quiet" data-testid="open-sign-in" onclick={openSignIn}>{t.account.signIn}</button>{/if}
+    {#if !page.claims?.name && !preJoin.closed}<button
+        type="button"
+        class="button quiet"
+        data-testid="open-sign-in"
+        onclick={openSignIn}
+      >
+        {t.account.signIn}
+      </button>{/if}
     <button
       type="button"
       class="button quiet"
@@ -126,7 +135,13 @@
     </button>
   </header>
 
-  <div class="doorway"><Doorway name={preJoin.closed ? "" : page.name} dark={preJoin.closed} level={microphone.track ? () => microphone.level : undefined} /></div>
+  <div class="doorway">
+    <Doorway
+      name={preJoin.closed ? "" : page.name}
+      dark={preJoin.closed}
+      level={microphone.track ? () => microphone.level : undefined}
+    />
+  </div>
 
   {#if preJoin.closed}
     <main><InviteOnly server={preJoin.server} invitationExpired={preJoin.invitationExpired} /></main>
@@ -142,7 +157,9 @@
               <p class="tagline">{(single && preJoin.selected?.topic) || t.app.tagline}</p>
             {/if}
           </div>
-          {#if preJoin.invitationExpired}<p class="note" role="status" data-testid="lobby-ran-out">{t.lobby.ranOutOpen}</p>{/if}
+          {#if preJoin.invitationExpired}<p class="note" role="status" data-testid="lobby-ran-out">
+              {t.lobby.ranOutOpen}
+            </p>{/if}
           {#if rooms.tabs.has(name)}<OtherTabNotice />{/if}
           {#if page.claims?.name}
             <p class="given" data-testid="lobby-given-name">{t.lobby.comeInAs(page.claims.name)}</p>
@@ -188,10 +205,16 @@
 
         <div class="go">
           {#if recorded}<div bind:this={notice}><RecordingNotice testid="lobby-recorded" /></div>{/if}
-          {#if broadcast}<div bind:this={broadcastNotice}><BroadcastNotice status={broadcast} testid="lobby-broadcast" /></div>{/if}
+          {#if broadcast}<div bind:this={broadcastNotice}>
+              <BroadcastNotice status={broadcast} testid="lobby-broadcast" />
+            </div>{/if}
           {#if transcribing}<TranscribingNotice testid="lobby-transcribing" />{/if}
           {#if single && preJoin.key !== undefined && !denial}<EncryptionNotice />{/if}
-          {#if denial}<JoinDenied refusal={denial} room={titles.of(name)} accounts={preJoin.server !== undefined} />{/if}
+          {#if denial}<JoinDenied
+              refusal={denial}
+              room={titles.of(name)}
+              accounts={preJoin.server !== undefined}
+            />{/if}
           {#if rooms.error}
             <p class="error" role="alert" data-testid="lobby-error"><Icon name="alert" size={18} /> {rooms.error}</p>
           {/if}
@@ -202,7 +225,14 @@
       </form>
 
       <div class="more">
-        {#if single && !fixed}<button type="button" class="button quiet other" data-testid="lobby-other" onclick={() => rooms.goHome()}>{t.ended.otherRoom}</button>{/if}
+        {#if single && !fixed}<button
+            type="button"
+            class="button quiet other"
+            data-testid="lobby-other"
+            onclick={() => rooms.goHome()}
+          >
+            {t.ended.otherRoom}
+          </button>{/if}
         <!-- A user who accepts calls stays reachable here too. -->
         {#if !single || preferences.reachable}<PeopleOnline onvisit={(room) => (rooms.name = room)} />{/if}
       </div>
@@ -214,7 +244,10 @@
   /* Two columns, preview and form, so that neither needs scrolling on a laptop. */
   .lobby {
     display: grid;
-    grid-template: "header header" auto "doorway words" minmax(240px, auto) "sound go" auto "sound more" 1fr / minmax(0, 1fr) minmax(0, 1fr);
+    grid-template: "header header" auto "doorway words" minmax(240px, auto) "sound go" auto "sound more" 1fr / minmax(
+        0,
+        1fr
+      ) minmax(0, 1fr);
     gap: 0 64px;
     min-height: 100dvh;
     max-width: 1080px;

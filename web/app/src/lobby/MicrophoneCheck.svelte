@@ -57,7 +57,13 @@
         {#if microphone.heard}<Icon name="check" size={18} />{/if}
         {microphone.heard ? t.heard : silent ? t.silent : t.quiet}
       </p>
-      <button type="button" class="button quiet" data-testid="lobby-echo" onclick={listenToSelf} disabled={phase !== "idle"}>
+      <button
+        type="button"
+        class="button quiet"
+        data-testid="lobby-echo"
+        onclick={listenToSelf}
+        disabled={phase !== "idle"}
+      >
         <Icon name={phase === "recording" ? "microphone" : "ear"} size={18} />
         {phase === "recording" ? t.echoRecording : phase === "playing" ? t.echoPlaying : t.echo}
       </button>
@@ -72,7 +78,13 @@
   </section>
 {:else}
   <div class="ask">
-    <button type="button" class="button" data-testid="lobby-check" onclick={() => open(preferences.microphone)} disabled={microphone.opening}>
+    <button
+      type="button"
+      class="button"
+      data-testid="lobby-check"
+      onclick={() => open(preferences.microphone)}
+      disabled={microphone.opening}
+    >
       <Icon name="microphone" size={18} />
       {t.check}
     </button>

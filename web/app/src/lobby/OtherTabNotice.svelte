@@ -9,7 +9,15 @@
 
 <section role="status" data-testid="elsewhere">
   <p>{t.elsewhere}</p>
-  <button type="button" class="button" data-testid="take-over" onclick={() => rooms.takeOver()} disabled={rooms.joining}>{t.takeOver}</button>
+  <button
+    type="button"
+    class="button"
+    data-testid="take-over"
+    onclick={() => rooms.takeOver()}
+    disabled={rooms.joining}
+  >
+    {t.takeOver}
+  </button>
 </section>
 
 <style>

@@ -73,7 +73,14 @@
 <section data-testid="people-online" aria-labelledby="people-online">
   <h2 id="people-online">{t.title}</h2>
   <label class="switch">
-    <input type="checkbox" role="switch" data-testid="reachable" bind:checked={preferences.reachable} {onchange} aria-describedby="reachable-hint" />
+    <input
+      type="checkbox"
+      role="switch"
+      data-testid="reachable"
+      bind:checked={preferences.reachable}
+      {onchange}
+      aria-describedby="reachable-hint"
+    />
     <span>{t.reachable}</span>
   </label>
   <p class="hint" id="reachable-hint">{t.hint}</p>
@@ -86,7 +93,14 @@
               <Avatar {person} size="36px" />
               <span class="who">
                 <span class="name" title={person.name}>{person.name}</span>
-                {#if person.room}<button type="button" class="where" data-testid="online-room" onclick={() => onvisit(person.room!)}>{t.inRoom(titles.of(person.room))}</button>{/if}
+                {#if person.room}<button
+                    type="button"
+                    class="where"
+                    data-testid="online-room"
+                    onclick={() => onvisit(person.room!)}
+                  >
+                    {t.inRoom(titles.of(person.room))}
+                  </button>{/if}
               </span>
               <button
                 type="button"
@@ -96,7 +110,8 @@
                 disabled={calls.busy}
                 onclick={() => calls.place({ id: person.id, name: person.name })}
               >
-                <Icon name="phone" size={18} /> {language.t.call.call}
+                <Icon name="phone" size={18} />
+                {language.t.call.call}
               </button>
               <button
                 type="button"
@@ -114,7 +129,9 @@
         </ul>
         {#if others.length > maxShown}<p class="hint">{t.more(others.length - maxShown)}</p>{/if}
       {:else}
-        <p class="nobody" role="status">{name === "" ? t.nameFirst : problem ? t[problem] : people ? t.nobody : t.connecting}</p>
+        <p class="nobody" role="status">
+          {name === "" ? t.nameFirst : problem ? t[problem] : people ? t.nobody : t.connecting}
+        </p>
       {/if}
     </div>
   {/if}

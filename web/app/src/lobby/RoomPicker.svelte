@@ -54,7 +54,9 @@
 
   async function copyLink() {
     const { key, selected } = preJoin;
-    const done = await copy(location.origin + pathOfRoom(key === undefined ? (selected?.room ?? name) : name) + linkFragment({ key }));
+    const done = await copy(
+      location.origin + pathOfRoom(key === undefined ? (selected?.room ?? name) : name) + linkFragment({ key }),
+    );
     toasts.show(done ? t.lobby.copied : t.lobby.copyFailed);
   }
 </script>
@@ -64,14 +66,23 @@
     <legend class="label">{t.lobby.rooms}</legend>
     {#each listed as door (door.room)}
       <label>
-        <input type="radio" name={group} checked={chosen === door} onchange={() => choose(door.room)} data-testid="lobby-lively" data-room={door.room} />
+        <input
+          type="radio"
+          name={group}
+          checked={chosen === door}
+          onchange={() => choose(door.room)}
+          data-testid="lobby-lively"
+          data-room={door.room}
+        />
         <span class="words">
           <strong class="cut">{door.title ?? door.room}</strong>
           <span class="cut">{describeParticipants(door, language)}</span>
           {#if door.recorded}<RecordingNotice testid="lively-recorded" compact />{/if}
           {#if door.broadcast}<BroadcastNotice status={door.broadcast} testid="lively-broadcast" compact />{/if}
         </span>
-        <span class="faces" aria-hidden="true">{#each door.people.slice(0, maxAvatars) as person (person.id)}<Avatar {person} size="30px" />{/each}</span>
+        <span class="faces" aria-hidden="true">
+          {#each door.people.slice(0, maxAvatars) as person (person.id)}<Avatar {person} size="30px" />{/each}
+        </span>
       </label>
     {/each}
     <label>
@@ -101,18 +112,38 @@
         required
       />
       <div class="tools">
-        <button type="button" class="icon-button" data-testid="lobby-suggest" title={t.lobby.suggest} aria-label={t.lobby.suggest} onclick={suggest}>
+        <button
+          type="button"
+          class="icon-button"
+          data-testid="lobby-suggest"
+          title={t.lobby.suggest}
+          aria-label={t.lobby.suggest}
+          onclick={suggest}
+        >
           <Icon name="shuffle" size={20} />
         </button>
         <!-- A link is useless where everyone needs their own token. -->
         {#if !page.claims && !preJoin.denial}
-          <button type="button" class="icon-button" data-testid="lobby-copy" title={t.lobby.copy} aria-label={t.lobby.copy} onclick={copyLink}>
+          <button
+            type="button"
+            class="icon-button"
+            data-testid="lobby-copy"
+            title={t.lobby.copy}
+            aria-label={t.lobby.copy}
+            onclick={copyLink}
+          >
             <Icon name="link" size={20} />
           </button>
         {/if}
       </div>
     </div>
-    <p class="hint" id="room-hint" data-testid={inside ? "lobby-inside" : undefined}>{inside ? describeParticipants(inside, language) : page.claims || preJoin.key !== undefined ? "" : t.lobby.roomHint}</p>
+    <p class="hint" id="room-hint" data-testid={inside ? "lobby-inside" : undefined}>
+      {inside
+        ? describeParticipants(inside, language)
+        : page.claims || preJoin.key !== undefined
+          ? ""
+          : t.lobby.roomHint}
+    </p>
     <EncryptionSwitch bind:checked={() => preJoin.key !== undefined, setEncrypted} />
   </div>
 {/if}

@@ -1,4 +1,13 @@
-import { canEncrypt, HubbubError, isRoomKey, lookAround, lookAt, lookInside, type Door, type Home } from "@hubbub/client";
+import {
+  canEncrypt,
+  HubbubError,
+  isRoomKey,
+  lookAround,
+  lookAt,
+  lookInside,
+  type Door,
+  type Home,
+} from "@hubbub/client";
 import type { Page } from "../state/app/page.svelte";
 import type { KeyProblem } from "../state/room/navigation.svelte";
 import type { Rooms } from "../state/room/rooms.svelte";
@@ -107,9 +116,13 @@ export class PreJoin {
     // A link to a specific room needs no list.
     if (this.closed || this.#rooms.invited || this.#page.claims?.room) return;
     const token = this.#token;
-    const [rooms, shared] = await Promise.all([lookAround(token).catch(() => []), lookInside(defaultRoom, token).catch(() => undefined)]);
+    const [rooms, shared] = await Promise.all([
+      lookAround(token).catch(() => []),
+      lookInside(defaultRoom, token).catch(() => undefined),
+    ]);
     // The list has only persistent rooms, and the default room may be ephemeral.
-    const unlisted = shared && shared.participants > 0 && !rooms.some(({ room }) => room === shared.room) ? [shared] : [];
+    const unlisted =
+      shared && shared.participants > 0 && !rooms.some(({ room }) => room === shared.room) ? [shared] : [];
     this.#page.titles.update(rooms);
     this.activeRooms = [...rooms, ...unlisted].sort((a, b) => b.participants - a.participants);
     const [fullest] = this.activeRooms;

@@ -11,8 +11,18 @@
   <aside aria-labelledby="notifications-offer" data-testid="notifications-offer">
     <p id="notifications-offer">{t.offer}</p>
     <div>
-      <button type="button" class="button" data-testid="notifications-yes" disabled={notifications.working} onclick={() => notifications.turnOn()}>{t.yes}</button>
-      <button type="button" class="button quiet" data-testid="notifications-no" onclick={() => notifications.decline()}>{t.no}</button>
+      <button
+        type="button"
+        class="button"
+        data-testid="notifications-yes"
+        disabled={notifications.working}
+        onclick={() => notifications.turnOn()}
+      >
+        {t.yes}
+      </button>
+      <button type="button" class="button quiet" data-testid="notifications-no" onclick={() => notifications.decline()}>
+        {t.no}
+      </button>
     </div>
   </aside>
 {/if}

@@ -15,7 +15,15 @@
 </script>
 
 {#if conversation}
-  <button type="button" class="icon-button" data-testid="room-notify" title={t.notify} aria-label={t.notify} aria-haspopup="dialog" onclick={(event) => (anchor = event.currentTarget)}>
+  <button
+    type="button"
+    class="icon-button"
+    data-testid="room-notify"
+    title={t.notify}
+    aria-label={t.notify}
+    aria-haspopup="dialog"
+    onclick={(event) => (anchor = event.currentTarget)}
+  >
     <Icon name={conversation.notify === "nothing" ? "bell-off" : "bell"} />
   </button>
   {#if anchor}
@@ -23,7 +31,10 @@
       <Segments
         legend={t.notify}
         testid="notify"
-        bind:value={() => conversation.notify, (notify) => void page.attempt(connection.client!.conversations.change(conversation.id, { notify }))}
+        bind:value={
+          () => conversation.notify,
+          (notify) => void page.attempt(connection.client!.conversations.change(conversation.id, { notify }))
+        }
         choices={[
           { value: "all", label: t.notifyAll },
           { value: "mentions", label: t.notifyMentions },

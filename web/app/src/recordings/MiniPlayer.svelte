@@ -11,7 +11,9 @@
   const connection = useConnection();
   const playback = usePlayback();
   const t = $derived(language.t);
-  const talk = $derived(playback.current && !playback.shown.has(playback.current.id) ? playback.current.talk : undefined);
+  const talk = $derived(
+    playback.current && !playback.shown.has(playback.current.id) ? playback.current.talk : undefined,
+  );
 
   $effect(() => {
     if (calls.busy || calls.incoming.length > 0) untrack(() => playback.stop());
@@ -28,7 +30,11 @@
     const { id, timeline, seq } = current;
     const listed = conversations.get(timeline.id) !== undefined;
     const check = () => {
-      if (timeline.posts.some((post) => post.seq === seq && post.deleted) || (listed && !conversations.get(timeline.id))) playback.forget((played) => played.id === id);
+      if (
+        timeline.posts.some((post) => post.seq === seq && post.deleted) ||
+        (listed && !conversations.get(timeline.id))
+      )
+        playback.forget((played) => played.id === id);
     };
     const stops = [timeline.on("posts", check), conversations.on("list", check)];
     return () => stops.forEach((stop) => stop());
@@ -38,13 +44,32 @@
 {#if talk && talk.time < talk.length}
   {@const label = talk.playing ? t.files.pause : t.files.play}
   <section aria-label={t.recording.player} data-testid="recording-player">
-    <button type="button" class="play" data-testid="recording-player-toggle" data-playing={talk.playing} title={label} aria-label={label} onclick={() => (talk.playing ? talk.pause() : talk.play())}><Icon name={talk.playing ? "pause" : "play"} size={18} /></button>
+    <button
+      type="button"
+      class="play"
+      data-testid="recording-player-toggle"
+      data-playing={talk.playing}
+      title={label}
+      aria-label={label}
+      onclick={() => (talk.playing ? talk.pause() : talk.play())}
+    >
+      <Icon name={talk.playing ? "pause" : "play"} size={18} />
+    </button>
     <span class="words">
       <strong>{t.recording.title}</strong>
       {#if talk.broken}<span role="alert">{t.recording.failed}</span>
       {:else}<span>{duration(talk.time * 1000)} / {duration(talk.length * 1000)}</span>{/if}
     </span>
-    <button type="button" class="icon-button" data-testid="recording-player-close" title={t.app.close} aria-label={t.app.close} onclick={() => playback.stop()}><Icon name="close" size={18} /></button>
+    <button
+      type="button"
+      class="icon-button"
+      data-testid="recording-player-close"
+      title={t.app.close}
+      aria-label={t.app.close}
+      onclick={() => playback.stop()}
+    >
+      <Icon name="close" size={18} />
+    </button>
   </section>
 {/if}
 
@@ -62,7 +87,9 @@
     padding: 4px 4px 4px 8px;
     border-radius: 26px;
     background: var(--raised);
-    box-shadow: inset 0 0 0 1px var(--line), var(--shadow);
+    box-shadow:
+      inset 0 0 0 1px var(--line),
+      var(--shadow);
   }
   .play {
     display: grid;

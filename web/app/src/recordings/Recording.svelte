@@ -38,7 +38,11 @@
     if (talk) return;
     await files.recordingTracks(file).then(
       ({ turns, urls }) => {
-        talk = new MultitrackPlayer(about.duration, turns, urls.map((url, i) => ({ url, size: about.speakers[i]!.sound.size })));
+        talk = new MultitrackPlayer(
+          about.duration,
+          turns,
+          urls.map((url, i) => ({ url, size: about.speakers[i]!.sound.size })),
+        );
         talk.speaker = () => preferences.speaker;
       },
       () => (failed = true),
@@ -85,36 +89,126 @@
   <header>
     <Icon name="record" size={18} />
     <strong>{t.title}</strong>
-    <span class="time" data-testid="recorded-time">{talk && (talk.playing || talk.time > 0) ? `${clock(talk.time)} / ` : ""}{duration(about.duration)}</span>
-    <a class="icon-button" href={files.mixUrl(file) || undefined} download data-testid="download-recording" title={t.download} aria-label={t.download}><Icon name="download" size={20} /></a>
+    <span class="time" data-testid="recorded-time">
+      {talk && (talk.playing || talk.time > 0) ? `${clock(talk.time)} / ` : ""}{duration(about.duration)}
+    </span>
+    <a
+      class="icon-button"
+      href={files.mixUrl(file) || undefined}
+      download
+      data-testid="download-recording"
+      title={t.download}
+      aria-label={t.download}
+    >
+      <Icon name="download" size={20} />
+    </a>
   </header>
   {#if about.speakers.length === 0}<p>{t.nobody}</p>
   {:else}
     <ul>
       {#each about.speakers as speaker, i (i)}
         <li class:unheard={talk?.solo !== undefined && talk.solo !== i} style:--hue={hueOf(speaker.user.id)}>
-          <button type="button" class="name cut" aria-pressed={talk?.solo === i} title={talk?.solo === i ? t.everyone : t.only(names[i]!)} aria-label={t.only(names[i]!)} data-testid="only" disabled={!talk} onclick={() => talk?.toggleSolo(i)}>{names[i]}</button>
+          <button
+            type="button"
+            class="name cut"
+            aria-pressed={talk?.solo === i}
+            title={talk?.solo === i ? t.everyone : t.only(names[i]!)}
+            aria-label={t.only(names[i]!)}
+            data-testid="only"
+            disabled={!talk}
+            onclick={() => talk?.toggleSolo(i)}
+          >
+            {names[i]}
+          </button>
           <svg viewBox="0 0 {about.duration} 10" preserveAspectRatio="none" aria-hidden="true">
-            {#each talk?.turns[i] ?? [] as [from, to] (from)}<rect x={from} width={Math.max(to - from, about.duration / 300)} height="10" />{/each}
+            {#each talk?.turns[i] ?? [] as [from, to] (from)}<rect
+                x={from}
+                width={Math.max(to - from, about.duration / 300)}
+                height="10"
+              />{/each}
           </svg>
-          <a href={files.speakerUrl(file, i) || undefined} download title={t.downloadOf(names[i]!)} aria-label={t.downloadOf(names[i]!)} data-testid="download-speaker"><Icon name="download" size={16} /></a>
+          <a
+            href={files.speakerUrl(file, i) || undefined}
+            download
+            title={t.downloadOf(names[i]!)}
+            aria-label={t.downloadOf(names[i]!)}
+            data-testid="download-speaker"
+          >
+            <Icon name="download" size={16} />
+          </a>
         </li>
       {/each}
       <li class="over">
         <span class="head" style:left="{part * 100}%"></span>
-        <input type="range" min="0" max="1000" step="any" value={part * 1000} disabled={!talk} aria-label={language.t.files.seek} aria-valuetext={language.t.files.heard(clock(talk?.time ?? 0), duration(about.duration))} data-testid="seek-recording" oninput={(event) => talk?.seek((Number(event.currentTarget.value) / 1000) * talk.length)} {onkeydown} />
+        <input
+          type="range"
+          min="0"
+          max="1000"
+          step="any"
+          value={part * 1000}
+          disabled={!talk}
+          aria-label={language.t.files.seek}
+          aria-valuetext={language.t.files.heard(clock(talk?.time ?? 0), duration(about.duration))}
+          data-testid="seek-recording"
+          oninput={(event) => talk?.seek((Number(event.currentTarget.value) / 1000) * talk.length)}
+          {onkeydown}
+        />
       </li>
     </ul>
     <div class="controls">
-      <button type="button" class="play" data-testid="play-recording" data-playing={talk?.playing ?? false} disabled={!talk} title={talk?.playing ? language.t.files.pause : language.t.files.play} aria-label={talk?.playing ? language.t.files.pause : language.t.files.play} onclick={toggle}><Icon name={talk?.playing ? "pause" : "play"} size={20} /></button>
-      <button type="button" class="pill" data-testid="recording-rate" disabled={!talk} aria-label={language.t.files.rate(talk?.rate ?? 1)} title={language.t.files.rate(talk?.rate ?? 1)} onclick={() => talk?.changeRate()}>{talk?.rate ?? 1}×</button>
-      <button type="button" class="pill" class:chosen={talk?.skipSilence} data-testid="skip-silence" aria-pressed={talk?.skipSilence ?? true} disabled={!talk} onclick={() => talk && (talk.skipSilence = !talk.skipSilence)}>{t.skip}</button>
+      <button
+        type="button"
+        class="play"
+        data-testid="play-recording"
+        data-playing={talk?.playing ?? false}
+        disabled={!talk}
+        title={talk?.playing ? language.t.files.pause : language.t.files.play}
+        aria-label={talk?.playing ? language.t.files.pause : language.t.files.play}
+        onclick={toggle}
+      >
+        <Icon name={talk?.playing ? "pause" : "play"} size={20} />
+      </button>
+      <button
+        type="button"
+        class="pill"
+        data-testid="recording-rate"
+        disabled={!talk}
+        aria-label={language.t.files.rate(talk?.rate ?? 1)}
+        title={language.t.files.rate(talk?.rate ?? 1)}
+        onclick={() => talk?.changeRate()}
+      >
+        {talk?.rate ?? 1}×
+      </button>
+      <button
+        type="button"
+        class="pill"
+        class:chosen={talk?.skipSilence}
+        data-testid="skip-silence"
+        aria-pressed={talk?.skipSilence ?? true}
+        disabled={!talk}
+        onclick={() => talk && (talk.skipSilence = !talk.skipSilence)}
+      >
+        {t.skip}
+      </button>
       {#if about.transcript === "ready" || about.transcript === "failed"}
-        <button type="button" class="pill" class:chosen={reading} data-testid="show-transcript" aria-expanded={reading} onclick={() => (reading = !reading)}>{language.t.captions.transcript.title}</button>
+        <button
+          type="button"
+          class="pill"
+          class:chosen={reading}
+          data-testid="show-transcript"
+          aria-expanded={reading}
+          onclick={() => (reading = !reading)}
+        >
+          {language.t.captions.transcript.title}
+        </button>
       {/if}
-      {#if talk?.playing}<span class="now cut">{talk.speaking.length > 0 ? t.speaking(language.list(talk.speaking.map((i) => names[i]!))) : "\u00a0"}</span>{/if}
+      {#if talk?.playing}<span class="now cut">
+          {talk.speaking.length > 0 ? t.speaking(language.list(talk.speaking.map((i) => names[i]!))) : "\u00a0"}
+        </span>{/if}
     </div>
-    {#if about.transcript && about.transcript !== "ready"}<p data-testid="transcript-state">{language.t.captions.transcript[about.transcript]}</p>{/if}
+    {#if about.transcript && about.transcript !== "ready"}<p data-testid="transcript-state">
+        {language.t.captions.transcript[about.transcript]}
+      </p>{/if}
     {#if reading}
       {#await import("./Transcript.svelte") then { default: Transcript }}
         <Transcript {file} {about} {files} time={talk?.time ?? 0} onseek={playFrom} />
@@ -122,8 +216,20 @@
         <p role="alert">{language.t.captions.transcript.loadFailed}</p>
       {/await}
     {/if}
-    <p><a class="tracks" href={files.url(file, "download") || undefined} download={file.name} title={t.downloadAll} data-testid="download-tracks">{t.tracks}</a></p>
-    {#if failed}<p role="alert">{t.failed} <button type="button" class="again" onclick={load}>{language.t.app.retry}</button></p>
+    <p>
+      <a
+        class="tracks"
+        href={files.url(file, "download") || undefined}
+        download={file.name}
+        title={t.downloadAll}
+        data-testid="download-tracks"
+      >
+        {t.tracks}
+      </a>
+    </p>
+    {#if failed}<p role="alert">
+        {t.failed} <button type="button" class="again" onclick={load}>{language.t.app.retry}</button>
+      </p>
     {:else if talk?.broken}<p role="alert">{t.unplayable}</p>{/if}
   {/if}
   {#if t.end[about.end]}<p>{t.end[about.end]}</p>{/if}

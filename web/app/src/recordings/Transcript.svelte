@@ -30,20 +30,29 @@
 
   function load() {
     failed = false;
-    files.transcriptOf(file).then((loaded) => (lines = loaded), () => (failed = true));
+    files.transcriptOf(file).then(
+      (loaded) => (lines = loaded),
+      () => (failed = true),
+    );
   }
   $effect(() => untrack(load));
   $effect(() => {
     const line = list?.children[current];
     // Not scrollIntoView, which would move the chat too.
-    if (line instanceof HTMLElement && performance.now() - browsedAt > browsing) list?.scrollTo({ top: line.offsetTop - list.clientHeight / 3 });
+    if (line instanceof HTMLElement && performance.now() - browsedAt > browsing)
+      list?.scrollTo({ top: line.offsetTop - list.clientHeight / 3 });
   });
   const browse = () => (browsedAt = performance.now());
 
   /** The list is one tab stop, and the arrow keys move within it. */
   function onkeydown(event: KeyboardEvent & { currentTarget: HTMLElement }) {
     const item = event.currentTarget.parentElement;
-    const next = { ArrowUp: item?.previousElementSibling, ArrowDown: item?.nextElementSibling, Home: list?.firstElementChild, End: list?.lastElementChild }[event.key];
+    const next = {
+      ArrowUp: item?.previousElementSibling,
+      ArrowDown: item?.nextElementSibling,
+      Home: list?.firstElementChild,
+      End: list?.lastElementChild,
+    }[event.key];
     if (next === undefined) return;
     event.preventDefault();
     event.stopPropagation();
@@ -52,14 +61,23 @@
   }
 </script>
 
-{#if failed}<p role="alert">{t.loadFailed} <button type="button" class="again" onclick={load}>{language.t.app.retry}</button></p>
+{#if failed}<p role="alert">
+    {t.loadFailed} <button type="button" class="again" onclick={load}>{language.t.app.retry}</button>
+  </p>
 {:else if lines?.length === 0}<p>{t.empty}</p>
 {:else if lines}
   <ol bind:this={list} aria-label={t.title} data-testid="transcript" onwheel={browse} ontouchmove={browse}>
     {#each lines as { speaker, start, text }, i (i)}
       {@const { id, name } = about.speakers[speaker]!.user}
       <li>
-        <button type="button" data-testid="transcript-line" aria-current={i === current} tabindex={i === Math.max(current, 0) ? 0 : -1} onclick={() => onseek(start / 1000)} {onkeydown}>
+        <button
+          type="button"
+          data-testid="transcript-line"
+          aria-current={i === current}
+          tabindex={i === Math.max(current, 0) ? 0 : -1}
+          onclick={() => onseek(start / 1000)}
+          {onkeydown}
+        >
           <time>{duration(start)}</time>
           <span><bdi class="name" style:--hue={hueOf(id)}>{name}</bdi> <bdi>{text}</bdi></span>
         </button>

@@ -33,7 +33,8 @@ export function decoderFor(url: string, size: number): Decode {
         const { channelData, samplesDecoded } = decoder.decodeFrames([...packets]);
         const end = Math.min(last, start + samplesDecoded);
         channelData.forEach((samples, channel) => {
-          for (let i = Math.max(first, start); i < end; i++) pcm[(i - first) * channels + channel] = Math.max(-1, Math.min(1, samples[i - start]!)) * 0x7fff;
+          for (let i = Math.max(first, start); i < end; i++)
+            pcm[(i - first) * channels + channel] = Math.max(-1, Math.min(1, samples[i - start]!)) * 0x7fff;
         });
       }
     } finally {

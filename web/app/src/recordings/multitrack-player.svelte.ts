@@ -114,7 +114,9 @@ export class MultitrackPlayer {
   /** The start of the next audible turn, in seconds. */
   #next(): number {
     const now = this.time * 1000;
-    const coming = this.turns.flatMap((turns, i) => (this.#isAudible(i) ? (turns.find(([from]) => from > now)?.[0] ?? []) : []));
+    const coming = this.turns.flatMap((turns, i) =>
+      this.#isAudible(i) ? (turns.find(([from]) => from > now)?.[0] ?? []) : [],
+    );
     return coming.length > 0 ? Math.min(...coming) / 1000 : this.length;
   }
 

@@ -21,8 +21,10 @@ const blockSize = 1 << 16;
 /** Within this many samples, read sequentially instead of bisecting. */
 const near = 5 * 48_000;
 
-const isPage = (bytes: Uint8Array, at: number) => at + headerSize <= bytes.length && capturePattern.every((byte, i) => bytes[at + i] === byte);
-const granuleOf = (bytes: Uint8Array, at: number) => Number(new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(at + 6, true));
+const isPage = (bytes: Uint8Array, at: number) =>
+  at + headerSize <= bytes.length && capturePattern.every((byte, i) => bytes[at + i] === byte);
+const granuleOf = (bytes: Uint8Array, at: number) =>
+  Number(new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(at + 6, true));
 
 /** A track of a recording, read from any position without loading what is before it. */
 export class OggFile {

@@ -47,7 +47,8 @@ export class Track {
       else this.#useDecoder();
     };
     audio.ontimeupdate = () => {
-      if (this.#hasNextSegment && audio.currentTime > segmentLength - prefetch) void this.#wave(this.#segment + 1).catch(() => {}); // reported when it is needed
+      if (this.#hasNextSegment && audio.currentTime > segmentLength - prefetch)
+        void this.#wave(this.#segment + 1).catch(() => {}); // reported when it is needed
     };
     audio.onended = () => {
       if (this.#hasNextSegment) this.seek((this.#segment + 1) * segmentLength);

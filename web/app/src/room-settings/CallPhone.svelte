@@ -28,14 +28,30 @@
 
   async function call(event: SubmitEvent) {
     event.preventDefault();
-    if (await attempt.run(() => phone.call(room, number), { invalid: t.invalid, forbidden: t.notAllowed(allowed), conflict: t.noLine })) number = "";
+    if (
+      await attempt.run(() => phone.call(room, number), {
+        invalid: t.invalid,
+        forbidden: t.notAllowed(allowed),
+        conflict: t.noLine,
+      })
+    )
+      number = "";
   }
 </script>
 
 <form class="field" onsubmit={call}>
   <label for="{id}-number">{t.number}</label>
   <div class="row">
-    <input id="{id}-number" class="input" type="tel" autocomplete="off" required aria-describedby="{id}-prefixes" data-testid="phone-number" bind:value={number} />
+    <input
+      id="{id}-number"
+      class="input"
+      type="tel"
+      autocomplete="off"
+      required
+      aria-describedby="{id}-prefixes"
+      data-testid="phone-number"
+      bind:value={number}
+    />
     <button class="button" data-testid="phone-call"><Icon name="phone" size={18} /> {t.call}</button>
   </div>
   <p id="{id}-prefixes">{t.prefixes(allowed)}</p>
@@ -45,7 +61,14 @@
     <div class="row" data-testid="phone-status">
       <span><strong>{placed.number}</strong> {placed.reason ? t.reason[placed.reason] : t.state[placed.state]}</span>
       {#if placed.state !== "ended"}
-        <button type="button" class="button quiet" aria-label={t.hangUpOn(placed.number)} onclick={() => attempt.run(() => phone.cancel(placed.id), { not_found: t.state.ended })}>{t.hangUp}</button>
+        <button
+          type="button"
+          class="button quiet"
+          aria-label={t.hangUpOn(placed.number)}
+          onclick={() => attempt.run(() => phone.cancel(placed.id), { not_found: t.state.ended })}
+        >
+          {t.hangUp}
+        </button>
       {/if}
     </div>
   {/each}

@@ -29,7 +29,8 @@
       dialIn = await phone.dialIn(room);
     } catch (error) {
       // Those who may not invite see nothing.
-      if (!(error instanceof HubbubError && error.reason === "forbidden")) attempt.problem = errorMessage(error, language.t.account.problem);
+      if (!(error instanceof HubbubError && error.reason === "forbidden"))
+        attempt.problem = errorMessage(error, language.t.account.problem);
     }
   });
 
@@ -48,7 +49,14 @@
     {#if dialIn.host}
       <div>
         <label class="check">
-          <input type="checkbox" role="switch" data-testid="dial-in-switch" aria-describedby="{id}-hint" checked={pin !== undefined} onchange={(event) => toggle(event.currentTarget)} />
+          <input
+            type="checkbox"
+            role="switch"
+            data-testid="dial-in-switch"
+            aria-describedby="{id}-hint"
+            checked={pin !== undefined}
+            onchange={(event) => toggle(event.currentTarget)}
+          />
           {t.title}
         </label>
         <p id="{id}-hint">{t.hint}</p>
@@ -59,13 +67,23 @@
     {#if pin}
       <dl>
         <dt>{t.dial}</dt>
-        {#each dialIn.numbers as number, i (i)}<dd><a href={dialLink(number)}>{number}</a></dd>{:else}<dd class="unknown">{t.noNumber}</dd>{/each}
+        {#each dialIn.numbers as number, i (i)}<dd><a href={dialLink(number)}>{number}</a></dd>{:else}<dd
+            class="unknown"
+          >
+            {t.noNumber}
+          </dd>{/each}
         <dt>{t.pin}</dt>
         <dd data-testid="dial-in-pin">{pin}</dd>
       </dl>
       {#if link}
-        <button type="button" class="button" data-testid="dial-in-copy" onclick={async () => (copied = await copy(t.info(link, dialIn?.numbers.join(", ") ?? "", pin)))}>
-          <Icon name={copied ? "check" : "copy"} size={18} /> {copied ? t.copied : t.copy}
+        <button
+          type="button"
+          class="button"
+          data-testid="dial-in-copy"
+          onclick={async () => (copied = await copy(t.info(link, dialIn?.numbers.join(", ") ?? "", pin)))}
+        >
+          <Icon name={copied ? "check" : "copy"} size={18} />
+          {copied ? t.copied : t.copy}
         </button>
       {/if}
     {/if}

@@ -2,7 +2,11 @@
   import { useHome, usePage } from "../state/context";
 
   /** The idle timeout and idle room. */
-  let { terms = $bindable(), name, disabled }: { terms: { idle: number; idleRoom: string }; name: string | undefined; disabled: boolean } = $props();
+  let {
+    terms = $bindable(),
+    name,
+    disabled,
+  }: { terms: { idle: number; idleRoom: string }; name: string | undefined; disabled: boolean } = $props();
   const { language, titles } = usePage();
   const home = useHome();
   const t = $derived(language.t.house.room);
@@ -10,13 +14,24 @@
 
   const presets = [0, 15, 30, 60, 120, 240];
   const minutes = $derived(presets.includes(terms.idle) ? presets : [terms.idle, ...presets]);
-  const lasting = $derived([...home.rooms.values()].filter((room) => room.lasting && room.name !== name).map((room) => room.name));
-  const rooms = $derived(terms.idleRoom === "" || lasting.includes(terms.idleRoom) ? lasting : [terms.idleRoom, ...lasting]);
+  const lasting = $derived(
+    [...home.rooms.values()].filter((room) => room.lasting && room.name !== name).map((room) => room.name),
+  );
+  const rooms = $derived(
+    terms.idleRoom === "" || lasting.includes(terms.idleRoom) ? lasting : [terms.idleRoom, ...lasting],
+  );
 </script>
 
 <div class="field">
   <label for="{id}-idle">{t.idle}</label>
-  <select id="{id}-idle" class="input" data-testid="room-idle" bind:value={terms.idle} {disabled} aria-describedby={terms.idle ? `${id}-hint` : undefined}>
+  <select
+    id="{id}-idle"
+    class="input"
+    data-testid="room-idle"
+    bind:value={terms.idle}
+    {disabled}
+    aria-describedby={terms.idle ? `${id}-hint` : undefined}
+  >
     {#each minutes as value (value)}<option {value}>{value === 0 ? t.idleNever : t.idleAfter(value)}</option>{/each}
   </select>
   {#if terms.idle}<p id="{id}-hint">{t.idleHint}</p>{/if}

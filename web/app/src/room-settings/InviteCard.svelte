@@ -28,7 +28,13 @@
 
   const hour = 3_600_000;
   const day = 24 * hour;
-  const ends = $derived([[hour, t.hour], [day, t.day], [7 * day, t.week], [30 * day, t.month], [365 * day, t.year]] as const);
+  const ends = $derived([
+    [hour, t.hour],
+    [day, t.day],
+    [7 * day, t.week],
+    [30 * day, t.month],
+    [365 * day, t.year],
+  ] as const);
   let ttl = $state(7 * day);
   let link = $state.raw<RoomLink>();
   let copied = $state(false);
@@ -64,24 +70,50 @@
 <Popover {anchor} label={t.inviteTo} testid="invite-card" {onclose}>
   <div class="card">
     <h2>{copied ? language.t.lobby.copied : t.inviteTo}</h2>
-    <p role="status" data-testid="invite-words" data-for={link?.audience.for}>{words}{#if key !== undefined}{" "}{language.t.encryption.invite}{/if}{#if locked}{" "}{language.t.room.butLocked}{/if}</p>
+    <p role="status" data-testid="invite-words" data-for={link?.audience.for}>
+      {words}{#if key !== undefined}{" "}{language.t.encryption.invite}{/if}{#if locked}{" "}{language.t.room
+          .butLocked}{/if}
+    </p>
     {#if link}
       <div class="link">
-        <input class="input" readonly value={link.url} aria-label={t.theLink} data-testid="invite-link" onfocus={(event) => event.currentTarget.select()} />
-        <button type="button" class="button primary" data-testid="invite-copy" onclick={again}><Icon name={copied ? "check" : "copy"} size={18} /> {copied ? t.copied : t.copy}</button>
+        <input
+          class="input"
+          readonly
+          value={link.url}
+          aria-label={t.theLink}
+          data-testid="invite-link"
+          onfocus={(event) => event.currentTarget.select()}
+        />
+        <button type="button" class="button primary" data-testid="invite-copy" onclick={again}>
+          <Icon name={copied ? "check" : "copy"} size={18} />
+          {copied ? t.copied : t.copy}
+        </button>
       </div>
       {#if link.audience.for === "anyone" && link.audience.until !== undefined}
         <div class="field">
           <label for="{id}-end">{t.until}</label>
-          <select id="{id}-end" class="input" data-testid="invite-end" disabled={attempt.busy} bind:value={ttl} onchange={make}>
+          <select
+            id="{id}-end"
+            class="input"
+            data-testid="invite-end"
+            disabled={attempt.busy}
+            bind:value={ttl}
+            onchange={make}
+          >
             {#each ends as [time, name] (time)}<option value={time}>{name}</option>{/each}
           </select>
         </div>
       {/if}
     {/if}
     <FormError text={attempt.problem} />
-    {#if phone?.available && key === undefined && !home.rooms.get(room)?.lasting?.textOnly}<DialIn {phone} {room} link={link?.url} />{/if}
-    {#if home.isModerator}<button type="button" class="button quiet" data-testid="invite-accounts" onclick={openPeople}>{t.inviteForAccount}</button>{/if}
+    {#if phone?.available && key === undefined && !home.rooms.get(room)?.lasting?.textOnly}<DialIn
+        {phone}
+        {room}
+        link={link?.url}
+      />{/if}
+    {#if home.isModerator}<button type="button" class="button quiet" data-testid="invite-accounts" onclick={openPeople}>
+        {t.inviteForAccount}
+      </button>{/if}
   </div>
 </Popover>
 

@@ -22,7 +22,12 @@
   let tried = $state(false);
   let form: HTMLFormElement;
   const title = $derived(toName(typed));
-  const taken = $derived([...home.rooms.values()].some(({ name, lasting }) => (lasting || encrypted) && (isSameRoom(name, toRoomName(title)) || lasting?.title === title)));
+  const taken = $derived(
+    [...home.rooms.values()].some(
+      ({ name, lasting }) =>
+        (lasting || encrypted) && (isSameRoom(name, toRoomName(title)) || lasting?.title === title),
+    ),
+  );
   const problem = $derived(title === "" ? t.nameMissing : taken ? t.nameTaken : undefined);
 
   async function onsubmit(event: SubmitEvent) {
@@ -35,7 +40,12 @@
     // An encrypted room is not stored: it comes into being when someone joins with the key.
     if (encrypted) keys.set(name, generateRoomKey());
     else keys.forget(name);
-    const made = encrypted || await attempt.run(() => connection.client!.lastingRooms.make(name, settings), { conflict: t.nameTaken, forbidden: t.nameTaken });
+    const made =
+      encrypted ||
+      (await attempt.run(() => connection.client!.lastingRooms.make(name, settings), {
+        conflict: t.nameTaken,
+        forbidden: t.nameTaken,
+      }));
     if (!made) return;
     home.show({ kind: "room", room: name });
     onclose();
@@ -58,7 +68,9 @@
     <EncryptionSwitch bind:checked={encrypted} />
     {#if !encrypted}<RoomFields bind:terms part="new" />{/if}
     <FormError text={attempt.problem} testid="new-room-problem" />
-    <button class="button primary" type="submit" data-testid="make-room" disabled={attempt.busy}>{attempt.busy ? t.making : t.make}</button>
+    <button class="button primary" type="submit" data-testid="make-room" disabled={attempt.busy}>
+      {attempt.busy ? t.making : t.make}
+    </button>
   </form>
 </Modal>
 

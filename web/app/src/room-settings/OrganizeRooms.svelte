@@ -16,9 +16,17 @@
   const attempt = new FormRequest(() => language.t.account.problem);
   const id = $props.id();
 
-  const listed = categoriesOf([...home.rooms.values()].filter(({ lasting }) => lasting), (a, b) => titles.of(a).localeCompare(titles.of(b), language.locale));
+  const listed = categoriesOf(
+    [...home.rooms.values()].filter(({ lasting }) => lasting),
+    (a, b) => titles.of(a).localeCompare(titles.of(b), language.locale),
+  );
   /** The first entry is always that of the rooms without a category. */
-  const categories = $state([...(listed[0]?.name === "" ? [] : [{ name: "", rooms: [] }]), ...listed].map(({ name, rooms }) => ({ name, rooms: rooms.map((room) => room.name) })));
+  const categories = $state(
+    [...(listed[0]?.name === "" ? [] : [{ name: "", rooms: [] }]), ...listed].map(({ name, rooms }) => ({
+      name,
+      rooms: rooms.map((room) => room.name),
+    })),
+  );
   const shown = $derived(categories.filter(({ rooms }) => rooms.length > 0));
 
   async function swap<T>(items: T[], item: T, other: T, button: HTMLElement) {
@@ -40,14 +48,33 @@
   }
 
   async function save() {
-    const places = categories.flatMap(({ name, rooms }) => rooms.filter((room) => home.rooms.get(room)?.lasting).map((room) => [room, name] as const));
-    if (await attempt.run(() => connection.client!.lastingRooms.arrange(places.map(([room]) => room), Object.fromEntries(places)))) onclose();
+    const places = categories.flatMap(({ name, rooms }) =>
+      rooms.filter((room) => home.rooms.get(room)?.lasting).map((room) => [room, name] as const),
+    );
+    if (
+      await attempt.run(() =>
+        connection.client!.lastingRooms.arrange(
+          places.map(([room]) => room),
+          Object.fromEntries(places),
+        ),
+      )
+    )
+      onclose();
   }
 </script>
 
 {#snippet arrow(icon: "up" | "down", name: string, move: ((button: HTMLElement) => void) | undefined)}
   {@const label = icon === "up" ? t.moveUp(name) : t.moveDown(name)}
-  <button type="button" class="icon-button" title={label} aria-label={label} aria-disabled={!move} onclick={(event) => move?.(event.currentTarget)}><Icon name={icon} size={18} /></button>
+  <button
+    type="button"
+    class="icon-button"
+    title={label}
+    aria-label={label}
+    aria-disabled={!move}
+    onclick={(event) => move?.(event.currentTarget)}
+  >
+    <Icon name={icon} size={18} />
+  </button>
 {/snippet}
 
 <Modal title={t.title} testid="organize-dialog" wide {onclose}>
@@ -58,7 +85,11 @@
       <div class="line">
         <h3 class="cut">{category.name || t.noCategory}</h3>
         {#if category.name}
-          {@render arrow("up", category.name, before?.name ? (button) => swap(categories, category, before, button) : undefined)}
+          {@render arrow(
+            "up",
+            category.name,
+            before?.name ? (button) => swap(categories, category, before, button) : undefined,
+          )}
           {@render arrow("down", category.name, after && ((button) => swap(categories, category, after, button)))}
         {/if}
       </div>
@@ -69,18 +100,39 @@
             <span class="cut">{titles.of(room)}</span>
             <label>
               {t.category}
-              <input id="{id}-{room}" class="input" list={id} value={category.name} aria-label={t.categoryOf(titles.of(room))} maxlength="64" autocomplete="off" onchange={(event) => recategorize(category.rooms, room, event.currentTarget.value)} />
+              <input
+                id="{id}-{room}"
+                class="input"
+                list={id}
+                value={category.name}
+                aria-label={t.categoryOf(titles.of(room))}
+                maxlength="64"
+                autocomplete="off"
+                onchange={(event) => recategorize(category.rooms, room, event.currentTarget.value)}
+              />
             </label>
-            {@render arrow("up", titles.of(room), above === undefined ? undefined : (button) => swap(category.rooms, room, above, button))}
-            {@render arrow("down", titles.of(room), below === undefined ? undefined : (button) => swap(category.rooms, room, below, button))}
+            {@render arrow(
+              "up",
+              titles.of(room),
+              above === undefined ? undefined : (button) => swap(category.rooms, room, above, button),
+            )}
+            {@render arrow(
+              "down",
+              titles.of(room),
+              below === undefined ? undefined : (button) => swap(category.rooms, room, below, button),
+            )}
           </li>
         {/each}
       </ul>
     </section>
   {/each}
-  <datalist {id}>{#each shown as { name } (name)}{#if name}<option value={name}></option>{/if}{/each}</datalist>
+  <datalist {id}>
+    {#each shown as { name } (name)}{#if name}<option value={name}></option>{/if}{/each}
+  </datalist>
   <FormError text={attempt.problem} />
-  <button type="button" class="button primary" data-testid="save-order" disabled={attempt.busy} onclick={save}>{language.t.house.room.save}</button>
+  <button type="button" class="button primary" data-testid="save-order" disabled={attempt.busy} onclick={save}>
+    {language.t.house.room.save}
+  </button>
 </Modal>
 
 <style>

@@ -17,7 +17,14 @@
 
 <div class="field">
   <label for={id}>{t.quality}</label>
-  <select {id} class="input" data-testid={testid} bind:value={() => asChoice(quality), (chosen) => (quality = chosen)} {disabled} aria-describedby="{id}-hint">
+  <select
+    {id}
+    class="input"
+    data-testid={testid}
+    bind:value={() => asChoice(quality), (chosen) => (quality = chosen)}
+    {disabled}
+    aria-describedby="{id}-hint"
+  >
     {#each choices(asChoice(quality), t) as { value, label } (value)}<option {value}>{label}</option>{/each}
   </select>
   <p id="{id}-hint">{t.qualityHint}</p>

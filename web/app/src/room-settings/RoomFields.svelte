@@ -1,11 +1,30 @@
 <script lang="ts" module>
   import type { LastingRoom } from "@hubbub/client";
 
-  export type RoomPolicy = { -readonly [K in "topic" | "enter" | "speak" | "keep" | "limit" | "quality" | "asides" | "sounds" | "record"]: LastingRoom[K] } & { idle: number; idleRoom: string; category: string; textOnly: boolean; announcement: boolean };
+  export type RoomPolicy = {
+    -readonly [
+      K in "topic" | "enter" | "speak" | "keep" | "limit" | "quality" | "asides" | "sounds" | "record"
+    ]: LastingRoom[K];
+  } & { idle: number; idleRoom: string; category: string; textOnly: boolean; announcement: boolean };
   /** A section of a room's settings. */
   export type RoomPart = "settings" | "access" | "voice";
 
-  export const defaultPolicy: RoomPolicy = { topic: "", enter: "link", speak: "all", keep: -1, limit: 0, quality: 0, asides: "hidden", sounds: "all", record: "hosts", idle: 0, idleRoom: "", category: "", textOnly: false, announcement: false };
+  export const defaultPolicy: RoomPolicy = {
+    topic: "",
+    enter: "link",
+    speak: "all",
+    keep: -1,
+    limit: 0,
+    quality: 0,
+    asides: "hidden",
+    sounds: "all",
+    record: "hosts",
+    idle: 0,
+    idleRoom: "",
+    category: "",
+    textOnly: false,
+    announcement: false,
+  };
 </script>
 
 <script lang="ts">
@@ -37,17 +56,36 @@
   const categories = $derived(new Set([...home.rooms.values()].flatMap(({ lasting }) => lasting?.category || [])));
   /** If the server admits only invited guests, "link" and "members" are equivalent. */
   const closed = $derived(connection.home?.guests === false);
-  const offered = $derived((["link", "members", "invited"] as const).filter((value) => !closed || value !== "members" || terms.enter === "members"));
-  const enters = $derived(offered.map((value) => ({ value, ...t.enters[closed && value === "link" ? "here" : value] })));
+  const offered = $derived(
+    (["link", "members", "invited"] as const).filter(
+      (value) => !closed || value !== "members" || terms.enter === "members",
+    ),
+  );
+  const enters = $derived(
+    offered.map((value) => ({ value, ...t.enters[closed && value === "link" ? "here" : value] })),
+  );
   const retentionPresets = [-1, 365, 30, 7, 0];
   const days = $derived(retentionPresets.includes(terms.keep) ? retentionPresets : [terms.keep, ...retentionPresets]);
 </script>
 
 {#snippet basics()}
-  <Field label={t.topic} testid="room-topic" bind:value={terms.topic} placeholder={t.topicPlaceholder} maxlength={200} autocomplete="off" {disabled} />
+  <Field
+    label={t.topic}
+    testid="room-topic"
+    bind:value={terms.topic}
+    placeholder={t.topicPlaceholder}
+    maxlength={200}
+    autocomplete="off"
+    {disabled}
+  />
   <fieldset {disabled}>
     <Segments
-      legend={words.type} testid="room-type" choices={[{ value: "voice", label: words.voice, icon: "door" }, { value: "text", label: words.textOnly, icon: "hash" }]}
+      legend={words.type}
+      testid="room-type"
+      choices={[
+        { value: "voice", label: words.voice, icon: "door" },
+        { value: "text", label: words.textOnly, icon: "hash" },
+      ]}
       bind:value={() => (terms.textOnly ? "text" : "voice"), (type) => (terms.textOnly = type === "text")}
     />
   </fieldset>
@@ -56,7 +94,16 @@
 {#snippet listing()}
   <div class="pair">
     {#if home.isModerator}
-      <Field label={words.category} testid="room-category" list="{id}-categories" bind:value={terms.category} placeholder={words.noCategory} maxlength={64} autocomplete="off" {disabled} />
+      <Field
+        label={words.category}
+        testid="room-category"
+        list="{id}-categories"
+        bind:value={terms.category}
+        placeholder={words.noCategory}
+        maxlength={64}
+        autocomplete="off"
+        {disabled}
+      />
     {:else if categories.size > 0}
       <div class="field">
         <label for="{id}-category">{words.category}</label>
@@ -73,7 +120,9 @@
       </select>
     </div>
   </div>
-  <datalist id="{id}-categories">{#each categories as value (value)}<option {value}></option>{/each}</datalist>
+  <datalist id="{id}-categories">
+    {#each categories as value (value)}<option {value}></option>{/each}
+  </datalist>
 {/snippet}
 
 {#snippet entry()}
@@ -84,17 +133,38 @@
   {#if !terms.textOnly}
     <div class="field">
       <label for="{id}-speak">{t.speak}</label>
-      <select id="{id}-speak" class="input" data-testid="room-speak" bind:value={terms.speak} {disabled} aria-describedby="{id}-speak-hint">
+      <select
+        id="{id}-speak"
+        class="input"
+        data-testid="room-speak"
+        bind:value={terms.speak}
+        {disabled}
+        aria-describedby="{id}-speak-hint"
+      >
         {#each ["all", "members", "hosts"] as const as value (value)}<option {value}>{t.speaks[value]}</option>{/each}
       </select>
       {#if terms.speak !== "all"}<p id="{id}-speak-hint">{t.speakHint}</p>{/if}
     </div>
     <div class="field">
       <label for="{id}-limit">{t.limit}</label>
-      <input id="{id}-limit" class="input" type="number" min="1" step="1" inputmode="numeric" placeholder={t.noLimit} data-testid="room-limit" bind:value={() => terms.limit || null, (most: number | null) => (terms.limit = most ?? 0)} {disabled} />
+      <input
+        id="{id}-limit"
+        class="input"
+        type="number"
+        min="1"
+        step="1"
+        inputmode="numeric"
+        placeholder={t.noLimit}
+        data-testid="room-limit"
+        bind:value={() => terms.limit || null, (most: number | null) => (terms.limit = most ?? 0)}
+        {disabled}
+      />
     </div>
   {/if}
-  <label class="check"><input type="checkbox" data-testid="room-announcement" bind:checked={terms.announcement} {disabled} /> {words.announcement}</label>
+  <label class="check">
+    <input type="checkbox" data-testid="room-announcement" bind:checked={terms.announcement} {disabled} />
+    {words.announcement}
+  </label>
 {/snippet}
 
 {#snippet voice()}
@@ -109,14 +179,18 @@
   <div class="field">
     <label for="{id}-sounds">{t.sounds}</label>
     <select id="{id}-sounds" class="input" data-testid="room-sounds" bind:value={terms.sounds} {disabled}>
-      {#each ["all", "members", "hosts", "off"] as const as value (value)}<option {value}>{t.mayPlay[value]}</option>{/each}
+      {#each ["all", "members", "hosts", "off"] as const as value (value)}<option {value}>
+          {t.mayPlay[value]}
+        </option>{/each}
     </select>
   </div>
   {#if connection.home?.files?.recording}
     <div class="field">
       <label for="{id}-record">{t.record}</label>
       <select id="{id}-record" class="input" data-testid="room-record" bind:value={terms.record} {disabled}>
-        {#each ["hosts", "members", "all"] as const as value (value)}<option {value}>{t.mayRecord[value]}</option>{/each}
+        {#each ["hosts", "members", "all"] as const as value (value)}<option {value}>
+            {t.mayRecord[value]}
+          </option>{/each}
       </select>
     </div>
   {/if}
@@ -127,7 +201,9 @@
   {@render entry()}
   <details>
     <summary>{t.more}</summary>
-    <div class="others">{@render listing()}{@render rights()}{#if !terms.textOnly}{@render voice()}{/if}</div>
+    <div class="others">
+      {@render listing()}{@render rights()}{#if !terms.textOnly}{@render voice()}{/if}
+    </div>
   </details>
 {:else if part === "settings"}{@render basics()}{@render listing()}
 {:else if part === "access"}{@render entry()}{@render rights()}

@@ -42,8 +42,16 @@
     {#each groups as group (group.id)}
       <Row title={group.name} line={t.count(group.members)} data-testid="room-group">
         {#snippet tools()}
-          <select class="input" aria-label={words.roleOf(group.name)} data-testid="room-group-role" value={roleOf(group)} onchange={(event) => change(group, event.currentTarget)}>
-            {#each ["host", "speaker", "listener"] as const as value (value)}<option {value}>{words.roles[value]}</option>{/each}
+          <select
+            class="input"
+            aria-label={words.roleOf(group.name)}
+            data-testid="room-group-role"
+            value={roleOf(group)}
+            onchange={(event) => change(group, event.currentTarget)}
+          >
+            {#each ["host", "speaker", "listener"] as const as value (value)}<option {value}>
+                {words.roles[value]}
+              </option>{/each}
             <option value="none">{t.noRole}</option>
           </select>
         {/snippet}

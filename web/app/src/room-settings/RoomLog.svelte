@@ -30,13 +30,29 @@
   function sentence({ action, by, target, detail }: RoomLogEntry): string {
     const [who, whom] = [by?.name ?? t.somebody, target?.name ?? t.somebody];
     switch (action) {
-      case "make": case "change": case "lock": case "unlock": case "open_invites": case "close_invites": case "mute_everyone": case "move_everyone": case "close": case "group_role":
+      case "make":
+      case "change":
+      case "lock":
+      case "unlock":
+      case "open_invites":
+      case "close_invites":
+      case "mute_everyone":
+      case "move_everyone":
+      case "close":
+      case "group_role":
         return t.did[action](who);
-      case "mute": case "server_mute": case "server_unmute": case "remove": case "ban": case "move":
+      case "mute":
+      case "server_mute":
+      case "server_unmute":
+      case "remove":
+      case "ban":
+      case "move":
         return t.did[action](who, whom);
       case "role":
         if (detail === "banned") return t.did.ban(who, whom);
-        return detail === "host" || detail === "speaker" || detail === "listener" ? t.did.role(who, whom, t.asRole[detail]) : t.did.norole(who, whom);
+        return detail === "host" || detail === "speaker" || detail === "listener"
+          ? t.did.role(who, whom, t.asRole[detail])
+          : t.did.norole(who, whom);
       default:
         return `${who}: ${action}`;
     }
@@ -54,8 +70,12 @@
   <ol data-testid="room-acts">
     {#each entries as entry (entry.id)}
       <li>
-        <div>{sentence(entry)}{#each detailsOf(entry) as detail (detail)}<p>{detail}</p>{/each}</div>
-        <time datetime={new Date(entry.time).toISOString()} title={language.when.exact(entry.time)}>{language.when.ago(entry.time, Date.now())}</time>
+        <div>
+          {sentence(entry)}{#each detailsOf(entry) as detail (detail)}<p>{detail}</p>{/each}
+        </div>
+        <time datetime={new Date(entry.time).toISOString()} title={language.when.exact(entry.time)}>
+          {language.when.ago(entry.time, Date.now())}
+        </time>
       </li>
     {:else}
       <li>{t.noLog}</li>

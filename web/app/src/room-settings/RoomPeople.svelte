@@ -61,7 +61,8 @@
   function questionFor({ user, role }: RoomPerson, next: RoomPerson["role"] | null): Question | undefined {
     const { giveUpHost, leavePrivateRoom, removeMember } = language.t.confirm;
     const losesAccess = next === null && room.enter === "invited";
-    if (user.id !== home.account?.id) return losesAccess ? { ...removeMember, title: removeMember.title(user.name) } : undefined;
+    if (user.id !== home.account?.id)
+      return losesAccess ? { ...removeMember, title: removeMember.title(user.name) } : undefined;
     if (home.isModerator) return undefined; // moderators manage every room
     return losesAccess ? leavePrivateRoom : role === "host" ? giveUpHost : undefined;
   }
@@ -80,13 +81,31 @@
 
 <p>{room.enter === "invited" ? t.invitedOnly : t.openToMore}</p>
 <div class="search">
-  <input class="input" type="search" data-testid="room-add" aria-label={t.add} placeholder="{t.add}: {t.addHint}" bind:value={search} autocomplete="off" spellcheck="false" />
+  <input
+    class="input"
+    type="search"
+    data-testid="room-add"
+    aria-label={t.add}
+    placeholder="{t.add}: {t.addHint}"
+    bind:value={search}
+    autocomplete="off"
+    spellcheck="false"
+  />
   {#if others.length > 0}
     <ul class="found">
       {#each others as person (person.id)}
         <li>
-          <button type="button" class="line-button" data-testid="room-add-person" data-name={person.name} aria-label={t.addName(person.name)} disabled={attempt.busy} onclick={() => add(person)}>
-            <Avatar {person} size="30px" /> <span>{person.name}</span> <Icon name="plus" size={18} />
+          <button
+            type="button"
+            class="line-button"
+            data-testid="room-add-person"
+            data-name={person.name}
+            aria-label={t.addName(person.name)}
+            disabled={attempt.busy}
+            onclick={() => add(person)}
+          >
+            <Avatar {person} size="30px" /> <span>{person.name}</span>
+            <Icon name="plus" size={18} />
           </button>
         </li>
       {/each}
@@ -99,11 +118,26 @@
   <ul>
     {#each members as person (person.user.id)}
       {@const { user, role, by } = person}
-      <Row title={user.name} line={by && by.id !== user.id ? t.by(by.name) : ""} data-testid="room-person" data-name={user.name} data-role={role}>
+      <Row
+        title={user.name}
+        line={by && by.id !== user.id ? t.by(by.name) : ""}
+        data-testid="room-person"
+        data-name={user.name}
+        data-role={role}
+      >
         {#snippet mark()}<Avatar person={user} size="36px" />{/snippet}
         {#snippet tools()}
-          <select class="input" aria-label={t.roleOf(user.name)} data-testid="room-role" disabled={attempt.busy} value={role} onchange={(event) => changeRole(person, event.currentTarget)}>
-            {#each ["host", "speaker", "listener"] as const as value (value)}<option {value}>{t.roles[value]}</option>{/each}
+          <select
+            class="input"
+            aria-label={t.roleOf(user.name)}
+            data-testid="room-role"
+            disabled={attempt.busy}
+            value={role}
+            onchange={(event) => changeRole(person, event.currentTarget)}
+          >
+            {#each ["host", "speaker", "listener"] as const as value (value)}<option {value}>
+                {t.roles[value]}
+              </option>{/each}
             <option value="none">{t.noRole}</option>
           </select>
         {/snippet}
@@ -116,11 +150,24 @@
     <h3>{language.t.safety.serverMutes}</h3>
     <ul>
       {#each mutes as { user, time } (user.id)}
-        <Row title={user.name} line={language.when.ago(time, Date.now())} data-testid="room-server-mute" data-name={user.name}>
+        <Row
+          title={user.name}
+          line={language.when.ago(time, Date.now())}
+          data-testid="room-server-mute"
+          data-name={user.name}
+        >
           {#snippet mark()}<Avatar person={user} size="36px" />{/snippet}
           {#snippet tools()}
             {#if user.id !== home.account?.id || home.isModerator}
-              <button type="button" class="button" data-testid="lift-server-mute" disabled={attempt.busy} onclick={() => lift(user.id)}>{language.t.safety.serverUnmute}</button>
+              <button
+                type="button"
+                class="button"
+                data-testid="lift-server-mute"
+                disabled={attempt.busy}
+                onclick={() => lift(user.id)}
+              >
+                {language.t.safety.serverUnmute}
+              </button>
             {/if}
           {/snippet}
         </Row>
@@ -131,9 +178,22 @@
     <h3>{t.bans}</h3>
     <ul>
       {#each banned as { user, by, time } (user.id)}
-        <Row title={user.name} line={[...(by ? [t.by(by.name)] : []), language.when.ago(time, Date.now())].join(" · ")} data-testid="room-ban" data-name={user.name}>
+        <Row
+          title={user.name}
+          line={[...(by ? [t.by(by.name)] : []), language.when.ago(time, Date.now())].join(" · ")}
+          data-testid="room-ban"
+          data-name={user.name}
+        >
           {#snippet mark()}<Avatar person={user} size="36px" />{/snippet}
-          {#snippet tools()}<button type="button" class="button" data-testid="end-ban" disabled={attempt.busy} onclick={() => set(user.id, null)}>{t.endBan}</button>{/snippet}
+          {#snippet tools()}<button
+              type="button"
+              class="button"
+              data-testid="end-ban"
+              disabled={attempt.busy}
+              onclick={() => set(user.id, null)}
+            >
+              {t.endBan}
+            </button>{/snippet}
         </Row>
       {/each}
     </ul>

@@ -10,7 +10,12 @@
   import { shortensRetention } from "./retention";
   import RoomFields, { type RoomPart, type RoomPolicy } from "./RoomFields.svelte";
 
-  let { room, part, readonly = false, onclose }: { room: LastingRoom; part: RoomPart; readonly?: boolean; onclose: () => void } = $props();
+  let {
+    room,
+    part,
+    readonly = false,
+    onclose,
+  }: { room: LastingRoom; part: RoomPart; readonly?: boolean; onclose: () => void } = $props();
   const { language, toasts } = usePage();
   const connection = useConnection();
   const home = useHome();
@@ -19,7 +24,22 @@
   const attempt = new FormRequest(() => language.t.account.problem);
   const removal = new FormRequest(() => language.t.account.problem);
   // svelte-ignore state_referenced_locally -- initial value
-  let terms = $state<RoomPolicy>({ topic: room.topic, enter: room.enter, speak: room.speak, keep: room.keep, limit: room.limit, quality: room.quality, asides: room.asides, sounds: room.sounds, record: room.record, idle: room.idle ?? 0, idleRoom: room.idleRoom ?? "", category: room.category ?? "", textOnly: room.textOnly ?? false, announcement: room.announcement ?? false });
+  let terms = $state<RoomPolicy>({
+    topic: room.topic,
+    enter: room.enter,
+    speak: room.speak,
+    keep: room.keep,
+    limit: room.limit,
+    quality: room.quality,
+    asides: room.asides,
+    sounds: room.sounds,
+    record: room.record,
+    idle: room.idle ?? 0,
+    idleRoom: room.idleRoom ?? "",
+    category: room.category ?? "",
+    textOnly: room.textOnly ?? false,
+    announcement: room.announcement ?? false,
+  });
   // svelte-ignore state_referenced_locally
   let typed = $state(room.title ?? room.name);
   const title = $derived(toName(typed));
@@ -44,7 +64,11 @@
   function confirmRetention(days: number): Promise<boolean> {
     const { disableRetention: disable, shortenRetention: shorten } = language.t.confirm;
     const name = room.title ?? room.name;
-    return confirm(days === 0 ? { ...disable, title: disable.title(name) } : { ...shorten, title: shorten.title(name), text: shorten.text(days) });
+    return confirm(
+      days === 0
+        ? { ...disable, title: disable.title(name) }
+        : { ...shorten, title: shorten.title(name), text: shorten.text(days) },
+    );
   }
 
   async function remove() {
@@ -60,16 +84,29 @@
 
 <form {onsubmit} novalidate>
   {#if part === "settings" || title === ""}
-    <Field label={t.name} testid="room-title-field" bind:value={typed} problem={tried && title === "" ? t.nameMissing : undefined} maxlength={64} autocomplete="off" disabled={readonly} />
+    <Field
+      label={t.name}
+      testid="room-title-field"
+      bind:value={typed}
+      problem={tried && title === "" ? t.nameMissing : undefined}
+      maxlength={64}
+      autocomplete="off"
+      disabled={readonly}
+    />
   {/if}
   <RoomFields bind:terms {part} name={room.name} disabled={readonly} />
   <FormError text={attempt.problem} testid="room-problem" />
-  {#if !readonly}<button class="button primary" type="submit" data-testid="save-room" disabled={attempt.busy}>{t.save}</button>{/if}
+  {#if !readonly}<button class="button primary" type="submit" data-testid="save-room" disabled={attempt.busy}>
+      {t.save}
+    </button>{/if}
 </form>
 
 {#if !readonly && part === "settings"}
   <section>
-    <button type="button" class="button quiet" data-testid="remove-room" disabled={removal.busy} onclick={remove}><Icon name="bin" size={18} /> {t.remove}</button>
+    <button type="button" class="button quiet" data-testid="remove-room" disabled={removal.busy} onclick={remove}>
+      <Icon name="bin" size={18} />
+      {t.remove}
+    </button>
     <FormError text={removal.problem} />
   </section>
 {/if}

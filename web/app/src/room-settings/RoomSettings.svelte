@@ -17,13 +17,20 @@
   const t = $derived(language.t.house.room);
   const attempt = new FormRequest(() => language.t.account.problem);
   const room = $derived(home.rooms.get(name)?.lasting);
-  const mayChange = $derived(room?.role === "host" || home.account?.role === "owner" || home.account?.role === "moderator");
+  const mayChange = $derived(
+    room?.role === "host" || home.account?.role === "owner" || home.account?.role === "moderator",
+  );
   let section = $state<RoomPart | "people" | "log">("settings");
   const sections = $derived([
     { value: "settings" as const, label: language.t.organize.general },
     { value: "access" as const, label: language.t.organize.access },
     ...(room?.textOnly ? [] : [{ value: "voice" as const, label: language.t.organize.voiceSection }]),
-    ...(mayChange ? [{ value: "people" as const, label: t.people }, { value: "log" as const, label: t.log }] : []),
+    ...(mayChange
+      ? [
+          { value: "people" as const, label: t.people },
+          { value: "log" as const, label: t.log },
+        ]
+      : []),
   ]);
 
   async function keep() {
@@ -34,7 +41,9 @@
 <Modal title={titles.of(name)} testid="room-settings-dialog" wide {onclose}>
   {#if !room}
     <p>{t.passing}</p>
-    <button type="button" class="button primary" data-testid="keep-room" disabled={attempt.busy} onclick={keep}>{t.stay}</button>
+    <button type="button" class="button primary" data-testid="keep-room" disabled={attempt.busy} onclick={keep}>
+      {t.stay}
+    </button>
     <FormError text={attempt.problem} />
   {:else}
     {#if !mayChange}<p>{t.readOnly}</p>{/if}

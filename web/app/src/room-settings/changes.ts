@@ -8,17 +8,23 @@ export function changes(entry: Pick<RoomLogEntry, "changes" | "detail">, t: Mess
   const changed = entry.changes ? Object.entries(entry.changes) : parseSummary(entry.detail ?? "");
   return changed.map(([name, value]) =>
     // A newer server may have settings that this page does not know.
-    Object.hasOwn(t.changed, name) ? t.changed[name as keyof Messages["changed"]](describeValue(name, String(value), t)) : `${name}: ${JSON.stringify(value)}`);
+    Object.hasOwn(t.changed, name)
+      ? t.changed[name as keyof Messages["changed"]](describeValue(name, String(value), t))
+      : `${name}: ${JSON.stringify(value)}`,
+  );
 }
 
-const summaryItem = /(?:(enter|speak|keep|limit|quality|record|sounds|asides|idle|idleRoom): ([^, ]*)(?:, |$)|(title|topic): (.*))/gsuy;
+const summaryItem =
+  /(?:(enter|speak|keep|limit|quality|record|sounds|asides|idle|idleRoom): ([^, ]*)(?:, |$)|(title|topic): (.*))/gsuy;
 
 /**
  * Parses the summary that earlier releases stored, such as "speak: hosts, keep: 30". Title and topic
  * come last and are user text, so the first of them takes the rest of the summary.
  */
 function parseSummary(summary: string): [name: string, value: string][] {
-  return [...summary.matchAll(summaryItem)].map(([, name, value, textName, text]) => (name ? [name, value!] : [textName!, text!]));
+  return [...summary.matchAll(summaryItem)].map(([, name, value, textName, text]) =>
+    name ? [name, value!] : [textName!, text!],
+  );
 }
 
 function describeValue(name: string, value: string, t: Messages): string {
@@ -35,7 +41,8 @@ function describeValue(name: string, value: string, t: Messages): string {
       return t.mayRecord[value as keyof Messages["mayRecord"]] ?? value;
     case "sounds":
       return t.mayPlay[value as keyof Messages["mayPlay"]] ?? value;
-    case "textOnly": case "announcement":
+    case "textOnly":
+    case "announcement":
       return value === "true" ? t.on : t.off;
     case "limit":
       return value === "0" ? t.noLimit : value;
@@ -53,5 +60,13 @@ function describeValue(name: string, value: string, t: Messages): string {
 /** Describes a retention period. */
 export function describeRetention(days: number, t: Messages): string {
   const { forEver, year, month, week, nothing } = t.keeps;
-  return new Map([[-1, forEver], [365, year], [30, month], [7, week], [0, nothing]]).get(days) ?? t.days(days);
+  return (
+    new Map([
+      [-1, forEver],
+      [365, year],
+      [30, month],
+      [7, week],
+      [0, nothing],
+    ]).get(days) ?? t.days(days)
+  );
 }

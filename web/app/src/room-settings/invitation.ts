@@ -21,7 +21,13 @@ export interface RoomLink {
  * Creates the most permissive room link that the user may create. `ttl` is in milliseconds and applies if the link
  * needs a token. `key` is that of an end-to-end encrypted room.
  */
-export async function createRoomLink(room: string, client: VoiceClient, lasting: LastingRoom | undefined, ttl: number, key?: string): Promise<RoomLink> {
+export async function createRoomLink(
+  room: string,
+  client: VoiceClient,
+  lasting: LastingRoom | undefined,
+  ttl: number,
+  key?: string,
+): Promise<RoomLink> {
   const addressWith = (token?: string) => location.origin + pathOfRoom(room) + linkFragment({ key, token });
   const address = addressWith();
   try {
@@ -32,6 +38,9 @@ export async function createRoomLink(room: string, client: VoiceClient, lasting:
     if (!(error instanceof HubbubError) || error.reason !== "forbidden") throw error;
     // Only hosts may invite. The plain link still works for users who need no invitation.
     if (lasting?.enter === "invited") return { url: address, audience: { for: "chosen" } };
-    return { url: address, audience: { for: client.guests === false || lasting?.enter === "members" ? "members" : "anyone" } };
+    return {
+      url: address,
+      audience: { for: client.guests === false || lasting?.enter === "members" ? "members" : "anyone" },
+    };
   }
 }

@@ -1,14 +1,22 @@
 import type { Dictionary } from "../i18n/en";
 
 /** Audio bitrate presets in kbit/s; 0 is the default. */
-const qualities = [[16, "poor"], [32, "thrifty"], [64, "good"], [0, "usual"], [256, "studio"]] as const;
+const qualities = [
+  [16, "poor"],
+  [32, "thrifty"],
+  [64, "good"],
+  [0, "usual"],
+  [256, "studio"],
+] as const;
 /** The bitrate that the server reports for the default. */
 const defaultBitrate = 128;
 
 /** The presets, plus `current` if it is not one of them. */
 export function choices(current: number, t: Dictionary["music"]): { value: number; label: string }[] {
   const known = qualities.map(([value, name]) => ({ value, label: t.qualities[name] }));
-  return known.some(({ value }) => value === current) ? known : [{ value: current, label: describeQuality(current, t) }, ...known];
+  return known.some(({ value }) => value === current)
+    ? known
+    : [{ value: current, label: describeQuality(current, t) }, ...known];
 }
 
 /** Maps the default bitrate to 0. */

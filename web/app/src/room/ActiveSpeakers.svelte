@@ -13,19 +13,31 @@
   const speakers = $derived(roster.speakers);
   const shown = $derived(speakers.slice(0, 3));
   /** Users who just played a sound and are not speaking. */
-  const players = $derived([...(soundboard?.played ?? [])].filter(([user]) => !shown.some((person) => person.user === user)).slice(0, 3 - shown.length));
+  const players = $derived(
+    [...(soundboard?.played ?? [])]
+      .filter(([user]) => !shown.some((person) => person.user === user))
+      .slice(0, 3 - shown.length),
+  );
 </script>
 
 <div class="line">
-  <div class="hands">{#if !layout.active}<HandQueue />{/if}</div>
+  <div class="hands">
+    {#if !layout.active}<HandQueue />{/if}
+  </div>
   <p class="who" data-testid="who-speaks" aria-hidden="true" class:quiet={speakers.length + players.length === 0}>
     {#if speakers.length + players.length === 0}
       {t.silence}
     {:else}
       {#each shown as person (person.id)}
-        <span class="speaker" style:--hue={hueOf(person.user)}><i></i>{soundboard?.played.get(person.user)?.emoji} {person.name}</span>
+        <span class="speaker" style:--hue={hueOf(person.user)}>
+          <i></i>{soundboard?.played.get(person.user)?.emoji}
+          {person.name}
+        </span>
       {/each}
-      {#each players as [user, { name, emoji }] (user)}<span class="speaker" data-testid="sound-played">{emoji} {name}</span>{/each}
+      {#each players as [user, { name, emoji }] (user)}<span class="speaker" data-testid="sound-played">
+          {emoji}
+          {name}
+        </span>{/each}
       {#if speakers.length > shown.length}<span>+{speakers.length - shown.length}</span>{/if}
     {/if}
   </p>

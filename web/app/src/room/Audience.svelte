@@ -32,7 +32,15 @@
     <h2>{t.audience} <span data-testid="audience-count">{audience.length}</span></h2>
     <label>
       <Icon name="search" size={17} />
-      <input type="search" data-testid="audience-search" placeholder={t.search} aria-label={t.search} autocomplete="off" enterkeyhint="search" bind:value={search} />
+      <input
+        type="search"
+        data-testid="audience-search"
+        placeholder={t.search}
+        aria-label={t.search}
+        autocomplete="off"
+        enterkeyhint="search"
+        bind:value={search}
+      />
     </label>
   </header>
   {#if roster.listener}
@@ -42,8 +50,15 @@
     </p>
   {/if}
   {#if permissions.mayModerate && hands.length > 0}<RaisedHands {hands} {onopen} />{/if}
-  <p class={search.trim() && found.length === 0 ? "nobody" : "unseen"} role="status" data-testid="audience-found">{search.trim() ? t.found(found.length) : ""}</p>
-  <ParticipantGrid people={found} self={roster.self.id} label="{t.audience}, {language.t.room.people(found.length)}" {onopen} />
+  <p class={search.trim() && found.length === 0 ? "nobody" : "unseen"} role="status" data-testid="audience-found">
+    {search.trim() ? t.found(found.length) : ""}
+  </p>
+  <ParticipantGrid
+    people={found}
+    self={roster.self.id}
+    label="{t.audience}, {language.t.room.people(found.length)}"
+    {onopen}
+  />
 </section>
 
 {#if opened && person}

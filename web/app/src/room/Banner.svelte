@@ -12,19 +12,31 @@
 
   /** A device that the user has turned on but the system has muted. */
   const silenced = $derived(
-    microphone.silenced && voice.hasMicrophone && !voice.muted ? "microphone" : camera.silenced && video.camera ? "camera" : null,
+    microphone.silenced && voice.hasMicrophone && !voice.muted
+      ? "microphone"
+      : camera.silenced && video.camera
+        ? "camera"
+        : null,
   );
   const kind = $derived(
     transport.connection === "reconnecting" || transport.connection === "connecting"
       ? "reconnecting"
-      : roomInfo.encryption.state === "failed" ? "encryption"
-      : transport.playbackBlocked ? "playback"
-      : transport.mediaProblem ? "media"
-      : silenced ? "silenced"
-      : null,
+      : roomInfo.encryption.state === "failed"
+        ? "encryption"
+        : transport.playbackBlocked
+          ? "playback"
+          : transport.mediaProblem
+            ? "media"
+            : silenced
+              ? "silenced"
+              : null,
   );
   const mediaText = $derived(
-    transport.mediaProblem === "blocked" ? t.mediaBlocked : transport.mediaProblem === "unsupported" ? t.mediaUnsupported : t.media,
+    transport.mediaProblem === "blocked"
+      ? t.mediaBlocked
+      : transport.mediaProblem === "unsupported"
+        ? t.mediaUnsupported
+        : t.media,
   );
 
   let now = $state(Date.now());
@@ -46,14 +58,30 @@
         <span role="alert">{language.t.encryption.failed}</span>
       {:else if kind === "playback"}
         {t.playback}
-        <button type="button" class="button primary" data-testid="resume-playback" onclick={() => transport.resumePlayback()}>{t.resume}</button>
+        <button
+          type="button"
+          class="button primary"
+          data-testid="resume-playback"
+          onclick={() => transport.resumePlayback()}
+        >
+          {t.resume}
+        </button>
       {:else if silenced && kind === "silenced"}
         {t[silenced]}
-        <button type="button" class="button primary" data-testid="reopen-{silenced}" onclick={() => ({ microphone, camera })[silenced].reopen()}>{t.reopen}</button>
+        <button
+          type="button"
+          class="button primary"
+          data-testid="reopen-{silenced}"
+          onclick={() => ({ microphone, camera })[silenced].reopen()}
+        >
+          {t.reopen}
+        </button>
       {:else}
         <span class="pulse"></span>
         {mediaText}
-        <button type="button" class="button" data-testid="test-connection" onclick={openConnectionTest}>{language.t.test.title}</button>
+        <button type="button" class="button" data-testid="test-connection" onclick={openConnectionTest}>
+          {language.t.test.title}
+        </button>
       {/if}
     </div>
   {/if}
@@ -79,7 +107,9 @@
     padding: 9px 18px;
     border-radius: 18px;
     background: var(--raised);
-    box-shadow: inset 0 0 0 1px var(--line), var(--shadow);
+    box-shadow:
+      inset 0 0 0 1px var(--line),
+      var(--shadow);
     font-size: 0.9375rem;
     font-weight: 500;
     line-height: 1.35;

@@ -60,7 +60,9 @@
     padding: 8px;
     border-radius: 999px;
     background: var(--surface);
-    box-shadow: inset 0 0 0 1px var(--line), var(--shadow);
+    box-shadow:
+      inset 0 0 0 1px var(--line),
+      var(--shadow);
     /* Controls auto-hide over video. */
     opacity: var(--controls-opacity, 1);
     transition: opacity 0.3s;

@@ -34,10 +34,23 @@
   {#if soundboard}<Soundboard board={soundboard} />{/if}
   {#if captions}
     <div class="captions">
-      <ControlButton icon="captions" label={captions.enabled ? language.t.captions.turnOff : language.t.captions.turnOn} testid="captions-toggle" pressed={captions.enabled} onclick={() => captions.toggle()} />
+      <ControlButton
+        icon="captions"
+        label={captions.enabled ? language.t.captions.turnOff : language.t.captions.turnOn}
+        testid="captions-toggle"
+        pressed={captions.enabled}
+        onclick={() => captions.toggle()}
+      />
     </div>
   {/if}
-  <ControlButton icon="hand" label={roster.self.hand ? t.handDown : t.hand} testid="hand" shortcut={shortcutFor("hand")} pressed={roster.self.hand} onclick={() => ownActions.toggleHand()} />
+  <ControlButton
+    icon="hand"
+    label={roster.self.hand ? t.handDown : t.hand}
+    testid="hand"
+    shortcut={shortcutFor("hand")}
+    pressed={roster.self.hand}
+    onclick={() => ownActions.toggleHand()}
+  />
   <ControlButton
     icon={voice.deafened ? "headphones-off" : "headphones"}
     label={voice.deafened ? t.undeafen : t.deafen}
@@ -46,7 +59,13 @@
     pressed={voice.deafened}
     onclick={() => voice.toggleDeafened()}
   />
-  <ControlButton icon="chat" label={unread > 0 ? `${t.chat}, ${language.t.chat.unreadCount(unread)}` : t.chat} testid="chat-toggle" expanded={chatShown} onclick={onchat}>
+  <ControlButton
+    icon="chat"
+    label={unread > 0 ? `${t.chat}, ${language.t.chat.unreadCount(unread)}` : t.chat}
+    testid="chat-toggle"
+    expanded={chatShown}
+    onclick={onchat}
+  >
     {#if unread > 0}<span class="tally unread" data-testid="chat-unread">{unread > 99 ? "99+" : unread}</span>{/if}
   </ControlButton>
   <ControlButton icon="leave" label={t.leave} testid="leave" tone="leave" onclick={() => rooms.requestLeave()} />

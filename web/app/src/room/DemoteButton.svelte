@@ -12,7 +12,13 @@
 </script>
 
 {#if person.role === "speaker" && person.id !== roster.self.id}
-  <button type="button" data-testid="take-down" title={label} aria-label={label} onclick={() => hostActions.moderate(person.id, "role", "listener")}>
+  <button
+    type="button"
+    data-testid="take-down"
+    title={label}
+    aria-label={label}
+    onclick={() => hostActions.moderate(person.id, "role", "listener")}
+  >
     <Icon name="step-down" size={17} />
   </button>
 {/if}

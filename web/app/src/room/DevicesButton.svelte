@@ -20,7 +20,16 @@
   }
 </script>
 
-<button type="button" data-testid="devices" bind:this={button} aria-haspopup="dialog" aria-expanded={opened} title={label} aria-label={label} onclick={open}>
+<button
+  type="button"
+  data-testid="devices"
+  bind:this={button}
+  aria-haspopup="dialog"
+  aria-expanded={opened}
+  title={label}
+  aria-label={label}
+  onclick={open}
+>
   <Icon name="up" size={18} />
 </button>
 
@@ -50,7 +59,9 @@
     height: 52px;
     border-radius: 999px;
     color: var(--ink-soft);
-    transition: background-color 0.15s, transform 0.15s var(--ease);
+    transition:
+      background-color 0.15s,
+      transform 0.15s var(--ease);
   }
   button:hover {
     background: color-mix(in srgb, var(--ink) 8%, transparent);

@@ -32,7 +32,8 @@
   onclick={() => (opened = true)}
 >
   <Icon name={status.state === "on" || status.state === "pending" ? "shield" : "shield-off"} size={16} />
-  {#if code}<span class="unseen">{t.state.on}. {t.code}</span> <span class="digits">{code}</span>{:else if !quiet}{t.short[status.state]}{/if}
+  {#if code}<span class="unseen">{t.state.on}. {t.code}</span> <span class="digits">{code}</span>{:else if !quiet}{t
+      .short[status.state]}{/if}
 </button>
 
 {#if opened && button}

@@ -11,9 +11,26 @@
 </script>
 
 {#if person.role === "listener"}
-  <button type="button" class="up" data-testid="bring-up" aria-label={t.bringUpName(person.name)} onclick={() => hostActions.moderate(person.id, "role", "speaker")}>{t.bringUp}</button>
+  <button
+    type="button"
+    class="up"
+    data-testid="bring-up"
+    aria-label={t.bringUpName(person.name)}
+    onclick={() => hostActions.moderate(person.id, "role", "speaker")}
+  >
+    {t.bringUp}
+  </button>
 {/if}
-<button type="button" class="icon-button" data-testid="lower-hand" title={t.lowerName(person.name)} aria-label={t.lowerName(person.name)} onclick={() => hostActions.moderate(person.id, "lower_hand")}><Icon name="hand-down" size={19} /></button>
+<button
+  type="button"
+  class="icon-button"
+  data-testid="lower-hand"
+  title={t.lowerName(person.name)}
+  aria-label={t.lowerName(person.name)}
+  onclick={() => hostActions.moderate(person.id, "lower_hand")}
+>
+  <Icon name="hand-down" size={19} />
+</button>
 
 <style>
   .up {

@@ -21,11 +21,25 @@
 </script>
 
 {#if permissions.mayModerate && hands[0]}
-  <button type="button" class="queue" data-testid="hand-queue" aria-haspopup="dialog" aria-expanded={anchor !== null} aria-label="{t.hands(hands.length)}: {language.list(hands.slice(0, 3).map(({ name }) => name))}" onclick={(event) => (anchor = anchor ? null : event.currentTarget)}>
-    <Icon name="hand" size={17} /> <span class="name cut">{hands[0].name}</span>{#if hands.length > 1}<span class="more">+{hands.length - 1}</span>{/if}
+  <button
+    type="button"
+    class="queue"
+    data-testid="hand-queue"
+    aria-haspopup="dialog"
+    aria-expanded={anchor !== null}
+    aria-label="{t.hands(hands.length)}: {language.list(hands.slice(0, 3).map(({ name }) => name))}"
+    onclick={(event) => (anchor = anchor ? null : event.currentTarget)}
+  >
+    <Icon name="hand" size={17} /> <span class="name cut">{hands[0].name}</span>{#if hands.length > 1}<span
+        class="more"
+      >
+        +{hands.length - 1}
+      </span>{/if}
   </button>
 {:else if place > 0}
-  <p class="queue" data-testid="own-place" role="status" title={t.inLine(place)}><Icon name="hand" size={17} /> <span class="name cut">{t.ownPlace(place)}</span></p>
+  <p class="queue" data-testid="own-place" role="status" title={t.inLine(place)}>
+    <Icon name="hand" size={17} /> <span class="name cut">{t.ownPlace(place)}</span>
+  </p>
 {/if}
 
 {#if anchor}

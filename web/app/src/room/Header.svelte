@@ -28,23 +28,55 @@
 <TopBar title={titles.of(roomInfo.name)} titleTestid="room-name">
   {#snippet mark()}
     {#if onback}
-      <button type="button" class="icon-button" data-testid="back" title={language.t.home.back} aria-label={language.t.home.back} onclick={onback}><Icon name="back" /></button>
+      <button
+        type="button"
+        class="icon-button"
+        data-testid="back"
+        title={language.t.home.back}
+        aria-label={language.t.home.back}
+        onclick={onback}
+      >
+        <Icon name="back" />
+      </button>
     {:else if !inHome}<Logo size={30} />{/if}
   {/snippet}
   {#snippet line()}
     <div class="facts" class:encrypted={roomInfo.key !== undefined}>
       <span class="count" data-testid="room-count">{t.people(roster.people.length)}</span>
       <EncryptionBadge />
-      {#if capture.recording}<span class="recorded" data-testid="room-recorded" title="{language.t.recording.by(capture.recording.by.name)}{capture.recording.transcript ? ` · ${language.t.captions.transcript.notice}` : ""}"><Icon name="record" size={15} /> {language.t.recording.on}</span>{/if}
-      {#if capture.broadcast}<span class="recorded"><BroadcastNotice status={capture.broadcast} testid="room-broadcast" compact /></span>{/if}
+      {#if capture.recording}<span
+          class="recorded"
+          data-testid="room-recorded"
+          title="{language.t.recording.by(capture.recording.by.name)}{capture.recording.transcript
+            ? ` · ${language.t.captions.transcript.notice}`
+            : ''}"
+        >
+          <Icon name="record" size={15} />
+          {language.t.recording.on}
+        </span>{/if}
+      {#if capture.broadcast}<span class="recorded">
+          <BroadcastNotice status={capture.broadcast} testid="room-broadcast" compact />
+        </span>{/if}
       {#if capture.transcribing}
-        <span class="recorded" data-testid="room-transcribing" title={language.t.captions.notice}><Icon name="captions" size={16} /> <span class:crowded={capture.recording || capture.broadcast}>{language.t.captions.transcribing}</span></span>
+        <span class="recorded" data-testid="room-transcribing" title={language.t.captions.notice}>
+          <Icon name="captions" size={16} />
+          <span class:crowded={capture.recording || capture.broadcast}>{language.t.captions.transcribing}</span>
+        </span>
       {/if}
-      {#if roomInfo.locked}<span class="locked" data-testid="room-locked" title={t.nowLocked}><Icon name="lock" size={15} /> {t.locked}</span>{/if}
+      {#if roomInfo.locked}<span class="locked" data-testid="room-locked" title={t.nowLocked}>
+          <Icon name="lock" size={15} />
+          {t.locked}
+        </span>{/if}
     </div>
   {/snippet}
   {#snippet tools()}
-    <button type="button" class="button" data-testid="copy-link" aria-haspopup="dialog" onclick={(event) => openInvite(roomInfo.name, event.currentTarget)}>
+    <button
+      type="button"
+      class="button"
+      data-testid="copy-link"
+      aria-haspopup="dialog"
+      onclick={(event) => openInvite(roomInfo.name, event.currentTarget)}
+    >
       <Icon name="invite" size={18} />
       <span>{t.invite}</span>
     </button>
@@ -52,14 +84,37 @@
     {#if permissions.mayRecord || (permissions.mayModerate && capture.recording)}<RecordButton />{/if}
     {#if permissions.mayModerate}<HostTools />{/if}
     {#if onmanage}
-      <button type="button" class="icon-button" data-testid="room-settings" title={language.t.home.roomSettings} aria-label={language.t.home.roomSettings} onclick={onmanage}><Icon name="room-settings" /></button>
+      <button
+        type="button"
+        class="icon-button"
+        data-testid="room-settings"
+        title={language.t.home.roomSettings}
+        aria-label={language.t.home.roomSettings}
+        onclick={onmanage}
+      >
+        <Icon name="room-settings" />
+      </button>
     {/if}
     <!-- In the signed-in view, the sidebar has the settings button. -->
     {#if !inHome}
-      <button type="button" class="icon-button wide" data-testid="shortcuts" title="{language.t.controls.shortcuts} ({shortcutFor("shortcuts").text})" aria-label={language.t.controls.shortcuts} onclick={() => (dialog.open = "shortcuts")}>
+      <button
+        type="button"
+        class="icon-button wide"
+        data-testid="shortcuts"
+        title="{language.t.controls.shortcuts} ({shortcutFor('shortcuts').text})"
+        aria-label={language.t.controls.shortcuts}
+        onclick={() => (dialog.open = "shortcuts")}
+      >
         <Icon name="keyboard" />
       </button>
-      <button type="button" class="icon-button" data-testid="settings" title="{language.t.controls.settings}" aria-label={language.t.controls.settings} onclick={() => (dialog.open = "settings")}>
+      <button
+        type="button"
+        class="icon-button"
+        data-testid="settings"
+        title={language.t.controls.settings}
+        aria-label={language.t.controls.settings}
+        onclick={() => (dialog.open = "settings")}
+      >
         <Icon name="settings" />
       </button>
     {/if}

@@ -18,7 +18,9 @@
   const cooldownMs = 20_000;
 
   const trouble = $derived(voice.hasMicrophone || roster.listener ? null : microphone.error);
-  const why = $derived(trouble === "denied" ? t.microphoneBlocked : trouble === "none" ? t.microphoneMissing : t.microphoneFailed);
+  const why = $derived(
+    trouble === "denied" ? t.microphoneBlocked : trouble === "none" ? t.microphoneMissing : t.microphoneFailed,
+  );
 
   /** Prompts a promoted listener until they unmute or dismiss it. */
   const asked = $derived(speakingPermission.maySpeakNow && !roster.listener);
@@ -27,7 +29,14 @@
   });
 
   let shown = $state(false);
-  const listening = $derived(voice.muted && voice.hasMicrophone && !roster.listener && !roster.self.serverMuted && !voice.deafened && preferences.talkMode === "open");
+  const listening = $derived(
+    voice.muted &&
+      voice.hasMicrophone &&
+      !roster.listener &&
+      !roster.self.serverMuted &&
+      !voice.deafened &&
+      preferences.talkMode === "open",
+  );
 
   // Detects talking while muted. Speech is bursty, so loud samples add up and quiet ones decay slowly.
   $effect(() => {
@@ -55,17 +64,33 @@
   {#if permissions.whySilenced}
     <p class="plain" data-testid="server-muted" transition:fly={{ y: 8, duration: 180 }}>{permissions.whySilenced}</p>
   {:else if voice.remote && voice.pushing}
-    <p class="plain" data-testid="remote-talking" transition:fly={{ y: 8, duration: 180 }}>{language.t.input.remoteTalking}</p>
+    <p class="plain" data-testid="remote-talking" transition:fly={{ y: 8, duration: 180 }}>
+      {language.t.input.remoteTalking}
+    </p>
   {:else if asked}
     <p data-testid="may-speak" transition:fly={{ y: 8, duration: 180 }}>
       {language.t.voice.maySpeak}
       {#if preferences.talkMode === "push" && voice.hasMicrophone}{voice.hint}
-      {:else}<button type="button" data-testid="speak-now" onclick={() => voice.toggleMuted()}>{t.unmute} <kbd>{shortcutFor("mute").text}</kbd></button>{/if}
-      <button type="button" class="close" data-testid="speak-later" title={language.t.voice.notNow} aria-label={language.t.voice.notNow} onclick={() => (speakingPermission.maySpeakNow = false)}><Icon name="close" size={18} /></button>
+      {:else}<button type="button" data-testid="speak-now" onclick={() => voice.toggleMuted()}>
+          {t.unmute} <kbd>{shortcutFor("mute").text}</kbd>
+        </button>{/if}
+      <button
+        type="button"
+        class="close"
+        data-testid="speak-later"
+        title={language.t.voice.notNow}
+        aria-label={language.t.voice.notNow}
+        onclick={() => (speakingPermission.maySpeakNow = false)}
+      >
+        <Icon name="close" size={18} />
+      </button>
     </p>
   {:else if shown}
     <p data-testid="talking-while-muted" transition:fly={{ y: 8, duration: 180 }}>
-      {t.talkingWhileMuted} <button type="button" onclick={() => voice.toggleMuted()}>{t.unmute} <kbd>{shortcutFor("mute").text}</kbd></button>
+      {t.talkingWhileMuted}
+      <button type="button" onclick={() => voice.toggleMuted()}>
+        {t.unmute} <kbd>{shortcutFor("mute").text}</kbd>
+      </button>
     </p>
   {:else if trouble}
     <p data-testid="without-microphone" transition:fly={{ y: 8, duration: 180 }}>
@@ -73,11 +98,15 @@
     </p>
   {:else if preferences.music && voice.hasMicrophone && !voice.muted}
     <p class="calm" data-testid="music-on" transition:fly={{ y: 8, duration: 180 }}>
-      {language.t.music.on} <button type="button" data-testid="stop-music" onclick={() => voice.stopMusic()}>{language.t.music.stop}</button>
+      {language.t.music.on}
+      <button type="button" data-testid="stop-music" onclick={() => voice.stopMusic()}>{language.t.music.stop}</button>
     </p>
   {:else if voice.deafened}
     <p class="calm" transition:fly={{ y: 8, duration: 180 }}>
-      {t.deafened} <button type="button" onclick={() => voice.toggleDeafened()}>{t.undeafen} <kbd>{shortcutFor("deafen").text}</kbd></button>
+      {t.deafened}
+      <button type="button" onclick={() => voice.toggleDeafened()}>
+        {t.undeafen} <kbd>{shortcutFor("deafen").text}</kbd>
+      </button>
     </p>
   {/if}
 </div>

@@ -18,7 +18,9 @@
   let moving = $state(false);
   let broadcasting = $state(false);
   /** Whether "mute everyone" would mute anyone. */
-  const anyUnmuted = $derived(roster.people.some(({ id, muted, role }) => !muted && role === "speaker" && id !== roster.self.id));
+  const anyUnmuted = $derived(
+    roster.people.some(({ id, muted, role }) => !muted && role === "speaker" && id !== roster.self.id),
+  );
 
   function lock() {
     void hostActions.lock(!roomInfo.locked);
@@ -38,19 +40,51 @@
   }
 </script>
 
-<button type="button" class="icon-button" data-testid="host-tools" title={t.person.hostTools} aria-label={t.person.hostTools} aria-haspopup="dialog" aria-expanded={anchor !== null} onclick={(event) => (anchor = anchor ? null : event.currentTarget)}>
+<button
+  type="button"
+  class="icon-button"
+  data-testid="host-tools"
+  title={t.person.hostTools}
+  aria-label={t.person.hostTools}
+  aria-haspopup="dialog"
+  aria-expanded={anchor !== null}
+  onclick={(event) => (anchor = anchor ? null : event.currentTarget)}
+>
   <Icon name="crown" />
 </button>
 {#if anchor}
   <Popover {anchor} label={t.person.hostTools} testid="host-menu" onclose={() => (anchor = null)}>
-    <MenuItem icon="mute-everyone" testid="mute-everyone" disabled={!anyUnmuted} onclick={ask}>{t.hall.muteEveryone}</MenuItem>
-    <MenuItem icon="door" testid="move-everyone" disabled={roster.people.length < 2 || roomInfo.key !== undefined} onclick={move}>{t.moves.moveEveryone}</MenuItem>
-    <MenuItem icon={roomInfo.locked ? "unlock" : "lock"} testid="lock" onclick={lock}>{roomInfo.locked ? t.room.unlock : t.room.lock}</MenuItem>
-    {#if !roomInfo.inCall && roomInfo.encryption.state === "off"}<MenuItem icon="broadcast" testid="broadcast-room" onclick={broadcast}>{t.broadcast.open}</MenuItem>{/if}
+    <MenuItem icon="mute-everyone" testid="mute-everyone" disabled={!anyUnmuted} onclick={ask}>
+      {t.hall.muteEveryone}
+    </MenuItem>
+    <MenuItem
+      icon="door"
+      testid="move-everyone"
+      disabled={roster.people.length < 2 || roomInfo.key !== undefined}
+      onclick={move}
+    >
+      {t.moves.moveEveryone}
+    </MenuItem>
+    <MenuItem icon={roomInfo.locked ? "unlock" : "lock"} testid="lock" onclick={lock}>
+      {roomInfo.locked ? t.room.unlock : t.room.lock}
+    </MenuItem>
+    {#if !roomInfo.inCall && roomInfo.encryption.state === "off"}<MenuItem
+        icon="broadcast"
+        testid="broadcast-room"
+        onclick={broadcast}
+      >
+        {t.broadcast.open}
+      </MenuItem>{/if}
   </Popover>
 {/if}
 {#if moving}<MoveDialog onclose={() => (moving = false)} />{/if}
 {#if broadcasting}<BroadcastDialog onclose={() => (broadcasting = false)} />{/if}
 {#if asking}
-  <Confirm title={t.hall.muteTitle} text={t.hall.muteText} yes={t.hall.muteEveryone} onyes={() => hostActions.muteEveryone()} onclose={() => (asking = false)} />
+  <Confirm
+    title={t.hall.muteTitle}
+    text={t.hall.muteText}
+    yes={t.hall.muteEveryone}
+    onyes={() => hostActions.muteEveryone()}
+    onclose={() => (asking = false)}
+  />
 {/if}

@@ -14,7 +14,9 @@
   {#if to !== null}
     <p data-testid="still-there" transition:fly={{ y: -10, duration: 220 }}>
       <span><strong>{t.title}</strong> {t.text(to && titles.of(to))}</span>
-      <button type="button" class="button primary" data-testid="stay" onclick={() => idle.markActive()}>{t.stay}</button>
+      <button type="button" class="button primary" data-testid="stay" onclick={() => idle.markActive()}>
+        {t.stay}
+      </button>
     </p>
   {/if}
 </div>
@@ -43,7 +45,9 @@
     padding: 8px 8px 8px 18px;
     border-radius: 18px;
     background: var(--raised);
-    box-shadow: inset 0 0 0 1px var(--line), var(--shadow-high);
+    box-shadow:
+      inset 0 0 0 1px var(--line),
+      var(--shadow-high);
     font-size: 0.9375rem;
     line-height: 1.35;
     pointer-events: auto;

@@ -35,7 +35,8 @@
     const action = actionOf(event);
     const talks = event.code === preferences.talkKey.code && mayTalk(event);
     // A dialog or an input method keeps its keys, but a user who mutes must not remain audible.
-    const mutes = action === "mute" || action === "deafen" || (talks && preferences.talkMode === "toggle" && !voice.muted);
+    const mutes =
+      action === "mute" || action === "deafen" || (talks && preferences.talkMode === "toggle" && !voice.muted);
     if (!mutes && (event.isComposing || dialog.open || document.querySelector("dialog[open]"))) return;
     if (action) {
       // Override the browser's shortcut.
@@ -44,7 +45,13 @@
     } else if (talks) {
       event.preventDefault();
       if (!event.repeat) talk();
-    } else if (ontype && event.key !== " " && producesText(event) && !isTextInput(event.target) && !document.querySelector(":popover-open")) {
+    } else if (
+      ontype &&
+      event.key !== " " &&
+      producesText(event) &&
+      !isTextInput(event.target) &&
+      !document.querySelector(":popover-open")
+    ) {
       ontype();
     }
   }
@@ -56,15 +63,21 @@
   function mayTalk(event: KeyboardEvent): boolean {
     if ([...event.key].length > 1) return true;
     if (!producesText(event) || isTextInput(event.target)) return false;
-    return event.key !== " " || preferences.talkMode !== "open" || event.target === clicked || !wantsSpace(event.target);
+    return (
+      event.key !== " " || preferences.talkMode !== "open" || event.target === clicked || !wantsSpace(event.target)
+    );
   }
 
   function act(action: KeyAction) {
     switch (action) {
-      case "mute": return void voice.toggleMuted();
-      case "camera": return void video.toggleCamera();
-      case "screen": return void (video.canShare && video.toggleScreen());
-      default: onkey(action);
+      case "mute":
+        return void voice.toggleMuted();
+      case "camera":
+        return void video.toggleCamera();
+      case "screen":
+        return void (video.canShare && video.toggleScreen());
+      default:
+        onkey(action);
     }
   }
 

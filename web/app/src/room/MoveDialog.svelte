@@ -27,7 +27,10 @@
   onDestroy(() => (closed = true));
   // Without permission to list rooms, the user types a name.
   $effect(() => {
-    void connection.client?.rooms().then((all) => (rooms = all.filter(({ name }) => name !== roomInfo.name)), () => {});
+    void connection.client?.rooms().then(
+      (all) => (rooms = all.filter(({ name }) => name !== roomInfo.name)),
+      () => {},
+    );
   });
 
   function move(room: string) {
@@ -66,8 +69,17 @@
   <form {onsubmit}>
     <label for="move-other">{t.other}</label>
     <div>
-      <input id="move-other" class="input" data-testid="move-other" bind:value={other} autocomplete="off" maxlength="64" />
-      <button type="submit" class="button primary" data-testid="move-go" disabled={toRoomName(other) === ""}>{t.go}</button>
+      <input
+        id="move-other"
+        class="input"
+        data-testid="move-other"
+        bind:value={other}
+        autocomplete="off"
+        maxlength="64"
+      />
+      <button type="submit" class="button primary" data-testid="move-go" disabled={toRoomName(other) === ""}>
+        {t.go}
+      </button>
     </div>
   </form>
 </Modal>

@@ -10,7 +10,9 @@
   const transport = $derived.by(useRoomPart("transport"));
   const capture = $derived.by(useRoomPart("capture"));
   const t = $derived(language.t.moves);
-  const moved = $derived(rooms.moved?.room === roomInfo.name && transport.connection === "connected" ? rooms.moved : null);
+  const moved = $derived(
+    rooms.moved?.room === roomInfo.name && transport.connection === "connected" ? rooms.moved : null,
+  );
 </script>
 
 <div class="place">
@@ -22,8 +24,25 @@
         {#if capture.recording}<strong data-testid="brought-recorded">{language.t.lobby.recorded}</strong>{/if}
         {#if capture.broadcast}<strong>{language.t.broadcast.notice}</strong>{/if}
       </span>
-      <button type="button" class="button" data-testid="go-back" disabled={rooms.joining} onclick={() => rooms.goBack()}>{t.back}</button>
-      <button type="button" class="icon-button" data-testid="brought-close" title={language.t.app.close} aria-label={language.t.app.close} onclick={() => (rooms.moved = null)}><Icon name="close" size={18} /></button>
+      <button
+        type="button"
+        class="button"
+        data-testid="go-back"
+        disabled={rooms.joining}
+        onclick={() => rooms.goBack()}
+      >
+        {t.back}
+      </button>
+      <button
+        type="button"
+        class="icon-button"
+        data-testid="brought-close"
+        title={language.t.app.close}
+        aria-label={language.t.app.close}
+        onclick={() => (rooms.moved = null)}
+      >
+        <Icon name="close" size={18} />
+      </button>
     </p>
   {/if}
 </div>
@@ -48,7 +67,9 @@
     padding: 6px 6px 6px 18px;
     border-radius: 18px;
     background: var(--raised);
-    box-shadow: inset 0 0 0 1px var(--line), var(--shadow);
+    box-shadow:
+      inset 0 0 0 1px var(--line),
+      var(--shadow);
     font-size: 0.9375rem;
     font-weight: 500;
     line-height: 1.35;

@@ -19,9 +19,13 @@
     if (permissions.whySilenced) return { icon: "microphone-off", label: permissions.whySilenced, shown: t.unmute };
     if (!voice.hasMicrophone) return { icon: "microphone-off", label: t.microphoneOn, shown: t.unmute };
     const hint = byTouch ? t.pushToTalk : voice.hint;
-    if (pushMode) return { icon: silent ? "microphone-off" : "microphone", label: hint, shown: silent ? hint : t.talking };
-    if (preferences.talkMode === "toggle" && silent && !byTouch) return { icon: "microphone-off", label: hint, shown: hint };
-    return silent ? { icon: "microphone-off", label: t.unmute, shown: t.unmute } : { icon: "microphone", label: t.mute, shown: t.mute };
+    if (pushMode)
+      return { icon: silent ? "microphone-off" : "microphone", label: hint, shown: silent ? hint : t.talking };
+    if (preferences.talkMode === "toggle" && silent && !byTouch)
+      return { icon: "microphone-off", label: hint, shown: hint };
+    return silent
+      ? { icon: "microphone-off", label: t.unmute, shown: t.unmute }
+      : { icon: "microphone", label: t.mute, shown: t.mute };
   });
   /** Every label that the button can show. It is sized for all of them to avoid layout shifts. */
   const words = $derived.by(() => {
@@ -73,7 +77,9 @@
   oncontextmenu={(event) => pushMode && event.preventDefault()}
 >
   <Icon name={appearance.icon} size={24} />
-  <span class="words">{appearance.shown}{#each words as word (word)}<span data-word={word}></span>{/each}</span>
+  <span class="words">
+    {appearance.shown}{#each words as word (word)}<span data-word={word}></span>{/each}
+  </span>
 </button>
 
 <style>
@@ -95,7 +101,11 @@
     color: var(--surface);
     user-select: none;
     touch-action: manipulation;
-    transition: background-color 0.15s, color 0.15s, transform 0.15s var(--ease), box-shadow 0.2s;
+    transition:
+      background-color 0.15s,
+      color 0.15s,
+      transform 0.15s var(--ease),
+      box-shadow 0.2s;
   }
   button:hover {
     background: color-mix(in oklab, var(--moss), var(--ink) 12%);

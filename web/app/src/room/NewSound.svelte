@@ -56,7 +56,11 @@
     length = maxClipSeconds;
     fileName = file.name;
     const edited = name.trim() !== "" && name !== suggestedName;
-    suggestedName = file.name.replace(/\.[^.]*$/u, "").replace(/[_-]+/gu, " ").trim().slice(0, 24);
+    suggestedName = file.name
+      .replace(/\.[^.]*$/u, "")
+      .replace(/[_-]+/gu, " ")
+      .trim()
+      .slice(0, 24);
     if (!edited) name = suggestedName;
   }
 
@@ -75,11 +79,14 @@
     const { client } = connection;
     if (!client || !samples || silent || name.trim() === "") return;
     const part = cut(samples, from, length);
-    const added = await attempt.run(async () => {
-      const file = new File([wave(part.samples, part.rate)], `${name.trim()}.wav`, { type: "audio/wav" });
-      const { id } = await client.files.upload(file).finished();
-      await client.sounds.add(room, { file: id, name: name.trim(), emoji });
-    }, { conflict: t.full });
+    const added = await attempt.run(
+      async () => {
+        const file = new File([wave(part.samples, part.rate)], `${name.trim()}.wav`, { type: "audio/wav" });
+        const { id } = await client.files.upload(file).finished();
+        await client.sounds.add(room, { file: id, name: name.trim(), emoji });
+      },
+      { conflict: t.full },
+    );
     if (added) onclose();
   }
 </script>
@@ -88,8 +95,16 @@
   <form {onsubmit}>
     <p>{t.hint(maxClipSeconds)}</p>
     <input bind:this={input} type="file" accept="audio/*,video/*" hidden data-testid="sound-file" onchange={choose} />
-    <button type="button" class="button" class:primary={!samples} data-testid="choose-sound" disabled={reading} onclick={() => input.click()}>
-      <Icon name="clip" size={18} /> {reading ? t.reading : samples ? t.another : t.choose}
+    <button
+      type="button"
+      class="button"
+      class:primary={!samples}
+      data-testid="choose-sound"
+      disabled={reading}
+      onclick={() => input.click()}
+    >
+      <Icon name="clip" size={18} />
+      {reading ? t.reading : samples ? t.another : t.choose}
     </button>
     {#if samples}
       <figure>
@@ -103,29 +118,69 @@
         {#if total > 1}
           <label>
             <span class="label">{t.begins} <output>{t.seconds(from)}</output></span>
-            <input type="range" min="0" max={latest} step="0.1" bind:value={from} aria-valuetext={t.seconds(from)} data-testid="sound-from" />
+            <input
+              type="range"
+              min="0"
+              max={latest}
+              step="0.1"
+              bind:value={from}
+              aria-valuetext={t.seconds(from)}
+              data-testid="sound-from"
+            />
           </label>
           <label>
             <span class="label">{t.ends} <output>{t.seconds(until)}</output></span>
-            <input type="range" min="0.2" max={Math.min(maxClipSeconds, Math.ceil(total))} step="0.1" value={length} oninput={(event) => (length = event.currentTarget.valueAsNumber)} aria-valuetext={t.seconds(until)} data-testid="sound-until" />
+            <input
+              type="range"
+              min="0.2"
+              max={Math.min(maxClipSeconds, Math.ceil(total))}
+              step="0.1"
+              value={length}
+              oninput={(event) => (length = event.currentTarget.valueAsNumber)}
+              aria-valuetext={t.seconds(until)}
+              data-testid="sound-until"
+            />
           </label>
         {/if}
-        <button type="button" class="button" data-testid="listen-sound" onclick={listen}><Icon name="play" size={18} /> {t.listen}</button>
+        <button type="button" class="button" data-testid="listen-sound" onclick={listen}>
+          <Icon name="play" size={18} />
+          {t.listen}
+        </button>
       </div>
       <div class="named">
         <div class="field">
           <span class="label">{t.emoji}</span>
-          <button type="button" class="emoji" data-testid="sound-emoji" aria-label="{t.emoji}: {emoji}" aria-haspopup="dialog" onclick={(event) => (picking = event.currentTarget)}>{emoji}</button>
+          <button
+            type="button"
+            class="emoji"
+            data-testid="sound-emoji"
+            aria-label="{t.emoji}: {emoji}"
+            aria-haspopup="dialog"
+            onclick={(event) => (picking = event.currentTarget)}
+          >
+            {emoji}
+          </button>
         </div>
         <Field label={t.name} testid="sound-name" bind:value={name} maxlength={24} autocomplete="off" required />
       </div>
     {/if}
     <FormError text={silent ? t.problem.silentPart : problem || attempt.problem} testid="sound-problem" />
     {#if samples}
-      <button type="submit" class="button primary" data-testid="save-sound" disabled={silent || name.trim() === "" || attempt.busy}>{t.add}</button>
+      <button
+        type="submit"
+        class="button primary"
+        data-testid="save-sound"
+        disabled={silent || name.trim() === "" || attempt.busy}
+      >
+        {t.add}
+      </button>
     {/if}
   </form>
-  {#if picking}<EmojiPicker anchor={picking} onpick={(picked) => (emoji = picked)} onclose={() => (picking = null)} />{/if}
+  {#if picking}<EmojiPicker
+      anchor={picking}
+      onpick={(picked) => (emoji = picked)}
+      onclose={() => (picking = null)}
+    />{/if}
 </Modal>
 
 <style>

@@ -58,12 +58,25 @@
   }
 
   const described = (person: Participant) =>
-    [person.id === self ? `${person.name} (${t.room.you})` : person.name, person.hand && t.tile.hand].filter(Boolean).join(", ");
+    [person.id === self ? `${person.name} (${t.room.you})` : person.name, person.hand && t.tile.hand]
+      .filter(Boolean)
+      .join(", ");
 </script>
 
-<div bind:this={view} class="view" bind:clientWidth={width} bind:clientHeight={height} onscroll={() => (top = view.scrollTop)}>
+<div
+  bind:this={view}
+  class="view"
+  bind:clientWidth={width}
+  bind:clientHeight={height}
+  onscroll={() => (top = view.scrollTop)}
+>
   <!-- svelte-ignore a11y_no_noninteractive_element_interactions (keys lead from button to button) -->
-  <ul data-testid="crowd" aria-label={label} style:height="{Math.ceil(people.length / columns) * rowHeight}px" {onkeydown}>
+  <ul
+    data-testid="crowd"
+    aria-label={label}
+    style:height="{Math.ceil(people.length / columns) * rowHeight}px"
+    {onkeydown}
+  >
     {#each rendered as { person, i } (person.id)}
       <li
         aria-setsize={people.length}

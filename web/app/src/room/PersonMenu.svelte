@@ -85,27 +85,37 @@
     <h2>{person.name}</h2>
     {#if onenlarge}
       <!-- First in the menu, so that pressing Enter twice equals a double click. -->
-      <MenuItem icon={large ? "everyone" : "enlarge"} testid="person-enlarge" onclick={() => onenlarge(person)}>{large ? t.shrink : t.enlarge}</MenuItem>
+      <MenuItem icon={large ? "everyone" : "enlarge"} testid="person-enlarge" onclick={() => onenlarge(person)}>
+        {large ? t.shrink : t.enlarge}
+      </MenuItem>
     {/if}
     {#if own}
       {#if permissions.mayRename}
         <MenuItem icon="pencil" onclick={rename}>{t.changeName}</MenuItem>
       {/if}
       {#if isModerator && person.serverMuted}
-        <MenuItem icon="mute-everyone" testid="person-server-mute" onclick={() => moderate("server_unmute")}>{language.t.safety.serverUnmute}</MenuItem>
+        <MenuItem icon="mute-everyone" testid="person-server-mute" onclick={() => moderate("server_unmute")}>
+          {language.t.safety.serverUnmute}
+        </MenuItem>
       {/if}
       {#if permissions.mayModerate && !roomInfo.inCall}
-        <MenuItem icon={roomInfo.locked ? "unlock" : "lock"} testid="room-lock" onclick={lock}>{roomInfo.locked ? language.t.room.unlock : language.t.room.lock}</MenuItem>
+        <MenuItem icon={roomInfo.locked ? "unlock" : "lock"} testid="room-lock" onclick={lock}>
+          {roomInfo.locked ? language.t.room.unlock : language.t.room.lock}
+        </MenuItem>
       {/if}
     {:else if !roomInfo.inCall && !isGatewayUser(person.user)}
       {#if permissions.mayCall && !people.of(person.user)?.bot}
         <MenuItem icon="phone" testid="person-call" onclick={() => call("audio")}>{language.t.call.call}</MenuItem>
-        <MenuItem icon="video" testid="person-call-video" onclick={() => call("video")}>{language.t.call.video}</MenuItem>
+        <MenuItem icon="video" testid="person-call-video" onclick={() => call("video")}>
+          {language.t.call.video}
+        </MenuItem>
       {/if}
       {#if permissions.mayWhisper}
         <MenuItem icon="whisper" colour="dusk" testid="person-whisper" onclick={whisper}>{t.whisper}</MenuItem>
         {#if !roster.listener && !roster.self.serverMuted}
-          <MenuItem icon="ear" colour="dusk" testid="person-aside" onclick={toggleVoiceWhisper}>{whispers.isFor(person.user) ? language.t.aside.stop : language.t.aside.choose}</MenuItem>
+          <MenuItem icon="ear" colour="dusk" testid="person-aside" onclick={toggleVoiceWhisper}>
+            {whispers.isFor(person.user) ? language.t.aside.stop : language.t.aside.choose}
+          </MenuItem>
         {/if}
       {/if}
     {/if}
@@ -127,17 +137,40 @@
       <h3>{t.hostTools}</h3>
       <div class="segments" role="group" aria-label={t.role}>
         {#each roles as { role, testid } (role)}
-          <button type="button" class="segment" aria-pressed={person.role === role} data-testid={testid} onclick={() => person.role !== role && hostActions.moderate(person.id, "role", role)}>
+          <button
+            type="button"
+            class="segment"
+            aria-pressed={person.role === role}
+            data-testid={testid}
+            onclick={() => person.role !== role && hostActions.moderate(person.id, "role", role)}
+          >
             {roleName[role]}
           </button>
         {/each}
       </div>
-      <MenuItem icon="microphone-off" testid="person-mute" disabled={person.muted} onclick={() => moderate("mute")}>{t.mute}</MenuItem>
+      <MenuItem icon="microphone-off" testid="person-mute" disabled={person.muted} onclick={() => moderate("mute")}>
+        {t.mute}
+      </MenuItem>
       {#if !person.timedOut && (person.serverMuted || !isModerator)}
-        <MenuItem icon="mute-everyone" testid="person-server-mute" onclick={() => moderate(person.serverMuted ? "server_unmute" : "server_mute")}>{person.serverMuted ? language.t.safety.serverUnmute : language.t.safety.serverMute}</MenuItem>
+        <MenuItem
+          icon="mute-everyone"
+          testid="person-server-mute"
+          onclick={() => moderate(person.serverMuted ? "server_unmute" : "server_mute")}
+        >
+          {person.serverMuted ? language.t.safety.serverUnmute : language.t.safety.serverMute}
+        </MenuItem>
       {/if}
-      <MenuItem icon="door" testid="person-move" disabled={roomInfo.key !== undefined} onclick={() => (asking = "move")}>{language.t.moves.move}</MenuItem>
-      <MenuItem icon="remove" colour="alarm" testid="person-remove" onclick={() => (asking = "remove")}>{t.remove}</MenuItem>
+      <MenuItem
+        icon="door"
+        testid="person-move"
+        disabled={roomInfo.key !== undefined}
+        onclick={() => (asking = "move")}
+      >
+        {language.t.moves.move}
+      </MenuItem>
+      <MenuItem icon="remove" colour="alarm" testid="person-remove" onclick={() => (asking = "remove")}>
+        {t.remove}
+      </MenuItem>
       <MenuItem icon="ban" colour="alarm" testid="person-ban" onclick={() => (asking = "ban")}>{t.ban}</MenuItem>
     {/if}
     {#if !own}<SafetyActions person={{ id: person.user, name: person.name }} {onclose} />{/if}

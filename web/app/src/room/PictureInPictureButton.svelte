@@ -18,19 +18,40 @@
   const small = $derived(pictureInPictureOf(roomInfo));
 
   /** Without Document Picture-in-Picture, a video is required. */
-  const available = $derived(PictureInPicture.supportsDocument || (PictureInPicture.supported && roster.people.some((person) => video.of(person, "screen") ?? video.of(person, "camera"))));
+  const available = $derived(
+    PictureInPicture.supportsDocument ||
+      (PictureInPicture.supported &&
+        roster.people.some((person) => video.of(person, "screen") ?? video.of(person, "camera"))),
+  );
   const label = $derived(small.open ? t.closeSmallWindow : t.pictureInPicture);
-  const largest = () => [...document.querySelectorAll<HTMLVideoElement>("main [data-testid=picture] video")].sort((a, b) => b.clientWidth * b.clientHeight - a.clientWidth * a.clientHeight)[0] ?? null;
+  const largest = () =>
+    [...document.querySelectorAll<HTMLVideoElement>("main [data-testid=picture] video")].sort(
+      (a, b) => b.clientWidth * b.clientHeight - a.clientWidth * a.clientHeight,
+    )[0] ?? null;
 
   function toggle() {
     // This button may be unmounted before the window closes.
     const opened = small;
-    void opened.toggle(PictureInPictureView, { roomInfo, roster, layout, voice, video, onended: () => opened.close() }, context, largest);
+    void opened.toggle(
+      PictureInPictureView,
+      { roomInfo, roster, layout, voice, video, onended: () => opened.close() },
+      context,
+      largest,
+    );
   }
 </script>
 
 {#if available && roster.people.length > 1}
-  <button type="button" class="icon-button" class:over data-testid="picture-in-picture" aria-pressed={small.open} title={label} aria-label={label} onclick={toggle}>
+  <button
+    type="button"
+    class="icon-button"
+    class:over
+    data-testid="picture-in-picture"
+    aria-pressed={small.open}
+    title={label}
+    aria-label={label}
+    onclick={toggle}
+  >
     <Icon name="small-window" />
   </button>
 {/if}

@@ -20,11 +20,20 @@
 </script>
 
 <div class="hands">
-  <h3 title={t.hands(hands.length)}><Icon name="hand" size={18} /> <span aria-hidden="true">{hands.length}</span><span class="unseen">{t.hands(hands.length)}</span></h3>
+  <h3 title={t.hands(hands.length)}>
+    <Icon name="hand" size={18} /> <span aria-hidden="true">{hands.length}</span><span class="unseen">
+      {t.hands(hands.length)}
+    </span>
+  </h3>
   <ol data-testid="hands" aria-label={t.hands(hands.length)}>
     {#each shown as person (person.id)}
       <li data-testid="raised-hand" data-name={person.name}>
-        <button type="button" class="person" aria-haspopup="dialog" onclick={(event) => onopen(person, event.currentTarget)}>
+        <button
+          type="button"
+          class="person"
+          aria-haspopup="dialog"
+          onclick={(event) => onopen(person, event.currentTarget)}
+        >
           <Avatar person={userOf(person)} size="28px" /> <span class="name cut">{person.name}</span>
         </button>
         <HandButtons {person} />

@@ -19,11 +19,28 @@
   }
 </script>
 
-<button type="button" class="icon-button" data-testid="record-room" title={label} aria-label={label} onclick={() => (capture.recording ? hostActions.record(false) : (asking = true))}>
+<button
+  type="button"
+  class="icon-button"
+  data-testid="record-room"
+  title={label}
+  aria-label={label}
+  onclick={() => (capture.recording ? hostActions.record(false) : (asking = true))}
+>
   <Icon name={capture.recording ? "stop" : "record"} />
 </button>
-{#snippet choice()}<label><input type="checkbox" data-testid="record-transcript" bind:checked={transcript} /> {language.t.captions.transcript.choose}</label>{/snippet}
-{#if asking}<Confirm title={t.askTitle} text={t.askText} yes={t.yes} onyes={start} onclose={() => (asking = false)} {...captions?.hasEngine && { children: choice }} />{/if}
+{#snippet choice()}<label>
+    <input type="checkbox" data-testid="record-transcript" bind:checked={transcript} />
+    {language.t.captions.transcript.choose}
+  </label>{/snippet}
+{#if asking}<Confirm
+    title={t.askTitle}
+    text={t.askText}
+    yes={t.yes}
+    onyes={start}
+    onclose={() => (asking = false)}
+    {...captions?.hasEngine && { children: choice }}
+  />{/if}
 
 <style>
   label {

@@ -15,8 +15,24 @@
   {#if capture.recordingInterrupted && transport.connection === "connected"}
     <p data-testid="recording-interrupted">
       <span>{t.interrupted}</span>
-      {#if permissions.mayRecord}<button type="button" class="button primary" data-testid="record-again" onclick={() => hostActions.record(true)}>{t.again}</button>{/if}
-      <button type="button" class="icon-button" data-testid="recording-interrupted-close" title={language.t.app.close} aria-label={language.t.app.close} onclick={() => (capture.recordingInterrupted = false)}><Icon name="close" size={18} /></button>
+      {#if permissions.mayRecord}<button
+          type="button"
+          class="button primary"
+          data-testid="record-again"
+          onclick={() => hostActions.record(true)}
+        >
+          {t.again}
+        </button>{/if}
+      <button
+        type="button"
+        class="icon-button"
+        data-testid="recording-interrupted-close"
+        title={language.t.app.close}
+        aria-label={language.t.app.close}
+        onclick={() => (capture.recordingInterrupted = false)}
+      >
+        <Icon name="close" size={18} />
+      </button>
     </p>
   {/if}
 </div>

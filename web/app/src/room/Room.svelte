@@ -59,9 +59,13 @@
 
   function onkey(action: KeyAction) {
     switch (action) {
-      case "hand": return void ownActions.toggleHand();
-      case "deafen": return voice.toggleDeafened();
-      case "shortcuts": dialog.open = action; break;
+      case "hand":
+        return void ownActions.toggleHand();
+      case "deafen":
+        return voice.toggleDeafened();
+      case "shortcuts":
+        dialog.open = action;
+        break;
     }
   }
 
@@ -102,7 +106,10 @@
     <IdlePrompt />
     <div class="stage" class:hall={layout.active} class:sharing inert={chatShown && !wide}>
       {#snippet tool(person: Participant)}<DemoteButton {person} />{/snippet}
-      <Stage people={layout.active ? layout.stage : roster.people} tool={layout.active && permissions.mayModerate ? tool : undefined} />
+      <Stage
+        people={layout.active ? layout.stage : roster.people}
+        tool={layout.active && permissions.mayModerate ? tool : undefined}
+      />
       {#if layout.active}<Audience />{/if}
     </div>
     <ActiveSpeakers />

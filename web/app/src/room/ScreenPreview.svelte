@@ -23,11 +23,26 @@
   {#if shown}<video autoplay muted playsinline aria-hidden="true" data-preview {@attach play}></video>{/if}
   <div class="line" data-testid="sharing">
     <p role="status">{language.t.video.sharing}</p>
-    <button type="button" class="button" data-testid="stop-sharing" title={shortcutFor("screen").text} onclick={() => video.toggleScreen()}>{language.t.video.stopSharing}</button>
-    <button type="button" class="icon-button" title={toggle} aria-label={toggle} onclick={() => (shown = !shown)}><Icon name={shown ? "down" : "up"} size={18} /></button>
+    <button
+      type="button"
+      class="button"
+      data-testid="stop-sharing"
+      title={shortcutFor("screen").text}
+      onclick={() => video.toggleScreen()}
+    >
+      {language.t.video.stopSharing}
+    </button>
+    <button type="button" class="icon-button" title={toggle} aria-label={toggle} onclick={() => (shown = !shown)}>
+      <Icon name={shown ? "down" : "up"} size={18} />
+    </button>
   </div>
   {#if shown}
-    <Segments legend={t.screenMode} testid="screen-mode" {choices} bind:value={() => preferences.screenMode, (mode) => void video.useScreenMode(mode)} />
+    <Segments
+      legend={t.screenMode}
+      testid="screen-mode"
+      {choices}
+      bind:value={() => preferences.screenMode, (mode) => void video.useScreenMode(mode)}
+    />
   {/if}
 </section>
 
@@ -41,7 +56,9 @@
     border-radius: 20px;
     background: var(--surface);
     color: var(--ink);
-    box-shadow: inset 0 0 0 1px var(--line), var(--shadow);
+    box-shadow:
+      inset 0 0 0 1px var(--line),
+      var(--shadow);
   }
   .shown {
     grid-template-columns: auto minmax(0, 1fr);

@@ -34,8 +34,20 @@
   const size = $derived(frameOf(aspect, { width, height: height - caption }, true));
 </script>
 
-<figure data-testid="shared-screen" data-participant-id={presenter.id} style:--caption="{caption}px" bind:clientWidth={width} bind:clientHeight={height}>
-  <div class="frame" {@attach doubleClick} bind:this={frame} style:width="{size.width}px" style:height="{size.height}px">
+<figure
+  data-testid="shared-screen"
+  data-participant-id={presenter.id}
+  style:--caption="{caption}px"
+  bind:clientWidth={width}
+  bind:clientHeight={height}
+>
+  <div
+    class="frame"
+    {@attach doubleClick}
+    bind:this={frame}
+    style:width="{size.width}px"
+    style:height="{size.height}px"
+  >
     {#if track}
       <VideoTrack
         person={presenter}
@@ -51,7 +63,14 @@
     <!-- On phones, the room header has no space for this. -->
     <span class="small"><PictureInPictureButton over /></span>
     {#if fullScreen.supported}
-      <button type="button" class="icon-button over" data-testid="fullscreen" title={label} aria-label={label} onclick={() => fullScreen.toggle(frame)}>
+      <button
+        type="button"
+        class="icon-button over"
+        data-testid="fullscreen"
+        title={label}
+        aria-label={label}
+        onclick={() => fullScreen.toggle(frame)}
+      >
         <Icon name={fullScreen.on ? "shrink" : "expand"} />
       </button>
     {/if}
@@ -60,7 +79,15 @@
     {#if screens.length > 1}
       <div role="group" aria-label={t.choose}>
         {#each screens as person (person.id)}
-          <button type="button" class="choice cut" data-testid="shared-screen-choice" aria-pressed={person.id === presenter.id} onclick={() => video.choose(person)}>{t.screen(person.name)}</button>
+          <button
+            type="button"
+            class="choice cut"
+            data-testid="shared-screen-choice"
+            aria-pressed={person.id === presenter.id}
+            onclick={() => video.choose(person)}
+          >
+            {t.screen(person.name)}
+          </button>
         {/each}
       </div>
     {:else}

@@ -30,7 +30,9 @@
     if (board.allowed === "hosts") return t.hostsOnly;
     return board.allowed === "members" && connection.client?.guest !== undefined ? t.membersOnly : "";
   });
-  const mayAdd = $derived(home.open && home.rooms.get(roomInfo.name)?.lasting !== undefined && connection.client?.files.most !== undefined);
+  const mayAdd = $derived(
+    home.open && home.rooms.get(roomInfo.name)?.lasting !== undefined && connection.client?.files.most !== undefined,
+  );
   const mayRemove = (by: string) => permissions.mayModerate || by === roster.self.user;
   const percent = $derived(Math.round(preferences.soundboard * 100));
 
@@ -55,7 +57,13 @@
 </script>
 
 {#if board.allowed !== "off"}
-  <ControlButton icon="sounds" label={t.title} testid="soundboard" expanded={anchor !== null} onclick={(event) => (anchor = event.currentTarget)} />
+  <ControlButton
+    icon="sounds"
+    label={t.title}
+    testid="soundboard"
+    expanded={anchor !== null}
+    onclick={(event) => (anchor = event.currentTarget)}
+  />
 {/if}
 {#if anchor}
   <Popover {anchor} label={t.title} testid="soundboard-popover" onclose={close}>
@@ -64,28 +72,71 @@
     {:else}
       <ul>
         {#each Object.entries(builtinSounds) as [name, { emoji }] (name)}
-          <li><button type="button" data-testid="sound-{name}" disabled={editing} onclick={() => board.play(name)}><span aria-hidden="true">{emoji}</span><i>{t.names[name as BuiltinSoundName]}</i></button></li>
+          <li>
+            <button type="button" data-testid="sound-{name}" disabled={editing} onclick={() => board.play(name)}>
+              <span aria-hidden="true">{emoji}</span><i>{t.names[name as BuiltinSoundName]}</i>
+            </button>
+          </li>
         {/each}
         {#each board.custom as { id, name, emoji, by } (id)}
           <li>
             {#if editing}
-              <button type="button" class="goes" data-testid="remove-sound" disabled={!mayRemove(by)} aria-label={t.remove(name)} onclick={() => remove(id, name)}><span><Icon name="bin" size={24} /></span><i>{name}</i></button>
+              <button
+                type="button"
+                class="goes"
+                data-testid="remove-sound"
+                disabled={!mayRemove(by)}
+                aria-label={t.remove(name)}
+                onclick={() => remove(id, name)}
+              >
+                <span><Icon name="bin" size={24} /></span><i>{name}</i>
+              </button>
             {:else}
-              <button type="button" data-testid="own-sound" data-name={name} title={name} onclick={() => board.play(id)}><span aria-hidden="true">{emoji}</span><i>{name}</i></button>
+              <button
+                type="button"
+                data-testid="own-sound"
+                data-name={name}
+                title={name}
+                onclick={() => board.play(id)}
+              >
+                <span aria-hidden="true">{emoji}</span><i>{name}</i>
+              </button>
             {/if}
           </li>
         {/each}
       </ul>
     {/if}
     <label>
-      <span><Icon name="speaker" size={19} /> {t.volume} <output>{percent === 0 ? t.off : `${percent} %`}</output></span>
-      <input type="range" min="0" max="100" step="5" value={percent} data-testid="soundboard-volume" oninput={(event) => (preferences.soundboard = event.currentTarget.valueAsNumber / 100)} />
+      <span>
+        <Icon name="speaker" size={19} />
+        {t.volume} <output>{percent === 0 ? t.off : `${percent} %`}</output>
+      </span>
+      <input
+        type="range"
+        min="0"
+        max="100"
+        step="5"
+        value={percent}
+        data-testid="soundboard-volume"
+        oninput={(event) => (preferences.soundboard = event.currentTarget.valueAsNumber / 100)}
+      />
     </label>
     {#if mayAdd && !deniedReason}
       <div class="tools">
-        <button type="button" class="button" data-testid="add-sound" onclick={add}><Icon name="plus" size={18} /> {t.add}</button>
+        <button type="button" class="button" data-testid="add-sound" onclick={add}>
+          <Icon name="plus" size={18} />
+          {t.add}
+        </button>
         {#if editing || board.custom.some(({ by }) => mayRemove(by))}
-          <button type="button" class="button quiet" data-testid="tidy-sounds" aria-pressed={editing} onclick={() => (editing = !editing)}>{editing ? t.done : t.tidy}</button>
+          <button
+            type="button"
+            class="button quiet"
+            data-testid="tidy-sounds"
+            aria-pressed={editing}
+            onclick={() => (editing = !editing)}
+          >
+            {editing ? t.done : t.tidy}
+          </button>
         {/if}
       </div>
     {/if}
@@ -119,7 +170,9 @@
     line-height: 1.2;
     font-weight: 600;
     color: var(--ink-soft);
-    transition: transform 0.1s, background-color 0.15s;
+    transition:
+      transform 0.1s,
+      background-color 0.15s;
   }
   li button:hover:not(:disabled) {
     background: var(--ember-wash);

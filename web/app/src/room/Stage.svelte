@@ -48,7 +48,9 @@
   const others = $derived(pinned ? people.filter(({ id }) => id !== pinned.id) : people);
 
   const hasCameras = $derived(others.some((person) => video.of(person, "camera")));
-  const layout = $derived(layoutFor(others.length, width, alone ? height - 150 : height, hasCameras ? "videos" : "portraits"));
+  const layout = $derived(
+    layoutFor(others.length, width, alone ? height - 150 : height, hasCameras ? "videos" : "portraits"),
+  );
 
   /** The previous tile order, kept stable when tiles overflow or someone presents. */
   let seats: readonly string[] = [];
@@ -58,7 +60,10 @@
     if (!presenter && seen >= others.length) return others;
     const byId = new Map(others.map((person) => [person.id, person]));
     seats = filmstripOrder(others, seats, recentSpeakers, presenter?.id, seen);
-    return (before = reuseIfEqual(seats.map((id) => byId.get(id)!), before));
+    return (before = reuseIfEqual(
+      seats.map((id) => byId.get(id)!),
+      before,
+    ));
   });
 
   let screenAspect = $state(16 / 9);
@@ -81,7 +86,9 @@
     pinnedId = pinnedId === id ? "" : id;
     // The tile was remounted, so restore its focus.
     await tick();
-    scene.querySelector<HTMLElement>(`[data-participant-id="${CSS.escape(id)}"] > button`)?.focus({ preventScroll: true });
+    scene
+      .querySelector<HTMLElement>(`[data-participant-id="${CSS.escape(id)}"] > button`)
+      ?.focus({ preventScroll: true });
   }
   const onenlarge = $derived(alone ? undefined : enlarge);
 
@@ -90,9 +97,23 @@
   });
 </script>
 
-<div bind:this={scene} class="scene" class:beside={split?.beside} class:above={split && !split.beside} style:--screen="{split?.screen ?? 0}px" bind:clientWidth={stageWidth} bind:clientHeight={stageHeight}>
+<div
+  bind:this={scene}
+  class="scene"
+  class:beside={split?.beside}
+  class:above={split && !split.beside}
+  style:--screen="{split?.screen ?? 0}px"
+  bind:clientWidth={stageWidth}
+  bind:clientHeight={stageHeight}
+>
   {#if pinned}
-    <div class="large" data-testid="enlarged" bind:clientWidth={largeWidth} bind:clientHeight={largeHeight} style:--tile="{largeTile(largeAspect, largeWidth, largeHeight)}px">
+    <div
+      class="large"
+      data-testid="enlarged"
+      bind:clientWidth={largeWidth}
+      bind:clientHeight={largeHeight}
+      style:--tile="{largeTile(largeAspect, largeWidth, largeHeight)}px"
+    >
       {#key pinned.id}
         <Tile
           person={pinned}
@@ -121,7 +142,11 @@
           style:--row-gap="{gaps(width).row}px"
         >
           {#each shown as person (person.id)}
-            <li animate:flip={{ duration: motion }} in:scale={{ duration: motion, start: 0.7 }} out:scale={{ duration: motion * 0.7, start: 0.8 }}>
+            <li
+              animate:flip={{ duration: motion }}
+              in:scale={{ duration: motion, start: 0.7 }}
+              out:scale={{ duration: motion * 0.7, start: 0.8 }}
+            >
               <Tile
                 {person}
                 density={layout.density}
@@ -139,7 +164,15 @@
         <div class="alone">
           <h2>{t.aloneTitle}</h2>
           <p>{permissions.mayInvite ? t.alone : t.aloneWithAccess}</p>
-          <button type="button" class="button primary" aria-haspopup="dialog" onclick={(event) => openInvite(roomInfo.name, event.currentTarget)}><Icon name="invite" size={18} /> {t.invite}</button>
+          <button
+            type="button"
+            class="button primary"
+            aria-haspopup="dialog"
+            onclick={(event) => openInvite(roomInfo.name, event.currentTarget)}
+          >
+            <Icon name="invite" size={18} />
+            {t.invite}
+          </button>
         </div>
       {/if}
     </div>
@@ -147,7 +180,13 @@
 </div>
 
 {#if opened && person}
-  <PersonMenu {person} anchor={opened.anchor} large={pinned?.id === person.id} {onenlarge} onclose={() => (opened = null)} />
+  <PersonMenu
+    {person}
+    anchor={opened.anchor}
+    large={pinned?.id === person.id}
+    {onenlarge}
+    onclose={() => (opened = null)}
+  />
 {/if}
 
 <style>

@@ -26,14 +26,18 @@
       {#snippet line()}{t.organize.textOnly} · {t.room.people(roster.people.length)}{/snippet}
       {#snippet tools()}
         <PinsButton {chat} />
-        <button type="button" class="button" data-testid="leave" onclick={() => rooms.requestLeave()}><Icon name="leave" size={18} /> {t.controls.leave}</button>
+        <button type="button" class="button" data-testid="leave" onclick={() => rooms.requestLeave()}>
+          <Icon name="leave" size={18} />
+          {t.controls.leave}
+        </button>
       {/snippet}
     </TopBar>
     <Banner />
   </div>
   {#key chat.kept}
     <MessageLog {chat} room={chat} mayDelete={permissions.mayModerate}>
-      {#snippet empty()}<Icon name="hash" size={34} /><p>{t.chat.empty}</p>{/snippet}
+      {#snippet empty()}<Icon name="hash" size={34} />
+        <p>{t.chat.empty}</p>{/snippet}
     </MessageLog>
   {/key}
   <WriteGuard {chat} hostsOnly={roomInfo.settings?.announcement && !permissions.mayModerate}>

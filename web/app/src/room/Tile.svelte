@@ -54,7 +54,9 @@
   const track = $derived(blocked ? null : video.of(person, "camera"));
   const listener = $derived(person.role === "listener");
   /** The position in the hand queue, if several hands are raised. */
-  const place = $derived(person.hand && layout.hands.length > 1 ? layout.hands.findIndex(({ id }) => id === person.id) + 1 : 0);
+  const place = $derived(
+    person.hand && layout.hands.length > 1 ? layout.hands.findIndex(({ id }) => id === person.id) + 1 : 0,
+  );
   const volume = $derived(volumes.volumeOf(person.id));
   let cameraAspect = $state(4 / 3);
   /** The video's size in percent of the tile, limited so that it is not cropped too much. */
@@ -80,7 +82,9 @@
       person.hand && (place > 0 ? `${t.hand}, ${language.t.hall.place(place)}` : t.hand),
       deafened && t.deafened,
       volume < 1 && t.quietened(Math.round(volume * 100)),
-    ].filter(Boolean).join(", "),
+    ]
+      .filter(Boolean)
+      .join(", "),
   );
 
   /** The menu waits this long for a second click, so that it does not flash on a double click. */
@@ -160,24 +164,38 @@
     </span>
     <span class="frame"></span>
     {#if person.hand}
-      <span class="chip hand" title={t.hand}><Icon name="hand" size={density === "compact" ? 15 : 20} />{#if place > 0}<b>{place}</b>{/if}</span>
+      <span class="chip hand" title={t.hand}>
+        <Icon name="hand" size={density === "compact" ? 15 : 20} />{#if place > 0}<b>{place}</b>{/if}
+      </span>
     {/if}
     {#if roster.whispering.has(person.id)}
-      <span class="chip state" data-testid="tile-whispering" title={language.t.aside.seen}><Icon name="whisper" size={density === "compact" ? 14 : 18} /></span>
+      <span class="chip state" data-testid="tile-whispering" title={language.t.aside.seen}>
+        <Icon name="whisper" size={density === "compact" ? 14 : 18} />
+      </span>
     {:else if blocked}
-      <span class="chip state" data-testid="tile-blocked" title={language.t.safety.blocked}><Icon name="ban" size={density === "compact" ? 14 : 18} /></span>
+      <span class="chip state" data-testid="tile-blocked" title={language.t.safety.blocked}>
+        <Icon name="ban" size={density === "compact" ? 14 : 18} />
+      </span>
     {:else if person.serverMuted}
-      <span class="chip state enforced" data-testid="tile-server-muted" title={language.t.safety.serverMuted}><Icon name="microphone-off" size={density === "compact" ? 14 : 18} /></span>
+      <span class="chip state enforced" data-testid="tile-server-muted" title={language.t.safety.serverMuted}>
+        <Icon name="microphone-off" size={density === "compact" ? 14 : 18} />
+      </span>
     {:else if deafened}
-      <span class="chip state" title={t.deafened}><Icon name="headphones-off" size={density === "compact" ? 14 : 18} /></span>
+      <span class="chip state" title={t.deafened}>
+        <Icon name="headphones-off" size={density === "compact" ? 14 : 18} />
+      </span>
     {:else if listener}
       <span class="chip state" title={t.listener}><Icon name="ear" size={density === "compact" ? 14 : 18} /></span>
     {:else if muted}
-      <span class="chip state" title={t.muted}><Icon name="microphone-off" size={density === "compact" ? 14 : 18} /></span>
+      <span class="chip state" title={t.muted}>
+        <Icon name="microphone-off" size={density === "compact" ? 14 : 18} />
+      </span>
     {/if}
   </button>
   <p class="caption" aria-hidden="true">
-    {#if person.role === "host"}<span class="crown" title={t.host}><Icon name="crown" size={density === "compact" ? 13 : 16} /></span>{/if}
+    {#if person.role === "host"}<span class="crown" title={t.host}>
+        <Icon name="crown" size={density === "compact" ? 13 : 16} />
+      </span>{/if}
     <span class="name cut" title={person.name}>{person.name}</span>
     {#if density !== "compact"}<BotBadge user={person.user} />{/if}
     {#if sound}<span class="sound" data-testid="tile-sound">{sound.emoji}</span>{/if}
@@ -237,7 +255,9 @@
       color-mix(in oklab, oklch(var(--pane-l) var(--pane-c) var(--hue)), var(--pane-tint) 18%)
     );
     color: oklch(var(--pane-ink-l) var(--pane-ink-c) var(--hue));
-    transition: filter 0.25s, transform 0.25s var(--ease);
+    transition:
+      filter 0.25s,
+      transform 0.25s var(--ease);
   }
   .pane .window {
     padding-top: 0;

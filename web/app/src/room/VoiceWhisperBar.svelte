@@ -26,36 +26,46 @@
   });
 
   /** Makes a button whisper while it is held. Losing it without a release must not open the room's microphone. */
-  const holdable = (aside?: VoiceAside): Attachment<HTMLElement> => (button) => {
-    const to = asides;
-    const abort = new AbortController();
-    const options = { signal: abort.signal };
-    const [pointer, keyboard] = [{}, {}];
-    const activates = ({ key }: KeyboardEvent) => key === " " || key === "Enter";
-    button.addEventListener("pointerdown", (event) => {
-      if (event.button !== 0) return;
-      event.preventDefault();
-      event.stopPropagation();
-      // A finger that slips off the button still holds it.
-      button.setPointerCapture(event.pointerId);
-      to.press(pointer, aside);
-    }, options);
-    button.addEventListener("keydown", (event) => {
-      if (!activates(event)) return;
-      event.preventDefault();
-      event.stopPropagation();
-      if (!event.repeat) to.press(keyboard, aside);
-    }, options);
-    button.addEventListener("pointerup", () => to.release(pointer), options);
-    button.addEventListener("keyup", (event) => activates(event) && to.release(keyboard), options);
-    button.addEventListener("lostpointercapture", () => to.interrupt(pointer), options);
-    button.addEventListener("blur", () => queueMicrotask(() => to.interrupt(keyboard)), options); // also fires during removal
-    return () => {
-      abort.abort();
-      to.interrupt(pointer);
-      to.interrupt(keyboard);
+  const holdable =
+    (aside?: VoiceAside): Attachment<HTMLElement> =>
+    (button) => {
+      const to = asides;
+      const abort = new AbortController();
+      const options = { signal: abort.signal };
+      const [pointer, keyboard] = [{}, {}];
+      const activates = ({ key }: KeyboardEvent) => key === " " || key === "Enter";
+      button.addEventListener(
+        "pointerdown",
+        (event) => {
+          if (event.button !== 0) return;
+          event.preventDefault();
+          event.stopPropagation();
+          // A finger that slips off the button still holds it.
+          button.setPointerCapture(event.pointerId);
+          to.press(pointer, aside);
+        },
+        options,
+      );
+      button.addEventListener(
+        "keydown",
+        (event) => {
+          if (!activates(event)) return;
+          event.preventDefault();
+          event.stopPropagation();
+          if (!event.repeat) to.press(keyboard, aside);
+        },
+        options,
+      );
+      button.addEventListener("pointerup", () => to.release(pointer), options);
+      button.addEventListener("keyup", (event) => activates(event) && to.release(keyboard), options);
+      button.addEventListener("lostpointercapture", () => to.interrupt(pointer), options);
+      button.addEventListener("blur", () => queueMicrotask(() => to.interrupt(keyboard)), options); // also fires during removal
+      return () => {
+        abort.abort();
+        to.interrupt(pointer);
+        to.interrupt(keyboard);
+      };
     };
-  };
 </script>
 
 {#snippet hold(label: string, testid: string, pressed: boolean, keyed: boolean, aside?: VoiceAside)}
@@ -80,12 +90,22 @@
       {@const aside = whisper.aside}
       {@const pressed = asides.held === aside}
       <div class="chip" class:speaking={whisper.speaking} data-testid="aside-heard" data-speaking={whisper.speaking}>
-        <span class="words" role="status">{whisper.speaking ? t.whispers(whisper.name) : t.whispered(whisper.name)}</span>
+        <span class="words" role="status">
+          {whisper.speaking ? t.whispers(whisper.name) : t.whispered(whisper.name)}
+        </span>
         {#if !whisper.own}
           {#if whisper.mayReply || pressed}
-            {@render hold(pressed ? status : t.replyTo(names(whisper.audience)), "aside-answer", pressed, asides.keyReply === aside, aside)}
+            {@render hold(
+              pressed ? status : t.replyTo(names(whisper.audience)),
+              "aside-answer",
+              pressed,
+              asides.keyReply === aside,
+              aside,
+            )}
           {/if}
-          <button type="button" class="close" title={t.dismiss} aria-label={t.dismiss} onclick={() => aside.leave()}><Icon name="close" size={18} /></button>
+          <button type="button" class="close" title={t.dismiss} aria-label={t.dismiss} onclick={() => aside.leave()}>
+            <Icon name="close" size={18} />
+          </button>
         {/if}
       </div>
     {/each}
@@ -93,7 +113,16 @@
       <div class="chip" data-testid="aside" data-reached={asides.reached.length}>
         {@render hold(own, "aside-hold", holdsOwn, true)}
         {#if asides.to.length > 0}
-          <button type="button" class="close" data-testid="aside-close" title={t.stop} aria-label={t.stop} onclick={() => asides.clear()}><Icon name="close" size={18} /></button>
+          <button
+            type="button"
+            class="close"
+            data-testid="aside-close"
+            title={t.stop}
+            aria-label={t.stop}
+            onclick={() => asides.clear()}
+          >
+            <Icon name="close" size={18} />
+          </button>
         {/if}
       </div>
     {/if}
@@ -117,7 +146,9 @@
     border-radius: 24px;
     background: var(--dusk-wash);
     color: var(--dusk);
-    box-shadow: inset 0 0 0 1.5px var(--dusk-line), var(--shadow);
+    box-shadow:
+      inset 0 0 0 1.5px var(--dusk-line),
+      var(--shadow);
     font-size: 0.9375rem;
     font-weight: 600;
     line-height: 1.25;

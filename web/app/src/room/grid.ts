@@ -19,8 +19,14 @@ export function visibleRows(top: number, height: number): { from: number; to: nu
 /** The index that a navigation key moves to; undefined for other keys. */
 export function step(key: string, at: number, count: number, columns: number, rows: number): number | undefined {
   const steps: Record<string, number> = {
-    ArrowLeft: -1, ArrowRight: 1, ArrowUp: -columns, ArrowDown: columns,
-    PageUp: -columns * rows, PageDown: columns * rows, Home: -count, End: count,
+    ArrowLeft: -1,
+    ArrowRight: 1,
+    ArrowUp: -columns,
+    ArrowDown: columns,
+    PageUp: -columns * rows,
+    PageDown: columns * rows,
+    Home: -count,
+    End: count,
   };
   const by = steps[key];
   return by === undefined ? undefined : Math.min(count - 1, Math.max(0, at + by));

@@ -59,7 +59,12 @@ export function visibleCount({ columns, tile, aspect }: Layout, width: number, h
  * Chooses the column count and the largest tile size that fits everyone. Below a legible size, the stage scrolls
  * instead. Sizes are in CSS pixels.
  */
-export function layoutFor(people: number, width: number, height: number, content: keyof typeof maxTileWidth = "portraits"): Layout {
+export function layoutFor(
+  people: number,
+  width: number,
+  height: number,
+  content: keyof typeof maxTileWidth = "portraits",
+): Layout {
   const narrow = width < 520;
   const { column: gap, row } = gaps(width);
   const aspects = content === "portraits" ? [portraitAspect] : cameraAspects;
@@ -93,7 +98,12 @@ export function layoutFor(people: number, width: number, height: number, content
     best = { ...best, columns, tile, aspect };
   }
   const tile = Math.max(48, Math.floor(best.tile));
-  return { columns: best.columns, tile, aspect: best.aspect, density: tile >= 168 ? "roomy" : tile >= 112 ? "medium" : "compact" };
+  return {
+    columns: best.columns,
+    tile,
+    aspect: best.aspect,
+    density: tile >= 168 ? "roomy" : tile >= 112 ? "medium" : "compact",
+  };
 }
 
 /** The width of a pinned tile in an area, in CSS pixels. */

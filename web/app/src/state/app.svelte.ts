@@ -3,7 +3,17 @@ import { untrack } from "svelte";
 import { readToken, takeToken } from "../text/access-token";
 import { Calls } from "./room/calls.svelte";
 import { Connection, type Connect } from "./app/connection.svelte";
-import { provideCalls, provideConnection, provideHome, provideNavigation, provideNotifications, providePage, providePeople, provideRoomParts, provideRooms } from "./context";
+import {
+  provideCalls,
+  provideConnection,
+  provideHome,
+  provideNavigation,
+  provideNotifications,
+  providePage,
+  providePeople,
+  provideRoomParts,
+  provideRooms,
+} from "./context";
 import { Home } from "./home/home.svelte";
 import { followMediaSession } from "./room/media-session.svelte";
 import { Navigation } from "./room/navigation.svelte";
@@ -29,7 +39,9 @@ export class App {
     const { page, connection, navigation, calls, rooms, home } = this;
     if (home.open || home.opening) return true;
     if (navigation.place.kind !== "lobby" && navigation.place.kind !== "ended") return true;
-    return page.preferences.reachable || rooms.joining || calls.busy || calls.outcome !== null || connection.pending > 0;
+    return (
+      page.preferences.reachable || rooms.joining || calls.busy || calls.outcome !== null || connection.pending > 0
+    );
   });
 
   /** Why the microphone is open. In the lobby it may stay open indefinitely for testing. */
@@ -164,7 +176,16 @@ function connectionByToken(page: Page, given: string | undefined): Connection {
   let Client: typeof SDKClient;
   const connect: Connect = (name, resume, guest) => {
     const token = page.claims ? given : undefined;
-    return new Client({ name, client, conversations: true, moves: true, remote: true, ...(token && { token }), ...(resume && { resume }), ...(guest && { guest }) });
+    return new Client({
+      name,
+      client,
+      conversations: true,
+      moves: true,
+      remote: true,
+      ...(token && { token }),
+      ...(resume && { resume }),
+      ...(guest && { guest }),
+    });
   };
   return new Connection(connect, page.memory, async () => void ({ Client } = await import("./app/client-chunk")));
 }

@@ -43,9 +43,15 @@ export function readToken(token: string): TokenClaims {
   try {
     const payload = token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/");
     const bytes = Uint8Array.from(atob(payload), (character) => character.charCodeAt(0));
-    const { name, hubbub } = JSON.parse(new TextDecoder().decode(bytes)) as { name?: unknown; hubbub?: { room?: unknown } };
+    const { name, hubbub } = JSON.parse(new TextDecoder().decode(bytes)) as {
+      name?: unknown;
+      hubbub?: { room?: unknown };
+    };
     const room = hubbub?.room;
-    return { ...(typeof name === "string" && name && { name }), ...(typeof room === "string" && room && room !== "*" && { room }) };
+    return {
+      ...(typeof name === "string" && name && { name }),
+      ...(typeof room === "string" && room && room !== "*" && { room }),
+    };
   } catch {
     return {};
   }

@@ -12,6 +12,9 @@ const maxLength = 64;
  * cannot delete.
  */
 export function toName(typed: string): string {
-  const name = typed.replace(/[\t\r\n\u2028\u2029]+/gu, " ").replace(hidden, "").trim();
+  const name = typed
+    .replace(/[\t\r\n\u2028\u2029]+/gu, " ")
+    .replace(hidden, "")
+    .trim();
   return [...name].slice(0, maxLength).join("").trim();
 }

@@ -10,7 +10,10 @@ const maxLength = 200;
 
 /** Extracts the part of a text around the first match, with matches marked. */
 export function excerpt(text: string, query: string): Excerpt[] {
-  const words = foldInPlace(query).split(/[\s"“”]+/u).filter((word) => word !== "").sort((a, b) => b.length - a.length);
+  const words = foldInPlace(query)
+    .split(/[\s"“”]+/u)
+    .filter((word) => word !== "")
+    .sort((a, b) => b.length - a.length);
   const flat = text.normalize("NFC").replace(/\s+/gu, " ");
   const lower = foldInPlace(flat);
   if (words.length === 0) return [{ text: flat.slice(0, maxLength), found: false }];
@@ -20,7 +23,7 @@ export function excerpt(text: string, query: string): Excerpt[] {
   const add = (part: string, found: boolean) => part !== "" && parts.push({ text: part, found });
   let plain = from;
   const to = Math.min(flat.length, from + maxLength);
-  for (let i = from; i < to; ) {
+  for (let i = from; i < to;) {
     const word = words.find((other) => lower.startsWith(other, i));
     if (!word) {
       i++;
@@ -30,7 +33,10 @@ export function excerpt(text: string, query: string): Excerpt[] {
     add(flat.slice(i, i + word.length), true);
     plain = i += word.length;
   }
-  add((plain === from && from > 0 ? "…" : "") + flat.slice(plain, Math.max(plain, to)) + (to < flat.length ? "…" : ""), false);
+  add(
+    (plain === from && from > 0 ? "…" : "") + flat.slice(plain, Math.max(plain, to)) + (to < flat.length ? "…" : ""),
+    false,
+  );
   return parts;
 }
 

@@ -27,10 +27,15 @@ const units = ["kilobyte", "megabyte", "gigabyte"] as const;
 
 /** "3.4 MB": with one decimal place below ten. Less than a kilobyte is "42 bytes". */
 export function fileSize(bytes: number, locale: string): string {
-  if (bytes < 1000) return new Intl.NumberFormat(locale, { style: "unit", unit: "byte", unitDisplay: "long" }).format(bytes);
+  if (bytes < 1000)
+    return new Intl.NumberFormat(locale, { style: "unit", unit: "byte", unitDisplay: "long" }).format(bytes);
   const power = bytes < 1e6 ? 0 : bytes < 1e9 ? 1 : 2;
   const value = bytes / 1000 ** (power + 1);
-  return new Intl.NumberFormat(locale, { style: "unit", unit: units[power]!, maximumFractionDigits: value < 10 ? 1 : 0 }).format(value);
+  return new Intl.NumberFormat(locale, {
+    style: "unit",
+    unit: units[power]!,
+    maximumFractionDigits: value < 10 ? 1 : 0,
+  }).format(value);
 }
 
 /** The uppercase extension for a file icon, if it has at most four characters. */

@@ -6,7 +6,10 @@ const segmenter = new Intl.Segmenter(undefined, { granularity: "grapheme" });
  * emoji counts as one character.
  */
 export function initials(name: string): string {
-  const words = name.trim().split(/[\s._-]+/u).filter((word) => word !== "" && !word.startsWith("…")); // as in a masked phone number
+  const words = name
+    .trim()
+    .split(/[\s._-]+/u)
+    .filter((word) => word !== "" && !word.startsWith("…")); // as in a masked phone number
   const first = words[0];
   if (!first) return "?";
   if (words.length === 1 && cjk.test(first)) return characters(first).slice(-2).join("");

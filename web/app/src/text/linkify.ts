@@ -5,7 +5,11 @@ const name = /\[[\da-f:.]+\]|[\p{L}\p{M}\p{N}._-]+/iuy;
 const port = /:\d{1,5}(?!\d)/uy;
 /** Matches URL userinfo, which can masquerade as a host. */
 const userinfo = /[\w.~%!$&'*+;=:-]{0,200}@/uy;
-const brackets = new Map([[")", "("], ["]", "["], ["}", "{"]]);
+const brackets = new Map([
+  [")", "("],
+  ["]", "["],
+  ["}", "{"],
+]);
 const beyondAscii = /[^\p{ASCII}]/u;
 const trailing = /[.,;:!?*~'|([{]+$/u;
 
@@ -53,7 +57,8 @@ function endOfUrl(text: string, from: number, prefix: string): number {
   if ((bare ? /[a-z\d.@/:-]/iu : /[a-z\d]/iu).test(before)) return from;
   const begin = bare ? from : from + prefix.length;
   const host = hostAt(text, begin);
-  if (host === "" || (bare && host.split(".").length < 3) || at(userinfo, text, begin + host.length) !== "") return from;
+  if (host === "" || (bare && host.split(".").length < 3) || at(userinfo, text, begin + host.length) !== "")
+    return from;
   const end = begin + host.length + at(port, text, begin + host.length).length;
   return /[/?#]/u.test(text[end] ?? "") ? endOfPath(text, end, before) : end;
 }

@@ -93,12 +93,17 @@ function quoteAt(parts: readonly (string | Code)[], from: number): string[] {
 }
 
 /** Appends an item to the previous list if it continues it, or starts a new list. */
-function addItem(blocks: TextBlock[], [, indent = "", digits, behind = "."]: RegExpExecArray, item: readonly Inline[]): void {
+function addItem(
+  blocks: TextBlock[],
+  [, indent = "", digits, behind = "."]: RegExpExecArray,
+  item: readonly Inline[],
+): void {
   const start = digits === undefined ? null : Number(digits);
   const depth = Math.min(maxDepth, Math.floor(indent.replaceAll("\t", "    ").length / 2));
   const last = blocks.at(-1);
   const next = last?.kind === "list" && last.start !== null ? last.start + last.items.length : null;
-  if (last?.kind === "list" && start === next && last.depth === depth && last.delimiter === behind) last.items.push(item);
+  if (last?.kind === "list" && start === next && last.depth === depth && last.delimiter === behind)
+    last.items.push(item);
   else blocks.push({ kind: "list", start, delimiter: behind as List["delimiter"], depth, items: [item] });
 }
 
@@ -132,7 +137,10 @@ function withCode(all: readonly string[]): (string | Code)[] {
     const inside = lines.slice(i + 1, close < 0 ? lines.length : close);
     const [last = "", after = ""] = close < 0 ? [] : lines[close]!.split(ending);
     if (last.trim() !== "") inside.push(last);
-    const language = close > 0 && inside.some((other) => other.trim() !== "") && /^[\w+#.-]{1,20}\s*$/u.test(first) ? first.trim() : "";
+    const language =
+      close > 0 && inside.some((other) => other.trim() !== "") && /^[\w+#.-]{1,20}\s*$/u.test(first)
+        ? first.trim()
+        : "";
     if (first.trim() !== "" && language === "") inside.unshift(first);
     parts.push({ kind: "code", text: inside.join("\n"), ...(language !== "" && { language }) });
     if (close < 0) break;
@@ -179,7 +187,13 @@ function inlinesOf(text: string, mentioned: readonly Mentionable[]): Inline[] {
       else if (emphasis) {
         const { end, marks } = emphasis;
         const children = read(i + marks.length, end);
-        add(i, end + marks.length, marks.length === 3 ? { kind: "bold", children: [{ kind: "italic", children }] } : { kind: kindOf(marks), children });
+        add(
+          i,
+          end + marks.length,
+          marks.length === 3
+            ? { kind: "bold", children: [{ kind: "italic", children }] }
+            : { kind: kindOf(marks), children },
+        );
       }
     }
     if (to > plain) nodes.push({ kind: "text", text: text.slice(plain, to) });
@@ -199,7 +213,8 @@ const marked = /\*{1,3}(?!\*)|_{1,3}(?!_)|~~(?!~)/gu;
  */
 const outside = /[\s\p{Ps}\p{Pe}\p{Pi}\p{Pf}"',;:!?…—–。，、；：！？¿¡\p{Emoji_Presentation}]/u;
 /** Scripts without word spacing, or with attached suffixes. */
-const joined = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Thai}\p{Script=Lao}\p{Script=Khmer}\p{Script=Myanmar}]/u;
+const joined =
+  /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Thai}\p{Script=Lao}\p{Script=Khmer}\p{Script=Myanmar}]/u;
 const word = /[\p{L}\p{N}]{2}|^[*_~]*[\p{L}\p{N}\p{Emoji_Presentation}]/u;
 
 /** Finds emphasis spans by start offset. Spans nest but never overlap. */
@@ -209,7 +224,9 @@ function emphasesIn(text: string, atoms: readonly Atom[]): Map<number, { end: nu
   for (const { index, 0: run } of text.matchAll(marked)) {
     if (text[index - 1] === run[0] || atoms.some(({ from, to }) => index >= from && index < to)) continue;
     const before = /([^*_~])?[*_~]*$/u.exec(text.slice(Math.max(0, index - 8), index))?.[1] ?? " ";
-    const [, after = " ", second = " "] = /^[*_~]*([^*_~])?([^*_~])?/u.exec(text.slice(index + run.length, index + run.length + 10))!;
+    const [, after = " ", second = " "] = /^[*_~]*([^*_~])?([^*_~])?/u.exec(
+      text.slice(index + run.length, index + run.length + 10),
+    )!;
     const beside = (outer: string) => outside.test(outer) || (run === "**" && joined.test(outer));
     const endsSentence = after === "." && !/[\p{L}\p{N}]/u.test(second);
     let marks = run;
@@ -218,7 +235,8 @@ function emphasesIn(text: string, atoms: readonly Atom[]): Map<number, { end: nu
       for (let i = open.length - 1; i >= 0 && marks !== ""; i--) {
         const begin = open[i]!;
         const used = begin.marks.length <= marks.length ? begin.marks : marks;
-        if (begin.marks[0] !== run[0] || (begin.marks !== marks && begin.marks.length < 3 && marks.length < 3)) continue;
+        if (begin.marks[0] !== run[0] || (begin.marks !== marks && begin.marks.length < 3 && marks.length < 3))
+          continue;
         const from = begin.at + begin.marks.length;
         if (!word.test(text.slice(from, at))) break;
         found.set(from - used.length, { end: at, marks: used });
@@ -257,13 +275,15 @@ function atomsOf(text: string, mentioned: readonly Mentionable[]): Atom[] {
     if (link?.kind !== "link" || text[from + link.text.length] !== ")" || /:\/\/|\w\.\w/u.test(label)) continue;
     add(index, begun.length + link.text.length + 1, { kind: "link", text: label, href: link.text });
   }
-  for (const { index, 0: whole, 1: label = "", 2: command = "" } of text.matchAll(button)) add(index, whole.length, { kind: "button", text: label, command });
+  for (const { index, 0: whole, 1: label = "", 2: command = "" } of text.matchAll(button))
+    add(index, whole.length, { kind: "button", text: label, command });
   let at = 0;
   for (const part of linkify(text)) {
     if (part.kind === "link") add(at, part.text.length, part);
     at += part.text.length;
   }
-  for (const { at, user, text: said } of mentionsAt(text, mentioned)) add(at, said.length, { kind: "mention", user, text: said });
+  for (const { at, user, text: said } of mentionsAt(text, mentioned))
+    add(at, said.length, { kind: "mention", user, text: said });
   return atoms;
 }
 

@@ -37,7 +37,8 @@ export function mentionQuery(text: string, caret: number, people: readonly Menti
 }
 
 /** Scripts without word spacing, or with attached suffixes. */
-const spaceless = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Bopomofo}\p{Script=Thai}\p{Script=Lao}\p{Script=Khmer}\p{Script=Myanmar}]/u;
+const spaceless =
+  /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Bopomofo}\p{Script=Thai}\p{Script=Lao}\p{Script=Khmer}\p{Script=Myanmar}]/u;
 const wordContinues = /^[-'’]?([\p{L}\p{M}\p{N}])/u;
 const possessive = /^['’]s?(?![\p{L}\p{N}])/iu;
 

@@ -6,14 +6,22 @@ export function plain(text: string): string {
 }
 
 function blocks(all: readonly TextBlock[]): string {
-  return all.map((block) => {
-    switch (block.kind) {
-      case "code": return block.text;
-      case "quote": return blocks(block.children);
-      case "paragraph": return inlines(block.children);
-      case "list": return block.items.map((item, i) => `${block.start === null ? "•" : `${block.start + i}${block.delimiter}`} ${inlines(item)}`).join("\n");
-    }
-  }).join("\n");
+  return all
+    .map((block) => {
+      switch (block.kind) {
+        case "code":
+          return block.text;
+        case "quote":
+          return blocks(block.children);
+        case "paragraph":
+          return inlines(block.children);
+        case "list":
+          return block.items
+            .map((item, i) => `${block.start === null ? "•" : `${block.start + i}${block.delimiter}`} ${inlines(item)}`)
+            .join("\n");
+      }
+    })
+    .join("\n");
 }
 
 function inlines(nodes: readonly Inline[]): string {

@@ -9,7 +9,12 @@ export function isQuiet({ from, to, zone }: QuietHours, at: Date): boolean {
 }
 
 function minuteIn(timeZone: string, at: Date): number {
-  const parts = new Intl.DateTimeFormat("en", { timeZone, hour: "numeric", minute: "numeric", hourCycle: "h23" }).formatToParts(at);
+  const parts = new Intl.DateTimeFormat("en", {
+    timeZone,
+    hour: "numeric",
+    minute: "numeric",
+    hourCycle: "h23",
+  }).formatToParts(at);
   const number = (type: string) => Number(parts.find((part) => part.type === type)?.value ?? 0);
   return number("hour") * 60 + number("minute");
 }

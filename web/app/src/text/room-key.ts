@@ -8,6 +8,9 @@ export function keyFromUrl({ hash }: Pick<Location, "hash">): string | undefined
 
 /** The fragment of a room link, which browsers do not send to the server. */
 export function linkFragment({ key, token }: { key?: string | undefined; token?: string | undefined }): string {
-  const fragment = new URLSearchParams({ ...(key !== undefined && { k: key }), ...(token !== undefined && { token }) }).toString();
+  const fragment = new URLSearchParams({
+    ...(key !== undefined && { k: key }),
+    ...(token !== undefined && { token }),
+  }).toString();
   return fragment && `#${fragment}`;
 }

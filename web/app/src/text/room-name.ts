@@ -4,7 +4,10 @@ const maxLength = 64;
 /** Converts input to a valid room name (letters, digits, `-`, `_`, `.` and `:`, at most 64): "Tea time!" → "Tea-time". */
 export function toRoomName(typed: string): string {
   const name = typed.normalize("NFC").trim().replace(/\s+/gu, "-").replace(invalidChars, "").replace(/-{2,}/gu, "-");
-  return [...name].slice(0, maxLength).join("").replace(/^-+|-+$/gu, "");
+  return [...name]
+    .slice(0, maxLength)
+    .join("")
+    .replace(/^-+|-+$/gu, "");
 }
 
 /** The room in a URL path, or "" if there is none. */
@@ -29,21 +32,73 @@ export function isSameRoom(a: string, b: string): boolean {
 }
 
 /** The room that typed text refers to: by its exact name, else by its title or its name in other letter case. */
-export function findRoom(typed: string, rooms: readonly string[], titleOf: (room: string) => string): string | undefined {
+export function findRoom(
+  typed: string,
+  rooms: readonly string[],
+  titleOf: (room: string) => string,
+): string | undefined {
   const name = toRoomName(typed);
-  return rooms.find((room) => room === name) ?? rooms.find((room) => isSameRoom(titleOf(room), typed.trim())) ?? rooms.find((room) => isSameRoom(room, name));
+  return (
+    rooms.find((room) => room === name) ??
+    rooms.find((room) => isSameRoom(titleOf(room), typed.trim())) ??
+    rooms.find((room) => isSameRoom(room, name))
+  );
 }
 
 /** The room for visitors to the root URL. The server's first invitation also leads there. */
 export const defaultRoom = "veranda";
 
 const moods = [
-  "amber", "brisk", "calm", "copper", "cosy", "dusky", "early", "easy", "gentle", "golden", "honey", "humming",
-  "kind", "late", "lively", "maple", "mellow", "merry", "mossy", "quiet", "rosy", "sunny", "velvet", "warm",
+  "amber",
+  "brisk",
+  "calm",
+  "copper",
+  "cosy",
+  "dusky",
+  "early",
+  "easy",
+  "gentle",
+  "golden",
+  "honey",
+  "humming",
+  "kind",
+  "late",
+  "lively",
+  "maple",
+  "mellow",
+  "merry",
+  "mossy",
+  "quiet",
+  "rosy",
+  "sunny",
+  "velvet",
+  "warm",
 ];
 const places = [
-  "alcove", "arcade", "attic", "balcony", "bench", "campfire", "courtyard", "den", "doorway", "gallery", "garden", "hearth",
-  "kitchen", "lantern", "loft", "nook", "orchard", "parlour", "porch", "snug", "stove", "teahouse", "terrace", "veranda",
+  "alcove",
+  "arcade",
+  "attic",
+  "balcony",
+  "bench",
+  "campfire",
+  "courtyard",
+  "den",
+  "doorway",
+  "gallery",
+  "garden",
+  "hearth",
+  "kitchen",
+  "lantern",
+  "loft",
+  "nook",
+  "orchard",
+  "parlour",
+  "porch",
+  "snug",
+  "stove",
+  "teahouse",
+  "terrace",
+  "veranda",
 ];
 
 /** A pronounceable name that is unlikely to be taken: "mellow-veranda-42". */

@@ -16,7 +16,12 @@ export class TimeFormatter {
     this.#farDay = new Intl.DateTimeFormat(locale, { dateStyle: "long" });
     this.#weekday = new Intl.DateTimeFormat(locale, { weekday: "short" });
     this.#date = new Intl.DateTimeFormat(locale, { month: "short", day: "numeric" });
-    this.#dateAndClock = new Intl.DateTimeFormat(locale, { month: "short", day: "numeric", hour: "numeric", minute: "2-digit" });
+    this.#dateAndClock = new Intl.DateTimeFormat(locale, {
+      month: "short",
+      day: "numeric",
+      hour: "numeric",
+      minute: "2-digit",
+    });
     this.#relative = new Intl.RelativeTimeFormat(locale, { numeric: "auto", style: "short" });
   }
 
@@ -46,7 +51,9 @@ export class TimeFormatter {
     const days = Math.round((midnight(now) - midnight(time)) / 86_400_000);
     if (days === 0 || minutes < 6 * 60) return this.#relative.format(-Math.floor(minutes / 60), "hour");
     if (days < 45) return this.#relative.format(-days, "day");
-    return days < 550 ? this.#relative.format(-Math.round(days / 30.4), "month") : this.#relative.format(-Math.round(days / 365), "year");
+    return days < 550
+      ? this.#relative.format(-Math.round(days / 30.4), "month")
+      : this.#relative.format(-Math.round(days / 365), "year");
   }
 
   /** An expiry time: "tomorrow 10:35", then with the date, then with the year. */

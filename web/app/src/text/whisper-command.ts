@@ -36,9 +36,7 @@ export function parseWhisper(input: string, people: readonly Recipient[]): Whisp
     return { kind: "naming", typed: quoted[1]!, candidates: named.length > 0 ? named : suggest(quoted[1]!, people) };
   }
 
-  const fitting = people
-    .filter((p) => startsWithName(rest, p.name))
-    .sort((a, b) => b.name.length - a.name.length);
+  const fitting = people.filter((p) => startsWithName(rest, p.name)).sort((a, b) => b.name.length - a.name.length);
   const best = fitting[0];
   if (best) {
     const same = fitting.filter((p) => fold(p.name) === fold(best.name));
@@ -46,7 +44,8 @@ export function parseWhisper(input: string, people: readonly Recipient[]): Whisp
     if (same.length > 1) return { kind: "naming", typed: best.name, candidates: same };
     // Without following text, the name may be the prefix of a longer one.
     const longer = people.filter((p) => p !== best && fold(p.name).startsWith(fold(rest)));
-    if (text === "" && longer.length > 0 && !/\s$/u.test(rest)) return { kind: "naming", typed: rest, candidates: [best, ...longer] };
+    if (text === "" && longer.length > 0 && !/\s$/u.test(rest))
+      return { kind: "naming", typed: rest, candidates: [best, ...longer] };
     return { kind: "whisper", to: best, text };
   }
   return { kind: "naming", typed: rest, candidates: suggest(rest, people) };
@@ -57,7 +56,11 @@ export function suggest(typed: string, people: readonly Recipient[]): Recipient[
   const wanted = fold(typed.replace(/^["“”'‘’]/u, "").trim());
   const first = people.filter((p) => fold(p.name).startsWith(wanted));
   const later = people.filter(
-    (p) => !first.includes(p) && fold(p.name).split(/\s+/u).some((word) => wanted !== "" && word.startsWith(wanted)),
+    (p) =>
+      !first.includes(p) &&
+      fold(p.name)
+        .split(/\s+/u)
+        .some((word) => wanted !== "" && word.startsWith(wanted)),
   );
   return [...first, ...later];
 }

@@ -67,7 +67,9 @@
     object-fit: cover;
   }
   .speaking {
-    box-shadow: 0 0 0 var(--ring, 2.5px) var(--ember-bright), 0 0 calc(4 * var(--halo-size, 3px)) var(--halo-size, 3px) var(--halo);
+    box-shadow:
+      0 0 0 var(--ring, 2.5px) var(--ember-bright),
+      0 0 calc(4 * var(--halo-size, 3px)) var(--halo-size, 3px) var(--halo);
   }
   .ringing::after {
     content: "";
@@ -78,7 +80,9 @@
     animation: ring 3s var(--ease) infinite;
   }
   @keyframes ring {
-    0%, 60%, 100% {
+    0%,
+    60%,
+    100% {
       opacity: 0.25;
       transform: scale(1);
     }

@@ -6,5 +6,8 @@
 </script>
 
 {#if camera.canBlur}
-  <label class="check"><input type="checkbox" data-testid="blur" bind:checked={preferences.blur} /> {language.t.input.blur}</label>
+  <label class="check">
+    <input type="checkbox" data-testid="blur" bind:checked={preferences.blur} />
+    {language.t.input.blur}
+  </label>
 {/if}

@@ -15,7 +15,14 @@
   <legend class="label">{legend}</legend>
   {#each choices as choice (choice.value)}
     <label>
-      <input type="radio" {name} value={choice.value} bind:group={value} data-testid="{testid}-{choice.value}" aria-describedby="{name}-{choice.value}" />
+      <input
+        type="radio"
+        {name}
+        value={choice.value}
+        bind:group={value}
+        data-testid="{testid}-{choice.value}"
+        aria-describedby="{name}-{choice.value}"
+      />
       <span class="words">
         <strong>{choice.label}</strong>
         <span id="{name}-{choice.value}">{choice.hint}</span>

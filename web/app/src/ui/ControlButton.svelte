@@ -20,7 +20,19 @@
     /** A badge. */
     children?: Snippet;
   }
-  let { icon, label, testid, shortcut, pressed, expanded, disabled = false, unavailable = false, tone = "plain", onclick, children }: Props = $props();
+  let {
+    icon,
+    label,
+    testid,
+    shortcut,
+    pressed,
+    expanded,
+    disabled = false,
+    unavailable = false,
+    tone = "plain",
+    onclick,
+    children,
+  }: Props = $props();
 </script>
 
 <button
@@ -52,7 +64,10 @@
     min-width: 52px;
     height: 52px;
     border-radius: 999px;
-    transition: background-color 0.15s, color 0.15s, transform 0.15s var(--ease);
+    transition:
+      background-color 0.15s,
+      color 0.15s,
+      transform 0.15s var(--ease);
   }
   button:hover {
     background: color-mix(in srgb, var(--ink) 8%, transparent);

@@ -11,9 +11,13 @@
   const { devices, language, preferences } = usePage();
   const t = $derived(language.t.microphone);
   const id = $props.id();
-  const known: readonly AudioDevice[] = $derived({ microphone: devices.microphones, speaker: devices.speakers, camera: devices.cameras }[kind]);
+  const known: readonly AudioDevice[] = $derived(
+    { microphone: devices.microphones, speaker: devices.speakers, camera: devices.cameras }[kind],
+  );
   // Skip the browser's aliases for default devices, and the placeholder that it lists before permission.
-  const listed = $derived(known.filter((device) => device.id !== "" && device.id !== "default" && device.id !== "communications"));
+  const listed = $derived(
+    known.filter((device) => device.id !== "" && device.id !== "default" && device.id !== "communications"),
+  );
   const chosen = $derived(preferences[kind]);
   const value = $derived(listed.some((device) => device.id === chosen) ? chosen : "");
 </script>

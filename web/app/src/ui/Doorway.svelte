@@ -11,8 +11,14 @@
   let { name = "", level, dark = false }: Props = $props();
 
   // Nested arches, outermost first: [half width, top].
-  const arches = [[190, 20], [154, 62], [118, 104], [84, 146]] as const;
-  const path = (half: number, top: number) => `M${200 - half} 440V${top + half}a${half} ${half} 0 0 1 ${2 * half} 0V440Z`;
+  const arches = [
+    [190, 20],
+    [154, 62],
+    [118, 104],
+    [84, 146],
+  ] as const;
+  const path = (half: number, top: number) =>
+    `M${200 - half} 440V${top + half}a${half} ${half} 0 0 1 ${2 * half} 0V440Z`;
 
   const lights: SVGPathElement[] = $state([]);
 
@@ -56,35 +62,79 @@
   .light {
     opacity: 0;
   }
-  .a0 { fill: #eed9bf; }
-  .a1 { fill: #e9be97; }
-  .a2 { fill: #dd935f; }
-  .a3 { fill: #bf5a2c; }
-  .light.a0 { fill: #fbd9a6; }
-  .light.a1 { fill: #fcc078; }
-  .light.a2 { fill: #f9a04f; }
-  .light.a3 { fill: #ee7a35; }
-  .room { fill: #ffe9c9; }
+  .a0 {
+    fill: #eed9bf;
+  }
+  .a1 {
+    fill: #e9be97;
+  }
+  .a2 {
+    fill: #dd935f;
+  }
+  .a3 {
+    fill: #bf5a2c;
+  }
+  .light.a0 {
+    fill: #fbd9a6;
+  }
+  .light.a1 {
+    fill: #fcc078;
+  }
+  .light.a2 {
+    fill: #f9a04f;
+  }
+  .light.a3 {
+    fill: #ee7a35;
+  }
+  .room {
+    fill: #ffe9c9;
+  }
   text {
     font-family: var(--display);
     font-weight: 700;
     font-size: 44px;
     fill: #4a1f0d;
   }
-  .dark .room { fill: #5b3424; }
-  .dark .a3 { fill: #93563a; }
+  .dark .room {
+    fill: #5b3424;
+  }
+  .dark .a3 {
+    fill: #93563a;
+  }
 
   :global([data-theme="dark"]) {
-    .a0 { fill: #241a15; }
-    .a1 { fill: #38241b; }
-    .a2 { fill: #5e3320; }
-    .a3 { fill: #9c4b22; }
-    .light.a0 { fill: #6b3a20; }
-    .light.a1 { fill: #a2542a; }
-    .light.a2 { fill: #d9773a; }
-    .light.a3 { fill: #f6a35c; }
-    .room { fill: #ffdcab; }
-    .dark .room { fill: #1a110d; }
-    .dark .a3 { fill: #4b2c1e; }
+    .a0 {
+      fill: #241a15;
+    }
+    .a1 {
+      fill: #38241b;
+    }
+    .a2 {
+      fill: #5e3320;
+    }
+    .a3 {
+      fill: #9c4b22;
+    }
+    .light.a0 {
+      fill: #6b3a20;
+    }
+    .light.a1 {
+      fill: #a2542a;
+    }
+    .light.a2 {
+      fill: #d9773a;
+    }
+    .light.a3 {
+      fill: #f6a35c;
+    }
+    .room {
+      fill: #ffdcab;
+    }
+    .dark .room {
+      fill: #1a110d;
+    }
+    .dark .a3 {
+      fill: #4b2c1e;
+    }
   }
 </style>

@@ -13,7 +13,13 @@
 {#if supported || checked}
   <div>
     <label class="check">
-      <input type="checkbox" role="switch" data-testid="encrypt" aria-describedby={checked ? id : undefined} bind:checked />
+      <input
+        type="checkbox"
+        role="switch"
+        data-testid="encrypt"
+        aria-describedby={checked ? id : undefined}
+        bind:checked
+      />
       {t.switch}
     </label>
     {#if checked}<p {id}>{t.switchHint} {t.temporary}</p>{/if}

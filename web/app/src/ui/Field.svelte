@@ -35,7 +35,14 @@
       bind:value
     />
     {#if password}
-      <button type="button" class="icon-button" aria-pressed={shown} title={shown ? t.hide : t.show} aria-label={t.show} onclick={() => (shown = !shown)}>
+      <button
+        type="button"
+        class="icon-button"
+        aria-pressed={shown}
+        title={shown ? t.hide : t.show}
+        aria-label={t.show}
+        onclick={() => (shown = !shown)}
+      >
         <Icon name={shown ? "eye-off" : "eye"} size={20} />
       </button>
     {/if}

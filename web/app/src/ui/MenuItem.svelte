@@ -15,7 +15,17 @@
   let { icon, testid, disabled = false, colour, onclick, children }: Props = $props();
 </script>
 
-<button type="button" class="line-button" data-testid={testid} {disabled} style:color={colour && `var(--${colour})`} {onclick}><Icon name={icon} size={19} /> {@render children()}</button>
+<button
+  type="button"
+  class="line-button"
+  data-testid={testid}
+  {disabled}
+  style:color={colour && `var(--${colour})`}
+  {onclick}
+>
+  <Icon name={icon} size={19} />
+  {@render children()}
+</button>
 
 <style>
   button {

@@ -1,6 +1,11 @@
 <script lang="ts">
   /** An audio level meter. Reads `level` (0 to 1) on each frame. */
-  let { level, label, testid, onlevel }: { level: () => number; label: string; testid?: string; onlevel?: (level: number) => void } = $props();
+  let {
+    level,
+    label,
+    testid,
+    onlevel,
+  }: { level: () => number; label: string; testid?: string; onlevel?: (level: number) => void } = $props();
 
   let bar: HTMLElement;
   let ariaValue = $state(0);
@@ -23,7 +28,15 @@
   });
 </script>
 
-<div class="meter" role="meter" aria-label={label} aria-valuemin="0" aria-valuemax="100" aria-valuenow={ariaValue} data-testid={testid}>
+<div
+  class="meter"
+  role="meter"
+  aria-label={label}
+  aria-valuemin="0"
+  aria-valuemax="100"
+  aria-valuenow={ariaValue}
+  data-testid={testid}
+>
   <div class="cover" bind:this={bar}></div>
 </div>
 

@@ -33,7 +33,8 @@
       unmounted = true;
       dialog.close();
       // The browser does not restore the focus if the dialog was removed from the document while open.
-      if (document.activeElement === document.body && opener instanceof HTMLElement) opener.focus({ preventScroll: true });
+      if (document.activeElement === document.body && opener instanceof HTMLElement)
+        opener.focus({ preventScroll: true });
     };
   }
 
@@ -74,7 +75,9 @@
     <header>
       <h2 {id} tabindex="-1">{title}</h2>
       {#if onclose}
-        <button type="button" class="icon-button" aria-label={language.t.app.close} onclick={onclose}><Icon name="close" /></button>
+        <button type="button" class="icon-button" aria-label={language.t.app.close} onclick={onclose}>
+          <Icon name="close" />
+        </button>
       {/if}
     </header>
     <div class="content" id="{id}-content">{@render children()}</div>

@@ -10,7 +10,13 @@
 
 <div>
   <label class="check">
-    <input type="checkbox" role="switch" data-testid={testid} aria-describedby={id} bind:checked={() => preferences.music, (on) => ((preferences.music = on), void onchange())} />
+    <input
+      type="checkbox"
+      role="switch"
+      data-testid={testid}
+      aria-describedby={id}
+      bind:checked={() => preferences.music, (on) => ((preferences.music = on), void onchange())}
+    />
     {t.title}
   </label>
   <p {id}>{t.hint}</p>

@@ -18,7 +18,9 @@
   function open(popover: HTMLElement) {
     popover.showPopover();
     place(popover);
-    popover.querySelector<HTMLElement>("button, input, select")?.focus({ preventScroll: true, focusVisible: anchor.matches(":focus-visible") } as FocusOptions);
+    popover
+      .querySelector<HTMLElement>("button, input, select")
+      ?.focus({ preventScroll: true, focusVisible: anchor.matches(":focus-visible") } as FocusOptions);
     const reposition = () => place(popover);
     const resized = new ResizeObserver(reposition);
     resized.observe(popover);
@@ -83,7 +85,9 @@
     border-radius: 20px;
     background: var(--surface);
     color: var(--ink);
-    box-shadow: inset 0 0 0 1px var(--line), var(--shadow-high);
+    box-shadow:
+      inset 0 0 0 1px var(--line),
+      var(--shadow-high);
     overflow: auto;
   }
   div:popover-open {

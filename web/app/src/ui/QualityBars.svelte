@@ -8,7 +8,14 @@
 </script>
 
 {#if lit >= 0}
-  <svg viewBox="0 0 16 12" width="16" height="12" class={quality} role="img" aria-label={language.t.tile.quality[quality]}>
+  <svg
+    viewBox="0 0 16 12"
+    width="16"
+    height="12"
+    class={quality}
+    role="img"
+    aria-label={language.t.tile.quality[quality]}
+  >
     <title>{language.t.tile.quality[quality]}</title>
     {#each [0, 1, 2] as bar (bar)}
       <rect x={1 + bar * 5} y={8 - bar * 4} width="3.4" height={4 + bar * 4} rx="1.2" class:lit={bar < lit} />

@@ -7,4 +7,6 @@
   const { language } = usePage();
 </script>
 
-<Notice icon="record" role={compact ? undefined : "status"} {compact} {testid}>{compact ? language.t.recording.on : language.t.lobby.recorded}</Notice>
+<Notice icon="record" role={compact ? undefined : "status"} {compact} {testid}>
+  {compact ? language.t.recording.on : language.t.lobby.recorded}
+</Notice>

@@ -21,7 +21,9 @@
   <div class="row">
     {@render mark?.()}
     <div class="words">
-      <span class="title"><strong>{title}</strong>{#if badge}<span class="badge">{badge}</span>{/if}</span>
+      <span class="title">
+        <strong>{title}</strong>{#if badge}<span class="badge">{badge}</span>{/if}
+      </span>
       {#if line}<span class="line">{line}</span>{/if}
     </div>
     {#if tools}<div class="tools">{@render tools()}</div>{/if}

@@ -11,11 +11,17 @@
   const people = usePeople();
   const t = $derived(page.language.t.safety);
   const blocked = $derived(connection.hasBlocked(person.id));
-  const mayTimeOut = $derived(connection.client?.grants?.admin === true && (people.of(person.id)?.role ?? "member") === "member");
+  const mayTimeOut = $derived(
+    connection.client?.grants?.admin === true && (people.of(person.id)?.role ?? "member") === "member",
+  );
 
   async function toggleBlock() {
     // Closing the menu unsets the props.
-    const [{ id, name }, unblocks, question] = [person, blocked, { title: t.blockTitle, text: t.blockText, yes: t.block }];
+    const [{ id, name }, unblocks, question] = [
+      person,
+      blocked,
+      { title: t.blockTitle, text: t.blockText, yes: t.block },
+    ];
     onclose();
     if (!unblocks && !(await page.confirmation.ask({ ...question, title: question.title(name) }))) return;
     const state = connection.client?.ownState;
@@ -30,6 +36,8 @@
 </script>
 
 {#if connection.userState}
-  {#if mayTimeOut}<MenuItem icon="clock" colour="alarm" testid="person-timeout" onclick={timeOut}>{t.timeout}</MenuItem>{/if}
+  {#if mayTimeOut}<MenuItem icon="clock" colour="alarm" testid="person-timeout" onclick={timeOut}>
+      {t.timeout}
+    </MenuItem>{/if}
   <MenuItem icon="eye-off" testid="person-block" onclick={toggleBlock}>{blocked ? t.unblock : t.block}</MenuItem>
 {/if}

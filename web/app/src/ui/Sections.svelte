@@ -15,7 +15,9 @@
   function onkeydown(event: KeyboardEvent) {
     const at = sections.findIndex((section) => section.value === value);
     const last = sections.length - 1;
-    const to = { ArrowRight: at === last ? 0 : at + 1, ArrowLeft: at === 0 ? last : at - 1, Home: 0, End: last }[event.key];
+    const to = { ArrowRight: at === last ? 0 : at + 1, ArrowLeft: at === 0 ? last : at - 1, Home: 0, End: last }[
+      event.key
+    ];
     if (to === undefined) return;
     event.preventDefault();
     value = sections[to]!.value;
@@ -50,7 +52,10 @@
     z-index: 2;
     top: 0;
     margin-bottom: 20px;
-    box-shadow: 0 0 0 8px var(--surface), -20px 0 0 8px var(--surface), 20px 0 0 8px var(--surface);
+    box-shadow:
+      0 0 0 8px var(--surface),
+      -20px 0 0 8px var(--surface),
+      20px 0 0 8px var(--surface);
     overflow-x: auto;
     scrollbar-width: none;
   }

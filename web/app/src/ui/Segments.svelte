@@ -16,7 +16,14 @@
   <div class="segments">
     {#each choices as choice (choice.value)}
       <label>
-        <input type="radio" class="covering" {name} value={choice.value} bind:group={value} data-testid={testid && `${testid}-${choice.value}`} />
+        <input
+          type="radio"
+          class="covering"
+          {name}
+          value={choice.value}
+          bind:group={value}
+          data-testid={testid && `${testid}-${choice.value}`}
+        />
         <span class="segment">
           {#if choice.icon}<Icon name={choice.icon} size={18} />{/if}
           {choice.label}

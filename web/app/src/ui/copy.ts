@@ -8,7 +8,12 @@ export async function copy(text: string | Promise<string>): Promise<boolean> {
     return true;
   } catch {
     const known = await text;
-    return navigator.clipboard?.writeText(known).then(() => true, () => copyBySelection(known)) ?? copyBySelection(known);
+    return (
+      navigator.clipboard?.writeText(known).then(
+        () => true,
+        () => copyBySelection(known),
+      ) ?? copyBySelection(known)
+    );
   }
 }
 

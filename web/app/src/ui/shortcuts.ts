@@ -8,7 +8,14 @@ export type KeyAction = "mute" | "camera" | "screen" | "hand" | "deafen" | "full
  * W (Chromium's `IsReservedCommandOrKey`, Firefox's `reserved="true"`). None is needed for text editing. The first five
  * match other voice apps.
  */
-const letters: Record<string, KeyAction> = { m: "mute", o: "camera", e: "screen", k: "hand", d: "deafen", f: "fullscreen" };
+const letters: Record<string, KeyAction> = {
+  m: "mute",
+  o: "camera",
+  e: "screen",
+  k: "hand",
+  d: "deafen",
+  f: "fullscreen",
+};
 
 /** The parts of a KeyboardEvent that identify the keys. */
 export interface KeyState {
@@ -47,7 +54,9 @@ export interface Shortcut {
 }
 
 export function shortcutFor(action: KeyAction, apple = isApple()): Shortcut {
-  const letter = Object.keys(letters).find((key) => letters[key] === action)?.toUpperCase();
+  const letter = Object.keys(letters)
+    .find((key) => letters[key] === action)
+    ?.toUpperCase();
   const modifiers = letter ? ["Shift"] : [];
   const last = letter ?? "/";
   const keys = [apple ? "⌘" : "Ctrl", ...(apple ? modifiers.map(() => "⇧") : modifiers), last];
@@ -88,5 +97,9 @@ export function isTextInput(target: EventTarget | null): boolean {
  * click.
  */
 export function wantsSpace(target: EventTarget | null): boolean {
-  return target instanceof HTMLElement && target.matches("button, a, input, summary, [tabindex]") && target.matches(":focus-visible");
+  return (
+    target instanceof HTMLElement &&
+    target.matches("button, a, input, summary, [tabindex]") &&
+    target.matches(":focus-visible")
+  );
 }

@@ -18,7 +18,8 @@ export function swipe(onswipe: (direction: "left" | "right") => void): Attachmen
       if (!start || !touch) return;
       const [dx, dy] = [touch.clientX - start.x, touch.clientY - start.y];
       start = null;
-      if (Math.abs(dx) > minDistance && Math.abs(dx) > minRatio * Math.abs(dy) && !getSelection()?.toString()) onswipe(dx < 0 ? "left" : "right");
+      if (Math.abs(dx) > minDistance && Math.abs(dx) > minRatio * Math.abs(dy) && !getSelection()?.toString())
+        onswipe(dx < 0 ? "left" : "right");
     };
     element.addEventListener("touchstart", begin, { passive: true });
     element.addEventListener("touchend", end, { passive: true });

@@ -18,7 +18,9 @@
   const { presenter } = $derived(video);
   const others = $derived(roster.people.filter(({ id }) => id !== roster.self.id));
   /** The most recent speaker. */
-  const speaker = $derived(layout.recentSpeakers.map((id) => others.find((person) => person.id === id)).find(Boolean) ?? others[0]);
+  const speaker = $derived(
+    layout.recentSpeakers.map((id) => others.find((person) => person.id === id)).find(Boolean) ?? others[0],
+  );
   const person = $derived(presenter ?? speaker);
   const track = $derived(person && video.of(person, presenter ? "screen" : "camera"));
   const muted = $derived(voice.muted || !voice.hasMicrophone || roster.listener);
@@ -36,11 +38,23 @@
     <!-- Audio plays in the main page. -->
     <video {@attach play(track)} class:whole={presenter} autoplay playsinline muted></video>
   {:else if person}
-    <span class="portrait" class:speaking={roster.isSpeaking(person)} style:--hue={hueOf(person.user)}>{initials(person.name)}</span>
+    <span class="portrait" class:speaking={roster.isSpeaking(person)} style:--hue={hueOf(person.user)}>
+      {initials(person.name)}
+    </span>
   {/if}
   <footer>
     <p class="cut">{presenter ? t.video.screen(presenter.name) : (person?.name ?? roomInfo.name)}</p>
-    <button type="button" class="icon-button over" data-testid="small-mute" aria-pressed={muted} title={label} aria-label={label} onclick={() => voice.toggleMuted()}><Icon name={muted ? "microphone-off" : "microphone"} /></button>
+    <button
+      type="button"
+      class="icon-button over"
+      data-testid="small-mute"
+      aria-pressed={muted}
+      title={label}
+      aria-label={label}
+      onclick={() => voice.toggleMuted()}
+    >
+      <Icon name={muted ? "microphone-off" : "microphone"} />
+    </button>
   </footer>
 </main>
 
@@ -75,7 +89,9 @@
     font-weight: 700;
   }
   .speaking {
-    box-shadow: 0 0 0 4px var(--ember-bright), 0 0 34px 6px var(--halo);
+    box-shadow:
+      0 0 0 4px var(--ember-bright),
+      0 0 34px 6px var(--halo);
   }
   footer {
     position: absolute;

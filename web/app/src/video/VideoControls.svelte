@@ -11,7 +11,9 @@
   /** Denied buttons stay clickable, since phones have no tooltips. */
   const refusal = $derived({ camera: video.refusal("camera"), screen: video.refusal("screen") });
   // Phones get a flip button instead of a device list.
-  const mayFlip = $derived(flip && video.camera !== null && devices.cameras.length > 1 && matchMedia("(pointer: coarse)").matches);
+  const mayFlip = $derived(
+    flip && video.camera !== null && devices.cameras.length > 1 && matchMedia("(pointer: coarse)").matches,
+  );
 </script>
 
 <ControlButton
@@ -25,7 +27,13 @@
   onclick={() => video.toggleCamera()}
 />
 {#if mayFlip}
-  <ControlButton icon="flip" label={t.flip} testid="camera-switch" disabled={video.cameraOpening} onclick={() => video.flip()} />
+  <ControlButton
+    icon="flip"
+    label={t.flip}
+    testid="camera-switch"
+    disabled={video.cameraOpening}
+    onclick={() => video.flip()}
+  />
 {/if}
 {#if video.canShare}
   <ControlButton

@@ -54,7 +54,14 @@
   }
 </script>
 
-<span class="picture {flow}" data-testid="picture" data-participant-id={id} data-source={source} data-self={own} data-state={flow}>
+<span
+  class="picture {flow}"
+  data-testid="picture"
+  data-participant-id={id}
+  data-source={source}
+  data-self={own}
+  data-state={flow}
+>
   <!-- A slot's track can switch to another participant, so remount. -->
   {#key `${id} ${track.id}`}
     <video
@@ -88,7 +95,9 @@
     width: 100%;
     height: 100%;
     object-fit: cover;
-    transition: opacity 0.3s, filter 0.3s;
+    transition:
+      opacity 0.3s,
+      filter 0.3s;
   }
   .whole {
     object-fit: contain;

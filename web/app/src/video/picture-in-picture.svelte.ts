@@ -31,10 +31,21 @@ export class PictureInPicture {
   }
 
   /** Opens or closes the window. Call from a user gesture. `video` supplies the element for the fallback. */
-  async toggle<Props extends Record<string, unknown>>(view: Component<Props>, props: Props, context: Map<unknown, unknown>, video: () => HTMLVideoElement | null): Promise<void> {
+  async toggle<Props extends Record<string, unknown>>(
+    view: Component<Props>,
+    props: Props,
+    context: Map<unknown, unknown>,
+    video: () => HTMLVideoElement | null,
+  ): Promise<void> {
     if (this.open) return this.close();
     try {
-      if (window.documentPictureInPicture) this.#openDocument(await window.documentPictureInPicture.requestWindow({ width: 400, height: 270 }), view, props, context);
+      if (window.documentPictureInPicture)
+        this.#openDocument(
+          await window.documentPictureInPicture.requestWindow({ width: 400, height: 270 }),
+          view,
+          props,
+          context,
+        );
       else await this.#openVideo(video());
     } catch {
       // Refused, for example without a user gesture.
@@ -45,20 +56,30 @@ export class PictureInPicture {
     this.#close();
   }
 
-  #openDocument<Props extends Record<string, unknown>>(pip: Window, view: Component<Props>, props: Props, context: Map<unknown, unknown>): void {
+  #openDocument<Props extends Record<string, unknown>>(
+    pip: Window,
+    view: Component<Props>,
+    props: Props,
+    context: Map<unknown, unknown>,
+  ): void {
     const { documentElement: root, head, body } = pip.document;
     const own = document.documentElement;
     root.lang = own.lang;
     root.dataset["theme"] = own.dataset["theme"];
     // The window has no styles, and the CSP allows the page's stylesheets.
-    for (const sheet of document.querySelectorAll('link[rel="stylesheet"], style')) head.append(pip.document.importNode(sheet, true));
+    for (const sheet of document.querySelectorAll('link[rel="stylesheet"], style'))
+      head.append(pip.document.importNode(sheet, true));
     const component = mount(view, { target: body, props, context });
     this.open = true;
     this.#close = () => pip.close();
-    pip.addEventListener("pagehide", () => {
-      this.#closed();
-      void unmount(component);
-    }, { once: true });
+    pip.addEventListener(
+      "pagehide",
+      () => {
+        this.#closed();
+        void unmount(component);
+      },
+      { once: true },
+    );
   }
 
   async #openVideo(video: HTMLVideoElement | null): Promise<void> {

@@ -39,7 +39,9 @@ export interface CaptionsParts {
   /** The microphone, while the room hears it as a voice. */
   audibleVoice: () => MediaStreamTrack | null;
   /** Set in an encrypted room. */
-  cipher: { seal: (text: string) => Promise<string>; open: (user: string, sealed: string) => Promise<string | undefined> } | undefined;
+  cipher:
+    | { seal: (text: string) => Promise<string>; open: (user: string, sealed: string) => Promise<string | undefined> }
+    | undefined;
 }
 
 /** The live captions of a room: `Room.captions`. Calls have none. */
@@ -127,7 +129,9 @@ export class Captions extends Emitter<CaptionsEvents> {
     const recognition = localRecognition();
     if (!recognition) return this.#setDevice("unavailable");
     this.#setDevice("installing");
-    const loaded = await import("./device-captioner.js").then(async (module) => ((await module.install(recognition, language)) ? module : undefined)).catch(() => undefined);
+    const loaded = await import("./device-captioner.js")
+      .then(async (module) => ((await module.install(recognition, language)) ? module : undefined))
+      .catch(() => undefined);
     if (call !== this.#deviceCalls) return;
     if (!loaded) return this.#setDevice("unavailable");
     this.#captioner = new loaded.DeviceCaptioner(recognition, language, {
@@ -190,7 +194,9 @@ export class Captions extends Emitter<CaptionsEvents> {
   #add(caption: Caption): void {
     if (!this.#enabled) return;
     const lines = this.#lines;
-    this.#lines = lines.some(({ id }) => id === caption.id) ? lines.map((line) => (line.id === caption.id ? caption : line)) : [...lines.slice(1 - MAX_LINES), caption];
+    this.#lines = lines.some(({ id }) => id === caption.id)
+      ? lines.map((line) => (line.id === caption.id ? caption : line))
+      : [...lines.slice(1 - MAX_LINES), caption];
     if (!caption.by && this.#problem === "failed") this.setProblem(undefined);
     this.emit("caption", caption);
   }

@@ -64,7 +64,12 @@ export class DeviceCaptioner {
   }
 
   #start(source: MediaStreamTrack): void {
-    const recognition = Object.assign(new this.#class(), { lang: this.#language, continuous: true, interimResults: true, processLocally: true });
+    const recognition = Object.assign(new this.#class(), {
+      lang: this.#language,
+      continuous: true,
+      interimResults: true,
+      processLocally: true,
+    });
     const running = (this.#running = { recognition, track: source.clone() });
     // IDs must differ from those before a reload.
     const run = Math.random().toString(36).slice(2, 10);

@@ -6,7 +6,12 @@ export interface Recognition {
   continuous: boolean;
   interimResults: boolean;
   processLocally: boolean;
-  onresult: ((event: { readonly resultIndex: number; readonly results: ArrayLike<ArrayLike<{ readonly transcript: string }> & { readonly isFinal: boolean }> }) => void) | null;
+  onresult:
+    | ((event: {
+        readonly resultIndex: number;
+        readonly results: ArrayLike<ArrayLike<{ readonly transcript: string }> & { readonly isFinal: boolean }>;
+      }) => void)
+    | null;
   onerror: ((event: { readonly error: string }) => void) | null;
   onend: (() => void) | null;
   start(track: MediaStreamTrack): void;
@@ -17,7 +22,10 @@ export interface Recognition {
 export interface RecognitionClass {
   new (): Recognition;
   readonly prototype: Recognition;
-  available(options: { langs: string[]; processLocally: true }): Promise<"unavailable" | "downloadable" | "downloading" | "available">;
+  available(options: {
+    langs: string[];
+    processLocally: true;
+  }): Promise<"unavailable" | "downloadable" | "downloading" | "available">;
   install(options: { langs: string[]; processLocally: true }): Promise<boolean>;
 }
 

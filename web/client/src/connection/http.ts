@@ -35,7 +35,11 @@ export class Http {
     return (await this.#fetch("GET", path, { headers: {} })).blob();
   }
 
-  async #fetch(method: string, path: string, init: { body?: BodyInit; headers: Record<string, string> }): Promise<Response> {
+  async #fetch(
+    method: string,
+    path: string,
+    init: { body?: BodyInit; headers: Record<string, string> },
+  ): Promise<Response> {
     const token = await this.#token();
     if (token !== undefined) init.headers["Authorization"] = `Bearer ${token}`;
     // Makes the server set partitioned cookies.
@@ -66,11 +70,17 @@ export function lookAt(url?: string): Promise<Home> {
  * `ClientOptions`.
  */
 export function lookInside(room: string, token?: string, url?: string): Promise<Door> {
-  return new Http(httpOrigin(signalUrl(url)), async () => token).send<Door>("GET", `/v1/door?room=${encodeURIComponent(room)}`);
+  return new Http(httpOrigin(signalUrl(url)), async () => token).send<Door>(
+    "GET",
+    `/v1/door?room=${encodeURIComponent(room)}`,
+  );
 }
 
 /** Lists joinable, occupied persistent rooms, fullest first. Parameters are as for `lookInside`. */
 export async function lookAround(token?: string, url?: string): Promise<readonly Door[]> {
-  const answer = await new Http(httpOrigin(signalUrl(url)), async () => token).send<{ rooms?: Door[] }>("GET", "/v1/rooms");
+  const answer = await new Http(httpOrigin(signalUrl(url)), async () => token).send<{ rooms?: Door[] }>(
+    "GET",
+    "/v1/rooms",
+  );
   return answer.rooms ?? [];
 }

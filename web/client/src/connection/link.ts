@@ -29,7 +29,12 @@ export class Link {
   }
 
   /** Rejects with `unreachable`, `timeout`, `closed` (when aborted), or the server's refusal. */
-  static async open(url: string, params: Params<"connect">, handlers: LinkHandlers, signal: AbortSignal): Promise<Link> {
+  static async open(
+    url: string,
+    params: Params<"connect">,
+    handlers: LinkHandlers,
+    signal: AbortSignal,
+  ): Promise<Link> {
     if (signal.aborted) throw new HubbubError(0, "closed", "connection attempt aborted");
     const link = new Link(url, handlers);
     const abort = () => link.abandon("aborted");

@@ -49,7 +49,12 @@ export class ReconnectPolicy {
   #attempts = 0;
   #since: number | undefined;
 
-  constructor({ base = 500, cap = 10_000, random = Math.random, now = () => performance.now() }: ReconnectOptions = {}) {
+  constructor({
+    base = 500,
+    cap = 10_000,
+    random = Math.random,
+    now = () => performance.now(),
+  }: ReconnectOptions = {}) {
     this.#base = base;
     this.#cap = cap;
     this.#random = random;
@@ -68,11 +73,16 @@ export class ReconnectPolicy {
   /** Handles a failed connect or rejoin. */
   refused(error: HubbubError): RetryDecision {
     const closeCode = error.data["closeCode"];
-    if (typeof closeCode === "number" && FINAL[closeCode]) return this.closed(closeCode, String(error.data["closeReason"] ?? ""));
+    if (typeof closeCode === "number" && FINAL[closeCode])
+      return this.closed(closeCode, String(error.data["closeReason"] ?? ""));
     // The room was recreated without encryption, which a client with a key never joins.
     const final = error.data["encryption"] === "not_encrypted" ? "forbidden" : FINAL_ERRORS[error.code];
     if (final) {
-      const ended: Ended = { code: error.code, reason: error.data["banned"] === true ? "banned" : final, message: error.message };
+      const ended: Ended = {
+        code: error.code,
+        reason: error.data["banned"] === true ? "banned" : final,
+        message: error.message,
+      };
       if (error.data["locked"] === true) ended.locked = true;
       return { retry: false, ended };
     }

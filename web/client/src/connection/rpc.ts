@@ -165,6 +165,7 @@ function fromWire(error: WireError): HubbubError {
 /** Includes the close code and reason in `data`, for the reconnect policy. */
 function lost(method: string, how: Closed): HubbubError {
   const data = { closeCode: how.code, closeReason: how.reason };
-  if (!how.opened) return new HubbubError(0, "unreachable", "server is unreachable or does not allow this page's origin", data);
+  if (!how.opened)
+    return new HubbubError(0, "unreachable", "server is unreachable or does not allow this page's origin", data);
   return new HubbubError(0, "disconnected", `connection closed during ${method}`, data);
 }

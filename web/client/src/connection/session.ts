@@ -133,7 +133,8 @@ export class Session {
   async relays(): Promise<readonly RTCIceServer[]> {
     const { iceServers } = this.welcome;
     const link = this.#link;
-    if (link && iceServers.some((server) => expiryOf(server) + this.#clockOffset < Date.now() + RELAYS_MARGIN)) await this.#renewRelays(link);
+    if (link && iceServers.some((server) => expiryOf(server) + this.#clockOffset < Date.now() + RELAYS_MARGIN))
+      await this.#renewRelays(link);
     return this.welcome.iceServers;
   }
 
@@ -183,7 +184,7 @@ export class Session {
   }
 
   async request<M extends Method>(method: M, params: Params<M>, { repeat }: RequestOptions): Promise<Result<M>> {
-    for (let limited = 0, timeouts = 0; ; ) {
+    for (let limited = 0, timeouts = 0; ;) {
       const link = await this.ready();
       try {
         return await link.request(method, params);
@@ -351,10 +352,15 @@ export class Session {
         if (params.resume === undefined) throw cause;
       }
     }
-    const link = await Link.open(this.#url, params, {
-      notification: (from, ...notification) => this.#notified(from, ...notification),
-      closed: (which, how) => this.#closed(which, how),
-    }, run.signal);
+    const link = await Link.open(
+      this.#url,
+      params,
+      {
+        notification: (from, ...notification) => this.#notified(from, ...notification),
+        closed: (which, how) => this.#closed(which, how),
+      },
+      run.signal,
+    );
     this.#welcome = link.welcome;
     this.#guest = link.welcome.guest;
     this.#handlers.welcomed(link.welcome);
@@ -395,7 +401,9 @@ export class Session {
     const token = this.#token;
     if (token === undefined) return;
     try {
-      const { resume, ...renewed } = await link.request("renew", { token: typeof token === "string" ? token : await token() });
+      const { resume, ...renewed } = await link.request("renew", {
+        token: typeof token === "string" ? token : await token(),
+      });
       if (link !== this.#link) return;
       this.#resume = resume;
       this.#welcome = { ...this.welcome, ...renewed };

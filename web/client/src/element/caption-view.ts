@@ -7,7 +7,10 @@ const SHOWN_LINES = 3;
 
 /** The element's caption buttons, lines and notice. */
 export class CaptionView {
-  readonly buttons = [make("button", { part: "button captions-toggle", type: "button" }), make("button", { part: "button caption-self", type: "button" })] as const;
+  readonly buttons = [
+    make("button", { part: "button captions-toggle", type: "button" }),
+    make("button", { part: "button caption-self", type: "button" }),
+  ] as const;
   readonly lines = make("div", { part: "captions", role: "log" });
   readonly notice = make("p", { part: "captions-notice", role: "status" });
   #shown = new Map<string, HTMLElement>();
@@ -30,15 +33,27 @@ export class CaptionView {
     this.lines.setAttribute("aria-label", words.title);
 
     const before = this.#shown;
-    this.#shown = new Map(lines.slice(-SHOWN_LINES).map(({ id }) => [id, before.get(id) ?? this.lines.appendChild(make("p", { part: "caption" }))]));
+    this.#shown = new Map(
+      lines
+        .slice(-SHOWN_LINES)
+        .map(({ id }) => [id, before.get(id) ?? this.lines.appendChild(make("p", { part: "caption" }))]),
+    );
     for (const [id, line] of before) if (!this.#shown.has(id)) line.remove();
     for (const { id, user, text, final } of lines.slice(-SHOWN_LINES)) {
       const line = this.#shown.get(id)!;
       // Screen readers get each utterance once.
       line.setAttribute("aria-hidden", String(!final));
-      if (line.textContent !== `${user.name} ${text}`) line.replaceChildren(make("bdi", { part: "caption-speaker" }, user.name), ` ${text}`);
+      if (line.textContent !== `${user.name} ${text}`)
+        line.replaceChildren(make("bdi", { part: "caption-speaker" }, user.name), ` ${text}`);
     }
-    const notice = !own.hidden && device === "unavailable" ? words.unavailable : problem ? words[problem] : enabled && fromClients ? words.fromClients : "";
+    const notice =
+      !own.hidden && device === "unavailable"
+        ? words.unavailable
+        : problem
+          ? words[problem]
+          : enabled && fromClients
+            ? words.fromClients
+            : "";
     if (this.notice.textContent !== notice) this.notice.textContent = notice;
   }
 }

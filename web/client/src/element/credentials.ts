@@ -65,7 +65,8 @@ export class Credentials {
     const token = prefetched ?? (typeof source === "function" ? await source() : source);
     if (continues(this.#subject, token)) return token ?? "";
     // An error page of the token service is no account switch: the client retries.
-    if (token && !token.startsWith(DEVICE_PREFIX) && !claimsOf(token)) throw new Error("the token function returned no valid token");
+    if (token && !token.startsWith(DEVICE_PREFIX) && !claimsOf(token))
+      throw new Error("the token function returned no valid token");
     this.#userChanged();
     throw new Error("the token function returned another user's token");
   };
@@ -93,7 +94,9 @@ function subjectOf(token: string | undefined): string {
 
 function claimsOf(token: string): { name?: string; sub?: string } | undefined {
   try {
-    const bytes = Uint8Array.from(atob(token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/")), (byte) => byte.charCodeAt(0));
+    const bytes = Uint8Array.from(atob(token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/")), (byte) =>
+      byte.charCodeAt(0),
+    );
     const claims: unknown = JSON.parse(new TextDecoder().decode(bytes));
     return typeof claims === "object" && claims !== null ? claims : undefined;
   } catch {

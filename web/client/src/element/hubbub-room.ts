@@ -10,8 +10,16 @@ import { languageOf, wordsOf, type Words } from "./words.js";
 type Events = HubbubRoomEvents & HTMLElementEventMap;
 
 export interface HubbubRoom {
-  addEventListener<K extends keyof Events>(type: K, listener: (this: HubbubRoom, event: Events[K]) => void, options?: boolean | AddEventListenerOptions): void;
-  addEventListener(type: string, listener: EventListenerOrEventListenerObject, options?: boolean | AddEventListenerOptions): void;
+  addEventListener<K extends keyof Events>(
+    type: K,
+    listener: (this: HubbubRoom, event: Events[K]) => void,
+    options?: boolean | AddEventListenerOptions,
+  ): void;
+  addEventListener(
+    type: string,
+    listener: EventListenerOrEventListenerObject,
+    options?: boolean | AddEventListenerOptions,
+  ): void;
 }
 
 declare global {
@@ -44,7 +52,8 @@ export class HubbubRoom extends Base {
   readonly #controller: RoomController = new RoomController(this, {
     render: () => this.#show(),
     emit: (type, detail) => this.dispatchEvent(new CustomEvent(type, { detail })),
-    announce: (event, name) => this.#panel?.announce(event === "joined" ? this.#words.cameIn(name) : this.#words.wentOut(name)),
+    announce: (event, name) =>
+      this.#panel?.announce(event === "joined" ? this.#words.cameIn(name) : this.#words.wentOut(name)),
   });
   readonly #onPageHide = (event: PageTransitionEvent): void => {
     if (!event.persisted) this.#controller.suspend();
@@ -122,7 +131,8 @@ export class HubbubRoom extends Base {
   }
 
   set captions(shown: boolean | undefined) {
-    if (shown !== undefined && shown !== null) this.#set("captions", Boolean(shown) || String(shown) === "" ? "" : undefined);
+    if (shown !== undefined && shown !== null)
+      this.#set("captions", Boolean(shown) || String(shown) === "" ? "" : undefined);
   }
 
   /** The joined `Room`. */
@@ -164,14 +174,19 @@ export class HubbubRoom extends Base {
         const captions = this.joined?.captions;
         // Browsers name their recognition languages with a region.
         const { language, region } = new Intl.Locale(languageOf(this)).maximize();
-        void captions?.captionOnDevice(captions.device === "on" || captions.device === "installing" ? null : `${language}-${region}`);
+        void captions?.captionOnDevice(
+          captions.device === "on" || captions.device === "installing" ? null : `${language}-${region}`,
+        );
       },
       listen: () => void this.#controller.room?.resumePlayback(),
       choose: (deviceId) => this.#controller.selectMicrophone(deviceId),
     });
     // Before the client's own listener, which leaves for good.
     window.addEventListener("pagehide", this.#onPageHide, { capture: true });
-    this.#stops.push(() => window.removeEventListener("pagehide", this.#onPageHide, { capture: true }), onDevicesChanged(() => void this.#controller.refreshMicrophones()));
+    this.#stops.push(
+      () => window.removeEventListener("pagehide", this.#onPageHide, { capture: true }),
+      onDevicesChanged(() => void this.#controller.refreshMicrophones()),
+    );
     this.#controller.changed();
   }
 

@@ -27,7 +27,10 @@ export async function acceptsThisPage(server: string | undefined): Promise<boole
  */
 export async function refusesThisPage(server: string | undefined): Promise<boolean> {
   const origin = httpOrigin(signalUrl(server));
-  const response = await fetch(`${origin}/hubbub-room.js`, { method: "HEAD", signal: AbortSignal.timeout(TIMEOUT) }).catch(() => undefined);
+  const response = await fetch(`${origin}/hubbub-room.js`, {
+    method: "HEAD",
+    signal: AbortSignal.timeout(TIMEOUT),
+  }).catch(() => undefined);
   if (!response?.ok) return false;
   console.warn(`${origin} refuses this page. Start the server with --origin=${location.origin}`);
   return true;

@@ -8,7 +8,8 @@ import type { Words } from "./words.js";
 
 /** Participants beyond this limit are only counted, unless they are speaking. */
 const MAX_SHOWN = 100;
-const MUTED = "M8.8 8.8v2.700a3.200 3.200 0 0 0 5 2.600M15.200 10.600V6.200A3.200 3.200 0 0 0 9 5M5.500 11.200a6.500 6.500 0 0 0 10.600 5M18.500 11.200c0 .9-.2 1.800-.5 2.600M12 17.800V21M4 4l16 16";
+const MUTED =
+  "M8.8 8.8v2.700a3.200 3.200 0 0 0 5 2.600M15.200 10.600V6.200A3.200 3.200 0 0 0 9 5M5.500 11.200a6.500 6.500 0 0 0 10.600 5M18.500 11.200c0 .9-.2 1.800-.5 2.600M12 17.800V21M4 4l16 16";
 
 /** The element's view model. */
 export interface View {
@@ -82,7 +83,16 @@ export class Panel {
     this.#captions = new CaptionView(actions);
     this.#joinForm.append(this.#name, this.#join);
     this.#controls.append(this.#listen, this.#mute, this.#microphone, ...this.#captions.buttons, this.#leave);
-    root.append(this.#recorded, this.#broadcast, this.#transcribing, this.#encrypted, this.#people, this.#captions.lines, this.#joinForm, this.#controls);
+    root.append(
+      this.#recorded,
+      this.#broadcast,
+      this.#transcribing,
+      this.#encrypted,
+      this.#people,
+      this.#captions.lines,
+      this.#joinForm,
+      this.#controls,
+    );
     root.append(this.#captions.notice, this.#message, this.#announcement);
     this.#joinForm.addEventListener("submit", (event) => {
       event.preventDefault();
@@ -98,14 +108,19 @@ export class Panel {
     const { words, phase } = view;
     const inside = phase === "in";
     const focused = this.#root.activeElement;
-    const recorded = view.recorded ? (view.room?.recording?.transcript ? words.recordedWithTranscript : words.recorded) : "";
+    const recorded = view.recorded
+      ? view.room?.recording?.transcript
+        ? words.recordedWithTranscript
+        : words.recorded
+      : "";
     if (recorded !== this.#recorded.textContent) this.announce((this.#recorded.textContent = recorded));
     const transcribing = view.transcribing ? words.captions.transcribing : "";
     if (transcribing !== this.#transcribing.textContent) this.announce((this.#transcribing.textContent = transcribing));
     this.#captions.show(view.room, words);
     this.#encrypted.textContent = view.encrypted ? words.encrypted : "";
     if (view.listeners !== undefined && this.#broadcast.textContent === "") this.announce(words.broadcast);
-    this.#broadcast.textContent = view.listeners === undefined ? "" : `${words.broadcast} ${words.outsideListeners}${view.listeners}`;
+    this.#broadcast.textContent =
+      view.listeners === undefined ? "" : `${words.broadcast} ${words.outsideListeners}${view.listeners}`;
     this.#broadcast.hidden = view.listeners === undefined;
     this.#people.hidden = !inside;
     this.#people.setAttribute("aria-label", words.people);
@@ -157,7 +172,11 @@ export class Panel {
       item.part.value = look;
       item.dataset["text"] = text;
       const status = [speaking && words.speaking, muted && words.muted, away && words.away].filter(Boolean).join(", ");
-      item.replaceChildren(make("bdi", {}, text), ...(muted ? [icon(MUTED)] : []), ...(status ? [make("span", { class: "unseen" }, `, ${status}`)] : []));
+      item.replaceChildren(
+        make("bdi", {}, text),
+        ...(muted ? [icon(MUTED)] : []),
+        ...(status ? [make("span", { class: "unseen" }, `, ${status}`)] : []),
+      );
     }
     const rest = people.length - shown.length;
     this.#people.querySelector(".rest")?.remove();
@@ -171,7 +190,9 @@ export class Panel {
     this.#microphone.hidden = !canSpeak || microphones.length < 2;
     this.#microphone.setAttribute("aria-label", words.microphone);
     const options = microphones.map(({ id, label }, i) => make("option", { value: id }, label || words.unnamed(i + 1)));
-    const isSame = options.length === this.#microphone.length && options.every((option, i) => option.isEqualNode(this.#microphone.item(i)));
+    const isSame =
+      options.length === this.#microphone.length &&
+      options.every((option, i) => option.isEqualNode(this.#microphone.item(i)));
     // Replacing the options would close an open dropdown.
     if (!isSame) this.#microphone.replaceChildren(...options);
     this.#microphone.value = microphone;
@@ -181,7 +202,14 @@ export class Panel {
 function icon(path: string): SVGElement {
   const svg = document.createElementNS("http://www.w3.org/2000/svg", "svg");
   const line = document.createElementNS("http://www.w3.org/2000/svg", "path");
-  const drawn = { viewBox: "0 0 24 24", fill: "none", stroke: "currentColor", "stroke-width": "1.8", "stroke-linecap": "round", "aria-hidden": "true" };
+  const drawn = {
+    viewBox: "0 0 24 24",
+    fill: "none",
+    stroke: "currentColor",
+    "stroke-width": "1.8",
+    "stroke-linecap": "round",
+    "aria-hidden": "true",
+  };
   for (const [name, value] of Object.entries(drawn)) svg.setAttribute(name, value);
   line.setAttribute("d", path);
   svg.append(line);

@@ -70,7 +70,8 @@ export class RecordingWatch {
   async #poll(run: number): Promise<void> {
     const door = await this.#look().catch(() => (this.#fetched = undefined));
     if (run !== this.#run) return;
-    const interval = door === undefined ? INTERVAL.failed : ++this.#polls < POLLS_UNTIL_IDLE ? INTERVAL.first : INTERVAL.idle;
+    const interval =
+      door === undefined ? INTERVAL.failed : ++this.#polls < POLLS_UNTIL_IDLE ? INTERVAL.first : INTERVAL.idle;
     this.#timer = setTimeout(() => void this.#poll(run), interval);
     if (door !== undefined) this.#report(door);
   }
@@ -80,7 +81,11 @@ export class RecordingWatch {
     const { server, room, token } = this.#target;
     this.#accepted ||= await acceptsThisPage(server);
     if (!this.#accepted) return undefined;
-    const door = await lookInside(room, typeof token === "function" ? (this.#fetched ??= await token()) : token, server);
+    const door = await lookInside(
+      room,
+      typeof token === "function" ? (this.#fetched ??= await token()) : token,
+      server,
+    );
     // The response may describe a room with a similar name, which the element does not join.
     return door.room === room ? door : {};
   }

@@ -109,7 +109,8 @@ export class RoomController {
 
   /** Whether the server transcribes the joined room, or else the element's room. */
   get transcribing(): boolean {
-    if (this.#room) return this.#room.captions.status?.transcribing === true || this.#room.recording?.transcript === true;
+    if (this.#room)
+      return this.#room.captions.status?.transcribing === true || this.#room.recording?.transcript === true;
     return this.#polled?.id === this.#roomId && this.#polled.transcribing === true;
   }
 
@@ -187,7 +188,8 @@ export class RoomController {
     else if (visit.credentials.excludes(token)) this.#userChanged();
     else if (visit.room !== this.#element.room || visit.server !== this.#element.server) this.#move(visit);
     // An open microphone must not go on in the same room without encryption.
-    else if (visit.key !== this.#element.roomKey) void (this.#element.roomKey === undefined ? this.leave() : this.#move(visit));
+    else if (visit.key !== this.#element.roomKey)
+      void (this.#element.roomKey === undefined ? this.leave() : this.#move(visit));
     else if (visit.checking) return;
     else if (visit.token !== token) void this.#replaceToken(visit, token);
     else if (this.#unmuting && this.#room) {
@@ -210,7 +212,8 @@ export class RoomController {
   /** Continues the session that the same user had before a reload. The token and the key may be set late. */
   #resume(): void {
     const { token, roomKey } = this.#element;
-    const fits = ({ subject, encrypted = false }: SavedSession) => encrypted === (roomKey !== undefined) && (typeof token === "function" || continues(subject, token));
+    const fits = ({ subject, encrypted = false }: SavedSession) =>
+      encrypted === (roomKey !== undefined) && (typeof token === "function" || continues(subject, token));
     const saved = this.#element.isConnected && !this.#entering ? takeSavedSession(this.#roomId, fits) : undefined;
     if (!saved) return;
     this.enteredName = saved.name;
@@ -256,9 +259,20 @@ export class RoomController {
   }
 
   /** `credentials`: of the visit that this one continues in another room. */
-  async #enter({ saved, muted = this.#element.muted, credentials }: { saved?: SavedSession; muted?: boolean; credentials?: Credentials } = {}): Promise<Room> {
-    const own: Credentials = credentials ?? new Credentials(saved?.subject, () => own === this.#visit?.credentials && this.#userChanged());
-    const visit: Visit = (this.#visit = { server: this.#element.server, room: this.#element.room, key: this.#element.roomKey, token: this.#element.token, credentials: own });
+  async #enter({
+    saved,
+    muted = this.#element.muted,
+    credentials,
+  }: { saved?: SavedSession; muted?: boolean; credentials?: Credentials } = {}): Promise<Room> {
+    const own: Credentials =
+      credentials ?? new Credentials(saved?.subject, () => own === this.#visit?.credentials && this.#userChanged());
+    const visit: Visit = (this.#visit = {
+      server: this.#element.server,
+      room: this.#element.room,
+      key: this.#element.roomKey,
+      token: this.#element.token,
+      credentials: own,
+    });
     const knowsOfRecording = this.#recordedRoomId === this.#roomId;
     this.#muted = muted;
     this.#problem = this.#microphoneProblem = undefined;
@@ -287,8 +301,11 @@ export class RoomController {
   #connection({ server, credentials: { token } }: Visit, resume: string | undefined): Client {
     const [name, guest] = [this.#element.name, this.#guest];
     return new Client({
-      ...(server !== undefined && { url: server }), ...(name && { name }), ...(token !== undefined && { token }),
-      ...(guest && guest.server === server && { guest: guest.token }), ...(resume !== undefined && { resume }),
+      ...(server !== undefined && { url: server }),
+      ...(name && { name }),
+      ...(token !== undefined && { token }),
+      ...(guest && guest.server === server && { guest: guest.token }),
+      ...(resume !== undefined && { resume }),
       client: { name: "hubbub-room", version: "1" },
     });
   }
@@ -302,7 +319,8 @@ export class RoomController {
     await client.connect();
     this.#assertCurrent(visit);
     const options = visit.key === undefined ? {} : { key: visit.key };
-    if (visit.key !== undefined && !isRoomKey(visit.key)) throw new HubbubError(400, "invalid", "room-key must be 22 base64url characters", { encryption: "wrong_key" });
+    if (visit.key !== undefined && !isRoomKey(visit.key))
+      throw new HubbubError(400, "invalid", "room-key must be 22 base64url characters", { encryption: "wrong_key" });
     if (client.grants?.role === "listener") return client.join(visit.room, options);
     try {
       return await client.join(visit.room, { ...options, microphone: true, muted: this.#muted });
@@ -343,7 +361,8 @@ export class RoomController {
       show();
       this.#view.emit("people", this.#element.people);
     });
-    const announce = (event: "joined" | "left", name: string) => room.participants.size <= MAX_ANNOUNCED && this.#view.announce(event, name);
+    const announce = (event: "joined" | "left", name: string) =>
+      room.participants.size <= MAX_ANNOUNCED && this.#view.announce(event, name);
     room.on("participantJoined", ({ name }) => announce("joined", name));
     room.on("participantLeft", ({ name }) => announce("left", name));
     room.on("speaking", (id, speaking) => {
@@ -385,7 +404,12 @@ export class RoomController {
   #fail(error: HubbubError): void {
     const server = this.#visit?.server;
     void this.leave();
-    this.#problem = error.data["locked"] === true ? "locked" : error.data["banned"] === true ? "banned" : problemOf(String(error.data["encryption"] ?? error.reason));
+    this.#problem =
+      error.data["locked"] === true
+        ? "locked"
+        : error.data["banned"] === true
+          ? "banned"
+          : problemOf(String(error.data["encryption"] ?? error.reason));
     this.#view.render();
     this.#view.emit("failed", error);
     if (error.reason === "unreachable") void this.#explainUnreachable(server);
@@ -447,10 +471,18 @@ export class RoomController {
     const [visit, room] = [this.#visit, this.#room];
     if (!visit?.client || !room) return;
     const { subject } = visit.credentials;
-    const saved = { at: Date.now(), name: this.#element.name, muted: room.muted, recorded: room.recording !== undefined, encrypted: visit.key !== undefined, captions: room.captions.enabled };
+    const saved = {
+      at: Date.now(),
+      name: this.#element.name,
+      muted: room.muted,
+      recorded: room.recording !== undefined,
+      encrypted: visit.key !== undefined,
+      captions: room.captions.enabled,
+    };
     this.#forget();
     const resume = visit.client.suspend();
-    if (resume !== undefined && subject !== undefined) saveSession(roomIdOf(visit.server, visit.room), { ...saved, resume, subject });
+    if (resume !== undefined && subject !== undefined)
+      saveSession(roomIdOf(visit.server, visit.room), { ...saved, resume, subject });
   }
 
   get #roomId(): string {

@@ -161,7 +161,7 @@ export function problemOf(reason: string): Problem | undefined {
 
 /** Returns the `lang` of the element or its nearest ancestor, crossing shadow roots. */
 export function languageOf(element: Element): string {
-  for (let at: Element | undefined = element; at; ) {
+  for (let at: Element | undefined = element; at;) {
     const near: HTMLElement | null = at.closest<HTMLElement>("[lang]");
     if (near?.lang) return near.lang;
     const root = at.getRootNode();

@@ -2,7 +2,15 @@ import type { EncryptionStatus } from "./options.js";
 import { compare, concat, decode, encode, fromBigEndian, utf8, type Bytes } from "./crypto/bytes.js";
 import type { KeySink } from "./frames/messages.js";
 import type { AgreementHandlers, KeyAgreement } from "./key-agreement.js";
-import { agree, generateKeyPair, kdf, KEY_LENGTH, PUBLIC_KEY_LENGTH, sha256, type KeyPair } from "./crypto/primitives.js";
+import {
+  agree,
+  generateKeyPair,
+  kdf,
+  KEY_LENGTH,
+  PUBLIC_KEY_LENGTH,
+  sha256,
+  type KeyPair,
+} from "./crypto/primitives.js";
 import { Reconciler } from "./reconciler.js";
 
 const HASH_LENGTH = 32;
@@ -49,7 +57,10 @@ export class CallAgreement implements KeyAgreement {
     this.#required = required;
     this.#frames = frames;
     this.#handlers = handlers;
-    this.#reconciler = new Reconciler(() => this.#reconcile(), () => this.#stop("failed"));
+    this.#reconciler = new Reconciler(
+      () => this.#reconcile(),
+      () => this.#stop("failed"),
+    );
   }
 
   async joinParams(): Promise<{ keyPackage?: string }> {
@@ -117,7 +128,10 @@ export class CallAgreement implements KeyAgreement {
   }
 
   #stop(state: Extract<EncryptionStatus["state"], "pending" | "failed">, withoutKey: readonly string[] = []): void {
-    void this.#attempt.then((attempt) => delete attempt.code, () => undefined);
+    void this.#attempt.then(
+      (attempt) => delete attempt.code,
+      () => undefined,
+    );
     this.#frames.setKeys({ epochs: [] });
     this.#handlers.status({ state, withoutKey });
   }
@@ -138,7 +152,11 @@ async function newAttempt(): Promise<Attempt> {
 }
 
 /** Derives a call's frame secret, our index in the key ID, and the code that both sides show. */
-export async function deriveCallKeys(room: string, pair: KeyPair, peerKey: Bytes): Promise<{ secret: Bytes; index: number; code: string }> {
+export async function deriveCallKeys(
+  room: string,
+  pair: KeyPair,
+  peerKey: Bytes,
+): Promise<{ secret: Bytes; index: number; code: string }> {
   const index = compare(pair.publicKey, peerKey) < 0 ? 0 : 1;
   const salt = index === 0 ? concat(pair.publicKey, peerKey, utf8(room)) : concat(peerKey, pair.publicKey, utf8(room));
   const shared = await agree(pair, peerKey);

@@ -81,7 +81,7 @@ export class EncryptedChat {
     const forwards = options.after !== undefined;
     const wanted = options.limit ?? PAGE;
     let found: Message[] = [];
-    for (let range = { ...options, limit: wanted }; ; ) {
+    for (let range = { ...options, limit: wanted }; ;) {
       const page = await fetch(range);
       found = forwards ? [...found, ...page] : [...page, ...found];
       const limit = wanted - this.visible(found).length;
@@ -92,11 +92,16 @@ export class EncryptedChat {
 }
 
 export function notHere(): HubbubError {
-  return new HubbubError(480, "offline", "in an end-to-end encrypted room, a whisper reaches only its connected participants");
+  return new HubbubError(
+    480,
+    "offline",
+    "in an end-to-end encrypted room, a whisper reaches only its connected participants",
+  );
 }
 
 function checkText(text: string): void {
   const { length } = [...text];
   if (length === 0) throw new HubbubError(400, "invalid", `text is empty, must be 1 to ${MAX_TEXT} characters`);
-  if (length > MAX_TEXT) throw new HubbubError(413, "too_large", `text has ${length} characters, must be 1 to ${MAX_TEXT}`);
+  if (length > MAX_TEXT)
+    throw new HubbubError(413, "too_large", `text has ${length} characters, must be 1 to ${MAX_TEXT}`);
 }

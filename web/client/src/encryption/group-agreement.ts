@@ -38,7 +38,9 @@ export class GroupAgreement implements KeyAgreement {
   /** By participant ID, in join order. */
   #members: ReadonlyMap<string, Member> = new Map();
   /** The room's commit, its epoch if we could decrypt it, and since when it has not matched the members. */
-  #current: { keys: RoomKeys | undefined; epoch?: KnownEpoch | undefined; outdatedAt?: number | undefined } = { keys: undefined };
+  #current: { keys: RoomKeys | undefined; epoch?: KnownEpoch | undefined; outdatedAt?: number | undefined } = {
+    keys: undefined,
+  };
   /** Oldest first. */
   #epochs: KnownEpoch[] = [];
   #sending: KnownEpoch | undefined;
@@ -51,10 +53,13 @@ export class GroupAgreement implements KeyAgreement {
     this.keyring = keyring;
     this.#frames = frames;
     this.#handlers = handlers;
-    this.#reconciler = new Reconciler(() => this.#reconcile(), () => {
-      frames.setKeys({ epochs: [] });
-      handlers.status({ state: "failed", withoutKey: [] });
-    });
+    this.#reconciler = new Reconciler(
+      () => this.#reconcile(),
+      () => {
+        frames.setKeys({ epochs: [] });
+        handlers.status({ state: "failed", withoutKey: [] });
+      },
+    );
   }
 
   async joinParams(user: string): Promise<{ keyId: string; keyPackage: string }> {
@@ -92,32 +97,45 @@ export class GroupAgreement implements KeyAgreement {
     const { participants, keys } = this.#handlers.room();
     const members = await this.#verify(participants);
     const isNew = keys?.epoch !== this.#current.keys?.epoch || keys?.commit !== this.#current.keys?.commit;
-    const opened = isNew && keys ? await this.keyring.openCommit("room", keys.epoch, keys.commit, [...members.values()]) : undefined;
+    const opened =
+      isNew && keys ? await this.keyring.openCommit("room", keys.epoch, keys.commit, [...members.values()]) : undefined;
     if (this.#closed) return;
     const now = performance.now();
     if (isNew) this.#receive(keys, opened, now);
     this.#setMembers(members);
     const present = new Set(this.members.map(({ id }) => id));
-    const deadlines = [this.#chooseSendingEpoch(present, now), this.#expireEpochs(now), this.#rotateIfDue(participants, present, now)];
+    const deadlines = [
+      this.#chooseSendingEpoch(present, now),
+      this.#expireEpochs(now),
+      this.#rotateIfDue(participants, present, now),
+    ];
     const sending = this.#sending && { epoch: this.#sending.number, index: this.#sending.index };
-    this.#frames.setKeys({ epochs: this.#epochs.map(({ number, secret }) => ({ number, secret })), ...(sending && { sending }) });
+    this.#frames.setKeys({
+      epochs: this.#epochs.map(({ number, secret }) => ({ number, secret })),
+      ...(sending && { sending }),
+    });
     clearTimeout(this.#timer);
     const next = Math.min(...deadlines);
     if (next < Infinity) this.#timer = setTimeout(() => this.roomChanged(), Math.ceil(next - now));
-    this.#handlers.status({ state: sending ? "on" : "pending", withoutKey: participants.filter(({ id }) => !members.has(id)).map(({ id }) => id) });
+    this.#handlers.status({
+      state: sending ? "on" : "pending",
+      withoutKey: participants.filter(({ id }) => !members.has(id)).map(({ id }) => id),
+    });
   }
 
   async #verify(participants: readonly Participant[]): Promise<Map<string, Member>> {
     const before = this.#verified;
     this.#verified = new Map();
-    const found = await Promise.all(participants.map(({ user, keyPackage = "" }) => {
-      const name = `${keyPackage} ${user}`;
-      // The server could list one member twice.
-      if (this.#verified.has(name)) return undefined;
-      const member = before.get(name) ?? this.keyring.verify(user, decode(keyPackage));
-      this.#verified.set(name, member);
-      return member;
-    }));
+    const found = await Promise.all(
+      participants.map(({ user, keyPackage = "" }) => {
+        const name = `${keyPackage} ${user}`;
+        // The server could list one member twice.
+        if (this.#verified.has(name)) return undefined;
+        const member = before.get(name) ?? this.keyring.verify(user, decode(keyPackage));
+        this.#verified.set(name, member);
+        return member;
+      }),
+    );
     return new Map(participants.flatMap(({ id }, i) => (found[i] ? [[id, found[i]] as const] : [])));
   }
 
@@ -132,7 +150,9 @@ export class GroupAgreement implements KeyAgreement {
     this.#current = { keys, epoch };
     if (!epoch) return;
     // Frames name an epoch by its low byte, and a recreated room counts from 1 again.
-    this.#epochs = [...this.#epochs.filter(({ number }) => number % 256 !== epoch.number % 256), epoch].slice(-MAX_EPOCHS);
+    this.#epochs = [...this.#epochs.filter(({ number }) => number % 256 !== epoch.number % 256), epoch].slice(
+      -MAX_EPOCHS,
+    );
     if (this.#sending && !this.#epochs.includes(this.#sending)) this.#sending = undefined;
   }
 
@@ -172,7 +192,10 @@ export class GroupAgreement implements KeyAgreement {
     if (!hasNewcomer && committed.size === present.size) this.#current.outdatedAt = undefined;
     else if (present.has(this.keyring.id) && !this.#rotating) {
       const active = participants.filter(({ id, state }) => state === "active" && this.#members.has(id));
-      const rank = Math.max(0, active.findIndex(({ id }) => this.#members.get(id)?.id === this.keyring.id));
+      const rank = Math.max(
+        0,
+        active.findIndex(({ id }) => this.#members.get(id)?.id === this.keyring.id),
+      );
       const delay = epoch ? (rank + Number(hasNewcomer)) * TURN : 0;
       const due = Math.max((this.#current.outdatedAt ??= now) + delay, this.#nextRotationAt);
       if (now < due) return due;
@@ -185,7 +208,11 @@ export class GroupAgreement implements KeyAgreement {
     this.#rotating = true;
     let pause = ROTATION_INTERVAL;
     try {
-      await this.#handlers.request("rotate_keys", { epoch, commit: await this.keyring.commit("room", epoch, this.members) }, { repeat: false });
+      await this.#handlers.request(
+        "rotate_keys",
+        { epoch, commit: await this.keyring.commit("room", epoch, this.members) },
+        { repeat: false },
+      );
     } catch (cause) {
       // 409: another member was first.
       const error = toHubbubError(cause);

@@ -1,6 +1,17 @@
 import { bigEndian, concat, decode, encode, randomBytes, utf8, type Bytes } from "./crypto/bytes.js";
 import {
-  agree, generateKeyPair, importAesKey, kdf, KEY_LENGTH, NONCE_LENGTH, open, PUBLIC_KEY_LENGTH, seal, sha256, TAG_LENGTH, type KeyPair,
+  agree,
+  generateKeyPair,
+  importAesKey,
+  kdf,
+  KEY_LENGTH,
+  NONCE_LENGTH,
+  open,
+  PUBLIC_KEY_LENGTH,
+  seal,
+  sha256,
+  TAG_LENGTH,
+  type KeyPair,
 } from "./crypto/primitives.js";
 
 const MAC_LENGTH = 32;
@@ -57,14 +68,32 @@ export class Keyring {
   /** `pair` is for test vectors. Reusing one across joins would reuse frame nonces. */
   static async create(roomKey: string, room: string, pair?: KeyPair): Promise<Keyring> {
     const derive = (label: string, length: number) => kdf(decode(roomKey), utf8(room), label, length);
-    const [own, keyId, auth, chat] = await Promise.all([pair ?? generateKeyPair(), derive("key id", 16), derive("auth", 32), derive("chat", KEY_LENGTH)]);
-    const mac = await crypto.subtle.importKey("raw", auth, { name: "HMAC", hash: "SHA-256" }, false, ["sign", "verify"]);
-    return new Keyring({ id: await memberId(own.publicKey), keyId: encode(keyId), pair: own, auth, mac, chat: await importAesKey(chat) });
+    const [own, keyId, auth, chat] = await Promise.all([
+      pair ?? generateKeyPair(),
+      derive("key id", 16),
+      derive("auth", 32),
+      derive("chat", KEY_LENGTH),
+    ]);
+    const mac = await crypto.subtle.importKey("raw", auth, { name: "HMAC", hash: "SHA-256" }, false, [
+      "sign",
+      "verify",
+    ]);
+    return new Keyring({
+      id: await memberId(own.publicKey),
+      keyId: encode(keyId),
+      pair: own,
+      auth,
+      mac,
+      chat: await importAesKey(chat),
+    });
   }
 
   /** Our public key, authenticated for this user. */
   async keyPackage(user: string): Promise<Bytes> {
-    const { pair: { publicKey }, mac } = this.#keys;
+    const {
+      pair: { publicKey },
+      mac,
+    } = this.#keys;
     return concat(publicKey, new Uint8Array(await crypto.subtle.sign("HMAC", mac, concat(publicKey, utf8(user)))));
   }
 
@@ -72,7 +101,15 @@ export class Keyring {
   async verify(user: string, keyPackage: Bytes): Promise<Member | undefined> {
     if (keyPackage.length !== KEY_PACKAGE_LENGTH) return undefined;
     const publicKey = keyPackage.slice(0, PUBLIC_KEY_LENGTH);
-    if (!(await crypto.subtle.verify("HMAC", this.#keys.mac, keyPackage.subarray(PUBLIC_KEY_LENGTH), concat(publicKey, utf8(user))))) return undefined;
+    if (
+      !(await crypto.subtle.verify(
+        "HMAC",
+        this.#keys.mac,
+        keyPackage.subarray(PUBLIC_KEY_LENGTH),
+        concat(publicKey, utf8(user)),
+      ))
+    )
+      return undefined;
     const sharedSecret = await agree(this.#keys.pair, publicKey).catch(() => undefined);
     return sharedSecret && { id: await memberId(publicKey), user, publicKey, sharedSecret };
   }
@@ -80,7 +117,9 @@ export class Keyring {
   /** The key for messages in one direction between us and another member. */
   async pairwiseKey(purpose: Purpose, direction: "to" | "from", other: Member): Promise<CryptoKey> {
     const [sender, recipient] = direction === "to" ? [this.id, other.id] : [other.id, this.id];
-    return importAesKey(await kdf(other.sharedSecret, this.#keys.auth, purpose, KEY_LENGTH, concat(decode(sender), decode(recipient))));
+    return importAesKey(
+      await kdf(other.sharedSecret, this.#keys.auth, purpose, KEY_LENGTH, concat(decode(sender), decode(recipient))),
+    );
   }
 
   /** Encrypts a new secret for each of `members`, who include us. */
@@ -89,17 +128,27 @@ export class Keyring {
     const [nonce, secret] = [randomBytes(NONCE_LENGTH), randomBytes(KEY_LENGTH)];
     const header = concat(nonce, ...ordered.map(({ id }) => decode(id)));
     const authenticated = concat(bigEndian(epoch, 8), header);
-    const wrapped = ordered.map(async (member) => seal(await this.pairwiseKey(purpose, "to", member), nonce, authenticated, secret));
+    const wrapped = ordered.map(async (member) =>
+      seal(await this.pairwiseKey(purpose, "to", member), nonce, authenticated, secret),
+    );
     return encode(concat(header, ...(await Promise.all(wrapped))));
   }
 
   /** Returns undefined unless the commit is authentic, includes us, and was made by one of `members`. */
-  async openCommit(purpose: Purpose, epoch: number, commit: string, members: readonly Member[]): Promise<Epoch | undefined> {
+  async openCommit(
+    purpose: Purpose,
+    epoch: number,
+    commit: string,
+    members: readonly Member[],
+  ): Promise<Epoch | undefined> {
     const bytes = decode(commit);
     const count = (bytes.length - NONCE_LENGTH) / (ID_LENGTH + WRAPPED_LENGTH);
-    if (!Number.isInteger(count) || count < 1 || count > MAX_MEMBERS || !Number.isSafeInteger(epoch) || epoch < 1) return undefined;
+    if (!Number.isInteger(count) || count < 1 || count > MAX_MEMBERS || !Number.isSafeInteger(epoch) || epoch < 1)
+      return undefined;
     const header = bytes.subarray(0, NONCE_LENGTH + count * ID_LENGTH);
-    const memberIds = Array.from({ length: count }, (_, i) => encode(header.subarray(NONCE_LENGTH + i * ID_LENGTH).subarray(0, ID_LENGTH)));
+    const memberIds = Array.from({ length: count }, (_, i) =>
+      encode(header.subarray(NONCE_LENGTH + i * ID_LENGTH).subarray(0, ID_LENGTH)),
+    );
     const index = memberIds.indexOf(this.id);
     const committer = members.find(({ id }) => id === memberIds[0]);
     if (index < 0 || !committer || new Set(memberIds).size < count) return undefined;

@@ -29,9 +29,14 @@ export async function sealWhisper(keyring: Keyring, user: string, to: Member, te
 export async function openText(keyring: Keyring, user: string, sealed: string): Promise<OpenedText | undefined> {
   const opened = await unwrap(keyring, user, sealed);
   if (opened?.[0] === CHAT) return { text: textOf(opened.subarray(1)), whisper: false };
-  const sender = opened?.[0] === WHISPER ? await keyring.verify(user, opened.subarray(1, 1 + KEY_PACKAGE_LENGTH)) : undefined;
+  const sender =
+    opened?.[0] === WHISPER ? await keyring.verify(user, opened.subarray(1, 1 + KEY_PACKAGE_LENGTH)) : undefined;
   if (!opened || !sender) return undefined;
-  const inner = await openWithNonce(await keyring.pairwiseKey("text whisper", "from", sender), utf8(user), opened.subarray(1 + KEY_PACKAGE_LENGTH));
+  const inner = await openWithNonce(
+    await keyring.pairwiseKey("text whisper", "from", sender),
+    utf8(user),
+    opened.subarray(1 + KEY_PACKAGE_LENGTH),
+  );
   return inner && { text: textOf(inner), whisper: true };
 }
 
@@ -47,7 +52,9 @@ export async function openCaption(keyring: Keyring, user: string, sealed: string
 }
 
 async function unwrap(keyring: Keyring, user: string, sealed: string): Promise<Bytes | undefined> {
-  return sealed.startsWith(PREFIX) ? openWithNonce(keyring.chatKey, utf8(user), decode(sealed.slice(PREFIX.length))) : undefined;
+  return sealed.startsWith(PREFIX)
+    ? openWithNonce(keyring.chatKey, utf8(user), decode(sealed.slice(PREFIX.length)))
+    : undefined;
 }
 
 async function wrap(keyring: Keyring, user: string, plaintext: Bytes): Promise<string> {

@@ -25,9 +25,12 @@ export interface EncryptionHandlers extends Pick<AgreementHandlers, "room" | "re
 export function wantsEncryption(name: string, { key, encryption }: EncryptionOptions): boolean {
   const isCall = name.startsWith(CALL_PREFIX);
   const invalid = (message: string) => new HubbubError(400, "invalid", message);
-  if (key !== undefined && (isCall || encryption === "off")) throw invalid(isCall ? "a call needs no key" : 'a key contradicts encryption: "off"');
-  if (key !== undefined && !isRoomKey(key)) throw invalid("key must be 22 base64url characters, as from generateRoomKey()");
-  if (key === undefined && !isCall && encryption === "required") throw invalid("an end-to-end encrypted room needs a key");
+  if (key !== undefined && (isCall || encryption === "off"))
+    throw invalid(isCall ? "a call needs no key" : 'a key contradicts encryption: "off"');
+  if (key !== undefined && !isRoomKey(key))
+    throw invalid("key must be 22 base64url characters, as from generateRoomKey()");
+  if (key === undefined && !isCall && encryption === "required")
+    throw invalid("an end-to-end encrypted room needs a key");
   if (canEncrypt()) return key !== undefined || (isCall && encryption !== "off");
   if (key === undefined && encryption !== "required") return false;
   throw new HubbubError(0, "unsupported", "end-to-end encryption needs HTTPS and a browser with RTCRtpScriptTransform");
@@ -60,7 +63,11 @@ export class RoomEncryption {
         worker.close();
         handlers.downgrade();
       };
-      this.#agreement = new CallAgreement(name, options.encryption === "required", this.frames, { ...common, ready: worker.ready, downgrade });
+      this.#agreement = new CallAgreement(name, options.encryption === "required", this.frames, {
+        ...common,
+        ready: worker.ready,
+        downgrade,
+      });
       return;
     }
     const group = (this.#agreement = new GroupAgreement(keyring, this.frames, common));
@@ -87,7 +94,9 @@ export class RoomEncryption {
   /** Returns the error for a join result that ignored our key, as one from an older server does. */
   refusal({ room }: JoinResult): HubbubError | undefined {
     if (this.key === undefined || room.encrypted) return undefined;
-    return new HubbubError(409, "conflict", "the server did not create an end-to-end encrypted room", { encryption: "not_encrypted" });
+    return new HubbubError(409, "conflict", "the server did not create an end-to-end encrypted room", {
+      encryption: "not_encrypted",
+    });
   }
 
   roomChanged(): void {

@@ -16,5 +16,9 @@ export function isRoomKey(text: string): boolean {
  * Firefox 117 or Safari 15.4 (MDN browser-compat-data).
  */
 export function canEncrypt(): boolean {
-  return typeof RTCRtpScriptTransform === "function" && typeof Worker === "function" && globalThis.crypto?.subtle !== undefined;
+  return (
+    typeof RTCRtpScriptTransform === "function" &&
+    typeof Worker === "function" &&
+    globalThis.crypto?.subtle !== undefined
+  );
 }

@@ -44,18 +44,33 @@ export class WhisperKeys {
   /** Opens the key of an incoming whisper. Rejects unless exactly its sender and recipients have it. */
   async open({ commit = "", from, to }: Aside): Promise<WhisperKey> {
     await this.#group.settled();
-    return this.#open(commit, from.id, to, () => this.#group.members.filter(({ user }) => user === from.id || to.includes(user)));
+    return this.#open(commit, from.id, to, () =>
+      this.#group.members.filter(({ user }) => user === from.id || to.includes(user)),
+    );
   }
 
-  async #open(commit: string, from: string, to: readonly string[], members: () => readonly Member[]): Promise<WhisperKey> {
-    const epoch = await this.#group.keyring.openCommit("voice whisper", EPOCH, commit, members().filter(({ user }) => user === from));
+  async #open(
+    commit: string,
+    from: string,
+    to: readonly string[],
+    members: () => readonly Member[],
+  ): Promise<WhisperKey> {
+    const epoch = await this.#group.keyring.openCommit(
+      "voice whisper",
+      EPOCH,
+      commit,
+      members().filter(({ user }) => user === from),
+    );
     const fits = () => {
       const now = members();
       return now.length === epoch?.memberIds.length && now.every(({ id }) => epoch.memberIds.includes(id));
     };
     if (!epoch || !fits()) throw new HubbubError(409, "conflict", "the voice whisper's key does not match its users");
     const frames = this.#worker.createContext();
-    frames.setKeys({ epochs: [{ number: EPOCH, secret: epoch.secret }], sending: { epoch: EPOCH, index: epoch.index } });
+    frames.setKeys({
+      epochs: [{ number: EPOCH, secret: epoch.secret }],
+      sending: { epoch: EPOCH, index: epoch.index },
+    });
     let onOutdated!: () => void;
     const outdated = new Promise<void>((resolve) => (onOutdated = resolve));
     const close = () => {

@@ -23,7 +23,13 @@ export class Amplifier {
   readonly #context = new AudioContext({ latencyHint: "interactive" });
   readonly #destination = new MediaStreamAudioDestinationNode(this.#context);
   /** Prevents clipping. */
-  readonly #limiter = new DynamicsCompressorNode(this.#context, { threshold: -3, knee: 0, ratio: 20, attack: 0.002, release: 0.1 });
+  readonly #limiter = new DynamicsCompressorNode(this.#context, {
+    threshold: -3,
+    knee: 0,
+    ratio: 20,
+    attack: 0.002,
+    release: 0.1,
+  });
   readonly #amplified = new Map<MediaStreamTrack, Amplified>();
   readonly #element = document.createElement("audio");
   readonly #removeElement = keepInDocument(this.#element);
@@ -56,7 +62,8 @@ export class Amplifier {
     if ((pan !== 0) !== (amplified.panner !== undefined)) {
       gain.disconnect();
       amplified.panner?.disconnect();
-      amplified.panner = pan === 0 ? undefined : new StereoPannerNode(this.#context, { channelCount: 1, channelCountMode: "explicit" });
+      amplified.panner =
+        pan === 0 ? undefined : new StereoPannerNode(this.#context, { channelCount: 1, channelCountMode: "explicit" });
       (amplified.panner ? gain.connect(amplified.panner) : gain).connect(this.#limiter);
     }
     if (amplified.panner) amplified.panner.pan.value = pan;

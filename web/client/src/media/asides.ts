@@ -15,7 +15,9 @@ export interface AsidesParts {
   /** Withholds the microphone from the room. Returns undefined if there is no microphone. */
   holdBack: () => HeldBack | undefined;
   /** The current room, whose deafen and volumes apply to whispers too. */
-  room: () => { readonly deafened: boolean; readonly whisperKeys: WhisperKeys | undefined; volumeOfUser(user: string): number } | undefined;
+  room: () =>
+    | { readonly deafened: boolean; readonly whisperKeys: WhisperKeys | undefined; volumeOfUser(user: string): number }
+    | undefined;
   /** Called when an incoming voice whisper has been joined. */
   incoming: (aside: Aside) => void;
 }
@@ -118,8 +120,10 @@ export class Aside extends Emitter<AsideEvents> {
     this.#held ??= this.#parts.holdBack();
     this.#shared.silenceOthers(this);
     if (!this.#held) throw new HubbubError(0, "microphone", "no microphone");
-    if (this.#shared.listening.deafened) throw new HubbubError(0, "unheard", "voice whispers are unavailable while deafened");
-    if (!this.connected || (!this.#key && this.#parts.room()?.whisperKeys)) throw new HubbubError(0, "unheard", "voice whisper is not connected");
+    if (this.#shared.listening.deafened)
+      throw new HubbubError(0, "unheard", "voice whispers are unavailable while deafened");
+    if (!this.connected || (!this.#key && this.#parts.room()?.whisperKeys))
+      throw new HubbubError(0, "unheard", "voice whisper is not connected");
     this.#speaking = true;
     try {
       const announced = this.#parts.request("speak_aside", { aside: this.id, speaking: true }, { repeat: false });
@@ -176,7 +180,13 @@ export class Aside extends Emitter<AsideEvents> {
   async connect(negotiate: (offer: string) => Promise<string>): Promise<void> {
     this.silence();
     const previous = this.#peer;
-    const peer = new Peer(await this.#parts.configuration(), this.to.length, undefined, () => this.#peerChanged(peer), this.#key?.frames.connection());
+    const peer = new Peer(
+      await this.#parts.configuration(),
+      this.to.length,
+      undefined,
+      () => this.#peerChanged(peer),
+      this.#key?.frames.connection(),
+    );
     this.#peer = peer;
     try {
       await peer.accept(await negotiate((await peer.offer()).offer));
@@ -282,7 +292,11 @@ export class Asides {
     if (key) aside.useKey(key);
     try {
       await aside.connect(async (offer) => {
-        const { answer, aside: state } = await this.#parts.request("aside", { to, offer, ...(key && { commit: key.commit }) }, { repeat: false });
+        const { answer, aside: state } = await this.#parts.request(
+          "aside",
+          { to, offer, ...(key && { commit: key.commit }) },
+          { repeat: false },
+        );
         const outdated = aside.ended;
         aside.receive(state);
         if (outdated) aside.leave();
@@ -301,7 +315,13 @@ export class Asides {
    * whisper key is held while disconnected.
    */
   nobody(): Aside {
-    return new Aside(this.#parts, this.#shared, { id: "", from: { id: "", name: "" }, to: [], people: [], ended: true });
+    return new Aside(this.#parts, this.#shared, {
+      id: "",
+      from: { id: "", name: "" },
+      to: [],
+      people: [],
+      ended: true,
+    });
   }
 
   /**
@@ -351,9 +371,11 @@ export class Asides {
     try {
       const keys = this.#parts.room()?.whisperKeys;
       if (keys) aside.useKey(await keys.open(state));
-      else if (state.commit !== undefined) throw new HubbubError(409, "conflict", "an encrypted voice whisper needs an encrypted room");
+      else if (state.commit !== undefined)
+        throw new HubbubError(409, "conflict", "an encrypted voice whisper needs an encrypted room");
       await aside.join();
-      if (!this.listens) aside.leave(); // the UI would not show it
+      if (!this.listens)
+        aside.leave(); // the UI would not show it
       else if (!aside.ended) this.#parts.incoming(aside);
     } catch {
       this.#open.delete(state.id); // the server will offer it again

@@ -2,7 +2,13 @@ import { Capture } from "./capture.js";
 import type { Hint } from "../connection/environment.js";
 import { HubbubError } from "../core/errors.js";
 import { Media, type Answered, type Prepared } from "./media.js";
-import { acquireMicrophone, canSelectSpeaker, MicrophoneError, sameProcessing, type MicrophoneOptions } from "./microphone.js";
+import {
+  acquireMicrophone,
+  canSelectSpeaker,
+  MicrophoneError,
+  sameProcessing,
+  type MicrophoneOptions,
+} from "./microphone.js";
 import type { ConnectionQuality, RoomEvents } from "./room-options.js";
 import { OwnVoice } from "./local-level.js";
 import type { Offer } from "./peer.js";
@@ -80,7 +86,8 @@ export class RoomAudio {
       },
       isVoice: (mid) => this.media.slots.find((slot) => slot.mid === mid)?.source !== "screen_audio",
       isMix: (mid) => this.media.slots.find((slot) => slot.mid === mid)?.mix === true,
-      assigned: (mid) => handlers.participants().get(this.media.slots.find((slot) => slot.mid === mid)?.participant ?? "")?.csrc,
+      assigned: (mid) =>
+        handlers.participants().get(this.media.slots.find((slot) => slot.mid === mid)?.participant ?? "")?.csrc,
       speaking: (csrc, speaking) => {
         const participant = this.#byCsrc(csrc);
         if (participant) handlers.emit("speaking", participant.id, speaking);
@@ -196,7 +203,8 @@ export class RoomAudio {
   }
 
   async setSpeaker(deviceId: string): Promise<void> {
-    if (!canSelectSpeaker()) throw new HubbubError(0, "unsupported", "this browser does not support selecting an output device");
+    if (!canSelectSpeaker())
+      throw new HubbubError(0, "unsupported", "this browser does not support selecting an output device");
     await this.media.setSpeaker(deviceId);
   }
 
@@ -275,7 +283,10 @@ export class RoomAudio {
     const roundTrip = this.#handlers.roundTrip();
     const nothing: ConnectionQuality = {
       score: this.#wanted || roundTrip === undefined ? "lost" : "good",
-      roundTrip, loss: undefined, jitter: undefined, concealment: undefined,
+      roundTrip,
+      loss: undefined,
+      jitter: undefined,
+      concealment: undefined,
     };
     this.#quality = (await this.media.quality(roundTrip, this.#handlers.shown()).catch(() => undefined)) ?? nothing;
     return this.#quality;

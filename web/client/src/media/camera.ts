@@ -39,7 +39,11 @@ export async function acquireCamera({ deviceId, facing }: CameraOptions = {}): P
   if (!navigator.mediaDevices?.getUserMedia) {
     throw new CameraError("insecure", "camera access requires HTTPS or localhost");
   }
-  const video: MediaTrackConstraints = { width: { ideal: WIDTH }, height: { ideal: HEIGHT }, frameRate: { ideal: FRAME_RATE, max: FRAME_RATE } };
+  const video: MediaTrackConstraints = {
+    width: { ideal: WIDTH },
+    height: { ideal: HEIGHT },
+    frameRate: { ideal: FRAME_RATE, max: FRAME_RATE },
+  };
   if (deviceId) video.deviceId = { exact: deviceId };
   else if (facing) video.facingMode = { ideal: facing };
   let stream: MediaStream;
@@ -74,7 +78,9 @@ function toCameraError(cause: unknown): CameraError {
 
 export async function listCameras(): Promise<VideoDevice[]> {
   const devices = (await navigator.mediaDevices?.enumerateDevices()) ?? [];
-  return devices.filter((d) => d.kind === "videoinput" && d.deviceId !== "").map((d) => ({ id: d.deviceId, label: d.label }));
+  return devices
+    .filter((d) => d.kind === "videoinput" && d.deviceId !== "")
+    .map((d) => ({ id: d.deviceId, label: d.label }));
 }
 
 /** Chooses a replacement for a lost camera: the same device if it was only muted, otherwise any that faces the same way. */

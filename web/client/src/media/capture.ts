@@ -17,7 +17,9 @@ const INTERRUPTION_WINDOW = 1_000;
  * that, so reopen the device only at the user's request.
  */
 export function onTrackLost(
-  track: MediaStreamTrack, lost: (how: "ended" | "silenced") => void, muted: (muted: boolean) => void = () => undefined,
+  track: MediaStreamTrack,
+  lost: (how: "ended" | "silenced") => void,
+  muted: (muted: boolean) => void = () => undefined,
 ): () => void {
   let timer: ReturnType<typeof setTimeout> | undefined;
   let mutedAt = -Infinity;

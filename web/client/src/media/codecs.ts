@@ -7,7 +7,10 @@
 export function preferOpus(transceiver: RTCRtpTransceiver): void {
   const mimeTypes = transceiver.direction === "recvonly" ? ["audio/opus", "audio/red"] : ["audio/opus"];
   const codecs = capabilities("RTCRtpReceiver", "audio");
-  prefer(transceiver, mimeTypes.flatMap((name) => codecs.filter(({ mimeType }) => mimeType.toLowerCase() === name)));
+  prefer(
+    transceiver,
+    mimeTypes.flatMap((name) => codecs.filter(({ mimeType }) => mimeType.toLowerCase() === name)),
+  );
 }
 
 /**
@@ -21,10 +24,16 @@ export function preferVideo(transceiver: RTCRtpTransceiver, encrypted: boolean):
   const isOffered = (codec: RTCRtpCodec) => (encrypted ? ["vp8", "rtx"].includes(nameOf(codec)) : isSupported(codec));
   const supported = capabilities(side, "video").filter(isOffered);
   const first = supported.filter((codec) => nameOf(codec) === "vp8");
-  if (!prefer(transceiver, [...first, ...supported.filter((codec) => !first.includes(codec))]) && side === "RTCRtpSender") {
+  if (
+    !prefer(transceiver, [...first, ...supported.filter((codec) => !first.includes(codec))]) &&
+    side === "RTCRtpSender"
+  ) {
     // Before 2024, browsers validated preferences against receiver capabilities regardless of direction.
     const received = capabilities("RTCRtpReceiver", "video").filter(isOffered);
-    prefer(transceiver, received.sort((a, b) => Number(nameOf(b) === "vp8") - Number(nameOf(a) === "vp8")));
+    prefer(
+      transceiver,
+      received.sort((a, b) => Number(nameOf(b) === "vp8") - Number(nameOf(a) === "vp8")),
+    );
   }
 }
 

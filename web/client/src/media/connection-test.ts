@@ -32,7 +32,17 @@ export type TestSide = "you" | "network" | "server";
  * - `slow`, `lossy`: latency or packet loss is high enough to disrupt conversation
  */
 export type TestProblem =
-  | "offline" | "unreachable" | "insecure" | "uninvited" | "busy" | "blocked" | "unsupported" | "missing" | "wrong" | "slow" | "lossy";
+  | "offline"
+  | "unreachable"
+  | "insecure"
+  | "uninvited"
+  | "busy"
+  | "blocked"
+  | "unsupported"
+  | "missing"
+  | "wrong"
+  | "slow"
+  | "lossy";
 
 export interface TestFinding {
   readonly step: TestStep;
@@ -71,7 +81,12 @@ export async function testConnection(server: TestedServer, found: (finding: Test
   const page = new URL(server.url.replace(/^ws/, "http"));
   const reportUnreachable = () => {
     const offline = typeof navigator !== "undefined" && navigator.onLine === false;
-    found({ step: "name", result: "bad", problem: offline ? "offline" : "unreachable", side: offline ? "you" : "server" });
+    found({
+      step: "name",
+      result: "bad",
+      problem: offline ? "offline" : "unreachable",
+      side: offline ? "you" : "server",
+    });
     skip("certificate", "websocket", "clock", "udp", "tcp", "turn", "roundTrip", "loss");
   };
   const reportReachable = () => {
@@ -102,7 +117,12 @@ export async function testConnection(server: TestedServer, found: (finding: Test
 /** Any response proves that DNS, the port and the certificate work. */
 async function isReachable(page: URL): Promise<boolean> {
   try {
-    await fetch(page.origin, { method: "HEAD", mode: "no-cors", cache: "no-store", signal: AbortSignal.timeout(TIMEOUT) });
+    await fetch(page.origin, {
+      method: "HEAD",
+      mode: "no-cors",
+      cache: "no-store",
+      signal: AbortSignal.timeout(TIMEOUT),
+    });
     return true;
   } catch {
     return false;
@@ -135,7 +155,11 @@ async function compareClocks({ request }: TestedServer): Promise<TestFinding> {
   return { step: "clock", result: "bad", problem: "wrong", side: "you", value };
 }
 
-async function probeTransports(server: TestedServer, relays: readonly RTCIceServer[], found: (finding: TestFinding) => void): Promise<void> {
+async function probeTransports(
+  server: TestedServer,
+  relays: readonly RTCIceServer[],
+  found: (finding: TestFinding) => void,
+): Promise<void> {
   const echo = (offer: string) => withTimeout(TIMEOUT, server.request("echo", { offer }));
   const attempt = async (transport: Transport): Promise<ProbeResult> => {
     const outcome = await probeTransport(transport, relays, echo);

@@ -27,7 +27,10 @@ const SCALABILITY = ["L1T3", "L1T2", undefined];
 /** Adds the camera transceiver with all layers. `tuneCamera` adapts them to the track. */
 export function addCamera(connection: RTCPeerConnection): RTCRtpTransceiver {
   const scales = layout(Infinity, LAYERS.length);
-  return addSending(connection, LAYERS.map(({ rid }, i) => ({ rid, ...scales[i] })));
+  return addSending(
+    connection,
+    LAYERS.map(({ rid }, i) => ({ rid, ...scales[i] })),
+  );
 }
 
 /** Adds the screen transceiver, without simulcast since downscaled text is unreadable. */
@@ -57,7 +60,10 @@ export async function tuneScreen(sender: RTCRtpSender, track?: MediaStreamTrack)
  * Returns `count` layers for a video with the given longer side. Unused layers are disabled from the top, so the first
  * is always the smallest.
  */
-export function layout(longer: number, count: number): Pick<Encoding, "active" | "scaleResolutionDownBy" | "maxBitrate">[] {
+export function layout(
+  longer: number,
+  count: number,
+): Pick<Encoding, "active" | "scaleResolutionDownBy" | "maxBitrate">[] {
   const worth = longer >= THREE_LAYERS ? 3 : longer >= TWO_LAYERS ? 2 : 1;
   const used = Math.min(worth, count);
   return Array.from({ length: count }, (_, i) => {
@@ -80,7 +86,11 @@ function addSending(connection: RTCPeerConnection, encodings: Encoding[]): RTCRt
   return connection.addTransceiver("video", { direction: "sendonly" });
 }
 
-async function tune(sender: RTCRtpSender, preference: RTCDegradationPreference, change: (encodings: Encoding[]) => void): Promise<void> {
+async function tune(
+  sender: RTCRtpSender,
+  preference: RTCDegradationPreference,
+  change: (encodings: Encoding[]) => void,
+): Promise<void> {
   for (const layered of [true, false]) {
     const parameters = sender.getParameters();
     const encodings = parameters.encodings as Encoding[] | undefined;

@@ -4,7 +4,9 @@ const REPEAT_AFTER = 500;
 /** Chromium's main-thread form of "MediaStreamTrack Insertable Media Processing using Streams". */
 interface InsertableStreams {
   MediaStreamTrackProcessor?: new (init: { track: MediaStreamTrack }) => { readable: ReadableStream<VideoFrame> };
-  MediaStreamTrackGenerator?: new (init: { kind: "video" }) => MediaStreamTrack & { writable: WritableStream<VideoFrame> };
+  MediaStreamTrackGenerator?: new (init: {
+    kind: "video";
+  }) => MediaStreamTrack & { writable: WritableStream<VideoFrame> };
 }
 
 /**
@@ -24,12 +26,17 @@ export class FrameRepeater {
 
   /** Undefined where the browser lacks the API, or the source has ended. */
   static of(source: MediaStreamTrack): FrameRepeater | undefined {
-    const { MediaStreamTrackProcessor: Processor, MediaStreamTrackGenerator: Generator } = globalThis as InsertableStreams;
+    const { MediaStreamTrackProcessor: Processor, MediaStreamTrackGenerator: Generator } =
+      globalThis as InsertableStreams;
     if (!Processor || !Generator || source.readyState === "ended") return undefined;
     return new FrameRepeater(source, new Processor({ track: source }).readable, new Generator({ kind: "video" }));
   }
 
-  private constructor(source: MediaStreamTrack, frames: ReadableStream<VideoFrame>, track: MediaStreamTrack & { writable: WritableStream<VideoFrame> }) {
+  private constructor(
+    source: MediaStreamTrack,
+    frames: ReadableStream<VideoFrame>,
+    track: MediaStreamTrack & { writable: WritableStream<VideoFrame> },
+  ) {
     this.track = track;
     track.contentHint = source.contentHint;
     this.#source = source;

@@ -72,7 +72,12 @@ export class Media {
   #early: Slot[] | undefined;
   /** Participant by mid, from `slots` or the RTP packets, whichever is newer. */
   readonly #occupants = new Map<string, string>();
-  readonly #tracks: Record<Source, MediaStreamTrack | null> = { microphone: null, camera: null, screen: null, screen_audio: null };
+  readonly #tracks: Record<Source, MediaStreamTrack | null> = {
+    microphone: null,
+    camera: null,
+    screen: null,
+    screen_audio: null,
+  };
   #muted = false;
   #music = false;
   /** The room's audio bitrate cap in kbit/s. */
@@ -119,7 +124,12 @@ export class Media {
 
   /** Whether the connection is reusable after signaling resumes, so that `join` needs no offer. */
   get alive(): boolean {
-    return this.#peer !== undefined && this.#peer.state !== "failed" && this.#peer.state !== "closed" && this.#state !== "failed";
+    return (
+      this.#peer !== undefined &&
+      this.#peer.state !== "failed" &&
+      this.#peer.state !== "closed" &&
+      this.#state !== "failed"
+    );
   }
 
   /** Creates a connection and its offer, or undefined without WebRTC. The caller closes `peer` if unused. */
@@ -127,7 +137,13 @@ export class Media {
     let peer: Peer | undefined;
     try {
       const configuration = await this.#handlers.configuration();
-      peer = new Peer(configuration, this.#slotCount, this.#videoSlots, (changed) => this.#peerChanged(changed), this.#frames?.connection());
+      peer = new Peer(
+        configuration,
+        this.#slotCount,
+        this.#videoSlots,
+        (changed) => this.#peerChanged(changed),
+        this.#frames?.connection(),
+      );
       peer.music = this.#music;
       return { peer, description: await peer.offer() };
     } catch {
@@ -217,7 +233,11 @@ export class Media {
   applyVolumes(): void {
     for (const [mid, participant] of this.#occupants) {
       const isVoice = this.slots.find((slot) => slot.mid === mid)?.source !== "screen_audio";
-      this.#playback?.setVolume(mid, this.#handlers.volume(participant), isVoice ? this.#handlers.pan?.(participant) : 0);
+      this.#playback?.setVolume(
+        mid,
+        this.#handlers.volume(participant),
+        isVoice ? this.#handlers.pan?.(participant) : 0,
+      );
     }
   }
 
@@ -421,7 +441,9 @@ export class Media {
   }
 
   #recover({ replace = false } = {}): Promise<void> {
-    this.#recovery ??= (replace || !this.#peer || this.#isOutdated ? this.#replace() : this.#restart(this.#peer)).finally(() => (this.#recovery = undefined));
+    this.#recovery ??= (
+      replace || !this.#peer || this.#isOutdated ? this.#replace() : this.#restart(this.#peer)
+    ).finally(() => (this.#recovery = undefined));
     return this.#recovery;
   }
 

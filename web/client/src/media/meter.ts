@@ -50,7 +50,8 @@ export class CaptureMeter implements LevelMeter {
   async resume(): Promise<void> {
     const context = this.#context;
     // Also covers WebKit's "interrupted" state.
-    if (context && context.state !== "running" && context.state !== "closed") await context.resume().catch(() => undefined);
+    if (context && context.state !== "running" && context.state !== "closed")
+      await context.resume().catch(() => undefined);
   }
 
   close(): void {

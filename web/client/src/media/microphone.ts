@@ -38,8 +38,19 @@ export async function acquireMicrophone(options: MicrophoneOptions = {}): Promis
   if (!navigator.mediaDevices?.getUserMedia) {
     throw new MicrophoneError("insecure", "microphone access requires HTTPS or localhost");
   }
-  const { deviceId, music = false, echoCancellation = !music, noiseSuppression = !music, autoGainControl = !music } = options;
-  const audio: MediaTrackConstraints = { echoCancellation, noiseSuppression, autoGainControl, channelCount: { ideal: music ? 2 : 1 } };
+  const {
+    deviceId,
+    music = false,
+    echoCancellation = !music,
+    noiseSuppression = !music,
+    autoGainControl = !music,
+  } = options;
+  const audio: MediaTrackConstraints = {
+    echoCancellation,
+    noiseSuppression,
+    autoGainControl,
+    channelCount: { ideal: music ? 2 : 1 },
+  };
   if (deviceId) audio.deviceId = { exact: deviceId };
   let stream: MediaStream;
   try {

@@ -66,7 +66,7 @@ export class Mute {
   }
 
   async #send(): Promise<void> {
-    for (let sent: boolean | undefined; sent !== this.#muted; ) {
+    for (let sent: boolean | undefined; sent !== this.#muted;) {
       sent = this.#muted;
       try {
         await this.#handlers.send(sent);

@@ -11,7 +11,9 @@ const SHORT_PACKETS = 32;
  */
 export function requestStereo(offer: string): string {
   return change(offer, ({ section, parameters }) =>
-    /^a=recvonly\r?$/m.test(section) && !/(^|;)\s*stereo=/.test(parameters) ? [...split(parameters), "stereo=1"].join(";") : parameters,
+    /^a=recvonly\r?$/m.test(section) && !/(^|;)\s*stereo=/.test(parameters)
+      ? [...split(parameters), "stereo=1"].join(";")
+      : parameters,
   );
 }
 
@@ -19,7 +21,9 @@ export function requestStereo(offer: string): string {
 export function announceMusic(offer: string, mids: readonly string[]): string {
   return change(offer, ({ section, parameters }) => {
     const mid = /^a=mid:(.*?)\r?$/m.exec(section)?.[1] ?? "";
-    return mids.includes(mid) ? [...split(parameters).filter((p) => !p.startsWith("sprop-stereo=")), "sprop-stereo=1"].join(";") : parameters;
+    return mids.includes(mid)
+      ? [...split(parameters).filter((p) => !p.startsWith("sprop-stereo=")), "sprop-stereo=1"].join(";")
+      : parameters;
   });
 }
 
@@ -31,8 +35,12 @@ export function limitTo(quality: number, answer: string): string {
   const sections = answer.split(/(?=^m=)/m).map((section) => {
     if (!section.startsWith("m=audio") || !/^a=recvonly\r?$/m.test(section)) return section;
     const rate = /[ ;]stereo=1/.test(section) ? quality : Math.min(VOICE, quality);
-    const limited = section.replace(/maxaveragebitrate=\d+/, `maxaveragebitrate=${rate * 1000}`).replace(/^a=ptime:.*\r?\n/m, "");
-    return rate < SHORT_PACKETS ? limited.replace(/^(a=fmtp:.*maxaveragebitrate=.*\r?\n)/m, "$1a=ptime:60\r\n") : limited;
+    const limited = section
+      .replace(/maxaveragebitrate=\d+/, `maxaveragebitrate=${rate * 1000}`)
+      .replace(/^a=ptime:.*\r?\n/m, "");
+    return rate < SHORT_PACKETS
+      ? limited.replace(/^(a=fmtp:.*maxaveragebitrate=.*\r?\n)/m, "$1a=ptime:60\r\n")
+      : limited;
   });
   return sections.join("");
 }

@@ -38,7 +38,13 @@ export class Peer {
    * Throws if WebRTC is unsupported. An undefined `videoSlots` starts without video. With a `cipher`, every m-line is
    * end-to-end encrypted for the connection's lifetime.
    */
-  constructor(configuration: RTCConfiguration, slots: number, videoSlots: number | undefined, changed: (peer: Peer) => void, cipher?: ConnectionCipher) {
+  constructor(
+    configuration: RTCConfiguration,
+    slots: number,
+    videoSlots: number | undefined,
+    changed: (peer: Peer) => void,
+    cipher?: ConnectionCipher,
+  ) {
     this.#changed = changed;
     this.#cipher = cipher;
     this.#connection = new RTCPeerConnection({ ...configuration, bundlePolicy: "max-bundle" });
@@ -47,8 +53,12 @@ export class Peer {
       this.#changed(this);
     };
     this.#negotiations = new Promise<void>((resolve) => (this.#firstAnswered = resolve));
-    this.#microphone = new TrackSender("microphone", this.#connection.addTransceiver("audio", { direction: "sendonly" }));
-    for (let i = 0; i < slots; i++) this.#slots.push(this.#connection.addTransceiver("audio", { direction: "recvonly" }));
+    this.#microphone = new TrackSender(
+      "microphone",
+      this.#connection.addTransceiver("audio", { direction: "sendonly" }),
+    );
+    for (let i = 0; i < slots; i++)
+      this.#slots.push(this.#connection.addTransceiver("audio", { direction: "recvonly" }));
     for (const transceiver of [this.#microphone.transceiver, ...this.#slots]) preferOpus(transceiver);
     cipher?.encrypt(this.#microphone.transceiver.sender, "microphone");
     for (const { receiver } of this.#slots) cipher?.decrypt(receiver, "audio");
@@ -99,7 +109,9 @@ export class Peer {
     for (const { source, transceiver } of this.#sending) {
       if (transceiver.mid !== null) sources[transceiver.mid] = source;
     }
-    const music = Object.keys(sources).filter((mid) => sources[mid] === "screen_audio" || (this.music && sources[mid] === "microphone"));
+    const music = Object.keys(sources).filter(
+      (mid) => sources[mid] === "screen_audio" || (this.music && sources[mid] === "microphone"),
+    );
     return { offer: announceMusic(this.#connection.localDescription?.sdp ?? "", music), sources };
   }
 
@@ -117,7 +129,8 @@ export class Peer {
 
   /** Renegotiates for an ICE restart, or to add m-lines if `videoSlots` exceeds the current count. */
   negotiate(
-    signal: (offer: Offer) => Promise<{ answer: string }>, { iceRestart = false, videoSlots }: { iceRestart?: boolean; videoSlots?: number | undefined } = {},
+    signal: (offer: Offer) => Promise<{ answer: string }>,
+    { iceRestart = false, videoSlots }: { iceRestart?: boolean; videoSlots?: number | undefined } = {},
   ): Promise<void> {
     const done = this.#negotiations.then(async () => {
       if (!iceRestart && videoSlots !== undefined && this.hasVideo(videoSlots)) return;

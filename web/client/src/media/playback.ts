@@ -123,6 +123,8 @@ export class Playback {
   }
 
   async #route(element: HTMLAudioElement): Promise<void> {
-    await (element as HTMLAudioElement & { setSinkId?: (id: string) => Promise<void> }).setSinkId?.(this.#listening.speaker);
+    await (element as HTMLAudioElement & { setSinkId?: (id: string) => Promise<void> }).setSinkId?.(
+      this.#listening.speaker,
+    );
   }
 }

@@ -29,7 +29,17 @@ export interface QualityContext {
 /** Parses a `getStats` report (webrtc-stats). `before` is the previous snapshot of the same connection. */
 export function readCounters(report: Iterable<[string, unknown]>, before?: Counters): Counters {
   const videos = new Map<string, VideoQuality>();
-  const counters: Counters = { received: 0, lost: 0, samples: 0, concealed: 0, jitter: undefined, lossUp: undefined, reportUp: undefined, roundTrip: undefined, videos };
+  const counters: Counters = {
+    received: 0,
+    lost: 0,
+    samples: 0,
+    concealed: 0,
+    jitter: undefined,
+    lossUp: undefined,
+    reportUp: undefined,
+    roundTrip: undefined,
+    videos,
+  };
   let videoLossUp: number | undefined;
   const stats = new Map(report) as Map<string, Record<string, number | string | undefined>>;
   let pair: string | undefined;
@@ -41,7 +51,10 @@ export function readCounters(report: Iterable<[string, unknown]>, before?: Count
         counters.lost += number("packetsLost");
         if (entry["kind"] === "video") {
           videos.set(String(entry["trackIdentifier"]), {
-            width: number("frameWidth"), height: number("frameHeight"), framesPerSecond: number("framesPerSecond"), freezes: number("freezeCount"),
+            width: number("frameWidth"),
+            height: number("frameHeight"),
+            framesPerSecond: number("framesPerSecond"),
+            freezes: number("freezeCount"),
           });
           break; // video packets arrive in bursts, so their jitter does not apply to audio
         }
@@ -54,7 +67,8 @@ export function readCounters(report: Iterable<[string, unknown]>, before?: Count
         // Prefer audio: an inactive simulcast layer retains its last report.
         if (typeof entry["fractionLost"] === "number") {
           if (entry["kind"] === "video") videoLossUp = Math.min(videoLossUp ?? 1, entry["fractionLost"]);
-          else counters.reportUp = { fraction: entry["fractionLost"], lost: entry["packetsLost"] as number | undefined };
+          else
+            counters.reportUp = { fraction: entry["fractionLost"], lost: entry["packetsLost"] as number | undefined };
         }
         if (typeof entry["roundTripTime"] === "number") counters.roundTrip ??= entry["roundTripTime"];
         break;
@@ -84,17 +98,30 @@ function audioLossUp(before: Counters | undefined, now: Counters["reportUp"]): n
 }
 
 /** Computes the quality between two snapshots. */
-export function assess(before: Counters | undefined, now: Counters, { connected, signalling, shown }: QualityContext): ConnectionQuality {
+export function assess(
+  before: Counters | undefined,
+  now: Counters,
+  { connected, signalling, shown }: QualityContext,
+): ConnectionQuality {
   const since = before ?? { received: 0, lost: 0, samples: 0, concealed: 0 };
   const expected = now.received - since.received + (now.lost - since.lost);
   const samples = now.samples - since.samples;
   const lossDown = expected > 0 ? clamp((now.lost - since.lost) / expected) : undefined;
   const concealment = samples > 0 ? clamp((now.concealed - since.concealed) / samples) : undefined;
-  const loss = lossDown === undefined && now.lossUp === undefined ? undefined : Math.max(lossDown ?? 0, now.lossUp ?? 0);
+  const loss =
+    lossDown === undefined && now.lossUp === undefined ? undefined : Math.max(lossDown ?? 0, now.lossUp ?? 0);
   const roundTrip = now.roundTrip === undefined ? signalling : now.roundTrip * 1000;
   const jitter = now.jitter === undefined ? undefined : now.jitter * 1000;
   const video = largest(before, now, shown);
-  return { score: score({ connected, loss, concealment, roundTrip, jitter }), roundTrip, loss, lossUp: now.lossUp, jitter, concealment, video };
+  return {
+    score: score({ connected, loss, concealment, roundTrip, jitter }),
+    roundTrip,
+    loss,
+    lossUp: now.lossUp,
+    jitter,
+    concealment,
+    video,
+  };
 }
 
 function largest(before: Counters | undefined, now: Counters, shown: ReadonlySet<string>): VideoQuality | undefined {
@@ -102,7 +129,12 @@ function largest(before: Counters | undefined, now: Counters, shown: ReadonlySet
   for (const [id, video] of now.videos) {
     const { width, height, framesPerSecond } = video;
     if (!shown.has(id) || width * height <= (found ? found.width * found.height : 0)) continue;
-    found = { width, height, framesPerSecond, freezes: Math.max(0, video.freezes - (before?.videos.get(id)?.freezes ?? 0)) };
+    found = {
+      width,
+      height,
+      framesPerSecond,
+      freezes: Math.max(0, video.freezes - (before?.videos.get(id)?.freezes ?? 0)),
+    };
   }
   return found;
 }

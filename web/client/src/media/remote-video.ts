@@ -84,7 +84,11 @@ export class RemoteVideo {
 
   /** The mid of each source's slot. */
   get #occupied(): ReadonlyMap<string, string> {
-    return new Map(this.#slots.flatMap(({ mid, participant, source }) => (participant === null ? [] : [[key(participant, source), mid] as const])));
+    return new Map(
+      this.#slots.flatMap(({ mid, participant, source }) =>
+        participant === null ? [] : [[key(participant, source), mid] as const],
+      ),
+    );
   }
 
   #update(): void {
@@ -110,13 +114,16 @@ export class RemoteVideo {
    */
   #keepIdleScreens(shown: Map<string, MediaStreamTrack>): void {
     for (const { mid, participant, source } of this.#slots) {
-      if (participant !== null && source === "screen" && shown.has(key(participant, source))) this.#screens.set(participant, mid);
+      if (participant !== null && source === "screen" && shown.has(key(participant, source)))
+        this.#screens.set(participant, mid);
     }
     for (const [participant, mid] of this.#screens) {
       const who = key(participant, "screen");
       if (shown.has(who)) continue;
       const track = this.#shown.get(who);
-      const reassigned = this.#slots.some((slot) => slot.mid === mid && slot.participant !== null && key(slot.participant, slot.source) !== who);
+      const reassigned = this.#slots.some(
+        (slot) => slot.mid === mid && slot.participant !== null && key(slot.participant, slot.source) !== who,
+      );
       if (track && !reassigned && this.#isSharing(participant)) shown.set(who, track);
       else this.#screens.delete(participant);
     }

@@ -16,7 +16,10 @@ export type ScreenMode = "text" | "motion";
 /** The content hint also selects the encoding; see `tuneScreen`. */
 const MODES: Record<ScreenMode, { hint: string; constraints: MediaTrackConstraints }> = {
   text: { hint: "detail", constraints: { frameRate: { ideal: 30, max: 30 } } },
-  motion: { hint: "motion", constraints: { width: { max: 1920 }, height: { max: 1080 }, frameRate: { ideal: 60, max: 60 } } },
+  motion: {
+    hint: "motion",
+    constraints: { width: { max: 1920 }, height: { max: 1080 }, frameRate: { ideal: 60, max: 60 } },
+  },
 };
 
 export class ScreenError extends Error {
@@ -44,7 +47,13 @@ interface ScreenOptions extends DisplayMediaStreamOptions {
 
 const OPTIONS: ScreenOptions = {
   // Unprocessed audio, excluding the room's playback to avoid echo.
-  audio: { echoCancellation: false, noiseSuppression: false, autoGainControl: false, channelCount: { ideal: 2 }, restrictOwnAudio: true },
+  audio: {
+    echoCancellation: false,
+    noiseSuppression: false,
+    autoGainControl: false,
+    channelCount: { ideal: 2 },
+    restrictOwnAudio: true,
+  },
   surfaceSwitching: "include",
   selfBrowserSurface: "exclude",
   systemAudio: "include",

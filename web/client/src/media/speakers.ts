@@ -106,7 +106,12 @@ export class Speakers {
       if (timestamp <= read) continue;
       latest = Math.max(latest, timestamp);
       // The packet that named a speaker may no longer be the newest, so its level is at least that of speech.
-      this.#recordPacket(source, timestamp, Math.max(audioLevel ?? receiver.getSynchronizationSources()[0]?.audioLevel ?? 0, SPEECH_LEVEL), now);
+      this.#recordPacket(
+        source,
+        timestamp,
+        Math.max(audioLevel ?? receiver.getSynchronizationSources()[0]?.audioLevel ?? 0, SPEECH_LEVEL),
+        now,
+      );
     }
     this.#latest.set(mid, latest);
     this.#occupants.delete(mid);
@@ -118,10 +123,19 @@ export class Speakers {
     for (const entry of receiver.getContributingSources()) {
       if (!newest || entry.timestamp > newest.timestamp) newest = entry;
     }
-    if (!newest || newest.timestamp <= (this.#latest.get(mid) ?? -Infinity)) return this.#readWithoutCsrc(mid, receiver, now);
+    if (!newest || newest.timestamp <= (this.#latest.get(mid) ?? -Infinity))
+      return this.#readWithoutCsrc(mid, receiver, now);
     const csrc = newest.source;
     this.#latest.set(mid, newest.timestamp);
-    if (!this.#recordPacket(csrc, newest.timestamp, newest.audioLevel ?? receiver.getSynchronizationSources()[0]?.audioLevel, now)) return;
+    if (
+      !this.#recordPacket(
+        csrc,
+        newest.timestamp,
+        newest.audioLevel ?? receiver.getSynchronizationSources()[0]?.audioLevel,
+        now,
+      )
+    )
+      return;
     if (this.#occupants.get(mid) !== csrc) {
       this.#occupants.set(mid, csrc);
       this.#handlers.occupant(mid, csrc);
@@ -144,7 +158,13 @@ export class Speakers {
   #recordPacket(csrc: number, timestamp: number, level: number | undefined, now: number): boolean {
     let voice = this.#voices.get(csrc);
     if (!voice) {
-      voice = { follower: new LevelFollower(), detector: new SpeakingDetector(), decibels: -127, timestamp: -Infinity, lastActiveAt: -Infinity };
+      voice = {
+        follower: new LevelFollower(),
+        detector: new SpeakingDetector(),
+        decibels: -127,
+        timestamp: -Infinity,
+        lastActiveAt: -Infinity,
+      };
       this.#voices.set(csrc, voice);
     }
     if (timestamp <= voice.timestamp) return false;

@@ -9,7 +9,11 @@ export class TrackSender {
   #replacing: Promise<void> | undefined;
 
   /** `tune` configures the encoder for a track before it is sent. */
-  constructor(source: Source, transceiver: RTCRtpTransceiver, tune?: (sender: RTCRtpSender, track: MediaStreamTrack) => Promise<void>) {
+  constructor(
+    source: Source,
+    transceiver: RTCRtpTransceiver,
+    tune?: (sender: RTCRtpSender, track: MediaStreamTrack) => Promise<void>,
+  ) {
     this.source = source;
     this.transceiver = transceiver;
     this.#tune = tune;

@@ -9,7 +9,12 @@ export type Transport = "udp" | "tcp" | "turn";
 
 export type ProbeResult =
   /** Times are in milliseconds; `loss` is from 0 to 1. */
-  | { readonly state: "open"; readonly after: number; readonly roundTrip: number | undefined; readonly loss: number | undefined }
+  | {
+      readonly state: "open";
+      readonly after: number;
+      readonly roundTrip: number | undefined;
+      readonly loss: number | undefined;
+    }
   /** `reached`: the protocols over which other clients have reached the server. */
   | { readonly state: "closed"; readonly ports: readonly number[]; readonly reached: readonly string[] }
   | { readonly state: "refused" }
@@ -23,10 +28,15 @@ const WARM_UP = 500;
 const MEASURE_DURATION = 3_000;
 
 /** Connects over a single transport and measures an echoed tone. Never rejects. */
-export async function probeTransport(transport: Transport, relays: readonly RTCIceServer[], echo: (offer: string) => Promise<EchoResult>): Promise<ProbeResult> {
+export async function probeTransport(
+  transport: Transport,
+  relays: readonly RTCIceServer[],
+  echo: (offer: string) => Promise<EchoResult>,
+): Promise<ProbeResult> {
   let peer: Peer;
   try {
-    const configuration: RTCConfiguration = transport === "turn" ? { iceServers: [...relays], iceTransportPolicy: "relay" } : {};
+    const configuration: RTCConfiguration =
+      transport === "turn" ? { iceServers: [...relays], iceTransportPolicy: "relay" } : {};
     peer = new Peer(configuration, 1, undefined, () => undefined);
   } catch {
     return { state: "unsupported" };

@@ -22,7 +22,11 @@ export class VideoTransceivers {
     preferVideo(camera, cipher !== undefined);
     preferVideo(screen, cipher !== undefined);
     preferOpus(audio);
-    this.sending = [new TrackSender("camera", camera, tuneCamera), new TrackSender("screen", screen, tuneScreen), new TrackSender("screen_audio", audio)];
+    this.sending = [
+      new TrackSender("camera", camera, tuneCamera),
+      new TrackSender("screen", screen, tuneScreen),
+      new TrackSender("screen_audio", audio),
+    ];
     for (const { source, transceiver } of this.sending) cipher?.encrypt(transceiver.sender, source);
   }
 

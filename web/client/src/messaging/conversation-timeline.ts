@@ -44,7 +44,12 @@ export class ConversationTimeline extends Emitter<TimelineEvents> implements Tim
   #gap: ReturnType<typeof setTimeout> | undefined;
 
   /** @internal Use `Conversations.timeline`. */
-  constructor(id: string, requests: Requests, last: () => number = () => 0, onLocalChange: (post: Post) => void = () => {}) {
+  constructor(
+    id: string,
+    requests: Requests,
+    last: () => number = () => 0,
+    onLocalChange: (post: Post) => void = () => {},
+  ) {
     super();
     this.id = id;
     this.#requests = requests;
@@ -133,8 +138,18 @@ export class ConversationTimeline extends Emitter<TimelineEvents> implements Tim
     const from = this.#requests.self();
     if (!from) return;
     const draft: TimelinePost = {
-      conversation: this.id, seq: 0, change: 0, from, time: Date.now(), kind: "text", text, key: newNonce(), status: "sending",
-      ...(reply !== undefined && { reply }), ...(mentions && mentions.length > 0 && { mentions }), ...withFiles(files),
+      conversation: this.id,
+      seq: 0,
+      change: 0,
+      from,
+      time: Date.now(),
+      kind: "text",
+      text,
+      key: newNonce(),
+      status: "sending",
+      ...(reply !== undefined && { reply }),
+      ...(mentions && mentions.length > 0 && { mentions }),
+      ...withFiles(files),
     };
     this.#pending = [...this.#pending, draft];
     this.#typing.resetThrottle();
@@ -250,10 +265,20 @@ export class ConversationTimeline extends Emitter<TimelineEvents> implements Tim
   }
 
   async #deliver({ text, reply, mentions, uploads, key, from }: TimelinePost): Promise<void> {
-    const params = { conversation: this.id, text, nonce: key, ...(reply !== undefined && { reply }), ...(mentions && { mentions }) };
+    const params = {
+      conversation: this.id,
+      text,
+      nonce: key,
+      ...(reply !== undefined && { reply }),
+      ...(mentions && { mentions }),
+    };
     try {
       const files = uploads && (await Promise.all(uploads.map((upload) => upload.finished())));
-      const result = await this.#requests.request("post", { ...params, ...(files && { files: files.map(({ id }) => id) }) }, { repeat: true });
+      const result = await this.#requests.request(
+        "post",
+        { ...params, ...(files && { files: files.map(({ id }) => id) }) },
+        { repeat: true },
+      );
       // It may have come as a notification already.
       if (result.seq > 0 && this.#log.has(result.seq)) return this.#replacePending(key);
       const { nonce: _, ...content } = params;
@@ -266,7 +291,10 @@ export class ConversationTimeline extends Emitter<TimelineEvents> implements Tim
     }
   }
 
-  async #change<M extends "edit" | "delete" | "react" | "pin" | "remove_preview">(method: M, params: Params<M>): Promise<void> {
+  async #change<M extends "edit" | "delete" | "react" | "pin" | "remove_preview">(
+    method: M,
+    params: Params<M>,
+  ): Promise<void> {
     const { post } = await this.#requests.request(method, params, { repeat: true });
     this.#place(post);
     this.#onLocalChange(post);
@@ -332,7 +360,13 @@ function newestChange(posts: readonly Post[]): number {
 function isPlaceholderFor(pending: TimelinePost, post: Post): boolean {
   if (pending.seq > 0) return pending.seq === post.seq;
   if (pending.pending !== undefined && post.pending !== undefined) return pending.pending === post.pending;
-  return pending.status !== "failed" && pending.from.id === post.from.id && pending.text === post.text && pending.reply === post.reply && sameFiles(pending, post);
+  return (
+    pending.status !== "failed" &&
+    pending.from.id === post.from.id &&
+    pending.text === post.text &&
+    pending.reply === post.reply &&
+    sameFiles(pending, post)
+  );
 }
 
 function sameFiles({ uploads, files = [] }: TimelinePost, post: Post): boolean {

@@ -98,8 +98,11 @@ export class Conversations extends Emitter<ConversationsEvents> {
 
   /** Returns a conversation's timeline. Call `newest` or `around` on it to load messages. */
   timeline(id: string): ConversationTimeline {
-    const onLocalChange = (post: Post) => this.#follow(() => this.#count(post, post.from.id === this.#requests.self()?.id));
-    const timeline = this.#timelines.get(id) ?? new ConversationTimeline(id, this.#requests, () => this.#known.get(id)?.last ?? 0, onLocalChange);
+    const onLocalChange = (post: Post) =>
+      this.#follow(() => this.#count(post, post.from.id === this.#requests.self()?.id));
+    const timeline =
+      this.#timelines.get(id) ??
+      new ConversationTimeline(id, this.#requests, () => this.#known.get(id)?.last ?? 0, onLocalChange);
     this.#timelines.delete(id);
     this.#timelines.set(id, timeline);
     for (const [oldest, unused] of this.#timelines) {
@@ -120,15 +123,22 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#put({ ...conversation, read: Math.max(seq, conversation.read), ...(all && { unread: 0, mentions: 0 }) });
     if (this.#reading.has(id)) return;
     // Coalesce read receipts.
-    this.#reading.set(id, setTimeout(() => {
-      this.#reading.delete(id);
-      const read = this.#known.get(id)?.read ?? seq;
-      void this.#requests.request("read", { conversation: id, seq: read }, { repeat: true }).catch(() => undefined);
-    }, READ_INTERVAL));
+    this.#reading.set(
+      id,
+      setTimeout(() => {
+        this.#reading.delete(id);
+        const read = this.#known.get(id)?.read ?? seq;
+        void this.#requests.request("read", { conversation: id, seq: read }, { repeat: true }).catch(() => undefined);
+      }, READ_INTERVAL),
+    );
   }
 
   async change(id: string, change: ConversationChange): Promise<void> {
-    const { conversation } = await this.#requests.request("change_conversation", { conversation: id, ...change }, { repeat: true });
+    const { conversation } = await this.#requests.request(
+      "change_conversation",
+      { conversation: id, ...change },
+      { repeat: true },
+    );
     if (change.leave) this.#remove(id);
     else this.#put(conversation);
   }
@@ -208,7 +218,8 @@ export class Conversations extends Emitter<ConversationsEvents> {
     const { id, last } = conversation;
     this.#follow(() => {
       const known = this.#known.get(id);
-      if (known && last > known.last) this.#put({ ...known, ...conversation, unread: known.unread + last - known.last });
+      if (known && last > known.last)
+        this.#put({ ...known, ...conversation, unread: known.unread + last - known.last });
     });
   }
 
@@ -240,7 +251,8 @@ export class Conversations extends Emitter<ConversationsEvents> {
   #mentionsNow(post: Post): boolean {
     const { conversation, seq, time, edited = 0 } = post;
     const self = this.#requests.self()?.id;
-    const names = ({ mentions }: Pick<Post, "mentions">) => mentions?.some((user) => user === self || user === "*") === true;
+    const names = ({ mentions }: Pick<Post, "mentions">) =>
+      mentions?.some((user) => user === self || user === "*") === true;
     const known = this.#timelines.get(conversation)?.posts.find((shown) => shown.seq === seq);
     const key = `${conversation}-${seq}`;
     const before = this.#mentioned.has(key) || (known !== undefined && names(known));
@@ -248,7 +260,8 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#newest = Math.max(this.#newest, time, edited);
     if (!names(post)) return false;
     this.#mentioned.add(key);
-    if (this.#mentioned.size > MAX_MENTIONS) for (const oldest of [...this.#mentioned].slice(0, MAX_MENTIONS / 2)) this.#mentioned.delete(oldest);
+    if (this.#mentioned.size > MAX_MENTIONS)
+      for (const oldest of [...this.#mentioned].slice(0, MAX_MENTIONS / 2)) this.#mentioned.delete(oldest);
     return fresh && !before;
   }
 

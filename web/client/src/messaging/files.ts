@@ -130,12 +130,16 @@ export class Files {
       // A finishing upload hands over its permit.
       await new Promise<void>((resolve, reject) => {
         this.#waiting.push(resolve);
-        signal.addEventListener("abort", () => {
-          const at = this.#waiting.indexOf(resolve);
-          if (at < 0) return;
-          this.#waiting.splice(at, 1);
-          reject(new HubbubError(0, "closed", "the upload was cancelled"));
-        }, { once: true });
+        signal.addEventListener(
+          "abort",
+          () => {
+            const at = this.#waiting.indexOf(resolve);
+            if (at < 0) return;
+            this.#waiting.splice(at, 1);
+            reject(new HubbubError(0, "closed", "the upload was cancelled"));
+          },
+          { once: true },
+        );
       });
     }
     return () => {

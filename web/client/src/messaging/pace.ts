@@ -64,16 +64,27 @@ export class Pace {
    * Schedules one chunk of an upload of `length` bytes. `send` receives the maximum size and a signal to stop early,
    * and returns the bytes sent.
    */
-  async piece(length: number, signal: AbortSignal, send: (maxBytes: number, early: AbortSignal) => Promise<number>): Promise<void> {
+  async piece(
+    length: number,
+    signal: AbortSignal,
+    send: (maxBytes: number, early: AbortSignal) => Promise<number>,
+  ): Promise<void> {
     if (!this.#stats()) return void (await send(MAX_CHUNK_SIZE, this.#unpaced.signal));
     const sent = this.#last.then(() => this.#sendPaced(length, signal, send));
     // The pause delays only the next chunk.
-    this.#last = sent.then((took) => sleep(Math.min(MAX_PAUSE, took * this.#pauseRatio)), () => undefined);
+    this.#last = sent.then(
+      (took) => sleep(Math.min(MAX_PAUSE, took * this.#pauseRatio)),
+      () => undefined,
+    );
     await sent;
   }
 
   /** Returns the duration in milliseconds. */
-  async #sendPaced(length: number, signal: AbortSignal, send: (maxBytes: number, early: AbortSignal) => Promise<number>): Promise<number> {
+  async #sendPaced(
+    length: number,
+    signal: AbortSignal,
+    send: (maxBytes: number, early: AbortSignal) => Promise<number>,
+  ): Promise<number> {
     const stats = await this.#stats();
     if (stats && stats !== this.#known) this.#adapt(stats);
     const maxBytes = Math.min(MAX_CHUNK_SIZE, Math.max(this.#size, Math.ceil(length / MAX_CHUNKS)));
@@ -81,7 +92,11 @@ export class Pace {
     const bytes = await send(maxBytes, signal);
     const took = Math.max(1, performance.now() - began);
     // A short final chunk says little about throughput.
-    if (bytes >= maxBytes) this.#size = Math.min(MAX_CHUNK_SIZE, Math.max(MIN_CHUNK_SIZE, Math.floor(maxBytes * Math.min(2, this.#duration / took))));
+    if (bytes >= maxBytes)
+      this.#size = Math.min(
+        MAX_CHUNK_SIZE,
+        Math.max(MIN_CHUNK_SIZE, Math.floor(maxBytes * Math.min(2, this.#duration / took))),
+      );
     return took;
   }
 

@@ -61,7 +61,15 @@ export class RoomTimeline extends Emitter<TimelineEvents> implements Timeline {
   send(text: string): void {
     const { user: id, name } = this.#room.self;
     const draft: TimelinePost = {
-      conversation: "", seq: 0, change: 0, from: { id, name }, time: Date.now(), kind: "text", text, key: newNonce(), status: "sending",
+      conversation: "",
+      seq: 0,
+      change: 0,
+      from: { id, name },
+      time: Date.now(),
+      kind: "text",
+      text,
+      key: newNonce(),
+      status: "sending",
     };
     this.#sending = [...this.#sending, draft];
     this.#read();
@@ -111,8 +119,19 @@ export class RoomTimeline extends Emitter<TimelineEvents> implements Timeline {
     if (known) return known;
     const { id, seq, user, text, time } = message;
     // An outgoing message appears in the room just before `chat` resolves.
-    const draft = user.id === this.#room.self.user && this.#sending.find((post) => post.status === "sending" && post.text === text);
+    const draft =
+      user.id === this.#room.self.user && this.#sending.find((post) => post.status === "sending" && post.text === text);
     if (draft) this.#sending = this.#sending.filter((post) => post !== draft);
-    return { conversation: "", seq, change: 0, from: user, time, kind: "text", text, key: draft ? draft.key : id, status: "sent" };
+    return {
+      conversation: "",
+      seq,
+      change: 0,
+      from: user,
+      time,
+      kind: "text",
+      text,
+      key: draft ? draft.key : id,
+      status: "sent",
+    };
   }
 }

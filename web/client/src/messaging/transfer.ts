@@ -20,7 +20,14 @@ export interface Transfer {
  * Sends an HTTP request with upload progress, which `fetch` lacks. Resolves with the response headers, or rejects with
  * a `HubbubError`.
  */
-export function transfer({ method, url, headers, body, progress, signal }: Transfer): Promise<(name: string) => string | null> {
+export function transfer({
+  method,
+  url,
+  headers,
+  body,
+  progress,
+  signal,
+}: Transfer): Promise<(name: string) => string | null> {
   return new Promise((resolve, reject) => {
     const request = new XMLHttpRequest();
     let timer: ReturnType<typeof setTimeout> | undefined;

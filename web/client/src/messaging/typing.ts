@@ -21,7 +21,10 @@ export class Typing {
 
   add(user: User): void {
     clearTimeout(this.#timers.get(user.id));
-    this.#timers.set(user.id, setTimeout(() => this.remove(user.id), INDICATOR_DURATION));
+    this.#timers.set(
+      user.id,
+      setTimeout(() => this.remove(user.id), INDICATOR_DURATION),
+    );
     if (this.#users.some(({ id }) => id === user.id)) return;
     this.#users = [...this.#users, user];
     this.#changed();

@@ -171,7 +171,8 @@ export class Upload extends Emitter<UploadEvents> {
         const before = this.#offset;
         try {
           if (this.#url === undefined) {
-            if (creations++ >= MAX_CREATIONS) throw new HubbubError(400, "protocol", "server repeatedly lost the upload");
+            if (creations++ >= MAX_CREATIONS)
+              throw new HubbubError(400, "protocol", "server repeatedly lost the upload");
             await this.#create(signal);
           } else if (!offsetKnown) await this.#fetchOffset(signal);
           offsetKnown = true;
@@ -207,7 +208,10 @@ export class Upload extends Emitter<UploadEvents> {
 
   async #create(signal: AbortSignal): Promise<void> {
     const { url } = this.#parts;
-    const headers = { "Upload-Length": String(this.#blob.size), "Upload-Metadata": metadata(this.#file.name, this.#options) };
+    const headers = {
+      "Upload-Length": String(this.#blob.size),
+      "Upload-Metadata": metadata(this.#file.name, this.#options),
+    };
     const header = await this.#request({ method: "POST", url, headers, signal });
     const location = new URL(header("Location") ?? "", url);
     // Behind a TLS-terminating proxy, `Location` may have the wrong scheme.
@@ -259,7 +263,8 @@ export class Upload extends Emitter<UploadEvents> {
       signal,
     });
     const accepted = Number(header("Upload-Offset")) - this.#offset;
-    if (!(accepted > 0) && this.#offset < this.#blob.size) throw new HubbubError(0, "disconnected", "server accepted no bytes of the chunk");
+    if (!(accepted > 0) && this.#offset < this.#blob.size)
+      throw new HubbubError(0, "disconnected", "server accepted no bytes of the chunk");
     this.#offset += accepted;
     this.#inFlight = 0;
     this.emit("change");
@@ -310,8 +315,13 @@ function describe(blob: Blob, { name, duration, waveform }: UploadOptions): Post
   const [family] = blob.type.split("/");
   const kind = waveform ? "voice" : family === "image" || family === "video" || family === "audio" ? family : "file";
   return {
-    id: "", name: name ?? ("name" in blob ? String(blob.name) : ""), type: blob.type || "application/octet-stream", size: blob.size, kind,
-    ...(duration !== undefined && { duration }), ...(waveform && { waveform: base64(waveform) }),
+    id: "",
+    name: name ?? ("name" in blob ? String(blob.name) : ""),
+    type: blob.type || "application/octet-stream",
+    size: blob.size,
+    kind,
+    ...(duration !== undefined && { duration }),
+    ...(waveform && { waveform: base64(waveform) }),
   };
 }
 

@@ -16,10 +16,7 @@ export class Whispers {
   readonly #received: (whisper: Whisper) => void;
   readonly #seen = new Set<string>();
 
-  constructor(
-    request: RequestFn,
-    received: (whisper: Whisper) => void,
-  ) {
+  constructor(request: RequestFn, received: (whisper: Whisper) => void) {
     this.#request = request;
     this.#received = received;
   }

@@ -6,16 +6,25 @@ import { FakeRoom, Side } from "./fake-room.js";
 
 vi.setConfig({ testTimeout: 60_000 });
 
-async function join(room: FakeRoom, user: string, { required = false, ready = true } = {}): Promise<Side & { downgrades: number }> {
+async function join(
+  room: FakeRoom,
+  user: string,
+  { required = false, ready = true } = {},
+): Promise<Side & { downgrades: number }> {
   const side = Object.assign(new Side(user, room), { downgrades: 0 });
-  side.agreement = new CallAgreement("call:1", required, side, { ...side.handlers, ready: Promise.resolve(ready), downgrade: () => side.downgrades++ });
+  side.agreement = new CallAgreement("call:1", required, side, {
+    ...side.handlers,
+    ready: Promise.resolve(ready),
+    downgrade: () => side.downgrades++,
+  });
   await room.join(side);
   return side;
 }
 
 const until = (condition: () => boolean) => vi.waitUntil(condition, { interval: 1, timeout: 30_000 });
 const agreed = (a: Side, b: Side) => until(() => a.status.state === "on" && a.hears(b) && b.hears(a));
-const packageOf = (room: FakeRoom, user: string) => decode(room.participants.find(({ id }) => id === user)?.keyPackage ?? "");
+const packageOf = (room: FakeRoom, user: string) =>
+  decode(room.participants.find(({ id }) => id === user)?.keyPackage ?? "");
 
 describe("the key agreement of a call", () => {
   it("shows both sides one code, and a new secret after each reload", async () => {
@@ -44,7 +53,12 @@ describe("the key agreement of a call", () => {
 
   it("shows different codes if the server swaps the keys for its own", async () => {
     const [left, right] = [new FakeRoom(), new FakeRoom()];
-    const [ada, falseBen, falseAda, ben] = await Promise.all([join(left, "ada"), join(left, "ben"), join(right, "ada"), join(right, "ben")]);
+    const [ada, falseBen, falseAda, ben] = await Promise.all([
+      join(left, "ada"),
+      join(left, "ben"),
+      join(right, "ada"),
+      join(right, "ben"),
+    ]);
     await Promise.all([agreed(ada, falseBen), agreed(ben, falseAda)]);
     expect(ada.hears(ben)).toBe(false);
     expect(ada.status.code).not.toBe(ben.status.code); // but for one run in a million
@@ -70,7 +84,9 @@ describe("the key agreement of a call", () => {
     while (ada.status.state !== "failed") {
       const commitment = encode(randomBytes(32));
       room.put("ben", commitment);
-      await until(() => encode(packageOf(room, "ada").subarray(32, 64)) === commitment || ada.status.state === "failed");
+      await until(
+        () => encode(packageOf(room, "ada").subarray(32, 64)) === commitment || ada.status.state === "failed",
+      );
       revealed.add(encode(packageOf(room, "ada").subarray(64)));
     }
     expect(revealed.size).toBe(20);
@@ -80,7 +96,10 @@ describe("the key agreement of a call", () => {
     const room = new FakeRoom();
     const sides = await Promise.all([join(room, "ada"), join(room, "ben", { ready: false })]);
     await until(() => room.participants.every(({ keyPackage }) => keyPackage === undefined));
-    expect(sides.map(({ status, downgrades, secret }) => [status.state, downgrades, secret])).toEqual([["off", 1, undefined], ["off", 1, undefined]]);
+    expect(sides.map(({ status, downgrades, secret }) => [status.state, downgrades, secret])).toEqual([
+      ["off", 1, undefined],
+      ["off", 1, undefined],
+    ]);
   });
 
   it.each(["it is required", "the call has been encrypted"])("stays silent instead if %s", async (why) => {

@@ -14,10 +14,13 @@ let client: Client;
 beforeEach(() => {
   fakeBrowser();
   vi.stubGlobal("RTCRtpScriptTransform", class {});
-  vi.stubGlobal("Worker", class {
-    postMessage(): void {}
-    terminate(): void {}
-  });
+  vi.stubGlobal(
+    "Worker",
+    class {
+      postMessage(): void {}
+      terminate(): void {}
+    },
+  );
   server = new FakeServer();
   server.room = { ...server.room, encrypted: true };
   client = new Client({ url: "https://voice.example", name: "Ann" });
@@ -30,12 +33,18 @@ afterEach(async () => {
 
 it("leaves a server that ignores the key", async () => {
   server = new FakeServer();
-  await expect(client.join("lounge", { key, slots: 0 })).rejects.toMatchObject({ code: 409, data: { encryption: "not_encrypted" } });
+  await expect(client.join("lounge", { key, slots: 0 })).rejects.toMatchObject({
+    code: 409,
+    data: { encryption: "not_encrypted" },
+  });
   expect([client.room, server.connection.count("leave")]).toEqual([undefined, 1]);
 });
 
 it.each([
-  [{ key: "short" }, "invalid"], [{ key, encryption: "off" }, "invalid"], [{ encryption: "required" }, "invalid"], [{ key }, "unsupported"],
+  [{ key: "short" }, "invalid"],
+  [{ key, encryption: "off" }, "invalid"],
+  [{ encryption: "required" }, "invalid"],
+  [{ key }, "unsupported"],
 ] as const)("rejects %j as %s before connecting", async (options, reason) => {
   if (reason === "unsupported") vi.stubGlobal("RTCRtpScriptTransform", undefined);
   await expect(client.join("lounge", options)).rejects.toMatchObject({ reason });
@@ -60,7 +69,14 @@ it("drops the whispers of blocked users", async () => {
   for (const [i, user] of ["u-eve", "u-ben"].entries()) {
     const sender = await Keyring.create(key, "lounge");
     const text = await sealWhisper(sender, user, (await sender.verify("u-ann", keyPackage))!, `from ${user}`);
-    server.connection.notify("chat", { id: `m${i}`, seq: i + 1, participant: user, user: { id: user, name: user }, text, time: 1 });
+    server.connection.notify("chat", {
+      id: `m${i}`,
+      seq: i + 1,
+      participant: user,
+      user: { id: user, name: user },
+      text,
+      time: 1,
+    });
   }
   await vi.waitFor(() => expect(whispers).toEqual(["from u-ben"]), { timeout: 30_000 });
   await expect(client.whisper("u-eve", "psst")).rejects.toMatchObject({ data: { blocked: true } });

@@ -13,7 +13,10 @@ export class Side<A extends KeyAgreement = KeyAgreement> implements KeySink {
   status: EncryptionStatus = { state: "pending", withoutKey: [] };
   readonly handlers: AgreementHandlers;
 
-  constructor(readonly user: string, readonly room: FakeRoom) {
+  constructor(
+    readonly user: string,
+    readonly room: FakeRoom,
+  ) {
     this.handlers = {
       room: () => ({ selfId: user, participants: room.participants, keys: room.keys }),
       request: (async (method: string, params: never) => room.handle(user, method, params)) as unknown as RequestFn,
@@ -55,7 +58,9 @@ export class FakeRoom {
   put(user: string, keyPackage: string | null | undefined): void {
     const entry = participant(user, { user, ...(keyPackage && { keyPackage }) });
     const known = this.participants.some(({ id }) => id === user);
-    this.participants = known ? this.participants.map((other) => (other.id === user ? entry : other)) : [...this.participants, entry];
+    this.participants = known
+      ? this.participants.map((other) => (other.id === user ? entry : other))
+      : [...this.participants, entry];
     this.changed();
   }
 

@@ -8,9 +8,13 @@ import { decodeHeader } from "../../src/encryption/frames/sframe.js";
 import { KEY_WAIT, MAX_QUEUED, Transforms, type EncodedFrame } from "../../src/encryption/frames/transforms.js";
 
 const epoch = (number: number) => ({ number, secret: new Uint8Array(16).fill(number) });
-const keys = (...numbers: number[]): FrameKeys => ({ epochs: numbers.map(epoch), sending: { epoch: numbers.at(-1)!, index: 3 } });
+const keys = (...numbers: number[]): FrameKeys => ({
+  epochs: numbers.map(epoch),
+  sending: { epoch: numbers.at(-1)!, index: 3 },
+});
 const opus = (fill: number, length = 60): Bytes => concat([0x78], new Uint8Array(length).fill(fill));
-const red = (...blocks: Bytes[]) => joinRed(blocks.map((data, i) => ({ payloadType: 111, offset: 960 * (blocks.length - 1 - i), data })));
+const red = (...blocks: Bytes[]) =>
+  joinRed(blocks.map((data, i) => ({ payloadType: 111, offset: 960 * (blocks.length - 1 - i), data })));
 
 function cipherWith(...numbers: number[]): FrameCipher {
   const cipher = new FrameCipher({});
@@ -38,7 +42,10 @@ describe("the frame cipher", () => {
     const merged = joinOpus([first!, ...(await encrypted(sender, opus(2)))]);
     const padded = concat([merged[0]!, merged[1]! | 0x40, 255, 6], merged.subarray(2), new Uint8Array(260));
     const decrypted = await cipherWith(1, 2).decryptOpus(1, padded);
-    expect(parseOpus(decrypted as Bytes)).toEqual({ toc: 0x78, frames: [opus(1, 300).subarray(1), opus(2).subarray(1)] });
+    expect(parseOpus(decrypted as Bytes)).toEqual({
+      toc: 0x78,
+      frames: [opus(1, 300).subarray(1), opus(2).subarray(1)],
+    });
   });
 
   it("recovers lost packets from RED, and skips those that it has had", async () => {
@@ -51,7 +58,11 @@ describe("the frame cipher", () => {
   it("rejects a replay on one connection, but not the copy on its replacement", async () => {
     const [packet] = await encrypted(cipherWith(1), opus(1));
     const receiver = cipherWith(1);
-    expect([await receiver.decryptOpus(1, packet!), await receiver.decryptOpus(1, packet!), await receiver.decryptOpus(2, packet!)]).toEqual([opus(1), undefined, opus(1)]);
+    expect([
+      await receiver.decryptOpus(1, packet!),
+      await receiver.decryptOpus(1, packet!),
+      await receiver.decryptOpus(2, packet!),
+    ]).toEqual([opus(1), undefined, opus(1)]);
   });
 
   it("never repeats a counter when an old epoch comes back", async () => {
@@ -66,7 +77,10 @@ describe("the frame cipher", () => {
 
   it("waits for a future epoch, but not for a past one", async () => {
     const [packet] = await encrypted(cipherWith(256), opus(1));
-    expect([await cipherWith(255).decryptOpus(1, packet!), await cipherWith(257).decryptOpus(1, packet!)]).toEqual([NO_KEY_YET, undefined]);
+    expect([await cipherWith(255).decryptOpus(1, packet!), await cipherWith(257).decryptOpus(1, packet!)]).toEqual([
+      NO_KEY_YET,
+      undefined,
+    ]);
   });
 
   it("lets no plaintext, damaged or random frame through", async () => {
@@ -80,7 +94,11 @@ describe("the frame cipher", () => {
     ];
     const receiver = cipherWith(1);
     for (const input of inputs) {
-      const results = [await receiver.decryptOpus(1, input), await receiver.decryptRed(1, input), await receiver.decryptVideo(1, input)];
+      const results = [
+        await receiver.decryptOpus(1, input),
+        await receiver.decryptRed(1, input),
+        await receiver.decryptVideo(1, input),
+      ];
       expect(results.filter((result) => result instanceof Uint8Array)).toEqual([]);
     }
   });
@@ -91,21 +109,36 @@ describe("the frame cipher", () => {
   });
 
   it("parses the RED payloads that it builds", () => {
-    expect(parseRed(red(opus(1, 700), opus(2)))).toEqual([{ payloadType: 111, offset: 960, data: opus(1, 700) }, { payloadType: 111, offset: 0, data: opus(2) }]);
+    expect(parseRed(red(opus(1, 700), opus(2)))).toEqual([
+      { payloadType: 111, offset: 960, data: opus(1, 700) },
+      { payloadType: 111, offset: 0, data: opus(2) },
+    ]);
   });
 });
 
 /** Runs packets through a transform, and resolves to those that come out. */
-async function through(transforms: Transforms, options: TransformOptions, packets: Bytes[], mimeType?: string): Promise<Bytes[]> {
+async function through(
+  transforms: Transforms,
+  options: TransformOptions,
+  packets: Bytes[],
+  mimeType?: string,
+): Promise<Bytes[]> {
   const out: Bytes[] = [];
-  const frames = packets.map((packet): EncodedFrame => ({ data: packet.slice().buffer, getMetadata: () => (mimeType ? { mimeType } : {}) }));
+  const frames = packets.map((packet): EncodedFrame => ({
+    data: packet.slice().buffer,
+    getMetadata: () => (mimeType ? { mimeType } : {}),
+  }));
   const readable = new ReadableStream<EncodedFrame>({
     start(controller) {
       for (const frame of frames) controller.enqueue(frame);
       controller.close();
     },
   });
-  await transforms.run({ options, readable, writable: new WritableStream({ write: ({ data }) => void out.push(new Uint8Array(data)) }) });
+  await transforms.run({
+    options,
+    readable,
+    writable: new WritableStream({ write: ({ data }) => void out.push(new Uint8Array(data)) }),
+  });
   return out;
 }
 
@@ -140,6 +173,8 @@ describe("the worker's transforms", () => {
     const transforms = new Transforms();
     transforms.setKeys({ context: 1, keys: keys(1) });
     transforms.setKeys({ context: 1 });
-    expect(await through(transforms, { context: 1, send: "microphone" }, [opus(1), new Uint8Array()])).toEqual([new Uint8Array()]);
+    expect(await through(transforms, { context: 1, send: "microphone" }, [opus(1), new Uint8Array()])).toEqual([
+      new Uint8Array(),
+    ]);
   });
 });

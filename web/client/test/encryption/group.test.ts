@@ -29,7 +29,14 @@ async function join(user: string): Promise<Side<GroupAgreement>> {
 const until = (condition: () => boolean, interval = 1) => vi.waitUntil(condition, { interval, timeout: 50_000 });
 
 async function inSync(...sides: Side[]): Promise<void> {
-  await until(() => sides.every(({ keys, secret }) => keys.sending?.epoch === room.keys?.epoch && secret !== undefined && secret === sides[0]!.secret), 20);
+  await until(
+    () =>
+      sides.every(
+        ({ keys, secret }) =>
+          keys.sending?.epoch === room.keys?.epoch && secret !== undefined && secret === sides[0]!.secret,
+      ),
+    20,
+  );
 }
 
 async function meet(...users: string[]): Promise<Side<GroupAgreement>[]> {
@@ -134,9 +141,29 @@ describe("the key agreement of a room", () => {
 describe("encrypted chat", () => {
   it("fills a page of history past whispers and forged messages", async () => {
     const [ada, ben, cem] = (await meet("ada", "ben", "cem")).map(({ agreement }) => new EncryptedChat(agreement));
-    const texts = [await ada!.seal("ada", "one"), await ada!.seal("ada", "two"), await ada!.sealWhisper("ada", "ben", "psst"), "forged", await ada!.seal("ada", "three")];
-    const stored = texts.map((text, i): Message => ({ id: `m${i}`, seq: i + 1, participant: "ada", user: { id: "ada", name: "Ada" }, text, time: i }));
-    const page = await cem!.history({ limit: 2 }, ({ before = Infinity, limit = 200 }) => Promise.all(stored.filter(({ seq }) => seq < before).slice(-limit).map((m) => cem!.open(m))));
+    const texts = [
+      await ada!.seal("ada", "one"),
+      await ada!.seal("ada", "two"),
+      await ada!.sealWhisper("ada", "ben", "psst"),
+      "forged",
+      await ada!.seal("ada", "three"),
+    ];
+    const stored = texts.map((text, i): Message => ({
+      id: `m${i}`,
+      seq: i + 1,
+      participant: "ada",
+      user: { id: "ada", name: "Ada" },
+      text,
+      time: i,
+    }));
+    const page = await cem!.history({ limit: 2 }, ({ before = Infinity, limit = 200 }) =>
+      Promise.all(
+        stored
+          .filter(({ seq }) => seq < before)
+          .slice(-limit)
+          .map((m) => cem!.open(m)),
+      ),
+    );
     expect(cem!.visible(page).map(({ text }) => text)).toEqual(["two", "three"]);
     expect(page.map(({ text }) => text)).not.toContain("psst");
     expect(ben!.kindOf(await ben!.open(stored[2]!))).toBe("whisper");

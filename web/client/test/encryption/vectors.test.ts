@@ -14,8 +14,17 @@ const hex = (text: string): Bytes => Uint8Array.from(text.match(/../gu) ?? [], (
 
 describe("SFrame with the vectors of RFC 9605, appendix C", () => {
   it.each([
-    [0, 0, "00"], [0, 1, "01"], [0, 0xff, "08ff"], [0, 0x100, "090100"], [0, 0xffffff, "0affffff"], [0, 0xffffffffffff, "0dffffffffffff"],
-    [1, 0xff, "18ff"], [0xff, 0, "80ff"], [0x100, 0x10000, "9a0100010000"], [0x100000000, 1, "c10100000000"], [0x123, 0x4567, "9901234567"],
+    [0, 0, "00"],
+    [0, 1, "01"],
+    [0, 0xff, "08ff"],
+    [0, 0x100, "090100"],
+    [0, 0xffffff, "0affffff"],
+    [0, 0xffffffffffff, "0dffffffffffff"],
+    [1, 0xff, "18ff"],
+    [0xff, 0, "80ff"],
+    [0x100, 0x10000, "9a0100010000"],
+    [0x100000000, 1, "c10100000000"],
+    [0x123, 0x4567, "9901234567"],
   ])("encodes key ID %i and counter %i", (keyId, counter, header) => {
     expect(encodeHeader(keyId, counter)).toEqual(hex(header));
     expect(decodeHeader(hex(header))).toEqual({ keyId, counter, length: header.length / 2 });
@@ -27,7 +36,10 @@ describe("SFrame with the vectors of RFC 9605, appendix C", () => {
 
   it("encrypts and decrypts with cipher suite 4", async () => {
     const key = await SFrameKey.derive(hex("000102030405060708090a0b0c0d0e0f"), 0x123);
-    const [metadata, plaintext] = [hex("4945544620534672616d65205747"), hex("64726166742d696574662d736672616d652d656e63")];
+    const [metadata, plaintext] = [
+      hex("4945544620534672616d65205747"),
+      hex("64726166742d696574662d736672616d652d656e63"),
+    ];
     const ciphertext = hex("9901234567b7412c2513a1b66dbb48841bbaf17f598751176ad847681a69c6d0b091c07018ce4adb34eb");
     expect(await key.encrypt(0x4567, metadata, plaintext)).toEqual(ciphertext);
     expect(await key.decrypt(decodeHeader(ciphertext)!, metadata, ciphertext)).toEqual(plaintext);
@@ -38,23 +50,36 @@ describe("SFrame with the vectors of RFC 9605, appendix C", () => {
 async function pairOf({ privateKey: d, publicKey }: { privateKey: string; publicKey: string }): Promise<KeyPair> {
   const point = decode(publicKey);
   const jwk = { kty: "EC", crv: "P-256", d, x: encode(point.subarray(1, 33)), y: encode(point.subarray(33)) };
-  return { publicKey: point, privateKey: await crypto.subtle.importKey("jwk", jwk, { name: "ECDH", namedCurve: "P-256" }, false, ["deriveBits"]) };
+  return {
+    publicKey: point,
+    privateKey: await crypto.subtle.importKey("jwk", jwk, { name: "ECDH", namedCurve: "P-256" }, false, ["deriveBits"]),
+  };
 }
 
 async function keyrings(): Promise<[Keyring, Keyring, Keyring]> {
   const pairs = [...(await Promise.all(vectors.members.map(pairOf))), undefined];
-  return (await Promise.all(pairs.map((pair) => Keyring.create(vectors.roomKey, vectors.room, pair)))) as [Keyring, Keyring, Keyring];
+  return (await Promise.all(pairs.map((pair) => Keyring.create(vectors.roomKey, vectors.room, pair)))) as [
+    Keyring,
+    Keyring,
+    Keyring,
+  ];
 }
 
 function membersFor(keyring: Keyring): Promise<Member[]> {
-  return Promise.all(vectors.members.map(async ({ user, keyPackage }) => (await keyring.verify(user, decode(keyPackage)))!));
+  return Promise.all(
+    vectors.members.map(async ({ user, keyPackage }) => (await keyring.verify(user, decode(keyPackage)))!),
+  );
 }
 
 describe("the key schedule with the vectors of docs/protocol", () => {
   it("derives the key ID, member IDs and key packages", async () => {
     const all = await keyrings();
     for (const [i, { user, memberId, keyPackage }] of vectors.members.entries()) {
-      expect([all[i]!.keyId, all[i]!.id, encode(await all[i]!.keyPackage(user))]).toEqual([vectors.keyId, memberId, keyPackage]);
+      expect([all[i]!.keyId, all[i]!.id, encode(await all[i]!.keyPackage(user))]).toEqual([
+        vectors.keyId,
+        memberId,
+        keyPackage,
+      ]);
     }
   });
 
@@ -65,13 +90,21 @@ describe("the key schedule with the vectors of docs/protocol", () => {
     expect(await (await Keyring.create(vectors.roomKey, "other")).verify("ada", keyPackage)).toBeUndefined();
   });
 
-  it.each(vectors.commitsByAda)("opens a commit for $purpose, and only as that", async ({ purpose, epoch, secret, commit }) => {
-    const [ada, ben, outsider] = await keyrings();
-    const open = async (keyring: Keyring, as = purpose, number = epoch) => keyring.openCommit(as as Purpose, number, commit, await membersFor(keyring));
-    expect(await open(ada)).toMatchObject({ secret: decode(secret), index: 0 });
-    expect(await open(ben)).toMatchObject({ secret: decode(secret), index: 1 });
-    expect([await open(outsider), await open(ben, "text whisper"), await open(ben, purpose, epoch + 256)]).toEqual([undefined, undefined, undefined]);
-  });
+  it.each(vectors.commitsByAda)(
+    "opens a commit for $purpose, and only as that",
+    async ({ purpose, epoch, secret, commit }) => {
+      const [ada, ben, outsider] = await keyrings();
+      const open = async (keyring: Keyring, as = purpose, number = epoch) =>
+        keyring.openCommit(as as Purpose, number, commit, await membersFor(keyring));
+      expect(await open(ada)).toMatchObject({ secret: decode(secret), index: 0 });
+      expect(await open(ben)).toMatchObject({ secret: decode(secret), index: 1 });
+      expect([await open(outsider), await open(ben, "text whisper"), await open(ben, purpose, epoch + 256)]).toEqual([
+        undefined,
+        undefined,
+        undefined,
+      ]);
+    },
+  );
 
   it("opens chat for everyone and a whisper for its recipient", async () => {
     const [ada, ben, third] = await keyrings();
@@ -84,27 +117,46 @@ describe("the key schedule with the vectors of docs/protocol", () => {
       expect(await openText(ben, "ada", sealed)).toEqual({ text: whisper.text, whisper: true });
       expect(await openText(third, "ada", sealed)).toBeUndefined();
     }
-    for (const forged of ["Hello", "e2ee1:", "e2ee1:!", chat.sealed.slice(0, -2)]) expect(await openText(ben, "ada", forged)).toBeUndefined();
+    for (const forged of ["Hello", "e2ee1:", "e2ee1:!", chat.sealed.slice(0, -2)])
+      expect(await openText(ben, "ada", forged)).toBeUndefined();
   });
 
-  it.each(vectors.framesByBenInEpoch259)("encrypts and decrypts $name", async ({ source, counter, plaintext, ciphertext }) => {
-    const cipher = new FrameCipher({ [source]: counter });
-    cipher.setKeys({ epochs: [{ number: 259, secret: decode(vectors.commitsByAda[0]!.secret) }], sending: { epoch: 259, index: 1 } });
-    expect(await cipher.encrypt(source as Source, decode(plaintext))).toEqual(decode(ciphertext));
-    const isVideo = source === "camera" || source === "screen";
-    expect(await (isVideo ? cipher.decryptVideo(1, decode(ciphertext)) : cipher.decryptOpus(1, decode(ciphertext)))).toEqual(decode(plaintext));
-  });
+  it.each(vectors.framesByBenInEpoch259)(
+    "encrypts and decrypts $name",
+    async ({ source, counter, plaintext, ciphertext }) => {
+      const cipher = new FrameCipher({ [source]: counter });
+      cipher.setKeys({
+        epochs: [{ number: 259, secret: decode(vectors.commitsByAda[0]!.secret) }],
+        sending: { epoch: 259, index: 1 },
+      });
+      expect(await cipher.encrypt(source as Source, decode(plaintext))).toEqual(decode(ciphertext));
+      const isVideo = source === "camera" || source === "screen";
+      expect(
+        await (isVideo ? cipher.decryptVideo(1, decode(ciphertext)) : cipher.decryptOpus(1, decode(ciphertext))),
+      ).toEqual(decode(plaintext));
+    },
+  );
 
   it("derives a call's secret and code on both sides", async () => {
     const [ada, ben] = (await Promise.all(vectors.members.map(pairOf))) as [KeyPair, KeyPair];
     const { room, secret, code, indexOfAda } = vectors.call;
     expect(await deriveCallKeys(room, ada, ben.publicKey)).toEqual({ secret: decode(secret), code, index: indexOfAda });
-    expect(await deriveCallKeys(room, ben, ada.publicKey)).toEqual({ secret: decode(secret), code, index: 1 - indexOfAda });
+    expect(await deriveCallKeys(room, ben, ada.publicKey)).toEqual({
+      secret: decode(secret),
+      code,
+      index: 1 - indexOfAda,
+    });
   });
 
   it("recognizes room keys", () => {
     expect(generateRoomKey()).toMatch(/^[\w-]{22}$/u);
     const key = vectors.roomKey;
-    expect([key, key.slice(1), `${key}A`, `${key.slice(1)}.`, ""].map(isRoomKey)).toEqual([true, false, false, false, false]);
+    expect([key, key.slice(1), `${key}A`, `${key.slice(1)}.`, ""].map(isRoomKey)).toEqual([
+      true,
+      false,
+      false,
+      false,
+      false,
+    ]);
   });
 });

@@ -45,7 +45,9 @@ export class FakeTrack extends EventTarget {
 }
 
 /** A video track, from a camera device by default. */
-export function fakeCamera(settings: MediaTrackSettings = { deviceId: "v1", groupId: "g1", width: 1280, height: 720 }): FakeTrack {
+export function fakeCamera(
+  settings: MediaTrackSettings = { deviceId: "v1", groupId: "g1", width: 1280, height: 720 },
+): FakeTrack {
   return Object.assign(new FakeTrack("camera", "video"), { settings });
 }
 
@@ -105,7 +107,13 @@ export class FakeSender {
     return { encodings: this.encodings.map((encoding) => ({ ...encoding })) };
   }
 
-  async setParameters({ encodings, degradationPreference }: { encodings: FakeEncoding[]; degradationPreference?: string }): Promise<void> {
+  async setParameters({
+    encodings,
+    degradationPreference,
+  }: {
+    encodings: FakeEncoding[];
+    degradationPreference?: string;
+  }): Promise<void> {
     refuse(encodings);
     this.encodings = encodings;
     this.degradationPreference = degradationPreference;
@@ -204,7 +212,10 @@ export class FakePeerConnection extends EventTarget {
     return { camera, screen, sound, slots };
   }
 
-  addTransceiver(kind: string, { direction, sendEncodings = [] }: { direction: string; sendEncodings?: FakeEncoding[] }): FakeTransceiver {
+  addTransceiver(
+    kind: string,
+    { direction, sendEncodings = [] }: { direction: string; sendEncodings?: FakeEncoding[] },
+  ): FakeTransceiver {
     refuse(sendEncodings);
     const transceiver = new FakeTransceiver(kind, direction, sendEncodings);
     this.transceivers.push(transceiver);
@@ -328,7 +339,13 @@ export class FakeDevices extends EventTarget {
   nextScreen: FakeTrack[] | string | undefined;
   screenRequests: DisplayMediaStreamOptions[] = [];
 
-  async getUserMedia({ audio, video }: { audio?: MediaTrackConstraints; video?: MediaTrackConstraints }): Promise<FakeMediaStream> {
+  async getUserMedia({
+    audio,
+    video,
+  }: {
+    audio?: MediaTrackConstraints;
+    video?: MediaTrackConstraints;
+  }): Promise<FakeMediaStream> {
     this.requested.push(audio ?? video ?? {});
     if (typeof this.next === "string") throw Object.assign(new Error(this.next), { name: this.next });
     const track = this.next ?? (video ? fakeCamera() : new FakeTrack());

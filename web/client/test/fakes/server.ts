@@ -8,7 +8,8 @@ export interface Request {
 }
 
 /** A method's response: a result, an error object, or `pending` for none. */
-export type MethodResponse = { result: unknown } | { error: { code: number; message: string; data?: object } } | "pending";
+export type MethodResponse =
+  { result: unknown } | { error: { code: number; message: string; data?: object } } | "pending";
 
 /** The server's side of one WebSocket. */
 export class Connection {
@@ -103,7 +104,16 @@ export class FakeServer {
   resumable = true;
   welcomes = 0;
   readonly answers: Record<string, (request: Request, connection: Connection) => MethodResponse> = {};
-  room: JoinResult["room"] = { name: "lounge", version: 1, createdAt: 1, limit: 50, locked: false, inviting: false, quality: 128, participants: [] };
+  room: JoinResult["room"] = {
+    name: "lounge",
+    version: 1,
+    createdAt: 1,
+    limit: 50,
+    locked: false,
+    inviting: false,
+    quality: 128,
+    participants: [],
+  };
   /** The calls in the `connect` result. */
   calls: Call[] = [];
   self: Participant = participant("p-self", { name: "Ann", user: "u-ann", csrc: 1 });
@@ -146,9 +156,17 @@ export class FakeServer {
   welcome(resumed: boolean): ConnectResult {
     const n = ++this.welcomes;
     return {
-      session: `s${n}`, user: { id: this.self.user, name: this.self.name }, resume: `resume-${n}`, resumed, serverTime: 1, node: "n", iceServers: [], calls: this.calls,
+      session: `s${n}`,
+      user: { id: this.self.user, name: this.self.name },
+      resume: `resume-${n}`,
+      resumed,
+      serverTime: 1,
+      node: "n",
+      iceServers: [],
+      calls: this.calls,
       limits: { text: 4000, attributes: 1024, slots: 10, videoSlots: 12, ratePerSecond: 20 },
-      grants: { room: "*", role: "speaker", whisper: "any", call: true, list: true, admin: false, rename: true }, guests: true,
+      grants: { room: "*", role: "speaker", whisper: "any", call: true, list: true, admin: false, rename: true },
+      guests: true,
     };
   }
 
@@ -160,8 +178,19 @@ export class FakeServer {
 
 export function participant(id: string, more: Partial<Participant> = {}): Participant {
   return {
-    id, user: `u-${id}`, name: id, csrc: 100, role: "speaker", muted: false, hand: false, camera: false, screen: false, state: "active",
-    joinedAt: 1, attributes: {}, ...more,
+    id,
+    user: `u-${id}`,
+    name: id,
+    csrc: 100,
+    role: "speaker",
+    muted: false,
+    hand: false,
+    camera: false,
+    screen: false,
+    state: "active",
+    joinedAt: 1,
+    attributes: {},
+    ...more,
   };
 }
 

@@ -30,9 +30,12 @@ export class FakeTus {
   constructor(readonly origin = "https://voice.example") {
     // eslint-disable-next-line @typescript-eslint/no-this-alias
     const server = this;
-    vi.stubGlobal("XMLHttpRequest", class extends FakeRequest {
-      protected override readonly server = server;
-    });
+    vi.stubGlobal(
+      "XMLHttpRequest",
+      class extends FakeRequest {
+        protected override readonly server = server;
+      },
+    );
   }
 
   get only(): StoredUpload {
@@ -44,7 +47,13 @@ export class FakeTus {
   }
 
   /** Undefined means that the connection dropped. */
-  async answer(method: string, url: string, headers: Record<string, string>, body: Blob | undefined, progress: (loaded: number) => void): Promise<MethodResponse | undefined> {
+  async answer(
+    method: string,
+    url: string,
+    headers: Record<string, string>,
+    body: Blob | undefined,
+    progress: (loaded: number) => void,
+  ): Promise<MethodResponse | undefined> {
     const path = url.replace(this.origin, "");
     this.requested.push(`${method} ${path}`);
     this.authorizations.add(headers["Authorization"]);
@@ -52,13 +61,16 @@ export class FakeTus {
     if (headers["Tus-Resumable"] !== "1.0.0") return { status: 412 };
     if (method === "POST") {
       const id = `f${++this.#made}`;
-      const metadata = Object.fromEntries((headers["Upload-Metadata"] ?? "").split(",").map((pair) => pair.split(" ") as [string, string]));
+      const metadata = Object.fromEntries(
+        (headers["Upload-Metadata"] ?? "").split(",").map((pair) => pair.split(" ") as [string, string]),
+      );
       this.uploads.set(id, { length: Number(headers["Upload-Length"]), metadata, content: new Uint8Array() });
       return { status: 201, headers: { Location: `http://voice.example/v1/files/${id}` } };
     }
     const id = path.split("/").at(-1)!;
     const upload = this.uploads.get(id);
-    if (!upload) return { status: 404, body: '{"error":{"code":404,"message":"no such file","data":{"reason":"not_found"}}}' };
+    if (!upload)
+      return { status: 404, body: '{"error":{"code":404,"message":"no such file","data":{"reason":"not_found"}}}' };
     const offset = { "Upload-Offset": String(upload.content.length) };
     if (method === "HEAD") return { status: 200, headers: offset };
     if (method === "DELETE") {
@@ -69,7 +81,12 @@ export class FakeTus {
     return this.#take(id, upload, body!, progress);
   }
 
-  async #take(id: string, upload: StoredUpload, body: Blob, progress: (loaded: number) => void): Promise<MethodResponse | undefined> {
+  async #take(
+    id: string,
+    upload: StoredUpload,
+    body: Blob,
+    progress: (loaded: number) => void,
+  ): Promise<MethodResponse | undefined> {
     this.most = Math.max(this.most, ++this.concurrency);
     try {
       await new Promise((resolve) => setTimeout(resolve, 10));
@@ -81,7 +98,8 @@ export class FakeTus {
         this.cutAfter = undefined;
         return undefined;
       }
-      if (upload.content.length < upload.length) return { status: 204, headers: { "Upload-Offset": String(upload.content.length) } };
+      if (upload.content.length < upload.length)
+        return { status: 204, headers: { "Upload-Offset": String(upload.content.length) } };
       const refused = this.rejection(upload);
       if (refused) this.uploads.delete(id);
       if (this.loseResponse) {
@@ -123,13 +141,15 @@ abstract class FakeRequest {
     this.#aborted = true;
   }
   send(body?: Blob): void {
-    void this.server.answer(this.#method, this.#url, this.#headers, body, (loaded) => this.upload.onprogress?.({ loaded })).then((answer) => {
-      if (this.#aborted) return;
-      if (!answer) return this.onerror?.();
-      this.#answer = answer;
-      this.status = answer.status;
-      this.responseText = answer.body ?? "";
-      this.onload?.();
-    });
+    void this.server
+      .answer(this.#method, this.#url, this.#headers, body, (loaded) => this.upload.onprogress?.({ loaded }))
+      .then((answer) => {
+        if (this.#aborted) return;
+        if (!answer) return this.onerror?.();
+        this.#answer = answer;
+        this.status = answer.status;
+        this.responseText = answer.body ?? "";
+        this.onload?.();
+      });
   }
 }

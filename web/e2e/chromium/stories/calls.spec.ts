@@ -7,7 +7,8 @@ const WIDE = { width: 1280, height: 720 };
 
 test.use({ serverOptions: {} });
 
-const row = (person: Person, other: Person) => person.page.locator(`[data-testid=message-row][data-name="${other.name}"]`);
+const row = (person: Person, other: Person) =>
+  person.page.locator(`[data-testid=message-row][data-name="${other.name}"]`);
 
 test("two users miss, decline and return calls, and both call histories are correct", async ({ person, server }) => {
   const house = new House(server);
@@ -58,7 +59,10 @@ test("two users miss, decline and return calls, and both call histories are corr
     await expectToHearEachOther(ada, ben);
     await ada.use("hang-up");
     await ben.expectOutcome("ended");
-    for (const [one, other] of [[ada, ben], [ben, ada]] as const) {
+    for (const [one, other] of [
+      [ada, ben],
+      [ben, ada],
+    ] as const) {
       await expect(row(one, other).getByTestId("unread-count")).toHaveCount(0);
       await expect(one.get("call-message").last()).toContainText(/talked for/);
     }

@@ -24,7 +24,10 @@ async function sends(from: Person, to: Person, text: string): Promise<void> {
 test("a guest keeps their identity after leaving, rejoining and changing rooms", async ({ person, server }) => {
   const [ada, gus] = [await person("Ada", { viewport: WIDE }), await person("Gus", { viewport: WIDE })];
   await new House(server).settle(ada);
-  await ask(ada.page, [["make_room", { name: "porch" }], ["make_room", { name: "den" }]]);
+  await ask(ada.page, [
+    ["make_room", { name: "porch" }],
+    ["make_room", { name: "den" }],
+  ]);
   const goes = async (room: string) => {
     await ada.page.locator(`[data-testid=room-row][data-room="${room}"]`).click();
     await ada.get("join-voice").click();
@@ -35,7 +38,12 @@ test("a guest keeps their identity after leaving, rejoining and changing rooms",
   await gus.enter("porch");
   await expectToHear(ada, [gus.tone]);
   await sends(gus, ada, "the first one");
-  const user = () => ada.tile(gus).evaluate((tile) => getComputedStyle(tile).getPropertyValue("--hue") || tile.innerHTML.match(/--hue: ?(\d+)/)?.[1]);
+  const user = () =>
+    ada
+      .tile(gus)
+      .evaluate(
+        (tile) => getComputedStyle(tile).getPropertyValue("--hue") || tile.innerHTML.match(/--hue: ?(\d+)/)?.[1],
+      );
   const colour = await user();
 
   await test.step("they whisper and leave", async () => {

@@ -9,8 +9,16 @@ const READERS = ["Dora", "Emil", "Fay", "Gus", "Hana", "Ivo", "June", "Karl", "L
 
 test.use({ serverOptions: {} });
 
-test("a host runs a reading group with eleven others: hand queue, presenter and guest removal", async ({ browser, person, server }) => {
-  const [ada, ben, cleo] = [await person("Ada", { viewport: WIDE }), await person("Ben", { viewport: WIDE }), await person("Cleo", { viewport: { width: 390, height: 780 } })];
+test("a host runs a reading group with eleven others: hand queue, presenter and guest removal", async ({
+  browser,
+  person,
+  server,
+}) => {
+  const [ada, ben, cleo] = [
+    await person("Ada", { viewport: WIDE }),
+    await person("Ben", { viewport: WIDE }),
+    await person("Cleo", { viewport: { width: 390, height: 780 } }),
+  ];
   await new House(server).settle(ada);
   await ask(ada.page, [["make_room", { name: "readers", speak: "hosts" }]]);
   await ada.page.locator('[data-testid=room-row][data-room="readers"]').click();
@@ -35,7 +43,8 @@ test("a host runs a reading group with eleven others: hand queue, presenter and 
     await expect(ada.get("raised-hand")).toHaveCount(2);
     await readers.ask("Dora", "update", { hand: true });
     await expect(ada.get("raised-hand")).toHaveCount(3);
-    const names = () => ada.get("raised-hand").evaluateAll((hands) => hands.map((hand) => hand.getAttribute("data-name")));
+    const names = () =>
+      ada.get("raised-hand").evaluateAll((hands) => hands.map((hand) => hand.getAttribute("data-name")));
     expect(await names()).toEqual(["Emil", "Ben", "Dora"]);
     await ada.page.locator("[data-testid=raised-hand][data-name=Emil]").getByTestId("lower-hand").click();
     await expect(ada.get("raised-hand")).toHaveCount(2);

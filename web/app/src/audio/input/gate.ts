@@ -67,7 +67,8 @@ export class NoiseGate implements GateReading {
       this.#gain += Math.max(-step, Math.min(step, target - this.#gain));
       const sample = (gate === "off" ? input[i]! : delayed) * this.#gain * volume;
       const excess = Math.abs(sample) - knee;
-      output[i] = volume > 1 && excess > 0 ? Math.sign(sample) * (knee + (1 - knee) * Math.tanh(excess / (1 - knee))) : sample;
+      output[i] =
+        volume > 1 && excess > 0 ? Math.sign(sample) * (knee + (1 - knee) * Math.tanh(excess / (1 - knee))) : sample;
     }
   }
 
@@ -79,7 +80,10 @@ export class NoiseGate implements GateReading {
     this.level = 10 * Math.log10(this.#power + 1e-10);
     // The floor drops into each pause and rises slowly, so speech does not lift it.
     const { margin, lowest, highest, floorRisePerSecond } = automatic;
-    this.#floor = Math.max(lowest - margin, Math.min(highest - margin, this.level, this.#floor + floorRisePerSecond * seconds));
+    this.#floor = Math.max(
+      lowest - margin,
+      Math.min(highest - margin, this.level, this.#floor + floorRisePerSecond * seconds),
+    );
     this.threshold = this.settings.gate === "manual" ? this.settings.threshold : this.#floor + margin;
     const slack = this.#held > 0 && this.settings.gate === "manual" ? hysteresis : 0;
     this.#held = this.level > this.threshold - slack ? hold : Math.max(0, this.#held - seconds);

@@ -5,7 +5,10 @@ declare const sampleRate: number;
 declare class AudioWorkletProcessor {
   readonly port: MessagePort;
 }
-declare function registerProcessor(name: string, processor: new (options: { processorOptions: InputSettings }) => AudioWorkletProcessor): void;
+declare function registerProcessor(
+  name: string,
+  processor: new (options: { processorOptions: InputSettings }) => AudioWorkletProcessor,
+): void;
 
 /** Blocks between two readings: about 50 ms. */
 const READING_BLOCKS = 18;
@@ -27,7 +30,11 @@ class GateProcessor extends AudioWorkletProcessor {
     if (input) this.#gate.process(input, outputs[0]![0]!);
     this.#peak = Math.max(this.#peak, this.#gate.level);
     if (++this.#blocks % READING_BLOCKS === 0) {
-      this.port.postMessage({ level: this.#peak, threshold: this.#gate.threshold, open: this.#gate.open } satisfies GateReading);
+      this.port.postMessage({
+        level: this.#peak,
+        threshold: this.#gate.threshold,
+        open: this.#gate.open,
+      } satisfies GateReading);
       this.#peak = -Infinity;
     }
     return true;

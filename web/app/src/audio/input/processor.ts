@@ -46,7 +46,12 @@ export class InputProcessor {
   async #connect(input: MediaStreamTrack, started: () => void, failed: () => void): Promise<void> {
     await this.#context.audioWorklet.addModule(worklet);
     if (this.#closed.signal.aborted) return;
-    this.#node = new AudioWorkletNode(this.#context, "hubbub-gate", { channelCount: 1, channelCountMode: "explicit", outputChannelCount: [1], processorOptions: this.#settings });
+    this.#node = new AudioWorkletNode(this.#context, "hubbub-gate", {
+      channelCount: 1,
+      channelCountMode: "explicit",
+      outputChannelCount: [1],
+      processorOptions: this.#settings,
+    });
     this.#node.addEventListener("processorerror", failed);
     this.#node.port.onmessage = ({ data }: MessageEvent<GateReading>) => {
       const first = this.reading === undefined;
@@ -57,6 +62,8 @@ export class InputProcessor {
     const own = input.clone();
     own.enabled = true;
     this.#closed.signal.addEventListener("abort", () => own.stop());
-    new MediaStreamAudioSourceNode(this.#context, { mediaStream: new MediaStream([own]) }).connect(this.#node).connect(this.#destination);
+    new MediaStreamAudioSourceNode(this.#context, { mediaStream: new MediaStream([own]) })
+      .connect(this.#node)
+      .connect(this.#destination);
   }
 }

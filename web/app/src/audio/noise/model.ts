@@ -19,7 +19,9 @@ export interface Denoiser {
  */
 export async function createDenoiser(context: BaseAudioContext, failed: () => void): Promise<Denoiser> {
   const [wasmBinary] = await Promise.all([
-    loadModel(), context.audioWorklet.addModule(worklet), context.audioWorklet.addModule(trebleWorklet),
+    loadModel(),
+    context.audioWorklet.addModule(worklet),
+    context.audioWorklet.addModule(trebleWorklet),
   ]);
   const input = new GainNode(context);
   // The package's types require an AudioContext, but a BaseAudioContext suffices.

@@ -18,7 +18,13 @@ export interface MonitorHandlers {
  * or stalled, or it outputs only zeros or NaN for an audible input. Suppressed noise is quiet, but
  * never exactly zero. Returns a function that stops monitoring.
  */
-export function monitor(device: MediaStreamTrack, context: AudioContext, input: AudioNode, output: AudioNode, { started, failed }: MonitorHandlers): () => void {
+export function monitor(
+  device: MediaStreamTrack,
+  context: AudioContext,
+  input: AudioNode,
+  output: AudioNode,
+  { started, failed }: MonitorHandlers,
+): () => void {
   const [before, after] = [peakMeter(context, input), peakMeter(context, output)];
   let phase: keyof typeof TOLERATED = "starting";
   let time = context.currentTime;

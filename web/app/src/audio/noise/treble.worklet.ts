@@ -88,7 +88,8 @@ class Treble extends AudioWorkletProcessor {
         const newest = at - MODEL_DELAY + MIDDLE;
         const oldest = newest - TAPS + 1;
         above = taps[MIDDLE]! * history[(newest - MIDDLE) & mask]!;
-        for (let tap = 0; tap < MIDDLE; tap++) above += taps[tap]! * (history[(newest - tap) & mask]! + history[(oldest + tap) & mask]!);
+        for (let tap = 0; tap < MIDDLE; tap++)
+          above += taps[tap]! * (history[(newest - tap) & mask]! + history[(oldest + tap) & mask]!);
       }
       out[i] = cleaned[i]! + above * Math.min(1, Math.sqrt(ratio));
     }

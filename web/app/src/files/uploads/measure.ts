@@ -18,7 +18,8 @@ export function measure(url: string, type: string): Promise<Size | undefined> {
       const video = document.createElement("video");
       video.preload = "metadata";
       video.muted = true;
-      video.onloadedmetadata = () => resolve(video.videoWidth > 0 ? { width: video.videoWidth, height: video.videoHeight } : undefined);
+      video.onloadedmetadata = () =>
+        resolve(video.videoWidth > 0 ? { width: video.videoWidth, height: video.videoHeight } : undefined);
       video.onerror = () => resolve(undefined);
       video.src = url;
     } else resolve(undefined);

@@ -14,6 +14,8 @@ export class SentMediaCache {
 
   /** Looks up by upload or by file id. */
   of(what: Upload | string): string | undefined {
-    return this.#known.find(({ upload }) => upload === what || (typeof what === "string" && what !== "" && upload.file.id === what))?.url;
+    return this.#known.find(
+      ({ upload }) => upload === what || (typeof what === "string" && what !== "" && upload.file.id === what),
+    )?.url;
   }
 }

@@ -7,7 +7,8 @@ export const maxFilesPerMessage = 10;
 export const maxPendingFiles = 50;
 
 /** Why an upload was rejected. */
-export type UploadError = "too_large" | "too_many_pixels" | "unreadable" | "uncleaned" | "full" | "unreachable" | "failed";
+export type UploadError =
+  "too_large" | "too_many_pixels" | "unreadable" | "uncleaned" | "full" | "unreachable" | "failed";
 
 /** An unsent voice message. */
 export interface Recorded {

@@ -25,15 +25,23 @@ export class Trays {
     if (known) return known;
     this.#user = user;
     const saved = this.#saved?.user === user ? (this.#saved.files[conversation] ?? []) : [];
-    const tray = new Tray(this.own, saved.map((file) => new Attachment(file, files)));
+    const tray = new Tray(
+      this.own,
+      saved.map((file) => new Attachment(file, files)),
+    );
     this.#trays.set(conversation, tray);
     return tray;
   }
 
   /** Saves the completed uploads on page unload. */
   save(): void {
-    const files = Object.fromEntries([...this.#trays].map(([id, { uploaded: arrived }]) => [id, arrived] as const).filter(([, arrived]) => arrived.length > 0));
-    if (Object.keys(files).length > 0) tabStorage()?.setItem(key, JSON.stringify({ user: this.#user, files } satisfies Saved));
+    const files = Object.fromEntries(
+      [...this.#trays]
+        .map(([id, { uploaded: arrived }]) => [id, arrived] as const)
+        .filter(([, arrived]) => arrived.length > 0),
+    );
+    if (Object.keys(files).length > 0)
+      tabStorage()?.setItem(key, JSON.stringify({ user: this.#user, files } satisfies Saved));
   }
 }
 

@@ -36,7 +36,8 @@ export const account = {
     needsProvider: "This account requires single sign-on.",
     needsInvitation: "You need an invite to create an account.",
     linkGone: "This link is no longer valid.",
-    wait: (seconds: number) => `Too many attempts. Wait ${seconds < 90 ? plural(seconds, "second", "seconds") : plural(Math.ceil(seconds / 60), "minute", "minutes")}, then try again.`,
+    wait: (seconds: number) =>
+      `Too many attempts. Wait ${seconds < 90 ? plural(seconds, "second", "seconds") : plural(Math.ceil(seconds / 60), "minute", "minutes")}, then try again.`,
     unreachable: "Can’t reach the server. Try again in a moment.",
     notAllowed: "You don’t have permission to do that.",
     lastOwner: "The server needs an owner. Make someone else an owner first.",
@@ -73,7 +74,8 @@ export const account = {
     ownerText: "Create the owner account. You decide who can join.",
     inviteTitle: (server: string) => (server ? `You’re invited to ${server}` : "You’re invited"),
     inviteText: "Choose a display name, username and password.",
-    inviteRooms: (rooms: string, n: number) => (n === 1 ? `You’ll get access to ${rooms}.` : `You’ll get access to these rooms: ${rooms}.`),
+    inviteRooms: (rooms: string, n: number) =>
+      n === 1 ? `You’ll get access to ${rooms}.` : `You’ll get access to these rooms: ${rooms}.`,
     resetTitle: "Reset your password",
     resetText: (login: string) => `For the account “${login}”. All your other devices will be signed out.`,
     resetGo: "Set password and sign in",

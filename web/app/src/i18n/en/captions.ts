@@ -5,7 +5,8 @@ export const captions = {
   turnOff: "Turn off captions",
   transcribing: "Transcribing",
   notice: "This room is being transcribed.",
-  begins: "Live captions are on, so speech is sent to this server’s transcription service. You aren’t transcribed while muted.",
+  begins:
+    "Live captions are on, so speech is sent to this server’s transcription service. You aren’t transcribed while muted.",
   ownBegins: "Captions are on. Everyone can see that the room is being transcribed.",
   waiting: "Captions appear here after each sentence.",
   fromDevices: "The server doesn’t transcribe this room. You’ll see captions from people who caption their own speech.",

@@ -71,6 +71,14 @@ export const emoji = {
   nothing: "No emoji found.",
   recent: "Recently used",
   groups: {
-    0: "Smileys", 1: "People", 3: "Animals and nature", 4: "Food and drink", 5: "Travel and places", 6: "Activities", 7: "Objects", 8: "Symbols", 9: "Flags",
+    0: "Smileys",
+    1: "People",
+    3: "Animals and nature",
+    4: "Food and drink",
+    5: "Travel and places",
+    6: "Activities",
+    7: "Objects",
+    8: "Symbols",
+    9: "Flags",
   },
 };

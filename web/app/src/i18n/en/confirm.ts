@@ -4,7 +4,8 @@ import { plural } from "./plural";
 export const confirm = {
   shortenRetention: {
     title: (room: string) => `Delete older messages in ${room}?`,
-    text: (days: number) => `All messages, files and recordings older than ${plural(days, "day", "days")} will be deleted for everyone, now and from then on. This can’t be undone.`,
+    text: (days: number) =>
+      `All messages, files and recordings older than ${plural(days, "day", "days")} will be deleted for everyone, now and from then on. This can’t be undone.`,
     yes: "Delete and save",
   },
   disableRetention: {
@@ -35,7 +36,8 @@ export const confirm = {
   leaveGroup: {
     title: "Leave this group?",
     text: "You will lose access to its messages and files. Only a member can add you again.",
-    textLast: "You are its last member, so the group will be deleted with all its messages and files. This can’t be undone.",
+    textLast:
+      "You are its last member, so the group will be deleted with all its messages and files. This can’t be undone.",
     yes: "Leave group",
   },
   deleteMessage: {

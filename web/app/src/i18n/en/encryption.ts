@@ -1,15 +1,24 @@
 export const encryption = {
   switch: "End-to-end encryption",
-  switchHint: "The room’s link contains a key, and only people who have it can listen or read. No recording, files or bots.",
+  switchHint:
+    "The room’s link contains a key, and only people who have it can listen or read. No recording, files or bots.",
   temporary: "The room and its chat disappear when everyone has left.",
-  state: { on: "End-to-end encrypted", pending: "Encrypting…", off: "Not end-to-end encrypted", failed: "Encryption failed" },
+  state: {
+    on: "End-to-end encrypted",
+    pending: "Encrypting…",
+    off: "Not end-to-end encrypted",
+    failed: "Encryption failed",
+  },
   short: { on: "Encrypted", pending: "Encrypting…", off: "Not encrypted", failed: "Encryption failed" },
   room: "Only people with this room’s full link can hear, see or read what’s shared here. The server can’t.",
-  roomUnavailable: "Recording, broadcasting, files, link previews, server translation, bots and moving people aren’t available. Whispers reach only people in this room.",
+  roomUnavailable:
+    "Recording, broadcasting, files, link previews, server translation, bots and moving people aren’t available. Whispers reach only people in this room.",
   roomRemoved: "People who were kicked or banned still know the link. To lock them out for good, start a new room.",
-  roomOff: "Audio, video and chat are encrypted between you and the server, which can access them. To keep them from the server, create a new room with end-to-end encryption.",
+  roomOff:
+    "Audio, video and chat are encrypted between you and the server, which can access them. To keep them from the server, create a new room with end-to-end encryption.",
   call: "Only the two of you can hear and see this call. Text messages aren’t end-to-end encrypted.",
-  callOff: "One of you is using a browser or app that doesn’t support it. The call is encrypted only between each of you and the server.",
+  callOff:
+    "One of you is using a browser or app that doesn’t support it. The call is encrypted only between each of you and the server.",
   code: "Verification code",
   codeHint: "Read it to each other. If the codes differ, someone may be listening.",
   codeIs: (digits: string) => `Verification code: ${digits}`,

@@ -16,16 +16,49 @@ export const banner = {
 export const ended = {
   left: { title: "See you soon!", text: (room: string) => `You’ve left ${room}.` },
   removed: { title: "You were kicked", text: (room: string) => `A host kicked you from ${room}. You can rejoin.` },
-  banned: { title: "You’re banned from this room", text: (room: string) => `A host banned you, or a guest on your network, from ${room}.` },
-  replaced: { title: "You joined from somewhere else", text: (room: string) => `${room} was opened in another tab or on another device.` },
-  room_full: { title: "This room is full", text: (room: string) => `${room} has reached its user limit. Try again later.` },
-  forbidden: { title: "You don’t have access", text: (room: string) => `You need an account or an invite to join ${room}.` },
-  locked: { title: "This room is locked", text: (room: string) => `No one can join ${room} until someone in the room unlocks it.` },
-  unauthorized: { title: "You need an invite", text: () => "This invite is missing or has expired. Ask for a new one, or sign in if you have an account." },
-  key_required: { title: "You need the full link", text: (room: string) => `${room} is end-to-end encrypted. Ask someone in the room for its link, which includes the key after “#k=”.` },
-  wrong_key: { title: "This link has the wrong key", text: (room: string) => `${room} is end-to-end encrypted, and this link is incomplete or outdated. Ask for a new one.` },
-  not_encrypted: { title: "This room isn’t encrypted", text: (room: string) => `Your link is for an end-to-end encrypted room, but an unencrypted one is using the name ${room}. Choose another name.` },
-  cannot_encrypt: { title: "This browser can’t join encrypted rooms", text: () => "Use the latest Chrome, Edge, Firefox or Safari, over https://." },
+  banned: {
+    title: "You’re banned from this room",
+    text: (room: string) => `A host banned you, or a guest on your network, from ${room}.`,
+  },
+  replaced: {
+    title: "You joined from somewhere else",
+    text: (room: string) => `${room} was opened in another tab or on another device.`,
+  },
+  room_full: {
+    title: "This room is full",
+    text: (room: string) => `${room} has reached its user limit. Try again later.`,
+  },
+  forbidden: {
+    title: "You don’t have access",
+    text: (room: string) => `You need an account or an invite to join ${room}.`,
+  },
+  locked: {
+    title: "This room is locked",
+    text: (room: string) => `No one can join ${room} until someone in the room unlocks it.`,
+  },
+  unauthorized: {
+    title: "You need an invite",
+    text: () => "This invite is missing or has expired. Ask for a new one, or sign in if you have an account.",
+  },
+  key_required: {
+    title: "You need the full link",
+    text: (room: string) =>
+      `${room} is end-to-end encrypted. Ask someone in the room for its link, which includes the key after “#k=”.`,
+  },
+  wrong_key: {
+    title: "This link has the wrong key",
+    text: (room: string) =>
+      `${room} is end-to-end encrypted, and this link is incomplete or outdated. Ask for a new one.`,
+  },
+  not_encrypted: {
+    title: "This room isn’t encrypted",
+    text: (room: string) =>
+      `Your link is for an end-to-end encrypted room, but an unencrypted one is using the name ${room}. Choose another name.`,
+  },
+  cannot_encrypt: {
+    title: "This browser can’t join encrypted rooms",
+    text: () => "Use the latest Chrome, Edge, Firefox or Safari, over https://.",
+  },
   flooding: { title: "You’re being rate limited", text: () => "You were disconnected for sending too many requests." },
   idle: { title: "Still there?", text: (room: string) => `You were disconnected from ${room} due to inactivity.` },
   unavailable: { title: "Can’t reach the server", text: () => "The server may be restarting, or you may be offline." },

@@ -8,7 +8,8 @@ export const files = {
   tryAgain: (name: string) => `Retry ${name}`,
   tooMany: (n: number) => `Too many files. The first ${n} were added; add the rest after sending these.`,
   /** A message can have `n` files, and `rest` more are chosen. */
-  later: (n: number, rest: number) => `You can attach ${n} files per message. ${rest === 1 ? "This one goes" : `These ${rest} go`} with your next one.`,
+  later: (n: number, rest: number) =>
+    `You can attach ${n} files per message. ${rest === 1 ? "This one goes" : `These ${rest} go`} with your next one.`,
   folders: "Folders can’t be uploaded. Zip them first.",
   /** Read out while it is on its way. */
   sent: (percent: number) => `${percent}% uploaded`,

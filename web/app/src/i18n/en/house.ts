@@ -57,7 +57,10 @@ export const house = {
   registration: "Who can create an account?",
   register: {
     invite: { label: "Invite only", hint: "People need an invite link to sign up." },
-    approve: { label: "Anyone, with approval", hint: "A moderator approves each new account. Invited people skip this step." },
+    approve: {
+      label: "Anyone, with approval",
+      hint: "A moderator approves each new account. Invited people skip this step.",
+    },
     open: { label: "Anyone", hint: "Anyone who visits this server can sign up." },
     closed: { label: "No one", hint: "Registration is closed, even with an invite." },
   },
@@ -90,7 +93,10 @@ export const house = {
       /** The same where guests need an invitation everywhere. */
       here: { label: "Everyone on this server", hint: "Server members, and guests you invite to this room." },
       members: { label: "Server members", hint: "Anyone with an account, and guests you invite." },
-      invited: { label: "Private room", hint: "Only people you add under Members or invite can join and read messages." },
+      invited: {
+        label: "Private room",
+        hint: "Only people you add under Members or invite can join and read messages.",
+      },
     },
     more: "More settings",
     speak: "Who can speak?",
@@ -103,8 +109,10 @@ export const house = {
     noLimit: "No limit",
     idle: "Inactive timeout",
     idleNever: "Never",
-    idleAfter: (minutes: number) => (minutes < 60 ? plural(minutes, "minute", "minutes") : plural(minutes / 60, "hour", "hours")),
-    idleHint: "Applies to people who don’t talk, type or use the app, after a one-minute warning. Doesn’t apply to listeners, people with their camera on, or during a screen share.",
+    idleAfter: (minutes: number) =>
+      minutes < 60 ? plural(minutes, "minute", "minutes") : plural(minutes / 60, "hour", "hours"),
+    idleHint:
+      "Applies to people who don’t talk, type or use the app, after a one-minute warning. Doesn’t apply to listeners, people with their camera on, or during a screen share.",
     idleRoom: "Inactive (AFK) room",
     idleOut: "None (disconnect)",
     record: "Who can record?",

@@ -22,7 +22,8 @@ export const input = {
     motion: "Smooth motion",
   },
   remote: "Push to talk from other apps",
-  remoteHint: "A hotkey tool can press push to talk, mute and deafen while a game has the focus. Its token can do nothing else.",
+  remoteHint:
+    "A hotkey tool can press push to talk, mute and deafen while a game has the focus. Its token can do nothing else.",
   createToken: "Create token",
   replaceToken: "Replace token",
   revokeToken: "Revoke",

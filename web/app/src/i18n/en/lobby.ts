@@ -55,15 +55,19 @@ export const microphone = {
 export const help = {
   device: { microphone: "microphone", camera: "camera" },
   insecureTitle: (device: string) => `Your ${device} needs a secure connection`,
-  insecure: (device: string) => `Browsers only allow ${device} access over https:// or on localhost. Ask the server admin for the https address.`,
+  insecure: (device: string) =>
+    `Browsers only allow ${device} access over https:// or on localhost. Ask the server admin for the https address.`,
   unsupportedTitle: (device: string) => `This browser can’t use a ${device}`,
   unsupported: "Use the latest Chrome, Edge, Firefox or Safari. You can still listen and chat.",
   deniedTitle: (device: string) => `Your ${device} is blocked`,
-  deniedChromium: (device: string) => `Click the icon on the left of the address bar, allow the ${device}, then try again.`,
-  deniedFirefox: (device: string) => `Click the crossed-out ${device} in the address bar, clear the block, then try again.`,
+  deniedChromium: (device: string) =>
+    `Click the icon on the left of the address bar, allow the ${device}, then try again.`,
+  deniedFirefox: (device: string) =>
+    `Click the crossed-out ${device} in the address bar, clear the block, then try again.`,
   deniedSafari: (device: string) => `Open Safari › Settings for this website, allow the ${device}, then try again.`,
   deniedIos: (device: string) => `Open Settings › Apps › Safari, allow the ${device}, then come back and try again.`,
-  deniedAndroid: (device: string) => `Tap the icon on the left of the address bar, then Permissions, allow the ${device}, then try again.`,
+  deniedAndroid: (device: string) =>
+    `Tap the icon on the left of the address bar, then Permissions, allow the ${device}, then try again.`,
   deniedOther: (device: string) => `Allow the ${device} for this site in the browser’s settings, then try again.`,
   deniedSystem: "If it’s already allowed, your computer’s privacy settings may be blocking the browser.",
   noneTitle: (device: string) => `No ${device} found`,

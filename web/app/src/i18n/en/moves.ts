@@ -27,7 +27,8 @@ export const moves = {
   },
   refused: (room: string) => `Couldn’t move you to ${room}, so you’re still here.`,
   /** `by` is empty for people who were quiet for long. */
-  brought: (by: string, from: string) => (by ? `${by} moved you here from ${from}.` : `You were moved here from ${from} due to inactivity.`),
+  brought: (by: string, from: string) =>
+    by ? `${by} moved you here from ${from}.` : `You were moved here from ${from} due to inactivity.`,
   back: "Go back",
   screenStopped: "Your screen share has stopped.",
 };
@@ -36,6 +37,7 @@ export const moves = {
 export const idle = {
   title: "Still there?",
   /** `room` is empty when they leave the voice chat. */
-  text: (room: string) => (room ? `You’ll be moved to ${room} in one minute.` : "You’ll be disconnected from voice in one minute."),
+  text: (room: string) =>
+    room ? `You’ll be moved to ${room} in one minute.` : "You’ll be disconnected from voice in one minute.",
   stay: "I’m here",
 };

@@ -6,7 +6,8 @@ export const phone = {
   noNumber: "Ask the server’s owner for the number.",
   copy: "Copy joining info",
   copied: "Copied",
-  info: (link: string, numbers: string, pin: string) => `Join: ${link}\nOr dial${numbers ? `: ${numbers}` : " in"}\nPIN: ${pin}`,
+  info: (link: string, numbers: string, pin: string) =>
+    `Join: ${link}\nOr dial${numbers ? `: ${numbers}` : " in"}\nPIN: ${pin}`,
   number: "Call a phone",
   prefixes: (prefixes: string) => `Numbers that start with ${prefixes}`,
   call: "Call",

@@ -17,7 +17,8 @@ export const provider = {
     failed: "Sign-in failed. Ask the server admin to check the server log.",
     uninvited: "You need an invite to create an account.",
     outsider: "That account doesn’t have access to this server. Contact the server admin.",
-    namesake: "Your username is already taken here. If that’s you, sign in with your password, then connect the accounts under My account → Security.",
+    namesake:
+      "Your username is already taken here. If that’s you, sign in with your password, then connect the accounts under My account → Security.",
     taken: "That account is already connected to another user.",
     waiting: "A moderator needs to approve your account. Try again later.",
     disabled: "This account has been disabled. Contact the server admin.",

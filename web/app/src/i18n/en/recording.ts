@@ -3,7 +3,8 @@ export const recording = {
   start: "Start recording",
   stop: "Stop recording",
   askTitle: "Record this room?",
-  askText: "Everyone will be notified, including people who join later. The recording will appear in the chat when you stop.",
+  askText:
+    "Everyone will be notified, including people who join later. The recording will appear in the chat when you stop.",
   yes: "Record",
   on: "Recording",
   /** Who has begun it. */

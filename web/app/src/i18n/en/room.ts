@@ -25,7 +25,11 @@ export const room = {
   returning: (room: string) => `Rejoining ${room}…`,
   microphoneLost: "Your microphone was disconnected, so you’re muted.",
   mutedByHost: "A host muted you. You can unmute at any time.",
-  madeRole: { host: "You’re now a host.", speaker: "You’re now a speaker.", listener: "You’re now a listener. A host can invite you to speak." },
+  madeRole: {
+    host: "You’re now a host.",
+    speaker: "You’re now a speaker.",
+    listener: "You’re now a listener. A host can invite you to speak.",
+  },
   showLists: "Show sidebar",
   hideLists: "Hide sidebar",
   failed: "Something went wrong. Please try again.",
@@ -50,7 +54,8 @@ export const hall = {
   muteEveryone: "Mute everyone",
   muteTitle: "Mute everyone?",
   muteText: "Everyone except hosts will be muted. They can unmute at any time.",
-  inLine: (place: number) => (place === 1 ? "Your hand is up. You’re next in line." : `Your hand is up. You’re number ${place} in line.`),
+  inLine: (place: number) =>
+    place === 1 ? "Your hand is up. You’re next in line." : `Your hand is up. You’re number ${place} in line.`,
 };
 
 export const tile = {
@@ -62,7 +67,13 @@ export const tile = {
   listener: "listener",
   reconnecting: "reconnecting…",
   quietened: (percent: number) => `volume ${percent} %`,
-  quality: { good: "good connection", fair: "fair connection", poor: "poor connection", lost: "connection lost", unknown: "" },
+  quality: {
+    good: "good connection",
+    fair: "fair connection",
+    poor: "poor connection",
+    lost: "connection lost",
+    unknown: "",
+  },
 };
 
 export const controls = {
@@ -109,7 +120,8 @@ export const person = {
   removeTitle: (name: string) => `Kick ${name}?`,
   removeText: "They’ll be removed from the room, but can rejoin.",
   banTitle: (name: string) => `Ban ${name}?`,
-  banText: "They’ll be removed from the room and can’t rejoin. Banning a guest also blocks other guests on the same network.",
+  banText:
+    "They’ll be removed from the room and can’t rejoin. Banning a guest also blocks other guests on the same network.",
 };
 
 export const video = {
@@ -136,7 +148,12 @@ export const video = {
   paused: "Video paused: poor connection",
   small: "Video thumbnails. Use the arrow keys to move them",
   enlarge: (what: string) => `${what}: enlarge`,
-  moved: { "top-left": "Moved to the top left", "top-right": "Moved to the top right", "bottom-left": "Moved to the bottom left", "bottom-right": "Moved to the bottom right" },
+  moved: {
+    "top-left": "Moved to the top left",
+    "top-right": "Moved to the top right",
+    "bottom-left": "Moved to the bottom left",
+    "bottom-right": "Moved to the bottom right",
+  },
   fullscreen: "Full screen",
   leaveFullscreen: "Exit full screen",
   pictureInPicture: "Picture-in-picture",

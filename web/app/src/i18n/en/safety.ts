@@ -20,7 +20,8 @@ export const safety = {
   unblock: "Unblock",
   unblockName: (name: string) => `Unblock ${name}`,
   blockTitle: (name: string) => `Block ${name}?`,
-  blockText: "They cannot call, message, whisper to or notify you, and you will not hear them. You can unblock them in Settings.",
+  blockText:
+    "They cannot call, message, whisper to or notify you, and you will not hear them. You can unblock them in Settings.",
   blocked: "Blocked",
   blockedMessages: (count: number) => `${count} blocked ${count === 1 ? "message" : "messages"}`,
   show: "Show",

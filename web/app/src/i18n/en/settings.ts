@@ -33,9 +33,15 @@ export const test = {
     away: "Couldn’t test voice. Here’s why:",
   },
   steps: {
-    name: "Server reachable", certificate: "Secure connection", websocket: "WebSocket connection", clock: "Device clock",
-    udp: "Voice over UDP (best)", tcp: "Voice over TCP", turn: "Voice over port 443 (strict networks)",
-    roundTrip: "Ping", loss: "Packet loss",
+    name: "Server reachable",
+    certificate: "Secure connection",
+    websocket: "WebSocket connection",
+    clock: "Device clock",
+    udp: "Voice over UDP (best)",
+    tcp: "Voice over TCP",
+    turn: "Voice over port 443 (strict networks)",
+    roundTrip: "Ping",
+    loss: "Packet loss",
   },
   skipped: "not tested",
   milliseconds: (n: number) => `${n} ms`,
@@ -47,16 +53,22 @@ export const test = {
     insecure: "Browsers block the microphone without https://. The server admin can enable it with --domain.",
     uninvited: "Open your invite link and test from there, or sign in first.",
     busy: "It’s busy. Try again in a minute.",
-    unsupported: "This browser doesn’t support voice. Use the latest Chrome, Edge, Firefox or Safari, without extensions that block WebRTC.",
-    missing: "It has no TURN relay for strict firewalls. The server admin can enable one with --domain or --turn-listen.",
+    unsupported:
+      "This browser doesn’t support voice. Use the latest Chrome, Edge, Firefox or Safari, without extensions that block WebRTC.",
+    missing:
+      "It has no TURN relay for strict firewalls. The server admin can enable one with --domain or --turn-listen.",
     wrong: "Set your device’s clock automatically, or invites may expire too early or too late.",
     slow: "High latency can delay voices. Try turning off your VPN or switching networks.",
     lossy: "Audio may cut out. Try a wired connection instead of Wi-Fi.",
   },
-  websocketBlocked: "The WebSocket connection is blocked. Turn off your VPN or filter, or try mobile data. If no one can connect, the server’s proxy must forward WebSockets.",
-  turnBlocked: "Something is inspecting encrypted traffic. Try another network. If everyone sees this, the server’s proxy is blocking it: use --turn-listen.",
-  networkBlocks: (protocol: string, ports: string) => `This works for others, so your network is blocking it. Ask your network admin to allow outbound ${protocol}${ports && ` to port ${ports}`}.`,
-  serverBlocks: (protocol: string, ports: string) => `No one has connected this way yet. Ask the server admin to open ${protocol}${ports && ` port ${ports}`} in the firewall. If it’s already open, your network is blocking it.`,
+  websocketBlocked:
+    "The WebSocket connection is blocked. Turn off your VPN or filter, or try mobile data. If no one can connect, the server’s proxy must forward WebSockets.",
+  turnBlocked:
+    "Something is inspecting encrypted traffic. Try another network. If everyone sees this, the server’s proxy is blocking it: use --turn-listen.",
+  networkBlocks: (protocol: string, ports: string) =>
+    `This works for others, so your network is blocking it. Ask your network admin to allow outbound ${protocol}${ports && ` to port ${ports}`}.`,
+  serverBlocks: (protocol: string, ports: string) =>
+    `No one has connected this way yet. Ask the server admin to open ${protocol}${ports && ` port ${ports}`} in the firewall. If it’s already open, your network is blocking it.`,
   again: "Test again",
   copy: "Copy results",
   copied: "Results copied.",

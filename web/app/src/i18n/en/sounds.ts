@@ -1,7 +1,16 @@
 /** Short sounds that people in a room play to one another. */
 export const sounds = {
   title: "Soundboard",
-  names: { applause: "Applause", fanfare: "Ta-da!", drum: "Ba-dum tss", trombone: "Oh no", crickets: "Crickets", bell: "Bell", pop: "Pop", laser: "Laser" },
+  names: {
+    applause: "Applause",
+    fanfare: "Ta-da!",
+    drum: "Ba-dum tss",
+    trombone: "Oh no",
+    crickets: "Crickets",
+    bell: "Bell",
+    pop: "Pop",
+    laser: "Laser",
+  },
   one: "a sound",
   plays: (name: string, sound: string) => `${name} played ${sound}`,
   volume: "Soundboard volume",
@@ -16,7 +25,8 @@ export const sounds = {
   remove: (name: string) => `Remove ${name}`,
   choose: "Choose a file",
   another: "Choose another file",
-  hint: (seconds: number) => `Up to ${seconds} seconds of a song, a clip or a recording. Everyone in this room can play it.`,
+  hint: (seconds: number) =>
+    `Up to ${seconds} seconds of a song, a clip or a recording. Everyone in this room can play it.`,
   reading: "Loading file…",
   ends: "End",
   begins: "Start",

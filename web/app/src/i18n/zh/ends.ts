@@ -23,10 +23,22 @@ export const ended: typeof en.ended = {
   forbidden: { title: "您没有访问权限", text: (room) => `需要账户或邀请才能加入“${room}”。` },
   locked: { title: "房间已锁定", text: (room) => `“${room}”暂时无法加入，需由房间内的成员解锁。` },
   unauthorized: { title: "需要邀请", text: () => "邀请无效或已过期。请索取新的邀请，或登录已有账户。" },
-  key_required: { title: "需要完整链接", text: (room) => `“${room}”已端到端加密。请向房间成员索取完整链接，其中“#k=”之后是密钥。` },
-  wrong_key: { title: "链接中的密钥不正确", text: (room) => `“${room}”已端到端加密，而此链接不完整或已过时。请索取新的链接。` },
-  not_encrypted: { title: "此房间未加密", text: (room) => `您的链接用于端到端加密房间，但名称“${room}”已被未加密的房间占用。请换一个名称。` },
-  cannot_encrypt: { title: "此浏览器无法加入加密房间", text: () => "请通过 https:// 使用最新版的 Chrome、Edge、Firefox 或 Safari。" },
+  key_required: {
+    title: "需要完整链接",
+    text: (room) => `“${room}”已端到端加密。请向房间成员索取完整链接，其中“#k=”之后是密钥。`,
+  },
+  wrong_key: {
+    title: "链接中的密钥不正确",
+    text: (room) => `“${room}”已端到端加密，而此链接不完整或已过时。请索取新的链接。`,
+  },
+  not_encrypted: {
+    title: "此房间未加密",
+    text: (room) => `您的链接用于端到端加密房间，但名称“${room}”已被未加密的房间占用。请换一个名称。`,
+  },
+  cannot_encrypt: {
+    title: "此浏览器无法加入加密房间",
+    text: () => "请通过 https:// 使用最新版的 Chrome、Edge、Firefox 或 Safari。",
+  },
   flooding: { title: "操作过于频繁", text: () => "请求过多，连接已断开。" },
   idle: { title: "您还在吗？", text: (room) => `由于长时间未活动，您已离开“${room}”。` },
   unavailable: { title: "无法连接服务器", text: () => "服务器可能正在重启，或您的网络已断开。" },

@@ -54,7 +54,8 @@ export const microphone: typeof en.microphone = {
 export const help: typeof en.help = {
   device: { microphone: "麦克风", camera: "摄像头" },
   insecureTitle: (device) => `需要安全连接才能使用${device}`,
-  insecure: (device) => `浏览器只允许通过 https:// 或 localhost 打开的页面使用${device}。请向服务器管理员索取 https 地址。`,
+  insecure: (device) =>
+    `浏览器只允许通过 https:// 或 localhost 打开的页面使用${device}。请向服务器管理员索取 https 地址。`,
   unsupportedTitle: (device) => `此浏览器无法使用${device}`,
   unsupported: "请使用最新版 Chrome、Edge、Firefox 或 Safari。您仍可收听和聊天。",
   deniedTitle: (device) => `${device}权限被禁止`,

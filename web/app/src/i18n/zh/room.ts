@@ -135,7 +135,12 @@ export const video: typeof en.video = {
   paused: "网络较差，视频已暂停",
   small: "视频小窗，可用方向键移动",
   enlarge: (what) => `放大${what}`,
-  moved: { "top-left": "已移到左上角", "top-right": "已移到右上角", "bottom-left": "已移到左下角", "bottom-right": "已移到右下角" },
+  moved: {
+    "top-left": "已移到左上角",
+    "top-right": "已移到右上角",
+    "bottom-left": "已移到左下角",
+    "bottom-right": "已移到右下角",
+  },
   fullscreen: "全屏",
   leaveFullscreen: "退出全屏",
   pictureInPicture: "画中画",

@@ -2,7 +2,16 @@ import type * as en from "../en/sounds";
 
 export const sounds: typeof en.sounds = {
   title: "音效板",
-  names: { applause: "掌声", fanfare: "锵锵！", drum: "咚咚锵", trombone: "哎呀", crickets: "蟋蟀", bell: "铃声", pop: "噗", laser: "激光" },
+  names: {
+    applause: "掌声",
+    fanfare: "锵锵！",
+    drum: "咚咚锵",
+    trombone: "哎呀",
+    crickets: "蟋蟀",
+    bell: "铃声",
+    pop: "噗",
+    laser: "激光",
+  },
   one: "一段音效",
   plays: (name, sound) => `${name}播放了${sound}`,
   volume: "音效板音量",

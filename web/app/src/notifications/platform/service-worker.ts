@@ -1,7 +1,8 @@
 /** Registers the service worker, which shows push notifications and the offline page in `locale`. */
 export function registerServiceWorker(locale: string): void {
   // The dev server does not build it.
-  if (import.meta.env.PROD) void navigator.serviceWorker?.register(`/worker.js?${locale}`, { updateViaCache: "none" }).catch(() => {});
+  if (import.meta.env.PROD)
+    void navigator.serviceWorker?.register(`/worker.js?${locale}`, { updateViaCache: "none" }).catch(() => {});
 }
 
 /** Returns a Web Push subscription for the server's VAPID key. Rejects if push is unavailable. */
@@ -22,5 +23,8 @@ export const supportsPush = () => import.meta.env.PROD && "serviceWorker" in nav
 
 function keyOf({ options }: PushSubscription): string {
   const bytes = new Uint8Array(options.applicationServerKey ?? new ArrayBuffer(0));
-  return btoa(String.fromCharCode(...bytes)).replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/u, "");
+  return btoa(String.fromCharCode(...bytes))
+    .replaceAll("+", "-")
+    .replaceAll("/", "_")
+    .replace(/=+$/u, "");
 }

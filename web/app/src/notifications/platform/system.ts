@@ -35,7 +35,14 @@ export const mayNotify = () => canNotify() && Notification.permission === "grant
 /** Shows a notification in the same shape as the service worker's. Resolves to whether it was shown. */
 export async function notify({ title, body, tag, target, sticky: stays = false }: LocalNotification): Promise<boolean> {
   if (!mayNotify()) return false;
-  const options = { body, tag, icon: "/icons/icon-192.png", badge: "/icons/badge.png", data: target, requireInteraction: stays };
+  const options = {
+    body,
+    tag,
+    icon: "/icons/icon-192.png",
+    badge: "/icons/badge.png",
+    data: target,
+    requireInteraction: stays,
+  };
   const worker = await navigator.serviceWorker?.getRegistration().catch(() => undefined);
   try {
     if (worker?.active) {

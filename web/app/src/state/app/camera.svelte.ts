@@ -10,7 +10,9 @@ export class Camera extends Capture {
    * Whether the page can switch the platform's background blur: the capability lists both values (Media Capture and
    * Streams Extensions, "backgroundBlur").
    */
-  canBlur = $derived((this.track?.getCapabilities?.() as { backgroundBlur?: boolean[] } | undefined)?.backgroundBlur?.length === 2);
+  canBlur = $derived(
+    (this.track?.getCapabilities?.() as { backgroundBlur?: boolean[] } | undefined)?.backgroundBlur?.length === 2,
+  );
   #blur = false;
 
   /** Applies to the current track and to later ones, before they are published. */

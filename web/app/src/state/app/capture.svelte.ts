@@ -122,7 +122,11 @@ export abstract class Capture {
     this.#unwatch();
     this.silenced = false;
     this.#unwatch = track
-      ? onTrackLost(track, (how) => (how === "ended" ? this.lost("none") : void this.#reacquire(track)), (muted) => (this.silenced = muted))
+      ? onTrackLost(
+          track,
+          (how) => (how === "ended" ? this.lost("none") : void this.#reacquire(track)),
+          (muted) => (this.silenced = muted),
+        )
       : () => {};
     if (before !== track) before?.stop();
   }
@@ -149,10 +153,15 @@ export function toCaptureError(error: unknown): CaptureError {
   if (!window.isSecureContext) return "insecure";
   if (!navigator.mediaDevices) return "unsupported";
   switch ((error as { reason?: unknown }).reason) {
-    case "missing": return "none";
-    case "denied": return "denied";
-    case "busy": return "busy";
-    case "insecure": return "insecure";
-    default: return "failed";
+    case "missing":
+      return "none";
+    case "denied":
+      return "denied";
+    case "busy":
+      return "busy";
+    case "insecure":
+      return "insecure";
+    default:
+      return "failed";
   }
 }

@@ -15,7 +15,10 @@ export class Chunk<T> {
 
   /** Resolves to the module, or to undefined if it could not be loaded. */
   async load(): Promise<T | undefined> {
-    await (this.#loading ??= this.#import().then((module) => void (this.module = module), () => void (this.failed = true)));
+    await (this.#loading ??= this.#import().then(
+      (module) => void (this.module = module),
+      () => void (this.failed = true),
+    ));
     return this.module;
   }
 }

@@ -63,7 +63,8 @@ export class Connection {
       client.ownState.on("changed", (state) => (this.userState = state)),
       // Stored private messages arrive as `post` events.
       client.conversations?.on("post", (post, conversation) => {
-        if (conversation?.kind === "direct" && post.kind === "text") this.onwhisper(asWhisper(post, client.user?.id ?? ""));
+        if (conversation?.kind === "direct" && post.kind === "text")
+          this.onwhisper(asWhisper(post, client.user?.id ?? ""));
       }) ?? (() => {}),
     ];
     this.generation++;
@@ -126,5 +127,15 @@ export class Connection {
 }
 
 function asWhisper({ conversation, seq, from, text, time, room, files }: Post, to: string): PrivateMessage {
-  return { id: `${conversation}-${seq}`, from, to, text, time, conversation, seq, ...(room !== undefined && { room }), ...(files && { files }) };
+  return {
+    id: `${conversation}-${seq}`,
+    from,
+    to,
+    text,
+    time,
+    conversation,
+    seq,
+    ...(room !== undefined && { room }),
+    ...(files && { files }),
+  };
 }

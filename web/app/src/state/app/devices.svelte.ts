@@ -1,4 +1,11 @@
-import { canSelectSpeaker, listCameras, listMicrophones, listSpeakers, onDevicesChanged, type AudioDevice } from "@hubbub/client";
+import {
+  canSelectSpeaker,
+  listCameras,
+  listMicrophones,
+  listSpeakers,
+  onDevicesChanged,
+  type AudioDevice,
+} from "@hubbub/client";
 
 /** The reactive list of microphones, speakers and cameras. */
 export class Devices {

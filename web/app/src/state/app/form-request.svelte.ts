@@ -48,11 +48,16 @@ export function errorMessage(error: unknown, words: Messages, meanings: ReasonMe
   switch (reason) {
     case "rate_limited":
       return words.wait(Math.max(1, Math.ceil((retryAfter ?? 1_000) / 1_000)));
-    case "unreachable": case "disconnected": case "timeout": case "unavailable": case "closed":
+    case "unreachable":
+    case "disconnected":
+    case "timeout":
+    case "unavailable":
+    case "closed":
       return words.unreachable;
     case "forbidden":
       return words.notAllowed;
-    case "invalid": case "too_large":
+    case "invalid":
+    case "too_large":
       return message;
     default:
       return words.failed;

@@ -22,17 +22,22 @@ export type GlobalDialog =
   | { readonly kind: "connection" };
 
 /** `open` is the visible dialog. `offer` is set while a guest who left is offered an account, and declines that offer. */
-export const globalDialogs = $state<{ open: GlobalDialog | null; offer: (() => void) | null }>({ open: null, offer: null });
+export const globalDialogs = $state<{ open: GlobalDialog | null; offer: (() => void) | null }>({
+  open: null,
+  offer: null,
+});
 
 export const openAccount = (): void => void (globalDialogs.open = { kind: "account" });
 export const openSignIn = (): void => void (globalDialogs.open = { kind: "sign-in" });
 export const openSignUp = (): void => void (globalDialogs.open = { kind: "sign-in", signUp: true });
 export const openNewRoom = (): void => void (globalDialogs.open = { kind: "new-room" });
 export const openRoomSettings = (room: string): void => void (globalDialogs.open = { kind: "room-settings", room });
-export const openInvite = (room: string, anchor: HTMLElement): void => void (globalDialogs.open = { kind: "invite", room, anchor });
+export const openInvite = (room: string, anchor: HTMLElement): void =>
+  void (globalDialogs.open = { kind: "invite", room, anchor });
 export const openPeople = (): void => void (globalDialogs.open = { kind: "people" });
 export const openAdmin = (): void => void (globalDialogs.open = { kind: "admin" });
-export const openPerson = (person: User, anchor: HTMLElement): void => void (globalDialogs.open = { kind: "person", person, anchor });
+export const openPerson = (person: User, anchor: HTMLElement): void =>
+  void (globalDialogs.open = { kind: "person", person, anchor });
 export const openTimeout = (person: User): void => void (globalDialogs.open = { kind: "timeout", person });
 export const openOrganize = (): void => void (globalDialogs.open = { kind: "organize" });
 export const openConnectionTest = (): void => void (globalDialogs.open = { kind: "connection" });

@@ -58,7 +58,9 @@ export class Microphone extends Capture {
 
   /** Resumes the AudioContext, which may be suspended until a user gesture. */
   resumeMeter(): void {
-    void this.#useMeter()?.resume().catch(() => {});
+    void this.#useMeter()
+      ?.resume()
+      .catch(() => {});
   }
 
   protected override get constraintsKey(): string {
@@ -146,11 +148,16 @@ export class Microphone extends Capture {
     };
     if (settings.gate === "off" && settings.volume === 1) return void (this.#input && bypass());
     if (this.#input) return this.#input.set(settings);
-    const input: InputProcessor = new InputProcessor(source, settings, () => this.#replace(input.track), () => {
-      this.#inputFailed = true;
-      bypass();
-      this.oninputfailed();
-    });
+    const input: InputProcessor = new InputProcessor(
+      source,
+      settings,
+      () => this.#replace(input.track),
+      () => {
+        this.#inputFailed = true;
+        bypass();
+        this.oninputfailed();
+      },
+    );
     this.#input = input;
   }
 

@@ -2,7 +2,19 @@ import { signedIn } from "./signed-in";
 
 /** The result of an OIDC sign-in. */
 export type OidcOutcome =
-  | "done" | "added" | "declined" | "expired" | "away" | "unavailable" | "failed" | "uninvited" | "outsider" | "namesake" | "taken" | "waiting" | "disabled";
+  | "done"
+  | "added"
+  | "declined"
+  | "expired"
+  | "away"
+  | "unavailable"
+  | "failed"
+  | "uninvited"
+  | "outsider"
+  | "namesake"
+  | "taken"
+  | "waiting"
+  | "disabled";
 
 /** The last OIDC result, until it has been shown. */
 export const oidcResult = $state<{ outcome: OidcOutcome | null }>({ outcome: null });

@@ -77,7 +77,9 @@ export class Page {
       if (reason === "disconnected" || reason === "closed") return;
       if (data?.["blocked"]) return this.toasts.show(safety.unreachable);
       if (data?.["timeoutUntil"]) return this.toasts.show(safety.inTimeout);
-      this.toasts.show(reason === "rate_limited" ? room.rateLimited : reason === "forbidden" ? room.notAllowed : room.failed);
+      this.toasts.show(
+        reason === "rate_limited" ? room.rateLimited : reason === "forbidden" ? room.notAllowed : room.failed,
+      );
     }
   }
 }

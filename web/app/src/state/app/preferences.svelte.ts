@@ -94,7 +94,8 @@ export class Preferences {
     const { code, name } = (saved.talkKey ?? {}) as Record<string, unknown>;
     if (typeof code === "string" && typeof name === "string") this.talkKey = { code, name };
     this.sounds = saved.sounds !== false;
-    if (typeof saved.soundboard === "number" && saved.soundboard >= 0 && saved.soundboard <= 1) this.soundboard = saved.soundboard;
+    if (typeof saved.soundboard === "number" && saved.soundboard >= 0 && saved.soundboard <= 1)
+      this.soundboard = saved.soundboard;
     this.captions = saved.captions === true;
     if (typeof saved.captionLanguage === "string") this.captionLanguage = saved.captionLanguage;
     this.chatOpen = saved.chatOpen !== false;
@@ -103,11 +104,14 @@ export class Preferences {
     if (Array.isArray(saved.emoji)) this.emoji = saved.emoji.filter((emoji) => typeof emoji === "string").slice(0, 16);
     for (const kind of processing) this[kind] = saved[kind] !== false;
     // Earlier releases stored only `noiseSuppression`.
-    this.noise = noiseLevels.find((noise) => noise === saved.noise) ?? (saved.noiseSuppression === false ? "off" : "light");
+    this.noise =
+      noiseLevels.find((noise) => noise === saved.noise) ?? (saved.noiseSuppression === false ? "off" : "light");
     this.music = saved.music === true;
     this.gate = oneOf(saved.gate, ["off", "auto", "manual"]);
-    if (typeof saved.threshold === "number" && saved.threshold >= minThreshold && saved.threshold <= maxThreshold) this.threshold = saved.threshold;
-    if (typeof saved.inputVolume === "number" && saved.inputVolume >= 0 && saved.inputVolume <= 2) this.inputVolume = saved.inputVolume;
+    if (typeof saved.threshold === "number" && saved.threshold >= minThreshold && saved.threshold <= maxThreshold)
+      this.threshold = saved.threshold;
+    if (typeof saved.inputVolume === "number" && saved.inputVolume >= 0 && saved.inputVolume <= 2)
+      this.inputVolume = saved.inputVolume;
     this.stereo = saved.stereo === true;
     this.blur = saved.blur === true;
     this.screenMode = oneOf(saved.screenMode, ["text", "motion"]);
@@ -132,11 +136,61 @@ export class Preferences {
 
   /** Call from an effect, which then depends on every preference. */
   save(): void {
-    const { name, locale, theme, microphone, speaker, camera, joinAs, talkMode, talkKey, sounds, soundboard, chatOpen, peopleOpen, reachable, corner, emoji, volumes, noise, echoCancellation, autoGainControl, music } = this;
+    const {
+      name,
+      locale,
+      theme,
+      microphone,
+      speaker,
+      camera,
+      joinAs,
+      talkMode,
+      talkKey,
+      sounds,
+      soundboard,
+      chatOpen,
+      peopleOpen,
+      reachable,
+      corner,
+      emoji,
+      volumes,
+      noise,
+      echoCancellation,
+      autoGainControl,
+      music,
+    } = this;
     const { gate, threshold, inputVolume, stereo, blur, screenMode, collapsed, captions, captionLanguage } = this;
     const text = JSON.stringify({
-      name, locale, theme, microphone, speaker, camera, joinAs, talkMode, talkKey, sounds, soundboard, chatOpen, peopleOpen, reachable, corner, emoji, volumes,
-      noise, echoCancellation, autoGainControl, music, gate, threshold, inputVolume, stereo, blur, screenMode, collapsed, captions, captionLanguage,
+      name,
+      locale,
+      theme,
+      microphone,
+      speaker,
+      camera,
+      joinAs,
+      talkMode,
+      talkKey,
+      sounds,
+      soundboard,
+      chatOpen,
+      peopleOpen,
+      reachable,
+      corner,
+      emoji,
+      volumes,
+      noise,
+      echoCancellation,
+      autoGainControl,
+      music,
+      gate,
+      threshold,
+      inputVolume,
+      stereo,
+      blur,
+      screenMode,
+      collapsed,
+      captions,
+      captionLanguage,
     });
     try {
       localStorage.setItem(key, text);
@@ -156,7 +210,13 @@ function read(): Record<string, unknown> {
 }
 
 function isVolume(entry: unknown): entry is [string, number] {
-  return Array.isArray(entry) && typeof entry[0] === "string" && typeof entry[1] === "number" && entry[1] >= 0 && entry[1] <= 2;
+  return (
+    Array.isArray(entry) &&
+    typeof entry[0] === "string" &&
+    typeof entry[1] === "number" &&
+    entry[1] >= 0 &&
+    entry[1] <= 2
+  );
 }
 
 function oneOf<const T extends string>(value: unknown, choices: readonly [T, ...T[]]): T {

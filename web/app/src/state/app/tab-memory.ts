@@ -67,7 +67,12 @@ export class TabMemory {
   /** Saves the state for the tab's next page. */
   save(storage = tabStorage()): void {
     const stored: Stored = {
-      guest: this.guest, user: this.#user, chats: [...this.#chats], whisper: this.#whisper, whisperHeld: this.whisperHeld, deafened: this.deafened,
+      guest: this.guest,
+      user: this.#user,
+      chats: [...this.#chats],
+      whisper: this.#whisper,
+      whisperHeld: this.whisperHeld,
+      deafened: this.deafened,
       keys: this.keys.entries,
     };
     try {
@@ -80,7 +85,15 @@ export class TabMemory {
   /** Loads and removes the state saved by the previous page. */
   load(storage = tabStorage()): void {
     try {
-      const { guest, user = "", chats = [], whisper, whisperHeld = false, deafened, keys = [] } = (JSON.parse(storage?.getItem(key) ?? "null") ?? {}) as Stored;
+      const {
+        guest,
+        user = "",
+        chats = [],
+        whisper,
+        whisperHeld = false,
+        deafened,
+        keys = [],
+      } = (JSON.parse(storage?.getItem(key) ?? "null") ?? {}) as Stored;
       storage?.removeItem(key);
       this.guest = guest;
       this.#user = user;

@@ -1,16 +1,61 @@
-import type { Accounts, Aside, Asides, Bots, Broadcasts, Client, Files, LastingRooms, Notifications, Room, Sounds } from "@hubbub/client";
+import type {
+  Accounts,
+  Aside,
+  Asides,
+  Bots,
+  Broadcasts,
+  Client,
+  Files,
+  LastingRooms,
+  Notifications,
+  Room,
+  Sounds,
+} from "@hubbub/client";
 
 /** Members that are public only for use within the SDK. */
-type Internal = "close" | "hasLeft" | "banned" | "notification" | "hint" | "rejoin" | "holdBack" | "onhearing" | "volumeOfUser" | "onwhisper" | "whisper" | "whisperKeys";
+type Internal =
+  | "close"
+  | "hasLeft"
+  | "banned"
+  | "notification"
+  | "hint"
+  | "rejoin"
+  | "holdBack"
+  | "onhearing"
+  | "volumeOfUser"
+  | "onwhisper"
+  | "whisper"
+  | "whisperKeys";
 
 /** The subset of the SDK that the app uses and the development fixture fakes. */
 export type VoiceRoom = Pick<Room, Exclude<keyof Room, Internal | "inspect" | "sendAllOut" | "acquireMicrophone">>; // the app does these itself, or not at all
-export type VoiceAside = Pick<Aside, Exclude<keyof Aside, "connect" | "join" | "useKey" | "receive" | "apply" | "close">>;
+export type VoiceAside = Pick<
+  Aside,
+  Exclude<keyof Aside, "connect" | "join" | "useKey" | "receive" | "apply" | "close">
+>;
 export interface VoiceAsides extends Pick<Asides, "listens" | "setDeafened" | "setSpeaker" | "setVolumes"> {
   begin(to: readonly string[]): Promise<VoiceAside>;
   nobody(): VoiceAside;
 }
-export type VoiceClient = Pick<Client, Exclude<keyof Client, "join" | "setToken" | "room" | "asides" | "accounts" | "admin" | "bots" | "broadcasts" | "files" | "lastingRooms" | "notifications" | "phone" | "sounds">> & {
+export type VoiceClient = Pick<
+  Client,
+  Exclude<
+    keyof Client,
+    | "join"
+    | "setToken"
+    | "room"
+    | "asides"
+    | "accounts"
+    | "admin"
+    | "bots"
+    | "broadcasts"
+    | "files"
+    | "lastingRooms"
+    | "notifications"
+    | "phone"
+    | "sounds"
+  >
+> & {
   readonly asides: VoiceAsides;
   readonly accounts: Pick<Accounts, keyof Accounts>;
   /** The fixture has none. */

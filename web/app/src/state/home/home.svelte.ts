@@ -71,7 +71,11 @@ export class Home {
 
   /** The unread count, according to each conversation's notification level. */
   readonly unread = $derived.by(() =>
-    this.conversations.reduce((sum, { unread, mentions, notify }) => sum + (notify === "nothing" ? 0 : notify === "mentions" ? mentions : unread), 0),
+    this.conversations.reduce(
+      (sum, { unread, mentions, notify }) =>
+        sum + (notify === "nothing" ? 0 : notify === "mentions" ? mentions : unread),
+      0,
+    ),
   );
 
   /** Whether the viewed room is the one the user has joined. */
@@ -82,7 +86,8 @@ export class Home {
   /** The conversation being read. */
   get reading(): Conversation | undefined {
     const { view } = this;
-    if (this.callShown) return this.callChat ? this.conversations.find(({ id }) => id === this.callConversation) : undefined;
+    if (this.callShown)
+      return this.callChat ? this.conversations.find(({ id }) => id === this.callConversation) : undefined;
     // The joined room's chat may be closed.
     if (view.kind === "start" || (this.inVoiceRoom && !this.#navigation.session?.chat.shown)) return undefined;
     return view.kind === "room" ? this.ofRoom(view.room) : this.conversations.find(({ id }) => id === view.id);
@@ -92,7 +97,7 @@ export class Home {
     const { view } = this;
     if (view.kind === "room") return this.titleOf(view.room);
     const conversation = view.kind === "conversation" ? this.conversations.find(({ id }) => id === view.id) : undefined;
-    return conversation ? this.nameOf(conversation) : this.#connection.home?.name ?? "";
+    return conversation ? this.nameOf(conversation) : (this.#connection.home?.name ?? "");
   }
 
   /** A room's display title, which may differ from its URL name. */
@@ -104,7 +109,10 @@ export class Home {
   nameOf(conversation: Conversation): string {
     if (conversation.room !== undefined) return this.titleOf(conversation.room);
     const { language } = this.#page;
-    return conversation.name || language.list(othersIn(conversation, this.account?.id ?? "", language.t.home.deletedUser).map(({ name }) => name));
+    return (
+      conversation.name ||
+      language.list(othersIn(conversation, this.account?.id ?? "", language.t.home.deletedUser).map(({ name }) => name))
+    );
   }
 
   /** The conversation of a persistent room. */
@@ -172,7 +180,8 @@ export class Home {
     const path = pathOfView(view);
     lastView.keep(path);
     const fragment = linkFragment({ key: view.kind === "room" ? this.#page.keys.of(view.room) : undefined });
-    if (location.pathname !== path || location.hash !== fragment) history.pushState(null, "", path + location.search + fragment);
+    if (location.pathname !== path || location.hash !== fragment)
+      history.pushState(null, "", path + location.search + fragment);
   }
 
   /** Shows a call that has begun, and finds its conversation. `person` is undefined when it has ended. */
@@ -249,7 +258,9 @@ export class Home {
       await this.#connection.prepare();
       const { client } = this.#connection;
       // After a reload, the client may already be resuming a call or room.
-      await (client && client.state !== "closed" ? client : this.#connection.open(this.#page.name || "Hubbub")).connect();
+      await (
+        client && client.state !== "closed" ? client : this.#connection.open(this.#page.name || "Hubbub")
+      ).connect();
       this.unreachable = false;
       return true;
     } catch {
@@ -278,7 +289,13 @@ export class Home {
     const title = place ? this.#page.language.t.notifications.shown.in(post.from.name, place) : post.from.name;
     const body = plain(post.text) || describeFiles(post.files ?? [], this.#page.language.t.files);
     const told = document.hidden
-      ? mayNotify() && (await notify({ title, body, tag: `conversation-${conversation.id}`, target: { conversation: conversation.id } }))
+      ? mayNotify() &&
+        (await notify({
+          title,
+          body,
+          tag: `conversation-${conversation.id}`,
+          target: { conversation: conversation.id },
+        }))
       : true;
     if (told) this.#connection.client?.notifications.told(conversation.id, post.seq);
   }

@@ -1,7 +1,12 @@
 import type { QuietHours } from "@hubbub/client";
 import { untrack } from "svelte";
 import { canNotify, clearNotification, onNotificationOpened, type Target } from "../../notifications/platform/system";
-import { supportsPush, registerServiceWorker, subscribe, unsubscribe } from "../../notifications/platform/service-worker";
+import {
+  supportsPush,
+  registerServiceWorker,
+  subscribe,
+  unsubscribe,
+} from "../../notifications/platform/service-worker";
 import type { Calls } from "../room/calls.svelte";
 import type { Connection } from "../app/connection.svelte";
 import type { Home } from "./home.svelte";
@@ -46,7 +51,11 @@ export class Notifications {
 
   /** Whether to offer notifications: the user has direct messages and was never asked. */
   get shouldOffer(): boolean {
-    return this.mode === "off" && this.answer === "" && this.#home.conversations.some(({ kind, last }) => kind !== "room" && last > 0);
+    return (
+      this.mode === "off" &&
+      this.answer === "" &&
+      this.#home.conversations.some(({ kind, last }) => kind !== "room" && last > 0)
+    );
   }
 
   /** Requests permission. Must be called from a user gesture. */
@@ -68,7 +77,9 @@ export class Notifications {
   async turnOff(): Promise<void> {
     this.#saveAnswer("no");
     this.pushSubscribed = false;
-    await this.#page.attempt(Promise.all([this.#connection.client?.notifications.unsubscribe(), unsubscribe().catch(() => {})]));
+    await this.#page.attempt(
+      Promise.all([this.#connection.client?.notifications.unsubscribe(), unsubscribe().catch(() => {})]),
+    );
   }
 
   decline(): void {
@@ -86,7 +97,8 @@ export class Notifications {
     $effect(() => {
       registerServiceWorker(language.locale);
       const link = document.querySelector<HTMLLinkElement>('link[rel="manifest"]');
-      if (link) link.href = language.locale === "en" ? "/manifest.webmanifest" : `/manifest.${language.locale}.webmanifest`;
+      if (link)
+        link.href = language.locale === "en" ? "/manifest.webmanifest" : `/manifest.${language.locale}.webmanifest`;
     });
     // Subscribe immediately: the service worker's message may be queued already.
     const stop = onNotificationOpened((target) => this.#open(target));
@@ -113,7 +125,8 @@ export class Notifications {
       (settings) => {
         quiet.hours = settings.quiet ?? null;
         // Browsers rotate push subscriptions.
-        if (this.permission === "granted" && this.answer !== "no") void this.#subscribeToPush(client, settings.key).catch(() => {});
+        if (this.permission === "granted" && this.answer !== "no")
+          void this.#subscribeToPush(client, settings.key).catch(() => {});
       },
       () => {},
     );

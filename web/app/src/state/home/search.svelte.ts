@@ -79,7 +79,10 @@ export class Search {
     const generation = this.#generation;
     try {
       const options = {
-        limit: 30, ...(older && this.#next !== undefined && { before: this.#next }), ...(this.from && { from: this.from }), ...(this.within && { conversation: this.within }),
+        limit: 30,
+        ...(older && this.#next !== undefined && { before: this.#next }),
+        ...(this.from && { from: this.from }),
+        ...(this.within && { conversation: this.within }),
       };
       const found = await this.#connection.client?.conversations.search(this.text.trim(), options);
       if (generation !== this.#generation || !found) return;

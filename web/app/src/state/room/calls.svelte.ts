@@ -8,9 +8,16 @@ import { suspendedCall } from "../app/suspended";
 
 /** How a call ended. */
 export type OutcomeKind =
-  | "declined" | "busy" | "dnd" | "offline" | "unanswered" // outgoing
-  | "missed" | "elsewhere" // incoming
-  | "ended" | "forbidden" | "failed";
+  | "declined"
+  | "busy"
+  | "dnd"
+  | "offline"
+  | "unanswered" // outgoing
+  | "missed"
+  | "elsewhere" // incoming
+  | "ended"
+  | "forbidden"
+  | "failed";
 
 export interface Outcome {
   kind: OutcomeKind;
@@ -170,7 +177,8 @@ export class Calls {
     const own = call.from.id === this.#connection.client?.user?.id;
     if (call.state === "ringing") {
       if (!own) this.#onRinging(call);
-      else if (this.outgoing?.person.id === call.to.id && !this.outgoing.call) this.outgoing = { ...this.outgoing, call };
+      else if (this.outgoing?.person.id === call.to.id && !this.outgoing.call)
+        this.outgoing = { ...this.outgoing, call };
       return;
     }
     if (own) this.#onOutgoingChanged(call);
@@ -187,7 +195,17 @@ export class Calls {
     const resume = this.#connection.client?.suspend();
     if (resume === undefined) return;
     const { id, person, media, since, back } = current;
-    suspendedCall.save({ call: id, with: { person, media }, resume, name: this.#page.name, since, at: Date.now(), back, muted, camera });
+    suspendedCall.save({
+      call: id,
+      with: { person, media },
+      resume,
+      name: this.#page.name,
+      since,
+      at: Date.now(),
+      back,
+      muted,
+      camera,
+    });
   }
 
   /** Resumes the call after a reload. */
@@ -234,7 +252,11 @@ export class Calls {
         this.#restoreOutcome();
         break;
       default:
-        this.#end(call.state === "declined" ? "declined" : call.state === "missed" ? "unanswered" : "ended", call.to, call.media);
+        this.#end(
+          call.state === "declined" ? "declined" : call.state === "missed" ? "unanswered" : "ended",
+          call.to,
+          call.media,
+        );
     }
   }
 
@@ -251,7 +273,8 @@ export class Calls {
     this.incoming = [...this.incoming, call];
     this.#dropCrossed(call.from);
     const { t } = this.#page.language;
-    if (this.#page.quiet.shouldRing(call.from.id)) this.#notification.show(t.call.isCalling(call.from.name), t.call[call.media], call.id);
+    if (this.#page.quiet.shouldRing(call.from.id))
+      this.#notification.show(t.call.isCalling(call.from.name), t.call[call.media], call.id);
     else this.#silent.add(call.id);
     this.#updateRingtone();
   }
@@ -276,7 +299,12 @@ export class Calls {
 
   /** Joins the call's room. A room that the user is in is left. */
   async #enter(call: Call, person: User, entry: JoinState): Promise<void> {
-    const { since = Date.now(), back = this.#navigation.room || this.#returnRoom, muted = false, camera = false } = entry;
+    const {
+      since = Date.now(),
+      back = this.#navigation.room || this.#returnRoom,
+      muted = false,
+      camera = false,
+    } = entry;
     const current = { id: call.id, person, media: call.media, since, back };
     this.#ring.stop();
     if (this.#navigation.session?.video.screen) this.#page.toasts.show(this.#page.language.t.moves.screenStopped);
@@ -286,7 +314,10 @@ export class Calls {
     const Session = await this.#navigation.loadSession();
     if (this.current !== current) return; // hung up meanwhile
     if (!Session) throw new Error("the code for calls could not be loaded");
-    const { microphone: { track }, preferences } = this.#page;
+    const {
+      microphone: { track },
+      preferences,
+    } = this.#page;
     const silent = muted || !track || preferences.talkMode !== "open";
     const options = { muted: silent, slots: 2, video: callVideoSlots, ...(track && { microphone: track }) };
     const room = await this.#connection.client!.join(call.room, options);
@@ -338,7 +369,10 @@ export class Calls {
   #scheduleDismiss(): void {
     clearTimeout(this.#dismissTimer);
     if (!this.outcome || this.#reading) return;
-    this.#dismissTimer = setTimeout(() => this.dismiss(), this.outcome.back ? outcomeWithReturnDurationMs : outcomeDurationMs);
+    this.#dismissTimer = setTimeout(
+      () => this.dismiss(),
+      this.outcome.back ? outcomeWithReturnDurationMs : outcomeDurationMs,
+    );
   }
 
   #hangUp(id: string): void {

@@ -1,4 +1,10 @@
-import { canCaptionOnDevice, type Caption, type Captions, type CaptionStatus, type DeviceCaptionState } from "@hubbub/client";
+import {
+  canCaptionOnDevice,
+  type Caption,
+  type Captions,
+  type CaptionStatus,
+  type DeviceCaptionState,
+} from "@hubbub/client";
 import type { Page } from "../app/page.svelte";
 
 /** A reactive view of a room's live captions. The user's choices are preferences, so they carry over to other rooms. */
@@ -17,7 +23,10 @@ export class RoomCaptions {
   constructor(page: Page, captions: Captions) {
     this.#page = page;
     this.#captions = captions;
-    this.#stops = [captions.on("change", () => this.#read()), captions.on("caption", () => (this.lines = captions.lines))];
+    this.#stops = [
+      captions.on("change", () => this.#read()),
+      captions.on("caption", () => (this.lines = captions.lines)),
+    ];
     const { captions: wanted, captionLanguage } = page.preferences;
     // A resumed participant may still have the choice of the previous page.
     if (wanted) void page.attempt(captions.setEnabled(true));
@@ -57,6 +66,12 @@ export class RoomCaptions {
   }
 
   #read(): void {
-    ({ enabled: this.enabled, status: this.status, lines: this.lines, problem: this.problem, device: this.device } = this.#captions);
+    ({
+      enabled: this.enabled,
+      status: this.status,
+      lines: this.lines,
+      problem: this.problem,
+      device: this.device,
+    } = this.#captions);
   }
 }

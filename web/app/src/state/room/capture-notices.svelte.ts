@@ -44,24 +44,36 @@ export class CaptureNotices {
 
   /** Announces recording changes regardless of the sound preferences. */
   #onRecordingChanged(recording: RunningRecording | undefined, onJoin = false): void {
-    const { language: { t }, toasts } = this.#page;
+    const {
+      language: { t },
+      toasts,
+    } = this.#page;
     this.recording = recording;
     this.recordingInterrupted = !recording && this.#room.createdAt !== this.#recordedRoom;
     if (!recording) {
       const rooms = this.#client.roomList?.rooms;
       const discarded = rooms?.has(this.#room.name) && !rooms.get(this.#room.name)?.lasting?.keep;
-      return toasts.show(this.recordingInterrupted ? t.recording.end.lost : discarded ? t.recording.discarded : t.recording.over);
+      return toasts.show(
+        this.recordingInterrupted ? t.recording.end.lost : discarded ? t.recording.discarded : t.recording.over,
+      );
     }
     this.#recordedRoom = this.#room.createdAt;
     const { id, name } = recording.by;
     this.#chimes.recording();
-    const notice = onJoin ? t.recording.runs(name) : id === this.#room.self.user ? t.recording.ownBegins : t.recording.begins(name);
+    const notice = onJoin
+      ? t.recording.runs(name)
+      : id === this.#room.self.user
+        ? t.recording.ownBegins
+        : t.recording.begins(name);
     toasts.show(recording.transcript ? `${notice} ${t.captions.transcript.notice}` : notice);
   }
 
   /** Announces that the server begins to transcribe. The header shows it until it ends. */
   #onCaptionsChanged(onJoin = false): void {
-    const { language: { t }, toasts } = this.#page;
+    const {
+      language: { t },
+      toasts,
+    } = this.#page;
     const { status, enabled } = this.#room.captions;
     const transcribing = status?.transcribing === true;
     if (transcribing === this.#captioning) return;
@@ -73,7 +85,10 @@ export class CaptureNotices {
 
   /** Announces the start and the end of a broadcast, but not each listener. */
   #onBroadcastChanged(status: BroadcastStatus | undefined): void {
-    const { language: { t }, toasts } = this.#page;
+    const {
+      language: { t },
+      toasts,
+    } = this.#page;
     if (status && !this.broadcast) {
       this.#chimes.recording();
       toasts.show(t.broadcast.begins);

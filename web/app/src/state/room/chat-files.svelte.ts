@@ -68,11 +68,17 @@ export class ChatFiles {
 
   /** The images of all loaded messages, in order. */
   images(): MessageImage[] {
-    return this.#entries().flatMap((entry) => (entry.deleted || entry.uploads ? [] : (entry.files ?? []).filter(isInlineImage).map((file) => ({ file, entry }))));
+    return this.#entries().flatMap((entry) =>
+      entry.deleted || entry.uploads ? [] : (entry.files ?? []).filter(isInlineImage).map((file) => ({ file, entry })),
+    );
   }
 
   audioOf(file: PostFile, upload?: Upload): AudioItem {
-    return { key: file.id, url: this.url(file, undefined, upload), ...(file.duration !== undefined && { duration: file.duration }) };
+    return {
+      key: file.id,
+      url: this.url(file, undefined, upload),
+      ...(file.duration !== undefined && { duration: file.duration }),
+    };
   }
 
   close(): void {
@@ -84,7 +90,10 @@ export class ChatFiles {
   /** A guest's file authorization expires with each connection. */
   #follow(): void {
     const allow = async () => {
-      await this.#client.files.allow().then(() => (this.#allowed = true), () => {});
+      await this.#client.files.allow().then(
+        () => (this.#allowed = true),
+        () => {},
+      );
     };
     this.#stop = this.#client.on("state", (state) => state === "connected" && void allow());
     void allow();
@@ -92,7 +101,9 @@ export class ChatFiles {
 
   /** Voice messages play consecutively. */
   #after(ended: AudioItem): AudioItem | undefined {
-    const voices = this.#entries().flatMap(({ deleted, files = [] }) => (deleted ? [] : files.filter(({ kind }) => kind === "voice")));
+    const voices = this.#entries().flatMap(({ deleted, files = [] }) =>
+      deleted ? [] : files.filter(({ kind }) => kind === "voice"),
+    );
     const at = voices.findIndex(({ id }) => id === ended.key);
     const next = at < 0 ? undefined : voices[at + 1];
     return next && this.audioOf(next);

@@ -1,4 +1,12 @@
-import { ConversationTimeline, type BotCommand, type Conversation, type Timeline, type TimelinePost, type Upload, type User } from "@hubbub/client";
+import {
+  ConversationTimeline,
+  type BotCommand,
+  type Conversation,
+  type Timeline,
+  type TimelinePost,
+  type Upload,
+  type User,
+} from "@hubbub/client";
 import { SvelteMap } from "svelte/reactivity";
 import { Translations } from "./translations.svelte";
 import type { Named } from "../../text/markdown";
@@ -100,7 +108,9 @@ export class Chat {
   constructor(client: VoiceClient, options: ChatOptions) {
     this.client = client;
     this.options = options;
-    this.translations = new Translations(options.encrypted ? { home: undefined, translate: (text, to) => client.translate(text, to) } : client);
+    this.translations = new Translations(
+      options.encrypted ? { home: undefined, translate: (text, to) => client.translate(text, to) } : client,
+    );
     this.files = new ChatFiles(client, options.trays.own, () => this.entries);
   }
 
@@ -116,7 +126,9 @@ export class Chat {
 
   /** Pending attachments; null if the server does not accept uploads. */
   get tray(): Tray | null {
-    return this.kept && this.client.files.most !== undefined ? this.options.trays.of(this.kept.id, this.self, this.client.files) : null;
+    return this.kept && this.client.files.most !== undefined
+      ? this.options.trays.of(this.kept.id, this.self, this.client.files)
+      : null;
   }
 
   get fileApi(): VoiceClient["files"] {
@@ -192,7 +204,8 @@ export class Chat {
       else await stored.newest();
     });
     if (this.kept !== stored || this.#closed) return;
-    this.#firstUnread = unread > 0 ? this.entries.find((entry) => !entry.own && (entry.seq ?? 0) > read)?.key : undefined;
+    this.#firstUnread =
+      unread > 0 ? this.entries.find((entry) => !entry.own && (entry.seq ?? 0) > read)?.key : undefined;
     this.#count();
     this.loaded = true;
     if (seq !== undefined) this.scrollTarget = { seq };
@@ -389,8 +402,15 @@ export class Chat {
     if (known) return known;
     const { key, kind, from, text, time, status, conversation: _, change: _change, pending: _pending, ...rest } = post;
     const entry: Entry = {
-      ...rest, key, kind: kind === "call" ? "call" : "message", user: from.id, name: from.name, own: from.id === this.client.user?.id,
-      text, time, delivery: status,
+      ...rest,
+      key,
+      kind: kind === "call" ? "call" : "message",
+      user: from.id,
+      name: from.name,
+      own: from.id === this.client.user?.id,
+      text,
+      time,
+      delivery: status,
     };
     this.#known.set(post, entry);
     return entry;

@@ -2,7 +2,10 @@ import type { EncryptionStatus } from "@hubbub/client";
 import type { Page } from "../app/page.svelte";
 
 /** Returns a listener that tells the user when a call is not encrypted and when it has a new code. */
-export function reportCallEncryption({ language, toasts }: Page, announce: (sentence: string) => void): (status: EncryptionStatus) => void {
+export function reportCallEncryption(
+  { language, toasts }: Page,
+  announce: (sentence: string) => void,
+): (status: EncryptionStatus) => void {
   let lastCode: string | undefined;
   return ({ state, code }) => {
     const t = language.t.encryption;

@@ -15,7 +15,11 @@ export function monitorIdle(
   return new IdleMonitor({
     settings: () => (applies && client.roomSettings?.room === room.name ? client.roomSettings : undefined),
     // Listening needs no input.
-    isActive: () => roster.listener || roster.isSpeaking(roster.self) || video.camera !== null || roster.people.some(({ screen }) => screen),
+    isActive: () =>
+      roster.listener ||
+      roster.isSpeaking(roster.self) ||
+      video.camera !== null ||
+      roster.people.some(({ screen }) => screen),
     onWarning: (to) => {
       const { title, text } = page.language.t.idle;
       const body = text(to && page.titles.of(to));

@@ -28,7 +28,8 @@ export class IdleMonitor {
   constructor(options: IdleOptions) {
     this.#options = options;
     this.#timer = setInterval(() => this.#check(), checkIntervalMs);
-    for (const type of activityEvents) window.addEventListener(type, this.#onActivity, { capture: true, passive: true });
+    for (const type of activityEvents)
+      window.addEventListener(type, this.#onActivity, { capture: true, passive: true });
   }
 
   /** Records activity. */

@@ -27,7 +27,8 @@ export class LargeRoomLayout {
 
   /** Puts a participant who speaks, or was just allowed to, on the stage. */
   promote(id: string): void {
-    if (this.recentSpeakers[0] !== id) this.recentSpeakers = [id, ...this.recentSpeakers.filter((other) => other !== id)].slice(0, stageSize);
+    if (this.recentSpeakers[0] !== id)
+      this.recentSpeakers = [id, ...this.recentSpeakers.filter((other) => other !== id)].slice(0, stageSize);
     if (this.active && !this.#seats.includes(id)) this.#seat();
   }
 
@@ -40,7 +41,10 @@ export class LargeRoomLayout {
       if (ids.has(person.id)) seated.set(person.id, person);
       else audience.push(person);
     }
-    this.stage = reuseIfEqual(this.#seats.map((id) => seated.get(id)!), this.stage);
+    this.stage = reuseIfEqual(
+      this.#seats.map((id) => seated.get(id)!),
+      this.stage,
+    );
     this.audience = reuseIfEqual(audience, this.audience);
   }
 }

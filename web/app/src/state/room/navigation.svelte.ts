@@ -8,8 +8,18 @@ export type KeyProblem = "key_required" | "wrong_key" | "not_encrypted" | "canno
 /** Why the user is no longer in a room. */
 export type EndReason =
   | KeyProblem
-  | "left" | "removed" | "banned" | "replaced" | "room_full" | "locked" | "forbidden" | "unauthorized" | "flooding"
-  | "idle" | "unavailable" | "error";
+  | "left"
+  | "removed"
+  | "banned"
+  | "replaced"
+  | "room_full"
+  | "locked"
+  | "forbidden"
+  | "unauthorized"
+  | "flooding"
+  | "idle"
+  | "unavailable"
+  | "error";
 
 export interface CurrentCall {
   id: string;

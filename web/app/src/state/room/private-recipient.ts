@@ -9,7 +9,12 @@ const checkIntervalMs = 10_000;
  * so it cannot reach the whole room by accident. `gone` receives their name and whether there was a draft. Returns a
  * stop function.
  */
-export function watchPrivateRecipient(chat: RoomChat, room: VoiceRoom, client: VoiceClient, gone: (name: string, typed: boolean) => void): () => void {
+export function watchPrivateRecipient(
+  chat: RoomChat,
+  room: VoiceRoom,
+  client: VoiceClient,
+  gone: (name: string, typed: boolean) => void,
+): () => void {
   let missing: RoomChat["target"] = null;
   const isHere = (user: string) => [...room.participants.values()].some((person) => person.user === user);
   const check = async () => {

@@ -31,7 +31,8 @@ export class RaisedHand {
     this.#room = room;
     this.#lowered = lowered;
     this.#wanted = room.self.hand;
-    for (const { id } of room.participants.values()) if (id !== room.self.id && room.isSpeaking(id)) this.#others.add(id);
+    for (const { id } of room.participants.values())
+      if (id !== room.self.id && room.isSpeaking(id)) this.#others.add(id);
     this.#stops = [
       room.on("speaking", (id, speaking) => {
         if (id !== room.self.id) this.#others[speaking ? "add" : "delete"](id);
@@ -67,7 +68,8 @@ export class RaisedHand {
   /** Measures how long the user speaks while a hand is up and nobody else speaks. */
   #trackSpeech(): void {
     const { self } = this.#room;
-    const speaks = self.hand && !self.muted && self.role !== "listener" && this.#others.size === 0 && this.#room.isSpeaking(self.id);
+    const speaks =
+      self.hand && !self.muted && self.role !== "listener" && this.#others.size === 0 && this.#room.isSpeaking(self.id);
     if (speaks === (this.#since !== undefined)) return;
     const now = Date.now();
     clearTimeout(this.#timer);
@@ -79,10 +81,13 @@ export class RaisedHand {
     }
     if (now - this.#until > resetAfterSilenceMs) this.#spoken = 0;
     this.#since = now;
-    this.#timer = setTimeout(() => {
-      this.#lower();
-      this.#lowered("spoken");
-    }, Math.max(0, autoLowerAfterMs - this.#spoken));
+    this.#timer = setTimeout(
+      () => {
+        this.#lower();
+        this.#lowered("spoken");
+      },
+      Math.max(0, autoLowerAfterMs - this.#spoken),
+    );
   }
 
   #resetSpeech(): void {

@@ -69,9 +69,13 @@ export class RoomChat extends Chat {
 
   /** Returns the state that the next page cannot get from the server. */
   snapshot(): ChatState {
-    const unsent = this.entries.filter(({ kind, delivery }) => kind === "message" && (delivery === "failed" || delivery === "sending"));
+    const unsent = this.entries.filter(
+      ({ kind, delivery }) => kind === "message" && (delivery === "failed" || delivery === "sending"),
+    );
     // Uploads in progress do not survive the page.
-    const texts = [...this.#extraEntries.filter(({ kind }) => kind === "whisper"), ...unsent].filter(({ text, uploads }) => text !== "" || !uploads);
+    const texts = [...this.#extraEntries.filter(({ kind }) => kind === "whisper"), ...unsent].filter(
+      ({ text, uploads }) => text !== "" || !uploads,
+    );
     const entries = texts.slice(-maxHandedOver).map(({ files, uploads, ...entry }) => ({
       ...entry,
       ...(files && !uploads && { files }),
@@ -84,7 +88,10 @@ export class RoomChat extends Chat {
 
   restore({ entries, draft, target }: ChatState): void {
     // The server redelivers unacknowledged private messages.
-    this.#extraEntries = [...entries.filter(({ key }) => !this.#extraEntries.some((other) => other.key === key)), ...this.#extraEntries];
+    this.#extraEntries = [
+      ...entries.filter(({ key }) => !this.#extraEntries.some((other) => other.key === key)),
+      ...this.#extraEntries,
+    ];
     this.draft = draft;
     this.target = target;
   }
@@ -94,7 +101,15 @@ export class RoomChat extends Chat {
     if (this.#extraEntries.some(({ key }) => key === whisper.id)) return;
     const { id: user, name } = whisper.from;
     const entry: Entry = {
-      key: whisper.id, kind: "whisper", user, name, own: false, peer: { user, name }, text: whisper.text, time: whisper.time, delivery: "delivered",
+      key: whisper.id,
+      kind: "whisper",
+      user,
+      name,
+      own: false,
+      peer: { user, name },
+      text: whisper.text,
+      time: whisper.time,
+      delivery: "delivered",
       ...(whisper.files && { files: whisper.files }),
     };
     this.#extraEntries = [...this.#extraEntries, entry];
@@ -110,7 +125,9 @@ export class RoomChat extends Chat {
 
   /** Private messages also appear as direct messages, where another device may read them. */
   #readElsewhere(): void {
-    const unseen = this.#unseen.filter(({ conversation, seq }) => (this.client.conversations.get(conversation)?.read ?? 0) < seq);
+    const unseen = this.#unseen.filter(
+      ({ conversation, seq }) => (this.client.conversations.get(conversation)?.read ?? 0) < seq,
+    );
     this.unreadOthers -= Math.min(this.unreadOthers, this.#unseen.length - unseen.length);
     this.#unseen = unseen;
   }
@@ -122,7 +139,15 @@ export class RoomChat extends Chat {
     // The local clock may be wrong, so sort it last until the server assigns a time.
     const time = Math.max(Date.now(), this.entries.at(-1)?.time ?? 0);
     const entry: Entry = {
-      key: `own-${this.#keys++}`, kind: "whisper", user, name, own: true, peer: { user: to.user, name: to.name }, text, time, delivery: "sending",
+      key: `own-${this.#keys++}`,
+      kind: "whisper",
+      user,
+      name,
+      own: true,
+      peer: { user: to.user, name: to.name },
+      text,
+      time,
+      delivery: "sending",
       ...(files.length > 0 && { uploads: files, files: files.map(({ file }) => file) }),
     };
     this.#extraEntries = [...this.#extraEntries, entry];
@@ -182,9 +207,14 @@ export class RoomChat extends Chat {
     try {
       const { uploads = [], ...said } = entry;
       const { status, time } = await this.client.whisper(entry.peer!.user, entry.text, uploads);
-      this.#change(said, { delivery: status, time, ...(uploads.length > 0 && { files: uploads.map(({ file }) => file) }) });
+      this.#change(said, {
+        delivery: status,
+        time,
+        ...(uploads.length > 0 && { files: uploads.map(({ file }) => file) }),
+      });
       // The server announces the new direct conversation only to the user's other devices.
-      if (this.client.home?.account && this.#room.key === undefined) await this.client.conversations.open({ user: entry.peer!.user }).catch(() => {});
+      if (this.client.home?.account && this.#room.key === undefined)
+        await this.client.conversations.open({ user: entry.peer!.user }).catch(() => {});
     } catch {
       this.#change(entry, { delivery: "failed" });
     }

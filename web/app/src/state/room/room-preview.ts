@@ -10,7 +10,10 @@ export async function previewRoom(page: Page, room: string): Promise<Door | unde
   let timer: ReturnType<typeof setTimeout> | undefined;
   try {
     const request = lookInside(room, page.claims ? takeToken() : page.memory.guest);
-    return await Promise.race([request, new Promise<undefined>((resolve) => (timer = setTimeout(() => resolve(undefined), timeout)))]);
+    return await Promise.race([
+      request,
+      new Promise<undefined>((resolve) => (timer = setTimeout(() => resolve(undefined), timeout))),
+    ]);
   } catch {
     return undefined;
   } finally {

@@ -60,7 +60,12 @@ export class Rooms {
 
   /** Joins the room called `name`. `noticeShown`: the user has seen that it is being recorded; `broadcastShown` likewise. */
   async join(noticeShown = false, broadcastShown = false): Promise<void> {
-    const { language: { t }, name, claims: pass, preferences } = this.#page;
+    const {
+      language: { t },
+      name,
+      claims: pass,
+      preferences,
+    } = this.#page;
     const room = toRoomName(this.name);
     if (this.joining) return;
     this.error = "";
@@ -85,7 +90,9 @@ export class Rooms {
     this.moved = sharing ? { ...moved, screenStopped: true } : moved;
     // The banner reports it instead, and stays until a presenter returns from another window.
     this.#page.toasts.withdraw(this.#page.language.t.moves.screenStopped);
-    this.#navigation.session?.announcer.announce(this.#page.language.t.moves.brought(moved.by, this.#page.titles.of(moved.from)));
+    this.#navigation.session?.announcer.announce(
+      this.#page.language.t.moves.brought(moved.by, this.#page.titles.of(moved.from)),
+    );
   }
 
   /** Moves an idle user to the idle room, or else out of voice. */
@@ -185,7 +192,12 @@ export class Rooms {
     const room = roomFromPath(location.pathname);
     this.invited = room !== "";
     if (room) this.name = room;
-    if (place.kind === "room" && place.session.roomInfo.name === room && place.session.roomInfo.key === this.#page.keys.of(room)) return;
+    if (
+      place.kind === "room" &&
+      place.session.roomInfo.name === room &&
+      place.session.roomInfo.key === this.#page.keys.of(room)
+    )
+      return;
     this.#navigation.go({ kind: "lobby" });
     if (place.kind === "room") void this.#connection.finish(place.session.leave());
   }
@@ -195,18 +207,24 @@ export class Rooms {
     const { place } = this.#navigation;
     const preJoin = await previewRoom(this.#page, room);
     if (this.#navigation.place !== place) return "declined";
-    if (!preJoin?.recorded && (broadcastShown || !preJoin?.broadcast)) return broadcastShown ? "broadcast only" : "not asked";
+    if (!preJoin?.recorded && (broadcastShown || !preJoin?.broadcast))
+      return broadcastShown ? "broadcast only" : "not asked";
     const { confirm, broadcast } = this.#page.language.t;
     const words = preJoin.recorded ? confirm.joinRecorded : broadcast.join;
     const text = preJoin.recorded && preJoin.broadcast ? `${words.text} ${broadcast.notice}` : words.text;
-    if (!(await this.#page.confirmation.ask({ ...words, text, title: words.title(preJoin.title ?? room) }))) return "declined";
+    if (!(await this.#page.confirmation.ask({ ...words, text, title: words.title(preJoin.title ?? room) })))
+      return "declined";
     return preJoin.recorded ? "given" : "broadcast only";
   }
 
   /** Mutes a user who joined a recorded room, or one with outside listeners, without a notice: the lookup failed, or that had just begun. */
   #muteIfUninformed(consent: Consent): void {
     const { session } = this.#navigation;
-    if ((session?.capture.recording && consent !== "given") || (session?.capture.broadcast?.listeners && consent === "not asked")) session.voice.silence();
+    if (
+      (session?.capture.recording && consent !== "given") ||
+      (session?.capture.broadcast?.listeners && consent === "not asked")
+    )
+      session.voice.silence();
   }
 
   /** Joins in the preferred microphone state: unmuted, muted or listen-only. */
@@ -237,7 +255,10 @@ export class Rooms {
     this.name = room;
     const talks = suspended.talks && !suspended.deafened;
     // Connect first, since the grace period is short. Joining reports any failure.
-    const connected = this.#connection.prepare().then(() => this.#connection.open(name, resume).connect()).catch(() => {});
+    const connected = this.#connection
+      .prepare()
+      .then(() => this.#connection.open(name, resume).connect())
+      .catch(() => {});
     // If the browser would prompt for permission, join first.
     const asks = suspended.microphone && !(await microphone.allowed());
     if (suspended.microphone && !asks) await microphone.open();
@@ -252,7 +273,11 @@ export class Rooms {
   async #switchRoom(room: string): Promise<boolean> {
     const { place } = this.#navigation;
     if (place.kind !== "room" || this.joining) return false;
-    const { roomInfo: { name: before }, voice: { talks, deafened }, video } = place.session;
+    const {
+      roomInfo: { name: before },
+      voice: { talks, deafened },
+      video,
+    } = place.session;
     const camera = video.camera !== null;
     const { language, name, titles, toasts } = this.#page;
     let refused = false;
@@ -269,7 +294,12 @@ export class Rooms {
     }
   }
 
-  async #enter(userName: string, name: string, talks: boolean, refused = (error: unknown) => this.#onJoinFailed(error, name)): Promise<Session | undefined> {
+  async #enter(
+    userName: string,
+    name: string,
+    talks: boolean,
+    refused = (error: unknown) => this.#onJoinFailed(error, name),
+  ): Promise<Session | undefined> {
     const { place, session: before } = this.#navigation;
     if (before?.video.screen) this.#page.toasts.show(this.#page.language.t.moves.screenStopped);
     before?.close();
@@ -280,12 +310,21 @@ export class Rooms {
       const client = this.#connection.open(userName);
       const { track } = this.#page.microphone;
       const key = this.#page.keys.of(name);
-      if (key !== undefined && !isRoomKey(key)) throw new HubbubError(403, "forbidden", "the link's key is damaged", { encryption: "wrong_key" });
-      const room = await client.join(name, { muted: !track || !talks, ...(track && { microphone: track }), ...(key !== undefined && { key }) });
+      if (key !== undefined && !isRoomKey(key))
+        throw new HubbubError(403, "forbidden", "the link's key is damaged", { encryption: "wrong_key" });
+      const room = await client.join(name, {
+        muted: !track || !talks,
+        ...(track && { microphone: track }),
+        ...(key !== undefined && { key }),
+      });
       // The user went elsewhere meanwhile, or accepted a call.
       if (this.#navigation.place !== place) return void room.leave();
       const ended = (reason: string) => this.#end(endReason(reason), name);
-      const session = new Session(this.#page, this.#connection, room, { inCall: false, ended, onIdle: (to) => void this.removeIdle(to) });
+      const session = new Session(this.#page, this.#connection, room, {
+        inCall: false,
+        ended,
+        onIdle: (to) => void this.removeIdle(to),
+      });
       if (key === undefined) for (const whisper of this.#whispers.splice(0)) session.chat.receive(whisper);
       this.moved = null;
       this.#navigation.go({ kind: "room", session });
@@ -302,7 +341,11 @@ export class Rooms {
   #onJoinFailed(error: unknown, room: string): void {
     if (!(error instanceof HubbubError)) this.#end("error", room);
     else if (error.reason === "invalid") this.#showError(error.message);
-    else this.#end(error.data["locked"] === true ? "locked" : endReason(String(error.data["encryption"] ?? error.reason)), room);
+    else
+      this.#end(
+        error.data["locked"] === true ? "locked" : endReason(String(error.data["encryption"] ?? error.reason)),
+        room,
+      );
   }
 
   /** Hands the session over to another tab. */
@@ -350,12 +393,26 @@ export class Rooms {
 
 function endReason(reason: string): EndReason {
   switch (reason) {
-    case "left": case "removed": case "banned": case "replaced": case "room_full": case "locked": case "forbidden": case "unauthorized": case "flooding":
-    case "key_required": case "wrong_key": case "not_encrypted":
+    case "left":
+    case "removed":
+    case "banned":
+    case "replaced":
+    case "room_full":
+    case "locked":
+    case "forbidden":
+    case "unauthorized":
+    case "flooding":
+    case "key_required":
+    case "wrong_key":
+    case "not_encrypted":
       return reason;
     case "unsupported":
       return "cannot_encrypt";
-    case "unavailable": case "unreachable": case "disconnected": case "timeout": case "closed":
+    case "unavailable":
+    case "unreachable":
+    case "disconnected":
+    case "timeout":
+    case "closed":
       return "unavailable";
     default:
       return "error";

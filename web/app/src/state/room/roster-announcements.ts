@@ -24,18 +24,24 @@ export function announceRosterChanges(
     room.on("participantUpdated", (person, before) => {
       if (person.id === room.self.id) return;
       const { t } = page.language;
-      if (before.role === "listener" && person.role !== "listener" && layout.active) announcer.announce(t.hall.cameUp(person.name));
+      if (before.role === "listener" && person.role !== "listener" && layout.active)
+        announcer.announce(t.hall.cameUp(person.name));
       // In large rooms, raised hands are announced only to moderators.
-      if (person.hand && !before.hand && (!layout.active || permissions.mayModerate)) announcer.announce(t.room.raisedHand(person.name));
-      if (person.camera !== before.camera) announcer.announce((person.camera ? t.video.cameraOn : t.video.cameraOff)(person.name));
-      if (person.screen !== before.screen) announcer.announce((person.screen ? t.video.screenOn : t.video.screenOff)(person.name));
+      if (person.hand && !before.hand && (!layout.active || permissions.mayModerate))
+        announcer.announce(t.room.raisedHand(person.name));
+      if (person.camera !== before.camera)
+        announcer.announce((person.camera ? t.video.cameraOn : t.video.cameraOff)(person.name));
+      if (person.screen !== before.screen)
+        announcer.announce((person.screen ? t.video.screenOn : t.video.screenOff)(person.name));
     }),
     room.on("speaking", () => {
       // Announcing the speaker would be noise in a one-to-one call.
       if (inCall) return;
       const { language } = page;
       const names = roster.speakers.map((person) => person.name);
-      announcer.speaking(names.length === 0 ? "" : language.t.room.speaks(language.list(names.slice(0, 3)), names.length));
+      announcer.speaking(
+        names.length === 0 ? "" : language.t.room.speaks(language.list(names.slice(0, 3)), names.length),
+      );
     }),
   ];
 }

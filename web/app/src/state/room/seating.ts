@@ -15,7 +15,12 @@ export function hasAudience(count: number, before: boolean): boolean {
  *
  * `before` is the previous result, and `heard` lists recent speakers, latest first.
  */
-export function seat(people: readonly Participant[], before: readonly string[], heard: readonly string[], capacity = stageSize): string[] {
+export function seat(
+  people: readonly Participant[],
+  before: readonly string[],
+  heard: readonly string[],
+  capacity = stageSize,
+): string[] {
   const eligible = new Map<string, Participant>();
   for (const person of people) if (person.role !== "listener") eligible.set(person.id, person);
   const chosen = new Set<string>();
@@ -45,19 +50,30 @@ export function seat(people: readonly Participant[], before: readonly string[], 
  * Orders everyone in a filmstrip whose first `visible` tiles are in view: the presenter, then recent speakers. A new
  * speaker replaces the longest-silent one, and no other visible tile moves. `before` and `heard` are as for `seat`.
  */
-export function filmstripOrder(people: readonly Participant[], before: readonly string[], heard: readonly string[], presenter: string | undefined, visible: number): string[] {
+export function filmstripOrder(
+  people: readonly Participant[],
+  before: readonly string[],
+  heard: readonly string[],
+  presenter: string | undefined,
+  visible: number,
+): string[] {
   const ids = people.map(({ id }) => id);
   const first = ids.filter((id) => id === presenter);
   const others = people.filter(({ id }) => id !== presenter);
   const capacity = Math.max(0, visible - first.length);
-  const front = [...first, ...seat(others, before.filter((id) => id !== presenter).slice(0, capacity), heard, capacity)];
+  const front = [
+    ...first,
+    ...seat(others, before.filter((id) => id !== presenter).slice(0, capacity), heard, capacity),
+  ];
   return [...front, ...ids.filter((id) => !front.includes(id))];
 }
 
 /** Raised hands, earliest first. The order is the same for all clients. */
 export function handQueue(people: readonly Participant[]): Participant[] {
   // Older servers do not send `handSince`.
-  return people.filter(({ hand }) => hand).sort((a, b) => (a.handSince ?? 0) - (b.handSince ?? 0) || (a.id < b.id ? -1 : 1));
+  return people
+    .filter(({ hand }) => hand)
+    .sort((a, b) => (a.handSince ?? 0) - (b.handSince ?? 0) || (a.id < b.id ? -1 : 1));
 }
 
 /** Returns `before` if it has the same elements, to avoid re-rendering. */

@@ -68,7 +68,12 @@ export class Session implements RoomParts {
   readonly #publisher: AttributePublisher;
   readonly #stops: (() => void)[] = [];
 
-  constructor(page: Page, connection: Connection, room: VoiceRoom, { inCall, ended, onIdle = () => {} }: SessionOptions) {
+  constructor(
+    page: Page,
+    connection: Connection,
+    room: VoiceRoom,
+    { inCall, ended, onIdle = () => {} }: SessionOptions,
+  ) {
     const client = connection.client!;
     const announce = (sentence: string) => this.announcer.announce(sentence);
     this.#context = { page, client, room, inCall, announce, chimes: new Chimes() };
@@ -92,7 +97,9 @@ export class Session implements RoomParts {
     this.whispers = new VoiceWhispers({ page, client, room, voice: this.voice, inCall, announce });
     this.volumes = new Volumes(page.preferences, room, this.roster, () => this.whispers.applyPlayback());
     this.rings = new SpeakingRings((id) => this.roster.level(id));
-    this.soundboard = inCall ? undefined : new Soundboard({ page, client, room: room.name, voice: this.voice, announce });
+    this.soundboard = inCall
+      ? undefined
+      : new Soundboard({ page, client, room: room.name, voice: this.voice, announce });
     this.captions = inCall ? undefined : new RoomCaptions(page, room.captions);
     this.idle = monitorIdle(this.#context, this.roster, this.video, onIdle);
 
@@ -114,8 +121,16 @@ export class Session implements RoomParts {
   suspend(): SuspendedSession | undefined {
     const { roomInfo, roster, voice, video } = this;
     const suspended = {
-      room: roomInfo.name, key: roomInfo.key, name: roster.self.name, at: Date.now(), microphone: voice.hasMicrophone, camera: video.camera !== null,
-      talks: voice.talks, deafened: voice.deafened, texts: this.chat.snapshot(), whisperTo: this.whispers.to,
+      room: roomInfo.name,
+      key: roomInfo.key,
+      name: roster.self.name,
+      at: Date.now(),
+      microphone: voice.hasMicrophone,
+      camera: video.camera !== null,
+      talks: voice.talks,
+      deafened: voice.deafened,
+      texts: this.chat.snapshot(),
+      whisperTo: this.whispers.to,
     };
     this.close();
     const resume = this.#context.client.suspend();
@@ -189,7 +204,10 @@ export class Session implements RoomParts {
     this.#stops.push(
       client.on("roomSettings", enforceTextOnly),
       client.ownState.on("pushToTalk", (held) => this.voice.pushRemotely(held)),
-      client.ownState.on("toggle", (what) => void (what === "mute" ? this.voice.toggleMuted() : this.voice.toggleDeafened())),
+      client.ownState.on(
+        "toggle",
+        (what) => void (what === "mute" ? this.voice.toggleMuted() : this.voice.toggleDeafened()),
+      ),
       room.on("quality", ({ score }) => this.#publisher.quality(score)),
       keepAwake(),
     );

@@ -43,7 +43,12 @@ export class Soundboard {
 
   constructor(parts: SoundboardDeps) {
     this.#parts = parts;
-    const { client, page: { preferences }, room, voice } = parts;
+    const {
+      client,
+      page: { preferences },
+      room,
+      voice,
+    } = parts;
     const follow = (settings = client.roomSettings) => {
       if (settings?.room === room) this.allowed = settings.sounds ?? "all"; // older servers have no soundboard
     };
@@ -101,7 +106,9 @@ export class Soundboard {
   #get(id: string): Promise<AudioBuffer> {
     let sound = this.#loaded.get(id);
     if (!sound) {
-      sound = isBuiltinSound(id) ? renderBuiltinSound(id) : this.#parts.client.files.load(id).then((file) => decode(file));
+      sound = isBuiltinSound(id)
+        ? renderBuiltinSound(id)
+        : this.#parts.client.files.load(id).then((file) => decode(file));
       this.#loaded.set(id, sound);
       sound.catch(() => this.#loaded.delete(id)); // retried on the next play
     }
@@ -110,23 +117,34 @@ export class Soundboard {
 
   async #onPlayed({ sound, by }: SoundEvent): Promise<void> {
     const { client, page, announce: said, voice } = this.#parts;
-    const { preferences, language: { t } } = page;
+    const {
+      preferences,
+      language: { t },
+    } = page;
     const began = performance.now();
     const custom = this.custom.find(({ id }) => id === sound);
-    this.#show(by.id, { name: by.name, emoji: isBuiltinSound(sound) ? builtinSounds[sound].emoji : (custom?.emoji ?? "🔊") });
-    if (by.id !== client.user?.id) said(t.sounds.plays(by.name, isBuiltinSound(sound) ? t.sounds.names[sound] : (custom?.name ?? t.sounds.one)));
+    this.#show(by.id, {
+      name: by.name,
+      emoji: isBuiltinSound(sound) ? builtinSounds[sound].emoji : (custom?.emoji ?? "🔊"),
+    });
+    if (by.id !== client.user?.id)
+      said(t.sounds.plays(by.name, isBuiltinSound(sound) ? t.sounds.names[sound] : (custom?.name ?? t.sounds.one)));
     if (voice.deafened || preferences.soundboard === 0) return;
     const loaded = await this.#get(sound).catch(() => undefined);
     // The per-user volume applies to their sounds too.
-    if (loaded && performance.now() - began < maxLoadDelayMs) this.#player.play(loaded, Math.min(1, preferences.volumeOf(by.id)));
+    if (loaded && performance.now() - began < maxLoadDelayMs)
+      this.#player.play(loaded, Math.min(1, preferences.volumeOf(by.id)));
   }
 
   #show(user: string, played: Played): void {
     this.played.set(user, played);
     clearTimeout(this.#timers.get(user));
-    this.#timers.set(user, setTimeout(() => {
-      this.#timers.delete(user);
-      this.played.delete(user);
-    }, badgeDurationMs));
+    this.#timers.set(
+      user,
+      setTimeout(() => {
+        this.#timers.delete(user);
+        this.played.delete(user);
+      }, badgeDurationMs),
+    );
   }
 }

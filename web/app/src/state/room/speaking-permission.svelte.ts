@@ -38,7 +38,10 @@ export class SpeakingPermission {
     const { role } = this.#room.self;
     const before = this.#role;
     if (role === before) return;
-    const { language: { t }, toasts } = this.#page;
+    const {
+      language: { t },
+      toasts,
+    } = this.#page;
     this.#role = role;
     this.maySpeakNow = before === "listener";
     if (role === "listener") {
@@ -46,7 +49,12 @@ export class SpeakingPermission {
       void this.#video.stopPublishing();
     } else if (before === "listener") {
       this.#voice.saveJoinState();
-      toasts.withdraw(t.room.madeRole.listener, t.controls.listenerHint, t.voice.cameraWhileListening, t.voice.screenWhileListening);
+      toasts.withdraw(
+        t.room.madeRole.listener,
+        t.controls.listenerHint,
+        t.voice.cameraWhileListening,
+        t.voice.screenWhileListening,
+      );
     }
     if (role !== "speaker" || before !== "listener") toasts.show(t.room.madeRole[role]);
   }

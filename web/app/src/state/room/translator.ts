@@ -2,11 +2,20 @@ import type { VoiceClient } from "../app/voice-client";
 
 /** The browser's Translator API (https://webmachinelearning.github.io/translation-api/). */
 interface BrowserTranslator {
-  create(pair: { sourceLanguage: string; targetLanguage: string }): Promise<{ translate(text: string): Promise<string>; destroy(): void }>;
-  availability(pair: { sourceLanguage: string; targetLanguage: string }): Promise<"unavailable" | "downloadable" | "downloading" | "available">;
+  create(pair: {
+    sourceLanguage: string;
+    targetLanguage: string;
+  }): Promise<{ translate(text: string): Promise<string>; destroy(): void }>;
+  availability(pair: {
+    sourceLanguage: string;
+    targetLanguage: string;
+  }): Promise<"unavailable" | "downloadable" | "downloading" | "available">;
 }
 interface BrowserDetector {
-  create(): Promise<{ detect(text: string): Promise<readonly { detectedLanguage: string; confidence: number }[]>; destroy(): void }>;
+  create(): Promise<{
+    detect(text: string): Promise<readonly { detectedLanguage: string; confidence: number }[]>;
+    destroy(): void;
+  }>;
 }
 type WithTranslator = typeof globalThis & { Translator?: BrowserTranslator; LanguageDetector?: BrowserDetector };
 

@@ -31,7 +31,9 @@ export class Video {
   readonly #stops: (() => void)[];
 
   /** Remote participants who share a screen. */
-  readonly screens = $derived.by(() => this.#people().filter((person) => !this.#isOwn(person) && this.of(person, "screen") !== null));
+  readonly screens = $derived.by(() =>
+    this.#people().filter((person) => !this.#isOwn(person) && this.of(person, "screen") !== null),
+  );
   /** The participant whose screen is featured. */
   readonly presenter = $derived.by(() => this.screens.find(({ id }) => id === this.#chosen) ?? this.screens[0]);
 

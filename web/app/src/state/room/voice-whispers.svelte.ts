@@ -69,7 +69,13 @@ export class VoiceWhispers {
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(parts: VoiceWhispersDeps) {
-    const { page: { memory }, client, room, voice, inCall } = parts;
+    const {
+      page: { memory },
+      client,
+      room,
+      voice,
+      inCall,
+    } = parts;
     this.#parts = parts;
     this.#user = room.self.user;
     this.#deafened = voice.deafened;
@@ -197,7 +203,11 @@ export class VoiceWhispers {
   }
 
   #configurePlayback(): void {
-    const { page: { preferences }, client: { asides }, voice } = this.#parts;
+    const {
+      page: { preferences },
+      client: { asides },
+      voice,
+    } = this.#parts;
     asides.setDeafened(voice.deafened);
     asides.setSpeaker(preferences.speaker);
     asides.setVolumes(preferences.volumes);
@@ -228,7 +238,12 @@ export class VoiceWhispers {
     } catch (error) {
       if (to !== this.to) return;
       // 409: the server does not have the user back in the room, or undeafened, yet.
-      const refused = error instanceof HubbubError && error.code >= 400 && error.code < 500 && error.code !== 409 && error.code !== 429;
+      const refused =
+        error instanceof HubbubError &&
+        error.code >= 400 &&
+        error.code < 500 &&
+        error.code !== 409 &&
+        error.code !== 429;
       if (!refused) return this.#scheduleReconnect();
       this.clear();
       page.toasts.show(page.language.t.aside.refused);
@@ -244,7 +259,8 @@ export class VoiceWhispers {
   #connectionChanged(state: ConnectionState): void {
     if (state !== "connected") return;
     const user = this.#parts.client.user?.id ?? this.#user;
-    if (user !== this.#user) { // signed in to another account
+    if (user !== this.#user) {
+      // signed in to another account
       this.#user = user;
       this.clear();
     } else if (!this.#own) this.#scheduleReconnect();
@@ -302,13 +318,20 @@ export class VoiceWhispers {
       // The user's own whisper has its own button, and shows a reply only while it lasts.
       if (name === undefined || (own && !speaker)) return [];
       const audience = this.#othersIn(aside);
-      const mayReply = !own && audience.length > 0 && !aside.listenOnly && room.self.role !== "listener" && !room.self.serverMuted && !this.#deafened;
+      const mayReply =
+        !own &&
+        audience.length > 0 &&
+        !aside.listenOnly &&
+        room.self.role !== "listener" &&
+        !room.self.serverMuted &&
+        !this.#deafened;
       return [{ aside, name, speaking: speaker !== undefined, own, audience, mayReply }];
     });
     const speaks = (list: readonly IncomingWhisper[]) => list.some(({ speaking }) => speaking);
     if (speaks(this.heard) !== speaks(before)) room.setLowered(speaks(this.heard));
     for (const { aside, name, speaking } of this.heard) {
-      if (speaking && !before.some((one) => one.aside === aside && one.speaking)) said(page.language.t.aside.whispers(name));
+      if (speaking && !before.some((one) => one.aside === aside && one.speaking))
+        said(page.language.t.aside.whispers(name));
     }
   }
 }

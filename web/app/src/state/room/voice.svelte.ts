@@ -93,7 +93,8 @@ export class Voice {
       if (released) return;
       released = true;
       if (--this.#holds > 0) return;
-      if (this.#unmuteAfterHold && this.muted && this.hasMicrophone && !this.deafened && !this.#barred) void this.#setMuted(false);
+      if (this.#unmuteAfterHold && this.muted && this.hasMicrophone && !this.deafened && !this.#barred)
+        void this.#setMuted(false);
     };
   }
 

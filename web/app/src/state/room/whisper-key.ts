@@ -20,26 +20,34 @@ export function followWhisperKey({ memory, preferences }: Page, current: () => V
   // With an input method active, `key` is "Process".
   const isKey = (event: KeyboardEvent) => event.key === whisperKey || event.code === whisperKey;
 
-  window.addEventListener("keydown", (event) => {
-    if (!isKey(event)) return;
-    const asides = current();
-    // Earlier releases allowed it as the push-to-talk key, which it stays while there is no whisper.
-    if (preferences.talkKey.code === whisperKey && !asides?.inUse) return;
-    if (!asides) return void (memory.whisperHeld = true);
-    event.preventDefault();
-    event.stopImmediatePropagation();
-    // A repeat without a press was meant for whatever was on the screen when the key went down.
-    if (event.repeat) asides.suppress(holder);
-    else asides.press(holder, asides.keyReply);
-  }, { capture: true });
+  window.addEventListener(
+    "keydown",
+    (event) => {
+      if (!isKey(event)) return;
+      const asides = current();
+      // Earlier releases allowed it as the push-to-talk key, which it stays while there is no whisper.
+      if (preferences.talkKey.code === whisperKey && !asides?.inUse) return;
+      if (!asides) return void (memory.whisperHeld = true);
+      event.preventDefault();
+      event.stopImmediatePropagation();
+      // A repeat without a press was meant for whatever was on the screen when the key went down.
+      if (event.repeat) asides.suppress(holder);
+      else asides.press(holder, asides.keyReply);
+    },
+    { capture: true },
+  );
 
-  window.addEventListener("keyup", (event) => {
-    const asides = current();
-    if (hidesKeyup(event)) asides?.interrupt(holder);
-    if (!isKey(event)) return;
-    if (asides) asides.release(holder);
-    else memory.whisperHeld = false;
-  }, { capture: true });
+  window.addEventListener(
+    "keyup",
+    (event) => {
+      const asides = current();
+      if (hidesKeyup(event)) asides?.interrupt(holder);
+      if (!isKey(event)) return;
+      if (asides) asides.release(holder);
+      else memory.whisperHeld = false;
+    },
+    { capture: true },
+  );
 
   // The page never learns of a key that is released in another window.
   window.addEventListener("blur", () => current()?.interrupt());

@@ -38,7 +38,10 @@ export function compare(a: Uint8Array, b: Uint8Array): number {
 
 /** Encodes as base64url without padding (RFC 4648, section 5). */
 export function encode(bytes: Uint8Array): string {
-  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join("")).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""))
+    .replaceAll("+", "-")
+    .replaceAll("/", "_")
+    .replaceAll("=", "");
 }
 
 /** Decodes base64url. Invalid text gives no bytes, which every format here rejects by its length. */

@@ -36,7 +36,13 @@ export async function hkdf(secret: Bytes, salt: Bytes, info: Bytes, length: numb
 }
 
 /** HKDF with Hubbub's domain separation. */
-export function kdf(secret: Bytes, salt: Bytes, label: string, length: number, context: Bytes = new Uint8Array()): Promise<Bytes> {
+export function kdf(
+  secret: Bytes,
+  salt: Bytes,
+  label: string,
+  length: number,
+  context: Bytes = new Uint8Array(),
+): Promise<Bytes> {
   return hkdf(secret, salt, concat(utf8(`hubbub e2ee 1 ${label}`), context), length);
 }
 
@@ -50,7 +56,12 @@ export async function seal(key: CryptoKey, iv: Bytes, additionalData: Bytes, pla
 }
 
 /** Returns undefined unless the ciphertext is authentic. */
-export async function open(key: CryptoKey, iv: Bytes, additionalData: Bytes, ciphertext: Bytes): Promise<Bytes | undefined> {
+export async function open(
+  key: CryptoKey,
+  iv: Bytes,
+  additionalData: Bytes,
+  ciphertext: Bytes,
+): Promise<Bytes | undefined> {
   try {
     return new Uint8Array(await crypto.subtle.decrypt({ name: "AES-GCM", iv, additionalData }, key, ciphertext));
   } catch {

@@ -42,10 +42,15 @@ export class FrameCipher {
 
   setKeys({ epochs, sending }: FrameKeys): void {
     const before = this.#epochs;
-    this.#epochs = new Map(epochs.map(({ number, secret }) => {
-      const known = before.get(number % 256);
-      return [number % 256, known && compare(known.secret, secret) === 0 ? known : { secret, keys: new Map(), windows: new Map() }];
-    }));
+    this.#epochs = new Map(
+      epochs.map(({ number, secret }) => {
+        const known = before.get(number % 256);
+        return [
+          number % 256,
+          known && compare(known.secret, secret) === 0 ? known : { secret, keys: new Map(), windows: new Map() },
+        ];
+      }),
+    );
     this.#newest = epochs.at(-1)?.number;
     this.#sending = sending;
   }
@@ -61,7 +66,7 @@ export class FrameCipher {
     if (!clear) return undefined;
     const counter = this.#counters[source] ?? 0;
     this.#counters[source] = counter + 1;
-    const key = await keyOf(epoch, (SOURCES[source] << 16) | (sending.index << 8) | sending.epoch % 256);
+    const key = await keyOf(epoch, (SOURCES[source] << 16) | (sending.index << 8) | (sending.epoch % 256));
     return concat(clear, await key.encrypt(counter, clear, isVideo ? frame.subarray(clear.length) : frame));
   }
 
@@ -77,7 +82,9 @@ export class FrameCipher {
     if (!outer) return undefined;
     // Checked first, so that the retry does not find an earlier part in the replay window.
     if (outer.frames.some((frame) => this.#isAhead(decodeHeader(frame)?.keyId))) return NO_KEY_YET;
-    const parts = await Promise.all(outer.frames.map((frame) => this.#decrypt(connection, "audio", Uint8Array.of(outer.toc), frame)));
+    const parts = await Promise.all(
+      outer.frames.map((frame) => this.#decrypt(connection, "audio", Uint8Array.of(outer.toc), frame)),
+    );
     return parts.every((part) => part instanceof Uint8Array) ? joinOpus(parts) : undefined;
   }
 

@@ -24,7 +24,7 @@ export function parseOpus(packet: Bytes): OpusPacket | undefined {
   const flags = code === 3 ? next() : code === 2 ? VARIABLE_SIZES | 2 : code + 1;
   const count = flags & 0x3f;
   if (count === 0 || count > MAX_FRAMES) return undefined;
-  for (let more = (flags & HAS_PADDING) !== 0; more; ) {
+  for (let more = (flags & HAS_PADDING) !== 0; more;) {
     const length = next();
     more = length === 255;
     end -= more ? 254 : length;
@@ -55,7 +55,13 @@ export function joinOpus(packets: readonly Bytes[]): Bytes {
 }
 
 /** The configuration numbers of one frame of these milliseconds (section 3.1, table 2). */
-const CONFIGURATIONS = new Map([[5, 17], [10, 0], [20, 1], [40, 2], [60, 3]]);
+const CONFIGURATIONS = new Map([
+  [5, 17],
+  [10, 0],
+  [20, 1],
+  [40, 2],
+  [60, 3],
+]);
 
 /** Returns the TOC byte of a one-frame packet as long as this one, or undefined if Opus has none. */
 export function singleFrameToc(packet: Bytes): number | undefined {
@@ -63,7 +69,8 @@ export function singleFrameToc(packet: Bytes): number | undefined {
   if (!parsed) return undefined;
   if (parsed.frames.length === 1) return parsed.toc;
   const number = parsed.toc >> 3;
-  const duration = number < 12 ? [10, 20, 40, 60][number & 3]! : number < 16 ? 10 << (number & 1) : 2.5 * 2 ** (number & 3);
+  const duration =
+    number < 12 ? [10, 20, 40, 60][number & 3]! : number < 16 ? 10 << (number & 1) : 2.5 * 2 ** (number & 3);
   const configuration = CONFIGURATIONS.get(duration * parsed.frames.length);
   return configuration === undefined ? undefined : configuration << 3;
 }

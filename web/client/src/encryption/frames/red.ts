@@ -21,15 +21,23 @@ export function parseRed(payload: Bytes): RedBlock[] | undefined {
   let at = headers + 1;
   for (let i = 0; i < headers; i += HEADER_LENGTH) {
     const header = view.getUint32(i);
-    blocks.push({ payloadType: (header >>> 24) & 0x7f, offset: (header >>> 10) & 0x3fff, data: payload.subarray(at, (at += header & 0x3ff)) });
+    blocks.push({
+      payloadType: (header >>> 24) & 0x7f,
+      offset: (header >>> 10) & 0x3fff,
+      data: payload.subarray(at, (at += header & 0x3ff)),
+    });
   }
-  return at > payload.length ? undefined : [...blocks, { payloadType: payload[headers]!, offset: 0, data: payload.subarray(at) }];
+  return at > payload.length
+    ? undefined
+    : [...blocks, { payloadType: payload[headers]!, offset: 0, data: payload.subarray(at) }];
 }
 
 /** Redundant blocks must be shorter than 1,024 bytes. */
 export function joinRed(blocks: readonly RedBlock[]): Bytes {
   const headers = blocks.flatMap(({ payloadType, offset, data: { length } }, i) =>
-    i === blocks.length - 1 ? [payloadType] : [MORE_BLOCKS | payloadType, offset >> 6, ((offset << 2) | (length >> 8)) & 0xff, length & 0xff],
+    i === blocks.length - 1
+      ? [payloadType]
+      : [MORE_BLOCKS | payloadType, offset >> 6, ((offset << 2) | (length >> 8)) & 0xff, length & 0xff],
   );
   return concat(headers, ...blocks.map(({ data }) => data));
 }

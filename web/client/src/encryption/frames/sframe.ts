@@ -53,7 +53,12 @@ export class SFrameKey {
 
   static async derive(baseKey: Bytes, keyId: number): Promise<SFrameKey> {
     const expand = (label: string, length: number) =>
-      hkdf(baseKey, new Uint8Array(), concat(utf8(`SFrame 1.0 Secret ${label} `), bigEndian(keyId, 8), bigEndian(CIPHER_SUITE, 2)), length);
+      hkdf(
+        baseKey,
+        new Uint8Array(),
+        concat(utf8(`SFrame 1.0 Secret ${label} `), bigEndian(keyId, 8), bigEndian(CIPHER_SUITE, 2)),
+        length,
+      );
     const [key, salt] = await Promise.all([expand("key", KEY_LENGTH), expand("salt", NONCE_LENGTH)]);
     return new SFrameKey(keyId, await importAesKey(key), salt);
   }

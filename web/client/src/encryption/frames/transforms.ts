@@ -43,16 +43,24 @@ export class Transforms {
   async run(transformer: Transformer): Promise<void> {
     const { options } = transformer;
     const [reader, writer] = [transformer.readable.getReader(), transformer.writable.getWriter()];
-    const isVideo = "send" in options ? options.send === "camera" || options.send === "screen" : options.receive === "video";
-    const recovery = isVideo ? new KeyFrameRecovery(() => ("send" in options ? transformer.generateKeyFrame?.() : transformer.sendKeyFrameRequest?.())) : undefined;
+    const isVideo =
+      "send" in options ? options.send === "camera" || options.send === "screen" : options.receive === "video";
+    const recovery = isVideo
+      ? new KeyFrameRecovery(() =>
+          "send" in options ? transformer.generateKeyFrame?.() : transformer.sendKeyFrameRequest?.(),
+        )
+      : undefined;
     let queued = 0;
     let last = Promise.resolve();
     const forward = async (frame: EncodedFrame, deadline: number) => {
       const data = new Uint8Array(frame.data);
       // Browsers pass empty frames during silence, and send nothing for them.
-      const result = data.length === 0 ? data
-        : "send" in options ? await this.#encrypt(options.context, options.send, data)
-        : await this.#decrypt(options, frame, data, deadline);
+      const result =
+        data.length === 0
+          ? data
+          : "send" in options
+            ? await this.#encrypt(options.context, options.send, data)
+            : await this.#decrypt(options, frame, data, deadline);
       if (!result) return recovery?.dropped();
       if (result.length > 0) recovery?.passed(result);
       frame.data = result.byteLength === result.buffer.byteLength ? result.buffer : result.slice().buffer;
@@ -66,7 +74,10 @@ export class Transforms {
       }
       queued++;
       // Writing fails once the connection has closed.
-      last = last.then(() => forward(frame, deadline)).catch(() => undefined).then(() => void queued--);
+      last = last
+        .then(() => forward(frame, deadline))
+        .catch(() => undefined)
+        .then(() => void queued--);
     }
     await last;
   }
@@ -75,13 +86,20 @@ export class Transforms {
     return this.#ciphers.get(context)?.encrypt(source, data);
   }
 
-  async #decrypt(options: Extract<TransformOptions, { receive: string }>, frame: EncodedFrame, data: Bytes, deadline: number): Promise<Bytes | undefined> {
+  async #decrypt(
+    options: Extract<TransformOptions, { receive: string }>,
+    frame: EncodedFrame,
+    data: Bytes,
+    deadline: number,
+  ): Promise<Bytes | undefined> {
     const { context, receive, connection } = options;
     for (;;) {
       const cipher = this.#ciphers.get(context);
-      const result = !cipher ? NO_KEY_YET
-        : receive === "video" ? await cipher.decryptVideo(connection, data)
-        : await decryptAudio(cipher, connection, frame.getMetadata().mimeType, data);
+      const result = !cipher
+        ? NO_KEY_YET
+        : receive === "video"
+          ? await cipher.decryptVideo(connection, data)
+          : await decryptAudio(cipher, connection, frame.getMetadata().mimeType, data);
       if (result !== NO_KEY_YET) return result;
       if (performance.now() >= deadline) return undefined;
       await this.#keysChanged(deadline);
@@ -102,8 +120,16 @@ export class Transforms {
 }
 
 /** Older browsers do not name a frame's codec. Only the right reading of the payload is authentic, so both are tried. */
-async function decryptAudio(cipher: FrameCipher, connection: number, mimeType: string | undefined, data: Bytes): Promise<Decrypted> {
-  if (mimeType) return mimeType.toLowerCase() === "audio/red" ? cipher.decryptRed(connection, data) : cipher.decryptOpus(connection, data);
+async function decryptAudio(
+  cipher: FrameCipher,
+  connection: number,
+  mimeType: string | undefined,
+  data: Bytes,
+): Promise<Decrypted> {
+  if (mimeType)
+    return mimeType.toLowerCase() === "audio/red"
+      ? cipher.decryptRed(connection, data)
+      : cipher.decryptOpus(connection, data);
   const opus = await cipher.decryptOpus(connection, data);
   return opus instanceof Uint8Array ? opus : ((await cipher.decryptRed(connection, data)) ?? opus);
 }
