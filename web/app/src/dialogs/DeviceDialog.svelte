@@ -6,8 +6,8 @@
   /** Explains why a device cannot be opened in a room or call. */
   let { device }: { device: "microphone" | "camera" } = $props();
   const page = usePage();
-  const voice = $derived.by(useOptionalRoomPart("voice"));
-  const video = $derived.by(useOptionalRoomPart("video"));
+  const voice = useOptionalRoomPart("voice");
+  const video = useOptionalRoomPart("video");
   const { dialog, language } = page;
   const { error: trouble } = $derived(page[device]);
 
@@ -18,7 +18,7 @@
 
   async function retry() {
     dialog.open = null;
-    await (device === "microphone" ? voice?.toggleMuted() : video?.cameraOn());
+    await (device === "microphone" ? voice()?.toggleMuted() : video()?.cameraOn());
   }
 </script>
 

@@ -25,13 +25,13 @@
   let { chat, tray, busy = $bindable(), onsend, onsent }: Props = $props();
   const { dialog, language, microphone } = usePage();
   const calls = useCalls();
-  const voice = $derived.by(useOptionalRoomPart("voice"));
+  const voice = useOptionalRoomPart("voice");
   const t = $derived(language.t.files);
 
   const recorder = new Recorder({
     microphone,
-    holdBack: () => voice?.holdBack() ?? (() => {}),
-    isShared: () => calls.busy || voice?.hasMicrophone === true,
+    holdBack: () => voice()?.holdBack() ?? (() => {}),
+    isShared: () => calls.busy || voice()?.hasMicrophone === true,
   });
   // A recording can finish after the composer is destroyed, and must stay with its conversation.
   // svelte-ignore state_referenced_locally -- remounted for each conversation
@@ -68,7 +68,7 @@
   async function begin() {
     announcement = "";
     chat.files.player.pause();
-    if (await recorder.begin()) announcement = voice ? t.recordingUnheard : t.recording;
+    if (await recorder.begin()) announcement = voice() ? t.recordingUnheard : t.recording;
     else if (microphone.error) {
       held = null;
       dialog.open = "microphone";
@@ -180,7 +180,7 @@
     <Icon name="up" size={16} />
     <Icon name="lock" size={18} />
   </span>{/if}
-{#if recording && voice}<p class="unheard">{t.recordingUnheard}</p>{/if}
+{#if recording && voice()}<p class="unheard">{t.recordingUnheard}</p>{/if}
 <p class="unseen" role="status">{announcement}</p>
 
 <style>

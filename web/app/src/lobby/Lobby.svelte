@@ -24,7 +24,7 @@
   /** `onready` is called once the form is shown. */
   let { onready }: { onready: () => void } = $props();
   const page = usePage();
-  const roomInfo = $derived.by(useOptionalRoomPart("roomInfo"));
+  const joined = useOptionalRoomPart("roomInfo");
   const { language, microphone, preferences, titles } = page;
   const connection = useConnection();
   const rooms = useRooms();
@@ -83,7 +83,7 @@
   });
 
   async function openIfAllowed() {
-    if (!(await microphone.allowed()) || rooms.joining || roomInfo || microphone.track || microphone.error) return;
+    if (!(await microphone.allowed()) || rooms.joining || joined() || microphone.track || microphone.error) return;
     await microphone.open();
   }
 
@@ -244,10 +244,9 @@
   /* Two columns, preview and form, so that neither needs scrolling on a laptop. */
   .lobby {
     display: grid;
-    grid-template: "header header" auto "doorway words" minmax(240px, auto) "sound go" auto "sound more" 1fr / minmax(
-        0,
-        1fr
-      ) minmax(0, 1fr);
+    grid-template:
+      "header header" auto "doorway words" minmax(240px, auto) "sound go" auto "sound more" 1fr / minmax(0, 1fr)
+      minmax(0, 1fr);
     gap: 0 64px;
     min-height: 100dvh;
     max-width: 1080px;

@@ -34,7 +34,10 @@ export function useRoomPart<Name extends keyof RoomParts>(name: Name): () => Roo
   return () => (parts = current() ?? parts)[name];
 }
 
-/** Like `useRoomPart`, for components that are also shown outside a room or call. There the part is undefined. */
+/**
+ * Like `useRoomPart`, for components that are also shown outside a room or call. There the part is undefined. Code that
+ * may run after its component is destroyed calls the getter itself, since a `$derived` is stale by then.
+ */
 export function useOptionalRoomPart<Name extends keyof RoomParts>(name: Name): () => RoomParts[Name] | undefined {
   const current = useRoomParts();
   return () => current()?.[name];
