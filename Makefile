@@ -39,6 +39,9 @@ VERSITYGW := .cache/bin/s3-server-$(VERSITYGW_VERSION)
 # Stack traces and profiles do not need it. For a debugger, build with `go build ./cmd/hubbub`.
 BUILD_FLAGS := -trimpath -gcflags=all=-dwarf=false -ldflags=-w
 export GOFLAGS := $(BUILD_FLAGS) $(filter-out $(BUILD_FLAGS),$(shell go env GOFLAGS 2>/dev/null))
+# Without cgo the binary is static. Only the race detector needs cgo, and WITH_CGO turns it on for those commands.
+export CGO_ENABLED := 0
+WITH_CGO := CGO_ENABLED=1
 
 # The version is stamped from git, if this is a repository.
 BUILDVCS := $(shell git rev-parse HEAD >/dev/null 2>&1 && echo true || echo false)
@@ -61,7 +64,7 @@ build: $(PAGE) ## Everyday: Build bin/hubbub with the embedded web app
 # Precompiles the slow packages that do not embed the web app.
 .PHONY: compiled
 compiled:
-	go build ./cluster/... ./internal/... ./signaling/...
+	go build ./cluster/... ./internal/... ./service/... ./signaling/...
 
 .PHONY: run
 run: build ## Everyday: Build and serve on localhost; ARGS='--flag=value ...'
@@ -92,7 +95,7 @@ cluster: build ## Build: Run three nodes and Redis on localhost; ARGS='--flag=va
 	@exec scripts/cluster $(ARGS)
 
 .PHONY: test
-test: test-prepared test-units e2e $(if $(ALL),e2e-firefox) ## Everyday: Run the Go, TypeScript and Chromium tests; ALL=yes for everything that CI runs
+test: test-prepared test-units test-static e2e $(if $(ALL),e2e-firefox) ## Everyday: Run the Go, TypeScript and Chromium tests; ALL=yes for everything that CI runs
 
 # Downloads and compilation run in parallel.
 .PHONY: test-prepared
@@ -102,6 +105,10 @@ test-prepared:
 .PHONY: test-units
 test-units:
 	$(MAKE) -j2 TOGETHER=yes test-web test-go
+
+.PHONY: test-static
+test-static: build
+	scripts/check-static bin/hubbub
 
 .PHONY: test-all
 test-all: ## Tests: Same as make test ALL=yes: race detector, slow tests, Firefox, PostgreSQL, Redis, proxies
@@ -149,12 +156,12 @@ TESTED = $(filter-out hubbub/test/sizes,$(shell go list ./...))
 .PHONY: test-go
 test-go: $(if $(ALL),$(VERSITYGW)) ## Tests: Go tests; GO_TESTS='./room -run=Host' for some, ALL=yes for all with the race detector
 ifneq ($(GO_TESTS),)
-	$(GO_TEST) $(if $(ALL),$(RACE)) $(GO_TESTS)
+	$(if $(ALL)$(filter -race,$(GO_TESTS)),$(WITH_CGO)) $(GO_TEST) $(if $(ALL),$(RACE)) $(GO_TESTS)
 else ifneq ($(ALL),)
-	go list -export $(RACE) ./... >/dev/null
+	$(WITH_CGO) go list -export $(RACE) ./... >/dev/null
 	export TEST_SERVER_FLAGS='$(RACE)'; $(GO_TEST) -p=2 $(WITHOUT_RACE) & \
 	trap 'kill $$! 2>/dev/null || true' EXIT; \
-	$(GO_TEST) $(RACE) -p=3 $(filter-out $(WITHOUT_RACE),$(TESTED)) && wait $$! || { wait; exit 1; }
+	$(WITH_CGO) $(GO_TEST) $(RACE) -p=3 $(filter-out $(WITHOUT_RACE),$(TESTED)) && wait $$! || { wait; exit 1; }
 else
 	$(GO_TEST) -p=5 $(WITH_SERVER) $(filter-out $(WITH_SERVER),$(TESTED))
 endif
@@ -283,7 +290,7 @@ proxies: $(CADDY) ## Release checks: Test the nginx and Caddy examples of deploy
 
 .PHONY: s3
 s3: $(VERSITYGW) ## Release checks: Test file storage against a real S3 server (builds it)
-	VERSITYGW=$(CURDIR)/$(VERSITYGW) go test -race -count=1 -v ./internal/storage/blob | grep -v '^=== '
+	$(WITH_CGO) VERSITYGW=$(CURDIR)/$(VERSITYGW) go test -race -count=1 -v ./internal/storage/blob | grep -v '^=== '
 
 .PHONY: clean
 clean: ## Build: Remove build output, but not .cache or node_modules

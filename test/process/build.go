@@ -51,12 +51,13 @@ func Build(ctx context.Context) (string, error) {
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
 		return "", fmt.Errorf("waiting for other builds of the server: %w", err)
 	}
-	flags, name := buildFlags(), "hubbub"
+	flags, name, cgo := buildFlags(), "hubbub", "0"
 	if slices.Contains(flags, race) {
-		name += race
+		name, cgo = name+race, "1" // only the race detector needs cgo
 	}
 	path := filepath.Join(root, "bin", "test", name)
 	build := exec.CommandContext(ctx, "go", append(append([]string{"build", "-o", path}, flags...), command)...) //nolint:gosec // the flags are the tests' own
+	build.Env = append(os.Environ(), "CGO_ENABLED="+cgo)
 	if out, err := build.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("building the server: %w\n%s", err, out)
 	}

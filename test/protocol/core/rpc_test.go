@@ -249,6 +249,7 @@ func TestHTTPExamplesRun(t *testing.T) {
 			require.NoError(t, os.WriteFile(file, example[1], 0o600))
 			program := exec.CommandContext(t.Context(), c.command[0], append(c.command[1:], file)...)
 			program.Env = append(os.Environ(), "HUBBUB="+web.URL, "KEY="+testclient.TestKey.Flag())
+			program.Env = append(program.Env, "CGO_ENABLED=0") // as in `make build`, to reuse the build cache
 			output, err := program.CombinedOutput()
 			require.NoError(t, err, string(output))
 			require.Contains(t, string(output), "seq", "the answer")
