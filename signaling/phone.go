@@ -14,7 +14,7 @@ import (
 // newPhone creates the service for phone calls.
 func (s *Server) newPhone(hub *online.Hub) *phone.Service {
 	p := phone.New(s.ctx, phone.Config{
-		Settings: s.cfg.Phone, Nodes: s.cfg.Nodes, Hub: hub, Live: s.rooms, Catalog: s.catalog, Records: s.records,
+		Settings: s.cfg.Phone, Nodes: s.cfg.Nodes, Hub: hub, Rooms: s.rooms, Join: s.rooms.Join, Catalog: s.catalog, Records: s.records,
 		JoinRequest: s.sessions.joinRequest, Secret: s.serverKey, CheckBan: s.people.CheckBan, Tasks: s.tasks, Log: s.log,
 		IsOpen: func(name string) bool {
 			stranger := identity.Identity{Guest: true, Grants: identity.Grants{Room: "*"}}

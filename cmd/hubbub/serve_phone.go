@@ -35,10 +35,12 @@ func openPhone(ctx context.Context, cfg *settings.Server, media *sfu.SFU, public
 		}
 		return addresses
 	}
-	if calls.Agent, err = trunk.Open(ctx, agent); err != nil {
+	opened, err := trunk.Open(ctx, agent)
+	if err != nil {
 		return calls, err
 	}
-	log.Info("serving phone calls", "sip", calls.Agent.Address().String(), "tls", calls.Agent.TLSAddress())
+	calls.Agent = opened
+	log.Info("serving phone calls", "sip", opened.Address().String(), "tls", opened.TLSAddress())
 	return calls, nil
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"hubbub/service/media/phone"
 	"hubbub/service/media/phone/line"
-	"hubbub/service/media/phone/trunk"
+	"hubbub/service/media/phone/telephony"
 )
 
 // SIP are the settings of phone calls.
@@ -48,11 +48,11 @@ func (r *portRange) UnmarshalText(text []byte) error {
 func (s SIP) Enabled() bool { return s.Trunk != "" || s.Listen != "" || s.TLSListen != "" }
 
 // Agent returns the part of the configuration that the settings determine. They must have passed Check.
-func (s SIP) Agent() trunk.Config {
-	cfg := trunk.Config{
+func (s SIP) Agent() telephony.Config {
+	cfg := telephony.Config{
 		Domain: s.Domain, Listen: s.Listen, TLSListen: s.TLSListen, Ports: line.Ports(s.MediaPorts), OptionalSRTP: s.SRTP == "optional",
 	}
-	cfg.Trunk, _ = trunk.ParseURI(s.Trunk) // zero without a trunk
+	cfg.Trunk, _ = telephony.ParseURI(s.Trunk) // zero without a trunk
 	cfg.CallerID, _ = phone.ParseNumber(s.CallerID)
 	for _, allowed := range s.Allow {
 		cfg.Allow = append(cfg.Allow, netip.Prefix(allowed))
@@ -80,7 +80,7 @@ func (s *Server) checkSIPTrunk() error {
 	if s.SIP.Trunk == "" {
 		return nil
 	}
-	uri, err := trunk.ParseURI(s.SIP.Trunk)
+	uri, err := telephony.ParseURI(s.SIP.Trunk)
 	if err == nil && !uri.Registers() && s.SIP.Listen == "" && s.SIP.TLSListen == "" && len(s.SIP.DialPrefix) == 0 {
 		return errors.New("without a password the server does not register, so no call can arrive: add one, or set --sip-listen")
 	}
@@ -102,7 +102,7 @@ func (s SIP) checkAllow() error {
 }
 
 func (s SIP) checkDomain() error {
-	if s.Domain != "" && !trunk.IsHost(s.Domain) {
+	if s.Domain != "" && !telephony.IsHost(s.Domain) {
 		return fmt.Errorf("expected a name such as sip.example.org but got %q", s.Domain)
 	}
 	return nil

@@ -15,7 +15,7 @@ import (
 	"hubbub/api/objects"
 	"hubbub/api/wire"
 	"hubbub/room"
-	"hubbub/service/media/phone/trunk"
+	"hubbub/service/media/phone/telephony"
 )
 
 const (
@@ -35,7 +35,7 @@ func digitsOf(text string) string {
 }
 
 // nameOf returns the display name of a phone: the last digits of its number, four at most and no more than half.
-func nameOf(p trunk.Party) string {
+func nameOf(p telephony.Party) string {
 	digits := digitsOf(p.Number)
 	if p.Private {
 		digits = ""
@@ -55,7 +55,7 @@ func canonical(number string) string {
 
 // userOf returns a phone's user ID. It is the same in every call, so that bans and server mutes hold, but does not
 // reveal the number. A phone without a number gets a new one.
-func (s *Service) userOf(p trunk.Party) (string, error) {
+func (s *Service) userOf(p telephony.Party) (string, error) {
 	secret := s.cfg.Secret()
 	if secret == nil {
 		return "", wire.Unavailable("database unavailable")
@@ -83,13 +83,13 @@ func (s *Service) joinRequest(name string, who identity.Identity) room.JoinReque
 
 // admit returns the identity with which a phone joins a room. A further call from the same number gets an ID with a
 // suffix, and a ban of any of them refuses all.
-func (s *Service) admit(ctx context.Context, p trunk.Party, name string) (who identity.Identity, err error) {
+func (s *Service) admit(ctx context.Context, p telephony.Party, name string) (who identity.Identity, err error) {
 	base, err := s.userOf(p)
 	if err != nil {
 		return who, err
 	}
 	present := make(map[string]bool)
-	users, _ := s.cfg.Live.Roster(ctx, name)
+	users, _ := s.cfg.Rooms.Roster(ctx, name)
 	for _, user := range users {
 		present[user.ID] = true
 	}
@@ -101,11 +101,11 @@ func (s *Service) admit(ctx context.Context, p trunk.Party, name string) (who id
 		if err := cmp.Or(s.cfg.CheckBan(line), s.cfg.Catalog.Admit(name, line, netip.Prefix{})); err != nil {
 			return who, err
 		}
-		if _, err := s.cfg.Live.Preview(ctx, name, s.joinRequest(name, line)); err != nil && objects.ErrorOf(err).Data.Banned {
+		if _, err := s.cfg.Rooms.Preview(ctx, name, s.joinRequest(name, line)); err != nil && objects.ErrorOf(err).Data.Banned {
 			return who, err
 		}
 		// A second call must not escape a server mute, so it replaces the first.
-		if s.cfg.Live.FindUser(name, line.User.ID).ServerMuted {
+		if s.cfg.Rooms.FindUser(name, line.User.ID).ServerMuted {
 			return line, nil
 		}
 		if !present[line.User.ID] || i == linesPerNumber {

@@ -8,7 +8,7 @@ import (
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
 	"hubbub/service/media/phone/prompt"
-	"hubbub/service/media/phone/trunk"
+	"hubbub/service/media/phone/telephony"
 )
 
 const (
@@ -17,8 +17,8 @@ const (
 	numberGuessInterval, numberGuessBurst = 6 * time.Minute, 9
 	totalGuessInterval, totalGuessBurst   = time.Second, 60
 
-	// keyPatience is how long we wait for each key.
-	keyPatience = 10 * time.Second
+	// keyTimeout is how long we wait for each key.
+	keyTimeout = 10 * time.Second
 	// lobbyTimeout limits a call outside a room.
 	lobbyTimeout = 2 * time.Minute
 )
@@ -35,7 +35,7 @@ func newGuessLimits() guessLimits {
 }
 
 // answer serves an incoming call.
-func (s *Service) answer(in *trunk.Incoming) {
+func (s *Service) answer(in telephony.Incoming) {
 	const direction = "in"
 	release, err := s.admitCall(canonical(in.Number))
 	if err != nil {
@@ -91,7 +91,7 @@ func (s *Service) admitCall(number string) (release func(), err error) {
 func (ss *session) askForPIN() (destination, error) {
 	ctx, cancel := context.WithTimeoutCause(ss.call.Context(), lobbyTimeout, endWith(prompt.Goodbye, "no PIN entered in time"))
 	defer cancel()
-	var why error = &farewell{prompt.Goodbye, errNoKeys}
+	var cause error = &farewell{prompt.Goodbye, errNoKeys}
 	for attempt := range attemptsPerCall {
 		pin, err := ss.readPIN(ctx)
 		if err != nil {
@@ -103,18 +103,18 @@ func (ss *session) askForPIN() (destination, error) {
 		if to, found, err := ss.tryPIN(ctx, pin); found || err != nil {
 			return to, err
 		}
-		if why = endWith(prompt.TooManyAttempts, "wrong PIN"); attempt < attemptsPerCall-1 {
+		if cause = endWith(prompt.TooManyAttempts, "wrong PIN"); attempt < attemptsPerCall-1 {
 			ss.play(prompt.WrongPIN)
 		}
 	}
-	return destination{}, why
+	return destination{}, cause
 }
 
 // readPIN collects digits until there are enough, # is pressed, or the caller stops. * starts over.
 func (ss *session) readPIN(ctx context.Context) (string, error) {
 	var digits []byte
 	for played := ss.play(prompt.EnterPIN); len(digits) < pinLength; {
-		key, err := ss.key(ctx, played, keyPatience)
+		key, err := ss.key(ctx, played, keyTimeout)
 		switch {
 		case key == 0 || key == '#' && len(digits) > 0:
 			return string(digits), err

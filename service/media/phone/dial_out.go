@@ -14,7 +14,7 @@ import (
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
 	"hubbub/service/media/phone/prompt"
-	"hubbub/service/media/phone/trunk"
+	"hubbub/service/media/phone/telephony"
 )
 
 const (
@@ -145,7 +145,7 @@ func (s *Service) place(ctx context.Context, q dialRequest) (reason string) {
 		if reason = reasonOf(err); reason == reasonFailed {
 			result = resultFailed
 		}
-		s.report(direction, result, trunk.Party{Number: q.Number}, err, "room", q.To.Room, "by", q.By)
+		s.report(direction, result, telephony.Party{Number: q.Number}, err, "room", q.To.Room, "by", q.By)
 		return reason
 	}
 	s.notify(q, stateAnswered, "")
@@ -171,7 +171,7 @@ func (ss *session) askToJoin() error {
 	ctx, cancel := context.WithTimeoutCause(ss.call.Context(), lobbyTimeout, endWith(prompt.Goodbye, "did not press 1"))
 	defer cancel()
 	for range invitations {
-		if key, err := ss.key(ctx, ss.play(prompt.Invited), keyPatience/2); key == '1' || err != nil {
+		if key, err := ss.key(ctx, ss.play(prompt.Invited), keyTimeout/2); key == '1' || err != nil {
 			return err
 		}
 	}
@@ -183,10 +183,10 @@ func reasonOf(err error) string {
 	if errors.Is(err, errCanceled) {
 		return reasonCanceled
 	}
-	if errors.Is(err, trunk.ErrNoAnswer) {
+	if errors.Is(err, telephony.ErrNoAnswer) {
 		return reasonNoAnswer
 	}
-	if status, is := errors.AsType[*trunk.StatusError](err); is {
+	if status, is := errors.AsType[*telephony.StatusError](err); is {
 		switch status.Code {
 		case 486, 600:
 			return reasonBusy

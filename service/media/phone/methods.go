@@ -82,7 +82,7 @@ func (s *Service) checkOpen(ctx context.Context, name string) error {
 	if r, _ := s.cfg.Catalog.Find(name); r.TextOnly {
 		return errTextOnly
 	}
-	if s.cfg.Live.Encrypted(ctx, name) {
+	if s.cfg.Rooms.Encrypted(ctx, name) {
 		return caller.NeedsPlaintext("joining by phone")
 	}
 	return nil

@@ -22,8 +22,8 @@ import (
 const (
 	// muteAbove is the number of participants above which a caller joins muted.
 	muteAbove = 20
-	// commandPatience is how long * waits for the key that completes a command.
-	commandPatience = 5 * time.Second
+	// commandTimeout is how long * waits for the key that completes a command.
+	commandTimeout = 5 * time.Second
 	// checkInterval is how often a call checks for a server-wide ban.
 	checkInterval = time.Second
 	// maxUnattended ends an outgoing call in a room with only phones, since it costs money.
@@ -59,7 +59,7 @@ func (p *participant) Ended()                            { p.end(endWith(prompt.
 
 // attend keeps the caller in a room, and in those that hosts move them to, and returns why that has ended.
 func (ss *session) attend(to destination, outgoing bool) error {
-	users, _ := ss.cfg.Live.Roster(ss.call.Context(), to.Room)
+	users, _ := ss.cfg.Rooms.Roster(ss.call.Context(), to.Room)
 	name, muted, greeting := to.Room, len(users) > muteAbove, prompt.Joined
 	for stillThere := func(ctx context.Context) bool { return ss.pins.exists(ctx, to) }; ; {
 		p := &participant{session: ss, name: name, changed: make(chan struct{}, 1), moved: make(chan string, 1)}
@@ -104,7 +104,7 @@ func (p *participant) join(ctx context.Context, muted bool) (err error) {
 	if p.who, err = p.admit(ctx, p.call.Party, p.name); err != nil {
 		return err
 	}
-	_, err = p.cfg.Live.Join(ctx, p.seat, p.name, live.JoinRequest{
+	_, err = p.cfg.Join(ctx, p.seat, p.name, live.JoinRequest{
 		Who: p.joinRequest(p.name, p.who), Offer: &sfu.Offer{Endpoint: sfu.Gateway}, Muted: &muted, Reply: func(j live.Joined) { p.self = j.Participant },
 	})
 	if err != nil {
@@ -119,7 +119,7 @@ func (p *participant) join(ctx context.Context, muted bool) (err error) {
 	return nil
 }
 
-// refusal tells the caller why they cannot join.
+// refusal returns the prompt for a failed join.
 func refusal(err error) error {
 	switch e := objects.ErrorOf(err); {
 	case e.Data.Locked:
@@ -181,7 +181,7 @@ func (p *participant) run(ctx context.Context, outgoing bool) (next string, err 
 			p.informing = nil
 			p.follow(ctx)
 		case key := <-p.call.Keys():
-			if time.Since(starAt) < commandPatience {
+			if time.Since(starAt) < commandTimeout {
 				p.command(ctx, key)
 			}
 			if starAt = (time.Time{}); key == '*' {
@@ -200,7 +200,7 @@ func (p *participant) run(ctx context.Context, outgoing bool) (next string, err 
 	}
 }
 
-// hasCompany reports whether somebody other than a phone is in the room.
+// hasCompany reports whether anyone other than a phone is in the room.
 func (p *participant) hasCompany() bool {
 	return slices.ContainsFunc(p.seat.Participants(), func(other room.Participant) bool { return !strings.HasPrefix(other.User, userPrefix) })
 }
@@ -227,7 +227,7 @@ func (p *participant) command(ctx context.Context, key byte) {
 
 func maySpeak(p room.Participant) bool { return p.Role != room.Listener && !p.Silenced() }
 
-// follow applies the room's state to the call, and tells the caller what has changed.
+// follow applies the room's state to the call, and announces what has changed.
 func (p *participant) follow(ctx context.Context) {
 	self, info, err := p.seat.State()
 	if err != nil {
@@ -259,12 +259,12 @@ func (p *participant) follow(ctx context.Context) {
 
 // announce plays the prompts for a change of the caller's own state.
 func (p *participant) announce(before room.Participant) {
-	switch now := p.self; {
-	case now.MayPublish() && !before.MayPublish():
+	switch after := p.self; {
+	case after.MayPublish() && !before.MayPublish():
 		p.play(prompt.Unmuted)
-	case !now.MayPublish() && before.MayPublish():
+	case !after.MayPublish() && before.MayPublish():
 		p.play(prompt.Muted)
-	case maySpeak(now) && !maySpeak(before):
+	case maySpeak(after) && !maySpeak(before):
 		p.play(prompt.MayUnmute)
 	}
 	switch {

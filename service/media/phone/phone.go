@@ -26,14 +26,13 @@ import (
 	"hubbub/room/live"
 	"hubbub/service/media/phone/bridge"
 	"hubbub/service/media/phone/prompt"
-	"hubbub/service/media/phone/trunk"
-	"hubbub/service/voice/roomcatalog"
+	"hubbub/service/media/phone/telephony"
 )
 
 // Settings are the operator's choices. Without an Agent, phone calls are off.
 type Settings struct {
 	// Agent is started by New and closed by Close.
-	Agent   *trunk.Agent
+	Agent   telephony.Agent
 	Prompts prompt.Set
 	// Numbers are shown in invitations.
 	Numbers []string
@@ -43,22 +42,17 @@ type Settings struct {
 	MaxCalls, MaxOutgoing int
 }
 
-// Cluster is the nodes that share the SIP trunk.
-type Cluster interface {
-	rpc.Peers
-	// AwaitReady blocks until this node has joined the cluster or ctx ends.
-	AwaitReady(ctx context.Context)
-}
-
 // Config configures a Service.
 type Config struct {
 	Settings
 
 	Nodes   Cluster
 	Hub     *online.Hub
-	Live    *live.Rooms
-	Catalog *roomcatalog.Rooms
+	Rooms   Rooms
+	Catalog Catalog
 	Records *records.Store
+	// Join adds a seat to a room. It waits for the owner node or until ctx ends, and calls j.Reply before it succeeds.
+	Join func(ctx context.Context, seat *live.Seat, name string, j live.JoinRequest) (entered bool, err error)
 	// JoinRequest returns how a user would join a room.
 	JoinRequest func(name string, who identity.Identity, network netip.Prefix) room.JoinRequest
 	// CheckBan returns an error for a user who is banned from the server. It does not block.
@@ -101,7 +95,7 @@ var errShuttingDown = errors.New("server is shutting down")
 // New starts a Service that runs until Close. Call it before cfg.Nodes starts.
 func New(ctx context.Context, cfg Config) *Service {
 	s := &Service{
-		cfg: cfg, mixers: bridge.NewMixers(cfg.Tasks), pins: &pinStore{cfg.Records, cfg.Catalog, cfg.Live},
+		cfg: cfg, mixers: bridge.NewMixers(cfg.Tasks), pins: &pinStore{cfg.Records, cfg.Catalog, cfg.Rooms},
 		guesses: newGuessLimits(), userDials: quota.NewLimiter[string](dialInterval, dialBurst), logLimit: rate.NewLimiter(1, 100),
 		byNumber: make(map[string]int), outgoing: make(map[string]*outgoingCall), attendees: make(map[*participant]struct{}),
 	}
@@ -181,8 +175,8 @@ const (
 )
 
 // report counts and logs a finished call. The log has only the masked number.
-func (s *Service) report(direction, result string, p trunk.Party, why error, args ...any) {
-	if errors.Is(why, trunk.ErrNoMedia) {
+func (s *Service) report(direction, result string, p telephony.Party, cause error, args ...any) {
+	if errors.Is(cause, telephony.ErrNoMedia) {
 		result = resultFailed
 	}
 	s.cfg.Calls.WithLabelValues(direction, result).Inc()
@@ -191,6 +185,6 @@ func (s *Service) report(direction, result string, p trunk.Party, why error, arg
 		level = slog.LevelWarn
 	}
 	if s.logLimit.AllowN(time.Now(), 1) {
-		s.cfg.Log.Log(s.ctx, level, "phone call ended", append([]any{"direction", direction, "result", result, "phone", nameOf(p), "why", why}, args...)...)
+		s.cfg.Log.Log(s.ctx, level, "phone call ended", append([]any{"direction", direction, "result", result, "phone", nameOf(p), "reason", cause}, args...)...)
 	}
 }

@@ -13,8 +13,6 @@ import (
 
 	"hubbub/api/records"
 	"hubbub/api/wire"
-	"hubbub/room/live"
-	"hubbub/service/voice/roomcatalog"
 )
 
 const (
@@ -47,8 +45,8 @@ type storedPIN struct {
 // pinStore has the PINs of all rooms. Reading them needs no database.
 type pinStore struct {
 	records *records.Store
-	catalog *roomcatalog.Rooms
-	live    *live.Rooms
+	catalog Catalog
+	rooms   Rooms
 }
 
 // locate returns the destination that a name has now.
@@ -56,7 +54,7 @@ func (ps *pinStore) locate(ctx context.Context, name string) (destination, error
 	if r, persistent := ps.catalog.Find(name); persistent {
 		return destination{Room: name, Key: r.Key}, nil
 	}
-	created := ps.live.CreatedAt(ctx, name)
+	created := ps.rooms.CreatedAt(ctx, name)
 	if created == 0 {
 		return destination{}, wire.NotFound("no such room")
 	}
@@ -66,7 +64,7 @@ func (ps *pinStore) locate(ctx context.Context, name string) (destination, error
 // exists reports whether a destination is still there.
 func (ps *pinStore) exists(ctx context.Context, d destination) bool {
 	if d.Created != 0 {
-		return ps.live.CreatedAt(ctx, d.Room) == d.Created
+		return ps.rooms.CreatedAt(ctx, d.Room) == d.Created
 	}
 	r, persistent := ps.catalog.Find(d.Room)
 	return persistent && r.Key == d.Key

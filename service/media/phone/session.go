@@ -7,7 +7,7 @@ import (
 
 	"hubbub/service/media/phone/bridge"
 	"hubbub/service/media/phone/prompt"
-	"hubbub/service/media/phone/trunk"
+	"hubbub/service/media/phone/telephony"
 )
 
 // farewellTimeout limits the last prompts of a call, which do not play on hold.
@@ -16,7 +16,7 @@ const farewellTimeout = 35 * time.Second
 // session is an answered call. It is confined to the goroutine that serves it.
 type session struct {
 	*Service
-	call       *trunk.Call
+	call       telephony.Call
 	earpiece   *bridge.Earpiece
 	microphone bridge.Microphone
 	room       string // the last one that it has tried to join
@@ -24,7 +24,7 @@ type session struct {
 	onJoined   func() // called after the first join; may be nil
 }
 
-// farewell is a reason to end a call that the caller is told.
+// farewell is a reason to end a call that is announced to the caller.
 type farewell struct {
 	prompt prompt.Name
 	cause  error
@@ -33,17 +33,17 @@ type farewell struct {
 func (f *farewell) Error() string { return f.cause.Error() }
 func (f *farewell) Unwrap() error { return f.cause }
 
-func endWith(name prompt.Name, why string) error { return &farewell{name, errors.New(why)} }
+func endWith(name prompt.Name, cause string) error { return &farewell{name, errors.New(cause)} }
 
 // serve runs a call until converse returns, and then hangs up and reports it, with further fields for the log.
-func (s *Service) serve(direction string, call *trunk.Call, converse func(*session) error, fields ...any) {
+func (s *Service) serve(direction string, call telephony.Call, converse func(*session) error, fields ...any) {
 	ss := &session{Service: s, call: call, earpiece: s.mixers.NewEarpiece(call.Line)}
 	defer call.HangUp()
 	defer ss.earpiece.Close()
 	call.Receive(ss.microphone.Receive)
 	began := time.Now()
-	why := converse(ss)
-	if f, is := errors.AsType[*farewell](why); is {
+	cause := converse(ss)
+	if f, is := errors.AsType[*farewell](cause); is {
 		ss.earpiece.Interrupt()
 		ss.play(f.prompt)
 		select {
@@ -56,7 +56,7 @@ func (s *Service) serve(direction string, call *trunk.Call, converse func(*sessi
 	if ss.joined {
 		result = resultJoined
 	}
-	s.report(direction, result, call.Party, why, append(fields,
+	s.report(direction, result, call.Party, cause, append(fields,
 		"room", ss.room, "duration", time.Since(began).Round(time.Second).String(), "codec", media.Codec.String(), "srtp", media.Encrypted)...)
 }
 
@@ -65,12 +65,12 @@ func (ss *session) play(name prompt.Name) <-chan struct{} {
 	return ss.earpiece.Play(bridge.Prompt{Name: string(name), PCM: ss.cfg.Prompts[name], Essential: name.IsNotice()})
 }
 
-// key returns the next key, or 0 if none comes within patience of the end of a prompt. played may be nil.
-func (ss *session) key(ctx context.Context, played <-chan struct{}, patience time.Duration) (byte, error) {
+// key returns the next key, or 0 if none comes within limit of the end of a prompt. played may be nil.
+func (ss *session) key(ctx context.Context, played <-chan struct{}, limit time.Duration) (byte, error) {
 	var timeout <-chan time.Time
 	for {
 		if played == nil {
-			timeout = time.After(patience)
+			timeout = time.After(limit)
 		}
 		select {
 		case <-played:

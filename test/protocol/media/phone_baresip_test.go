@@ -20,7 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/service/media/phone"
-	"hubbub/service/media/phone/trunk"
+	"hubbub/service/media/phone/telephony"
 	"hubbub/sfu/codec"
 	"hubbub/sfu/codec/resample"
 	"hubbub/signaling/client"
@@ -170,7 +170,7 @@ func TestBaresipCallsIn(t *testing.T) {
 		t.Run(tc.codec, func(t *testing.T) {
 			t.Parallel()
 			s := startSoftphone(t, tc.account, tc.rate)
-			o := newOffice(t, func(sip *trunk.Config, _ *phone.Settings) {
+			o := newOffice(t, func(sip *telephony.Config, _ *phone.Settings) {
 				sip.TLSListen, sip.TLS = "127.0.0.1:0", &tls.Config{Certificates: []tls.Certificate{testCertificate()}}
 			}).open()
 			if tc.secure {
@@ -207,8 +207,8 @@ func TestCallsBaresipOverTLS(t *testing.T) {
 	t.Parallel()
 	s := startSoftphone(t, ";transport=tls>;audio_codecs=G722/16000/1;mediaenc=srtp-mand", 16000)
 	start := func(trusted *x509.CertPool) *office {
-		return newOffice(t, func(sip *trunk.Config, settings *phone.Settings) {
-			sip.Trunk, sip.RootCAs = trunk.URI{User: "hubbub", Host: "127.0.0.1", Port: s.port + 1, Transport: "TLS"}, trusted
+		return newOffice(t, func(sip *telephony.Config, settings *phone.Settings) {
+			sip.Trunk, sip.RootCAs = telephony.URI{User: "hubbub", Host: "127.0.0.1", Port: s.port + 1, Transport: "TLS"}, trusted
 			settings.DialPrefixes = []string{"+1555"}
 		}).open()
 	}

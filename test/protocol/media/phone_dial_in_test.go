@@ -12,7 +12,7 @@ import (
 
 	"hubbub/service/media/phone"
 	"hubbub/service/media/phone/prompt"
-	"hubbub/service/media/phone/trunk"
+	"hubbub/service/media/phone/telephony"
 	"hubbub/sfu/codec/resample"
 	"hubbub/signaling"
 	"hubbub/signaling/client"
@@ -250,7 +250,7 @@ func TestCallerOpensAPersistentRoom(t *testing.T) {
 func TestCallersAreToldBeforeTheyAreCaptured(t *testing.T) {
 	t.Parallel()
 	const noticeFrames = 50
-	o := newOffice(t, func(_ *trunk.Config, s *phone.Settings) {
+	o := newOffice(t, func(_ *telephony.Config, s *phone.Settings) {
 		s.Prompts[prompt.Broadcast] = append(s.Prompts[prompt.Broadcast], make([]float32, noticeFrames*prompt.Rate/50)...)
 	})
 	o.host.MustMakeRoom(tea, client.RoomSettings{})
@@ -299,7 +299,7 @@ func TestHostsMoveCallers(t *testing.T) {
 
 func TestOnlyTheTrunkIsHeard(t *testing.T) {
 	t.Parallel()
-	o := newOffice(t, func(_ *trunk.Config, s *phone.Settings) { s.MaxCalls = 1 })
+	o := newOffice(t, func(_ *telephony.Config, s *phone.Settings) { s.MaxCalls = 1 })
 	stranger, err := sipphone.New(netip.MustParseAddr("127.0.0.2"), "1")
 	require.NoError(t, err)
 	t.Cleanup(stranger.Close)

@@ -9,7 +9,7 @@ import (
 
 	"hubbub/service/media/phone"
 	"hubbub/service/media/phone/prompt"
-	"hubbub/service/media/phone/trunk"
+	"hubbub/service/media/phone/telephony"
 	"hubbub/signaling/client"
 	"hubbub/test/sipphone"
 	"hubbub/test/testclient"
@@ -20,8 +20,8 @@ import (
 func newExchange(t *testing.T) (*office, *caller) {
 	t.Helper()
 	callee := newCaller(t, "trunk")
-	return newOffice(t, func(sip *trunk.Config, s *phone.Settings) {
-		sip.Trunk = trunk.URI{User: "hubbub", Host: "127.0.0.1", Port: callee.Address().Port(), Transport: "UDP"}
+	return newOffice(t, func(sip *telephony.Config, s *phone.Settings) {
+		sip.Trunk = telephony.URI{User: "hubbub", Host: "127.0.0.1", Port: callee.Address().Port(), Transport: "UDP"}
 		sip.Domain, sip.CallerID, s.DialPrefixes = "provider.test", "+15550199", []string{"+1555"}
 	}).open(), callee
 }

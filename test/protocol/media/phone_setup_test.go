@@ -13,6 +13,7 @@ import (
 
 	"hubbub/service/media/phone"
 	"hubbub/service/media/phone/prompt"
+	"hubbub/service/media/phone/telephony"
 	"hubbub/service/media/phone/trunk"
 	"hubbub/sfu"
 	"hubbub/sfu/codec"
@@ -65,11 +66,11 @@ type office struct {
 }
 
 // newOffice starts a server. change may be nil.
-func newOffice(t *testing.T, change func(*trunk.Config, *phone.Settings), more ...func(*signaling.Config)) *office {
+func newOffice(t *testing.T, change func(*telephony.Config, *phone.Settings), more ...func(*signaling.Config)) *office {
 	t.Helper()
 	log, text := newLog(t)
 	o := &office{t: t, log: text}
-	sip := trunk.Config{Listen: "127.0.0.1:0", Allow: []netip.Prefix{netip.PrefixFrom(loopback, 32)}, Addresses: func() []netip.Addr { return nil }, Log: log}
+	sip := telephony.Config{Listen: "127.0.0.1:0", Allow: []netip.Prefix{netip.PrefixFrom(loopback, 32)}, Addresses: func() []netip.Addr { return nil }, Log: log}
 	settings := phone.Settings{Prompts: beeps(), Numbers: []string{"+1 555 0199"}, MaxCalls: 20, MaxOutgoing: 1}
 	if change != nil {
 		change(&sip, &settings)

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/service/media/phone"
-	"hubbub/service/media/phone/trunk"
+	"hubbub/service/media/phone/telephony"
 	"hubbub/signaling/client"
 	"hubbub/test/logcapture"
 	"hubbub/test/program"
@@ -75,9 +75,9 @@ func TestRegistersAtSIPp(t *testing.T) {
 			t.Parallel()
 			port := freePort(t)
 			succeeded := sipp(t, "registrar.xml", "", transport, "-p", strconv.Itoa(int(port)))
-			uri, err := trunk.ParseURI(fmt.Sprintf("sip:hubbub:p@ss:word@127.0.0.1:%d;transport=%s", port, transport))
+			uri, err := telephony.ParseURI(fmt.Sprintf("sip:hubbub:p@ss:word@127.0.0.1:%d;transport=%s", port, transport))
 			require.NoError(t, err)
-			o := newOffice(t, func(sip *trunk.Config, _ *phone.Settings) { sip.Trunk, sip.Domain = uri, "provider.test" })
+			o := newOffice(t, func(sip *telephony.Config, _ *phone.Settings) { sip.Trunk, sip.Domain = uri, "provider.test" })
 			wait.Until(t, "the registration", o.agent.Registered)
 			o.Stop()
 			succeeded()

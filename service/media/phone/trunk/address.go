@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/emiago/sipgo/sip"
+
+	"hubbub/service/media/phone/telephony"
 )
 
 // hop is where requests go. In-dialog requests go there too, whatever Contact and Route say, which works behind NAT and
@@ -49,7 +51,7 @@ func (a *Agent) localFor(to hop) netip.AddrPort {
 		source = routeTo(to.address)
 	}
 	port := a.bound.Port()
-	if to.transport == tls && a.secure != nil {
+	if to.transport == telephony.TLS && a.secure != nil {
 		port = a.secure.Addr().(*net.TCPAddr).AddrPort().Port()
 	}
 	return netip.AddrPortFrom(chooseAddress(to.address.Addr(), source, a.cfg.Addresses()), port)
@@ -84,7 +86,7 @@ func chooseAddress(peer, source netip.Addr, advertised []netip.Addr) netip.Addr 
 func (a *Agent) contactFor(to hop) *sip.ContactHeader {
 	local := a.localFor(to)
 	uri := sip.Uri{Scheme: "sip", User: escapeUser(cmp.Or(a.cfg.Trunk.User, "hubbub")), Host: hostOf(local.Addr()), Port: int(local.Port())}
-	if to.transport != udp {
+	if to.transport != telephony.UDP {
 		uri.UriParams.Add("transport", strings.ToLower(to.transport))
 	}
 	return &sip.ContactHeader{Address: uri}

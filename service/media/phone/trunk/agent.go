@@ -6,8 +6,7 @@ package trunk
 
 import (
 	"context"
-	cryptotls "crypto/tls"
-	"crypto/x509"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -26,6 +25,7 @@ import (
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
 	"hubbub/service/media/phone/line"
+	"hubbub/service/media/phone/telephony"
 )
 
 // The library has these settings only as globals.
@@ -43,28 +43,9 @@ const (
 	serveRetry = 100 * time.Millisecond
 )
 
-// Config configures an Agent. It needs Trunk, Listen or TLSListen.
-type Config struct {
-	Trunk URI
-	// Domain replaces the trunk's host in URIs, and CallerID its user in outgoing calls. Both may be empty.
-	Domain, CallerID string
-	// Listen is the address for UDP and TCP. If it is empty, a free UDP port is used.
-	Listen    string
-	TLSListen string
-	TLS       *cryptotls.Config // for TLSListen
-	RootCAs   *x509.CertPool    // verifies the trunk; nil: the system's
-	Allow     []netip.Prefix
-	Ports     line.Ports
-	// OptionalSRTP permits plain RTP in calls over TLS.
-	OptionalSRTP bool
-	// Addresses returns the node's advertised media addresses.
-	Addresses func() []netip.Addr
-	Log       *slog.Logger
-}
-
-// Agent is a SIP endpoint. It is safe for concurrent use.
+// Agent implements [telephony.Agent].
 type Agent struct {
-	cfg            Config
+	cfg            telephony.Config
 	datagrams      *net.UDPConn
 	plain, secure  net.Listener // nil unless configured
 	bound          netip.AddrPort
@@ -80,14 +61,14 @@ type Agent struct {
 
 	// Set by Start.
 	tasks    *task.Group
-	incoming func(*Incoming)
+	incoming func(telephony.Incoming)
 
 	mu    sync.Mutex
 	calls map[dialogID]*Call
 }
 
 // Open binds the Agent's sockets. Call Start to serve them, and Close in any case.
-func Open(ctx context.Context, cfg Config) (*Agent, error) {
+func Open(ctx context.Context, cfg telephony.Config) (*Agent, error) {
 	a := &Agent{
 		cfg: cfg, parser: sip.NewParser(), calls: make(map[dialogID]*Call), stopBackground: func() {},
 		servers:  servers{uri: cfg.Trunk, seenAt: make(map[netip.Addr]time.Time)},
@@ -97,7 +78,7 @@ func Open(ctx context.Context, cfg Config) (*Agent, error) {
 	var err error
 	a.library, err = sipgo.NewUA(
 		sipgo.WithUserAgentParser(a.parser),
-		sipgo.WithUserAgenTLSConfig(&cryptotls.Config{ServerName: cfg.Trunk.Host, RootCAs: cfg.RootCAs, MinVersion: cryptotls.VersionTLS12}),
+		sipgo.WithUserAgenTLSConfig(&tls.Config{ServerName: cfg.Trunk.Host, RootCAs: cfg.RootCAs, MinVersion: tls.VersionTLS12}),
 		sipgo.WithUserAgentTransportLayerOptions(sip.WithTransportLayerReadFilter(a.filterStream), sip.WithTransportLayerTransports(sip.TransportsConfig{
 			TCP: &sip.TransportTCP{WriteTimeout: writeTimeout},
 			TLS: &sip.TransportTLS{TransportTCP: &sip.TransportTCP{WriteTimeout: writeTimeout}},
@@ -154,11 +135,11 @@ func (a *Agent) TLSAddress() string {
 }
 
 // Trunk returns the configured trunk.
-func (a *Agent) Trunk() URI { return a.cfg.Trunk }
+func (a *Agent) Trunk() telephony.URI { return a.cfg.Trunk }
 
 // Start serves the sockets until Close, on goroutines of tasks. incoming runs on one of its own for each new call, and
 // must answer or reject it.
-func (a *Agent) Start(tasks *task.Group, incoming func(*Incoming)) {
+func (a *Agent) Start(tasks *task.Group, incoming func(telephony.Incoming)) {
 	ctx, cancel := context.WithCancel(context.Background())
 	a.tasks, a.incoming, a.stopBackground = tasks, incoming, cancel
 	a.library.TransactionLayer().OnRequest(func(req *sip.Request, tx *sip.ServerTx) {
@@ -185,7 +166,7 @@ func (a *Agent) Start(tasks *task.Group, incoming func(*Incoming)) {
 		serve(func() error { return layer.ServeTCP(listener) })
 	}
 	if a.secure != nil {
-		listener := cryptotls.NewListener(netutil.LimitListener(listenerFilter{a.secure, a}, maxConnections), a.cfg.TLS)
+		listener := tls.NewListener(netutil.LimitListener(listenerFilter{a.secure, a}, maxConnections), a.cfg.TLS)
 		serve(func() error { return layer.ServeTLS(listener) })
 	}
 	if a.cfg.Trunk.Host != "" {
@@ -197,7 +178,7 @@ func (a *Agent) Start(tasks *task.Group, incoming func(*Incoming)) {
 	}
 }
 
-// Close closes the sockets. End all calls and the registration first, so that the trunk is told.
+// Close closes the sockets. End all calls and the registration first, so that the trunk is notified.
 func (a *Agent) Close() {
 	a.stopBackground()
 	// The errors say only that a socket was already closed.
@@ -216,7 +197,7 @@ func (a *Agent) Close() {
 func (a *Agent) openLine(peer hop) (*line.Line, error) {
 	cfg := line.Config{
 		Ports: a.cfg.Ports, Advertise: a.localFor(peer).Addr(), Peer: peer.address.Addr(), Allowed: a.isAllowed,
-		RequireSRTP: peer.transport == tls && !a.cfg.OptionalSRTP,
+		RequireSRTP: peer.transport == telephony.TLS && !a.cfg.OptionalSRTP,
 	}
 	if !a.bound.Addr().IsUnspecified() {
 		cfg.Bind = a.bound.Addr()

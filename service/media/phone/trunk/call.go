@@ -11,6 +11,7 @@ import (
 	"github.com/emiago/sipgo/sip"
 
 	"hubbub/service/media/phone/line"
+	"hubbub/service/media/phone/telephony"
 )
 
 const (
@@ -25,10 +26,10 @@ var ErrHungUp = errors.New("hung up")
 
 var errNoAck = errors.New("no ACK: the trunk cannot reach the address in our Contact header")
 
-// Call is an answered call. It is safe for concurrent use.
+// Call is an answered call. It implements [telephony.Dialog].
 type Call struct {
-	Party
-	Line *line.Line
+	party telephony.Party
+	Line  *line.Line
 
 	dialog *dialog
 	ctx    context.Context
@@ -43,13 +44,13 @@ type Call struct {
 	running     sync.WaitGroup
 }
 
-func (a *Agent) newCall(ctx context.Context, d *dialog, p Party) (*Call, error) {
+func (a *Agent) newCall(ctx context.Context, d *dialog, p telephony.Party) (*Call, error) {
 	l, err := a.openLine(d.peer)
 	if err != nil {
 		return nil, err
 	}
 	c := &Call{
-		Party: p, Line: l, dialog: d,
+		party: p, Line: l, dialog: d,
 		keypad: keypad{keys: make(chan byte, maxKeys)}, acks: make(chan *sip.Request, 4), negotiating: make(chan struct{}, 1),
 	}
 	c.ctx, c.cancel = context.WithCancelCause(ctx)
@@ -57,6 +58,11 @@ func (a *Agent) newCall(ctx context.Context, d *dialog, p Party) (*Call, error) 
 	defer a.mu.Unlock()
 	a.calls[d.id] = c
 	return c, nil
+}
+
+// public returns the call as its user sees it.
+func (c *Call) public() telephony.Call {
+	return telephony.Call{Party: c.party, Dialog: c, Line: c.Line}
 }
 
 // start begins to supervise an established call.

@@ -7,40 +7,39 @@ import (
 	"time"
 
 	"github.com/emiago/sipgo/sip"
+
+	"hubbub/service/media/phone/telephony"
 )
 
 // ringTimeout is how long a phone rings.
 const ringTimeout = 60 * time.Second
 
-// ErrNoAnswer means that nobody picked up.
-var ErrNoAnswer = errors.New("no answer")
-
 // Dial calls a number through the trunk, and returns once it answers. The error may be a *StatusError, ErrNoAnswer,
 // ErrNoResponse or the cause of ctx. The call lasts until ctx ends at the latest, and the caller must call HangUp.
-func (a *Agent) Dial(ctx context.Context, number string) (*Call, error) {
+func (a *Agent) Dial(ctx context.Context, number string) (telephony.Call, error) {
 	server, err := a.servers.pick(ctx)
 	if err != nil {
-		return nil, err
+		return telephony.Call{}, err
 	}
 	peer := hop{a.cfg.Trunk.Transport, server}
 	d := a.newDialog(a.addressOf(cmp.Or(a.cfg.CallerID, a.cfg.Trunk.User, "anonymous")), a.addressOf(number), peer)
-	c, err := a.newCall(ctx, d, Party{Number: number})
+	c, err := a.newCall(ctx, d, telephony.Party{Number: number})
 	if err != nil {
-		return nil, err
+		return telephony.Call{}, err
 	}
 	if err := c.invite(ctx); err != nil {
 		if errors.Is(err, ErrNoResponse) {
 			a.servers.failOver(server)
 		}
 		c.HangUp()
-		return nil, err
+		return telephony.Call{}, err
 	}
 	c.start()
-	return c, nil
+	return c.public(), nil
 }
 
 func (c *Call) invite(ctx context.Context) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, ringTimeout, ErrNoAnswer)
+	ctx, cancel := context.WithTimeoutCause(ctx, ringTimeout, telephony.ErrNoAnswer)
 	defer cancel()
 	a, offer := c.dialog.agent, c.Line.Offer()
 	var answer []byte // may come with early media, and not again

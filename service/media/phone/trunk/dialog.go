@@ -7,6 +7,8 @@ import (
 	"sync"
 
 	"github.com/emiago/sipgo/sip"
+
+	"hubbub/service/media/phone/telephony"
 )
 
 // dialogID identifies a dialog by its Call-ID and our tag.
@@ -82,7 +84,7 @@ func (d *dialog) nextHop() hop {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	to := d.peer
-	if to.transport == udp || d.remoteSequence == 0 {
+	if to.transport == telephony.UDP || d.remoteSequence == 0 {
 		return to
 	}
 	if conn, err := d.agent.library.TransportLayer().GetConnection(to.transport, to.address.String()); err == nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/emiago/sipgo/sip"
 
 	"hubbub/service/media/phone/line"
+	"hubbub/service/media/phone/telephony"
 )
 
 const sdpType = "application/sdp"
@@ -90,19 +91,11 @@ func keyIn(info sip.Message) byte {
 	return 0
 }
 
-// Party is the other side of a call.
-type Party struct {
-	// Number is a phone number or a SIP user, or "" if unknown.
-	Number string
-	// Private means that the caller withholds their number. It must not be shown, not even in part.
-	Private bool
-}
-
 // callerOf prefers the identity that the trunk asserts (RFC 3325) to the From header, which a caller may choose.
-func callerOf(invite *sip.Request) Party {
+func callerOf(invite *sip.Request) telephony.Party {
 	shown := userOf(invite.From().Address.String())
 	asserted := userOf(firstOf(invite, "P-Asserted-Identity"))
-	p := Party{Number: asserted, Private: shown == "" || slices.ContainsFunc(tokensOf(invite, "Privacy"), func(t string) bool { return t != "none" })}
+	p := telephony.Party{Number: asserted, Private: shown == "" || slices.ContainsFunc(tokensOf(invite, "Privacy"), func(t string) bool { return t != "none" })}
 	if asserted == "" {
 		p.Number = shown
 	}

@@ -6,12 +6,13 @@ import (
 	"strings"
 
 	"github.com/emiago/sipgo/sip"
+
+	"hubbub/service/media/phone/telephony"
 )
 
-// Incoming is a call that waits to be answered or rejected.
-type Incoming struct {
-	Party
-
+// invitation implements [telephony.Invitation].
+type invitation struct {
+	party telephony.Party
 	agent *Agent
 	req   *sip.Request
 	tx    *sip.ServerTx
@@ -46,7 +47,8 @@ func (a *Agent) handle(req *sip.Request, tx *sip.ServerTx) {
 	case inDialog || req.IsCancel():
 		respond(req, tx, sip.StatusCallTransactionDoesNotExists, "Call/Transaction Does Not Exist")
 	case req.IsInvite():
-		a.incoming(&Incoming{Party: callerOf(req), agent: a, req: req, tx: tx})
+		from := callerOf(req)
+		a.incoming(telephony.Incoming{Party: from, Invitation: &invitation{party: from, agent: a, req: req, tx: tx}})
 	case req.Method == sip.OPTIONS || req.Method == sip.NOTIFY: // trunks probe with both, and report voicemail with NOTIFY
 		res := sip.NewResponseFromRequest(req, sip.StatusOK, "OK", nil)
 		describeUs(res, a.contactFor(sourceOf(req)), nil)
@@ -57,26 +59,26 @@ func (a *Agent) handle(req *sip.Request, tx *sip.ServerTx) {
 }
 
 // Busy rejects the call with a busy tone.
-func (in *Incoming) Busy() { respond(in.req, in.tx, sip.StatusBusyHere, "Busy Here") }
+func (in *invitation) Busy() { respond(in.req, in.tx, sip.StatusBusyHere, "Busy Here") }
 
 // Unavailable rejects the call, so that the trunk tries another server.
-func (in *Incoming) Unavailable() {
+func (in *invitation) Unavailable() {
 	respond(in.req, in.tx, sip.StatusServiceUnavailable, "Service Unavailable")
 }
 
 // Answer accepts the call, or rejects it and returns why. It waits for the ACK, which a sender with a forged address
 // cannot produce. The call lasts until ctx ends at the latest, and the caller must call HangUp.
-func (in *Incoming) Answer(ctx context.Context) (*Call, error) {
-	c, err := in.agent.newCall(ctx, in.agent.dialogFor(in.req), in.Party)
+func (in *invitation) Answer(ctx context.Context) (telephony.Call, error) {
+	c, err := in.agent.newCall(ctx, in.agent.dialogFor(in.req), in.party)
 	if err != nil {
 		in.Unavailable()
-		return nil, err
+		return telephony.Call{}, err
 	}
 	if err := c.answer(in.req, in.tx); err != nil {
 		c.cancel(err)
 		c.HangUp()
-		return nil, err
+		return telephony.Call{}, err
 	}
 	c.start()
-	return c, nil
+	return c.public(), nil
 }

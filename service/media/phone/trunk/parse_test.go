@@ -14,25 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/quota"
+	"hubbub/service/media/phone/telephony"
 )
-
-func TestParseURI(t *testing.T) {
-	for text, want := range map[string]URI{
-		"sip:ada:secret@pbx.example.org":           {"ada", "secret", "pbx.example.org", 0, udp},
-		"sips:+49301:a%25b:c@d@[2001:db8::1]:5071": {"+49301", "a%b:c@d", "2001:db8::1", 5071, tls},
-		"SIP://ada:a;b@pbx;transport=TCP":          {"ada", "a;b", "pbx", 0, tcp},
-		"sip:192.0.2.1;transport=tls":              {"", "", "192.0.2.1", 0, tls},
-		"sips:pbx;transport=udp":                   {},
-		"sip:pbx:0":                                {},
-		"sip:ada:secret":                           {},
-		"sip:a%0D%0Ab:c@pbx":                       {},
-		"sip:":                                     {},
-	} {
-		got, err := ParseURI(text)
-		assert.Equal(t, want, got, text)
-		assert.Equal(t, want == URI{}, err != nil, text)
-	}
-}
 
 func TestChooseAddress(t *testing.T) {
 	for name, tc := range map[string]struct{ peer, source, advertised, want string }{
@@ -58,15 +41,15 @@ func invite(from, headers string) string {
 func TestCallerOf(t *testing.T) {
 	for _, tc := range []struct {
 		from, headers string
-		want          Party
+		want          telephony.Party
 	}{
-		{`"Ada" <sip:+4930123@b;user=phone>`, "", Party{"+4930123", false}},
-		{"<tel:+4930123>", "", Party{"+4930123", false}},
-		{"<sip:%2B4930123;npdi@b>", "Privacy: none\r\n", Party{"+4930123", false}},
-		{"<sip:1@b>", "P-Asserted-Identity: \"A\" <sip:2@b>, <tel:3>\r\n", Party{"2", false}},
-		{"<sip:Anonymous@anonymous.invalid>", "P-Asserted-Identity: tel:3\r\n", Party{"3", true}},
-		{"<sip:1@b>", "Privacy: header;id\r\n", Party{"1", true}},
-		{"<sip:192.0.2.1>", "", Party{"", true}},
+		{`"Ada" <sip:+4930123@b;user=phone>`, "", telephony.Party{Number: "+4930123"}},
+		{"<tel:+4930123>", "", telephony.Party{Number: "+4930123"}},
+		{"<sip:%2B4930123;npdi@b>", "Privacy: none\r\n", telephony.Party{Number: "+4930123"}},
+		{"<sip:1@b>", "P-Asserted-Identity: \"A\" <sip:2@b>, <tel:3>\r\n", telephony.Party{Number: "2"}},
+		{"<sip:Anonymous@anonymous.invalid>", "P-Asserted-Identity: tel:3\r\n", telephony.Party{Number: "3", Private: true}},
+		{"<sip:1@b>", "Privacy: header;id\r\n", telephony.Party{Number: "1", Private: true}},
+		{"<sip:192.0.2.1>", "", telephony.Party{Private: true}},
 	} {
 		m, err := sip.ParseMessage([]byte(invite(tc.from, tc.headers)))
 		require.NoError(t, err, tc.from)
@@ -77,7 +60,7 @@ func TestCallerOf(t *testing.T) {
 func filterOnly() (*Agent, sip.TransportReadProps) {
 	address := &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}
 	return &Agent{
-		cfg: Config{Log: slog.New(slog.DiscardHandler)}, parser: sip.NewParser(),
+		cfg: telephony.Config{Log: slog.New(slog.DiscardHandler)}, parser: sip.NewParser(),
 		streams: streamFilter{partial: make(map[string]partial)}, messages: quota.NewLimiter[netip.Addr](time.Second, 1000),
 	}, sip.TransportReadProps{LocalAddr: address, RemoteAddr: address}
 }
@@ -107,7 +90,7 @@ func FuzzMessage(f *testing.F) {
 	f.Add("SIP/2.0 401 No\r\nv: SIP/2.0/UDP c;rport=1;received=::1\r\nf: a <sip:a@b>\r\nt: sip:a@b\r\ni: 1\r\nCSeq: 1 REGISTER\r\nm: *\r\n" +
 		"WWW-Authenticate: Digest realm=\"r\", nonce=\"n\"\r\nc: application/dtmf\r\nl: 1\r\n\r\n5")
 	f.Fuzz(func(t *testing.T, text string) {
-		_, _ = ParseURI(text)
+		_, _ = telephony.ParseURI(text)
 		a, conn := filterOnly()
 		if passed, err := a.filterStream(conn, []byte(text)); err == nil && len(passed) > 4 {
 			require.NoError(t, a.parser.NewSIPStream().ParseSIPStream(passed, func(sip.Message) {}))

@@ -9,6 +9,7 @@ import (
 	"github.com/emiago/sipgo/sip"
 
 	"hubbub/internal/task"
+	"hubbub/service/media/phone/telephony"
 )
 
 const (
@@ -52,7 +53,7 @@ func (a *Agent) Register(ctx context.Context) {
 			continue
 		}
 		hint := "check the host, port and transport of --sip-trunk"
-		if status, is := errors.AsType[*StatusError](err); is && isRefusal(status.Code) {
+		if status, is := errors.AsType[*telephony.StatusError](err); is && isRefusal(status.Code) {
 			pause, hint = refusedRetry, "check the user and password of --sip-trunk, and --sip-domain"
 		} else if r.peer.address.IsValid() {
 			a.servers.failOver(r.peer.address)

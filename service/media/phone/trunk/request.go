@@ -11,6 +11,8 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 	"github.com/icholy/digest"
+
+	"hubbub/service/media/phone/telephony"
 )
 
 const (
@@ -23,17 +25,9 @@ const (
 // ErrNoResponse means that a request was not answered.
 var ErrNoResponse = errors.New("no response from the trunk")
 
-// StatusError is a request's final response other than success.
-type StatusError struct {
-	Code   int
-	Reason string
+func errorOf(res *sip.Response) error {
+	return &telephony.StatusError{Code: res.StatusCode, Reason: res.Reason}
 }
-
-func (e *StatusError) Error() string {
-	return fmt.Sprintf("the trunk responded %d %.80s", e.Code, e.Reason)
-}
-
-func errorOf(res *sip.Response) error { return &StatusError{res.StatusCode, res.Reason} }
 
 // newRequest returns a request with the headers that do not depend on a dialog.
 func (a *Agent) newRequest(method sip.RequestMethod, target sip.Uri, to hop) *sip.Request {
@@ -47,7 +41,7 @@ func (a *Agent) newRequest(method sip.RequestMethod, target sip.Uri, to hop) *si
 	req.SetBody(nil)
 	req.SetTransport(to.transport)
 	req.SetDestination(to.address.String())
-	if to.transport == udp {
+	if to.transport == telephony.UDP {
 		req.Laddr = sip.Addr{IP: net.IP(a.bound.Addr().AsSlice()), Port: int(a.bound.Port())}
 	}
 	return req

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"hubbub/service/media/phone/telephony"
 )
 
 const (
@@ -23,7 +25,7 @@ const (
 
 // servers tracks the addresses of the trunk's host. It is safe for concurrent use.
 type servers struct {
-	uri URI
+	uri telephony.URI
 
 	mu      sync.Mutex
 	all     []netip.AddrPort // by priority
@@ -55,10 +57,10 @@ func (s *servers) refresh(ctx context.Context) error {
 }
 
 // lookUp follows RFC 3263, section 4.2: SRV records unless a port is given, then address records.
-func lookUp(ctx context.Context, u URI) (all []netip.AddrPort, err error) {
+func lookUp(ctx context.Context, u telephony.URI) (all []netip.AddrPort, err error) {
 	var targets []*net.SRV
 	if _, notIP := netip.ParseAddr(u.Host); notIP != nil && u.Port == 0 {
-		service := map[string][2]string{udp: {"sip", "udp"}, tcp: {"sip", "tcp"}, tls: {"sips", "tcp"}}[u.Transport]
+		service := map[string][2]string{telephony.UDP: {"sip", "udp"}, telephony.TCP: {"sip", "tcp"}, telephony.TLS: {"sips", "tcp"}}[u.Transport]
 		_, targets, _ = net.DefaultResolver.LookupSRV(ctx, service[0], service[1], u.Host) // most hosts have none
 	}
 	if len(targets) == 0 {
@@ -109,4 +111,11 @@ func (s *servers) failOver(from netip.AddrPort) {
 	if s.current == from {
 		s.current = s.all[(slices.Index(s.all, from)+1)%len(s.all)]
 	}
+}
+
+func defaultPort(transport string) uint16 {
+	if transport == telephony.TLS {
+		return 5061
+	}
+	return 5060
 }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/emiago/sipgo/sip"
+
+	"hubbub/service/media/phone/telephony"
 )
 
 const (
@@ -17,9 +19,6 @@ const (
 	// maxSilence ends such a call anyway, since some proxies answer for calls that have ended.
 	maxSilence = time.Hour
 )
-
-// ErrNoMedia means that no RTP has ever arrived.
-var ErrNoMedia = errors.New("no audio received")
 
 var (
 	errExpired = errors.New("session timer expired")
@@ -55,9 +54,9 @@ func (c *Call) check(now time.Time, idle time.Duration, probedAt *time.Time) err
 	case idle < mediaTimeout || now.Sub(*probedAt) < mediaTimeout:
 		return nil
 	case !media.Received && !media.Held && media.Ignored.IsValid():
-		return fmt.Errorf("%w from %s, but from %s: add that address to --sip-allow", ErrNoMedia, media.Remote, media.Ignored)
+		return fmt.Errorf("%w from %s, but from %s: add that address to --sip-allow", telephony.ErrNoMedia, media.Remote, media.Ignored)
 	case !media.Received && !media.Held:
-		return fmt.Errorf("%w at %s from %s: open --sip-media-ports for UDP in the firewall, forward them if behind NAT, and check --media-ip", ErrNoMedia, media.Local, media.Remote)
+		return fmt.Errorf("%w at %s from %s: open --sip-media-ports for UDP in the firewall, forward them if behind NAT, and check --media-ip", telephony.ErrNoMedia, media.Local, media.Remote)
 	case idle >= maxSilence:
 		return errSilent
 	}

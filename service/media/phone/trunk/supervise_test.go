@@ -12,6 +12,7 @@ import (
 
 	"hubbub/internal/task"
 	"hubbub/service/media/phone/line"
+	"hubbub/service/media/phone/telephony"
 	"hubbub/test/sipphone"
 	"hubbub/test/wait"
 )
@@ -20,15 +21,15 @@ import (
 func connect(t *testing.T, headers ...string) (*Call, *sipphone.Handset) {
 	t.Helper()
 	loopback, log := netip.MustParseAddr("127.0.0.1"), slog.New(slog.DiscardHandler)
-	a, err := Open(t.Context(), Config{Listen: "127.0.0.1:0", Allow: []netip.Prefix{netip.PrefixFrom(loopback, 32)}, Addresses: func() []netip.Addr { return nil }, Log: log})
+	a, err := Open(t.Context(), telephony.Config{Listen: "127.0.0.1:0", Allow: []netip.Prefix{netip.PrefixFrom(loopback, 32)}, Addresses: func() []netip.Addr { return nil }, Log: log})
 	require.NoError(t, err)
 	tasks, calls := task.NewGroup(task.NewGuard(log, prometheus.NewCounter(prometheus.CounterOpts{Name: "panics"}))), make(chan *Call, 1)
 	t.Cleanup(tasks.Wait)
 	t.Cleanup(a.Close)
-	a.Start(tasks, func(in *Incoming) {
+	a.Start(tasks, func(in telephony.Incoming) {
 		c, err := in.Answer(t.Context())
 		assert.NoError(t, err)
-		calls <- c
+		calls <- c.Dialog.(*Call)
 	})
 	h, err := sipphone.New(loopback, "1")
 	require.NoError(t, err)

@@ -1,4 +1,4 @@
-package trunk
+package telephony
 
 import (
 	"errors"
@@ -11,9 +11,9 @@ import (
 
 // Transports, as the Via header names them.
 const (
-	udp = "UDP"
-	tcp = "TCP"
-	tls = "TLS"
+	UDP = "UDP"
+	TCP = "TCP"
+	TLS = "TLS"
 )
 
 // URI is the address and the credentials of a SIP trunk. The zero value means none.
@@ -30,7 +30,7 @@ var errURI = errors.New("expected sip:USER:PASSWORD@HOST[:PORT], optionally with
 // ParseURI parses sip:[USER[:PASSWORD]@]HOST[:PORT][;transport=udp|tcp|tls]. The scheme sips means TLS.
 func ParseURI(text string) (URI, error) {
 	scheme, rest, _ := strings.Cut(text, ":")
-	u := URI{Transport: map[string]string{"sip": udp, "sips": tls}[strings.ToLower(scheme)]}
+	u := URI{Transport: map[string]string{"sip": UDP, "sips": TLS}[strings.ToLower(scheme)]}
 	if u.Transport == "" {
 		return URI{}, errURI
 	}
@@ -49,8 +49,8 @@ func ParseURI(text string) (URI, error) {
 	}
 	address, parameter, _ := strings.Cut(rest, ";")
 	switch parameter = strings.ToUpper(parameter); {
-	case parameter == "" || parameter == "TRANSPORT=TCP" && u.Transport == tls:
-	case parameter == "TRANSPORT=TLS" || u.Transport == udp && (parameter == "TRANSPORT=TCP" || parameter == "TRANSPORT=UDP"):
+	case parameter == "" || parameter == "TRANSPORT=TCP" && u.Transport == TLS:
+	case parameter == "TRANSPORT=TLS" || u.Transport == UDP && (parameter == "TRANSPORT=TCP" || parameter == "TRANSPORT=UDP"):
 		u.Transport = strings.TrimPrefix(parameter, "TRANSPORT=")
 	default:
 		return URI{}, errURI
@@ -79,10 +79,3 @@ func IsHost(text string) bool {
 
 // Registers reports whether the trunk expects REGISTER requests.
 func (u URI) Registers() bool { return u.Password != "" }
-
-func defaultPort(transport string) uint16 {
-	if transport == tls {
-		return 5061
-	}
-	return 5060
-}
