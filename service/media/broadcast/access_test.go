@@ -1,0 +1,82 @@
+package broadcast
+
+import (
+	"context"
+	"net/netip"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"hubbub/api/identity"
+	"hubbub/api/objects"
+	"hubbub/internal/storage"
+	"hubbub/room"
+	"hubbub/service/voice/roomcatalog/roomdb"
+)
+
+const (
+	testKey  = streamKeyPrefix + "secret"
+	testLink = listenLinkPrefix + "secret"
+)
+
+// fakeCatalog has no persistent rooms, and admits everyone.
+type fakeCatalog struct{ Catalog }
+
+func (fakeCatalog) Find(string) (roomdb.Room, bool)                     { return roomdb.Room{}, false }
+func (fakeCatalog) Admit(string, identity.Identity, netip.Prefix) error { return nil }
+
+// fakeState is a room with testKey and testLink.
+type fakeState struct {
+	RoomState
+
+	banned bool
+	outage error
+}
+
+func (s fakeState) Banned(string, room.JoinRequest) bool { return s.banned }
+
+func (s fakeState) BroadcastKeys(context.Context, string) ([]room.BroadcastKey, error) {
+	return []room.BroadcastKey{{ID: "1", Secret: hashOf(testKey)}, {ID: room.ListenLinkID, Secret: testLink}}, s.outage
+}
+
+func serviceWith(state fakeState) *Service {
+	s := &Service{cfg: Config{
+		Catalog:     fakeCatalog{},
+		State:       state,
+		CheckBan:    func(identity.Identity) error { return nil },
+		JoinRequest: func(string, identity.Identity, netip.Prefix) room.JoinRequest { return room.JoinRequest{} },
+	}}
+	s.keys = &keyStore{cfg: &s.cfg}
+	return s
+}
+
+func TestKeysStreamAndLinksListen(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		token     string
+		publishes bool
+		want      int
+	}{
+		"key streams":  {testKey, true, 0},
+		"link listens": {testLink, false, 0},
+		"key listens":  {testKey, false, 403},
+		"link streams": {testLink, true, 403},
+		"unknown key":  {testKey + "x", true, 401},
+		"unknown link": {testLink + "x", false, 401},
+		"no token":     {"", false, 401},
+	} {
+		code, c := 0, credential{room: "tea", token: tc.token, publishes: tc.publishes}
+		if _, err := serviceWith(fakeState{}).authorize(t.Context(), c); err != nil {
+			code = objects.ErrorOf(err).Code
+		}
+		assert.Equal(t, tc.want, code, name)
+	}
+}
+
+func TestBanEndsStreamButOutageDoesNot(t *testing.T) {
+	t.Parallel()
+	g := grant{credential: credential{room: "tea", token: testKey, publishes: true}}
+	require.ErrorIs(t, serviceWith(fakeState{banned: true}).recheck(t.Context(), g), room.ErrBanned)
+	require.NoError(t, serviceWith(fakeState{outage: storage.ErrUnavailable}).recheck(t.Context(), g))
+}
