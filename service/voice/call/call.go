@@ -187,16 +187,16 @@ func (cs *Calls) HangUp(ctx context.Context, user, id string) (Result, error) {
 		default:
 			to = Cancelled
 		}
-		now, changed, err := cs.transition(ctx, c, to)
+		current, changed, err := cs.transition(ctx, c, to)
 		if errors.Is(err, sharedstore.ErrUnavailable) {
 			if ended, ok := cs.endWithoutStore(c, to); ok {
-				now, changed, err = ended, true, nil
+				current, changed, err = ended, true, nil
 			}
 		}
 		if err != nil || changed {
-			return Result{toObject(now)}, asError(err)
+			return Result{toObject(current)}, asError(err)
 		}
-		c = now // it was answered concurrently
+		c = current // it was answered concurrently
 	}
 }
 
@@ -256,18 +256,18 @@ func (cs *Calls) find(ctx context.Context, id string) (Call, error) {
 
 // transition changes a call's state and notifies both parties. If the call is no longer in c's state, it is left
 // unchanged and local users are sent its current state.
-func (cs *Calls) transition(ctx context.Context, c Call, to State) (now Call, changed bool, err error) {
-	now, changed, err = cs.table.storeOf(c.ID).Transition(ctx, c, to)
+func (cs *Calls) transition(ctx context.Context, c Call, to State) (current Call, changed bool, err error) {
+	current, changed, err = cs.table.storeOf(c.ID).Transition(ctx, c, to)
 	switch {
 	case err != nil:
 	case changed:
 		cs.Counts.WithLabelValues(string(to)).Inc()
-		cs.finished(now)
-		cs.announce(now)
+		cs.finished(current)
+		cs.announce(current)
 	default:
-		cs.deliver(now)
+		cs.deliver(current)
 	}
-	return now, changed, err
+	return current, changed, err
 }
 
 // finished reports a finished call, with its duration if this node saw it accepted.

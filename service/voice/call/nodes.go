@@ -38,10 +38,10 @@ type reachResponse struct {
 }
 
 // handleReach reports to another node whether a user is connected here or may resume.
-func (cs *Calls) handleReach(_ context.Context, _ node.Process, q reachRequest) (reachResponse, error) {
-	devices := cs.Hub.Of(q.User)
+func (cs *Calls) handleReach(_ context.Context, _ node.Process, req reachRequest) (reachResponse, error) {
+	devices := cs.Hub.Of(req.User)
 	if len(devices) == 0 {
-		return reachResponse{Expected: cs.Hub.Expects(q.User)}, nil
+		return reachResponse{Expected: cs.Hub.Expects(req.User)}, nil
 	}
 	return reachResponse{Devices: len(devices), Name: devices[0].Identify().User.Name, Expected: true}, nil
 }
@@ -65,7 +65,7 @@ func (cs *Calls) isExpected(ctx context.Context, user string) bool {
 	if cs.Hub.Expects(user) {
 		return true
 	}
-	_, expected := cs.findUser(ctx, user, func(a reachResponse) bool { return a.Expected })
+	_, expected := cs.findUser(ctx, user, func(response reachResponse) bool { return response.Expected })
 	return expected
 }
 
@@ -80,7 +80,7 @@ func (cs *Calls) reach(ctx context.Context, user string) (calleeInfo, error) {
 	if devices := cs.Hub.Of(user); len(devices) > 0 {
 		return calleeInfo{name: devices[0].Identify().User.Name, local: true}, nil
 	}
-	a, found := cs.findUser(ctx, user, func(a reachResponse) bool { return a.Devices > 0 })
+	response, found := cs.findUser(ctx, user, func(response reachResponse) bool { return response.Devices > 0 })
 	if !found {
 		// A user who opens the app from the notification finds the call only if all nodes share it.
 		if cs.Reachable != nil && (cs.table.shared != nil || cs.Hub.Nodes.IsStandalone()) {
@@ -90,5 +90,5 @@ func (cs *Calls) reach(ctx context.Context, user string) (calleeInfo, error) {
 		}
 		return calleeInfo{}, wire.Offline.Error("the user is not connected")
 	}
-	return calleeInfo{name: a.Name}, nil
+	return calleeInfo{name: response.Name}, nil
 }

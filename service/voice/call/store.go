@@ -58,7 +58,7 @@ type Store interface {
 	// Transition changes a call's state if it is still in c's state (compare-and-set). It returns the current call and
 	// whether it changed. Of concurrent transitions from one state, on any nodes, exactly one succeeds. Accepting fails
 	// with ErrBusy if either party is in another accepted call. An unknown call yields ErrNoCall.
-	Transition(ctx context.Context, c Call, to State) (now Call, changed bool, err error)
+	Transition(ctx context.Context, c Call, to State) (current Call, changed bool, err error)
 	// Renew extends an accepted call by Limits.Lease while one party is connected, restoring it if the store has lost
 	// it. It returns the current call, which may have finished.
 	Renew(ctx context.Context, c Call) (Call, error)

@@ -391,16 +391,16 @@ func (t *table) renewInStore(ctx context.Context, c Call) (Call, error) {
 	if t.shared == nil {
 		return t.local.Renew(ctx, c)
 	}
-	now, err := t.shared.Renew(ctx, c)
+	current, err := t.shared.Renew(ctx, c)
 	if err != nil {
 		if t.isLocal(c.ID) {
 			return t.local.Renew(ctx, c)
 		}
-		return now, err
+		return current, err
 	}
 	if local, moved := t.local.Withdraw(c.ID); moved && local.State.Finished() {
 		// It was hung up concurrently.
-		now, _, err = t.shared.Transition(ctx, now, local.State)
+		current, _, err = t.shared.Transition(ctx, current, local.State)
 	}
-	return now, err
+	return current, err
 }

@@ -61,7 +61,7 @@ func (cs *Calls) watchCaller(c Call) {
 
 // miss ends a call that has rung for ringTimeout.
 func (cs *Calls) miss(c Call) {
-	now, _, err := cs.transition(cs.ctx, c, Missed)
+	current, _, err := cs.transition(cs.ctx, c, Missed)
 	switch {
 	case errors.Is(err, sharedstore.ErrUnavailable):
 		cs.endWithoutStore(c, Missed)
@@ -70,7 +70,7 @@ func (cs *Calls) miss(c Call) {
 		cs.deliver(c) // no other node can notify them now
 	case err != nil:
 		cs.Log.Warn("failed to mark call as missed", "err", err)
-	case now.State == Ringing:
+	case current.State == Ringing:
 		cs.Log.Warn("call is still ringing after its timeout")
 	}
 }
@@ -81,14 +81,14 @@ func (cs *Calls) renew(c Call) {
 	if len(cs.Hub.Of(c.From))+len(cs.Hub.Of(c.To)) == 0 {
 		return
 	}
-	now, err := cs.table.renewInStore(cs.ctx, c)
+	current, err := cs.table.renewInStore(cs.ctx, c)
 	if err != nil {
 		if !errors.Is(err, sharedstore.ErrUnavailable) && !errors.Is(err, context.Canceled) {
 			cs.Log.Warn("failed to renew call lease", "err", err)
 		}
 		return
 	}
-	cs.deliver(now) // notifies only if this node missed the call's end
+	cs.deliver(current) // notifies only if this node missed the call's end
 }
 
 // report writes a call's final state to the store.
