@@ -165,6 +165,13 @@ func (n *Nodes) AwaitReady(ctx context.Context) {
 	}
 }
 
+// SetDraining announces that this node is shutting down and takes no new rooms.
+func (n *Nodes) SetDraining() {
+	if !n.IsStandalone() {
+		n.Members.SetDraining(true)
+	}
+}
+
 // IsStandalone reports whether clustering is disabled.
 func (n *Nodes) IsStandalone() bool { return n.Members == nil }
 

@@ -2,10 +2,10 @@ package signaling
 
 import (
 	"net/http"
-	"strings"
+	"slices"
 
+	"hubbub/api/module"
 	"hubbub/api/wire"
-	"hubbub/service/media/broadcast"
 )
 
 // Headers that web pages of other origins may send and read.
@@ -34,8 +34,7 @@ func (s *Server) withCORS(next http.Handler) http.Handler {
 			h.Set("Access-Control-Allow-Methods", "GET, HEAD, POST, PUT, PATCH, DELETE")
 			h.Set("Access-Control-Allow-Headers", corsRequestHeaders)
 			h.Set("Access-Control-Max-Age", "86400")
-			// tus clients discover the upload limits with OPTIONS, and WHIP clients the ICE servers.
-			if (s.files == nil || !strings.HasPrefix(r.URL.Path, FilesPath)) && !broadcast.ServesOptions(r.URL.Path) {
+			if !s.servesOptions(r.URL.Path) {
 				w.WriteHeader(http.StatusNoContent)
 				return
 			}
@@ -43,3 +42,15 @@ func (s *Server) withCORS(next http.Handler) http.Handler {
 		next.ServeHTTP(w, r)
 	})
 }
+
+func (s *Server) servesOptions(path string) bool {
+	return slices.ContainsFunc(s.modules, func(m module.Module) bool {
+		return m.ServesOptions != nil && m.ServesOptions(path)
+	})
+}
+
+// Origins returns the cross-origin allowlist; see [cors.Match]. The caller must not change it.
+func (s *Server) Origins() []string { return *s.origins.Load() }
+
+// SetOrigins replaces the cross-origin allowlist. Open connections are unaffected.
+func (s *Server) SetOrigins(origins []string) { s.origins.Store(new(slices.Clone(origins))) }

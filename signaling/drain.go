@@ -24,16 +24,30 @@ type reconnectNotice struct {
 // ctx ends. Without another node it returns immediately. Call [Server.Shutdown] afterwards.
 func (s *Server) Drain(ctx context.Context) {
 	s.draining.Store(true)
-	s.phone.Drain()
-	if s.cfg.Nodes.IsStandalone() {
+	for _, m := range s.modules {
+		if m.Drain.Begin != nil {
+			m.Drain.Begin()
+		}
+	}
+	s.cfg.Nodes.SetDraining()
+	if !s.HasDrainTarget() {
 		return
 	}
-	s.cfg.Nodes.Members.SetDraining(true)
-	if !s.hasDrainTarget() {
-		return
+	for _, m := range s.modules {
+		if m.Drain.Migrate != nil {
+			m.Drain.Migrate()
+		}
 	}
-	s.broadcasts.Close()
-	defer s.whispers.HandOver(ctx)
+	s.migrate(ctx)
+	for _, m := range s.modules {
+		if m.Drain.End != nil {
+			m.Drain.End(ctx)
+		}
+	}
+}
+
+// migrate moves clients and rooms until none are left, no other node can take them, or ctx ends.
+func (s *Server) migrate(ctx context.Context) {
 	deadline, _ := ctx.Deadline()
 	tick := time.NewTicker(drainInterval)
 	defer tick.Stop()
@@ -47,8 +61,8 @@ func (s *Server) Drain(ctx context.Context) {
 				s.askToReconnect("draining", time.Until(deadline))
 			}
 		}
-		s.rooms.HandOver(ctx)
-		if s.connections()+s.phone.Calls() == 0 && !s.rooms.NeedNode() || !s.hasDrainTarget() {
+		s.cfg.Rooms.HandOver(ctx)
+		if s.clients() == 0 && !s.cfg.Rooms.NeedNode() || !s.HasDrainTarget() {
 			return
 		}
 		select {
@@ -59,14 +73,25 @@ func (s *Server) Drain(ctx context.Context) {
 	}
 }
 
+// clients counts the WebSockets and the modules' own clients.
+func (s *Server) clients() int {
+	n := s.connections()
+	for _, m := range s.modules {
+		if m.Drain.Clients != nil {
+			n += m.Drain.Clients()
+		}
+	}
+	return n
+}
+
 // askToReconnect asks a client to replace its connection within a deadline. Its media continues meanwhile.
 func (s *session) askToReconnect(reason string, within time.Duration) {
 	s.seat.MarkMigrating()
 	s.Notify(noticeReconnect.Frame(reconnectNotice{Reason: reason, After: max(0, within.Milliseconds())}))
 }
 
-// hasDrainTarget reports whether another node can take over.
-func (s *Server) hasDrainTarget() bool {
+// HasDrainTarget reports whether another node can take over.
+func (s *Server) HasDrainTarget() bool {
 	for _, n := range s.cfg.Nodes.Others() {
 		if !n.Draining {
 			return true

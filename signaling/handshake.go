@@ -48,7 +48,7 @@ func (s *Server) allowsOrigin(r *http.Request) bool {
 	if origin == "" {
 		return true // not a browser
 	}
-	if cors.Match(s.allowedOrigins(), origin) {
+	if cors.Match(s.Origins(), origin) {
 		return true
 	}
 	u, err := url.Parse(origin)
@@ -124,11 +124,11 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return // Upgrade has responded
 	}
 	upgraded = true
-	on := s.browserInfoOf(r)
+	on := s.auth.browserInfoOf(r)
 	// A new goroutine lets the HTTP server free the request.
 	go func() {
 		task.GrowStack() // joining a room needs a deep stack
-		c := wire.New(ws, s.guard)
+		c := wire.New(ws, s.cfg.Guard)
 		d := newDispatcher(s, c, from, network)
 		d.browser = on
 		s.serve(c, d)

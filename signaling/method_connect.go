@@ -10,8 +10,6 @@ import (
 	"hubbub/api/objects"
 	"hubbub/api/wire"
 	"hubbub/room"
-	"hubbub/service/user/accounts"
-	"hubbub/service/voice/call"
 	"hubbub/sfu/turn"
 )
 
@@ -36,75 +34,12 @@ type connectParams struct {
 	Client any `json:"client,omitempty"`
 }
 
-// limitsObject has the limits on what a client may send.
-type limitsObject struct {
-	// Maximum message length, in Unicode code points.
-	Text int `json:"text"`
-	// Largest `attributes`, in bytes of JSON.
-	Attributes int `json:"attributes"`
-	// Most audio slots.
-	Slots int `json:"slots"`
-	// Maximum video slots; 0 if video is disabled.
-	VideoSlots int `json:"videoSlots"`
-	// Requests per second, with a burst of twice that.
-	RatePerSecond int `json:"ratePerSecond"`
-}
-
-// connectResult is the new session and the server's configuration.
-type connectResult struct {
-	Session string        `json:"session"`
-	User    identity.User `json:"user"`
-	// The resume token, with which another connection can continue the session.
-	Resume string `json:"resume"`
-	// An earlier session was resumed.
-	Resumed bool `json:"resumed"`
-	// The guest token, which keeps a guest's identity in later sessions.
-	Guest string `json:"guest,omitempty"`
-	// Unix milliseconds.
-	ServerTime int64 `json:"serverTime"`
-	// The name of the node that has the connection.
-	Node       string           `json:"node"`
-	ICEServers []turn.ICEServer `json:"iceServers"`
-	// The user's active calls.
-	Calls  []call.Object `json:"calls"`
-	Limits limitsObject  `json:"limits"`
-	Grants grantsObject  `json:"grants"`
-	// When the access token and the session expire, in Unix milliseconds. Absent: never.
-	Expires int64 `json:"expires,omitempty"`
-	// The server admits users without a token.
-	Guests bool `json:"guests"`
-	// The server takes phone calls; see `dial_in`.
-	Phone bool `json:"phone,omitempty"`
-	// The server has a speech-to-text service, for captions and transcripts.
-	Transcribes bool `json:"transcribes,omitempty"`
-	// Server and account information; absent without a database.
-	Home *accounts.Home `json:"home,omitempty"`
-	// Absent without a database.
-	UserState *userStateObject `json:"userState,omitempty"`
-}
-
-// grantsObject is a session's permissions. All fields are always present.
-type grantsObject struct {
-	// The one room that may be joined, `*` for any.
-	Room string `json:"room"`
-	// The initial role in a room; a host may change it.
-	Role    room.Role             `json:"role"`
-	Whisper identity.WhisperScope `json:"whisper"`
-	Call    bool                  `json:"call"`
-	// List rooms, and who is online.
-	List bool `json:"list"`
-	// Moderate every room, without being its host.
-	Admin bool `json:"admin"`
-	// Change the display name; false if the token sets it.
-	Rename bool `json:"rename"`
-}
-
-func grantsOnWire(s *session) grantsObject {
+func grantsOnWire(s *session) objects.Grants {
 	g := s.Grants
 	if g.Whisper == "" {
 		g.Whisper = identity.WhisperNone
 	}
-	return grantsObject{
+	return objects.Grants{
 		Room: g.Room, Role: g.Role, Whisper: g.Whisper, Call: g.Call, List: g.List, Admin: g.Admin, Rename: !s.Named,
 	}
 }
@@ -129,16 +64,14 @@ func connect(ctx context.Context, c *request, in connectParams) (any, error) {
 		return nil, err
 	}
 	s := c.server.sessions.newSession(who, origin, c.network, c.conn)
-	s.batched, s.client.SupportsMoves, s.client.SupportsRemote = in.Groups, in.Moves, in.Remote
-	if c.server.posts != nil {
-		s.client.ReadsConversations = in.Conversations
-		c.server.posts.RegisterUser(ctx, s.identity(), c.network)
-	}
+	s.batched = in.Groups
+	s.client.ReadsConversations, s.client.SupportsMoves, s.client.SupportsRemote = in.Conversations, in.Moves, in.Remote
+	c.server.hooks.connecting(ctx, s.client)
 	signed, err := s.resumeToken()
 	if err != nil {
 		return nil, err
 	}
-	guestToken, err := c.server.sessions.guestToken(who)
+	guestToken, err := c.server.auth.guestToken(who)
 	if err != nil {
 		return nil, err
 	}
@@ -148,36 +81,47 @@ func connect(ctx context.Context, c *request, in connectParams) (any, error) {
 	if in.Guest != "" && len(s.seat.ResumedSessions()) == 0 {
 		// The guest may have registered since the check in identify. A later registration finds this session and takes
 		// it over.
-		if taken, _ := c.server.sessions.isTaken(ctx, who); taken && s.identity().Guest {
+		if taken, _ := c.server.auth.isTaken(ctx, who); taken && s.identity().Guest {
 			c.server.sessions.disconnected(s, left)
 			return nil, wire.Unavailable("this guest has just made an account: connect again")
 		}
 	}
 	c.dispatcher.session = s
-	home := c.home(ctx)
-	c.server.calls.Begin(ctx, s.client, func(calls []call.Object) {
-		c.reply(connectResult{
-			Session: s.id, User: s.User, Resume: signed, Resumed: len(s.seat.ResumedSessions()) > 0, Guest: guestToken,
-			ServerTime: time.Now().UnixMilli(), Node: c.server.cfg.Nodes.Self().Name,
-			ICEServers: c.server.iceServers(s.User.ID), Calls: calls,
-			Limits: limitsObject{
-				Text: caller.MaxText, Attributes: maxAttributes,
-				Slots: c.server.cfg.Slots, VideoSlots: c.server.cfg.VideoSlots, RatePerSecond: wire.RatePerSecond,
-			},
-			Grants: grantsOnWire(s), Expires: s.expiresOnWire(), Guests: c.server.sessions.tokens.HaveGuests(),
-			Phone: c.server.phone.Enabled(), Transcribes: c.server.engine != nil, Home: home, UserState: c.server.userStateOf(s.client),
-		})
+	describe := func() objects.Session { return c.server.describe(s, signed, guestToken) }
+	c.server.features.Greeter.Greet(ctx, c.caller(), s.client, describe, func(result any) {
+		c.Reply(result)
 		s.client.MarkReady()
 	})
-	if c.server.posts != nil {
-		c.server.posts.Begin(s.client)
-	}
-	c.server.whispers.Begin(s.whispers)
+	c.server.hooks.opened(s.client)
 	return nil, nil
 }
 
-// iceServers issues fresh TURN credentials.
-func (s *Server) iceServers(user string) []turn.ICEServer {
+// describe returns the connect response's account of a new session.
+func (s *Server) describe(of *session, resumeToken, guestToken string) objects.Session {
+	return objects.Session{
+		Session:    of.id,
+		User:       of.User,
+		Resume:     resumeToken,
+		Resumed:    len(of.seat.ResumedSessions()) > 0,
+		Guest:      guestToken,
+		ServerTime: time.Now().UnixMilli(),
+		Node:       s.cfg.Nodes.Self().Name,
+		ICEServers: s.ICEServers(of.User.ID),
+		Limits: objects.Limits{
+			Text:          caller.MaxText,
+			Attributes:    maxAttributes,
+			Slots:         s.cfg.Slots,
+			VideoSlots:    s.cfg.VideoSlots,
+			RatePerSecond: wire.RatePerSecond,
+		},
+		Grants:  grantsOnWire(of),
+		Expires: of.expiresOnWire(),
+		Guests:  s.cfg.Tokens.HaveGuests(),
+	}
+}
+
+// ICEServers issues fresh TURN credentials.
+func (s *Server) ICEServers(user string) []turn.ICEServer {
 	if s.cfg.ICEServers == nil {
 		return []turn.ICEServer{}
 	}
@@ -195,7 +139,7 @@ func iceServersAgain(_ context.Context, c *request, _ struct{}) (any, error) {
 	if c.session != nil {
 		user = c.session.User.ID
 	}
-	return iceServersResult{c.server.iceServers(user)}, nil
+	return iceServersResult{c.server.ICEServers(user)}, nil
 }
 
 type renewParams struct {
@@ -205,9 +149,9 @@ type renewParams struct {
 
 // renewResult has the updated fields of the connect result.
 type renewResult struct {
-	Resume  string       `json:"resume"`
-	Grants  grantsObject `json:"grants"`
-	Expires int64        `json:"expires,omitempty"`
+	Resume  string         `json:"resume"`
+	Grants  objects.Grants `json:"grants"`
+	Expires int64          `json:"expires,omitempty"`
 }
 
 // renew applies the grants and expiry of a newer access token to the session.
@@ -238,6 +182,16 @@ func renew(ctx context.Context, c *request, in renewParams) (any, error) {
 		return nil, err
 	}
 	return renewResult{Resume: signed, Grants: grantsOnWire(s), Expires: s.expiresOnWire()}, nil
+}
+
+type pingResult struct {
+	// The server's time, in Unix milliseconds.
+	Time int64 `json:"time"`
+}
+
+// ping lets clients that cannot see WebSocket pings measure the round trip.
+func ping(context.Context, *request, struct{}) (any, error) {
+	return pingResult{time.Now().UnixMilli()}, nil
 }
 
 // logRefusal writes a rejection to the access log, unless the request was merely malformed.

@@ -45,8 +45,8 @@ func join(ctx context.Context, c *request, in joinParams) (any, error) {
 		s.seat.AcceptMix(in.Mix)
 		who := s.joinRequest(name)
 		who.KeyID, who.KeyPackage = in.KeyID, in.KeyPackage
-		entered, err = c.server.rooms.Join(ctx, s.seat, name, live.JoinRequest{
-			Who: who, Offer: offer, Muted: in.Muted, Reply: func(j live.Joined) { c.reply(objects.JoinedOf(j)) },
+		entered, err = c.server.cfg.Rooms.Join(ctx, s.seat, name, live.JoinRequest{
+			Who: who, Offer: offer, Muted: in.Muted, Reply: func(j live.Joined) { c.Reply(objects.JoinedOf(j)) },
 		})
 	}
 	if err != nil {
@@ -55,7 +55,6 @@ func join(ctx context.Context, c *request, in joinParams) (any, error) {
 	}
 	if entered {
 		c.server.sessions.entered(ctx, s, name)
-		c.server.catalog.SendSettings(s.seat, name)
 		c.server.sessions.journal.Write(c.network, "joined",
 			"room", name, "user", s.User.ID, "name", s.User.Name, "session", s.id, "address", c.from, "media", offer != nil)
 	}
@@ -67,16 +66,16 @@ func join(ctx context.Context, c *request, in joinParams) (any, error) {
 // on the grants.
 func (c *request) mayJoin(ctx context.Context, name string) error {
 	if room.IsCall(name) {
-		return c.server.calls.Admit(ctx, c.session.User.ID, name)
+		return c.server.features.AdmitToCall(ctx, c.session.User.ID, name)
 	}
 	s := c.session
 	if !s.Grants.MayEnter(name) {
 		return wire.Forbidden("the token is not for this room")
 	}
-	err := c.server.catalog.Admit(name, s.Identity, s.network)
+	err := c.server.cfg.Catalog.Admit(name, s.Identity, s.network)
 	if err != nil {
 		// A current participant may rejoin even if the room's rules have changed.
-		if _, here := c.server.rooms.NodeOf(name, s.User.ID); here {
+		if _, here := c.server.cfg.Rooms.NodeOf(name, s.User.ID); here {
 			return nil
 		}
 	}
@@ -115,7 +114,7 @@ func negotiate(ctx context.Context, c *request, in negotiateParams) (any, error)
 		return nil, wire.Invalid("offer is empty")
 	}
 	return nil, c.session.seat.Negotiate(ctx, *offer, func(answer string, slots []sfu.Slot) {
-		c.reply(negotiateResult{Answer: answer, Slots: objects.SlotsOf(slots)})
+		c.Reply(negotiateResult{Answer: answer, Slots: objects.SlotsOf(slots)})
 	})
 }
 
@@ -132,9 +131,7 @@ func setMix(_ context.Context, c *request, in setMixParams) (any, error) {
 
 // leave leaves the room. The connection stays open for another `join`.
 func leave(ctx context.Context, c *request, _ struct{}) (any, error) {
-	if c.server.posts != nil {
-		c.server.posts.AwaitStored(c.session.id)
-	}
+	c.server.hooks.leaving(c.session.client)
 	if c.session.seat.Leave(ctx, "") {
 		c.server.sessions.setRoom(ctx, c.session, "")
 	}
@@ -180,16 +177,11 @@ func update(ctx context.Context, c *request, in updateParams) (any, error) {
 		}
 		change.KeyPackage = in.KeyPackage
 	}
-	if in.Name != nil && *in.Name != c.session.User.Name { // a name is a way to write to the room
-		if err := c.checkTimeout(); err != nil {
-			return nil, err
-		}
-	}
 	if in.Name != nil && c.session.Named && *in.Name != c.session.User.Name {
 		return nil, wire.Forbidden("the name is fixed by the token")
 	}
 	return nil, c.session.seat.Update(ctx, change, func(now room.Participant) {
-		c.reply(participantResult{objects.ParticipantOf(now)})
+		c.Reply(participantResult{objects.ParticipantOf(now)})
 	})
 }
 

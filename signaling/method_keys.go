@@ -21,7 +21,7 @@ func (c *request) checkEncryption(in joinParams) *wire.Error {
 	if err := caller.CheckOpaque("keyId", in.KeyID, caller.MaxKeyID); err != nil {
 		return err
 	}
-	if _, persistent := c.server.catalog.Find(in.Room); persistent {
+	if _, persistent := c.server.cfg.Catalog.CreatedAt(in.Room); persistent {
 		return wire.Conflict("persistent rooms are not end-to-end encrypted").WithEncryption(wire.NotEncrypted)
 	}
 	return caller.CheckOpaque("keyPackage", in.KeyPackage, caller.MaxKeyPackage)

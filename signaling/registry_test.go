@@ -34,7 +34,7 @@ func (b *breaker) waits(network netip.Prefix, seated bool) bool {
 	b.t.Helper()
 	b.made++
 	who := identity.Identity{User: identity.User{ID: fmt.Sprint("user-", b.made)}}
-	s := (&sessions{}).newSession(who, live.Origin{}, netip.Prefix{}, nil)
+	s := (&Sessions{}).newSession(who, live.Origin{}, netip.Prefix{}, nil)
 	s.network = network
 	require.NoError(b.t, b.registry.add(s), "session %d is refused", b.made)
 	if seated {

@@ -28,23 +28,23 @@ const (
 
 // identify authenticates a client and finds the session it resumes. An invalid resume token is tolerated if the client
 // has other credentials. With a valid token of the same user, the resumed session takes that token's grants.
-func (ss *sessions) identify(ctx context.Context, by credentials) (identity.Identity, live.Origin, error) {
-	byToken, withToken, refused := ss.byToken(ctx, by)
+func (ss *Sessions) identify(ctx context.Context, by credentials) (identity.Identity, live.Origin, error) {
+	byToken, withToken, refused := ss.auth.byToken(ctx, by)
 	valid := withToken && refused == nil
 	var lost error
 	if by.resume != "" {
 		var who identity.Identity
 		var origin live.Origin
 		if who, origin, lost = ss.resume(ctx, by.resume); lost == nil && (!valid || who.Renew(byToken)) {
-			if who.Device != "" && !valid && ss.server.people != nil {
-				ss.server.people.Recheck(who)
+			if who.Device != "" && !valid && ss.auth.accounts != nil {
+				ss.auth.accounts.Recheck(who)
 			}
 			return who, origin, nil
 		}
 	}
 	switch {
 	case valid:
-		return ss.restoreGuest(ctx, byToken, by.guest), live.Origin{}, nil
+		return ss.auth.restoreGuest(ctx, byToken, by.guest), live.Origin{}, nil
 	case withToken:
 		return byToken, live.Origin{}, refused
 	case errors.Is(lost, errNodeTimeout) && (!by.named || !ss.tokens.HaveGuests()):
@@ -60,7 +60,7 @@ func (ss *sessions) identify(ctx context.Context, by credentials) (identity.Iden
 	if err != nil {
 		return identity.Identity{}, live.Origin{}, err
 	}
-	return ss.restoreGuest(ctx, guest, by.guest), live.Origin{}, nil
+	return ss.auth.restoreGuest(ctx, guest, by.guest), live.Origin{}, nil
 }
 
 // Reasons why a session cannot be resumed.
@@ -71,7 +71,7 @@ var (
 )
 
 // resume finds a resume token's session on any node. The error is errInvalidResume or errNodeTimeout.
-func (ss *sessions) resume(ctx context.Context, resume string) (who identity.Identity, origin live.Origin, err error) {
+func (ss *Sessions) resume(ctx context.Context, resume string) (who identity.Identity, origin live.Origin, err error) {
 	claimed, err := ss.tokens.ReadResume(resume)
 	if err != nil {
 		return identity.Identity{}, live.Origin{}, errInvalidResume
@@ -105,7 +105,7 @@ type sessionResponse struct {
 // resumeElsewhere checks whether another node's session may be resumed. That node decides. If it does not respond, the
 // session may be resumed if any node has it in a room. A session in no room may be resumed within the grace period
 // after its node is gone.
-func (ss *sessions) resumeElsewhere(ctx context.Context, r identity.Resume) (live.Origin, error) {
+func (ss *Sessions) resumeElsewhere(ctx context.Context, r identity.Resume) (live.Origin, error) {
 	if ss.nodes.IsStandalone() || r.Node == ss.nodes.Self() {
 		return live.Origin{}, errInvalidResume
 	}
@@ -126,7 +126,7 @@ func (ss *sessions) resumeElsewhere(ctx context.Context, r identity.Resume) (liv
 	// A draining node is busy with all its clients, which are migrating rather than cut off.
 	home, alive := ss.nodes.Find(r.Node)
 	origin := live.Origin{Sessions: q.Sessions, Lost: !alive || !home.Draining}
-	if ss.server.rooms.HasAny(q.Sessions) {
+	if ss.rooms.HasAny(q.Sessions) {
 		return origin, nil
 	}
 	ended := ss.ended.has(r.ID)
@@ -149,9 +149,9 @@ func (ss *sessions) resumeElsewhere(ctx context.Context, r identity.Resume) (liv
 }
 
 // handleSession reports a session's state to another node, and ends it if that node has taken over its participant.
-func (ss *sessions) handleSession(_ context.Context, _ node.Process, q sessionRequest) (sessionResponse, error) {
+func (ss *Sessions) handleSession(_ context.Context, _ node.Process, q sessionRequest) (sessionResponse, error) {
 	a := sessionResponse{
-		Node: ss.nodes.Self(), Seated: ss.server.rooms.HasAny(q.Sessions),
+		Node: ss.nodes.Self(), Seated: ss.rooms.HasAny(q.Sessions),
 		Ended: len(q.Sessions) > 0 && ss.ended.has(q.Sessions[0]),
 	}
 	for _, id := range q.Sessions {
@@ -168,7 +168,7 @@ func (ss *sessions) handleSession(_ context.Context, _ node.Process, q sessionRe
 }
 
 // retireElsewhere ends sessions on other nodes after a local session has resumed them. It does not block.
-func (ss *sessions) retireElsewhere(user string, ids []string) {
+func (ss *Sessions) retireElsewhere(user string, ids []string) {
 	if ss.nodes.IsStandalone() || len(ids) == 0 {
 		return
 	}
@@ -186,7 +186,7 @@ type endedNotice struct {
 
 // broadcastEnded notifies other nodes that a local session has ended, so that it cannot be resumed there. It does not
 // block.
-func (ss *sessions) broadcastEnded(id string) {
+func (ss *Sessions) broadcastEnded(id string) {
 	if ss.nodes.IsStandalone() || !ss.ended.queue(id) {
 		return
 	}
@@ -199,7 +199,7 @@ func (ss *sessions) broadcastEnded(id string) {
 	})
 }
 
-func (ss *sessions) handleEnded(_ context.Context, _ node.Process, n endedNotice) (struct{}, error) {
+func (ss *Sessions) handleEnded(_ context.Context, _ node.Process, n endedNotice) (struct{}, error) {
 	ss.ended.remember(n.Sessions...)
 	return struct{}{}, nil
 }

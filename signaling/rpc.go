@@ -10,10 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"hubbub/api/identity"
 	"hubbub/api/objects"
 	"hubbub/api/wire"
-	"hubbub/internal/quota"
 	"hubbub/room/live"
 )
 
@@ -52,41 +50,28 @@ type rpcAnswer struct {
 	Error  *wire.Error `json:"error,omitempty"`
 }
 
-// httpLimits holds the quotas for methods called over HTTP.
-type httpLimits struct {
-	rate    *quota.NetworkLimiter
-	keys    *quota.Limiter[string] // by the user id of an API key
-	permits *quota.Pool
-}
-
-func newHTTPLimits() *httpLimits {
-	return &httpLimits{quota.NewNetworkLimiter(time.Second/callsPerSecond, callsBurst), quota.NewLimiter[string](time.Second/keyCallsPerSecond, keyCallsBurst), quota.NewPool(maxConcurrentCalls)}
-}
-
-// RPC calls one method over HTTP. The Authorization header carries an API key, an access token or a device token.
+// serveRPC calls one method over HTTP. The Authorization header carries an API key, an access token or a device token.
 // Method errors have status 200.
-func (s *Server) RPC() http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Cache-Control", "no-store")
-		answer, err := s.call(w, r)
-		switch {
-		case err != nil:
-			wire.WriteError(w, objects.ErrorOf(err))
-		case answer == nil:
-			w.WriteHeader(http.StatusNoContent)
-		default:
-			w.Header().Set("Content-Type", "application/json")
-			w.Header().Set("X-Content-Type-Options", "nosniff")
-			out := wire.DeadlineWriter{ResponseWriter: w, Timeout: readTimeout}
-			defer out.Done()
-			_, _ = out.Write(answer) // the client may have gone
-		}
-	})
+func (s *Server) serveRPC(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Cache-Control", "no-store")
+	answer, err := s.call(w, r)
+	switch {
+	case err != nil:
+		wire.WriteError(w, objects.ErrorOf(err))
+	case answer == nil:
+		w.WriteHeader(http.StatusNoContent)
+	default:
+		w.Header().Set("Content-Type", "application/json")
+		w.Header().Set("X-Content-Type-Options", "nosniff")
+		out := wire.DeadlineWriter{ResponseWriter: w, Timeout: readTimeout}
+		defer out.Done()
+		_, _ = out.Write(answer) // the client may have gone
+	}
 }
 
 // call dispatches an HTTP request like a WebSocket frame. The response is nil for a notification.
 func (s *Server) call(w http.ResponseWriter, r *http.Request) (answer []byte, err error) {
-	limit := s.rateLimitOf(r, s.httpLimits.rate)
+	limit := s.auth.rateLimitOf(r, s.httpRate)
 	if wait := limit(time.Now(), 1); wait > 0 {
 		return nil, wire.RateLimited(wait)
 	}
@@ -95,7 +80,7 @@ func (s *Server) call(w http.ResponseWriter, r *http.Request) (answer []byte, er
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), callTimeout)
 	defer cancel()
-	who, err := s.sender(ctx, r)
+	who, err := s.auth.sender(ctx, r)
 	if err != nil {
 		return nil, err
 	}
@@ -103,11 +88,11 @@ func (s *Server) call(w http.ResponseWriter, r *http.Request) (answer []byte, er
 	if who.Key {
 		network = netip.Prefix{} // exempt from per-address quotas: the key has its own limit
 	}
-	caller := s.sessions.newSession(who, live.Origin{}, network, nil)
-	if !s.httpLimits.permits.Acquire(caller.QuotaKey(), 1) {
+	session := s.sessions.newSession(who, live.Origin{}, network, nil)
+	if !s.httpPermits.Acquire(session.QuotaKey(), 1) {
 		return nil, wire.RateLimited(time.Second)
 	}
-	defer s.httpLimits.permits.Release(caller.QuotaKey(), 1)
+	defer s.httpPermits.Release(session.QuotaKey(), 1)
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxCall))
 	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
 		return nil, wire.TooLarge("the body has more than %d bytes", maxCall)
@@ -120,43 +105,15 @@ func (s *Server) call(w http.ResponseWriter, r *http.Request) (answer []byte, er
 		return nil, wire.Unavailable("the server is going away")
 	}
 	defer s.finish()
-	if s.posts != nil {
-		s.posts.Begin(caller.client)
-		defer s.posts.End(caller.client)
-	}
-	on := &httpTransport{ctx: ctx, run: func(f func()) { s.guard.Run(f) }}
+	s.hooks.opened(session.client)
+	defer s.hooks.closed(session.client)
+	on := &httpTransport{ctx: ctx, run: func(f func()) { s.cfg.Guard.Run(f) }}
 	d := newDispatcher(s, nil, s.cfg.Proxies.ClientOf(r), network)
-	d.transport, d.limiter, d.session = on, httpLimiter{limit}, caller
+	d.transport, d.limiter, d.session = on, httpLimiter{limit}, session
 	d.browser.origin = r.Header.Get("Origin")
 	on.run(func() { d.dispatch(ctx, body) })
 	on.tasks.Wait()
 	return on.answer, nil
-}
-
-// sender authenticates a request by token or API key. Cookies are ignored, to prevent CSRF.
-func (s *Server) sender(ctx context.Context, r *http.Request) (who identity.Identity, err error) {
-	if id, secret, is := r.BasicAuth(); is {
-		return s.authenticateKey(r, id, secret)
-	}
-	token, is := wire.Bearer(r)
-	if _, err := s.sessions.tokens.ReadResume(token); !is || err == nil {
-		return who, errUnauthenticated
-	}
-	who, given, err := s.sessions.byToken(ctx, credentials{token: token, network: s.quotaNetworkOf(r), name: "Visitor", named: true})
-	switch {
-	case err != nil:
-		return who, err
-	case !given || who.Guest: // an invitation identifies no user
-		return who, errUnauthenticated
-	}
-	return who, nil
-}
-
-var errUnauthenticated = wire.Unauthorized("authentication required: use Authorization: Basic with an API key, or Bearer with an access token or device token")
-
-// needsConnection rejects a WebSocket-only method called over HTTP.
-func needsConnection(what string) *wire.Error {
-	return wire.Conflict("%s needs a connection: call it by the WebSocket, /v1/signal", what)
 }
 
 // httpTransport is the [transport] of one HTTP request.

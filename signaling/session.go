@@ -14,8 +14,6 @@ import (
 	"hubbub/internal/quota"
 	"hubbub/room"
 	"hubbub/room/live"
-	"hubbub/service/chat/whisper"
-	"hubbub/service/voice/roomcatalog"
 )
 
 // session is one successful connect: a user on one device. It outlives its connection by the grace period.
@@ -24,16 +22,15 @@ type session struct {
 	// connection's requests. That goroutine reads it without mu.
 	identity.Identity
 
-	sessions *sessions
+	sessions *Sessions
 	id       string
 	// network is the client's source network, which its quotas are charged to. It is the zero Prefix behind a proxy
 	// missing from --trusted-proxies.
-	network  netip.Prefix
-	conn     atomic.Pointer[wire.Conn] // nil once the connection has ended
-	seat     *live.Seat
-	client   *online.Client
-	whispers *whisper.Device
-	batched  bool // batch participant changes in large rooms
+	network netip.Prefix
+	conn    atomic.Pointer[wire.Conn] // nil once the connection has ended
+	seat    *live.Seat
+	client  *online.Client
+	batched bool // batch participant changes in large rooms
 
 	// These two are set while the session awaits a resume. The registry's lock guards them.
 	waits   *list.Element // in registry.broken
@@ -63,7 +60,7 @@ func (s *session) change(now identity.Identity) {
 	s.mu.Lock()
 	s.newer = &now
 	s.mu.Unlock()
-	s.sessions.server.voiceWhispers.GrantsChanged(s.seat)
+	s.sessions.hooks.grantsChanged(s.client)
 }
 
 // adopt applies the pending identity update.
@@ -81,7 +78,7 @@ func (s *session) renew(newer identity.Identity) bool {
 	s.mu.Lock()
 	renewed := s.Renew(newer)
 	s.mu.Unlock()
-	s.sessions.server.voiceWhispers.GrantsChanged(s.seat)
+	s.sessions.hooks.grantsChanged(s.client)
 	return renewed
 }
 
@@ -105,11 +102,11 @@ func (s *session) QuotaKey() quota.Key {
 
 // joinRequest builds the session's request to join a room.
 func (s *session) joinRequest(name string) room.JoinRequest {
-	return s.sessions.joinRequest(name, s.Identity, s.network)
+	return s.sessions.JoinRequest(name, s.Identity, s.network)
 }
 
-// joinRequest builds the join request of a user on the given network.
-func (ss *sessions) joinRequest(name string, who identity.Identity, from netip.Prefix) room.JoinRequest {
+// JoinRequest builds the join request of a user on the given network.
+func (ss *Sessions) JoinRequest(name string, who identity.Identity, from netip.Prefix) room.JoinRequest {
 	hasAccount := who.Device != ""
 	j := room.JoinRequest{
 		User: who.User.ID, Name: who.User.Name, Role: who.Grants.Role, RoleFixed: !who.Guest && !hasAccount, Admin: who.Grants.Admin,
@@ -123,7 +120,7 @@ func (ss *sessions) joinRequest(name string, who identity.Identity, from netip.P
 	}
 	if room.IsCall(name) {
 		j.Role, j.RoleFixed = room.Speaker, true // both are equals in a call
-	} else if role, lasts := ss.server.catalog.RoleFor(name, who); lasts {
+	} else if role, persistent := ss.catalog.RoleFor(name, who); persistent {
 		j.Role, j.RoleFixed = role, !who.Guest
 	}
 	return j
@@ -188,15 +185,15 @@ func (s *session) LeftRoom(name string, why room.LeaveReason) {
 func (s *session) Ended() { s.sessions.end(s) }
 
 // sessionOf returns the session of a seat that belongs to an [online.Client]. A seat taken from a room may have
-// another kind of [live.Client]; see [sessions.inRoom].
+// another kind of [live.Client]; see [Sessions.inRoom].
 func sessionOf(seat caller.Seat) *session { return seat.(*live.Seat).Client().(*session) }
 
-// viewerOf returns the user of a seat. A participant without a session has no grants.
-func viewerOf(seat caller.Seat) roomcatalog.Viewer {
+// ViewerOf returns the current user of a seat. A participant without a session has no grants. It does not block.
+func ViewerOf(seat caller.Seat) caller.Viewer {
 	if s, ok := seat.(*live.Seat).Client().(*session); ok {
-		return s.viewer()
+		return caller.Viewer{Identity: s.identity(), Network: s.network}
 	}
-	return roomcatalog.Viewer{}
+	return caller.Viewer{}
 }
 
 // cancelExpiry stops the timer of a session that has ended.

@@ -9,26 +9,25 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/api/wire"
-	"hubbub/cluster"
 	"hubbub/cluster/rpc"
 	"hubbub/internal/accesslog"
 	"hubbub/internal/task"
 	"hubbub/room"
 	"hubbub/room/live"
-	"hubbub/service/chat/whisper"
-	"hubbub/service/voice/voicewhisper"
 )
 
-// sessions begins, resumes and ends the sessions of this node's clients. Safe for concurrent use.
-type sessions struct {
-	server     *Server // has their rooms, calls and accounts
-	hub        *online.Hub
-	registry   *registry
-	ended      endedSessions
-	tokens     *identity.Tokens
-	presence   Presence // nil if nodes do not share presence
-	onlineList onlineList
-	nodes      *cluster.Nodes
+// Sessions begins, resumes and ends the sessions of this node's clients. Safe for concurrent use.
+type Sessions struct {
+	auth     *Auth
+	rooms    *live.Rooms
+	catalog  Catalog
+	hooks    hooks // set by [Server.Install]
+	hub      *online.Hub
+	registry *registry
+	ended    endedSessions
+	tokens   *identity.Tokens
+	presence Presence // nil if the nodes share no store
+	nodes    Cluster
 
 	grace     time.Duration // grace period for resuming a broken connection
 	unlimited bool          // sessions are exempt from quotas
@@ -42,40 +41,53 @@ type sessions struct {
 }
 
 // newSessions creates a server's session manager and registers its RPC handlers.
-func newSessions(s *Server, tokens *identity.Tokens, hub *online.Hub) *sessions {
-	ss := &sessions{
-		server: s, hub: hub, registry: newRegistry(hub), tokens: tokens, presence: s.cfg.Presence,
-		nodes: s.cfg.Nodes, grace: s.cfg.Grace, unlimited: s.cfg.Unlimited,
-		ctx: s.ctx, tasks: s.tasks, guard: s.guard, log: s.log, journal: accesslog.New(s.log),
+func newSessions(ctx context.Context, cfg Config, auth *Auth) *Sessions {
+	ss := &Sessions{
+		auth:      auth,
+		rooms:     cfg.Rooms,
+		catalog:   cfg.Catalog,
+		hub:       cfg.Hub,
+		registry:  newRegistry(cfg.Hub),
+		tokens:    cfg.Tokens,
+		presence:  cfg.Presence,
+		nodes:     cfg.Nodes,
+		grace:     cfg.Grace,
+		unlimited: cfg.Unlimited,
+		ctx:       ctx,
+		tasks:     cfg.Tasks,
+		guard:     cfg.Guard,
+		log:       cfg.Logger,
+		journal:   accesslog.New(cfg.Logger),
 	}
 	rpc.Handle(ss.nodes, kindSession, ss.handleSession)
 	rpc.Handle(ss.nodes, kindEnded, ss.handleEnded)
-	rpc.Handle(ss.nodes, kindOnline, ss.handleOnline)
-	ss.tasks.Loop(ss.ctx, ss.sweep)
+	ss.tasks.Loop(ctx, ss.sweep)
 	return ss
 }
 
-// newSession makes the session of a connection.
-func (ss *sessions) newSession(
+// newSession makes the session of a connection, or of an HTTP request if c is nil.
+func (ss *Sessions) newSession(
 	who identity.Identity, continues live.Origin, network netip.Prefix, c *wire.Conn,
 ) *session {
 	s := &session{
 		Identity: who, sessions: ss, id: identity.NewID(), network: network,
 	}
 	s.seat = live.NewSeat(s.id, s, continues)
-	s.client = &online.Client{Session: s.id, User: who.User.ID, Network: network, Seat: s.seat, Identify: s.identity, Conn: c}
-	s.whispers = whisper.NewDevice(s.client, c)
-	s.conn.Store(c)
+	s.client = &online.Client{Session: s.id, User: who.User.ID, Network: network, Seat: s.seat, Identify: s.identity}
+	if c != nil {
+		s.client.Conn = c
+		s.conn.Store(c)
+	}
 	return s
 }
 
 // begin registers a session, which makes its user reachable.
-func (ss *sessions) begin(ctx context.Context, s *session) error {
+func (ss *Sessions) begin(ctx context.Context, s *session) error {
 	if err := ss.registry.add(s); err != nil {
 		return err
 	}
 	// After add, so that a concurrent ban either finds the session or is found here.
-	if err := ss.server.people.CheckBan(s.identity()); err != nil {
+	if err := ss.auth.CheckBan(s.identity()); err != nil {
 		ss.disconnected(s, left)
 		return err
 	}
@@ -85,7 +97,7 @@ func (ss *sessions) begin(ctx context.Context, s *session) error {
 }
 
 // setRoom publishes a session's room to presence. A failure is only logged, since rooms work without presence.
-func (ss *sessions) setRoom(ctx context.Context, s *session, room string) {
+func (ss *Sessions) setRoom(ctx context.Context, s *session, room string) {
 	if ss.presence == nil {
 		return
 	}
@@ -98,39 +110,20 @@ func (ss *sessions) setRoom(ctx context.Context, s *session, room string) {
 }
 
 // entered is called after a session has joined a room. It ends the sessions that this one resumes.
-func (ss *sessions) entered(ctx context.Context, s *session, name string) {
+func (ss *Sessions) entered(ctx context.Context, s *session, name string) {
 	ss.setRoom(ctx, s, name)
 	origin := s.seat.TakeOrigin()
 	if origin.Seat != nil {
 		ss.retire(sessionOf(origin.Seat))
 	}
 	ss.retireElsewhere(s.User.ID, origin.Sessions)
-	if origin.Seat != nil || len(origin.Sessions) > 0 {
-		ss.server.moves.Resumed(ctx, s.client, name)
-	}
-	if room.IsCall(name) && ss.server.calls.HasFinished(name) {
-		ss.leaveCall(s, name) // the call ended during the join
-	}
-}
-
-// leftRoom is called after a user has left a room. It ends the call, if the room is a call's.
-func (ss *sessions) leftRoom(name, user string) {
-	if room.IsCall(name) && !voicewhisper.IsRoom(name) {
-		ss.server.calls.Left(name, user)
-	}
-}
-
-// leaveCall takes a session out of the room of a finished call.
-func (ss *sessions) leaveCall(s *session, room string) {
-	if s.seat.Leave(ss.ctx, room) && s.Connected() {
-		ss.setRoom(ss.ctx, s, "")
-	}
+	ss.hooks.joined(ctx, s.client, name, origin.Seat != nil || len(origin.Sessions) > 0)
 }
 
 // disconnected holds a disconnected session for the grace period, or ends it.
-func (ss *sessions) disconnected(s *session, how disconnectKind) {
+func (ss *Sessions) disconnected(s *session, how disconnectKind) {
 	resumable := s.disconnect(time.Now())
-	ss.server.voiceWhispers.Disconnected(s.seat)
+	ss.hooks.disconnected(s.client)
 	s.seat.StopDraining()
 	if ss.registry.disconnected(s, resumable && how != left) {
 		s.seat.Disconnect()
@@ -148,7 +141,7 @@ func (ss *sessions) disconnected(s *session, how disconnectKind) {
 
 // awaitReload ends a session whose page has not reloaded within a sixth of the grace period. In a call it waits half of
 // it: phones reload slowly, and the call would end for the other party too.
-func (ss *sessions) awaitReload(s *session) {
+func (ss *Sessions) awaitReload(s *session) {
 	timeout := ss.grace / 6
 	if room.IsCall(s.seat.Room()) {
 		timeout = ss.grace / 2
@@ -169,7 +162,7 @@ func (ss *sessions) awaitReload(s *session) {
 }
 
 // sweep ends sessions whose grace period has expired.
-func (ss *sessions) sweep() {
+func (ss *Sessions) sweep() {
 	timer := time.NewTimer(ss.grace)
 	defer timer.Stop()
 	for {
@@ -191,7 +184,7 @@ func (ss *sessions) sweep() {
 }
 
 // expireLater schedules the session's end at token expiry. It is called again after a renewal.
-func (ss *sessions) expireLater(s *session) {
+func (ss *Sessions) expireLater(s *session) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.expiry != nil {
@@ -236,7 +229,7 @@ const (
 )
 
 // retire invalidates a session that another one has resumed. If it is still connected, it stays as a separate device.
-func (ss *sessions) retire(s *session) {
+func (ss *Sessions) retire(s *session) {
 	s.invalidate()
 	if s.Connected() {
 		return
@@ -246,7 +239,7 @@ func (ss *sessions) retire(s *session) {
 }
 
 // end forgets a session that can no longer be resumed.
-func (ss *sessions) end(s *session) {
+func (ss *Sessions) end(s *session) {
 	s.invalidate()
 	s.cancelExpiry()
 	ss.registry.forget(s)
@@ -256,13 +249,13 @@ func (ss *sessions) end(s *session) {
 			ss.log.Warn("failed to remove presence", "session", s.id, "err", err)
 		}
 	}
-	ss.server.calls.Disconnected(s.User.ID)
+	ss.hooks.ended(s.client)
 }
 
 // inRoom returns the local sessions in a room. It skips participants without a session, which any [live.Client] can
 // add.
-func (ss *sessions) inRoom(room string) []*session {
-	seats := ss.server.rooms.Seats(room)
+func (ss *Sessions) inRoom(room string) []*session {
+	seats := ss.rooms.Seats(room)
 	in := make([]*session, 0, len(seats))
 	for _, seat := range seats {
 		if s, ok := seat.Client().(*session); ok {
@@ -272,8 +265,8 @@ func (ss *sessions) inRoom(room string) []*session {
 	return in
 }
 
-// clientsIn returns the connections that have a participant in a room.
-func (ss *sessions) clientsIn(room string) []*online.Client {
+// ClientsIn returns the connections that have a participant in a room.
+func (ss *Sessions) ClientsIn(room string) []*online.Client {
 	all := ss.inRoom(room)
 	in := make([]*online.Client, 0, len(all))
 	for _, s := range all {
@@ -284,8 +277,8 @@ func (ss *sessions) clientsIn(room string) []*online.Client {
 	return in
 }
 
-// membersOf returns the local clients in a room, including disconnected ones.
-func (ss *sessions) membersOf(room string) []*online.Client {
+// MembersOf returns the local clients in a room, including disconnected ones.
+func (ss *Sessions) MembersOf(room string) []*online.Client {
 	all := ss.inRoom(room)
 	in := make([]*online.Client, len(all))
 	for i, s := range all {
@@ -294,9 +287,11 @@ func (ss *sessions) membersOf(room string) []*online.Client {
 	return in
 }
 
-// clear removes all local participants from a call's room.
-func (ss *sessions) clear(room string) {
+// Clear takes all local sessions out of a room. It waits for the room's owner node.
+func (ss *Sessions) Clear(room string) {
 	for _, s := range ss.inRoom(room) {
-		ss.leaveCall(s, room)
+		if s.seat.Leave(ss.ctx, room) && s.Connected() {
+			ss.setRoom(ss.ctx, s, "")
+		}
 	}
 }

@@ -34,6 +34,25 @@ type Caller struct {
 	CheckBlocks func(from, to string) error
 }
 
+// Viewer is a user and their source network, which together decide what they may see. They need no session.
+type Viewer struct {
+	identity.Identity
+
+	Network netip.Prefix
+}
+
+// Viewer returns the caller's user and network.
+func (c Caller) Viewer() Viewer { return Viewer{Identity: c.Identity, Network: c.Network} }
+
+// RoomParams name the room that a request is about.
+type RoomParams struct {
+	// A room that the caller moderates without being in it. By default, the current room.
+	Room string `json:"room,omitempty"`
+}
+
+// ErrRoomEmpty is the response when [RoomParams] name a room that does not exist.
+var ErrRoomEmpty = wire.NotFound("no such room: it is empty and not persistent")
+
 // MayWhisper returns an error if the caller's token does not allow private messages to the user, or either
 // has blocked the other.
 func (c Caller) MayWhisper(to string) error {

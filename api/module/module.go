@@ -26,6 +26,7 @@ type Module struct {
 	ServesOptions func(path string) bool
 
 	Hooks Hooks
+	Drain Drain
 
 	// Close ends the module's own clients, such as streams and phone calls, and waits for them. It is called at
 	// shutdown, while rooms still work. Goroutines that end with the server's context need no Close.
@@ -55,6 +56,18 @@ type Hooks struct {
 	// Request is called before each method call of a session. An error refuses the call. succeeded, if not nil, gets
 	// the result of a call that did not fail, on any goroutine.
 	Request func(c caller.Caller, method string, params json.RawMessage) (succeeded func(result any), err error)
+}
+
+// Drain lets a module take part in moving this node's clients to other nodes before shutdown.
+type Drain struct {
+	// Begin is called when the node stops accepting clients, even if no other node can take over. It must not block.
+	Begin func()
+	// Migrate is called next if another node can take over. It disconnects clients that reconnect by themselves.
+	Migrate func()
+	// Clients counts the module's own clients that the drain waits for.
+	Clients func() int
+	// End is called after Migrate, once the node is empty or ctx has ended, to hand over what is left.
+	End func(ctx context.Context)
 }
 
 // Refuse returns m without its behavior: each method fails with err. It stands in for a feature that is switched off

@@ -2,6 +2,7 @@ package online
 
 import (
 	"net/netip"
+	"sync"
 	"sync/atomic"
 
 	"hubbub/api/caller"
@@ -16,7 +17,7 @@ type Client struct {
 	Seat    caller.Seat  // room membership
 	// Identify returns the connection's current identity. It does not block.
 	Identify func() identity.Identity
-	Conn     Conn
+	Conn     Conn // nil for a method call over HTTP
 	// ReadsConversations means that the client supports conversations. Other clients receive messages as chat and
 	// whisper notifications.
 	ReadsConversations bool
@@ -27,6 +28,26 @@ type Client struct {
 
 	ready        atomic.Bool
 	disconnected bool // disconnected but may resume; guarded by Hub.mu
+
+	mu       sync.Mutex
+	attached []attachment
+}
+
+type attachment struct{ key, value any }
+
+// Attached returns the state that a service keeps for this client under key, and calls create on first use. The state
+// lives as long as the client, so it needs no cleanup. Keys are compared like those of a context.
+func (c *Client) Attached(key any, create func() any) any {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, a := range c.attached {
+		if a.key == key {
+			return a.value
+		}
+	}
+	value := create()
+	c.attached = append(c.attached, attachment{key, value})
+	return value
 }
 
 // Conn is a client's transport.

@@ -157,3 +157,8 @@ func Internal() *Error { return internal.Error("internal error") }
 func roundUpMillis(d time.Duration) int64 {
 	return max(1, (d + time.Millisecond - 1).Milliseconds())
 }
+
+// WebSocketOnly rejects something that needs a connection but was requested over HTTP.
+func WebSocketOnly(what string) *Error {
+	return Conflict("%s needs a connection: call it by the WebSocket, /v1/signal", what)
+}

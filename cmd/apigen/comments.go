@@ -24,15 +24,15 @@ type sources struct {
 	constants map[string][]string
 }
 
-const module = "hubbub"
+const modulePath = "hubbub"
 
 // load parses a package of this module.
 func (s *sources) load(pkg string) error {
-	if s.parsed[pkg] || pkg != module && !strings.HasPrefix(pkg, module+"/") {
+	if s.parsed[pkg] || pkg != modulePath && !strings.HasPrefix(pkg, modulePath+"/") {
 		return nil
 	}
 	s.parsed[pkg] = true
-	files, err := filepath.Glob(filepath.Join(s.root, strings.TrimPrefix(pkg, module), "*.go"))
+	files, err := filepath.Glob(filepath.Join(s.root, strings.TrimPrefix(pkg, modulePath), "*.go"))
 	if err != nil || len(files) == 0 {
 		return fmt.Errorf("no sources of %s: %w", pkg, err)
 	}

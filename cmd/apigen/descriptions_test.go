@@ -12,7 +12,7 @@ import (
 
 	published "hubbub/api/spec"
 	"hubbub/api/wire"
-	"hubbub/signaling"
+	"hubbub/server"
 )
 
 func compile(t *testing.T, document, pointer string) *jsonschema.Schema {
@@ -112,7 +112,9 @@ func TestOpenRPCAgreesWithTheMethodTable(t *testing.T) {
 	}
 	require.NoError(t, json.Unmarshal([]byte(published.OpenRPC), &d))
 	want, got := make(map[string]bool), make(map[string]bool)
-	for _, topic := range signaling.Protocol() {
+	modules, err := server.Protocol(t.Context())
+	require.NoError(t, err)
+	for _, topic := range modules {
 		for _, m := range topic.Methods {
 			want[m.Name] = m.Flags.Has(wire.NeedsConnection)
 		}

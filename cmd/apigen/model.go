@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -9,8 +10,8 @@ import (
 	"strings"
 
 	"hubbub/api/wire"
+	"hubbub/server"
 	"hubbub/service/integration/webhook"
-	"hubbub/signaling"
 )
 
 // protocol is the model from which all outputs are generated.
@@ -81,8 +82,12 @@ func readProtocol(root string) (*protocol, error) {
 		objects: make(map[string]*object), types: make(map[reflect.Type]*object),
 		sources: &sources{root: root, parsed: make(map[string]bool), comments: make(map[string]string), constants: make(map[string][]string)},
 	}
-	for _, declared := range signaling.Protocol() {
-		t := topic{title: declared.Title}
+	modules, err := server.Protocol(context.Background())
+	if err != nil {
+		return nil, err
+	}
+	for _, declared := range byTopic(modules) {
+		t := topic{title: declared.Topic}
 		for _, m := range declared.Methods {
 			params, err := p.structOf(m.Params, true)
 			if err != nil {

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"hubbub/cmd/internal/settings"
-	"hubbub/signaling"
+	"hubbub/server"
 )
 
 const (
@@ -31,8 +31,8 @@ type adminClient struct {
 }
 
 // fetch returns the node's view of the cluster.
-func (i *adminClient) fetch() (*signaling.ClusterView, error) {
-	var view signaling.ClusterView
+func (i *adminClient) fetch() (*server.ClusterView, error) {
+	var view server.ClusterView
 	if err := i.request(http.MethodGet, "/debug/cluster", &view); err != nil {
 		return nil, err
 	}
@@ -97,11 +97,11 @@ func (c *nodesCommand) Run(stdout io.Writer) error {
 		owned[room.Owner]++
 		participants[room.Owner] += room.Participants
 	}
-	links := make(map[string]signaling.LinkView)
+	links := make(map[string]server.LinkView)
 	for _, l := range view.Links {
 		links[l.Node] = l
 	}
-	slices.SortFunc(view.Members, func(a, b signaling.Member) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(view.Members, func(a, b server.Member) int { return strings.Compare(a.Name, b.Name) })
 	var t table
 	t.row("NODE", "STATE", "ADDRESS", "ROOMS OWNED", "PARTICIPANTS", "LINK RTT", "LOSS", "STREAMS", "LINK AGE")
 	for _, m := range view.Members {
@@ -117,9 +117,9 @@ func (c *nodesCommand) Run(stdout io.Writer) error {
 		t.row(name, m.State, m.Addr, owned[m.Name], participants[m.Name], rtt, loss, streams, age)
 	}
 	return c.print(stdout, struct {
-		Node    string               `json:"node"`
-		Members []signaling.Member   `json:"members"`
-		Links   []signaling.LinkView `json:"links"`
+		Node    string            `json:"node"`
+		Members []server.Member   `json:"members"`
+		Links   []server.LinkView `json:"links"`
 	}{view.Node, view.Members, view.Links}, &t)
 }
 
@@ -160,7 +160,7 @@ func (c *whereCommand) Run(stdout io.Writer) error {
 		return fmt.Errorf("node %s has no room %q", view.Node, c.Room)
 	}
 	address := "-"
-	if i := slices.IndexFunc(view.Members, func(m signaling.Member) bool { return m.Name == room.Owner }); i >= 0 {
+	if i := slices.IndexFunc(view.Members, func(m server.Member) bool { return m.Name == room.Owner }); i >= 0 {
 		address = view.Members[i].Addr
 	}
 	var t table
@@ -169,7 +169,7 @@ func (c *whereCommand) Run(stdout io.Writer) error {
 	return c.print(stdout, struct {
 		Room string `json:"room"`
 		Addr string `json:"addr"`
-		signaling.RoomView
+		server.RoomView
 	}{c.Room, address, room}, &t)
 }
 

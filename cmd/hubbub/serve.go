@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log"
 	"log/slog"
 	"net"
 	"net/http"
@@ -22,9 +23,9 @@ import (
 
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/edge"
+	"hubbub/server"
 	"hubbub/service/chat/translation"
 	"hubbub/sfu"
-	"hubbub/signaling"
 	"hubbub/web"
 )
 
@@ -138,7 +139,7 @@ func serve(ctx context.Context, cfg *settings.Server, stdout io.Writer, log *slo
 	if err != nil {
 		return err
 	}
-	front := signaling.New(signaling.Config{
+	front := server.New(server.Config{
 		Phone:  calls,
 		Tracer: tracer, AuditRetention: time.Duration(cfg.AuditRetention), Host: describeHost(cfg, backups, publicLn),
 		NoPreviews: cfg.LinkPreviews == "off", Translator: translator, Transcription: cfg.Transcription(), Webhooks: hooks,
@@ -146,7 +147,7 @@ func serve(ctx context.Context, cfg *settings.Server, stdout io.Writer, log *slo
 		SFU: media, Inbox: deps.inbox, Calls: deps.calls, Presence: deps.presence, Locator: deps.locator,
 		Nodes: deps.nodes, Keys: cfg.APIKey, Audience: cfg.TokenAudience, Guests: cfg.AllowGuests, Origins: cfg.Origins(), Proxies: cfg.Proxies(), Grace: cfg.Grace,
 		Slots: slots, VideoSlots: cfg.VideoSlots, RoomLimit: cfg.RoomLimit, RoomQuality: cfg.RoomQuality, Unlimited: cfg.Limits == "off", ClusterKeys: cfg.ClusterKeys(), Logger: log,
-		ICEServers: publicLn.iceServers, AutomaticHosts: cfg.OwnKey, SignInBy: cfg.OIDC.Provider(),
+		ICEServers: publicLn.iceServers, AutomaticHosts: cfg.OwnKey, OIDC: cfg.OIDC.Provider(),
 	})
 	if err := deps.nodes.Start(front.Rooms()); err != nil {
 		return fmt.Errorf("--cluster-listen: %w", err)
@@ -229,7 +230,7 @@ func portHint(err error) string {
 // announce prints the media addresses, the server's URL once /readyz reports ready, and the owner setup link until it
 // has been used.
 func announce(
-	ctx context.Context, stdout io.Writer, log *slog.Logger, deps *clusterDeps, publicLn *publicListener, front *signaling.Server,
+	ctx context.Context, stdout io.Writer, log *slog.Logger, deps *clusterDeps, publicLn *publicListener, front *server.Server,
 	listening net.Addr, media string,
 ) {
 	_, err := fmt.Fprintf(stdout, "Media (audio and video): %s\n", media)
@@ -263,7 +264,7 @@ func describeMedia(addresses []netip.AddrPort) string {
 }
 
 // publicHandler serves the API and the web app. frameAncestors returns the origins that may embed the app.
-func publicHandler(front *signaling.Server, frameAncestors func() []string) http.Handler {
+func publicHandler(front *server.Server, frameAncestors func() []string) http.Handler {
 	mux := http.NewServeMux()
 	front.Route(mux)
 	mux.Handle("/", web.Handler(frameAncestors))

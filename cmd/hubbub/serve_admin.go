@@ -11,13 +11,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"hubbub/internal/storage"
+	"hubbub/server"
 	"hubbub/sfu"
-	"hubbub/signaling"
 )
 
 // adminHandler serves health checks, metrics and debug endpoints. address is this node's public listen address. It adds
 // its collectors to registry.
-func adminHandler(registry *prometheus.Registry, front *signaling.Server, media *sfu.SFU, deps *clusterDeps, listener *publicListener, database *storage.DB, address net.Addr) http.Handler {
+func adminHandler(registry *prometheus.Registry, front *server.Server, media *sfu.SFU, deps *clusterDeps, listener *publicListener, database *storage.DB, address net.Addr) http.Handler {
 	registry.MustRegister(
 		collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
@@ -45,7 +45,7 @@ func adminHandler(registry *prometheus.Registry, front *signaling.Server, media 
 	})
 	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
 	mux.Handle("/debug/webhooks/", http.StripPrefix("/debug/webhooks", front.Webhooks()))
-	mux.Handle("GET /debug/cluster", front.ClusterView(signaling.Member{Addr: address.String()}))
+	mux.Handle("GET /debug/cluster", front.ClusterView(server.Member{Addr: address.String()}))
 
 	// pprof's cmdline handler is omitted because it would expose keys passed as flags.
 	mux.HandleFunc("GET /debug/pprof/", pprof.Index) // also serves the named profiles

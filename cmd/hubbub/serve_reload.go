@@ -3,7 +3,9 @@ package main
 import (
 	"context"
 	"errors"
+	"go/parser"
 	"io"
+	"log"
 	"log/slog"
 	"net/http"
 	"os"
@@ -14,7 +16,7 @@ import (
 	"github.com/charmbracelet/x/term"
 
 	"hubbub/cmd/internal/settings"
-	"hubbub/signaling"
+	"hubbub/server"
 )
 
 // arguments is the command line without the program name.
@@ -130,11 +132,11 @@ func (e *swappableHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // applySettings applies reloaded settings to the running server. cfg holds the startup settings.
-func applySettings(cfg, given *settings.Server, front *signaling.Server, handlers *httpHandlers) {
+func applySettings(cfg, given *settings.Server, front *server.Server, handlers *httpHandlers) {
 	now := *cfg
 	now.Adopt(given)
 	handlers.configure(&now)
-	front.Reload(signaling.Changes{
+	front.Reload(server.Changes{
 		Keys: now.APIKey, Audience: now.TokenAudience, Origins: now.Origins(), RoomLimit: now.RoomLimit,
 		FileLimits: fileLimits(&now), Secrets: now.WebhookSecret,
 	})

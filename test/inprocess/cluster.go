@@ -6,22 +6,22 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster"
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/test/database"
 	"hubbub/test/gossip"
 	"hubbub/test/simnet"
 )
 
 // TestPair runs a parallel test with a cluster of two nodes that share a database. change may be nil.
-func TestPair(t *testing.T, change func(*signaling.Config), test func(t *testing.T, a, b *Server)) {
+func TestPair(t *testing.T, change func(*server.Config), test func(t *testing.T, a, b *Server)) {
 	t.Helper()
-	TestNode(t, func(t *testing.T, network *simnet.Network, start func(func(*signaling.Config)) *Server) {
+	TestNode(t, func(t *testing.T, network *simnet.Network, start func(func(*server.Config)) *Server) {
 		db := database.File(t)
 		var nodes []*cluster.Nodes
 		var servers []*Server
 		for _, name := range []string{"a", "b"} {
 			own := gossip.Listen(t, network, name, nodes...)
-			s := start(func(cfg *signaling.Config) {
+			s := start(func(cfg *server.Config) {
 				if change != nil {
 					change(cfg)
 				}

@@ -18,10 +18,10 @@ import (
 	"hubbub/cluster/node"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
+	"hubbub/server"
 	"hubbub/service/chat/files/filedb"
 	"hubbub/service/user/accounts/password"
 	"hubbub/sfu"
-	"hubbub/signaling"
 	"hubbub/test/contract"
 	"hubbub/test/database"
 	"hubbub/test/simnet"
@@ -36,7 +36,7 @@ const Grace = 20 * time.Second
 type Server struct {
 	testclient.Endpoint
 
-	Node *signaling.Server
+	Node *server.Server
 	DB   *storage.DB
 
 	media *sfu.SFU
@@ -45,13 +45,13 @@ type Server struct {
 
 // Start starts a guest-mode server with its own database and trusted loopback proxies. change, if not nil, edits the
 // configuration. The server stops with the test.
-func Start(t testing.TB, change func(*signaling.Config)) *Server {
+func Start(t testing.TB, change func(*server.Config)) *Server {
 	t.Helper()
 	return start(t, openMedia(t), change)
 }
 
 // Test runs a parallel test with its own server in a [synctest] bubble.
-func Test(t *testing.T, change func(*signaling.Config), test func(t *testing.T, s *Server)) {
+func Test(t *testing.T, change func(*server.Config), test func(t *testing.T, s *Server)) {
 	t.Helper()
 	t.Parallel()
 	media := openMedia(t) // blocking on real sockets would stall virtual time
@@ -66,12 +66,12 @@ func Test(t *testing.T, change func(*signaling.Config), test func(t *testing.T, 
 }
 
 // TestNode runs a parallel test on a simulated network. The change passed to start must set Config.Nodes.
-func TestNode(t *testing.T, test func(t *testing.T, network *simnet.Network, start func(change func(*signaling.Config)) *Server)) {
+func TestNode(t *testing.T, test func(t *testing.T, network *simnet.Network, start func(change func(*server.Config)) *Server)) {
 	t.Helper()
 	t.Parallel()
 	media := openMedia(t)
 	simnet.Test(t, func(t *testing.T, network *simnet.Network) {
-		test(t, network, func(change func(*signaling.Config)) *Server { return start(t, media, offline(change)) })
+		test(t, network, func(change func(*server.Config)) *Server { return start(t, media, offline(change)) })
 	})
 }
 
@@ -79,10 +79,10 @@ func TestNode(t *testing.T, test func(t *testing.T, network *simnet.Network, sta
 func (s *Server) Stop() { s.stop() }
 
 // Restart stops the server and starts a new one on the same database.
-func (s *Server) Restart(t testing.TB, change func(*signaling.Config)) *Server {
+func (s *Server) Restart(t testing.TB, change func(*server.Config)) *Server {
 	t.Helper()
 	s.stop()
-	return s.Another(t, func(cfg *signaling.Config) {
+	return s.Another(t, func(cfg *server.Config) {
 		if change != nil {
 			change(cfg)
 		}
@@ -91,7 +91,7 @@ func (s *Server) Restart(t testing.TB, change func(*signaling.Config)) *Server {
 }
 
 // Another starts an independent server.
-func (s *Server) Another(t testing.TB, change func(*signaling.Config)) *Server {
+func (s *Server) Another(t testing.TB, change func(*server.Config)) *Server {
 	t.Helper()
 	another := start(t, s.media, offline(change))
 	another.Settle = s.Settle
@@ -99,8 +99,8 @@ func (s *Server) Another(t testing.TB, change func(*signaling.Config)) *Server {
 }
 
 // offline disables link previews, which need real sockets.
-func offline(change func(*signaling.Config)) func(*signaling.Config) {
-	return func(cfg *signaling.Config) {
+func offline(change func(*server.Config)) func(*server.Config) {
+	return func(cfg *server.Config) {
 		cfg.NoPreviews = true
 		if change != nil {
 			change(cfg)
@@ -116,11 +116,11 @@ func openMedia(t testing.TB) *sfu.SFU {
 	return media
 }
 
-func start(t testing.TB, media *sfu.SFU, change func(*signaling.Config)) *Server {
+func start(t testing.TB, media *sfu.SFU, change func(*server.Config)) *Server {
 	t.Helper()
 	files, err := blob.OpenFolder(t.TempDir())
 	require.NoError(t, err)
-	cfg := signaling.Config{
+	cfg := server.Config{
 		SFU: media, Nodes: cluster.Standalone(node.Process{Name: "test", Boot: "1"}),
 		Proxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}, Address: url + "/",
 		Grace: Grace, Slots: 2, Logger: slog.New(slog.DiscardHandler), PasswordCost: password.Cost{Memory: 8, Iterations: 1},
@@ -130,7 +130,7 @@ func start(t testing.TB, media *sfu.SFU, change func(*signaling.Config)) *Server
 	if change != nil {
 		change(&cfg)
 	}
-	s := &Server{Node: signaling.New(cfg), DB: cfg.Storage, media: media}
+	s := &Server{Node: server.New(cfg), DB: cfg.Storage, media: media}
 	mux := http.NewServeMux()
 	s.Node.Route(mux)
 	web, listener := &http.Server{Handler: mux, ReadHeaderTimeout: wait.Timeout}, newMemListener()

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"hubbub/api/identity"
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/test/testclient"
 )
 
@@ -17,13 +17,13 @@ var APIKey = identity.APIKey{ID: testclient.TestKey.ID, Secret: testclient.TestK
 var LongText = strings.Repeat("😀", 4000)
 
 // TokensOnly configures a server that requires access tokens.
-func TokensOnly(cfg *signaling.Config) { cfg.Keys = []identity.APIKey{APIKey} }
+func TokensOnly(cfg *server.Config) { cfg.Keys = []identity.APIKey{APIKey} }
 
 // TokensAndGuests configures a server that accepts access tokens and also admits guests.
-func TokensAndGuests(cfg *signaling.Config) {
+func TokensAndGuests(cfg *server.Config) {
 	TokensOnly(cfg)
 	cfg.Guests = true
 }
 
 // Unlimited disables rate limits.
-func Unlimited(cfg *signaling.Config) { cfg.Unlimited = true }
+func Unlimited(cfg *server.Config) { cfg.Unlimited = true }

@@ -15,7 +15,7 @@ import (
 )
 
 // crowd puts two clients in each room, all subscribed to the room list. notified counts their notifications.
-func crowd(b *testing.B, s *server, rooms int) (all []*client.Client, notified *atomic.Int64) {
+func crowd(b *testing.B, s *instance, rooms int) (all []*client.Client, notified *atomic.Int64) {
 	b.Helper()
 	notified = new(atomic.Int64)
 	for i := range 2 * rooms {

@@ -89,15 +89,15 @@ func (d data) write(b *testing.B, change func(db *storage.DB)) {
 	require.NoError(b, db.Close())
 }
 
-// server is a real server process running on some data.
-type server struct {
+// instance is a real server process running on some data.
+type instance struct {
 	*process.Process
 	client.HTTP
 	ctx context.Context
 }
 
 // serve starts a server without rate limits that stops with the benchmark.
-func (d data) serve(b *testing.B, flags ...string) *server {
+func (d data) serve(b *testing.B, flags ...string) *instance {
 	b.Helper()
 	binary, err := process.Build(b.Context())
 	require.NoError(b, err)
@@ -112,12 +112,12 @@ func (d data) serve(b *testing.B, flags ...string) *server {
 	b.Cleanup(func() { require.NoError(b, p.Stop()) })
 	url, err := p.Ready(wait.Timeout)
 	require.NoError(b, err)
-	s := &server{Process: p, HTTP: client.HTTP{URL: url, Client: http.DefaultClient}, ctx: b.Context()}
+	s := &instance{Process: p, HTTP: client.HTTP{URL: url, Client: http.DefaultClient}, ctx: b.Context()}
 	s.Token = s.signIn(b, owner).Token
 	return s
 }
 
-func (s *server) signIn(b *testing.B, login string) client.SignedIn {
+func (s *instance) signIn(b *testing.B, login string) client.SignedIn {
 	b.Helper()
 	in, err := s.SignIn(s.ctx, login, secret)
 	require.NoError(b, err)
@@ -125,7 +125,7 @@ func (s *server) signIn(b *testing.B, login string) client.SignedIn {
 }
 
 // connect connects a client that closes with the benchmark.
-func (s *server) connect(b *testing.B, as client.ConnectParams, hear func(client.Notification)) *client.Client {
+func (s *instance) connect(b *testing.B, as client.ConnectParams, hear func(client.Notification)) *client.Client {
 	b.Helper()
 	c, err := client.Dial(s.ctx, "ws"+strings.TrimPrefix(s.URL, "http")+"/v1/signal", client.Options{OnNotification: hear})
 	require.NoError(b, err)
@@ -137,7 +137,7 @@ func (s *server) connect(b *testing.B, as client.ConnectParams, hear func(client
 }
 
 // asOwner connects the server's owner.
-func (s *server) asOwner(b *testing.B) *client.Client {
+func (s *instance) asOwner(b *testing.B) *client.Client {
 	b.Helper()
 	return s.connect(b, client.ConnectParams{Token: s.Token}, nil)
 }
@@ -160,7 +160,7 @@ func (d data) command(b *testing.B, name string, arguments ...string) {
 }
 
 // measure reports the server's mean CPU time and peak memory for f.
-func (s *server) measure(b *testing.B, name string, times int, f func(b *testing.B)) {
+func (s *instance) measure(b *testing.B, name string, times int, f func(b *testing.B)) {
 	b.Helper()
 	b.Run(name, func(b *testing.B) {
 		// Reset the peak RSS (proc_pid_clear_refs(5)).
@@ -183,7 +183,7 @@ func report(b *testing.B, processor, clock time.Duration, megabytes float64) {
 }
 
 // processor returns the CPU time of all server threads (clock_getcpuclockid(3)).
-func (s *server) processor(b *testing.B) time.Duration {
+func (s *instance) processor(b *testing.B) time.Duration {
 	b.Helper()
 	const scheduled = 2 // CPUCLOCK_SCHED of the kernel's posix-timers_types.h
 	var spent unix.Timespec
@@ -191,7 +191,7 @@ func (s *server) processor(b *testing.B) time.Duration {
 	return time.Duration(spent.Nano())
 }
 
-func (s *server) peak(b *testing.B) float64 {
+func (s *instance) peak(b *testing.B) float64 {
 	b.Helper()
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", s.ID()))
 	require.NoError(b, err)

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"hubbub/api/online"
-	"hubbub/api/wire"
 	"hubbub/internal/task"
 )
 
@@ -16,7 +15,7 @@ import (
 // fast as the client reads.
 type Device struct {
 	client *online.Client
-	conn   *wire.Conn // the client's
+	conn   Conn // the client's
 
 	mu        sync.Mutex
 	started   bool                // the client has the connect response
@@ -48,13 +47,30 @@ const (
 	reviseBatchSize = 50
 )
 
-// NewDevice creates the device for a new client. Nothing is sent before Begin.
-func NewDevice(client *online.Client, conn *wire.Conn) *Device {
-	return &Device{client: client, conn: conn, sent: make(map[string]delivery)}
+// Conn is what the service needs of an [online.Conn] in addition, to deliver a backlog as fast as the client reads.
+type Conn interface {
+	online.Conn
+	// Start runs f on a goroutine that the connection owns. It returns false if the connection is closing.
+	Start(f func()) bool
+	// WaitForSpace blocks while the send queue is full. It returns false once the connection has closed.
+	WaitForSpace() bool
 }
 
-// Begin starts delivering pending and new whispers to a device. It does not block.
-func (w *Whispers) Begin(d *Device) {
+type deviceKey struct{}
+
+// deviceOf returns the device of a connected client.
+func deviceOf(c *online.Client) *Device {
+	return c.Attached(deviceKey{}, func() any {
+		return &Device{client: c, conn: c.Conn.(Conn), sent: make(map[string]delivery)}
+	}).(*Device)
+}
+
+// begin starts delivering pending and new whispers to a client. It does not block.
+func (w *Whispers) begin(c *online.Client) {
+	if c.Conn == nil {
+		return
+	}
+	d := deviceOf(c)
 	w.wake(d, func() { d.started, d.needsSync = true, true })
 }
 
@@ -62,7 +78,7 @@ func (w *Whispers) Begin(d *Device) {
 func (w *Whispers) deliver(m Whisper) int {
 	clients := w.Hub.Of(m.To)
 	for _, c := range clients {
-		d := w.DeviceOf(c)
+		d := deviceOf(c)
 		w.wake(d, func() {
 			if len(d.queued) < maxQueued {
 				d.queued = append(d.queued, m)
@@ -78,7 +94,7 @@ func (w *Whispers) deliver(m Whisper) int {
 func (w *Whispers) syncDevices(user string) int {
 	clients := w.Hub.Of(user)
 	for _, c := range clients {
-		d := w.DeviceOf(c)
+		d := deviceOf(c)
 		w.wake(d, func() { d.needsSync = true })
 	}
 	return len(clients)
@@ -169,7 +185,7 @@ func (w *Whispers) sendBacklog(to *Device, queued []Whisper) bool {
 	if !w.inboxDown.Load() {
 		pending, err = w.pending(to.client.User)
 	}
-	if to.client.ReadsConversations {
+	if to.client.ReadsConversations && w.messages != nil {
 		pending = w.skipDirectMessages(to, pending)
 	}
 	for batch := range slices.Chunk(to.withOlder(pending, queued), reviseBatchSize) {
@@ -224,7 +240,7 @@ func (w *Whispers) awaitInbox(cause error) {
 			}
 			w.inboxDown.Store(false)
 			for _, c := range w.Hub.All() {
-				d := w.DeviceOf(c)
+				d := deviceOf(c)
 				w.wake(d, func() { d.needsSync = d.needsSync || d.behind })
 			}
 			return

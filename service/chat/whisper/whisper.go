@@ -36,8 +36,6 @@ type Config struct {
 	// and settles it.
 	Legacy Inbox
 	Hub    *online.Hub
-	// DeviceOf returns the device of a client.
-	DeviceOf func(*online.Client) *Device
 	// ProcessOf returns the process that a room participant is connected to, if known.
 	ProcessOf func(room, user string) (node.Process, bool)
 	Tasks     *task.Group            // owns all goroutines

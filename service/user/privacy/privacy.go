@@ -111,6 +111,9 @@ func (s *Service) Export(_ context.Context, who identity.Identity, write func(an
 	return nil
 }
 
+// DoNotDisturb reports whether a user's status is do not disturb. It does not block.
+func (s *Service) DoNotDisturb(user string) bool { return s.Status(user) == DoNotDisturb }
+
 // Methods returns the protocol methods.
 func (s *Service) Methods() []caller.Method {
 	return []caller.Method{

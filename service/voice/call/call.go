@@ -14,6 +14,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/api/wire"
@@ -28,22 +29,25 @@ const ringTimeout = 30 * time.Second
 
 func roomOf(id string) string { return room.CallPrefix + id }
 
-// PublicRoom returns the room name that may be shown to others: "" for a call's room.
-func PublicRoom(name string) string {
-	if room.IsCall(name) {
-		return ""
-	}
-	return name
-}
-
 // callOf returns the ID of the call that a room belongs to.
 func callOf(name string) (id string) { return strings.TrimPrefix(name, room.CallPrefix) }
 
+// Privacy knows which calls users accept. Its methods must not block.
+type Privacy interface {
+	// HasBlocked reports whether a user has blocked another.
+	HasBlocked(user, other string) bool
+	// DoNotDisturb reports whether a user refuses all calls.
+	DoNotDisturb(user string) bool
+}
+
 // Config holds the dependencies of Calls. Only Store may be nil.
 type Config struct {
-	Hub   *online.Hub
-	Store Store         // shared by all nodes; if nil, calls work only within this node
-	Grace time.Duration // grace period for resuming a broken connection
+	Hub     *online.Hub
+	Store   Store         // shared by all nodes; if nil, calls work only within this node
+	Grace   time.Duration // grace period for resuming a broken connection
+	Privacy Privacy
+	// Refused, if not nil, is called with a call that do not disturb has stopped. It must not block.
+	Refused func(by caller.Caller, c Call)
 	// Clear removes all local participants from a room.
 	Clear func(room string)
 	// Finished is called for each call that this node finishes. It must not block.

@@ -3,17 +3,14 @@ package roomcatalog
 import (
 	"net/netip"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 )
 
 // Viewer is the subject of an access check. Guests are also banned by their network; the zero Prefix
 // is an unknown network.
-type Viewer struct {
-	identity.Identity
-
-	Network netip.Prefix
-}
+type Viewer = caller.Viewer
 
 // access is the result of an access check.
 type access int

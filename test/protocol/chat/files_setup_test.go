@@ -10,7 +10,7 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/internal/storage/blob"
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/testclient"
@@ -25,12 +25,12 @@ type fileServer struct {
 }
 
 // serveFiles starts a server that stops at test cleanup. change may be nil.
-func serveFiles(t *testing.T, change func(*signaling.Config)) *fileServer {
+func serveFiles(t *testing.T, change func(*server.Config)) *fileServer {
 	t.Helper()
 	folder := t.TempDir()
 	blobs, err := blob.OpenFolder(folder)
 	require.NoError(t, err)
-	return &fileServer{t: t, folder: folder, Server: inprocess.Start(t, func(cfg *signaling.Config) {
+	return &fileServer{t: t, folder: folder, Server: inprocess.Start(t, func(cfg *server.Config) {
 		cfg.Files, cfg.Keys, cfg.Guests = blobs, []identity.APIKey{{ID: testclient.TestKey.ID, Secret: testclient.TestKey.Secret}}, true
 		if change != nil {
 			change(cfg)

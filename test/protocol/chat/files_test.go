@@ -20,8 +20,8 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
+	"hubbub/server"
 	"hubbub/service/chat/files/filedb"
-	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/database"
 	"hubbub/test/logcapture"
@@ -205,7 +205,7 @@ func TestFileAccessFollowsRoomAccess(t *testing.T) {
 
 func TestOneNetworkCannotExhaustStorage(t *testing.T) {
 	t.Parallel()
-	s := serveFiles(t, func(cfg *signaling.Config) {
+	s := serveFiles(t, func(cfg *server.Config) {
 		cfg.FileLimits = filedb.Limits{File: 1 << 20, Person: 3 << 20, Total: 4 << 20}
 	})
 	megabyte := strings.Repeat("x", 1<<20)
@@ -238,7 +238,7 @@ func TestSmallFileFloodIsRejected(t *testing.T) {
 func TestFilesDuringDatabaseOutage(t *testing.T) {
 	t.Parallel()
 	postgres := database.NewPostgres(t)
-	s := serveFiles(t, func(cfg *signaling.Config) {
+	s := serveFiles(t, func(cfg *server.Config) {
 		cfg.Storage, cfg.Unlimited = database.Open(t, storage.Location{Postgres: postgres.URL()}), true
 	})
 	ada := s.user("ada")
@@ -264,7 +264,7 @@ func TestUploadResumesOnAnotherNode(t *testing.T) {
 	at := storage.Location{Postgres: database.PostgresURL(t)}
 	blobs, err := blob.OpenFolder(t.TempDir())
 	require.NoError(t, err)
-	shared := func(cfg *signaling.Config) { cfg.Storage, cfg.Files = database.Open(t, at), blobs }
+	shared := func(cfg *server.Config) { cfg.Storage, cfg.Files = database.Open(t, at), blobs }
 	one, two := serveFiles(t, shared).user("ada"), serveFiles(t, shared).user("ada")
 	header := map[string]string{"Tus-Resumable": "1.0.0", "Upload-Length": "11", "Content-Type": "application/offset+octet-stream"}
 	_, begun, _ := one.request(http.MethodPost, "", header, "")

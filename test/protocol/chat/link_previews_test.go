@@ -14,8 +14,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/server"
 	"hubbub/service/chat/translation"
-	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/scenario"
@@ -48,7 +48,7 @@ func website(t *testing.T) (url string, asked *atomic.Int64) {
 }
 
 // fetching is a server that may fetch from localhost.
-func fetching(cfg *signaling.Config) {
+func fetching(cfg *server.Config) {
 	scenario.TokensOnly(cfg)
 	cfg.AllowRequestsTo = []string{"127.0.0.1"}
 }
@@ -97,8 +97,8 @@ func TestMessageGetsLinkPreview(t *testing.T) {
 func TestDisabledPreviewsAreNotFetched(t *testing.T) {
 	t.Parallel()
 	site, asked := website(t)
-	for path, change := range map[string]func(*signaling.Config){
-		"/off":     func(cfg *signaling.Config) { fetching(cfg); cfg.NoPreviews = true },
+	for path, change := range map[string]func(*server.Config){
+		"/off":     func(cfg *server.Config) { fetching(cfg); cfg.NoPreviews = true },
 		"/private": scenario.TokensOnly,
 	} {
 		ada := inprocess.Start(t, change).Reader(t, "ada")
@@ -153,7 +153,7 @@ func translator(t *testing.T) (url string, asked *atomic.Int64) {
 func TestTranslationUsesConfiguredServer(t *testing.T) {
 	t.Parallel()
 	url, asked := translator(t)
-	s := inprocess.Start(t, func(cfg *signaling.Config) {
+	s := inprocess.Start(t, func(cfg *server.Config) {
 		cfg.Translator = translation.New(url, "secret", slog.New(slog.DiscardHandler))
 	})
 	ada := s.From("198.51.100.1").Guest(t, "Ada")

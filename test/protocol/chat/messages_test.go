@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage"
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/database"
 	"hubbub/test/inprocess"
@@ -307,7 +307,7 @@ func TestUnopenedRoomUpdatesAreBatched(t *testing.T) {
 func TestNonceDeduplicatesDuringDatabaseOutage(t *testing.T) {
 	t.Parallel()
 	postgres := database.NewPostgres(t)
-	s := inprocess.Start(t, func(cfg *signaling.Config) {
+	s := inprocess.Start(t, func(cfg *server.Config) {
 		scenario.TokensOnly(cfg)
 		cfg.Storage = database.Open(t, storage.Location{Postgres: postgres.URL()})
 	})

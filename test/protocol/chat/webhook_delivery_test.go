@@ -13,8 +13,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/server"
 	"hubbub/service/integration/webhook"
-	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/database"
 	"hubbub/test/inprocess"
@@ -115,7 +115,7 @@ func TestCredentialsInAWebhookURLAreNeverShown(t *testing.T) {
 	t.Cleanup(hangsUp.Close)
 	var log bytes.Buffer // the handler serializes writes, and it is read after the server has stopped
 	_, change := newReceiver(t, "room")
-	s := inprocess.Start(t, func(cfg *signaling.Config) {
+	s := inprocess.Start(t, func(cfg *server.Config) {
 		change(cfg)
 		cfg.Logger = slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelDebug}))
 		cfg.Webhooks.Receivers[0].URL, cfg.Webhooks.Transport = hangsUp.URL+"/SECRET?code=SECRET", nil
@@ -133,7 +133,7 @@ func TestCredentialsInAWebhookURLAreNeverShown(t *testing.T) {
 func TestDeletedMessagesAreErasedFromTheQueue(t *testing.T) {
 	r, change := newReceiver(t, "message")
 	r.respond(respondWith(http.StatusInternalServerError))
-	inprocess.Test(t, func(cfg *signaling.Config) { change(cfg); cfg.Guests = true }, func(t *testing.T, s *inprocess.Server) {
+	inprocess.Test(t, func(cfg *server.Config) { change(cfg); cfg.Guests = true }, func(t *testing.T, s *inprocess.Server) {
 		queued := func(text string) (n int) {
 			database.Scan(t, s.DB, &n, `SELECT count(*) FROM webhook_events WHERE body LIKE $1`, "%"+text+"%")
 			return n

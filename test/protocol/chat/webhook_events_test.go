@@ -22,8 +22,8 @@ import (
 
 	"hubbub/cluster"
 	"hubbub/cluster/node"
+	"hubbub/server"
 	"hubbub/service/integration/webhook"
-	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/scenario"
@@ -115,9 +115,9 @@ func (r *receiver) texts() (all []string) {
 }
 
 // newReceiver starts a receiver and returns the server configuration for it.
-func newReceiver(t *testing.T, events ...string) (*receiver, func(*signaling.Config)) {
+func newReceiver(t *testing.T, events ...string) (*receiver, func(*server.Config)) {
 	r := &receiver{T: t, secret: "whsec_MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIz"}
-	return r, func(cfg *signaling.Config) {
+	return r, func(cfg *server.Config) {
 		scenario.TokensOnly(cfg)
 		cfg.Nodes = cluster.Standalone(node.Process{Name: "test", Boot: rand.Text()}) // another run after a restart
 		to := webhook.Receiver{Name: "crm", URL: "https://crm.example/hubbub", Events: events}
@@ -233,7 +233,7 @@ func TestGoneReceiverIsNotRetried(t *testing.T) {
 		s.Member(t, "ada", nil).In("tea")
 		time.Sleep(time.Minute)
 		require.Len(t, r.attempts, 1)
-		s = s.Restart(t, func(cfg *signaling.Config) {
+		s = s.Restart(t, func(cfg *server.Config) {
 			change(cfg)
 			cfg.Webhooks.Receivers[0].URL += "/new"
 		})
@@ -266,7 +266,7 @@ func TestExampleReceiverRuns(t *testing.T) {
 	lines := bufio.NewScanner(printed)
 	require.True(t, lines.Scan())
 	address := "http://127.0.0.1:" + strings.TrimPrefix(lines.Text(), "Listening at port ")
-	s := inprocess.Start(t, func(cfg *signaling.Config) {
+	s := inprocess.Start(t, func(cfg *server.Config) {
 		change(cfg)
 		cfg.Webhooks.Receivers[0].URL, cfg.Webhooks.Transport = address, nil
 	})

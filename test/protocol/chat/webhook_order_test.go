@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster"
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/database"
 	"hubbub/test/gossip"
@@ -67,13 +67,13 @@ func TestWebhooksAreInCommitOrder(t *testing.T) {
 // inCluster runs a test with three nodes that share a database and a webhook receiver.
 func inCluster(t *testing.T, test func(t *testing.T, r *receiver, servers []*inprocess.Server)) {
 	r, change := newReceiver(t)
-	inprocess.TestNode(t, func(t *testing.T, network *simnet.Network, start func(func(*signaling.Config)) *inprocess.Server) {
+	inprocess.TestNode(t, func(t *testing.T, network *simnet.Network, start func(func(*server.Config)) *inprocess.Server) {
 		db := database.File(t)
 		var nodes []*cluster.Nodes
 		var servers []*inprocess.Server
 		for _, name := range []string{"a", "b", "c"} {
 			own := gossip.Listen(t, network, name, nodes...)
-			s := start(func(cfg *signaling.Config) {
+			s := start(func(cfg *server.Config) {
 				change(cfg)
 				cfg.Nodes, cfg.ClusterKeys, cfg.Storage, cfg.Unlimited = own, [][]byte{gossip.Key}, db, true
 			})

@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster/sharedstore"
+	"hubbub/server"
 	"hubbub/server/redisstore"
 	"hubbub/service/chat/whisper"
-	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/redis"
@@ -86,7 +86,7 @@ func TestOfflineWhispersAreRedeliveredInOrderUntilAcked(t *testing.T) {
 // Pending whispers are in the database. Those between guests are stored only until delivery.
 func TestPendingWhispersSurviveRestart(t *testing.T) {
 	t.Run("guests", func(t *testing.T) {
-		keys := func(cfg *signaling.Config) { cfg.ClusterKeys = [][]byte{[]byte("the key of guests' proofs")} }
+		keys := func(cfg *server.Config) { cfg.ClusterKeys = [][]byte{[]byte("the key of guests' proofs")} }
 		inprocess.Test(t, keys, func(t *testing.T, s *inprocess.Server) {
 			ada, bea := s.Guest(t, "Ada"), s.Guest(t, "Bea")
 			bea.MustLeave()
@@ -137,7 +137,7 @@ func TestWhisperNonceDeduplicatesPerRecipient(t *testing.T) {
 }
 
 func TestInboxQuotaIsolatesFloodingAddress(t *testing.T) {
-	small := func(cfg *signaling.Config) { // as in a cluster without a shared database
+	small := func(cfg *server.Config) { // as in a cluster without a shared database
 		scenario.TokensOnly(cfg)
 		cfg.Inbox = whisper.NewDatabase(cfg.Storage, whisper.Limits{PerUser: 100, Age: time.Hour, Bytes: 1 << 20}, time.Now)
 		cfg.Unlimited, cfg.Storage = true, nil
@@ -171,7 +171,7 @@ type flakyInbox struct {
 	slow time.Duration
 }
 
-func (i *flakyInbox) configure(cfg *signaling.Config) {
+func (i *flakyInbox) configure(cfg *server.Config) {
 	scenario.TokensOnly(cfg)
 	i.Inbox = whisper.NewDatabase(cfg.Storage, whisper.DefaultLimits(), time.Now)
 	cfg.Inbox, cfg.Storage = i, nil
@@ -242,7 +242,7 @@ func TestLegacyRedisWhispersAreDelivered(t *testing.T) {
 	redis.Do(t, r, "ZADD", partition+"accounts", 1200, "network "+network, 1200, "user ada")
 	redis.Do(t, r, "ZADD", partition+"deadlines", deadline, name)
 
-	s := inprocess.Start(t, func(cfg *signaling.Config) {
+	s := inprocess.Start(t, func(cfg *server.Config) {
 		scenario.TokensOnly(cfg)
 		cfg.Inbox = redisstore.NewInbox(r, whisper.SharedLimits(), time.Now)
 	})

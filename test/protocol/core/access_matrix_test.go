@@ -20,8 +20,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/wire"
+	"hubbub/server"
 	"hubbub/service/chat/translation"
-	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/fakestt"
 	"hubbub/test/inprocess"
@@ -81,7 +81,7 @@ func newMatrix(t *testing.T) matrix {
 	subscription, err := json.Marshal(push.Subscribe())
 	require.NoError(t, err)
 	const origin = "http://localhost" // passkeys need a host name
-	s := inprocess.Start(t, func(cfg *signaling.Config) {
+	s := inprocess.Start(t, func(cfg *server.Config) {
 		cfg.Origins, cfg.AllowRequestsTo = []string{origin}, []string{push.Host()}
 		scenario.TokensAndGuests(cfg)
 		cfg.Transcription = new(fakestt.Engine).Settings()
@@ -155,7 +155,7 @@ func TestAccessMatrix(t *testing.T) {
 	t.Parallel()
 	m := newMatrix(t)
 	methods := make(map[string]wire.Flags)
-	for _, topic := range signaling.Protocol() {
+	for _, topic := range protocol(t) {
 		for _, method := range topic.Methods {
 			methods[method.Name] = method.Flags
 		}
@@ -248,7 +248,7 @@ func (m matrix) check(t *testing.T, row accessRow, c matrixCaller, transport str
 func TestAccessMatrixCoversTheProtocol(t *testing.T) {
 	t.Parallel()
 	rows := accessRows()
-	for _, topic := range signaling.Protocol() {
+	for _, topic := range protocol(t) {
 		var names []string
 		for _, method := range topic.Methods {
 			names = append(names, method.Name)

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/identity"
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/scenario"
@@ -88,7 +88,7 @@ func TestTokenIsHS256JWTWithKeyIDInKidOrIss(t *testing.T) {
 		require.NoError(t, err)
 		return signed
 	}
-	inprocess.Test(t, func(cfg *signaling.Config) {
+	inprocess.Test(t, func(cfg *server.Config) {
 		cfg.Keys = []identity.APIKey{scenario.APIKey, {ID: second.ID, Secret: second.Secret}}
 	}, func(t *testing.T, s *inprocess.Server) {
 		first, hour := testclient.TestKey, time.Now().Add(time.Hour).Unix()

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/logcapture"
@@ -54,9 +54,9 @@ func TestAuthorizationHeaderForms(t *testing.T) {
 
 func TestEveryRouteHasCORSWithAndWithoutADatabase(t *testing.T) {
 	const allowed = "https://talk.example"
-	withOrigin := func(cfg *signaling.Config) { cfg.Origins = []string{allowed} }
+	withOrigin := func(cfg *server.Config) { cfg.Origins = []string{allowed} }
 	inprocess.Test(t, withOrigin, func(t *testing.T, stored *inprocess.Server) {
-		bare := stored.Another(t, func(cfg *signaling.Config) {
+		bare := stored.Another(t, func(cfg *server.Config) {
 			withOrigin(cfg)
 			cfg.Storage, cfg.Files, cfg.Inbox = nil, nil, nil
 		})
@@ -86,7 +86,7 @@ func TestEveryRouteHasCORSWithAndWithoutADatabase(t *testing.T) {
 
 func TestGuestCannotFloodLog(t *testing.T) {
 	var log logcapture.Text
-	inprocess.Test(t, func(cfg *signaling.Config) { cfg.Logger = log.Logger() }, func(t *testing.T, s *inprocess.Server) {
+	inprocess.Test(t, func(cfg *server.Config) { cfg.Logger = log.Logger() }, func(t *testing.T, s *inprocess.Server) {
 		for i := range 10 {
 			guest := s.From("203.0.113.1").Guest(t, "Noisy").In(fmt.Sprint("room", i))
 			order := object{"participant": guest.ID(), "action": "lower_hand", "user": strings.Repeat("x", 60_000)}

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/logcapture"
@@ -95,7 +95,7 @@ func TestAuditLogRecordsSuccessfulActions(t *testing.T) {
 
 func TestFailedSignInsAreLoggedAtABoundedRate(t *testing.T) {
 	var log logcapture.Text
-	inprocess.Test(t, func(cfg *signaling.Config) {
+	inprocess.Test(t, func(cfg *server.Config) {
 		scenario.TokensOnly(cfg)
 		cfg.Logger, cfg.AuditRetention = slog.New(slog.NewJSONHandler(&log, nil)), 2*time.Hour
 	}, func(t *testing.T, s *inprocess.Server) {
@@ -119,7 +119,7 @@ func TestFailedSignInsAreLoggedAtABoundedRate(t *testing.T) {
 }
 
 func TestAddressOfUndeclaredProxyIsNotLogged(t *testing.T) {
-	inprocess.Test(t, func(cfg *signaling.Config) { scenario.TokensOnly(cfg); cfg.Proxies = nil }, func(t *testing.T, s *inprocess.Server) {
+	inprocess.Test(t, func(cfg *server.Config) { scenario.TokensOnly(cfg); cfg.Proxies = nil }, func(t *testing.T, s *inprocess.Server) {
 		_, err := s.From("203.0.113.9").HTTPClient("").SignIn(t.Context(), "boss", "correct horse")
 		testclient.WantError(t, err, 401)
 		assert.Equal(t, []string{`sign_in.failed {"method":"password"}`}, audited(t, s, client.AuditQuery{}))

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage"
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/signaling/client/e2ee"
 	"hubbub/test/inprocess"
@@ -63,7 +63,7 @@ func joinEncrypted(p *testclient.Person, key string) *client.Encryption {
 func TestServerLearnsNothingOfAnEncryptedRoom(t *testing.T) {
 	t.Parallel()
 	var seen logcapture.Text
-	s := inprocess.Start(t, func(cfg *signaling.Config) {
+	s := inprocess.Start(t, func(cfg *server.Config) {
 		scenario.TokensAndGuests(cfg)
 		cfg.Logger = slog.New(slog.NewTextHandler(&seen, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	})

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/room"
+	"hubbub/server"
 	"hubbub/service/chat/translation"
-	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/media"
@@ -126,7 +126,7 @@ func TestKeyRotationIsCompareAndSet(t *testing.T) {
 
 func TestEncryptedRoomRefusesPlaintextFeatures(t *testing.T) {
 	t.Parallel()
-	s := inprocess.Start(t, func(cfg *signaling.Config) {
+	s := inprocess.Start(t, func(cfg *server.Config) {
 		scenario.TokensAndGuests(cfg)
 		cfg.Translator = translation.New("http://translator.invalid", "", slog.New(slog.DiscardHandler))
 	})

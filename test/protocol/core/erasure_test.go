@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/database"
 	"hubbub/test/inprocess"
@@ -38,7 +38,7 @@ func inDatabaseFiles(t *testing.T, s *inprocess.Server, words ...string) (found 
 }
 
 func TestDeletedTextIsErasedFromDatabaseFiles(t *testing.T) {
-	inprocess.Test(t, func(cfg *signaling.Config) { scenario.TokensAndGuests(cfg); scenario.Unlimited(cfg) }, func(t *testing.T, s *inprocess.Server) {
+	inprocess.Test(t, func(cfg *server.Config) { scenario.TokensAndGuests(cfg); scenario.Unlimited(cfg) }, func(t *testing.T, s *inprocess.Server) {
 		owner := firstOwner(t, s)
 		leaver, _ := signsUp(owner, "leaver")
 		room := func(name, topic string) string {

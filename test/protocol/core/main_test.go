@@ -2,9 +2,25 @@
 // in-process server.
 package core
 
-import "hubbub/test/testclient"
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"hubbub/api/module"
+	"hubbub/server"
+	"hubbub/test/testclient"
+)
 
 type (
 	object = map[string]any
 	person = testclient.Person
 )
+
+// protocol returns the modules of a server with every feature.
+func protocol(t *testing.T) []module.Module {
+	t.Helper()
+	modules, err := server.Protocol(t.Context())
+	require.NoError(t, err)
+	return modules
+}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/logcapture"
@@ -21,7 +21,7 @@ func wantStatus(t *testing.T, err error, status int) {
 }
 
 func TestOriginMustBeSameHostOrAllowlisted(t *testing.T) {
-	inprocess.Test(t, func(cfg *signaling.Config) { cfg.Origins = []string{"https://talk.example"} }, func(t *testing.T, s *inprocess.Server) {
+	inprocess.Test(t, func(cfg *server.Config) { cfg.Origins = []string{"https://talk.example"} }, func(t *testing.T, s *inprocess.Server) {
 		for origin, served := range map[string]bool{
 			"": true, s.URL: true, "https://talk.example": true,
 			"http://talk.example": false, "https://evil.example": false, "http://127.0.0.1:1": false, "null": false,
@@ -45,12 +45,14 @@ func TestOriginMustBeSameHostOrAllowlisted(t *testing.T) {
 // rejection's retry delay. The handshakes are incomplete, so none is served.
 func knock(t *testing.T, s *inprocess.Server, address string, times int) (refused int, retryAfter string) {
 	t.Helper()
+	mux := http.NewServeMux()
+	s.Node.Route(mux)
 	for range times {
 		r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/v1/signal", http.NoBody)
 		r.RemoteAddr = "127.0.0.1:1"
 		r.Header.Set("X-Forwarded-For", address)
 		w := httptest.NewRecorder()
-		s.Node.ServeHTTP(w, r)
+		mux.ServeHTTP(w, r)
 		if w.Code == http.StatusTooManyRequests {
 			refused++
 			retryAfter = w.Header().Get("Retry-After")
@@ -70,7 +72,7 @@ func TestHandshakeLimitIsolatesFloodingAddress(t *testing.T) {
 
 func TestUntrustedProxyIsNotLimitedAsOneClient(t *testing.T) {
 	var log logcapture.Text
-	inprocess.Test(t, func(cfg *signaling.Config) { cfg.Proxies, cfg.Logger = nil, log.Logger() }, func(t *testing.T, s *inprocess.Server) {
+	inprocess.Test(t, func(cfg *server.Config) { cfg.Proxies, cfg.Logger = nil, log.Logger() }, func(t *testing.T, s *inprocess.Server) {
 		refused, _ := knock(t, s, "203.0.113.7", 6000)
 		require.Zero(t, refused)
 		require.Len(t, log.Lines("--trusted-proxies=127.0.0.1"), 1, "the flag to set is named once")

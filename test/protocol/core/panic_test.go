@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/wire"
+	"hubbub/server"
 	"hubbub/service/chat/whisper"
 	"hubbub/service/voice/call"
-	"hubbub/signaling"
 	"hubbub/test/inprocess"
 	"hubbub/test/logcapture"
 	"hubbub/test/metricstest"
@@ -41,7 +41,7 @@ func (i *trapInbox) Pending(ctx context.Context, user string) ([]whisper.Whisper
 func TestPanicAffectsOnlyOneClient(t *testing.T) {
 	var log logcapture.Text
 	inbox := new(trapInbox)
-	inprocess.Test(t, func(cfg *signaling.Config) {
+	inprocess.Test(t, func(cfg *server.Config) {
 		inbox.Inbox = whisper.NewDatabase(cfg.Storage, whisper.DefaultLimits(), time.Now)
 		cfg.Calls, cfg.Inbox, cfg.Logger, cfg.Storage = trapCalls{call.NewMemoryStore(call.DefaultLimits(time.Minute), time.Now)}, inbox, log.Logger(), nil
 	}, func(t *testing.T, s *inprocess.Server) {

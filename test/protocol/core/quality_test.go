@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/scenario"
@@ -50,7 +50,7 @@ func TestPersistentRoomKeepsItsQuality(t *testing.T) {
 }
 
 func TestServerConfigCapsRoomQuality(t *testing.T) {
-	limited := func(cfg *signaling.Config) { scenario.TokensAndGuests(cfg); cfg.RoomQuality = 32 }
+	limited := func(cfg *server.Config) { scenario.TokensAndGuests(cfg); cfg.RoomQuality = 32 }
 	inprocess.Test(t, limited, func(t *testing.T, s *inprocess.Server) {
 		host := s.Member(t, "host", testclient.Grants{"role": "host"}).In("tea")
 		require.Equal(t, 32, host.Joined.Room.Quality)

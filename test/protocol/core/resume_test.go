@@ -12,7 +12,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/gossip"
 	"hubbub/test/inprocess"
@@ -113,7 +113,7 @@ func TestMalformedOrForeignResumeTokenIs401(t *testing.T) {
 }
 
 func TestReloadKeepsParticipantAndClosedPageLeavesEarly(t *testing.T) {
-	inprocess.Test(t, func(cfg *signaling.Config) { cfg.Grace = 36 * time.Second }, func(t *testing.T, s *inprocess.Server) {
+	inprocess.Test(t, func(cfg *server.Config) { cfg.Grace = 36 * time.Second }, func(t *testing.T, s *inprocess.Server) {
 		watcher, ada, ben := s.Guest(t, "Watcher").In("tea"), s.Guest(t, "Ada").In("tea"), s.Guest(t, "Ben").In("tea")
 		lost := s.Guest(t, "Lost").In("tea") // the connection breaks, so the full grace period applies
 		caller, callee := s.Guest(t, "Caller"), s.Guest(t, "Callee")
@@ -167,9 +167,9 @@ func TestGuestTokenGrantsNoAccess(t *testing.T) {
 
 // A live but slow node may still have the session, so the client must retry rather than start a new one.
 func TestResumeIsRetryableOnNodeTimeout(t *testing.T) {
-	inprocess.TestNode(t, func(t *testing.T, network *simnet.Network, start func(func(*signaling.Config)) *inprocess.Server) {
+	inprocess.TestNode(t, func(t *testing.T, network *simnet.Network, start func(func(*server.Config)) *inprocess.Server) {
 		own := gossip.Listen(t, network, "own")
-		s := start(func(cfg *signaling.Config) {
+		s := start(func(cfg *server.Config) {
 			cfg.Nodes, cfg.ClusterKeys, cfg.Keys, cfg.Unlimited = own, [][]byte{gossip.Key}, []identity.APIKey{scenario.APIKey}, true
 		})
 		require.NoError(t, own.Start(s.Node.Rooms()))

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/scenario"
@@ -218,7 +218,7 @@ func TestMessageLengthIsLimitedInCodePoints(t *testing.T) {
 }
 
 func TestFullRoomIs507(t *testing.T) {
-	inprocess.Test(t, func(cfg *signaling.Config) { cfg.RoomLimit = 2 }, func(t *testing.T, s *inprocess.Server) {
+	inprocess.Test(t, func(cfg *server.Config) { cfg.RoomLimit = 2 }, func(t *testing.T, s *inprocess.Server) {
 		first := s.Guest(t, "First").In("tea")
 		s.Guest(t, "Second").In("tea").Abort() // participants in their grace period count too
 		late := s.Guest(t, "Late")

@@ -19,7 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/wire"
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/logcapture"
@@ -100,7 +100,7 @@ func TestHTTPChatReachesRoom(t *testing.T) {
 }
 
 func TestHTTPAuthentication(t *testing.T) {
-	inprocess.Test(t, func(cfg *signaling.Config) {
+	inprocess.Test(t, func(cfg *server.Config) {
 		scenario.TokensAndGuests(cfg)
 		cfg.Origins = []string{"https://talk.example"}
 	}, func(t *testing.T, s *inprocess.Server) {
@@ -180,12 +180,12 @@ func TestHTTPErrorsMatchWebSocket(t *testing.T) {
 // No method fails for the lack of a connection.
 func TestEachMethodWorksOverHTTPOrRequiresWebSocket(t *testing.T) {
 	var log logcapture.Text
-	inprocess.Test(t, func(cfg *signaling.Config) { scenario.TokensOnly(cfg); cfg.Logger = log.Logger() }, func(t *testing.T, s *inprocess.Server) {
+	inprocess.Test(t, func(cfg *server.Config) { scenario.TokensOnly(cfg); cfg.Logger = log.Logger() }, func(t *testing.T, s *inprocess.Server) {
 		room := s.Member(t, "ada", nil).MustMakeRoom("tea", client.RoomSettings{})
 		ada := testclient.Token(t, "ada", testclient.Grants{"list": true, "admin": true})
 		params := `{"room":"tea","name":"tea","conversation":"` + room.Conversation + `","seq":1,"to":"ben","text":"x","user":"ben","users":["ben"],"emoji":"x",` +
 			`"offer":"","token":"","whisper":"","call":"","participant":"","action":"mute","locked":true,"allowed":true,"accept":true}`
-		for _, topic := range signaling.Protocol() {
+		for _, topic := range s.Node.Modules() {
 			for _, m := range topic.Methods {
 				time.Sleep(time.Second)
 				got := callBy(t, s.Endpoint, ada, method(m.Name, params), nil)

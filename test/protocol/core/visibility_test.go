@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster"
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/gossip"
 	"hubbub/test/inprocess"
@@ -153,9 +153,9 @@ func TestMoveSkipsLaterJoiners(t *testing.T) {
 }
 
 func TestDefaultRoleComesFromParticipantsNode(t *testing.T) {
-	inprocess.TestNode(t, func(t *testing.T, network *simnet.Network, start func(func(*signaling.Config)) *inprocess.Server) {
+	inprocess.TestNode(t, func(t *testing.T, network *simnet.Network, start func(func(*server.Config)) *inprocess.Server) {
 		serve := func(nodes *cluster.Nodes) *inprocess.Server {
-			s := start(func(cfg *signaling.Config) {
+			s := start(func(cfg *server.Config) {
 				scenario.TokensOnly(cfg)
 				cfg.Nodes, cfg.ClusterKeys = nodes, [][]byte{gossip.Key}
 			})

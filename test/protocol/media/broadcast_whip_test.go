@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/identity"
+	"hubbub/server"
 	"hubbub/sfu/turn"
-	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/signaling/client/vp8"
 	"hubbub/test/inprocess"
@@ -248,7 +248,7 @@ func TestOffersAndCredentials(t *testing.T) {
 
 func TestCORSAndICEServers(t *testing.T) {
 	t.Parallel()
-	s := inprocess.Start(t, func(cfg *signaling.Config) {
+	s := inprocess.Start(t, func(cfg *server.Config) {
 		scenario.TokensAndGuests(cfg)
 		cfg.Origins = []string{"https://example.org"}
 		cfg.ICEServers = func(string) []turn.ICEServer {

@@ -17,9 +17,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/wire"
+	"hubbub/server"
 	"hubbub/service/media/caption/stt"
 	"hubbub/service/media/caption/utterance"
-	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/fakestt"
 	"hubbub/test/inprocess"
@@ -80,7 +80,7 @@ func TestPocketSphinxCaptionsAndTranscribesOverlappingSpeech(t *testing.T) {
 	url := serveSphinx(t)
 	t.Parallel()
 	forward, somewhere := readSpeech(t, "goforward.raw"), readSpeech(t, "something.raw")
-	s := inprocess.Start(t, func(cfg *signaling.Config) {
+	s := inprocess.Start(t, func(cfg *server.Config) {
 		scenario.TokensAndGuests(cfg)
 		cfg.Transcription = stt.Settings{URL: url, Concurrency: 2}
 	})
@@ -157,7 +157,7 @@ func BenchmarkCaptionDelay(b *testing.B) {
 				wire.WriteJSON(w, http.StatusOK, map[string]string{"text": "words"})
 			}))
 			defer instant.Close()
-			s := inprocess.Start(b, func(cfg *signaling.Config) { cfg.Transcription = stt.Settings{URL: instant.URL} })
+			s := inprocess.Start(b, func(cfg *server.Config) { cfg.Transcription = stt.Settings{URL: instant.URL} })
 			ada, viewer := s.Guest(b, "Ada").WithSlots(tea, 2), setCaptions(s.Guest(b, "Vic").In(tea), true)
 			count := func() int { return len(testclient.Received[client.Caption](viewer, "caption")) }
 			var delays []time.Duration

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/fakestt"
 	"hubbub/test/inprocess"
@@ -17,8 +17,8 @@ import (
 	"hubbub/test/wait"
 )
 
-func withEngine(engine *fakestt.Engine) func(*signaling.Config) {
-	return func(cfg *signaling.Config) {
+func withEngine(engine *fakestt.Engine) func(*server.Config) {
+	return func(cfg *server.Config) {
 		scenario.TokensAndGuests(cfg)
 		cfg.Transcription = engine.Settings()
 	}

@@ -10,11 +10,11 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/server"
 	"hubbub/service/media/phone"
 	"hubbub/service/media/phone/prompt"
 	"hubbub/service/media/phone/telephony"
 	"hubbub/sfu/codec/resample"
-	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/sipphone"
 	"hubbub/test/testclient"
@@ -118,7 +118,7 @@ func TestCallersAreCaptionedAndNotified(t *testing.T) {
 		_, _ = w.Write([]byte(`{"text":"good morning"}`))
 	}))
 	t.Cleanup(engine.Close)
-	o := newOffice(t, nil, func(cfg *signaling.Config) { cfg.Transcription.URL = engine.URL })
+	o := newOffice(t, nil, func(cfg *server.Config) { cfg.Transcription.URL = engine.URL })
 	o.host.MustMakeRoom(tea, client.RoomSettings{})
 	c := o.open().join("+15550101234")
 	require.NoError(t, o.host.Record(wait.Context(t), true))

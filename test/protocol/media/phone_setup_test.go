@@ -11,13 +11,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/server"
 	"hubbub/service/media/phone"
 	"hubbub/service/media/phone/prompt"
 	"hubbub/service/media/phone/telephony"
 	"hubbub/service/media/phone/trunk"
 	"hubbub/sfu"
 	"hubbub/sfu/codec"
-	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/logcapture"
@@ -66,7 +66,7 @@ type office struct {
 }
 
 // newOffice starts a server. change may be nil.
-func newOffice(t *testing.T, change func(*telephony.Config, *phone.Settings), more ...func(*signaling.Config)) *office {
+func newOffice(t *testing.T, change func(*telephony.Config, *phone.Settings), more ...func(*server.Config)) *office {
 	t.Helper()
 	log, text := newLog(t)
 	o := &office{t: t, log: text}
@@ -79,7 +79,7 @@ func newOffice(t *testing.T, change func(*telephony.Config, *phone.Settings), mo
 	o.agent, err = trunk.Open(t.Context(), sip)
 	require.NoError(t, err)
 	settings.Agent = o.agent
-	o.Server = startMediaServer(t, sfu.Config{}, log, func(cfg *signaling.Config) {
+	o.Server = startMediaServer(t, sfu.Config{}, log, func(cfg *server.Config) {
 		cfg.Phone, cfg.Unlimited = settings, true
 		for _, f := range more {
 			f(cfg)

@@ -9,7 +9,7 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/internal/storage"
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/database"
 	"hubbub/test/inprocess"
@@ -29,7 +29,7 @@ type recordingStudio struct {
 
 func newRecordingStudio(t *testing.T) recordingStudio {
 	t.Helper()
-	s := recordingStudio{Server: inprocess.Start(t, func(cfg *signaling.Config) {
+	s := recordingStudio{Server: inprocess.Start(t, func(cfg *server.Config) {
 		cfg.Keys = []identity.APIKey{{ID: testclient.TestKey.ID, Secret: testclient.TestKey.Secret}}
 	})}
 	link, err := s.Node.FirstOwner(t.Context())

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/identity"
+	"hubbub/server"
 	"hubbub/service/integration/webhook"
-	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/testclient"
@@ -44,7 +44,7 @@ func download(p *testclient.Person, id string) []byte {
 func TestRecordingIsPostedToConversation(t *testing.T) {
 	t.Parallel()
 	hooks := make(hooked, 10)
-	s := inprocess.Start(t, func(cfg *signaling.Config) {
+	s := inprocess.Start(t, func(cfg *server.Config) {
 		cfg.Keys, cfg.Guests = []identity.APIKey{{ID: testclient.TestKey.ID, Secret: testclient.TestKey.Secret}}, true
 		cfg.Webhooks = webhook.Settings{Transport: hooks, Receivers: []webhook.Receiver{{
 			Name: "crm", URL: "https://crm.example/", Events: []string{"recording"}, Secrets: []webhook.Secret{{Receiver: "crm", Key: make([]byte, 32)}},

@@ -11,9 +11,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/server"
 	"hubbub/sfu"
 	"hubbub/sfu/codec"
-	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/logcapture"
@@ -46,14 +46,14 @@ func startMediaServer(
 	t *testing.T,
 	media sfu.Config,
 	log *slog.Logger,
-	changes ...func(*signaling.Config),
+	changes ...func(*server.Config),
 ) *inprocess.Server {
 	t.Helper()
 	media.MediaIPs, media.Workers, media.Slots = []netip.Addr{loopback}, 1, 4
 	forwarder, err := sfu.New(media)
 	require.NoError(t, err)
 	t.Cleanup(func() { assert.NoError(t, forwarder.Close()) })
-	return inprocess.Start(t, func(cfg *signaling.Config) {
+	return inprocess.Start(t, func(cfg *server.Config) {
 		scenario.TokensAndGuests(cfg)
 		cfg.SFU, cfg.Slots, cfg.VideoSlots, cfg.Logger = forwarder, media.Slots, media.VideoSlots, log
 		for _, change := range changes {

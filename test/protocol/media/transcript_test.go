@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage"
+	"hubbub/server"
 	"hubbub/service/chat/conversation/postdb"
-	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/database"
 	"hubbub/test/fakestt"
@@ -30,15 +30,15 @@ type transcriptStudio struct {
 	*inprocess.Server
 
 	engine *fakestt.Engine
-	config func(*signaling.Config)
+	config func(*server.Config)
 	ada    *testclient.Person
 }
 
 func newTranscriptStudio(t *testing.T, db *storage.DB) transcriptStudio {
 	t.Helper()
 	s := transcriptStudio{engine: new(fakestt.Engine)}
-	var first *signaling.Config
-	s.config = func(cfg *signaling.Config) {
+	var first *server.Config
+	s.config = func(cfg *server.Config) {
 		scenario.TokensAndGuests(cfg)
 		cfg.Transcription, cfg.Storage = s.engine.Settings(), db
 		if first == nil {

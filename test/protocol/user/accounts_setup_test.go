@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/testclient"
@@ -26,13 +26,13 @@ type accountServer struct {
 }
 
 // serve starts a server that stops at test cleanup. change may be nil.
-func serve(t *testing.T, change func(*signaling.Config)) *accountServer {
+func serve(t *testing.T, change func(*server.Config)) *accountServer {
 	t.Helper()
 	return own(t, inprocess.Start(t, change))
 }
 
 // unlimited disables rate limits, so that tests can poll.
-func unlimited(cfg *signaling.Config) { cfg.Unlimited = true }
+func unlimited(cfg *server.Config) { cfg.Unlimited = true }
 
 // own wraps s and fetches its first owner's sign-up secret.
 func own(t *testing.T, s *inprocess.Server) *accountServer {

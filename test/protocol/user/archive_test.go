@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage/blob"
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 )
@@ -83,7 +83,7 @@ func (b *browser) exportArchive() (map[string][]byte, error) {
 func TestExportIncludesFiles(t *testing.T) {
 	t.Parallel()
 	files := new(flakyBlobStore)
-	s := serve(t, func(cfg *signaling.Config) { files.Store, cfg.Files = cfg.Files, files })
+	s := serve(t, func(cfg *server.Config) { files.Store, cfg.Files = cfg.Files, files })
 	ada := s.browser()
 	ada.signUp("ada", s.owner)
 	owner := ada.connect(client.ConnectParams{})

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 )
@@ -142,7 +142,7 @@ func TestPasswordGuessingThrottlesOnlyAttacker(t *testing.T) {
 
 func TestCrossOriginRequestsCannotUseCookie(t *testing.T) {
 	t.Parallel()
-	s := serve(t, func(cfg *signaling.Config) { cfg.Origins = []string{"https://friend.example"} })
+	s := serve(t, func(cfg *server.Config) { cfg.Origins = []string{"https://friend.example"} })
 	b := s.browser()
 	b.signUp("ada", s.owner)
 	b.Header = http.Header{"Origin": {"https://evil.example"}}
@@ -150,7 +150,7 @@ func TestCrossOriginRequestsCannotUseCookie(t *testing.T) {
 	b.Header = http.Header{"Origin": {"https://friend.example"}}
 	require.Equal(t, 404, client.Code(b.post("link", object{"link": "x"}, nil)))
 
-	open := serve(t, func(cfg *signaling.Config) { cfg.Origins = []string{"*"} })
+	open := serve(t, func(cfg *server.Config) { cfg.Origins = []string{"*"} })
 	b = open.browser()
 	in := b.signUp("ada", open.owner)
 	b.Header = http.Header{"Origin": {"https://evil.example"}}

@@ -16,7 +16,7 @@ import (
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
 	"hubbub/internal/storage"
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/database"
 	"hubbub/test/gossip"
@@ -26,7 +26,7 @@ import (
 )
 
 // serveNodes starts a two-node cluster with a shared database. change may be nil.
-func serveNodes(t *testing.T, change func(*signaling.Config)) []*accountServer {
+func serveNodes(t *testing.T, change func(*server.Config)) []*accountServer {
 	t.Helper()
 	at := storage.Location{Postgres: database.PostgresURL(t)}
 	names := []string{"a", "b"}
@@ -34,7 +34,7 @@ func serveNodes(t *testing.T, change func(*signaling.Config)) []*accountServer {
 	var all []*cluster.Nodes
 	for i, name := range names {
 		members := gossip.Listen(t, nil, name, all...)
-		nodes[i] = serve(t, func(cfg *signaling.Config) {
+		nodes[i] = serve(t, func(cfg *server.Config) {
 			cfg.Storage, cfg.Nodes, cfg.ClusterKeys = database.Open(t, at), members, [][]byte{gossip.Key}
 			unlimited(cfg)
 			if change != nil {
@@ -91,7 +91,7 @@ func TestNodeRechecksDatabaseAfterMissedSignOut(t *testing.T) {
 	})
 	var nodes []*accountServer
 	for _, pair := range [][2]*cluster.Nodes{{a, relay}, {b, back}} {
-		s := serve(t, func(cfg *signaling.Config) {
+		s := serve(t, func(cfg *server.Config) {
 			cfg.Storage, cfg.Nodes, cfg.Unlimited = database.Open(t, at), pair[0], true
 		})
 		require.NoError(t, errors.Join(pair[0].Start(s.Node.Rooms()), pair[1].Start(gossip.NoRooms{})))
@@ -130,7 +130,7 @@ func TestCachedDeviceConnectsDuringDatabaseOutage(t *testing.T) {
 	t.Parallel()
 	postgres := database.NewPostgres(t)
 	at := storage.Location{Postgres: postgres.URL()}
-	shared := func(cfg *signaling.Config) { cfg.Storage, cfg.Unlimited = database.Open(t, at), true }
+	shared := func(cfg *server.Config) { cfg.Storage, cfg.Unlimited = database.Open(t, at), true }
 	known, other := serve(t, shared), serve(t, shared)
 	b := known.browser()
 	in := b.signUp("ada", known.owner)

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/pushservice"
@@ -39,7 +39,7 @@ type pushServer struct {
 func servePush(t *testing.T, refusal func(path string) int) *pushServer {
 	t.Helper()
 	service := pushservice.New(t, refusal)
-	return &pushServer{push: service, accountServer: serve(t, func(cfg *signaling.Config) {
+	return &pushServer{push: service, accountServer: serve(t, func(cfg *server.Config) {
 		cfg.AllowRequestsTo, cfg.Unlimited = []string{service.Host()}, true
 	})}
 }
@@ -170,7 +170,7 @@ func TestPromptlyHandledMessagesAreNotPushed(t *testing.T) {
 	service.Config.SetKeepAlivesEnabled(false)
 	t.Cleanup(service.Close)
 	keys := pushservice.New(t, nil).Subscribe().Keys
-	inprocess.Test(t, func(cfg *signaling.Config) {
+	inprocess.Test(t, func(cfg *server.Config) {
 		cfg.AllowRequestsTo = []string{service.Listener.Addr().String()}
 	}, func(t *testing.T, node *inprocess.Server) {
 		s := own(t, node)
@@ -308,7 +308,7 @@ func TestSlowPushServiceDoesNotStarveOtherAccounts(t *testing.T) {
 		return http.StatusGone
 	})
 	quick := pushservice.New(t, nil)
-	h := &pushServer{push: quick, accountServer: serve(t, func(cfg *signaling.Config) { cfg.AllowRequestsTo = []string{quick.Host(), slow.Host()} })}
+	h := &pushServer{push: quick, accountServer: serve(t, func(cfg *server.Config) { cfg.AllowRequestsTo = []string{quick.Host(), slow.Host()} })}
 	defer close(end)
 	ada := h.ada()
 	phone, ben := h.member(ada, "ben")

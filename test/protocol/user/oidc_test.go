@@ -8,20 +8,20 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/server"
 	"hubbub/service/user/accounts/oidc"
-	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/openid"
 	"hubbub/test/wait"
 )
 
 // withOIDC configures a server for sign-in through the provider.
-func withOIDC(at *openid.Provider, change func(*oidc.Settings)) func(cfg *signaling.Config) {
-	return func(cfg *signaling.Config) {
-		cfg.SignInBy = oidc.Settings{Issuer: at.URL, ClientID: openid.ClientID, ClientSecret: openid.ClientSecret, Name: "Keycloak", SignUp: true}
+func withOIDC(at *openid.Provider, change func(*oidc.Settings)) func(cfg *server.Config) {
+	return func(cfg *server.Config) {
+		cfg.OIDC = oidc.Settings{Issuer: at.URL, ClientID: openid.ClientID, ClientSecret: openid.ClientSecret, Name: "Keycloak", SignUp: true}
 		unlimited(cfg)
 		if change != nil {
-			change(&cfg.SignInBy)
+			change(&cfg.OIDC)
 		}
 	}
 }

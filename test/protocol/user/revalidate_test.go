@@ -12,8 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/server"
 	"hubbub/service/user/accounts/oidc"
-	"hubbub/signaling"
 	"hubbub/signaling/client"
 	"hubbub/test/database"
 	"hubbub/test/inprocess"
@@ -35,8 +35,8 @@ type sso struct {
 	log logcapture.Text
 }
 
-func (s *sso) config(change func(*oidc.Settings)) func(*signaling.Config) {
-	return func(cfg *signaling.Config) {
+func (s *sso) config(change func(*oidc.Settings)) func(*server.Config) {
+	return func(cfg *server.Config) {
 		withOIDC(s.at, func(p *oidc.Settings) {
 			hostsModerate(p)
 			p.Transport, p.Revalidate, p.MaxAge = s.at, revalidateEvery, maxSignInAge

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/signaling"
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/logcapture"
@@ -101,7 +101,7 @@ func TestGuestMayInviteIfHostAllows(t *testing.T) {
 
 func TestAccessLogRecordsJoinsLeavesAndRejections(t *testing.T) {
 	var log logcapture.Text
-	inprocess.Test(t, func(cfg *signaling.Config) { scenario.TokensOnly(cfg); cfg.Logger = log.Logger() }, func(t *testing.T, s *inprocess.Server) {
+	inprocess.Test(t, func(cfg *server.Config) { scenario.TokensOnly(cfg); cfg.Logger = log.Logger() }, func(t *testing.T, s *inprocess.Server) {
 		host := s.Member(t, "host", testclient.Grants{"role": "host"}).In("tea")
 		nora := s.Connect(t, client.ConnectParams{Token: scenario.Invite(host, time.Hour).Token, Name: "Nora"}).In("tea")
 		host.MustModerate(client.Order{Participant: nora.ID(), Action: "remove"})

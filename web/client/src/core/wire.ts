@@ -293,14 +293,14 @@ export interface ConnectResult {
   /** The name of the node that has the connection. */
   readonly node: string;
   readonly iceServers: readonly RTCIceServer[];
-  /** The user's active calls. */
-  readonly calls: readonly Call[];
   readonly limits: Limits;
   readonly grants: Grants;
   /** When the access token and the session expire, in Unix milliseconds. Absent: never. */
   readonly expires?: number;
   /** The server admits users without a token. */
   readonly guests: boolean;
+  /** The user's active calls. */
+  readonly calls: readonly Call[];
   /** The server takes phone calls; see `dial_in`. */
   readonly phone?: true;
   /** The server has a speech-to-text service, for captions and transcripts. */
@@ -1949,30 +1949,17 @@ export interface Methods {
     readonly result: ParticipantResult;
   };
   /**
-   * Sends a message to everyone in the room. Hosts and tokens with `admin` may send to a room that
-   * they are not in.
+   * Starts the next key epoch of an end-to-end encrypted room. Of concurrent calls for one epoch,
+   * all but the first are 409.
    */
-  readonly chat: {
+  readonly rotate_keys: {
     readonly params: {
-      /** A room that the caller moderates without being in it. By default, the current room. */
-      readonly room?: string | null;
-      readonly text: string;
-      /** Idempotency key: a retry returns the same result and sends nothing. */
-      readonly nonce?: string | null;
+      /** One more than the room's `keys.epoch`, or 1. */
+      readonly epoch: number;
+      /** The epoch's secret, encrypted for each participant. */
+      readonly commit: string;
     };
-    readonly result: ChatResult;
-  };
-  /** Returns the current room's earlier messages, oldest first. */
-  readonly history: {
-    readonly params: {
-      /** Only messages with a lower `seq`. */
-      readonly before?: number | null;
-      /** Only messages with a higher `seq`. */
-      readonly after?: number | null;
-      /** The maximum number of messages, 1 to 200 (the default). */
-      readonly limit?: number | null;
-    };
-    readonly result: HistoryResult;
+    readonly result: object;
   };
   /**
    * Mutes, removes or bans a participant, lowers its hand, or gives it another role. It is for
@@ -2041,19 +2028,6 @@ export interface Methods {
     readonly result: object;
   };
   /**
-   * Starts the next key epoch of an end-to-end encrypted room. Of concurrent calls for one epoch,
-   * all but the first are 409.
-   */
-  readonly rotate_keys: {
-    readonly params: {
-      /** One more than the room's `keys.epoch`, or 1. */
-      readonly epoch: number;
-      /** The epoch's secret, encrypted for each participant. */
-      readonly commit: string;
-    };
-    readonly result: object;
-  };
-  /**
    * Removes all other participants, which ends an ephemeral room. It requires a host or a token
    * with `admin`.
    */
@@ -2087,6 +2061,32 @@ export interface Methods {
       readonly ttl?: number | null;
     };
     readonly result: Invitation;
+  };
+  /**
+   * Sends a message to everyone in the room. Hosts and tokens with `admin` may send to a room that
+   * they are not in.
+   */
+  readonly chat: {
+    readonly params: {
+      /** A room that the caller moderates without being in it. By default, the current room. */
+      readonly room?: string | null;
+      readonly text: string;
+      /** Idempotency key: a retry returns the same result and sends nothing. */
+      readonly nonce?: string | null;
+    };
+    readonly result: ChatResult;
+  };
+  /** Returns the current room's earlier messages, oldest first. */
+  readonly history: {
+    readonly params: {
+      /** Only messages with a lower `seq`. */
+      readonly before?: number | null;
+      /** Only messages with a higher `seq`. */
+      readonly after?: number | null;
+      /** The maximum number of messages, 1 to 200 (the default). */
+      readonly limit?: number | null;
+    };
+    readonly result: HistoryResult;
   };
   /** Lists the occupied rooms, and the persistent ones that the caller may join. */
   readonly rooms: {
@@ -2415,38 +2415,6 @@ export interface Methods {
     readonly result: HomeResult;
   };
   /**
-   * Returns the nodes with their load in the last hour, the storage, the webhook backlog and the
-   * last backup. Requires the owner role or an API key.
-   */
-  readonly server_status: {
-    readonly params: object;
-    readonly result: ServerStatus;
-  };
-  /**
-   * Returns the rooms that have participants, with each one's connection quality and transport.
-   * Calls and voice whispers are not included. Requires the owner role or an API key.
-   */
-  readonly live_rooms: {
-    readonly params: {
-      /** Only rooms whose name contains this text. */
-      readonly search?: string | null;
-    };
-    readonly result: LiveRoomsResult;
-  };
-  /** Returns a page of the server's audit log. Requires the owner role or an API key. */
-  readonly audit_log: {
-    readonly params: {
-      /** The `id` of the last entry of the previous page. */
-      readonly before?: number | null;
-      /** An action such as `sign_in.failed`, or a group such as `sign_in`. */
-      readonly action?: string | null;
-      /** A user ID, as the actor or the target. */
-      readonly user?: string | null;
-      readonly room?: string | null;
-    };
-    readonly result: AuditResult;
-  };
-  /**
    * Bans a user without an account from the whole server. Their sessions end on all nodes, and
    * their access tokens are refused with 403. Requires an API key, or the moderator or owner role.
    */
@@ -2494,6 +2462,72 @@ export interface Methods {
     };
     readonly result: object;
   };
+  /**
+   * Returns the nodes with their load in the last hour, the storage, the webhook backlog and the
+   * last backup. Requires the owner role or an API key.
+   */
+  readonly server_status: {
+    readonly params: object;
+    readonly result: ServerStatus;
+  };
+  /**
+   * Returns the rooms that have participants, with each one's connection quality and transport.
+   * Calls and voice whispers are not included. Requires the owner role or an API key.
+   */
+  readonly live_rooms: {
+    readonly params: {
+      /** Only rooms whose name contains this text. */
+      readonly search?: string | null;
+    };
+    readonly result: LiveRoomsResult;
+  };
+  /** Returns a page of the server's audit log. Requires the owner role or an API key. */
+  readonly audit_log: {
+    readonly params: {
+      /** The `id` of the last entry of the previous page. */
+      readonly before?: number | null;
+      /** An action such as `sign_in.failed`, or a group such as `sign_in`. */
+      readonly action?: string | null;
+      /** A user ID, as the actor or the target. */
+      readonly user?: string | null;
+      readonly room?: string | null;
+    };
+    readonly result: AuditResult;
+  };
+  /** Replaces the calling bot's commands. */
+  readonly set_commands: {
+    readonly params: {
+      /**
+       * Descriptions by command name (letters, digits, `-` and `_`). A command with an empty
+       * description is button-only and is not listed.
+       */
+      readonly commands: Readonly<Record<string, string>>;
+    };
+    readonly result: object;
+  };
+  /** Returns the bot commands available in a conversation or in the caller's current room. */
+  readonly commands: {
+    readonly params: {
+      readonly conversation?: string | null;
+      /** Replaces `conversation` for an ephemeral room. */
+      readonly room?: string | null;
+    };
+    readonly result: CommandsResult;
+  };
+  /**
+   * Notifies a bot that the caller pressed a button in one of its posts. The post must have that
+   * button now, and the bot must still have access to the conversation. Nobody else is notified.
+   */
+  readonly press: {
+    readonly params: {
+      readonly conversation: string;
+      /** The message that contains the button. */
+      readonly seq: number;
+      /** The button's command, including the `/`. */
+      readonly command: string;
+    };
+    readonly result: object;
+  };
   /** Lists the bot accounts. Requires the moderator or owner role. */
   readonly bots: {
     readonly params: object;
@@ -2533,40 +2567,6 @@ export interface Methods {
       readonly user: string;
     };
     readonly result: BotsResult;
-  };
-  /** Replaces the calling bot's commands. */
-  readonly set_commands: {
-    readonly params: {
-      /**
-       * Descriptions by command name (letters, digits, `-` and `_`). A command with an empty
-       * description is button-only and is not listed.
-       */
-      readonly commands: Readonly<Record<string, string>>;
-    };
-    readonly result: object;
-  };
-  /** Returns the bot commands available in a conversation or in the caller's current room. */
-  readonly commands: {
-    readonly params: {
-      readonly conversation?: string | null;
-      /** Replaces `conversation` for an ephemeral room. */
-      readonly room?: string | null;
-    };
-    readonly result: CommandsResult;
-  };
-  /**
-   * Notifies a bot that the caller pressed a button in one of its posts. The post must have that
-   * button now, and the bot must still have access to the conversation. Nobody else is notified.
-   */
-  readonly press: {
-    readonly params: {
-      readonly conversation: string;
-      /** The message that contains the button. */
-      readonly seq: number;
-      /** The button's command, including the `/`. */
-      readonly command: string;
-    };
-    readonly result: object;
   };
   /**
    * Creates a persistent room. It requires an account or access token. An occupied ephemeral room
@@ -2916,24 +2916,6 @@ export interface Methods {
     readonly result: SearchResult;
   };
   /**
-   * Bars a user from speaking, writing and calling on the whole server. It is for server
-   * moderators.
-   */
-  readonly timeout: {
-    readonly params: {
-      /** The user ID. */
-      readonly user: string;
-      /** In milliseconds, from 1,000 to 28 days. 0 ends the timeout. */
-      readonly duration: number;
-    };
-    readonly result: TimeoutResult;
-  };
-  /** Returns the active timeouts. It is for server moderators. */
-  readonly timeouts: {
-    readonly params: object;
-    readonly result: TimeoutsResult;
-  };
-  /**
    * Stops a user's calls, private messages, voice whispers and notifications, and their audio in
    * rooms. It ends a call between the two.
    */
@@ -2962,6 +2944,24 @@ export interface Methods {
       readonly status: "online" | "idle" | "dnd";
     };
     readonly result: object;
+  };
+  /**
+   * Bars a user from speaking, writing and calling on the whole server. It is for server
+   * moderators.
+   */
+  readonly timeout: {
+    readonly params: {
+      /** The user ID. */
+      readonly user: string;
+      /** In milliseconds, from 1,000 to 28 days. 0 ends the timeout. */
+      readonly duration: number;
+    };
+    readonly result: TimeoutResult;
+  };
+  /** Returns the active timeouts. It is for server moderators. */
+  readonly timeouts: {
+    readonly params: object;
+    readonly result: TimeoutsResult;
   };
   /** Returns all groups. It requires an account, or a token with `list`. */
   readonly groups: {

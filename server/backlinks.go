@@ -1,0 +1,86 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+	"sync/atomic"
+
+	"hubbub/api/wire"
+	"hubbub/room/live"
+	"hubbub/service/admin/moderation"
+	"hubbub/service/chat/conversation"
+	"hubbub/service/chat/roomchat"
+	"hubbub/service/chat/whisper"
+	"hubbub/service/integration/bots"
+	"hubbub/service/voice/call"
+	"hubbub/service/voice/roomcatalog"
+	"hubbub/signaling"
+)
+
+// backlinks are all dependencies of a service on one that is built later. Keep them few: the compiler cannot check
+// their order.
+type backlinks struct {
+	// Rooms and the hub exist before the services that they consult. They do so only for a client or another node.
+	sessions      late[*signaling.Sessions]
+	catalog       late[*roomcatalog.Rooms]
+	hasListenLink late[func(room string) bool]
+	recorder      late[live.Recorder]
+	// Messages and calls exist before the push notifications about them.
+	notifier  late[conversation.Notifier]
+	reachable late[func(ctx context.Context, user string) (name string, reachable bool)]
+
+	privacyChanged   event[[]string] // with the users whose blocks or status changed
+	remoteChanged    event[string]   // with the user whose remote-control token changed
+	userLeft         event[departure]
+	retentionChanged event[struct{}]
+	callChanged      event[call.Call]
+	messageSent      event[bots.Message]
+}
+
+// departure is a user who has left a room.
+type departure struct{ room, user string }
+
+// late is a value that New sets after handing out the means to get it. It is safe for concurrent use.
+type late[T any] struct{ value atomic.Pointer[T] }
+
+func (l *late[T]) set(value T) { l.value.Store(&value) }
+
+// get panics if the value is not set yet, which is a fault in the order of New.
+func (l *late[T]) get() T {
+	value := l.value.Load()
+	if value == nil {
+		panic(fmt.Sprintf("server: %v is used before it is built", reflect.TypeFor[T]()))
+	}
+	return *value
+}
+
+// event passes values from a service to those that are built later, if any. Subscribers miss what is emitted before
+// they exist, when the server has no clients yet. emit may be called concurrently, but subscribe only by New.
+type event[T any] struct{ subscribers atomic.Pointer[[]func(T)] }
+
+func (e *event[T]) subscribe(f func(T)) {
+	e.subscribers.Store(new(append(slices.Clone(e.all()), f)))
+}
+
+// emit calls the subscribers in order, on the caller's goroutine.
+func (e *event[T]) emit(value T) {
+	for _, f := range e.all() {
+		f(value)
+	}
+}
+
+func (e *event[T]) all() []func(T) {
+	if all := e.subscribers.Load(); all != nil {
+		return *all
+	}
+	return nil
+}
+
+// These services need more of a caller's seat than [caller.Seat] has, and assert it at run time.
+var (
+	_ moderation.Seat = (*live.Seat)(nil)
+	_ roomchat.Seat   = (*live.Seat)(nil)
+	_ whisper.Conn    = (*wire.Conn)(nil)
+)

@@ -1,0 +1,52 @@
+package server
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+)
+
+const namespace = "hubbub"
+
+// metrics is the node's registry, with the counters that exist even if their feature is switched off. Labels have low
+// cardinality: never a room or user name.
+type metrics struct {
+	*prometheus.Registry
+
+	panics         prometheus.Counter
+	droppedEvents  prometheus.Counter
+	unreached      prometheus.Counter
+	unrecorded     prometheus.Counter
+	refusedSignIns prometheus.Counter
+}
+
+func newMetrics() *metrics {
+	m := &metrics{Registry: prometheus.NewRegistry()}
+	m.panics = m.counter("signaling_panics_total",
+		"Panics recovered while serving a client or room. Each is a bug; the log has its stack.")
+	m.droppedEvents = m.counter("lost_news_total", "Events dropped because an event queue was full.")
+	m.unreached = m.counter("unreached_participants_total",
+		"Participants whose media never connected, for example because of a firewall.")
+	m.unrecorded = m.counter("lost_recorded_packets_total",
+		"Audio packets missing from recordings because the database was unavailable or slow.")
+	m.refusedSignIns = m.counter("signaling_refused_sign_ins_total",
+		"Rejected sign-in attempts, for example with a wrong password.")
+	return m
+}
+
+func (m *metrics) counter(name, help string) prometheus.Counter {
+	return promauto.With(m).NewCounter(prometheus.CounterOpts{Namespace: namespace, Name: name, Help: help})
+}
+
+func (m *metrics) counters(name, help string, labels ...string) *prometheus.CounterVec {
+	return promauto.With(m).NewCounterVec(prometheus.CounterOpts{Namespace: namespace, Name: name, Help: help}, labels)
+}
+
+// measure registers a gauge that is evaluated at scrape time.
+func (m *metrics) measure(name, help string, value func() float64) {
+	promauto.With(m).NewGaugeFunc(prometheus.GaugeOpts{Namespace: namespace, Name: name, Help: help}, value)
+}
+
+// count is measure for whole numbers.
+func (m *metrics) count(name, help string, value func() int) {
+	m.measure(name, help, func() float64 { return float64(value()) })
+}

@@ -1,0 +1,132 @@
+package server
+
+import (
+	"context"
+	"net/netip"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/objects"
+	"hubbub/api/records"
+	"hubbub/room"
+	"hubbub/room/live"
+	"hubbub/service/admin/timeouts"
+	"hubbub/service/voice/lobby"
+	"hubbub/service/voice/moves"
+	"hubbub/service/voice/roomcatalog"
+	"hubbub/signaling"
+)
+
+// roomArea has this node's occupied rooms and the catalog of persistent ones, which is empty without a database.
+type roomArea struct {
+	live    *live.Rooms
+	catalog *roomcatalog.Rooms
+}
+
+func newRooms(b *base, users userArea, hooks webhooks, speech speechArea) roomArea {
+	cfg := live.Config{
+		Nodes:         b.cfg.Nodes,
+		SFU:           b.cfg.SFU,
+		Slots:         b.cfg.Slots,
+		VideoSlots:    b.cfg.VideoSlots,
+		Limit:         b.cfg.RoomLimit,
+		Quality:       b.cfg.RoomQuality,
+		Grace:         b.cfg.Grace,
+		Guests:        len(b.cfg.Keys) == 0 || b.cfg.AutomaticHosts,
+		Encoder:       objects.Encoder{},
+		Policy:        b.back.policyOf,
+		Restriction:   restrictions(users.records, &b.back.catalog),
+		Blocks:        users.privacy.BlockedIDs,
+		Left:          func(room, user string) { b.back.userLeft.emit(departure{room, user}) },
+		Transcriber:   speech.captions.Transcriber(),
+		Recorder:      b.back.recorder.get,
+		MediaTimeouts: b.metrics.unreached,
+		Tasks:         b.tasks,
+		Guard:         b.guard,
+		Log:           b.log,
+	}
+	if hooks.Hooks != nil {
+		cfg.EventSink = hooks.Hooks
+	}
+	rooms := live.New(b.ctx, cfg)
+	b.back.privacyChanged.subscribe(rooms.ApplyBlocks)
+	b.reloaded.subscribe(func(to Changes) { rooms.SetLimit(to.RoomLimit) })
+	b.metrics.count("rooms", "Rooms that have a participant.", rooms.Len)
+	b.metrics.count("participants", "Participants of all rooms.", rooms.Participants)
+
+	catalog := roomcatalog.New(b.ctx, roomcatalog.Config{
+		Nodes:      b.cfg.Nodes,
+		Storage:    b.cfg.Storage,
+		Occupancy:  rooms,
+		Moderation: rooms,
+		Seats:      roomcatalog.SeatsOf(rooms.Seats),
+		Records:    users.records,
+		Groups:     users.groups,
+		Quality:    b.cfg.RoomQuality,
+		Identify:   signaling.ViewerOf,
+		Sweep:      func() { b.back.retentionChanged.emit(struct{}{}) },
+		Tasks:      b.tasks,
+		Log:        b.log,
+	})
+	b.back.catalog.set(catalog)
+	b.add(catalog.Module(), b.audit.Module(rooms))
+	return roomArea{live: rooms, catalog: catalog}
+}
+
+// policyOf implements [live.Config.Policy].
+func (back *backlinks) policyOf(name string) live.Policy {
+	policy := back.catalog.get().Policy(name)
+	policy.ListenLink = policy.Persistent && back.hasListenLink.get()(name)
+	return policy
+}
+
+// restrictions returns [live.Config.Restriction].
+func restrictions(
+	store *records.Store, catalog *late[*roomcatalog.Rooms],
+) func(name string, who room.JoinRequest) room.Restriction {
+	return func(name string, who room.JoinRequest) room.Restriction {
+		if timeouts.Until(store, who.User, who.Origin, who.Since) != 0 {
+			return room.InTimeout
+		}
+		if persistent, _ := catalog.get().Find(name); persistent.TextOnly {
+			return room.InTextRoom
+		}
+		return room.Unrestricted
+	}
+}
+
+// addLobby adds the services that look into rooms from outside: the room list, pre-join info and moves.
+func addLobby(b *base, rooms roomArea, endpoint *signaling.Server, media mediaArea) {
+	sessions := endpoint.Sessions()
+	entrance := lobby.New(lobby.Config{
+		Catalog:          rooms.catalog,
+		List:             rooms.catalog,
+		IsPersistent:     rooms.catalog.IsPersistent,
+		Preview:          rooms.live.Preview,
+		JoinRequest:      sessions.JoinRequest,
+		WaitingBroadcast: media.broadcasts.Waiting,
+		ServeVisitors:    endpoint.Auth().ServeVisitors,
+	})
+	mover := moves.New(moves.Config{
+		Nodes:           b.cfg.Nodes,
+		PersistentRooms: rooms.catalog,
+		In:              sessions.MembersOf,
+		Gateways:        media.gateways,
+		Admit: func(ctx context.Context, who identity.Identity, network netip.Prefix, room string) error {
+			inside, err := entrance.Preview(ctx, caller.Viewer{Identity: who, Network: network}, room)
+			if inside.Encrypted {
+				return caller.NeedsPlaintext("moving users")
+			}
+			return err
+		},
+		IsEncrypted: rooms.live.Encrypted,
+		IsFree: func(ctx context.Context, room string) bool {
+			inside, _ := rooms.live.Roster(ctx, room)
+			return !rooms.catalog.IsPersistent(room) && len(inside) == 0
+		},
+		Extend: sessions.Extend,
+		Grace:  b.cfg.Grace,
+		Log:    b.log,
+	})
+	b.add(entrance.Module(), mover.Module())
+}

@@ -1,0 +1,73 @@
+package server
+
+import (
+	"hubbub/api/online"
+	"hubbub/api/records"
+	"hubbub/service/admin/timeouts"
+	"hubbub/service/user/directory"
+	"hubbub/service/user/groups"
+	"hubbub/service/user/onlineusers"
+	"hubbub/service/user/privacy"
+	"hubbub/service/user/userstate"
+	"hubbub/service/user/welcome"
+)
+
+// userArea has the rules about users that rooms and messages consult. Without a database they are empty.
+type userArea struct {
+	records   *records.Store
+	directory *directory.Directory
+	privacy   *privacy.Service
+	groups    *groups.Service
+}
+
+func newUsers(b *base) userArea {
+	store := records.New(b.ctx, records.Config{DB: b.cfg.Storage, Nodes: b.cfg.Nodes, Tasks: b.tasks, Log: b.log})
+	users := directory.New(b.cfg.Storage, b.hub)
+	area := userArea{
+		records:   store,
+		directory: users,
+		privacy:   privacy.New(privacy.Config{Names: users.Names, Records: store, Changed: b.back.privacyChanged.emit}),
+		groups:    groups.New(groups.Config{DB: b.cfg.Storage, Records: store, Names: users.Names, Hub: b.hub, Log: b.log}),
+	}
+	if b.hasDatabase() {
+		b.add(area.privacy.Module(), area.groups.Module())
+	}
+	return area
+}
+
+// newGreeter creates the services that inform a client about the server and its users.
+func newGreeter(b *base, users userArea, rooms roomArea, voice voiceArea, accounts accountArea) welcome.Greeter {
+	list := onlineusers.Config{
+		Hub:          b.hub,
+		Presence:     b.cfg.Presence,
+		Roster:       rooms.live.Roster,
+		IsPersistent: rooms.catalog.IsPersistent,
+		IsListed:     rooms.catalog.IsListed,
+		Status:       users.privacy.Status,
+		Log:          b.log,
+	}
+	b.add(onlineusers.New(b.ctx, list).Module())
+
+	greeter := welcome.Greeter{Calls: voice.calls.Begin, Home: accounts.home}
+	if !b.hasDatabase() {
+		return greeter
+	}
+	state := userstate.New(userstate.Config{
+		Hub:            b.hub,
+		Privacy:        users.privacy,
+		HasRemoteToken: voice.remote.HasToken,
+		TimeoutUntil: func(c *online.Client) int64 {
+			return timeouts.Until(users.records, c.User, c.Network.String(), c.Identify().Since)
+		},
+	})
+	b.back.remoteChanged.subscribe(state.Notify)
+	b.back.privacyChanged.subscribe(func(changed []string) {
+		for _, user := range changed {
+			state.Notify(user)
+		}
+	})
+	b.add(state.Module())
+	addTimeouts(b, users, rooms, state)
+	greeter.UserState = state.Of
+	return greeter
+}

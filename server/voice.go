@@ -1,0 +1,124 @@
+package server
+
+import (
+	"context"
+	"time"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/module"
+	"hubbub/room"
+	"hubbub/service/chat/conversation"
+	"hubbub/service/voice/call"
+	"hubbub/service/voice/echotest"
+	"hubbub/service/voice/remotecontrol"
+	"hubbub/service/voice/soundboard"
+	"hubbub/service/voice/voicewhisper"
+	"hubbub/signaling"
+)
+
+// voiceArea has what later areas need of the voice features.
+type voiceArea struct {
+	calls  *call.Calls
+	sounds *soundboard.Sounds
+	remote *remotecontrol.Service
+}
+
+func newVoice(
+	b *base, users userArea, hooks webhooks, rooms roomArea, endpoint *signaling.Server, chat chatArea,
+) voiceArea {
+	whispers := voicewhisper.New(b.ctx, voicewhisper.Config{
+		Hub:        b.hub,
+		Join:       rooms.live.Join,
+		Observe:    rooms.live.Observe,
+		Mode:       rooms.catalog.Asides,
+		HasBlocked: users.privacy.HasBlocked,
+		Tasks:      b.tasks,
+	})
+	b.back.privacyChanged.subscribe(func([]string) { whispers.BlocksChanged() })
+	board := soundboard.Config{
+		Hub:        b.hub,
+		Rooms:      rooms.catalog,
+		Access:     rooms.catalog,
+		DB:         b.cfg.Storage,
+		HasBlocked: users.privacy.HasBlocked,
+	}
+	if chat.files != nil {
+		board.Uploads = chat.files
+	}
+	sounds := soundboard.New(board)
+	echo := echotest.New(b.ctx, echotest.Config{SFU: b.cfg.SFU, Tasks: b.tasks})
+	b.add(whispers.Module(), sounds.Module(), echo.Module())
+	return voiceArea{
+		calls:  newCalls(b, users, hooks, endpoint.Sessions(), chat),
+		sounds: sounds,
+		remote: newRemoteControl(b, users, endpoint.Auth()),
+	}
+}
+
+func newCalls(b *base, users userArea, hooks webhooks, sessions *signaling.Sessions, chat chatArea) *call.Calls {
+	cfg := call.Config{
+		Hub:     b.hub,
+		Store:   b.cfg.Calls,
+		Grace:   b.cfg.Grace,
+		Privacy: users.privacy,
+		Clear:   sessions.Clear,
+		Changed: b.back.callChanged.emit,
+		Reachable: func(ctx context.Context, user string) (name string, reachable bool) {
+			return b.back.reachable.get()(ctx, user)
+		},
+		Tasks: b.tasks,
+		Counts: b.metrics.counters("signaling_calls_total",
+			"Call state transitions made by this node, by new state.", "state"),
+		Log: b.log,
+	}
+	if b.hasDatabase() {
+		cfg.Finished = func(c call.Call, duration time.Duration) { chat.conversations.RecordCall(callRecord(c, duration)) }
+		cfg.Refused = func(by caller.Caller, c call.Call) { chat.conversations.RecordRefusedCall(by, callRecord(c, 0)) }
+	}
+	calls := call.New(b.ctx, cfg)
+	b.back.callChanged.subscribe(hooks.Called)
+	b.back.userLeft.subscribe(func(d departure) {
+		if room.IsCall(d.room) && !voicewhisper.IsRoom(d.room) {
+			calls.Left(d.room, d.user)
+		}
+	})
+	b.back.privacyChanged.subscribe(func(changed []string) {
+		for _, user := range changed {
+			calls.ApplyPrivacy(user)
+		}
+	})
+	b.metrics.count("ringing_calls", "Ringing calls of this node's users.", func() int { return calls.Count(call.Ringing) })
+	b.metrics.count("accepted_calls", "Accepted calls of this node's users.", func() int { return calls.Count(call.Accepted) })
+	b.add(calls.Module())
+	return calls
+}
+
+// callRecord returns the entry for a finished call in its parties' conversation.
+func callRecord(c call.Call, duration time.Duration) conversation.Call {
+	return conversation.Call{
+		ID:       c.ID,
+		From:     identity.User{ID: c.From, Name: c.FromName},
+		To:       c.To,
+		Media:    c.Media,
+		State:    string(c.State),
+		Duration: duration,
+	}
+}
+
+func newRemoteControl(b *base, users userArea, auth *signaling.Auth) *remotecontrol.Service {
+	remote := remotecontrol.New(b.ctx, remotecontrol.Config{
+		Records: users.records,
+		Hub:     b.hub,
+		Network: auth.QuotaNetwork,
+		Changed: b.back.remoteChanged.emit,
+		Guard:   b.guard,
+		Log:     b.log,
+	})
+	if b.hasDatabase() {
+		b.add(remote.Module())
+	} else {
+		b.add(module.Module{Mount: remote.Module().Mount}) // no token can be made, and the route refuses any
+	}
+	return remote
+}

@@ -1,0 +1,43 @@
+package audit
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/go-webauthn/webauthn/protocol"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"hubbub/api/spec"
+	"hubbub/test/logcapture"
+)
+
+// TestAuditRulesMatchTheProtocol checks that each rule names a method and its params, and that its action is documented
+// and has a label.
+func TestAuditRulesMatchTheProtocol(t *testing.T) {
+	t.Parallel()
+	var protocol struct {
+		Methods []struct {
+			Name   string
+			Params []struct{ Name string }
+		}
+	}
+	require.NoError(t, json.Unmarshal([]byte(spec.OpenRPC), &protocol))
+	params := make(map[string][]string)
+	for _, m := range protocol.Methods {
+		params[m.Name] = []string{}
+		for _, p := range m.Params {
+			params[m.Name] = append(params[m.Name], p.Name)
+		}
+	}
+	docs, labels := logcapture.File(t, "../../../docs/audit-log.md"), logcapture.File(t, "../../../web/app/src/i18n/en/admin.ts")
+	for method, rules := range auditRules() {
+		require.NotNil(t, params[method], method)
+		for _, rule := range rules {
+			assert.Subset(t, params[method], strings.Fields(rule.details+" "+rule.when), method)
+			assert.Contains(t, docs, "`"+rule.action+"`", "%s is not documented", rule.action)
+			assert.Contains(t, labels, `"`+rule.action+`"`, "%s has no label", rule.action)
+		}
+	}
+}

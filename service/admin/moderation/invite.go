@@ -1,0 +1,90 @@
+package moderation
+
+import (
+	"context"
+	"time"
+
+	"hubbub/api/caller"
+	"hubbub/api/wire"
+	"hubbub/room"
+)
+
+// Invitation lifetimes, in milliseconds.
+const (
+	minInvitation     = 1000
+	maxInvitation     = 366 * defaultInvitation
+	defaultInvitation = 24 * 60 * 60 * 1000
+)
+
+type inviteParams struct {
+	caller.RoomParams
+
+	// The lifetime in milliseconds, from 1,000 to 366 days; one day by default.
+	TTL *int `json:"ttl,omitempty"`
+}
+
+// inviteResult is an Invitation of the protocol: a token that admits its bearer to a room. It is empty if guests need
+// no token, so that a plain link suffices.
+type inviteResult struct {
+	Token string `json:"token,omitempty"`
+	// When it expires, in Unix milliseconds.
+	Expires int64 `json:"expires,omitempty"`
+}
+
+// invite creates a token that admits its bearer to a room. It requires a host or a token with `admin`, unless the room
+// is `inviting`.
+func (s *Service) invite(_ context.Context, c caller.Request, in inviteParams) (any, error) {
+	ttl := defaultInvitation
+	if in.TTL != nil {
+		ttl = *in.TTL
+	}
+	if ttl < minInvitation || ttl > maxInvitation {
+		return nil, wire.Invalid("ttl is %d, must be %d to %d ms", ttl, minInvitation, maxInvitation)
+	}
+	name, moderates, err := s.mayInvite(c, in.RoomParams)
+	if err != nil {
+		return nil, err
+	}
+	if s.cfg.Tokens.HaveGuests() && !s.cfg.Catalog.NeedsInvitation(name) {
+		return inviteResult{}, nil
+	}
+	own := s.cfg.InvitationKey() // signs where there are no API keys
+	if len(own) == 0 && !s.cfg.Tokens.HaveTokens() {
+		return nil, wire.Unavailable("database unavailable")
+	}
+	// Tokens have one-second resolution, so round up.
+	expires := time.Now().Add(time.Duration(ttl)*time.Millisecond + time.Second - 1).Truncate(time.Second)
+	if end := c.Expires; !moderates && !end.IsZero() && end.Before(expires) {
+		expires = end // otherwise guests could stay for ever by inviting themselves again
+	}
+	issued := time.Now()
+	if created, found := s.cfg.CreatedAt(name); found && issued.Before(created) {
+		issued = created // clock skew between nodes
+	}
+	token, err := s.cfg.Tokens.Invite(name, issued, expires, own)
+	if err != nil {
+		return nil, err
+	}
+	c.LogAction("invited", "room", name, "by", c.User.ID, "until", expires)
+	return inviteResult{Token: token, Expires: expires.UnixMilli()}, nil
+}
+
+// mayInvite returns the room into which the client invites, and whether the client moderates it.
+func (s *Service) mayInvite(c caller.Request, in caller.RoomParams) (name string, moderates bool, err error) {
+	name, outside, err := s.TargetRoom(c.Caller, in)
+	if err != nil || outside {
+		return name, outside, err
+	}
+	own, err := c.Seat.Participant()
+	if err != nil {
+		return "", false, err
+	}
+	moderates = own.Role == room.Host || c.Grants.Admin
+	switch {
+	case !moderates && !c.Seat.MayInvite():
+		return "", false, wire.Forbidden("only hosts may invite to this room")
+	case room.IsCall(name):
+		return "", false, wire.Forbidden("nobody can be invited to a call")
+	}
+	return name, moderates, nil
+}

@@ -1,0 +1,111 @@
+package moderation
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/wire"
+	"hubbub/room"
+	"hubbub/room/live"
+)
+
+type moderateParams struct {
+	caller.RoomParams
+
+	// The participant ID. Optional if `user` is given.
+	Participant string `json:"participant,omitempty"`
+	// Their user id.
+	User   string      `json:"user,omitempty"`
+	Action room.Action `json:"action" enum:"mute,server_mute,server_unmute,lower_hand,remove,ban,role"`
+	// The new one; needed for the action `role`.
+	Role room.Role `json:"role,omitempty" enum:"host,speaker,listener"`
+	// For a persistent room's audit log.
+	Reason string `json:"reason,omitempty"`
+}
+
+// moderate mutes, removes or bans a participant, lowers its hand, or gives it another role. It is
+// for hosts, and tokens with `admin`. Only `server_unmute` undoes a `server_mute`. With `user`, it also
+// works while they are absent.
+func (s *Service) moderate(ctx context.Context, c caller.Request, in moderateParams) (any, error) {
+	if in.Action == room.SetRole && in.Role == "" {
+		return nil, wire.InvalidParams("role is missing")
+	}
+	if in.Participant == "" && in.User == "" {
+		return nil, wire.InvalidParams("participant is missing")
+	}
+	if in.User != "" {
+		if err := identity.CheckIdentifier("user", in.User); err != nil {
+			return nil, err
+		}
+	}
+	if in.Action == room.ServerMute || in.Action == room.ServerUnmute {
+		return s.serverMute(ctx, c, in)
+	}
+	o := room.ModerationRequest{Target: in.Participant, Action: in.Action, Role: in.Role}
+	return nil, s.apply(ctx, c, in.RoomParams, in.User, o, in.Reason)
+}
+
+// apply applies a moderation action, which a persistent room stores. user is the target, unless o names a
+// participant.
+func (s *Service) apply(ctx context.Context, c caller.Request, in caller.RoomParams, user string, o room.ModerationRequest, reason string) error {
+	return s.applyThen(ctx, c, in, user, o, reason, func(live.Person, time.Time) { c.Reply(struct{}{}) })
+}
+
+// applyThen is apply without a response. then gets the target's previous state and must not block.
+func (s *Service) applyThen(
+	ctx context.Context, c caller.Request, in caller.RoomParams, user string, o room.ModerationRequest, reason string, then func(live.Person, time.Time),
+) error {
+	name, outside, err := s.TargetRoom(c.Caller, in)
+	if err != nil {
+		return err
+	}
+	if err := s.cfg.Catalog.MayChange(name, c.QuotaKey); err != nil {
+		return err
+	}
+	done := func(about live.Person, at time.Time) {
+		// Record it before another decision can follow.
+		s.cfg.Catalog.Moderated(name, c.Identity, o, about, reason, at)
+		then(about, at)
+	}
+	if outside {
+		err = s.moderateRemotely(ctx, c, name, user, o, done)
+	} else {
+		if o.Target == "" {
+			o.Target = s.cfg.Rooms.FindUser(name, user).ID
+		}
+		o.Admin = c.Grants.Admin
+		err = seatOf(c).Moderate(ctx, o, done)
+	}
+	if err != nil {
+		return err
+	}
+	c.LogAction("moderated", "room", name, "by", c.User.ID, "target", o.Target, "user", user, "action", o.Action)
+	return nil
+}
+
+// muteEveryone mutes all in the room but its hosts and the caller. They may unmute themselves. It is
+// for hosts, and tokens with `admin`.
+func (s *Service) muteEveryone(ctx context.Context, c caller.Request, in caller.RoomParams) (any, error) {
+	return nil, s.apply(ctx, c, in, "", room.ModerationRequest{Action: room.MuteEveryone}, "")
+}
+
+// moderateRemotely applies a moderation action to a room that the caller is not in. Actions on a persistent room itself
+// also apply while it is empty.
+func (s *Service) moderateRemotely(ctx context.Context, c caller.Request, name, user string, o room.ModerationRequest, done func(live.Person, time.Time)) error {
+	about, at, err := s.cfg.Rooms.Moderate(ctx, name, user, o)
+	switch {
+	case errors.Is(err, live.ErrEmptyRoom) && !s.isPersistent(name):
+		return caller.ErrRoomEmpty
+	case errors.Is(err, live.ErrEmptyRoom) && (user != "" || o.Target != ""):
+		return wire.NotFound("nobody is in this room")
+	case errors.Is(err, live.ErrEmptyRoom):
+		at = time.Now()
+	case err != nil:
+		return err
+	}
+	done(about, at)
+	return nil
+}

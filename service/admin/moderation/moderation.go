@@ -1,0 +1,115 @@
+// Package moderation serves the methods with which hosts run a room: muting, removing and banning participants, the
+// room's live settings, and invitations. The room's state machine decides each action. This package finds the room,
+// also for a moderator outside it, and has persistent rooms store the outcome.
+package moderation
+
+import (
+	"context"
+	"time"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/module"
+	"hubbub/api/objects"
+	"hubbub/api/wire"
+	"hubbub/internal/quota"
+	"hubbub/room"
+	"hubbub/room/live"
+)
+
+// Rooms are the occupied rooms of the cluster. Methods with a context may wait for the room's owner node, and those with
+// an error return [live.ErrEmptyRoom] if nobody is in the room.
+type Rooms interface {
+	// Moderate applies a request whose authority the caller has checked. It returns the target's previous state.
+	Moderate(ctx context.Context, name, user string, o room.ModerationRequest) (live.Person, time.Time, error)
+	// FindUser returns a user's participant in this node's replica of a room, or the zero Person.
+	FindUser(name, user string) live.Person
+	// Roster returns a room's users in order of joining.
+	Roster(ctx context.Context, name string) ([]live.User, bool)
+	// Inspect returns a room's participants and their connection quality.
+	Inspect(ctx context.Context, name string) (live.Inspection, error)
+}
+
+// Catalog holds the rules of persistent rooms. Its methods do not block, and accept the names of ephemeral rooms.
+type Catalog interface {
+	// MayModerate reports whether a user is a host of a persistent room or a server moderator.
+	MayModerate(name string, who identity.Identity) bool
+	// MayChange charges a change to the rate limit and returns an error if it is exceeded.
+	MayChange(name string, by quota.Key) error
+	// Moderated stores an action in the background. Calls must be in the room's order.
+	Moderated(
+		name string, by identity.Identity, o room.ModerationRequest, target live.Person, reason string, at time.Time,
+	)
+	// NeedsInvitation reports whether guests need an invitation to a room.
+	NeedsInvitation(name string) bool
+}
+
+// Mutes stores the server mutes of persistent rooms.
+type Mutes interface {
+	// ServerMuted returns the user of a stored server mute, or false if there is none. It does not block.
+	ServerMuted(name, user string) (live.Person, bool)
+	// SaveServerMute stores or lifts a server mute, and waits for the database.
+	SaveServerMute(ctx context.Context, name string, by quota.Key, target live.Person, muted bool, at time.Time) error
+}
+
+// Quality knows the audio bitrate caps. Its methods do not block.
+type Quality interface {
+	// CheckQuality returns a protocol error if a cap is out of range.
+	CheckQuality(quality int) error
+	// SetQuality checks the caller's authority. Its continuation stores a persistent room's cap.
+	SetQuality(ctx context.Context, c caller.Caller, name string, quality int) (caller.Continuation, error)
+}
+
+// Seat is what the service needs of a [caller.Seat] in addition. Its methods wait for the room's owner node, which
+// checks the participant's authority.
+type Seat interface {
+	// Moderate applies a request. It calls reply under the room's lock, with the target's previous state.
+	Moderate(ctx context.Context, o room.ModerationRequest, reply func(about live.Person, at time.Time)) error
+	// SetQuality sets an ephemeral room's audio bitrate cap.
+	SetQuality(ctx context.Context, quality int, admin bool) error
+}
+
+func seatOf(c caller.Request) Seat { return c.Seat.(Seat) }
+
+// Config holds the dependencies of a Service.
+type Config struct {
+	Rooms   Rooms
+	Catalog Catalog
+	Mutes   Mutes
+	Quality Quality
+	Tokens  *identity.Tokens
+	// CreatedAt returns when a persistent room was created, or false for an ephemeral one. It does not block.
+	CreatedAt func(name string) (time.Time, bool)
+	// InvitationKey signs invitations if there are no API keys. It returns nil while there is none.
+	InvitationKey func() []byte
+	// HasModerator reports whether one of the users is connected to any node as a server moderator.
+	HasModerator func(ctx context.Context, users []string) bool
+}
+
+// Service handles the moderation methods. It is safe for concurrent use.
+type Service struct{ cfg Config }
+
+// New creates a Service.
+func New(cfg Config) *Service { return &Service{cfg: cfg} }
+
+// Module returns the moderation methods. They run inline, so that a host's actions apply in the order sent.
+func (s *Service) Module() module.Module {
+	return module.Module{
+		Topic: "Rooms",
+		Methods: []caller.Method{
+			caller.ServeInline[struct{}]("moderate", s.moderate),
+			caller.ServeInline[struct{}]("mute_everyone", s.muteEveryone),
+			caller.ServeInline[struct{}]("lock", s.lock),
+			caller.ServeInline[struct{}]("allow_inviting", s.allowInviting),
+			caller.ServeInline[struct{}]("set_quality", s.setQuality, wire.NeedsConnection),
+			caller.ServeInline[struct{}]("close_room", s.closeRoom),
+			caller.ServeInline[objects.Interior]("inspect_room", s.inspectRoom, wire.LargeResponse),
+			caller.ServeInline[inviteResult]("invite", s.invite),
+		},
+	}
+}
+
+func (s *Service) isPersistent(name string) bool {
+	_, persistent := s.cfg.CreatedAt(name)
+	return persistent
+}

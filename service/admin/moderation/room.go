@@ -1,0 +1,83 @@
+package moderation
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"hubbub/api/caller"
+	"hubbub/api/objects"
+	"hubbub/room"
+	"hubbub/room/live"
+	"hubbub/service/voice/roomcatalog"
+)
+
+// closeRounds limits closeRoom's passes over participants who joined in the meantime.
+const closeRounds = 3
+
+// closeRoom removes all other participants, which ends an ephemeral room. It requires a host or a token with `admin`.
+func (s *Service) closeRoom(ctx context.Context, c caller.Request, in caller.RoomParams) (any, error) {
+	name, outside, err := s.asHost(c, in)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.cfg.Catalog.MayChange(name, c.QuotaKey); err != nil {
+		return nil, err
+	}
+	order := func(user string) error {
+		o := room.ModerationRequest{Action: room.Remove}
+		if outside {
+			_, _, err := s.cfg.Rooms.Moderate(ctx, name, user, o)
+			return err
+		}
+		o.Target, o.Admin = s.cfg.Rooms.FindUser(name, user).ID, c.Grants.Admin
+		return seatOf(c).Moderate(ctx, o, func(live.Person, time.Time) {})
+	}
+	removed := 0
+	for range closeRounds {
+		people, _ := s.cfg.Rooms.Roster(ctx, name)
+		before := removed
+		// Hosts usually joined first. Removing them last prevents others from being promoted.
+		for _, p := range slices.Backward(people) {
+			if p.ID == c.User.ID {
+				continue
+			}
+			switch err := order(p.ID); {
+			case err == nil:
+				removed++
+			case errors.Is(err, live.ErrEmptyRoom) || objects.ErrorOf(err).Code == caller.ErrRoomEmpty.Code: // they have left
+			default:
+				return nil, err
+			}
+		}
+		if removed == before {
+			break
+		}
+	}
+	if removed == 0 {
+		if outside && !s.isPersistent(name) {
+			return nil, caller.ErrRoomEmpty
+		}
+		return struct{}{}, nil
+	}
+	s.cfg.Catalog.Moderated(name, c.Identity, room.ModerationRequest{Action: roomcatalog.Closed}, live.Person{}, "", time.Now())
+	c.LogAction("room closed", "room", name, "by", c.User.ID, "people", removed)
+	return struct{}{}, nil
+}
+
+// inspectRoom returns a room's participants and their connection quality. It requires a host or a token with `admin`.
+func (s *Service) inspectRoom(ctx context.Context, c caller.Request, in caller.RoomParams) (any, error) {
+	name, _, err := s.asHost(c, in)
+	if err != nil {
+		return nil, err
+	}
+	inside, err := s.cfg.Rooms.Inspect(ctx, name)
+	if errors.Is(err, live.ErrEmptyRoom) && s.isPersistent(name) {
+		return objects.Interior{People: []objects.Insider{}}, nil
+	}
+	if errors.Is(err, live.ErrEmptyRoom) {
+		return nil, caller.ErrRoomEmpty
+	}
+	return objects.InteriorOf(inside), err
+}

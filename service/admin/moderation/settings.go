@@ -1,0 +1,62 @@
+package moderation
+
+import (
+	"context"
+
+	"hubbub/api/caller"
+	"hubbub/room"
+)
+
+type lockParams struct {
+	caller.RoomParams
+
+	Locked bool `json:"locked"`
+}
+
+// lock locks or unlocks a room for new participants. It requires a host or a token with `admin`.
+func (s *Service) lock(ctx context.Context, c caller.Request, in lockParams) (any, error) {
+	return nil, s.set(ctx, c, in.RoomParams, in.Locked, room.Lock, room.Unlock)
+}
+
+type allowInvitingParams struct {
+	caller.RoomParams
+
+	Allowed bool `json:"allowed"`
+}
+
+// allowInviting sets whether all participants may invite, or only hosts. It requires a host or a token with `admin`.
+func (s *Service) allowInviting(ctx context.Context, c caller.Request, in allowInvitingParams) (any, error) {
+	return nil, s.set(ctx, c, in.RoomParams, in.Allowed, room.OpenInvites, room.CloseInvites)
+}
+
+// set changes a setting of a room.
+func (s *Service) set(ctx context.Context, c caller.Request, in caller.RoomParams, wanted bool, on, off room.Action) error {
+	action := off
+	if wanted {
+		action = on
+	}
+	return s.apply(ctx, c, in, "", room.ModerationRequest{Action: action}, "")
+}
+
+type setQualityParams struct {
+	// The audio bitrate cap per participant in kbit/s, 16 to 256; 0 selects the default of 128.
+	Quality int `json:"quality"`
+}
+
+// setQuality sets the current room's audio bitrate cap: low for poor networks, high for music. It requires a host or a
+// token with `admin`.
+func (s *Service) setQuality(ctx context.Context, c caller.Request, in setQualityParams) (any, error) {
+	name := c.Seat.Room()
+	if s.isPersistent(name) {
+		return c.WithDatabase(ctx, func(ctx context.Context) (caller.Continuation, error) {
+			return s.cfg.Quality.SetQuality(ctx, c.Caller, name, in.Quality)
+		})
+	}
+	if err := s.cfg.Quality.CheckQuality(in.Quality); err != nil {
+		return nil, err
+	}
+	if err := seatOf(c).SetQuality(ctx, in.Quality, c.Grants.Admin); err != nil {
+		return nil, err
+	}
+	return struct{}{}, nil
+}

@@ -1,0 +1,34 @@
+package files
+
+import (
+	"net/http"
+	"strings"
+
+	"hubbub/api/module"
+	"hubbub/api/wire"
+)
+
+// Module returns the routes for uploads and downloads.
+func (f *Files) Module() module.Module {
+	return module.Module{
+		Topic:  "Files",
+		Routes: f.Routes(),
+		Mount:  mount(f),
+		// tus clients discover the upload limits with OPTIONS.
+		ServesOptions: func(path string) bool { return strings.HasPrefix(path, Path) },
+	}
+}
+
+// Disabled returns the module of a server without file storage, whose routes say so.
+func Disabled() module.Module {
+	return module.Module{Mount: mount(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		wire.WriteError(w, wire.NotFound("this server takes no files"))
+	}))}
+}
+
+func mount(h http.Handler) func(*http.ServeMux) {
+	return func(mux *http.ServeMux) {
+		mux.Handle(Path, h)
+		mux.Handle(Path+"/", h)
+	}
+}

@@ -1,0 +1,81 @@
+// Package roomchat serves a room's text chat. Ephemeral and encrypted rooms hold their messages in the room's
+// replicated state, and persistent rooms in their conversation.
+package roomchat
+
+import (
+	"context"
+	"net/netip"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/module"
+	"hubbub/api/objects"
+	"hubbub/api/wire"
+	"hubbub/room"
+)
+
+// Conversations stores the messages of persistent rooms.
+type Conversations interface {
+	// IsPersistent reports whether a room has a conversation. It does not block.
+	IsPersistent(room string) bool
+	// Chat queues a message without blocking. The continuation returns once it is stored.
+	Chat(c caller.Caller, room, text, nonce string) (caller.Continuation, error)
+	// History returns a continuation that reads up to limit messages from the database. A nil bound is open.
+	History(ctx context.Context, room string, before, after *int, limit int) caller.Continuation
+}
+
+// Seat is what the service needs of a [caller.Seat] in addition.
+type Seat interface {
+	// SendChat returns once the room's owner node has ordered the message. It calls reply under the room's lock.
+	SendChat(ctx context.Context, text, nonce string, automatic bool, reply func(room.Message)) error
+	// History returns the room's retained messages, oldest first. A bound of 0 is open. It does not block.
+	History(before, after, limit int) ([]room.Message, error)
+}
+
+func seatOf(c caller.Request) Seat { return c.Seat.(Seat) }
+
+// Message is a plaintext message that a human has sent to an ephemeral room.
+type Message struct {
+	ID      string
+	From    identity.User
+	Text    string
+	Room    string
+	Network netip.Prefix // charged for what the message causes
+}
+
+// Config holds the dependencies of a Service.
+type Config struct {
+	// Conversations is nil without a database.
+	Conversations Conversations
+	// TargetRoom returns the room that a request applies to. outside means that the caller moderates it without being
+	// in it. It does not block.
+	TargetRoom func(caller.Caller, caller.RoomParams) (name string, outside bool, err error)
+	// Announce sends a message to a room on any node. It fails with [live.ErrEmptyRoom] if nobody is in it.
+	Announce func(
+		ctx context.Context, name string, from room.JoinRequest, text, nonce string, automatic bool,
+	) (room.Message, error)
+	// OnMessage, if not nil, is called under the room's lock and must not block.
+	OnMessage func(Message)
+}
+
+// Service handles the chat methods. It is safe for concurrent use.
+type Service struct{ cfg Config }
+
+// New creates a Service.
+func New(cfg Config) *Service { return &Service{cfg: cfg} }
+
+// Module returns the chat methods.
+func (s *Service) Module() module.Module {
+	return module.Module{
+		Topic: "Rooms",
+		Methods: []caller.Method{
+			caller.ServeInline[objects.ChatResult]("chat", s.chat),
+			caller.ServeInline[objects.HistoryResult]("history", s.history, wire.LargeResponse, wire.NeedsConnection),
+		},
+	}
+}
+
+// isStored reports whether a room's messages go to its conversation.
+func (s *Service) isStored(name string) bool {
+	return s.cfg.Conversations != nil && s.cfg.Conversations.IsPersistent(name)
+}

@@ -1,0 +1,22 @@
+package whisper
+
+import (
+	"hubbub/api/caller"
+	"hubbub/api/module"
+	"hubbub/api/wire"
+)
+
+// Module returns the whisper methods, and delivers the inbox to each new client. direct is nil without a database.
+func (w *Whispers) Module(direct DirectMessages) module.Module {
+	m := &methods{whispers: w, direct: direct}
+	return module.Module{
+		Topic: "Whispers and calls",
+		Methods: []caller.Method{
+			caller.ServeInline[Result]("whisper", m.sendWhisper),
+			caller.ServeInline[struct{}]("ack", m.ack, wire.NeedsConnection),
+		},
+		Notifications: Notifications(),
+		Hooks:         module.Hooks{Opened: w.begin},
+		Drain:         module.Drain{End: w.HandOver},
+	}
+}

@@ -1,0 +1,178 @@
+package onlineusers
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"time"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/wire"
+	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
+	"hubbub/cluster/sharedstore"
+	"hubbub/room"
+	"hubbub/service/user/privacy"
+)
+
+// maxListed limits the result of users.
+const maxListed = 5000
+
+// onlineObject is an OnlineUser of the protocol: a connected user.
+type onlineObject struct {
+	ID   string `json:"id"`
+	Name string `json:"name"`
+	// The room they are in; absent if the caller may not see it.
+	Room string `json:"room,omitempty"`
+	// Absent for `online`. `dnd` is do not disturb.
+	Status string `json:"status,omitempty" enum:"idle,dnd"`
+}
+
+type usersParams struct {
+	// Only those in this room.
+	Room *string `json:"room,omitempty"`
+}
+
+type usersResult struct {
+	Users []onlineObject `json:"users"`
+}
+
+// users lists who is online, in one room or anywhere.
+func (s *Service) users(ctx context.Context, c caller.Request, in usersParams) (any, error) {
+	if in.Room == nil {
+		return s.usersAnywhere(c)
+	}
+	listed, err := s.usersOfRoom(ctx, c, *in.Room)
+	return usersResult{listed}, err
+}
+
+func (s *Service) usersOfRoom(ctx context.Context, c caller.Request, name string) ([]onlineObject, error) {
+	if err := identity.CheckIdentifier("room", name); err != nil {
+		return nil, err
+	}
+	outside := c.Seat.Room() != name
+	switch {
+	case outside && !c.Grants.List:
+		return nil, wire.Forbidden("token does not allow listing")
+	case outside && (room.IsCall(name) || !s.cfg.IsListed(name, c.Viewer())):
+		return nil, wire.NotFound("no such room")
+	}
+	users, found := s.cfg.Roster(ctx, name)
+	if !found && !s.cfg.IsPersistent(name) {
+		return nil, wire.NotFound("no such room")
+	}
+	listed := make([]onlineObject, len(users))
+	for i, p := range users {
+		listed[i] = onlineObject{ID: p.ID, Name: p.Name, Room: p.Room}
+	}
+	return s.withStatus(listed), nil
+}
+
+// withStatus fills in the users' status.
+func (s *Service) withStatus(listed []onlineObject) []onlineObject {
+	for i, user := range listed {
+		if status := s.cfg.Status(user.ID); status != privacy.Online {
+			listed[i].Status = status
+		}
+	}
+	return listed
+}
+
+func (s *Service) usersAnywhere(c caller.Request) (any, error) {
+	if !c.Grants.List {
+		return nil, wire.Forbidden("token does not allow listing")
+	}
+	list, err := s.cache.read(func() ([]onlineObject, error) { return s.online(s.ctx) })
+	if err != nil {
+		return nil, err
+	}
+	own, viewer := c.Seat.Room(), c.Viewer()
+	return list.showing(func(room string) bool { return room == own || s.cfg.IsListed(room, viewer) }), nil
+}
+
+// listTimeout limits list queries to other nodes.
+const listTimeout = time.Second
+
+// kindOnline is the RPC that lists a node's connected users.
+const kindOnline = "online"
+
+// online lists the users on all nodes. Without presence, or while Redis is unavailable, it queries every node and omits
+// those that time out.
+func (s *Service) online(ctx context.Context) ([]onlineObject, error) {
+	users, noPresence := s.localUsers(), s.cfg.Presence == nil
+	if !noPresence {
+		others, err := s.cfg.Presence.Online(ctx, maxListed)
+		if noPresence = errors.Is(err, sharedstore.ErrUnavailable); err != nil && !noPresence {
+			s.cfg.Log.Warn("failed to read presence", "err", err)
+			return nil, wire.Unavailable("presence cannot be read")
+		}
+		for _, o := range others {
+			users.add(onlineObject{ID: o.User, Name: o.Name, Room: publicRoom(o.Room)})
+		}
+	}
+	if noPresence {
+		ctx, cancel := context.WithTimeout(ctx, listTimeout)
+		defer cancel()
+		for _, theirs := range rpc.CallAll[[]onlineObject](ctx, s.cfg.Hub.Nodes, kindOnline, struct{}{}) {
+			for _, o := range theirs {
+				users.add(o)
+			}
+		}
+	}
+	listed := users.sorted()
+	return s.withStatus(listed[:min(len(listed), maxListed)]), nil
+}
+
+// handleOnline lists this node's users for another node, truncated to fit one response.
+func (s *Service) handleOnline(context.Context, node.Process, struct{}) ([]onlineObject, error) {
+	listed := s.localUsers().sorted()
+	size := len("[]")
+	for i, o := range listed {
+		encoded, err := json.Marshal(o)
+		if err != nil {
+			return nil, err
+		}
+		if size += len(encoded) + len(","); size > rpc.MaxBody {
+			return listed[:i], nil
+		}
+	}
+	return listed, nil
+}
+
+// localUsers returns the users connected to this node.
+func (s *Service) localUsers() userSet {
+	users := make(userSet)
+	for _, c := range s.cfg.Hub.All() {
+		users.add(onlineObject{ID: c.User, Name: c.Identify().User.Name, Room: publicRoom(c.Seat.Room())})
+	}
+	return users
+}
+
+// userSet maps user IDs to users. A user with several devices is listed once, with the room of one device.
+type userSet map[string]onlineObject
+
+func (set userSet) add(o onlineObject) {
+	if known, ok := set[o.ID]; !ok || known.Room == "" {
+		set[o.ID] = o
+	}
+}
+
+func (set userSet) sorted() []onlineObject {
+	listed := make([]onlineObject, 0, len(set))
+	for _, o := range set {
+		listed = append(listed, o)
+	}
+	slices.SortFunc(listed, func(a, b onlineObject) int { return cmp.Compare(a.ID, b.ID) })
+	return listed
+}
+
+// publicRoom returns the room name that may be shown to others: "" for a call's room.
+func publicRoom(name string) string {
+	if room.IsCall(name) {
+		return ""
+	}
+	return name
+}

@@ -1,0 +1,76 @@
+// Package userstate keeps a user's devices informed of their own status, blocks and restrictions.
+package userstate
+
+import (
+	"hubbub/api/identity"
+	"hubbub/api/module"
+	"hubbub/api/online"
+	"hubbub/api/wire"
+)
+
+// Privacy knows the users' own choices. Its methods must not block.
+type Privacy interface {
+	// Status returns "online", "idle" or "dnd".
+	Status(user string) string
+	// Blocked returns the users whom a user has blocked.
+	Blocked(user string) []identity.User
+}
+
+// Config holds the dependencies of a Service. Its functions must not block.
+type Config struct {
+	Hub     *online.Hub
+	Privacy Privacy
+	// HasRemoteToken reports whether a user has a remote-control token.
+	HasRemoteToken func(user string) bool
+	// TimeoutUntil returns when a client's timeout ends in Unix milliseconds, or 0.
+	TimeoutUntil func(*online.Client) int64
+}
+
+// Service collects and sends the state. It is safe for concurrent use, and no method blocks.
+type Service struct{ cfg Config }
+
+// New creates a Service.
+func New(cfg Config) *Service { return &Service{cfg: cfg} }
+
+// Module returns the user_state notification.
+func (*Service) Module() module.Module {
+	return module.Module{
+		Topic:         "Timeouts, blocks and status",
+		Notifications: []wire.NotificationSpec{noticeUserState.Spec()},
+	}
+}
+
+// Object is a UserState of the protocol: the caller's own status and restrictions, shared by their devices.
+type Object struct {
+	// `dnd` is do not disturb.
+	Status string `json:"status" enum:"online,idle,dnd"`
+	// The users that they have blocked.
+	Blocked []identity.User `json:"blocked"`
+	// When their timeout ends, in Unix milliseconds.
+	TimeoutUntil int64 `json:"timeoutUntil,omitempty"`
+	// They have a remote-control token.
+	RemoteToken bool `json:"remoteToken,omitempty"`
+}
+
+// The user's status, blocks, timeout or remote-control token changed.
+const noticeUserState wire.Notice[Object] = "user_state"
+
+// Of returns the state of a client's user.
+func (s *Service) Of(c *online.Client) Object {
+	return Object{
+		Status:       s.cfg.Privacy.Status(c.User),
+		Blocked:      s.cfg.Privacy.Blocked(c.User),
+		RemoteToken:  s.cfg.HasRemoteToken(c.User),
+		TimeoutUntil: s.cfg.TimeoutUntil(c),
+	}
+}
+
+// Send notifies one client.
+func (s *Service) Send(c *online.Client) { c.Send(noticeUserState.Frame(s.Of(c))) }
+
+// Notify notifies a user's clients on this node.
+func (s *Service) Notify(user string) {
+	for _, c := range s.cfg.Hub.Of(user) {
+		s.Send(c)
+	}
+}

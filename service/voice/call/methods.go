@@ -1,0 +1,81 @@
+package call
+
+import (
+	"context"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/wire"
+)
+
+type callParams struct {
+	// The callee's user ID.
+	To    string `json:"to"`
+	Media string `json:"media" enum:"audio,video"`
+}
+
+// callUser rings all of a user's devices.
+func (cs *Calls) callUser(ctx context.Context, c caller.Request, in callParams) (any, error) {
+	if err := identity.CheckIdentifier("to", in.To); err != nil {
+		return nil, err
+	}
+	from := c.User
+	switch {
+	case !c.Grants.Call:
+		return nil, wire.Forbidden("the token does not allow calls")
+	case in.To == from.ID:
+		return nil, wire.Invalid("to is the caller")
+	}
+	if err := cs.refuse(c.Caller, in); err != nil {
+		return nil, err
+	}
+	defer cs.ApplyPrivacy(in.To) // a block may arrive while the call is created
+	return nil, cs.Ring(ctx, Call{
+		From: from.ID, FromName: from.Name, To: in.To, Media: in.Media, Network: c.Network,
+	}, c.Received, func(r Result) {
+		c.Reply(r)
+		c.LogAction("call", "call", r.Call.ID, "from", from.ID, "to", in.To, "media", in.Media)
+	})
+}
+
+type answerParams struct {
+	// The call's id.
+	Call   string `json:"call"`
+	Accept bool   `json:"accept"`
+}
+
+// answerCall accepts or declines a ringing call. The first device that accepts wins; one that
+// declines ends it for all.
+func (cs *Calls) answerCall(ctx context.Context, c caller.Request, in answerParams) (any, error) {
+	return cs.Answer(ctx, c.User.ID, in.Call, in.Accept, c.Received)
+}
+
+type hangUpParams struct {
+	// The call's id.
+	Call string `json:"call"`
+}
+
+// hangUp ends a call, or cancels it while it rings.
+func (cs *Calls) hangUp(ctx context.Context, c caller.Request, in hangUpParams) (any, error) {
+	return cs.HangUp(ctx, c.User.ID, in.Call)
+}
+
+// refuse returns an error if a block or the callee's status stops a call.
+func (cs *Calls) refuse(c caller.Caller, in callParams) error {
+	if err := c.MayContact(in.To); err != nil || !cs.Privacy.DoNotDisturb(in.To) {
+		return err
+	}
+	if cs.Refused != nil {
+		cs.Refused(c, Call{
+			ID: identity.NewID(), From: c.User.ID, FromName: c.User.Name, To: in.To, Media: in.Media, State: Missed,
+		})
+	}
+	e := wire.Busy.Error("this user's status is do not disturb")
+	e.Data.DoNotDisturb = true
+	return e
+}
+
+// ApplyPrivacy ends the calls that a user's blocks or status no longer allow. It does not block.
+func (cs *Calls) ApplyPrivacy(user string) {
+	cs.EndUnwanted(user, cs.Privacy.HasBlocked, cs.Privacy.DoNotDisturb(user))
+}

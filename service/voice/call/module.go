@@ -1,0 +1,32 @@
+package call
+
+import (
+	"context"
+
+	"hubbub/api/caller"
+	"hubbub/api/module"
+	"hubbub/api/online"
+	"hubbub/api/wire"
+	"hubbub/room"
+)
+
+// Module returns the call methods, and ends calls with their users' sessions.
+func (cs *Calls) Module() module.Module {
+	return module.Module{
+		Topic: "Whispers and calls",
+		Methods: []caller.Method{
+			caller.ServeInline[Result]("call", cs.callUser, wire.NeedsConnection),
+			caller.ServeInline[Result]("answer", cs.answerCall, wire.NeedsConnection),
+			caller.ServeInline[Result]("hangup", cs.hangUp, wire.NeedsConnection),
+		},
+		Notifications: Notifications(),
+		Hooks: module.Hooks{
+			Joined: func(_ context.Context, _ *online.Client, name string, _ bool) {
+				if room.IsCall(name) && cs.HasFinished(name) {
+					cs.Clear(name) // the call ended during the join
+				}
+			},
+			Ended: func(c *online.Client) { cs.Disconnected(c.User) },
+		},
+	}
+}

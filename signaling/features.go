@@ -1,0 +1,92 @@
+package signaling
+
+import (
+	"context"
+	"net/http"
+	"net/netip"
+	"reflect"
+	"time"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/module"
+	"hubbub/api/objects"
+	"hubbub/api/online"
+	"hubbub/cluster/node"
+	"hubbub/cluster/rpc"
+	"hubbub/room"
+)
+
+// Features are what the server's services add to the endpoint: their modules, and the decisions that sessions need.
+type Features struct {
+	// Modules are served in addition to this package's own methods. Method names and routes must be unique.
+	Modules []module.Module
+	Greeter Greeter
+	// AdmitToCall returns a protocol error unless the user is a party to the call that a room belongs to. It may wait
+	// for the call store.
+	AdmitToCall func(ctx context.Context, user, room string) error
+	// CheckBlocks becomes [caller.Caller.CheckBlocks].
+	CheckBlocks func(from, to string) error
+	// Accounts and Bans are nil without a database.
+	Accounts Accounts
+	Bans     Bans
+}
+
+// Greeter builds the response to connect.
+type Greeter interface {
+	// Greet calls reply once before it returns, with the result of session and what the features add. It may wait for
+	// storage. Notifications for the client are discarded until reply is called.
+	Greet(ctx context.Context, by caller.Caller, c *online.Client, session func() objects.Session, reply func(any))
+	// ResultType returns the type of the response, for the protocol reference.
+	ResultType() reflect.Type
+}
+
+// Accounts authenticates the devices of users with an account. Only methods with a context block.
+type Accounts interface {
+	// TrustedCookie returns the device token in a request's cookie, or "" if the page's origin may not use it.
+	TrustedCookie(r *http.Request) string
+	// Authenticate returns the user of a device token, or a protocol error. network is charged for the lookup.
+	Authenticate(ctx context.Context, token string, network netip.Prefix) (identity.Identity, error)
+	// Recheck verifies in the background that a device is still signed in, and ends its sessions otherwise.
+	Recheck(who identity.Identity)
+	// HasAccount reports whether a user ID belongs to an account.
+	HasAccount(ctx context.Context, user string) (bool, error)
+	// InvitationKey returns the key that all nodes share through the database, or nil until it is loaded.
+	InvitationKey() []byte
+}
+
+// Bans knows who is banned from the server.
+type Bans interface {
+	// CheckBan returns a protocol error for a banned user. It does not block.
+	CheckBan(who identity.Identity) error
+}
+
+// Catalog decides who may enter persistent rooms. Only Invite blocks.
+type Catalog interface {
+	// Admit returns a protocol error unless the user may enter a room, persistent or not.
+	Admit(name string, who identity.Identity, network netip.Prefix) error
+	// RoleFor returns the role that a user joins a persistent room with, or false for an ephemeral room.
+	RoleFor(name string, who identity.Identity) (room.Role, bool)
+	// CreatedAt returns when a persistent room was created, or false for an ephemeral room.
+	CreatedAt(name string) (time.Time, bool)
+	// Invite stores a user's access to rooms.
+	Invite(ctx context.Context, who identity.User, names []string) error
+}
+
+// Cluster is the other nodes, where clients may resume their sessions.
+type Cluster interface {
+	rpc.Peers
+	// HasDeparted reports whether a process left or lost its last link within the given time.
+	HasDeparted(p node.Process, within time.Duration) bool
+	// SetDraining announces that this node is shutting down.
+	SetDraining()
+}
+
+// Presence publishes this node's sessions to the others. Its methods wait for the shared store, and catch up by
+// themselves after an outage.
+type Presence interface {
+	// Put adds or updates a session.
+	Put(ctx context.Context, s online.Session) error
+	// Remove deletes a session, if it was put.
+	Remove(ctx context.Context, session string) error
+}

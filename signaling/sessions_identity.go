@@ -1,0 +1,90 @@
+package signaling
+
+import (
+	"context"
+
+	"hubbub/api/identity"
+	"hubbub/api/online"
+	"hubbub/room"
+)
+
+// SignOut ends the sessions of those devices of a user for which ended returns true. It does not block.
+func (ss *Sessions) SignOut(user string, ended func(device string) bool) {
+	for _, c := range ss.hub.Known(user) {
+		s := sessionOf(c.Seat)
+		if device := s.identity().Device; device == "" || !ended(device) {
+			continue
+		}
+		s.invalidate()
+		s.close(closeSignedOut)
+		ss.broadcastEnded(s.id)
+		ss.retire(s) // in case it has no connection
+	}
+}
+
+// DisconnectTokenUser ends the sessions that a user has without an account.
+func (ss *Sessions) DisconnectTokenUser(user string) {
+	for _, c := range ss.hub.Known(user) {
+		if s := sessionOf(c.Seat); s.identity().Device == "" {
+			s.invalidate()
+			s.close(closeRemoved)
+			ss.broadcastEnded(s.id)
+			ss.retire(s) // in case it has no connection
+		}
+	}
+}
+
+// Devices returns the signed-in devices of a user that have a session on this node.
+func (ss *Sessions) Devices(user string) (devices []string) {
+	for _, c := range ss.hub.Known(user) {
+		if device := sessionOf(c.Seat).identity().Device; device != "" {
+			devices = append(devices, device)
+		}
+	}
+	return devices
+}
+
+// Renew applies an account's new name and grants to its sessions, and to those that it had as a guest.
+func (ss *Sessions) Renew(who identity.Identity) {
+	for _, c := range ss.hub.Known(who.User.ID) {
+		s := sessionOf(c.Seat)
+		before, now := s.identity(), who
+		if before.Device != "" {
+			now.Device = before.Device
+		}
+		if before == now || now.Device == "" || before.Device == "" && !before.Guest {
+			continue // unchanged, or the session uses an access token rather than the account
+		}
+		s.change(now)
+		if now.User.Name != before.User.Name {
+			ss.rename(s, now.User.Name)
+		}
+	}
+}
+
+// rename updates the name of the session's participant. It does not block.
+func (ss *Sessions) rename(s *session, name string) {
+	in := s.seat.Room()
+	if in == "" || room.IsCall(in) {
+		return
+	}
+	ss.tasks.Go(func() {
+		if err := s.seat.Update(ss.ctx, room.Change{Name: &name}, func(room.Participant) {}); err != nil {
+			ss.log.Debug("failed to rename participant", "session", s.id, "err", err)
+		}
+		ss.setRoom(ss.ctx, s, s.seat.Room())
+	})
+}
+
+// Guest returns the guest whose session, on any node, a resume token belongs to.
+func (ss *Sessions) Guest(ctx context.Context, resume string) (identity.User, bool) {
+	who, _, err := ss.resume(ctx, resume)
+	return who.User, err == nil && who.Guest
+}
+
+// Extend replaces a client's grants and returns its new resume token. It does not block.
+func (*Sessions) Extend(c *online.Client, who identity.Identity) (resume string, err error) {
+	s := sessionOf(c.Seat)
+	s.change(who)
+	return s.resumeTokenFor(who)
+}
