@@ -16,10 +16,10 @@ import (
 	"hubbub/internal/edge/certs"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
+	"hubbub/server"
 	"hubbub/server/redisstore"
 	"hubbub/service/chat/whisper"
 	"hubbub/service/voice/call"
-	"hubbub/signaling"
 )
 
 const (
@@ -34,12 +34,12 @@ const (
 type clusterDeps struct {
 	log      *slog.Logger
 	nodes    *cluster.Nodes
-	presence signaling.Presence // nil without Redis: nodes query each other instead
-	locator  online.Locator     // nil without Redis: events go to all nodes
-	inbox    whisper.Inbox      // nil: use the database
-	memory   *storage.DB        // in-memory database for a node-local inbox, or nil
-	calls    call.Store         // nil: in memory
-	redis    *redisconn.Redis   // nil without --redis
+	presence server.Presence  // nil without Redis: nodes query each other instead
+	locator  online.Locator   // nil without Redis: events go to all nodes
+	inbox    whisper.Inbox    // nil: use the database
+	memory   *storage.DB      // in-memory database for a node-local inbox, or nil
+	calls    call.Store       // nil: in memory
+	redis    *redisconn.Redis // nil without --redis
 
 	closePresence func(context.Context) error // nil without Redis
 }

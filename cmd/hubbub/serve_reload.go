@@ -3,9 +3,7 @@ package main
 import (
 	"context"
 	"errors"
-	"go/parser"
 	"io"
-	"log"
 	"log/slog"
 	"net/http"
 	"os"
