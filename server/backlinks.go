@@ -14,7 +14,11 @@ import (
 	"hubbub/service/chat/roomchat"
 	"hubbub/service/chat/whisper"
 	"hubbub/service/integration/bots"
+	"hubbub/service/media/broadcast"
+	"hubbub/service/media/caption"
+	"hubbub/service/media/recording"
 	"hubbub/service/voice/call"
+	"hubbub/service/voice/remotecontrol"
 	"hubbub/service/voice/roomcatalog"
 	"hubbub/signaling"
 )
@@ -26,7 +30,7 @@ type backlinks struct {
 	sessions      late[*signaling.Sessions]
 	catalog       late[*roomcatalog.Rooms]
 	hasListenLink late[func(room string) bool]
-	recorder      late[live.Recorder]
+	recorder      late[live.Recorder] // set to nil if this node does not record
 	// Messages and calls exist before the push notifications about them.
 	notifier  late[conversation.Notifier]
 	reachable late[func(ctx context.Context, user string) (name string, reachable bool)]
@@ -80,7 +84,11 @@ func (e *event[T]) all() []func(T) {
 
 // These services need more of a caller's seat than [caller.Seat] has, and assert it at run time.
 var (
-	_ moderation.Seat = (*live.Seat)(nil)
-	_ roomchat.Seat   = (*live.Seat)(nil)
-	_ whisper.Conn    = (*wire.Conn)(nil)
+	_ broadcast.Seat     = (*live.Seat)(nil)
+	_ caption.Seat       = (*live.Seat)(nil)
+	_ moderation.Seat    = (*live.Seat)(nil)
+	_ recording.Seat     = (*live.Seat)(nil)
+	_ remotecontrol.Seat = (*live.Seat)(nil)
+	_ roomchat.Seat      = (*live.Seat)(nil)
+	_ whisper.Conn       = (*wire.Conn)(nil)
 )

@@ -4,6 +4,7 @@ import (
 	"net/netip"
 
 	"hubbub/api/identity"
+	"hubbub/room/live"
 	"hubbub/service/media/broadcast"
 	"hubbub/service/media/caption"
 	"hubbub/service/media/caption/stt"
@@ -33,46 +34,56 @@ func newSpeech(b *base) speechArea {
 
 // mediaArea has what later areas need of the features that tap or decode audio.
 type mediaArea struct {
-	recordings *recording.Recordings
+	recordings *recording.Control
 	broadcasts *broadcast.Service
 	takesCalls bool
-	gateways   func(room string) []moves.Gateway // the phone callers in a room
+	gateways   func(room string) []moves.Gateway // the phone callers in a room; nil unless takesCalls
 }
 
 func newMedia(
 	b *base, users userArea, speech speechArea, rooms roomArea, endpoint *signaling.Server, chat chatArea,
 ) mediaArea {
-	area := mediaArea{recordings: newRecordings(b, speech, rooms, chat), broadcasts: newBroadcasts(b, rooms, endpoint)}
-	phones := newPhone(b, users, rooms, endpoint)
-	area.takesCalls, area.gateways = phones.Enabled(), phones.In
-	return area
+	return mediaArea{
+		recordings: newRecordings(b, speech, rooms, chat),
+		broadcasts: newBroadcasts(b, rooms, endpoint),
+		takesCalls: b.cfg.Phone.Agent != nil,
+		gateways:   addPhone(b, users, rooms, endpoint),
+	}
 }
 
-func newRecordings(b *base, speech speechArea, rooms roomArea, chat chatArea) *recording.Recordings {
-	cfg := recording.Config{
-		DB:    b.cfg.Storage,
-		Files: chat.files,
-		Live:  rooms.live,
-		Rooms: rooms.catalog,
-		Posts: chat.conversations,
-		Lost:  b.metrics.unrecorded,
-		Tasks: b.tasks,
-		Log:   b.log,
-	}
+func newRecordings(b *base, speech speechArea, rooms roomArea, chat chatArea) *recording.Control {
+	// Transcripts that are already queued are written even if recording has been switched off since.
+	var wakeTranscriber func()
 	if speech.engine != nil && chat.files != nil {
-		cfg.Transcripts = transcript.New(b.ctx, transcript.Config{
-			DB:     b.cfg.Storage,
-			Files:  chat.files,
-			Posts:  chat.conversations,
-			Engine: speech.engine,
-			Tasks:  b.tasks,
-			Log:    b.log,
-		})
+		wakeTranscriber = transcript.New(b.ctx, transcript.Config{
+			DB:         b.cfg.Storage,
+			Files:      chat.files,
+			Transcribe: speech.engine.TranscribeInBackground,
+			Finish:     chat.conversations.FinishTranscript,
+			Tasks:      b.tasks,
+			Log:        b.log,
+		}).Wake
 	}
-	recordings := recording.New(b.ctx, cfg)
-	b.back.recorder.set(recordings)
-	b.add(recordings.Module())
-	return recordings
+	control := &recording.Control{DB: b.cfg.Storage, Rooms: rooms.live, Catalog: rooms.catalog, Log: b.log}
+	var recorder live.Recorder
+	if chat.maxRecordingDuration() > 0 { // switching this on or off needs a restart
+		control.Recordings = recording.New(b.ctx, recording.Config{
+			DB:              b.cfg.Storage,
+			Files:           chat.files,
+			Blobs:           chat.files.Blobs,
+			Rooms:           rooms.live,
+			Catalog:         rooms.catalog,
+			Post:            chat.conversations.PostRecording,
+			Lost:            b.metrics.unrecorded,
+			WakeTranscriber: wakeTranscriber,
+			Tasks:           b.tasks,
+			Log:             b.log,
+		})
+		recorder = control.Recordings
+	}
+	b.back.recorder.set(recorder)
+	b.add(control.Module())
+	return control
 }
 
 func newBroadcasts(b *base, rooms roomArea, endpoint *signaling.Server) *broadcast.Service {
@@ -105,9 +116,11 @@ func newBroadcasts(b *base, rooms roomArea, endpoint *signaling.Server) *broadca
 	return broadcasts
 }
 
-// newPhone creates the service for phone calls. Its metrics exist even without a SIP trunk.
-func newPhone(b *base, users userArea, rooms roomArea, endpoint *signaling.Server) *phone.Service {
-	phones := phone.New(b.ctx, phone.Config{
+// addPhone adds the module for phone calls. Its metrics exist even if they are off, and gateways is then nil.
+func addPhone(
+	b *base, users userArea, rooms roomArea, endpoint *signaling.Server,
+) (gateways func(room string) []moves.Gateway) {
+	cfg := phone.Config{
 		Settings:    b.cfg.Phone,
 		Nodes:       b.cfg.Nodes,
 		Hub:         b.hub,
@@ -127,15 +140,22 @@ func newPhone(b *base, users userArea, rooms roomArea, endpoint *signaling.Serve
 			"direction", "result"),
 		Tasks: b.tasks,
 		Log:   b.log,
-	})
-	b.metrics.count("phone_calls", "Phone calls in progress.", phones.Calls)
+	}
+	calls, registered := func() int { return 0 }, func() bool { return false }
+	if cfg.Agent == nil {
+		b.add(phone.Disabled(cfg))
+	} else {
+		phones := phone.New(b.ctx, cfg)
+		calls, registered, gateways = phones.Calls, phones.Registered, phones.In
+		b.add(phones.Module())
+	}
+	b.metrics.count("phone_calls", "Phone calls in progress.", calls)
 	b.metrics.count("phone_registered", "1 while this node is registered at the SIP trunk. In a cluster, one node is.",
 		func() int {
-			if phones.Registered() {
+			if registered() {
 				return 1
 			}
 			return 0
 		})
-	b.add(phones.Module())
-	return phones
+	return gateways
 }

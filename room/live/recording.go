@@ -52,6 +52,10 @@ func (r *liveRoom) syncRecording() {
 		return
 	}
 	recorder := r.rooms.cfg.Recorder()
+	if recorder == nil {
+		r.recorded.Recording = now
+		return
+	}
 	if r.recorded.ID != "" {
 		r.recorded.tap.Close()
 		reason := Stopped

@@ -66,7 +66,8 @@ type Config struct {
 	Left func(room, user string)
 	// EventSink may be nil.
 	EventSink EventSink
-	// Recorder returns the recorder. It is not called until a room is recorded.
+	// Recorder returns the recorder, or always nil if this node does not record. It is not called until a room is
+	// recorded.
 	Recorder func() Recorder
 	// Transcriber is nil on a node without a speech-to-text service.
 	Transcriber Transcriber

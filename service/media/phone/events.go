@@ -3,6 +3,7 @@ package phone
 import (
 	"encoding/json"
 
+	"hubbub/api/online"
 	"hubbub/api/wire"
 )
 
@@ -46,8 +47,11 @@ func (s *Service) notify(q dialRequest, state, reason string) {
 	s.events.Publish([]string{q.By}, userEvent{q.By, noticeCall.Frame(q.object(state, reason))})
 }
 
-func (s *Service) deliver(e userEvent) {
-	for _, c := range s.cfg.Hub.Of(e.User) {
-		c.Send(e.Frame)
-	}
+// subscribe delivers the notifications about calls to this node's clients.
+func subscribe(hub *online.Hub) *online.Topic[userEvent] {
+	return online.Subscribe(hub, kindCallEvent, func(e userEvent) {
+		for _, c := range hub.Of(e.User) {
+			c.Send(e.Frame)
+		}
+	})
 }

@@ -43,34 +43,26 @@ func (s *Service) dialInOf(ctx context.Context, c caller.Caller, name string, ho
 	return result
 }
 
-// checkEnabled returns an error unless the operator has set up phone calls.
-func (s *Service) checkEnabled() error {
-	if !s.Enabled() {
-		return wire.NotFound("phone calls are not set up on this server")
-	}
-	return nil
-}
-
 // authorize reports whether the caller hosts a room, and returns an error unless they may at least invite to it.
-func (s *Service) authorize(c caller.Caller, name string) (hosts bool, err error) {
+func (cfg *Config) authorize(c caller.Caller, name string) (hosts bool, err error) {
 	if err := identity.CheckIdentifier("room", name); err != nil {
 		return false, err
 	}
 	own, err := c.Seat.Participant()
 	inside := err == nil && c.Seat.Room() == name
-	hosts = inside && own.Role == room.Host || c.Grants.Admin || s.cfg.Catalog.MayModerate(name, c.Identity)
+	hosts = inside && own.Role == room.Host || c.Grants.Admin || cfg.Catalog.MayModerate(name, c.Identity)
 	switch {
 	case room.IsCall(name):
 		return false, wire.Forbidden("nobody can be invited to a call")
-	case !hosts && (!inside || !c.Seat.MayInvite() && !s.cfg.IsOpen(name)):
+	case !hosts && (!inside || !c.Seat.MayInvite() && !cfg.IsOpen(name)):
 		return false, wire.Forbidden("only hosts may invite to this room")
 	}
-	return hosts, s.checkEnabled()
+	return hosts, nil
 }
 
 // authorizeHost returns an error unless the caller may let phones into a room.
 func (s *Service) authorizeHost(c caller.Caller, name string) error {
-	hosts, err := s.authorize(c, name)
+	hosts, err := s.cfg.authorize(c, name)
 	if err == nil && !hosts {
 		return wire.Forbidden("only hosts can let phones into this room")
 	}
@@ -96,7 +88,7 @@ type dialInParams struct {
 // dialIn returns the numbers and the PIN with which phones join a room. Allowed for whoever may `invite` to it, and
 // for all participants of a room that guests can join without an invitation.
 func (s *Service) dialIn(ctx context.Context, c caller.Caller, in dialInParams) (caller.Continuation, error) {
-	hosts, err := s.authorize(c, in.Room)
+	hosts, err := s.cfg.authorize(c, in.Room)
 	if err != nil {
 		return nil, err
 	}
@@ -179,9 +171,6 @@ type cancelPhoneCallParams struct {
 
 // cancelPhoneCall hangs up a call that this user has placed.
 func (s *Service) cancelPhoneCall(ctx context.Context, c caller.Caller, in cancelPhoneCallParams) (caller.Continuation, error) {
-	if err := s.checkEnabled(); err != nil {
-		return nil, err
-	}
 	return func() (any, error) {
 		ctx, cancel := context.WithTimeout(ctx, forwardTimeout)
 		defer cancel()

@@ -29,7 +29,7 @@ import (
 	"hubbub/service/media/phone/telephony"
 )
 
-// Settings are the operator's choices. Without an Agent, phone calls are off.
+// Settings are the operator's choices. Without an Agent, phone calls are off: see [Disabled].
 type Settings struct {
 	// Agent is started by New and closed by Close.
 	Agent   telephony.Agent
@@ -92,7 +92,7 @@ type Service struct {
 
 var errShuttingDown = errors.New("server is shutting down")
 
-// New starts a Service that runs until Close. Call it before cfg.Nodes starts.
+// New starts a Service that runs until Close. It needs cfg.Agent. Call it before cfg.Nodes starts.
 func New(ctx context.Context, cfg Config) *Service {
 	s := &Service{
 		cfg: cfg, mixers: bridge.NewMixers(cfg.Tasks), pins: &pinStore{cfg.Records, cfg.Catalog, cfg.Rooms},
@@ -100,10 +100,7 @@ func New(ctx context.Context, cfg Config) *Service {
 		byNumber: make(map[string]int), outgoing: make(map[string]*outgoingCall), attendees: make(map[*participant]struct{}),
 	}
 	s.ctx, s.cancel = context.WithCancelCause(ctx)
-	s.events = online.Subscribe(cfg.Hub, kindCallEvent, s.deliver)
-	if cfg.Agent == nil {
-		return s
-	}
+	s.events = subscribe(cfg.Hub)
 	rpc.Handle(cfg.Nodes, kindCandidate, s.serveCandidate)
 	rpc.Handle(cfg.Nodes, kindDial, s.serveDial)
 	rpc.Handle(cfg.Nodes, kindCancel, s.serveCancel)
@@ -113,9 +110,6 @@ func New(ctx context.Context, cfg Config) *Service {
 	}
 	return s
 }
-
-// Enabled reports whether the operator has set up phone calls.
-func (s *Service) Enabled() bool { return s.cfg.Agent != nil }
 
 // Drain refuses new calls and leaves the registration to another node. Running calls continue.
 func (s *Service) Drain() {
@@ -130,9 +124,7 @@ func (s *Service) Close() {
 	s.Drain()
 	s.cancel(errShuttingDown)
 	s.running.Wait()
-	if s.cfg.Agent != nil {
-		s.cfg.Agent.Close()
-	}
+	s.cfg.Agent.Close()
 }
 
 // Calls returns the number of calls on this node.
@@ -143,7 +135,7 @@ func (s *Service) Calls() int {
 }
 
 // Registered reports whether this node is registered at the trunk.
-func (s *Service) Registered() bool { return s.Enabled() && s.cfg.Agent.Registered() }
+func (s *Service) Registered() bool { return s.cfg.Agent.Registered() }
 
 var errNoLine = errors.New("all lines are in use")
 

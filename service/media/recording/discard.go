@@ -20,13 +20,10 @@ const (
 // Those that the user started are discarded, and their writers stop them at their next write. The
 // others lose the user's tracks. Call it before the user's posts and files are deleted: when it
 // returns nil, no recording is posted in the user's name any more.
-func (r *Recordings) Forget(ctx context.Context, user string) error {
-	if r == nil || r.Files == nil {
-		return nil
-	}
+func (ctl *Control) Forget(ctx context.Context, user string) error {
 	deadline := time.Now().Add(postingTimeout)
 	for {
-		posting, err := r.forgetOnce(ctx, user)
+		posting, err := ctl.forgetOnce(ctx, user)
 		if err != nil || !posting {
 			return err
 		}
@@ -42,9 +39,9 @@ func (r *Recordings) Forget(ctx context.Context, user string) error {
 }
 
 // forgetOnce reports whether a node is posting one of the user's recordings.
-func (r *Recordings) forgetOnce(ctx context.Context, user string) (posting bool, err error) {
+func (ctl *Control) forgetOnce(ctx context.Context, user string) (posting bool, err error) {
 	var started []recorddb.Recording
-	err = r.DB.Write(ctx, func(q storage.Querier) (err error) {
+	err = ctl.DB.Write(ctx, func(q storage.Querier) (err error) {
 		if err = recorddb.Exclude(ctx, q, user); err == nil {
 			started, err = recorddb.StartedBy(ctx, q, user)
 		}
@@ -55,16 +52,16 @@ func (r *Recordings) forgetOnce(ctx context.Context, user string) (posting bool,
 			break
 		}
 		var claimed bool
-		err = r.DB.Write(ctx, func(q storage.Querier) (err error) {
+		err = ctl.DB.Write(ctx, func(q storage.Querier) (err error) {
 			now := time.Now()
 			if claimed, err = recorddb.Claim(ctx, q, found.ID, now, now.Add(-claimTTL)); err != nil || !claimed {
 				return err
 			}
-			return r.remove(ctx, q, found)
+			return remove(ctx, q, found)
 		})
 		if err == nil && claimed {
-			r.Live.StopRecording(found.Room, found.ID)
-			r.Log.Info("recording discarded", "room", found.Room, "recording", found.ID, "reason", "account deleted")
+			ctl.Rooms.StopRecording(found.Room, found.ID)
+			ctl.Log.Info("recording discarded", "room", found.Room, "recording", found.ID, "reason", "account deleted")
 		}
 		posting = posting || !claimed
 	}

@@ -76,7 +76,7 @@ func (r *Recordings) finishAll(ctx context.Context, now time.Time, silent, claim
 
 // finishOne builds and posts a recording's file. It is idempotent, so another node can retry after a crash.
 func (r *Recordings) finishOne(ctx context.Context, of recorddb.Recording) error {
-	f := archive{blobs: r.Files.Blobs}
+	f := archive{blobs: r.Blobs}
 	defer f.discard()
 	err := r.DB.Read(ctx, func(q storage.Querier) (err error) {
 		if retains, err := recorddb.Retains(ctx, q, of.Conversation); err != nil || !retains {
@@ -115,11 +115,11 @@ func (r *Recordings) finishOne(ctx context.Context, of recorddb.Recording) error
 		ID: of.ID, Name: files.FitName(of.Room+" "+of.Began.UTC().Format("2006-01-02 15-04")+".zip", files.MaxName), Type: "application/zip",
 		Size: info.Size(), Kind: filedb.KindFile, Recording: &meta,
 	}}
-	err = r.Files.StoreRecording(ctx, u, of.Conversation, content, func(q storage.Querier) error { return r.releaseSpace(ctx, q, of) })
+	err = r.Files.StoreRecording(ctx, u, of.Conversation, content, func(q storage.Querier) error { return releaseSpace(ctx, q, of) })
 	if err != nil {
 		return err
 	}
-	err = r.Posts.PostRecording(ctx, conversation.Recording{ID: of.ID, From: of.Owner, Conversation: of.Conversation, Room: of.Room})
+	err = r.Post(ctx, conversation.Recording{ID: of.ID, From: of.Owner, Conversation: of.Conversation, Room: of.Room})
 	if errors.Is(err, postdb.ErrNotFound) || errors.Is(err, postdb.ErrNoFile) {
 		return r.discard(ctx, of, err)
 	}
@@ -127,7 +127,7 @@ func (r *Recordings) finishOne(ctx context.Context, of recorddb.Recording) error
 		return err
 	}
 	err = r.DB.Write(ctx, func(q storage.Querier) error {
-		if err := r.remove(ctx, q, of); err != nil || !of.Transcript {
+		if err := remove(ctx, q, of); err != nil || !of.Transcript {
 			return err
 		}
 		return transcriptdb.AddJob(ctx, q, of.ID, f.music(), time.Now())
@@ -135,7 +135,9 @@ func (r *Recordings) finishOne(ctx context.Context, of recorddb.Recording) error
 	if err != nil {
 		return err
 	}
-	r.Transcripts.Wake()
+	if r.WakeTranscriber != nil {
+		r.WakeTranscriber()
+	}
 	r.Log.Info("recording finished", "room", of.Room, "recording", of.ID, "length", time.Duration(meta.Duration)*time.Millisecond,
 		"speakers", len(meta.Speakers), "end", meta.End)
 	return nil

@@ -3,9 +3,9 @@ package recording
 import "hubbub/api/module"
 
 // Module returns the methods of recordings.
-func (r *Recordings) Module() module.Module {
+func (ctl *Control) Module() module.Module {
 	return module.Module{
 		Topic:   "Recordings",
-		Methods: r.Methods(),
+		Methods: ctl.Methods(),
 	}
 }

@@ -1,5 +1,7 @@
 // Package recording records the audio of persistent rooms.
 //
+// [Control] serves the method that starts and stops them, also on a node that does not record.
+//
 // Each node captures the Opus packets of its own participants without decoding them (writer.go) and persists them every
 // half second, so a crash loses only the last moment. When the recording ends, one node aligns the packets
 // (timeline.go), builds the file and posts it to the room's conversation (finish.go). A recording whose room or starter
@@ -21,14 +23,13 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/wire"
 	"hubbub/internal/storage"
+	"hubbub/internal/storage/blob"
 	"hubbub/internal/task"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/chat/conversation"
 	"hubbub/service/chat/files/filedb"
 	"hubbub/service/media/recording/recorddb"
-	"hubbub/service/media/transcript"
-	"hubbub/service/voice/roomcatalog"
 	"hubbub/sfu"
 )
 
@@ -52,16 +53,19 @@ const (
 
 // Config configures Recordings.
 type Config struct {
-	DB    *storage.DB
-	Files *filedb.Store // nil disables recording
-	Live  *live.Rooms
-	Rooms *roomcatalog.Rooms
-	Posts *conversation.Service
-	Lost  prometheus.Counter // packets dropped while the database was unavailable
-	// Transcripts is nil without a speech-to-text service.
-	Transcripts *transcript.Service
-	Tasks       *task.Group
-	Log         *slog.Logger
+	DB      *storage.DB
+	Files   Files
+	Blobs   blob.Store // provides temporary files
+	Rooms   Rooms
+	Catalog Catalog
+	// Post posts a stored recording to its room's conversation. It must be idempotent. postdb.ErrNotFound and
+	// postdb.ErrNoFile discard the recording; other errors are retried.
+	Post func(context.Context, conversation.Recording) error
+	Lost prometheus.Counter // packets dropped while the database was unavailable
+	// WakeTranscriber reports a queued transcript, and must not block. It is nil without a speech-to-text service.
+	WakeTranscriber func()
+	Tasks           *task.Group
+	Log             *slog.Logger
 }
 
 // Recordings manages this node's recordings. It implements live.Recorder and is safe for concurrent use.
@@ -81,74 +85,29 @@ func New(ctx context.Context, cfg Config) *Recordings {
 	r := &Recordings{
 		Config: cfg, ctx: ctx, ready: make(chan struct{}, 1), waiting: make(chan struct{}, 1), writers: make(map[string]*writer),
 	}
-	if r.Enabled() {
-		cfg.Tasks.Loop(ctx, r.collect)
-		cfg.Tasks.Loop(ctx, r.write)
-		cfg.Tasks.Loop(ctx, r.finish)
-	}
+	cfg.Tasks.Loop(ctx, r.collect)
+	cfg.Tasks.Loop(ctx, r.write)
+	cfg.Tasks.Loop(ctx, r.finish)
 	return r
 }
 
-// Enabled reports whether the server supports recording.
-func (r *Recordings) Enabled() bool { return r != nil && r.Files != nil && r.Files.Limits().Room > 0 }
-
-// Methods returns the package's RPC methods.
-func (r *Recordings) Methods() []caller.Method {
-	return []caller.Method{caller.Serve[struct{}]("record", r.record, wire.UsesDatabase)}
-}
-
-type recordParams struct {
-	// A room that the caller moderates without being in it. By default, the current room.
-	Room string `json:"room,omitempty"`
-	// False stops the recording.
-	Recording bool `json:"recording"`
-	// Also transcribe the recording, once it is posted. It needs a server with `transcribes`.
-	Transcript bool `json:"transcript,omitempty"`
-}
-
-// record starts or stops recording the caller's persistent room and notifies all participants. The finished recording
-// is posted to the room's conversation. Allowed for hosts, tokens with `admin`, and users whom the hosts permit to
-// record.
-func (r *Recordings) record(ctx context.Context, c caller.Caller, in recordParams) (caller.Continuation, error) {
-	if in.Room != "" && in.Room != c.Seat.Room() {
-		return r.recordFromOutside(ctx, c, in)
-	}
-	own, err := c.Seat.Participant()
-	if err != nil {
-		return nil, err
-	}
-	if c.Seat.Encrypted() {
-		return nil, caller.NeedsPlaintext("recording")
-	}
-	if err := r.Rooms.MayRecord(c.Seat.Room(), c.Identity, own.Role); err != nil {
-		return nil, err
-	}
-	return r.switchRecording(ctx, c, c.Seat.(target), in)
-}
-
-// switchRecording starts or stops a recording for a caller who may do so.
-func (r *Recordings) switchRecording(ctx context.Context, c caller.Caller, seat target, in recordParams) (caller.Continuation, error) {
-	running := seat.Recording()
-	if !in.Recording {
-		return func() (any, error) { return struct{}{}, seat.StopRecording(ctx, running.ID) }, nil
-	}
+// start starts a recording for a caller who may do so.
+func (r *Recordings) start(ctx context.Context, c caller.Caller, seat Seat, in recordParams) (caller.Continuation, error) {
 	name := seat.Room()
-	found, persistent := r.Rooms.Find(name)
+	found, persistent := r.Catalog.Find(name)
 	switch {
-	case !r.Enabled():
-		return nil, wire.Unavailable("recording is disabled on this server")
-	case in.Transcript && r.Transcripts == nil:
+	case in.Transcript && r.WakeTranscriber == nil:
 		return nil, wire.Unavailable("this server has no speech-to-text service, so it cannot write a transcript")
 	case !persistent:
 		return nil, wire.Conflict("only persistent rooms can be recorded")
 	case found.Keep == 0:
 		return nil, wire.Conflict("this room retains no messages, so its recording would be lost: change `keep` first")
-	case running.ID != "":
+	case seat.Recording().ID != "":
 		return nil, wire.Conflict("%s", room.ErrRecorded)
 	case r.running() >= maxRunning:
 		return nil, wire.Unavailable("concurrent recording limit reached")
 	}
-	if err := r.Rooms.MayChange(name, c.QuotaKey); err != nil {
+	if err := r.Catalog.MayChange(name, c.QuotaKey); err != nil {
 		return nil, err
 	}
 	rec := recorddb.Recording{
@@ -161,7 +120,7 @@ func (r *Recordings) switchRecording(ctx context.Context, c caller.Caller, seat 
 	return func() (any, error) { return struct{}{}, r.begin(ctx, seat, rec) }, nil
 }
 
-func (r *Recordings) begin(ctx context.Context, seat target, rec recorddb.Recording) error {
+func (r *Recordings) begin(ctx context.Context, seat Seat, rec recorddb.Recording) error {
 	err := r.DB.Write(ctx, func(q storage.Querier) error {
 		if err := r.Files.Reserve(ctx, q, rec.Holder, rec.Conversation, rec.Space); err != nil {
 			return err
@@ -184,18 +143,18 @@ func (r *Recordings) begin(ctx context.Context, seat target, rec recorddb.Record
 
 // forget deletes a recording's state, but not its file.
 func (r *Recordings) forget(ctx context.Context, gone recorddb.Recording) error {
-	return r.DB.Write(ctx, func(q storage.Querier) error { return r.remove(ctx, q, gone) })
+	return r.DB.Write(ctx, func(q storage.Querier) error { return remove(ctx, q, gone) })
 }
 
-func (r *Recordings) remove(ctx context.Context, q storage.Querier, gone recorddb.Recording) error {
-	if err := r.releaseSpace(ctx, q, gone); err != nil {
+func remove(ctx context.Context, q storage.Querier, gone recorddb.Recording) error {
+	if err := releaseSpace(ctx, q, gone); err != nil {
 		return err
 	}
 	return recorddb.Remove(ctx, q, gone.ID)
 }
 
 // releaseSpace releases a recording's reserved storage.
-func (r *Recordings) releaseSpace(ctx context.Context, q storage.Querier, of recorddb.Recording) error {
+func releaseSpace(ctx context.Context, q storage.Querier, of recorddb.Recording) error {
 	space, err := recorddb.ReleaseSpace(ctx, q, of.ID)
 	if err != nil || space == 0 {
 		return err
@@ -221,10 +180,7 @@ func (r *Recordings) all() []*writer {
 
 // Begin implements live.Recorder.
 func (r *Recordings) Begin(name string, rec room.Recording, tap *sfu.Tap) {
-	if !r.Enabled() {
-		return
-	}
-	w := newWriter(name, rec, tap, func(id string) (room.Participant, string, bool) { return r.Live.Participant(name, id) })
+	w := newWriter(name, rec, tap, func(id string) (room.Participant, string, bool) { return r.Rooms.Participant(name, id) })
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.writers[w.id] = w
@@ -232,10 +188,10 @@ func (r *Recordings) Begin(name string, rec room.Recording, tap *sfu.Tap) {
 }
 
 // End implements live.Recorder.
-func (r *Recordings) End(ended room.Recording, why live.RecordingEnd) {
+func (r *Recordings) End(ended room.Recording, reason live.RecordingEnd) {
 	for _, w := range r.all() {
 		if w.ID == ended.ID {
-			w.end(why)
+			w.end(reason)
 		}
 	}
 	task.Wake(r.ready)
@@ -284,7 +240,7 @@ func (r *Recordings) save(ctx context.Context, w *writer) {
 	}
 	p, due := w.next(now, ended)
 	// The cached settings may be stale, so they only make the database decide sooner.
-	if settings, persistent := r.Rooms.Find(w.room); !due && persistent && settings.Keep != 0 {
+	if settings, persistent := r.Catalog.Find(w.room); !due && persistent && settings.Keep != 0 {
 		return
 	}
 	var stored recorddb.Recording
@@ -332,6 +288,6 @@ func (r *Recordings) save(ctx context.Context, w *writer) {
 		task.Wake(r.waiting)
 	}
 	if !ended && (gone || cause != "" || !stored.Ended.IsZero()) {
-		r.Live.StopRecording(w.room, w.ID)
+		r.Rooms.StopRecording(w.room, w.ID)
 	}
 }

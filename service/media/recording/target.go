@@ -11,17 +11,22 @@ import (
 	"hubbub/room/live"
 )
 
-// target is the room that a request to record is about. [live.Seat] is that of a participant.
-type target interface {
+// Seat is what recording needs of the caller's seat. Methods with a context wait for the room's owner node or until it
+// ends.
+type Seat interface {
+	// Room returns the name of the current room, or "".
 	Room() string
+	// Recording returns the room's active recording, or the zero value.
 	Recording() room.Recording
+	// Record starts a recording. Participants have been notified when it returns.
 	Record(ctx context.Context, r room.Recording) error
+	// StopRecording ends a recording. It does nothing if that has already ended.
 	StopRecording(ctx context.Context, id string) error
 }
 
-// outside is a target for a moderator who is not in the room.
+// outside stands in for the Seat of a moderator who is not in the room.
 type outside struct {
-	rooms *live.Rooms
+	rooms Rooms
 	info  room.Info
 }
 
@@ -50,25 +55,25 @@ func asEmpty(err error) error {
 }
 
 // recordFromOutside serves `record` for a room that the caller is not in.
-func (r *Recordings) recordFromOutside(ctx context.Context, c caller.Caller, in recordParams) (caller.Continuation, error) {
+func (ctl *Control) recordFromOutside(ctx context.Context, c caller.Caller, in recordParams) (caller.Continuation, error) {
 	if err := identity.CheckIdentifier("room", in.Room); err != nil {
 		return nil, err
 	}
-	if room.IsCall(in.Room) || !c.Grants.Admin && !r.Rooms.MayModerate(in.Room, c.Identity) {
+	if room.IsCall(in.Room) || !c.Grants.Admin && !ctl.Catalog.MayModerate(in.Room, c.Identity) {
 		return nil, wire.Forbidden("only moderators of this room may do this without being in it")
 	}
 	return func() (any, error) {
-		found, err := r.Live.Inspect(ctx, in.Room)
+		found, err := ctl.Rooms.Inspect(ctx, in.Room)
 		if errors.Is(err, live.ErrEmptyRoom) && !in.Recording {
 			return struct{}{}, nil
 		}
 		if err != nil {
 			return nil, asEmpty(err)
 		}
-		rest, err := r.switchRecording(ctx, c, outside{r.Live, found.Info}, in)
+		continuation, err := ctl.switchRecording(ctx, c, outside{ctl.Rooms, found.Info}, in)
 		if err != nil {
 			return nil, err
 		}
-		return rest()
+		return continuation()
 	}, nil
 }

@@ -21,12 +21,12 @@ import (
 const maxRejected = 3
 
 var (
-	errTurnOver = errors.New("other transcripts may be waiting")
-	errTooLong  = errors.New("transcript is too long")
+	errPreempted = errors.New("other transcripts may be waiting")
+	errTooLong   = errors.New("transcript is too long")
 )
 
-// turn is one node's work on a claimed job.
-type turn struct {
+// jobRun is one node's time slice of work on a claimed job.
+type jobRun struct {
 	Config
 
 	job      transcriptdb.Job // as last saved
@@ -35,39 +35,39 @@ type turn struct {
 }
 
 // transcribe continues the job until all tracks are done. Screen audio is left out.
-func (t *turn) transcribe(ctx context.Context) error {
-	file, err := t.Files.Get(ctx, t.job.File)
+func (r *jobRun) transcribe(ctx context.Context) error {
+	file, err := r.Files.Get(ctx, r.job.File)
 	if err != nil {
 		return err
 	}
-	for t.job.Speaker < len(file.Recording.Speakers) {
-		if speaker := file.Recording.Speakers[t.job.Speaker]; !speaker.Screen {
-			if err := t.transcribeTrack(ctx, file, speaker.Sound); err != nil {
+	for r.job.Speaker < len(file.Recording.Speakers) {
+		if speaker := file.Recording.Speakers[r.job.Speaker]; !speaker.Screen {
+			if err := r.transcribeTrack(ctx, file, speaker.Sound); err != nil {
 				return err
 			}
 		}
-		next := t.job
+		next := r.job
 		next.Speaker, next.Done = next.Speaker+1, 0
-		if err := t.save(ctx, next, claimTTL, nil); err != nil {
+		if err := r.save(ctx, next, claimTTL, nil); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (t *turn) transcribeTrack(ctx context.Context, file filedb.Stored, track filedb.Part) (failed error) {
-	content := t.Files.OpenPart(ctx, file, track)
+func (r *jobRun) transcribeTrack(ctx context.Context, file filedb.Stored, track filedb.Part) (failed error) {
+	content := r.Files.OpenPart(ctx, file, track)
 	defer content.Close() //nolint:errcheck // it was read
 	segmenter := utterance.NewSegmenter(func(u utterance.Utterance) {
 		if failed == nil {
-			failed = t.add(ctx, u)
+			failed = r.add(ctx, u)
 		}
 	})
 	var music transcriptdb.Intervals
-	if t.job.Speaker < len(t.job.Music) {
-		music = t.job.Music[t.job.Speaker]
+	if r.job.Speaker < len(r.job.Music) {
+		music = r.job.Music[r.job.Speaker]
 	}
-	packets, decoder, done := oggopus.NewReader(content), codec.NewMonoDecoder(utterance.Rate), t.job.Done
+	packets, decoder, done := oggopus.NewReader(content), codec.NewMonoDecoder(utterance.Rate), r.job.Done
 	var pcm []float32
 	for at := time.Duration(0); failed == nil; {
 		packet, err := packets.Next()
@@ -97,21 +97,21 @@ func (t *turn) transcribeTrack(ctx context.Context, file filedb.Stored, track fi
 }
 
 // add transcribes an utterance and stores the progress.
-func (t *turn) add(ctx context.Context, u utterance.Utterance) error {
+func (r *jobRun) add(ctx context.Context, u utterance.Utterance) error {
 	// The audio of a deleted recording must not leave the server.
-	if _, err := t.Files.Get(ctx, t.job.File); err != nil {
+	if _, err := r.Files.Get(ctx, r.job.File); err != nil {
 		return err
 	}
-	text, err := t.Engine.TranscribeInBackground(ctx, u.PCM)
-	if stt.IsRejected(err) && t.rejected+1 < maxRejected {
-		t.rejected++
+	text, err := r.Transcribe(ctx, u.PCM)
+	if stt.IsRejected(err) && r.rejected+1 < maxRejected {
+		r.rejected++
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	t.rejected = 0
-	next := t.job
+	r.rejected = 0
+	next := r.job
 	next.Done, next.Failures = u.Start+u.Duration(), 0
 	var line *filedb.Line
 	if text != "" {
@@ -121,23 +121,23 @@ func (t *turn) add(ctx context.Context, u utterance.Utterance) error {
 	if next.Bytes > maxBytes {
 		return errTooLong
 	}
-	if err := t.save(ctx, next, claimTTL, line); err != nil || time.Now().Before(t.ends) {
+	if err := r.save(ctx, next, claimTTL, line); err != nil || time.Now().Before(r.ends) {
 		return err
 	}
-	return errTurnOver
+	return errPreempted
 }
 
 // save stores the job, which is due again after a time, and a line unless it is nil.
-func (t *turn) save(ctx context.Context, job transcriptdb.Job, after time.Duration, line *filedb.Line) error {
+func (r *jobRun) save(ctx context.Context, job transcriptdb.Job, after time.Duration, line *filedb.Line) error {
 	var saved transcriptdb.Job
-	err := t.DB.Write(ctx, func(q storage.Querier) (err error) {
+	err := r.DB.Write(ctx, func(q storage.Querier) (err error) {
 		if saved, err = transcriptdb.Save(ctx, q, job, time.Now().Add(after)); err != nil || line == nil {
 			return err
 		}
 		return postdb.AddTranscriptLine(ctx, q, job.File, *line)
 	})
 	if err == nil {
-		t.job = saved
+		r.job = saved
 	}
 	return err
 }

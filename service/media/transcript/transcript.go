@@ -1,7 +1,7 @@
 // Package transcript transcribes recordings after they are posted, one track at a time (track.go).
 //
 // Jobs and their progress are in the database, so any node continues one after a crash or an outage of the
-// speech-to-text service, without sending audio twice. A node works on one job at a time, and takes turns between them.
+// speech-to-text service, without sending audio twice. A node works on one job at a time, and rotates between them.
 package transcript
 
 import (
@@ -12,10 +12,9 @@ import (
 
 	"hubbub/internal/retry"
 	"hubbub/internal/storage"
+	"hubbub/internal/storage/blob"
 	"hubbub/internal/task"
-	"hubbub/service/chat/conversation"
 	"hubbub/service/chat/files/filedb"
-	"hubbub/service/media/caption/stt"
 	"hubbub/service/media/transcript/transcriptdb"
 )
 
@@ -23,8 +22,8 @@ const (
 	pollInterval = 15 * time.Second
 	// claimTTL is how long a job waits for a node that has crashed. Each utterance renews the claim.
 	claimTTL = 5 * time.Minute
-	// turnLength is how long a node works on one job before those that have waited.
-	turnLength = 2 * time.Minute
+	// timeSlice is how long a node works on one job before those that have waited.
+	timeSlice = 2 * time.Minute
 	// A job that makes no progress is retried with backoff. maxFailures take about a day.
 	firstBackoff, maxBackoff, maxFailures = 15 * time.Second, time.Hour, 32
 	// releaseTimeout limits giving a job back at shutdown.
@@ -33,12 +32,24 @@ const (
 	maxBytes, lineOverhead = 2 << 20, 64
 )
 
+// Files has the stored recordings.
+type Files interface {
+	// Get reads a file's metadata from the database. The error is filedb.ErrNotFound once the file is deleted.
+	Get(ctx context.Context, id string) (filedb.Stored, error)
+	// OpenPart returns a byte range of a file, which the caller must close. Its reads block until ctx ends at the latest.
+	OpenPart(ctx context.Context, file filedb.Stored, part filedb.Part) *blob.Reader
+}
+
 // Config configures a Service.
 type Config struct {
-	DB     *storage.DB
-	Files  *filedb.Store
-	Posts  *conversation.Service
-	Engine *stt.Engine
+	DB    *storage.DB
+	Files Files
+	// Transcribe returns the words of an utterance, or "" if it has none. pcm is mono at utterance.Rate. It blocks until
+	// ctx ends at the latest. An error for which stt.IsRejected holds skips the utterance; others are retried.
+	Transcribe func(ctx context.Context, pcm []int16) (string, error)
+	// Finish stores the final state of a recording's transcript, and publishes the changed message. It must be
+	// idempotent.
+	Finish func(ctx context.Context, file, state string) error
 	Tasks  *task.Group
 	Log    *slog.Logger
 }
@@ -56,16 +67,12 @@ func New(ctx context.Context, cfg Config) *Service {
 	return s
 }
 
-// Wake reports a new job. s may be nil.
-func (s *Service) Wake() {
-	if s != nil {
-		task.Wake(s.queued)
-	}
-}
+// Wake reports a new job. It does not block.
+func (s *Service) Wake() { task.Wake(s.queued) }
 
 func (s *Service) run(ctx context.Context) {
 	for ctx.Err() == nil {
-		err := s.takeTurn(ctx)
+		err := s.runNext(ctx)
 		if err == nil {
 			continue
 		}
@@ -80,22 +87,22 @@ func (s *Service) run(ctx context.Context) {
 	}
 }
 
-// takeTurn claims the next job and works on it until it ends, fails or has had its turn.
-func (s *Service) takeTurn(ctx context.Context) error {
-	t := turn{Config: s.cfg, ends: time.Now().Add(turnLength)}
+// runNext claims the next job and works on it until it ends, fails or has used its time slice.
+func (s *Service) runNext(ctx context.Context) error {
+	run := jobRun{Config: s.cfg, ends: time.Now().Add(timeSlice)}
 	err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-		t.job, err = transcriptdb.Next(ctx, q, time.Now())
+		run.job, err = transcriptdb.Next(ctx, q, time.Now())
 		return err
 	})
 	if err == nil {
-		err = t.save(ctx, t.job, claimTTL, nil)
+		err = run.save(ctx, run.job, claimTTL, nil)
 	}
 	if err != nil {
 		return err
 	}
-	err = t.transcribe(ctx)
-	switch job := t.job; {
-	case err == nil && t.rejected > 0 && job.Bytes == 0, errors.Is(err, errTooLong):
+	err = run.transcribe(ctx)
+	switch job := run.job; {
+	case err == nil && run.rejected > 0 && job.Bytes == 0, errors.Is(err, errTooLong):
 		return s.finish(ctx, job, filedb.TranscriptFailed)
 	case err == nil:
 		return s.finish(ctx, job, filedb.TranscriptReady)
@@ -103,21 +110,21 @@ func (s *Service) takeTurn(ctx context.Context) error {
 		return s.remove(ctx, job)
 	case errors.Is(err, transcriptdb.ErrNoJob):
 		return nil
-	case errors.Is(err, errTurnOver), ctx.Err() != nil:
+	case errors.Is(err, errPreempted), ctx.Err() != nil:
 		releasing, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseTimeout)
 		defer cancel()
-		return t.save(releasing, job, 0, nil)
+		return run.save(releasing, job, 0, nil)
 	case job.Failures+1 >= maxFailures:
 		return s.finish(ctx, job, filedb.TranscriptFailed)
 	default:
 		job.Failures++
-		return errors.Join(err, t.save(ctx, job, retry.Backoff(job.Failures, firstBackoff, maxBackoff), nil))
+		return errors.Join(err, run.save(ctx, job, retry.Backoff(job.Failures, firstBackoff, maxBackoff), nil))
 	}
 }
 
 // finish makes a transcript searchable and notifies the room. It is idempotent.
 func (s *Service) finish(ctx context.Context, job transcriptdb.Job, state string) error {
-	if err := s.cfg.Posts.FinishTranscript(ctx, job.File, state); err != nil {
+	if err := s.cfg.Finish(ctx, job.File, state); err != nil {
 		return err
 	}
 	s.cfg.Log.Info("transcript finished", "recording", job.File, "state", state)

@@ -6,14 +6,14 @@ import (
 )
 
 // Module returns the methods of voice whispers, which follow their members' sessions.
-func (a *Service) Module() module.Module {
+func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic:         "Voice whispers",
-		Methods:       a.Methods(),
+		Methods:       s.Methods(),
 		Notifications: Notifications(),
 		Hooks: module.Hooks{
-			Disconnected:  func(c *online.Client) { a.Disconnected(c.Seat) },
-			GrantsChanged: func(c *online.Client) { a.GrantsChanged(c.Seat) },
+			Disconnected:  func(c *online.Client) { s.Disconnected(c.Seat) },
+			GrantsChanged: func(c *online.Client) { s.GrantsChanged(c.Seat) },
 		},
 	}
 }

@@ -1,0 +1,49 @@
+package transcript
+
+import (
+	"context"
+	"net/http"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"hubbub/service/chat/files/filedb"
+	"hubbub/service/media/caption/stt"
+	"hubbub/service/media/caption/utterance"
+)
+
+// fakeFiles fails each lookup with err, if that is set.
+type fakeFiles struct {
+	Files
+
+	err error
+}
+
+func (f fakeFiles) Get(context.Context, string) (filedb.Stored, error) { return filedb.Stored{}, f.err }
+
+func TestAudioOfDeletedRecordingIsNotSent(t *testing.T) {
+	t.Parallel()
+	run := jobRun{Config: Config{
+		Files: fakeFiles{err: filedb.ErrNotFound},
+		Transcribe: func(context.Context, []int16) (string, error) {
+			t.Error("audio was sent")
+			return "", nil
+		},
+	}}
+	require.ErrorIs(t, run.add(t.Context(), utterance.Utterance{}), filedb.ErrNotFound)
+}
+
+func TestOnlyFewRejectedUtterancesAreSkipped(t *testing.T) {
+	t.Parallel()
+	for status, skipped := range map[int]int{http.StatusBadRequest: maxRejected - 1, http.StatusUnauthorized: 0} {
+		refusal := &stt.ResponseError{Status: status}
+		run := jobRun{Config: Config{
+			Files:      fakeFiles{},
+			Transcribe: func(context.Context, []int16) (string, error) { return "", refusal },
+		}}
+		for range skipped {
+			require.NoError(t, run.add(t.Context(), utterance.Utterance{}))
+		}
+		require.ErrorIs(t, run.add(t.Context(), utterance.Utterance{}), refusal)
+	}
+}
