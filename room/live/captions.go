@@ -26,7 +26,7 @@ type captioning struct {
 	pending       *request           // announces this node's demand
 	refusedBy     owner              // rejected the last announcement
 	orphans       *time.Timer
-	transcription *Transcription
+	transcription *transcription
 }
 
 // WatchCaptions starts or stops sending the room's captions to the session. The choice lasts while the participant

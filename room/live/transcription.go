@@ -11,24 +11,35 @@ import (
 // Transcriber turns the speech of local participants into captions.
 type Transcriber interface {
 	// Begin reports that a local room is being transcribed. It runs under the room lock and must not block.
-	Begin(*Transcription)
+	Begin(Transcription)
 }
 
 // Transcription is one period in which a room's state says that it is transcribed. Each node transcribes only its own
 // participants, so they are notified before any audio is in the Tap. It is safe for concurrent use.
-type Transcription struct {
-	Tap *sfu.Tap
+type Transcription interface {
+	// Tap returns the queue of the local participants' audio.
+	Tap() *sfu.Tap
+	// Context is done when the transcription has ended.
+	Context() context.Context
+	// Speaker returns a local participant, and the key that their client's quotas are charged to. It takes the room lock.
+	Speaker(id string) (p room.Participant, key quota.Key, here bool)
+	// Send sends a caption to the viewers on all nodes, unless the transcription has ended. It takes the room lock.
+	Send(Caption)
+}
 
+// transcription implements Transcription.
+type transcription struct {
+	tap    *sfu.Tap
 	room   *liveRoom
 	ctx    context.Context
 	cancel context.CancelFunc
 }
 
-// Context is done when the transcription has ended.
-func (t *Transcription) Context() context.Context { return t.ctx }
+func (t *transcription) Tap() *sfu.Tap { return t.tap }
 
-// Speaker returns a local participant, and the key that their client's quotas are charged to.
-func (t *Transcription) Speaker(id string) (p room.Participant, key quota.Key, here bool) {
+func (t *transcription) Context() context.Context { return t.ctx }
+
+func (t *transcription) Speaker(id string) (p room.Participant, key quota.Key, here bool) {
 	r := t.room
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -40,8 +51,7 @@ func (t *Transcription) Speaker(id string) (p room.Participant, key quota.Key, h
 	return p, m.seat.client.QuotaKey(), here
 }
 
-// Send sends a caption to the viewers on all nodes, unless the transcription has ended.
-func (t *Transcription) Send(c Caption) {
+func (t *transcription) Send(c Caption) {
 	r := t.room
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -58,12 +68,12 @@ func (r *liveRoom) syncTranscription() {
 	}
 	switch wanted := r.replica != nil && !r.ended && r.replica.Room().Captions().Transcribing; {
 	case wanted && running == nil:
-		t := &Transcription{Tap: r.router.SpeechTap(), room: r}
+		t := &transcription{tap: r.router.SpeechTap(), room: r}
 		t.ctx, t.cancel = context.WithCancel(r.rooms.ctx)
 		r.captioning.transcription = t
 		transcriber.Begin(t)
 	case !wanted && running != nil:
-		running.Tap.Close()
+		running.tap.Close()
 		running.cancel()
 		r.captioning.transcription = nil
 	}

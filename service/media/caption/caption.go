@@ -95,7 +95,7 @@ func (s *Service) Transcriber() live.Transcriber {
 }
 
 // Begin implements live.Transcriber.
-func (s *Service) Begin(t *live.Transcription) {
+func (s *Service) Begin(t live.Transcription) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.rooms = append(s.rooms, &transcribedRoom{Transcription: t, service: s, voices: make(map[string]*voice)})
@@ -129,7 +129,7 @@ func (s *Service) run(ctx context.Context) {
 }
 
 func (s *Service) end(r *transcribedRoom) {
-	r.Tap.Drain(func(sfu.TapPacket) {})
+	r.Tap().Drain(func(sfu.TapPacket) {})
 	for id := range r.voices {
 		r.forget(id)
 	}

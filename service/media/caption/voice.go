@@ -23,7 +23,7 @@ const (
 
 // transcribedRoom holds the voices of one room's local participants.
 type transcribedRoom struct {
-	*live.Transcription
+	live.Transcription
 
 	service *Service
 	voices  map[string]*voice // by participant; Service.run only
@@ -48,7 +48,7 @@ type voice struct {
 
 // collect processes the packets that have arrived, and ends the utterances of those who have stopped sending.
 func (r *transcribedRoom) collect(now time.Time) {
-	r.Tap.Drain(func(p sfu.TapPacket) {
+	r.Tap().Drain(func(p sfu.TapPacket) {
 		if v := r.voiceOf(p.Participant, now); v != nil {
 			v.add(p)
 		}
