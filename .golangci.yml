@@ -38,13 +38,19 @@ linters:
     - wastedassign
     - whitespace
   settings:
-    # Layers (docs/architecture.md): cmd → signaling → service → api → room → sfu, cluster → internal.
+    # Layers (docs/architecture.md): cmd → server → signaling, service → api → room → sfu, cluster → internal.
+    # cmd/archlint checks the rules among services.
     depguard:
       rules:
+        server:
+          files: ["${base-path}/server/**.go", "!$test"]
+          list-mode: lax
+          allow: [hubbub/server, hubbub/signaling, hubbub/service, hubbub/api, hubbub/room, hubbub/sfu, hubbub/cluster, hubbub/internal]
+          deny: [{pkg: hubbub, desc: "imports follow the layers"}]
         signaling:
           files: ["${base-path}/signaling/**.go", "!$test"]
           list-mode: lax
-          allow: [hubbub/signaling, hubbub/service, hubbub/api, hubbub/room, hubbub/sfu, hubbub/cluster, hubbub/internal]
+          allow: [hubbub/signaling, hubbub/api, hubbub/room, hubbub/sfu, hubbub/cluster, hubbub/internal]
           deny: [{pkg: hubbub, desc: "imports follow the layers"}]
         service:
           files: ["${base-path}/service/**.go", "!$test"]
@@ -92,6 +98,20 @@ linters:
             - {pkg: net/http, desc: "this package does no I/O"}
             - {pkg: os$, desc: "this package does no I/O"}
             - {pkg: log, desc: "this package does no I/O"}
+        redis:
+          files: ["!${base-path}/{cluster/redisconn,server/redisstore,test/redis}/**.go"]
+          deny: [{pkg: github.com/redis/go-redis, desc: "only adapters import it; declare an interface"}]
+        quic:
+          files: ["!${base-path}/{cluster/link,test/simnet}/**.go"]
+          deny: [{pkg: github.com/quic-go, desc: "only adapters import it; use cluster/rpc"}]
+        sip:
+          files: ["!${base-path}/service/media/phone/trunk/**.go"]
+          deny: [{pkg: github.com/emiago/sipgo, desc: "only adapters import it; use phone/telephony"}]
+        service-tests:
+          files: ["${base-path}/{service,signaling,api}/**_test.go"]
+          deny:
+            - {pkg: hubbub/server$, desc: "tests that need the whole server belong in test/protocol"}
+            - {pkg: hubbub/test/inprocess, desc: "tests that need the whole server belong in test/protocol"}
         libraries:
           files: ["$all"]
           deny:
@@ -159,7 +179,12 @@ linters:
         linters: [contextcheck]
 
 formatters:
-  enable: [gofmt]
+  enable: [gofmt, golines]
+  settings:
+    golines:
+      max-len: 120
+      tab-len: 4
+      reformat-tags: false
 
 issues:
   max-issues-per-linter: 0
