@@ -202,19 +202,28 @@ generate: ## Everyday: Regenerate the protocol reference, OpenRPC, OpenAPI and w
 lint-tools: $(GOLANGCI) $(NPM_STAMP)
 
 .PHONY: lint
-lint: lint-tools ## Everyday: Run golangci-lint, gofmt, svelte-check and tsc
+lint: lint-tools ## Everyday: Run the linters, the type checkers and the format checks
 	$(MAKE) -j2 --output-sync TOGETHER=yes lint-go lint-web
 
+# `run` reports the files that the formatters would change, too.
 .PHONY: lint-go
 lint-go:
 	$(GOLANGCI) run
-	$(GOLANGCI) fmt --diff
+	go run ./cmd/archlint
 
 .PHONY: lint-web
 lint-web: $(NPM_STAMP)
 	cd web && npm run check --workspaces --if-present
 	cd web && npm run format:check
 	cd web && npm run lint
+
+.PHONY: fmt
+fmt: lint-tools ## Everyday: Format the Go and web code
+	$(MAKE) -j2 --output-sync TOGETHER=yes fmt-go fmt-web
+
+.PHONY: fmt-go
+fmt-go:
+	$(GOLANGCI) fmt
 
 .PHONY: fmt-web
 fmt-web:
