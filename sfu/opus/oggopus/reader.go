@@ -1,53 +1,49 @@
 package oggopus
 
 import (
-	"bufio"
 	"bytes"
 	"errors"
 	"fmt"
 	"io"
+
+	"hubbub/sfu/opus/ogg"
 )
 
 const (
-	pageHeaderSize = 27 // up to the segment table (RFC 3533, section 6)
-	headerPackets  = 2  // OpusHead and OpusTags
+	headerPackets = 2 // OpusHead and OpusTags
 	// maxPacketSize bounds a packet that spans pages.
 	maxPacketSize = 64 << 10
 )
 
-// Reader reads the audio packets of a file that a Writer wrote.
+// Reader reads the audio packets of a file that a Writer wrote. It ignores checksums, so that a damaged packet does not
+// make the rest of a recording unreadable.
 type Reader struct {
-	from     *bufio.Reader
-	header   [pageHeaderSize]byte
-	table    [maxSegments]byte
-	segments []byte // unread part of table
-	packet   []byte
-	skipped  int // header packets
+	pages   *ogg.Reader
+	unread  ogg.Page // the rest of the current page
+	packet  []byte
+	skipped int // header packets
 }
 
 // NewReader returns a Reader.
-func NewReader(from io.Reader) *Reader { return &Reader{from: bufio.NewReader(from)} }
+func NewReader(from io.Reader) *Reader { return &Reader{pages: ogg.NewReader(from)} }
 
 // Next returns the next packet, valid until the next call, or io.EOF after the last.
 func (r *Reader) Next() ([]byte, error) {
 	for r.packet = r.packet[:0]; ; {
-		if len(r.segments) == 0 {
+		if len(r.unread.Segments) == 0 {
 			if err := r.nextPage(); err != nil {
 				return nil, err
 			}
 			continue
 		}
-		size, start := int(r.segments[0]), len(r.packet)
-		r.segments = r.segments[1:]
-		if start+size > maxPacketSize {
+		size := int(r.unread.Segments[0])
+		if len(r.packet)+size > maxPacketSize {
 			return nil, ErrMalformed
 		}
-		r.packet = append(r.packet, make([]byte, size)...)
-		if err := r.read(r.packet[start:]); err != nil {
-			return nil, err
-		}
+		r.packet = append(r.packet, r.unread.Body[:size]...)
+		r.unread.Segments, r.unread.Body = r.unread.Segments[1:], r.unread.Body[size:]
 		switch {
-		case size == 255: // the packet continues
+		case size == ogg.FullSegment: // the packet continues
 		case r.skipped < headerPackets:
 			r.skipped++
 			r.packet = r.packet[:0]
@@ -57,30 +53,11 @@ func (r *Reader) Next() ([]byte, error) {
 	}
 }
 
-func (r *Reader) nextPage() error {
-	if _, err := r.from.Peek(1); err != nil {
-		return err
-	}
-	if err := r.read(r.header[:]); err != nil {
-		return err
-	}
-	if !bytes.HasPrefix(r.header[:], []byte("OggS")) {
-		return errors.New("not an Ogg page")
-	}
-	r.segments = r.table[:r.header[pageHeaderSize-1]]
-	return r.read(r.segments)
-}
-
-// read fills b from within a page.
-func (r *Reader) read(b []byte) error {
-	_, err := io.ReadFull(r.from, b)
-	if errors.Is(err, io.EOF) {
-		err = io.ErrUnexpectedEOF
-	}
-	if err != nil {
+func (r *Reader) nextPage() (err error) {
+	if r.unread, err = r.pages.Next(); err != nil && !errors.Is(err, io.EOF) {
 		return fmt.Errorf("read Ogg page: %w", err)
 	}
-	return nil
+	return err
 }
 
 // IsFiller reports whether a packet is the silence with which a Writer fills gaps.
@@ -92,8 +69,8 @@ func IsFiller(packet []byte) bool {
 func Size(packets int64, packetSize int, tags ...Tag) int64 {
 	var headers bytes.Buffer
 	NewWriter(&headers, 0, tags...)
-	segments := int64(packetSize/255 + 1)
+	segments := int64(packetSize/ogg.FullSegment + 1)
 	const perPage = pageLength / frame
 	pages := (packets + perPage - 1) / perPage
-	return int64(headers.Len()) + pages*pageHeaderSize + packets*(segments+int64(packetSize))
+	return int64(headers.Len()) + pages*ogg.HeaderSize + packets*(segments+int64(packetSize))
 }

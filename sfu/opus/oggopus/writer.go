@@ -8,6 +8,7 @@ import (
 	"io"
 
 	"hubbub/sfu/opus"
+	"hubbub/sfu/opus/ogg"
 )
 
 // Rate is the sample rate. All times are in samples.
@@ -24,8 +25,6 @@ const (
 	maxEarly = Rate / 2
 	// frame is the length of a silent frame.
 	frame = Rate / 50
-
-	maxSegments = 255 // in a page (RFC 3533, section 6)
 )
 
 // A silent frame of 20 ms, and a packet with six of them: fullband CELT, mono (RFC 6716, section
@@ -33,12 +32,6 @@ const (
 var (
 	silence       = []byte{0xf8, 0xff, 0xfe}
 	longerSilence = []byte{0xfb, 6, 0xff, 0xfe, 0xff, 0xfe, 0xff, 0xfe, 0xff, 0xfe, 0xff, 0xfe, 0xff, 0xfe}
-)
-
-// Page header flags (RFC 3533, section 6).
-const (
-	firstPage = 2
-	lastPage  = 4
 )
 
 // ErrMalformed is returned for an invalid Opus packet.
@@ -69,7 +62,7 @@ func NewWriter(to io.Writer, serial uint32, tags ...Tag) *Writer {
 	head = binary.LittleEndian.AppendUint16(head, preSkip)
 	head = binary.LittleEndian.AppendUint32(head, Rate)
 	w.add(append(head, 0, 0, 0)) // no gain, one stream
-	w.flush(firstPage, 0)
+	w.flush(ogg.First, 0)
 	text := func(to []byte, s string) []byte {
 		return append(binary.LittleEndian.AppendUint32(to, uint32(len(s))), s...)
 	}
@@ -115,7 +108,7 @@ func (w *Writer) fill(until int64) {
 }
 
 func (w *Writer) writePacket(packet []byte, length int64) {
-	if len(w.segments)+len(packet)/255+1 > maxSegments || w.end-w.pageStart >= pageLength {
+	if len(w.segments)+len(packet)/ogg.FullSegment+1 > ogg.MaxSegments || w.end-w.pageStart >= pageLength {
 		w.flush(0, w.end)
 	}
 	w.add(packet)
@@ -124,25 +117,25 @@ func (w *Writer) writePacket(packet []byte, length int64) {
 
 // add appends a packet and its lacing values to the page.
 func (w *Writer) add(packet []byte) {
-	for range len(packet) / 255 {
-		w.segments = append(w.segments, 255)
+	for range len(packet) / ogg.FullSegment {
+		w.segments = append(w.segments, ogg.FullSegment)
 	}
-	w.segments = append(w.segments, byte(len(packet)%255))
+	w.segments = append(w.segments, byte(len(packet)%ogg.FullSegment))
 	w.body = append(w.body, packet...)
 }
 
 // flush writes a page with the given granule position.
-func (w *Writer) flush(kind byte, samples int64) {
-	page := append([]byte("OggS"), 0, kind)
-	page = binary.LittleEndian.AppendUint64(page, uint64(samples))
-	page = binary.LittleEndian.AppendUint32(page, w.serial)
-	page = binary.LittleEndian.AppendUint32(page, w.pages)
-	sum := len(page)
-	page = append(page, 0, 0, 0, 0, byte(len(w.segments)))
-	page = append(append(page, w.segments...), w.body...)
-	binary.LittleEndian.PutUint32(page[sum:], checksum(page))
+func (w *Writer) flush(flags byte, samples int64) {
+	page := ogg.Page{
+		Flags:    flags,
+		Granule:  samples,
+		Serial:   w.serial,
+		Sequence: w.pages,
+		Segments: w.segments,
+		Body:     w.body,
+	}
 	if w.err == nil {
-		if _, err := w.to.Write(page); err != nil {
+		if _, err := w.to.Write(page.Encode()); err != nil {
 			w.err = fmt.Errorf("write Ogg page: %w", err)
 		}
 	}
@@ -162,26 +155,6 @@ func (w *Writer) Flush() error {
 func (w *Writer) Close(until int64) error {
 	w.last = 0
 	w.fill(until)
-	w.flush(lastPage, w.end)
+	w.flush(ogg.Last, w.end)
 	return w.err
-}
-
-// table is for the MSB-first CRC-32 with polynomial 0x04c11db7 (RFC 3533, section 6). hash/crc32 is LSB-first.
-var table = func() (t [256]uint32) {
-	for i := range t {
-		sum := uint32(i) << 24
-		for range 8 {
-			carry := sum >> 31
-			sum = sum<<1 ^ carry*0x04c11db7
-		}
-		t[i] = sum
-	}
-	return t
-}()
-
-func checksum(page []byte) (sum uint32) {
-	for _, b := range page {
-		sum = sum<<8 ^ table[byte(sum>>24)^b]
-	}
-	return sum
 }

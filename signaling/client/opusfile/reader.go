@@ -6,7 +6,6 @@
 package opusfile
 
 import (
-	"bufio"
 	"bytes"
 	"cmp"
 	"errors"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"hubbub/sfu/opus"
+	"hubbub/sfu/opus/ogg"
 )
 
 const (
@@ -42,7 +42,7 @@ type Packet struct {
 
 // Reader reads the audio of a file. It holds one Ogg page at a time, so the input may be a pipe.
 type Reader struct {
-	in       *bufio.Reader
+	in       *ogg.Reader
 	stream   stream
 	queue    []Packet
 	hasAudio bool
@@ -62,7 +62,7 @@ type stream struct {
 
 // NewReader reads up to the first audio packet, so that most unplayable files fail here.
 func NewReader(file io.Reader) (*Reader, error) {
-	r := &Reader{in: bufio.NewReader(file)}
+	r := &Reader{in: ogg.NewReader(file)}
 	if err := r.fill(); err != nil {
 		return nil, err
 	}
@@ -98,7 +98,7 @@ func (r *Reader) fill() error {
 func (r *Reader) advance() error {
 	s := &r.stream
 	if s.ended { // tag editors append ID3 or APE tags
-		if err := skipToPage(r.in); err != nil {
+		if err := readError(r.in.SkipToPage()); err != nil {
 			return err
 		}
 	}
@@ -106,7 +106,7 @@ func (r *Reader) advance() error {
 	if err != nil {
 		return err
 	}
-	if p.flags&flagFirst != 0 {
+	if p.Flags&ogg.First != 0 {
 		if s.started {
 			*s = stream{}
 		}
@@ -117,44 +117,44 @@ func (r *Reader) advance() error {
 	if !s.selected {
 		return cmp.Or[error](s.rejected, FormatError("its audio is not Opus"))
 	}
-	if p.serial != s.serial {
+	if p.Serial != s.serial {
 		return nil
 	}
-	s.ended = p.flags&flagLast != 0
+	s.ended = p.Flags&ogg.Last != 0
 	return r.unpack(p)
 }
 
 // consider selects the stream that starts with this page if it is the first playable one. The
 // identification header is alone on that page (RFC 7845, section 3).
-func (s *stream) consider(first page) {
-	if s.selected || !bytes.HasPrefix(first.body, []byte(headMagic)) {
+func (s *stream) consider(first ogg.Page) {
+	if s.selected || !bytes.HasPrefix(first.Body, []byte(headMagic)) {
 		return
 	}
-	if err := checkHead(first.body); err != nil {
+	if err := checkHead(first.Body); err != nil {
 		s.rejected = cmp.Or(s.rejected, err)
 		return
 	}
-	s.selected, s.serial, s.sequence = true, first.serial, first.sequence
+	s.selected, s.serial, s.sequence = true, first.Serial, first.Sequence
 }
 
 // unpack queues the packets that end on a page of the selected stream.
-func (r *Reader) unpack(p page) error {
+func (r *Reader) unpack(p ogg.Page) error {
 	s := &r.stream
 	// A capture of a live stream lacks pages. Packets that lost a part are dropped.
-	continued := p.flags&flagContinued != 0
-	if !continued || p.sequence != s.sequence+1 {
+	continued := p.Flags&ogg.Continued != 0
+	if !continued || p.Sequence != s.sequence+1 {
 		s.partial = nil
 	}
-	s.sequence = p.sequence
+	s.sequence = p.Sequence
 	headless := continued && s.partial == nil
-	body := p.body
-	for _, length := range p.segments {
+	body := p.Body
+	for _, length := range p.Segments {
 		// The comment header may hold megabytes of cover art: only its start is needed.
 		if !headless && len(s.partial) <= maxPacketSize {
 			s.partial = append(s.partial, body[:length]...)
 		}
 		body = body[length:]
-		if length == fullSegment {
+		if length == ogg.FullSegment {
 			continue
 		}
 		packet := s.partial

@@ -2,7 +2,6 @@ package opusfile
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"io"
 	"slices"
@@ -14,39 +13,31 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/opus"
+	"hubbub/sfu/opus/ogg"
 )
-
-func encodePage(p page) string {
-	raw := append([]byte("OggS\x00"), p.flags, 0, 0, 0, 0, 0, 0, 0, 0)
-	raw = binary.LittleEndian.AppendUint32(raw, p.serial)
-	raw = binary.LittleEndian.AppendUint32(raw, p.sequence)
-	raw = slices.Concat(raw, []byte{0, 0, 0, 0, byte(len(p.segments))}, p.segments, p.body)
-	binary.LittleEndian.PutUint32(raw[checksumOffset:], checksum(raw))
-	return string(raw)
-}
 
 // pages returns a logical stream with one segment on each page, so that long packets span pages.
 func pages(serial uint32, packets ...string) (all []string) {
 	for i, packet := range packets {
-		for offset := 0; offset <= len(packet); offset += fullSegment {
-			segment := packet[offset:min(offset+fullSegment, len(packet))]
-			p := page{serial: serial, sequence: uint32(len(all)), segments: []byte{byte(len(segment))}, body: []byte(segment)}
+		for offset := 0; offset <= len(packet); offset += ogg.FullSegment {
+			segment := packet[offset:min(offset+ogg.FullSegment, len(packet))]
+			p := ogg.Page{Serial: serial, Sequence: uint32(len(all)), Segments: []byte{byte(len(segment))}, Body: []byte(segment)}
 			if len(all) == 0 {
-				p.flags |= flagFirst
+				p.Flags |= ogg.First
 			}
 			if offset > 0 {
-				p.flags |= flagContinued
+				p.Flags |= ogg.Continued
 			}
-			if i == len(packets)-1 && len(segment) < fullSegment {
-				p.flags |= flagLast
+			if i == len(packets)-1 && len(segment) < ogg.FullSegment {
+				p.Flags |= ogg.Last
 			}
-			all = append(all, encodePage(p))
+			all = append(all, string(p.Encode()))
 		}
 	}
 	return all
 }
 
-func ogg(packets ...string) string { return strings.Join(pages(1, packets...), "") }
+func oggFile(packets ...string) string { return strings.Join(pages(1, packets...), "") }
 
 // interleave multiplexes two streams with the same number of pages.
 func interleave(a, b []string) string {
@@ -81,7 +72,7 @@ func TestReader(t *testing.T) {
 	t.Parallel()
 	const a, b = "\xfca", "\xfcb" // 20 ms each
 	stereo, surround := head(2, 0, 0), head(6, 0, 1, 4, 2, 0, 4, 1, 2, 3, 5)
-	song, theora := ogg(stereo, tags, a, b), pages(2, "\x80theora", "\x81theora", "\x82theora", "\xfcpicture")
+	song, theora := oggFile(stereo, tags, a, b), pages(2, "\x80theora", "\x81theora", "\x82theora", "\xfcpicture")
 	x := func(n int) string { return strings.Repeat("x", n) }
 	spanning := pages(1, stereo, tags, a, "\xfc"+x(600), b)
 	for name, c := range map[string]struct {
@@ -96,32 +87,32 @@ func TestReader(t *testing.T) {
 		"video second":             {file: interleave(pages(1, stereo, tags, a, b), theora), want: []string{a, b}},
 		"two audio tracks":         {file: interleave(pages(1, stereo, tags, a), pages(2, stereo, tags, b)), want: []string{a}},
 		"surround, then stereo":    {file: interleave(pages(1, surround, tags, a), pages(2, stereo, tags, b)), want: []string{b}},
-		"cover art in tags":        {file: ogg(stereo, tags+x(100_000), a), want: []string{a}},
-		"family 1 stereo":          {file: ogg(head(2, 0, 1, 1, 1, 0, 1), tags, a), want: []string{a}},
-		"family 255 mono":          {file: ogg(head(1, 0, 255, 1, 0, 0), tags, a), want: []string{a}},
-		"normalization gain":       {file: ogg(head(2, -12, 0), tags, a), want: []string{a}},
-		"packet of 255 bytes":      {file: ogg(stereo, tags, "\xfc"+x(254), b), want: []string{"\xfc" + x(254), b}},
+		"cover art in tags":        {file: oggFile(stereo, tags+x(100_000), a), want: []string{a}},
+		"family 1 stereo":          {file: oggFile(head(2, 0, 1, 1, 1, 0, 1), tags, a), want: []string{a}},
+		"family 255 mono":          {file: oggFile(head(1, 0, 255, 1, 0, 0), tags, a), want: []string{a}},
+		"normalization gain":       {file: oggFile(head(2, -12, 0), tags, a), want: []string{a}},
+		"packet of 255 bytes":      {file: oggFile(stereo, tags, "\xfc"+x(254), b), want: []string{"\xfc" + x(254), b}},
 		"lost page":                {file: strings.Join(slices.Concat(spanning[:4], spanning[5:]), ""), want: []string{a, b}},
-		"small 60 ms packet":       {file: ogg(stereo, tags, "\xff\x03abc"), want: []string{"\xff\x03abc"}},
-		"80 ms packet":             {file: ogg(stereo, tags, "\xff\x04abab"), want: []string{a, b, a, b}},
-		"large packet":             {file: ogg(stereo, tags, "\xfd"+x(1600)), want: []string{"\xfc" + x(800), "\xfc" + x(800)}},
-		"padding":                  {file: ogg(stereo, tags, "\xff\x41"+strings.Repeat("\xff", 6)+"\x00a"+x(6*254)), want: []string{a}},
+		"small 60 ms packet":       {file: oggFile(stereo, tags, "\xff\x03abc"), want: []string{"\xff\x03abc"}},
+		"80 ms packet":             {file: oggFile(stereo, tags, "\xff\x04abab"), want: []string{a, b, a, b}},
+		"large packet":             {file: oggFile(stereo, tags, "\xfd"+x(1600)), want: []string{"\xfc" + x(800), "\xfc" + x(800)}},
+		"padding":                  {file: oggFile(stereo, tags, "\xff\x41"+strings.Repeat("\xff", 6)+"\x00a"+x(6*254)), want: []string{a}},
 
-		"surround":           {file: ogg(surround, tags, a), problem: "6 channels"},
-		"surround in link 2": {file: song + ogg(surround, tags, a), want: []string{a, b}, problem: "6 channels"},
-		"two mono streams":   {file: ogg(head(2, 0, 255, 2, 0, 0, 1), tags, a), problem: "family 255"},
-		"silenced channel":   {file: ogg(head(1, 0, 1, 1, 0, 255), tags, a), problem: "family 1"},
-		"large gain":         {file: ogg(head(2, 30, 0), tags, a), problem: "+30.0 dB"},
-		"large attenuation":  {file: ogg(head(2, -30, 0), tags, a), problem: "-30.0 dB"},
-		"future version":     {file: ogg(strings.Replace(stereo, "\x01", "\x10", 1), tags, a), problem: "version 16"},
-		"short header":       {file: ogg(stereo[:12], tags, a), problem: "truncated"},
-		"Vorbis":             {file: ogg("\x01vorbis", "\x03vorbis"), problem: "not Opus"},
+		"surround":           {file: oggFile(surround, tags, a), problem: "6 channels"},
+		"surround in link 2": {file: song + oggFile(surround, tags, a), want: []string{a, b}, problem: "6 channels"},
+		"two mono streams":   {file: oggFile(head(2, 0, 255, 2, 0, 0, 1), tags, a), problem: "family 255"},
+		"silenced channel":   {file: oggFile(head(1, 0, 1, 1, 0, 255), tags, a), problem: "family 1"},
+		"large gain":         {file: oggFile(head(2, 30, 0), tags, a), problem: "+30.0 dB"},
+		"large attenuation":  {file: oggFile(head(2, -30, 0), tags, a), problem: "-30.0 dB"},
+		"future version":     {file: oggFile(strings.Replace(stereo, "\x01", "\x10", 1), tags, a), problem: "version 16"},
+		"short header":       {file: oggFile(stereo[:12], tags, a), problem: "truncated"},
+		"Vorbis":             {file: oggFile("\x01vorbis", "\x03vorbis"), problem: "not Opus"},
 		"MP3":                {file: "ID3\x04" + x(100), problem: "not an Ogg file"},
 		"empty":              {problem: "no Opus audio"},
-		"headers only":       {file: ogg(stereo, tags), problem: "no Opus audio"},
+		"headers only":       {file: oggFile(stereo, tags), problem: "no Opus audio"},
 		"truncated":          {file: song[:len(song)-1], want: []string{a}, problem: "truncated"},
 		"flipped bits":       {file: song[:len(song)-1] + "c", want: []string{a}, problem: "checksum"},
-		"malformed packet":   {file: ogg(stereo, tags, "\xff"), problem: "malformed"},
+		"malformed packet":   {file: oggFile(stereo, tags, "\xff"), problem: "malformed"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			packets, err := readAll(iotest.OneByteReader(strings.NewReader(c.file)))
@@ -150,14 +141,14 @@ func TestReadErrorsAreNotFormatErrors(t *testing.T) {
 
 // FuzzReader parses the input as it is, and as pages with correct checksums after a valid header.
 func FuzzReader(f *testing.F) {
-	f.Add([]byte(ogg(head(2, 0, 0), tags, "\xff\x04abab")))
+	f.Add([]byte(oggFile(head(2, 0, 0), tags, "\xff\x04abab")))
 	f.Add([]byte("\x00\x06\xff\x04abab\x04\x02\xfca\x02\x13" + head(1, 0, 0) + "\x00\x02\xfcb"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		framed := []byte(pages(0, head(2, 0, 0), tags)[0])
 		for rest, sequence := data, uint32(1); len(rest) >= 2; sequence++ {
 			body := rest[2:min(2+int(rest[1]), len(rest))]
-			p := page{flags: rest[0] & 7, serial: uint32(rest[0] >> 7), sequence: sequence, segments: []byte{byte(len(body))}, body: body}
-			framed, rest = append(framed, encodePage(p)...), rest[2+len(body):]
+			p := ogg.Page{Flags: rest[0] & 7, Serial: uint32(rest[0] >> 7), Sequence: sequence, Segments: []byte{byte(len(body))}, Body: body}
+			framed, rest = append(framed, p.Encode()...), rest[2+len(body):]
 		}
 		for _, file := range [][]byte{data, framed} {
 			packets, err := readAll(bytes.NewReader(file))
