@@ -2,7 +2,7 @@ module hubbub
 
 go 1.26.0
 
-// The DTLS certificates of FFmpeg 8.0 have a random, possibly negative serial number.
+// The DTLS certificates of FFmpeg 8.0 have a random, possibly negative serial number. See docs/security.md.
 godebug x509negativeserial=1
 
 require (
@@ -50,7 +50,7 @@ require (
 	github.com/prometheus/common v0.72.0
 	github.com/quic-go/quic-go v0.65.0
 	github.com/redis/go-redis/v9 v9.23.0
-	github.com/rivo/uniseg v0.4.8-0.20261110175422-3a370411ca06
+	github.com/rivo/uniseg v0.4.8-0.20261110175422-3a370411ca06 // untagged: bubbles requires this commit, which is newer than any tag
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3
 	github.com/standard-webhooks/standard-webhooks/libraries v1.3.0
 	github.com/stretchr/testify v1.12.1
