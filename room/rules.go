@@ -57,8 +57,10 @@ type Rules struct {
 
 // Since returns the rules in r that are newer than those in other.
 func (r Rules) Since(other Rules) Rules {
-	known := newDecisions(other.Decisions)
-	newer := Rules{Mutes: mutesSince(r.Mutes, other.Mutes)}
+	newer := Rules{
+		Decisions: decisionsSince(r.Decisions, other.Decisions),
+		Mutes:     decisionsSince(r.Mutes, other.Mutes),
+	}
 	if r.LockedAt.After(other.LockedAt) {
 		newer.Locked, newer.LockedAt, newer.Inside = r.Locked, r.LockedAt, r.Inside
 	}
@@ -68,9 +70,15 @@ func (r Rules) Since(other Rules) Rules {
 	if r.QualityAt.After(other.QualityAt) {
 		newer.Quality, newer.QualityAt = r.Quality, r.QualityAt
 	}
-	for _, d := range r.Decisions {
-		if there := known.of(d.subject()); d.State != there.State && d.replaces(there) {
-			newer.Decisions = append(newer.Decisions, d)
+	return newer
+}
+
+// decisionsSince returns the decisions that are newer than those in other, and differ from them.
+func decisionsSince(all, other []Decision) (newer []Decision) {
+	known := newDecisions(other)
+	for _, d := range all {
+		if existing := known.of(d.subject()); d.State != existing.State && d.replaces(existing) {
+			newer = append(newer, d)
 		}
 	}
 	return newer

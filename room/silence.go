@@ -143,14 +143,3 @@ func (r *Room) adoptMutes(mutes []Decision) (events []Event) {
 	}
 	return events
 }
-
-// mutesSince returns the server mute decisions that are newer than those in other.
-func mutesSince(mutes, other []Decision) (newer []Decision) {
-	known := newDecisions(other)
-	for _, d := range mutes {
-		if there := known.of(d.subject()); d.State != there.State && d.replaces(there) {
-			newer = append(newer, d)
-		}
-	}
-	return newer
-}

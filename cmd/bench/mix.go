@@ -62,6 +62,11 @@ type show struct {
 	closers  []func()
 }
 
+// staggered returns the n-th packet of each of three speakers, who loop the same speech a third apart.
+func staggered(speech [][]byte) func(speaker, n int) []byte {
+	return func(speaker, n int) []byte { return speech[(n+speaker*len(speech)/3)%len(speech)] }
+}
+
 // measureMix measures what mixing adds to a room of three speakers: for one player, for each further one, and in delay.
 func measureMix(ctx context.Context, b *bench, name string, s *scenario, _ uint64) (f figures, err error) {
 	speech, err := readSpeech()
@@ -76,7 +81,7 @@ func measureMix(ctx context.Context, b *bench, name string, s *scenario, _ uint6
 			return err
 		}
 		var percent []float64 // of a core, after each step
-		stop := sh.talk(ctx, func(speaker, n int) []byte { return speech[(n+speaker*len(speech)/3)%len(speech)] })
+		stop := sh.talk(ctx, staggered(speech))
 		defer stop()
 		for _, step := range []struct{ http, whep int }{{}, {http: 1}, {http: manyPlayers}, {whep: manyPlayers}} {
 			if err := sh.addPlayers(ctx, step.http, step.whep); err != nil {

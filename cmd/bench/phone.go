@@ -51,7 +51,7 @@ func measurePhone(ctx context.Context, b *bench, name string, s *scenario, _ uin
 		if err := sh.open(ctx); err != nil {
 			return err
 		}
-		defer sh.talk(ctx, func(speaker, n int) []byte { return speech[(n+speaker*len(speech)/3)%len(speech)] })()
+		defer sh.talk(ctx, staggered(speech))()
 		var percent []float64 // of a core, after each step
 		for step, callers := range []int{0, 1, talkingCallers - 1, mutedCallers} {
 			if err := sh.addCallers(ctx, callers, voice, callers == mutedCallers, step); err != nil {
