@@ -286,7 +286,7 @@ $(RELEASED):
 .PHONY: upgrade
 upgrade: $(RELEASED) ## Release checks: Test a rolling upgrade of three nodes during a call; RELEASE=commit (2 min)
 	scripts/install-test-deps all
-	go test -count=1 -v ./test/blackbox/cluster -run=TestAnUpgrade -release=$(CURDIR)/$(RELEASED)
+	go test -count=1 -v ./test/blackbox/cluster -run=TestRollingUpgrade -release=$(CURDIR)/$(RELEASED)
 
 .PHONY: gossip-figures
 gossip-figures: ## Benchmarks: Measure how fast ownership claims reach 3, 8 and 16 nodes (10 min)

@@ -117,7 +117,7 @@ func (d *Directory) state() []byte {
 	}
 	for c, ttl := range d.table.All(now) {
 		if f.Size() > maxState {
-			d.log.Warn("too many claims for one push/pull, truncating", "told", f.Len(), "known", d.table.Len())
+			d.log.Warn("too many claims for one push/pull, truncating", "sent", f.Len(), "known", d.table.Len())
 			break
 		}
 		if _, held := d.owned[c.Room]; !held {

@@ -24,7 +24,7 @@ func (d *Directory) ServeRequest(ctx context.Context, from node.Process, body []
 	var a claimResponse
 	a.Claim, err = d.serve(ctx, &q)
 	if err != nil {
-		d.log.Debug("directory request failed", "room", q.Room, "asker", q.For, "err", err)
+		d.log.Debug("directory request failed", "room", q.Room, "requester", q.For, "err", err)
 		a = claimResponse{Reason: reason(err)}
 	}
 	reply, err := json.Marshal(a)

@@ -136,7 +136,7 @@ func (n *testNet) addRefused(t *testing.T, name string, join *testNode, key []by
 func TestNodesWithoutKeyAreRejected(t *testing.T) {
 	cluster := newTestNet()
 	nodes := cluster.cluster(t, 2)
-	stranger := cluster.addRefused(t, "stranger", nodes[0], bytes.Repeat([]byte{1}, 32))
+	outsider := cluster.addRefused(t, "stranger", nodes[0], bytes.Repeat([]byte{1}, 32))
 
 	// Unencrypted gossip and garbage are rejected too.
 	addr := nodes[0].members.Self().Addr
@@ -158,7 +158,7 @@ func TestNodesWithoutKeyAreRejected(t *testing.T) {
 
 	nodes[1].members.SetDraining(true)
 	nodes[0].knowsDraining(t, "node1") // the cluster still gossips
-	assert.True(t, !stranger.members.Ready() && len(stranger.members.Alive()) == 1 && allKnow(nodes, 2), "a node with another key joined")
+	assert.True(t, !outsider.members.Ready() && len(outsider.members.Alive()) == 1 && allKnow(nodes, 2), "a node with another key joined")
 }
 
 // Two nodes restart three times: with the new key second, first, and alone. They must join each time.

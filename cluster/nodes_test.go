@@ -37,11 +37,11 @@ type greeting struct{ Question, Asker, Node string }
 func TestCallBetweenNodes(t *testing.T) {
 	simnet.Test(t, func(t *testing.T, network *simnet.Network) {
 		nodes := startNodes(t, network, func(n *cluster.Nodes) {
-			rpc.Handle(n, "greet", func(_ context.Context, from node.Process, question string) (greeting, error) {
-				if question == "not b" && n.Self().Name == "b" {
+			rpc.Handle(n, "greet", func(_ context.Context, from node.Process, request string) (greeting, error) {
+				if request == "not b" && n.Self().Name == "b" {
 					return greeting{}, errors.New("not here")
 				}
-				return greeting{question, from.Name, n.Self().Name}, nil
+				return greeting{request, from.Name, n.Self().Name}, nil
 			})
 		}, "a", "b", "c")
 		a, b := nodes[0], nodes[1]

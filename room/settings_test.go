@@ -34,9 +34,9 @@ func TestNewestOverrideWins(t *testing.T) {
 	s := newScript(t, testConfig(), "ana")
 	guest := room.JoinRequest{User: "ben", Name: "ben", Role: room.Speaker, Origin: "address"}
 	s.joinAs(guest)
-	rule := func(standing room.ModerationState, role room.Role, at time.Time) {
+	rule := func(state room.ModerationState, role room.Role, at time.Time) {
 		s.events = s.room.ApplyOverride(s.now, room.RoleOverride{Role: role, Decision: room.Decision{
-			User: "ben", Origin: "address", State: standing, Time: at,
+			User: "ben", Origin: "address", State: state, Time: at,
 		}})
 	}
 	rule(room.StateUnbanned, room.Host, start.Add(time.Minute))

@@ -92,13 +92,13 @@ func (v *fakeVideo) frameOf(keyframe bool, size int) {
 		number := v.numbers[layer]
 		v.numbers[layer]++
 		payload := vp8Payload(keyframe, fmt.Sprintf("%d %d %d", v.csrc, layer, number), size)
-		facts, ok := encoding.Inspect(encoding.VP8, payload)
+		info, ok := encoding.Inspect(encoding.VP8, payload)
 		if !ok {
 			panic("malformed")
 		}
 		p := video.NewPacket(payload)
 		p.Source, p.Codec, p.Number, p.Timestamp, p.Marker = v.sources[layer], encoding.VP8, number, uint32(number*3000), true
-		p.Info, p.Captured = facts, now-7*time.Millisecond
+		p.Info, p.Captured = info, now-7*time.Millisecond
 		p.Track, p.Layer, p.Oriented, p.Orientation = c, uint8(layer), layer == 1, uint8(layer)
 		v.node.room.videoFanout.Distribute(now, p)
 	}

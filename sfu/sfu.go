@@ -173,7 +173,7 @@ func newSFU(cfg Config, epoch time.Time, now func() time.Duration) (*SFU, error)
 			return nil, errors.Join(err, s.closeWorkers())
 		}
 		s.workers = append(s.workers, &mediaWorker{l, video.NewScheduler(l.Worker)})
-		s.log.Debug("media worker started", "lane", i, "addresses", l.Port.Addresses())
+		s.log.Debug("media worker started", "worker", i, "addresses", l.Port.Addresses())
 	}
 	s.events = newSlotEvents()
 	return s, nil
@@ -275,7 +275,7 @@ func (s *SFU) closeLater(p *Peer) {
 func (s *SFU) logClose(p *Peer) {
 	defer p.RecoverPanic() // state left by one panic may cause another
 	if err := p.Close(); err != nil {
-		s.log.Debug("failed to close peer", "error", err)
+		s.log.Debug("failed to close peer", "err", err)
 	}
 }
 

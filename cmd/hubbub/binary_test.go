@@ -200,8 +200,8 @@ func startNodes(t *testing.T, count int, more ...string) process.Cluster {
 	return nodes
 }
 
-// nobody is an address with no listener.
-func nobody(t *testing.T) string {
+// closedAddress is an address with no listener.
+func closedAddress(t *testing.T) string {
 	t.Helper()
 	return fmt.Sprintf("%s:%d", loopback.Host(t), loopback.Port)
 }

@@ -170,7 +170,7 @@ func TestTerminalPostsOnlyKnownSlashCommands(t *testing.T) {
 func TestChatResumesWithoutMessageLoss(t *testing.T) {
 	t.Parallel()
 	// Connections of other tests have ports of 127.0.0.1: one could take that of the dead server.
-	arguments := []string{"--data=" + t.TempDir(), "--listen=" + nobody(t)}
+	arguments := []string{"--data=" + t.TempDir(), "--listen=" + closedAddress(t)}
 	s := chatServer(t, arguments...)
 	bea, tea := s.beaInTea()
 	ada := s.adaInTea()

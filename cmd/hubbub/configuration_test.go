@@ -41,7 +41,7 @@ func TestWrongConfigurationExits78(t *testing.T) {
 		env  []string
 		file string // content of the file of --config
 		args []string
-		says []string
+		want []string
 	}{
 		{"unknown flag", nil, "", list("--lane=1"), list("--lane")},
 		{"unreadable flag", nil, "", list("--lanes=many"), list("--media-workers", "many")},
@@ -115,7 +115,7 @@ func TestWrongConfigurationExits78(t *testing.T) {
 				args = append(args, "--config", path)
 			}
 			r := runHere(t, c.env, args...)
-			r.wantRefusal(t, 78, c.says...)
+			r.wantRefusal(t, 78, c.want...)
 			assert.NotContains(t, r.stderr, "secret")
 		})
 	}
@@ -151,7 +151,7 @@ func TestHelpAliases(t *testing.T) {
 		assert.Contains(t, serve, "--"+setting)
 		assert.Contains(t, serve, variable)
 	}
-	for _, standard := range []string{"Default: 100MiB.", "Default: :80.", "Default: 2000."} {
-		assert.Contains(t, strings.Join(strings.Fields(serve), " "), standard)
+	for _, defaultText := range []string{"Default: 100MiB.", "Default: :80.", "Default: 2000."} {
+		assert.Contains(t, strings.Join(strings.Fields(serve), " "), defaultText)
 	}
 }

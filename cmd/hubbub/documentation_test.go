@@ -73,16 +73,16 @@ func renderFlags(flags []*kong.Flag) string {
 		if i == 0 {
 			b.WriteString("| flag | default | meaning |\n|---|---|---|\n")
 		}
-		standard := f.Tag.Get("unset")
+		defaultText := f.Tag.Get("unset")
 		switch {
 		case f.HasDefault:
-			standard = "`" + f.Default + "`"
+			defaultText = "`" + f.Default + "`"
 		case f.IsBool():
-			standard = "`false`"
+			defaultText = "`false`"
 		case f.Required:
-			standard = "required"
+			defaultText = "required"
 		}
-		fmt.Fprintf(&b, "| `--%s` | %s | %s |\n", f.Name, standard, flagName.ReplaceAllString(f.Help, "`$0`"))
+		fmt.Fprintf(&b, "| `--%s` | %s | %s |\n", f.Name, defaultText, flagName.ReplaceAllString(f.Help, "`$0`"))
 	}
 	return b.String()
 }

@@ -33,12 +33,12 @@ func (b *balancer) serve() {
 		if err != nil {
 			return
 		}
-		turn := int(b.next.Add(1))
+		index := int(b.next.Add(1))
 		b.open.Go(func() {
 			defer conn.Close() //nolint:errcheck // it is over
-			to, err := net.Dial("tcp", b.nodes[turn%len(b.nodes)])
+			to, err := net.Dial("tcp", b.nodes[index%len(b.nodes)])
 			if err != nil {
-				to, err = net.Dial("tcp", b.nodes[(turn+1)%len(b.nodes)])
+				to, err = net.Dial("tcp", b.nodes[(index+1)%len(b.nodes)])
 			}
 			if err != nil {
 				return

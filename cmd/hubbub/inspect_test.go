@@ -115,7 +115,7 @@ func TestInspectingAsJSON(t *testing.T) {
 
 func TestInspectErrors(t *testing.T) {
 	t.Parallel()
-	good, away := stubAdmin(t, http.StatusOK, viewOfThree), nobody(t)
+	good, unreachable := stubAdmin(t, http.StatusOK, viewOfThree), closedAddress(t)
 	for name, c := range map[string]struct {
 		args []string
 		code int
@@ -124,7 +124,7 @@ func TestInspectErrors(t *testing.T) {
 		"unknown room":   {[]string{"where", "milk", "--admin", good}, exitFailed, `node n2 has no room "milk"`},
 		"no room":        {[]string{"where", "--admin", good}, exitUsage, "<room>"},
 		"no address":     {[]string{"nodes", "--admin", "ftp://x"}, exitUsage, "--admin"},
-		"unreachable":    {[]string{"nodes", "--admin", "http://" + away}, exitFailed, away},
+		"unreachable":    {[]string{"nodes", "--admin", "http://" + unreachable}, exitFailed, unreachable},
 		"another server": {[]string{"rooms", "--admin", good + "/elsewhere"}, exitFailed, "404"},
 		"an error":       {[]string{"rooms", "--admin", stubAdmin(t, http.StatusInternalServerError, "")}, exitFailed, "500"},
 		"no JSON":        {[]string{"rooms", "--admin", stubAdmin(t, http.StatusOK, "<html>")}, exitFailed, "invalid admin response"},

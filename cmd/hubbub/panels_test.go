@@ -57,7 +57,7 @@ func TestEveryPanelHasDataByPrometheus(t *testing.T) {
 	})
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(settings, config, 0o600))
-	at := nobody(t)
+	at := closedAddress(t)
 	monitor := exec.Command(program, "--config.file="+settings, "--storage.tsdb.path="+t.TempDir(), "--web.listen-address="+at)
 	monitor.Stderr = t.Output()
 	require.NoError(t, monitor.Start())

@@ -59,11 +59,11 @@ func TestSystemdReloadRotatesSecretsFromEnvironmentFile(t *testing.T) {
 
 	snapshot := filepath.Join(folder, environmentSnapshot)
 	require.NoError(t, os.WriteFile(snapshot, []byte("HUBBUB_API_KEY=old:"+aSecret), 0o600))
-	s.hangUp("is not the output of env -0", 1)
+	s.sendSIGHUP("is not the output of env -0", 1)
 	assert.Equal(t, []string{"new"}, s.validKeys(), "after a truncated snapshot")
 
 	require.NoError(t, os.Remove(snapshot))
-	s.hangUp("settings reloaded", 2)
+	s.sendSIGHUP("settings reloaded", 2)
 	assert.Equal(t, []string{"new"}, s.validKeys(), "the revoked key must not return from the process environment")
 	assert.NotContains(t, s.logged(), aSecret)
 }
@@ -73,6 +73,6 @@ func TestReloadNamesSecretsThatItCannotRotate(t *testing.T) {
 	credentials := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(credentials, "translate-key"), []byte("key"), 0o400))
 	s := startServer(t, []string{"CREDENTIALS_DIRECTORY=" + credentials, "HUBBUB_API_KEY=old:" + aSecret})
-	s.hangUp("settings reloaded", 1)
+	s.sendSIGHUP("settings reloaded", 1)
 	assert.Contains(t, s.logged(), `stay valid until a restart","secrets":["translate-key","api-key"]`)
 }

@@ -19,11 +19,11 @@ import (
 	"hubbub/test/wait"
 )
 
-// hangUp sends SIGHUP and waits until the reload result has been logged n times.
-func (s *server) hangUp(says string, n int) {
+// sendSIGHUP sends SIGHUP and waits until the reload result has been logged n times.
+func (s *server) sendSIGHUP(want string, n int) {
 	s.Helper()
 	require.NoError(s, s.cmd.Process.Signal(syscall.SIGHUP))
-	wait.Until(s.T, "the log says "+says, func() bool { return strings.Count(s.logged(), says) == n })
+	wait.Until(s.T, "the log says "+want, func() bool { return strings.Count(s.logged(), want) == n })
 }
 
 func TestSettingsReload(t *testing.T) {
@@ -62,13 +62,13 @@ func TestSettingsReload(t *testing.T) {
 
 	write(keys, "new:"+aSecret)
 	write(file, "origin: https://two.example\nfile-size: 2MiB\nroom-quality: loud\n")
-	s.hangUp("keeping the previous settings", 1)
+	s.sendSIGHUP("keeping the previous settings", 1)
 	assert.Contains(t, s.logged(), "--room-quality")
 	assert.Contains(t, s.logged(), file)
 	before()
 
 	write(file, "origin: https://two.example\nframe-origin: https://two.example\nallow-guests: true\nfile-size: 2MiB\nroom-quality: 64\nlog-level: debug\n")
-	s.hangUp("settings reloaded", 1)
+	s.sendSIGHUP("settings reloaded", 1)
 	pages, good, fileSize := which()
 	assert.Equal(t, []string{"https://two.example"}, pages)
 	assert.Equal(t, []string{"new"}, good)
@@ -79,7 +79,7 @@ func TestSettingsReload(t *testing.T) {
 	assert.Contains(t, response.Header.Get("Content-Security-Policy"), "frame-ancestors 'self' https://two.example")
 
 	write(file, "origin: https://two.example\nframe-origin: https://two.example\nallow-guests: true\nfile-size: 2MiB\nlanes: 3\nlog-level: warn\n")
-	s.hangUp("require a restart", 2)
+	s.sendSIGHUP("require a restart", 2)
 	assert.Zero(t, s.signal(syscall.SIGTERM))
 	assert.Equal(t, 1, strings.Count(s.logged(), "settings reloaded"), "not a warning")
 }

@@ -62,12 +62,12 @@ func openDatabase(ctx context.Context, cfg *settings.Server, log *slog.Logger) (
 	at, ok, err := databaseLocation(cfg)
 	if settingErr := (*settings.Error)(nil); errors.As(err, &settingErr) && cfg.Data == "" && !cfg.Secure() {
 		log.Warn("no writable data folder: users, rooms and messages will be lost on shutdown",
-			"err", settingErr.Problem, "remedy", "--data=FOLDER, or StateDirectory=hubbub in the service's unit")
+			"err", settingErr.Problem, "hint", "--data=FOLDER, or StateDirectory=hubbub in the service's unit")
 		cfg.Data = settings.InMemory
 		at, ok, err = databaseLocation(cfg)
 	}
 	if err == nil && !ok && cfg.Data == "" {
-		log.Warn("cluster has no database: users, rooms and messages are not persisted", "remedy", "--database=postgres://… on all nodes, or --data=memory if this is intended")
+		log.Warn("cluster has no database: users, rooms and messages are not persisted", "hint", "--database=postgres://… on all nodes, or --data=memory if this is intended")
 	}
 	if err != nil || !ok {
 		return nil, err
@@ -90,7 +90,7 @@ func openDatabase(ctx context.Context, cfg *settings.Server, log *slog.Logger) (
 	}
 	select {
 	case <-db.Opened():
-		log.Info("database opened", "in", at.String())
+		log.Info("database opened", "database", at.String())
 	default: // OpenSoon has logged the cause
 	}
 	return db, nil

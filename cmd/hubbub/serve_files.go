@@ -36,7 +36,7 @@ func openFiles(ctx context.Context, cfg *settings.Server, database *storage.DB, 
 		files, err = openBucket(ctx, cfg.Files, log)
 		return files, done, err
 	case cfg.ClusterListen != "":
-		log.Warn("file uploads disabled: a cluster needs shared file storage", "remedy", "--files=s3://KEY:SECRET@HOST/BUCKET")
+		log.Warn("file uploads disabled: a cluster needs shared file storage", "hint", "--files=s3://KEY:SECRET@HOST/BUCKET")
 		return nil, done, nil
 	}
 	var folder string
@@ -55,7 +55,7 @@ func openFiles(ctx context.Context, cfg *settings.Server, database *storage.DB, 
 	if err != nil {
 		return nil, done, errors.Join(fmt.Errorf("--data: %w", err), done())
 	}
-	log.Info("file storage opened", "in", opened.String())
+	log.Info("file storage opened", "location", opened.String())
 	return opened, done, nil
 }
 
@@ -72,6 +72,6 @@ func openBucket(ctx context.Context, url string, log *slog.Logger) (blob.Store, 
 	if err != nil {
 		log.Warn("file storage unavailable", "files", bucket.String(), "err", err)
 	}
-	log.Info("file storage opened", "in", bucket.String())
+	log.Info("file storage opened", "location", bucket.String())
 	return bucket, nil
 }

@@ -41,7 +41,7 @@ type reloader struct {
 	args     arguments
 	current  settings.Server // settings in effect, without the defaults from deriveSettings
 	level    slog.LevelVar
-	hangups  chan os.Signal
+	sighup   chan os.Signal
 	terminal bool   // started from a terminal
 	shutdown func() // shuts the server down
 
@@ -49,9 +49,9 @@ type reloader struct {
 }
 
 func newReloader(args arguments, given *settings.Server, end func()) *reloader {
-	r := &reloader{args: args, current: *given, hangups: make(chan os.Signal, 1), terminal: term.IsTerminal(os.Stdin.Fd()), shutdown: end}
+	r := &reloader{args: args, current: *given, sighup: make(chan os.Signal, 1), terminal: term.IsTerminal(os.Stdin.Fd()), shutdown: end}
 	r.level.Set(slog.Level(given.LogLevel))
-	signal.Notify(r.hangups, syscall.SIGHUP)
+	signal.Notify(r.sighup, syscall.SIGHUP)
 	return r
 }
 
@@ -61,7 +61,7 @@ func (r *reloader) run(ctx context.Context, log *slog.Logger, apply func(*settin
 		select {
 		case <-ctx.Done():
 			return
-		case <-r.hangups:
+		case <-r.sighup:
 		}
 		if r.terminal && !term.IsTerminal(os.Stdin.Fd()) {
 			log.Info("terminal closed")

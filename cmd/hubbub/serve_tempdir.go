@@ -44,7 +44,7 @@ func removeAbandoned(log *slog.Logger) {
 			err = errors.Join(os.RemoveAll(folder), lock.Close())
 		}
 		if err != nil && !errors.Is(err, os.ErrPermission) { // owned by another user
-			log.Warn("failed to remove a killed server's temporary files", "in", folder, "err", err)
+			log.Warn("failed to remove a killed server's temporary files", "path", folder, "err", err)
 		}
 	}
 }

@@ -231,7 +231,7 @@ func TestPortInUse(t *testing.T) {
 // A node with seed peers prints the ready line only when /readyz succeeds.
 func TestReadyLineMatchesReadiness(t *testing.T) {
 	t.Parallel()
-	s := launchServer(t, nil, "--cluster-listen=127.0.0.1:0", "--cluster-join="+nobody(t), "--cluster-key="+aClusterKey)
+	s := launchServer(t, nil, "--cluster-listen=127.0.0.1:0", "--cluster-join="+closedAddress(t), "--cluster-key="+aClusterKey)
 	status, _ := get(t, s.admin+"/readyz")
 	assert.Equal(t, http.StatusServiceUnavailable, status)
 	assert.NotContains(t, s.stdout.String(), "ready")

@@ -26,7 +26,7 @@ func openWebhooks(ctx context.Context, cfg *settings.Server, database *storage.D
 	if to.Memory, err = storage.Open(ctx, storage.Location{Memory: true}, log); err != nil {
 		return to, closeQueue, err
 	}
-	log.Warn("no database: pending webhook events will be lost on shutdown", "remedy", "--database=postgres://…")
+	log.Warn("no database: pending webhook events will be lost on shutdown", "hint", "--database=postgres://…")
 	return to, to.Memory.Close, nil
 }
 

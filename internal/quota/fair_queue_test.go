@@ -81,13 +81,13 @@ func TestFairQueueNeverExceedsPermits(t *testing.T) {
 				working[0]()
 				working = working[1:]
 			} else {
-				h, turn := Key{Network: network(max(step, 0))}, make(chan struct{})
-				queue.enqueue(h, turn)
-				waiting[turn] = h
+				h, granted := Key{Network: network(max(step, 0))}, make(chan struct{})
+				queue.enqueue(h, granted)
+				waiting[granted] = h
 			}
-			for turn, h := range waiting {
-				if wait.IsClosed(turn) {
-					delete(waiting, turn)
+			for granted, h := range waiting {
+				if wait.IsClosed(granted) {
+					delete(waiting, granted)
 					working = append(working, func() { queue.release(h) })
 				}
 			}

@@ -194,7 +194,7 @@ func applyRestored(file string, log *slog.Logger) error {
 	if err := os.Rename(file+restoredSuffix, file); err != nil {
 		return fmt.Errorf("activate the restored database: %w", err)
 	}
-	log.Info("database restored from backup", "database", file, "former", former)
+	log.Info("database restored from backup", "database", file, "previous", former)
 	return syncFolder(file)
 }
 

@@ -86,7 +86,7 @@ func (db *DB) retryOpen(ctx context.Context, log *slog.Logger) {
 		}
 		err := db.prepare(ctx, log)
 		if err == nil {
-			log.Info("database available: users, rooms and messages are persisted", "in", db.location.String())
+			log.Info("database available: users, rooms and messages are persisted", "database", db.location.String())
 			close(db.opening.opened)
 			return
 		}

@@ -54,7 +54,7 @@ func openPostgres(at Location, log *slog.Logger) (*DB, error) {
 			return
 		}
 		// Log once: a warning such as a collation version mismatch repeats on every connection.
-		warned.Do(func() { log.Warn("PostgreSQL warning", "of", n.Message, "detail", n.Detail, "hint", n.Hint) })
+		warned.Do(func() { log.Warn("PostgreSQL warning", "message", n.Message, "detail", n.Detail, "hint", n.Hint) })
 	}
 	pool := stdlib.OpenDB(*config)
 	pool.SetMaxOpenConns(min(max(8, 4*runtime.NumCPU()), maxConnections))

@@ -133,9 +133,9 @@ func (db *DB) Write(ctx context.Context, f func(Querier) error) error {
 }
 
 func (db *DB) transact(ctx context.Context, f func(Querier) error) error {
-	_, begun := tracing.Query(ctx, db.system(), "BEGIN") // may wait for other writers
+	_, endSpan := tracing.Query(ctx, db.system(), "BEGIN") // may wait for other writers
 	tx, err := db.writes.BeginTx(ctx, nil)
-	begun(failureOf(err))
+	endSpan(failureOf(err))
 	if err != nil {
 		return fmt.Errorf("begin a transaction: %w", err)
 	}

@@ -7,7 +7,8 @@ import (
 	"hubbub/test/tasks"
 )
 
-// A sync.WaitGroup panics here, or the race detector reports it.
+// Go may be called while Wait is running. A plain sync.WaitGroup forbids that once its counter is zero: it would panic,
+// or fail under the race detector.
 func TestGroupGoDuringWait(t *testing.T) {
 	_, all := tasks.Group(t)
 	for range 1000 {

@@ -56,7 +56,7 @@ func (f *failureLog) report(err error) {
 		k.suppressed++
 		return
 	}
-	f.log.Warn(f.message, "error", err, "repeated", k.suppressed)
+	f.log.Warn(f.message, "err", err, "repeated", k.suppressed)
 	k.logged, k.suppressed = time.Now(), 0
 }
 

@@ -129,7 +129,7 @@ func (p *poller) setTimer(d time.Duration) {
 func (r *Reader) detach() (run func()) {
 	p, err := newPoller(r.Conn.UDPConn)
 	if err != nil {
-		r.failures.log.Warn("media socket falls back to slower polling", "error", err)
+		r.failures.log.Warn("media socket falls back to slower polling", "err", err)
 		return r.run
 	}
 	_ = r.Conn.UDPConn.Close() // LocalAddr still works

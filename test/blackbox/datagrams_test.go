@@ -20,7 +20,7 @@ func TestMediaPortIgnoresRandomDatagrams(t *testing.T) {
 	s := start(t) // own server, so that the flood affects no other test
 	const room = "datagrams"
 	a, b := s.Guest(t, "Ada").WithSlots(room, 2), s.Guest(t, "Bea").WithSlots(room, 2)
-	wantTalk(a, b)
+	wantMutualAudio(a, b)
 
 	firstOfA, firstOfB := a.Voice.Count()+1, b.Voice.Count()+1
 	tick := time.NewTicker(testclient.FrameTime)
@@ -32,7 +32,7 @@ func TestMediaPortIgnoresRandomDatagrams(t *testing.T) {
 		for i := range 10 {
 			sendDatagram(t, s.MediaPorts, attack[(10*n+i)%len(attack)]())
 		}
-		connectInVain(t, s.MediaPorts[n%lanes], n)
+		holdIdleConnection(t, s.MediaPorts[n%mediaWorkers], n)
 		a.Voice.Send(testclient.Loud, true)
 		b.Voice.Send(testclient.Loud, true)
 		<-tick.C
@@ -40,7 +40,7 @@ func TestMediaPortIgnoresRandomDatagrams(t *testing.T) {
 			return len(a.AudioSink.HeardFrom(b.Voice, firstOfB)) == n+1 && len(b.AudioSink.HeardFrom(a.Voice, firstOfA)) == n+1
 		})
 	}
-	wantTalk(a, b)
+	wantMutualAudio(a, b)
 	for _, heard := range a.AudioSink.From(0) {
 		require.True(t, heard.Of(b.Voice), "received audio that no participant sent")
 	}
@@ -86,8 +86,8 @@ func sendDatagram(t *testing.T, ports []int, datagram []byte) {
 	}
 }
 
-// connectInVain holds the n-th idle connection to an ICE-TCP port open.
-func connectInVain(t *testing.T, port, n int) {
+// holdIdleConnection holds the n-th idle connection to an ICE-TCP port open.
+func holdIdleConnection(t *testing.T, port, n int) {
 	conn, err := net.Dial("tcp4", fmt.Sprint("127.0.0.1:", port))
 	if err != nil {
 		return // refused: a defence too

@@ -34,7 +34,7 @@ func TestEchoWithoutRoom(t *testing.T) {
 		wait.Until(t, "sound comes back by "+way.name, func() bool { return len(heard.Heard(own, 0)) > 10 })
 		stop()
 	}
-	wantTalk(ana, ben)
+	wantMutualAudio(ana, ben)
 	require.Len(t, ana.Joined.Room.Participants, 1, "an echo is not a participant")
 }
 

@@ -30,9 +30,9 @@ func TestPionExampleReceivesAudio(t *testing.T) {
 	require.NoError(t, err, string(failed))
 
 	room := testclient.Unique("pion")
-	ada := theServer(t).Guest(t, "Ada").InWith(room, client.EngineConfig{}, client.MediaConfig{})
+	ada := sharedServer(t).Guest(t, "Ada").InWith(room, client.EngineConfig{}, client.MediaConfig{})
 	t.Cleanup(ada.Voice.Talk(t))
-	url, _ := strings.CutSuffix(theServer(t).WebSocket(), "/v1/signal")
+	url, _ := strings.CutSuffix(sharedServer(t).WebSocket(), "/v1/signal")
 	pion := exec.CommandContext(t.Context(), program, url, room)
 	output, err := pion.StdoutPipe()
 	require.NoError(t, err)

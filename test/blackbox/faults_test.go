@@ -31,7 +31,7 @@ func TestSlowlorisIsCutOff(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			conn, err := net.Dial("tcp", strings.TrimPrefix(theServer(t).URL, "http://"))
+			conn, err := net.Dial("tcp", strings.TrimPrefix(sharedServer(t).URL, "http://"))
 			require.NoError(t, err)
 			defer func() { _ = conn.Close() }()
 			_, err = io.WriteString(conn, c.first)

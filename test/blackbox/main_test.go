@@ -28,7 +28,7 @@ var shared = sync.OnceValues(func() (*server, error) { return launch("--limits=o
 // started reports whether the server was started.
 var started atomic.Bool
 
-func theServer(t *testing.T) *server {
+func sharedServer(t *testing.T) *server {
 	t.Helper()
 	started.Store(true)
 	s, err := shared()

@@ -29,12 +29,12 @@ func TestRejoinAndResumeWithoutOfferKeepPeerConnection(t *testing.T) {
 	a.WantState(b.ID(), "reconnecting")
 	b.WantHears(a) // media continue in both directions
 
-	c := theServer(t).Connect(t, client.ConnectParams{Resume: b.Hello.Resume})
+	c := sharedServer(t).Connect(t, client.ConnectParams{Resume: b.Hello.Resume})
 	c.Media, c.AudioSink, c.Voice = b.Media, b.AudioSink, b.Voice
 	joinAgain(c)
 	a.WantState(b.ID(), "active")
 	stop()
-	wantTalk(a, c)
+	wantMutualAudio(a, c)
 	heard := a.AudioSink.Heard(b.Voice, at)
 	require.EqualValues(t, len(heard)-1, heard[len(heard)-1].Number-heard[0].Number, "a frame is missing")
 }
@@ -44,10 +44,10 @@ func TestResumeWithOfferReplacesPeerConnection(t *testing.T) {
 	a, b := two(t)
 	room := a.Joined.Room.Name
 	b.Abort()
-	c := theServer(t).Connect(t, client.ConnectParams{Resume: b.Hello.Resume}).WithSlots(room, 2)
+	c := sharedServer(t).Connect(t, client.ConnectParams{Resume: b.Hello.Resume}).WithSlots(room, 2)
 	assert.Equal(t, b.ID(), c.ID())
 	assert.Equal(t, b.Joined.Participant.CSRC, c.Joined.Participant.CSRC)
-	wantTalk(a, c)
+	wantMutualAudio(a, c)
 	for _, s := range a.AudioSink.From(0) {
 		require.Equal(t, b.Joined.Participant.CSRC, s.CSRC[0])
 	}
@@ -60,7 +60,7 @@ func TestResumeWithoutOfferOrMediaReturns409(t *testing.T) {
 	require.NoError(t, b.Media.Close()) // DTLS notifies the server
 	wantSlotsEmpty(a)
 	b.Abort()
-	c := theServer(t).Connect(t, client.ConnectParams{Resume: b.Hello.Resume})
+	c := sharedServer(t).Connect(t, client.ConnectParams{Resume: b.Hello.Resume})
 	testclient.WantError(t, c.TryJoin(room), 409)
 	c.WithSlots(room, 2)
 	assert.Equal(t, b.ID(), c.ID())
@@ -70,9 +70,9 @@ func TestResumeWithoutOfferOrMediaReturns409(t *testing.T) {
 func TestSecondDeviceTakesOverAudio(t *testing.T) {
 	t.Parallel()
 	a, first := two(t)
-	second := theServer(t).Connect(t, client.ConnectParams{Name: "Bea", Guest: first.Hello.Guest}).WithSlots(a.Joined.Room.Name, 2)
+	second := sharedServer(t).Connect(t, client.ConnectParams{Name: "Bea", Guest: first.Hello.Guest}).WithSlots(a.Joined.Room.Name, 2)
 	first.WantClosed(client.CloseReplaced)
-	wantTalk(a, second)
+	wantMutualAudio(a, second)
 }
 
 func TestMediaIsDroppedAfterLeave(t *testing.T) {
@@ -88,9 +88,9 @@ func TestMediaIsDroppedAfterLeave(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			all := meet(t, 3)
+			all := fillRoom(t, 3)
 			host, b, c := all[0], all[1], all[2]
-			wantTalk(host, b)
+			wantMutualAudio(host, b)
 			leave(t, host, b)
 			c.WantLeft(b.ID())
 			// Their media close shortly afterwards. Audio sent until then may still arrive.

@@ -31,9 +31,9 @@ func TestAudioIsForwardedWithoutEcho(t *testing.T) {
 			t.Parallel()
 			room := testclient.Unique("two")
 			cfg := client.MediaConfig{Slots: 3, SendRecv: c.sendrecv}
-			a := theServer(t).Guest(t, "Ada").InWith(room, c.engine, cfg)
-			b := theServer(t).Guest(t, "Bea").InWith(room, c.engine, cfg)
-			wantTalk(a, b)
+			a := sharedServer(t).Guest(t, "Ada").InWith(room, c.engine, cfg)
+			b := sharedServer(t).Guest(t, "Bea").InWith(room, c.engine, cfg)
+			wantMutualAudio(a, b)
 
 			at := b.AudioSink.Count()
 			first := a.Voice.Say(50, testclient.Loud, true)
@@ -64,7 +64,7 @@ func TestAudioIsForwardedWithoutEcho(t *testing.T) {
 
 func TestAnswerIsICELiteWithCandidatesAndSlotSSRCs(t *testing.T) {
 	t.Parallel()
-	s := theServer(t)
+	s := sharedServer(t)
 	p := s.Guest(t, "Ada")
 	limit := p.Hello.Limits.Slots
 	answer := p.WithSlots(testclient.Unique("answer"), limit+2).Joined.Answer
@@ -90,7 +90,7 @@ func TestAnswerIsICELiteWithCandidatesAndSlotSSRCs(t *testing.T) {
 
 func TestServerDropsMutedAndListenerAudio(t *testing.T) {
 	t.Parallel()
-	all := meet(t, 3)
+	all := fillRoom(t, 3)
 	a, b, c := all[0], all[1], all[2]
 	room := a.Joined.Room.Name
 	a.WantHears(b)
@@ -111,9 +111,9 @@ func TestServerDropsMutedAndListenerAudio(t *testing.T) {
 	b.MustUpdate(client.Change{Muted: new(false)}) // helps nothing
 	a.WantNoAudioFrom(b, c)
 	a.MustModerate(client.Order{Participant: b.ID(), Action: "role", Role: "speaker"})
-	wantTalk(a, b) // without a new offer
+	wantMutualAudio(a, b) // without a new offer
 
-	d := theServer(t).Guest(t, "Dan")
+	d := sharedServer(t).Guest(t, "Dan")
 	d.JoinWith(client.JoinParams{Room: room, Muted: true}, testclient.Engine(t, client.EngineConfig{}), client.MediaConfig{Slots: 3})
 	a.WantNoAudioFrom(d, c)
 	d.MustUpdate(client.Change{Muted: new(false)})
@@ -123,10 +123,10 @@ func TestServerDropsMutedAndListenerAudio(t *testing.T) {
 func TestNegotiateAddsMediaAfterTextOnlyJoin(t *testing.T) {
 	t.Parallel()
 	room := testclient.Unique("added")
-	a := theServer(t).Guest(t, "Ada").WithSlots(room, 2)
-	b := theServer(t).Guest(t, "Bea").In(room)
+	a := sharedServer(t).Guest(t, "Ada").WithSlots(room, 2)
+	b := sharedServer(t).Guest(t, "Bea").In(room)
 	b.PrepareMedia(testclient.Engine(t, client.EngineConfig{}), client.MediaConfig{Slots: 2})
 	_, err := b.Media.Renegotiate(wait.Context(t), b.Client)
 	require.NoError(t, err)
-	wantTalk(a, b)
+	wantMutualAudio(a, b)
 }

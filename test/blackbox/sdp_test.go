@@ -129,8 +129,8 @@ func lastSection(sdp string) string { return sdp[strings.LastIndex(sdp, "m="):] 
 func TestRejectedOfferEmitsNoEvents(t *testing.T) {
 	t.Parallel()
 	room := testclient.Unique("unseen")
-	watcher := theServer(t).Guest(t, "Watcher").In(room)
-	p := theServer(t).Guest(t, "Hostile")
+	watcher := sharedServer(t).Guest(t, "Watcher").In(room)
+	p := sharedServer(t).Guest(t, "Hostile")
 	_, err := p.Join(wait.Context(t), client.JoinParams{Room: room, Offer: "garbage"})
 	testclient.WantError(t, err, 400)
 	p.In(room)
@@ -146,7 +146,7 @@ func TestNegotiateRejectsBadOfferAndKeepsMedia(t *testing.T) {
 		_, err := b.Negotiate(wait.Context(t), client.NegotiateParams{Offer: sdp})
 		testclient.WantError(t, err, 400)
 	}
-	wantTalk(a, b)
+	wantMutualAudio(a, b)
 	_, err := b.Media.Restart(wait.Context(t), b.Client)
 	require.NoError(t, err, "an ICE restart after that")
 	a.WantHears(b)
@@ -154,14 +154,14 @@ func TestNegotiateRejectsBadOfferAndKeepsMedia(t *testing.T) {
 
 func TestInvalidSourcesAreRejected(t *testing.T) {
 	t.Parallel()
-	p := theServer(t).Guest(t, "Ada")
+	p := sharedServer(t).Guest(t, "Ada")
 	_, err := p.Join(wait.Context(t), client.JoinParams{
 		Room: testclient.Unique("sources"), Offer: goodOffer(t), Sources: map[string]string{"0": "trumpet"},
 	})
 	assert.Contains(t, []int{400, -32602}, client.Code(err), "a source called trumpet gives %v", err)
 	room := testclient.Unique("sources")
-	a := theServer(t).Guest(t, "Ada").WithSlots(room, 1)
-	b := theServer(t).Guest(t, "Bea")
+	a := sharedServer(t).Guest(t, "Ada").WithSlots(room, 1)
+	b := sharedServer(t).Guest(t, "Bea")
 	b.PrepareMedia(testclient.Engine(t, client.EngineConfig{}), client.MediaConfig{Slots: 1})
 	offer, _, err := b.Media.Offer(false)
 	require.NoError(t, err)

@@ -18,7 +18,7 @@ import (
 	"hubbub/test/wait"
 )
 
-const lanes = 2
+const mediaWorkers = 2
 
 // server is a running hubbub process.
 type server struct {
@@ -37,7 +37,7 @@ func launch(args ...string) (s *server, err error) {
 	s.Process, err = process.Start(process.Config{Command: append([]string{
 		path, "serve", "--data=memory",
 		"--listen=127.0.0.1:0", "--admin-listen=127.0.0.1:0", "--media-port=0", "--media-ip=127.0.0.1",
-		"--lanes", strconv.Itoa(lanes),
+		"--lanes", strconv.Itoa(mediaWorkers),
 	}, args...)})
 	if err != nil {
 		return nil, err
@@ -61,12 +61,12 @@ func start(t *testing.T, args ...string) *server {
 	return s
 }
 
-// meet joins this many clients, with as many slots, to a new room. The first is its host.
-func meet(t *testing.T, number int) (everyone []*testclient.Person) {
+// fillRoom joins this many clients, with as many slots, to a new room. The first is its host.
+func fillRoom(t *testing.T, number int) (everyone []*testclient.Person) {
 	t.Helper()
 	room := testclient.Unique("room")
 	for i := range number {
-		everyone = append(everyone, theServer(t).Guest(t, fmt.Sprint("P", i+1)).WithSlots(room, number))
+		everyone = append(everyone, sharedServer(t).Guest(t, fmt.Sprint("P", i+1)).WithSlots(room, number))
 	}
 	return everyone
 }
@@ -74,13 +74,13 @@ func meet(t *testing.T, number int) (everyone []*testclient.Person) {
 // two returns two clients in a room that exchange audio.
 func two(t *testing.T) (a, b *testclient.Person) {
 	t.Helper()
-	both := meet(t, 2)
-	wantTalk(both[0], both[1])
+	both := fillRoom(t, 2)
+	wantMutualAudio(both[0], both[1])
 	return both[0], both[1]
 }
 
-// wantTalk checks that two clients receive each other's audio, with no gaps in their slots so far.
-func wantTalk(a, b *testclient.Person) {
+// wantMutualAudio checks that two clients receive each other's audio, with no gaps in their slots so far.
+func wantMutualAudio(a, b *testclient.Person) {
 	a.T.Helper()
 	a.WantHears(b)
 	b.WantHears(a)

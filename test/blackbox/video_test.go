@@ -17,8 +17,8 @@ func TestNegotiateAddsVideo(t *testing.T) {
 	t.Parallel()
 	room := testclient.Unique("video")
 	cfg := client.MediaConfig{Slots: 1, AddsVideo: true}
-	a := theServer(t).Guest(t, "Ada").InWith(room, client.EngineConfig{}, cfg)
-	b := theServer(t).Guest(t, "Bea").InWith(room, client.EngineConfig{}, cfg)
+	a := sharedServer(t).Guest(t, "Ada").InWith(room, client.EngineConfig{}, cfg)
+	b := sharedServer(t).Guest(t, "Bea").InWith(room, client.EngineConfig{}, cfg)
 	a.WantHears(b)
 	for _, p := range []*testclient.Person{a, b} {
 		require.NoError(t, p.Media.AddVideo(vp8.SimulcastCamera(), vp8.SingleEncoding(500_000), 3))
@@ -44,8 +44,8 @@ func TestListenerVideoIsDroppedUntilPromoted(t *testing.T) {
 	t.Parallel()
 	room := testclient.Unique("video")
 	cfg := client.MediaConfig{Slots: 1, Camera: vp8.SingleEncoding(300_000), VideoSlots: 2}
-	host := theServer(t).Guest(t, "Host").InWith(room, client.EngineConfig{}, cfg)
-	shy := theServer(t).Guest(t, "Shy").InWith(room, client.EngineConfig{}, cfg)
+	host := sharedServer(t).Guest(t, "Host").InWith(room, client.EngineConfig{}, cfg)
+	shy := sharedServer(t).Guest(t, "Shy").InWith(room, client.EngineConfig{}, cfg)
 	role := func(role string) { host.MustModerate(client.Order{Participant: shy.ID(), Action: "role", Role: role}) }
 	role("listener")
 	testclient.SendVideo(t, shy.Media.Camera())

@@ -16,18 +16,18 @@ type whisperers struct {
 	engine             *client.Engine
 }
 
-func gather(t *testing.T) whisperers {
+func joinWhisperers(t *testing.T) whisperers {
 	t.Helper()
 	room := testclient.Unique("whispers")
 	return whisperers{
-		ada: theServer(t).Guest(t, "Ada").WithSlots(room, 3), bea: theServer(t).Guest(t, "Bea").WithSlots(room, 3),
-		cem: theServer(t).Guest(t, "Cem").WithSlots(testclient.Unique("elsewhere"), 3), dee: theServer(t).Guest(t, "Dee").WithSlots(room, 3),
+		ada: sharedServer(t).Guest(t, "Ada").WithSlots(room, 3), bea: sharedServer(t).Guest(t, "Bea").WithSlots(room, 3),
+		cem: sharedServer(t).Guest(t, "Cem").WithSlots(testclient.Unique("elsewhere"), 3), dee: sharedServer(t).Guest(t, "Dee").WithSlots(room, 3),
 		engine: testclient.Engine(t, client.EngineConfig{}),
 	}
 }
 
-// wantSecret fails if a voice whisper frame leaked into the room's audio.
-func wantSecret(t *testing.T, whispered *testclient.Voice, from ...*testclient.Person) {
+// wantNoLeak fails if a voice whisper frame leaked into the room's audio.
+func wantNoLeak(t *testing.T, whispered *testclient.Voice, from ...*testclient.Person) {
 	t.Helper()
 	for _, p := range from {
 		require.Empty(t, p.AudioSink.Heard(whispered, 0), "%s receives the whisper in the room", p.Hello.User.Name)
@@ -36,7 +36,7 @@ func wantSecret(t *testing.T, whispered *testclient.Voice, from ...*testclient.P
 
 func TestVoiceWhisperReachesOnlyRecipients(t *testing.T) {
 	t.Parallel()
-	w := gather(t)
+	w := joinWhisperers(t)
 	own, theirs := w.ada.StartVoiceWhisper(w.engine, w.bea, w.cem)
 	for range 15 {
 		// Ada talks to the room, whispers, then talks to the room again.
@@ -51,7 +51,7 @@ func TestVoiceWhisperReachesOnlyRecipients(t *testing.T) {
 	}
 	w.dee.WantHears(w.ada) // any audio sent to the room has arrived by now
 	w.bea.WantHears(w.ada)
-	wantSecret(t, own.Voice, w.bea, w.cem, w.dee)
+	wantNoLeak(t, own.Voice, w.bea, w.cem, w.dee)
 	require.Empty(t, testclient.Received[any](w.dee, "aside"))
 	require.Empty(t, testclient.Received[any](w.dee, "whispering"))
 	w.bea.WantVoiceWhisper(own.ID, w.ada.IsSpeaking)
@@ -62,13 +62,13 @@ func TestVoiceWhisperReachesOnlyRecipients(t *testing.T) {
 		wait.Until(t, "the reply is received", func() bool { return len(heard.AudioSink.HeardFrom(theirs[0].Voice, first)) == 10 })
 	}
 	w.dee.WantHears(w.bea)
-	wantSecret(t, theirs[0].Voice, w.ada, w.cem, w.dee)
+	wantNoLeak(t, theirs[0].Voice, w.ada, w.cem, w.dee)
 }
 
 func TestVoiceWhisperEndsOnSenderDisconnect(t *testing.T) {
 	t.Parallel()
 	for range 5 {
-		w := gather(t)
+		w := joinWhisperers(t)
 		own, theirs := w.ada.StartVoiceWhisper(w.engine, w.bea, w.cem)
 		stop := own.Voice.Talk(t)
 		wait.Until(t, "Bea receives the whisper", func() bool { return theirs[0].AudioSink.Count() > 0 })
@@ -80,7 +80,7 @@ func TestVoiceWhisperEndsOnSenderDisconnect(t *testing.T) {
 		first := own.Voice.Say(5, testclient.Loud, true)
 		w.dee.WantHears(w.bea)
 		w.bea.WantHears(w.dee)
-		wantSecret(t, own.Voice, w.bea, w.cem, w.dee)
+		wantNoLeak(t, own.Voice, w.bea, w.cem, w.dee)
 		require.LessOrEqual(t, len(theirs[0].AudioSink.HeardFrom(own.Voice, first)), 1, "the whisper outlives its connection")
 	}
 }

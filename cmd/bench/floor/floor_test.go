@@ -71,8 +71,8 @@ func TestServeForwardsToListenersWithTheirOwnKeys(t *testing.T) {
 			assert.True(t, err == nil && string(packet.Payload) == text, "peer %d received %q (%v), want %q", at, packet.Payload, err, text)
 		}
 	}
-	stranger, _ := listen(t)
-	_, err := stranger.WriteToUDPAddrPort([]byte("nobody's"), address)
+	outsider, _ := listen(t)
+	_, err := outsider.WriteToUDPAddrPort([]byte("nobody's"), address)
 	require.NoError(t, err)
 	_, err = sockets[0].WriteToUDPAddrPort([]byte("not to be decrypted"), address)
 	require.NoError(t, err)

@@ -40,7 +40,7 @@ type Join struct {
 	Connected time.Duration // DTLS completes and media can flow
 	Err       error
 
-	begun time.Time
+	started time.Time
 }
 
 const (
@@ -84,7 +84,7 @@ func (g *Generator) Join(ctx context.Context, s Server, pace Pace) []Join {
 func (g *Generator) join(ctx context.Context, p *participant, s Server, room string) (j Join) {
 	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
-	j.begun = time.Now()
+	j.started = time.Now()
 	a, err := g.signal(ctx, p, s, room, &j)
 	if err == nil {
 		g.receiver.assign(p.number, j.Node)
@@ -112,7 +112,7 @@ func (g *Generator) signal(ctx context.Context, p *participant, s Server, room s
 	if p.client, err = client.Dial(ctx, address, client.Options{NetDial: g.dialFrom(p.number)}); err != nil {
 		return a, err
 	}
-	j.Opened = time.Since(j.begun)
+	j.Opened = time.Since(j.started)
 	connecting, err := p.client.Start("connect", who)
 	if err != nil {
 		return a, err
@@ -129,7 +129,7 @@ func (g *Generator) signal(ctx context.Context, p *participant, s Server, room s
 	}
 	var joined json.RawMessage
 	err = errors.Join(p.client.Call(ctx, "join", params, &joined), connecting.Wait(ctx, &connected))
-	j.Node, j.Answered = connected.Node, time.Since(j.begun)
+	j.Node, j.Answered = connected.Node, time.Since(j.started)
 	if err != nil {
 		return a, err
 	}
@@ -164,13 +164,13 @@ func (g *Generator) connectMedia(ctx context.Context, p *participant, a answer, 
 	if err != nil {
 		return err
 	}
-	j.Checked = time.Since(j.begun)
+	j.Checked = time.Since(j.started)
 	out, in, err := p.handshake(ctx, server, g.certificate)
 	if err != nil {
 		return err
 	}
 	p.start(out, in, a.levelID)
-	j.Connected = time.Since(j.begun)
+	j.Connected = time.Since(j.started)
 	return nil
 }
 

@@ -11,7 +11,7 @@ import (
 
 // mixedStream is what a listener receives of the server's mix.
 type mixedStream struct {
-	begun   bool
+	started bool
 	seq     uint16
 	arrived time.Time
 }
@@ -26,10 +26,10 @@ func (r *receiver) mixReceived(participant int, h *rtp.Header, payload []byte, a
 		return
 	}
 	step := int16(h.SequenceNumber - s.seq)
-	if s.begun && step <= 0 {
+	if s.started && step <= 0 {
 		return
 	}
-	if r.measuring && s.begun {
+	if r.measuring && s.started {
 		duration := time.Duration(packet.Duration()) * time.Second / wire.OpusClock
 		replaced := uint64(duration/r.plan.Audio.Interval) * uint64(r.plan.Speakers)
 		t.Packets, t.Mixed, t.Lost = t.Packets+replaced, t.Mixed+replaced, t.Lost+uint64(step-1)*replaced
@@ -38,7 +38,7 @@ func (r *receiver) mixReceived(participant int, h *rtp.Header, payload []byte, a
 			t.LongestGap = max(t.LongestGap, gap)
 		}
 	}
-	s.begun, s.seq, s.arrived = true, h.SequenceNumber, at
+	s.started, s.seq, s.arrived = true, h.SequenceNumber, at
 }
 
 // isMix reports whether a payload has CELT frames, as the mix does (RFC 6716, section 3.1). Speakers send SILK or hybrid.

@@ -85,14 +85,14 @@ func (p Plan) address(number int) netip.Addr {
 // serverIndex assigns a participant to a server round-robin. Speakers and listeners are balanced separately, and each
 // room starts at the next server.
 func (p Plan) serverIndex(number, servers int) int {
-	turn := p.index(number)
+	position := p.index(number)
 	switch speaks := p.speaks(number); {
 	case speaks && p.SpeakersTogether:
-		turn = 0
+		position = 0
 	case !speaks:
-		turn -= p.Speakers
+		position -= p.Speakers
 	}
-	return (p.room(number) + turn) % servers
+	return (p.room(number) + position) % servers
 }
 
 // total is the number of participants in all rooms.

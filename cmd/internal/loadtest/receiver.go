@@ -36,7 +36,7 @@ type tally struct {
 
 // stream is what one participant receives from one speaker.
 type stream struct {
-	begun   bool
+	started bool
 	number  uint32        // of the last packet
 	arrived time.Duration // of the last packet, since the Unix epoch
 	transit time.Duration // of the last packet
@@ -97,7 +97,7 @@ func (r *receiver) frameReceived(participant int, frame []byte, at time.Time, me
 	arrived := time.Duration(at.UnixNano())
 	transit := arrived - h.sent
 	step := int32(h.number - s.number) // wraps around as the numbers do
-	if s.begun && step <= 0 {
+	if s.started && step <= 0 {
 		return // a duplicate, or late
 	}
 	if r.measuring {
@@ -106,7 +106,7 @@ func (r *receiver) frameReceived(participant int, frame []byte, at time.Time, me
 			t.Merged++
 		}
 		t.latency.record(transit)
-		if s.begun {
+		if s.started {
 			r.evaluateStep(t, s, step, arrived, transit)
 			if !merged {
 				s.jitter += (float64((transit - s.paced).Abs()) - s.jitter) / 16
@@ -116,7 +116,7 @@ func (r *receiver) frameReceived(participant int, frame []byte, at time.Time, me
 	if !merged {
 		s.paced = transit
 	}
-	s.begun, s.number, s.arrived, s.transit = true, h.number, arrived, transit
+	s.started, s.number, s.arrived, s.transit = true, h.number, arrived, transit
 }
 
 // evaluateStep evaluates the time between a packet and the last one of its stream.
@@ -157,7 +157,7 @@ func (r *receiver) missingByNode(joined func(number int) bool) map[string]int {
 	defer r.mu.Unlock()
 	missing := make(map[*tally]int)
 	for number, streams := range r.streams {
-		if !joined(number) || r.mixes[number].begun || r.plan.Recording != nil && r.plan.speaks(number) {
+		if !joined(number) || r.mixes[number].started || r.plan.Recording != nil && r.plan.speaks(number) {
 			continue
 		}
 		others := speakers[r.plan.room(number)]
@@ -166,7 +166,7 @@ func (r *receiver) missingByNode(joined func(number int) bool) map[string]int {
 		}
 		expected := min(others, r.plan.Slots)
 		for _, s := range streams {
-			if s.begun {
+			if s.started {
 				expected--
 			}
 		}
@@ -204,7 +204,7 @@ func (r *receiver) stop() (all Statistics, nodes map[string]Statistics) {
 		t := r.tallies[number]
 		populated[t] = true
 		for _, s := range streams {
-			if s.begun {
+			if s.started {
 				jitter[t].add(s.jitter)
 				jitterOfAll.add(s.jitter)
 			}

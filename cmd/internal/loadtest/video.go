@@ -52,8 +52,8 @@ type camera struct {
 	keyframe bool // of the current frame
 }
 
-// videoTurn is the time at which a camera sends one packet of each frame.
-type videoTurn struct {
+// scheduledCamera is the time at which a camera sends one packet of each frame.
+type scheduledCamera struct {
 	camera *camera
 	phase  time.Duration // within a frame interval
 	index  int           // within the frame
@@ -63,7 +63,7 @@ type videoTurn struct {
 func (g *Generator) sendVideo(ctx context.Context) {
 	count, size := g.plan.Video.packets()
 	random := rand.New(rand.NewPCG(g.plan.Seed, 1))
-	var turns []videoTurn
+	var schedule []scheduledCamera
 	for _, p := range g.participants {
 		if !g.plan.hasCamera(p.number) {
 			continue
@@ -71,23 +71,23 @@ func (g *Generator) sendVideo(ctx context.Context) {
 		c := &camera{participant: p, header: rtp.Header{Version: 2, PayloadType: vp8PayloadType, SSRC: videoSSRCOf(p.number)}}
 		phase := time.Duration(random.Int64N(int64(frameInterval)))
 		for i := range count {
-			turns = append(turns, videoTurn{c, phase, i})
+			schedule = append(schedule, scheduledCamera{c, phase, i})
 			if g.plan.Video.Paced {
 				phase = (phase + frameInterval/time.Duration(count)) % frameInterval
 			}
 		}
 	}
-	if len(turns) == 0 {
+	if len(schedule) == 0 {
 		return
 	}
-	slices.SortStableFunc(turns, func(a, b videoTurn) int { return cmp.Compare(a.phase, b.phase) })
+	slices.SortStableFunc(schedule, func(a, b scheduledCamera) int { return cmp.Compare(a.phase, b.phase) })
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	preparePacing()
 	plain, sealed := make([]byte, maxDatagram), make([]byte, 0, maxDatagram)
 	begin := time.Now()
 	for interval := time.Duration(0); ctx.Err() == nil; interval += frameInterval {
-		for _, t := range turns {
+		for _, t := range schedule {
 			sleep(interval + t.phase - time.Since(begin))
 			if c := t.camera; c.out.Load() != nil && t.index == int(c.packets%uint32(count)) {
 				c.sendRTP(c.next(plain, t.index == 0, t.index == count-1, size), sealed)
@@ -158,11 +158,11 @@ func (r *videoReceiver) packetReceived(participant int, payload []byte, at time.
 	if !ok || route.from == route.to || !r.plan.hasCamera(route.from) || r.plan.room(route.from) != r.plan.room(route.to) {
 		return false
 	}
-	s, begun := r.streams[route]
+	s, started := r.streams[route]
 	switch step := int32(h.number - s.number); {
-	case begun && step <= 0:
+	case started && step <= 0:
 		return true // a duplicate, or late
-	case begun && step > 1:
+	case started && step > 1:
 		r.stats.Lost += uint64(step - 1)
 		s.consecutive = 0
 	}

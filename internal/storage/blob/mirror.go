@@ -11,7 +11,7 @@ import (
 // Mirror incrementally copies blobs between directories, even while a server uses from. On the same file system it uses
 // hard links. With prune, it removes blobs that from lacks. own, if not nil, is called for each new file and directory.
 func Mirror(from, to string, prune bool, own func(path string) error) error {
-	there := make(map[string]bool)
+	inSource := make(map[string]bool)
 	err := filepath.WalkDir(from, func(path string, d fs.DirEntry, err error) error {
 		name, _ := filepath.Rel(from, path) // it is below from
 		switch {
@@ -22,7 +22,7 @@ func Mirror(from, to string, prune bool, own func(path string) error) error {
 		case name == incoming:
 			return fs.SkipDir
 		}
-		there[name] = true
+		inSource[name] = true
 		target := filepath.Join(to, name)
 		if _, err := os.Lstat(target); err == nil {
 			return nil
@@ -45,7 +45,7 @@ func Mirror(from, to string, prune bool, own func(path string) error) error {
 	}
 	return filepath.WalkDir(to, func(path string, d fs.DirEntry, err error) error {
 		name, _ := filepath.Rel(to, path)
-		if err != nil || d.IsDir() || there[name] {
+		if err != nil || d.IsDir() || inSource[name] {
 			return err
 		}
 		return os.Remove(path) //nolint:gosec // nobody but the server's own user writes there

@@ -17,10 +17,10 @@ import (
 
 func TestBotFollowsADrainAndKeepsPlaying(t *testing.T) {
 	t.Parallel()
-	c := begin(t, layout{nodes: 2, args: []string{"--database", database.NewPostgres(t).URL(), "--drain-timeout=1h"}})
+	c := startCluster(t, clusterConfig{nodes: 2, args: []string{"--database", database.NewPostgres(t).URL(), "--drain-timeout=1h"}})
 	draining, staying := c.members[0], c.members[1]
 	var made client.MadeBot
-	backend := client.HTTP{URL: staying.place().URL, Key: testclient.TestKey.Flag()}
+	backend := client.HTTP{URL: staying.endpoint().URL, Key: testclient.TestKey.Flag()}
 	require.NoError(t, backend.Call(t.Context(), "make_bot", map[string]string{"name": "Gramophone"}, &made))
 	ada := staying.member(t, "ada")
 	tea := ada.MustMakeRoom("tea", client.RoomSettings{}).Conversation
@@ -33,7 +33,7 @@ func TestBotFollowsADrainAndKeepsPlaying(t *testing.T) {
 		if dials.Add(1) <= 2 {
 			target = draining
 		}
-		return new(net.Dialer).DialContext(ctx, network, target.listens())
+		return new(net.Dialer).DialContext(ctx, network, target.httpAddress())
 	}
 	song := testclient.Song(t, 20_000, 100, 1)
 	ctx, stop := context.WithCancel(t.Context())
@@ -42,7 +42,7 @@ func TestBotFollowsADrainAndKeepsPlaying(t *testing.T) {
 	defer stop()
 	running.Go(func() {
 		_ = client.RunBot(ctx, client.BotProgram{ // ends with ctx
-			URL: draining.place().URL, Token: made.Token, Commands: map[string]string{"play": "Plays"}, Options: client.Options{NetDial: balance},
+			URL: draining.endpoint().URL, Token: made.Token, Commands: map[string]string{"play": "Plays"}, Options: client.Options{NetDial: balance},
 			Answer: func(ctx context.Context, bot *client.Client, command client.CommandEvent) {
 				t.Log("playback ended:", bot.PlayIn(ctx, command.Room, song))
 			},

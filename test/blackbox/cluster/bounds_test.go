@@ -82,7 +82,7 @@ func repeat(t *testing.T, once func(t *testing.T, f *measurements)) {
 // poll retries until cond holds or limit passes. Use it for expensive queries and in goroutines that cannot fail the
 // test.
 func poll(limit time.Duration, cond func() bool) bool {
-	for deadline := time.Now().Add(limit); !cond(); pass(20 * time.Millisecond) {
+	for deadline := time.Now().Add(limit); !cond(); sleep(20 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			return false
 		}
@@ -90,5 +90,5 @@ func poll(limit time.Duration, cond func() bool) bool {
 	return true
 }
 
-// pass sleeps in real time, where the duration itself is under test.
-func pass(d time.Duration) { <-time.After(d) }
+// sleep waits in real time, where the duration itself is under test.
+func sleep(d time.Duration) { <-time.After(d) }

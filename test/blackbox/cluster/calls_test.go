@@ -17,7 +17,7 @@ import (
 // member connects a user who is in no room and may list all others.
 func (n *node) member(t *testing.T, user string) *testclient.Person {
 	t.Helper()
-	return n.place().Connect(t, client.ConnectParams{Token: token(t, user, "speaker")})
+	return n.endpoint().Connect(t, client.ConnectParams{Token: token(t, user, "speaker")})
 }
 
 // token is an access token of a user who may do everything but moderate, save in rooms where the
@@ -36,14 +36,14 @@ func (c *cluster) two(t *testing.T) (ada, bea *testclient.Person) {
 // talkIn joins the call's room with audio from another device.
 func (c *cluster) talkIn(t *testing.T, n *node, room, user string) *person {
 	t.Helper()
-	p := c.someone(t, user)
+	p := c.newPerson(t, user)
 	p.user = user
-	return p.talking().arrive(n, room, "speaker")
+	return p.withAudio().connectAndJoin(n, room, "speaker")
 }
 
 func TestCallRingsOnAllNodesAndOneDeviceAnswers(t *testing.T) {
 	t.Parallel()
-	c := theCluster(t)
+	c := sharedCluster(t)
 	for range full(50, 5) {
 		ada, bea := c.two(t)
 		devices := []*testclient.Person{bea, c.members[0].member(t, bea.User()), c.members[2].member(t, bea.User())}
@@ -74,11 +74,11 @@ func TestCallRingsOnAllNodesAndOneDeviceAnswers(t *testing.T) {
 	}
 }
 
-// One of the calls rings, the other two talk.
+// One call is ringing and two are accepted.
 func TestCallsEndAfterNodeLossAndGracePeriod(t *testing.T) {
 	wait.Slow(t)
 	t.Parallel()
-	c := begin(t, layout{nodes: 2, redis: true, args: []string{"--grace", "4s"}})
+	c := startCluster(t, clusterConfig{nodes: 2, redis: true, args: []string{"--grace", "4s"}})
 	ada, bea := c.two(t)
 	cem, dora := c.two(t)
 	ringing := ada.MustRing(bea.User(), "audio")

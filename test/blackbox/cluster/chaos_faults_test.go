@@ -90,8 +90,8 @@ func (c *chaos) draw() plan {
 	return p
 }
 
-// commit injects a fault if every room keeps an unaffected participant, since a room on no live node may be lost.
-func (c *chaos) commit(t *testing.T, b *stepState, f fault) {
+// inject injects a fault if every room keeps an unaffected participant, since a room on no live node may be lost.
+func (c *chaos) inject(t *testing.T, b *stepState, f fault) {
 	t.Helper()
 	switch f.kind {
 	case killed, drained, stalled:
@@ -99,11 +99,11 @@ func (c *chaos) commit(t *testing.T, b *stepState, f fault) {
 		if owner, _ := c.agreedOwner(c.rooms[f.room].room); f.owned && owner != nil {
 			n = owner
 		}
-		if !n.running() || b.struck[n] != "" || !c.bears(b, n) {
+		if !n.running() || b.struck[n] != "" || !c.survivesLossOf(b, n) {
 			t.Logf("%s is spared", n.name)
 			return
 		}
-		c.strike(t, b, n, f)
+		c.stopNode(t, b, n, f)
 	case redisLost:
 		c.redis.kill()
 	case peopleCut:
@@ -118,20 +118,20 @@ func (c *chaos) commit(t *testing.T, b *stepState, f fault) {
 	case returnsCut:
 		for _, p := range c.everyone() {
 			if b.touched[p] {
-				p.trip()
+				p.interruptResume()
 			}
 		}
 	case peopleTurn:
 		for _, g := range c.rooms {
 			for range f.number {
-				c.turn(t, b, g)
+				c.replaceParticipant(t, b, g)
 			}
 		}
 	}
 }
 
-// strike kills or drains a node.
-func (c *chaos) strike(t *testing.T, b *stepState, n *node, f fault) {
+// stopNode kills or drains a node.
+func (c *chaos) stopNode(t *testing.T, b *stepState, n *node, f fault) {
 	t.Helper()
 	b.struck[n] = f.kind
 	t.Logf("injecting a fault into %s", n.name)
@@ -160,7 +160,7 @@ func (c *chaos) stall(t *testing.T, b *stepState, n *node, d time.Duration) {
 	}
 	require.NoError(t, n.Signal(syscall.SIGSTOP))
 	b.stalls.Go(func() {
-		pass(d)
+		sleep(d)
 		assert.NoError(t, n.Signal(syscall.SIGCONT))
 	})
 	t.Cleanup(b.stalls.Wait)
@@ -171,8 +171,8 @@ func (b *stepState) anchors(g *chaosRoom) []*person {
 	return slices.DeleteFunc(slices.Clone(g.people), func(p *person) bool { return b.touched[p] || b.shaken[p] })
 }
 
-// bears reports whether every room has an anchor on another node.
-func (c *chaos) bears(b *stepState, n *node) bool {
+// survivesLossOf reports whether every room has an anchor on another node.
+func (c *chaos) survivesLossOf(b *stepState, n *node) bool {
 	return !slices.ContainsFunc(c.rooms, func(g *chaosRoom) bool { return len(notOn(n, b.anchors(g))) == 0 })
 }
 
@@ -190,8 +190,8 @@ func (c *chaos) pick(b *stepState, g *chaosRoom, first int) *person {
 	return p
 }
 
-// turn has one participant leave a room, and a new one join it on an unaffected node.
-func (c *chaos) turn(t *testing.T, b *stepState, g *chaosRoom) {
+// replaceParticipant has one participant leave a room, and a new one join it on an unaffected node.
+func (c *chaos) replaceParticipant(t *testing.T, b *stepState, g *chaosRoom) {
 	t.Helper()
 	if p := c.pick(b, g, talkers); p != nil {
 		g.people = slices.DeleteFunc(g.people, func(o *person) bool { return o == p })
@@ -201,7 +201,7 @@ func (c *chaos) turn(t *testing.T, b *stepState, g *chaosRoom) {
 		return
 	}
 	sound := slices.DeleteFunc(c.up(), func(n *node) bool { return b.struck[n] != "" })
-	p := c.enter(t, sound[c.rand.IntN(len(sound))], g.room, "late")
+	p := c.joinWithAudio(t, sound[c.rand.IntN(len(sound))], g.room, "late")
 	g.people = append(g.people, p)
 	b.seats[p] = p.seat()
 }
@@ -216,7 +216,7 @@ func (c *chaos) heal(t *testing.T, b *stepState) {
 			require.NoError(t, n.Wait(wait.Timeout), "%s drains", n.name)
 		}
 	}
-	require.NoError(t, c.settle())
+	require.NoError(t, c.awaitConvergence())
 	for _, p := range c.everyone() {
 		back := func() bool {
 			s := p.seat()
@@ -234,7 +234,7 @@ func (c *chaos) restore(t *testing.T) {
 			c.startAgain(t, n)
 		}
 	}
-	require.NoError(t, c.settle())
+	require.NoError(t, c.awaitConvergence())
 	for _, g := range c.rooms {
 		for _, n := range c.members {
 			if len(on(n, g.people)) > 0 {
@@ -243,7 +243,7 @@ func (c *chaos) restore(t *testing.T) {
 			crowded := slices.IndexFunc(g.people[talkers:], func(p *person) bool { return len(on(p.node(), g.people)) > 1 })
 			if crowded >= 0 {
 				g.people[talkers+crowded].leave()
-				g.people[talkers+crowded] = c.enter(t, n, g.room, "new")
+				g.people[talkers+crowded] = c.joinWithAudio(t, n, g.room, "new")
 			}
 		}
 	}

@@ -13,26 +13,26 @@ import (
 
 // stepState holds the state before a step's faults, and their effects since.
 type stepState struct {
-	plan      plan
-	at        time.Time
-	seats     map[*person]*seat
-	irregular map[*person]int  // events whose version was not consecutive
-	touched   map[*person]bool // disconnected or asked to reconnect
-	shaken    map[*person]bool // on a stalled node
-	stalls    sync.WaitGroup   // until the stalled nodes resume
-	epochs    map[string]int   // of the rooms
-	struck    map[*node]faultKind
+	plan        plan
+	at          time.Time
+	seats       map[*person]*seat
+	versionGaps map[*person]int  // events whose version was not consecutive
+	touched     map[*person]bool // disconnected or asked to reconnect
+	shaken      map[*person]bool // on a stalled node
+	stalls      sync.WaitGroup   // until the stalled nodes resume
+	epochs      map[string]int   // of the rooms
+	struck      map[*node]faultKind
 }
 
-func (c *chaos) look(p plan) *stepState {
+func (c *chaos) observe(p plan) *stepState {
 	b := &stepState{
-		plan: p, at: time.Now(), seats: make(map[*person]*seat), irregular: make(map[*person]int),
+		plan: p, at: time.Now(), seats: make(map[*person]*seat), versionGaps: make(map[*person]int),
 		touched: make(map[*person]bool), shaken: make(map[*person]bool), struck: make(map[*node]faultKind),
 		epochs: make(map[string]int),
 	}
 	for _, p := range c.everyone() {
 		b.seats[p] = p.seat()
-		b.irregular[p] = len(p.seat().record.irregular())
+		b.versionGaps[p] = len(p.seat().record.versionGaps())
 	}
 	for _, g := range c.rooms {
 		b.epochs[g.room] = c.epoch(g.room)
@@ -63,15 +63,15 @@ func (c *chaos) wantRecovered(t *testing.T, b *stepState) {
 		wantAllHeard(t, g.people)
 		c.owner(t, g.room)
 	}
-	hush(c.everyone()...)
+	stopSending(c.everyone()...)
 	for _, g := range c.rooms {
-		wantOneRoster(t, g.people)
-		wantOneChat(t, g.people...)
+		wantSameRoster(t, g.people)
+		wantSameChat(t, g.people...)
 		one := c.oneOwner(b, g.room)
 		wantSameEvents(t, b, g.people, one)
 		for _, p := range g.people {
 			if !b.touched[p] {
-				wantKept(t, b, p)
+				wantUnaffected(t, b, p)
 			}
 		}
 		if one && !b.plan.has(killed) {
@@ -87,8 +87,8 @@ func (c *chaos) wantRecovered(t *testing.T, b *stepState) {
 	}
 }
 
-// wantKept checks that an unaffected client kept its connection and media.
-func wantKept(t *testing.T, b *stepState, p *person) {
+// wantUnaffected checks that an unaffected client kept its connection and media.
+func wantUnaffected(t *testing.T, b *stepState, p *person) {
 	t.Helper()
 	s := p.seat()
 	assert.True(t, s == b.seats[p] && s.isOpen(), "%s was disconnected without a fault: %+v", p.user, p.moved())
@@ -126,7 +126,7 @@ func wantSameEvents(t *testing.T, b *stepState, all []*person, one bool) {
 func wantNothingMissed(t *testing.T, b *stepState, all []*person) {
 	t.Helper()
 	for _, p := range all {
-		assert.Empty(t, p.seat().record.irregular()[b.irregular[p]:], "%s (%s)", p.user, p.node().name)
+		assert.Empty(t, p.seat().record.versionGaps()[b.versionGaps[p]:], "%s (%s)", p.user, p.node().name)
 		_, notified := p.written()
 		for _, m := range p.history(t) {
 			_, ok := notified[m.Seq]

@@ -45,23 +45,23 @@ func TestChaos(t *testing.T) {
 			seed = full(rand.Uint64(), shortSeed)
 		}
 		t.Logf("-seed=%d", seed)
-		c := beginChaos(t, seed)
+		c := startChaos(t, seed)
 		for number := range full(10, 3) {
 			c.step(t, number+1)
 		}
-		c.disperse(t)
+		c.leaveAll(t)
 	})
 }
 
-func beginChaos(t *testing.T, seed uint64) *chaos {
+func startChaos(t *testing.T, seed uint64) *chaos {
 	t.Helper()
 	c := &chaos{
-		cluster: begin(t, layout{nodes: chaosNodes, redis: true}),
+		cluster: startCluster(t, clusterConfig{nodes: chaosNodes, redis: true}),
 		rand:    rand.New(rand.NewPCG(seed, seed)),
 	}
 	for i := range full(3, 2) {
 		nodes := slices.Concat(c.members[i:], c.members[:i])
-		room, all := c.meet(t, full(6, 4), nodes...)
+		room, all := c.fillRoom(t, full(6, 4), nodes...)
 		c.rooms = append(c.rooms, &chaosRoom{room: room, people: all})
 	}
 	return c
@@ -80,21 +80,21 @@ func (c *chaos) step(t *testing.T, number int) {
 	t.Helper()
 	plan := c.draw()
 	t.Logf("step %d: %q", number, plan)
-	b := c.look(plan)
+	b := c.observe(plan)
 	if !plan.losesChat() {
 		c.write()
 	}
 	if !plan.has(redisLost) {
 		c.whisper()
 	}
-	pass(300 * time.Millisecond)
+	sleep(300 * time.Millisecond)
 	for _, fault := range plan {
-		pass(fault.after)
-		c.commit(t, b, fault)
+		sleep(fault.after)
+		c.inject(t, b, fault)
 	}
 	if plan.has(redisLost) && len(plan) == 1 {
 		c.whisper() // no node is partitioned, so whispers need no inbox
-		pass(300 * time.Millisecond)
+		sleep(300 * time.Millisecond)
 	}
 	c.heal(t, b)
 	c.complete(t, b)
@@ -108,21 +108,21 @@ func (c *chaos) complete(t *testing.T, b *stepState) {
 	if b.plan.losesChat() {
 		for _, g := range c.rooms {
 			c.owner(t, g.room)
-			wantOneRoster(t, g.people)
+			wantSameRoster(t, g.people)
 		}
 		c.write()
 	}
 	if b.plan.has(redisLost) && len(b.plan) > 1 {
 		c.whisper()
 	}
-	pass(300 * time.Millisecond)
+	sleep(300 * time.Millisecond)
 }
 
-// write has the talkers of each room chat until hush.
+// write has the talkers of each room chat until stopSending.
 func (c *chaos) write() {
 	for _, g := range c.rooms {
 		for _, p := range g.people[:talkers] {
-			p.chatter(300 * time.Millisecond)
+			p.startChatting(300 * time.Millisecond)
 		}
 	}
 }
@@ -137,8 +137,8 @@ func (c *chaos) whisper() {
 	}
 }
 
-// disperse makes all clients leave and checks that no node retains a room.
-func (c *chaos) disperse(t *testing.T) {
+// leaveAll makes all clients leave and checks that no node retains a room.
+func (c *chaos) leaveAll(t *testing.T) {
 	t.Helper()
 	for _, p := range c.everyone() {
 		p.leave()

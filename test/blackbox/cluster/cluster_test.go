@@ -21,8 +21,8 @@ import (
 	"hubbub/test/wait"
 )
 
-// layout configures a cluster.
-type layout struct {
+// clusterConfig configures a cluster.
+type clusterConfig struct {
 	nodes   int // a single node runs standalone, without cluster flags
 	redis   bool
 	args    []string // extra flags for all nodes
@@ -32,7 +32,7 @@ type layout struct {
 
 // cluster is a set of nodes under one key.
 type cluster struct {
-	layout
+	clusterConfig
 	members []*node
 	redis   *redis // nil without
 	key     string // --cluster-key
@@ -40,8 +40,8 @@ type cluster struct {
 	local   *loopback.Network // the addresses of its nodes, unless they have a network of their own
 }
 
-// begin starts a cluster for one test and waits until membership converges.
-func begin(t *testing.T, l layout) *cluster {
+// startCluster starts a cluster for one test and waits until membership converges.
+func startCluster(t *testing.T, l clusterConfig) *cluster {
 	t.Helper()
 	process.NoteSources(t)
 	if l.redis {
@@ -62,12 +62,12 @@ func newKey() string {
 }
 
 // launch starts a cluster. The result must be stopped, even on error.
-func launch(l layout) (*cluster, error) {
-	c := &cluster{layout: l, key: newKey()}
+func launch(l clusterConfig) (*cluster, error) {
+	c := &cluster{clusterConfig: l, key: newKey()}
 	var err error
 	c.engine, err = client.NewEngine(client.EngineConfig{
-		// Servers on loopback are reached from there, those in namespaces from this end of their
-		// cables.
+		// Servers on loopback are reached from there, those in namespaces from the host end of their
+		// bridge.
 		LocalIP: func(ip net.IP) bool {
 			if l.network == nil {
 				return ip.IsLoopback()
@@ -96,7 +96,7 @@ func launch(l layout) (*cluster, error) {
 		n := &node{name: fmt.Sprintf("n%d", i+1), address: c.local.Host(i + 1), binary: l.binary}
 		n.links = n.address
 		if l.network != nil {
-			l.network.place(n, i)
+			l.network.attach(n, i)
 		}
 		c.members = append(c.members, n)
 	}
@@ -105,7 +105,7 @@ func launch(l layout) (*cluster, error) {
 			return c, err
 		}
 	}
-	err = c.settle()
+	err = c.awaitConvergence()
 	return c, err
 }
 
@@ -144,7 +144,7 @@ func (c *cluster) restart(t *testing.T, n *node) {
 	n.drain(t)
 	n.binary = serverBinary
 	c.startAgain(t, n)
-	require.NoError(t, c.settle())
+	require.NoError(t, c.awaitConvergence())
 }
 
 // up returns the running nodes.
@@ -152,8 +152,8 @@ func (c *cluster) up() []*node {
 	return slices.DeleteFunc(slices.Clone(c.members), func(n *node) bool { return !n.running() })
 }
 
-// settle waits until all running nodes are ready and see exactly each other as alive.
-func (c *cluster) settle() (problem error) {
+// awaitConvergence waits until all running nodes are ready and see exactly each other as alive.
+func (c *cluster) awaitConvergence() (problem error) {
 	up := c.up()
 	var names []string
 	for _, n := range up {

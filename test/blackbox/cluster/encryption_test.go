@@ -17,7 +17,7 @@ import (
 
 func TestEncryptedRoomSurvivesADrain(t *testing.T) {
 	t.Parallel()
-	c := begin(t, layout{nodes: 2, args: []string{"--database", database.NewPostgres(t).URL(), "--drain-timeout=1h"}})
+	c := startCluster(t, clusterConfig{nodes: 2, args: []string{"--database", database.NewPostgres(t).URL(), "--drain-timeout=1h"}})
 	draining, staying := c.members[0], c.members[1]
 	key, engine := client.GenerateRoomKey(), testclient.Engine(t, client.EngineConfig{})
 	params := func() client.JoinParams {
@@ -28,7 +28,7 @@ func TestEncryptedRoomSurvivesADrain(t *testing.T) {
 
 	// A bot, which reconnects by itself, is in the room on the node that drains.
 	var made client.MadeBot
-	backend := client.HTTP{URL: staying.place().URL, Key: testclient.TestKey.Flag()}
+	backend := client.HTTP{URL: staying.endpoint().URL, Key: testclient.TestKey.Flag()}
 	require.NoError(t, backend.Call(t.Context(), "make_bot", map[string]string{"name": "Echo"}, &made))
 	var dials atomic.Int32
 	balance := func(ctx context.Context, network, _ string) (net.Conn, error) {
@@ -36,7 +36,7 @@ func TestEncryptedRoomSurvivesADrain(t *testing.T) {
 		if dials.Add(1) == 1 {
 			target = draining
 		}
-		return new(net.Dialer).DialContext(ctx, network, target.listens())
+		return new(net.Dialer).DialContext(ctx, network, target.httpAddress())
 	}
 	bots := make(chan *client.Client, 1)
 	ctx, stop := context.WithCancel(t.Context())
@@ -45,7 +45,7 @@ func TestEncryptedRoomSurvivesADrain(t *testing.T) {
 	defer stop()
 	running.Go(func() {
 		_ = client.RunBot(ctx, client.BotProgram{ // ends with ctx
-			URL: draining.place().URL, Token: made.Token, Commands: map[string]string{"come": "Joins"}, Options: client.Options{NetDial: balance},
+			URL: draining.endpoint().URL, Token: made.Token, Commands: map[string]string{"come": "Joins"}, Options: client.Options{NetDial: balance},
 			Answer: func(_ context.Context, bot *client.Client, _ client.CommandEvent) { bots <- bot },
 		})
 	})

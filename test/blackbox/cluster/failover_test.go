@@ -17,19 +17,19 @@ type faultScenario struct {
 	people []*person
 }
 
-func beginFaultScenario(t *testing.T) *faultScenario {
+func startFaultScenario(t *testing.T) *faultScenario {
 	t.Helper()
-	c := &faultScenario{cluster: begin(t, layout{nodes: 3, redis: true})}
-	c.room, c.people = c.meet(t, 6, c.members...)
+	c := &faultScenario{cluster: startCluster(t, clusterConfig{nodes: 3, redis: true})}
+	c.room, c.people = c.fillRoom(t, 6, c.members...)
 	c.write()
 	wantWritten(t, full(7, 2), c.people[:3]...)
 	return c
 }
 
-// write has one client per node chat until hush.
+// write has one client per node chat until stopSending.
 func (c *faultScenario) write() {
 	for _, p := range c.people[:3] {
-		p.chatter(150 * time.Millisecond)
+		p.startChatting(150 * time.Millisecond)
 	}
 }
 
@@ -37,12 +37,12 @@ func (c *faultScenario) write() {
 func (c *faultScenario) wantRecovered(t *testing.T) {
 	t.Helper()
 	wantAllHeard(t, c.people)
-	wantOneRoster(t, c.people)
-	wantOneChat(t, c.people...)
+	wantSameRoster(t, c.people)
+	wantSameChat(t, c.people...)
 }
 
-// wantBack waits until disconnected clients have resumed elsewhere and returns the longest recovery time.
-func wantBack(t *testing.T, all []*person) (longest time.Duration) {
+// wantReconnected waits until disconnected clients have resumed elsewhere and returns the longest recovery time.
+func wantReconnected(t *testing.T, all []*person) (longest time.Duration) {
 	t.Helper()
 	for _, p := range all {
 		wait.Until(t, p.user+" is back", func() bool { return len(p.moved()) > 0 })
@@ -60,7 +60,7 @@ func (c *faultScenario) kill(t *testing.T, f *measurements, what string, n *node
 	lost, rest := on(n, c.people), notOn(n, c.people)
 	from = time.Now()
 	require.NoError(t, n.Kill())
-	f.add(t, what+" killed: its people are back on another node", wantBack(t, lost), 3*time.Second)
+	f.add(t, what+" killed: its people are back on another node", wantReconnected(t, lost), 3*time.Second)
 	c.wantRecovered(t)
 	wantUntouched(t, rest)
 	for _, w := range rest {
@@ -75,7 +75,7 @@ func (c *faultScenario) kill(t *testing.T, f *measurements, what string, n *node
 func TestOwnerNodeFailover(t *testing.T) {
 	t.Parallel()
 	repeat(t, func(t *testing.T, f *measurements) {
-		c := beginFaultScenario(t)
+		c := startFaultScenario(t)
 		owner := c.owner(t, c.room)
 		rest, from := c.kill(t, f, "owner", owner)
 		to := time.Now()
@@ -93,7 +93,7 @@ func TestEdgeNodeFailover(t *testing.T) {
 	wait.Slow(t)
 	t.Parallel()
 	repeat(t, func(t *testing.T, f *measurements) {
-		c := beginFaultScenario(t)
+		c := startFaultScenario(t)
 		owner := c.owner(t, c.room)
 		edge := c.members[2]
 		if edge == owner {
@@ -101,7 +101,7 @@ func TestEdgeNodeFailover(t *testing.T) {
 		}
 		rest, from := c.kill(t, f, "edge", edge)
 		f.silence(t, "edge killed: silence between the others", longestSilence(rest, rest, from, time.Now()), 100*time.Millisecond)
-		wantRegular(t, rest)
+		wantConsecutiveVersions(t, rest)
 		assert.Equal(t, owner.name, c.owner(t, c.room).name)
 	})
 }

@@ -7,7 +7,7 @@
 // Files:
 //
 //	cluster, node, redis, namespaces           servers and network
-//	person, seat, keeper                       clients, connections and migration
+//	person, seat, reconnect                    clients, connections and migration
 //	record, talk                               observed rosters, versions, chat and whispers
 //	chaos, chaos_faults, chaos_invariants      seeded faults (-seed) and invariants
 //	upgrade                                    rolling upgrade (`make upgrade`)
@@ -35,12 +35,12 @@ import (
 var serverBinary string
 
 // shared is a lazily started three-node cluster with Redis, for tests without faults.
-var shared = sync.OnceValues(func() (*cluster, error) { return launch(layout{nodes: 3, redis: true}) })
+var shared = sync.OnceValues(func() (*cluster, error) { return launch(clusterConfig{nodes: 3, redis: true}) })
 
 // started reports whether the cluster was started.
 var started atomic.Bool
 
-func theCluster(t *testing.T) *cluster {
+func sharedCluster(t *testing.T) *cluster {
 	t.Helper()
 	process.NoteSources(t)
 	program.Find(t, "redis-server")

@@ -14,15 +14,15 @@ import (
 	"hubbub/test/wait"
 )
 
-// meet joins clients with audio to a new room, round-robin across nodes, so the first node owns it.
-func (c *cluster) meet(t *testing.T, number int, nodes ...*node) (room string, all []*person) {
+// fillRoom joins clients with audio to a new room, round-robin across nodes, so the first node owns it.
+func (c *cluster) fillRoom(t *testing.T, number int, nodes ...*node) (room string, all []*person) {
 	t.Helper()
 	room = testclient.Unique("room")
 	for i := range number {
-		all = append(all, c.enter(t, nodes[i%len(nodes)], room, fmt.Sprintf("p%d", i+1)))
+		all = append(all, c.joinWithAudio(t, nodes[i%len(nodes)], room, fmt.Sprintf("p%d", i+1)))
 	}
 	wantAllHeard(t, all)
-	wantOneRoster(t, all)
+	wantSameRoster(t, all)
 	return room, all
 }
 
@@ -43,14 +43,14 @@ func wantAllHeard(t *testing.T, all []*person) {
 	for _, p := range all {
 		for _, other := range all {
 			what := fmt.Sprintf("%s (%s) hears %s (%s)", p.user, p.node().name, other.user, other.node().name)
-			wait.Until(t, what, func() bool { return p == other || p.ear.HeardSince(other.voice, began) })
+			wait.Until(t, what, func() bool { return p == other || p.audio.HeardSince(other.voice, began) })
 		}
 	}
 }
 
-// wantOneRoster waits until all participants see the same roster and version with everyone active, and checks each
+// wantSameRoster waits until all participants see the same roster and version with everyone active, and checks each
 // node's snapshot against it.
-func wantOneRoster(t *testing.T, all []*person) {
+func wantSameRoster(t *testing.T, all []*person) {
 	t.Helper()
 	wait.Success(t, "one roster", func() error { return rosterDiffers(all) })
 	for _, p := range all {
@@ -75,11 +75,11 @@ func rosterDiffers(all []*person) error {
 	return nil
 }
 
-// wantRegular checks that every client saw all versions in order.
-func wantRegular(t *testing.T, all []*person) {
+// wantConsecutiveVersions checks that every client saw all versions in order.
+func wantConsecutiveVersions(t *testing.T, all []*person) {
 	t.Helper()
 	for _, p := range all {
-		assert.Empty(t, p.seat().record.irregular(), "%s (%s)", p.user, p.node().name)
+		assert.Empty(t, p.seat().record.versionGaps(), "%s (%s)", p.user, p.node().name)
 	}
 }
 
@@ -106,7 +106,7 @@ func longestSilence(listeners, speakers []*person, from, to time.Time) (longest 
 			if l == s {
 				continue
 			}
-			if d, began := full(l.ear.Silence, l.ear.Loss)(s.voice, from, to); d > longest.Duration {
+			if d, began := full(l.audio.Silence, l.audio.Loss)(s.voice, from, to); d > longest.Duration {
 				longest = silence{d, l, s, began.Sub(from)}
 			}
 		}

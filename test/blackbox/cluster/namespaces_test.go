@@ -19,14 +19,14 @@ type network struct {
 	name    string // prefix of all created names
 	subnet  int    // third byte of the addresses
 	gateway string // host end of the client bridge
-	places  int
+	size    int
 	command []string // runs `ip` as root
 }
 
-// lay creates a network that is removed with the test.
-func lay(t *testing.T, places int) *network {
+// createNetwork creates a network that is removed with the test.
+func createNetwork(t *testing.T, size int) *network {
 	t.Helper()
-	w := &network{name: fmt.Sprintf("hb%d", os.Getpid()), subnet: rand.N(256), places: places}
+	w := &network{name: fmt.Sprintf("hb%d", os.Getpid()), subnet: rand.N(256), size: size}
 	w.gateway = fmt.Sprintf("10.78.%d.254", w.subnet)
 	w.command = []string{program.Find(t, "ip", "/usr/sbin/ip", "/sbin/ip")}
 	if os.Getuid() != 0 {
@@ -39,15 +39,15 @@ func lay(t *testing.T, places int) *network {
 	for _, kind := range []string{"p", "n"} {
 		w.ip(t, "link", "set", w.bridge(kind), "up")
 	}
-	for i := range places {
+	for i := range size {
 		w.ip(t, "netns", "add", w.namespace(i))
 		w.ip(t, "-n", w.namespace(i), "link", "set", "lo", "up")
-		for kind, address := range map[string]string{"p": w.people(i), "n": w.nodes(i)} {
-			w.ip(t, "link", "add", w.cable(kind, i), "type", "veth", "peer", "name", "to-"+kind, "netns", w.namespace(i))
+		for kind, address := range map[string]string{"p": w.clientAddress(i), "n": w.clusterAddress(i)} {
+			w.ip(t, "link", "add", w.veth(kind, i), "type", "veth", "peer", "name", "to-"+kind, "netns", w.namespace(i))
 			w.ip(t, "-n", w.namespace(i), "address", "add", address+"/24", "dev", "to-"+kind)
 			w.ip(t, "-n", w.namespace(i), "link", "set", "to-"+kind, "up")
-			w.ip(t, "link", "set", w.cable(kind, i), "up")
-			w.ip(t, "link", "set", w.cable(kind, i), "master", w.bridge(kind))
+			w.ip(t, "link", "set", w.veth(kind, i), "up")
+			w.ip(t, "link", "set", w.veth(kind, i), "master", w.bridge(kind))
 		}
 	}
 	return w
@@ -56,7 +56,7 @@ func lay(t *testing.T, places int) *network {
 // remove tears down the network; the veth pairs are deleted with their namespaces.
 func (w *network) remove(t *testing.T) {
 	t.Helper()
-	for i := range w.places {
+	for i := range w.size {
 		w.ip(t, "netns", "delete", w.namespace(i))
 	}
 	w.ip(t, "link", "delete", w.bridge("p"))
@@ -64,28 +64,28 @@ func (w *network) remove(t *testing.T) {
 }
 
 // Names of interfaces have at most 15 characters.
-func (w *network) bridge(kind string) string       { return w.name + kind }
-func (w *network) cable(kind string, i int) string { return fmt.Sprintf("%s%s%d", w.name, kind, i) }
-func (w *network) namespace(i int) string          { return fmt.Sprintf("%s-%d", w.name, i) }
-func (w *network) people(i int) string             { return fmt.Sprintf("10.78.%d.%d", w.subnet, i+1) }
-func (w *network) nodes(i int) string              { return fmt.Sprintf("10.79.%d.%d", w.subnet, i+1) }
+func (w *network) bridge(kind string) string      { return w.name + kind }
+func (w *network) veth(kind string, i int) string { return fmt.Sprintf("%s%s%d", w.name, kind, i) }
+func (w *network) namespace(i int) string         { return fmt.Sprintf("%s-%d", w.name, i) }
+func (w *network) clientAddress(i int) string     { return fmt.Sprintf("10.78.%d.%d", w.subnet, i+1) }
+func (w *network) clusterAddress(i int) string    { return fmt.Sprintf("10.79.%d.%d", w.subnet, i+1) }
 
-// place puts the i-th node into its namespace.
-func (w *network) place(n *node, i int) {
-	n.address, n.links = w.people(i), w.nodes(i)
+// attach puts the i-th node into its namespace.
+func (w *network) attach(n *node, i int) {
+	n.address, n.links = w.clientAddress(i), w.clusterAddress(i)
 	n.wrap = slices.Concat(w.command, []string{"netns", "exec", w.namespace(i)})
 }
 
-// pull silently drops all traffic between the i-th node and its peers.
-func (w *network) pull(t *testing.T, i int) {
+// partition silently drops all traffic between the i-th node and its peers.
+func (w *network) partition(t *testing.T, i int) {
 	t.Helper()
-	w.ip(t, "link", "set", w.cable("n", i), "nomaster")
+	w.ip(t, "link", "set", w.veth("n", i), "nomaster")
 }
 
-// plug undoes pull.
-func (w *network) plug(t *testing.T, i int) {
+// reconnectNode undoes partition.
+func (w *network) reconnectNode(t *testing.T, i int) {
 	t.Helper()
-	w.ip(t, "link", "set", w.cable("n", i), "master", w.bridge("n"))
+	w.ip(t, "link", "set", w.veth("n", i), "master", w.bridge("n"))
 }
 
 func (w *network) ip(t *testing.T, args ...string) {

@@ -44,17 +44,19 @@ type node struct {
 	args    []string // what all nodes of the cluster share
 }
 
-func (n *node) listens() string            { return fmt.Sprintf("%s:%d", n.address, httpPort) }
-func (n *node) place() testclient.Endpoint { return testclient.Endpoint{URL: "http://" + n.listens()} }
-func (n *node) admin() string              { return fmt.Sprintf("http://%s:%d", n.address, adminPort) }
-func (n *node) gossip() string             { return net.JoinHostPort(n.links, strconv.Itoa(gossipPort)) }
+func (n *node) httpAddress() string { return fmt.Sprintf("%s:%d", n.address, httpPort) }
+func (n *node) endpoint() testclient.Endpoint {
+	return testclient.Endpoint{URL: "http://" + n.httpAddress()}
+}
+func (n *node) admin() string  { return fmt.Sprintf("http://%s:%d", n.address, adminPort) }
+func (n *node) gossip() string { return net.JoinHostPort(n.links, strconv.Itoa(gossipPort)) }
 
 // start runs the node, without waiting for it.
 func (n *node) start() error {
 	command := slices.Concat(n.wrap, []string{
 		cmp.Or(n.binary, serverBinary), "serve", "--data=memory",
 		"--node", n.name,
-		"--listen", n.listens(),
+		"--listen", n.httpAddress(),
 		"--admin-listen", fmt.Sprintf("%s:%d", n.address, adminPort),
 		"--media-ip", n.address, "--media-port", strconv.Itoa(mediaPort), "--lanes", "2",
 		"--grace", grace.String(), "--limits", "off",

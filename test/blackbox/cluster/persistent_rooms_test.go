@@ -16,7 +16,7 @@ import (
 func TestPersistentRoomsAreConsistentAcrossNodes(t *testing.T) {
 	t.Parallel()
 	postgres := database.NewPostgres(t)
-	c := begin(t, layout{nodes: 2, args: []string{"--database", postgres.URL()}})
+	c := startCluster(t, clusterConfig{nodes: 2, args: []string{"--database", postgres.URL()}})
 	one, two := c.members[0], c.members[1]
 	ctx := t.Context() // the test may outlast a single request timeout
 	join := func(p *testclient.Person) client.JoinResult { return p.In("tea").Joined }
@@ -64,7 +64,7 @@ func TestPersistentRoomsAreConsistentAcrossNodes(t *testing.T) {
 	for _, n := range c.members {
 		c.startAgain(t, n)
 	}
-	require.NoError(t, c.settle())
+	require.NoError(t, c.awaitConvergence())
 	testclient.WantError(t, two.member(t, "cleo").TryJoin("tea"), 403)
 	testclient.WantError(t, one.member(t, "dan").TryJoin("tea"), 403)
 	again := join(one.member(t, "ben"))
@@ -75,7 +75,7 @@ func TestPersistentRoomsAreConsistentAcrossNodes(t *testing.T) {
 	postgres.Kill()
 	require.NoError(t, two.Kill())
 	c.startAgain(t, two)
-	require.NoError(t, c.settle())
+	require.NoError(t, c.awaitConvergence())
 	ben, cleo = two.member(t, "ben"), two.member(t, "cleo")
 	wait.Success(t, "ben is admitted", func() error { return ben.TryJoin("tea") })
 	testclient.WantError(t, cleo.TryJoin("tea"), 403)

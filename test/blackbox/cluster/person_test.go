@@ -20,61 +20,61 @@ const slots = 10
 
 // person is a client that persists across connections and nodes.
 type person struct {
-	t        *testing.T
-	cluster  *cluster
-	user     string
-	room     string
-	voice    *testclient.Voice // nil without media
-	mute     func()            // ends the voice
-	quiet    []func()          // stop the chat and whisper senders
-	ear      *testclient.AudioSink
-	guest    bool // connects without a token
-	stubborn bool // ignores reconnect requests
+	t            *testing.T
+	cluster      *cluster
+	user         string
+	room         string
+	voice        *testclient.Voice // nil without media
+	mute         func()            // ends the voice
+	quiet        []func()          // stop the chat and whisper senders
+	audio        *testclient.AudioSink
+	guest        bool // connects without a token
+	ignoresDrain bool // ignores reconnect requests
 
-	leaving  chan struct{} // closed by leave
-	keeping  sync.WaitGroup
-	resumeBy string // the keeper's: of the latest connection that was admitted instead of another
+	leaving     chan struct{} // closed by leave
+	maintaining sync.WaitGroup
+	resumeToken string // of the latest resumed connection; only maintainConnection uses it
 
 	mu            sync.Mutex
 	connections   int // ever dialled
 	latestDialled *client.Client
-	seats         []*seat // joined, the last one is theirs now
+	seats         []*seat // in the order of joining; the last is current
 	moves         []move
 	problems      []string
 	shown         []client.Whisper // in the order of arrival, each once
 	chat          map[int]client.Message
-	said          []acknowledged // chat
-	whispered     []acknowledged
+	sentMessages  []acknowledged // chat
+	sentWhispers  []acknowledged
 }
 
-// someone returns a client that is not connected yet.
-func (c *cluster) someone(t *testing.T, name string) *person {
+// newPerson returns a client that is not connected yet.
+func (c *cluster) newPerson(t *testing.T, name string) *person {
 	return &person{
-		t: t, cluster: c, user: testclient.Unique(name), ear: testclient.NewAudioSink(c.network != nil), leaving: make(chan struct{}),
+		t: t, cluster: c, user: testclient.Unique(name), audio: testclient.NewAudioSink(c.network != nil), leaving: make(chan struct{}),
 		chat: make(map[int]client.Message),
 	}
 }
 
-// enter connects to a node, joins a room and starts sending audio.
-func (c *cluster) enter(t *testing.T, n *node, room, name string) *person {
+// joinWithAudio connects to a node, joins a room and starts sending audio.
+func (c *cluster) joinWithAudio(t *testing.T, n *node, room, name string) *person {
 	t.Helper()
-	return c.someone(t, name).talking().arrive(n, room, "speaker")
+	return c.newPerson(t, name).withAudio().connectAndJoin(n, room, "speaker")
 }
 
-// enterText is like enter, without media.
-func (c *cluster) enterText(t *testing.T, n *node, room, name string) *person {
+// joinWithoutMedia is like joinWithAudio, without media.
+func (c *cluster) joinWithoutMedia(t *testing.T, n *node, room, name string) *person {
 	t.Helper()
-	return c.someone(t, name).arrive(n, room, "speaker")
+	return c.newPerson(t, name).connectAndJoin(n, room, "speaker")
 }
 
-// talking enables audio before the client connects.
-func (p *person) talking() *person {
+// withAudio enables audio before the client connects.
+func (p *person) withAudio() *person {
 	p.voice = testclient.NewVoice()
 	return p
 }
 
-// arrive connects and joins room, if not empty. The keeper then maintains the connection until the test ends.
-func (p *person) arrive(n *node, room, role string) *person {
+// connectAndJoin connects and joins room, if not empty. It then maintains the connection until the test ends.
+func (p *person) connectAndJoin(n *node, room, role string) *person {
 	p.t.Helper()
 	p.room = room
 	ctx := wait.Context(p.t)
@@ -97,7 +97,7 @@ func (p *person) arrive(n *node, room, role string) *person {
 	if p.voice != nil {
 		p.mute = p.voice.Talk(p.t)
 	}
-	p.keeping.Go(p.keep)
+	p.maintaining.Go(p.maintainConnection)
 	return p
 }
 
@@ -107,18 +107,18 @@ func (p *person) leave() {
 	if p.isLeaving() {
 		return
 	}
-	hush(p)
+	stopSending(p)
 	if p.mute != nil {
 		p.mute()
 	}
 	close(p.leaving)
-	p.keeping.Wait()
+	p.maintaining.Wait()
 	if s := p.seat(); s.isOpen() {
 		assert.NoError(p.t, s.leave(), "%s leaves", p.user)
 	} else {
 		assert.NoError(p.t, s.abandon(), "%s leaves", p.user)
 	}
-	p.ear.WantNoErrors(p.t, p.user)
+	p.audio.WantNoErrors(p.t, p.user)
 	assert.Empty(p.t, p.recordedErrors(), p.user)
 }
 
@@ -149,8 +149,8 @@ func (p *person) take(s *seat) {
 	}
 }
 
-// trip breaks the connection of a resume or migration in progress, if any.
-func (p *person) trip() {
+// interruptResume breaks the connection of a resume or migration in progress, if any.
+func (p *person) interruptResume() {
 	p.mu.Lock()
 	attempt, seated := p.latestDialled, p.seats[len(p.seats)-1].Client
 	p.mu.Unlock()

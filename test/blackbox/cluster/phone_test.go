@@ -37,7 +37,7 @@ func TestAnotherNodeTakesOverTheTrunk(t *testing.T) {
 		return h
 	}
 	trunk := newHandset("trunk")
-	c := begin(t, layout{nodes: 2, args: []string{
+	c := startCluster(t, clusterConfig{nodes: 2, args: []string{
 		"--database", database.NewPostgres(t).URL(), "--sip-trunk=sip:hubbub:secret@" + trunk.Address().String(), "--sip-listen=127.0.0.1:0", "--sip-dial-prefix=+1555",
 		"--sip-media-ports=20000-29999",
 	}})

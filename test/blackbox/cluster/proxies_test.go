@@ -22,30 +22,37 @@ import (
 	"hubbub/test/wait"
 )
 
+// The last bytes of the loopback addresses in these tests. The nodes have 1, 2 and 3.
+const (
+	proxyHost      = 30
+	outerProxyHost = 31
+	clientHost     = 77
+)
+
 var errHandshake = errors.New("the proxy refused a handshake")
 
-// visit joins a room through the proxy from the given client IP.
-func (p *proxy) visit(t *testing.T, from, token, room string, header http.Header) (client.ConnectResult, error) {
+// join joins a room through the proxy from the given client IP.
+func (p *proxy) join(t *testing.T, from, token, room string, header http.Header) (client.ConnectResult, error) {
 	t.Helper()
-	at := testclient.Endpoint{URL: p.origin(), Header: header, NetDial: p.dial(from)}
-	visitor, err := at.Dial(wait.Context(t), t, client.Options{Header: http.Header{"Origin": {p.origin()}}, TLS: p.tls})
+	endpoint := testclient.Endpoint{URL: p.origin(), Header: header, NetDial: p.dial(from)}
+	conn, err := endpoint.Dial(wait.Context(t), t, client.Options{Header: http.Header{"Origin": {p.origin()}}, TLS: p.tls})
 	if err != nil {
 		return client.ConnectResult{}, fmt.Errorf("%w: %w", errHandshake, err)
 	}
-	hello, err := visitor.Connect(wait.Context(t), client.ConnectParams{Name: "ada", Token: token})
+	hello, err := conn.Connect(wait.Context(t), client.ConnectParams{Name: "ada", Token: token})
 	if err == nil {
-		err = visitor.TryJoin(room)
+		err = conn.TryJoin(room)
 	}
 	return hello, err
 }
 
-// wantKnown connects through a proxy and checks the client IP that the node records.
-func (c *cluster) wantKnown(t *testing.T, p *proxy, token string, header http.Header) {
+// wantClientIP connects through a proxy and checks the client IP that the node records.
+func (c *cluster) wantClientIP(t *testing.T, p *proxy, token string, header http.Header) {
 	t.Helper()
-	from := c.local.Host(77)
-	hello, err := p.visit(t, from, token, "tea", header)
+	from := c.local.Host(clientHost)
+	hello, err := p.join(t, from, token, "tea", header)
 	require.NoError(t, err)
-	wait.Until(t, hello.Node+" writes down who has joined", func() bool {
+	wait.Until(t, hello.Node+" logs the join", func() bool {
 		for line := range strings.Lines(c.named(hello.Node).Log()) {
 			if strings.Contains(line, `"msg":"joined"`) && strings.Contains(line, `"user":"`+hello.User.ID+`"`) {
 				assert.Contains(t, line, `"address":"`+from+`"`)
@@ -57,22 +64,22 @@ func (c *cluster) wantKnown(t *testing.T, p *proxy, token string, header http.He
 }
 
 var (
-	trusting = []string{"--trusted-proxies", proxySource}
-	forged   = http.Header{"X-Forwarded-For": {"198.51.100.7"}, "X-Real-Ip": {"198.51.100.7"}}
+	trustProxy     = []string{"--trusted-proxies", proxySource}
+	spoofedHeaders = http.Header{"X-Forwarded-For": {"198.51.100.7"}, "X-Real-Ip": {"198.51.100.7"}}
 )
 
 func TestClientIPBehindProxies(t *testing.T) {
 	t.Parallel()
-	eachProxy(t, func(t *testing.T, start starter) {
-		c := begin(t, layout{nodes: 2, args: trusting})
-		inner := start(c, place{last: 30, second: true}, c.members[0].listens(), c.members[1].listens())
-		outer := start(c, place{last: 31}, inner.address())
+	eachProxy(t, func(t *testing.T, start proxyStarter) {
+		c := startCluster(t, clusterConfig{nodes: 2, args: trustProxy})
+		inner := start(c, proxyConfig{host: proxyHost, behindProxy: true}, c.members[0].httpAddress(), c.members[1].httpAddress())
+		outer := start(c, proxyConfig{host: outerProxyHost}, inner.address())
 		direct := &proxy{ip: c.members[0].address, port: httpPort} // forwarding headers are not trusted on direct connections
 		for _, p := range []*proxy{inner, outer, direct} {
-			for _, header := range []http.Header{nil, forged} {
-				c.wantKnown(t, p, token(t, testclient.Unique("ada"), "speaker"), header)
+			for _, header := range []http.Header{nil, spoofedHeaders} {
+				c.wantClientIP(t, p, token(t, testclient.Unique("ada"), "speaker"), header)
 			}
-			status, page := p.get(t, c.local.Host(77), "/")
+			status, page := p.get(t, c.local.Host(clientHost), "/")
 			assert.Equal(t, http.StatusOK, status)
 			assert.Contains(t, page, "<html")
 		}
@@ -80,15 +87,15 @@ func TestClientIPBehindProxies(t *testing.T) {
 }
 
 // The file exceeds nginx's default body limit and is sent over HTTP/2.
-func TestPeopleTalkAndSendFilesThroughProxiesByHTTPS(t *testing.T) {
+func TestProxiesForwardWebSocketsAndUploadsOverHTTPS(t *testing.T) {
 	t.Parallel()
-	eachProxy(t, func(t *testing.T, start starter) {
-		c := begin(t, layout{nodes: 1, args: trusting})
-		p := start(c, place{last: 30, secure: true}, c.members[0].listens())
+	eachProxy(t, func(t *testing.T, start proxyStarter) {
+		c := startCluster(t, clusterConfig{nodes: 1, args: trustProxy})
+		p := start(c, proxyConfig{host: proxyHost, secure: true}, c.members[0].httpAddress())
 		ada := token(t, "ada", "speaker")
-		c.wantKnown(t, p, ada, forged)
+		c.wantClientIP(t, p, ada, spoofedHeaders)
 
-		requests := client.HTTP{URL: p.origin(), Token: ada, Client: p.http(t, c.local.Host(77)), Header: forged}
+		requests := client.HTTP{URL: p.origin(), Token: ada, Client: p.http(t, c.local.Host(clientHost)), Header: spoofedHeaders}
 		sent := make([]byte, 5<<20)
 		_, _ = rand.Read(sent) // never fails
 		id, err := requests.Upload(wait.Context(t), "noise.bin", bytes.NewReader(sent))
@@ -101,67 +108,67 @@ func TestPeopleTalkAndSendFilesThroughProxiesByHTTPS(t *testing.T) {
 	})
 }
 
-func TestProxiesSendNobodyToANodeThatDrainsOrIsDead(t *testing.T) {
+func TestProxiesSkipDrainingAndDeadNodes(t *testing.T) {
 	t.Parallel()
-	eachProxy(t, func(t *testing.T, start starter) {
+	eachProxy(t, func(t *testing.T, start proxyStarter) {
 		// Caddy does not retry error responses on another node, so the client does.
 		mayRefuse := strings.HasSuffix(t.Name(), "caddy")
-		c := begin(t, layout{nodes: 3, args: []string{"--drain-timeout=1h"}})
-		drains, dead, sound := c.members[0], c.members[1], c.members[2]
-		p := start(c, place{last: 30}, drains.listens(), dead.listens(), sound.listens())
-		stubborn := c.someone(t, "stubborn").stay(drains, testclient.Unique("room"))
+		c := startCluster(t, clusterConfig{nodes: 3, args: []string{"--drain-timeout=1h"}})
+		draining, dead, healthy := c.members[0], c.members[1], c.members[2]
+		p := start(c, proxyConfig{host: proxyHost}, draining.httpAddress(), dead.httpAddress(), healthy.httpAddress())
+		holdout := c.newPerson(t, "stubborn").joinIgnoringDrain(draining, testclient.Unique("room"))
 		require.NoError(t, dead.Kill())
-		require.NoError(t, drains.terminate())
-		wait.Until(t, "the node drains", func() bool { return !drains.ready() })
-		for range 10 { // the one that drains has the fewest connections of all
+		require.NoError(t, draining.terminate())
+		wait.Until(t, "the node is draining", func() bool { return !draining.ready() })
+		for range 10 { // the draining node has the fewest connections
 			wait.Until(t, "a client connects", func() bool {
-				hello, err := p.visit(t, c.local.Host(77), token(t, testclient.Unique("ada"), "speaker"), "tea", nil)
+				hello, err := p.join(t, c.local.Host(clientHost), token(t, testclient.Unique("ada"), "speaker"), "tea", nil)
 				if errors.Is(err, errHandshake) && mayRefuse {
 					return false
 				}
 				require.NoError(t, err)
-				require.Equal(t, sound.name, hello.Node)
+				require.Equal(t, healthy.name, hello.Node)
 				return true
 			})
 		}
-		stubborn.leave()
-		assert.NoError(t, drains.Wait(wait.Timeout))
+		holdout.leave()
+		assert.NoError(t, draining.Wait(wait.Timeout))
 	})
 }
 
-// TestOneServerBehindAProxyHasOneSetting follows the examples for an existing proxy.
-func TestOneServerBehindAProxyHasOneSetting(t *testing.T) {
+// TestStandaloneBehindProxyNeedsOnlyPublicURL follows the examples for an existing proxy.
+func TestStandaloneBehindProxyNeedsOnlyPublicURL(t *testing.T) {
 	t.Parallel()
-	eachProxy(t, func(t *testing.T, start starter) {
-		c := begin(t, layout{})
+	eachProxy(t, func(t *testing.T, start proxyStarter) {
+		c := startCluster(t, clusterConfig{})
 		server, data := &node{name: "alone", address: c.local.Host(1)}, t.TempDir()
-		p := start(c, place{last: 30, secure: true, alone: true}, server.listens())
+		p := start(c, proxyConfig{host: proxyHost, secure: true, standalone: true}, server.httpAddress())
 		server.args = []string{"--data", data, "--public-url", p.origin()}
 		require.NoError(t, server.start())
 		c.members = []*node{server}
-		t.Cleanup(func() { assert.NoError(t, server.Stop()) }) // before its data are removed
+		t.Cleanup(func() { assert.NoError(t, server.Stop()) }) // before its data directory is removed
 		url, err := server.Ready(wait.Timeout)
 		require.NoError(t, err)
 		require.Equal(t, p.origin(), url)
 
 		var home struct{ Guests, Passkeys bool }
-		_, body := p.get(t, c.local.Host(77), "/v1/home")
+		_, body := p.get(t, c.local.Host(clientHost), "/v1/home")
 		require.NoError(t, json.Unmarshal([]byte(body), &home))
-		require.False(t, home.Guests, "foreign origins are rejected")
+		require.False(t, home.Guests, "guests are admitted")
 		require.True(t, home.Passkeys)
 
-		_, err = p.visit(t, c.local.Host(77), "", "tea", nil)
+		_, err = p.join(t, c.local.Host(clientHost), "", "tea", nil)
 		testclient.WantError(t, err, http.StatusUnauthorized)
 		link, err := exec.Command(serverBinary, "invite", "tea", "--data", data).Output()
 		require.NoError(t, err)
 		address, token, _ := strings.Cut(strings.TrimSpace(string(link)), "#token=")
 		require.Equal(t, p.origin()+"/r/tea", address)
-		c.wantKnown(t, p, token, nil)
+		c.wantClientIP(t, p, token, nil)
 	})
 }
 
-// standIn mimics a node during a database outage: 503 for images, otherwise 200.
-func standIn(t *testing.T, ip string) (address string) {
+// startDegradedNode mimics a node during a database outage: 503 for images, otherwise 200.
+func startDegradedNode(t *testing.T, ip string) (address string) {
 	t.Helper()
 	handler := http.NewServeMux()
 	handler.HandleFunc("/v1/pictures/", func(w http.ResponseWriter, _ *http.Request) {
@@ -181,13 +188,13 @@ func standIn(t *testing.T, ip string) (address string) {
 
 func TestProxiesKeepRoutingDuringDependencyOutage(t *testing.T) {
 	t.Parallel()
-	eachProxy(t, func(t *testing.T, start starter) {
-		c := begin(t, layout{})
-		p := start(c, place{last: 30}, standIn(t, c.local.Host(1)), standIn(t, c.local.Host(2)), standIn(t, c.local.Host(3)))
+	eachProxy(t, func(t *testing.T, start proxyStarter) {
+		c := startCluster(t, clusterConfig{})
+		p := start(c, proxyConfig{host: proxyHost}, startDegradedNode(t, c.local.Host(1)), startDegradedNode(t, c.local.Host(2)), startDegradedNode(t, c.local.Host(3)))
 		for range 10 {
-			status, _ := p.get(t, c.local.Host(77), "/v1/pictures/one")
+			status, _ := p.get(t, c.local.Host(clientHost), "/v1/pictures/one")
 			require.Equal(t, http.StatusServiceUnavailable, status)
-			status, _ = p.get(t, c.local.Host(77), "/")
+			status, _ = p.get(t, c.local.Host(clientHost), "/")
 			require.Equal(t, http.StatusOK, status, "the web app, after an avatar that the nodes rejected")
 		}
 	})

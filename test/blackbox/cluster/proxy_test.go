@@ -36,7 +36,7 @@ const (
 	proxySource = "127.0.0.1"
 	deploy      = "../../../deploy/"
 	// unpacked is where scripts/install-test-deps puts nginx and Caddy: as packages they would
-	// begin to serve this machine's port 80.
+	// listen on this machine's port 80.
 	unpacked = "../../../.cache/"
 	// proxyName is what the examples call the service.
 	proxyName = "voice.example.org"
@@ -49,12 +49,12 @@ type proxy struct {
 	tls  *tls.Config // of its clients; nil: plain HTTP
 }
 
-// place describes a proxy's position in the topology.
-type place struct {
-	last   int  // last byte of its address
-	second bool // behind other, trusted proxies
-	secure bool // it is https://voice.example.org, not http:// and its address
-	alone  bool // one server is behind it, which has no other proxy; secure too
+// proxyConfig says where a proxy listens and which example it uses.
+type proxyConfig struct {
+	host        int  // last byte of its address
+	behindProxy bool // behind other, trusted proxies
+	secure      bool // serves https://voice.example.org instead of plain HTTP on its IP address
+	standalone  bool // uses the example for a standalone server; requires secure
 }
 
 func (p *proxy) address() string { return fmt.Sprintf("%s:%d", p.ip, p.port) }
@@ -93,19 +93,23 @@ func (p *proxy) get(t *testing.T, from, path string) (status int, body string) {
 	return response.StatusCode, string(read)
 }
 
-// starter starts a proxy in front of these nodes.
-type starter func(c *cluster, at place, nodes ...string) *proxy
+// proxyStarter starts a proxy in front of these nodes.
+type proxyStarter func(c *cluster, cfg proxyConfig, nodes ...string) *proxy
 
 // eachProxy runs a test for each kind of proxy that deploy/ has examples for. Caddy is the one that
 // CADDY names, as `make proxies` does with the newest, or Debian's.
-func eachProxy(t *testing.T, test func(t *testing.T, start starter)) {
+func eachProxy(t *testing.T, test func(t *testing.T, start proxyStarter)) {
 	t.Run("nginx", func(t *testing.T) {
 		command := program.Find(t, "nginx", unpacked+"nginx/usr/sbin/nginx")
-		test(t, func(c *cluster, at place, nodes ...string) *proxy { return startNginx(t, command, c, at, nodes) })
+		test(t, func(c *cluster, cfg proxyConfig, nodes ...string) *proxy {
+			return startNginx(t, command, c, cfg, nodes)
+		})
 	})
 	t.Run("caddy", func(t *testing.T) {
 		command := program.Find(t, "caddy", os.Getenv("CADDY"), unpacked+"caddy/usr/bin/caddy")
-		test(t, func(c *cluster, at place, nodes ...string) *proxy { return startCaddy(t, command, c, at, nodes) })
+		test(t, func(c *cluster, cfg proxyConfig, nodes ...string) *proxy {
+			return startCaddy(t, command, c, cfg, nodes)
+		})
 	})
 }
 
@@ -144,10 +148,10 @@ func writeConfiguration(t *testing.T, name, text string) (path string) {
 	return path
 }
 
-func startNginx(t *testing.T, command string, c *cluster, at place, nodes []string) *proxy {
+func startNginx(t *testing.T, command string, c *cluster, cfg proxyConfig, nodes []string) *proxy {
 	t.Helper()
-	p := &proxy{ip: c.local.Host(at.last), port: proxyPort}
-	if at.alone {
+	p := &proxy{ip: c.local.Host(cfg.host), port: proxyPort}
+	if cfg.standalone {
 		conf := readExample(t, "nginx-one-server.conf")
 		conf.edit(`127.0.0.1:8080`, nodes[0])
 		certificate, key := writeCertificate(t, p)
@@ -161,13 +165,13 @@ func startNginx(t *testing.T, command string, c *cluster, at place, nodes []stri
 	}
 	conf := readExample(t, "nginx.conf")
 	conf.edit(`^( +server node\d.*\n)+`, upstream)
-	if at.second {
+	if cfg.behindProxy {
 		conf.uncomment("set_real_ip_from  203.0.113.0/24;")
 		conf.uncomment("real_ip_header    X-Forwarded-For;")
 		conf.uncomment("real_ip_recursive on;")
 		conf.edit(`203.0.113.0/24`, proxySource)
 	}
-	if at.secure {
+	if cfg.secure {
 		certificate, key := writeCertificate(t, p)
 		conf.edit(`^ +listen 80;\n`, "")
 		conf.uncomment("listen 443 ssl http2;")
@@ -210,25 +214,25 @@ func writeCertificate(t *testing.T, p *proxy) (certificate, key string) {
 		writeConfiguration(t, "privkey.pem", string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private})))
 }
 
-func startCaddy(t *testing.T, command string, c *cluster, at place, nodes []string) *proxy {
+func startCaddy(t *testing.T, command string, c *cluster, cfg proxyConfig, nodes []string) *proxy {
 	t.Helper()
-	p := &proxy{ip: c.local.Host(at.last), port: proxyPort}
+	p := &proxy{ip: c.local.Host(cfg.host), port: proxyPort}
 	newest := command == os.Getenv("CADDY")
 	name, end := "Caddyfile", " {"
-	if at.alone {
+	if cfg.standalone {
 		name, end = "Caddyfile-one-server", ""
 	}
 	conf := readExample(t, name)
 	conf.edit(`^\treverse_proxy .*$`, "\treverse_proxy "+strings.Join(nodes, " ")+end)
 	switch {
-	case at.alone:
-		newest = false // nothing is offered to it
+	case cfg.standalone:
+		newest = false // that example has no optional directives
 	case strings.HasSuffix(nodes[0], strconv.Itoa(httpPort)):
 		conf.edit(`health_port 8081`, "health_port "+strconv.Itoa(adminPort))
 	default:
-		conf.edit(`^\t\thealth_.*\n`, "") // the next proxy has no such address
+		conf.edit(`^\t\thealth_.*\n`, "") // the upstream is a proxy, which has no health endpoint
 	}
-	if at.second {
+	if cfg.behindProxy {
 		conf.uncomment("trusted_proxies 203.0.113.0/24")
 		conf.edit(`203.0.113.0/24`, proxySource)
 	}
@@ -236,7 +240,7 @@ func startCaddy(t *testing.T, command string, c *cluster, at place, nodes []stri
 		conf.uncomment("stream_close_delay 10m")
 	}
 	http, https := proxyPort, proxyPort+1
-	if at.secure {
+	if cfg.secure {
 		http, https = https, http
 		certificate, key := writeCertificate(t, p) // instead of one from Let's Encrypt
 		conf.edit(`^voice.example.org \{`, fmt.Sprintf("voice.example.org {\n\tbind %s\n\ttls %s %s", p.ip, certificate, key))

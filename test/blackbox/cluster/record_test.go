@@ -133,8 +133,8 @@ func (r *record) allEvents() []event {
 	return slices.Clone(r.events)
 }
 
-// irregular lists the events whose version was not consecutive.
-func (r *record) irregular() []string {
+// versionGaps lists the events whose version was not consecutive.
+func (r *record) versionGaps() []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Clone(r.resyncs)

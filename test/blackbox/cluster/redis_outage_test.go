@@ -17,20 +17,20 @@ func TestRedisOutageAndRecovery(t *testing.T) {
 	wait.Slow(t)
 	t.Parallel()
 	repeat(t, func(t *testing.T, f *measurements) {
-		c := beginFaultScenario(t)
-		outside := c.members[0].attentive(t, testclient.Unique("outside")) // in no room: without Redis only their node knows of them
+		c := startFaultScenario(t)
+		outside := c.members[0].connectWithAcks(t, testclient.Unique("outside")) // in no room: without Redis only their node knows of them
 		from := time.Now()
 		c.redis.kill()
 		for i, p := range c.people[:3] {
 			p.whisperTo(c.people[(i+1)%3], 300*time.Millisecond)
 		}
-		newcomer := c.enter(t, c.members[1], c.room, "newcomer")
+		newcomer := c.joinWithAudio(t, c.members[1], c.room, "newcomer")
 		f.add(t, "Redis away: joining", time.Since(from), 0)
 		everyone := slices.Concat(c.people, []*person{newcomer})
 		wantAllHeard(t, everyone)
-		other := c.enter(t, c.members[2], testclient.Unique("room"), "other") // a new room opens
+		other := c.joinWithAudio(t, c.members[2], testclient.Unique("room"), "other") // a new room opens
 		other.leave()
-		pass(time.Until(from.Add(full(30*time.Second, 6*time.Second)))) // presence renewal fails
+		sleep(time.Until(from.Add(full(30*time.Second, 6*time.Second)))) // presence renewal fails
 		wantAllWhispers(t, c.people...)
 		c.write()
 		wantAllHeard(t, c.people)
@@ -48,7 +48,7 @@ func TestRedisOutageAndRecovery(t *testing.T) {
 		f.add(t, "Redis back: presence is whole, and a whisper to another node delivered", time.Since(back), 15*time.Second)
 		c.people = everyone
 		c.wantRecovered(t)
-		wantRegular(t, everyone)
+		wantConsecutiveVersions(t, everyone)
 		wantUntouched(t, everyone)
 	})
 }
@@ -56,8 +56,8 @@ func TestRedisOutageAndRecovery(t *testing.T) {
 func TestWhispersDuringRedisOutage(t *testing.T) {
 	wait.Slow(t)
 	t.Parallel()
-	c := begin(t, layout{nodes: 3, redis: true})
-	ada, bea := c.members[0].member(t, testclient.Unique("ada")), c.members[1].attentive(t, testclient.Unique("bea"))
+	c := startCluster(t, clusterConfig{nodes: 3, redis: true})
+	ada, bea := c.members[0].member(t, testclient.Unique("ada")), c.members[1].connectWithAcks(t, testclient.Unique("bea"))
 	other, gone := c.members[1].member(t, testclient.Unique("cem")), testclient.Unique("dora")
 	whisper(t, ada, "absent", "before", "stored")
 	whisper(t, other, bea.User(), "one that waits", "delivered")
@@ -66,7 +66,7 @@ func TestWhispersDuringRedisOutage(t *testing.T) {
 	bea.WantWhispers("one that waits", "to another node")
 	assert.Equal(t, client.CodeUnavailable, ada.ErrorCode("whisper", map[string]string{"to": "nobody", "text": "is anybody there?"}))
 	assert.Contains(t, online(ada, ""), bea.User())
-	late := c.members[2].attentive(t, gone) // her pending whispers cannot be read yet
+	late := c.members[2].connectWithAcks(t, gone) // her pending whispers cannot be read yet
 	whisper(t, ada, gone, "there you are", "delivered")
 	late.WantWhispers("there you are")
 
@@ -75,9 +75,9 @@ func TestWhispersDuringRedisOutage(t *testing.T) {
 		_, err := ada.Whisper(wait.Context(t), "absent", "after", "after")
 		return err
 	})
-	c.members[2].attentive(t, "absent").WantWhispers("after") // this Redis has no persistence
+	c.members[2].connectWithAcks(t, "absent").WantWhispers("after") // this Redis has no persistence
 	for _, n := range c.members {
-		wantWaiting(t, n, gone)
+		wantPending(t, n, gone)
 	}
 	whisper(t, ada, bea.User(), "all is well", "delivered")
 }
@@ -85,7 +85,7 @@ func TestWhispersDuringRedisOutage(t *testing.T) {
 func TestCallsWithoutRedis(t *testing.T) {
 	wait.Slow(t)
 	t.Parallel()
-	c := begin(t, layout{nodes: 2, redis: true})
+	c := startCluster(t, clusterConfig{nodes: 2, redis: true})
 	ada, bea := c.two(t)
 	cem, dora := c.members[0].member(t, testclient.Unique("cem")), c.members[0].member(t, testclient.Unique("dora"))
 	call := bea.MustAccept(ada.MustRing(bea.User(), "audio").ID)

@@ -15,68 +15,68 @@ import (
 
 func TestAudioAcrossNodes(t *testing.T) {
 	t.Parallel()
-	c := theCluster(t)
-	room, all := c.meet(t, 6, c.members...)
+	c := sharedCluster(t)
+	room, all := c.fillRoom(t, 6, c.members...)
 	assert.Equal(t, c.members[0].name, c.owner(t, room).name, "the owner is the node that opened the room")
 	for _, p := range all {
 		for _, other := range all {
-			wait.Until(t, "a second of audio", func() bool { return p == other || len(p.ear.Heard(other.voice, 0)) >= 50 })
-			assert.Zero(t, p.ear.Duplicates(other.voice), "frames of %s that %s received twice", other.user, p.user)
-			for _, s := range p.ear.Heard(other.voice, 0) {
+			wait.Until(t, "a second of audio", func() bool { return p == other || len(p.audio.Heard(other.voice, 0)) >= 50 })
+			assert.Zero(t, p.audio.Duplicates(other.voice), "frames of %s that %s received twice", other.user, p.user)
+			for _, s := range p.audio.Heard(other.voice, 0) {
 				require.Equal(t, other.seat().Joined.Participant.CSRC, s.CSRC[0], "%s received %s", p.user, other.user)
 			}
 		}
-		assert.Empty(t, p.ear.Heard(p.voice, 0), "%s received their own audio", p.user)
+		assert.Empty(t, p.audio.Heard(p.voice, 0), "%s received their own audio", p.user)
 	}
-	wantRegular(t, all)
+	wantConsecutiveVersions(t, all)
 	wantUntouched(t, all)
 }
 
 func TestRoomStateIsConsistentAcrossNodes(t *testing.T) {
 	t.Parallel()
-	c := theCluster(t)
+	c := sharedCluster(t)
 	room := testclient.Unique("room")
 	var all []*person
 	for i, n := range append(c.members, c.members...) {
-		all = append(all, c.enterText(t, n, room, fmt.Sprintf("p%d", i)))
+		all = append(all, c.joinWithoutMedia(t, n, room, fmt.Sprintf("p%d", i)))
 	}
 	for _, p := range all {
 		p.seat().MustUpdate(client.Change{Hand: new(true), Attributes: &map[string]string{"on": p.node().name}})
 	}
-	wantOneRoster(t, all)
+	wantSameRoster(t, all)
 	// All join concurrently, and the last one leaves and rejoins in between.
 	for _, p := range all {
-		p.chatter(30 * time.Millisecond)
+		p.startChatting(30 * time.Millisecond)
 	}
 	wantWritten(t, 15, all...)
 	gone := all[5]
 	gone.leave()
-	all[5] = c.enterText(t, c.members[0], room, "again")
+	all[5] = c.joinWithoutMedia(t, c.members[0], room, "again")
 	for _, p := range all[:5] {
 		wait.Until(t, p.user+" has seen a leave and a join", func() bool {
 			return p.saw(func(e event) bool { return gone.left(e) && e.left.Reason == "left" }) &&
 				p.saw(func(e event) bool { return e.method == "participant_joined" && e.participant.ID == all[5].id() })
 		})
 	}
-	wantOneRoster(t, all)
-	wantRegular(t, all)
-	wantOneChat(t, all...)
+	wantSameRoster(t, all)
+	wantConsecutiveVersions(t, all)
+	wantSameChat(t, all...)
 }
 
 func TestRolesAndModerationApplyAcrossNodes(t *testing.T) {
 	t.Parallel()
-	c := theCluster(t)
+	c := sharedCluster(t)
 	room := testclient.Unique("room")
-	host := c.someone(t, "host").arrive(c.members[1], room, "host")
-	a := c.enterText(t, c.members[0], room, "ada")
-	b := c.enterText(t, c.members[2], room, "bea")
-	d := c.enterText(t, c.members[0], room, "dan")
+	host := c.newPerson(t, "host").connectAndJoin(c.members[1], room, "host")
+	a := c.joinWithoutMedia(t, c.members[0], room, "ada")
+	b := c.joinWithoutMedia(t, c.members[2], room, "bea")
+	d := c.joinWithoutMedia(t, c.members[0], room, "dan")
 
 	testclient.WantError(t, a.seat().Moderate(wait.Context(t), client.Order{Participant: b.id(), Action: "mute"}), 403)
 	host.seat().MustModerate(client.Order{Participant: a.id(), Action: "mute", Reason: "an echo"})
 	host.seat().MustModerate(client.Order{Participant: b.id(), Action: "role", Role: "listener"})
 	host.seat().MustModerate(client.Order{Participant: d.id(), Action: "role", Role: "host"})
-	wantOneRoster(t, []*person{host, a, b, d})
+	wantSameRoster(t, []*person{host, a, b, d})
 	seen, _ := b.seat().record.roster()
 	assert.True(t, seen[a.id()].Muted && seen[b.id()].Role == "listener" && seen[d.id()].Role == "host", "the roster is %+v", seen)
 	// The new host, on another node than the first one, may as well.
@@ -84,22 +84,22 @@ func TestRolesAndModerationApplyAcrossNodes(t *testing.T) {
 	a.seat().WantClosed(client.CloseRemoved)
 	host.seat().MustModerate(client.Order{Participant: b.id(), Action: "ban"})
 	b.seat().WantClosed(client.CloseRemoved)
-	back := c.someone(t, "back")
+	back := c.newPerson(t, "back")
 	back.user = a.user
-	back.arrive(c.members[2], room, "speaker") // removed is not banned
+	back.connectAndJoin(c.members[2], room, "speaker") // removed is not banned
 	for _, n := range c.members {
 		testclient.WantError(t, n.member(t, b.user).TryJoin(room), 403)
 	}
-	wantOneRoster(t, []*person{host, d, back})
-	wantRegular(t, []*person{host, d, back})
+	wantSameRoster(t, []*person{host, d, back})
+	wantConsecutiveVersions(t, []*person{host, d, back})
 }
 
 func TestConcurrentRoomCreationElectsOneOwner(t *testing.T) {
 	t.Parallel()
-	c := theCluster(t)
+	c := sharedCluster(t)
 	var all []*person
 	for _, n := range c.members {
-		all = append(all, c.enterText(t, n, "", n.name))
+		all = append(all, c.joinWithoutMedia(t, n, "", n.name))
 	}
 	for range full(200, 20) {
 		openConcurrently(t, c, all)
@@ -126,7 +126,7 @@ func openConcurrently(t *testing.T, c *cluster, all []*person) {
 		p.room = room
 		s.record.start(s.Joined.Room, marks[i])
 	}
-	wantOneRoster(t, all)
+	wantSameRoster(t, all)
 	c.owner(t, room)
 	for _, p := range all {
 		require.NoError(t, p.seat().LeaveRoom(ctx))

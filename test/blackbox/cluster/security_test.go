@@ -16,11 +16,11 @@ import (
 
 func TestNodeWithWrongClusterKeyIsRejected(t *testing.T) {
 	t.Parallel()
-	c := theCluster(t)
-	_, all := c.meet(t, 2, c.members...)
+	c := sharedCluster(t)
+	_, all := c.fillRoom(t, 2, c.members...)
 
 	stranger := &node{name: "stranger", address: c.local.Host(77), links: c.local.Host(77)}
-	theirs := &cluster{layout: layout{nodes: 2}, key: newKey()}
+	theirs := &cluster{clusterConfig: clusterConfig{nodes: 2}, key: newKey()}
 	require.NoError(t, theirs.start(stranger, c.members))
 	t.Cleanup(func() { _ = stranger.Kill() })
 	wait.Until(t, "the foreign node has tried all nodes", func() bool { return strings.Contains(stranger.Log(), "failed to join cluster") })
@@ -29,7 +29,7 @@ func TestNodeWithWrongClusterKeyIsRejected(t *testing.T) {
 	assert.Equal(t, []string{"stranger"}, v.alive())
 	assert.Empty(t, v.Rooms)
 	assert.False(t, stranger.ready(), "a node that could not join reports ready")
-	require.NoError(t, c.settle(), "the other nodes know only each other")
+	require.NoError(t, c.awaitConvergence(), "the other nodes know only each other")
 
 	// Neither cluster accepts the other's signatures. The foreign node is not ready and may refuse all clients.
 	assert.False(t, resumes(t, stranger, all[0].seat().Hello.Resume), "the foreign node accepts the cluster's resume token")
@@ -37,14 +37,14 @@ func TestNodeWithWrongClusterKeyIsRejected(t *testing.T) {
 		assert.False(t, resumes(t, c.members[0], hello.Resume), "the cluster accepts the foreign node's resume token")
 	}
 	wantAllHeard(t, all)
-	wantRegular(t, all)
+	wantConsecutiveVersions(t, all)
 	wantUntouched(t, all)
 }
 
 // try connects a client to a node that may reject it.
 func (n *node) try(t *testing.T, params client.ConnectParams) (client.ConnectResult, error) {
 	t.Helper()
-	p, err := n.place().Dial(wait.Context(t), t, client.Options{})
+	p, err := n.endpoint().Dial(wait.Context(t), t, client.Options{})
 	if err != nil {
 		return client.ConnectResult{}, err
 	}
@@ -62,7 +62,7 @@ func resumes(t *testing.T, n *node, resume string) bool {
 // The node that saw the leave is gone when the resume token is used.
 func TestNoResumeAfterLeaveAndNodeLoss(t *testing.T) {
 	t.Parallel()
-	c := begin(t, layout{nodes: 3})
+	c := startCluster(t, clusterConfig{nodes: 3})
 	left, stayed := c.members[2].member(t, "left"), c.members[2].member(t, "stayed")
 	left.MustLeave()
 	for _, n := range c.members[:2] {
@@ -72,7 +72,7 @@ func TestNoResumeAfterLeaveAndNodeLoss(t *testing.T) {
 		})
 	}
 	require.NoError(t, c.members[2].Kill())
-	require.NoError(t, c.settle())
+	require.NoError(t, c.awaitConvergence())
 	for _, n := range c.members[:2] {
 		assert.False(t, resumes(t, n, left.Hello.Resume), "%s resumes a session that was left", n.name)
 	}
@@ -81,14 +81,14 @@ func TestNoResumeAfterLeaveAndNodeLoss(t *testing.T) {
 
 func TestGuestIPBanAppliesAcrossNodes(t *testing.T) {
 	t.Parallel()
-	c := theCluster(t)
+	c := sharedCluster(t)
 	room := testclient.Unique("guests")
-	host := c.members[0].place().Connect(t, client.ConnectParams{Token: token(t, testclient.Unique("host"), "host")}).In(room)
+	host := c.members[0].endpoint().Connect(t, client.ConnectParams{Token: token(t, testclient.Unique("host"), "host")}).In(room)
 	invitation, err := host.Invite(wait.Context(t), time.Hour)
 	require.NoError(t, err)
 	guest := func(n *node) *testclient.Person {
 		t.Helper()
-		return n.place().Connect(t, client.ConnectParams{Token: invitation.Token, Name: "Rude"})
+		return n.endpoint().Connect(t, client.ConnectParams{Token: invitation.Token, Name: "Rude"})
 	}
 	rude := guest(c.members[1]).In(room)
 	host.MustModerate(client.Order{Participant: rude.ID(), Action: "ban"})
@@ -101,18 +101,18 @@ func TestGuestIPBanAppliesAcrossNodes(t *testing.T) {
 // A token that expires during a disconnect ends the grace period.
 func TestTokenExpiryAppliesWhileDisconnectedAndAcrossNodes(t *testing.T) {
 	t.Parallel()
-	c := theCluster(t)
+	c := sharedCluster(t)
 	room := testclient.Unique("away")
 	witness := c.members[0].member(t, testclient.Unique("witness")).In(room)
 	end := time.Now().Add(12 * time.Second) // enough to join, but less than the grace period
-	short := c.members[1].place().Connect(t, client.ConnectParams{Token: testclient.TokenUntil(t, testclient.Unique("short"), end, nil)}).In(room)
+	short := c.members[1].endpoint().Connect(t, client.ConnectParams{Token: testclient.TokenUntil(t, testclient.Unique("short"), end, nil)}).In(room)
 	other := c.members[1].member(t, testclient.Unique("other")).In(room) // whose token does not expire
 	short.Abort()
 	other.Abort()
 	witness.WantLeft(short.ID())
 	assert.Len(t, testclient.Received[client.LeftEvent](witness, "participant_left"), 1, "they got the same grace period as a client with a valid token")
 	for _, n := range c.members {
-		assert.Equal(t, client.CodeUnauthorized, n.place().ConnectErrorCode(t, client.ConnectParams{Resume: short.Hello.Resume}), n.name)
+		assert.Equal(t, client.CodeUnauthorized, n.endpoint().ConnectErrorCode(t, client.ConnectParams{Resume: short.Hello.Resume}), n.name)
 	}
 }
 
@@ -120,14 +120,14 @@ func TestTokenExpiryAppliesWhileDisconnectedAndAcrossNodes(t *testing.T) {
 // participant, unchanged.
 func TestResumeBeforeJoinCompletes(t *testing.T) {
 	t.Parallel()
-	c := theCluster(t)
+	c := sharedCluster(t)
 	for _, path := range [][]int{{1, 2, 0}, {1, 1, 2}, {1, 2, 1, 1, 2, 0, 2}} {
 		room := testclient.Unique("room")
 		witness, p := c.members[2].member(t, testclient.Unique("witness")).In(room), c.members[0].member(t, testclient.Unique("ada")).In(room)
 		was := p.MustUpdate(client.Change{Muted: new(true)})
 		for _, next := range path {
 			p.Abort()
-			p = c.members[next].place().Connect(t, client.ConnectParams{Resume: p.Hello.Resume})
+			p = c.members[next].endpoint().Connect(t, client.ConnectParams{Resume: p.Hello.Resume})
 			require.True(t, p.Hello.Resumed, "along the path %v, on node %d", path, next)
 		}
 		assert.Equal(t, was, p.In(room).Joined.Participant, "after the path %v", path)

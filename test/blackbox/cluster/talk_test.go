@@ -24,17 +24,17 @@ type acknowledged struct {
 	to   string // of a whisper
 }
 
-// chatter sends chat messages continuously, through all faults, until hush.
-func (p *person) chatter(pause time.Duration) {
-	p.keepSending(pause, &p.said, func(ctx context.Context, text string) (acknowledged, error) {
+// startChatting sends chat messages continuously, through all faults, until stopSending.
+func (p *person) startChatting(pause time.Duration) {
+	p.keepSending(pause, &p.sentMessages, func(ctx context.Context, text string) (acknowledged, error) {
 		r, err := p.seat().Chat(ctx, text, text)
 		return acknowledged{id: r.ID, seq: r.Seq, text: text}, err
 	})
 }
 
-// whisperTo whispers to a user continuously until hush.
+// whisperTo whispers to a user continuously until stopSending.
 func (p *person) whisperTo(to *person, pause time.Duration) {
-	p.keepSending(pause, &p.whispered, func(ctx context.Context, text string) (acknowledged, error) {
+	p.keepSending(pause, &p.sentWhispers, func(ctx context.Context, text string) (acknowledged, error) {
 		r, err := p.seat().Whisper(ctx, to.user, text, text)
 		return acknowledged{id: r.ID, text: text, to: to.user}, err
 	})
@@ -68,8 +68,8 @@ func (p *person) keepSending(pause time.Duration, kept *[]acknowledged, send fun
 	p.quiet = append(p.quiet, func() { close(done); running.Wait() })
 }
 
-// hush stops the senders and waits for requests in flight.
-func hush(all ...*person) {
+// stopSending stops the senders and waits for requests in flight.
+func stopSending(all ...*person) {
 	for _, p := range all {
 		for _, quiet := range p.quiet {
 			quiet()
@@ -82,7 +82,7 @@ func hush(all ...*person) {
 func (p *person) written() (posted []acknowledged, notified map[int]client.Message) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return slices.Clone(p.said), maps.Clone(p.chat)
+	return slices.Clone(p.sentMessages), maps.Clone(p.chat)
 }
 
 // wantWritten waits until each client has this many acknowledged messages.
@@ -108,11 +108,11 @@ func (p *person) history(t *testing.T) []client.Message {
 	return all
 }
 
-// wantOneChat stops the senders and checks that all have the same history: numbered from 1 without gaps or duplicates,
+// wantSameChat stops the senders and checks that all have the same history: numbered from 1 without gaps or duplicates,
 // with every acknowledged message exactly once under its acknowledged number.
-func wantOneChat(t *testing.T, all ...*person) {
+func wantSameChat(t *testing.T, all ...*person) {
 	t.Helper()
-	hush(all...)
+	stopSending(all...)
 	var posted []acknowledged
 	newest := 0
 	for _, p := range all {
@@ -148,12 +148,12 @@ func wantOneChat(t *testing.T, all ...*person) {
 // wantAllWhispers stops the senders and checks that every acknowledged whisper was delivered once and in order.
 func wantAllWhispers(t *testing.T, all ...*person) {
 	t.Helper()
-	hush(all...)
+	stopSending(all...)
 	total := 0
 	for _, from := range all {
-		total += len(from.whispered)
+		total += len(from.sentWhispers)
 		texts := make(map[string][]string)
-		for _, a := range from.whispered {
+		for _, a := range from.sentWhispers {
 			texts[a.to] = append(texts[a.to], a.text)
 		}
 		for _, to := range all {

@@ -17,31 +17,31 @@ import (
 )
 
 // release is set by `make upgrade`.
-var release = flag.String("release", "", "the binary of an earlier release, from which TestAnUpgradeLosesNobody upgrades")
+var release = flag.String("release", "", "the binary of an earlier release, from which TestRollingUpgradeKeepsClients upgrades")
 
-// TestAnUpgradeLosesNobody performs a rolling upgrade from an earlier release under audio, chat and whisper traffic.
-func TestAnUpgradeLosesNobody(t *testing.T) {
+// TestRollingUpgradeKeepsClients performs a rolling upgrade from an earlier release under audio, chat and whisper traffic.
+func TestRollingUpgradeKeepsClients(t *testing.T) {
 	if *release == "" {
 		t.Skip("no earlier release: make upgrade builds one")
 	}
 	// That release wants a host in the address. The parameter of the same name, a socket, goes
 	// before it.
 	kept := strings.Replace(database.NewPostgres(t).URL(), "@/", "@localhost/", 1)
-	c := begin(t, layout{nodes: 3, redis: true, binary: *release, args: []string{"--database", kept, "--allow-guests"}})
+	c := startCluster(t, clusterConfig{nodes: 3, redis: true, binary: *release, args: []string{"--database", kept, "--allow-guests"}})
 	one, two, three := c.members[0], c.members[1], c.members[2]
 
-	passing, inPassing := c.meet(t, 3, one, two, three)
-	guest := c.someone(t, "guest")
+	passing, inPassing := c.fillRoom(t, 3, one, two, three)
+	guest := c.newPerson(t, "guest")
 	guest.guest = true
-	inPassing = append(inPassing, guest.talking().arrive(two, passing, ""))
+	inPassing = append(inPassing, guest.withAudio().connectAndJoin(two, passing, ""))
 
 	persistent := testclient.Unique("lasting")
 	maker := one.member(t, "maker")
 	releaseHasThem := maker.ErrorCode("set_quality", map[string]any{"quality": 96}) != client.CodeMethodNotFound
 	maker.MustMakeRoom(persistent, client.RoomSettings{})
-	inPersistent := []*person{c.enter(t, three, persistent, "ada"), c.enter(t, one, persistent, "ben")}
+	inPersistent := []*person{c.joinWithAudio(t, three, persistent, "ada"), c.joinWithAudio(t, one, persistent, "ben")}
 
-	caller, called := two.member(t, testclient.Unique("caller")), three.attentive(t, testclient.Unique("called"))
+	caller, called := two.member(t, testclient.Unique("caller")), three.connectWithAcks(t, testclient.Unique("called"))
 	call := called.MustAccept(caller.MustRing(called.User(), "audio").ID)
 	inCall := []*person{c.talkIn(t, two, call.Room, caller.User()), c.talkIn(t, three, call.Room, called.User())}
 
@@ -50,8 +50,8 @@ func TestAnUpgradeLosesNobody(t *testing.T) {
 	}
 
 	groups := [][]*person{inPassing, inPersistent, inCall}
-	inPassing[0].chatter(200 * time.Millisecond)
-	inPersistent[0].chatter(200 * time.Millisecond)
+	inPassing[0].startChatting(200 * time.Millisecond)
+	inPersistent[0].startChatting(200 * time.Millisecond)
 	for _, all := range groups {
 		wantAllHeard(t, all)
 		for i, p := range all {
@@ -72,19 +72,19 @@ func TestAnUpgradeLosesNobody(t *testing.T) {
 				c.wantNewerFeatures(t, n, all, releaseHasThem)
 			}
 			wantAllHeard(t, all)
-			wantOneRoster(t, all)
+			wantSameRoster(t, all)
 			f.silence(t, "upgrade: silence while a node is replaced", longestSilence(all, all, began, time.Now()), 100*time.Millisecond)
 		}
 		if n == one { // now a new node owns a room with clients on old nodes
-			_, all := c.meet(t, 3, one, two, three)
+			_, all := c.fillRoom(t, 3, one, two, three)
 			c.wantNewerFeatures(t, n, all, releaseHasThem)
 			groups = append(groups, all)
 		}
 	}
 	f.print(t)
-	hush(slices.Concat(groups...)...)
-	wantOneChat(t, inPassing...)
-	wantOneChat(t, groups[3]...)
+	stopSending(slices.Concat(groups...)...)
+	wantSameChat(t, inPassing...)
+	wantSameChat(t, groups[3]...)
 	wantPosts(t, inPersistent[0], inPersistent[1])
 	for _, all := range groups[:3] {
 		wantAllWhispers(t, all...)
@@ -100,10 +100,10 @@ func TestAnUpgradeLosesNobody(t *testing.T) {
 func (c *cluster) wantNewerFeatures(t *testing.T, n *node, all []*person, releaseHasThem bool) {
 	t.Helper()
 	ctx := wait.Context(t)
-	host := c.someone(t, "host").talking().arrive(n, all[0].room, "host")
+	host := c.newPerson(t, "host").withAudio().connectAndJoin(n, all[0].room, "host")
 	inside := append(slices.Clone(all), host)
 	wantAllHeard(t, inside)
-	wantOneRoster(t, inside)
+	wantSameRoster(t, inside)
 
 	isNew := releaseHasThem || c.owner(t, host.room).binary == serverBinary
 	lasts := strings.HasPrefix(host.room, "lasting")
@@ -117,7 +117,7 @@ func (c *cluster) wantNewerFeatures(t *testing.T, n *node, all []*person, releas
 		}
 	}
 	want("quality", isNew || lasts, host.seat().SetQuality(ctx, 96))
-	robot := n.place().HTTPClient(testclient.Token(t, "robot", testclient.Grants{"admin": true}))
+	robot := n.endpoint().HTTPClient(testclient.Token(t, "robot", testclient.Grants{"admin": true}))
 	want("a word from outside", isNew || lasts, robot.Call(ctx, "chat", map[string]any{"room": host.room, "text": "hello from " + n.name}, nil))
 	want("an order from outside", isNew, robot.Call(ctx, "moderate", map[string]any{"room": host.room, "user": host.user, "action": "mute"}, nil))
 	_, err := host.seat().InspectRoom(ctx, "")
@@ -175,8 +175,8 @@ func wantPosts(t *testing.T, writer, reader *person) {
 	for _, m := range reader.history(t) {
 		kept[m.Text]++
 	}
-	require.NotEmpty(t, writer.said)
-	for _, a := range writer.said {
+	require.NotEmpty(t, writer.sentMessages)
+	for _, a := range writer.sentMessages {
 		assert.Equal(t, 1, kept[a.text], "%q in the room", a.text)
 	}
 }

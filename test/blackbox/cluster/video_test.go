@@ -18,8 +18,8 @@ func videoConfig() client.MediaConfig {
 	return client.MediaConfig{Slots: slots, Camera: vp8.SimulcastCamera(), VideoSlots: 3}
 }
 
-// enterVideo connects a user, joins a room and starts sending audio and video.
-func (c *cluster) enterVideo(t *testing.T, n *node, room, user string) *testclient.Person {
+// joinWithVideo connects a user, joins a room and starts sending audio and video.
+func (c *cluster) joinWithVideo(t *testing.T, n *node, room, user string) *testclient.Person {
 	t.Helper()
 	p := n.member(t, user)
 	p.JoinWith(client.JoinParams{Room: room}, c.engine, videoConfig())
@@ -53,10 +53,10 @@ func gaps(p, of *testclient.Person, from time.Time) (pictures, sounds time.Durat
 
 func TestCrossNodeVideoCallRoomClosesWithCall(t *testing.T) {
 	t.Parallel()
-	c := theCluster(t)
+	c := sharedCluster(t)
 	ada, bea := c.two(t)
 	call := bea.MustAccept(ada.MustRing(bea.User(), "video").ID)
-	wantTogether(t, c.enterVideo(t, c.members[0], call.Room, ada.User()), c.enterVideo(t, c.members[2], call.Room, bea.User()))
+	wantTogether(t, c.joinWithVideo(t, c.members[0], call.Room, ada.User()), c.joinWithVideo(t, c.members[2], call.Room, bea.User()))
 	testclient.WantError(t, c.members[2].member(t, testclient.Unique("eve")).TryJoin(call.Room), 404)
 	bea.MustHangUp(call.ID)
 	ada.WantCall(call.ID, "ringing", "accepted", "ended")
@@ -70,16 +70,16 @@ func TestVideoContinuesDuringDrain(t *testing.T) {
 	wait.Slow(t)
 	t.Parallel()
 	repeat(t, func(t *testing.T, f *measurements) {
-		c := begin(t, layout{nodes: 3, redis: true})
+		c := startCluster(t, clusterConfig{nodes: 3, redis: true})
 		room := testclient.Unique("video")
-		mover := c.enterVideo(t, c.members[0], room, testclient.Unique("ada"))
-		bea := c.enterVideo(t, c.members[1], room, testclient.Unique("bea"))
-		cem := c.enterVideo(t, c.members[2], room, testclient.Unique("cem"))
+		mover := c.joinWithVideo(t, c.members[0], room, testclient.Unique("ada"))
+		bea := c.joinWithVideo(t, c.members[1], room, testclient.Unique("bea"))
+		cem := c.joinWithVideo(t, c.members[2], room, testclient.Unique("cem"))
 		wantTogether(t, mover, bea, cem)
 		from := time.Now()
 		require.NoError(t, c.members[0].terminate())
 		testclient.Await(mover, "reconnect", func(client.ReconnectEvent) bool { return true })
-		moved := c.members[1].place().Connect(t, client.ConnectParams{Resume: mover.Hello.Resume})
+		moved := c.members[1].endpoint().Connect(t, client.ConnectParams{Resume: mover.Hello.Resume})
 		moved.JoinWith(client.JoinParams{Room: room}, c.engine, videoConfig())
 		assert.Equal(t, mover.ID(), moved.ID())
 		assert.Equal(t, mover.Joined.Participant.CSRC, moved.Joined.Participant.CSRC)

@@ -13,7 +13,7 @@ import (
 // Ada and Dee are in one room on two nodes, Bea is in another room on a third one.
 func TestVoiceWhisperAcrossNodesStaysPrivate(t *testing.T) {
 	t.Parallel()
-	c := theCluster(t)
+	c := sharedCluster(t)
 	engine, cfg := testclient.Engine(t, client.EngineConfig{}), client.MediaConfig{Slots: 3}
 	in := func(n int, user, room string) *testclient.Person {
 		p := c.members[n].member(t, testclient.Unique(user))
@@ -46,10 +46,10 @@ func TestVoiceWhisperAcrossNodesStaysPrivate(t *testing.T) {
 // The host, the sender and the recipient are each on another node.
 func TestVoiceWhisperFollowsModerationAndGrantsAcrossNodes(t *testing.T) {
 	t.Parallel()
-	c := theCluster(t)
+	c := sharedCluster(t)
 	engine, room := testclient.Engine(t, client.EngineConfig{}), testclient.Unique("whispers")
 	in := func(n int, user string, grants testclient.Grants) *testclient.Person {
-		return c.members[n].place().Member(t, testclient.Unique(user), grants).In(room)
+		return c.members[n].endpoint().Member(t, testclient.Unique(user), grants).In(room)
 	}
 	host, bea := in(0, "host", testclient.Grants{"role": "host"}), in(2, "bea", nil)
 	ada := in(1, "ada", testclient.Grants{"whisper": "room"})

@@ -23,14 +23,14 @@ func whisper(t *testing.T, from *testclient.Person, to, text, status string) {
 	assert.True(t, got == status || status == "delivered" && time.Since(began) >= 2*time.Second, "the whisper %q is %q, want %q", text, got, status)
 }
 
-// attentive connects a device that acknowledges whispers immediately.
-func (n *node) attentive(t *testing.T, user string) *testclient.Person {
+// connectWithAcks connects a device that acknowledges whispers immediately.
+func (n *node) connectWithAcks(t *testing.T, user string) *testclient.Person {
 	t.Helper()
-	return n.place().WithAcks().Connect(t, client.ConnectParams{Token: token(t, user, "speaker")})
+	return n.endpoint().WithAcks().Connect(t, client.ConnectParams{Token: token(t, user, "speaker")})
 }
 
-// wantWaiting waits until a node's pending whispers are exactly these. Acks propagate with a delay.
-func wantWaiting(t *testing.T, n *node, user string, texts ...string) {
+// wantPending waits until a node's pending whispers are exactly these. Acks propagate with a delay.
+func wantPending(t *testing.T, n *node, user string, texts ...string) {
 	t.Helper()
 	wait.Until(t, fmt.Sprintf("%q wait for %s on %s", texts, user, n.name), func() bool {
 		late := n.member(t, user)
@@ -45,19 +45,19 @@ func wantWaiting(t *testing.T, n *node, user string, texts ...string) {
 func TestWhispersBetweenNodes(t *testing.T) {
 	t.Parallel()
 	for name, cluster := range map[string]func(t *testing.T) *cluster{
-		"Redis":  theCluster,
-		"memory": func(t *testing.T) *cluster { return begin(t, layout{nodes: 3}) },
+		"Redis":  sharedCluster,
+		"memory": func(t *testing.T) *cluster { return startCluster(t, clusterConfig{nodes: 3}) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := cluster(t)
 			t.Run("reach every device", func(t *testing.T) { whispersReachAll(t, c) })
-			t.Run("are stored for offline users and delivered once, in order", func(t *testing.T) { whispersWait(t, c) })
+			t.Run("are stored for offline users and delivered once, in order", func(t *testing.T) { whispersAreQueued(t, c) })
 			t.Run("with the same nonce are sent once", func(t *testing.T) { whispersAreSentOnce(t, c) })
 			t.Run("are stored for users who are moving", func(t *testing.T) {
 				bea := c.members[1].member(t, testclient.Unique("bea"))
 				bea.Abort()
 				whisper(t, c.members[0].member(t, testclient.Unique("ada")), bea.User(), "are you there?", "stored")
-				again := c.members[2].place().WithAcks().Connect(t, client.ConnectParams{Resume: bea.Hello.Resume})
+				again := c.members[2].endpoint().WithAcks().Connect(t, client.ConnectParams{Resume: bea.Hello.Resume})
 				again.WantWhispers("are you there?")
 			})
 			if name != "memory" {
@@ -78,7 +78,7 @@ func whispersReachAll(t *testing.T, c *cluster) {
 	ada, bea := c.members[0].member(t, testclient.Unique("ada")), testclient.Unique("bea")
 	var devices []*testclient.Person
 	for _, n := range c.members {
-		devices = append(devices, n.attentive(t, bea))
+		devices = append(devices, n.connectWithAcks(t, bea))
 	}
 	var texts []string
 	for i := range 10 {
@@ -94,10 +94,10 @@ func whispersReachAll(t *testing.T, c *cluster) {
 		d.WantWhispers(texts...)
 	}
 	// One device's acknowledgement settles them for all devices on all nodes.
-	wantWaiting(t, c.members[2], bea)
+	wantPending(t, c.members[2], bea)
 }
 
-func whispersWait(t *testing.T, c *cluster) {
+func whispersAreQueued(t *testing.T, c *cluster) {
 	absent := testclient.Unique("absent")
 	var texts []string
 	for i, n := range c.members {
@@ -115,7 +115,7 @@ func whispersWait(t *testing.T, c *cluster) {
 	}
 	first.MustAck(0) // again, and late
 	for _, n := range c.members {
-		wantWaiting(t, n, absent, texts[14:]...)
+		wantPending(t, n, absent, texts[14:]...)
 	}
 }
 
@@ -142,32 +142,32 @@ func whispersAreSentOnce(t *testing.T, c *cluster) {
 	// A sender that got "stored" may get it again; a retry after the whisper is settled reports the delivery.
 	wait.Until(t, "a duplicate is reported as delivered", func() bool { return again(0) == "delivered" })
 	device.WantWhispers("once")
-	wantWaiting(t, c.members[0], bea)
+	wantPending(t, c.members[0], bea)
 }
 
 func TestWhispersReachMigratingUser(t *testing.T) {
 	t.Parallel()
-	c := theCluster(t)
+	c := sharedCluster(t)
 	room := testclient.Unique("room")
-	ada, bea := c.enterText(t, c.members[0], room, "ada"), c.enterText(t, c.members[1], room, "bea")
+	ada, bea := c.joinWithoutMedia(t, c.members[0], room, "ada"), c.joinWithoutMedia(t, c.members[1], room, "bea")
 	ada.whisperTo(bea, 20*time.Millisecond)
 	bea.whisperTo(ada, 20*time.Millisecond)
 	for i := range full(10, 3) {
 		wait.Until(t, "whispers are in flight", func() bool {
 			bea.mu.Lock()
 			defer bea.mu.Unlock()
-			return len(bea.shown) > 2*i && len(bea.whispered) > 2*i
+			return len(bea.shown) > 2*i && len(bea.sentWhispers) > 2*i
 		})
-		bea.seat().Abort() // the network is lost; the keeper reconnects to another node
+		bea.seat().Abort() // the network is lost; the client reconnects to another node
 		wait.Until(t, "Bea reconnects", func() bool { return len(bea.moved()) == i+1 })
 	}
 	wantAllWhispers(t, ada, bea)
-	wantOneRoster(t, []*person{ada, bea})
+	wantSameRoster(t, []*person{ada, bea})
 }
 
 func TestPresenceAcrossNodes(t *testing.T) {
 	t.Parallel()
-	c := theCluster(t)
+	c := sharedCluster(t)
 	room := testclient.Unique("room")
 	var all []*testclient.Person
 	var users []string

@@ -20,13 +20,13 @@ type move struct {
 	back     time.Time // time of rejoining with media
 }
 
-// keep behaves like a real client: it follows `reconnect`, resumes after a disconnect and requests a snapshot after a
+// maintainConnection behaves like a real client: it follows `reconnect`, resumes after a disconnect and requests a snapshot after a
 // gap.
-func (p *person) keep() {
+func (p *person) maintainConnection() {
 	for {
 		s := p.seat()
 		asked := s.reconnect
-		if p.stubborn {
+		if p.ignoresDrain {
 			asked = nil
 		}
 		select {
@@ -35,9 +35,9 @@ func (p *person) keep() {
 		case <-s.record.gap:
 			p.refresh(s)
 		case e := <-asked:
-			p.moveOn(s, time.Duration(e.After*float64(time.Millisecond)))
+			p.migrate(s, time.Duration(e.After*float64(time.Millisecond)))
 		case <-s.Done():
-			if final(s.Err()) || p.stubborn || !p.reconnect(s) {
+			if final(s.Err()) || p.ignoresDrain || !p.reconnect(s) {
 				return
 			}
 		}
@@ -49,7 +49,7 @@ func (p *person) refresh(s *seat) {
 	var err error
 	again := func() bool { err = s.refresh(); return err == nil || !s.isOpen() || p.isLeaving() }
 	if !poll(wait.Timeout, again) {
-		p.recordError("asking for a snapshot: %v", err)
+		p.recordError("requesting a snapshot: %v", err)
 	}
 }
 
@@ -62,12 +62,12 @@ func final(err error) bool {
 	return false
 }
 
-// moveOn migrates to another node, make-before-break.
-func (p *person) moveOn(old *seat, after time.Duration) {
+// migrate migrates to another node, make-before-break.
+func (p *person) migrate(old *seat, after time.Duration) {
 	m := move{asked: true, from: old.node.name, began: time.Now()}
 	s := p.resume(old, p.others(old.node), m.began.Add(after))
 	if s == nil {
-		return // once the old connection ends, the keeper falls back to resuming
+		return // once the old connection ends, maintainConnection falls back to resuming
 	}
 	m.to, m.back = s.node.name, time.Now()
 	// Both microphones are open until the old connection ends, as the one track of a browser is in
@@ -76,13 +76,13 @@ func (p *person) moveOn(old *seat, after time.Duration) {
 	if p.voice != nil {
 		p.voice.Into(old.Media, s.Media)
 		// The old connection is no longer needed once the new one receives audio.
-		poll(time.Second, func() bool { return p.ear.HeardBy(s.number) })
+		poll(time.Second, func() bool { return p.audio.HeardBy(s.number) })
 		p.voice.Into(s.Media)
 	}
 	if err := old.leave(); err != nil && s.isOpen() {
 		p.recordError("leaving %s: %v", old.node.name, err)
 	}
-	p.noteMove(m)
+	p.recordMove(m)
 }
 
 // reconnect resumes after a disconnect, trying other nodes first. It reports whether it succeeded within the grace
@@ -100,11 +100,11 @@ func (p *person) reconnect(old *seat) bool {
 			p.recordError("ending the old media: %v", err)
 		}
 	}
-	p.noteMove(m)
+	p.recordMove(m)
 	return true
 }
 
-func (p *person) noteMove(m move) {
+func (p *person) recordMove(m move) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.moves = append(p.moves, m)
@@ -121,14 +121,14 @@ func (p *person) others(n *node) []*node {
 // resume tries the nodes in turn until one accepts, the deadline passes or the client leaves.
 func (p *person) resume(old *seat, nodes []*node, deadline time.Time) *seat {
 	var problem error
-	for ; time.Now().Before(deadline); pass(50 * time.Millisecond) {
+	for ; time.Now().Before(deadline); sleep(50 * time.Millisecond) {
 		for _, n := range nodes {
 			var s *seat
 			if s, problem = p.resumeOn(n, old); problem == nil {
 				return s
 			}
 			if code := client.Code(problem); code == client.CodeUnauthorized || code == client.CodeForbidden {
-				p.recordError("coming back: %v", problem)
+				p.recordError("resuming: %v", problem)
 				return nil
 			}
 		}
@@ -136,7 +136,7 @@ func (p *person) resume(old *seat, nodes []*node, deadline time.Time) *seat {
 			return nil
 		}
 	}
-	p.recordError("could not come back from %s: %v", old.node.name, problem)
+	p.recordError("could not resume from %s: %v", old.node.name, problem)
 	return nil
 }
 
@@ -149,13 +149,13 @@ func (p *person) resumeOn(n *node, old *seat) (*seat, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.Hello, err = s.Connect(ctx, client.ConnectParams{Resume: cmp.Or(p.resumeBy, old.Hello.Resume)})
+	s.Hello, err = s.Connect(ctx, client.ConnectParams{Resume: cmp.Or(p.resumeToken, old.Hello.Resume)})
 	if err == nil && !s.Hello.Resumed {
 		err = fmt.Errorf("%s has not resumed the session", n.name)
 	}
 	if err == nil {
 		// If the resume succeeds but its response is lost, earlier resume tokens are invalid.
-		p.resumeBy = s.Hello.Resume
+		p.resumeToken = s.Hello.Resume
 	}
 	if err == nil && p.room != "" {
 		if n == old.node {
