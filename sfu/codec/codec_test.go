@@ -125,6 +125,9 @@ func FuzzDecoder(f *testing.F) {
 		f.Add(packet)
 	}
 	f.Fuzz(func(t *testing.T, damaged []byte) {
+		if pcm, err := codec.NewMonoDecoder(16000).Decode(nil, damaged); err != nil {
+			require.Empty(t, pcm)
+		}
 		decoder := codec.NewDecoder()
 		_, _ = decoder.Decode(nil, packets[0])
 		_, _ = decoder.Conceal(nil, damaged)
