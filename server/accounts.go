@@ -11,6 +11,17 @@ import (
 	"hubbub/api/wire"
 	"hubbub/service/media/recording"
 	"hubbub/service/user/accounts"
+	"hubbub/service/user/accounts/accounthooks"
+	"hubbub/service/user/accounts/accounthttp"
+	"hubbub/service/user/botaccounts"
+	"hubbub/service/user/home"
+	"hubbub/service/user/passkeys"
+	"hubbub/service/user/personaldata"
+	"hubbub/service/user/profiles"
+	"hubbub/service/user/signin"
+	"hubbub/service/user/sso"
+	"hubbub/service/user/tokenusers"
+	"hubbub/service/user/useradmin"
 	"hubbub/signaling"
 )
 
@@ -31,57 +42,177 @@ func newAccounts(
 		b.add(withoutAccounts(b.tokens))
 		return accountArea{firstOwner: func(context.Context) (string, error) { return "", nil }}
 	}
-	provider := b.cfg.OIDC
-	provider.Roles.Wanted = users.groups.FollowsProvider
-	auth, sessions := signal.Auth(), signal.Sessions()
-	service := accounts.New(b.ctx, accounts.Config{
+	core := newAccountCore(b, hooks, signal, pushRoutes)
+	signIn := newSignIn(b, core, rooms, signal)
+	keys := newPasskeys(b, core, signIn, signal)
+	provider := newSSO(b, core, signIn, users, chat, signal)
+	profile := profiles.New(profiles.Config{
+		DB:         b.cfg.Storage,
+		Accounts:   core.service,
+		Passwords:  signIn,
+		Router:     core.router,
+		Watchers:   core.watchers,
+		ImageQueue: chat.imageQueue,
+	})
+	data := personaldata.New(personaldata.Config{
+		DB:              b.cfg.Storage,
+		Accounts:        core.service,
+		Router:          core.router,
+		Providers:       userData(users, rooms, chat, voice, media),
+		Reauthenticate:  signIn.Reauthenticate,
+		AuthenticateKey: signal.Auth().RequireAPIKey,
+		Audit:           b.audit.Record,
+		Deleted:         core.report.Deleted,
+		Log:             b.log,
+	})
+	info := home.New(home.Config{
 		DB:                   b.cfg.Storage,
-		Nodes:                b.cfg.Nodes,
-		Sessions:             sessions,
-		Disconnect:           sessions.DisconnectTokenUser,
-		Address:              b.cfg.Address,
-		Origins:              signal.Origins,
+		Accounts:             core.service,
+		Router:               core.router,
 		Guests:               b.tokens.HaveGuests(),
 		Translation:          b.cfg.Translator != nil,
 		LinkPreviews:         !b.cfg.NoPreviews,
+		Passkeys:             keys.Available,
+		Provider:             provider.Provider,
 		MaxFileSize:          chat.maxFileSize,
 		MaxRecordingDuration: chat.maxRecordingDuration,
-		ImageQueue:           chat.imageQueue,
-		Network:              auth.QuotaNetwork,
-		ClientAddress:        auth.ClientAddress,
-		AuthenticateKey:      auth.RequireAPIKey,
-		OnFormerKey:          b.tokens.AcceptInvitationsOf,
-		Invited:              rooms.catalog.Invite,
-		PasswordCost:         b.cfg.PasswordCost,
-		OIDC:                 provider,
-		SyncGroups:           users.groups.SyncProvider,
-		AllowRequestsTo:      b.cfg.AllowRequestsTo,
-		UserData:             userData(users, rooms, chat, voice, media),
-		Endpoints:            pushRoutes,
-		Audit:                b.audit,
-		Hooks:                hooks.Hooks,
-		Refused:              b.metrics.refusedSignIns,
-		Tasks:                b.tasks,
 		Log:                  b.log,
 	})
-	b.add(
-		module.Module{
-			Topic:         "Accounts",
-			Methods:       service.Methods(),
-			Notifications: accounts.Notifications(),
-			Routes:        service.Routes(),
-			Mount:         func(mux *http.ServeMux) { mux.Handle("/v1/", service) },
-		},
-		module.Module{Topic: "Administration", Methods: service.TokenUserMethods()},
-		module.Module{Topic: "Bots", Methods: service.BotMethods()},
-	)
+	b.add(signIn.Module(), keys.Module(), provider.Module(), profile.Module())
+	b.add(core.service.Module(), data.Module(), info.Module(), core.router.Module())
+	admin, tokenUsers := addUserAdministration(b, core, data, signal)
 	return accountArea{
-		devices:      service,
-		bans:         service,
-		home:         service.Home,
-		requireOwner: service.RequireOwner,
-		firstOwner:   service.FirstOwner,
+		devices:      devices{Service: core.service, Router: core.router},
+		bans:         tokenUsers,
+		home:         info.Home,
+		requireOwner: core.service.RequireOwner,
+		firstOwner:   admin.FirstOwner,
 	}
+}
+
+// devices implements [signaling.Accounts].
+type devices struct {
+	*accounts.Service
+	*accounthttp.Router
+}
+
+// accountCore has what all account features build on.
+type accountCore struct {
+	service  *accounts.Service
+	router   *accounthttp.Router
+	report   *accounthooks.Reporter
+	watchers *profiles.Watchers
+}
+
+func newAccountCore(b *base, hooks webhooks, signal *signaling.Server, pushRoutes []endpoint.Endpoint) accountCore {
+	reporting := accounthooks.Config{DB: b.cfg.Storage}
+	if hooks.Hooks != nil {
+		reporting.Hooks = hooks.Hooks
+	}
+	core := accountCore{report: accounthooks.New(reporting), watchers: profiles.NewWatchers(b.ctx, b.tasks)}
+	core.service = accounts.New(b.ctx, accounts.Config{
+		DB:          b.cfg.Storage,
+		Nodes:       b.cfg.Nodes,
+		Sessions:    signal.Sessions(),
+		Address:     b.cfg.Address,
+		Changed:     core.report.Changed,
+		Reloaded:    core.watchers.Publish,
+		OnFormerKey: b.tokens.AcceptInvitationsOf,
+		Tasks:       b.tasks,
+		Log:         b.log,
+	})
+	core.router = accounthttp.NewRouter(accounthttp.Config{
+		Accounts:      core.service,
+		Origins:       signal.Origins,
+		Network:       signal.Auth().QuotaNetwork,
+		ClientAddress: signal.Auth().ClientAddress,
+		Endpoints:     pushRoutes,
+		Log:           b.log,
+	})
+	return core
+}
+
+func newSignIn(b *base, core accountCore, rooms roomArea, signal *signaling.Server) *signin.Service {
+	return signin.New(signin.Config{
+		DB:           b.cfg.Storage,
+		Accounts:     core.service,
+		Router:       core.router,
+		Audit:        b.audit,
+		Managed:      sso.ManagedBy(b.cfg.OIDC),
+		PasswordCost: b.cfg.PasswordCost,
+		Guest:        signal.Sessions().Guest,
+		Invited:      rooms.catalog.Invite,
+		Created:      core.report.Created,
+		Changed:      core.report.Changed,
+		Refused:      b.metrics.refusedSignIns,
+		Log:          b.log,
+	})
+}
+
+func newPasskeys(b *base, core accountCore, signIn *signin.Service, signal *signaling.Server) *passkeys.Service {
+	return passkeys.New(passkeys.Config{
+		DB:       b.cfg.Storage,
+		Accounts: core.service,
+		SignIn:   signIn,
+		Router:   core.router,
+		Address:  b.cfg.Address,
+		Origins:  signal.Origins,
+		Log:      b.log,
+	})
+}
+
+func newSSO(
+	b *base, core accountCore, signIn *signin.Service, users userArea, chat chatArea, signal *signaling.Server,
+) *sso.Service {
+	settings := b.cfg.OIDC
+	settings.Roles.Wanted = users.groups.FollowsProvider
+	return sso.New(b.ctx, sso.Config{
+		OIDC:            settings,
+		DB:              b.cfg.Storage,
+		Accounts:        core.service,
+		SignIn:          signIn,
+		Router:          core.router,
+		Address:         b.cfg.Address,
+		Guest:           signal.Sessions().Guest,
+		SyncGroups:      users.groups.SyncProvider,
+		Audit:           b.audit.Record,
+		AllowRequestsTo: b.cfg.AllowRequestsTo,
+		ImageQueue:      chat.imageQueue,
+		Tasks:           b.tasks,
+		Log:             b.log,
+	})
+}
+
+// addUserAdministration adds the services that manage accounts, token users and bots.
+func addUserAdministration(
+	b *base, core accountCore, data *personaldata.Service, signal *signaling.Server,
+) (*useradmin.Service, *tokenusers.Service) {
+	admin := useradmin.New(useradmin.Config{
+		DB:       b.cfg.Storage,
+		Accounts: core.service,
+		Address:  b.cfg.Address,
+		Origins:  signal.Origins,
+		Updated:  core.report.Updated,
+		Log:      b.log,
+	})
+	tokenUsers := tokenusers.New(b.ctx, tokenusers.Config{
+		DB:         b.cfg.Storage,
+		Nodes:      b.cfg.Nodes,
+		Accounts:   core.service,
+		Disconnect: signal.Sessions().DisconnectTokenUser,
+		Erase:      data.Erase,
+		Deleted:    core.report.Deleted,
+		Tasks:      b.tasks,
+	})
+	bots := botaccounts.New(botaccounts.Config{
+		DB:       b.cfg.Storage,
+		Accounts: core.service,
+		Created:  core.report.Created,
+		Deleted:  core.report.Deleted,
+		Log:      b.log,
+	})
+	b.add(admin.Module(), tokenUsers.Module(), bots.Module())
+	return admin, tokenUsers
 }
 
 // withoutAccounts answers for the routes of accounts on a server without a database.

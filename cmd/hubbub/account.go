@@ -10,8 +10,8 @@ import (
 
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/storage"
-	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
+	"hubbub/service/user/useradmin"
 )
 
 // accountCommand manages accounts without the web app.
@@ -44,7 +44,7 @@ func (r *resetCommand) Run(stdout io.Writer) error {
 		return err
 	}
 	defer db.Close() //nolint:errcheck // the link is committed
-	link, err := accounts.ResetLink(ctx, db, r.Login)
+	link, err := useradmin.ResetLink(ctx, db, r.Login)
 	if errors.Is(err, accountdb.ErrNotFound) {
 		return fmt.Errorf("no account with login %q", r.Login)
 	}

@@ -14,8 +14,8 @@ import (
 
 	"hubbub/api/wire"
 	"hubbub/internal/storage"
-	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
+	"hubbub/service/user/useradmin"
 )
 
 // createCommand creates an account, also before the server's first start.
@@ -44,7 +44,7 @@ func (c *createCommand) Run(stdout io.Writer) error {
 		return err
 	}
 	defer db.Close() //nolint:errcheck // the account is committed
-	a, err := accounts.Create(ctx, db, accountdb.Account{Login: c.Login, Name: cmp.Or(c.Name, c.Login), Role: accountdb.Role(c.Role)}, secret)
+	a, err := useradmin.Create(ctx, db, accountdb.Account{Login: c.Login, Name: cmp.Or(c.Name, c.Login), Role: accountdb.Role(c.Role)}, secret)
 	if invalid, is := errors.AsType[*wire.Error](err); is {
 		err = errors.New(invalid.Message)
 	}
@@ -54,7 +54,7 @@ func (c *createCommand) Run(stdout io.Writer) error {
 	if _, err := fmt.Fprintln(stdout, a.User); err != nil || secret != nil {
 		return err
 	}
-	link, err := accounts.ResetLink(ctx, db, a.Login)
+	link, err := useradmin.ResetLink(ctx, db, a.Login)
 	if err != nil {
 		return fmt.Errorf("create reset link: %w", err)
 	}

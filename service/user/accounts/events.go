@@ -10,14 +10,14 @@ import (
 	"hubbub/service/user/accounts/accountdb"
 )
 
-// kindAccountEvent is the cluster RPC that carries an accountEvent.
+// kindAccountEvent is the cluster RPC that carries an [Event].
 const kindAccountEvent = "people"
 
-// publishTimeout limits the wait for other nodes.
-const publishTimeout = 1500 * time.Millisecond
+// PublishTimeout limits the wait for other nodes.
+const PublishTimeout = 1500 * time.Millisecond
 
-// accountEvent says what changed. Each node then reloads it from the database.
-type accountEvent struct {
+// Event says what changed. Each node then reloads it from the database.
+type Event struct {
 	Server bool   `json:"server,omitempty"` // server settings changed
 	User   string `json:"user,omitempty"`   // account that changed
 	// SignedOut means that Device was signed out, or all devices except Device if Others is set. Otherwise the user
@@ -31,70 +31,70 @@ type accountEvent struct {
 
 // ForRetry implements [rpc.Perishable]. A late event must not sign out devices that signed in since, nor restore one
 // that signed out.
-func (event accountEvent) ForRetry() any {
+func (event Event) ForRetry() any {
 	if event.Others {
-		return accountEvent{User: event.User, Check: true}
+		return Event{User: event.User, Check: true}
 	}
 	event.Check = event.Device != "" && !event.SignedOut
 	return event
 }
 
-// publish delivers an event to all nodes. It blocks until they have applied it, or for publishTimeout; slower nodes
+// Publish delivers an event to all nodes. It blocks until they have applied it, or for PublishTimeout; slower nodes
 // receive it later.
-func (p *Service) publish(ctx context.Context, event accountEvent) {
+func (s *Service) Publish(ctx context.Context, event Event) {
 	ctx = context.WithoutCancel(ctx)
-	if event.User != "" && event == (accountEvent{User: event.User}) {
-		p.reportUpdate(ctx, event.User)
+	if event.User != "" && event == (Event{User: event.User}) {
+		s.cfg.Changed(ctx, event.User)
 	}
-	_ = p.applyEvent(ctx, event) // on a database error, devices are reloaded when they next connect
-	ctx, cancel := context.WithTimeout(ctx, publishTimeout)
+	_ = s.applyEvent(ctx, event) // on a database error, devices are reloaded when they next connect
+	ctx, cancel := context.WithTimeout(ctx, PublishTimeout)
 	defer cancel()
-	p.cfg.Nodes.Broadcast(ctx, kindAccountEvent, event.User, event)
+	s.cfg.Nodes.Broadcast(ctx, kindAccountEvent, event.User, event)
 }
 
-func (p *Service) handleEvent(ctx context.Context, _ node.Process, event accountEvent) (struct{}, error) {
-	return struct{}{}, p.applyEvent(ctx, event)
+func (s *Service) handleEvent(ctx context.Context, _ node.Process, event Event) (struct{}, error) {
+	return struct{}{}, s.applyEvent(ctx, event)
 }
 
 // applyEvent reloads what changed and updates this node's sessions. It fails if the database is unavailable.
-func (p *Service) applyEvent(ctx context.Context, event accountEvent) error {
-	ctx, cancel := context.WithTimeout(ctx, dbTimeout)
+func (s *Service) applyEvent(ctx context.Context, event Event) error {
+	ctx, cancel := context.WithTimeout(ctx, DBTimeout)
 	defer cancel()
-	p.reads.invalidate()
+	s.reads.invalidate()
 	switch {
 	case event.Server:
-		return p.loadSettings(ctx)
+		return s.loadSettings(ctx)
 	case event.SignedOut:
 		ended := func(device string) bool { return (device == event.Device) != event.Others }
-		p.evict(event.User, ended)
-		p.cfg.Sessions.SignOut(event.User, ended)
+		s.evict(event.User, ended)
+		s.cfg.Sessions.SignOut(event.User, ended)
 		return nil
 	}
-	if err := p.reloadAccount(ctx, event.User, event.Device); err != nil || !event.Check {
+	if err := s.reloadAccount(ctx, event.User, event.Device); err != nil || !event.Check {
 		return err
 	}
-	return p.checkDevices(ctx, event.User)
+	return s.checkDevices(ctx, event.User)
 }
 
 // reloadAccount applies the current account to the user's sessions. Guest sessions move to the given device.
-func (p *Service) reloadAccount(ctx context.Context, user, device string) error {
+func (s *Service) reloadAccount(ctx context.Context, user, device string) error {
 	var a accountdb.Account
-	err := p.reads.do(func() (err error) {
-		a, err = p.store.ByUser(ctx, user)
+	err := s.reads.do(func() (err error) {
+		a, err = s.store.ByUser(ctx, user)
 		return err
 	}, func() {
-		for _, id := range p.devicesOf(user) {
-			if cached, found := p.deviceCache.Peek(id); found {
+		for _, id := range s.devicesOf(user) {
+			if cached, found := s.deviceCache.Peek(id); found {
 				cached.account = a
-				p.deviceCache.Add(id, cached)
+				s.deviceCache.Add(id, cached)
 			}
 		}
-		p.cfg.Sessions.Renew(cachedDevice{account: a}.identity(device))
-		p.watchers.publish(personOnWire(a))
+		s.cfg.Sessions.Renew(cachedDevice{account: a}.identity(device))
+		s.cfg.Reloaded(a)
 	})
 	if err != nil {
-		p.isUnavailable(err)
-		p.evict(user, func(string) bool { return true }) // force a database lookup next time
+		s.IsUnavailable(err)
+		s.evict(user, func(string) bool { return true }) // force a database lookup next time
 	}
 	if errors.Is(err, accountdb.ErrNotFound) {
 		return nil
@@ -103,12 +103,12 @@ func (p *Service) reloadAccount(ctx context.Context, user, device string) error 
 }
 
 // checkDevices rechecks each of the user's devices that is cached or has a session on this node.
-func (p *Service) checkDevices(ctx context.Context, user string) error {
-	devices := append(p.devicesOf(user), p.cfg.Sessions.Devices(user)...)
+func (s *Service) checkDevices(ctx context.Context, user string) error {
+	devices := append(s.devicesOf(user), s.cfg.Sessions.Devices(user)...)
 	slices.Sort(devices)
 	for _, device := range slices.Compact(devices) {
-		if !p.recheck(ctx, deviceRef{device: device, user: user}) {
-			return errUnavailable
+		if !s.recheck(ctx, deviceRef{device: device, user: user}) {
+			return ErrDeviceUnknown
 		}
 	}
 	return ctx.Err()

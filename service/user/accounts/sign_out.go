@@ -1,10 +1,13 @@
 package accounts
 
 import (
+	"context"
 	"sync"
+	"time"
 
 	"hubbub/api/caller"
 	"hubbub/api/identity"
+	"hubbub/service/user/accounts/accountwire"
 )
 
 // pendingSignOuts tracks devices with an in-flight request that may sign them out. The device is deleted from the
@@ -15,46 +18,46 @@ type pendingSignOuts struct {
 	devices map[string]bool // true once a recheck found the device signed out
 }
 
-func (l *pendingSignOuts) begin(device string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.devices == nil {
-		l.devices = make(map[string]bool)
+func (p *pendingSignOuts) begin(device string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.devices == nil {
+		p.devices = make(map[string]bool)
 	}
-	if _, running := l.devices[device]; !running {
-		l.devices[device] = false
+	if _, running := p.devices[device]; !running {
+		p.devices[device] = false
 	}
 }
 
 // postpone defers ending a device's sessions if it has a request in flight, and reports whether it did.
-func (l *pendingSignOuts) postpone(device string) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	_, running := l.devices[device]
+func (p *pendingSignOuts) postpone(device string) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	_, running := p.devices[device]
 	if running {
-		l.devices[device] = true
+		p.devices[device] = true
 	}
 	return running
 }
 
 // end finishes a request and reports whether a sign-out was postponed.
-func (l *pendingSignOuts) end(device string) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	defer delete(l.devices, device)
-	return l.devices[device]
+func (p *pendingSignOuts) end(device string) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	defer delete(p.devices, device)
+	return p.devices[device]
 }
 
-// respondBeforeSignOut wraps the continuation of a method that may sign out the caller's device, so that the session
+// RespondBeforeSignOut wraps the continuation of a method that may sign out the caller's device, so that the session
 // ends only after the response.
-func (p *Service) respondBeforeSignOut(who identity.Identity, cont caller.Continuation) caller.Continuation {
+func (s *Service) RespondBeforeSignOut(who identity.Identity, cont caller.Continuation) caller.Continuation {
 	responded := func() {
-		if p.signOuts.end(who.Device) {
-			p.endSessions(deviceRef{device: who.Device, user: who.User.ID})
+		if s.signOuts.end(who.Device) {
+			s.endSessions(deviceRef{device: who.Device, user: who.User.ID})
 		}
 	}
 	return func() (result any, err error) {
-		p.signOuts.begin(who.Device)
+		s.signOuts.begin(who.Device)
 		defer func() {
 			if last, ends := result.(caller.Last); ends && err == nil {
 				result = caller.Last{Result: last.Result, Then: func() { defer responded(); last.Then() }}
@@ -62,9 +65,53 @@ func (p *Service) respondBeforeSignOut(who identity.Identity, cont caller.Contin
 			}
 			responded()
 			if err != nil {
-				p.Recheck(who) // the method may have failed after removing the device
+				s.Recheck(who) // the method may have failed after removing the device
 			}
 		}()
 		return cont()
 	}
+}
+
+// SignOutOthers signs out all of a user's devices except one, or all if except is empty.
+func (s *Service) SignOutOthers(ctx context.Context, user, except string) error {
+	if err := s.store.RemoveOtherDevices(ctx, user, except); err != nil {
+		return err
+	}
+	s.Publish(ctx, Event{User: user, SignedOut: true, Others: true, Device: except})
+	return nil
+}
+
+type signOutParams struct {
+	// The device ID.
+	Device string `json:"device"`
+}
+
+type devicesResult struct {
+	Devices []accountwire.Device `json:"devices"`
+}
+
+// signOutDevice signs out one of the caller's devices, which may be the current one.
+func (s *Service) signOutDevice(ctx context.Context, c caller.Caller, in signOutParams) (caller.Continuation, error) {
+	device := in.Device
+	if err := RequireAccount(c.Identity); err != nil {
+		return nil, err
+	}
+	return s.RespondBeforeSignOut(c.Identity, s.Continuation(ctx, func(ctx context.Context) (any, error) {
+		if err := s.store.RemoveDevice(ctx, c.User.ID, device); err != nil {
+			return nil, err
+		}
+		signOut := func() { s.Publish(ctx, Event{User: c.User.ID, SignedOut: true, Device: device}) }
+		if device != c.Device {
+			signOut()
+		}
+		devices, err := s.store.Devices(ctx, c.User.ID, time.Now())
+		if err != nil {
+			return nil, err
+		}
+		result := devicesResult{accountwire.DevicesOf(devices, c.Device)}
+		if device == c.Device {
+			return caller.Last{Result: result, Then: signOut}, nil
+		}
+		return result, nil
+	})), nil
 }

@@ -1,0 +1,125 @@
+// Package accountwire has the protocol objects that several account features return.
+package accountwire
+
+import (
+	"hubbub/api/caller"
+	"hubbub/service/user/accounts/accountdb"
+)
+
+// Person is a user, with or without an account.
+type Person struct {
+	// The user ID.
+	ID   string `json:"id"`
+	Name string `json:"name"`
+	// False for guests and access token users.
+	Account bool           `json:"account"`
+	Role    accountdb.Role `json:"role,omitempty"`
+	// A short bio.
+	About string `json:"about,omitempty"`
+	// The user's color, as an OKLCH hue from 0 to 359.
+	Hue *int `json:"hue,omitempty"`
+	// The avatar's path on the server. It changes with the image.
+	Picture string `json:"picture,omitempty"`
+	// Whether the account is a bot.
+	Bot bool `json:"bot,omitempty"`
+}
+
+// Account is a user who can sign in.
+type Account struct {
+	Person
+
+	Login string `json:"login"`
+	// Unix time in milliseconds.
+	CreatedAt int64           `json:"createdAt"`
+	State     accountdb.State `json:"state"`
+	// When the account was last used, as Unix time in milliseconds.
+	SeenAt int64 `json:"seenAt,omitempty"`
+}
+
+// AvatarPath is the URL prefix of avatars.
+const AvatarPath = "/v1/pictures/"
+
+// AccountResult is the result of a method that changes an account.
+type AccountResult struct {
+	Account Account `json:"account"`
+}
+
+// PersonOf converts a stored account to its public profile.
+func PersonOf(a accountdb.Account) Person {
+	o := Person{ID: a.User, Name: a.Name, Account: true, Role: a.Role, About: a.About, Hue: a.Hue, Bot: a.IsBot()}
+	if a.Avatar != "" {
+		o.Picture = AvatarPath + a.Avatar
+	}
+	return o
+}
+
+// AccountOf converts a stored account.
+func AccountOf(a accountdb.Account) Account {
+	return Account{
+		Person: PersonOf(a), Login: a.Login, CreatedAt: a.CreatedAt.UnixMilli(), State: a.State, SeenAt: caller.Millis(a.SeenAt),
+	}
+}
+
+// Device is a browser or client where an account is signed in.
+type Device struct {
+	ID string `json:"id"`
+	// The browser and operating system.
+	Label string `json:"label"`
+	// Unix time in milliseconds.
+	CreatedAt int64 `json:"createdAt"`
+	// Unix time in milliseconds.
+	UsedAt int64 `json:"usedAt"`
+	// Whether this is the requesting device.
+	Current bool `json:"current"`
+}
+
+// DevicesOf converts stored devices. current is the ID of the requesting one.
+func DevicesOf(devices []accountdb.Device, current string) []Device {
+	all := make([]Device, len(devices))
+	for i, d := range devices {
+		all[i] = Device{d.ID, d.Label, d.CreatedAt.UnixMilli(), d.UsedAt.UnixMilli(), d.ID == current}
+	}
+	return all
+}
+
+// Passkey is a WebAuthn credential for passwordless sign-in.
+type Passkey struct {
+	ID string `json:"id"`
+	// The name that the user gave it.
+	Label string `json:"label"`
+	// Unix time in milliseconds.
+	CreatedAt int64 `json:"createdAt"`
+	// Unix time in milliseconds. Absent if never used.
+	UsedAt int64 `json:"usedAt,omitempty"`
+}
+
+// PasskeysOf converts stored passkeys.
+func PasskeysOf(keys []accountdb.Passkey) []Passkey {
+	all := make([]Passkey, len(keys))
+	for i, k := range keys {
+		all[i] = Passkey{k.ID, k.Label, k.CreatedAt.UnixMilli(), caller.Millis(k.UsedAt)}
+	}
+	return all
+}
+
+// Identity is an OpenID Connect identity linked to an account.
+type Identity struct {
+	ID string `json:"id"`
+	// The provider's issuer URL.
+	Issuer string `json:"issuer"`
+	// The username at the provider.
+	Label string `json:"label"`
+	// Unix time in milliseconds.
+	CreatedAt int64 `json:"createdAt"`
+	// Unix time in milliseconds.
+	UsedAt int64 `json:"usedAt"`
+}
+
+// IdentitiesOf converts stored identities.
+func IdentitiesOf(identities []accountdb.Identity) []Identity {
+	all := make([]Identity, len(identities))
+	for i, linked := range identities {
+		all[i] = Identity{linked.ID, linked.Issuer, linked.Label, linked.CreatedAt.UnixMilli(), linked.UsedAt.UnixMilli()}
+	}
+	return all
+}

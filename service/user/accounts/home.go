@@ -1,0 +1,46 @@
+package accounts
+
+import "hubbub/service/user/accounts/accountwire"
+
+// Home is the server information that a client receives when it connects.
+type Home struct {
+	// The server's name. Empty until an owner sets it.
+	Name string `json:"name"`
+	// The sign-up policy.
+	Registration string `json:"registration" enum:"invite,approve,open,closed"`
+	// Whether data persists across restarts.
+	Lasting bool `json:"lasting"`
+	// Whether passkey sign-in is available.
+	Passkeys bool `json:"passkeys"`
+	// Whether guests can join without an account or invitation.
+	Guests bool `json:"guests"`
+	// Whether the `translate` method is available.
+	Translates bool `json:"translates,omitempty"`
+	// Whether messages with a URL get a `link` preview a few seconds later.
+	Previews bool `json:"previews,omitempty"`
+	// The single sign-on provider, if any.
+	Provider *ProviderInfo `json:"provider,omitempty"`
+	// The signed-in account. Absent for guests.
+	Account *accountwire.Account `json:"account,omitempty"`
+	// Absent if uploads are disabled.
+	Files *FileLimits `json:"files,omitempty"`
+}
+
+// ProviderInfo is a Provider of the protocol: an OpenID Connect provider, such as Keycloak or
+// Google.
+type ProviderInfo struct {
+	// The display name.
+	Name string `json:"name"`
+	// The issuer URL.
+	Issuer string `json:"issuer"`
+	// The provider was unavailable at the last check. It may have recovered since.
+	Away bool `json:"away,omitempty"`
+}
+
+// FileLimits are the limits on uploads and recordings.
+type FileLimits struct {
+	// The maximum file size in bytes.
+	Most int64 `json:"most"`
+	// The maximum duration of a room recording in milliseconds. Absent if recording is disabled.
+	Recording int64 `json:"recording,omitempty"`
+}

@@ -1,0 +1,192 @@
+package botaccounts
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/service/user/accounts"
+	"hubbub/service/user/accounts/accountdb"
+	"hubbub/service/user/accounts/accountwire"
+)
+
+// botObject is a Bot of the protocol: a bot account as moderators see it.
+type botObject struct {
+	accountwire.Person
+
+	// The creator's user ID.
+	Maker string `json:"maker"`
+	// Unix time in milliseconds.
+	CreatedAt int64 `json:"createdAt"`
+	// When the token was last used, as Unix time in milliseconds. Absent if never.
+	SeenAt int64 `json:"seenAt,omitempty"`
+	// Whether the bot has a token. It cannot connect without one.
+	HasToken bool `json:"hasToken"`
+}
+
+func botOnWire(b accountdb.Bot) botObject {
+	return botObject{accountwire.PersonOf(b.Account), b.Creator, b.CreatedAt.UnixMilli(), caller.Millis(b.SeenAt), b.HasToken}
+}
+
+type botsResult struct {
+	// Ordered by name.
+	Bots []botObject `json:"bots"`
+}
+
+// madeBotResult is a bot, with its token if one was just issued.
+type madeBotResult struct {
+	Bot botObject `json:"bot"`
+	// For `connect` and the HTTP API. It is shown only once.
+	Token string `json:"token,omitempty"`
+}
+
+// administerBots returns the continuation of a bot management method, which requires a human moderator or owner.
+func (s *Service) administerBots(ctx context.Context, c caller.Caller, f accounts.AdminFunc) (caller.Continuation, error) {
+	if c.Bot {
+		return nil, accounts.ErrBot // so that a leaked bot token cannot be used to create more
+	}
+	return s.cfg.Accounts.Administer(ctx, c, accountdb.Moderator, f)
+}
+
+func (s *Service) listBots(ctx context.Context) (any, error) {
+	found, err := s.store.Bots(ctx, time.Now())
+	all := make([]botObject, len(found))
+	for i, b := range found {
+		all[i] = botOnWire(b)
+	}
+	return botsResult{all}, err
+}
+
+// bots lists the bot accounts. Requires the moderator or owner role.
+func (s *Service) bots(ctx context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
+	return s.administerBots(ctx, c, func(ctx context.Context, _ accountdb.Account) (any, error) { return s.listBots(ctx) })
+}
+
+type makeBotParams struct {
+	// The display name.
+	Name  string `json:"name"`
+	About string `json:"about,omitempty"`
+}
+
+// tokenLabel is the device label of a bot's token.
+const tokenLabel = "Token"
+
+// createBot creates a bot account with a token. Requires the moderator or owner role.
+func (s *Service) createBot(ctx context.Context, c caller.Caller, in makeBotParams) (caller.Continuation, error) {
+	if err := identity.CheckName(in.Name); err != nil {
+		return nil, err
+	}
+	if err := accounts.CheckAbout(in.About); err != nil {
+		return nil, err
+	}
+	return s.administerBots(ctx, c, func(ctx context.Context, me accountdb.Account) (any, error) {
+		id, device := identity.NewID(), accounts.IssueDevice(tokenLabel)
+		created, err := s.store.CreateBot(ctx, accountdb.Account{
+			User: id, Login: "bot-" + id, Name: in.Name, About: in.About, Role: accountdb.Member, State: accountdb.Active, Creator: me.User,
+		}, device.Device)
+		if err != nil {
+			return nil, err
+		}
+		s.cfg.Log.Info("bot created", "by", me.User, "user", created.User, "name", created.Name)
+		s.cfg.Created(created)
+		return madeBotResult{botOnWire(accountdb.Bot{Account: created, HasToken: true}), device.Token}, nil
+	})
+}
+
+type changeBotParams struct {
+	// The bot's user ID.
+	User  string  `json:"user"`
+	Name  *string `json:"name,omitempty"`
+	About *string `json:"about,omitempty"`
+	// `new` issues a new token; `none` leaves the bot without one. Both revoke the current token and end its sessions.
+	Token string `json:"token,omitempty" enum:"new,none"`
+}
+
+// changeBot updates a bot's profile, or replaces or revokes its token. Requires the moderator or owner role.
+func (s *Service) changeBot(ctx context.Context, c caller.Caller, in changeBotParams) (caller.Continuation, error) {
+	if in.Name != nil {
+		if err := identity.CheckName(*in.Name); err != nil {
+			return nil, err
+		}
+	}
+	if in.About != nil {
+		if err := accounts.CheckAbout(*in.About); err != nil {
+			return nil, err
+		}
+	}
+	changes := accountdb.Changes{Name: in.Name, About: in.About}
+	return s.administerBots(ctx, c, func(ctx context.Context, me accountdb.Account) (any, error) {
+		bot, err := s.findBot(ctx, in.User)
+		if err != nil {
+			return nil, err
+		}
+		token := ""
+		if in.Token != "" {
+			if token, err = s.replaceToken(ctx, in.User, in.Token == "new"); err != nil {
+				return nil, err
+			}
+			bot.HasToken = token != ""
+			s.cfg.Log.Info("bot token revoked", "by", me.User, "user", in.User, "reissued", bot.HasToken)
+		}
+		if token != "" { // the account may have been disabled
+			active := accountdb.Active
+			changes.State = &active
+		}
+		if bot.Account, err = s.store.Change(ctx, in.User, changes); err != nil {
+			return nil, err
+		}
+		s.cfg.Accounts.Publish(ctx, accounts.Event{User: in.User})
+		return madeBotResult{botOnWire(bot), token}, nil
+	})
+}
+
+func (s *Service) findBot(ctx context.Context, user string) (accountdb.Bot, error) {
+	all, err := s.store.Bots(ctx, time.Now())
+	if err != nil {
+		return accountdb.Bot{}, err
+	}
+	i := slices.IndexFunc(all, func(b accountdb.Bot) bool { return b.User == user })
+	if i < 0 {
+		return accountdb.Bot{}, accountdb.ErrNotFound
+	}
+	return all[i], nil
+}
+
+// replaceToken revokes a bot's token, ends its sessions and, if reissue is set, returns a new token.
+func (s *Service) replaceToken(ctx context.Context, bot string, reissue bool) (token string, err error) {
+	var next *accountdb.Device
+	if reissue {
+		device := accounts.IssueDevice(tokenLabel)
+		next, token = &device.Device, device.Token
+	}
+	if err := s.store.SetToken(ctx, bot, next); err != nil {
+		return "", err
+	}
+	s.signOutBot(ctx, bot)
+	return token, nil
+}
+
+// signOutBot ends the sessions of a bot on all nodes.
+func (s *Service) signOutBot(ctx context.Context, bot string) {
+	s.cfg.Accounts.Publish(ctx, accounts.Event{User: bot, SignedOut: true, Others: true})
+}
+
+type removeBotParams struct {
+	// The bot's user ID.
+	User string `json:"user"`
+}
+
+// removeBot deletes a bot. Its messages remain. Requires the moderator or owner role.
+func (s *Service) removeBot(ctx context.Context, c caller.Caller, in removeBotParams) (caller.Continuation, error) {
+	return s.administerBots(ctx, c, func(ctx context.Context, me accountdb.Account) (any, error) {
+		if err := s.store.RemoveBot(ctx, in.User); err != nil {
+			return nil, err
+		}
+		s.signOutBot(ctx, in.User)
+		s.cfg.Log.Info("bot removed", "by", me.User, "user", in.User)
+		s.cfg.Deleted(in.User)
+		return s.listBots(ctx)
+	})
+}

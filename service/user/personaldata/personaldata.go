@@ -1,0 +1,91 @@
+// Package personaldata exports and erases everything that the server stores about a user.
+package personaldata
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"sync"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/module"
+	"hubbub/api/userdata"
+	"hubbub/api/wire"
+	"hubbub/internal/quota"
+	"hubbub/internal/storage"
+	"hubbub/service/admin/audit/auditdb"
+	"hubbub/service/user/accounts"
+	"hubbub/service/user/accounts/accountdb"
+	"hubbub/service/user/accounts/accounthttp"
+)
+
+// Accounts is the account core, [accounts.Service].
+type Accounts interface {
+	// Continuation wraps the blocking part of a method with a timeout, and maps its errors to protocol errors.
+	Continuation(ctx context.Context, f func(context.Context) (any, error)) caller.Continuation
+	// RespondBeforeSignOut keeps the caller's session open until the response of cont is queued.
+	RespondBeforeSignOut(who identity.Identity, cont caller.Continuation) caller.Continuation
+	// SignOutOthers signs out all of a user's devices except one. It blocks on the database and on other nodes.
+	SignOutOthers(ctx context.Context, user, except string) error
+	// Publish applies an event on all nodes. It blocks for at most [accounts.PublishTimeout] on other nodes.
+	Publish(ctx context.Context, event accounts.Event)
+	// CheckTokenUser fails unless user is a valid user ID without an account. It blocks on the database.
+	CheckTokenUser(ctx context.Context, user string) error
+}
+
+// Config configures a Service.
+type Config struct {
+	DB       *storage.DB
+	Accounts Accounts
+	Router   *accounthttp.Router
+	// Providers hold the data of other services. It is exported and erased in this order.
+	Providers []userdata.Provider
+	// Reauthenticate verifies the caller's current password, or returns a protocol error. It may block until ctx ends.
+	Reauthenticate func(ctx context.Context, c caller.Caller, current *string) (hash string, err error)
+	// AuthenticateKey returns a request's API key, or a protocol error.
+	AuthenticateKey func(*http.Request) (identity.Identity, error)
+	// Audit records an event. It must not block.
+	Audit func(auditdb.Event)
+	// Deleted is called for a deleted account. It must not block.
+	Deleted func(user string)
+	Log     *slog.Logger
+}
+
+const (
+	maxExports  = 2  // concurrent exports reading the database; one per address
+	maxArchives = 16 // concurrent exports sending files
+)
+
+// Service is safe for concurrent use.
+type Service struct {
+	cfg       Config
+	store     *accountdb.Store
+	exports   *quota.Pool
+	archives  *quota.Pool
+	exporting sync.Map // IDs of users with an export in progress
+}
+
+// New returns a Service.
+func New(cfg Config) *Service {
+	return &Service{
+		cfg:      cfg,
+		store:    accountdb.New(cfg.DB),
+		exports:  quota.NewPool(maxExports),
+		archives: quota.NewPool(maxArchives),
+	}
+}
+
+// Module returns the service's method and routes.
+func (s *Service) Module() module.Module {
+	routes := []accounthttp.Route{
+		accounthttp.Raw[exportQuery, accounthttp.None, accounthttp.Binary]("GET /v1/account/export", s.export),
+		accounthttp.Raw[exportQuery, accounthttp.None, accounthttp.Binary]("GET /v1/users/{id}/export", s.exportUser),
+	}
+	return module.Module{
+		Topic:   "Accounts",
+		Methods: []caller.Method{caller.Serve[struct{}]("delete_account", s.deleteOwn, wire.UsesDatabase)},
+		Routes:  accounthttp.Specs(routes),
+		Mount:   func(mux *http.ServeMux) { s.cfg.Router.Mount(mux, routes...) },
+	}
+}

@@ -1,0 +1,55 @@
+package profiles
+
+import (
+	"context"
+
+	"hubbub/api/caller"
+	"hubbub/api/wire"
+	"hubbub/service/user/accounts"
+	"hubbub/service/user/accounts/accountdb"
+	"hubbub/service/user/accounts/accountwire"
+)
+
+type peopleParams struct {
+	// Up to 100 user IDs. The connection is notified of changes to the last 500 users it requested.
+	Users []string `json:"users,omitempty"`
+	// A name or login prefix, instead of `users`.
+	Search *string `json:"search,omitempty"`
+}
+
+type peopleResult struct {
+	People []accountwire.Person `json:"people"`
+}
+
+// people looks up to 100 users, with or without an account.
+func (s *Service) people(ctx context.Context, c caller.Caller, in peopleParams) (caller.Continuation, error) {
+	users := in.Users
+	switch {
+	case (in.Search != nil) == (users != nil):
+		return nil, wire.InvalidParams("exactly one of users and search is required")
+	case len(users) > accounts.PageSize:
+		return nil, wire.Invalid("users has %d IDs, the maximum is %d", len(users), accounts.PageSize)
+	case in.Search != nil && (c.Guest || !c.Grants.List):
+		return nil, wire.Forbidden("not allowed to search for users")
+	}
+	return s.cfg.Accounts.Continuation(ctx, func(ctx context.Context) (any, error) {
+		found := []accountwire.Person{}
+		if in.Search != nil {
+			all, err := s.store.List(ctx, accountdb.Query{Search: *in.Search, State: accountdb.Active, Limit: accounts.PageSize})
+			for _, a := range all {
+				found = append(found, accountwire.PersonOf(a))
+			}
+			return peopleResult{found}, err
+		}
+		s.cfg.Watchers.add(c.Seat, users)
+		all, err := s.store.People(ctx, users)
+		for _, known := range all {
+			if known.Account != nil {
+				found = append(found, accountwire.PersonOf(*known.Account))
+			} else {
+				found = append(found, accountwire.Person{ID: known.ID, Name: known.Name})
+			}
+		}
+		return peopleResult{found}, err
+	}), nil
+}

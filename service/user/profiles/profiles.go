@@ -1,0 +1,79 @@
+// Package profiles lets users read and change their own account and avatar, and look up and follow the profiles of
+// others.
+package profiles
+
+import (
+	"context"
+	"net/http"
+
+	"hubbub/api/caller"
+	"hubbub/api/module"
+	"hubbub/api/wire"
+	"hubbub/internal/quota"
+	"hubbub/internal/storage"
+	"hubbub/service/user/accounts"
+	"hubbub/service/user/accounts/accountdb"
+	"hubbub/service/user/accounts/accounthttp"
+	"hubbub/service/user/accounts/accountwire"
+)
+
+// Accounts is the account core, [accounts.Service].
+type Accounts interface {
+	// Continuation wraps the blocking part of a method with a timeout, and maps its errors to protocol errors.
+	Continuation(ctx context.Context, f func(context.Context) (any, error)) caller.Continuation
+	// ProtocolError maps a store or timeout error to a protocol error. Other errors are returned as they are.
+	ProtocolError(err error) error
+	// Publish applies an event on all nodes. It blocks for at most [accounts.PublishTimeout] on other nodes.
+	Publish(ctx context.Context, event accounts.Event)
+	// SignOutOthers signs out all of a user's devices except one. It blocks on the database and on other nodes.
+	SignOutOthers(ctx context.Context, user, except string) error
+}
+
+// Passwords verifies and hashes passwords. Both methods may block until ctx ends.
+type Passwords interface {
+	// Reauthenticate verifies the caller's current password and returns its hash, or a protocol error.
+	Reauthenticate(ctx context.Context, c caller.Caller, current *string) (hash string, err error)
+	// HashPassword hashes a new password.
+	HashPassword(ctx context.Context, quotaKey quota.Key, secret string) (string, error)
+}
+
+// Config configures a Service.
+type Config struct {
+	DB        *storage.DB
+	Accounts  Accounts
+	Passwords Passwords
+	Router    *accounthttp.Router
+	Watchers  *Watchers
+	// ImageQueue schedules image resizing.
+	ImageQueue *quota.FairQueue
+}
+
+// Service is safe for concurrent use.
+type Service struct {
+	cfg   Config
+	store *accountdb.Store
+}
+
+// New returns a Service.
+func New(cfg Config) *Service { return &Service{cfg: cfg, store: accountdb.New(cfg.DB)} }
+
+// Module returns the service's methods, notification and routes.
+func (s *Service) Module() module.Module {
+	type none = accounthttp.None
+	routes := []accounthttp.Route{
+		accounthttp.Asset(accountwire.AvatarPath+"{id}", s.serveAvatar),
+		accounthttp.Raw[none, accounthttp.Binary, pictureResult]("PUT /v1/account/picture", s.putAvatar),
+		accounthttp.Raw[none, none, none]("DELETE /v1/account/picture", s.deleteAvatar),
+	}
+	return module.Module{
+		Topic: "Accounts",
+		Methods: []caller.Method{
+			caller.Serve[ownResult]("account", s.own, wire.UsesDatabase),
+			caller.Serve[accountwire.AccountResult]("change_account", s.changeOwn, wire.UsesDatabase),
+			caller.Serve[peopleResult]("people", s.people, wire.UsesDatabase),
+		},
+		Notifications: []wire.NotificationSpec{noticePerson.Spec()},
+		Routes:        accounthttp.Specs(routes),
+		Mount:         func(mux *http.ServeMux) { s.cfg.Router.Mount(mux, routes...) },
+	}
+}

@@ -1,0 +1,103 @@
+// Package signin implements sign-up, password sign-in, password reset and sign-out over HTTP. Passkeys and single
+// sign-on use it to create accounts and to complete their sign-ins.
+package signin
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"net/netip"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"hubbub/api/identity"
+	"hubbub/api/module"
+	"hubbub/internal/quota"
+	"hubbub/internal/storage"
+	"hubbub/service/admin/audit/auditdb"
+	"hubbub/service/user/accounts"
+	"hubbub/service/user/accounts/accountdb"
+	"hubbub/service/user/accounts/accounthttp"
+	"hubbub/service/user/accounts/password"
+)
+
+// Accounts is the account core, [accounts.Service].
+type Accounts interface {
+	// Settings returns the server-wide settings. It does not block.
+	Settings() accounts.Settings
+	// SignedIn caches a stored device and upgrades the user's guest sessions. It does not block.
+	SignedIn(ctx context.Context, a accountdb.Account, device accountdb.Device)
+	// Publish applies an event on all nodes. It blocks for at most [accounts.PublishTimeout] on other nodes.
+	Publish(ctx context.Context, event accounts.Event)
+}
+
+// AuditLog records security events. No method blocks.
+type AuditLog interface {
+	Record(e auditdb.Event)
+	// SignInFailed records rejected credentials. user is the account, if there is one.
+	SignInFailed(from netip.Addr, method, user string)
+}
+
+// Config configures a Service.
+type Config struct {
+	DB       *storage.DB
+	Accounts Accounts
+	Router   *accounthttp.Router
+	Audit    AuditLog
+	Managed  Managed
+	// PasswordCost is the password hashing cost. Hashes with another cost cannot be verified.
+	PasswordCost password.Cost
+	// Guest returns the guest that owns a resume token, or false if it is not a guest's. It may block until ctx ends.
+	Guest func(ctx context.Context, resume string) (identity.User, bool)
+	// Invited, if not nil, is called for an account created through an invitation to rooms.
+	Invited func(ctx context.Context, who identity.User, rooms []string) error
+	// Created is called with a new account. It must not block.
+	Created func(accountdb.Account)
+	// Changed is called after a password reset. It may block briefly.
+	Changed func(ctx context.Context, user string)
+	Refused prometheus.Counter // counts rejected sign-ins
+	Log     *slog.Logger
+}
+
+// The per-network limit for sign-ups without an invitation.
+const (
+	signUpInterval = 300 // seconds
+	signUpBurst    = 12
+)
+
+// Service is safe for concurrent use.
+type Service struct {
+	cfg      Config
+	store    *accountdb.Store
+	hasher   *password.Hasher
+	attempts *password.Attempts
+	signUps  *quota.NetworkLimiter // one token per second
+}
+
+// New returns a Service.
+func New(cfg Config) *Service {
+	return &Service{
+		cfg:      cfg,
+		store:    accountdb.New(cfg.DB),
+		hasher:   password.NewHasher(cfg.PasswordCost),
+		attempts: password.NewAttempts(),
+		signUps:  quota.NewNetworkLimiter(time.Second, signUpInterval*signUpBurst),
+	}
+}
+
+// Module returns the service's routes.
+func (s *Service) Module() module.Module {
+	routes := []accounthttp.Route{
+		accounthttp.JSON[signedInResult]("/v1/account/sign_up", s.signUp),
+		accounthttp.JSON[signedInResult]("/v1/account/sign_in", s.signIn),
+		accounthttp.JSON[signedInResult]("/v1/account/reset", s.reset),
+		accounthttp.JSON[invitedResult]("/v1/account/link", s.describeLink),
+		accounthttp.JSON[accounthttp.None]("/v1/account/sign_out", s.signOut),
+	}
+	return module.Module{
+		Topic:  "Accounts",
+		Routes: accounthttp.Specs(routes),
+		Mount:  func(mux *http.ServeMux) { s.cfg.Router.Mount(mux, routes...) },
+	}
+}

@@ -1,0 +1,121 @@
+package tokenusers
+
+import (
+	"context"
+	"time"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/wire"
+	"hubbub/service/user/accounts"
+	"hubbub/service/user/accounts/accountdb"
+)
+
+var errNeedsKey = wire.Forbidden("requires an API key")
+
+type banParams struct {
+	// The `sub` of the user's access tokens.
+	User string `json:"user"`
+	// Up to 200 characters. The user does not see it.
+	Reason string `json:"reason,omitempty"`
+	// The duration in milliseconds. The ban never expires if omitted.
+	TTL *int `json:"ttl,omitempty"`
+}
+
+// banUser bans a user without an account from the whole server. Their sessions end on all nodes, and their access
+// tokens are refused with 403. Requires an API key, or the moderator or owner role.
+func (s *Service) banUser(ctx context.Context, c caller.Caller, in banParams) (caller.Continuation, error) {
+	ban := accountdb.Ban{User: in.User, Reason: in.Reason, CreatedAt: time.Now()}
+	if accounts.CheckAbout(in.Reason) != nil {
+		return nil, wire.Invalid("reason must be one line of at most %d characters", accounts.MaxAbout)
+	}
+	if in.TTL != nil {
+		if *in.TTL < accounts.MinTTL || *in.TTL > accounts.MaxTTL {
+			return nil, wire.Invalid("ttl is %d, must be between %d and %d ms", *in.TTL, accounts.MinTTL, accounts.MaxTTL)
+		}
+		ban.Expires = ban.CreatedAt.Add(time.Duration(*in.TTL) * time.Millisecond)
+	}
+	return s.cfg.Accounts.Administer(ctx, c, accountdb.Moderator, func(ctx context.Context, _ accountdb.Account) (any, error) {
+		if err := s.cfg.Accounts.CheckTokenUser(ctx, in.User); err != nil {
+			return nil, err
+		}
+		if err := s.store.AddBan(ctx, ban); err != nil {
+			return nil, err
+		}
+		return struct{}{}, s.publishUserEvent(ctx, userEvent{User: in.User})
+	})
+}
+
+type tokenUserParams struct {
+	// The `sub` of the user's access tokens.
+	User string `json:"user"`
+}
+
+// unbanUser lifts a server-wide ban. It succeeds if there is none. Requires an API key, or the moderator or owner role.
+func (s *Service) unbanUser(ctx context.Context, c caller.Caller, in tokenUserParams) (caller.Continuation, error) {
+	if err := identity.CheckIdentifier("user", in.User); err != nil {
+		return nil, err
+	}
+	return s.cfg.Accounts.Administer(ctx, c, accountdb.Moderator, func(ctx context.Context, _ accountdb.Account) (any, error) {
+		if err := s.store.RemoveBan(ctx, in.User); err != nil {
+			return nil, err
+		}
+		return struct{}{}, s.publishUserEvent(ctx, userEvent{User: in.User})
+	})
+}
+
+type bansParams struct {
+	// The last user ID of the previous page.
+	After string `json:"after,omitempty"`
+}
+
+type bansResult struct {
+	// Up to 100 bans, ordered by user ID.
+	Bans []banObject `json:"bans"`
+}
+
+// banObject is a ServerBan of the protocol: a server-wide ban of a user without an account.
+type banObject struct {
+	User   string `json:"user"`
+	Reason string `json:"reason,omitempty"`
+	// Unix time in milliseconds.
+	CreatedAt int64 `json:"createdAt"`
+	// Unix time in milliseconds. Absent if the ban never expires.
+	Expires int64 `json:"expires,omitempty"`
+}
+
+// bannedUsers returns a page of the server-wide bans. Requires an API key, or the moderator or owner role.
+func (s *Service) bannedUsers(ctx context.Context, c caller.Caller, in bansParams) (caller.Continuation, error) {
+	if err := identity.CheckIdentifier("after", in.After); err != nil && in.After != "" {
+		return nil, err
+	}
+	return s.cfg.Accounts.Administer(ctx, c, accountdb.Moderator, func(ctx context.Context, _ accountdb.Account) (any, error) {
+		found, err := s.store.Bans(ctx, in.After, accounts.PageSize, time.Now())
+		result := bansResult{make([]banObject, len(found))}
+		for i, b := range found {
+			result.Bans[i] = banObject{b.User, b.Reason, b.CreatedAt.UnixMilli(), caller.Millis(b.Expires)}
+		}
+		return result, err
+	})
+}
+
+// eraseUser ends the sessions of a user without an account, and deletes what `delete_account` deletes: messages,
+// reactions, files, roles and the name. A server-wide ban remains. It can be repeated. Requires an API key.
+func (s *Service) eraseUser(ctx context.Context, c caller.Caller, in tokenUserParams) (caller.Continuation, error) {
+	if !c.Key {
+		return nil, errNeedsKey
+	}
+	return s.cfg.Accounts.Continuation(ctx, func(ctx context.Context) (any, error) {
+		if err := s.cfg.Accounts.CheckTokenUser(ctx, in.User); err != nil {
+			return nil, err
+		}
+		if err := s.publishUserEvent(ctx, userEvent{User: in.User, Disconnect: true}); err != nil {
+			return nil, err
+		}
+		if err := s.cfg.Erase(ctx, in.User); err != nil {
+			return nil, err
+		}
+		s.cfg.Deleted(in.User)
+		return struct{}{}, nil
+	}), nil
+}

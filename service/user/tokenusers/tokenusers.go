@@ -1,0 +1,68 @@
+// Package tokenusers lets a backend ban and erase the users of its access tokens, who have no account.
+package tokenusers
+
+import (
+	"context"
+
+	"hubbub/api/caller"
+	"hubbub/api/module"
+	"hubbub/api/wire"
+	"hubbub/cluster/rpc"
+	"hubbub/internal/storage"
+	"hubbub/internal/task"
+	"hubbub/service/user/accounts"
+	"hubbub/service/user/accounts/accountdb"
+)
+
+// Accounts is the account core, [accounts.Service].
+type Accounts interface {
+	// Administer is like a continuation that first checks the caller's server role in the database.
+	Administer(
+		ctx context.Context, c caller.Caller, required accountdb.Role, f accounts.AdminFunc,
+	) (caller.Continuation, error)
+	// Continuation wraps the blocking part of a method with a timeout, and maps its errors to protocol errors.
+	Continuation(ctx context.Context, f func(context.Context) (any, error)) caller.Continuation
+	// CheckTokenUser fails unless user is a valid user ID without an account. It blocks on the database.
+	CheckTokenUser(ctx context.Context, user string) error
+}
+
+// Config configures a Service.
+type Config struct {
+	DB       *storage.DB
+	Nodes    rpc.Peers
+	Accounts Accounts
+	// Disconnect ends the sessions that a user has without an account, on this node. It must not block.
+	Disconnect func(user string)
+	// Erase deletes what other services store about a user. It is idempotent, and may block until ctx ends.
+	Erase func(ctx context.Context, user string) error
+	// Deleted is called for an erased user. It must not block.
+	Deleted func(user string)
+	Tasks   *task.Group
+}
+
+// Service is safe for concurrent use.
+type Service struct {
+	cfg   Config
+	store *accountdb.Store
+	bans  banList
+}
+
+// New returns a Service that keeps its bans current until ctx is done. Call it before the node joins the cluster.
+func New(ctx context.Context, cfg Config) *Service {
+	s := &Service{cfg: cfg, store: accountdb.New(cfg.DB)}
+	s.initBans(ctx)
+	return s
+}
+
+// Module returns the service's methods.
+func (s *Service) Module() module.Module {
+	return module.Module{
+		Topic: "Administration",
+		Methods: []caller.Method{
+			caller.Serve[struct{}]("ban_user", s.banUser, wire.UsesDatabase),
+			caller.Serve[struct{}]("unban_user", s.unbanUser, wire.UsesDatabase),
+			caller.Serve[bansResult]("banned_users", s.bannedUsers, wire.UsesDatabase),
+			caller.Serve[struct{}]("erase_user", s.eraseUser, wire.UsesDatabase),
+		},
+	}
+}

@@ -1,0 +1,65 @@
+// Package useradmin lets moderators and owners manage accounts, invitations and password reset links. It also has the
+// operations of the command line.
+package useradmin
+
+import (
+	"context"
+	"log/slog"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/module"
+	"hubbub/api/wire"
+	"hubbub/internal/storage"
+	"hubbub/service/user/accounts"
+	"hubbub/service/user/accounts/accountdb"
+	"hubbub/service/user/accounts/accountwire"
+)
+
+// Accounts is the account core, [accounts.Service].
+type Accounts interface {
+	// Administer is like a continuation that first checks the caller's server role in the database.
+	Administer(
+		ctx context.Context, c caller.Caller, required accountdb.Role, f accounts.AdminFunc,
+	) (caller.Continuation, error)
+	// Publish applies an event on all nodes. It blocks for at most [accounts.PublishTimeout] on other nodes.
+	Publish(ctx context.Context, event accounts.Event)
+	// RespondBeforeSignOut keeps the caller's session open until the response of cont is queued.
+	RespondBeforeSignOut(who identity.Identity, cont caller.Continuation) caller.Continuation
+}
+
+// Config configures a Service.
+type Config struct {
+	DB       *storage.DB
+	Accounts Accounts
+	// Address is the web app's public URL, with a trailing slash.
+	Address string
+	// Origins returns the allowed CORS origins; "*" allows all.
+	Origins func() []string
+	// Updated is called with an account that was disabled. It must not block.
+	Updated func(accountdb.Account)
+	Log     *slog.Logger
+}
+
+// Service is safe for concurrent use.
+type Service struct {
+	cfg   Config
+	store *accountdb.Store
+}
+
+// New returns a Service.
+func New(cfg Config) *Service { return &Service{cfg: cfg, store: accountdb.New(cfg.DB)} }
+
+// Module returns the service's methods.
+func (s *Service) Module() module.Module {
+	return module.Module{
+		Topic: "Accounts",
+		Methods: []caller.Method{
+			caller.Serve[accountsResult]("accounts", s.list, wire.UsesDatabase),
+			caller.Serve[accountwire.AccountResult]("change_person", s.changePerson, wire.UsesDatabase),
+			caller.Serve[newLinkResult]("make_link", s.createLink, wire.UsesDatabase),
+			caller.Serve[linksResult]("links", s.links, wire.UsesDatabase),
+			caller.Serve[linksResult]("remove_link", s.removeLink, wire.UsesDatabase),
+		},
+	}
+}
