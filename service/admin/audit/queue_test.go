@@ -1,0 +1,33 @@
+package audit
+
+import (
+	"log/slog"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"hubbub/internal/storage"
+	"hubbub/internal/task"
+	"hubbub/service/admin/audit/auditdb"
+	"hubbub/test/database"
+)
+
+func TestEntryCountsOmittedEventsOfItsClass(t *testing.T) {
+	t.Parallel()
+	l := New(t.Context(), Config{
+		DB:        database.Open(t, storage.Location{Memory: true}),
+		Retention: time.Hour,
+		Tasks:     task.NewGroup(&task.Guard{}),
+		Log:       slog.New(slog.DiscardHandler),
+	})
+	l.add(auditdb.Event{Class: auditdb.User, Action: "over.limit"}, false)
+	l.Record(auditdb.Event{Class: auditdb.Admin, Action: "by.admin"})
+	l.Record(auditdb.Event{Class: auditdb.User, Action: "by.user"})
+	entries, err := l.List(t.Context(), auditdb.Query{Limit: 10})
+	require.NoError(t, err)
+	require.Len(t, entries, 2)
+	require.Equal(t, "by.user", entries[0].Action)
+	require.EqualValues(t, 1, entries[0].Details["omitted"])
+	require.Empty(t, entries[1].Details)
+}
