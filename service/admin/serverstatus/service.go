@@ -1,5 +1,5 @@
-// Package serverstatus serves the admin view: the state of the nodes and their storage (status.go), live rooms with each
-// participant's connection (rooms.go), and the audit log (audit.go). Only owners and API keys may read them.
+// Package serverstatus serves the admin view: the state of the nodes and their storage (status.go), live rooms with
+// each participant's connection (rooms.go), and the audit log (audit.go). Only owners and API keys may read them.
 package serverstatus
 
 import (

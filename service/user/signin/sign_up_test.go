@@ -1,0 +1,36 @@
+package signin
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"hubbub/service/user/accounts"
+	"hubbub/service/user/accounts/accountdb"
+	"hubbub/service/user/accounts/accounthttp"
+)
+
+// policy is an account core with a sign-up policy.
+type policy struct {
+	Accounts
+
+	registration string
+}
+
+func (p policy) Settings() accounts.Settings { return accounts.Settings{Registration: p.registration} }
+
+func TestSignUpPolicyWithoutInvitation(t *testing.T) {
+	t.Parallel()
+	for registration, want := range map[string]accountdb.State{
+		accounts.RegistrationOpen:    accountdb.Active,
+		accounts.RegistrationApprove: accountdb.Waiting,
+		accounts.RegistrationInvite:  "",
+		accounts.RegistrationClosed:  "",
+		"of a later release":         "",
+	} {
+		s := New(Config{Accounts: policy{registration: registration}})
+		state, err := s.CheckSignUp(t.Context(), new(accounthttp.Request), "")
+		assert.Equal(t, want, state, registration)
+		assert.Equal(t, want == "", err != nil, registration)
+	}
+}
