@@ -27,7 +27,8 @@ const (
 	maxSignInAge    = 3 * time.Hour
 )
 
-// sso is a server that revalidates sign-ins on virtual time, with its provider.
+// sso is a server that revalidates sign-ins on virtual time, with its provider. The server's periodic tasks cost about
+// half a second of CPU time per virtual hour, so variants of a test that take hours are marked as slow.
 type sso struct {
 	*accountServer
 
@@ -44,6 +45,7 @@ func (s *sso) config(change func(*oidc.Settings)) func(*server.Config) {
 				change(p)
 			}
 		})(cfg)
+		cfg.Files = nil // polling for files and recordings is a third of the cost of each virtual hour
 		cfg.Logger = slog.New(slog.NewTextHandler(&s.log, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	}
 }
@@ -121,6 +123,9 @@ func TestDisabledUserLosesAccessWithinInterval(t *testing.T) {
 		"claims in UserInfo only": {behavior: openid.Behavior{Refreshes: true, InUserInfo: []string{"groups"}}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "a token per session" {
+				wait.Slow(t)
+			}
 			testSSO(t, c.behavior, nil, func(t *testing.T, s *sso) {
 				laptop, phone, colleague := s.enter("mira", c.sids[0]), s.enter("mira", c.sids[1]), s.enter("noor", "3")
 				time.Sleep(maxSignInAge + revalidateEvery)
@@ -199,6 +204,9 @@ func TestProviderFailureKeepsUsersSignedIn(t *testing.T) {
 		"wrong client ID":     {func(s *sso) { s.restart(func(p *oidc.Settings) { p.ClientID = "typo" }) }, "--oidc-client-id"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "outage" {
+				wait.Slow(t)
+			}
 			testSSO(t, healthy, nil, func(t *testing.T, s *sso) {
 				mira, noor := s.enter("mira", "1"), s.enter("noor", "2")
 				c.fail(s)
@@ -218,6 +226,7 @@ func TestProviderFailureKeepsUsersSignedIn(t *testing.T) {
 }
 
 func TestNonstandardRejectionExpiresAtMaxAge(t *testing.T) {
+	wait.Slow(t)
 	behavior := openid.Behavior{Refreshes: true, DisabledFailure: &openid.Failure{Status: http.StatusInternalServerError, Code: "invalid_request"}}
 	testSSO(t, behavior, func(p *oidc.Settings) { p.MaxAge = 5 * time.Hour }, func(t *testing.T, s *sso) {
 		mira, noor := s.enter("mira", "1"), s.enter("noor", "2")
@@ -249,6 +258,7 @@ func TestSignInWithoutRefreshTokenExpires(t *testing.T) {
 }
 
 func TestChangedSettingsApplyToExistingSessions(t *testing.T) {
+	wait.Slow(t)
 	testSSO(t, refreshing, nil, func(t *testing.T, s *sso) {
 		mira := s.enter("mira", "1")
 		s.at.Behave(openid.Behavior{})
@@ -264,6 +274,7 @@ func TestChangedSettingsApplyToExistingSessions(t *testing.T) {
 
 // With revalidation off, the server stores what earlier releases did.
 func TestLegacySignInsExpireAtMaxAge(t *testing.T) {
+	wait.Slow(t)
 	testSSO(t, refreshing, func(p *oidc.Settings) { p.Revalidate = 0 }, func(t *testing.T, s *sso) {
 		mira, noor := s.enter("mira", "1"), s.enter("noor", "2")
 		noor.connect(client.ConnectParams{}).MustCall("change_account", object{"password": secret}, nil)
