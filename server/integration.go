@@ -8,10 +8,13 @@ import (
 	"hubbub/service/integration/webhook"
 )
 
-// webhooks sends events to the operator's receivers.
+// webhooks sends events to the operator's receivers. Hooks is nil if there are none.
 type webhooks struct{ *webhook.Hooks }
 
 func newWebhooks(b *base) webhooks {
+	if len(b.cfg.Webhooks.Receivers) == 0 {
+		return webhooks{}
+	}
 	hooks := webhook.New(webhook.Config{
 		Settings: b.cfg.Webhooks,
 		Storage:  b.cfg.Storage,
@@ -26,7 +29,11 @@ func newWebhooks(b *base) webhooks {
 }
 
 // start begins the deliveries, once the sources of events exist.
-func (w webhooks) start(rooms roomArea, voice voiceArea) { w.Start(rooms.live, voice.calls) }
+func (w webhooks) start(rooms roomArea, voice voiceArea) {
+	if w.Hooks != nil {
+		w.Start(rooms.live, voice.calls)
+	}
+}
 
 // addBots adds the router of bot commands. It needs a database.
 func addBots(b *base, rooms roomArea, conversations *conversation.Service) {

@@ -15,6 +15,7 @@ import (
 	"hubbub/api/module"
 	"hubbub/cluster"
 	"hubbub/room/live"
+	"hubbub/service/integration/webhook"
 	"hubbub/signaling"
 )
 
@@ -77,7 +78,12 @@ func (s *Server) Participants() int { return s.rooms.Participants() }
 func (s *Server) FirstOwner(ctx context.Context) (string, error) { return s.accounts.firstOwner(ctx) }
 
 // Webhooks lets operators inspect, retry or drop pending webhook deliveries.
-func (s *Server) Webhooks() http.Handler { return s.webhooks.AdminHandler() }
+func (s *Server) Webhooks() http.Handler {
+	if s.webhooks.Hooks == nil {
+		return webhook.DisabledAdminHandler()
+	}
+	return s.webhooks.AdminHandler()
+}
 
 // Describe is part of prometheus.Collector.
 func (s *Server) Describe(ch chan<- *prometheus.Desc) { s.metrics.Describe(ch) }
@@ -101,7 +107,9 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	s.cancel()
 	s.tasks.Wait()
 	// Last, since the end of each session and service may cause events.
-	s.webhooks.Shutdown(ctx, !s.endpoint.HasDrainTarget())
+	if s.webhooks.Hooks != nil {
+		s.webhooks.Shutdown(ctx, !s.endpoint.HasDrainTarget())
+	}
 	s.rooms.Close()
 	return err
 }

@@ -77,7 +77,9 @@ func newCalls(b *base, users userArea, hooks webhooks, sessions *signaling.Sessi
 		cfg.Refused = func(by caller.Caller, c call.Call) { chat.conversations.RecordRefusedCall(by, callRecord(c, 0)) }
 	}
 	calls := call.New(b.ctx, cfg)
-	b.back.callChanged.subscribe(hooks.Called)
+	if hooks.Hooks != nil {
+		b.back.callChanged.subscribe(hooks.Called)
+	}
 	b.back.userLeft.subscribe(func(d departure) {
 		if room.IsCall(d.room) && !voicewhisper.IsRoom(d.room) {
 			calls.Left(d.room, d.user)

@@ -11,21 +11,21 @@ import (
 
 // Module returns the methods of conversations and the images of link previews. network returns the network that an
 // HTTP request is charged to.
-func (p *Service) Module(network func(*http.Request) netip.Prefix) module.Module {
+func (s *Service) Module(network func(*http.Request) netip.Prefix) module.Module {
 	return module.Module{
 		Topic:         "Conversations",
-		Methods:       p.Methods(),
+		Methods:       s.Methods(),
 		Notifications: Notifications(),
 		Mount: func(mux *http.ServeMux) {
 			mux.HandleFunc("GET "+LinkPath+"{conversation}/{seq}/{key}", func(w http.ResponseWriter, r *http.Request) {
-				p.ServeLink(w, r, network(r))
+				s.ServeLink(w, r, network(r))
 			})
 		},
 		Hooks: module.Hooks{
-			Connecting: func(ctx context.Context, c *online.Client) { p.RegisterUser(ctx, c.Identify(), c.Network) },
-			Opened:     p.Begin,
-			Closed:     p.End,
-			Leaving:    func(c *online.Client) { p.AwaitStored(c.Session) },
+			Connecting: func(ctx context.Context, c *online.Client) { s.RegisterUser(ctx, c.Identify(), c.Network) },
+			Opened:     s.Begin,
+			Closed:     s.End,
+			Leaving:    func(c *online.Client) { s.AwaitStored(c.Session) },
 		},
 	}
 }

@@ -18,7 +18,7 @@ import (
 
 // Called queues the event for a call's new state. It does not block.
 func (h *Hooks) Called(c call.Call) {
-	if h == nil || !h.wants(string(callChanged)) {
+	if !h.wants(string(callChanged)) {
 		return
 	}
 	data := callData{

@@ -22,10 +22,10 @@ func (h *Hooks) AccountCreated(a Account) { h.account(accountCreated, a) }
 func (h *Hooks) AccountUpdated(a Account) { h.account(accountUpdated, a) }
 
 // WantsAccountUpdates reports whether AccountUpdated has an effect.
-func (h *Hooks) WantsAccountUpdates() bool { return h != nil && h.wants(string(accountUpdated)) }
+func (h *Hooks) WantsAccountUpdates() bool { return h.wants(string(accountUpdated)) }
 
 func (h *Hooks) account(kind Event[accountData], a Account) {
-	if h != nil && h.wants(string(kind)) {
+	if h.wants(string(kind)) {
 		h.enqueue(newNote(time.Now(), func(tx *eventTx) error {
 			// With an author, the event is erased with the account.
 			return emitMessage(tx, kind, aboutAccount+a.ID, "", webhookdb.Message{Author: a.ID}, accountData{a})
@@ -35,7 +35,7 @@ func (h *Hooks) account(kind Event[accountData], a Account) {
 
 // AccountDeleted queues account.deleted. It does not block.
 func (h *Hooks) AccountDeleted(user string) {
-	if h != nil && h.wants(string(accountDeleted)) {
+	if h.wants(string(accountDeleted)) {
 		h.enqueue(newNote(time.Now(), func(tx *eventTx) error {
 			return emit(tx, accountDeleted, aboutAccount+user, "", deletedAccountData{user})
 		}))
@@ -44,7 +44,7 @@ func (h *Hooks) AccountDeleted(user string) {
 
 // WantsRevisions reports whether QueueEdit or QueueDeletion has an effect.
 func (h *Hooks) WantsRevisions() bool {
-	return h != nil && (h.wants(string(messageEdited)) || h.wants(string(messageDeleted)))
+	return h.wants(string(messageEdited)) || h.wants(string(messageDeleted))
 }
 
 // QueueEdit queues message.edited in the transaction that stores the edit. Call [Hooks.Wake] after it.

@@ -22,7 +22,7 @@ type syncRequest struct {
 
 // OrdersMessages reports whether a receiver gets both the messages of rooms and their presence
 // events, so that the order between the two matters.
-func (h *Hooks) OrdersMessages() bool { return h != nil && h.ordersMessages }
+func (h *Hooks) OrdersMessages() bool { return h.ordersMessages }
 
 func wantsMessagesAndPresence(r Receiver) bool {
 	wantsAny := func(prefixes ...string) bool {

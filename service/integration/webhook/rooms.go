@@ -196,7 +196,7 @@ type StoredMessage struct {
 // QueueMessages queues message events in the transaction that stores the messages. Call [Hooks.Sync] before the
 // transaction and [Hooks.Wake] after it.
 func (h *Hooks) QueueMessages(ctx context.Context, q storage.Querier, messages []StoredMessage) error {
-	if h == nil || len(messages) == 0 || !h.wants(string(messageCreated)) && !h.wants(string(recordingReady)) {
+	if len(messages) == 0 || !h.wants(string(messageCreated)) && !h.wants(string(recordingReady)) {
 		return nil
 	}
 	tx := eventTx{ctx: ctx, q: q, hooks: h}

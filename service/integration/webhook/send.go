@@ -92,9 +92,6 @@ func (r *receiver) sign(with []Secret) {
 
 // SetSecrets rotates secrets. Receivers without a new one keep theirs.
 func (h *Hooks) SetSecrets(secrets []Secret) {
-	if h == nil {
-		return
-	}
 	for _, r := range h.receivers {
 		theirs := slices.DeleteFunc(slices.Clone(secrets), func(s Secret) bool { return s.Receiver != r.Name })
 		if len(theirs) > 0 {

@@ -19,9 +19,6 @@ const (
 // running: then the rooms and calls end here, and their end events are delivered first, until ctx
 // ends or for drainTimeout. Call it once, when nothing else produces events.
 func (h *Hooks) Shutdown(ctx context.Context, last bool) {
-	if h == nil {
-		return
-	}
 	ctx, cancel := context.WithTimeout(ctx, drainTimeout)
 	defer cancel()
 	var final *note

@@ -60,6 +60,15 @@ type Changed struct {
 // maxQueues limits the queues in a View.
 const maxQueues = 1000
 
+// DisabledAdminHandler serves the operator API of a node without receivers: its backlog is empty.
+func DisabledAdminHandler() http.Handler {
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /", func(w http.ResponseWriter, _ *http.Request) {
+		wire.WriteJSON(w, http.StatusOK, View{Receivers: []ReceiverView{}, Queues: []QueueView{}})
+	})
+	return mux
+}
+
 // AdminHandler serves the operator API: GET lists the backlog, PUT retries a receiver's events now, and DELETE drops
 // them. The query parameter about selects a subject, and first only the oldest event.
 func (h *Hooks) AdminHandler() http.Handler {
@@ -73,10 +82,6 @@ func (h *Hooks) AdminHandler() http.Handler {
 			}
 			wire.WriteJSON(w, http.StatusOK, result)
 		})
-	}
-	if h == nil {
-		serve("GET /", func(*http.Request) (any, error) { return View{[]ReceiverView{}, []QueueView{}}, nil })
-		return mux
 	}
 	of := func(r *http.Request) webhookdb.Queue {
 		return webhookdb.Queue{Receiver: r.PathValue("receiver"), Subject: r.URL.Query().Get("about")}
@@ -101,9 +106,6 @@ func (h *Hooks) AdminHandler() http.Handler {
 
 // View returns the state of the receivers and their backlog.
 func (h *Hooks) View(ctx context.Context) (View, error) {
-	if h == nil {
-		return View{}, nil
-	}
 	waiting, err := h.store.Count(ctx)
 	if err != nil {
 		return View{}, err

@@ -54,7 +54,7 @@ const (
 	maintenanceInterval = 10 * time.Second
 )
 
-// Hooks delivers events to receivers. It is safe for concurrent use. A nil *Hooks is a no-op.
+// Hooks delivers events to receivers. It is safe for concurrent use.
 type Hooks struct {
 	Config
 
@@ -79,12 +79,9 @@ type Hooks struct {
 	missed  map[webhookdb.Owned]time.Time
 }
 
-// New makes the hooks of a node. Without receivers it returns nil. Call [Hooks.Start] next, and
-// [Hooks.Shutdown] at the end.
+// New returns the hooks of a node. A node without receivers needs none. Call [Hooks.Start] next, and [Hooks.Shutdown]
+// at the end.
 func New(cfg Config) *Hooks {
-	if len(cfg.Receivers) == 0 {
-		return nil
-	}
 	db := cfg.Storage
 	if db == nil {
 		db = cfg.Memory
@@ -125,9 +122,6 @@ func New(cfg Config) *Hooks {
 // Start begins to queue and deliver the events of these rooms and calls. It must be called before
 // the cluster starts.
 func (h *Hooks) Start(rooms Rooms, calls Calls) {
-	if h == nil {
-		return
-	}
 	h.rooms, h.calls = rooms, calls
 	rpc.Handle(h.Nodes, kindSync, h.serveSync)
 	h.tasks.Go(func() {
@@ -221,9 +215,6 @@ func (h *Hooks) wants(kind string) bool {
 
 // Wake has the delivery loops look for new events. It does not block.
 func (h *Hooks) Wake() {
-	if h == nil {
-		return
-	}
 	for _, r := range h.receivers {
 		task.Wake(r.wake)
 	}

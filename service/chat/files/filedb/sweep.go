@@ -38,12 +38,8 @@ func (s *Store) sweep(ctx context.Context) {
 	}
 }
 
-// Sweep schedules the deletion of released files. s may be nil.
-func (s *Store) Sweep() {
-	if s != nil {
-		task.Wake(s.freed)
-	}
-}
+// Sweep schedules the deletion of released files. It does not block.
+func (s *Store) Sweep() { task.Wake(s.freed) }
 
 // stale is a file that is to be deleted, with the number of its blobs.
 type stale struct {
