@@ -1,3 +1,2 @@
-import { vitePreprocess } from "@sveltejs/vite-plugin-svelte";
-
-export default { preprocess: vitePreprocess(), compilerOptions: { runes: true } };
+// No preprocessor: the styles are plain CSS, and Svelte removes type annotations itself.
+export default { compilerOptions: { runes: true } };

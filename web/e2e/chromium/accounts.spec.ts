@@ -9,43 +9,39 @@ const REFUSED = /the server responded with a status of 40[0-9]/;
 // Each test gets a fresh server without an owner.
 test.use({ serverOptions: {} });
 
-test(
-  "the setup link creates the owner, whose invitation expires after its use limit",
-  { tag: "@quick" },
-  async ({ person, server }) => {
-    const [ada, ben] = [await person("Ada"), await person("Ben")];
-    await becomeOwner(ada, server);
-    await expect(ada.get("server-name")).toContainText("The Tea House");
+test("the setup link creates the owner, whose invitation expires after its use limit", async ({ person, server }) => {
+  const [ada, ben] = [await person("Ada"), await person("Ben")];
+  await becomeOwner(ada, server);
+  await expect(ada.get("server-name")).toContainText("The Tea House");
 
-    await ada.get("people").click();
-    await ada.get("house-invitations").click();
-    await ada.get("link-uses").selectOption("1");
-    await ada.get("make-link").click();
-    await expect(ada.get("open-link")).toHaveCount(1);
-    const link = await ada.get("made-link").getByRole("textbox").inputValue();
-    expect(link).toContain(`${server.url}/join#`);
+  await ada.get("people").click();
+  await ada.get("house-invitations").click();
+  await ada.get("link-uses").selectOption("1");
+  await ada.get("make-link").click();
+  await expect(ada.get("open-link")).toHaveCount(1);
+  const link = await ada.get("made-link").getByRole("textbox").inputValue();
+  expect(link).toContain(`${server.url}/join#`);
 
-    await ben.page.goto(link);
-    await expect(ben.get("join-page")).toContainText("The Tea House");
-    await makeAccount(ben);
-    await expect(ben.get("home")).toBeVisible();
-    await expect(ben.page).toHaveURL(`${server.url}/`);
+  await ben.page.goto(link);
+  await expect(ben.get("join-page")).toContainText("The Tea House");
+  await makeAccount(ben);
+  await expect(ben.get("home")).toBeVisible();
+  await expect(ben.page).toHaveURL(`${server.url}/`);
 
-    await test.step("neither the invitation nor the setup link can be reused", async () => {
-      ben.watch.allow(REFUSED);
-      for (const used of [link, await ownerLink(server)]) {
-        await ben.page.goto("about:blank");
-        await ben.page.goto(used);
-        await expect(ben.get("join-page")).toHaveAttribute("data-step", "gone");
-      }
-    });
+  await test.step("neither the invitation nor the setup link can be reused", async () => {
+    ben.watch.allow(REFUSED);
+    for (const used of [link, await ownerLink(server)]) {
+      await ben.page.goto("about:blank");
+      await ben.page.goto(used);
+      await expect(ben.get("join-page")).toHaveAttribute("data-step", "gone");
+    }
+  });
 
-    await test.step("the owner sees the new accounts", async () => {
-      await ada.get("house-people").click();
-      await expect(ada.page.locator("[data-testid=account][data-name=Ben]")).toBeVisible();
-    });
-  },
-);
+  await test.step("the owner sees the new accounts", async () => {
+    await ada.get("house-people").click();
+    await expect(ada.page.locator("[data-testid=account][data-name=Ben]")).toBeVisible();
+  });
+});
 
 test("a guest upgrades to an account in a voice room without interrupting audio", async ({ person, server, room }) => {
   const [ada, ben, cleo] = [await person("Ada"), await person("Ben"), await person("Cleo")];

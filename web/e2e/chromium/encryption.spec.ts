@@ -17,66 +17,65 @@ function wiretap({ page }: Person, seen: string[]): void {
   });
 }
 
-test(
-  "an encrypted room: one switch, a link, and nothing that the server can read",
-  { tag: "@quick" },
-  async ({ person, server, room }) => {
-    const [ada, ben, cleo] = [await person("Ada"), await person("Ben"), await person("Cleo")];
-    const seen: string[] = [];
-    for (const someone of [ada, ben, cleo]) wiretap(someone, seen);
-    await ada.open(room);
-    await ada.get("lobby-other").click();
-    if (await ada.get("lobby-another").isVisible()) await ada.get("lobby-another").check();
-    await ada.get("lobby-room").fill(room);
-    await ada.get("encrypt").check();
-    await ada.join();
-    await expect(ada.get("encryption")).toHaveAttribute("data-state", "on");
-    await ada.say("said before Ben came");
-    await ada.get("copy-link").click();
-    const link = await ada.get("invite-link").inputValue();
-    await ada.page.keyboard.press("Escape");
-    expect(link).toMatch(new RegExp(`/r/${room}#k=[\\w-]{22}$`));
-    expect(ada.page.url()).toBe(link);
-    const key = link.slice(-22);
+test("an encrypted room: one switch, a link, and nothing that the server can read", async ({
+  person,
+  server,
+  room,
+}) => {
+  const [ada, ben, cleo] = [await person("Ada"), await person("Ben"), await person("Cleo")];
+  const seen: string[] = [];
+  for (const someone of [ada, ben, cleo]) wiretap(someone, seen);
+  await ada.open(room);
+  await ada.get("lobby-other").click();
+  if (await ada.get("lobby-another").isVisible()) await ada.get("lobby-another").check();
+  await ada.get("lobby-room").fill(room);
+  await ada.get("encrypt").check();
+  await ada.join();
+  await expect(ada.get("encryption")).toHaveAttribute("data-state", "on");
+  await ada.say("said before Ben came");
+  await ada.get("copy-link").click();
+  const link = await ada.get("invite-link").inputValue();
+  await ada.page.keyboard.press("Escape");
+  expect(link).toMatch(new RegExp(`/r/${room}#k=[\\w-]{22}$`));
+  expect(ada.page.url()).toBe(link);
+  const key = link.slice(-22);
 
-    await test.step("people without the key see why they cannot join", async () => {
-      await cleo.open(room);
-      await expect(cleo.get("lobby-refused")).toHaveAttribute("data-reason", "key_required");
-      await cleo.open(room, key.slice(1));
-      await expect(cleo.get("lobby-refused")).toHaveAttribute("data-reason", "wrong_key");
-      await cleo.open(room, newRoomKey());
-      await cleo.get("lobby-name").fill("Cleo");
-      await cleo.get("join").click();
-      await expect(cleo.get("ended")).toHaveAttribute("data-reason", "wrong_key");
-    });
+  await test.step("people without the key see why they cannot join", async () => {
+    await cleo.open(room);
+    await expect(cleo.get("lobby-refused")).toHaveAttribute("data-reason", "key_required");
+    await cleo.open(room, key.slice(1));
+    await expect(cleo.get("lobby-refused")).toHaveAttribute("data-reason", "wrong_key");
+    await cleo.open(room, newRoomKey());
+    await cleo.get("lobby-name").fill("Cleo");
+    await cleo.get("join").click();
+    await expect(cleo.get("ended")).toHaveAttribute("data-reason", "wrong_key");
+  });
 
-    await ben.open(room, key);
-    await expect(ben.get("encryption-notice")).toBeVisible();
-    await ben.join();
-    await cleo.open(room, key);
-    await cleo.join("muted");
-    await Promise.all([expectToHearEachOther(ada, ben), expectToHear(cleo, [ada.tone, ben.tone])]);
+  await ben.open(room, key);
+  await expect(ben.get("encryption-notice")).toBeVisible();
+  await ben.join();
+  await cleo.open(room, key);
+  await cleo.join("muted");
+  await Promise.all([expectToHearEachOther(ada, ben), expectToHear(cleo, [ada.tone, ben.tone])]);
 
-    await test.step("chat has its history, and a whisper reaches only its recipient", async () => {
-      await ada.say("/w Ben for your eyes only");
-      await ada.say("said to everyone");
-      for (const someone of [ben, cleo]) {
-        await someone.openChat();
-        await expect(someone.get("chat-message")).toContainText(["said before Ben came", "said to everyone"]);
-      }
-      await expect(ben.get("whisper-message")).toContainText("for your eyes only");
-      await expect(cleo.get("chat")).not.toContainText("for your eyes only");
-    });
+  await test.step("chat has its history, and a whisper reaches only its recipient", async () => {
+    await ada.say("/w Ben for your eyes only");
+    await ada.say("said to everyone");
+    for (const someone of [ben, cleo]) {
+      await someone.openChat();
+      await expect(someone.get("chat-message")).toContainText(["said before Ben came", "said to everyone"]);
+    }
+    await expect(ben.get("whisper-message")).toContainText("for your eyes only");
+    await expect(cleo.get("chat")).not.toContainText("for your eyes only");
+  });
 
-    await ada.get("encryption").click();
-    await expect(ada.get("encryption-detail")).toContainText("independent audit");
-    expect(await violations(ada.page)).toEqual([]);
-    const everything = [...seen, server.log].join("\n");
-    expect(everything).toContain("e2ee1:");
-    for (const secret of [key, "said before", "said to everyone", "your eyes"])
-      expect(everything).not.toContain(secret);
-  },
-);
+  await ada.get("encryption").click();
+  await expect(ada.get("encryption-detail")).toContainText("independent audit");
+  expect(await violations(ada.page)).toEqual([]);
+  const everything = [...seen, server.log].join("\n");
+  expect(everything).toContain("e2ee1:");
+  for (const secret of [key, "said before", "said to everyone", "your eyes"]) expect(everything).not.toContain(secret);
+});
 
 test("in an encrypted room, video, screens and voice whispers continue across a reload and a kick", async ({
   person,

@@ -80,7 +80,7 @@ async function twoInDen(house: House, ada: Person, ben: Person): Promise<void> {
   for (const person of [ada, ben]) await expect(person.get("conversation")).toHaveAttribute("data-loaded", "true");
 }
 
-test("images and files can be sent, replied to and deleted", { tag: "@quick" }, async ({ person, server }) => {
+test("images and files can be sent, replied to and deleted", async ({ person, server }) => {
   const [ada, ben] = [await person("Ada", { viewport: WIDE }), await person("Ben", { viewport: WIDE })];
   await twoInDen(new House(server), ada, ben);
 

@@ -60,29 +60,25 @@ test("an insecure origin shows help", async ({ person, room, server }) => {
   await expect(ada.get("microphone-help")).toHaveAttribute("data-problem", "insecure");
 });
 
-test(
-  "Chinese is selected by browser language or by the language switch",
-  { tag: "@quick" },
-  async ({ person, room }) => {
-    const ada = await person("小明", { locale: "zh-CN" });
-    await ada.open(room);
-    await expect(ada.page.locator("html")).toHaveAttribute("lang", /^zh/);
-    await expect(ada.get("join")).toHaveText(/\p{Script=Han}/u);
-    await ada.join();
-    await expect(ada.tile(ada)).toBeVisible();
+test("Chinese is selected by browser language or by the language switch", async ({ person, room }) => {
+  const ada = await person("小明", { locale: "zh-CN" });
+  await ada.open(room);
+  await expect(ada.page.locator("html")).toHaveAttribute("lang", /^zh/);
+  await expect(ada.get("join")).toHaveText(/\p{Script=Han}/u);
+  await ada.join();
+  await expect(ada.tile(ada)).toBeVisible();
 
-    const ben = await person("Ben");
-    await ben.open(room);
-    await expect(ben.get("join")).toHaveText(/[A-Za-z]/);
-    const language = ben.get("language");
-    if ((await language.evaluate((element) => element.tagName)) === "SELECT") await language.selectOption("zh-CN");
-    else await language.click();
-    await expect(ben.get("join")).toHaveText(/\p{Script=Han}/u);
-    await expect(ben.page.locator("html")).toHaveAttribute("lang", /^zh/);
-  },
-);
+  const ben = await person("Ben");
+  await ben.open(room);
+  await expect(ben.get("join")).toHaveText(/[A-Za-z]/);
+  const language = ben.get("language");
+  if ((await language.evaluate((element) => element.tagName)) === "SELECT") await language.selectOption("zh-CN");
+  else await language.click();
+  await expect(ben.get("join")).toHaveText(/\p{Script=Han}/u);
+  await expect(ben.page.locator("html")).toHaveAttribute("lang", /^zh/);
+});
 
-test("keyboard-only use from the lobby to leaving", { tag: "@quick" }, async ({ person, room }) => {
+test("keyboard-only use from the lobby to leaving", async ({ person, room }) => {
   const ada = await person("Ada");
   const { keyboard } = ada.page;
   const focusReaches = async (testId: string) => {

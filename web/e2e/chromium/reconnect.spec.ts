@@ -84,33 +84,29 @@ test.describe("with a 3 s grace period", () => {
   });
 });
 
-test(
-  "a dropped connection resumes: audio continues and no one leaves",
-  { tag: "@quick" },
-  async ({ person, room, server }) => {
-    const proxy = await Proxy.start(server.port);
-    try {
-      const [ada, ben] = [await person("Ada", { origin: proxy.url }), await person("Ben")];
-      ada.watch.allow(LOST);
-      await ada.enter(room);
-      await ben.enter(room);
-      await expectToHear(ada, [ben.tone]);
-      const id = await ben.tile(ada).getAttribute("data-participant-id");
+test("a dropped connection resumes: audio continues and no one leaves", async ({ person, room, server }) => {
+  const proxy = await Proxy.start(server.port);
+  try {
+    const [ada, ben] = [await person("Ada", { origin: proxy.url }), await person("Ben")];
+    ada.watch.allow(LOST);
+    await ada.enter(room);
+    await ben.enter(room);
+    await expectToHear(ada, [ben.tone]);
+    const id = await ben.tile(ada).getAttribute("data-participant-id");
 
-      proxy.cut();
-      await expect(ben.tile(ada)).toHaveAttribute("data-state", "reconnecting");
-      await expect(ada.get("room")).toHaveAttribute("data-state", "reconnecting");
-      await expectToHear(ada, [ben.tone]); // media bypasses the cut proxy
-      await ben.say("did you get this?");
-      proxy.mend();
-      await ada.expectConnected();
-      await expect(ben.tile(ada)).toHaveAttribute("data-state", "active");
-      await expect(ben.tile(ada)).toHaveAttribute("data-participant-id", id!);
-      await ada.openChat();
-      await expect(ada.get("chat-message")).toContainText("did you get this?");
-      await expectToHearEachOther(ada, ben);
-    } finally {
-      await proxy.stop();
-    }
-  },
-);
+    proxy.cut();
+    await expect(ben.tile(ada)).toHaveAttribute("data-state", "reconnecting");
+    await expect(ada.get("room")).toHaveAttribute("data-state", "reconnecting");
+    await expectToHear(ada, [ben.tone]); // media bypasses the cut proxy
+    await ben.say("did you get this?");
+    proxy.mend();
+    await ada.expectConnected();
+    await expect(ben.tile(ada)).toHaveAttribute("data-state", "active");
+    await expect(ben.tile(ada)).toHaveAttribute("data-participant-id", id!);
+    await ada.openChat();
+    await expect(ada.get("chat-message")).toContainText("did you get this?");
+    await expectToHearEachOther(ada, ben);
+  } finally {
+    await proxy.stop();
+  }
+});

@@ -278,62 +278,61 @@ test.describe("with a grace period longer than the assertion timeout", () => {
   });
 });
 
-test(
-  "push-to-talk transmits while the configured key is held, and a raised hand is visible",
-  { tag: "@quick" },
-  async ({ person, room }) => {
-    const [ada, ben] = [await person("Ada"), await person("Ben")];
-    await ada.enter(room);
-    await ben.enter(room);
-    const { keyboard } = ben.page;
+test("push-to-talk transmits while the configured key is held, and a raised hand is visible", async ({
+  person,
+  room,
+}) => {
+  const [ada, ben] = [await person("Ada"), await person("Ben")];
+  await ada.enter(room);
+  await ben.enter(room);
+  const { keyboard } = ben.page;
 
-    await test.step("enabling it mutes immediately and shows a hint", async () => {
-      await ben.get("settings").click();
-      await ben.get("settings-talk-mode").selectOption("push");
-      await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
-      await expect(ben.get("settings-talk-hint")).toHaveText("Hold Space to talk");
-      await keyboard.press("Escape");
-      await expect(ben.get("mute")).toHaveText("Hold Space to talk");
-      await expectToHear(ada, []);
-    });
+  await test.step("enabling it mutes immediately and shows a hint", async () => {
+    await ben.get("settings").click();
+    await ben.get("settings-talk-mode").selectOption("push");
+    await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
+    await expect(ben.get("settings-talk-hint")).toHaveText("Hold Space to talk");
+    await keyboard.press("Escape");
+    await expect(ben.get("mute")).toHaveText("Hold Space to talk");
+    await expectToHear(ada, []);
+  });
 
-    await test.step("transmits while Space is held, until the window loses focus", async () => {
-      await keyboard.down("Space");
-      await expectToHear(ada, [ben.tone]);
-      await keyboard.up("Space");
-      await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
-      await keyboard.down("Space");
-      await expect(ada.tile(ben)).toHaveAttribute("data-muted", "false");
-      await ben.page.evaluate(() => window.dispatchEvent(new Event("blur")));
-      await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
-      await keyboard.up("Space");
-    });
+  await test.step("transmits while Space is held, until the window loses focus", async () => {
+    await keyboard.down("Space");
+    await expectToHear(ada, [ben.tone]);
+    await keyboard.up("Space");
+    await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
+    await keyboard.down("Space");
+    await expect(ada.tile(ben)).toHaveAttribute("data-muted", "false");
+    await ben.page.evaluate(() => window.dispatchEvent(new Event("blur")));
+    await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
+    await keyboard.up("Space");
+  });
 
-    await test.step("Space types a space in a text field", async () => {
-      await ben.openChat();
-      await ben.get("chat-input").focus();
-      await keyboard.type("a b");
-      await expect(ben.get("chat-input")).toHaveValue("a b");
-      await expect(ben.get("mute")).toHaveAttribute("aria-pressed", "true");
-    });
+  await test.step("Space types a space in a text field", async () => {
+    await ben.openChat();
+    await ben.get("chat-input").focus();
+    await keyboard.type("a b");
+    await expect(ben.get("chat-input")).toHaveValue("a b");
+    await expect(ben.get("mute")).toHaveAttribute("aria-pressed", "true");
+  });
 
-    await test.step("a custom key also works while typing, and can toggle transmission", async () => {
-      await ben.get("settings").click();
-      await ben.get("settings-talk-mode").selectOption("toggle");
-      await ben.get("settings-talk-key").click();
-      await keyboard.press("F8");
-      await expect(ben.get("settings-talk-hint")).toHaveText("Press F8 to talk");
-      await keyboard.press("Escape");
-      await ben.get("chat-input").focus();
-      await keyboard.press("F8");
-      await expect(ada.tile(ben)).toHaveAttribute("data-muted", "false");
-      await keyboard.press("F8");
-      await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
-    });
+  await test.step("a custom key also works while typing, and can toggle transmission", async () => {
+    await ben.get("settings").click();
+    await ben.get("settings-talk-mode").selectOption("toggle");
+    await ben.get("settings-talk-key").click();
+    await keyboard.press("F8");
+    await expect(ben.get("settings-talk-hint")).toHaveText("Press F8 to talk");
+    await keyboard.press("Escape");
+    await ben.get("chat-input").focus();
+    await keyboard.press("F8");
+    await expect(ada.tile(ben)).toHaveAttribute("data-muted", "false");
+    await keyboard.press("F8");
+    await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
+  });
 
-    await keyboard.press("Control+Shift+K");
-    await expect(ada.tile(ben)).toHaveAttribute("data-hand", "true");
-    await ben.get("hand").click();
-    await expect(ada.tile(ben)).toHaveAttribute("data-hand", "false");
-  },
-);
+  await keyboard.press("Control+Shift+K");
+  await expect(ada.tile(ben)).toHaveAttribute("data-hand", "true");
+  await ben.get("hand").click();
+  await expect(ada.tile(ben)).toHaveAttribute("data-hand", "false");
+});

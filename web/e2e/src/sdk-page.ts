@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 import type { BrowserContext } from "@playwright/test";
-import { build, type Rolldown } from "vite";
+import type { Rolldown } from "vite";
 
 const ENTRY = fileURLToPath(new URL("../../client/src/index.ts", import.meta.url));
 const PATH = "/sdk-page";
@@ -10,6 +10,8 @@ export type Bundle = Record<string, string>;
 
 /** Bundles the client SDK into `sdk.js` and its worker, as a third-party page would load them. */
 export async function bundleSDK(): Promise<Bundle> {
+  // Most tests need no bundler, and every worker would load it.
+  const { build } = await import("vite");
   const result = (await build({
     configFile: false,
     logLevel: "warn",
