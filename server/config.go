@@ -36,8 +36,8 @@ type Config struct {
 	Presence Presence
 	Locator  online.Locator
 	Calls    call.Store
-	// Inbox stores whispers if Storage is nil. With Storage it is optional, and holds whispers of an earlier release
-	// that are delivered too.
+	// Inbox stores whispers, and must be set if Storage is nil. With Storage it is optional, and holds whispers of
+	// an earlier release that are delivered too.
 	Inbox whisper.Inbox
 
 	Keys        []identity.APIKey // of access tokens; none: everyone is a guest
