@@ -83,7 +83,7 @@ func (o *refusedOrigins) warn(log *slog.Logger, origin, host string) {
 	}
 	o.known[origin] = true
 	log.Warn("origin rejected: it does not match the Host header", "page", origin, "name", host,
-		"remedy", fmt.Sprintf("if this is the server's public address: --public-url=%s. If it is another site of yours: --origin=%[1]s", origin))
+		"hint", fmt.Sprintf("if this is the server's public address: --public-url=%s. If it is another site of yours: --origin=%[1]s", origin))
 }
 
 // ServeHTTP upgrades the request to a WebSocket, which is served after it has returned.
@@ -142,7 +142,7 @@ func (s *Server) warnOfUntrustedProxy(r *http.Request) {
 	if proxy, unnamed := s.cfg.Proxies.UntrustedProxy(r); unnamed {
 		s.untrustedProxy.Do(func() {
 			s.log.Warn("requests come through an untrusted proxy, so all clients share its address",
-				"remedy", "--trusted-proxies="+proxy.String())
+				"hint", "--trusted-proxies="+proxy.String())
 		})
 	}
 }

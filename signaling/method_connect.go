@@ -199,7 +199,7 @@ func (c *request) logRefusal(err error, who identity.User, where ...any) {
 	switch e := objects.ErrorOf(err); e.Code {
 	case 401, 403, 507: // no valid token, not allowed, full
 		// The name has not been checked, and the message may quote a part of a token.
-		args := append(where, "user", who.ID, "name", fmt.Sprintf("%.64s", who.Name), "why", fmt.Sprintf("%.200s", e.Message), "address", c.from) //nolint:gocritic // where is this call's alone
+		args := append(where, "user", who.ID, "name", fmt.Sprintf("%.64s", who.Name), "reason", fmt.Sprintf("%.200s", e.Message), "address", c.from) //nolint:gocritic // where is this call's alone
 		c.server.sessions.journal.Write(c.network, "refused", args...)
 	default:
 	}

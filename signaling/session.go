@@ -177,8 +177,8 @@ func (s *session) Removed() {
 }
 
 // LeftRoom implements [live.Client].
-func (s *session) LeftRoom(name string, why room.LeaveReason) {
-	s.sessions.journal.Write(s.network, "left", "room", name, "user", s.User.ID, "name", s.identity().User.Name, "why", why, "session", s.id)
+func (s *session) LeftRoom(name string, reason room.LeaveReason) {
+	s.sessions.journal.Write(s.network, "left", "room", name, "user", s.User.ID, "name", s.identity().User.Name, "reason", reason, "session", s.id)
 }
 
 // Ended implements [live.Client].

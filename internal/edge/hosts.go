@@ -32,7 +32,7 @@ func (h Hosts) Guard(next http.Handler) http.Handler {
 		if name := hostName(r.Host); !known[name] && !h.allows(name, r) {
 			warnOnce.Do(func() {
 				h.Log.Warn("rejected loopback request for an unknown host name", "name", r.Host,
-					"remedy", "behind a reverse proxy, set --public-url=https://"+name+", otherwise --origin=http://"+r.Host)
+					"hint", "behind a reverse proxy, set --public-url=https://"+name+", otherwise --origin=http://"+r.Host)
 			})
 			http.Error(w, fmt.Sprintf("Unknown host %q. If Hubbub is behind a reverse proxy, start it with --public-url=https://%s, otherwise with --origin=http://%s",
 				name, name, r.Host), http.StatusMisdirectedRequest)

@@ -1,11 +1,19 @@
 package serverstatus
 
-import "hubbub/api/module"
+import (
+	"hubbub/api/caller"
+	"hubbub/api/module"
+	"hubbub/api/wire"
+)
 
 // Module returns the methods of the admin view.
 func (s *Service) Module() module.Module {
 	return module.Module{
-		Topic:   "Administration",
-		Methods: s.Methods(),
+		Topic: "Administration",
+		Methods: []caller.Method{
+			caller.Serve[statusResult]("server_status", s.status, wire.LargeResponse),
+			caller.Serve[liveRoomsResult]("live_rooms", s.liveRooms, wire.LargeResponse),
+			caller.Serve[auditResult]("audit_log", s.auditLog, wire.UsesDatabase),
+		},
 	}
 }

@@ -11,7 +11,6 @@ import (
 
 	"hubbub/api/caller"
 	"hubbub/api/identity"
-	"hubbub/api/wire"
 	"hubbub/cluster/rpc"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
@@ -84,15 +83,6 @@ func New(ctx context.Context, cfg Config) *Service {
 	rpc.Handle(cfg.Nodes, kindRelays, s.serveRelays)
 	cfg.Tasks.Loop(ctx, func() { s.history.run(ctx) })
 	return s
-}
-
-// Methods returns the package's RPC methods.
-func (s *Service) Methods() []caller.Method {
-	return []caller.Method{
-		caller.Serve[statusResult]("server_status", s.status, wire.LargeResponse),
-		caller.Serve[liveRoomsResult]("live_rooms", s.liveRooms, wire.LargeResponse),
-		caller.Serve[auditResult]("audit_log", s.auditLog, wire.UsesDatabase),
-	}
 }
 
 // authorized returns a continuation that runs f for an owner or an API key.

@@ -17,14 +17,6 @@ import (
 	"hubbub/service/user/directory"
 )
 
-// Methods returns the protocol methods.
-func (s *Service) Methods() []caller.Method {
-	return []caller.Method{
-		caller.Serve[timeoutResult]("timeout", s.set, wire.UsesDatabase),
-		caller.Serve[timeoutsResult]("timeouts", s.list, wire.LargeResponse),
-	}
-}
-
 type timeoutParams struct {
 	// The user ID.
 	User string `json:"user"`

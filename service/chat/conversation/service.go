@@ -111,28 +111,6 @@ func (s *Service) EraseUser(ctx context.Context, who string) error {
 	return errors.Join(s.Inbox.Forget(ctx, who), s.store.EraseUser(ctx, who))
 }
 
-// Methods returns the conversation RPC methods.
-func (s *Service) Methods() []caller.Method {
-	return []caller.Method{
-		caller.Serve[conversationsResult]("conversations", s.list, wire.UsesDatabase, wire.LargeResponse),
-		caller.Serve[conversationResult]("open_conversation", s.open, wire.UsesDatabase),
-		caller.Serve[conversationResult]("change_conversation", s.change, wire.UsesDatabase),
-		caller.Serve[postsResult]("posts", s.read, wire.UsesDatabase, wire.LargeResponse),
-		// post waits for the connection's earlier messages and has its own rate limit.
-		caller.Serve[postedObject]("post", s.post),
-		caller.Serve[postResult]("edit", s.edit, wire.UsesDatabase),
-		caller.Serve[postResult]("delete", s.remove, wire.UsesDatabase),
-		caller.Serve[postResult]("react", s.react, wire.UsesDatabase),
-		caller.Serve[postResult]("remove_preview", s.removePreview, wire.UsesDatabase),
-		caller.Serve[postResult]("pin", s.pin, wire.UsesDatabase),
-		caller.Serve[pinsResult]("pins", s.pins, wire.UsesDatabase, wire.LargeResponse),
-		caller.Serve[struct{}]("read", s.markRead, wire.UsesDatabase),
-		caller.Serve[struct{}]("typing", s.typing, wire.UsesDatabase),
-		caller.Serve[struct{}]("looking", s.looking, wire.UsesDatabase, wire.NeedsConnection),
-		caller.Serve[postsResult]("search", s.search, wire.UsesDatabase, wire.LargeResponse),
-	}
-}
-
 // admit charges a message or other change to the rate limits of the caller's network.
 func (s *Service) admit(c caller.Caller, text string) error {
 	now := c.Received

@@ -138,11 +138,6 @@ const (
 	noticeTyping wire.Notice[typingEvent] = "typing"
 )
 
-// Notifications returns the notifications that this package sends.
-func Notifications() []wire.NotificationSpec {
-	return []wire.NotificationSpec{noticePost.Spec(), noticeConversation.Spec(), noticeGone.Spec(), noticeActivity.Spec(), noticeRead.Spec(), noticeTyping.Spec()}
-}
-
 type goneEvent struct {
 	Conversation goneObject `json:"conversation"`
 }

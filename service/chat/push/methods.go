@@ -25,22 +25,8 @@ import (
 // maxEndpoint is the maximum endpoint URL length in bytes. Real ones have up to 700.
 const maxEndpoint = 2000
 
-// Methods returns the package's RPC methods.
-func (n *Notifier) Methods() []caller.Method {
-	return []caller.Method{
-		caller.Serve[settingsResult]("notifications", n.settings, wire.UsesDatabase),
-		caller.Serve[struct{}]("subscribe", n.subscribe, wire.UsesDatabase),
-		caller.Serve[struct{}]("unsubscribe", n.unsubscribe, wire.UsesDatabase),
-		caller.Serve[struct{}]("set_quiet_hours", n.setQuiet, wire.UsesDatabase),
-		caller.Serve[struct{}]("told", n.told, wire.UsesDatabase),
-	}
-}
-
 // Another of the user's devices changed the quiet hours.
 const noticeQuiet wire.Notice[quietEvent] = "quiet_hours"
-
-// Notifications returns the package's notification types.
-func Notifications() []wire.NotificationSpec { return []wire.NotificationSpec{noticeQuiet.Spec()} }
 
 // forDevice wraps a method that requires a signed-in device.
 func (n *Notifier) forDevice(c caller.Caller, f func() (any, error)) (caller.Continuation, error) {
@@ -198,10 +184,10 @@ func (n *Notifier) Endpoints() []endpoint.Endpoint {
 	}
 }
 
-// Routes returns the routes of Endpoints.
-func Routes() []wire.Route {
+// routes describes the endpoints.
+func (n *Notifier) routes() []wire.Route {
 	var all []wire.Route
-	for _, e := range (*Notifier)(nil).Endpoints() {
+	for _, e := range n.Endpoints() {
 		all = append(all, e.Route)
 	}
 	return all

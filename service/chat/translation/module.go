@@ -1,11 +1,14 @@
 package translation
 
-import "hubbub/api/module"
+import (
+	"hubbub/api/caller"
+	"hubbub/api/module"
+)
 
 // Module returns the translate method.
 func (t *Translator) Module() module.Module {
 	return module.Module{
 		Topic:   "Translation",
-		Methods: t.Methods(),
+		Methods: []caller.Method{caller.Serve[Translation]("translate", t.translate)},
 	}
 }

@@ -58,11 +58,6 @@ func New(address, key string, log *slog.Logger) *Translator {
 	}
 }
 
-// Methods returns the package's RPC methods.
-func (t *Translator) Methods() []caller.Method {
-	return []caller.Method{caller.Serve[Translation]("translate", t.translate)}
-}
-
 type translateParams struct {
 	Text string `json:"text"`
 	// A BCP 47 language tag, such as `zh` or `en`.

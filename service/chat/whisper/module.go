@@ -15,7 +15,7 @@ func (w *Whispers) Module(direct DirectMessages) module.Module {
 			caller.ServeInline[Result]("whisper", m.sendWhisper),
 			caller.ServeInline[struct{}]("ack", m.ack, wire.NeedsConnection),
 		},
-		Notifications: Notifications(),
+		Notifications: []wire.NotificationSpec{noticeWhisper.Spec()},
 		Hooks:         module.Hooks{Opened: w.begin},
 		Drain:         module.Drain{End: w.HandOver},
 	}

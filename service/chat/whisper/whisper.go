@@ -138,9 +138,6 @@ type Result struct {
 // The user received a whisper. It is redelivered until a device acknowledges it.
 const noticeWhisper wire.Notice[object] = "whisper"
 
-// Notifications lists the whisper notifications.
-func Notifications() []wire.NotificationSpec { return []wire.NotificationSpec{noticeWhisper.Spec()} }
-
 // object is a Whisper of the protocol: a private message from one user to another.
 type object struct {
 	ID   string        `json:"id"`

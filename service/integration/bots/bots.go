@@ -135,10 +135,9 @@ func parseCommand(text string) (name, rest string, ok bool) {
 	return "", "", false
 }
 
-// Dispatch queues a command for the bot that registered it, if any. It does not block. b is nil on a server without a
-// database.
+// Dispatch queues a command for the bot that registered it, if any. It does not block.
 func (b *Bots) Dispatch(s Message) {
-	if b == nil || !strings.HasPrefix(strings.TrimSpace(s.Text), "/") {
+	if !strings.HasPrefix(strings.TrimSpace(s.Text), "/") {
 		return
 	}
 	if !b.permits.Acquire(s.quotaKey(), 1) {

@@ -23,9 +23,6 @@ var reserved = []string{"w", "whisper", "msg"}
 // A user sent this bot a command or pressed one of its buttons.
 const noticeCommand wire.Notice[commandEvent] = "command"
 
-// Notifications returns the notification types sent to bots.
-func Notifications() []wire.NotificationSpec { return []wire.NotificationSpec{noticeCommand.Spec()} }
-
 // commandEvent is a CommandEvent of the protocol.
 type commandEvent struct {
 	// Without the `/`, in lower case.
@@ -41,15 +38,6 @@ type commandEvent struct {
 	Seq int `json:"seq,omitempty"`
 	// A button was pressed.
 	Pressed bool `json:"pressed,omitempty"`
-}
-
-// Methods returns the RPC methods for bot commands.
-func (b *Bots) Methods() []caller.Method {
-	return []caller.Method{
-		caller.Serve[struct{}]("set_commands", b.set, wire.UsesDatabase),
-		caller.Serve[commandsResult]("commands", b.list, wire.UsesDatabase),
-		caller.Serve[struct{}]("press", b.press, wire.UsesDatabase),
-	}
 }
 
 type setParams struct {

@@ -1,12 +1,20 @@
 package bots
 
-import "hubbub/api/module"
+import (
+	"hubbub/api/caller"
+	"hubbub/api/module"
+	"hubbub/api/wire"
+)
 
 // Module returns the methods of bot commands.
 func (b *Bots) Module() module.Module {
 	return module.Module{
-		Topic:         "Bots",
-		Methods:       b.Methods(),
-		Notifications: Notifications(),
+		Topic: "Bots",
+		Methods: []caller.Method{
+			caller.Serve[struct{}]("set_commands", b.set, wire.UsesDatabase),
+			caller.Serve[commandsResult]("commands", b.list, wire.UsesDatabase),
+			caller.Serve[struct{}]("press", b.press, wire.UsesDatabase),
+		},
+		Notifications: []wire.NotificationSpec{noticeCommand.Spec()},
 	}
 }

@@ -313,7 +313,7 @@ func (h *Hooks) disable(r Receiver) error {
 	}
 	h.gone[r.Name] = r.URL
 	h.mu.Unlock()
-	h.Log.Warn("webhook receiver disabled (410 Gone)", "receiver", r.Name, "remedy", "hubbub webhooks retry "+r.Name)
+	h.Log.Warn("webhook receiver disabled (410 Gone)", "receiver", r.Name, "hint", "hubbub webhooks retry "+r.Name)
 	return h.store.Gone(context.WithoutCancel(h.ctx), r.Name, r.URL)
 }
 

@@ -11,16 +11,6 @@ import (
 	"hubbub/room"
 )
 
-// Methods returns the RPC methods with which hosts manage stream keys and the listen link.
-func (s *Service) Methods() []caller.Method {
-	return []caller.Method{
-		caller.Serve[settingsResult]("broadcast_settings", s.settings),
-		caller.Serve[streamKeyResult]("create_stream_key", s.createStreamKey, wire.UsesDatabase),
-		caller.Serve[settingsResult]("revoke_stream_key", s.revokeStreamKey, wire.UsesDatabase),
-		caller.Serve[settingsResult]("set_listen_link", s.setListenLink, wire.UsesDatabase),
-	}
-}
-
 // streamKeyObject is a StreamKey of the protocol: a revocable credential for WHIP.
 type streamKeyObject struct {
 	ID string `json:"id"`

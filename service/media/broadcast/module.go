@@ -1,14 +1,23 @@
 package broadcast
 
-import "hubbub/api/module"
+import (
+	"hubbub/api/caller"
+	"hubbub/api/module"
+	"hubbub/api/wire"
+)
 
 // Module returns the methods for stream keys and listen links, and the routes of WHIP, WHEP and listening.
 func (s *Service) Module() module.Module {
 	return module.Module{
-		Topic:   "Broadcast",
-		Methods: s.Methods(),
-		Routes:  s.Routes(),
-		Mount:   s.Route,
+		Topic: "Broadcast",
+		Methods: []caller.Method{
+			caller.Serve[settingsResult]("broadcast_settings", s.settings),
+			caller.Serve[streamKeyResult]("create_stream_key", s.createStreamKey, wire.UsesDatabase),
+			caller.Serve[settingsResult]("revoke_stream_key", s.revokeStreamKey, wire.UsesDatabase),
+			caller.Serve[settingsResult]("set_listen_link", s.setListenLink, wire.UsesDatabase),
+		},
+		Routes: s.Routes(),
+		Mount:  s.Route,
 		// WHIP clients discover the ICE servers with OPTIONS.
 		ServesOptions: ServesOptions,
 		Drain:         module.Drain{Migrate: s.Close},

@@ -70,11 +70,6 @@ type problemEvent struct {
 	Participant string `json:"participant"`
 }
 
-// Notifications lists the caption notifications.
-func Notifications() []wire.NotificationSpec {
-	return []wire.NotificationSpec{noticeCaption.Spec(), noticeProblem.Spec()}
-}
-
 // Seat is what captions need of the caller's seat in addition to [caller.Seat]. Its methods take the room's lock, and do
 // not wait for the network.
 type Seat interface {
@@ -89,14 +84,6 @@ type Seat interface {
 }
 
 func seatOf(c caller.Caller) Seat { return c.Seat.(Seat) }
-
-// Methods returns the package's RPC methods.
-func (s *Service) Methods() []caller.Method {
-	return []caller.Method{
-		caller.Serve[struct{}]("captions", s.captions, wire.NeedsConnection),
-		caller.Serve[struct{}]("send_caption", s.sendCaption, wire.NeedsConnection),
-	}
-}
 
 // errCall is due to end-to-end encryption: calls have no key for text.
 var errCall = wire.Conflict("captions are not available in calls")

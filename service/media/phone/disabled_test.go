@@ -37,7 +37,7 @@ func codeOf(t *testing.T, err error) int {
 func TestDisabledMethodsCheckAccessFirst(t *testing.T) {
 	t.Parallel()
 	m := refusing(&Config{Catalog: fakeCatalog{}, IsOpen: func(string) bool { return false }})
-	require.Len(t, m.Methods, len(new(Service).Methods()))
+	require.Len(t, m.Methods, len(new(Service).Module().Methods))
 	for _, method := range m.Methods {
 		params, wantForSpeaker := `{"room":"tea"}`, 403
 		switch method.Name {

@@ -30,9 +30,6 @@ type callObject struct {
 // The state of a call that this user has placed has changed. It may arrive before the response to `call_phone`.
 const noticeCall wire.Notice[callObject] = "phone_call"
 
-// Notifications lists the notifications about phone calls.
-func Notifications() []wire.NotificationSpec { return []wire.NotificationSpec{noticeCall.Spec()} }
-
 // userEvent carries a notification to the nodes of one user.
 type userEvent struct {
 	User  string          `json:"user"`

@@ -13,16 +13,6 @@ import (
 
 var errTextOnly = wire.Conflict("a text-only room has no phone callers")
 
-// Methods returns the RPC methods for dial-in and for calling phones.
-func (s *Service) Methods() []caller.Method {
-	return []caller.Method{
-		caller.Serve[dialInResult]("dial_in", s.dialIn),
-		caller.Serve[dialInResult]("set_dial_in", s.setDialIn, wire.UsesDatabase),
-		caller.Serve[callObject]("call_phone", s.callPhone),
-		caller.Serve[struct{}]("cancel_phone_call", s.cancelPhoneCall),
-	}
-}
-
 // dialInResult is a DialIn of the protocol: how to join a room by phone.
 type dialInResult struct {
 	// The numbers to call, as the operator wrote them. It may be empty.

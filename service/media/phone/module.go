@@ -1,13 +1,22 @@
 package phone
 
-import "hubbub/api/module"
+import (
+	"hubbub/api/caller"
+	"hubbub/api/module"
+	"hubbub/api/wire"
+)
 
 // Module returns the methods of phone calls. Calls cannot move, so a drain waits for them.
 func (s *Service) Module() module.Module {
 	return module.Module{
-		Topic:         "Phone calls",
-		Methods:       s.Methods(),
-		Notifications: Notifications(),
+		Topic: "Phone calls",
+		Methods: []caller.Method{
+			caller.Serve[dialInResult]("dial_in", s.dialIn),
+			caller.Serve[dialInResult]("set_dial_in", s.setDialIn, wire.UsesDatabase),
+			caller.Serve[callObject]("call_phone", s.callPhone),
+			caller.Serve[struct{}]("cancel_phone_call", s.cancelPhoneCall),
+		},
+		Notifications: []wire.NotificationSpec{noticeCall.Spec()},
 		Drain:         module.Drain{Begin: s.Drain, Clients: s.Calls},
 		Close:         s.Close,
 	}

@@ -20,11 +20,6 @@ type Control struct {
 	Log        *slog.Logger
 }
 
-// Methods returns the package's RPC methods.
-func (ctl *Control) Methods() []caller.Method {
-	return []caller.Method{caller.Serve[struct{}]("record", ctl.record, wire.UsesDatabase)}
-}
-
 type recordParams struct {
 	// A room that the caller moderates without being in it. By default, the current room.
 	Room string `json:"room,omitempty"`

@@ -1,11 +1,15 @@
 package recording
 
-import "hubbub/api/module"
+import (
+	"hubbub/api/caller"
+	"hubbub/api/module"
+	"hubbub/api/wire"
+)
 
 // Module returns the methods of recordings.
 func (ctl *Control) Module() module.Module {
 	return module.Module{
 		Topic:   "Recordings",
-		Methods: ctl.Methods(),
+		Methods: []caller.Method{caller.Serve[struct{}]("record", ctl.record, wire.UsesDatabase)},
 	}
 }

@@ -15,17 +15,6 @@ import (
 	"hubbub/internal/storage/person"
 )
 
-// Methods returns the protocol methods.
-func (s *Service) Methods() []caller.Method {
-	return []caller.Method{
-		caller.Serve[groupsResult]("groups", s.list),
-		caller.Serve[membersResult]("group_members", s.members, wire.UsesDatabase, wire.LargeResponse),
-		caller.Serve[groupResult]("make_group", s.create, wire.UsesDatabase),
-		caller.Serve[groupResult]("change_group", s.change, wire.UsesDatabase),
-		caller.Serve[struct{}]("remove_group", s.remove, wire.UsesDatabase),
-	}
-}
-
 type groupsChangedEvent struct {
 	// Their IDs.
 	Groups []string `json:"groups"`
@@ -33,9 +22,6 @@ type groupsChangedEvent struct {
 
 // Groups were created, renamed or removed. Reload them with `groups`.
 const noticeChanged wire.Notice[groupsChangedEvent] = "groups_changed"
-
-// Notifications returns the notifications that this package sends.
-func Notifications() []wire.NotificationSpec { return []wire.NotificationSpec{noticeChanged.Spec()} }
 
 // groupObject is a UserGroup of the protocol: a named set of users. `group:` and its ID mentions them.
 type groupObject struct {

@@ -114,15 +114,6 @@ func (s *Service) Export(_ context.Context, who identity.Identity, write func(an
 // DoNotDisturb reports whether a user's status is do not disturb. It does not block.
 func (s *Service) DoNotDisturb(user string) bool { return s.Status(user) == DoNotDisturb }
 
-// Methods returns the protocol methods.
-func (s *Service) Methods() []caller.Method {
-	return []caller.Method{
-		caller.Serve[struct{}]("block", s.block, wire.UsesDatabase),
-		caller.Serve[struct{}]("unblock", s.unblock, wire.UsesDatabase),
-		caller.Serve[struct{}]("set_status", s.setStatus, wire.UsesDatabase),
-	}
-}
-
 type blockParams struct {
 	// The user ID.
 	User string `json:"user"`

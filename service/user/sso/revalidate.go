@@ -95,7 +95,7 @@ func (s *Service) saveSession(ctx context.Context, identityID string, who oidc.U
 	if who.Refresh.Token == "" {
 		r.noTokenAlert.Do(func() {
 			s.cfg.Log.Warn("the provider issued no refresh token: a user disabled there keeps access until --oidc-max-age has passed",
-				"oidc-max-age", s.provider.MaxAge.String(), "remedy", "add offline_access to --oidc-scope, and allow this client the refresh token grant")
+				"oidc-max-age", s.provider.MaxAge.String(), "hint", "add offline_access to --oidc-scope, and allow this client the refresh token grant")
 		})
 		session.DueAt = session.ConfirmedAt.Add(r.schedule.WithoutToken)
 		return s.store.SaveSession(ctx, session)

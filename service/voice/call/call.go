@@ -329,9 +329,6 @@ func (cs *Calls) deliver(c Call) {
 // A call's state changed. Sent to all devices of both parties.
 const noticeCall wire.Notice[Result] = "call"
 
-// Notifications lists the call notifications.
-func Notifications() []wire.NotificationSpec { return []wire.NotificationSpec{noticeCall.Spec()} }
-
 // notify sends a call to both parties' local devices, except those listed. The caller holds the table's lock, which
 // preserves order.
 func (cs *Calls) notify(c Call, except ...*online.Client) {

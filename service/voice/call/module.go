@@ -19,7 +19,7 @@ func (cs *Calls) Module() module.Module {
 			caller.ServeInline[Result]("answer", cs.answerCall, wire.NeedsConnection),
 			caller.ServeInline[Result]("hangup", cs.hangUp, wire.NeedsConnection),
 		},
-		Notifications: Notifications(),
+		Notifications: []wire.NotificationSpec{noticeCall.Spec()},
 		Hooks: module.Hooks{
 			Joined: func(_ context.Context, _ *online.Client, name string, _ bool) {
 				if room.IsCall(name) && cs.HasFinished(name) {

@@ -54,11 +54,6 @@ func New(ctx context.Context, cfg Config) *Echoes {
 	return &Echoes{cfg: cfg, ctx: ctx, permits: quota.NewPool(maxEchoes)}
 }
 
-// Methods returns the service's protocol methods.
-func (e *Echoes) Methods() []caller.Method {
-	return []caller.Method{caller.Serve[echoResult]("echo", e.begin, wire.BeforeConnect, wire.NeedsConnection)}
-}
-
 type echoParams struct {
 	// The SDP offer of a dedicated PeerConnection.
 	Offer string `json:"offer"`

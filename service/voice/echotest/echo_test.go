@@ -43,7 +43,7 @@ func (e *Echoes) request(t *testing.T, address, offer string) error {
 	params, err := json.Marshal(map[string]string{"offer": offer})
 	require.NoError(t, err)
 	who := caller.Caller{Session: "s", QuotaKey: quota.Key{Network: quota.Network(netip.MustParseAddr(address))}}
-	continuation, err := e.Methods()[0].Begin(t.Context(), who, params)
+	continuation, err := e.Module().Methods[0].Begin(t.Context(), who, params)
 	require.NoError(t, err)
 	_, err = continuation()
 	return err

@@ -1,11 +1,15 @@
 package echotest
 
-import "hubbub/api/module"
+import (
+	"hubbub/api/caller"
+	"hubbub/api/module"
+	"hubbub/api/wire"
+)
 
 // Module returns the methods of the echo test.
 func (e *Echoes) Module() module.Module {
 	return module.Module{
 		Topic:   "Media",
-		Methods: e.Methods(),
+		Methods: []caller.Method{caller.Serve[echoResult]("echo", e.begin, wire.BeforeConnect, wire.NeedsConnection)},
 	}
 }

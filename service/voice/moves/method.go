@@ -13,11 +13,6 @@ import (
 	"hubbub/room/live"
 )
 
-// Methods returns the service's protocol methods.
-func (m *Moves) Methods() []caller.Method {
-	return []caller.Method{caller.Serve[moveResult]("move", m.move)}
-}
-
 type moveParams struct {
 	// The destination room.
 	Room string `json:"room"`

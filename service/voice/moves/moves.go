@@ -226,6 +226,3 @@ type movedEvent struct {
 // A host asks the client to move: `leave` the current room and `join` the other. Only sent to clients that connect with
 // `moves`.
 const noticeMoved wire.Notice[movedEvent] = "moved"
-
-// Notifications lists the move notifications.
-func Notifications() []wire.NotificationSpec { return []wire.NotificationSpec{noticeMoved.Spec()} }

@@ -3,15 +3,20 @@ package remotecontrol
 import (
 	"net/http"
 
+	"hubbub/api/caller"
 	"hubbub/api/module"
+	"hubbub/api/wire"
 )
 
 // Module returns the methods for tokens, and the route that hotkey tools call.
 func (s *Service) Module() module.Module {
 	return module.Module{
-		Topic:         "Remote control",
-		Methods:       s.Methods(),
-		Notifications: Notifications(),
+		Topic: "Remote control",
+		Methods: []caller.Method{
+			caller.Serve[remoteTokenResult]("make_remote_token", s.create, wire.UsesDatabase),
+			caller.Serve[struct{}]("revoke_remote_token", s.revoke, wire.UsesDatabase),
+		},
+		Notifications: []wire.NotificationSpec{noticeControl.Spec()},
 		Routes:        s.Routes(),
 		Mount:         func(mux *http.ServeMux) { mux.Handle(Pattern, s) },
 	}

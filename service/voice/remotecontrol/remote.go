@@ -166,9 +166,6 @@ type controlEvent struct {
 // The user's remote control acts. Only clients that connected with `remote` get it.
 const noticeControl wire.Notice[controlEvent] = "remote_control"
 
-// Notifications returns the notifications that this package sends.
-func Notifications() []wire.NotificationSpec { return []wire.NotificationSpec{noticeControl.Spec()} }
-
 // refusal returns why an action cannot open a participant's microphone, or nil. Toggling mute also undeafens.
 func refusal(p room.Participant, action string) *wire.Error {
 	switch err := p.CheckVoice(); {

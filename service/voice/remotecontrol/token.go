@@ -11,7 +11,6 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/records"
-	"hubbub/api/wire"
 )
 
 const (
@@ -38,14 +37,6 @@ func (s *Service) userOf(token string) (user string, valid bool) {
 func (s *Service) HasToken(user string) bool {
 	_, found := s.cfg.Records.Get(kindToken, user, "")
 	return found
-}
-
-// Methods returns the protocol methods.
-func (s *Service) Methods() []caller.Method {
-	return []caller.Method{
-		caller.Serve[remoteTokenResult]("make_remote_token", s.create, wire.UsesDatabase),
-		caller.Serve[struct{}]("revoke_remote_token", s.revoke, wire.UsesDatabase),
-	}
 }
 
 type remoteTokenResult struct {

@@ -35,20 +35,6 @@ const (
 	minIdle, maxIdle = 5, 24 * 60
 )
 
-// Methods returns the persistent room RPC methods.
-func (r *Rooms) Methods() []caller.Method {
-	return []caller.Method{
-		caller.Serve[roomResult]("make_room", r.createRoom, wire.UsesDatabase),
-		caller.Serve[roomResult]("change_room", r.changeRoom, wire.UsesDatabase),
-		caller.Serve[struct{}]("remove_room", r.removeRoom, wire.UsesDatabase),
-		caller.Serve[roomPeopleResult]("room_people", r.roomPeople, wire.UsesDatabase),
-		caller.Serve[struct{}]("set_room_role", r.setRoomRole, wire.UsesDatabase),
-		caller.Serve[struct{}]("set_room_group", r.setRoomGroup, wire.UsesDatabase),
-		caller.Serve[struct{}]("arrange_rooms", r.arrangeRooms, wire.UsesDatabase),
-		caller.Serve[roomLogResult]("room_log", r.roomLog, wire.UsesDatabase),
-	}
-}
-
 type roomResult struct {
 	Room roomObject `json:"room"`
 }

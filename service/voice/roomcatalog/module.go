@@ -3,16 +3,27 @@ package roomcatalog
 import (
 	"context"
 
+	"hubbub/api/caller"
 	"hubbub/api/module"
 	"hubbub/api/online"
+	"hubbub/api/wire"
 )
 
 // Module returns the methods of persistent rooms, and sends a room's settings to those who join.
 func (r *Rooms) Module() module.Module {
 	return module.Module{
-		Topic:         "Persistent rooms",
-		Methods:       r.Methods(),
-		Notifications: Notifications(),
+		Topic: "Persistent rooms",
+		Methods: []caller.Method{
+			caller.Serve[roomResult]("make_room", r.createRoom, wire.UsesDatabase),
+			caller.Serve[roomResult]("change_room", r.changeRoom, wire.UsesDatabase),
+			caller.Serve[struct{}]("remove_room", r.removeRoom, wire.UsesDatabase),
+			caller.Serve[roomPeopleResult]("room_people", r.roomPeople, wire.UsesDatabase),
+			caller.Serve[struct{}]("set_room_role", r.setRoomRole, wire.UsesDatabase),
+			caller.Serve[struct{}]("set_room_group", r.setRoomGroup, wire.UsesDatabase),
+			caller.Serve[struct{}]("arrange_rooms", r.arrangeRooms, wire.UsesDatabase),
+			caller.Serve[roomLogResult]("room_log", r.roomLog, wire.UsesDatabase),
+		},
+		Notifications: []wire.NotificationSpec{noticeRooms.Spec(), noticeSettings.Spec()},
 		Hooks: module.Hooks{Joined: func(_ context.Context, c *online.Client, room string, _ bool) {
 			r.SendSettings(c.Seat, room)
 		}},

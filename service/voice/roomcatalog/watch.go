@@ -188,11 +188,6 @@ func (n update) appendView(view []byte, who Viewer) []byte {
 // Changes to the room list, for watchers. Sent at most once a second.
 const noticeRooms wire.Notice[roomsEvent[summaryObject]] = "rooms"
 
-// Notifications returns the notifications that this package sends.
-func Notifications() []wire.NotificationSpec {
-	return []wire.NotificationSpec{noticeRooms.Spec(), noticeSettings.Spec()}
-}
-
 // roomsEvent has the changed rooms.
 type roomsEvent[R summaryObject | json.RawMessage] struct {
 	Rooms []R `json:"rooms"`

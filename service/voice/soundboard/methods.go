@@ -17,16 +17,6 @@ import (
 	"hubbub/service/voice/soundboard/sounddb"
 )
 
-// Methods returns the soundboard's RPC methods.
-func (s *Sounds) Methods() []caller.Method {
-	return []caller.Method{
-		caller.Serve[struct{}]("play_sound", s.playSound, wire.NeedsConnection),
-		caller.Serve[soundsResult]("sounds", s.list, wire.UsesDatabase),
-		caller.Serve[soundResult]("add_sound", s.add, wire.UsesDatabase),
-		caller.Serve[struct{}]("remove_sound", s.remove, wire.UsesDatabase),
-	}
-}
-
 type playParams struct {
 	// A built-in sound's name, or the id of one of the room's.
 	Sound string `json:"sound"`

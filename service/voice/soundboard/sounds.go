@@ -163,11 +163,6 @@ const (
 	noticeChanged wire.Notice[soundsChangedEvent] = "sounds_changed"
 )
 
-// Notifications returns the soundboard's notification types.
-func Notifications() []wire.NotificationSpec {
-	return []wire.NotificationSpec{noticePlayed.Spec(), noticeChanged.Spec()}
-}
-
 // roleIn returns the caller's role in a room, or the role they would join with.
 func (s *Sounds) roleIn(name string, c caller.Caller) room.Role {
 	if c.Seat.Room() == name {

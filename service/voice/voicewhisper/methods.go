@@ -14,16 +14,6 @@ import (
 	"hubbub/sfu"
 )
 
-// Methods returns the service's protocol methods.
-func (s *Service) Methods() []caller.Method {
-	return []caller.Method{
-		caller.Serve[beginResult]("aside", s.begin, wire.NeedsConnection),
-		caller.Serve[joinResult]("join_aside", s.join, wire.NeedsConnection),
-		caller.Serve[struct{}]("speak_aside", s.speak, wire.NeedsConnection),
-		caller.Serve[struct{}]("leave_aside", s.leaveWhisper, wire.NeedsConnection),
-	}
-}
-
 type beginParams struct {
 	// The recipients' user IDs.
 	To []string `json:"to"`

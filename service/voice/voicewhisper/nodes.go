@@ -69,11 +69,6 @@ type Whispering struct {
 // A participant started or stopped a voice whisper. Only sent in rooms with `asides: shown`.
 const noticeWhispering wire.Notice[Whispering] = "whispering"
 
-// Notifications lists the voice whisper notifications.
-func Notifications() []wire.NotificationSpec {
-	return []wire.NotificationSpec{noticeAside.Spec(), noticeWhispering.Spec()}
-}
-
 func (s *Service) onIndicator(event indicator) {
 	frame := noticeWhispering.Frame(Whispering{Participant: event.Participant, Whispering: event.Whispering})
 	for _, c := range s.Hub.In(event.Room) {

@@ -110,8 +110,8 @@ func TestAccessLogRecordsJoinsLeavesAndRejections(t *testing.T) {
 		testclient.WantError(t, s.Member(t, "stranger", testclient.Grants{"room": "elsewhere"}).TryJoin("tea"), 403)
 		for _, want := range []string{
 			`"msg":"joined","room":"tea","user":"` + nora.User() + `","name":"Nora"`,
-			`"msg":"left","room":"tea","user":"` + nora.User() + `","name":"Nora","why":"removed"`,
-			`"msg":"refused","user":"","name":"Nora","why":"a token is needed`,
+			`"msg":"left","room":"tea","user":"` + nora.User() + `","name":"Nora","reason":"removed"`,
+			`"msg":"refused","user":"","name":"Nora","reason":"a token is needed`,
 			`"msg":"refused","room":"tea","user":"stranger"`,
 		} {
 			require.Len(t, log.Lines(want), 1, want)

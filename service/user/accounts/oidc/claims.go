@@ -76,7 +76,7 @@ func (p *Provider) parseUser(sub Subject, claims map[string]any) User {
 		user.RolesUnknown = true
 		p.withheldWarning.Do(func() {
 			p.log.Warn("provider withheld the role claim, leaving the user's role unchanged",
-				"oidc-role-claim", p.Roles.Claim, "subject", sub.Subject, "remedy", overageRemedy)
+				"oidc-role-claim", p.Roles.Claim, "subject", sub.Subject, "hint", overageRemedy)
 		})
 	default:
 		p.missingWarning.Do(func() {

@@ -125,7 +125,7 @@ func (p *Provider) discover(ctx context.Context) (*discovery, error) {
 	switch {
 	case current.symmetricOnly() && (recovered || current != previous):
 		p.log.Warn("single sign-on unusable: the provider offers no public-key signature for ID tokens",
-			"oidc-issuer", issuer, "algorithms", current.algorithms, "remedy", signingRemedy)
+			"oidc-issuer", issuer, "algorithms", current.algorithms, "hint", signingRemedy)
 	case recovered || previous == nil || previous.symmetricOnly() && !current.symmetricOnly():
 		p.log.Info("OIDC provider available", "oidc-issuer", issuer)
 	}

@@ -24,6 +24,7 @@ export interface Account {
   readonly seenAt?: number;
 }
 
+/** The result of a method that changes an account. */
 export interface AccountResult {
   readonly account: Account;
 }
@@ -446,6 +447,7 @@ export interface EchoResult {
   readonly ports: readonly number[];
 }
 
+/** Where single sign-on continues. */
 export interface ErrandResult {
   /** The authorization URL to send the browser to. */
   readonly address: string;
@@ -2260,28 +2262,6 @@ export interface Methods {
     };
     readonly result: object;
   };
-  /** Returns the caller's account. */
-  readonly account: {
-    readonly params: object;
-    readonly result: OwnAccount;
-  };
-  /**
-   * Updates the caller's account. A new password signs out all other devices. A new name appears
-   * immediately in rooms.
-   */
-  readonly change_account: {
-    readonly params: {
-      readonly name?: string | null;
-      readonly about?: string | null;
-      /** 0 to 359. */
-      readonly hue?: number | null;
-      readonly login?: string | null;
-      readonly password?: string | null;
-      /** The current password, if the account has one. Required to change `login` or `password`. */
-      readonly current?: string | null;
-    };
-    readonly result: AccountResult;
-  };
   /**
    * Registers a passkey in two steps: the first call returns the options, and the second stores the
    * credential.
@@ -2314,6 +2294,41 @@ export interface Methods {
     };
     readonly result: IdentitiesResult;
   };
+  /** Returns the caller's account. */
+  readonly account: {
+    readonly params: object;
+    readonly result: OwnAccount;
+  };
+  /**
+   * Updates the caller's account. A new password signs out all other devices. A new name appears
+   * immediately in rooms.
+   */
+  readonly change_account: {
+    readonly params: {
+      readonly name?: string | null;
+      readonly about?: string | null;
+      /** 0 to 359. */
+      readonly hue?: number | null;
+      readonly login?: string | null;
+      readonly password?: string | null;
+      /** The current password, if the account has one. Required to change `login` or `password`. */
+      readonly current?: string | null;
+    };
+    readonly result: AccountResult;
+  };
+  /** Looks up to 100 users, with or without an account. */
+  readonly people: {
+    readonly params: {
+      /**
+       * Up to 100 user IDs. The connection is notified of changes to the last 500 users it
+       * requested.
+       */
+      readonly users?: readonly string[] | null;
+      /** A name or login prefix, instead of `users`. */
+      readonly search?: string | null;
+    };
+    readonly result: PeopleResult;
+  };
   /** Signs out one of the caller's devices, which may be the current one. */
   readonly sign_out_device: {
     readonly params: {
@@ -2333,18 +2348,15 @@ export interface Methods {
     };
     readonly result: object;
   };
-  /** Looks up to 100 users, with or without an account. */
-  readonly people: {
+  /** Sets the server's name or sign-up policy. Requires the owner role. */
+  readonly change_server: {
     readonly params: {
-      /**
-       * Up to 100 user IDs. The connection is notified of changes to the last 500 users it
-       * requested.
-       */
-      readonly users?: readonly string[] | null;
-      /** A name or login prefix, instead of `users`. */
-      readonly search?: string | null;
+      /** An empty string removes the name. */
+      readonly name?: string | null;
+      /** The sign-up policy. */
+      readonly registration?: "invite" | "approve" | "open" | "closed" | null;
     };
-    readonly result: PeopleResult;
+    readonly result: HomeResult;
   };
   /** Returns a page of the server's accounts. Requires the moderator or owner role. */
   readonly accounts: {
@@ -2403,16 +2415,6 @@ export interface Methods {
       readonly link: string;
     };
     readonly result: LinksResult;
-  };
-  /** Sets the server's name or sign-up policy. Requires the owner role. */
-  readonly change_server: {
-    readonly params: {
-      /** An empty string removes the name. */
-      readonly name?: string | null;
-      /** The sign-up policy. */
-      readonly registration?: "invite" | "approve" | "open" | "closed" | null;
-    };
-    readonly result: HomeResult;
   };
   /**
    * Bans a user without an account from the whole server. Their sessions end on all nodes, and
