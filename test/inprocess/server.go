@@ -12,12 +12,15 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/api/module"
 	"hubbub/cluster"
 	"hubbub/cluster/node"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
+	"hubbub/room/live"
 	"hubbub/server"
 	"hubbub/service/chat/files/filedb"
 	"hubbub/service/user/accounts/password"
@@ -32,11 +35,25 @@ import (
 // Grace is the default grace period.
 const Grace = 20 * time.Second
 
+// Node is what tests use of [server.Server]. With the concrete type, each package that imports this one would compile
+// method wrappers for every type that the server refers to.
+type Node interface {
+	prometheus.Collector
+
+	Route(mux *http.ServeMux)
+	Modules() []module.Module
+	Rooms() *live.Rooms
+	FirstOwner(ctx context.Context) (string, error)
+	Webhooks() http.Handler
+	Drain(ctx context.Context)
+	Shutdown(ctx context.Context) error
+}
+
 // Server is an in-process node.
 type Server struct {
 	testclient.Endpoint
 
-	Node *server.Server
+	Node Node
 	DB   *storage.DB
 
 	media *sfu.SFU
