@@ -150,7 +150,7 @@ WITH_SERVER := $(addprefix hubbub/,test/blackbox/cluster cmd/hubbub test/blackbo
 WITHOUT_RACE := $(WITH_SERVER) $(addprefix hubbub/,cluster/ownership cmd/internal/chat/plain cmd/internal/chat/screen cmd/apigen docs \
 	internal/imaging internal/imaging/geotag room room/replica sfu/bandwidth sfu/rewrite sfu/opus sfu/relay/format sfu/sdp sfu/speech \
 	sfu/video/encoding api/caller service/chat/push/webpush internal/cors internal/clientip \
-	sfu/opus/oggopus service/chat/conversation/tokenizer signaling/client/e2ee)
+	sfu/opus/ogg sfu/opus/oggopus cmd/archlint service/chat/conversation/tokenizer signaling/client/e2ee)
 
 # test/sizes belongs to `make sizes`.
 TESTED = $(filter-out hubbub/test/sizes,$(shell go list ./...))

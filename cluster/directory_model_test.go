@@ -51,7 +51,7 @@ func (m *model) boot(name string, life int) *modelNode {
 	n := &modelNode{Member: node.Member{Process: node.Process{Name: name, Boot: fmt.Sprintf("%s-%d", name, life)}, Addr: addr, Link: addr}}
 	n.members = &Members{cfg: MembersConfig{Name: name}, log: slog.New(slog.DiscardHandler), lost: make(map[node.Process]lostMember), ready: make(chan struct{})}
 	n.members.setReady()
-	n.members.current.Store(newView(n.Node, nil))
+	n.members.current.Store(newView(n.Member, nil))
 	n.dir = NewDirectory(DirectoryConfig{
 		Members: n.members,
 		Call: func(ctx context.Context, to node.Process, body []byte) ([]byte, error) {
@@ -96,7 +96,7 @@ func (m *model) syncView(n *modelNode) {
 		if other == n {
 			continue
 		}
-		meta, err := encodeMeta(other.Node)
+		meta, err := encodeMeta(other.Member)
 		require.NoError(m.t, err)
 		seen := &memberlist.Node{Name: other.Name, Addr: net.IPv4(192, 0, 2, 1), Port: 7946, Meta: meta}
 		if other.dead {
@@ -183,39 +183,39 @@ func directoriesConverge(ctx context.Context, t *rapid.T) error {
 	m := newModel(t, rapid.IntRange(2, 4).Draw(t, "nodes"))
 	defer m.close()
 	room := rapid.SampledFrom(rooms)
-	node := func() *modelNode { return rapid.SampledFrom(m.alive()).Draw(t, "node") }
+	anyNode := func() *modelNode { return rapid.SampledFrom(m.alive()).Draw(t, "node") }
 	lives := 0
 	t.Repeat(map[string]func(*rapid.T){
-		"locate": func(t *rapid.T) { _, _ = node().dir.Locate(ctx, room.Draw(t, "room")) },
+		"locate": func(t *rapid.T) { _, _ = anyNode().dir.Locate(ctx, room.Draw(t, "room")) },
 		"succeed": func(t *rapid.T) {
-			n := node()
+			n := anyNode()
 			if c, ok := n.last(room.Draw(t, "room")); ok {
 				_, _ = n.dir.TakeOver(ctx, c.Room, c)
 			}
 		},
-		"hand over": func(t *rapid.T) { _, _ = node().dir.HandOver(ctx, room.Draw(t, "room"), node().Process) },
-		"release":   func(t *rapid.T) { node().dir.Release(room.Draw(t, "room")) },
+		"hand over": func(t *rapid.T) { _, _ = anyNode().dir.HandOver(ctx, room.Draw(t, "room"), anyNode().Process) },
+		"release":   func(t *rapid.T) { anyNode().dir.Release(room.Draw(t, "room")) },
 		"gossip": func(t *rapid.T) {
 			m.collect()
 			if len(m.frames) > 0 {
-				node().dir.merge(rapid.SampledFrom(m.frames).Draw(t, "frame"))
+				anyNode().dir.merge(rapid.SampledFrom(m.frames).Draw(t, "frame"))
 			}
 		},
 		"lose gossip": func(*rapid.T) { m.collect() },
 		"push and pull": func(*rapid.T) {
-			a, b := node(), node()
+			a, b := anyNode(), anyNode()
 			b.dir.merge(a.dir.state())
 			a.dir.merge(b.dir.state())
 		},
 		"misjudge": func(t *rapid.T) {
-			gossipEvents{node().members}.NotifyLeave(&memberlist.Node{Name: rapid.SampledFrom(m.nodes).Draw(t, "other").Name})
+			gossipEvents{anyNode().members}.NotifyLeave(&memberlist.Node{Name: rapid.SampledFrom(m.nodes).Draw(t, "other").Name})
 		},
-		"judge": func(*rapid.T) { m.syncView(node()) },
+		"judge": func(*rapid.T) { m.syncView(anyNode()) },
 		"die and boot": func(t *rapid.T) {
 			if len(m.alive()) < 2 {
 				t.Skip("one node must stay")
 			}
-			n := node()
+			n := anyNode()
 			n.dead = true
 			if rapid.Bool().Draw(t, "boot") {
 				lives++
@@ -226,7 +226,7 @@ func directoriesConverge(ctx context.Context, t *rapid.T) error {
 			}
 		},
 		"drain": func(*rapid.T) {
-			n := node()
+			n := anyNode()
 			n.Draining = !n.Draining
 			n.members.changeSelf(func(self *node.Member) { self.Draining = n.Draining })
 		},
@@ -240,7 +240,7 @@ func directoriesConverge(ctx context.Context, t *rapid.T) error {
 	// Replaying all old gossip must not break convergence.
 	m.collect()
 	for _, frame := range rapid.Permutation(m.frames).Draw(t, "replay") {
-		node().dir.merge(frame)
+		anyNode().dir.merge(frame)
 	}
 	m.settle()
 	return m.check(rooms)

@@ -12,7 +12,7 @@ import (
 )
 
 // account sends an account request and returns the response status.
-func (s *server) account(method, body string) int {
+func (s *runningServer) account(method, body string) int {
 	s.Helper()
 	response, _ := ask(s.T, http.MethodPost, s.URL+"/v1/account/"+method, http.Header{"Content-Type": {"application/json"}}, body)
 	return response.StatusCode

@@ -156,36 +156,40 @@ func serving(more ...string) []string {
 	return append([]string{"serve", "--listen=127.0.0.1:0", "--admin-listen=127.0.0.1:0", "--media-port=0"}, more...)
 }
 
-// server is a running `hubbub serve`.
-type server struct {
+// runningServer is a running `hubbub serve`.
+type runningServer struct {
 	*child
 	testclient.Endpoint
 	admin string // without a trailing slash
 }
 
 // launchServer starts a server, without persistence unless args enable it. It does not wait for readiness.
-func launchServer(t *testing.T, env []string, args ...string) *server {
+func launchServer(t *testing.T, env []string, args ...string) *runningServer {
 	t.Helper()
-	s := &server{child: launch(t, command(t, env, append(serving("--data=memory"), args...)...))}
+	s := &runningServer{child: launch(t, command(t, env, append(serving("--data=memory"), args...)...))}
 	s.admin = "http://" + s.await(&s.stderr, `"admin":"([^"]+)"`)
 	return s
 }
 
 // startServer starts a server and waits until it is ready.
-func startServer(t *testing.T, env []string, args ...string) *server {
+func startServer(t *testing.T, env []string, args ...string) *runningServer {
 	t.Helper()
 	s := launchServer(t, env, args...)
 	s.URL = s.await(&s.stdout, `ready: (https?://\S+?)/?\s`)
 	return s
 }
 
-func (s *server) logged() string { return s.stderr.String() }
+func (s *runningServer) logged() string { return s.stderr.String() }
 
 // ownersLink returns the first owner's setup link.
-func (s *server) ownersLink() string { return s.await(&s.stdout, `Make it yours: +(https?://\S+)\s`) }
+func (s *runningServer) ownersLink() string {
+	return s.await(&s.stdout, `Make it yours: +(https?://\S+)\s`)
+}
 
 // invitation returns the invite link that a private server prints.
-func (s *server) invitation() string { return s.await(&s.stdout, `(https://\S+/r/\S+#token=\S+)\s`) }
+func (s *runningServer) invitation() string {
+	return s.await(&s.stdout, `(https://\S+/r/\S+#token=\S+)\s`)
+}
 
 // startNodes starts a cluster with extra flags. The caller stops it.
 func startNodes(t *testing.T, count int, more ...string) process.Cluster {

@@ -19,7 +19,7 @@ import (
 )
 
 // chatServer starts a server that admits guests and lets token users create persistent rooms.
-func chatServer(t *testing.T, args ...string) *server {
+func chatServer(t *testing.T, args ...string) *runningServer {
 	t.Helper()
 	return startServer(t, nil, append([]string{"--allow-guests", testKey}, args...)...)
 }
@@ -33,7 +33,7 @@ func tokenOf(t *testing.T, name string) string {
 }
 
 // beaInTea has Bea, in another client, make the room tea and read its conversation.
-func (s *server) beaInTea() (bea *testclient.Person, tea string) {
+func (s *runningServer) beaInTea() (bea *testclient.Person, tea string) {
 	s.Helper()
 	bea = s.Connect(s.T, client.ConnectParams{Token: tokenOf(s.T, "Bea"), Conversations: true})
 	bea.MustMakeRoom("tea", client.RoomSettings{})
@@ -41,7 +41,7 @@ func (s *server) beaInTea() (bea *testclient.Person, tea string) {
 }
 
 // adaInTea has Ada open that room in a terminal.
-func (s *server) adaInTea() *terminal {
+func (s *runningServer) adaInTea() *terminal {
 	s.Helper()
 	return openTerminal(s.T, s.TempDir(), "chat", s.URL, "--room=tea", "--token="+tokenOf(s.T, "Ada"))
 }
@@ -261,7 +261,7 @@ func TestChatPersistsSignIn(t *testing.T) {
 
 // program starts `hubbub chat` in the room tea. Its standard input is /dev/null, as where no
 // terminal is.
-func (s *server) program(name string, args ...string) *child {
+func (s *runningServer) program(name string, args ...string) *child {
 	s.Helper()
 	args = append([]string{"chat", s.URL, "--room=tea", "--token=" + tokenOf(s.T, name)}, args...)
 	return launch(s.T, command(s.T, []string{"HOME=" + s.TempDir()}, args...))

@@ -77,7 +77,7 @@ func TestNodesShareDomainCertificate(t *testing.T) {
 	serials := make(map[string]bool)
 	var links []string
 	for _, keys := range [][2]string{{before, before}, {before + "," + after, after + "," + before}} {
-		var servers []*server
+		var servers []*runningServer
 		for i, ip := range nodes {
 			env := append(trusting(t, authority.Server), "XDG_DATA_HOME="+t.TempDir())
 			servers = append(servers, launchServer(t, env,

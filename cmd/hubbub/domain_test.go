@@ -54,7 +54,7 @@ func trusting(t *testing.T, certificate *x509.Certificate) []string {
 }
 
 // serve starts a server as `hubbub serve --domain=…` does on the internet.
-func (i *internet) serve(t *testing.T, name string, args ...string) *server {
+func (i *internet) serve(t *testing.T, name string, args ...string) *runningServer {
 	t.Helper()
 	return launchServer(t, i.env, append([]string{
 		"--domain=" + name, "--listen=" + i.address(), "--redirect-listen=127.0.0.1:0",

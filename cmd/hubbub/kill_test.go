@@ -46,7 +46,7 @@ func TestAcknowledgedMessageSurvivesKill(t *testing.T) {
 func testKills(t *testing.T, kills int, where string, postgres *database.Postgres) {
 	const writers = 4
 	arguments := []string{where, "--limits=off", testKey}
-	var now atomic.Pointer[server]
+	var now atomic.Pointer[runningServer]
 	now.Store(startServer(t, nil, arguments...))
 
 	var stop atomic.Bool
@@ -94,7 +94,7 @@ func testKills(t *testing.T, kills int, where string, postgres *database.Postgre
 // stubborn sends direct messages, retrying each until it is acknowledged.
 type stubborn struct {
 	*testing.T
-	server       *atomic.Pointer[server]
+	server       *atomic.Pointer[runningServer]
 	name, peer   string
 	conversation string
 	conn         *client.Client

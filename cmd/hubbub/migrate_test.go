@@ -94,7 +94,7 @@ func TestMigrateServerIntoCluster(t *testing.T) {
 	const origin = "https://localhost"
 	postgres := database.NewPostgres(t).URL()
 	bucket := "s3+http://key:secret@" + s3.Start(t) + "/files/hubbub?region=us-east-1"
-	serve := func(args ...string) *server {
+	serve := func(args ...string) *runningServer {
 		s := launchServer(t, nil, append(args, "--public-url="+origin, "--media-ip=127.0.0.1")...)
 		s.URL, s.Header = "http://"+s.await(&s.stderr, `"serving".*?"listen":"([^"]+)"`), http.Header{"Origin": {origin}}
 		s.await(&s.stdout, `(ready):`)

@@ -19,7 +19,7 @@ import (
 )
 
 // validKeys returns which of the API keys "old" and "new" the server accepts.
-func (s *server) validKeys() (valid []string) {
+func (s *runningServer) validKeys() (valid []string) {
 	for _, id := range []string{"old", "new"} {
 		if (client.HTTP{URL: s.URL, Key: id + ":" + aSecret}).Call(s.Context(), "rooms", struct{}{}, nil) == nil {
 			valid = append(valid, id)
@@ -29,7 +29,7 @@ func (s *server) validKeys() (valid []string) {
 }
 
 // execReload runs the unit's ExecReload= command as systemd would, with the variables of secrets.env.
-func (s *server) execReload(runtimeDirectory string, variables ...string) {
+func (s *runningServer) execReload(runtimeDirectory string, variables ...string) {
 	s.Helper()
 	unit := logcapture.File(s, "../../deploy/hubbub.service")
 	require.Contains(s, unit, "\nRuntimeDirectory=%N\n")

@@ -20,7 +20,7 @@ import (
 )
 
 // sendSIGHUP sends SIGHUP and waits until the reload result has been logged n times.
-func (s *server) sendSIGHUP(want string, n int) {
+func (s *runningServer) sendSIGHUP(want string, n int) {
 	s.Helper()
 	require.NoError(s, s.cmd.Process.Signal(syscall.SIGHUP))
 	wait.Until(s.T, "the log says "+want, func() bool { return strings.Count(s.logged(), want) == n })

@@ -42,7 +42,7 @@ func get(t *testing.T, url string) (status int, body string) {
 }
 
 // handshake opens a WebSocket with an optional Origin and returns the response status.
-func (s *server) handshake(origin, host string) (*websocket.Conn, int) {
+func (s *runningServer) handshake(origin, host string) (*websocket.Conn, int) {
 	s.Helper()
 	header := http.Header{"Origin": {origin}, "Host": {host}}
 	maps.DeleteFunc(header, func(_ string, values []string) bool { return values[0] == "" })
@@ -56,7 +56,7 @@ func (s *server) handshake(origin, host string) (*websocket.Conn, int) {
 }
 
 // admits reports whether an origin may connect. Others must get 403.
-func (s *server) admits(origin string) bool {
+func (s *runningServer) admits(origin string) bool {
 	s.Helper()
 	_, status := s.handshake(origin, "")
 	assert.Contains(s, []int{http.StatusSwitchingProtocols, http.StatusForbidden}, status, origin)
