@@ -175,7 +175,7 @@ linters:
       - path: _test\.go
         linters: [bodyclose, contextcheck, gosec, noctx, perfsprint, unparam]
       # Work that outlives the request or signal that started it uses the server's context.
-      - path: ^(signaling/[^/]+|service/\w+/(broadcast|phone|phone/trunk|call|whisper|accounts|roomcatalog|conversation|push)/[^/]+|room/live/[^/]+|cmd/hubbub/(serve|serve_cluster))\.go$
+      - path: ^(signaling/[^/]+|server/[^/]+|service/\w+/(broadcast|phone|phone/trunk|call|whisper|accounts|personaldata|roomcatalog|conversation|push)/[^/]+|room/live/[^/]+|cmd/hubbub/(serve|serve_cluster))\.go$
         linters: [contextcheck]
 
 formatters:

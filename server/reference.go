@@ -41,7 +41,7 @@ func Protocol(ctx context.Context) (modules []module.Module, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("open file store: %w", err)
 	}
-	s := New(Config{ //nolint:contextcheck // the server has its own context, until Shutdown
+	s := New(Config{
 		SFU:        media,
 		Nodes:      cluster.Standalone(node.Process{Name: "reference"}),
 		Storage:    db,

@@ -6,4 +6,4 @@ import "errors"
 
 // ErrUnavailable means that Redis cannot be reached. It is returned within half a second, and Redis is probed in the
 // background.
-var ErrUnavailable = errors.New("Redis unavailable")
+var ErrUnavailable = errors.New("Redis unavailable") //nolint:staticcheck // a proper name

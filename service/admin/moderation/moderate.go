@@ -71,7 +71,7 @@ func (s *Service) applyThen(
 		then(about, at)
 	}
 	if outside {
-		err = s.moderateRemotely(ctx, c, name, user, o, done)
+		err = s.moderateRemotely(ctx, name, user, o, done)
 	} else {
 		if o.Target == "" {
 			o.Target = s.cfg.Rooms.FindUser(name, user).ID
@@ -94,7 +94,7 @@ func (s *Service) muteEveryone(ctx context.Context, c caller.Request, in caller.
 
 // moderateRemotely applies a moderation action to a room that the caller is not in. Actions on a persistent room itself
 // also apply while it is empty.
-func (s *Service) moderateRemotely(ctx context.Context, c caller.Request, name, user string, o room.ModerationRequest, done func(live.Person, time.Time)) error {
+func (s *Service) moderateRemotely(ctx context.Context, name, user string, o room.ModerationRequest, done func(live.Person, time.Time)) error {
 	about, at, err := s.cfg.Rooms.Moderate(ctx, name, user, o)
 	switch {
 	case errors.Is(err, live.ErrEmptyRoom) && !s.isPersistent(name):

@@ -76,7 +76,7 @@ func (r *Rooms) IsListed(name string, v Viewer) bool {
 // block.
 func (r *Rooms) Admit(name string, who identity.Identity, network netip.Prefix) error {
 	c := r.current.Load()
-	switch accessTo(name, c.byName[name], Viewer{who, network}) {
+	switch accessTo(name, c.byName[name], Viewer{Identity: who, Network: network}) {
 	case deniedByToken:
 		return wire.Forbidden("token is not valid for this room")
 	case deniedByBan:

@@ -25,7 +25,7 @@ func (r *Rooms) ConversationOf(name string) (postdb.RoomConversation, bool) {
 func (r *Rooms) ReadableConversations(who identity.Identity, network netip.Prefix) []postdb.RoomConversation {
 	var readable []postdb.RoomConversation
 	for _, e := range r.current.Load().sorted() {
-		if e.admits(Viewer{who, network}) {
+		if e.admits(Viewer{Identity: who, Network: network}) {
 			readable = append(readable, e.conversation())
 		}
 	}

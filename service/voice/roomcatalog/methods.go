@@ -238,7 +238,7 @@ func (r *Rooms) moderated(c caller.Caller, name string) (*entry, error) {
 		return nil, err
 	}
 	if !e.isModeratedBy(c.Identity) {
-		if !e.admits(Viewer{c.Identity, c.QuotaKey.Network}) {
+		if !e.admits(Viewer{Identity: c.Identity, Network: c.QuotaKey.Network}) {
 			return nil, wire.NotFound("persistent room not found")
 		}
 		return nil, wire.Forbidden("requires the host role in this room")

@@ -53,7 +53,7 @@ func (r *Rooms) Occupied(ctx context.Context, who identity.Identity, network net
 	open := []View{}
 	for name, occupancy := range r.cfg.Occupancy.Occupancy(ctx, occupancyMaxAge) {
 		e := known.byName[name]
-		if e == nil || e.TextOnly || !e.isShownTo(Viewer{who, network}) || !e.canJoin(who, occupancy.Participants, r.cfg.Occupancy.Limit()) {
+		if e == nil || e.TextOnly || !e.isShownTo(Viewer{Identity: who, Network: network}) || !e.canJoin(who, occupancy.Participants, r.cfg.Occupancy.Limit()) {
 			continue
 		}
 		people := make([]identity.User, len(occupancy.People))

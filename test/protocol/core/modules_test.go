@@ -134,7 +134,7 @@ func requestEveryRoute(t *testing.T, s *inprocess.Server, modules []module.Modul
 			verb, path, _ := strings.Cut(wildcard.ReplaceAllString(route.Pattern, "tea"), " ")
 			r := httptest.NewRequestWithContext(t.Context(), verb, path+"?room=tea", strings.NewReader("{}"))
 			r.Header.Set("Content-Type", "application/json")
-			r.SetBasicAuth(scenario.APIKey.ID, string(scenario.APIKey.Secret))
+			r.SetBasicAuth(scenario.APIKey.ID, scenario.APIKey.Secret)
 			w := httptest.NewRecorder()
 			mux.ServeHTTP(w, r)
 			assert.NotEqual(t, http.StatusInternalServerError, w.Code, route.Pattern)
