@@ -37,8 +37,10 @@ func (n *Nodes) Broadcast(ctx context.Context, kind, subject string, event any) 
 				return
 			}
 			body, err := json.Marshal(later)
-			if err != nil || !n.missed.add(n, other.Process, missedEvent{kind, subject, string(body)}) { //nolint:contextcheck // they outlive the request
-				n.log.Debug("dropping event for node: cannot queue it for retry", "node", other.Name, "kind", kind, "err", err)
+			//nolint:contextcheck // they outlive the request
+			if err != nil || !n.missed.add(n, other.Process, missedEvent{kind, subject, string(body)}) {
+				n.log.Debug("dropping event for node: cannot queue it for retry", "node", other.Name, "kind", kind,
+					"err", err)
 			}
 		})
 	}
@@ -130,7 +132,8 @@ func (b *backlog) remaining(to node.Process, delivered map[*queuedEvent]bool) []
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	now := time.Now()
-	b.waiting[to] = slices.DeleteFunc(b.waiting[to], func(w *queuedEvent) bool { return delivered[w] || now.After(w.until) })
+	b.waiting[to] = slices.DeleteFunc(b.waiting[to],
+		func(w *queuedEvent) bool { return delivered[w] || now.After(w.until) })
 	if len(b.waiting[to]) == 0 {
 		delete(b.waiting, to)
 	}

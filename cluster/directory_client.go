@@ -26,8 +26,13 @@ type timing struct {
 
 func defaultTiming() timing {
 	return timing{
-		request: time.Second, ready: time.Second, probe: 400 * time.Millisecond, arrival: 500 * time.Millisecond, others: 250 * time.Millisecond,
-		tombstoneTTL: 2 * pushPullInterval, sweep: 5 * time.Second,
+		request:      time.Second,
+		ready:        time.Second,
+		probe:        400 * time.Millisecond,
+		arrival:      500 * time.Millisecond,
+		others:       250 * time.Millisecond,
+		tombstoneTTL: 2 * pushPullInterval,
+		sweep:        5 * time.Second,
 	}
 }
 
@@ -235,7 +240,8 @@ func parseClaimResponse(reply []byte, room string) (Claim, error) {
 
 // offer asks another process to become the owner of a room that this node owns.
 func (d *Directory) offer(ctx context.Context, to node.Process, c Claim) (Claim, error) {
-	given, err := d.callNode(ctx, to, &claimRequest{Kind: opHandover, Room: c.Room, For: d.self.Name, Boot: d.self.Boot, Offer: c})
+	given, err := d.callNode(ctx, to,
+		&claimRequest{Kind: opHandover, Room: c.Room, For: d.self.Name, Boot: d.self.Boot, Offer: c})
 	if err != nil {
 		return Claim{}, err
 	}

@@ -135,7 +135,9 @@ func (d *Directory) merge(frame []byte) {
 		ttl   time.Duration
 	}
 	var items []item
-	if err := ownership.ReadFrame(frame, func(c Claim, ttl time.Duration) { items = append(items, item{c, ttl}) }); err != nil {
+	if err := ownership.ReadFrame(
+		frame, func(c Claim, ttl time.Duration) { items = append(items, item{c, ttl}) },
+	); err != nil {
 		d.counts.malformed.Add(1)
 		d.log.Debug("ignoring malformed gossip", "err", err)
 	}

@@ -87,7 +87,14 @@ func TestGossipMessagesFitInPacket(t *testing.T) {
 	d.mu.Lock()
 	for i := range rooms {
 		owner := fmt.Sprintf("%s%d", strings.Repeat("o", i%100), i%50)
-		d.learn(Claim{Room: fmt.Sprintf("%s%d", strings.Repeat("r", i%200), i), Owner: node.Process{Name: owner, Boot: "b"}, Epoch: 1}, 0)
+		d.learn(
+			Claim{
+				Room:  fmt.Sprintf("%s%d", strings.Repeat("r", i%200), i),
+				Owner: node.Process{Name: owner, Boot: "b"},
+				Epoch: 1,
+			},
+			0,
+		)
 	}
 	d.mu.Unlock()
 	sent := make(map[string]bool)

@@ -3,14 +3,33 @@ package cluster
 import "github.com/prometheus/client_golang/prometheus"
 
 var (
-	membersDesc = prometheus.NewDesc("hubbub_cluster_members", "Cluster nodes believed alive, including this one.", nil, nil)
-	claimsDesc  = prometheus.NewDesc("hubbub_cluster_claims", "Room ownership claims known to this node, including tombstones.", nil, nil)
+	membersDesc = prometheus.NewDesc(
+		"hubbub_cluster_members",
+		"Cluster nodes believed alive, including this one.",
+		nil,
+		nil,
+	)
+	claimsDesc = prometheus.NewDesc(
+		"hubbub_cluster_claims",
+		"Room ownership claims known to this node, including tombstones.",
+		nil,
+		nil,
+	)
 	ownedDesc   = prometheus.NewDesc("hubbub_cluster_owned_rooms", "Rooms owned by this node.", nil, nil)
 	queuedDesc  = prometheus.NewDesc("hubbub_cluster_gossip_queue", "Ownership claims queued for gossip.", nil, nil)
-	ignoredDesc = prometheus.NewDesc("hubbub_cluster_gossip_ignored_total",
-		"Ownership gossip dropped, by cause: malformed and overflow count messages, refused counts claims.", []string{"cause"}, nil)
-	grantedDesc = prometheus.NewDesc("hubbub_cluster_granted_rooms_total", "Rooms whose ownership this node granted as their home node.", nil, nil)
-	lostDesc    = prometheus.NewDesc("hubbub_cluster_lost_rooms_total",
+	ignoredDesc = prometheus.NewDesc(
+		"hubbub_cluster_gossip_ignored_total",
+		"Ownership gossip dropped, by cause: malformed and overflow count messages, refused counts claims.",
+		[]string{"cause"},
+		nil,
+	)
+	grantedDesc = prometheus.NewDesc(
+		"hubbub_cluster_granted_rooms_total",
+		"Rooms whose ownership this node granted as their home node.",
+		nil,
+		nil,
+	)
+	lostDesc = prometheus.NewDesc("hubbub_cluster_lost_rooms_total",
 		"Rooms this node lost to another node through handover, failover or a conflicting grant.", nil, nil)
 	refutedDesc = prometheus.NewDesc("hubbub_cluster_refuted_claims_total",
 		"Unexpected claims naming this node that it released: replayed, stale or late.", nil, nil)

@@ -48,8 +48,19 @@ func newModel(t *rapid.T, size int) *model {
 // boot creates a node that knows no other members.
 func (m *model) boot(name string, life int) *modelNode {
 	addr := netip.MustParseAddrPort("192.0.2.1:7946")
-	n := &modelNode{Member: node.Member{Process: node.Process{Name: name, Boot: fmt.Sprintf("%s-%d", name, life)}, Addr: addr, Link: addr}}
-	n.members = &Members{cfg: MembersConfig{Name: name}, log: slog.New(slog.DiscardHandler), lost: make(map[node.Process]lostMember), ready: make(chan struct{})}
+	n := &modelNode{
+		Member: node.Member{
+			Process: node.Process{Name: name, Boot: fmt.Sprintf("%s-%d", name, life)},
+			Addr:    addr,
+			Link:    addr,
+		},
+	}
+	n.members = &Members{
+		cfg:   MembersConfig{Name: name},
+		log:   slog.New(slog.DiscardHandler),
+		lost:  make(map[node.Process]lostMember),
+		ready: make(chan struct{}),
+	}
 	n.members.setReady()
 	n.members.current.Store(newView(n.Member, nil))
 	n.dir = NewDirectory(DirectoryConfig{
@@ -208,7 +219,11 @@ func directoriesConverge(ctx context.Context, t *rapid.T) error {
 			a.dir.merge(b.dir.state())
 		},
 		"misjudge": func(t *rapid.T) {
-			gossipEvents{anyNode().members}.NotifyLeave(&memberlist.Node{Name: rapid.SampledFrom(m.nodes).Draw(t, "other").Name})
+			gossipEvents{
+				anyNode().members,
+			}.NotifyLeave(
+				&memberlist.Node{Name: rapid.SampledFrom(m.nodes).Draw(t, "other").Name},
+			)
 		},
 		"judge": func(*rapid.T) { m.syncView(anyNode()) },
 		"die and boot": func(t *rapid.T) {

@@ -81,7 +81,8 @@ func TestTakeOver(t *testing.T) { inBubble(t, takeOver) }
 func takeOver(t *testing.T, cluster *testNet) {
 	nodes := cluster.cluster(t, 5)
 	lost := nodes[4].locate(t, "kitchen")
-	wait.Until(t, "all nodes know the owner", func() bool { got, ok := agreed(nodes, "kitchen"); return ok && got == lost })
+	wait.Until(t, "all nodes know the owner",
+		func() bool { got, ok := agreed(nodes, "kitchen"); return ok && got == lost })
 	for _, n := range nodes[:4] {
 		n.locate(t, "kitchen")
 		_, err := n.dir.TakeOver(t.Context(), "kitchen", lost)
@@ -90,7 +91,8 @@ func takeOver(t *testing.T, cluster *testNet) {
 	nodes[4].kill()
 	rest := nodes[:4]
 	// The dead node is still a member, so the probe must detect the failure.
-	next := concurrently(t, rest, "kitchen", func(n *testNode) (Claim, error) { return n.dir.TakeOver(t.Context(), "kitchen", lost) })
+	next := concurrently(t, rest, "kitchen",
+		func(n *testNode) (Claim, error) { return n.dir.TakeOver(t.Context(), "kitchen", lost) })
 	assert.Equal(t, lost.Epoch+1, next.Epoch)
 	// A late requester gets the same claim.
 	c, err := rest[0].dir.TakeOver(t.Context(), "kitchen", lost)
@@ -141,7 +143,8 @@ func claimsOfDeadNodes(t *testing.T, cluster *testNet) {
 		_, b := nodes[0].dir.Known("b")
 		return !a && !b
 	})
-	wait.Until(t, "the node was notified", func() bool { return len(nodes[0].changesOf("a")) > 0 && len(nodes[0].changesOf("b")) > 0 })
+	wait.Until(t, "the node was notified",
+		func() bool { return len(nodes[0].changesOf("a")) > 0 && len(nodes[0].changesOf("b")) > 0 })
 	live := []*testNode{nodes[0], again}
 	wait.Until(t, "the remaining nodes know each other", func() bool { return allKnow(live, 2) })
 	for _, lost := range []Claim{dead, rebooted} {
@@ -174,7 +177,8 @@ func splitAndHeal(t *testing.T, cluster *testNet) {
 	room := func(i int) string { return fmt.Sprintf("room-%d", i) }
 	for i := range rooms / 2 { // the other half is opened during the split
 		c := nodes[i%4].locate(t, room(i))
-		wait.Until(t, "all nodes know a claim", func() bool { got, ok := agreed(nodes, room(i)); return ok && got == c })
+		wait.Until(t, "all nodes know a claim",
+			func() bool { got, ok := agreed(nodes, room(i)); return ok && got == c })
 	}
 	cluster.memory.Split(map[string]int{"node2": 1, "node3": 1})
 	wait.Until(t, "both sides are partitioned", func() bool { return allKnow(nodes, 2) })
@@ -219,7 +223,8 @@ func drainingNodesGetNoRooms(t *testing.T, cluster *testNet) {
 		require.NotEqual(t, "node0", c.Owner.Name, "a draining node was given %+v", c)
 		owner := holder(t, nodes, c.Room)
 		assert.Equal(t, c.Owner.Name, owner.name())
-		wait.Until(t, "the node that took the room is notified", func() bool { return slices.Contains(owner.changesOf(c.Room), notified{c, true}) })
+		wait.Until(t, "the node that took the room is notified",
+			func() bool { return slices.Contains(owner.changesOf(c.Room), notified{c, true}) })
 	}
 	for _, n := range nodes[1:] {
 		n.members.SetDraining(true)
@@ -239,9 +244,12 @@ func handOver(t *testing.T, cluster *testNet) {
 	given, err := nodes[0].dir.HandOver(t.Context(), "kitchen", to)
 	require.NoError(t, err)
 	require.True(t, given.Owner == to && given.Epoch == c.Epoch+1, "%+v", given)
-	wait.Until(t, "the new owner is notified", func() bool { return slices.Contains(nodes[1].changesOf("kitchen"), notified{given, true}) })
-	assert.True(t, nodes[1].dir.holds("kitchen") && !nodes[0].dir.holds("kitchen"), "the new owner is not the room's only holder")
-	wait.Until(t, "all nodes know the new owner", func() bool { got, ok := agreed(nodes, "kitchen"); return ok && got == given })
+	wait.Until(t, "the new owner is notified",
+		func() bool { return slices.Contains(nodes[1].changesOf("kitchen"), notified{given, true}) })
+	assert.True(t, nodes[1].dir.holds("kitchen") && !nodes[0].dir.holds("kitchen"),
+		"the new owner is not the room's only holder")
+	wait.Until(t, "all nodes know the new owner",
+		func() bool { got, ok := agreed(nodes, "kitchen"); return ok && got == given })
 	_, err = nodes[0].dir.HandOver(t.Context(), "kitchen", to)
 	require.ErrorIs(t, err, ErrNotOwner, "handover of another node's room")
 	nodes[2].kill()

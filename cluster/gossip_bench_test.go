@@ -77,7 +77,14 @@ func BenchmarkPushPull(b *testing.B) {
 	d := nodes[0].dir
 	var f ownership.Frame
 	for i := range 100_000 {
-		f.Add(Claim{Room: fmt.Sprintf("team-meeting-%06d", i), Owner: node.Process{Name: fmt.Sprintf("10.0.0.%d:7946", i%16), Boot: "0123456789abcdef"}, Epoch: 1}, 0)
+		f.Add(
+			Claim{
+				Room:  fmt.Sprintf("team-meeting-%06d", i),
+				Owner: node.Process{Name: fmt.Sprintf("10.0.0.%d:7946", i%16), Boot: "0123456789abcdef"},
+				Epoch: 1,
+			},
+			0,
+		)
 	}
 	d.merge(f.Bytes())
 	b.Run("write", func(b *testing.B) {

@@ -107,13 +107,21 @@ func NewMembers(cfg MembersConfig) (*Members, error) {
 		cfg.Network = sockets{cfg.Logger}
 	}
 	m := &Members{
-		cfg: cfg, log: cfg.Logger, lost: make(map[node.Process]lostMember), publish: make(chan struct{}, 1), ready: make(chan struct{}),
+		cfg:      cfg,
+		log:      cfg.Logger,
+		lost:     make(map[node.Process]lostMember),
+		publish:  make(chan struct{}, 1),
+		ready:    make(chan struct{}),
 		conflict: rate.Sometimes{Interval: conflictLogInterval},
 	}
 	m.ctx, m.cancel = context.WithCancel(context.Background())
 	var boot [8]byte
 	_, _ = rand.Read(boot[:])
-	self := node.Member{Process: node.Process{Name: cfg.Name, Boot: hex.EncodeToString(boot[:])}, HTTP: cfg.HTTP, Version: cfg.Version}
+	self := node.Member{
+		Process: node.Process{Name: cfg.Name, Boot: hex.EncodeToString(boot[:])},
+		HTTP:    cfg.HTTP,
+		Version: cfg.Version,
+	}
 
 	if len(cfg.Keys) == 0 {
 		return nil, errors.New("cluster key is required")

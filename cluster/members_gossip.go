@@ -145,7 +145,8 @@ func (m *Members) sendReliably(to node.Member, message []byte) error {
 	if list == nil {
 		return errNotStarted
 	}
-	return list.SendReliable(&memberlist.Node{Name: to.Name, Addr: to.Addr.Addr().AsSlice(), Port: to.Addr.Port()}, message)
+	return list.SendReliable(&memberlist.Node{Name: to.Name, Addr: to.Addr.Addr().AsSlice(), Port: to.Addr.Port()},
+		message)
 }
 
 // gossipLog writes memberlist's log at debug level. Most of its errors come from unauthenticated packets, and Members

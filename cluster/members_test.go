@@ -29,7 +29,8 @@ func membersJoinAndLeave(t *testing.T, cluster *testNet) {
 		for _, other := range nodes {
 			found, ok := n.members.Find(other.name())
 			self := other.members.Self()
-			assert.True(t, ok && found == self && self.Link.Port() == self.Addr.Port()+1, "%s has %+v of %+v", n.name(), found, self)
+			assert.True(t, ok && found == self && self.Link.Port() == self.Addr.Port()+1, "%s has %+v of %+v", n.name(),
+				found, self)
 		}
 		assert.True(t, n.members.Ready(), "%s has joined but is not ready", n.name())
 	}
@@ -95,7 +96,8 @@ func restartedNodeHasNewIdentity(t *testing.T, cluster *testNet) {
 	})
 	assert.NotEqual(t, old.Boot, boot, "two runs have the same boot ID")
 	wait.Until(t, "both were notified", func() bool { return len(nodes[0].kinds("node1")) >= 3 })
-	assert.Equal(t, []MemberEventKind{MemberJoined, MemberLeft, MemberJoined}, nodes[0].kinds("node1"), "notifications at node0")
+	assert.Equal(t, []MemberEventKind{MemberJoined, MemberLeft, MemberJoined}, nodes[0].kinds("node1"),
+		"notifications at node0")
 }
 
 func TestNodeIsNotReadyUntilJoined(t *testing.T) { inBubble(t, nodeIsNotReadyUntilJoined) }
@@ -158,7 +160,8 @@ func TestNodesWithoutKeyAreRejected(t *testing.T) {
 
 	nodes[1].members.SetDraining(true)
 	nodes[0].knowsDraining(t, "node1") // the cluster still gossips
-	assert.True(t, !outsider.members.Ready() && len(outsider.members.Alive()) == 1 && allKnow(nodes, 2), "a node with another key joined")
+	assert.True(t, !outsider.members.Ready() && len(outsider.members.Alive()) == 1 && allKnow(nodes, 2),
+		"a node with another key joined")
 }
 
 // Two nodes restart three times: with the new key second, first, and alone. They must join each time.
@@ -172,7 +175,8 @@ func rollingKeyRotation(t *testing.T, cluster *testNet) {
 			nodes[i] = cluster.restart(t, nodes[i], nodes[1-i], func(c *MembersConfig) { c.Keys = keys })
 			selves := []node.Process{nodes[0].members.Self().Process, nodes[1].members.Self().Process}
 			wait.Until(t, "the nodes join", func() bool {
-				return nodes[0].members.current.Load().alive(selves[1]) && nodes[1].members.current.Load().alive(selves[0])
+				return nodes[0].members.current.Load().alive(selves[1]) &&
+					nodes[1].members.current.Load().alive(selves[0])
 			})
 		}
 	}
@@ -209,10 +213,12 @@ func TestMembersConfiguration(t *testing.T) {
 func TestMetaRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		n := node.Member{
-			Process:  node.Process{Boot: rapid.StringN(1, 16, 32).Draw(t, "boot")},
-			HTTP:     rapid.StringN(0, 60, 200).Draw(t, "http"),
-			Version:  rapid.StringN(0, 20, 80).Draw(t, "version"),
-			Link:     netip.MustParseAddrPort(rapid.SampledFrom([]string{"192.0.2.1:7947", "[2001:db8::1]:1"}).Draw(t, "link")),
+			Process: node.Process{Boot: rapid.StringN(1, 16, 32).Draw(t, "boot")},
+			HTTP:    rapid.StringN(0, 60, 200).Draw(t, "http"),
+			Version: rapid.StringN(0, 20, 80).Draw(t, "version"),
+			Link: netip.MustParseAddrPort(
+				rapid.SampledFrom([]string{"192.0.2.1:7947", "[2001:db8::1]:1"}).Draw(t, "link"),
+			),
 			Draining: rapid.Bool().Draw(t, "draining"),
 			Load:     rapid.IntRange(0, 1<<30).Draw(t, "load"),
 		}
@@ -225,7 +231,9 @@ func TestMetaRoundTrip(t *testing.T) {
 
 // decodeMeta must neither panic nor accept incomplete metadata.
 func FuzzMeta(f *testing.F) {
-	meta, err := encodeMeta(node.Member{Process: node.Process{Boot: "b"}, Link: netip.MustParseAddrPort("192.0.2.1:7947")})
+	meta, err := encodeMeta(
+		node.Member{Process: node.Process{Boot: "b"}, Link: netip.MustParseAddrPort("192.0.2.1:7947")},
+	)
 	require.NoError(f, err)
 	f.Add(meta)
 	f.Fuzz(func(t *testing.T, meta []byte) {

@@ -42,7 +42,9 @@ type gossipTransport struct {
 }
 
 // ListenGossip implements Network.
-func (s sockets) ListenGossip(ctx context.Context, _, address string) (memberlist.NodeAwareTransport, netip.AddrPort, error) {
+func (s sockets) ListenGossip(
+	ctx context.Context, _, address string,
+) (memberlist.NodeAwareTransport, netip.AddrPort, error) {
 	listen, err := net.ResolveTCPAddr("tcp", address)
 	if err != nil {
 		return nil, netip.AddrPort{}, fmt.Errorf("cluster address %q: %w", address, err)

@@ -29,7 +29,8 @@ func newView(self node.Member, others map[string]node.Member) *view {
 	v := &view{self: self, nodes: make(map[string]node.Member, len(others)+1), changed: make(chan struct{})}
 	maps.Copy(v.nodes, others)
 	v.nodes[self.Name] = self
-	v.sorted = slices.SortedFunc(maps.Values(v.nodes), func(a, b node.Member) int { return strings.Compare(a.Name, b.Name) })
+	v.sorted = slices.SortedFunc(maps.Values(v.nodes),
+		func(a, b node.Member) int { return strings.Compare(a.Name, b.Name) })
 	return v
 }
 
@@ -97,7 +98,8 @@ func (m *Members) notifyChanges(prev *view) {
 			case MemberLeft:
 				m.log.Info("node left", "node", event.Node.Name, "boot", event.Node.Boot)
 			case MemberUpdated:
-				m.log.Debug("node changed", "node", event.Node.Name, "draining", event.Node.Draining, "load", event.Node.Load)
+				m.log.Debug("node changed", "node", event.Node.Name, "draining", event.Node.Draining,
+					"load", event.Node.Load)
 			}
 			if m.cfg.OnChange != nil {
 				m.cfg.OnChange(event)

@@ -19,7 +19,9 @@ import (
 )
 
 // startNodes starts a cluster. prepare registers each node's handlers.
-func startNodes(t *testing.T, network cluster.Network, prepare func(*cluster.Nodes), names ...string) (nodes []*cluster.Nodes) {
+func startNodes(
+	t *testing.T, network cluster.Network, prepare func(*cluster.Nodes), names ...string,
+) (nodes []*cluster.Nodes) {
 	t.Helper()
 	for _, name := range names {
 		n := gossip.Listen(t, network, name, nodes...)
@@ -61,8 +63,10 @@ func TestCallBetweenNodes(t *testing.T) {
 			}
 			return slices.Sorted(slices.Values(names))
 		}
-		assert.Equal(t, []string{"b", "c"}, namesOf(rpc.CallAll[greeting](t.Context(), a, "greet", "hello")), "all other nodes")
-		assert.Equal(t, []string{"c"}, namesOf(rpc.CallAll[greeting](t.Context(), a, "greet", "not b")), "responses when b fails")
+		assert.Equal(t, []string{"b", "c"}, namesOf(rpc.CallAll[greeting](t.Context(), a, "greet", "hello")),
+			"all other nodes")
+		assert.Equal(t, []string{"c"}, namesOf(rpc.CallAll[greeting](t.Context(), a, "greet", "not b")),
+			"responses when b fails")
 		likely := []node.Process{b.Self(), a.Self(), b.Self(), {Name: "c", Boot: "of long ago"}}
 		for enough, want := range map[bool][]string{true: {"b"}, false: {"b", "c"}} {
 			answers := rpc.CallLikely(t.Context(), a, likely, "greet", "hello", func(first []greeting) bool {

@@ -14,8 +14,11 @@ import (
 func TestReleaseNotes(t *testing.T) {
 	t.Parallel()
 	changelog := filepath.Join(t.TempDir(), "CHANGELOG.md")
-	require.NoError(t, os.WriteFile(changelog, []byte("# Changelog\n\n## Unreleased\n\n- Next.\n\n## v1.2.30\n\n- Later.\n\n"+
-		"## v1.2.3, 2027-01-05\r\n\r\n### Added\r\n\r\n- See [the docs](docs/a.md#b) and [RFC](https://example.org/).\r\n\r\n## v1.0.0\n\n- First.\n"), 0o600))
+	require.NoError(
+		t,
+		os.WriteFile(changelog, []byte("# Changelog\n\n## Unreleased\n\n- Next.\n\n## v1.2.30\n\n- Later.\n\n"+
+			"## v1.2.3, 2027-01-05\r\n\r\n### Added\r\n\r\n- See [the docs](docs/a.md#b) and [RFC](https://example.org/).\r\n\r\n## v1.0.0\n\n- First.\n"), 0o600),
+	)
 	for version, want := range map[string]string{
 		"v1.2.3": "### Added\n\n- See the docs and [RFC](https://example.org/).\n",
 		"v1.0.0": "- First.\n",

@@ -116,7 +116,8 @@ func (r *Room) ChangeBroadcast(_ time.Time, c BroadcastChange) ([]Event, error) 
 	case c.RemoveKey != "":
 		b.Keys = slices.DeleteFunc(slices.Clone(b.Keys), func(k BroadcastKey) bool { return k.ID == c.RemoveKey })
 	case c.Listeners != nil:
-		b.Listeners = slices.DeleteFunc(slices.Clone(b.Listeners), func(l NodeListeners) bool { return l.Node == c.Listeners.Node })
+		b.Listeners = slices.DeleteFunc(slices.Clone(b.Listeners),
+			func(l NodeListeners) bool { return l.Node == c.Listeners.Node })
 		if c.Listeners.Count > 0 {
 			b.Listeners = append(b.Listeners, *c.Listeners)
 		}

@@ -50,7 +50,8 @@ func (r *Room) CaptionDemandOf(node string) CaptionDemand {
 // SetCaptionDemand replaces a node's demand. It is idempotent.
 func (r *Room) SetCaptionDemand(_ time.Time, d CaptionDemand) []Event {
 	before := r.Captions()
-	r.captionDemands = slices.DeleteFunc(slices.Clone(r.captionDemands), func(other CaptionDemand) bool { return other.Node == d.Node })
+	r.captionDemands = slices.DeleteFunc(slices.Clone(r.captionDemands),
+		func(other CaptionDemand) bool { return other.Node == d.Node })
 	if d.Wanted {
 		r.captionDemands = append(r.captionDemands, d)
 	}

@@ -23,7 +23,10 @@ func (r *Room) Chat(now time.Time, id, text, nonce string) (m Message, repeated 
 	if !ok {
 		return Message{}, false, fmt.Errorf("chatting as %q: %w", id, ErrNotFound)
 	}
-	m, repeated = r.appendMessage(Message{Participant: sender.ID, User: sender.User, Name: sender.Name, Text: text, Time: now}, nonce)
+	m, repeated = r.appendMessage(
+		Message{Participant: sender.ID, User: sender.User, Name: sender.Name, Text: text, Time: now},
+		nonce,
+	)
 	return m, repeated, nil
 }
 

@@ -111,7 +111,8 @@ func TestHistoryByteLimit(t *testing.T) {
 		require.LessOrEqual(t, s.room.HistorySize(), cfg.HistoryBytes, "after message %d", i+1)
 	}
 	kept := seqs(s.room.History(0, 0, 0))
-	assert.True(t, len(kept) >= 6 && len(kept) <= 9 && kept[len(kept)-1] == 100, "of 100 messages of 1000 bytes, %v are retained in 10000", kept)
+	assert.True(t, len(kept) >= 6 && len(kept) <= 9 && kept[len(kept)-1] == 100,
+		"of 100 messages of 1000 bytes, %v are retained in 10000", kept)
 	assert.Equal(t, kept, seqs(room.Restore(s.room.Export(), cfg).History(0, 0, 0)), "retained by a copy")
 	say(1000, "0") // the message with this nonce was evicted
 	say(20_000, "")

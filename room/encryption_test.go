@@ -19,7 +19,8 @@ func roomWithKey(t *testing.T, keyID string, users ...string) (*room.Room, room.
 	}
 	r := room.New("tea", time.Time{}, cfg)
 	for _, user := range users {
-		_, _, err := r.Join(time.Time{}, room.JoinRequest{User: user, Role: room.Speaker, KeyID: keyID, KeyPackage: user})
+		_, _, err := r.Join(time.Time{},
+			room.JoinRequest{User: user, Role: room.Speaker, KeyID: keyID, KeyPackage: user})
 		require.NoError(t, err)
 	}
 	return r, cfg

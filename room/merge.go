@@ -21,7 +21,13 @@ func (r *Room) Adopt(_ time.Time, m MemberSnapshot) (Participant, bool, []Event)
 	if r.decided(m.Participant.User, "").State == StateBanned || r.CheckKey(m.KeyID) != nil {
 		return Participant{}, false, nil
 	}
-	adopted := &member{Participant: m.Participant, granted: m.Granted, origin: m.Origin, keyID: m.KeyID, deadline: m.Deadline}
+	adopted := &member{
+		Participant: m.Participant,
+		granted:     m.Granted,
+		origin:      m.Origin,
+		keyID:       m.KeyID,
+		deadline:    m.Deadline,
+	}
 	if d := r.mutes.of(subject{user: adopted.User}); d.State != "" {
 		adopted.ServerMuted = d.State == StateServerMuted
 		adopted.Participant = adopted.enforced()

@@ -54,10 +54,12 @@ func TestModerate(t *testing.T) {
 func TestAdminModeratesWithoutBeingHost(t *testing.T) {
 	s := newScript(t, testConfig(), "ana", "ben")
 	for _, by := range []string{"", s.id("ben")} {
-		s.events, s.err = s.room.Moderate(s.now, room.ModerationRequest{By: by, Admin: true, Target: s.id("ana"), Action: room.Mute})
+		s.events, s.err = s.room.Moderate(s.now,
+			room.ModerationRequest{By: by, Admin: true, Target: s.id("ana"), Action: room.Mute})
 		require.NoError(t, s.err, "admin %q", by)
 	}
-	s.events, s.err = s.room.Moderate(s.now, room.ModerationRequest{Admin: true, Target: s.id("ana"), Action: room.Remove})
+	s.events, s.err = s.room.Moderate(s.now,
+		room.ModerationRequest{Admin: true, Target: s.id("ana"), Action: room.Remove})
 	s.wantEvents("left ana removed", "updated ben host")
 }
 
@@ -65,7 +67,8 @@ func TestMuteEveryoneSkipsHostsAndModerator(t *testing.T) {
 	s := newScript(t, testConfig(), "ana", "ben", "cleo", "dan", "eve")
 	s.order("ana", "ben", room.SetRole, room.Host)
 	s.order("ana", "dan", room.SetRole, room.Listener)
-	s.events, s.err = s.room.Moderate(s.now, room.ModerationRequest{By: s.id("cleo"), Admin: true, Action: room.MuteEveryone})
+	s.events, s.err = s.room.Moderate(s.now,
+		room.ModerationRequest{By: s.id("cleo"), Admin: true, Action: room.MuteEveryone})
 	s.wantEvents("updated dan listener", "updated eve speaker")
 	s.order("ana", "dan", room.SetRole, room.Speaker)
 	for _, p := range s.room.Participants() {
@@ -85,7 +88,8 @@ func TestHostPromotion(t *testing.T) {
 		return func(s *script) { s.order(by, user, room.SetRole, role) }
 	}
 	adminMakesBenSpeak := func(s *script) {
-		s.events, s.err = s.room.Moderate(s.now, room.ModerationRequest{Admin: true, Target: s.id("ben"), Action: room.SetRole, Role: room.Speaker})
+		s.events, s.err = s.room.Moderate(s.now,
+			room.ModerationRequest{Admin: true, Target: s.id("ben"), Action: room.SetRole, Role: room.Speaker})
 	}
 	benHasAToken := func(s *script) { s.joinAs(room.JoinRequest{User: "ben", Role: room.Speaker, RoleFixed: true}) }
 	benListens := makes("ana", "ben", room.Listener)
@@ -105,19 +109,23 @@ func TestHostPromotion(t *testing.T) {
 		"the host becomes a listener":             {[]step{makes("ana", "ana", room.Listener)}, "updated ana listener, updated ben host"},
 		"one host demotes the other":              {[]step{makes("ana", "ben", room.Host), makes("ben", "ana", room.Speaker)}, "updated ana speaker"},
 		"not a token's speaker": {
-			[]step{leaves("ben"), leaves("cleo"), benHasAToken, joins("cleo"), leaves("ana")}, "left ana left, updated cleo host",
+			[]step{leaves("ben"), leaves("cleo"), benHasAToken, joins("cleo"), leaves("ana")},
+			"left ana left, updated cleo host",
 		},
 		"not a participant who times out simultaneously": {
-			[]step{drops("ana"), drops("ben"), passes(1), drops("cleo"), passes(29)}, "left ana timeout, left ben timeout, updated cleo host",
+			[]step{drops("ana"), drops("ben"), passes(1), drops("cleo"), passes(29)},
+			"left ana timeout, left ben timeout, updated cleo host",
 		},
 		"the next to join, after a period without speakers": {
 			[]step{benListens, leaves("cleo"), leaves("ana"), joins("dee")}, "joined dee host",
 		},
 		"a listener promoted by an admin, after a period without speakers": {
-			[]step{benListens, leaves("cleo"), leaves("ana"), adminMakesBenSpeak}, "updated ben speaker, updated ben host",
+			[]step{benListens, leaves("cleo"), leaves("ana"), adminMakesBenSpeak},
+			"updated ben speaker, updated ben host",
 		},
 		"the host steps down for a reconnecting participant": {
-			[]step{drops("ben"), drops("cleo"), makes("ana", "ana", room.Speaker)}, "updated ana speaker, updated ben host",
+			[]step{drops("ben"), drops("cleo"), makes("ana", "ana", room.Speaker)},
+			"updated ana speaker, updated ben host",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

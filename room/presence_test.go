@@ -12,7 +12,8 @@ import (
 
 func TestFirstGuestIsHost(t *testing.T) {
 	s := newScript(t, testConfig())
-	assert.Equal(t, room.Info{Name: "lobby", CreatedAt: start, Limit: 5, Quality: 128}, s.room.Info(), "before the first")
+	assert.Equal(t, room.Info{Name: "lobby", CreatedAt: start, Limit: 5, Quality: 128}, s.room.Info(),
+		"before the first")
 	p := s.join("ana")
 	s.wantEvents("joined ana host")
 	assert.True(t, p.ID == "p1" && p.CSRC == 1 && p.State == room.Active && p.JoinedAt.Equal(s.now), "joined as %+v", p)
@@ -82,7 +83,8 @@ func TestGracePeriod(t *testing.T) {
 
 	back, events, err := s.room.Reconnect(s.now, ben.ID)
 	require.NoError(t, err)
-	assert.True(t, len(events) == 1 && back.ID == ben.ID && back.State == room.Active, "reconnected as %+v, %v", back, events)
+	assert.True(t, len(events) == 1 && back.ID == ben.ID && back.State == room.Active, "reconnected as %+v, %v", back,
+		events)
 	s.expireAfter(time.Hour)
 	s.wantEvents()
 
@@ -93,7 +95,8 @@ func TestGracePeriod(t *testing.T) {
 	s.wantEvents("left ben timeout")
 	s.wantRoster("ana host")
 	again := s.join("ben")
-	assert.True(t, again.ID != ben.ID && again.CSRC != ben.CSRC, "a user who left rejoins as a new participant, not as %+v", again)
+	assert.True(t, again.ID != ben.ID && again.CSRC != ben.CSRC,
+		"a user who left rejoins as a new participant, not as %+v", again)
 }
 
 func TestUnknownParticipant(t *testing.T) {

@@ -144,8 +144,11 @@ func (m *machine) Wait(t *rapid.T) {
 func (m *machine) Update(t *rapid.T) {
 	flag := rapid.Ptr(rapid.Bool(), true)
 	_, events, _ := m.room.Update(m.now, m.someone(t, "who"), room.Change{
-		Name:  rapid.Ptr(rapid.SampledFrom([]string{"x", "y"}), true).Draw(t, "name"),
-		Muted: flag.Draw(t, "muted"), Hand: flag.Draw(t, "hand"), Camera: flag.Draw(t, "camera"), Screen: flag.Draw(t, "screen"),
+		Name:       rapid.Ptr(rapid.SampledFrom([]string{"x", "y"}), true).Draw(t, "name"),
+		Muted:      flag.Draw(t, "muted"),
+		Hand:       flag.Draw(t, "hand"),
+		Camera:     flag.Draw(t, "camera"),
+		Screen:     flag.Draw(t, "screen"),
 		Attributes: rapid.Ptr(rapid.SampledFrom([]map[string]string{nil, {}, {"k": "v"}}), true).Draw(t, "attributes"),
 	})
 	m.replay(t, events)
@@ -153,9 +156,12 @@ func (m *machine) Update(t *rapid.T) {
 
 func (m *machine) Moderate(t *rapid.T) {
 	o := room.ModerationRequest{
-		By: m.someone(t, "by"), Target: m.someone(t, "target"), Admin: rapid.Bool().Draw(t, "admin"),
-		Action: rapid.SampledFrom([]room.Action{room.Mute, room.Remove, room.Ban, room.SetRole, room.SetRole, room.Lock, room.Unlock, room.LowerHand, room.MuteEveryone}).Draw(t, "action"),
-		Role:   rapid.SampledFrom([]room.Role{room.Host, room.Speaker, room.Listener}).Draw(t, "role"),
+		By:     m.someone(t, "by"),
+		Target: m.someone(t, "target"),
+		Admin:  rapid.Bool().Draw(t, "admin"),
+		Action: rapid.SampledFrom([]room.Action{room.Mute, room.Remove, room.Ban, room.SetRole, room.SetRole, room.Lock, room.Unlock, room.LowerHand, room.MuteEveryone}).
+			Draw(t, "action"),
+		Role: rapid.SampledFrom([]room.Role{room.Host, room.Speaker, room.Listener}).Draw(t, "role"),
 	}
 	by, _ := m.room.Participant(o.By)
 	events, err := m.room.Moderate(m.now, o)
@@ -190,7 +196,8 @@ func (m *machine) HandOver(t *rapid.T) { m.room = handOver(t, m.room, m.cfg) }
 // Check verifies the invariants after every command.
 func (m *machine) Check(t *rapid.T) {
 	got := m.room.Participants()
-	require.False(t, len(got)+len(m.roster) > 0 && !reflect.DeepEqual(got, m.roster), "the roster is %+v, its events give %+v", got, m.roster)
+	require.False(t, len(got)+len(m.roster) > 0 && !reflect.DeepEqual(got, m.roster),
+		"the roster is %+v, its events give %+v", got, m.roster)
 	require.Equal(t, m.version, m.room.Info().Version)
 	require.LessOrEqual(t, len(m.roster), m.cfg.Limit)
 	m.checkIdentities(t)
@@ -206,7 +213,8 @@ func (m *machine) Check(t *rapid.T) {
 func (m *machine) checkIdentities(t *rapid.T) {
 	seen := make(map[any]bool)
 	for _, p := range m.roster {
-		require.False(t, p.CSRC == 0 || seen[p.CSRC] || seen["id "+p.ID] || seen["user "+p.User] || m.banned[p.User], "%+v should not be in %+v", p, m.roster)
+		require.False(t, p.CSRC == 0 || seen[p.CSRC] || seen["id "+p.ID] || seen["user "+p.User] || m.banned[p.User],
+			"%+v should not be in %+v", p, m.roster)
 		seen[p.CSRC], seen["id "+p.ID], seen["user "+p.User] = true, true, true
 		found, ok := m.room.ByUser(p.User)
 		require.True(t, ok && found.ID == p.ID, "user %q is %+v", p.User, found)

@@ -133,9 +133,18 @@ type Info struct {
 // Info returns the room's description.
 func (r *Room) Info() Info {
 	return Info{
-		Name: r.name, Version: r.version, CreatedAt: r.createdAt, Limit: r.limit(), Locked: r.locked, Inviting: r.inviting,
-		Quality: r.Quality(), Recording: r.recording, Broadcast: r.broadcastStatus(), Encrypted: r.Encrypted(), Keys: r.keys,
-		Captions: r.Captions(),
+		Name:      r.name,
+		Version:   r.version,
+		CreatedAt: r.createdAt,
+		Limit:     r.limit(),
+		Locked:    r.locked,
+		Inviting:  r.inviting,
+		Quality:   r.Quality(),
+		Recording: r.recording,
+		Broadcast: r.broadcastStatus(),
+		Encrypted: r.Encrypted(),
+		Keys:      r.keys,
+		Captions:  r.Captions(),
 	}
 }
 

@@ -73,7 +73,8 @@ func (s *script) update(user string, c room.Change) (p room.Participant) {
 }
 
 func (s *script) order(by, target string, a room.Action, role room.Role) {
-	s.events, s.err = s.room.Moderate(s.now, room.ModerationRequest{By: s.id(by), Target: s.id(target), Action: a, Role: role})
+	s.events, s.err = s.room.Moderate(s.now,
+		room.ModerationRequest{By: s.id(by), Target: s.id(target), Action: a, Role: role})
 }
 
 // id returns a user's participant ID, or "no such participant".

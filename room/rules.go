@@ -173,8 +173,15 @@ func (m *member) guestOrigin() string {
 // Rules returns the current moderation state.
 func (r *Room) Rules() Rules {
 	return Rules{
-		Locked: r.locked, LockedAt: r.lockedAt, Inside: r.inside, Inviting: r.inviting, InvitingAt: r.invitingAt,
-		Quality: r.quality, QualityAt: r.qualityAt, Decisions: r.decisions.all(), Mutes: append([]Decision(nil), r.mutes.all()...),
+		Locked:     r.locked,
+		LockedAt:   r.lockedAt,
+		Inside:     r.inside,
+		Inviting:   r.inviting,
+		InvitingAt: r.invitingAt,
+		Quality:    r.quality,
+		QualityAt:  r.qualityAt,
+		Decisions:  r.decisions.all(),
+		Mutes:      append([]Decision(nil), r.mutes.all()...),
 	}
 }
 

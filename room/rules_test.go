@@ -28,7 +28,8 @@ func TestGuestDecisionsApplyToAddress(t *testing.T) {
 		assert.Equal(t, want, s.guest(user, "B").Role, user)
 	}
 	s.order("ana", "quiet again", room.SetRole, room.Speaker)
-	assert.Equal(t, room.Speaker, s.guest("newcomer", "B").Role, "a newcomer from that address after the listener was promoted")
+	assert.Equal(t, room.Speaker, s.guest("newcomer", "B").Role,
+		"a newcomer from that address after the listener was promoted")
 	s.order("ana", "ben", room.Ban, "")
 	s.order("ana", "newcomer", room.SetRole, room.Listener)
 	s.order("ana", "newcomer", room.SetRole, room.Speaker) // lifts no ban
@@ -75,7 +76,8 @@ func TestAddressDecisionsExemptEarlierGuests(t *testing.T) {
 	} {
 		from(name, "B", c.since)
 		require.ErrorIs(t, s.err, map[bool]error{true: room.ErrAddressBanned}[c.meant], name)
-		assert.Equal(t, c.meant, from("colleague, "+name, "C", c.since).Role == room.Listener, "%s, from the address of a listener", name)
+		assert.Equal(t, c.meant, from("colleague, "+name, "C", c.since).Role == room.Listener,
+			"%s, from the address of a listener", name)
 	}
 	from("rude", "D", long)
 	assert.ErrorIs(t, s.err, room.ErrBanned, "a banned user from another address")
@@ -96,7 +98,8 @@ func TestNewTokenRoleOverridesModerator(t *testing.T) {
 	s.order("ana", "ana", room.SetRole, room.Listener)
 	s.leave("ana")
 	assert.Equal(t, room.Host, token("ana", room.Host).Role, "a self-demoted listener returns")
-	s.events, s.err = s.room.Renew(s.now, s.id("ana"), room.JoinRequest{User: "ana", Role: room.Speaker, RoleFixed: true})
+	s.events, s.err = s.room.Renew(s.now, s.id("ana"),
+		room.JoinRequest{User: "ana", Role: room.Speaker, RoleFixed: true})
 	require.NoError(t, s.err)
 	s.wantEvents("updated ana speaker")
 }
@@ -185,5 +188,6 @@ func TestAdoptRules(t *testing.T) {
 	delta = s.room.Export().Rules.Since(there.room.Export().Rules)
 	there.events = there.room.AdoptRules(s.now, delta)
 	assert.False(t, there.room.Info().Locked || delta.Empty(), "the other copy stays locked after %+v", delta)
-	assert.True(t, s.room.Export().Rules.Since(there.room.Export().Rules).Empty(), "a second merge still reports changes")
+	assert.True(t, s.room.Export().Rules.Since(there.room.Export().Rules).Empty(),
+		"a second merge still reports changes")
 }

@@ -13,7 +13,8 @@ func TestNoAutoPromotionWhenHostsAreAssigned(t *testing.T) {
 	t.Parallel()
 	s := newScript(t, with(func(c *room.Config) { c.Guests = false }))
 	require.Equal(t, room.Speaker, s.join("ana").Role)
-	require.Equal(t, room.Host, s.joinAs(room.JoinRequest{User: "ben", Name: "ben", Role: room.Host, RoleFixed: true}).Role)
+	require.Equal(t, room.Host,
+		s.joinAs(room.JoinRequest{User: "ben", Name: "ben", Role: room.Host, RoleFixed: true}).Role)
 	s.leave("ben")
 	s.wantEvents("left ben left")
 

@@ -126,7 +126,8 @@ func (r *Room) isServerMuted(j JoinRequest) bool {
 
 // exemptFromMute lets a leaving guest rejoin with a voice, although another guest at their address is server muted.
 func (r *Room) exemptFromMute(now time.Time, m *member) {
-	if origin := m.guestOrigin(); origin != "" && !m.ServerMuted && r.mutes.of(subject{origin: origin}).State == StateServerMuted {
+	if origin := m.guestOrigin(); origin != "" && !m.ServerMuted &&
+		r.mutes.of(subject{origin: origin}).State == StateServerMuted {
 		r.mutes.add(Decision{User: m.User, State: StateUnrestricted, Time: now})
 	}
 }

@@ -61,7 +61,15 @@ func Restore(s Snapshot, cfg Config) *Room {
 	r := New(s.Name, s.CreatedAt, cfg)
 	r.version = s.Version
 	for _, m := range s.Members {
-		r.add(&member{Participant: m.Participant, granted: m.Granted, origin: m.Origin, keyID: m.KeyID, deadline: m.Deadline})
+		r.add(
+			&member{
+				Participant: m.Participant,
+				granted:     m.Granted,
+				origin:      m.Origin,
+				keyID:       m.KeyID,
+				deadline:    m.Deadline,
+			},
+		)
 	}
 	for _, m := range s.Messages {
 		r.chat.add(m.Message, m.Nonce)

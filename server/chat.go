@@ -124,15 +124,19 @@ func newFileStore(b *base) *filedb.Store {
 	b.metrics.measure("files_limit_bytes", "Storage limit for all files (--files-total).", func() float64 {
 		return float64(store.Limits().Total)
 	})
-	b.metrics.measure("files_bytes", "Total size of stored files. NaN while the database is unavailable.", func() float64 {
-		ctx, cancel := context.WithTimeout(b.ctx, usageTimeout)
-		defer cancel()
-		used, err := store.Used(ctx)
-		if err != nil {
-			return math.NaN()
-		}
-		return float64(used)
-	})
+	b.metrics.measure(
+		"files_bytes",
+		"Total size of stored files. NaN while the database is unavailable.",
+		func() float64 {
+			ctx, cancel := context.WithTimeout(b.ctx, usageTimeout)
+			defer cancel()
+			used, err := store.Used(ctx)
+			if err != nil {
+				return math.NaN()
+			}
+			return float64(used)
+		},
+	)
 	return store
 }
 
@@ -159,7 +163,9 @@ func addRoomChat(b *base, rooms roomArea, chat chatArea, moderator *moderation.S
 		TargetRoom: moderator.TargetRoom,
 		Announce:   rooms.live.Announce,
 		OnMessage: func(m roomchat.Message) {
-			b.back.messageSent.emit(bots.Message{From: m.From, Text: m.Text, Room: m.Room, ID: m.ID, Network: m.Network})
+			b.back.messageSent.emit(
+				bots.Message{From: m.From, Text: m.Text, Room: m.Room, ID: m.ID, Network: m.Network},
+			)
 		},
 	}
 	if b.hasDatabase() {

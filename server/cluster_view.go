@@ -73,11 +73,19 @@ func (s *Server) viewCluster(r *http.Request, view *ClusterView) {
 	}
 	participants := s.rooms.List(r.Context())
 	for _, claim := range s.nodes.Directory.Claims() {
-		view.Rooms[claim.Room] = RoomView{Owner: claim.Owner.Name, Epoch: claim.Epoch, Participants: participants[claim.Room]}
+		view.Rooms[claim.Room] = RoomView{
+			Owner:        claim.Owner.Name,
+			Epoch:        claim.Epoch,
+			Participants: participants[claim.Room],
+		}
 	}
 	for _, l := range s.nodes.Links.Status() {
 		view.Links = append(view.Links, LinkView{
-			Node: l.Peer.Name, RTT: float64(l.RTT.Microseconds()) / 1000, Loss: l.Loss, Streams: l.Streams, Since: l.Since,
+			Node:    l.Peer.Name,
+			RTT:     float64(l.RTT.Microseconds()) / 1000,
+			Loss:    l.Loss,
+			Streams: l.Streams,
+			Since:   l.Since,
 		})
 	}
 }

@@ -67,7 +67,9 @@ func (chat chatArea) exportedFiles() userdata.Provider {
 
 // eachExportedFile visits the user's own uploads, and the recordings they started and may still
 // download. A recording holds other people's voices, so it belongs to its room.
-func (chat chatArea) eachExportedFile(ctx context.Context, who identity.Identity, visit func(filedb.Stored) error) error {
+func (chat chatArea) eachExportedFile(
+	ctx context.Context, who identity.Identity, visit func(filedb.Stored) error,
+) error {
 	return chat.files.Each(ctx, who.User.ID, func(k filedb.Stored) error {
 		if k.Recording != nil {
 			if _, readable, err := chat.conversations.View(ctx, who, postdb.ID(k.Conversation)); !readable {
@@ -79,7 +81,9 @@ func (chat chatArea) eachExportedFile(ctx context.Context, who identity.Identity
 }
 
 // exportTranscript exports a file's transcript, if it has one.
-func exportTranscript(ctx context.Context, transcripts files.Transcripts, k filedb.Stored, each func(userdata.File) error) error {
+func exportTranscript(
+	ctx context.Context, transcripts files.Transcripts, k filedb.Stored, each func(userdata.File) error,
+) error {
 	if k.Recording == nil || k.Recording.Transcript == "" {
 		return nil
 	}

@@ -105,7 +105,8 @@ func newBroadcasts(b *base, rooms roomArea, endpoint *signaling.Server) *broadca
 		Log:          b.log,
 	})
 	b.back.hasListenLink.set(broadcasts.HasListenLink)
-	b.metrics.count("broadcast_streams", "Streams that arrive by WHIP.", func() int { return broadcasts.Usage().Streams })
+	b.metrics.count("broadcast_streams", "Streams that arrive by WHIP.",
+		func() int { return broadcasts.Usage().Streams })
 	b.metrics.count("broadcast_listeners", "Players of a room's mix, by WHEP or a listen link.", func() int {
 		return broadcasts.Usage().Listeners
 	})

@@ -59,7 +59,14 @@ func New(cfg Config) *Server {
 		Bans:        accounts.bans,
 	})
 	hooks.start(rooms, voice)
-	return &Server{base: b, nodes: cfg.Nodes, endpoint: endpoint, rooms: rooms.live, webhooks: hooks, accounts: accounts}
+	return &Server{
+		base:     b,
+		nodes:    cfg.Nodes,
+		endpoint: endpoint,
+		rooms:    rooms.live,
+		webhooks: hooks,
+		accounts: accounts,
+	}
 }
 
 // Route registers all client endpoints, including the WebSocket.

@@ -27,7 +27,9 @@ func newUsers(b *base) userArea {
 		records:   store,
 		directory: users,
 		privacy:   privacy.New(privacy.Config{Names: users.Names, Records: store, Changed: b.back.privacyChanged.emit}),
-		groups:    groups.New(groups.Config{DB: b.cfg.Storage, Records: store, Names: users.Names, Hub: b.hub, Log: b.log}),
+		groups: groups.New(
+			groups.Config{DB: b.cfg.Storage, Records: store, Names: users.Names, Hub: b.hub, Log: b.log},
+		),
 	}
 	if b.hasDatabase() {
 		b.add(area.privacy.Module(), area.groups.Module())

@@ -90,8 +90,10 @@ func newCalls(b *base, users userArea, hooks webhooks, sessions *signaling.Sessi
 			calls.ApplyPrivacy(user)
 		}
 	})
-	b.metrics.count("ringing_calls", "Ringing calls of this node's users.", func() int { return calls.Count(call.Ringing) })
-	b.metrics.count("accepted_calls", "Accepted calls of this node's users.", func() int { return calls.Count(call.Accepted) })
+	b.metrics.count("ringing_calls", "Ringing calls of this node's users.",
+		func() int { return calls.Count(call.Ringing) })
+	b.metrics.count("accepted_calls", "Accepted calls of this node's users.",
+		func() int { return calls.Count(call.Accepted) })
 	b.add(calls.Module())
 	return calls
 }

@@ -15,7 +15,8 @@ import (
 func TestNATAddress(t *testing.T) {
 	s, r := newTestRoom(t, Config{MediaIPs: media.Addresses("203.0.113.7"), Workers: 1})
 	advertised := s.workers[0].Port.Addresses()
-	require.True(t, len(advertised) == 1 && advertised[0].Addr() == netip.MustParseAddr("203.0.113.7"), "advertised %v", advertised)
+	require.True(t, len(advertised) == 1 && advertised[0].Addr() == netip.MustParseAddr("203.0.113.7"), "advertised %v",
+		advertised)
 	for _, tcp := range []bool{false, true} {
 		c := newTestClient(t, "anna", clientOptions{slots: 1, network: networkTypes(tcp)})
 		c.translate = "127.0.0.1"
@@ -27,13 +28,22 @@ func TestNATAddress(t *testing.T) {
 func TestAddressesChange(t *testing.T) {
 	for _, transport := range []string{"lean", "pion"} {
 		t.Run(transport, func(t *testing.T) {
-			s, r := newTestRoom(t, Config{MediaIPs: media.Addresses("127.0.0.1"), DynamicAddresses: true, Workers: 1, Transport: transport})
+			s, r := newTestRoom(
+				t,
+				Config{
+					MediaIPs:         media.Addresses("127.0.0.1"),
+					DynamicAddresses: true,
+					Workers:          1,
+					Transport:        transport,
+				},
+			)
 			anna := newTestClient(t, "anna", clientOptions{slots: 1})
 			anna.join(s, r, Attachment{CSRC: 1, Publishing: true})
 			_, err := s.RefreshAddresses(media.Addresses("127.0.0.2"))
 			require.NoError(t, err)
 			notified := s.Addresses()
-			require.True(t, len(notified) == 1 && notified[0].Addr() == netip.MustParseAddr("127.0.0.2"), "advertised %v", notified)
+			require.True(t, len(notified) == 1 && notified[0].Addr() == netip.MustParseAddr("127.0.0.2"),
+				"advertised %v", notified)
 			for i, tcp := range []bool{false, true} {
 				boris := newTestClient(t, "boris", clientOptions{slots: 1, network: networkTypes(tcp)})
 				boris.join(s, r, Attachment{CSRC: uint32(2 + i), Publishing: true})
@@ -54,18 +64,24 @@ func TestLostAddressesAreReported(t *testing.T) {
 	s.local = append(s.local, lost...)
 	for i, want := range []int{1, 0} {
 		gone, err := s.RefreshAddresses(append(lost, translated...))
-		assert.False(t, err != nil || len(gone) != want || want == 1 && gone[0] != lost[0], "lookup %d: %v, %v", i, gone, err)
+		assert.False(t, err != nil || len(gone) != want || want == 1 && gone[0] != lost[0], "lookup %d: %v, %v", i,
+			gone, err)
 	}
 }
 
 func TestLoopbackCandidatesOnlyForLocalClients(t *testing.T) {
-	all := []netip.AddrPort{netip.MustParseAddrPort("192.0.2.1:1"), netip.MustParseAddrPort("127.0.0.1:1"), netip.MustParseAddrPort("[::1]:1")}
+	all := []netip.AddrPort{
+		netip.MustParseAddrPort("192.0.2.1:1"),
+		netip.MustParseAddrPort("127.0.0.1:1"),
+		netip.MustParseAddrPort("[::1]:1"),
+	}
 	for _, c := range []struct {
 		addresses []netip.AddrPort
 		elsewhere bool
 		want      int
 	}{{all, false, 3}, {all, true, 1}, {all[1:], true, 2}, {nil, true, 0}} {
-		assert.Len(t, candidates(c.addresses, c.elsewhere), c.want, "of %v for a client elsewhere=%v", c.addresses, c.elsewhere)
+		assert.Len(t, candidates(c.addresses, c.elsewhere), c.want, "of %v for a client elsewhere=%v", c.addresses,
+			c.elsewhere)
 	}
 }
 
@@ -76,13 +92,16 @@ func TestTwoNodesShareAPort(t *testing.T) {
 	_, err := New(Config{MediaIPs: one, MediaPort: loopback.Port, Workers: 1})
 	require.Error(t, err, "a port was bound twice")
 	for _, tcp := range []bool{false, true} {
-		newTestClient(t, "anna", clientOptions{slots: 1, network: networkTypes(tcp)}).join(second, r, Attachment{CSRC: 1})
+		newTestClient(t, "anna", clientOptions{slots: 1, network: networkTypes(tcp)}).join(second, r,
+			Attachment{CSRC: 1})
 	}
 }
 
 func TestInvalidConfigs(t *testing.T) {
 	for _, cfg := range []Config{
-		{MediaIPs: media.Addresses("0.0.0.0")}, {MediaIPs: media.Addresses("224.0.0.1")}, {MediaIPs: []netip.Addr{{}}}, {Transport: "carrier pigeon"}, {Transport: "x"}, {Workers: -1}, {Slots: -1}, {MediaPort: 65535, Workers: 2}, {MediaPort: -1},
+		{MediaIPs: media.Addresses("0.0.0.0")}, {MediaIPs: media.Addresses("224.0.0.1")}, {MediaIPs: []netip.Addr{{}}},
+		{Transport: "carrier pigeon"}, {Transport: "x"}, {Workers: -1}, {Slots: -1}, {MediaPort: 65535, Workers: 2},
+		{MediaPort: -1},
 	} {
 		if s, err := New(cfg); err == nil {
 			t.Errorf("%+v is accepted", cfg)

@@ -56,7 +56,12 @@ type Viewer struct {
 
 // NewAudience returns an Audience without viewers. The caller must end it with Show(nil).
 func (s *SFU) NewAudience() *Audience {
-	return &Audience{sfu: s, spotlight: &video.Spotlight{}, black: video.NewPlaceholder(), viewers: make(map[*mediaWorker][]*Viewer)}
+	return &Audience{
+		sfu:       s,
+		spotlight: &video.Spotlight{},
+		black:     video.NewPlaceholder(),
+		viewers:   make(map[*mediaWorker][]*Viewer),
+	}
 }
 
 // NewViewer answers an offer with up to one audio and one video m-line. The caller must close the Viewer. The error

@@ -32,7 +32,8 @@ func TestSilentSourcesAreNotForwarded(t *testing.T) {
 	require.Len(t, after, len(before)+1, "the first packet after silence was lost")
 	last, next := before[len(before)-1], after[len(after)-1]
 	assert.Equal(t, last.SequenceNumber+1, next.SequenceNumber)
-	assert.GreaterOrEqual(t, int32(next.Timestamp-last.Timestamp), int32((500-len(before))*960*95/100), "timestamps did not advance")
+	assert.GreaterOrEqual(t, int32(next.Timestamp-last.Timestamp), int32((500-len(before))*960*95/100),
+		"timestamps did not advance")
 }
 
 func TestMutedPublisherIsNotForwarded(t *testing.T) {
@@ -176,8 +177,10 @@ func (n *node) joinSharer(slots int) *fakeClient {
 	t := n.nodes.t
 	t.Helper()
 	n.nodes.ids++
-	offer := strings.Replace(media.Offer(slots+1), "a=mid:1\r\na=recvonly\r\n", fmt.Sprintf("a=mid:1\r\na=sendonly\r\na=ssrc:%d cname:x\r\n", screenAudioSSRC), 1)
-	c, answer := attachFake(t, n.sfu, n.room, Offer{SDP: offer, Sources: map[string]track.Source{"1": track.ScreenAudio}},
+	offer := strings.Replace(media.Offer(slots+1), "a=mid:1\r\na=recvonly\r\n",
+		fmt.Sprintf("a=mid:1\r\na=sendonly\r\na=ssrc:%d cname:x\r\n", screenAudioSSRC), 1)
+	c, answer := attachFake(t, n.sfu, n.room,
+		Offer{SDP: offer, Sources: map[string]track.Source{"1": track.ScreenAudio}},
 		Attachment{Participant: fmt.Sprint("p", n.nodes.ids), CSRC: n.nodes.ids, Publishing: true})
 	pauses := regexp.MustCompile(`usedtx=\d`).FindAllString(answer, 3)
 	assert.Equal(t, []string{"usedtx=1", "usedtx=0", "usedtx=1"}, pauses, "of the microphone, the screen and a slot")

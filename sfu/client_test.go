@@ -90,7 +90,8 @@ func newTestClient(t testing.TB, id string, o clientOptions) *testClient {
 		if o.withoutLevels {
 			return nil
 		}
-		return codecs.RegisterHeaderExtension(webrtc.RTPHeaderExtensionCapability{URI: media.LevelURI}, webrtc.RTPCodecTypeAudio)
+		return codecs.RegisterHeaderExtension(webrtc.RTPHeaderExtensionCapability{URI: media.LevelURI},
+			webrtc.RTPCodecTypeAudio)
 	})
 	c.microphone, _ = c.addTrack(webrtc.MimeTypeOpus)
 	for range o.slots {
@@ -101,7 +102,10 @@ func newTestClient(t testing.TB, id string, o clientOptions) *testClient {
 
 // connection sets up a client whose PeerConnection has no m-lines yet.
 func connection(
-	t testing.TB, id string, network []webrtc.NetworkType, register func(*webrtc.MediaEngine, *interceptor.Registry) error,
+	t testing.TB,
+	id string,
+	network []webrtc.NetworkType,
+	register func(*webrtc.MediaEngine, *interceptor.Registry) error,
 ) *testClient {
 	t.Helper()
 	var codecs webrtc.MediaEngine
@@ -112,7 +116,8 @@ func connection(
 	settings.SetIncludeLoopbackCandidate(true)
 	settings.SetNetworkTypes(network)
 	settings.SetICEMaxBindingRequests(1000) // for a busy machine: pion stops after 8 checks
-	api := webrtc.NewAPI(webrtc.WithMediaEngine(&codecs), webrtc.WithSettingEngine(settings), webrtc.WithInterceptorRegistry(registry))
+	api := webrtc.NewAPI(webrtc.WithMediaEngine(&codecs), webrtc.WithSettingEngine(settings),
+		webrtc.WithInterceptorRegistry(registry))
 	pc, err := api.NewPeerConnection(webrtc.Configuration{})
 	require.NoError(t, err)
 	c := &testClient{t: t, id: id, pc: pc}
@@ -138,14 +143,16 @@ func (c *testClient) addTrack(mimeType string) (*webrtc.TrackLocalStaticRTP, *we
 	c.t.Helper()
 	track, err := webrtc.NewTrackLocalStaticRTP(webrtc.RTPCodecCapability{MimeType: mimeType}, mimeType, mimeType)
 	require.NoError(c.t, err)
-	transceiver, err := c.pc.AddTransceiverFromTrack(track, webrtc.RTPTransceiverInit{Direction: webrtc.RTPTransceiverDirectionSendonly})
+	transceiver, err := c.pc.AddTransceiverFromTrack(track,
+		webrtc.RTPTransceiverInit{Direction: webrtc.RTPTransceiverDirectionSendonly})
 	require.NoError(c.t, err)
 	return track, transceiver.Sender()
 }
 
 func (c *testClient) addSlot(kind webrtc.RTPCodecType) {
 	c.t.Helper()
-	_, err := c.pc.AddTransceiverFromKind(kind, webrtc.RTPTransceiverInit{Direction: webrtc.RTPTransceiverDirectionRecvonly})
+	_, err := c.pc.AddTransceiverFromKind(kind,
+		webrtc.RTPTransceiverInit{Direction: webrtc.RTPTransceiverDirectionRecvonly})
 	require.NoError(c.t, err)
 }
 
@@ -161,7 +168,8 @@ func (c *testClient) offer(o *webrtc.OfferOptions) string {
 
 func (c *testClient) answer(sdp string) {
 	c.t.Helper()
-	require.NoError(c.t, c.pc.SetRemoteDescription(webrtc.SessionDescription{Type: webrtc.SDPTypeAnswer, SDP: sdp}), "in answer:\n%s", sdp)
+	require.NoError(c.t, c.pc.SetRemoteDescription(webrtc.SessionDescription{Type: webrtc.SDPTypeAnswer, SDP: sdp}),
+		"in answer:\n%s", sdp)
 }
 
 // join connects the client to a room.
@@ -215,7 +223,10 @@ func (c *testClient) talk() (stop func()) {
 	return every(20*time.Millisecond, func() {
 		c.seq++
 		c.timestamp += 960
-		p := &rtp.Packet{Header: rtp.Header{Version: 2, SequenceNumber: c.seq, Timestamp: c.timestamp}, Payload: []byte("voice of " + c.id)}
+		p := &rtp.Packet{
+			Header:  rtp.Header{Version: 2, SequenceNumber: c.seq, Timestamp: c.timestamp},
+			Payload: []byte("voice of " + c.id),
+		}
 		if level != 0 {
 			assert.NoError(c.t, p.SetExtension(level, []byte{0x80 | 20})) //nolint:testifylint // on another goroutine
 		}
@@ -295,7 +306,8 @@ func requireContinuous(t *testing.T, packets []rtp.Packet, step uint32) {
 	for _, p := range packets {
 		before, ok := last[p.SSRC]
 		last[p.SSRC] = p
-		if grown := p.Timestamp - before.Timestamp; ok && (int32(grown) <= 0 || step > 0 && grown != step || p.SequenceNumber != before.SequenceNumber+1) {
+		if grown := p.Timestamp - before.Timestamp; ok &&
+			(int32(grown) <= 0 || step > 0 && grown != step || p.SequenceNumber != before.SequenceNumber+1) {
 			t.Errorf("%q has number %d and timestamp %d, %q before it %d and %d",
 				p.Payload, p.SequenceNumber, p.Timestamp, before.Payload, before.SequenceNumber, before.Timestamp)
 		}
@@ -321,6 +333,7 @@ func (c *lightClient) join(s *SFU, r *Router, slots int, a Attachment) {
 	c.peer = peer
 	a.Participant = c.ID
 	require.NoError(c.t, r.Attach(peer, a))
-	c.Connect(peer.worker.Port.Addresses()[0], media.SDPAttribute(answer, "ice-ufrag"), media.SDPAttribute(answer, "ice-pwd"))
+	c.Connect(peer.worker.Port.Addresses()[0], media.SDPAttribute(answer, "ice-ufrag"),
+		media.SDPAttribute(answer, "ice-pwd"))
 	wait.Receive(c.t, c.ID+"'s connection", peer.Connected())
 }

@@ -59,7 +59,8 @@ func (o *Offer) candidates(addresses []netip.AddrPort) []netip.AddrPort {
 		}
 		return rank
 	}
-	return slices.SortedStableFunc(slices.Values(addresses), func(a, b netip.AddrPort) int { return cmp.Compare(rank(b), rank(a)) })
+	return slices.SortedStableFunc(slices.Values(addresses),
+		func(a, b netip.AddrPort) int { return cmp.Compare(rank(b), rank(a)) })
 }
 
 // Patch applies an SDP fragment (RFC 8840) from an endpoint. If it restarts ICE, Patch returns the server's fragment.

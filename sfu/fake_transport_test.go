@@ -112,7 +112,8 @@ type fakeClient struct {
 
 func joinFake(t testing.TB, s *SFU, r *Router, id string, csrc uint32, slots int) *fakeClient {
 	t.Helper()
-	c, _ := attachFake(t, s, r, Offer{SDP: media.Offer(slots)}, Attachment{Participant: id, CSRC: csrc, Publishing: true})
+	c, _ := attachFake(t, s, r, Offer{SDP: media.Offer(slots)},
+		Attachment{Participant: id, CSRC: csrc, Publishing: true})
 	return c
 }
 
@@ -153,7 +154,8 @@ func (c *fakeClient) send(payload []byte, level uint8, voice bool) {
 	if voice {
 		level |= 0x80
 	}
-	c.buffer = append(c.buffer[:0], 0x90, 111, byte(c.seq>>8), byte(c.seq), byte(c.timestamp>>24), byte(c.timestamp>>16), byte(c.timestamp>>8), byte(c.timestamp),
+	c.buffer = append(c.buffer[:0], 0x90, 111, byte(c.seq>>8), byte(c.seq), byte(c.timestamp>>24),
+		byte(c.timestamp>>16), byte(c.timestamp>>8), byte(c.timestamp),
 		0, 0, byte(ssrc>>8), byte(ssrc), 0xbe, 0xde, 0, 1, 0x10, level, 0, 0)
 	c.buffer = append(c.buffer, payload...)
 	c.peer.ReceiveRTP(c.buffer)

@@ -38,8 +38,15 @@ func (f *Feed) Drain(push func(mix.Packet)) {
 			return
 		}
 		push(mix.Packet{
-			Source: mix.Source{Participant: p.Track.Participant.ID, CSRC: p.Track.Participant.CSRC, Kind: p.Track.Source},
-			Stream: p.Position.Source, Number: p.Position.Number, Timestamp: p.Position.Timestamp, Payload: p.Payload(),
+			Source: mix.Source{
+				Participant: p.Track.Participant.ID,
+				CSRC:        p.Track.Participant.CSRC,
+				Kind:        p.Track.Source,
+			},
+			Stream:    p.Position.Source,
+			Number:    p.Position.Number,
+			Timestamp: p.Position.Timestamp,
+			Payload:   p.Payload(),
 		})
 	})
 }

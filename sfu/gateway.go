@@ -56,7 +56,11 @@ func (p *Peer) Inject(packet Injected) {
 	p.worker.Counters.PacketsIn.Add(1)
 	p.worker.Counters.BytesIn.Add(uint64(len(packet.Payload)))
 	p.streams.Load().sources[0].Receive(p.worker.Now(), &wire.Header{
-		SSRC: packet.Stream, Seq: packet.Sequence, Timestamp: packet.Timestamp, Level: packet.Level, Payload: packet.Payload,
+		SSRC:      packet.Stream,
+		Seq:       packet.Sequence,
+		Timestamp: packet.Timestamp,
+		Level:     packet.Level,
+		Payload:   packet.Payload,
 	})
 }
 

@@ -24,8 +24,9 @@ func FuzzFeedback(f *testing.F) {
 		{&rtcp.SenderReport{SSRC: 9000, NTPTime: 1 << 63, RTPTime: 1}, &rtcp.SenderReport{SSRC: 5000, NTPTime: 1}},
 		{&rtcp.TransportLayerCC{
 			Header:            rtcp.Header{Count: rtcp.FormatTCC, Type: rtcp.TypeTransportSpecificFeedback, Length: 5},
-			PacketStatusCount: 2, PacketChunks: []rtcp.PacketStatusChunk{&rtcp.RunLengthChunk{PacketStatusSymbol: 1, RunLength: 2}},
-			RecvDeltas: []*rtcp.RecvDelta{{Type: 1}, {Type: 1, Delta: 250}},
+			PacketStatusCount: 2,
+			PacketChunks:      []rtcp.PacketStatusChunk{&rtcp.RunLengthChunk{PacketStatusSymbol: 1, RunLength: 2}},
+			RecvDeltas:        []*rtcp.RecvDelta{{Type: 1}, {Type: 1, Delta: 250}},
 		}},
 	} {
 		b, err := rtcp.Marshal(packets)
@@ -63,23 +64,33 @@ func TestHostileVideo(t *testing.T) {
 			payload[j] = byte(source.Uint32())
 		}
 		if i%3 == 0 && len(payload) > 20 {
-			payload = testPayload(i%9 == 0, true, uint16(source.Uint32())&0x7fff, byte(source.Uint32()), byte(source.Uint32())&3, true, 640, len(payload))
+			payload = testPayload(i%9 == 0, true, uint16(source.Uint32())&0x7fff, byte(source.Uint32()),
+				byte(source.Uint32())&3, true, 640, len(payload))
 		}
 		mallory.sendVideo(rtp.Header{
-			PayloadType: []uint8{testVP8, testVP8, testVP8RTX, testH264}[source.IntN(4)], SequenceNumber: uint16(source.IntN(4000)) * uint16(1+i%2*7),
-			Timestamp: source.Uint32(), SSRC: 7000 + source.Uint32N(20), Marker: i%2 == 0,
+			PayloadType:    []uint8{testVP8, testVP8, testVP8RTX, testH264}[source.IntN(4)],
+			SequenceNumber: uint16(source.IntN(4000)) * uint16(1+i%2*7),
+			Timestamp:      source.Uint32(),
+			SSRC:           7000 + source.Uint32N(20),
+			Marker:         i%2 == 0,
 		}, text("camera", "camera", "", "x"), text("l", "m", "h", "", "z"), text("l", "m", "h", ""), payload)
 		if i%10 == 0 {
 			mallory.transportNumber = uint16(source.Uint32())
 			camera.next(camera.keyframes == 0 || camera.asked())
-			viewer.feedback(&rtcp.TransportLayerNack{MediaSSRC: viewer.peer.plan.VideoSlots[0].SSRC, Nacks: []rtcp.NackPair{{PacketID: uint16(source.Uint32()), LostPackets: 0xffff}}})
+			viewer.feedback(
+				&rtcp.TransportLayerNack{
+					MediaSSRC: viewer.peer.plan.VideoSlots[0].SSRC,
+					Nacks:     []rtcp.NackPair{{PacketID: uint16(source.Uint32()), LostPackets: 0xffff}},
+				},
+			)
 			r.wait(20 * time.Millisecond)
 		}
 	}
 	assert.True(t, r.sfu.drops(metrics.Malformed) > 0 && r.sfu.drops(metrics.Unexpected) > 0, "nothing was counted")
 	before := len(viewer.transport.packets())
 	camera.play(60)
-	honest := slices.DeleteFunc(viewer.transport.packetsFrom(before), func(p rtp.Packet) bool { return !slices.Equal(p.CSRC, []uint32{2}) })
+	honest := slices.DeleteFunc(viewer.transport.packetsFrom(before),
+		func(p rtp.Packet) bool { return !slices.Equal(p.CSRC, []uint32{2}) })
 	assert.GreaterOrEqual(t, len(honest), 60, "from the well-behaved client")
 }
 
@@ -96,8 +107,10 @@ func TestFloodOfFeedback(t *testing.T) {
 // FuzzForward gives a room arbitrary packets. What is forwarded is well-formed and continuous,
 // whatever came in.
 func FuzzForward(f *testing.F) {
-	f.Add([]byte{0x90, 111, 0, 1, 0, 0, 0, 2, 0, 0, 0x13, 0x88, 0xbe, 0xde, 0, 1, 0x10, 0x94, 0, 0, 'x'}, uint16(1), uint32(960))
-	f.Add([]byte{0x90, 111, 0, 1, 0, 0, 0, 2, 0, 0, 0x13, 0x88, 0xbe, 0xde, 0, 1, 0x10, 0x94, 0, 0, 'x'}, uint16(40000), uint32(1<<31))
+	f.Add([]byte{0x90, 111, 0, 1, 0, 0, 0, 2, 0, 0, 0x13, 0x88, 0xbe, 0xde, 0, 1, 0x10, 0x94, 0, 0, 'x'}, uint16(1),
+		uint32(960))
+	f.Add([]byte{0x90, 111, 0, 1, 0, 0, 0, 2, 0, 0, 0x13, 0x88, 0xbe, 0xde, 0, 1, 0x10, 0x94, 0, 0, 'x'}, uint16(40000),
+		uint32(1<<31))
 	s := newFakeSFU(f, Config{Slots: 1, Workers: 1})
 	f.Fuzz(func(t *testing.T, raw []byte, step uint16, advance uint32) {
 		r := s.NewRouter()
@@ -117,7 +130,8 @@ func FuzzForward(f *testing.F) {
 		settle(s)
 		// Continuity under reordering is tested in package rewrite; only check well-formedness here.
 		for _, p := range listener.transport.packets() {
-			require.True(t, len(p.CSRC) == 1 && p.CSRC[0] == 7 && p.PayloadType == 111 && len(p.Payload) > 0, "forwarded %v", p)
+			require.True(t, len(p.CSRC) == 1 && p.CSRC[0] == 7 && p.PayloadType == 111 && len(p.Payload) > 0,
+				"forwarded %v", p)
 			out, err := p.Marshal()
 			require.NoError(t, err)
 			_, ok := wire.Parse(out, wire.ExtensionIDs{Level: 1})

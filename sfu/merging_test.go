@@ -87,15 +87,22 @@ func TestRelaysGetPlainPackets(t *testing.T) {
 	link := joinRouters(t, here, there, 2, true)
 	speaker := joinFake(t, near, here, "speaker", 1, 2)
 	link.far.AddParticipant("speaker", 1)
-	listeners := []*fakeClient{joinFake(t, near, here, "near", 2, 2), joinFake(t, far, there, "far", 3, 2), joinFake(t, far, there, "further", 4, 2)}
+	listeners := []*fakeClient{
+		joinFake(t, near, here, "near", 2, 2),
+		joinFake(t, far, there, "far", 3, 2),
+		joinFake(t, far, there, "further", 4, 2),
+	}
 	for _, l := range listeners {
 		l.peer.SetPublishing(false)
 	}
-	wait.Until(t, "a listener of the speaker's node gets merged packets", func() bool { return merges(t, speaker, listeners[0]) })
-	wait.Until(t, "a listener of the other node gets merged packets", func() bool { return merges(t, speaker, listeners[1]) })
+	wait.Until(t, "a listener of the speaker's node gets merged packets",
+		func() bool { return merges(t, speaker, listeners[0]) })
+	wait.Until(t, "a listener of the other node gets merged packets",
+		func() bool { return merges(t, speaker, listeners[1]) })
 	sent := link.out.passed()
 	for i, h := range sent {
-		require.True(t, i == 0 || h.Number == sent[i-1].Number+1 && h.Timestamp == sent[i-1].Timestamp+960, "packet %d of the relay is %+v", i, h)
+		require.True(t, i == 0 || h.Number == sent[i-1].Number+1 && h.Timestamp == sent[i-1].Timestamp+960,
+			"packet %d of the relay is %+v", i, h)
 	}
 	assert.Len(t, sent, int(speaker.seq), "sent by the relay")
 }

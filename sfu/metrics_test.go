@@ -27,8 +27,15 @@ func TestMetrics(t *testing.T) {
 	speaker.send([]byte("sound"), 20, true)
 	settle(s)
 	requireMetrics(t, s, map[string]float64{
-		"peers": 2, "rooms": 1, "packets_total in": 11, "packets_total out": 10, "payload_bytes_total in": 55, "payload_bytes_total out": 50,
-		"dropped_packets_total muted": 1, "selection_switches_total": 0, "forwarding_delay_seconds": 20, // in two workers
+		"peers":                       2,
+		"rooms":                       1,
+		"packets_total in":            11,
+		"packets_total out":           10,
+		"payload_bytes_total in":      55,
+		"payload_bytes_total out":     50,
+		"dropped_packets_total muted": 1,
+		"selection_switches_total":    0,
+		"forwarding_delay_seconds":    20, // in two workers
 	})
 }
 

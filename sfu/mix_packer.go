@@ -38,7 +38,8 @@ type mixFrame struct {
 func (p *mixPacker) add(packet []byte, voices mix.Frame) {
 	f := &p.frames[p.count%audio.MixPhases]
 	p.count++
-	f.packet, f.speakers, f.contributors, f.attenuation = append(f.packet[:0], packet...), f.speakers[:0], f.contributors[:0], math.MaxInt8
+	f.packet, f.speakers, f.contributors, f.attenuation = append(f.packet[:0], packet...), f.speakers[:0],
+		f.contributors[:0], math.MaxInt8
 	for _, v := range voices {
 		f.contributors = append(f.contributors, v.Source.Participant)
 		if attenuation := attenuationOf(v.PCM); v.Source.Kind == track.Microphone && attenuation <= speakerLevel {
@@ -57,27 +58,34 @@ func attenuationOf(pcm []float32) uint8 {
 }
 
 func (p *mixPacker) hasAudio() bool {
-	return p.count >= audio.MixPhases && slices.ContainsFunc(p.frames[:], func(f mixFrame) bool { return string(f.packet) != codec.Silence })
+	return p.count >= audio.MixPhases &&
+		slices.ContainsFunc(p.frames[:], func(f mixFrame) bool { return string(f.packet) != codec.Silence })
 }
 
 // pack returns the Mix that ends with the last frame.
 func (p *mixPacker) pack() *audio.Mix {
 	m := audio.NewMix()
-	m.Phase, m.Stream, m.Level = p.count%audio.MixPhases, p.stream, speech.Level{Present: true, Attenuation: math.MaxInt8}
+	m.Phase, m.Stream, m.Level = p.count%audio.MixPhases, p.stream,
+		speech.Level{Present: true, Attenuation: math.MaxInt8}
 	if !p.hasAudio() {
 		return m
 	}
 	m.Marker, p.audibleAt[m.Phase] = p.audibleAt[m.Phase] != p.count-audio.MixPhases, p.count
 	for n := p.count - audio.MixPhases; n < p.count; n++ {
 		f := &p.frames[n%audio.MixPhases]
-		m.Speakers, m.Contributors = appendMissing(m.Speakers, f.speakers), appendMissing(m.Contributors, f.contributors)
+		m.Speakers, m.Contributors = appendMissing(m.Speakers, f.speakers),
+			appendMissing(m.Contributors, f.contributors)
 		m.Level.Attenuation = min(m.Level.Attenuation, f.attenuation)
 		if len(m.Packets) > 0 && p.extend(&m.Packets[len(m.Packets)-1], f.packet) {
 			continue
 		}
 		m.Packets = slices.Grow(m.Packets, 1)[:len(m.Packets)+1] // reuses the payload's buffer
 		last := &m.Packets[len(m.Packets)-1]
-		*last = audio.MixPacket{Timestamp: uint32(n * codec.FrameSamples), Duration: codec.FrameSamples, Payload: append(last.Payload[:0], f.packet...)}
+		*last = audio.MixPacket{
+			Timestamp: uint32(n * codec.FrameSamples),
+			Duration:  codec.FrameSamples,
+			Payload:   append(last.Payload[:0], f.packet...),
+		}
 	}
 	m.Speakers = m.Speakers[:min(len(m.Speakers), maxCSRCs)]
 	m.Level.Voice = len(m.Speakers) > 0

@@ -109,7 +109,8 @@ func TestNATRebinding(t *testing.T) {
 
 			before := router.rebind()
 			// There are fewer responses to connectivity checks.
-			wait.Until(t, "audio goes to anna's new address", func() bool { return router.current.Load().received.Load() > 20 })
+			wait.Until(t, "audio goes to anna's new address",
+				func() bool { return router.current.Load().received.Load() > 20 })
 			anna.forget()
 			boris.forget()
 			wait.Until(t, "anna receives audio there", func() bool { return anna.hears("boris") })
@@ -119,7 +120,8 @@ func TestNATRebinding(t *testing.T) {
 			mark := func() {
 				t.Helper()
 				before.marked.Store(false)
-				_, _ = s.workers[0].Port.Readers[0].Conn.WriteToAddrPort([]byte(natMark), before.LocalAddr().(*net.UDPAddr).AddrPort())
+				_, _ = s.workers[0].Port.Readers[0].Conn.WriteToAddrPort([]byte(natMark),
+					before.LocalAddr().(*net.UDPAddr).AddrPort())
 				wait.Until(t, "all packets to the old address are counted", before.marked.Load)
 			}
 			mark()
@@ -127,7 +129,8 @@ func TestNATRebinding(t *testing.T) {
 			anna.forget()
 			wait.Until(t, "anna still receives audio", func() bool { return len(anna.received()) > 50 })
 			mark()
-			assert.LessOrEqual(t, before.received.Load()-received, int64(10), "more than connectivity checks went to the old address")
+			assert.LessOrEqual(t, before.received.Load()-received, int64(10),
+				"more than connectivity checks went to the old address")
 		})
 	}
 }

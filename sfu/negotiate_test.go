@@ -31,7 +31,8 @@ func TestRenegotiationKeepsSlotsAndSources(t *testing.T) {
 	ssrcs := regexp.MustCompile(`a=ssrc:\d+ cname`)
 	assert.Equal(t, ssrcs.FindAllString(first, -1), ssrcs.FindAllString(answer, -1)[:2], "slots have other SSRCs")
 	// Remove the leading slots.
-	_, err = peer.Negotiate(t.Context(), Offer{SDP: strings.Replace(media.Offer(3), "a=mid:1\r\na=recvonly", "a=mid:1\r\na=inactive", 1)})
+	_, err = peer.Negotiate(t.Context(),
+		Offer{SDP: strings.Replace(media.Offer(3), "a=mid:1\r\na=recvonly", "a=mid:1\r\na=inactive", 1)})
 	require.NoError(t, err)
 	slots := peer.Slots()
 	assert.True(t, len(slots) == 2 && slots[0].Mid == "2", "slots %v", slots)
@@ -53,9 +54,12 @@ func TestRenegotiationChangesPayloadType(t *testing.T) {
 	packets := listener.transport.packets()
 	require.Len(t, packets, 2)
 	before, after := packets[0], packets[1]
-	assert.True(t, before.PayloadType == 111 && after.PayloadType == 109, "payload type %d, then %d", before.PayloadType, after.PayloadType)
-	assert.True(t, after.GetExtension(1) == nil && bytes.Equal(after.GetExtension(2), []byte{0x80 | 20}), "extensions %v", after.Extensions)
-	assert.True(t, after.SSRC == before.SSRC && after.SequenceNumber == before.SequenceNumber+1, "the stream is not continuous")
+	assert.True(t, before.PayloadType == 111 && after.PayloadType == 109, "payload type %d, then %d",
+		before.PayloadType, after.PayloadType)
+	assert.True(t, after.GetExtension(1) == nil && bytes.Equal(after.GetExtension(2), []byte{0x80 | 20}),
+		"extensions %v", after.Extensions)
+	assert.True(t, after.SSRC == before.SSRC && after.SequenceNumber == before.SequenceNumber+1,
+		"the stream is not continuous")
 }
 
 // FuzzNewPeer gives an SFU arbitrary offers. Each is either an ErrBadOffer or answered by SDP with
@@ -87,10 +91,18 @@ func FuzzNewPeer(f *testing.F) {
 			return // it is stricter about lines that do not matter here
 		}
 		require.NoError(t, answered.UnmarshalString(answer), "in the answer %q to %q", answer, offer)
-		require.True(t, len(p.Slots()) <= 4 && len(p.Sources()) <= sdp.MaxSources+2, "%d slots, %d sources", len(p.Slots()), len(p.Sources()))
+		require.True(t, len(p.Slots()) <= 4 && len(p.Sources()) <= sdp.MaxSources+2, "%d slots, %d sources",
+			len(p.Slots()), len(p.Sources()))
 		for i, m := range answered.MediaDescriptions {
 			for _, format := range m.MediaName.Formats {
-				require.True(t, m.MediaName.Port.Value == 0 || slices.Contains(asked.MediaDescriptions[i].MediaName.Formats, format), "format %s of m-line %d was not offered", format, i)
+				require.True(
+					t,
+					m.MediaName.Port.Value == 0 ||
+						slices.Contains(asked.MediaDescriptions[i].MediaName.Formats, format),
+					"format %s of m-line %d was not offered",
+					format,
+					i,
+				)
 			}
 		}
 	})

@@ -76,7 +76,8 @@ func TestPanicClosesOnlyOneClient(t *testing.T) {
 		test.damage(mallory)
 		wait.Receive(t, "the client is closed", mallory.peer.Done())
 		text := log.String()
-		assert.True(t, strings.Contains(text, "participant="+mallory.ID) && strings.Contains(text, test.where), "%s: the log has %q", test.where, text)
+		assert.True(t, strings.Contains(text, "participant="+mallory.ID) && strings.Contains(text, test.where),
+			"%s: the log has %q", test.where, text)
 		assert.GreaterOrEqual(t, panics.Load(), uint64(i+1), test.where)
 	}
 	requireBothHear(t, anna, boris)

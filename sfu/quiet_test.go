@@ -50,7 +50,8 @@ func TestQuietMicrophonesAreNotDecrypted(t *testing.T) {
 	var last rtp.Packet
 	for i := range word {
 		h := wait.Receive(t, fmt.Sprintf("packet %d of the word", i), heard)
-		assert.True(t, i == 0 || h.SequenceNumber == last.SequenceNumber+1, "packet %d of the word has number %d after %d", i, h.SequenceNumber, last.SequenceNumber)
+		assert.True(t, i == 0 || h.SequenceNumber == last.SequenceNumber+1,
+			"packet %d of the word has number %d after %d", i, h.SequenceNumber, last.SequenceNumber)
 		last = h
 	}
 	requireNoLosses(t, s, quiet)
@@ -66,7 +67,8 @@ func requireNoLosses(t *testing.T, s *SFU, sender *lightClient) {
 		reports = sender.peer.audio.AppendReports(nil, s.group.Now(), sender.peer.sources)
 		return len(reports) > 0
 	})
-	require.True(t, len(reports) == 1 && reports[0].TotalLost == 0 && reports[0].FractionLost == 0, "losses are reported to the sender: %+v", reports)
+	require.True(t, len(reports) == 1 && reports[0].TotalLost == 0 && reports[0].FractionLost == 0,
+		"losses are reported to the sender: %+v", reports)
 }
 
 // Unauthenticated packets affect only the counters, whatever levels they claim.
@@ -89,7 +91,8 @@ func TestForgedLevelsSelectNobody(t *testing.T) {
 		forge(10, true)
 		forge(90, false)
 	}
-	wait.Until(t, "all packets arrive", func() bool { return s.drops(metrics.Malformed)+s.drops(metrics.Silent) >= 300 })
+	wait.Until(t, "all packets arrive",
+		func() bool { return s.drops(metrics.Malformed)+s.drops(metrics.Silent) >= 300 })
 	assert.NotZero(t, s.drops(metrics.Malformed), "no decryption of a forged packet was attempted")
 	assert.Equal(t, "other", listener.peer.Slots()[0].Participant, "effect of forged levels")
 	victim.Seq, victim.Timestamp = seq, timestamp

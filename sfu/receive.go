@@ -23,7 +23,9 @@ type streamTable struct {
 	videoTypes payloadTypes // disjoint from audio payload types (RFC 9143, section 10.1.1)
 }
 
-func newStreamTable(ids wire.ExtensionIDs, plan sdp.Plan, sources []*audio.Source, slotStats []*audio.SlotStats) *streamTable {
+func newStreamTable(
+	ids wire.ExtensionIDs, plan sdp.Plan, sources []*audio.Source, slotStats []*audio.SlotStats,
+) *streamTable {
 	t := &streamTable{ids: ids, sources: sources, slotStats: slotStats}
 	for _, s := range plan.VideoSources {
 		for _, c := range s.Codecs {

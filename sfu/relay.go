@@ -30,7 +30,8 @@ type RelayConfig = relay.Config
 // error if cfg is invalid.
 func (r *Router) AttachRelay(cfg relay.Config) (*Relay, error) {
 	if cfg.Streams < 0 || cfg.VideoStreams < 0 || cfg.Send == nil {
-		return nil, fmt.Errorf("attach relay: invalid config (audio streams %d, video streams %d, sender set %t)", cfg.Streams, cfg.VideoStreams, cfg.Send != nil)
+		return nil, fmt.Errorf("attach relay: invalid config (audio streams %d, video streams %d, sender set %t)",
+			cfg.Streams, cfg.VideoStreams, cfg.Send != nil)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -61,7 +61,9 @@ func TestRelayDropsAndCounts(t *testing.T) {
 	l.Receive(spoken(7, 1, 1).Append(nil, []byte("again")))
 	l.Receive(spoken(7, 0, 1).Append(nil, []byte("from before")))
 	n.tick()
-	assert.True(t, len(listener.transport.packets()) == 1 && l.dropped(metrics.Duplicate) == 1 && l.dropped(metrics.Late) == 1, "%d duplicates, %d late", l.dropped(metrics.Duplicate), l.dropped(metrics.Late))
+	assert.True(t,
+		len(listener.transport.packets()) == 1 && l.dropped(metrics.Duplicate) == 1 && l.dropped(metrics.Late) == 1,
+		"%d duplicates, %d late", l.dropped(metrics.Duplicate), l.dropped(metrics.Late))
 	l.RemoveParticipant("far")
 	l.Receive(spoken(7, 1, 2).Append(nil, []byte("sound")))
 	l.Close()
@@ -91,7 +93,8 @@ func TestRelayRemoteRestart(t *testing.T) {
 	for i := range len(packets) - 1 {
 		assert.Equal(t, packets[i].SequenceNumber+1, packets[i+1].SequenceNumber)
 	}
-	assert.GreaterOrEqual(t, time.Duration(packets[20].Timestamp-packets[19].Timestamp)*time.Second/wire.OpusClock, time.Second, "the timestamps")
+	assert.GreaterOrEqual(t, time.Duration(packets[20].Timestamp-packets[19].Timestamp)*time.Second/wire.OpusClock,
+		time.Second, "the timestamps")
 }
 
 func TestUnusableRelays(t *testing.T) {

@@ -62,7 +62,8 @@ func TestMovesBetweenNodes(t *testing.T) {
 			}
 			m.requireNothingNoticed()
 			for _, c := range append(connections, m.speaker.fakeClient) {
-				assert.Empty(t, of(c.transport.packets(), m.speaker.csrc), "the moved participant received their own audio")
+				assert.Empty(t, of(c.transport.packets(), m.speaker.csrc),
+					"the moved participant received their own audio")
 			}
 		})
 	}
@@ -84,7 +85,15 @@ func TestMoveWithBothConnectionsSending(t *testing.T) {
 		assert.Equal(t, m.before[i], l.peer.Slots(), "slots of %s", l.id)
 		heard := l.hears(m.speaker)
 		require.Contains(t, []int{40, 41}, len(heard), "packets that %s received", l.id)
-		assert.False(t, slices.ContainsFunc(heard[len(heard)-20:], func(p rtp.Packet) bool { return string(p.Payload) == "from before" }), "%s received an old packet last", l.id)
+		assert.False(
+			t,
+			slices.ContainsFunc(
+				heard[len(heard)-20:],
+				func(p rtp.Packet) bool { return string(p.Payload) == "from before" },
+			),
+			"%s received an old packet last",
+			l.id,
+		)
 	}
 }
 
@@ -105,7 +114,8 @@ func TestMoveFromADeadNode(t *testing.T) {
 			continue // dead
 		}
 		assert.Len(t, l.hears(m.speaker), 40, l.id)
-		assert.Equal(t, slices.IndexFunc(m.before[i], func(s Slot) bool { return s.Participant == m.speaker.id }), l.in(m.speaker), "the speaker's slot of %s", l.id)
+		assert.Equal(t, slices.IndexFunc(m.before[i], func(s Slot) bool { return s.Participant == m.speaker.id }),
+			l.in(m.speaker), "the speaker's slot of %s", l.id)
 		assert.Negative(t, l.in(m.listeners[1]), "%s has a slot for a participant behind a closed relay", l.id)
 		requireContinuous(t, l.transport.packets(), 0)
 	}
@@ -175,7 +185,8 @@ func TestRelayInheritsParticipants(t *testing.T) {
 	m.requireNothingNoticed()
 	heard := m.listeners[2].hears(m.listeners[1])
 	m.speak(1, m.listeners[1])
-	assert.Len(t, m.listeners[2].hears(m.listeners[1]), len(heard)+1, "from the participant who stayed behind the relay")
+	assert.Len(t, m.listeners[2].hears(m.listeners[1]), len(heard)+1,
+		"from the participant who stayed behind the relay")
 }
 
 // When the owner node dies, local audio continues, and cross-node audio resumes in the same slots after failover.
@@ -204,7 +215,8 @@ func TestHubNodeDies(t *testing.T) {
 		requireContinuous(t, l.transport.packets(), 0)
 		for slot, before := range m.before[i] {
 			now := l.peer.Slots()[slot]
-			assert.True(t, before.Participant == "" || before.Participant == dead.id || now == before, "a slot of %s was %v and is %v", l.id, before, now)
+			assert.True(t, before.Participant == "" || before.Participant == dead.id || now == before,
+				"a slot of %s was %v and is %v", l.id, before, now)
 		}
 		assert.Negative(t, l.in(dead), "%s has a slot for a participant on the dead node", l.id)
 	}
@@ -337,7 +349,8 @@ func TestRelaysUnderChurn(t *testing.T) {
 	links[1].close()
 	for i, r := range routers {
 		r.mu.Lock()
-		assert.Zero(t, r.registry.Participants()+len(r.registry.Tracks)+len(r.subscribers)+len(r.relays), "leftover state on node %d", i)
+		assert.Zero(t, r.registry.Participants()+len(r.registry.Tracks)+len(r.subscribers)+len(r.relays),
+			"leftover state on node %d", i)
 		r.mu.Unlock()
 		for _, l := range r.sfu.workers {
 			assert.Zero(t, l.Counters.Relays.Load())

@@ -104,7 +104,8 @@ func (w *direction) note(packet []byte) (sound bool) {
 	}
 	_, _, keyframe := format.ParseKeyframeRequest(packet)
 	_, _, packets := format.ParseNACK(packet)
-	if !keyframe && !packets && !format.ParseTrackInfo(packet, func(uint32, *format.TrackInfo) {}) && !format.ParseWants(packet, func(uint32, format.Key, track.LayerSet) {}) {
+	if !keyframe && !packets && !format.ParseTrackInfo(packet, func(uint32, *format.TrackInfo) {}) &&
+		!format.ParseWants(packet, func(uint32, format.Key, track.LayerSet) {}) {
 		panic(fmt.Sprintf("a relay sent % x", packet))
 	}
 	w.control++
@@ -160,7 +161,9 @@ func newNodes(t *testing.T, count int) *nodes {
 	n := &nodes{t: t}
 	n.clock.Store(int64(time.Hour))
 	for range count {
-		s := withFakeTransports(newTestSFUWithClock(t, Config{Workers: 2}, func() time.Duration { return time.Duration(n.clock.Load()) }))
+		s := withFakeTransports(
+			newTestSFUWithClock(t, Config{Workers: 2}, func() time.Duration { return time.Duration(n.clock.Load()) }),
+		)
 		r := s.NewRouter()
 		t.Cleanup(r.Close)
 		n.all = append(n.all, &node{n, s, r})
@@ -281,7 +284,8 @@ func requireAll(t *testing.T, listener, speaker *person, from int) {
 	heard := listener.hears(speaker)
 	assert.Len(t, heard, speaker.spoken-from, "%s of %s", listener.id, speaker.id)
 	for i, p := range heard {
-		require.Equal(t, fmt.Sprintf("%s %d", speaker.id, from+i), string(p.Payload), "%s received %q", listener.id, p.Payload)
+		require.Equal(t, fmt.Sprintf("%s %d", speaker.id, from+i), string(p.Payload), "%s received %q", listener.id,
+			p.Payload)
 		require.Equal(t, []byte{0x80 | 20}, p.GetExtension(1), "the level")
 	}
 	requireContinuous(t, listener.transport.packets(), 960)
@@ -289,5 +293,6 @@ func requireAll(t *testing.T, listener, speaker *person, from int) {
 
 // in returns the index of the slot in which a person receives another, or -1.
 func (p *person) in(other *person) int {
-	return slices.IndexFunc(p.peer.Slots(), func(s Slot) bool { return s.Participant == other.id && s.Source == track.Microphone })
+	return slices.IndexFunc(p.peer.Slots(),
+		func(s Slot) bool { return s.Participant == other.id && s.Source == track.Microphone })
 }

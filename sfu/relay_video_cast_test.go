@@ -61,7 +61,11 @@ func (v *fakeVideo) Encodings(_ time.Duration, to []track.Encoding) []track.Enco
 	for i := range v.sources {
 		rate := 100_000 << i
 		to = append(to, track.Encoding{
-			Layer: uint8(i), Stream: v.sources[i], Temporal: 1, Width: 160 << i, Rates: [track.MaxTemporalLayers]int{rate, rate, rate, rate},
+			Layer:    uint8(i),
+			Stream:   v.sources[i],
+			Temporal: 1,
+			Width:    160 << i,
+			Rates:    [track.MaxTemporalLayers]int{rate, rate, rate, rate},
 		})
 	}
 	return to
@@ -97,7 +101,8 @@ func (v *fakeVideo) frameOf(keyframe bool, size int) {
 			panic("malformed")
 		}
 		p := video.NewPacket(payload)
-		p.Source, p.Codec, p.Number, p.Timestamp, p.Marker = v.sources[layer], encoding.VP8, number, uint32(number*3000), true
+		p.Source, p.Codec, p.Number, p.Timestamp, p.Marker = v.sources[layer], encoding.VP8, number,
+			uint32(number*3000), true
 		p.Info, p.Captured = info, now-7*time.Millisecond
 		p.Track, p.Layer, p.Oriented, p.Orientation = c, uint8(layer), layer == 1, uint8(layer)
 		v.node.room.videoFanout.Distribute(now, p)
@@ -153,7 +158,14 @@ func (a *videoAudience) AssignVideo(_ time.Duration, live []*track.Track) {
 func (a *videoAudience) WriteVideo(now time.Duration, p *video.Packet) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	s := seen{source: p.Source, keyframe: p.Info.Keyframe, captured: p.Captured, orientation: p.Orientation, at: now, size: p.Length}
+	s := seen{
+		source:      p.Source,
+		keyframe:    p.Info.Keyframe,
+		captured:    p.Captured,
+		orientation: p.Orientation,
+		at:          now,
+		size:        p.Length,
+	}
 	text := p.Payload()[len(vp8Payload(s.keyframe, "", 0))-1:]
 	if _, err := fmt.Sscanf(string(text), "%d %d %d", &s.csrc, &s.layer, &s.number); err != nil {
 		panic(err)

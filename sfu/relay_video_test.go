@@ -21,7 +21,9 @@ import (
 const memory = 80
 
 // newVideoNodes returns two nodes, with a camera on the first and subscribers to some layers on the second.
-func newVideoNodes(t *testing.T, layers track.LayerSet) (n *nodes, link relayPair, camera *fakeVideo, a *videoAudience) {
+func newVideoNodes(
+	t *testing.T, layers track.LayerSet,
+) (n *nodes, link relayPair, camera *fakeVideo, a *videoAudience) {
 	n = newNodes(t, 2)
 	link = n.join(n.all[0], n.all[1], 3)
 	camera, a = n.publishVideo(n.all[0], "anna", 7, track.Camera), n.all[1].audience(layers)
@@ -33,7 +35,8 @@ func TestOnlySubscribedLayersAreRelayed(t *testing.T) {
 	n, link, camera, a := newVideoNodes(t, 0)
 	n.roll(20, camera)
 	got := link.out.videoByLayer()
-	require.True(t, got == [track.MaxLayers]int{} && len(a.sees()) == 1, "%v packets were relayed without a subscriber; shown are %v", got, a.sees())
+	require.True(t, got == [track.MaxLayers]int{} && len(a.sees()) == 1,
+		"%v packets were relayed without a subscriber; shown are %v", got, a.sees())
 	for _, wanted := range []track.LayerSet{1, 4, 6} {
 		a.want(wanted)
 		n.tick()
@@ -50,9 +53,11 @@ func TestOnlySubscribedLayersAreRelayed(t *testing.T) {
 			got := slices.DeleteFunc(slices.Clone(came), func(s seen) bool { return s.layer != layer })
 			assert.Len(t, got, want, "of layer %d", layer)
 			for i := range got {
-				require.True(t, i == 0 || got[i].number == got[i-1].number+1 && got[i].source == got[0].source, "packet %d of layer %d: %+v", i, layer, got[i])
+				require.True(t, i == 0 || got[i].number == got[i-1].number+1 && got[i].source == got[0].source,
+					"packet %d of layer %d: %+v", i, layer, got[i])
 				lag := got[i].at - got[i].captured
-				require.True(t, lag >= 7*time.Millisecond && lag <= 8*time.Millisecond, "video is %v behind its audio, not 7 ms", lag)
+				require.True(t, lag >= 7*time.Millisecond && lag <= 8*time.Millisecond,
+					"video is %v behind its audio, not 7 ms", lag)
 				require.Equal(t, layer&1, got[i].orientation)
 			}
 		}
@@ -70,7 +75,8 @@ func TestKeyframeRequestsCrossNodes(t *testing.T) {
 		a.live[0].RequestKeyframe(got[0].source)
 	}
 	n.tick()
-	assert.True(t, camera.asked(1) == 1 && camera.asked(0)+camera.asked(2) == 0, "keyframe requests: %v, want one for layer 1", camera.keyframes)
+	assert.True(t, camera.asked(1) == 1 && camera.asked(0)+camera.asked(2) == 0,
+		"keyframe requests: %v, want one for layer 1", camera.keyframes)
 	n.roll(int(300*time.Millisecond/(40*time.Millisecond))+1, camera)
 	a.live[0].RequestKeyframe(got[0].source)
 	n.tick()
@@ -101,7 +107,9 @@ func TestRelayRetransmitsLostPackets(t *testing.T) {
 	}
 	// With loss in both directions a packet takes a few attempts, and retries are bounded.
 	assert.LessOrEqual(t, len(sent)-len(numbers), frames/100, "packets are missing")
-	assert.NotZero(t, n.all[0].sfu.workers[0].Counters.Relayed.Resent.Load()+n.all[0].sfu.workers[1].Counters.Relayed.Resent.Load(), "nothing was retransmitted")
+	assert.NotZero(t,
+		n.all[0].sfu.workers[0].Counters.Relayed.Resent.Load()+n.all[0].sfu.workers[1].Counters.Relayed.Resent.Load(),
+		"nothing was retransmitted")
 }
 
 func TestRelayVideoStreamLimit(t *testing.T) {
@@ -134,7 +142,8 @@ func TestRelaySoftStateExpires(t *testing.T) {
 	link.out.videoByLayer()
 	n.roll(5, camera)
 	got := link.out.videoByLayer()
-	assert.True(t, got == [track.MaxLayers]int{} && camera.isWanted() == 0, "%v packets are still relayed, the layers %b are wanted", got, camera.isWanted())
+	assert.True(t, got == [track.MaxLayers]int{} && camera.isWanted() == 0,
+		"%v packets are still relayed, the layers %b are wanted", got, camera.isWanted())
 	link.back.connect(link.near)
 	n.roll(40, camera)
 	a.take()
@@ -161,7 +170,12 @@ func TestRelayReassemblesFragments(t *testing.T) {
 	n, link, camera, a := newVideoNodes(t, 1)
 	n.roll(2, camera)
 	a.take()
-	sizes := []int{format.MaxPacket - format.VideoHeader, format.MaxPacket - format.VideoHeader + 1, 1400, wire.MaxPayload}
+	sizes := []int{
+		format.MaxPacket - format.VideoHeader,
+		format.MaxPacket - format.VideoHeader + 1,
+		1400,
+		wire.MaxPayload,
+	}
 	for _, size := range sizes {
 		camera.frameOf(false, size)
 	}
@@ -220,7 +234,15 @@ func TestVideoCrossesHubWithoutLooping(t *testing.T) {
 	n.tick()
 	assert.Equal(t, 1, camera.asked(2))
 	// A packet at the hop limit is not forwarded.
-	h := format.Video{Hops: format.MaxHops, Kind: 1, Layer: 2, Codec: encoding.VP8, CSRC: 7, Stream: one.back.stream, Number: 1 << 20}
+	h := format.Video{
+		Hops:   format.MaxHops,
+		Kind:   1,
+		Layer:  2,
+		Codec:  encoding.VP8,
+		CSRC:   7,
+		Stream: one.back.stream,
+		Number: 1 << 20,
+	}
 	two.out.videoByLayer()
 	one.near.Receive(h.Append(nil, vp8Payload(true, "7 2 1", 0)))
 	n.tick()
@@ -241,7 +263,8 @@ func TestVideoFollowsMovingParticipant(t *testing.T) {
 	two.near.AddParticipant("anna", 7, track.Camera)
 	n.roll(10, before, after)
 	got := a.take()
-	assert.True(t, len(got) == 10 && got[9].source == got[0].source, "%d packets arrived, want those of the old path", len(got))
+	assert.True(t, len(got) == 10 && got[9].source == got[0].source, "%d packets arrived, want those of the old path",
+		len(got))
 	assert.NotZero(t, after.asked(1), "no keyframe was requested")
 	after.frame(true)
 	n.tick()
@@ -261,13 +284,16 @@ func TestClosedRelayReleasesVideo(t *testing.T) {
 	link.near.Close()
 	assert.Zero(t, camera.isWanted(), "the camera is still wanted")
 	link.far.Close()
-	assert.True(t, len(a.sees()) == 0 && len(n.all[1].room.registry.Tracks) == 0 && n.all[1].room.registry.Participants() == 0, "participants behind the relay remain")
+	assert.True(t,
+		len(a.sees()) == 0 && len(n.all[1].room.registry.Tracks) == 0 && n.all[1].room.registry.Participants() == 0,
+		"participants behind the relay remain")
 	crossed := link.out.control
 	n.roll(5, camera)
 	assert.Equal(t, crossed, link.out.control, "a closed relay sent packets")
 	link.far.AddParticipant("anna", 7, track.Camera)
 	link.far.Receive(shownExample())
-	wants, _ := format.AppendWant(format.BeginList(nil, format.RequestVersion<<4|format.RequestLayers, 5), format.Key{CSRC: 1, Kind: 1}, 7)
+	wants, _ := format.AppendWant(format.BeginList(nil, format.RequestVersion<<4|format.RequestLayers, 5),
+		format.Key{CSRC: 1, Kind: 1}, 7)
 	link.near.Receive(wants)
 }
 
@@ -290,8 +316,13 @@ func FuzzRelayVideo(f *testing.F) {
 		l.Receive(data)
 		for data = data[:min(len(data), 2000)]; len(data) >= 4; data = data[4:] {
 			h := format.Video{
-				Hops: 1, Kind: 1 + data[0]&1, Layer: data[0] >> 1 % track.MaxLayers, Codec: encoding.VP8, CSRC: 1 + uint32(data[0]>>7),
-				Stream: uint32(data[1]), Number: uint32(data[2])<<8 | uint32(data[3]),
+				Hops:   1,
+				Kind:   1 + data[0]&1,
+				Layer:  data[0] >> 1 % track.MaxLayers,
+				Codec:  encoding.VP8,
+				CSRC:   1 + uint32(data[0]>>7),
+				Stream: uint32(data[1]),
+				Number: uint32(data[2])<<8 | uint32(data[3]),
 			}
 			text := fmt.Sprintf("%d %d %d", h.CSRC, h.Layer, uint64(h.Kind)<<40|uint64(h.Stream)<<32|uint64(h.Number))
 			l.Receive(h.Append(nil, vp8Payload(data[0]&64 != 0, text, 0)))
@@ -312,7 +343,10 @@ func FuzzRelayVideo(f *testing.F) {
 // shownExample returns a relay's announcement of a camera.
 func shownExample() []byte {
 	b, _ := format.AppendTrackInfo(format.BeginList(nil, format.TrackInfoVersion<<4, 5), &format.TrackInfo{
-		Key: format.Key{CSRC: 1, Kind: 1}, Codec: encoding.VP8, Count: 1, Encodings: [track.MaxLayers]track.Encoding{{Temporal: 1, Stream: 7}},
+		Key:       format.Key{CSRC: 1, Kind: 1},
+		Codec:     encoding.VP8,
+		Count:     1,
+		Encodings: [track.MaxLayers]track.Encoding{{Temporal: 1, Stream: 7}},
 	})
 	return b
 }

@@ -35,7 +35,9 @@ func TestReports(t *testing.T) {
 
 // Audio that arrives while a worker sends reports does not wait for all of them.
 func TestReportsYieldToAudio(t *testing.T) {
-	s := withFakeTransports(newTestSFUWithClock(t, Config{Slots: 1, Workers: 1}, func() time.Duration { return time.Hour }))
+	s := withFakeTransports(
+		newTestSFUWithClock(t, Config{Slots: 1, Workers: 1}, func() time.Duration { return time.Hour }),
+	)
 	r := s.NewRouter()
 	defer r.Close()
 	speaker := joinFake(t, s, r, "speaker", 1, 1)

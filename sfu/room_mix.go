@@ -51,7 +51,8 @@ func acceptsMix(c *audio.Client) bool { return c.AcceptsMix.Load() }
 // startMixIfDue starts the mixer once enough subscribers accept it. The caller holds r.mu.
 func (r *Router) startMixIfDue() {
 	s := r.sfu
-	if r.mixing || s.cfg.MixAbove == 0 || len(r.subscribers) <= s.cfg.MixAbove || r.countSubscribers(acceptsMix) <= s.cfg.MixAbove {
+	if r.mixing || s.cfg.MixAbove == 0 || len(r.subscribers) <= s.cfg.MixAbove ||
+		r.countSubscribers(acceptsMix) <= s.cfg.MixAbove {
 		return
 	}
 	s.mu.Lock()
@@ -82,13 +83,18 @@ type roomMix struct {
 func (r *Router) runMix() {
 	defer func() {
 		if v := recover(); v != nil {
-			r.sfu.log.Error("panic while mixing a room, sending separate streams", "panic", v, "stack", string(debug.Stack()))
+			r.sfu.log.Error("panic while mixing a room, sending separate streams", "panic", v,
+				"stack", string(debug.Stack()))
 			r.audioFanout.EndMix()
 		}
 	}()
 	m := &roomMix{
-		router: r, feed: r.OpenFeed(), voices: mix.New(codec.NewDecoder),
-		output: mix.NewOutput(codec.NewEncoder(codec.EncoderConfig{MonoBitrate: mixBitrate, StereoBitrate: mixBitrate})),
+		router: r,
+		feed:   r.OpenFeed(),
+		voices: mix.New(codec.NewDecoder),
+		output: mix.NewOutput(
+			codec.NewEncoder(codec.EncoderConfig{MonoBitrate: mixBitrate, StereoBitrate: mixBitrate}),
+		),
 		packer: mixPacker{stream: r.sfu.group.Streams.Add(1)},
 	}
 	defer m.feed.Close()

@@ -36,7 +36,13 @@ func newHall(t *testing.T) *hall {
 	t.Parallel()
 	h := &hall{t: t, sounds: [][][]byte{speechRate(400), speechRate(700)}}
 	h.now.Store(int64(time.Second))
-	h.sfu = withFakeTransports(newTestSFUWithClock(t, Config{Slots: 4, MergeAbove: 1, MixAbove: 2}, func() time.Duration { return time.Duration(h.now.Load()) }))
+	h.sfu = withFakeTransports(
+		newTestSFUWithClock(
+			t,
+			Config{Slots: 4, MergeAbove: 1, MixAbove: 2},
+			func() time.Duration { return time.Duration(h.now.Load()) },
+		),
+	)
 	h.router = h.sfu.NewRouter()
 	t.Cleanup(h.router.Close)
 	for i := range 6 {
@@ -92,7 +98,8 @@ func (h *hall) wantMix(c *fakeClient) (last []rtp.Packet) {
 	h.talkUntil("the mix", func() bool {
 		all := c.transport.packetsFrom(from)
 		last = all[max(len(all)-6, 0):]
-		if len(last) < 6 || slices.ContainsFunc(last, func(p rtp.Packet) bool { return !isMix(p) || len(p.CSRC) != 2 }) {
+		if len(last) < 6 ||
+			slices.ContainsFunc(last, func(p rtp.Packet) bool { return !isMix(p) || len(p.CSRC) != 2 }) {
 			return false
 		}
 		var pcm []float32
@@ -129,7 +136,8 @@ func TestListenersShareOneMix(t *testing.T) {
 			assert.Equal(t, packets[0].SequenceNumber+uint16(i), p.SequenceNumber)
 		}
 	}
-	assert.False(t, slices.ContainsFunc(slices.Concat(older.transport.packets(), h.speakers[0].transport.packets()), isMix))
+	assert.False(t,
+		slices.ContainsFunc(slices.Concat(older.transport.packets(), h.speakers[0].transport.packets()), isMix))
 	assert.NotEmpty(t, older.transport.packets())
 }
 
@@ -159,7 +167,8 @@ func TestBlockedVoiceLeavesTheMixAtOnce(t *testing.T) {
 	settle(h.sfu)
 	from := len(c.transport.packets())
 	h.wantSeparate(c, 1)
-	assert.False(t, slices.ContainsFunc(c.transport.packetsFrom(from), func(p rtp.Packet) bool { return slices.Contains(p.CSRC, 2) }))
+	assert.False(t, slices.ContainsFunc(c.transport.packetsFrom(from),
+		func(p rtp.Packet) bool { return slices.Contains(p.CSRC, 2) }))
 }
 
 func TestMixOverlapsTheSeparateStreams(t *testing.T) {
@@ -186,7 +195,8 @@ func TestMixOverlapsTheSeparateStreams(t *testing.T) {
 			onLastSlot = append(onLastSlot, p.SequenceNumber)
 		}
 	}
-	assert.Less(t, int(onLastSlot[len(onLastSlot)-1]-onLastSlot[0]), len(onLastSlot)+5, "the time outside the mix looks like loss")
+	assert.Less(t, int(onLastSlot[len(onLastSlot)-1]-onLastSlot[0]), len(onLastSlot)+5,
+		"the time outside the mix looks like loss")
 }
 
 func TestMusicIsJudgedByTheAudiosOwnBitrate(t *testing.T) {
@@ -203,7 +213,10 @@ func TestMusicIsJudgedByTheAudiosOwnBitrate(t *testing.T) {
 func TestMixPackets(t *testing.T) {
 	var p mixPacker
 	voice := func(id string, csrc uint32, kind track.Source, amplitude float64) mix.Voice {
-		return mix.Voice{Source: mix.Source{Participant: id, CSRC: csrc, Kind: kind}, PCM: tone.Frame(400, amplitude, 0)}
+		return mix.Voice{
+			Source: mix.Source{Participant: id, CSRC: csrc, Kind: kind},
+			PCM:    tone.Frame(400, amplitude, 0),
+		}
 	}
 	const fullband, wideband = 31 << 3, 23 << 3
 	for range 3 {
@@ -211,7 +224,14 @@ func TestMixPackets(t *testing.T) {
 	}
 	assert.Empty(t, p.pack().Packets)
 
-	p.add([]byte{fullband, 1}, mix.Frame{voice("ada", 1, track.Microphone, 0.2), voice("bea", 2, track.Microphone, 0.001), voice("cy", 3, track.ScreenAudio, 0.2)})
+	p.add(
+		[]byte{fullband, 1},
+		mix.Frame{
+			voice("ada", 1, track.Microphone, 0.2),
+			voice("bea", 2, track.Microphone, 0.001),
+			voice("cy", 3, track.ScreenAudio, 0.2),
+		},
+	)
 	m := p.pack()
 	require.Len(t, m.Packets, 1)
 	assert.True(t, m.Marker)

@@ -33,7 +33,10 @@ func TestEightPeopleWithThreeSlots(t *testing.T) {
 	for i, speaker := range people {
 		stop := speaker.talk()
 		wait.Until(t, "all others hear "+speaker.id, func() bool {
-			return !slices.ContainsFunc(people, func(p *testClient) bool { return p != speaker && !p.hears(speaker.id) })
+			return !slices.ContainsFunc(
+				people,
+				func(p *testClient) bool { return p != speaker && !p.hears(speaker.id) },
+			)
 		})
 		stop()
 		for _, listener := range people {
@@ -45,7 +48,9 @@ func TestEightPeopleWithThreeSlots(t *testing.T) {
 		if i >= 4 {
 			// The slots were full, so this speaker replaced a quiet one.
 			listener := people[0]
-			assert.True(t, slices.ContainsFunc(listener.peer.Slots(), func(s Slot) bool { return s.Participant == speaker.id }), "slots without %s: %v", speaker.id, listener.peer.Slots())
+			assert.True(t,
+				slices.ContainsFunc(listener.peer.Slots(), func(s Slot) bool { return s.Participant == speaker.id }),
+				"slots without %s: %v", speaker.id, listener.peer.Slots())
 		}
 	}
 	for _, p := range people {
@@ -82,7 +87,8 @@ func TestSlotsAreAdded(t *testing.T) {
 	anna.addSlot(webrtc.RTPCodecTypeAudio) // one too many
 	anna.renegotiate(nil)
 	slots := anna.peer.Slots()
-	require.True(t, len(slots) == 2 && slots[0].Participant == "boris" && slots[1].Participant == "clara", "slots: %v", slots)
+	require.True(t, len(slots) == 2 && slots[0].Participant == "boris" && slots[1].Participant == "clara", "slots: %v",
+		slots)
 	defer boris.talk()()
 	defer clara.talk()()
 	wait.Until(t, "both are forwarded", func() bool { return anna.hears("boris") && anna.hears("clara") })
@@ -99,7 +105,8 @@ func TestClientsWithoutLevels(t *testing.T) {
 		others[i].join(s, r, Attachment{CSRC: uint32(i + 2), Publishing: true})
 	}
 	stop := plain.talk()
-	wait.Until(t, "a client that sends no levels is forwarded", func() bool { return others[0].hears("plain") && others[2].hears("plain") })
+	wait.Until(t, "a client that sends no levels is forwarded",
+		func() bool { return others[0].hears("plain") && others[2].hears("plain") })
 	stop()
 	defer others[1].talk()()
 	wait.Until(t, "a client that accepts no levels receives audio", func() bool { return plain.hears("o1") })
@@ -123,7 +130,8 @@ func TestPeerTermination(t *testing.T) {
 
 	boris.close()
 	wait.Receive(t, "boris's peer closes", boris.peer.Done())
-	wait.Until(t, "the departed participant's slot is empty", func() bool { return anna.peer.Slots()[0].Participant == "" })
+	wait.Until(t, "the departed participant's slot is empty",
+		func() bool { return anna.peer.Slots()[0].Participant == "" })
 	_, err = boris.peer.Negotiate(context.Background(), Offer{SDP: boris.offered})
 	require.ErrorIs(t, err, transport.ErrClosed, "negotiation on a closed peer")
 
@@ -191,7 +199,8 @@ func TestTwoPeopleHearEachOther(t *testing.T) {
 			boris.join(s, r, Attachment{CSRC: 222, Publishing: true})
 
 			stopAnna, stopBoris := anna.talk(), boris.talk()
-			wait.Until(t, "each receives 20 packets", func() bool { return min(len(anna.received()), len(boris.received())) >= 20 })
+			wait.Until(t, "each receives 20 packets",
+				func() bool { return min(len(anna.received()), len(boris.received())) >= 20 })
 			stopAnna()
 			stopBoris()
 
@@ -202,7 +211,8 @@ func TestTwoPeopleHearEachOther(t *testing.T) {
 			}{{anna, boris, 222}, {boris, anna, 111}} {
 				packets := side.listener.received()
 				for i, p := range packets {
-					require.Equal(t, "voice of "+side.speaker.id, string(p.Payload), "%s receives %q", side.listener.id, p.Payload)
+					require.Equal(t, "voice of "+side.speaker.id, string(p.Payload), "%s receives %q", side.listener.id,
+						p.Payload)
 					require.Equal(t, []uint32{side.csrc}, p.CSRC)
 					require.Equal(t, []byte{0x80 | 20}, p.GetExtension(side.listener.levelExtension()), "the level")
 					if i > 0 {
@@ -219,7 +229,13 @@ func TestTwoPeopleHearEachOther(t *testing.T) {
 			}
 			assert.LessOrEqual(t, bytes, packets*uint64(len("voice of boris")), "bytes in %d packets", packets)
 			got := anna.peer.Slots()
-			assert.True(t, len(got) == 3 && got[0] == (Slot{Mid: "1", Kind: "audio", Participant: "boris", Source: track.Microphone}) && got[1].Participant == "", "slots of anna: %v", got)
+			assert.True(
+				t,
+				len(got) == 3 && got[0] == (Slot{Mid: "1", Kind: "audio", Participant: "boris", Source: track.Microphone}) &&
+					got[1].Participant == "",
+				"slots of anna: %v",
+				got,
+			)
 		})
 	}
 }

@@ -48,7 +48,12 @@ type Attachment struct {
 
 func newRouter(s *SFU) *Router {
 	s.rooms.Add(1)
-	return &Router{sfu: s, audioFanout: audio.NewFanout(), videoFanout: video.NewFanout(), registry: track.NewRegistry()}
+	return &Router{
+		sfu:         s,
+		audioFanout: audio.NewFanout(),
+		videoFanout: video.NewFanout(),
+		registry:    track.NewRegistry(),
+	}
 }
 
 // Attach adds a peer to the room. If it has enough audio slots for all other sources, each is assigned on return.

@@ -135,14 +135,24 @@ func newSFU(cfg Config, epoch time.Time, now func() time.Duration) (*SFU, error)
 	if cfg.Workers == 0 {
 		cfg.Workers = runtime.GOMAXPROCS(0)
 	}
-	if cfg.Workers < 0 || cfg.Slots < 0 || cfg.MergeAbove < 0 || cfg.VideoSlots < 0 || cfg.MediaPort < 0 || cfg.MediaPort+cfg.Workers > 1<<16 {
-		return nil, fmt.Errorf("media configuration out of range (%d workers, first port %d, %d audio slots, %d video slots, merge above %d)",
-			cfg.Workers, cfg.MediaPort, cfg.Slots, cfg.VideoSlots, cfg.MergeAbove)
+	if cfg.Workers < 0 || cfg.Slots < 0 || cfg.MergeAbove < 0 || cfg.VideoSlots < 0 || cfg.MediaPort < 0 ||
+		cfg.MediaPort+cfg.Workers > 1<<16 {
+		return nil, fmt.Errorf(
+			"media configuration out of range (%d workers, first port %d, %d audio slots, %d video slots, merge above %d)",
+			cfg.Workers,
+			cfg.MediaPort,
+			cfg.Slots,
+			cfg.VideoSlots,
+			cfg.MergeAbove,
+		)
 	}
 	s := &SFU{
-		cfg: cfg, log: cfg.Logger, group: &worker.Group{Epoch: epoch, Now: now},
+		cfg:          cfg,
+		log:          cfg.Logger,
+		group:        &worker.Group{Epoch: epoch, Now: now},
 		newTransport: func(l *worker.Worker, h transport.Handler) (transport.Transport, error) { return l.Opener.Open(h) },
-		idleTimeout:  idleTimeout, peers: make(map[*Peer]struct{}),
+		idleTimeout:  idleTimeout,
+		peers:        make(map[*Peer]struct{}),
 	}
 	plan, err := s.findAddresses(cfg.MediaIPs)
 	if err != nil {

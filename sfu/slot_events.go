@@ -37,8 +37,10 @@ func newSubscriber(p *Peer, participant *track.Participant, generation uint64, l
 	if loopback {
 		excluded = nil
 	}
-	s.audio = audio.NewSlots(&p.audio, p.worker.Queue, excluded, func(audioSlots []Slot) { s.publish(&s.audioSlots, audioSlots) })
-	s.video = video.NewSubscriber(&p.video, participant, func(videoSlots []Slot) { s.publish(&s.videoSlots, videoSlots) })
+	s.audio = audio.NewSlots(&p.audio, p.worker.Queue, excluded,
+		func(audioSlots []Slot) { s.publish(&s.audioSlots, audioSlots) })
+	s.video = video.NewSubscriber(&p.video, participant,
+		func(videoSlots []Slot) { s.publish(&s.videoSlots, videoSlots) })
 	return s
 }
 

@@ -24,7 +24,8 @@ func TestSocketErrorsAreRetried(t *testing.T) {
 	raw, err := socket.SyscallConn()
 	require.NoError(t, err)
 	// With this option the kernel reports refused datagrams to the socket.
-	require.NoError(t, raw.Control(func(fd uintptr) { err = unix.SetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_RECVERR, 1) }))
+	require.NoError(t,
+		raw.Control(func(fd uintptr) { err = unix.SetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_RECVERR, 1) }))
 	require.NoError(t, err)
 	// A socket connected elsewhere refuses our datagrams while keeping its port reserved.
 	loopback := net.IPv4(127, 0, 0, 1)

@@ -41,7 +41,8 @@ func newVideoRoom(t testing.TB) *videoRoom {
 	t.Helper()
 	now := &atomic.Int64{}
 	now.Store(int64(time.Minute))
-	s := newTestSFUWithClock(t, Config{Workers: 1, VideoSlots: 8}, func() time.Duration { return time.Duration(now.Load()) })
+	s := newTestSFUWithClock(t, Config{Workers: 1, VideoSlots: 8},
+		func() time.Duration { return time.Duration(now.Load()) })
 	s.workers[0].video.Close() // wait drives the scheduler instead
 	r := &videoRoom{t: t, sfu: withFakeTransports(s), router: s.NewRouter(), now: now}
 	t.Cleanup(r.router.Close)
@@ -144,7 +145,8 @@ type videoOptions struct {
 func (r *videoRoom) join(id string, csrc uint32, o videoOptions) *videoPerson {
 	r.t.Helper()
 	offer := Offer{SDP: videoOffer(o), Sources: map[string]track.Source{"camera": track.Camera, "screen": track.Screen}}
-	c, _ := attachFake(r.t, r.sfu, r.router, offer, Attachment{Participant: id, CSRC: csrc, Publishing: !o.muted, VideoPublishing: true})
+	c, _ := attachFake(r.t, r.sfu, r.router, offer,
+		Attachment{Participant: id, CSRC: csrc, Publishing: !o.muted, VideoPublishing: true})
 	person := &videoPerson{fakeClient: c, room: r, id: id}
 	r.people = append(r.people, person)
 	return person
@@ -170,7 +172,8 @@ func (p *videoPerson) leave() {
 func videoOffer(o videoOptions) string {
 	extensions := map[int]string{
 		testMidID: media.MidURI, testOrientationID: "urn:3gpp:video-orientation",
-		testRIDID: "urn:ietf:params:rtp-hdrext:sdes:rtp-stream-id", testRepairedRIDID: "urn:ietf:params:rtp-hdrext:sdes:repaired-rtp-stream-id",
+		testRIDID:         "urn:ietf:params:rtp-hdrext:sdes:rtp-stream-id",
+		testRepairedRIDID: "urn:ietf:params:rtp-hdrext:sdes:repaired-rtp-stream-id",
 	}
 	if !o.withoutTWCC {
 		extensions[testTransportID] = "http://www.ietf.org/id/draft-holmer-rmcat-transport-wide-cc-extensions-01"
@@ -201,7 +204,8 @@ func videoOffer(o videoOptions) string {
 		text = strings.ReplaceAll(text, "a=rtpmap:97 rtx/90000\r\na=fmtp:97 apt=96\r\n", "")
 	}
 	if o.h264 {
-		text = strings.NewReplacer("96", "98", "97", "99", "VP8/90000", "H264/90000\r\na=fmtp:98 level-asymmetry-allowed=1;packetization-mode=1;profile-level-id=42e01f").Replace(text)
+		text = strings.NewReplacer("96", "98", "97", "99", "VP8/90000", "H264/90000\r\na=fmtp:98 level-asymmetry-allowed=1;packetization-mode=1;profile-level-id=42e01f").
+			Replace(text)
 	}
 	return media.OfferWith(1, text)
 }
@@ -395,6 +399,7 @@ func requireOneStream(t testing.TB, packets []rtp.Packet) {
 		before, p := packets[i-1], packets[i]
 		require.Equal(t, before.SequenceNumber+1, p.SequenceNumber, "packet %d", i)
 		ahead := int32(p.Timestamp - before.Timestamp)
-		require.True(t, ahead > 0 || ahead == 0 && !before.Marker, "packet %d has timestamp %d after %d", i, p.Timestamp, before.Timestamp)
+		require.True(t, ahead > 0 || ahead == 0 && !before.Marker, "packet %d has timestamp %d after %d", i,
+			p.Timestamp, before.Timestamp)
 	}
 }

@@ -13,7 +13,11 @@ import (
 // simulcast adds a publisher with three layers of about 110, 460 and 1,270 kbit/s.
 func (r *videoRoom) simulcast() encodings {
 	p := r.join("anna", 1, videoOptions{camera: true, rids: []string{"l", "m", "h"}})
-	return encodings{p.encoder("camera", "l", 9000, 1, 400), p.encoder("camera", "m", 9010, 2, 900), p.encoder("camera", "h", 9020, 5, 1000)}
+	return encodings{
+		p.encoder("camera", "l", 9000, 1, 400),
+		p.encoder("camera", "m", 9010, 2, 900),
+		p.encoder("camera", "h", 9020, 5, 1000),
+	}
 }
 
 // layer returns the simulcast layer in the person's first slot, inferred from packet length.
@@ -37,7 +41,8 @@ func TestLayerFollowsBandwidth(t *testing.T) {
 	}
 	wide.downlink.rate, narrow.downlink.rate = 250_000, 5_000_000
 	camera.play(15 * fps)
-	assert.True(t, wide.layer(camera) == 0 && narrow.layer(camera) == 2, "after their links were swapped: %d and %d", wide.layer(camera), narrow.layer(camera))
+	assert.True(t, wide.layer(camera) == 0 && narrow.layer(camera) == 2, "after their links were swapped: %d and %d",
+		wide.layer(camera), narrow.layer(camera))
 	for _, p := range []*videoPerson{narrow, middle, wide} {
 		seen := p.videoPackets(0)
 		requireOneStream(t, seen)
@@ -57,11 +62,13 @@ func TestVideoPausesWithoutBandwidth(t *testing.T) {
 	camera.play(5 * fps)
 	viewer.videoPackets(0)
 	camera.play(2 * fps)
-	require.True(t, len(viewer.videoPackets(0)) == 0 && r.sfu.workers[0].Counters.Video.Pauses.Load() > 0, "at 60 kbit/s, video continues")
+	require.True(t, len(viewer.videoPackets(0)) == 0 && r.sfu.workers[0].Counters.Video.Pauses.Load() > 0,
+		"at 60 kbit/s, video continues")
 	requireSees(t, viewer, "anna/camera")
 	probes := ofStream(viewer.transport.packetsFrom(narrow), viewer.peer.plan.VideoSlots[0].RTXSSRC)
 	for _, p := range probes {
-		require.True(t, len(p.Payload) <= 255 && p.Padding && int(p.Payload[len(p.Payload)-1]) == len(p.Payload), "at 60 kbit/s, probed with %d bytes, padding %t", len(p.Payload), p.Padding)
+		require.True(t, len(p.Payload) <= 255 && p.Padding && int(p.Payload[len(p.Payload)-1]) == len(p.Payload),
+			"at 60 kbit/s, probed with %d bytes, padding %t", len(p.Payload), p.Padding)
 	}
 	assert.NotEmpty(t, probes, "no probe was sent")
 	viewer.downlink.rate = 5_000_000
@@ -109,5 +116,11 @@ func TestOrientationIsForwarded(t *testing.T) {
 		testPayload(false, true, 2, 2, 0, false, 320, 300))
 	r.wait(50 * time.Millisecond)
 	seen := viewer.videoPackets(0)
-	assert.True(t, len(seen) == 2 && string(seen[0].GetExtension(testOrientationID)) == "\x01" && seen[1].GetExtension(testOrientationID) == nil, "%v", seen)
+	assert.True(
+		t,
+		len(seen) == 2 && string(seen[0].GetExtension(testOrientationID)) == "\x01" &&
+			seen[1].GetExtension(testOrientationID) == nil,
+		"%v",
+		seen,
+	)
 }

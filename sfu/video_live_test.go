@@ -43,10 +43,13 @@ func newCameraClient(t *testing.T, id string, network []webrtc.NetworkType) *cam
 	t.Helper()
 	var done sync.WaitGroup
 	t.Cleanup(done.Wait)
-	c := &cameraClient{testClient: connection(t, id, network, func(codecs *webrtc.MediaEngine, registry *interceptor.Registry) error {
-		return errors.Join(webrtc.ConfigureNack(codecs, registry), webrtc.ConfigureTWCCHeaderExtensionSender(codecs, registry),
-			webrtc.ConfigureTWCCSender(codecs, registry))
-	})}
+	c := &cameraClient{
+		testClient: connection(t, id, network, func(codecs *webrtc.MediaEngine, registry *interceptor.Registry) error {
+			return errors.Join(webrtc.ConfigureNack(codecs, registry),
+				webrtc.ConfigureTWCCHeaderExtensionSender(codecs, registry),
+				webrtc.ConfigureTWCCSender(codecs, registry))
+		}),
+	}
 	c.microphone, _ = c.addTrack(webrtc.MimeTypeOpus)
 	c.camera, c.sender = c.addTrack(webrtc.MimeTypeVP8)
 	c.addSlot(webrtc.RTPCodecTypeAudio)
@@ -76,15 +79,22 @@ func (c *cameraClient) show() (stop func()) {
 		keyframe := c.asked.Swap(false) || c.frames == 0
 		c.frames++
 		assert.NoError(c.t, c.camera.WriteRTP(&rtp.Packet{
-			Header:  rtp.Header{Version: 2, SequenceNumber: c.frames, Timestamp: uint32(c.frames) * (wire.VideoClock / liveFrames), Marker: true},
-			Payload: append(testPayload(keyframe, true, c.frames, byte(c.frames), 0, false, 320, 30), "picture of "+c.id...),
+			Header: rtp.Header{
+				Version:        2,
+				SequenceNumber: c.frames,
+				Timestamp:      uint32(c.frames) * (wire.VideoClock / liveFrames),
+				Marker:         true,
+			},
+			Payload: append(testPayload(keyframe, true, c.frames, byte(c.frames), 0, false, 320, 30),
+				"picture of "+c.id...),
 		}))
 	})
 }
 
 // sees returns the video packets received from id.
 func (c *cameraClient) sees(id string) []rtp.Packet {
-	return slices.DeleteFunc(c.received(), func(p rtp.Packet) bool { return !strings.HasSuffix(string(p.Payload), "picture of "+id) })
+	return slices.DeleteFunc(c.received(),
+		func(p rtp.Packet) bool { return !strings.HasSuffix(string(p.Payload), "picture of "+id) })
 }
 
 // Two clients exchange audio and video over each transport. The later one starts at a keyframe.
@@ -107,16 +117,19 @@ func TestTwoPeopleSeeEachOther(t *testing.T) {
 			defer boris.show()()
 			defer boris.talk()()
 			wait.Until(t, "both receive each other's audio and video", func() bool {
-				return len(anna.sees("boris")) > 30 && len(boris.sees("anna")) > 30 && anna.hears("boris") && boris.hears("anna")
+				return len(anna.sees("boris")) > 30 && len(boris.sees("anna")) > 30 && anna.hears("boris") &&
+					boris.hears("anna")
 			})
 			for client, other := range map[*cameraClient]string{anna: "boris", boris: "anna"} {
 				// Over TCP, packets delayed too long on a busy machine are dropped.
-				assert.True(t, isKeyframe(client.sees(other)[0]) || s.drops(metrics.Unsent) != unsent, "%s does not start with a keyframe", client.id)
+				assert.True(t, isKeyframe(client.sees(other)[0]) || s.drops(metrics.Unsent) != unsent,
+					"%s does not start with a keyframe", client.id)
 				assert.Empty(t, client.sees(client.id), "%s receives their own video", client.id)
 			}
 			wait.Until(t, "slot notifications", func() bool {
 				slots := boris.peer.Slots()
-				return len(slots) == 2 && slots[1].Kind == "video" && slots[1].Participant == "anna" && slots[1].Source == track.Camera
+				return len(slots) == 2 && slots[1].Kind == "video" && slots[1].Participant == "anna" &&
+					slots[1].Source == track.Camera
 			})
 			wait.Until(t, "the server processes boris's feedback", func() bool {
 				return boris.peer.video.Subscriber.Load().RoundTrip() != 100*time.Millisecond

@@ -65,8 +65,15 @@ func TestDownlinkLossIsRetransmitted(t *testing.T) {
 	lost := seen[7]
 	nack := &rtcp.TransportLayerNack{MediaSSRC: slot.SSRC, Nacks: []rtcp.NackPair{{PacketID: lost.SequenceNumber}}}
 	viewer.feedback(nack, nack)
-	viewer.feedback(&rtcp.TransportLayerNack{MediaSSRC: slot.SSRC, Nacks: []rtcp.NackPair{{PacketID: lost.SequenceNumber + 5000, LostPackets: 0xffff}}})
-	viewer.feedback(&rtcp.TransportLayerNack{MediaSSRC: slot.SSRC + 1, Nacks: []rtcp.NackPair{{PacketID: lost.SequenceNumber}}})
+	viewer.feedback(
+		&rtcp.TransportLayerNack{
+			MediaSSRC: slot.SSRC,
+			Nacks:     []rtcp.NackPair{{PacketID: lost.SequenceNumber + 5000, LostPackets: 0xffff}},
+		},
+	)
+	viewer.feedback(
+		&rtcp.TransportLayerNack{MediaSSRC: slot.SSRC + 1, Nacks: []rtcp.NackPair{{PacketID: lost.SequenceNumber}}},
+	)
 	r.wait(50 * time.Millisecond)
 	repeated := ofStream(viewer.transport.packets(), slot.RTXSSRC)
 	require.Len(t, repeated, 1)
@@ -88,10 +95,18 @@ func TestRetransmissionWithoutRTX(t *testing.T) {
 	camera := anna.encoder("camera", "", 9000, 3, 300)
 	camera.play(5)
 	lost := viewer.videoPackets(0)[7]
-	viewer.feedback(&rtcp.TransportLayerNack{MediaSSRC: lost.SSRC, Nacks: []rtcp.NackPair{{PacketID: lost.SequenceNumber}}})
+	viewer.feedback(
+		&rtcp.TransportLayerNack{MediaSSRC: lost.SSRC, Nacks: []rtcp.NackPair{{PacketID: lost.SequenceNumber}}},
+	)
 	r.wait(50 * time.Millisecond)
 	again := viewer.videoPackets(0)
-	assert.True(t, len(again) == 1 && again[0].SequenceNumber == lost.SequenceNumber && bytes.Equal(again[0].Payload, lost.Payload), "retransmitted: %v", again)
+	assert.True(
+		t,
+		len(again) == 1 && again[0].SequenceNumber == lost.SequenceNumber &&
+			bytes.Equal(again[0].Payload, lost.Payload),
+		"retransmitted: %v",
+		again,
+	)
 }
 
 // Keyframe requests reach the publisher, rate limited across all subscribers.
@@ -103,7 +118,9 @@ func TestKeyframeRequestsAreForwarded(t *testing.T) {
 	asked := 0
 	for range 200 {
 		viewer.feedback(&rtcp.PictureLossIndication{MediaSSRC: slot.SSRC})
-		viewer.feedback(&rtcp.FullIntraRequest{MediaSSRC: slot.SSRC, FIR: []rtcp.FIREntry{{SSRC: slot.SSRC, SequenceNumber: 1}}})
+		viewer.feedback(
+			&rtcp.FullIntraRequest{MediaSSRC: slot.SSRC, FIR: []rtcp.FIREntry{{SSRC: slot.SSRC, SequenceNumber: 1}}},
+		)
 		r.wait(5 * time.Millisecond)
 		if camera.asked() {
 			asked++

@@ -31,10 +31,12 @@ func TestNewSubscriberStartsWithKeyframe(t *testing.T) {
 	r.wait(100 * time.Millisecond)
 	camera.play(30)
 	seen := boris.videoPackets(0)
-	require.True(t, len(seen) == 31*camera.packets && isKeyframe(seen[0]), "%d packets, or the first one is not of a keyframe", len(seen))
+	require.True(t, len(seen) == 31*camera.packets && isKeyframe(seen[0]),
+		"%d packets, or the first one is not of a keyframe", len(seen))
 	requireOneStream(t, seen)
 	for _, p := range seen {
-		require.True(t, slices.Equal(p.CSRC, []uint32{1}) && p.PayloadType == testVP8, "CSRC %v, payload type %d", p.CSRC, p.PayloadType)
+		require.True(t, slices.Equal(p.CSRC, []uint32{1}) && p.PayloadType == testVP8, "CSRC %v, payload type %d",
+			p.CSRC, p.PayloadType)
 	}
 	requireSees(t, anna, "")
 	assert.Empty(t, anna.videoPackets(0), "anna receives her own video")

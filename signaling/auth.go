@@ -116,13 +116,17 @@ func (a *Auth) invited(ctx context.Context, by credentials) (who identity.Identi
 }
 
 // AuthenticateEndpoint authenticates the access token or device token of an encoder or player.
-func (a *Auth) AuthenticateEndpoint(ctx context.Context, token string, network netip.Prefix) (identity.Identity, error) {
+func (a *Auth) AuthenticateEndpoint(
+	ctx context.Context, token string, network netip.Prefix,
+) (identity.Identity, error) {
 	who, given, err := a.byToken(ctx, credentials{token: token, network: network})
 	switch {
 	case !given:
 		return who, wire.Unauthorized("not a stream key, listen link or access token of this server")
 	case a.isInvitation(token):
-		return who, wire.Unauthorized("an invitation can neither stream nor listen: ask a host for a stream key or the listen link")
+		return who, wire.Unauthorized(
+			"an invitation can neither stream nor listen: ask a host for a stream key or the listen link",
+		)
 	}
 	return who, err
 }

@@ -65,7 +65,9 @@ func (a *Auth) Identify(ctx context.Context, r *http.Request, token string) (ide
 	case err != nil:
 		return who, err
 	case !given || who.Guest: // an invitation names no user
-		return who, wire.Unauthorized("authentication required: send an API key, a token, or the resume token of your session")
+		return who, wire.Unauthorized(
+			"authentication required: send an API key, a token, or the resume token of your session",
+		)
 	}
 	return who, nil
 }
@@ -79,7 +81,8 @@ func (a *Auth) sender(ctx context.Context, r *http.Request) (who identity.Identi
 	if _, err := a.tokens.ReadResume(token); !is || err == nil {
 		return who, errUnauthenticated
 	}
-	who, given, err := a.byToken(ctx, credentials{token: token, network: a.QuotaNetwork(r), name: "Visitor", named: true})
+	who, given, err := a.byToken(ctx,
+		credentials{token: token, network: a.QuotaNetwork(r), name: "Visitor", named: true})
 	switch {
 	case err != nil:
 		return who, err
@@ -89,4 +92,6 @@ func (a *Auth) sender(ctx context.Context, r *http.Request) (who identity.Identi
 	return who, nil
 }
 
-var errUnauthenticated = wire.Unauthorized("authentication required: use Authorization: Basic with an API key, or Bearer with an access token or device token")
+var errUnauthenticated = wire.Unauthorized(
+	"authentication required: use Authorization: Basic with an API key, or Bearer with an access token or device token",
+)

@@ -25,7 +25,8 @@ func FuzzDecodeRequest(f *testing.F) {
 		`{"jsonrpc":"2.0","id":"x","method":"join","params":{"room":"téa-室","sources":{"0":"microphone"},"muted":true}}`,
 		`{"jsonrpc":"2.0","method":"ack","params":{"whisper":"\ud83d\ude00"}}`,
 		`{"jsonrpc":"2.0","id":1e400,"method":"history","params":{"after":-1,"limit":200}}`,
-		`[{"jsonrpc":"2.0"}]`, `{"id":{}}`, `null`, "\x00", `{"jsonrpc":"2.0","method":"x","params":{"text":"\\\ud800"}}`,
+		`[{"jsonrpc":"2.0"}]`, `{"id":{}}`, `null`, "\x00",
+		`{"jsonrpc":"2.0","method":"x","params":{"text":"\\\ud800"}}`,
 	} {
 		f.Add([]byte(seed))
 	}
@@ -64,5 +65,6 @@ var readAnything = wire.ReaderOf[struct {
 
 func checkJSON(t *testing.T, frame []byte) {
 	t.Helper()
-	require.True(t, json.Valid(frame) && !bytes.ContainsRune(frame, '\n'), "the response is not one line of JSON: %q", frame)
+	require.True(t, json.Valid(frame) && !bytes.ContainsRune(frame, '\n'), "the response is not one line of JSON: %q",
+		frame)
 }

@@ -82,8 +82,18 @@ func (o *refusedOrigins) warn(log *slog.Logger, origin, host string) {
 		o.known = make(map[string]bool)
 	}
 	o.known[origin] = true
-	log.Warn("origin rejected: it does not match the Host header", "page", origin, "name", host,
-		"hint", fmt.Sprintf("if this is the server's public address: --public-url=%s. If it is another site of yours: --origin=%[1]s", origin))
+	log.Warn(
+		"origin rejected: it does not match the Host header",
+		"page",
+		origin,
+		"name",
+		host,
+		"hint",
+		fmt.Sprintf(
+			"if this is the server's public address: --public-url=%s. If it is another site of yours: --origin=%[1]s",
+			origin,
+		),
+	)
 }
 
 // ServeHTTP upgrades the request to a WebSocket, which is served after it has returned.
@@ -179,9 +189,19 @@ func (a *connLimiter) admit(now time.Time, network netip.Prefix) *connRejection 
 	case a.permits.Acquire(quota.Key{Network: network}, 1):
 		return nil
 	case a.permits.Used() >= maxConnections:
-		return &connRejection{"full", http.StatusServiceUnavailable, "connection limit of this node reached", retryWhenFull}
+		return &connRejection{
+			"full",
+			http.StatusServiceUnavailable,
+			"connection limit of this node reached",
+			retryWhenFull,
+		}
 	default:
-		return &connRejection{"address", http.StatusTooManyRequests, "too many connections from your address", retryWhenFull}
+		return &connRejection{
+			"address",
+			http.StatusTooManyRequests,
+			"too many connections from your address",
+			retryWhenFull,
+		}
 	}
 }
 

@@ -57,7 +57,13 @@ func connect(ctx context.Context, c *request, in connectParams) (any, error) {
 		return nil, wire.Unavailable("the node is shutting down: connect to another one")
 	}
 	who, origin, err := c.server.sessions.identify(ctx, credentials{
-		token: in.Token, cookie: c.browser.cookie, network: c.network, name: name, resume: in.Resume, guest: in.Guest, named: in.Name != nil,
+		token:   in.Token,
+		cookie:  c.browser.cookie,
+		network: c.network,
+		name:    name,
+		resume:  in.Resume,
+		guest:   in.Guest,
+		named:   in.Name != nil,
 	})
 	if err != nil {
 		c.logRefusal(err, identity.User{Name: name})
@@ -199,7 +205,9 @@ func (c *request) logRefusal(err error, who identity.User, where ...any) {
 	switch e := objects.ErrorOf(err); e.Code {
 	case 401, 403, 507: // no valid token, not allowed, full
 		// The name has not been checked, and the message may quote a part of a token.
-		args := append(where, "user", who.ID, "name", fmt.Sprintf("%.64s", who.Name), "reason", fmt.Sprintf("%.200s", e.Message), "address", c.from) //nolint:gocritic // where is this call's alone
+		//nolint:gocritic // where is this call's alone
+		args := append(where, "user", who.ID, "name", fmt.Sprintf("%.64s", who.Name), "reason",
+			fmt.Sprintf("%.200s", e.Message), "address", c.from)
 		c.server.sessions.journal.Write(c.network, "refused", args...)
 	default:
 	}

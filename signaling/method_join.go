@@ -56,7 +56,8 @@ func join(ctx context.Context, c *request, in joinParams) (any, error) {
 	if entered {
 		c.server.sessions.entered(ctx, s, name)
 		c.server.sessions.journal.Write(c.network, "joined",
-			"room", name, "user", s.User.ID, "name", s.User.Name, "session", s.id, "address", c.from, "media", offer != nil)
+			"room", name, "user", s.User.ID, "name", s.User.Name, "session", s.id, "address", c.from,
+			"media", offer != nil)
 	}
 	c.server.metrics.joined(time.Since(c.received))
 	return nil, nil
@@ -87,7 +88,11 @@ func (c *request) offer(sdp string, sources map[string]string) *sfu.Offer {
 	if sdp == "" {
 		return nil
 	}
-	offer := &sfu.Offer{SDP: sdp, Sources: make(map[string]sfu.Source, len(sources)), Remote: c.caller().HasRemoteOrigin()}
+	offer := &sfu.Offer{
+		SDP:     sdp,
+		Sources: make(map[string]sfu.Source, len(sources)),
+		Remote:  c.caller().HasRemoteOrigin(),
+	}
 	for mid, source := range sources {
 		offer.Sources[mid] = sfu.Source(source)
 	}

@@ -48,7 +48,9 @@ func (s *Server) ownModules() []module.Module {
 }
 
 // serve declares a method of this package, whose handler gets the session. R is the type of the result.
-func serve[R, P any](name string, f func(context.Context, *request, P) (any, error), flags ...wire.Flags) caller.Method {
+func serve[R, P any](
+	name string, f func(context.Context, *request, P) (any, error), flags ...wire.Flags,
+) caller.Method {
 	m := caller.ServeInline[R](name, func(ctx context.Context, r caller.Request, in P) (any, error) {
 		return f(ctx, r.Responder.(*request), in)
 	}, flags...)

@@ -106,7 +106,9 @@ func (c *request) complete(f func() (any, error)) {
 // WithDatabase implements [caller.Responder].
 // Continuations run one at a time per connection, once the client has read enough of the earlier, possibly large,
 // responses. They also wait in the fair queue for the client's network and user.
-func (c *request) WithDatabase(ctx context.Context, begin func(context.Context) (caller.Continuation, error)) (any, error) {
+func (c *request) WithDatabase(
+	ctx context.Context, begin func(context.Context) (caller.Continuation, error),
+) (any, error) {
 	ctx, cancel := context.WithTimeout(ctx, dbTimeout)
 	quotaKey := c.session.QuotaKey()
 	return c.InBackground(ctx, func(ctx context.Context) (caller.Continuation, error) {
@@ -160,7 +162,9 @@ func (c *request) takeTurn(ctx context.Context, quotaKey quota.Key, rest caller.
 }
 
 // InBackground implements [caller.Responder].
-func (c *request) InBackground(ctx context.Context, begin func(context.Context) (caller.Continuation, error)) (any, error) {
+func (c *request) InBackground(
+	ctx context.Context, begin func(context.Context) (caller.Continuation, error),
+) (any, error) {
 	if err := c.Reserve(); err != nil {
 		return nil, err
 	}

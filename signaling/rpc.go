@@ -76,7 +76,8 @@ func (s *Server) call(w http.ResponseWriter, r *http.Request) (answer []byte, er
 		return nil, wire.RateLimited(wait)
 	}
 	if kind, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); kind != "application/json" {
-		return nil, wire.NewError(http.StatusUnsupportedMediaType, "invalid", "the Content-Type has to be application/json")
+		return nil, wire.NewError(http.StatusUnsupportedMediaType, "invalid",
+			"the Content-Type has to be application/json")
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), callTimeout)
 	defer cancel()

@@ -109,8 +109,12 @@ func (s *session) joinRequest(name string) room.JoinRequest {
 func (ss *Sessions) JoinRequest(name string, who identity.Identity, from netip.Prefix) room.JoinRequest {
 	hasAccount := who.Device != ""
 	j := room.JoinRequest{
-		User: who.User.ID, Name: who.User.Name, Role: who.Grants.Role, RoleFixed: !who.Guest && !hasAccount, Admin: who.Grants.Admin,
-		Since: who.Since,
+		User:      who.User.ID,
+		Name:      who.User.Name,
+		Role:      who.Grants.Role,
+		RoleFixed: !who.Guest && !hasAccount,
+		Admin:     who.Grants.Admin,
+		Since:     who.Since,
 	}
 	if who.Bot { // a bot never becomes host by joining first
 		j.RoleFixed = true
@@ -178,7 +182,8 @@ func (s *session) Removed() {
 
 // LeftRoom implements [live.Client].
 func (s *session) LeftRoom(name string, reason room.LeaveReason) {
-	s.sessions.journal.Write(s.network, "left", "room", name, "user", s.User.ID, "name", s.identity().User.Name, "reason", reason, "session", s.id)
+	s.sessions.journal.Write(s.network, "left", "room", name, "user", s.User.ID, "name", s.identity().User.Name,
+		"reason", reason, "session", s.id)
 }
 
 // Ended implements [live.Client].

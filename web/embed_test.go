@@ -168,7 +168,8 @@ func TestCSPConnectSrc(t *testing.T) {
 
 func TestOnlyFramesAndComponentAreEmbeddable(t *testing.T) {
 	res := serve(t, builtApp(), get("/r/tea"))
-	assert.Contains(t, res.Header.Get("Content-Security-Policy"), "; frame-ancestors 'self' https://app.example https://*.friend.example")
+	assert.Contains(t, res.Header.Get("Content-Security-Policy"),
+		"; frame-ancestors 'self' https://app.example https://*.friend.example")
 	assert.Empty(t, res.Header.Get("Access-Control-Allow-Origin"))
 	assert.Equal(t, "*", serve(t, builtApp(), get("/hubbub-room.js")).Header.Get("Access-Control-Allow-Origin"))
 	w := httptest.NewRecorder()
@@ -182,7 +183,8 @@ func TestOpenerPolicyOnlyOnSecureOrigins(t *testing.T) {
 	r := get("/")
 	assert.Empty(t, serve(t, builtApp(), r).Header.Get("Cross-Origin-Opener-Policy"), "over HTTP")
 	r.Header.Set("X-Forwarded-Proto", "https")
-	assert.Equal(t, "same-origin", serve(t, builtApp(), r).Header.Get("Cross-Origin-Opener-Policy"), "behind a TLS proxy")
+	assert.Equal(t, "same-origin", serve(t, builtApp(), r).Header.Get("Cross-Origin-Opener-Policy"),
+		"behind a TLS proxy")
 }
 
 func TestWithoutABuiltApp(t *testing.T) {

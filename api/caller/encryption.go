@@ -24,7 +24,8 @@ func CheckOpaque(name, value string, limit int) *wire.Error {
 		return wire.TooLarge("%s has %d characters, must be at most %d", name, len(value), limit)
 	}
 	// The decoder skips line breaks.
-	if _, err := base64.RawURLEncoding.DecodeString(value); err != nil || value == "" || strings.ContainsAny(value, "\r\n") {
+	if _, err := base64.RawURLEncoding.DecodeString(value); err != nil || value == "" ||
+		strings.ContainsAny(value, "\r\n") {
 		return wire.Invalid("%s must be base64url without padding, and not empty", name)
 	}
 	return nil

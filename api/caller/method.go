@@ -27,13 +27,18 @@ type Method struct {
 }
 
 // Serve declares a method handled by begin. R is the result type.
-func Serve[R, P any](name string, begin func(context.Context, Caller, P) (Continuation, error), flags ...wire.Flags) Method {
+func Serve[R, P any](
+	name string, begin func(context.Context, Caller, P) (Continuation, error), flags ...wire.Flags,
+) Method {
 	read := wire.ReaderOf[P]()
-	return Method{Method: wire.Declare[R, P](name, begin, flags...), Begin: func(ctx context.Context, c Caller, params json.RawMessage) (Continuation, error) {
-		in, err := read(params)
-		if err != nil {
-			return nil, err
-		}
-		return begin(ctx, c, in)
-	}}
+	return Method{
+		Method: wire.Declare[R, P](name, begin, flags...),
+		Begin: func(ctx context.Context, c Caller, params json.RawMessage) (Continuation, error) {
+			in, err := read(params)
+			if err != nil {
+				return nil, err
+			}
+			return begin(ctx, c, in)
+		},
+	}
 }

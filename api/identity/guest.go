@@ -26,7 +26,9 @@ type guestClaims struct {
 func (ts *Tokens) SignGuest(guest Identity, serverKey []byte) (string, error) {
 	claims := guestClaims{
 		RegisteredClaims: jwt.RegisteredClaims{
-			Subject: guest.User.ID, Audience: jwt.ClaimStrings{guestAudience}, ExpiresAt: jwt.NewNumericDate(time.Now().Add(guestTokenTTL)),
+			Subject:   guest.User.ID,
+			Audience:  jwt.ClaimStrings{guestAudience},
+			ExpiresAt: jwt.NewNumericDate(time.Now().Add(guestTokenTTL)),
 		},
 		Since: guest.Since.UnixMilli(),
 	}
@@ -39,7 +41,8 @@ func (ts *Tokens) RestoreGuest(guest Identity, token string, serverKey []byte) (
 	for _, key := range ts.guestKeys(serverKey) {
 		var claims guestClaims
 		_, err := jwt.ParseWithClaims(token, &claims, func(*jwt.Token) (any, error) { return key, nil },
-			jwt.WithValidMethods([]string{jwt.SigningMethodHS256.Alg()}), jwt.WithAudience(guestAudience), jwt.WithExpirationRequired())
+			jwt.WithValidMethods([]string{jwt.SigningMethodHS256.Alg()}), jwt.WithAudience(guestAudience),
+			jwt.WithExpirationRequired())
 		if err == nil && claims.Subject != "" {
 			guest.User.ID, guest.Since = claims.Subject, time.UnixMilli(claims.Since)
 			return guest, true

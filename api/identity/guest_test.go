@@ -13,7 +13,8 @@ import (
 
 func TestGuestTokenUsesInvitationKeys(t *testing.T) {
 	t.Parallel()
-	one, two := identity.APIKey{ID: "one", Secret: strings.Repeat("1", 32)}, identity.APIKey{ID: "two", Secret: strings.Repeat("2", 32)}
+	one, two := identity.APIKey{ID: "one", Secret: strings.Repeat("1", 32)},
+		identity.APIKey{ID: "two", Secret: strings.Repeat("2", 32)}
 	own, cluster := []byte("the server's own"), []byte("the cluster's")
 	for name, c := range map[string]struct {
 		signs, reads       *identity.Tokens

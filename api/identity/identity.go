@@ -53,7 +53,8 @@ func (i *Identity) Renew(newer Identity) bool {
 	if newer.Guest && newer.Grants.Also == "" {
 		newer.Grants.Also = i.Grants.Also
 	}
-	i.Grants, i.Named, i.Expires, i.Device, i.Bot = newer.Grants, i.Named || newer.Named, newer.Expires, newer.Device, newer.Bot
+	i.Grants, i.Named, i.Expires, i.Device, i.Bot = newer.Grants, i.Named || newer.Named, newer.Expires, newer.Device,
+		newer.Bot
 	if newer.Device != "" { // a guest may have registered an account
 		i.User.Name, i.Guest, i.Since = newer.User.Name, false, time.Time{}
 	}
@@ -146,7 +147,8 @@ func (ts *Tokens) ByToken(token, name string) (Identity, error) {
 		return Identity{}, unverified(err)
 	}
 	isOurs := func(name string) bool { return slices.Contains(accessPolicy.audience, name) }
-	if t.User != "" && len(t.Audience) > 0 && len(accessPolicy.audience) > 0 && !slices.ContainsFunc(t.Audience, isOurs) {
+	if t.User != "" && len(t.Audience) > 0 && len(accessPolicy.audience) > 0 &&
+		!slices.ContainsFunc(t.Audience, isOurs) {
 		return Identity{}, wire.Unauthorized("token audience %.128q does not include this server", t.Audience)
 	}
 	return t.identity(name)
@@ -214,7 +216,10 @@ func (ts *Tokens) Invite(to string, issued, expires time.Time, serverKey []byte)
 	if !ts.HaveTokens() {
 		key = APIKey{ID: invitationKeyID, Secret: string(serverKey)}
 	}
-	invitation := Token{Expires: expires, Grants: Grants{Room: to, Role: room.Speaker, Whisper: WhisperRoom, Issued: issued.UnixMilli()}}
+	invitation := Token{
+		Expires: expires,
+		Grants:  Grants{Room: to, Role: room.Speaker, Whisper: WhisperRoom, Issued: issued.UnixMilli()},
+	}
 	return invitation.Sign(key)
 }
 

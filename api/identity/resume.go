@@ -62,8 +62,15 @@ func (ts *Tokens) SignResume(s Resume) (string, error) {
 			ID: s.ID, Subject: s.User.ID, Audience: jwt.ClaimStrings{resumeAudience},
 			IssuedAt: jwt.NewNumericDate(time.Now()),
 		},
-		Continues: s.Continues, Name: s.User.Name, Guest: s.Guest, Named: s.Named, Device: s.Device, Bot: s.Bot, Grants: s.Grants,
-		Node: s.Node.Name, Boot: s.Node.Boot,
+		Continues: s.Continues,
+		Name:      s.User.Name,
+		Guest:     s.Guest,
+		Named:     s.Named,
+		Device:    s.Device,
+		Bot:       s.Bot,
+		Grants:    s.Grants,
+		Node:      s.Node.Name,
+		Boot:      s.Node.Boot,
 	}
 	if !s.Since.IsZero() {
 		claims.Since = s.Since.UnixMilli()
@@ -94,8 +101,12 @@ func (ts *Tokens) ReadResume(resume string) (Resume, error) {
 	}
 	s := Resume{
 		Identity: Identity{
-			User: User{ID: claims.Subject, Name: claims.Name}, Grants: claims.Grants, Guest: claims.Guest, Named: claims.Named,
-			Device: claims.Device, Bot: claims.Bot,
+			User:   User{ID: claims.Subject, Name: claims.Name},
+			Grants: claims.Grants,
+			Guest:  claims.Guest,
+			Named:  claims.Named,
+			Device: claims.Device,
+			Bot:    claims.Bot,
 		},
 		ID: claims.ID, Continues: claims.Continues, Node: node.Process{Name: claims.Node, Boot: claims.Boot},
 	}

@@ -15,7 +15,8 @@ import (
 func TestForeignAudienceIsRejected(t *testing.T) {
 	t.Parallel()
 	key := identity.APIKey{ID: "web", Secret: strings.Repeat("s", 32)}
-	anybodys, named := identity.New([]identity.APIKey{key}, false, nil), identity.New([]identity.APIKey{key}, false, nil)
+	anybodys, named := identity.New([]identity.APIKey{key}, false, nil),
+		identity.New([]identity.APIKey{key}, false, nil)
 	named.Accept([]identity.APIKey{key}, []string{"voice", "https://voice.example"})
 	for _, c := range []struct {
 		audience []string
@@ -44,8 +45,10 @@ func TestClockSkewIsTolerated(t *testing.T) {
 			from, to time.Time
 			good     bool
 		}{
-			"a little early": {now.Add(30 * time.Second), now.Add(time.Hour), true}, "a little late": {now.Add(-time.Hour), now.Add(-30 * time.Second), true},
-			"early": {now.Add(2 * time.Minute), now.Add(time.Hour), false}, "late": {now.Add(-time.Hour), now.Add(-2 * time.Minute), false},
+			"a little early": {now.Add(30 * time.Second), now.Add(time.Hour), true},
+			"a little late":  {now.Add(-time.Hour), now.Add(-30 * time.Second), true},
+			"early":          {now.Add(2 * time.Minute), now.Add(time.Hour), false},
+			"late":           {now.Add(-time.Hour), now.Add(-2 * time.Minute), false},
 		} {
 			token, err := identity.Token{User: "ada", NotBefore: c.from, Expires: c.to}.Sign(key)
 			require.NoError(t, err)
@@ -85,7 +88,12 @@ func TestServerKeySignsInvitationsWithoutAPIKeys(t *testing.T) {
 	require.True(t, is)
 	require.Error(t, err)
 	// The key can only issue guest identities.
-	forged, err := identity.Token{User: "ada", Grants: identity.Grants{Room: "*", Admin: true}}.Sign(identity.APIKey{ID: "invitation", Secret: string(own)})
+	forged, err := identity.Token{
+		User:   "ada",
+		Grants: identity.Grants{Room: "*", Admin: true},
+	}.Sign(
+		identity.APIKey{ID: "invitation", Secret: string(own)},
+	)
 	require.NoError(t, err)
 	_, is, err = identity.ByInvitation(own, forged, "Ada")
 	require.False(t, is)

@@ -47,7 +47,10 @@ func InteriorOf(in live.Inspection) Interior {
 		o.People[i].Participant = ParticipantOf(p)
 		if q, has := in.Qualities[p.ID]; has {
 			o.People[i].Connection = &connectionObject{
-				Sound: audioQualityOf(q), RoundTrip: float64(q.RoundTrip) / float64(time.Millisecond), LossDown: q.Missed, LossUp: q.Lost,
+				Sound:     audioQualityOf(q),
+				RoundTrip: float64(q.RoundTrip) / float64(time.Millisecond),
+				LossDown:  q.Missed,
+				LossUp:    q.Lost,
 			}
 		}
 	}

@@ -183,7 +183,12 @@ func recordingOf(r room.Recording) *recordingObject {
 	if r.ID == "" {
 		return nil
 	}
-	return &recordingObject{ID: r.ID, By: identity.User{ID: r.By, Name: r.Name}, Since: r.Since.UnixMilli(), Transcript: r.Transcript}
+	return &recordingObject{
+		ID:         r.ID,
+		By:         identity.User{ID: r.By, Name: r.Name},
+		Since:      r.Since.UnixMilli(),
+		Transcript: r.Transcript,
+	}
 }
 
 type roomEvent struct {
@@ -193,10 +198,17 @@ type roomEvent struct {
 
 func roomInfoOf(info room.Info) roomInfoObject {
 	return roomInfoObject{
-		Name: info.Name, CreatedAt: info.CreatedAt.UnixMilli(), Limit: info.Limit, Locked: info.Locked, Inviting: info.Inviting,
+		Name:      info.Name,
+		CreatedAt: info.CreatedAt.UnixMilli(),
+		Limit:     info.Limit,
+		Locked:    info.Locked,
+		Inviting:  info.Inviting,
 		Quality:   info.Quality,
-		Recording: recordingOf(info.Recording), Broadcast: info.Broadcast.OrNil(), Captions: info.Captions.Status(),
-		Encrypted: info.Encrypted, Keys: keysOf(info.Keys),
+		Recording: recordingOf(info.Recording),
+		Broadcast: info.Broadcast.OrNil(),
+		Captions:  info.Captions.Status(),
+		Encrypted: info.Encrypted,
+		Keys:      keysOf(info.Keys),
 	}
 }
 
@@ -245,7 +257,8 @@ const (
 // Notifications lists the room notifications.
 func Notifications() []wire.NotificationSpec {
 	return []wire.NotificationSpec{
-		noticeJoined.Spec(), noticeUpdated.Spec(), noticeLeft.Spec(), noticeRoom.Spec(), noticeParticipants.Spec(), noticeChat.Spec(),
+		noticeJoined.Spec(), noticeUpdated.Spec(), noticeLeft.Spec(), noticeRoom.Spec(), noticeParticipants.Spec(),
+		noticeChat.Spec(),
 		noticeSlots.Spec(), noticeOverBitrateCap.Spec(),
 	}
 }

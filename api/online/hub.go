@@ -53,7 +53,11 @@ type Hub struct {
 // NewHub starts a hub that runs until ctx is done.
 func NewHub(ctx context.Context, cfg Config) *Hub {
 	h := &Hub{
-		Config: cfg, ctx: ctx, local: make(chan func(), maxQueuedEvents), remote: make(chan envelope, maxQueuedEvents), users: make(map[string][]*Client),
+		Config: cfg,
+		ctx:    ctx,
+		local:  make(chan func(), maxQueuedEvents),
+		remote: make(chan envelope, maxQueuedEvents),
+		users:  make(map[string][]*Client),
 	}
 	cfg.Tasks.Loop(ctx, h.deliverLocal)
 	cfg.Tasks.Loop(ctx, h.routeRemote)

@@ -54,7 +54,11 @@ func TestEventsReachRecipientNodesInOrder(t *testing.T) {
 	here := make(chan int, most)
 	from := startNode(t, "a", nil, func(nodes *cluster.Nodes) {
 		hub := NewHub(ctx, Config{
-			Nodes: nodes, Locator: locator, Tasks: all, Lost: prometheus.NewCounter(prometheus.CounterOpts{Name: "lost"}), Log: slog.New(slog.DiscardHandler),
+			Nodes:   nodes,
+			Locator: locator,
+			Tasks:   all,
+			Lost:    prometheus.NewCounter(prometheus.CounterOpts{Name: "lost"}),
+			Log:     slog.New(slog.DiscardHandler),
 		})
 		lists = Subscribe(hub, "lists", func(news []int) { here <- news[0] })
 		single = Subscribe(hub, "single", func(int) {})

@@ -10,7 +10,8 @@ import (
 
 // nextChange allocates a change number, which blocks other writers until the transaction ends.
 func nextChange(ctx context.Context, q storage.Querier) (number int64, err error) {
-	if err := q.QueryRowContext(ctx, `UPDATE record_changes SET last = last + 1 RETURNING last`).Scan(&number); err != nil {
+	if err := q.QueryRowContext(ctx, `UPDATE record_changes SET last = last + 1 RETURNING last`).
+		Scan(&number); err != nil {
 		return 0, fmt.Errorf("allocate record change number: %w", err)
 	}
 	return number, nil
@@ -24,7 +25,8 @@ func put(ctx context.Context, q storage.Querier, network string, all []Record) e
 	for _, r := range all {
 		if r.Value == "" { // an update, so that deleting what does not exist adds no row
 			_, err = q.ExecContext(ctx, `UPDATE records SET value = '', network = '', expires_at = $1, changed = $2
-				WHERE kind = $3 AND owner = $4 AND subject = $5`, time.Now().UnixMilli(), changed, string(r.Kind), r.Owner, r.Subject)
+				WHERE kind = $3 AND owner = $4 AND subject = $5`, time.Now().UnixMilli(), changed, string(r.Kind),
+				r.Owner, r.Subject)
 		} else {
 			_, err = q.ExecContext(ctx, `INSERT INTO records (kind, owner, subject, value, network, expires_at, changed)
 				VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (kind, owner, subject) DO UPDATE
@@ -59,7 +61,8 @@ func since(ctx context.Context, q storage.Querier, after int64) (all []Record, l
 	if last == after {
 		return nil, last, nil
 	}
-	err = storage.Each(ctx, q, `SELECT kind, owner, subject, value, network, expires_at FROM records WHERE changed > $1`, []any{after},
+	err = storage.Each(ctx, q,
+		`SELECT kind, owner, subject, value, network, expires_at FROM records WHERE changed > $1`, []any{after},
 		func(scan func(...any) error) error {
 			var r Record
 			err := scan(&r.Kind, &r.Owner, &r.Subject, &r.Value, &r.Network, &r.Expires)
@@ -74,7 +77,9 @@ func since(ctx context.Context, q storage.Querier, after int64) (all []Record, l
 
 // sweep removes the rows that expired or were deleted before a time.
 func sweep(ctx context.Context, q storage.Querier, before time.Time) error {
-	if _, err := q.ExecContext(ctx, `DELETE FROM records WHERE expires_at > 0 AND expires_at < $1`, before.UnixMilli()); err != nil {
+	if _, err := q.ExecContext(
+		ctx, `DELETE FROM records WHERE expires_at > 0 AND expires_at < $1`, before.UnixMilli(),
+	); err != nil {
 		return fmt.Errorf("delete expired records: %w", err)
 	}
 	return nil

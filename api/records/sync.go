@@ -81,7 +81,9 @@ func (s *Store) refreshLoop(ctx context.Context) {
 		timer.Reset(refreshInterval)
 		if time.Since(sweptAt) > tombstoneRetention/4 {
 			sweptAt = time.Now()
-			if err := s.cfg.DB.Write(ctx, func(q storage.Querier) error { return sweep(ctx, q, sweptAt.Add(-tombstoneRetention)) }); err != nil {
+			if err := s.cfg.DB.Write(
+				ctx, func(q storage.Querier) error { return sweep(ctx, q, sweptAt.Add(-tombstoneRetention)) },
+			); err != nil {
 				s.cfg.Log.Debug("failed to delete expired records", "err", err)
 			}
 		}

@@ -153,7 +153,8 @@ func (c *Conn) Respond(frame []byte) { c.enqueue(outbound{frame: frame, isRespon
 
 func (c *Conn) enqueue(f outbound) {
 	c.mu.Lock()
-	full := !c.ended && !f.isResponse && (c.notifications.frames >= maxQueuedFrames || c.notifications.bytes >= maxQueuedBytes)
+	full := !c.ended && !f.isResponse &&
+		(c.notifications.frames >= maxQueuedFrames || c.notifications.bytes >= maxQueuedBytes)
 	if !c.ended && !full {
 		c.queue = append(c.queue, f)
 		c.all.add(f, 1)

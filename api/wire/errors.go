@@ -23,7 +23,11 @@ type Kind struct {
 
 // Kinds specific to a few methods. The common ones have constructors below.
 var (
-	Offline     = Kind{480, "offline", "the user is not connected and has no device that can receive a push notification"}
+	Offline = Kind{
+		480,
+		"offline",
+		"the user is not connected and has no device that can receive a push notification",
+	}
 	Busy        = Kind{486, "busy", "the caller or the callee is in an accepted call"}
 	RoomFull    = Kind{507, "room_full", "the room has reached its participant limit"}
 	StorageFull = Kind{507, "storage_full", "the user's or the server's file storage quota is exhausted"}
@@ -31,25 +35,46 @@ var (
 
 var (
 	invalid      = Kind{400, "invalid", "a value is out of range; the message names it and the allowed range"}
-	unauthorized = Kind{401, "unauthorized", "the token is missing, invalid or expired, or a method was called before `connect`"}
-	forbidden    = Kind{403, "forbidden", "the token, the role, a ban (`data.banned`) or a locked room (`data.locked`) does not allow it"}
-	notFound     = Kind{404, "not_found", "no such room, participant, user, call, message or file"}
-	conflict     = Kind{409, "conflict", "the request conflicts with the current state"}
-	tooLarge     = Kind{413, "too_large", "a message, the attributes or a file exceeds its size limit"}
-	rateLimited  = Kind{429, "rate_limited", "too many requests; retry after `data.retryAfter` milliseconds"}
-	unavailable  = Kind{503, "unavailable", "the server is shutting down or overloaded, or a dependency is unavailable; `data.retryAfter` as for 429"}
+	unauthorized = Kind{
+		401,
+		"unauthorized",
+		"the token is missing, invalid or expired, or a method was called before `connect`",
+	}
+	forbidden = Kind{
+		403,
+		"forbidden",
+		"the token, the role, a ban (`data.banned`) or a locked room (`data.locked`) does not allow it",
+	}
+	notFound    = Kind{404, "not_found", "no such room, participant, user, call, message or file"}
+	conflict    = Kind{409, "conflict", "the request conflicts with the current state"}
+	tooLarge    = Kind{413, "too_large", "a message, the attributes or a file exceeds its size limit"}
+	rateLimited = Kind{429, "rate_limited", "too many requests; retry after `data.retryAfter` milliseconds"}
+	unavailable = Kind{
+		503,
+		"unavailable",
+		"the server is shutting down or overloaded, or a dependency is unavailable; `data.retryAfter` as for 429",
+	}
 
 	badJSON       = Kind{CodeParse, "parse", "the frame is not JSON"}
 	badRequest    = Kind{CodeInvalidRequest, "invalid_request", "the frame is not a request"}
-	unknownMethod = Kind{CodeUnknownMethod, "unknown_method", "the method does not exist or is not enabled on this server"}
-	badParams     = Kind{CodeInvalidParams, "invalid_params", "a field is missing or has the wrong type; the message names it"}
-	internal      = Kind{CodeInternal, "internal", "an internal server error; the connection is closed with 1011"}
+	unknownMethod = Kind{
+		CodeUnknownMethod,
+		"unknown_method",
+		"the method does not exist or is not enabled on this server",
+	}
+	badParams = Kind{
+		CodeInvalidParams,
+		"invalid_params",
+		"a field is missing or has the wrong type; the message names it",
+	}
+	internal = Kind{CodeInternal, "internal", "an internal server error; the connection is closed with 1011"}
 )
 
 // Kinds returns every error kind.
 func Kinds() []Kind {
 	return []Kind{
-		invalid, unauthorized, forbidden, notFound, conflict, tooLarge, rateLimited, Offline, Busy, unavailable, RoomFull, StorageFull,
+		invalid, unauthorized, forbidden, notFound, conflict, tooLarge, rateLimited, Offline, Busy, unavailable,
+		RoomFull, StorageFull,
 		badJSON, badRequest, unknownMethod, badParams, internal,
 	}
 }

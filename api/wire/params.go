@@ -119,7 +119,8 @@ func readText(name string, raw json.RawMessage, typeError string, allowed []stri
 	case err != nil:
 		return "", InvalidParams("%s %s", name, typeError)
 	case allowed != nil && !slices.Contains(allowed, s):
-		return "", Invalid("%s is %.32q, must be one of %s", name, s, strings.TrimSuffix(strings.Join(allowed, ", "), ", "))
+		return "", Invalid("%s is %.32q, must be one of %s", name, s,
+			strings.TrimSuffix(strings.Join(allowed, ", "), ", "))
 	}
 	return s, nil
 }

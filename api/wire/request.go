@@ -90,7 +90,12 @@ type Encoded [][]byte
 // Result encodes a success response.
 func Result(id json.RawMessage, result any) []byte {
 	if encoded, ok := result.(Encoded); ok {
-		return slices.Concat(slices.Concat([][]byte{[]byte(`{"jsonrpc":"2.0","id":`), id, []byte(`,"result":`)}, encoded, [][]byte{[]byte("}")})...)
+		return slices.Concat(
+			slices.Concat(
+				[][]byte{[]byte(`{"jsonrpc":"2.0","id":`), id, []byte(`,"result":`)},
+				encoded,
+				[][]byte{[]byte("}")},
+			)...)
 	}
 	return Encode(response{Version: "2.0", ID: id, Result: result})
 }

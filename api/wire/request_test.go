@@ -82,7 +82,11 @@ type sugarParams struct {
 func TestParamsAreDecodedIntoStruct(t *testing.T) {
 	t.Parallel()
 	read := ReaderOf[orderParams]()
-	in, err := read(json.RawMessage(`{"cup":"large","lumps":0,"sweet":true,"with":["milk"],"names":{"a":"Ada"},"spoon":{"length":9},"raw":{"x":1},"free":3,"else":1}`))
+	in, err := read(
+		json.RawMessage(
+			`{"cup":"large","lumps":0,"sweet":true,"with":["milk"],"names":{"a":"Ada"},"spoon":{"length":9},"raw":{"x":1},"free":3,"else":1}`,
+		),
+	)
 	require.NoError(t, err)
 	require.Equal(t, "large", in.Cup)
 	require.Equal(t, 0, *in.Lumps)

@@ -16,7 +16,10 @@ type Route struct {
 // RouteOf describes an endpoint handled by function.
 func RouteOf[Query, Body, Response any](pattern string, function any) Route {
 	return Route{
-		Pattern: pattern, Query: reflect.TypeFor[Query](), Body: reflect.TypeFor[Body](), Response: reflect.TypeFor[Response](),
+		Pattern:  pattern,
+		Query:    reflect.TypeFor[Query](),
+		Body:     reflect.TypeFor[Body](),
+		Response: reflect.TypeFor[Response](),
 		Function: NameOf(function),
 	}
 }

@@ -11,7 +11,8 @@ import (
 // split and jsonString must agree with encoding/json.
 func FuzzSplit(f *testing.F) {
 	for _, seed := range []string{
-		`{}`, ` { "a" : 1 , "b":[{"c":"}"},"]"],"a":null} `, `{"a":"\"\\","\u0061":true,"":-1.5e3}`, `{"a":"x\r\ny\/\b\f\t","é":"\ud83d\ude00\ud800"}`,
+		`{}`, ` { "a" : 1 , "b":[{"c":"}"},"]"],"a":null} `, `{"a":"\"\\","\u0061":true,"":-1.5e3}`,
+		`{"a":"x\r\ny\/\b\f\t","é":"\ud83d\ude00\ud800"}`,
 		`[1,2]`, `"a\\"`, `null`, `{"a":{"b":{}},"c":[]}`,
 	} {
 		f.Add([]byte(seed))
@@ -39,7 +40,8 @@ func FuzzSplit(f *testing.F) {
 // valid must agree with encoding/json.
 func FuzzValid(f *testing.F) {
 	for _, seed := range []string{
-		`{"a":"x\r\n\"","\u00e9":[1,"",null]}`, `"\u12g4"`, `"\x"`, `"\`, `"\u12"`, `"a`, "\"\t\"", `{"a" "b"}`, `""""`, `"a"b`, `1`, ``, `\"`,
+		`{"a":"x\r\n\"","\u00e9":[1,"",null]}`, `"\u12g4"`, `"\x"`, `"\`, `"\u12"`, `"a`, "\"\t\"", `{"a" "b"}`, `""""`,
+		`"a"b`, `1`, ``, `\"`,
 	} {
 		f.Add([]byte(seed))
 	}

@@ -40,7 +40,8 @@ func (m Method) Warnings(params json.RawMessage) (warnings []string) {
 		if len(m.names) > 0 {
 			known = strings.Join(m.names, ", ")
 		}
-		warnings = append(warnings, fmt.Sprintf("unknown parameter %+.32q was ignored; %s takes %s", name, m.Name, known))
+		warnings = append(warnings,
+			fmt.Sprintf("unknown parameter %+.32q was ignored; %s takes %s", name, m.Name, known))
 	}
 	return warnings
 }

@@ -14,10 +14,17 @@ func TestUnknownParametersAreNamed(t *testing.T) {
 	for _, params := range []string{``, `[]`, `{}`, `{"cup":"small","lumps":null,"free":{"other":1}}`} {
 		require.Empty(t, m.Warnings(json.RawMessage(params)), params)
 	}
-	require.Equal(t, []string{`unknown parameter "lump" was ignored; order takes cup, kind, lumps, sweet, with, names, spoon, raw, free`},
-		m.Warnings(json.RawMessage(`{"cup":"small","lump":1}`)))
+	require.Equal(
+		t,
+		[]string{
+			`unknown parameter "lump" was ignored; order takes cup, kind, lumps, sweet, with, names, spoon, raw, free`,
+		},
+		m.Warnings(json.RawMessage(`{"cup":"small","lump":1}`)),
+	)
 
-	hostile := m.Warnings(json.RawMessage(`{"\n` + strings.Repeat("x", 60_000) + `":1,"a":1,"b":1,"c":1,"d":1,"e":1,"f":1}`))
+	hostile := m.Warnings(
+		json.RawMessage(`{"\n` + strings.Repeat("x", 60_000) + `":1,"a":1,"b":1,"c":1,"d":1,"e":1,"f":1}`),
+	)
 	require.Len(t, hostile, maxWarnings)
 	require.Less(t, len(hostile[0]), 200)
 	require.NotContains(t, hostile[0], "\n")

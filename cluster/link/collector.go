@@ -13,17 +13,51 @@ import (
 )
 
 var (
-	connectionsDesc = prometheus.NewDesc("hubbub_link_connections", "QUIC connections to a node; briefly two after simultaneous dials.", []string{"peer"}, nil)
-	rttDesc         = prometheus.NewDesc("hubbub_link_rtt_seconds", "Smoothed round-trip time to a node.", []string{"peer"}, nil)
-	lossDesc        = prometheus.NewDesc("hubbub_link_loss_ratio",
+	connectionsDesc = prometheus.NewDesc(
+		"hubbub_link_connections",
+		"QUIC connections to a node; briefly two after simultaneous dials.",
+		[]string{"peer"},
+		nil,
+	)
+	rttDesc = prometheus.NewDesc(
+		"hubbub_link_rtt_seconds",
+		"Smoothed round-trip time to a node.",
+		[]string{"peer"},
+		nil,
+	)
+	lossDesc = prometheus.NewDesc("hubbub_link_loss_ratio",
 		"Fraction of QUIC packets to a node lost in the last minute.", []string{"peer"}, nil)
 	streamsDesc   = prometheus.NewDesc("hubbub_link_streams", "Open streams with a node.", []string{"peer"}, nil)
-	connectedDesc = prometheus.NewDesc("hubbub_link_connected_seconds", "Age of the connection to a node.", []string{"peer"}, nil)
-	lostDesc      = prometheus.NewDesc("hubbub_link_datagrams_missing", "Datagrams from a node that were lost on the current connection.",
-		[]string{"peer"}, nil)
-	datagramsDesc = prometheus.NewDesc("hubbub_link_datagrams_total", "Datagrams, by direction.", []string{"direction"}, nil)
-	bytesDesc     = prometheus.NewDesc("hubbub_link_datagram_bytes_total", "Datagram payload bytes, by direction.", []string{"direction"}, nil)
-	dropsDesc     = prometheus.NewDesc("hubbub_link_dropped_datagrams_total", "Datagrams dropped at this node, by cause.", []string{"cause"}, nil)
+	connectedDesc = prometheus.NewDesc(
+		"hubbub_link_connected_seconds",
+		"Age of the connection to a node.",
+		[]string{"peer"},
+		nil,
+	)
+	lostDesc = prometheus.NewDesc(
+		"hubbub_link_datagrams_missing",
+		"Datagrams from a node that were lost on the current connection.",
+		[]string{"peer"},
+		nil,
+	)
+	datagramsDesc = prometheus.NewDesc(
+		"hubbub_link_datagrams_total",
+		"Datagrams, by direction.",
+		[]string{"direction"},
+		nil,
+	)
+	bytesDesc = prometheus.NewDesc(
+		"hubbub_link_datagram_bytes_total",
+		"Datagram payload bytes, by direction.",
+		[]string{"direction"},
+		nil,
+	)
+	dropsDesc = prometheus.NewDesc(
+		"hubbub_link_dropped_datagrams_total",
+		"Datagrams dropped at this node, by cause.",
+		[]string{"cause"},
+		nil,
+	)
 )
 
 // dropCause is why a datagram was dropped at this node.
@@ -67,10 +101,12 @@ func newMetrics() *metrics {
 			Name: "hubbub_link_dials_total", Help: "Outgoing connection attempts, by outcome.",
 		}, []string{"outcome"}),
 		losses: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "hubbub_link_losses_total", Help: "Peers lost, by cause: silent (idle timeout), reset (stateless reset), closed (by the peer), failed.",
+			Name: "hubbub_link_losses_total",
+			Help: "Peers lost, by cause: silent (idle timeout), reset (stateless reset), closed (by the peer), failed.",
 		}, []string{"cause"}),
 		slow: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "hubbub_link_slow_streams_total", Help: "Streams reset by this node because the peer did not keep up.",
+			Name: "hubbub_link_slow_streams_total",
+			Help: "Streams reset by this node because the peer did not keep up.",
 		}),
 	}
 }
@@ -97,7 +133,10 @@ type requestCounter struct {
 const maxCountedKinds = 64
 
 func newRequestCounter(total *prometheus.CounterVec, direction string) *requestCounter {
-	return &requestCounter{total: total.MustCurryWith(prometheus.Labels{"direction": direction}), kinds: make(map[string]struct{})}
+	return &requestCounter{
+		total: total.MustCurryWith(prometheus.Labels{"direction": direction}),
+		kinds: make(map[string]struct{}),
+	}
 }
 
 func (r *requestCounter) count(kind string, err error) {

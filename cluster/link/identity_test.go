@@ -76,7 +76,8 @@ func TestKeyRotationWithoutDowntime(t *testing.T) {
 
 func TestDialVerifiesPeerIdentity(t *testing.T) {
 	b := newMesh(t, "b", rejectAll(t))
-	a := newMesh(t, "a", handler{}, func(c *Config) { c.Address = func(node.Process) netip.AddrPort { return b.Addr() } })
+	a := newMesh(t, "a", handler{},
+		func(c *Config) { c.Address = func(node.Process) netip.AddrPort { return b.Addr() } })
 	for what, to := range map[string]node.Process{
 		"name": {Name: "c", Boot: "boot-b"},
 		"boot": {Name: "b", Boot: "boot-c"},
@@ -107,8 +108,11 @@ func TestInvalidCertificatesAreRejected(t *testing.T) {
 	public, private, err := ed25519.GenerateKey(nil)
 	require.NoError(t, err)
 	template := &x509.Certificate{
-		SerialNumber: big.NewInt(5), NotBefore: validFrom, NotAfter: validUntil,
-		DNSNames: []string{hostname(node.Process{Name: "c", Boot: "boot-c"})}, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
+		SerialNumber: big.NewInt(5),
+		NotBefore:    validFrom,
+		NotAfter:     validUntil,
+		DNSNames:     []string{hostname(node.Process{Name: "c", Boot: "boot-c"})},
+		ExtKeyUsage:  []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	}
 	template.Subject.CommonName, template.Subject.SerialNumber = "a", "boot-a"
 	der, err := x509.CreateCertificate(rand.Reader, template, authority, public, signer)

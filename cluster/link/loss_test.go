@@ -84,7 +84,8 @@ func TestSilentAddressIsUnreachable(t *testing.T) {
 	// A caller's shorter deadline applies to the dial.
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()
-	require.ErrorIs(t, newMesh(t, "patient", handler{}).Ping(ctx, to), context.DeadlineExceeded, "a ping with a short deadline")
+	require.ErrorIs(t, newMesh(t, "patient", handler{}).Ping(ctx, to), context.DeadlineExceeded,
+		"a ping with a short deadline")
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	assert.LessOrEqual(t, len(a.remotes), 1)
@@ -107,7 +108,8 @@ func TestClosedPeerIsReportedOnce(t *testing.T) {
 func TestRestartedPeerSendsStatelessReset(t *testing.T) {
 	b := newMesh(t, "b", handler{}, idleTimeout(time.Hour))
 	losses := make(chan node.Process, 10)
-	a := newMesh(t, "a", handler{}, lost(losses), func(c *Config) { c.IdleTimeout, c.KeepAlive = time.Hour, 50*time.Millisecond })
+	a := newMesh(t, "a", handler{}, lost(losses),
+		func(c *Config) { c.IdleTimeout, c.KeepAlive = time.Hour, 50*time.Millisecond })
 	former, at := b.peer(), b.Addr()
 	require.NoError(t, a.Ping(wait.Context(t), former))
 	kill(b)
@@ -140,7 +142,8 @@ func TestRedundantConnectionClosesWhenIdle(t *testing.T) {
 	stream, err := b.Open(wait.Context(t), a.peer(), "echo")
 	require.NoError(t, err)
 	second := dialAgain(t, a, b)
-	wait.Until(t, "both prefer the connection dialed by the lower name", func() bool { return a.connected(b.peer()) == second && b.connected(a.peer()) != old })
+	wait.Until(t, "both prefer the connection dialed by the lower name",
+		func() bool { return a.connected(b.peer()) == second && b.connected(a.peer()) != old })
 	for i := range 20 { // longer than it would stay if it were idle
 		require.NoError(t, stream.WriteFrame(number(i)))
 		_, err := read(t, stream)

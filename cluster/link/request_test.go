@@ -19,10 +19,14 @@ import (
 
 func TestRequestRoundTrip(t *testing.T) {
 	asked := make(chan string, 1)
-	b := newMesh(t, "b", handler{request: func(_ context.Context, from node.Process, kind string, body []byte) ([]byte, error) {
-		asked <- fmt.Sprintf("%s %s %s", from, kind, body)
-		return []byte("fine"), nil
-	}})
+	b := newMesh(
+		t,
+		"b",
+		handler{request: func(_ context.Context, from node.Process, kind string, body []byte) ([]byte, error) {
+			asked <- fmt.Sprintf("%s %s %s", from, kind, body)
+			return []byte("fine"), nil
+		}},
+	)
 	a := newMesh(t, "a", handler{})
 
 	answer, err := a.Request(wait.Context(t), b.peer(), "how", []byte("are you"))
@@ -42,9 +46,13 @@ func TestHandlerErrorsReachCaller(t *testing.T) {
 		"timeout": fmt.Errorf("ask: %w", context.DeadlineExceeded),
 		"long":    &rpc.RemoteError{Code: strings.Repeat("c", 300), Text: strings.Repeat("t", 10_000)},
 	}
-	b := newMesh(t, "b", handler{request: func(_ context.Context, _ node.Process, kind string, _ []byte) ([]byte, error) {
-		return nil, answers[kind]
-	}})
+	b := newMesh(
+		t,
+		"b",
+		handler{request: func(_ context.Context, _ node.Process, kind string, _ []byte) ([]byte, error) {
+			return nil, answers[kind]
+		}},
+	)
 	a := newMesh(t, "a", handler{})
 	for kind, want := range map[string]rpc.RemoteError{
 		"own":     {Code: "no_such_room", Text: "there is none"},
@@ -60,13 +68,17 @@ func TestHandlerErrorsReachCaller(t *testing.T) {
 
 func TestCancellationReachesHandler(t *testing.T) {
 	started, ended := make(chan bool), make(chan error)
-	b := newMesh(t, "b", handler{request: func(ctx context.Context, _ node.Process, _ string, _ []byte) ([]byte, error) {
-		_, bounded := ctx.Deadline()
-		started <- bounded
-		<-ctx.Done()
-		ended <- ctx.Err()
-		return nil, ctx.Err()
-	}})
+	b := newMesh(
+		t,
+		"b",
+		handler{request: func(ctx context.Context, _ node.Process, _ string, _ []byte) ([]byte, error) {
+			_, bounded := ctx.Deadline()
+			started <- bounded
+			<-ctx.Done()
+			ended <- ctx.Err()
+			return nil, ctx.Err()
+		}},
+	)
 	a := newMesh(t, "a", handler{})
 
 	for _, bounded := range []bool{false, true} {
@@ -83,17 +95,22 @@ func TestCancellationReachesHandler(t *testing.T) {
 		assert.Equal(t, bounded, wait.Receive(t, "the request", started), "the deadline propagates with the request")
 		cancel()
 		require.ErrorIs(t, wait.Receive(t, "the caller's error", failed), context.Canceled, "the caller")
-		require.ErrorIs(t, wait.Receive(t, "the handler returns", ended), context.Canceled, "the handler's context ended")
+		require.ErrorIs(t, wait.Receive(t, "the handler returns", ended), context.Canceled,
+			"the handler's context ended")
 	}
 }
 
 func TestBodySizeLimit(t *testing.T) {
-	b := newMesh(t, "b", handler{request: func(_ context.Context, _ node.Process, kind string, body []byte) ([]byte, error) {
-		if kind == "more" {
-			return make([]byte, rpc.MaxBody+1), nil
-		}
-		return body, nil
-	}})
+	b := newMesh(
+		t,
+		"b",
+		handler{request: func(_ context.Context, _ node.Process, kind string, body []byte) ([]byte, error) {
+			if kind == "more" {
+				return make([]byte, rpc.MaxBody+1), nil
+			}
+			return body, nil
+		}},
+	)
 	a := newMesh(t, "a", handler{})
 	answer, err := a.Request(wait.Context(t), b.peer(), "echo", make([]byte, rpc.MaxBody))
 	assert.True(t, err == nil && len(answer) == rpc.MaxBody, "the largest body: %d bytes, %v", len(answer), err)

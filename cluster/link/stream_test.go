@@ -62,7 +62,8 @@ func wantFrames(t *testing.T, s *Stream, frames ...[]byte) {
 	t.Helper()
 	for i, frame := range frames {
 		got, err := read(t, s)
-		require.True(t, err == nil && bytes.Equal(got, frame), "frame %d: %d bytes, %v; want %d bytes", i, len(got), err, len(frame))
+		require.True(t, err == nil && bytes.Equal(got, frame), "frame %d: %d bytes, %v; want %d bytes", i, len(got),
+			err, len(frame))
 	}
 }
 
@@ -100,13 +101,15 @@ func TestSlowReaderResetsStream(t *testing.T) {
 				err = near.WriteFrame(frame)
 				require.LessOrEqual(t, written, 1<<20, "writes are unbounded")
 			}
-			assert.True(t, errors.Is(err, ErrSlow) && errors.Is(near.Err(), ErrSlow), "the writer got %v, and then %v", err, near.Err())
+			assert.True(t, errors.Is(err, ErrSlow) && errors.Is(near.Err(), ErrSlow), "the writer got %v, and then %v",
+				err, near.Err())
 			wait.Receive(t, "the stream ends", near.Done())
 			for err = nil; err == nil; {
 				_, err = read(t, far)
 			}
 			require.ErrorIs(t, err, ErrSlow, "the reader")
-			wait.Until(t, "the reader's close is reported", func() bool { return errors.Is(far.WriteFrame(nil), ErrSlow) })
+			wait.Until(t, "the reader's close is reported",
+				func() bool { return errors.Is(far.WriteFrame(nil), ErrSlow) })
 			assert.LessOrEqual(t, written*size, maxQueuedBytes+4<<20)
 		})
 	}

@@ -30,7 +30,10 @@ func TestWireRoundTrip(t *testing.T) {
 		require.True(t, got >= timeout && got < timeout+time.Millisecond, "timeout %v became %v", timeout, got)
 		answer, err := readResponse(bytes.NewReader(appendResponse(nil, body)))
 		require.True(t, err == nil && bytes.Equal(answer, body), "response: %d bytes, %v", len(answer), err)
-		want := rpc.RemoteError{Code: rapid.StringN(0, -1, maxCode).Draw(t, "code"), Text: rapid.StringN(0, -1, maxText).Draw(t, "text")}
+		want := rpc.RemoteError{
+			Code: rapid.StringN(0, -1, maxCode).Draw(t, "code"),
+			Text: rapid.StringN(0, -1, maxText).Draw(t, "text"),
+		}
 		_, err = readResponse(bytes.NewReader(encodeError(&want)))
 		remote, ok := errors.AsType[*rpc.RemoteError](err)
 		require.True(t, ok && *remote == want, "error: %v", err)
@@ -61,8 +64,10 @@ func TestAnnouncedLengthDoesNotAllocate(t *testing.T) {
 		announced := rapid.IntRange(1, MaxFrame).Draw(t, "announced")
 		sent := rapid.IntRange(0, announced).Draw(t, "sent")
 		b, err := readBounded(&trickleReader{t: t, left: sent}, uint32(announced), MaxFrame)
-		require.False(t, sent == announced && (err != nil || len(b) != announced), "%d of %d bytes, %v", len(b), announced, err)
-		require.False(t, sent < announced && !errors.Is(err, io.ErrUnexpectedEOF), "after %d of %d bytes: %v", sent, announced, err)
+		require.False(t, sent == announced && (err != nil || len(b) != announced), "%d of %d bytes, %v", len(b),
+			announced, err)
+		require.False(t, sent < announced && !errors.Is(err, io.ErrUnexpectedEOF), "after %d of %d bytes: %v", sent,
+			announced, err)
 	})
 }
 
@@ -146,7 +151,8 @@ func FuzzPacket(f *testing.F) {
 			next++
 			written = appendDatagram(written, b)
 		})
-		assert.True(t, bytes.HasPrefix(data, written) && ok == (len(written) == len(data)), "read %x, wrote %x; to the end: %v", data, written, ok)
+		assert.True(t, bytes.HasPrefix(data, written) && ok == (len(written) == len(data)),
+			"read %x, wrote %x; to the end: %v", data, written, ok)
 	})
 }
 

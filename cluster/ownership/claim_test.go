@@ -19,7 +19,12 @@ var claims = rapid.Custom(func(t *rapid.T) Claim {
 		Name: rapid.SampledFrom([]string{"ana", "bo", "cy"}).Draw(t, "owner"),
 		Boot: rapid.SampledFrom([]string{"1", "2"}).Draw(t, "boot"),
 	}
-	return Claim{Room: "r", Owner: owner, Epoch: rapid.Uint64Range(1, 4).Draw(t, "epoch"), Released: rapid.Bool().Draw(t, "released")}
+	return Claim{
+		Room:     "r",
+		Owner:    owner,
+		Epoch:    rapid.Uint64Range(1, 4).Draw(t, "epoch"),
+		Released: rapid.Bool().Draw(t, "released"),
+	}
 })
 
 // A total order makes merging commutative, associative and idempotent.

@@ -70,7 +70,8 @@ func TestMalformedFrames(t *testing.T) {
 	}
 	whole := frame("a", 1)
 	cases := map[string][]byte{
-		"empty": nil, "other version": append([]byte{2}, whole[1:]...), "cut": whole[:len(whole)-1], "more": append(slices.Clone(whole), 0),
+		"empty": nil, "other version": append([]byte{2}, whole[1:]...), "cut": whole[:len(whole)-1],
+		"more":        append(slices.Clone(whole), 0),
 		"many owners": {1, 0xff, 0xff, 0xff, 0xff, 0x0f}, "long name": frame(strings.Repeat("x", MaxRoom+1), 1),
 		"no epoch": frame("a", 0), "unknown owner": {1, 0, 0, 4, 1, 'a'},
 	}

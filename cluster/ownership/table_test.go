@@ -110,5 +110,9 @@ func heap() uint64 {
 
 // nth returns a claim with realistic names.
 func nth(i int) Claim {
-	return Claim{Room: fmt.Sprintf("team-meeting-%06d", i), Owner: node.Process{Name: fmt.Sprintf("10.0.0.%d:7946", i%16), Boot: "0123456789abcdef"}, Epoch: 1}
+	return Claim{
+		Room:  fmt.Sprintf("team-meeting-%06d", i),
+		Owner: node.Process{Name: fmt.Sprintf("10.0.0.%d:7946", i%16), Boot: "0123456789abcdef"},
+		Epoch: 1,
+	}
 }

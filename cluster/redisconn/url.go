@@ -46,7 +46,9 @@ func parseURL(text string) (target, error) {
 	_, rest, _ := strings.Cut(text, "://")
 	if end := strings.IndexAny(rest, "/?#"); err != nil && end >= 0 && strings.Contains(rest[end:], "@") {
 		// The error may quote a part of the password as the port, the database or a parameter.
-		return target{}, errors.New("invalid Redis URL: percent-encode /, ?, # and @ in passwords, and check the parameters")
+		return target{}, errors.New(
+			"invalid Redis URL: percent-encode /, ?, # and @ in passwords, and check the parameters",
+		)
 	}
 	return t, err
 }
@@ -119,7 +121,8 @@ func splitURL(text string) (*url.URL, error) {
 func kindOf(u *url.URL) (kind string, secure bool, err error) {
 	protocol, kind, _ := strings.Cut(u.Scheme, "+")
 	if protocol != "redis" && protocol != "rediss" || kind != "" && kind != "sentinel" && kind != "cluster" {
-		return "", false, fmt.Errorf("the scheme %q is not redis or rediss, nor one of them with +sentinel or +cluster", u.Scheme)
+		return "", false, fmt.Errorf("the scheme %q is not redis or rediss, nor one of them with +sentinel or +cluster",
+			u.Scheme)
 	}
 	switch query := u.Query(); {
 	case kind != "":
@@ -144,7 +147,9 @@ func parseKind(kind string, u *url.URL) (target, *tls.Config, error) {
 			return target{}, nil, errors.New("a Sentinel URL requires the master_name parameter")
 		}
 		if options.RouteByLatency || options.RouteRandomly || options.ReplicaOnly {
-			return target{}, nil, errors.New("routing to replicas is not supported: presence must be read from the master")
+			return target{}, nil, errors.New(
+				"routing to replicas is not supported: presence must be read from the master",
+			)
 		}
 		unpinName(options.TLSConfig)
 		return target{failover: options}, options.TLSConfig, nil

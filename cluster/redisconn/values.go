@@ -16,9 +16,13 @@ import (
 
 var (
 	// unlock deletes a lock that is still the caller's.
-	unlock = redis.NewScript(`if redis.call("GET", KEYS[1]) == ARGV[1] then return redis.call("DEL", KEYS[1]) end return 0`)
+	unlock = redis.NewScript(
+		`if redis.call("GET", KEYS[1]) == ARGV[1] then return redis.call("DEL", KEYS[1]) end return 0`,
+	)
 	// compareAndSwap replaces a value unless it has changed.
-	compareAndSwap = redis.NewScript(`if redis.call("GET", KEYS[1]) == ARGV[1] then redis.call("SET", KEYS[1], ARGV[2]) end return 0`)
+	compareAndSwap = redis.NewScript(
+		`if redis.call("GET", KEYS[1]) == ARGV[1] then redis.call("SET", KEYS[1], ARGV[2]) end return 0`,
+	)
 )
 
 // Values is a small persistent key-value store shared by all nodes, used for example for their TLS certificate. Values
@@ -66,7 +70,9 @@ func (v *Values) Load(ctx context.Context, name string) ([]byte, error) {
 			continue
 		}
 		if i > 0 {
-			_ = compareAndSwap.Run(ctx, v.redis.client, []string{keyOf(name)}, sealed, v.seal(name, value)).Err() // or at the next Load
+			_ = compareAndSwap.Run(ctx, v.redis.client, []string{keyOf(name)}, sealed, v.seal(name, value)).
+				Err()
+			// or at the next Load
 		}
 		return value, nil
 	}

@@ -33,7 +33,11 @@ func TestOutboxDropsOnlyRepeatedlyRejectedEvents(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var sent []string
-				o := &Outbox{queue: make(chan outboxEvent, 3), alive: func() bool { return true }, log: slog.New(slog.DiscardHandler)}
+				o := &Outbox{
+					queue: make(chan outboxEvent, 3),
+					alive: func() bool { return true },
+					log:   slog.New(slog.DiscardHandler),
+				}
 				o.send = func(_ context.Context, e outboxEvent) error {
 					if sent = append(sent, string(e.body)); e.kind == "list" && len(sent) <= failures {
 						return c.err

@@ -32,14 +32,26 @@ func anyOf(schemes ...string) []schema {
 func securitySchemes() schema {
 	return schema{
 		apiKey: schema{
-			"type": "http", "scheme": "basic", "description": "An API key (`--api-key=ID:SECRET`): the ID is the user name, the secret the password.",
+			"type":        "http",
+			"scheme":      "basic",
+			"description": "An API key (`--api-key=ID:SECRET`): the ID is the user name, the secret the password.",
 		},
 		bearerToken: schema{
-			"type": "http", "scheme": "bearer", "description": "An access token (JWT), or the token of a signed-in device or a bot, as for the method `connect`. `/v1/remote` takes only a remote-control token.",
+			"type":        "http",
+			"scheme":      "bearer",
+			"description": "An access token (JWT), or the token of a signed-in device or a bot, as for the method `connect`. `/v1/remote` takes only a remote-control token.",
 		},
-		cookie: schema{"type": "apiKey", "in": "cookie", "name": "hubbub_device", "description": "Set in a browser that has signed in."},
+		cookie: schema{
+			"type":        "apiKey",
+			"in":          "cookie",
+			"name":        "hubbub_device",
+			"description": "Set in a browser that has signed in.",
+		},
 		filesCookie: schema{
-			"type": "apiKey", "in": "cookie", "name": "hubbub_files", "description": "Set by `POST /v1/files/access`. It is valid for downloads only.",
+			"type":        "apiKey",
+			"in":          "cookie",
+			"name":        "hubbub_files",
+			"description": "Set by `POST /v1/files/access`. It is valid for downloads only.",
 		},
 	}
 }
@@ -78,7 +90,12 @@ func uploadOffset() schema {
 }
 func uploadLength() schema { return header("The size of the whole file in bytes.", byteCount()) }
 func uploadMetadata() schema {
-	return optional(header("Comma-separated pairs of a key and a Base64 value: `filename`, and for a voice message `duration` (ms) and `waveform`.", anyString()))
+	return optional(
+		header(
+			"Comma-separated pairs of a key and a Base64 value: `filename`, and for a voice message `duration` (ms) and `waveform`.",
+			anyString(),
+		),
+	)
 }
 
 // exchanges returns the exchanges by route pattern. Other routes take and return JSON, and accept
@@ -88,8 +105,11 @@ func (p *protocol) exchanges() map[string]exchange {
 	visitor, uploader := anyOf(anonymous, apiKey, bearerToken, cookie), anyOf(apiKey, bearerToken, cookie)
 	reader := anyOf(apiKey, bearerToken, cookie, filesCookie)
 	description := exchange{
-		security:  public,
-		responses: schema{"200": schema{"description": "The document.", "content": inJSON(schema{"type": "object"})}, "304": notModified()},
+		security: public,
+		responses: schema{
+			"200": schema{"description": "The document.", "content": inJSON(schema{"type": "object"})},
+			"304": notModified(),
+		},
 	}
 	return withBroadcast(map[string]exchange{
 		"POST /v1/rpc": {
@@ -111,33 +131,55 @@ func (p *protocol) exchanges() map[string]exchange {
 		"POST /v1/files": {
 			id: "createUpload", security: uploader, body: schema{},
 			parameters: []schema{
-				requestHeader("Tus-Resumable", tusResumable()), requestHeader("Upload-Length", uploadLength()), requestHeader("Upload-Metadata", uploadMetadata()),
+				requestHeader("Tus-Resumable", tusResumable()),
+				requestHeader("Upload-Length", uploadLength()),
+				requestHeader("Upload-Metadata", uploadMetadata()),
 			},
 			responses: schema{"201": schema{
 				"description": "The upload was created. Send its content with `PATCH`.",
-				"headers":     schema{"Tus-Resumable": tusResumable(), "Location": header("The upload's path, which ends with the file's id.", anyString())},
+				"headers": schema{
+					"Tus-Resumable": tusResumable(),
+					"Location":      header("The upload's path, which ends with the file's id.", anyString()),
+				},
 			}},
 		},
 		"PATCH /v1/files/{id}": {
-			id: "appendToUpload", security: uploader, body: binary("application/offset+octet-stream"),
-			parameters: []schema{requestHeader("Tus-Resumable", tusResumable()), requestHeader("Upload-Offset", uploadOffset())},
+			id:       "appendToUpload",
+			security: uploader,
+			body:     binary("application/offset+octet-stream"),
+			parameters: []schema{
+				requestHeader("Tus-Resumable", tusResumable()),
+				requestHeader("Upload-Offset", uploadOffset()),
+			},
 			responses: schema{"204": schema{
-				"description": "The bytes were stored.", "headers": schema{"Tus-Resumable": tusResumable(), "Upload-Offset": uploadOffset()},
+				"description": "The bytes were stored.",
+				"headers":     schema{"Tus-Resumable": tusResumable(), "Upload-Offset": uploadOffset()},
 			}},
 		},
 		"HEAD /v1/files/{id}": {
-			id: "inspectUpload", security: reader, parameters: []schema{requestHeader("Tus-Resumable", optional(tusResumable()))},
+			id:         "inspectUpload",
+			security:   reader,
+			parameters: []schema{requestHeader("Tus-Resumable", optional(tusResumable()))},
 			responses: schema{"304": notModified(), "200": schema{
 				"description": "With `Tus-Resumable`, the state of the upload. Without it, the headers of a download.",
 				"headers": schema{
-					"Tus-Resumable": optional(tusResumable()), "Upload-Offset": optional(uploadOffset()), "Upload-Length": optional(uploadLength()),
+					"Tus-Resumable":   optional(tusResumable()),
+					"Upload-Offset":   optional(uploadOffset()),
+					"Upload-Length":   optional(uploadLength()),
 					"Upload-Metadata": uploadMetadata(),
 				},
 			}},
 		},
 		"DELETE /v1/files/{id}": {
-			id: "deleteUpload", security: uploader, parameters: []schema{requestHeader("Tus-Resumable", tusResumable())},
-			responses: schema{"204": schema{"description": "The upload was deleted.", "headers": schema{"Tus-Resumable": tusResumable()}}},
+			id:         "deleteUpload",
+			security:   uploader,
+			parameters: []schema{requestHeader("Tus-Resumable", tusResumable())},
+			responses: schema{
+				"204": schema{
+					"description": "The upload was deleted.",
+					"headers":     schema{"Tus-Resumable": tusResumable()},
+				},
+			},
 		},
 		"POST /v1/files/access":             {security: uploader, body: schema{}},
 		"GET /v1/files/{id}":                download("downloadFile", reader, "*/*"),
@@ -150,23 +192,39 @@ func (p *protocol) exchanges() map[string]exchange {
 			responses: schema{"200": schema{"description": "The mixed recording.", "content": binary("audio/ogg")}},
 		},
 		"GET /v1/files/{id}/preview": {
-			id: "downloadThumbnail", security: reader,
-			responses: schema{"200": schema{"description": "The thumbnail.", "content": binary("image/*")}, "304": notModified()},
+			id:       "downloadThumbnail",
+			security: reader,
+			responses: schema{
+				"200": schema{"description": "The thumbnail.", "content": binary("image/*")},
+				"304": notModified(),
+			},
 		},
 
-		"GET /v1/pictures/{id}":      {security: public, responses: schema{"2XX": schema{"description": "The avatar.", "content": binary("image/*")}}},
+		"GET /v1/pictures/{id}": {
+			security:  public,
+			responses: schema{"2XX": schema{"description": "The avatar.", "content": binary("image/*")}},
+		},
 		"PUT /v1/account/picture":    {security: user},
 		"DELETE /v1/account/picture": {security: user},
 		"GET /v1/account/export": {security: user, responses: schema{"200": schema{
 			"description": "The account's data: JSON, or with `files` a ZIP archive.",
-			"content":     schema{"application/json": schema{"schema": schema{"type": "object"}}, "application/zip": schema{}},
+			"content": schema{
+				"application/json": schema{"schema": schema{"type": "object"}},
+				"application/zip":  schema{},
+			},
 		}}},
 		"GET /v1/account/provider": {responses: schema{"303": schema{
-			"description": "The browser returns to the web app.", "headers": schema{"Location": header("The page where the sign-in began.", anyString())},
+			"description": "The browser returns to the web app.",
+			"headers":     schema{"Location": header("The page where the sign-in began.", anyString())},
 		}}},
-		"POST /v1/account/provider/logout": {security: public, body: schema{"application/x-www-form-urlencoded": schema{"schema": schema{
-			"type": "object", "required": []string{"logout_token"}, "properties": schema{"logout_token": anyString()},
-		}}}},
+		"POST /v1/account/provider/logout": {
+			security: public,
+			body: schema{"application/x-www-form-urlencoded": schema{"schema": schema{
+				"type":       "object",
+				"required":   []string{"logout_token"},
+				"properties": schema{"logout_token": anyString()},
+			}}},
+		},
 
 		"GET /v1/notifications/conversations/{id}":       {security: user},
 		"POST /v1/notifications/conversations/{id}/told": {security: user},
@@ -181,7 +239,12 @@ func download(id string, security []schema, mediaType string) exchange {
 	return exchange{
 		id: id, security: security,
 		parameters: []schema{
-			{"name": "download", "in": "query", "schema": anyString(), "description": "If present, browsers save the file instead of showing it."},
+			{
+				"name":        "download",
+				"in":          "query",
+				"schema":      anyString(),
+				"description": "If present, browsers save the file instead of showing it.",
+			},
 			requestHeader("Range", optional(header("The bytes to return (RFC 9110, section 14.2).", anyString()))),
 		},
 		responses: schema{
@@ -195,7 +258,9 @@ func download(id string, security []schema, mediaType string) exchange {
 // tusDiscovery describes OPTIONS /v1/files, which is served with the CORS preflight and has no route.
 func tusDiscovery() schema {
 	return schema{
-		"operationId": "discoverUploads", "summary": "Returns the tus version, extensions and size limit.", "security": []schema{},
+		"operationId": "discoverUploads",
+		"summary":     "Returns the tus version, extensions and size limit.",
+		"security":    []schema{},
 		"responses": withErrors(schema{"204": schema{"description": "The server's capabilities.", "headers": schema{
 			"Tus-Resumable": tusResumable(), "Tus-Version": header("The supported versions.", anyString()),
 			"Tus-Extension": header("The supported extensions, separated by commas.", anyString()),

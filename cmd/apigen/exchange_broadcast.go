@@ -22,16 +22,28 @@ func withBroadcast(all map[string]exchange) map[string]exchange {
 			}},
 		}
 		all["PATCH "+path+"/{session}"] = exchange{
-			id: "update" + protocol + "Session", security: public, body: text(fragment),
-			parameters: []schema{requestHeader("If-Match", header("The session's `ETag`, or `*` for an ICE restart.", anyString()))},
+			id:       "update" + protocol + "Session",
+			security: public,
+			body:     text(fragment),
+			parameters: []schema{
+				requestHeader("If-Match", header("The session's `ETag`, or `*` for an ICE restart.", anyString())),
+			},
 			responses: schema{
-				"200": schema{"description": "ICE was restarted.", "content": text(fragment), "headers": schema{"ETag": etag()}},
+				"200": schema{
+					"description": "ICE was restarted.",
+					"content":     text(fragment),
+					"headers":     schema{"ETag": etag()},
+				},
 				"204": schema{"description": "The candidates were accepted."},
 			},
 		}
 		all["DELETE "+path+"/{session}"] = exchange{
-			id: "delete" + protocol + "Session", security: public, body: schema{},
-			responses: schema{"200": schema{"description": "The session has ended.", "content": inJSON(schema{"type": "object"})}},
+			id:       "delete" + protocol + "Session",
+			security: public,
+			body:     schema{},
+			responses: schema{
+				"200": schema{"description": "The session has ended.", "content": inJSON(schema{"type": "object"})},
+			},
 		}
 	}
 	all["GET /v1/listen/{room}"] = exchange{

@@ -79,8 +79,14 @@ type value struct {
 
 func readProtocol(root string) (*protocol, error) {
 	p := &protocol{
-		objects: make(map[string]*object), types: make(map[reflect.Type]*object),
-		sources: &sources{root: root, parsed: make(map[string]bool), comments: make(map[string]string), constants: make(map[string][]string)},
+		objects: make(map[string]*object),
+		types:   make(map[reflect.Type]*object),
+		sources: &sources{
+			root:      root,
+			parsed:    make(map[string]bool),
+			comments:  make(map[string]string),
+			constants: make(map[string][]string),
+		},
 	}
 	modules, err := server.Protocol(context.Background())
 	if err != nil {
@@ -108,11 +114,14 @@ func readProtocol(root string) (*protocol, error) {
 			if err != nil {
 				return nil, err
 			}
-			if i := slices.IndexFunc(t.notifications, func(other notification) bool { return other.name == n.Name }); i >= 0 {
+			if i := slices.IndexFunc(
+				t.notifications, func(other notification) bool { return other.name == n.Name },
+			); i >= 0 {
 				t.notifications[i].params = append(t.notifications[i].params, params)
 				continue
 			}
-			t.notifications = append(t.notifications, notification{n.Name, p.sources.comments["notice "+n.Name], []*object{params}})
+			t.notifications = append(t.notifications,
+				notification{n.Name, p.sources.comments["notice "+n.Name], []*object{params}})
 		}
 		for _, r := range declared.Routes {
 			described, err := p.routeOf(r)
@@ -193,7 +202,11 @@ func (p *protocol) addFields(o *object, t reflect.Type, isInput bool) error {
 		if name == "" {
 			return fmt.Errorf("%s.%s has no json tag", t, f.Name)
 		}
-		m := field{name: name, doc: p.sources.comments[t.PkgPath()+"."+own+"."+f.Name], optional: options == "omitempty"}
+		m := field{
+			name:     name,
+			doc:      p.sources.comments[t.PkgPath()+"."+own+"."+f.Name],
+			optional: options == "omitempty",
+		}
 		var allowed []string
 		if list := f.Tag.Get("enum"); list != "" {
 			allowed = strings.Split(list, ",")

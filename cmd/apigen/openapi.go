@@ -31,7 +31,8 @@ func (p *protocol) openAPI() ([]byte, error) {
 	paths, tags, exchanges := make(map[string]schema), []schema{}, p.exchanges()
 	for _, t := range p.topics {
 		if len(t.routes) > 0 {
-			tags = append(tags, schema{"name": t.title, "description": "See “" + t.title + "” in the protocol reference."})
+			tags = append(tags,
+				schema{"name": t.title, "description": "See “" + t.title + "” in the protocol reference."})
 		}
 		for _, r := range t.routes {
 			if paths[r.path] == nil {
@@ -49,7 +50,8 @@ func (p *protocol) openAPI() ([]byte, error) {
 		}
 	}
 	if len(exchanges) > 0 {
-		return nil, fmt.Errorf("exchange.go describes routes that the server does not have: %q", slices.Sorted(maps.Keys(exchanges)))
+		return nil, fmt.Errorf("exchange.go describes routes that the server does not have: %q",
+			slices.Sorted(maps.Keys(exchanges)))
 	}
 	hooks := make(map[string]schema)
 	for _, e := range p.events {
@@ -57,9 +59,13 @@ func (p *protocol) openAPI() ([]byte, error) {
 	}
 	failure := schema{
 		"description": "An error. Its code is the HTTP status.",
-		"headers":     schema{"Retry-After": optional(header("With 429: the seconds to wait.", schema{"type": "integer"}))},
+		"headers": schema{
+			"Retry-After": optional(header("With 429: the seconds to wait.", schema{"type": "integer"})),
+		},
 		"content": inJSON(schema{
-			"type": "object", "properties": schema{"error": schema{"$ref": "#/components/schemas/ErrorObject"}}, "required": []string{"error"},
+			"type":       "object",
+			"properties": schema{"error": schema{"$ref": "#/components/schemas/ErrorObject"}},
+			"required":   []string{"error"},
 		}),
 	}
 	return indented(schema{
@@ -109,7 +115,10 @@ func (r route) operation(e exchange) schema {
 	}
 	id := strings.ToLower(r.verb) + pascalCase(pathValue.ReplaceAllString(strings.TrimPrefix(r.path, "/v1"), "by/$1"))
 	operation := schema{
-		"operationId": cmp.Or(e.id, id), "summary": r.doc, "parameters": append(parameters, e.parameters...), "responses": withErrors(e.responses),
+		"operationId": cmp.Or(e.id, id),
+		"summary":     r.doc,
+		"parameters":  append(parameters, e.parameters...),
+		"responses":   withErrors(e.responses),
 	}
 	if e.security != nil {
 		operation["security"] = e.security
@@ -154,7 +163,10 @@ func (p *protocol) rpcComponents() schema {
 		components[m.component()] = schema{
 			"type": "object", "description": m.doc, "required": required, "x-result": m.result.output(),
 			"properties": schema{
-				"jsonrpc": schema{"type": "string", "const": "2.0"}, "id": rpcID(), "method": schema{"type": "string", "const": m.Name}, "params": params,
+				"jsonrpc": schema{"type": "string", "const": "2.0"},
+				"id":      rpcID(),
+				"method":  schema{"type": "string", "const": m.Name},
+				"params":  params,
 			},
 		}
 	}
@@ -181,9 +193,13 @@ func (p *protocol) rpcResponse() schema {
 		}
 	}
 	return schema{"type": "object", "required": []string{"jsonrpc", "id"}, "properties": schema{
-		"jsonrpc": schema{"type": "string", "const": "2.0"}, "id": rpcID(),
-		"result": schema{"anyOf": results, "description": "The `x-result` of the request's schema names the one that applies. " + warningsDoc},
-		"error":  schema{"$ref": "#/components/schemas/ErrorObject"},
+		"jsonrpc": schema{"type": "string", "const": "2.0"},
+		"id":      rpcID(),
+		"result": schema{
+			"anyOf":       results,
+			"description": "The `x-result` of the request's schema names the one that applies. " + warningsDoc,
+		},
+		"error": schema{"$ref": "#/components/schemas/ErrorObject"},
 	}}
 }
 
@@ -193,19 +209,25 @@ func (e notification) operation() schema {
 		"operationId": "on" + pascalCase(e.name), "summary": e.doc, "security": []schema{},
 		"parameters": []schema{
 			requestHeader("webhook-id", header("Identifies the event. It is the same in each retry.", anyString())),
-			requestHeader("webhook-timestamp", header("The time of this attempt, in Unix seconds.", schema{"type": "integer"})),
+			requestHeader("webhook-timestamp",
+				header("The time of this attempt, in Unix seconds.", schema{"type": "integer"})),
 			requestHeader("webhook-signature", header(
-				"For each secret, `v1,` and the Base64 HMAC-SHA256 of `ID.TIMESTAMP.BODY`; separated by spaces.", anyString())),
+				"For each secret, `v1,` and the Base64 HMAC-SHA256 of `ID.TIMESTAMP.BODY`; separated by spaces.",
+				anyString())),
 		},
 		"requestBody": schema{"required": true, "content": inJSON(schema{
 			"type": "object", "required": []string{"type", "timestamp", "data"}, "properties": schema{
-				"type": schema{"const": e.name}, "timestamp": schema{"type": "string", "format": "date-time"}, "data": refTo(e.params[0]),
+				"type":      schema{"const": e.name},
+				"timestamp": schema{"type": "string", "format": "date-time"},
+				"data":      refTo(e.params[0]),
 			},
 		})},
 		"responses": schema{
-			"2XX":     schema{"description": "The event was accepted."},
-			"410":     schema{"description": "The receiver is disabled, and its queued events are discarded."},
-			"429":     schema{"description": "All deliveries to the receiver pause, for `Retry-After` if that is given."},
+			"2XX": schema{"description": "The event was accepted."},
+			"410": schema{"description": "The receiver is disabled, and its queued events are discarded."},
+			"429": schema{
+				"description": "All deliveries to the receiver pause, for `Retry-After` if that is given.",
+			},
 			"default": schema{"description": "The event is retried for a day."},
 		},
 	}

@@ -147,8 +147,16 @@ type rpcNotification struct {
 // openRPC generates the OpenRPC document: https://spec.open-rpc.org.
 func (p *protocol) openRPC() []byte {
 	methods, notifications := []rpcMethod{}, []rpcNotification{}
-	webSocket := schema{"name": "WebSocket", "summary": "A local server: all methods, and notifications.", "url": "ws://localhost:8080/v1/signal"}
-	byHTTP := schema{"name": "HTTP", "summary": "A local server: the methods without x-websocket-only.", "url": "http://localhost:8080/v1/rpc"}
+	webSocket := schema{
+		"name":    "WebSocket",
+		"summary": "A local server: all methods, and notifications.",
+		"url":     "ws://localhost:8080/v1/signal",
+	}
+	byHTTP := schema{
+		"name":    "HTTP",
+		"summary": "A local server: the methods without x-websocket-only.",
+		"url":     "http://localhost:8080/v1/rpc",
+	}
 	for _, t := range p.topics {
 		tags := []rpcTag{{t.title}}
 		for _, m := range t.methods {
@@ -157,8 +165,13 @@ func (p *protocol) openRPC() []byte {
 				params = append(params, rpcValue{member.name, member.doc, !member.optional, member.value.schema()})
 			}
 			described := rpcMethod{
-				Name: m.Name, Summary: m.doc, Tags: tags, ParamStructure: "by-name", Params: params,
-				Result: rpcValue{Name: "result", Schema: m.result.output()}, BeforeConnect: m.Flags.Has(wire.BeforeConnect),
+				Name:           m.Name,
+				Summary:        m.doc,
+				Tags:           tags,
+				ParamStructure: "by-name",
+				Params:         params,
+				Result:         rpcValue{Name: "result", Schema: m.result.output()},
+				BeforeConnect:  m.Flags.Has(wire.BeforeConnect),
 			}
 			if m.Flags.Has(wire.NeedsConnection) {
 				described.WebSocketOnly, described.Servers = true, []schema{webSocket}
@@ -190,9 +203,16 @@ func (p *protocol) openRPC() []byte {
 		Notices    []rpcNotification `json:"x-notifications"`
 		Components schema            `json:"components"`
 	}{
-		"1.3.2", schema{"title": "Hubbub", "version": "1", "description": "Hubbub's JSON-RPC methods and server notifications. " + warningsDoc},
+		"1.3.2",
+		schema{
+			"title":       "Hubbub",
+			"version":     "1",
+			"description": "Hubbub's JSON-RPC methods and server notifications. " + warningsDoc,
+		},
 		[]schema{webSocket, byHTTP},
-		methods, notifications, schema{"schemas": p.schemas([]any{methods, notifications}, nil), "errors": errors},
+		methods,
+		notifications,
+		schema{"schemas": p.schemas([]any{methods, notifications}, nil), "errors": errors},
 	})
 }
 

@@ -32,7 +32,8 @@ func checkBudgets(packages []*pkg) (violations []string) {
 		}
 	}
 	for _, p := range packages {
-		own := slices.DeleteFunc(slices.Clone(p.Imports), func(imported string) bool { return !within(imported, "hubbub") })
+		own := slices.DeleteFunc(slices.Clone(p.Imports),
+			func(imported string) bool { return !within(imported, "hubbub") })
 		if p.ImportPath == "hubbub/signaling" && len(own) > maxSignalingImports {
 			violations = append(violations, fmt.Sprintf(
 				"signaling imports %d of the project's packages, over the budget of %d", len(own), maxSignalingImports))

@@ -51,7 +51,8 @@ func checkAdapters(packages []*pkg) (violations []string) {
 			dependsOn := slices.ContainsFunc(p.Deps, func(dep string) bool { return within(dep, library) })
 			if dependsOn && p.ImportPath != sipAdapter {
 				violations = append(violations, fmt.Sprintf(
-					"%s depends on %s: declare an interface, and pass the adapter from cmd/hubbub", p.ImportPath, library))
+					"%s depends on %s: declare an interface, and pass the adapter from cmd/hubbub", p.ImportPath,
+					library))
 			}
 		}
 	}

@@ -42,8 +42,10 @@ func TestCycles(t *testing.T) {
 }
 
 func TestOnlyAdaptersDependOnTheirLibraries(t *testing.T) {
-	require.Empty(t, checkAdapters([]*pkg{importing(sipAdapter, "github.com/emiago/sipgo/sip"), importing(push, "net")}))
-	require.Len(t, checkAdapters([]*pkg{importing(calls, "github.com/redis/go-redis/v9", "github.com/emiago/sipgo")}), 2)
+	require.Empty(t,
+		checkAdapters([]*pkg{importing(sipAdapter, "github.com/emiago/sipgo/sip"), importing(push, "net")}))
+	require.Len(t, checkAdapters([]*pkg{importing(calls, "github.com/redis/go-redis/v9", "github.com/emiago/sipgo")}),
+		2)
 }
 
 func parsed(t *testing.T, importPath, source string) *pkg {
@@ -54,7 +56,8 @@ func parsed(t *testing.T, importPath, source string) *pkg {
 }
 
 func TestFields(t *testing.T) {
-	provider := parsed(t, filesDB, "type Store struct{}\nfunc (*Store) Open() {}\ntype File struct{}\nfunc (File) Size() {}")
+	provider := parsed(t, filesDB,
+		"type Store struct{}\nfunc (*Store) Open() {}\ntype File struct{}\nfunc (File) Size() {}")
 	for _, c := range []struct {
 		consumer, field string
 		allowed         bool
@@ -68,7 +71,8 @@ func TestFields(t *testing.T) {
 		{files, "Store *filedb.Store", true},
 		{"hubbub/server", "files *filedb.Store", true},
 	} {
-		source := fmt.Sprintf("import (%q; renamed %[1]q; \"hubbub/room/live\")\ntype Config struct{ %s }", filesDB, c.field)
+		source := fmt.Sprintf("import (%q; renamed %[1]q; \"hubbub/room/live\")\ntype Config struct{ %s }", filesDB,
+			c.field)
 		violations := checkFields([]*pkg{provider, parsed(t, c.consumer, source)})
 		require.Equal(t, c.allowed, len(violations) == 0, "%s in %s: %v", c.field, c.consumer, violations)
 	}

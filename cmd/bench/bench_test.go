@@ -67,7 +67,8 @@ func TestDelayQuantiles(t *testing.T) {
 
 func TestChooseScenarios(t *testing.T) {
 	all, err := choose(nil)
-	assert.True(t, err == nil && len(all) != 0 && len(all) < len(scenarios), "chose %d of %d: %v", len(all), len(scenarios), err)
+	assert.True(t, err == nil && len(all) != 0 && len(all) < len(scenarios), "chose %d of %d: %v", len(all),
+		len(scenarios), err)
 	one, err := choose([]string{"calls"})
 	assert.True(t, err == nil && len(one) == 1 && one[0].name == "calls", "chose %v: %v", one, err)
 	_, err = choose([]string{"nothing"})

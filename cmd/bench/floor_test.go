@@ -49,10 +49,12 @@ func TestFloorBalancesListenersAcrossSpeakers(t *testing.T) {
 				if speaks := speaker%plan.Participants < plan.Speakers; !speaks && listeners != nil {
 					t.Errorf("%d does not speak and has the listeners %v", speaker, listeners)
 				} else if speaks && len(listeners) != len(listenersOf(plan, 0)) {
-					t.Errorf("%d has %d listeners, the first speaker %d", speaker, len(listeners), len(listenersOf(plan, 0)))
+					t.Errorf("%d has %d listeners, the first speaker %d", speaker, len(listeners),
+						len(listenersOf(plan, 0)))
 				}
 				for _, l := range listeners {
-					assert.True(t, l != speaker && l/plan.Participants == speaker/plan.Participants, "%d receives %d", l, speaker)
+					assert.True(t, l != speaker && l/plan.Participants == speaker/plan.Participants, "%d receives %d",
+						l, speaker)
 					received[l]++
 				}
 			}

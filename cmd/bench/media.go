@@ -54,7 +54,9 @@ func measureMedia(ctx context.Context, b *bench, name string, s *scenario, run u
 }
 
 // withTarget starts the target and a load generator, calls measure, and stops both.
-func (b *bench) withTarget(ctx context.Context, name string, s *scenario, plan loadtest.Plan, measure func(*target, *loadtest.Generator) error) (err error) {
+func (b *bench) withTarget(
+	ctx context.Context, name string, s *scenario, plan loadtest.Plan, measure func(*target, *loadtest.Generator) error,
+) (err error) {
 	g, err := loadtest.New(plan)
 	if err != nil {
 		return err
@@ -67,7 +69,9 @@ func (b *bench) withTarget(ctx context.Context, name string, s *scenario, plan l
 	return measure(t, g)
 }
 
-func (b *bench) measureForwarding(ctx context.Context, t *target, g *loadtest.Generator, plan loadtest.Plan) (figures, error) {
+func (b *bench) measureForwarding(
+	ctx context.Context, t *target, g *loadtest.Generator, plan loadtest.Plan,
+) (figures, error) {
 	g.Speak()
 	timeout, cancel := context.WithTimeout(ctx, speakersTimeout)
 	defer cancel()
@@ -158,7 +162,12 @@ type cost struct{ target, nodes, load, others, elapsed time.Duration }
 
 func (t *target) costSince(before clocks) (cost, error) {
 	now, err := t.clocks()
-	c := cost{target: now.target - before.target, nodes: now.nodes - before.nodes, load: now.load - before.load, elapsed: now.at.Sub(before.at)}
+	c := cost{
+		target:  now.target - before.target,
+		nodes:   now.nodes - before.nodes,
+		load:    now.load - before.load,
+		elapsed: now.at.Sub(before.at),
+	}
 	c.others = max(0, now.all-before.all-c.target-c.nodes-c.load)
 	return c, err
 }

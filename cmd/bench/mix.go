@@ -96,7 +96,8 @@ func measureMix(ctx context.Context, b *bench, name string, s *scenario, _ uint6
 		}
 		stop()
 		f[mixShare] = percent[1] - percent[0]
-		f[httpPlayerShare], f[whepPlayerShare] = (percent[2]-percent[1])/manyPlayers, (percent[3]-percent[2])/manyPlayers
+		f[httpPlayerShare], f[whepPlayerShare] = (percent[2]-percent[1])/manyPlayers,
+			(percent[3]-percent[2])/manyPlayers
 		f[mixDelay], err = sh.measureDelay(ctx, b.duration/2)
 		return err
 	})
@@ -169,7 +170,8 @@ func (sh *show) talk(ctx context.Context, packet func(speaker, n int) []byte) (s
 }
 
 func (sh *show) request(ctx context.Context, method, endpoint, offer string) (io.Reader, error) {
-	r, err := http.NewRequestWithContext(ctx, method, sh.url+"/v1/"+endpoint+"/"+mixRoom+"?token="+sh.token, strings.NewReader(offer))
+	r, err := http.NewRequestWithContext(ctx, method, sh.url+"/v1/"+endpoint+"/"+mixRoom+"?token="+sh.token,
+		strings.NewReader(offer))
 	if err != nil {
 		return nil, err
 	}

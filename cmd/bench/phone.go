@@ -65,7 +65,8 @@ func measurePhone(ctx context.Context, b *bench, name string, s *scenario, _ uin
 			f[othersShare] = max(f[othersShare], 100*cost.others.Seconds()/cost.elapsed.Seconds())
 		}
 		f[firstCallerShare] = percent[1] - percent[0]
-		f[talkingCallerShare], f[mutedCallerShare] = (percent[2]-percent[1])/(talkingCallers-1), (percent[3]-percent[2])/mutedCallers
+		f[talkingCallerShare], f[mutedCallerShare] = (percent[2]-percent[1])/(talkingCallers-1),
+			(percent[3]-percent[2])/mutedCallers
 		return nil
 	})
 	return f, err

@@ -62,14 +62,18 @@ func measureRecording(ctx context.Context, b *bench, name string, s *scenario, r
 // record makes the target's only room persistent and starts recording it. The caller closes the connection.
 func (t *target) record(ctx context.Context) (*client.Client, error) {
 	token := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{
-		"sub": "host", "name": "Host", "exp": time.Now().Add(time.Hour).Unix(), "hubbub": map[string]any{"room": "*", "role": "host", "admin": true, "list": true},
+		"sub":    "host",
+		"name":   "Host",
+		"exp":    time.Now().Add(time.Hour).Unix(),
+		"hubbub": map[string]any{"room": "*", "role": "host", "admin": true, "list": true},
 	})
 	token.Header["kid"] = "bench"
 	signed, err := token.SignedString([]byte(recorderKey))
 	if err != nil {
 		return nil, err
 	}
-	host, err := client.Dial(ctx, "ws"+strings.TrimPrefix(strings.TrimSuffix(t.url, "/"), "http")+"/v1/signal", client.Options{})
+	host, err := client.Dial(ctx, "ws"+strings.TrimPrefix(strings.TrimSuffix(t.url, "/"), "http")+"/v1/signal",
+		client.Options{})
 	if err != nil {
 		return nil, err
 	}

@@ -12,24 +12,58 @@ var tables = []struct {
 	title, format string
 	figures       []figure
 }{
-	{"CPU µs per received packet / ratio to the floor (median of per-round ratios)", "%.2f", []figure{cpuPerPacket, timesFloor}},
-	{"Latency in ms from the speaker's send to the listener's socket: p50 / p99", "%.2f", []figure{latencyP50, latencyP99}},
-	{"Video: latency in ms, p50 / p99 / RSS in KiB per participant", "%.4g", []figure{videoP50, videoP99, videoMemoryEach}},
+	{
+		"CPU µs per received packet / ratio to the floor (median of per-round ratios)",
+		"%.2f",
+		[]figure{cpuPerPacket, timesFloor},
+	},
+	{
+		"Latency in ms from the speaker's send to the listener's socket: p50 / p99",
+		"%.2f",
+		[]figure{latencyP50, latencyP99},
+	},
+	{
+		"Video: latency in ms, p50 / p99 / RSS in KiB per participant",
+		"%.4g",
+		[]figure{videoP50, videoP99, videoMemoryEach},
+	},
 	{"CPU per packet or join, relative to the baseline (median of per-round ratios)", "%.2f", []figure{timesBaseline}},
-	{"Whole server: CPU ms/s / packets/s to listeners / p99 forwarding delay in ms", "%.4g", []figure{cpuPerSecond, packetsPerSecond, serverP99}},
+	{
+		"Whole server: CPU ms/s / packets/s to listeners / p99 forwarding delay in ms",
+		"%.4g",
+		[]figure{cpuPerSecond, packetsPerSecond, serverP99},
+	},
 	{"Bandwidth: kbit/s per participant, with headers", "%.1f", []figure{kbitEach}},
-	{"Recording: CPU µs per packet before / during / ratio", "%.2f", []figure{cpuUnrecorded, cpuRecorded, timesUnrecorded}},
+	{
+		"Recording: CPU µs per packet before / during / ratio",
+		"%.2f",
+		[]figure{cpuUnrecorded, cpuRecorded, timesUnrecorded},
+	},
 	{"Mix: % of a core with one player / for each further HTTP player / for each WHEP player / delay in ms", "%.3g",
 		[]figure{mixShare, httpPlayerShare, whepPlayerShare, mixDelay}},
-	{"Phone: % of a core for the mixer and its first caller / for each further talking caller / for each muted one", "%.2f",
-		[]figure{firstCallerShare, talkingCallerShare, mutedCallerShare}},
-	{"Mixing a recording: CPU s / heap in KiB after one minute / at the end", "%.0f", []figure{mixdownTime, heapAfterMinute, heapAfterHour}},
+	{
+		"Phone: % of a core for the mixer and its first caller / for each further talking caller / for each muted one",
+		"%.2f",
+		[]figure{firstCallerShare, talkingCallerShare, mutedCallerShare},
+	},
+	{
+		"Mixing a recording: CPU s / heap in KiB after one minute / at the end",
+		"%.0f",
+		[]figure{mixdownTime, heapAfterMinute, heapAfterHour},
+	},
 	{"Joins: CPU ms per join / ms until media flows", "%.2f", []figure{cpuPerJoin, joinP50}},
 	{"Mass join: server CPU ms per join, including audio / slowest join in ms / failed joins / " +
 		"longest audio gap in ms, if over 100", "%.4g", []figure{cpuPerJoin, slowestJoin, refused, longestGap}},
-	{"Idle, per participant: RSS in KiB / goroutines / CPU µs/s", "%.3g", []figure{memoryEach, goroutinesEach, idleEach}},
-	{"Load generator health: packet loss % / % of its core / p99 send delay in ms / % of a core used by other processes",
-		"%.3g", []figure{loss, loadShare, sendingLate, othersShare}},
+	{
+		"Idle, per participant: RSS in KiB / goroutines / CPU µs/s",
+		"%.3g",
+		[]figure{memoryEach, goroutinesEach, idleEach},
+	},
+	{
+		"Load generator health: packet loss % / % of its core / p99 send delay in ms / % of a core used by other processes",
+		"%.3g",
+		[]figure{loss, loadShare, sendingLate, othersShare},
+	},
 }
 
 // tables formats all results as Markdown.
@@ -41,7 +75,8 @@ func (r *results) tables(targets []string) string {
 	}
 	fmt.Fprintf(&b, "Medians of %d runs. %s.\n", most, describeMachine())
 	for _, t := range tables {
-		head := fmt.Sprintf("\n%s:\n\n| | %s |\n|---|%s\n", t.title, strings.Join(targets, " | "), strings.Repeat("---:|", len(targets)))
+		head := fmt.Sprintf("\n%s:\n\n| | %s |\n|---|%s\n", t.title, strings.Join(targets, " | "),
+			strings.Repeat("---:|", len(targets)))
 		for _, s := range scenarios {
 			row, measured := "| "+s.title+" |", false
 			for _, name := range targets {

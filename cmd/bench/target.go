@@ -62,17 +62,22 @@ type target struct {
 
 // start starts a scenario's target on its core and waits until it is ready. The participants of g
 // are those that will join the floor.
-func (b *bench) start(ctx context.Context, name string, s *scenario, g *loadtest.Generator, plan loadtest.Plan) (t *target, err error) {
+func (b *bench) start(
+	ctx context.Context, name string, s *scenario, g *loadtest.Generator, plan loadtest.Plan,
+) (t *target, err error) {
 	server, transport := b.server, name
 	if name == baselineName {
 		server, transport = b.baseline, "lean"
 	}
-	command := append([]string{server, "serve", "--data=memory", "--transport=" + transport, "--lanes=1", "--limits=off"}, s.flags...)
+	command := append(
+		[]string{server, "serve", "--data=memory", "--transport=" + transport, "--lanes=1", "--limits=off"},
+		s.flags...)
 	if s.nodes > 0 {
 		return b.startNodes(ctx, name, s, command)
 	}
 	t = &target{name: name}
-	command = append(command, "--listen=127.0.0.1:0", "--admin-listen=127.0.0.1:0", "--media-port=0", "--media-ip=127.0.0.1")
+	command = append(command, "--listen=127.0.0.1:0", "--admin-listen=127.0.0.1:0", "--media-port=0",
+		"--media-ip=127.0.0.1")
 	var input []byte
 	if name == floorName {
 		if t.peers, err = floorPeers(g, plan); err != nil {

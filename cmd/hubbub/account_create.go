@@ -44,7 +44,8 @@ func (c *createCommand) Run(stdout io.Writer) error {
 		return err
 	}
 	defer db.Close() //nolint:errcheck // the account is committed
-	a, err := useradmin.Create(ctx, db, accountdb.Account{Login: c.Login, Name: cmp.Or(c.Name, c.Login), Role: accountdb.Role(c.Role)}, secret)
+	a, err := useradmin.Create(ctx, db,
+		accountdb.Account{Login: c.Login, Name: cmp.Or(c.Name, c.Login), Role: accountdb.Role(c.Role)}, secret)
 	if invalid, is := errors.AsType[*wire.Error](err); is {
 		err = errors.New(invalid.Message)
 	}

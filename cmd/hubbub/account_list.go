@@ -53,7 +53,9 @@ func (l *listAccountsCommand) Run(stdout io.Writer) error {
 		for _, a := range page {
 			query.After = a.Login
 			if l.JSON {
-				if err := lines.Encode(listedAccount{a.User, a.Login, a.Name, a.Role, a.State, a.CreatedAt.UTC(), a.SeenAt.UTC()}); err != nil {
+				if err := lines.Encode(
+					listedAccount{a.User, a.Login, a.Name, a.Role, a.State, a.CreatedAt.UTC(), a.SeenAt.UTC()},
+				); err != nil {
 					return err
 				}
 				continue

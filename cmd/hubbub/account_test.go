@@ -14,7 +14,8 @@ import (
 // account sends an account request and returns the response status.
 func (s *runningServer) account(method, body string) int {
 	s.Helper()
-	response, _ := ask(s.T, http.MethodPost, s.URL+"/v1/account/"+method, http.Header{"Content-Type": {"application/json"}}, body)
+	response, _ := ask(s.T, http.MethodPost, s.URL+"/v1/account/"+method,
+		http.Header{"Content-Type": {"application/json"}}, body)
 	return response.StatusCode
 }
 
@@ -60,6 +61,8 @@ func TestAccountCreateAndList(t *testing.T) {
 	assert.Equal(t, http.StatusOK, s.account("reset", fmt.Sprintf(`{"link":%q,"password":"another horse"}`, secret)))
 	assert.Equal(t, http.StatusNotFound, s.account("link", fmt.Sprintf(`{"link":%q}`, setup)), "the owner setup link")
 
-	assert.Regexp(t, `^LOGIN .*\nada +member +active +[-\d]+ +`+ada+` +Ada L.\nboss +owner .*\n$`, runHere(t, nil, "account", "list", "--data", data).printed(t))
-	assert.Contains(t, runHere(t, nil, "account", "list", "--json", "--data", data).printed(t), `{"user":"`+ada+`","login":"ada","name":"Ada L.","role":"member"`)
+	assert.Regexp(t, `^LOGIN .*\nada +member +active +[-\d]+ +`+ada+` +Ada L.\nboss +owner .*\n$`,
+		runHere(t, nil, "account", "list", "--data", data).printed(t))
+	assert.Contains(t, runHere(t, nil, "account", "list", "--json", "--data", data).printed(t),
+		`{"user":"`+ada+`","login":"ada","name":"Ada L.","role":"member"`)
 }

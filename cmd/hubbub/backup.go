@@ -72,7 +72,8 @@ func (b *backupCommand) Run(stdout io.Writer) error {
 	case !files.Copied:
 		summary = to + " was not created: the server has no uploaded files, or they are in external storage (--files), which needs its own backup."
 	case files.Missing > 0:
-		summary = fmt.Sprintf("Uploaded files copied to %s, but %d of %d are missing from %s.", to, files.Missing, files.All, source.Files)
+		summary = fmt.Sprintf("Uploaded files copied to %s, but %d of %d are missing from %s.", to, files.Missing,
+			files.All, source.Files)
 	}
 	lines := []string{"Backed up " + at.File + " to " + b.File + ".", summary}
 	if used, err := storage.InUse(at); err == nil && !used && b.Data == "" {
@@ -134,5 +135,6 @@ func (r *restoreCommand) checkFiles(folder string) error {
 	if _, err := os.Stat(from); err != nil {
 		cause = "the backup's folder " + from + " was not found: put it there and restore again"
 	}
-	return fmt.Errorf("%d of %d uploaded files are missing: %s. If they are in external storage, set --files", missing, all, cause)
+	return fmt.Errorf("%d of %d uploaded files are missing: %s. If they are in external storage, set --files", missing,
+		all, cause)
 }

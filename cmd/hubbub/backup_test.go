@@ -28,7 +28,8 @@ func TestOnlineBackupAndRestore(t *testing.T) {
 	s := startServer(t, nil, "--data="+first)
 	s.Owner(t, s.ownersLink())
 	putFile(t, first)
-	require.Contains(t, runBinary(t, nil, "backup", file, "--data="+first).printed(t), file+".files contains the uploaded files")
+	require.Contains(t, runBinary(t, nil, "backup", file, "--data="+first).printed(t),
+		file+".files contains the uploaded files")
 
 	const owner = `{"login":"boss","password":"correct horse"}`
 	other := startServer(t, nil, "--data="+second)
@@ -61,8 +62,16 @@ func TestRestoreReportsMissingFiles(t *testing.T) {
 	require.Contains(t, without.stderr, moved+".files")
 	require.Zero(t, runBinary(t, nil, "restore", moved, "--data="+elsewhere, "--files=s3://k:s@host/bucket").code)
 	require.NoError(t, os.Rename(file+".files", moved+".files"))
-	require.Equal(t, result{stdout: filepath.Join(elsewhere, databaseFile) + " was restored from the backup. The previous database was saved next to it.\n"},
-		runBinary(t, nil, "restore", moved, "--data="+elsewhere))
+	require.Equal(
+		t,
+		result{
+			stdout: filepath.Join(
+				elsewhere,
+				databaseFile,
+			) + " was restored from the backup. The previous database was saved next to it.\n",
+		},
+		runBinary(t, nil, "restore", moved, "--data="+elsewhere),
+	)
 }
 
 func TestBackupErrors(t *testing.T) {

@@ -50,7 +50,10 @@ func command(t *testing.T, env []string, args ...string) *exec.Cmd {
 	t.Helper()
 	process.NoteSources(t)
 	cmd := exec.CommandContext(t.Context(), binary, args...)
-	cmd.Env = append(os.Environ(), "GORACE=atexit_sleep_ms=0") // otherwise a binary built with -race exits a second late
+	cmd.Env = append(
+		os.Environ(),
+		"GORACE=atexit_sleep_ms=0",
+	) // otherwise a binary built with -race exits a second late
 	cmd.Env = append(cmd.Env, env...)
 	return cmd
 }
@@ -195,11 +198,17 @@ func (s *runningServer) invitation() string {
 func startNodes(t *testing.T, count int, more ...string) process.Cluster {
 	t.Helper()
 	process.NoteSources(t)
-	nodes, err := process.StartCluster(t.Context(), count, wait.Timeout, func(flags []string) (*process.Process, error) {
-		return process.Start(process.Config{
-			Command: slices.Concat([]string{binary, "serve"}, flags, more), Env: []string{"XDG_DATA_HOME=" + t.TempDir()},
-		})
-	})
+	nodes, err := process.StartCluster(
+		t.Context(),
+		count,
+		wait.Timeout,
+		func(flags []string) (*process.Process, error) {
+			return process.Start(process.Config{
+				Command: slices.Concat([]string{binary, "serve"}, flags, more),
+				Env:     []string{"XDG_DATA_HOME=" + t.TempDir()},
+			})
+		},
+	)
 	require.NoError(t, err)
 	return nodes
 }

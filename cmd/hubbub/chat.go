@@ -37,8 +37,21 @@ func (c *chatCommand) Run(stderr io.Writer) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	return chat.Run(ctx, chat.Config{
-		URL: c.URL, Room: c.Room, To: c.To, Token: c.Token, Login: c.Login, Name: c.Name, SignOut: c.SignOut,
-		Follow: c.Follow, Lines: c.Lines, JSON: c.JSON, Exec: c.Exec, Timeout: c.Timeout,
-		Program: client.Agent{Name: "hubbub chat", Version: version()}, Stdin: os.Stdin, Stdout: os.Stdout, Stderr: stderr,
+		URL:     c.URL,
+		Room:    c.Room,
+		To:      c.To,
+		Token:   c.Token,
+		Login:   c.Login,
+		Name:    c.Name,
+		SignOut: c.SignOut,
+		Follow:  c.Follow,
+		Lines:   c.Lines,
+		JSON:    c.JSON,
+		Exec:    c.Exec,
+		Timeout: c.Timeout,
+		Program: client.Agent{Name: "hubbub chat", Version: version()},
+		Stdin:   os.Stdin,
+		Stdout:  os.Stdout,
+		Stderr:  stderr,
 	})
 }

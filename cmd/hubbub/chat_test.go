@@ -28,7 +28,10 @@ func chatServer(t *testing.T, args ...string) *runningServer {
 func tokenOf(t *testing.T, name string) string {
 	t.Helper()
 	return testclient.Sign(t, testclient.TestKey, jwt.MapClaims{
-		"sub": strings.ToLower(name), "name": name, "exp": time.Now().Add(time.Hour).Unix(), "hubbub": testclient.Speaker(testclient.Grants{"list": true}),
+		"sub":    strings.ToLower(name),
+		"name":   name,
+		"exp":    time.Now().Add(time.Hour).Unix(),
+		"hubbub": testclient.Speaker(testclient.Grants{"list": true}),
 	})
 }
 
@@ -108,7 +111,8 @@ func TestChatInteractive(t *testing.T) {
 
 	_, err := bea.React(t.Context(), tea, post.Seq, "👋", false)
 	require.NoError(t, err)
-	_, err = bea.Post(t.Context(), client.PostParams{Conversation: tea, Text: "@Ada 喝茶吗?", Reply: post.Seq, Mentions: []string{"ada"}})
+	_, err = bea.Post(t.Context(),
+		client.PostParams{Conversation: tea, Text: "@Ada 喝茶吗?", Reply: post.Seq, Mentions: []string{"ada"}})
 	require.NoError(t, err)
 	ada.sees("👋 1", "╭ Ada: 我在!", "┃", "@Ada 喝茶吗?")
 
@@ -306,8 +310,12 @@ func TestChatProgramsReplyOnlyToHumans(t *testing.T) {
 	s := chatServer(t)
 	bea, tea := s.beaInTea()
 	for _, name := range []string{"echo", "parrot"} {
-		s.program(name, "--timeout=5s",
-			"--exec", `text=$(cat); case "$text" in *:\"hang\"*) sleep 1000;; *:\"fail\"*) echo no; exit 1;; *) echo `+name+` heard it;; esac`)
+		s.program(
+			name,
+			"--timeout=5s",
+			"--exec",
+			`text=$(cat); case "$text" in *:\"hang\"*) sleep 1000;; *:\"fail\"*) echo no; exit 1;; *) echo `+name+` heard it;; esac`,
+		)
 	}
 	// answers reports whether both programs have replied to this message or a later one.
 	answers := func(from int) bool {

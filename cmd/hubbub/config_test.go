@@ -29,7 +29,8 @@ func TestConfigCheck(t *testing.T) {
 	}
 
 	data := filepath.Join(folder, "new")
-	valid := runHere(t, nil, "config", "check", "--domain=127.0.0.1", "--data="+data, "--backups="+data+"/backups", "--admin-listen=0.0.0.0:1")
+	valid := runHere(t, nil, "config", "check", "--domain=127.0.0.1", "--data="+data, "--backups="+data+"/backups",
+		"--admin-listen=0.0.0.0:1")
 	assert.Equal(t, "The configuration is valid.\n", valid.printed(t))
 	assert.Contains(t, valid.stderr, "admin endpoint is unauthenticated")
 	assert.NotContains(t, valid.stderr, "guest mode")

@@ -124,7 +124,8 @@ func TestWrongConfigurationExits78(t *testing.T) {
 // TestUnresolvedDomainIsRetryable checks that the exit code is not 78, which stops systemd from restarting.
 func TestUnresolvedDomainIsRetryable(t *testing.T) {
 	t.Parallel()
-	r := runBinary(t, nil, "serve", "--domain=voice.invalid", "--listen=127.0.0.1:0", "--redirect-listen=", "--data="+t.TempDir())
+	r := runBinary(t, nil, "serve", "--domain=voice.invalid", "--listen=127.0.0.1:0", "--redirect-listen=",
+		"--data="+t.TempDir())
 	r.wantRefusal(t, exitFailed, "voice.invalid")
 }
 

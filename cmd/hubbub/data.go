@@ -103,7 +103,10 @@ func findAmong(file string, folders ...certs.Folder) (folder certs.Folder, found
 	case len(running) == 1:
 		return certs.Folder(running[0]), true, nil
 	case len(withFile) > 1:
-		return "", false, &settings.Error{Setting: "data", Problem: "found several data folders, choose one: " + strings.Join(withFile, " or ")}
+		return "", false, &settings.Error{
+			Setting: "data",
+			Problem: "found several data folders, choose one: " + strings.Join(withFile, " or "),
+		}
 	case permissionErr != nil:
 		return "", false, fmt.Errorf("%w: use sudo, or set --data to another folder", permissionErr)
 	case len(withFile) == 1:

@@ -80,10 +80,22 @@ func TestNodesShareDomainCertificate(t *testing.T) {
 		var servers []*runningServer
 		for i, ip := range nodes {
 			env := append(trusting(t, authority.Server), "XDG_DATA_HOME="+t.TempDir())
-			servers = append(servers, launchServer(t, env,
-				"--domain="+name, "--listen="+b.nodes[i], "--redirect-listen=", "--acme-directory="+authority.Directory,
-				"--media-ip="+ip, "--node=node-"+ip, "--redis="+shared, "--cluster-key="+keys[i], "--data=memory", "--drain-timeout=1s",
-				fmt.Sprintf("--cluster-listen=%s:%d", ip, gossip), fmt.Sprintf("--cluster-join=%s:%d,%s:%d", nodes[0], gossip, nodes[1], gossip),
+			servers = append(servers, launchServer(
+				t,
+				env,
+				"--domain="+name,
+				"--listen="+b.nodes[i],
+				"--redirect-listen=",
+				"--acme-directory="+authority.Directory,
+				"--media-ip="+ip,
+				"--node=node-"+ip,
+				"--redis="+shared,
+				"--cluster-key="+keys[i],
+				"--data=memory",
+				"--drain-timeout=1s",
+				fmt.Sprintf("--cluster-listen=%s:%d", ip, gossip),
+				fmt.Sprintf("--cluster-join=%s:%d,%s:%d", nodes[0],
+					gossip, nodes[1], gossip),
 			))
 		}
 		for _, s := range servers {

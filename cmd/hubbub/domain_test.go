@@ -49,7 +49,8 @@ func openInternet(t *testing.T) *internet {
 func trusting(t *testing.T, certificate *x509.Certificate) []string {
 	t.Helper()
 	roots := filepath.Join(t.TempDir(), "roots.pem")
-	require.NoError(t, os.WriteFile(roots, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Raw}), 0o600))
+	require.NoError(t,
+		os.WriteFile(roots, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Raw}), 0o600))
 	return []string{"SSL_CERT_FILE=" + roots}
 }
 
@@ -103,14 +104,17 @@ func TestDomainServesHTTPSAndTURN(t *testing.T) {
 			assert.NotEmpty(t, response.Header.Get("Cross-Origin-Opener-Policy"))
 
 			// Port 80 redirects to HTTPS.
-			response, _ = ask(t, http.MethodGet, "http://"+s.await(&s.stderr, `"redirect":"([^"]+)"`)+"/r/tea?x=1", nil, "")
+			response, _ = ask(t, http.MethodGet, "http://"+s.await(&s.stderr, `"redirect":"([^"]+)"`)+"/r/tea?x=1", nil,
+				"")
 			assert.Equal(t, http.StatusMovedPermanently, response.StatusCode)
-			assert.Equal(t, fmt.Sprintf("https://%s:%d/r/tea?x=1", name, loopback.Port), response.Header.Get("Location"))
+			assert.Equal(t, fmt.Sprintf("https://%s:%d/r/tea?x=1", name, loopback.Port),
+				response.Header.Get("Location"))
 
 			// Some clients send no SNI, such as Chromium with TURN at an IP address.
 			nameless, err := tls.Dial("tcp", i.address(), &tls.Config{InsecureSkipVerify: true})
 			require.NoError(t, err, "a client without SNI")
-			assert.NoError(t, nameless.ConnectionState().PeerCertificates[0].VerifyHostname(name), "a client without SNI")
+			assert.NoError(t, nameless.ConnectionState().PeerCertificates[0].VerifyHostname(name),
+				"a client without SNI")
 			_ = nameless.Close()
 
 			_, token, _ := strings.Cut(link, "#token=")
@@ -133,17 +137,21 @@ func TestDomainServesHTTPSAndTURN(t *testing.T) {
 }
 
 // enter connects and joins the room of the token.
-func (i *internet) enter(t *testing.T, name string, params client.ConnectParams) (hello client.ConnectResult, err error) {
+func (i *internet) enter(
+	t *testing.T, name string, params client.ConnectParams,
+) (hello client.ConnectResult, err error) {
 	t.Helper()
 	ctx := wait.Context(t)
-	c, err := client.Dial(ctx, fmt.Sprintf("wss://%s:%d/v1/signal", name, loopback.Port), client.Options{TLS: i.Trusting(name), NetDial: i.dial})
+	c, err := client.Dial(ctx, fmt.Sprintf("wss://%s:%d/v1/signal", name, loopback.Port),
+		client.Options{TLS: i.Trusting(name), NetDial: i.dial})
 	require.NoError(t, err)
 	defer c.Abort()
 	if hello, err = c.Connect(ctx, params); err != nil {
 		return hello, err
 	}
 	joined, err := c.Join(ctx, client.JoinParams{Room: hello.Grants.Room})
-	assert.True(t, err != nil || joined.Participant.Role == "host", "the first participant can neither invite nor moderate")
+	assert.True(t, err != nil || joined.Participant.Role == "host",
+		"the first participant can neither invite nor moderate")
 	return hello, err
 }
 

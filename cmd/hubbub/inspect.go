@@ -49,7 +49,10 @@ func (i *adminClient) request(method, path string, response any) error {
 		base = "http://" + base
 	}
 	if u, err := url.Parse(base); err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https") {
-		return &settings.Error{Setting: "admin", Problem: fmt.Sprintf("invalid address %q: expected http://HOST:PORT", i.Admin)}
+		return &settings.Error{
+			Setting: "admin",
+			Problem: fmt.Sprintf("invalid address %q: expected http://HOST:PORT", i.Admin),
+		}
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), inspectTimeout)
 	defer cancel()
@@ -63,7 +66,8 @@ func (i *adminClient) request(method, path string, response any) error {
 	}
 	defer resp.Body.Close() //nolint:errcheck // read-only
 	if resp.StatusCode != http.StatusOK {
-		return fmt.Errorf("admin request: %s %s: %s (is this the --admin-listen address?)", method, req.URL, resp.Status)
+		return fmt.Errorf("admin request: %s %s: %s (is this the --admin-listen address?)", method, req.URL,
+			resp.Status)
 	}
 	if err := json.NewDecoder(io.LimitReader(resp.Body, maxClusterView)).Decode(response); err != nil {
 		return fmt.Errorf("invalid admin response: %w", err)
@@ -107,7 +111,8 @@ func (c *nodesCommand) Run(stdout io.Writer) error {
 	for _, m := range view.Members {
 		rtt, loss, streams, age := "-", "-", "-", "-"
 		if l, ok := links[m.Name]; ok {
-			rtt, loss, streams = fmt.Sprintf("%.1f ms", l.RTT), fmt.Sprintf("%.1f %%", 100*l.Loss), strconv.Itoa(l.Streams)
+			rtt, loss, streams = fmt.Sprintf("%.1f ms", l.RTT), fmt.Sprintf("%.1f %%", 100*l.Loss),
+				strconv.Itoa(l.Streams)
 			age = time.Since(l.Since).Round(time.Second).String()
 		}
 		name := m.Name

@@ -47,7 +47,10 @@ func (i *inviteCommand) Run(stdout io.Writer) error {
 			return err
 		}
 		if !found {
-			return fmt.Errorf("no server address found in %s (saved only with --domain or --public-url): set --data, or --api-key and --url", data)
+			return fmt.Errorf(
+				"no server address found in %s (saved only with --domain or --public-url): set --data, or --api-key and --url",
+				data,
+			)
 		}
 		if key.ID == "" {
 			if key, err = readKey(data); err != nil {
@@ -76,7 +79,10 @@ func readKey(data certs.Folder) (key identity.APIKey, err error) {
 		return key, fmt.Errorf("read invitation key: %w", err)
 	}
 	if stored == nil {
-		return key, &settings.Error{Setting: "api-key", Problem: "required because the server was started with its own API keys"}
+		return key, &settings.Error{
+			Setting: "api-key",
+			Problem: "required because the server was started with its own API keys",
+		}
 	}
 	err = key.UnmarshalText(bytes.TrimSpace(stored))
 	return key, err

@@ -54,7 +54,13 @@ func testKills(t *testing.T, kills int, where string, postgres *database.Postgre
 	var writing sync.WaitGroup
 	all := make([]*stubborn, writers)
 	for i := range all {
-		all[i] = &stubborn{T: t, server: &now, name: fmt.Sprint("writer-", i), peer: fmt.Sprint("writer-", i^1), answered: make(map[int]string)}
+		all[i] = &stubborn{
+			T:        t,
+			server:   &now,
+			name:     fmt.Sprint("writer-", i),
+			peer:     fmt.Sprint("writer-", i^1),
+			answered: make(map[int]string),
+		}
 		writing.Go(func() {
 			for n := 0; !stop.Load(); n++ {
 				all[i].say(fmt.Sprint(all[i].name, " says ", n))
@@ -129,13 +135,18 @@ func (s *stubborn) try(f func(context.Context, *client.Client) error) {
 }
 
 func (s *stubborn) once(f func(context.Context, *client.Client) error) (err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second) // the final messages are sent after the test
+	ctx, cancel := context.WithTimeout(
+		context.Background(),
+		10*time.Second,
+	) // the final messages are sent after the test
 	defer cancel()
 	if s.conn == nil {
 		if s.conn, err = client.Dial(ctx, s.server.Load().WebSocket(), client.Options{}); err != nil {
 			return err
 		}
-		if _, err := s.conn.Connect(ctx, client.ConnectParams{Token: testclient.Token(s, s.name, nil), Conversations: true}); err != nil {
+		if _, err := s.conn.Connect(
+			ctx, client.ConnectParams{Token: testclient.Token(s, s.name, nil), Conversations: true},
+		); err != nil {
 			return err
 		}
 	}

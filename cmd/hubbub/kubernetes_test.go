@@ -50,7 +50,9 @@ func TestKubernetesBaseMatchesTheServer(t *testing.T) {
 	pod := set.Spec.Template.Spec
 	container := pod.Containers[0]
 	env := map[string]string{
-		"HUBBUB_CLUSTER_KEY": base64.StdEncoding.EncodeToString([]byte(aSecret)), "HUBBUB_DATABASE": "postgres://db/hubbub", "HUBBUB_DATA": "/data",
+		"HUBBUB_CLUSTER_KEY": base64.StdEncoding.EncodeToString([]byte(aSecret)),
+		"HUBBUB_DATABASE":    "postgres://db/hubbub",
+		"HUBBUB_DATA":        "/data",
 	}
 	for _, literal := range base.ConfigMapGenerator[0].Literals {
 		name, value, _ := strings.Cut(literal, "=")
@@ -59,7 +61,9 @@ func TestKubernetesBaseMatchesTheServer(t *testing.T) {
 	for _, variable := range container.Env {
 		env[variable.Name] = strings.ReplaceAll(variable.Value, "$(HOST_IP)", "192.0.2.1")
 	}
-	cfg, err := arguments(container.Args).settings(settings.NewSourcesWith(func(name string) string { return env[name] }))
+	cfg, err := arguments(
+		container.Args,
+	).settings(settings.NewSourcesWith(func(name string) string { return env[name] }))
 	require.NoError(t, err)
 
 	assert.Greater(t, time.Duration(pod.Grace)*time.Second, cfg.DrainTimeout+stopTimeout)

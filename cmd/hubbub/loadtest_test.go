@@ -29,7 +29,8 @@ func TestLoadtest(t *testing.T) {
 	with := func(more ...string) []string { return slices.Concat(args, more) }
 	t.Run("measures the audio that everyone received", func(t *testing.T) {
 		began := time.Now()
-		got := runBinary(t, nil, with(testKey, "--json", "--rooms=2", "--speakers=2", "--ramp-up=100ms", "--duration=2s", "--max-loss=5")...)
+		got := runBinary(t, nil,
+			with(testKey, "--json", "--rooms=2", "--speakers=2", "--ramp-up=100ms", "--duration=2s", "--max-loss=5")...)
 		r := reportOf(t, got)
 		assert.Equal(t, []int{8, 0, 0}, []int{r.Participants, r.Failed, r.Unheard}, "participants, failed, unheard")
 		assert.Positive(t, r.Join.P50)
@@ -63,7 +64,8 @@ func TestLoadtestFeedsLossAndRoundTripMetrics(t *testing.T) {
 	t.Parallel()
 	wait.Slow(t)
 	s := startServer(t, nil, "--media-ip=127.0.0.1")
-	launch(t, command(t, nil, "loadtest", "--url="+s.URL, "--participants=2", "--speakers=1", "--duration=5m", "--ramp-up=0s"))
+	launch(t, command(t, nil, "loadtest", "--url="+s.URL, "--participants=2", "--speakers=1", "--duration=5m",
+		"--ramp-up=0s"))
 	positive := regexp.MustCompile(`(?m)^hubbub_sfu_(reported_packets_total|round_trip_seconds_count)\S* [1-9]`)
 	wait.Until(t, "receiver reports arrive", func() bool {
 		_, metrics := get(t, s.admin+"/metrics")

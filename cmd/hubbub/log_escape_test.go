@@ -16,7 +16,8 @@ func TestLogEscapesControlsAndTruncatesValues(t *testing.T) {
 	const name = "小红\u009b2J\u202e\u007f\U000e0041\n"
 	long := strings.Repeat("汉", maxLogValue)
 	var out bytes.Buffer
-	newJSONLogger(&out, slog.LevelInfo).Info("refused", "name", name, "reason", long, "err", errors.New(long), "stack", long)
+	newJSONLogger(&out, slog.LevelInfo).Info("refused", "name", name, "reason", long, "err", errors.New(long),
+		"stack", long)
 
 	require.Contains(t, out.String(), `"小红\u009b2J\u202e\u007f\udb40\udc41\n"`)
 	var line struct{ Name, Reason, Err, Stack string }

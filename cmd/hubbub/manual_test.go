@@ -41,7 +41,8 @@ func TestCompletion(t *testing.T) {
 		t.Run(shell, func(t *testing.T) {
 			t.Parallel()
 			folder := t.TempDir()
-			require.NoError(t, os.WriteFile(filepath.Join(folder, "script"), []byte(runHere(t, nil, "completion", shell).printed(t)), 0o600))
+			require.NoError(t, os.WriteFile(filepath.Join(folder, "script"),
+				[]byte(runHere(t, nil, "completion", shell).printed(t)), 0o600))
 			require.NoError(t, os.Mkdir(filepath.Join(folder, "storage"), 0o700))
 			for line, want := range map[string]string{
 				"hubbub mig":                        "migrate",

@@ -40,9 +40,13 @@ func TestDocumentationHasTheMetrics(t *testing.T) {
 				labels = append(labels, "`"+label[1]+"`")
 			}
 		}
-		rows[family[1]] = fmt.Sprintf("| %#q | %s | %s | %s |\n", family[1], family[3], strings.Join(labels, ", "), family[2])
+		rows[family[1]] = fmt.Sprintf("| %#q | %s | %s | %s |\n", family[1], family[3], strings.Join(labels, ", "),
+			family[2])
 	}
-	table := "| metric | type | labels | meaning |\n|---|---|---|---|\n" + strings.Join(slices.Sorted(maps.Values(rows)), "")
+	table := "| metric | type | labels | meaning |\n|---|---|---|---|\n" + strings.Join(
+		slices.Sorted(maps.Values(rows)),
+		"",
+	)
 	want := metricsTable.ReplaceAllString(text, "${1}"+table+"${2}")
 	if *update {
 		require.NoError(t, os.WriteFile(page, []byte(want), 0o644))

@@ -59,7 +59,9 @@ func (m *migrateCommand) Run(stdout io.Writer, stderr diagnostics) error {
 	return err
 }
 
-func (m *migrateCommand) migrate(ctx context.Context, at storage.Location, bucket *blob.Bucket, stdout io.Writer, progress *progressLog) error {
+func (m *migrateCommand) migrate(
+	ctx context.Context, at storage.Location, bucket *blob.Bucket, stdout io.Writer, progress *progressLog,
+) error {
 	began, data, to := time.Now(), filepath.Dir(at.File), storage.Location{Postgres: m.Database}
 	source, err := storage.OpenStopped(ctx, at)
 	if errors.Is(err, storage.ErrInUse) {
@@ -89,7 +91,8 @@ func (m *migrateCommand) migrate(ctx context.Context, at storage.Location, bucke
 		Derived: postdb.DerivedTables(), Progress: progress.report,
 		BeforeCommit: func(ctx context.Context, tx pgx.Tx) (err error) {
 			if key != nil { // cluster nodes sign invitations with another key
-				_, err = tx.Exec(ctx, `INSERT INTO settings (name, value) VALUES ($1, $2) ON CONFLICT (name) DO NOTHING`,
+				_, err = tx.Exec(ctx,
+					`INSERT INTO settings (name, value) VALUES ($1, $2) ON CONFLICT (name) DO NOTHING`,
 					string(accountdb.FormerKey), string(bytes.TrimSpace(key)))
 			}
 			return err
@@ -102,17 +105,23 @@ func (m *migrateCommand) migrate(ctx context.Context, at storage.Location, bucke
 	for _, n := range result.Rows {
 		rows += n
 	}
-	fmt.Fprintf(stdout, "Copied and verified %d rows in %d tables to %s in %s (accounts: %d, rooms: %d, messages: %d).\n",
-		rows, len(result.Rows), to, time.Since(began).Round(100*time.Millisecond), result.Rows["accounts"], result.Rows["rooms"], result.Rows["posts"])
+	fmt.Fprintf(stdout,
+		"Copied and verified %d rows in %d tables to %s in %s (accounts: %d, rooms: %d, messages: %d).\n",
+		rows, len(result.Rows), to, time.Since(began).Round(100*time.Millisecond), result.Rows["accounts"],
+		result.Rows["rooms"], result.Rows["posts"])
 	if result.Repaired > 0 {
-		fmt.Fprintf(stdout, "In %d texts, bytes that PostgreSQL cannot store were replaced by U+FFFD.\n", result.Repaired)
+		fmt.Fprintf(stdout, "In %d texts, bytes that PostgreSQL cannot store were replaced by U+FFFD.\n",
+			result.Repaired)
 	}
-	_, err = fmt.Fprintf(stdout, "%s%s was not changed. Start the server with this --database from now on.\n", files, data)
+	_, err = fmt.Fprintf(stdout, "%s%s was not changed. Start the server with this --database from now on.\n", files,
+		data)
 	return err
 }
 
 // migrateFiles uploads the files to bucket, which may be nil, and returns lines for the summary.
-func migrateFiles(ctx context.Context, source *storage.DB, folder string, bucket *blob.Bucket, progress *progressLog) (summary string, err error) {
+func migrateFiles(
+	ctx context.Context, source *storage.DB, folder string, bucket *blob.Bucket, progress *progressLog,
+) (summary string, err error) {
 	var missing, all int
 	err = source.Read(ctx, func(q storage.Querier) (err error) {
 		missing, all, err = filedb.Missing(ctx, q, func(key string) bool {
@@ -125,7 +134,8 @@ func migrateFiles(ctx context.Context, source *storage.DB, folder string, bucket
 		return "", err
 	}
 	if missing > 0 {
-		summary = fmt.Sprintf("%d of %d uploaded files are not in %s. If they are in S3 already, keep that --files.\n", missing, all, folder)
+		summary = fmt.Sprintf("%d of %d uploaded files are not in %s. If they are in S3 already, keep that --files.\n",
+			missing, all, folder)
 	}
 	if bucket == nil {
 		if missing < all {
@@ -136,7 +146,8 @@ func migrateFiles(ctx context.Context, source *storage.DB, folder string, bucket
 	if err := bucket.Check(ctx); err != nil {
 		return "", err
 	}
-	copied, err := bucket.Import(ctx, folder, func(done, total int64) { progress.report("copying uploads", done, total) })
+	copied, err := bucket.Import(ctx, folder,
+		func(done, total int64) { progress.report("copying uploads", done, total) })
 	if errors.Is(err, blob.ErrNotEmpty) {
 		err = fmt.Errorf("%w. Add a new folder to the URL, or omit --files if the server already uses this bucket", err)
 	}

@@ -53,8 +53,10 @@ type passkey struct {
 func addPasskey(t *testing.T, who *testclient.Person, origin string) passkey {
 	t.Helper()
 	p := passkey{
-		Authenticator: virtualwebauthn.NewAuthenticatorWithOptions(virtualwebauthn.AuthenticatorOptions{UserHandle: []byte(who.User())}),
-		party:         virtualwebauthn.RelyingParty{ID: "localhost", Name: "localhost", Origin: origin},
+		Authenticator: virtualwebauthn.NewAuthenticatorWithOptions(
+			virtualwebauthn.AuthenticatorOptions{UserHandle: []byte(who.User())},
+		),
+		party: virtualwebauthn.RelyingParty{ID: "localhost", Name: "localhost", Origin: origin},
 	}
 	for p.key.Key == nil || len(p.key.Key.AttestationData()) != 77 { // the library drops leading zeros of a coordinate
 		p.key = virtualwebauthn.NewCredential(virtualwebauthn.KeyTypeEC2)
@@ -63,7 +65,15 @@ func addPasskey(t *testing.T, who *testclient.Person, origin string) passkey {
 	who.MustCall("add_passkey", nil, &challenge)
 	options, err := virtualwebauthn.ParseAttestationOptions(string(challenge.Options))
 	require.NoError(t, err)
-	who.MustCall("add_passkey", map[string]any{"credential": json.RawMessage(virtualwebauthn.CreateAttestationResponse(p.party, p.Authenticator, p.key, *options))}, nil)
+	who.MustCall(
+		"add_passkey",
+		map[string]any{
+			"credential": json.RawMessage(
+				virtualwebauthn.CreateAttestationResponse(p.party, p.Authenticator, p.key, *options),
+			),
+		},
+		nil,
+	)
 	return p
 }
 
@@ -96,7 +106,8 @@ func TestMigrateServerIntoCluster(t *testing.T) {
 	bucket := "s3+http://key:secret@" + s3.Start(t) + "/files/hubbub?region=us-east-1"
 	serve := func(args ...string) *runningServer {
 		s := launchServer(t, nil, append(args, "--public-url="+origin, "--media-ip=127.0.0.1")...)
-		s.URL, s.Header = "http://"+s.await(&s.stderr, `"serving".*?"listen":"([^"]+)"`), http.Header{"Origin": {origin}}
+		s.URL, s.Header = "http://"+s.await(&s.stderr, `"serving".*?"listen":"([^"]+)"`),
+			http.Header{"Origin": {origin}}
 		s.await(&s.stdout, `(ready):`)
 		return s
 	}
@@ -119,11 +130,13 @@ func TestMigrateServerIntoCluster(t *testing.T) {
 	audio := downloaded(t, s.HTTPClient(session.Token), track)
 	file, err := s.HTTPClient(session.Token).Upload(t.Context(), "minutes.txt", strings.NewReader("agreed"))
 	require.NoError(t, err)
-	_, err = boss.Post(t.Context(), client.PostParams{Conversation: room.Conversation, Text: "Oolong 乌龙茶", Files: []string{file}})
+	_, err = boss.Post(t.Context(),
+		client.PostParams{Conversation: room.Conversation, Text: "Oolong 乌龙茶", Files: []string{file}})
 	require.NoError(t, err)
 
 	migrate := func(more ...string) result {
-		return runHere(t, nil, append([]string{"migrate", "--data=" + data, "--database=" + postgres, "--files=" + bucket}, more...)...)
+		return runHere(t, nil,
+			append([]string{"migrate", "--data=" + data, "--database=" + postgres, "--files=" + bucket}, more...)...)
 	}
 	migrate().wantRefusal(t, exitFailed, "stop it first")
 	s.signal(syscall.SIGKILL) // leaves a write-ahead log
@@ -158,7 +171,8 @@ func TestMigrateServerIntoCluster(t *testing.T) {
 	assert.Equal(t, boss.User(), again.User())
 	s.Connect(t, client.ConnectParams{Token: invitation, Name: "Gus"})
 	phone.signIn(t, s.HTTPClient(""))
-	assert.Equal(t, http.StatusCreated, s.account("sign_up", fmt.Sprintf(`{"login":"ben","password":"correct horse","name":"Ben","link":%q}`, signUp.Secret)))
+	assert.Equal(t, http.StatusCreated, s.account("sign_up",
+		fmt.Sprintf(`{"login":"ben","password":"correct horse","name":"Ben","link":%q}`, signUp.Secret)))
 	assert.Equal(t, "agreed", downloaded(t, s.HTTPClient(session.Token), file))
 	assert.Equal(t, audio, downloaded(t, s.HTTPClient(session.Token), track))
 	assert.Equal(t, 3, again.MustPost(room.Conversation, "more oolong").Seq)
@@ -175,14 +189,16 @@ func TestMigrateServerIntoCluster(t *testing.T) {
 	var former string
 	database.Scan(t, target, &former, `SELECT value FROM settings WHERE name = 'former key'`)
 	token := strings.TrimSpace(runHere(t, nil, "token", "--api-key="+former, "--user=mallory").printed(t))
-	assert.Equal(t, http.StatusUnauthorized, s.ConnectErrorCode(t, client.ConnectParams{Token: token}), "the former key signs only invitations")
+	assert.Equal(t, http.StatusUnauthorized, s.ConnectErrorCode(t, client.ConnectParams{Token: token}),
+		"the former key signs only invitations")
 }
 
 func TestMigrateLeavesCleanlyStoppedServerUntouched(t *testing.T) {
 	t.Parallel()
 	postgres, data := "--database="+database.PostgresURL(t), t.TempDir()
 	runHere(t, nil, "migrate", "--data="+data, postgres).wantRefusal(t, exitFailed, "no database found")
-	runHere(t, nil, "migrate", "--data="+data, "--database=mysql://db").wantRefusal(t, exitUsage, "expected postgres://")
+	runHere(t, nil, "migrate", "--data="+data, "--database=mysql://db").wantRefusal(t, exitUsage,
+		"expected postgres://")
 	runHere(t, nil, "account", "create", "ada", "--data="+data).printed(t)
 	before := fingerprints(t, data)
 	runHere(t, nil, "migrate", "--data="+data, postgres).printed(t)

@@ -38,7 +38,8 @@ func TestStartsWithUnavailableDependencies(t *testing.T) {
 	postgres := database.NewPostgres(t)
 	postgres.Kill()
 	unreachable := closedAddress(t)
-	s := startServer(t, nil, "--database="+postgres.URL(), "--redis=redis://"+unreachable, "--files=s3+http://key:secret@"+unreachable+"/files", "--allow-guests", testKey)
+	s := startServer(t, nil, "--database="+postgres.URL(), "--redis=redis://"+unreachable,
+		"--files=s3+http://key:secret@"+unreachable+"/files", "--allow-guests", testKey)
 	for url, want := range map[string]int{s.URL + "/": 200, s.admin + "/readyz": 200, s.URL + "/v1/home": 200, s.URL + "/v1/door?room=tea": 503} {
 		status, body := get(t, url)
 		require.Equal(t, want, status, "%s: %s", url, body)

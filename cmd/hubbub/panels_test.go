@@ -34,7 +34,8 @@ func programOf(t *testing.T, program string) string {
 
 func TestAlertRulesPassByPrometheus(t *testing.T) {
 	t.Parallel()
-	output, err := exec.Command(programOf(t, "promtool"), "test", "rules", "../../deploy/alerts-test.yml").CombinedOutput()
+	output, err := exec.Command(programOf(t, "promtool"), "test", "rules", "../../deploy/alerts-test.yml").
+		CombinedOutput()
 	require.NoError(t, err, string(output))
 }
 
@@ -52,18 +53,22 @@ func TestEveryPanelHasDataByPrometheus(t *testing.T) {
 	}
 	settings := filepath.Join(t.TempDir(), "prometheus.yml")
 	config, err := json.Marshal(map[string]any{ // JSON is YAML
-		"global":         map[string]string{"scrape_interval": "1s"},
-		"scrape_configs": []any{map[string]any{"job_name": "hubbub", "static_configs": []any{map[string]any{"targets": targets}}}},
+		"global": map[string]string{"scrape_interval": "1s"},
+		"scrape_configs": []any{
+			map[string]any{"job_name": "hubbub", "static_configs": []any{map[string]any{"targets": targets}}},
+		},
 	})
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(settings, config, 0o600))
 	at := closedAddress(t)
-	monitor := exec.Command(program, "--config.file="+settings, "--storage.tsdb.path="+t.TempDir(), "--web.listen-address="+at)
+	monitor := exec.Command(program, "--config.file="+settings, "--storage.tsdb.path="+t.TempDir(),
+		"--web.listen-address="+at)
 	monitor.Stderr = t.Output()
 	require.NoError(t, monitor.Start())
 	t.Cleanup(func() { _, _ = monitor.Process.Kill(), monitor.Wait() })
 
-	launch(t, command(t, nil, "loadtest", "--url="+nodes[0].URL, "--url="+nodes[1].URL, "--participants=6", "--speakers=2", "--duration=5m"))
+	launch(t, command(t, nil, "loadtest", "--url="+nodes[0].URL, "--url="+nodes[1].URL, "--participants=6",
+		"--speakers=2", "--duration=5m"))
 	_, _ = get(t, nodes[0].URL+"/v1/nowhere") // error responses over HTTP and WebSocket
 	testclient.Endpoint{URL: nodes[0].URL}.Guest(t, "Ana").ErrorCode("nonsense", nil)
 

@@ -85,7 +85,11 @@ func recorded(t *testing.T, who *testclient.Person, room string) client.Post {
 	if posts := postsIn(who, conversation); len(posts) > 0 {
 		return posts[0]
 	}
-	return testclient.Await(who, "post", func(e client.PostEvent) bool { return e.Post.Conversation == conversation }).Post
+	return testclient.Await(
+		who,
+		"post",
+		func(e client.PostEvent) bool { return e.Post.Conversation == conversation },
+	).Post
 }
 
 // TestRecordingSurvivesNodeLoss kills the owner node while both nodes have speakers. The recording continues and includes

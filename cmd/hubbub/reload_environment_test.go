@@ -35,7 +35,8 @@ func (s *runningServer) execReload(runtimeDirectory string, variables ...string)
 	require.Contains(s, unit, "\nRuntimeDirectory=%N\n")
 	line := regexp.MustCompile(`(?m)^ExecReload=(\S+) (\S+) '(.*)' (\S+) %t/%N \$MAINPID$`).FindStringSubmatch(unit)
 	require.NotNil(s, line, "the format of ExecReload= changed")
-	cmd := exec.Command(line[1], line[2], strings.ReplaceAll(line[3], "$$", "$"), line[4], runtimeDirectory, strconv.Itoa(s.cmd.Process.Pid))
+	cmd := exec.Command(line[1], line[2], strings.ReplaceAll(line[3], "$$", "$"), line[4], runtimeDirectory,
+		strconv.Itoa(s.cmd.Process.Pid))
 	cmd.Env = append([]string{"PATH=" + os.Getenv("PATH")}, variables...)
 	output, err := cmd.CombinedOutput()
 	require.NoError(s, err, string(output))
@@ -47,10 +48,14 @@ func TestSystemdReloadRotatesSecretsFromEnvironmentFile(t *testing.T) {
 		t.Skip("the unit is for Linux")
 	}
 	folder := t.TempDir()
-	s := startServer(t, []string{"RUNTIME_DIRECTORY=" + folder, "HUBBUB_API_KEY=old:" + aSecret, "HUBBUB_ORIGIN=https://one.example"})
+	s := startServer(
+		t,
+		[]string{"RUNTIME_DIRECTORY=" + folder, "HUBBUB_API_KEY=old:" + aSecret, "HUBBUB_ORIGIN=https://one.example"},
+	)
 	require.Equal(t, []string{"old"}, s.validKeys())
 
-	s.execReload(folder, "HUBBUB_API_KEY=new:"+aSecret, "HUBBUB_TRANSLATE_KEY=other", "OTEL_EXPORTER_OTLP_HEADERS=key=other")
+	s.execReload(folder, "HUBBUB_API_KEY=new:"+aSecret, "HUBBUB_TRANSLATE_KEY=other",
+		"OTEL_EXPORTER_OTLP_HEADERS=key=other")
 	wait.Until(t, "the reload", func() bool { return strings.Contains(s.logged(), "settings reloaded") })
 	assert.Equal(t, []string{"new"}, s.validKeys())
 	assert.Contains(t, s.logged(), `"changed":["api-key","origin"]`, "a removed variable is a change too")

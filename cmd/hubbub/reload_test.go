@@ -67,7 +67,10 @@ func TestSettingsReload(t *testing.T) {
 	assert.Contains(t, s.logged(), file)
 	before()
 
-	write(file, "origin: https://two.example\nframe-origin: https://two.example\nallow-guests: true\nfile-size: 2MiB\nroom-quality: 64\nlog-level: debug\n")
+	write(
+		file,
+		"origin: https://two.example\nframe-origin: https://two.example\nallow-guests: true\nfile-size: 2MiB\nroom-quality: 64\nlog-level: debug\n",
+	)
 	s.sendSIGHUP("settings reloaded", 1)
 	pages, good, fileSize := which()
 	assert.Equal(t, []string{"https://two.example"}, pages)
@@ -78,7 +81,10 @@ func TestSettingsReload(t *testing.T) {
 	response, _ := ask(t, http.MethodHead, s.URL, nil, "")
 	assert.Contains(t, response.Header.Get("Content-Security-Policy"), "frame-ancestors 'self' https://two.example")
 
-	write(file, "origin: https://two.example\nframe-origin: https://two.example\nallow-guests: true\nfile-size: 2MiB\nlanes: 3\nlog-level: warn\n")
+	write(
+		file,
+		"origin: https://two.example\nframe-origin: https://two.example\nallow-guests: true\nfile-size: 2MiB\nlanes: 3\nlog-level: warn\n",
+	)
 	s.sendSIGHUP("require a restart", 2)
 	assert.Zero(t, s.signal(syscall.SIGTERM))
 	assert.Equal(t, 1, strings.Count(s.logged(), "settings reloaded"), "not a warning")

@@ -90,6 +90,8 @@ func (c *remoteCommand) send(ctx context.Context, action string) error {
 		return nil
 	}
 	var refusal struct{ Error wire.Error }
-	_ = json.NewDecoder(io.LimitReader(response.Body, 1<<16)).Decode(&refusal) // a proxy's error page has only its status
+	_ = json.NewDecoder(io.LimitReader(response.Body, 1<<16)).
+		Decode(&refusal)
+		// a proxy's error page has only its status
 	return fmt.Errorf("%s: %s", action, cmp.Or(refusal.Error.Message, response.Status))
 }

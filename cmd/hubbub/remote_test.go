@@ -13,7 +13,8 @@ import (
 
 func TestRemoteNamesTheCauseOfAnError(t *testing.T) {
 	t.Parallel()
-	require.EqualError(t, (&remoteCommand{For: 2 * time.Minute}).Validate(), "--for is 2m0s, must be from 100ms to 1m0s")
+	require.EqualError(t, (&remoteCommand{For: 2 * time.Minute}).Validate(),
+		"--for is 2m0s, must be from 100ms to 1m0s")
 	require.Error(t, (&remoteCommand{}).Validate())
 	require.NoError(t, (&remoteCommand{For: time.Minute}).Validate())
 

@@ -60,7 +60,9 @@ func (s *serveCommand) Run(stdout io.Writer, args arguments) error {
 }
 
 // serve runs the server until ctx is done or a component fails.
-func serve(ctx context.Context, cfg *settings.Server, stdout io.Writer, log *slog.Logger, reloads *reloader) (err error) {
+func serve(
+	ctx context.Context, cfg *settings.Server, stdout io.Writer, log *slog.Logger, reloads *reloader,
+) (err error) {
 	var listening net.ListenConfig
 	listener, err := listening.Listen(ctx, "tcp", cfg.Listen)
 	if err != nil {
@@ -78,8 +80,16 @@ func serve(ctx context.Context, cfg *settings.Server, stdout io.Writer, log *slo
 		mixAbove = 0
 	}
 	media, err := sfu.New(sfu.Config{
-		MediaPort: cfg.MediaPort, MediaIPs: cfg.MediaIP, DynamicAddresses: cfg.MediaByName, Workers: cfg.MediaWorkers, Slots: slots, VideoSlots: cfg.VideoSlots, MergeAbove: cfg.MergeAudioAbove,
-		MixAbove: mixAbove, Transport: cfg.Transport, Logger: log,
+		MediaPort:        cfg.MediaPort,
+		MediaIPs:         cfg.MediaIP,
+		DynamicAddresses: cfg.MediaByName,
+		Workers:          cfg.MediaWorkers,
+		Slots:            slots,
+		VideoSlots:       cfg.VideoSlots,
+		MergeAbove:       cfg.MergeAudioAbove,
+		MixAbove:         mixAbove,
+		Transport:        cfg.Transport,
+		Logger:           log,
 	})
 	if err != nil {
 		return fmt.Errorf("start SFU on --media-port %d: %w", cfg.MediaPort, err)
@@ -139,20 +149,50 @@ func serve(ctx context.Context, cfg *settings.Server, stdout io.Writer, log *slo
 		return err
 	}
 	front := server.New(server.Config{
-		Phone:  calls,
-		Tracer: tracer, AuditRetention: time.Duration(cfg.AuditRetention), Host: describeHost(cfg, backups, publicLn),
-		NoPreviews: cfg.LinkPreviews == "off", Translator: translator, Transcription: cfg.Transcription(), Webhooks: hooks,
-		Files: files, FileLimits: fileLimits(cfg), Storage: database, Address: publicURL(cfg, listener.Addr()), AllowRequestsTo: cfg.AllowRequestsTo,
-		SFU: media, Inbox: deps.inbox, Calls: deps.calls, Presence: deps.presence, Locator: deps.locator,
-		Nodes: deps.nodes, Keys: cfg.APIKey, Audience: cfg.TokenAudience, Guests: cfg.AllowGuests, Origins: cfg.Origins(), Proxies: cfg.Proxies(), Grace: cfg.Grace,
-		Slots: slots, VideoSlots: cfg.VideoSlots, RoomLimit: cfg.RoomLimit, RoomQuality: cfg.RoomQuality, Unlimited: cfg.Limits == "off", ClusterKeys: cfg.ClusterKeys(), Logger: log,
-		ICEServers: publicLn.iceServers, AutomaticHosts: cfg.OwnKey, OIDC: cfg.OIDC.Provider(),
+		Phone:           calls,
+		Tracer:          tracer,
+		AuditRetention:  time.Duration(cfg.AuditRetention),
+		Host:            describeHost(cfg, backups, publicLn),
+		NoPreviews:      cfg.LinkPreviews == "off",
+		Translator:      translator,
+		Transcription:   cfg.Transcription(),
+		Webhooks:        hooks,
+		Files:           files,
+		FileLimits:      fileLimits(cfg),
+		Storage:         database,
+		Address:         publicURL(cfg, listener.Addr()),
+		AllowRequestsTo: cfg.AllowRequestsTo,
+		SFU:             media,
+		Inbox:           deps.inbox,
+		Calls:           deps.calls,
+		Presence:        deps.presence,
+		Locator:         deps.locator,
+		Nodes:           deps.nodes,
+		Keys:            cfg.APIKey,
+		Audience:        cfg.TokenAudience,
+		Guests:          cfg.AllowGuests,
+		Origins:         cfg.Origins(),
+		Proxies:         cfg.Proxies(),
+		Grace:           cfg.Grace,
+		Slots:           slots,
+		VideoSlots:      cfg.VideoSlots,
+		RoomLimit:       cfg.RoomLimit,
+		RoomQuality:     cfg.RoomQuality,
+		Unlimited:       cfg.Limits == "off",
+		ClusterKeys:     cfg.ClusterKeys(),
+		Logger:          log,
+		ICEServers:      publicLn.iceServers,
+		AutomaticHosts:  cfg.OwnKey,
+		OIDC:            cfg.OIDC.Provider(),
 	})
 	if err := deps.nodes.Start(front.Rooms()); err != nil {
 		return fmt.Errorf("--cluster-listen: %w", err)
 	}
 	registry := prometheus.NewRegistry()
-	handlers := &httpHandlers{log: log, adminBase: adminHandler(registry, front, media, deps, publicLn, database, listener.Addr())}
+	handlers := &httpHandlers{
+		log:       log,
+		adminBase: adminHandler(registry, front, media, deps, publicLn, database, listener.Addr()),
+	}
 	handlers.publicBase = tracer.Handler(publicHandler(front, handlers.frameAncestors))
 	handlers.configure(cfg)
 	public := newHTTPServer(countResponses(registry, &handlers.public), log)
@@ -192,7 +232,8 @@ func serve(ctx context.Context, cfg *settings.Server, stdout io.Writer, log *slo
 	warnAboutConfig(cfg, log)
 	warnAboutSetup(log)
 	mediaAddresses := describeMedia(media.Addresses())
-	log.Info("serving", "version", version(), "node", node, "listen", listener.Addr().String(), "admin", adminListener.Addr().String(), "media", mediaAddresses, "redirect", publicLn.redirectAddress())
+	log.Info("serving", "version", version(), "node", node, "listen", listener.Addr().String(),
+		"admin", adminListener.Addr().String(), "media", mediaAddresses, "redirect", publicLn.redirectAddress())
 	running.Go(func() error {
 		announce(failed, stdout, log, deps, publicLn, front, listener.Addr(), mediaAddresses)
 		return nil
@@ -229,8 +270,14 @@ func portHint(err error) string {
 // announce prints the media addresses, the server's URL once /readyz reports ready, and the owner setup link until it
 // has been used.
 func announce(
-	ctx context.Context, stdout io.Writer, log *slog.Logger, deps *clusterDeps, publicLn *publicListener, front *server.Server,
-	listening net.Addr, media string,
+	ctx context.Context,
+	stdout io.Writer,
+	log *slog.Logger,
+	deps *clusterDeps,
+	publicLn *publicListener,
+	front *server.Server,
+	listening net.Addr,
+	media string,
 ) {
 	_, err := fmt.Fprintf(stdout, "Media (audio and video): %s\n", media)
 	if !deps.awaitReady(ctx) {
@@ -313,10 +360,12 @@ func warnAboutConfig(cfg *settings.Server, log *slog.Logger) {
 		log.Warn("guests allowed: clients without a token can join any room", "listen", cfg.Listen)
 	}
 	if len(cfg.Proxies()) > 0 && cfg.TURNListen == "" && !cfg.Secure() {
-		log.Warn("no TURN behind the proxy: clients on HTTPS-only networks will get no media", "hint", "set --turn-listen to a dedicated port")
+		log.Warn("no TURN behind the proxy: clients on HTTPS-only networks will get no media",
+			"hint", "set --turn-listen to a dedicated port")
 	}
 	if port := cfg.BlockedTURNPort(); port != 0 {
-		log.Warn("browsers block TURN on this port", "turn-listen", cfg.TURNListen, "hint", "use 443, 80, 53, or 1024 and above")
+		log.Warn("browsers block TURN on this port", "turn-listen", cfg.TURNListen,
+			"hint", "use 443, 80, 53, or 1024 and above")
 	}
 	warnAboutPhone(cfg.SIP, log)
 	if !edge.IsLoopback(cfg.AdminListen) {

@@ -30,19 +30,32 @@ type addressWatcher struct {
 	loopbackOnly bool             // only loopback is advertised
 }
 
-func newAddressWatcher(cfg *settings.Server, media *sfu.SFU, listener *publicListener, log *slog.Logger) *addressWatcher {
+func newAddressWatcher(
+	cfg *settings.Server, media *sfu.SFU, listener *publicListener, log *slog.Logger,
+) *addressWatcher {
 	lookup := resolve
 	if !cfg.Secure() {
 		lookup = resolveWithLocal
 	}
-	return &addressWatcher{cfg: cfg, log: log, media: media, listener: listener, lookup: lookup, resolved: cfg.MediaIP, advertised: media.Addresses()}
+	return &addressWatcher{
+		cfg:        cfg,
+		log:        log,
+		media:      media,
+		listener:   listener,
+		lookup:     lookup,
+		resolved:   cfg.MediaIP,
+		advertised: media.Addresses(),
+	}
 }
 
 // run polls until ctx is done.
 func (w *addressWatcher) run(ctx context.Context) {
 	w.warnIfLoopbackOnly()
-	if i := slices.IndexFunc(w.advertised, func(a netip.AddrPort) bool { return settings.IsBlockedMediaPort(int(a.Port())) }); i >= 0 {
-		w.log.Warn("browsers block this media port: some clients will get no media", "port", w.advertised[i].Port(), "hint", "set --media-workers=1, or a --media-port of 1024 or above")
+	if i := slices.IndexFunc(
+		w.advertised, func(a netip.AddrPort) bool { return settings.IsBlockedMediaPort(int(a.Port())) },
+	); i >= 0 {
+		w.log.Warn("browsers block this media port: some clients will get no media", "port", w.advertised[i].Port(),
+			"hint", "set --media-workers=1, or a --media-port of 1024 or above")
 	}
 	task.Every(ctx, addressPollInterval, func() { w.poll(ctx) })
 }
@@ -63,7 +76,8 @@ func (w *addressWatcher) poll(ctx context.Context) {
 		return
 	}
 	if len(gone) > 0 {
-		w.log.Warn("advertised media addresses are no longer assigned to this machine", "addresses", gone, "hint", w.remedy())
+		w.log.Warn("advertised media addresses are no longer assigned to this machine", "addresses", gone,
+			"hint", w.remedy())
 	}
 	now := w.media.Addresses()
 	if slices.Equal(now, w.advertised) {
@@ -92,7 +106,8 @@ func (w *addressWatcher) warnIfLoopbackOnly() {
 	w.loopbackOnly = len(w.cfg.MediaIP) == 0 && !edge.IsLoopback(w.cfg.Listen) &&
 		!slices.ContainsFunc(w.advertised, func(a netip.AddrPort) bool { return !a.Addr().IsLoopback() })
 	if w.loopbackOnly && !was {
-		w.log.Warn("only loopback media addresses: remote clients will get no media", "hint", "new addresses are picked up automatically")
+		w.log.Warn("only loopback media addresses: remote clients will get no media",
+			"hint", "new addresses are picked up automatically")
 	}
 }
 

@@ -43,7 +43,8 @@ func TestMediaAddressesFollowDNS(t *testing.T) {
 		for _, a := range server.Addresses() {
 			notified = append(notified, a.Addr())
 		}
-		assert.True(t, sameSet(notified, step.want) && notified[0] == step.want[0], "advertised %v at %+v", notified, step)
+		assert.True(t, sameSet(notified, step.want) && notified[0] == step.want[0], "advertised %v at %+v", notified,
+			step)
 	}
 	assert.Equal(t, 2, strings.Count(log.String(), "media addresses changed"), log.String())
 }
@@ -65,6 +66,7 @@ func TestWarnsAboutLoopbackOnlyMedia(t *testing.T) {
 		w := &addressWatcher{cfg: &c.cfg, log: slog.New(slog.NewTextHandler(&log, nil)), advertised: c.advertised}
 		w.warnIfLoopbackOnly()
 		w.warnIfLoopbackOnly()
-		assert.Equal(t, c.want, strings.Count(log.String(), "only loopback media addresses"), "listening at %s with %v", c.cfg.Listen, c.advertised)
+		assert.Equal(t, c.want, strings.Count(log.String(), "only loopback media addresses"), "listening at %s with %v",
+			c.cfg.Listen, c.advertised)
 	}
 }

@@ -17,7 +17,15 @@ import (
 
 // adminHandler serves health checks, metrics and debug endpoints. address is this node's public listen address. It adds
 // its collectors to registry.
-func adminHandler(registry *prometheus.Registry, front *server.Server, media *sfu.SFU, deps *clusterDeps, listener *publicListener, database *storage.DB, address net.Addr) http.Handler {
+func adminHandler(
+	registry *prometheus.Registry,
+	front *server.Server,
+	media *sfu.SFU,
+	deps *clusterDeps,
+	listener *publicListener,
+	database *storage.DB,
+	address net.Addr,
+) http.Handler {
 	registry.MustRegister(
 		collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),

@@ -28,10 +28,17 @@ func openBackups(cfg *settings.Server, log *slog.Logger) (*backup.Schedule, erro
 		source.Files = filepath.Join(string(data), filesFolder)
 	}
 	schedule, err := backup.NewSchedule(backup.Config{
-		Source: source, Folder: cfg.Backups.Folder, Interval: time.Duration(cfg.Backups.Interval), Keep: cfg.Backups.Keep, Log: log,
+		Source:   source,
+		Folder:   cfg.Backups.Folder,
+		Interval: time.Duration(cfg.Backups.Interval),
+		Keep:     cfg.Backups.Keep,
+		Log:      log,
 	})
 	if err != nil {
-		return nil, &settings.Error{Setting: "backups", Problem: fmt.Sprintf("%v (under systemd, add the folder to ReadWritePaths=)", err)}
+		return nil, &settings.Error{
+			Setting: "backups",
+			Problem: fmt.Sprintf("%v (under systemd, add the folder to ReadWritePaths=)", err),
+		}
 	}
 	return schedule, nil
 }

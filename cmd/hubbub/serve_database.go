@@ -67,7 +67,8 @@ func openDatabase(ctx context.Context, cfg *settings.Server, log *slog.Logger) (
 		at, ok, err = databaseLocation(cfg)
 	}
 	if err == nil && !ok && cfg.Data == "" {
-		log.Warn("cluster has no database: users, rooms and messages are not persisted", "hint", "--database=postgres://… on all nodes, or --data=memory if this is intended")
+		log.Warn("cluster has no database: users, rooms and messages are not persisted",
+			"hint", "--database=postgres://… on all nodes, or --data=memory if this is intended")
 	}
 	if err != nil || !ok {
 		return nil, err
@@ -75,8 +76,12 @@ func openDatabase(ctx context.Context, cfg *settings.Server, log *slog.Logger) (
 	db, err := storage.OpenAsync(ctx, at, log)
 	if errors.Is(err, storage.ErrInUse) && cfg.Data == "" {
 		folder := filepath.Dir(at.File)
-		return nil, fmt.Errorf("data folder %s is in use by another server. Start this one with its own folder: %s--data=%s-2 (or with --data=memory to persist nothing)",
-			folder, secondServerCommand, folder)
+		return nil, fmt.Errorf(
+			"data folder %s is in use by another server. Start this one with its own folder: %s--data=%s-2 (or with --data=memory to persist nothing)",
+			folder,
+			secondServerCommand,
+			folder,
+		)
 	}
 	if errors.Is(err, storage.ErrRefused) {
 		return nil, &settings.Error{Setting: "database", Problem: err.Error()}

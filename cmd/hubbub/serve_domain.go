@@ -58,8 +58,12 @@ func deriveFromDomain(ctx context.Context, cfg *settings.Server) error {
 			// the network may not be up yet after boot.
 			return fmt.Errorf("--domain: %w", err)
 		}
-		if len(ips) == 0 && !edge.IsLoopback(net.JoinHostPort(cfg.Domain, "0")) && !strings.HasSuffix(cfg.Domain, ".localhost") {
-			return &settings.Error{Setting: "domain", Problem: cfg.Domain + " resolves only to loopback (see /etc/hosts): set --media-ip to the address that clients use"}
+		if len(ips) == 0 && !edge.IsLoopback(net.JoinHostPort(cfg.Domain, "0")) &&
+			!strings.HasSuffix(cfg.Domain, ".localhost") {
+			return &settings.Error{
+				Setting: "domain",
+				Problem: cfg.Domain + " resolves only to loopback (see /etc/hosts): set --media-ip to the address that clients use",
+			}
 		}
 		cfg.MediaIP, cfg.MediaByName = ips, true
 	}

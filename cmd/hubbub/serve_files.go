@@ -18,13 +18,17 @@ const filesFolder = "files"
 
 func fileLimits(cfg *settings.Server) filedb.Limits {
 	return filedb.Limits{
-		File: int64(min(cfg.FileSize, cfg.FilesPerPerson)), Person: int64(cfg.FilesPerPerson), Total: int64(cfg.FilesTotal),
-		Room: int64(cfg.RecordingsPerRoom),
+		File:   int64(min(cfg.FileSize, cfg.FilesPerPerson)),
+		Person: int64(cfg.FilesPerPerson),
+		Total:  int64(cfg.FilesTotal),
+		Room:   int64(cfg.RecordingsPerRoom),
 	}
 }
 
 // openFiles opens the blob store. It returns nil if uploads are disabled. The caller must call done on shutdown.
-func openFiles(ctx context.Context, cfg *settings.Server, database *storage.DB, log *slog.Logger) (files blob.Store, done func() error, err error) {
+func openFiles(
+	ctx context.Context, cfg *settings.Server, database *storage.DB, log *slog.Logger,
+) (files blob.Store, done func() error, err error) {
 	done = func() error { return nil }
 	switch {
 	case cfg.Files == settings.NoFiles:
@@ -36,7 +40,8 @@ func openFiles(ctx context.Context, cfg *settings.Server, database *storage.DB, 
 		files, err = openBucket(ctx, cfg.Files, log)
 		return files, done, err
 	case cfg.ClusterListen != "":
-		log.Warn("file uploads disabled: a cluster needs shared file storage", "hint", "--files=s3://KEY:SECRET@HOST/BUCKET")
+		log.Warn("file uploads disabled: a cluster needs shared file storage",
+			"hint", "--files=s3://KEY:SECRET@HOST/BUCKET")
 		return nil, done, nil
 	}
 	var folder string

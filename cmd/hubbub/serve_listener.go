@@ -43,7 +43,9 @@ type publicListener struct {
 }
 
 // openPublic wraps an open listener.
-func openPublic(ctx context.Context, cfg *settings.Server, listener net.Listener, shared certs.Store, log *slog.Logger) (*publicListener, error) {
+func openPublic(
+	ctx context.Context, cfg *settings.Server, listener net.Listener, shared certs.Store, log *slog.Logger,
+) (*publicListener, error) {
 	p := &publicListener{cfg: cfg, log: log, http: listener}
 	if !cfg.Secure() {
 		return p, nil
@@ -51,13 +53,15 @@ func openPublic(ctx context.Context, cfg *settings.Server, listener net.Listener
 	if err := p.loadCertificate(shared); err != nil {
 		return nil, err
 	}
-	p.split = edge.NewMux(listener, p.tlsConfig("h2", "http/1.1", certs.Protocol, turnProtocol)) //nolint:contextcheck // runs until close
+	//nolint:contextcheck // runs until close
+	p.split = edge.NewMux(listener, p.tlsConfig("h2", "http/1.1", certs.Protocol, turnProtocol))
 	p.http = p.split.HTTP()
 	if cfg.RedirectListen != "" {
 		var listening net.ListenConfig
 		var err error
 		if p.redirect, err = listening.Listen(ctx, "tcp", cfg.RedirectListen); err != nil {
-			log.Warn("HTTP to HTTPS redirect disabled: listen failed", "redirect-listen", cfg.RedirectListen, "err", err)
+			log.Warn("HTTP to HTTPS redirect disabled: listen failed", "redirect-listen", cfg.RedirectListen,
+				"err", err)
 		}
 	}
 	return p, nil
@@ -83,7 +87,15 @@ func (p *publicListener) loadCertificate(shared certs.Store) error {
 		}
 		shared = data
 	}
-	p.acme = certs.NewManager(certs.Config{Name: p.cfg.Domain, Store: shared, Directory: p.cfg.ACMEDirectory, Binding: p.cfg.Binding(), Logger: p.log})
+	p.acme = certs.NewManager(
+		certs.Config{
+			Name:      p.cfg.Domain,
+			Store:     shared,
+			Directory: p.cfg.ACMEDirectory,
+			Binding:   p.cfg.Binding(),
+			Logger:    p.log,
+		},
+	)
 	p.getCertificate, p.failures = p.acme.Get, p.acme.Failures
 	return nil
 }
@@ -110,7 +122,16 @@ func (p *publicListener) openRelay(ctx context.Context, media []netip.AddrPort) 
 		return nil
 	}
 	var err error
-	p.relay, err = turn.New(turn.Config{Listeners: listeners, Media: media, Keys: p.cfg.ClusterKeys(), URLs: p.relayURLs(media), Lifetime: p.cfg.TURNLifetime, Unlimited: p.cfg.Limits == "off"})
+	p.relay, err = turn.New(
+		turn.Config{
+			Listeners: listeners,
+			Media:     media,
+			Keys:      p.cfg.ClusterKeys(),
+			URLs:      p.relayURLs(media),
+			Lifetime:  p.cfg.TURNLifetime,
+			Unlimited: p.cfg.Limits == "off",
+		},
+	)
 	return err
 }
 
@@ -189,7 +210,8 @@ func (p *publicListener) announce(ctx context.Context, stdout io.Writer, listeni
 		select {
 		case <-p.acme.Ready(): // already stored
 		case <-p.acme.Ordering():
-			_, _ = fmt.Fprintf(stdout, "certificate for %s: ordered. Port 443 must be reachable from the internet\n", p.cfg.Domain)
+			_, _ = fmt.Fprintf(stdout, "certificate for %s: ordered. Port 443 must be reachable from the internet\n",
+				p.cfg.Domain)
 			if !p.awaitCertificate(ctx) {
 				return nil
 			}
@@ -250,7 +272,12 @@ func (p *publicListener) close() error {
 
 // guardPublic protects --listen against DNS rebinding.
 func guardPublic(cfg *settings.Server, log *slog.Logger, next http.Handler) http.Handler {
-	hosts := edge.Hosts{Known: knownHosts(cfg, cfg.Listen), AllowAll: slices.Contains(cfg.Origins(), "*"), Proxied: true, Log: log}
+	hosts := edge.Hosts{
+		Known:    knownHosts(cfg, cfg.Listen),
+		AllowAll: slices.Contains(cfg.Origins(), "*"),
+		Proxied:  true,
+		Log:      log,
+	}
 	return edge.WithPublicURL(string(cfg.PublicURL), hosts.Guard(next))
 }
 

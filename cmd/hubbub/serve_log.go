@@ -23,7 +23,9 @@ func newLogger(to *os.File, level slog.Leveler) *slog.Logger {
 }
 
 func newJSONLogger(to io.Writer, level slog.Leveler) *slog.Logger {
-	return slog.New(slog.NewJSONHandler(controlEscaper{to}, &slog.HandlerOptions{Level: level, ReplaceAttr: truncateValue}))
+	return slog.New(
+		slog.NewJSONHandler(controlEscaper{to}, &slog.HandlerOptions{Level: level, ReplaceAttr: truncateValue}),
+	)
 }
 
 // truncateValue cuts strings and errors to maxLogValue. Stack traces stay whole.

@@ -14,18 +14,50 @@ import (
 )
 
 var (
-	buildDesc         = prometheus.NewDesc("hubbub_build_info", "Always 1, labeled with the Hubbub and Go versions.", []string{"version", "goversion"}, nil)
-	diskFreeDesc      = prometheus.NewDesc("hubbub_data_disk_free_bytes", "Free space on the file system of --data.", nil, nil)
-	diskSizeDesc      = prometheus.NewDesc("hubbub_data_disk_size_bytes", "Total size of the file system of --data.", nil, nil)
-	certNotBeforeDesc = prometheus.NewDesc("hubbub_certificate_begin_timestamp_seconds", "Start of the TLS certificate's validity period, as a Unix timestamp.", nil, nil)
-	certNotAfterDesc  = prometheus.NewDesc("hubbub_certificate_end_timestamp_seconds", "Expiry of the TLS certificate, as a Unix timestamp.", nil, nil)
-	certFailuresDesc  = prometheus.NewDesc("hubbub_certificate_failures_total", "Failed attempts to obtain or reload the TLS certificate.", nil, nil)
+	buildDesc = prometheus.NewDesc(
+		"hubbub_build_info",
+		"Always 1, labeled with the Hubbub and Go versions.",
+		[]string{"version", "goversion"},
+		nil,
+	)
+	diskFreeDesc = prometheus.NewDesc(
+		"hubbub_data_disk_free_bytes",
+		"Free space on the file system of --data.",
+		nil,
+		nil,
+	)
+	diskSizeDesc = prometheus.NewDesc(
+		"hubbub_data_disk_size_bytes",
+		"Total size of the file system of --data.",
+		nil,
+		nil,
+	)
+	certNotBeforeDesc = prometheus.NewDesc(
+		"hubbub_certificate_begin_timestamp_seconds",
+		"Start of the TLS certificate's validity period, as a Unix timestamp.",
+		nil,
+		nil,
+	)
+	certNotAfterDesc = prometheus.NewDesc(
+		"hubbub_certificate_end_timestamp_seconds",
+		"Expiry of the TLS certificate, as a Unix timestamp.",
+		nil,
+		nil,
+	)
+	certFailuresDesc = prometheus.NewDesc(
+		"hubbub_certificate_failures_total",
+		"Failed attempts to obtain or reload the TLS certificate.",
+		nil,
+		nil,
+	)
 )
 
 // countResponses counts HTTP responses by status code. WebSockets have their own metrics.
 func countResponses(in prometheus.Registerer, next http.Handler) http.Handler {
 	responses := promauto.With(in).NewCounterVec(prometheus.CounterOpts{
-		Namespace: "hubbub", Name: "http_requests_total", Help: "HTTP requests on --listen by status code, excluding WebSocket upgrades.",
+		Namespace: "hubbub",
+		Name:      "http_requests_total",
+		Help:      "HTTP requests on --listen by status code, excluding WebSocket upgrades.",
 	}, []string{"code"})
 	responses.WithLabelValues("200") // export the series before the first request
 	counting := promhttp.InstrumentHandlerCounter(responses, next)

@@ -15,7 +15,9 @@ import (
 )
 
 // openPhone binds the SIP ports, if phone calls are configured. The signaling server closes them.
-func openPhone(ctx context.Context, cfg *settings.Server, media *sfu.SFU, public *publicListener, log *slog.Logger) (phone.Settings, error) {
+func openPhone(
+	ctx context.Context, cfg *settings.Server, media *sfu.SFU, public *publicListener, log *slog.Logger,
+) (phone.Settings, error) {
 	if !cfg.SIP.Enabled() {
 		return phone.Settings{}, nil
 	}
@@ -25,10 +27,13 @@ func openPhone(ctx context.Context, cfg *settings.Server, media *sfu.SFU, public
 		return calls, err
 	}
 	agent.Log = log
-	agent.TLS = &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
-		hello.ServerName = cfg.Domain // many trunks connect by address, without SNI
-		return public.getCertificate(hello)
-	}}
+	agent.TLS = &tls.Config{
+		MinVersion: tls.VersionTLS12,
+		GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+			hello.ServerName = cfg.Domain // many trunks connect by address, without SNI
+			return public.getCertificate(hello)
+		},
+	}
 	agent.Addresses = func() (addresses []netip.Addr) {
 		for _, a := range media.Addresses() {
 			addresses = append(addresses, a.Addr())
@@ -54,7 +59,9 @@ func warnAboutPhone(cfg settings.SIP, log *slog.Logger) {
 		log.Warn("--sip-media-ports has fewer even ports than --sip-max-calls", "calls", calls)
 	}
 	if slices.ContainsFunc(agent.Allow, func(p netip.Prefix) bool { return p.Bits() == 0 }) {
-		log.Warn("--sip-allow permits every address: anyone can guess PINs, forge caller IDs and take over a call's audio")
+		log.Warn(
+			"--sip-allow permits every address: anyone can guess PINs, forge caller IDs and take over a call's audio",
+		)
 	}
 }
 

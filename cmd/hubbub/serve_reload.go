@@ -49,7 +49,13 @@ type reloader struct {
 }
 
 func newReloader(args arguments, given *settings.Server, end func()) *reloader {
-	r := &reloader{args: args, current: *given, sighup: make(chan os.Signal, 1), terminal: term.IsTerminal(os.Stdin.Fd()), shutdown: end}
+	r := &reloader{
+		args:     args,
+		current:  *given,
+		sighup:   make(chan os.Signal, 1),
+		terminal: term.IsTerminal(os.Stdin.Fd()),
+		shutdown: end,
+	}
 	r.level.Set(slog.Level(given.LogLevel))
 	signal.Notify(r.sighup, syscall.SIGHUP)
 	return r
@@ -95,7 +101,11 @@ func (r *reloader) reload(log *slog.Logger, apply func(*settings.Server)) error 
 		stale = append(stale, src.SecretsFromEnvironment()...)
 	}
 	if len(stale) > 0 {
-		log.Warn("secrets from environment variables or systemd credentials were not reloaded: the old values stay valid until a restart", "secrets", stale)
+		log.Warn(
+			"secrets from environment variables or systemd credentials were not reloaded: the old values stay valid until a restart",
+			"secrets",
+			stale,
+		)
 	}
 	log.Info("settings reloaded", "changed", changed)
 	return nil

@@ -52,7 +52,8 @@ func removeAbandoned(log *slog.Logger) {
 // lockFolder locks folder until the file is closed or the process exits. It returns nil if another process has locked
 // or removed it.
 func lockFolder(folder string) (*os.File, error) {
-	f, err := os.OpenFile(folder, os.O_RDONLY|syscall.O_DIRECTORY|syscall.O_NOFOLLOW, 0) //nolint:gosec // our own temporary folder
+	//nolint:gosec // our own temporary folder
+	f, err := os.OpenFile(folder, os.O_RDONLY|syscall.O_DIRECTORY|syscall.O_NOFOLLOW, 0)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil //nolint:nilnil // see above
 	}

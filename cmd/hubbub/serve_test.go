@@ -124,7 +124,8 @@ func TestAPIKeysRejectGuestsAndAcceptTokens(t *testing.T) {
 	s := startServer(t, []string{"HUBBUB_API_KEY=" + key})
 	assert.Equal(t, client.CodeUnauthorized, s.ConnectErrorCode(t, client.ConnectParams{Name: "Ana"}))
 	assert.NotRegexp(t, "guest|secret", s.logged())
-	runWithInput(t, t.TempDir(), "lost", "chat", s.URL, "--room=tea").wantRefusal(t, exitFailed, "authentication required")
+	runWithInput(t, t.TempDir(), "lost", "chat", s.URL, "--room=tea").wantRefusal(t, exitFailed,
+		"authentication required")
 	token := runHere(t, nil, "token", "--api-key="+key, "--user=ana", "--name=Ana").printed(t)
 	user := s.Connect(t, client.ConnectParams{Token: strings.TrimSpace(token)}).Hello.User
 	assert.Equal(t, []string{"ana", "Ana"}, []string{user.ID, user.Name})
@@ -172,13 +173,15 @@ func TestOneSettingForAServerBehindAProxy(t *testing.T) {
 	listening := s.await(&s.stderr, `"listen":"([^"]+)"`)
 	s.URL = "http://" + listening
 	for host, passkeys := range map[string]bool{listening: true, "voice.example.org": true, "192.0.2.1": false} {
-		response, home := ask(t, http.MethodGet, s.URL+"/v1/home", http.Header{"Host": {host}, "X-Forwarded-For": {"203.0.113.7"}}, "")
+		response, home := ask(t, http.MethodGet, s.URL+"/v1/home",
+			http.Header{"Host": {host}, "X-Forwarded-For": {"203.0.113.7"}}, "")
 		assert.Equal(t, http.StatusOK, response.StatusCode, host)
 		assert.Contains(t, home, `"guests":false`, host)
 		assert.Equal(t, passkeys, strings.Contains(home, `"passkeys":true`), host)
 	}
 	assert.True(t, s.admits("https://voice.example.org"))
-	assert.Contains(t, runBinary(t, nil, "invite", "tea", "--data="+data).stdout, "https://voice.example.org/r/tea#token=")
+	assert.Contains(t, runBinary(t, nil, "invite", "tea", "--data="+data).stdout,
+		"https://voice.example.org/r/tea#token=")
 }
 
 func TestSignalsShutDown(t *testing.T) {
@@ -197,7 +200,8 @@ func TestShutdownDespiteOpenConnections(t *testing.T) {
 	t.Parallel()
 	s := startServer(t, nil)
 	ws, _ := s.handshake("", "")
-	require.NoError(t, ws.WriteMessage(websocket.TextMessage, []byte(`{"jsonrpc":"2.0","id":1,"method":"connect","params":{"name":"Ana"}}`)))
+	require.NoError(t, ws.WriteMessage(websocket.TextMessage,
+		[]byte(`{"jsonrpc":"2.0","id":1,"method":"connect","params":{"name":"Ana"}}`)))
 	_, _, err := ws.ReadMessage()
 	require.NoError(t, err)
 	half, err := net.Dial("tcp", strings.TrimPrefix(s.URL, "http://"))
@@ -219,19 +223,22 @@ func TestPortInUse(t *testing.T) {
 	require.NoError(t, err)
 	defer taken.Close() //nolint:errcheck // nothing to lose
 	for _, flag := range []string{"--listen", "--admin-listen"} {
-		runBinary(t, nil, serving("--data=memory", flag+"="+taken.Addr().String())...).wantRefusal(t, exitFailed, flag, "in use")
+		runBinary(t, nil, serving("--data=memory", flag+"="+taken.Addr().String())...).wantRefusal(t, exitFailed, flag,
+			"in use")
 	}
 	media, err := net.ListenPacket("udp", "127.0.0.1:0")
 	require.NoError(t, err)
 	defer media.Close() //nolint:errcheck // nothing to lose
 	port := fmt.Sprint("--media-port=", media.LocalAddr().(*net.UDPAddr).Port)
-	runBinary(t, nil, serving("--data=memory", "--media-ip=127.0.0.1", port)...).wantRefusal(t, exitFailed, "--media-port")
+	runBinary(t, nil, serving("--data=memory", "--media-ip=127.0.0.1", port)...).wantRefusal(t, exitFailed,
+		"--media-port")
 }
 
 // A node with seed peers prints the ready line only when /readyz succeeds.
 func TestReadyLineMatchesReadiness(t *testing.T) {
 	t.Parallel()
-	s := launchServer(t, nil, "--cluster-listen=127.0.0.1:0", "--cluster-join="+closedAddress(t), "--cluster-key="+aClusterKey)
+	s := launchServer(t, nil, "--cluster-listen=127.0.0.1:0", "--cluster-join="+closedAddress(t),
+		"--cluster-key="+aClusterKey)
 	status, _ := get(t, s.admin+"/readyz")
 	assert.Equal(t, http.StatusServiceUnavailable, status)
 	assert.NotContains(t, s.stdout.String(), "ready")

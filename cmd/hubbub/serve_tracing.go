@@ -13,11 +13,14 @@ import (
 const traceFlushTimeout = 500 * time.Millisecond
 
 // openTracer returns nil if no collector is configured. The caller must call done on shutdown.
-func openTracer(ctx context.Context, cfg *settings.Server, node string, log *slog.Logger) (t *tracing.Tracer, done func(), err error) {
+func openTracer(
+	ctx context.Context, cfg *settings.Server, node string, log *slog.Logger,
+) (t *tracing.Tracer, done func(), err error) {
 	if !cfg.Traces.Enabled() {
 		return nil, func() {}, nil
 	}
-	t, err = tracing.New(ctx, tracing.Config{Endpoint: string(cfg.Traces.OTLPEndpoint), Node: node, Version: version(), Log: log})
+	t, err = tracing.New(ctx,
+		tracing.Config{Endpoint: string(cfg.Traces.OTLPEndpoint), Node: node, Version: version(), Log: log})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -82,7 +82,8 @@ func (term *terminal) sees(texts ...string) {
 // seesNoMore waits until a text has left the screen.
 func (term *terminal) seesNoMore(text string) {
 	term.Helper()
-	wait.Until(term, fmt.Sprintf("%q leaves the screen", text), func() bool { return !strings.Contains(term.text(), text) })
+	wait.Until(term, fmt.Sprintf("%q leaves the screen", text),
+		func() bool { return !strings.Contains(term.text(), text) })
 }
 
 func (term *terminal) resize(columns, rows int) {

@@ -25,13 +25,21 @@ func claimsOf(t *testing.T, token, secret string) jwt.MapClaims {
 func TestToken(t *testing.T) {
 	t.Parallel()
 	before := time.Now().Truncate(time.Second)
-	r := runHere(t, nil, "token", "--api-key=key:s:t"+aSecret, "--user=ana", "--name=Ana A.", "--room=lobby", "--role=host", "--ttl=10m",
+	r := runHere(t, nil, "token", "--api-key=key:s:t"+aSecret, "--user=ana", "--name=Ana A.", "--room=lobby",
+		"--role=host", "--ttl=10m",
 		"--whisper=room", "--call", "--list", "--admin")
 	claims := claimsOf(t, r.printed(t), "s:t"+aSecret)
 	expires, err := claims.GetExpirationTime()
 	require.NoError(t, err)
 	assert.WithinRange(t, expires.Add(-10*time.Minute), before, time.Now())
-	grants := map[string]any{"room": "lobby", "role": "host", "whisper": "room", "call": true, "list": true, "admin": true}
+	grants := map[string]any{
+		"room":    "lobby",
+		"role":    "host",
+		"whisper": "room",
+		"call":    true,
+		"list":    true,
+		"admin":   true,
+	}
 	assert.Equal(t, []any{"ana", "Ana A.", grants}, []any{claims["sub"], claims["name"], claims["hubbub"]})
 }
 

@@ -31,8 +31,20 @@ func TestRequestsAreTraced(t *testing.T) {
 		received <- body
 	}))
 	defer at.Close()
-	s := startServer(t, []string{"OTEL_EXPORTER_OTLP_ENDPOINT=" + at.URL, "OTEL_EXPORTER_OTLP_HEADERS=api=key", "OTEL_RESOURCE_ATTRIBUTES=deployment=test"}, "--api-key=app:"+aSecret)
-	caller := client.HTTP{URL: s.URL, Key: "app:" + aSecret, Header: http.Header{"Traceparent": {"00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"}}}
+	s := startServer(
+		t,
+		[]string{
+			"OTEL_EXPORTER_OTLP_ENDPOINT=" + at.URL,
+			"OTEL_EXPORTER_OTLP_HEADERS=api=key",
+			"OTEL_RESOURCE_ATTRIBUTES=deployment=test",
+		},
+		"--api-key=app:"+aSecret,
+	)
+	caller := client.HTTP{
+		URL:    s.URL,
+		Key:    "app:" + aSecret,
+		Header: http.Header{"Traceparent": {"00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"}},
+	}
 	request := json.RawMessage(`{"jsonrpc":"2.0","id":1,"method":"make_room","params":{"name":"tea"}}`)
 	require.NoError(t, caller.Post(t.Context(), "/v1/rpc?secret", request, nil))
 	require.Zero(t, s.signal(syscall.SIGTERM)) // flushes the remaining spans

@@ -15,7 +15,9 @@ import (
 )
 
 // openWebhooks configures the webhook receivers. Without a database, pending events are queued in memory.
-func openWebhooks(ctx context.Context, cfg *settings.Server, database *storage.DB, log *slog.Logger) (to webhook.Settings, closeQueue func() error, err error) {
+func openWebhooks(
+	ctx context.Context, cfg *settings.Server, database *storage.DB, log *slog.Logger,
+) (to webhook.Settings, closeQueue func() error, err error) {
 	closeQueue = func() error { return nil }
 	if to.Receivers, err = webhook.AssignSecrets(cfg.Webhook, cfg.WebhookSecret); err != nil {
 		return to, closeQueue, &settings.Error{Setting: "webhook", Problem: err.Error()}

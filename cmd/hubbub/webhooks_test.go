@@ -129,7 +129,8 @@ func TestWebhooksAreDeliveredAfterCrashes(t *testing.T) {
 	// Room events are interleaved.
 	var got []string
 	wait.Until(t, "all events are delivered", func() bool {
-		got = slices.DeleteFunc(slices.Clone(h.events()), func(event string) bool { return strings.HasPrefix(event, "room.") })
+		got = slices.DeleteFunc(slices.Clone(h.events()),
+			func(event string) bool { return strings.HasPrefix(event, "room.") })
 		return len(got) >= len(texts)
 	})
 	require.Equal(t, texts, got)
@@ -140,11 +141,13 @@ func TestWebhooksAreDeliveredAfterCrashes(t *testing.T) {
 	wait.Until(t, "the list has the failure", func() bool {
 		listed := operate()
 		require.NotContains(t, listed, "SECRET")
-		return strings.Contains(listed, "failing") && strings.Contains(listed, "room tea") && strings.Contains(listed, "500 Internal Server Error")
+		return strings.Contains(listed, "failing") && strings.Contains(listed, "room tea") &&
+			strings.Contains(listed, "500 Internal Server Error")
 	})
 	require.Equal(t, "1 events dropped\n", operate("drop", "crm", "--about=room tea", "--first"))
 	// Deliveries already in flight are not counted.
-	wait.Until(t, "a subject is retried", func() bool { return strings.Contains(operate("retry", "crm"), "retrying 1 queues") })
+	wait.Until(t, "a subject is retried",
+		func() bool { return strings.Contains(operate("retry", "crm"), "retrying 1 queues") })
 	h.refuses.Store(false)
 	wait.Until(t, "the new first event is delivered", func() bool {
 		operate("retry", "crm")
@@ -169,7 +172,8 @@ func TestWebhooksSendEndEventsAfterRestart(t *testing.T) {
 			s = startServer(t, nil, arguments...)
 		}
 		wait.Until(t, "the end events arrive", func() bool { return len(h.events()) >= before+3 })
-		require.ElementsMatch(t, []string{"participant.left " + ada.ID(), "room.ended ", "call.changed ended"}, h.events()[before:], signal)
+		require.ElementsMatch(t, []string{"participant.left " + ada.ID(), "room.ended ", "call.changed ended"},
+			h.events()[before:], signal)
 	}
 }
 
@@ -207,7 +211,8 @@ func TestWebhooksFollowTheCommitOrderOfPostgres(t *testing.T) {
 	host.MustLeaveRoom()
 	h.wants("room.ended ")
 	for _, want := range append(stays, bySeq) {
-		require.Equal(t, want, slices.DeleteFunc(slices.Clone(h.events()), func(event string) bool { return !slices.Contains(want, event) }))
+		require.Equal(t, want, slices.DeleteFunc(slices.Clone(h.events()),
+			func(event string) bool { return !slices.Contains(want, event) }))
 	}
 }
 

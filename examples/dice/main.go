@@ -28,7 +28,8 @@ func run(ctx context.Context) error {
 // roll returns the reply to a command. Its link renders as a button that rolls again.
 func roll(command client.CommandEvent) string {
 	dice, sides, sum := 1, 6, 0
-	if _, err := fmt.Sscanf(command.Text, "%dd%d", &dice, &sides); command.Text != "" && err != nil || dice < 1 || dice > 100 || sides < 2 {
+	if _, err := fmt.Sscanf(command.Text, "%dd%d", &dice, &sides); command.Text != "" && err != nil || dice < 1 ||
+		dice > 100 || sides < 2 {
 		return "I have no such dice. Try /roll 2d6"
 	}
 	for range dice {

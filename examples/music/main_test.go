@@ -24,7 +24,8 @@ func TestExamplePlaysAudio(t *testing.T) {
 
 	room := ada.MustMakeRoom("kitchen", client.RoomSettings{})
 	heard := make(chan []byte, 10_000)
-	ear, err := testclient.Engine(t, client.EngineConfig{}).NewMedia(client.MediaConfig{Slots: 1, OnPacket: func(p client.Packet) { heard <- bytes.Clone(p.Payload) }})
+	ear, err := testclient.Engine(t, client.EngineConfig{}).
+		NewMedia(client.MediaConfig{Slots: 1, OnPacket: func(p client.Packet) { heard <- bytes.Clone(p.Payload) }})
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, ear.Close()) })
 	_, err = ear.Join(wait.Context(t), ada.Client, client.JoinParams{Room: room.Name})

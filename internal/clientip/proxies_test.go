@@ -48,8 +48,10 @@ func FuzzClientAddress(f *testing.F) {
 	f.Add("198.51.100.1, 10.0.0.1")
 	f.Add("[::1]:x,,")
 	f.Fuzz(func(t *testing.T, spoofed string) {
-		assert.Equal(t, "192.0.2.1", someProxies.ClientOf(requestFrom("10.0.0.1:1", spoofed, "192.0.2.1")).String(), spoofed)
-		assert.Equal(t, "192.0.2.1", someProxies.ClientOf(requestFrom("192.0.2.1:1", spoofed)).String(), "%q directly", spoofed)
+		assert.Equal(t, "192.0.2.1", someProxies.ClientOf(requestFrom("10.0.0.1:1", spoofed, "192.0.2.1")).String(),
+			spoofed)
+		assert.Equal(t, "192.0.2.1", someProxies.ClientOf(requestFrom("192.0.2.1:1", spoofed)).String(), "%q directly",
+			spoofed)
 	})
 }
 

@@ -46,6 +46,7 @@ func Parse(address string) (origin string, more bool, err error) {
 func Match(allowed []string, origin string) bool {
 	return slices.ContainsFunc(allowed, func(one string) bool {
 		scheme, domain, below := strings.Cut(one, "://*.")
-		return one == "*" || one == origin || below && strings.HasPrefix(origin, scheme+"://") && strings.HasSuffix(origin, "."+domain)
+		return one == "*" || one == origin ||
+			below && strings.HasPrefix(origin, scheme+"://") && strings.HasSuffix(origin, "."+domain)
 	})
 }

@@ -31,11 +31,24 @@ func (h Hosts) Guard(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if name := hostName(r.Host); !known[name] && !h.allows(name, r) {
 			warnOnce.Do(func() {
-				h.Log.Warn("rejected loopback request for an unknown host name", "name", r.Host,
-					"hint", "behind a reverse proxy, set --public-url=https://"+name+", otherwise --origin=http://"+r.Host)
+				h.Log.Warn(
+					"rejected loopback request for an unknown host name",
+					"name",
+					r.Host,
+					"hint",
+					"behind a reverse proxy, set --public-url=https://"+name+", otherwise --origin=http://"+r.Host,
+				)
 			})
-			http.Error(w, fmt.Sprintf("Unknown host %q. If Hubbub is behind a reverse proxy, start it with --public-url=https://%s, otherwise with --origin=http://%s",
-				name, name, r.Host), http.StatusMisdirectedRequest)
+			http.Error(
+				w,
+				fmt.Sprintf(
+					"Unknown host %q. If Hubbub is behind a reverse proxy, start it with --public-url=https://%s, otherwise with --origin=http://%s",
+					name,
+					name,
+					r.Host,
+				),
+				http.StatusMisdirectedRequest,
+			)
 			return
 		}
 		next.ServeHTTP(w, r)

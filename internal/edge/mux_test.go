@@ -47,9 +47,13 @@ func serve(t *testing.T, split muxFactory) port {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	s := split(l, &tls.Config{Certificates: borrowed.TLS.Certificates, NextProtos: []string{"h2", "http/1.1"}})
-	server := &http.Server{ConnContext: ConnContext, ReadHeaderTimeout: wait.Timeout, Handler: WithTLS(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		_, _ = fmt.Fprint(w, r.Proto, " ", r.TLS != nil && r.TLS.HandshakeComplete)
-	}))}
+	server := &http.Server{
+		ConnContext:       ConnContext,
+		ReadHeaderTimeout: wait.Timeout,
+		Handler: WithTLS(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			_, _ = fmt.Fprint(w, r.Proto, " ", r.TLS != nil && r.TLS.HandshakeComplete)
+		})),
+	}
 	var serving sync.WaitGroup
 	serving.Go(func() { _ = server.Serve(s.HTTP()) })
 	serving.Go(func() {
@@ -81,7 +85,9 @@ func dialer(from string) *net.Dialer {
 // get makes an HTTP request from an address, offering protocols by ALPN, and keeps the connection open as browsers do.
 func (p port) get(from string, protocols ...string) (answer string, err error) {
 	transport := &http.Transport{
-		DialContext: dialer(from).DialContext, TLSClientConfig: p.trusting.Clone(), ForceAttemptHTTP2: slices.Contains(protocols, "h2"),
+		DialContext:       dialer(from).DialContext,
+		TLSClientConfig:   p.trusting.Clone(),
+		ForceAttemptHTTP2: slices.Contains(protocols, "h2"),
 	}
 	transport.TLSClientConfig.NextProtos = protocols
 	p.Cleanup(transport.CloseIdleConnections)

@@ -23,7 +23,8 @@ func (c *stripper) bmp() error {
 	}
 	switch size := binary.LittleEndian.Uint32(head[14:]); {
 	case size == core:
-		c.info.Width, c.info.Height = int(binary.LittleEndian.Uint16(head[18:])), int(binary.LittleEndian.Uint16(head[20:]))
+		c.info.Width, c.info.Height = int(binary.LittleEndian.Uint16(head[18:])),
+			int(binary.LittleEndian.Uint16(head[20:]))
 	case size < 40 || size > 1<<10:
 		return unreadable("invalid BMP header size %d", size)
 	default:

@@ -50,7 +50,11 @@ var sRGBPrimaries = [...]int{31270, 32900, 64000, 33000, 30000, 60000, 15000, 60
 // (third edition, 4.3): cICP, iCCP, sRGB, then gAMA with cHRM.
 func (c *colorInfo) addChunk(name string, content []byte) {
 	near := func(at, wanted int) bool {
-		return len(content) >= at+4 && max(int(binary.BigEndian.Uint32(content[at:]))-wanted, wanted-int(binary.BigEndian.Uint32(content[at:]))) < 1000
+		return len(content) >= at+4 &&
+			max(
+				int(binary.BigEndian.Uint32(content[at:]))-wanted,
+				wanted-int(binary.BigEndian.Uint32(content[at:])),
+			) < 1000
 	}
 	switch name {
 	case "cICP":

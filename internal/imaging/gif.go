@@ -19,7 +19,8 @@ func (c *stripper) gif() error {
 	if err != nil {
 		return err
 	}
-	c.info.Width, c.info.Height = int(binary.LittleEndian.Uint16(screen[6:])), int(binary.LittleEndian.Uint16(screen[8:]))
+	c.info.Width, c.info.Height = int(binary.LittleEndian.Uint16(screen[6:])),
+		int(binary.LittleEndian.Uint16(screen[8:]))
 	c.info.memory = c.info.Width * c.info.Height
 	_, _ = c.out.Write(screen)
 	if err := c.gifColorTable(screen[10]); err != nil {
@@ -70,7 +71,8 @@ func (c *stripper) gifImage() error {
 		return err
 	}
 	if c.info.Width == 0 || c.info.Height == 0 { // then browsers take the size of the first image
-		c.info.Width, c.info.Height = int(binary.LittleEndian.Uint16(head[4:])), int(binary.LittleEndian.Uint16(head[6:]))
+		c.info.Width, c.info.Height = int(binary.LittleEndian.Uint16(head[4:])),
+			int(binary.LittleEndian.Uint16(head[6:]))
 	}
 	if err := c.copy(1); err != nil {
 		return err

@@ -74,7 +74,8 @@ func Strip(to io.Writer, from io.ReadSeeker) (Info, error) {
 	case info.Width < 1 || info.Height < 1:
 		return info, fmt.Errorf("%w: no pixels", ErrUnreadable)
 	case info.Width > MaxPixels/info.Height:
-		return info, fmt.Errorf("%w: %d × %d, the limit is %d million", ErrTooLarge, info.Width, info.Height, MaxPixels/1_000_000)
+		return info, fmt.Errorf("%w: %d × %d, the limit is %d million", ErrTooLarge, info.Width, info.Height,
+			MaxPixels/1_000_000)
 	}
 	if info.orientation > 4 {
 		info.Width, info.Height = info.Height, info.Width
@@ -88,7 +89,11 @@ func strip(to io.Writer, from io.ReadSeeker) (Info, error) {
 	if err != nil {
 		return Info{}, err
 	}
-	c := stripper{in: in, out: bufio.NewWriterSize(to, bufferSize), info: Info{Type: TypeOf(head), orientation: upright}}
+	c := stripper{
+		in:   in,
+		out:  bufio.NewWriterSize(to, bufferSize),
+		info: Info{Type: TypeOf(head), orientation: upright},
+	}
 	switch c.info.Type {
 	case JPEG:
 		err = c.jpeg()

@@ -21,7 +21,8 @@ const secret = "GPS 48.1372 11.5755"
 
 // scene returns an image with a red upper left corner.
 func scene(width, height int) *image.Paletted {
-	p := image.NewPaletted(image.Rect(0, 0, width, height), color.Palette{color.RGBA{B: 255, A: 255}, color.RGBA{R: 255, A: 255}})
+	p := image.NewPaletted(image.Rect(0, 0, width, height),
+		color.Palette{color.RGBA{B: 255, A: 255}, color.RGBA{R: 255, A: 255}})
 	for y := range height / 3 {
 		for x := range width / 3 {
 			p.SetColorIndex(x, y, 1)
@@ -35,7 +36,8 @@ func exif(orientation uint16, order binary.AppendByteOrder, name string) []byte 
 	tiff := order.AppendUint32(order.AppendUint16([]byte(name), 42), 8)
 	tiff = order.AppendUint16(tiff, 2)
 	tiff = append(order.AppendUint32(order.AppendUint16(order.AppendUint16(tiff, 0x0100), 3), 1), 0, 0, 0, 0)
-	tiff = order.AppendUint16(order.AppendUint32(order.AppendUint16(order.AppendUint16(tiff, tagOrientation), 3), 1), orientation)
+	tiff = order.AppendUint16(order.AppendUint32(order.AppendUint16(order.AppendUint16(tiff, tagOrientation), 3), 1),
+		orientation)
 	return append(append(tiff, 0, 0, 0, 0, 0, 0), secret...)
 }
 
@@ -49,7 +51,12 @@ func chunk(name, body string) string {
 }
 
 func riff(name, body string) string {
-	return name + string(binary.LittleEndian.AppendUint32(nil, uint32(len(body)))) + body + strings.Repeat("\x00", len(body)&1)
+	return name + string(
+		binary.LittleEndian.AppendUint32(nil, uint32(len(body))),
+	) + body + strings.Repeat(
+		"\x00",
+		len(body)&1,
+	)
 }
 
 // lossless is a WebP image of 300 × 200 pixels in one colour: codes of one symbol each take no
@@ -89,14 +96,62 @@ func files(t testing.TB) map[string][]byte {
 	head, rest := j.String()[:2], j.String()[2:]
 	flags := webpExif | webpXMP
 	canvas := string([]byte{byte(flags), 0, 0, 0, 299 & 0xff, 299 >> 8, 0, 199, 0, 0})
-	body := "WEBP" + riff("VP8X", canvas) + lossless() + riff("EXIF", turned) + riff("XMP ", secret) + riff("abcd", secret)
+	body := "WEBP" + riff(
+		"VP8X",
+		canvas,
+	) + lossless() + riff(
+		"EXIF",
+		turned,
+	) + riff(
+		"XMP ",
+		secret,
+	) + riff(
+		"abcd",
+		secret,
+	)
 	return map[string][]byte{
-		JPEG: []byte(head + segment(markAPP0, "JFIF\x00\x01\x01\x00\x00\x01\x00\x01\x01\x01"+secret) + segment(markAPP1, "Exif\x00\x00"+turned) +
-			segment(markAPP1, "http://ns.adobe.com/xap/1.0/\x00"+secret) + segment(markAPP2, "MPF\x00"+secret) + segment(markAPP2, "ICC_PROFILE\x00colours") +
-			segment(markCOM, secret) + rest + "a film of " + secret),
-		PNG: []byte(p.String()[:33] + chunk("tEXt", "Comment\x00"+secret) + chunk("eXIf", turned) + chunk("pHYs", "\x00\x00\x00\x01\x00\x00\x00\x01\x00") +
-			chunk("caBX", secret) + p.String()[33:] + secret),
-		GIF:  []byte(g.String()[:len(g.String())-1] + "\x21\xfe\x13" + secret + "\x00" + "\x21\xff\x0bXMP DataXMP\x13" + secret + "\x00" + ";" + secret),
+		JPEG: []byte(
+			head + segment(
+				markAPP0,
+				"JFIF\x00\x01\x01\x00\x00\x01\x00\x01\x01\x01"+secret,
+			) + segment(
+				markAPP1,
+				"Exif\x00\x00"+turned,
+			) +
+				segment(
+					markAPP1,
+					"http://ns.adobe.com/xap/1.0/\x00"+secret,
+				) + segment(
+				markAPP2,
+				"MPF\x00"+secret,
+			) + segment(
+				markAPP2,
+				"ICC_PROFILE\x00colours",
+			) +
+				segment(
+					markCOM,
+					secret,
+				) + rest + "a film of " + secret,
+		),
+		PNG: []byte(
+			p.String()[:33] + chunk(
+				"tEXt",
+				"Comment\x00"+secret,
+			) + chunk(
+				"eXIf",
+				turned,
+			) + chunk(
+				"pHYs",
+				"\x00\x00\x00\x01\x00\x00\x00\x01\x00",
+			) +
+				chunk(
+					"caBX",
+					secret,
+				) + p.String()[33:] + secret,
+		),
+		GIF: []byte(
+			g.String()[:len(g.String())-1] + "\x21\xfe\x13" + secret + "\x00" + "\x21\xff\x0bXMP DataXMP\x13" + secret + "\x00" + ";" + secret,
+		),
 		WebP: []byte("RIFF" + string(binary.LittleEndian.AppendUint32(nil, uint32(len(body)))) + body + secret),
 	}
 }
@@ -196,7 +251,8 @@ func FuzzStrip(f *testing.F) {
 			return
 		}
 		assert.LessOrEqual(t, clean.Len(), len(file)+100, "%d bytes became %d", len(file), clean.Len())
-		assert.True(t, info.Width >= 1 && info.Height >= 1 && info.Width*info.Height <= MaxPixels, "%d × %d pixels", info.Width, info.Height)
+		assert.True(t, info.Width >= 1 && info.Height >= 1 && info.Width*info.Height <= MaxPixels, "%d × %d pixels",
+			info.Width, info.Height)
 		if info.Width*info.Height > 1<<20 {
 			return // would take long
 		}

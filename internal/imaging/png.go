@@ -9,7 +9,8 @@ const pngSignature = "\x89PNG\r\n\x1a\n"
 
 // pngChunks are the chunks that affect display (PNG, third edition, clause 11).
 var pngChunks = map[string]bool{
-	"IHDR": true, "PLTE": true, "IDAT": true, "IEND": true, "tRNS": true, "cHRM": true, "gAMA": true, "iCCP": true, "sBIT": true,
+	"IHDR": true, "PLTE": true, "IDAT": true, "IEND": true, "tRNS": true, "cHRM": true, "gAMA": true, "iCCP": true,
+	"sBIT": true,
 	"sRGB": true, "cICP": true, "mDCV": true, "cLLI": true, "bKGD": true, "hIST": true, "pHYs": true, "sPLT": true,
 	"acTL": true, "fcTL": true, "fdAT": true, // animation
 }

@@ -36,9 +36,11 @@ func TestImagesThatBrowsersDisplayAreAccepted(t *testing.T) {
 	t.Parallel()
 	photo := written(t, func(b *bytes.Buffer) error { return jpeg.Encode(b, scene(300, 200), nil) })
 	drawing := written(t, func(b *bytes.Buffer) error { return png.Encode(b, scene(300, 200)) })
-	deep := written(t, func(b *bytes.Buffer) error { return png.Encode(b, image.NewNRGBA64(image.Rect(0, 0, 300, 200))) })
+	deep := written(t,
+		func(b *bytes.Buffer) error { return png.Encode(b, image.NewNRGBA64(image.Rect(0, 0, 300, 200))) })
 	animation := written(t, func(b *bytes.Buffer) error {
-		return gif.EncodeAll(b, &gif.GIF{Image: []*image.Paletted{scene(300, 200), scene(300, 200)}, Delay: []int{5, 5}})
+		return gif.EncodeAll(b,
+			&gif.GIF{Image: []*image.Paletted{scene(300, 200), scene(300, 200)}, Delay: []int{5, 5}})
 	})
 	bitmap := written(t, func(b *bytes.Buffer) error { return bmp.Encode(b, scene(300, 200)) })
 	data := strings.Index(drawing, "IDAT")
@@ -91,7 +93,8 @@ func TestThumbnailsPreserveColors(t *testing.T) {
 	t.Parallel()
 	photo := written(t, func(b *bytes.Buffer) error { return jpeg.Encode(b, scene(300, 200), nil) })
 	drawing := written(t, func(b *bytes.Buffer) error { return png.Encode(b, scene(300, 200)) })
-	transparent := written(t, func(b *bytes.Buffer) error { return png.Encode(b, image.NewNRGBA(image.Rect(0, 0, 300, 200))) })
+	transparent := written(t,
+		func(b *bytes.Buffer) error { return png.Encode(b, image.NewNRGBA(image.Rect(0, 0, 300, 200))) })
 	icc := func(of string, number, count byte) string {
 		return segment(markAPP2, string(iccHeader)+string([]byte{number, count})+of)
 	}
@@ -179,10 +182,24 @@ func TestHEIFSize(t *testing.T) {
 		return string(binary.BigEndian.AppendUint32(nil, uint32(8+len(body)))) + name + body
 	}
 	size := func(width, height uint32) string {
-		return a("ispe", "\x00\x00\x00\x00"+string(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(nil, width), height)))
+		return a(
+			"ispe",
+			"\x00\x00\x00\x00"+string(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(nil, width), height)),
+		)
 	}
 	file := func(properties ...string) string {
-		return a("ftyp", "avif\x00\x00\x00\x00") + a("meta", "\x00\x00\x00\x00", a("hdlr", "pict"), a("iprp", a("ipco", properties...))) + a("mdat", "picture")
+		return a(
+			"ftyp",
+			"avif\x00\x00\x00\x00",
+		) + a(
+			"meta",
+			"\x00\x00\x00\x00",
+			a("hdlr", "pict"),
+			a("iprp", a("ipco", properties...)),
+		) + a(
+			"mdat",
+			"picture",
+		)
 	}
 	for name, c := range map[string]struct {
 		file          string

@@ -150,7 +150,8 @@ func (c *stripper) webpSize(name string, head []byte) error {
 		width, height = 1+int(uint24(head[4:])), 1+int(uint24(head[7:]))
 		i.animated = head[0]&webpAnimated != 0
 	case name == "VP8 " && len(head) == 10: // RFC 6386, section 9.1
-		width, height = int(binary.LittleEndian.Uint16(head[6:])&0x3fff), int(binary.LittleEndian.Uint16(head[8:])&0x3fff)
+		width, height = int(binary.LittleEndian.Uint16(head[6:])&0x3fff),
+			int(binary.LittleEndian.Uint16(head[8:])&0x3fff)
 	case name == "VP8L" && len(head) >= 5:
 		bits := binary.LittleEndian.Uint32(head[1:])
 		width, height = 1+int(bits&0x3fff), 1+int(bits>>14&0x3fff)

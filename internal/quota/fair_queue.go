@@ -22,7 +22,12 @@ type FairQueue struct {
 
 // NewFairQueue creates a FairQueue that runs up to permits requests and queues up to maxWaiting.
 func NewFairQueue(permits, maxWaiting int) *FairQueue {
-	return &FairQueue{permits: permits, maxWaiting: maxWaiting, active: make(map[Key]int), queues: make(map[Key][]chan struct{})}
+	return &FairQueue{
+		permits:    permits,
+		maxWaiting: maxWaiting,
+		active:     make(map[Key]int),
+		queues:     make(map[Key][]chan struct{}),
+	}
 }
 
 // queueKey returns the key of the queue in which a client waits.

@@ -66,7 +66,8 @@ func TestFairQueueCancellation(t *testing.T) {
 		last, ok := queue.Acquire(t.Context(), Key{User: "ben"})
 		require.True(t, ok, "the permit leaked")
 		last()
-		assert.Zero(t, queue.used+queue.waiting+len(queue.active)+len(queue.queues)+len(queue.order), "state of canceled waiters leaked: %+v", queue)
+		assert.Zero(t, queue.used+queue.waiting+len(queue.active)+len(queue.queues)+len(queue.order),
+			"state of canceled waiters leaked: %+v", queue)
 	})
 }
 
@@ -91,7 +92,8 @@ func TestFairQueueNeverExceedsPermits(t *testing.T) {
 					working = append(working, func() { queue.release(h) })
 				}
 			}
-			require.False(t, len(working) > permits || len(working) == 0 && len(waiting) > 0, "%d of %d permits are taken, %d waiting", len(working), permits, len(waiting))
+			require.False(t, len(working) > permits || len(working) == 0 && len(waiting) > 0,
+				"%d of %d permits are taken, %d waiting", len(working), permits, len(waiting))
 		}
 	})
 }

@@ -27,7 +27,12 @@ const minPruned = 1024
 
 // NewLimiter allows each key one event per interval, with the given burst.
 func NewLimiter[K comparable](interval time.Duration, burst int) *Limiter[K] {
-	return &Limiter[K]{interval: interval, burst: time.Duration(burst) * interval, due: make(map[K]time.Time), pruneAt: minPruned}
+	return &Limiter[K]{
+		interval: interval,
+		burst:    time.Duration(burst) * interval,
+		due:      make(map[K]time.Time),
+		pruneAt:  minPruned,
+	}
 }
 
 // NewNetworkLimiter is NewLimiter for client networks. The zero Prefix, an unknown address, is not limited.

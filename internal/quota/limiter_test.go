@@ -38,5 +38,6 @@ func TestLimiterPrunesIdleKeys(t *testing.T) {
 		now = now.Add(time.Millisecond)
 		r.Admit(now, netip.PrefixFrom(netip.AddrFrom4([4]byte{10, byte(i >> 16), byte(i >> 8), byte(i)}), 32))
 	}
-	assert.LessOrEqual(t, len(r.due), 2*minPruned, "%d networks are tracked, of which 100 are not back at the steady rate", len(r.due))
+	assert.LessOrEqual(t, len(r.due), 2*minPruned,
+		"%d networks are tracked, of which 100 are not back at the steady rate", len(r.due))
 }

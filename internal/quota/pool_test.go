@@ -83,8 +83,10 @@ func TestPoolAccounting(t *testing.T) {
 				parts = append(parts[:i], parts[i+1:]...)
 			},
 			"": func(t *rapid.T) {
-				require.True(t, p.Used() == total && total <= capacity, "%d of %d are used, want %d", p.Used(), capacity, total)
-				require.False(t, len(parts) == 0 && len(p.networks)+len(p.users) > 0, "keys without usage are retained: %v, %v", p.networks, p.users)
+				require.True(t, p.Used() == total && total <= capacity, "%d of %d are used, want %d", p.Used(),
+					capacity, total)
+				require.False(t, len(parts) == 0 && len(p.networks)+len(p.users) > 0,
+					"keys without usage are retained: %v, %v", p.networks, p.users)
 			},
 		})
 	})

@@ -54,7 +54,8 @@ func TestErrorHidesWhatThePeerEchoes(t *testing.T) {
 				_ = conn.Close()
 			}
 		}))
-		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, peer.URL+"/SECRET?code=SECRET", http.NoBody)
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, peer.URL+"/SECRET?code=SECRET",
+			http.NoBody)
 		require.NoError(t, err)
 		_, err = peer.Client().Do(request)
 		peer.Close()

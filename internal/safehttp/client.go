@@ -185,8 +185,11 @@ func newDialer(o Options) dialer {
 		resolver = net.DefaultResolver
 	}
 	return dialer{
-		allowed: o.Allowed, rate: quota.NewNetworkLimiter(time.Second/connectionsPerSecond, connectionBurst), resolver: resolver, nat64: &translator{resolver: resolver},
-		offline: o.offline,
+		allowed:  o.Allowed,
+		rate:     quota.NewNetworkLimiter(time.Second/connectionsPerSecond, connectionBurst),
+		resolver: resolver,
+		nat64:    &translator{resolver: resolver},
+		offline:  o.offline,
 	}
 }
 

@@ -47,7 +47,8 @@ func TestIsPublic(t *testing.T) {
 		{"Azure's host", []string{"168.63.129.16"}, []string{"168.63.129.15", "168.63.129.17"}},
 
 		{"non-global IPv6", []string{
-			"::", "::1", "::127.0.0.1", "::ffff:0:127.0.0.1", "100::1", "64:ff9b:1::1", "1fff:ffff::1", "4000::", "5f00::1",
+			"::", "::1", "::127.0.0.1", "::ffff:0:127.0.0.1", "100::1", "64:ff9b:1::1", "1fff:ffff::1", "4000::",
+			"5f00::1",
 			"fc00::1", "fd00:ec2::254", "fe80::1", "fe80::1%lo", "fec0::1", "ff02::1",
 		}, []string{"2000::", "2606:4700::1111", "3ffe::"}},
 		{"IPv6 protocol assignments", []string{"2001::", "2001:0:7f00:1::", "2001:1ff:ffff::"}, []string{"2001:200::"}},
@@ -61,7 +62,8 @@ func TestIsPublic(t *testing.T) {
 			assert.False(t, isPublic(canonical(netip.MustParseAddr(a))), "%s: %s is public", addresses.what, a)
 		}
 		for _, a := range addresses.beside {
-			assert.True(t, isPublic(canonical(netip.MustParseAddr(a))), "next to %s: %s is not public", addresses.what, a)
+			assert.True(t, isPublic(canonical(netip.MustParseAddr(a))), "next to %s: %s is not public", addresses.what,
+				a)
 		}
 	}
 	assert.False(t, isPublic(netip.Addr{}), "an invalid address is public")
@@ -239,7 +241,8 @@ func TestRedirectsToPrivateAddressesAreRefused(t *testing.T) {
 	response, err := NewClient(o).Get(outside.URL)
 	require.NoError(t, err)
 	defer response.Body.Close() //nolint:errcheck // the text has arrived
-	assert.Equal(t, http.StatusFound, response.StatusCode, "with redirects disabled, the response is the redirect itself")
+	assert.Equal(t, http.StatusFound, response.StatusCode,
+		"with redirects disabled, the response is the redirect itself")
 }
 
 func TestResponseSizeAndTimeLimits(t *testing.T) {
@@ -260,7 +263,8 @@ func TestResponseSizeAndTimeLimits(t *testing.T) {
 	assert.True(t, len(text) == size && err == nil, "%d bytes and %v, want all of it", len(text), err)
 	o.MaxBytes--
 	text, err = get(t, NewClient(o), server.URL)
-	assert.True(t, len(text) == size-1 && errors.Is(err, ErrTooLarge), "%d bytes and %v, want ErrTooLarge", len(text), err)
+	assert.True(t, len(text) == size-1 && errors.Is(err, ErrTooLarge), "%d bytes and %v, want ErrTooLarge", len(text),
+		err)
 	o.Timeout = time.Millisecond
 	_, err = get(t, NewClient(o), server.URL+"/never")
 	require.Error(t, err, "no timeout for an unresponsive server")

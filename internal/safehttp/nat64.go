@@ -13,7 +13,8 @@ import (
 
 // embedded maps a NAT64 prefix length to the byte positions of the IPv4 address (RFC 6052, section 2.2).
 var embedded = map[int][4]int{
-	32: {4, 5, 6, 7}, 40: {5, 6, 7, 9}, 48: {6, 7, 9, 10}, 56: {7, 9, 10, 11}, 64: {9, 10, 11, 12}, 96: {12, 13, 14, 15},
+	32: {4, 5, 6, 7}, 40: {5, 6, 7, 9}, 48: {6, 7, 9, 10}, 56: {7, 9, 10, 11}, 64: {9, 10, 11, 12},
+	96: {12, 13, 14, 15},
 }
 
 // extractIPv4 returns the IPv4 address embedded after a prefix of the given length.

@@ -115,7 +115,8 @@ func checkBackup(ctx context.Context, file string) error {
 	}
 	newest, err := newestSchema()
 	if err == nil && version > newest {
-		return fmt.Errorf("%s was written by a newer Hubbub (schema %d, supported: %d): use that version", file, version, newest)
+		return fmt.Errorf("%s was written by a newer Hubbub (schema %d, supported: %d): use that version", file,
+			version, newest)
 	}
 	return err
 }

@@ -71,7 +71,8 @@ func TestRestoreRejectsInvalidBackups(t *testing.T) {
 	require.NoError(t, storage.Backup(t.Context(), at, newer))
 	require.NoError(t, db.Close())
 	for file, reason := range map[string]string{
-		text: "not a Hubbub backup", newer: "newer Hubbub", filepath.Join(t.TempDir(), "missing"): "no such file", at.File: "own database",
+		text: "not a Hubbub backup", newer: "newer Hubbub", filepath.Join(t.TempDir(), "missing"): "no such file",
+		at.File: "own database",
 	} {
 		_, err := storage.Restore(t.Context(), at, file, log)
 		require.ErrorContains(t, err, reason)

@@ -42,10 +42,19 @@ func (c *counts) failure(err error) {
 const pingTimeout = 2 * time.Second
 
 var (
-	upDesc     = prometheus.NewDesc("hubbub_database_up", "1 if the database is available, otherwise 0.", nil, nil)
-	workDesc   = prometheus.NewDesc("hubbub_database_duration_seconds", "Duration of database reads and writes.", []string{"kind"}, nil)
-	errorsDesc = prometheus.NewDesc("hubbub_database_errors_total",
-		"Failed database operations, by cause: away (unreachable or read-only, as with a full disk) or failed.", []string{"cause"}, nil)
+	upDesc   = prometheus.NewDesc("hubbub_database_up", "1 if the database is available, otherwise 0.", nil, nil)
+	workDesc = prometheus.NewDesc(
+		"hubbub_database_duration_seconds",
+		"Duration of database reads and writes.",
+		[]string{"kind"},
+		nil,
+	)
+	errorsDesc = prometheus.NewDesc(
+		"hubbub_database_errors_total",
+		"Failed database operations, by cause: away (unreachable or read-only, as with a full disk) or failed.",
+		[]string{"cause"},
+		nil,
+	)
 )
 
 // Describe implements [prometheus.Collector].

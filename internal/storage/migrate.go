@@ -42,7 +42,11 @@ func (db *DB) checkSchema(ctx context.Context) error {
 		return ErrNoSchema
 	}
 	if err == nil && current != newest {
-		return fmt.Errorf("written by an older Hubbub (schema %d, expected %d): use that version, or start this version's server first", current, newest)
+		return fmt.Errorf(
+			"written by an older Hubbub (schema %d, expected %d): use that version, or start this version's server first",
+			current,
+			newest,
+		)
 	}
 	return err
 }
@@ -73,8 +77,11 @@ func (db *DB) versions(ctx context.Context) (provider *goose.Provider, current, 
 		return nil, 0, 0, db.classify(ctx, fmt.Errorf("read schema version: %w", err))
 	}
 	if current > newest {
-		return nil, 0, 0, fmt.Errorf("written by a newer Hubbub (schema %d, supported: %d): run that version, or restore an earlier backup",
-			current, newest)
+		return nil, 0, 0, fmt.Errorf(
+			"written by a newer Hubbub (schema %d, supported: %d): run that version, or restore an earlier backup",
+			current,
+			newest,
+		)
 	}
 	return provider, current, newest, nil
 }

@@ -71,8 +71,22 @@ func TestMigrationKeepsRoomsWithoutTitles(t *testing.T) {
 
 		db := database.Open(t, at)
 		want := roomdb.Room{
-			Key: 1, Name: "reading-room", Conversation: 7, Locked: true, LockedAt: time.UnixMilli(2000), CreatedAt: time.UnixMilli(1000),
-			Settings: roomdb.Settings{Topic: "Chapter 4", Enter: "members", Speak: "all", Keep: 30, Limit: 12, Asides: "hidden", Sounds: "all", Record: "hosts"},
+			Key:          1,
+			Name:         "reading-room",
+			Conversation: 7,
+			Locked:       true,
+			LockedAt:     time.UnixMilli(2000),
+			CreatedAt:    time.UnixMilli(1000),
+			Settings: roomdb.Settings{
+				Topic:  "Chapter 4",
+				Enter:  "members",
+				Speak:  "all",
+				Keep:   30,
+				Limit:  12,
+				Asides: "hidden",
+				Sounds: "all",
+				Record: "hosts",
+			},
 		}
 		require.Equal(t, []roomdb.Room{want}, allRooms(t, db))
 		want.Title = "Reading room"
@@ -85,7 +99,11 @@ func TestMigrationKeepsRoomsWithoutTitles(t *testing.T) {
 
 func TestRoomLogEntriesOfSchema84AreKept(t *testing.T) {
 	withOldSchema(t, 84, func(t *testing.T, at storage.Location, old *storage.DB) {
-		database.Exec(t, old, `INSERT INTO conversations (id, kind, unique_key, name, maker, last_at, keep) VALUES (7, 'room', 'room tea', 'tea', 0, 1000, 30)`)
+		database.Exec(
+			t,
+			old,
+			`INSERT INTO conversations (id, kind, unique_key, name, maker, last_at, keep) VALUES (7, 'room', 'room tea', 'tea', 0, 1000, 30)`,
+		)
 		database.Exec(t, old, `
 			INSERT INTO rooms (name, topic, enter, speak, keep, places, conversation, locked, locked_at, network, created_at, removed_at, changed)
 			VALUES ('tea', '', 'link', 'all', 30, 0, 7, 0, 0, '', 1000, 0, 1)`)
@@ -118,8 +136,14 @@ func TestMigrationGivesEachRoomAConversation(t *testing.T) {
 				VALUES ($1, '', 'link', 'all', 30, 0, $2, 0, 0, NULL, '', 1000, $3, 1, 0, 0, '') ON CONFLICT (name) DO NOTHING`, name, conversation, removedAt)
 		}
 		makeConversation := func(id int, kind, key string) {
-			database.Exec(t, old, `INSERT INTO conversations (id, kind, unique_key, name, maker, last_at, keep) VALUES ($1, $2, $3, '', 0, 0, 30)`,
-				id, kind, sql.NullString{String: key, Valid: key != ""})
+			database.Exec(
+				t,
+				old,
+				`INSERT INTO conversations (id, kind, unique_key, name, maker, last_at, keep) VALUES ($1, $2, $3, '', 0, 0, 30)`,
+				id,
+				kind,
+				sql.NullString{String: key, Valid: key != ""},
+			)
 		}
 		makeRoom("whole", 101, 0)
 		makeConversation(101, "room", "room whole")
@@ -148,7 +172,9 @@ func TestMigrationGivesEachRoomAConversation(t *testing.T) {
 			}
 			found[r.Name] = r.Conversation
 			var name string
-			database.Scan(t, db, &name, `SELECT unique_key FROM conversations WHERE id = $1 AND kind = 'room' AND keep = 30`, int64(r.Conversation))
+			database.Scan(t, db, &name,
+				`SELECT unique_key FROM conversations WHERE id = $1 AND kind = 'room' AND keep = 30`,
+				int64(r.Conversation))
 			require.Equal(t, "room "+r.Name, name)
 		}
 		require.Equal(t, postdb.ID(101), found["whole"])
@@ -162,12 +188,17 @@ func TestMigrationKeepsDevicesSignedIn(t *testing.T) {
 	withOldSchema(t, 80, func(t *testing.T, at storage.Location, old *storage.DB) {
 		now := time.Now()
 		signIn := func(device string) {
-			database.Exec(t, old, `INSERT INTO devices (id, person, secret, label, created_at, used_at) VALUES ($1, 7, $2, '', $3, $3)`,
+			database.Exec(t, old,
+				`INSERT INTO devices (id, person, secret, label, created_at, used_at) VALUES ($1, 7, $2, '', $3, $3)`,
 				device, accountdb.Hash(device), now.UnixMilli())
 		}
 		database.Exec(t, old, `INSERT INTO people (key, id, name, guest, seen_at) VALUES (7, 'u', 'Mira', 0, 1)`)
-		database.Exec(t, old, `INSERT INTO accounts (person, login, login_key, name, name_key, password, role, state, about, created_at)
-			VALUES (7, 'mira', 'mira', 'Mira', 'mira', '$x', 'owner', 'active', '', 1)`)
+		database.Exec(
+			t,
+			old,
+			`INSERT INTO accounts (person, login, login_key, name, name_key, password, role, state, about, created_at)
+			VALUES (7, 'mira', 'mira', 'Mira', 'mira', '$x', 'owner', 'active', '', 1)`,
+		)
 		signIn("a")
 		devices := []string{"a"}
 		if !old.Postgres() { // a SQLite file has one server

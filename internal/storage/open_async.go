@@ -106,7 +106,8 @@ func (a *pendingOpen) failed(at Location, err error, log *slog.Logger) {
 	if before != nil && (unavailable || (*before).Error() == err.Error()) {
 		return
 	}
-	log.Warn("database unavailable: voice works, but sign-in and persistence do not", "database", at.String(), "err", err)
+	log.Warn("database unavailable: voice works, but sign-in and persistence do not", "database", at.String(),
+		"err", err)
 }
 
 // close stops the retry loop and waits for it.
@@ -137,7 +138,8 @@ func rejection(err error) error {
 		return certificate
 	}
 	refused, is := errors.AsType[*pgconn.PgError](err)
-	if is && (strings.HasPrefix(refused.Code, classAuthorization) || refused.Code == noSuchDatabase || refused.Code == noPrivilege) {
+	if is &&
+		(strings.HasPrefix(refused.Code, classAuthorization) || refused.Code == noSuchDatabase || refused.Code == noPrivilege) {
 		return refused
 	}
 	return nil

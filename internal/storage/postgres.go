@@ -90,5 +90,6 @@ func describePostgres(address string) string {
 
 // isClosedByServer reports whether a connection ended mid-response, as when the server is killed.
 func isClosedByServer(err error) bool {
-	return errors.Is(err, pgconn.ErrConnClosed) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.EOF) || errors.Is(err, sql.ErrTxDone)
+	return errors.Is(err, pgconn.ErrConnClosed) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.EOF) ||
+		errors.Is(err, sql.ErrTxDone)
 }

@@ -10,7 +10,8 @@ import (
 func TestPostgresURLErrorsHidePasswords(t *testing.T) {
 	t.Parallel()
 	for _, url := range []string{
-		"postgres://127.0.0.1/db?password=SECRET&sslmode=wrong", "postgres://127.0.0.1/db?sslpassword=SECRET&connect_timeout=x",
+		"postgres://127.0.0.1/db?password=SECRET&sslmode=wrong",
+		"postgres://127.0.0.1/db?sslpassword=SECRET&connect_timeout=x",
 		"postgres://user:SECRET@127.0.0.1/db?sslmode=wrong", "postgres://127.0.0.1:1/SECRET@127.0.0.1/db",
 	} {
 		_, err := Open(t.Context(), Location{Postgres: url}, slog.New(slog.DiscardHandler))

@@ -52,7 +52,8 @@ func Rows(n int, columns ...string) string {
 // of all rows.
 func Insert(ctx context.Context, q Querier, into string, columns []string, args []any) error {
 	for from, to := range Chunks(len(args) / len(columns)) {
-		_, err := q.ExecContext(ctx, into+" VALUES "+Rows(to-from, columns...), args[from*len(columns):to*len(columns)]...)
+		_, err := q.ExecContext(ctx, into+" VALUES "+Rows(to-from, columns...),
+			args[from*len(columns):to*len(columns)]...)
 		if err != nil {
 			return err
 		}

@@ -26,10 +26,12 @@ func TestWriteAndRead(t *testing.T) {
 		database.Scan(t, db, &value, `SELECT value FROM settings WHERE name = $1`, "greeting")
 		require.Equal(t, "你好", value)
 
-		require.Error(t, db.Read(t.Context(), func(q storage.Querier) error { return q.QueryRowContext(t.Context(), `SELECT nonsense`).Scan(&value) }))
+		require.Error(t, db.Read(t.Context(),
+			func(q storage.Querier) error { return q.QueryRowContext(t.Context(), `SELECT nonsense`).Scan(&value) }))
 		seen := metricstest.Values(t, db, "")
 		require.InDelta(t, 1, seen["hubbub_database_up"], 0)
-		require.InDelta(t, 1, seen["hubbub_database_errors_total failed"], 0, "a duplicate row is not a database failure")
+		require.InDelta(t, 1, seen["hubbub_database_errors_total failed"], 0,
+			"a duplicate row is not a database failure")
 	})
 }
 

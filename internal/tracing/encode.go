@@ -68,8 +68,13 @@ func attributesOf(from []attribute.KeyValue) []keyValue {
 
 func spanOf(from sdk.ReadOnlySpan) span {
 	s := span{
-		TraceID: from.SpanContext().TraceID().String(), SpanID: from.SpanContext().SpanID().String(), Name: from.Name(), Kind: int(from.SpanKind()),
-		Start: from.StartTime().UnixNano(), End: from.EndTime().UnixNano(), Attributes: attributesOf(from.Attributes()),
+		TraceID:    from.SpanContext().TraceID().String(),
+		SpanID:     from.SpanContext().SpanID().String(),
+		Name:       from.Name(),
+		Kind:       int(from.SpanKind()),
+		Start:      from.StartTime().UnixNano(),
+		End:        from.EndTime().UnixNano(),
+		Attributes: attributesOf(from.Attributes()),
 	}
 	if from.Parent().HasSpanID() {
 		s.ParentID = from.Parent().SpanID().String()

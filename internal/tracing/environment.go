@@ -47,10 +47,14 @@ func newExporter(endpoint string, log *slog.Logger) (*exporter, error) {
 		return nil, err
 	}
 	e.client = &http.Client{Transport: &http.Transport{
-		Proxy: http.ProxyFromEnvironment, TLSClientConfig: secure, ForceAttemptHTTP2: true, IdleConnTimeout: time.Minute,
+		Proxy:             http.ProxyFromEnvironment,
+		TLSClientConfig:   secure,
+		ForceAttemptHTTP2: true,
+		IdleConnTimeout:   time.Minute,
 	}}
 	ignore := func(variable, value, supported string) {
-		log.Warn("ignoring an unsupported OpenTelemetry setting", "variable", variable, "value", value, "supported", supported)
+		log.Warn("ignoring an unsupported OpenTelemetry setting", "variable", variable, "value", value,
+			"supported", supported)
 	}
 	switch variable, value := option("PROTOCOL"); strings.ToLower(value) {
 	case "", "http/json":
@@ -84,7 +88,8 @@ func tracesURL(endpoint string) (*url.URL, error) {
 	}
 	u, err := url.Parse(endpoint)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		return nil, fmt.Errorf("%s: expected an OTLP/HTTP address such as http://127.0.0.1:4318; gRPC is not supported", source)
+		return nil, fmt.Errorf("%s: expected an OTLP/HTTP address such as http://127.0.0.1:4318; gRPC is not supported",
+			source)
 	}
 	if source != tracesSignal+"ENDPOINT" {
 		u.Path, u.RawPath = strings.TrimSuffix(u.Path, "/")+"/v1/traces", ""

@@ -112,7 +112,8 @@ func (e *exporter) post(ctx context.Context, body []byte, header http.Header) er
 	if response.StatusCode/100 == 2 {
 		return nil
 	}
-	err = fmt.Errorf("%s responded with %d %s", redact.URL(e.url.String()), response.StatusCode, http.StatusText(response.StatusCode))
+	err = fmt.Errorf("%s responded with %d %s", redact.URL(e.url.String()), response.StatusCode,
+		http.StatusText(response.StatusCode))
 	switch response.StatusCode {
 	case http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
 		return &retryableError{err, retry.After(response.Header, time.Now(), 24*time.Hour)}

@@ -60,8 +60,14 @@ func TestTemporaryFailuresAreRetried(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				requests, start := 0, time.Now()
 				e := &exporter{
-					url:    &url.URL{Scheme: "http", User: url.User("secret"), Host: "collector.example", RawQuery: "key=secret"},
-					header: http.Header{}, timeout: defaultTimeout,
+					url: &url.URL{
+						Scheme:   "http",
+						User:     url.User("secret"),
+						Host:     "collector.example",
+						RawQuery: "key=secret",
+					},
+					header:  http.Header{},
+					timeout: defaultTimeout,
 				}
 				e.client = &http.Client{Transport: roundTripFunc(func(*http.Request) (*http.Response, error) {
 					if requests++; requests > 1 {
@@ -70,7 +76,11 @@ func TestTemporaryFailuresAreRetried(t *testing.T) {
 					if c.status == 0 {
 						return nil, io.ErrUnexpectedEOF
 					}
-					return &http.Response{StatusCode: c.status, Header: http.Header{"Retry-After": {c.retryAfter}}, Body: http.NoBody}, nil
+					return &http.Response{
+						StatusCode: c.status,
+						Header:     http.Header{"Retry-After": {c.retryAfter}},
+						Body:       http.NoBody,
+					}, nil
 				})}
 				err := e.ExportSpans(t.Context(), tracetest.SpanStubs{{Name: "chat"}}.Snapshots())
 				require.Equal(t, c.fails, err != nil, "%v", err)
@@ -88,7 +98,8 @@ func TestTemporaryFailuresAreRetried(t *testing.T) {
 func TestCertificatesProtocolAndCompressionComeFromTheEnvironment(t *testing.T) {
 	var requests atomic.Int32
 	collector := httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		assert.Equal(t, []string{"/v1/traces", "application/x-protobuf", "gzip"}, []string{r.URL.Path, r.Header.Get("Content-Type"), r.Header.Get("Content-Encoding")})
+		assert.Equal(t, []string{"/v1/traces", "application/x-protobuf", "gzip"},
+			[]string{r.URL.Path, r.Header.Get("Content-Type"), r.Header.Get("Content-Encoding")})
 		if plain, err := gzip.NewReader(r.Body); assert.NoError(t, err) {
 			body, err := io.ReadAll(plain)
 			assert.NoError(t, err)
@@ -107,7 +118,8 @@ func TestCertificatesProtocolAndCompressionComeFromTheEnvironment(t *testing.T) 
 		return name
 	}
 	for name, value := range map[string]string{
-		"ENDPOINT": collector.URL + "/", "PROTOCOL": "grpc", "TRACES_PROTOCOL": "http/protobuf", "COMPRESSION": "gzip", "TIMEOUT": "0",
+		"ENDPOINT": collector.URL + "/", "PROTOCOL": "grpc", "TRACES_PROTOCOL": "http/protobuf", "COMPRESSION": "gzip",
+		"TIMEOUT":            "0",
 		"CERTIFICATE":        file("CERTIFICATE", collector.Certificate().Raw),
 		"CLIENT_CERTIFICATE": file("CERTIFICATE", collector.Certificate().Raw), "CLIENT_KEY": file("PRIVATE KEY", key),
 	} {
@@ -140,7 +152,9 @@ func TestUnusableVariablesAreLoggedAndNotFatal(t *testing.T) {
 	} {
 		t.Run(variable, func(t *testing.T) {
 			var requests atomic.Int32
-			collector := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { requests.Add(1) }))
+			collector := httptest.NewServer(
+				http.HandlerFunc(func(http.ResponseWriter, *http.Request) { requests.Add(1) }),
+			)
 			defer collector.Close()
 			t.Setenv(anySignal+"ENDPOINT", collector.URL)
 			t.Setenv(variable, c.value)
@@ -155,12 +169,26 @@ func TestUnusableVariablesAreLoggedAndNotFatal(t *testing.T) {
 // The expected bytes are what go.opentelemetry.io/proto/otlp encodes for this request.
 func TestProtobufEncoding(t *testing.T) {
 	spans := scopeSpans{Spans: []span{{
-		TraceID: "0af7651916cd43dd8448eb211c80319c", SpanID: "b7ad6b7169203331", ParentID: "00f067aa0ba902b7", Name: "chat", Kind: 2, Start: 1000, End: 2000,
+		TraceID:    "0af7651916cd43dd8448eb211c80319c",
+		SpanID:     "b7ad6b7169203331",
+		ParentID:   "00f067aa0ba902b7",
+		Name:       "chat",
+		Kind:       2,
+		Start:      1000,
+		End:        2000,
 		Attributes: []keyValue{{"n", map[string]string{"intValue": "-7"}}},
-		Links:      []link{{"4bf92f3577b34da6a3ce929d0e0e4736", "53995c3f42cd8ad8"}}, Status: status{statusError, "forbidden"},
+		Links:      []link{{"4bf92f3577b34da6a3ce929d0e0e4736", "53995c3f42cd8ad8"}},
+		Status:     status{statusError, "forbidden"},
 	}}}
 	spans.Scope.Name = scope
-	request := export{[]resourceSpans{{resourceInfo{[]keyValue{{"service.name", map[string]string{"stringValue": "hubbub"}}}}, []scopeSpans{spans}}}}
+	request := export{
+		[]resourceSpans{
+			{
+				resourceInfo{[]keyValue{{"service.name", map[string]string{"stringValue": "hubbub"}}}},
+				[]scopeSpans{spans},
+			},
+		},
+	}
 	const want = "0aaa010a1a0a180a0c736572766963652e6e616d6512080a06687562627562128b010a080a06687562627562127f0a100af7651916cd43dd8448eb21" +
 		"1c80319c1208b7ad6b7169203331220800f067aa0ba902b72a0463686174300239e80300000000000041d0070000000000004a100a016e120b18f9ff" +
 		"ffffffffffffff016a1c0a104bf92f3577b34da6a3ce929d0e0e4736120853995c3f42cd8ad87a0d1209666f7262696464656e1802"

@@ -58,7 +58,12 @@ func New(ctx context.Context, cfg Config) (*Tracer, error) {
 	}
 	res, err := resource.New(ctx,
 		resource.WithAttributes(
-			attribute.String("service.name", "hubbub"), attribute.String("service.version", cfg.Version), attribute.String("service.instance.id", cfg.Node),
+			attribute.String(
+				"service.name",
+				"hubbub",
+			),
+			attribute.String("service.version", cfg.Version),
+			attribute.String("service.instance.id", cfg.Node),
 		),
 		resource.WithFromEnv(), // last, so that it takes precedence
 	)
@@ -97,7 +102,8 @@ func (t *Tracer) Request(ctx context.Context, method string) (context.Context, D
 	if t == nil {
 		return ctx, noop
 	}
-	return startSpan(ctx, t.tracer, method, trace.SpanKindServer, attribute.String("rpc.system.name", "jsonrpc"), attribute.String("rpc.method", method))
+	return startSpan(ctx, t.tracer, method, trace.SpanKindServer, attribute.String("rpc.system.name", "jsonrpc"),
+		attribute.String("rpc.method", method))
 }
 
 // Query starts a span for a database query.
@@ -117,10 +123,13 @@ func NodeCall(ctx context.Context, kind, node string) (context.Context, Done) {
 	if !parent.IsRecording() {
 		return ctx, noop
 	}
-	return startSpan(ctx, parent.TracerProvider().Tracer(scope), "ask "+kind, trace.SpanKindClient, attribute.String("server.address", node))
+	return startSpan(ctx, parent.TracerProvider().Tracer(scope), "ask "+kind, trace.SpanKindClient,
+		attribute.String("server.address", node))
 }
 
-func startSpan(ctx context.Context, by trace.Tracer, name string, kind trace.SpanKind, attributes ...attribute.KeyValue) (context.Context, Done) {
+func startSpan(
+	ctx context.Context, by trace.Tracer, name string, kind trace.SpanKind, attributes ...attribute.KeyValue,
+) (context.Context, Done) {
 	ctx, span := by.Start(ctx, name, trace.WithSpanKind(kind), trace.WithAttributes(attributes...))
 	return ctx, func(failure string) {
 		if failure != "" {
@@ -142,23 +151,33 @@ func (t *Tracer) Handler(next http.Handler) http.Handler {
 			next.ServeHTTP(w, r)
 			return
 		}
-		from := trace.SpanContextFromContext(propagation.TraceContext{}.Extract(r.Context(), propagation.HeaderCarrier(r.Header)))
-		ctx, span := t.tracer.Start(r.Context(), r.Method, trace.WithSpanKind(trace.SpanKindServer), trace.WithLinks(linked(from)...))
+		from := trace.SpanContextFromContext(
+			propagation.TraceContext{}.Extract(r.Context(), propagation.HeaderCarrier(r.Header)),
+		)
+		ctx, span := t.tracer.Start(r.Context(), r.Method, trace.WithSpanKind(trace.SpanKindServer),
+			trace.WithLinks(linked(from)...))
 		defer span.End()
 		r = r.WithContext(ctx)
 		status := http.StatusOK
-		next.ServeHTTP(httpsnoop.Wrap(w, httpsnoop.Hooks{WriteHeader: func(write httpsnoop.WriteHeaderFunc) httpsnoop.WriteHeaderFunc {
-			return func(code int) {
-				status = code
-				write(code)
-			}
-		}}), r)
+		next.ServeHTTP(
+			httpsnoop.Wrap(
+				w,
+				httpsnoop.Hooks{WriteHeader: func(write httpsnoop.WriteHeaderFunc) httpsnoop.WriteHeaderFunc {
+					return func(code int) {
+						status = code
+						write(code)
+					}
+				}},
+			),
+			r,
+		)
 		_, route, found := strings.Cut(r.Pattern, " ") // which the http.ServeMux has set
 		if !found {
 			route = r.Pattern
 		}
 		span.SetName(strings.TrimSpace(r.Method + " " + route))
-		span.SetAttributes(attribute.String("http.request.method", r.Method), attribute.String("http.route", route), attribute.Int("http.response.status_code", status))
+		span.SetAttributes(attribute.String("http.request.method", r.Method), attribute.String("http.route", route),
+			attribute.Int("http.response.status_code", status))
 		if status >= http.StatusInternalServerError {
 			span.SetStatus(codes.Error, "")
 		}

@@ -36,6 +36,7 @@ func TestShippedDocsHaveNoBrokenLinksOrTests(t *testing.T) {
 
 func TestOnlyLinksToMissingFilesBecomeText(t *testing.T) {
 	const kept = "[a](b.md#c) [d](#e) [f](https://example.org/) `g[0](h)`\n```\ni[0](j)\n```\n"
-	got := unlinkMissing("docs/a.md", kept+"[Go\nclient](../client) [`x.go`](../x.go#L1)", map[string]bool{"docs/b.md": true})
+	got := unlinkMissing("docs/a.md", kept+"[Go\nclient](../client) [`x.go`](../x.go#L1)",
+		map[string]bool{"docs/b.md": true})
 	assert.Equal(t, kept+"Go\nclient (`client` in the source tree) `x.go` (in the source tree)", got)
 }

@@ -37,7 +37,10 @@ func embeddedData(importPath string) (c component, found bool) {
 	case "golang.org/x/net/publicsuffix":
 		c = component{name: "Public Suffix List", source: "https://publicsuffix.org/list/public_suffix_list.dat"}
 	case "golang.org/x/crypto/x509roots/fallback/bundle":
-		c = component{name: "Mozilla CA certificate store", source: "https://hg.mozilla.org/projects/nss/file/tip/lib/ckfw/builtins/certdata.txt"}
+		c = component{
+			name:   "Mozilla CA certificate store",
+			source: "https://hg.mozilla.org/projects/nss/file/tip/lib/ckfw/builtins/certdata.txt",
+		}
 	default:
 		return c, false
 	}
@@ -138,7 +141,8 @@ func (c *component) collect(files fs.FS, packages []string) error {
 		for _, entry := range entries {
 			name := entry.Name()
 			isNotice := folder == reuseFolder || notice.MatchString(name)
-			if entry.IsDir() || source.MatchString(name) || !isNotice && !mainLicense.MatchString(name) && !extraLicense.MatchString(name) {
+			if entry.IsDir() || source.MatchString(name) ||
+				!isNotice && !mainLicense.MatchString(name) && !extraLicense.MatchString(name) {
 				continue
 			}
 			content, err := fs.ReadFile(files, path.Join(folder, name))

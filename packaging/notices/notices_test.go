@@ -39,7 +39,9 @@ func TestEveryGoDependencyHasARecognizedLicense(t *testing.T) {
 	require.NoError(t, err)
 	assert.Subset(t, licensesByName(components), map[string]string{
 		stdlib: "BSD-3-Clause", "github.com/pion/webrtc/v4": "MIT", "github.com/hashicorp/memberlist": mpl,
-		"github.com/gorilla/websocket": "BSD-2-Clause", "github.com/coreos/go-oidc/v3": "Apache-2.0", "Public Suffix List": mpl,
+		"github.com/gorilla/websocket": "BSD-2-Clause",
+		"github.com/coreos/go-oidc/v3": "Apache-2.0",
+		"Public Suffix List":           mpl,
 	})
 	notices := render(components)
 	for _, want := range []string{
@@ -59,7 +61,9 @@ func TestEveryWebDependencyHasARecognizedLicense(t *testing.T) {
 	}
 	require.NoError(t, err)
 	assert.Subset(t, licensesByName(components), map[string]string{
-		"svelte": "MIT", "@fontsource-variable/figtree": "OFL-1.1", "@fontsource-variable/bricolage-grotesque": "OFL-1.1",
+		"svelte":                       "MIT",
+		"@fontsource-variable/figtree": "OFL-1.1",
+		"@fontsource-variable/bricolage-grotesque": "OFL-1.1",
 		"emojibase-data": "MIT", "Unicode CLDR": "Unicode-3.0",
 	})
 	assert.Contains(t, render(components), "pffft", "the noise suppressor's worklet embeds it")
@@ -84,9 +88,11 @@ func TestModuleLicenses(t *testing.T) {
 		{
 			name: "nested",
 			files: map[string]string{
-				"License.md": mit, "NOTICE": "", "LICENSES/CC0-1.0.txt": "", "a/LICENSE": bsd, "a/b/license_test.go": gpl, "unlinked/LICENSE": gpl,
+				"License.md": mit, "NOTICE": "", "LICENSES/CC0-1.0.txt": "", "a/LICENSE": bsd,
+				"a/b/license_test.go": gpl, "unlinked/LICENSE": gpl,
 			},
-			licenses: []string{"BSD-2-Clause", "MIT"}, texts: []string{"License.md", "NOTICE", "LICENSES/CC0-1.0.txt", "a/LICENSE"},
+			licenses: []string{"BSD-2-Clause", "MIT"},
+			texts:    []string{"License.md", "NOTICE", "LICENSES/CC0-1.0.txt", "a/LICENSE"},
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -28,7 +28,8 @@ func render(components []component) string {
 	}
 	printed := make(map[string]string) // content → where
 	for _, c := range components {
-		fmt.Fprintf(&b, "\n%s\n%s\nLicense: %s\nSource: %s\n", strings.Repeat("=", 100), c.title(), strings.Join(c.licenses, ", "), c.source)
+		fmt.Fprintf(&b, "\n%s\n%s\nLicense: %s\nSource: %s\n", strings.Repeat("=", 100), c.title(),
+			strings.Join(c.licenses, ", "), c.source)
 		if slices.Contains(c.licenses, mpl) {
 			b.WriteString(mplNotice)
 		}

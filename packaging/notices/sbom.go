@@ -36,7 +36,17 @@ func completeSBOM(file string, linked []component) error {
 	if !slices.ContainsFunc(components, func(c object) bool { return c["name"] == stdlib }) {
 		std := linked[0]
 		purl := "pkg:golang/stdlib@" + strings.TrimPrefix(std.version, "go")
-		components = append(components, object{"bom-ref": purl, "type": "library", "name": stdlib, "version": std.version, "scope": "required", "purl": purl})
+		components = append(
+			components,
+			object{
+				"bom-ref": purl,
+				"type":    "library",
+				"name":    stdlib,
+				"version": std.version,
+				"scope":   "required",
+				"purl":    purl,
+			},
+		)
 		dependencies := objects(bom["dependencies"])
 		for _, dependency := range dependencies {
 			if dependency["ref"] == root["bom-ref"] {
@@ -47,7 +57,8 @@ func completeSBOM(file string, linked []component) error {
 		bom["components"], bom["dependencies"] = components, append(dependencies, object{"ref": purl})
 	}
 	for _, listed := range components {
-		i := slices.IndexFunc(linked, func(c component) bool { return listed["name"] == c.name && listed["version"] == c.version })
+		i := slices.IndexFunc(linked,
+			func(c component) bool { return listed["name"] == c.name && listed["version"] == c.version })
 		if i < 0 {
 			return fmt.Errorf("%s: %v %v is not in the notices", file, listed["name"], listed["version"])
 		}

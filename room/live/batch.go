@@ -102,7 +102,9 @@ func (r *liveRoom) broadcastEvent(e room.Event, except *member, unbatched bool) 
 	if gone := r.members[e.Participant.ID]; e.Kind == room.Left && gone != nil && r.unbatched[gone.id] == nil {
 		// The connection may close right after this, and a participant who left needs no other events.
 		r.sendBatchNow(gone)
-		gone.seat.client.Notify(r.rooms.cfg.Encoder.Changes(Changes{After: r.batch.after, Version: e.Version, Left: []room.Event{e}}))
+		gone.seat.client.Notify(
+			r.rooms.cfg.Encoder.Changes(Changes{After: r.batch.after, Version: e.Version, Left: []room.Event{e}}),
+		)
 	}
 	if r.batch.scheduled {
 		return

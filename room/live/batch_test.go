@@ -22,7 +22,9 @@ func TestBatchesReproduceRoomState(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		serial := 0
 		model := room.New("tea", time.UnixMilli(1), room.Config{
-			Guests: true, NewID: func() string { serial++; return fmt.Sprint("p", serial) }, NewCSRC: func() uint32 { return uint32(serial) },
+			Guests:  true,
+			NewID:   func() string { serial++; return fmt.Sprint("p", serial) },
+			NewCSRC: func() uint32 { return uint32(serial) },
 		})
 		known := map[string]room.Participant{} // by a client that joins midway
 		version := 0
@@ -72,7 +74,8 @@ func TestBatchesReproduceRoomState(t *testing.T) {
 			}
 		}
 		flush()
-		require.True(t, version == model.Info().Version && len(known) == model.Len(), "%d participants are known at %d, want %d at %d", len(known), version, model.Len(), model.Info().Version)
+		require.True(t, version == model.Info().Version && len(known) == model.Len(),
+			"%d participants are known at %d, want %d at %d", len(known), version, model.Len(), model.Info().Version)
 		for _, p := range model.Participants() {
 			require.True(t, p.Equal(known[p.ID]), "known state is %+v, want %+v", known[p.ID], p)
 		}
@@ -116,7 +119,9 @@ func TestLargeRoomsBatchEvents(t *testing.T) {
 		assert.Contains(t, strings.Join(bea.frames(), " "), fmt.Sprintf("u%d ", i))
 	}
 	assert.GreaterOrEqual(t, len(ada.frames()), people, "events sent to a client without batching")
-	assert.False(t, slices.ContainsFunc(ada.frames(), func(frame string) bool { return strings.HasPrefix(frame, "changes") }), "a client without batching was sent a batch")
+	assert.False(t,
+		slices.ContainsFunc(ada.frames(), func(frame string) bool { return strings.HasPrefix(frame, "changes") }),
+		"a client without batching was sent a batch")
 	assert.LessOrEqual(t, len(bea.frames()), people/2, "frames with join events")
 	bea.Leave(t.Context(), "")
 	assert.Contains(t, bea.frames()[len(bea.frames())-1], " -bea ", "the last event sent to bea")
@@ -133,13 +138,16 @@ func TestMuteEveryoneInLargeRoomSendsOneNotification(t *testing.T) {
 	tea := ada.current().room
 	tea.do(tea.flushAll)
 	before, notified := len(ada.frames()), len(bea.frames())
-	require.NoError(t, ada.Moderate(t.Context(), room.ModerationRequest{Action: room.MuteEveryone}, func(Person, time.Time) {}))
+	require.NoError(t,
+		ada.Moderate(t.Context(), room.ModerationRequest{Action: room.MuteEveryone}, func(Person, time.Time) {}))
 	version := tea.replica.Room().Info().Version
-	assert.Equal(t, []string{fmt.Sprint("changed  ", version)}, ada.frames()[before:], "a client without batching is notified of one gap")
+	assert.Equal(t, []string{fmt.Sprint("changed  ", version)}, ada.frames()[before:],
+		"a client without batching is notified of one gap")
 	wait.Until(t, "events sent to a batching client", func() bool { return len(bea.frames()) > notified })
 	got := bea.frames()[notified:]
 	require.Len(t, got, 1)
-	assert.Len(t, strings.Fields(got[0]), len([]string{"changes", "after", "N:", "N"})+people+1, "a batching client is notified once")
+	assert.Len(t, strings.Fields(got[0]), len([]string{"changes", "after", "N:", "N"})+people+1,
+		"a batching client is notified once")
 }
 
 // During paced fanout, no participant misses an event or gets one out of order.
@@ -170,7 +178,8 @@ func TestFanoutLeavesNoVersionGaps(t *testing.T) {
 			people[1].Leave(t.Context(), "")
 			people = append(people[:1], people[2:]...)
 		case i%50 == 49:
-			require.NoError(t, people[0].Moderate(t.Context(), room.ModerationRequest{Admin: true, Action: orders[i/50%2]}, func(Person, time.Time) {}))
+			require.NoError(t, people[0].Moderate(t.Context(),
+				room.ModerationRequest{Admin: true, Action: orders[i/50%2]}, func(Person, time.Time) {}))
 		}
 	}
 	for _, p := range people {

@@ -110,7 +110,8 @@ func nodeID(p node.Process) string { return p.Name + "/" + p.Boot }
 // runs after every change, with the room locked.
 func (r *liveRoom) syncBroadcast() {
 	b := &r.broadcasting
-	if r.replica == nil || r.ended || b.audience == nil && b.pending == nil && len(r.replica.Room().Broadcast().Listeners) == 0 {
+	if r.replica == nil || r.ended ||
+		b.audience == nil && b.pending == nil && len(r.replica.Room().Broadcast().Listeners) == 0 {
 		return
 	}
 	if a := b.audience; a != nil {

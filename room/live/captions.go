@@ -136,7 +136,11 @@ func (r *liveRoom) setViewer(m *member, watch bool) {
 
 func (r *liveRoom) captionDemand() room.CaptionDemand {
 	wanted := len(r.captioning.viewers) > 0
-	return room.CaptionDemand{Node: nodeID(r.rooms.self), Wanted: wanted, Engine: wanted && r.rooms.cfg.Transcriber != nil}
+	return room.CaptionDemand{
+		Node:   nodeID(r.rooms.self),
+		Wanted: wanted,
+		Engine: wanted && r.rooms.cfg.Transcriber != nil,
+	}
 }
 
 func demandRequest(d room.CaptionDemand) *request {
@@ -147,7 +151,8 @@ func demandRequest(d room.CaptionDemand) *request {
 // locked.
 func (r *liveRoom) syncCaptions() {
 	c := &r.captioning
-	if r.replica == nil || r.ended || len(c.viewers) == 0 && c.pending == nil && len(r.replica.Room().CaptionDemands()) == 0 {
+	if r.replica == nil || r.ended ||
+		len(c.viewers) == 0 && c.pending == nil && len(r.replica.Room().CaptionDemands()) == 0 {
 		return
 	}
 	if c.pending != nil && !r.requests.has(c.pending.command.Request) {
@@ -161,7 +166,8 @@ func (r *liveRoom) syncCaptions() {
 		c.pending = nil
 	}
 	demand := r.captionDemand()
-	if c.pending == nil && r.owner != nil && r.owner != c.refusedBy && demand != r.replica.Room().CaptionDemandOf(demand.Node) {
+	if c.pending == nil && r.owner != nil && r.owner != c.refusedBy &&
+		demand != r.replica.Room().CaptionDemandOf(demand.Node) {
 		c.pending = demandRequest(demand)
 		r.post(c.pending)
 	}

@@ -95,13 +95,17 @@ func (s *Seat) SendChat(ctx context.Context, text, nonce string, automatic bool,
 		// with a zero byte.
 		nonce = "\x00" + rand.Text()
 	}
-	return s.execute(ctx, replica.Command{Kind: replica.Chat, Text: text, Nonce: nonce, Automatic: automatic}, func(o replica.Outcome) {
-		if o.Repeated != nil {
-			reply(*o.Repeated)
-			return
-		}
-		reply(o.Messages[0])
-	})
+	return s.execute(
+		ctx,
+		replica.Command{Kind: replica.Chat, Text: text, Nonce: nonce, Automatic: automatic},
+		func(o replica.Outcome) {
+			if o.Repeated != nil {
+				reply(*o.Repeated)
+				return
+			}
+			reply(o.Messages[0])
+		},
+	)
 }
 
 // Update changes the participant's own state, such as muted.

@@ -39,7 +39,8 @@ const maxChanges = 100
 
 // broadcastEvents notifies local participants of events. except, if not nil, gets them in a response instead.
 func (r *liveRoom) broadcastEvents(events []room.Event, except *member) {
-	tooMany := len(events) > maxChanges && !slices.ContainsFunc(events, func(e room.Event) bool { return e.Kind != room.Updated })
+	tooMany := len(events) > maxChanges &&
+		!slices.ContainsFunc(events, func(e room.Event) bool { return e.Kind != room.Updated })
 	if tooMany {
 		r.snapshot = snapshot{} // rebuilding is cheaper than applying so many changes
 	}

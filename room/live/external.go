@@ -50,17 +50,26 @@ type externalResponse struct {
 
 // Moderate performs a moderation request from outside the room. The target is either user or the participant named in
 // o. The results are those of [Seat.Moderate]. It returns ErrEmptyRoom if the room is empty.
-func (rs *Rooms) Moderate(ctx context.Context, name, user string, o room.ModerationRequest) (target Person, at time.Time, err error) {
+func (rs *Rooms) Moderate(
+	ctx context.Context, name, user string, o room.ModerationRequest,
+) (target Person, at time.Time, err error) {
 	o.By, o.Admin = "", true
-	result, err := rs.execute(ctx, externalCommand{Room: name, User: user, Command: replica.Command{Kind: replica.Moderate, Moderation: &o}})
+	result, err := rs.execute(ctx,
+		externalCommand{Room: name, User: user, Command: replica.Command{Kind: replica.Moderate, Moderation: &o}})
 	return result.Target, time.UnixMilli(result.Time), err
 }
 
 // Announce broadcasts a message from a user who is not in the room. A repeated nonce returns the original message. It
 // returns ErrEmptyRoom if the room is empty.
-func (rs *Rooms) Announce(ctx context.Context, name string, from room.JoinRequest, text, nonce string, automatic bool) (room.Message, error) {
+func (rs *Rooms) Announce(
+	ctx context.Context, name string, from room.JoinRequest, text, nonce string, automatic bool,
+) (room.Message, error) {
 	result, err := rs.execute(ctx, externalCommand{Room: name, Command: replica.Command{
-		Kind: replica.Announce, Join: &replica.JoinParams{Request: from}, Text: text, Nonce: nonce, Automatic: automatic,
+		Kind:      replica.Announce,
+		Join:      &replica.JoinParams{Request: from},
+		Text:      text,
+		Nonce:     nonce,
+		Automatic: automatic,
 	}})
 	return result.Message, err
 }

@@ -41,7 +41,12 @@ func (rs *Rooms) serveFollower(stream *link.Stream) {
 	if err != nil || first.Hello == nil {
 		return
 	}
-	f := &follower{node: stream.Peer(), stream: stream, position: first.Hello.Position, generation: first.Hello.Generation}
+	f := &follower{
+		node:       stream.Peer(),
+		stream:     stream,
+		position:   first.Hello.Position,
+		generation: first.Hello.Generation,
+	}
 	r, o, release := rs.ownedRoom(first.Hello.Room, openingNode(f.node))
 	defer release()
 	if r == nil {

@@ -98,7 +98,13 @@ func (rs *Rooms) Preview(ctx context.Context, name string, who room.JoinRequest)
 	case a.Refused != nil:
 		return Preview{}, RefusedError(a.Refused)
 	case a.Found:
-		return Preview{Users: a.Users, Recorded: a.Recorded, Encrypted: a.Encrypted, Transcribing: a.Transcribing, Broadcast: a.Broadcast}, nil
+		return Preview{
+			Users:        a.Users,
+			Recorded:     a.Recorded,
+			Encrypted:    a.Encrypted,
+			Transcribing: a.Transcribing,
+			Broadcast:    a.Broadcast,
+		}, nil
 	}
 	settings, policy := rs.policy(name)
 	opened := room.Restore(room.Snapshot{Name: name, Rules: policy.Rules}, room.Config{Limit: settings.Limit})

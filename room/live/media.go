@@ -49,7 +49,8 @@ func (rs *Rooms) warnUnlessConnected(p *sfu.Peer, name string, who room.JoinRequ
 		}
 		rs.cfg.MediaTimeouts.Inc()
 		rs.noMediaLog.Do(func() {
-			rs.log.Warn("media connection not established", "room", name, "user", who.User, "name", who.Name, "address", who.Origin,
+			rs.log.Warn("media connection not established", "room", name, "user", who.User, "name", who.Name,
+				"address", who.Origin,
 				"hint", likelyCause(rs.cfg.SFU.Reached()))
 		})
 	})
@@ -232,8 +233,12 @@ func (r *liveRoom) attach(m *member, md *media, p room.Participant) error {
 	feed := &slotFeed{encoder: r.rooms.cfg.Encoder, held: true}
 	gated := m.seat.gate != nil
 	err := r.router.Attach(md.peer, sfu.Attachment{
-		Participant: p.ID, CSRC: p.CSRC, Publishing: p.MayPublish() && !gated, VideoPublishing: p.MayPublishVideo() && !gated,
-		OnSlots: feed.changed, OnExcess: feed.exceeded,
+		Participant:     p.ID,
+		CSRC:            p.CSRC,
+		Publishing:      p.MayPublish() && !gated,
+		VideoPublishing: p.MayPublishVideo() && !gated,
+		OnSlots:         feed.changed,
+		OnExcess:        feed.exceeded,
 	})
 	if err != nil {
 		return err

@@ -15,7 +15,8 @@ func TestHistoryIsTrimmedWhenQuotaIsExhausted(t *testing.T) {
 	rooms := newTestRooms(t)
 	abuser, other := netip.MustParsePrefix("192.0.2.1/32"), netip.MustParsePrefix("192.0.2.2/32")
 	// Simulate an abuser who already has many rooms.
-	require.True(t, rooms.memory.Acquire(quota.Key{Network: abuser}, roomsMemory/2-100_000), "an address may not use half of the memory")
+	require.True(t, rooms.memory.Acquire(quota.Key{Network: abuser}, roomsMemory/2-100_000),
+		"an address may not use half of the memory")
 	text := strings.Repeat("x", 4000)
 	for _, c := range []struct {
 		room    string
@@ -35,7 +36,8 @@ func TestHistoryIsTrimmedWhenQuotaIsExhausted(t *testing.T) {
 		}
 		kept, err := who.History(0, 0, 0)
 		require.NoError(t, err)
-		assert.True(t, len(kept) >= c.atLeast && len(kept) <= c.atMost && kept[len(kept)-1].Seq == 100, "%s: %d messages are retained, want %d to %d", c.room, len(kept), c.atLeast, c.atMost)
+		assert.True(t, len(kept) >= c.atLeast && len(kept) <= c.atMost && kept[len(kept)-1].Seq == 100,
+			"%s: %d messages are retained, want %d to %d", c.room, len(kept), c.atLeast, c.atMost)
 		who.Leave(t.Context(), "")
 		opener.Leave(t.Context(), "")
 	}

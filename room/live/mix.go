@@ -17,6 +17,8 @@ func (s *Seat) AcceptMix(accepts bool) {
 // applyMix passes a member's choice to its media. The server cannot decode an encrypted room. The room must be locked.
 func (r *liveRoom) applyMix(m *member) {
 	if m.peer != nil {
-		m.peer.AcceptMix(m.seat.acceptsMix.Load() && m.seat.gate == nil && !r.replica.Room().Encrypted() && !room.IsCall(r.name))
+		m.peer.AcceptMix(
+			m.seat.acceptsMix.Load() && m.seat.gate == nil && !r.replica.Room().Encrypted() && !room.IsCall(r.name),
+		)
 	}
 }

@@ -52,7 +52,8 @@ func openTea(t *testing.T, user string, nodes ...*Rooms) *testClient {
 	t.Helper()
 	c := enterTest(t, nodes[0], "tea", user)
 	for _, rooms := range nodes {
-		wait.Until(t, "the owner is known", func() bool { claim, _ := rooms.nodes.Directory.Known("tea"); return claim.Owner == nodes[0].self })
+		wait.Until(t, "the owner is known",
+			func() bool { claim, _ := rooms.nodes.Directory.Known("tea"); return claim.Owner == nodes[0].self })
 	}
 	return c
 }
@@ -60,7 +61,8 @@ func openTea(t *testing.T, user string, nodes ...*Rooms) *testClient {
 // say sends a message and returns its number.
 func (c *testClient) say(t *testing.T, text string) (seq int) {
 	t.Helper()
-	require.NoError(t, c.SendChat(t.Context(), text, "", false, func(m room.Message) { seq = m.Seq }), "%s sends %q", c.id, text)
+	require.NoError(t, c.SendChat(t.Context(), text, "", false, func(m room.Message) { seq = m.Seq }), "%s sends %q",
+		c.id, text)
 	return seq
 }
 
@@ -80,7 +82,8 @@ func TestHandoverAndFailover(t *testing.T) {
 		ben.say(t, "one")
 		ana.hears(t, "one")
 		up, raised := true, time.Time{}
-		require.NoError(t, cleo.Update(t.Context(), room.Change{Hand: &up}, func(p room.Participant) { raised = p.HandSince }))
+		require.NoError(t,
+			cleo.Update(t.Context(), room.Change{Hand: &up}, func(p room.Participant) { raised = p.HandSince }))
 
 		first.nodes.Members.SetDraining(true)
 		wait.Until(t, "the room is handed over to the node with most participants", func() bool {
@@ -98,7 +101,8 @@ func TestHandoverAndFailover(t *testing.T) {
 			return p["ben"] == room.Reconnecting && p["bea"] == room.Reconnecting && p["ana"] == room.Active
 		})
 		since := first.FindUser("tea", "cleo").HandSince
-		assert.True(t, !raised.IsZero() && since.Equal(raised), "the hand raised at %s has the time %s after two owner changes", raised, since)
+		assert.True(t, !raised.IsZero() && since.Equal(raised),
+			"the hand raised at %s has the time %s after two owner changes", raised, since)
 	})
 }
 
@@ -113,7 +117,12 @@ func TestCommandsAreBufferedDuringHandover(t *testing.T) {
 			o := r.owner.(*localOwner)
 			f, before := o.followers[nodes[1].self], o.latest.Position()
 			o.paused = true
-			announce := replica.Command{Kind: replica.Announce, Join: &replica.JoinParams{Request: room.JoinRequest{User: "bot", Name: "Bot"}}, Text: "one", Nonce: "1"}
+			announce := replica.Command{
+				Kind:  replica.Announce,
+				Join:  &replica.JoinParams{Request: room.JoinRequest{User: "bot", Name: "Bot"}},
+				Text:  "one",
+				Nonce: "1",
+			}
 			for range maxHeld + 1 {
 				o.receive(f, roomFrame{Command: &announce})
 			}
@@ -163,14 +172,22 @@ func TestPartitionedRoomMerges(t *testing.T) {
 				for i, user := range []string{"ana", "ben"} {
 					enterTest(t, halves[i], "tea", user)
 					if released {
-						halves[i].nodes.Directory.Learn(cluster.Claim{Room: "tea", Owner: node.Process{Name: "d", Boot: "1"}, Epoch: 5, Released: true})
+						halves[i].nodes.Directory.Learn(
+							cluster.Claim{
+								Room:     "tea",
+								Owner:    node.Process{Name: "d", Boot: "1"},
+								Epoch:    5,
+								Released: true,
+							},
+						)
 					}
 				}
 				between := gossip.Listen(t, c, "c", halves[0].nodes, halves[1].nodes)
 				require.NoError(t, between.Start(newRoomsOf(t, between, c.media)))
 				want := map[string]room.State{"ana": room.Active, "ben": room.Active}
 				for _, half := range halves {
-					wait.Until(t, "both are in one room", func() bool { return maps.Equal(half.participants("tea"), want) })
+					wait.Until(t, "both are in one room",
+						func() bool { return maps.Equal(half.participants("tea"), want) })
 				}
 			})
 		})

@@ -13,7 +13,11 @@ func TestPersistentRoomAppliesPolicy(t *testing.T) {
 	t.Parallel()
 	rooms := newTestRooms(t)
 	at := time.UnixMilli(1_700_000_000_000)
-	policy := Policy{Persistent: true, Limit: 1, Rules: room.Rules{Decisions: []room.Decision{{User: "ben", State: room.StateBanned, Time: at}}}}
+	policy := Policy{
+		Persistent: true,
+		Limit:      1,
+		Rules:      room.Rules{Decisions: []room.Decision{{User: "ben", State: room.StateBanned, Time: at}}},
+	}
 	rooms.cfg.Policy = func(string) Policy { return policy }
 	ana := enterTest(t, rooms, "tea", "ana")
 	p, err := ana.Participant()
@@ -41,7 +45,8 @@ func TestPersistentRoomAppliesPolicy(t *testing.T) {
 	rooms.Configure("tea")
 	tea.do(tea.owner.(*localOwner).resume)
 	require.ErrorIs(t, try("dora"), room.ErrFull, "the policy changed during a failed handover")
-	require.True(t, rooms.ApplyOverride("tea", room.RoleOverride{Decision: room.Decision{User: "ana", State: room.StateBanned, Time: time.Now()}}))
+	require.True(t, rooms.ApplyOverride("tea",
+		room.RoleOverride{Decision: room.Decision{User: "ana", State: room.StateBanned, Time: time.Now()}}))
 	require.Empty(t, ana.Room())
 	require.False(t, rooms.ApplyOverride("elsewhere", room.RoleOverride{}))
 }

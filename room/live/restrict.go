@@ -34,7 +34,16 @@ func (r *liveRoom) applyRestrictions() {
 		if want != room.Unrestricted {
 			m.stopForwarding() // without waiting for the owner, which may be an older release
 		}
-		r.post(&request{command: replica.Command{Kind: replica.Restrict, Participant: id, Session: m.seat.session, Restriction: want}})
+		r.post(
+			&request{
+				command: replica.Command{
+					Kind:        replica.Restrict,
+					Participant: id,
+					Session:     m.seat.session,
+					Restriction: want,
+				},
+			},
+		)
 	}
 }
 

@@ -57,9 +57,15 @@ type liveRoom struct {
 // newRoom creates a room and starts locating its owner.
 func (rs *Rooms) newRoom(name string, opener quota.Key) *liveRoom {
 	r := &liveRoom{
-		name: name, rooms: rs, opener: opener, router: rs.cfg.SFU.NewRouter(),
-		members: make(map[string]*member), unbatched: make(map[string]*member), memory: reservation{pool: rs.memory, key: opener},
-		ownerChanged: make(chan struct{}), done: make(chan struct{}),
+		name:         name,
+		rooms:        rs,
+		opener:       opener,
+		router:       rs.cfg.SFU.NewRouter(),
+		members:      make(map[string]*member),
+		unbatched:    make(map[string]*member),
+		memory:       reservation{pool: rs.memory, key: opener},
+		ownerChanged: make(chan struct{}),
+		done:         make(chan struct{}),
 	}
 	r.relays.room = r
 	if rs.nodes.IsStandalone() {

@@ -110,7 +110,9 @@ func New(ctx context.Context, cfg Config) *Rooms {
 		byName: make(map[string]*liveRoom), permits: quota.NewPool(maxRooms),
 	}
 	rs.limit.Store(int64(cfg.Limit))
-	rs.tracker = occupancy.New(occupancy.Config{Nodes: cfg.Nodes, VisitOwned: rs.visitOwned, Count: rs.countRemote, Log: cfg.Log})
+	rs.tracker = occupancy.New(
+		occupancy.Config{Nodes: cfg.Nodes, VisitOwned: rs.visitOwned, Count: rs.countRemote, Log: cfg.Log},
+	)
 	rpc.Handle(cfg.Nodes, kindRoster, rs.serveRoster)
 	rpc.Handle(cfg.Nodes, kindRooms, rs.serveRooms)
 	rpc.Handle(cfg.Nodes, kindReplica, rs.serveReplica)

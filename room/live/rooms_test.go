@@ -162,7 +162,8 @@ func TestSlotChangeDoesNotOvertakeRejoinResponse(t *testing.T) {
 		ada.Notify([]byte("answer"))
 	})
 	got := ada.frames()
-	assert.True(t, len(got) == 2 && got[0] == "answer" && strings.HasPrefix(got[1], "slots"), "the frames are %q, want the response and then the slots", got)
+	assert.True(t, len(got) == 2 && got[0] == "answer" && strings.HasPrefix(got[1], "slots"),
+		"the frames are %q, want the response and then the slots", got)
 }
 
 func TestRepeatedMigrationLeaksNoRooms(t *testing.T) {
@@ -238,8 +239,10 @@ func TestMayHaveParticipant(t *testing.T) {
 	assert.False(t, idle.MayHaveParticipant(), "in no room")
 	assert.True(t, (&Seat{origin: Origin{Seat: inRoom}}).MayHaveParticipant(), "resumes a session in a room")
 	assert.False(t, (&Seat{origin: Origin{Seat: idle}}).MayHaveParticipant(), "resumes a session in no room")
-	assert.True(t, (&Seat{origin: Origin{Sessions: []string{"x"}}}).MayHaveParticipant(), "resumes a session of another node")
-	assert.True(t, (&Seat{origin: Origin{Sessions: []string{"x", "y"}}}).Resumes(&Seat{session: "y"}), "returns through another node")
+	assert.True(t, (&Seat{origin: Origin{Sessions: []string{"x"}}}).MayHaveParticipant(),
+		"resumes a session of another node")
+	assert.True(t, (&Seat{origin: Origin{Sessions: []string{"x", "y"}}}).Resumes(&Seat{session: "y"}),
+		"returns through another node")
 }
 
 func TestBitrateExceededIsNotified(t *testing.T) {

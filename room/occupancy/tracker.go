@@ -196,13 +196,21 @@ func (n *entry) next(name string, model *room.Room, speaking []string) *entry {
 	if n != nil && n.model == model && n.version == version && n.hasSpeakers(speaking) {
 		return n
 	}
-	now := &entry{Occupancy: &Occupancy{Name: name, Participants: model.Len(), Recorded: model.Recording().ID != ""}, model: model, version: version}
+	now := &entry{
+		Occupancy: &Occupancy{Name: name, Participants: model.Len(), Recorded: model.Recording().ID != ""},
+		model:     model,
+		version:   version,
+	}
 	now.Broadcast, now.Transcribing = model.Info().Broadcast, model.Info().Transcribed()
 	for _, p := range model.First(maxOccupants) {
 		now.ids = append(now.ids, p.ID)
 		now.People = append(now.People, Occupant{
-			ID: p.User, Name: p.Name, Speaking: p.State == room.Active && slices.Contains(speaking, p.ID),
-			Muted: p.Muted || p.Role == room.Listener, ServerMuted: p.Silenced(), Deafened: p.Attributes["deafened"] == "yes",
+			ID:          p.User,
+			Name:        p.Name,
+			Speaking:    p.State == room.Active && slices.Contains(speaking, p.ID),
+			Muted:       p.Muted || p.Role == room.Listener,
+			ServerMuted: p.Silenced(),
+			Deafened:    p.Attributes["deafened"] == "yes",
 		})
 	}
 	if n != nil && n.Participants == now.Participants && n.Recorded == now.Recorded && n.Broadcast == now.Broadcast &&

@@ -66,7 +66,9 @@ func TestServeReturnsDeltas(t *testing.T) {
 		speaking = []string{ana}
 		a, reported = poll()
 		require.False(t, a.Full)
-		require.Equal(t, []string{`{"name":"tea","participants":1,"people":[{"id":"ana","name":"ana","speaking":true}]}`}, reported)
+		require.Equal(t,
+			[]string{`{"name":"tea","participants":1,"people":[{"id":"ana","name":"ana","speaking":true}]}`},
+			reported)
 
 		_, err := rooms["tea"].Leave(time.Now(), ana)
 		require.NoError(t, err)

@@ -173,7 +173,8 @@ type Seat struct {
 const maxEarlier = 8
 
 func (s Seat) equal(other Seat) bool {
-	return s.Process == other.Process && s.Session == other.Session && s.Media == other.Media && slices.Equal(s.Sources, other.Sources)
+	return s.Process == other.Process && s.Session == other.Session && s.Media == other.Media &&
+		slices.Equal(s.Sources, other.Sources)
 }
 
 // Outcome is the result of a command.

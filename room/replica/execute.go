@@ -225,7 +225,8 @@ func (r *Replica) resume(e *Entry, id string) (Outcome, error) {
 	if p, _ := r.model.Participant(id); p.Silenced() {
 		muted = nil // the client may not know yet, and must still be able to resume
 	}
-	o.Participant, events, err = r.model.Update(e.now(), id, room.Change{Muted: muted, KeyPackage: &in.Request.KeyPackage})
+	o.Participant, events, err = r.model.Update(e.now(), id,
+		room.Change{Muted: muted, KeyPackage: &in.Request.KeyPackage})
 	if err != nil {
 		return Outcome{}, err
 	}

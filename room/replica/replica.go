@@ -61,8 +61,14 @@ func empty(cfg Config) *Replica {
 
 func (r *Replica) modelConfig() room.Config {
 	return room.Config{
-		Limit: r.cfg.Limit, Grace: r.cfg.Grace, History: r.cfg.History, HistoryBytes: r.cfg.HistoryBytes, Guests: r.cfg.Guests, Quality: r.cfg.Quality,
-		NewID: r.ids.newID, NewCSRC: r.ids.newCSRC,
+		Limit:        r.cfg.Limit,
+		Grace:        r.cfg.Grace,
+		History:      r.cfg.History,
+		HistoryBytes: r.cfg.HistoryBytes,
+		Guests:       r.cfg.Guests,
+		Quality:      r.cfg.Quality,
+		NewID:        r.ids.newID,
+		NewCSRC:      r.ids.newCSRC,
 	}
 }
 

@@ -63,17 +63,22 @@ func drawCommand(t *rapid.T, r *replica.Replica) replica.Command {
 		target = rapid.SampledFrom(all).Draw(t, "target").ID
 	}
 	switch c.Kind = rapid.SampledFrom([]replica.Kind{
-		replica.Join, replica.Join, replica.Join, replica.Leave, replica.Disconnect, replica.Return, replica.Update, replica.Publish,
+		replica.Join, replica.Join, replica.Join, replica.Leave, replica.Disconnect, replica.Return, replica.Update,
+		replica.Publish,
 		replica.Chat, replica.Chat, replica.Moderate, replica.Expire, replica.DisconnectNode, replica.Trim,
 		replica.Configure, replica.Override,
 	}).Draw(t, "kind"); c.Kind {
 	case replica.Configure:
-		c.Settings = &replica.Settings{Limit: rapid.IntRange(3, 6).Draw(t, "limit"), Guests: rapid.Bool().Draw(t, "guests")}
+		c.Settings = &replica.Settings{
+			Limit:  rapid.IntRange(3, 6).Draw(t, "limit"),
+			Guests: rapid.Bool().Draw(t, "guests"),
+		}
 	case replica.Override:
 		c.Override = &room.RoleOverride{Role: room.Speaker, Decision: room.Decision{
-			User:  fmt.Sprint("user", rapid.IntRange(0, 6).Draw(t, "about")),
-			State: rapid.SampledFrom([]room.ModerationState{room.StateBanned, room.StateUnbanned, room.StateListenOnly}).Draw(t, "standing"),
-			Time:  time.UnixMilli(rapid.Int64Range(0, 9).Draw(t, "at")),
+			User: fmt.Sprint("user", rapid.IntRange(0, 6).Draw(t, "about")),
+			State: rapid.SampledFrom([]room.ModerationState{room.StateBanned, room.StateUnbanned, room.StateListenOnly}).
+				Draw(t, "standing"),
+			Time: time.UnixMilli(rapid.Int64Range(0, 9).Draw(t, "at")),
 		}}
 	case replica.Join:
 		c = join(fmt.Sprint("user", rapid.IntRange(0, 6).Draw(t, "user")), session, at)
@@ -176,7 +181,8 @@ func TestSinceRejectsPositionOfAnotherWriter(t *testing.T) {
 	logs := make([]*replica.Replica, 2)
 	for i := range logs {
 		logs[i] = newWorld().Replica
-		_, err := logs[i].Sequence(1, process(i).Name, time.Now(), [32]byte{}, join(fmt.Sprint("user", i), "s", process(i)))
+		_, err := logs[i].Sequence(1, process(i).Name, time.Now(), [32]byte{},
+			join(fmt.Sprint("user", i), "s", process(i)))
 		require.NoError(t, err)
 	}
 	_, ok := logs[0].Since(logs[1].Position())
@@ -214,7 +220,15 @@ func TestPartitionsMerge(t *testing.T) {
 			half.now = half.now.Add(time.Duration(rapid.IntRange(0, 60).Draw(t, "apart")) * time.Second)
 			half.must(t, replica.Command{Kind: replica.Expire})
 			for range rapid.IntRange(0, 3).Draw(t, "said") {
-				half.must(t, replica.Command{Kind: replica.Chat, Session: "s-" + users[i], Participant: ids[users[i]], Text: users[i]})
+				half.must(
+					t,
+					replica.Command{
+						Kind:        replica.Chat,
+						Session:     "s-" + users[i],
+						Participant: ids[users[i]],
+						Text:        users[i],
+					},
+				)
 			}
 		}
 		seqs := max(len(left.Room().History(0, 0, 0)), len(right.Room().History(0, 0, 0)))
@@ -243,18 +257,30 @@ func TestSeatTracksSources(t *testing.T) {
 	sends := func(participant string, want ...string) {
 		t.Helper()
 		seat, _ := w.Seat(participant)
-		assert.True(t, slices.Equal(seat.Sources, want) && seat.Media, "the seat has media: %t, sources %v, want %v", seat.Media, seat.Sources, want)
+		assert.True(t, slices.Equal(seat.Sources, want) && seat.Media, "the seat has media: %t, sources %v, want %v",
+			seat.Media, seat.Sources, want)
 	}
 	enter := func(c replica.Command, change func(*replica.JoinParams)) string {
 		t.Helper()
 		change(c.Join)
 		return w.must(t, c).Participant.ID
 	}
-	ana := enter(join("ana", "1", process(0)), func(in *replica.JoinParams) { in.Media, in.Sources = true, []string{"microphone"} })
+	ana := enter(join("ana", "1", process(0)),
+		func(in *replica.JoinParams) { in.Media, in.Sources = true, []string{"microphone"} })
 	sends(ana, "microphone")
-	w.must(t, replica.Command{Kind: replica.Publish, From: process(0), Session: "1", Participant: ana, Sources: []string{"microphone", "camera"}})
+	w.must(
+		t,
+		replica.Command{
+			Kind:        replica.Publish,
+			From:        process(0),
+			Session:     "1",
+			Participant: ana,
+			Sources:     []string{"microphone", "camera"},
+		},
+	)
 	sends(ana, "microphone", "camera")
-	enter(join("ana", "2", process(0)), func(in *replica.JoinParams) { in.Resumes, in.KeepsMedia = []string{"1"}, true })
+	enter(join("ana", "2", process(0)),
+		func(in *replica.JoinParams) { in.Resumes, in.KeepsMedia = []string{"1"}, true })
 	sends(ana, "microphone", "camera")
 	seat, _ := replica.Restore(w.Snapshot()).Seat(ana)
 	assert.Equal(t, []string{"microphone", "camera"}, seat.Sources, "sources in a replica restored from a snapshot")

@@ -72,7 +72,8 @@ func (s *Calls) Create(ctx context.Context, c call.Call) error {
 	}
 	c.State = call.Ringing
 	run := &redisconn.Command{Script: callCreate, Keys: callKeysOf(c), Args: []any{
-		s.clock(), c.ID, encoded, s.ttlMillis(c), s.limits.PerCaller, s.limits.PerCallee, s.limits.Total, callKeysLifetime.Milliseconds(),
+		s.clock(), c.ID, encoded, s.ttlMillis(c), s.limits.PerCaller, s.limits.PerCallee, s.limits.Total,
+		callKeysLifetime.Milliseconds(),
 	}}
 	if err := s.redis.Run(ctx, run); err != nil {
 		if redisconn.IsFull(err) {
@@ -106,7 +107,8 @@ func (s *Calls) Transition(ctx context.Context, c call.Call, to call.State) (cal
 	next := c
 	next.State = to
 	run := &redisconn.Command{Script: callTransition, Keys: callKeysOf(c), Args: []any{
-		s.clock(), c.ID, string(c.State), string(to), s.ttlMillis(next), s.limits.Total, callKeysLifetime.Milliseconds(),
+		s.clock(), c.ID, string(c.State), string(to), s.ttlMillis(next), s.limits.Total,
+		callKeysLifetime.Milliseconds(),
 	}}
 	if err := s.redis.Run(ctx, run); err != nil {
 		return call.Call{}, false, fmt.Errorf("moving a call to %s: %w", to, err)

@@ -89,8 +89,14 @@ func flood(t *testing.T, in whisper.Inbox, text string) (taken int) {
 	for refused := 0; refused < 500; {
 		i := taken + refused
 		_, err := in.Store(t.Context(), whisper.Whisper{
-			ID: fmt.Sprintf("%032d", i), From: fmt.Sprintf("guest-%016d", i), FromName: "Mallory", To: fmt.Sprintf("guest-%016d", -i), Text: text,
-			Origin: "voice-1", Time: time.Now(), Network: netip.MustParsePrefix("203.0.113.1/32"),
+			ID:       fmt.Sprintf("%032d", i),
+			From:     fmt.Sprintf("guest-%016d", i),
+			FromName: "Mallory",
+			To:       fmt.Sprintf("guest-%016d", -i),
+			Text:     text,
+			Origin:   "voice-1",
+			Time:     time.Now(),
+			Network:  netip.MustParsePrefix("203.0.113.1/32"),
 		})
 		switch {
 		case err == nil:
@@ -113,7 +119,8 @@ func TestRedisInboxLeavesSpaceForPresenceAndCalls(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			const maxmemory = 32 << 20
-			r := redis.Open(t, redis.Start(t, "--maxmemory", fmt.Sprint(maxmemory), "--maxmemory-policy", c.policy).URL())
+			r := redis.Open(t,
+				redis.Start(t, "--maxmemory", fmt.Sprint(maxmemory), "--maxmemory-policy", c.policy).URL())
 			limits := whisper.DefaultLimits()
 			in := NewInbox(r, limits, time.Now)
 			before := redis.UsedMemory(t, r)
@@ -128,9 +135,22 @@ func TestRedisInboxLeavesSpaceForPresenceAndCalls(t *testing.T) {
 			for i := range 100 {
 				ana, ben := fmt.Sprint("ana", i), fmt.Sprint("ben", i)
 				require.NoError(t, p.Put(t.Context(), online.Session{ID: ana, User: ana}), "presence")
-				call := call.Call{ID: ana, From: ana, To: ben, State: call.Ringing, Expires: time.Now().Add(time.Minute)}
+				call := call.Call{
+					ID:      ana,
+					From:    ana,
+					To:      ben,
+					State:   call.Ringing,
+					Expires: time.Now().Add(time.Minute),
+				}
 				require.NoError(t, calls.Create(t.Context(), call), "a call")
-				w := whisper.Whisper{ID: ana, From: ana, To: ben, Text: "hello", Network: netip.MustParsePrefix("203.0.113.2/32"), Time: time.Now()}
+				w := whisper.Whisper{
+					ID:      ana,
+					From:    ana,
+					To:      ben,
+					Text:    "hello",
+					Network: netip.MustParsePrefix("203.0.113.2/32"),
+					Time:    time.Now(),
+				}
 				_, err := in.Store(t.Context(), w)
 				require.NoError(t, err, "another user's whisper")
 			}
@@ -166,8 +186,17 @@ func TestLegacyWhispersAreMigrated(t *testing.T) {
 		const inbox = "hubbub:{user:ben}:inbox"
 		for i, text := range []string{"settled", "first", "second"} {
 			entry := []string{"1800000000000-0", "1800000000000-1", "1800000000001-0"}[i]
-			redis.Do(t, r, "XADD", inbox, entry, "id", text, "whisper",
-				`{"id":"`+text+`","from":"ana","from_name":"Ana","to":"ben","text":"`+text+`","time":"2026-12-20T10:00:00.5Z"}`)
+			redis.Do(
+				t,
+				r,
+				"XADD",
+				inbox,
+				entry,
+				"id",
+				text,
+				"whisper",
+				`{"id":"`+text+`","from":"ana","from_name":"Ana","to":"ben","text":"`+text+`","time":"2026-12-20T10:00:00.5Z"}`,
+			)
 			if text == "settled" {
 				redis.Do(t, r, "ZADD", inbox+":settled", 1800000000005, entry)
 			} else {
@@ -186,7 +215,8 @@ func TestLegacyWhispersAreMigrated(t *testing.T) {
 		require.Len(t, waiting, 2)
 		sent := time.Date(2026, 12, 20, 10, 0, 0, 500_000_000, time.UTC)
 		for i, text := range []string{"first", "second"} {
-			require.Equal(t, whisper.Whisper{ID: text, From: "ana", FromName: "Ana", To: "ben", Text: text, Time: sent}, waiting[i])
+			require.Equal(t, whisper.Whisper{ID: text, From: "ana", FromName: "Ana", To: "ben", Text: text, Time: sent},
+				waiting[i])
 		}
 	})
 }

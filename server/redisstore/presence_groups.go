@@ -67,18 +67,24 @@ func (p *Presence) putCommands(sessions ...online.Session) []*redisconn.Command 
 	entry := &redisconn.Command{Script: presencePut, Keys: nodesGroup.keys(), Args: []any{
 		lifetime, nodeEntry(p.cfg.Self), encodeSession(online.Session{Process: p.cfg.Self}),
 	}}
-	return append(inGroups(sessions, redisconn.Command{Script: presencePut, Args: []any{lifetime}}, func(s online.Session) []any {
-		return []any{s.ID, encodeSession(s)}
-	}), entry)
+	return append(
+		inGroups(sessions, redisconn.Command{Script: presencePut, Args: []any{lifetime}}, func(s online.Session) []any {
+			return []any{s.ID, encodeSession(s)}
+		}),
+		entry,
+	)
 }
 
 // removeCommands returns the commands that remove sessions from their groups.
 func removeCommands(sessions ...online.Session) []*redisconn.Command {
-	return inGroups(sessions, redisconn.Command{Script: presenceRemove}, func(s online.Session) []any { return []any{s.ID} })
+	return inGroups(sessions, redisconn.Command{Script: presenceRemove},
+		func(s online.Session) []any { return []any{s.ID} })
 }
 
 // inGroups builds one command per affected group, with the arguments of all its sessions.
-func inGroups(sessions []online.Session, command redisconn.Command, args func(online.Session) []any) []*redisconn.Command {
+func inGroups(
+	sessions []online.Session, command redisconn.Command, args func(online.Session) []any,
+) []*redisconn.Command {
 	groups := make(map[group]*redisconn.Command)
 	for _, s := range sessions {
 		for _, g := range []group{userGroup(s.User), nodeGroup(s.Process)} {

@@ -62,7 +62,8 @@ func newTwoNodes(t *testing.T, url string, timeout, lifetime time.Duration) *two
 			cfg.Logger = slog.New(n.log)
 		}
 		n.redis[i] = redis.OpenWith(t, cfg)
-		n.on[i] = newPresence(t, n.redis[i], PresenceConfig{Self: node.Process{Name: name, Boot: name + "1"}, Lifetime: lifetime})
+		n.on[i] = newPresence(t, n.redis[i],
+			PresenceConfig{Self: node.Process{Name: name, Boot: name + "1"}, Lifetime: lifetime})
 	}
 	return n
 }
@@ -99,7 +100,9 @@ func (n *twoNodes) know(ctx context.Context, want int) error {
 }
 
 // wantAway checks a node's behavior while Redis is unavailable. local is its own session count.
-func (n *twoNodes) wantAway(t *testing.T, ctx context.Context, local int) { //nolint:revive // the test's own context has no deadline
+//
+//nolint:revive // the test's own context has no deadline
+func (n *twoNodes) wantAway(t *testing.T, ctx context.Context, local int) {
 	t.Helper()
 	_, err := n.on[0].Sessions(ctx, "ana")
 	require.ErrorIs(t, err, sharedstore.ErrUnavailable)
@@ -118,7 +121,8 @@ func TestDeployments(t *testing.T) {
 			n.put(t, 0, "a1", "a2")
 			n.put(t, 1, "b1")
 			require.NoError(t, n.know(t.Context(), 3))
-			processes, err := (&online.Hub{Config: online.Config{Locator: n.on[0]}}).NodesOf(t.Context(), "nobody", "ana")
+			processes, err := (&online.Hub{Config: online.Config{Locator: n.on[0]}}).NodesOf(t.Context(), "nobody",
+				"ana")
 			require.NoError(t, err)
 			require.ElementsMatch(t, []node.Process{{Name: "b", Boot: "b1"}}, processes)
 			others, err := n.on[0].Nodes(t.Context())
@@ -202,7 +206,9 @@ func TestRedisClusterLosesShard(t *testing.T) {
 	lost, since := 0, time.Now()
 	wait.Success(t, "a shard to be unreachable", func() error {
 		for i := range 50 {
-			if _, err := n.on[0].Sessions(t.Context(), fmt.Sprint("user", i)); errors.Is(err, sharedstore.ErrUnavailable) {
+			if _, err := n.on[0].Sessions(
+				t.Context(), fmt.Sprint("user", i),
+			); errors.Is(err, sharedstore.ErrUnavailable) {
 				lost++
 			}
 		}

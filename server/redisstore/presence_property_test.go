@@ -98,20 +98,25 @@ func (m *presenceModel) check(t *testing.T, r *rapid.T) {
 	for _, p := range m.nodes {
 		for _, user := range []string{"ana", "ben", "cleo"} {
 			got, err := p.Sessions(t.Context(), user)
-			m.compare(r, "sessions of "+user, got, err, func(s online.Session) bool { return s.User == user && s.Process != p.cfg.Self })
+			m.compare(r, "sessions of "+user, got, err,
+				func(s online.Session) bool { return s.User == user && s.Process != p.cfg.Self })
 		}
 		got, err := p.Online(t.Context(), 0)
 		m.compare(r, "online", got, err, func(s online.Session) bool { return s.Process != p.cfg.Self })
 		limit := rapid.IntRange(1, 9).Draw(r, "limit")
 		some, err := p.Online(t.Context(), limit)
-		require.True(r, err == nil && len(some) == min(limit, len(got)), "online, %d at most: %+v, %v", limit, some, err)
+		require.True(r, err == nil && len(some) == min(limit, len(got)), "online, %d at most: %+v, %v", limit, some,
+			err)
 	}
 }
 
-func (m *presenceModel) compare(r *rapid.T, what string, got []online.Session, err error, belongs func(online.Session) bool) {
+func (m *presenceModel) compare(
+	r *rapid.T, what string, got []online.Session, err error, belongs func(online.Session) bool,
+) {
 	r.Helper()
 	require.NoError(r, err, what)
-	want := slices.DeleteFunc(slices.Collect(maps.Values(m.sessions)), func(s online.Session) bool { return !belongs(s) })
+	want := slices.DeleteFunc(slices.Collect(maps.Values(m.sessions)),
+		func(s online.Session) bool { return !belongs(s) })
 	require.ElementsMatch(r, want, got, what)
 }
 
@@ -169,7 +174,8 @@ func comeMoveAndGo(t *testing.T, on, from *Presence, user string, times int) {
 			s := online.Session{ID: fmt.Sprint(user, ".", i), User: user, Room: fmt.Sprint("room", room)}
 			require.NoError(t, on.Put(t.Context(), s))
 			some, err := from.Sessions(t.Context(), user)
-			assert.True(t, err == nil && len(some) == 1 && some[0].Room == s.Room, "after joining %s: %v, %v", s.Room, some, err)
+			assert.True(t, err == nil && len(some) == 1 && some[0].Room == s.Room, "after joining %s: %v, %v", s.Room,
+				some, err)
 		}
 		require.NoError(t, on.Remove(t.Context(), fmt.Sprint(user, ".", i)))
 		some, err := from.Sessions(t.Context(), user)

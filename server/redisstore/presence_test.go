@@ -55,7 +55,8 @@ func TestRedisOutOfMemory(t *testing.T) {
 	p := newPresence(t, r, PresenceConfig{Self: self})
 	require.NoError(t, p.Put(t.Context(), online.Session{ID: "s", User: "ana"}))
 	redis.Do(t, r, "CONFIG", "SET", "maxmemory", "1")
-	require.Error(t, p.Put(t.Context(), online.Session{ID: "t", User: "ana"}), "a permanently unwritable session is not an error")
+	require.Error(t, p.Put(t.Context(), online.Session{ID: "t", User: "ana"}),
+		"a permanently unwritable session is not an error")
 	assert.True(t, r.Available(), "a full Redis counts as unavailable")
 	redis.Do(t, r, "CONFIG", "SET", "maxmemory", "0")
 }

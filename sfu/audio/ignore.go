@@ -17,7 +17,8 @@ func (c *Client) Ignore(participants []string) {
 
 func (c *Client) ignoresAny(participants []string) bool {
 	ignored := c.ignored.Load()
-	return ignored != nil && slices.ContainsFunc(participants, func(id string) bool { return slices.Contains(*ignored, id) })
+	return ignored != nil &&
+		slices.ContainsFunc(participants, func(id string) bool { return slices.Contains(*ignored, id) })
 }
 
 func (c *Client) ignores(p *track.Participant) bool {

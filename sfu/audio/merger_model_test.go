@@ -33,7 +33,8 @@ func (e *ear) sum(t *rapid.T, s *stage, sent map[uint32]uint32) sum {
 			first[p.SSRC] = p
 		}
 		from := first[p.SSRC]
-		positions[p.SSRC] = append(positions[p.SSRC], position{int(int16(p.SequenceNumber - from.SequenceNumber)), int(int32(p.Timestamp - from.Timestamp))})
+		positions[p.SSRC] = append(positions[p.SSRC],
+			position{int(int16(p.SequenceNumber - from.SequenceNumber)), int(int32(p.Timestamp - from.Timestamp))})
 		parsed, ok := opus.Parse(p.Payload)
 		require.True(t, ok, "packet %d is malformed", i)
 		timestamp := p.Timestamp
@@ -149,7 +150,9 @@ func listenersChange(t *rapid.T) {
 	want := plain.sum(t, s, sent)
 	for name, e := range map[string]*ear{"merged": merged, "changing": changing, "newcomer": newcomer} {
 		got := e.sum(t, s, sent)
-		require.True(t, len(got.frames) == len(want.frames) && got.missing == want.missing, "%s: %d frames with %d gaps, want %d with %d", name, len(got.frames), got.missing, len(want.frames), want.missing)
+		require.True(t, len(got.frames) == len(want.frames) && got.missing == want.missing,
+			"%s: %d frames with %d gaps, want %d with %d", name, len(got.frames), got.missing, len(want.frames),
+			want.missing)
 		require.LessOrEqual(t, got.waited, MergedDuration+passStep, name)
 		offsets := make(map[uint32]uint32) // by speaker
 		for number, at := range want.frames {

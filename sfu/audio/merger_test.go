@@ -107,7 +107,8 @@ func (s *stage) listener(speaks bool, maxDuration time.Duration) *ear {
 	e := s.newcomer(speaks, maxDuration)
 	slots := s.slots[len(s.slots)-1]
 	for i := range slots.slots {
-		slots.streams[i] = newSlotStream(s.queue.Now()-warmUpPeriod, &slots.slots[i], e.client.statsFor(slots.slots[i].SSRC))
+		slots.streams[i] = newSlotStream(s.queue.Now()-warmUpPeriod, &slots.slots[i],
+			e.client.statsFor(slots.slots[i].SSRC))
 		slots.streams[i].warmingUp = false
 	}
 	slots.updateMode(s.queue.Now())
@@ -116,13 +117,22 @@ func (s *stage) listener(speaks bool, maxDuration time.Duration) *ear {
 
 func (s *stage) newcomer(speaks bool, maxDuration time.Duration) *ear {
 	e := &ear{}
-	e.client = &Client{Client: &worker.Client{Worker: s.queue.Worker, Transport: e, OnPanic: func(v any) { s.t.Fatalf("panic: %v", v) }}}
+	e.client = &Client{
+		Client: &worker.Client{
+			Worker:    s.queue.Worker,
+			Transport: e,
+			OnPanic:   func(v any) { s.t.Fatalf("panic: %v", v) },
+		},
+	}
 	e.client.Connected.Store(true)
 	e.client.Configure(nil, []sdp.Source{{Kind: track.Microphone}})
 	e.client.SetPublishing(speaks)
 	var plans []sdp.Slot
 	for i := range 3 {
-		plans = append(plans, sdp.Slot{Mid: fmt.Sprint(i), SSRC: uint32(99 + i), PayloadType: 111, LevelID: 1, MaxDuration: maxDuration})
+		plans = append(
+			plans,
+			sdp.Slot{Mid: fmt.Sprint(i), SSRC: uint32(99 + i), PayloadType: 111, LevelID: 1, MaxDuration: maxDuration},
+		)
 	}
 	e.client.ConfigureStats(plans)
 	slots := NewSlots(e.client, s.queue, nil, func([]track.Slot) {})
@@ -145,7 +155,13 @@ type sound struct {
 // make returns the next packet: one frame containing its number.
 func (m *mouth) make(configuration byte) sound {
 	m.frames++
-	p := sound{seq: m.seq, timestamp: m.timestamp, level: 20, voice: true, payload: binary.BigEndian.AppendUint32([]byte{configuration}, m.frames)}
+	p := sound{
+		seq:       m.seq,
+		timestamp: m.timestamp,
+		level:     20,
+		voice:     true,
+		payload:   binary.BigEndian.AppendUint32([]byte{configuration}, m.frames),
+	}
 	p.payload = append(p.payload, make([]byte, max(m.bytes-4, 0))...)
 	parsed, _ := opus.Parse(p.payload)
 	m.seq++
@@ -316,7 +332,8 @@ func TestStreamsBeginWithPlainPackets(t *testing.T) {
 		}
 		for ssrc, packets := range got {
 			plain := strings.IndexByte(packets, 'm')
-			assert.True(t, plain >= 50 && plain <= 53 && strings.Count(packets[plain:], "p") <= 1, "stream %d begins with %d plain packets: %s", ssrc, plain, packets)
+			assert.True(t, plain >= 50 && plain <= 53 && strings.Count(packets[plain:], "p") <= 1,
+				"stream %d begins with %d plain packets: %s", ssrc, plain, packets)
 		}
 		assert.Len(t, got, 2)
 	})
@@ -392,7 +409,10 @@ func TestHeavyLossCountsOnlyDownlink(t *testing.T) {
 			stream := newSlotStream(0, &sdp.Slot{SSRC: 1}, lines[0])
 			lost, judged, lostDown := uint32(0), uint64(0), uint64(0)
 			report := func(highest int) {
-				sent, gone := c.Loss.Update([]rtcp.ReceptionReport{{SSRC: 1, TotalLost: lost, LastSequenceNumber: 65000 + uint32(highest)}}, lines)
+				sent, gone := c.Loss.Update(
+					[]rtcp.ReceptionReport{{SSRC: 1, TotalLost: lost, LastSequenceNumber: 65000 + uint32(highest)}},
+					lines,
+				)
 				judged, lostDown = judged+sent, lostDown+gone
 			}
 			for i := range 5000 {
@@ -422,7 +442,8 @@ func TestHeavyLossCountsOnlyDownlink(t *testing.T) {
 					report(i)
 				}
 			}
-			assert.False(t, c.Loss.Heavy() || c.Loss.Severe(), "loss is still heavy or severe after a minute without any")
+			assert.False(t, c.Loss.Heavy() || c.Loss.Severe(),
+				"loss is still heavy or severe after a minute without any")
 		})
 	}
 }

@@ -155,7 +155,8 @@ type mixState struct {
 
 // WantsMix reports whether the client accepts the mix and does not speak. video is as in Mix.
 func (c *Client) WantsMix(video bool) bool {
-	return c.AcceptsMix.Load() && !c.MaySpeak() && !(video && c.WatchesVideo.Load()) && c.ignored.Load() == nil && !c.Loss.Heavy()
+	return c.AcceptsMix.Load() && !c.MaySpeak() && !(video && c.WatchesVideo.Load()) && c.ignored.Load() == nil &&
+		!c.Loss.Heavy()
 }
 
 // deliverMix reports whether the subscriber has entered or left the mix.
@@ -220,13 +221,15 @@ func (s *Slots) sendMix(now time.Duration, m *Mix) {
 	stream, counters := s.streamOf(now, len(s.slots)-1), &s.queue.Counters
 	for i, p := range m.Packets {
 		s.mix.number++
-		seq, timestamp, ok := stream.rewriter.Next(now, rewrite.Packet{Source: m.Stream, Number: s.mix.number, Timestamp: p.Timestamp, Duration: p.Duration})
+		seq, timestamp, ok := stream.rewriter.Next(now,
+			rewrite.Packet{Source: m.Stream, Number: s.mix.number, Timestamp: p.Timestamp, Duration: p.Duration})
 		if !ok {
 			counters.Drop(metrics.Late)
 			continue
 		}
 		header := s.queue.headers.leveledFor(stream, m.Level)
-		header.SequenceNumber, header.Timestamp, header.Marker, header.CSRC = seq, timestamp, m.Marker && i == 0, m.Speakers
+		header.SequenceNumber, header.Timestamp, header.Marker, header.CSRC = seq, timestamp, m.Marker && i == 0,
+			m.Speakers
 		if s.transmit(now, stream, header, p.Payload) {
 			counters.Mixed.Add(1)
 		}

@@ -30,7 +30,8 @@ func TestPolicerEnforcesBitrateCap(t *testing.T) {
 				notified++
 			}
 		}
-		assert.True(t, passed >= c.least && passed <= c.most, "%s: %d of %d packets are forwarded", name, passed, minute)
+		assert.True(t, passed >= c.least && passed <= c.most, "%s: %d of %d packets are forwarded", name, passed,
+			minute)
 		assert.Equal(t, passed < minute, notified > 0, name)
 		assert.LessOrEqual(t, notified, 6, "%s: the client is notified every 10 s", name)
 	}

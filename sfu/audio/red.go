@@ -31,7 +31,8 @@ func (r *redEncoder) encode(timestamp uint32, payload []byte, opus uint8) (all [
 		b := &r.older[len(r.older)-1-i]
 		offset := timestamp - b.timestamp
 		added := 4 + len(b.payload)
-		if len(b.payload) == 0 || len(b.payload) > maxBlockLength || offset == 0 || offset > maxBlockOffset || length+added > wire.MaxPayload {
+		if len(b.payload) == 0 || len(b.payload) > maxBlockLength || offset == 0 || offset > maxBlockOffset ||
+			length+added > wire.MaxPayload {
 			continue
 		}
 		all = append(all, 0x80|opus, uint8(offset>>6), uint8(offset<<2)|uint8(len(b.payload)>>8), uint8(len(b.payload)))

@@ -42,7 +42,8 @@ func TestREDCarriesPreviousPackets(t *testing.T) {
 		sent := make(map[uint32][]byte)
 		for range rapid.IntRange(1, 20).Draw(t, "packets") {
 			timestamp += 960 * rapid.Uint32Range(1, 20).Draw(t, "step")
-			payload := bytes.Repeat([]byte{rapid.Byte().Draw(t, "sound")}, rapid.IntRange(1, wire.MaxPayload).Draw(t, "length"))
+			payload := bytes.Repeat([]byte{rapid.Byte().Draw(t, "sound")},
+				rapid.IntRange(1, wire.MaxPayload).Draw(t, "length"))
 			sent[timestamp] = payload
 			all, ok := r.encode(timestamp, payload, 111)
 			if !ok {
@@ -79,6 +80,7 @@ func TestSevereLossEnablesRED(t *testing.T) {
 		assert.EqualValues(t, 63, last.PayloadType)
 		repeated := unpacked(t, last.Payload)
 		delete(repeated, 0)
-		assert.Equal(t, map[uint32][]byte{1920: second[0], 960: third[0]}, repeated, "the previous two packets are included")
+		assert.Equal(t, map[uint32][]byte{1920: second[0], 960: third[0]}, repeated,
+			"the previous two packets are included")
 	})
 }

@@ -47,7 +47,13 @@ type Slots struct {
 // NewSlots returns the slots of a client. Tracks of own, the client's participant, are excluded. changed is called on
 // the worker with all slots whenever the assignment may have changed.
 func NewSlots(c *Client, l *Queue, own *track.Participant, changed func([]track.Slot)) *Slots {
-	return &Slots{Selection: NewSelection(own, 0), client: c, queue: l, changed: changed, mix: mixState{phase: int(l.subscribed.Add(1) % MixPhases)}}
+	return &Slots{
+		Selection: NewSelection(own, 0),
+		client:    c,
+		queue:     l,
+		changed:   changed,
+		mix:       mixState{phase: int(l.subscribed.Add(1) % MixPhases)},
+	}
 }
 
 // slotStream is the outgoing RTP stream of a slot, which is a recvonly m-line of the client.
@@ -70,7 +76,11 @@ type slotStream struct {
 }
 
 func newSlotStream(now time.Duration, plan *sdp.Slot, stats *SlotStats) *slotStream {
-	s := &slotStream{rewriter: *rewrite.NewStream(now, wire.InitialSeq(), rand.Uint32()), sentAt: -time.Hour, stats: stats}
+	s := &slotStream{
+		rewriter: *rewrite.NewStream(now, wire.InitialSeq(), rand.Uint32()),
+		sentAt:   -time.Hour,
+		stats:    stats,
+	}
 	s.warmingUp, s.warmUpEnd = true, now+warmUpPeriod
 	s.applyPlan(plan)
 	return s
@@ -99,8 +109,14 @@ func (s *Slots) Configure(plans []sdp.Slot) {
 	s.filled = false
 	old, streams := s.slots, s.streams
 	s.slots, s.streams = slices.Clone(plans), make([]*slotStream, len(plans))
-	s.fitMerged = !slices.ContainsFunc(plans, func(plan sdp.Slot) bool { return plan.MaxDuration != 0 && plan.MaxDuration < MergedDuration })
-	s.mix.fits = !slices.ContainsFunc(plans, func(plan sdp.Slot) bool { return plan.MaxDuration != 0 && plan.MaxDuration < MixDuration })
+	s.fitMerged = !slices.ContainsFunc(
+		plans,
+		func(plan sdp.Slot) bool { return plan.MaxDuration != 0 && plan.MaxDuration < MergedDuration },
+	)
+	s.mix.fits = !slices.ContainsFunc(
+		plans,
+		func(plan sdp.Slot) bool { return plan.MaxDuration != 0 && plan.MaxDuration < MixDuration },
+	)
 	kept := true
 	for i := range plans {
 		at := slices.IndexFunc(old, func(o sdp.Slot) bool { return o.Mid == plans[i].Mid })

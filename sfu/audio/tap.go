@@ -95,9 +95,15 @@ func (t *Tap) Drain(f func(TapPacket)) {
 		t.waiting.Add(-1)
 		p := d.packet
 		f(TapPacket{
-			Participant: p.Track.Participant.ID, Source: p.Track.Source,
-			Stream: p.Position.Source, Sequence: uint16(p.Position.Number), Timestamp: p.Position.Timestamp,
-			Arrival: t.epoch.Add(p.Arrival), Silent: p.VAD.Activity == speech.Silent, Music: p.music, Payload: p.Payload(),
+			Participant: p.Track.Participant.ID,
+			Source:      p.Track.Source,
+			Stream:      p.Position.Source,
+			Sequence:    uint16(p.Position.Number),
+			Timestamp:   p.Position.Timestamp,
+			Arrival:     t.epoch.Add(p.Arrival),
+			Silent:      p.VAD.Activity == speech.Silent,
+			Music:       p.music,
+			Payload:     p.Payload(),
 		})
 		d.release()
 	}
@@ -147,7 +153,9 @@ func (s *Source) record(now time.Duration, h *wire.Header, t *track.Track, vad s
 	}
 }
 
-func (s *Source) recordTo(tap *Tap, state *tapState, now time.Duration, h *wire.Header, t *track.Track, vad speech.VADResult) {
+func (s *Source) recordTo(
+	tap *Tap, state *tapState, now time.Duration, h *wire.Header, t *track.Track, vad speech.VADResult,
+) {
 	audible := isAudible(h.Level) && (h.Level.Present || len(h.Payload) > dtxPayload)
 	if !audible && (state.tap != tap || tap.waiting.Load() >= maxTapped/2) {
 		return

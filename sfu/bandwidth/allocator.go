@@ -96,7 +96,8 @@ func (a *Allocator) Allocate(now time.Duration, budget int, demands []Demand) Al
 		a.lowered = now
 	}
 	chosen := a.kept
-	if a.tryUpgrade(now, a.upgradeDelay, upgradeMargin, starved) || a.tryUpgrade(now, minUpgradeDelay, fastUpgradeMargin, starved) {
+	if a.tryUpgrade(now, a.upgradeDelay, upgradeMargin, starved) ||
+		a.tryUpgrade(now, minUpgradeDelay, fastUpgradeMargin, starved) {
 		chosen, a.raised = a.better, now
 	}
 	return a.commit(demands, chosen)

@@ -54,7 +54,8 @@ func TestAllocatorDividesBudget(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got := NewAllocator().Allocate(time.Hour, c.budget, c.demands)
-			assert.True(t, slices.Equal(chosen(got), c.want) && got.Used == c.used, "layers %v use %d, want %v and %d", chosen(got), got.Used, c.want, c.used)
+			assert.True(t, slices.Equal(chosen(got), c.want) && got.Used == c.used, "layers %v use %d, want %v and %d",
+				chosen(got), got.Used, c.want, c.used)
 		})
 	}
 }
@@ -119,7 +120,8 @@ func TestAllocatorMakesRoomForNewVideo(t *testing.T) {
 	first := Demand{Slot: 0, Source: 1, Layers: camera}
 	require.Equal(t, []int{3}, play(a, &now, 3*time.Second, 1700, []Demand{first}), "alone")
 	second := Demand{Slot: 1, Source: 2, Layers: camera}
-	assert.GreaterOrEqual(t, play(a, &now, 100*time.Millisecond, 1700, []Demand{first, second})[1], 0, "a new video stream waits")
+	assert.GreaterOrEqual(t, play(a, &now, 100*time.Millisecond, 1700, []Demand{first, second})[1], 0,
+		"a new video stream waits")
 	assert.Equal(t, []int{2, 2}, play(a, &now, 5*time.Second, 1700, []Demand{first, second}), "together")
 }
 
@@ -129,7 +131,9 @@ func TestAllocatorIgnoresTooManyDemands(t *testing.T) {
 		demands[i] = Demand{Slot: i, Layers: screen}
 	}
 	got := NewAllocator().Allocate(0, 1_000_000, demands)
-	assert.True(t, len(got.Choices) == 100 && got.Choices[63].Layer == 0 && got.Choices[64].Layer == -1 && got.Used == 64*800, "%d choices, %d used", len(got.Choices), got.Used)
+	assert.True(t,
+		len(got.Choices) == 100 && got.Choices[63].Layer == 0 && got.Choices[64].Layer == -1 && got.Used == 64*800,
+		"%d choices, %d used", len(got.Choices), got.Used)
 }
 
 func drawDemands(t *rapid.T) []Demand {
@@ -146,8 +150,10 @@ func drawDemands(t *rapid.T) []Demand {
 			return cmp.Or(cmp.Compare(a.Spatial, b.Spatial), cmp.Compare(a.Temporal, b.Temporal))
 		})
 		demands[i] = Demand{
-			Slot: slot, Source: rapid.Uint64Range(0, 2).Draw(t, "source"), Priority: rapid.IntRange(0, 2).Draw(t, "priority"),
-			Layers: layers,
+			Slot:     slot,
+			Source:   rapid.Uint64Range(0, 2).Draw(t, "source"),
+			Priority: rapid.IntRange(0, 2).Draw(t, "priority"),
+			Layers:   layers,
 		}
 	}
 	return demands
@@ -173,7 +179,8 @@ func TestAllocationFitsTheBudget(t *testing.T) {
 					used += demands[i].Layers[c.Layer].Rate
 				}
 			}
-			require.True(t, len(got.Choices) == len(demands) && used == got.Used && used <= max(budget, 0), "uses %d (reports %d) of %d", used, got.Used, budget)
+			require.True(t, len(got.Choices) == len(demands) && used == got.Used && used <= max(budget, 0),
+				"uses %d (reports %d) of %d", used, got.Used, budget)
 			require.GreaterOrEqual(t, got.Wanted, got.Used)
 		}
 	})
@@ -194,7 +201,8 @@ func TestAllocationIsMonotone(t *testing.T) {
 		small, order := taken(less)
 		great, _ := taken(more)
 		require.False(t, isBetter(small, great, order), "%v with %d, %v with %d", small, less, great, more)
-		require.True(t, len(demands) != 1 || great[0] >= small[0], "alone: %v with %d, %v with %d", small, less, great, more)
+		require.True(t, len(demands) != 1 || great[0] >= small[0], "alone: %v with %d, %v with %d", small, less, great,
+			more)
 	})
 }
 
@@ -213,7 +221,8 @@ func TestAllocationDoesNotFlap(t *testing.T) {
 			for i := range demands {
 				taken[i], _ = a.rungs(&demands[i], a.ladders[i])
 			}
-			require.False(t, last != nil && isBetter(last, taken, a.order), "%v becomes %v at %d, around %d", last, taken, budget, mean)
+			require.False(t, last != nil && isBetter(last, taken, a.order), "%v becomes %v at %d, around %d", last,
+				taken, budget, mean)
 			last = taken
 			now += 100 * time.Millisecond
 			budget = mean * rapid.IntRange(960, 1040).Draw(t, "permille") / 1000
@@ -231,7 +240,8 @@ func TestAllocationBacksOffAfterDowngrade(t *testing.T) {
 		for i := range 100 {
 			now += 50 * time.Millisecond
 			layer := a.Allocate(now, rapid.IntRange(0, 2000).Draw(t, "budget"), demands).Choices[0].Layer
-			require.False(t, layer > last && i > 0 && now-lowered < time.Second, "from %d to %d %v after giving up", last, layer, now-lowered)
+			require.False(t, layer > last && i > 0 && now-lowered < time.Second, "from %d to %d %v after giving up",
+				last, layer, now-lowered)
 			if layer < last {
 				lowered = now
 			}

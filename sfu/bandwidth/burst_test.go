@@ -30,7 +30,8 @@ func TestOnlyFastLinksGetWholeFrames(t *testing.T) {
 				d.run(tick)
 				held += min(d.pacer.Len(), 1)
 			}
-			assert.Equal(t, test.whole, d.estimator.Burst(d.now) >= frame, "bursts of %d bytes", d.estimator.Burst(d.now))
+			assert.Equal(t, test.whole, d.estimator.Burst(d.now) >= frame, "bursts of %d bytes",
+				d.estimator.Burst(d.now))
 			assert.Equal(t, test.whole, held < 100, "packets waited for %d ms", held)
 			if test.whole {
 				assert.LessOrEqual(t, d.wait(), burstQueue, "p95 audio queuing delay")

@@ -59,14 +59,21 @@ func NewEstimator(cfg Config) *Estimator {
 	cfg.Max = cmp.Or(cfg.Max, defaultMax)
 	cfg.Initial = min(max(cmp.Or(cfg.Initial, defaultInitial), cfg.Min), cfg.Max)
 	return &Estimator{
-		cfg: cfg, history: newHistory(), trend: newTrendline(), probes: newProber(), rtt: defaultRTT, aimd: aimd{rate: float64(cfg.Initial)},
+		cfg:     cfg,
+		history: newHistory(),
+		trend:   newTrendline(),
+		probes:  newProber(),
+		rtt:     defaultRTT,
+		aimd:    aimd{rate: float64(cfg.Initial)},
 	}
 }
 
 // Sent records a sent packet. Sequence numbers must be consecutive modulo 2^16. bytes is the UDP payload size. probe is
 // the probe ID from the Pacer, or 0.
 func (e *Estimator) Sent(now time.Duration, number uint16, bytes int, probe uint32) {
-	e.history.add(sentPacket{at: now, probe: probe, bytes: int32(min(max(bytes, 0), 1<<16)), number: number, state: inFlight})
+	e.history.add(
+		sentPacket{at: now, probe: probe, bytes: int32(min(max(bytes, 0), 1<<16)), number: number, state: inFlight},
+	)
 	if probe != 0 {
 		e.probes.sent(probe, bytes)
 	}

@@ -36,7 +36,9 @@ func TestEstimateOfLinks(t *testing.T) {
 				if loss > 0.05 {
 					least = 0.5
 				}
-				assert.True(t, share >= least && share <= 1.02, "the estimate is %.0f %% of the capacity left by audio, want %.0f to 102 %%", 100*share, 100*least)
+				assert.True(t, share >= least && share <= 1.02,
+					"the estimate is %.0f %% of the capacity left by audio, want %.0f to 102 %%", 100*share,
+					100*least)
 				assert.LessOrEqual(t, took, 10*time.Second, "70 %")
 				assert.LessOrEqual(t, d.wait(), 150*time.Millisecond, "p95 audio queuing delay")
 			})
@@ -94,7 +96,8 @@ func TestLinksThatLookCongested(t *testing.T) {
 				d.forget()
 				d.run(40 * time.Second)
 				share, dropped := d.estimate()/(c.rate-voiceRate), float64(d.voiceFull)/float64(d.voiceSent)
-				assert.True(t, share >= c.least && share <= 1.1, "the estimate is %.0f %% of the capacity left by audio", 100*share)
+				assert.True(t, share >= c.least && share <= 1.1,
+					"the estimate is %.0f %% of the capacity left by audio", 100*share)
 				assert.LessOrEqual(t, dropped, 0.08, "the fraction of audio dropped")
 			}
 		})
@@ -135,7 +138,8 @@ func TestNoFeedback(t *testing.T) {
 	d.run(10 * time.Second)
 	assert.LessOrEqual(t, d.estimator.Rate(d.now), 50_000, "the estimate")
 	d.feedbackLoss = 0
-	assert.LessOrEqual(t, d.until(20*time.Second, func(e float64) bool { return e > 0.7*(3_000_000-voiceRate) }), 8*time.Second)
+	assert.LessOrEqual(t, d.until(20*time.Second, func(e float64) bool { return e > 0.7*(3_000_000-voiceRate) }),
+		8*time.Second)
 }
 
 // Measures the selected simulcast layers, switch frequency and effect on audio per link.

@@ -37,7 +37,12 @@ func (r *feedbackReader) read(f *rtcp.TransportLayerCC, h *history) (restarted b
 	}
 	base, restarted := r.unwrap(f.ReferenceTime)
 	cursor := statusCursor{
-		reader: r, history: h, number: f.BaseSequenceNumber, left: int(f.PacketStatusCount), deltas: f.RecvDeltas, clock: base,
+		reader:  r,
+		history: h,
+		number:  f.BaseSequenceNumber,
+		left:    int(f.PacketStatusCount),
+		deltas:  f.RecvDeltas,
+		clock:   base,
 	}
 	for _, chunk := range f.PacketChunks {
 		switch c := chunk.(type) {

@@ -14,7 +14,14 @@ import (
 func sentHistory(first uint16, n int) history {
 	h := newHistory()
 	for i := range n {
-		h.add(sentPacket{at: time.Duration(i) * time.Millisecond, number: first + uint16(i), bytes: 1000, state: inFlight})
+		h.add(
+			sentPacket{
+				at:     time.Duration(i) * time.Millisecond,
+				number: first + uint16(i),
+				bytes:  1000,
+				state:  inFlight,
+			},
+		)
 	}
 	return h
 }
@@ -35,8 +42,11 @@ func TestFeedbackReader(t *testing.T) {
 		PacketChunks: []rtcp.PacketStatusChunk{
 			&rtcp.RunLengthChunk{PacketStatusSymbol: rtcp.TypeTCCPacketReceivedSmallDelta, RunLength: 2},
 			&rtcp.StatusVectorChunk{SymbolSize: rtcp.TypeTCCSymbolSizeTwoBit, SymbolList: []uint16{
-				rtcp.TypeTCCPacketNotReceived, rtcp.TypeTCCPacketReceivedLargeDelta, rtcp.TypeTCCPacketReceivedWithoutDelta,
-				rtcp.TypeTCCPacketReceivedSmallDelta, rtcp.TypeTCCPacketReceivedSmallDelta, // the last is beyond the count
+				rtcp.TypeTCCPacketNotReceived,
+				rtcp.TypeTCCPacketReceivedLargeDelta,
+				rtcp.TypeTCCPacketReceivedWithoutDelta,
+				rtcp.TypeTCCPacketReceivedSmallDelta,
+				rtcp.TypeTCCPacketReceivedSmallDelta, // the last is beyond the count
 			}},
 		},
 		RecvDeltas: small(1000, 2000, -500, 250),
@@ -87,8 +97,12 @@ func TestReferenceTimeWraps(t *testing.T) {
 	at := func(reference uint32) time.Duration {
 		t.Helper()
 		_, err := r.read(&rtcp.TransportLayerCC{
-			PacketStatusCount: 1, ReferenceTime: reference, RecvDeltas: small(0),
-			PacketChunks: []rtcp.PacketStatusChunk{&rtcp.RunLengthChunk{PacketStatusSymbol: rtcp.TypeTCCPacketReceivedSmallDelta, RunLength: 1}},
+			PacketStatusCount: 1,
+			ReferenceTime:     reference,
+			RecvDeltas:        small(0),
+			PacketChunks: []rtcp.PacketStatusChunk{
+				&rtcp.RunLengthChunk{PacketStatusSymbol: rtcp.TypeTCCPacketReceivedSmallDelta, RunLength: 1},
+			},
 		}, &h)
 		require.NoError(t, err)
 		return r.reports[0].arrival
@@ -102,7 +116,9 @@ func TestReferenceTimeWraps(t *testing.T) {
 func TestHistoryEvicts(t *testing.T) {
 	h := newHistory()
 	for i := range 40_000 {
-		h.add(sentPacket{at: time.Duration(i) * 100 * time.Microsecond, number: uint16(i), state: inFlight}) // 10,000 a second
+		h.add(
+			sentPacket{at: time.Duration(i) * 100 * time.Microsecond, number: uint16(i), state: inFlight},
+		) // 10,000 a second
 	}
 	assert.Len(t, h.packets, maxHistory)
 	assert.True(t, h.find(39_999) != nil && h.find(40_000-maxHistory) != nil, "a packet was evicted too early")
@@ -181,7 +197,8 @@ func FuzzFeedback(f *testing.F) {
 			}
 			rate := e.Rate(now)
 			require.True(t, rate >= cfg.Min && rate <= cfg.Max, "the rate is %d", rate)
-			require.True(t, e.RTT() >= 0 && shareLost(e) >= 0 && shareLost(e) <= 1, "RTT %v, loss %v", e.RTT(), shareLost(e))
+			require.True(t, e.RTT() >= 0 && shareLost(e) >= 0 && shareLost(e) <= 1, "RTT %v, loss %v", e.RTT(),
+				shareLost(e))
 		}
 	})
 }

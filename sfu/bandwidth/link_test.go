@@ -105,8 +105,15 @@ func newDownlink(t *testing.T, seed uint64, l *link, p pictures) *downlink {
 	rnd := rand.New(rand.NewPCG(seed, 5))
 	l.rnd = rand.New(rand.NewPCG(seed, 6))
 	d := &downlink{
-		t: t, rnd: rnd, now: 3 * time.Hour, link: l, pictures: p, estimator: NewEstimator(Config{}), recorder: twcc.NewRecorder(1),
-		epoch: time.Duration(rnd.Int64N(int64(time.Hour))), number: uint16(rnd.Uint32()),
+		t:         t,
+		rnd:       rnd,
+		now:       3 * time.Hour,
+		link:      l,
+		pictures:  p,
+		estimator: NewEstimator(Config{}),
+		recorder:  twcc.NewRecorder(1),
+		epoch:     time.Duration(rnd.Int64N(int64(time.Hour))),
+		number:    uint16(rnd.Uint32()),
 	}
 	d.pacer = NewPacer[int](d.estimator.Rate(d.now))
 	return d
@@ -278,7 +285,16 @@ func newSimulcast(seed uint64, cameras int) *simulcast {
 	s := &simulcast{rnd: rand.New(rand.NewPCG(seed, 7)), allocator: NewAllocator()}
 	for i := range cameras {
 		s.demands = append(s.demands, Demand{
-			Slot: i, Source: uint64(i), Layers: []Layer{{0, 0, 90_000}, {0, 1, 150_000}, {1, 0, 300_000}, {1, 1, 500_000}, {2, 0, 900_000}, {2, 1, 1_500_000}},
+			Slot:   i,
+			Source: uint64(i),
+			Layers: []Layer{
+				{0, 0, 90_000},
+				{0, 1, 150_000},
+				{1, 0, 300_000},
+				{1, 1, 500_000},
+				{2, 0, 900_000},
+				{2, 1, 1_500_000},
+			},
 		})
 		s.shown = append(s.shown, -1)
 	}
@@ -295,7 +311,8 @@ func (s *simulcast) frames(now time.Duration, estimate int) (sizes []int) {
 		for i, c := range allocation.Choices {
 			if s.shown[i] != c.Layer {
 				s.changes++
-				key[i] = c.Layer >= 0 && (s.shown[i] < 0 || s.demands[i].Layers[c.Layer].Spatial != s.demands[i].Layers[s.shown[i]].Spatial)
+				key[i] = c.Layer >= 0 &&
+					(s.shown[i] < 0 || s.demands[i].Layers[c.Layer].Spatial != s.demands[i].Layers[s.shown[i]].Spatial)
 			}
 			s.shown[i] = c.Layer
 		}

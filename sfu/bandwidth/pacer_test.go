@@ -27,10 +27,12 @@ func TestPacerSpreadsPackets(t *testing.T) {
 			}
 		}
 		for at, n := range bytes {
-			assert.LessOrEqual(t, n, 1_200_000/8/10+1_200_000/8/100+1000, "step %v: bytes in the 100 ms from %v", step, at)
+			assert.LessOrEqual(t, n, 1_200_000/8/10+1_200_000/8/100+1000, "step %v: bytes in the 100 ms from %v", step,
+				at)
 		}
 		took := last - time.Hour
-		assert.True(t, next == 50 && took >= 300*time.Millisecond && took <= 340*time.Millisecond, "step %v: %d packets in %v", step, next, took)
+		assert.True(t, next == 50 && took >= 300*time.Millisecond && took <= 340*time.Millisecond,
+			"step %v: %d packets in %v", step, next, took)
 	}
 }
 
@@ -80,7 +82,8 @@ func TestPacerPads(t *testing.T) {
 			}
 		}
 	}
-	assert.True(t, media == 1 && packets >= 8 && bytes >= 5600 && bytes <= 5600+1000, "%d packets, %d bytes, %d of video", packets, bytes, media)
+	assert.True(t, media == 1 && packets >= 8 && bytes >= 5600 && bytes <= 5600+1000,
+		"%d packets, %d bytes, %d of video", packets, bytes, media)
 	assert.True(t, last >= 35*time.Millisecond && last <= 55*time.Millisecond, "took %v", last)
 	assert.Negative(t, p.Wait(time.Second), "padding continues after the probe")
 	p.Push(1, 1000)
@@ -127,17 +130,20 @@ func TestPacerProperties(t *testing.T) {
 					if len(first) > 0 {
 						queue = &first
 					}
-					require.True(t, wait == 0 && len(*queue) > 0 && item == (*queue)[0], "popped %d of %v, %v", item, first, rest)
+					require.True(t, wait == 0 && len(*queue) > 0 && item == (*queue)[0], "popped %d of %v, %v", item,
+						first, rest)
 					*queue = (*queue)[1:]
 				} else if bytes, _, ok := p.Padding(now); ok {
-					require.True(t, wait == 0 && bytes > 0 && bytes <= maxPadding, "pads with %d bytes, wait %v", bytes, wait)
+					require.True(t, wait == 0 && bytes > 0 && bytes <= maxPadding, "pads with %d bytes, wait %v", bytes,
+						wait)
 					p.Padded(now, rapid.IntRange(0, bytes).Draw(t, "padded"))
 				} else if wait == 0 {
 					t.Fatal("nothing to send, nothing to wait for")
 				}
 			},
 			"": func(t *rapid.T) {
-				require.True(t, p.Len() == len(first)+len(rest) && p.Len() <= maxQueuePackets+maxRTXPackets, "%d queued, want %d", p.Len(), len(first)+len(rest))
+				require.True(t, p.Len() == len(first)+len(rest) && p.Len() <= maxQueuePackets+maxRTXPackets,
+					"%d queued, want %d", p.Len(), len(first)+len(rest))
 			},
 		})
 	})

@@ -49,7 +49,8 @@ func TestProbe(t *testing.T) {
 				now += probeTimeout
 				rate, ok = p.evaluate(now, 0, 400_000)
 			}
-			assert.True(t, ok == c.ok && rate >= c.least && rate <= c.most && !p.active, "proves %.0f, %v, want %.0f to %.0f, %v", rate, ok, c.least, c.most, c.ok)
+			assert.True(t, ok == c.ok && rate >= c.least && rate <= c.most && !p.active,
+				"proves %.0f, %v, want %.0f to %.0f, %v", rate, ok, c.least, c.most, c.ok)
 			_, early := p.next(now+100*time.Millisecond, 400_000, 2_000_000, 1e9)
 			assert.False(t, early, "the next probe starts immediately")
 			_, late := p.next(now+10*time.Second, 400_000, 2_000_000, 1e9)
@@ -75,7 +76,8 @@ func TestOverestimatingProbesBackOff(t *testing.T) {
 			}
 			now += 50 * time.Millisecond
 		}
-		assert.True(t, round <= 1 || now-last >= pause, "probe %d starts after %v, the previous one after %v", round, now-last, pause)
+		assert.True(t, round <= 1 || now-last >= pause, "probe %d starts after %v, the previous one after %v", round,
+			now-last, pause)
 		pause, last = now-last, now
 		now += 100 * time.Millisecond
 		_, ok := p.evaluate(now, 0, 500_000)

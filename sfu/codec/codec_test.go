@@ -28,7 +28,8 @@ func opusdec(t *testing.T, file []byte) []float32 {
 	t.Helper()
 	in := filepath.Join(t.TempDir(), "in.opus")
 	require.NoError(t, os.WriteFile(in, file, 0o600))
-	raw, err := exec.Command(program.Find(t, "opusdec"), "--quiet", "--float", "--rate", "48000", "--force-stereo", in, "-").Output()
+	raw, err := exec.Command(program.Find(t, "opusdec"), "--quiet", "--float", "--rate", "48000", "--force-stereo", in, "-").
+		Output()
 	require.NoError(t, err)
 	return tone.FromBytes(raw)
 }
@@ -63,7 +64,8 @@ func TestDecoderMatchesLibopus(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for n := range 100 {
 		for _, sample := range tone.Frame(150+float64(n/10*50), 0.3, n) {
-			require.NoError(t, binary.Write(&raw, binary.LittleEndian, int16(32767*float64(sample)+1000*random.NormFloat64())))
+			require.NoError(t,
+				binary.Write(&raw, binary.LittleEndian, int16(32767*float64(sample)+1000*random.NormFloat64())))
 		}
 	}
 	for name, flags := range map[string][]string{
@@ -84,7 +86,8 @@ func TestDecoderMatchesLibopus(t *testing.T) {
 
 func TestLibopusDecodesEncoder(t *testing.T) {
 	var file bytes.Buffer
-	ogg, encoder := oggopus.NewWriter(&file, 1), codec.NewEncoder(codec.EncoderConfig{MonoBitrate: 64_000, StereoBitrate: 128_000})
+	ogg, encoder := oggopus.NewWriter(&file, 1),
+		codec.NewEncoder(codec.EncoderConfig{MonoBitrate: 64_000, StereoBitrate: 128_000})
 	// Stereo with a silent right channel, then mono, silence, and mono again.
 	for n := range 200 {
 		pcm := tone.Frame(400, tone.Amplitude, n)
@@ -102,13 +105,15 @@ func TestLibopusDecodesEncoder(t *testing.T) {
 	requireSame(t, pcm, decode(t, file.Bytes()))
 	for second, want := range [][2]float64{{tone.Amplitude, 0}, {tone.Amplitude, tone.Amplitude}, {0, 0}, {tone.Amplitude, tone.Amplitude}} {
 		for channel, level := range want {
-			require.InDelta(t, level, tone.Level(pcm[second*50*codec.FrameSize+channel:][:45*codec.FrameSize], 400), 0.01, "second %d", second)
+			require.InDelta(t, level, tone.Level(pcm[second*50*codec.FrameSize+channel:][:45*codec.FrameSize], 400),
+				0.01, "second %d", second)
 		}
 	}
 }
 
 func TestEncoderSkipsSilence(t *testing.T) {
-	packet, err := codec.NewEncoder(codec.EncoderConfig{MonoBitrate: 64_000}).Encode(make([]float32, codec.FrameSize), false)
+	packet, err := codec.NewEncoder(codec.EncoderConfig{MonoBitrate: 64_000}).Encode(make([]float32, codec.FrameSize),
+		false)
 	require.NoError(t, err)
 	require.Equal(t, codec.Silence, string(packet))
 }

@@ -55,7 +55,9 @@ func (e *encoder) Encode(frame []float32, stereo bool) (packet []byte, err error
 
 func (e *encoder) configure(stereo bool) (err error) {
 	if e.library == nil {
-		e.library, err = gopus.NewEncoder(gopus.EncoderConfig{SampleRate: Rate, Channels: Channels, Application: gopus.ApplicationLowDelay})
+		e.library, err = gopus.NewEncoder(
+			gopus.EncoderConfig{SampleRate: Rate, Channels: Channels, Application: gopus.ApplicationLowDelay},
+		)
 		if err != nil {
 			return err
 		}
@@ -66,5 +68,6 @@ func (e *encoder) configure(stereo bool) (err error) {
 	if stereo {
 		channels, bitrate = Channels, e.cfg.StereoBitrate
 	}
-	return errors.Join(e.library.SetComplexity(complexity), e.library.SetForceChannels(channels), e.library.SetBitrate(bitrate))
+	return errors.Join(e.library.SetComplexity(complexity), e.library.SetForceChannels(channels),
+		e.library.SetBitrate(bitrate))
 }

@@ -64,9 +64,12 @@ func NewMonoEncoder(rate, bitrate int) *MonoEncoder {
 func (e *MonoEncoder) Encode(frame []float32) (packet []byte, err error) {
 	defer recoverInto(&err, func() { e.library = nil })
 	if e.library == nil {
-		library, err := gopus.NewEncoder(gopus.EncoderConfig{SampleRate: e.rate, Channels: 1, Application: gopus.ApplicationVoIP})
+		library, err := gopus.NewEncoder(
+			gopus.EncoderConfig{SampleRate: e.rate, Channels: 1, Application: gopus.ApplicationVoIP},
+		)
 		if err == nil {
-			err = errors.Join(library.SetComplexity(speechComplexity), library.SetBitrate(e.bitrate), library.SetFrameSize(e.rate/50))
+			err = errors.Join(library.SetComplexity(speechComplexity), library.SetBitrate(e.bitrate),
+				library.SetFrameSize(e.rate/50))
 		}
 		if err != nil {
 			return nil, fmt.Errorf("configure Opus encoder: %w", err)

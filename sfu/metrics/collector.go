@@ -29,13 +29,17 @@ func count(name, help string, f field) family {
 }
 
 func countDirections(name, help string, in, out field) family {
-	return family{prometheus.NewDesc(name, help, []string{"direction"}, nil), []value{{[]string{"in"}, in}, {[]string{"out"}, out}}}
+	return family{
+		prometheus.NewDesc(name, help, []string{"direction"}, nil),
+		[]value{{[]string{"in"}, in}, {[]string{"out"}, out}},
+	}
 }
 
 func countDrops(name, help string, drops func(*Worker) *[Causes]atomic.Uint64, causes ...Cause) family {
 	f := family{desc: prometheus.NewDesc(name, help, []string{"cause"}, nil)}
 	for _, cause := range causes {
-		f.values = append(f.values, value{[]string{cause.String()}, func(l *Worker) *atomic.Uint64 { return &drops(l)[cause] }})
+		f.values = append(f.values,
+			value{[]string{cause.String()}, func(l *Worker) *atomic.Uint64 { return &drops(l)[cause] }})
 	}
 	return f
 }
@@ -43,27 +47,44 @@ func countDrops(name, help string, drops func(*Worker) *[Causes]atomic.Uint64, c
 var families = []family{
 	count("hubbub_sfu_datagrams_received_total", "UDP datagrams received on the media ports, including dropped ones.",
 		func(l *Worker) *atomic.Uint64 { return &l.DatagramsIn }),
-	countDirections("hubbub_sfu_packets_total", "Audio RTP packets. Inbound is counted after decryption, outbound once per subscriber.",
-		func(l *Worker) *atomic.Uint64 { return &l.PacketsIn }, func(l *Worker) *atomic.Uint64 { return &l.PacketsOut }),
-	countDirections("hubbub_sfu_payload_bytes_total", "Audio RTP payload bytes. Inbound is counted after decryption, outbound once per subscriber.",
-		func(l *Worker) *atomic.Uint64 { return &l.BytesIn }, func(l *Worker) *atomic.Uint64 { return &l.BytesOut }),
+	countDirections(
+		"hubbub_sfu_packets_total",
+		"Audio RTP packets. Inbound is counted after decryption, outbound once per subscriber.",
+		func(l *Worker) *atomic.Uint64 { return &l.PacketsIn },
+		func(l *Worker) *atomic.Uint64 { return &l.PacketsOut },
+	),
+	countDirections(
+		"hubbub_sfu_payload_bytes_total",
+		"Audio RTP payload bytes. Inbound is counted after decryption, outbound once per subscriber.",
+		func(l *Worker) *atomic.Uint64 { return &l.BytesIn },
+		func(l *Worker) *atomic.Uint64 { return &l.BytesOut },
+	),
 	count("hubbub_sfu_merged_packets_total",
 		"Outbound audio packets that merge two Opus packets, sent to listeners in large rooms.",
 		func(l *Worker) *atomic.Uint64 { return &l.Merged }),
-	count("hubbub_sfu_mixed_packets_total", "Outbound audio packets with a room's mix, sent to listeners in very large rooms.",
-		func(l *Worker) *atomic.Uint64 { return &l.Mixed }),
+	count(
+		"hubbub_sfu_mixed_packets_total",
+		"Outbound audio packets with a room's mix, sent to listeners in very large rooms.",
+		func(l *Worker) *atomic.Uint64 { return &l.Mixed },
+	),
 	count("hubbub_sfu_reported_packets_total", "Outbound audio packets covered by clients' RTCP receiver reports.",
 		func(l *Worker) *atomic.Uint64 { return &l.Reported }),
 	count("hubbub_sfu_reported_lost_packets_total", "Outbound audio packets that clients reported as lost.",
 		func(l *Worker) *atomic.Uint64 { return &l.Lost }),
 	countDrops("hubbub_sfu_dropped_packets_total", "Packets dropped, by cause.",
 		func(l *Worker) *[Causes]atomic.Uint64 { return &l.Drops }, allCauses()...),
-	{prometheus.NewDesc("hubbub_sfu_public_connections_total",
-		"Media connections from public addresses. Zero for one protocol suggests that a firewall blocks it.", []string{"protocol"}, nil),
+	{
+		prometheus.NewDesc(
+			"hubbub_sfu_public_connections_total",
+			"Media connections from public addresses. Zero for one protocol suggests that a firewall blocks it.",
+			[]string{"protocol"},
+			nil,
+		),
 		[]value{
 			{[]string{"udp"}, func(l *Worker) *atomic.Uint64 { return &l.FromUDP }},
 			{[]string{"tcp"}, func(l *Worker) *atomic.Uint64 { return &l.FromTCP }},
-		}},
+		},
+	},
 	count("hubbub_sfu_selection_switches_total", "Assignments of an audio slot to a new active speaker.",
 		func(l *Worker) *atomic.Uint64 { return &l.Switches }),
 	count("hubbub_sfu_panics_total",
@@ -74,33 +95,53 @@ var families = []family{
 		func(l *Worker) *atomic.Uint64 { return &l.SocketErrors }),
 
 	countDirections("hubbub_sfu_relay_packets_total", "Media packets relayed to and from other nodes.",
-		func(l *Worker) *atomic.Uint64 { return &l.Relayed.PacketsIn }, func(l *Worker) *atomic.Uint64 { return &l.Relayed.PacketsOut }),
+		func(l *Worker) *atomic.Uint64 { return &l.Relayed.PacketsIn },
+		func(l *Worker) *atomic.Uint64 { return &l.Relayed.PacketsOut }),
 	countDirections("hubbub_sfu_relay_payload_bytes_total", "Payload bytes relayed to and from other nodes.",
-		func(l *Worker) *atomic.Uint64 { return &l.Relayed.BytesIn }, func(l *Worker) *atomic.Uint64 { return &l.Relayed.BytesOut }),
+		func(l *Worker) *atomic.Uint64 { return &l.Relayed.BytesIn },
+		func(l *Worker) *atomic.Uint64 { return &l.Relayed.BytesOut }),
 	count("hubbub_sfu_relay_resent_packets_total", "Video packets retransmitted to other nodes.",
 		func(l *Worker) *atomic.Uint64 { return &l.Relayed.Resent }),
 	countDrops("hubbub_sfu_relay_dropped_packets_total", "Relay packets dropped, by cause.",
 		func(l *Worker) *[Causes]atomic.Uint64 { return &l.Relayed.Drops },
 		Malformed, Unexpected, Silent, Duplicate, Superseded, NotSelected, Late, TooLarge),
 
-	countDirections("hubbub_sfu_video_packets_total", "Video RTP packets. Inbound is counted after decryption, outbound once per subscriber.",
-		func(l *Worker) *atomic.Uint64 { return &l.Video.PacketsIn }, func(l *Worker) *atomic.Uint64 { return &l.Video.PacketsOut }),
-	countDirections("hubbub_sfu_video_payload_bytes_total", "Video RTP payload bytes. Inbound is counted after decryption, outbound once per subscriber.",
-		func(l *Worker) *atomic.Uint64 { return &l.Video.BytesIn }, func(l *Worker) *atomic.Uint64 { return &l.Video.BytesOut }),
+	countDirections(
+		"hubbub_sfu_video_packets_total",
+		"Video RTP packets. Inbound is counted after decryption, outbound once per subscriber.",
+		func(l *Worker) *atomic.Uint64 { return &l.Video.PacketsIn },
+		func(l *Worker) *atomic.Uint64 { return &l.Video.PacketsOut },
+	),
+	countDirections(
+		"hubbub_sfu_video_payload_bytes_total",
+		"Video RTP payload bytes. Inbound is counted after decryption, outbound once per subscriber.",
+		func(l *Worker) *atomic.Uint64 { return &l.Video.BytesIn },
+		func(l *Worker) *atomic.Uint64 { return &l.Video.BytesOut },
+	),
 	countDirections("hubbub_sfu_video_repeated_packets_total",
 		"Video RTX packets from publishers (in) and to subscribers (out), including bandwidth probes.",
-		func(l *Worker) *atomic.Uint64 { return &l.Video.RtxIn }, func(l *Worker) *atomic.Uint64 { return &l.Video.RtxOut }),
+		func(l *Worker) *atomic.Uint64 { return &l.Video.RtxIn },
+		func(l *Worker) *atomic.Uint64 { return &l.Video.RtxOut }),
 	countDirections("hubbub_sfu_video_nacks_total", "NACKs from subscribers (in) and to publishers (out).",
-		func(l *Worker) *atomic.Uint64 { return &l.Video.NacksIn }, func(l *Worker) *atomic.Uint64 { return &l.Video.NacksOut }),
-	countDirections("hubbub_sfu_video_keyframe_requests_total", "Keyframe requests from subscribers (in) and to publishers (out).",
+		func(l *Worker) *atomic.Uint64 { return &l.Video.NacksIn },
+		func(l *Worker) *atomic.Uint64 { return &l.Video.NacksOut }),
+	countDirections(
+		"hubbub_sfu_video_keyframe_requests_total",
+		"Keyframe requests from subscribers (in) and to publishers (out).",
 		func(l *Worker) *atomic.Uint64 { return &l.Video.KeyframeRequestsIn },
-		func(l *Worker) *atomic.Uint64 { return &l.Video.KeyframeRequestsOut }),
+		func(l *Worker) *atomic.Uint64 { return &l.Video.KeyframeRequestsOut },
+	),
 	count("hubbub_sfu_video_pauses_total", "Video streams paused for lack of bandwidth.",
 		func(l *Worker) *atomic.Uint64 { return &l.Video.Pauses }),
 }
 
 var (
-	peersDesc  = prometheus.NewDesc("hubbub_sfu_peers", "Open media connections, by media worker.", []string{"lane"}, nil)
+	peersDesc = prometheus.NewDesc(
+		"hubbub_sfu_peers",
+		"Open media connections, by media worker.",
+		[]string{"lane"},
+		nil,
+	)
 	roomsDesc  = prometheus.NewDesc("hubbub_sfu_rooms", "Rooms with a media router on this node.", nil, nil)
 	relaysDesc = prometheus.NewDesc("hubbub_sfu_relays", "Relay links to other nodes, one per room and node.", nil, nil)
 	delayDesc  = prometheus.NewDesc("hubbub_sfu_forwarding_delay_seconds",
@@ -161,7 +202,11 @@ func Collect(ch chan<- prometheus.Metric, workers []*Worker, rooms int64, bandwi
 
 // collectDurations merges the workers' histograms.
 func collectDurations(
-	ch chan<- prometheus.Metric, desc *prometheus.Desc, bounds *[10]time.Duration, workers []*Worker, of func(*Worker) *durations,
+	ch chan<- prometheus.Metric,
+	desc *prometheus.Desc,
+	bounds *[10]time.Duration,
+	workers []*Worker,
+	of func(*Worker) *durations,
 ) {
 	buckets := make(map[float64]uint64, len(bounds))
 	var count uint64

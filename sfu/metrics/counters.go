@@ -32,13 +32,15 @@ const (
 
 func (c Cause) String() string {
 	return [...]string{
-		"unknown_sender", "flood", "malformed", "muted", "unexpected", "silent", "duplicate", "superseded", "queue_full", "not_selected", "late", "unsent", "too_large", "excess",
+		"unknown_sender", "flood", "malformed", "muted", "unexpected", "silent", "duplicate", "superseded",
+		"queue_full", "not_selected", "late", "unsent", "too_large", "excess",
 	}[c]
 }
 
 var delayBuckets = [...]time.Duration{
 	50 * time.Microsecond, 100 * time.Microsecond, 250 * time.Microsecond, 500 * time.Microsecond,
-	time.Millisecond, 2500 * time.Microsecond, 5 * time.Millisecond, 10 * time.Millisecond, 25 * time.Millisecond, 100 * time.Millisecond,
+	time.Millisecond, 2500 * time.Microsecond, 5 * time.Millisecond, 10 * time.Millisecond, 25 * time.Millisecond,
+	100 * time.Millisecond,
 }
 
 var roundTripBuckets = [...]time.Duration{

@@ -78,7 +78,8 @@ func (b *jitterBuffer) push(p Packet) {
 		b.started = false
 		b.pause()
 	}
-	i, duplicate := slices.BinarySearchFunc(b.queue, p.Number, func(q queued, number int64) int { return cmp.Compare(q.number, number) })
+	i, duplicate := slices.BinarySearchFunc(b.queue, p.Number,
+		func(q queued, number int64) int { return cmp.Compare(q.number, number) })
 	if duplicate || b.started && p.Number <= b.last {
 		return
 	}
@@ -86,7 +87,8 @@ func (b *jitterBuffer) push(p Packet) {
 	if n := len(b.spare); n > 0 {
 		payload, b.spare = b.spare[n-1], b.spare[:n-1]
 	}
-	b.queue = slices.Insert(b.queue, i, queued{p.Number, p.Timestamp, int(parsed.Duration()), append(payload[:0], p.Payload...)})
+	b.queue = slices.Insert(b.queue, i,
+		queued{p.Number, p.Timestamp, int(parsed.Duration()), append(payload[:0], p.Payload...)})
 	b.idle = 0
 	if len(b.queue) > maxPackets || b.buffered() > maxBuffered {
 		b.skipBacklog()

@@ -40,7 +40,13 @@ func counted() (*Mixer, *countingDecoder) {
 }
 
 func packetOf(who string, n int, payload []byte) Packet {
-	return Packet{Source: Source{Participant: who}, Stream: 1, Number: int64(n), Timestamp: uint32(n-3) * codec.FrameSamples, Payload: payload}
+	return Packet{
+		Source:    Source{Participant: who},
+		Stream:    1,
+		Number:    int64(n),
+		Timestamp: uint32(n-3) * codec.FrameSamples,
+		Payload:   payload,
+	}
 }
 
 func numbered(n int) Packet { return packetOf("ada", n, []byte{0xf8, byte(n)}) }
@@ -197,9 +203,11 @@ func TestArbitraryPacketsStayWithinBounds(t *testing.T) {
 		m, output := New(codec.NewDecoder), NewOutput(nil)
 		for range rapid.IntRange(1, 40).Draw(t, "steps") {
 			m.Push(Packet{
-				Source: Source{Participant: strconv.Itoa(rapid.IntRange(0, 1).Draw(t, "source"))},
-				Stream: rapid.Uint64Range(1, 2).Draw(t, "stream"), Number: rapid.Int64Range(0, 50).Draw(t, "number"),
-				Timestamp: rapid.Uint32().Draw(t, "timestamp"), Payload: rapid.SliceOfN(rapid.Byte(), 0, 80).Draw(t, "payload"),
+				Source:    Source{Participant: strconv.Itoa(rapid.IntRange(0, 1).Draw(t, "source"))},
+				Stream:    rapid.Uint64Range(1, 2).Draw(t, "stream"),
+				Number:    rapid.Int64Range(0, 50).Draw(t, "number"),
+				Timestamp: rapid.Uint32().Draw(t, "timestamp"),
+				Payload:   rapid.SliceOfN(rapid.Byte(), 0, 80).Draw(t, "payload"),
 			})
 			for _, sample := range output.Sum(m.Next(), "") {
 				if !(math.Abs(float64(sample)) <= 1) {

@@ -139,14 +139,17 @@ const (
 func requireMerged(t require.TestingT, first, second *Packet) {
 	merged, ok := AppendMerged(make([]byte, 0, 1<<20), first, second)
 	if !ok {
-		require.False(t, first.configuration == second.configuration && first.Duration()+second.Duration() <= MaxDuration, "packets of %d and %d frames were not merged", first.count, second.count)
+		require.False(t,
+			first.configuration == second.configuration && first.Duration()+second.Duration() <= MaxDuration,
+			"packets of %d and %d frames were not merged", first.count, second.count)
 		return
 	}
 	p, ok := Parse(merged)
 	require.True(t, ok, "the merged packet is malformed: %x", merged)
 	want := append(slices.Collect(first.Frames), slices.Collect(second.Frames)...)
 	got := slices.Collect(p.Frames)
-	require.True(t, slices.EqualFunc(got, want, bytes.Equal) && p.Duration() == first.Duration()+second.Duration(), "%x has the frames %x, want %x", merged, got, want)
+	require.True(t, slices.EqualFunc(got, want, bytes.Equal) && p.Duration() == first.Duration()+second.Duration(),
+		"%x has the frames %x, want %x", merged, got, want)
 }
 
 func TestMergedPacketsHaveTheSameFrames(t *testing.T) {

@@ -33,7 +33,9 @@ func TestPad(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			packet := append(make([]byte, 0, 1460), test.packet...)
 			got, ok := Pad(packet, test.size)
-			assert.True(t, ok == (test.want != nil) && (ok && bytes.Equal(got, test.want) || !ok && bytes.Equal(got, test.packet)), "padded %t: %x, want %x", ok, got, test.want)
+			assert.True(t,
+				ok == (test.want != nil) && (ok && bytes.Equal(got, test.want) || !ok && bytes.Equal(got, test.packet)),
+				"padded %t: %x, want %x", ok, got, test.want)
 		})
 	}
 }
@@ -47,9 +49,11 @@ func requirePadded(t require.TestingT, packet []byte, more int) {
 		return
 	}
 	after, ok := Parse(padded)
-	require.True(t, done && ok && len(padded) == len(packet)+more, "%x was padded by %d bytes to %x", packet, more, padded)
+	require.True(t, done && ok && len(padded) == len(packet)+more, "%x was padded by %d bytes to %x", packet, more,
+		padded)
 	want, got := slices.Collect(before.Frames), slices.Collect(after.Frames)
-	require.True(t, slices.EqualFunc(got, want, bytes.Equal) && before.Duration() == after.Duration(), "%x has the frames %x, want %x", padded, got, want)
+	require.True(t, slices.EqualFunc(got, want, bytes.Equal) && before.Duration() == after.Duration(),
+		"%x has the frames %x, want %x", padded, got, want)
 }
 
 func TestPaddedPacketsHaveTheSameFrames(t *testing.T) {

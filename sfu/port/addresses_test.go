@@ -39,7 +39,9 @@ func TestPlanAddresses(t *testing.T) {
 	} {
 		plan, err := PlanAddresses(c.wanted, local)
 		require.NoError(t, err)
-		assert.True(t, slices.Equal(plan.bind, c.bind) && slices.Equal(plan.Advertise, c.advertise), "%s: %+v", c.name, plan)
-		assert.False(t, c.wanted != nil && !slices.Equal(plan.WithWildcardBind().bind, everywhere), "%s, but moving: %+v", c.name, plan.WithWildcardBind())
+		assert.True(t, slices.Equal(plan.bind, c.bind) && slices.Equal(plan.Advertise, c.advertise), "%s: %+v", c.name,
+			plan)
+		assert.False(t, c.wanted != nil && !slices.Equal(plan.WithWildcardBind().bind, everywhere),
+			"%s, but moving: %+v", c.name, plan.WithWildcardBind())
 	}
 }

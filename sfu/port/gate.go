@@ -239,7 +239,8 @@ func stunUfrag(packet []byte) (ufrag []byte, ok bool) {
 		bindingRequest = 0x0001
 		username       = 0x0006
 	)
-	if len(packet) < header || binary.BigEndian.Uint16(packet) != bindingRequest || !bytes.Equal(packet[4:8], stunMagicCookie) {
+	if len(packet) < header || binary.BigEndian.Uint16(packet) != bindingRequest ||
+		!bytes.Equal(packet[4:8], stunMagicCookie) {
 		return nil, false
 	}
 	for attributes := packet[header:]; len(attributes) >= 4; {

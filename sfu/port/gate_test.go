@@ -113,7 +113,8 @@ func TestGateLetsChecksThrough(t *testing.T) {
 	for _, from := range []netip.AddrPort{home, other} {
 		assert.Same(t, boris, g.Filter(request, from), "a request does not reach its client")
 	}
-	assert.False(t, g.Claim(boris, home) || g.addresses[home] != anna || g.addresses[other] != nil, "a request took over an address")
+	assert.False(t, g.Claim(boris, home) || g.addresses[home] != anna || g.addresses[other] != nil,
+		"a request took over an address")
 	passed := 0
 	for range 2 * maxCheckRate {
 		if g.Filter(request, other) != nil {
@@ -128,13 +129,15 @@ func TestGateLetsChecksThrough(t *testing.T) {
 	g.Expect(TransactionID([]byte("transaction!")), boris)
 	assert.Same(t, boris, g.Filter(answer, home), "a response does not reach the requester")
 	g.Reassign(boris, home)
-	assert.True(t, g.addresses[home] == boris && len(anna.addresses) == 0, "a client does not get the address that it verified")
+	assert.True(t, g.addresses[home] == boris && len(anna.addresses) == 0,
+		"a client does not get the address that it verified")
 }
 
 // FuzzSTUNUfrag compares stunUfrag with pion's decoder: it must find the username in every binding
 // request in which pion finds one.
 func FuzzSTUNUfrag(f *testing.F) {
-	m, err := stun.Build(stun.TransactionID, stun.BindingRequest, stun.NewSoftware("x"), stun.NewUsername("ours:theirs"), stun.Fingerprint)
+	m, err := stun.Build(stun.TransactionID, stun.BindingRequest, stun.NewSoftware("x"),
+		stun.NewUsername("ours:theirs"), stun.Fingerprint)
 	require.NoError(f, err)
 	f.Add(m.Raw)
 	f.Add([]byte{0, 1, 0, 0, 0x21, 0x12, 0xa4, 0x42})
@@ -155,7 +158,8 @@ func FuzzSTUNUfrag(f *testing.F) {
 		if err != nil {
 			return
 		}
-		require.True(t, ok && len(ufrag) <= len(username) && bytes.Equal(username[:len(ufrag)], ufrag), "%q, %v of %q", ufrag, ok, username)
+		require.True(t, ok && len(ufrag) <= len(username) && bytes.Equal(username[:len(ufrag)], ufrag), "%q, %v of %q",
+			ufrag, ok, username)
 	})
 }
 
@@ -172,7 +176,8 @@ func TestGateRecoversFromPanic(t *testing.T) {
 	conn, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	require.NoError(t, err)
 	defer conn.Close() //nolint:errcheck // nothing is sent
-	broken, err := newUDPReader(conn, nil, Config{Counters: &counters, Sender: idle{}, Logger: slog.New(slog.NewTextHandler(&log, nil))})
+	broken, err := newUDPReader(conn, nil,
+		Config{Counters: &counters, Sender: idle{}, Logger: slog.New(slog.NewTextHandler(&log, nil))})
 	require.NoError(t, err)
 	for range 2 {
 		_, err := conn.WriteTo([]byte("hello"), conn.LocalAddr())
@@ -183,5 +188,6 @@ func TestGateRecoversFromPanic(t *testing.T) {
 	}
 	assert.EqualValues(t, 2, counters.Panics.Load(), "panics are counted")
 	text := log.String()
-	assert.True(t, strings.Count(text, panicMessage) == 1 && strings.Contains(text, "port.(*Reader)."), "the log has %q", text)
+	assert.True(t, strings.Count(text, panicMessage) == 1 && strings.Contains(text, "port.(*Reader)."),
+		"the log has %q", text)
 }

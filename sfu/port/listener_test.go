@@ -20,7 +20,8 @@ func TestTCPConnectionLimitPerNetwork(t *testing.T) {
 	for i := range maxTCPConnsPerNetwork {
 		require.True(t, l.acquire(address(1, byte(i))), "connection %d was refused", i+1)
 	}
-	assert.False(t, l.acquire(netip.MustParseAddr("2001:db8:0:1:ffff::1")), "a connection over the network's limit was accepted")
+	assert.False(t, l.acquire(netip.MustParseAddr("2001:db8:0:1:ffff::1")),
+		"a connection over the network's limit was accepted")
 	assert.True(t, l.acquire(address(2, 0)), "a connection of another network was refused")
 	for i := range maxTCPConnsPerNetwork {
 		l.release(address(1, byte(i)))
@@ -30,7 +31,10 @@ func TestTCPConnectionLimitPerNetwork(t *testing.T) {
 }
 
 func TestFraming(t *testing.T) {
-	stream := framed(framed(framed(nil, []byte("one")), make([]byte, MaxDatagram+1)), []byte("two")) // without the one that is too long
+	stream := framed(
+		framed(framed(nil, []byte("one")), make([]byte, MaxDatagram+1)),
+		[]byte("two"),
+	) // without the one that is too long
 	r := bytes.NewReader(stream)
 	buffer := make([]byte, MaxDatagram)
 	for _, want := range []string{"one", "two"} {

@@ -31,7 +31,11 @@ type mmsghdr struct {
 
 // newMultiMessage allocates headers and addresses for size datagrams. The caller sets the data buffers.
 func newMultiMessage(size int) multiMessage {
-	m := multiMessage{headers: make([]mmsghdr, size), vectors: make([]unix.Iovec, size), names: make([]unix.RawSockaddrInet6, size)}
+	m := multiMessage{
+		headers: make([]mmsghdr, size),
+		vectors: make([]unix.Iovec, size),
+		names:   make([]unix.RawSockaddrInet6, size),
+	}
 	for i := range m.headers {
 		m.headers[i].Iov = &m.vectors[i]
 		m.headers[i].SetIovlen(1)
@@ -45,7 +49,8 @@ func newMultiMessage(size int) multiMessage {
 func (m *multiMessage) call(trap, descriptor uintptr, first, end int) (int, syscall.Errno) {
 	for {
 		n, _, errno := syscall.RawSyscall6(trap, descriptor,
-			uintptr(unsafe.Pointer(&m.headers[first])), uintptr(end-first), unix.MSG_DONTWAIT, 0, 0) //nolint:gosec // required by the kernel ABI
+			//nolint:gosec // required by the kernel ABI
+			uintptr(unsafe.Pointer(&m.headers[first])), uintptr(end-first), unix.MSG_DONTWAIT, 0, 0)
 		if errno != syscall.EINTR {
 			return int(n), errno
 		}
@@ -117,7 +122,8 @@ func (b *incomingBatch) datagram(i int) ([]byte, netip.AddrPort) {
 	port := binary.BigEndian.Uint16((*[2]byte)(unsafe.Pointer(&name.Port))[:]) //nolint:gosec // in network order
 	var from netip.Addr
 	if name.Family == unix.AF_INET {
-		from = netip.AddrFrom4((*unix.RawSockaddrInet4)(unsafe.Pointer(name)).Addr) //nolint:gosec // the family identifies the layout
+		//nolint:gosec // the family identifies the layout
+		from = netip.AddrFrom4((*unix.RawSockaddrInet4)(unsafe.Pointer(name)).Addr)
 	} else {
 		from = netip.AddrFrom16(name.Addr).Unmap()
 		if name.Scope_id != 0 {

@@ -67,7 +67,10 @@ func newOutgoingBatch(conn *net.UDPConn) (*outgoingBatch, error) {
 	}
 	const room = firstMessage + outgoingSize
 	b := &outgoingBatch{
-		multiMessage: newMultiMessage(room), controls: make([]control, room), whole: make([]byte, outgoingSpace), conn: raw,
+		multiMessage: newMultiMessage(room),
+		controls:     make([]control, room),
+		whole:        make([]byte, outgoingSpace),
+		conn:         raw,
 	}
 	bound := conn.LocalAddr().(*net.UDPAddr).AddrPort().Addr().Unmap()
 	if b.v6 = bound.Is6(); bound.IsUnspecified() {
@@ -77,7 +80,8 @@ func newOutgoingBatch(conn *net.UDPConn) (*outgoingBatch, error) {
 		segment := &b.controls[i].segment
 		segment.Level, segment.Type = unix.IPPROTO_UDP, unix.UDP_SEGMENT
 		segment.SetLen(unix.CmsgLen(int(unsafe.Sizeof(segment.size))))
-		b.headers[i].Control = (*byte)(unsafe.Add(unsafe.Pointer(segment), -len(b.anySource))) //nolint:gosec // required by the kernel ABI
+		//nolint:gosec // required by the kernel ABI
+		b.headers[i].Control = (*byte)(unsafe.Add(unsafe.Pointer(segment), -len(b.anySource)))
 	}
 	b.write = b.sendNow
 	// Linux before 4.18 lacks the option and would send a message as one datagram.
@@ -111,7 +115,8 @@ func (b *outgoingBatch) add(datagram, srcControl []byte, to netip.AddrPort) (ful
 
 // join appends the next n bytes to the last message as a segment, if possible.
 func (b *outgoingBatch) join(n int, srcControl []byte, to netip.AddrPort) bool {
-	if n == 0 || n > b.size || to != b.to || unsafe.SliceData(srcControl) != unsafe.SliceData(b.srcControl) { //nolint:gosec // pointer comparison only
+	//nolint:gosec // pointer comparison only
+	if n == 0 || n > b.size || to != b.to || unsafe.SliceData(srcControl) != unsafe.SliceData(b.srcControl) {
 		return false
 	}
 	i := b.count - 1
@@ -155,7 +160,8 @@ func (b *outgoingBatch) begin(n int, srcControl []byte, to netip.AddrPort) {
 
 // setSource sets the source address of the i-th message and marks it unsegmented.
 func (b *outgoingBatch) setSource(i int, srcControl []byte) {
-	copy(unsafe.Slice(b.headers[i].Control, len(srcControl)), srcControl) //nolint:gosec // newOutgoingBatch has left room for it
+	//nolint:gosec // newOutgoingBatch has left room for it
+	copy(unsafe.Slice(b.headers[i].Control, len(srcControl)), srcControl)
 	b.headers[i].SetControllen(len(srcControl))
 }
 
@@ -194,8 +200,9 @@ func (b *outgoingBatch) splitRejected(errno syscall.Errno) {
 	}
 	last := b.sent
 	size := int(b.controls[last].segment.size)
-	srcControl := unsafe.Slice(b.headers[last].Control, len(b.anySource))     //nolint:gosec // written by setSource
-	datagrams := unsafe.Slice(b.vectors[last].Base, int(b.vectors[last].Len)) //nolint:gosec // written by begin and join
+	srcControl := unsafe.Slice(b.headers[last].Control, len(b.anySource)) //nolint:gosec // written by setSource
+	//nolint:gosec // written by begin and join
+	datagrams := unsafe.Slice(b.vectors[last].Base, int(b.vectors[last].Len))
 	b.sent -= (len(datagrams)+size-1)/size - 1
 	for i := b.sent; i <= last; i++ {
 		n := min(size, len(datagrams))

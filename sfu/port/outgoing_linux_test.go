@@ -65,7 +65,8 @@ func (m *mailbox) check(t rapid.TB) {
 		require.NoError(t, m.SetReadDeadline(time.Now().Add(wait.Timeout)))
 		n, err := m.Read(buffer)
 		require.NoError(t, err, "datagram %d of %d", i, len(m.want))
-		require.True(t, bytes.Equal(buffer[:n], want), "datagram %d of %d has %d bytes of %x, want %d of %x", i, len(m.want), n, buffer[:min(n, 1)], len(want), want[:min(len(want), 1)])
+		require.True(t, bytes.Equal(buffer[:n], want), "datagram %d of %d has %d bytes of %x, want %d of %x", i,
+			len(m.want), n, buffer[:min(n, 1)], len(want), want[:min(len(want), 1)])
 	}
 	m.want = nil
 }

@@ -45,7 +45,8 @@ func enablePktinfo(conn *net.UDPConn, v6 bool) error {
 // address returns the datagram's destination address.
 func (a *pktinfo6) address() netip.Addr {
 	if a.Level == unix.IPPROTO_IP {
-		return netip.AddrFrom4((*pktinfo4)(unsafe.Pointer(a)).Spec_dst) //nolint:gosec // the level identifies the layout
+		//nolint:gosec // the level identifies the layout
+		return netip.AddrFrom4((*pktinfo4)(unsafe.Pointer(a)).Spec_dst)
 	}
 	return netip.AddrFrom16(a.Addr)
 }
@@ -56,7 +57,8 @@ func sourceControl(from netip.Addr) []byte {
 		m := new(pktinfo4)
 		m.Level, m.Type, m.Spec_dst = unix.IPPROTO_IP, unix.IP_PKTINFO, from.As4()
 		m.SetLen(unix.CmsgLen(unix.SizeofInet4Pktinfo))
-		return unsafe.Slice((*byte)(unsafe.Pointer(m)), unsafe.Sizeof(*m)) //nolint:gosec // the kernel ABI needs raw bytes
+		//nolint:gosec // the kernel ABI needs raw bytes
+		return unsafe.Slice((*byte)(unsafe.Pointer(m)), unsafe.Sizeof(*m))
 	}
 	m := new(pktinfo6)
 	m.Level, m.Type, m.Addr = unix.IPPROTO_IPV6, unix.IPV6_PKTINFO, from.As16()

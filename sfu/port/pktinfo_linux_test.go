@@ -21,7 +21,9 @@ import (
 func TestRepliesUseDestinationAddress(t *testing.T) {
 	plan, err := PlanAddresses(nil, media.Addresses("127.0.0.1", "::1"))
 	require.NoError(t, err)
-	p, err := Open(Config{Addresses: plan, Counters: &metrics.Worker{}, Sender: idle{}, Logger: slog.New(slog.DiscardHandler)})
+	p, err := Open(
+		Config{Addresses: plan, Counters: &metrics.Worker{}, Sender: idle{}, Logger: slog.New(slog.DiscardHandler)},
+	)
 	require.NoError(t, err)
 	defer p.Close() //nolint:errcheck // the test is over
 	for _, address := range []string{"127.0.0.1", "127.0.0.2", "127.0.0.3", "127.0.0.2", "::1"} {
@@ -51,7 +53,8 @@ func TestRepliesUseDestinationAddress(t *testing.T) {
 			for n := range 3 {
 				_ = client.SetReadDeadline(time.Now().Add(wait.Timeout))
 				length, from, err := client.ReadFromUDPAddrPort(b)
-				assert.True(t, err == nil && from == to && string(b[:length]) == fmt.Sprint("answer ", n), "%q from %v, %v; want response %d from %v", b[:length], from, err, n, to)
+				assert.True(t, err == nil && from == to && string(b[:length]) == fmt.Sprint("answer ", n),
+					"%q from %v, %v; want response %d from %v", b[:length], from, err, n, to)
 			}
 		})
 	}
@@ -68,5 +71,6 @@ func TestOriginCacheIsBounded(t *testing.T) {
 		found := o.find(conn, a)
 		require.True(t, found == o.find(conn, a) && found.(*Origin).address == a, "%v has %+v", a, found)
 	}
-	assert.True(t, len(o.known) == maxOrigins && o.find(conn, netip.MustParseAddr("10.0.0.0")) != first, "%d are known", len(o.known))
+	assert.True(t, len(o.known) == maxOrigins && o.find(conn, netip.MustParseAddr("10.0.0.0")) != first, "%d are known",
+		len(o.known))
 }

@@ -44,7 +44,8 @@ func newPoller(conn *net.UDPConn) (_ *poller, err error) {
 		err = errors.Join(p.watch(unix.EPOLL_CTL_ADD, p.socketFD), p.watch(unix.EPOLL_CTL_ADD, p.timerFD),
 			unix.SetNonblock(p.epollFD, true), unix.SetNonblock(p.socketFD, false))
 	}
-	p.socket, p.epoll, p.timer = os.NewFile(uintptr(p.socketFD), "udp"), os.NewFile(uintptr(p.epollFD), "epoll"), os.NewFile(uintptr(p.timerFD), "timer")
+	p.socket, p.epoll, p.timer = os.NewFile(uintptr(p.socketFD), "udp"), os.NewFile(uintptr(p.epollFD), "epoll"),
+		os.NewFile(uintptr(p.timerFD), "timer")
 	if err == nil {
 		err = p.epoll.SetReadDeadline(time.Time{}) // fails unless Go's poller has accepted it
 	}
@@ -121,7 +122,9 @@ func (p *poller) serve(read func(socket uintptr) (more bool, pause time.Duration
 // setTimer starts the timer, or stops it if d is 0. See multiMessage for why the call is raw.
 func (p *poller) setTimer(d time.Duration) {
 	value := unix.ItimerSpec{Value: unix.NsecToTimespec(int64(d))}
-	_, _, _ = unix.RawSyscall6(unix.SYS_TIMERFD_SETTIME, uintptr(p.timerFD), 0, uintptr(unsafe.Pointer(&value)), 0, 0, 0) //nolint:gosec // required by the kernel ABI
+	//nolint:gosec // required by the kernel ABI
+	_, _, _ = unix.RawSyscall6(unix.SYS_TIMERFD_SETTIME, uintptr(p.timerFD), 0, uintptr(unsafe.Pointer(&value)), 0, 0,
+		0)
 }
 
 // detach moves the reader's socket to a poller and returns the function that reads it until it is closed. Nothing else

@@ -34,9 +34,16 @@ func newUDPReader(conn *net.UDPConn, g *Gate, c Config) (*Reader, error) {
 		return nil, err
 	}
 	return &Reader{
-		Conn: batch, gate: g, sender: c.Sender, counters: c.Counters, incoming: incoming,
-		failures: failureLog{log: c.Logger.With("address", conn.LocalAddr()), message: "media socket read failed, retrying"},
-		panics:   failureLog{log: c.Logger, message: panicMessage},
+		Conn:     batch,
+		gate:     g,
+		sender:   c.Sender,
+		counters: c.Counters,
+		incoming: incoming,
+		failures: failureLog{
+			log:     c.Logger.With("address", conn.LocalAddr()),
+			message: "media socket read failed, retrying",
+		},
+		panics: failureLog{log: c.Logger, message: panicMessage},
 	}, nil
 }
 

@@ -203,7 +203,8 @@ func (l *Link) Receive(packet []byte) {
 func (s *Source) receive(now time.Duration, h *format.Audio, payload []byte) {
 	counters := &s.link.Worker.Counters.Relayed
 	t := s.Input.Track()
-	if current := t.Current(); current != nil && current != &s.Input && t.Positions[0].IsEcho(now, h.Timestamp, track.AudioOverlap, h.Hops) {
+	if current := t.Current(); current != nil && current != &s.Input &&
+		t.Positions[0].IsEcho(now, h.Timestamp, track.AudioOverlap, h.Hops) {
 		s.discontinuous = true
 		counters.Drop(metrics.Duplicate)
 		return

@@ -97,7 +97,11 @@ func (u *videoSource) WantLayers(wanted track.LayerSet) {
 	u.resumed |= wanted &^ u.wanted
 	u.wanted = wanted
 	var buffer [format.ListHeader + format.WantEntry]byte
-	b, _ := format.AppendWant(format.BeginList(buffer[:0], format.RequestVersion<<4|format.RequestLayers, u.link.requests.Add(1)), u.Key, wanted)
+	b, _ := format.AppendWant(
+		format.BeginList(buffer[:0], format.RequestVersion<<4|format.RequestLayers, u.link.requests.Add(1)),
+		u.Key,
+		wanted,
+	)
 	u.link.transmit(b)
 }
 

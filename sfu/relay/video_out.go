@@ -206,7 +206,8 @@ func (v *videoSender) entry(now time.Duration, s *outgoingTrack) (e format.Track
 	e = format.TrackInfo{Key: s.key, Codec: encoding.Codec(s.track.Codec.Load())}
 	var buffer [2 * track.MaxLayers]track.Encoding
 	for _, encoding := range s.track.Encodings(now, buffer[:0]) {
-		if encoding.Layer >= track.MaxLayers || layers.Has(encoding.Layer) || encoding.Temporal == 0 || encoding.Temporal > track.MaxTemporalLayers {
+		if encoding.Layer >= track.MaxLayers || layers.Has(encoding.Layer) || encoding.Temporal == 0 ||
+			encoding.Temporal > track.MaxTemporalLayers {
 			continue
 		}
 		layers |= 1 << encoding.Layer
@@ -288,8 +289,18 @@ func (v *videoSender) WriteVideo(now time.Duration, p *video.Packet) {
 
 func (v *videoSender) send(now time.Duration, key format.Key, stream uint32, p *video.Packet) {
 	h := format.Video{
-		Hops: p.Hops + 1, Marker: p.Marker, Kind: key.Kind, Layer: p.Layer, Codec: p.Codec, Lag: now - p.Captured,
-		CSRC: key.CSRC, Stream: stream, Number: uint32(p.Number), Timestamp: p.Timestamp, Orientation: p.Orientation, Oriented: p.Oriented,
+		Hops:        p.Hops + 1,
+		Marker:      p.Marker,
+		Kind:        key.Kind,
+		Layer:       p.Layer,
+		Codec:       p.Codec,
+		Lag:         now - p.Captured,
+		CSRC:        key.CSRC,
+		Stream:      stream,
+		Number:      uint32(p.Number),
+		Timestamp:   p.Timestamp,
+		Orientation: p.Orientation,
+		Oriented:    p.Oriented,
 	}
 	if payload := p.Payload(); format.VideoHeader+len(payload) <= format.MaxPacket {
 		v.link.transmitWith(v.link.cfg.SendVideo, h.Append(v.buffer[:0], payload))

@@ -71,7 +71,8 @@ func TestSource(t *testing.T) {
 				}
 				p, ok := s.Forward(a.seq, timestamp)
 				require.Equal(t, a.want != reject, ok, "packet %d (%d), want %+v", i, a.seq, a)
-				assert.True(t, !ok || p.Number == a.want && p.Source == 7 && p.Timestamp == timestamp, "packet %d (%d): %+v, want number %d", i, a.seq, p, a.want)
+				assert.True(t, !ok || p.Number == a.want && p.Source == 7 && p.Timestamp == timestamp,
+					"packet %d (%d): %+v, want number %d", i, a.seq, p, a.want)
 			}
 		})
 	}

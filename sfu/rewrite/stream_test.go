@@ -50,17 +50,21 @@ func TestStream(t *testing.T) {
 			{0, from(1, 0, 0), 0, 0}, {60 * ms, from(1, 3, 60), 3, 60}, {80 * ms, from(1, 4, 80), 4, 80},
 		}},
 		{"a source's order stays", []step{
-			{0, from(1, 0, 0), 0, 0}, {40 * ms, from(1, 2, 40), 2, 40}, {41 * ms, from(1, 1, 20), 1, 20}, {60 * ms, from(1, 3, 60), 3, 60},
+			{0, from(1, 0, 0), 0, 0}, {40 * ms, from(1, 2, 40), 2, 40}, {41 * ms, from(1, 1, 20), 1, 20},
+			{60 * ms, from(1, 3, 60), 3, 60},
 		}},
 		{"jitter is not passed on", []step{
-			{0, from(1, 0, 0), 0, 0}, {90 * ms, from(1, 1, 20), 1, 20}, {90 * ms, from(1, 2, 40), 2, 40}, {91 * ms, from(1, 3, 60), 3, 60},
+			{0, from(1, 0, 0), 0, 0}, {90 * ms, from(1, 1, 20), 1, 20}, {90 * ms, from(1, 2, 40), 2, 40},
+			{91 * ms, from(1, 3, 60), 3, 60},
 		}},
 		{"DTX: timestamps advance over the pause", []step{
 			{0, from(1, 0, 0), 0, 0}, {400 * ms, from(1, 1, 400), 1, 400},
 			{810 * ms, from(1, 2, 800), 2, 800}, {820 * ms, from(1, 3, 820), 3, 820},
 		}},
 		{"a long silence that was not forwarded", []step{
-			{0, from(1, 0, 0), 0, 0}, {60 * time.Second, from(1, 1, 60_000), 1, 60_000}, {60020 * ms, from(1, 2, 60_020), 2, 60_020},
+			{0, from(1, 0, 0), 0, 0},
+			{60 * time.Second, from(1, 1, 60_000), 1, 60_000},
+			{60020 * ms, from(1, 2, 60_020), 2, 60_020},
 		}},
 
 		{"immediate switch", []step{
@@ -86,7 +90,8 @@ func TestStream(t *testing.T) {
 			{200 * ms, from(3, 0, 0), 2, 40}, {400 * ms, from(4, 0, 0), 3, 400},
 		}},
 		{"packets of 60 ms", []step{
-			{0, Packet{Source: 1, Duration: 2880}, 0, 0}, {60 * ms, Packet{Source: 2, Timestamp: 77, Duration: 960}, 1, 60},
+			{0, Packet{Source: 1, Duration: 2880}, 0, 0},
+			{60 * ms, Packet{Source: 2, Timestamp: 77, Duration: 960}, 1, 60},
 			{80 * ms, Packet{Source: 1, Number: 1, Duration: 960}, 2, 80},
 		}},
 		{"back to the previous source", []step{
@@ -102,7 +107,9 @@ func TestStream(t *testing.T) {
 		}},
 		{"from plain to merged packets and back", []step{
 			{0, from(1, 0, 0), 0, 0}, {20 * ms, from(1, 1, 20), 1, 20}, {60 * ms, merged(1, 2, 40), 2, 40},
-			{80 * ms, from(1, 4, 80), 3, 80}, {120 * ms, merged(1, 5, 100), 4, 100}, {140 * ms, from(1, 7, 140), 5, 140},
+			{80 * ms, from(1, 4, 80), 3, 80},
+			{120 * ms, merged(1, 5, 100), 4, 100},
+			{140 * ms, from(1, 7, 140), 5, 140},
 		}},
 		{"a loss among merged packets", []step{
 			{20 * ms, merged(1, 0, 0), 0, 0}, {80 * ms, merged(1, 3, 60), 2, 60}, {120 * ms, merged(1, 5, 100), 3, 100},
@@ -115,7 +122,9 @@ func TestStream(t *testing.T) {
 			{0, from(1, 0, 0), 0, 0}, {820 * ms, merged(2, 900, 555), 1, 800}, {840 * ms, from(2, 902, 595), 2, 840},
 		}},
 		{"immediate switch from merged packets", []step{
-			{20 * ms, merged(1, 0, 0), 0, 0}, {45 * ms, from(2, 900, 555), 1, 40}, {46 * ms, from(1, 1, 20), refused, 0},
+			{20 * ms, merged(1, 0, 0), 0, 0},
+			{45 * ms, from(2, 900, 555), 1, 40},
+			{46 * ms, from(1, 1, 20), refused, 0},
 		}},
 
 		{"late from the previous source", []step{
@@ -159,7 +168,9 @@ func TestStream(t *testing.T) {
 				seq, timestamp, ok := s.Next(step.at, step.packet)
 				require.Equal(t, step.seq != refused, ok, "packet %d, want seq %d", i, step.seq)
 				wantSeq, wantTime := first+uint16(step.seq), anchor+uint32(step.time*48)
-				assert.True(t, !ok || seq == wantSeq && timestamp == wantTime, "packet %d: seq +%d, time %v ms, want +%d, %d ms", i, seq-first, float64(int32(timestamp-anchor))/48, step.seq, step.time)
+				assert.True(t, !ok || seq == wantSeq && timestamp == wantTime,
+					"packet %d: seq +%d, time %v ms, want +%d, %d ms", i, seq-first,
+					float64(int32(timestamp-anchor))/48, step.seq, step.time)
 			}
 		})
 	}

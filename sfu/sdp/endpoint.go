@@ -45,7 +45,10 @@ func ParseIngestOffer(text string, video bool) (*Offer, map[string]track.Source,
 		case !video:
 			return nil, nil, unsupported("video is disabled on this server: send audio only")
 		case !s.acceptable:
-			return nil, nil, unsupported("video codec %s is not supported: use H.264 (packetization-mode=1), VP8, VP9 or AV1", s.codecName())
+			return nil, nil, unsupported(
+				"video codec %s is not supported: use H.264 (packetization-mode=1), VP8, VP9 or AV1",
+				s.codecName(),
+			)
 		default:
 			s.ingest, sources[s.mid] = true, track.Screen
 		}
@@ -83,7 +86,8 @@ func parseEndpointOffer(text string) (*Offer, error) {
 	}
 	for _, media := range []string{mediaAudio, mediaVideo} {
 		isMedia := func(s section) bool { return s.media == media }
-		if i := slices.IndexFunc(offer.sections, isMedia); i >= 0 && slices.ContainsFunc(offer.sections[i+1:], isMedia) {
+		if i := slices.IndexFunc(offer.sections, isMedia); i >= 0 &&
+			slices.ContainsFunc(offer.sections[i+1:], isMedia) {
 			return nil, unsupported("more than one %s m-line", media)
 		}
 	}

@@ -11,14 +11,21 @@ import (
 )
 
 // ffmpegOffer has the quirks of FFmpeg 8.0: it is the DTLS server, and bundles a mid that it does not offer.
-var ffmpegOffer = "v=0\r\na=group:BUNDLE 0 1\r\nm=audio 9 UDP/TLS/RTP/SAVPF 111\r\na=ice-ufrag:ufrag\r\na=ice-pwd:" + strings.Repeat("p", 32) +
-	"\r\na=fingerprint:sha-256 " + strings.Repeat("AB:", 31) + "AB\r\na=setup:passive\r\na=mid:0\r\na=sendonly\r\na=rtcp-mux\r\na=rtpmap:111 opus/48000/2\r\n"
+var ffmpegOffer = "v=0\r\na=group:BUNDLE 0 1\r\nm=audio 9 UDP/TLS/RTP/SAVPF 111\r\na=ice-ufrag:ufrag\r\na=ice-pwd:" + strings.Repeat(
+	"p",
+	32,
+) +
+	"\r\na=fingerprint:sha-256 " + strings.Repeat(
+	"AB:",
+	31,
+) + "AB\r\na=setup:passive\r\na=mid:0\r\na=sendonly\r\na=rtcp-mux\r\na=rtpmap:111 opus/48000/2\r\n"
 
 func TestAudioOnlyIngestIsMusicFromMicrophone(t *testing.T) {
 	offer, sources, err := ParseIngestOffer(ffmpegOffer, true)
 	require.NoError(t, err)
 	plan, answer := Negotiate(offer, sources, 1, 1, Plan{})
-	require.Equal(t, []Source{{Mid: "0", Kind: track.Microphone, PayloadType: 111, Music: true, Ingest: true}}, plan.Sources)
+	require.Equal(t, []Source{{Mid: "0", Kind: track.Microphone, PayloadType: 111, Music: true, Ingest: true}},
+		plan.Sources)
 	require.Contains(t, answer.String(), "a=setup:active\r\n")
 }
 

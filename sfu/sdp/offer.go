@@ -225,7 +225,8 @@ func findRED(media *mediaDescription, opus uint8) uint8 {
 		return 0
 	}
 	for _, a := range media.attributes {
-		if id, formats, _ := strings.Cut(a.value, " "); a.key == "fmtp" && id == decimal(payloadType) && strings.HasPrefix(formats, decimal(opus)+"/"+decimal(opus)) {
+		if id, formats, _ := strings.Cut(a.value, " "); a.key == "fmtp" && id == decimal(payloadType) &&
+			strings.HasPrefix(formats, decimal(opus)+"/"+decimal(opus)) {
 			return payloadType
 		}
 	}
@@ -288,7 +289,8 @@ func maxDuration(media *mediaDescription) time.Duration {
 // encodingOf returns the encoding of a format from its a=rtpmap.
 func encodingOf(media *mediaDescription, format string) string {
 	for _, a := range media.attributes {
-		if id, encoding, _ := strings.Cut(a.value, " "); a.key == "rtpmap" && id == format && encodingName.MatchString(encoding) {
+		if id, encoding, _ := strings.Cut(a.value, " "); a.key == "rtpmap" && id == format &&
+			encodingName.MatchString(encoding) {
 			return encoding
 		}
 	}

@@ -22,25 +22,27 @@ func TestBadOffers(t *testing.T) {
 	require.NoError(t, err, "with bare line feeds and a number of ports")
 	// The error names what the offer lacks, to help client authors.
 	sent := map[string]string{
-		"no group": "a=group:BUNDLE", "no rtcp-mux in one": "a=rtcp-mux", "no mid": "a=mid", "no password": "ice-pwd", "no fingerprint": "fingerprint",
+		"no group": "a=group:BUNDLE", "no rtcp-mux in one": "a=rtcp-mux", "no mid": "a=mid", "no password": "ice-pwd",
+		"no fingerprint":            "fingerprint",
 		"the client as DTLS server": "actpass",
 	}
 	for name, text := range map[string]string{
-		"no group":                         strings.Replace(good, "a=group:BUNDLE 0 1 2\r\n", "", 1),
-		"no rtcp-mux in one":               strings.Replace(good, "a=rtcp-mux\r\n", "", 1),
-		"empty":                            "",
-		"no SDP":                           "hello",
-		"no m-line":                        "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nt=0 0\r\n",
-		"no version first":                 "a=" + good,
-		"an empty m-line":                  good + "m=\r\n",
-		"a truncated m-line":               good + "m=audio 9\r\n",
-		"a negative port":                  strings.Replace(good, "m=audio 9", "m=audio -9", 1),
-		"a port too high":                  strings.Replace(good, "m=audio 9", "m=audio 65536", 1),
-		"too long":                         good + strings.Repeat("a=x\r\n", maxOfferBytes/5),
-		"too many m-lines":                 media.Offer(maxSections),
-		"no mid":                           strings.Replace(good, "a=mid:0\r\n", "", 1),
-		"two equal mids":                   strings.Replace(good, "a=mid:1\r\n", "a=mid:2\r\n", 1),
-		"mid with invalid characters":      strings.Replace(strings.Replace(good, "a=mid:1\r\n", "a=mid:1 2\r\n", 1), "BUNDLE 0 1", "BUNDLE 0", 1),
+		"no group":           strings.Replace(good, "a=group:BUNDLE 0 1 2\r\n", "", 1),
+		"no rtcp-mux in one": strings.Replace(good, "a=rtcp-mux\r\n", "", 1),
+		"empty":              "",
+		"no SDP":             "hello",
+		"no m-line":          "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nt=0 0\r\n",
+		"no version first":   "a=" + good,
+		"an empty m-line":    good + "m=\r\n",
+		"a truncated m-line": good + "m=audio 9\r\n",
+		"a negative port":    strings.Replace(good, "m=audio 9", "m=audio -9", 1),
+		"a port too high":    strings.Replace(good, "m=audio 9", "m=audio 65536", 1),
+		"too long":           good + strings.Repeat("a=x\r\n", maxOfferBytes/5),
+		"too many m-lines":   media.Offer(maxSections),
+		"no mid":             strings.Replace(good, "a=mid:0\r\n", "", 1),
+		"two equal mids":     strings.Replace(good, "a=mid:1\r\n", "a=mid:2\r\n", 1),
+		"mid with invalid characters": strings.Replace(strings.Replace(good, "a=mid:1\r\n", "a=mid:1 2\r\n", 1),
+			"BUNDLE 0 1", "BUNDLE 0", 1),
 		"BUNDLE with an unknown mid":       strings.Replace(good, "BUNDLE 0", "BUNDLE 7 0", 1),
 		"no password":                      strings.Replace(good, "a=ice-pwd", "a=ice-x", 1),
 		"short password":                   strings.Replace(good, "a=ice-pwd:", "a=ice-pwd:x\r\na=y:", 1),
@@ -72,7 +74,8 @@ func TestMaxPacketDuration(t *testing.T) {
 		offer, err := ParseOffer(strings.Replace(media.Offer(2), "a=mid:2\r\n", "a=mid:2\r\n"+attributes, 1))
 		require.NoError(t, err)
 		plan, _ := Negotiate(offer, nil, 2, 0, Plan{})
-		assert.True(t, plan.Slots[0].MaxDuration == 0 && plan.Slots[1].MaxDuration == want, "%q: %v and %v, want %v", attributes, plan.Slots[0].MaxDuration, plan.Slots[1].MaxDuration, want)
+		assert.True(t, plan.Slots[0].MaxDuration == 0 && plan.Slots[1].MaxDuration == want, "%q: %v and %v, want %v",
+			attributes, plan.Slots[0].MaxDuration, plan.Slots[1].MaxDuration, want)
 	}
 }
 
@@ -80,7 +83,8 @@ func TestMaxPacketDuration(t *testing.T) {
 // 9143, section 7.3).
 func TestSingleMLineWithoutBundle(t *testing.T) {
 	_, answer := planned(t, strings.Replace(media.Offer(0), "a=group:BUNDLE 0\r\n", "", 1), nil, 1, 0, Plan{})
-	assert.True(t, !strings.Contains(answer, "BUNDLE") && strings.Contains(answer, "a=recvonly"), "the answer is\n%s", answer)
+	assert.True(t, !strings.Contains(answer, "BUNDLE") && strings.Contains(answer, "a=recvonly"), "the answer is\n%s",
+		answer)
 }
 
 func TestAnswer(t *testing.T) {
@@ -95,7 +99,9 @@ func TestAnswer(t *testing.T) {
 
 	group, _ := answer.Attribute("group")
 	assert.Equal(t, "BUNDLE 0 1 2 m", group)
-	assert.Equal(t, "0 recvonly, 1 sendonly, 2 sendonly, 3 rejected, v rejected, d rejected, m recvonly, alone rejected", directions(answer))
+	assert.Equal(t,
+		"0 recvonly, 1 sendonly, 2 sendonly, 3 rejected, v rejected, d rejected, m recvonly, alone rejected",
+		directions(answer))
 	assert.Equal(t, []string{"109"}, answer.MediaDescriptions[6].MediaName.Formats)
 	for i, m := range answer.MediaDescriptions {
 		for _, key := range []string{"mid", "ice-ufrag", "ice-pwd", "fingerprint", "setup"} { // GStreamer wants them in rejected ones too
@@ -103,7 +109,9 @@ func TestAnswer(t *testing.T) {
 			assert.True(t, ok, "m-line %d has no %s", i, key)
 		}
 	}
-	assert.True(t, len(plan.Sources) == 2 && plan.Sources[0].Kind == track.Microphone && plan.Sources[1].Kind == track.ScreenAudio, "sources %v", plan.Sources)
+	assert.True(t,
+		len(plan.Sources) == 2 && plan.Sources[0].Kind == track.Microphone && plan.Sources[1].Kind == track.ScreenAudio,
+		"sources %v", plan.Sources)
 }
 
 // directions returns the direction of each m-line of an answer.
@@ -113,7 +121,8 @@ func directions(answer *sdp.SessionDescription) string {
 		mid, _ := m.Attribute("mid")
 		direction := "rejected"
 		for _, a := range m.Attributes {
-			if m.MediaName.Port.Value != 0 && slices.Contains([]string{"sendonly", "recvonly", "sendrecv", "inactive"}, a.Key) {
+			if m.MediaName.Port.Value != 0 &&
+				slices.Contains([]string{"sendonly", "recvonly", "sendrecv", "inactive"}, a.Key) {
 				direction = a.Key
 			}
 		}
@@ -141,12 +150,16 @@ func TestOpusParametersFollowBitrateCap(t *testing.T) {
 		{"", track.ScreenAudio, 256, screen, 96, false},
 		{"", track.ScreenAudio, 64, screen, 64, false},
 	} {
-		offer, err := ParseOffer(strings.Replace(media.Offer(1), "a=mid:0\r\n", "a=mid:0\r\na=fmtp:111 "+c.fmtp+"\r\n", 1))
+		offer, err := ParseOffer(
+			strings.Replace(media.Offer(1), "a=mid:0\r\n", "a=mid:0\r\na=fmtp:111 "+c.fmtp+"\r\n", 1),
+		)
 		require.NoError(t, err)
 		plan, answer := Negotiate(offer, map[string]track.Source{"0": c.source}, 1, 0, Plan{})
 		answer.Quality = c.quality
 		section := sectionOf(answer.String(), 0) + "\n"
-		assert.Contains(t, section, fmt.Sprintf("a=fmtp:111 minptime=10;%s;sprop-stereo=0;maxaveragebitrate=%d\n", c.want, c.rate*1000), "%+v", c)
+		assert.Contains(t, section,
+			fmt.Sprintf("a=fmtp:111 minptime=10;%s;sprop-stereo=0;maxaveragebitrate=%d\n", c.want, c.rate*1000), "%+v",
+			c)
 		assert.Equal(t, c.long, strings.Contains(section, "a=ptime:60\n"), "%+v", c)
 		assert.Equal(t, strings.Contains(c.fmtp, "sprop"), plan.Sources[0].Music)
 		assert.Contains(t, sectionOf(answer.String(), 1), "sprop-stereo=1", "a slot may carry music")

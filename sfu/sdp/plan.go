@@ -44,7 +44,8 @@ type Source struct {
 
 // Equal reports whether two sources are the same stream, ignoring Music.
 func (s Source) Equal(other Source) bool {
-	return s.Mid == other.Mid && s.Kind == other.Kind && s.PayloadType == other.PayloadType && slices.Equal(s.SSRCs, other.SSRCs)
+	return s.Mid == other.Mid && s.Kind == other.Kind && s.PayloadType == other.PayloadType &&
+		slices.Equal(s.SSRCs, other.SSRCs)
 }
 
 // Negotiate maps each m-line of an offer to a slot or a source, and returns an answer with one section per m-line.
@@ -53,7 +54,9 @@ func (s Source) Equal(other Source) bool {
 // planVideo. Others are answered as inactive or rejected. The server sends nothing on a sendrecv m-line, so that the
 // microphone can come and go independently of the slots. Slots of the previous plan keep their SSRCs. The plan lives as
 // long as the peer, so it copies strings instead of retaining the offer.
-func Negotiate(offer *Offer, names map[string]track.Source, slots, videoSlots int, before Plan) (plan Plan, answer *Answer) {
+func Negotiate(
+	offer *Offer, names map[string]track.Source, slots, videoSlots int, before Plan,
+) (plan Plan, answer *Answer) {
 	answer = &Answer{offer: offer, sections: make([]answerSection, 0, len(offer.sections))}
 	for _, s := range offer.sections {
 		a := answerSection{section: s, rejected: !s.acceptable, direction: sdp.AttrKeyInactive}
@@ -66,7 +69,12 @@ func Negotiate(offer *Offer, names map[string]track.Source, slots, videoSlots in
 			a.direction = sdp.AttrKeySendOnly
 			a.ssrc = before.ssrcOf(s.mid, &plan)
 			plan.Slots = append(plan.Slots, Slot{
-				Mid: strings.Clone(s.mid), SSRC: a.ssrc, PayloadType: s.payloadType, LevelID: s.ids.Level, REDType: s.redType, MaxDuration: s.maxDuration,
+				Mid:         strings.Clone(s.mid),
+				SSRC:        a.ssrc,
+				PayloadType: s.payloadType,
+				LevelID:     s.ids.Level,
+				REDType:     s.redType,
+				MaxDuration: s.maxDuration,
 			})
 		case s.direction == sdp.AttrKeyInactive:
 		case s.direction != sdp.AttrKeyRecvOnly && len(plan.Sources) < MaxSources:
@@ -75,7 +83,17 @@ func Negotiate(offer *Offer, names map[string]track.Source, slots, videoSlots in
 			if a.source != track.ScreenAudio {
 				a.source = track.Microphone
 			}
-			plan.Sources = append(plan.Sources, Source{Mid: strings.Clone(s.mid), Kind: a.source, PayloadType: s.payloadType, SSRCs: s.ssrcs, Music: s.music, Ingest: s.ingest})
+			plan.Sources = append(
+				plan.Sources,
+				Source{
+					Mid:         strings.Clone(s.mid),
+					Kind:        a.source,
+					PayloadType: s.payloadType,
+					SSRCs:       s.ssrcs,
+					Music:       s.music,
+					Ingest:      s.ingest,
+				},
+			)
 		default:
 			a.rejected = true
 		}

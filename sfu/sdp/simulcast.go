@@ -113,7 +113,8 @@ func readSSRCs(media *mediaDescription) []SSRCPair {
 	var ssrcs []SSRCPair
 	for _, primary := range primaries[:min(len(primaries), track.MaxLayers)] {
 		s := SSRCPair{Primary: primary}
-		i := slices.IndexFunc(rtxPairs, func(r SSRCPair) bool { return r.Primary == primary && !slices.Contains(primaries, r.RTX) })
+		i := slices.IndexFunc(rtxPairs,
+			func(r SSRCPair) bool { return r.Primary == primary && !slices.Contains(primaries, r.RTX) })
 		if i >= 0 {
 			s.RTX = rtxPairs[i].RTX
 		}

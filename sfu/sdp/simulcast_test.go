@@ -63,19 +63,31 @@ func TestEncodings(t *testing.T) {
 
 func TestEncodingsAreBoundedAndDistinct(t *testing.T) {
 	attribute := rapid.OneOf(
-		rapid.Custom(func(t *rapid.T) string { return "rid:" + rapid.StringMatching(`[a-e~]( (send|recv))?`).Draw(t, "rid") }),
+		rapid.Custom(
+			func(t *rapid.T) string { return "rid:" + rapid.StringMatching(`[a-e~]( (send|recv))?`).Draw(t, "rid") },
+		),
 		rapid.Custom(func(t *rapid.T) string {
-			return "simulcast:" + rapid.StringMatching(`((send|recv) ~?[a-e]([;,]~?[a-e]){0,6} ?){0,2}`).Draw(t, "simulcast")
+			return "simulcast:" + rapid.StringMatching(`((send|recv) ~?[a-e]([;,]~?[a-e]){0,6} ?){0,2}`).
+				Draw(t, "simulcast")
 		}),
 		rapid.Custom(func(t *rapid.T) string {
 			return "ssrc-group:" + rapid.StringMatching(`(SIM|FID|FEC-FR)( [0-9]){0,20}`).Draw(t, "group")
 		}),
-		rapid.Custom(func(t *rapid.T) string { return fmt.Sprintf("ssrc:%d cname:x", rapid.IntRange(-1, 9).Draw(t, "ssrc")) }),
+		rapid.Custom(
+			func(t *rapid.T) string { return fmt.Sprintf("ssrc:%d cname:x", rapid.IntRange(-1, 9).Draw(t, "ssrc")) },
+		),
 	)
 	rapid.Check(t, func(t *rapid.T) {
 		media := mediaOf(rapid.SliceOfN(attribute, 0, 30).Draw(t, "attributes")...)
 		rids, ssrcs := readEncodings(media)
-		require.False(t, len(rids) > 0 && ssrcs != nil || len(rids) == 1 || len(rids) > track.MaxLayers || len(ssrcs) > track.MaxLayers, "%q and %v", rids, ssrcs)
+		require.False(
+			t,
+			len(rids) > 0 && ssrcs != nil || len(rids) == 1 || len(rids) > track.MaxLayers ||
+				len(ssrcs) > track.MaxLayers,
+			"%q and %v",
+			rids,
+			ssrcs,
+		)
 		seen := make(map[string]bool)
 		for _, rid := range rids {
 			require.True(t, isRID(rid) && !seen[rid], "rids %q", rids)

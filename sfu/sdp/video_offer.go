@@ -85,7 +85,8 @@ func (o *Offer) readVideo(description *description) {
 
 // readVideoExtensionIDs parses an m-line's header extensions. shared holds those of all m-lines of the same direction.
 func (o *Offer) readVideoExtensionIDs(media *mediaDescription, v *videoOffer, shared *wire.ExtensionIDs) {
-	transportWide := slices.ContainsFunc(v.codecs, func(c VideoFormat) bool { return c.feedback&feedbackTransport != 0 })
+	transportWide := slices.ContainsFunc(v.codecs,
+		func(c VideoFormat) bool { return c.feedback&feedbackTransport != 0 })
 	for uri, id := range o.extensions(media) {
 		for _, extension := range videoExtensions {
 			if uri == extension.uri && (uri != transportURI || transportWide) {
@@ -185,7 +186,8 @@ func (f *videoFormats) codecs(formats []string, taken *[128]bool) []VideoFormat 
 			continue
 		}
 		if fmtp, ok := acceptFormat(codec, f.parameters[payloadType]); ok {
-			codecs = append(codecs, VideoFormat{Codec: codec, PayloadType: payloadType, fmtp: fmtp, feedback: f.feedback[payloadType]})
+			codecs = append(codecs,
+				VideoFormat{Codec: codec, PayloadType: payloadType, fmtp: fmtp, feedback: f.feedback[payloadType]})
 		}
 	}
 	for _, rtx := range rtxTypes {

@@ -30,14 +30,20 @@ func readDescription(t testing.TB, name string) string {
 
 // planned reads and plans an offer, and returns the answer with fixed transport parameters, and
 // SSRCs that all read N.
-func planned(t testing.TB, text string, names map[string]track.Source, slots, videoSlots int, before Plan) (Plan, string) {
+func planned(
+	t testing.TB, text string, names map[string]track.Source, slots, videoSlots int, before Plan,
+) (Plan, string) {
 	t.Helper()
 	offer, err := ParseOffer(text)
 	require.NoError(t, err)
 	plan, answer := Negotiate(offer, names, slots, videoSlots, before)
 	answer.Session, answer.Version = 7, 1
 	answer.Addresses = []netip.AddrPort{netip.MustParseAddrPort("192.0.2.1:7880")}
-	answer.Transport = transport.Parameters{ICEUfrag: "ours", ICEPassword: "ourpassword", Fingerprint: transport.Fingerprint{Algorithm: "sha-256", Value: "AB:CD"}}
+	answer.Transport = transport.Parameters{
+		ICEUfrag:    "ours",
+		ICEPassword: "ourpassword",
+		Fingerprint: transport.Fingerprint{Algorithm: "sha-256", Value: "AB:CD"},
+	}
 	text = regexp.MustCompile(`a=ssrc:\d+`).ReplaceAllString(answer.String(), "a=ssrc:N")
 	return plan, regexp.MustCompile(`FID \d+ \d+`).ReplaceAllString(text, "FID N N")
 }
@@ -63,25 +69,42 @@ func TestVideoOffersOfBrowsers(t *testing.T) {
 		"firefox-video":  {Mid: 3, RID: 9, RepairedRID: 10, TransportWide: 7},
 	} {
 		t.Run(name, func(t *testing.T) {
-			plan, answer := planned(t, readDescription(t, name), map[string]track.Source{"4": track.Screen}, 2, 2, Plan{})
+			plan, answer := planned(t, readDescription(t, name), map[string]track.Source{"4": track.Screen}, 2, 2,
+				Plan{})
 			assert.Equal(t, readDescription(t, name+"-answer"), answer, "the answer")
-			require.True(t, len(plan.Slots) == 2 && len(plan.Sources) == 1 && len(plan.VideoSlots) == 2 && len(plan.VideoSources) == 2, "%+v", plan)
+			require.True(
+				t,
+				len(plan.Slots) == 2 && len(plan.Sources) == 1 && len(plan.VideoSlots) == 2 &&
+					len(plan.VideoSources) == 2,
+				"%+v",
+				plan,
+			)
 			camera, screen := plan.VideoSources[0], plan.VideoSources[1]
 			sending := ids
 			sending.Orientation = 0
-			assert.True(t, camera.Kind == track.Camera && camera.Mid == "3" && camera.SSRCs == nil && camera.IDs == sending, "camera %+v", camera)
+			assert.True(t,
+				camera.Kind == track.Camera && camera.Mid == "3" && camera.SSRCs == nil && camera.IDs == sending,
+				"camera %+v", camera)
 			assert.Equal(t, []string{"l", "m", "h"}, camera.RIDs)
-			assert.True(t, screen.Kind == track.Screen && screen.Mid == "4" && screen.RIDs == nil && len(screen.SSRCs) == 1 && screen.SSRCs[0].RTX != 0, "screen %+v", screen)
+			assert.True(
+				t,
+				screen.Kind == track.Screen && screen.Mid == "4" && screen.RIDs == nil && len(screen.SSRCs) == 1 &&
+					screen.SSRCs[0].RTX != 0,
+				"screen %+v",
+				screen,
+			)
 			for i, slot := range plan.VideoSlots {
 				want := wire.ExtensionIDs{TransportWide: ids.TransportWide, Orientation: ids.Orientation}
-				assert.True(t, slot.Mid == fmt.Sprint(5+i) && slot.SSRC != 0 && slot.RTXSSRC != 0 && slot.IDs == want, "slot %+v", slot)
+				assert.True(t, slot.Mid == fmt.Sprint(5+i) && slot.SSRC != 0 && slot.RTXSSRC != 0 && slot.IDs == want,
+					"slot %+v", slot)
 			}
 			for i, codecs := range [][]VideoFormat{camera.Codecs, screen.Codecs, plan.VideoSlots[0].Codecs, plan.VideoSlots[1].Codecs} {
 				var types string
 				for _, c := range codecs {
 					types += fmt.Sprintf(" %d %d", c.PayloadType, c.RTXPayloadType)
 				}
-				assert.Contains(t, sectionOf(answer, 3+i), "SAVPF"+types+"\n", "the plan has other codecs than the answer")
+				assert.Contains(t, sectionOf(answer, 3+i), "SAVPF"+types+"\n",
+					"the plan has other codecs than the answer")
 			}
 		})
 	}
@@ -90,7 +113,8 @@ func TestVideoOffersOfBrowsers(t *testing.T) {
 // Firefox cannot rotate received video, so no m-line that may send negotiates the extension.
 func TestOnlySlotsNegotiateVideoOrientation(t *testing.T) {
 	for direction, negotiated := range map[string]bool{"sendonly": false, "sendrecv": false, "inactive": false, "recvonly": true} {
-		_, answer := planned(t, media.OfferWith(0, media.Video("v", direction, "a=extmap:13 "+orientationURI)), nil, 0, 1, Plan{})
+		_, answer := planned(t, media.OfferWith(0, media.Video("v", direction, "a=extmap:13 "+orientationURI)), nil, 0,
+			1, Plan{})
 		assert.Equal(t, negotiated, strings.Contains(answer, orientationURI), direction)
 	}
 }
@@ -98,7 +122,8 @@ func TestOnlySlotsNegotiateVideoOrientation(t *testing.T) {
 func describe(codecs []VideoFormat) string {
 	var all []string
 	for _, c := range codecs {
-		all = append(all, strings.TrimSpace(fmt.Sprintf("%s %d+%d %s", c.Codec, c.PayloadType, c.RTXPayloadType, c.fmtp)))
+		all = append(all,
+			strings.TrimSpace(fmt.Sprintf("%s %d+%d %s", c.Codec, c.PayloadType, c.RTXPayloadType, c.fmtp)))
 	}
 	return strings.Join(all, ", ")
 }
@@ -112,8 +137,29 @@ func TestPausedSimulcastLayersAreAccepted(t *testing.T) {
 }
 
 func TestVideoMLineMapping(t *testing.T) {
-	lines := media.Video("c", "sendonly") + media.Video("s", "sendrecv") + media.Video("c2", "sendonly") + media.Video("i", "inactive") +
-		media.Video("v1", "recvonly") + media.Video("v2", "recvonly") + media.Video("v3", "recvonly")
+	lines := media.Video(
+		"c",
+		"sendonly",
+	) + media.Video(
+		"s",
+		"sendrecv",
+	) + media.Video(
+		"c2",
+		"sendonly",
+	) + media.Video(
+		"i",
+		"inactive",
+	) +
+		media.Video(
+			"v1",
+			"recvonly",
+		) + media.Video(
+		"v2",
+		"recvonly",
+	) + media.Video(
+		"v3",
+		"recvonly",
+	)
 	for _, c := range []struct {
 		videoSlots int
 		want       string
@@ -122,10 +168,13 @@ func TestVideoMLineMapping(t *testing.T) {
 		{0, "c rejected, s rejected, c2 rejected, i rejected, v1 rejected, v2 rejected, v3 rejected"},
 	} {
 		// A video m-line labeled as audio is still the camera.
-		plan, answer := planned(t, media.OfferWith(1, lines), map[string]track.Source{"s": track.Screen, "c": track.Microphone}, 1, c.videoSlots, Plan{})
+		plan, answer := planned(t, media.OfferWith(1, lines),
+			map[string]track.Source{"s": track.Screen, "c": track.Microphone}, 1, c.videoSlots, Plan{})
 		assert.Equal(t, "0 recvonly, 1 sendonly, "+c.want, directions(parsed(t, answer)), "with %d slots", c.videoSlots)
 		assert.Len(t, plan.VideoSlots, c.videoSlots)
-		assert.True(t, c.videoSlots == 0 || plan.VideoSources[0].Kind == track.Camera && plan.VideoSources[1].Kind == track.Screen, "sources %+v", plan.VideoSources)
+		assert.True(t,
+			c.videoSlots == 0 || plan.VideoSources[0].Kind == track.Camera && plan.VideoSources[1].Kind == track.Screen,
+			"sources %+v", plan.VideoSources)
 	}
 }
 
@@ -137,13 +186,16 @@ func parsed(t testing.TB, text string) *sdp.SessionDescription {
 }
 
 func TestAudioAndVideoSlotShareMediaStream(t *testing.T) {
-	_, answer := planned(t, media.OfferWith(2, media.Video("a", "recvonly")+media.Video("b", "recvonly")+media.Video("c", "recvonly")), nil, 2, 3, Plan{})
+	_, answer := planned(t,
+		media.OfferWith(2, media.Video("a", "recvonly")+media.Video("b", "recvonly")+media.Video("c", "recvonly")), nil,
+		2, 3, Plan{})
 	var msids []string
 	for _, m := range parsed(t, answer).MediaDescriptions[1:] {
 		msid, _ := m.Attribute("msid")
 		msids = append(msids, msid)
 	}
-	assert.Equal(t, "slot-1 slot-1, slot-2 slot-2, slot-1 slot-a, slot-2 slot-b, slot-c slot-c", strings.Join(msids, ", "))
+	assert.Equal(t, "slot-1 slot-1, slot-2 slot-2, slot-1 slot-a, slot-2 slot-b, slot-c slot-c",
+		strings.Join(msids, ", "))
 }
 
 func TestVideoWithoutAudio(t *testing.T) {
@@ -157,9 +209,17 @@ func TestVideoWithoutAudio(t *testing.T) {
 
 func TestRenegotiationKeepsVideo(t *testing.T) {
 	voice, _ := planned(t, media.Offer(2), nil, 2, 3, Plan{})
-	first, _ := planned(t, media.OfferWith(2, media.Video("a", "recvonly")+media.Video("c", "sendonly")), nil, 2, 3, voice)
-	assert.True(t, first.Slots[0].SSRC == voice.Slots[0].SSRC && first.Slots[1].SSRC == voice.Slots[1].SSRC && first.Sources[0].Equal(voice.Sources[0]), "video changes the audio plan")
-	second, _ := planned(t, media.OfferWith(2, media.Video("b", "recvonly")+media.Video("a", "recvonly")+media.Video("c", "sendonly")), nil, 2, 3, first)
+	first, _ := planned(t, media.OfferWith(2, media.Video("a", "recvonly")+media.Video("c", "sendonly")), nil, 2, 3,
+		voice)
+	assert.True(
+		t,
+		first.Slots[0].SSRC == voice.Slots[0].SSRC && first.Slots[1].SSRC == voice.Slots[1].SSRC &&
+			first.Sources[0].Equal(voice.Sources[0]),
+		"video changes the audio plan",
+	)
+	second, _ := planned(t,
+		media.OfferWith(2, media.Video("b", "recvonly")+media.Video("a", "recvonly")+media.Video("c", "sendonly")), nil,
+		2, 3, first)
 	require.Len(t, second.VideoSlots, 2)
 	kept := second.VideoSlots[slices.IndexFunc(second.VideoSlots, func(s VideoSlot) bool { return s.Mid == "a" })]
 	assert.Equal(t, []uint32{first.VideoSlots[0].SSRC, first.VideoSlots[0].RTXSSRC}, []uint32{kept.SSRC, kept.RTXSSRC})
@@ -168,9 +228,21 @@ func TestRenegotiationKeepsVideo(t *testing.T) {
 		ssrcs[s.SSRC], ssrcs[s.RTXSSRC] = true, true
 	}
 	assert.True(t, len(ssrcs) == 4 && !ssrcs[0], "SSRCs %v", ssrcs)
-	assert.True(t, second.VideoSources[0].Equal(first.VideoSources[0]), "the camera is %+v after %+v", second.VideoSources[0], first.VideoSources[0])
-	third, _ := planned(t, media.OfferWith(2, media.Video("b", "recvonly")+media.Video("a", "inactive")+media.Video("c", "sendonly", "a=ssrc:5 cname:x")), nil, 2, 3, second)
-	assert.True(t, len(third.VideoSlots) == 1 && !third.VideoSources[0].Equal(second.VideoSources[0]), "plan %+v", third)
+	assert.True(t, second.VideoSources[0].Equal(first.VideoSources[0]), "the camera is %+v after %+v",
+		second.VideoSources[0], first.VideoSources[0])
+	third, _ := planned(
+		t,
+		media.OfferWith(
+			2,
+			media.Video("b", "recvonly")+media.Video("a", "inactive")+media.Video("c", "sendonly", "a=ssrc:5 cname:x"),
+		),
+		nil,
+		2,
+		3,
+		second,
+	)
+	assert.True(t, len(third.VideoSlots) == 1 && !third.VideoSources[0].Equal(second.VideoSources[0]), "plan %+v",
+		third)
 }
 
 func TestVideoFormats(t *testing.T) {
@@ -223,8 +295,24 @@ func TestFormatsAreBounded(t *testing.T) {
 }
 
 func TestFeedbackMatchesOffer(t *testing.T) {
-	_, answer := planned(t, media.OfferWith(0, media.Video("v", "sendonly", "a=rtcp-fb:96 nack", "a=rtcp-fb:96 nack  pli", "a=rtcp-fb:96 goog-remb", "a=rtcp-fb:200 nack")),
-		nil, 0, 1, Plan{})
+	_, answer := planned(
+		t,
+		media.OfferWith(
+			0,
+			media.Video(
+				"v",
+				"sendonly",
+				"a=rtcp-fb:96 nack",
+				"a=rtcp-fb:96 nack  pli",
+				"a=rtcp-fb:96 goog-remb",
+				"a=rtcp-fb:200 nack",
+			),
+		),
+		nil,
+		0,
+		1,
+		Plan{},
+	)
 	section := sectionOf(answer, 1)
 	feedback := regexp.MustCompile(`rtcp-fb:.*`).FindAllString(section, -1)
 	assert.Equal(t, []string{"rtcp-fb:96 transport-cc", "rtcp-fb:96 nack", "rtcp-fb:96 nack pli"}, feedback)
@@ -240,11 +328,13 @@ func TestVideoExtensionIDsAreShared(t *testing.T) {
 	}
 	offer, err := ParseOffer(media.OfferWith(0,
 		// 1 is the microphone's level.
-		media.Video("a", "sendonly", extensions("1 "+orientationURI, "3/sendonly "+ridURI, "4 "+transportURI, "16 "+midURI, "0 "+midURI, "x "+midURI, "5"))+
+		media.Video("a", "sendonly", extensions("1 "+orientationURI, "3/sendonly "+ridURI, "4 "+transportURI,
+			"16 "+midURI, "0 "+midURI, "x "+midURI, "5"))+
 			// ID 3 is already taken, and extension 4 was negotiated with an ID other than 6.
 			media.Video("b", "sendonly", extensions("3 "+repairedRIDURI, "6 "+transportURI, "7 "+midURI))+
 			// The TWCC sequence number is useless without TWCC feedback.
-			strings.Replace(media.Video("c", "sendonly", extensions("4 "+transportURI)), "a=rtcp-fb:* transport-cc\r\n", "", 1)))
+			strings.Replace(media.Video("c", "sendonly", extensions("4 "+transportURI)), "a=rtcp-fb:* transport-cc\r\n",
+				"", 1)))
 	require.NoError(t, err)
 	assert.Equal(t, (wire.ExtensionIDs{Level: 1, Mid: 7, RID: 3, TransportWide: 4}), offer.IDs, "all")
 	assert.Equal(t, (wire.ExtensionIDs{Level: 1}), offer.sections[0].ids, "audio")

@@ -52,7 +52,8 @@ func TestFirstSyllable(t *testing.T) {
 				}
 			}
 			assert.Equal(t, test.want, first)
-			assert.False(t, test.removed != 0 && tab.has(test.removed), "slots %v, want %d gone", tab.assigner.sources, test.removed)
+			assert.False(t, test.removed != 0 && tab.has(test.removed), "slots %v, want %d gone", tab.assigner.sources,
+				test.removed)
 		})
 	}
 }

@@ -134,7 +134,8 @@ func TestDTXGapsDoNotAffectLoudness(t *testing.T) {
 	for _, gap := range []time.Duration{100 * time.Millisecond, 400 * time.Millisecond, 3 * time.Second, time.Hour} {
 		s.pause(gap)
 		v := s.packet(voiceAt(-30))
-		assert.True(t, v.Loudness == before && v.Established == (gap < time.Second), "after a gap of %v: %+v, want loudness %v", gap, v, before)
+		assert.True(t, v.Loudness == before && v.Established == (gap < time.Second),
+			"after a gap of %v: %+v, want loudness %v", gap, v, before)
 		s.packets(3*time.Second, voiceAt(-30))
 	}
 }
@@ -220,7 +221,8 @@ func TestDetectorAccountsForSkippedPackets(t *testing.T) {
 			hear(noise+uint8(i%3), false)
 		}
 		difference := all.floor.level() - few.floor.level()
-		assert.InDelta(t, 0, difference, 2, "noise %d: the floor is %v, not %v", noise, few.floor.level(), all.floor.level())
+		assert.InDelta(t, 0, difference, 2, "noise %d: the floor is %v, not %v", noise, few.floor.level(),
+			all.floor.level())
 		for i := range 30 {
 			full, partial := hear(25, true)
 			assert.Equal(t, partial.Activity, full.Activity, "noise %d, packet %d", noise, i)

@@ -85,7 +85,9 @@ func TestAssignerProperties(t *testing.T) {
 			},
 			"": func(t *rapid.T) {
 				for i, s := range a.sources {
-					require.False(t, s == self || s != 0 && (slices.Contains(a.sources[i+1:], s) || !slices.Contains(others, s)), "slots %v of others %v", a.sources, others)
+					require.False(t,
+						s == self || s != 0 && (slices.Contains(a.sources[i+1:], s) || !slices.Contains(others, s)),
+						"slots %v of others %v", a.sources, others)
 				}
 				if len(others) > a.Slots() {
 					return
@@ -114,7 +116,8 @@ func TestQuietOccupantAlwaysYields(t *testing.T) {
 		newcomer := uint32(20)
 		tab.packet(newcomer, voiceAt(-40))
 		tab.now += 20 * time.Millisecond
-		require.True(t, tab.packet(newcomer, voiceAt(-40)), "the second packet is not forwarded; slots %v", tab.assigner.sources)
+		require.True(t, tab.packet(newcomer, voiceAt(-40)), "the second packet is not forwarded; slots %v",
+			tab.assigner.sources)
 	})
 }
 
@@ -133,8 +136,11 @@ func FuzzDetector(f *testing.F) {
 			s.timestamp += uint32(int32(int8(packets[1]))) * 480
 			s.now += time.Duration(packets[1]) * time.Millisecond
 			v := s.packet(level)
-			require.False(t, v.Activity > Loud || v.Loudness > 0 || v.Loudness < -127 || math.IsNaN(float64(v.Loudness)), "VAD result %+v", v)
-			require.False(t, v.Established && !v.Contends() || v.Activity == Silent && v.Voice, "inconsistent VAD result: %+v", v)
+			require.False(t,
+				v.Activity > Loud || v.Loudness > 0 || v.Loudness < -127 || math.IsNaN(float64(v.Loudness)),
+				"VAD result %+v", v)
+			require.False(t, v.Established && !v.Contends() || v.Activity == Silent && v.Voice,
+				"inconsistent VAD result: %+v", v)
 		}
 		s.packets(10*time.Second, at(-80))
 		s.packet(voiceAt(-30))

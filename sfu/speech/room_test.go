@@ -88,8 +88,13 @@ func crowd(seed uint64, talkers int, noise func(i int, m microphone) sound) ([]s
 	var sounds []sound
 	for i := range talkers {
 		t := &talker{
-			microphone: microphone{rnd: rnd(uint64(2 + i)), noise: -58 + 5*mic.NormFloat64(), flag: flagging(i % 3), dtx: i%3 == 0},
-			loudness:   -26 + 2*mic.NormFloat64(),
+			microphone: microphone{
+				rnd:   rnd(uint64(2 + i)),
+				noise: -58 + 5*mic.NormFloat64(),
+				flag:  flagging(i % 3),
+				dtx:   i%3 == 0,
+			},
+			loudness: -26 + 2*mic.NormFloat64(),
 		}
 		talk.talkers = append(talk.talkers, t)
 		sounds = append(sounds, t)
@@ -155,7 +160,8 @@ func TestThreeTalkersAmongFortyMicrophones(t *testing.T) {
 				}
 			}
 			assert.LessOrEqual(t, float64(switches)/conversations, test.switches, "switches per minute")
-			assert.LessOrEqual(t, float64(unheard)/float64(spoken), test.unheard, "the fraction of speech not forwarded")
+			assert.LessOrEqual(t, float64(unheard)/float64(spoken), test.unheard,
+				"the fraction of speech not forwarded")
 		})
 	}
 }

@@ -85,7 +85,8 @@ func TestStalledReceiverDoesNotBlock(t *testing.T) {
 		_, err := w.Write(packet)
 		require.NoError(t, err)
 	}
-	assert.False(t, runtime.GOOS == "linux" && (packets-dropped.Load())*uint64(len(packet)) > 1_000_000, "bytes in the kernel, which can no longer be dropped")
+	assert.False(t, runtime.GOOS == "linux" && (packets-dropped.Load())*uint64(len(packet)) > 1_000_000,
+		"bytes in the kernel, which can no longer be dropped")
 	assert.NotZero(t, dropped.Load(), "nothing was dropped")
 	assert.NoError(t, w.Close())
 }

@@ -49,7 +49,8 @@ func (r *Registry) AddInput(p *Participant, f *Input, generation uint64) {
 	if i < 0 {
 		i = len(r.Tracks)
 		r.keys++
-		r.Tracks = append(r.Tracks, &Track{Participant: p, Source: f.Source, Key: r.keys, wanted: make(map[any]LayerSet)})
+		r.Tracks = append(r.Tracks,
+			&Track{Participant: p, Source: f.Source, Key: r.keys, wanted: make(map[any]LayerSet)})
 	}
 	p.refs++
 	t := r.Tracks[i]

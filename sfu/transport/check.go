@@ -69,7 +69,9 @@ func (s *ICESession) read(request *stun.Message, packet []byte) error {
 // respond returns the response to an authenticated check, valid until release is called. nominated reports
 // USE-CANDIDATE. For any other packet it returns errNoCheck and nothing must be sent: real clients do not get this
 // wrong, and others should learn nothing.
-func (s *ICESession) respond(packet []byte, from netip.AddrPort) (reply []byte, nominated bool, release func(), err error) {
+func (s *ICESession) respond(
+	packet []byte, from netip.AddrPort,
+) (reply []byte, nominated bool, release func(), err error) {
 	request := stunMessages.Get().(*stun.Message)
 	defer stunMessages.Put(request)
 	if err := s.read(request, packet); err != nil {
@@ -80,7 +82,8 @@ func (s *ICESession) respond(packet []byte, from netip.AddrPort) (reply []byte, 
 	if request.Contains(stun.AttrICEControlled) {
 		// Two controlled agents would never nominate a pair (RFC 8445, section 7.3.1.1). An ICE-lite agent stays
 		// controlled, so the client must switch roles.
-		err = response.Build(request, stun.NewType(stun.MethodBinding, stun.ClassErrorResponse), stun.CodeRoleConflict, s.integrity, stun.Fingerprint)
+		err = response.Build(request, stun.NewType(stun.MethodBinding, stun.ClassErrorResponse), stun.CodeRoleConflict,
+			s.integrity, stun.Fingerprint)
 		if err != nil {
 			release()
 			return nil, false, nil, errNoCheck
@@ -116,7 +119,8 @@ func (s *ICESession) isResponse(packet []byte, id port.TransactionID) bool {
 	response := stunMessages.Get().(*stun.Message)
 	defer stunMessages.Put(response)
 	response.Reset()
-	if _, err := response.Write(packet); err != nil || response.Type != stun.BindingSuccess || response.TransactionID != id {
+	if _, err := response.Write(packet); err != nil || response.Type != stun.BindingSuccess ||
+		response.TransactionID != id {
 		return false
 	}
 	return s.theirIntegrity.Check(response) == nil

@@ -39,12 +39,19 @@ func TestChecksAreAnswered(t *testing.T) {
 			defer release()
 			answer := &stun.Message{Raw: bytes.Clone(raw)}
 			require.NoError(t, answer.Decode())
-			assert.True(t, answer.Type == tt.answer && nominated == tt.nominated, "response %v, nominated %v", answer.Type, nominated)
+			assert.True(t, answer.Type == tt.answer && nominated == tt.nominated, "response %v, nominated %v",
+				answer.Type, nominated)
 			assert.Equal(t, request[8:20], answer.TransactionID[:], "the response is for another request")
 			require.NoError(t, r.integrity.Check(answer), "integrity")
 			require.NoError(t, stun.Fingerprint.Check(answer), "fingerprint")
 			var mapped stun.XORMappedAddress
-			assert.False(t, tt.answer == stun.BindingSuccess && (mapped.GetFrom(answer) != nil || !mapped.IP.Equal(net.IPv4(192, 0, 2, 7)) || mapped.Port != 4242), "mapped address %v", mapped)
+			assert.False(
+				t,
+				tt.answer == stun.BindingSuccess &&
+					(mapped.GetFrom(answer) != nil || !mapped.IP.Equal(net.IPv4(192, 0, 2, 7)) || mapped.Port != 4242),
+				"mapped address %v",
+				mapped,
+			)
 		})
 	}
 }
@@ -54,7 +61,8 @@ func TestUnauthenticatedChecksAreIgnored(t *testing.T) {
 	valid := media.Check(t, "ours:theirs", checkCredentials.ICEPassword)
 	tampered := bytes.Clone(valid)
 	tampered[len(tampered)-20] ^= 1 // within the integrity
-	unsigned, err := stun.Build(stun.TransactionID, stun.BindingRequest, stun.NewUsername("ours:theirs"), stun.Fingerprint)
+	unsigned, err := stun.Build(stun.TransactionID, stun.BindingRequest, stun.NewUsername("ours:theirs"),
+		stun.Fingerprint)
 	require.NoError(t, err)
 	for name, packet := range map[string][]byte{
 		"another password":          media.Check(t, "ours:theirs", "a password of someone else"),
@@ -76,7 +84,15 @@ func TestUnauthenticatedChecksAreIgnored(t *testing.T) {
 // FuzzConnectivityCheck checks that no request without the password gets a response.
 func FuzzConnectivityCheck(f *testing.F) {
 	f.Add(media.Check(f, "ours:theirs", "not the password, really"))
-	f.Add(media.Check(f, "ours:theirs", "not the password, really", media.Attribute(stun.AttrUseCandidate), media.Attribute(stun.AttrICEControlled, 1)))
+	f.Add(
+		media.Check(
+			f,
+			"ours:theirs",
+			"not the password, really",
+			media.Attribute(stun.AttrUseCandidate),
+			media.Attribute(stun.AttrICEControlled, 1),
+		),
+	)
 	f.Add([]byte{0, 1, 0, 0, 0x21, 0x12, 0xa4, 0x42})
 	r := NewICESession(checkCredentials, theirCredentials)
 	f.Fuzz(func(t *testing.T, packet []byte) {

@@ -86,7 +86,9 @@ func NewIdentity() (*Identity, error) {
 
 // handshake runs the server side of DTLS-SRTP (RFC 5764) with mutual authentication. The client's certificate must
 // match the fingerprint in its offer.
-func handshake(ctx context.Context, pipe *dtlsPipe, certificate tls.Certificate, client Fingerprint, logs logging.LoggerFactory) (*dtls.Conn, *srtpContexts, error) {
+func handshake(
+	ctx context.Context, pipe *dtlsPipe, certificate tls.Certificate, client Fingerprint, logs logging.LoggerFactory,
+) (*dtls.Conn, *srtpContexts, error) {
 	conn, err := dtls.ServerWithOptions(pipe, pipe.remote,
 		dtls.WithGetCertificate(func(*dtls.ClientHelloInfo) (*tls.Certificate, error) {
 			task.GrowStack() // this goroutine signs and verifies
@@ -110,7 +112,9 @@ func handshake(ctx context.Context, pipe *dtlsPipe, certificate tls.Certificate,
 
 // dial runs the client side of DTLS-SRTP, for a peer that only acts as the DTLS server. Its certificate must match the
 // fingerprint in its offer.
-func dial(ctx context.Context, pipe *dtlsPipe, certificate tls.Certificate, peer Fingerprint, logs logging.LoggerFactory) (*dtls.Conn, *srtpContexts, error) {
+func dial(
+	ctx context.Context, pipe *dtlsPipe, certificate tls.Certificate, peer Fingerprint, logs logging.LoggerFactory,
+) (*dtls.Conn, *srtpContexts, error) {
 	conn, err := dtls.ClientWithOptions(pipe, pipe.remote,
 		dtls.WithCertificates(certificate),
 		dtls.WithSRTPProtectionProfiles(SRTPProfiles...),

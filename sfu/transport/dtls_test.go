@@ -43,7 +43,9 @@ func TestPeerCertificateMayHaveNegativeSerial(t *testing.T) {
 	peerDone := make(chan struct{})
 	go func() {
 		defer close(peerDone)
-		if conn, _, err := handshake(ctx, theirPipe, theirs.Certificate, ours.Fingerprint, logs); assert.NoError(t, err) {
+		if conn, _, err := handshake(
+			ctx, theirPipe, theirs.Certificate, ours.Fingerprint, logs,
+		); assert.NoError(t, err) {
 			t.Cleanup(func() { _ = conn.Close() })
 		}
 	}()

@@ -218,7 +218,8 @@ func (t *lean) selectPath() {
 // counted, since they do not prove that the firewall is open.
 func (t *lean) countPublic(path port.Path) {
 	from := path.Address.Addr().Unmap()
-	if !from.IsGlobalUnicast() || from.IsPrivate() || slices.ContainsFunc(t.opener.Addresses(), func(own netip.AddrPort) bool { return own.Addr() == from }) {
+	if !from.IsGlobalUnicast() || from.IsPrivate() ||
+		slices.ContainsFunc(t.opener.Addresses(), func(own netip.AddrPort) bool { return own.Addr() == from }) {
 		return
 	}
 	if path.OverTCP() {

@@ -103,7 +103,8 @@ func TestClientsWithoutChecksStayConnected(t *testing.T) {
 			c := media.NewClient(t, "anna", nil)
 			c.Lose = func(datagram []byte) bool { return tt.silent && datagram[0] == 0 && s.ahead.Load() > 0 }
 			anna, _ := s.connect(c)
-			indication, err := stun.Build(stun.TransactionID, stun.NewType(stun.MethodBinding, stun.ClassIndication), stun.Fingerprint)
+			indication, err := stun.Build(stun.TransactionID, stun.NewType(stun.MethodBinding, stun.ClassIndication),
+				stun.Fingerprint)
 			require.NoError(t, err)
 			for range 6 {
 				s.ahead.Add(int64(consentTimeout/2 + time.Second))

@@ -81,7 +81,9 @@ func (p *leanPaths) find(from port.Path) *clientPath {
 
 // onCheck records an authenticated check from the client. received and sent are the request and response sizes in
 // bytes.
-func (p *leanPaths) onCheck(now time.Duration, from port.Path, session *ICESession, nominated bool, received, sent int) {
+func (p *leanPaths) onCheck(
+	now time.Duration, from port.Path, session *ICESession, nominated bool, received, sent int,
+) {
 	path := p.find(from)
 	if path == nil {
 		path = p.add(from)
@@ -150,7 +152,8 @@ func (p *leanPaths) onResponse(now time.Duration, response []byte, from port.Pat
 	}
 	p.gate.Unexpect(path.txID)
 	path.checkPending, path.validated, path.lastSeen = false, true, now
-	wanted := path.wanted && (p.current == nil || path.wantedAt >= p.current.wantedAt) // the client may have nominated another since
+	wanted := path.wanted &&
+		(p.current == nil || path.wantedAt >= p.current.wantedAt) // the client may have nominated another since
 	path.wanted = false
 	if p.current != nil && !wanted {
 		return false

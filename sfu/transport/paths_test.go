@@ -42,7 +42,11 @@ func newPathsUnderTest(t *testing.T) *pathsUnderTest {
 
 func newPathsBehind(t *testing.T, g *port.Gate) *pathsUnderTest {
 	p := &leanPaths{gate: g, client: &port.Client{}, newest: NewICESession(checkCredentials, theirCredentials)}
-	return &pathsUnderTest{leanPaths: p, t: t, wire: &sentChecks{map[netip.AddrPort][][]byte{}, map[netip.AddrPort]int{}}}
+	return &pathsUnderTest{
+		leanPaths: p,
+		t:         t,
+		wire:      &sentChecks{map[netip.AddrPort][][]byte{}, map[netip.AddrPort]int{}},
+	}
 }
 
 func (p *pathsUnderTest) path(address netip.AddrPort) port.Path {
@@ -77,7 +81,8 @@ func (p *pathsUnderTest) respond(from netip.AddrPort) {
 
 func (p *pathsUnderTest) expect(what string, address netip.AddrPort) {
 	p.t.Helper()
-	assert.True(p.t, p.current != nil && p.current.Address == address, "%s: media go to %+v, not to %v", what, p.current, address)
+	assert.True(p.t, p.current != nil && p.current.Address == address, "%s: media go to %+v, not to %v", what,
+		p.current, address)
 }
 
 // seconds advances n seconds, calling f in each.
@@ -118,9 +123,11 @@ func TestForeignResponsesAreIgnored(t *testing.T) {
 	question := p.wire.sent[otherAddress][0]
 	good, _ := media.Respond(question, theirCredentials.ICEPassword)
 	forged, err := stun.Build(&stun.Message{TransactionID: [12]byte(question[8:])}, stun.BindingSuccess,
-		&stun.XORMappedAddress{IP: []byte{127, 0, 0, 1}, Port: 1}, stun.NewShortTermIntegrity("some other password, too"), stun.Fingerprint)
+		&stun.XORMappedAddress{IP: []byte{127, 0, 0, 1}, Port: 1},
+		stun.NewShortTermIntegrity("some other password, too"), stun.Fingerprint)
 	require.NoError(t, err)
-	unsigned, err := stun.Build(&stun.Message{TransactionID: [12]byte(question[8:])}, stun.BindingSuccess, stun.Fingerprint)
+	unsigned, err := stun.Build(&stun.Message{TransactionID: [12]byte(question[8:])}, stun.BindingSuccess,
+		stun.Fingerprint)
 	require.NoError(t, err)
 	another := newPathsUnderTest(t)
 	another.check(otherAddress, true)
@@ -128,7 +135,12 @@ func TestForeignResponsesAreIgnored(t *testing.T) {
 	for name, response := range map[string][]byte{"by another password": forged.Raw, "without one": unsigned.Raw, "to another check": foreign, "truncated": good[:30]} {
 		assert.False(t, p.onResponse(p.now, response, p.path(otherAddress)), "a response %s moves media", name)
 	}
-	assert.False(t, p.onResponse(p.now, good, p.path(netip.MustParseAddrPort("192.0.2.3:1"))) || p.onResponse(p.now, good, p.path(homeAddress)), "a response from another address moves media")
+	assert.False(
+		t,
+		p.onResponse(p.now, good, p.path(netip.MustParseAddrPort("192.0.2.3:1"))) ||
+			p.onResponse(p.now, good, p.path(homeAddress)),
+		"a response from another address moves media",
+	)
 	p.expect("after wrong answers", homeAddress)
 	assert.True(t, p.onResponse(p.now, good, p.path(otherAddress)), "the valid response is ignored")
 	assert.False(t, p.onResponse(p.now, good, p.path(otherAddress)), "a response counts twice")

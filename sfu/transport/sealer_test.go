@@ -58,8 +58,13 @@ func TestSealedPacketsAreSRTP(t *testing.T) {
 				}
 				numbers[stream] = number
 				packet := rtp.Packet{Header: rtp.Header{
-					Version: 2, PayloadType: 111, Marker: n%2 == 0, SequenceNumber: uint16(number), Timestamp: random.Uint32(),
-					SSRC: uint32(stream + 1), CSRC: make([]uint32, random.IntN(3)),
+					Version:        2,
+					PayloadType:    111,
+					Marker:         n%2 == 0,
+					SequenceNumber: uint16(number),
+					Timestamp:      random.Uint32(),
+					SSRC:           uint32(stream + 1),
+					CSRC:           make([]uint32, random.IntN(3)),
 				}, Payload: randomBytes(random, 1+random.IntN(300))}
 				if n%3 == 0 {
 					require.NoError(t, packet.SetExtension(1, []byte{byte(n)}))
@@ -100,7 +105,8 @@ func TestSealedIndices(t *testing.T) {
 		{2, 8, 8, nil},
 	} {
 		got, err := s.index(step.ssrc, step.seq)
-		assert.True(t, got == step.want && errors.Is(err, step.err), "packet %d of stream %d has index %d (%v), want %d", step.seq, step.ssrc, got, err, step.want)
+		assert.True(t, got == step.want && errors.Is(err, step.err),
+			"packet %d of stream %d has index %d (%v), want %d", step.seq, step.ssrc, got, err, step.want)
 	}
 	s.streams[0].newest = maxIndex
 	_, err := s.index(1, 0)

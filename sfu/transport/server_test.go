@@ -29,7 +29,9 @@ func newTestServer(t testing.TB) *testServer {
 	addresses, err := port.PlanAddresses(local, local)
 	require.NoError(t, err)
 	log := slog.New(slog.DiscardHandler)
-	port, err := port.Open(port.Config{Addresses: addresses, Counters: &metrics.Worker{}, Sender: noSender{}, Logger: log})
+	port, err := port.Open(
+		port.Config{Addresses: addresses, Counters: &metrics.Worker{}, Sender: noSender{}, Logger: log},
+	)
 	require.NoError(t, err)
 	identity, err := NewIdentity()
 	require.NoError(t, err)
@@ -63,7 +65,11 @@ func (s *testServer) open(fingerprint string) (*lean, *testHandler) {
 	h := &testHandler{}
 	opened, err := s.Open(h)
 	require.NoError(s.t, err)
-	client := Parameters{ICEUfrag: media.Ufrag, ICEPassword: media.Password, Fingerprint: NewFingerprint("sha-256", fingerprint)}
+	client := Parameters{
+		ICEUfrag:    media.Ufrag,
+		ICEPassword: media.Password,
+		Fingerprint: NewFingerprint("sha-256", fingerprint),
+	}
 	_, err = opened.Negotiate(s.t.Context(), client)
 	require.NoError(s.t, err)
 	s.t.Cleanup(func() { _ = opened.Close() })

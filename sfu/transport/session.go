@@ -43,7 +43,9 @@ type dtlsSession struct {
 
 // suspend closes a connection without notifying the client, and keeps its state. unprocessed holds datagrams that it
 // may not have handled.
-func suspend(conn *dtls.Conn, pipe *dtlsPipe, certificate tls.Certificate, logs logging.LoggerFactory) (s *dtlsSession, unprocessed [][]byte, err error) {
+func suspend(
+	conn *dtls.Conn, pipe *dtlsPipe, certificate tls.Certificate, logs logging.LoggerFactory,
+) (s *dtlsSession, unprocessed [][]byte, err error) {
 	flight := pipe.mute()
 	state, ok := conn.ConnectionState()
 	if !ok {
@@ -53,7 +55,12 @@ func suspend(conn *dtls.Conn, pipe *dtlsPipe, certificate tls.Certificate, logs 
 	if err := conn.Close(); err != nil {
 		return nil, nil, fmt.Errorf("suspend DTLS: %w", err)
 	}
-	return &dtlsSession{certificate: certificate, logs: logs, state: &state, lastFlight: flight}, pipe.unprocessed(), nil
+	return &dtlsSession{
+		certificate: certificate,
+		logs:        logs,
+		state:       &state,
+		lastFlight:  flight,
+	}, pipe.unprocessed(), nil
 }
 
 // protected reports whether all records of a datagram (RFC 6347, section 4.1) have a non-zero epoch. pion would accept
@@ -76,7 +83,8 @@ func protected(datagram []byte) bool {
 // isClientHello reports whether a datagram starts a new handshake.
 func isClientHello(datagram []byte) bool {
 	const header = 13 // record header; the epoch follows type and version
-	return len(datagram) > header && datagram[0] == dtlsHandshake && binary.BigEndian.Uint16(datagram[3:]) == 0 && datagram[header] == clientHello
+	return len(datagram) > header && datagram[0] == dtlsHandshake && binary.BigEndian.Uint16(datagram[3:]) == 0 &&
+		datagram[header] == clientHello
 }
 
 // retransmit resends the server's last flight if the datagram belongs to the client's last flight, and reports whether
@@ -96,7 +104,8 @@ func (s *dtlsSession) retransmit(datagram []byte, send func([]byte) error) bool 
 
 // resume recreates the connection from the saved state.
 func (s *dtlsSession) resume(ctx context.Context, pipe *dtlsPipe) (*dtls.Conn, error) {
-	conn, err := dtls.ResumeWithOptions(s.state, pipe, pipe.remote, dtls.WithCertificates(s.certificate), dtls.WithLoggerFactory(s.logs))
+	conn, err := dtls.ResumeWithOptions(s.state, pipe, pipe.remote, dtls.WithCertificates(s.certificate),
+		dtls.WithLoggerFactory(s.logs))
 	if err != nil {
 		return nil, fmt.Errorf("resume DTLS: %w", err)
 	}

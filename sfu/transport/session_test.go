@@ -104,7 +104,8 @@ func TestForgedAlertsCloseNothing(t *testing.T) {
 		{dtlsAlert, 254, 253, 0, 0, 0, 0, 0, 0, 0, 9, 0, 2, 1, 0},                     // close_notify in the clear
 		append([]byte{dtlsAlert, 254, 253, 0, 1, 0, 0, 0, 0, 0, 9, 0, 26}, sealed...), // encrypted by other keys
 		append([]byte{23, 254, 253, 0, 1, 0, 0, 0, 0, 0, 9, 0, 26}, sealed...),        // application data
-		append([]byte{23, 254, 253, 0, 1, 0, 0, 0, 0, 0, 9, 0, 1, 7}, dtlsAlert, 254, 253, 0, 0, 0, 0, 0, 0, 0, 9, 0, 2, 1, 0),
+		append([]byte{23, 254, 253, 0, 1, 0, 0, 0, 0, 0, 9, 0, 1, 7}, dtlsAlert, 254, 253, 0, 0, 0, 0, 0, 0, 0, 9, 0, 2,
+			1, 0),
 		{dtlsAlert}, {63}, {dtlsAlert, 254, 253, 0, 1, 0, 0, 0, 0, 0, 9, 255, 255, 1, 2, 30}, // cut off
 	} {
 		anna.Receive(forged, used)
@@ -131,7 +132,8 @@ func TestAnotherConnectionWithTheSameCertificate(t *testing.T) {
 		require.NoError(t, err)
 	}
 	var heard atomic.Bool
-	second := media.NewClient(t, "second", func(_ *rtp.Header, payload []byte) { heard.Store(string(payload) == "hello") })
+	second := media.NewClient(t, "second",
+		func(_ *rtp.Header, payload []byte) { heard.Store(string(payload) == "hello") })
 	second.Connect(s.Port.Addresses()[0], opened.answer.ICEUfrag, opened.answer.ICEPassword)
 	require.NoError(t, first.DTLS.Close())
 	wait.Until(t, "the keys changed", func() bool { return opened.contexts.Load() != keys })

@@ -4,8 +4,18 @@ import "github.com/prometheus/client_golang/prometheus"
 
 var (
 	relaysMetric  = prometheus.NewDesc("hubbub_turn_relays", "Active TURN allocations.", nil, nil)
-	refusedMetric = prometheus.NewDesc("hubbub_turn_refused_total", "TURN connections and allocations refused because a quota was exceeded.", nil, nil)
-	droppedMetric = prometheus.NewDesc("hubbub_turn_dropped_packets_total", "Packets to TURN clients dropped because their TCP connection was congested.", nil, nil)
+	refusedMetric = prometheus.NewDesc(
+		"hubbub_turn_refused_total",
+		"TURN connections and allocations refused because a quota was exceeded.",
+		nil,
+		nil,
+	)
+	droppedMetric = prometheus.NewDesc(
+		"hubbub_turn_dropped_packets_total",
+		"Packets to TURN clients dropped because their TCP connection was congested.",
+		nil,
+		nil,
+	)
 )
 
 // Describe implements [prometheus.Collector].

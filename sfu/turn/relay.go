@@ -83,7 +83,11 @@ func (s *Server) AllocatePacketConn(request turn.AllocateListenerConfig) (net.Pa
 	}
 	address := netip.AddrPortFrom(from, conn.LocalAddr().(*net.UDPAddr).AddrPort().Port())
 	s.relayed.Store(address, nil)
-	return &relay{UDPConn: conn, media: to, release: func() { s.relayed.Delete(address); release() }}, conn.LocalAddr(), nil
+	return &relay{
+		UDPConn: conn,
+		media:   to,
+		release: func() { s.relayed.Delete(address); release() },
+	}, conn.LocalAddr(), nil
 }
 
 // Relays returns the addresses of the current allocations, from which the media ports receive their clients' packets.

@@ -133,7 +133,15 @@ func TestCredentials(t *testing.T) {
 			continue
 		}
 		got, err := parseUser(id)
-		assert.True(t, err == nil && got == (user{"ana: 安娜", media}) && bytes.Equal(key, turn.GenerateAuthKey(name, realm, password)), "%s is parsed as %v, %v", name, got, err)
+		assert.True(
+			t,
+			err == nil && got == (user{"ana: 安娜", media}) &&
+				bytes.Equal(key, turn.GenerateAuthKey(name, realm, password)),
+			"%s is parsed as %v, %v",
+			name,
+			got,
+			err,
+		)
 	}
 	assert.NotEqual(t, password, passwordOf(newCredentials(nil)[0], name), "another server has the same passwords")
 }
@@ -148,12 +156,16 @@ func TestCredentialsSurviveKeyRotation(t *testing.T) {
 	for i, issuing := range rounds {
 		name, password := issuing.issue("ana", "7880,203.0.113.7", time.Now().Add(time.Minute))
 		for j, checking := range rounds {
-			_, key, ok := checking.check(&turn.RequestAttributes{Username: name, Realm: realm, Method: stun.MethodAllocate})
+			_, key, ok := checking.check(
+				&turn.RequestAttributes{Username: name, Realm: realm, Method: stun.MethodAllocate},
+			)
 			good := ok && bytes.Equal(key, turn.GenerateAuthKey(name, realm, password))
 			assert.True(t, good || i-j > 1 || j-i > 1, "round %d rejects credentials issued in round %d", j, i)
 		}
 	}
-	_, _, ok := rounds[3].check(&turn.RequestAttributes{Username: "9999999999-00000000:YW5h:", Realm: realm, Method: stun.MethodAllocate})
+	_, _, ok := rounds[3].check(
+		&turn.RequestAttributes{Username: "9999999999-00000000:YW5h:", Realm: realm, Method: stun.MethodAllocate},
+	)
 	assert.False(t, ok, "an unknown secret is accepted")
 }
 
@@ -209,7 +221,8 @@ func TestPerNetworkConnectionQuota(t *testing.T) {
 	// Two of them are closed. Connections are accepted in order, so these are gone before the next.
 	for _, conn := range dialled[4:] {
 		_, err := conn.Read(make([]byte, 1))
-		assert.True(t, errors.Is(err, io.EOF) || err != nil && strings.Contains(err.Error(), "reset"), "a connection over the limit got %v", err)
+		assert.True(t, errors.Is(err, io.EOF) || err != nil && strings.Contains(err.Error(), "reset"),
+			"a connection over the limit got %v", err)
 	}
 	_, err = dial("127.0.0.1").Write([]byte("a"))
 	require.NoError(t, err)
@@ -247,7 +260,8 @@ func FuzzMessages(f *testing.F) {
 				break
 			}
 			read += n
-			require.True(t, n != 0 && read <= len(sent), "%d bytes came out of %d, the last time %d", read, len(sent), n)
+			require.True(t, n != 0 && read <= len(sent), "%d bytes came out of %d, the last time %d", read, len(sent),
+				n)
 		}
 		_ = c.Close()
 	})
@@ -261,7 +275,8 @@ func TestCredentialsOutliveAddresses(t *testing.T) {
 	old := s.ICEServer("ana")
 	require.NoError(t, s.SetAddresses([]netip.AddrPort{after}, []string{"turn:new"}))
 	now := s.ICEServer("ana")
-	assert.True(t, now.URLs[0] == "turn:new" && strings.Contains(now.Username, outside.String()), "new clients get %+v", now)
+	assert.True(t, now.URLs[0] == "turn:new" && strings.Contains(now.Username, outside.String()), "new clients get %+v",
+		now)
 	relay, err := connect(t, address, old.Username, old.Credential).Allocate()
 	require.NoError(t, err)
 	defer relay.Close() //nolint:errcheck // the test is over

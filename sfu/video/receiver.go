@@ -201,7 +201,9 @@ func (r *Receiver) record(now time.Duration, h *wire.VideoHeader) {
 }
 
 // buildPacket validates an original or retransmitted packet and returns the packet to forward.
-func (t *stream) buildPacket(now time.Duration, c *track.Track, codec encoding.Codec, seq uint16, payload []byte, h *wire.VideoHeader) (*Packet, metrics.Cause) {
+func (t *stream) buildPacket(
+	now time.Duration, c *track.Track, codec encoding.Codec, seq uint16, payload []byte, h *wire.VideoHeader,
+) (*Packet, metrics.Cause) {
 	var info encoding.FrameInfo
 	if len(payload) > 0 { // an empty one is padding, which has a sequence number too
 		var ok bool

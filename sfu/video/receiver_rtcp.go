@@ -51,7 +51,9 @@ func (r *Receiver) appendRequests(to []rtcp.Packet, now time.Duration) []rtcp.Pa
 			if len(r.missing) > 0 && s.wants(t.layer) {
 				counters.NacksOut.Add(1)
 				to = append(to, &rtcp.TransportLayerNack{
-					SenderSSRC: r.client.RTCPSSRC, MediaSSRC: t.ssrc, Nacks: rtcp.NackPairsFromSequenceNumbers(r.missing),
+					SenderSSRC: r.client.RTCPSSRC,
+					MediaSSRC:  t.ssrc,
+					Nacks:      rtcp.NackPairsFromSequenceNumbers(r.missing),
 				})
 			}
 			if t.keyframeDue && now-t.keyframeAt >= max(KeyframeInterval, rtt) {

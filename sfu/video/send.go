@@ -213,7 +213,8 @@ func (s *Subscriber) write(now time.Duration, v queuedPacket, probe uint32) (*rt
 	t.sent, t.captured, t.sentAt = v.out, v.packet.Captured, now
 	t.history.Put(v.out, retainedPacket{v.packet, s.number, s.twccID != 0})
 	// Packets that have arrived will not be NACKed, and they are most of a video call's memory.
-	t.history.Release(v.out.Number-minHistory, func(p retainedPacket) bool { return p.numbered && s.estimator.Received(p.number) })
+	t.history.Release(v.out.Number-minHistory,
+		func(p retainedPacket) bool { return p.numbered && s.estimator.Received(p.number) })
 	return header, payload
 }
 

@@ -60,7 +60,10 @@ func newSource(r *Receiver, plan sdp.VideoSource) *Source {
 	layers := min(max(len(plan.RIDs), len(plan.SSRCs), 1), track.MaxLayers)
 	for layer := range layers {
 		s.streams = append(s.streams, &stream{
-			source: s, layer: uint8(layer), keyframeAt: -KeyframeInterval, stats: wire.ReceptionStats{Clock: wire.VideoClock},
+			source:     s,
+			layer:      uint8(layer),
+			keyframeAt: -KeyframeInterval,
+			stats:      wire.ReceptionStats{Clock: wire.VideoClock},
 		})
 		if plan.Ingest {
 			s.streams[layer].gop = &gop{number: 1}

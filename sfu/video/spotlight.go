@@ -75,7 +75,8 @@ func (s *Spotlight) Follow(now time.Duration, voicedAt map[*track.Participant]in
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	shown := s.shown.Load()
-	if shown == nil || shown.Source == track.Screen || now-max(s.shownAt, time.Duration(voicedAt[shown.Participant])) < spotlightHold {
+	if shown == nil || shown.Source == track.Screen ||
+		now-max(s.shownAt, time.Duration(voicedAt[shown.Participant])) < spotlightHold {
 		return
 	}
 	latest := shown

@@ -56,7 +56,13 @@ type Subscriber struct {
 // NewSubscriber returns the Subscriber of a client whose participant is own. changed is called with all slots whenever
 // the assignment may have changed, from any goroutine and with locks held.
 func NewSubscriber(c *Client, own *track.Participant, changed func([]track.Slot)) *Subscriber {
-	return &Subscriber{client: c, own: own, changed: changed, counters: &c.Worker.Counters, allocated: -allocationInterval}
+	return &Subscriber{
+		client:    c,
+		own:       own,
+		changed:   changed,
+		counters:  &c.Worker.Counters,
+		allocated: -allocationInterval,
+	}
 }
 
 // Configure sets the slots to those of an answer. Slots of the last answer keep their tracks.
@@ -196,7 +202,8 @@ func (s *Subscriber) WriteVideo(now time.Duration, p *Packet) {
 		s.counters.Drop(metrics.Unsent)
 		return
 	}
-	if p.Info.Keyframe && p.Layer == t.wanted.Layer && t.wanted.Stream != 0 && !t.paused && p.Source != t.wanted.Stream {
+	if p.Info.Keyframe && p.Layer == t.wanted.Layer && t.wanted.Stream != 0 && !t.paused &&
+		p.Source != t.wanted.Stream {
 		// The wanted layer now arrives over another input. Switch at this keyframe; the next allocation would be too
 		// late for it.
 		t.wanted.Stream = p.Source
@@ -266,7 +273,10 @@ func (s *Subscriber) allocate(now time.Duration) {
 			priority = 1
 		}
 		s.demands = append(s.demands, bandwidth.Demand{
-			Slot: i, Source: uint64(t.occupant.Key), Layers: s.layers[begin:len(s.layers):len(s.layers)], Priority: priority,
+			Slot:     i,
+			Source:   uint64(t.occupant.Key),
+			Layers:   s.layers[begin:len(s.layers):len(s.layers)],
+			Priority: priority,
 		})
 	}
 	if len(s.demands) == 0 {

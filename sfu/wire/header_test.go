@@ -15,8 +15,17 @@ func TestParseRTP(t *testing.T) {
 	for _, profile := range []uint16{rtp.ExtensionProfileOneByte, rtp.ExtensionProfileTwoByte} {
 		p := rtp.Packet{
 			Header: rtp.Header{
-				Version: 2, Marker: true, PayloadType: 111, SequenceNumber: 65535, Timestamp: 1 << 31, SSRC: 77, CSRC: []uint32{1, 2},
-				Extension: true, ExtensionProfile: profile, Padding: true, PaddingSize: 5,
+				Version:          2,
+				Marker:           true,
+				PayloadType:      111,
+				SequenceNumber:   65535,
+				Timestamp:        1 << 31,
+				SSRC:             77,
+				CSRC:             []uint32{1, 2},
+				Extension:        true,
+				ExtensionProfile: profile,
+				Padding:          true,
+				PaddingSize:      5,
 			},
 			Payload: []byte("opus"),
 		}
@@ -27,7 +36,9 @@ func TestParseRTP(t *testing.T) {
 		require.NoError(t, err)
 		h, ok := Parse(raw, ids)
 		if !ok || !h.Marker || h.PayloadType != 111 || h.Seq != 65535 || h.Timestamp != 1<<31 || h.SSRC != 77 ||
-			string(h.Payload) != "opus" || string(h.Mid) != "0" || h.Level != (speech.Level{Present: true, Voice: true, Attenuation: 20}) {
+			string(
+				h.Payload,
+			) != "opus" || string(h.Mid) != "0" || h.Level != (speech.Level{Present: true, Voice: true, Attenuation: 20}) {
 			t.Errorf("profile %x: %+v, %v", profile, h, ok)
 		}
 		for n := range raw {
@@ -52,7 +63,14 @@ func FuzzParseRTP(f *testing.F) {
 		if err := p.Unmarshal(bytes.Clone(raw)); err != nil {
 			return // pion is stricter about extensions
 		}
-		require.True(t, h.Seq == p.SequenceNumber && h.Timestamp == p.Timestamp && h.SSRC == p.SSRC && h.PayloadType == p.PayloadType && h.Marker == p.Marker, "%+v is not %+v", h, p.Header)
+		require.True(
+			t,
+			h.Seq == p.SequenceNumber && h.Timestamp == p.Timestamp && h.SSRC == p.SSRC && h.PayloadType == p.PayloadType &&
+				h.Marker == p.Marker,
+			"%+v is not %+v",
+			h,
+			p.Header,
+		)
 		require.True(t, bytes.Equal(h.Payload, p.Payload), "payload %x is not %x", h.Payload, p.Payload)
 	})
 }

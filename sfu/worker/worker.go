@@ -86,7 +86,9 @@ func Open(c Config) (*Worker, error) {
 		wake: make(chan struct{}, 1), stop: make(chan struct{}), clients: make(map[*Client]struct{}),
 	}
 	var err error
-	l.Port, err = port.Open(port.Config{Addresses: c.Addresses, Number: c.Number, Counters: &l.Counters, Sender: l, Logger: c.Logger})
+	l.Port, err = port.Open(
+		port.Config{Addresses: c.Addresses, Number: c.Number, Counters: &l.Counters, Sender: l, Logger: c.Logger},
+	)
 	if err != nil {
 		return nil, err
 	}

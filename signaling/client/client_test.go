@@ -77,12 +77,25 @@ func TestResponsesAreMatchedInAnyOrder(t *testing.T) {
 
 func TestErrorsCarryCodeReasonAndRetryAfter(t *testing.T) {
 	c := serve(t, Options{}, func(conn *websocket.Conn) {
-		expect(t, conn, `{"jsonrpc":"2.0","id":1,"method":"ping"}`,
-			`{"jsonrpc":"2.0","id":1,"error":{"code":429,"message":"slow down","data":{"reason":"rate_limited","retryAfter":1500}}}`)
+		expect(
+			t,
+			conn,
+			`{"jsonrpc":"2.0","id":1,"method":"ping"}`,
+			`{"jsonrpc":"2.0","id":1,"error":{"code":429,"message":"slow down","data":{"reason":"rate_limited","retryAfter":1500}}}`,
+		)
 	})
 	_, err := c.Ping(t.Context())
 	e, _ := errors.AsType[*Error](err)
-	assert.Equal(t, &Error{Code: CodeRateLimited, Message: "slow down", Reason: "rate_limited", RetryAfter: 1500 * time.Millisecond}, e)
+	assert.Equal(
+		t,
+		&Error{
+			Code:       CodeRateLimited,
+			Message:    "slow down",
+			Reason:     "rate_limited",
+			RetryAfter: 1500 * time.Millisecond,
+		},
+		e,
+	)
 	assert.Equal(t, CodeRateLimited, Code(err))
 }
 

@@ -155,7 +155,12 @@ func (c *Client) joinEncrypted(ctx context.Context, p JoinParams) (JoinResult, e
 		return r, err
 	}
 	if !r.Room.Encrypted { // an older server has ignored the key
-		refusal := &Error{Code: CodeConflict, Reason: "conflict", Encryption: "not_encrypted", Message: "the server did not create an end-to-end encrypted room"}
+		refusal := &Error{
+			Code:       CodeConflict,
+			Reason:     "conflict",
+			Encryption: "not_encrypted",
+			Message:    "the server did not create an end-to-end encrypted room",
+		}
 		return JoinResult{}, errors.Join(refusal, c.LeaveRoom(ctx))
 	}
 	room.start(r.Room)
@@ -227,7 +232,13 @@ func (c *Client) requestRotation(rotation *e2ee.Rotation) <-chan time.Time {
 		ctx, cancel := context.WithTimeout(context.Background(), stepTimeout)
 		defer cancel()
 		pause := rotationPause
-		if err := c.Call(ctx, "rotate_keys", rotation, nil); err != nil && Code(err) != CodeConflict { // 409: another member was first
+		if err := c.Call(
+			ctx,
+			"rotate_keys",
+			rotation,
+			nil,
+		); err != nil &&
+			Code(err) != CodeConflict { // 409: another member was first
 			pause = rotationRetry
 		}
 		time.AfterFunc(pause, func() { resume <- time.Now() })

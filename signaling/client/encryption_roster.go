@@ -69,7 +69,9 @@ func (k *keyedRoom) merge(n Notification) {
 		present = append(present, *e.Participant)
 	}
 	for _, p := range present {
-		if i := slices.IndexFunc(k.room.Participants, func(known Participant) bool { return known.ID == p.ID }); i >= 0 {
+		if i := slices.IndexFunc(
+			k.room.Participants, func(known Participant) bool { return known.ID == p.ID },
+		); i >= 0 {
 			k.room.Participants[i] = p
 		} else {
 			k.room.Participants = append(k.room.Participants, p)
@@ -84,7 +86,8 @@ func (k *keyedRoom) state() (room e2ee.Room) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for _, p := range k.room.Participants {
-		room.Participants = append(room.Participants, e2ee.Participant{User: p.User, KeyPackage: p.KeyPackage, Active: p.State == "active"})
+		room.Participants = append(room.Participants,
+			e2ee.Participant{User: p.User, KeyPackage: p.KeyPackage, Active: p.State == "active"})
 	}
 	if keys := k.room.Keys; keys != nil {
 		room.Epoch, room.Commit = keys.Epoch, keys.Commit

@@ -56,5 +56,6 @@ func TestPackageCommentShowsCodeThatCompiles(t *testing.T) {
 		}
 	}
 	require.NotEmpty(t, shown.String())
-	require.Contains(t, strings.ReplaceAll(string(example), " //nolint:errcheck // an example", ""), "error {\n"+shown.String()+"}")
+	require.Contains(t, strings.ReplaceAll(string(example), " //nolint:errcheck // an example", ""),
+		"error {\n"+shown.String()+"}")
 }

@@ -47,7 +47,8 @@ func (h HTTP) Upload(ctx context.Context, name string, content io.ReadSeeker) (i
 		return "", fmt.Errorf("measuring %s: %w", name, err)
 	}
 	created, err := h.tus(ctx, http.MethodPost, "/v1/files", http.NoBody, map[string]string{
-		"Upload-Length": strconv.FormatInt(size, 10), "Upload-Metadata": "filename " + base64.StdEncoding.EncodeToString([]byte(name)),
+		"Upload-Length":   strconv.FormatInt(size, 10),
+		"Upload-Metadata": "filename " + base64.StdEncoding.EncodeToString([]byte(name)),
 	})
 	if err != nil {
 		return "", err
@@ -81,7 +82,9 @@ func (h HTTP) Upload(ctx context.Context, name string, content io.ReadSeeker) (i
 }
 
 // tus sends a tus 1.0 request and returns the response header.
-func (h HTTP) tus(ctx context.Context, method, path string, body io.Reader, header map[string]string) (http.Header, error) {
+func (h HTTP) tus(
+	ctx context.Context, method, path string, body io.Reader, header map[string]string,
+) (http.Header, error) {
 	all := http.Header{"Tus-Resumable": {"1.0.0"}}
 	for name, value := range header {
 		all.Set(name, value)
@@ -104,7 +107,9 @@ func (h HTTP) Download(ctx context.Context, id string) (io.ReadCloser, error) {
 
 // Request sends any request and returns the response, whose body the caller must close. An error response is returned
 // as an [*Error].
-func (h HTTP) Request(ctx context.Context, method, path string, body io.Reader, header http.Header) (*http.Response, error) {
+func (h HTTP) Request(
+	ctx context.Context, method, path string, body io.Reader, header http.Header,
+) (*http.Response, error) {
 	req, err := http.NewRequestWithContext(ctx, method, h.URL+path, body)
 	if err != nil {
 		return nil, fmt.Errorf("%s %s: %w", method, path, err)

@@ -17,7 +17,8 @@ func FuzzMembers(f *testing.F) {
 		`{"jsonrpc":"2.0","id":2,"result":{"a":[1,{"b":"]}\""}],"c":null}}`,
 		` { "id" : 1 , "error" : {"code":429,"message":"no","data":{"reason":"x"}} } `,
 		`{"method":"chat","params":{"text":"\\"}}`, `{"result":-1.5e3,"id":null}`, `{"id":1,"id":2}`,
-		`{}`, `[]`, `{"id":}`, `{"id":1`, `{"id" 1}`, `{"id":1,}`, `{"id":1}}`, `{"result":"`, `{"result":]}`, `{,"id":1}`, ``,
+		`{}`, `[]`, `{"id":}`, `{"id":1`, `{"id" 1}`, `{"id":1,}`, `{"id":1}}`, `{"result":"`, `{"result":]}`,
+		`{,"id":1}`, ``,
 	} {
 		f.Add(object)
 	}

@@ -130,5 +130,6 @@ func (m *Media) peerError() error {
 	if state != webrtc.PeerConnectionStateFailed && state != webrtc.PeerConnectionStateClosed {
 		return nil
 	}
-	return fmt.Errorf("the media connection is %s (ICE: %s, DTLS: %s)", state, m.pc.ICEConnectionState(), m.pc.SCTP().Transport().State())
+	return fmt.Errorf("the media connection is %s (ICE: %s, DTLS: %s)", state, m.pc.ICEConnectionState(),
+		m.pc.SCTP().Transport().State())
 }

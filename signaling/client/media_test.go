@@ -24,7 +24,8 @@ func newPeer(t *testing.T, options ...func(*webrtc.API)) *webrtc.PeerConnection 
 	var settings webrtc.SettingEngine
 	settings.SetIncludeLoopbackCandidate(true)
 	settings.SetIPFilter(net.IP.IsLoopback)
-	pc, err := webrtc.NewAPI(append(options, webrtc.WithSettingEngine(settings))...).NewPeerConnection(webrtc.Configuration{})
+	pc, err := webrtc.NewAPI(append(options, webrtc.WithSettingEngine(settings))...).
+		NewPeerConnection(webrtc.Configuration{})
 	require.NoError(t, err)
 	return pc
 }
@@ -50,7 +51,8 @@ func TestICEChecksContinueWithoutResponse(t *testing.T) {
 	offer, _, err := m.Offer(false)
 	require.NoError(t, err)
 	candidate := fmt.Sprintf(" 127.0.0.1 %d typ", deaf.LocalAddr().(*net.UDPAddr).Port)
-	require.NoError(t, m.Answer(regexp.MustCompile(` \S+ \d+ typ`).ReplaceAllString(answerBy(t, server, offer), candidate)))
+	require.NoError(t,
+		m.Answer(regexp.MustCompile(` \S+ \d+ typ`).ReplaceAllString(answerBy(t, server, offer), candidate)))
 	require.NoError(t, deaf.SetReadDeadline(time.Now().Add(wait.Timeout)))
 	for n := range 12 {
 		_, err := deaf.Read(make([]byte, maxDatagram))
@@ -106,15 +108,19 @@ func connect(t *testing.T, m *Media, answer func(t *testing.T, offer string) str
 func TestSimulcastOverLossyNetwork(t *testing.T) {
 	var mu sync.Mutex
 	var seen []vp8.Picture
-	m := newTestMedia(t, MediaConfig{ListensOnly: true, Camera: vp8.SimulcastCamera(), VideoSlots: 1, OnPicture: func(p vp8.Picture) {
-		mu.Lock()
-		defer mu.Unlock()
-		seen = append(seen, p)
-	}})
+	m := newTestMedia(
+		t,
+		MediaConfig{ListensOnly: true, Camera: vp8.SimulcastCamera(), VideoSlots: 1, OnPicture: func(p vp8.Picture) {
+			mu.Lock()
+			defer mu.Unlock()
+			seen = append(seen, p)
+		}},
+	)
 	f := newForwarder(t, "m", 20)
 	connect(t, m, f.answer)
 	run(t, m.Camera())
-	wait.Until(t, "video despite loss in both directions", func() bool { return m.VideoStats()["1"].Pictures > 90 && f.lost.Load() > 20 })
+	wait.Until(t, "video despite loss in both directions",
+		func() bool { return m.VideoStats()["1"].Pictures > 90 && f.lost.Load() > 20 })
 	stats := m.VideoStats()["1"]
 	assert.Empty(t, stats.Faults)
 	mu.Lock()
@@ -132,7 +138,8 @@ func TestSimulcastOverLossyNetwork(t *testing.T) {
 	for i, e := range vp8.SimulcastCamera().Encodings {
 		deltas := sent[i].Frames + 3*sent[i].Keyframes // a keyframe is the size of four delta frames
 		want := e.Bitrate / 8 / 30 * deltas
-		assert.InDelta(t, want*11/10, sent[i].Bytes, float64(want/10+1), "bytes of encoding %d in %d frames", i, sent[i].Frames)
+		assert.InDelta(t, want*11/10, sent[i].Bytes, float64(want/10+1), "bytes of encoding %d in %d frames", i,
+			sent[i].Frames)
 	}
 }
 
@@ -173,7 +180,8 @@ func TestPausedEncodingResumesWithKeyframe(t *testing.T) {
 }
 
 func TestMediaOfferContents(t *testing.T) {
-	video := newTestMedia(t, MediaConfig{Slots: 1, Camera: vp8.SimulcastCamera(), Screen: vp8.SingleEncoding(1_000_000), VideoSlots: 2})
+	video := newTestMedia(t,
+		MediaConfig{Slots: 1, Camera: vp8.SimulcastCamera(), Screen: vp8.SingleEncoding(1_000_000), VideoSlots: 2})
 	offer, sources, err := video.Offer(false)
 	require.NoError(t, err)
 	assert.Equal(t, map[string]string{"0": "microphone", "2": "camera", "3": "screen"}, sources)
@@ -195,5 +203,6 @@ func TestMediaOfferContents(t *testing.T) {
 	require.NoError(t, later.AddVideo(nil, vp8.SingleEncoding(1_000_000), 1))
 	require.Error(t, later.AddVideo(nil, vp8.SingleEncoding(1_000_000), 1), "two screens")
 	offer, sources, err = later.Offer(false)
-	assert.True(t, err == nil && strings.Count(offer, "m=video") == 2 && sources["2"] == "screen", "%v, %v\n%s", err, sources, offer)
+	assert.True(t, err == nil && strings.Count(offer, "m=video") == 2 && sources["2"] == "screen", "%v, %v\n%s", err,
+		sources, offer)
 }

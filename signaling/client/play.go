@@ -33,7 +33,8 @@ const (
 var ErrUnplayable = errors.New("cannot play this file")
 
 func unplayable(reason error, bitrate int) error {
-	return fmt.Errorf("%w: %w; convert it with: ffmpeg -i INPUT -vn -ac 2 -c:a libopus -b:a %dk OUTPUT.opus", ErrUnplayable, reason, bitrate)
+	return fmt.Errorf("%w: %w; convert it with: ffmpeg -i INPUT -vn -ac 2 -c:a libopus -b:a %dk OUTPUT.opus",
+		ErrUnplayable, reason, bitrate)
 }
 
 // fileError adds the conversion command to errors about a file's content.
@@ -88,7 +89,8 @@ func (m *Media) play(ctx context.Context, packets *opusfile.Reader) error {
 			return err
 		}
 		if capped := m.lastBitrateCap(); capped != earlier {
-			return unplayable(fmt.Errorf("its bitrate is above the room's cap of %d kbit/s", capped.Most), min(capped.Most, suggestedBitrate))
+			return unplayable(fmt.Errorf("its bitrate is above the room's cap of %d kbit/s", capped.Most),
+				min(capped.Most, suggestedBitrate))
 		}
 		frame := Frame{Payload: packet.Payload, Level: musicLevel, Voice: true, Marker: active != previous}
 		if lag := time.Since(due); lag > maxLag {
@@ -164,7 +166,10 @@ func (c *Client) PlayIn(ctx context.Context, room string, file io.Reader) error 
 	case err != nil:
 		return err
 	case joined.Participant.Role == "listener":
-		return fmt.Errorf("nobody would hear the file: this user is a listener in %s, and a host must make them a speaker", room)
+		return fmt.Errorf(
+			"nobody would hear the file: this user is a listener in %s, and a host must make them a speaker",
+			room,
+		)
 	case joined.Participant.Muted:
 		return fmt.Errorf("nobody would hear the file: this user is muted in %s", room)
 	}

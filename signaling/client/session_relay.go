@@ -43,7 +43,8 @@ func (r *relay) setOverlapping(overlapping bool) {
 func (r *relay) forward(conn *sessionConn, n Notification) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.unmatched = slices.DeleteFunc(r.unmatched, func(seen relayed) bool { return time.Since(seen.at) > duplicateWindow })
+	r.unmatched = slices.DeleteFunc(r.unmatched,
+		func(seen relayed) bool { return time.Since(seen.at) > duplicateWindow })
 	original := slices.IndexFunc(r.unmatched, func(seen relayed) bool {
 		return seen.conn != conn && seen.Method == n.Method && bytes.Equal(seen.Params, n.Params)
 	})

@@ -28,7 +28,8 @@ func (c *Client) Sounds(ctx context.Context, room string) ([]Sound, error) {
 
 // AddSound adds a clip to a persistent room. file is an uploaded WAV file that is not attached to a message.
 func (c *Client) AddSound(ctx context.Context, room, file, name, emoji string) (Sound, error) {
-	return invokeField[Sound](ctx, c, "sound", "add_sound", object{"room": room, "file": file, "name": name, "emoji": emoji})
+	return invokeField[Sound](ctx, c, "sound", "add_sound",
+		object{"room": room, "file": file, "name": name, "emoji": emoji})
 }
 
 // RemoveSound removes a clip from a persistent room. It requires the user who added it, or a host.

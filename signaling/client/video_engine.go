@@ -38,7 +38,14 @@ var videoFeedback = []webrtc.RTCPFeedback{
 // videoFormats are the supported codecs. Each one's RTX uses the next payload type.
 var videoFormats = []webrtc.RTPCodecParameters{
 	{RTPCodecCapability: webrtc.RTPCodecCapability{MimeType: webrtc.MimeTypeVP8, ClockRate: 90_000}, PayloadType: 96},
-	{RTPCodecCapability: webrtc.RTPCodecCapability{MimeType: webrtc.MimeTypeVP9, ClockRate: 90_000, SDPFmtpLine: "profile-id=0"}, PayloadType: 98},
+	{
+		RTPCodecCapability: webrtc.RTPCodecCapability{
+			MimeType:    webrtc.MimeTypeVP9,
+			ClockRate:   90_000,
+			SDPFmtpLine: "profile-id=0",
+		},
+		PayloadType: 98,
+	},
 	{RTPCodecCapability: webrtc.RTPCodecCapability{
 		MimeType: webrtc.MimeTypeH264, ClockRate: 90_000,
 		SDPFmtpLine: "level-asymmetry-allowed=1;packetization-mode=1;profile-level-id=42e01f",
@@ -73,7 +80,9 @@ func registerVideo(m *webrtc.MediaEngine, cfg EngineConfig) error {
 		}
 	}
 	for _, uri := range extensions {
-		if err := m.RegisterHeaderExtension(webrtc.RTPHeaderExtensionCapability{URI: uri}, webrtc.RTPCodecTypeVideo); err != nil {
+		if err := m.RegisterHeaderExtension(
+			webrtc.RTPHeaderExtensionCapability{URI: uri}, webrtc.RTPCodecTypeVideo,
+		); err != nil {
 			return fmt.Errorf("registering the extension %s: %w", uri, err)
 		}
 	}
@@ -146,18 +155,20 @@ func (*rtxRIDRewriter) BindLocalStream(info *interceptor.StreamInfo, next interc
 	if rid == 0 || repaired == 0 || info.SSRCRetransmission == 0 {
 		return next
 	}
-	return interceptor.RTPWriterFunc(func(h *rtp.Header, payload []byte, attributes interceptor.Attributes) (int, error) {
-		name := h.GetExtension(rid)
-		if h.SSRC != info.SSRCRetransmission || name == nil {
-			return next.Write(h, payload, attributes)
-		}
-		renamed := h.Clone() // h belongs to the responder's buffer
-		if err := renamed.DelExtension(rid); err != nil {
-			return 0, fmt.Errorf("rewriting the RID of an RTX packet: %w", err)
-		}
-		if err := renamed.SetExtension(repaired, name); err != nil {
-			return 0, fmt.Errorf("rewriting the RID of an RTX packet: %w", err)
-		}
-		return next.Write(&renamed, payload, attributes)
-	})
+	return interceptor.RTPWriterFunc(
+		func(h *rtp.Header, payload []byte, attributes interceptor.Attributes) (int, error) {
+			name := h.GetExtension(rid)
+			if h.SSRC != info.SSRCRetransmission || name == nil {
+				return next.Write(h, payload, attributes)
+			}
+			renamed := h.Clone() // h belongs to the responder's buffer
+			if err := renamed.DelExtension(rid); err != nil {
+				return 0, fmt.Errorf("rewriting the RID of an RTX packet: %w", err)
+			}
+			if err := renamed.SetExtension(repaired, name); err != nil {
+				return 0, fmt.Errorf("rewriting the RID of an RTX packet: %w", err)
+			}
+			return next.Write(&renamed, payload, attributes)
+		},
+	)
 }

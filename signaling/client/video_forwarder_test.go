@@ -88,13 +88,18 @@ func (f *forwarder) answer(t *testing.T, offer string) string {
 			}
 			if track.RID() == f.rid {
 				p.Header = rtp.Header{
-					Version: 2, SequenceNumber: p.SequenceNumber, Timestamp: p.Timestamp, Marker: p.Marker, CSRC: []uint32{77},
+					Version:        2,
+					SequenceNumber: p.SequenceNumber,
+					Timestamp:      p.Timestamp,
+					Marker:         p.Marker,
+					CSRC:           []uint32{77},
 				}
 				_ = f.slot.WriteRTP(p)
 			}
 		}
 	})
-	transceiver, err := f.pc.AddTransceiverFromTrack(f.slot, webrtc.RTPTransceiverInit{Direction: webrtc.RTPTransceiverDirectionSendonly})
+	transceiver, err := f.pc.AddTransceiverFromTrack(f.slot,
+		webrtc.RTPTransceiverInit{Direction: webrtc.RTPTransceiverDirectionSendonly})
 	require.NoError(t, err)
 	f.running.Go(func() { // forward the receiver's feedback to the sender
 		for {
@@ -102,7 +107,10 @@ func (f *forwarder) answer(t *testing.T, offer string) string {
 			if err != nil {
 				return
 			}
-			if slices.ContainsFunc(packets, func(p rtcp.Packet) bool { _, ok := p.(*rtcp.PictureLossIndication); return ok }) {
+			if slices.ContainsFunc(
+				packets,
+				func(p rtcp.Packet) bool { _, ok := p.(*rtcp.PictureLossIndication); return ok },
+			) {
 				_ = f.pc.WriteRTCP([]rtcp.Packet{&rtcp.PictureLossIndication{MediaSSRC: f.ssrc.Load()}})
 			}
 		}
@@ -132,28 +140,34 @@ func (n *lossyNetwork) loses(count int) bool {
 // BindLocalStream implements interceptor.Interceptor.
 func (n *lossyNetwork) BindLocalStream(info *interceptor.StreamInfo, next interceptor.RTPWriter) interceptor.RTPWriter {
 	count := 0
-	return interceptor.RTPWriterFunc(func(h *rtp.Header, payload []byte, attributes interceptor.Attributes) (int, error) {
-		if h.SSRC == info.SSRC {
-			if count++; n.loses(count) {
-				return len(payload), nil
+	return interceptor.RTPWriterFunc(
+		func(h *rtp.Header, payload []byte, attributes interceptor.Attributes) (int, error) {
+			if h.SSRC == info.SSRC {
+				if count++; n.loses(count) {
+					return len(payload), nil
+				}
 			}
-		}
-		return next.Write(h, payload, attributes)
-	})
+			return next.Write(h, payload, attributes)
+		},
+	)
 }
 
 // BindRemoteStream implements interceptor.Interceptor.
-func (n *lossyNetwork) BindRemoteStream(info *interceptor.StreamInfo, next interceptor.RTPReader) interceptor.RTPReader {
+func (n *lossyNetwork) BindRemoteStream(
+	info *interceptor.StreamInfo, next interceptor.RTPReader,
+) interceptor.RTPReader {
 	if info.MimeType != webrtc.MimeTypeVP8 {
 		return next
 	}
 	count := 0
-	return interceptor.RTPReaderFunc(func(b []byte, attributes interceptor.Attributes) (int, interceptor.Attributes, error) {
-		for {
-			size, a, err := next.Read(b, attributes)
-			if count++; err != nil || !n.loses(count) {
-				return size, a, err
+	return interceptor.RTPReaderFunc(
+		func(b []byte, attributes interceptor.Attributes) (int, interceptor.Attributes, error) {
+			for {
+				size, a, err := next.Read(b, attributes)
+				if count++; err != nil || !n.loses(count) {
+					return size, a, err
+				}
 			}
-		}
-	})
+		},
+	)
 }

@@ -48,15 +48,22 @@ func StartWith(names net.IP, port int, forAddresses time.Duration) (*Authority, 
 	if err != nil {
 		return nil, err
 	}
-	a := &Authority{dns: &dns.Server{Listener: resolver, Handler: dns.HandlerFunc(func(w dns.ResponseWriter, question *dns.Msg) {
-		answer := new(dns.Msg).SetReply(question)
-		if question.Question[0].Qtype == dns.TypeA {
-			answer.Answer = []dns.RR{&dns.A{
-				Hdr: dns.RR_Header{Name: question.Question[0].Name, Rrtype: dns.TypeA, Class: dns.ClassINET}, A: names,
-			}}
-		}
-		_ = w.WriteMsg(answer)
-	})}}
+	a := &Authority{
+		dns: &dns.Server{Listener: resolver, Handler: dns.HandlerFunc(func(w dns.ResponseWriter, question *dns.Msg) {
+			answer := new(dns.Msg).SetReply(question)
+			if question.Question[0].Qtype == dns.TypeA {
+				answer.Answer = []dns.RR{&dns.A{
+					Hdr: dns.RR_Header{
+						Name:   question.Question[0].Name,
+						Rrtype: dns.TypeA,
+						Class:  dns.ClassINET,
+					},
+					A: names,
+				}}
+			}
+			_ = w.WriteMsg(answer)
+		})},
+	}
 	go func() { _ = a.dns.ActivateAndServe() }()
 
 	// By default, Pebble sleeps up to 5 s before validating a challenge.

@@ -37,7 +37,8 @@ func TestMediaPortIgnoresRandomDatagrams(t *testing.T) {
 		b.Voice.Send(testclient.Loud, true)
 		<-tick.C
 		wait.Until(t, "every frame is received", func() bool {
-			return len(a.AudioSink.HeardFrom(b.Voice, firstOfB)) == n+1 && len(b.AudioSink.HeardFrom(a.Voice, firstOfA)) == n+1
+			return len(a.AudioSink.HeardFrom(b.Voice, firstOfB)) == n+1 &&
+				len(b.AudioSink.HeardFrom(a.Voice, firstOfA)) == n+1
 		})
 	}
 	wantMutualAudio(a, b)

@@ -82,7 +82,10 @@ func TestDroppedClientIsCleanedUpAfterGracePeriod(t *testing.T) {
 func wantSlotsEmpty(p *testclient.Person) {
 	p.T.Helper()
 	wait.Until(p.T, "empty slots", func() bool {
-		return !slices.ContainsFunc(slices.Collect(maps.Values(p.Slots())), func(s client.Slot) bool { return s.Participant != "" })
+		return !slices.ContainsFunc(
+			slices.Collect(maps.Values(p.Slots())),
+			func(s client.Slot) bool { return s.Participant != "" },
+		)
 	})
 }
 

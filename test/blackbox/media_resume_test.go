@@ -70,7 +70,10 @@ func TestResumeWithoutOfferOrMediaReturns409(t *testing.T) {
 func TestSecondDeviceTakesOverAudio(t *testing.T) {
 	t.Parallel()
 	a, first := two(t)
-	second := sharedServer(t).Connect(t, client.ConnectParams{Name: "Bea", Guest: first.Hello.Guest}).WithSlots(a.Joined.Room.Name, 2)
+	second := sharedServer(
+		t,
+	).Connect(t, client.ConnectParams{Name: "Bea", Guest: first.Hello.Guest}).
+		WithSlots(a.Joined.Room.Name, 2)
 	first.WantClosed(client.CloseReplaced)
 	wantMutualAudio(a, second)
 }
@@ -96,7 +99,9 @@ func TestMediaIsDroppedAfterLeave(t *testing.T) {
 			// Their media close shortly afterwards. Audio sent until then may still arrive.
 			atHost := host.AudioSink.Count()
 			for quiet, rounds := 0, 0; quiet < 10; rounds++ {
-				_ = b.Media.Send(client.Frame{Payload: []byte("gone"), Level: testclient.Loud, Voice: true}) // may be closed already
+				_ = b.Media.Send(
+					client.Frame{Payload: []byte("gone"), Level: testclient.Loud, Voice: true},
+				) // may be closed already
 				heard := b.AudioSink.Count()
 				c.WantHears(host)
 				host.WantHears(c)
@@ -107,7 +112,8 @@ func TestMediaIsDroppedAfterLeave(t *testing.T) {
 			}
 			for _, s := range host.AudioSink.From(atHost) {
 				// Earlier packets may still be in flight.
-				require.True(t, s.Of(b.Voice) || s.CSRC[0] != b.Joined.Participant.CSRC, "a departed participant's audio is still forwarded")
+				require.True(t, s.Of(b.Voice) || s.CSRC[0] != b.Joined.Participant.CSRC,
+					"a departed participant's audio is still forwarded")
 			}
 		})
 	}

@@ -38,12 +38,14 @@ func TestAudioIsForwardedWithoutEcho(t *testing.T) {
 			at := b.AudioSink.Count()
 			first := a.Voice.Say(50, testclient.Loud, true)
 			heard := func() []testclient.AudioFrame {
-				return slices.DeleteFunc(b.AudioSink.HeardFrom(a.Voice, first), func(s testclient.AudioFrame) bool { return s.Number >= first+50 })
+				return slices.DeleteFunc(b.AudioSink.HeardFrom(a.Voice, first),
+					func(s testclient.AudioFrame) bool { return s.Number >= first+50 })
 			}
 			// The server drops packets queued for TCP for 200 ms, which a busy machine can cause. Later packets are
 			// then late too, so send 50 more.
 			for range 20 {
-				if b.WantHears(a); !c.engine.TCP || len(heard()) == 50 || testclient.LongestDelay(b.AudioSink.From(at)) < 100*time.Millisecond {
+				if b.WantHears(a); !c.engine.TCP || len(heard()) == 50 ||
+					testclient.LongestDelay(b.AudioSink.From(at)) < 100*time.Millisecond {
 					break
 				}
 				at, first = b.AudioSink.Count(), a.Voice.Say(50, testclient.Loud, true)
@@ -52,12 +54,16 @@ func TestAudioIsForwardedWithoutEcho(t *testing.T) {
 			for _, s := range b.AudioSink.Heard(a.Voice, 0) {
 				require.Equal(t, []uint32{a.Joined.Participant.CSRC}, s.CSRC)
 				require.True(t, s.PayloadType == 111 && s.SSRC != 0, "received as %+v", s.Packet)
-				require.True(t, slices.ContainsFunc(b.Joined.Slots, func(slot client.Slot) bool { return slot.Mid == s.Mid }), "no slot is %q", s.Mid)
-				require.True(t, c.engine.NoAudioLevel || s.HasLevel && s.Level == testclient.Loud && s.Voice, "the level was received as %+v", s.Packet)
+				require.True(t,
+					slices.ContainsFunc(b.Joined.Slots, func(slot client.Slot) bool { return slot.Mid == s.Mid }),
+					"no slot is %q", s.Mid)
+				require.True(t, c.engine.NoAudioLevel || s.HasLevel && s.Level == testclient.Loud && s.Voice,
+					"the level was received as %+v", s.Packet)
 			}
 			a.WantContinuous()
 			b.WantContinuous()
-			assert.Equal(t, c.engine.TCP, strings.HasPrefix(a.Media.RemoteAddr(), "tcp "), "the media go over %s", a.Media.RemoteAddr())
+			assert.Equal(t, c.engine.TCP, strings.HasPrefix(a.Media.RemoteAddr(), "tcp "), "the media go over %s",
+				a.Media.RemoteAddr())
 		})
 	}
 }
@@ -114,7 +120,8 @@ func TestServerDropsMutedAndListenerAudio(t *testing.T) {
 	wantMutualAudio(a, b) // without a new offer
 
 	d := sharedServer(t).Guest(t, "Dan")
-	d.JoinWith(client.JoinParams{Room: room, Muted: true}, testclient.Engine(t, client.EngineConfig{}), client.MediaConfig{Slots: 3})
+	d.JoinWith(client.JoinParams{Room: room, Muted: true}, testclient.Engine(t, client.EngineConfig{}),
+		client.MediaConfig{Slots: 3})
 	a.WantNoAudioFrom(d, c)
 	d.MustUpdate(client.Change{Muted: new(false)})
 	a.WantHears(d)

@@ -118,7 +118,8 @@ func TestAudioLatencyOnCongestedTCP(t *testing.T) {
 				relay, err := strconv.Atoi(string(relayPort.FindSubmatch(ben.Hello.ICEServers)[2]))
 				require.NoError(t, err)
 				through := narrowLink(t, net.JoinHostPort("127.0.0.1", strconv.Itoa(relay)), line)
-				cfg.Relays = relayPort.ReplaceAll(bytes.Clone(ben.Hello.ICEServers), []byte("${1}"+strconv.Itoa(through)))
+				cfg.Relays = relayPort.ReplaceAll(bytes.Clone(ben.Hello.ICEServers),
+					[]byte("${1}"+strconv.Itoa(through)))
 			}
 			media, err := testclient.Engine(t, client.EngineConfig{TCP: way == "ICE-TCP"}).NewMedia(cfg)
 			require.NoError(t, err)

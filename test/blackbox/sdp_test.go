@@ -99,7 +99,8 @@ func TestMaliciousOfferIsRejectedWithoutSideEffects(t *testing.T) {
 			encoded, err := json.Marshal(c.sdp)
 			require.NoError(t, err)
 			require.LessOrEqual(t, len(encoded), 65_000, "the offer does not fit a frame")
-			_, err = p.Join(wait.Context(t), client.JoinParams{Room: room, Offer: c.sdp, Sources: map[string]string{"0": "microphone"}})
+			_, err = p.Join(wait.Context(t),
+				client.JoinParams{Room: room, Offer: c.sdp, Sources: map[string]string{"0": "microphone"}})
 			if err == nil && c.mayServe {
 				p.MustLeave()
 				return

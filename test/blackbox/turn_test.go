@@ -21,7 +21,8 @@ func TestTURNOnlyClientsReceiveAudio(t *testing.T) {
 	var everyone []*testclient.Person
 	for _, name := range []string{"Ana", "Ben"} {
 		p := s.Guest(t, name)
-		everyone = append(everyone, p.InWith(room, client.EngineConfig{}, client.MediaConfig{Slots: 4, Relays: p.Hello.ICEServers}))
+		everyone = append(everyone,
+			p.InWith(room, client.EngineConfig{}, client.MediaConfig{Slots: 4, Relays: p.Hello.ICEServers}))
 	}
 	everyone = append(everyone, s.Guest(t, "Cem").WithSlots(room, 4))
 	for _, from := range everyone {
@@ -43,7 +44,8 @@ func TestMediaFailureIsLogged(t *testing.T) {
 	wait.Slow(t)
 	s := start(t)
 	p := s.Guest(t, "Ana")
-	p.PrepareMedia(testclient.Engine(t, client.EngineConfig{LocalIP: func(net.IP) bool { return false }}), client.MediaConfig{Slots: 1})
+	p.PrepareMedia(testclient.Engine(t, client.EngineConfig{LocalIP: func(net.IP) bool { return false }}),
+		client.MediaConfig{Slots: 1})
 	_, err := p.Media.Join(wait.Context(t), p.Client, client.JoinParams{Room: "silent"})
 	require.NoError(t, err)
 	s.wantMetric(t, "hubbub_unreached_participants_total", "1")

@@ -59,7 +59,8 @@ func TestListenerVideoIsDroppedUntilPromoted(t *testing.T) {
 
 	// Muting affects only audio.
 	host.MustModerate(client.Order{Participant: shy.ID(), Action: "mute"})
-	testclient.Await(host, "participant_updated", func(e client.ParticipantEvent) bool { return e.Participant.ID == shy.ID() && e.Participant.Muted })
+	testclient.Await(host, "participant_updated",
+		func(e client.ParticipantEvent) bool { return e.Participant.ID == shy.ID() && e.Participant.Muted })
 	host.WantSees(shy, shy.Media.Camera())
 
 	role("listener")

@@ -20,8 +20,10 @@ func joinWhisperers(t *testing.T) whisperers {
 	t.Helper()
 	room := testclient.Unique("whispers")
 	return whisperers{
-		ada: sharedServer(t).Guest(t, "Ada").WithSlots(room, 3), bea: sharedServer(t).Guest(t, "Bea").WithSlots(room, 3),
-		cem: sharedServer(t).Guest(t, "Cem").WithSlots(testclient.Unique("elsewhere"), 3), dee: sharedServer(t).Guest(t, "Dee").WithSlots(room, 3),
+		ada:    sharedServer(t).Guest(t, "Ada").WithSlots(room, 3),
+		bea:    sharedServer(t).Guest(t, "Bea").WithSlots(room, 3),
+		cem:    sharedServer(t).Guest(t, "Cem").WithSlots(testclient.Unique("elsewhere"), 3),
+		dee:    sharedServer(t).Guest(t, "Dee").WithSlots(room, 3),
 		engine: testclient.Engine(t, client.EngineConfig{}),
 	}
 }
@@ -46,7 +48,8 @@ func TestVoiceWhisperReachesOnlyRecipients(t *testing.T) {
 		own.Voice.Say(5, testclient.Loud, true)
 		require.NoError(t, w.ada.SpeakAside(wait.Context(t), own.ID, false))
 		for _, heard := range theirs {
-			wait.Until(t, "the whole whisper is received", func() bool { return len(heard.AudioSink.HeardFrom(own.Voice, first)) == 10 })
+			wait.Until(t, "the whole whisper is received",
+				func() bool { return len(heard.AudioSink.HeardFrom(own.Voice, first)) == 10 })
 		}
 	}
 	w.dee.WantHears(w.ada) // any audio sent to the room has arrived by now
@@ -59,7 +62,8 @@ func TestVoiceWhisperReachesOnlyRecipients(t *testing.T) {
 	// The reply reaches only the whisper's members.
 	first := theirs[0].Voice.Say(10, testclient.Loud, true)
 	for _, heard := range []*testclient.Aside{own, theirs[1]} {
-		wait.Until(t, "the reply is received", func() bool { return len(heard.AudioSink.HeardFrom(theirs[0].Voice, first)) == 10 })
+		wait.Until(t, "the reply is received",
+			func() bool { return len(heard.AudioSink.HeardFrom(theirs[0].Voice, first)) == 10 })
 	}
 	w.dee.WantHears(w.bea)
 	wantNoLeak(t, theirs[0].Voice, w.ada, w.cem, w.dee)
@@ -81,6 +85,7 @@ func TestVoiceWhisperEndsOnSenderDisconnect(t *testing.T) {
 		w.dee.WantHears(w.bea)
 		w.bea.WantHears(w.dee)
 		wantNoLeak(t, own.Voice, w.bea, w.cem, w.dee)
-		require.LessOrEqual(t, len(theirs[0].AudioSink.HeardFrom(own.Voice, first)), 1, "the whisper outlives its connection")
+		require.LessOrEqual(t, len(theirs[0].AudioSink.HeardFrom(own.Voice, first)), 1,
+			"the whisper outlives its connection")
 	}
 }

@@ -46,8 +46,15 @@ func Run(t *testing.T, open func(t *testing.T, limits call.Limits, now func() ti
 // make returns a call with a 30 s ring timeout.
 func (m *calls) make(id, from, to string) call.Call {
 	return call.Call{
-		ID: id, From: from, FromName: "Name of " + from, To: to, ToName: "Name of " + to, Media: "audio", Room: "call:" + id,
-		State: call.Ringing, Expires: m.clock.Now().Add(30 * time.Second).Truncate(time.Millisecond),
+		ID:       id,
+		From:     from,
+		FromName: "Name of " + from,
+		To:       to,
+		ToName:   "Name of " + to,
+		Media:    "audio",
+		Room:     "call:" + id,
+		State:    call.Ringing,
+		Expires:  m.clock.Now().Add(30 * time.Second).Truncate(time.Millisecond),
 	}
 }
 

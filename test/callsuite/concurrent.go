@@ -34,7 +34,11 @@ func transitConcurrently(ctx context.Context, t *rapid.T, stores []call.Store) {
 	for i, from := range users {
 		for _, to := range users[i+1:] {
 			c := call.Call{
-				ID: from + to, From: from, To: to, State: call.Ringing, Expires: time.Now().Add(time.Hour).Truncate(time.Millisecond),
+				ID:      from + to,
+				From:    from,
+				To:      to,
+				State:   call.Ringing,
+				Expires: time.Now().Add(time.Hour).Truncate(time.Millisecond),
 			}
 			require.NoError(t, stores[0].Create(ctx, c))
 			calls = append(calls, c)

@@ -91,9 +91,17 @@ func allows(content map[string]any, contentType string) bool {
 func checkCredentials(r *http.Request, o operation) string {
 	_, _, basic := r.BasicAuth()
 	cookie := r.Header.Get("Cookie") != ""
-	sent := map[string]bool{"apiKey": basic, "token": !basic && r.Header.Get("Authorization") != "", "cookie": cookie, "filesCookie": cookie}
+	sent := map[string]bool{
+		"apiKey":      basic,
+		"token":       !basic && r.Header.Get("Authorization") != "",
+		"cookie":      cookie,
+		"filesCookie": cookie,
+	}
 	for _, alternative := range o.Security {
-		if !slices.ContainsFunc(slices.Collect(maps.Keys(alternative)), func(scheme string) bool { return !sent[scheme] }) {
+		if !slices.ContainsFunc(
+			slices.Collect(maps.Keys(alternative)),
+			func(scheme string) bool { return !sent[scheme] },
+		) {
 			return ""
 		}
 	}

@@ -63,7 +63,8 @@ func PostgresURL(t testing.TB) string {
 	if shared.Postgres == nil {
 		server := start(t)
 		server.create(t, "tables", "template1")
-		db, err := storage.Open(t.Context(), storage.Location{Postgres: server.url("tables")}, slog.New(slog.DiscardHandler))
+		db, err := storage.Open(t.Context(), storage.Location{Postgres: server.url("tables")},
+			slog.New(slog.DiscardHandler))
 		require.NoError(t, err)
 		require.NoError(t, db.Close())
 		shared.Postgres = server
@@ -89,7 +90,8 @@ func (p *Postgres) create(t testing.TB, name, template string) {
 func start(t testing.TB) *Postgres {
 	t.Helper()
 	p := &Postgres{t: t}
-	initdb := p.command("initdb", "--username=hubbub", "--auth=trust", "--encoding=UTF8", "--locale=C.UTF-8", "--no-sync", "--no-instructions")
+	initdb := p.command("initdb", "--username=hubbub", "--auth=trust", "--encoding=UTF8", "--locale=C.UTF-8",
+		"--no-sync", "--no-instructions")
 	var err error
 	if p.folder, err = os.MkdirTemp("", "pg"); err != nil { //nolint:usetesting // that has a long path
 		t.Fatal(err)
@@ -154,10 +156,31 @@ func (p *Postgres) launch() {
 		done
 		ipcrm -m "$(awk 'NR == 7 { print $2 }' "$folder/data/postmaster.pid")"
 		[ "$input" = keep ] || rm -r "$folder"`
-	server := p.command("postgres", "-D", p.data(), "-c", "listen_addresses=",
-		"-c", "unix_socket_directories="+p.folder, "-c", "fsync=off", "-c", "shared_buffers=16MB", "-c", "max_connections=200",
-		"-c", "max_wal_senders=0", "-c", "autovacuum=off", "-c", "logging_collector=off", "-c", "dynamic_shared_memory_type=mmap")
-	cmd := exec.Command("sh", append([]string{"-c", script, server.Path, p.folder}, server.Args[1:]...)...) //nolint:gosec,noctx // ends with its input
+	server := p.command(
+		"postgres",
+		"-D",
+		p.data(),
+		"-c",
+		"listen_addresses=",
+		"-c",
+		"unix_socket_directories="+p.folder,
+		"-c",
+		"fsync=off",
+		"-c",
+		"shared_buffers=16MB",
+		"-c",
+		"max_connections=200",
+		"-c",
+		"max_wal_senders=0",
+		"-c",
+		"autovacuum=off",
+		"-c",
+		"logging_collector=off",
+		"-c",
+		"dynamic_shared_memory_type=mmap",
+	)
+	//nolint:gosec,noctx // ends with its input
+	cmd := exec.Command("sh", append([]string{"-c", script, server.Path, p.folder}, server.Args[1:]...)...)
 	cmd.SysProcAttr = server.SysProcAttr
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
@@ -232,7 +255,8 @@ func (p *Postgres) signalAll(signal syscall.Signal) {
 		p.t.Fatal(err)
 	}
 	server, _, _ := strings.Cut(string(text), "\n")
-	children, err := os.ReadFile("/proc/" + server + "/task/" + server + "/children") //nolint:gosec // the id of a process of ours
+	//nolint:gosec // the id of a process of ours
+	children, err := os.ReadFile("/proc/" + server + "/task/" + server + "/children")
 	if err != nil {
 		p.t.Fatal(err)
 	}

@@ -63,7 +63,9 @@ func run(ctx context.Context, args []string) error {
 			return c.Err()
 		case m := <-messages:
 			if text, whisper, ok := encryption.Open(m); ok && m.User.ID != hello.User.ID {
-				if _, err := c.Chat(ctx, map[bool]string{false: "message: ", true: "whisper: "}[whisper]+text, ""); err != nil {
+				if _, err := c.Chat(
+					ctx, map[bool]string{false: "message: ", true: "whisper: "}[whisper]+text, "",
+				); err != nil {
 					return err
 				}
 			}

@@ -59,7 +59,8 @@ func Say(t testing.TB, m *client.Media, pcm []float32) {
 		packet, err := encoder.Encode(frame)
 		next = next.Add(codec.FrameDuration)
 		time.Sleep(time.Until(next))
-		if !assert.NoError(t, err) || !assert.NoError(t, m.Send(client.Frame{Payload: packet, Level: level, Voice: level < 50})) {
+		if !assert.NoError(t, err) ||
+			!assert.NoError(t, m.Send(client.Frame{Payload: packet, Level: level, Voice: level < 50})) {
 			return
 		}
 	}
@@ -142,7 +143,8 @@ func recognize(pcm []float32) string {
 				sin, cos := math.Sincos(2 * math.Pi * float64(frequency*i) / utterance.Rate)
 				re, im = re+float64(sample)*cos, im+float64(sample)*sin
 			}
-			if word := strconv.Itoa(frequency); 2*math.Hypot(re, im)/frameSamples > 0.15 && !slices.Contains(words, word) {
+			if word := strconv.Itoa(frequency); 2*math.Hypot(re, im)/frameSamples > 0.15 &&
+				!slices.Contains(words, word) {
 				words = append(words, word)
 			}
 		}

@@ -29,7 +29,13 @@ func (NoRooms) ClaimChanged(string, cluster.Claim, bool) {}
 // nodes use real sockets and long failure detection timeouts.
 func Listen(t testing.TB, network cluster.Network, name string, others ...*cluster.Nodes) *cluster.Nodes {
 	t.Helper()
-	cfg := cluster.MembersConfig{Name: name, Listen: "127.0.0.1:0", Keys: [][]byte{Key}, Network: network, LongTimeouts: network == nil}
+	cfg := cluster.MembersConfig{
+		Name:         name,
+		Listen:       "127.0.0.1:0",
+		Keys:         [][]byte{Key},
+		Network:      network,
+		LongTimeouts: network == nil,
+	}
 	for _, other := range others {
 		cfg.Join = append(cfg.Join, other.Members.Self().Addr.String())
 	}

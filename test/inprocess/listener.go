@@ -77,7 +77,8 @@ func (e *memConn) SetDeadline(t time.Time) error {
 
 // Close implements [net.Conn]. What was written can still be read.
 func (e *memConn) Close() error {
-	return errors.Join(e.in.change(func() { e.in.closed = true; e.in.bytes.Reset() }), e.out.change(func() { e.out.closed = true }))
+	return errors.Join(e.in.change(func() { e.in.closed = true; e.in.bytes.Reset() }),
+		e.out.change(func() { e.out.closed = true }))
 }
 
 // bufferSize limits the bytes in flight per direction.

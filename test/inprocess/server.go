@@ -83,7 +83,9 @@ func Test(t *testing.T, change func(*server.Config), test func(t *testing.T, s *
 }
 
 // TestNode runs a parallel test on a simulated network. The change passed to start must set Config.Nodes.
-func TestNode(t *testing.T, test func(t *testing.T, network *simnet.Network, start func(change func(*server.Config)) *Server)) {
+func TestNode(
+	t *testing.T, test func(t *testing.T, network *simnet.Network, start func(change func(*server.Config)) *Server),
+) {
 	t.Helper()
 	t.Parallel()
 	media := openMedia(t)
@@ -138,11 +140,18 @@ func start(t testing.TB, media *sfu.SFU, change func(*server.Config)) *Server {
 	files, err := blob.OpenFolder(t.TempDir())
 	require.NoError(t, err)
 	cfg := server.Config{
-		SFU: media, Nodes: cluster.Standalone(node.Process{Name: "test", Boot: "1"}),
-		Proxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}, Address: url + "/",
-		Grace: Grace, Slots: 2, Logger: slog.New(slog.DiscardHandler), PasswordCost: password.Cost{Memory: 8, Iterations: 1},
-		Storage: database.File(t), AuditRetention: 90 * 24 * time.Hour,
-		Files: files, FileLimits: filedb.Limits{File: 20 << 20, Person: 100 << 20, Total: 1 << 30, Room: 50 << 20},
+		SFU:            media,
+		Nodes:          cluster.Standalone(node.Process{Name: "test", Boot: "1"}),
+		Proxies:        []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")},
+		Address:        url + "/",
+		Grace:          Grace,
+		Slots:          2,
+		Logger:         slog.New(slog.DiscardHandler),
+		PasswordCost:   password.Cost{Memory: 8, Iterations: 1},
+		Storage:        database.File(t),
+		AuditRetention: 90 * 24 * time.Hour,
+		Files:          files,
+		FileLimits:     filedb.Limits{File: 20 << 20, Person: 100 << 20, Total: 1 << 30, Room: 50 << 20},
 	}
 	if change != nil {
 		change(&cfg)
@@ -153,7 +162,12 @@ func start(t testing.TB, media *sfu.SFU, change func(*server.Config)) *Server {
 	web, listener := &http.Server{Handler: mux, ReadHeaderTimeout: wait.Timeout}, newMemListener()
 	go func() { _ = web.Serve(listener) }() // until it is closed
 	transport := &http.Transport{DialContext: listener.dial}
-	s.Endpoint = testclient.Endpoint{CheckContract: true, URL: url, NetDial: listener.dial, HTTP: &http.Client{Transport: contract.HTTP{RoundTripper: transport, T: t}}}
+	s.Endpoint = testclient.Endpoint{
+		CheckContract: true,
+		URL:           url,
+		NetDial:       listener.dial,
+		HTTP:          &http.Client{Transport: contract.HTTP{RoundTripper: transport, T: t}},
+	}
 	s.stop = sync.OnceFunc(func() {
 		transport.CloseIdleConnections()
 		require.NoError(t, s.Node.Shutdown(context.WithoutCancel(t.Context())))

@@ -28,7 +28,8 @@ func Reserve() (*Network, error) {
 	for range 100 {
 		n := &Network{prefix: fmt.Sprintf("127.%d.%d.", 16+rand.IntN(200), rand.IntN(256))}
 		var err error
-		if n.held, err = net.Listen("tcp4", fmt.Sprintf("%s254:%d", n.prefix, guard)); err == nil { //nolint:noctx // does not block
+		//nolint:noctx // does not block
+		if n.held, err = net.Listen("tcp4", fmt.Sprintf("%s254:%d", n.prefix, guard)); err == nil {
 			return n, nil
 		}
 		taken = errors.Join(taken, err)

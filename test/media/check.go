@@ -35,7 +35,8 @@ func Respond(check []byte, password string) ([]byte, error) {
 	if err := integrity.Check(request); err != nil {
 		return nil, err
 	}
-	response, err := stun.Build(request, stun.BindingSuccess, &stun.XORMappedAddress{IP: net.IPv4(127, 0, 0, 1), Port: 1},
+	response, err := stun.Build(request, stun.BindingSuccess,
+		&stun.XORMappedAddress{IP: net.IPv4(127, 0, 0, 1), Port: 1},
 		integrity, stun.Fingerprint)
 	if err != nil {
 		return nil, err

@@ -29,7 +29,8 @@ func Offer(slots int) string {
 	for i := range slots + 1 {
 		fmt.Fprintf(&b, " %d", i)
 	}
-	fmt.Fprintf(&b, "\r\na=ice-ufrag:%s\r\na=ice-pwd:%s\r\na=setup:actpass\r\na=fingerprint:sha-256 %s\r\n", Ufrag, Password, fingerprint)
+	fmt.Fprintf(&b, "\r\na=ice-ufrag:%s\r\na=ice-pwd:%s\r\na=setup:actpass\r\na=fingerprint:sha-256 %s\r\n", Ufrag,
+		Password, fingerprint)
 	for i := range slots + 1 {
 		direction := "recvonly"
 		if i == 0 {

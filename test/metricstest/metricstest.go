@@ -26,7 +26,13 @@ func Values(t testing.TB, c prometheus.Collector, over string) map[string]float6
 					name = append(name, l.GetValue())
 				}
 			}
-			values[strings.Join(name, " ")] += m.GetCounter().GetValue() + m.GetGauge().GetValue() + float64(m.GetHistogram().GetSampleCount())
+			values[strings.Join(name, " ")] += m.GetCounter().
+				GetValue() +
+				m.GetGauge().
+					GetValue() +
+				float64(
+					m.GetHistogram().GetSampleCount(),
+				)
 		}
 	}
 	return values

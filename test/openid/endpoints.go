@@ -132,8 +132,12 @@ func (p *Provider) discovery(*http.Request) (int, Claims) {
 		algorithms = []string{oidc.ES256}
 	}
 	return http.StatusOK, Claims{
-		"issuer": p.URL, "authorization_endpoint": p.URL + "/auth", "token_endpoint": p.URL + "/token", "userinfo_endpoint": p.URL + "/userinfo",
-		"jwks_uri": p.URL + "/keys", "id_token_signing_alg_values_supported": algorithms,
+		"issuer":                                p.URL,
+		"authorization_endpoint":                p.URL + "/auth",
+		"token_endpoint":                        p.URL + "/token",
+		"userinfo_endpoint":                     p.URL + "/userinfo",
+		"jwks_uri":                              p.URL + "/keys",
+		"id_token_signing_alg_values_supported": algorithms,
 	}
 }
 
@@ -151,7 +155,8 @@ func (p *Provider) token(r *http.Request) (int, Claims) {
 	code := r.PostFormValue("code")
 	came, known := p.came[code]
 	delete(p.came, code)
-	if !known || r.PostFormValue("redirect_uri") != came.redirect || oauth2.S256ChallengeFromVerifier(r.PostFormValue("code_verifier")) != came.challenge {
+	if !known || r.PostFormValue("redirect_uri") != came.redirect ||
+		oauth2.S256ChallengeFromVerifier(r.PostFormValue("code_verifier")) != came.challenge {
 		return invalidGrant("Code not valid")
 	}
 	u := p.users[came.claims["sub"]]

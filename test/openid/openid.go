@@ -74,11 +74,21 @@ func InMemory(t testing.TB, issuer string) *Provider {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	require.NoError(t, err)
 	p := &Provider{
-		URL: issuer, t: t, key: key,
-		came: make(map[string]sign), access: make(map[string]*grant), refresh: make(map[string]*grant), users: make(map[any]*user),
+		URL:     issuer,
+		t:       t,
+		key:     key,
+		came:    make(map[string]sign),
+		access:  make(map[string]*grant),
+		refresh: make(map[string]*grant),
+		users:   make(map[any]*user),
 	}
 	mux := http.NewServeMux()
-	mux.Handle("GET /keys", &oidctest.Server{PublicKeys: []oidctest.PublicKey{{PublicKey: key.Public(), KeyID: "1", Algorithm: oidc.ES256}}})
+	mux.Handle(
+		"GET /keys",
+		&oidctest.Server{
+			PublicKeys: []oidctest.PublicKey{{PublicKey: key.Public(), KeyID: "1", Algorithm: oidc.ES256}},
+		},
+	)
 	mux.HandleFunc("GET /.well-known/openid-configuration", p.serveJSON(p.discovery))
 	mux.HandleFunc("POST /token", p.serveJSON(p.token))
 	mux.HandleFunc("GET /userinfo", p.serveJSON(p.userInfo))
@@ -106,7 +116,8 @@ func (p *Provider) SignIn(address string, claims Claims) string {
 	u, err := url.Parse(address)
 	require.NoError(p.t, err)
 	asked := u.Query()
-	require.Equal(p.t, []string{ClientID, "code", "S256"}, []string{asked.Get("client_id"), asked.Get("response_type"), asked.Get("code_challenge_method")})
+	require.Equal(p.t, []string{ClientID, "code", "S256"},
+		[]string{asked.Get("client_id"), asked.Get("response_type"), asked.Get("code_challenge_method")})
 	require.Contains(p.t, strings.Fields(asked.Get("scope")), "openid")
 	all := Claims{"nonce": asked.Get("nonce")}
 	maps.Copy(all, claims)

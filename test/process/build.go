@@ -56,7 +56,8 @@ func Build(ctx context.Context) (string, error) {
 		name, cgo = name+race, "1" // only the race detector needs cgo
 	}
 	path := filepath.Join(root, "bin", "test", name)
-	build := exec.CommandContext(ctx, "go", append(append([]string{"build", "-o", path}, flags...), command)...) //nolint:gosec // the flags are the tests' own
+	//nolint:gosec // the flags are the tests' own
+	build := exec.CommandContext(ctx, "go", append(append([]string{"build", "-o", path}, flags...), command)...)
 	build.Env = append(os.Environ(), "CGO_ENABLED="+cgo)
 	if out, err := build.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("building the server: %w\n%s", err, out)
@@ -97,7 +98,8 @@ func NoteSources(t testing.TB) {
 
 // findSources sets sources, and returns the module's root.
 func findSources(ctx context.Context) (root string, err error) {
-	list := exec.CommandContext(ctx, "go", "list", "-deps", "-f", "{{with .Module}}{{if .Main}}{{.Dir}}\t{{$.Dir}}{{end}}{{end}}", command)
+	list := exec.CommandContext(ctx, "go", "list", "-deps", "-f",
+		"{{with .Module}}{{if .Main}}{{.Dir}}\t{{$.Dir}}{{end}}{{end}}", command)
 	out, err := list.Output()
 	if err != nil {
 		return "", err

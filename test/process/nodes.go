@@ -38,7 +38,9 @@ type Cluster []Node
 
 // StartCluster starts nodes n1, n2 and so on, each on its own address, and waits until membership converges. start runs
 // a server with the given flags plus its own, including --data. The caller must call Stop.
-func StartCluster(ctx context.Context, count int, timeout time.Duration, start func(flags []string) (*Process, error)) (c Cluster, err error) {
+func StartCluster(
+	ctx context.Context, count int, timeout time.Duration, start func(flags []string) (*Process, error),
+) (c Cluster, err error) {
 	network, err := loopback.Reserve()
 	if err != nil {
 		return nil, err
@@ -55,9 +57,12 @@ func StartCluster(ctx context.Context, count int, timeout time.Duration, start f
 		ip := network.Host(i + 1)
 		n.Admin = fmt.Sprintf("http://%s:%d", ip, adminPort)
 		flags := []string{
-			"--node=" + n.Name, fmt.Sprintf("--listen=%s:%d", ip, httpPort), fmt.Sprintf("--admin-listen=%s:%d", ip, adminPort),
+			"--node=" + n.Name,
+			fmt.Sprintf("--listen=%s:%d", ip, httpPort),
+			fmt.Sprintf("--admin-listen=%s:%d", ip, adminPort),
 			"--media-ip=" + ip, fmt.Sprint("--media-port=", mediaPort),
-			fmt.Sprintf("--cluster-listen=%s:%d", ip, gossipPort), "--cluster-key=" + base64.StdEncoding.EncodeToString(key),
+			fmt.Sprintf("--cluster-listen=%s:%d", ip, gossipPort),
+			"--cluster-key=" + base64.StdEncoding.EncodeToString(key),
 		}
 		if i > 0 {
 			flags = append(flags, fmt.Sprintf("--cluster-join=%s:%d", network.Host(1), gossipPort))

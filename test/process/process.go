@@ -45,10 +45,14 @@ type Process struct {
 // Start starts a server without waiting until it is ready. The caller ends it by Stop or Kill.
 func Start(cfg Config) (*Process, error) {
 	// No context: the process must outlive the test's, so that Stop can shut it down gracefully.
-	cmd := exec.Command(cfg.Command[0], cfg.Command[1:]...) //nolint:gosec,noctx // as above; the command is the tests' own
+	//nolint:gosec,noctx // as above; the command is the tests' own
+	cmd := exec.Command(cfg.Command[0], cfg.Command[1:]...)
 	p := &Process{cmd: cmd, ready: make(chan string, 1), serving: make(chan Addresses, 1), ended: make(chan struct{})}
 	p.log.serving = p.serving
-	cmd.Env = append(os.Environ(), "GORACE=atexit_sleep_ms=0") // otherwise a binary built with -race exits a second late
+	cmd.Env = append(
+		os.Environ(),
+		"GORACE=atexit_sleep_ms=0",
+	) // otherwise a binary built with -race exits a second late
 	cmd.Env = append(cmd.Env, cfg.Env...)
 	if cfg.Input != nil {
 		cmd.Stdin = bytes.NewReader(cfg.Input)
@@ -96,7 +100,8 @@ func await[T any](p *Process, said <-chan T, timeout time.Duration) (what T, err
 	case what = <-said:
 		return what, nil
 	case <-p.ended:
-		return what, fmt.Errorf("the server ended before it was ready: %w\n%s", errors.Join(errors.New("exited"), p.err), p.Log())
+		return what, fmt.Errorf("the server ended before it was ready: %w\n%s",
+			errors.Join(errors.New("exited"), p.err), p.Log())
 	case <-time.After(timeout):
 		return what, fmt.Errorf("the server said nothing of being ready in %s\n%s", timeout, p.Log())
 	}

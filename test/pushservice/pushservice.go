@@ -110,7 +110,8 @@ func (r *Receiver) ServeHTTP(w http.ResponseWriter, in *http.Request) {
 func (r *Receiver) read(in *http.Request) (m Message, err error) {
 	m.Path, m.Topic = in.URL.Path, in.Header.Get("Topic")
 	life, err := strconv.Atoi(in.Header.Get("TTL"))
-	if err != nil || in.Method != http.MethodPost || in.Header.Get("Content-Encoding") != "aes128gcm" || len(m.Topic) > 32 {
+	if err != nil || in.Method != http.MethodPost || in.Header.Get("Content-Encoding") != "aes128gcm" ||
+		len(m.Topic) > 32 {
 		return m, fmt.Errorf("%s with the header %v", in.Method, in.Header)
 	}
 	m.Life = time.Duration(life) * time.Second
@@ -168,7 +169,8 @@ func (r *Receiver) decrypt(body []byte) ([]byte, error) {
 	salt, size, sender := body[:16], binary.BigEndian.Uint32(body[16:]), body[fixed:fixed+int(body[fixed-1])]
 	record := body[fixed+len(sender):]
 	if len(record) > int(size) || len(body) > 4096 {
-		return nil, fmt.Errorf("a record of %d bytes where the header says %d, in a body of %d", len(record), size, len(body))
+		return nil, fmt.Errorf("a record of %d bytes where the header says %d, in a body of %d", len(record), size,
+			len(body))
 	}
 	key, err := ecdh.P256().NewPublicKey(sender)
 	if err != nil {

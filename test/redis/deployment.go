@@ -25,7 +25,8 @@ func StartCluster(t testing.TB) []*Server {
 	clients := make([]*redis.Client, masters)
 	for i := range servers {
 		host := loopback.Host(t)
-		servers[i] = startAt(t, host, "--cluster-enabled", "yes", "--cluster-config-file", "nodes.conf", "--cluster-announce-ip", host,
+		servers[i] = startAt(t, host, "--cluster-enabled", "yes", "--cluster-config-file", "nodes.conf",
+			"--cluster-announce-ip", host,
 			"--cluster-port", strconv.Itoa(busPort), "--cluster-node-timeout", "5000")
 		clients[i] = redis.NewClient(&redis.Options{Addr: servers[i].Address()})
 	}
@@ -85,7 +86,8 @@ func StartSentinel(t testing.TB) *Sentinel {
 	config := filepath.Join(t.TempDir(), "sentinel.conf")
 	// Long enough to avoid spurious failovers on a busy machine; see KillMaster.
 	text := fmt.Sprintf("sentinel monitor %s %s %d 1\n"+
-		"sentinel down-after-milliseconds %[1]s 60000\nsentinel failover-timeout %[1]s 5000\n", masterName, s.Master.host, port)
+		"sentinel down-after-milliseconds %[1]s 60000\nsentinel failover-timeout %[1]s 5000\n", masterName,
+		s.Master.host, port)
 	if err := os.WriteFile(config, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}

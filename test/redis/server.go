@@ -104,7 +104,8 @@ func (s *Server) launch() {
 	s.t.Helper()
 	// The shell kills the server when stdin closes, on Kill or when the test process dies.
 	const script = `redis-server "$@" & cat >/dev/null; kill -9 $!; wait`
-	cmd := exec.Command("sh", append([]string{"-c", script, "sh"}, s.options...)...) //nolint:gosec,noctx // ends with its input
+	//nolint:gosec,noctx // ends with its input
+	cmd := exec.Command("sh", append([]string{"-c", script, "sh"}, s.options...)...)
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		s.t.Fatal(err)

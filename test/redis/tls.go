@@ -58,7 +58,8 @@ func makeCertificates(t testing.TB, host string) Certificates {
 		t.Fatal(err)
 	}
 	return Certificates{
-		CA:          writePEM(t, dir, "ca.pem", "CERTIFICATE", sign(t, authority, authority, authorityKey, authorityKey)),
+		CA: writePEM(t, dir, "ca.pem", "CERTIFICATE",
+			sign(t, authority, authority, authorityKey, authorityKey)),
 		Certificate: writePEM(t, dir, "cert.pem", "CERTIFICATE", sign(t, leaf, authority, leafKey, authorityKey)),
 		Key:         writePEM(t, dir, "key.pem", "PRIVATE KEY", encodedKey),
 	}

@@ -30,7 +30,8 @@ func Start(t testing.TB, flags ...string) (address string) {
 	require.NoError(t, os.Mkdir(filepath.Join(folder, "files"), 0o700))
 	address = net.JoinHostPort(loopback.Host(t), strconv.Itoa(loopback.Port))
 	ctx, stop := context.WithCancel(context.WithoutCancel(t.Context()))
-	arguments := append([]string{"--access", "key", "--secret", "secret", "--port", address, "posix"}, append(flags, folder)...)
+	arguments := append([]string{"--access", "key", "--secret", "secret", "--port", address, "posix"},
+		append(flags, folder)...)
 	server := exec.CommandContext(ctx, command, arguments...) //nolint:gosec // the test's own
 	require.NoError(t, server.Start())
 	ended := make(chan struct{})

@@ -12,7 +12,9 @@ import (
 )
 
 // ListenGossip creates a node's gossip transport. Port 0 picks a free port.
-func (n *Network) ListenGossip(ctx context.Context, name, address string) (memberlist.NodeAwareTransport, netip.AddrPort, error) {
+func (n *Network) ListenGossip(
+	ctx context.Context, name, address string,
+) (memberlist.NodeAwareTransport, netip.AddrPort, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	at, err := netip.ParseAddrPort(address)

@@ -71,8 +71,13 @@ func (a *Audio) close() {
 // SDP returns the Handset's offer or answer.
 func (a *Audio) SDP(direction string) string {
 	local := a.conn.LocalAddr().(*net.UDPAddr)
-	return fmt.Sprintf("v=0\r\no=- 1 1 IN IP4 %s\r\ns=-\r\nc=IN IP4 %[1]s\r\nt=0 0\r\nm=audio %d RTP/AVP 0 %d\r\na=rtpmap:%[3]d telephone-event/8000\r\na=%s\r\n",
-		local.IP, local.Port, eventType, direction)
+	return fmt.Sprintf(
+		"v=0\r\no=- 1 1 IN IP4 %s\r\ns=-\r\nc=IN IP4 %[1]s\r\nt=0 0\r\nm=audio %d RTP/AVP 0 %d\r\na=rtpmap:%[3]d telephone-event/8000\r\na=%s\r\n",
+		local.IP,
+		local.Port,
+		eventType,
+		direction,
+	)
 }
 
 // Connect sends to the address in the server's SDP from now on.
@@ -153,7 +158,8 @@ func (a *Audio) receive() {
 		var p rtp.Packet
 		if p.Unmarshal(buffer[:n]) == nil && p.PayloadType == 0 && len(p.Payload) == frameSamples {
 			a.mu.Lock()
-			a.frames, a.count = append(a.frames[max(len(a.frames)-retainedFrames, 0):], slices.Clone(p.Payload)), a.count+1
+			a.frames, a.count = append(a.frames[max(len(a.frames)-retainedFrames, 0):], slices.Clone(p.Payload)),
+				a.count+1
 			a.mu.Unlock()
 		}
 	}

@@ -70,7 +70,13 @@ func New(address netip.Addr, number string) (*Handset, error) {
 	if err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
-	h := &Handset{Audio: audio, conn: conn, callID: rand.Text(), from: "<sip:" + number + "@phones.test>;tag=" + rand.Text(), to: "<sip:hubbub@phones.test>"}
+	h := &Handset{
+		Audio:  audio,
+		conn:   conn,
+		callID: rand.Text(),
+		from:   "<sip:" + number + "@phones.test>;tag=" + rand.Text(),
+		to:     "<sip:hubbub@phones.test>",
+	}
 	h.running.Go(h.read)
 	return h, nil
 }
@@ -142,7 +148,16 @@ func (h *Handset) tail(body string, headers ...string) string {
 	if body != "" && !strings.Contains(strings.Join(headers, ""), "Content-Type") {
 		headers = append(slices.Clip(headers), "Content-Type: application/sdp")
 	}
-	return strings.Join(append(slices.Clip(headers), "Contact: <sip:handset@"+h.Address().String()+">", "Content-Length: "+strconv.Itoa(len(body)), "", body), "\r\n")
+	return strings.Join(
+		append(
+			slices.Clip(headers),
+			"Contact: <sip:handset@"+h.Address().String()+">",
+			"Content-Length: "+strconv.Itoa(len(body)),
+			"",
+			body,
+		),
+		"\r\n",
+	)
 }
 
 // Send sends any datagram from the SIP port.
@@ -173,8 +188,19 @@ func (h *Handset) Request(ctx context.Context, method, body string, headers ...s
 	compose := func(method, tail string) string {
 		h.mu.Lock()
 		defer h.mu.Unlock()
-		return fmt.Sprintf("%s sip:hubbub@%s SIP/2.0\r\nVia: SIP/2.0/UDP %s;branch=z9hG4bK%s;rport\r\nMax-Forwards: 70\r\nFrom: %s\r\nTo: %s\r\nCall-ID: %s\r\nCSeq: %d %s\r\n%s",
-			method, server, h.Address(), branch, h.from, h.to, h.callID, sequence, method, tail)
+		return fmt.Sprintf(
+			"%s sip:hubbub@%s SIP/2.0\r\nVia: SIP/2.0/UDP %s;branch=z9hG4bK%s;rport\r\nMax-Forwards: 70\r\nFrom: %s\r\nTo: %s\r\nCall-ID: %s\r\nCSeq: %d %s\r\n%s",
+			method,
+			server,
+			h.Address(),
+			branch,
+			h.from,
+			h.to,
+			h.callID,
+			sequence,
+			method,
+			tail,
+		)
 	}
 	response, err := h.await(ctx, server, compose(method, h.tail(body, headers...)), branch)
 	if err != nil || method != "INVITE" {
@@ -200,7 +226,11 @@ func (h *Handset) await(ctx context.Context, server netip.AddrPort, request, bra
 			h.Send(server, request)
 		}
 		time.Sleep(poll)
-		if final := h.Received(func(m Message) bool { return m.Status() >= 200 && strings.Contains(m.Header("Via"), branch) }); len(final) > 0 {
+		if final := h.Received(
+			func(m Message) bool { return m.Status() >= 200 && strings.Contains(m.Header("Via"), branch) },
+		); len(
+			final,
+		) > 0 {
 			return final[0], nil
 		}
 	}

@@ -21,13 +21,29 @@ func BenchmarkAccounts(b *testing.B) {
 				d.write(b, func(db *storage.DB) {
 					database.Exec(b, db, `WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < $1)
 						INSERT INTO people (id, name, guest, seen_at) SELECT 'user' || i, 'Person ' || i, 0, 0 FROM n`, n)
-					database.Exec(b, db, `INSERT INTO accounts (person, login, login_key, name, name_key, password, role, state, about, created_at)
+					database.Exec(
+						b,
+						db,
+						`INSERT INTO accounts (person, login, login_key, name, name_key, password, role, state, about, created_at)
 						SELECT p.key, p.id, p.id, p.name, lower(p.name), a.password, 'member', 'active', '', 0
-						FROM people p CROSS JOIN accounts a WHERE a.login = $1 AND p.id LIKE 'user%'`, member)
-					database.Exec(b, db, `INSERT INTO members (person, conversation, read_seq, notify) SELECT person, $1, 0, 'mentions' FROM accounts WHERE true
-						ON CONFLICT DO NOTHING`, tea)
-					database.Exec(b, db, `INSERT INTO devices SELECT 'device' || person, person, x'00', '', $1, $1 FROM accounts`, time.Now().UnixMilli())
-					database.Exec(b, db, `INSERT INTO push_devices SELECT id, person, 'https://push.invalid/' || id, x'00', x'00', '', 0 FROM devices`)
+						FROM people p CROSS JOIN accounts a WHERE a.login = $1 AND p.id LIKE 'user%'`,
+						member,
+					)
+					database.Exec(
+						b,
+						db,
+						`INSERT INTO members (person, conversation, read_seq, notify) SELECT person, $1, 0, 'mentions' FROM accounts WHERE true
+						ON CONFLICT DO NOTHING`,
+						tea,
+					)
+					database.Exec(b, db,
+						`INSERT INTO devices SELECT 'device' || person, person, x'00', '', $1, $1 FROM accounts`,
+						time.Now().UnixMilli())
+					database.Exec(
+						b,
+						db,
+						`INSERT INTO push_devices SELECT id, person, 'https://push.invalid/' || id, x'00', x'00', '', 0 FROM devices`,
+					)
 				})
 			})
 			s := d.serve(b)
@@ -61,7 +77,8 @@ func BenchmarkAccounts(b *testing.B) {
 			added := 0
 			s.measure(b, "sign_up", 10, func(b *testing.B) {
 				added++
-				_, err := s.SignUp(s.ctx, client.NewAccount{Login: fmt.Sprint("new", added), Name: "New", Password: secret})
+				_, err := s.SignUp(s.ctx,
+					client.NewAccount{Login: fmt.Sprint("new", added), Name: "New", Password: secret})
 				require.NoError(b, err)
 			})
 			s.measure(b, "connect_a_tenth", 1, func(b *testing.B) {

@@ -55,7 +55,8 @@ func BenchmarkHistory(b *testing.B) {
 			for name, text := range map[string]string{"frequent": word(1), "rare": word(9000), "two": word(3) + " " + word(40)} {
 				s.measure(b, "search_"+name, 10, func(b *testing.B) {
 					var found struct{ Posts []client.Post }
-					require.NoError(b, c.Call(s.ctx, "search", map[string]any{"text": text, "conversation": tea.ID}, &found))
+					require.NoError(b,
+						c.Call(s.ctx, "search", map[string]any{"text": text, "conversation": tea.ID}, &found))
 					require.NotEmpty(b, found.Posts)
 				})
 			}
@@ -148,7 +149,12 @@ func talk(b *testing.B, d data, posts int) {
 			if n%10 != 0 {
 				from = person.Person{ID: fmt.Sprint("user", n%1000), Name: "Somebody"}
 			}
-			return postdb.Draft{Conversation: id, From: from, Text: text.String(), Time: time.Now().Add(time.Duration(n-posts) * time.Minute)}
+			return postdb.Draft{
+				Conversation: id,
+				From:         from,
+				Text:         text.String(),
+				Time:         time.Now().Add(time.Duration(n-posts) * time.Minute),
+			}
 		})
 	})
 }
@@ -157,7 +163,9 @@ func talk(b *testing.B, d data, posts int) {
 func say(b *testing.B, db *storage.DB, posts int, draft func(n int) postdb.Draft) {
 	b.Helper()
 	ctx, end := context.WithCancel(b.Context())
-	running := task.NewGroup(task.NewGuard(slog.New(slog.DiscardHandler), prometheus.NewCounter(prometheus.CounterOpts{Name: "panics"})))
+	running := task.NewGroup(
+		task.NewGuard(slog.New(slog.DiscardHandler), prometheus.NewCounter(prometheus.CounterOpts{Name: "panics"})),
+	)
 	defer running.Wait()
 	defer end()
 	store := postdb.New(ctx, postdb.Config{DB: db, Log: slog.New(slog.DiscardHandler)}, running)

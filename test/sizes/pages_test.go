@@ -59,12 +59,15 @@ func BenchmarkPages(b *testing.B) {
 			require.NoError(b, err)
 			s.measure(b, fmt.Sprint(atOnce, "_at_once"), 1, func(b *testing.B) {
 				for i := range atOnce {
-					_, err := c.Post(s.ctx, client.PostParams{Conversation: tea.Conversation, Text: fmt.Sprint(web.URL, "/", i)})
+					_, err := c.Post(s.ctx,
+						client.PostParams{Conversation: tea.Conversation, Text: fmt.Sprint(web.URL, "/", i)})
 					require.NoError(b, err)
 				}
-				require.Eventually(b, func() bool { return asked.Load() == atOnce && left.Load() == atOnce }, wait.Timeout, 10*time.Millisecond)
+				require.Eventually(b, func() bool { return asked.Load() == atOnce && left.Load() == atOnce },
+					wait.Timeout, 10*time.Millisecond)
 				if page.shown {
-					require.Eventually(b, func() bool { return shown.Load() == atOnce }, wait.Timeout, 10*time.Millisecond)
+					require.Eventually(b, func() bool { return shown.Load() == atOnce }, wait.Timeout,
+						10*time.Millisecond)
 				}
 			})
 		})

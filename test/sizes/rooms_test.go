@@ -57,9 +57,11 @@ func BenchmarkRooms(b *testing.B) {
 				before := notified.Load()
 				_, err := guest.Join(s.ctx, client.JoinParams{Room: "room7"})
 				require.NoError(b, err)
-				require.Eventually(b, func() bool { return notified.Load() == before+int64(len(all)) }, wait.Timeout, 10*time.Millisecond)
+				require.Eventually(b, func() bool { return notified.Load() == before+int64(len(all)) }, wait.Timeout,
+					10*time.Millisecond)
 				require.NoError(b, guest.LeaveRoom(s.ctx))
-				require.Eventually(b, func() bool { return notified.Load() == before+2*int64(len(all)) }, wait.Timeout, 10*time.Millisecond)
+				require.Eventually(b, func() bool { return notified.Load() == before+2*int64(len(all)) }, wait.Timeout,
+					10*time.Millisecond)
 			})
 		})
 	}
@@ -88,10 +90,14 @@ func BenchmarkTalk(b *testing.B) {
 			const texts = 5000
 			s.measure(b, "an_hour_of_5000_texts", 1, func(b *testing.B) {
 				for i := range texts {
-					_, err := all[i%n].Post(s.ctx, client.PostParams{Conversation: tea.Conversation, Text: fmt.Sprint("text ", word(uint64(i)))})
+					_, err := all[i%n].Post(
+						s.ctx,
+						client.PostParams{Conversation: tea.Conversation, Text: fmt.Sprint("text ", word(uint64(i)))},
+					)
 					require.NoError(b, err)
 				}
-				require.Eventually(b, func() bool { return notified.Load() == texts*int64(n-1) }, wait.Timeout, 10*time.Millisecond)
+				require.Eventually(b, func() bool { return notified.Load() == texts*int64(n-1) }, wait.Timeout,
+					10*time.Millisecond)
 			})
 			var raw json.RawMessage
 			s.measure(b, "come_into_the_room", 20, func(b *testing.B) {

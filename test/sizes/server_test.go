@@ -67,7 +67,14 @@ func prepare(b *testing.B, name string, fill func(d data)) data {
 		hash, err := password.NewHasher(password.Cost{}).Hash(b.Context(), quota.Key{}, secret)
 		require.NoError(b, err)
 		for login, role := range map[string]accountdb.Role{owner: accountdb.Owner, member: accountdb.Member} {
-			a := accountdb.Account{User: login, Login: login, Name: login, Password: hash, Role: role, State: accountdb.Active}
+			a := accountdb.Account{
+				User:     login,
+				Login:    login,
+				Name:     login,
+				Password: hash,
+				Role:     role,
+				State:    accountdb.Active,
+			}
 			_, _, err = accountdb.New(db).Create(b.Context(), a, "", time.Now())
 			require.NoError(b, err)
 		}
@@ -103,7 +110,8 @@ func (d data) serve(b *testing.B, flags ...string) *instance {
 	require.NoError(b, err)
 	p, err := process.Start(process.Config{
 		Command: append([]string{
-			binary, "serve", "--listen=127.0.0.1:0", "--admin-listen=127.0.0.1:0", "--media-port=0", "--media-ip=127.0.0.1",
+			binary, "serve", "--listen=127.0.0.1:0", "--admin-listen=127.0.0.1:0", "--media-port=0",
+			"--media-ip=127.0.0.1",
 			"--limits=off", "--data=" + d.folder,
 		}, flags...),
 		Env: []string{"GOMEMLIMIT=" + *memory},
@@ -127,7 +135,8 @@ func (s *instance) signIn(b *testing.B, login string) client.SignedIn {
 // connect connects a client that closes with the benchmark.
 func (s *instance) connect(b *testing.B, as client.ConnectParams, hear func(client.Notification)) *client.Client {
 	b.Helper()
-	c, err := client.Dial(s.ctx, "ws"+strings.TrimPrefix(s.URL, "http")+"/v1/signal", client.Options{OnNotification: hear})
+	c, err := client.Dial(s.ctx, "ws"+strings.TrimPrefix(s.URL, "http")+"/v1/signal",
+		client.Options{OnNotification: hear})
 	require.NoError(b, err)
 	b.Cleanup(c.Abort)
 	as.Conversations, as.Groups = true, true
@@ -155,7 +164,8 @@ func (d data) command(b *testing.B, name string, arguments ...string) {
 		require.NoError(b, err, string(output))
 		used, known := command.ProcessState.SysUsage().(*syscall.Rusage)
 		require.True(b, known)
-		report(b, command.ProcessState.UserTime()+command.ProcessState.SystemTime(), time.Since(began), float64(used.Maxrss)*1024/1e6)
+		report(b, command.ProcessState.UserTime()+command.ProcessState.SystemTime(), time.Since(began),
+			float64(used.Maxrss)*1024/1e6)
 	})
 }
 

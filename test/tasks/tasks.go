@@ -15,7 +15,9 @@ import (
 func Group(t testing.TB) (context.Context, *task.Group) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
-	all := task.NewGroup(task.NewGuard(slog.New(slog.DiscardHandler), prometheus.NewCounter(prometheus.CounterOpts{Name: "panics"})))
+	all := task.NewGroup(
+		task.NewGuard(slog.New(slog.DiscardHandler), prometheus.NewCounter(prometheus.CounterOpts{Name: "panics"})),
+	)
 	t.Cleanup(func() { cancel(); all.Wait() })
 	return ctx, all
 }

@@ -82,7 +82,10 @@ func (e *AudioSink) hear(by int, p client.Packet) {
 // frame number. The server forwards packets in arrival order.
 func (e *AudioSink) isOvertaken(s, by AudioFrame) bool {
 	return s.tag == by.tag && by.Number-s.Number == uint32(by.SequenceNumber-s.SequenceNumber) &&
-		!slices.ContainsFunc(e.of[s.tag], func(i int) bool { return e.sounds[i].By == s.By && e.sounds[i].Number == s.Number })
+		!slices.ContainsFunc(
+			e.of[s.tag],
+			func(i int) bool { return e.sounds[i].By == s.By && e.sounds[i].Number == s.Number },
+		)
 }
 
 func (e *AudioSink) addProblem(format string, args ...any) {

@@ -14,7 +14,8 @@ import (
 func (p Endpoint) Owner(t testing.TB, link string) *Person {
 	t.Helper()
 	_, secret, _ := strings.Cut(link, "#")
-	in, err := p.HTTPClient("").SignUp(wait.Context(t), client.NewAccount{Login: "boss", Password: "correct horse", Name: "Boss", Link: secret})
+	in, err := p.HTTPClient("").SignUp(wait.Context(t),
+		client.NewAccount{Login: "boss", Password: "correct horse", Name: "Boss", Link: secret})
 	if err != nil {
 		t.Fatal(err)
 	}

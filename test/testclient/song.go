@@ -30,7 +30,8 @@ func Song(t testing.TB, frames, size, perPacket int) *bytes.Reader {
 			payload = append(payload, make([]byte, size-4)...)
 			payload = binary.BigEndian.AppendUint32(payload, uint32(first+i))
 		}
-		require.NoError(t, writer.WriteRTP(&rtp.Packet{Header: rtp.Header{Timestamp: uint32(960 * first)}, Payload: payload}))
+		require.NoError(t,
+			writer.WriteRTP(&rtp.Packet{Header: rtp.Header{Timestamp: uint32(960 * first)}, Payload: payload}))
 	}
 	return bytes.NewReader(file.Bytes())
 }
@@ -46,7 +47,10 @@ type Audience struct {
 func (p *Person) JoinAsAudience(room string) *Audience {
 	p.T.Helper()
 	a := &Audience{t: p.T}
-	media, err := Engine(p.T, client.EngineConfig{}).NewMedia(client.MediaConfig{ListensOnly: true, Slots: 1, OnPacket: func(packet client.Packet) {
+	media, err := Engine(
+		p.T,
+		client.EngineConfig{},
+	).NewMedia(client.MediaConfig{ListensOnly: true, Slots: 1, OnPacket: func(packet client.Packet) {
 		a.mu.Lock()
 		defer a.mu.Unlock()
 		a.frames = append(a.frames, int(binary.BigEndian.Uint32(packet.Payload[len(packet.Payload)-4:])))

@@ -14,7 +14,8 @@ func Wave(frequency float64, lasts time.Duration) string {
 	var file strings.Builder
 	file.WriteString("RIFF")
 	for _, part := range []any{
-		uint32(36 + 2*samples), []byte("WAVEfmt "), uint32(16), uint16(1), uint16(1), uint32(rate), uint32(2 * rate), uint16(2), uint16(16),
+		uint32(36 + 2*samples), []byte("WAVEfmt "), uint32(16), uint16(1), uint16(1), uint32(rate), uint32(2 * rate),
+		uint16(2), uint16(16),
 		[]byte("data"), uint32(2 * samples),
 	} {
 		_ = binary.Write(&file, binary.LittleEndian, part) // writes to a Builder never fail

@@ -53,7 +53,8 @@ func (p *Person) MustHangUp(call string) client.Call {
 // WantCall waits for the last of these call states and checks that exactly these were received, in order.
 func (p *Person) WantCall(call string, states ...string) {
 	p.T.Helper()
-	Await(p, "call", func(e client.CallEvent) bool { return e.Call.ID == call && e.Call.State == states[len(states)-1] })
+	Await(p, "call",
+		func(e client.CallEvent) bool { return e.Call.ID == call && e.Call.State == states[len(states)-1] })
 	p.WantOpen() // flushes earlier notifications
 	var received []string
 	for _, e := range Received[client.CallEvent](p, "call") {
@@ -89,7 +90,8 @@ func (p *Person) ReceivedWhispers() []string {
 // WantWhispers waits for whispers, and checks that these are all, in this order.
 func (p *Person) WantWhispers(texts ...string) {
 	p.T.Helper()
-	wait.Until(p.T, p.Hello.User.Name+" gets their whispers", func() bool { return len(p.ReceivedWhispers()) >= len(texts) })
+	wait.Until(p.T, p.Hello.User.Name+" gets their whispers",
+		func() bool { return len(p.ReceivedWhispers()) >= len(texts) })
 	p.WantOpen() // flushes any extra whisper
 	if got := p.ReceivedWhispers(); !slices.Equal(got, texts) {
 		p.T.Errorf("%s (%s) received %q, want %q", p.Hello.User.Name, p.Hello.Node, got, texts)

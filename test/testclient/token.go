@@ -36,7 +36,8 @@ func Token(t testing.TB, user string, more Grants) string {
 // TokenUntil is like Token with a custom expiry.
 func TokenUntil(t testing.TB, user string, end time.Time, more Grants) string {
 	t.Helper()
-	return Sign(t, TestKey, jwt.MapClaims{"sub": user, "name": "Name of " + user, "exp": end.Unix(), "hubbub": Speaker(more)})
+	return Sign(t, TestKey,
+		jwt.MapClaims{"sub": user, "name": "Name of " + user, "exp": end.Unix(), "hubbub": Speaker(more)})
 }
 
 // Sign makes an access token of any claims.

@@ -37,7 +37,8 @@ func (e *VideoSink) Count() int { return len(e.From(0)) }
 
 // Seen returns a source's decodable frames from index i on.
 func (e *VideoSink) Seen(s *client.VideoSender, i int) []vp8.Picture {
-	return slices.DeleteFunc(slices.Clone(e.From(i)), func(p vp8.Picture) bool { return p.Stream != s.Stream() || !p.Decodable })
+	return slices.DeleteFunc(slices.Clone(e.From(i)),
+		func(p vp8.Picture) bool { return p.Stream != s.Stream() || !p.Decodable })
 }
 
 // Longest returns the longest gap in a participant's video since from.
@@ -72,7 +73,8 @@ func SendVideo(t testing.TB, s *client.VideoSender) (stop func()) {
 func (p *Person) WantSees(of *Person, source *client.VideoSender) {
 	p.T.Helper()
 	begin := p.VideoSink.Count()
-	wait.Until(p.T, p.Hello.User.Name+" sees "+of.Hello.User.Name, func() bool { return len(p.VideoSink.Seen(source, begin)) >= 15 })
+	wait.Until(p.T, p.Hello.User.Name+" sees "+of.Hello.User.Name,
+		func() bool { return len(p.VideoSink.Seen(source, begin)) >= 15 })
 	csrc := of.Joined.Participant.CSRC
 	for _, picture := range p.VideoSink.Seen(source, begin) {
 		if !slices.Equal(picture.CSRC, []uint32{csrc}) {

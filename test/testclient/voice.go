@@ -136,7 +136,8 @@ func frame(tag, number uint32, at time.Time) []byte {
 
 // readFrame reports false for a corrupted payload.
 func readFrame(payload []byte) (tag, number uint32, at time.Time, whole bool) {
-	if len(payload) != frameSize || binary.BigEndian.Uint32(payload[frameSize-4:]) != crc32.ChecksumIEEE(payload[:frameSize-4]) {
+	if len(payload) != frameSize ||
+		binary.BigEndian.Uint32(payload[frameSize-4:]) != crc32.ChecksumIEEE(payload[:frameSize-4]) {
 		return 0, 0, time.Time{}, false
 	}
 	sent := time.Duration(binary.BigEndian.Uint64(payload[9:]))

@@ -72,5 +72,6 @@ func (a *Aside) WantConnected(t testing.TB) {
 
 // IsSpeaking reports whether the user is speaking in a voice whisper.
 func (p *Person) IsSpeaking(in client.Aside) bool {
-	return slices.ContainsFunc(in.People, func(one client.AsidePerson) bool { return one.ID == p.User() && one.Speaking })
+	return slices.ContainsFunc(in.People,
+		func(one client.AsidePerson) bool { return one.ID == p.User() && one.Speaking })
 }

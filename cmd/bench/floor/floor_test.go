@@ -68,7 +68,8 @@ func TestServeForwardsToListenersWithTheirOwnKeys(t *testing.T) {
 			if err == nil {
 				err = packet.Unmarshal(plain)
 			}
-			assert.True(t, err == nil && string(packet.Payload) == text, "peer %d received %q (%v), want %q", at, packet.Payload, err, text)
+			assert.True(t, err == nil && string(packet.Payload) == text, "peer %d received %q (%v), want %q", at,
+				packet.Payload, err, text)
 		}
 	}
 	outsider, _ := listen(t)

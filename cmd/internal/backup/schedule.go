@@ -73,7 +73,8 @@ func NewSchedule(cfg Config) (*Schedule, error) {
 func (s *Schedule) list() (times []time.Time, err error) {
 	entries, err := os.ReadDir(s.cfg.Folder)
 	for _, entry := range entries {
-		if at, err := time.Parse(nameLayout, entry.Name()); err == nil && entry.IsDir() && at.Format(nameLayout) == entry.Name() {
+		if at, err := time.Parse(nameLayout, entry.Name()); err == nil && entry.IsDir() &&
+			at.Format(nameLayout) == entry.Name() {
 			times = append(times, at)
 		}
 	}
@@ -149,8 +150,17 @@ func (s *Schedule) backUp(ctx context.Context, now time.Time) error {
 	}
 	if files.Missing > 0 {
 		kept := filepath.Join(s.cfg.Folder, incomplete)
-		return errors.Join(fmt.Errorf("%d of %d uploaded files are missing from %s; the rest is in %s", files.Missing, files.All, s.cfg.Files, kept),
-			os.RemoveAll(kept), os.Rename(work, kept))
+		return errors.Join(
+			fmt.Errorf(
+				"%d of %d uploaded files are missing from %s; the rest is in %s",
+				files.Missing,
+				files.All,
+				s.cfg.Files,
+				kept,
+			),
+			os.RemoveAll(kept),
+			os.Rename(work, kept),
+		)
 	}
 	if err := os.Rename(work, s.path(now)); err != nil {
 		return err
@@ -168,7 +178,8 @@ func (s *Schedule) checkSpace() error {
 		return err
 	}
 	if free, _, unknown := disk.Space(s.cfg.Folder); unknown == nil && free < uint64(info.Size())+reserve {
-		return fmt.Errorf("the disk of %s has %d MiB free, and the database has %d MiB", s.cfg.Folder, free>>20, info.Size()>>20)
+		return fmt.Errorf("the disk of %s has %d MiB free, and the database has %d MiB", s.cfg.Folder, free>>20,
+			info.Size()>>20)
 	}
 	return nil
 }
@@ -188,9 +199,24 @@ func (s *Schedule) rotate(now time.Time) error {
 }
 
 var (
-	lastDesc     = prometheus.NewDesc("hubbub_backup_last_success_timestamp_seconds", "Time of the newest verified backup in --backups, as a Unix timestamp; 0 if there is none.", nil, nil)
-	intervalDesc = prometheus.NewDesc("hubbub_backup_interval_seconds", "Time between scheduled backups (--backup-interval).", nil, nil)
-	failuresDesc = prometheus.NewDesc("hubbub_backup_failures_total", "Scheduled backups that failed or did not pass verification.", nil, nil)
+	lastDesc = prometheus.NewDesc(
+		"hubbub_backup_last_success_timestamp_seconds",
+		"Time of the newest verified backup in --backups, as a Unix timestamp; 0 if there is none.",
+		nil,
+		nil,
+	)
+	intervalDesc = prometheus.NewDesc(
+		"hubbub_backup_interval_seconds",
+		"Time between scheduled backups (--backup-interval).",
+		nil,
+		nil,
+	)
+	failuresDesc = prometheus.NewDesc(
+		"hubbub_backup_failures_total",
+		"Scheduled backups that failed or did not pass verification.",
+		nil,
+		nil,
+	)
 )
 
 // Describe implements [prometheus.Collector].

@@ -33,11 +33,21 @@ func newFixture(t *testing.T) *fixture {
 	t.Helper()
 	data := t.TempDir()
 	f := &fixture{T: t, Config: Config{
-		Source: Source{Database: storage.Location{File: filepath.Join(data, database)}, Files: filepath.Join(data, "files")},
-		Folder: t.TempDir(), Interval: day, Keep: 2, Log: slog.New(slog.DiscardHandler),
+		Source: Source{
+			Database: storage.Location{File: filepath.Join(data, database)},
+			Files:    filepath.Join(data, "files"),
+		},
+		Folder:   t.TempDir(),
+		Interval: day,
+		Keep:     2,
+		Log:      slog.New(slog.DiscardHandler),
 	}}
 	f.db, f.upload = testdb.Open(t, f.Database), blob.Path(f.Files, "abc.1")
-	testdb.Exec(t, f.db, `INSERT INTO files (id, owner, holder, space, length, content, metadata, details) VALUES ('abc', 'ada', 'ada', 5, 5, 1, '', '{}')`)
+	testdb.Exec(
+		t,
+		f.db,
+		`INSERT INTO files (id, owner, holder, space, length, content, metadata, details) VALUES ('abc', 'ada', 'ada', 5, 5, 1, '', '{}')`,
+	)
 	require.NoError(t, os.MkdirAll(filepath.Dir(f.upload), 0o700))
 	require.NoError(t, os.WriteFile(f.upload, []byte("hello"), 0o600))
 	return f
@@ -75,7 +85,8 @@ func TestRotationAndRestart(t *testing.T) {
 		f.want("hubbub-20000102-000000", "hubbub-20000103-000000", "hubbub-20991231-000000", "photos")
 		s := f.runFor(day)
 		f.want("hubbub-20000103-000000", "hubbub-20000104-000000", "hubbub-20991231-000000", "photos")
-		assert.Equal(t, "hello", logcapture.File(t, blob.Path(filepath.Join(f.Folder, "hubbub-20000104-000000", database+FilesSuffix), "abc.1")))
+		assert.Equal(t, "hello", logcapture.File(t,
+			blob.Path(filepath.Join(f.Folder, "hubbub-20000104-000000", database+FilesSuffix), "abc.1")))
 		last, failure := s.Status()
 		require.NoError(t, failure)
 		assert.Equal(t, "hubbub-20000104-000000", last.UTC().Format(nameLayout))

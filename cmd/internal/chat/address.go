@@ -27,7 +27,9 @@ func parseAddress(raw string) (address, error) {
 	}
 	token, hasKey := roomlink.Parse(u.Fragment)
 	if hasKey {
-		return address{}, errors.New("this link is for an end-to-end encrypted room, which the terminal client cannot join: open it in a browser")
+		return address{}, errors.New(
+			"this link is for an end-to-end encrypted room, which the terminal client cannot join: open it in a browser",
+		)
 	}
 	a := address{server: u.Scheme + "://" + u.Host, token: token}
 	if room, ok := strings.CutPrefix(u.Path, "/r/"); ok {

@@ -17,7 +17,9 @@ import (
 )
 
 // errNoCredentials means that the server requires authentication and there is no terminal to prompt on.
-var errNoCredentials = errors.New("authentication required: set --name, --token or --login, or run the command in a terminal once to sign in")
+var errNoCredentials = errors.New(
+	"authentication required: set --name, --token or --login, or run the command in a terminal once to sign in",
+)
 
 // authenticator chooses credentials and opens the session.
 type authenticator struct {

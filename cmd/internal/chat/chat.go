@@ -57,7 +57,12 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return fmt.Errorf("find user config directory: %w", err)
 	}
-	d := &authenticator{Config: cfg, address: at, tokens: tokenStore{certs.Folder(filepath.Join(folder, "hubbub", "chat"))}, http: client.HTTP{URL: at.server}}
+	d := &authenticator{
+		Config:  cfg,
+		address: at,
+		tokens:  tokenStore{certs.Folder(filepath.Join(folder, "hubbub", "chat"))},
+		http:    client.HTTP{URL: at.server},
+	}
 	if cfg.SignOut {
 		return d.signOut(ctx)
 	}
@@ -118,7 +123,8 @@ func runScript(ctx context.Context, s *session.Session, channel string, hasInput
 				stop(errInputReady)
 			}
 		}()
-		if err := program.Follow(reading, s, channel, true, cfg.Stdout); err != nil || !errors.Is(context.Cause(reading), errInputReady) {
+		if err := program.Follow(reading, s, channel, true, cfg.Stdout); err != nil ||
+			!errors.Is(context.Cause(reading), errInputReady) {
 			return err
 		}
 	case channel == "":
@@ -158,7 +164,10 @@ func post(ctx context.Context, s *session.Session, channel string, in io.Reader,
 		return errors.New("no destination: set --room or --to")
 	}
 	if p, _ := s.Channel(channel); p.Kind == session.Room && !p.Persistent() && p.Count <= 1 {
-		return fmt.Errorf("%s is an empty ephemeral room, so the message would be lost. Create it first with \"New room\" in the web app", p.Name)
+		return fmt.Errorf(
+			"%s is an empty ephemeral room, so the message would be lost. Create it first with \"New room\" in the web app",
+			p.Name,
+		)
 	}
 	if cfg.Lines {
 		return program.SendLines(ctx, s, channel, in)

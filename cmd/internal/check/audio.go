@@ -43,7 +43,14 @@ func (r *run) checkAudio(ctx context.Context, relays json.RawMessage) {
 		{name: "TCP", engine: client.EngineConfig{TCP: true}},
 	}
 	if len(relays) > 2 { // not []
-		paths = append(paths, mediaPath{name: "TURN", relays: relays, advice: "Port 443 is open, but a proxy terminates TLS before the server. Give TURN its own port with --turn-listen."})
+		paths = append(
+			paths,
+			mediaPath{
+				name:   "TURN",
+				relays: relays,
+				advice: "Port 443 is open, but a proxy terminates TLS before the server. Give TURN its own port with --turn-listen.",
+			},
+		)
 	}
 	open := 0
 	for _, w := range paths {
@@ -52,10 +59,15 @@ func (r *run) checkAudio(ctx context.Context, relays json.RawMessage) {
 		}
 	}
 	if len(paths) == 2 {
-		r.advise("TURN", "not configured", "Clients on networks that allow only port 443 get no media: start the server with --domain or --turn-listen.")
+		r.advise(
+			"TURN",
+			"not configured",
+			"Clients on networks that allow only port 443 get no media: start the server with --domain or --turn-listen.",
+		)
 	}
 	if open == 0 {
-		r.failed("audio", "all media paths are blocked", "No audio can flow from this machine. Check that --media-ip is the address that clients can reach.")
+		r.failed("audio", "all media paths are blocked",
+			"No audio can flow from this machine. Check that --media-ip is the address that clients can reach.")
 	}
 }
 
@@ -77,9 +89,14 @@ func (r *run) checkPath(ctx context.Context, w mediaPath) (open bool) {
 		return false
 	}
 	loss, delay := received.stats()
-	detail := fmt.Sprintf("connected in %d ms; round-trip time %d ms, packet loss %d %%", ec.took.Milliseconds(), delay.Milliseconds(), loss)
+	detail := fmt.Sprintf("connected in %d ms; round-trip time %d ms, packet loss %d %%", ec.took.Milliseconds(),
+		delay.Milliseconds(), loss)
 	if loss > maxLoss {
-		r.advise(w.name, detail, "Audio will break up. Try a wired connection instead of Wi-Fi. If all locations show loss, the server's uplink is saturated.")
+		r.advise(
+			w.name,
+			detail,
+			"Audio will break up. Try a wired connection instead of Wi-Fi. If all locations show loss, the server's uplink is saturated.",
+		)
 		return true
 	}
 	r.found(w.name, detail)
@@ -91,9 +108,14 @@ func (r *run) adviceForBlocked(w mediaPath, blocked *blockedError) string {
 	if slices.Contains(blocked.server.Reached, strings.ToLower(w.name)) {
 		return "Other clients reach the server over " + w.name + ", so this network is blocking it."
 	}
-	advice := fmt.Sprintf("Allow inbound %s on %s in the server's firewall and the hosting provider's.", w.name, portsOf(blocked.server.Ports))
+	advice := fmt.Sprintf("Allow inbound %s on %s in the server's firewall and the hosting provider's.", w.name,
+		portsOf(blocked.server.Ports))
 	if mismatched := r.mismatchedCandidates(blocked.server.Answer); mismatched != "" {
-		return fmt.Sprintf("The server advertises media at %s, which does not match its DNS name: check --media-ip. If it is correct: %s", mismatched, advice)
+		return fmt.Sprintf(
+			"The server advertises media at %s, which does not match its DNS name: check --media-ip. If it is correct: %s",
+			mismatched,
+			advice,
+		)
 	}
 	return advice + " If they are open, this network is blocking it."
 }

@@ -23,7 +23,9 @@ func TestAdviceNamesBlockingSide(t *testing.T) {
 		"another address, but correct": {&run{addresses: []string{"192.0.2.9"}}, []string{"udp"}, "so this network is blocking"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			closed := &blockedError{server: client.EchoResult{Answer: answer, Reached: test.reached, Ports: []int{7881, 7880, 7882}}}
+			closed := &blockedError{
+				server: client.EchoResult{Answer: answer, Reached: test.reached, Ports: []int{7881, 7880, 7882}},
+			}
 			require.Contains(t, test.adviceForBlocked(mediaPath{name: "UDP"}, closed), test.want)
 		})
 	}

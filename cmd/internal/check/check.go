@@ -98,7 +98,8 @@ func (r *run) checkServer(ctx context.Context) bool {
 		r.found("page", "redirects to "+redirect.Scheme+"://"+redirect.Host)
 		r.page = redirect
 	}
-	r.failed("page", "too many redirects", "Two servers, or a proxy and the server, redirect to each other: set --domain on only one of them.")
+	r.failed("page", "too many redirects",
+		"Two servers, or a proxy and the server, redirect to each other: set --domain on only one of them.")
 	return false
 }
 
@@ -128,7 +129,11 @@ func (r *run) checkName(ctx context.Context) bool {
 	defer cancel()
 	addresses, err := net.DefaultResolver.LookupHost(ctx, r.page.Hostname())
 	if err != nil {
-		r.failed("name", err.Error(), "Add a DNS record for the server's address (A, and AAAA for IPv6). A new record can take up to an hour to propagate.")
+		r.failed(
+			"name",
+			err.Error(),
+			"Add a DNS record for the server's address (A, and AAAA for IPv6). A new record can take up to an hour to propagate.",
+		)
 		return false
 	}
 	r.addresses = addresses
@@ -142,7 +147,11 @@ func (r *run) checkPort(ctx context.Context) bool {
 	began := time.Now()
 	conn, err := r.Dial(ctx, "tcp", r.address())
 	if err != nil {
-		r.failed("port", err.Error(), "Check that the server is running and that its firewall allows TCP on this port. Hosting providers often have a separate firewall.")
+		r.failed(
+			"port",
+			err.Error(),
+			"Check that the server is running and that its firewall allows TCP on this port. Hosting providers often have a separate firewall.",
+		)
 		return false
 	}
 	_ = conn.Close()
@@ -217,15 +226,21 @@ func (r *run) checkPage(ctx context.Context) (ok bool, redirect *url.URL) {
 		return false, nil
 	}
 	_ = response.Body.Close()
-	if next, err := response.Location(); err == nil && next.Host != "" && (next.Scheme != r.page.Scheme || next.Host != r.page.Host) {
+	if next, err := response.Location(); err == nil && next.Host != "" &&
+		(next.Scheme != r.page.Scheme || next.Host != r.page.Host) {
 		return true, next
 	}
 	if response.StatusCode != http.StatusOK {
-		r.failed("page", response.Status, "The response comes from another program, or from a proxy that cannot reach Hubbub.")
+		r.failed("page", response.Status,
+			"The response comes from another program, or from a proxy that cannot reach Hubbub.")
 		return false, nil
 	}
 	if r.page.Scheme == "http" && !isLocal(r.page.Hostname()) {
-		r.failed("page", "without HTTPS", "Browsers allow microphone access only over HTTPS: start the server with --domain, or use a reverse proxy with a certificate.")
+		r.failed(
+			"page",
+			"without HTTPS",
+			"Browsers allow microphone access only over HTTPS: start the server with --domain, or use a reverse proxy with a certificate.",
+		)
 	} else {
 		r.found("page", response.Status)
 	}
@@ -237,7 +252,11 @@ func (r *run) checkPage(ctx context.Context) (ok bool, redirect *url.URL) {
 
 func (r *run) checkClock(ahead time.Duration) {
 	if ahead.Abs() > maxClockSkew {
-		r.advise("clock", fmt.Sprintf("this machine is %v ahead of the server", ahead.Round(time.Second)), "Enable NTP on the machine that is wrong (timedatectl set-ntp true), or invitations expire too early or too late.")
+		r.advise(
+			"clock",
+			fmt.Sprintf("this machine is %v ahead of the server", ahead.Round(time.Second)),
+			"Enable NTP on the machine that is wrong (timedatectl set-ntp true), or invitations expire too early or too late.",
+		)
 		return
 	}
 	r.found("clock", "in sync")
@@ -263,16 +282,19 @@ func (r *run) checkWebSocket(ctx context.Context) (relays json.RawMessage, ok bo
 		r.failed("WebSocket", err.Error(), "The server rejects this origin: start it with --public-url="+r.origin()+
 			", or make the proxy forward the Host header.")
 	case client.Code(err) == http.StatusUnauthorized:
-		r.failed("WebSocket", err.Error(), "The invitation has expired or is for another server: run `hubbub invite ROOM` on the server.")
+		r.failed("WebSocket", err.Error(),
+			"The invitation has expired or is for another server: run `hubbub invite ROOM` on the server.")
 	default:
-		r.failed("WebSocket", err.Error(), "The proxy must forward WebSocket upgrades: deploy/ has examples for nginx and Caddy.")
+		r.failed("WebSocket", err.Error(),
+			"The proxy must forward WebSocket upgrades: deploy/ has examples for nginx and Caddy.")
 	}
 	return hello.ICEServers, err == nil
 }
 
 // origin returns the Origin header that a browser would send.
 func (r *run) origin() string {
-	host := strings.TrimSuffix(strings.ToLower(r.page.Host), map[string]string{"https": ":443", "http": ":80"}[r.page.Scheme])
+	host := strings.TrimSuffix(strings.ToLower(r.page.Host),
+		map[string]string{"https": ":443", "http": ":80"}[r.page.Scheme])
 	return r.page.Scheme + "://" + host
 }
 
@@ -289,7 +311,9 @@ func (r *run) connect(ctx context.Context) (c *client.Client, hello client.Conne
 	defer cancel()
 	address := strings.Replace(r.page.Scheme, "http", "ws", 1) + "://" + r.page.Host + "/v1/signal"
 	header := http.Header{"Origin": {r.origin()}} // as browsers do
-	if c, err = client.Dial(ctx, address, client.Options{Header: header, TLS: r.tlsConfig(), NetDial: r.Dial}); err != nil {
+	if c, err = client.Dial(
+		ctx, address, client.Options{Header: header, TLS: r.tlsConfig(), NetDial: r.Dial},
+	); err != nil {
 		return nil, hello, err
 	}
 	if !r.uninvited {

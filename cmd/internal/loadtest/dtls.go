@@ -41,7 +41,9 @@ func (dtlsTransport) SetWriteDeadline(time.Time) error { return nil } // sending
 
 // handshake is the client's half of DTLS-SRTP (RFC 5764). It does not verify the server's
 // certificate. It also enables the participant's receiver reports.
-func (p *participant) handshake(ctx context.Context, server netip.AddrPort, certificate tls.Certificate) (out, in *srtp.Context, err error) {
+func (p *participant) handshake(
+	ctx context.Context, server netip.AddrPort, certificate tls.Certificate,
+) (out, in *srtp.Context, err error) {
 	remote := net.UDPAddrFromAddrPort(server)
 	p.conn, err = dtls.ClientWithOptions(dtlsTransport{p.dtls, p.send, remote}, remote,
 		dtls.WithCertificates(certificate),

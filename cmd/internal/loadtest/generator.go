@@ -122,7 +122,12 @@ func (g *Generator) StopMeasuring() Measurement {
 	all, nodes := g.receiver.stop()
 	g.receiver.mu.Lock()
 	defer g.receiver.mu.Unlock()
-	return Measurement{Statistics: all, Nodes: nodes, Video: g.video.statistics(), SendingLate: g.sender.late.quantiles().P99}
+	return Measurement{
+		Statistics:  all,
+		Nodes:       nodes,
+		Video:       g.video.statistics(),
+		SendingLate: g.sender.late.quantiles().P99,
+	}
 }
 
 // Port is the local UDP port of a participant.

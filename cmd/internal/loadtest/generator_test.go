@@ -46,7 +46,8 @@ func TestParseAnswerFindsTheAddresses(t *testing.T) {
 		"a=candidate:2 1 udp 1 192.0.2.1 7880 typ host\r\na=extmap:3 " + levelURI + "\r\n")
 	addresses := []netip.AddrPort{netip.MustParseAddrPort("127.0.0.1:7880"), netip.MustParseAddrPort("192.0.2.1:7880")}
 	require.NoError(t, err)
-	assert.True(t, a.ufrag == "u" && a.password == "p" && a.levelID == 3 && slices.Equal(a.addresses, addresses), "parsed %+v", a)
+	assert.True(t, a.ufrag == "u" && a.password == "p" && a.levelID == 3 && slices.Equal(a.addresses, addresses),
+		"parsed %+v", a)
 }
 
 // A server may have addresses that its clients cannot reach, as in a container's network.

@@ -28,8 +28,13 @@ func TestRoomSpansMultipleNodes(t *testing.T) {
 	defer func() { require.NoError(t, cluster.Stop()) }()
 	const speakers, listeners = 2, 4 // listeners of each node
 	g, err := New(Plan{
-		Rooms: 1, Participants: speakers + 3*listeners, Speakers: speakers, Microphones: speakers, SpeakersTogether: true,
-		Slots: speakers, Audio: Speech,
+		Rooms:            1,
+		Participants:     speakers + 3*listeners,
+		Speakers:         speakers,
+		Microphones:      speakers,
+		SpeakersTogether: true,
+		Slots:            speakers,
+		Audio:            Speech,
 	})
 	require.NoError(t, err)
 	defer func() { require.NoError(t, g.Close()) }()
@@ -48,17 +53,28 @@ func TestRoomSpansMultipleNodes(t *testing.T) {
 	var received uint64
 	for i, want := range []NodeReport{{Name: "n1", Participants: speakers + listeners}, {Name: "n2", Participants: listeners}, {Name: "n3", Participants: listeners}} {
 		n := report.Nodes[i]
-		assert.True(t, n.Name == want.Name && n.Participants == want.Participants && n.Unheard == 0 && n.Latency.P50 > 0, "node %d is reported as %+v, want %+v with audio", i, n, want)
+		assert.True(t,
+			n.Name == want.Name && n.Participants == want.Participants && n.Unheard == 0 && n.Latency.P50 > 0,
+			"node %d is reported as %+v, want %+v with audio", i, n, want)
 		received += n.Received
 	}
-	assert.True(t, len(report.Nodes) == 3 && received == report.Received && got.Unexpected == 0 && got.Latency.Max >= got.Latency.P50, "the nodes received %d packets, everyone %d: %+v", received, report.Received, got)
+	assert.True(
+		t,
+		len(report.Nodes) == 3 && received == report.Received && got.Unexpected == 0 &&
+			got.Latency.Max >= got.Latency.P50,
+		"the nodes received %d packets, everyone %d: %+v",
+		received,
+		report.Received,
+		got,
+	)
 }
 
 // mergedEverywhere reports whether listeners on this many nodes received merged packets.
 func mergedEverywhere(g *Generator, count int) bool {
 	g.receiver.mu.Lock()
 	defer g.receiver.mu.Unlock()
-	merged := slices.DeleteFunc(slices.Collect(maps.Values(g.receiver.nodes)), func(t *tally) bool { return t.Merged < 20 })
+	merged := slices.DeleteFunc(slices.Collect(maps.Values(g.receiver.nodes)),
+		func(t *tally) bool { return t.Merged < 20 })
 	return len(merged) == count
 }
 

@@ -46,8 +46,11 @@ type stream struct {
 
 func newReceiver(plan Plan) *receiver {
 	r := &receiver{
-		plan: plan, nodes: make(map[string]*tally), tallies: make([]*tally, plan.total()), streams: make([][]stream, plan.total()),
-		mixes: make([]mixedStream, plan.total()),
+		plan:    plan,
+		nodes:   make(map[string]*tally),
+		tallies: make([]*tally, plan.total()),
+		streams: make([][]stream, plan.total()),
+		mixes:   make([]mixedStream, plan.total()),
 	}
 	for i := range r.streams {
 		r.streams[i] = make([]stream, plan.Speakers)

@@ -90,7 +90,9 @@ func TestReceiverMeasuresLatencyAndJitter(t *testing.T) {
 	got := receive(packets)
 	near := func(d, want time.Duration) bool { return (d - want).Abs() <= want/50 }
 	l := got.Latency
-	assert.True(t, near(l.P50, 2*time.Millisecond) && near(l.P99, 4*time.Millisecond) && near(l.Max, 4*time.Millisecond), "latency %+v, want 2 ms and 4 ms", l)
+	assert.True(t,
+		near(l.P50, 2*time.Millisecond) && near(l.P99, 4*time.Millisecond) && near(l.Max, 4*time.Millisecond),
+		"latency %+v, want 2 ms and 4 ms", l)
 	// Each transit differs by 2 ms from the one before, and the smoothed jitter converges to that.
 	assert.True(t, near(got.Jitter, 2*time.Millisecond), "jitter %v, want 2ms", got.Jitter)
 }
@@ -115,8 +117,15 @@ func TestReceiverCountsMergedPackets(t *testing.T) {
 		r.packetReceived(0, merged, time.Unix(0, int64(time.Duration(i+1)*interval+time.Millisecond)))
 	}
 	got, _ := r.stop()
-	assert.True(t, got.Packets == 198 && got.Merged == 99 && got.Lost == 2 && got.Unexpected == 0 && got.Gaps == 0 && got.Jitter == 0, "received %+v", got)
-	assert.True(t, got.Latency.P50 <= 2*time.Millisecond && got.Latency.P99 >= interval, "latency %+v, want 1 ms and 21 ms", got.Latency)
+	assert.True(
+		t,
+		got.Packets == 198 && got.Merged == 99 && got.Lost == 2 && got.Unexpected == 0 && got.Gaps == 0 &&
+			got.Jitter == 0,
+		"received %+v",
+		got,
+	)
+	assert.True(t, got.Latency.P50 <= 2*time.Millisecond && got.Latency.P99 >= interval,
+		"latency %+v, want 1 ms and 21 ms", got.Latency)
 }
 
 func TestReceiverIgnoresForeignPayloads(t *testing.T) {

@@ -138,7 +138,8 @@ func (r *Report) Print(w io.Writer) error {
 	row("media flowing", r.Media)
 	row("latency", r.Latency)
 	fmt.Fprintf(t, "\nparticipants %d, failed %d\n", r.Participants, r.Failed)
-	fmt.Fprintf(t, "received %d packets (%.0f/s), %d of them merged with the one before, lost %d (%.3f %%), jitter %.2f ms\n",
+	fmt.Fprintf(t,
+		"received %d packets (%.0f/s), %d of them merged with the one before, lost %d (%.3f %%), jitter %.2f ms\n",
 		r.Received, r.PacketsPerSec, r.Merged, r.Lost, r.LossPercent, r.JitterMs)
 	if r.Mixed > 0 {
 		fmt.Fprintf(t, "%d of them arrived as part of the mix, which has no latency figures\n", r.Mixed)
@@ -160,6 +161,7 @@ func (r *Report) printNodes(w io.Writer) {
 	fmt.Fprintf(w, "\nnode\tparticipants\tpackets/s\tlost %%\tlatency p50\tp99 ms\tgaps\tlongest ms\tnot heard\t\n")
 	for _, n := range r.Nodes {
 		fmt.Fprintf(w, "%s\t%d\t%.0f\t%.3f\t%.1f\t%.1f\t%d\t%.0f\t%d\t\n",
-			n.Name, n.Participants, n.PacketsPerSec, n.LossPercent, n.Latency.P50, n.Latency.P99, n.Gaps, n.LongestGapMs, n.Unheard)
+			n.Name, n.Participants, n.PacketsPerSec, n.LossPercent, n.Latency.P50, n.Latency.P99, n.Gaps,
+			n.LongestGapMs, n.Unheard)
 	}
 }

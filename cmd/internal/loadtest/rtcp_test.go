@@ -36,7 +36,14 @@ func TestReceiverReportHasLossAndSenderReportDelay(t *testing.T) {
 		require.NoError(t, err)
 		var got rtcp.ReceiverReport
 		require.NoError(t, got.Unmarshal(plain))
-		want := rtcp.ReceptionReport{SSRC: 7, FractionLost: 64, TotalLost: 1, LastSequenceNumber: 65537, LastSenderReport: 0xabcd, Delay: 2 << 16}
+		want := rtcp.ReceptionReport{
+			SSRC:               7,
+			FractionLost:       64,
+			TotalLost:          1,
+			LastSequenceNumber: 65537,
+			LastSenderReport:   0xabcd,
+			Delay:              2 << 16,
+		}
 		assert.Equal(t, []rtcp.ReceptionReport{want}, got.Reports)
 		assert.Nil(t, r.report(1), "without new packets")
 	})

@@ -65,7 +65,8 @@ func (g *Generator) offer(p *participant) string {
 		line("m=video 9 UDP/TLS/RTP/SAVPF %d %d\r\nc=IN IP4 0.0.0.0\r\na=mid:%s", vp8PayloadType, rtxPayloadType, mid)
 		transport()
 		line("a=rtcp-mux\r\na=extmap:%d %s", transportID, transportURI)
-		line("a=rtpmap:%[1]d VP8/90000\r\na=rtpmap:%[2]d rtx/90000\r\na=fmtp:%[2]d apt=%[1]d", vp8PayloadType, rtxPayloadType)
+		line("a=rtpmap:%[1]d VP8/90000\r\na=rtpmap:%[2]d rtx/90000\r\na=fmtp:%[2]d apt=%[1]d", vp8PayloadType,
+			rtxPayloadType)
 		line("a=rtcp-fb:%[1]d transport-cc\r\na=rtcp-fb:%[1]d nack\r\na=rtcp-fb:%[1]d nack pli", vp8PayloadType)
 		if mid == cameraMid {
 			line("a=sendonly\r\na=ssrc:%d cname:load", videoSSRCOf(p.number))

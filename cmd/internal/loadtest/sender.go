@@ -86,7 +86,8 @@ func (s *sender) send(from *speaker) {
 	}
 	payload := s.plain[n : n+s.audio.PayloadBytes-s.audio.Spread+s.random.IntN(2*s.audio.Spread+1)]
 	if s.recording != nil { // each speaker is at another place in it
-		payload = append(payload[:0], s.recording[(int(from.packets)+from.number*len(s.recording)/len(s.speakers))%len(s.recording)]...)
+		payload = append(payload[:0],
+			s.recording[(int(from.packets)+from.number*len(s.recording)/len(s.speakers))%len(s.recording)]...)
 	} else if len(payload) >= payloadHeaderBytes {
 		payloadHeader{uint32(from.number), from.packets, time.Duration(time.Now().UnixNano())}.marshalTo(payload)
 	}

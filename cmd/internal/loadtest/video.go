@@ -68,7 +68,10 @@ func (g *Generator) sendVideo(ctx context.Context) {
 		if !g.plan.hasCamera(p.number) {
 			continue
 		}
-		c := &camera{participant: p, header: rtp.Header{Version: 2, PayloadType: vp8PayloadType, SSRC: videoSSRCOf(p.number)}}
+		c := &camera{
+			participant: p,
+			header:      rtp.Header{Version: 2, PayloadType: vp8PayloadType, SSRC: videoSSRCOf(p.number)},
+		}
 		phase := time.Duration(random.Int64N(int64(frameInterval)))
 		for i := range count {
 			schedule = append(schedule, scheduledCamera{c, phase, i})
@@ -110,7 +113,10 @@ func (c *camera) next(buffer []byte, first, last bool, size int) []byte {
 	_ = h.SetExtension(transportID, binary.BigEndian.AppendUint16(nil, h.SequenceNumber))
 	n, _ := h.MarshalTo(buffer)
 	payload := buffer[n : n+size]
-	copy(payload, []byte{0x80, 0x80, 0x80 | byte(c.frames>>8), byte(c.frames), 1, 0, 0, 0x9d, 0x01, 0x2a, 0x00, 0x05, 0xd0, 0x02}) // 1280×720
+	copy(
+		payload,
+		[]byte{0x80, 0x80, 0x80 | byte(c.frames>>8), byte(c.frames), 1, 0, 0, 0x9d, 0x01, 0x2a, 0x00, 0x05, 0xd0, 0x02},
+	) // 1280×720
 	if first {
 		payload[0] |= 0x10
 		if c.keyframe {
@@ -155,7 +161,8 @@ func newVideoReceiver(plan Plan) *videoReceiver {
 func (r *videoReceiver) packetReceived(participant int, payload []byte, at time.Time) bool {
 	h, ok := parseFrame(payload[min(vp8HeaderBytes+1, len(payload)):])
 	route := videoRoute{int(h.speaker), participant}
-	if !ok || route.from == route.to || !r.plan.hasCamera(route.from) || r.plan.room(route.from) != r.plan.room(route.to) {
+	if !ok || route.from == route.to || !r.plan.hasCamera(route.from) ||
+		r.plan.room(route.from) != r.plan.room(route.to) {
 		return false
 	}
 	s, started := r.streams[route]

@@ -17,11 +17,25 @@ func TestVideoCall(t *testing.T) {
 	require.NoError(t, err)
 	process.NoteSources(t)
 	cluster, err := process.StartCluster(t.Context(), 1, wait.Timeout, func(flags []string) (*process.Process, error) {
-		return process.Start(process.Config{Command: append([]string{server, "serve", "--data=memory", "--limits=off", "--lanes=2"}, flags...)})
+		return process.Start(
+			process.Config{
+				Command: append([]string{server, "serve", "--data=memory", "--limits=off", "--lanes=2"}, flags...),
+			},
+		)
 	})
 	require.NoError(t, err)
 	defer func() { require.NoError(t, cluster.Stop()) }()
-	g, err := New(Plan{Rooms: 1, Participants: 2, Speakers: 2, Microphones: 2, Slots: 1, Audio: Speech, Video: Video{Bitrate: 500_000}})
+	g, err := New(
+		Plan{
+			Rooms:        1,
+			Participants: 2,
+			Speakers:     2,
+			Microphones:  2,
+			Slots:        1,
+			Audio:        Speech,
+			Video:        Video{Bitrate: 500_000},
+		},
+	)
 	require.NoError(t, err)
 	defer func() { require.NoError(t, g.Close()) }()
 	for _, j := range g.Join(t.Context(), Server{URLs: cluster.URLs()}, Pace{Concurrency: 2}) {

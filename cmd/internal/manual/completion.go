@@ -37,10 +37,12 @@ func Bash(root *kong.Node) string {
 		for _, f := range withAliases(flagsOf(n)) {
 			flags = append(flags, "--"+f.Name)
 			if !f.IsBool() {
-				fmt.Fprintf(&ofFlags, "    %s) %s; return ;;\n", shellQuote(pathOf(n)+" --"+f.Name), bashReply(valuesOf(f.Value)))
+				fmt.Fprintf(&ofFlags, "    %s) %s; return ;;\n", shellQuote(pathOf(n)+" --"+f.Name),
+					bashReply(valuesOf(f.Value)))
 			}
 		}
-		fmt.Fprintf(&ofCommands, "    %s) if [[ $cur == -* ]]; then %s; else %s; fi ;;\n", shellQuote(pathOf(n)), bashReply(values{words: flags}), bashReply(arguments))
+		fmt.Fprintf(&ofCommands, "    %s) if [[ $cur == -* ]]; then %s; else %s; fi ;;\n", shellQuote(pathOf(n)),
+			bashReply(values{words: flags}), bashReply(arguments))
 	}
 	return fmt.Sprintf(`# bash completion for hubbub
 _hubbub_reply() {
@@ -104,7 +106,9 @@ func Zsh(root *kong.Node) string {
 			fmt.Fprintf(&b, " \\\n    %s\n}\n", shellQuote("*:argument:"+action))
 			continue
 		}
-		b.WriteString(" \\\n    '1: :->command' '*:: :->rest' && return\n  case $state:$line[1] in\n    command:*)\n      local -a names=(")
+		b.WriteString(
+			" \\\n    '1: :->command' '*:: :->rest' && return\n  case $state:$line[1] in\n    command:*)\n      local -a names=(",
+		)
 		for _, child := range children {
 			b.WriteString("\n        " + shellQuote(child.Name+":"+summary(child.Help)))
 		}
@@ -148,7 +152,8 @@ func Fish(root *kong.Node) string {
 			if !f.IsBool() {
 				value = " -x" + fishValues(valuesOf(f.Value))
 			}
-			fmt.Fprintf(&rules, "%s -l %s%s -d %s\n", rule, f.Name, strings.Replace(value, "-x -F", "-r -F", 1), quote(summary(f.Help)))
+			fmt.Fprintf(&rules, "%s -l %s%s -d %s\n", rule, f.Name, strings.Replace(value, "-x -F", "-r -F", 1),
+				quote(summary(f.Help)))
 		}
 	}
 	return fmt.Sprintf(`# fish completion for hubbub

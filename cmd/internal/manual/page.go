@@ -12,7 +12,8 @@ import (
 // Page returns the man page in the macros of man(7). describe returns the help of a flag.
 func Page(root *kong.Node, version string, date time.Time, describe func(*kong.Value) string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, ".TH HUBBUB 1 %s \"Hubbub %s\" \"User Commands\"\n", date.UTC().Format(time.DateOnly), roff(version))
+	fmt.Fprintf(&b, ".TH HUBBUB 1 %s \"Hubbub %s\" \"User Commands\"\n", date.UTC().Format(time.DateOnly),
+		roff(version))
 	b.WriteString(pageStart)
 	documented := make(map[string]string) // the first command with a list of flags, by that list
 	for _, n := range commands(root) {
@@ -28,7 +29,8 @@ func Page(root *kong.Node, version string, date time.Time, describe func(*kong.V
 			fmt.Fprintf(&b, ".TP\n.I %s\n%s\n", roff(strings.ToUpper(argument.Name)), roff(argument.Help))
 		}
 		flags := pageFlags(flagsOf(n), describe)
-		if same, known := documented[flags]; known && slices.ContainsFunc(n.Flags, func(f *kong.Flag) bool { return f.Group != nil }) {
+		if same, known := documented[flags]; known &&
+			slices.ContainsFunc(n.Flags, func(f *kong.Flag) bool { return f.Group != nil }) {
 			fmt.Fprintf(&b, "It takes the flags of\n.BR \"%s\" .\n", roff(same))
 			continue
 		}

@@ -109,14 +109,19 @@ func (s *Server) checkListen() error {
 		return err
 	}
 	if !edge.IsLoopback(s.Listen) && !s.Public() && len(s.APIKey) == 0 && !s.AllowGuests {
-		return fmt.Errorf("%s is reachable from other machines and has no authentication: set --api-key, or --allow-guests if this is intended", s.Listen)
+		return fmt.Errorf(
+			"%s is reachable from other machines and has no authentication: set --api-key, or --allow-guests if this is intended",
+			s.Listen,
+		)
 	}
 	return nil
 }
 
 func (s *Server) checkTranslator() error {
-	if u, err := url.Parse(s.TranslateURL); err != nil || s.TranslateURL != "" && (u.Host == "" || u.Scheme != "http" && u.Scheme != "https") {
-		return fmt.Errorf("expected an address such as http://127.0.0.1:5000 but got %q", redact.Malformed(s.TranslateURL))
+	if u, err := url.Parse(s.TranslateURL); err != nil ||
+		s.TranslateURL != "" && (u.Host == "" || u.Scheme != "http" && u.Scheme != "https") {
+		return fmt.Errorf("expected an address such as http://127.0.0.1:5000 but got %q",
+			redact.Malformed(s.TranslateURL))
 	}
 	return nil
 }
@@ -241,8 +246,11 @@ func CheckDatabase(address string) error {
 	u, err := url.Parse(address)
 	// As in libpq, a Unix socket is given by its directory:
 	// https://www.postgresql.org/docs/current/libpq-connect.html#LIBPQ-CONNSTRING
-	if err != nil || u.Scheme != "postgres" && u.Scheme != "postgresql" || u.Host == "" && !strings.HasPrefix(u.Query().Get("host"), "/") {
-		return errors.New("expected postgres://USER:PASSWORD@HOST/DATABASE, or postgres:///DATABASE?host=/FOLDER for a Unix socket") // omit the value: it contains a password
+	if err != nil || u.Scheme != "postgres" && u.Scheme != "postgresql" ||
+		u.Host == "" && !strings.HasPrefix(u.Query().Get("host"), "/") {
+		return errors.New(
+			"expected postgres://USER:PASSWORD@HOST/DATABASE, or postgres:///DATABASE?host=/FOLDER for a Unix socket",
+		) // omit the value: it contains a password
 	}
 	return nil
 }
@@ -253,7 +261,9 @@ func (s *Server) checkSharing() error {
 	if s.ClusterListen == "" || s.Database != "" || s.Data == "" || s.Data == InMemory {
 		return nil
 	}
-	return errors.New("cluster nodes cannot share a SQLite file: set --database=postgres://… on all nodes, or --data=memory to persist nothing")
+	return errors.New(
+		"cluster nodes cannot share a SQLite file: set --database=postgres://… on all nodes, or --data=memory to persist nothing",
+	)
 }
 
 func (s *Server) checkFiles() error {

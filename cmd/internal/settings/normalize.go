@@ -73,7 +73,8 @@ var leadingZeros = regexp.MustCompile(`^0+([0-9]+)$`)
 
 // switches maps synonyms for on and off to the values that flags accept.
 var switches = map[string][]string{
-	"true": {"true", "on", "default"}, "yes": {"true", "on", "default"}, "on": {"true", "on", "default"}, "1": {"true", "on", "default"},
+	"true": {"true", "on", "default"}, "yes": {"true", "on", "default"}, "on": {"true", "on", "default"},
+	"1":     {"true", "on", "default"},
 	"false": {"false", "off"}, "no": {"false", "off"}, "off": {"false", "off"}, "0": {"false", "off"},
 }
 

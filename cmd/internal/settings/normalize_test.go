@@ -69,8 +69,11 @@ func TestConfigFileEncodings(t *testing.T) {
 		utf16 = append(utf16, byte(letter), 0)
 	}
 	for name, content := range map[string]string{
-		"Notepad": "\ufeffnode: n\r\nlanes: 3\r\n", "PowerShell": string(utf16), "with a line before": "---\nnode: n\nlanes: 3\n...\n",
-		"with an anchor": "node: &x n\nlanes: 3\nredis:\n", "with other dashes": "node: n\nlanes: 3\nmedia_port: 7880\n",
+		"Notepad":            "\ufeffnode: n\r\nlanes: 3\r\n",
+		"PowerShell":         string(utf16),
+		"with a line before": "---\nnode: n\nlanes: 3\n...\n",
+		"with an anchor":     "node: &x n\nlanes: 3\nredis:\n",
+		"with other dashes":  "node: n\nlanes: 3\nmedia_port: 7880\n",
 		"copied from a page": "node:\u00a0n\nlanes:\u00a0 3\n",
 	} {
 		cfg, err := parse(t, "--config="+writeFile(t, content))
@@ -97,12 +100,18 @@ func TestConfigFileEncodings(t *testing.T) {
 func TestUnknownVariablesGetSuggestions(t *testing.T) {
 	t.Parallel()
 	require.Equal(t, []string{
-		"HUBBUB_COLOUR", "HUBBUB_MEDIAPORT, did you mean HUBBUB_MEDIA_PORT?", "HUBBUB_MEDIA_PROT, did you mean HUBBUB_MEDIA_PORT?",
+		"HUBBUB_COLOUR",
+		"HUBBUB_MEDIAPORT, did you mean HUBBUB_MEDIA_PORT?",
+		"HUBBUB_MEDIA_PROT, did you mean HUBBUB_MEDIA_PORT?",
 	}, Unknown([]string{
-		"HUBBUB_MEDIA_PROT=7900", "HUBBUB_MEDIAPORT=7900", "HUBBUB_COLOUR=red", "HUBBUB_MEDIA_PORT=7900", "HUBBUB_TOKEN=x", "HUBBUB_NONE=", "PATH=/bin",
+		"HUBBUB_MEDIA_PROT=7900", "HUBBUB_MEDIAPORT=7900", "HUBBUB_COLOUR=red", "HUBBUB_MEDIA_PORT=7900",
+		"HUBBUB_TOKEN=x", "HUBBUB_NONE=", "PATH=/bin",
 		// From Kubernetes.
-		"HUBBUB_SERVICE_HOST=10.0.0.11", "HUBBUB_SERVICE_PORT=80", "HUBBUB_SERVICE_PORT_HTTP=80", "HUBBUB_PORT=tcp://10.0.0.11:80",
-		"HUBBUB_PORT_80_TCP=tcp://10.0.0.11:80", "HUBBUB_PORT_80_TCP_ADDR=10.0.0.11", "HUBBUB_WEB_SERVICE_HOST=10.0.0.12",
+		"HUBBUB_SERVICE_HOST=10.0.0.11", "HUBBUB_SERVICE_PORT=80", "HUBBUB_SERVICE_PORT_HTTP=80",
+		"HUBBUB_PORT=tcp://10.0.0.11:80",
+		"HUBBUB_PORT_80_TCP=tcp://10.0.0.11:80",
+		"HUBBUB_PORT_80_TCP_ADDR=10.0.0.11",
+		"HUBBUB_WEB_SERVICE_HOST=10.0.0.12",
 	}))
 }
 

@@ -37,8 +37,10 @@ const discovery = "/.well-known/openid-configuration"
 func (i *issuer) UnmarshalText(text []byte) error {
 	address := strings.TrimSuffix(string(text), discovery)
 	u, err := url.Parse(address)
-	if err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
-		return fmt.Errorf("expected an address such as https://auth.example.org/realms/main but got %q", redact.Malformed(string(text)))
+	if err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" || u.User != nil ||
+		u.RawQuery != "" || u.Fragment != "" {
+		return fmt.Errorf("expected an address such as https://auth.example.org/realms/main but got %q",
+			redact.Malformed(string(text)))
 	}
 	*i = issuer(address)
 	return nil
@@ -46,7 +48,8 @@ func (i *issuer) UnmarshalText(text []byte) error {
 
 // check rejects an incomplete configuration.
 func (o *OIDC) check() error {
-	given := o.ClientID != "" || o.ClientSecret != "" || o.Name != "" || o.SignUp || len(o.Owner)+len(o.Moderator)+len(o.Member) > 0
+	given := o.ClientID != "" || o.ClientSecret != "" || o.Name != "" || o.SignUp ||
+		len(o.Owner)+len(o.Moderator)+len(o.Member) > 0
 	switch {
 	case o.Issuer == "" && given:
 		return errors.New("is required by the other --oidc-* settings")
@@ -67,9 +70,15 @@ func checkLifetime(d time.Duration) error {
 // Provider returns the provider settings. Issuer is empty if OIDC is disabled.
 func (o *OIDC) Provider() oidc.Settings {
 	s := oidc.Settings{
-		Issuer: string(o.Issuer), ClientID: o.ClientID, ClientSecret: o.ClientSecret, Name: o.Name, Scopes: o.Scope, SignUp: o.SignUp,
-		Roles:      oidc.Roles{Claim: o.RoleClaim, Owners: o.Owner, Moderators: o.Moderator, Members: o.Member},
-		Revalidate: o.Revalidate, MaxAge: o.MaxAge,
+		Issuer:       string(o.Issuer),
+		ClientID:     o.ClientID,
+		ClientSecret: o.ClientSecret,
+		Name:         o.Name,
+		Scopes:       o.Scope,
+		SignUp:       o.SignUp,
+		Roles:        oidc.Roles{Claim: o.RoleClaim, Owners: o.Owner, Moderators: o.Moderator, Members: o.Member},
+		Revalidate:   o.Revalidate,
+		MaxAge:       o.MaxAge,
 	}
 	if u, err := url.Parse(s.Issuer); s.Name == "" && err == nil {
 		s.Name = u.Hostname()

@@ -39,7 +39,10 @@ func (o *origin) UnmarshalText(text []byte) error {
 		return fmt.Errorf("expected an address such as https://voice.example.org but got %q", text)
 	}
 	if hasPath {
-		return fmt.Errorf("%q has a path: Hubbub needs its own hostname, such as https://voice.example.org, and cannot run under a subpath", text)
+		return fmt.Errorf(
+			"%q has a path: Hubbub needs its own hostname, such as https://voice.example.org, and cannot run under a subpath",
+			text,
+		)
 	}
 	*o = origin(found)
 	return nil
@@ -81,7 +84,9 @@ func (f *frameAncestor) UnmarshalText(text []byte) error {
 		return err
 	}
 	if !hostSource.MatchString(string(*f)) {
-		return errors.New("CSP frame-ancestors needs a hostname of letters, digits and hyphens, such as https://example.org, not an IPv6 address")
+		return errors.New(
+			"CSP frame-ancestors needs a hostname of letters, digits and hyphens, such as https://example.org, not an IPv6 address",
+		)
 	}
 	return nil
 }

@@ -50,7 +50,11 @@ func (s SIP) Enabled() bool { return s.Trunk != "" || s.Listen != "" || s.TLSLis
 // Agent returns the part of the configuration that the settings determine. They must have passed Check.
 func (s SIP) Agent() telephony.Config {
 	cfg := telephony.Config{
-		Domain: s.Domain, Listen: s.Listen, TLSListen: s.TLSListen, Ports: line.Ports(s.MediaPorts), OptionalSRTP: s.SRTP == "optional",
+		Domain:       s.Domain,
+		Listen:       s.Listen,
+		TLSListen:    s.TLSListen,
+		Ports:        line.Ports(s.MediaPorts),
+		OptionalSRTP: s.SRTP == "optional",
 	}
 	cfg.Trunk, _ = telephony.ParseURI(s.Trunk) // zero without a trunk
 	cfg.CallerID, _ = phone.ParseNumber(s.CallerID)
@@ -82,7 +86,9 @@ func (s *Server) checkSIPTrunk() error {
 	}
 	uri, err := telephony.ParseURI(s.SIP.Trunk)
 	if err == nil && !uri.Registers() && s.SIP.Listen == "" && s.SIP.TLSListen == "" && len(s.SIP.DialPrefix) == 0 {
-		return errors.New("without a password the server does not register, so no call can arrive: add one, or set --sip-listen")
+		return errors.New(
+			"without a password the server does not register, so no call can arrive: add one, or set --sip-listen",
+		)
 	}
 	return err
 }

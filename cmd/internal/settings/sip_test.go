@@ -30,7 +30,8 @@ func TestInvalidSIPSettings(t *testing.T) {
 }
 
 func TestPhoneNumbersInYAMLStayText(t *testing.T) {
-	cfg, err := parse(t, "--config="+writeFile(t, "sip-trunk: sip:+15550100:secret@pbx\nsip-dial-prefix: [+49 30, 030]\n"))
+	cfg, err := parse(t,
+		"--config="+writeFile(t, "sip-trunk: sip:+15550100:secret@pbx\nsip-dial-prefix: [+49 30, 030]\n"))
 	require.NoError(t, err)
 	require.NoError(t, cfg.Check(anyRedisURL))
 	assert.Equal(t, []string{"+4930", "030"}, cfg.SIP.Phone().DialPrefixes)

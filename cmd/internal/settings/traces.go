@@ -19,7 +19,8 @@ func (t *Traces) Enabled() bool {
 	if strings.EqualFold(os.Getenv("OTEL_SDK_DISABLED"), "true") || os.Getenv("OTEL_TRACES_EXPORTER") == "none" {
 		return false
 	}
-	return t.OTLPEndpoint != "" || os.Getenv("OTEL_EXPORTER_OTLP_ENDPOINT") != "" || os.Getenv("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT") != ""
+	return t.OTLPEndpoint != "" || os.Getenv("OTEL_EXPORTER_OTLP_ENDPOINT") != "" ||
+		os.Getenv("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT") != ""
 }
 
 // collector is the URL of an OTLP collector.
@@ -29,7 +30,8 @@ type collector string
 func (c *collector) UnmarshalText(text []byte) error {
 	u, err := url.Parse(string(text))
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" {
-		return fmt.Errorf("expected an address such as http://127.0.0.1:4318 but got %q", redact.Malformed(string(text)))
+		return fmt.Errorf("expected an address such as http://127.0.0.1:4318 but got %q",
+			redact.Malformed(string(text)))
 	}
 	*c = collector(text)
 	return nil

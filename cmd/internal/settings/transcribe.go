@@ -13,7 +13,11 @@ const maxTranscribeConcurrency = 256
 // Transcription returns the settings of the speech-to-text service.
 func (s *Server) Transcription() stt.Settings {
 	return stt.Settings{
-		URL: s.TranscribeURL, Key: s.TranscribeKey, Model: s.TranscribeModel, Language: s.TranscribeLanguage, Concurrency: s.TranscribeConcurrency,
+		URL:         s.TranscribeURL,
+		Key:         s.TranscribeKey,
+		Model:       s.TranscribeModel,
+		Language:    s.TranscribeLanguage,
+		Concurrency: s.TranscribeConcurrency,
 	}
 }
 
@@ -25,7 +29,8 @@ func (s *Server) checkTranscribeURL() (err error) {
 }
 
 func (s *Server) checkTranscribeLanguage() error {
-	if base, err := language.ParseBase(s.TranscribeLanguage); s.TranscribeLanguage != "" && (err != nil || base.String() != s.TranscribeLanguage) {
+	if base, err := language.ParseBase(s.TranscribeLanguage); s.TranscribeLanguage != "" &&
+		(err != nil || base.String() != s.TranscribeLanguage) {
 		return fmt.Errorf("expected a lowercase ISO 639-1 code such as en or zh but got %q", s.TranscribeLanguage)
 	}
 	return nil

@@ -65,7 +65,11 @@ type Manager struct {
 func NewManager(cfg Config) *Manager {
 	ordering := make(chan struct{})
 	return &Manager{
-		cfg: cfg, startedAt: time.Now(), ready: make(chan struct{}), ordering: ordering, markOrdering: sync.OnceFunc(func() { close(ordering) }),
+		cfg:          cfg,
+		startedAt:    time.Now(),
+		ready:        make(chan struct{}),
+		ordering:     ordering,
+		markOrdering: sync.OnceFunc(func() { close(ordering) }),
 	}
 }
 
@@ -178,7 +182,9 @@ func (o *Manager) account(ctx context.Context) (*acme.Client, error) {
 		return nil, fmt.Errorf("ACME account key: %w", err)
 	}
 	client := &acme.Client{Key: key, DirectoryURL: o.cfg.Directory, HTTPClient: o.cfg.Client, UserAgent: "hubbub"}
-	if _, err := client.Register(ctx, &acme.Account{ExternalAccountBinding: o.cfg.Binding}, acme.AcceptTOS); err != nil && !errors.Is(err, acme.ErrAccountAlreadyExists) {
+	if _, err := client.Register(
+		ctx, &acme.Account{ExternalAccountBinding: o.cfg.Binding}, acme.AcceptTOS,
+	); err != nil && !errors.Is(err, acme.ErrAccountAlreadyExists) {
 		return nil, fmt.Errorf("register ACME account: %w", err)
 	}
 	return client, nil

@@ -76,7 +76,12 @@ func startCA(t *testing.T, name string, at net.Listener, forAddresses time.Durat
 	a, err := acme.StartWith(net.IPv4(127, 0, 0, 1), at.Addr().(*net.TCPAddr).Port, forAddresses)
 	require.NoError(t, err)
 	t.Cleanup(func() { assert.NoError(t, a.Close()) })
-	return a, Config{Name: name, Store: Folder(filepath.Join(t.TempDir(), "new")), Directory: a.Directory, Client: a.Client}
+	return a, Config{
+		Name:      name,
+		Store:     Folder(filepath.Join(t.TempDir(), "new")),
+		Directory: a.Directory,
+		Client:    a.Client,
+	}
 }
 
 func TestDomainCertificateIsIssuedAndStored(t *testing.T) {

@@ -32,7 +32,9 @@ func caRequiringBinding(t *testing.T, customer string) (directory string) {
 		switch r.URL.Path {
 		case "/directory":
 			_ = json.NewEncoder(w).Encode(map[string]string{
-				"newNonce": server.URL + "/nonce", "newAccount": server.URL + "/account", "newOrder": server.URL + "/order",
+				"newNonce":   server.URL + "/nonce",
+				"newAccount": server.URL + "/account",
+				"newOrder":   server.URL + "/order",
 			})
 		case "/account":
 			var account struct {
@@ -84,12 +86,16 @@ func TestExternalAccountBinding(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var logged strings.Builder
 			o := NewManager(Config{
-				Name: "voice.example.org", Store: &memory{values: make(map[string][]byte)}, Directory: directory, Binding: test.binding,
-				Logger: slog.New(slog.NewTextHandler(&logged, nil)),
+				Name:      "voice.example.org",
+				Store:     &memory{values: make(map[string][]byte)},
+				Directory: directory,
+				Binding:   test.binding,
+				Logger:    slog.New(slog.NewTextHandler(&logged, nil)),
 			})
 			_, err := o.order(t.Context())
 			refused, ok := errors.AsType[*acme.Error](err)
-			assert.True(t, ok && strings.HasSuffix(refused.ProblemType, test.refused), "the order ends with %v, want %s", err, test.refused)
+			assert.True(t, ok && strings.HasSuffix(refused.ProblemType, test.refused),
+				"the order ends with %v, want %s", err, test.refused)
 			o.recordFailure(t.Context(), failures{}, err)
 			assert.Contains(t, logged.String(), test.hint, "the log does not name %s: %s", test.hint, &logged)
 		})

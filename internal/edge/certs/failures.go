@@ -59,10 +59,12 @@ func (o *Manager) recordFailure(ctx context.Context, before failures, err error)
 	o.failures.Add(1)
 	now := before.add(err)
 	hint := "port 443 of this name must reach this server from the internet"
-	if refused, ok := errors.AsType[*acme.Error](err); ok && strings.HasSuffix(refused.ProblemType, ":externalAccountRequired") {
+	if refused, ok := errors.AsType[*acme.Error](err); ok &&
+		strings.HasSuffix(refused.ProblemType, ":externalAccountRequired") {
 		hint = "this CA requires an external account binding: set --acme-binding"
 	}
-	o.cfg.Logger.Warn("failed to obtain certificate", "name", o.cfg.Name, "err", err, "hint", hint, "next attempt", now.Next.Round(time.Second))
+	o.cfg.Logger.Warn("failed to obtain certificate", "name", o.cfg.Name, "err", err, "hint", hint, "next attempt",
+		now.Next.Round(time.Second))
 	o.saveFailures(ctx, now)
 	return time.Until(now.Next)
 }

@@ -82,8 +82,10 @@ func TestFailedOrdersBackOff(t *testing.T) {
 		assert.True(t, len(attempts) >= 10 && len(attempts) <= 25, "%d attempts in a week", len(attempts))
 		assert.LessOrEqual(t, attempts[1].Sub(attempts[0]), 3*time.Minute, "delay after the port is opened")
 		for i := range attempts {
-			assert.False(t, i >= 2 && attempts[i].Sub(attempts[i-1]) < attempts[i-1].Sub(attempts[i-2])-time.Minute, "the backoff does not grow: %v", attempts)
-			assert.False(t, i >= 5 && attempts[i].Sub(attempts[i-5]) < time.Hour, "six attempts within an hour: %v", attempts)
+			assert.False(t, i >= 2 && attempts[i].Sub(attempts[i-1]) < attempts[i-1].Sub(attempts[i-2])-time.Minute,
+				"the backoff does not grow: %v", attempts)
+			assert.False(t, i >= 5 && attempts[i].Sub(attempts[i-5]) < time.Hour, "six attempts within an hour: %v",
+				attempts)
 		}
 
 		// A restarted server retries immediately.

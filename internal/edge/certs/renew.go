@@ -21,7 +21,8 @@ func (o *Manager) Run(ctx context.Context) {
 		wait, err := o.refresh(ctx)
 		if err != nil && ctx.Err() == nil {
 			if !unavailable {
-				o.cfg.Logger.Warn("cannot order certificate: certificate store unavailable", "name", o.cfg.Name, "err", err)
+				o.cfg.Logger.Warn("cannot order certificate: certificate store unavailable", "name", o.cfg.Name,
+					"err", err)
 			}
 			wait = retryInterval
 		}

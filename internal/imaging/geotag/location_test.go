@@ -98,13 +98,20 @@ func tracked(kind, offsets string) string {
 
 func tiff(order binary.AppendByteOrder, name string) string {
 	entry := func(tag uint16, kind uint16, count, value int) string {
-		return string(order.AppendUint32(order.AppendUint32(order.AppendUint16(order.AppendUint16(nil, tag), kind), uint32(count)), uint32(value)))
+		return string(
+			order.AppendUint32(
+				order.AppendUint32(order.AppendUint16(order.AppendUint16(nil, tag), kind), uint32(count)),
+				uint32(value),
+			),
+		)
 	}
 	n := func(n int) string { return string(order.AppendUint16(nil, uint16(n))) }
 	const first, gps = 8, 8 + 2 + 3*12 + 4
 	values := gps + 2 + 2*12 + 4
 	return name + string(order.AppendUint32(nil, first)) +
-		n(3) + entry(256, 3, 1, 7) + entry(tagXMP, 1, len(secret), values) + entry(tagGPS, 4, 1, gps) + "\x00\x00\x00\x00" +
+		n(
+			3,
+		) + entry(256, 3, 1, 7) + entry(tagXMP, 1, len(secret), values) + entry(tagGPS, 4, 1, gps) + "\x00\x00\x00\x00" +
 		n(2) + entry(1, 2, 2, 'N') + entry(2, 5, 3, values+len(secret)) + "\x00\x00\x00\x00" +
 		secret + (secret + secret)[:24] + "picture"
 }
@@ -123,32 +130,92 @@ func webm() string {
 	return ebml(ebmlHeader, "webm") + "\x18\x53\x80\x67\xff" +
 		"\x1f\x43\xb6\x75\x01\xff\xff\xff\xff\xff\xff\xff" + ebml("\xa3", "picture") +
 		ebml("\x1f\x43\xb6\x75", ebml("\xa3", "picture")) +
-		ebml("\x12\x54\xc3\x67", ebml("\xbf", "sum1"), ebml("\x73\x73", tag("TITLE", "picture"), tag("RECORDING_LOCATION", secret)))
+		ebml("\x12\x54\xc3\x67", ebml("\xbf", "sum1"),
+			ebml("\x73\x73", tag("TITLE", "picture"), tag("RECORDING_LOCATION", secret)))
 }
 
 // files contain a location, and the string "picture" as media data that must be preserved.
 func files() map[string]string {
 	head, picture := a("ftyp", "mp42", u32(0)), a("mdat", "picture")
 	return map[string]string{
-		"HEIC":                    heic("heic"),
-		"AVIF":                    heic("avif"),
-		"Android":                 head + picture + a("moov", a("udta", a("\xa9xyz", u16(len(secret), 0x15c7), secret))),
-		"iPhone":                  a("ftyp", "qt  ", u32(0)) + a("wide") + long("mdat", "picture") + a("moov", keyed(""), a("trak", keyed(""))),
-		"ISO metadata":            head + picture + a("moov", a("udta", keyed(u32(0))), a("meta", u32(0), a("xml ", u32(0), secret))),
-		"QuickTime without ftyp":  a("moov", a("udta", a("\xa9xyz", u16(len(secret), 0), secret), u32(0))) + picture,
-		"3GP":                     head + picture + a("moov", a("udta", a("loci", u32(0), u16(0x15c7), secret))),
-		"iTunes":                  head + picture + a("moov", a("udta", a("meta", u32(0), a("ilst", a("----", a("mean", u32(0), "x"), a("name", u32(0), "Location"), a("data", u32(1, 0), secret)), a("\xa9xyz", a("data", u32(1, 0), secret)))))),
-		"XMP":                     head + a("uuid", uuidXMP, secret) + picture,
-		"Canon":                   a("ftyp", "crx ", u32(0)) + a("moov", a("uuid", uuidCanon, a("CMT4", secret))) + picture,
-		"video in an image":       heic("heic") + a("mpvd", head, a("moov", a("udta", a("\xa9xyz", u16(len(secret), 0), secret)))),
-		"dashboard camera":        a("free", "GPS ", secret) + picture + a("moov", a("gps ", u32(0, 1, 0, 12+len(secret)))),
-		"action camera":           tracked("gpmd", "stco"),
-		"Apple's track":           tracked("mebx", "co64"),
-		"truncated":               head + picture + a("moov", a("uuid", "short"), a("udta", a("\xa9xyz", u16(len(secret), 0), secret)+a("free", "lost")))[:70],
-		"WebM":                    webm(),
-		"TIFF, big-endian":        tiff(binary.BigEndian, "MM\x00\x2a"),
-		"TIFF, little-endian":     tiff(binary.LittleEndian, "II\x2a\x00"),
-		"bytes after an end of 0": head + picture + a("moov", a("udta", a("loci", secret))) + u32(0) + "uuid" + uuidXMP + secret,
+		"HEIC": heic("heic"),
+		"AVIF": heic("avif"),
+		"Android": head + picture + a(
+			"moov",
+			a("udta", a("\xa9xyz", u16(len(secret), 0x15c7), secret)),
+		),
+		"iPhone": a(
+			"ftyp",
+			"qt  ",
+			u32(0),
+		) + a(
+			"wide",
+		) + long(
+			"mdat",
+			"picture",
+		) + a(
+			"moov",
+			keyed(""),
+			a("trak", keyed("")),
+		),
+		"ISO metadata": head + picture + a(
+			"moov",
+			a("udta", keyed(u32(0))),
+			a("meta", u32(0), a("xml ", u32(0), secret)),
+		),
+		"QuickTime without ftyp": a("moov", a("udta", a("\xa9xyz", u16(len(secret), 0), secret), u32(0))) + picture,
+		"3GP":                    head + picture + a("moov", a("udta", a("loci", u32(0), u16(0x15c7), secret))),
+		"iTunes": head + picture + a(
+			"moov",
+			a(
+				"udta",
+				a(
+					"meta",
+					u32(0),
+					a(
+						"ilst",
+						a("----", a("mean", u32(0), "x"), a("name", u32(0), "Location"), a("data", u32(1, 0), secret)),
+						a("\xa9xyz", a("data", u32(1, 0), secret)),
+					),
+				),
+			),
+		),
+		"XMP": head + a("uuid", uuidXMP, secret) + picture,
+		"Canon": a(
+			"ftyp",
+			"crx ",
+			u32(0),
+		) + a(
+			"moov",
+			a("uuid", uuidCanon, a("CMT4", secret)),
+		) + picture,
+		"video in an image": heic(
+			"heic",
+		) + a(
+			"mpvd",
+			head,
+			a("moov", a("udta", a("\xa9xyz", u16(len(secret), 0), secret))),
+		),
+		"dashboard camera": a(
+			"free",
+			"GPS ",
+			secret,
+		) + picture + a(
+			"moov",
+			a("gps ", u32(0, 1, 0, 12+len(secret))),
+		),
+		"action camera":       tracked("gpmd", "stco"),
+		"Apple's track":       tracked("mebx", "co64"),
+		"truncated":           head + picture + a("moov", a("uuid", "short"), a("udta", a("\xa9xyz", u16(len(secret), 0), secret)+a("free", "lost")))[:70],
+		"WebM":                webm(),
+		"TIFF, big-endian":    tiff(binary.BigEndian, "MM\x00\x2a"),
+		"TIFF, little-endian": tiff(binary.LittleEndian, "II\x2a\x00"),
+		"bytes after an end of 0": head + picture + a(
+			"moov",
+			a("udta", a("loci", secret)),
+		) + u32(
+			0,
+		) + "uuid" + uuidXMP + secret,
 	}
 }
 
@@ -194,8 +261,15 @@ func TestEraseLeavesOtherFilesUnchanged(t *testing.T) {
 // endless lists the same range as metadata many times.
 func endless() string {
 	build := func(data int) string {
-		return a("ftyp", "heic") + a("meta", u32(0), a("iinf", u32(0), u16(1), a("infe", u32(2<<24), u16(1, 0), "Exif\x00")),
-			a("iloc", u32(0), u16(0x4400, 100), strings.Repeat(u16(1, 0, 1)+u32(data, 100), 100)))
+		return a(
+			"ftyp",
+			"heic",
+		) + a(
+			"meta",
+			u32(0),
+			a("iinf", u32(0), u16(1), a("infe", u32(2<<24), u16(1, 0), "Exif\x00")),
+			a("iloc", u32(0), u16(0x4400, 100), strings.Repeat(u16(1, 0, 1)+u32(data, 100), 100)),
+		)
 	}
 	return build(len(build(0))) + a("mdat", strings.Repeat("x", 92))
 }
@@ -229,7 +303,11 @@ func (c *counting) ReadAt(b []byte, at int64) (int, error) {
 func TestLargeVideosAreNotReadInFull(t *testing.T) {
 	t.Parallel()
 	const size = 4 << 30
-	video := &counting{memory: memory(a("ftyp", "mp42") + a("moov", a("udta", a("loci", secret))) + u32(1) + "mdat" + u32(0, size-1000))}
+	video := &counting{
+		memory: memory(
+			a("ftyp", "mp42") + a("moov", a("udta", a("loci", secret))) + u32(1) + "mdat" + u32(0, size-1000),
+		),
+	}
 	require.NoError(t, Erase(video, size))
 	require.NotContains(t, string(video.memory), secret)
 	require.Less(t, video.read, 1<<20)

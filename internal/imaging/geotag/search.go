@@ -43,7 +43,11 @@ func Search(file File, size int64) error {
 					return ErrUnreadable
 				}
 				start := at + int64(from-len(mark))
-				e := &eraser{file: part{io.NewSectionReader(file, start, size-start), io.NewOffsetWriter(file, start)}, size: size - start, left: size - start}
+				e := &eraser{
+					file: part{io.NewSectionReader(file, start, size-start), io.NewOffsetWriter(file, start)},
+					size: size - start,
+					left: size - start,
+				}
 				switch i {
 				case 0:
 					err = e.tiff(binary.LittleEndian)

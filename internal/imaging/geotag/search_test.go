@@ -18,7 +18,9 @@ func TestSearchErasesLocationInCorruptFile(t *testing.T) {
 		"after an unterminated XMP": "<x:xmpmeta>" + secret + strings.Repeat("y", longestXMP),
 	} {
 		for _, content := range []string{
-			tiff(binary.LittleEndian, "II\x2a\x00"), tiff(binary.BigEndian, "MM\x00\x2a"), "<x:xmpmeta xmlns>" + secret + "</x:xmpmeta>picture",
+			tiff(binary.LittleEndian, "II\x2a\x00"),
+			tiff(binary.BigEndian, "MM\x00\x2a"),
+			"<x:xmpmeta xmlns>" + secret + "</x:xmpmeta>picture",
 		} {
 			file := memory(before + content)
 			require.Contains(t, string(file), secret)

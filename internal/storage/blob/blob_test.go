@@ -101,7 +101,8 @@ func conform(t *testing.T, s blob.Store) {
 func TestDeleteRemovesAllVersions(t *testing.T) {
 	t.Parallel()
 	address := s3.Start(t, "--versioning-dir", t.TempDir())
-	admin, err := minio.New(address, &minio.Options{Creds: credentials.NewStaticV4("key", "secret", ""), Region: "us-east-1"})
+	admin, err := minio.New(address,
+		&minio.Options{Creds: credentials.NewStaticV4("key", "secret", ""), Region: "us-east-1"})
 	require.NoError(t, err)
 	require.NoError(t, admin.EnableVersioning(t.Context(), "files"))
 	b, err := blob.ParseBucket("s3+http://key:secret@" + address + "/files/hubbub?region=us-east-1")
@@ -134,7 +135,9 @@ func TestPutErrorClassification(t *testing.T) {
 		w.Header().Set("Last-Modified", time.Now().UTC().Format(http.TimeFormat))
 	}))
 	defer store.Close()
-	b, err := blob.ParseBucket(strings.Replace(store.URL, "http://", "s3+http://key:secret@", 1) + "/files?region=us-east-1")
+	b, err := blob.ParseBucket(
+		strings.Replace(store.URL, "http://", "s3+http://key:secret@", 1) + "/files?region=us-east-1",
+	)
 	require.NoError(t, err)
 	for _, c := range []struct {
 		status        int

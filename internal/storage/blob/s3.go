@@ -54,8 +54,11 @@ func ParseBucket(text string) (*Bucket, error) {
 		return nil, err
 	}
 	client, err := minio.New(u.Host, &minio.Options{
-		Creds: credentials.NewStaticV4(u.User.Username(), secret, ""), Secure: u.Scheme == "s3", Region: u.Query().Get("region"),
-		MaxRetries: retries, Transport: strictNotFound{transport},
+		Creds:      credentials.NewStaticV4(u.User.Username(), secret, ""),
+		Secure:     u.Scheme == "s3",
+		Region:     u.Query().Get("region"),
+		MaxRetries: retries,
+		Transport:  strictNotFound{transport},
 	})
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", u.Host, err)
@@ -98,8 +101,18 @@ func (b *Bucket) Put(ctx context.Context, key string, from *os.File) error {
 		return err
 	}
 	// Stores other than Amazon's reject trailing checksums.
-	_, err = b.client.PutObject(ctx, b.name, path.Join(b.folder, key), io.NewSectionReader(from, 0, info.Size()), info.Size(),
-		minio.PutObjectOptions{SendContentMd5: true, ContentType: "application/octet-stream", DisableMultipart: info.Size() <= maxSinglePut})
+	_, err = b.client.PutObject(
+		ctx,
+		b.name,
+		path.Join(b.folder, key),
+		io.NewSectionReader(from, 0, info.Size()),
+		info.Size(),
+		minio.PutObjectOptions{
+			SendContentMd5:   true,
+			ContentType:      "application/octet-stream",
+			DisableMultipart: info.Size() <= maxSinglePut,
+		},
+	)
 	if isFull(err) {
 		return fmt.Errorf("%w: %w", ErrFull, err)
 	}
@@ -145,7 +158,8 @@ func (b *Bucket) hidesMissing(ctx context.Context) bool {
 // Delete implements Store. In a versioned bucket it removes all versions, so that deleted content is really gone.
 func (b *Bucket) Delete(ctx context.Context, key string) error {
 	key = path.Join(b.folder, key)
-	if err := b.client.RemoveObject(ctx, b.name, key, minio.RemoveObjectOptions{}); err != nil && !hasCode(err, minio.NoSuchKey) {
+	if err := b.client.RemoveObject(ctx, b.name, key, minio.RemoveObjectOptions{}); err != nil &&
+		!hasCode(err, minio.NoSuchKey) {
 		return unavailable(err)
 	}
 	for version := range b.client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: key, Recursive: true, WithVersions: true}) {

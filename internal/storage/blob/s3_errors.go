@@ -34,7 +34,8 @@ func isFull(err error) bool {
 		return false
 	}
 	text := strings.ToLower(r.Code + " " + r.Message)
-	return r.StatusCode == http.StatusInsufficientStorage || strings.Contains(text, "quota") || strings.Contains(text, "storage cap exceeded")
+	return r.StatusCode == http.StatusInsufficientStorage || strings.Contains(text, "quota") ||
+		strings.Contains(text, "storage cap exceeded")
 }
 
 // isWithoutVersions reports whether a request about versions failed for good: the store has none, the
@@ -50,7 +51,8 @@ func isWithoutVersions(err error) bool {
 	case http.StatusForbidden: // not InvalidAccessKeyId, RequestTimeTooSkewed, or a daily cap at Backblaze
 		return r.Code == minio.AccessDenied && !strings.Contains(strings.ToLower(r.Message), "cap exceeded")
 	case http.StatusBadRequest:
-		return r.Code != "RequestTimeout" && r.Code != "ExpiredToken" && r.Code != "TokenRefreshRequired" && r.Code != "SlowDown"
+		return r.Code != "RequestTimeout" && r.Code != "ExpiredToken" && r.Code != "TokenRefreshRequired" &&
+			r.Code != "SlowDown"
 	}
 	return false
 }

@@ -21,7 +21,9 @@ func mockBucket(t *testing.T, serve http.HandlerFunc) *blob.Bucket {
 	t.Helper()
 	store := httptest.NewServer(serve)
 	t.Cleanup(store.Close)
-	b, err := blob.ParseBucket("s3+http://key:secret@" + strings.TrimPrefix(store.URL, "http://") + "/files?region=us-east-1")
+	b, err := blob.ParseBucket(
+		"s3+http://key:secret@" + strings.TrimPrefix(store.URL, "http://") + "/files?region=us-east-1",
+	)
 	require.NoError(t, err)
 	return b
 }
@@ -49,9 +51,11 @@ func tryGet(t *testing.T, s blob.Store, key string) error {
 
 func TestOnlyAMissingObjectIsNotFound(t *testing.T) {
 	t.Parallel()
-	denied, missing := s3Error(http.StatusForbidden, "AccessDenied", "Access Denied"), s3Error(http.StatusNotFound, "NoSuchKey", "")
+	denied, missing := s3Error(http.StatusForbidden, "AccessDenied", "Access Denied"),
+		s3Error(http.StatusNotFound, "NoSuchKey", "")
 	revoked := s3Error(http.StatusForbidden, "AccessDenied", "Forbidden: No such key: key")
-	capped := s3Error(http.StatusForbidden, "AccessDenied", "Cannot download file, download bandwidth or transaction (Class B) cap exceeded.")
+	capped := s3Error(http.StatusForbidden, "AccessDenied",
+		"Cannot download file, download bandwidth or transaction (Class B) cap exceeded.")
 	noBucket := s3Error(http.StatusNotFound, "NoSuchBucket", "")
 	for name, c := range map[string]struct {
 		readBefore, wanted, others http.HandlerFunc
@@ -118,14 +122,18 @@ func TestDeleteFailsWhileVersionsMayRemain(t *testing.T) {
 					case r.Method == http.MethodDelete:
 						w.WriteHeader(http.StatusNoContent)
 					default:
-						_, _ = fmt.Fprint(w, "<ListVersionsResult><Version><Key>a</Key><VersionId>1</VersionId></Version></ListVersionsResult>")
+						_, _ = fmt.Fprint(
+							w,
+							"<ListVersionsResult><Version><Key>a</Key><VersionId>1</VersionId></Version></ListVersionsResult>",
+						)
 					}
 				})
 				require.ErrorIs(t, b.Delete(t.Context(), "a"), c.want)
 			})
 		}
 	}
-	require.ErrorIs(t, mockBucket(t, http.NotFound).Delete(t.Context(), "a"), blob.ErrUnavailable, "a proxy without a backend")
+	require.ErrorIs(t, mockBucket(t, http.NotFound).Delete(t.Context(), "a"), blob.ErrUnavailable,
+		"a proxy without a backend")
 
 	ctx, cancel := context.WithCancel(t.Context())
 	interrupted := mockBucket(t, func(w http.ResponseWriter, _ *http.Request) {

@@ -67,7 +67,9 @@ func asInteger(b bool) int {
 
 // UpsertAll upserts several people and returns their keys by user ID. Transactions must call it before other writes,
 // which keeps the lock order consistent and avoids deadlocks.
-func UpsertAll(ctx context.Context, q storage.Querier, people []Person, now time.Time) (keys map[string]int64, err error) {
+func UpsertAll(
+	ctx context.Context, q storage.Querier, people []Person, now time.Time,
+) (keys map[string]int64, err error) {
 	byID := make(map[string]Person, len(people))
 	for _, p := range people {
 		byID[p.ID] = p
@@ -79,9 +81,15 @@ func UpsertAll(ctx context.Context, q storage.Querier, people []Person, now time
 		for _, id := range ids[from:to] {
 			args = append(args, id, byID[id].Name, asInteger(byID[id].Guest), now.UnixMilli())
 		}
-		err := collect(ctx, q, keys, `INSERT INTO people (id, name, guest, seen_at) VALUES `+storage.Rows(to-from, "$", "$", "$", "$")+`
+		err := collect(
+			ctx,
+			q,
+			keys,
+			`INSERT INTO people (id, name, guest, seen_at) VALUES `+storage.Rows(to-from, "$", "$", "$", "$")+`
 			ON CONFLICT (id) DO UPDATE SET name = excluded.name, guest = excluded.guest, seen_at = excluded.seen_at
-			RETURNING key, id`, args)
+			RETURNING key, id`,
+			args,
+		)
 		if err != nil {
 			return nil, fmt.Errorf("upsert %d people: %w", len(ids), err)
 		}

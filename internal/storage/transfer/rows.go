@@ -111,7 +111,9 @@ func tsvector(words []string) (text []byte) {
 	return text
 }
 
-func copyTable(ctx context.Context, tx pgx.Tx, source storage.Querier, t table, rows Rows, progress func(int64)) (*encoder, error) {
+func copyTable(
+	ctx context.Context, tx pgx.Tx, source storage.Querier, t table, rows Rows, progress func(int64),
+) (*encoder, error) {
 	e := &encoder{columns: t.columns}
 	in, out := io.Pipe()
 	var reading errgroup.Group

@@ -131,7 +131,8 @@ func copyIdentity(ctx context.Context, tx pgx.Tx, source storage.Querier, t tabl
 		}
 		var last int64
 		err := source.QueryRowContext(ctx, `SELECT max(COALESCE((SELECT max(`+quote(c.name)+`) FROM `+quote(t.name)+`), 0),
-			COALESCE((SELECT seq FROM sqlite_sequence WHERE name = $1), 0))`, t.name).Scan(&last)
+			COALESCE((SELECT seq FROM sqlite_sequence WHERE name = $1), 0))`, t.name).
+			Scan(&last)
 		if err != nil {
 			return err
 		}
@@ -148,7 +149,8 @@ func copyCounter(ctx context.Context, tx pgx.Tx, source storage.Querier, name st
 	err := source.QueryRowContext(ctx, `SELECT last FROM `+quote(name)).Scan(&last)
 	if err == nil {
 		err = tx.QueryRow(ctx, `SELECT setval(seqrelid, greatest($2, seqmin), false) FROM pg_sequence WHERE seqrelid = to_regclass($1)`,
-			quote(name), last+1).Scan(&last)
+			quote(name), last+1).
+			Scan(&last)
 	}
 	if err != nil {
 		return fmt.Errorf("the table %s has no counterpart in PostgreSQL: %w", name, err)

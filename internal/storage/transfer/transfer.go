@@ -122,7 +122,8 @@ func (t *Target) checkEmpty(ctx context.Context) error {
 			return fmt.Errorf("%w: it has the table %s, which is not one of this version", ErrNotEmpty, table.name)
 		}
 		var more bool
-		if err := t.conn.QueryRow(ctx, `SELECT EXISTS (SELECT FROM `+quote(table.name)+` OFFSET $1)`, seeded).Scan(&more); err != nil {
+		if err := t.conn.QueryRow(ctx, `SELECT EXISTS (SELECT FROM `+quote(table.name)+` OFFSET $1)`, seeded).
+			Scan(&more); err != nil {
 			return err
 		}
 		if more {
@@ -145,7 +146,8 @@ func (t *Target) Copy(ctx context.Context, source *storage.DB, o Options) (Resul
 		return result, err
 	}
 	// The source is not read through classify's context, so that an interruption is not reported as an outage.
-	err = source.Read(context.WithoutCancel(ctx), func(q storage.Querier) error { return t.copyAll(ctx, tx, q, o, &result) })
+	err = source.Read(context.WithoutCancel(ctx),
+		func(q storage.Querier) error { return t.copyAll(ctx, tx, q, o, &result) })
 	if err != nil {
 		return result, err
 	}
@@ -180,7 +182,9 @@ func (t *Target) prepare(ctx context.Context, tx pgx.Tx) (restore []string, err 
 	}
 	all := strings.Join(names, ", ")
 	// Hosted databases often limit statements and idle transactions.
-	if _, err := tx.Exec(ctx, `SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0; LOCK TABLE `+all); err != nil {
+	if _, err := tx.Exec(
+		ctx, `SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0; LOCK TABLE `+all,
+	); err != nil {
 		return nil, fmt.Errorf("lock the tables: %w", err)
 	}
 	if err := t.checkEmpty(ctx); err != nil { // a server may have started since Open
@@ -236,26 +240,35 @@ func (t *Target) copyAll(ctx context.Context, tx pgx.Tx, source storage.Querier,
 }
 
 // readerOf returns how to read a table of the target from the source, where it is of the given kind.
-func readerOf(ctx context.Context, source storage.Querier, t table, kind string, derived map[string]Derived) (Derived, error) {
+func readerOf(
+	ctx context.Context, source storage.Querier, t table, kind string, derived map[string]Derived,
+) (Derived, error) {
 	from, isDerived := derived[t.name]
 	switch {
 	case isDerived:
 	case kind != "table":
 		return from, fmt.Errorf("no way to read the table %s from SQLite", t.name)
 	default:
-		err := storage.Each(ctx, source, `SELECT name FROM pragma_table_info($1)`, []any{t.name}, func(scan func(...any) error) error {
-			var name string
-			err := scan(&name)
-			from.Columns = append(from.Columns, name)
-			return err
-		})
+		err := storage.Each(
+			ctx,
+			source,
+			`SELECT name FROM pragma_table_info($1)`,
+			[]any{t.name},
+			func(scan func(...any) error) error {
+				var name string
+				err := scan(&name)
+				from.Columns = append(from.Columns, name)
+				return err
+			},
+		)
 		if err != nil {
 			return from, err
 		}
 		from.Rows = allRows(t.name, from.Columns)
 	}
 	if !slices.Equal(slices.Sorted(slices.Values(from.Columns)), slices.Sorted(slices.Values(t.names()))) {
-		return from, fmt.Errorf("the table %s has the columns %v in SQLite but %v in PostgreSQL", t.name, from.Columns, t.names())
+		return from, fmt.Errorf("the table %s has the columns %v in SQLite but %v in PostgreSQL", t.name, from.Columns,
+			t.names())
 	}
 	return from, nil
 }
@@ -266,11 +279,17 @@ func allRows(table string, columns []string) Rows {
 		for i := range values {
 			pointers[i] = &values[i]
 		}
-		return storage.Each(ctx, source, `SELECT `+quoteAll(columns)+` FROM `+quote(table), nil, func(scan func(...any) error) error {
-			if err := scan(pointers...); err != nil {
-				return err
-			}
-			return emit(values...)
-		})
+		return storage.Each(
+			ctx,
+			source,
+			`SELECT `+quoteAll(columns)+` FROM `+quote(table),
+			nil,
+			func(scan func(...any) error) error {
+				if err := scan(pointers...); err != nil {
+					return err
+				}
+				return emit(values...)
+			},
+		)
 	}
 }

@@ -44,9 +44,18 @@ func fullSource(t *testing.T, more ...string) (source *storage.DB, tables []stri
 	for _, table := range tables {
 		var values []any
 		for _, kind := range list(`SELECT type FROM pragma_table_info($1)`, table) {
-			values = append(values, map[string]any{"INTEGER": 1, "BIGINT": 1, "SMALLINT": 1, "REAL": 0.5, "TEXT": awkward, "BLOB": []byte{0, 0xff}}[kind])
+			values = append(
+				values,
+				map[string]any{"INTEGER": 1, "BIGINT": 1, "SMALLINT": 1, "REAL": 0.5, "TEXT": awkward, "BLOB": []byte{0, 0xff}}[kind],
+			)
 		}
-		_, err := raw.Exec(fmt.Sprintf(`DELETE FROM %[1]q; INSERT INTO %[1]q VALUES (?%s)`, table, strings.Repeat(", ?", len(values)-1)), values...)
+		_, err := raw.Exec(
+			fmt.Sprintf(
+				`DELETE FROM %[1]q; INSERT INTO %[1]q VALUES (?%s)`,
+				table,
+				strings.Repeat(", ?", len(values)-1),
+			),
+			values...)
 		require.NoError(t, err, table)
 	}
 	for _, statement := range append([]string{`UPDATE posts SET details = ''`}, more...) {

@@ -64,9 +64,15 @@ type Log struct {
 // New returns a Log that writes until ctx is done.
 func New(ctx context.Context, cfg Config) *Log {
 	l := &Log{
-		cfg: cfg, users: quota.NewLimiter[netip.Prefix](userInterval, userBurst), failures: quota.NewLimiter[netip.Prefix](failureInterval, failureBurst),
-		allFailures: rate.NewLimiter(allFailuresPerSecond, allFailuresBurst), wake: make(chan struct{}, 1), writing: make(chan struct{}, 1),
-		warning: rate.Sometimes{Interval: time.Minute}, queued: make(map[auditdb.Class]int), omitted: make(map[auditdb.Class]int),
+		cfg:         cfg,
+		users:       quota.NewLimiter[netip.Prefix](userInterval, userBurst),
+		failures:    quota.NewLimiter[netip.Prefix](failureInterval, failureBurst),
+		allFailures: rate.NewLimiter(allFailuresPerSecond, allFailuresBurst),
+		wake:        make(chan struct{}, 1),
+		writing:     make(chan struct{}, 1),
+		warning:     rate.Sometimes{Interval: time.Minute},
+		queued:      make(map[auditdb.Class]int),
+		omitted:     make(map[auditdb.Class]int),
 	}
 	if cfg.DB != nil {
 		cfg.Tasks.Loop(ctx, func() { l.run(ctx) })
@@ -83,7 +89,16 @@ func (l *Log) Record(e auditdb.Event) {
 // The login as typed is left out, because users type passwords there. deploy/fail2ban matches the log line.
 func (l *Log) SignInFailed(from netip.Addr, method, user string) {
 	admitted := l.failures.Admit(time.Now(), quota.Network(from)) == 0 && l.allFailures.Allow()
-	omitted := l.add(auditdb.Event{Class: auditdb.Failure, Action: "sign_in.failed", Address: from, Target: user, Details: map[string]any{"method": method}}, admitted)
+	omitted := l.add(
+		auditdb.Event{
+			Class:   auditdb.Failure,
+			Action:  "sign_in.failed",
+			Address: from,
+			Target:  user,
+			Details: map[string]any{"method": method},
+		},
+		admitted,
+	)
 	if !admitted {
 		return
 	}

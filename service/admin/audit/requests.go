@@ -29,7 +29,10 @@ type auditRule struct {
 func auditRules() map[string][]auditRule {
 	const roomSettings = "title enter speak keep limit asides sounds record quality idle idleRoom category textOnly announcement"
 	return map[string][]auditRule{
-		"change_account":  {{action: "account.password_changed", when: "password", details: "login"}, {action: "account.login_changed", when: "login", details: "login"}},
+		"change_account": {
+			{action: "account.password_changed", when: "password", details: "login"},
+			{action: "account.login_changed", when: "login", details: "login"},
+		},
 		"add_passkey":     {{action: "account.passkey_added", when: "credential"}},
 		"remove_passkey":  {{action: "account.passkey_removed"}},
 		"remove_identity": {{action: "account.identity_removed"}},
@@ -49,7 +52,10 @@ func auditRules() map[string][]auditRule {
 
 		"create_stream_key": {{action: "link.stream_key_created", details: "name", inRoom: true}},
 		"revoke_stream_key": {{action: "link.stream_key_revoked", inRoom: true}},
-		"set_listen_link":   {{action: "link.listen_link_on", when: "enabled", inRoom: true}, {action: "link.listen_link_off", inRoom: true}},
+		"set_listen_link": {
+			{action: "link.listen_link_on", when: "enabled", inRoom: true},
+			{action: "link.listen_link_off", inRoom: true},
+		},
 
 		"set_dial_in": {{action: "link.dial_in_on", when: "enabled"}, {action: "link.dial_in_off"}},
 		"call_phone":  {{action: "link.phone_called", result: "number"}},
@@ -63,18 +69,26 @@ func auditRules() map[string][]auditRule {
 		"change_bot": {{action: "bot.changed", details: "name token"}},
 		"remove_bot": {{action: "bot.removed"}},
 
-		"make_room":      {{action: "room.created", details: roomSettings}},
-		"change_room":    {{action: "room.changed", details: roomSettings}},
-		"remove_room":    {{action: "room.deleted"}},
-		"set_room_role":  {{action: "room.role_changed", details: "role"}},
-		"moderate":       {{action: "room.moderated", details: "action role reason", inRoom: true}},
-		"mute_everyone":  {{action: "room.muted_everyone", inRoom: true}},
-		"lock":           {{action: "room.locked", when: "locked", inRoom: true}, {action: "room.unlocked", inRoom: true}},
+		"make_room":     {{action: "room.created", details: roomSettings}},
+		"change_room":   {{action: "room.changed", details: roomSettings}},
+		"remove_room":   {{action: "room.deleted"}},
+		"set_room_role": {{action: "room.role_changed", details: "role"}},
+		"moderate":      {{action: "room.moderated", details: "action role reason", inRoom: true}},
+		"mute_everyone": {{action: "room.muted_everyone", inRoom: true}},
+		"lock": {
+			{action: "room.locked", when: "locked", inRoom: true},
+			{action: "room.unlocked", inRoom: true},
+		},
 		"allow_inviting": {{action: "room.changed", details: "allowed", inRoom: true}},
 		"close_room":     {{action: "room.closed", inRoom: true}},
 		"move":           {{action: "room.moved_users", details: "users from"}},
-		"record":         {{action: "recording.started", when: "recording", details: "transcript", inRoom: true}, {action: "recording.stopped", inRoom: true}},
-		"delete":         {{action: "message.deleted", details: "conversation seq", target: "post.from.id", others: true}},
+		"record": {
+			{action: "recording.started", when: "recording", details: "transcript", inRoom: true},
+			{action: "recording.stopped", inRoom: true},
+		},
+		"delete": {
+			{action: "message.deleted", details: "conversation seq", target: "post.from.id", others: true},
+		},
 	}
 }
 
@@ -126,7 +140,12 @@ func prepare(rooms Rooms, rules []auditRule, c caller.Caller, method string, enc
 		return nil
 	}
 	p := &pendingAudit{rules[i], auditdb.Event{
-		Class: auditdb.User, Action: rules[i].action, Actor: c.User.ID, Address: c.Address, Target: text("user"), Room: text("room"),
+		Class:   auditdb.User,
+		Action:  rules[i].action,
+		Actor:   c.User.ID,
+		Address: c.Address,
+		Target:  text("user"),
+		Room:    text("room"),
 		Details: make(map[string]any),
 	}}
 	if c.Grants.Admin {

@@ -30,7 +30,8 @@ func TestAuditRulesMatchTheProtocol(t *testing.T) {
 			params[m.Name] = append(params[m.Name], p.Name)
 		}
 	}
-	docs, labels := logcapture.File(t, "../../../docs/audit-log.md"), logcapture.File(t, "../../../web/app/src/i18n/en/admin.ts")
+	docs, labels := logcapture.File(t, "../../../docs/audit-log.md"),
+		logcapture.File(t, "../../../web/app/src/i18n/en/admin.ts")
 	for method, rules := range auditRules() {
 		require.NotNil(t, params[method], method)
 		for _, rule := range rules {

@@ -50,13 +50,21 @@ func (s *Service) moderate(ctx context.Context, c caller.Request, in moderatePar
 
 // apply applies a moderation action, which a persistent room stores. user is the target, unless o names a
 // participant.
-func (s *Service) apply(ctx context.Context, c caller.Request, in caller.RoomParams, user string, o room.ModerationRequest, reason string) error {
+func (s *Service) apply(
+	ctx context.Context, c caller.Request, in caller.RoomParams, user string, o room.ModerationRequest, reason string,
+) error {
 	return s.applyThen(ctx, c, in, user, o, reason, func(live.Person, time.Time) { c.Reply(struct{}{}) })
 }
 
 // applyThen is apply without a response. then gets the target's previous state and must not block.
 func (s *Service) applyThen(
-	ctx context.Context, c caller.Request, in caller.RoomParams, user string, o room.ModerationRequest, reason string, then func(live.Person, time.Time),
+	ctx context.Context,
+	c caller.Request,
+	in caller.RoomParams,
+	user string,
+	o room.ModerationRequest,
+	reason string,
+	then func(live.Person, time.Time),
 ) error {
 	name, outside, err := s.TargetRoom(c.Caller, in)
 	if err != nil {
@@ -94,7 +102,9 @@ func (s *Service) muteEveryone(ctx context.Context, c caller.Request, in caller.
 
 // moderateRemotely applies a moderation action to a room that the caller is not in. Actions on a persistent room itself
 // also apply while it is empty.
-func (s *Service) moderateRemotely(ctx context.Context, name, user string, o room.ModerationRequest, done func(live.Person, time.Time)) error {
+func (s *Service) moderateRemotely(
+	ctx context.Context, name, user string, o room.ModerationRequest, done func(live.Person, time.Time),
+) error {
 	about, at, err := s.cfg.Rooms.Moderate(ctx, name, user, o)
 	switch {
 	case errors.Is(err, live.ErrEmptyRoom) && !s.isPersistent(name):

@@ -61,7 +61,8 @@ func (s *Service) closeRoom(ctx context.Context, c caller.Request, in caller.Roo
 		}
 		return struct{}{}, nil
 	}
-	s.cfg.Catalog.Moderated(name, c.Identity, room.ModerationRequest{Action: roomcatalog.Closed}, live.Person{}, "", time.Now())
+	s.cfg.Catalog.Moderated(name, c.Identity, room.ModerationRequest{Action: roomcatalog.Closed}, live.Person{}, "",
+		time.Now())
 	c.LogAction("room closed", "room", name, "by", c.User.ID, "people", removed)
 	return struct{}{}, nil
 }

@@ -18,7 +18,12 @@ func (s *Service) serverMute(ctx context.Context, c caller.Request, in moderateP
 	if err != nil {
 		return nil, err
 	}
-	o := room.ModerationRequest{Target: in.Participant, Action: in.Action, ByUser: c.User.ID, ByModerator: c.Grants.Admin}
+	o := room.ModerationRequest{
+		Target:      in.Participant,
+		Action:      in.Action,
+		ByUser:      c.User.ID,
+		ByModerator: c.Grants.Admin,
+	}
 	if in.Action == room.ServerMute {
 		if s.namesModerator(ctx, c, name, outside, in) {
 			return nil, wire.Forbidden("a server moderator cannot be server muted")
@@ -42,7 +47,9 @@ func (s *Service) serverMute(ctx context.Context, c caller.Request, in moderateP
 }
 
 // namesModerator reports whether the target of a request is a server moderator.
-func (s *Service) namesModerator(ctx context.Context, c caller.Request, name string, outside bool, in moderateParams) bool {
+func (s *Service) namesModerator(
+	ctx context.Context, c caller.Request, name string, outside bool, in moderateParams,
+) bool {
 	var users []string
 	if in.User != "" {
 		users = append(users, in.User)
@@ -69,7 +76,8 @@ func (s *Service) changeServerMute(
 ) (target live.Person, at time.Time, err error) {
 	stored, isStored := s.cfg.Mutes.ServerMuted(name, o.TargetUser)
 	if !isStored {
-		err = s.applyThen(ctx, c, in.RoomParams, in.User, o, in.Reason, func(about live.Person, when time.Time) { target, at = about, when })
+		err = s.applyThen(ctx, c, in.RoomParams, in.User, o, in.Reason,
+			func(about live.Person, when time.Time) { target, at = about, when })
 		return target, at, err
 	}
 	if err := cmp.Or(o.CheckNotOwn(o.TargetUser), s.cfg.Catalog.MayChange(name, c.QuotaKey)); err != nil {

@@ -30,7 +30,9 @@ func (s *Service) allowInviting(ctx context.Context, c caller.Request, in allowI
 }
 
 // set changes a setting of a room.
-func (s *Service) set(ctx context.Context, c caller.Request, in caller.RoomParams, wanted bool, on, off room.Action) error {
+func (s *Service) set(
+	ctx context.Context, c caller.Request, in caller.RoomParams, wanted bool, on, off room.Action,
+) error {
 	action := off
 	if wanted {
 		action = on

@@ -56,15 +56,26 @@ func (s *Service) auditLog(ctx context.Context, c caller.Caller, in auditParams)
 		}
 	}
 	return s.authorized(ctx, c, func() (any, error) {
-		found, err := s.cfg.Audit.List(ctx, auditdb.Query{Before: int64(in.Before), Action: in.Action, User: in.User, Room: in.Room, Limit: auditPage})
+		found, err := s.cfg.Audit.List(
+			ctx,
+			auditdb.Query{Before: int64(in.Before), Action: in.Action, User: in.User, Room: in.Room, Limit: auditPage},
+		)
 		if errors.Is(err, storage.ErrUnavailable) || errors.Is(err, context.DeadlineExceeded) {
 			return nil, wire.Unavailable("database unavailable")
 		}
-		result := auditResult{Entries: make([]auditEntry, len(found)), Retention: s.cfg.Audit.Retention().Milliseconds()}
+		result := auditResult{
+			Entries:   make([]auditEntry, len(found)),
+			Retention: s.cfg.Audit.Retention().Milliseconds(),
+		}
 		for i, e := range found {
 			result.Entries[i] = auditEntry{
-				ID: e.ID, Time: e.At.UnixMilli(), Action: e.Action, Actor: userOf(e.Actor, e.ActorName), Target: userOf(e.Target, e.TargetName),
-				Room: e.Room, Details: e.Details,
+				ID:      e.ID,
+				Time:    e.At.UnixMilli(),
+				Action:  e.Action,
+				Actor:   userOf(e.Actor, e.ActorName),
+				Target:  userOf(e.Target, e.TargetName),
+				Room:    e.Room,
+				Details: e.Details,
 			}
 			if e.Address.IsValid() {
 				result.Entries[i].Address = e.Address.String()

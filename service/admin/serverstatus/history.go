@@ -94,8 +94,10 @@ func (t totals) since(before totals) loadSample {
 	seconds := max(t.at.Sub(before.at).Seconds(), 1)
 	ratio := func(part, whole float64) float64 { return math.Round(min(max(part/max(whole, 1), 0), 1)*1e4) / 1e4 }
 	return loadSample{
-		Time: t.at.UnixMilli(), CPU: ratio((t.cpu - before.cpu).Seconds(), seconds*float64(runtime.GOMAXPROCS(0))),
-		Bitrate: int64((t.bytes - before.bytes) * 8 / seconds), Loss: ratio(t.lost-before.lost, t.reported-before.reported),
+		Time:    t.at.UnixMilli(),
+		CPU:     ratio((t.cpu - before.cpu).Seconds(), seconds*float64(runtime.GOMAXPROCS(0))),
+		Bitrate: int64((t.bytes - before.bytes) * 8 / seconds),
+		Loss:    ratio(t.lost-before.lost, t.reported-before.reported),
 	}
 }
 

@@ -19,7 +19,9 @@ func TestHistoryHasRatesOfTheLastHour(t *testing.T) {
 			if direction != "" {
 				opts.ConstLabels = prometheus.Labels{"direction": direction}
 			}
-			media.MustRegister(prometheus.NewCounterFunc(opts, func() float64 { return perSecond * time.Since(began).Seconds() }))
+			media.MustRegister(
+				prometheus.NewCounterFunc(opts, func() float64 { return perSecond * time.Since(began).Seconds() }),
+			)
 		}
 		grows("payload_bytes", "in", 77)
 		grows("payload_bytes", "out", 1000)
@@ -34,6 +36,15 @@ func TestHistoryHasRatesOfTheLastHour(t *testing.T) {
 		require.Len(t, samples, 120)
 		oldest := samples[0]
 		oldest.CPU = 0 // real
-		assert.Equal(t, loadSample{Time: began.Add(time.Hour + sampleInterval).UnixMilli(), Participants: 3, Bitrate: 12_000, Loss: 0.05}, oldest)
+		assert.Equal(
+			t,
+			loadSample{
+				Time:         began.Add(time.Hour + sampleInterval).UnixMilli(),
+				Participants: 3,
+				Bitrate:      12_000,
+				Loss:         0.05,
+			},
+			oldest,
+		)
 	})
 }

@@ -88,7 +88,8 @@ func (s *Service) liveRooms(ctx context.Context, c caller.Caller, in liveRoomsPa
 		maps.DeleteFunc(sizes, func(name string, _ int) bool {
 			return room.IsCall(name) || !strings.Contains(strings.ToLower(name), search)
 		})
-		names := slices.SortedFunc(maps.Keys(sizes), func(a, b string) int { return cmp.Or(sizes[b]-sizes[a], cmp.Compare(a, b)) })
+		names := slices.SortedFunc(maps.Keys(sizes),
+			func(a, b string) int { return cmp.Or(sizes[b]-sizes[a], cmp.Compare(a, b)) })
 		rooms := make([]liveRoom, min(len(names), maxRooms))
 		relays := s.relays(ctx)
 		ctx, cancel := context.WithTimeout(ctx, queryTimeout)
@@ -99,7 +100,8 @@ func (s *Service) liveRooms(ctx context.Context, c caller.Caller, in liveRoomsPa
 			inspecting.Go(func() error {
 				rooms[i] = liveRoom{Name: names[i], Participants: sizes[names[i]], People: []liveParticipant{}}
 				if found, err := s.cfg.Rooms.Inspect(ctx, names[i]); err == nil {
-					rooms[i].Participants, rooms[i].Recording, rooms[i].People = found.Total, found.Info.Recording.ID != "", participantsOf(found, relays)
+					rooms[i].Participants, rooms[i].Recording, rooms[i].People = found.Total,
+						found.Info.Recording.ID != "", participantsOf(found, relays)
 				}
 				return nil
 			})
@@ -114,9 +116,15 @@ func participantsOf(found live.Inspection, relays map[netip.AddrPort]bool) []liv
 	all := make([]liveParticipant, len(found.First))
 	for i, inside := range objects.InteriorOf(found).People {
 		p := found.First[i]
-		all[i] = liveParticipant{User: identity.User{ID: p.User, Name: p.Name}, Role: p.Role, Muted: p.Muted, Quality: "none"}
+		all[i] = liveParticipant{
+			User:    identity.User{ID: p.User, Name: p.Name},
+			Role:    p.Role,
+			Muted:   p.Muted,
+			Quality: "none",
+		}
 		if c := inside.Connection; c != nil {
-			all[i].Quality, all[i].RoundTrip, all[i].LossUp, all[i].LossDown = c.Sound, c.RoundTrip, c.LossUp, c.LossDown
+			all[i].Quality, all[i].RoundTrip, all[i].LossUp, all[i].LossDown = c.Sound, c.RoundTrip, c.LossUp,
+				c.LossDown
 		}
 		switch route := found.Qualities[p.ID].Route; {
 		case route.TCP:

@@ -97,7 +97,16 @@ func (s *Service) nodes(ctx context.Context) []nodeStatus {
 	all := append(rpc.CallAll[nodeStatus](ctx, s.cfg.Nodes, kindStatus, struct{}{}), s.local())
 	for _, other := range s.cfg.Nodes.Others() {
 		if !slices.ContainsFunc(all, func(n nodeStatus) bool { return n.Name == other.Name }) {
-			all = append(all, nodeStatus{Name: other.Name, Version: other.Version, State: "unknown", Participants: other.Load, History: []loadSample{}})
+			all = append(
+				all,
+				nodeStatus{
+					Name:         other.Name,
+					Version:      other.Version,
+					State:        "unknown",
+					Participants: other.Load,
+					History:      []loadSample{},
+				},
+			)
 		}
 	}
 	slices.SortFunc(all, func(a, b nodeStatus) int { return cmp.Compare(a.Name, b.Name) })
@@ -147,7 +156,9 @@ func (s *Service) webhooks(ctx context.Context) []receiverStatus {
 	view, _ := s.cfg.Webhooks(ctx) // storageStatus reports an outage
 	for _, r := range view.Receivers {
 		status := receiverStatus{Name: r.Name, State: r.State, Waiting: r.Waiting}
-		if i := slices.IndexFunc(view.Queues, func(q webhook.QueueView) bool { return q.Receiver == r.Name && q.Error != "" }); i >= 0 {
+		if i := slices.IndexFunc(
+			view.Queues, func(q webhook.QueueView) bool { return q.Receiver == r.Name && q.Error != "" },
+		); i >= 0 {
 			status.Error = view.Queues[i].Error
 		}
 		all = append(all, status)

@@ -44,13 +44,15 @@ func (s *Service) set(ctx context.Context, c caller.Caller, in timeoutParams) (c
 	case in.User == c.User.ID:
 		return nil, wire.Invalid("user is the caller")
 	case ms != 0 && (ms < minDuration.Milliseconds() || ms > maxDuration.Milliseconds()):
-		return nil, wire.Invalid("duration is %d, must be 0 or %d to %d ms", ms, minDuration.Milliseconds(), maxDuration.Milliseconds())
+		return nil, wire.Invalid("duration is %d, must be 0 or %d to %d ms", ms, minDuration.Milliseconds(),
+			maxDuration.Milliseconds())
 	case ms != 0 && len(s.cfg.Records.All(kindUser)) >= maxActive:
 		return nil, wire.Conflict("%d users are in a timeout already", maxActive)
 	}
 	return func() (any, error) {
 		own := records.Record{Kind: kindUser, Owner: in.User}
-		addresses := slices.DeleteFunc(s.cfg.Records.All(kindAddress), func(r records.Record) bool { return r.Subject != in.User })
+		addresses := slices.DeleteFunc(s.cfg.Records.All(kindAddress),
+			func(r records.Record) bool { return r.Subject != in.User })
 		if ms == 0 {
 			addresses = records.Deleted(addresses...)
 		} else {
@@ -64,7 +66,9 @@ func (s *Service) set(ctx context.Context, c caller.Caller, in timeoutParams) (c
 			now := time.Now().UnixMilli()
 			own.Value, own.Expires = cmp.Or(who.Name, in.User), now+ms
 			if who.Network != "" && len(addresses) == 0 {
-				addresses = []records.Record{{Kind: kindAddress, Owner: who.Network, Subject: in.User, Value: strconv.FormatInt(now, 10)}}
+				addresses = []records.Record{
+					{Kind: kindAddress, Owner: who.Network, Subject: in.User, Value: strconv.FormatInt(now, 10)},
+				}
 			}
 			for i := range addresses {
 				addresses[i].Expires = own.Expires
@@ -82,7 +86,10 @@ func (s *Service) set(ctx context.Context, c caller.Caller, in timeoutParams) (c
 func (s *Service) describe(ctx context.Context, c caller.Caller, user string) (directory.Connection, error) {
 	switch a, err := accountdb.New(s.cfg.DB).ByUser(ctx, user); {
 	case err == nil:
-		return directory.Connection{Name: a.Name, Moderator: a.Role == accountdb.Owner || a.Role == accountdb.Moderator}, nil
+		return directory.Connection{
+			Name:      a.Name,
+			Moderator: a.Role == accountdb.Owner || a.Role == accountdb.Moderator,
+		}, nil
 	case !errors.Is(err, accountdb.ErrNotFound):
 		return directory.Connection{}, err
 	}

@@ -29,9 +29,35 @@ func renames(c caller.Caller, params json.RawMessage) bool {
 // isBarred reports whether a request lets a user say something to others, or act on them as a host.
 func isBarred(method string, params json.RawMessage) bool {
 	switch method {
-	case "chat", "whisper", "post", "edit", "react", "pin", "typing", "press", "call", "aside", "play_sound", "add_sound", "send_caption",
-		"make_room", "change_room", "remove_room", "set_room_role", "set_room_group", "remove_sound", "create_stream_key", "call_phone",
-		"moderate", "mute_everyone", "move", "close_room", "lock", "invite", "allow_inviting", "set_quality":
+	case "chat",
+		"whisper",
+		"post",
+		"edit",
+		"react",
+		"pin",
+		"typing",
+		"press",
+		"call",
+		"aside",
+		"play_sound",
+		"add_sound",
+		"send_caption",
+		"make_room",
+		"change_room",
+		"remove_room",
+		"set_room_role",
+		"set_room_group",
+		"remove_sound",
+		"create_stream_key",
+		"call_phone",
+		"moderate",
+		"mute_everyone",
+		"move",
+		"close_room",
+		"lock",
+		"invite",
+		"allow_inviting",
+		"set_quality":
 		return true
 	case "open_conversation":
 		return hasAny(params, "name", "users")
@@ -53,7 +79,8 @@ func hasAny(params json.RawMessage, names ...string) bool {
 	var given map[string]json.RawMessage
 	_ = json.Unmarshal(params, &given) // the method rejects malformed params
 	for name, value := range given {
-		if string(value) != "null" && string(value) != "false" && slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, name) }) {
+		if string(value) != "null" && string(value) != "false" &&
+			slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, name) }) {
 			return true
 		}
 	}

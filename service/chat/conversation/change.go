@@ -62,7 +62,8 @@ func (s *Service) scopedMentions(c caller.Caller, sc scope, mentions []string) [
 		if slices.Contains(mentions, postdb.Everyone) {
 			return slices.Clone(sc.users)
 		}
-		return slices.DeleteFunc(slices.Clone(mentions), func(user string) bool { return !slices.Contains(sc.users, user) })
+		return slices.DeleteFunc(slices.Clone(mentions),
+			func(user string) bool { return !slices.Contains(sc.users, user) })
 	}
 	return slices.DeleteFunc(slices.Clone(mentions), func(user string) bool {
 		return user == postdb.Everyone && !s.Rooms.MayModerate(sc.room, c.Identity)
@@ -303,7 +304,12 @@ func (s *Service) notifyMembers(ctx context.Context, c postdb.Conversation, user
 		if err != nil && !errors.Is(err, postdb.ErrNotFound) { // a group is deleted when its last member leaves
 			continue // the client reloads its conversations on reconnect
 		}
-		e := event{Conversation: c.ID, Users: []string{user}, People: append([]string{}, scopeOf(view).users...), Frame: leftFrame(c.ID)}
+		e := event{
+			Conversation: c.ID,
+			Users:        []string{user},
+			People:       append([]string{}, scopeOf(view).users...),
+			Frame:        leftFrame(c.ID),
+		}
 		if member {
 			view.Latest = c.Latest
 			e.Frame = noticeConversation.Frame(conversationResult{conversationOnWire(view)})
@@ -477,6 +483,14 @@ func (s *Service) typing(_ context.Context, c caller.Caller, in typingParams) (c
 	if !d.allowTyping(c.Received) || s.typingLimit.Admit(c.Received, c.QuotaKey.Network) > 0 {
 		return nil, nil
 	}
-	s.publish(event{Conversation: id, Room: sc.room, Users: union(sc.users...), Except: c.Session, Frame: noticeTyping.Frame(typingEvent{id.String(), c.User})})
+	s.publish(
+		event{
+			Conversation: id,
+			Room:         sc.room,
+			Users:        union(sc.users...),
+			Except:       c.Session,
+			Frame:        noticeTyping.Frame(typingEvent{id.String(), c.User}),
+		},
+	)
 	return nil, nil
 }

@@ -8,7 +8,9 @@ import (
 )
 
 // Scope returns the room, or else the member IDs, of a conversation that the caller may read.
-func (s *Service) Scope(ctx context.Context, c caller.Caller, conversation string) (room string, users []string, err error) {
+func (s *Service) Scope(
+	ctx context.Context, c caller.Caller, conversation string,
+) (room string, users []string, err error) {
 	id, err := parseID(conversation)
 	if err != nil {
 		return "", nil, err

@@ -34,7 +34,14 @@ func (s *Service) Module(network func(*http.Request) netip.Prefix) module.Module
 			caller.Serve[struct{}]("looking", s.looking, wire.UsesDatabase, wire.NeedsConnection),
 			caller.Serve[postsResult]("search", s.search, wire.UsesDatabase, wire.LargeResponse),
 		},
-		Notifications: []wire.NotificationSpec{noticePost.Spec(), noticeConversation.Spec(), noticeGone.Spec(), noticeActivity.Spec(), noticeRead.Spec(), noticeTyping.Spec()},
+		Notifications: []wire.NotificationSpec{
+			noticePost.Spec(),
+			noticeConversation.Spec(),
+			noticeGone.Spec(),
+			noticeActivity.Spec(),
+			noticeRead.Spec(),
+			noticeTyping.Spec(),
+		},
 		Mount: func(mux *http.ServeMux) {
 			mux.HandleFunc("GET "+LinkPath+"{conversation}/{seq}/{key}", func(w http.ResponseWriter, r *http.Request) {
 				s.ServeLink(w, r, network(r))

@@ -104,7 +104,11 @@ func (o *outageBuffer) recentlyFailed() bool {
 func newOutageBuffer(s *Service) *outageBuffer {
 	written, _ := lru.New[idempotencyKey, postOutcome](resultCacheSize) // fails only for sizes below 1
 	return &outageBuffer{
-		service: s, space: quota.NewPool(maxBufferedBytes), wake: make(chan struct{}, 1), results: make(map[idempotencyKey]postOutcome), committed: written,
+		service:   s,
+		space:     quota.NewPool(maxBufferedBytes),
+		wake:      make(chan struct{}, 1),
+		results:   make(map[idempotencyKey]postOutcome),
+		committed: written,
 	}
 }
 
@@ -137,8 +141,15 @@ func (o *outageBuffer) buffer(p *pendingPost) (postOutcome, error) {
 	}
 	p.pending = p.idempotencyKey().pendingID()
 	post := postdb.Post{
-		Conversation: p.draft.Conversation, From: p.draft.From, Time: p.draft.Time, Kind: p.draft.Kind, Text: p.draft.Text,
-		Reply: p.draft.Reply, Mentions: p.draft.Mentions, Automatic: p.draft.Automatic, Room: p.draft.Room,
+		Conversation: p.draft.Conversation,
+		From:         p.draft.From,
+		Time:         p.draft.Time,
+		Kind:         p.draft.Kind,
+		Text:         p.draft.Text,
+		Reply:        p.draft.Reply,
+		Mentions:     p.draft.Mentions,
+		Automatic:    p.draft.Automatic,
+		Room:         p.draft.Room,
 	}
 	ev := p.event(post)
 	ev.Except = p.from.Session
@@ -189,7 +200,8 @@ func (o *outageBuffer) add(p *pendingPost, result postOutcome, publish func()) p
 	cause := o.cause
 	o.mu.Unlock()
 	if first {
-		o.service.Log.Warn("database unavailable, buffering messages and delivering them to connected users", "err", cause)
+		o.service.Log.Warn("database unavailable, buffering messages and delivering them to connected users",
+			"err", cause)
 		task.Wake(o.wake)
 	}
 	return result

@@ -19,7 +19,10 @@ func TestPostRateLimitIsPerNetwork(t *testing.T) {
 		return caller.Caller{Received: now, QuotaKey: quota.Key{Network: quota.Network(netip.MustParseAddr(address))}}
 	}
 	for name, text := range map[string]string{"many": "x", "long": strings.Repeat("x", 1<<20)} {
-		s := &Service{postLimit: quota.NewNetworkLimiter(time.Second/postsPerSecond, postBurst), byteLimit: quota.NewNetworkLimiter(time.Second/(bytesPerDay/secondsPerDay), bytesPerDay)}
+		s := &Service{
+			postLimit: quota.NewNetworkLimiter(time.Second/postsPerSecond, postBurst),
+			byteLimit: quota.NewNetworkLimiter(time.Second/(bytesPerDay/secondsPerDay), bytesPerDay),
+		}
 		taken := 0
 		for s.admit(from("192.0.2.1"), text) == nil {
 			taken++

@@ -64,7 +64,8 @@ func (p *previewer) schedule(post postdb.Post, sc scope, quotaKey quota.Key) {
 	if address == "" || post.Link != nil && post.Link.URL == address {
 		return
 	}
-	if room, persistent := p.service.Rooms.ConversationOf(sc.room); sc.room != "" && (!persistent || room.Retention == 0) {
+	if room, persistent := p.service.Rooms.ConversationOf(sc.room); sc.room != "" &&
+		(!persistent || room.Retention == 0) {
 		return
 	}
 	if p.fetchLimit.Admit(time.Now(), quotaKey.Network) > 0 || !p.permits.Acquire(quotaKey, 1) {
@@ -93,7 +94,10 @@ func (p *previewer) fetch(job previewJob) {
 		return // message deleted, or database unavailable
 	}
 	p.service.publish(event{
-		Conversation: job.conversation, Room: job.sc.room, Users: union(job.sc.users...), Frame: postFrame(postOnWire(post)),
+		Conversation: job.conversation,
+		Room:         job.sc.room,
+		Users:        union(job.sc.users...),
+		Frame:        postFrame(postOnWire(post)),
 	})
 }
 

@@ -167,7 +167,14 @@ func (s *Service) markRead(ctx context.Context, c caller.Caller, in seqParams) (
 			return nil, toProtocolError(err)
 		}
 		s.Notifier().Read(c.User.ID, c.Device, id, seq)
-		s.publish(event{Conversation: id, Users: []string{c.User.ID}, Except: c.Session, Frame: noticeRead.Frame(readEvent{id.String(), seq, unread, mentions})})
+		s.publish(
+			event{
+				Conversation: id,
+				Users:        []string{c.User.ID},
+				Except:       c.Session,
+				Frame:        noticeRead.Frame(readEvent{id.String(), seq, unread, mentions}),
+			},
+		)
 		return struct{}{}, nil
 	}, nil
 }

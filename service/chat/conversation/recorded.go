@@ -22,7 +22,12 @@ func (s *Service) PostRecording(ctx context.Context, r Recording) error {
 	s.syncWebhooks(ctx, r.Room)
 	p := &pendingPost{service: s, scope: scope{kind: postdb.Room, room: r.Room}}
 	_, _, err := s.store.Append(postdb.Draft{
-		Conversation: postdb.ID(r.Conversation), From: r.From, Files: []string{r.ID}, Recording: true, Nonce: "\x01recorded " + r.ID, Tag: p,
+		Conversation: postdb.ID(r.Conversation),
+		From:         r.From,
+		Files:        []string{r.ID},
+		Recording:    true,
+		Nonce:        "\x01recorded " + r.ID,
+		Tag:          p,
 	}).Wait(ctx)
 	return err
 }

@@ -43,7 +43,11 @@ type registrar struct {
 }
 
 func newRegistrar(s *Service) *registrar {
-	return &registrar{service: s, queue: make(chan registration, registrarQueueSize), limiter: quota.NewNetworkLimiter(time.Second/newUsersPerSecond, newUserBurst)}
+	return &registrar{
+		service: s,
+		queue:   make(chan registration, registrarQueueSize),
+		limiter: quota.NewNetworkLimiter(time.Second/newUsersPerSecond, newUserBurst),
+	}
 }
 
 // RegisterUser is called on connect, before the response is sent. Accounts are already persisted, and guests are
@@ -91,7 +95,8 @@ func (r *registrar) run() {
 			err = r.service.outage.try(r.service.ctx, write)
 		}
 		if err != nil && r.service.ctx.Err() == nil {
-			r.service.Log.Warn("failed to persist connected users, they cannot receive direct messages", "users", len(batch), "err", err)
+			r.service.Log.Warn("failed to persist connected users, they cannot receive direct messages",
+				"users", len(batch), "err", err)
 		}
 		for _, one := range batch {
 			close(one.done)

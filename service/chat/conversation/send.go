@@ -54,7 +54,16 @@ func (s *Service) newPendingPost(c caller.Caller, text, nonce string, files ...s
 		nonce = "\x01" + rand.Text()
 	}
 	p := &pendingPost{service: s, from: c, device: d}
-	p.draft = postdb.Draft{From: caller.PersonOf(c.Identity), Kind: postdb.KindText, Text: text, Nonce: nonce, Time: c.Received, Tag: p, Files: files, Automatic: c.Bot}
+	p.draft = postdb.Draft{
+		From:      caller.PersonOf(c.Identity),
+		Kind:      postdb.KindText,
+		Text:      text,
+		Nonce:     nonce,
+		Time:      c.Received,
+		Tag:       p,
+		Files:     files,
+		Automatic: c.Bot,
+	}
 	return p, nil
 }
 
@@ -314,8 +323,15 @@ func (p *pendingPost) stored() whisper.Result {
 // address prepares the whisper form of the message, for devices without conversation support.
 func (p *pendingPost) address(to string) {
 	p.whisper = &whisper.Whisper{
-		ID: whisper.ID(p.from.User.ID, to, p.draft.Nonce), From: p.from.User.ID, FromName: p.from.User.Name, To: to, Text: p.draft.Text,
-		Room: p.from.Seat.RoomWith(to), Origin: p.service.Hub.Nodes.Self().Name, Time: p.from.Received, Network: p.from.QuotaKey.Network,
+		ID:       whisper.ID(p.from.User.ID, to, p.draft.Nonce),
+		From:     p.from.User.ID,
+		FromName: p.from.User.Name,
+		To:       to,
+		Text:     p.draft.Text,
+		Room:     p.from.Seat.RoomWith(to),
+		Origin:   p.service.Hub.Nodes.Self().Name,
+		Time:     p.from.Received,
+		Network:  p.from.QuotaKey.Network,
 	}
 }
 
@@ -335,7 +351,13 @@ func (p *pendingPost) sendWhisper(ctx context.Context, post postdb.Post, persist
 }
 
 func (o postOutcome) onWire() postedObject {
-	return postedObject{Seq: o.post.Seq, Change: o.post.Change, Time: caller.Millis(o.post.Time), Pending: o.pending, Files: o.post.Files}
+	return postedObject{
+		Seq:     o.post.Seq,
+		Change:  o.post.Change,
+		Time:    caller.Millis(o.post.Time),
+		Pending: o.pending,
+		Files:   o.post.Files,
+	}
 }
 
 // other returns the other member of a direct conversation.

@@ -87,12 +87,26 @@ type Service struct {
 // New returns a Service that runs until ctx is done.
 func New(ctx context.Context, cfg Config) *Service {
 	s := &Service{
-		Config: cfg, ctx: ctx, audience: newAudience(),
-		postLimit: quota.NewNetworkLimiter(time.Second/postsPerSecond, postBurst), byteLimit: quota.NewNetworkLimiter(time.Second/(bytesPerDay/secondsPerDay), bytesPerDay),
-		unknownUserLimit: quota.NewNetworkLimiter(time.Second/unknownUsersPerSecond, unknownUserBurst), typingLimit: quota.NewNetworkLimiter(time.Second/typingPerSecond, typingBurst),
-		activity: make(map[postdb.ID]event),
+		Config:           cfg,
+		ctx:              ctx,
+		audience:         newAudience(),
+		postLimit:        quota.NewNetworkLimiter(time.Second/postsPerSecond, postBurst),
+		byteLimit:        quota.NewNetworkLimiter(time.Second/(bytesPerDay/secondsPerDay), bytesPerDay),
+		unknownUserLimit: quota.NewNetworkLimiter(time.Second/unknownUsersPerSecond, unknownUserBurst),
+		typingLimit:      quota.NewNetworkLimiter(time.Second/typingPerSecond, typingBurst),
+		activity:         make(map[postdb.ID]event),
 	}
-	s.store = postdb.New(ctx, postdb.Config{DB: cfg.Storage, InTransaction: s.writeOutbox, InRevision: s.enqueueRevision, Committed: s.committed, Log: cfg.Log}, cfg.Tasks)
+	s.store = postdb.New(
+		ctx,
+		postdb.Config{
+			DB:            cfg.Storage,
+			InTransaction: s.writeOutbox,
+			InRevision:    s.enqueueRevision,
+			Committed:     s.committed,
+			Log:           cfg.Log,
+		},
+		cfg.Tasks,
+	)
 	s.outage = newOutageBuffer(s)
 	s.registrar = newRegistrar(s)
 	s.previews = newPreviewer(s)

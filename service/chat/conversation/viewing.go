@@ -85,7 +85,8 @@ func (s *Service) UnreadDigest(ctx context.Context, who identity.Identity, id po
 			return nil, err
 		}
 		for _, post := range newest {
-			if post.Seq > found.Read && !slices.ContainsFunc(unread, func(other postdb.Post) bool { return other.Seq == post.Seq }) {
+			if post.Seq > found.Read &&
+				!slices.ContainsFunc(unread, func(other postdb.Post) bool { return other.Seq == post.Seq }) {
 				unread = append(unread, post)
 			}
 		}

@@ -36,7 +36,12 @@ func (s *Service) enqueueRevision(ctx context.Context, q storage.Querier, post p
 		return err
 	}
 	m := webhook.StoredMessage{
-		Room: room, Conversation: int64(post.Conversation), At: time.Now(), Message: chatOnWire(postOnWire(post), ""), Files: post.Files, Automatic: post.Automatic,
+		Room:         room,
+		Conversation: int64(post.Conversation),
+		At:           time.Now(),
+		Message:      chatOnWire(postOnWire(post), ""),
+		Files:        post.Files,
+		Automatic:    post.Automatic,
 	}
 	if post.Deleted {
 		return s.WebhookQueue.QueueDeletion(ctx, q, m, by)

@@ -183,10 +183,22 @@ func userOnWire(p person.Person) identity.User { return identity.User{ID: p.ID, 
 
 func postOnWire(p postdb.Post) postObject {
 	o := postObject{
-		Conversation: p.Conversation.String(), Seq: p.Seq, Change: p.Change, From: userOnWire(p.From), Time: caller.Millis(p.Time),
-		Kind: p.Kind, Text: p.Text, Reply: p.Reply, Edited: caller.Millis(p.Edited), Deleted: p.Deleted, Mentions: p.Mentions, Automatic: p.Automatic,
-		Spoken: p.Spoken,
-		Room:   p.Room, Files: p.Files, Pinned: caller.Millis(p.Pinned),
+		Conversation: p.Conversation.String(),
+		Seq:          p.Seq,
+		Change:       p.Change,
+		From:         userOnWire(p.From),
+		Time:         caller.Millis(p.Time),
+		Kind:         p.Kind,
+		Text:         p.Text,
+		Reply:        p.Reply,
+		Edited:       caller.Millis(p.Edited),
+		Deleted:      p.Deleted,
+		Mentions:     p.Mentions,
+		Automatic:    p.Automatic,
+		Spoken:       p.Spoken,
+		Room:         p.Room,
+		Files:        p.Files,
+		Pinned:       caller.Millis(p.Pinned),
 	}
 	for _, r := range p.Reactions {
 		o.Reactions = append(o.Reactions, reactionObject(r))
@@ -219,15 +231,31 @@ func postsOnWire(posts []postdb.Post, next string) postsResult {
 
 func conversationOnWire(c postdb.Conversation) conversationObject {
 	o := conversationObject{
-		ID: c.ID.String(), Kind: string(c.Kind), Name: c.Name, Room: c.Room, People: make([]identity.User, 0, len(c.People)),
-		Last: c.Last, LastAt: caller.Millis(c.LastAt), Changes: c.Changes, Read: c.Read, Unread: c.Unread, Mentions: c.Mentions,
-		Notify: string(c.Notify),
+		ID:       c.ID.String(),
+		Kind:     string(c.Kind),
+		Name:     c.Name,
+		Room:     c.Room,
+		People:   make([]identity.User, 0, len(c.People)),
+		Last:     c.Last,
+		LastAt:   caller.Millis(c.LastAt),
+		Changes:  c.Changes,
+		Read:     c.Read,
+		Unread:   c.Unread,
+		Mentions: c.Mentions,
+		Notify:   string(c.Notify),
 	}
 	for _, p := range c.People {
 		o.People = append(o.People, userOnWire(p))
 	}
 	if p := c.Latest; p != nil {
-		o.Latest = &latestObject{Seq: p.Seq, From: userOnWire(p.From), Kind: p.Kind, Text: p.Text, Files: p.Files, Call: callOnWire(p.Call)}
+		o.Latest = &latestObject{
+			Seq:   p.Seq,
+			From:  userOnWire(p.From),
+			Kind:  p.Kind,
+			Text:  p.Text,
+			Files: p.Files,
+			Call:  callOnWire(p.Call),
+		}
 	}
 	return o
 }
@@ -237,6 +265,12 @@ func postFrame(o postObject) []byte { return noticePost.Frame(postResult{o}) }
 // chatOnWire converts a message for clients without conversation support.
 func chatOnWire(o postObject, participant string) objects.Message {
 	return objects.Message{
-		ID: chatID(o), Seq: o.Seq, Participant: participant, User: o.From, Text: withFiles(o.Text, o.Files), Time: o.Time, Conversation: o.Conversation,
+		ID:           chatID(o),
+		Seq:          o.Seq,
+		Participant:  participant,
+		User:         o.From,
+		Text:         withFiles(o.Text, o.Files),
+		Time:         o.Time,
+		Conversation: o.Conversation,
 	}
 }

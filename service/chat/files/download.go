@@ -56,7 +56,11 @@ func (f *Files) send(w http.ResponseWriter, r *http.Request) error {
 		kind = stored.Type
 	}
 	return f.sendContent(w, r, c, download{
-		tag: stored.ID, name: stored.Name, kind: kind, size: stored.Size, open: func(ctx context.Context) *blob.Reader { return f.cfg.Store.Open(ctx, stored) },
+		tag:  stored.ID,
+		name: stored.Name,
+		kind: kind,
+		size: stored.Size,
+		open: func(ctx context.Context) *blob.Reader { return f.cfg.Store.Open(ctx, stored) },
 	})
 }
 
@@ -80,7 +84,11 @@ func (f *Files) sendPart(w http.ResponseWriter, r *http.Request) error {
 		kind = "application/json"
 	}
 	return f.sendContent(w, r, c, download{
-		tag: stored.ID + "-" + name, name: part.Name, kind: kind, size: part.Size, open: func(ctx context.Context) *blob.Reader { return f.cfg.Store.OpenPart(ctx, stored, part) },
+		tag:  stored.ID + "-" + name,
+		name: part.Name,
+		kind: kind,
+		size: part.Size,
+		open: func(ctx context.Context) *blob.Reader { return f.cfg.Store.OpenPart(ctx, stored, part) },
 	})
 }
 

@@ -87,10 +87,15 @@ type Files struct {
 // New returns a Files.
 func New(cfg Config) *Files {
 	f := &Files{
-		cfg: cfg, mux: http.NewServeMux(),
-		begins: quota.NewNetworkLimiter(time.Second/uploadsPerSecond, uploadBurst), volume: quota.NewNetworkLimiter(time.Second/kilobytesPerSecond, kilobyteBurst),
-		reads: quota.NewNetworkLimiter(time.Second/readsPerSecond, readBurst), pixels: quota.NewNetworkLimiter(time.Second/megapixelsPerSecond, megapixelBurst),
-		receiving: quota.NewPool(maxConcurrentUploads), sending: quota.NewPool(maxConcurrentDownloads), mixdowns: quota.NewPool(maxMixdowns),
+		cfg:         cfg,
+		mux:         http.NewServeMux(),
+		begins:      quota.NewNetworkLimiter(time.Second/uploadsPerSecond, uploadBurst),
+		volume:      quota.NewNetworkLimiter(time.Second/kilobytesPerSecond, kilobyteBurst),
+		reads:       quota.NewNetworkLimiter(time.Second/readsPerSecond, readBurst),
+		pixels:      quota.NewNetworkLimiter(time.Second/megapixelsPerSecond, megapixelBurst),
+		receiving:   quota.NewPool(maxConcurrentUploads),
+		sending:     quota.NewPool(maxConcurrentDownloads),
+		mixdowns:    quota.NewPool(maxMixdowns),
 		transcripts: quota.NewPool(maxTranscriptDownloads),
 	}
 	for _, r := range f.requests() {
@@ -242,7 +247,9 @@ func (f *Files) readers(r *http.Request) (all []caller.Caller, err error) {
 			err = refused
 			continue
 		}
-		if c := f.callerFrom(r, who); !slices.ContainsFunc(all, func(other caller.Caller) bool { return other.User.ID == c.User.ID }) {
+		if c := f.callerFrom(
+			r, who,
+		); !slices.ContainsFunc(all, func(other caller.Caller) bool { return other.User.ID == c.User.ID }) {
 			all = append(all, c)
 		}
 	}

@@ -140,7 +140,9 @@ func (f *Files) storeImage(ctx context.Context, c caller.Caller, u filedb.Upload
 }
 
 // thumbnail creates a thumbnail, or returns nil if none is needed or possible.
-func (f *Files) thumbnail(ctx context.Context, c caller.Caller, u *filedb.Upload, clean *os.File, info imaging.Info) (*os.File, error) {
+func (f *Files) thumbnail(
+	ctx context.Context, c caller.Caller, u *filedb.Upload, clean *os.File, info imaging.Info,
+) (*os.File, error) {
 	fit := imaging.Within(thumbnailSize)
 	_, width, _ := fit(image.Rect(0, 0, info.Width, info.Height))
 	if width == info.Width && u.Size <= smallImageBytes || !info.PreservesColors() ||
@@ -160,7 +162,8 @@ func (f *Files) thumbnail(ctx context.Context, c caller.Caller, u *filedb.Upload
 		defer done()
 		return imaging.Resize(clean, info, fit)
 	}()
-	if errors.Is(err, imaging.ErrUnsupported) || errors.Is(err, imaging.ErrUnreadable) || err == nil && int64(len(small.Content)) >= u.Size {
+	if errors.Is(err, imaging.ErrUnsupported) || errors.Is(err, imaging.ErrUnreadable) ||
+		err == nil && int64(len(small.Content)) >= u.Size {
 		return nil, nil // browsers may still display it
 	}
 	if err != nil {

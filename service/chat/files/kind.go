@@ -22,9 +22,11 @@ const (
 
 // inlineTypes may be displayed inline. None of them can contain scripts.
 var inlineTypes = map[string]bool{
-	imaging.JPEG: true, imaging.PNG: true, imaging.APNG: true, imaging.GIF: true, imaging.WebP: true, imaging.BMP: true, avif: true,
-	"audio/aac": true, "audio/flac": true, "audio/mp4": true, "audio/mpeg": true, "audio/ogg": true, "audio/wave": true, "audio/webm": true,
-	"video/mp4": true, "video/ogg": true, "video/quicktime": true, "video/webm": true,
+	imaging.JPEG: true, imaging.PNG: true, imaging.APNG: true, imaging.GIF: true, imaging.WebP: true, imaging.BMP: true,
+	avif:        true,
+	"audio/aac": true, "audio/flac": true, "audio/mp4": true, "audio/mpeg": true, "audio/ogg": true, "audio/wave": true,
+	"audio/webm": true,
+	"video/mp4":  true, "video/ogg": true, "video/quicktime": true, "video/webm": true,
 }
 
 // typeOf sniffs a file's media type and kind. For containers of both audio and video, the declared kind and the
@@ -55,7 +57,17 @@ func typeOf(head []byte, f filedb.File) (kind, is string) {
 	return kind, filedb.KindFile
 }
 
-var audioExtensions = map[string]bool{".aac": true, ".flac": true, ".m4a": true, ".mp3": true, ".oga": true, ".ogg": true, ".opus": true, ".wav": true, ".weba": true}
+var audioExtensions = map[string]bool{
+	".aac":  true,
+	".flac": true,
+	".m4a":  true,
+	".mp3":  true,
+	".oga":  true,
+	".ogg":  true,
+	".opus": true,
+	".wav":  true,
+	".weba": true,
+}
 
 // isStill lists the generic brands shared by HEIC and AVIF.
 var isStill = map[string]bool{"mif1": true, "msf1": true, "miaf": true}

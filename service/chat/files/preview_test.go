@@ -22,7 +22,10 @@ func TestThumbnailRateLimit(t *testing.T) {
 	blobs, err := blob.OpenFolder(t.TempDir())
 	require.NoError(t, err)
 	f := &Files{
-		cfg:    Config{Store: &filedb.Store{Config: filedb.Config{Blobs: blobs}}, ImageQueue: quota.NewFairQueue(1, 10)},
+		cfg: Config{
+			Store:      &filedb.Store{Config: filedb.Config{Blobs: blobs}},
+			ImageQueue: quota.NewFairQueue(1, 10),
+		},
 		pixels: quota.NewNetworkLimiter(time.Second/megapixelsPerSecond, megapixelBurst),
 	}
 	file, err := blobs.Create()
@@ -36,7 +39,8 @@ func TestThumbnailRateLimit(t *testing.T) {
 	preview := func(address string) bool {
 		t.Helper()
 		from := caller.Caller{Received: now, QuotaKey: quota.Key{Network: quota.Network(netip.MustParseAddr(address))}}
-		small, err := f.thumbnail(t.Context(), from, &filedb.Upload{File: filedb.File{Size: int64(photo.Len())}}, file, info)
+		small, err := f.thumbnail(t.Context(), from, &filedb.Upload{File: filedb.File{Size: int64(photo.Len())}}, file,
+			info)
 		require.NoError(t, err)
 		if small != nil {
 			blob.Discard(small)

@@ -49,7 +49,12 @@ func (f *Files) sendTranscriptText(w http.ResponseWriter, r *http.Request) error
 	return f.sendLines(w, r, "text/plain; charset=utf-8", ".txt", f.cfg.Transcripts.PlainText)
 }
 
-func (f *Files) sendLines(w http.ResponseWriter, r *http.Request, kind, extension string, format func(*filedb.Recording, []filedb.Line) []byte) error {
+func (f *Files) sendLines(
+	w http.ResponseWriter,
+	r *http.Request,
+	kind, extension string,
+	format func(*filedb.Recording, []filedb.Line) []byte,
+) error {
 	c, stored, err := f.find(r)
 	if err != nil {
 		return err

@@ -89,7 +89,13 @@ func (f *Files) prepare(w http.ResponseWriter, r *http.Request) error {
 		return wire.RateLimited(wait)
 	}
 	file.ID = identity.NewID()
-	u := filedb.Upload{File: file, Owner: c.User.ID, QuotaKey: quotaKeyOf(c), Length: length, Metadata: r.Header.Get("Upload-Metadata")}
+	u := filedb.Upload{
+		File:     file,
+		Owner:    c.User.ID,
+		QuotaKey: quotaKeyOf(c),
+		Length:   length,
+		Metadata: r.Header.Get("Upload-Metadata"),
+	}
 	if err := f.cfg.Store.Begin(r.Context(), u); err != nil {
 		return err
 	}
@@ -255,7 +261,8 @@ func (f *Files) receivePart(r *http.Request, body io.Reader, u filedb.Upload) (n
 	n, err = io.CopyN(part, source, min(filedb.PartSize, u.Length-u.Received))
 	if source.err != nil && !errors.Is(source.err, io.EOF) {
 		// Like tusd. tus clients abandon an upload after any 4xx but 409 and 423, and this one can resume.
-		broken = wire.NewError(http.StatusInternalServerError, "unavailable", "upload interrupted: get the offset with HEAD and resume")
+		broken = wire.NewError(http.StatusInternalServerError, "unavailable",
+			"upload interrupted: get the offset with HEAD and resume")
 	}
 	if err != nil && source.err == nil {
 		return 0, nil, err // disk error
@@ -293,7 +300,8 @@ func newDeadlineReader(w http.ResponseWriter, r *http.Request) *deadlineReader {
 }
 
 func (p *deadlineReader) Read(b []byte) (int, error) {
-	if err := p.control.SetReadDeadline(time.Now().Add(stallTimeout)); err != nil && !errors.Is(err, http.ErrNotSupported) {
+	if err := p.control.SetReadDeadline(time.Now().Add(stallTimeout)); err != nil &&
+		!errors.Is(err, http.ErrNotSupported) {
 		return 0, err
 	}
 	return p.Reader.Read(b)

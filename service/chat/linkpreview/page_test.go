@@ -48,7 +48,13 @@ func FuzzPage(f *testing.F) {
 	f.Fuzz(func(t *testing.T, document []byte, mediaType string) {
 		p := parseHead(strings.NewReader(string(document)), mediaType)
 		for _, text := range []string{p.title, p.text, p.site, p.image} {
-			require.True(t, utf8.ValidString(text) && utf8.RuneCountInString(text) <= maxURLLength && !strings.ContainsFunc(text, unicode.IsControl), "%q", text)
+			require.True(
+				t,
+				utf8.ValidString(text) && utf8.RuneCountInString(text) <= maxURLLength &&
+					!strings.ContainsFunc(text, unicode.IsControl),
+				"%q",
+				text,
+			)
 		}
 		at := resolve(from, p.image)
 		require.True(t, at == nil || at.Scheme == "http" || at.Scheme == "https", "the image is at %s", at)

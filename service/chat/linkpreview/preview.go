@@ -107,7 +107,8 @@ func (f *Fetcher) fetch(ctx context.Context, address string) (Page, error) {
 	}
 	defer response.Body.Close() //nolint:errcheck // it was read as far as it is wanted
 	mediaType := response.Header.Get("Content-Type")
-	if kind, _, err := mime.ParseMediaType(mediaType); err != nil || kind != "text/html" && kind != "application/xhtml+xml" {
+	if kind, _, err := mime.ParseMediaType(mediaType); err != nil ||
+		kind != "text/html" && kind != "application/xhtml+xml" {
 		return Page{}, fmt.Errorf("%w: content type %q", ErrNoMetadata, mediaType)
 	}
 	found := parseHead(response.Body, mediaType)

@@ -37,7 +37,8 @@ func newSite(t *testing.T) *site {
 	}
 	html("/tea", `<title>Tea</title><meta property="og:image" content="tea.png">`)
 	html("/bomb", `<title>Bomb</title><meta property="og:image" content="bomb.png">`)
-	html("/endless", `<title>Endless</title>`+strings.Repeat(" ", 2*maxPageBytes)+`<meta property="og:title" content="too late">`)
+	html("/endless",
+		`<title>Endless</title>`+strings.Repeat(" ", 2*maxPageBytes)+`<meta property="og:title" content="too late">`)
 	html("/silent", `<p>nothing`)
 	// Rendered up front, so that a busy machine does not hit the 5 s image timeout.
 	full := image.NewRGBA(image.Rect(0, 0, 1200, 630))

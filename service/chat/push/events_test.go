@@ -19,8 +19,11 @@ import (
 // idleNotifier returns a Notifier whose events stay queued.
 func idleNotifier(events int) *Notifier {
 	return &Notifier{
-		Config: Config{Counts: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "pushes"}, []string{"result"})},
-		events: make(chan event, events), unsolicited: quota.NewNetworkLimiter(time.Second/unsolicitedPerSecond, unsolicitedBurst),
+		Config: Config{
+			Counts: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "pushes"}, []string{"result"}),
+		},
+		events:      make(chan event, events),
+		unsolicited: quota.NewNetworkLimiter(time.Second/unsolicitedPerSecond, unsolicitedBurst),
 	}
 }
 

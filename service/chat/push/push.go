@@ -90,11 +90,22 @@ type Notifier struct {
 // New starts a Notifier that runs until ctx is done.
 func New(ctx context.Context, cfg Config) *Notifier {
 	n := &Notifier{
-		Config: cfg, ctx: ctx, store: pushdb.New(cfg.DB),
-		options: safehttp.Options{Timeout: sendTimeout, MaxBytes: maxResponseBytes, OnlyTLS: true, Allowed: cfg.Allowed},
-		changes: quota.NewNetworkLimiter(time.Second/changesPerSecond, changesBurst), unsolicited: quota.NewNetworkLimiter(time.Second/unsolicitedPerSecond, unsolicitedBurst),
-		devices: quota.NewLimiter[string](deviceEvery, deviceBurst), hosts: quota.NewLimiter[string](hostEvery, hostBurst),
-		events: make(chan event, maxEvents), wake: make(chan struct{}, 1), permits: quota.NewPool(maxSending),
+		Config: cfg,
+		ctx:    ctx,
+		store:  pushdb.New(cfg.DB),
+		options: safehttp.Options{
+			Timeout:  sendTimeout,
+			MaxBytes: maxResponseBytes,
+			OnlyTLS:  true,
+			Allowed:  cfg.Allowed,
+		},
+		changes:     quota.NewNetworkLimiter(time.Second/changesPerSecond, changesBurst),
+		unsolicited: quota.NewNetworkLimiter(time.Second/unsolicitedPerSecond, unsolicitedBurst),
+		devices:     quota.NewLimiter[string](deviceEvery, deviceBurst),
+		hosts:       quota.NewLimiter[string](hostEvery, hostBurst),
+		events:      make(chan event, maxEvents),
+		wake:        make(chan struct{}, 1),
+		permits:     quota.NewPool(maxSending),
 	}
 	n.client = safehttp.NewClient(n.options)
 	n.lastAccepted, _ = lru.New[string, time.Time](cacheSize) // fails only for sizes below 1

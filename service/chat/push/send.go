@@ -52,7 +52,13 @@ const (
 )
 
 // browserServices are the host suffixes of the browser vendors' push services, which are not rate limited.
-var browserServices = []string{".googleapis.com", ".google.com", ".push.services.mozilla.com", ".push.apple.com", ".notify.windows.com"}
+var browserServices = []string{
+	".googleapis.com",
+	".google.com",
+	".push.services.mozilla.com",
+	".push.apple.com",
+	".notify.windows.com",
+}
 
 // rejectionLogInterval throttles the log of rejected pushes. acceptedTTL is how long an accepted push proves that the
 // VAPID credentials are valid.
@@ -287,7 +293,12 @@ func (n *Notifier) request(ctx context.Context, p pushdb.Push) outcome {
 	}
 	now := time.Now()
 	r, err := signer.NewRequest(ctx, webpush.Message{
-		Endpoint: p.Endpoint, Contact: n.contact(), To: webpush.Keys{Public: p.Key, Secret: p.Secret}, Payload: text, TTL: max(p.Until.Sub(now), time.Second), Topic: topic(p),
+		Endpoint: p.Endpoint,
+		Contact:  n.contact(),
+		To:       webpush.Keys{Public: p.Key, Secret: p.Secret},
+		Payload:  text,
+		TTL:      max(p.Until.Sub(now), time.Second),
+		Topic:    topic(p),
 	}, now)
 	if err != nil {
 		return outcome{err: redact.Error(err)}
@@ -308,7 +319,10 @@ func (n *Notifier) request(ctx context.Context, p pushdb.Push) outcome {
 	// Windows' service throttles by 406 (Microsoft, "Push notification service request and response
 	// headers").
 	case status == http.StatusTooManyRequests || status == http.StatusNotAcceptable || status >= 500:
-		return outcome{retry: max(backoff(p.Attempts), retry.After(resp.Header, time.Now(), maxBackoff)), err: fmt.Errorf("push service responded %s", resp.Status)}
+		return outcome{
+			retry: max(backoff(p.Attempts), retry.After(resp.Header, time.Now(), maxBackoff)),
+			err:   fmt.Errorf("push service responded %s", resp.Status),
+		}
 	case status == http.StatusUnauthorized || status == http.StatusForbidden:
 		// If the service accepts other pushes, this browser subscribed with another key and must resubscribe. Otherwise
 		// our credentials are at fault, so keep the subscription.
@@ -318,7 +332,8 @@ func (n *Notifier) request(ctx context.Context, p pushdb.Push) outcome {
 	}
 	if last, known := n.lastRejected.Get(host); !known || now.Sub(last) >= rejectionLogInterval {
 		n.lastRejected.Add(host, now)
-		n.Log.Warn("push service rejected notification", "service", host, "status", resp.Status, "reason", string(reason[:min(len(reason), 200)]))
+		n.Log.Warn("push service rejected notification", "service", host, "status", resp.Status,
+			"reason", string(reason[:min(len(reason), 200)]))
 	}
 	return outcome{err: fmt.Errorf("push rejected: %s", resp.Status)}
 }

@@ -53,8 +53,10 @@ type request struct{ text, to string }
 func New(address, key string, log *slog.Logger) *Translator {
 	return &Translator{
 		server:  &server{url: strings.TrimSuffix(address, "/"), key: key, client: &http.Client{Timeout: timeout}},
-		permits: quota.NewPool(maxConcurrent), limiter: quota.NewNetworkLimiter(time.Second/charactersPerSecond, charactersBurst),
-		cache: expirable.NewLRU[request, Translation](cacheSize, nil, cacheTTL), log: log,
+		permits: quota.NewPool(maxConcurrent),
+		limiter: quota.NewNetworkLimiter(time.Second/charactersPerSecond, charactersBurst),
+		cache:   expirable.NewLRU[request, Translation](cacheSize, nil, cacheTTL),
+		log:     log,
 	}
 }
 

@@ -78,13 +78,19 @@ func (in *Database) add(ctx context.Context, q storage.Querier, whispers ...Whis
 		if err != nil {
 			return 0, err
 		}
-		rows = append(rows, w.To, w.ID, w.From, quotaKey, w.Time.UnixMilli(), in.now().Add(in.limits.Age).UnixMilli(), size, body)
+		rows = append(rows, w.To, w.ID, w.From, quotaKey, w.Time.UnixMilli(), in.now().Add(in.limits.Age).UnixMilli(),
+			size, body)
 		targets = append(targets, w.To)
 	}
 	const columns = 8
 	for from, to := range storage.Chunks(len(whispers)) {
-		done, err := q.ExecContext(ctx, `INSERT INTO whispers (target, id, sender, payer, sent_at, ends_at, size, body) VALUES `+
-			storage.Rows(to-from, slices.Repeat([]string{"$"}, columns)...)+` ON CONFLICT (target, id) DO NOTHING`, rows[from*columns:to*columns]...)
+		done, err := q.ExecContext(
+			ctx,
+			`INSERT INTO whispers (target, id, sender, payer, sent_at, ends_at, size, body) VALUES `+
+				storage.Rows(
+					to-from,
+					slices.Repeat([]string{"$"}, columns)...)+` ON CONFLICT (target, id) DO NOTHING`,
+			rows[from*columns:to*columns]...)
 		if err != nil {
 			return 0, err
 		}
@@ -102,14 +108,23 @@ func (in *Database) add(ctx context.Context, q storage.Querier, whispers ...Whis
 func (in *Database) trim(ctx context.Context, q storage.Querier, targets []string) error {
 	placeholders, args := storage.List(targets)
 	surplus := make(map[string]int)
-	err := storage.Each(ctx, q, fmt.Sprintf(`SELECT target, count(*) FROM whispers WHERE settled = 0 AND target IN %s GROUP BY target HAVING count(*) > %d`,
-		placeholders, in.limits.PerUser), args, func(scan func(...any) error) error {
-		var target string
-		var n int
-		err := scan(&target, &n)
-		surplus[target] = n - in.limits.PerUser
-		return err
-	})
+	err := storage.Each(
+		ctx,
+		q,
+		fmt.Sprintf(
+			`SELECT target, count(*) FROM whispers WHERE settled = 0 AND target IN %s GROUP BY target HAVING count(*) > %d`,
+			placeholders,
+			in.limits.PerUser,
+		),
+		args,
+		func(scan func(...any) error) error {
+			var target string
+			var n int
+			err := scan(&target, &n)
+			surplus[target] = n - in.limits.PerUser
+			return err
+		},
+	)
 	for target, n := range surplus {
 		for ; n > 0 && err == nil; n-- {
 			_, err = q.ExecContext(ctx, `DELETE FROM whispers WHERE number = (SELECT min(number) FROM whispers
@@ -131,7 +146,8 @@ func (in *Database) Find(ctx context.Context, user, id string) (d Deposit, err e
 
 func find(ctx context.Context, q storage.Querier, user, id string) (d Deposit, err error) {
 	var sent int64
-	err = q.QueryRowContext(ctx, `SELECT sent_at, settled = 1 FROM whispers WHERE target = $1 AND id = $2`, user, id).Scan(&sent, &d.Settled)
+	err = q.QueryRowContext(ctx, `SELECT sent_at, settled = 1 FROM whispers WHERE target = $1 AND id = $2`, user, id).
+		Scan(&sent, &d.Settled)
 	if errors.Is(err, sql.ErrNoRows) {
 		return Deposit{}, nil
 	}
@@ -150,7 +166,8 @@ func (in *Database) All(ctx context.Context) ([]Whisper, error) { return in.read
 func (in *Database) read(ctx context.Context, which string, args ...any) (pending []Whisper, err error) {
 	err = in.db.ReadPrepared(ctx, func(q storage.Querier) error {
 		pending = nil
-		return storage.Each(ctx, q, `SELECT body FROM whispers WHERE settled = 0 AND ends_at > $1 AND `+which+` ORDER BY number`,
+		return storage.Each(ctx, q,
+			`SELECT body FROM whispers WHERE settled = 0 AND ends_at > $1 AND `+which+` ORDER BY number`,
 			append([]any{in.now().UnixMilli()}, args...), func(scan func(...any) error) error {
 				var body string
 				if err := scan(&body); err != nil {
@@ -252,7 +269,8 @@ func (in *Database) measure(ctx context.Context, q storage.Querier) error {
 		return err
 	}
 	var used int
-	err := q.QueryRowContext(ctx, `SELECT coalesce(sum(size), 0) FROM whispers WHERE settled = 0 AND size > 0`).Scan(&used)
+	err := q.QueryRowContext(ctx, `SELECT coalesce(sum(size), 0) FROM whispers WHERE settled = 0 AND size > 0`).
+		Scan(&used)
 	in.usage.mu.Lock()
 	defer in.usage.mu.Unlock()
 	in.usage.used = used

@@ -164,7 +164,11 @@ func (w *Whispers) sendAll(to *Device, whispers []Whisper) bool {
 	for _, m := range whispers {
 		before, again := to.markSent(m)
 		if before.acknowledged {
-			w.announce(m.Origin, acknowledgement{User: to.client.User, Whisper: m.ID}, false) // the first acknowledgement was lost
+			w.announce(
+				m.Origin,
+				acknowledgement{User: to.client.User, Whisper: m.ID},
+				false,
+			) // the first acknowledgement was lost
 		}
 		if again {
 			continue

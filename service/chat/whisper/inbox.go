@@ -86,7 +86,21 @@ const whisperOverhead = 1000
 
 // Size estimates the bytes that a stored whisper takes.
 func (w Whisper) Size() int {
-	return whisperOverhead + len(w.ID) + len(w.From) + len(w.FromName) + len(w.To) + len(w.Text) + len(w.Room) + len(w.Origin)
+	return whisperOverhead + len(
+		w.ID,
+	) + len(
+		w.From,
+	) + len(
+		w.FromName,
+	) + len(
+		w.To,
+	) + len(
+		w.Text,
+	) + len(
+		w.Room,
+	) + len(
+		w.Origin,
+	)
 }
 
 // record is the stored form of a Whisper. It must stay compatible across releases.

@@ -44,7 +44,12 @@ func (r *receipts) claim(id, to string, by quota.Key) *receipt {
 	rcpt := r.awaited[id]
 	if rcpt == nil {
 		acknowledged := make(chan struct{})
-		rcpt = &receipt{id: id, to: to, acknowledged: acknowledged, acknowledge: sync.OnceFunc(func() { close(acknowledged) })}
+		rcpt = &receipt{
+			id:           id,
+			to:           to,
+			acknowledged: acknowledged,
+			acknowledge:  sync.OnceFunc(func() { close(acknowledged) }),
+		}
 		r.awaited[id] = rcpt
 	}
 	rcpt.senders++

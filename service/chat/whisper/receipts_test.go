@@ -64,12 +64,16 @@ func TestNodeThatMissesAWhisperSyncsLater(t *testing.T) {
 	simnet.Test(t, func(t *testing.T, network *simnet.Network) {
 		here := gossip.Listen(t, network, "here")
 		busy, looks := gossip.Listen(t, network, "busy", here), make(chan string, 8)
-		rpc.Handle(busy, kindWhisper, func(_ context.Context, _ node.Process, q deliverRequest) (deliverResponse, error) {
-			if q.Whisper == nil {
-				looks <- q.User
-			}
-			return deliverResponse{}, errUnavailable
-		})
+		rpc.Handle(
+			busy,
+			kindWhisper,
+			func(_ context.Context, _ node.Process, q deliverRequest) (deliverResponse, error) {
+				if q.Whisper == nil {
+					looks <- q.User
+				}
+				return deliverResponse{}, errUnavailable
+			},
+		)
 		require.NoError(t, errors.Join(here.Start(gossip.NoRooms{}), busy.Start(gossip.NoRooms{})))
 		gossip.Meet(t, here, busy)
 		w := &Whispers{Config: Config{Nodes: here, Hub: new(online.Hub)}, ctx: t.Context()}

@@ -83,7 +83,11 @@ const (
 // New starts the whisper service, which runs until ctx is done.
 func New(ctx context.Context, cfg Config) *Whispers {
 	w := &Whispers{
-		Config: cfg, ctx: ctx, receipts: newReceipts(), settled: newSettled(), readers: make(chan struct{}, maxConcurrentReads),
+		Config:   cfg,
+		ctx:      ctx,
+		receipts: newReceipts(),
+		settled:  newSettled(),
+		readers:  make(chan struct{}, maxConcurrentReads),
 		lastSend: make(map[string]chan struct{}),
 	}
 	if in, ok := cfg.Inbox.(*Database); ok {

@@ -172,7 +172,9 @@ func (b *Bots) deliver(ctx context.Context, s Message) {
 	defer cancel()
 	command, found, err := b.store.Find(ctx, name)
 	if err != nil {
-		b.dropLog.Do(func() { b.cfg.Log.Warn("bot command lookup failed, dropping command", "command", name, "err", err) })
+		b.dropLog.Do(
+			func() { b.cfg.Log.Warn("bot command lookup failed, dropping command", "command", name, "err", err) },
+		)
 		return
 	}
 	if found && b.hasAccess(command.Bot, s.Room, s.Users, b.ephemeralUsers(ctx, s.Room)) {

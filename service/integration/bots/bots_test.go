@@ -19,12 +19,20 @@ func TestCommandQueueIsolatesFloodingUser(t *testing.T) {
 	t.Parallel()
 	var log strings.Builder
 	b := &Bots{ // no consumer, as when the database is slow
-		cfg:   Config{Log: slog.New(slog.NewTextHandler(&log, nil))},
-		queue: make(chan Message, maxQueued), permits: quota.NewPool(maxQueued), dropLog: rate.Sometimes{Interval: time.Hour},
+		cfg:     Config{Log: slog.New(slog.NewTextHandler(&log, nil))},
+		queue:   make(chan Message, maxQueued),
+		permits: quota.NewPool(maxQueued),
+		dropLog: rate.Sometimes{Interval: time.Hour},
 	}
 	for i := range maxQueued {
 		b.Dispatch(Message{From: identity.User{ID: "ben"}, Text: "/roll"})
-		b.Dispatch(Message{From: identity.User{ID: "guest-" + strconv.Itoa(i)}, Text: "/roll", Network: netip.MustParsePrefix("203.0.113.6/32")})
+		b.Dispatch(
+			Message{
+				From:    identity.User{ID: "guest-" + strconv.Itoa(i)},
+				Text:    "/roll",
+				Network: netip.MustParsePrefix("203.0.113.6/32"),
+			},
+		)
 	}
 	before := len(b.queue)
 	b.Dispatch(Message{From: identity.User{ID: "ada"}, Text: "/roll"})

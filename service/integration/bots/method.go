@@ -62,7 +62,8 @@ func (b *Bots) set(ctx context.Context, c caller.Caller, in setParams) (caller.C
 		case slices.Contains(reserved, key(name)):
 			return nil, wire.Invalid("command name %q is reserved by the web app", name)
 		case length > maxAbout:
-			return nil, wire.Invalid("description of command %q has %d characters, maximum is %d", name, length, maxAbout)
+			return nil, wire.Invalid("description of command %q has %d characters, maximum is %d", name, length,
+				maxAbout)
 		}
 		commands[key(name)] = about
 	}
@@ -135,7 +136,12 @@ func (b *Bots) describe(ctx context.Context, all []botdb.Command) commandsResult
 	result := commandsResult{make([]commandObject, len(all))}
 	for i, command := range all {
 		by := command.Bot
-		result.Commands[i] = commandObject{command.Name, command.About, identity.User{ID: by.ID, Name: by.Name}, !slices.Contains(present, by.ID)}
+		result.Commands[i] = commandObject{
+			command.Name,
+			command.About,
+			identity.User{ID: by.ID, Name: by.Name},
+			!slices.Contains(present, by.ID),
+		}
 	}
 	return result
 }

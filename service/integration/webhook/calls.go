@@ -22,7 +22,11 @@ func (h *Hooks) Called(c call.Call) {
 		return
 	}
 	data := callData{
-		ID: c.ID, From: identity.User{ID: c.From, Name: c.FromName}, To: identity.User{ID: c.To, Name: c.ToName}, Media: c.Media, State: c.State,
+		ID:    c.ID,
+		From:  identity.User{ID: c.From, Name: c.FromName},
+		To:    identity.User{ID: c.To, Name: c.ToName},
+		Media: c.Media,
+		State: c.State,
 	}
 	h.enqueue(newNote(time.Now(), func(tx *eventTx) error { return tx.changeCall(data) }))
 }
@@ -46,7 +50,8 @@ func (tx *eventTx) changeCall(data callData) error {
 		return fmt.Errorf("encode a call: %w", err)
 	}
 	h, stage := tx.hooks, stageOf(data.State)
-	before, err := webhookdb.AdvanceCall(tx.ctx, tx.q, webhookdb.Call{ID: data.ID, Stage: stage, Owner: h.self, Body: string(body)}, time.Now())
+	before, err := webhookdb.AdvanceCall(tx.ctx, tx.q,
+		webhookdb.Call{ID: data.ID, Stage: stage, Owner: h.self, Body: string(body)}, time.Now())
 	if err != nil || before >= stage {
 		return err
 	}

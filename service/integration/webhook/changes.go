@@ -51,7 +51,14 @@ func (h *Hooks) WantsRevisions() bool {
 func (h *Hooks) QueueEdit(ctx context.Context, q storage.Querier, m StoredMessage) error {
 	tx := eventTx{note: newNote(m.At, nil), ctx: ctx, q: q, hooks: h}
 	source := webhookdb.Message{Conversation: m.Conversation, Seq: m.Message.Seq, Author: m.Message.User.ID}
-	if err := emitMessage(&tx, messageEdited, aboutRoom+m.Room, "", source, messageData{Room: m.Room, Message: m.Message, Files: m.Files, Automatic: m.Automatic}); err != nil {
+	if err := emitMessage(
+		&tx,
+		messageEdited,
+		aboutRoom+m.Room,
+		"",
+		source,
+		messageData{Room: m.Room, Message: m.Message, Files: m.Files, Automatic: m.Automatic},
+	); err != nil {
 		return err
 	}
 	return webhookdb.Add(ctx, q, tx.events)
@@ -60,7 +67,13 @@ func (h *Hooks) QueueEdit(ctx context.Context, q storage.Querier, m StoredMessag
 // QueueDeletion is QueueEdit for message.deleted. by is a user ID.
 func (h *Hooks) QueueDeletion(ctx context.Context, q storage.Querier, m StoredMessage, by string) error {
 	tx := eventTx{note: newNote(m.At, nil), ctx: ctx, q: q, hooks: h}
-	data := deletedMessageData{Room: m.Room, ID: m.Message.ID, Conversation: m.Message.Conversation, Seq: m.Message.Seq, By: by}
+	data := deletedMessageData{
+		Room:         m.Room,
+		ID:           m.Message.ID,
+		Conversation: m.Message.Conversation,
+		Seq:          m.Message.Seq,
+		By:           by,
+	}
 	if err := emit(&tx, messageDeleted, aboutRoom+m.Room, "", data); err != nil {
 		return err
 	}
@@ -69,7 +82,8 @@ func (h *Hooks) QueueDeletion(ctx context.Context, q storage.Querier, m StoredMe
 
 // wantsParticipantChanges reports whether a receiver gets mute or role changes.
 func (h *Hooks) wantsParticipantChanges() bool {
-	return h.wants(string(participantMuted)) || h.wants(string(participantUnmuted)) || h.wants(string(participantRoleChanged))
+	return h.wants(string(participantMuted)) || h.wants(string(participantUnmuted)) ||
+		h.wants(string(participantRoleChanged))
 }
 
 // update emits how a participant's mute state and role differ from what was last reported.
@@ -87,7 +101,9 @@ func (tx *eventTx) update(name string, p room.Participant) error {
 		return nil
 	}
 	if after.Role != before.Role {
-		if err := emit(tx, participantRoleChanged, aboutRoom+name, p.ID+string(after.Role), roleData{name, after, before.Role}); err != nil {
+		if err := emit(
+			tx, participantRoleChanged, aboutRoom+name, p.ID+string(after.Role), roleData{name, after, before.Role},
+		); err != nil {
 			return err
 		}
 	}

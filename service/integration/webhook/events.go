@@ -57,7 +57,13 @@ const (
 // reject types that it does not know.
 func isDefault(kind string) bool {
 	switch kind {
-	case string(roomBegan), string(roomEnded), string(participantJoined), string(participantLeft), string(messageCreated), string(recordingReady), string(callChanged):
+	case string(roomBegan),
+		string(roomEnded),
+		string(participantJoined),
+		string(participantLeft),
+		string(messageCreated),
+		string(recordingReady),
+		string(callChanged):
 		return true
 	}
 	return false
@@ -69,7 +75,8 @@ func Events() []wire.NotificationSpec {
 		roomBegan.described(), roomEnded.described(), participantJoined.described(), participantLeft.described(),
 		messageCreated.described(), recordingReady.described(), callChanged.described(),
 		participantMuted.described(), participantUnmuted.described(), participantRoleChanged.described(),
-		messageEdited.described(), messageDeleted.described(), accountCreated.described(), accountUpdated.described(), accountDeleted.described(),
+		messageEdited.described(), messageDeleted.described(), accountCreated.described(), accountUpdated.described(),
+		accountDeleted.described(),
 	}
 }
 

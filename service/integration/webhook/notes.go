@@ -202,7 +202,17 @@ func emitMessage[D any](tx *eventTx, kind Event[D], subject, about string, m web
 	}
 	for _, r := range tx.hooks.receivers {
 		if r.wants(name) && !tx.hooks.isGone(r.Receiver) {
-			tx.events = append(tx.events, webhookdb.Event{Receiver: r.Name, Subject: subject, ID: tx.ids[key], At: tx.at, Body: string(body), Message: m})
+			tx.events = append(
+				tx.events,
+				webhookdb.Event{
+					Receiver: r.Name,
+					Subject:  subject,
+					ID:       tx.ids[key],
+					At:       tx.at,
+					Body:     string(body),
+					Message:  m,
+				},
+			)
 		}
 	}
 	return nil

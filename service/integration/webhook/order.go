@@ -47,7 +47,8 @@ func (h *Hooks) Sync(ctx context.Context, room string) {
 	owner, remote := h.rooms.FlushEvents(ctx, room)
 	if remote && h.isShared() {
 		if _, err := rpc.Call[struct{}](ctx, h.Nodes, owner, kindSync, syncRequest{room}); err != nil {
-			h.Log.Debug("webhook events not synchronized with the owner node", "room", room, "node", owner.Name, "err", err)
+			h.Log.Debug("webhook events not synchronized with the owner node", "room", room, "node", owner.Name,
+				"err", err)
 		}
 	}
 }

@@ -44,7 +44,9 @@ var (
 func (r *Receiver) UnmarshalText(text []byte) error {
 	name, address, ok := strings.Cut(string(text), "=")
 	if !ok || !receiverName.MatchString(name) {
-		return errors.New("expected NAME=URL, as crm=https://crm.example.org/hubbub, with a name of letters, digits, - and _")
+		return errors.New(
+			"expected NAME=URL, as crm=https://crm.example.org/hubbub, with a name of letters, digits, - and _",
+		)
 	}
 	u, err := url.Parse(address)
 	switch {
@@ -64,7 +66,8 @@ func (r *Receiver) UnmarshalText(text []byte) error {
 			if !eventName.MatchString(wanted) {
 				wanted = "…" // the rest of a credential that contains #
 			}
-			return fmt.Errorf("%s: unknown event %q, expected GROUP.* or one of %s", name, wanted, strings.Join(Kinds(), ", "))
+			return fmt.Errorf("%s: unknown event %q, expected GROUP.* or one of %s", name, wanted,
+				strings.Join(Kinds(), ", "))
 		}
 	}
 	return nil
@@ -74,11 +77,13 @@ func (r *Receiver) UnmarshalText(text []byte) error {
 // for its default types; or "message.*" or "*", for all types including future ones.
 func matches(wanted, kind string) bool {
 	group, _, _ := strings.Cut(kind, ".")
-	return wanted == kind || wanted == "*" || wanted == group+".*" || isDefault(kind) && (wanted == group || wanted == "default")
+	return wanted == kind || wanted == "*" || wanted == group+".*" ||
+		isDefault(kind) && (wanted == group || wanted == "default")
 }
 
 func (r *Receiver) wants(kind string) bool {
-	return len(r.Events) == 0 && isDefault(kind) || slices.ContainsFunc(r.Events, func(wanted string) bool { return matches(wanted, kind) })
+	return len(r.Events) == 0 && isDefault(kind) ||
+		slices.ContainsFunc(r.Events, func(wanted string) bool { return matches(wanted, kind) })
 }
 
 // host is where requests to the receiver go, for [outward.Hosts].
@@ -106,7 +111,8 @@ func (s *Secret) UnmarshalText(text []byte) error {
 		return fmt.Errorf("%s: invalid base64 after %s", name, secretPrefix)
 	}
 	if len(key) < minSecret || len(key) > maxSecret {
-		return fmt.Errorf("%s: the secret has %d bytes, expected %d to %d: %s", name, len(key), minSecret, maxSecret, secretHint)
+		return fmt.Errorf("%s: the secret has %d bytes, expected %d to %d: %s", name, len(key), minSecret, maxSecret,
+			secretHint)
 	}
 	*s = Secret{Receiver: name, Key: key}
 	return nil
@@ -134,7 +140,8 @@ func AssignSecrets(receivers []Receiver, secrets []Secret) ([]Receiver, error) {
 	}
 	for _, r := range equipped {
 		if len(r.Secrets) == 0 {
-			return nil, fmt.Errorf("%s has no secret, set --webhook-secret=%s=%s…: %s", r.Name, r.Name, secretPrefix, secretHint)
+			return nil, fmt.Errorf("%s has no secret, set --webhook-secret=%s=%s…: %s", r.Name, r.Name, secretPrefix,
+				secretHint)
 		}
 	}
 	return equipped, nil

@@ -38,7 +38,10 @@ func (h *Hooks) OnEvents(name string, at time.Time, events []room.Event, message
 				apply = tx.update
 			}
 			if e.Kind == room.Left {
-				apply = func(name string, p room.Participant) error { return tx.leave(name, objects.ParticipantOf(p), e.Reason) }
+				apply = func(name string, p room.Participant) error {
+					return tx.leave(name, objects.ParticipantOf(p),
+						e.Reason)
+				}
 			}
 			if err := apply(name, e.Participant); err != nil {
 				return err
@@ -46,7 +49,9 @@ func (h *Hooks) OnEvents(name string, at time.Time, events []room.Event, message
 		}
 		for _, m := range messages {
 			data := messageData{Room: name, Message: objects.MessageOf(m), Automatic: automatic}
-			if err := emitMessage(tx, messageCreated, aboutRoom+name, m.ID, webhookdb.Message{Author: m.User}, data); err != nil {
+			if err := emitMessage(
+				tx, messageCreated, aboutRoom+name, m.ID, webhookdb.Message{Author: m.User}, data,
+			); err != nil {
 				return err
 			}
 		}
@@ -98,7 +103,8 @@ func (tx *eventTx) enter(name string, p room.Participant) error {
 	if err != nil {
 		return fmt.Errorf("encode a participant: %w", err)
 	}
-	entered, first, err := webhookdb.Enter(tx.ctx, tx.q, webhookdb.Person{Participant: p.ID, Room: name, Owner: tx.hooks.self, Body: string(body)})
+	entered, first, err := webhookdb.Enter(tx.ctx, tx.q,
+		webhookdb.Person{Participant: p.ID, Room: name, Owner: tx.hooks.self, Body: string(body)})
 	if err != nil || !entered {
 		return err
 	}
@@ -116,7 +122,9 @@ func (tx *eventTx) leave(name string, p objects.Participant, reason room.LeaveRe
 	if err != nil || !left {
 		return err
 	}
-	if err := emit(tx, participantLeft, aboutRoom+name, p.ID, leftData{Room: name, Participant: p, Reason: reason}); err != nil {
+	if err := emit(
+		tx, participantLeft, aboutRoom+name, p.ID, leftData{Room: name, Participant: p, Reason: reason},
+	); err != nil {
 		return err
 	}
 	if !last {
@@ -203,14 +211,28 @@ func (h *Hooks) QueueMessages(ctx context.Context, q storage.Querier, messages [
 	for _, m := range messages {
 		tx.note = newNote(m.At, nil)
 		source := webhookdb.Message{Conversation: m.Conversation, Seq: m.Message.Seq, Author: m.Message.User.ID}
-		if err := emitMessage(&tx, messageCreated, aboutRoom+m.Room, "", source, messageData{Room: m.Room, Message: m.Message, Files: m.Files, Automatic: m.Automatic}); err != nil {
+		if err := emitMessage(
+			&tx,
+			messageCreated,
+			aboutRoom+m.Room,
+			"",
+			source,
+			messageData{Room: m.Room, Message: m.Message, Files: m.Files, Automatic: m.Automatic},
+		); err != nil {
 			return err
 		}
 		for _, f := range m.Files {
 			if f.Recording == nil {
 				continue
 			}
-			if err := emitMessage(&tx, recordingReady, aboutRoom+m.Room, f.ID, source, recordingData{Room: m.Room, Message: m.Message.ID, File: f}); err != nil {
+			if err := emitMessage(
+				&tx,
+				recordingReady,
+				aboutRoom+m.Room,
+				f.ID,
+				source,
+				recordingData{Room: m.Room, Message: m.Message.ID, File: f},
+			); err != nil {
 				return err
 			}
 		}

@@ -66,7 +66,9 @@ type receiver struct {
 func newReceiver(h *Hooks, r Receiver) *receiver {
 	to := &receiver{Receiver: r, hooks: h, wake: make(chan struct{}, 1)}
 	// The operator configured this host, so it is exempt from SSRF protection.
-	to.client = safehttp.NewClient(safehttp.Options{Timeout: sendTimeout, MaxBytes: maxResponseBytes, Allowed: safehttp.Hosts{r.host()}})
+	to.client = safehttp.NewClient(
+		safehttp.Options{Timeout: sendTimeout, MaxBytes: maxResponseBytes, Allowed: safehttp.Hosts{r.host()}},
+	)
 	if h.Transport != nil {
 		to.client.Transport = h.Transport
 	}
@@ -202,7 +204,9 @@ func (r *receiver) serve(c webhookdb.Claim, pauses int64) error {
 				err = h.store.Pause(ctx, r.endpoint(), time.Now().Add(o.pause))
 				r.pauses.Add(1)
 			}
-			return errors.Join(o.err, err, h.store.Retry(ctx, c, time.Now().Add(max(retry.Jitter(retry.Backoff(c.Attempts+1, minBackoff, maxBackoff)), o.retryAfter)), o.err.Error()))
+			return errors.Join(o.err, err, h.store.Retry(ctx, c,
+				time.Now().Add(max(retry.Jitter(retry.Backoff(c.Attempts+1, minBackoff, maxBackoff)), o.retryAfter)),
+				o.err.Error()))
 		case !r.confirmed.Load():
 			r.confirmed.Store(h.store.Confirm(ctx, r.endpoint()) == nil)
 		}

@@ -125,8 +125,13 @@ func (h *Hooks) View(ctx context.Context) (View, error) {
 	}
 	for _, q := range queues {
 		v.Queues = append(v.Queues, QueueView{
-			Receiver: q.Receiver, About: q.Subject, Waiting: q.Waiting, Since: q.Since, Next: q.Due, Attempts: q.Attempts,
-			Error: redact.Quoted(q.Error), // earlier releases stored the URL in it
+			Receiver: q.Receiver,
+			About:    q.Subject,
+			Waiting:  q.Waiting,
+			Since:    q.Since,
+			Next:     q.Due,
+			Attempts: q.Attempts,
+			Error:    redact.Quoted(q.Error), // earlier releases stored the URL in it
 		})
 	}
 	return v, nil

@@ -88,13 +88,21 @@ func New(cfg Config) *Hooks {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	h := &Hooks{
-		Config: cfg, ctx: ctx, cancel: cancel, tasks: task.NewGroup(cfg.Guard), store: webhookdb.New(db), self: cfg.Nodes.Self().String(),
-		notes: newNotes(), missed: make(map[webhookdb.Owned]time.Time), ordersMessages: slices.ContainsFunc(cfg.Receivers, wantsMessagesAndPresence),
+		Config:         cfg,
+		ctx:            ctx,
+		cancel:         cancel,
+		tasks:          task.NewGroup(cfg.Guard),
+		store:          webhookdb.New(db),
+		self:           cfg.Nodes.Self().String(),
+		notes:          newNotes(),
+		missed:         make(map[webhookdb.Owned]time.Time),
+		ordersMessages: slices.ContainsFunc(cfg.Receivers, wantsMessagesAndPresence),
 	}
 	metrics := promauto.With(cfg.Metrics)
 	h.counts = metrics.NewCounterVec(prometheus.CounterOpts{
-		Namespace: "hubbub", Name: "webhook_events_total",
-		Help: "Webhook events by result: taken (delivered), retried, gone (410 response) or lost (expired after a day, or evicted).",
+		Namespace: "hubbub",
+		Name:      "webhook_events_total",
+		Help:      "Webhook events by result: taken (delivered), retried, gone (410 response) or lost (expired after a day, or evicted).",
 	}, []string{"receiver", "result"})
 	for _, r := range cfg.Receivers {
 		h.receivers = append(h.receivers, newReceiver(h, r))
@@ -102,7 +110,9 @@ func New(cfg Config) *Hooks {
 			h.counts.WithLabelValues(r.Name, result) // increase() misses the first sample of a new series
 		}
 		metrics.NewGaugeFunc(prometheus.GaugeOpts{
-			Namespace: "hubbub", Name: "webhook_receiver_gone", Help: "1 while a webhook receiver is disabled because it responded with 410 Gone.",
+			Namespace:   "hubbub",
+			Name:        "webhook_receiver_gone",
+			Help:        "1 while a webhook receiver is disabled because it responded with 410 Gone.",
 			ConstLabels: prometheus.Labels{"receiver": r.Name},
 		}, func() float64 {
 			if h.isGone(r) {

@@ -38,7 +38,12 @@ func (s *Service) credentialOf(r *http.Request, publishes bool) credential {
 	if token == "" {
 		token = r.URL.Query().Get("token")
 	}
-	return credential{room: r.PathValue("room"), token: strings.TrimSpace(token), publishes: publishes, network: s.cfg.Network(r)}
+	return credential{
+		room:      r.PathValue("room"),
+		token:     strings.TrimSpace(token),
+		publishes: publishes,
+		network:   s.cfg.Network(r),
+	}
 }
 
 // quotaKey returns what a grant's resources are charged to.
@@ -106,7 +111,8 @@ func (s *Service) admitListener(ctx context.Context, c credential) (grant, error
 		return g, err
 	}
 	if g.who.User.ID != "" {
-		if _, err := s.cfg.State.Preview(ctx, g.room, s.joinRequest(g)); err != nil && objects.ErrorOf(err).Code != wire.RoomFull.Code {
+		if _, err := s.cfg.State.Preview(ctx, g.room, s.joinRequest(g)); err != nil &&
+			objects.ErrorOf(err).Code != wire.RoomFull.Code {
 			return g, err
 		}
 	}

@@ -78,9 +78,14 @@ type Service struct {
 // New starts a Service that runs until Close. Call it before cfg.Nodes starts.
 func New(ctx context.Context, cfg Config) *Service {
 	s := &Service{
-		cfg: cfg, journal: accesslog.New(cfg.Log), requests: quota.NewNetworkLimiter(time.Second/requestsPerSecond, requestBurst),
-		streams: quota.NewPool(maxStreams), listeners: quota.NewPool(maxListeners), mixes: quota.NewPool(maxMixes),
-		sessions: make(map[string]*session), stations: make(map[string]*station),
+		cfg:       cfg,
+		journal:   accesslog.New(cfg.Log),
+		requests:  quota.NewNetworkLimiter(time.Second/requestsPerSecond, requestBurst),
+		streams:   quota.NewPool(maxStreams),
+		listeners: quota.NewPool(maxListeners),
+		mixes:     quota.NewPool(maxMixes),
+		sessions:  make(map[string]*session),
+		stations:  make(map[string]*station),
 	}
 	s.ctx, s.cancel = context.WithCancel(ctx)
 	s.keys = newKeyStore(s.ctx, &s.cfg)

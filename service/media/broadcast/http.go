@@ -123,7 +123,8 @@ func (s *Service) refuse(w http.ResponseWriter, r *http.Request, err error) {
 		s.cfg.Log.Error("request failed", "route", r.Pattern, "room", name, "err", err)
 	}
 	if r.Method == http.MethodPost || r.Method == http.MethodGet {
-		s.journal.Write(s.cfg.Network(r), "refused", "route", r.Pattern, "room", name, "reason", fmt.Sprintf("%.200s", e.Message), "address", s.cfg.Client(r))
+		s.journal.Write(s.cfg.Network(r), "refused", "route", r.Pattern, "room", name,
+			"reason", fmt.Sprintf("%.200s", e.Message), "address", s.cfg.Client(r))
 	}
 	wire.WriteError(w, e)
 }
@@ -176,7 +177,8 @@ func (s *Service) respondCreated(w http.ResponseWriter, r *http.Request, ss *ses
 func (s *Service) addICEServers(h http.Header, g grant) {
 	for _, server := range s.cfg.ICEServers(cmp.Or(g.who.User.ID, "from "+g.network.String())) {
 		for _, url := range server.URLs {
-			h.Add("Link", fmt.Sprintf(`<%s>; rel="ice-server"; username=%q; credential=%q; credential-type="password"`, url, server.Username, server.Credential))
+			h.Add("Link", fmt.Sprintf(`<%s>; rel="ice-server"; username=%q; credential=%q; credential-type="password"`,
+				url, server.Username, server.Credential))
 		}
 	}
 }
@@ -199,7 +201,11 @@ func (s *Service) patch(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	a, err := s.forward(r.Context(), sessionRequest{
-		Method: r.Method, Room: r.PathValue("room"), ID: r.PathValue("session"), IfMatch: r.Header.Get("If-Match"), Fragment: fragment,
+		Method:   r.Method,
+		Room:     r.PathValue("room"),
+		ID:       r.PathValue("session"),
+		IfMatch:  r.Header.Get("If-Match"),
+		Fragment: fragment,
 	})
 	switch {
 	case err != nil:
@@ -216,7 +222,9 @@ func (s *Service) patch(w http.ResponseWriter, r *http.Request) error {
 
 // end ends a session. The session's URL authorizes it.
 func (s *Service) end(w http.ResponseWriter, r *http.Request) error {
-	if _, err := s.forward(r.Context(), sessionRequest{Method: r.Method, Room: r.PathValue("room"), ID: r.PathValue("session")}); err != nil {
+	if _, err := s.forward(
+		r.Context(), sessionRequest{Method: r.Method, Room: r.PathValue("room"), ID: r.PathValue("session")},
+	); err != nil {
 		return err
 	}
 	wire.WriteJSON(w, http.StatusOK, struct{}{}) // OBS accepts no other status

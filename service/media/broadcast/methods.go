@@ -89,7 +89,9 @@ type broadcastSettingsParams struct {
 
 // settings returns a room's stream keys and listen link. Allowed for its hosts and tokens with `admin`, who must be in
 // the room unless it is persistent.
-func (s *Service) settings(ctx context.Context, c caller.Caller, in broadcastSettingsParams) (caller.Continuation, error) {
+func (s *Service) settings(
+	ctx context.Context, c caller.Caller, in broadcastSettingsParams,
+) (caller.Continuation, error) {
 	if err := s.mayManage(c, in.Room); err != nil {
 		return nil, err
 	}
@@ -111,7 +113,9 @@ type streamKeyResult struct {
 }
 
 // createStreamKey creates a key with which an encoder can stream into the room by WHIP. A room has up to 10.
-func (s *Service) createStreamKey(ctx context.Context, c caller.Caller, in createStreamKeyParams) (caller.Continuation, error) {
+func (s *Service) createStreamKey(
+	ctx context.Context, c caller.Caller, in createStreamKeyParams,
+) (caller.Continuation, error) {
 	if err := identity.CheckName(in.Name); err != nil {
 		return nil, err
 	}
@@ -137,7 +141,9 @@ type revokeStreamKeyParams struct {
 }
 
 // revokeStreamKey deletes a stream key, and ends the stream that uses it.
-func (s *Service) revokeStreamKey(ctx context.Context, c caller.Caller, in revokeStreamKeyParams) (caller.Continuation, error) {
+func (s *Service) revokeStreamKey(
+	ctx context.Context, c caller.Caller, in revokeStreamKeyParams,
+) (caller.Continuation, error) {
 	if err := s.mayManage(c, in.Room); err != nil {
 		return nil, err
 	}
@@ -165,20 +171,32 @@ type setListenLinkParams struct {
 }
 
 // setListenLink switches the room's public listen link on or off, and notifies all participants.
-func (s *Service) setListenLink(ctx context.Context, c caller.Caller, in setListenLinkParams) (caller.Continuation, error) {
+func (s *Service) setListenLink(
+	ctx context.Context, c caller.Caller, in setListenLinkParams,
+) (caller.Continuation, error) {
 	if err := s.mayOpen(c, in.Room); err != nil {
 		return nil, err
 	}
 	return func() (_ any, err error) {
 		if in.Enabled {
-			err = s.addKey(ctx, c, in.Room, room.BroadcastKey{ID: room.ListenLinkID, Secret: listenLinkPrefix + identity.NewID(), CreatedAt: time.Now()})
+			err = s.addKey(
+				ctx,
+				c,
+				in.Room,
+				room.BroadcastKey{
+					ID:        room.ListenLinkID,
+					Secret:    listenLinkPrefix + identity.NewID(),
+					CreatedAt: time.Now(),
+				},
+			)
 		} else {
 			err = s.keys.change(ctx, in.Room, c.Seat, room.BroadcastChange{RemoveKey: room.ListenLinkID})
 		}
 		if err != nil {
 			return nil, err
 		}
-		s.journal.Write(c.QuotaKey.Network, "listen link changed", "room", in.Room, "by", c.User.ID, "enabled", in.Enabled)
+		s.journal.Write(c.QuotaKey.Network, "listen link changed", "room", in.Room, "by", c.User.ID,
+			"enabled", in.Enabled)
 		return s.settingsOf(ctx, in.Room)
 	}, nil
 }

@@ -165,7 +165,8 @@ func (ss *session) patch(ctx context.Context, q sessionRequest) sessionResponse 
 	a := sessionResponse{Found: true}
 	switch q.IfMatch {
 	case "":
-		a.Error = wire.NewError(http.StatusPreconditionRequired, "invalid", "If-Match is missing: send the session's ETag, or * for an ICE restart")
+		a.Error = wire.NewError(http.StatusPreconditionRequired, "invalid",
+			"If-Match is missing: send the session's ETag, or * for an ICE restart")
 	case "*", `"*"`, etagOf(ss.restart): // the RFC's example quotes the asterisk
 		var err error
 		switch a.Fragment, err = ss.peer.Patch(ctx, q.Fragment); {

@@ -70,7 +70,13 @@ func (s *Service) tuneIn(g grant) (st *station, leave func(), err error) {
 			s.listeners.Release(key, 1)
 			return nil, nil, quotaExceeded("broadcast rooms")
 		}
-		st = &station{service: s, room: g.room, opener: key, viewers: s.cfg.NewAudience(), queues: make(map[*queue]struct{})}
+		st = &station{
+			service: s,
+			room:    g.room,
+			opener:  key,
+			viewers: s.cfg.NewAudience(),
+			queues:  make(map[*queue]struct{}),
+		}
 		st.ctx, st.cancel = context.WithCancelCause(s.ctx)
 		s.stations[g.room] = st
 		s.cfg.Tasks.Go(st.mix)
@@ -154,7 +160,9 @@ func (st *station) follow() {
 func (st *station) mix() {
 	defer st.cancel(errors.New("mixer failed")) // only after a panic
 	mixer := mix.New(codec.NewDecoder)
-	output := mix.NewOutput(codec.NewEncoder(codec.EncoderConfig{MonoBitrate: monoBitrate, StereoBitrate: stereoBitrate}))
+	output := mix.NewOutput(
+		codec.NewEncoder(codec.EncoderConfig{MonoBitrate: monoBitrate, StereoBitrate: stereoBitrate}),
+	)
 	push, failed := mixer.Push, false
 	var batch [][]byte
 	timer := time.NewTimer(0)

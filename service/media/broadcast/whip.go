@@ -41,7 +41,8 @@ func (s *Service) publish(w http.ResponseWriter, r *http.Request) error {
 		leave()
 		return err
 	}
-	s.journal.Write(g.network, "stream started", "room", g.room, "user", g.who.User.ID, "name", g.who.User.Name, "address", offer.From)
+	s.journal.Write(g.network, "stream started", "room", g.room, "user", g.who.User.ID, "name", g.who.User.Name,
+		"address", offer.From)
 	err = s.start(ss, func(reason error) {
 		leave()
 		s.journal.Write(g.network, "stream ended", "room", g.room, "user", g.who.User.ID, "reason", reason.Error())
@@ -82,7 +83,8 @@ func (s *Service) join(ctx context.Context, ss *session, seat *live.Seat, offer 
 		return "", wire.Conflict("another connection has replaced this stream")
 	}
 	screen := slices.Contains(ss.peer.Sources(), sfu.Screen)
-	return answer, seat.Update(ctx, room.Change{Screen: &screen, Attributes: &who.Attributes}, func(room.Participant) {})
+	return answer, seat.Update(ctx, room.Change{Screen: &screen, Attributes: &who.Attributes},
+		func(room.Participant) {})
 }
 
 // publisher is the live.Client of a stream, which has no signaling connection.

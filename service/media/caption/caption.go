@@ -69,17 +69,23 @@ func New(ctx context.Context, cfg Config) *Service {
 		byNetwork: quota.NewNetworkLimiter(time.Second/captionsPerNetwork, 2*captionsPerNetwork),
 		partials:  quota.NewLimiter[string](time.Second/partialsPerRoom, 2*partialsPerRoom),
 		dropped: metrics.NewCounterVec(prometheus.CounterOpts{
-			Namespace: "hubbub", Name: "caption_dropped_utterances_total", Help: "Utterances without a live caption, because the speech-to-text service was slow or failed.",
+			Namespace: "hubbub",
+			Name:      "caption_dropped_utterances_total",
+			Help:      "Utterances without a live caption, because the speech-to-text service was slow or failed.",
 		}, []string{"reason"}),
 		delays: metrics.NewHistogram(prometheus.HistogramOpts{
-			Namespace: "hubbub", Name: "caption_delay_seconds", Help: "Time from the end of an utterance to its live caption.",
-			Buckets: prometheus.ExponentialBuckets(0.5, 2, 7),
+			Namespace: "hubbub",
+			Name:      "caption_delay_seconds",
+			Help:      "Time from the end of an utterance to its live caption.",
+			Buckets:   prometheus.ExponentialBuckets(0.5, 2, 7),
 		}),
 	}
 	s.dropped.WithLabelValues(problemSlow)
 	s.dropped.WithLabelValues(problemFailed)
-	metrics.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "hubbub", Name: "caption_rooms", Help: "Rooms that this node is transcribing."},
-		func() float64 { return float64(len(s.running())) })
+	metrics.NewGaugeFunc(
+		prometheus.GaugeOpts{Namespace: "hubbub", Name: "caption_rooms", Help: "Rooms that this node is transcribing."},
+		func() float64 { return float64(len(s.running())) },
+	)
 	if cfg.Transcribe != nil {
 		cfg.Tasks.Loop(ctx, func() { s.run(ctx) })
 	}

@@ -149,8 +149,14 @@ func (s *Service) sendCaption(_ context.Context, c caller.Caller, in sendParams)
 			return live.Caption{}, errDropped
 		}
 		return live.Caption{Users: []string{speaker.User, own.User}, Frame: noticeCaption.Frame(captionEvent{
-			ID: own.ID + ":" + cmp.Or(in.ID, identity.NewID()), Participant: speaker.ID, User: userOf(speaker), Text: text, Final: !in.Partial,
-			Time: c.Received.UnixMilli(), Language: in.Language, By: new(userOf(own)),
+			ID:          own.ID + ":" + cmp.Or(in.ID, identity.NewID()),
+			Participant: speaker.ID,
+			User:        userOf(speaker),
+			Text:        text,
+			Final:       !in.Partial,
+			Time:        c.Received.UnixMilli(),
+			Language:    in.Language,
+			By:          new(userOf(own)),
 		})}, nil
 	})
 	if errors.Is(err, errDropped) {

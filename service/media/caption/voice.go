@@ -77,7 +77,11 @@ func (r *transcribedRoom) voiceOf(id string, now time.Time) *voice {
 		r.report(problemSlow, speaker)
 		return nil
 	}
-	v := &voice{requests: &requests{room: r, speaker: speaker, key: key}, decoder: codec.NewMonoDecoder(utterance.Rate), arrival: now}
+	v := &voice{
+		requests: &requests{room: r, speaker: speaker, key: key},
+		decoder:  codec.NewMonoDecoder(utterance.Rate),
+		arrival:  now,
+	}
 	v.segmenter = utterance.NewSegmenter(func(u utterance.Utterance) {
 		v.requests.add(queued{pcm: u.PCM, began: v.origin.Add(u.Start), duration: u.Duration()})
 	})

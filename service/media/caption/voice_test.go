@@ -30,7 +30,10 @@ func TestVoiceFollowsTimestampsWithinRealTime(t *testing.T) {
 		"restarted":           {[]uint32{1000, 0, 1}, 60 * time.Millisecond},
 		"flood":               {slices.Clip(flood), 5560 * time.Millisecond},
 	} {
-		v := voice{decoder: codec.NewMonoDecoder(utterance.Rate), segmenter: utterance.NewSegmenter(func(utterance.Utterance) {})}
+		v := voice{
+			decoder:   codec.NewMonoDecoder(utterance.Rate),
+			segmenter: utterance.NewSegmenter(func(utterance.Utterance) {}),
+		}
 		now := time.Now()
 		for _, frame := range c.frames {
 			v.add(sfu.TapPacket{Stream: 1, Timestamp: frame * codec.FrameSamples, Arrival: now, Payload: packet})

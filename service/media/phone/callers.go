@@ -71,7 +71,12 @@ func (s *Service) userOf(p telephony.Party) (string, error) {
 
 // guestOf returns a phone's identity in a room. A PIN or a host's call counts as a guest's invitation.
 func guestOf(user identity.User, name string) identity.Identity {
-	return identity.Identity{User: user, Named: true, Guest: true, Grants: identity.Grants{Room: name, Role: room.Speaker}}
+	return identity.Identity{
+		User:   user,
+		Named:  true,
+		Guest:  true,
+		Grants: identity.Grants{Room: name, Role: room.Speaker},
+	}
 }
 
 // joinRequest returns how a phone joins. It never becomes host by being first.
@@ -101,7 +106,8 @@ func (s *Service) admit(ctx context.Context, p telephony.Party, name string) (wh
 		if err := cmp.Or(s.cfg.CheckBan(line), s.cfg.Catalog.Admit(name, line, netip.Prefix{})); err != nil {
 			return who, err
 		}
-		if _, err := s.cfg.Rooms.Preview(ctx, name, s.joinRequest(name, line)); err != nil && objects.ErrorOf(err).Data.Banned {
+		if _, err := s.cfg.Rooms.Preview(ctx, name, s.joinRequest(name, line)); err != nil &&
+			objects.ErrorOf(err).Data.Banned {
 			return who, err
 		}
 		// A second call must not escape a server mute, so it replaces the first.

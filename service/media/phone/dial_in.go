@@ -31,7 +31,10 @@ type guessLimits struct {
 }
 
 func newGuessLimits() guessLimits {
-	return guessLimits{quota.NewLimiter[string](numberGuessInterval, numberGuessBurst), quota.NewLimiter[struct{}](totalGuessInterval, totalGuessBurst)}
+	return guessLimits{
+		quota.NewLimiter[string](numberGuessInterval, numberGuessBurst),
+		quota.NewLimiter[struct{}](totalGuessInterval, totalGuessBurst),
+	}
 }
 
 // answer serves an incoming call.
@@ -89,7 +92,8 @@ func (s *Service) admitCall(number string) (release func(), err error) {
 
 // askForPIN returns the room whose PIN the caller enters.
 func (ss *session) askForPIN() (destination, error) {
-	ctx, cancel := context.WithTimeoutCause(ss.call.Context(), lobbyTimeout, endWith(prompt.Goodbye, "no PIN entered in time"))
+	ctx, cancel := context.WithTimeoutCause(ss.call.Context(), lobbyTimeout,
+		endWith(prompt.Goodbye, "no PIN entered in time"))
 	defer cancel()
 	var cause error = &farewell{prompt.Goodbye, errNoKeys}
 	for attempt := range attemptsPerCall {

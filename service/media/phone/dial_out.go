@@ -50,7 +50,8 @@ func (s *Service) mayDial(number string) error {
 	case len(s.cfg.DialPrefixes) == 0:
 		return wire.Forbidden("this server places no phone calls")
 	case !slices.ContainsFunc(s.cfg.DialPrefixes, func(prefix string) bool { return strings.HasPrefix(number, prefix) }):
-		return wire.Forbidden("this server only calls numbers that start with %s", strings.Join(s.cfg.DialPrefixes, ", "))
+		return wire.Forbidden("this server only calls numbers that start with %s",
+			strings.Join(s.cfg.DialPrefixes, ", "))
 	}
 	return nil
 }

@@ -26,9 +26,15 @@ func refusing(cfg *Config) module.Module {
 		return err
 	}
 	refusals := map[string]handler{
-		"dial_in":           refuseAfter(func(c caller.Caller, in dialInParams) error { return checkAccess(c, in.Room) }),
-		"set_dial_in":       refuseAfter(func(c caller.Caller, in setDialInParams) error { return checkAccess(c, in.Room) }),
-		"call_phone":        refuseAfter(func(c caller.Caller, in callPhoneParams) error { return checkAccess(c, in.Room) }),
+		"dial_in": refuseAfter(
+			func(c caller.Caller, in dialInParams) error { return checkAccess(c, in.Room) },
+		),
+		"set_dial_in": refuseAfter(
+			func(c caller.Caller, in setDialInParams) error { return checkAccess(c, in.Room) },
+		),
+		"call_phone": refuseAfter(
+			func(c caller.Caller, in callPhoneParams) error { return checkAccess(c, in.Room) },
+		),
 		"cancel_phone_call": refuseAfter(func(caller.Caller, cancelPhoneCallParams) error { return nil }),
 	}
 	m := module.Refuse(new(Service).Module(), errDisabled)

@@ -25,6 +25,7 @@ func TestOneRoundElectsOneLeader(t *testing.T) {
 			}
 		}
 		require.Len(t, elected, 1)
-		require.Equal(t, slices.ContainsFunc(all, func(c candidate) bool { return c.Leading }), elected[0].Leading, "a leader stays")
+		require.Equal(t, slices.ContainsFunc(all, func(c candidate) bool { return c.Leading }), elected[0].Leading,
+			"a leader stays")
 	})
 }

@@ -26,7 +26,12 @@ type dialInResult struct {
 }
 
 func (s *Service) dialInOf(ctx context.Context, c caller.Caller, name string, hosts bool) dialInResult {
-	result := dialInResult{Numbers: append([]string{}, s.cfg.Numbers...), PIN: s.pins.of(ctx, name), Host: hosts, Prefixes: []string{}}
+	result := dialInResult{
+		Numbers:  append([]string{}, s.cfg.Numbers...),
+		PIN:      s.pins.of(ctx, name),
+		Host:     hosts,
+		Prefixes: []string{},
+	}
 	if hosts && !c.Guest {
 		result.Prefixes = append(result.Prefixes, s.cfg.DialPrefixes...)
 	}
@@ -160,13 +165,16 @@ type cancelPhoneCallParams struct {
 }
 
 // cancelPhoneCall hangs up a call that this user has placed.
-func (s *Service) cancelPhoneCall(ctx context.Context, c caller.Caller, in cancelPhoneCallParams) (caller.Continuation, error) {
+func (s *Service) cancelPhoneCall(
+	ctx context.Context, c caller.Caller, in cancelPhoneCallParams,
+) (caller.Continuation, error) {
 	return func() (any, error) {
 		ctx, cancel := context.WithTimeout(ctx, forwardTimeout)
 		defer cancel()
 		q := cancelRequest{ID: in.Call, By: c.User.ID}
 		found, _ := s.serveCancel(ctx, s.cfg.Nodes.Self(), q) // never fails
-		if !found && (s.cfg.Nodes.IsStandalone() || !slices.Contains(rpc.CallAll[bool](ctx, s.cfg.Nodes, kindCancel, q), true)) {
+		if !found &&
+			(s.cfg.Nodes.IsStandalone() || !slices.Contains(rpc.CallAll[bool](ctx, s.cfg.Nodes, kindCancel, q), true)) {
 			return nil, wire.NotFound("no such call")
 		}
 		return struct{}{}, nil

@@ -54,8 +54,10 @@ func (p *participant) Notify([]byte)                     { task.Wake(p.changed) 
 func (p *participant) AcceptsBatches() bool              { return true }
 func (p *participant) LeftRoom(string, room.LeaveReason) {}
 func (p *participant) Replaced()                         { p.end(endWith(prompt.Goodbye, "replaced by another call")) }
-func (p *participant) Removed()                          { p.end(endWith(prompt.Removed, "removed or banned by a host")) }
-func (p *participant) Ended()                            { p.end(endWith(prompt.Goodbye, "left the room")) }
+func (p *participant) Removed() {
+	p.end(endWith(prompt.Removed, "removed or banned by a host"))
+}
+func (p *participant) Ended() { p.end(endWith(prompt.Goodbye, "left the room")) }
 
 // attend keeps the caller in a room, and in those that hosts move them to, and returns why that has ended.
 func (ss *session) attend(to destination, outgoing bool) error {
@@ -73,7 +75,9 @@ func (ss *session) attend(to destination, outgoing bool) error {
 
 // visit joins the room, and returns after leaving it: with the next room, or with why the call ends. stillThere is
 // asked after the join, which would otherwise open a new room if the invited one had just ended.
-func (p *participant) visit(muted bool, greeting prompt.Name, stillThere func(context.Context) bool, outgoing bool) (next string, err error) {
+func (p *participant) visit(
+	muted bool, greeting prompt.Name, stillThere func(context.Context) bool, outgoing bool,
+) (next string, err error) {
 	ctx, end := context.WithCancelCause(p.call.Context())
 	defer end(nil)
 	p.room, p.end, p.seat = p.name, end, live.NewSeat(identity.NewID(), p, live.Origin{})
@@ -105,7 +109,10 @@ func (p *participant) join(ctx context.Context, muted bool) (err error) {
 		return err
 	}
 	_, err = p.cfg.Join(ctx, p.seat, p.name, live.JoinRequest{
-		Who: p.joinRequest(p.name, p.who), Offer: &sfu.Offer{Endpoint: sfu.Gateway}, Muted: &muted, Reply: func(j live.Joined) { p.self = j.Participant },
+		Who:   p.joinRequest(p.name, p.who),
+		Offer: &sfu.Offer{Endpoint: sfu.Gateway},
+		Muted: &muted,
+		Reply: func(j live.Joined) { p.self = j.Participant },
 	})
 	if err != nil {
 		return err
@@ -202,7 +209,8 @@ func (p *participant) run(ctx context.Context, outgoing bool) (next string, err 
 
 // hasCompany reports whether anyone other than a phone is in the room.
 func (p *participant) hasCompany() bool {
-	return slices.ContainsFunc(p.seat.Participants(), func(other room.Participant) bool { return !strings.HasPrefix(other.User, userPrefix) })
+	return slices.ContainsFunc(p.seat.Participants(),
+		func(other room.Participant) bool { return !strings.HasPrefix(other.User, userPrefix) })
 }
 
 // command handles the key after *. The keys are those of Zoom.
@@ -234,7 +242,11 @@ func (p *participant) follow(ctx context.Context) {
 		return // the room says why, or is recovering
 	}
 	if self.Role == room.Listener && !self.Muted { // or a promotion would open the microphone
-		_ = p.seat.Update(ctx, room.Change{Muted: new(true)}, func(updated room.Participant) { self = updated }) // retried at the next change
+		_ = p.seat.Update(
+			ctx,
+			room.Change{Muted: new(true)},
+			func(updated room.Participant) { self = updated },
+		) // retried at the next change
 	}
 	before, notices := p.self, noticesFor(info)
 	// What is still queued may no longer be true.

@@ -95,9 +95,15 @@ var errShuttingDown = errors.New("server is shutting down")
 // New starts a Service that runs until Close. It needs cfg.Agent. Call it before cfg.Nodes starts.
 func New(ctx context.Context, cfg Config) *Service {
 	s := &Service{
-		cfg: cfg, mixers: bridge.NewMixers(cfg.Tasks), pins: &pinStore{cfg.Records, cfg.Catalog, cfg.Rooms},
-		guesses: newGuessLimits(), userDials: quota.NewLimiter[string](dialInterval, dialBurst), logLimit: rate.NewLimiter(1, 100),
-		byNumber: make(map[string]int), outgoing: make(map[string]*outgoingCall), attendees: make(map[*participant]struct{}),
+		cfg:       cfg,
+		mixers:    bridge.NewMixers(cfg.Tasks),
+		pins:      &pinStore{cfg.Records, cfg.Catalog, cfg.Rooms},
+		guesses:   newGuessLimits(),
+		userDials: quota.NewLimiter[string](dialInterval, dialBurst),
+		logLimit:  rate.NewLimiter(1, 100),
+		byNumber:  make(map[string]int),
+		outgoing:  make(map[string]*outgoingCall),
+		attendees: make(map[*participant]struct{}),
 	}
 	s.ctx, s.cancel = context.WithCancelCause(ctx)
 	s.events = subscribe(cfg.Hub)
@@ -177,6 +183,7 @@ func (s *Service) report(direction, result string, p telephony.Party, cause erro
 		level = slog.LevelWarn
 	}
 	if s.logLimit.AllowN(time.Now(), 1) {
-		s.cfg.Log.Log(s.ctx, level, "phone call ended", append([]any{"direction", direction, "result", result, "phone", nameOf(p), "reason", cause}, args...)...)
+		s.cfg.Log.Log(s.ctx, level, "phone call ended",
+			append([]any{"direction", direction, "result", result, "phone", nameOf(p), "reason", cause}, args...)...)
 	}
 }

@@ -113,7 +113,12 @@ func (ps *pinStore) enable(ctx context.Context, name string, by netip.Prefix) er
 		other, _ := ps.find(ctx, stored.PIN)
 		taken = other.Room != ""
 	}
-	r := records.Record{Kind: kindDialIn, Owner: pinOwner, Subject: roomPrefix + name, Value: string(wire.Encode(stored))}
+	r := records.Record{
+		Kind:    kindDialIn,
+		Owner:   pinOwner,
+		Subject: roomPrefix + name,
+		Value:   string(wire.Encode(stored)),
+	}
 	if d.Created != 0 {
 		r.Expires = time.Now().Add(ephemeralRetention).UnixMilli()
 	}

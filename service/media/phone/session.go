@@ -56,8 +56,17 @@ func (s *Service) serve(direction string, call telephony.Call, converse func(*se
 	if ss.joined {
 		result = resultJoined
 	}
-	s.report(direction, result, call.Party, cause, append(fields,
-		"room", ss.room, "duration", time.Since(began).Round(time.Second).String(), "codec", media.Codec.String(), "srtp", media.Encrypted)...)
+	s.report(direction, result, call.Party, cause, append(
+		fields,
+		"room",
+		ss.room,
+		"duration",
+		time.Since(began).Round(time.Second).String(),
+		"codec",
+		media.Codec.String(),
+		"srtp",
+		media.Encrypted,
+	)...)
 }
 
 // play queues a prompt. The result is closed when it has ended.

@@ -228,13 +228,15 @@ func (f *archive) write(file io.Writer, meta *filedb.Recording, began time.Time)
 		if err != nil {
 			return err
 		}
-		meta.Speakers = append(meta.Speakers, filedb.Speaker{User: t.user, Screen: t.screen, Spoken: t.spoken, Sound: part})
+		meta.Speakers = append(meta.Speakers,
+			filedb.Speaker{User: t.user, Screen: t.screen, Spoken: t.spoken, Sound: part})
 		turns = append(turns, t.turns)
 	}
 	index, err := json.Marshal(turns)
 	if err != nil {
 		return err
 	}
-	meta.Turns, err = put(zipHeader("turns.json", int64(len(index)), crc32.ChecksumIEEE(index), began), bytes.NewReader(index))
+	meta.Turns, err = put(zipHeader("turns.json", int64(len(index)), crc32.ChecksumIEEE(index), began),
+		bytes.NewReader(index))
 	return errors.Join(err, all.Close())
 }

@@ -29,7 +29,8 @@ func TestArchiveMergesChunksFromSeveralNodes(t *testing.T) {
 	t.Parallel()
 	blobs, err := blob.OpenFolder(t.TempDir())
 	require.NoError(t, err)
-	ada, bea := speaker{user: identity.User{ID: "ada", Name: "Ada"}}, speaker{user: identity.User{ID: "bea", Name: "B/ea"}}
+	ada, bea := speaker{user: identity.User{ID: "ada", Name: "Ada"}},
+		speaker{user: identity.User{ID: "bea", Name: "B/ea"}}
 	f := archive{blobs: blobs}
 	defer f.discard()
 	for _, p := range []recorddb.Chunk{
@@ -44,7 +45,9 @@ func TestArchiveMergesChunksFromSeveralNodes(t *testing.T) {
 	require.ErrorIs(t, f.add(recorddb.Chunk{Writer: "one", Content: damaged[:len(damaged)-1]}), errCorruptChunk)
 
 	began := time.Now()
-	content, about, err := f.finish(recorddb.Recording{Began: began, Ended: began.Add(30 * time.Second), Cause: filedb.EndStopped})
+	content, about, err := f.finish(
+		recorddb.Recording{Began: began, Ended: began.Add(30 * time.Second), Cause: filedb.EndStopped},
+	)
 	require.NoError(t, err)
 	defer blob.Discard(content)
 	require.EqualValues(t, 30_000, about.Duration)
@@ -68,7 +71,8 @@ func TestSilentPacketsAreStoredWithoutTurn(t *testing.T) {
 	defer f.discard()
 	piece := appendSpeaker(nil, 1, speaker{user: identity.User{ID: "ada", Name: "Ada"}})
 	for i := range 200 {
-		piece = appendTiming(piece, timing{stream: 1, sequence: uint16(i), timestamp: uint32(i * frame), silent: i >= 50 && i < 150})
+		piece = appendTiming(piece,
+			timing{stream: 1, sequence: uint16(i), timestamp: uint32(i * frame), silent: i >= 50 && i < 150})
 		piece = appendPacket(piece, 1, int64(i*frame), []byte("\x78word"))
 	}
 	// A write whose outcome was unknown is repeated.

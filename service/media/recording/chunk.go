@@ -124,8 +124,11 @@ func readChunk(data []byte, onSpeaker func(number int, s speaker), onPacket func
 			}
 			if number == timingSpeaker && len(content) >= timingSize {
 				next = timing{
-					stream: uint64(at), sequence: binary.BigEndian.Uint16(content), timestamp: binary.BigEndian.Uint32(content[2:]),
-					silent: content[6] == 1, music: len(content) > timingSize && content[7] == 1,
+					stream:    uint64(at),
+					sequence:  binary.BigEndian.Uint16(content),
+					timestamp: binary.BigEndian.Uint32(content[2:]),
+					silent:    content[6] == 1,
+					music:     len(content) > timingSize && content[7] == 1,
 				}
 				timed = true
 				break

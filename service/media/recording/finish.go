@@ -64,7 +64,8 @@ func (r *Recordings) finishAll(ctx context.Context, now time.Time, silent, claim
 		ready, failed := r.claim(ctx, &found, now, now.Add(-claimed))
 		if failed == nil && ready {
 			if failed = r.finishOne(ctx, found); failed != nil {
-				failed = errors.Join(failed, r.DB.Write(ctx, func(q storage.Querier) error { return recorddb.Unclaim(ctx, q, found.ID) }))
+				failed = errors.Join(failed,
+					r.DB.Write(ctx, func(q storage.Querier) error { return recorddb.Unclaim(ctx, q, found.ID) }))
 			}
 		}
 		if failed != nil {
@@ -112,10 +113,15 @@ func (r *Recordings) finishOne(ctx context.Context, of recorddb.Recording) error
 		return err
 	}
 	u := filedb.Upload{Owner: of.Owner.ID, QuotaKey: of.Holder, Length: info.Size(), File: filedb.File{
-		ID: of.ID, Name: files.FitName(of.Room+" "+of.Began.UTC().Format("2006-01-02 15-04")+".zip", files.MaxName), Type: "application/zip",
-		Size: info.Size(), Kind: filedb.KindFile, Recording: &meta,
+		ID:        of.ID,
+		Name:      files.FitName(of.Room+" "+of.Began.UTC().Format("2006-01-02 15-04")+".zip", files.MaxName),
+		Type:      "application/zip",
+		Size:      info.Size(),
+		Kind:      filedb.KindFile,
+		Recording: &meta,
 	}}
-	err = r.Files.StoreRecording(ctx, u, of.Conversation, content, func(q storage.Querier) error { return releaseSpace(ctx, q, of) })
+	err = r.Files.StoreRecording(ctx, u, of.Conversation, content,
+		func(q storage.Querier) error { return releaseSpace(ctx, q, of) })
 	if err != nil {
 		return err
 	}
@@ -138,13 +144,16 @@ func (r *Recordings) finishOne(ctx context.Context, of recorddb.Recording) error
 	if r.WakeTranscriber != nil {
 		r.WakeTranscriber()
 	}
-	r.Log.Info("recording finished", "room", of.Room, "recording", of.ID, "length", time.Duration(meta.Duration)*time.Millisecond,
+	r.Log.Info("recording finished", "room", of.Room, "recording", of.ID,
+		"length", time.Duration(meta.Duration)*time.Millisecond,
 		"speakers", len(meta.Speakers), "end", meta.End)
 	return nil
 }
 
 // claim reports whether this node should finalize a recording now.
-func (r *Recordings) claim(ctx context.Context, of *recorddb.Recording, now, claimed time.Time) (ready bool, err error) {
+func (r *Recordings) claim(
+	ctx context.Context, of *recorddb.Recording, now, claimed time.Time,
+) (ready bool, err error) {
 	if of.Ended.IsZero() {
 		for _, w := range r.all() {
 			if w.ID == of.ID {
@@ -181,7 +190,8 @@ func (r *Recordings) readChunks(ctx context.Context, of recorddb.Recording, f *a
 		}
 		for _, last = range pieces {
 			if err := f.add(last); errors.Is(err, errCorruptChunk) {
-				r.Log.Error("skipping corrupt recording chunk", "recording", of.ID, "writer", last.Writer, "number", last.Number)
+				r.Log.Error("skipping corrupt recording chunk", "recording", of.ID, "writer", last.Writer,
+					"number", last.Number)
 			} else if err != nil {
 				return err
 			}

@@ -83,7 +83,11 @@ type Recordings struct {
 // New starts Recordings, which run until ctx is done.
 func New(ctx context.Context, cfg Config) *Recordings {
 	r := &Recordings{
-		Config: cfg, ctx: ctx, ready: make(chan struct{}, 1), waiting: make(chan struct{}, 1), writers: make(map[string]*writer),
+		Config:  cfg,
+		ctx:     ctx,
+		ready:   make(chan struct{}, 1),
+		waiting: make(chan struct{}, 1),
+		writers: make(map[string]*writer),
 	}
 	cfg.Tasks.Loop(ctx, r.collect)
 	cfg.Tasks.Loop(ctx, r.write)
@@ -92,7 +96,9 @@ func New(ctx context.Context, cfg Config) *Recordings {
 }
 
 // start starts a recording for a caller who may do so.
-func (r *Recordings) start(ctx context.Context, c caller.Caller, seat Seat, in recordParams) (caller.Continuation, error) {
+func (r *Recordings) start(
+	ctx context.Context, c caller.Caller, seat Seat, in recordParams,
+) (caller.Continuation, error) {
 	name := seat.Room()
 	found, persistent := r.Catalog.Find(name)
 	switch {
@@ -111,8 +117,14 @@ func (r *Recordings) start(ctx context.Context, c caller.Caller, seat Seat, in r
 		return nil, err
 	}
 	rec := recorddb.Recording{
-		ID: rand.Text(), Conversation: int64(found.Conversation), Room: name, Owner: caller.PersonOf(c.Identity), Holder: found.Maker, Space: reserveStep,
-		Began: time.Now(), Transcript: in.Transcript,
+		ID:           rand.Text(),
+		Conversation: int64(found.Conversation),
+		Room:         name,
+		Owner:        caller.PersonOf(c.Identity),
+		Holder:       found.Maker,
+		Space:        reserveStep,
+		Began:        time.Now(),
+		Transcript:   in.Transcript,
 	}
 	if rec.Holder == "" {
 		rec.Holder = c.User.ID
@@ -133,7 +145,8 @@ func (r *Recordings) begin(ctx context.Context, seat Seat, rec recorddb.Recordin
 	if err != nil {
 		return err
 	}
-	err = seat.Record(ctx, room.Recording{ID: rec.ID, By: rec.Owner.ID, Name: rec.Owner.Name, Transcript: rec.Transcript})
+	err = seat.Record(ctx,
+		room.Recording{ID: rec.ID, By: rec.Owner.ID, Name: rec.Owner.Name, Transcript: rec.Transcript})
 	if err != nil {
 		return errors.Join(err, r.forget(context.WithoutCancel(ctx), rec))
 	}
@@ -180,7 +193,8 @@ func (r *Recordings) all() []*writer {
 
 // Begin implements live.Recorder.
 func (r *Recordings) Begin(name string, rec room.Recording, tap *sfu.Tap) {
-	w := newWriter(name, rec, tap, func(id string) (room.Participant, string, bool) { return r.Rooms.Participant(name, id) })
+	w := newWriter(name, rec, tap,
+		func(id string) (room.Participant, string, bool) { return r.Rooms.Participant(name, id) })
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.writers[w.id] = w

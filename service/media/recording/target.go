@@ -41,7 +41,9 @@ func (o outside) StopRecording(ctx context.Context, id string) error {
 	if id == "" {
 		return nil
 	}
-	if err := o.rooms.SetRecording(ctx, o.info.Name, room.Recording{ID: id}, false); !errors.Is(err, live.ErrEmptyRoom) {
+	if err := o.rooms.SetRecording(
+		ctx, o.info.Name, room.Recording{ID: id}, false,
+	); !errors.Is(err, live.ErrEmptyRoom) {
 		return err
 	}
 	return nil // it has ended with the room
@@ -55,7 +57,9 @@ func asEmpty(err error) error {
 }
 
 // recordFromOutside serves `record` for a room that the caller is not in.
-func (ctl *Control) recordFromOutside(ctx context.Context, c caller.Caller, in recordParams) (caller.Continuation, error) {
+func (ctl *Control) recordFromOutside(
+	ctx context.Context, c caller.Caller, in recordParams,
+) (caller.Continuation, error) {
 	if err := identity.CheckIdentifier("room", in.Room); err != nil {
 		return nil, err
 	}

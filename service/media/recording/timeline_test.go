@@ -64,7 +64,8 @@ func place(t require.TestingT, sent []packet) []int64 {
 func requireOnTime(t require.TestingT, sent []packet, positions []int64) {
 	for i, at := range positions {
 		if offset := at - sent[i].arrival; at < 0 || offset < -tolerance || offset > tolerance {
-			require.Failf(t, "packet is dropped or misplaced", "packet %d arrived at %d ms and is at %d ms", i, sent[i].arrival/ms, at/ms)
+			require.Failf(t, "packet is dropped or misplaced", "packet %d arrived at %d ms and is at %d ms", i,
+				sent[i].arrival/ms, at/ms)
 		}
 	}
 }
@@ -83,7 +84,8 @@ func TestTimelineFollowsArrivalDespiteClockFaults(t *testing.T) {
 			count := rapid.IntRange(1, 700).Draw(t, "packets")
 			length := rapid.Int64Range(1, 40_000*ms).Draw(t, "length")
 			interval, step := int64(frame), uint32(frame)
-			switch rapid.SampledFrom([]string{"pause", "stall", "jump", "step back", "restart", "stray", "slow", "wrong rate"}).Draw(t, "fault") {
+			switch rapid.SampledFrom([]string{"pause", "stall", "jump", "step back", "restart", "stray", "slow", "wrong rate"}).
+				Draw(t, "fault") {
 			case "pause":
 				s.pause(length)
 			case "stall":
@@ -93,7 +95,11 @@ func TestTimelineFollowsArrivalDespiteClockFaults(t *testing.T) {
 			case "step back":
 				s.next.timestamp -= uint32(length)
 			case "restart":
-				s.next = timing{stream: s.next.stream + 1, sequence: uint16(length), timestamp: rapid.Uint32().Draw(t, "timestamp")}
+				s.next = timing{
+					stream:    s.next.stream + 1,
+					sequence:  uint16(length),
+					timestamp: rapid.Uint32().Draw(t, "timestamp"),
+				}
 			case "stray":
 				s.next.timestamp += uint32(length)
 				s.speak(1)

@@ -63,9 +63,15 @@ type participantLookup func(id string) (p room.Participant, address string, here
 func newWriter(name string, r room.Recording, tap *sfu.Tap, lookup participantLookup) *writer {
 	now := time.Now()
 	return &writer{
-		Recording: r, room: name, id: fmt.Sprintf("%012x%s", now.UnixMilli(), rand.Text()[:8]), tap: tap, lookup: lookup,
-		began:   now.Add(-max(0, now.Sub(r.Since))), // with a monotonic reading, which Since may lack
-		sources: make(map[source]int), speakers: make(map[trackKey]int), byAddress: make(map[string]int),
+		Recording: r,
+		room:      name,
+		id:        fmt.Sprintf("%012x%s", now.UnixMilli(), rand.Text()[:8]),
+		tap:       tap,
+		lookup:    lookup,
+		began:     now.Add(-max(0, now.Sub(r.Since))), // with a monotonic reading, which Since may lack
+		sources:   make(map[source]int),
+		speakers:  make(map[trackKey]int),
+		byAddress: make(map[string]int),
 	}
 }
 
@@ -119,7 +125,8 @@ func (w *writer) add(speaker int, s sfu.TapPacket) {
 		w.lost++
 		return
 	}
-	w.pending = appendTiming(w.pending, timing{stream: s.Stream, sequence: s.Sequence, timestamp: s.Timestamp, silent: s.Silent, music: s.Music})
+	w.pending = appendTiming(w.pending,
+		timing{stream: s.Stream, sequence: s.Sequence, timestamp: s.Timestamp, silent: s.Silent, music: s.Music})
 	w.pending = appendPacket(w.pending, speaker, arrival, s.Payload)
 }
 
@@ -155,7 +162,14 @@ func (w *writer) cause(now time.Time) string {
 func (w *writer) next(now time.Time, last bool) (p recorddb.Chunk, due bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	p = recorddb.Chunk{Recording: w.ID, At: max(0, now.Sub(w.began)), Writer: w.id, Number: w.number, Last: last, Content: w.pending}
+	p = recorddb.Chunk{
+		Recording: w.ID,
+		At:        max(0, now.Sub(w.began)),
+		Writer:    w.id,
+		Number:    w.number,
+		Last:      last,
+		Content:   w.pending,
+	}
 	return p, len(w.pending) > 0 || last || now.Sub(w.wrote) >= heartbeatInterval
 }
 

@@ -17,7 +17,8 @@ func TestSpeakerLimitCountsUsersPerAddress(t *testing.T) {
 		next    room.Participant
 		address string
 	)
-	w := newWriter("tea", room.Recording{Since: time.Now()}, nil, func(string) (room.Participant, string, bool) { return next, address, true })
+	w := newWriter("tea", room.Recording{Since: time.Now()}, nil,
+		func(string) (room.Participant, string, bool) { return next, address, true })
 	joins := 0
 	speaks := func(user, from string) int {
 		joins++

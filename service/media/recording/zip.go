@@ -35,8 +35,9 @@ func zipHeader(name string, size int64, sum uint32, modified time.Time) *zip.Fil
 	// 437 despite the flag.
 	h.SetMode(0o644)
 	t := modified.UTC()
-	h.ModifiedDate = uint16((t.Year()-zipFirstYear)<<9 | int(t.Month())<<5 | t.Day()) //nolint:staticcheck // CreateRaw ignores Modified
-	h.ModifiedTime = uint16(t.Hour()<<11 | t.Minute()<<5 | t.Second()/2)              //nolint:staticcheck // as above
+	//nolint:staticcheck // CreateRaw ignores Modified
+	h.ModifiedDate = uint16((t.Year()-zipFirstYear)<<9 | int(t.Month())<<5 | t.Day())
+	h.ModifiedTime = uint16(t.Hour()<<11 | t.Minute()<<5 | t.Second()/2) //nolint:staticcheck // as above
 	h.Extra = binary.LittleEndian.AppendUint16(h.Extra, zipUnixTimeTag)
 	h.Extra = binary.LittleEndian.AppendUint16(h.Extra, zipUnixTimeSize)
 	h.Extra = binary.LittleEndian.AppendUint32(append(h.Extra, zipHasModified), uint32(t.Unix()))

@@ -35,7 +35,13 @@ func TestZIPInteroperability(t *testing.T) {
 	content, _, err := f.finish(recorddb.Recording{Began: began, Ended: began.Add(3 * time.Second)})
 	require.NoError(t, err)
 	defer blob.Discard(content)
-	names := []string{"1 Zoë.ogg", "2 张伟.ogg", "3 " + strings.Repeat("𠀀", 60) + " (screen).ogg", "4 .._a_b_.ogg", "turns.json"}
+	names := []string{
+		"1 Zoë.ogg",
+		"2 张伟.ogg",
+		"3 " + strings.Repeat("𠀀", 60) + " (screen).ogg",
+		"4 .._a_b_.ogg",
+		"turns.json",
+	}
 
 	packed, err := zip.OpenReader(content.Name())
 	require.NoError(t, err)

@@ -31,7 +31,8 @@ func (Reader) WebVTT(of *filedb.Recording, lines []filedb.Line) []byte {
 	b := []byte("WEBVTT\n")
 	for _, l := range lines {
 		b = fmt.Appendf(b, "\n%s.%03d --> %s.%03d\n<v %s>%s\n",
-			clockTime(l.Start), l.Start%1000, clockTime(l.End), l.End%1000, escape(of.Speakers[l.Speaker].User.Name), escape(l.Text))
+			clockTime(l.Start), l.Start%1000, clockTime(l.End), l.End%1000, escape(of.Speakers[l.Speaker].User.Name),
+			escape(l.Text))
 	}
 	return b
 }

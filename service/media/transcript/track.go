@@ -115,7 +115,12 @@ func (r *jobRun) add(ctx context.Context, u utterance.Utterance) error {
 	next.Done, next.Failures = u.Start+u.Duration(), 0
 	var line *filedb.Line
 	if text != "" {
-		line = &filedb.Line{Speaker: next.Speaker, Start: u.Start.Milliseconds(), End: next.Done.Milliseconds(), Text: text}
+		line = &filedb.Line{
+			Speaker: next.Speaker,
+			Start:   u.Start.Milliseconds(),
+			End:     next.Done.Milliseconds(),
+			Text:    text,
+		}
 		next.Bytes += lineOverhead + len(text)
 	}
 	if next.Bytes > maxBytes {

@@ -24,7 +24,8 @@ type cachedDevice struct {
 
 func (d cachedDevice) identity(device string) identity.Identity {
 	a := d.account
-	who := identity.Member(identity.User{ID: a.User, Name: a.Name}, device, a.Role == accountdb.Owner || a.Role == accountdb.Moderator)
+	who := identity.Member(identity.User{ID: a.User, Name: a.Name}, device,
+		a.Role == accountdb.Owner || a.Role == accountdb.Moderator)
 	who.Bot = a.IsBot()
 	return who
 }
@@ -137,7 +138,8 @@ func (s *Service) recheckLoop(ctx context.Context) {
 				continue
 			}
 			for _, id := range s.deviceCache.Keys() {
-				if cached, found := s.deviceCache.Peek(id); found && !s.recheck(ctx, deviceRef{device: id, user: cached.account.User}) {
+				if cached, found := s.deviceCache.Peek(id); found &&
+					!s.recheck(ctx, deviceRef{device: id, user: cached.account.User}) {
 					break
 				}
 			}

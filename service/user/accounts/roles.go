@@ -52,7 +52,12 @@ func (s *Service) Administer(
 
 func (s *Service) administrator(ctx context.Context, who identity.Identity) (accountdb.Account, error) {
 	if who.Key {
-		return accountdb.Account{User: who.User.ID, Name: who.User.Name, Role: accountdb.Moderator, State: accountdb.Active}, nil
+		return accountdb.Account{
+			User:  who.User.ID,
+			Name:  who.User.Name,
+			Role:  accountdb.Moderator,
+			State: accountdb.Active,
+		}, nil
 	}
 	return s.store.ByUser(ctx, who.User.ID)
 }

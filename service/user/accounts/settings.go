@@ -36,7 +36,8 @@ func (s *Service) Settings() Settings { return s.settings.Load().Settings }
 // initSettings loads the server settings and stores the public URL for the CLI.
 func (s *Service) initSettings(ctx context.Context) {
 	_ = s.loadSettings(ctx) // retried in the background once the database is available
-	if err := s.store.Set(ctx, map[accountdb.Setting]string{accountdb.Address: s.cfg.Address}); err != nil && !s.IsUnavailable(err) {
+	if err := s.store.Set(ctx, map[accountdb.Setting]string{accountdb.Address: s.cfg.Address}); err != nil &&
+		!s.IsUnavailable(err) {
 		s.cfg.Log.Warn("failed to store the public URL for the CLI", "err", err)
 	}
 }
@@ -59,7 +60,8 @@ func (s *Service) loadSettings(ctx context.Context) error {
 	}}
 	loaded.key, _ = hex.DecodeString(values[accountdb.SigningKey])
 	s.settings.Store(loaded)
-	if former := new(identity.APIKey); former.UnmarshalText([]byte(values[accountdb.FormerKey])) == nil && s.cfg.OnFormerKey != nil {
+	if former := new(identity.APIKey); former.UnmarshalText([]byte(values[accountdb.FormerKey])) == nil &&
+		s.cfg.OnFormerKey != nil {
 		s.cfg.OnFormerKey(*former)
 	}
 	return nil

@@ -38,14 +38,23 @@ func TestSelfSignOutRespondsBeforeDisconnect(t *testing.T) {
 		known, _ := lru.New[string, cachedDevice](1)
 		session := new(singleSession)
 		s := &Service{
-			cfg:   Config{Nodes: cluster.Standalone(node.Process{}), Sessions: session, Log: slog.New(slog.DiscardHandler)},
-			store: accountdb.New(database.Open(t, storage.Location{Memory: true})), deviceCache: known, rechecks: make(chan deviceRef, 1),
+			cfg: Config{
+				Nodes:    cluster.Standalone(node.Process{}),
+				Sessions: session,
+				Log:      slog.New(slog.DiscardHandler),
+			},
+			store:       accountdb.New(database.Open(t, storage.Location{Memory: true})),
+			deviceCache: known,
+			rechecks:    make(chan deviceRef, 1),
 		}
 		for _, owner := range []string{"ada", "ben"} {
-			_, _, err := s.store.Create(ctx, accountdb.Account{User: owner, Login: owner, Role: accountdb.Owner, State: accountdb.Active}, "", now)
+			_, _, err := s.store.Create(ctx,
+				accountdb.Account{User: owner, Login: owner, Role: accountdb.Owner, State: accountdb.Active}, "",
+				now)
 			require.NoError(t, err)
 		}
-		require.NoError(t, s.store.AddDevice(ctx, "ada", accountdb.Device{ID: "laptop", Secret: []byte{1}, CreatedAt: now, UsedAt: now}))
+		require.NoError(t, s.store.AddDevice(ctx, "ada",
+			accountdb.Device{ID: "laptop", Secret: []byte{1}, CreatedAt: now, UsedAt: now}))
 		return s, session
 	}
 	s, session := begin()

@@ -27,7 +27,13 @@ type botObject struct {
 }
 
 func botOnWire(b accountdb.Bot) botObject {
-	return botObject{accountwire.PersonOf(b.Account), b.Creator, b.CreatedAt.UnixMilli(), caller.Millis(b.SeenAt), b.HasToken}
+	return botObject{
+		accountwire.PersonOf(b.Account),
+		b.Creator,
+		b.CreatedAt.UnixMilli(),
+		caller.Millis(b.SeenAt),
+		b.HasToken,
+	}
 }
 
 type botsResult struct {
@@ -43,7 +49,9 @@ type madeBotResult struct {
 }
 
 // administerBots returns the continuation of a bot management method, which requires a human moderator or owner.
-func (s *Service) administerBots(ctx context.Context, c caller.Caller, f accounts.AdminFunc) (caller.Continuation, error) {
+func (s *Service) administerBots(
+	ctx context.Context, c caller.Caller, f accounts.AdminFunc,
+) (caller.Continuation, error) {
 	if c.Bot {
 		return nil, accounts.ErrBot // so that a leaked bot token cannot be used to create more
 	}
@@ -61,7 +69,8 @@ func (s *Service) listBots(ctx context.Context) (any, error) {
 
 // bots lists the bot accounts. Requires the moderator or owner role.
 func (s *Service) bots(ctx context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
-	return s.administerBots(ctx, c, func(ctx context.Context, _ accountdb.Account) (any, error) { return s.listBots(ctx) })
+	return s.administerBots(ctx, c,
+		func(ctx context.Context, _ accountdb.Account) (any, error) { return s.listBots(ctx) })
 }
 
 type makeBotParams struct {
@@ -84,7 +93,13 @@ func (s *Service) createBot(ctx context.Context, c caller.Caller, in makeBotPara
 	return s.administerBots(ctx, c, func(ctx context.Context, me accountdb.Account) (any, error) {
 		id, device := identity.NewID(), accounts.IssueDevice(tokenLabel)
 		created, err := s.store.CreateBot(ctx, accountdb.Account{
-			User: id, Login: "bot-" + id, Name: in.Name, About: in.About, Role: accountdb.Member, State: accountdb.Active, Creator: me.User,
+			User:    id,
+			Login:   "bot-" + id,
+			Name:    in.Name,
+			About:   in.About,
+			Role:    accountdb.Member,
+			State:   accountdb.Active,
+			Creator: me.User,
 		}, device.Device)
 		if err != nil {
 			return nil, err

@@ -16,7 +16,9 @@ import (
 func TestBotTokenAuthenticatesButCannotCreateBots(t *testing.T) {
 	t.Parallel()
 	ctx, core := t.Context(), testaccounts.New(t)
-	s := New(Config{DB: core.DB, Accounts: core, Created: func(accountdb.Account) {}, Log: slog.New(slog.DiscardHandler)})
+	s := New(
+		Config{DB: core.DB, Accounts: core, Created: func(accountdb.Account) {}, Log: slog.New(slog.DiscardHandler)},
+	)
 	cont, err := s.createBot(ctx, core.Ada, makeBotParams{Name: "Clock"})
 	require.NoError(t, err)
 	result, err := cont()

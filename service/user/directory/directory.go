@@ -39,9 +39,13 @@ type Directory struct {
 // New returns a Directory. db may be nil. Call it before the node joins the cluster.
 func New(db *storage.DB, hub *online.Hub) *Directory {
 	d := &Directory{db, hub}
-	rpc.Handle(hub.Nodes, kindConnected, func(_ context.Context, _ node.Process, users []string) (map[string]Connection, error) {
-		return d.local(users), nil
-	})
+	rpc.Handle(
+		hub.Nodes,
+		kindConnected,
+		func(_ context.Context, _ node.Process, users []string) (map[string]Connection, error) {
+			return d.local(users), nil
+		},
+	)
 	return d
 }
 

@@ -115,7 +115,8 @@ func (s *Service) ExpandMentions(by identity.Identity, mentions []string) []stri
 		return false
 	})
 	slices.Sort(members)
-	members = slices.DeleteFunc(slices.Compact(members), func(user string) bool { return slices.Contains(mentions, user) })
+	members = slices.DeleteFunc(slices.Compact(members),
+		func(user string) bool { return slices.Contains(mentions, user) })
 	return slices.Concat(mentions, members[:min(len(members), maxMembers)])
 }
 
@@ -130,9 +131,11 @@ func (s *Service) SyncProvider(ctx context.Context, user string, values []string
 		member, is := s.cfg.Records.Get(kindMember, claim.Owner, user)
 		switch should := slices.Contains(values, claim.Value); {
 		case should && !is && len(s.cfg.Records.Of(kindMember, claim.Owner)) >= maxMembers:
-			s.cfg.Log.Warn("group is full, not adding the provider's user", "group", idOf(claim.Owner), "user", user, "limit", maxMembers)
+			s.cfg.Log.Warn("group is full, not adding the provider's user", "group", idOf(claim.Owner), "user", user,
+				"limit", maxMembers)
 		case should && !is:
-			changes = append(changes, records.Record{Kind: kindMember, Owner: claim.Owner, Subject: user, Value: byProvider})
+			changes = append(changes,
+				records.Record{Kind: kindMember, Owner: claim.Owner, Subject: user, Value: byProvider})
 		case !should && member.Value == byProvider:
 			changes = append(changes, records.Deleted(member)...)
 		}

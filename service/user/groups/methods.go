@@ -61,7 +61,8 @@ func (s *Service) list(_ context.Context, c caller.Caller, _ struct{}) (caller.C
 		for _, r := range s.cfg.Records.All(kindName) {
 			all = append(all, s.object(idOf(r.Owner), c.Identity))
 		}
-		slices.SortFunc(all, func(a, b groupObject) int { return cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
+		slices.SortFunc(all,
+			func(a, b groupObject) int { return cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
 		return groupsResult{all}, nil
 	}, nil
 }
@@ -110,7 +111,13 @@ func (s *Service) members(ctx context.Context, c caller.Caller, in groupParams) 
 		}
 		all := []memberObject{}
 		for _, r := range s.cfg.Records.Of(kindMember, keyOf(in.Group)) {
-			all = append(all, memberObject{identity.User{ID: r.Subject, Name: cmp.Or(known[r.Subject].Name, r.Subject)}, r.Value == byProvider})
+			all = append(
+				all,
+				memberObject{
+					identity.User{ID: r.Subject, Name: cmp.Or(known[r.Subject].Name, r.Subject)},
+					r.Value == byProvider,
+				},
+			)
 		}
 		return membersResult{all}, nil
 	}, nil
@@ -133,7 +140,11 @@ func (s *Service) create(ctx context.Context, c caller.Caller, in makeGroupParam
 	if len(s.cfg.Records.All(kindName)) >= maxGroups {
 		return nil, wire.Conflict("group limit reached (%d)", maxGroups)
 	}
-	return s.save(ctx, c, changeGroupParams{Group: identity.NewID()[:12], Name: &in.Name, OIDC: &in.OIDC, Add: in.Add}), nil
+	return s.save(
+		ctx,
+		c,
+		changeGroupParams{Group: identity.NewID()[:12], Name: &in.Name, OIDC: &in.OIDC, Add: in.Add},
+	), nil
 }
 
 type changeGroupParams struct {
@@ -162,7 +173,8 @@ func (s *Service) save(ctx context.Context, c caller.Caller, in changeGroupParam
 		if err != nil {
 			return nil, err
 		}
-		members := slices.DeleteFunc(s.Members(in.Group), func(user string) bool { return slices.Contains(in.Remove, user) })
+		members := slices.DeleteFunc(s.Members(in.Group),
+			func(user string) bool { return slices.Contains(in.Remove, user) })
 		if n := len(slices.Compact(slices.Sorted(slices.Values(append(members, in.Add...))))); n > maxMembers {
 			return nil, wire.Conflict("the group would have %d members, the maximum is %d", n, maxMembers)
 		}
@@ -186,7 +198,8 @@ func (s *Service) save(ctx context.Context, c caller.Caller, in changeGroupParam
 		if err := s.cfg.Records.Write(ctx, netip.Prefix{}, changes...); err != nil {
 			return nil, err
 		}
-		s.cfg.Log.Info("group saved", "group", in.Group, "by", c.User.ID, "added", len(in.Add), "removed", len(in.Remove))
+		s.cfg.Log.Info("group saved", "group", in.Group, "by", c.User.ID, "added", len(in.Add),
+			"removed", len(in.Remove))
 		return groupResult{s.object(in.Group, c.Identity)}, nil
 	}
 }
@@ -199,7 +212,10 @@ func (s *Service) settingChanges(in changeGroupParams) (changes []records.Record
 		if err := identity.CheckName(name); err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(s.cfg.Records.All(kindName), func(r records.Record) bool { return r.Owner != key && strings.EqualFold(r.Value, name) }) {
+		if slices.ContainsFunc(
+			s.cfg.Records.All(kindName),
+			func(r records.Record) bool { return r.Owner != key && strings.EqualFold(r.Value, name) },
+		) {
 			return nil, wire.Conflict("a group of that name already exists")
 		}
 		changes = append(changes, records.Record{Kind: kindName, Owner: key, Value: name})
@@ -212,8 +228,12 @@ func (s *Service) settingChanges(in changeGroupParams) (changes []records.Record
 	if len(claim) > maxClaim || strings.ContainsFunc(claim, func(r rune) bool { return r < ' ' }) {
 		return nil, wire.Invalid("oidc must have at most %d bytes and no control characters", maxClaim)
 	}
-	provided := slices.DeleteFunc(s.cfg.Records.Of(kindMember, key), func(r records.Record) bool { return r.Value != byProvider })
-	return append(append(changes, records.Deleted(provided...)...), records.Record{Kind: kindClaim, Owner: key, Value: claim}), nil
+	provided := slices.DeleteFunc(s.cfg.Records.Of(kindMember, key),
+		func(r records.Record) bool { return r.Value != byProvider })
+	return append(
+		append(changes, records.Deleted(provided...)...),
+		records.Record{Kind: kindClaim, Owner: key, Value: claim},
+	), nil
 }
 
 // remove deletes a group. Its members lose the access and roles that it gave them. It is for server moderators.

@@ -133,12 +133,17 @@ func (s *Service) changeServer(ctx context.Context, c caller.Caller, in serverPa
 	if in.Registration != nil {
 		values[accountdb.Registration] = *in.Registration
 	}
-	return s.cfg.Accounts.Administer(ctx, c, accountdb.Owner, func(ctx context.Context, me accountdb.Account) (any, error) {
-		if err := s.store.Set(ctx, values); err != nil {
-			return nil, err
-		}
-		s.cfg.Log.Info("server settings updated", "by", me.User, "settings", values)
-		s.cfg.Accounts.Publish(ctx, accounts.Event{Server: true})
-		return homeResult{s.Home(ctx, c.Identity, c.Origin)}, nil
-	})
+	return s.cfg.Accounts.Administer(
+		ctx,
+		c,
+		accountdb.Owner,
+		func(ctx context.Context, me accountdb.Account) (any, error) {
+			if err := s.store.Set(ctx, values); err != nil {
+				return nil, err
+			}
+			s.cfg.Log.Info("server settings updated", "by", me.User, "settings", values)
+			s.cfg.Accounts.Publish(ctx, accounts.Event{Server: true})
+			return homeResult{s.Home(ctx, c.Identity, c.Origin)}, nil
+		},
+	)
 }

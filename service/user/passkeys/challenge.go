@@ -38,7 +38,8 @@ func (s *Service) consumeChallenge(purpose, encoded string, now time.Time) bool 
 		return false
 	}
 	text, signature := c[:challengeSigned], c[challengeSigned:]
-	if !hmac.Equal(signature, s.cfg.Accounts.Key().Sign(purpose, text)) || now.UnixMilli() > int64(binary.BigEndian.Uint64(text)) {
+	if !hmac.Equal(signature, s.cfg.Accounts.Key().Sign(purpose, text)) ||
+		now.UnixMilli() > int64(binary.BigEndian.Uint64(text)) {
 		return false
 	}
 	repeated, _ := s.used.ContainsOrAdd(string(text), struct{}{})

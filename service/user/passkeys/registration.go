@@ -67,7 +67,9 @@ func (s *Service) beginRegistration(party *webauthn.WebAuthn, owner webauthnUser
 	return optionsResult{options.Response}, nil
 }
 
-func (s *Service) finishRegistration(ctx context.Context, party *webauthn.WebAuthn, owner webauthnUser, raw []byte, label string) (any, error) {
+func (s *Service) finishRegistration(
+	ctx context.Context, party *webauthn.WebAuthn, owner webauthnUser, raw []byte, label string,
+) (any, error) {
 	response, err := protocol.ParseCredentialCreationResponseBytes(raw)
 	if err != nil {
 		return nil, wire.Invalid("credential: %s", err)
@@ -85,7 +87,8 @@ func (s *Service) finishRegistration(ctx context.Context, party *webauthn.WebAut
 	if err != nil {
 		return nil, err
 	}
-	err = s.store.AddPasskey(ctx, owner.User, accountdb.Passkey{ID: keyID(key), Label: label, Credential: stored, CreatedAt: time.Now()})
+	err = s.store.AddPasskey(ctx, owner.User,
+		accountdb.Passkey{ID: keyID(key), Label: label, Credential: stored, CreatedAt: time.Now()})
 	if err != nil {
 		return nil, err
 	}
@@ -107,7 +110,9 @@ type removePasskeyParams struct {
 }
 
 // removePasskey removes a passkey from the caller's account.
-func (s *Service) removePasskey(ctx context.Context, c caller.Caller, in removePasskeyParams) (caller.Continuation, error) {
+func (s *Service) removePasskey(
+	ctx context.Context, c caller.Caller, in removePasskeyParams,
+) (caller.Continuation, error) {
 	if err := accounts.RequireAccount(c.Identity); err != nil {
 		return nil, err
 	}

@@ -29,7 +29,9 @@ type passkeySignInResult struct {
 
 // signInByPasskey signs in with a passkey in two steps: the first request returns the options, and the second verifies
 // the credential.
-func (s *Service) signInByPasskey(ctx context.Context, r *accounthttp.Request, in passkeyBody) (status int, result any, err error) {
+func (s *Service) signInByPasskey(
+	ctx context.Context, r *accounthttp.Request, in passkeyBody,
+) (status int, result any, err error) {
 	defer func() { s.cfg.SignIn.CountRejection(r, "passkey", "", err) }()
 	const purpose = "sign in"
 	party := s.relyingParty(r.Origin())

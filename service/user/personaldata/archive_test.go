@@ -19,12 +19,15 @@ func TestArchiveListsOmittedFiles(t *testing.T) {
 	var file bytes.Buffer
 	a := archive{zip: zip.NewWriter(&file), limit: 2}
 	for _, id := range []string{"a", "gone", "c", "d"} {
-		require.NoError(t, a.add(t.Context(), userdata.File{ID: id, Name: "x", Open: func(context.Context) (io.ReadCloser, error) {
-			if id == "gone" {
-				return nil, userdata.ErrGone
-			}
-			return io.NopCloser(strings.NewReader(id)), nil
-		}}))
+		require.NoError(
+			t,
+			a.add(t.Context(), userdata.File{ID: id, Name: "x", Open: func(context.Context) (io.ReadCloser, error) {
+				if id == "gone" {
+					return nil, userdata.ErrGone
+				}
+				return io.NopCloser(strings.NewReader(id)), nil
+			}}),
+		)
 	}
 	require.NoError(t, a.close())
 	r, err := zip.NewReader(bytes.NewReader(file.Bytes()), int64(file.Len()))

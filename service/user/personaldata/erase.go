@@ -28,27 +28,30 @@ func (s *Service) deleteOwn(ctx context.Context, c caller.Caller, in deleteParam
 	if err := accounts.RequireHuman(c.Identity); err != nil {
 		return nil, err
 	}
-	return s.cfg.Accounts.RespondBeforeSignOut(c.Identity, s.cfg.Accounts.Continuation(ctx, func(ctx context.Context) (any, error) {
-		if _, err := s.cfg.Reauthenticate(ctx, c, &in.Current); err != nil {
-			return nil, err
-		}
-		if err := s.store.CheckDeletable(ctx, c.User.ID); err != nil {
-			return nil, err // before anything is erased
-		}
-		// Keep other devices from writing data that the erasure would miss.
-		if err := s.cfg.Accounts.SignOutOthers(ctx, c.User.ID, c.Device); err != nil {
-			return nil, err
-		}
-		if err := s.Erase(ctx, c.User.ID); err != nil {
-			return nil, err
-		}
-		if err := s.store.Delete(ctx, c.User.ID); err != nil {
-			return nil, err
-		}
-		s.cfg.Log.Info("account deleted by its user", "user", c.User.ID)
-		s.cfg.Deleted(c.User.ID)
-		return caller.Last{Result: struct{}{}, Then: func() {
-			s.cfg.Accounts.Publish(ctx, accounts.Event{User: c.User.ID, SignedOut: true, Others: true})
-		}}, nil
-	})), nil
+	return s.cfg.Accounts.RespondBeforeSignOut(
+		c.Identity,
+		s.cfg.Accounts.Continuation(ctx, func(ctx context.Context) (any, error) {
+			if _, err := s.cfg.Reauthenticate(ctx, c, &in.Current); err != nil {
+				return nil, err
+			}
+			if err := s.store.CheckDeletable(ctx, c.User.ID); err != nil {
+				return nil, err // before anything is erased
+			}
+			// Keep other devices from writing data that the erasure would miss.
+			if err := s.cfg.Accounts.SignOutOthers(ctx, c.User.ID, c.Device); err != nil {
+				return nil, err
+			}
+			if err := s.Erase(ctx, c.User.ID); err != nil {
+				return nil, err
+			}
+			if err := s.store.Delete(ctx, c.User.ID); err != nil {
+				return nil, err
+			}
+			s.cfg.Log.Info("account deleted by its user", "user", c.User.ID)
+			s.cfg.Deleted(c.User.ID)
+			return caller.Last{Result: struct{}{}, Then: func() {
+				s.cfg.Accounts.Publish(ctx, accounts.Event{User: c.User.ID, SignedOut: true, Others: true})
+			}}, nil
+		}),
+	), nil
 }

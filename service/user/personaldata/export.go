@@ -81,7 +81,9 @@ func (s *Service) exportUser(ctx context.Context, r *accounthttp.Request) (int, 
 }
 
 // download responds with a user's export, within the limits on concurrent exports.
-func (s *Service) download(ctx context.Context, r *accounthttp.Request, user string, read func(context.Context) (ownData, error)) error {
+func (s *Service) download(
+	ctx context.Context, r *accounthttp.Request, user string, read func(context.Context) (ownData, error),
+) error {
 	if _, busy := s.exporting.LoadOrStore(user, nil); busy {
 		// Not 503, which a proxy may take for a failure of the whole node.
 		refused := wire.RateLimited(time.Second)
@@ -163,7 +165,10 @@ func (s *Service) accountData(ctx context.Context, user string) (own accountData
 		return own, err
 	}
 	own = accountData{
-		Account: accountwire.AccountOf(a), Devices: accountwire.DevicesOf(devices, ""), Passkeys: accountwire.PasskeysOf(keys), Identities: accountwire.IdentitiesOf(identities),
+		Account:    accountwire.AccountOf(a),
+		Devices:    accountwire.DevicesOf(devices, ""),
+		Passkeys:   accountwire.PasskeysOf(keys),
+		Identities: accountwire.IdentitiesOf(identities),
 	}
 	if a.Avatar == "" {
 		return own, nil

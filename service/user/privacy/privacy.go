@@ -140,7 +140,11 @@ func (s *Service) block(ctx context.Context, c caller.Caller, in blockParams) (c
 			return nil, err
 		}
 		return struct{}{}, s.cfg.Records.Write(ctx, c.QuotaKey.Network, records.Record{
-			Kind: KindBlock, Owner: c.User.ID, Subject: in.User, Value: cmp.Or(names[in.User], in.User), Expires: records.ExpiryFor(c.Identity),
+			Kind:    KindBlock,
+			Owner:   c.User.ID,
+			Subject: in.User,
+			Value:   cmp.Or(names[in.User], in.User),
+			Expires: records.ExpiryFor(c.Identity),
 		})
 	}, nil
 }
@@ -151,7 +155,8 @@ func (s *Service) unblock(ctx context.Context, c caller.Caller, in blockParams) 
 		return nil, err
 	}
 	return func() (any, error) {
-		return struct{}{}, s.cfg.Records.Write(ctx, c.QuotaKey.Network, records.Record{Kind: KindBlock, Owner: c.User.ID, Subject: in.User})
+		return struct{}{}, s.cfg.Records.Write(ctx, c.QuotaKey.Network,
+			records.Record{Kind: KindBlock, Owner: c.User.ID, Subject: in.User})
 	}, nil
 }
 

@@ -45,7 +45,8 @@ func (s *Service) own(ctx context.Context, c caller.Caller, _ struct{}) (caller.
 		}
 		identities, err := s.store.Identities(ctx, c.User.ID)
 		return ownResult{
-			accountwire.AccountResult{Account: accountwire.AccountOf(a)}, accountwire.DevicesOf(devices, c.Device), accountwire.PasskeysOf(keys), accountwire.IdentitiesOf(identities), a.Password == "",
+			accountwire.AccountResult{Account: accountwire.AccountOf(a)}, accountwire.DevicesOf(devices, c.Device),
+			accountwire.PasskeysOf(keys), accountwire.IdentitiesOf(identities), a.Password == "",
 		}, err
 	}), nil
 }

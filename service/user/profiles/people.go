@@ -35,7 +35,8 @@ func (s *Service) people(ctx context.Context, c caller.Caller, in peopleParams) 
 	return s.cfg.Accounts.Continuation(ctx, func(ctx context.Context) (any, error) {
 		found := []accountwire.Person{}
 		if in.Search != nil {
-			all, err := s.store.List(ctx, accountdb.Query{Search: *in.Search, State: accountdb.Active, Limit: accounts.PageSize})
+			all, err := s.store.List(ctx,
+				accountdb.Query{Search: *in.Search, State: accountdb.Active, Limit: accounts.PageSize})
 			for _, a := range all {
 				found = append(found, accountwire.PersonOf(a))
 			}

@@ -35,7 +35,11 @@ func TestProfileChangeNotifiesWatchers(t *testing.T) {
 		s.Publish(accountdb.Account{User: "ada", Avatar: "1"})
 		synctest.Wait()
 		require.Len(t, reader.frames, 1)
-		require.JSONEq(t, `{"jsonrpc": "2.0", "method": "person", "params": {"person": {"id": "ada", "name": "", "account": true, "picture": "/v1/pictures/1"}}}`, reader.frames[0])
+		require.JSONEq(
+			t,
+			`{"jsonrpc": "2.0", "method": "person", "params": {"person": {"id": "ada", "name": "", "account": true, "picture": "/v1/pictures/1"}}}`,
+			reader.frames[0],
+		)
 		require.Empty(t, append(other.frames, gone.frames...))
 		require.Len(t, s.bySeat, 2)
 

@@ -70,5 +70,11 @@ func (s *Service) describeLink(ctx context.Context, _ *accounthttp.Request, in l
 	if err != nil {
 		return 0, nil, err
 	}
-	return http.StatusOK, invitedResult{l.Kind, append([]string{}, l.Rooms...), caller.Millis(l.Expires), s.cfg.Accounts.Settings().Name, l.Login}, nil
+	return http.StatusOK, invitedResult{
+		l.Kind,
+		append([]string{}, l.Rooms...),
+		caller.Millis(l.Expires),
+		s.cfg.Accounts.Settings().Name,
+		l.Login,
+	}, nil
 }

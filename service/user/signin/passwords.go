@@ -22,7 +22,9 @@ type signInBody struct {
 // signIn signs in with a login and password.
 //
 // It takes equally long for unknown logins.
-func (s *Service) signIn(ctx context.Context, r *accounthttp.Request, in signInBody) (status int, result any, err error) {
+func (s *Service) signIn(
+	ctx context.Context, r *accounthttp.Request, in signInBody,
+) (status int, result any, err error) {
 	var a accountdb.Account
 	defer func() { s.CountRejection(r, "password", a.User, err) }()
 	secret := in.Password

@@ -73,7 +73,8 @@ func (s *Service) OnCreated(ctx context.Context, r *accounthttp.Request, a accou
 	s.cfg.Log.Info("account created", "login", a.Login, "user", a.User, "role", a.Role, "state", a.State)
 	if len(rooms) > 0 && s.cfg.Invited != nil {
 		if err := s.cfg.Invited(ctx, identity.User{ID: a.User, Name: a.Name}, rooms); err != nil {
-			s.cfg.Log.Warn("failed to add a new account to its invitation's rooms", "user", a.User, "rooms", rooms, "err", err)
+			s.cfg.Log.Warn("failed to add a new account to its invitation's rooms", "user", a.User, "rooms", rooms,
+				"err", err)
 		}
 	}
 }

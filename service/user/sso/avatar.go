@@ -24,7 +24,9 @@ import (
 const avatarFetchTimeout = 10 * time.Second
 
 // syncAvatar imports the provider's picture, unless the user has replaced or removed the avatar locally.
-func (s *Service) syncAvatar(ctx context.Context, quotaKey quota.Key, a accountdb.Account, by accountdb.Identity, address string) {
+func (s *Service) syncAvatar(
+	ctx context.Context, quotaKey quota.Key, a accountdb.Account, by accountdb.Identity, address string,
+) {
 	if address == "" || address == by.Picture || a.Avatar != by.PictureID {
 		return
 	}
@@ -45,7 +47,9 @@ func (s *Service) syncAvatar(ctx context.Context, quotaKey quota.Key, a accountd
 	s.cfg.Accounts.Publish(ctx, accounts.Event{User: a.User})
 }
 
-func (s *Service) downloadAvatar(ctx context.Context, quotaKey quota.Key, address string) (avatar accountdb.Avatar, err error) {
+func (s *Service) downloadAvatar(
+	ctx context.Context, quotaKey quota.Key, address string,
+) (avatar accountdb.Avatar, err error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, http.NoBody)
 	if err != nil {
 		return avatar, err
@@ -80,5 +84,7 @@ func newAvatarClient(issuer string, allowed safehttp.Hosts) *http.Client {
 		}
 		allowed = append(slices.Clone(allowed), net.JoinHostPort(u.Hostname(), port))
 	}
-	return safehttp.NewClient(safehttp.Options{Timeout: avatarFetchTimeout, MaxBytes: avatars.MaxBytes, MaxRedirects: 3, Allowed: allowed})
+	return safehttp.NewClient(
+		safehttp.Options{Timeout: avatarFetchTimeout, MaxBytes: avatars.MaxBytes, MaxRedirects: 3, Allowed: allowed},
+	)
 }

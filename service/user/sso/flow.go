@@ -109,7 +109,12 @@ func (s *Service) startOIDC(ctx context.Context, r *accounthttp.Request, in star
 	if origin != "" && !r.IsSameOrigin() {
 		return 0, nil, wire.Forbidden("single sign-on is only available from the server's own origin")
 	}
-	e := oidcState{Challenge: oidc.NewChallenge(), Until: time.Now().Add(oidcStateTTL).UnixMilli(), Link: in.Link, Another: in.Another}
+	e := oidcState{
+		Challenge: oidc.NewChallenge(),
+		Until:     time.Now().Add(oidcStateTTL).UnixMilli(),
+		Link:      in.Link,
+		Another:   in.Another,
+	}
 	e.Redirect = strings.TrimSuffix(s.cfg.Address, "/") + oidcPath
 	if origin != "" {
 		e.Redirect = origin + oidcPath
@@ -152,8 +157,13 @@ func (s *Service) bindBrowser(r *accounthttp.Request) string {
 	}
 	http.SetCookie(r.Writer, &http.Cookie{ //nolint:gosec // Secure wherever there is HTTPS
 		// Lax, because the callback is a cross-site navigation.
-		Name: oidcCookie, Value: browser, Path: oidcPath, MaxAge: int(oidcStateTTL.Seconds()), HttpOnly: true, SameSite: http.SameSiteLaxMode,
-		Secure: r.IsSecure(),
+		Name:     oidcCookie,
+		Value:    browser,
+		Path:     oidcPath,
+		MaxAge:   int(oidcStateTTL.Seconds()),
+		HttpOnly: true,
+		SameSite: http.SameSiteLaxMode,
+		Secure:   r.IsSecure(),
 	})
 	return browser
 }
@@ -164,7 +174,8 @@ func checkReturnPath(to string) (string, error) {
 		return "/", nil
 	}
 	u, err := url.Parse(to)
-	if err != nil || u.Scheme != "" || u.Host != "" || u.User != nil || !strings.HasPrefix(u.Path, "/") || strings.HasPrefix(u.Path, "//") || len(to) > maxReturnPath {
+	if err != nil || u.Scheme != "" || u.Host != "" || u.User != nil || !strings.HasPrefix(u.Path, "/") ||
+		strings.HasPrefix(u.Path, "//") || len(to) > maxReturnPath {
 		return "", wire.Invalid("to is %.64q, must be a local path of at most %d bytes", to, maxReturnPath)
 	}
 	return (&url.URL{Path: u.Path, RawPath: u.RawPath}).String(), nil
@@ -243,7 +254,9 @@ func (s *Service) finishOIDC(ctx context.Context, r *accounthttp.Request, e oidc
 	case "server_error", "temporarily_unavailable":
 		return outcomeProviderUnavailable, errors.New(refusal + ": " + query.Get("error_description"))
 	default:
-		return outcomeFailed, errors.New("provider rejected the authorization request: " + refusal + ": " + query.Get("error_description"))
+		return outcomeFailed, errors.New(
+			"provider rejected the authorization request: " + refusal + ": " + query.Get("error_description"),
+		)
 	}
 	who, err := s.provider.Exchange(ctx, e.Redirect, query.Get("code"), e.Challenge)
 	switch {

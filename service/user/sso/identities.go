@@ -30,7 +30,8 @@ func (s *Service) addIdentity(ctx context.Context, r *accounthttp.Request, user 
 		if err := s.checkMayLink(ctx, user); err != nil {
 			return err
 		}
-		if err := s.store.AddIdentity(ctx, user, identityOf(who)); err != nil && !errors.Is(err, accountdb.ErrIdentityTaken) {
+		if err := s.store.AddIdentity(ctx, user, identityOf(who)); err != nil &&
+			!errors.Is(err, accountdb.ErrIdentityTaken) {
 			return err
 		}
 		a, linked, err = s.store.ByIdentity(ctx, subjectOf(who.Subject))
@@ -55,7 +56,9 @@ type identitiesResult struct {
 
 // removeIdentity unlinks an identity from the caller's account. It fails if that is the only sign-in method, or if
 // single sign-on created the account and revalidation is enabled.
-func (s *Service) removeIdentity(ctx context.Context, c caller.Caller, in removeIdentityParams) (caller.Continuation, error) {
+func (s *Service) removeIdentity(
+	ctx context.Context, c caller.Caller, in removeIdentityParams,
+) (caller.Continuation, error) {
 	if err := accounts.RequireHuman(c.Identity); err != nil {
 		return nil, err
 	}

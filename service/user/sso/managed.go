@@ -48,7 +48,8 @@ func (s *Service) checkMayLink(ctx context.Context, user string) error {
 func (s *Service) checkMayUnlink(ctx context.Context, user string) error {
 	m, err := s.management(ctx, user)
 	if err == nil && m.Managed {
-		refusal := wire.Conflict("this account was created by single sign-on and cannot be disconnected from %s", s.provider.Name)
+		refusal := wire.Conflict("this account was created by single sign-on and cannot be disconnected from %s",
+			s.provider.Name)
 		refusal.Data.State = signin.StateProvider
 		return refusal
 	}

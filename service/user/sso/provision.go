@@ -53,7 +53,8 @@ var errNoProfile = fmt.Errorf("%w: UserInfo failed, and the ID token lacks the u
 func (s *Service) signInOIDC(ctx context.Context, r *accounthttp.Request, e oidcState, who oidc.User) (outcome, error) {
 	role, admitted := roleOf(s.provider.Roles, accountdb.Member, who.RoleValues)
 	if !admitted {
-		return outcomeNotMember, fmt.Errorf("%s of %q has none of the values of --oidc-member: %q", s.provider.Roles.Claim, who.Login, who.RoleValues)
+		return outcomeNotMember, fmt.Errorf("%s of %q has none of the values of --oidc-member: %q",
+			s.provider.Roles.Claim, who.Login, who.RoleValues)
 	}
 	a, by, err := s.store.ByIdentity(ctx, subjectOf(who.Subject))
 	if errors.Is(err, accountdb.ErrNotFound) {
@@ -122,7 +123,13 @@ func (s *Service) provision(
 	var rooms []string
 	for n := 1; ; n++ {
 		a.Login = loginCandidate(login, n)
-		created, opened, err := s.store.CreateWithIdentity(ctx, a, by, e.Link, by.CreatedAt) // equal timestamps mark the account as managed
+		created, opened, err := s.store.CreateWithIdentity(
+			ctx,
+			a,
+			by,
+			e.Link,
+			by.CreatedAt,
+		) // equal timestamps mark the account as managed
 		if err == nil {
 			a, rooms = created, opened
 			break
@@ -161,7 +168,9 @@ func loginFrom(names ...string) string {
 				login.WriteRune(r)
 			}
 		}
-		if created, err := accounts.CheckLogin(truncate(strings.Trim(login.String(), "-_."), accounts.MaxLogin)); err == nil {
+		if created, err := accounts.CheckLogin(
+			truncate(strings.Trim(login.String(), "-_."), accounts.MaxLogin),
+		); err == nil {
 			return created
 		}
 	}
@@ -193,7 +202,14 @@ func identityOf(who oidc.User) accountdb.Identity {
 	if label == "" {
 		label = name
 	}
-	return accountdb.Identity{ID: identity.NewID(), OIDCSubject: subjectOf(who.Subject), Label: label, Name: name, CreatedAt: now, UsedAt: now}
+	return accountdb.Identity{
+		ID:          identity.NewID(),
+		OIDCSubject: subjectOf(who.Subject),
+		Label:       label,
+		Name:        name,
+		CreatedAt:   now,
+		UsedAt:      now,
+	}
 }
 
 // nameFrom returns the first valid display name.
@@ -233,7 +249,9 @@ func roleOf(by oidc.Roles, current accountdb.Role, has []string) (role accountdb
 
 // syncProfile applies the provider's current role and name. Unknown claims change nothing, and a locally chosen name is
 // kept.
-func (s *Service) syncProfile(ctx context.Context, a accountdb.Account, by *accountdb.Identity, who oidc.User) (accountdb.Account, error) {
+func (s *Service) syncProfile(
+	ctx context.Context, a accountdb.Account, by *accountdb.Identity, who oidc.User,
+) (accountdb.Account, error) {
 	var changes accountdb.Changes
 	if role, _ := roleOf(s.provider.Roles, a.Role, who.RoleValues); role != a.Role && !who.RolesUnknown {
 		changes.Role = &role
@@ -254,7 +272,9 @@ func (s *Service) syncProfile(ctx context.Context, a accountdb.Account, by *acco
 }
 
 // applyChanges stores what the provider has changed and publishes it. The last owner keeps the role.
-func (s *Service) applyChanges(ctx context.Context, a accountdb.Account, changes accountdb.Changes) (accountdb.Account, error) {
+func (s *Service) applyChanges(
+	ctx context.Context, a accountdb.Account, changes accountdb.Changes,
+) (accountdb.Account, error) {
 	if changes == (accountdb.Changes{}) {
 		return a, nil
 	}
@@ -269,7 +289,14 @@ func (s *Service) applyChanges(ctx context.Context, a accountdb.Account, changes
 	}
 	if changed.Role != a.Role {
 		s.cfg.Log.Info("role changed by the provider", "user", a.User, "from", a.Role, "to", changed.Role)
-		s.cfg.Audit(auditdb.Event{Class: auditdb.Admin, Action: "account.changed", Target: a.User, Details: map[string]any{"role": changed.Role, "via": "oidc"}})
+		s.cfg.Audit(
+			auditdb.Event{
+				Class:   auditdb.Admin,
+				Action:  "account.changed",
+				Target:  a.User,
+				Details: map[string]any{"role": changed.Role, "via": "oidc"},
+			},
+		)
 	}
 	s.cfg.Accounts.Publish(ctx, accounts.Event{User: a.User})
 	return changed, nil

@@ -16,7 +16,8 @@ import (
 
 func TestOIDCRoleMapping(t *testing.T) {
 	t.Parallel()
-	hosts, all := oidc.Roles{Moderators: []string{"hosts"}}, oidc.Roles{Owners: []string{"boss"}, Moderators: []string{"hosts"}, Members: []string{"staff"}}
+	hosts, all := oidc.Roles{Moderators: []string{"hosts"}},
+		oidc.Roles{Owners: []string{"boss"}, Moderators: []string{"hosts"}, Members: []string{"staff"}}
 	for _, c := range []struct {
 		by       oidc.Roles
 		current  accountdb.Role
@@ -44,7 +45,8 @@ func TestOIDCRoleMapping(t *testing.T) {
 func TestLoginDerivedFromClaims(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ login, name, want string }{
-		{"Mira", "", "mira"}, {"mira.h@example.org", "", "mira.h"}, {"", "Mira  Halloran", "mira.halloran"}, {"?", "王小明", "王小明"},
+		{"Mira", "", "mira"}, {"mira.h@example.org", "", "mira.h"}, {"", "Mira  Halloran", "mira.halloran"},
+		{"?", "王小明", "王小明"},
 		{"-x-", "!", "somebody"}, {strings.Repeat("a", 40), "", strings.Repeat("a", 32)},
 	} {
 		require.Equal(t, c.want, loginFrom(c.login, c.name))

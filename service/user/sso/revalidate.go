@@ -90,12 +90,20 @@ func (s *Service) saveSession(ctx context.Context, identityID string, who oidc.U
 	if r == nil {
 		return nil
 	}
-	session := accountdb.Session{SessionKey: accountdb.SessionKey{Identity: identityID, SID: who.Session}, ConfirmedAt: who.Refresh.IssuedAt}
+	session := accountdb.Session{
+		SessionKey:  accountdb.SessionKey{Identity: identityID, SID: who.Session},
+		ConfirmedAt: who.Refresh.IssuedAt,
+	}
 	r.lastSuccess.Store(time.Now().UnixMilli())
 	if who.Refresh.Token == "" {
 		r.noTokenAlert.Do(func() {
-			s.cfg.Log.Warn("the provider issued no refresh token: a user disabled there keeps access until --oidc-max-age has passed",
-				"oidc-max-age", s.provider.MaxAge.String(), "hint", "add offline_access to --oidc-scope, and allow this client the refresh token grant")
+			s.cfg.Log.Warn(
+				"the provider issued no refresh token: a user disabled there keeps access until --oidc-max-age has passed",
+				"oidc-max-age",
+				s.provider.MaxAge.String(),
+				"hint",
+				"add offline_access to --oidc-scope, and allow this client the refresh token grant",
+			)
 		})
 		session.DueAt = session.ConfirmedAt.Add(r.schedule.WithoutToken)
 		return s.store.SaveSession(ctx, session)
@@ -105,7 +113,8 @@ func (s *Service) saveSession(ctx context.Context, identityID string, who oidc.U
 		return err
 	}
 	session.DueAt = r.nextCheck(who.Refresh)
-	session.Token = aead.Seal(nil, nil, []byte(who.Refresh.Token), bound) //nolint:gosec // the cipher adds a random nonce
+	//nolint:gosec // the cipher adds a random nonce
+	session.Token = aead.Seal(nil, nil, []byte(who.Refresh.Token), bound)
 	return s.store.SaveSession(ctx, session)
 }
 
@@ -119,7 +128,8 @@ func (r *revalidator) run(ctx context.Context) {
 	var reconciled time.Time
 	for {
 		if now := time.Now(); now.Sub(reconciled) >= reconcileInterval {
-			err := r.store.ReconcileSessions(ctx, r.provider.Issuer, r.schedule, min(r.schedule.WithoutToken/2, 12*time.Hour), now)
+			err := r.store.ReconcileSessions(ctx, r.provider.Issuer, r.schedule,
+				min(r.schedule.WithoutToken/2, 12*time.Hour), now)
 			if r.report(ctx, err); err == nil {
 				reconciled = now
 			}
@@ -164,7 +174,8 @@ func (r *revalidator) checkBatch(ctx context.Context) (more bool) {
 func (r *revalidator) report(ctx context.Context, err error) {
 	if err != nil && ctx.Err() == nil && !errors.Is(err, storage.ErrUnavailable) { // which is logged elsewhere
 		r.failures.Do(func() {
-			r.cfg.Log.Warn("OIDC revalidation failed, keeping the user signed in and retrying", "oidc-issuer", r.provider.Issuer, "err", err)
+			r.cfg.Log.Warn("OIDC revalidation failed, keeping the user signed in and retrying",
+				"oidc-issuer", r.provider.Issuer, "err", err)
 		})
 	}
 }
@@ -201,7 +212,8 @@ func (r *revalidator) check(running context.Context, key accountdb.SessionKey) e
 		return r.end(ctx, l, accountdb.Excluded, nil)
 	}
 	r.lastSuccess.Store(time.Now().UnixMilli())
-	l.ConfirmedAt, l.DueAt, l.FailedAt, l.Strikes = renewal.Refresh.IssuedAt, r.nextCheck(renewal.Refresh), time.Time{}, 0
+	l.ConfirmedAt, l.DueAt, l.FailedAt, l.Strikes = renewal.Refresh.IssuedAt, r.nextCheck(renewal.Refresh), time.Time{},
+		0
 	return r.store.ReleaseSession(ctx, l)
 }
 
@@ -236,7 +248,9 @@ func (r *revalidator) rotate(ctx context.Context, l accountdb.Lease, token strin
 }
 
 // syncRole applies the role that the provider reports now, and returns whether the user still satisfies --oidc-member.
-func (r *revalidator) syncRole(ctx context.Context, l accountdb.Lease, renewal oidc.Renewal) (admitted bool, err error) {
+func (r *revalidator) syncRole(
+	ctx context.Context, l accountdb.Lease, renewal oidc.Renewal,
+) (admitted bool, err error) {
 	values, known, err := r.provider.RolesOf(ctx, renewal, l.Subject)
 	if err != nil || !known {
 		return true, err
@@ -300,7 +314,8 @@ func (r *revalidator) end(ctx context.Context, l accountdb.Lease, reason account
 	if cause != nil {
 		log = log.With("err", cause)
 	}
-	log.Info("provider session ended, devices signed out", "user", l.User, "devices", len(devices), "reason", string(reason))
+	log.Info("provider session ended, devices signed out", "user", l.User, "devices", len(devices),
+		"reason", string(reason))
 	for _, d := range devices {
 		r.cfg.Accounts.Publish(ctx, accounts.Event{User: d.User, SignedOut: true, Device: d.Device})
 	}

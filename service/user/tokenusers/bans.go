@@ -56,9 +56,13 @@ func (s *Service) CheckBan(who identity.Identity) error {
 // initBans loads the bans before the first client connects, and keeps them current until ctx is done.
 func (s *Service) initBans(ctx context.Context) {
 	s.bans.loading, s.bans.expires = make(chan struct{}, 1), make(map[string]time.Time)
-	rpc.Handle(s.cfg.Nodes, kindUserEvent, func(ctx context.Context, _ node.Process, event userEvent) (struct{}, error) {
-		return struct{}{}, s.applyUserEvent(ctx, event)
-	})
+	rpc.Handle(
+		s.cfg.Nodes,
+		kindUserEvent,
+		func(ctx context.Context, _ node.Process, event userEvent) (struct{}, error) {
+			return struct{}{}, s.applyUserEvent(ctx, event)
+		},
+	)
 	err := s.loadBans(ctx, "")
 	s.cfg.Tasks.Loop(ctx, func() {
 		for {

@@ -31,19 +31,25 @@ func (s *Service) banUser(ctx context.Context, c caller.Caller, in banParams) (c
 	}
 	if in.TTL != nil {
 		if *in.TTL < accounts.MinTTL || *in.TTL > accounts.MaxTTL {
-			return nil, wire.Invalid("ttl is %d, must be between %d and %d ms", *in.TTL, accounts.MinTTL, accounts.MaxTTL)
+			return nil, wire.Invalid("ttl is %d, must be between %d and %d ms", *in.TTL, accounts.MinTTL,
+				accounts.MaxTTL)
 		}
 		ban.Expires = ban.CreatedAt.Add(time.Duration(*in.TTL) * time.Millisecond)
 	}
-	return s.cfg.Accounts.Administer(ctx, c, accountdb.Moderator, func(ctx context.Context, _ accountdb.Account) (any, error) {
-		if err := s.cfg.Accounts.CheckTokenUser(ctx, in.User); err != nil {
-			return nil, err
-		}
-		if err := s.store.AddBan(ctx, ban); err != nil {
-			return nil, err
-		}
-		return struct{}{}, s.publishUserEvent(ctx, userEvent{User: in.User})
-	})
+	return s.cfg.Accounts.Administer(
+		ctx,
+		c,
+		accountdb.Moderator,
+		func(ctx context.Context, _ accountdb.Account) (any, error) {
+			if err := s.cfg.Accounts.CheckTokenUser(ctx, in.User); err != nil {
+				return nil, err
+			}
+			if err := s.store.AddBan(ctx, ban); err != nil {
+				return nil, err
+			}
+			return struct{}{}, s.publishUserEvent(ctx, userEvent{User: in.User})
+		},
+	)
 }
 
 type tokenUserParams struct {
@@ -56,12 +62,17 @@ func (s *Service) unbanUser(ctx context.Context, c caller.Caller, in tokenUserPa
 	if err := identity.CheckIdentifier("user", in.User); err != nil {
 		return nil, err
 	}
-	return s.cfg.Accounts.Administer(ctx, c, accountdb.Moderator, func(ctx context.Context, _ accountdb.Account) (any, error) {
-		if err := s.store.RemoveBan(ctx, in.User); err != nil {
-			return nil, err
-		}
-		return struct{}{}, s.publishUserEvent(ctx, userEvent{User: in.User})
-	})
+	return s.cfg.Accounts.Administer(
+		ctx,
+		c,
+		accountdb.Moderator,
+		func(ctx context.Context, _ accountdb.Account) (any, error) {
+			if err := s.store.RemoveBan(ctx, in.User); err != nil {
+				return nil, err
+			}
+			return struct{}{}, s.publishUserEvent(ctx, userEvent{User: in.User})
+		},
+	)
 }
 
 type bansParams struct {
@@ -89,14 +100,19 @@ func (s *Service) bannedUsers(ctx context.Context, c caller.Caller, in bansParam
 	if err := identity.CheckIdentifier("after", in.After); err != nil && in.After != "" {
 		return nil, err
 	}
-	return s.cfg.Accounts.Administer(ctx, c, accountdb.Moderator, func(ctx context.Context, _ accountdb.Account) (any, error) {
-		found, err := s.store.Bans(ctx, in.After, accounts.PageSize, time.Now())
-		result := bansResult{make([]banObject, len(found))}
-		for i, b := range found {
-			result.Bans[i] = banObject{b.User, b.Reason, b.CreatedAt.UnixMilli(), caller.Millis(b.Expires)}
-		}
-		return result, err
-	})
+	return s.cfg.Accounts.Administer(
+		ctx,
+		c,
+		accountdb.Moderator,
+		func(ctx context.Context, _ accountdb.Account) (any, error) {
+			found, err := s.store.Bans(ctx, in.After, accounts.PageSize, time.Now())
+			result := bansResult{make([]banObject, len(found))}
+			for i, b := range found {
+				result.Bans[i] = banObject{b.User, b.Reason, b.CreatedAt.UnixMilli(), caller.Millis(b.Expires)}
+			}
+			return result, err
+		},
+	)
 }
 
 // eraseUser ends the sessions of a user without an account, and deletes what `delete_account` deletes: messages,

@@ -42,7 +42,15 @@ type linkObject struct {
 func linksOnWire(links []accountdb.Link) []linkObject {
 	all := make([]linkObject, len(links))
 	for i, l := range links {
-		all[i] = linkObject{l.ID, l.Kind, l.User, append([]string{}, l.Rooms...), l.Uses, caller.Millis(l.Expires), l.CreatedAt.UnixMilli()}
+		all[i] = linkObject{
+			l.ID,
+			l.Kind,
+			l.User,
+			append([]string{}, l.Rooms...),
+			l.Uses,
+			caller.Millis(l.Expires),
+			l.CreatedAt.UnixMilli(),
+		}
 	}
 	return all
 }
@@ -98,7 +106,8 @@ type newLinkResult struct {
 // createLink creates an invitation (moderators and owners) or a password reset link (owners only). A reset link is
 // single-use and valid for one day.
 func (s *Service) createLink(ctx context.Context, c caller.Caller, in linkParams) (caller.Continuation, error) {
-	l, required := accountdb.Link{ID: identity.NewID(), Kind: in.Kind, Rooms: in.Rooms, CreatedAt: time.Now()}, accountdb.Moderator
+	l, required := accountdb.Link{ID: identity.NewID(), Kind: in.Kind, Rooms: in.Rooms, CreatedAt: time.Now()},
+		accountdb.Moderator
 	if in.Kind == accountdb.ResetLink {
 		if in.User == "" {
 			return nil, wire.InvalidParams("user is required")
@@ -120,7 +129,14 @@ func (s *Service) createLink(ctx context.Context, c caller.Caller, in linkParams
 // resetLink returns a single-use password reset link that is valid for one day.
 func resetLink(user string, now time.Time) accountdb.Link {
 	once := 1
-	return accountdb.Link{ID: identity.NewID(), Kind: accountdb.ResetLink, User: user, Uses: &once, Expires: now.Add(resetTTL), CreatedAt: now}
+	return accountdb.Link{
+		ID:        identity.NewID(),
+		Kind:      accountdb.ResetLink,
+		User:      user,
+		Uses:      &once,
+		Expires:   now.Add(resetTTL),
+		CreatedAt: now,
+	}
 }
 
 // joinPath is the web app's path for links.
@@ -155,9 +171,14 @@ func (s *Service) listLinks(ctx context.Context) (any, error) {
 
 // links lists the valid invitations and reset links. Requires the moderator or owner role.
 func (s *Service) links(ctx context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
-	return s.cfg.Accounts.Administer(ctx, c, accountdb.Moderator, func(ctx context.Context, _ accountdb.Account) (any, error) {
-		return s.listLinks(ctx)
-	})
+	return s.cfg.Accounts.Administer(
+		ctx,
+		c,
+		accountdb.Moderator,
+		func(ctx context.Context, _ accountdb.Account) (any, error) {
+			return s.listLinks(ctx)
+		},
+	)
 }
 
 type removeLinkParams struct {
@@ -167,12 +188,17 @@ type removeLinkParams struct {
 
 // removeLink revokes a link. Requires the moderator or owner role.
 func (s *Service) removeLink(ctx context.Context, c caller.Caller, in removeLinkParams) (caller.Continuation, error) {
-	return s.cfg.Accounts.Administer(ctx, c, accountdb.Moderator, func(ctx context.Context, _ accountdb.Account) (any, error) {
-		if err := s.store.RemoveLink(ctx, in.Link); err != nil {
-			return nil, err
-		}
-		return s.listLinks(ctx)
-	})
+	return s.cfg.Accounts.Administer(
+		ctx,
+		c,
+		accountdb.Moderator,
+		func(ctx context.Context, _ accountdb.Account) (any, error) {
+			if err := s.store.RemoveLink(ctx, in.Link); err != nil {
+				return nil, err
+			}
+			return s.listLinks(ctx)
+		},
+	)
 }
 
 // FirstOwner returns the link that creates the first owner, or "" once an owner exists.

@@ -57,11 +57,13 @@ func ResetLink(ctx context.Context, db *storage.DB, login string) (string, error
 	if err := store.AddLink(ctx, resetLink(a.User, time.Now()), secret); err != nil {
 		return "", err
 	}
-	return settings[accountdb.Address] + joinPath + secret, auditCommand(ctx, db, "link.created", a.User, map[string]any{"kind": accountdb.ResetLink})
+	return settings[accountdb.Address] + joinPath + secret, auditCommand(ctx, db, "link.created", a.User,
+		map[string]any{"kind": accountdb.ResetLink})
 }
 
 // auditCommand records an action on the command line.
 func auditCommand(ctx context.Context, db *storage.DB, action, target string, details map[string]any) error {
 	details["via"] = "cli"
-	return auditdb.Add(ctx, db, auditdb.Event{At: time.Now(), Class: auditdb.Admin, Action: action, Target: target, Details: details})
+	return auditdb.Add(ctx, db,
+		auditdb.Event{At: time.Now(), Class: auditdb.Admin, Action: action, Target: target, Details: details})
 }

@@ -14,7 +14,9 @@ import (
 func TestDisablingOwnAccountRespondsBeforeDisconnect(t *testing.T) {
 	t.Parallel()
 	core := testaccounts.New(t)
-	s := New(Config{DB: core.DB, Accounts: core, Updated: func(accountdb.Account) {}, Log: slog.New(slog.DiscardHandler)})
+	s := New(
+		Config{DB: core.DB, Accounts: core, Updated: func(accountdb.Account) {}, Log: slog.New(slog.DiscardHandler)},
+	)
 	cont, err := s.changePerson(t.Context(), core.Ada, changePersonParams{User: "ada", State: new(accountdb.Disabled)})
 	require.NoError(t, err)
 	core.RequireResponseBeforeSignOut(t, cont)

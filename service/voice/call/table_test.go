@@ -41,7 +41,14 @@ func TestCallTableStatesAreMonotonic(t *testing.T) {
 		}
 		for i := 1; i < len(notified); i++ {
 			// A client that was notified of ringing gets every later state, without gaps.
-			require.True(t, progress(notified[i]) > progress(notified[i-1]) && (notified[0] != Ringing || progress(notified[i]) == i), "of %v, these were reported: %v", news, notified)
+			require.True(
+				t,
+				progress(notified[i]) > progress(notified[i-1]) &&
+					(notified[0] != Ringing || progress(notified[i]) == i),
+				"of %v, these were reported: %v",
+				news,
+				notified,
+			)
 		}
 		require.Equal(t, Ended, notified[len(notified)-1], "of %v, these were reported: %v", news, notified)
 	})
@@ -110,7 +117,8 @@ func TestCallTableEvictsFinishedCalls(t *testing.T) {
 	}
 	rings := Call{ID: "1", From: "ana", To: "ben", State: Ringing, Expires: now.Add(ringTimeout)}
 	assert.NotEmpty(t, b.record(rings, now), "a new call is not reported as a change")
-	assert.Equal(t, []int{maxKnownCalls, maxKnownCalls, maxKnownCalls - 1}, []int{len(b.calls), len(b.timers), b.finished.Len()})
+	assert.Equal(t, []int{maxKnownCalls, maxKnownCalls, maxKnownCalls - 1},
+		[]int{len(b.calls), len(b.timers), b.finished.Len()})
 }
 
 // frameCounter is a connection that counts sent frames.
@@ -125,7 +133,8 @@ func TestEarlyConnectDoesNotSuppressCallAnnouncement(t *testing.T) {
 		ctx, all := tasks.Group(t)
 		log := slog.New(slog.DiscardHandler)
 		shared := NewMemoryStore(DefaultLimits(time.Minute), time.Now)
-		hub := online.NewHub(ctx, online.Config{Nodes: cluster.Standalone(node.Process{Name: "test"}), Tasks: all, Log: log})
+		hub := online.NewHub(ctx,
+			online.Config{Nodes: cluster.Standalone(node.Process{Name: "test"}), Tasks: all, Log: log})
 		calls := New(ctx, Config{
 			Hub: hub, Store: shared, Grace: time.Minute, Clear: func(string) {}, Tasks: all,
 			Counts: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "calls"}, []string{"state"}), Log: log,

@@ -25,7 +25,9 @@ func open(t *testing.T, permits int) *Echoes {
 	t.Helper()
 	forwarder, err := sfu.New(sfu.Config{MediaIPs: media.Addresses("127.0.0.1"), Workers: 1, Slots: 2})
 	require.NoError(t, err)
-	tasks := task.NewGroup(task.NewGuard(slog.New(slog.DiscardHandler), prometheus.NewCounter(prometheus.CounterOpts{})))
+	tasks := task.NewGroup(
+		task.NewGuard(slog.New(slog.DiscardHandler), prometheus.NewCounter(prometheus.CounterOpts{})),
+	)
 	ctx, cancel := context.WithCancel(t.Context())
 	e := New(ctx, Config{SFU: forwarder, Tasks: tasks})
 	e.permits = quota.NewPool(permits)

@@ -64,7 +64,8 @@ func (s *Service) preJoinView(ctx context.Context, who caller.Viewer, name strin
 	if err != nil {
 		return view, err
 	}
-	view = s.cfg.Catalog.ViewOf(name, len(inside.Users), usersOf(inside.Users[:min(len(inside.Users), maxPreJoinUsers)]))
+	view = s.cfg.Catalog.ViewOf(name, len(inside.Users),
+		usersOf(inside.Users[:min(len(inside.Users), maxPreJoinUsers)]))
 	view.Recorded, view.Encrypted, view.Transcribing = inside.Recorded, inside.Encrypted, inside.Transcribing
 	if len(inside.Users) == 0 {
 		inside.Broadcast = s.cfg.WaitingBroadcast(name)

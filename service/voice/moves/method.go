@@ -119,11 +119,18 @@ func (m *Moves) broadcast(ctx context.Context, by identity.Identity, req moveReq
 	}
 	for _, id := range req.Users {
 		if !slices.ContainsFunc(all, func(one outcome) bool { return one.User.ID == id }) {
-			result.Stayed = append(result.Stayed, stayed{identity.User{ID: id}, *wire.NotFound("the user is not in the room, or their node did not respond")})
+			result.Stayed = append(
+				result.Stayed,
+				stayed{
+					identity.User{ID: id},
+					*wire.NotFound("the user is not in the room, or their node did not respond"),
+				},
+			)
 		}
 	}
 	m.audit(by, req, moved)
-	m.cfg.Log.Info("moved", "room", req.From, "to", req.To, "by", req.By.ID, "moved", len(result.Moved), "stayed", len(result.Stayed))
+	m.cfg.Log.Info("moved", "room", req.From, "to", req.To, "by", req.By.ID, "moved", len(result.Moved),
+		"stayed", len(result.Stayed))
 	return result
 }
 
@@ -133,7 +140,8 @@ const maxAuditEntries = 5
 func (m *Moves) audit(by identity.Identity, req moveRequest, moved []outcome) {
 	now := time.UnixMilli(time.Now().UnixMilli())
 	if len(moved) > maxAuditEntries {
-		m.cfg.PersistentRooms.Moderated(req.From, by, room.ModerationRequest{Action: room.MoveEveryone}, live.Person{}, req.To, now)
+		m.cfg.PersistentRooms.Moderated(req.From, by, room.ModerationRequest{Action: room.MoveEveryone}, live.Person{},
+			req.To, now)
 		return
 	}
 	for _, one := range moved {

@@ -46,7 +46,14 @@ type PersistentRooms interface {
 	// MayChange charges a change to the rate limit, and returns a protocol error if that is exceeded.
 	MayChange(room string, by quota.Key) error
 	// Moderated queues an entry for a room's audit log. It does nothing for an ephemeral room.
-	Moderated(room string, by identity.Identity, o room.ModerationRequest, about live.Person, reason string, at time.Time)
+	Moderated(
+		room string,
+		by identity.Identity,
+		o room.ModerationRequest,
+		about live.Person,
+		reason string,
+		at time.Time,
+	)
 }
 
 // Config holds the dependencies of Moves.
@@ -178,7 +185,8 @@ func (m *Moves) remember(req moveRequest) {
 
 // prune drops moves that no client can still resume into.
 func (m *Moves) prune() {
-	first := slices.IndexFunc(m.recent, func(req recentMove) bool { return time.Since(req.at) < m.cfg.Grace+disconnectDetection })
+	first := slices.IndexFunc(m.recent,
+		func(req recentMove) bool { return time.Since(req.at) < m.cfg.Grace+disconnectDetection })
 	if first < 0 {
 		first = len(m.recent)
 	}

@@ -63,7 +63,8 @@ func (s *Service) control(r *http.Request) *wire.Error {
 		if given := r.URL.Query().Get("hold"); given != "" {
 			ms, err := strconv.ParseInt(given, 10, 32)
 			if c.Hold = time.Duration(ms) * time.Millisecond; err != nil || c.Hold < MinHold || c.Hold > MaxHold {
-				return wire.Invalid("hold is %.20q, must be %d to %d ms", given, MinHold.Milliseconds(), MaxHold.Milliseconds())
+				return wire.Invalid("hold is %.20q, must be %d to %d ms", given, MinHold.Milliseconds(),
+					MaxHold.Milliseconds())
 			}
 		}
 	case release, mute, deafen:

@@ -80,12 +80,19 @@ type lease struct {
 
 // New returns a Service that runs until ctx is done. Call it before the node joins the cluster.
 func New(ctx context.Context, cfg Config) *Service {
-	s := &Service{cfg: cfg, ctx: ctx, rate: quota.NewNetworkLimiter(time.Second/requestsPerSecond, requestBurst), leases: make(map[string]*lease)}
+	s := &Service{
+		cfg:    cfg,
+		ctx:    ctx,
+		rate:   quota.NewNetworkLimiter(time.Second/requestsPerSecond, requestBurst),
+		leases: make(map[string]*lease),
+	}
 	rpc.Handle(cfg.Hub.Nodes, kindFind, func(_ context.Context, _ node.Process, user string) (location, error) {
 		_, at := s.localSession(user)
 		return at, nil
 	})
-	rpc.Handle(cfg.Hub.Nodes, kindCommand, func(_ context.Context, _ node.Process, c command) (outcome, error) { return s.deliver(c), nil }) //nolint:contextcheck // a press expires after its request
+	//nolint:contextcheck // a press expires after its request
+	rpc.Handle(cfg.Hub.Nodes, kindCommand,
+		func(_ context.Context, _ node.Process, c command) (outcome, error) { return s.deliver(c), nil })
 	cfg.Records.Subscribe(func(changed []records.Record) {
 		for _, r := range changed {
 			if r.Kind == kindToken {
@@ -200,7 +207,8 @@ func (s *Service) deliver(c command) outcome {
 	if before != nil && before.client != client { // it ends by its own timer
 		before = nil
 	}
-	if before != nil && c.Action != deafen { // a press renews it, and after a toggle the microphone is the user's choice
+	if before != nil &&
+		c.Action != deafen { // a press renews it, and after a toggle the microphone is the user's choice
 		before.timer.Stop()
 		delete(s.leases, c.User)
 	}

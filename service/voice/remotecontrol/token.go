@@ -30,7 +30,10 @@ func (s *Service) userOf(token string) (user string, valid bool) {
 	encoded, _, _ := strings.Cut(strings.TrimPrefix(token, tokenPrefix), ".")
 	id, err := base64.RawURLEncoding.DecodeString(encoded)
 	stored, found := s.cfg.Records.Get(kindToken, string(id), "")
-	return string(id), err == nil && found && subtle.ConstantTimeCompare([]byte(stored.Value), []byte(hashOf(token))) == 1
+	return string(
+			id,
+		), err == nil && found &&
+			subtle.ConstantTimeCompare([]byte(stored.Value), []byte(hashOf(token))) == 1
 }
 
 // HasToken reports whether a user has a remote-control token. It does not block.
@@ -57,6 +60,7 @@ func (s *Service) create(ctx context.Context, c caller.Caller, _ struct{}) (call
 // revoke revokes the caller's remote-control token, if there is one, and releases its press.
 func (s *Service) revoke(ctx context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
 	return func() (any, error) {
-		return struct{}{}, s.cfg.Records.Write(ctx, c.QuotaKey.Network, records.Record{Kind: kindToken, Owner: c.User.ID})
+		return struct{}{}, s.cfg.Records.Write(ctx, c.QuotaKey.Network,
+			records.Record{Kind: kindToken, Owner: c.User.ID})
 	}, nil
 }

@@ -30,7 +30,14 @@ func (r *Rooms) Invite(ctx context.Context, who identity.User, names []string) e
 			if e.Speak == SpeakHosts {
 				role = room.Listener
 			}
-			if err := roomdb.Decide(ctx, q, e.Key, target, roomdb.RoleOverride{Role: string(role), At: r.nextDecisionTime(e.Key, who.ID)}, target); err != nil {
+			if err := roomdb.Decide(
+				ctx,
+				q,
+				e.Key,
+				target,
+				roomdb.RoleOverride{Role: string(role), At: r.nextDecisionTime(e.Key, who.ID)},
+				target,
+			); err != nil {
 				return err
 			}
 		}

@@ -100,7 +100,8 @@ func (r *Rooms) resolveCategory(c caller.Caller, name string, wanted *string) er
 	}
 	key := foldCategory(*wanted)
 	for _, e := range r.current.Load().byName {
-		counts := c.Grants.Admin && e.Name != name || !c.Grants.Admin && e.admits(Viewer{Identity: c.Identity, Network: c.QuotaKey.Network})
+		counts := c.Grants.Admin && e.Name != name ||
+			!c.Grants.Admin && e.admits(Viewer{Identity: c.Identity, Network: c.QuotaKey.Network})
 		if counts && foldCategory(e.Category) == key {
 			*wanted = e.Category
 			return nil

@@ -241,7 +241,8 @@ func (r *Rooms) refreshLoop() {
 func (r *Rooms) expire(ctx context.Context) error {
 	now := time.Now()
 	return r.cfg.Storage.Write(ctx, func(q storage.Querier) error {
-		return roomdb.Expire(ctx, q, now.Add(-guestRetention), now.Add(-auditLogRetention), now.Add(-tombstoneRetention))
+		return roomdb.Expire(ctx, q, now.Add(-guestRetention), now.Add(-auditLogRetention),
+			now.Add(-tombstoneRetention))
 	})
 }
 

@@ -39,7 +39,13 @@ func changeEntry(by person.Person, before, after roomdb.Settings) (roomdb.AuditR
 	if err != nil {
 		return roomdb.AuditRecord{}, fmt.Errorf("encode changed room settings: %w", err)
 	}
-	return roomdb.AuditRecord{By: by, Action: "change", Detail: shorten(strings.Join(summary, ", ")), Changes: string(encoded), At: nowMillis()}, nil
+	return roomdb.AuditRecord{
+		By:      by,
+		Action:  "change",
+		Detail:  shorten(strings.Join(summary, ", ")),
+		Changes: string(encoded),
+		At:      nowMillis(),
+	}, nil
 }
 
 // ifChanged returns a setting's new value and appends it to summary, or returns nil if the setting

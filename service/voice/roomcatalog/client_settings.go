@@ -27,7 +27,14 @@ func settingsOf(e *entry) roomSettingsEvent {
 	if e == nil {
 		return roomSettingsEvent{}
 	}
-	return roomSettingsEvent{Room: e.Name, Idle: e.IdleAfter, IdleRoom: e.IdleRoom, Sounds: e.Sounds, TextOnly: e.TextOnly, Announcement: e.Announcement}
+	return roomSettingsEvent{
+		Room:         e.Name,
+		Idle:         e.IdleAfter,
+		IdleRoom:     e.IdleRoom,
+		Sounds:       e.Sounds,
+		TextOnly:     e.TextOnly,
+		Announcement: e.Announcement,
+	}
 }
 
 // SendSettings sends a persistent room's settings to a client that has joined.

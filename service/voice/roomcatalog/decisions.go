@@ -122,12 +122,17 @@ func (r *Rooms) charge(by quota.Key) error {
 // Moderated persists a moderator's action in a persistent room, so that it outlasts the room becoming empty. target is
 // the participant before the action, or the zero Person for the room itself. at is the request's time in the room. It
 // does not block on the database.
-func (r *Rooms) Moderated(name string, by identity.Identity, o room.ModerationRequest, target live.Person, reason string, at time.Time) {
+func (r *Rooms) Moderated(
+	name string, by identity.Identity, o room.ModerationRequest, target live.Person, reason string, at time.Time,
+) {
 	e := r.current.Load().byName[name]
 	if e == nil {
 		return
 	}
-	a := auditEntry{room: e.Key, record: roomdb.AuditRecord{By: caller.PersonOf(by), Action: string(o.Action), Detail: shorten(reason), At: at}}
+	a := auditEntry{
+		room:   e.Key,
+		record: roomdb.AuditRecord{By: caller.PersonOf(by), Action: string(o.Action), Detail: shorten(reason), At: at},
+	}
 	switch o.Action {
 	case room.LowerHand:
 		return // treated like lowering one's own hand

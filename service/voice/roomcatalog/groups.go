@@ -31,7 +31,8 @@ func recordOwner(key int64) string { return "room " + strconv.FormatInt(key, 10)
 func (e *entry) roleByGroups(user string) (role string) {
 	ranks := [...]string{roleListener, roleSpeaker, roleHost}
 	for _, g := range e.groups {
-		if _, is := slices.BinarySearch(g.members, user); is && slices.Index(ranks[:], g.role) > slices.Index(ranks[:], role) {
+		if _, is := slices.BinarySearch(g.members, user); is &&
+			slices.Index(ranks[:], g.role) > slices.Index(ranks[:], role) {
 			role = g.role
 		}
 	}
@@ -76,7 +77,8 @@ func (r *Rooms) reseat(before, after *entry) {
 		var err error
 		switch who := r.cfg.Identify(seat); {
 		case before.admits(who) && !after.admits(who):
-			_, _, err = r.cfg.Moderation.Moderate(r.ctx, after.Name, who.User.ID, room.ModerationRequest{Action: room.Remove})
+			_, _, err = r.cfg.Moderation.Moderate(r.ctx, after.Name, who.User.ID,
+				room.ModerationRequest{Action: room.Remove})
 		case before.joinsAs(who.Identity) != after.joinsAs(who.Identity):
 			err = seat.Renew(r.ctx, room.JoinRequest{Role: after.joinsAs(who.Identity), RoleFixed: true})
 		}
@@ -131,7 +133,17 @@ func (r *Rooms) setRoomGroup(ctx context.Context, c caller.Caller, in roomGroupP
 			return nil, err
 		}
 		detail := cmp.Or(grant.Value, "none") + ": " + name
-		r.enqueue(auditEntry{room: e.Key, record: roomdb.AuditRecord{By: caller.PersonOf(c.Identity), Action: "group_role", Detail: detail, At: nowMillis()}})
+		r.enqueue(
+			auditEntry{
+				room: e.Key,
+				record: roomdb.AuditRecord{
+					By:     caller.PersonOf(c.Identity),
+					Action: "group_role",
+					Detail: detail,
+					At:     nowMillis(),
+				},
+			},
+		)
 		return struct{}{}, nil
 	}, nil
 }

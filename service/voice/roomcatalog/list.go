@@ -61,10 +61,26 @@ type roomObject struct {
 
 func roomOnWire(e *entry, role string) roomObject {
 	return roomObject{
-		Name: e.Name, Title: e.Title, Topic: e.Topic, Enter: e.Enter, Speak: e.Speak, Keep: e.Keep, Limit: e.Limit, Asides: e.Asides, Quality: e.Quality,
-		Sounds: e.Sounds, Record: e.Record, Idle: e.IdleAfter, IdleRoom: e.IdleRoom,
-		Category: e.Category, Position: e.Position, TextOnly: e.TextOnly, Announcement: e.Announcement,
-		Conversation: e.Conversation.String(), CreatedAt: e.CreatedAt.UnixMilli(), Role: role,
+		Name:         e.Name,
+		Title:        e.Title,
+		Topic:        e.Topic,
+		Enter:        e.Enter,
+		Speak:        e.Speak,
+		Keep:         e.Keep,
+		Limit:        e.Limit,
+		Asides:       e.Asides,
+		Quality:      e.Quality,
+		Sounds:       e.Sounds,
+		Record:       e.Record,
+		Idle:         e.IdleAfter,
+		IdleRoom:     e.IdleRoom,
+		Category:     e.Category,
+		Position:     e.Position,
+		TextOnly:     e.TextOnly,
+		Announcement: e.Announcement,
+		Conversation: e.Conversation.String(),
+		CreatedAt:    e.CreatedAt.UnixMilli(),
+		Role:         role,
 	}
 }
 

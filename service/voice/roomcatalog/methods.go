@@ -82,7 +82,18 @@ type settingsParams struct {
 // persistent by one of its hosts.
 func (r *Rooms) createRoom(ctx context.Context, c caller.Caller, in makeRoomParams) (caller.Continuation, error) {
 	name := in.Name
-	settings, err := r.apply(in.settingsParams, name, roomdb.Settings{Enter: EnterLink, Speak: SpeakAll, Keep: -1, Asides: voicewhisper.Hidden, Sounds: Everyone, Record: Hosts})
+	settings, err := r.apply(
+		in.settingsParams,
+		name,
+		roomdb.Settings{
+			Enter:  EnterLink,
+			Speak:  SpeakAll,
+			Keep:   -1,
+			Asides: voicewhisper.Hidden,
+			Sounds: Everyone,
+			Record: Hosts,
+		},
+	)
 	if err != nil {
 		return nil, err
 	}
@@ -144,15 +155,24 @@ func (r *Rooms) takeOver(ctx context.Context, c caller.Caller, name string) (ear
 	return room.Rules{}, nil
 }
 
-func (r *Rooms) create(ctx context.Context, c caller.Caller, name string, s roomdb.Settings, earlier room.Rules) (*entry, error) {
+func (r *Rooms) create(
+	ctx context.Context, c caller.Caller, name string, s roomdb.Settings, earlier room.Rules,
+) (*entry, error) {
 	if !r.hasQuota(c.QuotaKey, maxRooms, func(*entry) int { return 1 }) {
 		return nil, wire.Unavailable("persistent room quota exceeded")
 	}
 	if s.Quality == 0 {
 		s.Quality = earlier.Quality
 	}
-	made := roomdb.Room{Settings: s, Name: name, CreatedAt: nowMillis(), Locked: earlier.Locked, LockedAt: earlier.LockedAt,
-		Inviting: earlier.Inviting, InvitingAt: earlier.InvitingAt}
+	made := roomdb.Room{
+		Settings:   s,
+		Name:       name,
+		CreatedAt:  nowMillis(),
+		Locked:     earlier.Locked,
+		LockedAt:   earlier.LockedAt,
+		Inviting:   earlier.Inviting,
+		InvitingAt: earlier.InvitingAt,
+	}
 	if c.QuotaKey.Network.IsValid() {
 		made.Network = c.QuotaKey.Network.String()
 	}
@@ -162,11 +182,14 @@ func (r *Rooms) create(ctx context.Context, c caller.Caller, name string, s room
 			return err
 		}
 		for _, about := range imported(earlier) {
-			if err := roomdb.Decide(ctx, q, key, person.Person{ID: about.User}, about.RoleOverride, caller.PersonOf(c.Identity)); err != nil {
+			if err := roomdb.Decide(
+				ctx, q, key, person.Person{ID: about.User}, about.RoleOverride, caller.PersonOf(c.Identity),
+			); err != nil {
 				return err
 			}
 		}
-		return roomdb.AppendLog(ctx, q, key, roomdb.AuditRecord{By: caller.PersonOf(c.Identity), Action: "make", At: made.CreatedAt})
+		return roomdb.AppendLog(ctx, q, key,
+			roomdb.AuditRecord{By: caller.PersonOf(c.Identity), Action: "make", At: made.CreatedAt})
 	})
 	if errors.Is(err, roomdb.ErrExists) {
 		return nil, errExists
@@ -200,7 +223,8 @@ func imported(earlier room.Rules) []importedDecision {
 		if d.User == "" || role == "" {
 			continue
 		}
-		found = append(found, importedDecision{d.User, roomdb.RoleOverride{Role: role, At: d.Time, Network: earlier.OriginWith(d)}})
+		found = append(found,
+			importedDecision{d.User, roomdb.RoleOverride{Role: role, At: d.Time, Network: earlier.OriginWith(d)}})
 	}
 	return found[max(0, len(found)-upper):]
 }
@@ -281,7 +305,12 @@ func (r *Rooms) changeRoom(ctx context.Context, c caller.Caller, in changeRoomPa
 			if err != nil {
 				return err
 			}
-			if err := roomdb.AppendLog(ctx, q, e.Key, record); err != nil { // first: users are locked before conversations
+			if err := roomdb.AppendLog(
+				ctx,
+				q,
+				e.Key,
+				record,
+			); err != nil { // first: users are locked before conversations
 				return err
 			}
 			return roomdb.Change(ctx, q, e.Key, settings)
@@ -332,11 +361,15 @@ func (r *Rooms) removeRoom(ctx context.Context, c caller.Caller, in removeRoomPa
 	}
 	return func() (any, error) {
 		if e.Enter != EnterLink { // its call goes on as an ephemeral room, which anyone could join
-			if _, _, err := r.cfg.Moderation.Moderate(ctx, name, "", room.ModerationRequest{Action: room.Lock}); err != nil && !errors.Is(err, live.ErrEmptyRoom) {
+			if _, _, err := r.cfg.Moderation.Moderate(
+				ctx, name, "", room.ModerationRequest{Action: room.Lock},
+			); err != nil && !errors.Is(err, live.ErrEmptyRoom) {
 				return nil, err
 			}
 		}
-		if err := r.write(ctx, func(q storage.Querier) error { return roomdb.Remove(ctx, q, e.Key, nowMillis()) }); err != nil {
+		if err := r.write(
+			ctx, func(q storage.Querier) error { return roomdb.Remove(ctx, q, e.Key, nowMillis()) },
+		); err != nil {
 			return nil, err
 		}
 		r.cfg.Sweep()

@@ -73,7 +73,8 @@ func (r *Rooms) syncFromPeer(ctx context.Context) {
 			r.log.Debug("failed to fetch the room catalog from a peer", "node", other.Name, "err", err)
 			continue
 		}
-		r.log.Info("room catalog loaded from a peer until the database is available", "node", other.Name, "rooms", len(snapshot.Rooms))
+		r.log.Info("room catalog loaded from a peer until the database is available", "node", other.Name,
+			"rooms", len(snapshot.Rooms))
 		for _, name := range r.applyChanges(snapshot, true) {
 			r.cfg.Moderation.Configure(name)
 		}

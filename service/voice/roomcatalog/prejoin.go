@@ -53,7 +53,8 @@ func (r *Rooms) Occupied(ctx context.Context, who identity.Identity, network net
 	open := []View{}
 	for name, occupancy := range r.cfg.Occupancy.Occupancy(ctx, occupancyMaxAge) {
 		e := known.byName[name]
-		if e == nil || e.TextOnly || !e.isShownTo(Viewer{Identity: who, Network: network}) || !e.canJoin(who, occupancy.Participants, r.cfg.Occupancy.Limit()) {
+		if e == nil || e.TextOnly || !e.isShownTo(Viewer{Identity: who, Network: network}) ||
+			!e.canJoin(who, occupancy.Participants, r.cfg.Occupancy.Limit()) {
 			continue
 		}
 		people := make([]identity.User, len(occupancy.People))
@@ -61,7 +62,8 @@ func (r *Rooms) Occupied(ctx context.Context, who identity.Identity, network net
 			people[i] = identity.User{ID: p.ID, Name: p.Name}
 		}
 		seen := r.ViewOf(name, occupancy.Participants, people)
-		seen.Recorded, seen.Transcribing, seen.Broadcast = occupancy.Recorded, occupancy.Transcribing, occupancy.Broadcast.OrNil()
+		seen.Recorded, seen.Transcribing, seen.Broadcast = occupancy.Recorded, occupancy.Transcribing,
+			occupancy.Broadcast.OrNil()
 		open = append(open, seen)
 	}
 	slices.SortFunc(open, func(a, b View) int {
@@ -104,6 +106,7 @@ func (r *Rooms) NameVariants(ctx context.Context, name string, n int) []string {
 		}
 		return 0
 	}
-	slices.SortFunc(found, func(a, b string) int { return cmp.Or(cmp.Compare(participants(b), participants(a)), cmp.Compare(a, b)) })
+	slices.SortFunc(found,
+		func(a, b string) int { return cmp.Or(cmp.Compare(participants(b), participants(a)), cmp.Compare(a, b)) })
 	return found[:min(len(found), n)]
 }

@@ -21,7 +21,9 @@ func (r *Rooms) CheckQuality(quality int) error {
 }
 
 // SetQuality changes a persistent room's audio bitrate cap, as change_room does.
-func (r *Rooms) SetQuality(ctx context.Context, c caller.Caller, name string, quality int) (caller.Continuation, error) {
+func (r *Rooms) SetQuality(
+	ctx context.Context, c caller.Caller, name string, quality int,
+) (caller.Continuation, error) {
 	change, err := r.changeRoom(ctx, c, changeRoomParams{Room: name, settingsParams: settingsParams{Quality: &quality}})
 	if err != nil {
 		return nil, err

@@ -30,9 +30,11 @@ func TestRoomQuotaPerNetworkAndUser(t *testing.T) {
 	all := newCatalogBuilder(emptyCatalog(true))
 	r.current.Store(&all.catalog)
 	greedy := netip.MustParsePrefix("203.0.113.7/32")
-	require.Equal(t, 500, makeAll(r, all, func(i int) quota.Key { return quota.Key{Network: greedy, User: fmt.Sprint("user", i)} }))
+	require.Equal(t, 500,
+		makeAll(r, all, func(i int) quota.Key { return quota.Key{Network: greedy, User: fmt.Sprint("user", i)} }))
 	require.Equal(t, 250, makeAll(r, all, func(i int) quota.Key {
 		return quota.Key{Network: quota.Network(netip.AddrFrom4([4]byte{198, 51, 100, byte(i)})), User: "mallory"}
 	}), "one user with many addresses")
-	require.True(t, r.hasQuota(quota.Key{Network: netip.MustParsePrefix("203.0.113.8/32"), User: "ana"}, 1000, func(*entry) int { return 1 }))
+	require.True(t, r.hasQuota(quota.Key{Network: netip.MustParsePrefix("203.0.113.8/32"), User: "ana"}, 1000,
+		func(*entry) int { return 1 }))
 }

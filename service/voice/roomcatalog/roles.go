@@ -56,7 +56,12 @@ func (r *Rooms) roomPeople(ctx context.Context, c caller.Caller, in roomPeoplePa
 		}
 		people := make([]personObject, len(found))
 		for i, m := range found {
-			people[i] = personObject{User: identity.User{ID: m.ID, Name: m.Name}, Role: m.Role, By: userOf(m.By), Time: m.At.UnixMilli()}
+			people[i] = personObject{
+				User: identity.User{ID: m.ID, Name: m.Name},
+				Role: m.Role,
+				By:   userOf(m.By),
+				Time: m.At.UnixMilli(),
+			}
 		}
 		return roomPeopleResult{people, r.groupsOf(e), r.serverMutesOnWire(e)}, nil
 	}, nil
@@ -104,7 +109,8 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 	if err := r.charge(c.QuotaKey); err != nil {
 		return nil, err
 	}
-	if _, known := e.people[user]; !known && !r.hasQuota(creatorKey(e), maxPeople, func(e *entry) int { return len(e.people) }) {
+	if _, known := e.people[user]; !known &&
+		!r.hasQuota(creatorKey(e), maxPeople, func(e *entry) int { return len(e.people) }) {
 		return nil, wire.Unavailable("room role quota exceeded")
 	}
 	return func() (any, error) {
@@ -116,7 +122,13 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 		if target.Guest && role != "" { // a guest's ID changes with each visit
 			override.Network = network
 		}
-		record := roomdb.AuditRecord{By: caller.PersonOf(c.Identity), Action: string(room.SetRole), Target: &target, Detail: role, At: override.At}
+		record := roomdb.AuditRecord{
+			By:     caller.PersonOf(c.Identity),
+			Action: string(room.SetRole),
+			Target: &target,
+			Detail: role,
+			At:     override.At,
+		}
 		if role == roleBanned {
 			record.Action, record.Detail = string(room.Ban), ""
 		}
@@ -228,7 +240,13 @@ func (r *Rooms) roomLog(ctx context.Context, c caller.Caller, in roomLogParams) 
 				return nil, err
 			}
 			entries[i] = logObject{
-				ID: l.Key, Time: l.At.UnixMilli(), By: userOf(l.By), Action: l.Action, Target: userOf(l.Target), Detail: l.Detail, Changes: changes,
+				ID:      l.Key,
+				Time:    l.At.UnixMilli(),
+				By:      userOf(l.By),
+				Action:  l.Action,
+				Target:  userOf(l.Target),
+				Detail:  l.Detail,
+				Changes: changes,
 			}
 		}
 		return roomLogResult{entries}, nil

@@ -56,7 +56,11 @@ func (r *Rooms) ServerMuted(name, user string) (live.Person, bool) {
 	}
 	record, found := r.cfg.Records.Get(kindServerMute, recordOwner(e.Key), user)
 	stored := decodeMute(record)
-	return live.Person{Participant: room.Participant{User: user, Name: stored.Name}, Origin: stored.Origin, Guest: stored.Origin != ""}, found
+	return live.Person{
+		Participant: room.Participant{User: user, Name: stored.Name},
+		Origin:      stored.Origin,
+		Guest:       stored.Origin != "",
+	}, found
 }
 
 // serverMutes returns the server mutes with which a persistent room opens.
@@ -74,7 +78,12 @@ func (r *Rooms) serverMutes(e *entry) (all []room.Decision) {
 }
 
 func muteRecord(key int64, user, name, origin string, at time.Time) records.Record {
-	record := records.Record{Kind: kindServerMute, Owner: recordOwner(key), Subject: user, Value: string(wire.Encode(storedMute{at.UnixMilli(), origin, name}))}
+	record := records.Record{
+		Kind:    kindServerMute,
+		Owner:   recordOwner(key),
+		Subject: user,
+		Value:   string(wire.Encode(storedMute{at.UnixMilli(), origin, name})),
+	}
 	if origin != "" {
 		record.Expires = at.Add(guestRetention).UnixMilli()
 	}
@@ -83,7 +92,9 @@ func muteRecord(key int64, user, name, origin string, at time.Time) records.Reco
 
 // SaveServerMute stores or lifts a server mute in a persistent room, so that it outlasts the room becoming empty. It
 // does nothing for an ephemeral room.
-func (r *Rooms) SaveServerMute(ctx context.Context, name string, by quota.Key, target live.Person, muted bool, at time.Time) error {
+func (r *Rooms) SaveServerMute(
+	ctx context.Context, name string, by quota.Key, target live.Person, muted bool, at time.Time,
+) error {
 	e := r.current.Load().byName[name]
 	if e == nil {
 		return nil
@@ -110,11 +121,14 @@ func (r *Rooms) SaveServerMute(ctx context.Context, name string, by quota.Key, t
 }
 
 // importServerMutes stores the server mutes of a room that has just become persistent.
-func (r *Rooms) importServerMutes(ctx context.Context, name string, key int64, by quota.Key, mutes []room.Decision) error {
+func (r *Rooms) importServerMutes(
+	ctx context.Context, name string, key int64, by quota.Key, mutes []room.Decision,
+) error {
 	var all []records.Record
 	for _, d := range mutes {
 		if d.User != "" && d.State == room.StateServerMuted {
-			all = append(all, muteRecord(key, d.User, r.cfg.Moderation.FindUser(name, d.User).Name, room.Rules{Decisions: mutes}.OriginWith(d), d.Time))
+			all = append(all, muteRecord(key, d.User, r.cfg.Moderation.FindUser(name, d.User).Name,
+				room.Rules{Decisions: mutes}.OriginWith(d), d.Time))
 		}
 	}
 	return r.cfg.Records.Write(ctx, by.Network, all...)
@@ -122,6 +136,7 @@ func (r *Rooms) importServerMutes(ctx context.Context, name string, key int64, b
 
 // removeRecords deletes the server mutes and group roles of a removed room.
 func (r *Rooms) removeRecords(ctx context.Context, key int64) error {
-	all := append(r.cfg.Records.Of(kindServerMute, recordOwner(key)), r.cfg.Records.Of(groups.KindRoomRole, recordOwner(key))...)
+	all := append(r.cfg.Records.Of(kindServerMute, recordOwner(key)),
+		r.cfg.Records.Of(groups.KindRoomRole, recordOwner(key))...)
 	return r.cfg.Records.Write(ctx, netip.Prefix{}, records.Deleted(all...)...)
 }

@@ -24,7 +24,9 @@ func (v *viewer) Notify(frame []byte) { v.frames = append(v.frames, frame) }
 
 // lister is a member who may see all rooms.
 func lister(caller.Seat) Viewer {
-	return Viewer{Identity: identity.Identity{User: identity.User{ID: "ada"}, Grants: identity.Grants{Room: "*", List: true}}}
+	return Viewer{
+		Identity: identity.Identity{User: identity.User{ID: "ada"}, Grants: identity.Grants{Room: "*", List: true}},
+	}
 }
 
 // crowd returns n rooms with 12 participants each, one of them speaking.
@@ -33,7 +35,8 @@ func crowd(n, speaker int) map[string]*occupancy.Occupancy {
 	for i := range n {
 		o := &occupancy.Occupancy{Name: fmt.Sprint("room", i), Participants: 12}
 		for p := range 12 {
-			o.People = append(o.People, occupancy.Occupant{ID: fmt.Sprintf("guest-%016d", p), Name: "Somebody", Speaking: p == speaker})
+			o.People = append(o.People,
+				occupancy.Occupant{ID: fmt.Sprintf("guest-%016d", p), Name: "Somebody", Speaking: p == speaker})
 		}
 		inside[o.Name] = o
 	}

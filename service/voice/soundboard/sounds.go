@@ -101,7 +101,11 @@ type playedEvent struct {
 
 // New returns the service. Call it before the node joins the cluster.
 func New(cfg Config) *Sounds {
-	s := &Sounds{cfg: cfg, byUser: quota.NewLimiter[string](userInterval, userBurst), byRoom: quota.NewLimiter[string](roomInterval, roomBurst)}
+	s := &Sounds{
+		cfg:    cfg,
+		byUser: quota.NewLimiter[string](userInterval, userBurst),
+		byRoom: quota.NewLimiter[string](roomInterval, roomBurst),
+	}
 	s.played = online.Subscribe(cfg.Hub, kindPlayed, func(n playedEvent) {
 		s.byRoom.AdmitAmount(time.Now(), n.Room, 1)
 		s.notifyLocal(n)

@@ -30,7 +30,8 @@ const (
 )
 
 func badWave(problem string, args ...any) error {
-	return wire.Invalid("%s: convert it with ffmpeg -i INPUT -t 6 -ac 1 -ar 32000 -c:a pcm_s16le OUTPUT.wav", fmt.Sprintf(problem, args...))
+	return wire.Invalid("%s: convert it with ffmpeg -i INPUT -t 6 -ac 1 -ar 32000 -c:a pcm_s16le OUTPUT.wav",
+		fmt.Sprintf(problem, args...))
 }
 
 // checkWave verifies that a file is a short WAV file that every browser plays. Every client in the room holds it
@@ -92,7 +93,8 @@ func bytesPerSecond(format []byte) (int, error) {
 	tag, channels, rate, bits := le.Uint16(format), le.Uint16(format[2:]), le.Uint32(format[4:]), le.Uint16(format[14:])
 	const subformatEnd = subformatOffset + len(subformatPCM)
 	isPCM := tag == formatPCM ||
-		tag == formatExtensible && len(format) >= subformatEnd && string(format[subformatOffset:subformatEnd]) == subformatPCM
+		tag == formatExtensible && len(format) >= subformatEnd &&
+			string(format[subformatOffset:subformatEnd]) == subformatPCM
 	switch {
 	case !isPCM || bits != 16:
 		return 0, badWave("not a WAV file with 16-bit PCM")

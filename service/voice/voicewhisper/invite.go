@@ -47,7 +47,18 @@ func (s *Service) reinvite(w *whisper) {
 func (s *Service) inviteMissing(w *whisper, present []room.Participant) {
 	missing := slices.DeleteFunc(slices.Clone(w.to), func(user string) bool { return hasUser(present, user) })
 	if len(missing) > 0 {
-		s.events.Publish(missing, whisperEvent{Aside: w.id, Invited: missing, From: w.from, To: w.to, Opener: w.opener, Within: w.within, Commit: w.commit})
+		s.events.Publish(
+			missing,
+			whisperEvent{
+				Aside:   w.id,
+				Invited: missing,
+				From:    w.from,
+				To:      w.to,
+				Opener:  w.opener,
+				Within:  w.within,
+				Commit:  w.commit,
+			},
+		)
 	}
 }
 

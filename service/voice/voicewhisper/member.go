@@ -40,7 +40,14 @@ type member struct {
 
 // newMember adds a session to a whisper. Its audio is not forwarded before [Service.enter]. s.mu is held.
 func (s *Service) newMember(w *whisper, c *online.Client, quotaKey quota.Key) *member {
-	m := &member{service: s, whisper: w, client: c, quotaKey: quotaKey, room: c.Seat.Room(), outsiders: c.Session != w.opener}
+	m := &member{
+		service:   s,
+		whisper:   w,
+		client:    c,
+		quotaKey:  quotaKey,
+		room:      c.Seat.Room(),
+		outsiders: c.Session != w.opener,
+	}
 	m.seat = live.NewGatedSeat(identity.NewID(), m, &m.gate)
 	w.members[c.Session] = m
 	s.bySeat[c.Seat] = append(s.bySeat[c.Seat], m)
@@ -51,14 +58,17 @@ func (m *member) isOpener() bool { return m.client.Session == m.whisper.opener }
 
 // hasOutsiders reports whether one of these users is not in the session's room. No lock is held.
 func (m *member) hasOutsiders(present []room.Participant) bool {
-	return slices.ContainsFunc(present, func(other room.Participant) bool { return m.client.Seat.RoomWith(other.User) == "" })
+	return slices.ContainsFunc(present,
+		func(other room.Participant) bool { return m.client.Seat.RoomWith(other.User) == "" })
 }
 
 // slots returns the users in the session's slots, by mid. No lock is held.
 func (m *member) slots(present []room.Participant) map[string]string {
 	users := make(map[string]string)
 	for _, slot := range m.seat.Slots() {
-		if i := slices.IndexFunc(present, func(one room.Participant) bool { return one.ID == slot.Participant }); i >= 0 {
+		if i := slices.IndexFunc(
+			present, func(one room.Participant) bool { return one.ID == slot.Participant },
+		); i >= 0 {
 			users[slot.Mid] = present[i].User
 		}
 	}

@@ -71,7 +71,8 @@ func (m *member) mayStay() bool {
 	}
 	// A narrower grant ends the whisper, because its recipients were admitted under the wider one.
 	grant := m.client.Identify().Grants.Whisper
-	return mayTalk(m.own) == nil && (grant == identity.WhisperAny || grant == identity.WhisperRoom && m.whisper.within != "")
+	return mayTalk(m.own) == nil &&
+		(grant == identity.WhisperAny || grant == identity.WhisperRoom && m.whisper.within != "")
 }
 
 // maySpeak returns why the session's role or grant forbids it to speak, or nil. A reply reaches every member, so the

@@ -16,9 +16,16 @@ import (
 // relayedExample is a packet whose fields are all in use.
 func relayedExample() Audio {
 	return Audio{
-		Hops: 2, Marker: true, Kind: 3, CSRC: 0x01020304, Stream: 0x05060708, Number: 0x090a, Timestamp: 0x0b0c0d0e, Duration: 2880,
-		VAD:   speech.VADResult{Activity: speech.Loud, Voice: true, Established: true, Loudness: -30.5},
-		Level: speech.Level{Present: true, Voice: true, Attenuation: 20},
+		Hops:      2,
+		Marker:    true,
+		Kind:      3,
+		CSRC:      0x01020304,
+		Stream:    0x05060708,
+		Number:    0x090a,
+		Timestamp: 0x0b0c0d0e,
+		Duration:  2880,
+		VAD:       speech.VADResult{Activity: speech.Loud, Voice: true, Established: true, Loudness: -30.5},
+		Level:     speech.Level{Present: true, Voice: true, Attenuation: 20},
 	}
 }
 
@@ -48,13 +55,18 @@ func TestRelayPacketRoundTrip(t *testing.T) {
 			Duration:  rapid.Uint32Range(1, maxDuration).Draw(t, "duration") * durationUnit,
 		}
 		if rapid.Bool().Draw(t, "level") {
-			h.Level = speech.Level{Present: true, Voice: rapid.Bool().Draw(t, "flag"), Attenuation: rapid.Uint8Range(0, 127).Draw(t, "attenuation")}
+			h.Level = speech.Level{
+				Present:     true,
+				Voice:       rapid.Bool().Draw(t, "flag"),
+				Attenuation: rapid.Uint8Range(0, 127).Draw(t, "attenuation"),
+			}
 		}
 		payload := rapid.SliceOfN(rapid.Byte(), 1, wire.MaxPayload).Draw(t, "payload")
 		got, gotPayload, ok := ParseAudio(h.Append(nil, payload))
 		assert.InDelta(t, h.VAD.Loudness, got.VAD.Loudness, 0.25, "loudness")
 		got.VAD.Loudness = h.VAD.Loudness
-		assert.True(t, ok && got == h && bytes.Equal(gotPayload, payload), "read %+v %q %v\nof   %+v %q", got, gotPayload, ok, h, payload)
+		assert.True(t, ok && got == h && bytes.Equal(gotPayload, payload), "read %+v %q %v\nof   %+v %q", got,
+			gotPayload, ok, h, payload)
 	})
 }
 
@@ -99,6 +111,8 @@ func FuzzRelayPacket(f *testing.F) {
 			return
 		}
 		assert.Equal(t, data, h.Append(nil, payload))
-		assert.True(t, h.VAD.Loudness <= 0 && h.VAD.Loudness >= -127 && h.Duration <= 5760 && len(payload) <= wire.MaxPayload, "out of range: %+v", h)
+		assert.True(t,
+			h.VAD.Loudness <= 0 && h.VAD.Loudness >= -127 && h.Duration <= 5760 && len(payload) <= wire.MaxPayload,
+			"out of range: %+v", h)
 	})
 }

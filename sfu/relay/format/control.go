@@ -115,7 +115,11 @@ func (e *TrackInfo) parse(b []byte) (rest []byte, ok bool) {
 	if len(b) < 5 {
 		return nil, false
 	}
-	*e = TrackInfo{Key: Key{binary.BigEndian.Uint32(b), b[4] >> 5}, Count: b[4] >> 3 & 3, Codec: encoding.Codec(b[4] & 7)}
+	*e = TrackInfo{
+		Key:   Key{binary.BigEndian.Uint32(b), b[4] >> 5},
+		Count: b[4] >> 3 & 3,
+		Codec: encoding.Codec(b[4] & 7),
+	}
 	if !isVideo(e.Key.Kind) || e.Codec > encoding.AV1 || e.Codec == 0 && e.Count > 0 {
 		return nil, false
 	}
@@ -129,7 +133,8 @@ func (e *TrackInfo) parse(b []byte) (rest []byte, ok bool) {
 			Width: binary.BigEndian.Uint16(b[5:]), Height: binary.BigEndian.Uint16(b[7:]),
 		}
 		b = b[9:]
-		if len(b) < 4*int(encoding.Temporal) || slices.ContainsFunc(e.Encodings[:i], func(o track.Encoding) bool { return o.Layer == encoding.Layer }) {
+		if len(b) < 4*int(encoding.Temporal) ||
+			slices.ContainsFunc(e.Encodings[:i], func(o track.Encoding) bool { return o.Layer == encoding.Layer }) {
 			return nil, false
 		}
 		for t := range encoding.Rates {
@@ -210,7 +215,8 @@ func (r NACK) Append(b []byte, numbers []uint16) []byte {
 // ParseNACK parses a packet written by NACK.Append. numbers aliases b and has two bytes per sequence number.
 func ParseNACK(b []byte) (r NACK, numbers []byte, ok bool) {
 	numbers = b[min(len(b), PacketsHeader):]
-	if len(b) <= PacketsHeader || len(numbers)%2 != 0 || len(numbers) > 2*MaxNumbers || b[0] != RequestVersion<<4|RequestPackets {
+	if len(b) <= PacketsHeader || len(numbers)%2 != 0 || len(numbers) > 2*MaxNumbers ||
+		b[0] != RequestVersion<<4|RequestPackets {
 		return r, nil, false
 	}
 	if r.Key, r.Layer, ok = parseEncoding(b[1:]); !ok {

@@ -124,7 +124,8 @@ func parseVideo(b []byte, version uint8) (h Video, payload []byte, ok bool) {
 		Timestamp:   binary.BigEndian.Uint32(b[16:]),
 		Orientation: b[20],
 	}
-	if h.Hops == 0 || !isVideo(h.Kind) || h.Layer >= track.MaxLayers || h.Codec < encoding.VP8 || h.Codec > encoding.AV1 ||
+	if h.Hops == 0 || !isVideo(h.Kind) || h.Layer >= track.MaxLayers || h.Codec < encoding.VP8 ||
+		h.Codec > encoding.AV1 ||
 		!h.Oriented && h.Orientation != 0 {
 		return h, nil, false
 	}

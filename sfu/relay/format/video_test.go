@@ -47,7 +47,8 @@ func TestRelayVideoRoundTrip(t *testing.T) {
 		}
 		payload := rapid.SliceOfN(rapid.Byte(), 0, MaxPacket-VideoHeader).Draw(t, "payload")
 		got, gotPayload, ok := ParseVideo(h.Append(nil, payload))
-		assert.True(t, ok && got == h && bytes.Equal(gotPayload, payload), "read %+v %q %v\nof   %+v %q", got, gotPayload, ok, h, payload)
+		assert.True(t, ok && got == h && bytes.Equal(gotPayload, payload), "read %+v %q %v\nof   %+v %q", got,
+			gotPayload, ok, h, payload)
 	})
 }
 
@@ -56,7 +57,8 @@ func TestRelayVideoFragments(t *testing.T) {
 	for _, part := range []uint8{0, 1} {
 		b := h.AppendFragment([]byte("before"), part, []byte("half"))[len("before"):]
 		got, gotPart, payload, ok := ParseFragment(b)
-		assert.True(t, ok && got == *h && gotPart == part && string(payload) == "half", "read %+v %d %q %v", got, gotPart, payload, ok)
+		assert.True(t, ok && got == *h && gotPart == part && string(payload) == "half", "read %+v %d %q %v", got,
+			gotPart, payload, ok)
 		_, _, ok = ParseVideo(b)
 		assert.False(t, ok, "a fragment is accepted as a whole packet")
 		_, _, _, ok = ParseFragment(b[:VideoHeader+1])
@@ -71,7 +73,8 @@ func TestLagIsClamped(t *testing.T) {
 		h := relayedVideoExample()
 		h.Lag = lag
 		got, _, ok := ParseVideo(h.Append(nil, []byte("")))
-		assert.True(t, ok && got.Lag.Abs() >= 8*time.Second && (got.Lag > 0) == (lag > 0), "a lag of %v became %v", lag, got.Lag)
+		assert.True(t, ok && got.Lag.Abs() >= 8*time.Second && (got.Lag > 0) == (lag > 0), "a lag of %v became %v", lag,
+			got.Lag)
 	}
 }
 
@@ -134,10 +137,20 @@ func written(data []byte) []byte {
 
 func announcement() []byte {
 	b := BeginList(nil, TrackInfoVersion<<4, 7)
-	b, _ = AppendTrackInfo(b, &TrackInfo{Key: Key{1, 1}, Codec: encoding.VP8, Count: 2, Encodings: [track.MaxLayers]track.Encoding{
-		{Layer: 1, Stream: 5, Temporal: 3, Width: 320, Height: 180, Rates: [track.MaxTemporalLayers]int{100_000, 150_000, 200_000, 200_000}},
-		{Layer: 0, Stream: 6, Temporal: 1, Rates: [track.MaxTemporalLayers]int{700_000, 700_000, 700_000, 700_000}},
-	}})
+	b, _ = AppendTrackInfo(
+		b,
+		&TrackInfo{Key: Key{1, 1}, Codec: encoding.VP8, Count: 2, Encodings: [track.MaxLayers]track.Encoding{
+			{
+				Layer:    1,
+				Stream:   5,
+				Temporal: 3,
+				Width:    320,
+				Height:   180,
+				Rates:    [track.MaxTemporalLayers]int{100_000, 150_000, 200_000, 200_000},
+			},
+			{Layer: 0, Stream: 6, Temporal: 1, Rates: [track.MaxTemporalLayers]int{700_000, 700_000, 700_000, 700_000}},
+		}},
+	)
 	b, _ = AppendTrackInfo(b, &TrackInfo{Key: Key{2, 2}})
 	return b
 }
@@ -175,7 +188,9 @@ func TestFullListRejectsEntries(t *testing.T) {
 		b, ok = AppendWant(b, Key{1, 1}, 7)
 	}
 	read := 0
-	assert.True(t, ParseWants(b, func(uint32, Key, track.LayerSet) { read++ }) && read == count-1 && len(b) <= MaxPacket, "%d entries in %d bytes", count-1, len(b))
+	assert.True(t,
+		ParseWants(b, func(uint32, Key, track.LayerSet) { read++ }) && read == count-1 && len(b) <= MaxPacket,
+		"%d entries in %d bytes", count-1, len(b))
 }
 
 // FuzzRelayControl checks that encoding is canonical: whatever parses marshals to the same bytes.

@@ -171,12 +171,23 @@ func innerOffer(client transport.Parameters) webrtc.SessionDescription {
 	if client.Passive {
 		setup = "passive"
 	}
-	return webrtc.SessionDescription{Type: webrtc.SDPTypeOffer, SDP: fmt.Sprintf("v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nt=0 0\r\n"+
-		"a=group:BUNDLE 0\r\na=fingerprint:%s %s\r\na=ice-ufrag:%s\r\na=ice-pwd:%s\r\n"+
-		"m=audio 9 UDP/TLS/RTP/SAVPF %d\r\nc=IN IP4 0.0.0.0\r\na=mid:0\r\na=setup:%s\r\na=recvonly\r\na=rtcp-mux\r\na=rtpmap:%d opus/48000/2\r\n"+
-		// This SSRC is never used. It keeps pion from guessing the m-line of other SSRCs.
-		"a=ssrc:1 cname:none\r\n",
-		client.Fingerprint.Algorithm, client.Fingerprint.Value, client.ICEUfrag, client.ICEPassword, innerPayloadType, setup, innerPayloadType)}
+	return webrtc.SessionDescription{
+		Type: webrtc.SDPTypeOffer,
+		SDP: fmt.Sprintf(
+			"v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nt=0 0\r\n"+
+				"a=group:BUNDLE 0\r\na=fingerprint:%s %s\r\na=ice-ufrag:%s\r\na=ice-pwd:%s\r\n"+
+				"m=audio 9 UDP/TLS/RTP/SAVPF %d\r\nc=IN IP4 0.0.0.0\r\na=mid:0\r\na=setup:%s\r\na=recvonly\r\na=rtcp-mux\r\na=rtpmap:%d opus/48000/2\r\n"+
+				// This SSRC is never used. It keeps pion from guessing the m-line of other SSRCs.
+				"a=ssrc:1 cname:none\r\n",
+			client.Fingerprint.Algorithm,
+			client.Fingerprint.Value,
+			client.ICEUfrag,
+			client.ICEPassword,
+			innerPayloadType,
+			setup,
+			innerPayloadType,
+		),
+	}
 }
 
 // SendRTP implements Transport.

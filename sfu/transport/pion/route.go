@@ -15,5 +15,8 @@ func (t *peerConnection) Route() transport.Route {
 		return transport.Route{}
 	}
 	ip, _ := netip.ParseAddr(pair.Remote.Address) // candidates are peer-reflexive, so never names
-	return transport.Route{Client: netip.AddrPortFrom(ip.Unmap(), pair.Remote.Port), TCP: pair.Remote.Protocol == webrtc.ICEProtocolTCP}
+	return transport.Route{
+		Client: netip.AddrPortFrom(ip.Unmap(), pair.Remote.Port),
+		TCP:    pair.Remote.Protocol == webrtc.ICEProtocolTCP,
+	}
 }

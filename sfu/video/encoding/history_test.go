@@ -16,7 +16,8 @@ func TestHistory(t *testing.T) {
 	expect := func(now time.Duration, number uint16, want string) {
 		t.Helper()
 		out, packet, ok := h.Get(now, number, 50*time.Millisecond)
-		assert.True(t, packet == want && ok == (want != "") && (!ok || out.Number == number && out.Timestamp == 7), "packet %d at %v is %q, %v, want %q", number, now, packet, ok, want)
+		assert.True(t, packet == want && ok == (want != "") && (!ok || out.Number == number && out.Timestamp == 7),
+			"packet %d at %v is %q, %v, want %q", number, now, packet, ok, want)
 	}
 	put(65534, "a")
 	put(65535, "b")

@@ -72,7 +72,12 @@ type made struct {
 func (e *encoder) encode(key bool) []made {
 	e.timestamp += clockRate / 30
 	e.picture = (e.picture + 1) & 0x7fff
-	f := &frame{id: e.frames, codec: e.codec, packets: rapid.SampledFrom([]int{1, 1, 2, 3}).Draw(e.t, "packets"), picture: e.picture}
+	f := &frame{
+		id:      e.frames,
+		codec:   e.codec,
+		packets: rapid.SampledFrom([]int{1, 1, 2, 3}).Draw(e.t, "packets"),
+		picture: e.picture,
+	}
 	e.frames++
 	f.key = key || e.last[0] == nil
 	layered := e.layers > 1 && (e.codec == VP8 || e.codec == VP9)
@@ -155,7 +160,25 @@ func (e *encoder) payload(f *frame, index int, layered, sync bool) []byte {
 		b = append(b, bit(!f.key, 1))
 	case VP9:
 		flexible := e.flexible && layered
-		b = append(b, 0x80|bit(!f.key, 0x40)|bit(layered, 0x20)|bit(flexible, 0x10)|bit(first, 0x08)|bit(index == f.packets-1, 0x04))
+		b = append(
+			b,
+			0x80|bit(
+				!f.key,
+				0x40,
+			)|bit(
+				layered,
+				0x20,
+			)|bit(
+				flexible,
+				0x10,
+			)|bit(
+				first,
+				0x08,
+			)|bit(
+				index == f.packets-1,
+				0x04,
+			),
+		)
 		b = e.appendPicture(b)
 		if layered {
 			b = append(b, f.temporal<<5|bit(sync && !flexible, 0x10))

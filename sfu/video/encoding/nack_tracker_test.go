@@ -108,7 +108,8 @@ func TestNACKTrackerDetectsDuplicates(t *testing.T) {
 			behind := int64(newest - number)
 			fresh, late := r.Observe(0, number, false)
 			want := !seen[number] && behind < receptionWindow
-			require.True(t, fresh == want && late == (want && behind > 0), "packet %d, %d behind, fresh: %v, late: %v", number, behind, fresh, late)
+			require.True(t, fresh == want && late == (want && behind > 0), "packet %d, %d behind, fresh: %v, late: %v",
+				number, behind, fresh, late)
 			seen[number] = true
 			newest = max(newest, number)
 		}
@@ -117,7 +118,9 @@ func TestNACKTrackerDetectsDuplicates(t *testing.T) {
 		for _, seq := range asked {
 			require.False(t, seen[newest-uint64(uint16(newest)-seq)], "%d arrived", seq)
 		}
-		require.True(t, len(asked) <= maxMissing && slices.IsSortedFunc(asked, func(a, b uint16) int { return int(int16(a - b)) }), "NACKed %v", asked)
+		require.True(t,
+			len(asked) <= maxMissing && slices.IsSortedFunc(asked, func(a, b uint16) int { return int(int16(a - b)) }),
+			"NACKed %v", asked)
 	})
 }
 
@@ -140,7 +143,8 @@ func TestUnwrapper(t *testing.T) {
 			var u Unwrapper
 			for i, seq := range test.seqs {
 				number, ok := u.Unwrap(seq)
-				assert.True(t, number == test.want[i] && ok == (test.want[i] != 0), "packet %d is %d, %v, want %d", seq, number, ok, test.want[i])
+				assert.True(t, number == test.want[i] && ok == (test.want[i] != 0), "packet %d is %d, %v, want %d", seq,
+					number, ok, test.want[i])
 			}
 		})
 	}

@@ -24,7 +24,8 @@ func TestPictureIDsAfterLargeGap(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			f := newFeed(t)
-			first, next := layeredPacket(test.codec, 1000, 0, false, true), layeredPacket(test.codec, 1001+test.lost, 0, false, false)
+			first, next := layeredPacket(test.codec, 1000, 0, false, true),
+				layeredPacket(test.codec, 1001+test.lost, 0, false, false)
 			for _, p := range []*Packet{&first, &next} {
 				if p.Info.wide = test.wide; !test.wide {
 					p.Info.picture &= 0x7f
@@ -32,7 +33,8 @@ func TestPictureIDsAfterLargeGap(t *testing.T) {
 			}
 			f.give(first)
 			out, got := f.give(next)
-			assert.True(t, got == int(test.lost)+1 && out.picture == test.want, "packet %d, picture %d, want %d", got, out.picture, test.want)
+			assert.True(t, got == int(test.lost)+1 && out.picture == test.want, "packet %d, picture %d, want %d", got,
+				out.picture, test.want)
 		})
 	}
 }

@@ -30,7 +30,12 @@ type slot struct {
 type arrival struct{ source, number uint64 }
 
 func newSlot(t *rapid.T, streams int, codecs ...Codec) *slot {
-	s := &slot{t: t, clean: true, came: map[arrival]bool{}, stream: NewStream(rapid.Uint16().Draw(t, "first"), rapid.Uint32().Draw(t, "anchor"))}
+	s := &slot{
+		t:      t,
+		clean:  true,
+		came:   map[arrival]bool{},
+		stream: NewStream(rapid.Uint16().Draw(t, "first"), rapid.Uint32().Draw(t, "anchor")),
+	}
 	for id := range streams {
 		s.encoders = append(s.encoders, newEncoder(t, uint64(id+1), codecs...))
 	}
@@ -101,17 +106,36 @@ func (s *slot) arrive(p *made) {
 		if !p.Late {
 			p.frame.refused++
 		}
-		require.False(s.t, wanted && p.Info.Temporal == 0 || known && p.Info.Temporal == 0 && p.frame.forwarded+p.frame.refused == 0, "frame %d of stream %d is of the base layer, and was not sent", p.frame.id, p.Source)
+		require.False(s.t,
+			wanted && p.Info.Temporal == 0 || known && p.Info.Temporal == 0 && p.frame.forwarded+p.frame.refused == 0,
+			"frame %d of stream %d is of the base layer, and was not sent", p.frame.id, p.Source)
 		return
 	}
 	require.True(s.t, live || out.Begins || p.Late, "a stream started without signaling it")
-	require.True(s.t, !out.Begins || p.Info.Keyframe && p.Source == s.wanted, "a stream started unwanted or without a keyframe")
-	require.False(s.t, wanted && p.Info.Begins && p.Source == s.wanted && p.Info.Temporal > layer, "frame %d is of layer %d, wanted are those up to %d", p.frame.id, p.Info.Temporal, layer)
+	require.True(s.t, !out.Begins || p.Info.Keyframe && p.Source == s.wanted,
+		"a stream started unwanted or without a keyframe")
+	require.False(s.t, wanted && p.Info.Begins && p.Source == s.wanted && p.Info.Temporal > layer,
+		"frame %d is of layer %d, wanted are those up to %d", p.frame.id, p.Info.Temporal, layer)
 	if out.Begins {
 		s.first = p.Number
 	}
-	require.False(s.t, known && out.Blank && (p.frame.forwarded > 0 || p.Info.Temporal == 0) || !out.Blank && p.frame.refused > 0 && p.frame.forwarded == 0, "frame %d of stream %d is only partly sent", p.frame.id, p.Source)
-	r := received{Out: out, in: p.Number, number: int64(out.Number), timestamp: int64(out.Timestamp), source: p.Source, codec: p.Codec, frame: p.frame}
+	require.False(
+		s.t,
+		known && out.Blank && (p.frame.forwarded > 0 || p.Info.Temporal == 0) ||
+			!out.Blank && p.frame.refused > 0 && p.frame.forwarded == 0,
+		"frame %d of stream %d is only partly sent",
+		p.frame.id,
+		p.Source,
+	)
+	r := received{
+		Out:       out,
+		in:        p.Number,
+		number:    int64(out.Number),
+		timestamp: int64(out.Timestamp),
+		source:    p.Source,
+		codec:     p.Codec,
+		frame:     p.frame,
+	}
 	if n := len(s.sent); n > 0 {
 		last := s.sent[n-1]
 		r.number = last.number + int64(int16(out.Number-last.Number))
@@ -121,7 +145,8 @@ func (s *slot) arrive(p *made) {
 		require.True(s.t, len(payload) == 0 && !out.Marker, "a blank packet has content")
 	} else {
 		facts, good := Inspect(p.Codec, payload)
-		require.True(s.t, good && bytes.HasSuffix(payload, p.payload[len(p.payload)-5:]), "%x became %x", p.payload, payload)
+		require.True(s.t, good && bytes.HasSuffix(payload, p.payload[len(p.payload)-5:]), "%x became %x", p.payload,
+			payload)
 		r.facts = facts
 		p.frame.forwarded++
 	}
@@ -142,13 +167,16 @@ func (s *slot) check() {
 			continue
 		}
 		if last != nil {
-			if same := p.frame == last.frame; same && p.timestamp != last.timestamp || !same && p.timestamp <= last.timestamp {
-				s.t.Fatalf("timestamp %d of frame %d after %d of frame %d", p.timestamp, p.frame.id, last.timestamp, last.frame.id)
+			if same := p.frame == last.frame; same && p.timestamp != last.timestamp ||
+				!same && p.timestamp <= last.timestamp {
+				s.t.Fatalf("timestamp %d of frame %d after %d of frame %d", p.timestamp, p.frame.id, last.timestamp,
+					last.frame.id)
 			}
 		}
 		last = p
 		for _, r := range p.frame.references {
-			require.LessOrEqual(s.t, r.refused, 0, "frame %d of stream %d was sent, and refers to %d, which was not", p.frame.id, p.source, r.id)
+			require.LessOrEqual(s.t, r.refused, 0, "frame %d of stream %d was sent, and refers to %d, which was not",
+				p.frame.id, p.source, r.id)
 		}
 	}
 	s.checkGaps(sorted)
@@ -159,12 +187,14 @@ func (s *slot) check() {
 			continue
 		}
 		if !d.decodes(&f.facts) {
-			require.False(s.t, s.clean, "frame %d of stream %d cannot be decoded, though nothing was lost", f.frame.id, f.source)
+			require.False(s.t, s.clean, "frame %d of stream %d cannot be decoded, though nothing was lost", f.frame.id,
+				f.source)
 			continue
 		}
 		decoded[f.frame] = true
 		for _, r := range f.frame.references {
-			require.True(s.t, decoded[r], "the receiver decodes frame %d of stream %d without %d, to which it refers", f.frame.id, f.source, r.id)
+			require.True(s.t, decoded[r], "the receiver decodes frame %d of stream %d without %d, to which it refers",
+				f.frame.id, f.source, r.id)
 		}
 	}
 }

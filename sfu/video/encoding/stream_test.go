@@ -63,7 +63,8 @@ func (f *feed) expect(source uint64, packets string, want ...int) {
 func (f *feed) needs(source uint64, ok bool) {
 	f.t.Helper()
 	got, needs := f.stream.NeedsKeyframe()
-	assert.True(f.t, needs == ok && (!needs || got == source), "needs a key frame of %d: %v, want %d: %v", got, needs, source, ok)
+	assert.True(f.t, needs == ok && (!needs || got == source), "needs a key frame of %d: %v, want %d: %v", got, needs,
+		source, ok)
 }
 
 func TestStreamNumbers(t *testing.T) {
@@ -183,9 +184,17 @@ func TestStreamTimestamps(t *testing.T) {
 	f := newFeed(t)
 	give := func(source, number uint64, timestamp uint32, captured time.Duration, want uint32) {
 		t.Helper()
-		p := Packet{Source: source, Codec: AV1, Number: number, Timestamp: timestamp, Captured: captured, Info: FrameInfo{Keyframe: true}}
+		p := Packet{
+			Source:    source,
+			Codec:     AV1,
+			Number:    number,
+			Timestamp: timestamp,
+			Captured:  captured,
+			Info:      FrameInfo{Keyframe: true},
+		}
 		out, ok := f.stream.Next(f.now, &p)
-		assert.True(t, ok && out.Timestamp == want, "timestamp %d became %d, %v, want %d", timestamp, out.Timestamp, ok, want)
+		assert.True(t, ok && out.Timestamp == want, "timestamp %d became %d, %v, want %d", timestamp, out.Timestamp, ok,
+			want)
 	}
 	want := func(source uint64, after time.Duration) {
 		f.now += after
@@ -198,7 +207,13 @@ func TestStreamTimestamps(t *testing.T) {
 	want(2, 40*time.Millisecond)
 	give(2, 1, 77, 10*time.Second+100*time.Millisecond, base+909_000)
 	want(3, 40*time.Millisecond)
-	give(3, 1, 77, 10*time.Second+90*time.Millisecond, base+909_090) // captured before the last sent frame: at least 1 ms later
+	give(
+		3,
+		1,
+		77,
+		10*time.Second+90*time.Millisecond,
+		base+909_090,
+	) // captured before the last sent frame: at least 1 ms later
 	want(4, 40*time.Millisecond)
 	give(4, 1, 77, 10*time.Second+200*time.Millisecond, base+918_000) // the offset does not accumulate
 	want(5, time.Minute)
@@ -217,10 +232,17 @@ func TestStreamTimestampsAfterClockStepsBack(t *testing.T) {
 		{8 * time.Second, 11 * time.Second},
 		{9 * time.Second, 12 * time.Second},
 	} {
-		p := Packet{Source: uint64(i + 1), Codec: AV1, Number: 1, Captured: test.captured, Info: FrameInfo{Keyframe: true}}
+		p := Packet{
+			Source:   uint64(i + 1),
+			Codec:    AV1,
+			Number:   1,
+			Captured: test.captured,
+			Info:     FrameInfo{Keyframe: true},
+		}
 		f.stream.Want(p.Source, 0)
 		out, ok := f.stream.Next(f.now, &p)
-		assert.True(t, ok && out.Timestamp == 5_000_000+ticks(test.want), "captured at %v: %d, %v", test.captured, out.Timestamp, ok)
+		assert.True(t, ok && out.Timestamp == 5_000_000+ticks(test.want), "captured at %v: %d, %v", test.captured,
+			out.Timestamp, ok)
 		f.now += time.Second
 	}
 }
@@ -230,8 +252,18 @@ func layeredPacket(codec Codec, number uint64, temporal uint8, sync, key bool) P
 	return Packet{
 		Source: 1, Codec: codec, Number: number, Timestamp: uint32(number * 3000), Marker: true,
 		Info: FrameInfo{
-			Keyframe: key, Begins: true, Temporal: temporal, Sync: sync, layered: true,
-			hasPicture: true, wide: true, picture: uint16(number), pictureAt: 2, hasTL0: true, tl0: uint8(number / 4), tl0At: 4,
+			Keyframe:   key,
+			Begins:     true,
+			Temporal:   temporal,
+			Sync:       sync,
+			layered:    true,
+			hasPicture: true,
+			wide:       true,
+			picture:    uint16(number),
+			pictureAt:  2,
+			hasTL0:     true,
+			tl0:        uint8(number / 4),
+			tl0At:      4,
 		},
 	}
 }
@@ -295,7 +327,8 @@ func TestStreamAddsAndDropsLayers(t *testing.T) {
 				if test.codec == VP9 {
 					picture = uint16(i + 1)
 				}
-				assert.True(t, out.picture == picture && out.Marker, "step %d is picture %d, want %d", i, out.picture, picture)
+				assert.True(t, out.picture == picture && out.Marker, "step %d is picture %d, want %d", i, out.picture,
+					picture)
 			}
 		})
 	}
@@ -358,7 +391,8 @@ func TestStreamRewritesIDsAcrossSwitches(t *testing.T) {
 	give := func(p Packet, picture uint16, tl0 uint8) {
 		t.Helper()
 		out, _ := f.give(p)
-		assert.True(t, out.picture == picture && out.tl0 == tl0, "picture %d with TL0PICIDX %d, want %d with %d", out.picture, out.tl0, picture, tl0)
+		assert.True(t, out.picture == picture && out.tl0 == tl0, "picture %d with TL0PICIDX %d, want %d with %d",
+			out.picture, out.tl0, picture, tl0)
 	}
 	give(layeredPacket(VP8, 100, 0, false, true), 1, 1)
 	give(layeredPacket(VP8, 101, 1, false, false), 2, 1)
@@ -388,7 +422,9 @@ func TestStreamReservesIDsForMissingPackets(t *testing.T) {
 	f.stream.Break()
 	begin, _ := f.give(layeredPacket(VP8, 106, 0, false, true))
 	late, _ := f.give(layeredPacket(VP8, 104, 0, false, false))
-	assert.True(t, !late.Blank && late.picture < begin.picture && late.tl0 < begin.tl0 && late.Timestamp < begin.Timestamp, "%+v before %+v", late, begin)
+	assert.True(t,
+		!late.Blank && late.picture < begin.picture && late.tl0 < begin.tl0 && late.Timestamp < begin.Timestamp,
+		"%+v before %+v", late, begin)
 }
 
 // Each packet is inspected, unwrapped and observed once, and decided on, written and kept for each
@@ -412,7 +448,15 @@ func TestHotPathDoesNotAllocate(t *testing.T) {
 			number, _ := unwrapper.Unwrap(seq)
 			_, late := reception.Observe(now, number, facts.Keyframe)
 			missing = reception.AppendMissing(missing[:0], now, 0)
-			packet = Packet{Source: 1, Codec: VP8, Number: number, Timestamp: uint32(seq) * 3000, Late: late, Info: facts, Captured: now}
+			packet = Packet{
+				Source:    1,
+				Codec:     VP8,
+				Number:    number,
+				Timestamp: uint32(seq) * 3000,
+				Late:      late,
+				Info:      facts,
+				Captured:  now,
+			}
 			if out, ok := stream.Next(now, &packet); ok {
 				buffer = out.AppendPayload(buffer[:0], payload)
 				history.Put(out, payload)

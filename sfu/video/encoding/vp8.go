@@ -41,7 +41,9 @@ func inspectVP8(payload []byte) (f FrameInfo, ok bool) {
 	}
 	if f.Begins && payload[at]&0x01 == 0 { // P: 0 is a keyframe
 		f.Keyframe = true
-		if frame := payload[at:]; len(frame) >= 10 { // RFC 6386, section 9.1: a tag, a start code, and 14 bits each of size
+		if frame := payload[at:]; len(
+			frame,
+		) >= 10 { // RFC 6386, section 9.1: a tag, a start code, and 14 bits each of size
 			f.Width = binary.LittleEndian.Uint16(frame[6:]) & 0x3fff
 			f.Height = binary.LittleEndian.Uint16(frame[8:]) & 0x3fff
 		}

@@ -56,7 +56,8 @@ func singleFrameTOC(packet []byte) (byte, error) {
 	}
 	configuration, ok := map[uint32]byte{5 * millisecond: 17, 10 * millisecond: 0, 20 * millisecond: 1, 40 * millisecond: 2, 60 * millisecond: 3}[p.Duration()]
 	if !ok {
-		return 0, fmt.Errorf("an encrypted room takes no Opus packets of %d ms: encode with 20 ms", p.Duration()/millisecond)
+		return 0, fmt.Errorf("an encrypted room takes no Opus packets of %d ms: encode with 20 ms",
+			p.Duration()/millisecond)
 	}
 	return configuration << 3, nil
 }

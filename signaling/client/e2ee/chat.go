@@ -40,7 +40,9 @@ func (g *Group) OpenCaption(user, sealed string) (string, bool) {
 
 func (g *Group) sealText(kind byte, user, text string) string {
 	nonce := random(nonceSize)
-	return chatPrefix + encode(g.keys.chat.Seal(slices.Clone(nonce), nonce, append([]byte{kind}, text...), []byte(user)))
+	return chatPrefix + encode(
+		g.keys.chat.Seal(slices.Clone(nonce), nonce, append([]byte{kind}, text...), []byte(user)),
+	)
 }
 
 // OpenChat decrypts a message from this user. It returns false if the message is forged, of an unknown kind, or a
@@ -61,7 +63,8 @@ func (g *Group) OpenChat(user, sealed string) (Text, bool) {
 	if !ok {
 		return Text{}, false
 	}
-	text, ok := openWithNonce(g.keys.pairKey("text whisper", sender, sender.id, g.keys.id), content[1+keyPackageSize:], user)
+	text, ok := openWithNonce(g.keys.pairKey("text whisper", sender, sender.id, g.keys.id), content[1+keyPackageSize:],
+		user)
 	return Text{Text: string(text), Whisper: ok}, ok
 }
 

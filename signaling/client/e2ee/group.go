@@ -193,7 +193,8 @@ func (g *Group) drop(unwanted func(*knownEpoch) bool) {
 func (g *Group) chooseSending(now time.Time) (next time.Time) {
 	if g.latest != nil && g.latest != g.sending && g.isPrivate(g.latest) {
 		addsMember := g.sending == nil ||
-			slices.ContainsFunc(g.latest.members, func(id memberID) bool { return !slices.Contains(g.sending.members, id) })
+			slices.ContainsFunc(g.latest.members,
+				func(id memberID) bool { return !slices.Contains(g.sending.members, id) })
 		if at := g.latest.receivedAt.Add(switchDelay); addsMember || !now.Before(at) {
 			g.sending = g.latest
 		} else {

@@ -83,7 +83,8 @@ func (k *keyring) mac(public []byte, user string) []byte {
 
 // verify returns false unless the key package was made for this user with the room key.
 func (k *keyring) verify(user string, keyPackage []byte) (member, bool) {
-	if len(keyPackage) < publicKeySize || !hmac.Equal(keyPackage[publicKeySize:], k.mac(keyPackage[:publicKeySize], user)) {
+	if len(keyPackage) < publicKeySize ||
+		!hmac.Equal(keyPackage[publicKeySize:], k.mac(keyPackage[:publicKeySize], user)) {
 		return member{}, false
 	}
 	public, err := ecdh.P256().NewPublicKey(keyPackage[:publicKeySize])
@@ -137,7 +138,8 @@ func (k *keyring) openCommit(number int, text string, members []member) (epoch, 
 	}
 	key := k.pairKey("room", members[author], e.members[0], k.id)
 	var err error
-	e.secret, err = key.Open(nil, header[:nonceSize], wrapped[e.index*wrappedSize:][:wrappedSize], commitData(number, header))
+	e.secret, err = key.Open(nil, header[:nonceSize], wrapped[e.index*wrappedSize:][:wrappedSize],
+		commitData(number, header))
 	return e, err == nil
 }
 

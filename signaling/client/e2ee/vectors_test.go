@@ -14,8 +14,10 @@ import (
 
 func TestSFrameVectorsOfRFC9605(t *testing.T) {
 	for encoded, h := range map[string]header{
-		"00": {0, 0}, "08ff": {0, 0xff}, "090100": {0, 0x100}, "18ff": {1, 0xff}, "80ff": {0xff, 0}, "9901234567": {0x123, 0x4567},
-		"cf01000000000100000000000000": {1 << 32, 1 << 56}, "ffffffffffffffffffffffffffffffffff": {math.MaxUint64, math.MaxUint64},
+		"00": {0, 0}, "08ff": {0, 0xff}, "090100": {0, 0x100}, "18ff": {1, 0xff}, "80ff": {0xff, 0},
+		"9901234567":                         {0x123, 0x4567},
+		"cf01000000000100000000000000":       {1 << 32, 1 << 56},
+		"ffffffffffffffffffffffffffffffffff": {math.MaxUint64, math.MaxUint64},
 	} {
 		require.Equal(t, encoded, hex.EncodeToString(h.marshal()))
 		parsed, size := parseHeader(h.marshal())
@@ -26,7 +28,8 @@ func TestSFrameVectorsOfRFC9605(t *testing.T) {
 	key := deriveFrameKey(must(hex.DecodeString("000102030405060708090a0b0c0d0e0f")), 0x123)
 	metadata, plaintext := []byte("IETF SFrame WG"), []byte("draft-ietf-sframe-enc")
 	sealed := key.seal(header{0x123, 0x4567}, metadata, plaintext)
-	require.Equal(t, "9901234567b7412c2513a1b66dbb48841bbaf17f598751176ad847681a69c6d0b091c07018ce4adb34eb", hex.EncodeToString(sealed))
+	require.Equal(t, "9901234567b7412c2513a1b66dbb48841bbaf17f598751176ad847681a69c6d0b091c07018ce4adb34eb",
+		hex.EncodeToString(sealed))
 	opened, ok := key.open(metadata, sealed)
 	require.True(t, ok)
 	require.Equal(t, plaintext, opened)
@@ -53,7 +56,8 @@ func vectorGroups(t testing.TB) (v vectors, ada, ben *Group) {
 	var groups []*Group
 	for _, m := range v.Members {
 		room.Participants = append(room.Participants, Participant{User: m.User, KeyPackage: m.KeyPackage, Active: true})
-		groups = append(groups, &Group{keys: must(newKeyring(v.RoomKey, v.Room, must(ecdh.P256().NewPrivateKey(decode(m.PrivateKey)))))})
+		groups = append(groups,
+			&Group{keys: must(newKeyring(v.RoomKey, v.Room, must(ecdh.P256().NewPrivateKey(decode(m.PrivateKey)))))})
 	}
 	for _, g := range groups {
 		g.Update(time.Unix(1, 0), room)

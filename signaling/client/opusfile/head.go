@@ -31,9 +31,13 @@ func checkHead(head []byte) error {
 	case channels < 1 || channels > 2:
 		return FormatError(fmt.Sprintf("it has %d channels, and a room carries mono or stereo", channels))
 	case family != 0 && !isPlainMapping(family, channels, head[headSize:]):
-		return FormatError(fmt.Sprintf("its channels are not one mono or stereo stream (channel mapping family %d)", family))
+		return FormatError(
+			fmt.Sprintf("its channels are not one mono or stereo stream (channel mapping family %d)", family),
+		)
 	case gain < minGain || gain > maxGain:
-		return FormatError(fmt.Sprintf("it needs an output gain of %+.1f dB, which cannot be applied without decoding", gain))
+		return FormatError(
+			fmt.Sprintf("it needs an output gain of %+.1f dB, which cannot be applied without decoding", gain),
+		)
 	}
 	return nil
 }

@@ -21,7 +21,12 @@ func pages(serial uint32, packets ...string) (all []string) {
 	for i, packet := range packets {
 		for offset := 0; offset <= len(packet); offset += ogg.FullSegment {
 			segment := packet[offset:min(offset+ogg.FullSegment, len(packet))]
-			p := ogg.Page{Serial: serial, Sequence: uint32(len(all)), Segments: []byte{byte(len(segment))}, Body: []byte(segment)}
+			p := ogg.Page{
+				Serial:   serial,
+				Sequence: uint32(len(all)),
+				Segments: []byte{byte(len(segment))},
+				Body:     []byte(segment),
+			}
 			if len(all) == 0 {
 				p.Flags |= ogg.First
 			}
@@ -147,7 +152,13 @@ func FuzzReader(f *testing.F) {
 		framed := []byte(pages(0, head(2, 0, 0), tags)[0])
 		for rest, sequence := data, uint32(1); len(rest) >= 2; sequence++ {
 			body := rest[2:min(2+int(rest[1]), len(rest))]
-			p := ogg.Page{Flags: rest[0] & 7, Serial: uint32(rest[0] >> 7), Sequence: sequence, Segments: []byte{byte(len(body))}, Body: body}
+			p := ogg.Page{
+				Flags:    rest[0] & 7,
+				Serial:   uint32(rest[0] >> 7),
+				Sequence: sequence,
+				Segments: []byte{byte(len(body))},
+				Body:     body,
+			}
 			framed, rest = append(framed, p.Encode()...), rest[2+len(body):]
 		}
 		for _, file := range [][]byte{data, framed} {

@@ -21,7 +21,14 @@ func (d *decoder) decode(f *frameParts) (decodable, intact bool) {
 	mark := f.mark
 	switch {
 	case mark.keyframe:
-		*d = decoder{stream: mark.stream, encoding: mark.encoding, begun: true, width: f.first.width, height: f.first.height, intact: true}
+		*d = decoder{
+			stream:   mark.stream,
+			encoding: mark.encoding,
+			begun:    true,
+			width:    f.first.width,
+			height:   f.first.height,
+			intact:   true,
+		}
 	case !d.begun:
 		return false, false
 	case d.stream != mark.stream || d.encoding != mark.encoding:

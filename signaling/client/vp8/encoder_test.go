@@ -33,13 +33,16 @@ func TestFramesAreWellFormedVP8(t *testing.T) {
 				data, err := vp8.Unmarshal(payload)
 				require.NoError(t, err)
 				length += len(data)
-				require.Equal(t, []bool{i == 0, true, true, layers > 1, layers > 1}, []bool{vp8.S == 1, vp8.PID == 0, vp8.I == 1, vp8.T == 1, vp8.L == 1})
-				require.True(t, frame == 0 || vp8.PictureID == (lastPicture+1)&0x7fff, "picture %d after %d", vp8.PictureID, lastPicture)
+				require.Equal(t, []bool{i == 0, true, true, layers > 1, layers > 1},
+					[]bool{vp8.S == 1, vp8.PID == 0, vp8.I == 1, vp8.T == 1, vp8.L == 1})
+				require.True(t, frame == 0 || vp8.PictureID == (lastPicture+1)&0x7fff, "picture %d after %d",
+					vp8.PictureID, lastPicture)
 				wantTL0 := lastTL0
 				if vp8.TID == 0 {
 					wantTL0++
 				}
-				require.True(t, layers == 1 || frame == 0 || vp8.TL0PICIDX == wantTL0, "TL0PICIDX %d after %d in layer %d", vp8.TL0PICIDX, lastTL0, vp8.TID)
+				require.True(t, layers == 1 || frame == 0 || vp8.TL0PICIDX == wantTL0,
+					"TL0PICIDX %d after %d in layer %d", vp8.TL0PICIDX, lastTL0, vp8.TID)
 				require.LessOrEqual(t, len(payload), maxPayload)
 				if i > 0 {
 					continue

@@ -203,7 +203,8 @@ func (r *Reader) take(p heldPacket, now time.Time) (Picture, bool) {
 	f.packets++
 	f.bytes += len(part.data)
 	if !f.mark.sameFrame(mark) || !f.broken && int(mark.index) != f.packets-1 {
-		r.fault("packet %d of frame %d is in the place of packet %d of frame %d", mark.index, mark.frame, f.packets-1, f.mark.frame)
+		r.fault("packet %d of frame %d is in the place of packet %d of frame %d", mark.index, mark.frame, f.packets-1,
+			f.mark.frame)
 		f.broken = true
 	}
 	if part.hasPicture != f.first.hasPicture || part.picture != f.first.picture || part.tl0 != f.first.tl0 {
@@ -244,14 +245,26 @@ func (r *Reader) finish(now time.Time) (Picture, bool) {
 
 	decodable, intact := r.decoder.decode(&f)
 	if !decodable && intact {
-		r.fault("frame %d of encoding %d goes by frame %d, which did not come", f.mark.frame, f.mark.encoding, f.mark.reference)
+		r.fault("frame %d of encoding %d goes by frame %d, which did not come", f.mark.frame, f.mark.encoding,
+			f.mark.reference)
 	}
 	picture := Picture{
-		Mid: r.mid, CSRC: f.csrc,
-		Timestamp: f.timestamp, PictureID: f.first.picture, TL0PICIDX: f.first.tl0, Keyframe: f.first.keyframe,
-		Width: r.decoder.width, Height: r.decoder.height,
-		Stream: f.mark.stream, Encoding: int(f.mark.encoding), Temporal: f.mark.temporal, Frame: f.mark.frame, Sent: f.mark.sent,
-		Decodable: decodable, Bytes: f.bytes, Arrived: now,
+		Mid:       r.mid,
+		CSRC:      f.csrc,
+		Timestamp: f.timestamp,
+		PictureID: f.first.picture,
+		TL0PICIDX: f.first.tl0,
+		Keyframe:  f.first.keyframe,
+		Width:     r.decoder.width,
+		Height:    r.decoder.height,
+		Stream:    f.mark.stream,
+		Encoding:  int(f.mark.encoding),
+		Temporal:  f.mark.temporal,
+		Frame:     f.mark.frame,
+		Sent:      f.mark.sent,
+		Decodable: decodable,
+		Bytes:     f.bytes,
+		Arrived:   now,
 	}
 	if !decodable {
 		r.stats.Undecodable++

@@ -45,7 +45,11 @@ func (f *fakeSender) frame(encoding int, keyframe bool) []sentPacket {
 		f.seq++
 		packets = append(packets, sentPacket{
 			header: rtp.Header{
-				Version: 2, SequenceNumber: f.seq, Timestamp: f.timestamp, Marker: i == len(payloads)-1, CSRC: []uint32{77},
+				Version:        2,
+				SequenceNumber: f.seq,
+				Timestamp:      f.timestamp,
+				Marker:         i == len(payloads)-1,
+				CSRC:           []uint32{77},
 			},
 			payload: payload,
 		})
@@ -66,8 +70,13 @@ func TestFramesAreAssembled(t *testing.T) {
 		pictures := f.show(r, f.frame(0, i == 30)...)
 		require.Len(t, pictures, 1, "after frame %d", i)
 		p := pictures[0]
-		if !p.Decodable || p.Mid != "4" || p.Stream != 9 || p.Encoding != 0 || p.Frame != uint32(i+1) || p.Keyframe != (i == 0 || i == 30) ||
-			p.Width != 640 || p.Height != 360 || len(p.CSRC) != 1 || p.CSRC[0] != 77 || !p.Sent.Equal(f.now.Truncate(time.Microsecond)) {
+		if !p.Decodable || p.Mid != "4" || p.Stream != 9 || p.Encoding != 0 || p.Frame != uint32(i+1) ||
+			p.Keyframe != (i == 0 || i == 30) ||
+			p.Width != 640 ||
+			p.Height != 360 ||
+			len(p.CSRC) != 1 ||
+			p.CSRC[0] != 77 ||
+			!p.Sent.Equal(f.now.Truncate(time.Microsecond)) {
 			t.Fatalf("frame %d is %+v", i, p)
 		}
 	}
@@ -115,7 +124,9 @@ func TestLossFreezesVideoUntilKeyframe(t *testing.T) {
 	f.show(r, f.frame(0, true)...)
 	f.show(r, f.frame(0, false)...)
 	s = r.Stats()
-	assert.True(t, s.Pictures == 12 && s.Freezes == 1 && s.Frozen >= time.Second && !r.WantsKeyframe(f.now.Add(time.Minute)), "%+v", s)
+	assert.True(t,
+		s.Pictures == 12 && s.Freezes == 1 && s.Frozen >= time.Second && !r.WantsKeyframe(f.now.Add(time.Minute)),
+		"%+v", s)
 }
 
 func TestKeyframeOfAnyEncodingMayInterruptFrame(t *testing.T) {
@@ -145,7 +156,8 @@ func TestMissingPacketsAreNACKedUntilReceived(t *testing.T) {
 	for range 12 { // 400 ms
 		f.show(r, f.frame(0, false)...)
 		missing := r.Missing(f.now)
-		assert.True(t, len(missing) == 0 || len(missing) == len(late) && missing[0] == late[0].header.SequenceNumber, "%v are missing", missing)
+		assert.True(t, len(missing) == 0 || len(missing) == len(late) && missing[0] == late[0].header.SequenceNumber,
+			"%v are missing", missing)
 		asked += len(missing)
 	}
 	assert.InDelta(t, 3*len(late), asked, float64(len(late)), "each packet is NACKed 2 to 4 times")
@@ -236,7 +248,9 @@ func TestDroppedLayers(t *testing.T) {
 			}
 		}
 		s := r.Stats()
-		assert.True(t, decodable && s.Pictures == 20 && len(s.Faults) == 0 || !decodable && s.Undecodable > 0 && len(s.Faults) > 0, "layer %d dropped: %+v", dropped, s)
+		assert.True(t,
+			decodable && s.Pictures == 20 && len(s.Faults) == 0 || !decodable && s.Undecodable > 0 && len(s.Faults) > 0,
+			"layer %d dropped: %+v", dropped, s)
 	}
 }
 

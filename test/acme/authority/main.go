@@ -17,7 +17,8 @@ import (
 func main() {
 	address := flag.String("address", "127.0.0.1", "IP address that every name leads to")
 	port := flag.Int("port", 443, "port there that proves a name")
-	folder := flag.String("folder", ".", "where root.pem and server.pem are written: what signs, and the authority's own certificate")
+	folder := flag.String("folder", ".",
+		"where root.pem and server.pem are written: what signs, and the authority's own certificate")
 	flag.Parse()
 	if err := run(*address, *port, *folder); err != nil {
 		log.Fatal(err)

@@ -17,7 +17,8 @@ import (
 
 func TestBotFollowsADrainAndKeepsPlaying(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, clusterConfig{nodes: 2, args: []string{"--database", database.NewPostgres(t).URL(), "--drain-timeout=1h"}})
+	c := startCluster(t,
+		clusterConfig{nodes: 2, args: []string{"--database", database.NewPostgres(t).URL(), "--drain-timeout=1h"}})
 	draining, staying := c.members[0], c.members[1]
 	var made client.MadeBot
 	backend := client.HTTP{URL: staying.endpoint().URL, Key: testclient.TestKey.Flag()}
@@ -42,7 +43,10 @@ func TestBotFollowsADrainAndKeepsPlaying(t *testing.T) {
 	defer stop()
 	running.Go(func() {
 		_ = client.RunBot(ctx, client.BotProgram{ // ends with ctx
-			URL: draining.endpoint().URL, Token: made.Token, Commands: map[string]string{"play": "Plays"}, Options: client.Options{NetDial: balance},
+			URL:      draining.endpoint().URL,
+			Token:    made.Token,
+			Commands: map[string]string{"play": "Plays"},
+			Options:  client.Options{NetDial: balance},
 			Answer: func(ctx context.Context, bot *client.Client, command client.CommandEvent) {
 				t.Log("playback ended:", bot.PlayIn(ctx, command.Room, song))
 			},

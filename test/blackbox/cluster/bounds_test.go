@@ -12,8 +12,12 @@ import (
 )
 
 var (
-	measuring = flag.Bool("faults", false, "hold every fault against its promised bound, many times, without the race detector")
-	howOften  = flag.Int("runs", 0, "how often each fault happens; 0 is 1, with -faults 10")
+	measuring = flag.Bool(
+		"faults",
+		false,
+		"hold every fault against its promised bound, many times, without the race detector",
+	)
+	howOften = flag.Int("runs", 0, "how often each fault happens; 0 is 1, with -faults 10")
 )
 
 // full chooses between the sizes of `make faults` and `make test-all`.
@@ -61,7 +65,8 @@ func (f *measurements) print(t *testing.T) {
 	t.Helper()
 	for _, what := range f.order {
 		v := slices.Sorted(slices.Values(f.values[what]))
-		line := fmt.Sprintf("%s: median %s, worst %s", what, v[len(v)/2].Round(time.Millisecond), v[len(v)-1].Round(time.Millisecond))
+		line := fmt.Sprintf("%s: median %s, worst %s", what, v[len(v)/2].Round(time.Millisecond),
+			v[len(v)-1].Round(time.Millisecond))
 		if bound := f.bounds[what]; bound > 0 {
 			line += fmt.Sprintf(" (promised %s)", bound)
 		}

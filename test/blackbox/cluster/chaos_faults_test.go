@@ -46,7 +46,8 @@ func (f fault) String() string {
 	if f.owned {
 		where = fmt.Sprint("the owner of room ", f.room+1)
 	}
-	return fmt.Sprintf("after %s %s (%s, %d in each room, for %s, back soon: %t)", f.after, f.kind, where, f.number, f.lasts, f.soon)
+	return fmt.Sprintf("after %s %s (%s, %d in each room, for %s, back soon: %t)", f.after, f.kind, where, f.number,
+		f.lasts, f.soon)
 }
 
 // plan lists a step's faults in order.
@@ -68,12 +69,29 @@ func (p plan) has(kind faultKind) bool { return p.count(kind) > 0 }
 func (p plan) losesChat() bool { return p.count(killed) > 1 || p.has(stalled) }
 
 func (c *chaos) draw() plan {
-	kinds := []faultKind{killed, killed, killed, drained, drained, drained, stalled, redisLost, peopleCut, returnsCut, peopleTurn}
+	kinds := []faultKind{
+		killed,
+		killed,
+		killed,
+		drained,
+		drained,
+		drained,
+		stalled,
+		redisLost,
+		peopleCut,
+		returnsCut,
+		peopleTurn,
+	}
 	var p plan
 	for range 1 + c.rand.IntN(3) {
 		f := fault{
-			kind: kinds[c.rand.IntN(len(kinds))], owned: c.rand.IntN(2) == 0, room: c.rand.IntN(len(c.rooms)), node: c.rand.IntN(chaosNodes),
-			number: 1 + c.rand.IntN(2), soon: c.rand.IntN(2) == 0, lasts: time.Duration(2+c.rand.IntN(40)) * 100 * time.Millisecond,
+			kind:   kinds[c.rand.IntN(len(kinds))],
+			owned:  c.rand.IntN(2) == 0,
+			room:   c.rand.IntN(len(c.rooms)),
+			node:   c.rand.IntN(chaosNodes),
+			number: 1 + c.rand.IntN(2),
+			soon:   c.rand.IntN(2) == 0,
+			lasts:  time.Duration(2+c.rand.IntN(40)) * 100 * time.Millisecond,
 		}
 		if len(p) > 0 {
 			// From the midst of the first one to its aftermath; and often the very node that has
@@ -222,7 +240,8 @@ func (c *chaos) heal(t *testing.T, b *stepState) {
 			s := p.seat()
 			return s.isOpen() && s.node.running() && b.touched[p] == (s != b.seats[p])
 		}
-		require.True(t, poll(wait.Timeout, back), "%s has not reconnected: affected %t, moves %+v, problems %q", p.user, b.touched[p], p.moved(), p.recordedErrors())
+		require.True(t, poll(wait.Timeout, back), "%s has not reconnected: affected %t, moves %+v, problems %q", p.user,
+			b.touched[p], p.moved(), p.recordedErrors())
 	}
 }
 
@@ -240,7 +259,8 @@ func (c *chaos) restore(t *testing.T) {
 			if len(on(n, g.people)) > 0 {
 				continue
 			}
-			crowded := slices.IndexFunc(g.people[talkers:], func(p *person) bool { return len(on(p.node(), g.people)) > 1 })
+			crowded := slices.IndexFunc(g.people[talkers:],
+				func(p *person) bool { return len(on(p.node(), g.people)) > 1 })
 			if crowded >= 0 {
 				g.people[talkers+crowded].leave()
 				g.people[talkers+crowded] = c.joinWithAudio(t, n, g.room, "new")

@@ -130,7 +130,16 @@ func wantNothingMissed(t *testing.T, b *stepState, all []*person) {
 		_, notified := p.written()
 		for _, m := range p.history(t) {
 			_, ok := notified[m.Seq]
-			assert.False(t, !ok && m.User.ID != p.user && m.Time > b.at.UnixMilli() && m.Time > p.seat().Joined.Participant.JoinedAt, "%s (%s) did not receive message %d: %q", p.user, p.node().name, m.Seq, m.Text)
+			assert.False(
+				t,
+				!ok && m.User.ID != p.user && m.Time > b.at.UnixMilli() &&
+					m.Time > p.seat().Joined.Participant.JoinedAt,
+				"%s (%s) did not receive message %d: %q",
+				p.user,
+				p.node().name,
+				m.Seq,
+				m.Text,
+			)
 		}
 	}
 }

@@ -10,7 +10,11 @@ import (
 	"hubbub/test/wait"
 )
 
-var chaosSeed = flag.Uint64("seed", 0, "repeat the chaos of this seed alone; 0 is a fixed one, with -faults a new one for each run")
+var chaosSeed = flag.Uint64(
+	"seed",
+	0,
+	"repeat the chaos of this seed alone; 0 is a fixed one, with -faults a new one for each run",
+)
 
 const (
 	chaosNodes = 4

@@ -166,7 +166,10 @@ func (c *cluster) awaitConvergence() (problem error) {
 				return true
 			}
 			if v, err := n.view(); err != nil || !n.ready() || !slices.Equal(v.alive(), names) {
-				problem = errors.Join(fmt.Errorf("node %s: ready %t, sees %v of %v", n.name, n.ready(), v.alive(), names), err)
+				problem = errors.Join(
+					fmt.Errorf("node %s: ready %t, sees %v of %v", n.name, n.ready(), v.alive(), names),
+					err,
+				)
 				return false
 			}
 		}

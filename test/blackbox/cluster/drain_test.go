@@ -25,8 +25,10 @@ func TestOwnerNodeDrain(t *testing.T) {
 		wantReconnected(t, movers)
 		c.wantRecovered(t)
 		to := time.Now()
-		f.silence(t, "drain: silence for those who stay", longestSilence(rest, c.people, from, to), 100*time.Millisecond)
-		f.silence(t, "drain: silence for those who move", longestSilence(movers, c.people, from, to), 100*time.Millisecond)
+		f.silence(t, "drain: silence for those who stay", longestSilence(rest, c.people, from, to),
+			100*time.Millisecond)
+		f.silence(t, "drain: silence for those who move", longestSilence(movers, c.people, from, to),
+			100*time.Millisecond)
 		wantUntouched(t, rest)
 		wantConsecutiveVersions(t, rest)
 		wantMovedOnRequest(t, movers)
@@ -61,14 +63,18 @@ func TestDrainEndsWhenEmptyOrTimedOut(t *testing.T) {
 	require.NoError(t, c.awaitConvergence())
 
 	room := testclient.Unique("room")
-	both := []*person{c.newPerson(t, "ada").withAudio().joinIgnoringDrain(long, room), c.newPerson(t, "ben").withAudio().joinIgnoringDrain(short, room)}
+	both := []*person{
+		c.newPerson(t, "ada").withAudio().joinIgnoringDrain(long, room),
+		c.newPerson(t, "ben").withAudio().joinIgnoringDrain(short, room),
+	}
 	require.NoError(t, long.terminate())
 	asked := wait.Receive(t, "the reconnect notification", both[0].seat().reconnect)
 	assert.True(t, asked.Reason != "" && asked.After > 0, "reconnect notification: %+v", asked)
 	assert.False(t, long.ready(), "a draining node reports ready")
 	_, err := long.try(t, client.ConnectParams{Token: token(t, "late", "speaker")})
 	handshake, refused := errors.AsType[*client.HandshakeError](err)
-	assert.True(t, client.Code(err) == 503 || refused && handshake.Status == 503, "connecting to a draining node: %v", err)
+	assert.True(t, client.Code(err) == 503 || refused && handshake.Status == 503, "connecting to a draining node: %v",
+		err)
 	wantAllHeard(t, both) // remaining clients are served until the end
 	both[0].leave()
 	require.NoError(t, long.Wait(wait.Timeout))

@@ -17,7 +17,8 @@ import (
 
 func TestEncryptedRoomSurvivesADrain(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, clusterConfig{nodes: 2, args: []string{"--database", database.NewPostgres(t).URL(), "--drain-timeout=1h"}})
+	c := startCluster(t,
+		clusterConfig{nodes: 2, args: []string{"--database", database.NewPostgres(t).URL(), "--drain-timeout=1h"}})
 	draining, staying := c.members[0], c.members[1]
 	key, engine := client.GenerateRoomKey(), testclient.Engine(t, client.EngineConfig{})
 	params := func() client.JoinParams {
@@ -45,8 +46,11 @@ func TestEncryptedRoomSurvivesADrain(t *testing.T) {
 	defer stop()
 	running.Go(func() {
 		_ = client.RunBot(ctx, client.BotProgram{ // ends with ctx
-			URL: draining.endpoint().URL, Token: made.Token, Commands: map[string]string{"come": "Joins"}, Options: client.Options{NetDial: balance},
-			Answer: func(_ context.Context, bot *client.Client, _ client.CommandEvent) { bots <- bot },
+			URL:      draining.endpoint().URL,
+			Token:    made.Token,
+			Commands: map[string]string{"come": "Joins"},
+			Options:  client.Options{NetDial: balance},
+			Answer:   func(_ context.Context, bot *client.Client, _ client.CommandEvent) { bots <- bot },
 		})
 	})
 	ada := staying.member(t, "ada")

@@ -83,8 +83,10 @@ func TestOwnerNodeFailover(t *testing.T) {
 		for _, n := range c.up() {
 			edges = append(edges, on(n, rest))
 		}
-		f.silence(t, "owner killed: silence between people on one edge", worstSilence(edges, from, to), 100*time.Millisecond)
-		f.silence(t, "owner killed: silence between people on different edges", longestSilence(rest, rest, from, to), 2*time.Second)
+		f.silence(t, "owner killed: silence between people on one edge", worstSilence(edges, from, to),
+			100*time.Millisecond)
+		f.silence(t, "owner killed: silence between people on different edges", longestSilence(rest, rest, from, to),
+			2*time.Second)
 		assert.NotEqual(t, owner.name, c.owner(t, c.room).name, "the owner was killed")
 	})
 }
@@ -100,7 +102,8 @@ func TestEdgeNodeFailover(t *testing.T) {
 			edge = c.members[1]
 		}
 		rest, from := c.kill(t, f, "edge", edge)
-		f.silence(t, "edge killed: silence between the others", longestSilence(rest, rest, from, time.Now()), 100*time.Millisecond)
+		f.silence(t, "edge killed: silence between the others", longestSilence(rest, rest, from, time.Now()),
+			100*time.Millisecond)
 		wantConsecutiveVersions(t, rest)
 		assert.Equal(t, owner.name, c.owner(t, c.room).name)
 	})

@@ -56,7 +56,8 @@ func wantSameRoster(t *testing.T, all []*person) {
 	for _, p := range all {
 		r, err := p.seat().Join(wait.Context(t), client.JoinParams{Room: p.room})
 		require.NoError(t, err, "%s requests a snapshot", p.user)
-		assert.Equal(t, fmt.Sprint(p.seat().record.roster()), fmt.Sprint(byID(r.Room), r.Room.Version), "the snapshot of %s", p.node().name)
+		assert.Equal(t, fmt.Sprint(p.seat().record.roster()), fmt.Sprint(byID(r.Room), r.Room.Version),
+			"the snapshot of %s", p.node().name)
 	}
 }
 
@@ -69,7 +70,8 @@ func rosterDiffers(all []*person) error {
 			return fmt.Errorf("%s sees %s, want %d participants, and %s active", all[0].user, want, len(all), p.id())
 		}
 		if seen := fmt.Sprint(p.seat().record.roster()); seen != want {
-			return fmt.Errorf("%s (%s) sees %s, but %s (%s) %s", p.user, p.node().name, seen, all[0].user, all[0].node().name, want)
+			return fmt.Errorf("%s (%s) sees %s, but %s (%s) %s", p.user, p.node().name, seen, all[0].user,
+				all[0].node().name, want)
 		}
 	}
 	return nil

@@ -35,7 +35,8 @@ func TestPersistentRoomsAreConsistentAcrossNodes(t *testing.T) {
 	rooms, err := ada.WatchRooms(ctx, false)
 	require.NoError(t, err)
 	require.Len(t, rooms, 1)
-	require.Equal(t, []client.PersonView{{ID: "ben", Name: "Name of ben"}, {ID: "ada", Name: "Name of ada"}}, rooms[0].People)
+	require.Equal(t, []client.PersonView{{ID: "ben", Name: "Name of ben"}, {ID: "ada", Name: "Name of ada"}},
+		rooms[0].People)
 	cleo := one.member(t, "cleo")
 	require.NoError(t, ben.SetRoomRole(ctx, "tea", "cleo", "speaker"))
 	require.NoError(t, ben.Moderate(ctx, client.Order{Participant: join(cleo).Participant.ID, Action: "ban"}))
@@ -55,7 +56,8 @@ func TestPersistentRoomsAreConsistentAcrossNodes(t *testing.T) {
 	postgres.Restart()
 	wait.Until(t, "the audit log has the decisions made during the outage", func() bool {
 		log, err := ada.RoomLog(ctx, "tea", 0)
-		return err == nil && slices.ContainsFunc(log, func(e client.RoomLogEntry) bool { return e.Action == "lock" && e.By.ID == "ben" })
+		return err == nil &&
+			slices.ContainsFunc(log, func(e client.RoomLogEntry) bool { return e.Action == "lock" && e.By.ID == "ben" })
 	})
 
 	for _, n := range c.members {

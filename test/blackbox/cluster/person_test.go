@@ -50,8 +50,12 @@ type person struct {
 // newPerson returns a client that is not connected yet.
 func (c *cluster) newPerson(t *testing.T, name string) *person {
 	return &person{
-		t: t, cluster: c, user: testclient.Unique(name), audio: testclient.NewAudioSink(c.network != nil), leaving: make(chan struct{}),
-		chat: make(map[int]client.Message),
+		t:       t,
+		cluster: c,
+		user:    testclient.Unique(name),
+		audio:   testclient.NewAudioSink(c.network != nil),
+		leaving: make(chan struct{}),
+		chat:    make(map[int]client.Message),
 	}
 }
 

@@ -21,7 +21,9 @@ func registered(trunk *sipphone.Handset) (contacts []netip.AddrPort) {
 		_, address, _ := strings.Cut(m.Header("Contact"), "@")
 		address, parameters, _ := strings.Cut(address, ">")
 		contact := netip.MustParseAddrPort(address)
-		if contacts = slices.DeleteFunc(contacts, func(c netip.AddrPort) bool { return c == contact }); parameters != ";expires=0" {
+		if contacts = slices.DeleteFunc(
+			contacts, func(c netip.AddrPort) bool { return c == contact },
+		); parameters != ";expires=0" {
 			contacts = append(contacts, contact)
 		}
 	}
@@ -38,7 +40,8 @@ func TestAnotherNodeTakesOverTheTrunk(t *testing.T) {
 	}
 	trunk := newHandset("trunk")
 	c := startCluster(t, clusterConfig{nodes: 2, args: []string{
-		"--database", database.NewPostgres(t).URL(), "--sip-trunk=sip:hubbub:secret@" + trunk.Address().String(), "--sip-listen=127.0.0.1:0", "--sip-dial-prefix=+1555",
+		"--database", database.NewPostgres(t).URL(), "--sip-trunk=sip:hubbub:secret@" + trunk.Address().String(),
+		"--sip-listen=127.0.0.1:0", "--sip-dial-prefix=+1555",
 		"--sip-media-ports=20000-29999",
 	}})
 	var first netip.AddrPort
@@ -64,9 +67,14 @@ func TestAnotherNodeTakesOverTheTrunk(t *testing.T) {
 		require.NoError(t, err)
 		h.Hum(700)
 		h.Press(dialIn.PIN)
-		p := testclient.Await(ada, "participant_joined", func(e client.ParticipantEvent) bool { return strings.HasSuffix(e.Participant.Name, number[8:]) }).Participant
+		p := testclient.Await(
+			ada,
+			"participant_joined",
+			func(e client.ParticipantEvent) bool { return strings.HasSuffix(e.Participant.Name, number[8:]) },
+		).Participant
 		wait.Until(t, "the caller's audio", func() bool {
-			return slices.ContainsFunc(ada.AudioSink.From(0), func(f testclient.AudioFrame) bool { return f.CSRC[0] == p.CSRC })
+			return slices.ContainsFunc(ada.AudioSink.From(0),
+				func(f testclient.AudioFrame) bool { return f.CSRC[0] == p.CSRC })
 		})
 		return p
 	}

@@ -35,7 +35,8 @@ var errHandshake = errors.New("the proxy refused a handshake")
 func (p *proxy) join(t *testing.T, from, token, room string, header http.Header) (client.ConnectResult, error) {
 	t.Helper()
 	endpoint := testclient.Endpoint{URL: p.origin(), Header: header, NetDial: p.dial(from)}
-	conn, err := endpoint.Dial(wait.Context(t), t, client.Options{Header: http.Header{"Origin": {p.origin()}}, TLS: p.tls})
+	conn, err := endpoint.Dial(wait.Context(t), t,
+		client.Options{Header: http.Header{"Origin": {p.origin()}}, TLS: p.tls})
 	if err != nil {
 		return client.ConnectResult{}, fmt.Errorf("%w: %w", errHandshake, err)
 	}
@@ -72,9 +73,13 @@ func TestClientIPBehindProxies(t *testing.T) {
 	t.Parallel()
 	eachProxy(t, func(t *testing.T, start proxyStarter) {
 		c := startCluster(t, clusterConfig{nodes: 2, args: trustProxy})
-		inner := start(c, proxyConfig{host: proxyHost, behindProxy: true}, c.members[0].httpAddress(), c.members[1].httpAddress())
+		inner := start(c, proxyConfig{host: proxyHost, behindProxy: true}, c.members[0].httpAddress(),
+			c.members[1].httpAddress())
 		outer := start(c, proxyConfig{host: outerProxyHost}, inner.address())
-		direct := &proxy{ip: c.members[0].address, port: httpPort} // forwarding headers are not trusted on direct connections
+		direct := &proxy{
+			ip:   c.members[0].address,
+			port: httpPort,
+		} // forwarding headers are not trusted on direct connections
 		for _, p := range []*proxy{inner, outer, direct} {
 			for _, header := range []http.Header{nil, spoofedHeaders} {
 				c.wantClientIP(t, p, token(t, testclient.Unique("ada"), "speaker"), header)
@@ -95,7 +100,12 @@ func TestProxiesForwardWebSocketsAndUploadsOverHTTPS(t *testing.T) {
 		ada := token(t, "ada", "speaker")
 		c.wantClientIP(t, p, ada, spoofedHeaders)
 
-		requests := client.HTTP{URL: p.origin(), Token: ada, Client: p.http(t, c.local.Host(clientHost)), Header: spoofedHeaders}
+		requests := client.HTTP{
+			URL:    p.origin(),
+			Token:  ada,
+			Client: p.http(t, c.local.Host(clientHost)),
+			Header: spoofedHeaders,
+		}
 		sent := make([]byte, 5<<20)
 		_, _ = rand.Read(sent) // never fails
 		id, err := requests.Upload(wait.Context(t), "noise.bin", bytes.NewReader(sent))
@@ -122,7 +132,8 @@ func TestProxiesSkipDrainingAndDeadNodes(t *testing.T) {
 		wait.Until(t, "the node is draining", func() bool { return !draining.ready() })
 		for range 10 { // the draining node has the fewest connections
 			wait.Until(t, "a client connects", func() bool {
-				hello, err := p.join(t, c.local.Host(clientHost), token(t, testclient.Unique("ada"), "speaker"), "tea", nil)
+				hello, err := p.join(t, c.local.Host(clientHost), token(t, testclient.Unique("ada"), "speaker"), "tea",
+					nil)
 				if errors.Is(err, errHandshake) && mayRefuse {
 					return false
 				}
@@ -190,7 +201,8 @@ func TestProxiesKeepRoutingDuringDependencyOutage(t *testing.T) {
 	t.Parallel()
 	eachProxy(t, func(t *testing.T, start proxyStarter) {
 		c := startCluster(t, clusterConfig{})
-		p := start(c, proxyConfig{host: proxyHost}, startDegradedNode(t, c.local.Host(1)), startDegradedNode(t, c.local.Host(2)), startDegradedNode(t, c.local.Host(3)))
+		p := start(c, proxyConfig{host: proxyHost}, startDegradedNode(t, c.local.Host(1)),
+			startDegradedNode(t, c.local.Host(2)), startDegradedNode(t, c.local.Host(3)))
 		for range 10 {
 			status, _ := p.get(t, c.local.Host(clientHost), "/v1/pictures/one")
 			require.Equal(t, http.StatusServiceUnavailable, status)

@@ -155,8 +155,18 @@ func startNginx(t *testing.T, command string, c *cluster, cfg proxyConfig, nodes
 		conf := readExample(t, "nginx-one-server.conf")
 		conf.edit(`127.0.0.1:8080`, nodes[0])
 		certificate, key := writeCertificate(t, p)
-		p.runNginx(t, command, fmt.Sprintf("server {\nlisten %s ssl;\nserver_name %s;\nssl_certificate %s;\nssl_certificate_key %s;\n%s}\n",
-			p.address(), proxyName, certificate, key, conf.text))
+		p.runNginx(
+			t,
+			command,
+			fmt.Sprintf(
+				"server {\nlisten %s ssl;\nserver_name %s;\nssl_certificate %s;\nssl_certificate_key %s;\n%s}\n",
+				p.address(),
+				proxyName,
+				certificate,
+				key,
+				conf.text,
+			),
+		)
 		return p
 	}
 	upstream := ""
@@ -191,9 +201,13 @@ func startNginx(t *testing.T, command string, c *cluster, cfg proxyConfig, nodes
 // runNginx starts nginx with a file of its conf.d.
 func (p *proxy) runNginx(t *testing.T, command, included string) {
 	t.Helper()
-	file := writeConfiguration(t, "nginx.conf", "daemon off;\nmaster_process off;\npid nginx.pid;\nerror_log stderr;\nevents {}\nhttp {\n"+
-		"access_log off;\nclient_body_temp_path body;\nproxy_temp_path proxy;\nfastcgi_temp_path fastcgi;\n"+
-		"uwsgi_temp_path uwsgi;\nscgi_temp_path scgi;\n"+included+"}\n")
+	file := writeConfiguration(
+		t,
+		"nginx.conf",
+		"daemon off;\nmaster_process off;\npid nginx.pid;\nerror_log stderr;\nevents {}\nhttp {\n"+
+			"access_log off;\nclient_body_temp_path body;\nproxy_temp_path proxy;\nfastcgi_temp_path fastcgi;\n"+
+			"uwsgi_temp_path uwsgi;\nscgi_temp_path scgi;\n"+included+"}\n",
+	)
 	p.run(t, command, "-p", filepath.Dir(file), "-c", file, "-e", "stderr")
 }
 
@@ -211,7 +225,8 @@ func writeCertificate(t *testing.T, p *proxy) (certificate, key string) {
 	p.tls = &tls.Config{RootCAs: x509.NewCertPool(), ServerName: proxyName, MinVersion: tls.VersionTLS12}
 	p.tls.RootCAs.AppendCertsFromPEM(public)
 	return writeConfiguration(t, "fullchain.pem", string(public)),
-		writeConfiguration(t, "privkey.pem", string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private})))
+		writeConfiguration(t, "privkey.pem",
+			string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private})))
 }
 
 func startCaddy(t *testing.T, command string, c *cluster, cfg proxyConfig, nodes []string) *proxy {
@@ -243,11 +258,17 @@ func startCaddy(t *testing.T, command string, c *cluster, cfg proxyConfig, nodes
 	if cfg.secure {
 		http, https = https, http
 		certificate, key := writeCertificate(t, p) // instead of one from Let's Encrypt
-		conf.edit(`^voice.example.org \{`, fmt.Sprintf("voice.example.org {\n\tbind %s\n\ttls %s %s", p.ip, certificate, key))
+		conf.edit(`^voice.example.org \{`,
+			fmt.Sprintf("voice.example.org {\n\tbind %s\n\ttls %s %s", p.ip, certificate, key))
 	} else {
 		conf.edit(`^voice.example.org \{`, fmt.Sprintf("http://:%d {\n\tbind %s", p.port, p.ip))
 	}
-	conf.text = fmt.Sprintf("{\n\tadmin off\n\thttp_port %d\n\thttps_port %d\n\tstorage file_system %s\n}\n", http, https, t.TempDir()) + conf.text
+	conf.text = fmt.Sprintf(
+		"{\n\tadmin off\n\thttp_port %d\n\thttps_port %d\n\tstorage file_system %s\n}\n",
+		http,
+		https,
+		t.TempDir(),
+	) + conf.text
 	p.run(t, command, "run", "--adapter", "caddyfile", "--config", writeConfiguration(t, "Caddyfile", conf.text))
 	return p
 }

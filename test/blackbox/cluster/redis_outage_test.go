@@ -18,7 +18,10 @@ func TestRedisOutageAndRecovery(t *testing.T) {
 	t.Parallel()
 	repeat(t, func(t *testing.T, f *measurements) {
 		c := startFaultScenario(t)
-		outside := c.members[0].connectWithAcks(t, testclient.Unique("outside")) // in no room: without Redis only their node knows of them
+		outside := c.members[0].connectWithAcks(
+			t,
+			testclient.Unique("outside"),
+		) // in no room: without Redis only their node knows of them
 		from := time.Now()
 		c.redis.kill()
 		for i, p := range c.people[:3] {
@@ -34,7 +37,8 @@ func TestRedisOutageAndRecovery(t *testing.T) {
 		wantAllWhispers(t, c.people...)
 		c.write()
 		wantAllHeard(t, c.people)
-		f.silence(t, "Redis away: silence in the room", longestSilence(c.people, c.people, from, time.Now()), 100*time.Millisecond)
+		f.silence(t, "Redis away: silence in the room", longestSilence(c.people, c.people, from, time.Now()),
+			100*time.Millisecond)
 
 		back := time.Now()
 		require.NoError(t, c.redis.start())
@@ -45,7 +49,8 @@ func TestRedisOutageAndRecovery(t *testing.T) {
 		}
 		// Two users outside any room find each other through presence alone.
 		whisper(t, c.members[2].member(t, testclient.Unique("stranger")), outside.User(), "are you there?", "delivered")
-		f.add(t, "Redis back: presence is whole, and a whisper to another node delivered", time.Since(back), 15*time.Second)
+		f.add(t, "Redis back: presence is whole, and a whisper to another node delivered", time.Since(back),
+			15*time.Second)
 		c.people = everyone
 		c.wantRecovered(t)
 		wantConsecutiveVersions(t, everyone)
@@ -57,14 +62,16 @@ func TestWhispersDuringRedisOutage(t *testing.T) {
 	wait.Slow(t)
 	t.Parallel()
 	c := startCluster(t, clusterConfig{nodes: 3, redis: true})
-	ada, bea := c.members[0].member(t, testclient.Unique("ada")), c.members[1].connectWithAcks(t, testclient.Unique("bea"))
+	ada, bea := c.members[0].member(t, testclient.Unique("ada")),
+		c.members[1].connectWithAcks(t, testclient.Unique("bea"))
 	other, gone := c.members[1].member(t, testclient.Unique("cem")), testclient.Unique("dora")
 	whisper(t, ada, "absent", "before", "stored")
 	whisper(t, other, bea.User(), "one that waits", "delivered")
 	c.redis.kill()
 	whisper(t, ada, bea.User(), "to another node", "delivered")
 	bea.WantWhispers("one that waits", "to another node")
-	assert.Equal(t, client.CodeUnavailable, ada.ErrorCode("whisper", map[string]string{"to": "nobody", "text": "is anybody there?"}))
+	assert.Equal(t, client.CodeUnavailable,
+		ada.ErrorCode("whisper", map[string]string{"to": "nobody", "text": "is anybody there?"}))
 	assert.Contains(t, online(ada, ""), bea.User())
 	late := c.members[2].connectWithAcks(t, gone) // her pending whispers cannot be read yet
 	whisper(t, ada, gone, "there you are", "delivered")
@@ -91,7 +98,10 @@ func TestCallsWithoutRedis(t *testing.T) {
 	call := bea.MustAccept(ada.MustRing(bea.User(), "audio").ID)
 	c.redis.kill()
 	// An accepted call continues and can be ended.
-	wantAllHeard(t, []*person{c.talkIn(t, c.members[0], call.Room, ada.User()), c.talkIn(t, c.members[1], call.Room, bea.User())})
+	wantAllHeard(
+		t,
+		[]*person{c.talkIn(t, c.members[0], call.Room, ada.User()), c.talkIn(t, c.members[1], call.Room, bea.User())},
+	)
 	for to, code := range map[string]int{bea.User(): 503, "nobody": 480, ada.User(): 486} { // the last is of the same node
 		assert.Equal(t, code, cem.ErrorCode("call", map[string]string{"to": to, "media": "audio"}), "calling %s", to)
 	}

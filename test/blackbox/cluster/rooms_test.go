@@ -20,7 +20,8 @@ func TestAudioAcrossNodes(t *testing.T) {
 	assert.Equal(t, c.members[0].name, c.owner(t, room).name, "the owner is the node that opened the room")
 	for _, p := range all {
 		for _, other := range all {
-			wait.Until(t, "a second of audio", func() bool { return p == other || len(p.audio.Heard(other.voice, 0)) >= 50 })
+			wait.Until(t, "a second of audio",
+				func() bool { return p == other || len(p.audio.Heard(other.voice, 0)) >= 50 })
 			assert.Zero(t, p.audio.Duplicates(other.voice), "frames of %s that %s received twice", other.user, p.user)
 			for _, s := range p.audio.Heard(other.voice, 0) {
 				require.Equal(t, other.seat().Joined.Participant.CSRC, s.CSRC[0], "%s received %s", p.user, other.user)
@@ -78,7 +79,8 @@ func TestRolesAndModerationApplyAcrossNodes(t *testing.T) {
 	host.seat().MustModerate(client.Order{Participant: d.id(), Action: "role", Role: "host"})
 	wantSameRoster(t, []*person{host, a, b, d})
 	seen, _ := b.seat().record.roster()
-	assert.True(t, seen[a.id()].Muted && seen[b.id()].Role == "listener" && seen[d.id()].Role == "host", "the roster is %+v", seen)
+	assert.True(t, seen[a.id()].Muted && seen[b.id()].Role == "listener" && seen[d.id()].Role == "host",
+		"the roster is %+v", seen)
 	// The new host, on another node than the first one, may as well.
 	d.seat().MustModerate(client.Order{Participant: a.id(), Action: "remove"})
 	a.seat().WantClosed(client.CloseRemoved)

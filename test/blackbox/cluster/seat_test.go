@@ -25,10 +25,18 @@ type seat struct {
 func (p *person) dial(ctx context.Context, n *node) (*seat, error) {
 	p.mu.Lock()
 	p.connections++
-	s := &seat{person: p, number: p.connections, node: n, record: newRecord(), reconnect: make(chan client.ReconnectEvent, 1)}
+	s := &seat{
+		person:    p,
+		number:    p.connections,
+		node:      n,
+		record:    newRecord(),
+		reconnect: make(chan client.ReconnectEvent, 1),
+	}
 	p.mu.Unlock()
 	var err error
-	if s.Person, err = n.endpoint().WithAcks().Dial(ctx, p.t, client.Options{OnNotification: s.onNotification}); err != nil {
+	if s.Person, err = n.endpoint().WithAcks().Dial(
+		ctx, p.t, client.Options{OnNotification: s.onNotification},
+	); err != nil {
 		return nil, err
 	}
 	p.mu.Lock()
@@ -73,7 +81,9 @@ func (s *seat) join(ctx context.Context, room string, old *client.Media) error {
 		s.Media = old
 		s.Joined, err = s.Join(ctx, params)
 	} else {
-		s.Media, err = s.person.cluster.engine.NewMedia(client.MediaConfig{Slots: slots, OnPacket: s.person.audio.By(s.number)})
+		s.Media, err = s.person.cluster.engine.NewMedia(
+			client.MediaConfig{Slots: slots, OnPacket: s.person.audio.By(s.number)},
+		)
 		if err == nil {
 			s.Joined, err = s.Media.Join(ctx, s.Client, params)
 		}

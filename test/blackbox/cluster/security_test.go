@@ -23,7 +23,8 @@ func TestNodeWithWrongClusterKeyIsRejected(t *testing.T) {
 	theirs := &cluster{clusterConfig: clusterConfig{nodes: 2}, key: newKey()}
 	require.NoError(t, theirs.start(stranger, c.members))
 	t.Cleanup(func() { _ = stranger.Kill() })
-	wait.Until(t, "the foreign node has tried all nodes", func() bool { return strings.Contains(stranger.Log(), "failed to join cluster") })
+	wait.Until(t, "the foreign node has tried all nodes",
+		func() bool { return strings.Contains(stranger.Log(), "failed to join cluster") })
 	var v view
 	wait.Success(t, "the foreign node responds", func() (err error) { v, err = stranger.view(); return err })
 	assert.Equal(t, []string{"stranger"}, v.alive())
@@ -32,7 +33,8 @@ func TestNodeWithWrongClusterKeyIsRejected(t *testing.T) {
 	require.NoError(t, c.awaitConvergence(), "the other nodes know only each other")
 
 	// Neither cluster accepts the other's signatures. The foreign node is not ready and may refuse all clients.
-	assert.False(t, resumes(t, stranger, all[0].seat().Hello.Resume), "the foreign node accepts the cluster's resume token")
+	assert.False(t, resumes(t, stranger, all[0].seat().Hello.Resume),
+		"the foreign node accepts the cluster's resume token")
 	if hello, err := stranger.try(t, client.ConnectParams{Token: token(t, "anyone", "speaker")}); err == nil {
 		assert.False(t, resumes(t, c.members[0], hello.Resume), "the cluster accepts the foreign node's resume token")
 	}
@@ -68,7 +70,8 @@ func TestNoResumeAfterLeaveAndNodeLoss(t *testing.T) {
 	for _, n := range c.members[:2] {
 		wait.Until(t, n.name+" hears of it", func() bool {
 			_, metrics, err := n.get("/metrics")
-			return err == nil && bytes.Contains(metrics, []byte(`hubbub_link_requests_total{direction="in",kind="ended",outcome="ok"}`))
+			return err == nil &&
+				bytes.Contains(metrics, []byte(`hubbub_link_requests_total{direction="in",kind="ended",outcome="ok"}`))
 		})
 	}
 	require.NoError(t, c.members[2].Kill())
@@ -83,7 +86,9 @@ func TestGuestIPBanAppliesAcrossNodes(t *testing.T) {
 	t.Parallel()
 	c := sharedCluster(t)
 	room := testclient.Unique("guests")
-	host := c.members[0].endpoint().Connect(t, client.ConnectParams{Token: token(t, testclient.Unique("host"), "host")}).In(room)
+	host := c.members[0].endpoint().
+		Connect(t, client.ConnectParams{Token: token(t, testclient.Unique("host"), "host")}).
+		In(room)
 	invitation, err := host.Invite(wait.Context(t), time.Hour)
 	require.NoError(t, err)
 	guest := func(n *node) *testclient.Person {
@@ -105,14 +110,18 @@ func TestTokenExpiryAppliesWhileDisconnectedAndAcrossNodes(t *testing.T) {
 	room := testclient.Unique("away")
 	witness := c.members[0].member(t, testclient.Unique("witness")).In(room)
 	end := time.Now().Add(12 * time.Second) // enough to join, but less than the grace period
-	short := c.members[1].endpoint().Connect(t, client.ConnectParams{Token: testclient.TokenUntil(t, testclient.Unique("short"), end, nil)}).In(room)
+	short := c.members[1].endpoint().
+		Connect(t, client.ConnectParams{Token: testclient.TokenUntil(t, testclient.Unique("short"), end, nil)}).
+		In(room)
 	other := c.members[1].member(t, testclient.Unique("other")).In(room) // whose token does not expire
 	short.Abort()
 	other.Abort()
 	witness.WantLeft(short.ID())
-	assert.Len(t, testclient.Received[client.LeftEvent](witness, "participant_left"), 1, "they got the same grace period as a client with a valid token")
+	assert.Len(t, testclient.Received[client.LeftEvent](witness, "participant_left"), 1,
+		"they got the same grace period as a client with a valid token")
 	for _, n := range c.members {
-		assert.Equal(t, client.CodeUnauthorized, n.endpoint().ConnectErrorCode(t, client.ConnectParams{Resume: short.Hello.Resume}), n.name)
+		assert.Equal(t, client.CodeUnauthorized,
+			n.endpoint().ConnectErrorCode(t, client.ConnectParams{Resume: short.Hello.Resume}), n.name)
 	}
 }
 
@@ -123,7 +132,8 @@ func TestResumeBeforeJoinCompletes(t *testing.T) {
 	c := sharedCluster(t)
 	for _, path := range [][]int{{1, 2, 0}, {1, 1, 2}, {1, 2, 1, 1, 2, 0, 2}} {
 		room := testclient.Unique("room")
-		witness, p := c.members[2].member(t, testclient.Unique("witness")).In(room), c.members[0].member(t, testclient.Unique("ada")).In(room)
+		witness, p := c.members[2].member(t, testclient.Unique("witness")).In(room),
+			c.members[0].member(t, testclient.Unique("ada")).In(room)
 		was := p.MustUpdate(client.Change{Muted: new(true)})
 		for _, next := range path {
 			p.Abort()

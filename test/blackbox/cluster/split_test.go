@@ -27,9 +27,14 @@ func TestPartitionHeals(t *testing.T) {
 		wantAllHeard(t, alone)
 		wantAllHeard(t, rest)
 		to := time.Now()
-		f.silence(t, "split: silence on the lone owner's side", longestSilence(alone, alone, from, to), 100*time.Millisecond)
-		f.silence(t, "split: silence on the side that lost the owner", longestSilence(rest, rest, from, to), 2*time.Second)
-		newcomers := []*person{c.joinWithAudio(t, c.members[0], room, "alone"), c.joinWithAudio(t, c.members[2], room, "rest")}
+		f.silence(t, "split: silence on the lone owner's side", longestSilence(alone, alone, from, to),
+			100*time.Millisecond)
+		f.silence(t, "split: silence on the side that lost the owner", longestSilence(rest, rest, from, to),
+			2*time.Second)
+		newcomers := []*person{
+			c.joinWithAudio(t, c.members[0], room, "alone"),
+			c.joinWithAudio(t, c.members[2], room, "rest"),
+		}
 		everyone := slices.Concat(all, newcomers)
 
 		healed := time.Now()

@@ -42,7 +42,9 @@ func (p *person) whisperTo(to *person, pause time.Duration) {
 
 // keepSending sends messages and records the acknowledged ones. It retries each, with its text as the nonce, until it
 // succeeds. The last one may or may not have been accepted.
-func (p *person) keepSending(pause time.Duration, kept *[]acknowledged, send func(context.Context, string) (acknowledged, error)) {
+func (p *person) keepSending(
+	pause time.Duration, kept *[]acknowledged, send func(context.Context, string) (acknowledged, error),
+) {
 	done := make(chan struct{})
 	var running sync.WaitGroup
 	running.Go(func() {
@@ -54,7 +56,8 @@ func (p *person) keepSending(pause time.Duration, kept *[]acknowledged, send fun
 				p.mu.Lock()
 				*kept, text = append(*kept, a), testclient.Unique(p.user)
 				p.mu.Unlock()
-			} else if code := client.Code(err); code != 0 && code != client.CodeUnavailable && code != client.CodeConflict {
+			} else if code := client.Code(err); code != 0 && code != client.CodeUnavailable &&
+				code != client.CodeConflict {
 				p.recordError("%v", err)
 				return
 			}
@@ -123,7 +126,8 @@ func wantSameChat(t *testing.T, all ...*person) {
 	}
 	// A message is acknowledged once two nodes have it. The others follow shortly.
 	var reference []client.Message
-	wait.Until(t, "the history is complete", func() bool { reference = all[0].history(t); return len(reference) >= newest })
+	wait.Until(t, "the history is complete",
+		func() bool { reference = all[0].history(t); return len(reference) >= newest })
 	require.NotEmpty(t, reference, "no messages were sent")
 	byText := make(map[string]client.Message)
 	for i, m := range reference {
@@ -133,11 +137,13 @@ func wantSameChat(t *testing.T, all ...*person) {
 	}
 	for _, a := range posted {
 		m := byText[a.text]
-		assert.Equal(t, acknowledged{id: m.ID, seq: m.Seq, text: m.Text}, a, "the history versus the acknowledged messages")
+		assert.Equal(t, acknowledged{id: m.ID, seq: m.Seq, text: m.Text}, a,
+			"the history versus the acknowledged messages")
 	}
 	for _, p := range all {
 		history := p.history(t)
-		assert.True(t, slices.Equal(reference[:min(len(history), len(reference))], history), "%s has the history %+v", p.node().name, history)
+		assert.True(t, slices.Equal(reference[:min(len(history), len(reference))], history), "%s has the history %+v",
+			p.node().name, history)
 		_, notified := p.written()
 		for _, m := range notified {
 			assert.Equal(t, byText[m.Text], m, "messages that %s (%s) received", p.user, p.node().name)

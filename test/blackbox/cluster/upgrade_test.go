@@ -17,7 +17,11 @@ import (
 )
 
 // release is set by `make upgrade`.
-var release = flag.String("release", "", "the binary of an earlier release, from which TestRollingUpgradeKeepsClients upgrades")
+var release = flag.String(
+	"release",
+	"",
+	"the binary of an earlier release, from which TestRollingUpgradeKeepsClients upgrades",
+)
 
 // TestRollingUpgradeKeepsClients performs a rolling upgrade from an earlier release under audio, chat and whisper traffic.
 func TestRollingUpgradeKeepsClients(t *testing.T) {
@@ -27,7 +31,8 @@ func TestRollingUpgradeKeepsClients(t *testing.T) {
 	// That release wants a host in the address. The parameter of the same name, a socket, goes
 	// before it.
 	kept := strings.Replace(database.NewPostgres(t).URL(), "@/", "@localhost/", 1)
-	c := startCluster(t, clusterConfig{nodes: 3, redis: true, binary: *release, args: []string{"--database", kept, "--allow-guests"}})
+	c := startCluster(t,
+		clusterConfig{nodes: 3, redis: true, binary: *release, args: []string{"--database", kept, "--allow-guests"}})
 	one, two, three := c.members[0], c.members[1], c.members[2]
 
 	passing, inPassing := c.fillRoom(t, 3, one, two, three)
@@ -73,7 +78,8 @@ func TestRollingUpgradeKeepsClients(t *testing.T) {
 			}
 			wantAllHeard(t, all)
 			wantSameRoster(t, all)
-			f.silence(t, "upgrade: silence while a node is replaced", longestSilence(all, all, began, time.Now()), 100*time.Millisecond)
+			f.silence(t, "upgrade: silence while a node is replaced", longestSilence(all, all, began, time.Now()),
+				100*time.Millisecond)
 		}
 		if n == one { // now a new node owns a room with clients on old nodes
 			_, all := c.fillRoom(t, 3, one, two, three)
@@ -118,8 +124,10 @@ func (c *cluster) wantNewerFeatures(t *testing.T, n *node, all []*person, releas
 	}
 	want("quality", isNew || lasts, host.seat().SetQuality(ctx, 96))
 	robot := n.endpoint().HTTPClient(testclient.Token(t, "robot", testclient.Grants{"admin": true}))
-	want("a word from outside", isNew || lasts, robot.Call(ctx, "chat", map[string]any{"room": host.room, "text": "hello from " + n.name}, nil))
-	want("an order from outside", isNew, robot.Call(ctx, "moderate", map[string]any{"room": host.room, "user": host.user, "action": "mute"}, nil))
+	want("a word from outside", isNew || lasts,
+		robot.Call(ctx, "chat", map[string]any{"room": host.room, "text": "hello from " + n.name}, nil))
+	want("an order from outside", isNew,
+		robot.Call(ctx, "moderate", map[string]any{"room": host.room, "user": host.user, "action": "mute"}, nil))
 	_, err := host.seat().InspectRoom(ctx, "")
 	require.NoError(t, err)
 	_, err = host.seat().Move(ctx, client.MoveParams{Room: testclient.Unique("elsewhere")})

@@ -36,7 +36,8 @@ func wantTogether(t *testing.T, everyone ...*testclient.Person) {
 		for _, of := range everyone {
 			if p != of {
 				wait.Until(t, p.User()+" sees and hears "+of.User(), func() bool {
-					return len(p.VideoSink.Seen(of.Media.Camera(), pictures)) >= 15 && len(p.AudioSink.Heard(of.Voice, sounds)) >= 25
+					return len(p.VideoSink.Seen(of.Media.Camera(), pictures)) >= 15 &&
+						len(p.AudioSink.Heard(of.Voice, sounds)) >= 25
 				})
 			}
 		}
@@ -56,7 +57,8 @@ func TestCrossNodeVideoCallRoomClosesWithCall(t *testing.T) {
 	c := sharedCluster(t)
 	ada, bea := c.two(t)
 	call := bea.MustAccept(ada.MustRing(bea.User(), "video").ID)
-	wantTogether(t, c.joinWithVideo(t, c.members[0], call.Room, ada.User()), c.joinWithVideo(t, c.members[2], call.Room, bea.User()))
+	wantTogether(t, c.joinWithVideo(t, c.members[0], call.Room, ada.User()),
+		c.joinWithVideo(t, c.members[2], call.Room, bea.User()))
 	testclient.WantError(t, c.members[2].member(t, testclient.Unique("eve")).TryJoin(call.Room), 404)
 	bea.MustHangUp(call.ID)
 	ada.WantCall(call.ID, "ringing", "accepted", "ended")

@@ -20,7 +20,8 @@ func whisper(t *testing.T, from *testclient.Person, to, text, status string) {
 	t.Helper()
 	began := time.Now()
 	got := from.MustWhisper(to, text)
-	assert.True(t, got == status || status == "delivered" && time.Since(began) >= 2*time.Second, "the whisper %q is %q, want %q", text, got, status)
+	assert.True(t, got == status || status == "delivered" && time.Since(began) >= 2*time.Second,
+		"the whisper %q is %q, want %q", text, got, status)
 }
 
 // connectWithAcks connects a device that acknowledges whispers immediately.
@@ -51,7 +52,8 @@ func TestWhispersBetweenNodes(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := cluster(t)
 			t.Run("reach every device", func(t *testing.T) { whispersReachAll(t, c) })
-			t.Run("are stored for offline users and delivered once, in order", func(t *testing.T) { whispersAreQueued(t, c) })
+			t.Run("are stored for offline users and delivered once, in order",
+				func(t *testing.T) { whispersAreQueued(t, c) })
 			t.Run("with the same nonce are sent once", func(t *testing.T) { whispersAreSentOnce(t, c) })
 			t.Run("are stored for users who are moving", func(t *testing.T) {
 				bea := c.members[1].member(t, testclient.Unique("bea"))

@@ -36,9 +36,21 @@ func TestCommandReachesBotWithAccess(t *testing.T) {
 		}
 		boss := ada.Hello.User
 		open := ada.MustOpenConversation(client.OpenParams{Room: ada.MustMakeRoom("open", client.RoomSettings{}).Name})
-		closed := ada.MustOpenConversation(client.OpenParams{Room: ada.MustMakeRoom("closed", client.RoomSettings{Enter: new("invited")}).Name})
+		closed := ada.MustOpenConversation(
+			client.OpenParams{Room: ada.MustMakeRoom("closed", client.RoomSettings{Enter: new("invited")}).Name},
+		)
 		seq := ada.MustPost(open.ID, "/ROLL  2d6\nfor tea").Seq
-		wants("a lasting room", client.CommandEvent{Name: "roll", Text: "2d6\nfor tea", From: boss, Room: "open", Conversation: open.ID, Seq: seq})
+		wants(
+			"a lasting room",
+			client.CommandEvent{
+				Name:         "roll",
+				Text:         "2d6\nfor tea",
+				From:         boss,
+				Room:         "open",
+				Conversation: open.ID,
+				Seq:          seq,
+			},
+		)
 		ada.MustPost(open.ID, "/tmp/x is full")
 		ada.MustPost(open.ID, "/unknown")
 		ada.MustPost(open.ID, "say /roll")
@@ -73,7 +85,18 @@ func TestCommandReachesBotWithAccess(t *testing.T) {
 		poll := bot.MustPost(open.ID, "Tea? [Yes](/vote yes)").Seq
 		gus := s.Guest(t, "Gus")
 		require.NoError(t, gus.Press(t.Context(), open.ID, poll, "/vote yes"))
-		wants("a button", client.CommandEvent{Name: "vote", Text: "yes", From: gus.Hello.User, Room: "open", Conversation: open.ID, Seq: poll, Pressed: true})
+		wants(
+			"a button",
+			client.CommandEvent{
+				Name:         "vote",
+				Text:         "yes",
+				From:         gus.Hello.User,
+				Room:         "open",
+				Conversation: open.ID,
+				Seq:          poll,
+				Pressed:      true,
+			},
+		)
 		testclient.WantError(t, ada.Press(t.Context(), open.ID, 1, "/vote yes"), 404)
 		testclient.WantError(t, gus.Press(t.Context(), closed.ID, 1, "/vote yes"), 403)
 		bot.MustLeave()
@@ -95,7 +118,8 @@ func TestPressChecksTheButton(t *testing.T) {
 		poll := bot.MustPost(tea, "Tea? [Yes](/vote yes)").Seq
 		press := func(command string) int { return client.Code(ada.Press(t.Context(), tea, poll, command)) }
 
-		require.Equal(t, []int{0, 404, 404, 404}, []int{press("/vote yes"), press("/reset all"), press("/vote no"), press("/vote")})
+		require.Equal(t, []int{0, 404, 404, 404},
+			[]int{press("/vote yes"), press("/reset all"), press("/vote no"), press("/vote")})
 		_, err = bot.Edit(t.Context(), tea, poll, "Sure? [No](/vote no)", nil)
 		require.NoError(t, err)
 		require.Equal(t, []int{404, 0}, []int{press("/vote yes"), press("/vote no")}, "after an edit")
@@ -122,7 +146,9 @@ func TestBotWithoutAccessReceivesNoRoomEvents(t *testing.T) {
 				ada := s.Owner(t, link)
 				bot := s.Connect(t, client.ConnectParams{Token: ada.MustMakeBot("Poll").Token, Conversations: true})
 				require.NoError(t, bot.SetCommands(t.Context(), map[string]string{"vote": "Votes"}))
-				tea := bot.MustOpenConversation(client.OpenParams{Room: ada.MustMakeRoom("tea", client.RoomSettings{}).Name}).ID
+				tea := bot.MustOpenConversation(
+					client.OpenParams{Room: ada.MustMakeRoom("tea", client.RoomSettings{}).Name},
+				).ID
 				poll := bot.MustPost(tea, "Tea? [Yes](/vote yes)").Seq
 				revoke(ada, bot.User())
 				s.Settle()

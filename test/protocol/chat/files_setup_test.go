@@ -31,7 +31,8 @@ func serveFiles(t *testing.T, change func(*server.Config)) *fileServer {
 	blobs, err := blob.OpenFolder(folder)
 	require.NoError(t, err)
 	return &fileServer{t: t, folder: folder, Server: inprocess.Start(t, func(cfg *server.Config) {
-		cfg.Files, cfg.Keys, cfg.Guests = blobs, []identity.APIKey{{ID: testclient.TestKey.ID, Secret: testclient.TestKey.Secret}}, true
+		cfg.Files, cfg.Keys, cfg.Guests = blobs,
+			[]identity.APIKey{{ID: testclient.TestKey.ID, Secret: testclient.TestKey.Secret}}, true
 		if change != nil {
 			change(cfg)
 		}
@@ -88,9 +89,12 @@ func (p *uploader) with(user string) string {
 }
 
 // request sends a request under /v1/files and returns the response.
-func (p *uploader) request(method, path string, header map[string]string, body string) (status int, answer http.Header, content string) {
+func (p *uploader) request(
+	method, path string, header map[string]string, body string,
+) (status int, answer http.Header, content string) {
 	p.T.Helper()
-	request, err := http.NewRequestWithContext(p.T.Context(), method, p.web.URL+"/v1/files"+path, strings.NewReader(body))
+	request, err := http.NewRequestWithContext(p.T.Context(), method, p.web.URL+"/v1/files"+path,
+		strings.NewReader(body))
 	require.NoError(p.T, err)
 	request.Header = p.web.Header.Clone()
 	request.Header.Set("Authorization", "Bearer "+p.web.Token)

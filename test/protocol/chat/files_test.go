@@ -37,7 +37,16 @@ func chunk(name, body string) string {
 // pngOf returns a PNG with the declared size and arbitrary data.
 func pngOf(width, height uint32, data string) string {
 	size := binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(nil, width), height)
-	return "\x89PNG\r\n\x1a\n" + chunk("IHDR", string(size)+"\x08\x06\x00\x00\x00") + chunk("IDAT", data) + chunk("IEND", "")
+	return "\x89PNG\r\n\x1a\n" + chunk(
+		"IHDR",
+		string(size)+"\x08\x06\x00\x00\x00",
+	) + chunk(
+		"IDAT",
+		data,
+	) + chunk(
+		"IEND",
+		"",
+	)
 }
 
 // bomb is 64 MiB of zeros in 64 KiB.
@@ -100,7 +109,8 @@ func TestDownloadsCannotRunScripts(t *testing.T) {
 		if c.name == "both.gif" {
 			require.NotContains(t, content, "script")
 		}
-		status, header, _ = ada.request(http.MethodGet, "/"+file.ID+"?download", map[string]string{"If-None-Match": strconv.Quote(file.ID)}, "")
+		status, header, _ = ada.request(http.MethodGet, "/"+file.ID+"?download",
+			map[string]string{"If-None-Match": strconv.Quote(file.ID)}, "")
 		require.Equal(t, http.StatusNotModified, status)
 		require.Equal(t, "private, no-cache", header.Get("Cache-Control"))
 	}
@@ -122,33 +132,78 @@ func TestUploadsFollowTus(t *testing.T) {
 		return answer
 	}
 	offer := ask(ada, http.StatusNoContent, http.MethodOptions, "", nil, "")
-	require.Equal(t, []string{"1.0.0", "creation,termination"}, []string{offer.Get("Tus-Version"), offer.Get("Tus-Extension")})
-	require.Equal(t, "1.0.0", ask(ada, http.StatusPreconditionFailed, http.MethodPost, "", map[string]string{"Tus-Resumable": "2.0.0", "Upload-Length": "5"}, "").Get("Tus-Version"))
+	require.Equal(t, []string{"1.0.0", "creation,termination"},
+		[]string{offer.Get("Tus-Version"), offer.Get("Tus-Extension")})
+	require.Equal(
+		t,
+		"1.0.0",
+		ask(
+			ada,
+			http.StatusPreconditionFailed,
+			http.MethodPost,
+			"",
+			map[string]string{"Tus-Resumable": "2.0.0", "Upload-Length": "5"},
+			"",
+		).Get("Tus-Version"),
+	)
 	ask(ada, http.StatusBadRequest, http.MethodPost, "", map[string]string{"Upload-Defer-Length": "1"}, "")
 
 	metadata := "filename bm90ZS50eHQ=,other"
-	at := ask(ada, http.StatusCreated, http.MethodPost, "", map[string]string{"Upload-Length": "11", "Upload-Metadata": metadata}, "").Get("Location")
+	at := ask(
+		ada,
+		http.StatusCreated,
+		http.MethodPost,
+		"",
+		map[string]string{"Upload-Length": "11", "Upload-Metadata": metadata},
+		"",
+	).Get("Location")
 	at = strings.TrimPrefix(at, "/v1/files")
 	status := ask(ada, http.StatusOK, http.MethodHead, at, nil, "")
-	require.Equal(t, []string{"0", "11", metadata, "no-store"},
-		[]string{status.Get("Upload-Offset"), status.Get("Upload-Length"), status.Get("Upload-Metadata"), status.Get("Cache-Control")})
+	require.Equal(
+		t,
+		[]string{"0", "11", metadata, "no-store"},
+		[]string{
+			status.Get("Upload-Offset"),
+			status.Get("Upload-Length"),
+			status.Get("Upload-Metadata"),
+			status.Get("Cache-Control"),
+		},
+	)
 	ask(eve, http.StatusNotFound, http.MethodHead, at, nil, "")
-	ask(ada, http.StatusUnsupportedMediaType, http.MethodPatch, at, map[string]string{"Upload-Offset": "0", "Content-Type": "text/plain"}, "hello")
-	ask(ada, http.StatusConflict, http.MethodPatch, at, map[string]string{"Upload-Offset": "3", "Content-Type": part}, "hello")
-	ask(ada, http.StatusRequestEntityTooLarge, http.MethodPatch, at, map[string]string{"Upload-Offset": "0", "Content-Type": part}, "hello hello hello")
-	require.Equal(t, "6", ask(ada, http.StatusNoContent, http.MethodPatch, at, map[string]string{"Upload-Offset": "0", "Content-Type": part}, "hello ").Get("Upload-Offset"))
+	ask(ada, http.StatusUnsupportedMediaType, http.MethodPatch, at,
+		map[string]string{"Upload-Offset": "0", "Content-Type": "text/plain"}, "hello")
+	ask(ada, http.StatusConflict, http.MethodPatch, at, map[string]string{"Upload-Offset": "3", "Content-Type": part},
+		"hello")
+	ask(ada, http.StatusRequestEntityTooLarge, http.MethodPatch, at,
+		map[string]string{"Upload-Offset": "0", "Content-Type": part}, "hello hello hello")
+	require.Equal(
+		t,
+		"6",
+		ask(
+			ada,
+			http.StatusNoContent,
+			http.MethodPatch,
+			at,
+			map[string]string{"Upload-Offset": "0", "Content-Type": part},
+			"hello ",
+		).Get("Upload-Offset"),
+	)
 	_, err := ada.Client.Post(t.Context(), client.PostParams{Conversation: ada.with("eve"), Files: []string{at[1:]}})
 	require.Equal(t, http.StatusNotFound, client.Code(err)) // it is not complete
 
 	// Bytes received before a connection drops are kept.
 	line, err := s.NetDial(t.Context(), "", "")
 	require.NoError(t, err)
-	_, err = line.Write([]byte("PATCH /v1/files" + at + " HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer " + ada.web.Token +
-		"\r\nTus-Resumable: 1.0.0\r\nUpload-Offset: 6\r\nContent-Type: " + part + "\r\nContent-Length: 5\r\n\r\nwor"))
+	_, err = line.Write(
+		[]byte("PATCH /v1/files" + at + " HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer " + ada.web.Token +
+			"\r\nTus-Resumable: 1.0.0\r\nUpload-Offset: 6\r\nContent-Type: " + part + "\r\nContent-Length: 5\r\n\r\nwor"),
+	)
 	require.NoError(t, err)
 	require.NoError(t, line.Close())
-	wait.Until(t, "the partial upload is retained", func() bool { return ask(ada, http.StatusOK, http.MethodHead, at, nil, "").Get("Upload-Offset") == "9" })
-	ask(ada, http.StatusNoContent, http.MethodPost, at, map[string]string{"X-HTTP-Method-Override": "PATCH", "Upload-Offset": "9", "Content-Type": part}, "ld")
+	wait.Until(t, "the partial upload is retained",
+		func() bool { return ask(ada, http.StatusOK, http.MethodHead, at, nil, "").Get("Upload-Offset") == "9" })
+	ask(ada, http.StatusNoContent, http.MethodPost, at,
+		map[string]string{"X-HTTP-Method-Override": "PATCH", "Upload-Offset": "9", "Content-Type": part}, "ld")
 	require.Equal(t, "11", ask(ada, http.StatusOK, http.MethodHead, at, nil, "").Get("Upload-Offset"))
 	_, _, content := ada.request(http.MethodGet, at, nil, "")
 	require.Equal(t, "hello world", content)
@@ -246,7 +301,8 @@ func TestFilesDuringDatabaseOutage(t *testing.T) {
 	file, err := ada.upload("x.txt", "x")
 	require.NoError(t, err)
 	post := func() error {
-		_, err := ada.Client.Post(t.Context(), client.PostParams{Conversation: to, Files: []string{file}, Nonce: "once"})
+		_, err := ada.Client.Post(t.Context(),
+			client.PostParams{Conversation: to, Files: []string{file}, Nonce: "once"})
 		return err
 	}
 	postgres.Kill()
@@ -266,7 +322,11 @@ func TestUploadResumesOnAnotherNode(t *testing.T) {
 	require.NoError(t, err)
 	shared := func(cfg *server.Config) { cfg.Storage, cfg.Files = database.Open(t, at), blobs }
 	one, two := serveFiles(t, shared).user("ada"), serveFiles(t, shared).user("ada")
-	header := map[string]string{"Tus-Resumable": "1.0.0", "Upload-Length": "11", "Content-Type": "application/offset+octet-stream"}
+	header := map[string]string{
+		"Tus-Resumable": "1.0.0",
+		"Upload-Length": "11",
+		"Content-Type":  "application/offset+octet-stream",
+	}
 	_, begun, _ := one.request(http.MethodPost, "", header, "")
 	file := strings.TrimPrefix(begun.Get("Location"), "/v1/files")
 	for i, part := range []string{"hello", " wor", "ld"} {
@@ -352,7 +412,8 @@ func TestLocationIsErasedFromVideosAndPhotos(t *testing.T) {
 			box("keys", zero, "\x00\x00\x00\x01", box("mdta", "com.apple.quicktime.location.ISO6709")),
 			box("ilst", box("\x00\x00\x00\x01", box("data", "\x00\x00\x00\x01", zero, place))))), "video/quicktime"},
 		{"iphone.heic", box("ftyp", "heic", zero) + box("meta", zero, box("iinf", zero, "\x00\x01", box("infe", "\x02\x00\x00\x00\x00\x07\x00\x00Exif\x00")),
-			box("iloc", "\x01\x00\x00\x00\x44\x00\x00\x01", "\x00\x07\x00\x01\x00\x00\x00\x01", zero, "\x00\x00\x00\x1c"),
+			box("iloc", "\x01\x00\x00\x00\x44\x00\x00\x01", "\x00\x07\x00\x01\x00\x00\x00\x01", zero,
+				"\x00\x00\x00\x1c"),
 			box("idat", zero, "MM\x00\x2a", "\x00\x00", place)) + data, "application/octet-stream"},
 	} {
 		require.Contains(t, c.content, place)
@@ -369,12 +430,14 @@ func TestWhisperAttachmentsRequireStoredMessages(t *testing.T) {
 	t.Parallel()
 	s := serveFiles(t, nil)
 	ada, bea := s.user("ada"), s.user("bea")
-	guest, other := s.uploader("192.0.2.7", client.ConnectParams{Name: "Gus"}), s.uploader("192.0.2.8", client.ConnectParams{Name: "Eve"})
+	guest, other := s.uploader("192.0.2.7", client.ConnectParams{Name: "Gus"}),
+		s.uploader("192.0.2.8", client.ConnectParams{Name: "Eve"})
 	whisper := func(from, to *uploader) (file string, err error) {
 		t.Helper()
 		file, err = from.upload("plan.txt", "tea at four")
 		require.NoError(t, err)
-		return file, from.Call(t.Context(), "whisper", map[string]any{"to": to.Hello.User.ID, "files": []string{file}}, nil)
+		return file, from.Call(t.Context(), "whisper", map[string]any{"to": to.Hello.User.ID, "files": []string{file}},
+			nil)
 	}
 	for _, from := range []*uploader{ada, guest} {
 		file, err := whisper(from, bea)

@@ -81,7 +81,8 @@ func TestMessageGetsLinkPreview(t *testing.T) {
 	post, err := ada.RemovePreview(t.Context(), c.ID, first.Seq)
 	require.NoError(t, err)
 	require.Nil(t, post.Link)
-	testclient.Await(bea, "post", func(e client.PostEvent) bool { return e.Post.Change == post.Change && e.Post.Link == nil })
+	testclient.Await(bea, "post",
+		func(e client.PostEvent) bool { return e.Post.Change == post.Change && e.Post.Link == nil })
 
 	// An edit updates the preview, unless the author has disabled it.
 	_, err = ada.Edit(t.Context(), c.ID, first.Seq, site+"/removed", nil)
@@ -125,7 +126,8 @@ func TestLinkPreviewQuotaIsolatesFloodingUser(t *testing.T) {
 		mallory.MustPost(c.ID, fmt.Sprintf("%s/slow/%d", site, i))
 	}
 	ada := s.From("198.51.100.2").Reader(t, "ada")
-	wantLink(ada, ada.MustPost(ada.MustOpenConversation(client.OpenParams{User: "bea"}).ID, site+"/tea").Seq, "about /tea")
+	wantLink(ada, ada.MustPost(ada.MustOpenConversation(client.OpenParams{User: "bea"}).ID, site+"/tea").Seq,
+		"about /tea")
 }
 
 // translator is a fake LibreTranslate server that knows one sentence.
@@ -140,7 +142,8 @@ func translator(t *testing.T) (url string, asked *atomic.Int64) {
 		asked.Add(1)
 		var q map[string]string
 		_ = json.NewDecoder(r.Body).Decode(&q)
-		if q["api_key"] != "secret" || q["source"] != "auto" || q["format"] != "text" || q["target"] != "zh-Hans" || q["q"] != "hello" {
+		if q["api_key"] != "secret" || q["source"] != "auto" || q["format"] != "text" || q["target"] != "zh-Hans" ||
+			q["q"] != "hello" {
 			http.Error(w, `{"error":"what?"}`, http.StatusBadRequest)
 			return
 		}
@@ -169,7 +172,10 @@ func TestTranslationUsesConfiguredServer(t *testing.T) {
 
 	// Only the user who exceeds the limit is rejected.
 	wait.Until(t, "an error response", func() bool {
-		return ada.ErrorCode("translate", object{"text": strings.Repeat("x", 3000), "to": "zh"}) == client.CodeRateLimited
+		return ada.ErrorCode(
+			"translate",
+			object{"text": strings.Repeat("x", 3000), "to": "zh"},
+		) == client.CodeRateLimited
 	})
 	_, err := s.From("198.51.100.2").Guest(t, "Bea").Translate(t.Context(), "hello", "zh")
 	require.NoError(t, err)

@@ -102,12 +102,14 @@ func TestMessageEditReactAndDelete(t *testing.T) {
 		require.NotZero(t, bea.WantPost("hello").Edited)
 		bea.MustCall("react", object{"conversation": c.ID, "seq": 1, "emoji": "👋"}, nil)
 		testclient.Await(ada, "post", func(e client.PostEvent) bool {
-			return len(e.Post.Reactions) == 1 && e.Post.Reactions[0].Emoji == "👋" && e.Post.Reactions[0].Users[0] == "bea"
+			return len(e.Post.Reactions) == 1 && e.Post.Reactions[0].Emoji == "👋" &&
+				e.Post.Reactions[0].Users[0] == "bea"
 		})
 		require.NoError(t, bea.NotifyTyping(c.ID))
 		require.Equal(t, "bea", testclient.Received[struct{ User client.User }](ada, "typing")[0].User.ID)
 		ada.MustCall("delete", object{"conversation": c.ID, "seq": 1}, nil)
-		require.Empty(t, testclient.Await(bea, "post", func(e client.PostEvent) bool { return e.Post.Deleted }).Post.Text)
+		require.Empty(t,
+			testclient.Await(bea, "post", func(e client.PostEvent) bool { return e.Post.Deleted }).Post.Text)
 		require.Equal(t, 2, ada.MustPost(c.ID, "again").Seq)
 
 		// A user who was offline gets each message once, in its current state.
@@ -122,8 +124,9 @@ func TestMessageEditReactAndDelete(t *testing.T) {
 func wantOutside(p *person, conversation string, code int) {
 	p.T.Helper()
 	for method, params := range map[string]object{
-		"posts": {}, "post": {"text": "let me in"}, "read": {"seq": 1}, "edit": {"seq": 1, "text": "x"}, "delete": {"seq": 1},
-		"react": {"seq": 1, "emoji": "👀"}, "change_conversation": {"notify": "all"}, "search": {"text": "hush"},
+		"posts": {}, "post": {"text": "let me in"}, "read": {"seq": 1}, "edit": {"seq": 1, "text": "x"},
+		"delete": {"seq": 1},
+		"react":  {"seq": 1, "emoji": "👀"}, "change_conversation": {"notify": "all"}, "search": {"text": "hush"},
 	} {
 		params["conversation"] = conversation
 		require.Equal(p.T, code, p.ErrorCode(method, params), method)
@@ -155,7 +158,8 @@ func TestOtherUsersConversationsAreNotFound(t *testing.T) {
 
 		// A banned user gets nothing more from the room.
 		ada.MustMakeRoom("tea", client.RoomSettings{})
-		room, between := eve.MustOpenConversation(client.OpenParams{Room: "tea"}), ada.MustOpenConversation(client.OpenParams{User: "eve"})
+		room, between := eve.MustOpenConversation(client.OpenParams{Room: "tea"}),
+			ada.MustOpenConversation(client.OpenParams{User: "eve"})
 		ada.MustPost(room.ID, "welcome")
 		eve.WantPost("welcome")
 		scenario.SetRole(ada, "tea", "eve", "banned")
@@ -172,16 +176,24 @@ func TestOtherUsersConversationsAreNotFound(t *testing.T) {
 func TestGroupNotifiesMembershipChanges(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
 		ada, bea, phone, cem := s.Reader(t, "ada"), s.Reader(t, "bea"), s.Reader(t, "bea"), s.Reader(t, "cem")
-		mute := s.Connect(t, client.ConnectParams{Token: testclient.Token(t, "mute", testclient.Grants{"whisper": "none"}), Conversations: true})
+		mute := s.Connect(
+			t,
+			client.ConnectParams{
+				Token:         testclient.Token(t, "mute", testclient.Grants{"whisper": "none"}),
+				Conversations: true,
+			},
+		)
 		group := ada.MustOpenConversation(client.OpenParams{Users: []string{"bea", "mute"}, Name: "Trip"})
 		change := func(p *person, more object) int {
 			more["conversation"] = group.ID
 			return p.ErrorCode("change_conversation", more)
 		}
-		require.Equal(t, 403, change(mute, object{"add": []string{"cem"}}), "a user who may not whisper cannot add members")
+		require.Equal(t, 403, change(mute, object{"add": []string{"cem"}}),
+			"a user who may not whisper cannot add members")
 		require.Equal(t, 400, change(mute, object{"notify": "now and then"}))
 		require.Zero(t, change(bea, object{"add": []string{"cem"}}))
-		testclient.Await(cem, "conversation", func(e client.ConversationEvent) bool { return len(e.Conversation.People) == 4 })
+		testclient.Await(cem, "conversation",
+			func(e client.ConversationEvent) bool { return len(e.Conversation.People) == 4 })
 		ada.MustPost(group.ID, "to the sea")
 		cem.WantPost("to the sea")
 
@@ -253,7 +265,8 @@ func TestAttachmentsFollowMessageAccess(t *testing.T) {
 		content, err := get(bea, file)
 		require.NoError(t, err)
 		require.Equal(t, report, content)
-		part, err := s.HTTPClient(bea.Hello.Resume).Request(t.Context(), http.MethodGet, "/v1/files/"+file, http.NoBody, http.Header{"Range": {"bytes=12-23"}})
+		part, err := s.HTTPClient(bea.Hello.Resume).Request(t.Context(), http.MethodGet, "/v1/files/"+file, http.NoBody,
+			http.Header{"Range": {"bytes=12-23"}})
 		require.NoError(t, err)
 		require.Equal(t, http.StatusPartialContent, part.StatusCode)
 		require.NoError(t, part.Body.Close())
@@ -270,9 +283,12 @@ func TestTokenUsersAreRegisteredOnFirstConnect(t *testing.T) {
 		ada, cem := s.Reader(t, "ada"), s.Reader(t, "cem")
 		s.Reader(t, "bea")
 		direct := ada.MustOpenConversation(client.OpenParams{User: "bea"})
-		require.ElementsMatch(t, []client.User{{ID: "ada", Name: "Name of ada"}, {ID: "bea", Name: "Name of bea"}}, direct.People)
-		require.Len(t, ada.MustOpenConversation(client.OpenParams{Users: []string{"bea", "cem"}, Name: "Trio"}).People, 3)
-		require.Equal(t, 404, ada.ErrorCode("open_conversation", object{"users": []string{"bea", "nobody"}, "name": "Trio"}))
+		require.ElementsMatch(t, []client.User{{ID: "ada", Name: "Name of ada"}, {ID: "bea", Name: "Name of bea"}},
+			direct.People)
+		require.Len(t, ada.MustOpenConversation(client.OpenParams{Users: []string{"bea", "cem"}, Name: "Trio"}).People,
+			3)
+		require.Equal(t, 404,
+			ada.ErrorCode("open_conversation", object{"users": []string{"bea", "nobody"}, "name": "Trio"}))
 
 		court := ada.MustMakeRoom("court", client.RoomSettings{}).Conversation
 		ada.MustPost(court, "cem!", "cem")

@@ -19,7 +19,9 @@ func TestOnlyHostsPostAndPinInAnnouncementRoom(t *testing.T) {
 		ada.In("news")
 		host.MustPost(id, "rules")
 		for method, params := range map[string]map[string]any{
-			"post": {"conversation": id, "text": "hi"}, "chat": {"text": "hi"}, "pin": {"conversation": id, "seq": 1, "pinned": true},
+			"post": {"conversation": id, "text": "hi"},
+			"chat": {"text": "hi"},
+			"pin":  {"conversation": id, "seq": 1, "pinned": true},
 		} {
 			require.Equal(t, 403, ada.ErrorCode(method, params), method)
 		}
@@ -34,7 +36,8 @@ func TestOnlyHostsPostAndPinInAnnouncementRoom(t *testing.T) {
 			host.MustPost(id, "more")
 			require.NoError(t, pin(seq, true))
 		}
-		testclient.Await(ada, "post", func(e struct{ Post client.Post }) bool { return e.Post.Seq == 1 && e.Post.Pinned > 0 })
+		testclient.Await(ada, "post",
+			func(e struct{ Post client.Post }) bool { return e.Post.Seq == 1 && e.Post.Pinned > 0 })
 		testclient.WantError(t, pin(51, true), 409)
 		require.NoError(t, pin(1, true), "pinning again changes nothing")
 		host.MustCall("delete", map[string]any{"conversation": id, "seq": 50}, nil)

@@ -19,7 +19,8 @@ func TestChangesReachOnlyReceiversThatAsk(t *testing.T) {
 		"participant message": {"participant.joined tea bea", "message.created tea first"},
 		"message.edited":      {"message.edited tea second"},
 		"participant.* message.*": {
-			"participant.joined tea bea", "participant.muted tea bea", "participant.unmuted tea bea", "participant.role_changed tea bea",
+			"participant.joined tea bea", "participant.muted tea bea", "participant.unmuted tea bea",
+			"participant.role_changed tea bea",
 			"message.created tea first", "message.edited tea second", "message.deleted tea",
 		},
 		"account.*": {"account.created", "account.updated", "account.created", "account.updated", "account.deleted", "account.deleted"},

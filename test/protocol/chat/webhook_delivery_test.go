@@ -111,7 +111,9 @@ func TestReceiverStates(t *testing.T) {
 
 func TestCredentialsInAWebhookURLAreNeverShown(t *testing.T) {
 	t.Parallel()
-	hangsUp := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
+	hangsUp := httptest.NewServer(
+		http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }),
+	)
 	t.Cleanup(hangsUp.Close)
 	var log bytes.Buffer // the handler serializes writes, and it is read after the server has stopped
 	_, change := newReceiver(t, "room")
@@ -133,51 +135,61 @@ func TestCredentialsInAWebhookURLAreNeverShown(t *testing.T) {
 func TestDeletedMessagesAreErasedFromTheQueue(t *testing.T) {
 	r, change := newReceiver(t, "message")
 	r.respond(respondWith(http.StatusInternalServerError))
-	inprocess.Test(t, func(cfg *server.Config) { change(cfg); cfg.Guests = true }, func(t *testing.T, s *inprocess.Server) {
-		queued := func(text string) (n int) {
-			database.Scan(t, s.DB, &n, `SELECT count(*) FROM webhook_events WHERE body LIKE $1`, "%"+text+"%")
-			return n
-		}
-		erases := func(text string, deletion func()) {
-			t.Helper()
-			time.Sleep(time.Second)
-			require.Equal(t, 1, queued(text), text)
-			deletion()
-			time.Sleep(time.Second)
-			require.Zero(t, queued(text), text)
-		}
-		link, err := s.Node.FirstOwner(t.Context())
-		require.NoError(t, err)
-		ada := s.Owner(t, link)
-		open := func(room string) string {
-			return ada.MustOpenConversation(client.OpenParams{Room: ada.MustMakeRoom(room, client.RoomSettings{}).Name}).ID
-		}
-		tea := open("tea")
-		ada.MustPost(tea, "first")
-		regretted := ada.MustPost(tea, "regretted")
-		ada.MustPost(tea, "last")
-		erases("regretted", func() { ada.MustCall("delete", object{"conversation": tea, "seq": regretted.Seq}, nil) })
+	inprocess.Test(
+		t,
+		func(cfg *server.Config) { change(cfg); cfg.Guests = true },
+		func(t *testing.T, s *inprocess.Server) {
+			queued := func(text string) (n int) {
+				database.Scan(t, s.DB, &n, `SELECT count(*) FROM webhook_events WHERE body LIKE $1`, "%"+text+"%")
+				return n
+			}
+			erases := func(text string, deletion func()) {
+				t.Helper()
+				time.Sleep(time.Second)
+				require.Equal(t, 1, queued(text), text)
+				deletion()
+				time.Sleep(time.Second)
+				require.Zero(t, queued(text), text)
+			}
+			link, err := s.Node.FirstOwner(t.Context())
+			require.NoError(t, err)
+			ada := s.Owner(t, link)
+			open := func(room string) string {
+				return ada.MustOpenConversation(
+					client.OpenParams{Room: ada.MustMakeRoom(room, client.RoomSettings{}).Name},
+				).ID
+			}
+			tea := open("tea")
+			ada.MustPost(tea, "first")
+			regretted := ada.MustPost(tea, "regretted")
+			ada.MustPost(tea, "last")
+			erases(
+				"regretted",
+				func() { ada.MustCall("delete", object{"conversation": tea, "seq": regretted.Seq}, nil) },
+			)
 
-		ada.MustPost(open("removed"), "with the room")
-		erases("with the room", func() { require.NoError(t, ada.RemoveRoom(t.Context(), "removed")) })
+			ada.MustPost(open("removed"), "with the room")
+			erases("with the room", func() { require.NoError(t, ada.RemoveRoom(t.Context(), "removed")) })
 
-		ada.MustPost(open("shortened"), "by retention")
-		erases("by retention", func() { ada.MustCall("change_room", object{"room": "shortened", "keep": 0}, nil) })
+			ada.MustPost(open("shortened"), "by retention")
+			erases("by retention", func() { ada.MustCall("change_room", object{"room": "shortened", "keep": 0}, nil) })
 
-		var invitation struct{ Secret string }
-		ada.MustCall("make_link", object{"kind": "invite"}, &invitation)
-		in, err := s.HTTPClient("").SignUp(t.Context(), client.NewAccount{Login: "bea", Password: "correct horse", Name: "Bea", Link: invitation.Secret})
-		require.NoError(t, err)
-		bea := s.Connect(t, client.ConnectParams{Token: in.Token, Conversations: true})
-		bea.MustPost(tea, "persistent")
-		bea.In("brief").MustChat("ephemeral")
-		erases("ephemeral", func() { bea.MustCall("delete_account", object{"current": "correct horse"}, nil) })
-		require.Zero(t, queued("persistent"))
+			var invitation struct{ Secret string }
+			ada.MustCall("make_link", object{"kind": "invite"}, &invitation)
+			in, err := s.HTTPClient("").SignUp(t.Context(),
+				client.NewAccount{Login: "bea", Password: "correct horse", Name: "Bea", Link: invitation.Secret})
+			require.NoError(t, err)
+			bea := s.Connect(t, client.ConnectParams{Token: in.Token, Conversations: true})
+			bea.MustPost(tea, "persistent")
+			bea.In("brief").MustChat("ephemeral")
+			erases("ephemeral", func() { bea.MustCall("delete_account", object{"current": "correct horse"}, nil) })
+			require.Zero(t, queued("persistent"))
 
-		r.respond(nil)
-		time.Sleep(time.Minute)
-		require.Equal(t, []string{"message.created tea first", "message.created tea last"}, r.texts())
-	})
+			r.respond(nil)
+			time.Sleep(time.Minute)
+			require.Equal(t, []string{"message.created tea first", "message.created tea last"}, r.texts())
+		},
+	)
 }
 
 func TestPrivateCommunicationReachesNoReceiver(t *testing.T) {

@@ -50,7 +50,19 @@ type event struct {
 }
 
 func (e event) String() string {
-	return strings.Join(strings.Fields(fmt.Sprintln(e.Type, e.Data.Room, e.Data.Participant.User, e.Data.Reason, e.Data.Message.Text, e.Data.State)), " ")
+	return strings.Join(
+		strings.Fields(
+			fmt.Sprintln(
+				e.Type,
+				e.Data.Room,
+				e.Data.Participant.User,
+				e.Data.Reason,
+				e.Data.Message.Text,
+				e.Data.State,
+			),
+		),
+		" ",
+	)
 }
 
 // receiver is an in-memory webhook receiver.
@@ -90,7 +102,13 @@ func (r *receiver) RoundTrip(request *http.Request) (*http.Response, error) {
 	if status < 300 {
 		r.accepted = append(r.accepted, e)
 	}
-	return &http.Response{StatusCode: status, Status: http.StatusText(status), Header: r.header, Body: http.NoBody, Request: request}, nil
+	return &http.Response{
+		StatusCode: status,
+		Status:     http.StatusText(status),
+		Header:     r.header,
+		Body:       http.NoBody,
+		Request:    request,
+	}, nil
 }
 
 func (r *receiver) respond(f func(event) (int, error)) {
@@ -204,7 +222,10 @@ func TestEventsAreNotLostDuplicatedOrReordered(t *testing.T) {
 					ids[e.String()] = e.ID
 				}
 				for _, e := range r.accepted {
-					if !slices.Contains(seen[e.Data.Room], e.String()) { // the last event before shutdown may be redelivered
+					if !slices.Contains(
+						seen[e.Data.Room],
+						e.String(),
+					) { // the last event before shutdown may be redelivered
 						seen[e.Data.Room] = append(seen[e.Data.Room], e.String())
 					}
 				}

@@ -53,7 +53,8 @@ func chatConcurrently(t *testing.T, r *receiver, servers ...*inprocess.Server) {
 		case "message.created":
 			seq++
 			require.Equal(t, seq, e.Data.Message.Seq)
-			require.True(t, present[e.Data.Message.User.ID], "message %d is outside its author's stay: %q", seq, r.texts())
+			require.True(t, present[e.Data.Message.User.ID], "message %d is outside its author's stay: %q", seq,
+				r.texts())
 		}
 	}
 	require.Equal(t, writers*messages, seq)
@@ -67,22 +68,25 @@ func TestWebhooksAreInCommitOrder(t *testing.T) {
 // inCluster runs a test with three nodes that share a database and a webhook receiver.
 func inCluster(t *testing.T, test func(t *testing.T, r *receiver, servers []*inprocess.Server)) {
 	r, change := newReceiver(t)
-	inprocess.TestNode(t, func(t *testing.T, network *simnet.Network, start func(func(*server.Config)) *inprocess.Server) {
-		db := database.File(t)
-		var nodes []*cluster.Nodes
-		var servers []*inprocess.Server
-		for _, name := range []string{"a", "b", "c"} {
-			own := gossip.Listen(t, network, name, nodes...)
-			s := start(func(cfg *server.Config) {
-				change(cfg)
-				cfg.Nodes, cfg.ClusterKeys, cfg.Storage, cfg.Unlimited = own, [][]byte{gossip.Key}, db, true
-			})
-			require.NoError(t, own.Start(s.Node.Rooms()))
-			nodes, servers = append(nodes, own), append(servers, s)
-		}
-		gossip.Meet(t, nodes...)
-		test(t, r, servers)
-	})
+	inprocess.TestNode(
+		t,
+		func(t *testing.T, network *simnet.Network, start func(func(*server.Config)) *inprocess.Server) {
+			db := database.File(t)
+			var nodes []*cluster.Nodes
+			var servers []*inprocess.Server
+			for _, name := range []string{"a", "b", "c"} {
+				own := gossip.Listen(t, network, name, nodes...)
+				s := start(func(cfg *server.Config) {
+					change(cfg)
+					cfg.Nodes, cfg.ClusterKeys, cfg.Storage, cfg.Unlimited = own, [][]byte{gossip.Key}, db, true
+				})
+				require.NoError(t, own.Start(s.Node.Rooms()))
+				nodes, servers = append(nodes, own), append(servers, s)
+			}
+			gossip.Meet(t, nodes...)
+			test(t, r, servers)
+		},
+	)
 }
 
 func TestWebhooksAreInCommitOrderInACluster(t *testing.T) {
@@ -102,7 +106,8 @@ func TestADrainingNodeDoesNotEndRoomsThatContinue(t *testing.T) {
 		bea.MustLeaveRoom()
 		wait.Until(t, "the room has ended", func() bool { return slices.Contains(r.texts(), "room.ended tea") })
 		require.Equal(t, []string{
-			"room.began tea", "participant.joined tea ada", "participant.joined tea bea", "participant.left tea ada left",
+			"room.began tea", "participant.joined tea ada", "participant.joined tea bea",
+			"participant.left tea ada left",
 			"message.created tea still here", "participant.left tea bea left", "room.ended tea",
 		}, slices.Compact(r.texts()))
 	})

@@ -27,8 +27,13 @@ func TestWhisperIsDeliveredOnAck(t *testing.T) {
 		r, err := ada.Whisper(t.Context(), bea.User(), text, "")
 		require.NoError(t, err)
 		require.Equal(t, "delivered", r.Status)
-		require.Equal(t, []client.Whisper{{ID: r.ID, From: ada.Hello.User, To: bea.User(), Text: text, Time: time.Now().UnixMilli()}},
-			testclient.Received[client.Whisper](bea, "whisper"))
+		require.Equal(
+			t,
+			[]client.Whisper{
+				{ID: r.ID, From: ada.Hello.User, To: bea.User(), Text: text, Time: time.Now().UnixMilli()},
+			},
+			testclient.Received[client.Whisper](bea, "whisper"),
+		)
 		require.Empty(t, ada.ReceivedWhispers())
 
 		var pending []*client.Pending // whispers arrive in send order
@@ -139,7 +144,8 @@ func TestWhisperNonceDeduplicatesPerRecipient(t *testing.T) {
 func TestInboxQuotaIsolatesFloodingAddress(t *testing.T) {
 	small := func(cfg *server.Config) { // as in a cluster without a shared database
 		scenario.TokensOnly(cfg)
-		cfg.Inbox = whisper.NewDatabase(cfg.Storage, whisper.Limits{PerUser: 100, Age: time.Hour, Bytes: 1 << 20}, time.Now)
+		cfg.Inbox = whisper.NewDatabase(cfg.Storage, whisper.Limits{PerUser: 100, Age: time.Hour, Bytes: 1 << 20},
+			time.Now)
 		cfg.Unlimited, cfg.Storage = true, nil
 	}
 	inprocess.Test(t, small, func(t *testing.T, s *inprocess.Server) {
@@ -232,10 +238,23 @@ func TestLegacyRedisWhispersAreDelivered(t *testing.T) {
 	r := redis.Open(t, redis.Start(t).URL())
 	const partition, network, name = "hubbub:{whispers:3}:", "203.0.113.1/32", "bea\none"
 	deadline := time.Now().Add(time.Hour).UnixMilli()
-	redis.Do(t, r, "HSET", partition+"records", "bytes", 1200, "last", 1, name, fmt.Sprintf("000000000000001\n1200\n%d\n0\n%s\nada\n", deadline, network)+
-		`{"id":"one","from":"ada","from_name":"Ada","to":"bea","text":"from before","origin":"n1","time":"2026-12-20T10:00:00.5Z","network":"203.0.113.1/32"}`)
+	redis.Do(
+		t,
+		r,
+		"HSET",
+		partition+"records",
+		"bytes",
+		1200,
+		"last",
+		1,
+		name,
+		fmt.Sprintf("000000000000001\n1200\n%d\n0\n%s\nada\n", deadline, network)+
+			`{"id":"one","from":"ada","from_name":"Ada","to":"bea","text":"from before","origin":"n1","time":"2026-12-20T10:00:00.5Z","network":"203.0.113.1/32"}`,
+	)
 	for _, entry := range []string{
-		"waiting bea\nnetwork " + network + "\n000000000000001\none", "network " + network + "\nwaiting 000000000000001\n" + name, "user ada\nwaiting 000000000000001\n" + name,
+		"waiting bea\nnetwork " + network + "\n000000000000001\none",
+		"network " + network + "\nwaiting 000000000000001\n" + name,
+		"user ada\nwaiting 000000000000001\n" + name,
 	} {
 		redis.Do(t, r, "ZADD", partition+"queues", 0, entry)
 	}

@@ -48,7 +48,8 @@ func signsUp(owner *person, login string) (*person, string) {
 	owner.T.Helper()
 	var link struct{ Secret string }
 	owner.MustCall("make_link", object{"kind": "invite"}, &link)
-	in, err := owner.At.HTTPClient("").SignUp(wait.Context(owner.T), client.NewAccount{Login: login, Password: testPassword, Name: login, Link: link.Secret})
+	in, err := owner.At.HTTPClient("").SignUp(wait.Context(owner.T),
+		client.NewAccount{Login: login, Password: testPassword, Name: login, Link: link.Secret})
 	require.NoError(owner.T, err)
 	return owner.At.Connect(owner.T, client.ConnectParams{Token: in.Token, Conversations: true}), in.Token
 }
@@ -74,7 +75,8 @@ func newMatrix(t *testing.T) matrix {
 			wire.WriteJSON(w, http.StatusOK, []object{{"code": "de"}})
 			return
 		}
-		wire.WriteJSON(w, http.StatusOK, object{"translatedText": "hallo", "detectedLanguage": object{"language": "en"}})
+		wire.WriteJSON(w, http.StatusOK,
+			object{"translatedText": "hallo", "detectedLanguage": object{"language": "en"}})
 	}))
 	t.Cleanup(translator.Close)
 	push := pushservice.New(t, nil)
@@ -89,7 +91,8 @@ func newMatrix(t *testing.T) matrix {
 		cfg.NoPreviews, cfg.Translator = true, translation.New(translator.URL, "", slog.New(slog.DiscardHandler))
 	})
 	host := firstOwner(t, s)
-	vault := host.MustMakeRoom("vault", client.RoomSettings{Enter: new("invited"), Record: new("members"), Topic: new(privateMark)})
+	vault := host.MustMakeRoom("vault",
+		client.RoomSettings{Enter: new("invited"), Record: new("members"), Topic: new(privateMark)})
 	member, memberToken := signsUp(host, "member")
 	banned, bannedToken := signsUp(host, "banned")
 	bystander, _ := signsUp(host, "bystander")
@@ -105,11 +108,22 @@ func newMatrix(t *testing.T) matrix {
 	}
 	var picture bytes.Buffer
 	// Without compression the image is larger than its thumbnail, and so gets one.
-	require.NoError(t, (&png.Encoder{CompressionLevel: png.NoCompression}).Encode(&picture, image.NewGray(image.Rect(0, 0, 1000, 1000))))
+	require.NoError(t, (&png.Encoder{CompressionLevel: png.NoCompression}).Encode(&picture,
+		image.NewGray(image.Rect(0, 0, 1000, 1000))))
 	file := upload(privateMark+".png", picture.String())
-	host.MustCall("post", object{"conversation": vault.Conversation, "text": privateMark + " plans", "files": []string{file}}, nil)
+	host.MustCall("post",
+		object{"conversation": vault.Conversation, "text": privateMark + " plans", "files": []string{file}}, nil)
 	var added struct{ Sound struct{ ID string } }
-	host.MustCall("add_sound", object{"room": "vault", "file": upload("horn.wav", testclient.Wave(440, time.Second/10)), "name": privateMark, "emoji": "📯"}, &added)
+	host.MustCall(
+		"add_sound",
+		object{
+			"room":  "vault",
+			"file":  upload("horn.wav", testclient.Wave(440, time.Second/10)),
+			"name":  privateMark,
+			"emoji": "📯",
+		},
+		&added,
+	)
 
 	// The banned user starts the recording, and so owns its file.
 	host.WithSlots("vault", 2)
@@ -129,7 +143,12 @@ func newMatrix(t *testing.T) matrix {
 	host.MustCall("make_link", object{"kind": "invite"}, &link)
 	require.NotEmpty(t, link.ID)
 	byToken := func(name, token string, insider bool) matrixCaller {
-		return matrixCaller{name, s.Connect(t, client.ConnectParams{Token: token, Conversations: true}), s.HTTPClient(token), insider}
+		return matrixCaller{
+			name,
+			s.Connect(t, client.ConnectParams{Token: token, Conversations: true}),
+			s.HTTPClient(token),
+			insider,
+		}
 	}
 	key := s.HTTPClient("")
 	key.Key = testclient.TestKey.Flag()
@@ -143,8 +162,10 @@ func newMatrix(t *testing.T) matrix {
 			byToken("bot", bot.Token, false),
 			{name: "API key", http: key, insider: true},
 		},
-		ids: strings.NewReplacer("CONVERSATION", vault.Conversation, "FILE", file, "RECORDING", recording.ID, "SOUND", added.Sound.ID,
-			"BYSTANDER", bystander.User(), "SPARE_BOT", spareBot.Bot.ID, "LINK", link.ID, "SUBSCRIPTION", string(subscription)),
+		ids: strings.NewReplacer("CONVERSATION", vault.Conversation, "FILE", file, "RECORDING", recording.ID, "SOUND",
+			added.Sound.ID,
+			"BYSTANDER", bystander.User(), "SPARE_BOT", spareBot.Bot.ID, "LINK", link.ID, "SUBSCRIPTION",
+			string(subscription)),
 	}
 }
 
@@ -191,7 +212,8 @@ func TestAccessMatrix(t *testing.T) {
 			continue
 		}
 		for _, n := range c.socket.Notifications() {
-			assert.NotRegexp(t, privateMark+"|vault", string(n.Params), "the notification %s to the %s", n.Method, c.name)
+			assert.NotRegexp(t, privateMark+"|vault", string(n.Params), "the notification %s to the %s", n.Method,
+				c.name)
 		}
 	}
 }
@@ -200,14 +222,20 @@ func TestAccessMatrix(t *testing.T) {
 func (m matrix) request(t *testing.T, c matrixCaller, row accessRow) (code int, body string) {
 	t.Helper()
 	verb, path, _ := strings.Cut(row.name, " ")
-	header := http.Header{"Content-Type": {"application/json"}, "Tus-Resumable": {"1.0.0"}, "Upload-Length": {"1"}, "Upload-Offset": {"0"}}
+	header := http.Header{
+		"Content-Type":  {"application/json"},
+		"Tus-Resumable": {"1.0.0"},
+		"Upload-Length": {"1"},
+		"Upload-Offset": {"0"},
+	}
 	if verb == http.MethodPatch {
 		header.Set("Content-Type", "application/offset+octet-stream")
 	}
 	if c.name == "guest" && !strings.HasPrefix(path, "/v1/files") {
 		c.http.Token = c.socket.Hello.Guest
 	}
-	answer, err := c.http.Request(wait.Context(t), verb, m.ids.Replace(cmp.Or(row.path, path)), io.NopCloser(strings.NewReader(row.params)), header)
+	answer, err := c.http.Request(wait.Context(t), verb, m.ids.Replace(cmp.Or(row.path, path)),
+		io.NopCloser(strings.NewReader(row.params)), header)
 	if verb == http.MethodHead && err != nil && strings.HasSuffix(err.Error(), "404 Not Found") {
 		return http.StatusNotFound, "" // without a body, the client has no error code
 	}
@@ -241,7 +269,8 @@ func (m matrix) check(t *testing.T, row accessRow, c matrixCaller, transport str
 		assert.NotContains(t, body, m.ids.Replace("RECORDING"), what)
 	}
 	if row.private != "" && code == 0 {
-		assert.Equal(t, c.insider, strings.Contains(body, m.ids.Replace(row.private)), "%s: %q in %.500q", what, row.private, body)
+		assert.Equal(t, c.insider, strings.Contains(body, m.ids.Replace(row.private)), "%s: %q in %.500q", what,
+			row.private, body)
 	}
 }
 
@@ -257,7 +286,8 @@ func TestAccessMatrixCoversTheProtocol(t *testing.T) {
 			names = append(names, route.Pattern)
 		}
 		for _, name := range names {
-			assert.True(t, slices.ContainsFunc(rows, func(row accessRow) bool { return row.name == name }), "add a row for %q to accessRows", name)
+			assert.True(t, slices.ContainsFunc(rows, func(row accessRow) bool { return row.name == name }),
+				"add a row for %q to accessRows", name)
 		}
 	}
 }

@@ -30,7 +30,9 @@ func TestGuestNeedsOnlyAName(t *testing.T) {
 		require.Equal(t, client.Limits{Text: 4000, Attributes: 1024, Slots: 2, RatePerSecond: 25}, h.Limits)
 		require.True(t, h.Guests)
 		require.Zero(t, h.Expires)
-		require.Equal(t, client.Grants{Room: "*", Role: "speaker", Whisper: "any", Call: true, List: true, Rename: true}, h.Grants)
+		require.Equal(t,
+			client.Grants{Room: "*", Role: "speaker", Whisper: "any", Call: true, List: true, Rename: true},
+			h.Grants)
 		other := s.Guest(t, "Ada")
 		require.NotEqual(t, h.User.ID, other.User())
 		require.NotEqual(t, h.Session, other.Hello.Session)
@@ -53,7 +55,8 @@ func TestUserAndRoomNamesAreValidated(t *testing.T) {
 		ada := s.Guest(t, "👩‍💻 علي").In("tea")
 		for name, code := range map[string]int{
 			"A": 0, strings.Repeat("汉", 64): 0, strings.Repeat("😀", 64): 0, "Ada Lovelace": 0,
-			strings.Repeat("x", 65): 400, strings.Repeat("汉", 65): 400, "\u200b": 400, "\u3164": 400, "Ada\u202e": 400, "\u2067Ada": 400,
+			strings.Repeat("x", 65): 400, strings.Repeat("汉", 65): 400, "\u200b": 400, "\u3164": 400, "Ada\u202e": 400,
+			"\u2067Ada": 400,
 		} {
 			require.Equal(t, code, ada.ErrorCode("update", object{"name": name}), "%q", name)
 			require.Equal(t, code, s.ConnectErrorCode(t, client.ConnectParams{Name: name}), "%q", name)
@@ -71,7 +74,12 @@ func TestTokenIsHS256JWTWithKeyIDInKidOrIss(t *testing.T) {
 	second := testclient.Key{ID: "second", Secret: "another secret of at least thirty-two bytes"}
 	sign := func(t *testing.T, method jwt.SigningMethod, k testclient.Key, where string, claims jwt.MapClaims) string {
 		t.Helper()
-		all := jwt.MapClaims{"sub": "李明", "name": "Ada", "exp": time.Now().Add(time.Hour).Unix(), "hubbub": testclient.Speaker(nil)}
+		all := jwt.MapClaims{
+			"sub":    "李明",
+			"name":   "Ada",
+			"exp":    time.Now().Add(time.Hour).Unix(),
+			"hubbub": testclient.Speaker(nil),
+		}
 		maps.Copy(all, claims)
 		token := jwt.NewWithClaims(method, all)
 		switch where {
@@ -137,7 +145,8 @@ func TestTokenSetsIdentityAndGrants(t *testing.T) {
 		require.Equal(t, 403, again.ErrorCode("update", object{"name": "Root"}))
 		again.MustUpdate(client.Change{Name: &ming.Hello.User.Name})
 
-		nameless := testclient.Sign(t, testclient.TestKey, jwt.MapClaims{"sub": "b", "exp": time.Now().Add(time.Hour).Unix(), "hubbub": testclient.Speaker(nil)})
+		nameless := testclient.Sign(t, testclient.TestKey,
+			jwt.MapClaims{"sub": "b", "exp": time.Now().Add(time.Hour).Unix(), "hubbub": testclient.Speaker(nil)})
 		bea := s.Connect(t, client.ConnectParams{Token: nameless, Name: "Bea"}).In("tea")
 		require.True(t, bea.Hello.Grants.Rename)
 		require.Equal(t, "Bee", bea.MustUpdate(client.Change{Name: new("Bee")}).Name)
@@ -153,7 +162,8 @@ func TestWhisperRoomAllowsUsersInTheSameRoomOnly(t *testing.T) {
 			grant, to string
 			code      int
 		}{
-			{"room", "near", 0}, {"room", "far", 403}, {"room", "lobby", 403}, {"none", "near", 403}, {"any", "far", 0}, {"any", "lobby", 0},
+			{"room", "near", 0}, {"room", "far", 403}, {"room", "lobby", 403}, {"none", "near", 403}, {"any", "far", 0},
+			{"any", "lobby", 0},
 		} {
 			p := s.Member(t, "whisperer", testclient.Grants{"whisper": c.grant}).In("tea")
 			require.Equal(t, c.code, p.ErrorCode("whisper", object{"to": c.to, "text": "psst"}), "%+v", c)
@@ -178,11 +188,14 @@ func TestListingRequiresGrantExceptForOwnRoom(t *testing.T) {
 		users, err = lister.Users(t.Context(), "")
 		require.NoError(t, err)
 		require.ElementsMatch(t, []client.OnlineUser{
-			{ID: "plain", Name: "Name of plain", Room: "tea"}, {ID: "far", Name: "Name of far", Room: "coffee"}, {ID: lister.User(), Name: "Lou"},
+			{ID: "plain", Name: "Name of plain", Room: "tea"},
+			{ID: "far", Name: "Name of far", Room: "coffee"},
+			{ID: lister.User(), Name: "Lou"},
 		}, users)
 		rooms, err := lister.Rooms(t.Context())
 		require.NoError(t, err)
-		require.ElementsMatch(t, []client.RoomSummary{{Name: "tea", Participants: 1}, {Name: "coffee", Participants: 1}}, rooms)
+		require.ElementsMatch(t,
+			[]client.RoomSummary{{Name: "tea", Participants: 1}, {Name: "coffee", Participants: 1}}, rooms)
 	})
 }
 
@@ -208,7 +221,8 @@ func TestSessionExpiresWithToken(t *testing.T) {
 		witness := s.Member(t, "witness", nil).In("tea")
 		end := time.Now().Add(8 * time.Second)
 		until := func(user string) *person {
-			return s.Connect(t, client.ConnectParams{Token: testclient.TokenUntil(t, user, end, testclient.Grants{"admin": true})}).In("tea")
+			return s.Connect(t, client.ConnectParams{Token: testclient.TokenUntil(t, user, end, testclient.Grants{"admin": true})}).
+				In("tea")
 		}
 		ada, bea, away := until("ada"), until("bea"), until("cem")
 		require.Equal(t, end.UnixMilli(), ada.Hello.Expires)
@@ -235,7 +249,8 @@ func TestClientWithoutRenewReconnectsWithNewToken(t *testing.T) {
 		ada := s.Connect(t, client.ConnectParams{Token: testclient.TokenUntil(t, "ada", end, nil)}).In("tea")
 		asked := testclient.Await(ada, "reconnect", func(client.ReconnectEvent) bool { return true })
 		require.Equal(t, client.ReconnectEvent{Reason: "token", After: float64(time.Until(end).Milliseconds())}, asked)
-		again := s.Connect(t, client.ConnectParams{Resume: ada.Hello.Resume, Token: testclient.Token(t, "ada", nil)}).In("tea")
+		again := s.Connect(t, client.ConnectParams{Resume: ada.Hello.Resume, Token: testclient.Token(t, "ada", nil)}).
+			In("tea")
 		ada.Abort()
 		time.Sleep(time.Until(end.Add(time.Second)))
 		again.WantOpen()
@@ -243,7 +258,8 @@ func TestClientWithoutRenewReconnectsWithNewToken(t *testing.T) {
 		require.Empty(t, testclient.Received[client.LeftEvent](witness, "participant_left"))
 
 		// Reusing the token triggers no second reconnect request, and the session expires on time.
-		bea := s.Connect(t, client.ConnectParams{Token: testclient.TokenUntil(t, "bea", time.Now().Add(7*time.Second), nil)}).In("tea")
+		bea := s.Connect(t, client.ConnectParams{Token: testclient.TokenUntil(t, "bea", time.Now().Add(7*time.Second), nil)}).
+			In("tea")
 		bea.WantClosed(client.CloseUnauthorized)
 		require.Empty(t, testclient.Received[client.ReconnectEvent](bea, "reconnect"))
 	})
@@ -253,9 +269,12 @@ func TestRenewExtendsSession(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
 		witness := s.Member(t, "witness", nil).In("tea")
 		end := time.Now().Add(8 * time.Second)
-		ada := s.Connect(t, client.ConnectParams{Token: testclient.TokenUntil(t, "ada", end, testclient.Grants{"role": "host"})}).In("tea")
+		ada := s.Connect(t, client.ConnectParams{Token: testclient.TokenUntil(t, "ada", end, testclient.Grants{"role": "host"})}).
+			In("tea")
 		for token, code := range map[string]int{
-			testclient.Token(t, "bea", nil): 403, testclient.Token(t, "ada", testclient.Grants{"room": "coffee"}): 403, "no token": 401,
+			testclient.Token(t, "bea", nil):                                 403,
+			testclient.Token(t, "ada", testclient.Grants{"room": "coffee"}): 403,
+			"no token": 401,
 		} {
 			_, err := ada.Renew(t.Context(), token)
 			testclient.WantError(t, err, code)
@@ -277,7 +296,13 @@ func TestRenewExtendsSession(t *testing.T) {
 
 		// A new connection may present both a resume token and an access token.
 		again.Abort()
-		third := s.Connect(t, client.ConnectParams{Resume: again.Hello.Resume, Token: testclient.Token(t, "ada", testclient.Grants{"list": true})})
+		third := s.Connect(
+			t,
+			client.ConnectParams{
+				Resume: again.Hello.Resume,
+				Token:  testclient.Token(t, "ada", testclient.Grants{"list": true}),
+			},
+		)
 		require.True(t, third.Hello.Resumed && third.Hello.Grants.List)
 		require.Equal(t, ada.ID(), third.In("tea").ID())
 		other := s.Connect(t, client.ConnectParams{Resume: third.Hello.Resume, Token: testclient.Token(t, "bea", nil)})

@@ -29,7 +29,8 @@ func TestAPIKeyHasOwnRateLimit(t *testing.T) {
 		}
 		require.Equal(t, 5000, served)
 		require.Equal(t, 429, callBy(t, s.From("203.0.113.2"), "", ping, key).status, "the limit follows the key")
-		require.Equal(t, 200, callBy(t, backend, testclient.Token(t, "ada", nil), ping, nil).status, "the address has its own")
+		require.Equal(t, 200, callBy(t, backend, testclient.Token(t, "ada", nil), ping, nil).status,
+			"the address has its own")
 	})
 }
 

@@ -38,7 +38,13 @@ func audited(t *testing.T, s *inprocess.Server, q client.AuditQuery) (lines []st
 		details, err := json.Marshal(e.Details)
 		require.NoError(t, err)
 		details = bytes.TrimPrefix(details, []byte("null"))
-		lines = append(lines, strings.Join(strings.Fields(fmt.Sprintln(e.Action, e.Actor.Name, e.Address, e.Target.Name, e.Room, string(details))), " "))
+		lines = append(
+			lines,
+			strings.Join(
+				strings.Fields(fmt.Sprintln(e.Action, e.Actor.Name, e.Address, e.Target.Name, e.Room, string(details))),
+				" ",
+			),
+		)
 	}
 	return lines
 }
@@ -89,7 +95,8 @@ func TestAuditLogRecordsSuccessfulActions(t *testing.T) {
 		assert.Len(t, audited(t, s, client.AuditQuery{User: "ada", Action: "room"}), 1)
 
 		require.NoError(t, backend(s).EraseUser(t.Context(), "ada"))
-		assert.Equal(t, []string{"room.moderated" + by + ` tea {"action":"remove"}`}, audited(t, s, client.AuditQuery{User: "ada", Action: "room"}), "names are erased")
+		assert.Equal(t, []string{"room.moderated" + by + ` tea {"action":"remove"}`},
+			audited(t, s, client.AuditQuery{User: "ada", Action: "room"}), "names are erased")
 	})
 }
 
@@ -119,9 +126,13 @@ func TestFailedSignInsAreLoggedAtABoundedRate(t *testing.T) {
 }
 
 func TestAddressOfUndeclaredProxyIsNotLogged(t *testing.T) {
-	inprocess.Test(t, func(cfg *server.Config) { scenario.TokensOnly(cfg); cfg.Proxies = nil }, func(t *testing.T, s *inprocess.Server) {
-		_, err := s.From("203.0.113.9").HTTPClient("").SignIn(t.Context(), "boss", "correct horse")
-		testclient.WantError(t, err, 401)
-		assert.Equal(t, []string{`sign_in.failed {"method":"password"}`}, audited(t, s, client.AuditQuery{}))
-	})
+	inprocess.Test(
+		t,
+		func(cfg *server.Config) { scenario.TokensOnly(cfg); cfg.Proxies = nil },
+		func(t *testing.T, s *inprocess.Server) {
+			_, err := s.From("203.0.113.9").HTTPClient("").SignIn(t.Context(), "boss", "correct horse")
+			testclient.WantError(t, err, 401)
+			assert.Equal(t, []string{`sign_in.failed {"method":"password"}`}, audited(t, s, client.AuditQuery{}))
+		},
+	)
 }

@@ -36,7 +36,8 @@ func TestBackendModeratesWithoutJoining(t *testing.T) {
 			require.Empty(t, sent.Participant)
 		}
 		require.NoError(t, key.Call(ctx, "mute_everyone", object{"room": "court"}, nil))
-		require.NoError(t, key.Call(ctx, "moderate", client.Order{Room: "court", User: host.User(), Action: "mute"}, nil))
+		require.NoError(t,
+			key.Call(ctx, "moderate", client.Order{Room: "court", User: host.User(), Action: "mute"}, nil))
 		require.NoError(t, key.Call(ctx, "lock", object{"room": "court", "locked": true}, nil))
 		var inside client.Interior
 		require.NoError(t, key.Call(ctx, "inspect_room", object{"room": "court"}, &inside))
@@ -48,10 +49,12 @@ func TestBackendModeratesWithoutJoining(t *testing.T) {
 		require.NoError(t, key.Call(ctx, "lock", object{"room": "court", "locked": false}, nil))
 
 		// A ban covers guests from that address until it is lifted.
-		require.NoError(t, key.Call(ctx, "moderate", client.Order{Room: "court", Participant: ada.ID(), Action: "ban"}, nil))
+		require.NoError(t,
+			key.Call(ctx, "moderate", client.Order{Room: "court", Participant: ada.ID(), Action: "ban"}, nil))
 		ada.WantClosed(client.CloseRemoved)
 		testclient.WantError(t, home.Guest(t, "Again").TryJoin("court"), 403)
-		require.NoError(t, key.Call(ctx, "set_room_role", object{"room": "court", "user": ada.User(), "role": nil}, nil))
+		require.NoError(t,
+			key.Call(ctx, "set_room_role", object{"room": "court", "user": ada.User(), "role": nil}, nil))
 		ada = home.Guest(t, "Again").In("court")
 
 		require.NoError(t, key.Call(ctx, "close_room", object{"room": "court"}, nil))
@@ -82,7 +85,8 @@ func TestHostModeratesPersistentRoomWithoutJoining(t *testing.T) {
 		require.NoError(t, backend(s).Call(ctx, "lock", object{"room": "tea", "locked": false}, nil))
 		ben.In("tea")
 		require.NoError(t, ada.Call(ctx, "chat", object{"room": "tea", "text": "Hello in there"}, nil))
-		testclient.Await(ben, "chat", func(m client.Message) bool { return m.Text == "Hello in there" && m.User.ID == "ada" })
+		testclient.Await(ben, "chat",
+			func(m client.Message) bool { return m.Text == "Hello in there" && m.User.ID == "ada" })
 		require.Equal(t, 403, ben.ErrorCode("close_room", object{}), "for hosts")
 		cleo := s.Member(t, "cleo", nil).In("kitchen")
 		for _, params := range []object{{"room": "tea"}, {"room": "elsewhere"}} {
@@ -97,6 +101,7 @@ func TestHostModeratesPersistentRoomWithoutJoining(t *testing.T) {
 		require.NoError(t, err)
 		require.Zero(t, inside.Participants)
 		require.Empty(t, inside.People)
-		require.Equal(t, []string{"ada close  ", "key:tests unlock  ", "ada lock  ", "ada make  "}, scenario.AuditLog(ada, "tea"))
+		require.Equal(t, []string{"ada close  ", "key:tests unlock  ", "ada lock  ", "ada make  "},
+			scenario.AuditLog(ada, "tea"))
 	})
 }

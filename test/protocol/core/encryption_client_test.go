@@ -24,7 +24,11 @@ func dumpDatabase(t *testing.T, db *storage.DB) string {
 	var dump strings.Builder
 	require.NoError(t, db.Read(t.Context(), func(q storage.Querier) error {
 		var tables string
-		require.NoError(t, q.QueryRowContext(t.Context(), `SELECT group_concat(name) FROM sqlite_schema WHERE type = 'table'`).Scan(&tables))
+		require.NoError(
+			t,
+			q.QueryRowContext(t.Context(), `SELECT group_concat(name) FROM sqlite_schema WHERE type = 'table'`).
+				Scan(&tables),
+		)
 		for table := range strings.SplitSeq(tables, ",") {
 			dumpTable(t, q, table, &dump)
 		}
@@ -55,7 +59,8 @@ func joinEncrypted(p *testclient.Person, key string) *client.Encryption {
 	p.T.Helper()
 	encryption, err := client.NewEncryption("secret", key)
 	require.NoError(p.T, err)
-	p.JoinWith(client.JoinParams{Room: "secret", Encryption: encryption}, testclient.Engine(p.T, client.EngineConfig{}), client.MediaConfig{Slots: 2})
+	p.JoinWith(client.JoinParams{Room: "secret", Encryption: encryption}, testclient.Engine(p.T, client.EngineConfig{}),
+		client.MediaConfig{Slots: 2})
 	require.NoError(p.T, encryption.Ready(wait.Context(p.T)))
 	return encryption
 }
@@ -68,7 +73,8 @@ func TestServerLearnsNothingOfAnEncryptedRoom(t *testing.T) {
 		cfg.Logger = slog.New(slog.NewTextHandler(&seen, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	})
 	tapped := func(user string) *testclient.Person {
-		p, err := s.Dial(t.Context(), t, client.Options{OnFrame: func(_ bool, frame []byte) { _, _ = seen.Write(frame) }})
+		p, err := s.Dial(t.Context(), t,
+			client.Options{OnFrame: func(_ bool, frame []byte) { _, _ = seen.Write(frame) }})
 		require.NoError(t, err)
 		p.MustConnect(client.ConnectParams{Token: testclient.Token(t, user, nil)})
 		return p
@@ -86,17 +92,21 @@ func TestServerLearnsNothingOfAnEncryptedRoom(t *testing.T) {
 	require.NoError(t, err)
 	keyID, _ := group.JoinParams("")
 	var forwarded logcapture.Text
-	tap, err := testclient.Engine(t, client.EngineConfig{}).NewMedia(client.MediaConfig{Slots: 2, OnPacket: func(p client.Packet) { _, _ = forwarded.Write(p.Payload) }})
+	tap, err := testclient.Engine(t, client.EngineConfig{}).
+		NewMedia(client.MediaConfig{Slots: 2, OnPacket: func(p client.Packet) { _, _ = forwarded.Write(p.Payload) }})
 	require.NoError(t, err)
 	defer tap.Close() //nolint:errcheck // the test is over
 	offer, sources, err := tap.Offer(false)
 	require.NoError(t, err)
 	var joined client.JoinResult
-	operator.MustCall("join", map[string]any{"room": "secret", "keyId": keyID, "keyPackage": "fake", "offer": offer, "sources": sources}, &joined)
+	operator.MustCall("join",
+		map[string]any{"room": "secret", "keyId": keyID, "keyPackage": "fake", "offer": offer, "sources": sources},
+		&joined)
 	require.NoError(t, tap.Answer(joined.Answer))
 	const speech = "recognizable speech"
 	wait.Until(t, "the operator receives audio", func() bool {
-		require.NoError(t, ada.Media.Send(client.Frame{Payload: []byte("\x78" + speech), Level: testclient.Loud, Voice: true}))
+		require.NoError(t,
+			ada.Media.Send(client.Frame{Payload: []byte("\x78" + speech), Level: testclient.Loud, Voice: true}))
 		return len(forwarded.String()) > 10*len(speech)
 	})
 	require.NotContains(t, forwarded.String(), speech)
@@ -118,7 +128,8 @@ func TestGoClientKeepsHearingAcrossARemovalAndAResume(t *testing.T) {
 	t.Parallel()
 	s := inprocess.Start(t, scenario.TokensAndGuests)
 	key := client.GenerateRoomKey()
-	ada, bea, cem := s.Member(t, "ada", testclient.Grants{"role": "host"}), s.Member(t, "bea", nil), s.Member(t, "cem", nil)
+	ada, bea, cem := s.Member(t, "ada", testclient.Grants{"role": "host"}), s.Member(t, "bea", nil),
+		s.Member(t, "cem", nil)
 	joinEncrypted(ada, key)
 	beasKeys := joinEncrypted(bea, key)
 	joinEncrypted(cem, key)

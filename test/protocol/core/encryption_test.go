@@ -130,7 +130,8 @@ func TestEncryptedRoomRefusesPlaintextFeatures(t *testing.T) {
 		scenario.TokensAndGuests(cfg)
 		cfg.Translator = translation.New("http://translator.invalid", "", slog.New(slog.DiscardHandler))
 	})
-	ada, bea := inEncrypted(s.Member(t, "ada", testclient.Grants{"role": "host"}), "secret"), inEncrypted(s.Member(t, "bea", nil), "secret")
+	ada, bea := inEncrypted(s.Member(t, "ada", testclient.Grants{"role": "host"}), "secret"),
+		inEncrypted(s.Member(t, "bea", nil), "secret")
 	admin := s.Member(t, "root", testclient.Grants{"admin": true}).In("open")
 	for _, c := range []struct {
 		by     *testclient.Person
@@ -149,7 +150,8 @@ func TestEncryptedRoomRefusesPlaintextFeatures(t *testing.T) {
 		{admin, "make_room", map[string]any{"name": "secret"}},
 		{admin, "chat", map[string]any{"room": "secret", "text": "hello"}},
 	} {
-		require.Equal(t, "409 plaintext_refused", encryptionError(c.by, c.method, c.params), "%s %v", c.method, c.params)
+		require.Equal(t, "409 plaintext_refused", encryptionError(c.by, c.method, c.params), "%s %v", c.method,
+			c.params)
 	}
 
 	longest := room.CiphertextPrefix + strings.Repeat("a", 21_600)
@@ -170,13 +172,15 @@ func TestVoiceWhispersStayOnTheirSideOfEncryption(t *testing.T) {
 	}
 
 	encrypted := begin(ada, "keys", "bea", "cem", "dora")
-	testclient.Await(bea, "aside", func(e struct{ Aside struct{ Commit string } }) bool { return e.Aside.Commit == "keys" })
+	testclient.Await(bea, "aside",
+		func(e struct{ Aside struct{ Commit string } }) bool { return e.Aside.Commit == "keys" })
 	bea.MustCall("join_aside", encrypted, nil)
 	require.Equal(t, "409 not_encrypted", encryptionError(cem, "join_aside", encrypted))
 	require.Equal(t, "403", encryptionError(dora, "join_aside", encrypted))
 
 	require.Equal(t, "409 plaintext_refused", encryptionError(bea, "join_aside", begin(cem, "", "bea")))
-	require.Equal(t, "409 not_encrypted", encryptionError(cem, "aside", map[string]any{"to": []string{"bea"}, "offer": media.Offer(1), "commit": "keys"}))
+	require.Equal(t, "409 not_encrypted", encryptionError(cem, "aside",
+		map[string]any{"to": []string{"bea"}, "offer": media.Offer(1), "commit": "keys"}))
 }
 
 func TestCallRelaysKeyPackages(t *testing.T) {

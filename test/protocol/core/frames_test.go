@@ -198,7 +198,9 @@ func TestInvalidTextIsRejected(t *testing.T) {
 		l := connectRaw(t, s)
 		l.call("join", `{"room":"tea"}`)
 		for _, r := range []struct{ method, params string }{
-			{"chat", `{"text":"a\u0000b"}`}, {"chat", `{"text":"a\ud800b"}`}, {"whisper", `{"to":"x","text":"a\u0000"}`},
+			{"chat", `{"text":"a\u0000b"}`},
+			{"chat", `{"text":"a\ud800b"}`},
+			{"whisper", `{"to":"x","text":"a\u0000"}`},
 			{"whisper", `{"to":"x","text":"\udfff"}`},
 		} {
 			require.Equal(t, 400, l.call(r.method, r.params).code(), r.params)
@@ -247,7 +249,8 @@ func TestFloodingClientIsClosedWith4029(t *testing.T) {
 			l.wantClosed(client.CloseFlooding)
 			require.InDelta(t, 10, time.Since(began).Seconds(), 2)
 		}
-		require.Len(t, testclient.Received[client.ParticipantEvent](watcher, "participant_updated"), 3, "the client may resume")
+		require.Len(t, testclient.Received[client.ParticipantEvent](watcher, "participant_updated"), 3,
+			"the client may resume")
 	})
 }
 
@@ -257,7 +260,9 @@ func TestSubprotocolIsHubbubV1AndOptional(t *testing.T) {
 			offered []string
 			chosen  string
 		}{
-			{[]string{"hubbub.v1"}, "hubbub.v1"}, {[]string{"hubbub.v9", "hubbub.v1", "chat"}, "hubbub.v1"}, {[]string{}, ""},
+			{[]string{"hubbub.v1"}, "hubbub.v1"},
+			{[]string{"hubbub.v9", "hubbub.v1", "chat"}, "hubbub.v1"},
+			{[]string{}, ""},
 		} {
 			p, err := s.Dial(t.Context(), t, client.Options{Subprotocols: c.offered})
 			require.NoError(t, err)

@@ -16,10 +16,12 @@ func TestModerateRequiresHostAndValidParams(t *testing.T) {
 		host, ada, bea := s.Guest(t, "Host").In("tea"), s.Guest(t, "Ada").In("tea"), s.Guest(t, "Bea").In("tea")
 		require.Equal(t, 403, ada.ErrorCode("moderate", object{"participant": bea.ID(), "action": "mute"}))
 		for action, code := range map[string]int{"tickle": 400, "role": client.CodeInvalidParams} {
-			require.Equal(t, code, host.ErrorCode("moderate", object{"participant": ada.ID(), "action": action}), action)
+			require.Equal(t, code, host.ErrorCode("moderate", object{"participant": ada.ID(), "action": action}),
+				action)
 		}
 		require.Equal(t, 404, host.ErrorCode("moderate", object{"participant": "nobody", "action": "mute"}))
-		require.Equal(t, 400, host.ErrorCode("moderate", object{"participant": ada.ID(), "action": "role", "role": "king"}))
+		require.Equal(t, 400,
+			host.ErrorCode("moderate", object{"participant": ada.ID(), "action": "role", "role": "king"}))
 
 		host.MustModerate(client.Order{Participant: ada.ID(), Action: "mute", Reason: "an echo"})
 		notified := testclient.Received[client.ParticipantEvent](bea, "participant_updated")
@@ -66,7 +68,8 @@ func TestBanIsPerRoomAndCoversGuestAddress(t *testing.T) {
 		require.Equal(t, "banned", host.WantLeft(rude.ID()).Reason)
 		testclient.WantError(t, home.Guest(t, "Innocent").TryJoin("tea"), 403)
 		// The banned guest is recognized from any address; other guests are not.
-		testclient.WantError(t, away.Connect(t, client.ConnectParams{Name: "Again", Guest: rude.Hello.Guest}).TryJoin("tea"), 403)
+		testclient.WantError(t,
+			away.Connect(t, client.ConnectParams{Name: "Again", Guest: rude.Hello.Guest}).TryJoin("tea"), 403)
 		away.Guest(t, "Neighbour").In("tea")
 		home.Guest(t, "Innocent").In("elsewhere")
 

@@ -21,24 +21,28 @@ func wantStatus(t *testing.T, err error, status int) {
 }
 
 func TestOriginMustBeSameHostOrAllowlisted(t *testing.T) {
-	inprocess.Test(t, func(cfg *server.Config) { cfg.Origins = []string{"https://talk.example"} }, func(t *testing.T, s *inprocess.Server) {
-		for origin, served := range map[string]bool{
-			"": true, s.URL: true, "https://talk.example": true,
-			"http://talk.example": false, "https://evil.example": false, "http://127.0.0.1:1": false, "null": false,
-			s.URL + ".evil.example": false, "%zz": false,
-		} {
-			header := make(http.Header)
-			if origin != "" {
-				header.Set("Origin", origin)
+	inprocess.Test(
+		t,
+		func(cfg *server.Config) { cfg.Origins = []string{"https://talk.example"} },
+		func(t *testing.T, s *inprocess.Server) {
+			for origin, served := range map[string]bool{
+				"": true, s.URL: true, "https://talk.example": true,
+				"http://talk.example": false, "https://evil.example": false, "http://127.0.0.1:1": false, "null": false,
+				s.URL + ".evil.example": false, "%zz": false,
+			} {
+				header := make(http.Header)
+				if origin != "" {
+					header.Set("Origin", origin)
+				}
+				_, err := s.Dial(t.Context(), t, client.Options{Header: header})
+				if served {
+					require.NoError(t, err, origin)
+				} else {
+					wantStatus(t, err, http.StatusForbidden)
+				}
 			}
-			_, err := s.Dial(t.Context(), t, client.Options{Header: header})
-			if served {
-				require.NoError(t, err, origin)
-			} else {
-				wantStatus(t, err, http.StatusForbidden)
-			}
-		}
-	})
+		},
+	)
 }
 
 // knock sends concurrent WebSocket upgrade requests from one address. It returns the number rejected and the last
@@ -72,9 +76,13 @@ func TestHandshakeLimitIsolatesFloodingAddress(t *testing.T) {
 
 func TestUntrustedProxyIsNotLimitedAsOneClient(t *testing.T) {
 	var log logcapture.Text
-	inprocess.Test(t, func(cfg *server.Config) { cfg.Proxies, cfg.Logger = nil, log.Logger() }, func(t *testing.T, s *inprocess.Server) {
-		refused, _ := knock(t, s, "203.0.113.7", 6000)
-		require.Zero(t, refused)
-		require.Len(t, log.Lines("--trusted-proxies=127.0.0.1"), 1, "the flag to set is named once")
-	})
+	inprocess.Test(
+		t,
+		func(cfg *server.Config) { cfg.Proxies, cfg.Logger = nil, log.Logger() },
+		func(t *testing.T, s *inprocess.Server) {
+			refused, _ := knock(t, s, "203.0.113.7", 6000)
+			require.Zero(t, refused)
+			require.Len(t, log.Lines("--trusted-proxies=127.0.0.1"), 1, "the flag to set is named once")
+		},
+	)
 }

@@ -43,7 +43,9 @@ func TestPanicAffectsOnlyOneClient(t *testing.T) {
 	inbox := new(trapInbox)
 	inprocess.Test(t, func(cfg *server.Config) {
 		inbox.Inbox = whisper.NewDatabase(cfg.Storage, whisper.DefaultLimits(), time.Now)
-		cfg.Calls, cfg.Inbox, cfg.Logger, cfg.Storage = trapCalls{call.NewMemoryStore(call.DefaultLimits(time.Minute), time.Now)}, inbox, log.Logger(), nil
+		cfg.Calls, cfg.Inbox, cfg.Logger, cfg.Storage = trapCalls{
+			call.NewMemoryStore(call.DefaultLimits(time.Minute), time.Now),
+		}, inbox, log.Logger(), nil
 	}, func(t *testing.T, s *inprocess.Server) {
 		bystander, victim := connectRaw(t, s), connectRaw(t, s)
 		require.Zero(t, bystander.call("join", `{"room":"tea"}`).code())

@@ -17,7 +17,8 @@ func TestUnknownParametersAreAcceptedWithAWarning(t *testing.T) {
 	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
 		// These requests differ from the description on purpose.
 		backend := s.HTTPClient("")
-		backend.Key, backend.Client = testclient.TestKey.Flag(), &http.Client{Transport: s.HTTP.Transport.(contract.HTTP).RoundTripper}
+		backend.Key, backend.Client = testclient.TestKey.Flag(),
+			&http.Client{Transport: s.HTTP.Transport.(contract.HTTP).RoundTripper}
 		var made struct {
 			Room     struct{ Name string }
 			Warnings []string

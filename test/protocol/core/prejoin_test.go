@@ -85,7 +85,8 @@ func TestLobbyListsAccessiblePersistentRooms(t *testing.T) {
 	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
 		ada := s.Member(t, "ada", nil)
 		for name, settings := range map[string]client.RoomSettings{
-			"open": {Title: new("Open house"), Topic: new("tea")}, "empty": {}, "full": {Limit: new(1)}, "members": {Enter: new("members")},
+			"open": {Title: new("Open house"), Topic: new("tea")}, "empty": {}, "full": {Limit: new(1)},
+			"members": {Enter: new("members")},
 			"invited": {Enter: new("invited")}, "locked": {}, "fullest": {},
 		} {
 			ada.MustMakeRoom(name, settings)
@@ -103,7 +104,17 @@ func TestLobbyListsAccessiblePersistentRooms(t *testing.T) {
 			names := make([]string, len(seen))
 			for i, r := range seen {
 				if names[i] = r.Room; r.Room == "open" {
-					require.Equal(t, client.OutsideView{Room: "open", Title: "Open house", Topic: "tea", Participants: 1, People: []client.User{ada.Hello.User}}, r)
+					require.Equal(
+						t,
+						client.OutsideView{
+							Room:         "open",
+							Title:        "Open house",
+							Topic:        "tea",
+							Participants: 1,
+							People:       []client.User{ada.Hello.User},
+						},
+						r,
+					)
 				}
 			}
 			return strings.Join(names, " ")

@@ -60,11 +60,13 @@ func TestServerConfigCapsRoomQuality(t *testing.T) {
 
 func TestMusicBitrateFollowsRoomCap(t *testing.T) {
 	s := inprocess.Start(t, scenario.TokensAndGuests)
-	host := s.Member(t, "host", testclient.Grants{"role": "host"}).InWith("tea", client.EngineConfig{}, client.MediaConfig{Music: true})
+	host := s.Member(t, "host", testclient.Grants{"role": "host"}).InWith("tea", client.EngineConfig{},
+		client.MediaConfig{Music: true})
 	require.Contains(t, host.Joined.Answer, "stereo=1;sprop-stereo=0;maxaveragebitrate=128000")
 	require.NoError(t, host.SetQuality(t.Context(), 16))
 	again, err := host.Media.Renegotiate(t.Context(), host.Client)
 	require.NoError(t, err)
 	require.Contains(t, again.Answer, "stereo=1;sprop-stereo=0;maxaveragebitrate=16000")
-	require.Contains(t, s.Guest(t, "Ada").WithSlots("tea", 1).Joined.Answer, "stereo=0;sprop-stereo=0;maxaveragebitrate=16000")
+	require.Contains(t, s.Guest(t, "Ada").WithSlots("tea", 1).Joined.Answer,
+		"stereo=0;sprop-stereo=0;maxaveragebitrate=16000")
 }

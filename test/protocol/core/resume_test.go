@@ -108,32 +108,44 @@ func TestMalformedOrForeignResumeTokenIs401(t *testing.T) {
 		for _, resume := range []string{"garbage", string(tampered), own[:len(own)-1], foreign} {
 			require.Equal(t, 401, s.ConnectErrorCode(t, client.ConnectParams{Resume: resume}), resume)
 		}
-		require.False(t, s.Connect(t, client.ConnectParams{Resume: "garbage", Token: testclient.Token(t, "bea", nil)}).Hello.Resumed)
+		require.False(
+			t,
+			s.Connect(t, client.ConnectParams{Resume: "garbage", Token: testclient.Token(t, "bea", nil)}).Hello.Resumed,
+		)
 	})
 }
 
 func TestReloadKeepsParticipantAndClosedPageLeavesEarly(t *testing.T) {
-	inprocess.Test(t, func(cfg *server.Config) { cfg.Grace = 36 * time.Second }, func(t *testing.T, s *inprocess.Server) {
-		watcher, ada, ben := s.Guest(t, "Watcher").In("tea"), s.Guest(t, "Ada").In("tea"), s.Guest(t, "Ben").In("tea")
-		lost := s.Guest(t, "Lost").In("tea") // the connection breaks, so the full grace period applies
-		caller, callee := s.Guest(t, "Caller"), s.Guest(t, "Callee")
-		call := callee.MustAccept(caller.MustRing(callee.User(), "audio").ID)
-		caller.In(call.Room)
-		callee.In(call.Room)
-		for _, p := range []*person{ada, ben, caller} {
-			require.NoError(t, p.Close(4000, "reloading"))
-		}
-		lost.Abort()
-		time.Sleep(5 * time.Second) // of the 6 s that a reload may take
-		require.Equal(t, ada.ID(), scenario.Resume(s, ada).In("tea").ID())
-		time.Sleep(2 * time.Second)
-		gone := testclient.Received[client.LeftEvent](watcher, "participant_left")
-		require.Len(t, gone, 1)
-		require.Equal(t, []string{ben.ID(), "left"}, []string{gone[0].ID, gone[0].Reason})
-		// A call waits longer, because it would end for both parties.
-		again := scenario.Resume(s, caller).In(call.Room)
-		require.Equal(t, "accepted", again.Hello.Calls[0].State)
-	})
+	inprocess.Test(
+		t,
+		func(cfg *server.Config) { cfg.Grace = 36 * time.Second },
+		func(t *testing.T, s *inprocess.Server) {
+			watcher, ada, ben := s.Guest(t, "Watcher").
+				In("tea"),
+				s.Guest(t, "Ada").
+					In("tea"),
+				s.Guest(t, "Ben").
+					In("tea")
+			lost := s.Guest(t, "Lost").In("tea") // the connection breaks, so the full grace period applies
+			caller, callee := s.Guest(t, "Caller"), s.Guest(t, "Callee")
+			call := callee.MustAccept(caller.MustRing(callee.User(), "audio").ID)
+			caller.In(call.Room)
+			callee.In(call.Room)
+			for _, p := range []*person{ada, ben, caller} {
+				require.NoError(t, p.Close(4000, "reloading"))
+			}
+			lost.Abort()
+			time.Sleep(5 * time.Second) // of the 6 s that a reload may take
+			require.Equal(t, ada.ID(), scenario.Resume(s, ada).In("tea").ID())
+			time.Sleep(2 * time.Second)
+			gone := testclient.Received[client.LeftEvent](watcher, "participant_left")
+			require.Len(t, gone, 1)
+			require.Equal(t, []string{ben.ID(), "left"}, []string{gone[0].ID, gone[0].Reason})
+			// A call waits longer, because it would end for both parties.
+			again := scenario.Resume(s, caller).In(call.Room)
+			require.Equal(t, "accepted", again.Hello.Calls[0].State)
+		},
+	)
 }
 
 func TestGuestTokenRestoresIdentity(t *testing.T) {
@@ -145,7 +157,8 @@ func TestGuestTokenRestoresIdentity(t *testing.T) {
 		other := s.Connect(t, client.ConnectParams{Name: "Ada", Guest: "a" + ada.Hello.Guest})
 		require.NotEqual(t, ada.User(), other.User(), "an invalid resume token is ignored")
 		// A second tab with the same guest token is the same user and replaces the participant.
-		require.Equal(t, again.ID(), s.Connect(t, client.ConnectParams{Name: "Ada", Guest: again.Hello.Guest}).In("tea").ID())
+		require.Equal(t, again.ID(),
+			s.Connect(t, client.ConnectParams{Name: "Ada", Guest: again.Hello.Guest}).In("tea").ID())
 		again.WantClosed(client.CloseReplaced)
 	})
 }
@@ -161,36 +174,45 @@ func TestGuestTokenGrantsNoAccess(t *testing.T) {
 		again := s.Connect(t, client.ConnectParams{Name: "Ada", Token: token, Guest: ada.Hello.Guest})
 		require.Equal(t, ada.User(), again.User())
 		require.Equal(t, ada.Hello.Grants, again.Hello.Grants)
-		require.Equal(t, "ben", s.Connect(t, client.ConnectParams{Token: testclient.Token(t, "ben", nil), Guest: ada.Hello.Guest}).User())
+		require.Equal(
+			t,
+			"ben",
+			s.Connect(t, client.ConnectParams{Token: testclient.Token(t, "ben", nil), Guest: ada.Hello.Guest}).User(),
+		)
 	})
 }
 
 // A live but slow node may still have the session, so the client must retry rather than start a new one.
 func TestResumeIsRetryableOnNodeTimeout(t *testing.T) {
-	inprocess.TestNode(t, func(t *testing.T, network *simnet.Network, start func(func(*server.Config)) *inprocess.Server) {
-		own := gossip.Listen(t, network, "own")
-		s := start(func(cfg *server.Config) {
-			cfg.Nodes, cfg.ClusterKeys, cfg.Keys, cfg.Unlimited = own, [][]byte{gossip.Key}, []identity.APIKey{scenario.APIKey}, true
-		})
-		require.NoError(t, own.Start(s.Node.Rooms()))
-		other := gossip.Listen(t, network, "other", own)
-		var answers atomic.Bool
-		rpc.Handle(other, "session", func(ctx context.Context, _ node.Process, _ struct{}) (struct{}, error) {
-			if !answers.Load() {
-				<-ctx.Done()
-			}
-			return struct{}{}, ctx.Err()
-		})
-		require.NoError(t, other.Start(gossip.NoRooms{}))
-		gossip.Meet(t, own, other)
+	inprocess.TestNode(
+		t,
+		func(t *testing.T, network *simnet.Network, start func(func(*server.Config)) *inprocess.Server) {
+			own := gossip.Listen(t, network, "own")
+			s := start(func(cfg *server.Config) {
+				cfg.Nodes, cfg.ClusterKeys, cfg.Keys, cfg.Unlimited = own, [][]byte{gossip.Key},
+					[]identity.APIKey{scenario.APIKey}, true
+			})
+			require.NoError(t, own.Start(s.Node.Rooms()))
+			other := gossip.Listen(t, network, "other", own)
+			var answers atomic.Bool
+			rpc.Handle(other, "session", func(ctx context.Context, _ node.Process, _ struct{}) (struct{}, error) {
+				if !answers.Load() {
+					<-ctx.Done()
+				}
+				return struct{}{}, ctx.Err()
+			})
+			require.NoError(t, other.Start(gossip.NoRooms{}))
+			gossip.Meet(t, own, other)
 
-		ada := identity.Identity{User: identity.User{ID: "ada", Name: "Ada"}}
-		resume, err := identity.New(nil, false, [][]byte{gossip.Key}).SignResume(identity.Resume{Identity: ada, ID: "1", Node: other.Self()})
-		require.NoError(t, err)
-		require.Equal(t, client.CodeUnavailable, s.ConnectErrorCode(t, client.ConnectParams{Resume: resume}))
-		answers.Store(true) // that it has no such session
-		wait.Until(t, "the resume token is void", func() bool {
-			return s.ConnectErrorCode(t, client.ConnectParams{Resume: resume}) == client.CodeUnauthorized
-		})
-	})
+			ada := identity.Identity{User: identity.User{ID: "ada", Name: "Ada"}}
+			resume, err := identity.New(nil, false, [][]byte{gossip.Key}).
+				SignResume(identity.Resume{Identity: ada, ID: "1", Node: other.Self()})
+			require.NoError(t, err)
+			require.Equal(t, client.CodeUnavailable, s.ConnectErrorCode(t, client.ConnectParams{Resume: resume}))
+			answers.Store(true) // that it has no such session
+			wait.Until(t, "the resume token is void", func() bool {
+				return s.ConnectErrorCode(t, client.ConnectParams{Resume: resume}) == client.CodeUnauthorized
+			})
+		},
+	)
 }

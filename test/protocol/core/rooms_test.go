@@ -24,14 +24,25 @@ func TestJoinReturnsRoomAndSelf(t *testing.T) {
 		now := time.Now().UnixMilli()
 		me := bea.Joined.Participant
 		require.Equal(t, client.Participant{
-			ID: me.ID, User: bea.User(), Name: "Bea", CSRC: me.CSRC, Role: "speaker", Muted: true, State: "active", JoinedAt: now,
+			ID:         me.ID,
+			User:       bea.User(),
+			Name:       "Bea",
+			CSRC:       me.CSRC,
+			Role:       "speaker",
+			Muted:      true,
+			State:      "active",
+			JoinedAt:   now,
 			Attributes: map[string]string{},
 		}, me)
 		require.Equal(t, "host", ada.Joined.Participant.Role, "the first guest")
 		require.NotEqual(t, ada.Joined.Participant.CSRC, me.CSRC)
 		require.Equal(t, client.Room{
-			Name: "tea", Participants: []client.Participant{ada.Joined.Participant, me}, Version: ada.Joined.Room.Version + 1,
-			CreatedAt: now, Limit: ada.Joined.Room.Limit, Quality: 128,
+			Name:         "tea",
+			Participants: []client.Participant{ada.Joined.Participant, me},
+			Version:      ada.Joined.Room.Version + 1,
+			CreatedAt:    now,
+			Limit:        ada.Joined.Room.Limit,
+			Quality:      128,
 		}, bea.Joined.Room)
 		require.Empty(t, bea.Joined.Answer)
 		require.Equal(t, []client.ParticipantEvent{{Version: bea.Joined.Room.Version, Participant: me}},
@@ -70,7 +81,8 @@ func TestLeaveKeepsConnectionAndClose1000LeavesImmediately(t *testing.T) {
 		ada, bea := s.Guest(t, "Ada").In("tea"), s.Guest(t, "Bea").In("tea")
 		left := bea.ID()
 		bea.MustLeaveRoom()
-		require.Equal(t, client.LeftEvent{Version: bea.Joined.Room.Version + 1, ID: left, Reason: "left"}, ada.WantLeft(left))
+		require.Equal(t, client.LeftEvent{Version: bea.Joined.Room.Version + 1, ID: left, Reason: "left"},
+			ada.WantLeft(left))
 		bea.In("coffee").MustLeaveRoom()
 		bea.In("tea").MustLeave()
 		require.Equal(t, 1000, client.CloseCode(bea.Err()), "the close frame is echoed")
@@ -159,10 +171,16 @@ func TestUpdateNotifiesEveryoneIncludingCaller(t *testing.T) {
 		ada, bea := s.Guest(t, "Ada").In("tea"), s.Guest(t, "Bea").In("tea")
 		attributes := map[string]string{"colour": "红"}
 		got := bea.MustUpdate(client.Change{
-			Name: new("比"), Muted: new(true), Hand: new(true), Camera: new(true), Screen: new(true), Attributes: &attributes,
+			Name:       new("比"),
+			Muted:      new(true),
+			Hand:       new(true),
+			Camera:     new(true),
+			Screen:     new(true),
+			Attributes: &attributes,
 		})
 		want := bea.Joined.Participant
-		want.Name, want.Muted, want.Hand, want.Camera, want.Screen, want.Attributes = "比", true, true, true, true, attributes
+		want.Name, want.Muted, want.Hand, want.Camera, want.Screen, want.Attributes = "比", true, true, true, true,
+			attributes
 		want.HandSince = time.Now().UnixMilli()
 		require.Equal(t, want, got)
 		for _, p := range []*person{ada, bea} {
@@ -182,7 +200,14 @@ func TestChatReachesAllButSendingConnection(t *testing.T) {
 		text := "早上好 <b>&amp;</b> \U0001f600\r\n\ttabs  and  spaces "
 		r, err := ada.Chat(t.Context(), text, "n1")
 		require.NoError(t, err)
-		want := client.Message{ID: r.ID, Seq: 1, Participant: ada.ID(), User: ada.Hello.User, Text: text, Time: time.Now().UnixMilli()}
+		want := client.Message{
+			ID:          r.ID,
+			Seq:         1,
+			Participant: ada.ID(),
+			User:        ada.Hello.User,
+			Text:        text,
+			Time:        time.Now().UnixMilli(),
+		}
 		for _, p := range []*person{bea, cem} {
 			require.Equal(t, []client.Message{want}, testclient.Received[client.Message](p, "chat"))
 		}
@@ -190,13 +215,15 @@ func TestChatReachesAllButSendingConnection(t *testing.T) {
 
 		// The same nonce returns the same result and sends nothing, even after a reconnect.
 		ada.Abort()
-		again, err := s.Connect(t, client.ConnectParams{Resume: ada.Hello.Resume}).In("tea").Chat(t.Context(), text, "n1")
+		again, err := s.Connect(t, client.ConnectParams{Resume: ada.Hello.Resume}).In("tea").Chat(t.Context(), text,
+			"n1")
 		require.NoError(t, err)
 		require.Equal(t, r, again)
 		for i := range 4 {
 			bea.MustChat(fmt.Sprint(i))
 		}
-		messages, err := s.Guest(t, "Late").In("tea").History(t.Context(), client.HistoryParams{After: 1, Before: 5, Limit: 2})
+		messages, err := s.Guest(t, "Late").In("tea").History(t.Context(),
+			client.HistoryParams{After: 1, Before: 5, Limit: 2})
 		require.NoError(t, err)
 		require.Len(t, messages, 2)
 		require.Equal(t, []int{2, 3}, []int{messages[0].Seq, messages[1].Seq})
@@ -251,7 +278,8 @@ func rosterOf(t *testing.T, p *person) *roster {
 		case "participant_left":
 			var one client.LeftEvent
 			require.NoError(t, n.Decode(&one))
-			e.After, e.Version, e.Left = one.Version-1, one.Version, []client.Departure{{ID: one.ID, Reason: one.Reason}}
+			e.After, e.Version, e.Left = one.Version-1, one.Version,
+				[]client.Departure{{ID: one.ID, Reason: one.Reason}}
 		case "participants":
 			require.NoError(t, n.Decode(&e))
 			r.groups++

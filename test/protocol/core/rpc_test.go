@@ -37,7 +37,8 @@ type outcome struct {
 // callBy sends a body over HTTP. header overrides or adds request headers.
 func callBy(t *testing.T, at testclient.Endpoint, token, body string, header http.Header) outcome {
 	t.Helper()
-	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, at.URL+"/v1/rpc", io.NopCloser(strings.NewReader(body)))
+	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, at.URL+"/v1/rpc",
+		io.NopCloser(strings.NewReader(body)))
 	require.NoError(t, err)
 	r.Header.Set("Content-Type", "application/json")
 	if token != "" {
@@ -84,7 +85,8 @@ func TestHTTPChatReachesRoom(t *testing.T) {
 		bot := testclient.Token(t, "bot", testclient.Grants{"list": true})
 		got := callBy(t, s.Endpoint, bot, method("open_conversation", `{"room":"tea"}`), nil)
 		require.Contains(t, string(got.result), `"id":"`+tea.Conversation+`"`)
-		got = callBy(t, s.Endpoint, bot, method("post", `{"conversation":"`+tea.Conversation+`","text":"The build is green"}`), nil)
+		got = callBy(t, s.Endpoint, bot,
+			method("post", `{"conversation":"`+tea.Conversation+`","text":"The build is green"}`), nil)
 		require.Contains(t, string(got.result), `"seq":1`)
 		require.Equal(t, "bot", ada.WantPost("The build is green").From.ID)
 		testclient.Await(ben, "chat", func(e struct{ Text string }) bool { return e.Text == "The build is green" })
@@ -107,7 +109,8 @@ func TestHTTPAuthentication(t *testing.T) {
 		link, err := s.Node.FirstOwner(t.Context())
 		require.NoError(t, err)
 		_, link, _ = strings.Cut(link, "/join#")
-		owner, err := s.HTTPClient("").SignUp(t.Context(), client.NewAccount{Login: "owner", Password: "correct horse", Name: "Owner", Link: link})
+		owner, err := s.HTTPClient("").SignUp(t.Context(),
+			client.NewAccount{Login: "owner", Password: "correct horse", Name: "Owner", Link: link})
 		require.NoError(t, err)
 		ada := testclient.Token(t, "ada", nil)
 		guest := s.Guest(t, "Gus")
@@ -172,7 +175,8 @@ func TestHTTPErrorsMatchWebSocket(t *testing.T) {
 			got := callBy(t, s.Endpoint, ada, body, nil)
 			require.Equal(t, want, [2]int{got.status, got.code}, "%.80s", body)
 		}
-		require.Equal(t, 415, callBy(t, s.Endpoint, ada, method("ping", `{}`), http.Header{"Content-Type": {"text/plain"}}).status)
+		require.Equal(t, 415,
+			callBy(t, s.Endpoint, ada, method("ping", `{}`), http.Header{"Content-Type": {"text/plain"}}).status)
 		time.Sleep(time.Second) // in which the server closes the connection of the body that was too large
 	})
 }
@@ -180,24 +184,28 @@ func TestHTTPErrorsMatchWebSocket(t *testing.T) {
 // No method fails for the lack of a connection.
 func TestEachMethodWorksOverHTTPOrRequiresWebSocket(t *testing.T) {
 	var log logcapture.Text
-	inprocess.Test(t, func(cfg *server.Config) { scenario.TokensOnly(cfg); cfg.Logger = log.Logger() }, func(t *testing.T, s *inprocess.Server) {
-		room := s.Member(t, "ada", nil).MustMakeRoom("tea", client.RoomSettings{})
-		ada := testclient.Token(t, "ada", testclient.Grants{"list": true, "admin": true})
-		params := `{"room":"tea","name":"tea","conversation":"` + room.Conversation + `","seq":1,"to":"ben","text":"x","user":"ben","users":["ben"],"emoji":"x",` +
-			`"offer":"","token":"","whisper":"","call":"","participant":"","action":"mute","locked":true,"allowed":true,"accept":true}`
-		for _, topic := range s.Node.Modules() {
-			for _, m := range topic.Methods {
-				time.Sleep(time.Second)
-				got := callBy(t, s.Endpoint, ada, method(m.Name, params), nil)
-				require.Equal(t, 200, got.status, m.Name)
-				require.NotEqual(t, wire.CodeInternal, got.code, m.Name)
-				if m.Flags.Has(wire.NeedsConnection) {
-					require.Equal(t, 409, got.code, m.Name)
+	inprocess.Test(
+		t,
+		func(cfg *server.Config) { scenario.TokensOnly(cfg); cfg.Logger = log.Logger() },
+		func(t *testing.T, s *inprocess.Server) {
+			room := s.Member(t, "ada", nil).MustMakeRoom("tea", client.RoomSettings{})
+			ada := testclient.Token(t, "ada", testclient.Grants{"list": true, "admin": true})
+			params := `{"room":"tea","name":"tea","conversation":"` + room.Conversation + `","seq":1,"to":"ben","text":"x","user":"ben","users":["ben"],"emoji":"x",` +
+				`"offer":"","token":"","whisper":"","call":"","participant":"","action":"mute","locked":true,"allowed":true,"accept":true}`
+			for _, topic := range s.Node.Modules() {
+				for _, m := range topic.Methods {
+					time.Sleep(time.Second)
+					got := callBy(t, s.Endpoint, ada, method(m.Name, params), nil)
+					require.Equal(t, 200, got.status, m.Name)
+					require.NotEqual(t, wire.CodeInternal, got.code, m.Name)
+					if m.Flags.Has(wire.NeedsConnection) {
+						require.Equal(t, 409, got.code, m.Name)
+					}
 				}
 			}
-		}
-		require.Empty(t, log.Lines("panic"))
-	})
+			require.Empty(t, log.Lines("panic"))
+		},
+	)
 }
 
 func TestHTTPCallsAreRateLimited(t *testing.T) {

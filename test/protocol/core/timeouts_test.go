@@ -19,18 +19,29 @@ func TestTimeoutBarsVoiceAndTextUntilItEnds(t *testing.T) {
 		mod.In("tea")
 		troll.In("tea").MustPost(id, "first")
 		require.NoError(t, mod.SetTimeout(t.Context(), "troll", time.Minute))
-		testclient.Await(mod, "participant_updated", func(e client.ParticipantEvent) bool { return e.Participant.TimedOut && e.Participant.Muted })
-		until := testclient.Await(troll, "user_state", func(e client.UserState) bool { return e.TimeoutUntil > 0 }).TimeoutUntil
+		testclient.Await(mod, "participant_updated",
+			func(e client.ParticipantEvent) bool { return e.Participant.TimedOut && e.Participant.Muted })
+		until := testclient.Await(
+			troll,
+			"user_state",
+			func(e client.UserState) bool { return e.TimeoutUntil > 0 },
+		).TimeoutUntil
 		for method, params := range map[string]object{
-			"update": {"muted": false}, "chat": {"text": "hi"}, "post": {"conversation": id, "text": "hi"}, "whisper": {"to": "mod", "text": "hi"},
-			"edit": {"conversation": id, "seq": 1, "text": "hi"}, "react": {"conversation": id, "seq": 1, "emoji": "👍"},
-			"call": {"to": "mod", "media": "audio"}, "play_sound": {"sound": "bell"}, "make_room": {"name": "protest"},
+			"update": {"muted": false}, "chat": {"text": "hi"}, "post": {"conversation": id, "text": "hi"},
+			"whisper":    {"to": "mod", "text": "hi"},
+			"edit":       {"conversation": id, "seq": 1, "text": "hi"},
+			"react":      {"conversation": id, "seq": 1, "emoji": "👍"},
+			"call":       {"to": "mod", "media": "audio"},
+			"play_sound": {"sound": "bell"},
+			"make_room":  {"name": "protest"},
 		} {
 			require.Equal(t, 403, troll.ErrorCode(method, params), method)
 		}
 		for method, params := range map[string]object{
-			"open_conversation": {"users": []string{"mod", "ann"}, "name": "rude"}, "change_conversation": {"conversation": id, "name": "rude"},
-			"change_account": {"about": "rude"}, "moderate": {"user": "mod", "action": "mute"}, "remove_room": {"room": "tea"}, "invite": {},
+			"open_conversation":   {"users": []string{"mod", "ann"}, "name": "rude"},
+			"change_conversation": {"conversation": id, "name": "rude"},
+			"change_account":      {"about": "rude"}, "moderate": {"user": "mod", "action": "mute"},
+			"remove_room": {"room": "tea"}, "invite": {},
 		} {
 			require.ErrorContains(t, troll.Call(t.Context(), method, params, nil), "timed you out", method)
 		}

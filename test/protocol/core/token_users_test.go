@@ -58,7 +58,8 @@ func TestBannedTokenUserLosesAllAccess(t *testing.T) {
 			_, err := backend(s).ExportUser(ctx, user, false)
 			testclient.WantError(t, err, code)
 		}
-		assert.Equal(t, 403, boss.ErrorCode("erase_user", object{"user": "ada"}), "only the product may erase its users")
+		assert.Equal(t, 403, boss.ErrorCode("erase_user", object{"user": "ada"}),
+			"only the product may erase its users")
 	})
 }
 

@@ -131,7 +131,8 @@ func TestRemovingARoleRestoresTheDefaultRole(t *testing.T) {
 				scenario.SetRole(admin, room, p.User(), "host")
 				scenario.SetRole(admin, room, p.User(), "")
 				s.Settle()
-				require.Equal(t, want, p.MustUpdate(client.Change{Hand: new(true)}).Role, "%s in %s", p.Hello.User.Name, room)
+				require.Equal(t, want, p.MustUpdate(client.Change{Hand: new(true)}).Role, "%s in %s", p.Hello.User.Name,
+					room)
 				p.MustLeave()
 			}
 			admin.MustLeaveRoom()
@@ -153,28 +154,35 @@ func TestMoveSkipsLaterJoiners(t *testing.T) {
 }
 
 func TestDefaultRoleComesFromParticipantsNode(t *testing.T) {
-	inprocess.TestNode(t, func(t *testing.T, network *simnet.Network, start func(func(*server.Config)) *inprocess.Server) {
-		serve := func(nodes *cluster.Nodes) *inprocess.Server {
-			s := start(func(cfg *server.Config) {
-				scenario.TokensOnly(cfg)
-				cfg.Nodes, cfg.ClusterKeys = nodes, [][]byte{gossip.Key}
-			})
-			require.NoError(t, nodes.Start(s.Node.Rooms()))
-			return s
-		}
-		first := gossip.Listen(t, network, "first")
-		here := serve(first)
-		second := gossip.Listen(t, network, "second", first)
-		there := serve(second)
-		gossip.Meet(t, first, second)
+	inprocess.TestNode(
+		t,
+		func(t *testing.T, network *simnet.Network, start func(func(*server.Config)) *inprocess.Server) {
+			serve := func(nodes *cluster.Nodes) *inprocess.Server {
+				s := start(func(cfg *server.Config) {
+					scenario.TokensOnly(cfg)
+					cfg.Nodes, cfg.ClusterKeys = nodes, [][]byte{gossip.Key}
+				})
+				require.NoError(t, nodes.Start(s.Node.Rooms()))
+				return s
+			}
+			first := gossip.Listen(t, network, "first")
+			here := serve(first)
+			second := gossip.Listen(t, network, "second", first)
+			there := serve(second)
+			gossip.Meet(t, first, second)
 
-		admin := here.Member(t, "admin", testclient.Grants{"admin": true}).In("tea")
-		audience := there.Member(t, "audience", testclient.Grants{"role": "listener"}).In("tea")
-		for _, step := range [][2]string{{"host", "host"}, {"", "listener"}} {
-			scenario.SetRole(admin, "tea", "audience", step[0])
-			testclient.Await(audience, "participant_updated", func(e struct{ Participant client.Participant }) bool {
-				return e.Participant.ID == audience.ID() && e.Participant.Role == step[1]
-			})
-		}
-	})
+			admin := here.Member(t, "admin", testclient.Grants{"admin": true}).In("tea")
+			audience := there.Member(t, "audience", testclient.Grants{"role": "listener"}).In("tea")
+			for _, step := range [][2]string{{"host", "host"}, {"", "listener"}} {
+				scenario.SetRole(admin, "tea", "audience", step[0])
+				testclient.Await(
+					audience,
+					"participant_updated",
+					func(e struct{ Participant client.Participant }) bool {
+						return e.Participant.ID == audience.ID() && e.Participant.Role == step[1]
+					},
+				)
+			}
+		},
+	)
 }

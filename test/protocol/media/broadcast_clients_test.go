@@ -38,18 +38,27 @@ func background(t *testing.T, path string, args ...string) {
 func decodeWith(t *testing.T, ffmpeg, input string) []float32 {
 	t.Helper()
 	// A file that is still being written may not be readable yet.
-	raw, _ := exec.CommandContext(wait.Context(t), ffmpeg, "-v", "error", "-i", input, "-t", "3", "-vn", "-f", "f32le", "-ac", "2", "-ar", "48000", "-").Output()
+	raw, _ := exec.CommandContext(wait.Context(t), ffmpeg, "-v", "error", "-i", input, "-t", "3", "-vn", "-f", "f32le", "-ac", "2", "-ar", "48000", "-").
+		Output()
 	return tone.FromBytes(raw)
 }
 
 // startFFmpeg streams a tone of 1,000 Hz into tea, with the flags of docs/broadcast.md.
 func startFFmpeg(t *testing.T, ffmpeg, url, token string, video bool) {
 	t.Helper()
-	flags := fmt.Sprintf("-nostdin -re -f lavfi -i aevalsrc=%v*sin(2000*PI*t)|%[1]v*sin(2000*PI*t):s=48000", tone.Amplitude)
+	flags := fmt.Sprintf("-nostdin -re -f lavfi -i aevalsrc=%v*sin(2000*PI*t)|%[1]v*sin(2000*PI*t):s=48000",
+		tone.Amplitude)
 	if video {
 		flags += " -re -f lavfi -i testsrc=s=160x90:r=10 -c:v libx264 -profile:v baseline -pix_fmt yuv420p -tune zerolatency -g 20"
 	}
-	background(t, ffmpeg, append(strings.Fields(flags+" -c:a libopus -ar 48000 -ac 2 -f whip -authorization"), token, url+"/v1/whip/tea")...)
+	background(
+		t,
+		ffmpeg,
+		append(
+			strings.Fields(flags+" -c:a libopus -ar 48000 -ac 2 -f whip -authorization"),
+			token,
+			url+"/v1/whip/tea",
+		)...)
 }
 
 func TestFFmpegPublishesAndListens(t *testing.T) {
@@ -96,7 +105,8 @@ func TestMediaMTXPlays(t *testing.T) {
 			return false
 		}
 		last := files[len(files)-1]
-		picture, _ := exec.Command(ffmpeg, "-v", "error", "-i", last, "-frames:v", "1", "-f", "rawvideo", "-pix_fmt", "gray", "-").Output()
+		picture, _ := exec.Command(ffmpeg, "-v", "error", "-i", last, "-frames:v", "1", "-f", "rawvideo", "-pix_fmt", "gray", "-").
+			Output()
 		return len(picture) == 160*90 && hasTones(decodeWith(t, ffmpeg, last), 400, 1000)
 	})
 }

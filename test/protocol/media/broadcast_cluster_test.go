@@ -19,7 +19,13 @@ func TestBroadcastSpansNodes(t *testing.T) {
 	require.NoError(t, err)
 	process.NoteSources(t)
 	nodes, err := process.StartCluster(t.Context(), 3, wait.Timeout, func(flags []string) (*process.Process, error) {
-		return process.Start(process.Config{Command: append([]string{path, "serve", "--data=memory", "--lanes=1", "--api-key=" + testclient.TestKey.Flag()}, flags...)})
+		return process.Start(
+			process.Config{
+				Command: append(
+					[]string{path, "serve", "--data=memory", "--lanes=1", "--api-key=" + testclient.TestKey.Flag()},
+					flags...),
+			},
+		)
 	})
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = nodes.Stop() }) // reports the killed nodes

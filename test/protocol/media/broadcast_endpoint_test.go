@@ -83,15 +83,19 @@ type endpoint struct {
 var (
 	opusTrack = webrtc.RTPCodecCapability{MimeType: webrtc.MimeTypeOpus, ClockRate: codec.Rate, Channels: 2}
 	h264Track = webrtc.RTPCodecCapability{
-		MimeType: webrtc.MimeTypeH264, ClockRate: 90_000, SDPFmtpLine: "level-asymmetry-allowed=1;packetization-mode=1;profile-level-id=42e01f",
+		MimeType:    webrtc.MimeTypeH264,
+		ClockRate:   90_000,
+		SDPFmtpLine: "level-asymmetry-allowed=1;packetization-mode=1;profile-level-id=42e01f",
 	}
 )
 
 func newEndpoint(t *testing.T, at testclient.Endpoint) *endpoint {
 	t.Helper()
 	var media webrtc.MediaEngine
-	require.NoError(t, media.RegisterCodec(webrtc.RTPCodecParameters{RTPCodecCapability: opusTrack, PayloadType: 111}, webrtc.RTPCodecTypeAudio))
-	require.NoError(t, media.RegisterCodec(webrtc.RTPCodecParameters{RTPCodecCapability: h264Track, PayloadType: 96}, webrtc.RTPCodecTypeVideo))
+	require.NoError(t, media.RegisterCodec(webrtc.RTPCodecParameters{RTPCodecCapability: opusTrack, PayloadType: 111},
+		webrtc.RTPCodecTypeAudio))
+	require.NoError(t, media.RegisterCodec(webrtc.RTPCodecParameters{RTPCodecCapability: h264Track, PayloadType: 96},
+		webrtc.RTPCodecTypeVideo))
 	require.NoError(t, media.RegisterCodec(webrtc.RTPCodecParameters{
 		RTPCodecCapability: webrtc.RTPCodecCapability{MimeType: webrtc.MimeTypeVP8, ClockRate: 90_000}, PayloadType: 97,
 	}, webrtc.RTPCodecTypeVideo))
@@ -100,7 +104,8 @@ func newEndpoint(t *testing.T, at testclient.Endpoint) *endpoint {
 	settings.SetIPFilter(net.IP.IsLoopback)
 	settings.SetICEMulticastDNSMode(ice.MulticastDNSModeDisabled)
 	settings.SetNetworkTypes([]webrtc.NetworkType{webrtc.NetworkTypeUDP4})
-	api := webrtc.NewAPI(webrtc.WithMediaEngine(&media), webrtc.WithSettingEngine(settings), webrtc.WithInterceptorRegistry(&interceptor.Registry{}))
+	api := webrtc.NewAPI(webrtc.WithMediaEngine(&media), webrtc.WithSettingEngine(settings),
+		webrtc.WithInterceptorRegistry(&interceptor.Registry{}))
 	pc, err := api.NewPeerConnection(webrtc.Configuration{})
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = pc.GracefulClose() })
@@ -138,7 +143,8 @@ func (e *endpoint) location() string { return e.header.Get("Location") }
 // wantEnded waits until the server has closed the connection.
 func (e *endpoint) wantEnded() {
 	e.t.Helper()
-	wait.Until(e.t, "the session to end", func() bool { return e.ConnectionState() != webrtc.PeerConnectionStateConnected })
+	wait.Until(e.t, "the session to end",
+		func() bool { return e.ConnectionState() != webrtc.PeerConnectionStateConnected })
 }
 
 // NAL unit headers (H.264, table 7-1).
@@ -154,17 +160,21 @@ func publishLikeOBS(t *testing.T, at testclient.Endpoint, token, setup string) *
 	for _, format := range []webrtc.RTPCodecCapability{opusTrack, h264Track} {
 		track, err := webrtc.NewTrackLocalStaticRTP(format, format.MimeType, "obs")
 		require.NoError(t, err)
-		added, err := e.AddTransceiverFromTrack(track, webrtc.RTPTransceiverInit{Direction: webrtc.RTPTransceiverDirectionSendonly})
+		added, err := e.AddTransceiverFromTrack(track,
+			webrtc.RTPTransceiverInit{Direction: webrtc.RTPTransceiverDirectionSendonly})
 		require.NoError(t, err)
 		tracks, ssrcs = append(tracks, track), append(ssrcs, added.Sender().GetParameters().Encodings[0].SSRC)
 	}
 	own := e.offer(nil)
-	offer := obsOffer(attribute(own, "ice-ufrag"), attribute(own, "ice-pwd"), attribute(own, "fingerprint"), "H264", ssrcs[0], ssrcs[1])
+	offer := obsOffer(attribute(own, "ice-ufrag"), attribute(own, "ice-pwd"), attribute(own, "fingerprint"), "H264",
+		ssrcs[0], ssrcs[1])
 	e.connect("/v1/whip/tea", token, strings.Replace(offer, "actpass", setup, 1))
 	packets := tone.Packets(1000)
 	every20ms(t, func(n int) {
 		h := rtp.Header{Version: 2, SequenceNumber: uint16(n), Timestamp: uint32(n * codec.FrameSamples)}
-		_ = tracks[0].WriteRTP(&rtp.Packet{Header: h, Payload: packets[n%len(packets)]}) // fails once the session has ended
+		_ = tracks[0].WriteRTP(
+			&rtp.Packet{Header: h, Payload: packets[n%len(packets)]},
+		) // fails once the session has ended
 		// The server may finish the handshake after the client, so video starts a little later.
 		if n -= videoStart; n >= 0 {
 			nal := byte(nalSlice)
@@ -172,7 +182,9 @@ func publishLikeOBS(t *testing.T, at testclient.Endpoint, token, setup string) *
 				nal = nalSPS
 			}
 			h.Timestamp, h.Marker = uint32(n*1800), true
-			_ = tracks[1].WriteRTP(&rtp.Packet{Header: h, Payload: binary.BigEndian.AppendUint32([]byte{nal}, uint32(n))})
+			_ = tracks[1].WriteRTP(
+				&rtp.Packet{Header: h, Payload: binary.BigEndian.AppendUint32([]byte{nal}, uint32(n))},
+			)
 		}
 	})
 	return e

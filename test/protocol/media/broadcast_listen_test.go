@@ -160,7 +160,9 @@ func TestEncryptedRoomRefusesBroadcast(t *testing.T) {
 	viewer.wantEnded()
 
 	for _, got := range []response{
-		get(t, s.Endpoint, tea, token), post(t, s.Endpoint, "/v1/whep/tea", token, idleOffer("H264")), post(t, s.Endpoint, "/v1/whip/tea", token, idleOffer("H264")),
+		get(t, s.Endpoint, tea, token),
+		post(t, s.Endpoint, "/v1/whep/tea", token, idleOffer("H264")),
+		post(t, s.Endpoint, "/v1/whip/tea", token, idleOffer("H264")),
 	} {
 		require.Equal(t, http.StatusConflict, got.status)
 		require.Contains(t, got.body, "end-to-end encrypted")
@@ -185,7 +187,14 @@ func TestAddressGetsHalfOfTheMixes(t *testing.T) {
 	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
 		open := func(address string, i int) int {
 			name := "room" + strconv.Itoa(i)
-			return do(t, s.From(address), http.MethodGet, "/v1/listen/"+name, testclient.Token(t, name, nil), "").StatusCode
+			return do(
+				t,
+				s.From(address),
+				http.MethodGet,
+				"/v1/listen/"+name,
+				testclient.Token(t, name, nil),
+				"",
+			).StatusCode
 		}
 		for i := range 16 {
 			require.Equal(t, http.StatusOK, open("192.0.2.1", i))

@@ -93,7 +93,8 @@ func wantStream(p *testclient.Person, user string) client.Participant {
 // wantScreen waits until a stream's video is announced, which follows its join.
 func wantScreen(p *testclient.Person, stream client.Participant) {
 	p.T.Helper()
-	testclient.Await(p, "participant_updated", func(e client.ParticipantEvent) bool { return e.Participant.ID == stream.ID && e.Participant.Screen })
+	testclient.Await(p, "participant_updated",
+		func(e client.ParticipantEvent) bool { return e.Participant.ID == stream.ID && e.Participant.Screen })
 }
 
 // ear holds the last half second of decoded audio.

@@ -50,9 +50,11 @@ func TestStreamIsParticipant(t *testing.T) {
 			wantScreen(s.host, stream)
 			hearing(s, "bea").want(t, 1000)
 
-			require.Equal(t, http.StatusOK, request(t, s.Endpoint, http.MethodDelete, obs.location(), key.Token, "").status)
+			require.Equal(t, http.StatusOK,
+				request(t, s.Endpoint, http.MethodDelete, obs.location(), key.Token, "").status)
 			require.Equal(t, "left", s.host.WantLeft(stream.ID).Reason)
-			require.Equal(t, http.StatusNotFound, request(t, s.Endpoint, http.MethodDelete, obs.location(), key.Token, "").status)
+			require.Equal(t, http.StatusNotFound,
+				request(t, s.Endpoint, http.MethodDelete, obs.location(), key.Token, "").status)
 		})
 	}
 }
@@ -78,7 +80,8 @@ func TestLateViewerStartsAtCachedKeyframe(t *testing.T) {
 		i := slices.IndexFunc(packets, func(p *rtp.Packet) bool { return p.Payload[0] == nalSPS })
 		if i < 0 {
 			time.Sleep(200 * time.Millisecond) // as often as a browser
-			require.NoError(t, late.WriteRTCP([]rtcp.Packet{&rtcp.PictureLossIndication{MediaSSRC: late.videoPackets()[0].SSRC}}))
+			require.NoError(t,
+				late.WriteRTCP([]rtcp.Packet{&rtcp.PictureLossIndication{MediaSSRC: late.videoPackets()[0].SSRC}}))
 			return false
 		}
 		packets = packets[i:]
@@ -95,7 +98,8 @@ func TestViewersFollowSpeakerAndScreen(t *testing.T) {
 	viewer := play(t, s.Endpoint, setLink(s.host, true))
 	viewer.ear.want(t) // a silent room still sends audio
 	join := func(user string) *testclient.Person {
-		p := s.Member(t, user, nil).InWith(tea, client.EngineConfig{}, client.MediaConfig{Camera: vp8.SingleEncoding(100_000), Screen: vp8.SingleEncoding(100_000)})
+		p := s.Member(t, user, nil).InWith(tea, client.EngineConfig{},
+			client.MediaConfig{Camera: vp8.SingleEncoding(100_000), Screen: vp8.SingleEncoding(100_000)})
 		testclient.SendVideo(t, p.Media.Camera())
 		return p
 	}
@@ -188,8 +192,11 @@ func TestPatchTricklesAndRestartsICE(t *testing.T) {
 		fragment := "a=ice-ufrag:" + attribute(sdp, "ice-ufrag") + "\r\na=ice-pwd:" + attribute(sdp, "ice-pwd") +
 			"\r\nm=audio 9 UDP/TLS/RTP/SAVPF 111\r\na=mid:0\r\na=candidate:1 1 udp 1 127.0.0.1 9 typ host\r\n"
 		plain := s.Endpoint
-		plain.HTTP = &http.Client{Transport: &http.Transport{DialContext: s.NetDial}} // some of these violate the contract
-		return request(t, plain, http.MethodPatch, viewer.location(), "", fragment, "Content-Type", "application/trickle-ice-sdpfrag", "If-Match", ifMatch)
+		plain.HTTP = &http.Client{
+			Transport: &http.Transport{DialContext: s.NetDial},
+		} // some of these violate the contract
+		return request(t, plain, http.MethodPatch, viewer.location(), "", fragment, "Content-Type",
+			"application/trickle-ice-sdpfrag", "If-Match", ifMatch)
 	}
 	etag, offer := viewer.header.Get("ETag"), viewer.LocalDescription().SDP
 	require.Equal(t, http.StatusNoContent, patch(offer, etag).status)
@@ -202,7 +209,13 @@ func TestPatchTricklesAndRestartsICE(t *testing.T) {
 	require.Equal(t, http.StatusPreconditionFailed, patch(offer, etag).status)
 	require.Equal(t, http.StatusNoContent, patch(offer, restarted.header.Get("ETag")).status)
 	viewer.accept(strings.NewReplacer(
-		attribute(viewer.body, "ice-ufrag"), attribute(restarted.body, "ice-ufrag"), attribute(viewer.body, "ice-pwd"), attribute(restarted.body, "ice-pwd"),
+		attribute(
+			viewer.body,
+			"ice-ufrag",
+		),
+		attribute(restarted.body, "ice-ufrag"),
+		attribute(viewer.body, "ice-pwd"),
+		attribute(restarted.body, "ice-pwd"),
 	).Replace(viewer.body))
 	hum(t, s.Member(t, "cem", nil).WithSlots(tea, 1).Media, 700)
 	viewer.ear.want(t, 400, 700)
@@ -262,10 +275,12 @@ func TestCORSAndICEServers(t *testing.T) {
 	require.Equal(t, "application/sdp", preflight.header.Get("Accept-Post"))
 	require.Contains(t, preflight.header.Get("Access-Control-Allow-Headers"), "If-Match")
 	require.Empty(t, preflight.header.Get("Link"))
-	require.Equal(t, http.StatusNoContent, request(t, at, http.MethodOptions, "/v1/whep/tea/session", "", "", "Origin", "https://example.org").status)
+	require.Equal(t, http.StatusNoContent,
+		request(t, at, http.MethodOptions, "/v1/whep/tea/session", "", "", "Origin", "https://example.org").status)
 	require.Equal(t, link, request(t, at, http.MethodOptions, "/v1/whip/tea", token, "").header.Get("Link"))
 
-	created := request(t, s.Endpoint, http.MethodPost, "/v1/whep/tea", token, strings.ReplaceAll(idleOffer("H264"), "sendonly", "recvonly"),
+	created := request(t, s.Endpoint, http.MethodPost, "/v1/whep/tea", token,
+		strings.ReplaceAll(idleOffer("H264"), "sendonly", "recvonly"),
 		"Content-Type", "application/sdp", "Origin", "https://example.org")
 	require.Equal(t, link, created.header.Get("Link"))
 	for _, name := range []string{"Location", "ETag", "Link"} {

@@ -29,7 +29,14 @@ func TestCaptionsSurviveFailover(t *testing.T) {
 	require.NoError(t, err)
 	process.NoteSources(t)
 	nodes, err := process.StartCluster(t.Context(), 3, wait.Timeout, func(flags []string) (*process.Process, error) {
-		own := []string{path, "serve", "--data=memory", "--lanes=1", "--api-key=" + testclient.TestKey.Flag(), "--transcribe-url=" + service.URL}
+		own := []string{
+			path,
+			"serve",
+			"--data=memory",
+			"--lanes=1",
+			"--api-key=" + testclient.TestKey.Flag(),
+			"--transcribe-url=" + service.URL,
+		}
 		return process.Start(process.Config{Command: append(own, flags...)})
 	})
 	require.NoError(t, err)

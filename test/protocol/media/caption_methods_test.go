@@ -30,13 +30,16 @@ func TestClientsCaptionWithoutAnEngine(t *testing.T) {
 
 		require.NoError(t, ada.SendCaption(t.Context(), client.CaptionParams{ID: "1", Text: "good", Partial: true}))
 		ada.MustUpdate(client.Change{Muted: new(true)}) // as when push-to-talk is released
-		require.NoError(t, ada.SendCaption(t.Context(), client.CaptionParams{ID: "1", Text: "good\n\u202emorning", Language: "en-US"}))
+		require.NoError(t, ada.SendCaption(t.Context(),
+			client.CaptionParams{ID: "1", Text: "good\n\u202emorning", Language: "en-US"}))
 		partial, final := wantCaption(viewer, "good"), wantCaption(viewer, "good morning")
 		require.Equal(t, partial.ID, final.ID)
 		require.Equal(t, []bool{false, true}, []bool{partial.Final, final.Final})
-		require.Equal(t, []string{ada.User(), ada.User(), "en-US"}, []string{final.User.ID, final.By.ID, final.Language})
+		require.Equal(t, []string{ada.User(), ada.User(), "en-US"},
+			[]string{final.User.ID, final.By.ID, final.Language})
 
-		require.NoError(t, host.SendCaption(t.Context(), client.CaptionParams{ID: "1", Text: "for Ada", Participant: ada.ID()}))
+		require.NoError(t,
+			host.SendCaption(t.Context(), client.CaptionParams{ID: "1", Text: "for Ada", Participant: ada.ID()}))
 		relayed := wantCaption(viewer, "for Ada")
 		require.Equal(t, []string{ada.User(), host.User()}, []string{relayed.User.ID, relayed.By.ID})
 		require.NotEqual(t, final.ID, relayed.ID, "nobody replaces another sender's caption")
@@ -47,7 +50,8 @@ func TestClientsCaptionWithoutAnEngine(t *testing.T) {
 func TestSendCaptionIsChecked(t *testing.T) {
 	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
 		host := setCaptions(s.Member(t, "host", testclient.Grants{"role": "host", "admin": true}).In(tea), true)
-		ada, listener := s.Member(t, "ada", nil).In(tea), s.Member(t, "lis", testclient.Grants{"role": "listener"}).In(tea)
+		ada, listener := s.Member(t, "ada", nil).In(tea),
+			s.Member(t, "lis", testclient.Grants{"role": "listener"}).In(tea)
 		muted, timedOut := s.Member(t, "mut", nil).In(tea), s.Member(t, "tim", nil).In(tea)
 		host.MustModerate(client.Order{Participant: muted.ID(), Action: "server_mute"})
 		require.NoError(t, host.SetTimeout(t.Context(), timedOut.User(), time.Hour))
@@ -74,7 +78,8 @@ func TestSendCaptionIsChecked(t *testing.T) {
 		setCaptions(timedOut, true)
 		send(ada, "everyone may read")
 		wantCaption(timedOut, "everyone may read")
-		wait.Until(t, "the rate limit", func() bool { return ada.ErrorCode("send_caption", object{"text": "a"}) == 429 })
+		wait.Until(t, "the rate limit",
+			func() bool { return ada.ErrorCode("send_caption", object{"text": "a"}) == 429 })
 		send(host, "others are not limited")
 	})
 }
@@ -93,7 +98,8 @@ func TestTogglingCaptionsIsRateLimitedPerAddress(t *testing.T) {
 func TestCaptionsFollowBlocksBansAndDevices(t *testing.T) {
 	inprocess.Test(t, withEngine(new(fakestt.Engine)), func(t *testing.T, s *inprocess.Server) {
 		host, ada := s.Member(t, "host", testclient.Grants{"role": "host"}).In(tea), s.Member(t, "ada", nil).In(tea)
-		viewer, banned := setCaptions(s.Member(t, "vic", nil).In(tea), true), setCaptions(s.Member(t, "ban", nil).In(tea), true)
+		viewer, banned := setCaptions(s.Member(t, "vic", nil).In(tea), true),
+			setCaptions(s.Member(t, "ban", nil).In(tea), true)
 		require.NoError(t, viewer.Block(t.Context(), ada.User()))
 		host.MustModerate(client.Order{Participant: banned.ID(), Action: "ban"})
 		s.Settle()

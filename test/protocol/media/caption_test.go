@@ -86,7 +86,8 @@ func TestOverlappingSpeakersAreCaptionedSeparately(t *testing.T) {
 	both.Go(func() { say(bea, 700) })
 	both.Wait()
 	first, second := wantCaption(viewer, "400"), wantCaption(viewer, "700")
-	require.Equal(t, []string{ada.ID(), ada.User(), bea.ID(), bea.User()}, []string{first.Participant, first.User.ID, second.Participant, second.User.ID})
+	require.Equal(t, []string{ada.ID(), ada.User(), bea.ID(), bea.User()},
+		[]string{first.Participant, first.User.ID, second.Participant, second.User.ID})
 	require.True(t, first.Final)
 	require.Nil(t, first.By)
 	require.InDelta(t, 850, first.Duration, 200)
@@ -143,10 +144,12 @@ func TestOnlyPublicSpeechReachesTheEngine(t *testing.T) {
 
 func TestEngineFaultsAreReportedAndSpareAudio(t *testing.T) {
 	s, engine := start(t)
-	ada, viewer := s.Member(t, "ada", nil).WithSlots(tea, 2), setCaptions(s.Member(t, "vic", nil).WithSlots(tea, 2), true)
+	ada, viewer := s.Member(t, "ada", nil).WithSlots(tea, 2),
+		setCaptions(s.Member(t, "vic", nil).WithSlots(tea, 2), true)
 	engine.Intercept(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) })
 	say(ada, 400)
-	failed := testclient.Await(viewer, "caption_problem", func(p client.CaptionProblem) bool { return p.Problem == "failed" })
+	failed := testclient.Await(viewer, "caption_problem",
+		func(p client.CaptionProblem) bool { return p.Problem == "failed" })
 	require.Equal(t, ada.ID(), failed.Participant)
 
 	hanging, ended := make(chan struct{}), make(chan struct{})

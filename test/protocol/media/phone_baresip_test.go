@@ -58,7 +58,14 @@ func startSoftphone(t *testing.T, account string, rate int) *softphone {
 	write := func(name, content string) {
 		require.NoError(t, os.WriteFile(filepath.Join(s.folder, name), []byte(content), 0o600))
 	}
-	write("tls.pem", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Certificate[0]}))+string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})))
+	write(
+		"tls.pem",
+		string(
+			pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Certificate[0]}),
+		)+string(
+			pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}),
+		),
+	)
 	write("accounts", "<sip:+15550101234@127.0.0.1"+account+";regint=0;answermode=auto\n")
 	write("hum.wav", humFile(rate))
 	// baresip cannot be told port 0, and exits if its ports have been taken meanwhile.
@@ -103,11 +110,13 @@ module_app ctrl_tcp.so
 func humFile(rate int) string {
 	second := make([]byte, 0, 2*rate)
 	for i := range rate {
-		second = binary.LittleEndian.AppendUint16(second, uint16(int16(tone.Amplitude*math.MaxInt16*math.Sin(2*math.Pi*callerTone*float64(i)/float64(rate)))))
+		second = binary.LittleEndian.AppendUint16(second,
+			uint16(int16(tone.Amplitude*math.MaxInt16*math.Sin(2*math.Pi*callerTone*float64(i)/float64(rate)))))
 	}
 	const seconds = 90
 	size := uint32(seconds * len(second))
-	format, _ := binary.Append(nil, binary.LittleEndian, []uint32{16, 1<<16 | 1, uint32(rate), uint32(2 * rate), 16<<16 | 2})
+	format, _ := binary.Append(nil, binary.LittleEndian,
+		[]uint32{16, 1<<16 | 1, uint32(rate), uint32(2 * rate), 16<<16 | 2})
 	return "RIFF" + string(binary.LittleEndian.AppendUint32(nil, size+36)) + "WAVEfmt " + string(format) +
 		"data" + string(binary.LittleEndian.AppendUint32(nil, size)) + strings.Repeat(string(second), seconds)
 }
@@ -208,7 +217,12 @@ func TestCallsBaresipOverTLS(t *testing.T) {
 	s := startSoftphone(t, ";transport=tls>;audio_codecs=G722/16000/1;mediaenc=srtp-mand", 16000)
 	start := func(trusted *x509.CertPool) *office {
 		return newOffice(t, func(sip *telephony.Config, settings *phone.Settings) {
-			sip.Trunk, sip.RootCAs = telephony.URI{User: "hubbub", Host: "127.0.0.1", Port: s.port + 1, Transport: "TLS"}, trusted
+			sip.Trunk, sip.RootCAs = telephony.URI{
+				User:      "hubbub",
+				Host:      "127.0.0.1",
+				Port:      s.port + 1,
+				Transport: "TLS",
+			}, trusted
 			settings.DialPrefixes = []string{"+1555"}
 		}).open()
 	}

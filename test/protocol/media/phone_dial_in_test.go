@@ -251,7 +251,8 @@ func TestCallersAreToldBeforeTheyAreCaptured(t *testing.T) {
 	t.Parallel()
 	const noticeFrames = 50
 	o := newOffice(t, func(_ *telephony.Config, s *phone.Settings) {
-		s.Prompts[prompt.Broadcast] = append(s.Prompts[prompt.Broadcast], make([]float32, noticeFrames*prompt.Rate/50)...)
+		s.Prompts[prompt.Broadcast] = append(s.Prompts[prompt.Broadcast],
+			make([]float32, noticeFrames*prompt.Rate/50)...)
 	})
 	o.host.MustMakeRoom(tea, client.RoomSettings{})
 	early := o.open().join("+15550101234")

@@ -35,7 +35,11 @@ func (o *office) call(number string) client.PhoneCall {
 
 func wantCall(p *testclient.Person, call client.PhoneCall, state string) (reason string) {
 	p.T.Helper()
-	return testclient.Await(p, "phone_call", func(e client.PhoneCall) bool { return e.ID == call.ID && e.State == state }).Reason
+	return testclient.Await(
+		p,
+		"phone_call",
+		func(e client.PhoneCall) bool { return e.ID == call.ID && e.State == state },
+	).Reason
 }
 
 func TestHostCallsAPhone(t *testing.T) {
@@ -66,7 +70,8 @@ func TestOutcomesOfCalls(t *testing.T) {
 	t.Parallel()
 	o, callee := newExchange(t)
 	for status, reason := range map[string]string{
-		"486 Busy Here": "busy", "480 Unavailable": "no_answer", "603 Decline": "declined", "404 Not Found": "unknown_number", "403 No Credit": "failed",
+		"486 Busy Here": "busy", "480 Unavailable": "no_answer", "603 Decline": "declined",
+		"404 Not Found": "unknown_number", "403 No Credit": "failed",
 	} {
 		callee.RespondWith(func(sipphone.Message) string { return status })
 		got := wantCall(o.host, o.call("+15550101234"), "ended")
@@ -76,7 +81,8 @@ func TestOutcomesOfCalls(t *testing.T) {
 
 	callee.RespondWith(func(m sipphone.Message) string { return map[bool]string{true: "180 Ringing"}[m.Is("INVITE")] })
 	call := o.call("+15550101234")
-	testclient.WantError(t, o.Member(t, "bea", testclient.Grants{"admin": true}).CancelPhoneCall(wait.Context(t), call.ID), 404)
+	testclient.WantError(t,
+		o.Member(t, "bea", testclient.Grants{"admin": true}).CancelPhoneCall(wait.Context(t), call.ID), 404)
 	require.NoError(t, o.host.CancelPhoneCall(wait.Context(t), call.ID))
 	assert.Equal(t, "canceled", wantCall(o.host, call, "ended"))
 
@@ -98,7 +104,8 @@ func TestWhoMayCallWhichNumber(t *testing.T) {
 		number string
 		code   int
 	}{
-		{o.host, "+19005550100", 403}, {o.host, "15550101234", 403}, {o.host, "+1555@other.test", 400}, {o.host, "+1555;x", 400}, {o.host, "", 400},
+		{o.host, "+19005550100", 403}, {o.host, "15550101234", 403}, {o.host, "+1555@other.test", 400},
+		{o.host, "+1555;x", 400}, {o.host, "", 400},
 		{guest, "+15550101234", 403}, {o.Member(t, "bea", nil).In(tea), "+15550101234", 403},
 	} {
 		_, err := tc.who.CallPhone(wait.Context(t), tea, tc.number)

@@ -67,7 +67,8 @@ func TestLateOfferAndKeysByINFO(t *testing.T) {
 	c.wantPrompts(prompt.EnterPIN)
 	nextPhone(o.host, func() {
 		for _, digit := range o.pin {
-			c.request("INFO", fmt.Sprintf("Signal= %c\r\nDuration=160\r\n", digit), "Content-Type: application/dtmf-relay")
+			c.request("INFO", fmt.Sprintf("Signal= %c\r\nDuration=160\r\n", digit),
+				"Content-Type: application/dtmf-relay")
 		}
 	})
 	c.request("INFO", "10", "Content-Type: application/dtmf")

@@ -70,7 +70,12 @@ func newOffice(t *testing.T, change func(*telephony.Config, *phone.Settings), mo
 	t.Helper()
 	log, text := newLog(t)
 	o := &office{t: t, log: text}
-	sip := telephony.Config{Listen: "127.0.0.1:0", Allow: []netip.Prefix{netip.PrefixFrom(loopback, 32)}, Addresses: func() []netip.Addr { return nil }, Log: log}
+	sip := telephony.Config{
+		Listen:    "127.0.0.1:0",
+		Allow:     []netip.Prefix{netip.PrefixFrom(loopback, 32)},
+		Addresses: func() []netip.Addr { return nil },
+		Log:       log,
+	}
 	settings := phone.Settings{Prompts: beeps(), Numbers: []string{"+1 555 0199"}, MaxCalls: 20, MaxOutgoing: 1}
 	if change != nil {
 		change(&sip, &settings)
@@ -114,7 +119,11 @@ type hostEar struct {
 
 func joinAndHum(p *testclient.Person) *hostEar {
 	p.T.Helper()
-	e := &hostEar{decoders: make(map[uint32]codec.Decoder), pcm: make(map[uint32][]float32), voiced: make(map[uint32]int)}
+	e := &hostEar{
+		decoders: make(map[uint32]codec.Decoder),
+		pcm:      make(map[uint32][]float32),
+		voiced:   make(map[uint32]int),
+	}
 	media, err := testclient.Engine(p.T, client.EngineConfig{}).NewMedia(client.MediaConfig{Slots: 4, OnPacket: e.add})
 	require.NoError(p.T, err)
 	p.Joined, err = media.Join(wait.Context(p.T), p.Client, client.JoinParams{Room: tea})
@@ -199,7 +208,10 @@ func nextPhone(observer *testclient.Person, start func()) client.Participant {
 	start()
 	return testclient.Await(observer, "participant_joined", func(e client.ParticipantEvent) bool {
 		return e.Participant.Attributes["source"] == "phone" &&
-			!slices.ContainsFunc(before, func(b client.ParticipantEvent) bool { return b.Participant.ID == e.Participant.ID })
+			!slices.ContainsFunc(
+				before,
+				func(b client.ParticipantEvent) bool { return b.Participant.ID == e.Participant.ID },
+			)
 	}).Participant
 }
 
@@ -233,17 +245,18 @@ func (c *caller) wantTones(frequencies ...float64) {
 	from := c.Frames()
 	wait.Until(c.t, "the tones on the phone", func() bool {
 		time.Sleep(20 * time.Millisecond)
-		return c.Frames() >= from+frames && !slices.ContainsFunc([]float64{hostTone, callerTone, otherTone}, func(f float64) bool {
-			var levels []float64
-			for _, frame := range c.Heard(frames) {
-				levels = append(levels, sipphone.Amplitude(frame, f))
-			}
-			slices.Sort(levels)
-			if slices.Contains(frequencies, f) {
-				return levels[frames/2] < 0.6*tone.Amplitude
-			}
-			return levels[frames/2] > 0.1*tone.Amplitude
-		})
+		return c.Frames() >= from+frames &&
+			!slices.ContainsFunc([]float64{hostTone, callerTone, otherTone}, func(f float64) bool {
+				var levels []float64
+				for _, frame := range c.Heard(frames) {
+					levels = append(levels, sipphone.Amplitude(frame, f))
+				}
+				slices.Sort(levels)
+				if slices.Contains(frequencies, f) {
+					return levels[frames/2] < 0.6*tone.Amplitude
+				}
+				return levels[frames/2] > 0.1*tone.Amplitude
+			})
 	})
 }
 

@@ -63,9 +63,27 @@ func sipp(t *testing.T, name, keys, transport string, args ...string) (succeeded
 	path, folder := program.Find(t, "sipp"), t.TempDir()
 	scenario, err := os.ReadFile(filepath.Join("testdata", name))
 	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(filepath.Join(folder, name), []byte(strings.Replace(string(scenario), "<!-- KEYS -->", keys, 1)), 0o600))
-	_, succeeded = run(t, folder, path, append(args, "-sf", name, "-m", "1", "-nostdin", "-t", map[string]string{"UDP": "u1", "TCP": "t1"}[transport],
-		"-i", "127.0.0.1", "-bind_local", "-ci", "127.0.0.1", "-mi", "127.0.0.1", "-mp", strconv.Itoa(int(freePort(t))))...)
+	require.NoError(t, os.WriteFile(filepath.Join(folder, name),
+		[]byte(strings.Replace(string(scenario), "<!-- KEYS -->", keys, 1)), 0o600))
+	_, succeeded = run(t, folder, path, append(
+		args,
+		"-sf",
+		name,
+		"-m",
+		"1",
+		"-nostdin",
+		"-t",
+		map[string]string{"UDP": "u1", "TCP": "t1"}[transport],
+		"-i",
+		"127.0.0.1",
+		"-bind_local",
+		"-ci",
+		"127.0.0.1",
+		"-mi",
+		"127.0.0.1",
+		"-mp",
+		strconv.Itoa(int(freePort(t))),
+	)...)
 	return succeeded
 }
 
@@ -75,9 +93,12 @@ func TestRegistersAtSIPp(t *testing.T) {
 			t.Parallel()
 			port := freePort(t)
 			succeeded := sipp(t, "registrar.xml", "", transport, "-p", strconv.Itoa(int(port)))
-			uri, err := telephony.ParseURI(fmt.Sprintf("sip:hubbub:p@ss:word@127.0.0.1:%d;transport=%s", port, transport))
+			uri, err := telephony.ParseURI(
+				fmt.Sprintf("sip:hubbub:p@ss:word@127.0.0.1:%d;transport=%s", port, transport),
+			)
 			require.NoError(t, err)
-			o := newOffice(t, func(sip *telephony.Config, _ *phone.Settings) { sip.Trunk, sip.Domain = uri, "provider.test" })
+			o := newOffice(t,
+				func(sip *telephony.Config, _ *phone.Settings) { sip.Trunk, sip.Domain = uri, "provider.test" })
 			wait.Until(t, "the registration", o.agent.Registered)
 			o.Stop()
 			succeeded()
@@ -111,7 +132,8 @@ func TestSIPpCallsIn(t *testing.T) {
 			}
 			var succeeded func()
 			carrier := nextPhone(o.host, func() {
-				succeeded = sipp(t, "carrier.xml", keys.String(), transport, "-p", strconv.Itoa(int(freePort(t))), "-rtp_echo", o.agent.Address().String())
+				succeeded = sipp(t, "carrier.xml", keys.String(), transport, "-p", strconv.Itoa(int(freePort(t))),
+					"-rtp_echo", o.agent.Address().String())
 			})
 			o.heard.want(t, carrier, hostTone) // SIPp echoes what it hears
 			o.host.MustModerate(client.Order{Participant: carrier.ID, Action: "remove"})

@@ -81,14 +81,17 @@ func TestFilesFromFFmpegAreHeardOrConvertible(t *testing.T) {
 			var first, last *uint32 // timestamps
 			writer, err := oggwriter.NewWith(&heard, 48_000, 2)
 			require.NoError(t, err)
-			media, err := testclient.Engine(t, client.EngineConfig{}).NewMedia(client.MediaConfig{Slots: 1, OnPacket: func(p client.Packet) {
-				mu.Lock()
-				defer mu.Unlock()
-				if last = &p.Timestamp; first == nil {
-					first = last
-				}
-				_ = writer.WriteRTP(&rtp.Packet{Header: rtp.Header{Timestamp: p.Timestamp}, Payload: p.Payload}) // checked by decoding
-			}})
+			media, err := testclient.Engine(t, client.EngineConfig{}).
+				NewMedia(client.MediaConfig{Slots: 1, OnPacket: func(p client.Packet) {
+					mu.Lock()
+					defer mu.Unlock()
+					if last = &p.Timestamp; first == nil {
+						first = last
+					}
+					_ = writer.WriteRTP(
+						&rtp.Packet{Header: rtp.Header{Timestamp: p.Timestamp}, Payload: p.Payload},
+					) // checked by decoding
+				}})
 			require.NoError(t, err)
 			t.Cleanup(func() { require.NoError(t, media.Close()) })
 			_, err = media.Join(wait.Context(t), s.Guest(t, "Ada").Client, client.JoinParams{Room: "tea"})

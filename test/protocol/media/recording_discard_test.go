@@ -56,12 +56,18 @@ func (s recordingStudio) awaitSpeech(t *testing.T, speakers ...*testclient.Perso
 		wait.Until(t, "recorded audio", func() bool {
 			found := false
 			require.NoError(t, s.DB.Read(t.Context(), func(q storage.Querier) error {
-				return storage.Each(t.Context(), q, `SELECT content FROM recording_pieces`, nil, func(scan func(...any) error) error {
-					var content []byte
-					err := scan(&content)
-					found = found || bytes.Contains(content, []byte(p.User()))
-					return err
-				})
+				return storage.Each(
+					t.Context(),
+					q,
+					`SELECT content FROM recording_pieces`,
+					nil,
+					func(scan func(...any) error) error {
+						var content []byte
+						err := scan(&content)
+						found = found || bytes.Contains(content, []byte(p.User()))
+						return err
+					},
+				)
 			}))
 			return found
 		})
@@ -108,7 +114,8 @@ func (s recordingStudio) member(t *testing.T) *testclient.Person {
 	t.Helper()
 	var made struct{ Secret string }
 	s.boss.MustCall("make_link", map[string]any{"kind": "invite"}, &made)
-	in, err := s.HTTPClient("").SignUp(t.Context(), client.NewAccount{Login: "mira", Password: password, Name: "Mira", Link: made.Secret})
+	in, err := s.HTTPClient("").SignUp(t.Context(),
+		client.NewAccount{Login: "mira", Password: password, Name: "Mira", Link: made.Secret})
 	require.NoError(t, err)
 	return s.Connect(t, client.ConnectParams{Token: in.Token, Conversations: true}).WithSlots(s.room, 2)
 }
@@ -146,10 +153,12 @@ func TestUnpostedRecordingIsNotTheStartersUpload(t *testing.T) {
 	file := recorded(s.host)
 	require.NoError(t, s.DB.Write(t.Context(), func(q storage.Querier) error {
 		// The state between storing the file and posting it.
-		_, err := q.ExecContext(t.Context(), `UPDATE files SET conversation = 0, seq = 0, expires_at = $1`, time.Now().Add(time.Hour).UnixMilli())
+		_, err := q.ExecContext(t.Context(), `UPDATE files SET conversation = 0, seq = 0, expires_at = $1`,
+			time.Now().Add(time.Hour).UnixMilli())
 		return err
 	}))
 	_, err := s.HTTPClient(s.host.Hello.Resume).Download(t.Context(), file.ID)
 	testclient.WantError(t, err, 404)
-	require.Equal(t, 404, s.host.ErrorCode("post", map[string]any{"conversation": s.conversation, "text": "mine", "files": []string{file.ID}}))
+	require.Equal(t, 404, s.host.ErrorCode("post",
+		map[string]any{"conversation": s.conversation, "text": "mine", "files": []string{file.ID}}))
 }

@@ -27,7 +27,11 @@ func record(p *testclient.Person, on bool) {
 // recorded waits for the post of a recording, and returns its file.
 func recorded(p *testclient.Person) client.File {
 	p.T.Helper()
-	post := testclient.Await(p, "post", func(e client.PostEvent) bool { return len(e.Post.Files) > 0 && e.Post.Files[0].Recording != nil }).Post
+	post := testclient.Await(
+		p,
+		"post",
+		func(e client.PostEvent) bool { return len(e.Post.Files) > 0 && e.Post.Files[0].Recording != nil },
+	).Post
 	return post.Files[0]
 }
 
@@ -47,7 +51,10 @@ func TestRecordingIsPostedToConversation(t *testing.T) {
 	s := inprocess.Start(t, func(cfg *server.Config) {
 		cfg.Keys, cfg.Guests = []identity.APIKey{{ID: testclient.TestKey.ID, Secret: testclient.TestKey.Secret}}, true
 		cfg.Webhooks = webhook.Settings{Transport: hooks, Receivers: []webhook.Receiver{{
-			Name: "crm", URL: "https://crm.example/", Events: []string{"recording"}, Secrets: []webhook.Secret{{Receiver: "crm", Key: make([]byte, 32)}},
+			Name:    "crm",
+			URL:     "https://crm.example/",
+			Events:  []string{"recording"},
+			Secrets: []webhook.Secret{{Receiver: "crm", Key: make([]byte, 32)}},
 		}}}
 	})
 	ada, bea := s.Reader(t, "ada"), s.Reader(t, "bea")
@@ -65,7 +72,11 @@ func TestRecordingIsPostedToConversation(t *testing.T) {
 	guest.MustLeaveRoom()
 	ada.Voice.Say(10, testclient.Loud, true)
 	record(ada, true)
-	notified := testclient.Await(bea, "room_updated", func(e client.RoomEvent) bool { return e.Room.Recording != nil }).Room.Recording
+	notified := testclient.Await(
+		bea,
+		"room_updated",
+		func(e client.RoomEvent) bool { return e.Room.Recording != nil },
+	).Room.Recording
 	require.Equal(t, ada.User(), notified.By.ID)
 	require.Equal(t, 409, ada.ErrorCode("record", map[string]any{"recording": true}), "already recording")
 	cleo := s.Member(t, "cleo", nil).In(room.Name)

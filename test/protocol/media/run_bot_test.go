@@ -67,7 +67,10 @@ func startBot(t *testing.T, s *inprocess.Server) *testBot {
 	var running sync.WaitGroup
 	running.Go(func() {
 		b.ended <- client.RunBot(ctx, client.BotProgram{
-			URL: s.URL, Token: made.Token, Commands: map[string]string{"hello": "Greets"}, Options: client.Options{NetDial: b.dial},
+			URL:      s.URL,
+			Token:    made.Token,
+			Commands: map[string]string{"hello": "Greets"},
+			Options:  client.Options{NetDial: b.dial},
 			Answer: func(ctx context.Context, bot *client.Client, _ client.CommandEvent) {
 				b.sessions <- botSession{bot, ctx}
 			},
@@ -189,7 +192,8 @@ func TestBotStaysMutedWhenItIsMoved(t *testing.T) {
 		require.NoError(t, err)
 		arrived := testclient.Await(ada, "participant_joined", func(client.ParticipantEvent) bool { return true })
 		require.True(t, arrived.Participant.Muted)
-		require.ErrorContains(t, bot.Respond(t.Context(), client.CommandEvent{Room: "tea"}, "for tea"), "no longer in tea")
+		require.ErrorContains(t, bot.Respond(t.Context(), client.CommandEvent{Room: "tea"}, "for tea"),
+			"no longer in tea")
 	})
 }
 
@@ -217,7 +221,8 @@ func TestBotSessions(t *testing.T) {
 			_, err := b.owner.Move(t.Context(), client.MoveParams{Room: "garden"})
 			require.NoError(t, err)
 			b.server.Store(s)
-			testclient.Await(ada, "participant_joined", func(e client.ParticipantEvent) bool { return e.Participant.User == b.user })
+			testclient.Await(ada, "participant_joined",
+				func(e client.ParticipantEvent) bool { return e.Participant.User == b.user })
 		},
 		"a leave during an outage is completed": func(t *testing.T, b *testBot, bot botSession) {
 			s := b.server.Swap(nil)
@@ -226,7 +231,8 @@ func TestBotSessions(t *testing.T) {
 			defer cancel()
 			require.ErrorIs(t, bot.LeaveRoom(ctx), context.DeadlineExceeded)
 			b.server.Store(s)
-			require.Equal(t, "left", testclient.Await(b.owner, "participant_left", func(client.LeftEvent) bool { return true }).Reason)
+			require.Equal(t, "left",
+				testclient.Await(b.owner, "participant_left", func(client.LeftEvent) bool { return true }).Reason)
 		},
 		"a long outage ends the session": func(t *testing.T, b *testBot, bot botSession) {
 			s := b.server.Swap(nil)

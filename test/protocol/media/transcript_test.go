@@ -54,7 +54,8 @@ func newTranscriptStudio(t *testing.T, db *storage.DB) transcriptStudio {
 }
 
 func sayRecorded(p *testclient.Person, frequency float64) {
-	fakestt.Say(p.T, p.Media, append(fakestt.Phrase(frequency, 500*time.Millisecond), fakestt.Silence(700*time.Millisecond)...))
+	fakestt.Say(p.T, p.Media,
+		append(fakestt.Phrase(frequency, 500*time.Millisecond), fakestt.Silence(700*time.Millisecond)...))
 }
 
 // record records what happens in during, and returns the post.
@@ -119,11 +120,16 @@ func TestTranscriptIsSearchableAndDeletedWithItsRecording(t *testing.T) {
 		scenario.SetRole(ada, tea, "bea", "speaker")
 		scenario.SetRole(ada, tea, "band", "speaker")
 		bea := s.Connect(t, client.ConnectParams{Conversations: true, Token: testclient.Sign(t, testclient.TestKey, jwt.MapClaims{
-			"sub": "bea", "name": "Bea <b> & co", "exp": time.Now().Add(time.Hour).Unix(), "hubbub": testclient.Speaker(nil),
-		})}).WithSlots(tea, 2)
+			"sub":    "bea",
+			"name":   "Bea <b> & co",
+			"exp":    time.Now().Add(time.Hour).Unix(),
+			"hubbub": testclient.Speaker(nil),
+		})}).
+			WithSlots(tea, 2)
 		band := s.Member(t, "band", nil).InWith(tea, client.EngineConfig{}, client.MediaConfig{Music: true})
 		post := s.record(t, func() {
-			testclient.Await(bea, "room_updated", func(e client.RoomEvent) bool { return e.Room.Recording != nil && e.Room.Recording.Transcript })
+			testclient.Await(bea, "room_updated",
+				func(e client.RoomEvent) bool { return e.Room.Recording != nil && e.Room.Recording.Transcript })
 			sayRecorded(ada, 400)
 			sayRecorded(bea, 700)
 			fakestt.Say(t, band.Media, fakestt.Phrase(1000, 500*time.Millisecond))
@@ -138,8 +144,13 @@ func TestTranscriptIsSearchableAndDeletedWithItsRecording(t *testing.T) {
 		require.Less(t, lines[0].End, lines[1].Start)
 		require.LessOrEqual(t, lines[1].End, file.Recording.Duration)
 		vtt := readAll(t)(web.Download(t.Context(), file.ID+"/transcript.vtt"))
-		require.Regexp(t, `^WEBVTT\n\n00:00:\d\d\.\d{3} --> 00:00:\d\d\.\d{3}\n<v Name of ada>400\n\n.*\n<v Bea &lt;b&gt; &amp; co>700\n$`, string(vtt))
-		require.Regexp(t, `\n\[00:00:\d\d\] Bea <b> & co: 700\n$`, string(readAll(t)(web.Download(t.Context(), file.ID+"/transcript.txt"))))
+		require.Regexp(
+			t,
+			`^WEBVTT\n\n00:00:\d\d\.\d{3} --> 00:00:\d\d\.\d{3}\n<v Name of ada>400\n\n.*\n<v Bea &lt;b&gt; &amp; co>700\n$`,
+			string(vtt),
+		)
+		require.Regexp(t, `\n\[00:00:\d\d\] Bea <b> & co: 700\n$`,
+			string(readAll(t)(web.Download(t.Context(), file.ID+"/transcript.txt"))))
 
 		_, err = ada.Edit(t.Context(), post.Conversation, post.Seq, "minutes", nil)
 		require.NoError(t, err)
@@ -225,7 +236,8 @@ func TestRemovingTheRoomStopsItsTranscript(t *testing.T) {
 	})
 	wait.Until(t, "the first request", func() bool { return len(s.engine.Heard()) == 1 })
 	require.NoError(t, s.ada.RemoveRoom(t.Context(), tea))
-	wait.Until(t, "the file to be released", func() bool { return count(t, s.DB, "files WHERE expires_at IS NULL") == 0 })
+	wait.Until(t, "the file to be released",
+		func() bool { return count(t, s.DB, "files WHERE expires_at IS NULL") == 0 })
 	close(release)
 	wait.Until(t, "the job to be deleted", func() bool { return count(t, s.DB, "transcript_jobs") == 0 })
 	require.Equal(t, []string{"400"}, s.engine.Heard())

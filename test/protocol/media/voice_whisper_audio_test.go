@@ -30,10 +30,16 @@ type voiceWhisper struct {
 func startVoiceWhisper(t *testing.T, setting string, adaGrants testclient.Grants) *voiceWhisper {
 	t.Helper()
 	s := inprocess.Start(t, scenario.TokensOnly)
-	w := &voiceWhisper{t: t, server: s, engine: testclient.Engine(t, client.EngineConfig{}), host: s.Member(t, "host", nil)}
+	w := &voiceWhisper{
+		t:      t,
+		server: s,
+		engine: testclient.Engine(t, client.EngineConfig{}),
+		host:   s.Member(t, "host", nil),
+	}
 	w.host.MustMakeRoom("tea", client.RoomSettings{Asides: &setting})
 	w.host.In("tea")
-	w.ada, w.bea, w.cem = s.Member(t, "ada", adaGrants).In("tea"), s.Member(t, "bea", nil).In("tea"), s.Member(t, "cem", nil).In("tea")
+	w.ada, w.bea, w.cem = s.Member(t, "ada", adaGrants).In("tea"), s.Member(t, "bea", nil).In("tea"),
+		s.Member(t, "cem", nil).In("tea")
 	own, theirs := w.ada.StartVoiceWhisper(w.engine, w.bea, w.cem)
 	w.id, w.end = own.ID, map[*person]*testclient.Aside{w.ada: own, w.bea: theirs[0], w.cem: theirs[1]}
 	return w
@@ -124,7 +130,8 @@ func TestVoiceWhisperResumesAfterHostMuteOnRequest(t *testing.T) {
 	w.speak(w.ada)
 	w.wantState(w.ada, func(a client.Aside) bool { return !a.Muted && w.ada.IsSpeaking(a) })
 	w.wantHeard(w.ada, w.bea)
-	w.wantState(w.bea, func(a client.Aside) bool { return slices.Contains(slices.Collect(maps.Values(a.Slots)), "ada") })
+	w.wantState(w.bea,
+		func(a client.Aside) bool { return slices.Contains(slices.Collect(maps.Values(a.Slots)), "ada") })
 }
 
 func TestVoiceWhisperReplyFollowsRole(t *testing.T) {
@@ -205,7 +212,8 @@ func TestShownVoiceWhisperIsNeverHeardUnannounced(t *testing.T) {
 	w := startVoiceWhisper(t, "hidden", nil)
 	wantSigns := func(p *person, n int) {
 		t.Helper()
-		wait.Until(t, fmt.Sprint(p.User(), " gets ", n, " whispering events"), func() bool { return len(testclient.Received[any](p, "whispering")) == n })
+		wait.Until(t, fmt.Sprint(p.User(), " gets ", n, " whispering events"),
+			func() bool { return len(testclient.Received[any](p, "whispering")) == n })
 	}
 	w.wantHeard(w.ada, w.bea)
 	w.speak(w.cem)
@@ -215,7 +223,8 @@ func TestShownVoiceWhisperIsNeverHeardUnannounced(t *testing.T) {
 	wantSigns(w.host, 1)
 	late := w.server.Member(t, "dee", nil).In("tea")
 	wantSigns(late, 1)
-	require.Equal(t, []client.WhisperingEvent{{Participant: w.cem.ID(), Whispering: true}}, testclient.Received[client.WhisperingEvent](late, "whispering"))
+	require.Equal(t, []client.WhisperingEvent{{Participant: w.cem.ID(), Whispering: true}},
+		testclient.Received[client.WhisperingEvent](late, "whispering"))
 
 	w.speak(w.ada)
 	w.wantHeard(w.ada, w.bea)

@@ -91,7 +91,8 @@ func TestVoiceWhisperEndConditions(t *testing.T) {
 		cem.MustCall("join_aside", object{"aside": a.ID, "offer": media.Offer(1)}, nil)
 		end(ada, a)
 		bea.WantVoiceWhisper(a.ID, isEnded)
-		wait.Until(t, "the room is free", func() bool { return s.Node.Rooms().List(t.Context())["call:aside:"+a.ID] == 0 })
+		wait.Until(t, "the room is free",
+			func() bool { return s.Node.Rooms().List(t.Context())["call:aside:"+a.ID] == 0 })
 		require.Equal(t, 404, bea.ErrorCode("speak_aside", object{"aside": a.ID, "speaking": true}), name)
 	}
 }

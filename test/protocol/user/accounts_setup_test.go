@@ -103,7 +103,8 @@ func (b *browser) post(path string, params, result any) error {
 func (b *browser) signUp(login, link string) client.SignedIn {
 	b.t.Helper()
 	var in client.SignedIn
-	require.NoError(b.t, b.post("sign_up", object{"login": login, "password": secret, "name": "The " + login, "link": link}, &in))
+	require.NoError(b.t,
+		b.post("sign_up", object{"login": login, "password": secret, "name": "The " + login, "link": link}, &in))
 	return in
 }
 

@@ -53,7 +53,8 @@ func TestBackendAdministersAnotherNode(t *testing.T) {
 	}
 	require.NoError(t, key.Call(ctx, "server_status", nil, &status))
 	require.Len(t, status.Nodes, 2)
-	assert.Equal(t, []any{"b", "up", 2, "postgres"}, []any{status.Nodes[1].Name, status.Nodes[1].State, status.Nodes[1].Participants, status.Storage.Database})
+	assert.Equal(t, []any{"b", "up", 2, "postgres"},
+		[]any{status.Nodes[1].Name, status.Nodes[1].State, status.Nodes[1].Participants, status.Storage.Database})
 	assert.Positive(t, status.Storage.DatabaseSize)
 
 	wait.Success(t, "the recording starts", func() error { return key.Record(ctx, "tea", true) })

@@ -45,7 +45,8 @@ func (b *browser) send(conversation, name string, content []byte) client.File {
 	b.t.Helper()
 	id, err := b.Upload(b.t.Context(), name, bytes.NewReader(content))
 	require.NoError(b.t, err)
-	posted, err := b.connect(client.ConnectParams{}).Post(b.t.Context(), client.PostParams{Conversation: conversation, Files: []string{id}})
+	posted, err := b.connect(client.ConnectParams{}).Post(b.t.Context(),
+		client.PostParams{Conversation: conversation, Files: []string{id}})
 	require.NoError(b.t, err)
 	return posted.Files[0]
 }

@@ -20,7 +20,8 @@ func TestBotLifecycleAndPermissions(t *testing.T) {
 	require.Equal(t, 400, owner.ErrorCode("make_bot", object{"name": ""}))
 
 	made := owner.MustMakeBot("Dice")
-	require.Equal(t, []any{true, "member", owner.User(), true}, []any{made.Bot.Bot, made.Bot.Role, made.Bot.Maker, made.Bot.HasToken})
+	require.Equal(t, []any{true, "member", owner.User(), true},
+		[]any{made.Bot.Bot, made.Bot.Role, made.Bot.Maker, made.Bot.HasToken})
 	require.Zero(t, made.Bot.SeenAt)
 	require.Equal(t, 401, client.Code(s.browser().signIn("bot-"+made.Bot.ID, "")))
 	bot := s.Connect(t, client.ConnectParams{Token: made.Token})
@@ -33,7 +34,8 @@ func TestBotLifecycleAndPermissions(t *testing.T) {
 		require.Equal(t, "speaker", bot.In("tea").Joined.Participant.Role)
 		require.Equal(t, "host", bea.In("tea").Joined.Participant.Role)
 		for method, params := range map[string]object{
-			"make_bot": {"name": "Other"}, "add_passkey": {}, "delete_account": {"current": ""}, "change_account": {"password": "battery staple", "current": ""},
+			"make_bot": {"name": "Other"}, "add_passkey": {}, "delete_account": {"current": ""},
+			"change_account": {"password": "battery staple", "current": ""},
 		} {
 			require.Equal(t, 403, bot.ErrorCode(method, params), method)
 		}
@@ -43,7 +45,8 @@ func TestBotLifecycleAndPermissions(t *testing.T) {
 	})
 
 	t.Run("a new token revokes the old one", func(t *testing.T) {
-		renewed, err := owner.ChangeBot(t.Context(), client.BotChange{User: made.Bot.ID, Name: new("Dicey"), Token: "new"})
+		renewed, err := owner.ChangeBot(t.Context(),
+			client.BotChange{User: made.Bot.ID, Name: new("Dicey"), Token: "new"})
 		require.NoError(t, err)
 		require.Equal(t, []string{"Dicey", "Rolls"}, []string{renewed.Bot.Name, renewed.Bot.About})
 		bot.WantClosed(client.CloseUnauthorized)
@@ -60,7 +63,9 @@ func TestBotLifecycleAndPermissions(t *testing.T) {
 		renewed, err := owner.ChangeBot(t.Context(), client.BotChange{User: made.Bot.ID, Token: "new"})
 		require.NoError(t, err)
 		bot = s.Connect(t, client.ConnectParams{Token: renewed.Token})
-		room := owner.MustOpenConversation(client.OpenParams{Room: owner.MustMakeRoom("kitchen", client.RoomSettings{}).Name})
+		room := owner.MustOpenConversation(
+			client.OpenParams{Room: owner.MustMakeRoom("kitchen", client.RoomSettings{}).Name},
+		)
 		bot.MustPost(room.ID, "seven")
 		require.NoError(t, owner.RemoveBot(t.Context(), made.Bot.ID))
 		bot.WantClosed(client.CloseUnauthorized)
@@ -91,7 +96,9 @@ func TestCommandsReachABotOnAnotherNode(t *testing.T) {
 	require.NoError(t, bot.Respond(t.Context(), notified, "[Again](/roll 1d6)"))
 	answer := ada.WantPost("[Again](/roll 1d6)")
 	require.NoError(t, ada.Press(t.Context(), direct.ID, answer.Seq, "/roll 1d6"))
-	require.Equal(t, "1d6", testclient.Await(bot, "command", func(e client.CommandEvent) bool { return e.Pressed }).Text)
+	require.Equal(t, "1d6",
+		testclient.Await(bot, "command", func(e client.CommandEvent) bool { return e.Pressed }).Text)
 	bot.MustLeave()
-	wait.Until(t, "the bot is offline", func() bool { return client.Code(ada.Press(t.Context(), direct.ID, answer.Seq, "/roll 1d6")) == 480 })
+	wait.Until(t, "the bot is offline",
+		func() bool { return client.Code(ada.Press(t.Context(), direct.ID, answer.Seq, "/roll 1d6")) == 480 })
 }

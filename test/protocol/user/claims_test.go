@@ -27,7 +27,9 @@ func TestUnknownClaimsNeverChangeAnAccount(t *testing.T) {
 		return openid.Behavior{InUserInfo: inUserInfo, UserInfoFailure: &openid.Failure{Status: status}}
 	}
 	overage := openid.Claims{
-		"groups": nil, "_claim_names": object{"groups": "src1"}, "_claim_sources": object{"src1": object{"endpoint": "https://graph.example/groups"}},
+		"groups":         nil,
+		"_claim_names":   object{"groups": "src1"},
+		"_claim_sources": object{"src1": object{"endpoint": "https://graph.example/groups"}},
 	}
 	for name, c := range map[string]struct {
 		behavior            openid.Behavior
@@ -62,7 +64,8 @@ func TestUnknownClaimsNeverChangeAnAccount(t *testing.T) {
 			maps.Copy(claims, c.claims)
 			require.Equal(t, "/?sign-in="+c.returning, s.browser().visit(at, client.ByProvider{}, claims))
 			own := ownOf(mira)
-			require.Equal(t, []string{"Mira Halloran", "moderator", "mira"}, []string{own.Account.Name, own.Account.Role, own.Identities[0].Label})
+			require.Equal(t, []string{"Mira Halloran", "moderator", "mira"},
+				[]string{own.Account.Name, own.Account.Role, own.Identities[0].Label})
 			claims["sub"] = "8"
 			require.Equal(t, "/?sign-in="+c.newcomer, s.browser().visit(at, client.ByProvider{}, claims))
 		})

@@ -82,7 +82,8 @@ func TestPasswordChangeSignsOutOtherDevices(t *testing.T) {
 	s, ada := owned(t)
 	thief := s.browser()
 	stolen := thief.signedInAs("ada")
-	require.Equal(t, 403, ada.ErrorCode("change_account", object{"password": "another horse", "current": "wrong horse"}))
+	require.Equal(t, 403,
+		ada.ErrorCode("change_account", object{"password": "another horse", "current": "wrong horse"}))
 	require.Equal(t, 403, ada.ErrorCode("change_account", object{"password": "another horse"}))
 	ada.MustCall("change_account", object{"password": "another horse", "current": secret}, nil)
 	stolen.WantClosed(client.CloseUnauthorized)
@@ -110,7 +111,8 @@ func TestResetLinkResetsPassword(t *testing.T) {
 	require.NoError(t, fresh.post("reset", object{"link": link.Secret, "password": "another horse"}, nil))
 	bea.WantClosed(client.CloseUnauthorized)
 	require.Equal(t, user, fresh.connect(client.ConnectParams{}).User())
-	require.Equal(t, 404, client.Code(s.browser().post("reset", object{"link": link.Secret, "password": "another horse"}, nil)))
+	require.Equal(t, 404,
+		client.Code(s.browser().post("reset", object{"link": link.Secret, "password": "another horse"}, nil)))
 }
 
 // from sets the browser's client address through X-Forwarded-For.
@@ -154,7 +156,8 @@ func TestCrossOriginRequestsCannotUseCookie(t *testing.T) {
 	b = open.browser()
 	in := b.signUp("ada", open.owner)
 	b.Header = http.Header{"Origin": {"https://evil.example"}}
-	require.NotEqual(t, in.Account.ID, b.connect(client.ConnectParams{Name: "Gus"}).User(), "any origin may connect, but not as the cookie's user")
+	require.NotEqual(t, in.Account.ID, b.connect(client.ConnectParams{Name: "Gus"}).User(),
+		"any origin may connect, but not as the cookie's user")
 	b.Header = http.Header{"Origin": {open.URL}}
 	require.Equal(t, in.Account.ID, b.connect(client.ConnectParams{Name: "Gus"}).User())
 }

@@ -27,7 +27,8 @@ func TestGroupGrantsAccessAndRolesOnAllNodes(t *testing.T) {
 		require.Equal(t, []string{team.Mention(), "ada", "ben"}, ben.WantPost("@Raid team go").Mentions)
 
 		require.NoError(t, mod.SetRoomGroup(t.Context(), "raid", team.ID, "host"))
-		testclient.Await(ada, "participant_updated", func(e client.ParticipantEvent) bool { return e.Participant.Role == "host" })
+		testclient.Await(ada, "participant_updated",
+			func(e client.ParticipantEvent) bool { return e.Participant.Role == "host" })
 		listed, err := ada.RoomGroups(t.Context(), "raid")
 		require.NoError(t, err)
 		require.Equal(t, []client.RoomGroup{{ID: team.ID, Name: "Raid team", Role: "host"}}, listed)

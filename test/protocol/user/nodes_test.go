@@ -70,7 +70,8 @@ func TestDeviceSignOutPropagatesToAllNodes(t *testing.T) {
 	ada.MustCall("sign_out_device", object{"device": other.ID}, nil)
 	phone.WantClosed(client.CloseUnauthorized)
 	require.Equal(t, 401, there.connectErrorCode(client.ConnectParams{}))
-	require.Equal(t, 401, here.connectErrorCode(client.ConnectParams{Token: "hbd_x", Resume: phone.Hello.Resume}), "the session resumes on another node")
+	require.Equal(t, 401, here.connectErrorCode(client.ConnectParams{Token: "hbd_x", Resume: phone.Hello.Resume}),
+		"the session resumes on another node")
 	moved.MustCall("account", nil, nil)
 }
 
@@ -146,7 +147,8 @@ func TestCachedDeviceConnectsDuringDatabaseOutage(t *testing.T) {
 
 	postgres.Restart()
 	for _, s := range []*accountServer{known, other} {
-		wait.Success(t, "the database recovers", func() error { return s.HTTPClient(in.Token).Call(t.Context(), "account", nil, nil) })
+		wait.Success(t, "the database recovers",
+			func() error { return s.HTTPClient(in.Token).Call(t.Context(), "account", nil, nil) })
 	}
 	other.Connect(t, client.ConnectParams{Token: in.Token})
 	ada.MustCall("account", nil, nil)

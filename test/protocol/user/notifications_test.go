@@ -120,7 +120,8 @@ func TestOfflineDevicesReceiveMessageAndCallPushes(t *testing.T) {
 	path := "/v1/notifications/conversations/" + c.ID
 	stranger, _ := h.member(ada, "cem")
 	require.Equal(t, http.StatusNotFound, client.Code(stranger.Do(t.Context(), http.MethodGet, path, "", nil, nil)))
-	require.Equal(t, http.StatusUnauthorized, client.Code(h.browser().Do(t.Context(), http.MethodGet, path, "", nil, nil)))
+	require.Equal(t, http.StatusUnauthorized,
+		client.Code(h.browser().Do(t.Context(), http.MethodGet, path, "", nil, nil)))
 
 	// Reading it on one device clears the other.
 	laptop.reads(c, 1)
@@ -278,12 +279,16 @@ func TestPushServiceErrors(t *testing.T) {
 	// Endpoints blocked by SSRF protection, and invalid keys.
 	good := h.push.Subscribe()
 	for _, endpoint := range []string{
-		"https://127.0.0.1/x", "https://[::ffff:10.0.0.1]/", "http://push.example/", "https://push.example:22/", "file:///etc/passwd", "x",
+		"https://127.0.0.1/x", "https://[::ffff:10.0.0.1]/", "http://push.example/", "https://push.example:22/",
+		"file:///etc/passwd", "x",
 	} {
-		require.Equal(t, http.StatusBadRequest, ben.ErrorCode("subscribe", object{"endpoint": endpoint, "keys": good.Keys}), endpoint)
+		require.Equal(t, http.StatusBadRequest,
+			ben.ErrorCode("subscribe", object{"endpoint": endpoint, "keys": good.Keys}), endpoint)
 	}
-	require.Equal(t, http.StatusBadRequest, ben.ErrorCode("subscribe", object{"endpoint": good.Endpoint, "keys": object{"p256dh": "x", "auth": "y"}}))
-	require.Equal(t, http.StatusBadRequest, ben.ErrorCode("subscribe", object{"endpoint": good.Endpoint, "keys": object{"p256dh": 1}}))
+	require.Equal(t, http.StatusBadRequest,
+		ben.ErrorCode("subscribe", object{"endpoint": good.Endpoint, "keys": object{"p256dh": "x", "auth": "y"}}))
+	require.Equal(t, http.StatusBadRequest,
+		ben.ErrorCode("subscribe", object{"endpoint": good.Endpoint, "keys": object{"p256dh": 1}}))
 	require.Equal(t, http.StatusForbidden, h.Guest(t, "Guest").ErrorCode("subscribe", good))
 }
 
@@ -308,7 +313,10 @@ func TestSlowPushServiceDoesNotStarveOtherAccounts(t *testing.T) {
 		return http.StatusGone
 	})
 	quick := pushservice.New(t, nil)
-	h := &pushServer{push: quick, accountServer: serve(t, func(cfg *server.Config) { cfg.AllowRequestsTo = []string{quick.Host(), slow.Host()} })}
+	h := &pushServer{
+		push:          quick,
+		accountServer: serve(t, func(cfg *server.Config) { cfg.AllowRequestsTo = []string{quick.Host(), slow.Host()} }),
+	}
 	defer close(end)
 	ada := h.ada()
 	phone, ben := h.member(ada, "ben")
@@ -335,7 +343,8 @@ func TestPushesFollowEditsAndDeletions(t *testing.T) {
 	ada := h.ada()
 	phone, ben := h.member(ada, "ben")
 	c := ada.MustOpenConversation(client.OpenParams{User: ben})
-	ada.MustCall("delete", object{"conversation": c.ID, "seq": ada.MustPost(c.ID, "a slip, which is never shown").Seq}, nil)
+	ada.MustCall("delete", object{"conversation": c.ID, "seq": ada.MustPost(c.ID, "a slip, which is never shown").Seq},
+		nil)
 	on := h.subscribe(phone)
 	wantPush := func(want push) {
 		t.Helper()
@@ -357,7 +366,8 @@ func TestPushesFollowEditsAndDeletions(t *testing.T) {
 	who := ada.MustPost(c.ID, "Who comes?").Seq
 	wantPush(push{Seq: who})
 	phone.reads(c, who)
-	ada.MustCall("edit", object{"conversation": c.ID, "seq": who, "text": "@Ben, do you come?", "mentions": []string{ben}}, nil)
+	ada.MustCall("edit",
+		object{"conversation": c.ID, "seq": who, "text": "@Ben, do you come?", "mentions": []string{ben}}, nil)
 	wantPush(push{Seq: who})
 	phone.wantShown(c, "@Ben, do you come?")
 }
@@ -378,7 +388,8 @@ func TestBlockAndDoNotDisturbSuppressPushes(t *testing.T) {
 	require.NoError(t, p.SetStatus(ctx, "dnd"))
 	p.MustLeave()
 
-	quiet, mixed := ada.MustOpenConversation(client.OpenParams{Users: []string{ben, cem, troll}}), ada.MustOpenConversation(client.OpenParams{Users: []string{ben, cem, troll}})
+	quiet, mixed := ada.MustOpenConversation(client.OpenParams{Users: []string{ben, cem, troll}}),
+		ada.MustOpenConversation(client.OpenParams{Users: []string{ben, cem, troll}})
 	p = trolling.connect(client.ConnectParams{Conversations: true})
 	p.MustPost(quiet.ID, "from a blocked user", ben)
 	require.Equal(t, http.StatusForbidden, p.ErrorCode("call", object{"to": ben, "media": "audio"}))

@@ -18,7 +18,13 @@ import (
 // withOIDC configures a server for sign-in through the provider.
 func withOIDC(at *openid.Provider, change func(*oidc.Settings)) func(cfg *server.Config) {
 	return func(cfg *server.Config) {
-		cfg.OIDC = oidc.Settings{Issuer: at.URL, ClientID: openid.ClientID, ClientSecret: openid.ClientSecret, Name: "Keycloak", SignUp: true}
+		cfg.OIDC = oidc.Settings{
+			Issuer:       at.URL,
+			ClientID:     openid.ClientID,
+			ClientSecret: openid.ClientSecret,
+			Name:         "Keycloak",
+			SignUp:       true,
+		}
 		unlimited(cfg)
 		if change != nil {
 			change(&cfg.OIDC)
@@ -37,7 +43,8 @@ func (b *browser) visit(at *openid.Provider, why client.ByProvider, claims openi
 // logOut sends a logout token as a provider does.
 func (b *browser) logOut(token string) error {
 	form := url.Values{"logout_token": {token}}.Encode()
-	return b.Do(b.t.Context(), http.MethodPost, "/v1/account/provider/logout", "application/x-www-form-urlencoded", []byte(form), nil)
+	return b.Do(b.t.Context(), http.MethodPost, "/v1/account/provider/logout", "application/x-www-form-urlencoded",
+		[]byte(form), nil)
 }
 
 func (b *browser) callback(to string) string {
@@ -60,7 +67,14 @@ func TestOIDCSignInAndLogout(t *testing.T) {
 		s.Roles = oidc.Roles{Claim: "groups", Moderators: []string{"hosts"}, Members: []string{"staff"}}
 	}))
 	b := s.browser()
-	mira := openid.Claims{"sub": "7", "preferred_username": "Mira@example.org", "name": "Mira", "groups": []string{"staff"}, "sid": "1", "picture": at.URL + "/picture"}
+	mira := openid.Claims{
+		"sub":                "7",
+		"preferred_username": "Mira@example.org",
+		"name":               "Mira",
+		"groups":             []string{"staff"},
+		"sid":                "1",
+		"picture":            at.URL + "/picture",
+	}
 	require.Equal(t, "/r/tea%20room?sign-in=done", b.visit(at, client.ByProvider{To: "/r/tea%20room#x"}, mira))
 	first := b.connect(client.ConnectParams{})
 	account := first.Hello.Home.Account
@@ -91,7 +105,8 @@ func TestOIDCSignInAndLogout(t *testing.T) {
 	second.MustCall("account", nil, nil)
 	require.Equal(t, 400, client.Code(keycloak.logOut(at.Sign(openid.Claims{"sub": "7"}))), "an ID token")
 	require.Equal(t, 400, client.Code(keycloak.logOut("")))
-	require.Equal(t, 400, client.Code(keycloak.logOut(at.LogoutToken(openid.Claims{"sub": "7", "exp": nil, "iat": 1}))), "an old one")
+	require.Equal(t, 400, client.Code(keycloak.logOut(at.LogoutToken(openid.Claims{"sub": "7", "exp": nil, "iat": 1}))),
+		"an old one")
 	require.NoError(t, keycloak.logOut(at.LogoutToken(openid.Claims{"sub": "7"})))
 	second.WantClosed(client.CloseUnauthorized)
 }

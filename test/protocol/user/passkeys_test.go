@@ -32,8 +32,12 @@ func (b *browser) atLocalhost(user string) *authenticator {
 		key = virtualwebauthn.NewCredential(virtualwebauthn.KeyTypeEC2)
 	}
 	return &authenticator{
-		t: b.t, key: key, party: virtualwebauthn.RelyingParty{ID: "localhost", Name: "localhost", Origin: b.URL},
-		Authenticator: virtualwebauthn.NewAuthenticatorWithOptions(virtualwebauthn.AuthenticatorOptions{UserHandle: []byte(user)}),
+		t:     b.t,
+		key:   key,
+		party: virtualwebauthn.RelyingParty{ID: "localhost", Name: "localhost", Origin: b.URL},
+		Authenticator: virtualwebauthn.NewAuthenticatorWithOptions(
+			virtualwebauthn.AuthenticatorOptions{UserHandle: []byte(user)},
+		),
 	}
 }
 
@@ -56,7 +60,8 @@ func (a *authenticator) get(q challenge) json.RawMessage {
 func TestPasskeySignIn(t *testing.T) {
 	t.Parallel()
 	s := serve(t, nil)
-	require.False(t, s.browser().connect(client.ConnectParams{Name: "Gus"}).Hello.Home.Passkeys, "an IP address has no passkeys")
+	require.False(t, s.browser().connect(client.ConnectParams{Name: "Gus"}).Hello.Home.Passkeys,
+		"an IP address has no passkeys")
 	b := s.browser()
 	phone := b.atLocalhost("")
 	in := b.signUp("ada", s.owner)
@@ -79,7 +84,8 @@ func TestPasskeySignIn(t *testing.T) {
 	answer = phone.get(q)
 	require.NoError(t, fresh.post("passkey", object{"credential": answer}, nil))
 	require.Equal(t, in.Account.ID, fresh.connect(client.ConnectParams{}).User())
-	require.Equal(t, 401, client.Code(fresh.post("passkey", object{"credential": answer}, nil)), "the assertion is valid once")
+	require.Equal(t, 401, client.Code(fresh.post("passkey", object{"credential": answer}, nil)),
+		"the assertion is valid once")
 
 	stranger := fresh.atLocalhost(in.Account.ID) // with an unregistered key
 	require.NoError(t, fresh.post("passkey", object{}, &q))

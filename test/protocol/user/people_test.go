@@ -34,8 +34,10 @@ func TestProfileUpdateAndLookup(t *testing.T) {
 	}
 	var changed struct{ Account client.Account }
 	bea.MustCall("change_account", object{"name": "Beatrix", "about": "at sea", "hue": 200}, &changed)
-	require.Equal(t, []any{"Beatrix", "at sea", 200}, []any{changed.Account.Name, changed.Account.About, *changed.Account.Hue})
-	testclient.Await(bea, "participant_updated", func(e client.ParticipantEvent) bool { return e.Participant.Name == "Beatrix" })
+	require.Equal(t, []any{"Beatrix", "at sea", 200},
+		[]any{changed.Account.Name, changed.Account.About, *changed.Account.Hue})
+	testclient.Await(bea, "participant_updated",
+		func(e client.ParticipantEvent) bool { return e.Participant.Name == "Beatrix" })
 
 	var found struct{ People []client.Person }
 	guest := s.browser().connect(client.ConnectParams{Name: "Gus"})
@@ -63,7 +65,8 @@ func TestServerRolePermissions(t *testing.T) {
 	b, bea := account("bea")
 	c, cem := account("cem")
 	d, dan := account("dan")
-	moderator, member, other := b.connect(client.ConnectParams{}), c.connect(client.ConnectParams{}), d.connect(client.ConnectParams{})
+	moderator, member, other := b.connect(client.ConnectParams{}), c.connect(client.ConnectParams{}),
+		d.connect(client.ConnectParams{})
 	owner.MustCall("change_person", object{"user": bea, "role": "moderator"}, nil)
 
 	moderator.MustCall("accounts", nil, nil) // the session has the new permissions
@@ -105,7 +108,8 @@ func TestServerRolePermissions(t *testing.T) {
 	member.MustCall("remove_link", object{"link": links.Links[0].ID}, &links)
 	require.Empty(t, links.Links)
 	for _, wrong := range []object{
-		{"kind": "owner"}, {"kind": "invite", "uses": 0}, {"kind": "invite", "ttl": 1}, {"kind": "invite", "rooms": []string{"a b"}},
+		{"kind": "owner"}, {"kind": "invite", "uses": 0}, {"kind": "invite", "ttl": 1},
+		{"kind": "invite", "rooms": []string{"a b"}},
 	} {
 		require.Equal(t, 400, member.ErrorCode("make_link", wrong), "%v", wrong)
 	}
@@ -126,7 +130,8 @@ func TestAccountExportAndDeletion(t *testing.T) {
 		s := own(t, node)
 		owner := s.ada()
 		b, user := s.member(owner, "bea")
-		require.NoError(t, b.Do(t.Context(), http.MethodPut, "/v1/account/picture", "image/png", picture(t, 300, 200, 255), nil))
+		require.NoError(t,
+			b.Do(t.Context(), http.MethodPut, "/v1/account/picture", "image/png", picture(t, 300, 200, 255), nil))
 		export, header := b.get("/v1/account/export")
 		require.Contains(t, header.Get("Content-Disposition"), "hubbub-bea.json")
 		var taken struct {
@@ -186,7 +191,8 @@ func TestAvatarIsResizedAndStripped(t *testing.T) {
 	asGIF := func(w io.Writer, p image.Image) error { return gif.Encode(w, p, nil) }
 	before := ""
 	for kind, file := range map[string][]byte{
-		"image/jpeg": append(encode(t, 500, 300, 255, asJPEG), "GPS: at home"...), "image/png": picture(t, 30, 600, 100),
+		"image/jpeg":      append(encode(t, 500, 300, 255, asJPEG), "GPS: at home"...),
+		"image/png":       picture(t, 30, 600, 100),
 		"image/jpeg; gif": encode(t, 40, 40, 255, asGIF),
 	} {
 		path, err := put(file)
@@ -202,7 +208,8 @@ func TestAvatarIsResizedAndStripped(t *testing.T) {
 		require.Equal(t, image.Rect(0, 0, 256, 256), got.Bounds())
 		require.InDelta(t, 200, color.NRGBAModel.Convert(got.At(128, 128)).(color.NRGBA).R, 12) // a GIF has few colours
 		if before != "" {
-			require.Equal(t, 404, client.Code(b.Do(t.Context(), http.MethodGet, before, "", nil, nil)), "the last one remains")
+			require.Equal(t, 404, client.Code(b.Do(t.Context(), http.MethodGet, before, "", nil, nil)),
+				"the last one remains")
 		}
 		before = path
 	}

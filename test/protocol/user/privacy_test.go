@@ -22,16 +22,23 @@ func TestBlockStopsContactOnAllNodes(t *testing.T) {
 		direct := troll.MustOpenConversation(client.OpenParams{User: "ada"}).ID
 		troll.MustPost(direct, "before")
 		require.NoError(t, ada.Block(t.Context(), "troll"))
-		testclient.Await(ada, "user_state", func(e client.UserState) bool { return slices.Equal(e.Blocked, []client.User{troll.Hello.User}) })
+		testclient.Await(ada, "user_state",
+			func(e client.UserState) bool { return slices.Equal(e.Blocked, []client.User{troll.Hello.User}) })
 		for method, params := range map[string]object{
-			"whisper": {"to": "ada", "text": "hi"}, "post": {"conversation": direct, "text": "hi"}, "call": {"to": "ada", "media": "audio"},
-			"edit": {"conversation": direct, "seq": 1, "text": "hi"}, "react": {"conversation": direct, "seq": 1, "emoji": "👍"},
-			"typing": {"conversation": direct}, "aside": {"to": []string{"ada"}, "offer": "v=0"}, "open_conversation": {"users": []string{"ada", "cy"}},
+			"whisper":           {"to": "ada", "text": "hi"},
+			"post":              {"conversation": direct, "text": "hi"},
+			"call":              {"to": "ada", "media": "audio"},
+			"edit":              {"conversation": direct, "seq": 1, "text": "hi"},
+			"react":             {"conversation": direct, "seq": 1, "emoji": "👍"},
+			"typing":            {"conversation": direct},
+			"aside":             {"to": []string{"ada"}, "offer": "v=0"},
+			"open_conversation": {"users": []string{"ada", "cy"}},
 		} {
 			require.Equal(t, 403, troll.ErrorCode(method, params), method)
 		}
 		require.Equal(t, 403, ada.ErrorCode("whisper", object{"to": "troll", "text": "hi"}))
-		require.Equal(t, direct, ada.MustOpenConversation(client.OpenParams{User: "troll"}).ID, "the history stays readable")
+		require.Equal(t, direct, ada.MustOpenConversation(client.OpenParams{User: "troll"}).ID,
+			"the history stays readable")
 
 		require.NoError(t, troll.PlaySound(t.Context(), "bell"))
 		troll.MustPost(tea, "@ada @cy", "ada", "cy")

@@ -81,7 +81,13 @@ func (s *sso) enter(subject, sid string) ssoDevice {
 	s.t.Helper()
 	time.Sleep(time.Second) // two sign-ins are never simultaneous
 	b := s.browser()
-	claims := openid.Claims{"sub": subject, "preferred_username": subject, "name": subject, "groups": []string{"hosts"}, "sid": sid}
+	claims := openid.Claims{
+		"sub":                subject,
+		"preferred_username": subject,
+		"name":               subject,
+		"groups":             []string{"hosts"},
+		"sid":                sid,
+	}
 	require.Equal(s.t, "/?sign-in=done", b.visit(s.at, client.ByProvider{}, claims))
 	cookie, err := (&http.Request{Header: b.endpoint().Header}).Cookie("hubbub_device")
 	require.NoError(s.t, err)
@@ -136,7 +142,8 @@ func TestDisabledUserLosesAccessWithinInterval(t *testing.T) {
 				time.Sleep(revalidateEvery)
 				require.True(t, wait.IsClosed(mira.Done()))
 				mira.WantClosed(client.CloseUnauthorized)
-				require.Equal(t, []string{"", "", "moderator"}, []string{s.roleOf(laptop), s.roleOf(phone), s.roleOf(colleague)})
+				require.Equal(t, []string{"", "", "moderator"},
+					[]string{s.roleOf(laptop), s.roleOf(phone), s.roleOf(colleague)})
 
 				s.at.SetDisabled("mira", false)
 				require.Equal(t, mira.User(), s.enter("mira", "4").connect(client.ConnectParams{}).User())
@@ -227,7 +234,10 @@ func TestProviderFailureKeepsUsersSignedIn(t *testing.T) {
 
 func TestNonstandardRejectionExpiresAtMaxAge(t *testing.T) {
 	wait.Slow(t)
-	behavior := openid.Behavior{Refreshes: true, DisabledFailure: &openid.Failure{Status: http.StatusInternalServerError, Code: "invalid_request"}}
+	behavior := openid.Behavior{
+		Refreshes:       true,
+		DisabledFailure: &openid.Failure{Status: http.StatusInternalServerError, Code: "invalid_request"},
+	}
 	testSSO(t, behavior, func(p *oidc.Settings) { p.MaxAge = 5 * time.Hour }, func(t *testing.T, s *sso) {
 		mira, noor := s.enter("mira", "1"), s.enter("noor", "2")
 		s.at.SetDisabled("noor", true)
@@ -350,7 +360,8 @@ func TestLinkedAccountKeepsPassword(t *testing.T) {
 		b := s.browser()
 		local := ssoDevice{b, b.signUp("ada", s.owner).Token}
 		time.Sleep(time.Second)
-		require.Equal(t, "/?sign-in=added", b.visit(s.at, client.ByProvider{Add: true}, openid.Claims{"sub": "ada", "name": "Ada"}))
+		require.Equal(t, "/?sign-in=added",
+			b.visit(s.at, client.ByProvider{Add: true}, openid.Claims{"sub": "ada", "name": "Ada"}))
 		phone := s.enter("ada", "1")
 		s.at.SetDisabled("ada", true)
 		time.Sleep(revalidateEvery)
@@ -413,7 +424,8 @@ func TestGroupsFollowTheProvider(t *testing.T) {
 		mira := s.enter("mira", "1").connect(client.ConnectParams{})
 		friend := s.enter("friend", "2").connect(client.ConnectParams{})
 		var made struct{ Group client.UserGroup }
-		mira.MustCall("make_group", object{"name": "Raid team", "oidc": "raiders", "add": []string{friend.User()}}, &made)
+		mira.MustCall("make_group", object{"name": "Raid team", "oidc": "raiders", "add": []string{friend.User()}},
+			&made)
 		members := func() int {
 			all, err := mira.GroupMembers(t.Context(), made.Group.ID)
 			require.NoError(t, err)

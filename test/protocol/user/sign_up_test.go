@@ -14,7 +14,9 @@ func TestRegistrationPolicy(t *testing.T) {
 	t.Parallel()
 	s, owner := owned(t)
 	try := func(login, link string) int {
-		return client.Code(s.browser().post("sign_up", object{"login": login, "password": secret, "name": login, "link": link}, nil))
+		return client.Code(
+			s.browser().post("sign_up", object{"login": login, "password": secret, "name": login, "link": link}, nil),
+		)
 	}
 	link := invite(owner, object{})
 	for _, c := range []struct {
@@ -64,7 +66,8 @@ func TestSignUpValidation(t *testing.T) {
 		login, password, name string
 		code                  int
 	}{
-		{"a", secret, "A", 400}, {"a b", secret, "A", 400}, {"a\u202eb", secret, "A", 400}, {"this-login-is-longer-than-it-may-be", secret, "A", 400},
+		{"a", secret, "A", 400}, {"a b", secret, "A", 400}, {"a\u202eb", secret, "A", 400},
+		{"this-login-is-longer-than-it-may-be", secret, "A", 400},
 		{"bea", "short", "A", 400}, {"bea", secret, "\u200b", 400}, {"ADA", secret, "A", 409},
 	} {
 		err := b.post("sign_up", object{"login": c.login, "password": c.password, "name": c.name}, nil)

@@ -13,12 +13,14 @@ import (
 
 func TestRoomListIsArrangedOnAllNodes(t *testing.T) {
 	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
-		mod, ada := a.Member(t, "mod", testclient.Grants{"admin": true}), b.Member(t, "ada", testclient.Grants{"list": true})
+		mod, ada := a.Member(t, "mod", testclient.Grants{"admin": true}),
+			b.Member(t, "ada", testclient.Grants{"list": true})
 		mod.MustMakeRoom("tea", client.RoomSettings{Category: new(" Hangouts ")})
 		mod.MustMakeRoom("raid", client.RoomSettings{})
 		require.NoError(t, mod.ArrangeRooms(t.Context(), []string{"tea", "raid"}, map[string]string{"raid": "游戏"}))
 		testclient.WantError(t, mod.ArrangeRooms(t.Context(), []string{"raid", "raid"}, nil), 400)
-		testclient.WantError(t, mod.ArrangeRooms(t.Context(), []string{"raid", "tea"}, map[string]string{"tea": "a\nb"}), 400)
+		testclient.WantError(t,
+			mod.ArrangeRooms(t.Context(), []string{"raid", "tea"}, map[string]string{"tea": "a\nb"}), 400)
 		rooms, err := ada.WatchRooms(t.Context(), true)
 		require.NoError(t, err)
 		raid, tea := rooms[0].Lasting, rooms[1].Lasting
@@ -57,10 +59,12 @@ func TestTextOnlyRoomAdmitsVoiceClientsSilently(t *testing.T) {
 
 func TestCategoriesHaveOneSpellingAndAreCreatedByModerators(t *testing.T) {
 	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
-		ctx, mod, ada := t.Context(), s.Member(t, "mod", testclient.Grants{"admin": true, "list": true}), s.Member(t, "ada", nil)
+		ctx, mod, ada := t.Context(), s.Member(t, "mod", testclient.Grants{"admin": true, "list": true}),
+			s.Member(t, "ada", nil)
 		mod.MustMakeRoom("chess", client.RoomSettings{Category: new("Board games")})
 		mod.MustMakeRoom("staff", client.RoomSettings{Category: new("Staff"), Enter: new("invited")})
-		require.Equal(t, "Board games", ada.MustMakeRoom("go", client.RoomSettings{Category: new(" board  GAMES")}).Category)
+		require.Equal(t, "Board games",
+			ada.MustMakeRoom("go", client.RoomSettings{Category: new(" board  GAMES")}).Category)
 		for _, category := range []string{"Mine", "Staff"} {
 			require.Equal(t, 403, ada.ErrorCode("make_room", map[string]any{"name": "new", "category": category}))
 			require.Equal(t, 403, ada.ErrorCode("change_room", map[string]any{"room": "go", "category": category}))
@@ -75,7 +79,8 @@ func TestCategoriesHaveOneSpellingAndAreCreatedByModerators(t *testing.T) {
 		}
 		require.NoError(t, mod.ArrangeRooms(ctx, []string{"staff"}, map[string]string{"staff": "BOARD GAMES"}))
 		require.Equal(t, []string{"Board games", "Board games", "Board games"}, categories())
-		require.NoError(t, mod.ArrangeRooms(ctx, []string{"go", "chess", "staff"}, map[string]string{"go": "Board Games", "chess": "board games", "staff": ""}))
+		require.NoError(t, mod.ArrangeRooms(ctx, []string{"go", "chess", "staff"},
+			map[string]string{"go": "Board Games", "chess": "board games", "staff": ""}))
 		require.Equal(t, []string{"Board Games", "Board Games", ""}, categories())
 		testclient.WantError(t, mod.ArrangeRooms(ctx, []string{"go"}, map[string]string{"typo": "Games"}), 400)
 	})

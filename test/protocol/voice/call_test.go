@@ -56,7 +56,8 @@ func TestUnacceptedCallEndsForAll(t *testing.T) {
 			require.Equal(t, 409, bea.ErrorCode("answer", object{"call": c.ID, "accept": true}), state)
 			require.Empty(t, s.Member(t, "bea", nil).Hello.Calls)
 		}
-		require.Equal(t, "declined", bea.MustHangUp(s.Member(t, "cem", nil).MustRing("bea", "audio").ID).State, "by the callee")
+		require.Equal(t, "declined", bea.MustHangUp(s.Member(t, "cem", nil).MustRing("bea", "audio").ID).State,
+			"by the callee")
 	})
 }
 
@@ -82,7 +83,8 @@ func TestInvalidCallsAreRejected(t *testing.T) {
 		// One address gets only its quota of a user's ringing calls.
 		refused := 0
 		for range 12 {
-			refused = max(refused, s.From("203.0.113.66").Member(t, testclient.Unique("mallory"), nil).ErrorCode("call", object{"to": "dora", "media": "audio"}))
+			refused = max(refused, s.From("203.0.113.66").Member(t, testclient.Unique("mallory"), nil).ErrorCode("call",
+				object{"to": "dora", "media": "audio"}))
 		}
 		require.Equal(t, 486, refused)
 		s.From("203.0.113.7").Member(t, "friend", nil).MustRing("dora", "audio")
@@ -99,7 +101,8 @@ func TestCallIsPrivateToItsParties(t *testing.T) {
 		ada.In(c.Room)
 		require.Equal(t, "speaker", bea.In(c.Room).Joined.Participant.Role)
 		for method, params := range map[string]object{
-			"answer": {"call": c.ID, "accept": true}, "hangup": {"call": c.ID}, "join": {"room": c.Room}, "users": {"room": c.Room},
+			"answer": {"call": c.ID, "accept": true}, "hangup": {"call": c.ID}, "join": {"room": c.Room},
+			"users": {"room": c.Room},
 		} {
 			require.Equal(t, 404, eve.ErrorCode(method, params), method)
 		}

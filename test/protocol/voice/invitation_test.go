@@ -28,12 +28,14 @@ func TestInvitationCreatesDistinctUsers(t *testing.T) {
 		testclient.WantError(t, ada.TryJoin("coffee"), 403)
 		require.Equal(t, "speaker", ada.In("tea").Joined.Participant.Role)
 		require.Equal(t, 403, ada.ErrorCode("invite", object{}))
-		require.Equal(t, client.CodeInvalidParams, s.ConnectErrorCode(t, client.ConnectParams{Token: invitation.Token}), "without a name")
+		require.Equal(t, client.CodeInvalidParams, s.ConnectErrorCode(t, client.ConnectParams{Token: invitation.Token}),
+			"without a name")
 
 		// A banned user cannot rejoin with it.
 		host.MustModerate(client.Order{Participant: ada.ID(), Action: "ban"})
 		ada.WantClosed(client.CloseRemoved)
-		testclient.WantError(t, s.Connect(t, client.ConnectParams{Token: invitation.Token, Name: "Polite"}).TryJoin("tea"), 403)
+		testclient.WantError(t,
+			s.Connect(t, client.ConnectParams{Token: invitation.Token, Name: "Polite"}).TryJoin("tea"), 403)
 		s.Member(t, "colleague", nil).In("tea") // from the same address
 	})
 }
@@ -101,20 +103,25 @@ func TestGuestMayInviteIfHostAllows(t *testing.T) {
 
 func TestAccessLogRecordsJoinsLeavesAndRejections(t *testing.T) {
 	var log logcapture.Text
-	inprocess.Test(t, func(cfg *server.Config) { scenario.TokensOnly(cfg); cfg.Logger = log.Logger() }, func(t *testing.T, s *inprocess.Server) {
-		host := s.Member(t, "host", testclient.Grants{"role": "host"}).In("tea")
-		nora := s.Connect(t, client.ConnectParams{Token: scenario.Invite(host, time.Hour).Token, Name: "Nora"}).In("tea")
-		host.MustModerate(client.Order{Participant: nora.ID(), Action: "remove"})
-		nora.WantClosed(client.CloseRemoved)
-		require.Equal(t, 401, s.ConnectErrorCode(t, client.ConnectParams{Name: "Nora"}))
-		testclient.WantError(t, s.Member(t, "stranger", testclient.Grants{"room": "elsewhere"}).TryJoin("tea"), 403)
-		for _, want := range []string{
-			`"msg":"joined","room":"tea","user":"` + nora.User() + `","name":"Nora"`,
-			`"msg":"left","room":"tea","user":"` + nora.User() + `","name":"Nora","reason":"removed"`,
-			`"msg":"refused","user":"","name":"Nora","reason":"a token is needed`,
-			`"msg":"refused","room":"tea","user":"stranger"`,
-		} {
-			require.Len(t, log.Lines(want), 1, want)
-		}
-	})
+	inprocess.Test(
+		t,
+		func(cfg *server.Config) { scenario.TokensOnly(cfg); cfg.Logger = log.Logger() },
+		func(t *testing.T, s *inprocess.Server) {
+			host := s.Member(t, "host", testclient.Grants{"role": "host"}).In("tea")
+			nora := s.Connect(t, client.ConnectParams{Token: scenario.Invite(host, time.Hour).Token, Name: "Nora"}).
+				In("tea")
+			host.MustModerate(client.Order{Participant: nora.ID(), Action: "remove"})
+			nora.WantClosed(client.CloseRemoved)
+			require.Equal(t, 401, s.ConnectErrorCode(t, client.ConnectParams{Name: "Nora"}))
+			testclient.WantError(t, s.Member(t, "stranger", testclient.Grants{"room": "elsewhere"}).TryJoin("tea"), 403)
+			for _, want := range []string{
+				`"msg":"joined","room":"tea","user":"` + nora.User() + `","name":"Nora"`,
+				`"msg":"left","room":"tea","user":"` + nora.User() + `","name":"Nora","reason":"removed"`,
+				`"msg":"refused","user":"","name":"Nora","reason":"a token is needed`,
+				`"msg":"refused","room":"tea","user":"stranger"`,
+			} {
+				require.Len(t, log.Lines(want), 1, want)
+			}
+		},
+	)
 }

@@ -23,7 +23,8 @@ func wantMoved(p *person, room string, by *person) client.MovedEvent {
 
 func TestHostMovesParticipants(t *testing.T) {
 	inprocess.Test(t, nil, func(t *testing.T, s *inprocess.Server) {
-		host, ada, bea := s.Guest(t, "Host").In("tea"), scenario.MovableGuest(t, s, "Ada").In("tea"), scenario.MovableGuest(t, s, "Bea").In("tea")
+		host, ada, bea := s.Guest(t, "Host").In("tea"), scenario.MovableGuest(t, s, "Ada").In("tea"),
+			scenario.MovableGuest(t, s, "Bea").In("tea")
 		earlier := s.Guest(t, "Program of an earlier release").In("tea")
 		for _, wrong := range []struct {
 			by     *person
@@ -72,7 +73,8 @@ func TestMoveEnforcesDestinationRules(t *testing.T) {
 		scenario.SetRole(ada, "members", guest.User(), "banned")
 		require.Contains(t, stays("members").Message, "banned")
 		s.Guest(t, "First").In("small")
-		require.Equal(t, 507, ada.ErrorCode("move", object{"from": "tea", "room": "small"}), "the host could not enter either")
+		require.Equal(t, 507, ada.ErrorCode("move", object{"from": "tea", "room": "small"}),
+			"the host could not enter either")
 
 		// The host need not be in the room, and the move is in the audit log.
 		scenario.Move(ada, client.MoveParams{From: "tea", Room: "garden"})
@@ -111,7 +113,8 @@ func TestMoveAdmitsInvitedGuestToDestination(t *testing.T) {
 
 		// This also holds after a disconnect, when the client presents its invitation again.
 		guest.Abort()
-		again := s.Connect(t, client.ConnectParams{Resume: asked.Resume, Token: invitation.Token, Name: "Guest"}).In("garden")
+		again := s.Connect(t, client.ConnectParams{Resume: asked.Resume, Token: invitation.Token, Name: "Guest"}).
+			In("garden")
 		require.Equal(t, guest.ID(), again.ID())
 		again.MustLeaveRoom()
 		testclient.WantError(t, again.TryJoin("kitchen"), 403)

@@ -30,7 +30,17 @@ func TestPersistentRoomExistsWhileEmpty(t *testing.T) {
 		ada := s.Member(t, "ada", testclient.Grants{"list": true})
 		made := ada.MustMakeRoom("tea", client.RoomSettings{Topic: new("with 牛奶"), Limit: new(2)})
 		want := client.LastingRoom{
-			Name: "tea", Topic: "with 牛奶", Enter: "link", Speak: "all", Keep: -1, Limit: 2, Asides: "hidden", Sounds: "all", Record: "hosts", CreatedAt: time.Now().UnixMilli(), Role: "host",
+			Name:         "tea",
+			Topic:        "with 牛奶",
+			Enter:        "link",
+			Speak:        "all",
+			Keep:         -1,
+			Limit:        2,
+			Asides:       "hidden",
+			Sounds:       "all",
+			Record:       "hosts",
+			CreatedAt:    time.Now().UnixMilli(),
+			Role:         "host",
 			Conversation: made.Conversation,
 		}
 		require.Equal(t, want, made)
@@ -79,7 +89,8 @@ func TestPersistentRoomEnforcesAccessPolicy(t *testing.T) {
 		ada.MustMakeRoom("members", client.RoomSettings{Enter: new("members"), Speak: new("members")})
 		ada.MustMakeRoom("invited", client.RoomSettings{Enter: new("invited")})
 		scenario.SetRole(ada, "invited", "ben", "speaker")
-		guest, ben, cleo := s.Guest(t, "Guest"), s.Member(t, "ben", testclient.Grants{"list": true}), s.Member(t, "cleo", testclient.Grants{"list": true})
+		guest, ben, cleo := s.Guest(t, "Guest"), s.Member(t, "ben", testclient.Grants{"list": true}),
+			s.Member(t, "cleo", testclient.Grants{"list": true})
 		for _, room := range []string{"members", "invited"} {
 			testclient.WantError(t, guest.TryJoin(room), 403)
 		}
@@ -88,7 +99,8 @@ func TestPersistentRoomEnforcesAccessPolicy(t *testing.T) {
 		testclient.WantError(t, cleo.TryJoin("invited"), 403)
 		require.Equal(t, "speaker", ben.In("invited").Joined.Participant.Role)
 		require.Equal(t, []string{"invited", "members"}, roomsSeenBy(ben))
-		require.Equal(t, []string{"members"}, roomsSeenBy(cleo), "an invite-only room is hidden from users who may not enter")
+		require.Equal(t, []string{"members"}, roomsSeenBy(cleo),
+			"an invite-only room is hidden from users who may not enter")
 		require.Empty(t, roomsSeenBy(guest))
 		require.Equal(t, 404, cleo.ErrorCode("room_people", object{"room": "invited"}))
 
@@ -115,7 +127,8 @@ func TestModerationSurvivesRestart(t *testing.T) {
 		ada := s.Member(t, "ada", nil)
 		ada.MustMakeRoom("tea", client.RoomSettings{})
 		ada.In("tea").MustChat("with milk")
-		ben, cleo, dan := s.Member(t, "ben", nil).In("tea"), s.Member(t, "cleo", nil).In("tea"), s.Member(t, "dan", nil).In("tea")
+		ben, cleo, dan := s.Member(t, "ben", nil).In("tea"), s.Member(t, "cleo", nil).In("tea"),
+			s.Member(t, "dan", nil).In("tea")
 		rude := s.From("203.0.113.1").Guest(t, "Rude").In("tea")
 		ada.MustModerate(client.Order{Participant: ben.ID(), Action: "role", Role: "host"})
 		ada.MustModerate(client.Order{Participant: cleo.ID(), Action: "role", Role: "listener"})
@@ -163,7 +176,8 @@ func TestModerationSurvivesRestart(t *testing.T) {
 
 func TestHostMakesOccupiedRoomPersistent(t *testing.T) {
 	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
-		host, ben := s.Member(t, "host", testclient.Grants{"role": "host"}).In("lounge"), s.Member(t, "ben", nil).In("lounge")
+		host, ben := s.Member(t, "host", testclient.Grants{"role": "host"}).In("lounge"),
+			s.Member(t, "ben", nil).In("lounge")
 		rude := s.From("203.0.113.1").Guest(t, "Rude").In("lounge")
 		host.MustModerate(client.Order{Participant: rude.ID(), Action: "ban"})
 		for _, p := range []*person{ben, s.Member(t, "cleo", nil)} {
@@ -276,7 +290,8 @@ func TestHostBansLowersHandsAndMutesEveryone(t *testing.T) {
 		require.Len(t, notified, 4)
 		require.False(t, notified[1].Participant.Hand || notified[1].Participant.Muted)
 		require.True(t, notified[2].Participant.Muted && notified[3].Participant.Muted)
-		require.Equal(t, []string{"ada mute_everyone  ", "ada make  "}, scenario.AuditLog(ada, "tea"), "lowering a hand is not audited")
+		require.Equal(t, []string{"ada mute_everyone  ", "ada make  "}, scenario.AuditLog(ada, "tea"),
+			"lowering a hand is not audited")
 
 		// Through the member list, which also works for a guest.
 		home := s.From("203.0.113.1")

@@ -22,15 +22,18 @@ func TestServerMuteHoldsAcrossDevicesNodesAndEmptyRooms(t *testing.T) {
 		host.In("tea")
 		time.Sleep(gossipTime)
 		troll := b.Member(t, "troll", testclient.Grants{"role": "host"}).In("tea")
-		testclient.Await(host, "participant_joined", func(e client.ParticipantEvent) bool { return e.Participant.User == "troll" })
+		testclient.Await(host, "participant_joined",
+			func(e client.ParticipantEvent) bool { return e.Participant.User == "troll" })
 		host.MustModerate(client.Order{User: "troll", Action: "server_mute"})
 		wantSilenced := func(p *testclient.Person) {
 			t.Helper()
 			now := p.MustUpdate(client.Change{Hand: new(true)})
 			require.True(t, now.Muted && now.ServerMuted)
 			for method, params := range map[string]map[string]any{
-				"update": {"muted": false}, "play_sound": {"sound": "bell"}, "aside": {"to": []string{"host"}, "offer": "v=0"},
-				"moderate": {"user": "troll", "action": "server_unmute"},
+				"update":     {"muted": false},
+				"play_sound": {"sound": "bell"},
+				"aside":      {"to": []string{"host"}, "offer": "v=0"},
+				"moderate":   {"user": "troll", "action": "server_unmute"},
 			} {
 				require.Equal(t, 403, p.ErrorCode(method, params), method)
 			}
@@ -38,7 +41,8 @@ func TestServerMuteHoldsAcrossDevicesNodesAndEmptyRooms(t *testing.T) {
 		}
 		wantSilenced(troll)
 		outside := a.Member(t, "troll", testclient.Grants{"role": "host"})
-		require.Equal(t, 403, outside.ErrorCode("moderate", map[string]any{"room": "tea", "user": "troll", "action": "server_unmute"}))
+		require.Equal(t, 403,
+			outside.ErrorCode("moderate", map[string]any{"room": "tea", "user": "troll", "action": "server_unmute"}))
 
 		resumed := b.Connect(t, client.ConnectParams{Resume: troll.Hello.Resume})
 		resumed.MustCall("join", map[string]any{"room": "tea", "muted": false}, nil)
@@ -162,7 +166,8 @@ func TestStoredServerMuteIsListedAndLiftedInAbsence(t *testing.T) {
 				listed, err := host.ServerMutes(ctx, "tea")
 				require.NoError(t, err)
 				require.Len(t, listed, 2)
-				require.Equal(t, []client.User{guest.Hello.User, troll.Hello.User}, []client.User{listed[0].User, listed[1].User})
+				require.Equal(t, []client.User{guest.Hello.User, troll.Hello.User},
+					[]client.User{listed[0].User, listed[1].User})
 
 				lift := func(user string) client.Order { return client.Order{Room: "tea", User: user, Action: "server_unmute"} }
 				testclient.WantError(t, troll.Moderate(ctx, lift("troll")), 403)

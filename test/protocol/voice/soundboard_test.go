@@ -93,8 +93,10 @@ func TestSoundsBelongToPersistentRoom(t *testing.T) {
 		require.Equal(t, 400, ben.ErrorCode("add_sound", adds(send("no sound at all"))))
 		require.Equal(t, 413, ben.ErrorCode("add_sound", adds(send(testclient.Wave(440, 20*time.Second)))))
 		require.Equal(t, 413, ben.ErrorCode("add_sound", adds(send(testclient.Wave(440, 6500*time.Millisecond)))))
-		require.Equal(t, 400, ben.ErrorCode("add_sound", object{"room": "tea", "file": horn, "name": "Horn", "emoji": ""}))
-		require.Equal(t, 404, ben.ErrorCode("add_sound", object{"room": "garden", "file": horn, "name": "Horn", "emoji": "📯"}))
+		require.Equal(t, 400,
+			ben.ErrorCode("add_sound", object{"room": "tea", "file": horn, "name": "Horn", "emoji": ""}))
+		require.Equal(t, 404,
+			ben.ErrorCode("add_sound", object{"room": "garden", "file": horn, "name": "Horn", "emoji": "📯"}))
 		added, err := ben.AddSound(t.Context(), "tea", horn, " Horn ", "📯")
 		require.NoError(t, err)
 		require.Equal(t, client.Sound{ID: horn, Name: "Horn", Emoji: "📯", By: "ben"}, added)
@@ -119,7 +121,8 @@ func TestSoundsBelongToPersistentRoom(t *testing.T) {
 			for p, code := range map[*person]int{guest: codes.guest, ben: codes.member, ada: codes.host} {
 				require.Equal(t, code, client.Code(p.PlaySound(t.Context(), horn)), "%s: %s", wish, p.User())
 			}
-			require.Equal(t, codes.member != 0, client.Code(ben.Call(t.Context(), "add_sound", adds("none"), nil)) == 403, wish)
+			require.Equal(t, codes.member != 0,
+				client.Code(ben.Call(t.Context(), "add_sound", adds("none"), nil)) == 403, wish)
 		}
 
 		require.NoError(t, ada.RemoveSound(t.Context(), "tea", horn))

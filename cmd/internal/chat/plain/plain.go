@@ -51,8 +51,10 @@ func Line(s string) string {
 // needsSanitizing is the fast path check for Text.
 func needsSanitizing(s string) bool {
 	for _, r := range s {
-		if r < ' ' && r != '\n' || r >= 0x7f && r < 0xa0 || r == unicode.ReplacementChar || r == '\u2028' || r == '\u2029' ||
-			isBidiOverride(r) || unicode.In(r, unicode.Mn, unicode.Me) {
+		if r < ' ' && r != '\n' || r >= 0x7f && r < 0xa0 || r == unicode.ReplacementChar || r == '\u2028' ||
+			r == '\u2029' ||
+			isBidiOverride(r) ||
+			unicode.In(r, unicode.Mn, unicode.Me) {
 			return true
 		}
 	}

@@ -54,7 +54,8 @@ func FuzzText(f *testing.F) {
 	f.Fuzz(func(t *testing.T, s string) {
 		got := Text(s)
 		for _, r := range got {
-			require.False(t, r != '\n' && (unicode.IsControl(r) || isBidiOverride(r) || r == utf8.RuneError), "%q still contains %q: %q", s, r, got)
+			require.False(t, r != '\n' && (unicode.IsControl(r) || isBidiOverride(r) || r == utf8.RuneError),
+				"%q still contains %q: %q", s, r, got)
 		}
 		require.Equal(t, got, Text(got), "cleaning %q is not idempotent", s)
 		require.Equal(t, got, ansi.Strip(got), "%q still contains an escape sequence", s)

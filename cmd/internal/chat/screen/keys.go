@@ -353,7 +353,9 @@ func (m *Model) whisper(rest string) action {
 			channel, err := m.Session.OpenDirect(ctx, found[0])
 			return enteredMsg{channel, text, err}
 		}
-		return enteredMsg{err: fmt.Errorf("%d users are named %s: choose the conversation from the list", len(found), found[0].Name)}
+		return enteredMsg{
+			err: fmt.Errorf("%d users are named %s: choose the conversation from the list", len(found), found[0].Name),
+		}
 	})
 }
 

@@ -42,7 +42,8 @@ a space before it.`
 func (m *Model) showHelp(string) action {
 	rows := []string{"", m.palette.strong.Render(" Commands")}
 	for _, c := range commands() {
-		rows = append(rows, fmt.Sprintf(" %-18s%s", strings.TrimSpace(":"+c.names[0]+" "+c.args), c.help+m.palette.faint.Render("  :"+strings.Join(c.names[1:], " :"))))
+		rows = append(rows, fmt.Sprintf(" %-18s%s", strings.TrimSpace(":"+c.names[0]+" "+c.args),
+			c.help+m.palette.faint.Render("  :"+strings.Join(c.names[1:], " :"))))
 	}
 	rows = append(rows, "", m.palette.strong.Render(" Keys"))
 	for line := range strings.SplitSeq(keysHelp, "\n") {

@@ -126,10 +126,12 @@ func (m *Model) body(l *timeline, p session.Post, width int) []string {
 		rows = append(rows, m.decorate(line, addresses, width))
 	}
 	for _, file := range p.Files {
-		rows = append(rows, faint.Render(m.cells.Truncate(fmt.Sprintf("▸ %s (%s)", plain.Line(file.Name), file.Kind), width, "…")))
+		rows = append(rows,
+			faint.Render(m.cells.Truncate(fmt.Sprintf("▸ %s (%s)", plain.Line(file.Name), file.Kind), width, "…")))
 	}
 	if p.Link != nil {
-		rows = append(rows, faint.Render(m.cells.Truncate("▸ "+plain.Line(p.Link.Title)+" · "+plain.Line(p.Link.Site), width, "…")))
+		rows = append(rows,
+			faint.Render(m.cells.Truncate("▸ "+plain.Line(p.Link.Title)+" · "+plain.Line(p.Link.Site), width, "…")))
 	}
 	if p.Edited != 0 && len(rows) > 0 {
 		rows[len(rows)-1] += faint.Render(" (edited)")
@@ -164,7 +166,8 @@ func callSummary(p session.Post) string {
 // which may wrap across lines.
 func (m *Model) decorate(line string, addresses []string, width int) string {
 	for _, address := range addresses {
-		if m.cells.StringWidth(address) > width && line != "" && !urlPattern.MatchString(line) && strings.Contains(address, line) {
+		if m.cells.StringWidth(address) > width && line != "" && !urlPattern.MatchString(line) &&
+			strings.Contains(address, line) {
 			return m.palette.link.Hyperlink(address).Render(line)
 		}
 	}

@@ -100,8 +100,17 @@ type outgoing struct {
 
 func newModel(ctx context.Context, cfg Config) *Model {
 	m := &Model{
-		Config: cfg, ctx: ctx, width: 80, height: 24, cells: ansi.WcWidth, palette: paletteFor(unknown), focused: true,
-		timelines: make(map[string]*timeline), drafts: make(map[string]string), typing: make(map[string]typist), input: textarea.New(),
+		Config:    cfg,
+		ctx:       ctx,
+		width:     80,
+		height:    24,
+		cells:     ansi.WcWidth,
+		palette:   paletteFor(unknown),
+		focused:   true,
+		timelines: make(map[string]*timeline),
+		drafts:    make(map[string]string),
+		typing:    make(map[string]typist),
+		input:     textarea.New(),
 	}
 	m.input.ShowLineNumbers = false
 	m.input.Prompt = ""
@@ -120,9 +129,21 @@ func newModel(ctx context.Context, cfg Config) *Model {
 func (m *Model) styleInput() {
 	style := lipgloss.NewStyle()
 	state := textarea.StyleState{
-		Base: style, Text: style, CursorLine: style, EndOfBuffer: style, Prompt: style, Placeholder: m.palette.faint, Selection: m.palette.selected,
+		Base:        style,
+		Text:        style,
+		CursorLine:  style,
+		EndOfBuffer: style,
+		Prompt:      style,
+		Placeholder: m.palette.faint,
+		Selection:   m.palette.selected,
 	}
-	m.input.SetStyles(textarea.Styles{Focused: state, Blurred: state, Cursor: textarea.CursorStyle{Shape: tea.CursorBar, Blink: true}})
+	m.input.SetStyles(
+		textarea.Styles{
+			Focused: state,
+			Blurred: state,
+			Cursor:  textarea.CursorStyle{Shape: tea.CursorBar, Blink: true},
+		},
+	)
 }
 
 // Init queries the terminal's background and opens the first channel.
@@ -227,7 +248,8 @@ func (m *Model) update(msg tea.Msg) action {
 		m.styleInput()
 		m.invalidateRows()
 	case tea.ModeReportMsg:
-		if msg.Mode == ansi.ModeUnicodeCore && (msg.Value == ansi.ModeReset || msg.Value == ansi.ModeSet || msg.Value == ansi.ModePermanentlySet) {
+		if msg.Mode == ansi.ModeUnicodeCore &&
+			(msg.Value == ansi.ModeReset || msg.Value == ansi.ModeSet || msg.Value == ansi.ModePermanentlySet) {
 			m.cells = ansi.GraphemeWidth // matches Bubble Tea's renderer
 			m.invalidateRows()
 		}

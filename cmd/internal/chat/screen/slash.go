@@ -47,7 +47,8 @@ func (m *Model) slashChecked(msg slashMsg) action {
 	case msg.known:
 		return m.send(msg.channel, msg.draft)
 	default:
-		m.notice = fmt.Sprintf("Not sent: unknown command %s. Put a space before it to send it anyway.", plain.Line(slashWord(msg.draft.Text)))
+		m.notice = fmt.Sprintf("Not sent: unknown command %s. Put a space before it to send it anyway.",
+			plain.Line(slashWord(msg.draft.Text)))
 	}
 	if m.channel == msg.channel && m.input.Value() == "" {
 		m.input.SetValue(msg.draft.Text)

@@ -37,7 +37,8 @@ var signs = strings.Fields("a b Z 9 . , - 世 界 。 ！ ñ e\u0301 한 أ ب �
 func TestNoLineIsWiderThanTheScreen(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		text, width := strings.Join(rapid.SliceOf(rapid.SampledFrom(append(signs, " ", "\n"))).Draw(t, "text"), ""), rapid.IntRange(8, 100).Draw(t, "width")
+		text, width := strings.Join(rapid.SliceOf(rapid.SampledFrom(append(signs, " ", "\n"))).Draw(t, "text"), ""),
+			rapid.IntRange(8, 100).Draw(t, "width")
 		cells := rapid.SampledFrom([]ansi.Method{ansi.WcWidth, ansi.GraphemeWidth}).Draw(t, "cells")
 		lines := wrap(text, width, cells)
 		for _, line := range lines {
@@ -47,7 +48,13 @@ func TestNoLineIsWiderThanTheScreen(t *testing.T) {
 	})
 }
 
-var people = []client.User{{ID: "a", Name: "Ann"}, {ID: "b", Name: "Ann Lee"}, {ID: "c", Name: "陈晨"}, {ID: "d", Name: "Bea"}, {ID: "e", Name: "Bea"}}
+var people = []client.User{
+	{ID: "a", Name: "Ann"},
+	{ID: "b", Name: "Ann Lee"},
+	{ID: "c", Name: "陈晨"},
+	{ID: "d", Name: "Bea"},
+	{ID: "e", Name: "Bea"},
+}
 
 func TestParseCommand(t *testing.T) {
 	t.Parallel()
@@ -73,7 +80,8 @@ func TestParseCommand(t *testing.T) {
 func TestSlashWord(t *testing.T) {
 	t.Parallel()
 	for input, want := range map[string]string{
-		"/dm Ben psst": "/dm", "/W Ben psst": "/W", "/dm@Ben psst": "/dm@Ben", "/rol\n2d6": "/rol", "／私聊\u3000小红": "／私聊", "/8ball": "/8ball",
+		"/dm Ben psst": "/dm", "/W Ben psst": "/W", "/dm@Ben psst": "/dm@Ben", "/rol\n2d6": "/rol",
+		"／私聊\u3000小红": "／私聊", "/8ball": "/8ball",
 		"/tmp/x": "", "/": "", "// comment": "", "/ 2": "", " /dm Ben": "", "and/or": "",
 	} {
 		require.Equal(t, want, slashWord(input), "%q", input)

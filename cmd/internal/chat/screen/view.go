@@ -143,12 +143,16 @@ func (m *Model) status() string {
 	case m.panel != nil:
 		return m.palette.faint.Render(" ↑↓ scroll · Esc back")
 	case m.selected() != nil:
-		return m.palette.faint.Render(" ↑↓ select · r reply · 1 👍 2 ❤️ 3 😂 4 🎉 5 😮 6 😢 · c copy · e edit · d delete · Esc back")
+		return m.palette.faint.Render(
+			" ↑↓ select · r reply · 1 👍 2 ❤️ 3 😂 4 🎉 5 😮 6 😢 · c copy · e edit · d delete · Esc back",
+		)
 	case m.editing != 0:
 		return m.palette.faint.Render(" Editing a message. Esc cancels.")
 	case m.reply != 0:
 		if to, known := l.get(m.reply); known {
-			return m.palette.faint.Render(fmt.Sprintf(" ╭ %s: %s · Esc cancels the reply", plain.Line(to.From.Name), plain.Line(to.Text)))
+			return m.palette.faint.Render(
+				fmt.Sprintf(" ╭ %s: %s · Esc cancels the reply", plain.Line(to.From.Name), plain.Line(to.Text)),
+			)
 		}
 	case l != nil && l.scrolled > 0:
 		return m.palette.faint.Render(" ↓ More messages below. Press End to jump there.")

@@ -19,5 +19,8 @@ func (s *Session) IsBotCommand(ctx context.Context, channel, command string) (bo
 		offered, err = conn.Commands(ctx, channel)
 		return err
 	})
-	return slices.ContainsFunc(offered, func(c client.BotCommand) bool { return strings.EqualFold("/"+c.Name, command) }), err
+	return slices.ContainsFunc(
+		offered,
+		func(c client.BotCommand) bool { return strings.EqualFold("/"+c.Name, command) },
+	), err
 }

@@ -238,7 +238,20 @@ func (s *Session) handleWhisper(w client.Whisper) Event {
 	p.LastAt = w.Time
 	p.Unread++
 	p.Mentions++
-	return Message{p.ID, Post{Post: client.Post{Seq: p.Last, Change: p.Last, From: w.From, Time: w.Time, Kind: "text", Text: w.Text, Room: w.Room}}}
+	return Message{
+		p.ID,
+		Post{
+			Post: client.Post{
+				Seq:    p.Last,
+				Change: p.Last,
+				From:   w.From,
+				Time:   w.Time,
+				Kind:   "text",
+				Text:   w.Text,
+				Room:   w.Room,
+			},
+		},
+	}
 }
 
 // whisperChannel returns the ephemeral channel for whispers with a user. s.mu must be held.

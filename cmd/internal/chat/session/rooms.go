@@ -15,7 +15,8 @@ import (
 // list fetches the rooms and conversations and subscribes to changes.
 func (s *Session) list(ctx context.Context, conn *client.Client) error {
 	var rooms []client.RoomView
-	if err := callField(ctx, conn, "rooms", map[string]any{"watch": true}, "rooms", &rooms); err != nil && !refused(err) {
+	if err := callField(ctx, conn, "rooms", map[string]any{"watch": true}, "rooms", &rooms); err != nil &&
+		!refused(err) {
 		return err
 	}
 	var conversations []json.RawMessage
@@ -73,7 +74,9 @@ func (s *Session) Enter(ctx context.Context, room string, visibly bool) (Channel
 // openRoom opens a persistent room's conversation.
 func (s *Session) openRoom(ctx context.Context, conn *client.Client, room string) error {
 	var raw json.RawMessage
-	if err := callField(ctx, conn, "open_conversation", client.OpenParams{Room: room}, "conversation", &raw); err != nil {
+	if err := callField(
+		ctx, conn, "open_conversation", client.OpenParams{Room: room}, "conversation", &raw,
+	); err != nil {
 		return err
 	}
 	s.mu.Lock()
@@ -142,7 +145,8 @@ func (s *Session) Online(ctx context.Context) ([]client.OnlineUser, error) {
 }
 
 func sortUsers(users []client.User) {
-	slices.SortFunc(users, func(a, b client.User) int { return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
+	slices.SortFunc(users,
+		func(a, b client.User) int { return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
 }
 
 // channelsWithGaps returns the IDs of the channels that need a catch-up.

@@ -74,8 +74,17 @@ type Session struct {
 // Open connects. If the server refuses, the error is a [*client.Error]. The caller must call Close.
 func Open(ctx context.Context, cfg Config) (*Session, error) {
 	s := &Session{
-		cfg: cfg, events: make(chan Event, maxEvents), overflow: make(chan struct{}, 1), migrate: make(chan struct{}, 1), done: make(chan struct{}), reconnected: make(chan struct{}),
-		channels: make(map[string]*Channel), trackers: make(map[string]*changeTracker), announced: make(map[string]bool), opened: make(map[string]string), seenWhispers: make(map[string]bool),
+		cfg:          cfg,
+		events:       make(chan Event, maxEvents),
+		overflow:     make(chan struct{}, 1),
+		migrate:      make(chan struct{}, 1),
+		done:         make(chan struct{}),
+		reconnected:  make(chan struct{}),
+		channels:     make(map[string]*Channel),
+		trackers:     make(map[string]*changeTracker),
+		announced:    make(map[string]bool),
+		opened:       make(map[string]string),
+		seenWhispers: make(map[string]bool),
 	}
 	conn, hello, err := s.connect(ctx, "")
 	if err != nil {

@@ -59,10 +59,13 @@ func Add(ctx context.Context, db *storage.DB, events ...Event) error {
 				return fmt.Errorf("encode the details of %s: %w", e.Action, err)
 			}
 		}
-		rows = append(rows, e.At.UnixMilli(), string(e.Class), e.Action, e.Actor, address, e.Target, e.Room, string(details))
+		rows = append(rows, e.At.UnixMilli(), string(e.Class), e.Action, e.Actor, address, e.Target, e.Room,
+			string(details))
 	}
 	return db.Write(ctx, func(q storage.Querier) error {
-		return storage.Insert(ctx, q, `INSERT INTO audit_log (at, class, action, actor, address, target, room, details)`, slices.Repeat([]string{"$"}, 8), rows)
+		return storage.Insert(ctx, q,
+			`INSERT INTO audit_log (at, class, action, actor, address, target, room, details)`,
+			slices.Repeat([]string{"$"}, 8), rows)
 	})
 }
 
@@ -90,13 +93,20 @@ func List(ctx context.Context, db *storage.DB, filter Query) (entries []Entry, e
 	where(filter.Room != "", `l.room = $`, filter.Room)
 	query := `SELECT l.id, l.at, l.action, l.actor, l.address, l.target, l.room, l.details, COALESCE(a.name, ''), COALESCE(t.name, '')
 		FROM audit_log l LEFT JOIN people a ON a.id = l.actor LEFT JOIN people t ON t.id = l.target
-		WHERE ` + strings.Join(conditions, " AND ") + ` ORDER BY l.id DESC LIMIT ` + strconv.Itoa(filter.Limit)
+		WHERE ` + strings.Join(
+		conditions,
+		" AND ",
+	) + ` ORDER BY l.id DESC LIMIT ` + strconv.Itoa(
+		filter.Limit,
+	)
 	err = db.Read(ctx, func(q storage.Querier) error {
 		return storage.Each(ctx, q, query, args, func(scan func(...any) error) error {
 			var e Entry
 			var at int64
 			var address, details string
-			if err := scan(&e.ID, &at, &e.Action, &e.Actor, &address, &e.Target, &e.Room, &details, &e.ActorName, &e.TargetName); err != nil {
+			if err := scan(
+				&e.ID, &at, &e.Action, &e.Actor, &address, &e.Target, &e.Room, &details, &e.ActorName, &e.TargetName,
+			); err != nil {
 				return err
 			}
 			e.At = time.UnixMilli(at)

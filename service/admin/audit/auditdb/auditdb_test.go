@@ -18,11 +18,19 @@ func TestListAndPrune(t *testing.T) {
 	database.Each(t, func(t *testing.T, db *storage.DB) {
 		at := time.UnixMilli(1_000_000)
 		ban := auditdb.Event{
-			At: at, Class: auditdb.Admin, Action: "user.banned", Actor: "ada", Address: netip.MustParseAddr("2001:db8::1"), Target: "ben", Room: "tea",
+			At:      at,
+			Class:   auditdb.Admin,
+			Action:  "user.banned",
+			Actor:   "ada",
+			Address: netip.MustParseAddr("2001:db8::1"),
+			Target:  "ben",
+			Room:    "tea",
 			Details: map[string]any{"reason": "spam\x00"},
 		}
 		failure := auditdb.Event{At: at, Class: auditdb.Failure, Action: "sign_in.failed"}
-		require.NoError(t, auditdb.Add(t.Context(), db, auditdb.Event{At: at.Add(-time.Hour), Class: auditdb.Admin, Action: "users.old"}, ban, failure, failure, failure))
+		require.NoError(t, auditdb.Add(t.Context(), db,
+			auditdb.Event{At: at.Add(-time.Hour), Class: auditdb.Admin, Action: "users.old"}, ban, failure, failure,
+			failure))
 		database.Exec(t, db, `INSERT INTO people (id, name, guest, seen_at) VALUES ('ada', 'Ada', 0, 0)`)
 		list := func(q auditdb.Query) (entries []auditdb.Entry, ids []int64) {
 			q.Limit = 4
@@ -34,7 +42,8 @@ func TestListAndPrune(t *testing.T) {
 			return entries, ids
 		}
 		for query, want := range map[auditdb.Query][]int64{
-			{}: {5, 4, 3, 2}, {Before: 3}: {2, 1}, {Action: "user"}: {2}, {Action: "sign_in.failed", Before: 5}: {4, 3}, {Action: "%"}: nil,
+			{}: {5, 4, 3, 2}, {Before: 3}: {2, 1}, {Action: "user"}: {2}, {Action: "sign_in.failed", Before: 5}: {4, 3},
+			{Action: "%"}: nil,
 			{User: "ada"}: {2}, {User: "ben", Room: "tea"}: {2}, {Room: "coffee"}: nil,
 		} {
 			_, ids := list(query)

@@ -83,7 +83,12 @@ func (s *Store) AppendAfter(ahead *PendingAppend, d Draft) *PendingAppend {
 		d.Time = time.Now()
 	}
 	d.Text = clean(d.Text)
-	a := &PendingAppend{draft: d, words: strings.Join(tokenizer.Tokens(d.Text), " "), done: make(chan struct{}), ahead: ahead}
+	a := &PendingAppend{
+		draft: d,
+		words: strings.Join(tokenizer.Tokens(d.Text), " "),
+		done:  make(chan struct{}),
+		ahead: ahead,
+	}
 	if d.Nonce != "" {
 		a.nonce = nonceKey(d.Conversation, d.From.ID, d.Nonce)
 	}

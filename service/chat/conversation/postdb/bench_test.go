@@ -28,7 +28,11 @@ import (
 var (
 	searched = flag.Int("searched", 1_000_000, "how many posts BenchmarkSearch searches")
 	reused   = flag.String("reused", "", "folder where BenchmarkSearch/sqlite keeps its posts for the next run")
-	server   = flag.String("server", "", "URL of an empty PostgreSQL where BenchmarkSearch/postgres keeps its posts for the next run")
+	server   = flag.String(
+		"server",
+		"",
+		"URL of an empty PostgreSQL where BenchmarkSearch/postgres keeps its posts for the next run",
+	)
 )
 
 // writer generates English-like and Chinese messages with Zipf-distributed words.
@@ -77,8 +81,10 @@ func (w *writer) write(t testing.TB, s *postdb.Store, ids []postdb.ID, posts int
 	drafts := make([]postdb.Draft, 0, 2048)
 	for n := range posts {
 		drafts = append(drafts, postdb.Draft{
-			Conversation: ids[w.random.IntN(len(ids))], From: person.Person{ID: fmt.Sprint("user", w.random.IntN(1000))}, Text: w.text(),
-			Nonce: fmt.Sprint("nonce ", n, rand.Uint64()),
+			Conversation: ids[w.random.IntN(len(ids))],
+			From:         person.Person{ID: fmt.Sprint("user", w.random.IntN(1000))},
+			Text:         w.text(),
+			Nonce:        fmt.Sprint("nonce ", n, rand.Uint64()),
 		})
 		if len(drafts) == cap(drafts) || n == posts-1 {
 			appendAll(t, s, drafts)
@@ -167,7 +173,8 @@ func BenchmarkSearch(b *testing.B) {
 					found := 0
 					defer reportCPU(b)()
 					for b.Loop() {
-						posts, _, err := s.Search(b.Context(), postdb.Search{Who: "user1", Rooms: ids[:c.rooms], Text: c.text, Limit: 50})
+						posts, _, err := s.Search(b.Context(),
+							postdb.Search{Who: "user1", Rooms: ids[:c.rooms], Text: c.text, Limit: 50})
 						require.NoError(b, err)
 						found = len(posts)
 					}

@@ -31,7 +31,9 @@ func (s *Store) Change(ctx context.Context, id ID, who string, change Change) (c
 			return ErrForbidden
 		}
 		if change.Name != nil {
-			if _, err := q.ExecContext(ctx, `UPDATE conversations SET name = $1 WHERE id = $2`, clean(*change.Name), int64(id)); err != nil {
+			if _, err := q.ExecContext(
+				ctx, `UPDATE conversations SET name = $1 WHERE id = $2`, clean(*change.Name), int64(id),
+			); err != nil {
 				return fmt.Errorf("rename group: %w", err)
 			}
 		}
@@ -65,7 +67,8 @@ func (s *Store) Change(ctx context.Context, id ID, who string, change Change) (c
 func leave(ctx context.Context, q storage.Querier, c Conversation, key int64) error {
 	query, args := `DELETE FROM members WHERE person = $1 AND conversation = $2`, []any{key, int64(c.ID)}
 	if c.Kind == Direct {
-		query, args = `UPDATE members SET hidden_seq = $1 WHERE person = $2 AND conversation = $3`, []any{c.Last, key, int64(c.ID)}
+		query, args = `UPDATE members SET hidden_seq = $1 WHERE person = $2 AND conversation = $3`,
+			[]any{c.Last, key, int64(c.ID)}
 	}
 	if _, err := q.ExecContext(ctx, query, args...); err != nil {
 		return fmt.Errorf("leave conversation: %w", err)
@@ -79,7 +82,9 @@ func leave(ctx context.Context, q storage.Querier, c Conversation, key int64) er
 // SetRetention sets a conversation's retention in days: -1 is forever and 0 stores nothing. The sweeper deletes older
 // messages.
 func SetRetention(ctx context.Context, q storage.Querier, id ID, days int) error {
-	if _, err := q.ExecContext(ctx, `UPDATE conversations SET keep = $1 WHERE id = $2 AND kind <> 'removed'`, days, int64(id)); err != nil {
+	if _, err := q.ExecContext(
+		ctx, `UPDATE conversations SET keep = $1 WHERE id = $2 AND kind <> 'removed'`, days, int64(id),
+	); err != nil {
 		return fmt.Errorf("set retention: %w", err)
 	}
 	return nil
@@ -87,7 +92,11 @@ func SetRetention(ctx context.Context, q storage.Querier, id ID, days int) error
 
 // Remove deletes a conversation. It disappears immediately; the sweeper deletes its messages later.
 func Remove(ctx context.Context, q storage.Querier, id ID) error {
-	if _, err := q.ExecContext(ctx, `UPDATE conversations SET kind = 'removed', keep = 0, unique_key = NULL, name = '' WHERE id = $1`, int64(id)); err != nil {
+	if _, err := q.ExecContext(
+		ctx,
+		`UPDATE conversations SET kind = 'removed', keep = 0, unique_key = NULL, name = '' WHERE id = $1`,
+		int64(id),
+	); err != nil {
 		return fmt.Errorf("remove conversation: %w", err)
 	}
 	if _, err := q.ExecContext(ctx, `DELETE FROM members WHERE conversation = $1`, int64(id)); err != nil {

@@ -166,13 +166,19 @@ func (t *transaction) findSent(ctx context.Context) error {
 		return nil
 	}
 	placeholders, args := storage.List(nonces)
-	return storage.Each(ctx, t.q, `SELECT key, seq FROM sent WHERE key IN `+placeholders, args, func(scan func(...any) error) error {
-		var key int64
-		var seq int
-		err := scan(&key, &seq)
-		t.sent[key] = seq
-		return err
-	})
+	return storage.Each(
+		ctx,
+		t.q,
+		`SELECT key, seq FROM sent WHERE key IN `+placeholders,
+		args,
+		func(scan func(...any) error) error {
+			var key int64
+			var seq int
+			err := scan(&key, &seq)
+			t.sent[key] = seq
+			return err
+		},
+	)
 }
 
 // assignSeq turns a draft into a post with its conversation's next sequence number.
@@ -245,7 +251,8 @@ func (t *transaction) markRead(r reader, seq int) { t.read[r] = max(t.read[r], s
 
 // addRows adds a post's rows. IDs are assigned in insert.
 func (t *transaction) addRows(a *PendingAppend, p Post, sender int64, kind Kind) {
-	t.posts = append(t.posts, int64(p.Conversation), p.Seq, p.Change, int64(0), sender, p.Time.UnixMilli(), p.Text, detailsOf(p), quietOf(p))
+	t.posts = append(t.posts, int64(p.Conversation), p.Seq, p.Change, int64(0), sender, p.Time.UnixMilli(), p.Text,
+		detailsOf(p), quietOf(p))
 	mentioned := keysOf(p.Mentions, t.people)
 	for _, key := range mentioned {
 		t.mentions = append(t.mentions, int64(p.Conversation), key, p.Seq)
@@ -253,7 +260,14 @@ func (t *transaction) addRows(a *PendingAppend, p Post, sender int64, kind Kind)
 			t.roomMentions = append(t.roomMentions, []int64{key, int64(p.Conversation), int64(p.Seq) - 1})
 		}
 	}
-	t.entries = append(t.entries, entry{conversation: p.Conversation, seq: p.Seq, words: wordsOf(a, p) + metaTokens(p.Conversation, sender, mentioned)})
+	t.entries = append(
+		t.entries,
+		entry{
+			conversation: p.Conversation,
+			seq:          p.Seq,
+			words:        wordsOf(a, p) + metaTokens(p.Conversation, sender, mentioned),
+		},
+	)
 }
 
 // wordsOf returns a post's search tokens. Those of the text alone were computed before the transaction.
@@ -337,8 +351,13 @@ func (t *transaction) update(ctx context.Context) error {
 			rows = append(rows, []int64{int64(id), int64(p.last), p.lastAt, int64(p.changes)})
 		}
 	}
-	if err := updateAll(ctx, t.q, rows, `UPDATE conversations SET last_seq = v.column2, last_at = v.column3, changes = v.column4
-		FROM %s AS v WHERE conversations.id = v.column1`); err != nil {
+	if err := updateAll(
+		ctx,
+		t.q,
+		rows,
+		`UPDATE conversations SET last_seq = v.column2, last_at = v.column3, changes = v.column4
+		FROM %s AS v WHERE conversations.id = v.column1`,
+	); err != nil {
 		return fmt.Errorf("update conversations: %w", err)
 	}
 	rows = rows[:0]

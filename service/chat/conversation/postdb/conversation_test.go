@@ -80,13 +80,15 @@ func page(t testing.TB, s *postdb.Store, q postdb.Query) []postdb.Post {
 // retain sets a conversation's retention in days.
 func retain(t testing.TB, s *postdb.Store, id postdb.ID, days int) {
 	t.Helper()
-	require.NoError(t, s.DB().Write(t.Context(), func(q storage.Querier) error { return postdb.SetRetention(t.Context(), q, id, days) }))
+	require.NoError(t, s.DB().Write(t.Context(),
+		func(q storage.Querier) error { return postdb.SetRetention(t.Context(), q, id, days) }))
 	s.Sweep()
 }
 
 func remove(t testing.TB, s *postdb.Store, id postdb.ID) {
 	t.Helper()
-	require.NoError(t, s.DB().Write(t.Context(), func(q storage.Querier) error { return postdb.Remove(t.Context(), q, id) }))
+	require.NoError(t,
+		s.DB().Write(t.Context(), func(q storage.Querier) error { return postdb.Remove(t.Context(), q, id) }))
 	s.Sweep()
 }
 
@@ -103,7 +105,12 @@ func TestPostRoundTrip(t *testing.T) {
 		c := direct(t, s, ada, guest)
 		now := time.UnixMilli(1_800_000_000_123)
 		first := say(t, s, postdb.Draft{
-			Conversation: c.ID, From: ada, Text: "Grüße, 上海 \x00👍", Mentions: []string{"g-1", "*", "nobody"}, Room: "tea", Time: now,
+			Conversation: c.ID,
+			From:         ada,
+			Text:         "Grüße, 上海 \x00👍",
+			Mentions:     []string{"g-1", "*", "nobody"},
+			Room:         "tea",
+			Time:         now,
 		})
 		call := say(t, s, postdb.Draft{
 			Conversation: c.ID, From: guest, Kind: postdb.KindCall, Reply: 1, Time: now,
@@ -228,7 +235,16 @@ func TestAutoFollowedRoomsAreBounded(t *testing.T) {
 	each(t, func(t *testing.T, s *postdb.Store) {
 		direct(t, s, ada, bob)
 		for i := range 205 {
-			say(t, s, postdb.Draft{Conversation: room(t, s, fmt.Sprint("room-", i), -1), From: ada, Text: "bob!", Mentions: []string{"bob"}})
+			say(
+				t,
+				s,
+				postdb.Draft{
+					Conversation: room(t, s, fmt.Sprint("room-", i), -1),
+					From:         ada,
+					Text:         "bob!",
+					Mentions:     []string{"bob"},
+				},
+			)
 		}
 		listed, err := s.List(t.Context(), "bob", 500)
 		require.NoError(t, err)
@@ -259,7 +275,14 @@ func TestPostChangesIncrementCounter(t *testing.T) {
 		}
 		liked, err := s.React(t.Context(), id, 1, bob, "🍵", false)
 		require.NoError(t, err)
-		require.Equal(t, []postdb.Reaction{{Emoji: "👍", Count: 2, Users: []string{"bob", "ada"}}, {Emoji: "🍵", Count: 1, Users: []string{"bob"}}}, liked.Reactions)
+		require.Equal(
+			t,
+			[]postdb.Reaction{
+				{Emoji: "👍", Count: 2, Users: []string{"bob", "ada"}},
+				{Emoji: "🍵", Count: 1, Users: []string{"bob"}},
+			},
+			liked.Reactions,
+		)
 		require.Equal(t, 5, liked.Change) // bob's second 👍 changed nothing
 		liked, err = s.React(t.Context(), id, 1, bob, "👍", true)
 		require.NoError(t, err)
@@ -329,7 +352,8 @@ func TestGroups(t *testing.T) {
 		require.NoError(t, err)
 		say(t, s, postdb.Draft{Conversation: c.ID, From: ada, Text: "hi"})
 		name := "Tea & cake"
-		c, err = s.Change(t.Context(), c.ID, "bob", postdb.Change{Name: &name, Add: []person.Person{carol}, Notify: postdb.NotifyNothing})
+		c, err = s.Change(t.Context(), c.ID, "bob",
+			postdb.Change{Name: &name, Add: []person.Person{carol}, Notify: postdb.NotifyNothing})
 		require.NoError(t, err)
 		require.Equal(t, name, c.Name)
 		require.Equal(t, postdb.NotifyNothing, c.Notify)

@@ -51,7 +51,8 @@ func (s *Store) erase(ctx context.Context) {
 func (s *Store) compactIndex(ctx context.Context) error {
 	var dirty bool
 	err := s.cfg.DB.Read(ctx, func(q storage.Querier) error {
-		return q.QueryRowContext(ctx, `SELECT EXISTS (SELECT 1 FROM search_data WHERE id >= $1)`, int64(firstTombstonePage)).Scan(&dirty)
+		return q.QueryRowContext(ctx, `SELECT EXISTS (SELECT 1 FROM search_data WHERE id >= $1)`, int64(firstTombstonePage)).
+			Scan(&dirty)
 	})
 	if err != nil || !dirty {
 		return err

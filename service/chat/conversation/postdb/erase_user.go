@@ -90,7 +90,8 @@ func (s *Store) EraseUser(ctx context.Context, who string) error {
 		if key, _, err = person.Find(ctx, q, who); err != nil || key == 0 {
 			return err
 		}
-		_, err = q.ExecContext(ctx, `INSERT INTO forgotten (person, id) VALUES ($1, $2) ON CONFLICT DO NOTHING`, key, who)
+		_, err = q.ExecContext(ctx, `INSERT INTO forgotten (person, id) VALUES ($1, $2) ON CONFLICT DO NOTHING`, key,
+			who)
 		return err
 	})
 	if err != nil {
@@ -152,7 +153,9 @@ func (s *Store) eraseUser(ctx context.Context, key int64, transactions int) erro
 	}
 	return s.cfg.DB.Write(ctx, func(q storage.Querier) error {
 		// The sweeper deletes unreferenced guests.
-		if _, err := q.ExecContext(ctx, `UPDATE people SET name = '', guest = 1, seen_at = 0 WHERE key = $1`, key); err != nil {
+		if _, err := q.ExecContext(
+			ctx, `UPDATE people SET name = '', guest = 1, seen_at = 0 WHERE key = $1`, key,
+		); err != nil {
 			return err
 		}
 		_, err := q.ExecContext(ctx, `DELETE FROM forgotten WHERE person = $1`, key)
@@ -180,7 +183,8 @@ func (s *Store) eraseMentions(ctx context.Context, q storage.Querier, key int64,
 		return err
 	}
 	return s.reviseAll(ctx, q, hits, func(p *stored) error {
-		keys, err := setMentions(ctx, q, p, slices.DeleteFunc(slices.Clone(p.Mentions), func(m string) bool { return m == id }))
+		keys, err := setMentions(ctx, q, p,
+			slices.DeleteFunc(slices.Clone(p.Mentions), func(m string) bool { return m == id }))
 		if err != nil {
 			return err
 		}
@@ -191,7 +195,8 @@ func (s *Store) eraseMentions(ctx context.Context, q storage.Querier, key int64,
 func (s *Store) eraseReactions(ctx context.Context, q storage.Querier, key int64) (done bool, err error) {
 	var hits []hit
 	emoji := make(map[hit][]string)
-	err = storage.Each(ctx, q, `SELECT conversation, seq, emoji FROM reactions WHERE person = $1 LIMIT $2`, []any{key, eraseBatch},
+	err = storage.Each(ctx, q, `SELECT conversation, seq, emoji FROM reactions WHERE person = $1 LIMIT $2`,
+		[]any{key, eraseBatch},
 		func(scan func(...any) error) error {
 			var h hit
 			var e string
@@ -217,7 +222,8 @@ func (s *Store) eraseReactions(ctx context.Context, q storage.Querier, key int64
 		if err != nil {
 			break
 		}
-		_, err = q.ExecContext(ctx, `DELETE FROM reactions WHERE conversation = $1 AND seq = $2 AND person = $3`, int64(h.conversation), h.seq, key)
+		_, err = q.ExecContext(ctx, `DELETE FROM reactions WHERE conversation = $1 AND seq = $2 AND person = $3`,
+			int64(h.conversation), h.seq, key)
 	}
 	return false, err
 }
@@ -259,7 +265,9 @@ func (s *Store) reviseAll(ctx context.Context, q storage.Querier, hits []hit, ch
 		}
 	}
 	for id, p := range locked {
-		if _, err := q.ExecContext(ctx, `UPDATE conversations SET changes = $1 WHERE id = $2`, p.changes, int64(id)); err != nil {
+		if _, err := q.ExecContext(
+			ctx, `UPDATE conversations SET changes = $1 WHERE id = $2`, p.changes, int64(id),
+		); err != nil {
 			return err
 		}
 	}
@@ -280,11 +288,16 @@ func (s *Store) eraseMemberships(ctx context.Context, q storage.Querier, key int
 		return false, err
 	}
 	// A direct conversation's unique key identifies both users.
-	if _, err := q.ExecContext(ctx, `UPDATE conversations SET unique_key = NULL WHERE kind = 'direct' AND id IN `+placeholders, args...); err != nil {
+	if _, err := q.ExecContext(
+		ctx,
+		`UPDATE conversations SET unique_key = NULL WHERE kind = 'direct' AND id IN `+placeholders,
+		args...); err != nil {
 		return false, err
 	}
 	for _, id := range ids {
-		if _, err := q.ExecContext(ctx, `DELETE FROM members WHERE person = $1 AND conversation = $2`, key, id); err != nil {
+		if _, err := q.ExecContext(
+			ctx, `DELETE FROM members WHERE person = $1 AND conversation = $2`, key, id,
+		); err != nil {
 			return false, err
 		}
 	}

@@ -61,7 +61,9 @@ func (x index) add(ctx context.Context, q storage.Querier, entries []entry) erro
 	for _, e := range entries {
 		rows = append(rows, e.id, int64(e.conversation), e.seq, strings.TrimSpace(e.words))
 	}
-	if err := storage.Insert(ctx, q, `INSERT INTO search (rowid, conversation, seq, words)`, columns, rows); err != nil {
+	if err := storage.Insert(
+		ctx, q, `INSERT INTO search (rowid, conversation, seq, words)`, columns, rows,
+	); err != nil {
 		return fmt.Errorf("index posts: %w", err)
 	}
 	return nil
@@ -123,7 +125,9 @@ type cursor struct {
 }
 
 // find returns posts in the conversations that have all tokens, newest first, and the next cursor.
-func (x index) find(ctx context.Context, q storage.Querier, tokens []tokenizer.Token, conversations []ID, from cursor, limit int) ([]hit, cursor, error) {
+func (x index) find(
+	ctx context.Context, q storage.Querier, tokens []tokenizer.Token, conversations []ID, from cursor, limit int,
+) ([]hit, cursor, error) {
 	if x.postgres {
 		return x.findInPostgres(ctx, q, tokens, conversations, from, limit)
 	}
@@ -131,10 +135,18 @@ func (x index) find(ctx context.Context, q storage.Querier, tokens []tokenizer.T
 	return hits, cursor{before: next}, err
 }
 
-func (x index) findInSQLite(ctx context.Context, q storage.Querier, tokens []tokenizer.Token, conversations []ID, before int64, limit int) (hits []hit, next int64, err error) {
+func (x index) findInSQLite(
+	ctx context.Context, q storage.Querier, tokens []tokenizer.Token, conversations []ID, before int64, limit int,
+) (hits []hit, next int64, err error) {
 	if len(conversations) <= maxConversationTokens {
-		hits, err = collect(ctx, q, `SELECT rowid, conversation, seq FROM search WHERE search MATCH $1 AND rowid < $2 ORDER BY rowid DESC LIMIT $3`,
-			x.expression(tokens, conversations), before, limit)
+		hits, err = collect(
+			ctx,
+			q,
+			`SELECT rowid, conversation, seq FROM search WHERE search MATCH $1 AND rowid < $2 ORDER BY rowid DESC LIMIT $3`,
+			x.expression(tokens, conversations),
+			before,
+			limit,
+		)
 		return hits, after(hits, limit), err
 	}
 	expression := x.expression(tokens, nil)
@@ -144,7 +156,8 @@ func (x index) findInSQLite(ctx context.Context, q storage.Querier, tokens []tok
 	}
 	const newest = `(SELECT rowid AS id, conversation, seq FROM search WHERE search MATCH $1 AND rowid < $2 ORDER BY rowid DESC LIMIT $3)`
 	hits, err = collect(ctx, q, `SELECT id, conversation, seq FROM `+newest+`
-		WHERE conversation IN (SELECT value FROM json_each($4)) LIMIT $5`, expression, before, sqliteScanLimit, string(list), limit)
+		WHERE conversation IN (SELECT value FROM json_each($4)) LIMIT $5`, expression, before, sqliteScanLimit,
+		string(list), limit)
 	if err != nil || len(hits) == limit {
 		return hits, after(hits, limit), err
 	}
@@ -191,5 +204,7 @@ func (x index) marked(ctx context.Context, q storage.Querier, mark string, key, 
 			id = byWords // few users have more than a page; for those the table is scanned once in order
 		}
 	}
-	return collect(ctx, q, `SELECT rowid, conversation, seq FROM search WHERE `+condition+` AND `+id+` > $2 ORDER BY `+id+` LIMIT $3`, expression, after, limit)
+	return collect(ctx, q,
+		`SELECT rowid, conversation, seq FROM search WHERE `+condition+` AND `+id+` > $2 ORDER BY `+id+` LIMIT $3`,
+		expression, after, limit)
 }

@@ -22,7 +22,9 @@ const (
 )
 
 // findInPostgres finds frequent words by scanning recent posts, and others through the word index.
-func (x index) findInPostgres(ctx context.Context, q storage.Querier, tokens []tokenizer.Token, conversations []ID, from cursor, limit int) ([]hit, cursor, error) {
+func (x index) findInPostgres(
+	ctx context.Context, q storage.Querier, tokens []tokenizer.Token, conversations []ID, from cursor, limit int,
+) ([]hit, cursor, error) {
 	hits, next, err := x.scanRecent(ctx, q, tokens, conversations, from.before, limit)
 	// With enough hits, further scans are faster than the index.
 	if err != nil || len(hits)*maxIndexQueries >= limit || next == 0 || from.many {
@@ -32,7 +34,8 @@ func (x index) findInPostgres(ctx context.Context, q storage.Querier, tokens []t
 	if len(conversations) <= maxConversationTokens {
 		marked = conversations
 	}
-	all, err := collect(ctx, q, `SELECT rowid, conversation, seq FROM search WHERE words @@ CAST($1 AS tsquery) AND `+byWords+` < $2 LIMIT $3`,
+	all, err := collect(ctx, q,
+		`SELECT rowid, conversation, seq FROM search WHERE words @@ CAST($1 AS tsquery) AND `+byWords+` < $2 LIMIT $3`,
 		x.expression(tokens, marked), from.before, maxSortable+1)
 	if err != nil || len(all) > maxSortable {
 		return hits, cursor{next, true}, err
@@ -48,7 +51,9 @@ func (x index) findInPostgres(ctx context.Context, q storage.Querier, tokens []t
 }
 
 // scanRecent scans the newest posts before an ID. next is the ID to continue from, or 0 at the end.
-func (x index) scanRecent(ctx context.Context, q storage.Querier, tokens []tokenizer.Token, conversations []ID, before int64, limit int) (hits []hit, next int64, err error) {
+func (x index) scanRecent(
+	ctx context.Context, q storage.Querier, tokens []tokenizer.Token, conversations []ID, before int64, limit int,
+) (hits []hit, next int64, err error) {
 	list := make([]string, len(conversations))
 	for i, id := range conversations {
 		list[i] = id.String()
@@ -61,7 +66,8 @@ func (x index) scanRecent(ctx context.Context, q storage.Querier, tokens []token
 		return hits, after(hits, limit), err
 	}
 	err = q.QueryRowContext(ctx, `SELECT COALESCE((SELECT rowid FROM search WHERE rowid < $1 ORDER BY rowid DESC OFFSET $2 LIMIT 1), 0)`,
-		before, recentWindow-1).Scan(&next)
+		before, recentWindow-1).
+		Scan(&next)
 	if err != nil {
 		return nil, 0, fmt.Errorf("search: %w", err)
 	}

@@ -11,7 +11,9 @@ import (
 
 // DerivedTables returns how to rebuild the search index in PostgreSQL. SQLite's index does not store its words.
 func DerivedTables() map[string]transfer.Derived {
-	return map[string]transfer.Derived{"search": {Columns: []string{"rowid", "conversation", "seq", "words"}, Rows: eachIndexRow}}
+	return map[string]transfer.Derived{
+		"search": {Columns: []string{"rowid", "conversation", "seq", "words"}, Rows: eachIndexRow},
+	}
 }
 
 // eachIndexRow computes the index entries of an SQLite database. The posts of erased users have none.
@@ -38,7 +40,8 @@ func eachIndexRow(ctx context.Context, q storage.Querier, emit func(...any) erro
 			}
 			mentioned = append(mentioned, key)
 		}
-		words := append(indexTokens(p.searchText()+"\n"+transcript), strings.Fields(metaTokens(p.Conversation, p.sender, mentioned))...)
+		words := append(indexTokens(p.searchText()+"\n"+transcript),
+			strings.Fields(metaTokens(p.Conversation, p.sender, mentioned))...)
 		return emit(p.id, int64(p.Conversation), int64(p.Seq), words)
 	})
 }

@@ -26,7 +26,8 @@ func addEditMentions(ctx context.Context, q storage.Querier, p *stored, mentione
 		}
 		_, err := q.ExecContext(ctx, `INSERT INTO recalls (conversation, person, seq, read_seq)
 			SELECT conversation, person, CAST($1 AS INTEGER), read_seq FROM members WHERE conversation = $2 AND read_seq >= $1 AND `+whom+`
-			ON CONFLICT (conversation, person, seq) DO UPDATE SET read_seq = excluded.read_seq`, p.Seq, int64(p.Conversation), key)
+			ON CONFLICT (conversation, person, seq) DO UPDATE SET read_seq = excluded.read_seq`, p.Seq,
+			int64(p.Conversation), key)
 		if err != nil {
 			return fmt.Errorf("record edit mention: %w", err)
 		}
@@ -72,9 +73,16 @@ func (s *Store) UnreadMentions(ctx context.Context, c Conversation, who string, 
 		if err != nil {
 			return err
 		}
-		hits, err := collect(ctx, q, `SELECT 0, conversation, seq FROM mentions WHERE conversation = $1 AND person IN (0, $2) AND seq > $3
+		hits, err := collect(
+			ctx,
+			q,
+			`SELECT 0, conversation, seq FROM mentions WHERE conversation = $1 AND person IN (0, $2) AND seq > $3
 			UNION SELECT 0, conversation, seq FROM recalls WHERE conversation = $1 AND person = $2 AND read_seq = $3 ORDER BY seq DESC LIMIT $4`,
-			int64(c.ID), key, c.Read, limit)
+			int64(c.ID),
+			key,
+			c.Read,
+			limit,
+		)
 		if err != nil {
 			return err
 		}
@@ -88,7 +96,8 @@ func (s *Store) UnreadMentions(ctx context.Context, c Conversation, who string, 
 // clearEditMentions marks edit mentions up to seq as read.
 func (s *Store) clearEditMentions(ctx context.Context, id ID, key int64, seq int) error {
 	return s.cfg.DB.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `DELETE FROM recalls WHERE conversation = $1 AND person = $2 AND seq <= $3`, int64(id), key, seq)
+		_, err := q.ExecContext(ctx, `DELETE FROM recalls WHERE conversation = $1 AND person = $2 AND seq <= $3`,
+			int64(id), key, seq)
 		return err
 	})
 }

@@ -118,7 +118,8 @@ func catchUp(t *testing.T, s *postdb.Store) {
 						break
 					}
 				}
-				all := slices.SortedFunc(maps.Values(known), func(a, b postdb.Post) int { return cmp.Compare(a.Seq, b.Seq) })
+				all := slices.SortedFunc(maps.Values(known),
+					func(a, b postdb.Post) int { return cmp.Compare(a.Seq, b.Seq) })
 				require.Equal(r, append([]string{}, m.texts...), texts(all))
 			},
 			"": func(r *rapid.T) {

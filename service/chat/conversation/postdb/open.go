@@ -65,7 +65,9 @@ func (s *Store) OpenDirect(ctx context.Context, a, b person.Person) (c Conversat
 func directKey(a, b int64) string { return fmt.Sprintf("direct %d %d", min(a, b), max(a, b)) }
 
 // OpenGroup creates a group with by as its creator.
-func (s *Store) OpenGroup(ctx context.Context, by person.Person, with []person.Person, name string) (c Conversation, err error) {
+func (s *Store) OpenGroup(
+	ctx context.Context, by person.Person, with []person.Person, name string,
+) (c Conversation, err error) {
 	err = s.cfg.DB.Write(ctx, func(q storage.Querier) error {
 		people, err := person.UpsertAll(ctx, q, append([]person.Person{by}, with...), time.Now())
 		if err != nil {
@@ -93,7 +95,8 @@ func (s *Store) OpenGroup(ctx context.Context, by person.Person, with []person.P
 func CreateRoom(ctx context.Context, q storage.Querier, room string, retention int) (id ID, err error) {
 	err = q.QueryRowContext(ctx, `INSERT INTO conversations (kind, unique_key, name, maker, last_at, keep) VALUES ($1, $2, $3, 0, $4, $5)
 		ON CONFLICT (unique_key) DO UPDATE SET keep = excluded.keep RETURNING id`,
-		string(Room), "room "+room, room, time.Now().UnixMilli(), retention).Scan(&id)
+		string(Room), "room "+room, room, time.Now().UnixMilli(), retention).
+		Scan(&id)
 	if err != nil {
 		return 0, fmt.Errorf("create conversation for room %s: %w", room, err)
 	}
@@ -113,13 +116,16 @@ func findUnique(ctx context.Context, q storage.Querier, key string) (id ID, err 
 }
 
 // open creates a conversation unless its unique key exists. Groups have no key.
-func (s *Store) open(ctx context.Context, q storage.Querier, kind Kind, key, name string, creator int64) (id ID, created bool, err error) {
+func (s *Store) open(
+	ctx context.Context, q storage.Querier, kind Kind, key, name string, creator int64,
+) (id ID, created bool, err error) {
 	if err := s.evictEmpty(ctx, q, creator); err != nil {
 		return 0, false, err
 	}
 	err = q.QueryRowContext(ctx, `INSERT INTO conversations (kind, unique_key, name, maker, last_at, keep) VALUES ($1, $2, $3, $4, $5, -1)
 		ON CONFLICT (unique_key) DO NOTHING RETURNING id`,
-		string(kind), sql.NullString{String: key, Valid: key != ""}, name, creator, time.Now().UnixMilli()).Scan(&id)
+		string(kind), sql.NullString{String: key, Valid: key != ""}, name, creator, time.Now().UnixMilli()).
+		Scan(&id)
 	if errors.Is(err, sql.ErrNoRows) {
 		id, err = findUnique(ctx, q, key) // created concurrently
 		return id, false, err
@@ -163,8 +169,16 @@ func (s *Store) evictEmpty(ctx context.Context, q storage.Querier, creator int64
 
 // join adds a member with a read position. hidden is unlisted, or -1 to list the conversation.
 func join(ctx context.Context, q storage.Querier, id ID, read, hidden int, key int64, notify Notify) error {
-	_, err := q.ExecContext(ctx, `INSERT INTO members (person, conversation, read_seq, hidden_seq, notify) VALUES ($1, $2, $3, $4, $5)
-		ON CONFLICT DO NOTHING`, key, int64(id), read, hidden, string(notify))
+	_, err := q.ExecContext(
+		ctx,
+		`INSERT INTO members (person, conversation, read_seq, hidden_seq, notify) VALUES ($1, $2, $3, $4, $5)
+		ON CONFLICT DO NOTHING`,
+		key,
+		int64(id),
+		read,
+		hidden,
+		string(notify),
+	)
 	if err != nil {
 		return fmt.Errorf("add member: %w", err)
 	}

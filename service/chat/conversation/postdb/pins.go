@@ -65,11 +65,13 @@ func (s *Store) Pins(ctx context.Context, id ID) ([]Post, error) {
 		posts, err = pinnedPosts(ctx, q, id)
 		return err
 	})
-	slices.SortFunc(posts, func(a, b stored) int { return cmp.Or(b.Pinned.Compare(a.Pinned), cmp.Compare(b.Seq, a.Seq)) })
+	slices.SortFunc(posts,
+		func(a, b stored) int { return cmp.Or(b.Pinned.Compare(a.Pinned), cmp.Compare(b.Seq, a.Seq)) })
 	return withoutKeys(posts), err
 }
 
 func pinnedPosts(ctx context.Context, q storage.Querier, id ID) ([]stored, error) {
-	posts, err := load(ctx, q, fromPosts+`WHERE p.conversation = $1 AND p.seq IN (SELECT seq FROM pins WHERE conversation = $1)`, int64(id))
+	posts, err := load(ctx, q,
+		fromPosts+`WHERE p.conversation = $1 AND p.seq IN (SELECT seq FROM pins WHERE conversation = $1)`, int64(id))
 	return slices.DeleteFunc(posts, func(p stored) bool { return p.Pinned.IsZero() }), err
 }

@@ -40,10 +40,12 @@ func (s *Store) FindByNonce(ctx context.Context, from, to, nonce string) (ref Re
 		if err != nil || people[from] == 0 || people[to] == 0 {
 			return err
 		}
-		if ref.Conversation, err = findUnique(ctx, q, directKey(people[from], people[to])); err != nil || ref.Conversation == 0 {
+		if ref.Conversation, err = findUnique(ctx, q, directKey(people[from], people[to])); err != nil ||
+			ref.Conversation == 0 {
 			return err
 		}
-		err = q.QueryRowContext(ctx, `SELECT seq FROM sent WHERE key = $1`, nonceKey(ref.Conversation, from, nonce)).Scan(&ref.Seq)
+		err = q.QueryRowContext(ctx, `SELECT seq FROM sent WHERE key = $1`, nonceKey(ref.Conversation, from, nonce)).
+			Scan(&ref.Seq)
 		if errors.Is(err, sql.ErrNoRows) {
 			return nil
 		}

@@ -17,7 +17,9 @@ import (
 const maxReactionUsers = 100
 
 // Edit replaces a post's text. by must be the author. newMentions are the users mentioned for the first time.
-func (s *Store) Edit(ctx context.Context, id ID, seq int, by, text string, mentions []string) (p Post, newMentions []string, err error) {
+func (s *Store) Edit(
+	ctx context.Context, id ID, seq int, by, text string, mentions []string,
+) (p Post, newMentions []string, err error) {
 	err = s.cfg.DB.Write(ctx, func(q storage.Querier) (err error) {
 		p, err = s.revise(ctx, q, id, seq, func(p *stored) (changed bool, err error) {
 			if p.From.ID != by || p.Kind != KindText {
@@ -35,7 +37,8 @@ func (s *Store) Edit(ctx context.Context, id ID, seq int, by, text string, menti
 			if err != nil {
 				return false, err
 			}
-			newMentions = slices.DeleteFunc(slices.Clone(mentions), func(user string) bool { return slices.Contains(before, user) || user == by })
+			newMentions = slices.DeleteFunc(slices.Clone(mentions),
+				func(user string) bool { return slices.Contains(before, user) || user == by })
 			people, err := person.FindAll(ctx, q, newMentions)
 			if err != nil {
 				return false, err
@@ -68,7 +71,9 @@ func (s *Store) Delete(ctx context.Context, id ID, seq int, by string, moderator
 }
 
 // React adds or removes an emoji reaction.
-func (s *Store) React(ctx context.Context, id ID, seq int, by person.Person, emoji string, remove bool) (p Post, err error) {
+func (s *Store) React(
+	ctx context.Context, id ID, seq int, by person.Person, emoji string, remove bool,
+) (p Post, err error) {
 	emoji = clean(emoji)
 	err = s.cfg.DB.Write(ctx, func(q storage.Querier) error {
 		people, err := person.UpsertAll(ctx, q, []person.Person{by}, time.Now())
@@ -84,7 +89,9 @@ func (s *Store) React(ctx context.Context, id ID, seq int, by person.Person, emo
 }
 
 // revise applies change to a post that is not deleted, and stores it with a new Change number if change returns true.
-func (s *Store) revise(ctx context.Context, q storage.Querier, id ID, seq int, change func(*stored) (changed bool, err error)) (Post, error) {
+func (s *Store) revise(
+	ctx context.Context, q storage.Querier, id ID, seq int, change func(*stored) (changed bool, err error),
+) (Post, error) {
 	locked, err := s.lock(ctx, q, id)
 	if err != nil {
 		return Post{}, fmt.Errorf("lock conversation: %w", err)
@@ -105,16 +112,28 @@ func (s *Store) revise(ctx context.Context, q storage.Querier, id ID, seq int, c
 	if err != nil || !changed {
 		return before, err
 	}
-	if _, err := q.ExecContext(ctx, `UPDATE conversations SET changes = $1 WHERE id = $2`, p.Change, int64(id)); err != nil {
+	if _, err := q.ExecContext(
+		ctx, `UPDATE conversations SET changes = $1 WHERE id = $2`, p.Change, int64(id),
+	); err != nil {
 		return Post{}, fmt.Errorf("update change counter: %w", err)
 	}
 	return p.Post, write(ctx, q, p)
 }
 
 func write(ctx context.Context, q storage.Querier, p stored) error {
-	_, err := q.ExecContext(ctx, `UPDATE posts SET change = $1, sender = $2, body = $3, details = $4, reactions = $5, quiet = $6
+	_, err := q.ExecContext(
+		ctx,
+		`UPDATE posts SET change = $1, sender = $2, body = $3, details = $4, reactions = $5, quiet = $6
 		WHERE conversation = $7 AND seq = $8`,
-		p.Change, p.sender, p.Text, detailsOf(p.Post), asJSON(p.Reactions), quietOf(p.Post), int64(p.Conversation), p.Seq)
+		p.Change,
+		p.sender,
+		p.Text,
+		detailsOf(p.Post),
+		asJSON(p.Reactions),
+		quietOf(p.Post),
+		int64(p.Conversation),
+		p.Seq,
+	)
 	if err != nil {
 		return fmt.Errorf("update post: %w", err)
 	}
@@ -124,7 +143,9 @@ func write(ctx context.Context, q storage.Querier, p stored) error {
 // clearContent removes a post's content, except from the index.
 func clearContent(ctx context.Context, q storage.Querier, p *stored) error {
 	if len(p.Reactions) > 0 {
-		if _, err := q.ExecContext(ctx, `DELETE FROM reactions WHERE conversation = $1 AND seq = $2`, int64(p.Conversation), p.Seq); err != nil {
+		if _, err := q.ExecContext(
+			ctx, `DELETE FROM reactions WHERE conversation = $1 AND seq = $2`, int64(p.Conversation), p.Seq,
+		); err != nil {
 			return fmt.Errorf("remove reactions: %w", err)
 		}
 	}
@@ -139,7 +160,15 @@ func clearContent(ctx context.Context, q storage.Querier, p *stored) error {
 	if err := webhookdb.EraseMessages(ctx, q, int64(p.Conversation), p.Seq, p.Seq); err != nil {
 		return err
 	}
-	p.Post = Post{Conversation: p.Conversation, Seq: p.Seq, Change: p.Change, From: p.From, Time: p.Time, Kind: KindText, Deleted: true}
+	p.Post = Post{
+		Conversation: p.Conversation,
+		Seq:          p.Seq,
+		Change:       p.Change,
+		From:         p.From,
+		Time:         p.Time,
+		Kind:         KindText,
+		Deleted:      true,
+	}
 	return nil
 }
 
@@ -183,15 +212,24 @@ func (s *Store) reindex(ctx context.Context, q storage.Querier, p *stored, menti
 }
 
 // react adds or removes a reaction and reports whether anything changed.
-func react(ctx context.Context, q storage.Querier, p *stored, by int64, emoji string, remove bool) (changed bool, err error) {
+func react(
+	ctx context.Context, q storage.Querier, p *stored, by int64, emoji string, remove bool,
+) (changed bool, err error) {
 	at := slices.IndexFunc(p.Reactions, func(r Reaction) bool { return r.Emoji == emoji })
 	if at < 0 && !remove && len(p.Reactions) >= MaxEmoji {
 		return false, errTooManyEmoji
 	}
 	query, args := `INSERT INTO reactions (conversation, seq, emoji, person, change) VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING`,
-		[]any{int64(p.Conversation), p.Seq, emoji, by, p.Change}
+		[]any{
+			int64(p.Conversation),
+			p.Seq,
+			emoji,
+			by,
+			p.Change,
+		}
 	if remove {
-		query, args = `DELETE FROM reactions WHERE conversation = $1 AND seq = $2 AND emoji = $3 AND person = $4`, args[:4]
+		query, args = `DELETE FROM reactions WHERE conversation = $1 AND seq = $2 AND emoji = $3 AND person = $4`,
+			args[:4]
 	}
 	result, err := q.ExecContext(ctx, query, args...)
 	if err != nil {
@@ -217,7 +255,8 @@ func react(ctx context.Context, q storage.Querier, p *stored, by int64, emoji st
 func countReaction(ctx context.Context, q storage.Querier, p *stored, emoji string) (Reaction, error) {
 	r := Reaction{Emoji: emoji}
 	args := []any{int64(p.Conversation), p.Seq, emoji}
-	err := q.QueryRowContext(ctx, `SELECT count(*) FROM reactions WHERE conversation = $1 AND seq = $2 AND emoji = $3`, args...).Scan(&r.Count)
+	err := q.QueryRowContext(ctx, `SELECT count(*) FROM reactions WHERE conversation = $1 AND seq = $2 AND emoji = $3`, args...).
+		Scan(&r.Count)
 	if err != nil {
 		return r, fmt.Errorf("count reactions: %w", err)
 	}

@@ -17,7 +17,8 @@ func (s *Store) finishRevision(ctx context.Context, q storage.Querier, p *stored
 
 // RoomOf returns the name of a conversation's room, or "" if it is not a room's.
 func RoomOf(ctx context.Context, q storage.Querier, id ID) (name string, err error) {
-	if err := q.QueryRowContext(ctx, `SELECT CASE WHEN kind = 'room' THEN name ELSE '' END FROM conversations WHERE id = $1`, int64(id)).Scan(&name); err != nil {
+	if err := q.QueryRowContext(ctx, `SELECT CASE WHEN kind = 'room' THEN name ELSE '' END FROM conversations WHERE id = $1`, int64(id)).
+		Scan(&name); err != nil {
 		return "", fmt.Errorf("find the room of a conversation: %w", err)
 	}
 	return name, nil

@@ -127,7 +127,8 @@ func TestSearchPagination(t *testing.T) {
 		ids, hidden := rooms(t, s, 20), room(t, s, "hidden", -1)
 		var drafts []postdb.Draft
 		for n := range posts {
-			drafts = append(drafts, postdb.Draft{Conversation: ids[n%len(ids)], From: ada, Text: fmt.Sprint("tea and cake ", n)})
+			drafts = append(drafts,
+				postdb.Draft{Conversation: ids[n%len(ids)], From: ada, Text: fmt.Sprint("tea and cake ", n)})
 			if n%10 == 0 {
 				drafts = append(drafts, postdb.Draft{Conversation: hidden, From: ada, Text: "tea without cake"})
 			}
@@ -176,13 +177,19 @@ func TestExportAndEraseUser(t *testing.T) {
 		posts := page(t, s, postdb.Query{Conversation: c.ID, Limit: 50})
 		require.Len(t, posts, 2)
 		require.Equal(t, postdb.Post{
-			Conversation: c.ID, Seq: 1, Change: posts[0].Change, Time: posts[0].Time, Kind: postdb.KindText, Deleted: true,
+			Conversation: c.ID,
+			Seq:          1,
+			Change:       posts[0].Change,
+			Time:         posts[0].Time,
+			Kind:         postdb.KindText,
+			Deleted:      true,
 		}, posts[0])
 		require.Equal(t, []string{"bob"}, posts[1].Mentions)
 		require.Empty(t, posts[1].Reactions)
 		theirs := seenBy(t, s, c.ID, "bob")
 		require.Equal(t, []person.Person{bob}, theirs.People)
-		found, _, err := s.Search(t.Context(), postdb.Search{Who: "bob", Rooms: []postdb.ID{tea}, Text: "mine", Limit: 50})
+		found, _, err := s.Search(t.Context(),
+			postdb.Search{Who: "bob", Rooms: []postdb.ID{tea}, Text: "mine", Limit: 50})
 		require.NoError(t, err)
 		require.Empty(t, found)
 
@@ -233,7 +240,8 @@ func TestPhraseSearchMatchesLiterally(t *testing.T) {
 			"شکرا":    {"شكرا لك"},
 			"شكرا":    {"شكرا لك"},
 		} {
-			posts, _, err := s.Search(t.Context(), postdb.Search{Who: "ada", Rooms: []postdb.ID{tea}, Text: query, Limit: 50})
+			posts, _, err := s.Search(t.Context(),
+				postdb.Search{Who: "ada", Rooms: []postdb.ID{tea}, Text: query, Limit: 50})
 			require.NoError(t, err)
 			require.Equal(t, found, texts(posts), query)
 		}

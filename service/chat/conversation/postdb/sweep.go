@@ -92,7 +92,9 @@ func (w *sweeper) expirePosts(ctx context.Context) error {
 	for last := (cutoff{}); ; {
 		var all []cutoff
 		err := w.store.cfg.DB.Read(ctx, func(q storage.Querier) error {
-			return storage.Each(ctx, q, `SELECT id, keep FROM conversations WHERE keep >= 0 AND id > $1 ORDER BY id LIMIT 100`, []any{int64(last.id)},
+			return storage.Each(ctx, q,
+				`SELECT id, keep FROM conversations WHERE keep >= 0 AND id > $1 ORDER BY id LIMIT 100`,
+				[]any{int64(last.id)},
 				func(scan func(...any) error) error {
 					var e cutoff
 					var days int
@@ -125,7 +127,8 @@ func (s *Store) deleteBefore(ctx context.Context, id ID, before int64) (done boo
 	var old, removed bool
 	err = s.cfg.DB.Read(ctx, func(q storage.Querier) error {
 		return q.QueryRowContext(ctx, `SELECT kind = 'removed', COALESCE((SELECT at FROM posts WHERE conversation = $1 ORDER BY seq LIMIT 1) < $2, FALSE)
-			FROM conversations WHERE id = $1`, int64(id), before).Scan(&removed, &old)
+			FROM conversations WHERE id = $1`, int64(id), before).
+			Scan(&removed, &old)
 	})
 	if err != nil || !old && !removed {
 		return true, err
@@ -143,7 +146,8 @@ func (s *Store) deleteBefore(ctx context.Context, id ID, before int64) (done boo
 		}
 		var ids []int64
 		last, young := 0, false
-		err = storage.Each(ctx, q, `SELECT seq, id, at FROM posts WHERE conversation = $1 ORDER BY seq LIMIT $2`, []any{int64(id), sweepBatch},
+		err = storage.Each(ctx, q, `SELECT seq, id, at FROM posts WHERE conversation = $1 ORDER BY seq LIMIT $2`,
+			[]any{int64(id), sweepBatch},
 			func(scan func(...any) error) error {
 				var seq int
 				var entry, at int64
@@ -168,7 +172,9 @@ func (s *Store) deleteBefore(ctx context.Context, id ID, before int64) (done boo
 			return err
 		}
 		for _, table := range []string{"posts", "reactions", "mentions", "recalls"} {
-			if _, err := q.ExecContext(ctx, `DELETE FROM `+table+` WHERE conversation = $1 AND seq <= $2`, int64(id), last); err != nil {
+			if _, err := q.ExecContext(
+				ctx, `DELETE FROM `+table+` WHERE conversation = $1 AND seq <= $2`, int64(id), last,
+			); err != nil {
 				return err
 			}
 		}
@@ -203,7 +209,8 @@ func (w *sweeper) expireNonces(ctx context.Context) error {
 	first := w.nonces << bits
 	w.nonces = (w.nonces + 1) % (1 << (63 - bits))
 	return w.store.cfg.DB.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `DELETE FROM sent WHERE key BETWEEN $1 AND $2 AND day < $3`, first, first+(1<<bits-1), today()-nonceDays)
+		_, err := q.ExecContext(ctx, `DELETE FROM sent WHERE key BETWEEN $1 AND $2 AND day < $3`, first,
+			first+(1<<bits-1), today()-nonceDays)
 		return err
 	})
 }
@@ -214,9 +221,15 @@ func (w *sweeper) expireGuestConversations(ctx context.Context) error {
 	var ids []int64
 	from := w.conversation
 	err := w.store.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-		ids, err = queryInts(ctx, q, `SELECT c.id FROM conversations c WHERE c.id > $1 AND c.id <= $2 AND c.kind IN ('direct', 'group') AND c.last_at < $3
+		ids, err = queryInts(
+			ctx,
+			q,
+			`SELECT c.id FROM conversations c WHERE c.id > $1 AND c.id <= $2 AND c.kind IN ('direct', 'group') AND c.last_at < $3
 			AND NOT EXISTS (SELECT 1 FROM members m JOIN people u ON u.key = m.person WHERE m.conversation = c.id AND u.guest = 0)`,
-			from, from+sweepRange, time.Now().Add(-guestRetention).UnixMilli())
+			from,
+			from+sweepRange,
+			time.Now().Add(-guestRetention).UnixMilli(),
+		)
 		if err != nil {
 			return err
 		}
@@ -261,7 +274,8 @@ func (w *sweeper) expireUsers(ctx context.Context) error {
 	from := w.person
 	err := w.store.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
 		guests, others := staleCutoffs()
-		keys, err = queryInts(ctx, q, `SELECT key FROM people WHERE key > $1 AND `+staleUser+` AND key <= $4`, from, guests, others, from+sweepRange)
+		keys, err = queryInts(ctx, q, `SELECT key FROM people WHERE key > $1 AND `+staleUser+` AND key <= $4`, from,
+			guests, others, from+sweepRange)
 		if err != nil {
 			return err
 		}
@@ -284,7 +298,8 @@ func (s *Store) deleteStaleUser(ctx context.Context, key int64) error {
 	referenced := false
 	err := s.cfg.DB.Read(ctx, func(q storage.Querier) error {
 		err := q.QueryRowContext(ctx, `SELECT COALESCE(sum(CASE WHEN c.kind = 'room' THEN 1 ELSE 0 END), 0), count(*)
-			FROM members m JOIN conversations c ON c.id = m.conversation WHERE m.person = $1`, key).Scan(&rooms, &others)
+			FROM members m JOIN conversations c ON c.id = m.conversation WHERE m.person = $1`, key).Scan(&rooms,
+			&others)
 		if err != nil {
 			return err
 		}
@@ -304,7 +319,11 @@ func (s *Store) deleteStaleUser(ctx context.Context, key int64) error {
 	}
 	err = s.cfg.DB.Write(ctx, func(q storage.Querier) error {
 		if referenced {
-			_, err := q.ExecContext(ctx, `DELETE FROM members WHERE person = $1 AND conversation IN (SELECT id FROM conversations WHERE kind = 'room')`, key)
+			_, err := q.ExecContext(
+				ctx,
+				`DELETE FROM members WHERE person = $1 AND conversation IN (SELECT id FROM conversations WHERE kind = 'room')`,
+				key,
+			)
 			return err
 		}
 		// Recheck: the user may have reconnected meanwhile.

@@ -28,7 +28,11 @@ func TestSweepAppliesRetention(t *testing.T) {
 		for _, id := range []postdb.ID{tea, milk, water} {
 			for day := range 300 {
 				s.Append(postdb.Draft{
-					Conversation: id, From: ada, Text: "hello", Mentions: []string{"ada"}, Time: time.Now().AddDate(0, 0, day-300).Add(12 * time.Hour),
+					Conversation: id,
+					From:         ada,
+					Text:         "hello",
+					Mentions:     []string{"ada"},
+					Time:         time.Now().AddDate(0, 0, day-300).Add(12 * time.Hour),
 				})
 			}
 			require.Equal(t, 301, say(t, s, postdb.Draft{Conversation: id, From: ada, Text: "today"}).Seq)
@@ -86,7 +90,10 @@ func TestSweepDeletesInactiveTokenUsers(t *testing.T) {
 					return err
 				}
 			}
-			_, err := q.ExecContext(t.Context(), `UPDATE people SET seen_at = seen_at - 17280000000 WHERE id <> 'young'`) // 200 days
+			_, err := q.ExecContext(
+				t.Context(),
+				`UPDATE people SET seen_at = seen_at - 17280000000 WHERE id <> 'young'`,
+			) // 200 days
 			return err
 		}))
 		wait.Until(t, "expired messages are gone", func() bool {

@@ -11,7 +11,9 @@ import (
 // TranscriptLines returns a recording's transcript so far, in order of time.
 func TranscriptLines(ctx context.Context, q storage.Querier, file string) ([]filedb.Line, error) {
 	lines := []filedb.Line{}
-	err := storage.Each(ctx, q, `SELECT speaker, start_ms, end_ms, body FROM transcript_lines WHERE file = $1 ORDER BY start_ms, speaker`, []any{file},
+	err := storage.Each(ctx, q,
+		`SELECT speaker, start_ms, end_ms, body FROM transcript_lines WHERE file = $1 ORDER BY start_ms, speaker`,
+		[]any{file},
 		func(scan func(...any) error) error {
 			var l filedb.Line
 			err := scan(&l.Speaker, &l.Start, &l.End, &l.Text)
@@ -26,8 +28,15 @@ func TranscriptLines(ctx context.Context, q storage.Querier, file string) ([]fil
 
 // AddTranscriptLine stores a line, unless it is stored already. Lines are deleted with the recording's file.
 func AddTranscriptLine(ctx context.Context, q storage.Querier, file string, l filedb.Line) error {
-	_, err := q.ExecContext(ctx, `INSERT INTO transcript_lines (file, speaker, start_ms, end_ms, body) VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING`,
-		file, l.Speaker, l.Start, l.End, l.Text)
+	_, err := q.ExecContext(
+		ctx,
+		`INSERT INTO transcript_lines (file, speaker, start_ms, end_ms, body) VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING`,
+		file,
+		l.Speaker,
+		l.Start,
+		l.End,
+		l.Text,
+	)
 	if err != nil {
 		return fmt.Errorf("store a transcript line: %w", err)
 	}

@@ -41,11 +41,29 @@ func TestMissedCallIsUnreadForCallee(t *testing.T) {
 		c := direct(t, s, ada, bob)
 		say(t, s, postdb.Draft{Conversation: c.ID, From: ada, Text: "may I call?"})
 		for _, state := range []string{"ended", "declined"} {
-			say(t, s, postdb.Draft{Conversation: c.ID, From: ada, Kind: postdb.KindCall, Call: &postdb.Call{Media: "audio", State: state}})
+			say(
+				t,
+				s,
+				postdb.Draft{
+					Conversation: c.ID,
+					From:         ada,
+					Kind:         postdb.KindCall,
+					Call:         &postdb.Call{Media: "audio", State: state},
+				},
+			)
 			requireUnread(t, s, c.ID, "bob", 1, 0)
 		}
 		for i, state := range []string{postdb.CallMissed, postdb.CallCancelled} {
-			say(t, s, postdb.Draft{Conversation: c.ID, From: ada, Kind: postdb.KindCall, Call: &postdb.Call{Media: "audio", State: state}})
+			say(
+				t,
+				s,
+				postdb.Draft{
+					Conversation: c.ID,
+					From:         ada,
+					Kind:         postdb.KindCall,
+					Call:         &postdb.Call{Media: "audio", State: state},
+				},
+			)
 			requireUnread(t, s, c.ID, "bob", 2+i, 0)
 		}
 		requireUnread(t, s, c.ID, "ada", 0, 0)
@@ -102,7 +120,8 @@ func TestLatestPostSkipsDeleted(t *testing.T) {
 		say(t, s, postdb.Draft{Conversation: unkept, From: bob, Text: "gone"})
 		say(t, s, postdb.Draft{Conversation: tea, From: bob, Text: strings.Repeat("上海", 200)})
 		for range 3 {
-			p := say(t, s, postdb.Draft{Conversation: tea, From: bob, Text: "a slip", Mentions: []string{"ada"}, Reply: 1})
+			p := say(t, s,
+				postdb.Draft{Conversation: tea, From: bob, Text: "a slip", Mentions: []string{"ada"}, Reply: 1})
 			_, err := s.Delete(ctx, tea, p.Seq, "bob", false)
 			require.NoError(t, err)
 		}

@@ -38,8 +38,14 @@ func (s *Store) get(ctx context.Context, id ID, who string) (c Conversation, vie
 
 // loadView also returns the viewer's key, or 0 for a non-member.
 func loadView(ctx context.Context, q storage.Querier, id ID, who string) (c Conversation, viewer int64, err error) {
-	all, viewers, err := loadViews(ctx, q, selectView+`LEFT JOIN members m ON m.conversation = c.id AND m.person = (SELECT key FROM people WHERE id = $1)
-		WHERE c.id = $2 AND c.kind <> 'removed'`, who, int64(id))
+	all, viewers, err := loadViews(
+		ctx,
+		q,
+		selectView+`LEFT JOIN members m ON m.conversation = c.id AND m.person = (SELECT key FROM people WHERE id = $1)
+		WHERE c.id = $2 AND c.kind <> 'removed'`,
+		who,
+		int64(id),
+	)
 	if err != nil {
 		return c, 0, err
 	}
@@ -61,14 +67,31 @@ func (s *Store) List(ctx context.Context, who string, limit int) (all []Conversa
 }
 
 // loadViews returns conversations and the viewer's key in each, or 0 for a non-member.
-func loadViews(ctx context.Context, q storage.Querier, query string, args ...any) (all []Conversation, viewers []int64, err error) {
+func loadViews(
+	ctx context.Context, q storage.Querier, query string, args ...any,
+) (all []Conversation, viewers []int64, err error) {
 	var withPeople []ID
 	at := make(map[ID]int)
 	err = storage.Each(ctx, q, query, args, func(scan func(...any) error) error {
 		var c Conversation
 		var lastAt, viewer int64
 		var expired, quiet int
-		if err := scan(&c.ID, &c.Kind, &c.Name, &c.Last, &lastAt, &c.Changes, &c.Retention, &c.Read, &c.Notify, &viewer, &c.Mentions, &expired, &quiet, &c.EditMentions); err != nil {
+		if err := scan(
+			&c.ID,
+			&c.Kind,
+			&c.Name,
+			&c.Last,
+			&lastAt,
+			&c.Changes,
+			&c.Retention,
+			&c.Read,
+			&c.Notify,
+			&viewer,
+			&c.Mentions,
+			&expired,
+			&quiet,
+			&c.EditMentions,
+		); err != nil {
 			return err
 		}
 		c.LastAt = time.UnixMilli(lastAt)
@@ -92,14 +115,20 @@ func loadViews(ctx context.Context, q storage.Querier, query string, args ...any
 		return all, viewers, nil
 	}
 	placeholders, args := storage.List(withPeople)
-	err = storage.Each(ctx, q, `SELECT m.conversation, u.id, u.name, u.guest FROM members m JOIN people u ON u.key = m.person
-		WHERE m.conversation IN `+placeholders+` ORDER BY m.conversation, m.person`, args, func(scan func(...any) error) error {
-		var id ID
-		var p person.Person
-		err := scan(&id, &p.ID, &p.Name, &p.Guest)
-		all[at[id]].People = append(all[at[id]].People, p)
-		return err
-	})
+	err = storage.Each(
+		ctx,
+		q,
+		`SELECT m.conversation, u.id, u.name, u.guest FROM members m JOIN people u ON u.key = m.person
+		WHERE m.conversation IN `+placeholders+` ORDER BY m.conversation, m.person`,
+		args,
+		func(scan func(...any) error) error {
+			var id ID
+			var p person.Person
+			err := scan(&id, &p.ID, &p.Name, &p.Guest)
+			all[at[id]].People = append(all[at[id]].People, p)
+			return err
+		},
+	)
 	if err != nil {
 		return nil, nil, fmt.Errorf("read members: %w", err)
 	}

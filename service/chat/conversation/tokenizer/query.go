@@ -123,7 +123,10 @@ func (q Query) tokens() []Token {
 				token.Prefix = true
 			}
 			token.Legacy = legacyForms(token.Text)
-			if !slices.ContainsFunc(tokens, func(other Token) bool { return other.Text == token.Text && other.Prefix == token.Prefix }) {
+			if !slices.ContainsFunc(
+				tokens,
+				func(other Token) bool { return other.Text == token.Text && other.Prefix == token.Prefix },
+			) {
 				tokens = append(tokens, token)
 			}
 			if len(tokens) == maxTokens {

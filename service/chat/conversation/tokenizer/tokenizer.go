@@ -111,7 +111,8 @@ func isDiacritic(r rune) bool {
 
 // spaceless lists the scripts without word spacing, and Korean, which attaches particles to words.
 var spaceless = []*unicode.RangeTable{
-	unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul, unicode.Bopomofo, unicode.Thai, unicode.Lao, unicode.Khmer,
+	unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul, unicode.Bopomofo, unicode.Thai, unicode.Lao,
+	unicode.Khmer,
 	unicode.Myanmar, unicode.Tibetan,
 }
 

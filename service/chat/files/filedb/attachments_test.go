@@ -110,7 +110,8 @@ func TestFilesAreDeletedWithTheirMessages(t *testing.T) {
 		require.NoError(t, err)
 		_, err = s.say(tea, "forgotten")
 		require.NoError(t, err)
-		found, _, err := s.posts.Search(ctx, postdb.Search{Rooms: []postdb.ID{tea, milk}, Text: "removed ubersicht", Limit: 5})
+		found, _, err := s.posts.Search(ctx,
+			postdb.Search{Rooms: []postdb.ID{tea, milk}, Text: "removed ubersicht", Limit: 5})
 		require.NoError(t, err)
 		require.Len(t, found, 1)
 		require.Equal(t, "removed Übersicht.txt", found[0].Files[0].Name)
@@ -212,7 +213,10 @@ func TestDeletedUploadStaysDeleted(t *testing.T) {
 			free, err := filedb.FindUnattached(ctx, q, []string{"b"})
 			require.NoError(t, err)
 			require.Len(t, free, 1)
-			if _, err := q.ExecContext(ctx, `UPDATE files SET expires_at = 0 WHERE id = 'b'`); err != nil { // as Remove on another node
+			if _, err := q.ExecContext(
+				ctx,
+				`UPDATE files SET expires_at = 0 WHERE id = 'b'`,
+			); err != nil { // as Remove on another node
 				return err
 			}
 			return filedb.Attach(ctx, q, []filedb.File{free["b"].File}, int64(tea), 1, true)

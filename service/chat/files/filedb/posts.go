@@ -24,7 +24,11 @@ func FindUnattached(ctx context.Context, q storage.Querier, ids []string) (map[s
 	}
 	placeholders, args := storage.List(ids)
 	now := millis(time.Now())
-	err := storage.Each(ctx, q, `SELECT id, owner, details, expires_at FROM files WHERE conversation = 0 AND content > 0 AND id IN `+placeholders, args,
+	err := storage.Each(
+		ctx,
+		q,
+		`SELECT id, owner, details, expires_at FROM files WHERE conversation = 0 AND content > 0 AND id IN `+placeholders,
+		args,
 		func(scan func(...any) error) error {
 			var id, details string
 			var f Unattached
@@ -39,7 +43,8 @@ func FindUnattached(ctx context.Context, q storage.Querier, ids []string) (map[s
 				found[id] = f
 			}
 			return nil
-		})
+		},
+	)
 	if err != nil {
 		return nil, fmt.Errorf("find files: %w", err)
 	}
@@ -54,7 +59,8 @@ func Attach(ctx context.Context, q storage.Querier, files []File, conversation i
 	}
 	for _, f := range files {
 		result, err := q.ExecContext(ctx, `UPDATE files SET conversation = $1, seq = $2, expires_at = $3
-			WHERE id = $4 AND conversation = 0 AND expires_at > $5`, conversation, seq, expires, f.ID, millis(time.Now()))
+			WHERE id = $4 AND conversation = 0 AND expires_at > $5`, conversation, seq, expires, f.ID,
+			millis(time.Now()))
 		if err != nil {
 			return fmt.Errorf("attach file: %w", err)
 		}

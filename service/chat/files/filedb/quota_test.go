@@ -20,10 +20,14 @@ func TestAPIKeyRoomsAreExemptFromUserQuota(t *testing.T) {
 	require.NoError(t, err)
 	ctx, running := tasks.Group(t)
 	store := filedb.New(ctx, filedb.Config{
-		DB: db, Blobs: blobs, Limits: filedb.Limits{File: 10, Room: 10, Person: 15, Total: 100}, Log: slog.New(slog.DiscardHandler),
+		DB:     db,
+		Blobs:  blobs,
+		Limits: filedb.Limits{File: 10, Room: 10, Person: 15, Total: 100},
+		Log:    slog.New(slog.DiscardHandler),
 	}, running)
 	record := func(creator string, conversation, bytes int64) error {
-		return db.Write(ctx, func(q storage.Querier) error { return store.Reserve(ctx, q, creator, conversation, bytes) })
+		return db.Write(ctx,
+			func(q storage.Querier) error { return store.Reserve(ctx, q, creator, conversation, bytes) })
 	}
 	require.NoError(t, record("ada", 1, 10))
 	require.ErrorIs(t, record("ada", 2, 10), filedb.ErrQuota)

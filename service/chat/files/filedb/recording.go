@@ -82,7 +82,8 @@ func (s *Store) Reserve(ctx context.Context, q storage.Querier, quotaKey string,
 		AND (expires_at IS NULL OR expires_at > $2)`, conversation, millis(time.Now())).Scan(&files); err != nil {
 		return fmt.Errorf("count the recordings of a room: %w", err)
 	}
-	if err := q.QueryRowContext(ctx, `SELECT coalesce(sum(space), 0) FROM recordings WHERE conversation = $1`, conversation).Scan(&running); err != nil {
+	if err := q.QueryRowContext(ctx, `SELECT coalesce(sum(space), 0) FROM recordings WHERE conversation = $1`, conversation).
+		Scan(&running); err != nil {
 		return fmt.Errorf("count the recordings of a room: %w", err)
 	}
 	if files+running+bytes > s.Limits().Room {
@@ -98,7 +99,9 @@ func Unreserve(ctx context.Context, q storage.Querier, quotaKey string, bytes in
 
 // StoreRecording stores a recording of size u.Length, for its owner to post. settle releases the reserved space in the
 // same transaction. It is idempotent.
-func (s *Store) StoreRecording(ctx context.Context, u Upload, conversation int64, content *os.File, settle func(storage.Querier) error) error {
+func (s *Store) StoreRecording(
+	ctx context.Context, u Upload, conversation int64, content *os.File, settle func(storage.Querier) error,
+) error {
 	known, err := s.Upload(ctx, u.ID, u.Owner)
 	switch {
 	case err == nil && known.Complete:
@@ -115,7 +118,9 @@ func (s *Store) StoreRecording(ctx context.Context, u Upload, conversation int64
 	return s.Complete(ctx, u, content, nil)
 }
 
-func (s *Store) beginRecording(ctx context.Context, u Upload, conversation int64, settle func(storage.Querier) error) error {
+func (s *Store) beginRecording(
+	ctx context.Context, u Upload, conversation int64, settle func(storage.Querier) error,
+) error {
 	details, err := json.Marshal(u.File)
 	if err != nil {
 		return err
@@ -128,8 +133,19 @@ func (s *Store) beginRecording(ctx context.Context, u Upload, conversation int64
 		if err := settle(q); err != nil {
 			return err
 		}
-		_, err := q.ExecContext(ctx, `INSERT INTO files (id, owner, holder, space, length, metadata, details, expires_at, recorded)
-			VALUES ($1, $2, $3, $4, $5, '', $6, $7, $8)`, u.ID, u.Owner, u.QuotaKey, space, u.Length, string(details), millis(time.Now().Add(unattachedTTL)), conversation)
+		_, err := q.ExecContext(
+			ctx,
+			`INSERT INTO files (id, owner, holder, space, length, metadata, details, expires_at, recorded)
+			VALUES ($1, $2, $3, $4, $5, '', $6, $7, $8)`,
+			u.ID,
+			u.Owner,
+			u.QuotaKey,
+			space,
+			u.Length,
+			string(details),
+			millis(time.Now().Add(unattachedTTL)),
+			conversation,
+		)
 		return err
 	})
 	if err != nil {

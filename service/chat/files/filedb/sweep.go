@@ -25,7 +25,8 @@ func (s *Store) sweep(ctx context.Context) {
 	failing := false
 	for {
 		err := errors.Join(s.sweepExpired(ctx), s.sweepLeftovers(ctx))
-		if unavailable := errors.Is(err, storage.ErrUnavailable); err != nil && !failing && !unavailable && ctx.Err() == nil {
+		if unavailable := errors.Is(err, storage.ErrUnavailable); err != nil && !failing && !unavailable &&
+			ctx.Err() == nil {
 			s.Log.Warn("failed to delete expired files", "err", err)
 		}
 		failing = err != nil
@@ -50,7 +51,8 @@ type stale struct {
 func (s *Store) sweepExpired(ctx context.Context) error {
 	for {
 		before := millis(time.Now().Add(-sweepGrace))
-		expired, err := s.list(ctx, `SELECT id, blobs FROM files WHERE expires_at < $1 ORDER BY expires_at LIMIT $2`, before, sweepBatch)
+		expired, err := s.list(ctx, `SELECT id, blobs FROM files WHERE expires_at < $1 ORDER BY expires_at LIMIT $2`,
+			before, sweepBatch)
 		if err != nil {
 			return fmt.Errorf("find expired files: %w", err)
 		}
@@ -79,7 +81,8 @@ func (s *Store) remove(ctx context.Context, f stale, before int64) error {
 		}
 		var quotaKey string
 		var space int64
-		err := q.QueryRowContext(ctx, `DELETE FROM files WHERE id = $1 AND expires_at < $2 RETURNING holder, space`, f.id, before).Scan(&quotaKey, &space)
+		err := q.QueryRowContext(ctx, `DELETE FROM files WHERE id = $1 AND expires_at < $2 RETURNING holder, space`, f.id, before).
+			Scan(&quotaKey, &space)
 		if errors.Is(err, sql.ErrNoRows) {
 			return nil // another node has deleted it
 		}
@@ -92,7 +95,8 @@ func (s *Store) remove(ctx context.Context, f stale, before int64) error {
 
 // sweepLeftovers removes upload parts left by a node that stopped.
 func (s *Store) sweepLeftovers(ctx context.Context) error {
-	untidy, err := s.list(ctx, `SELECT id, blobs FROM files WHERE tidy = 0 AND content > 0 ORDER BY id LIMIT $1`, sweepBatch)
+	untidy, err := s.list(ctx, `SELECT id, blobs FROM files WHERE tidy = 0 AND content > 0 ORDER BY id LIMIT $1`,
+		sweepBatch)
 	for _, f := range untidy {
 		if err := s.deleteParts(ctx, f.id); err != nil {
 			return err
@@ -105,7 +109,8 @@ func (s *Store) sweepLeftovers(ctx context.Context) error {
 func (s *Store) deleteParts(ctx context.Context, id string) error {
 	var blobs, content, preview int
 	err := s.DB.Read(ctx, func(q storage.Querier) error {
-		return q.QueryRowContext(ctx, `SELECT blobs, content, preview FROM files WHERE id = $1 AND content > 0`, id).Scan(&blobs, &content, &preview)
+		return q.QueryRowContext(ctx, `SELECT blobs, content, preview FROM files WHERE id = $1 AND content > 0`, id).
+			Scan(&blobs, &content, &preview)
 	})
 	if errors.Is(err, sql.ErrNoRows) {
 		return nil
@@ -130,7 +135,9 @@ func (s *Store) deleteParts(ctx context.Context, id string) error {
 // Remove deletes one of a user's unattached uploads, or all if id is empty.
 func (s *Store) Remove(ctx context.Context, owner, id string) error {
 	err := s.DB.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `UPDATE files SET expires_at = 0 WHERE owner = $1 AND conversation = 0 AND (id = $2 OR $2 = '')`, owner, id)
+		_, err := q.ExecContext(ctx,
+			`UPDATE files SET expires_at = 0 WHERE owner = $1 AND conversation = 0 AND (id = $2 OR $2 = '')`, owner,
+			id)
 		return err
 	})
 	if err != nil {

@@ -29,7 +29,8 @@ type Line struct {
 
 // PostOf returns the message that a file is attached to, or ErrNotFound.
 func PostOf(ctx context.Context, q storage.Querier, id string) (conversation int64, seq int, err error) {
-	err = q.QueryRowContext(ctx, `SELECT conversation, seq FROM files WHERE id = $1 AND conversation > 0`, id).Scan(&conversation, &seq)
+	err = q.QueryRowContext(ctx, `SELECT conversation, seq FROM files WHERE id = $1 AND conversation > 0`, id).
+		Scan(&conversation, &seq)
 	if errors.Is(err, sql.ErrNoRows) {
 		return 0, 0, ErrNotFound
 	}

@@ -52,14 +52,26 @@ func (s *Store) Begin(ctx context.Context, u Upload) error {
 			return err
 		}
 		var unattached int
-		if err := q.QueryRowContext(ctx, `SELECT count(*) FROM files WHERE holder = $1 AND conversation = 0`, u.QuotaKey).Scan(&unattached); err != nil {
+		if err := q.QueryRowContext(ctx, `SELECT count(*) FROM files WHERE holder = $1 AND conversation = 0`, u.QuotaKey).
+			Scan(&unattached); err != nil {
 			return fmt.Errorf("count uploads: %w", err)
 		}
 		if unattached >= maxUnattached {
 			return ErrTooManyUnattached
 		}
-		_, err := q.ExecContext(ctx, `INSERT INTO files (id, owner, holder, space, length, metadata, details, expires_at)
-			VALUES ($1, $2, $3, $4, $5, $6, $7, $8)`, u.ID, u.Owner, u.QuotaKey, space, u.Length, u.Metadata, string(details), millis(time.Now().Add(unattachedTTL)))
+		_, err := q.ExecContext(
+			ctx,
+			`INSERT INTO files (id, owner, holder, space, length, metadata, details, expires_at)
+			VALUES ($1, $2, $3, $4, $5, $6, $7, $8)`,
+			u.ID,
+			u.Owner,
+			u.QuotaKey,
+			space,
+			u.Length,
+			u.Metadata,
+			string(details),
+			millis(time.Now().Add(unattachedTTL)),
+		)
 		if err != nil {
 			return fmt.Errorf("begin an upload: %w", err)
 		}
@@ -105,7 +117,9 @@ func (s *Store) Used(ctx context.Context) (used int64, err error) {
 // refund undoes charge.
 func refund(ctx context.Context, q storage.Querier, quotaKey string, space int64) error {
 	for _, of := range []string{"", quotaKey} {
-		if _, err := q.ExecContext(ctx, `UPDATE file_space SET bytes = bytes - $1 WHERE holder = $2`, space, of); err != nil {
+		if _, err := q.ExecContext(
+			ctx, `UPDATE file_space SET bytes = bytes - $1 WHERE holder = $2`, space, of,
+		); err != nil {
 			return fmt.Errorf("update file usage: %w", err)
 		}
 	}
@@ -146,7 +160,8 @@ func (s *Store) Append(ctx context.Context, u Upload, part *os.File, size int64)
 		err = s.DB.Write(ctx, func(q storage.Querier) error {
 			result, err := q.ExecContext(ctx, `UPDATE files SET received = $1, parts = parts || $2, expires_at = $3
 				WHERE id = $4 AND received = $5 AND content = 0 AND conversation = 0 AND expires_at > $6`, // not deleted meanwhile
-				u.Received+size, " "+strconv.Itoa(number), millis(time.Now().Add(unattachedTTL)), u.ID, u.Received, millis(time.Now()))
+				u.Received+size, " "+strconv.Itoa(number), millis(time.Now().Add(unattachedTTL)), u.ID, u.Received,
+				millis(time.Now()))
 			if err != nil {
 				return err
 			}
@@ -171,7 +186,8 @@ func (s *Store) Append(ctx context.Context, u Upload, part *os.File, size int64)
 func (s *Store) nextBlob(ctx context.Context, u Upload) (number int, err error) {
 	err = s.DB.Write(ctx, func(q storage.Querier) error {
 		return q.QueryRowContext(ctx, `UPDATE files SET blobs = blobs + 1 WHERE id = $1 AND received = $2 AND content = 0 RETURNING blobs`,
-			u.ID, u.Received).Scan(&number)
+			u.ID, u.Received).
+			Scan(&number)
 	})
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
@@ -223,7 +239,8 @@ func (s *Store) Complete(ctx context.Context, u Upload, content, preview *os.Fil
 		return err
 	}
 	err = s.DB.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `UPDATE files SET content = $1, preview = $2, details = $3 WHERE id = $4 AND content = 0`,
+		_, err := q.ExecContext(ctx,
+			`UPDATE files SET content = $1, preview = $2, details = $3 WHERE id = $4 AND content = 0`,
 			numbers[0], numbers[1], string(details), u.ID)
 		return err // in a race, the sweeper removes the loser's blobs
 	})

@@ -51,9 +51,13 @@ func (s *Store) Claim(ctx context.Context, now, lease time.Time, limit int) (cla
 	}
 	err = s.db.Write(ctx, func(q storage.Querier) error {
 		claimed = nil
-		err := storage.Each(ctx, q, `UPDATE pushes SET due_at = $1, attempts = attempts + 1, shown = 1 WHERE (device, conversation, call) IN
+		err := storage.Each(
+			ctx,
+			q,
+			`UPDATE pushes SET due_at = $1, attempts = attempts + 1, shown = 1 WHERE (device, conversation, call) IN
 			(SELECT device, conversation, call FROM pushes WHERE due_at <= $2 ORDER BY due_at LIMIT $3`+locking+`)
-			RETURNING device, conversation, call, seq, over, until, attempts`, []any{lease.UnixMilli(), now.UnixMilli(), limit},
+			RETURNING device, conversation, call, seq, over, until, attempts`,
+			[]any{lease.UnixMilli(), now.UnixMilli(), limit},
 			func(scan func(...any) error) error {
 				var p Push
 				var until int64
@@ -61,7 +65,8 @@ func (s *Store) Claim(ctx context.Context, now, lease time.Time, limit int) (cla
 				p.Until = time.UnixMilli(until)
 				claimed = append(claimed, p)
 				return err
-			})
+			},
+		)
 		if err != nil || len(claimed) == 0 {
 			return err
 		}
@@ -96,7 +101,8 @@ func loadRecipients(ctx context.Context, q storage.Querier, pushes []Push) error
 		if !known {
 			return fmt.Errorf("device %s has pushes but no subscription", pushes[i].Device)
 		}
-		pushes[i].Subscription, pushes[i].User, pushes[i].Name, pushes[i].Moderates = to.Subscription, to.User, to.Name, to.Moderates
+		pushes[i].Subscription, pushes[i].User, pushes[i].Name, pushes[i].Moderates = to.Subscription, to.User, to.Name,
+			to.Moderates
 	}
 	return nil
 }

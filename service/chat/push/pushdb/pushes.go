@@ -75,7 +75,9 @@ func (s *Store) Subscribe(ctx context.Context, sub Subscription, now time.Time) 
 		if err != nil {
 			return err
 		}
-		if _, err := q.ExecContext(ctx, `DELETE FROM push_devices WHERE endpoint = $1 AND device <> $2`, sub.Endpoint, sub.Device); err != nil {
+		if _, err := q.ExecContext(
+			ctx, `DELETE FROM push_devices WHERE endpoint = $1 AND device <> $2`, sub.Endpoint, sub.Device,
+		); err != nil {
 			return err
 		}
 		_, err = q.ExecContext(ctx, `
@@ -110,7 +112,8 @@ func (s *Store) Gone(ctx context.Context, sub Subscription) error {
 func (s *Store) Settings(ctx context.Context, user, device string) (subscribed bool, quiet *Quiet, err error) {
 	err = s.db.Read(ctx, func(q storage.Querier) error {
 		var devices int
-		if err := q.QueryRowContext(ctx, `SELECT count(*) FROM push_devices WHERE device = $1`, device).Scan(&devices); err != nil {
+		if err := q.QueryRowContext(ctx, `SELECT count(*) FROM push_devices WHERE device = $1`, device).
+			Scan(&devices); err != nil {
 			return err
 		}
 		subscribed = devices > 0
@@ -143,7 +146,8 @@ func quietHours(ctx context.Context, q storage.Querier, user string) (*Quiet, er
 func (s *Store) SetQuiet(ctx context.Context, user string, quiet *Quiet) error {
 	return wrap("set quiet hours", s.db.Write(ctx, func(q storage.Querier) error {
 		var person int64
-		err := q.QueryRowContext(ctx, `SELECT a.person FROM accounts a JOIN people p ON p.key = a.person WHERE p.id = $1`, user).Scan(&person)
+		err := q.QueryRowContext(ctx, `SELECT a.person FROM accounts a JOIN people p ON p.key = a.person WHERE p.id = $1`, user).
+			Scan(&person)
 		switch {
 		case errors.Is(err, sql.ErrNoRows):
 			return ErrNotFound
@@ -164,7 +168,8 @@ func (s *Store) SetQuiet(ctx context.Context, user string, quiet *Quiet) error {
 func (s *Store) Reachable(ctx context.Context, user string) (name string, reachable bool, err error) {
 	err = s.db.Read(ctx, func(q storage.Querier) error {
 		err := q.QueryRowContext(ctx, `SELECT p.name FROM people p WHERE p.id = $1 AND EXISTS (SELECT 1 FROM push_devices d WHERE d.person = p.key)`,
-			user).Scan(&name)
+			user).
+			Scan(&name)
 		if errors.Is(err, sql.ErrNoRows) {
 			return nil
 		}
@@ -203,7 +208,8 @@ func (s *Store) Announce(ctx context.Context, p Post, due, until time.Time) (fou
 	of := []any{int64(p.Conversation), p.Seq, p.From}
 	err = s.db.Read(ctx, func(q storage.Querier) error {
 		var devices int
-		err := q.QueryRowContext(ctx, `SELECT count(*) FROM (SELECT d.device`+fromRecipients+` LIMIT 1) AS one`, of...).Scan(&devices)
+		err := q.QueryRowContext(ctx, `SELECT count(*) FROM (SELECT d.device`+fromRecipients+` LIMIT 1) AS one`, of...).
+			Scan(&devices)
 		found = devices > 0
 		return err
 	})
@@ -223,7 +229,9 @@ func (s *Store) Announce(ctx context.Context, p Post, due, until time.Time) (fou
 
 // AnnounceMention schedules pushes for users mentioned by an edit, even if they had read the message. postdb.Everyone
 // selects all members.
-func (s *Store) AnnounceMention(ctx context.Context, p Post, users []string, due, until time.Time) (found bool, err error) {
+func (s *Store) AnnounceMention(
+	ctx context.Context, p Post, users []string, due, until time.Time,
+) (found bool, err error) {
 	return true, s.execute(ctx, "queue mention push", func(do func(string, ...any) error) error {
 		for _, user := range users {
 			// A device that shows later messages is notified again and includes this one.
@@ -269,7 +277,8 @@ func (s *Store) Correct(ctx context.Context, id postdb.ID, seq int) (found bool,
 // Acknowledge deletes a device's push for a conversation up to seq.
 func (s *Store) Acknowledge(ctx context.Context, device string, id postdb.ID, seq int) error {
 	return s.execute(ctx, "cancel push", func(do func(string, ...any) error) error {
-		return do(`DELETE FROM pushes WHERE device = $1 AND conversation = $2 AND call = '' AND seq <= $3`, device, int64(id), seq)
+		return do(`DELETE FROM pushes WHERE device = $1 AND conversation = $2 AND call = '' AND seq <= $3`, device,
+			int64(id), seq)
 	})
 }
 
@@ -289,7 +298,9 @@ func (s *Store) Read(ctx context.Context, user, device string, id postdb.ID, seq
 		return false, wrap("find user's pushes", err)
 	}
 	return true, s.execute(ctx, "cancel pushes", func(do func(string, ...any) error) error {
-		if err := do(`DELETE FROM pushes WHERE`+theirs+` AND (shown = 0 OR device = $4)`, append(of, device)...); err != nil {
+		if err := do(
+			`DELETE FROM pushes WHERE`+theirs+` AND (shown = 0 OR device = $4)`,
+			append(of, device)...); err != nil {
 			return err
 		}
 		return do(`UPDATE pushes SET over = 'read', attempts = 0, due_at = 0 WHERE`+theirs, of...)
@@ -321,7 +332,11 @@ func (s *Store) Silence(ctx context.Context, call, reason string, until time.Tim
 		if err := do(`DELETE FROM pushes WHERE call = $1 AND call <> '' AND shown = 0`, call); err != nil {
 			return err
 		}
-		return do(`UPDATE pushes SET over = $1, attempts = 0, due_at = 0, until = $2 WHERE call = $3 AND call <> '' AND over = ''`,
-			reason, until.UnixMilli(), call)
+		return do(
+			`UPDATE pushes SET over = $1, attempts = 0, due_at = 0, until = $2 WHERE call = $3 AND call <> '' AND over = ''`,
+			reason,
+			until.UnixMilli(),
+			call,
+		)
 	})
 }

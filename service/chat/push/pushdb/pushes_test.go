@@ -37,12 +37,15 @@ func build(t *testing.T, db *storage.DB, people ...string) *fixture {
 	h := &fixture{t: t, db: db, pushes: pushdb.New(db), posts: posts}
 	signIn := accountdb.New(db)
 	for _, user := range people {
-		_, _, err := signIn.Create(t.Context(), accountdb.Account{User: user, Login: user, Name: user, Role: accountdb.Member, State: accountdb.Active}, "", now)
+		_, _, err := signIn.Create(t.Context(),
+			accountdb.Account{User: user, Login: user, Name: user, Role: accountdb.Member, State: accountdb.Active}, "",
+			now)
 		require.NoError(t, err)
 		for _, device := range []string{"phone", "laptop"} {
 			id := user + "'s " + device
 			secret := sha256.Sum256([]byte(id))
-			require.NoError(t, signIn.AddDevice(t.Context(), user, accountdb.Device{ID: id, Secret: secret[:], CreatedAt: now, UsedAt: now}))
+			require.NoError(t, signIn.AddDevice(t.Context(), user,
+				accountdb.Device{ID: id, Secret: secret[:], CreatedAt: now, UsedAt: now}))
 			h.subscribe(id)
 		}
 	}
@@ -72,9 +75,11 @@ func (h *fixture) wantDue(at time.Time, want ...string) []pushdb.Push {
 
 func (h *fixture) say(id postdb.ID, from string, mentions ...string) {
 	h.t.Helper()
-	post, _, err := h.posts.Append(postdb.Draft{Conversation: id, From: person.Person{ID: from, Name: from}, Text: "hello", Mentions: mentions}).Wait(h.t.Context())
+	post, _, err := h.posts.Append(postdb.Draft{Conversation: id, From: person.Person{ID: from, Name: from}, Text: "hello", Mentions: mentions}).
+		Wait(h.t.Context())
 	require.NoError(h.t, err)
-	_, err = h.pushes.Announce(h.t.Context(), pushdb.Post{Conversation: id, Seq: post.Seq, From: from}, now, now.Add(time.Hour))
+	_, err = h.pushes.Announce(h.t.Context(), pushdb.Post{Conversation: id, Seq: post.Seq, From: from}, now,
+		now.Add(time.Hour))
 	require.NoError(h.t, err)
 }
 
@@ -83,7 +88,8 @@ func TestStore(t *testing.T) {
 	database.Each(t, func(t *testing.T, db *storage.DB) {
 		h := build(t, db, "ana", "ben", "cem")
 		ctx := t.Context()
-		ana, ben, cem := person.Person{ID: "ana", Name: "ana"}, person.Person{ID: "ben", Name: "ben"}, person.Person{ID: "cem", Name: "cem"}
+		ana, ben, cem := person.Person{ID: "ana", Name: "ana"}, person.Person{ID: "ben", Name: "ben"},
+			person.Person{ID: "cem", Name: "cem"}
 		direct, err := h.posts.OpenDirect(ctx, ana, ben)
 		require.NoError(t, err)
 
@@ -158,7 +164,8 @@ func TestStore(t *testing.T) {
 		signIn := accountdb.New(db)
 		require.NoError(t, signIn.RemoveDevice(ctx, "cem", "cem's phone"))
 		require.NoError(t, signIn.Delete(ctx, "ben"))
-		require.NoError(t, h.pushes.Gone(ctx, pushdb.Subscription{Device: "cem's laptop", Endpoint: "https://push.example/cem's laptop"}))
+		require.NoError(t, h.pushes.Gone(ctx,
+			pushdb.Subscription{Device: "cem's laptop", Endpoint: "https://push.example/cem's laptop"}))
 		for _, user := range []string{"ben", "cem"} {
 			_, reachable, err = h.pushes.Reachable(ctx, user)
 			require.NoError(t, err)
@@ -171,7 +178,8 @@ func TestChangeDuringDeliveryRequeuesPush(t *testing.T) {
 	t.Parallel()
 	database.Each(t, func(t *testing.T, db *storage.DB) {
 		h := build(t, db, "ana", "ben")
-		direct, err := h.posts.OpenDirect(t.Context(), person.Person{ID: "ana", Name: "ana"}, person.Person{ID: "ben", Name: "ben"})
+		direct, err := h.posts.OpenDirect(t.Context(), person.Person{ID: "ana", Name: "ana"},
+			person.Person{ID: "ben", Name: "ben"})
 		require.NoError(t, err)
 		h.say(direct.ID, "ana")
 		claimed := h.wantDue(now, "ben's phone: 1 ", "ben's laptop: 1 ")
@@ -206,7 +214,10 @@ func TestQuietHoursAndLimits(t *testing.T) {
 
 	// Signing in on another user's browser takes over its endpoint.
 	require.NoError(t, h.pushes.Subscribe(ctx, pushdb.Subscription{
-		Device: "ben's phone", Endpoint: "https://push.example/ana's phone", Key: []byte("key"), Secret: []byte("secret"),
+		Device:   "ben's phone",
+		Endpoint: "https://push.example/ana's phone",
+		Key:      []byte("key"),
+		Secret:   []byte("secret"),
 	}, now))
 	subscribed, _, err = h.pushes.Settings(ctx, "ana", "ana's phone")
 	require.NoError(t, err)

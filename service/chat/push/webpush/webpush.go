@@ -88,7 +88,11 @@ func IsContact(address string) bool {
 // authorize returns the Authorization header for a push service (RFC 8292, 3). Apple's needs the
 // contact, which the standard only recommends.
 func (s *Signer) authorize(endpoint *url.URL, contact string, now time.Time) (string, error) {
-	claims := jwt.MapClaims{"aud": endpoint.Scheme + "://" + endpoint.Host, "exp": now.Add(tokenTTL).Unix(), "sub": contact}
+	claims := jwt.MapClaims{
+		"aud": endpoint.Scheme + "://" + endpoint.Host,
+		"exp": now.Add(tokenTTL).Unix(),
+		"sub": contact,
+	}
 	token, err := jwt.NewWithClaims(jwt.SigningMethodES256, claims).SignedString(s.key)
 	if err != nil {
 		return "", fmt.Errorf("sign a push message: %w", err)

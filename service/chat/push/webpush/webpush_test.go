@@ -33,7 +33,10 @@ func TestRFC8291Example(t *testing.T) {
 	padded := append([]byte("When I grow up, I want to be a watermelon"), lastRecord)
 	message, err := seal(own, decode(t, "DGv6ra1nlYgDCS1FRnbzlw"), to, padded)
 	require.NoError(t, err)
-	want := decode(t, "DGv6ra1nlYgDCS1FRnbzlwAAEABBBP4z9KsN6nGRTbVYI_c7VJSPQTBtkgcy27mlmlMoZIIgDll6e3vCYLocInmYWAmS6TlzAC8wEqKK6PBru3jl7A_yl95bQpu6cVPTpK4Mqgkf1CXztLVBSt2Ks3oZwbuwXPXLWyouBWLVWGNWQexSgSxsj_Qulcy4a-fN")
+	want := decode(
+		t,
+		"DGv6ra1nlYgDCS1FRnbzlwAAEABBBP4z9KsN6nGRTbVYI_c7VJSPQTBtkgcy27mlmlMoZIIgDll6e3vCYLocInmYWAmS6TlzAC8wEqKK6PBru3jl7A_yl95bQpu6cVPTpK4Mqgkf1CXztLVBSt2Ks3oZwbuwXPXLWyouBWLVWGNWQexSgSxsj_Qulcy4a-fN",
+	)
 	require.Equal(t, want, message)
 }
 
@@ -50,7 +53,12 @@ func TestRequestRoundTrip(t *testing.T) {
 	sizes := make(map[int64]bool)
 	for _, text := range []string{"", "short", strings.Repeat("x", MaxPayload)} {
 		r, err := signer.NewRequest(t.Context(), Message{
-			Endpoint: subscription.Endpoint, Contact: "https://voice.example.org/", To: to, Payload: []byte(text), TTL: time.Minute, Topic: "news",
+			Endpoint: subscription.Endpoint,
+			Contact:  "https://voice.example.org/",
+			To:       to,
+			Payload:  []byte(text),
+			TTL:      time.Minute,
+			Topic:    "news",
 		}, time.Now())
 		require.NoError(t, err)
 		sizes[r.ContentLength] = true
@@ -66,7 +74,8 @@ func TestRequestRoundTrip(t *testing.T) {
 	}
 	require.Len(t, sizes, 1, "the length leaks the message type")
 
-	_, err = signer.NewRequest(t.Context(), Message{Endpoint: subscription.Endpoint, To: to, Payload: make([]byte, MaxPayload+1)}, time.Now())
+	_, err = signer.NewRequest(t.Context(),
+		Message{Endpoint: subscription.Endpoint, To: to, Payload: make([]byte, MaxPayload+1)}, time.Now())
 	require.ErrorIs(t, err, ErrTooLong)
 }
 
@@ -87,9 +96,12 @@ func TestInvalidKeys(t *testing.T) {
 func TestContactMustBePublic(t *testing.T) {
 	t.Parallel()
 	for address, good := range map[string]bool{
-		"https://voice.example.org/": true, "https://voice.example.org:8443": true, "https://hub.tailnet.ts.net": true, "https://xn--fsqu00a.xn--fiqs8s": true,
-		"http://voice.example.org/": false, "http://127.0.0.1:8080/": false, "https://localhost": false, "https://hub.local": false,
-		"https://hub.lan:8443": false, "https://hub": false, "https://192.0.2.7/": false, "https://[2001:db8::7]/": false, "https://com": false, "": false,
+		"https://voice.example.org/": true, "https://voice.example.org:8443": true, "https://hub.tailnet.ts.net": true,
+		"https://xn--fsqu00a.xn--fiqs8s": true,
+		"http://voice.example.org/":      false, "http://127.0.0.1:8080/": false, "https://localhost": false,
+		"https://hub.local":    false,
+		"https://hub.lan:8443": false, "https://hub": false, "https://192.0.2.7/": false,
+		"https://[2001:db8::7]/": false, "https://com": false, "": false,
 	} {
 		require.Equal(t, good, IsContact(address), address)
 	}

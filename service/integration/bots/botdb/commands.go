@@ -40,11 +40,15 @@ func New(db *storage.DB) *Store { return &Store{db} }
 // Set replaces a bot's commands, given as a map from name to description. It may return a TakenError.
 func (s *Store) Set(ctx context.Context, bot string, commands map[string]string) error {
 	return s.db.Write(ctx, func(q storage.Querier) error {
-		if _, err := q.ExecContext(ctx, `DELETE FROM bot_commands WHERE person = (SELECT key FROM people WHERE id = $1)`, bot); err != nil {
+		if _, err := q.ExecContext(
+			ctx, `DELETE FROM bot_commands WHERE person = (SELECT key FROM people WHERE id = $1)`, bot,
+		); err != nil {
 			return fmt.Errorf("delete bot commands: %w", err)
 		}
 		for _, name := range slices.Sorted(maps.Keys(commands)) {
-			_, err := q.ExecContext(ctx, `INSERT INTO bot_commands (name, person, about) SELECT $1, key, $2 FROM people WHERE id = $3`, name, commands[name], bot)
+			_, err := q.ExecContext(ctx,
+				`INSERT INTO bot_commands (name, person, about) SELECT $1, key, $2 FROM people WHERE id = $3`, name,
+				commands[name], bot)
 			if storage.IsDuplicate(err) {
 				return TakenError(name)
 			}

@@ -21,7 +21,8 @@ const discard = `UPDATE webhook_events SET taken_at = $1, body = '', conversatio
 // EraseMessages discards the undelivered events that contain the messages first to last of a
 // conversation. Call it in the transaction that deletes the messages.
 func EraseMessages(ctx context.Context, q storage.Querier, conversation int64, first, last int) error {
-	_, err := q.ExecContext(ctx, discard+`conversation = $2 AND seq BETWEEN $3 AND $4`, time.Now().UnixMilli(), conversation, first, last)
+	_, err := q.ExecContext(ctx, discard+`conversation = $2 AND seq BETWEEN $3 AND $4`, time.Now().UnixMilli(),
+		conversation, first, last)
 	return wrap("erase the webhook events of deleted messages", err)
 }
 

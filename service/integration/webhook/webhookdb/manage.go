@@ -17,7 +17,9 @@ type Limits struct {
 const dedupWindow = time.Hour
 
 // Sweep deletes expired and excess events, and returns the undelivered count per receiver.
-func (s *Store) Sweep(ctx context.Context, now time.Time, limits Limits, receivers []string) (lost map[string]int, err error) {
+func (s *Store) Sweep(
+	ctx context.Context, now time.Time, limits Limits, receivers []string,
+) (lost map[string]int, err error) {
 	err = s.db.Write(ctx, func(q storage.Querier) error {
 		lost = make(map[string]int)
 		count := func(query string, args ...any) error {
@@ -28,13 +30,23 @@ func (s *Store) Sweep(ctx context.Context, now time.Time, limits Limits, receive
 				return err
 			})
 		}
-		if _, err := q.ExecContext(ctx, `DELETE FROM webhook_events WHERE taken_at < $1`, now.Add(-dedupWindow).UnixMilli()); err != nil {
+		if _, err := q.ExecContext(
+			ctx, `DELETE FROM webhook_events WHERE taken_at < $1`, now.Add(-dedupWindow).UnixMilli(),
+		); err != nil {
 			return err
 		}
-		if _, err := q.ExecContext(ctx, `DELETE FROM webhook_calls WHERE stage = $1 AND at < $2`, int(Finished), now.Add(-dedupWindow).UnixMilli()); err != nil {
+		if _, err := q.ExecContext(
+			ctx,
+			`DELETE FROM webhook_calls WHERE stage = $1 AND at < $2`,
+			int(Finished),
+			now.Add(-dedupWindow).UnixMilli(),
+		); err != nil {
 			return err
 		}
-		if err := count(`DELETE FROM webhook_events WHERE at < $1 AND taken_at IS NULL RETURNING receiver`, now.Add(-limits.TTL).UnixMilli()); err != nil {
+		if err := count(
+			`DELETE FROM webhook_events WHERE at < $1 AND taken_at IS NULL RETURNING receiver`,
+			now.Add(-limits.TTL).UnixMilli(),
+		); err != nil {
 			return err
 		}
 		for _, receiver := range receivers {
@@ -65,16 +77,22 @@ type Summary struct {
 // List returns the non-empty queues, oldest first.
 func (s *Store) List(ctx context.Context, limit int) (all []Summary, err error) {
 	err = s.db.Read(ctx, func(q storage.Querier) error {
-		return storage.Each(ctx, q, `SELECT e.receiver, e.subject, count(*), min(e.at), COALESCE(min(q.due_at), 0), COALESCE(min(q.attempts), 0), COALESCE(min(q.error), '')
+		return storage.Each(
+			ctx,
+			q,
+			`SELECT e.receiver, e.subject, count(*), min(e.at), COALESCE(min(q.due_at), 0), COALESCE(min(q.attempts), 0), COALESCE(min(q.error), '')
 			FROM webhook_events e LEFT JOIN webhook_queues q ON q.receiver = e.receiver AND q.subject = e.subject
-			WHERE e.taken_at IS NULL GROUP BY e.receiver, e.subject ORDER BY min(e.at) LIMIT $1`, []any{limit}, func(scan func(...any) error) error {
-			var one Summary
-			var since, due int64
-			err := scan(&one.Receiver, &one.Subject, &one.Waiting, &since, &due, &one.Attempts, &one.Error)
-			one.Since, one.Due = time.UnixMilli(since), time.UnixMilli(due)
-			all = append(all, one)
-			return err
-		})
+			WHERE e.taken_at IS NULL GROUP BY e.receiver, e.subject ORDER BY min(e.at) LIMIT $1`,
+			[]any{limit},
+			func(scan func(...any) error) error {
+				var one Summary
+				var since, due int64
+				err := scan(&one.Receiver, &one.Subject, &one.Waiting, &since, &due, &one.Attempts, &one.Error)
+				one.Since, one.Due = time.UnixMilli(since), time.UnixMilli(due)
+				all = append(all, one)
+				return err
+			},
+		)
 	})
 	return all, wrap("list queues", err)
 }
@@ -83,7 +101,8 @@ func (s *Store) List(ctx context.Context, limit int) (all []Summary, err error) 
 func (s *Store) Count(ctx context.Context) (waiting map[string]int, err error) {
 	waiting = make(map[string]int)
 	err = s.db.Read(ctx, func(q storage.Querier) error {
-		return storage.Each(ctx, q, `SELECT receiver, count(*) FROM webhook_events WHERE taken_at IS NULL GROUP BY receiver`, nil,
+		return storage.Each(ctx, q,
+			`SELECT receiver, count(*) FROM webhook_events WHERE taken_at IS NULL GROUP BY receiver`, nil,
 			func(scan func(...any) error) error {
 				var receiver string
 				var n int
@@ -98,8 +117,13 @@ func (s *Store) Count(ctx context.Context) (waiting map[string]int, err error) {
 // TryNow makes a queue due now and returns the number affected. An empty subject selects all of the receiver's queues.
 func (s *Store) TryNow(ctx context.Context, of Queue, now time.Time) (queues int64, err error) {
 	err = s.db.Write(ctx, func(q storage.Querier) error {
-		done, err := q.ExecContext(ctx, `UPDATE webhook_queues SET due_at = $1 WHERE receiver = $2 AND (subject = $3 OR $3 = '') AND due_at IS NOT NULL AND holder = ''`,
-			now.UnixMilli(), of.Receiver, of.Subject)
+		done, err := q.ExecContext(
+			ctx,
+			`UPDATE webhook_queues SET due_at = $1 WHERE receiver = $2 AND (subject = $3 OR $3 = '') AND due_at IS NOT NULL AND holder = ''`,
+			now.UnixMilli(),
+			of.Receiver,
+			of.Subject,
+		)
 		if err != nil {
 			return err
 		}

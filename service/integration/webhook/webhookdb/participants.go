@@ -19,12 +19,20 @@ type Person struct {
 // Enter records a join. entered is false if it was already recorded, and first is true if the room was empty.
 func Enter(ctx context.Context, q storage.Querier, p Person) (entered, first bool, err error) {
 	var others int
-	err = q.QueryRowContext(ctx, `SELECT count(*) FROM (SELECT 1 FROM webhook_people WHERE room = $1 LIMIT 1) AS one`, p.Room).Scan(&others)
+	err = q.QueryRowContext(ctx, `SELECT count(*) FROM (SELECT 1 FROM webhook_people WHERE room = $1 LIMIT 1) AS one`, p.Room).
+		Scan(&others)
 	if err != nil {
 		return false, false, wrap("check room occupancy", err)
 	}
-	added, err := q.ExecContext(ctx, `INSERT INTO webhook_people (participant, room, owner, body) VALUES ($1, $2, $3, $4)
-		ON CONFLICT (participant) DO NOTHING`, p.Participant, p.Room, p.Owner, p.Body)
+	added, err := q.ExecContext(
+		ctx,
+		`INSERT INTO webhook_people (participant, room, owner, body) VALUES ($1, $2, $3, $4)
+		ON CONFLICT (participant) DO NOTHING`,
+		p.Participant,
+		p.Room,
+		p.Owner,
+		p.Body,
+	)
 	if err != nil {
 		return false, false, wrap("record join", err)
 	}
@@ -35,7 +43,8 @@ func Enter(ctx context.Context, q storage.Querier, p Person) (entered, first boo
 // Leave records a departure. left is false for an unknown participant, and last is true if the room is now empty.
 func Leave(ctx context.Context, q storage.Querier, participant string) (left, last bool, err error) {
 	var room string
-	err = q.QueryRowContext(ctx, `DELETE FROM webhook_people WHERE participant = $1 RETURNING room`, participant).Scan(&room)
+	err = q.QueryRowContext(ctx, `DELETE FROM webhook_people WHERE participant = $1 RETURNING room`, participant).
+		Scan(&room)
 	if errors.Is(err, sql.ErrNoRows) {
 		return false, false, nil
 	}
@@ -43,7 +52,8 @@ func Leave(ctx context.Context, q storage.Querier, participant string) (left, la
 		return false, false, wrap("record departure", err)
 	}
 	var others int
-	err = q.QueryRowContext(ctx, `SELECT count(*) FROM (SELECT 1 FROM webhook_people WHERE room = $1 LIMIT 1) AS one`, room).Scan(&others)
+	err = q.QueryRowContext(ctx, `SELECT count(*) FROM (SELECT 1 FROM webhook_people WHERE room = $1 LIMIT 1) AS one`, room).
+		Scan(&others)
 	return true, others == 0, wrap("check room occupancy", err)
 }
 
@@ -70,12 +80,18 @@ type Owned struct{ Room, Owner string }
 
 // Occupied returns the rooms that receivers believe to have participants.
 func Occupied(ctx context.Context, q storage.Querier) (all []Owned, err error) {
-	err = storage.Each(ctx, q, `SELECT DISTINCT room, owner FROM webhook_people ORDER BY room, owner`, nil, func(scan func(...any) error) error {
-		var o Owned
-		err := scan(&o.Room, &o.Owner)
-		all = append(all, o)
-		return err
-	})
+	err = storage.Each(
+		ctx,
+		q,
+		`SELECT DISTINCT room, owner FROM webhook_people ORDER BY room, owner`,
+		nil,
+		func(scan func(...any) error) error {
+			var o Owned
+			err := scan(&o.Room, &o.Owner)
+			all = append(all, o)
+			return err
+		},
+	)
 	return all, wrap("read the occupied rooms", err)
 }
 

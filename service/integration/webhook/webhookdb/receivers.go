@@ -30,7 +30,8 @@ func (s *Store) Status(ctx context.Context, e Endpoint) (status Status, err erro
 	err = s.db.Read(ctx, func(q storage.Querier) error {
 		var confirmed, until int64
 		err := q.QueryRowContext(ctx, `SELECT confirmed, paused_until FROM webhook_receivers WHERE receiver = $1 AND url_hash = $2`,
-			e.Receiver, e.hash()).Scan(&confirmed, &until)
+			e.Receiver, e.hash()).
+			Scan(&confirmed, &until)
 		if errors.Is(err, sql.ErrNoRows) {
 			return nil
 		}
@@ -43,8 +44,13 @@ func (s *Store) Status(ctx context.Context, e Endpoint) (status Status, err erro
 // Confirm records that an endpoint has accepted an event.
 func (s *Store) Confirm(ctx context.Context, e Endpoint) error {
 	return wrap("confirm a receiver", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `INSERT INTO webhook_receivers (receiver, url_hash, confirmed, paused_until) VALUES ($1, $2, 1, 0)
-			ON CONFLICT (receiver, url_hash) DO UPDATE SET confirmed = 1`, e.Receiver, e.hash())
+		_, err := q.ExecContext(
+			ctx,
+			`INSERT INTO webhook_receivers (receiver, url_hash, confirmed, paused_until) VALUES ($1, $2, 1, 0)
+			ON CONFLICT (receiver, url_hash) DO UPDATE SET confirmed = 1`,
+			e.Receiver,
+			e.hash(),
+		)
 		return err
 	}))
 }
@@ -52,9 +58,15 @@ func (s *Store) Confirm(ctx context.Context, e Endpoint) error {
 // Pause keeps all nodes from sending to an endpoint until a time. It never shortens a pause.
 func (s *Store) Pause(ctx context.Context, e Endpoint, until time.Time) error {
 	return wrap("pause a receiver", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `INSERT INTO webhook_receivers (receiver, url_hash, confirmed, paused_until) VALUES ($1, $2, 0, $3)
+		_, err := q.ExecContext(
+			ctx,
+			`INSERT INTO webhook_receivers (receiver, url_hash, confirmed, paused_until) VALUES ($1, $2, 0, $3)
 			ON CONFLICT (receiver, url_hash) DO UPDATE SET paused_until = excluded.paused_until
-			WHERE webhook_receivers.paused_until < excluded.paused_until`, e.Receiver, e.hash(), until.UnixMilli())
+			WHERE webhook_receivers.paused_until < excluded.paused_until`,
+			e.Receiver,
+			e.hash(),
+			until.UnixMilli(),
+		)
 		return err
 	}))
 }
@@ -63,7 +75,8 @@ func (s *Store) Pause(ctx context.Context, e Endpoint, until time.Time) error {
 func (s *Store) Failing(ctx context.Context, receiver string) (failing bool, err error) {
 	err = s.db.Read(ctx, func(q storage.Querier) error {
 		return q.QueryRowContext(ctx, `SELECT EXISTS (SELECT 1 FROM webhook_queues q WHERE q.receiver = $1 AND q.attempts > 0 AND EXISTS
-			(SELECT 1 FROM webhook_events e WHERE e.receiver = q.receiver AND e.subject = q.subject AND e.taken_at IS NULL))`, receiver).Scan(&failing)
+			(SELECT 1 FROM webhook_events e WHERE e.receiver = q.receiver AND e.subject = q.subject AND e.taken_at IS NULL))`, receiver).
+			Scan(&failing)
 	})
 	return failing, wrap("look for failed deliveries", err)
 }

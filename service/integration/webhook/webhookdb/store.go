@@ -80,8 +80,15 @@ func Add(ctx context.Context, q storage.Querier, events []Event) error {
 	}
 	const columnsOfQueues = 3
 	for from, to := range storage.Chunks(len(rows) / columnsOfQueues) {
-		_, err := q.ExecContext(ctx, `INSERT INTO webhook_queues (receiver, subject, due_at, holder, attempts, error) VALUES `+
-			storage.Rows(to-from, "$", "$", "$, '', 0, ''")+` ON CONFLICT (receiver, subject) DO UPDATE SET due_at = COALESCE(webhook_queues.due_at, excluded.due_at)`,
+		_, err := q.ExecContext(
+			ctx,
+			`INSERT INTO webhook_queues (receiver, subject, due_at, holder, attempts, error) VALUES `+
+				storage.Rows(
+					to-from,
+					"$",
+					"$",
+					"$, '', 0, ''",
+				)+` ON CONFLICT (receiver, subject) DO UPDATE SET due_at = COALESCE(webhook_queues.due_at, excluded.due_at)`,
 			rows[from*columnsOfQueues:to*columnsOfQueues]...)
 		if err != nil {
 			return wrap("queue for webhooks", err)
@@ -91,12 +98,17 @@ func Add(ctx context.Context, q storage.Querier, events []Event) error {
 	for _, e := range events {
 		m := e.Message
 		rows = append(rows, e.Receiver, e.Subject, e.ID, e.At.UnixMilli(), e.Body,
-			sql.NullInt64{Int64: m.Conversation, Valid: m.Conversation != 0}, m.Seq, sql.NullString{String: m.Author, Valid: m.Author != ""})
+			sql.NullInt64{Int64: m.Conversation, Valid: m.Conversation != 0}, m.Seq,
+			sql.NullString{String: m.Author, Valid: m.Author != ""})
 	}
 	const columnsOfEvents = 8
 	for from, to := range storage.Chunks(len(events)) {
-		_, err := q.ExecContext(ctx, `INSERT INTO webhook_events (receiver, subject, id, at, body, conversation, seq, author) VALUES `+
-			storage.Rows(to-from, slices.Repeat([]string{"$"}, columnsOfEvents)...)+` ON CONFLICT (receiver, id) DO NOTHING`,
+		_, err := q.ExecContext(
+			ctx,
+			`INSERT INTO webhook_events (receiver, subject, id, at, body, conversation, seq, author) VALUES `+
+				storage.Rows(
+					to-from,
+					slices.Repeat([]string{"$"}, columnsOfEvents)...)+` ON CONFLICT (receiver, id) DO NOTHING`,
 			rows[from*columnsOfEvents:to*columnsOfEvents]...)
 		if err != nil {
 			return wrap("queue events for webhooks", err)
@@ -118,7 +130,8 @@ const (
 func (s *Store) Next(ctx context.Context, receiver string, which Attempt) (due time.Time, err error) {
 	err = s.db.Read(ctx, func(q storage.Querier) error {
 		var at sql.NullInt64
-		err := q.QueryRowContext(ctx, `SELECT min(due_at) FROM webhook_queues WHERE receiver = $1 AND due_at IS NOT NULL AND `+string(which), receiver).Scan(&at)
+		err := q.QueryRowContext(ctx, `SELECT min(due_at) FROM webhook_queues WHERE receiver = $1 AND due_at IS NOT NULL AND `+string(which), receiver).
+			Scan(&at)
 		if at.Valid {
 			due = time.UnixMilli(at.Int64)
 		}
@@ -131,7 +144,8 @@ func (s *Store) Next(ctx context.Context, receiver string, which Attempt) (due t
 func (s *Store) Busy(ctx context.Context, receiver string, now time.Time) (busy bool, err error) {
 	err = s.db.Read(ctx, func(q storage.Querier) error {
 		return q.QueryRowContext(ctx, `SELECT EXISTS (SELECT 1 FROM webhook_queues WHERE receiver = $1 AND (due_at <= $2 OR holder <> ''))`,
-			receiver, now.UnixMilli()).Scan(&busy)
+			receiver, now.UnixMilli()).
+			Scan(&busy)
 	})
 	return busy, wrap("look for deliveries in progress", err)
 }
@@ -145,22 +159,29 @@ type Claim struct {
 }
 
 // Claim leases a receiver's due queues until the given time. holder must be unique per call.
-func (s *Store) Claim(ctx context.Context, receiver, holder string, which Attempt, now, until time.Time, limit int) (claims []Claim, err error) {
+func (s *Store) Claim(
+	ctx context.Context, receiver, holder string, which Attempt, now, until time.Time, limit int,
+) (claims []Claim, err error) {
 	locking := ""
 	if s.db.Postgres() {
 		locking = ` FOR UPDATE SKIP LOCKED` // other nodes take the next ones meanwhile
 	}
 	err = s.db.Write(ctx, func(q storage.Querier) error {
 		claims = nil
-		return storage.Each(ctx, q, `UPDATE webhook_queues SET due_at = $1, holder = $2 WHERE receiver = $3 AND subject IN
+		return storage.Each(
+			ctx,
+			q,
+			`UPDATE webhook_queues SET due_at = $1, holder = $2 WHERE receiver = $3 AND subject IN
 			(SELECT subject FROM webhook_queues WHERE receiver = $3 AND due_at <= $4 AND `+string(which)+` ORDER BY due_at LIMIT $5`+locking+`)
-			RETURNING subject, attempts`, []any{until.UnixMilli(), holder, receiver, now.UnixMilli(), limit},
+			RETURNING subject, attempts`,
+			[]any{until.UnixMilli(), holder, receiver, now.UnixMilli(), limit},
 			func(scan func(...any) error) error {
 				c := Claim{Queue: Queue{Receiver: receiver}, Holder: holder}
 				err := scan(&c.Subject, &c.Attempts)
 				claims = append(claims, c)
 				return err
-			})
+			},
+		)
 	})
 	return claims, wrap("claim queues", err)
 }
@@ -175,7 +196,9 @@ func (s *Store) Advance(ctx context.Context, c Claim, delivered *Event, now, unt
 			return err
 		}
 		if delivered != nil {
-			if _, err := q.ExecContext(ctx, discard+`receiver = $2 AND id = $3`, now.UnixMilli(), c.Receiver, delivered.ID); err != nil {
+			if _, err := q.ExecContext(
+				ctx, discard+`receiver = $2 AND id = $3`, now.UnixMilli(), c.Receiver, delivered.ID,
+			); err != nil {
 				return err
 			}
 		}
@@ -201,7 +224,8 @@ func (s *Store) Advance(ctx context.Context, c Claim, delivered *Event, now, unt
 		if delivered != nil || next == nil {
 			attempts = `, attempts = 0, error = ''`
 		}
-		_, err = q.ExecContext(ctx, `UPDATE webhook_queues SET due_at = $1, holder = $2`+attempts+` WHERE receiver = $3 AND subject = $4`,
+		_, err = q.ExecContext(ctx,
+			`UPDATE webhook_queues SET due_at = $1, holder = $2`+attempts+` WHERE receiver = $3 AND subject = $4`,
 			due, holder, c.Receiver, c.Subject)
 		return err
 	})
@@ -226,8 +250,16 @@ func (s *Store) lock(ctx context.Context, q storage.Querier, c Claim) (own bool,
 // Retry releases a claim after a failed delivery and schedules the next attempt.
 func (s *Store) Retry(ctx context.Context, c Claim, due time.Time, failure string) error {
 	return wrap("reschedule event", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `UPDATE webhook_queues SET due_at = $1, holder = '', attempts = attempts + 1, error = $2
-			WHERE receiver = $3 AND subject = $4 AND holder = $5`, due.UnixMilli(), failure, c.Receiver, c.Subject, c.Holder)
+		_, err := q.ExecContext(
+			ctx,
+			`UPDATE webhook_queues SET due_at = $1, holder = '', attempts = attempts + 1, error = $2
+			WHERE receiver = $3 AND subject = $4 AND holder = $5`,
+			due.UnixMilli(),
+			failure,
+			c.Receiver,
+			c.Subject,
+			c.Holder,
+		)
 		return err
 	}))
 }
@@ -244,7 +276,8 @@ func (s *Store) Release(ctx context.Context, c Claim, now time.Time) error {
 // ReleaseAll ends the claims of an earlier run, which no other node can have.
 func (s *Store) ReleaseAll(ctx context.Context, now time.Time) error {
 	return wrap("release stale claims", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `UPDATE webhook_queues SET due_at = $1, holder = '' WHERE holder <> ''`, now.UnixMilli())
+		_, err := q.ExecContext(ctx, `UPDATE webhook_queues SET due_at = $1, holder = '' WHERE holder <> ''`,
+			now.UnixMilli())
 		return err
 	}))
 }

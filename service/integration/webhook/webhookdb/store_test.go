@@ -65,7 +65,20 @@ func TestQueueIsClaimedExclusivelyAndInOrder(t *testing.T) {
 		require.NoError(t, s.Retry(ctx, second, now.Add(time.Hour), "receiver responded 500"))
 		waiting, err := s.List(ctx, 10)
 		require.NoError(t, err)
-		require.Equal(t, []Summary{{Queue{"crm", "room tea"}, 2, at(3 * time.Millisecond), now.Add(time.Hour), 1, "receiver responded 500"}}, waiting)
+		require.Equal(
+			t,
+			[]Summary{
+				{
+					Queue{"crm", "room tea"},
+					2,
+					at(3 * time.Millisecond),
+					now.Add(time.Hour),
+					1,
+					"receiver responded 500",
+				},
+			},
+			waiting,
+		)
 
 		dropped, err := s.Drop(ctx, Queue{Receiver: "crm"}, true, now)
 		require.NoError(t, err)
@@ -89,7 +102,16 @@ func TestBacklogLimits(t *testing.T) {
 	database.Each(t, func(t *testing.T, db *storage.DB) {
 		s, ctx, now := New(db), t.Context(), time.UnixMilli(1e12)
 		for i := range 10 {
-			add(t, db, Event{Receiver: "crm", Subject: fmt.Sprint(i % 3), ID: fmt.Sprint(i), At: now.Add(time.Duration(i) * time.Hour)})
+			add(
+				t,
+				db,
+				Event{
+					Receiver: "crm",
+					Subject:  fmt.Sprint(i % 3),
+					ID:       fmt.Sprint(i),
+					At:       now.Add(time.Duration(i) * time.Hour),
+				},
+			)
 		}
 		lost, err := s.Sweep(ctx, now.Add(26*time.Hour+1), Limits{TTL: 24 * time.Hour, Waiting: 100}, []string{"crm"})
 		require.NoError(t, err)
@@ -156,10 +178,16 @@ func TestErasedEventsLoseTheirContent(t *testing.T) {
 			add(t, db, Event{Receiver: "crm", Subject: "room tea", ID: id, Body: id, Message: m})
 		}
 		require.NoError(t, db.Write(ctx, func(q storage.Querier) error {
-			return errors.Join(EraseMessages(ctx, q, 1, 2, 2), EraseMessages(ctx, q, 3, 0, math.MaxInt32), EraseAuthor(ctx, q, "bea"))
+			return errors.Join(EraseMessages(ctx, q, 1, 2, 2), EraseMessages(ctx, q, 3, 0, math.MaxInt32),
+				EraseAuthor(ctx, q, "bea"))
 		}))
 		var erased, kept int
-		database.Scan(t, db, &erased, `SELECT count(*) FROM webhook_events WHERE id IN ('deleted', 'ephemeral') AND body = '' AND author IS NULL`)
+		database.Scan(
+			t,
+			db,
+			&erased,
+			`SELECT count(*) FROM webhook_events WHERE id IN ('deleted', 'ephemeral') AND body = '' AND author IS NULL`,
+		)
 		database.Scan(t, db, &kept, `SELECT count(*) FROM webhook_events WHERE taken_at IS NULL AND body = id`)
 		require.Equal(t, []int{2, 3}, []int{erased, kept})
 	})

@@ -60,8 +60,16 @@ func Add(ctx context.Context, q storage.Querier, roomKey int64, k room.Broadcast
 			return err
 		}
 	}
-	if _, err := q.ExecContext(ctx, `INSERT INTO broadcast_keys (room, id, name, secret, created_at) VALUES ($1, $2, $3, $4, $5)
-		ON CONFLICT DO NOTHING`, roomKey, k.ID, k.Name, k.Secret, k.CreatedAt.UnixMilli()); err != nil {
+	if _, err := q.ExecContext(
+		ctx,
+		`INSERT INTO broadcast_keys (room, id, name, secret, created_at) VALUES ($1, $2, $3, $4, $5)
+		ON CONFLICT DO NOTHING`,
+		roomKey,
+		k.ID,
+		k.Name,
+		k.Secret,
+		k.CreatedAt.UnixMilli(),
+	); err != nil {
 		return fmt.Errorf("add broadcast key: %w", err)
 	}
 	return nil

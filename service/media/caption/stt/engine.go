@@ -56,7 +56,8 @@ type Settings struct {
 func Endpoint(address string) (string, error) {
 	u, err := url.Parse(address)
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return "", fmt.Errorf("expected an address such as http://127.0.0.1:8000/v1 but got %q", redact.Malformed(address))
+		return "", fmt.Errorf("expected an address such as http://127.0.0.1:8000/v1 but got %q",
+			redact.Malformed(address))
 	}
 	switch path := strings.TrimSuffix(u.Path, "/"); {
 	case path == "":
@@ -91,18 +92,31 @@ type Engine struct {
 func New(s Settings, metrics prometheus.Registerer, log *slog.Logger) *Engine {
 	factory := promauto.With(metrics)
 	e := &Engine{
-		settings: s, queue: quota.NewFairQueue(max(s.Concurrency, 1), maxWaiting), log: log, logLimit: rate.Sometimes{Interval: time.Minute},
+		settings: s,
+		queue:    quota.NewFairQueue(max(s.Concurrency, 1), maxWaiting),
+		log:      log,
+		logLimit: rate.Sometimes{Interval: time.Minute},
 		// A redirect would take the audio to a host that the operator has not named.
-		client: &http.Client{Transport: s.Transport, Timeout: requestTimeout, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }},
+		client: &http.Client{
+			Transport:     s.Transport,
+			Timeout:       requestTimeout,
+			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+		},
 		requests: factory.NewCounterVec(prometheus.CounterOpts{
-			Namespace: "hubbub", Name: "transcription_requests_total", Help: "Requests to the speech-to-text service, by outcome: ok or failed.",
+			Namespace: "hubbub",
+			Name:      "transcription_requests_total",
+			Help:      "Requests to the speech-to-text service, by outcome: ok or failed.",
 		}, []string{"outcome"}),
 		audio: factory.NewCounter(prometheus.CounterOpts{
-			Namespace: "hubbub", Name: "transcription_audio_seconds_total", Help: "Audio that the speech-to-text service has transcribed.",
+			Namespace: "hubbub",
+			Name:      "transcription_audio_seconds_total",
+			Help:      "Audio that the speech-to-text service has transcribed.",
 		}),
 		durations: factory.NewHistogram(prometheus.HistogramOpts{
-			Namespace: "hubbub", Name: "transcription_duration_seconds", Help: "Response time of the speech-to-text service.",
-			Buckets: prometheus.ExponentialBuckets(0.125, 2, 9),
+			Namespace: "hubbub",
+			Name:      "transcription_duration_seconds",
+			Help:      "Response time of the speech-to-text service.",
+			Buckets:   prometheus.ExponentialBuckets(0.125, 2, 9),
 		}),
 	}
 	e.requests.WithLabelValues("ok")

@@ -30,7 +30,14 @@ func (h handlerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func newEngine(log io.Writer, serve http.HandlerFunc) *Engine {
-	settings := Settings{URL: "https://stt.invalid/v1", Key: "sk-secret", Model: "whisper-1", Language: "zh", Concurrency: 2, Transport: handlerTransport(serve)}
+	settings := Settings{
+		URL:         "https://stt.invalid/v1",
+		Key:         "sk-secret",
+		Model:       "whisper-1",
+		Language:    "zh",
+		Concurrency: 2,
+		Transport:   handlerTransport(serve),
+	}
 	return New(settings, prometheus.NewRegistry(), slog.New(slog.NewTextHandler(log, nil)))
 }
 
@@ -53,12 +60,17 @@ func TestEndpoint(t *testing.T) {
 func TestRequestIsAnOpenAIForm(t *testing.T) {
 	text, err := newEngine(io.Discard, func(w http.ResponseWriter, r *http.Request) {
 		assert.Equal(t, "Bearer sk-secret", r.Header.Get("Authorization"))
-		assert.Equal(t, []string{"whisper-1", "zh", "json"}, []string{r.FormValue("model"), r.FormValue("language"), r.FormValue("response_format")})
+		assert.Equal(t, []string{"whisper-1", "zh", "json"},
+			[]string{r.FormValue("model"), r.FormValue("language"), r.FormValue("response_format")})
 		if file, header, err := r.FormFile("file"); assert.NoError(t, err) {
 			content, _ := io.ReadAll(file)
 			assert.Equal(t, "speech.wav", header.Filename)
 			// As Python's wave module writes it.
-			assert.Equal(t, "RIFF(\x00\x00\x00WAVEfmt \x10\x00\x00\x00\x01\x00\x01\x00\x80>\x00\x00\x00}\x00\x00\x02\x00\x10\x00data\x04\x00\x00\x00\x01\x00\xff\xff", string(content))
+			assert.Equal(
+				t,
+				"RIFF(\x00\x00\x00WAVEfmt \x10\x00\x00\x00\x01\x00\x01\x00\x80>\x00\x00\x00}\x00\x00\x02\x00\x10\x00data\x04\x00\x00\x00\x01\x00\xff\xff",
+				string(content),
+			)
 		}
 		_, _ = io.WriteString(w, `{"text":" 你好\n","usage":{"type":"duration","seconds":1}}`)
 	}).Transcribe(t.Context(), quota.Key{}, []int16{1, -1})
@@ -124,7 +136,8 @@ func TestConcurrencyIsLimited(t *testing.T) {
 		var all sync.WaitGroup
 		for i := range 10 {
 			all.Go(func() {
-				if _, err := e.Transcribe(ctx, quota.Key{User: strconv.Itoa(i)}, nil); err != nil && assert.ErrorIs(t, err, ErrBusy) {
+				if _, err := e.Transcribe(ctx, quota.Key{User: strconv.Itoa(i)}, nil); err != nil &&
+					assert.ErrorIs(t, err, ErrBusy) {
 					busy.Add(1)
 				}
 			})

@@ -36,7 +36,8 @@ func (e *ResponseError) Error() string { return fmt.Sprintf("status %d: %.200s",
 // IsRejected reports whether the service may have refused this audio only, so that other utterances can succeed.
 func IsRejected(err error) bool {
 	refused, ok := errors.AsType[*ResponseError](err)
-	return ok && (refused.Status == http.StatusBadRequest || refused.Status == http.StatusRequestEntityTooLarge || refused.Status == http.StatusUnprocessableEntity)
+	return ok &&
+		(refused.Status == http.StatusBadRequest || refused.Status == http.StatusRequestEntityTooLarge || refused.Status == http.StatusUnprocessableEntity)
 }
 
 // isTransient follows OpenAI's clients (openai-python, _base_client.py, _should_retry). An exhausted budget has the
@@ -98,7 +99,8 @@ func parse(status int, content []byte) (string, *ResponseError) {
 	var detailed struct{ Message, Code string }
 	_ = json.Unmarshal(body.Error, &detailed) // otherwise it is quoted as it is
 	// Other bodies are not quoted, since they could be a transcription in another format.
-	message := cmp.Or(detailed.Message, string(body.Error), string(body.Detail), `the response is not JSON with a "text"`)
+	message := cmp.Or(detailed.Message, string(body.Error), string(body.Detail),
+		`the response is not JSON with a "text"`)
 	return "", &ResponseError{Status: status, code: detailed.Code, message: message}
 }
 

@@ -48,7 +48,8 @@ func TestSegmenterEmitsOnlySpeech(t *testing.T) {
 		"fan":           {withNoise(0.02, fakestt.Silence(10*time.Second)), nil},
 		"phrase on fan": {withNoise(0.01, slices.Concat(fakestt.Silence(5*time.Second), phrase, pause)), [][2]time.Duration{{4800 * ms, 6200 * ms}}},
 		"monologue, cut at a breath": {
-			slices.Concat(fakestt.Phrase(400, 6*time.Second), fakestt.Silence(100*ms), fakestt.Phrase(400, 4*time.Second), pause),
+			slices.Concat(fakestt.Phrase(400, 6*time.Second), fakestt.Silence(100*ms),
+				fakestt.Phrase(400, 4*time.Second), pause),
 			[][2]time.Duration{{0, 6040 * ms}, {6040 * ms, 10300 * ms}},
 		},
 	} {

@@ -54,7 +54,9 @@ func (ms *Mixers) remove(e *Earpiece, m *mixer) {
 	defer ms.mu.Unlock()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.earpieces = slices.DeleteFunc(m.earpieces, func(other *Earpiece) bool { return other == e }); len(m.earpieces) == 0 {
+	if m.earpieces = slices.DeleteFunc(
+		m.earpieces, func(other *Earpiece) bool { return other == e },
+	); len(m.earpieces) == 0 {
 		delete(ms.byRoom, m.room)
 		close(m.stop)
 	}

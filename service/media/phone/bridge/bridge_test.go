@@ -42,7 +42,15 @@ func TestMutedCallersShareOneEncoder(t *testing.T) {
 	tick := func() {
 		n++
 		m.tick(func(push func(mix.Packet)) {
-			push(mix.Packet{Source: mix.Source{Participant: "ada"}, Stream: 1, Number: int64(n), Timestamp: uint32(n * codec.FrameSamples), Payload: packets[n]})
+			push(
+				mix.Packet{
+					Source:    mix.Source{Participant: "ada"},
+					Stream:    1,
+					Number:    int64(n),
+					Timestamp: uint32(n * codec.FrameSamples),
+					Payload:   packets[n],
+				},
+			)
 		})
 	}
 	for range 10 {
@@ -76,7 +84,14 @@ func muLaw(amplitude float64, from, samples int) line.Packet {
 	p := line.Packet{Codec: line.PCMU, Stream: 1, Timestamp: uint32(from)}
 	noise := rand.New(rand.NewPCG(1, uint64(from)))
 	for i := range samples {
-		p.Payload = append(p.Payload, g711.EncodeMuLaw(toInteger(float32(amplitude*math.Sin(2*math.Pi*700*float64(from+i)/g711.Rate)+0.0018*noise.NormFloat64()))))
+		p.Payload = append(
+			p.Payload,
+			g711.EncodeMuLaw(
+				toInteger(
+					float32(amplitude*math.Sin(2*math.Pi*700*float64(from+i)/g711.Rate)+0.0018*noise.NormFloat64()),
+				),
+			),
+		)
 	}
 	return p
 }
@@ -93,7 +108,8 @@ func TestAnyPacketDurationBecomesFramesOf20ms(t *testing.T) {
 		var pcm []float32
 		decoder := codec.NewDecoder()
 		for i, p := range got {
-			assert.Equal(t, [2]int{i, i * codec.FrameSamples}, [2]int{int(p.Sequence - got[0].Sequence), int(p.Timestamp - got[0].Timestamp)})
+			assert.Equal(t, [2]int{i, i * codec.FrameSamples},
+				[2]int{int(p.Sequence - got[0].Sequence), int(p.Timestamp - got[0].Timestamp)})
 			assert.InDelta(t, 17, p.Level.Attenuation, 1)
 			pcm, _ = decoder.Decode(pcm, p.Payload)
 		}
@@ -121,7 +137,8 @@ func TestPausesAreNotEncodedAndLossIsPassedOn(t *testing.T) {
 	send(tone.Amplitude, 1, 0)
 	require.Len(t, got, 2, "the frame before the onset is sent too")
 	send(tone.Amplitude, 1, 2)
-	assert.Equal(t, [2]int{3, 3 * codec.FrameSamples}, [2]int{int(got[2].Sequence - got[1].Sequence), int(got[2].Timestamp - got[1].Timestamp)})
+	assert.Equal(t, [2]int{3, 3 * codec.FrameSamples},
+		[2]int{int(got[2].Sequence - got[1].Sequence), int(got[2].Timestamp - got[1].Timestamp)})
 	m.Connect(nil)
 	send(tone.Amplitude, 5, 0)
 	assert.Len(t, got, 3)
@@ -149,7 +166,14 @@ func FuzzMicrophone(f *testing.F) {
 		var got recorder
 		m.Connect(&got)
 		for i := range 4 {
-			m.Receive(line.Packet{Codec: line.Codec(int(first)+i/2) % line.Codecs, Timestamp: step * uint32(i), Lost: i % 2, Payload: payload})
+			m.Receive(
+				line.Packet{
+					Codec:     line.Codec(int(first)+i/2) % line.Codecs,
+					Timestamp: step * uint32(i),
+					Lost:      i % 2,
+					Payload:   payload,
+				},
+			)
 		}
 		for _, p := range got {
 			require.LessOrEqual(t, p.Level.Attenuation, uint8(127))

@@ -98,7 +98,8 @@ func (e *Earpiece) Interrupt() {
 // needsOwnMix reports whether the shared mix would be wrong for this caller. Their voice outlasts a mute by the length
 // of the jitter buffer.
 func (e *Earpiece) needsOwnMix(f mix.Frame) bool {
-	if e.speaks.Load() || slices.ContainsFunc(f, func(v mix.Voice) bool { return v.Source.Participant == e.participant }) {
+	if e.speaks.Load() ||
+		slices.ContainsFunc(f, func(v mix.Voice) bool { return v.Source.Participant == e.participant }) {
 		return true
 	}
 	e.mu.Lock()

@@ -60,9 +60,18 @@ func Open(cfg Config) (*Line, error) {
 		return nil, err
 	}
 	l := &Line{
-		cfg: cfg, conn: conn, port: conn.LocalAddr().(*net.UDPAddr).AddrPort().Port(), plain: make([]byte, maxDatagram),
+		cfg:   cfg,
+		conn:  conn,
+		port:  conn.LocalAddr().(*net.UDPAddr).AddrPort().Port(),
+		plain: make([]byte, maxDatagram),
 		// The sequence starts low, since SRTP receivers cannot detect a rollover before their first packet.
-		header: rtp.Header{Version: 2, Marker: true, SSRC: rand.Uint32(), SequenceNumber: uint16(rand.N(1 << 14)), Timestamp: rand.Uint32()},
+		header: rtp.Header{
+			Version:        2,
+			Marker:         true,
+			SSRC:           rand.Uint32(),
+			SequenceNumber: uint16(rand.N(1 << 14)),
+			Timestamp:      rand.Uint32(),
+		},
 	}
 	l.sessionID, l.heardAt = uint64(rand.Uint32()), time.Now()
 	return l, nil
@@ -106,8 +115,14 @@ func (l *Line) Status() Status {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return Status{
-		Codec: l.sending.codec, Held: l.held, Encrypted: l.out.context != nil, Received: l.received, Idle: time.Since(l.heardAt),
-		Local: netip.AddrPortFrom(l.cfg.Advertise, l.port), Remote: l.remote, Ignored: l.ignored,
+		Codec:     l.sending.codec,
+		Held:      l.held,
+		Encrypted: l.out.context != nil,
+		Received:  l.received,
+		Idle:      time.Since(l.heardAt),
+		Local:     netip.AddrPortFrom(l.cfg.Advertise, l.port),
+		Remote:    l.remote,
+		Ignored:   l.ignored,
 	}
 }
 

@@ -80,7 +80,8 @@ func TestAnswerCannotDropSRTP(t *testing.T) {
 
 func TestMediaAddress(t *testing.T) {
 	for given, want := range map[string]string{"192.0.2.2": "192.0.2.2", "10.0.0.5": "192.0.2.1", "127.0.0.1": "192.0.2.1", "169.254.1.1": "192.0.2.1", "pbx.test": "192.0.2.1"} {
-		assert.Equal(t, want+":4000", answered(t, strings.Replace(plainCall, "192.0.2.2", given, 1)).Status().Remote.String(), given)
+		assert.Equal(t, want+":4000",
+			answered(t, strings.Replace(plainCall, "192.0.2.2", given, 1)).Status().Remote.String(), given)
 	}
 	assert.True(t, answered(t, strings.Replace(plainCall, "192.0.2.2", "0.0.0.0", 1)).Status().Held)
 }
@@ -169,9 +170,13 @@ func TestPortsRunOut(t *testing.T) {
 
 func FuzzLine(f *testing.F) {
 	f.Add(plainCall, packet(f, rtp.Header{PayloadType: 101}, 1, 0, 0, 160))
-	f.Add(plainCall+crypto+"|2^20|1:4\nm=image 1/2 udptl t38", packet(f, rtp.Header{Extension: true, ExtensionProfile: 0xBEDE}, make([]byte, 40)...))
+	f.Add(plainCall+crypto+"|2^20|1:4\nm=image 1/2 udptl t38",
+		packet(f, rtp.Header{Extension: true, ExtensionProfile: 0xBEDE}, make([]byte, 40)...))
 	f.Fuzz(func(t *testing.T, description string, datagram []byte) {
-		l := &Line{port: 2, cfg: Config{Advertise: trunkAddress, Peer: trunkAddress, Allowed: func(netip.Addr) bool { return true }}}
+		l := &Line{
+			port: 2,
+			cfg:  Config{Advertise: trunkAddress, Peer: trunkAddress, Allowed: func(netip.Addr) bool { return true }},
+		}
 		if answer, err := l.Answer([]byte(description)); err == nil {
 			_, _, err = choose(answer, false)
 			require.NoError(t, err, "%q", answer)

@@ -63,7 +63,9 @@ func (l *Line) Answer(offer []byte) ([]byte, error) {
 			l.others[i] = sections[i].rejection()
 		}
 	}
-	return l.describe(map[string]string{sendRecv: sendRecv, sendOnly: recvOnly, recvOnly: sendOnly, inactive: inactive}[s.direction]), nil
+	return l.describe(
+		map[string]string{sendRecv: sendRecv, sendOnly: recvOnly, recvOnly: sendOnly, inactive: inactive}[s.direction],
+	), nil
 }
 
 // Accept applies the answer to an Offer.
@@ -168,5 +170,6 @@ func (l *Line) describe(direction string) []byte {
 	if l.cfg.Advertise.Is6() {
 		address = "IN IP6 " + l.cfg.Advertise.String()
 	}
-	return fmt.Appendf(nil, "v=0\r\no=- %d %d %s\r\ns=Hubbub\r\nc=%s\r\nt=0 0\r\n%s", l.sessionID, l.version, address, address, l.described)
+	return fmt.Appendf(nil, "v=0\r\no=- %d %d %s\r\ns=Hubbub\r\nc=%s\r\nt=0 0\r\n%s", l.sessionID, l.version, address,
+		address, l.described)
 }

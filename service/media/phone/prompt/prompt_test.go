@@ -45,7 +45,17 @@ func folderWith(t *testing.T, files map[string]string) string {
 
 func TestReplacingPrompts(t *testing.T) {
 	second := testclient.Wave(500, time.Second)
-	set, err := Load(folderWith(t, map[string]string{"Goodbye.WAV": second, "joined.wav": testclient.Wave(500, 0), "._goodbye.wav": "", "LICENSE": ""}))
+	set, err := Load(
+		folderWith(
+			t,
+			map[string]string{
+				"Goodbye.WAV":   second,
+				"joined.wav":    testclient.Wave(500, 0),
+				"._goodbye.wav": "",
+				"LICENSE":       "",
+			},
+		),
+	)
 	require.NoError(t, err)
 	assert.Len(t, set[Goodbye], Rate)
 	assert.Empty(t, set[Joined])
@@ -66,7 +76,8 @@ func TestReplacingPrompts(t *testing.T) {
 func TestReadsWhatFFmpegWrites(t *testing.T) {
 	ffmpeg := program.FindCondaTool(t, "ffmpeg")
 	for _, format := range []string{"pcm_u8 -ar 8000", "pcm_s16le -ar 22050", "pcm_s24le -ar 96000", "pcm_f32le -ar 44100", "pcm_f64le", "pcm_alaw -ar 8000", "pcm_mulaw -ar 8000"} {
-		file, err := exec.Command(ffmpeg, strings.Fields("-v error -f lavfi -i aevalsrc=0.2*sin(2*PI*500*t):d=0.5:c=stereo -c:a "+format+" -f wav -")...).Output()
+		file, err := exec.Command(ffmpeg, strings.Fields("-v error -f lavfi -i aevalsrc=0.2*sin(2*PI*500*t):d=0.5:c=stereo -c:a "+format+" -f wav -")...).
+			Output()
 		require.NoError(t, err)
 		pcm, err := parseWAV(file)
 		require.NoError(t, err, format)

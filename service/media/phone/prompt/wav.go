@@ -34,7 +34,8 @@ func parseWAV(file []byte) ([]float32, error) {
 		return nil, errNotWAV
 	}
 	le := binary.LittleEndian
-	tag, channels, rate, size := le.Uint16(format), int(le.Uint16(format[2:])), int(le.Uint32(format[4:])), int(le.Uint16(format[14:]))/8
+	tag, channels, rate, size := le.Uint16(format), int(le.Uint16(format[2:])), int(le.Uint32(format[4:])),
+		int(le.Uint16(format[14:]))/8
 	if tag == formatExtensible && len(format) >= 26 {
 		tag = le.Uint16(format[24:])
 	}

@@ -43,7 +43,8 @@ func isPublic(address netip.Addr) bool { return address.IsGlobalUnicast() && !ad
 
 // localFor returns the address at which a peer can reach us.
 func (a *Agent) localFor(to hop) netip.AddrPort {
-	if observed := a.observed.Load(); observed != nil && to.transport == a.cfg.Trunk.Transport && a.servers.has(to.address.Addr()) {
+	if observed := a.observed.Load(); observed != nil && to.transport == a.cfg.Trunk.Transport &&
+		a.servers.has(to.address.Addr()) {
 		return *observed
 	}
 	source := a.bound.Addr()
@@ -70,7 +71,8 @@ func routeTo(peer netip.AddrPort) netip.Addr {
 // chooseAddress prefers our source address toward a peer, unless the advertised media addresses show that it is behind
 // NAT.
 func chooseAddress(peer, source netip.Addr, advertised []netip.Addr) netip.Addr {
-	usable := slices.DeleteFunc(slices.Clone(advertised), func(a netip.Addr) bool { return a.Is4() != peer.Is4() || a.IsLoopback() })
+	usable := slices.DeleteFunc(slices.Clone(advertised),
+		func(a netip.Addr) bool { return a.Is4() != peer.Is4() || a.IsLoopback() })
 	switch public := slices.IndexFunc(usable, isPublic); {
 	case peer.IsLoopback() || len(usable) == 0 || isPublic(source):
 		return source
@@ -85,7 +87,12 @@ func chooseAddress(peer, source netip.Addr, advertised []netip.Addr) netip.Addr 
 // contactFor returns our Contact header for a peer.
 func (a *Agent) contactFor(to hop) *sip.ContactHeader {
 	local := a.localFor(to)
-	uri := sip.Uri{Scheme: "sip", User: escapeUser(cmp.Or(a.cfg.Trunk.User, "hubbub")), Host: hostOf(local.Addr()), Port: int(local.Port())}
+	uri := sip.Uri{
+		Scheme: "sip",
+		User:   escapeUser(cmp.Or(a.cfg.Trunk.User, "hubbub")),
+		Host:   hostOf(local.Addr()),
+		Port:   int(local.Port()),
+	}
 	if to.transport != telephony.UDP {
 		uri.UriParams.Add("transport", strings.ToLower(to.transport))
 	}

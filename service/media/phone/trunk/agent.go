@@ -70,19 +70,28 @@ type Agent struct {
 // Open binds the Agent's sockets. Call Start to serve them, and Close in any case.
 func Open(ctx context.Context, cfg telephony.Config) (*Agent, error) {
 	a := &Agent{
-		cfg: cfg, parser: sip.NewParser(), calls: make(map[dialogID]*Call), stopBackground: func() {},
-		servers:  servers{uri: cfg.Trunk, seenAt: make(map[netip.Addr]time.Time)},
-		streams:  streamFilter{partial: make(map[string]partial)},
-		messages: quota.NewLimiter[netip.Addr](time.Second/messagesPerSecond, messageBurst), refusalLog: rate.Sometimes{First: 3, Interval: time.Hour},
+		cfg:            cfg,
+		parser:         sip.NewParser(),
+		calls:          make(map[dialogID]*Call),
+		stopBackground: func() {},
+		servers:        servers{uri: cfg.Trunk, seenAt: make(map[netip.Addr]time.Time)},
+		streams:        streamFilter{partial: make(map[string]partial)},
+		messages:       quota.NewLimiter[netip.Addr](time.Second/messagesPerSecond, messageBurst),
+		refusalLog:     rate.Sometimes{First: 3, Interval: time.Hour},
 	}
 	var err error
 	a.library, err = sipgo.NewUA(
 		sipgo.WithUserAgentParser(a.parser),
-		sipgo.WithUserAgenTLSConfig(&tls.Config{ServerName: cfg.Trunk.Host, RootCAs: cfg.RootCAs, MinVersion: tls.VersionTLS12}),
-		sipgo.WithUserAgentTransportLayerOptions(sip.WithTransportLayerReadFilter(a.filterStream), sip.WithTransportLayerTransports(sip.TransportsConfig{
-			TCP: &sip.TransportTCP{WriteTimeout: writeTimeout},
-			TLS: &sip.TransportTLS{TransportTCP: &sip.TransportTCP{WriteTimeout: writeTimeout}},
-		})),
+		sipgo.WithUserAgenTLSConfig(
+			&tls.Config{ServerName: cfg.Trunk.Host, RootCAs: cfg.RootCAs, MinVersion: tls.VersionTLS12},
+		),
+		sipgo.WithUserAgentTransportLayerOptions(
+			sip.WithTransportLayerReadFilter(a.filterStream),
+			sip.WithTransportLayerTransports(sip.TransportsConfig{
+				TCP: &sip.TransportTCP{WriteTimeout: writeTimeout},
+				TLS: &sip.TransportTLS{TransportTCP: &sip.TransportTCP{WriteTimeout: writeTimeout}},
+			}),
+		),
 	)
 	if err != nil {
 		return nil, fmt.Errorf("create SIP user agent: %w", err)
@@ -158,7 +167,14 @@ func (a *Agent) Start(tasks *task.Group, incoming func(telephony.Incoming)) {
 	layer, reading := a.library.TransportLayer(), make(chan struct{})
 	signal := sync.OnceFunc(func() { close(reading) })
 	serve(func() error {
-		return layer.ServeUDP(&datagramFilter{UDPConn: a.datagrams, agent: a, reading: signal, sources: make(map[netip.AddrPort]struct{})})
+		return layer.ServeUDP(
+			&datagramFilter{
+				UDPConn: a.datagrams,
+				agent:   a,
+				reading: signal,
+				sources: make(map[netip.AddrPort]struct{}),
+			},
+		)
 	})
 	<-reading // from now on, requests are sent from this socket
 	if a.plain != nil {

@@ -50,8 +50,12 @@ func (a *Agent) newCall(ctx context.Context, d *dialog, p telephony.Party) (*Cal
 		return nil, err
 	}
 	c := &Call{
-		party: p, Line: l, dialog: d,
-		keypad: keypad{keys: make(chan byte, maxKeys)}, acks: make(chan *sip.Request, 4), negotiating: make(chan struct{}, 1),
+		party:       p,
+		Line:        l,
+		dialog:      d,
+		keypad:      keypad{keys: make(chan byte, maxKeys)},
+		acks:        make(chan *sip.Request, 4),
+		negotiating: make(chan struct{}, 1),
 	}
 	c.ctx, c.cancel = context.WithCancelCause(ctx)
 	a.mu.Lock()
@@ -98,7 +102,11 @@ func (c *Call) HangUp() {
 	if c.established.Swap(false) {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(c.ctx), byeTimeout)
 		defer cancel()
-		_, _ = a.transact(ctx, func() *sip.Request { return c.dialog.request(sip.BYE) }, nil) // the call is over either way
+		_, _ = a.transact(
+			ctx,
+			func() *sip.Request { return c.dialog.request(sip.BYE) },
+			nil,
+		) // the call is over either way
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()

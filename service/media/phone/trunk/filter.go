@@ -35,7 +35,8 @@ func isWellFormed(parser *sip.Parser, data []byte) (ok bool) {
 		return false
 	}
 	if req, isRequest := m.(*sip.Request); isRequest {
-		return req.CSeq().MethodName == req.Method && sip.NewResponseFromRequest(req.Clone(), sip.StatusOK, "OK", nil).String() != ""
+		return req.CSeq().MethodName == req.Method &&
+			sip.NewResponseFromRequest(req.Clone(), sip.StatusOK, "OK", nil).String() != ""
 	}
 	return true
 }
@@ -57,7 +58,8 @@ func (a *Agent) permits(from netip.Addr) bool {
 	ok := a.isAllowed(from)
 	if !ok {
 		a.refusalLog.Do(func() {
-			a.cfg.Log.Info("SIP from an unknown source ignored", "address", from, "hint", "if this is your provider, add it to --sip-allow")
+			a.cfg.Log.Info("SIP from an unknown source ignored", "address", from,
+				"hint", "if this is your provider, add it to --sip-allow")
 		})
 	}
 	return ok
@@ -151,7 +153,8 @@ func (a *Agent) filterStream(conn sip.TransportReadProps, data []byte) ([]byte, 
 		if size == 0 || size > len(pending) {
 			break
 		}
-		if message := pending[:size]; a.admits(remote.AddrPort().Addr().Unmap(), message) && isOneFrame(a.parser, message) {
+		if message := pending[:size]; a.admits(remote.AddrPort().Addr().Unmap(), message) &&
+			isOneFrame(a.parser, message) {
 			accepted = append(accepted, message...)
 		}
 		pending = pending[size:]
@@ -179,8 +182,13 @@ func messageSize(stream []byte) int {
 	size := len(headers) + len("\r\n\r\n")
 	for line := range bytes.Lines(headers) {
 		name, value, _ := bytes.Cut(line, []byte(":"))
-		if name = bytes.TrimSpace(name); bytes.EqualFold(name, []byte("Content-Length")) || bytes.EqualFold(name, []byte("l")) {
-			length, _ := strconv.ParseUint(string(bytes.TrimSpace(value)), 10, 16) // 0 if malformed, the maximum if too large
+		if name = bytes.TrimSpace(name); bytes.EqualFold(name, []byte("Content-Length")) ||
+			bytes.EqualFold(name, []byte("l")) {
+			length, _ := strconv.ParseUint(
+				string(bytes.TrimSpace(value)),
+				10,
+				16,
+			) // 0 if malformed, the maximum if too large
 			return size + int(length)
 		}
 	}

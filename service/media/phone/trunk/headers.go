@@ -37,7 +37,8 @@ func firstOf(m sip.Message, names ...string) string {
 
 // tokensOf returns the items of a list header in lower case.
 func tokensOf(m sip.Message, names ...string) []string {
-	return strings.FieldsFunc(strings.ToLower(strings.Join(valuesOf(m, names...), ",")), func(r rune) bool { return r == ',' || r == ';' || r <= ' ' })
+	return strings.FieldsFunc(strings.ToLower(strings.Join(valuesOf(m, names...), ",")),
+		func(r rune) bool { return r == ',' || r == ';' || r <= ' ' })
 }
 
 // describeUs adds the headers of a message that creates or refreshes a dialog. sdp may be nil.
@@ -95,7 +96,11 @@ func keyIn(info sip.Message) byte {
 func callerOf(invite *sip.Request) telephony.Party {
 	shown := userOf(invite.From().Address.String())
 	asserted := userOf(firstOf(invite, "P-Asserted-Identity"))
-	p := telephony.Party{Number: asserted, Private: shown == "" || slices.ContainsFunc(tokensOf(invite, "Privacy"), func(t string) bool { return t != "none" })}
+	p := telephony.Party{
+		Number: asserted,
+		Private: shown == "" ||
+			slices.ContainsFunc(tokensOf(invite, "Privacy"), func(t string) bool { return t != "none" }),
+	}
 	if asserted == "" {
 		p.Number = shown
 	}
@@ -115,7 +120,10 @@ func userOf(value string) string {
 		user = user[:end]
 	}
 	user, _ = url.PathUnescape(user) // empty if malformed
-	if slices.Contains([]string{"anonymous", "unknown", "unavailable", "restricted", "private"}, strings.ToLower(user)) {
+	if slices.Contains(
+		[]string{"anonymous", "unknown", "unavailable", "restricted", "private"},
+		strings.ToLower(user),
+	) {
 		return ""
 	}
 	return user

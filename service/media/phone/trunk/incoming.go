@@ -34,14 +34,16 @@ func (a *Agent) handle(req *sip.Request, tx *sip.ServerTx) {
 	c := a.calls[dialogID{req.CallID().Value(), tag}]
 	a.mu.Unlock()
 	// We send no provisional response but 100, so reliable ones (RFC 3262) never apply.
-	unsupported := slices.DeleteFunc(tokensOf(req, "Require"), func(t string) bool { return t == "timer" || t == "100rel" })
+	unsupported := slices.DeleteFunc(tokensOf(req, "Require"),
+		func(t string) bool { return t == "timer" || t == "100rel" })
 	switch {
 	case req.IsAck():
 		if c != nil {
 			c.receiveAck(req)
 		}
 	case len(unsupported) > 0:
-		respond(req, tx, sip.StatusBadExtension, "Bad Extension", sip.NewHeader("Unsupported", strings.Join(unsupported, ", ")))
+		respond(req, tx, sip.StatusBadExtension, "Bad Extension",
+			sip.NewHeader("Unsupported", strings.Join(unsupported, ", ")))
 	case c != nil:
 		c.handle(req, tx)
 	case inDialog || req.IsCancel():

@@ -29,7 +29,8 @@ func TestChooseAddress(t *testing.T) {
 		for text := range strings.FieldsSeq(tc.advertised) {
 			advertised = append(advertised, netip.MustParseAddr(text))
 		}
-		assert.Equal(t, tc.want, chooseAddress(netip.MustParseAddr(tc.peer), netip.MustParseAddr(tc.source), advertised).String(), name)
+		assert.Equal(t, tc.want,
+			chooseAddress(netip.MustParseAddr(tc.peer), netip.MustParseAddr(tc.source), advertised).String(), name)
 	}
 }
 
@@ -60,8 +61,10 @@ func TestCallerOf(t *testing.T) {
 func filterOnly() (*Agent, sip.TransportReadProps) {
 	address := &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}
 	return &Agent{
-		cfg: telephony.Config{Log: slog.New(slog.DiscardHandler)}, parser: sip.NewParser(),
-		streams: streamFilter{partial: make(map[string]partial)}, messages: quota.NewLimiter[netip.Addr](time.Second, 1000),
+		cfg:      telephony.Config{Log: slog.New(slog.DiscardHandler)},
+		parser:   sip.NewParser(),
+		streams:  streamFilter{partial: make(map[string]partial)},
+		messages: quota.NewLimiter[netip.Addr](time.Second, 1000),
 	}, sip.TransportReadProps{LocalAddr: address, RemoteAddr: address}
 }
 
@@ -86,9 +89,16 @@ func TestMalformedMessageLeavesItsConnectionOpen(t *testing.T) {
 
 // FuzzMessage runs what the library and the Agent do with a message that has passed the filter.
 func FuzzMessage(f *testing.F) {
-	f.Add(invite("<tel:1>", "Session-Expires: 90;refresher=uas\r\nContact: <sip:[::1]>\r\nContent-Type: multipart/mixed;boundary=v\r\nRecord-Route: <sip:p;lr>\r\n"))
-	f.Add("SIP/2.0 401 No\r\nv: SIP/2.0/UDP c;rport=1;received=::1\r\nf: a <sip:a@b>\r\nt: sip:a@b\r\ni: 1\r\nCSeq: 1 REGISTER\r\nm: *\r\n" +
-		"WWW-Authenticate: Digest realm=\"r\", nonce=\"n\"\r\nc: application/dtmf\r\nl: 1\r\n\r\n5")
+	f.Add(
+		invite(
+			"<tel:1>",
+			"Session-Expires: 90;refresher=uas\r\nContact: <sip:[::1]>\r\nContent-Type: multipart/mixed;boundary=v\r\nRecord-Route: <sip:p;lr>\r\n",
+		),
+	)
+	f.Add(
+		"SIP/2.0 401 No\r\nv: SIP/2.0/UDP c;rport=1;received=::1\r\nf: a <sip:a@b>\r\nt: sip:a@b\r\ni: 1\r\nCSeq: 1 REGISTER\r\nm: *\r\n" +
+			"WWW-Authenticate: Digest realm=\"r\", nonce=\"n\"\r\nc: application/dtmf\r\nl: 1\r\n\r\n5",
+	)
 	f.Fuzz(func(t *testing.T, text string) {
 		_, _ = telephony.ParseURI(text)
 		a, conn := filterOnly()

@@ -46,7 +46,8 @@ func (a *Agent) Register(ctx context.Context) {
 		wasRegistered := a.registered.Swap(err == nil)
 		if err == nil {
 			if !wasRegistered || before.Address.String() != r.contact.Address.String() {
-				a.cfg.Log.Info("registered at the SIP trunk", "server", r.peer.address, "contact", r.contact.Address.String())
+				a.cfg.Log.Info("registered at the SIP trunk", "server", r.peer.address,
+					"contact", r.contact.Address.String())
 			}
 			pause, logged = firstRetry, ""
 			r.keepAlive(ctx, granted/2)
@@ -68,7 +69,8 @@ func (a *Agent) Register(ctx context.Context) {
 }
 
 func isRefusal(code int) bool {
-	return code == sip.StatusUnauthorized || code == sip.StatusForbidden || code == sip.StatusNotFound || code == sip.StatusProxyAuthRequired
+	return code == sip.StatusUnauthorized || code == sip.StatusForbidden || code == sip.StatusNotFound ||
+		code == sip.StatusProxyAuthRequired
 }
 
 // renew registers our current address, and returns for how long.
@@ -135,7 +137,9 @@ func grantedExpiry(res *sip.Response, ours *sip.ContactHeader) (granted time.Dur
 	return granted
 }
 
-func (r *registration) send(ctx context.Context, complete func(*sip.Request), method sip.RequestMethod) (*sip.Response, error) {
+func (r *registration) send(
+	ctx context.Context, complete func(*sip.Request), method sip.RequestMethod,
+) (*sip.Response, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, requestTimeout, ErrNoResponse)
 	defer cancel()
 	e, err := r.agent.transact(ctx, func() *sip.Request {
@@ -166,5 +170,9 @@ func (r *registration) remove(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), byeTimeout)
 	defer cancel()
-	_, _ = r.send(ctx, func(req *sip.Request) { req.AppendHeader(expired(r.contact)) }, sip.REGISTER) // it expires anyway
+	_, _ = r.send(
+		ctx,
+		func(req *sip.Request) { req.AppendHeader(expired(r.contact)) },
+		sip.REGISTER,
+	) // it expires anyway
 }

@@ -32,7 +32,13 @@ func errorOf(res *sip.Response) error {
 // newRequest returns a request with the headers that do not depend on a dialog.
 func (a *Agent) newRequest(method sip.RequestMethod, target sip.Uri, to hop) *sip.Request {
 	req, local := sip.NewRequest(method, target), a.localFor(to)
-	via := &sip.ViaHeader{ProtocolName: "SIP", ProtocolVersion: "2.0", Transport: to.transport, Host: hostOf(local.Addr()), Port: int(local.Port())}
+	via := &sip.ViaHeader{
+		ProtocolName:    "SIP",
+		ProtocolVersion: "2.0",
+		Transport:       to.transport,
+		Host:            hostOf(local.Addr()),
+		Port:            int(local.Port()),
+	}
 	via.Params.Add("branch", sip.RFC3261BranchMagicCookie+rand.Text())
 	via.Params.Add("rport", "")
 	req.AppendHeader(via)
@@ -58,13 +64,19 @@ type exchange struct {
 // with the next sequence number. progress, which may be nil, gets provisional responses.
 //
 // When ctx ends, an INVITE is canceled. It may still succeed, and the caller must then acknowledge and end the call.
-func (a *Agent) transact(ctx context.Context, build func() *sip.Request, progress func(*sip.Response)) (exchange, error) {
+func (a *Agent) transact(
+	ctx context.Context, build func() *sip.Request, progress func(*sip.Response),
+) (exchange, error) {
 	challenges := make(map[string]*digest.Challenge) // by the header that answers them
 	for attempt := 0; ; attempt++ {
 		e := exchange{req: build()}
 		for header, challenge := range challenges {
 			credentials, err := digest.Digest(challenge, digest.Options{
-				Method: e.req.Method.String(), URI: e.req.Recipient.String(), Username: a.cfg.Trunk.User, Password: a.cfg.Trunk.Password, Count: attempt,
+				Method:   e.req.Method.String(),
+				URI:      e.req.Recipient.String(),
+				Username: a.cfg.Trunk.User,
+				Password: a.cfg.Trunk.Password,
+				Count:    attempt,
 			})
 			if err != nil {
 				return e, fmt.Errorf("answer the trunk's challenge: %w", err)

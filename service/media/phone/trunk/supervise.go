@@ -54,9 +54,15 @@ func (c *Call) check(now time.Time, idle time.Duration, probedAt *time.Time) err
 	case idle < mediaTimeout || now.Sub(*probedAt) < mediaTimeout:
 		return nil
 	case !media.Received && !media.Held && media.Ignored.IsValid():
-		return fmt.Errorf("%w from %s, but from %s: add that address to --sip-allow", telephony.ErrNoMedia, media.Remote, media.Ignored)
+		return fmt.Errorf("%w from %s, but from %s: add that address to --sip-allow", telephony.ErrNoMedia,
+			media.Remote, media.Ignored)
 	case !media.Received && !media.Held:
-		return fmt.Errorf("%w at %s from %s: open --sip-media-ports for UDP in the firewall, forward them if behind NAT, and check --media-ip", telephony.ErrNoMedia, media.Local, media.Remote)
+		return fmt.Errorf(
+			"%w at %s from %s: open --sip-media-ports for UDP in the firewall, forward them if behind NAT, and check --media-ip",
+			telephony.ErrNoMedia,
+			media.Local,
+			media.Remote,
+		)
 	case idle >= maxSilence:
 		return errSilent
 	}
@@ -67,7 +73,8 @@ func (c *Call) check(now time.Time, idle time.Duration, probedAt *time.Time) err
 
 // isLost returns an error if the outcome of a request ends its dialog (RFC 3261, section 12.2.1.2).
 func isLost(e exchange, err error) error {
-	if err == nil && (e.res.StatusCode == sip.StatusCallTransactionDoesNotExists || e.res.StatusCode == sip.StatusRequestTimeout) {
+	if err == nil &&
+		(e.res.StatusCode == sip.StatusCallTransactionDoesNotExists || e.res.StatusCode == sip.StatusRequestTimeout) {
 		return errLost
 	}
 	return err

@@ -21,9 +21,18 @@ import (
 func connect(t *testing.T, headers ...string) (*Call, *sipphone.Handset) {
 	t.Helper()
 	loopback, log := netip.MustParseAddr("127.0.0.1"), slog.New(slog.DiscardHandler)
-	a, err := Open(t.Context(), telephony.Config{Listen: "127.0.0.1:0", Allow: []netip.Prefix{netip.PrefixFrom(loopback, 32)}, Addresses: func() []netip.Addr { return nil }, Log: log})
+	a, err := Open(
+		t.Context(),
+		telephony.Config{
+			Listen:    "127.0.0.1:0",
+			Allow:     []netip.Prefix{netip.PrefixFrom(loopback, 32)},
+			Addresses: func() []netip.Addr { return nil },
+			Log:       log,
+		},
+	)
 	require.NoError(t, err)
-	tasks, calls := task.NewGroup(task.NewGuard(log, prometheus.NewCounter(prometheus.CounterOpts{Name: "panics"}))), make(chan *Call, 1)
+	tasks, calls := task.NewGroup(task.NewGuard(log, prometheus.NewCounter(prometheus.CounterOpts{Name: "panics"}))),
+		make(chan *Call, 1)
 	t.Cleanup(tasks.Wait)
 	t.Cleanup(a.Close)
 	a.Start(tasks, func(in telephony.Incoming) {
@@ -55,7 +64,8 @@ func TestSessionExpiresUnlessRefreshed(t *testing.T) {
 }
 
 func TestRefreshesWhenAsked(t *testing.T) {
-	c, h := connect(t, "Supported: timer", "Session-Expires: 1800;refresher=uas", "Allow: INVITE, UPDATE", "Record-Route: <sip:proxy.test;lr>")
+	c, h := connect(t, "Supported: timer", "Session-Expires: 1800;refresher=uas", "Allow: INVITE, UPDATE",
+		"Record-Route: <sip:proxy.test;lr>")
 	require.NoError(t, checkAfter(c, 16*time.Minute))
 	update := h.Received(func(m sipphone.Message) bool { return m.Is("UPDATE") })[0]
 	assert.Equal(t, "1800;refresher=uac", update.Header("Session-Expires"))

@@ -63,8 +63,14 @@ type Mixdown struct {
 // New starts a file from Ogg Opus tracks that begin at the same instant.
 func New(to io.Writer, plan Plan, tracks []io.Reader) *Mixdown {
 	m := &Mixdown{
-		plan: plan, ogg: oggopus.NewWriter(to, 1, plan.tag()), padded: make([]byte, 0, plan.packetSize()),
-		output: mix.NewOutput(codec.NewEncoder(codec.EncoderConfig{MonoBitrate: plan.bitrate(), StereoBitrate: plan.bitrate(), Constant: true})),
+		plan:   plan,
+		ogg:    oggopus.NewWriter(to, 1, plan.tag()),
+		padded: make([]byte, 0, plan.packetSize()),
+		output: mix.NewOutput(
+			codec.NewEncoder(
+				codec.EncoderConfig{MonoBitrate: plan.bitrate(), StereoBitrate: plan.bitrate(), Constant: true},
+			),
+		),
 	}
 	for _, from := range tracks {
 		m.tracks = append(m.tracks, &track{packets: oggopus.NewReader(from), decoder: codec.NewDecoder()})

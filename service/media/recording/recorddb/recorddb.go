@@ -52,9 +52,21 @@ func Begin(ctx context.Context, q storage.Querier, r Recording) error {
 	if r.Transcript {
 		transcript = 1
 	}
-	_, err := q.ExecContext(ctx, `INSERT INTO recordings (id, conversation, room, owner, name, guest, holder, space, began_at, heard_at, transcript)
+	_, err := q.ExecContext(
+		ctx,
+		`INSERT INTO recordings (id, conversation, room, owner, name, guest, holder, space, began_at, heard_at, transcript)
 		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $9, $10)`,
-		r.ID, r.Conversation, r.Room, r.Owner.ID, r.Owner.Name, guest, r.Holder, r.Space, r.Began.UnixMilli(), transcript)
+		r.ID,
+		r.Conversation,
+		r.Room,
+		r.Owner.ID,
+		r.Owner.Name,
+		guest,
+		r.Holder,
+		r.Space,
+		r.Began.UnixMilli(),
+		transcript,
+	)
 	if err != nil {
 		return fmt.Errorf("begin a recording: %w", err)
 	}
@@ -85,8 +97,17 @@ func Add(ctx context.Context, q storage.Querier, p Chunk, now time.Time) (r Reco
 	if p.Last {
 		last = 1
 	}
-	_, err = q.ExecContext(ctx, `INSERT INTO recording_pieces (recording, at, writer, number, last, content) VALUES ($1, $2, $3, $4, $5, $6)
-		ON CONFLICT DO NOTHING`, p.Recording, p.At.Milliseconds(), p.Writer, p.Number, last, p.Content)
+	_, err = q.ExecContext(
+		ctx,
+		`INSERT INTO recording_pieces (recording, at, writer, number, last, content) VALUES ($1, $2, $3, $4, $5, $6)
+		ON CONFLICT DO NOTHING`,
+		p.Recording,
+		p.At.Milliseconds(),
+		p.Writer,
+		p.Number,
+		last,
+		p.Content,
+	)
 	if err != nil {
 		return r, fmt.Errorf("store recording chunk: %w", err)
 	}
@@ -104,7 +125,8 @@ func AddSpace(ctx context.Context, q storage.Querier, id string, more int64) err
 
 // End marks a recording as ended. The first cause wins.
 func End(ctx context.Context, q storage.Querier, id, cause string, now time.Time) error {
-	_, err := q.ExecContext(ctx, `UPDATE recordings SET ended_at = $1, cause = $2 WHERE id = $3 AND ended_at = 0`, now.UnixMilli(), cause, id)
+	_, err := q.ExecContext(ctx, `UPDATE recordings SET ended_at = $1, cause = $2 WHERE id = $3 AND ended_at = 0`,
+		now.UnixMilli(), cause, id)
 	if err != nil {
 		return fmt.Errorf("end a recording: %w", err)
 	}
@@ -122,17 +144,23 @@ func StartedBy(ctx context.Context, q storage.Querier, user string) ([]Recording
 }
 
 func list(ctx context.Context, q storage.Querier, condition string, args ...any) (found []Recording, err error) {
-	err = storage.Each(ctx, q, `SELECT id, conversation, room, owner, name, guest, holder, space, bytes, began_at, heard_at, ended_at, cause, transcript
-		FROM recordings WHERE `+condition+` ORDER BY began_at`, args,
+	err = storage.Each(
+		ctx,
+		q,
+		`SELECT id, conversation, room, owner, name, guest, holder, space, bytes, began_at, heard_at, ended_at, cause, transcript
+		FROM recordings WHERE `+condition+` ORDER BY began_at`,
+		args,
 		func(scan func(...any) error) error {
 			var r Recording
 			var guest, began, heard, ended, transcript int64
-			err := scan(&r.ID, &r.Conversation, &r.Room, &r.Owner.ID, &r.Owner.Name, &guest, &r.Holder, &r.Space, &r.Bytes, &began, &heard, &ended, &r.Cause, &transcript)
+			err := scan(&r.ID, &r.Conversation, &r.Room, &r.Owner.ID, &r.Owner.Name, &guest, &r.Holder, &r.Space,
+				&r.Bytes, &began, &heard, &ended, &r.Cause, &transcript)
 			r.Transcript = transcript != 0
 			r.Owner.Guest, r.Began, r.Heartbeat, r.Ended = guest != 0, asTime(began), asTime(heard), asTime(ended)
 			found = append(found, r)
 			return err
-		})
+		},
+	)
 	if err != nil {
 		return nil, fmt.Errorf("list recordings: %w", err)
 	}
@@ -141,7 +169,8 @@ func list(ctx context.Context, q storage.Querier, condition string, args ...any)
 
 // Retains reports whether a conversation exists and retains its messages. A removed one has keep 0.
 func Retains(ctx context.Context, q storage.Querier, conversation int64) (retains bool, err error) {
-	err = q.QueryRowContext(ctx, `SELECT count(*) > 0 FROM conversations WHERE id = $1 AND keep <> 0`, conversation).Scan(&retains)
+	err = q.QueryRowContext(ctx, `SELECT count(*) > 0 FROM conversations WHERE id = $1 AND keep <> 0`, conversation).
+		Scan(&retains)
 	if err != nil {
 		return false, fmt.Errorf("read the retention of a recorded room: %w", err)
 	}
@@ -164,12 +193,18 @@ func Exclude(ctx context.Context, q storage.Querier, user string) error {
 
 // Excluded returns the users whose tracks are left out of a recording.
 func Excluded(ctx context.Context, q storage.Querier, id string) (users []string, err error) {
-	err = storage.Each(ctx, q, `SELECT speaker FROM recording_exclusions WHERE recording = $1`, []any{id}, func(scan func(...any) error) error {
-		var user string
-		err := scan(&user)
-		users = append(users, user)
-		return err
-	})
+	err = storage.Each(
+		ctx,
+		q,
+		`SELECT speaker FROM recording_exclusions WHERE recording = $1`,
+		[]any{id},
+		func(scan func(...any) error) error {
+			var user string
+			err := scan(&user)
+			users = append(users, user)
+			return err
+		},
+	)
 	if err != nil {
 		return nil, fmt.Errorf("read the users excluded from a recording: %w", err)
 	}
@@ -188,7 +223,8 @@ func Writing(ctx context.Context, q storage.Querier, id string) (writing bool, e
 
 // Claim claims a recording for finalization. It reports false if another claim is no older than since.
 func Claim(ctx context.Context, q storage.Querier, id string, now, since time.Time) (bool, error) {
-	result, err := q.ExecContext(ctx, `UPDATE recordings SET claimed_at = $1 WHERE id = $2 AND claimed_at < $3`, now.UnixMilli(), id, since.UnixMilli())
+	result, err := q.ExecContext(ctx, `UPDATE recordings SET claimed_at = $1 WHERE id = $2 AND claimed_at < $3`,
+		now.UnixMilli(), id, since.UnixMilli())
 	if err != nil {
 		return false, fmt.Errorf("claim a recording: %w", err)
 	}

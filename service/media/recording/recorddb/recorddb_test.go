@@ -17,7 +17,8 @@ func TestExclusionsAreDeletedWithRecording(t *testing.T) {
 	database.Each(t, func(t *testing.T, db *storage.DB) {
 		ctx := t.Context()
 		require.NoError(t, db.Write(ctx, func(q storage.Querier) error {
-			require.NoError(t, recorddb.Begin(ctx, q, recorddb.Recording{ID: "r1", Conversation: 7, Owner: person.Person{ID: "ada"}, Began: time.Now()}))
+			require.NoError(t, recorddb.Begin(ctx, q,
+				recorddb.Recording{ID: "r1", Conversation: 7, Owner: person.Person{ID: "ada"}, Began: time.Now()}))
 			for range 2 {
 				require.NoError(t, recorddb.Exclude(ctx, q, "bea"))
 			}

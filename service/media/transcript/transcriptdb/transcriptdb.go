@@ -35,7 +35,8 @@ func AddJob(ctx context.Context, q storage.Querier, file string, music []Interva
 	encoded, err := json.Marshal(music)
 	if err == nil {
 		_, err = q.ExecContext(ctx, `INSERT INTO transcript_jobs (file, music, due_at)
-			SELECT id, CAST($2 AS TEXT), CAST($3 AS BIGINT) FROM files WHERE id = $1 ON CONFLICT DO NOTHING`, file, string(encoded), now.UnixMilli())
+			SELECT id, CAST($2 AS TEXT), CAST($3 AS BIGINT) FROM files WHERE id = $1 ON CONFLICT DO NOTHING`, file,
+			string(encoded), now.UnixMilli())
 	}
 	if err != nil {
 		return fmt.Errorf("queue a transcript: %w", err)
@@ -48,7 +49,8 @@ func Next(ctx context.Context, q storage.Querier, now time.Time) (j Job, err err
 	var music string
 	var done int64
 	err = q.QueryRowContext(ctx, `SELECT file, music, speaker, done_ms, bytes, failures, due_at FROM transcript_jobs WHERE due_at <= $1 ORDER BY due_at LIMIT 1`,
-		now.UnixMilli()).Scan(&j.File, &music, &j.Speaker, &done, &j.Bytes, &j.Failures, &j.due)
+		now.UnixMilli()).
+		Scan(&j.File, &music, &j.Speaker, &done, &j.Bytes, &j.Failures, &j.due)
 	if errors.Is(err, sql.ErrNoRows) {
 		return j, ErrNoJob
 	}
@@ -62,8 +64,17 @@ func Next(ctx context.Context, q storage.Querier, now time.Time) (j Job, err err
 // Save stores a job's progress, and keeps other nodes from it until due. It returns the job to pass to the next call,
 // or ErrNoJob if another node has saved it in between.
 func Save(ctx context.Context, q storage.Querier, j Job, due time.Time) (Job, error) {
-	result, err := q.ExecContext(ctx, `UPDATE transcript_jobs SET speaker = $1, done_ms = $2, bytes = $3, failures = $4, due_at = $5 WHERE file = $6 AND due_at = $7`,
-		j.Speaker, j.Done.Milliseconds(), j.Bytes, j.Failures, due.UnixMilli(), j.File, j.due)
+	result, err := q.ExecContext(
+		ctx,
+		`UPDATE transcript_jobs SET speaker = $1, done_ms = $2, bytes = $3, failures = $4, due_at = $5 WHERE file = $6 AND due_at = $7`,
+		j.Speaker,
+		j.Done.Milliseconds(),
+		j.Bytes,
+		j.Failures,
+		due.UnixMilli(),
+		j.File,
+		j.due,
+	)
 	if err != nil {
 		return j, fmt.Errorf("save a transcript job: %w", err)
 	}

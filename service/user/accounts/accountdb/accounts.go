@@ -116,7 +116,8 @@ func scan(row interface{ Scan(into ...any) error }, more ...any) (Account, error
 	var picture sql.NullString
 	var created int64
 	err := row.Scan(append([]any{
-		&a.key, &a.User, &a.Login, &a.Name, &a.Password, &a.Role, &a.State, &a.About, &hue, &picture, &created, &seen, &a.Creator,
+		&a.key, &a.User, &a.Login, &a.Name, &a.Password, &a.Role, &a.State, &a.About, &hue, &picture, &created, &seen,
+		&a.Creator,
 	}, more...)...)
 	if errors.Is(err, sql.ErrNoRows) {
 		return Account{}, ErrNotFound
@@ -170,13 +171,17 @@ func byUser(ctx context.Context, q storage.Querier, user string) (Account, error
 // Create creates an account. A non-empty secret consumes one use of its link: any link activates the account, and an
 // owner link also makes it an owner. Create returns the rooms that the link grants access to. It fails with
 // ErrLoginTaken, or ErrNotFound if the link is no longer valid.
-func (s *Store) Create(ctx context.Context, a Account, secret string, now time.Time) (created Account, rooms []string, err error) {
+func (s *Store) Create(
+	ctx context.Context, a Account, secret string, now time.Time,
+) (created Account, rooms []string, err error) {
 	return s.create(ctx, a, nil, secret, now)
 }
 
 // CreateWithIdentity is like Create, and also links an OIDC identity. It returns ErrIdentityTaken if the identity
 // already has an account.
-func (s *Store) CreateWithIdentity(ctx context.Context, a Account, by Identity, secret string, now time.Time) (created Account, rooms []string, err error) {
+func (s *Store) CreateWithIdentity(
+	ctx context.Context, a Account, by Identity, secret string, now time.Time,
+) (created Account, rooms []string, err error) {
 	return s.create(ctx, a, &by, secret, now)
 }
 
@@ -207,7 +212,8 @@ func (s *Store) create(
 		_, err = q.ExecContext(ctx, `
 			INSERT INTO accounts (person, login, login_key, name, name_key, password, role, state, about, hue, created_at, maker)
 			VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)`,
-			key, a.Login, LoginKey(a.Login), a.Name, searchKey(a.Name), a.Password, created.Role, created.State, a.About, a.Hue, now.UnixMilli(), a.Creator)
+			key, a.Login, LoginKey(a.Login), a.Name, searchKey(a.Name), a.Password, created.Role, created.State,
+			a.About, a.Hue, now.UnixMilli(), a.Creator)
 		if storage.IsDuplicate(err) {
 			return ErrLoginTaken
 		}
@@ -287,8 +293,13 @@ func set[T any](to, from *T) {
 // transactions.
 func (s *Store) lockUser(ctx context.Context, q storage.Querier, user string, others Role) (Account, error) {
 	if s.db.Postgres() {
-		_, err := q.ExecContext(ctx, `SELECT person FROM accounts WHERE role = $1 OR person = (SELECT key FROM people WHERE id = $2)
-			ORDER BY person FOR UPDATE`, others, user)
+		_, err := q.ExecContext(
+			ctx,
+			`SELECT person FROM accounts WHERE role = $1 OR person = (SELECT key FROM people WHERE id = $2)
+			ORDER BY person FOR UPDATE`,
+			others,
+			user,
+		)
 		if err != nil {
 			return Account{}, err
 		}

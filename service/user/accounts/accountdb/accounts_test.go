@@ -46,7 +46,12 @@ func TestStore(t *testing.T) {
 func create(t *testing.T, s *accountdb.Store, login string, role accountdb.Role) accountdb.Account {
 	t.Helper()
 	a, _, err := s.Create(t.Context(), accountdb.Account{
-		User: "id-" + strings.ToLower(login), Login: login, Name: "The " + login, Password: "hash", Role: role, State: accountdb.Active,
+		User:     "id-" + strings.ToLower(login),
+		Login:    login,
+		Name:     "The " + login,
+		Password: "hash",
+		Role:     role,
+		State:    accountdb.Active,
 	}, "", now)
 	require.NoError(t, err)
 	return a
@@ -71,7 +76,12 @@ func testAnAccountChanges(t *testing.T, s *accountdb.Store) {
 	ada := create(t, s, "ada", accountdb.Member)
 	create(t, s, "bea", accountdb.Member)
 	changed, err := s.Change(t.Context(), ada.User, accountdb.Changes{
-		Name: new("艾达"), About: new("hello"), Login: new("Ada2"), Password: new("other"), Hue: new(200), Role: new(accountdb.Moderator),
+		Name:     new("艾达"),
+		About:    new("hello"),
+		Login:    new("Ada2"),
+		Password: new("other"),
+		Hue:      new(200),
+		Role:     new(accountdb.Moderator),
 	})
 	require.NoError(t, err)
 	require.Equal(t, "艾达", changed.Name)
@@ -107,10 +117,14 @@ func testTheLastOwnerStays(t *testing.T, s *accountdb.Store) {
 func testADeletedAccountLeavesNothingButAnID(t *testing.T, s *accountdb.Store) {
 	create(t, s, "ada", accountdb.Owner)
 	bea := create(t, s, "bea", accountdb.Member)
-	require.NoError(t, s.AddDevice(t.Context(), bea.User, accountdb.Device{ID: "d", Secret: accountdb.Hash("d"), CreatedAt: now, UsedAt: now}))
-	require.NoError(t, s.AddPasskey(t.Context(), bea.User, accountdb.Passkey{ID: "k", Credential: []byte("{}"), CreatedAt: now}))
-	require.NoError(t, s.SetAvatar(t.Context(), bea.User, "p", &accountdb.Avatar{Type: "image/png", Content: []byte{1}}))
-	require.NoError(t, s.AddLink(t.Context(), accountdb.Link{ID: "l", Kind: accountdb.ResetLink, User: bea.User, CreatedAt: now}, "secret"))
+	require.NoError(t, s.AddDevice(t.Context(), bea.User,
+		accountdb.Device{ID: "d", Secret: accountdb.Hash("d"), CreatedAt: now, UsedAt: now}))
+	require.NoError(t,
+		s.AddPasskey(t.Context(), bea.User, accountdb.Passkey{ID: "k", Credential: []byte("{}"), CreatedAt: now}))
+	require.NoError(t,
+		s.SetAvatar(t.Context(), bea.User, "p", &accountdb.Avatar{Type: "image/png", Content: []byte{1}}))
+	require.NoError(t, s.AddLink(t.Context(),
+		accountdb.Link{ID: "l", Kind: accountdb.ResetLink, User: bea.User, CreatedAt: now}, "secret"))
 	require.NoError(t, s.Delete(t.Context(), bea.User))
 	_, _, err := s.Device(t.Context(), "d", now)
 	require.ErrorIs(t, err, accountdb.ErrNotFound)
@@ -166,7 +180,8 @@ func testDevicesOfAnAccount(t *testing.T, s *accountdb.Store) {
 	for i := range 60 {
 		at := now.Add(time.Duration(i) * time.Second)
 		id := string(rune('A' + i))
-		require.NoError(t, s.AddDevice(t.Context(), ada.User, accountdb.Device{ID: id, Secret: accountdb.Hash(id), Label: id, CreatedAt: at, UsedAt: at}))
+		require.NoError(t, s.AddDevice(t.Context(), ada.User,
+			accountdb.Device{ID: id, Secret: accountdb.Hash(id), Label: id, CreatedAt: at, UsedAt: at}))
 	}
 	devices, err := s.Devices(t.Context(), ada.User, now)
 	require.NoError(t, err)
@@ -200,7 +215,12 @@ func testDevicesOfAnAccount(t *testing.T, s *accountdb.Store) {
 
 func testALinkIsUsedAsOftenAsItMay(t *testing.T, s *accountdb.Store) {
 	link := accountdb.Link{
-		ID: "l", Kind: accountdb.InviteLink, Rooms: []string{"tea", "茶"}, Uses: new(3), Expires: now.Add(time.Hour), CreatedAt: now,
+		ID:        "l",
+		Kind:      accountdb.InviteLink,
+		Rooms:     []string{"tea", "茶"},
+		Uses:      new(3),
+		Expires:   now.Add(time.Hour),
+		CreatedAt: now,
 	}
 	require.NoError(t, s.AddLink(t.Context(), link, "secret"))
 	found, err := s.Link(t.Context(), "secret", now)
@@ -214,10 +234,22 @@ func testALinkIsUsedAsOftenAsItMay(t *testing.T, s *accountdb.Store) {
 	for i := range 8 { // concurrently
 		signingUp.Go(func() {
 			name := string(rune('a' + i))
-			a, rooms, err := s.Create(t.Context(), accountdb.Account{User: name, Login: name, Name: name, Role: accountdb.Member, State: accountdb.Waiting}, "secret", now)
+			a, rooms, err := s.Create(
+				t.Context(),
+				accountdb.Account{
+					User:  name,
+					Login: name,
+					Name:  name,
+					Role:  accountdb.Member,
+					State: accountdb.Waiting,
+				},
+				"secret",
+				now,
+			)
 			if err == nil {
 				made.Add(1)
-				assert.True(t, a.State == accountdb.Active && len(rooms) == 2, "the account is %+v, the rooms %v", a, rooms)
+				assert.True(t, a.State == accountdb.Active && len(rooms) == 2, "the account is %+v, the rooms %v", a,
+					rooms)
 			}
 		})
 	}
@@ -230,7 +262,8 @@ func testALinkIsUsedAsOftenAsItMay(t *testing.T, s *accountdb.Store) {
 
 func testALinkIsNotUsedUpByWhatFails(t *testing.T, s *accountdb.Store) {
 	create(t, s, "ada", accountdb.Member)
-	require.NoError(t, s.AddLink(t.Context(), accountdb.Link{ID: "l", Kind: accountdb.InviteLink, Uses: new(1), CreatedAt: now}, "secret"))
+	require.NoError(t, s.AddLink(t.Context(),
+		accountdb.Link{ID: "l", Kind: accountdb.InviteLink, Uses: new(1), CreatedAt: now}, "secret"))
 	_, _, err := s.Create(t.Context(), accountdb.Account{User: "x", Login: "ADA", Name: "x"}, "secret", now)
 	require.ErrorIs(t, err, accountdb.ErrLoginTaken)
 	_, err = s.Reset(t.Context(), "secret", "hash", now)
@@ -250,7 +283,8 @@ func testTheFirstOwnersLinkStaysTheSameUntilItIsUsed(t *testing.T, s *accountdb.
 	}
 	_, _, err := s.Create(t.Context(), accountdb.Account{User: "x", Login: "x", Name: "x"}, "second", now)
 	require.ErrorIs(t, err, accountdb.ErrNotFound)
-	a, _, err := s.Create(t.Context(), accountdb.Account{User: "ada", Login: "ada", Name: "Ada", Role: accountdb.Member}, "first", now)
+	a, _, err := s.Create(t.Context(),
+		accountdb.Account{User: "ada", Login: "ada", Name: "Ada", Role: accountdb.Member}, "first", now)
 	require.NoError(t, err)
 	require.Equal(t, accountdb.Owner, a.Role)
 	secret, err := s.FirstOwner(t.Context(), "third", now)
@@ -262,7 +296,8 @@ func testTheFirstOwnersLinkStaysTheSameUntilItIsUsed(t *testing.T, s *accountdb.
 
 func testAResetGivesANewPasswordAndSignsOut(t *testing.T, s *accountdb.Store) {
 	ada := create(t, s, "ada", accountdb.Member)
-	require.NoError(t, s.AddDevice(t.Context(), ada.User, accountdb.Device{ID: "d", Secret: accountdb.Hash("d"), CreatedAt: now, UsedAt: now}))
+	require.NoError(t, s.AddDevice(t.Context(), ada.User,
+		accountdb.Device{ID: "d", Secret: accountdb.Hash("d"), CreatedAt: now, UsedAt: now}))
 	for _, secret := range []string{"older", "newer"} {
 		require.NoError(t, s.AddLink(t.Context(), accountdb.Link{
 			ID: secret, Kind: accountdb.ResetLink, User: ada.User, Uses: new(1), CreatedAt: now,
@@ -325,10 +360,19 @@ func testPasskeysPicturesAndSettings(t *testing.T, s *accountdb.Store) {
 	second, err := s.SetOnce(t.Context(), accountdb.SigningKey, "b")
 	require.NoError(t, err)
 	require.Equal(t, []string{"a", "a"}, []string{first, second})
-	require.NoError(t, s.Set(t.Context(), map[accountdb.Setting]string{accountdb.ServerName: "Tea", accountdb.Registration: "open"}))
+	require.NoError(t, s.Set(t.Context(),
+		map[accountdb.Setting]string{accountdb.ServerName: "Tea", accountdb.Registration: "open"}))
 	settings, err := s.Settings(t.Context())
 	require.NoError(t, err)
-	require.Equal(t, map[accountdb.Setting]string{accountdb.ServerName: "Tea", accountdb.Registration: "open", accountdb.SigningKey: "a"}, settings)
+	require.Equal(
+		t,
+		map[accountdb.Setting]string{
+			accountdb.ServerName:   "Tea",
+			accountdb.Registration: "open",
+			accountdb.SigningKey:   "a",
+		},
+		settings,
+	)
 }
 
 // Under PostgreSQL, a transaction sees concurrent commits.
@@ -358,7 +402,11 @@ func TestChangePreservesConcurrentWrite(t *testing.T) {
 		if err := change(`UPDATE accounts SET picture = 'new' WHERE login = 'ada'`)(q); err != nil {
 			return err
 		}
-		return change(`INSERT INTO pictures (id, person, type, content) SELECT 'new', person, 'image/png', '' FROM accounts WHERE login = 'ada'`)(q)
+		return change(
+			`INSERT INTO pictures (id, person, type, content) SELECT 'new', person, 'image/png', '' FROM accounts WHERE login = 'ada'`,
+		)(
+			q,
+		)
 	}, func() error { return s.SetAvatar(t.Context(), ada.User, "", nil) })
 	_, err = s.Avatar(t.Context(), "new")
 	require.ErrorIs(t, err, accountdb.ErrNotFound)

@@ -25,11 +25,14 @@ func (s *Store) AddBan(ctx context.Context, b Ban) error {
 		expires = b.Expires.UnixMilli()
 	}
 	return wrap("ban user", s.db.Write(ctx, func(q storage.Querier) error {
-		if _, err := q.ExecContext(ctx, `DELETE FROM user_bans WHERE expires_at BETWEEN 1 AND $1`, b.CreatedAt.UnixMilli()); err != nil {
+		if _, err := q.ExecContext(
+			ctx, `DELETE FROM user_bans WHERE expires_at BETWEEN 1 AND $1`, b.CreatedAt.UnixMilli(),
+		); err != nil {
 			return err
 		}
 		var others int
-		if err := q.QueryRowContext(ctx, `SELECT count(*) FROM user_bans WHERE id <> $1`, b.User).Scan(&others); err != nil {
+		if err := q.QueryRowContext(ctx, `SELECT count(*) FROM user_bans WHERE id <> $1`, b.User).
+			Scan(&others); err != nil {
 			return err
 		}
 		if others >= MaxBans {

@@ -37,15 +37,20 @@ func (s *Store) CreateBot(ctx context.Context, a Account, token Device) (Account
 func (s *Store) Bots(ctx context.Context, now time.Time) (all []Bot, err error) {
 	err = s.db.Read(ctx, func(q storage.Querier) error {
 		all = nil
-		return storage.Each(ctx, q, `SELECT `+columns+`, EXISTS (SELECT 1 FROM devices d WHERE d.person = a.person AND d.used_at > $1)`+
-			tables+`WHERE a.maker <> '' ORDER BY a.name_key, a.person`, []any{now.Add(-deviceIdleTTL).UnixMilli()},
+		return storage.Each(
+			ctx,
+			q,
+			`SELECT `+columns+`, EXISTS (SELECT 1 FROM devices d WHERE d.person = a.person AND d.used_at > $1)`+
+				tables+`WHERE a.maker <> '' ORDER BY a.name_key, a.person`,
+			[]any{now.Add(-deviceIdleTTL).UnixMilli()},
 			func(scanRow func(...any) error) error {
 				var b Bot
 				a, err := scan(row(scanRow), &b.HasToken)
 				b.Account = a
 				all = append(all, b)
 				return err
-			})
+			},
+		)
 	})
 	return all, wrap("list bots", err)
 }

@@ -64,7 +64,8 @@ func addDevice(ctx context.Context, q storage.Querier, person int64, d Device) e
 	_, err := q.ExecContext(ctx, `
 		INSERT INTO devices (id, person, secret, label, created_at, used_at, issuer, subject, sid)
 		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
-		d.ID, person, d.Secret, d.Label, d.CreatedAt.UnixMilli(), d.UsedAt.UnixMilli(), d.OIDC.Issuer, d.OIDC.Subject, d.OIDC.Session)
+		d.ID, person, d.Secret, d.Label, d.CreatedAt.UnixMilli(), d.UsedAt.UnixMilli(), d.OIDC.Issuer, d.OIDC.Subject,
+		d.OIDC.Session)
 	return err
 }
 
@@ -77,9 +78,15 @@ func updateLastSeen(ctx context.Context, q storage.Querier, key int64, now time.
 func (s *Store) Device(ctx context.Context, id string, now time.Time) (a Account, d Device, err error) {
 	err = s.db.Read(ctx, func(q storage.Querier) error {
 		var created, used int64
-		a, err = scan(q.QueryRowContext(ctx, `SELECT `+columns+`, d.id, d.secret, d.label, d.created_at, d.used_at`+tables+`
+		a, err = scan(
+			q.QueryRowContext(ctx, `SELECT `+columns+`, d.id, d.secret, d.label, d.created_at, d.used_at`+tables+`
 			JOIN devices d ON d.person = a.person WHERE d.id = $1 AND d.used_at > $2`, id, now.Add(-deviceIdleTTL).UnixMilli()),
-			&d.ID, &d.Secret, &d.Label, &created, &used)
+			&d.ID,
+			&d.Secret,
+			&d.Label,
+			&created,
+			&used,
+		)
 		d.CreatedAt, d.UsedAt = time.UnixMilli(created), time.UnixMilli(used)
 		return err
 	})
@@ -90,7 +97,8 @@ func (s *Store) Device(ctx context.Context, id string, now time.Time) (a Account
 func (s *Store) TouchDevice(ctx context.Context, id string, now time.Time) error {
 	return wrap("update device last-used time", s.db.Write(ctx, func(q storage.Querier) error {
 		var key int64
-		err := q.QueryRowContext(ctx, `UPDATE devices SET used_at = $1 WHERE id = $2 RETURNING person`, now.UnixMilli(), id).Scan(&key)
+		err := q.QueryRowContext(ctx, `UPDATE devices SET used_at = $1 WHERE id = $2 RETURNING person`, now.UnixMilli(), id).
+			Scan(&key)
 		if err != nil {
 			return err
 		}

@@ -75,7 +75,8 @@ func (s *Store) AddIdentity(ctx context.Context, user string, i Identity) error 
 			return err
 		}
 		var count int
-		if err := q.QueryRowContext(ctx, `SELECT count(*) FROM identities WHERE person = $1`, a.key).Scan(&count); err != nil {
+		if err := q.QueryRowContext(ctx, `SELECT count(*) FROM identities WHERE person = $1`, a.key).
+			Scan(&count); err != nil {
 			return err
 		}
 		if count >= maxIdentities {
@@ -89,7 +90,8 @@ func insertIdentity(ctx context.Context, q storage.Querier, person int64, i Iden
 	_, err := q.ExecContext(ctx, `
 		INSERT INTO identities (id, issuer, subject, person, label, name, picture, picture_id, created_at, used_at)
 		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)`,
-		i.ID, i.Issuer, i.Subject, person, i.Label, i.Name, i.Picture, i.PictureID, i.CreatedAt.UnixMilli(), i.UsedAt.UnixMilli())
+		i.ID, i.Issuer, i.Subject, person, i.Label, i.Name, i.Picture, i.PictureID, i.CreatedAt.UnixMilli(),
+		i.UsedAt.UnixMilli())
 	if storage.IsDuplicate(err) {
 		return ErrIdentityTaken
 	}
@@ -99,7 +101,8 @@ func insertIdentity(ctx context.Context, q storage.Querier, person int64, i Iden
 // TouchIdentity stores the claims and time of a sign-in.
 func (s *Store) TouchIdentity(ctx context.Context, i Identity) error {
 	return wrap("update identity", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `UPDATE identities SET label = $1, name = $2, picture = $3, picture_id = $4, used_at = $5 WHERE id = $6`,
+		_, err := q.ExecContext(ctx,
+			`UPDATE identities SET label = $1, name = $2, picture = $3, picture_id = $4, used_at = $5 WHERE id = $6`,
 			i.Label, i.Name, i.Picture, i.PictureID, i.UsedAt.UnixMilli(), i.ID)
 		return err
 	}))
@@ -147,7 +150,9 @@ func (s *Store) RemoveDevicesOf(ctx context.Context, of OIDCSubject) (ended []Si
 	}
 	err = s.db.Write(ctx, func(q storage.Querier) error {
 		ended = nil
-		err := storage.Each(ctx, q, `SELECT p.id, d.id FROM devices d JOIN people p ON p.key = d.person WHERE d.issuer <> '' AND `+where, arguments,
+		err := storage.Each(ctx, q,
+			`SELECT p.id, d.id FROM devices d JOIN people p ON p.key = d.person WHERE d.issuer <> '' AND `+where,
+			arguments,
 			func(scan func(...any) error) error {
 				var e SignedOut
 				err := scan(&e.User, &e.Device)

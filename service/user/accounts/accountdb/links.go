@@ -68,7 +68,9 @@ func scanLink(row interface{ Scan(into ...any) error }) (Link, error) {
 // ErrNotFound for an unknown account, ErrBot or ErrFull.
 func (s *Store) AddLink(ctx context.Context, l Link, secret string) error {
 	return wrap("add link", s.db.Write(ctx, func(q storage.Querier) error {
-		if _, err := q.ExecContext(ctx, `DELETE FROM links WHERE NOT (`+isValid+`)`, l.CreatedAt.UnixMilli()); err != nil {
+		if _, err := q.ExecContext(
+			ctx, `DELETE FROM links WHERE NOT (`+isValid+`)`, l.CreatedAt.UnixMilli(),
+		); err != nil {
 			return err
 		}
 		var person *int64
@@ -117,7 +119,8 @@ func insertLink(ctx context.Context, q storage.Querier, l Link, person *int64, s
 func (s *Store) Links(ctx context.Context, now time.Time) (all []Link, err error) {
 	err = s.db.Read(ctx, func(q storage.Querier) error {
 		all = nil
-		rows, err := q.QueryContext(ctx, `SELECT `+linkColumns+`WHERE `+isValid+` ORDER BY l.created_at DESC, l.id`, now.UnixMilli())
+		rows, err := q.QueryContext(ctx, `SELECT `+linkColumns+`WHERE `+isValid+` ORDER BY l.created_at DESC, l.id`,
+			now.UnixMilli())
 		if err != nil {
 			return err
 		}
@@ -152,7 +155,14 @@ func (s *Store) Link(ctx context.Context, secret string, now time.Time) (l Link,
 }
 
 func findLink(ctx context.Context, q storage.Querier, secret string, now time.Time) (Link, error) {
-	return scanLink(q.QueryRowContext(ctx, `SELECT `+linkColumns+`WHERE `+isValid+` AND l.secret = $2`, now.UnixMilli(), Hash(secret)))
+	return scanLink(
+		q.QueryRowContext(
+			ctx,
+			`SELECT `+linkColumns+`WHERE `+isValid+` AND l.secret = $2`,
+			now.UnixMilli(),
+			Hash(secret),
+		),
+	)
 }
 
 // useLink consumes one use and deletes the link after the last.
@@ -162,7 +172,8 @@ func useLink(ctx context.Context, q storage.Querier, secret string, now time.Tim
 		return l, err
 	}
 	// Recheck validity: another node may be redeeming the link concurrently.
-	done, err := q.ExecContext(ctx, `UPDATE links SET uses = uses - 1 WHERE `+isValid+` AND id = $2`, now.UnixMilli(), l.ID)
+	done, err := q.ExecContext(ctx, `UPDATE links SET uses = uses - 1 WHERE `+isValid+` AND id = $2`, now.UnixMilli(),
+		l.ID)
 	if err != nil {
 		return l, err
 	}
@@ -191,7 +202,9 @@ func (s *Store) Reset(ctx context.Context, secret, password string, now time.Tim
 			return err
 		}
 		a.Password = password
-		if _, err := q.ExecContext(ctx, `UPDATE accounts SET password = $1 WHERE person = $2`, password, a.key); err != nil {
+		if _, err := q.ExecContext(
+			ctx, `UPDATE accounts SET password = $1 WHERE person = $2`, password, a.key,
+		); err != nil {
 			return err
 		}
 		_, err = q.ExecContext(ctx, `DELETE FROM devices WHERE person = $1`, a.key)
@@ -206,7 +219,9 @@ func (s *Store) FirstOwner(ctx context.Context, newSecret string, now time.Time)
 	err = s.db.Write(ctx, func(q storage.Querier) error {
 		secret = ""
 		var owners int
-		if err := q.QueryRowContext(ctx, `SELECT count(*) FROM accounts WHERE role = $1`, Owner).Scan(&owners); err != nil || owners > 0 {
+		if err := q.QueryRowContext(ctx, `SELECT count(*) FROM accounts WHERE role = $1`, Owner).
+			Scan(&owners); err != nil ||
+			owners > 0 {
 			return err
 		}
 		once := 1

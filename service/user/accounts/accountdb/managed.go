@@ -31,7 +31,8 @@ func issuerKey(issuer string) string { return strings.TrimRight(issuer, "/") }
 
 // locked reports whether an account is managed and has no provider session.
 func locked(ctx context.Context, q storage.Querier, issuer string, person int64) (is bool, err error) {
-	err = q.QueryRowContext(ctx, `SELECT `+isLocked+` FROM accounts a WHERE a.person = $2`, issuerKey(issuer), person).Scan(&is)
+	err = q.QueryRowContext(ctx, `SELECT `+isLocked+` FROM accounts a WHERE a.person = $2`, issuerKey(issuer), person).
+		Scan(&is)
 	return is, err
 }
 

@@ -27,13 +27,15 @@ func (s *Store) AddPasskey(ctx context.Context, user string, p Passkey) error {
 			return err
 		}
 		var count int
-		if err := q.QueryRowContext(ctx, `SELECT count(*) FROM passkeys WHERE person = $1`, a.key).Scan(&count); err != nil {
+		if err := q.QueryRowContext(ctx, `SELECT count(*) FROM passkeys WHERE person = $1`, a.key).
+			Scan(&count); err != nil {
 			return err
 		}
 		if count >= maxPasskeys {
 			return &LimitError{"passkey", maxPasskeys, "account"}
 		}
-		_, err = q.ExecContext(ctx, `INSERT INTO passkeys (id, person, label, credential, created_at) VALUES ($1, $2, $3, $4, $5)`,
+		_, err = q.ExecContext(ctx,
+			`INSERT INTO passkeys (id, person, label, credential, created_at) VALUES ($1, $2, $3, $4, $5)`,
 			p.ID, a.key, p.Label, string(p.Credential), p.CreatedAt.UnixMilli())
 		if storage.IsDuplicate(err) {
 			return ErrPasskeyExists
@@ -67,7 +69,8 @@ func (s *Store) Passkeys(ctx context.Context, user string) (all []Passkey, err e
 // TouchPasskey stores a passkey's last-used time and updated credential.
 func (s *Store) TouchPasskey(ctx context.Context, id string, credential []byte, now time.Time) error {
 	return wrap("update passkey", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `UPDATE passkeys SET credential = $1, used_at = $2 WHERE id = $3`, string(credential), now.UnixMilli(), id)
+		_, err := q.ExecContext(ctx, `UPDATE passkeys SET credential = $1, used_at = $2 WHERE id = $3`,
+			string(credential), now.UnixMilli(), id)
 		return err
 	}))
 }

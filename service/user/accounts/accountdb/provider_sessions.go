@@ -77,7 +77,9 @@ type Schedule struct {
 // ReconcileSessions applies a schedule that has become shorter. It also gives a session without a
 // token to devices that have none, because they signed in on an older release or while revalidation
 // was off. Those are backdated by up to spread, so that they do not all expire at once.
-func (s *Store) ReconcileSessions(ctx context.Context, issuer string, by Schedule, spread time.Duration, now time.Time) error {
+func (s *Store) ReconcileSessions(
+	ctx context.Context, issuer string, by Schedule, spread time.Duration, now time.Time,
+) error {
 	const (
 		since  = `CAST($2 AS BIGINT) - i.created_at % CAST($3 AS BIGINT)`
 		insert = `INSERT INTO provider_sessions (identity, sid, signed_in_at, confirmed_at, due_at)
@@ -98,7 +100,8 @@ func (s *Store) ReconcileSessions(ctx context.Context, issuer string, by Schedul
 				return err
 			}
 		}
-		_, err := q.ExecContext(ctx, `UPDATE provider_sessions SET due_at = `+latest+` WHERE lease = '' AND failed_at = 0 AND due_at > `+latest,
+		_, err := q.ExecContext(ctx,
+			`UPDATE provider_sessions SET due_at = `+latest+` WHERE lease = '' AND failed_at = 0 AND due_at > `+latest,
 			by.WithoutToken.Milliseconds(), by.WithToken.Milliseconds())
 		return err
 	}))
@@ -106,17 +109,24 @@ func (s *Store) ReconcileSessions(ctx context.Context, issuer string, by Schedul
 
 // DueSessions returns up to limit sessions that are due, the longest overdue first. Retries come
 // last, so that sessions that always fail cannot delay the others.
-func (s *Store) DueSessions(ctx context.Context, issuer string, now time.Time, limit int) (due []SessionKey, err error) {
+func (s *Store) DueSessions(
+	ctx context.Context, issuer string, now time.Time, limit int,
+) (due []SessionKey, err error) {
 	err = s.db.Read(ctx, func(q storage.Querier) error {
 		due = nil
-		return storage.Each(ctx, q, `SELECT s.identity, s.sid FROM provider_sessions s JOIN identities i ON i.id = s.identity
-			WHERE `+atIssuer+` AND s.due_at <= $2 ORDER BY s.failed_at > 0, s.due_at LIMIT $3`, []any{issuerKey(issuer), now.UnixMilli(), limit},
+		return storage.Each(
+			ctx,
+			q,
+			`SELECT s.identity, s.sid FROM provider_sessions s JOIN identities i ON i.id = s.identity
+			WHERE `+atIssuer+` AND s.due_at <= $2 ORDER BY s.failed_at > 0, s.due_at LIMIT $3`,
+			[]any{issuerKey(issuer), now.UnixMilli(), limit},
 			func(scan func(...any) error) error {
 				var k SessionKey
 				err := scan(&k.Identity, &k.SID)
 				due = append(due, k)
 				return err
-			})
+			},
+		)
 	})
 	return due, wrap("find due provider sessions", err)
 }
@@ -134,7 +144,9 @@ type Lease struct {
 
 // LeaseSession leases a due session until a time. The error is ErrNotFound if it is not due, as when
 // another node was faster.
-func (s *Store) LeaseSession(ctx context.Context, issuer string, k SessionKey, id string, now, until time.Time) (l Lease, err error) {
+func (s *Store) LeaseSession(
+	ctx context.Context, issuer string, k SessionKey, id string, now, until time.Time,
+) (l Lease, err error) {
 	err = s.db.Write(ctx, func(q storage.Querier) error {
 		l = Lease{ID: id, Session: Session{SessionKey: k, DueAt: until}}
 		var confirmed, failed int64
@@ -151,12 +163,21 @@ func (s *Store) LeaseSession(ctx context.Context, issuer string, k SessionKey, i
 		if failed != 0 {
 			l.FailedAt = time.UnixMilli(failed)
 		}
-		return q.QueryRowContext(ctx, `SELECT p.id, i.issuer, i.subject, s.signed_in_at > $5 OR
+		return q.QueryRowContext(
+			ctx,
+			`SELECT p.id, i.issuer, i.subject, s.signed_in_at > $5 OR
 			(`+isManaged+` AND COALESCE(a.seen_at, 0) > $2 AND (a.password <> '' OR EXISTS (SELECT 1 FROM passkeys k WHERE k.person = a.person)
 				OR EXISTS (SELECT 1 FROM devices d WHERE d.person = a.person AND d.issuer = ''))
 			OR EXISTS (SELECT 1 FROM devices d WHERE `+ofSession+` AND d.used_at > $2))`+tables+`
 			JOIN identities i ON i.person = a.person JOIN provider_sessions s ON s.identity = i.id WHERE s.identity = $3 AND s.sid = $4`,
-			issuerKey(issuer), now.Add(-deviceIdleTTL).UnixMilli(), k.Identity, k.SID, now.Add(-signInTime).UnixMilli()).
+			issuerKey(
+				issuer,
+			),
+			now.Add(-deviceIdleTTL).UnixMilli(),
+			k.Identity,
+			k.SID,
+			now.Add(-signInTime).UnixMilli(),
+		).
 			Scan(&l.User, &l.Issuer, &l.Subject, &l.InUse)
 	})
 	return l, wrap("lease a provider session", err)
@@ -165,7 +186,8 @@ func (s *Store) LeaseSession(ctx context.Context, issuer string, k SessionKey, i
 // RotateToken stores l.Token and keeps the lease. It does nothing if the lease is lost.
 func (s *Store) RotateToken(ctx context.Context, l Lease) error {
 	return wrap("store a refresh token", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `UPDATE provider_sessions SET token = $1 WHERE identity = $2 AND sid = $3 AND lease = $4`,
+		_, err := q.ExecContext(ctx,
+			`UPDATE provider_sessions SET token = $1 WHERE identity = $2 AND sid = $3 AND lease = $4`,
 			l.Token, l.Identity, l.SID, l.ID)
 		return err
 	}))
@@ -179,9 +201,18 @@ func (s *Store) ReleaseSession(ctx context.Context, l Lease) error {
 		failed = l.FailedAt.UnixMilli()
 	}
 	return wrap("release a provider session", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `UPDATE provider_sessions SET confirmed_at = $1, due_at = $2, failed_at = $3, strikes = $4, lease = ''
+		_, err := q.ExecContext(
+			ctx,
+			`UPDATE provider_sessions SET confirmed_at = $1, due_at = $2, failed_at = $3, strikes = $4, lease = ''
 			WHERE identity = $5 AND sid = $6 AND lease = $7`,
-			l.ConfirmedAt.UnixMilli(), l.DueAt.UnixMilli(), failed, l.Strikes, l.Identity, l.SID, l.ID)
+			l.ConfirmedAt.UnixMilli(),
+			l.DueAt.UnixMilli(),
+			failed,
+			l.Strikes,
+			l.Identity,
+			l.SID,
+			l.ID,
+		)
 		return err
 	}))
 }
@@ -209,7 +240,8 @@ func (s *Store) EndSession(ctx context.Context, l Lease, reason EndReason) (ende
 		if err != nil {
 			return err
 		}
-		result, err := q.ExecContext(ctx, `DELETE FROM provider_sessions WHERE identity = $1 AND sid = $2 AND lease = $3`, l.Identity, l.SID, l.ID)
+		result, err := q.ExecContext(ctx,
+			`DELETE FROM provider_sessions WHERE identity = $1 AND sid = $2 AND lease = $3`, l.Identity, l.SID, l.ID)
 		if err != nil {
 			return err
 		}
@@ -218,7 +250,8 @@ func (s *Store) EndSession(ctx context.Context, l Lease, reason EndReason) (ende
 		}
 		all := reason == Excluded
 		if reason == Revoked {
-			err := q.QueryRowContext(ctx, `SELECT NOT EXISTS (SELECT 1 FROM provider_sessions WHERE identity = $1 AND token IS NOT NULL)`, l.Identity).Scan(&all)
+			err := q.QueryRowContext(ctx, `SELECT NOT EXISTS (SELECT 1 FROM provider_sessions WHERE identity = $1 AND token IS NOT NULL)`, l.Identity).
+				Scan(&all)
 			if err != nil {
 				return err
 			}
@@ -226,7 +259,9 @@ func (s *Store) EndSession(ctx context.Context, l Lease, reason EndReason) (ende
 		where, arguments := ` AND issuer = $2 AND subject = $3`, []any{l.Issuer, l.Subject}
 		if !all {
 			where, arguments = where+` AND sid = $4`, append(arguments, l.SID)
-		} else if _, err := q.ExecContext(ctx, `DELETE FROM provider_sessions WHERE identity = $1`, l.Identity); err != nil {
+		} else if _, err := q.ExecContext(
+			ctx, `DELETE FROM provider_sessions WHERE identity = $1`, l.Identity,
+		); err != nil {
 			return err
 		}
 		if ended, err = deleteDevices(ctx, q, a, where, arguments...); err != nil {
@@ -252,13 +287,19 @@ func (s *Store) EndSessionsOf(ctx context.Context, of OIDCSubject) (ended []Sign
 	err = s.db.Write(ctx, func(q storage.Querier) error {
 		ended = nil
 		var found []Lease
-		err := storage.Each(ctx, q, `SELECT p.id, s.identity, s.sid FROM provider_sessions s JOIN identities i ON i.id = s.identity
-			JOIN people p ON p.key = i.person WHERE i.issuer = $1 AND `+where, arguments, func(scan func(...any) error) error {
-			var l Lease
-			err := scan(&l.User, &l.Identity, &l.SID)
-			found = append(found, l)
-			return err
-		})
+		err := storage.Each(
+			ctx,
+			q,
+			`SELECT p.id, s.identity, s.sid FROM provider_sessions s JOIN identities i ON i.id = s.identity
+			JOIN people p ON p.key = i.person WHERE i.issuer = $1 AND `+where,
+			arguments,
+			func(scan func(...any) error) error {
+				var l Lease
+				err := scan(&l.User, &l.Identity, &l.SID)
+				found = append(found, l)
+				return err
+			},
+		)
 		if err != nil {
 			return err
 		}
@@ -267,7 +308,9 @@ func (s *Store) EndSessionsOf(ctx context.Context, of OIDCSubject) (ended []Sign
 			if err != nil {
 				return err
 			}
-			if _, err := q.ExecContext(ctx, `DELETE FROM provider_sessions WHERE identity = $1 AND sid = $2`, l.Identity, l.SID); err != nil {
+			if _, err := q.ExecContext(
+				ctx, `DELETE FROM provider_sessions WHERE identity = $1 AND sid = $2`, l.Identity, l.SID,
+			); err != nil {
 				return err
 			}
 			devices, err := signOutIfLocked(ctx, q, of.Issuer, a)
@@ -291,8 +334,11 @@ func signOutIfLocked(ctx context.Context, q storage.Querier, issuer string, a Ac
 
 // deleteDevices deletes those devices of an account that meet a further condition, whose placeholders
 // start at $2.
-func deleteDevices(ctx context.Context, q storage.Querier, a Account, and string, arguments ...any) (ended []SignedOut, err error) {
-	err = storage.Each(ctx, q, `DELETE FROM devices WHERE person = $1`+and+` RETURNING id`, append([]any{a.key}, arguments...),
+func deleteDevices(
+	ctx context.Context, q storage.Querier, a Account, and string, arguments ...any,
+) (ended []SignedOut, err error) {
+	err = storage.Each(ctx, q, `DELETE FROM devices WHERE person = $1`+and+` RETURNING id`,
+		append([]any{a.key}, arguments...),
 		func(scan func(...any) error) error {
 			e := SignedOut{User: a.User}
 			err := scan(&e.Device)

@@ -19,7 +19,8 @@ func managedAccount(t *testing.T, s *accountdb.Store) accountdb.OIDCSubject {
 	t.Helper()
 	who := accountdb.OIDCSubject{Issuer: issuer, Subject: "7"}
 	a := accountdb.Account{User: "mira", Login: "mira", Name: "Mira", Role: accountdb.Member, State: accountdb.Active}
-	_, _, err := s.CreateWithIdentity(t.Context(), a, accountdb.Identity{ID: "i", OIDCSubject: who, CreatedAt: now, UsedAt: now}, "", now)
+	_, _, err := s.CreateWithIdentity(t.Context(), a,
+		accountdb.Identity{ID: "i", OIDCSubject: who, CreatedAt: now, UsedAt: now}, "", now)
 	require.NoError(t, err)
 	return who
 }
@@ -34,7 +35,8 @@ func TestLeaseIsExclusiveUntilNextSignIn(t *testing.T) {
 			return s.LeaseSession(ctx, issuer, key, id, at, at.Add(time.Minute))
 		}
 		save := func(token []byte, signedIn time.Time) {
-			require.NoError(t, s.SaveSession(ctx, accountdb.Session{SessionKey: key, Token: token, ConfirmedAt: signedIn, DueAt: now}))
+			require.NoError(t, s.SaveSession(ctx,
+				accountdb.Session{SessionKey: key, Token: token, ConfirmedAt: signedIn, DueAt: now}))
 		}
 		save([]byte("first"), now)
 		crashed, err := lease("a")
@@ -75,7 +77,8 @@ func TestSessionIsInUseUntilItsSignInHasAddedADevice(t *testing.T) {
 	database.Each(t, func(t *testing.T, db *storage.DB) {
 		s, key := accountdb.New(db), accountdb.SessionKey{Identity: "i"}
 		managedAccount(t, s)
-		require.NoError(t, s.SaveSession(t.Context(), accountdb.Session{SessionKey: key, Token: []byte("t"), ConfirmedAt: now, DueAt: now}))
+		require.NoError(t, s.SaveSession(t.Context(),
+			accountdb.Session{SessionKey: key, Token: []byte("t"), ConfirmedAt: now, DueAt: now}))
 		inUse := func(after time.Duration) bool {
 			l, err := s.LeaseSession(t.Context(), issuer, key, "a", now.Add(after), now.Add(after))
 			require.NoError(t, err)
@@ -92,14 +95,26 @@ func TestManagedAccountRequiresProviderSession(t *testing.T) {
 		s, ctx := accountdb.New(db), t.Context()
 		who, configured := managedAccount(t, s), "https://auth.example"
 		add := func(id string, by accountdb.OIDCSubject, managedBy string) error {
-			return s.AddDevice(ctx, "mira", accountdb.Device{ID: id, Secret: []byte(id), CreatedAt: now, UsedAt: now, OIDC: by, ManagedBy: managedBy})
+			return s.AddDevice(
+				ctx,
+				"mira",
+				accountdb.Device{
+					ID:        id,
+					Secret:    []byte(id),
+					CreatedAt: now,
+					UsedAt:    now,
+					OIDC:      by,
+					ManagedBy: managedBy,
+				},
+			)
 		}
 		require.ErrorIs(t, add("password", accountdb.OIDCSubject{}, configured), accountdb.ErrNoSession)
 
 		// A device from an earlier release gets a session without a token.
 		who.Session = "old"
 		require.NoError(t, add("old", who, ""))
-		require.NoError(t, s.ReconcileSessions(ctx, configured, accountdb.Schedule{WithToken: time.Hour, WithoutToken: 24 * time.Hour}, time.Hour, now))
+		require.NoError(t, s.ReconcileSessions(ctx, configured,
+			accountdb.Schedule{WithToken: time.Hour, WithoutToken: 24 * time.Hour}, time.Hour, now))
 		require.NoError(t, add("password", accountdb.OIDCSubject{}, configured))
 		for after, want := range map[time.Duration]int{23*time.Hour - time.Second: 0, 24 * time.Hour: 1} {
 			due, err := s.DueSessions(ctx, configured, now.Add(after), 10)
@@ -109,13 +124,15 @@ func TestManagedAccountRequiresProviderSession(t *testing.T) {
 
 		// It ends together with the last session that has a token.
 		key := accountdb.SessionKey{Identity: "i", SID: "new"}
-		require.NoError(t, s.SaveSession(ctx, accountdb.Session{SessionKey: key, Token: []byte("t"), ConfirmedAt: now, DueAt: now}))
+		require.NoError(t,
+			s.SaveSession(ctx, accountdb.Session{SessionKey: key, Token: []byte("t"), ConfirmedAt: now, DueAt: now}))
 		l, err := s.LeaseSession(ctx, configured, key, "a", now, now.Add(time.Minute))
 		require.NoError(t, err)
 		require.True(t, l.InUse)
 		ended, err := s.EndSession(ctx, l, accountdb.Revoked)
 		require.NoError(t, err)
-		require.ElementsMatch(t, []accountdb.SignedOut{{User: "mira", Device: "old"}, {User: "mira", Device: "password"}}, ended)
+		require.ElementsMatch(t,
+			[]accountdb.SignedOut{{User: "mira", Device: "old"}, {User: "mira", Device: "password"}}, ended)
 
 		require.NoError(t, s.Recover(ctx, configured, "mira", now, now.Add(time.Hour)))
 		m, err := s.Management(ctx, configured, "mira")

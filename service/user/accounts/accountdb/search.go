@@ -39,7 +39,8 @@ func (s *Store) List(ctx context.Context, filter Query) (found []Account, err er
 
 // sql builds the query. A plain listing reads one page; a search reads all matches.
 func (w Query) sql() (query string, args []any) {
-	query, args = `SELECT `+columns+tables+`WHERE a.login_key > $1 AND ($2 = '' OR a.state = $2)`, []any{LoginKey(w.After), string(w.State)}
+	query, args = `SELECT `+columns+tables+`WHERE a.login_key > $1 AND ($2 = '' OR a.state = $2)`,
+		[]any{LoginKey(w.After), string(w.State)}
 	if from := searchKey(w.Search); from != "" {
 		query += ` AND (a.login_key >= $3 AND a.login_key < $4 OR a.name_key >= $3 AND a.name_key < $4)`
 		args = append(args, from, from+maxRune)
@@ -95,7 +96,15 @@ func scanPerson(rows *sql.Rows) (Person, error) {
 		return p, nil
 	}
 	p.Name = name.String
-	p.Account = &Account{User: p.ID, Name: p.Name, Role: Role(role.String), State: Active, About: about.String, Avatar: picture.String, Creator: maker.String}
+	p.Account = &Account{
+		User:    p.ID,
+		Name:    p.Name,
+		Role:    Role(role.String),
+		State:   Active,
+		About:   about.String,
+		Avatar:  picture.String,
+		Creator: maker.String,
+	}
 	if hue.Valid {
 		h := int(hue.Int64)
 		p.Account.Hue = &h

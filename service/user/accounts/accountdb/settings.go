@@ -53,7 +53,9 @@ func (s *Store) Set(ctx context.Context, values map[Setting]string) error {
 // SetOnce stores a setting unless it is already set, and returns the effective value.
 func (s *Store) SetOnce(ctx context.Context, name Setting, value string) (current string, err error) {
 	err = s.db.Write(ctx, func(q storage.Querier) error {
-		if _, err := q.ExecContext(ctx, `INSERT INTO settings (name, value) VALUES ($1, $2) ON CONFLICT (name) DO NOTHING`, name, value); err != nil {
+		if _, err := q.ExecContext(
+			ctx, `INSERT INTO settings (name, value) VALUES ($1, $2) ON CONFLICT (name) DO NOTHING`, name, value,
+		); err != nil {
 			return err
 		}
 		return q.QueryRowContext(ctx, `SELECT value FROM settings WHERE name = $1`, name).Scan(&current)
@@ -78,10 +80,13 @@ func (s *Store) SetAvatar(ctx context.Context, user, id string, p *Avatar) error
 			return err
 		}
 		named := sql.NullString{String: id, Valid: p != nil}
-		if _, err := q.ExecContext(ctx, `UPDATE accounts SET picture = $1 WHERE person = $2`, named, a.key); err != nil || p == nil {
+		if _, err := q.ExecContext(
+			ctx, `UPDATE accounts SET picture = $1 WHERE person = $2`, named, a.key,
+		); err != nil || p == nil {
 			return err
 		}
-		_, err = q.ExecContext(ctx, `INSERT INTO pictures (id, person, type, content) VALUES ($1, $2, $3, $4)`, id, a.key, p.Type, p.Content)
+		_, err = q.ExecContext(ctx, `INSERT INTO pictures (id, person, type, content) VALUES ($1, $2, $3, $4)`, id,
+			a.key, p.Type, p.Content)
 		return err
 	}))
 }

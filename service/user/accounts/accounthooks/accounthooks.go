@@ -68,5 +68,12 @@ func (r *Reporter) Deleted(user string) {
 }
 
 func accountForWebhook(a accountdb.Account) webhook.Account {
-	return webhook.Account{ID: a.User, Login: a.Login, Name: a.Name, Role: string(a.Role), State: string(a.State), Bot: a.IsBot()}
+	return webhook.Account{
+		ID:    a.User,
+		Login: a.Login,
+		Name:  a.Name,
+		Role:  string(a.Role),
+		State: string(a.State),
+		Bot:   a.IsBot(),
+	}
 }

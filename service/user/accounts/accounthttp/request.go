@@ -73,7 +73,9 @@ func (r *Request) Caller(ctx context.Context) (identity.Identity, error) {
 	case token == "":
 		return identity.Identity{}, wire.Unauthorized("not signed in")
 	case !identity.IsDeviceToken(token):
-		return identity.Identity{}, wire.Unauthorized("this route requires an account's device token, not an access token")
+		return identity.Identity{}, wire.Unauthorized(
+			"this route requires an account's device token, not an access token",
+		)
 	}
 	return r.router.cfg.Accounts.Authenticate(ctx, token, r.QuotaKey.Network)
 }

@@ -56,7 +56,11 @@ func PersonOf(a accountdb.Account) Person {
 // AccountOf converts a stored account.
 func AccountOf(a accountdb.Account) Account {
 	return Account{
-		Person: PersonOf(a), Login: a.Login, CreatedAt: a.CreatedAt.UnixMilli(), State: a.State, SeenAt: caller.Millis(a.SeenAt),
+		Person:    PersonOf(a),
+		Login:     a.Login,
+		CreatedAt: a.CreatedAt.UnixMilli(),
+		State:     a.State,
+		SeenAt:    caller.Millis(a.SeenAt),
 	}
 }
 
@@ -119,7 +123,13 @@ type Identity struct {
 func IdentitiesOf(identities []accountdb.Identity) []Identity {
 	all := make([]Identity, len(identities))
 	for i, linked := range identities {
-		all[i] = Identity{linked.ID, linked.Issuer, linked.Label, linked.CreatedAt.UnixMilli(), linked.UsedAt.UnixMilli()}
+		all[i] = Identity{
+			linked.ID,
+			linked.Issuer,
+			linked.Label,
+			linked.CreatedAt.UnixMilli(),
+			linked.UsedAt.UnixMilli(),
+		}
 	}
 	return all
 }

@@ -24,7 +24,8 @@ func Make(file []byte) (accountdb.Avatar, error) {
 	info, err := imaging.Strip(io.Discard, bytes.NewReader(file))
 	switch {
 	case errors.Is(err, imaging.ErrTooLarge) || err == nil && info.Width*info.Height > maxPixels:
-		return accountdb.Avatar{}, wire.TooLarge("image has %d × %d pixels, the maximum is %d", info.Width, info.Height, maxPixels)
+		return accountdb.Avatar{}, wire.TooLarge("image has %d × %d pixels, the maximum is %d", info.Width, info.Height,
+			maxPixels)
 	case err != nil:
 		return accountdb.Avatar{}, wire.Invalid("%s", err)
 	}

@@ -27,9 +27,15 @@ func withOrientation(file []byte, value uint16, order binary.AppendByteOrder, na
 // The stored image has a red top-left corner and is tagged with each of the eight Exif orientations.
 func TestAvatarAppliesExifOrientation(t *testing.T) {
 	t.Parallel()
-	corners := [4]image.Point{{20, 20}, {235, 20}, {20, 235}, {235, 235}} // upper left, upper right, lower left, lower right
+	corners := [4]image.Point{
+		{20, 20},
+		{235, 20},
+		{20, 235},
+		{235, 235},
+	} // upper left, upper right, lower left, lower right
 	picture := image.NewRGBA(image.Rect(0, 0, 300, 300))
-	draw.Draw(picture, image.Rect(0, 0, 100, 100), image.NewUniform(color.RGBA{R: 255, A: 255}), image.Point{}, draw.Src)
+	draw.Draw(picture, image.Rect(0, 0, 100, 100), image.NewUniform(color.RGBA{R: 255, A: 255}), image.Point{},
+		draw.Src)
 	var file bytes.Buffer
 	require.NoError(t, jpeg.Encode(&file, picture, nil))
 	// The corner in which the first stored pixel is displayed (Exif 2.32, Orientation table).

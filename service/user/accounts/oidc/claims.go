@@ -12,7 +12,9 @@ import (
 )
 
 // addUserInfo adds the UserInfo claims that the ID token lacks. It returns ErrUnavailable if they cannot be fetched.
-func (p *Provider) addUserInfo(ctx context.Context, k *discovery, token *oauth2.Token, subject string, claims map[string]any) error {
+func (p *Provider) addUserInfo(
+	ctx context.Context, k *discovery, token *oauth2.Token, subject string, claims map[string]any,
+) error {
 	if k.UserInfoEndpoint() == "" {
 		return nil
 	}
@@ -23,7 +25,8 @@ func (p *Provider) addUserInfo(ctx context.Context, k *discovery, token *oauth2.
 	}
 	switch {
 	case err != nil:
-		return fmt.Errorf("%w: UserInfo request failed: %s", ErrUnavailable, shorten(withoutToken(err, token.AccessToken)))
+		return fmt.Errorf("%w: UserInfo request failed: %s", ErrUnavailable,
+			shorten(withoutToken(err, token.AccessToken)))
 	case info.Subject == "": // an error object with status 200
 		return fmt.Errorf("%w: the UserInfo response has no subject", ErrUnavailable)
 	case info.Subject != subject: // OpenID Connect Core 1.0, section 5.3.2
@@ -58,15 +61,18 @@ const overageRemedy = "Microsoft Entra does that above 200 groups: emit only the
 func withheld(claims map[string]any, name string) bool {
 	elsewhere, _ := claims["_claim_names"].(map[string]any)
 	outer, _, _ := strings.Cut(name, ".")
-	return elsewhere[name] != nil || elsewhere[outer] != nil || name == "groups" && fmt.Sprint(claims["hasgroups"]) == "true"
+	return elsewhere[name] != nil || elsewhere[outer] != nil ||
+		name == "groups" && fmt.Sprint(claims["hasgroups"]) == "true"
 }
 
 // parseUser reads the standard claims (OpenID Connect Core 1.0, section 5.1) and the role claim.
 func (p *Provider) parseUser(sub Subject, claims map[string]any) User {
 	sub.Session = stringClaim(claims, "sid")
 	user := User{
-		Subject: sub, Login: stringClaim(claims, "preferred_username", "nickname", "email"),
-		Name: stringClaim(claims, "name", "nickname", "given_name", "preferred_username"), Picture: stringClaim(claims, "picture"),
+		Subject: sub,
+		Login:   stringClaim(claims, "preferred_username", "nickname", "email"),
+		Name:    stringClaim(claims, "name", "nickname", "given_name", "preferred_username"),
+		Picture: stringClaim(claims, "picture"),
 	}
 	switch {
 	case !p.Roles.used():

@@ -22,7 +22,8 @@ func TestSymmetricSignatureErrorSuggestsRS256(t *testing.T) {
 	at := openid.InMemory(t, "https://auth.example")
 	discover := func() string {
 		var log bytes.Buffer
-		_, err := oidc.New(settingsFor(at), slog.New(slog.NewTextHandler(&log, nil))).AuthURL(t.Context(), redirect, "state", oidc.NewChallenge())
+		_, err := oidc.New(settingsFor(at), slog.New(slog.NewTextHandler(&log, nil))).AuthURL(t.Context(), redirect,
+			"state", oidc.NewChallenge())
 		require.NoError(t, err)
 		return log.String()
 	}
@@ -30,7 +31,9 @@ func TestSymmetricSignatureErrorSuggestsRS256(t *testing.T) {
 	require.Contains(t, discover(), "choose RS256")
 	require.NotContains(t, discover(), "OIDC provider available")
 
-	at.Behave(openid.Behavior{Algorithms: []string{"none", "HS512", "ES256"}, HeaderAlgorithm: "HS512"}) // LemonLDAP::NG
+	at.Behave(
+		openid.Behavior{Algorithms: []string{"none", "HS512", "ES256"}, HeaderAlgorithm: "HS512"},
+	) // LemonLDAP::NG
 	require.Contains(t, discover(), "OIDC provider available")
 	_, err := signIn(t, at, func(s *oidc.Settings) { s.Transport = at }, openid.Claims{"sub": "7"})
 	require.ErrorContains(t, err, `signed with "HS512"`)
@@ -53,11 +56,13 @@ func TestRefreshTokenParamsPerProvider(t *testing.T) {
 			t.Parallel()
 			s := settingsFor(openid.InMemory(t, c.issuer))
 			s.Scopes, s.Revalidate = c.scopes, 1
-			address, err := oidc.New(s, slog.New(slog.DiscardHandler)).AuthURL(t.Context(), redirect, "state", oidc.NewChallenge())
+			address, err := oidc.New(s, slog.New(slog.DiscardHandler)).AuthURL(t.Context(), redirect, "state",
+				oidc.NewChallenge())
 			require.NoError(t, err)
 			u, err := url.Parse(address)
 			require.NoError(t, err)
-			require.Equal(t, c.want, [3]string{u.Query().Get("scope"), u.Query().Get("access_type"), u.Query().Get("prompt")})
+			require.Equal(t, c.want,
+				[3]string{u.Query().Get("scope"), u.Query().Get("access_type"), u.Query().Get("prompt")})
 		})
 	}
 }

@@ -106,7 +106,8 @@ func (p *Provider) exchange(ctx context.Context, redirect, code string, q Challe
 		user.ProfileUnknown = stringClaim(claims, "name") == "" || stringClaim(claims, "preferred_username") == ""
 	}
 	if user.RolesUnknown && len(p.Roles.Members) > 0 {
-		return User{}, fmt.Errorf("cannot check --oidc-member: the provider withheld the claim %q. %s", p.Roles.Claim, overageRemedy)
+		return User{}, fmt.Errorf("cannot check --oidc-member: the provider withheld the claim %q. %s", p.Roles.Claim,
+			overageRemedy)
 	}
 	if p.Revalidate > 0 {
 		user.Refresh = refreshOf(token)
@@ -130,7 +131,8 @@ func tokenError(err error) error {
 
 // isTemporary reports whether an HTTP status says nothing about the request itself.
 func isTemporary(status int) bool {
-	return status >= http.StatusInternalServerError || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout
+	return status >= http.StatusInternalServerError || status == http.StatusTooManyRequests ||
+		status == http.StatusRequestTimeout
 }
 
 // checkExpiry checks a newly issued token's expiry, allowing for clock skew (OpenID Connect Core 1.0, section 3.1.3.7).
@@ -139,7 +141,8 @@ func checkExpiry(expires, issued time.Time) error {
 	if now.Before(expires.Add(leeway)) {
 		return nil
 	}
-	return fmt.Errorf("token expired: this server's clock is %s ahead of the provider's", now.Sub(issued).Round(time.Minute))
+	return fmt.Errorf("token expired: this server's clock is %s ahead of the provider's",
+		now.Sub(issued).Round(time.Minute))
 }
 
 // VerifyLogout verifies a logout token and returns the session it ends, or only the subject if it ends all (OpenID

@@ -112,7 +112,8 @@ func (p *Provider) discover(ctx context.Context) (*discovery, error) {
 	}
 	if err != nil {
 		if !p.unavailable.Swap(true) {
-			p.log.Warn("OIDC provider unavailable, single sign-on suspended", "oidc-issuer", p.Issuer, "err", shorten(err))
+			p.log.Warn("OIDC provider unavailable, single sign-on suspended", "oidc-issuer", p.Issuer,
+				"err", shorten(err))
 		}
 		return nil, fmt.Errorf("%w: %s", ErrUnavailable, shorten(err))
 	}
@@ -155,7 +156,8 @@ func (p *Provider) applyDiscovery(issuer string, found *oidc.Provider) (*discove
 		verifier: found.Verifier(&oidc.Config{ClientID: p.ClientID, SkipExpiryCheck: true}),
 		oauth: oauth2.Config{
 			ClientID: p.ClientID, ClientSecret: p.ClientSecret, Endpoint: found.Endpoint(),
-			Scopes: append([]string{oidc.ScopeOpenID}, slices.DeleteFunc(slices.Clone(p.Scopes), func(s string) bool { return s == oidc.ScopeOpenID })...),
+			Scopes: append([]string{oidc.ScopeOpenID},
+				slices.DeleteFunc(slices.Clone(p.Scopes), func(s string) bool { return s == oidc.ScopeOpenID })...),
 		},
 	}
 	// The default is client_secret_basic (OpenID Connect Discovery 1.0, section 3). Auto-detection would consume the

@@ -18,7 +18,12 @@ const redirect = "http://127.0.0.1:1/back"
 // signIn runs the authorization code flow with the given claims and returns the resulting user.
 func signIn(t *testing.T, at *openid.Provider, change func(*oidc.Settings), claims openid.Claims) (oidc.User, error) {
 	t.Helper()
-	s := oidc.Settings{Issuer: at.URL, ClientID: openid.ClientID, ClientSecret: openid.ClientSecret, Scopes: []string{"openid", "profile"}}
+	s := oidc.Settings{
+		Issuer:       at.URL,
+		ClientID:     openid.ClientID,
+		ClientSecret: openid.ClientSecret,
+		Scopes:       []string{"openid", "profile"},
+	}
 	if change != nil {
 		change(&s)
 	}

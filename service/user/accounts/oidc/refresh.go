@@ -25,7 +25,8 @@ func refreshOf(token *oauth2.Token) Refresh {
 	r := Refresh{Token: token.RefreshToken, IssuedAt: time.Now()}
 	// Neither is standard. Keycloak's is the session's idle timeout, and 0 for offline tokens.
 	for _, name := range []string{"refresh_expires_in", "refresh_token_expires_in"} {
-		if seconds, err := strconv.ParseFloat(fmt.Sprint(token.Extra(name)), 64); err == nil && seconds > 0 && seconds < 1e9 {
+		if seconds, err := strconv.ParseFloat(fmt.Sprint(token.Extra(name)), 64); err == nil && seconds > 0 &&
+			seconds < 1e9 {
 			r.Lifetime = time.Duration(seconds * float64(time.Second))
 		}
 	}
@@ -44,7 +45,8 @@ func requestRefreshToken(issuer string, oauth *oauth2.Config) []oauth2.AuthCodeO
 	case u.Host == "accounts.google.com":
 		// Google has a parameter in place of the scope, and issues a refresh token only after a consent
 		// screen (https://developers.google.com/identity/protocols/oauth2/web-server#offline).
-		oauth.Scopes = slices.DeleteFunc(slices.Clone(oauth.Scopes), func(s string) bool { return s == oidc.ScopeOfflineAccess })
+		oauth.Scopes = slices.DeleteFunc(slices.Clone(oauth.Scopes),
+			func(s string) bool { return s == oidc.ScopeOfflineAccess })
 		return []oauth2.AuthCodeOption{oauth2.AccessTypeOffline, consent}
 	case strings.HasPrefix(u.Host, "login.microsoftonline."):
 		return nil // Entra needs no prompt, and with one it stops users who may not consent themselves
@@ -83,7 +85,8 @@ func (p *Provider) Renew(ctx context.Context, refreshToken string) (Renewal, err
 		return Renewal{}, tokenError(withoutToken(err, refreshToken))
 	}
 	hide := strings.NewReplacer(refreshToken, redacted, url.QueryEscape(refreshToken), redacted)
-	refused.ErrorDescription, refused.Body = hide.Replace(refused.ErrorDescription), []byte(hide.Replace(string(refused.Body)))
+	refused.ErrorDescription, refused.Body = hide.Replace(refused.ErrorDescription),
+		[]byte(hide.Replace(string(refused.Body)))
 	if isRevoked(refused) {
 		return Renewal{}, fmt.Errorf("%w: %s", ErrRevoked, shorten(refused))
 	}
@@ -93,8 +96,10 @@ func (p *Provider) Renew(ctx context.Context, refreshToken string) (Renewal, err
 // isRevoked recognizes invalid_grant (RFC 6749, section 5.2), and the two messages that Dex sends
 // with invalid_request in its place.
 func isRevoked(e *oauth2.RetrieveError) bool {
-	dex := strings.HasPrefix(e.ErrorDescription, "Refresh token is invalid") || strings.HasPrefix(e.ErrorDescription, "Refresh token expired")
-	return !isTemporary(e.Response.StatusCode) && (e.ErrorCode == "invalid_grant" || e.ErrorCode == "invalid_request" && dex)
+	dex := strings.HasPrefix(e.ErrorDescription, "Refresh token is invalid") ||
+		strings.HasPrefix(e.ErrorDescription, "Refresh token expired")
+	return !isTemporary(e.Response.StatusCode) &&
+		(e.ErrorCode == "invalid_grant" || e.ErrorCode == "invalid_request" && dex)
 }
 
 const redacted = "[redacted]"

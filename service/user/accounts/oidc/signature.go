@@ -35,8 +35,10 @@ func (k *discovery) verify(ctx context.Context, raw string) (*oidc.IDToken, erro
 	var header struct {
 		Algorithm string `json:"alg"`
 	}
-	if text, _ := base64.RawURLEncoding.DecodeString(encoded); json.Unmarshal(text, &header) == nil && !isPublicKey(header.Algorithm) {
-		return nil, fmt.Errorf("the ID token is signed with %.16q, which is not supported: %s", header.Algorithm, signingRemedy)
+	if text, _ := base64.RawURLEncoding.DecodeString(encoded); json.Unmarshal(text, &header) == nil &&
+		!isPublicKey(header.Algorithm) {
+		return nil, fmt.Errorf("the ID token is signed with %.16q, which is not supported: %s", header.Algorithm,
+			signingRemedy)
 	}
 	return nil, fmt.Errorf("ID token rejected: %s", shorten(err))
 }

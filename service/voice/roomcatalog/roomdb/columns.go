@@ -12,7 +12,8 @@ const settingsColumns = "title, topic, enter, speak, keep, places, asides, quali
 // fields returns pointers to the settings, for use as scan targets or as query arguments.
 func (s *Settings) fields() []any {
 	return []any{
-		&s.Title, &s.Topic, &s.Enter, &s.Speak, &s.Keep, &s.Limit, &s.Asides, &s.Quality, &s.IdleAfter, &s.IdleRoom, &s.Sounds, &s.Record,
+		&s.Title, &s.Topic, &s.Enter, &s.Speak, &s.Keep, &s.Limit, &s.Asides, &s.Quality, &s.IdleAfter, &s.IdleRoom,
+		&s.Sounds, &s.Record,
 		&s.Category, &s.Position, &s.TextOnly, &s.Announcement,
 	}
 }

@@ -21,7 +21,9 @@ type RoleOverride struct {
 const maxPeople = 2000
 
 // Decide stores a decision unless a newer one exists. The name of an unknown user may be empty.
-func Decide(ctx context.Context, q storage.Querier, room int64, about person.Person, r RoleOverride, by person.Person) error {
+func Decide(
+	ctx context.Context, q storage.Querier, room int64, about person.Person, r RoleOverride, by person.Person,
+) error {
 	changed, err := nextChange(ctx, q)
 	if err != nil {
 		return err
@@ -73,7 +75,9 @@ func keyOf(ctx context.Context, q storage.Querier, p person.Person, now time.Tim
 	case p.Name == "":
 		return key, nil
 	}
-	if _, err := q.ExecContext(ctx, `UPDATE people SET name = $1 WHERE key = $2 AND name = id`, p.Name, key); err != nil {
+	if _, err := q.ExecContext(
+		ctx, `UPDATE people SET name = $1 WHERE key = $2 AND name = id`, p.Name, key,
+	); err != nil {
 		return 0, fmt.Errorf("set name of user %s: %w", p.ID, err)
 	}
 	return key, nil

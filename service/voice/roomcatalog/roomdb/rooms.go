@@ -150,7 +150,8 @@ func Create(ctx context.Context, q storage.Querier, r Room, creator person.Perso
 			`+settingsColumns+`)
 		VALUES ($1, $2, $3, $4, $5, $6, $7, 0, $8, $9, $10, `+settingsPlaceholders(11)+`) ON CONFLICT (name) DO NOTHING RETURNING key`,
 		append([]any{
-			r.Name, int64(conv), asInteger(r.Locked), fromTime(r.LockedAt), by, r.Network, r.CreatedAt.UnixMilli(), changed,
+			r.Name, int64(conv), asInteger(r.Locked), fromTime(r.LockedAt), by, r.Network, r.CreatedAt.UnixMilli(),
+			changed,
 			asInteger(r.Inviting), fromTime(r.InvitingAt),
 		}, r.fields()...)...).Scan(&key)
 	if errors.Is(err, sql.ErrNoRows) {
@@ -248,7 +249,8 @@ func update(ctx context.Context, q storage.Querier, statement string, args ...an
 
 // nextChange allocates a change number, which blocks other changes until the transaction ends.
 func nextChange(ctx context.Context, q storage.Querier) (number int64, err error) {
-	if err := q.QueryRowContext(ctx, `UPDATE room_changes SET last = last + 1 RETURNING last`).Scan(&number); err != nil {
+	if err := q.QueryRowContext(ctx, `UPDATE room_changes SET last = last + 1 RETURNING last`).
+		Scan(&number); err != nil {
 		return 0, fmt.Errorf("allocate room change number: %w", err)
 	}
 	return number, nil

@@ -45,8 +45,17 @@ func makeRoom(t *testing.T, db *storage.DB, name string) (key int64) {
 	t.Helper()
 	write(t, db, func(q storage.Querier) (err error) {
 		key, err = roomdb.Create(t.Context(), q, roomdb.Room{
-			Name: name, Network: "203.0.113.7/32", CreatedAt: began,
-			Settings: roomdb.Settings{Title: "Tea room", Topic: "with milk", Enter: "members", Speak: "all", Keep: -1, Limit: 12},
+			Name:      name,
+			Network:   "203.0.113.7/32",
+			CreatedAt: began,
+			Settings: roomdb.Settings{
+				Title: "Tea room",
+				Topic: "with milk",
+				Enter: "members",
+				Speak: "all",
+				Keep:  -1,
+				Limit: 12,
+			},
 		}, ada)
 		return err
 	})
@@ -58,14 +67,27 @@ func TestRoomRoundTrip(t *testing.T) {
 	database.Each(t, func(t *testing.T, db *storage.DB) {
 		// kept returns the retention of the room's conversation.
 		kept := func(id postdb.ID) (keep int) {
-			database.Scan(t, db, &keep, `SELECT keep FROM conversations WHERE id = $1 AND kind = 'room' AND name = '茶'`, int64(id))
+			database.Scan(t, db, &keep, `SELECT keep FROM conversations WHERE id = $1 AND kind = 'room' AND name = '茶'`,
+				int64(id))
 			return keep
 		}
 		key := makeRoom(t, db, "茶")
 		all := since(t, db, 0)
 		want := roomdb.Room{
-			Key: key, Name: "茶", Conversation: all.Rooms[0].Conversation, Maker: "ada", Network: "203.0.113.7/32", CreatedAt: began,
-			Settings: roomdb.Settings{Title: "Tea room", Topic: "with milk", Enter: "members", Speak: "all", Keep: -1, Limit: 12},
+			Key:          key,
+			Name:         "茶",
+			Conversation: all.Rooms[0].Conversation,
+			Maker:        "ada",
+			Network:      "203.0.113.7/32",
+			CreatedAt:    began,
+			Settings: roomdb.Settings{
+				Title: "Tea room",
+				Topic: "with milk",
+				Enter: "members",
+				Speak: "all",
+				Keep:  -1,
+				Limit: 12,
+			},
 		}
 		require.Equal(t, []roomdb.Room{want}, all.Rooms)
 		require.Equal(t, -1, kept(want.Conversation))
@@ -106,7 +128,8 @@ func TestRemovedRoomLeavesTombstoneAndFreesName(t *testing.T) {
 			return roomdb.Change(t.Context(), q, key, roomdb.Settings{})
 		}), roomdb.ErrNotFound)
 		write(t, db, func(q storage.Querier) error { // issued before the removal was known
-			return roomdb.Decide(t.Context(), q, key, ben, roomdb.RoleOverride{Role: "speaker", At: after(time.Hour)}, ada)
+			return roomdb.Decide(t.Context(), q, key, ben, roomdb.RoleOverride{Role: "speaker", At: after(time.Hour)},
+				ada)
 		})
 		gone := since(t, db, known)
 		require.Len(t, gone.Rooms, 1)
@@ -116,7 +139,8 @@ func TestRemovedRoomLeavesTombstoneAndFreesName(t *testing.T) {
 		again := makeRoom(t, db, "tea")
 		require.NotEqual(t, key, again)
 		var left int
-		database.Scan(t, db, &left, `SELECT count(*) FROM conversations WHERE kind = 'room' AND id <> $1`, int64(gone.Rooms[0].Conversation))
+		database.Scan(t, db, &left, `SELECT count(*) FROM conversations WHERE kind = 'room' AND id <> $1`,
+			int64(gone.Rooms[0].Conversation))
 		require.Equal(t, 1, left, "messages are deleted with their room")
 		all := since(t, db, 0)
 		require.Len(t, all.Rooms, 1)
@@ -137,7 +161,12 @@ func TestLatestRoleOverrideWins(t *testing.T) {
 		decide(person.Person{ID: "ben"}, roomdb.RoleOverride{Role: "host", At: after(3 * time.Second)})
 		known := since(t, db, 0)
 		require.Contains(t, known.People, roomdb.Decision{
-			Room: key, User: "guest-1", Guest: true, Role: "banned", Network: "203.0.113.9/32", At: after(2 * time.Second),
+			Room:    key,
+			User:    "guest-1",
+			Guest:   true,
+			Role:    "banned",
+			Network: "203.0.113.9/32",
+			At:      after(2 * time.Second),
 		})
 
 		people := func() (found []roomdb.Member) {
@@ -155,7 +184,8 @@ func TestLatestRoleOverrideWins(t *testing.T) {
 		}, people())
 
 		decide(ben, roomdb.RoleOverride{At: after(4 * time.Second)}) // revoked
-		write(t, db, func(q storage.Querier) error { return roomdb.RevokeAll(t.Context(), q, "ada", after(time.Minute)) })
+		write(t, db,
+			func(q storage.Querier) error { return roomdb.RevokeAll(t.Context(), q, "ada", after(time.Minute)) })
 		require.Len(t, people(), 1)
 		taken := since(t, db, known.Last).People
 		require.Len(t, taken, 2)
@@ -177,7 +207,8 @@ func TestOldestGuestOverridesAreEvicted(t *testing.T) {
 	t.Parallel()
 	db := database.Open(t, storage.Location{Memory: true})
 	key := makeRoom(t, db, "tea")
-	database.Exec(t, db, series+`INSERT INTO people (id, name, guest, seen_at) SELECT 'old-' || i, 'G', 1, 0 FROM series`, 1998)
+	database.Exec(t, db,
+		series+`INSERT INTO people (id, name, guest, seen_at) SELECT 'old-' || i, 'G', 1, 0 FROM series`, 1998)
 	database.Exec(t, db, `INSERT INTO room_people (room, person, role, network, at, changed)
 		SELECT $1, key, 'banned', '', key, 0 FROM people WHERE guest = 1`, key)
 	for i := range 5 {
@@ -197,7 +228,8 @@ func TestAuditLogKeepsNewestEntries(t *testing.T) {
 	t.Parallel()
 	database.Each(t, func(t *testing.T, db *storage.DB) {
 		key := makeRoom(t, db, "tea")
-		database.Exec(t, db, series+`INSERT INTO room_log (room, at, action, detail) SELECT $2, i, 'mute', '' FROM series`, 495, key)
+		database.Exec(t, db,
+			series+`INSERT INTO room_log (room, at, action, detail) SELECT $2, i, 'mute', '' FROM series`, 495, key)
 		for i := range 10 {
 			a := roomdb.AuditRecord{By: ada, Action: "lock", At: after(time.Duration(i) * time.Second)}
 			if i%2 == 1 {
@@ -216,11 +248,18 @@ func TestAuditLogKeepsNewestEntries(t *testing.T) {
 		require.Len(t, newest, 2)
 		newest[0].Key, newest[1].Key = 0, newest[1].Key-newest[0].Key
 		require.Equal(t, []roomdb.Entry{
-			{At: after(9 * time.Second), By: &roomdb.Name{ID: "ada", Name: "Ada"}, Action: "ban", Target: &roomdb.Name{ID: "ben", Name: "Ben"}, Detail: "spam"},
+			{
+				At:     after(9 * time.Second),
+				By:     &roomdb.Name{ID: "ada", Name: "Ada"},
+				Action: "ban",
+				Target: &roomdb.Name{ID: "ben", Name: "Ben"},
+				Detail: "spam",
+			},
 			{Key: -1, At: after(8 * time.Second), By: &roomdb.Name{ID: "ada", Name: "Ada"}, Action: "lock"},
 		}, newest)
 		write(t, db, func(q storage.Querier) error { // a late write from another node
-			return roomdb.AppendLog(t.Context(), q, key, roomdb.AuditRecord{By: ada, Action: "unlock", At: after(7500 * time.Millisecond)})
+			return roomdb.AppendLog(t.Context(), q, key,
+				roomdb.AuditRecord{By: ada, Action: "unlock", At: after(7500 * time.Millisecond)})
 		})
 		require.Equal(t, "unlock", page(0, 3)[2].Action)
 		all := page(0, 1000)

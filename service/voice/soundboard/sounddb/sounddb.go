@@ -55,7 +55,8 @@ func Add(ctx context.Context, q storage.Querier, room int64, s Sound) error {
 		return errors.Join(ErrNoRoom, err)
 	}
 	var conversation int64
-	if err := q.QueryRowContext(ctx, `SELECT conversation FROM rooms WHERE key = $1`, room).Scan(&conversation); err != nil {
+	if err := q.QueryRowContext(ctx, `SELECT conversation FROM rooms WHERE key = $1`, room).
+		Scan(&conversation); err != nil {
 		return fmt.Errorf("find the conversation of a room: %w", err)
 	}
 	present, err := List(ctx, q, room)
@@ -69,7 +70,8 @@ func Add(ctx context.Context, q storage.Querier, room int64, s Sound) error {
 	if err := filedb.Attach(ctx, q, []filedb.File{{ID: s.ID}}, conversation, math.MaxInt32, true); err != nil {
 		return err
 	}
-	if _, err := q.ExecContext(ctx, `INSERT INTO room_sounds (file, room, name, emoji, added_at) VALUES ($1, $2, $3, $4, $5)`,
+	if _, err := q.ExecContext(ctx,
+		`INSERT INTO room_sounds (file, room, name, emoji, added_at) VALUES ($1, $2, $3, $4, $5)`,
 		s.ID, room, s.Name, s.Emoji, time.Now().UnixMilli()); err != nil {
 		return fmt.Errorf("add a sound to a room: %w", err)
 	}

@@ -18,11 +18,19 @@ func TestSoundsAreDeletedWithTheirOwner(t *testing.T) {
 	database.Each(t, func(t *testing.T, db *storage.DB) {
 		ctx := t.Context()
 		for id, owner := range map[string]string{"kettle": "ada", "horn": "ben", "drum": "ben"} {
-			database.Exec(t, db, `INSERT INTO files (id, owner, holder, space, length, content, metadata, details, expires_at)
-				VALUES ($1, $2, $2, 5, 5, 1, '', '{}', $3)`, id, owner, time.Now().Add(time.Hour).UnixMilli())
+			database.Exec(
+				t,
+				db,
+				`INSERT INTO files (id, owner, holder, space, length, content, metadata, details, expires_at)
+				VALUES ($1, $2, $2, 5, 5, 1, '', '{}', $3)`,
+				id,
+				owner,
+				time.Now().Add(time.Hour).UnixMilli(),
+			)
 		}
 		require.NoError(t, db.Write(ctx, func(q storage.Querier) error {
-			key, err := roomdb.Create(ctx, q, roomdb.Room{Name: "tea", CreatedAt: time.Now()}, person.Person{ID: "ada", Name: "Ada"})
+			key, err := roomdb.Create(ctx, q, roomdb.Room{Name: "tea", CreatedAt: time.Now()},
+				person.Person{ID: "ada", Name: "Ada"})
 			require.NoError(t, err)
 			left := func() (ids []string) {
 				all, err := sounddb.List(ctx, q, key)
