@@ -7,6 +7,10 @@ import (
 	"strings"
 )
 
+// accountTables is the one type that services may share. It has the SQL of the tables that all account features use,
+// and no state but the database.
+const accountTables = "hubbub/service/user/accounts/accountdb.Store"
+
 // checkFields reports struct fields of a service that hold a pointer to another service's object, or to one of the
 // server's largest. Go compiles wrappers for every type that a package can reach, also through private fields.
 func checkFields(packages []*pkg) (violations []string) {
@@ -18,6 +22,7 @@ func checkFields(packages []*pkg) (violations []string) {
 			}
 		}
 	}
+	delete(objects, accountTables)
 	for _, p := range packages {
 		own := serviceOf(p.ImportPath)
 		if own == "" {

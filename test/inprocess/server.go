@@ -23,7 +23,7 @@ import (
 	"hubbub/room/live"
 	"hubbub/server"
 	"hubbub/service/chat/files/filedb"
-	"hubbub/service/user/accounts/password"
+	"hubbub/service/user/signin/password"
 	"hubbub/sfu"
 	"hubbub/test/contract"
 	"hubbub/test/database"

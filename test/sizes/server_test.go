@@ -25,7 +25,7 @@ import (
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/service/user/accounts/accountdb"
-	"hubbub/service/user/accounts/password"
+	"hubbub/service/user/signin/password"
 	"hubbub/signaling/client"
 	"hubbub/test/process"
 	"hubbub/test/wait"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"hubbub/internal/redact"
-	"hubbub/service/user/accounts/oidc"
+	"hubbub/service/user/sso/oidc"
 )
 
 // OIDC configures single sign-on with an OpenID Connect provider.

@@ -37,7 +37,7 @@ type Accounts interface {
 type Config struct {
 	DB       *storage.DB
 	Accounts Accounts
-	Router   *accounthttp.Router
+	Mount    accounthttp.MountFunc
 	// Guests allows access without an account or token.
 	Guests bool
 	// Translation reports whether message translation is enabled.
@@ -73,7 +73,7 @@ func (s *Service) Module() module.Module {
 		Topic:   "Accounts",
 		Methods: []caller.Method{caller.Serve[homeResult]("change_server", s.changeServer, wire.UsesDatabase)},
 		Routes:  accounthttp.Specs(routes),
-		Mount:   func(mux *http.ServeMux) { s.cfg.Router.Mount(mux, routes...) },
+		Mount:   func(mux *http.ServeMux) { s.cfg.Mount(mux, routes...) },
 	}
 }
 

@@ -41,7 +41,7 @@ type Config struct {
 	DB       *storage.DB
 	Accounts Accounts
 	SignIn   SignIn
-	Router   *accounthttp.Router
+	Mount    accounthttp.MountFunc
 	// Address is the web app's public URL.
 	Address string
 	// Origins returns the allowed CORS origins.
@@ -72,7 +72,7 @@ func (s *Service) Module() module.Module {
 			caller.Serve[passkeysResult]("remove_passkey", s.removePasskey, wire.UsesDatabase),
 		},
 		Routes: accounthttp.Specs(routes),
-		Mount:  func(mux *http.ServeMux) { s.cfg.Router.Mount(mux, routes...) },
+		Mount:  func(mux *http.ServeMux) { s.cfg.Mount(mux, routes...) },
 	}
 }
 

@@ -38,7 +38,7 @@ type Accounts interface {
 type Config struct {
 	DB       *storage.DB
 	Accounts Accounts
-	Router   *accounthttp.Router
+	Mount    accounthttp.MountFunc
 	// Providers hold the data of other services. It is exported and erased in this order.
 	Providers []userdata.Provider
 	// Reauthenticate verifies the caller's current password, or returns a protocol error. It may block until ctx ends.
@@ -86,6 +86,6 @@ func (s *Service) Module() module.Module {
 		Topic:   "Accounts",
 		Methods: []caller.Method{caller.Serve[struct{}]("delete_account", s.deleteOwn, wire.UsesDatabase)},
 		Routes:  accounthttp.Specs(routes),
-		Mount:   func(mux *http.ServeMux) { s.cfg.Router.Mount(mux, routes...) },
+		Mount:   func(mux *http.ServeMux) { s.cfg.Mount(mux, routes...) },
 	}
 }

@@ -42,7 +42,7 @@ type Config struct {
 	DB        *storage.DB
 	Accounts  Accounts
 	Passwords Passwords
-	Router    *accounthttp.Router
+	Mount     accounthttp.MountFunc
 	Watchers  *Watchers
 	// ImageQueue schedules image resizing.
 	ImageQueue *quota.FairQueue
@@ -74,6 +74,6 @@ func (s *Service) Module() module.Module {
 		},
 		Notifications: []wire.NotificationSpec{noticePerson.Spec()},
 		Routes:        accounthttp.Specs(routes),
-		Mount:         func(mux *http.ServeMux) { s.cfg.Router.Mount(mux, routes...) },
+		Mount:         func(mux *http.ServeMux) { s.cfg.Mount(mux, routes...) },
 	}
 }

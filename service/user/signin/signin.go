@@ -19,7 +19,7 @@ import (
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/accounts/accounthttp"
-	"hubbub/service/user/accounts/password"
+	"hubbub/service/user/signin/password"
 )
 
 // Accounts is the account core, [accounts.Service].
@@ -43,7 +43,7 @@ type AuditLog interface {
 type Config struct {
 	DB       *storage.DB
 	Accounts Accounts
-	Router   *accounthttp.Router
+	Mount    accounthttp.MountFunc
 	Audit    AuditLog
 	Managed  Managed
 	// PasswordCost is the password hashing cost. Hashes with another cost cannot be verified.
@@ -98,6 +98,6 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic:  "Accounts",
 		Routes: accounthttp.Specs(routes),
-		Mount:  func(mux *http.ServeMux) { s.cfg.Router.Mount(mux, routes...) },
+		Mount:  func(mux *http.ServeMux) { s.cfg.Mount(mux, routes...) },
 	}
 }

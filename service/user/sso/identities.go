@@ -10,7 +10,7 @@ import (
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/accounts/accounthttp"
 	"hubbub/service/user/accounts/accountwire"
-	"hubbub/service/user/accounts/oidc"
+	"hubbub/service/user/sso/oidc"
 )
 
 // addIdentity links an OIDC identity to the signed-in account.

@@ -7,8 +7,8 @@ import (
 
 	"hubbub/api/wire"
 	"hubbub/service/user/accounts/accountdb"
-	"hubbub/service/user/accounts/oidc"
 	"hubbub/service/user/signin"
+	"hubbub/service/user/sso/oidc"
 )
 
 // ManagedBy returns the provider on which the accounts that it creates depend. It is zero if revalidation is off.

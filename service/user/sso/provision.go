@@ -19,7 +19,7 @@ import (
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/accounts/accounthttp"
-	"hubbub/service/user/accounts/oidc"
+	"hubbub/service/user/sso/oidc"
 )
 
 func subjectOf(s oidc.Subject) accountdb.OIDCSubject { return accountdb.OIDCSubject(s) }

@@ -10,8 +10,8 @@ import (
 
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
-	"hubbub/service/user/accounts/oidc"
 	"hubbub/service/user/signin"
+	"hubbub/service/user/sso/oidc"
 )
 
 func TestOIDCRoleMapping(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 	"hubbub/internal/task"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
-	"hubbub/service/user/accounts/oidc"
+	"hubbub/service/user/sso/oidc"
 )
 
 const (

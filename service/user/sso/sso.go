@@ -22,7 +22,7 @@ import (
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/accounts/accounthttp"
-	"hubbub/service/user/accounts/oidc"
+	"hubbub/service/user/sso/oidc"
 )
 
 // Accounts is the account core, [accounts.Service].
@@ -56,7 +56,7 @@ type Config struct {
 	DB       *storage.DB
 	Accounts Accounts
 	SignIn   SignIn
-	Router   *accounthttp.Router
+	Mount    accounthttp.MountFunc
 	// Address is the web app's public URL.
 	Address string
 	// Guest returns the guest that owns a resume token, or false if it is not a guest's. It may block until ctx ends.
@@ -116,7 +116,7 @@ func (s *Service) Module() module.Module {
 			caller.Serve[identitiesResult]("remove_identity", s.removeIdentity, wire.UsesDatabase),
 		},
 		Routes: accounthttp.Specs(routes),
-		Mount:  func(mux *http.ServeMux) { s.cfg.Router.Mount(mux, routes...) },
+		Mount:  func(mux *http.ServeMux) { s.cfg.Mount(mux, routes...) },
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"hubbub/service/admin/audit/auditdb"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
-	"hubbub/service/user/accounts/password"
+	"hubbub/service/user/signin/password"
 )
 
 // Create creates an active account from a's login, name and role, for operators with database access. With a nil

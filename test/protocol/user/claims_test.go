@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/service/user/accounts/oidc"
+	"hubbub/service/user/sso/oidc"
 	"hubbub/signaling/client"
 	"hubbub/test/openid"
 )

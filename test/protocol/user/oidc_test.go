@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/server"
-	"hubbub/service/user/accounts/oidc"
+	"hubbub/service/user/sso/oidc"
 	"hubbub/signaling/client"
 	"hubbub/test/openid"
 	"hubbub/test/wait"

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/server"
-	"hubbub/service/user/accounts/oidc"
+	"hubbub/service/user/sso/oidc"
 	"hubbub/signaling/client"
 	"hubbub/test/database"
 	"hubbub/test/inprocess"

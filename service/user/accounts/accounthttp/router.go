@@ -78,6 +78,9 @@ func (rt *Router) Module() module.Module {
 	}}
 }
 
+// MountFunc is [Router.Mount], which is all that an account feature needs of the router.
+type MountFunc func(mux *http.ServeMux, routes ...Route)
+
 // Mount registers routes.
 func (rt *Router) Mount(mux *http.ServeMux, routes ...Route) {
 	for _, route := range routes {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/service/user/accounts/oidc"
+	"hubbub/service/user/sso/oidc"
 	"hubbub/test/openid"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/quota"
-	"hubbub/service/user/accounts/password"
+	"hubbub/service/user/signin/password"
 )
 
 func TestHashMatchesOnlyItsPassword(t *testing.T) {
