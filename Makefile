@@ -152,6 +152,9 @@ WITHOUT_RACE := $(WITH_SERVER) $(addprefix hubbub/,cluster/ownership cmd/interna
 	sfu/video/encoding api/caller service/chat/push/webpush internal/cors internal/clientip \
 	sfu/opus/ogg sfu/opus/oggopus cmd/archlint service/chat/conversation/tokenizer signaling/client/e2ee)
 
+# These encode and decode audio in real time, which takes the whole CPU under the race detector, so they run alone.
+REAL_TIME := hubbub/test/protocol/media
+
 # test/sizes belongs to `make sizes`.
 TESTED = $(filter-out hubbub/test/sizes,$(shell go list ./...))
 
@@ -165,7 +168,8 @@ else ifneq ($(ALL),)
 	$(WITH_CGO) go list -export $(RACE) ./... >/dev/null
 	export TEST_SERVER_FLAGS='$(RACE)'; $(GO_TEST) -p=2 $(WITHOUT_RACE) & \
 	trap 'kill $$! 2>/dev/null || true' EXIT; \
-	$(WITH_CGO) $(GO_TEST) $(RACE) -p=3 $(filter-out $(WITHOUT_RACE),$(TESTED)) && wait $$! || { wait; exit 1; }
+	$(WITH_CGO) $(GO_TEST) $(RACE) -p=3 $(filter-out $(WITHOUT_RACE) $(REAL_TIME),$(TESTED)) && wait $$! || { wait; exit 1; }
+	$(WITH_CGO) $(GO_TEST) $(RACE) $(REAL_TIME)
 else
 	$(GO_TEST) -p=5 $(WITH_SERVER) $(filter-out $(WITH_SERVER),$(TESTED))
 endif

@@ -76,9 +76,9 @@ func serveSphinx(t *testing.T) string {
 	return service.URL
 }
 
+// Not parallel: the two speakers overlap only if both get the CPU in time.
 func TestPocketSphinxCaptionsAndTranscribesOverlappingSpeech(t *testing.T) {
 	url := serveSphinx(t)
-	t.Parallel()
 	forward, somewhere := readSpeech(t, "goforward.raw"), readSpeech(t, "something.raw")
 	s := inprocess.Start(t, func(cfg *server.Config) {
 		scenario.TokensAndGuests(cfg)
