@@ -169,7 +169,7 @@ else ifneq ($(ALL),)
 	export TEST_SERVER_FLAGS='$(RACE)'; $(GO_TEST) -p=2 $(WITHOUT_RACE) & \
 	trap 'kill $$! 2>/dev/null || true' EXIT; \
 	$(WITH_CGO) $(GO_TEST) $(RACE) -p=3 $(filter-out $(WITHOUT_RACE) $(REAL_TIME),$(TESTED)) && wait $$! || { wait; exit 1; }
-	$(WITH_CGO) $(GO_TEST) $(RACE) $(REAL_TIME)
+	$(WITH_CGO) $(GO_TEST) $(RACE) -parallel=4 $(REAL_TIME)
 else
 	$(GO_TEST) -p=5 $(WITH_SERVER) $(filter-out $(WITH_SERVER),$(TESTED))
 endif
