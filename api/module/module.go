@@ -54,7 +54,8 @@ type Hooks struct {
 	// Leaving is called before a client leaves its room by request. It may block briefly.
 	Leaving func(c *online.Client)
 	// Request is called before each method call of a session. An error refuses the call. succeeded, if not nil, gets
-	// the result of a call that did not fail, on any goroutine.
+	// the result of a call that did not fail, on any goroutine. Read params with [wire.ReaderOf], as the method does:
+	// unmarshaling them into a struct ignores case, and can yield other values.
 	Request func(c caller.Caller, method string, params json.RawMessage) (succeeded func(result any), err error)
 }
 

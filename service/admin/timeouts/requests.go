@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"hubbub/api/caller"
+	"hubbub/api/wire"
 )
 
 // checkRequest refuses what a caller in a timeout may not do.
@@ -17,13 +18,16 @@ func (s *Service) checkRequest(c caller.Caller, method string, params json.RawMe
 	return nil, nil
 }
 
-// renames reports whether the params of update change the caller's name, which is a way to write to the room.
+// nameParams is the part of the params of update that a timeout restricts.
+type nameParams struct {
+	Name *string `json:"name,omitempty"`
+}
+
+// renames reports whether the params of update change the caller's name, which is a way to write to the room. It uses
+// the method's own parser: with encoding/json, a later "NAME" would hide the "name" that the method reads.
 func renames(c caller.Caller, params json.RawMessage) bool {
-	var change struct {
-		Name *string `json:"name"`
-	}
-	_ = json.Unmarshal(params, &change) // the method rejects malformed params
-	return change.Name != nil && *change.Name != c.User.Name
+	change, err := wire.ReaderOf[nameParams]()(params) // the method rejects malformed params
+	return err == nil && change.Name != nil && *change.Name != c.User.Name
 }
 
 // isBarred reports whether a request lets a user say something to others, or act on them as a host.
