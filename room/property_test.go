@@ -159,8 +159,10 @@ func (m *machine) Moderate(t *rapid.T) {
 		By:     m.someone(t, "by"),
 		Target: m.someone(t, "target"),
 		Admin:  rapid.Bool().Draw(t, "admin"),
-		Action: rapid.SampledFrom([]room.Action{room.Mute, room.Remove, room.Ban, room.SetRole, room.SetRole, room.Lock, room.Unlock, room.LowerHand, room.MuteEveryone}).
-			Draw(t, "action"),
+		Action: rapid.SampledFrom([]room.Action{
+			room.Mute, room.Remove, room.Ban, room.SetRole, room.SetRole,
+			room.Lock, room.Unlock, room.LowerHand, room.MuteEveryone,
+		}).Draw(t, "action"),
 		Role: rapid.SampledFrom([]room.Role{room.Host, room.Speaker, room.Listener}).Draw(t, "role"),
 	}
 	by, _ := m.room.Participant(o.By)

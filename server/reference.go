@@ -18,8 +18,8 @@ import (
 	"hubbub/sfu"
 )
 
-// Protocol returns the modules of a server with every feature switched on, for the protocol reference. That server has
-// stopped, so their handlers must not be called.
+// Protocol returns the modules of a server that has every method, notification and route, for the protocol reference.
+// That server has stopped, so their handlers must not be called.
 func Protocol(ctx context.Context) (modules []module.Module, err error) {
 	log := slog.New(slog.DiscardHandler)
 	media, err := sfu.New(sfu.Config{MediaIPs: []netip.Addr{netip.MustParseAddr("127.0.0.1")}, Workers: 1, Slots: 1})

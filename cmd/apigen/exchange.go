@@ -37,9 +37,10 @@ func securitySchemes() schema {
 			"description": "An API key (`--api-key=ID:SECRET`): the ID is the user name, the secret the password.",
 		},
 		bearerToken: schema{
-			"type":        "http",
-			"scheme":      "bearer",
-			"description": "An access token (JWT), or the token of a signed-in device or a bot, as for the method `connect`. `/v1/remote` takes only a remote-control token.",
+			"type":   "http",
+			"scheme": "bearer",
+			"description": "An access token (JWT), or the token of a signed-in device or a bot, " +
+				"as for the method `connect`. `/v1/remote` takes only a remote-control token.",
 		},
 		cookie: schema{
 			"type":        "apiKey",

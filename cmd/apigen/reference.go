@@ -63,10 +63,12 @@ func (p *protocol) reference() []byte {
 	b := &codeWriter{}
 	b.line(0, "# Reference\n")
 	b.prose(
-		"This page lists all methods, notifications, objects, errors and HTTP endpoints. `make generate` builds it from the server's code. The WebSocket endpoint is `GET /v1/signal`. " +
+		"This page lists all methods, notifications, objects, errors and HTTP endpoints. " +
+			"`make generate` builds it from the server's code. The WebSocket endpoint is `GET /v1/signal`. " +
 			"Every server also serves machine-readable versions: `GET /v1/openrpc.json` ([OpenRPC](../../api/spec/openrpc.json)) and `GET /v1/openapi.json` " +
 			"([OpenAPI](../../api/spec/openapi.json)). The [protocol guide](README.md) explains how these " +
-			"work together. A field marked `?` is optional, and an optional parameter may also be `null`. " + warningsDoc + " Timestamps are Unix milliseconds on the server's clock.",
+			"work together. A field marked `?` is optional, and an optional parameter may also be `null`. " +
+			warningsDoc + " Timestamps are Unix milliseconds on the server's clock.",
 	)
 	b.line(0, "")
 	for _, t := range p.topics {
@@ -136,7 +138,8 @@ func (p *protocol) reference() []byte {
 	}
 	b.line(0, "\n## Errors\n")
 	b.prose(
-		"Over the WebSocket, a failed response has an [ErrorObject](#object-errorobject) in `error`. Over HTTP, the body is `{error}` and the status is the error code.",
+		"Over the WebSocket, a failed response has an [ErrorObject](#object-errorobject) in `error`. " +
+			"Over HTTP, the body is `{error}` and the status is the error code.",
 	)
 	b.line(0, "\n| code | reason | when |\n|---|---|---|")
 	for _, k := range wire.Kinds() {

@@ -63,7 +63,7 @@ func (s *Service) closeRoom(ctx context.Context, c caller.Request, in caller.Roo
 	}
 	s.cfg.Catalog.Moderated(name, c.Identity, room.ModerationRequest{Action: roomcatalog.Closed}, live.Person{}, "",
 		time.Now())
-	c.LogAction("room closed", "room", name, "by", c.User.ID, "people", removed)
+	c.LogAction("room closed", "room", name, "by", c.User.ID, "users", removed)
 	return struct{}{}, nil
 }
 

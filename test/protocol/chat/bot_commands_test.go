@@ -41,7 +41,7 @@ func TestCommandReachesBotWithAccess(t *testing.T) {
 		)
 		seq := ada.MustPost(open.ID, "/ROLL  2d6\nfor tea").Seq
 		wants(
-			"a lasting room",
+			"a persistent room",
 			client.CommandEvent{
 				Name:         "roll",
 				Text:         "2d6\nfor tea",
