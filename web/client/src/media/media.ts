@@ -6,6 +6,7 @@ import { Peer, type Offer } from "./peer.js";
 import { Playback, type Listening } from "./playback.js";
 import type { NegotiateResult, Slot, Source } from "../core/protocol.js";
 import { assess, readCounters, type Counters } from "./quality.js";
+import type { VideoTransceivers } from "./video-transceivers.js";
 
 /** A peer connection whose offer awaits an answer. */
 export interface Prepared {
@@ -33,7 +34,7 @@ export interface MediaHandlers {
   /** The video receivers changed. */
   videoReceivers: (receivers: ReadonlyMap<string, RTCRtpReceiver>) => void;
   /** 0..2 */
-  volume: (participant: string) => number;
+  volume: (participant: string, source: "microphone" | "screen_audio") => number;
   /** The stereo position of a voice, from -1 to 1. */
   pan?: (participant: string) => number;
 }
@@ -115,6 +116,11 @@ export class Media {
 
   get playbackBlocked(): boolean {
     return this.#blocked;
+  }
+
+  /** The video m-lines of the current connection. */
+  get videoTransceivers(): VideoTransceivers | undefined {
+    return this.#peer?.video;
   }
 
   /** Whether the server rejected video. */
@@ -235,7 +241,7 @@ export class Media {
       const isVoice = this.slots.find((slot) => slot.mid === mid)?.source !== "screen_audio";
       this.#playback?.setVolume(
         mid,
-        this.#handlers.volume(participant),
+        this.#handlers.volume(participant, isVoice ? "microphone" : "screen_audio"),
         isVoice ? this.#handlers.pan?.(participant) : 0,
       );
     }

@@ -87,6 +87,11 @@ export class Peer {
     return this.#video?.receivers ?? new Map();
   }
 
+  /** The video m-lines, or undefined until video is needed. */
+  get video(): VideoTransceivers | undefined {
+    return this.#video;
+  }
+
   /** Whether an offer with at least this many video slots was answered, even if they were rejected. */
   hasVideo(slots: number): boolean {
     return this.#answeredSlots !== undefined && this.#answeredSlots >= slots;
