@@ -3,7 +3,7 @@ import { distances, makeFlashes, median, playOneself, watchFlashes } from "../sr
 
 const SECONDS = 27;
 
-test("audio/video offset at the receiver", async ({ sdkPerson, room }) => {
+for (const crossed of [false, true]) test(`audio/video offset at the receiver${crossed ? ", in slots of different index" : ""}`, async ({ sdkPerson, room }) => {
   test.setTimeout(180_000);
   const [ada, ben] = [await sdkPerson("Ada"), await sdkPerson("Ben")];
   await ben.page.evaluate(makeFlashes);
@@ -13,10 +13,21 @@ test("audio/video offset at the receiver", async ({ sdkPerson, room }) => {
   const own = median(distances(beeps, flashes));
   await ben.page.evaluate(() => document.querySelectorAll("audio, video").forEach((element) => element.remove()));
 
-  await ada.join(room, { slots: 1, video: 1 });
+  // Cleo's camera takes the first video slot, and Ben's voice the only audio slot.
+  await ada.join(room, { slots: 1, video: crossed ? 2 : 1 });
+  if (crossed) {
+    const cleo = await sdkPerson("Cleo");
+    await cleo.join(room, { slots: 1, video: 0, muted: true });
+    await cleo.camera(true);
+    await expect.poll(() => ada.seen()).toEqual([cleo.picture]);
+  }
   await ben.join(room, { slots: 1, video: 1 });
   await ben.camera(true);
   await expect.poll(async () => (await ada.videoStats()).received.framesDecoded).toBeGreaterThan(20);
+  if (crossed) {
+    await expect(ada.page.locator("video")).toHaveCount(2);
+    await ada.page.evaluate(() => document.querySelector("video")!.remove());
+  }
   const seen = await watchFlashes(ada.page, SECONDS);
   const offsets = distances(seen.beeps, seen.flashes)
     .map((offset) => offset - own)

@@ -2,6 +2,7 @@ import type { Hint } from "../connection/environment.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
 import type { FrameContext } from "../encryption/frames/frame-worker.js";
 import type { ConnectionQuality, MediaProblem, MediaState } from "./room-options.js";
+import { LipSync } from "./lip-sync.js";
 import { Peer, type Offer } from "./peer.js";
 import { Playback, type Listening } from "./playback.js";
 import type { NegotiateResult, Slot, Source } from "../core/protocol.js";
@@ -73,6 +74,7 @@ export class Media {
   #early: Slot[] | undefined;
   /** Participant by mid, from `slots` or the RTP packets, whichever is newer. */
   readonly #occupants = new Map<string, string>();
+  readonly #lipSync = new LipSync();
   readonly #tracks: Record<Source, MediaStreamTrack | null> = {
     microphone: null,
     camera: null,
@@ -226,6 +228,7 @@ export class Media {
     }
     this.#slots = [...slots.values()];
     this.applyVolumes();
+    this.#synchronize();
     this.#handlers.slots(this.#slots);
   }
 
@@ -234,6 +237,7 @@ export class Media {
     if (this.#occupants.get(mid) === participant) return;
     this.#occupants.set(mid, participant);
     this.applyVolumes();
+    this.#synchronize();
   }
 
   applyVolumes(): void {
@@ -302,6 +306,7 @@ export class Media {
         await peer.negotiate((offer) => this.#negotiate(offer), { videoSlots: wanted });
         if (peer !== this.#peer) continue;
         this.#handlers.videoReceivers(peer.videoReceivers);
+        this.#synchronize();
         await this.#send();
       } catch (cause) {
         if (this.#closed) throw new HubbubError(0, "closed", "not in the room");
@@ -371,10 +376,18 @@ export class Media {
   close(): void {
     this.#closed = true;
     clearTimeout(this.#timer);
+    this.#lipSync.close();
     this.#playback?.close();
     this.#peer?.close();
     this.#playback = this.#peer = undefined;
     this.#state = "none";
+  }
+
+  #synchronize(): void {
+    this.#lipSync.update(
+      this.#slots.map((slot) => ({ ...slot, participant: this.#occupants.get(slot.mid) ?? null })),
+      (mid) => this.#peer?.receivers.get(mid) ?? this.#peer?.videoReceivers.get(mid),
+    );
   }
 
   get #isOutdated(): boolean {

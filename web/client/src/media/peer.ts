@@ -1,4 +1,5 @@
 import { preferOpus } from "./codecs.js";
+import { separateStreams } from "./lip-sync.js";
 import { announceMusic, requestStereo, limitTo } from "./opus.js";
 import type { Source } from "../core/protocol.js";
 import type { ConnectionCipher } from "../encryption/frames/frame-worker.js";
@@ -126,7 +127,7 @@ export class Peer {
   }
 
   async accept(answer: string): Promise<void> {
-    await this.#connection.setRemoteDescription({ type: "answer", sdp: answer });
+    await this.#connection.setRemoteDescription({ type: "answer", sdp: separateStreams(answer) });
     this.#answer = answer;
     this.#answeredSlots = this.#offeredSlots;
     this.#firstAnswered();
