@@ -196,7 +196,12 @@ MEASUREMENTS := first-load main-thread join-time first-picture lip-sync noise lo
 
 .PHONY: measure $(MEASUREMENTS)
 measure: build ## Benchmarks: Measure in Chromium; WHAT=join-time, or another from web/e2e/README.md
+ifeq ($(WHAT),call-conditions)
+	cd web/e2e && $(if $(BINARY),BINARY=$(abspath $(BINARY))) ../../scripts/in-network-namespace \
+		$(if $(IN_FIREFOX),../../scripts/with-null-audio) npm run conditions
+else
 	cd web/e2e && npm run measure -- $(or $(filter $(MEASUREMENTS),$(WHAT)),$(error set WHAT to one of: $(MEASUREMENTS)))
+endif
 
 # Each measurement is also a target.
 $(MEASUREMENTS):

@@ -6,6 +6,8 @@ export interface Conditions {
   loss: number;
   /** One-way delay in milliseconds. */
   delay: number;
+  /** Largest random deviation from the delay, in milliseconds. */
+  jitter?: number;
   /** Queue length in milliseconds of transmission time. Packets beyond it are dropped. */
   queue: number;
 }
@@ -40,9 +42,9 @@ export class Bottleneck {
     return this.free - now > this.conditions.queue;
   }
 
-  /** Returns the arrival time of a packet sent now, or undefined if it is lost or dropped. Packets arrive in order. */
+  /** Returns the arrival time of a packet sent now, or undefined if it is lost or dropped. */
   arrival(now: number, bytes: number): number | undefined {
-    const { rate, loss, delay, queue } = this.conditions;
+    const { rate, loss, delay, jitter, queue } = this.conditions;
     if (this.random() < loss) {
       this.tally.lost++;
       return undefined;
@@ -54,6 +56,6 @@ export class Bottleneck {
     }
     this.tally.passed++;
     this.free = start + (8_000 * bytes) / rate;
-    return this.free + delay;
+    return this.free + delay + (jitter ? jitter * (2 * this.random() - 1) : 0);
   }
 }

@@ -15,6 +15,8 @@ export interface ServerOptions {
   mediaIP?: string;
   /** Additional environment variables. */
   env?: Record<string, string>;
+  /** The executable. Defaults to the one that `make build` produces. */
+  binary?: string;
 }
 
 /** The listen addresses that a server logs. */
@@ -44,11 +46,12 @@ export class Server {
   private constructor(
     private readonly flags: string[],
     private readonly env: Record<string, string>,
+    private readonly binary: string,
   ) {}
 
   static async start(options: ServerOptions = {}): Promise<Server> {
     const flags = [`--media-ip=${options.mediaIP ?? "127.0.0.1"}`, `--lanes=${LANES}`, ...(options.flags ?? [])];
-    const server = new Server(flags, options.env ?? {});
+    const server = new Server(flags, options.env ?? {}, options.binary ?? BINARY);
     await server.start();
     return server;
   }
@@ -89,7 +92,7 @@ export class Server {
       "--media-port=0",
       ...this.flags,
     ];
-    const child = spawn(BINARY, flags, { env: { ...env, ...this.env }, stdio: ["ignore", "pipe", "pipe"] });
+    const child = spawn(this.binary, flags, { env: { ...env, ...this.env }, stdio: ["ignore", "pipe", "pipe"] });
     this.process = child;
     const killWithUs = () => child.kill("SIGKILL");
     process.once("exit", killWithUs);

@@ -3,52 +3,7 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { BrowserContext } from "@playwright/test";
 import { Bottleneck, type Conditions, type Tally, UNSHAPED } from "./bottleneck.ts";
-
-/** IPv4 and UDP header bytes, which count toward the link's rate. */
-const HEADERS = 28;
-
-/** TCP segment size in bytes. */
-const SEGMENT = 1400;
-
-/** A packet in flight. */
-interface Travelling {
-  arrival: number;
-  deliver: () => void;
-}
-
-/** The packets in flight in one direction, in arrival order. */
-class Direction {
-  private readonly travelling: Travelling[] = [];
-  private timer: NodeJS.Timeout | undefined;
-  bottleneck = new Bottleneck(UNSHAPED);
-
-  send(bytes: number, deliver: () => void): void {
-    const arrival = this.bottleneck.arrival(performance.now(), bytes + HEADERS);
-    if (arrival === undefined) return;
-    // Never reorder, even after the conditions change.
-    this.travelling.push({ arrival: Math.max(arrival, this.travelling.at(-1)?.arrival ?? 0), deliver });
-    this.timer ??= this.wait();
-  }
-
-  get isFull(): boolean {
-    return this.bottleneck.isFull(performance.now());
-  }
-
-  stop(): void {
-    clearTimeout(this.timer);
-    this.travelling.length = 0;
-  }
-
-  private wait(): NodeJS.Timeout {
-    return setTimeout(() => this.arrive(), Math.max(0, this.travelling[0]!.arrival - performance.now()));
-  }
-
-  private arrive(): void {
-    const now = performance.now();
-    while (this.travelling.length > 0 && this.travelling[0]!.arrival <= now) this.travelling.shift()!.deliver();
-    this.timer = this.travelling.length > 0 ? this.wait() : undefined;
-  }
-}
+import { Direction, SEGMENT } from "./direction.ts";
 
 /**
  * An emulated link between a browser context and a server's media ports. It proxies UDP with a rate, loss and delay per

@@ -1,0 +1,97 @@
+import type { Browser, Page } from "puppeteer-core";
+import { instrumentScript } from "../src/instrument.ts";
+import { SLOW_DISPLAY } from "../src/slow-display.ts";
+import { TONES } from "../src/tones.ts";
+import { Link, type Protocol } from "./link.ts";
+import { PROBE } from "./probe.ts";
+import { type Role, settings } from "./settings.ts";
+import { type Camera, cameraScript, screenScript, speechScript } from "./sources.ts";
+
+/** What a participant does in a call. */
+export interface Part {
+  role?: Role;
+  /** Whether they are behind the emulated link. Exactly one participant is. */
+  linked?: boolean;
+  /** A tone never pauses, so it keeps its bitrate and shows every gap. Without a voice, they are muted. */
+  voice?: "speech" | "tone";
+  camera?: Camera;
+  screen?: boolean;
+  /** Whether they display video at full size. Other windows are small, to save CPU. */
+  watches?: boolean;
+}
+
+export interface Participant extends Part {
+  name: string;
+  page: Page;
+}
+
+/** Connects participants whose pages are still blank. Resolves once they send what their parts say. */
+export type Connect = (participants: Participant[], link: Link) => Promise<void>;
+
+declare global {
+  interface Window {
+    portAcrossLink(protocol: Protocol, port: number): Promise<number>;
+  }
+}
+
+/** The pages and the link of one call, through Hubbub or direct. */
+export class Call {
+  readonly link = new Link();
+  readonly participants: Participant[] = [];
+
+  constructor(
+    readonly kind: "hubbub" | "direct",
+    private readonly browserFor: (role: Role | undefined) => Browser,
+    private readonly connect: Connect,
+  ) {}
+
+  /** Starts the call on a clean link, and returns the participants' pages by name. */
+  async start<Name extends string>(parts: Record<Name, Part>): Promise<Record<Name, Page>> {
+    for (const [name, part] of Object.entries<Part>(parts)) {
+      this.participants.push({ ...part, name, page: await this.open(part) });
+    }
+    await this.connect(this.participants, this.link);
+    return Object.fromEntries(this.participants.map(({ name, page }) => [name, page])) as Record<Name, Page>;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.participants.map(({ page }) => page.browserContext().close()));
+    this.link.close();
+  }
+
+  private async open({ role, linked, voice, camera, screen, watches }: Part): Promise<Page> {
+    const page = await (await this.browserFor(role).createBrowserContext()).newPage();
+    page.setDefaultTimeout(60_000);
+    page.on("pageerror", (error) => console.error(`uncaught in a page: ${String(error)}`));
+    await page.setViewport(watches ? { width: 1440, height: 900 } : { width: 800, height: 450 });
+    const scripts = [SLOW_DISPLAY, instrumentScript([TONES[4 * this.participants.length]!]), PROBE];
+    if (voice === "speech") scripts.push(await speechScript());
+    if (camera) scripts.push(cameraScript(camera));
+    if (screen) scripts.push(screenScript());
+    if (linked) {
+      await page.exposeFunction("portAcrossLink", (protocol: Protocol, port: number) =>
+        this.link.portFor(protocol, settings.mediaIP, port),
+      );
+      scripts.push(`(${routeAcrossLink.toString()})(${JSON.stringify(settings.mediaIP)});`);
+    }
+    // The initial blank document has no media devices.
+    await page.evaluateOnNewDocument(`if (navigator.mediaDevices) { ${scripts.join("\n")} }`);
+    return page;
+  }
+}
+
+/** Serialized into the page: replaces every remote ICE candidate with one that leads across the link. */
+function routeAcrossLink(host: string): void {
+  const reroute = async (line: string) => {
+    if (!line.startsWith("a=candidate:")) return line;
+    const fields = line.split(" "); // foundation, component, transport, priority, address, port, ...
+    const port = await window.portAcrossLink(fields[2]!.toLowerCase() as Protocol, Number(fields[5]));
+    return [...fields.slice(0, 4), host, port, ...fields.slice(6)].join(" ");
+  };
+  window.RTCPeerConnection = class extends RTCPeerConnection {
+    override async setRemoteDescription({ type, sdp = "" }: RTCSessionDescriptionInit): Promise<void> {
+      const lines = await Promise.all(sdp.split("\r\n").map(reroute));
+      return super.setRemoteDescription({ type, sdp: lines.join("\r\n") });
+    }
+  };
+}

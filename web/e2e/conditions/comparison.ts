@@ -1,0 +1,102 @@
+import { once } from "node:events";
+import { mkdir } from "node:fs/promises";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { cpus } from "node:os";
+import type { Browser } from "puppeteer-core";
+import { afterAll, beforeAll, test } from "vitest";
+import { launchChromium, launchFirefox } from "../firefox/person.ts";
+import { Server } from "../src/server.ts";
+import { Call } from "./call.ts";
+import { directly } from "./direct.ts";
+import { fixed } from "./figures.ts";
+import { throughHubbub } from "./hubbub.ts";
+import { type Role, settings } from "./settings.ts";
+
+/** Runs one call, and returns the figures of its table cell. */
+export type Measure = (call: Call) => Promise<string[]>;
+
+/** Declares a case. `id` selects it, and `direct: false` marks one that has no counterpart without a server. */
+export type Compare = (id: string, title: string, measure: Measure, options?: { direct: boolean }) => void;
+
+/** The share of the machine's CPU above which a cell carries a warning. */
+const SATURATED = 0.85;
+
+/** Starts the browsers and prints the table's head. Call once, at the top of a test file. */
+export function setUpComparison(): Compare {
+  let chromium: Browser | undefined;
+  let firefox: Browser | undefined;
+  const emptyPage = createServer((_, response) => response.setHeader("Content-Type", "text/html").end("<body>"));
+  const browserFor = (role: Role | undefined) => (role && role === settings.inFirefox ? firefox! : chromium!);
+
+  beforeAll(async () => {
+    await once(emptyPage.listen(0, "127.0.0.1"), "listening");
+    chromium = await launchChromium();
+    if (settings.inFirefox) firefox = await launchFirefox();
+    const variants = [settings.encrypted && "encrypted", settings.inFirefox && `${settings.inFirefox} in Firefox`];
+    printRow("case", ["Hubbub", ...variants].filter(Boolean).join(", "), "direct");
+    printRow("---", "---", "---");
+  });
+
+  afterAll(async () => {
+    await Promise.all([chromium?.close(), firefox?.close()]);
+    emptyPage.close();
+  });
+
+  return (id, title, measure, { direct } = { direct: true }) => {
+    test(id, async () => {
+      const cells = ["failed", "–"];
+      const server = await Server.start({ mediaIP: settings.mediaIP, binary: settings.binary });
+      try {
+        cells[0] = await run(id, new Call("hubbub", browserFor, throughHubbub(server)), measure);
+        if (!direct || !settings.direct) return;
+        const address = `http://localhost:${(emptyPage.address() as AddressInfo).port}`;
+        cells[1] = await run(id, new Call("direct", browserFor, directly(address)), measure);
+      } finally {
+        printRow(title, ...cells);
+        await server.stop();
+      }
+    });
+  };
+}
+
+function printRow(...cells: string[]): void {
+  console.log(`| ${cells.join(" | ")} |`);
+}
+
+async function run(id: string, call: Call, measure: Measure): Promise<string> {
+  try {
+    const before = cpuTimes();
+    const figures = await measure(call);
+    const after = cpuTimes();
+    const load = 1 - (after.idle - before.idle) / (after.total - before.total);
+    if (load > SATURATED) figures.push(`**machine ${fixed(100 * load)} % busy**`);
+    const limited = await cpuLimited(call);
+    if (limited > 0) figures.push(`**sender CPU-limited for ${fixed(limited)} s**`);
+    return figures.join("; ");
+  } finally {
+    await takeScreenshots(id, call).finally(() => call.close());
+  }
+}
+
+function cpuTimes(): { idle: number; total: number } {
+  const times = cpus().map((cpu) => cpu.times);
+  return {
+    idle: times.reduce((sum, { idle }) => sum + idle, 0),
+    total: times.reduce((sum, { user, nice, sys, idle, irq }) => sum + user + nice + sys + idle + irq, 0),
+  };
+}
+
+/** The longest time for which the CPU limited an encoder, in seconds. Firefox does not report it. */
+async function cpuLimited({ participants }: Call): Promise<number> {
+  const streams = await Promise.all(participants.map(({ page }) => page.evaluate(() => window.probe.streams())));
+  return Math.max(0, ...streams.flat().map(({ counters }) => counters.cpuLimited ?? 0));
+}
+
+async function takeScreenshots(id: string, { kind, participants }: Call): Promise<void> {
+  if (!settings.screenshots) return;
+  await mkdir(settings.screenshots, { recursive: true });
+  for (const { name, page } of participants) {
+    await page.screenshot({ path: `${settings.screenshots}/${id}-${kind}-${name}.png` });
+  }
+}
