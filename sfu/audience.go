@@ -85,7 +85,7 @@ func (a *Audience) NewViewer(ctx context.Context, o Offer, browser bool) (v *Vie
 	p.viewer.Store(v)
 	if len(p.plan.VideoSlots) > 0 {
 		p.video.Fanout = video.NewFanout() // stays empty; Show expires the room's tracks
-		subscriber := video.NewSubscriber(&p.video, nil, func([]track.Slot) {})
+		subscriber := video.NewSubscriber(&p.video, nil, func([]track.Slot) {}, func() []track.Slot { return nil })
 		subscriber.AssumeFastLink()
 		subscriber.Configure(p.plan.VideoSlots)
 		p.video.Subscriber.Store(subscriber)
@@ -186,7 +186,7 @@ func (a *Audience) Show(f *Feed) {
 		}
 	}
 	if f != nil {
-		f.router.videoFanout.Expire(now)
+		f.router.videoFanout.Review(now)
 		a.spotlight.Follow(now, f.voicedAt())
 	}
 	a.black.Write(now, a.spotlight)

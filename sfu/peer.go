@@ -63,6 +63,7 @@ type Peer struct {
 	plan         sdp.Plan
 	sources      []*audio.Source
 	videoSources []*video.Source
+	watchesNone  bool // the watch list is empty
 }
 
 func newPeer(s *SFU, l *mediaWorker) *Peer {
@@ -79,6 +80,11 @@ func newPeer(s *SFU, l *mediaWorker) *Peer {
 	p.audio.OnExcess = func(bitrateCap int) {
 		if s := p.subscriber.Load(); s != nil {
 			s.reportExcess(bitrateCap)
+		}
+	}
+	p.video.OnLayers = func(layers Layers) {
+		if s := p.subscriber.Load(); s != nil {
+			s.reportLayers(layers)
 		}
 	}
 	p.close = sync.OnceValue(p.end)

@@ -6,6 +6,7 @@ import (
 	"github.com/pion/rtcp"
 
 	"hubbub/sfu/audio"
+	"hubbub/sfu/bandwidth"
 	"hubbub/sfu/metrics"
 	"hubbub/sfu/sdp"
 	"hubbub/sfu/wire"
@@ -17,16 +18,18 @@ const maxRTCPRate = 400
 
 // streamTable maps RTP headers to sources. It is immutable and replaced at each negotiation.
 type streamTable struct {
-	ids        wire.ExtensionIDs
-	sources    []*audio.Source
-	slotStats  []*audio.SlotStats
-	videoTypes payloadTypes // disjoint from audio payload types (RFC 9143, section 10.1.1)
+	ids           wire.ExtensionIDs
+	sources       []*audio.Source
+	slotStats     []*audio.SlotStats
+	videoTypes    payloadTypes // disjoint from audio payload types (RFC 9143, section 10.1.1)
+	numberedAudio bool         // the audio slots have negotiated TWCC
 }
 
 func newStreamTable(
 	ids wire.ExtensionIDs, plan sdp.Plan, sources []*audio.Source, slotStats []*audio.SlotStats,
 ) *streamTable {
 	t := &streamTable{ids: ids, sources: sources, slotStats: slotStats}
+	t.numberedAudio = len(plan.Slots) > 0 && plan.Slots[0].TransportID != 0
 	for _, s := range plan.VideoSources {
 		for _, c := range s.Codecs {
 			t.videoTypes.add(c.PayloadType)
@@ -89,7 +92,7 @@ func (p *Peer) ReceiveRTP(b []byte) {
 	}
 	counters.BytesIn.Add(uint64(len(h.Payload)))
 	s := audio.FindSource(streams.sources, &h)
-	if s == nil || s.Plan.PayloadType != h.PayloadType {
+	if s == nil || !s.Plan.Accepts(h.PayloadType) {
 		counters.Drop(metrics.Unexpected)
 		return
 	}
@@ -127,6 +130,8 @@ func (p *Peer) ReceiveRTCP(b []byte) {
 			p.handleReceptionReports(now, report.Reports, streams)
 		case *rtcp.ReceiverReport:
 			p.handleReceptionReports(now, report.Reports, streams)
+		case *rtcp.TransportLayerCC:
+			p.handleTWCC(now, report)
 		default:
 			if v := p.video.Subscriber.Load(); v != nil {
 				v.ReceiveFeedback(now, packet)
@@ -136,10 +141,20 @@ func (p *Peer) ReceiveRTCP(b []byte) {
 }
 
 func (p *Peer) handleReceptionReports(now time.Duration, blocks []rtcp.ReceptionReport, streams *streamTable) {
-	p.client.HandleReceptionReports(now, blocks)
+	rtt := p.client.HandleReceptionReports(now, blocks)
 	covered, lost := p.audio.Loss.Update(blocks, streams.slotStats)
 	p.worker.Counters.Reported.Add(covered)
 	p.worker.Counters.Lost.Add(lost)
+	p.client.Downlink.Report(now,
+		bandwidth.Report{Packets: int(covered), Lost: int(lost), RTT: rtt, Numbered: streams.numberedAudio})
+}
+
+func (p *Peer) handleTWCC(now time.Duration, f *rtcp.TransportLayerCC) {
+	if err := p.client.Downlink.Feedback(now, f); err != nil {
+		p.worker.Counters.Drop(metrics.Malformed)
+	} else if v := p.video.Subscriber.Load(); v != nil {
+		v.BudgetChanged(now)
+	}
 }
 
 // report sends the RTCP reports that are due. It runs on the peer's worker.

@@ -127,7 +127,7 @@ func TestRelayVideoStreamLimit(t *testing.T) {
 	screen := n.publishVideo(n.all[0], "p3", 13, track.Screen)
 	link.far.AddParticipant("p3", 13, track.Screen)
 	n.roll(10, append(films, screen)...)
-	require.Equal(t, []uint32{10, 11}, a.sees(), "a shown participant lost their slot")
+	require.Equal(t, []uint32{13, 10}, a.sees(), "the screen has not displaced the last camera")
 	n.roll(memory, append(films[1:], screen)...)
 	assert.Equal(t, []uint32{13, 11}, a.sees())
 }

@@ -44,6 +44,11 @@ type Attachment struct {
 	// OnExcess, if not nil, is called periodically with the room's bitrate cap in kbit/s while the peer exceeds it. The
 	// rules of OnSlots apply.
 	OnExcess func(bitrateCap int)
+	// OnLayers, if not nil, is called when other layers are wanted from the peer's camera or screen. At first all are. The
+	// rules of OnSlots apply.
+	OnLayers func(Layers)
+	// Watch is the initial value for Peer.Watch.
+	Watch []Watch
 }
 
 func newRouter(s *SFU) *Router {
@@ -76,11 +81,13 @@ func (r *Router) Attach(p *Peer, a Attachment) error {
 
 	s := newSubscriber(p, r.registry.Join(a.Participant, a.CSRC), r.registry.Generation(), a.Loopback)
 	s.audio.Configure(p.plan.Slots) // safe: the worker cannot see these slots yet
+	s.video.Watch(a.Watch)
+	p.watchesNone = a.Watch != nil && len(a.Watch) == 0
 	r.subscribers = append(r.subscribers, s)
 	p.subscriber.Store(s)
 	p.video.Subscriber.Store(s.video)
 	r.configure(s)
-	s.listen(a.OnSlots, a.OnExcess)
+	s.listen(&a)
 	return nil
 }
 
@@ -117,7 +124,7 @@ func (r *Router) configure(s *subscriber) {
 	}
 	s.inputs = inputs
 	s.video.Configure(p.plan.VideoSlots)
-	p.audio.WatchesVideo.Store(len(p.plan.VideoSlots) > 0)
+	p.updateWatching()
 	r.updateFanout()
 	for _, f := range inputs {
 		f.Activate()

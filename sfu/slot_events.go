@@ -29,6 +29,9 @@ type subscriber struct {
 
 	onExcess    func(bitrateCap int)
 	exceededCap int // bitrate cap to pass to onExcess; 0: no call pending
+
+	onLayers func(Layers)
+	layers   []Layers // the latest per source that is yet to be passed to onLayers
 }
 
 func newSubscriber(p *Peer, participant *track.Participant, generation uint64, loopback bool) *subscriber {
@@ -40,8 +43,23 @@ func newSubscriber(p *Peer, participant *track.Participant, generation uint64, l
 	s.audio = audio.NewSlots(&p.audio, p.worker.Queue, excluded,
 		func(audioSlots []Slot) { s.publish(&s.audioSlots, audioSlots) })
 	s.video = video.NewSubscriber(&p.video, participant,
-		func(videoSlots []Slot) { s.publish(&s.videoSlots, videoSlots) })
+		func(videoSlots []Slot) { s.publish(&s.videoSlots, videoSlots) }, s.audioState)
 	return s
+}
+
+// audioState returns the audio slots, which must not be modified.
+func (s *subscriber) audioState() []Slot {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.audioSlots
+}
+
+// reportLayers schedules onLayers. It is safe for concurrent use.
+func (s *subscriber) reportLayers(layers Layers) {
+	s.mu.Lock()
+	s.layers = append(slices.DeleteFunc(s.layers, func(l Layers) bool { return l.Source == layers.Source }), layers)
+	s.mu.Unlock()
+	s.peer.sfu.events.changed(s)
 }
 
 // publish stores the audio or video slots for Peer.Slots and schedules onSlots if they have changed. It is safe for
@@ -75,10 +93,10 @@ func (s *subscriber) end() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.onSlots, s.audioSlots, s.videoSlots, s.current, s.notified = nil, nil, nil, nil, nil
-	s.onExcess = nil
+	s.onExcess, s.onLayers = nil, nil
 }
 
-// slotEvents runs Attachment.OnSlots and Attachment.OnExcess on a dedicated goroutine, so that they never block a
+// slotEvents runs the callbacks of Attachment on a dedicated goroutine, so that they never block a
 // worker. Changes are coalesced: each subscriber is queued at most once.
 type slotEvents struct {
 	mu    sync.Mutex
@@ -99,10 +117,10 @@ func (e *slotEvents) close() {
 	e.done.Wait()
 }
 
-// changed queues a subscriber that has unreported slot changes or a pending onExcess.
+// changed queues a subscriber that has unreported slot changes or another pending callback.
 func (e *slotEvents) changed(s *subscriber) {
 	s.mu.Lock()
-	queue := !s.queued && (s.exceededCap != 0 || s.onSlots != nil && !slices.Equal(s.current, s.notified))
+	queue := !s.queued && (s.exceededCap != 0 || len(s.layers) > 0 || s.onSlots != nil && !slices.Equal(s.current, s.notified))
 	s.queued = s.queued || queue
 	s.mu.Unlock()
 	if !queue {
@@ -139,8 +157,14 @@ func (s *subscriber) notify() {
 	}
 	s.mu.Lock()
 	onExcess, bitrateCap := s.onExcess, s.exceededCap
-	s.exceededCap = 0
+	onLayers, layers := s.onLayers, s.layers
+	s.exceededCap, s.layers = 0, nil
 	s.mu.Unlock()
+	for _, l := range layers {
+		if onLayers != nil {
+			onLayers(l)
+		}
+	}
 	if bitrateCap != 0 && onExcess != nil {
 		onExcess(bitrateCap)
 	}
@@ -164,8 +188,8 @@ func (s *subscriber) takeChanges() (onSlots func([]Slot), changes []Slot) {
 }
 
 // listen sets the callbacks.
-func (s *subscriber) listen(onSlots func([]Slot), onExcess func(bitrateCap int)) {
+func (s *subscriber) listen(a *Attachment) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.onSlots, s.notified, s.onExcess = onSlots, s.current, onExcess
+	s.onSlots, s.notified, s.onExcess, s.onLayers = a.OnSlots, s.current, a.OnExcess, a.OnLayers
 }

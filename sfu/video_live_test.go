@@ -132,7 +132,7 @@ func TestTwoPeopleSeeEachOther(t *testing.T) {
 					slots[1].Source == track.Camera
 			})
 			wait.Until(t, "the server processes boris's feedback", func() bool {
-				return boris.peer.video.Subscriber.Load().RoundTrip() != 100*time.Millisecond
+				return boris.peer.client.Downlink.RTT() != 100*time.Millisecond
 			})
 		})
 	}

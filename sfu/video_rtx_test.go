@@ -3,6 +3,7 @@ package sfu
 import (
 	"bytes"
 	"encoding/binary"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -111,12 +112,17 @@ func TestRetransmissionWithoutRTX(t *testing.T) {
 
 // Keyframe requests reach the publisher, rate limited across all subscribers.
 func TestKeyframeRequestsAreForwarded(t *testing.T) {
-	r, _, viewer, camera := newScene(t, 1, 900)
+	r, _, first, camera := newScene(t, 1, 900)
+	viewers := []*videoPerson{first}
+	for i := range uint32(3) {
+		viewers = append(viewers, r.join(fmt.Sprint("other", i), 10+i, videoOptions{slots: 1}))
+	}
 	camera.play(30)
 	camera.asked()
-	slot := viewer.peer.plan.VideoSlots[0]
 	asked := 0
-	for range 200 {
+	for i := range 200 {
+		viewer := viewers[i/50]
+		slot := viewer.peer.plan.VideoSlots[0]
 		viewer.feedback(&rtcp.PictureLossIndication{MediaSSRC: slot.SSRC})
 		viewer.feedback(
 			&rtcp.FullIntraRequest{MediaSSRC: slot.SSRC, FIR: []rtcp.FIREntry{{SSRC: slot.SSRC, SequenceNumber: 1}}},

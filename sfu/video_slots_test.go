@@ -71,10 +71,10 @@ func TestSlotsGoToTheNextSource(t *testing.T) {
 	seen := viewer.videoPackets(0)
 	require.True(t, len(seen) > 0 && slices.Equal(seen[0].CSRC, []uint32{2}), "%d packets from boris", len(seen))
 
-	// A screen has priority over earlier cameras but does not evict them.
+	// A screen displaces a camera.
 	first.next(false)
 	screen.next(true)
-	requireSees(t, viewer, "boris/camera")
+	requireSees(t, viewer, "boris/screen")
 	boris.leave()
 	requireSees(t, viewer, "clara/camera")
 	clara.leave()
@@ -93,7 +93,7 @@ func TestScreensBeforeCameras(t *testing.T) {
 	boris.encoder("camera", "", 9000, 1, 900).next(true)
 	anna.encoder("screen", "", 9100, 1, 900).next(true)
 	viewer := r.join("viewer", 9, videoOptions{slots: 2})
-	requireSees(t, viewer, "anna/screen", "anna/camera")
+	requireSees(t, viewer, "anna/camera", "anna/screen") // the first is beside her microphone
 }
 
 // Muting affects only audio; video stops when the client stops publishing it.

@@ -42,6 +42,7 @@ func (s *Server) ownModules() []module.Module {
 		Methods: []caller.Method{
 			serve[negotiateResult]("negotiate", negotiate, wire.NeedsConnection),
 			serve[struct{}]("set_mix", setMix, wire.NeedsConnection),
+			serve[struct{}]("watch", watch, wire.NeedsConnection),
 			serve[iceServersResult]("ice_servers", iceServersAgain, wire.BeforeConnect, wire.NeedsConnection),
 		},
 	}}

@@ -84,6 +84,7 @@ type Server struct {
 	dbQueue     *quota.FairQueue      // for requests that use the database
 	httpRate    *quota.NetworkLimiter // for methods called over HTTP
 	httpPermits *quota.Pool
+	watchRate   *quota.Limiter[string] // by session ID
 
 	// untrustedProxy logs an untrusted proxy only once.
 	untrustedProxy sync.Once
@@ -111,6 +112,7 @@ func New(ctx context.Context, cfg Config) *Server {
 		dbQueue:     quota.NewFairQueue(max(4, 2*runtime.GOMAXPROCS(0)), maxDBQueue),
 		httpRate:    quota.NewNetworkLimiter(time.Second/callsPerSecond, callsBurst),
 		httpPermits: quota.NewPool(maxConcurrentCalls),
+		watchRate:   quota.NewLimiter[string](watchInterval, watchBurst),
 		conns:       make(map[*wire.Conn]struct{}),
 		idle:        make(chan struct{}),
 	}

@@ -95,6 +95,8 @@ type (
 		Source      *string `json:"source"`
 		// The slot carries the room's mix, and its packets name the current speakers; see `set_mix`.
 		Mix bool `json:"mix,omitempty"`
+		// Why the slot's video is not being sent: the connection is too slow, or the client cannot decode it.
+		Paused string `json:"paused,omitempty" enum:"bandwidth,codec"`
 	}
 
 	// ChatResult is the message that was sent.
@@ -224,7 +226,7 @@ func MessageOf(m room.Message) Message {
 func SlotsOf(slots []sfu.Slot) []Slot {
 	out := make([]Slot, 0, len(slots))
 	for _, s := range slots {
-		o := Slot{Mid: s.Mid, Kind: s.Kind, Mix: s.Mix}
+		o := Slot{Mid: s.Mid, Kind: s.Kind, Mix: s.Mix, Paused: string(s.Paused)}
 		if s.Participant != "" {
 			participant, source := s.Participant, string(s.Source)
 			o.Participant, o.Source = &participant, &source
@@ -252,6 +254,8 @@ const (
 	// The client's audio exceeds the room's bitrate cap, so the server drops some packets. Repeated every 10 s while
 	// this lasts.
 	noticeOverBitrateCap wire.Notice[thinnedEvent] = "sound_thinned"
+	// The simulcast layers of the client's camera or screen that have viewers changed. It need not encode the others.
+	noticeLayers wire.Notice[layersEvent] = "layers"
 )
 
 // Notifications lists the room notifications.
@@ -259,7 +263,7 @@ func Notifications() []wire.NotificationSpec {
 	return []wire.NotificationSpec{
 		noticeJoined.Spec(), noticeUpdated.Spec(), noticeLeft.Spec(), noticeRoom.Spec(), noticeParticipants.Spec(),
 		noticeChat.Spec(),
-		noticeSlots.Spec(), noticeOverBitrateCap.Spec(),
+		noticeSlots.Spec(), noticeOverBitrateCap.Spec(), noticeLayers.Spec(),
 	}
 }
 
@@ -280,6 +284,13 @@ func eventOf(e room.Event) []byte {
 type thinnedEvent struct {
 	// The audio bitrate cap per participant, in kbit/s.
 	Most int `json:"most"`
+}
+
+type layersEvent struct {
+	Source string `json:"source" enum:"camera,screen"`
+	// The indexes of the layers, in the order of the offer. If it is empty, send only enough of the first to keep the
+	// track alive.
+	Wanted []int `json:"wanted"`
 }
 
 type slotsEvent struct {
@@ -379,6 +390,11 @@ func (Encoder) Slots(slots []sfu.Slot) []byte {
 // BitrateExceeded encodes a sound_thinned notification.
 func (Encoder) BitrateExceeded(most int) []byte {
 	return noticeOverBitrateCap.Frame(thinnedEvent{most})
+}
+
+// Layers encodes a layers notification.
+func (Encoder) Layers(l sfu.Layers) []byte {
+	return noticeLayers.Frame(layersEvent{Source: string(l.Source), Wanted: l.Wanted.Indexes()})
 }
 
 // EncodeError encodes err as a JSON [wire.Error].

@@ -29,12 +29,13 @@ type Client interface {
 // Encoder encodes notifications and responses for clients. Its methods run under the room lock, so that all clients see
 // the same order, and must not block.
 type Encoder interface {
-	// Event, Changes, Message, Slots and BitrateExceeded encode notifications. BitrateExceeded warns a client that its
-	// audio is over the room's bitrate cap, given in kbit/s.
+	// Event, Changes, Message, Slots, Layers and BitrateExceeded encode notifications. BitrateExceeded warns a client
+	// that its audio is over the room's bitrate cap, given in kbit/s.
 	Event(room.Event) []byte
 	Changes(Changes) []byte
 	Message(room.Message) []byte
 	Slots([]sfu.Slot) []byte
+	Layers(sfu.Layers) []byte
 	BitrateExceeded(maxKbps int) []byte
 	// Participant encodes a participant for Room.
 	Participant(room.Participant) []byte

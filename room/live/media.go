@@ -228,6 +228,7 @@ func (r *liveRoom) attach(m *member, md *media, p room.Participant) error {
 	if md == nil {
 		m.slots.hold()
 		m.applyPermissions(p)
+		m.applyWatch()
 		return nil
 	}
 	feed := &slotFeed{encoder: r.rooms.cfg.Encoder, held: true}
@@ -239,6 +240,8 @@ func (r *liveRoom) attach(m *member, md *media, p room.Participant) error {
 		VideoPublishing: p.MayPublishVideo() && !gated,
 		OnSlots:         feed.changed,
 		OnExcess:        feed.exceeded,
+		OnLayers:        feed.layersChanged,
+		Watch:           m.seat.watchList(),
 	})
 	if err != nil {
 		return err

@@ -69,11 +69,15 @@ func (rl *relays) openToOwner(p node.Process, rt *route, number uint32) {
 	}
 }
 
+// maxRelayedVideos is the number of a room's videos that a node offers to another. It is far above the video slots, since
+// each viewer chooses their own. Only those that are watched are sent.
+const maxRelayedVideos = 256
+
 // attach creates a relay to a node, replacing any existing one. It sends to route number and receives on rt.
 func (rl *relays) attach(p node.Process, rt *route, number uint32) bool {
 	rs := rl.room.rooms
 	media, err := rl.room.router.AttachRelay(sfu.RelayConfig{
-		Streams: rs.cfg.Slots, VideoStreams: rs.cfg.VideoSlots,
+		Streams: rs.cfg.Slots, VideoStreams: maxRelayedVideos * min(rs.cfg.VideoSlots, 1),
 		Send:      routeSender(rs.nodes.Links.SendDatagram, p, number),
 		SendVideo: routeSender(rs.nodes.Links.SendBulk, p, number),
 	})

@@ -53,6 +53,9 @@ func (textEncoder) Participant(p room.Participant) []byte {
 func (textEncoder) Room(to []byte, _ room.Info, participants [][]byte) []byte {
 	return fmt.Appendf(to, "[%s]", bytes.Join(participants, []byte(",")))
 }
+func (textEncoder) Layers(l sfu.Layers) []byte {
+	return fmt.Appendf(nil, "%s %v", l.Source, l.Wanted.Indexes())
+}
 func (textEncoder) BitrateExceeded(most int) []byte { return fmt.Appendf(nil, "thinned to %d", most) }
 func (textEncoder) EncodeError(err error) []byte    { return fmt.Appendf(nil, "%q", err) }
 

@@ -15,7 +15,8 @@ type Seat struct {
 	client  Client
 	gate    *Gate // nil: only the participant's state controls forwarding
 
-	acceptsMix atomic.Bool // see AcceptMix
+	acceptsMix atomic.Bool                 // see AcceptMix
+	watched    atomic.Pointer[[]sfu.Watch] // see Watch; nil until it is called
 
 	mu        sync.Mutex
 	member    *member // nil outside of a room
@@ -132,6 +133,7 @@ func (s *Seat) vacate(m *member) {
 	}
 	s.mu.Unlock()
 	if vacated {
+		s.watched.Store(nil)
 		m.room.rooms.observe(func(o Observer) { o.Vacated(s) })
 	}
 }

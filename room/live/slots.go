@@ -7,7 +7,7 @@ import (
 	"hubbub/sfu"
 )
 
-// slotFeed notifies a session of slot assignments. It buffers changes while a response containing the slots is built,
+// slotFeed notifies a session of slot assignments and wanted layers. It buffers changes while a response containing the slots is built,
 // so that none overtakes the response. A nil feed, for a participant without media, is a no-op. It is safe for
 // concurrent use.
 type slotFeed struct {
@@ -16,7 +16,8 @@ type slotFeed struct {
 	mu      sync.Mutex
 	seat    *Seat
 	held    bool
-	pending []sfu.Slot // latest per mid, while held
+	pending []sfu.Slot   // latest per mid, while held
+	layers  []sfu.Layers // latest per source
 }
 
 // changed is the SFU's callback for reassigned slots.
@@ -46,7 +47,8 @@ func (f *slotFeed) hold() {
 	f.held = true
 }
 
-// release flushes the buffered changes to the seat, and sends later ones directly.
+// release flushes the buffered changes to the seat, and sends later ones directly. It repeats the wanted layers,
+// since a client that was disconnected has missed them.
 func (f *slotFeed) release(to *Seat) {
 	if f == nil {
 		return
@@ -57,6 +59,19 @@ func (f *slotFeed) release(to *Seat) {
 	if len(f.pending) > 0 {
 		f.notify(f.pending)
 		f.pending = nil
+	}
+	for _, l := range f.layers {
+		to.client.Notify(f.encoder.Layers(l))
+	}
+}
+
+// layersChanged is the SFU's callback for the layers that are wanted from the client.
+func (f *slotFeed) layersChanged(layers sfu.Layers) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.layers = append(slices.DeleteFunc(f.layers, func(l sfu.Layers) bool { return l.Source == layers.Source }), layers)
+	if !f.held {
+		f.seat.client.Notify(f.encoder.Layers(layers))
 	}
 }
 

@@ -144,6 +144,9 @@ func (p *Packet) updateTrack() {
 	if p.VAD.Voice {
 		p.Track.VoicedAt.Store(int64(p.Arrival))
 	}
+	if p.VAD.Established && p.Track.Source == track.Microphone {
+		p.Track.Participant.SpokeAt.Store(int64(p.Arrival))
+	}
 }
 
 // deliver enqueues packets on all workers. It consumes the caller's references.

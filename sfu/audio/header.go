@@ -11,6 +11,9 @@ type headers struct {
 	bare    rtp.Header
 	leveled [256]*leveledHeader // by audio level extension ID; allocated on first use
 	csrc    [1]uint32           // the publisher's CSRC; shared by all headers
+
+	numbered rtp.Header // see withNumber
+	number   [2]byte    // its transport-wide sequence number
 }
 
 // leveledHeader is a header with the audio level extension (RFC 6464).
@@ -45,6 +48,19 @@ func (h *headers) leveledFor(s *slotStream, level speech.Level) *rtp.Header {
 	}
 	header.Version, header.PayloadType, header.SSRC = 2, s.payloadType, s.ssrc
 	return header
+}
+
+// withNumber returns a copy of a stream's header that also has h.number, valid until the next call.
+func (h *headers) withNumber(header *rtp.Header, s *slotStream) *rtp.Header {
+	extensions := append(h.numbered.Extensions[:0], header.Extensions...)
+	h.numbered = *header
+	h.numbered.Extension, h.numbered.Extensions = true, extensions
+	h.numbered.ExtensionProfile = rtp.ExtensionProfileOneByte
+	if max(s.levelID, s.transportID) > 14 {
+		h.numbered.ExtensionProfile = rtp.ExtensionProfileTwoByte
+	}
+	_ = h.numbered.SetExtension(s.transportID, h.number[:]) // fails only for ID 0
+	return &h.numbered
 }
 
 func newLeveledHeader(id uint8) *leveledHeader {

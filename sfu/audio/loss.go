@@ -25,17 +25,10 @@ const (
 	lightLoss  = 5    // losing at most this many clears it
 )
 
-// RED is enabled above 3% loss and disabled below 2%. This is evaluated whenever loss is found heavy.
-const (
-	severeLoss     = 30 // per mille
-	severeLossExit = 20
-)
-
 // Loss tracks a subscriber's audio loss from its receiver reports.
 type Loss struct {
 	fraction atomic.Uint32 // in 1/256
 	heavy    atomic.Bool
-	severe   atomic.Bool
 
 	// Packets in the current measurement. RTCP goroutine only.
 	expected, lost int
@@ -87,9 +80,6 @@ func (l *Loss) Last() uint8 { return uint8(min(l.fraction.Load(), 255)) }
 // Heavy reports whether downlink loss is too high for merged packets.
 func (l *Loss) Heavy() bool { return l.heavy.Load() }
 
-// Severe reports whether downlink loss is high enough for RED.
-func (l *Loss) Severe() bool { return l.severe.Load() }
-
 // Update processes the report blocks for the client's audio slots. The slot with the least loss counts, since the
 // others may include uplink loss. It returns the number of packets covered and how many of them were lost on the
 // downlink.
@@ -119,7 +109,7 @@ func (l *Loss) Update(blocks []rtcp.ReceptionReport, stats []*SlotStats) (covere
 	return covered, lost
 }
 
-// count updates the heavy and severe flags from downlink loss. It returns the number of packets the block covers and
+// count updates the heavy flag from downlink loss. It returns the number of packets the block covers and
 // the number lost, which is negative if packets arrived late.
 func (l *Loss) count(line *SlotStats, b *rtcp.ReceptionReport) (covered, gone int) {
 	const counterBits = 24 // cumulative loss is a signed 24-bit number (RFC 3550, section 6.4.1)
@@ -137,16 +127,10 @@ func (l *Loss) count(line *SlotStats, b *rtcp.ReceptionReport) (covered, gone in
 	switch {
 	case l.lost > heavyLoss:
 		l.heavy.Store(true)
-		if share := 1000 * l.lost / l.expected; share > severeLoss || share < severeLossExit {
-			l.severe.Store(share > severeLoss)
-		}
 	case l.expected < lossWindow:
 		return covered, gone
 	case l.lost <= lightLoss:
 		l.heavy.Store(false)
-	}
-	if l.lost <= heavyLoss {
-		l.severe.Store(false)
 	}
 	l.expected, l.lost = 0, 0
 	return covered, gone

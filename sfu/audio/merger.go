@@ -171,7 +171,7 @@ func (v *speaker) add(p *Packet, frames *opus.Packet) bool {
 	}
 	merged.Length = len(payload)
 	merged.Arrival, merged.Track, merged.Sender = p.Arrival, p.Track, p.Sender
-	merged.Position = first.Position
+	merged.Position, merged.onset = first.Position, first.onset
 	merged.Position.Duration, merged.Position.Merged, merged.Position.Span = p.Position.Duration, 1, span
 	merged.VAD = first.VAD.Or(p.VAD)
 	merged.Level = first.Level.Or(p.Level)

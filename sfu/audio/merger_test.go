@@ -394,14 +394,13 @@ func TestHeavyLossCountsOnlyDownlink(t *testing.T) {
 		name     string
 		down, up int // one in N packets is lost
 		heavy    bool
-		severe   bool
 	}{
-		{"none", 0, 0, false, false},
-		{"5 % down", 20, 0, true, true},
-		{"2 % down", 50, 0, true, false},
-		{"0.4 % down", 250, 0, false, false},
-		{"5 % up", 0, 20, false, false},
-		{"5 % up and 2 % down", 50, 20, true, false},
+		{"none", 0, 0, false},
+		{"5 % down", 20, 0, true},
+		{"2 % down", 50, 0, true},
+		{"0.4 % down", 250, 0, false},
+		{"5 % up", 0, 20, false},
+		{"5 % up and 2 % down", 50, 20, true},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			c := &Client{}
@@ -429,7 +428,6 @@ func TestHeavyLossCountsOnlyDownlink(t *testing.T) {
 				}
 			}
 			assert.Equal(t, test.heavy, c.Loss.Heavy(), "heavy")
-			assert.Equal(t, test.severe, c.Loss.Severe(), "severe")
 			assert.EqualValues(t, 4750, judged, "from the first report to the last")
 			wantLost := 0
 			if test.down > 0 {
@@ -442,8 +440,7 @@ func TestHeavyLossCountsOnlyDownlink(t *testing.T) {
 					report(i)
 				}
 			}
-			assert.False(t, c.Loss.Heavy() || c.Loss.Severe(),
-				"loss is still heavy or severe after a minute without any")
+			assert.False(t, c.Loss.Heavy(), "loss is still heavy after a minute without any")
 		})
 	}
 }

@@ -230,7 +230,7 @@ func (s *Slots) sendMix(now time.Duration, m *Mix) {
 		header := s.queue.headers.leveledFor(stream, m.Level)
 		header.SequenceNumber, header.Timestamp, header.Marker, header.CSRC = seq, timestamp, m.Marker && i == 0,
 			m.Speakers
-		if s.transmit(now, stream, header, p.Payload) {
+		if s.transmit(now, stream, header, p.Payload, p.Duration) {
 			counters.Mixed.Add(1)
 		}
 	}

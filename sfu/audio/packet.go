@@ -20,7 +20,8 @@ type Packet struct {
 	Level    speech.Level
 	Marker   bool
 
-	next *Packet // next packet of the same batch; holds a reference
+	onset *Onset  // the source's; may be nil
+	next  *Packet // next packet of the same batch; holds a reference
 }
 
 var packetPool = sync.Pool{New: func() any { return new(Packet) }}
@@ -35,7 +36,7 @@ func NewPacket(payload []byte) *Packet {
 func (p *Packet) release() {
 	for p != nil && p.Unref() {
 		next := p.next
-		p.next = nil
+		p.next, p.onset = nil, nil
 		packetPool.Put(p)
 		p = next
 	}

@@ -1,14 +1,50 @@
 package audio
 
-import "hubbub/sfu/wire"
+import (
+	"encoding/binary"
+
+	"hubbub/sfu/bandwidth"
+	"hubbub/sfu/wire"
+)
 
 const (
-	// redDistance is the number of previous packets repeated in each packet. Two recovers two consecutive losses.
-	redDistance = 2
+	redDistance = bandwidth.MaxRedundancy
 	// Limits of the block header fields (RFC 2198, section 3).
 	maxBlockLength = 1<<10 - 1
 	maxBlockOffset = 1<<14 - 1
+	// maxREDBlocks limits the blocks of a received packet. libwebrtc sends at most nine redundant ones.
+	maxREDBlocks = 10
 )
+
+// redFrame is a block of a received RED packet.
+type redFrame struct {
+	offset  uint32 // how much older than the packet it is, in RTP timestamp units
+	payload []byte
+}
+
+// parseRED appends the blocks of a RED payload, the primary one last. They alias b. ok is false if it is malformed, has
+// more than maxREDBlocks, or holds another payload type than opus.
+func parseRED(to []redFrame, b []byte, opus uint8) (frames []redFrame, ok bool) {
+	const follows, headerLength = 0x80, 4
+	headers := 0
+	for headers < len(b) && b[headers] == follows|opus {
+		headers += headerLength
+	}
+	if headers >= len(b) || b[headers] != opus || headers/headerLength >= maxREDBlocks {
+		return nil, false
+	}
+	rest := b[headers+1:]
+	for at := 0; at < headers; at += headerLength {
+		header := binary.BigEndian.Uint32(b[at:])
+		length := int(header & maxBlockLength)
+		if length > len(rest) {
+			return nil, false
+		}
+		to = append(to, redFrame{offset: header >> 10 & maxBlockOffset, payload: rest[:length]})
+		rest = rest[length:]
+	}
+	return append(to, redFrame{payload: rest}), true
+}
 
 // redEncoder encodes a stream as RED (RFC 2198).
 type redEncoder struct {
@@ -21,14 +57,14 @@ type redBlock struct {
 	payload   []byte
 }
 
-// encode returns a RED payload with payload and its predecessors, all of payload type opus. The result is valid until
-// the next call. ok is false if no redundant block is available or fits.
-func (r *redEncoder) encode(timestamp uint32, payload []byte, opus uint8) (all []byte, ok bool) {
+// encode returns a RED payload with payload and up to distance predecessors, all of payload type opus. The result is
+// valid until the next call. ok is false if no redundant block is available or fits.
+func (r *redEncoder) encode(timestamp uint32, payload []byte, opus, distance uint8) (all []byte, ok bool) {
 	all = r.buffer[:0]
 	var repeated [redDistance][]byte // oldest first, in header order
 	count, length := 0, 1+len(payload)
-	for i := range r.older {
-		b := &r.older[len(r.older)-1-i]
+	for i := range distance {
+		b := &r.older[distance-1-i]
 		offset := timestamp - b.timestamp
 		added := 4 + len(b.payload)
 		if len(b.payload) == 0 || len(b.payload) > maxBlockLength || offset == 0 || offset > maxBlockOffset ||

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"hubbub/sfu/bandwidth"
 	"hubbub/sfu/wire"
 )
 
@@ -45,7 +46,7 @@ func TestREDCarriesPreviousPackets(t *testing.T) {
 			payload := bytes.Repeat([]byte{rapid.Byte().Draw(t, "sound")},
 				rapid.IntRange(1, wire.MaxPayload).Draw(t, "length"))
 			sent[timestamp] = payload
-			all, ok := r.encode(timestamp, payload, 111)
+			all, ok := r.encode(timestamp, payload, 111, redDistance)
 			if !ok {
 				continue
 			}
@@ -74,7 +75,7 @@ func TestSevereLossEnablesRED(t *testing.T) {
 		for range 5 {
 			assert.EqualValues(t, 111, speak().PayloadType)
 		}
-		e.client.Loss.severe.Store(true)
+		e.client.Downlink.Report(0, bandwidth.Report{Packets: 250, Lost: 20})
 		assert.EqualValues(t, 111, speak().PayloadType, "no earlier packets to repeat yet")
 		second, third, last := unpacked(t, speak().Payload), unpacked(t, speak().Payload), speak()
 		assert.EqualValues(t, 63, last.PayloadType)

@@ -11,6 +11,7 @@ import (
 	"hubbub/sfu/metrics"
 	"hubbub/sfu/rewrite"
 	"hubbub/sfu/sdp"
+	"hubbub/sfu/speech"
 	"hubbub/sfu/track"
 	"hubbub/sfu/wire"
 	"hubbub/sfu/worker"
@@ -35,6 +36,8 @@ type Slots struct {
 	takesMerged bool          // streams get merged packets once warmed up
 	warmingUp   bool          // at least one stream is warming up
 	mix         mixState
+
+	floor *speech.Assigner // the speakers that a congested link has room for; nil while there is no limit
 
 	slots      []sdp.Slot
 	reportedAt time.Duration // time of the last sender reports
@@ -69,6 +72,7 @@ type slotStream struct {
 	// From the SDP answer.
 	payloadType, levelID uint8
 	redType              uint8 // 0: RED not negotiated
+	transportID          uint8 // 0: TWCC not negotiated
 	ssrc                 uint32
 
 	stats *SlotStats
@@ -89,18 +93,7 @@ func newSlotStream(now time.Duration, plan *sdp.Slot, stats *SlotStats) *slotStr
 // applyPlan sets the negotiated header fields.
 func (s *slotStream) applyPlan(plan *sdp.Slot) {
 	s.ssrc, s.payloadType, s.levelID, s.redType = plan.SSRC, plan.PayloadType, plan.LevelID, plan.REDType
-}
-
-// encodeRED wraps a payload in RED if previous packets are available.
-func (s *slotStream) encodeRED(header *rtp.Header, payload []byte) []byte {
-	if s.red == nil {
-		s.red = &redEncoder{}
-	}
-	if all, ok := s.red.encode(header.Timestamp, payload, s.payloadType); ok {
-		header.PayloadType = s.redType
-		return all
-	}
-	return payload
+	s.transportID = plan.TransportID
 }
 
 // Configure applies the slots of an answer. Existing slots keep their streams and tracks. The next Fanout.Update fills
@@ -154,6 +147,9 @@ func (s *Slots) fill(tracks []*track.Track) {
 }
 
 func (s *Slots) remove(t *track.Track) {
+	if s.floor != nil {
+		s.floor.Remove(t.Key)
+	}
 	if s.Selection.Remove(t) {
 		s.publish()
 	}
@@ -249,7 +245,23 @@ func (s *Slots) forward(now time.Duration, p *Packet) {
 		s.hideMix()
 	}
 	stream := s.streamOf(now, i)
-	seq, timestamp, ok := stream.rewriter.Next(now, p.Position)
+	admitted, won := s.admit(now, p)
+	if !admitted {
+		stream.rewriter.Interrupt()
+		counters.Drop(metrics.Congested)
+		return
+	}
+	if switched || won {
+		stream.rewriter.Interrupt() // which also rejects the packets that it has sent already
+		p.ReplayOnset(func(earlier *Packet) { s.send(earlier.Arrival, now, stream, earlier) })
+	}
+	s.send(now, now, stream, p)
+}
+
+// send sends a packet in a slot's stream, timed as if it were sent at the time at.
+func (s *Slots) send(at, now time.Duration, stream *slotStream, p *Packet) {
+	counters := &s.queue.Counters
+	seq, timestamp, ok := stream.rewriter.Next(at, p.Position)
 	if !ok {
 		counters.Drop(metrics.Late)
 		return
@@ -257,10 +269,7 @@ func (s *Slots) forward(now time.Duration, p *Packet) {
 	header := s.queue.headers.build(stream, p)
 	header.SequenceNumber, header.Timestamp = seq, timestamp
 	payload := p.Payload()
-	if stream.redType != 0 && s.client.Loss.Severe() {
-		payload = stream.encodeRED(header, payload)
-	}
-	if s.transmit(now, stream, header, payload) && p.Position.Merged > 0 {
+	if s.transmit(now, stream, header, payload, p.Position.Span+p.Position.Duration) && p.Position.Merged > 0 {
 		counters.Merged.Add(1)
 	}
 }
@@ -273,9 +282,12 @@ func (s *Slots) streamOf(now time.Duration, slot int) *slotStream {
 	return s.streams[slot]
 }
 
-// transmit sends and counts a packet, and reports whether it was sent.
-func (s *Slots) transmit(now time.Duration, stream *slotStream, header *rtp.Header, payload []byte) bool {
+// transmit sends and counts a packet with that many samples, and reports whether it was sent.
+func (s *Slots) transmit(now time.Duration, stream *slotStream, header *rtp.Header, payload []byte, samples uint32) bool {
 	counters := &s.queue.Counters
+	if plan := s.client.Downlink.Audio(); plan.Measured {
+		header, payload = s.measure(stream, header, payload, samples, plan.Redundancy)
+	}
 	if err := s.client.Transport.SendRTP(header, payload); err != nil {
 		counters.Drop(metrics.Unsent)
 		return false

@@ -76,6 +76,7 @@ type Source struct {
 	// musicMode is set while the detector uses only the audio level.
 	musicMode     bool
 	policer       policer
+	onset         Onset
 	tapStates     [tapKinds]tapState
 	sequencer     *rewrite.Source
 	stream        uint64 // stream ID of the sequencer
@@ -168,6 +169,47 @@ func (s *Source) Receive(now time.Duration, h *wire.Header) {
 	}
 	s.stats.Observe(now, h, s.skipped)
 	s.skipped = 0
+	if h.PayloadType == s.Plan.PayloadType {
+		s.forward(now, h, t)
+	} else {
+		s.forwardRED(now, h, t)
+	}
+}
+
+// forwardRED forwards the frames of a RED packet as plain Opus: those that replace lost packets, then its own.
+//
+// A block has no sequence number. Senders repeat their latest packets in order (libwebrtc's audio_encoder_copy_red.cc),
+// so its position gives it. It has no audio level either, and takes the packet's.
+func (s *Source) forwardRED(now time.Duration, h *wire.Header, t *track.Track) {
+	var space [maxREDBlocks]redFrame
+	frames, ok := parseRED(space[:0], h.Payload, s.Plan.PayloadType)
+	if !ok {
+		s.client.Worker.Counters.Drop(metrics.Malformed)
+		return
+	}
+	frames = frames[max(len(frames)-1-s.sequencer.Missed(h.Seq), 0):]
+	for i, f := range frames {
+		behind := uint16(len(frames) - 1 - i)
+		if len(f.payload) == 0 {
+			continue
+		}
+		if behind > 0 {
+			s.client.Worker.Counters.Recovered.Add(1)
+		}
+		plain := *h
+		plain.Seq, plain.Timestamp, plain.Payload = h.Seq-behind, h.Timestamp-f.offset, f.payload
+		plain.Marker = h.Marker && behind == 0
+		s.forward(now, &plain, t)
+	}
+}
+
+// forward forwards an Opus packet unless it is silent, a duplicate or over the bitrate cap.
+func (s *Source) forward(now time.Duration, h *wire.Header, t *track.Track) {
+	counters := &s.client.Worker.Counters
+	if s.sequencer.Seen(h.Seq) {
+		counters.Drop(metrics.Duplicate)
+		return
+	}
 	vad := s.detectVoice(now, h)
 	s.record(now, h, t, vad)
 	if !vad.Forwardable(int(t.Held.Load())) {
@@ -192,6 +234,7 @@ func (s *Source) Receive(now time.Duration, h *wire.Header) {
 	packet.Arrival, packet.Track, packet.Sender = now, t, s.client.Client
 	packet.Position, packet.VAD = pos, vad
 	packet.Level, packet.Marker = h.Level, h.Marker
+	s.onset.Add(packet)
 	s.client.Fanout.Distribute(packet, s.client.Client)
 }
 

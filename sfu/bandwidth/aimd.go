@@ -13,15 +13,21 @@ const (
 	capacityAlpha = 0.05 // EWMA weight of a new capacity sample
 	packetBits    = 1200 * 8
 
+	// While less than idleRatio of the rate is sent, overuse reduces the rate by idleBackoff at most.
+	idleRatio   = 0.6
+	idleBackoff = 0.75
+
 	// Overuse with less queuing delay is jitter or a keyframe burst.
 	minOveruseQueue = 25 * time.Millisecond
 	// Above this queuing delay the rate does not increase, whatever the trend.
 	longQueue = 60 * time.Millisecond
 	// A queue this long is drained even if it has stopped growing, since the buffer may be full. If drainSteps
-	// decreases do not shorten it, cross traffic causes it, and backing off further would only cede the link.
+	// decreases do not shorten it, cross traffic or a new route causes it. Backing off further would only cede the link,
+	// so that much delay is ignored.
 	fullQueue   = 100 * time.Millisecond
 	drainSteps  = 3
 	drainEffect = 0.9
+	drainWait   = 500 * time.Millisecond // for the effect of the last one
 )
 
 // aimd is the rate controller of draft-ietf-rmcat-gcc-02, section 5.5.
@@ -33,28 +39,33 @@ type aimd struct {
 
 	drains  int           // decreases made to drain the queue
 	drained time.Duration // queuing delay before the first of them
+	foreign time.Duration // the part of the queuing delay that they have not changed
 
 	// Link capacity estimate, from the acked rate at overuse: mean (0 if unknown) and normalized variance.
 	capacity, variance float64
 }
 
-// update adjusts the rate after feedback, given the overuse detector's state, the queuing delay and the acked rate.
-func (a *aimd) update(now time.Duration, state usage, queue, rtt time.Duration, acked *ackedRate) {
-	if queue < longQueue {
+// update adjusts the rate after feedback, given the overuse detector's state, the queuing delay and the measured rates.
+func (a *aimd) update(now time.Duration, state usage, queue, rtt time.Duration, acked, sent *ackedRate) {
+	if a.foreign = min(a.foreign, queue); a.drains >= drainSteps && now-a.reduced >= drainWait &&
+		!a.selfInflicted(a.own(queue)) {
+		a.foreign = queue
+	}
+	if queue = a.own(queue); queue < longQueue {
 		a.drains = 0
 	}
 	pause := min(max(rtt, 10*time.Millisecond), 200*time.Millisecond)
 	switch {
 	case state == overuse && queue >= minOveruseQueue:
 		if now-a.reduced >= pause {
-			a.decrease(now, acked)
+			a.decrease(now, acked, sent)
 		}
 	case state == underuse || state == overuse:
 		a.holding = true
 	case queue >= fullQueue && a.selfInflicted(queue):
 		if now-a.reduced >= pause+200*time.Millisecond {
 			a.drains++
-			a.decrease(now, acked)
+			a.decrease(now, acked, sent)
 		}
 	case a.holding:
 		a.holding = false
@@ -66,6 +77,9 @@ func (a *aimd) update(now time.Duration, state usage, queue, rtt time.Duration, 
 	}
 }
 
+// own returns the part of a queuing delay that our traffic may have caused.
+func (a *aimd) own(queue time.Duration) time.Duration { return max(queue-a.foreign, 0) }
+
 // selfInflicted reports whether our own traffic appears to cause a long queue.
 func (a *aimd) selfInflicted(queue time.Duration) bool {
 	if a.drains == 0 || float64(queue) < drainEffect*float64(a.drained) {
@@ -74,11 +88,16 @@ func (a *aimd) selfInflicted(queue time.Duration) bool {
 	return a.drains < drainSteps
 }
 
-func (a *aimd) decrease(now time.Duration, acked *ackedRate) {
+func (a *aimd) decrease(now time.Duration, acked, sent *ackedRate) {
 	a.changed, a.reduced, a.holding = now, now, true
 	ackedBps := acked.peak()
 	if ackedBps == 0 {
 		a.rate *= backoff
+		return
+	}
+	if sentBps, _ := sent.rate(); sentBps < idleRatio*a.rate && ackedBps >= backoff*sentBps {
+		// The acked rate is that of a mostly idle sender, such as a screen at the turn of a page, and not the link's.
+		a.rate = max(idleBackoff*a.rate, min(a.rate, backoff*ackedBps))
 		return
 	}
 	if ackedBps < a.capacity-a.deviation() {

@@ -19,7 +19,7 @@ const (
 
 // Layer is a combination of simulcast and temporal layer.
 type Layer struct {
-	Spatial  uint8 // simulcast layer, 0 is the smallest
+	Spatial  uint8 // identifies the simulcast layer
 	Temporal uint8 // highest temporal layer sent, 0 is the lowest frame rate
 	Rate     int   // bits per second, including lower temporal layers; 0: unavailable
 }
@@ -42,7 +42,7 @@ type Choice struct {
 type Allocation struct {
 	Choices []Choice // in the order of the demands
 	Used    int      // total bits per second, at most the budget
-	Wanted  int      // budget in bits per second needed for all top layers; for Estimator.Probe
+	Wanted  int      // budget in bits per second needed for all top layers; for Downlink.Probe
 }
 
 // Allocator divides a bitrate budget among one subscriber's videos. In priority order, each video gets its lowest
@@ -62,6 +62,7 @@ type Allocator struct {
 	ladders []ladder
 	order   []int // highest priority first
 	caps    []int
+	fresh   []bool
 	kept    []int // rungs per demand without an upgrade
 	better  []int // rungs per demand under the recent minimum budget
 	choices []Choice
@@ -72,6 +73,7 @@ type slotLayer struct {
 	source            uint64
 	paused            bool
 	spatial, temporal uint8
+	rate              int
 }
 
 // NewAllocator returns an empty Allocator.
@@ -131,7 +133,8 @@ func (a *Allocator) prepare(demands []Demand) {
 // keep fills a.kept: videos keep their layers as far as they fit, and new videos get the remainder. lowered reports a
 // downgrade, starved that nothing was left for a new video.
 func (a *Allocator) keep(budget int, demands []Demand) (lowered, starved bool) {
-	fresh := make([]bool, len(demands))
+	fresh := slices.Grow(a.fresh[:0], len(demands))[:len(demands)]
+	a.fresh = fresh
 	for i := range demands {
 		a.caps[i], fresh[i] = a.rungs(&demands[i], a.ladders[i])
 	}
@@ -160,11 +163,14 @@ func (a *Allocator) rungs(d *Demand, l ladder) (rungs int, fresh bool) {
 	if h.paused {
 		return 0, false
 	}
-	for rungs < len(l) {
-		layer := &d.Layers[l[rungs].layer]
-		if layer.Spatial > h.spatial || layer.Spatial == h.spatial && layer.Temporal > h.temporal {
-			break
+	// Layers are numbered in the publisher's order, which may be the best first.
+	last := -1
+	for i, layer := range d.Layers {
+		if layer.Spatial == h.spatial && layer.Temporal <= h.temporal {
+			last = i
 		}
+	}
+	for rungs < len(l) && (l[rungs].layer <= last || last < 0 && l[rungs].rate <= h.rate) {
 		rungs++
 	}
 	return rungs, rungs == 0
@@ -185,6 +191,7 @@ func (a *Allocator) commit(demands []Demand, chosen []int) Allocation {
 				top := l[chosen[i]-1]
 				choice.Layer = top.layer
 				result.Used += top.rate
+				h.rate = top.rate
 				h.spatial, h.temporal = d.Layers[top.layer].Spatial, d.Layers[top.layer].Temporal
 			}
 			a.current[d.Slot] = h

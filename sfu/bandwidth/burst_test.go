@@ -30,8 +30,8 @@ func TestOnlyFastLinksGetWholeFrames(t *testing.T) {
 				d.run(tick)
 				held += min(d.pacer.Len(), 1)
 			}
-			assert.Equal(t, test.whole, d.estimator.Burst(d.now) >= frame, "bursts of %d bytes",
-				d.estimator.Burst(d.now))
+			assert.Equal(t, test.whole, d.budget.m.estimator.Burst(d.now) >= frame, "bursts of %d bytes",
+				d.budget.m.estimator.Burst(d.now))
 			assert.Equal(t, test.whole, held < 100, "packets waited for %d ms", held)
 			if test.whole {
 				assert.LessOrEqual(t, d.wait(), burstQueue, "p95 audio queuing delay")
@@ -46,7 +46,7 @@ func TestBurstsEndWhenTheLinkSlowsDown(t *testing.T) {
 	d.run(15 * time.Second)
 	l.rate = 3_000_000 // still enough for the video, so there is neither loss nor a standing queue
 	d.run(500 * time.Millisecond)
-	assert.Less(t, d.estimator.Burst(d.now), 2500)
+	assert.Less(t, d.budget.m.estimator.Burst(d.now), 2500)
 }
 
 func TestPacerLimitsBursts(t *testing.T) {
@@ -54,7 +54,7 @@ func TestPacerLimitsBursts(t *testing.T) {
 		p := NewPacer[int](1_000_000)
 		p.SetBurst(burst)
 		for i := range 50 {
-			p.Push(i, 1000)
+			p.Push(Live, i, 1000)
 		}
 		sent := 0
 		for _, _, ok := p.Pop(time.Hour); ok; _, _, ok = p.Pop(time.Hour) {

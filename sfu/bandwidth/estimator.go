@@ -40,10 +40,12 @@ type Estimator struct {
 	feedback feedbackReader
 
 	trend        trendline
-	acked        ackedRate
+	acked, sent  ackedRate
 	queue        queueDelay
 	bursts       burstMeter
-	rtt          time.Duration
+	rtt          time.Duration // to the feedback, which includes part of its interval
+	lag          time.Duration // its latest sample
+	pathRTT      time.Duration // follows the lowest samples of rtt
 	standing     time.Duration // queuing delay at the last feedback
 	feedbackAt   time.Duration // time of the last feedback
 	waiting      bool          // packets were sent since then
@@ -51,6 +53,11 @@ type Estimator struct {
 	aimd         aimd
 	loss         lossController
 	probes       prober
+
+	// audioAcked is set once feedback has covered audio. A pion client reports only the tracks that it reads, so until
+	// then missing audio is not loss, and it never counts against video.
+	audioAcked     bool
+	reported, lost int // packets so far, without probes
 }
 
 // NewEstimator returns an Estimator for a new connection.
@@ -64,6 +71,7 @@ func NewEstimator(cfg Config) *Estimator {
 		trend:   newTrendline(),
 		probes:  newProber(),
 		rtt:     defaultRTT,
+		pathRTT: defaultRTT,
 		aimd:    aimd{rate: float64(cfg.Initial)},
 	}
 }
@@ -71,14 +79,26 @@ func NewEstimator(cfg Config) *Estimator {
 // Sent records a sent packet. Sequence numbers must be consecutive modulo 2^16. bytes is the UDP payload size. probe is
 // the probe ID from the Pacer, or 0.
 func (e *Estimator) Sent(now time.Duration, number uint16, bytes int, probe uint32) {
-	e.history.add(
-		sentPacket{at: now, probe: probe, bytes: int32(min(max(bytes, 0), 1<<16)), number: number, state: inFlight},
-	)
 	if probe != 0 {
 		e.probes.sent(probe, bytes)
 	}
+	e.record(sentPacket{at: now, probe: probe, number: number}, bytes)
+}
+
+// SentAudio is Sent for an audio packet.
+func (e *Estimator) SentAudio(now time.Duration, number uint16, bytes int) {
+	e.record(sentPacket{at: now, number: number, audio: true}, bytes)
+}
+
+func (e *Estimator) record(p sentPacket, bytes int) {
+	p.bytes, p.state = int32(min(max(bytes, 0), 1<<16)), inFlight
+	e.history.add(p)
+	if p.audio && !e.audioAcked {
+		return
+	}
+	e.sent.add(p.at, bytes)
 	if !e.waiting {
-		e.waiting, e.waitingSince = true, now
+		e.waiting, e.waitingSince = true, p.at
 	}
 }
 
@@ -105,7 +125,11 @@ func (e *Estimator) Feedback(now time.Duration, f *rtcp.TransportLayerCC) error 
 
 	var newest *sentPacket
 	for _, r := range e.feedback.reports {
-		if !r.arrived {
+		e.audioAcked = e.audioAcked || r.packet.audio && r.arrived
+		if r.packet.audio && !e.audioAcked {
+			continue
+		}
+		if !r.arrived && !r.packet.audio {
 			e.bursts.congested(now)
 		}
 		if e.applyReport(r) && (newest == nil || r.packet.at > newest.at) {
@@ -113,7 +137,9 @@ func (e *Estimator) Feedback(now time.Duration, f *rtcp.TransportLayerCC) error 
 		}
 	}
 	if newest != nil {
-		e.rtt += (max(now-newest.at, 0) - e.rtt) / 8
+		sample := max(now-newest.at, 0)
+		e.rtt, e.lag = e.rtt+(sample-e.rtt)/8, sample
+		e.pathRTT = min(sample, e.pathRTT+(sample-e.pathRTT)/16)
 	}
 	e.adjust(now)
 	return nil
@@ -129,9 +155,18 @@ func (e *Estimator) applyReport(r report) bool {
 	case p.probe != 0:
 		e.probes.report(r)
 	case p.state == lost:
-		e.loss.undoLoss()
+		e.lost--
+		if !p.audio {
+			e.loss.undoLoss()
+		}
 	default:
-		e.loss.report(p.at, int(p.bytes), !r.arrived)
+		e.reported++
+		if !r.arrived {
+			e.lost++
+		}
+		if !p.audio {
+			e.loss.report(p.at, int(p.bytes), !r.arrived)
+		}
 	}
 	if !r.arrived {
 		p.state = lost
@@ -139,7 +174,7 @@ func (e *Estimator) applyReport(r report) bool {
 	}
 	p.state = received
 	e.acked.add(r.arrival, int(p.bytes))
-	e.queue.add(p.at, r.arrival)
+	e.queue.add(p.at, r.arrival, int(p.bytes))
 	e.bursts.add(p.at, r.arrival, int(p.bytes))
 	if p.probe != 0 {
 		e.trend.reset() // probes build a queue on purpose
@@ -152,12 +187,12 @@ func (e *Estimator) applyReport(r report) bool {
 // adjust updates the estimate from the recorded reports.
 func (e *Estimator) adjust(now time.Duration) {
 	before := e.estimate()
-	e.standing = e.queue.standing()
+	e.standing = e.queue.standing(max(before, e.acked.peak()))
 	if e.standing >= minOveruseQueue {
 		e.bursts.congested(now)
 	}
-	e.aimd.update(now, e.trend.state, e.standing, e.rtt, &e.acked)
-	e.loss.update(before)
+	e.aimd.update(now, e.trend.state, e.standing, e.rtt, &e.acked, &e.sent)
+	e.loss.update(before, e.aimd.own(e.standing) >= minOveruseQueue)
 	e.aimd.rate = min(max(e.aimd.rate, float64(e.cfg.Min)), float64(e.cfg.Max))
 	if after := e.estimate(); after < before {
 		e.probes.congested(now, after)
@@ -167,7 +202,18 @@ func (e *Estimator) adjust(now time.Duration) {
 
 // applyProbeResult raises the estimate if a finished probe measured a higher rate.
 func (e *Estimator) applyProbeResult(now time.Duration) {
-	if rate, ok := e.probes.evaluate(now, e.rtt, e.estimate()); ok {
+	c, ok := e.probes.finish(now, e.rtt)
+	if !ok {
+		return
+	}
+	if c.testsLoss {
+		before := e.estimate()
+		if e.loss.conclude(c.reported, c.reported-c.arrivedPackets); e.estimate() < before {
+			e.probes.congested(now, e.estimate())
+			return
+		}
+	}
+	if rate, ok := e.probes.evaluate(now, e.estimate(), e.loss.random, e.queue.jitter()); ok {
 		e.aimd.raise(now, min(rate, float64(e.cfg.Max)))
 		e.loss.raise(rate)
 	}
@@ -190,7 +236,7 @@ func (e *Estimator) timeoutFactor(now time.Duration) float64 {
 	return math.Exp2(-1 - float64((now-e.waitingSince-feedbackTimeout)/feedbackTimeoutRepeat))
 }
 
-// Rate returns the video budget in bits per second, including retransmissions and padding. If sent packets get no
+// Rate returns the estimate in bits per second, for all packets passed to Sent and SentAudio. If sent packets get no
 // feedback, it is halved after 1.5 s and then every second.
 func (e *Estimator) Rate(now time.Duration) int {
 	return int(max(e.estimate()*e.timeoutFactor(now), float64(e.cfg.Min)))
@@ -206,17 +252,20 @@ func (e *Estimator) Received(number uint16) bool {
 	return p != nil && p.state == received
 }
 
-// RTT returns the smoothed time from sending a packet to its feedback. This includes part of the feedback interval (50
-// to 100 ms in browsers). The initial value is 100 ms.
-func (e *Estimator) RTT() time.Duration { return e.rtt }
+// RTT returns the shortest recent time from sending a packet to its feedback. The initial value is 100 ms.
+func (e *Estimator) RTT() time.Duration { return e.pathRTT }
 
-// Probe returns the probe to send now, if any. wanted is Allocation.Wanted. There is no probe if the estimate already
-// covers it, during another probe, or soon after a probe or congestion. Call it at least every 100 ms while video is
+// Probe returns the probe to send now, if any. wanted is the rate that could be used, and floor the rate that is sent
+// whatever the estimate. There is no probe if the estimate already covers wanted, during another probe, or soon after a
+// probe or congestion, except to tell random loss from congestion. Call it at least every 100 ms while video is
 // requested, even if all is paused: only probes can then detect recovery.
-func (e *Estimator) Probe(now time.Duration, wanted int) (p Probe, ok bool) {
+func (e *Estimator) Probe(now time.Duration, wanted, floor int) (p Probe, ok bool) {
 	e.applyProbeResult(now)
-	if e.standing >= longQueue && now-e.feedbackAt < time.Second {
+	if rate, suspect := e.loss.suspicion(); suspect {
+		return e.probes.testLoss(now, rate)
+	}
+	if e.aimd.own(e.standing) >= longQueue && now-e.feedbackAt < time.Second {
 		return Probe{}, false
 	}
-	return e.probes.next(now, float64(e.Rate(now)), float64(wanted), float64(e.cfg.Max))
+	return e.probes.next(now, float64(max(e.Rate(now), floor)), float64(wanted), float64(e.cfg.Max), e.queue.jitter())
 }

@@ -125,18 +125,18 @@ func TestCompetingDownload(t *testing.T) {
 func TestApplicationLimited(t *testing.T) {
 	d := newDownlink(t, 1, newLink(20_000_000, 0), newElastic(1, 500_000))
 	d.run(60 * time.Second)
-	assert.InDelta(t, 1_000_000, d.estimator.Rate(d.now), 500_000, "the estimate with 500 kbit/s wanted")
+	assert.InDelta(t, 1_000_000, d.rate(), 500_000, "the estimate with 500 kbit/s wanted")
 }
 
 func TestNoFeedback(t *testing.T) {
 	d := newDownlink(t, 1, newLink(3_000_000, 0), newElastic(1, 6_000_000))
 	d.run(20 * time.Second)
-	before := d.estimator.Rate(d.now)
+	before := d.rate()
 	d.feedbackLoss = 1
 	d.run(1600*time.Millisecond + d.link.propagation)
-	assert.LessOrEqual(t, d.estimator.Rate(d.now), before*6/10, "the estimate after 1.6 s without feedback")
+	assert.LessOrEqual(t, d.rate(), before*6/10, "the estimate after 1.6 s without feedback")
 	d.run(10 * time.Second)
-	assert.LessOrEqual(t, d.estimator.Rate(d.now), 50_000, "the estimate")
+	assert.LessOrEqual(t, d.rate(), 50_000, "the estimate")
 	d.feedbackLoss = 0
 	assert.LessOrEqual(t, d.until(20*time.Second, func(e float64) bool { return e > 0.7*(3_000_000-voiceRate) }),
 		8*time.Second)

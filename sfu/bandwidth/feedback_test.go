@@ -188,7 +188,7 @@ func FuzzFeedback(f *testing.F) {
 				now += 3 * time.Millisecond
 				e.Sent(now, round*100+i, 900, uint32(i/90))
 			}
-			e.Probe(now, 4_000_000)
+			e.Probe(now, 4_000_000, 0)
 			for _, raw := range [][]byte{first, second} {
 				var packet rtcp.TransportLayerCC
 				if packet.Unmarshal(raw) == nil {

@@ -25,6 +25,7 @@ type sentPacket struct {
 	bytes  int32
 	number uint16
 	state  packetState
+	audio  bool
 }
 
 // history is a ring buffer of sent packets, indexed by sequence number. It grows with the packet rate.

@@ -20,9 +20,11 @@ type link struct {
 	policed     bool    // a token bucket of that size instead of a queue
 	loss        float64 // random, after the bottleneck
 	jitter      time.Duration
+	spread      time.Duration // the delay varies uniformly by this much either way
+	reorders    bool
 
 	busy    time.Duration // when the queue is empty
-	arrived time.Duration // of the previous packet: there is no reordering
+	arrived time.Duration // of the previous packet
 }
 
 // send returns when a packet arrives, and how long it waited; ok is false when it is lost.
@@ -42,6 +44,10 @@ func (l *link) send(now time.Duration, bytes int) (arrival, waited time.Duration
 	if l.jitter > 0 {
 		arrival += time.Duration(l.rnd.ExpFloat64() * float64(l.jitter))
 	}
+	arrival += time.Duration((2*l.rnd.Float64() - 1) * float64(l.spread))
+	if l.reorders {
+		return arrival, waited, true
+	}
 	l.arrived = max(l.arrived, arrival)
 	return l.arrived, waited, true
 }
@@ -49,11 +55,13 @@ func (l *link) send(now time.Duration, bytes int) (arrival, waited time.Duration
 const (
 	tick = time.Millisecond
 
-	voiceBytes = 110 // 44 kbit/s
-	voiceEvery = 20 * time.Millisecond
-	voiceRate  = 44_000.0
+	voiceBytes   = 110 // 44 kbit/s, with all headers
+	voicePayload = 50
+	voiceEvery   = 20 * time.Millisecond
+	voiceRate    = 44_000.0
 
 	feedbackEvery = 100 * time.Millisecond
+	reportEvery   = 5 * time.Second // as Chromium does for audio
 )
 
 // downlink simulates a server sending audio and video over a link and a browser returning feedback, on a fake clock.
@@ -67,9 +75,13 @@ type downlink struct {
 	download     *download // competing traffic, if any
 	pictures     pictures
 
-	estimator *Estimator
-	pacer     *Pacer[int]
-	number    uint16
+	voices      int
+	withoutTWCC bool // for audio, which then has only receiver reports
+	unreported  bool // audio is numbered, but the client leaves it out of its feedback
+
+	budget *Downlink
+	pacer  *Pacer[int]
+	report Report // since the last receiver report
 
 	inbox    []arrival         // in order
 	recorder *twcc.Recorder    // the browser's
@@ -78,6 +90,7 @@ type downlink struct {
 
 	voiceWaits []time.Duration // of each packet in the bottleneck's queue
 	voiceSent  int
+	voiceLost  int
 	voiceFull  int       // audio packets dropped by the full queue
 	arrived    int       // bytes of video
 	estimates  []float64 // each 100 ms
@@ -94,6 +107,9 @@ type scheduledReport struct {
 	raw []byte
 }
 
+// rate returns the video budget.
+func (d *downlink) rate() int { return d.budget.Video(d.now).Rate }
+
 // pictures is a video source. It yields the sizes of the packets that are ready and the wanted rate for probing.
 type pictures interface {
 	frames(now time.Duration, estimate int) (packets []int)
@@ -105,17 +121,18 @@ func newDownlink(t *testing.T, seed uint64, l *link, p pictures) *downlink {
 	rnd := rand.New(rand.NewPCG(seed, 5))
 	l.rnd = rand.New(rand.NewPCG(seed, 6))
 	d := &downlink{
-		t:         t,
-		rnd:       rnd,
-		now:       3 * time.Hour,
-		link:      l,
-		pictures:  p,
-		estimator: NewEstimator(Config{}),
-		recorder:  twcc.NewRecorder(1),
-		epoch:     time.Duration(rnd.Int64N(int64(time.Hour))),
-		number:    uint16(rnd.Uint32()),
+		t:        t,
+		rnd:      rnd,
+		now:      3 * time.Hour,
+		link:     l,
+		pictures: p,
+		voices:   1,
+		budget:   &Downlink{},
+		recorder: twcc.NewRecorder(1),
+		epoch:    time.Duration(rnd.Int64N(int64(time.Hour))),
 	}
-	d.pacer = NewPacer[int](d.estimator.Rate(d.now))
+	d.budget.measure(d.now, 0).number = uint16(rnd.Uint32())
+	d.pacer = NewPacer[int](0)
 	return d
 }
 
@@ -135,15 +152,48 @@ func (d *downlink) run(span time.Duration) {
 }
 
 func (d *downlink) voice() {
-	if d.now%voiceEvery != 0 {
-		return
+	plan := d.budget.Audio()
+	voices := d.voices
+	if plan.Speakers > 0 {
+		voices = min(voices, int(plan.Speakers))
 	}
+	for i := range voices {
+		if (d.now+time.Duration(i)*5*tick)%voiceEvery == 0 {
+			d.speak(plan)
+		}
+	}
+	if d.now%reportEvery == 0 {
+		d.report.RTT, d.report.Numbered = 2*d.link.propagation, !d.withoutTWCC
+		if !d.link.policed {
+			d.report.RTT += max(d.link.busy-d.now, 0)
+		}
+		d.budget.Report(d.now, d.report)
+		d.report = Report{}
+	}
+}
+
+func (d *downlink) speak(plan AudioPlan) {
+	redundancy := int(plan.Redundancy) * (voicePayload + redHeader)
+	var number uint16
+	if plan.Measured {
+		number = d.budget.SentAudio(d.now, AudioPacket{
+			Size: voiceBytes - ipOverhead + redundancy, Payload: voicePayload, Redundancy: redundancy,
+			Duration: voiceEvery, Numbered: !d.withoutTWCC,
+		})
+	}
+	at, waited, ok := d.link.send(d.now, voiceBytes+redundancy)
 	d.voiceSent++
-	_, waited, ok := d.link.send(d.now, voiceBytes)
-	if !ok && waited > d.link.queue {
-		d.voiceFull++
-	}
+	d.report.Packets++
 	d.voiceWaits = append(d.voiceWaits, waited)
+	if !ok {
+		d.voiceLost++
+		d.report.Lost++
+		if waited > d.link.queue {
+			d.voiceFull++
+		}
+	} else if plan.Measured && !d.withoutTWCC && !d.unreported {
+		d.deliver(arrival{at: at, number: number})
+	}
 }
 
 // arrive delivers due packets to the browser.
@@ -170,20 +220,26 @@ func (d *downlink) answer() {
 	for len(d.reports) > 0 && d.reports[0].at <= d.now {
 		var f rtcp.TransportLayerCC
 		require.NoError(d.t, f.Unmarshal(d.reports[0].raw))
-		require.NoError(d.t, d.estimator.Feedback(d.now, &f))
+		require.NoError(d.t, d.budget.Feedback(d.now, &f))
 		d.reports = d.reports[1:]
 	}
 }
 
 func (d *downlink) control() {
-	rate := d.estimator.Rate(d.now)
+	if d.pictures == nil {
+		return
+	}
+	budget := d.budget.Video(d.now)
+	rate := budget.Rate
 	d.pacer.SetRate(rate)
-	d.pacer.SetBurst(d.estimator.Burst(d.now))
+	d.pacer.SetBurst(budget.Burst)
 	for _, bytes := range d.pictures.frames(d.now, rate) {
-		d.pacer.Push(bytes, bytes)
+		if d.pacer.Backlog(Live) < time.Second {
+			d.pacer.Push(Live, bytes, bytes)
+		}
 	}
 	if d.now%(50*time.Millisecond) == 0 {
-		if p, ok := d.estimator.Probe(d.now, d.pictures.wanted()); ok {
+		if p, ok := d.budget.Probe(d.now, d.pictures.wanted()); ok {
 			d.pacer.Start(p)
 		}
 	}
@@ -206,16 +262,23 @@ func (d *downlink) send() {
 }
 
 func (d *downlink) packet(bytes int, probe uint32) {
-	d.number++
-	d.estimator.Sent(d.now, d.number, bytes, probe)
+	number := d.budget.SentVideo(d.now, bytes, probe)
 	if at, _, ok := d.link.send(d.now, bytes); ok {
-		d.inbox = append(d.inbox, arrival{at, d.number, bytes})
+		d.deliver(arrival{at, number, bytes})
 	}
+}
+
+func (d *downlink) deliver(a arrival) {
+	i := len(d.inbox)
+	for i > 0 && d.inbox[i-1].at > a.at {
+		i--
+	}
+	d.inbox = slices.Insert(d.inbox, i, a)
 }
 
 // forget resets the measurements.
 func (d *downlink) forget() {
-	d.voiceWaits, d.voiceSent, d.voiceFull, d.arrived, d.estimates = nil, 0, 0, 0, nil
+	d.voiceWaits, d.voiceSent, d.voiceLost, d.voiceFull, d.arrived, d.estimates = nil, 0, 0, 0, 0, nil
 }
 
 // estimate is the mean of the estimates since forget.
@@ -237,7 +300,7 @@ func (d *downlink) wait() time.Duration {
 func (d *downlink) until(most time.Duration, condition func(estimate float64) bool) time.Duration {
 	d.t.Helper()
 	start := d.now
-	for d.now-start < most && !condition(float64(d.estimator.Rate(d.now))) {
+	for d.now-start < most && !condition(float64(d.rate())) {
 		d.run(10 * time.Millisecond)
 	}
 	return d.now - start

@@ -14,7 +14,14 @@ const (
 
 	minCongestionLoss = 0.02 // lower loss never counts as congestion
 	minLostPackets    = 4    // fewer lost packets are insignificant
-	maxInherent       = 0.12 // higher loss always counts as congestion
+	maxInherent       = 0.12 // higher loss is suspected of being congestion
+	maxRandom         = 0.4  // higher loss always counts as congestion
+	randomMargin      = 0.06 // how far loss may exceed the tested random loss
+
+	// After a test has found congestion, loss counts as such without another for this long.
+	verdictLasts = 10 * time.Second
+	// randomWeight is the weight of an observation in the average of the random loss.
+	randomWeight = 0.1
 
 	// Threshold of the likelihood ratio test (twice the log-likelihood difference), for p of about 0.001.
 	significance = 10.0
@@ -32,7 +39,7 @@ const (
 	memoryPackets  = 100  // maximum weight of a bucket, in packets
 	memoryBelow    = 0.95 // fraction of the candidate capacity; loss at higher rates may have other causes
 
-	lossMargin = 0.95 // fraction of the capacity for video, leaving room for audio
+	lossMargin = 0.95 // fraction of the capacity that is used
 	lossGrowth = 1.02 // per observation without congestion
 	lossFloor  = 0.6  // one decrease keeps at least this fraction of the rate
 )
@@ -50,6 +57,9 @@ type observation struct {
 // when the rate r exceeds the capacity B. The bound is the B that best explains the last five seconds of loss, if it
 // does so significantly better than p alone (a likelihood ratio test). The joint fit of inherent loss and capacity
 // follows libwebrtc's loss_based_bwe_v2.cc, but uses a grid search, run only when there is loss.
+//
+// At a constant rate, random loss that sets in looks like a policer. Unless a queue confirms congestion, a new bound is
+// therefore only a suspicion until a probe at twice the rate has tested it: a policer drops what the probe adds.
 type lossController struct {
 	window    [lossWindow]observation
 	next      int
@@ -66,6 +76,13 @@ type lossController struct {
 	evidence [lossWindow + memoryRates]observation // scratch space for fit
 
 	bound float64 // 0: none
+
+	suspected   float64       // the bound that awaits a test; 0: none
+	suspectLoss float64       // the loss that caused it
+	suspectRate float64       // the highest send rate at that time
+	congestedAt time.Duration // when a test last found congestion; 0: never
+	random      float64       // the fraction that is lost at any rate
+	tested      float64       // the highest that a test has found it to be, for as long as it lasts
 }
 
 // report records a packet as received or lost, starting a new observation if the current one is long enough.
@@ -104,30 +121,72 @@ func (l *lossController) observe(span time.Duration) {
 	l.pending++
 }
 
-// update adjusts the bound if there are new observations. rate is the estimate at which packets were sent.
-func (l *lossController) update(rate float64) {
+// update adjusts the bound if there are new observations. rate is the estimate at which packets were sent. queued is set
+// if the link has a standing queue.
+func (l *lossController) update(rate float64, queued bool) {
 	if l.pending == 0 {
 		return
 	}
 	observations := l.pending
 	l.pending = 0
 	sending := l.newest(0).rate
-	capacity, congested := l.fit(lossNewest)
+	capacity, loss, congested := l.fit(lossNewest)
 	if !congested {
-		capacity, congested = l.fit(lossWindow)
+		capacity, loss, congested = l.fit(lossWindow)
 	}
 	if congested {
-		if l.bound == 0 || capacity < l.bound {
-			l.bound = max(lossMargin*capacity, lossFloor*min(rate, sending))
+		bound := max(lossMargin*capacity, lossFloor*min(rate, sending))
+		switch {
+		case l.bound > 0 && capacity >= l.bound:
+		case queued || loss > maxRandom || l.congestedAt > 0 && l.latest-l.congestedAt < verdictLasts:
+			l.bound, l.suspected = bound, 0
+		default:
+			l.suspected, l.suspectLoss = bound, loss
+			l.suspectRate = l.fastest(lossWindow)
 		}
 		return
 	}
+	if !queued {
+		l.random += randomWeight * (min(loss, maxRandom) - l.random)
+		l.tested = min(l.tested, 2*l.random)
+	}
 	if l.bound > 0 {
+		if l.congestedAt > 0 && loss < maxInherent/2 {
+			l.congestedAt = l.latest // the bound has helped
+		}
 		l.bound *= math.Pow(lossGrowth, float64(observations))
 		if l.bound > 2*max(rate, sending) {
 			l.bound = 0
 		}
 	}
+}
+
+// suspicion returns the send rate at which loss awaits a test, if any does.
+func (l *lossController) suspicion() (rate float64, ok bool) { return l.suspectRate, l.suspected > 0 }
+
+// fastest returns the highest send rate of the newest observations.
+func (l *lossController) fastest(observations int) (rate float64) {
+	for i := range observations {
+		rate = max(rate, l.newest(i).rate)
+	}
+	return rate
+}
+
+// conclude applies the result of a test at twice the rate, which lost that many of its packets.
+func (l *lossController) conclude(packets, lost int) {
+	if l.suspected == 0 {
+		return
+	}
+	// A full link delivers half as much of the probe. The threshold lies between that and no change.
+	const delivered = 0.8
+	if packets >= lossPackets && float64(packets-lost) > delivered*float64(packets)*(1-l.suspectLoss) {
+		l.random, l.tested, l.bound = l.suspectLoss, l.suspectLoss, 0
+		clear(l.window[:])
+		clear(l.memory[:])
+	} else {
+		l.bound, l.congestedAt = l.suspected, l.latest
+	}
+	l.suspected = 0
 }
 
 // raise lifts the bound to a probe result and clears the window.
@@ -163,9 +222,9 @@ func (l *lossController) newest(before int) *observation {
 	return &l.window[(l.next+2*lossWindow-1-before)%lossWindow]
 }
 
-// fit returns the capacity that best explains the newest observations. congested is false if inherent loss explains
-// them.
-func (l *lossController) fit(observations int) (capacity float64, congested bool) {
+// fit returns the capacity that best explains the newest observations, and their loss. congested is false if inherent
+// loss explains them.
+func (l *lossController) fit(observations int) (capacity, loss float64, congested bool) {
 	var packets, losses, fastest float64
 	evidence := l.evidence[:0]
 	for i := range observations {
@@ -178,24 +237,26 @@ func (l *lossController) fit(observations int) (capacity float64, congested bool
 		fastest = max(fastest, o.rate)
 		evidence = merge(evidence, o)
 	}
-	if losses < minLostPackets || losses < minCongestionLoss*packets {
-		return 0, false
+	loss = losses / max(packets, 1)
+	if losses < minLostPackets || loss < minCongestionLoss {
+		return 0, loss, false
 	}
+	most := max(maxInherent, l.tested+randomMargin)
 	for i := range l.memory {
-		if m := &l.memory[i]; m.packets >= lossPackets && m.rate < memoryBelow*fastest*(1-losses/packets) {
+		if m := &l.memory[i]; m.packets >= lossPackets && m.rate < memoryBelow*fastest*(1-loss) {
 			evidence = merge(evidence, m)
 		}
 	}
-	inherent := likelihood(math.Inf(1), evidence)
+	inherent := likelihood(math.Inf(1), most, evidence)
 	best := math.Inf(-1)
 	for b := 0.98 * fastest; b > 0.2*fastest; b *= 0.95 {
-		likely := likelihood(b, evidence)
+		likely := likelihood(b, most, evidence)
 		if likely > best-likelihoodTolerance {
 			capacity = b
 		}
 		best = max(best, likely)
 	}
-	return capacity, 2*(best-inherent) > significance
+	return capacity, loss, 2*(best-inherent) > significance
 }
 
 // merge combines observations of nearly equal rate to keep the fit cheap.
@@ -211,10 +272,10 @@ func merge(evidence []observation, o *observation) []observation {
 	return append(evidence, *o)
 }
 
-// likelihood returns the log-likelihood of the evidence for capacity b, maximized over the inherent loss.
-func likelihood(b float64, evidence []observation) float64 {
+// likelihood returns the log-likelihood of the evidence for capacity b, maximized over the inherent loss up to most.
+func likelihood(b, most float64, evidence []observation) float64 {
 	best := math.Inf(-1)
-	for p := 0.0; p < maxInherent+0.01; p += 0.03 {
+	for p := 0.0; p < most+0.01; p += 0.03 {
 		sum := 0.0
 		for i := range evidence {
 			o := &evidence[i]

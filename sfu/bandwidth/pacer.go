@@ -4,13 +4,17 @@ import "time"
 
 const (
 	paceFactor = 1.2
-	paceSlack  = 10 * time.Millisecond // how late a caller may be and still catch up
+	// minPaceRate lets a frame that has begun finish when audio leaves nothing.
+	minPaceRate = 16_000
+	paceSlack   = 10 * time.Millisecond // how late a caller may be and still catch up
 	// maxBurst limits a burst, as time at the pacing rate. It covers an ordinary frame, but not a keyframe.
 	maxBurst = 40 * time.Millisecond
 
-	maxQueueDelay   = time.Second
-	minQueueBytes   = 32 << 10 // bytes
-	maxQueuePackets = 1024     // packets
+	// maxQueuePackets bounds a lane. It holds the largest keyframe of a 4K screen.
+	maxQueuePackets = 4096
+	// sustainedAfter is the backlog from which the pacer sends at its rate and no faster, since the excess would
+	// otherwise fill the bottleneck's queue.
+	sustainedAfter = 300 * time.Millisecond
 
 	maxRTXDelay      = 200 * time.Millisecond
 	minRTXQueueBytes = 8 << 10
@@ -20,28 +24,40 @@ const (
 	paddingPackets = 8 // packets in a padding-only probe
 )
 
+// Lane is a queue of a Pacer. A lane is sent only while those before it are empty.
+type Lane uint8
+
+const (
+	// Live is for video that is useless when late.
+	Live Lane = iota
+	// Bulk is for video whose frames are large and worth waiting for.
+	Bulk
+	lanes
+)
+
 // Pacer paces one subscriber's video packets so that a keyframe does not fill the bottleneck queue that audio shares. T
 // is the caller's per-packet data. It is not safe for concurrent use.
 //
 // The send loop:
 //
 //	for {
-//	\tif packet, probe, ok := pacer.Pop(now); ok {
-//	\t\tsend(packet, probe) // and call Estimator.Sent
-//	\t} else if bytes, probe, ok := pacer.Padding(now); ok {
-//	\t\tpad(bytes, probe) // likewise, then pacer.Padded(now, size)
-//	\t} else {
-//	\t\tbreak // resume after pacer.Wait(now) or the next Push
-//	\t}
+//		if packet, probe, ok := pacer.Pop(now); ok {
+//			send(packet, probe) // and call Downlink.SentVideo
+//		} else if bytes, probe, ok := pacer.Padding(now); ok {
+//			pad(bytes, probe) // likewise, then pacer.Padded(now, size)
+//		} else {
+//			break // resume after pacer.Wait(now) or the next Push
+//		}
 //	}
 //
 // A caller that is up to 10 ms late catches up with the next packets. Times are as in Estimator; sizes are UDP payload
 // bytes.
 type Pacer[T any] struct {
-	rate       float64 // pacing rate outside probes, in bits per second
+	rate       float64 // bits per second
 	burst      int     // bytes; see SetBurst
 	nextSendAt time.Duration
-	rtx, media fifo[T]
+	rtx        fifo[T]
+	media      [lanes]fifo[T]
 
 	probe   Probe
 	probing bool
@@ -56,23 +72,37 @@ func NewPacer[T any](rate int) *Pacer[T] {
 	return p
 }
 
-// SetRate sets the target rate in bits per second, normally Estimator.Rate. Packets are paced at 1.2 times that to
-// absorb uneven frames; the average stays within the estimate.
-func (p *Pacer[T]) SetRate(rate int) { p.rate = paceFactor * float64(max(rate, 1000)) }
+// SetRate sets the target rate in bits per second, normally VideoBudget.Rate. A short backlog is paced at 1.2 times
+// that to absorb uneven frames; the average stays within the estimate.
+func (p *Pacer[T]) SetRate(rate int) { p.rate = float64(max(rate, minPaceRate)) }
 
-// SetBurst sets how many bytes may be sent at once after a pause, normally Estimator.Burst. The limit is between 10 and
+// SetBurst sets how many bytes may be sent at once after a pause, normally VideoBudget.Burst. The limit is between 10 and
 // 40 ms of the pacing rate regardless, and the average rate is unchanged.
 func (p *Pacer[T]) SetBurst(bytes int) { p.burst = bytes }
 
-// Push queues a packet. It returns false if 1,024 packets are queued, or if the queue would exceed both 32 KiB and 1 s.
-// This fits a screen keyframe at moderate rates and a small keyframe at the lowest. On false, the caller must drop the
-// slot's packets until the next keyframe.
-func (p *Pacer[T]) Push(item T, bytes int) bool {
-	if p.media.len >= maxQueuePackets || p.media.bytes+bytes > max(minQueueBytes, p.bytesIn(maxQueueDelay)) {
+// Push queues a packet. It returns false if the lane holds 4,096. The caller keeps the Backlog short by leaving out
+// whole frames.
+func (p *Pacer[T]) Push(lane Lane, item T, bytes int) bool {
+	if p.media[lane].len >= maxQueuePackets {
 		return false
 	}
-	p.media.push(item, bytes)
+	p.media[lane].push(item, bytes)
 	return true
+}
+
+// Backlog returns how long the packets in a lane take to send.
+func (p *Pacer[T]) Backlog(lane Lane) time.Duration {
+	return time.Duration(float64(p.media[lane].bytes) * 8 / p.rate * float64(time.Second))
+}
+
+// Remove removes the packets of a lane for which remove returns true.
+func (p *Pacer[T]) Remove(lane Lane, remove func(T) bool) {
+	queue := &p.media[lane]
+	for range queue.len {
+		if q := queue.pop(); !remove(q.item) {
+			queue.push(q.item, q.bytes)
+		}
+	}
 }
 
 // PushRTX queues a retransmission in a separate queue that is sent first. It returns false if that holds 128 packets,
@@ -86,16 +116,19 @@ func (p *Pacer[T]) PushRTX(item T, bytes int) bool {
 }
 
 // bytesIn returns the bytes sent in d at the pacing rate.
-func (p *Pacer[T]) bytesIn(d time.Duration) int { return int(p.rate / 8 * d.Seconds()) }
+func (p *Pacer[T]) bytesIn(d time.Duration) int { return int(paceFactor * p.rate / 8 * d.Seconds()) }
 
 // Pop returns the next packet if one is due. probe is the ID of the active Probe, or 0.
 func (p *Pacer[T]) Pop(now time.Duration) (item T, probe uint32, ok bool) {
 	if p.Len() == 0 || now < p.nextSendAt {
 		return item, 0, false
 	}
-	queue := &p.media
-	if p.rtx.len > 0 {
+	queue := &p.media[Bulk]
+	switch {
+	case p.rtx.len > 0:
 		queue = &p.rtx
+	case p.media[Live].len > 0:
+		queue = &p.media[Live]
 	}
 	q := queue.pop()
 	return q.item, p.onSent(now, q.bytes), true
@@ -104,6 +137,9 @@ func (p *Pacer[T]) Pop(now time.Duration) (item T, probe uint32, ok bool) {
 // onSent accounts for a sent packet and returns the ID of its probe, or 0.
 func (p *Pacer[T]) onSent(now time.Duration, bytes int) (probe uint32) {
 	rate := p.rate
+	if p.Backlog(Live)+p.Backlog(Bulk) < sustainedAfter {
+		rate *= paceFactor
+	}
 	slack := min(max(time.Duration(float64(p.burst)*8/rate*float64(time.Second)), paceSlack), maxBurst)
 	if p.probing {
 		rate, probe, slack = float64(p.probe.Rate), p.probe.ID, paceSlack
@@ -116,11 +152,11 @@ func (p *Pacer[T]) onSent(now time.Duration, bytes int) (probe uint32) {
 }
 
 // Len returns the number of queued packets.
-func (p *Pacer[T]) Len() int { return p.rtx.len + p.media.len }
+func (p *Pacer[T]) Len() int { return p.rtx.len + p.media[Live].len + p.media[Bulk].len }
 
 // Clear removes all queued packets, calling drop (if not nil) for each. An active probe continues.
 func (p *Pacer[T]) Clear(drop func(T)) {
-	for _, queue := range []*fifo[T]{&p.rtx, &p.media} {
+	for _, queue := range []*fifo[T]{&p.rtx, &p.media[Live], &p.media[Bulk]} {
 		for queue.len > 0 {
 			if q := queue.pop(); drop != nil {
 				drop(q.item)
@@ -141,7 +177,7 @@ func (p *Pacer[T]) Padding(now time.Duration) (bytes int, probe uint32, ok bool)
 	if !p.probing || p.Len() > 0 || now < p.nextSendAt {
 		return 0, 0, false
 	}
-	return min(max(p.probe.Bytes/paddingPackets, 1), maxPadding), p.probe.ID, true
+	return min(max(p.probe.Bytes/max(paddingPackets, p.probe.Packets), 1), maxPadding), p.probe.ID, true
 }
 
 // Padded records the packet sent for Padding. A size of 0 means nothing could be sent, and ends the probe.

@@ -12,8 +12,8 @@ import (
 func TestPacerSpreadsPackets(t *testing.T) {
 	for _, step := range []time.Duration{time.Millisecond, 8 * time.Millisecond} {
 		p := NewPacer[int](1_000_000)
-		for i := range 50 {
-			require.True(t, p.Push(i, 1000), "refuses packet %d", i)
+		for i := range 36 {
+			require.True(t, p.Push(Live, i, 1000), "refuses packet %d", i)
 		}
 		bytes := map[time.Duration]int{}
 		next := 0
@@ -31,7 +31,7 @@ func TestPacerSpreadsPackets(t *testing.T) {
 				at)
 		}
 		took := last - time.Hour
-		assert.True(t, next == 50 && took >= 300*time.Millisecond && took <= 340*time.Millisecond,
+		assert.True(t, next == 36 && took >= 210*time.Millisecond && took <= 245*time.Millisecond,
 			"step %v: %d packets in %v", step, next, took)
 	}
 }
@@ -44,16 +44,37 @@ func TestPacerLimits(t *testing.T) {
 		return n
 	}
 	slow, fast := NewPacer[int](100_000), NewPacer[int](5_000_000)
-	assert.Equal(t, 32, fill(slow.Push, 1024))
-	assert.Equal(t, 750, fill(fast.Push, 1000))
-	assert.Equal(t, 1024, fill(NewPacer[int](100_000_000).Push, 10))
+	for _, lane := range []Lane{Live, Bulk} {
+		assert.Equal(t, maxQueuePackets, fill(func(i, bytes int) bool { return fast.Push(lane, i, bytes) }, 625))
+		assert.Equal(t, 4096*time.Millisecond, fast.Backlog(lane))
+	}
 	assert.Equal(t, 8, fill(slow.PushRTX, 1024))
 	assert.Equal(t, 128, fill(fast.PushRTX, 1000))
-	assert.Equal(t, 878, fast.Len())
+	queued := 2*maxQueuePackets + 128
+	assert.Equal(t, queued, fast.Len())
 	dropped := 0
 	fast.Clear(func(int) { dropped++ })
 	slow.Clear(nil)
-	assert.True(t, dropped == 878 && fast.Len() == 0 && slow.Len() == 0 && fast.Push(1, 1000), "%d dropped", dropped)
+	assert.True(t, dropped == queued && fast.Len() == 0 && slow.Len() == 0 && fast.Push(Live, 1, 1000), "%d dropped", dropped)
+}
+
+func TestPacerSendsALongBacklogAtItsRateBehindLiveVideo(t *testing.T) {
+	p := NewPacer[int](800_000)
+	for i := range 1000 {
+		p.Push(Bulk, i, 1000)
+	}
+	p.Remove(Bulk, func(i int) bool { return i%2 == 1 })
+	var sent []int
+	for now := time.Hour; now < time.Hour+time.Second; now += time.Millisecond {
+		if len(sent) == 10 && p.Backlog(Live) == 0 {
+			p.Push(Live, -1, 1000)
+		}
+		if item, _, ok := p.Pop(now); ok {
+			sent = append(sent, item)
+		}
+	}
+	assert.Equal(t, []int{16, 18, -1, 20}, sent[8:12])
+	assert.InDelta(t, 100, len(sent), 2)
 }
 
 func TestPacerPads(t *testing.T) {
@@ -66,7 +87,7 @@ func TestPacerPads(t *testing.T) {
 	var last time.Duration
 	for now := time.Duration(0); now < time.Second; now += time.Millisecond {
 		if now == 20*time.Millisecond {
-			p.Push(1, 1000)
+			p.Push(Live, 1, 1000)
 		}
 		for {
 			if _, id, ok := p.Pop(now); ok {
@@ -86,7 +107,7 @@ func TestPacerPads(t *testing.T) {
 		"%d packets, %d bytes, %d of video", packets, bytes, media)
 	assert.True(t, last >= 35*time.Millisecond && last <= 55*time.Millisecond, "took %v", last)
 	assert.Negative(t, p.Wait(time.Second), "padding continues after the probe")
-	p.Push(1, 1000)
+	p.Push(Live, 1, 1000)
 	_, id, _ := p.Pop(2 * time.Second)
 	assert.Zero(t, id, "probe ID of a packet after the probe")
 	p.Start(probe)
@@ -105,7 +126,7 @@ func TestPacerProperties(t *testing.T) {
 		t.Repeat(map[string]func(*rapid.T){
 			"push": func(t *rapid.T) {
 				n++
-				if p.Push(n, rapid.IntRange(1, 1400).Draw(t, "bytes")) {
+				if p.Push(Live, n, rapid.IntRange(1, 1400).Draw(t, "bytes")) {
 					rest = append(rest, n)
 				}
 			},

@@ -4,6 +4,12 @@ import "time"
 
 const (
 	probeSpan = 50 * time.Millisecond // probe duration; at twice the capacity it builds a queue this long
+	// On a link with jitter, a probe lasts this many times as long as that, up to maxProbeSpan.
+	probeJitters = 6
+	maxProbeSpan = 400 * time.Millisecond
+	// A probe that tests loss needs enough packets to tell its loss apart from that before.
+	testSpan    = 300 * time.Millisecond
+	testPackets = 40
 	// Minimum packets per probe, so that enough survive random loss.
 	probePackets = 5
 	// This fraction of a probe's packets must be reported, and this fraction of those received.
@@ -13,9 +19,9 @@ const (
 	initialProbeFactor = 3.0  // probe rate relative to the estimate, until a probe saturates the link
 	probeFactor        = 2.0
 
-	// Fraction of a saturated link's receive rate given to video, leaving room for audio.
+	// Fraction of a saturated link's receive rate that is used.
 	probeMargin    = 0.9
-	probePause     = 250 * time.Millisecond // after a successful probe
+	probePause     = 250 * time.Millisecond // after a successful probe, except at the start
 	probeRetry     = time.Second            // after a probe with too little feedback
 	probeTimeout   = 500 * time.Millisecond // feedback timeout, in addition to two RTTs
 	probeWait      = 2 * time.Second        // backoff after a failed probe, doubled each time
@@ -38,9 +44,10 @@ type Probe struct {
 // cluster tracks the sent and received packets of an active probe.
 type cluster struct {
 	probe          Probe
-	startedAt      time.Duration
-	packets, bytes int // sent
-	reported       int // packets covered by feedback
+	testsLoss      bool
+	dueAt          time.Duration // when it has been sent at the latest
+	packets, bytes int           // sent
+	reported       int           // packets covered by feedback
 
 	arrivedPackets, arrivedBytes      int
 	firstArrived, lastArrived         time.Duration
@@ -57,6 +64,7 @@ type prober struct {
 	notBefore time.Duration // no probe before this time
 	wait      time.Duration // backoff after the next failed probe
 	saturated bool          // a probe has saturated the link
+	settled   bool          // the first series of probes is over
 
 	raised           time.Duration // time of the last successful probe
 	lastResult       float64       // its result; 0 if it was an overestimate
@@ -66,7 +74,8 @@ type prober struct {
 func newProber() prober { return prober{wait: probeWait, overshootBackoff: overshootWait} }
 
 // next returns a probe if one is due.
-func (p *prober) next(now time.Duration, estimate, wanted, maxRate float64) (Probe, bool) {
+func (p *prober) next(now time.Duration, estimate, wanted, maxRate float64, jitter time.Duration) (Probe, bool) {
+	p.settled = p.settled || !p.active && p.nextID > 0 && (wanted <= estimate || now < p.notBefore)
 	if p.active || now < p.notBefore || wanted <= estimate {
 		return Probe{}, false
 	}
@@ -78,11 +87,25 @@ func (p *prober) next(now time.Duration, estimate, wanted, maxRate float64) (Pro
 	if rate < probeGain*estimate {
 		return Probe{}, false
 	}
+	return p.start(now, rate, min(max(probeSpan, probeJitters*jitter), maxProbeSpan), probePackets), true
+}
+
+// testLoss returns a probe at twice the rate at which packets are being lost, unless another is active.
+func (p *prober) testLoss(now time.Duration, rate float64) (Probe, bool) {
+	if p.active {
+		return Probe{}, false
+	}
+	probe := p.start(now, probeFactor*max(rate, defaultMin), testSpan, testPackets)
+	p.current.testsLoss = true
+	return probe, true
+}
+
+func (p *prober) start(now time.Duration, rate float64, span time.Duration, packets int) Probe {
 	p.nextID++
 	p.nextID = max(p.nextID, 1)
-	probe := Probe{ID: p.nextID, Rate: int(rate), Bytes: int(rate / 8 * probeSpan.Seconds()), Packets: probePackets}
-	p.current, p.active = cluster{probe: probe, startedAt: now}, true
-	return probe, true
+	probe := Probe{ID: p.nextID, Rate: int(rate), Bytes: int(rate / 8 * span.Seconds()), Packets: packets}
+	p.current, p.active = cluster{probe: probe, dueAt: now + 2*span}, true
+	return probe
 }
 
 // sent counts a packet of the probe with the given ID.
@@ -122,26 +145,35 @@ func (p *prober) report(r report) {
 	c.arrivedBytes += bytes
 }
 
-// evaluate ends a probe once its feedback is complete or has timed out, and returns the measured rate. ok is false if
-// the probe is still active or did not exceed the estimate.
-func (p *prober) evaluate(now, rtt time.Duration, estimate float64) (rate float64, ok bool) {
+// finish ends and returns the active probe once its feedback is complete or has timed out.
+func (p *prober) finish(now, rtt time.Duration) (*cluster, bool) {
 	c := &p.current
 	complete := c.packets >= c.probe.Packets && c.bytes >= c.probe.Bytes
-	if !p.active || (!complete || c.reported < c.packets) && now-c.startedAt < probeTimeout+2*rtt {
-		return 0, false
+	if !p.active || (!complete || c.reported < c.packets) && now-c.dueAt < probeTimeout+2*rtt {
+		return nil, false
 	}
 	p.active = false
+	return c, true
+}
+
+// evaluate returns the rate that the finished probe has measured, given the link's random loss and jitter. ok is false
+// if it does not exceed the estimate.
+func (p *prober) evaluate(now time.Duration, estimate, loss float64, jitter time.Duration) (rate float64, ok bool) {
+	c := &p.current
 	if float64(c.reported) < minProbeRatio*float64(c.packets) {
 		p.notBefore = now + probeRetry
 		return 0, false
 	}
-	rate, limited := c.rate()
+	rate, limited := c.rate(loss, jitter)
 	p.saturated = p.saturated || limited
 	if rate > probeGain*estimate {
 		if p.lastResult > 0 && now-p.raised > overshootWait {
 			p.overshootBackoff = overshootWait // the last result held
 		}
 		p.notBefore, p.wait, p.raised, p.lastResult = now+probePause, probeWait, now, rate
+		if !p.settled && !limited {
+			p.notBefore = now
+		}
 		return rate, true
 	}
 	p.notBefore = now + p.wait
@@ -166,16 +198,21 @@ func (p *prober) restart(now time.Duration) {
 }
 
 // rate returns the measured rate in bits per second, or 0. limited reports that the probe saturated the link.
-func (c *cluster) rate() (rate float64, limited bool) {
-	if c.arrivedPackets < 3 || float64(c.arrivedPackets) < minProbeRatio*float64(c.reported) {
+func (c *cluster) rate(loss float64, jitter time.Duration) (rate float64, limited bool) {
+	if c.arrivedPackets < 3 || float64(c.arrivedPackets) < minProbeRatio*float64(c.reported)*(1-loss) {
 		return 0, true
 	}
 	sending, arriving := c.lastArrivedSent-c.firstArrivedSent, c.lastArrived-c.firstArrived
 	if sending <= 0 || arriving <= 0 || sending > time.Second || arriving > time.Second {
 		return 0, false
 	}
-	sent := float64(c.arrivedBytes-c.lastSentBytes) * 8 / sending.Seconds()
-	arrived := float64(c.arrivedBytes-c.firstArrivedBytes) * 8 / arriving.Seconds()
+	if arriving > sending {
+		arriving = max(arriving-jitter, sending)
+	}
+	// Packets lost at random would have fit as well.
+	fitted := 1 / max(1-loss, float64(c.arrivedPackets)/float64(max(c.reported, 1)))
+	sent := fitted * float64(c.arrivedBytes-c.lastSentBytes) * 8 / sending.Seconds()
+	arrived := fitted * float64(c.arrivedBytes-c.firstArrivedBytes) * 8 / arriving.Seconds()
 	if arrived < probeMargin*sent {
 		return probeMargin * arrived, true
 	}

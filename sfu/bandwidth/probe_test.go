@@ -8,6 +8,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+// result returns what the active probe has measured, if it is over.
+func result(p *prober, now time.Duration, estimate float64) (rate float64, ok bool) {
+	if _, over := p.finish(now, 0); !over {
+		return 0, false
+	}
+	return p.evaluate(now, estimate, 0, 0)
+}
+
 // Checks the result of a ten-packet probe for various probe rates, link rates and losses.
 func TestProbe(t *testing.T) {
 	for _, c := range []struct {
@@ -28,10 +36,11 @@ func TestProbe(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			p := newProber()
+			p.settled = true
 			now := time.Hour
-			probe, ok := p.next(now, 400_000, 720_000, 1e9)
+			probe, ok := p.next(now, 400_000, 720_000, 1e9, 0)
 			require.True(t, ok && probe.Rate == 800_000 && probe.ID != 0, "probe %+v, %v", probe, ok)
-			_, again := p.next(now, 400_000, 720_000, 1e9)
+			_, again := p.next(now, 400_000, 720_000, 1e9, 0)
 			assert.False(t, again, "a concurrent second probe")
 			arrived := time.Duration(0)
 			for i := range 10 {
@@ -43,17 +52,17 @@ func TestProbe(t *testing.T) {
 				}
 				now += 10 * time.Millisecond
 			}
-			rate, ok := p.evaluate(now, 0, 400_000)
+			rate, ok := result(&p, now, 400_000)
 			if c.reported < 10 {
 				assert.True(t, !ok && p.active, "ended too early")
 				now += probeTimeout
-				rate, ok = p.evaluate(now, 0, 400_000)
+				rate, ok = result(&p, now, 400_000)
 			}
 			assert.True(t, ok == c.ok && rate >= c.least && rate <= c.most && !p.active,
 				"proves %.0f, %v, want %.0f to %.0f, %v", rate, ok, c.least, c.most, c.ok)
-			_, early := p.next(now+100*time.Millisecond, 400_000, 2_000_000, 1e9)
+			_, early := p.next(now+100*time.Millisecond, 400_000, 2_000_000, 1e9, 0)
 			assert.False(t, early, "the next probe starts immediately")
-			_, late := p.next(now+10*time.Second, 400_000, 2_000_000, 1e9)
+			_, late := p.next(now+10*time.Second, 400_000, 2_000_000, 1e9, 0)
 			assert.True(t, late, "the next probe does not start")
 		})
 	}
@@ -66,7 +75,7 @@ func TestOverestimatingProbesBackOff(t *testing.T) {
 	var last, pause time.Duration
 	for round := range 4 {
 		for {
-			if probe, ok := p.next(now, 500_000, 5_000_000, 1e9); ok {
+			if probe, ok := p.next(now, 500_000, 5_000_000, 1e9, 0); ok {
 				for i := range 10 {
 					p.sent(probe.ID, 1000)
 					at := now + time.Duration(i)*5*time.Millisecond
@@ -80,7 +89,7 @@ func TestOverestimatingProbesBackOff(t *testing.T) {
 			now-last, pause)
 		pause, last = now-last, now
 		now += 100 * time.Millisecond
-		_, ok := p.evaluate(now, 0, 500_000)
+		_, ok := result(&p, now, 500_000)
 		require.True(t, ok, "proves nothing")
 		p.congested(now+500*time.Millisecond, 500_000)
 	}

@@ -2,12 +2,24 @@ package bandwidth
 
 import "time"
 
-// baseWindow is how long the minimum delay serves as the empty-queue baseline. The clocks drift by up to 1 ms in that
-// time.
-const baseWindow = 10 * time.Second
+const (
+	// baseWindow is how long the minimum delay serves as the empty-queue baseline. The clocks drift by up to 1 ms in that
+	// time.
+	baseWindow = 10 * time.Second
+
+	// swingWeight is the inverse of a report's weight in the average swing.
+	swingWeight = 8
+	// Jitter is taken to be swingFactor times the swing, which shows only part of its range, less swingFloor.
+	swingFactor = 3
+	swingFloor  = 15 * time.Millisecond
+	maxJitter   = 100 * time.Millisecond
+)
 
 // queueDelay estimates the queuing delay to the subscriber: the minimum delay in the last two reports minus the minimum
 // in the last 10 to 20 seconds. Using minima ignores keyframe bursts.
+//
+// Jitter lifts the minimum of a few packets above that of many, and is subtracted. It shows as swing: delay that both
+// rises and falls within one report, whereas a queue changes steadily.
 type queueDelay struct {
 	began      time.Duration // start of the window, by the sender's clock
 	base, last time.Duration // minima of this window and the previous one
@@ -15,11 +27,17 @@ type queueDelay struct {
 
 	current, before time.Duration // minima of this report and the previous one
 	hasSample       bool          // this report has a sample
+
+	// Within this report: the highest delay, its largest rise and fall, and the largest packet in bytes.
+	highest, rise, fall time.Duration
+	largest             int
+
+	swing time.Duration // average
 }
 
 func (q *queueDelay) reset() { *q = queueDelay{} }
 
-func (q *queueDelay) add(sent, arrived time.Duration) {
+func (q *queueDelay) add(sent, arrived time.Duration, bytes int) {
 	delay := arrived - sent // includes the clock offset; only differences are meaningful
 	switch {
 	case !q.started:
@@ -28,17 +46,28 @@ func (q *queueDelay) add(sent, arrived time.Duration) {
 		q.began, q.last, q.base = sent, q.base, delay
 	}
 	q.base = min(q.base, delay)
-	if !q.hasSample || delay < q.current {
-		q.current, q.hasSample = delay, true
+	if !q.hasSample {
+		q.current, q.highest, q.rise, q.fall, q.largest, q.hasSample = delay, delay, 0, 0, 0, true
 	}
+	q.current, q.highest, q.largest = min(q.current, delay), max(q.highest, delay), max(q.largest, bytes)
+	q.rise, q.fall = max(q.rise, delay-q.current), max(q.fall, q.highest-delay)
 }
 
-// standing ends a report and returns the standing queue delay.
-func (q *queueDelay) standing() time.Duration {
+// standing ends a report and returns the standing queue delay. rate is what the link is known to carry, in bits per
+// second.
+func (q *queueDelay) standing(rate float64) time.Duration {
 	least := q.before
 	if q.hasSample {
 		least = min(least, q.current)
 		q.before, q.hasSample = q.current, false
+		// On a slow link, one large packet among small ones is enough for a swing.
+		serialization := time.Duration(float64(q.largest) * 8 / rate * float64(time.Second))
+		q.swing += (max(min(q.rise, q.fall)-serialization, 0) - q.swing) / swingWeight
 	}
-	return least - min(q.base, q.last)
+	return max(least-min(q.base, q.last)-q.jitter(), 0)
+}
+
+// jitter returns by how much the delay varies for other reasons than a queue.
+func (q *queueDelay) jitter() time.Duration {
+	return min(max(swingFactor*q.swing-swingFloor, 0), maxJitter)
 }

@@ -67,6 +67,8 @@ var families = []family{
 		"Outbound audio packets with a room's mix, sent to listeners in very large rooms.",
 		func(l *Worker) *atomic.Uint64 { return &l.Mixed },
 	),
+	count("hubbub_sfu_recovered_packets_total", "Inbound audio packets that were lost and restored from RED.",
+		func(l *Worker) *atomic.Uint64 { return &l.Recovered }),
 	count("hubbub_sfu_reported_packets_total", "Outbound audio packets covered by clients' RTCP receiver reports.",
 		func(l *Worker) *atomic.Uint64 { return &l.Reported }),
 	count("hubbub_sfu_reported_lost_packets_total", "Outbound audio packets that clients reported as lost.",

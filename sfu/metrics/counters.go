@@ -25,6 +25,7 @@ const (
 	Unsent                   // the subscriber is disconnected or its send buffer is full
 	TooLarge                 // the video packet does not fit the relay link
 	Excess                   // over the room's audio bitrate cap; counted once
+	Congested                // the subscriber's link has room only for louder speakers
 	Causes
 
 	None Cause = -1 // not dropped
@@ -33,7 +34,7 @@ const (
 func (c Cause) String() string {
 	return [...]string{
 		"unknown_sender", "flood", "malformed", "muted", "unexpected", "silent", "duplicate", "superseded",
-		"queue_full", "not_selected", "late", "unsent", "too_large", "excess",
+		"queue_full", "not_selected", "late", "unsent", "too_large", "excess", "congested",
 	}[c]
 }
 
@@ -70,6 +71,7 @@ type Worker struct {
 	PacketsOut, BytesOut atomic.Uint64 // the same, before encryption
 	Merged               atomic.Uint64 // merged packets among PacketsOut
 	Mixed                atomic.Uint64 // packets of a room's mix among PacketsOut
+	Recovered            atomic.Uint64 // lost incoming packets restored from RED
 	Reported             atomic.Uint64 // audio packets covered by receiver reports
 	Lost                 atomic.Uint64 // lost packets among Reported
 	Drops                [Causes]atomic.Uint64

@@ -40,8 +40,16 @@ func (l *Link) WriteAudio(now time.Duration, p *audio.Packet) {
 		counters.Drop(metrics.NotSelected)
 		return
 	}
-	s := &l.streams[i]
-	if !s.follows(p, switched) {
+	if switched {
+		l.streams[i] = audioStream{} // packets from before the switch were not sent, and must not look like loss
+		p.ReplayOnset(func(earlier *audio.Packet) { l.sendAudio(&l.streams[i], kind, earlier) })
+	}
+	l.sendAudio(&l.streams[i], kind, p)
+}
+
+func (l *Link) sendAudio(s *audioStream, kind uint8, p *audio.Packet) {
+	counters := &l.Worker.Counters.Relayed
+	if !s.follows(p) {
 		counters.Drop(metrics.Late)
 		return
 	}
@@ -60,10 +68,9 @@ func (l *Link) WriteAudio(now time.Duration, p *audio.Packet) {
 
 // follows adds a packet to the stream. On a discontinuity it clears the stream number, and the caller assigns a new
 // one. ok is false for a late packet of the previous incoming stream.
-func (s *audioStream) follows(p *audio.Packet, switched bool) (ok bool) {
+func (s *audioStream) follows(p *audio.Packet) (ok bool) {
 	switch key := p.Track.Key; {
-	case switched || s.key != key:
-		// Packets from before the switch were not sent, and must not look like loss.
+	case s.key != key:
 		*s = audioStream{key: key, source: p.Position.Source}
 	case s.source == p.Position.Source:
 	case s.previous == p.Position.Source:

@@ -25,8 +25,8 @@ type Config struct {
 	// Streams is the number of audio tracks sent concurrently, from this node and its other relays. They are selected
 	// like a client's slots.
 	Streams int
-	// VideoStreams is the number of video tracks sent concurrently. Only layers that have subscribers on the other node
-	// are sent.
+	// VideoStreams is the number of video tracks offered concurrently: screens, then the cameras of recent speakers. Only
+	// layers that have subscribers on the other node are sent.
 	VideoStreams int
 	// Send sends a packet of at most 1479 bytes to the other node's Receive. Calls are serialized and end when Close
 	// returns. It must not block or retain the packet. Packets may be lost, duplicated or reordered.
@@ -70,6 +70,7 @@ type Source struct {
 
 	// Audio only.
 	sequencer     *rewrite.Source
+	onset         audio.Onset
 	discontinuous bool          // packets were dropped uncounted since the last one
 	stream        uint32        // stream number on the wire
 	receivedAt    time.Duration // arrival of the last packet
@@ -243,6 +244,7 @@ func (s *Source) receive(now time.Duration, h *format.Audio, payload []byte) {
 	packet.Origin, packet.Hops = s.link, h.Hops
 	packet.Position, packet.VAD = pos, h.VAD
 	packet.Level, packet.Marker = h.Level, h.Marker
+	s.onset.Add(packet)
 	s.link.audioFanout.Distribute(packet, s.link)
 }
 

@@ -40,18 +40,20 @@ type videoSender struct {
 
 	mu          sync.Mutex
 	closed      bool
-	live        []*track.Track  // active tracks, from AssignVideo
-	slots       []outgoingTrack // Config.VideoStreams entries
-	stream      uint32          // last stream number assigned
-	serial      uint32          // serial number of the last track description
-	announcedAt time.Duration   // time of the last full announcement
+	live        []*track.Track // active tracks, from AssignVideo
+	limit       int            // Config.VideoStreams
+	slots       []*outgoingTrack
+	byTrack     map[*track.Track]*outgoingTrack
+	stream      uint32        // last stream number assigned
+	serial      uint32        // serial number of the last track description
+	announcedAt time.Duration // time of the last full announcement
 	timer       *time.Timer
 	buffer      [format.MaxPacket]byte
 }
 
-// outgoingTrack is a slot for a track offered to the other node.
+// outgoingTrack is a track offered to the other node.
 type outgoingTrack struct {
-	track         *track.Track // nil: free
+	track         *track.Track
 	key           format.Key
 	wanted        track.LayerSet // layers the other node has requested
 	until         time.Duration
@@ -69,7 +71,7 @@ type outgoingLayer struct {
 }
 
 func newVideoSender(l *Link, streams int, clock uint32) *videoSender {
-	v := &videoSender{link: l, slots: make([]outgoingTrack, streams), stream: clock, serial: clock}
+	v := &videoSender{link: l, limit: streams, byTrack: make(map[*track.Track]*outgoingTrack), stream: clock, serial: clock}
 	v.timer = time.AfterFunc(time.Hour, v.Tick)
 	v.timer.Stop()
 	return v
@@ -90,9 +92,10 @@ func (v *videoSender) close() {
 	defer v.mu.Unlock()
 	v.closed, v.live = true, nil
 	v.timer.Stop()
-	for i := range v.slots {
-		v.vacate(&v.slots[i])
+	for _, s := range v.slots {
+		v.vacate(s)
 	}
+	v.slots = nil
 }
 
 // AssignVideo implements video.Sink.
@@ -107,32 +110,32 @@ func (v *videoSender) AssignVideo(now time.Duration, live []*track.Track) {
 	v.assignSlots(now)
 }
 
-// assignSlots gives free slots to active tracks, in the same order as for clients. A track keeps its slot while it is
-// active.
+// assignSlots offers the first of the live tracks, up to the limit.
 func (v *videoSender) assignSlots(now time.Duration) {
+	before := v.slots
+	v.slots = make([]*outgoingTrack, 0, len(before))
+	begun := false
+	for _, c := range v.live {
+		if len(v.slots) == v.limit || v.isInput(c) {
+			continue
+		}
+		s := v.byTrack[c]
+		if s == nil {
+			kind, _ := format.SourceNumber(c.Source)
+			s = &outgoingTrack{track: c, key: format.Key{CSRC: c.Participant.CSRC, Kind: kind}}
+			v.byTrack[c], begun = s, true
+		}
+		v.slots = append(v.slots, s)
+	}
 	var gone []format.TrackInfo
-	for i := range v.slots {
-		s := &v.slots[i]
-		if c := s.track; c != nil && (!slices.Contains(v.live, c) || v.isInput(c)) {
+	for _, s := range before {
+		if !slices.Contains(v.slots, s) {
 			gone = append(gone, format.TrackInfo{Key: s.key})
 			v.vacate(s)
 		}
 	}
-	begun := 0
-	for _, c := range v.live {
-		if v.find(c) != nil || v.isInput(c) {
-			continue
-		}
-		free := v.find(nil)
-		if free == nil {
-			break
-		}
-		kind, _ := format.SourceNumber(c.Source)
-		*free = outgoingTrack{track: c, key: format.Key{CSRC: c.Participant.CSRC, Kind: kind}}
-		begun++
-	}
 	v.sendTrackInfo(gone)
-	if begun > 0 {
+	if begun {
 		v.announce(now, false)
 		v.timer.Reset(tickInterval)
 	}
@@ -144,34 +147,21 @@ func (v *videoSender) isInput(c *track.Track) bool {
 	return f != nil && f.Relay == v.link
 }
 
-// find returns a track's slot, or nil. For a nil track it returns a free slot.
-func (v *videoSender) find(c *track.Track) *outgoingTrack {
-	for i := range v.slots {
-		if v.slots[i].track == c {
-			return &v.slots[i]
-		}
-	}
-	return nil
-}
-
 func (v *videoSender) findKey(key format.Key) *outgoingTrack {
-	for i := range v.slots {
-		if v.slots[i].track != nil && v.slots[i].key == key {
-			return &v.slots[i]
+	for _, s := range v.slots {
+		if s.key == key {
+			return s
 		}
 	}
 	return nil
 }
 
 func (v *videoSender) vacate(s *outgoingTrack) {
-	if s.track == nil {
-		return
-	}
 	s.track.Want(v, 0)
 	for i := range s.encodings {
 		s.encodings[i].clearHistory()
 	}
-	*s = outgoingTrack{}
+	delete(v.byTrack, s.track)
 }
 
 // clearHistory releases the packets kept for retransmission.
@@ -184,11 +174,7 @@ func (e *outgoingLayer) clearHistory() {
 // announce describes the tracks whose layers have changed, or all of them.
 func (v *videoSender) announce(now time.Duration, everything bool) {
 	var entries []format.TrackInfo
-	for i := range v.slots {
-		s := &v.slots[i]
-		if s.track == nil {
-			continue
-		}
+	for _, s := range v.slots {
 		e, layers := v.entry(now, s)
 		if e.Codec != 0 && (everything || layers != s.announced) {
 			s.announced = layers
@@ -260,11 +246,11 @@ func (v *videoSender) WriteVideo(now time.Duration, p *video.Packet) {
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	s := v.find(p.Track)
-	if s == nil && !v.closed && v.find(nil) != nil {
+	s := v.byTrack[p.Track]
+	if s == nil && !v.closed && len(v.slots) < v.limit {
 		// Until now the track arrived over this link.
 		v.assignSlots(now)
-		s = v.find(p.Track)
+		s = v.byTrack[p.Track]
 	}
 	if s == nil || p.Layer >= track.MaxLayers {
 		counters.Drop(metrics.NotSelected)
@@ -389,17 +375,14 @@ func (v *videoSender) resend(now time.Duration, r format.NACK, numbers []byte) {
 func (v *videoSender) Tick() {
 	defer v.link.recoverPanic()
 	now := v.link.Worker.Now()
-	v.link.videoFanout.Expire(now)
+	v.link.videoFanout.Review(now)
 	hasSources, receives := v.link.tickVideo(now)
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.closed {
 		return
 	}
-	sends := false
-	for i := range v.slots {
-		s := &v.slots[i]
-		sends = sends || s.track != nil
+	for _, s := range v.slots {
 		if s.wanted != 0 && now >= s.until {
 			v.want(s, 0)
 		}
@@ -410,7 +393,7 @@ func (v *videoSender) Tick() {
 	}
 	v.announce(now, everything)
 	switch {
-	case sends || receives:
+	case len(v.slots) > 0 || receives:
 		v.timer.Reset(tickInterval)
 	case hasSources:
 		v.timer.Reset(refreshInterval)

@@ -94,6 +94,21 @@ func (s *Source) Drop(seq uint16, timestamp uint32) {
 	s.dropped++
 }
 
+// Missed returns how many packets directly before seq have not arrived. It is 0 for a stream's first packet, after
+// Skip, and for a packet that is late or out of range.
+func (s *Source) Missed(seq uint16) int {
+	if ahead := int(int16(seq - s.newestSeq)); s.started && !s.skipping && ahead > 0 && ahead <= maxDropout {
+		return ahead - 1
+	}
+	return 0
+}
+
+// Seen reports whether a recent packet has arrived before, or is no longer wanted.
+func (s *Source) Seen(seq uint16) bool {
+	behind := s.newestSeq - seq
+	return s.started && behind < reorderWindow && s.seen>>behind&1 != 0
+}
+
 // Skip records that packets with unknown sequence numbers may have been dropped, so a gap before the next packet is not
 // loss.
 func (s *Source) Skip() { s.skipping = true }

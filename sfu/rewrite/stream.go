@@ -28,10 +28,11 @@ type Stream struct {
 	anchor   int64 // RTP timestamp at anchorAt
 	anchorAt time.Duration
 
-	started bool
-	source  uint64
-	offset  int64 // from source to slot numbers, for packets after the newest
-	aligned int64 // slot number of the first packet since the last timestamp resync
+	started     bool
+	source      uint64
+	interrupted bool  // see Interrupt
+	offset      int64 // from source to slot numbers, for packets after the newest
+	aligned     int64 // slot number of the first packet since the last timestamp resync
 
 	// The newest packet: outgoing number and timestamp, incoming timestamp and duration, and send time.
 	newest    int64
@@ -62,7 +63,7 @@ func NewStream(now time.Duration, seq uint16, timestamp uint32) *Stream {
 func (s *Stream) Next(now time.Duration, p Packet) (seq uint16, timestamp uint32, ok bool) {
 	begun := now - time.Duration(p.Span)*time.Second/clockRate // start of the first merged part
 	switch number := p.Number + s.offset; {
-	case !s.started || p.Source != s.source:
+	case !s.started || p.Source != s.source || s.interrupted:
 		seq, timestamp, ok = s.switchSource(begun, p)
 	case number > s.newest:
 		seq, timestamp, ok = s.send(begun, p, number, s.follow(begun, p, number))
@@ -79,6 +80,10 @@ func (s *Stream) Next(now time.Duration, p Packet) (seq uint16, timestamp uint32
 	return seq, timestamp, ok
 }
 
+// Interrupt records that packets of the source are left out on purpose. The next one is treated as a switch, so that they
+// do not look like loss.
+func (s *Stream) Interrupt() { s.interrupted = true }
+
 // late rewrites an out-of-order packet, preserving the reordering.
 func (s *Stream) late(p Packet) (seq uint16, timestamp uint32, ok bool) {
 	behind := s.newest - s.offset - p.Number
@@ -94,13 +99,13 @@ func (s *Stream) switchSource(now time.Duration, p Packet) (seq uint16, timestam
 	next := s.newest + 1
 	at := s.clock(now)
 	if s.started {
-		if p.Source == s.previous && p.Number <= s.previousNewest {
+		if p.Source == s.previous && p.Number <= s.previousNewest || p.Source == s.source && p.Number+s.offset <= s.newest {
 			return 0, 0, false
 		}
 		s.previous, s.previousNewest = s.source, s.newest-s.offset
 		at = s.join(now, 1)
 	}
-	s.started = true
+	s.started, s.interrupted = true, false
 	s.source, s.offset = p.Source, next-p.Number
 	s.aligned, s.merged = next, 0
 	return s.send(now, p, next, at)

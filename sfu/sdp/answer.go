@@ -135,9 +135,8 @@ func (s *answerSection) writeRejected(t *sdpBuilder, transportLines string) {
 	}
 }
 
-// usesRED reports whether a slot may carry RED. Clients are not asked to send RED, since Opus in-band FEC covers uplink
-// loss.
-func (s *answerSection) usesRED() bool { return s.ssrc != 0 && s.redType != 0 }
+// usesRED reports whether a slot or source may carry RED. It is listed after Opus, so a sender uses it only by choice.
+func (s *answerSection) usesRED() bool { return s.redType != 0 && (s.ssrc != 0 || s.source != "") }
 
 // writeAudio writes the audio-specific attributes.
 func (s *answerSection) writeAudio(t *sdpBuilder, quality int) {
@@ -147,8 +146,15 @@ func (s *answerSection) writeAudio(t *sdpBuilder, quality int) {
 	if s.ids.Level != 0 {
 		t.line("a=extmap:", decimal(s.ids.Level), " ", levelURI)
 	}
+	numbered := s.ssrc != 0 && s.ids.TransportWide != 0
+	if numbered {
+		t.line("a=extmap:", decimal(s.ids.TransportWide), " ", transportURI)
+	}
 	payloadType := decimal(s.payloadType)
 	t.line("a=rtpmap:", payloadType, " opus/48000/2")
+	if numbered {
+		t.line("a=rtcp-fb:", payloadType, " transport-cc")
+	}
 	s.writeOpus(t, quality)
 	if s.usesRED() {
 		redType := decimal(s.redType)

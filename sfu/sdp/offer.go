@@ -315,8 +315,20 @@ func (o *Offer) readExtensionIDs(media *mediaDescription, s *section) {
 			accept(id, shared, &s.ids, func(ids *wire.ExtensionIDs) *uint8 { return &ids.Level })
 		case midURI:
 			accept(id, shared, &s.ids, func(ids *wire.ExtensionIDs) *uint8 { return &ids.Mid })
+		case transportURI:
+			if s.direction == sdp.AttrKeyRecvOnly && offersTransportFeedback(media, s.payloadType) {
+				accept(id, shared, &s.ids, func(ids *wire.ExtensionIDs) *uint8 { return &ids.TransportWide })
+			}
 		}
 	}
+}
+
+// offersTransportFeedback reports whether a payload type has a=rtcp-fb for TWCC.
+func offersTransportFeedback(media *mediaDescription, payloadType uint8) bool {
+	return slices.ContainsFunc(media.attributes, func(a attribute) bool {
+		id, value, _ := strings.Cut(a.value, " ")
+		return a.key == "rtcp-fb" && id == decimal(payloadType) && parseFeedback(value) == feedbackTransport
+	})
 }
 
 // accept accepts a header extension unless its ID conflicts with other m-lines of the same direction. Packets are

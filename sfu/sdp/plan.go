@@ -28,7 +28,9 @@ type Slot struct {
 	PayloadType uint8
 	LevelID     uint8
 	// REDType is the RED payload type (RFC 2198), or 0 if not negotiated.
-	REDType     uint8
+	REDType uint8
+	// TransportID is the extension ID of transport-wide sequence numbers, or 0 if not negotiated.
+	TransportID uint8
 	MaxDuration time.Duration // maximum packet duration; 0: any
 }
 
@@ -37,15 +39,21 @@ type Source struct {
 	Mid         string
 	Kind        track.Source
 	PayloadType uint8
+	REDType     uint8    // as in Slot
 	SSRCs       []uint32 // from the offer; may be empty
 	Music       bool     // the client sends music, in stereo if available
 	Ingest      bool     // the client is a broadcast encoder
 }
 
+// Accepts reports whether a payload type is the source's Opus or RED.
+func (s *Source) Accepts(payloadType uint8) bool {
+	return payloadType == s.PayloadType || payloadType == s.REDType && s.REDType != 0
+}
+
 // Equal reports whether two sources are the same stream, ignoring Music.
-func (s Source) Equal(other Source) bool {
+func (s *Source) Equal(other Source) bool {
 	return s.Mid == other.Mid && s.Kind == other.Kind && s.PayloadType == other.PayloadType &&
-		slices.Equal(s.SSRCs, other.SSRCs)
+		s.REDType == other.REDType && slices.Equal(s.SSRCs, other.SSRCs)
 }
 
 // Negotiate maps each m-line of an offer to a slot or a source, and returns an answer with one section per m-line.
@@ -74,6 +82,7 @@ func Negotiate(
 				PayloadType: s.payloadType,
 				LevelID:     s.ids.Level,
 				REDType:     s.redType,
+				TransportID: s.ids.TransportWide,
 				MaxDuration: s.maxDuration,
 			})
 		case s.direction == sdp.AttrKeyInactive:
@@ -83,12 +92,16 @@ func Negotiate(
 			if a.source != track.ScreenAudio {
 				a.source = track.Microphone
 			}
+			if s.ingest {
+				a.redType = 0
+			}
 			plan.Sources = append(
 				plan.Sources,
 				Source{
 					Mid:         strings.Clone(s.mid),
 					Kind:        a.source,
 					PayloadType: s.payloadType,
+					REDType:     a.redType,
 					SSRCs:       s.ssrcs,
 					Music:       s.music,
 					Ingest:      s.ingest,

@@ -22,4 +22,14 @@ type Slot struct {
 	Participant string
 	Source      Source
 	Mix         bool // it carries the room's mix instead
+	Paused      PauseReason
 }
+
+// PauseReason says why a slot's video is not being sent. It is empty while it is.
+type PauseReason string
+
+// The reasons defined by the protocol.
+const (
+	PausedByBandwidth PauseReason = "bandwidth"
+	PausedByCodec     PauseReason = "codec"
+)

@@ -11,7 +11,9 @@ import (
 type Participant struct {
 	ID   string
 	CSRC uint32 // identifies the participant in RTP packets
-	refs int    // reference count of connections and inputs; guarded like the Registry
+	// SpokeAt is the time of the last established speech, in nanoseconds on the workers' clock.
+	SpokeAt atomic.Int64
+	refs    int // reference count of connections and inputs; guarded like the Registry
 }
 
 // Track is one participant's media from one source, such as the microphone, regardless of the connection that carries
@@ -31,10 +33,12 @@ type Track struct {
 	// clock.
 	Codec      atomic.Uint32
 	ReceivedAt atomic.Int64
-	// Live is set while the track sends video. StartOrder numbers the live tracks by when they started. The room's
-	// video.Fanout sets both and guards StartOrder.
-	Live       atomic.Bool
-	StartOrder uint64
+	// StalledUntil is how long the encoder may be silent after a large frame, on the same clock.
+	StalledUntil atomic.Int64
+	// Live is set while the track sends video, and Class ranks it among those that do. The room's video.Fanout sets both
+	// and guards Class.
+	Live  atomic.Bool
+	Class uint8
 
 	gone    atomic.Bool
 	current atomic.Pointer[Input]
@@ -64,7 +68,7 @@ type Upstream interface {
 	// WantLayers sets the layers that subscribers on this node use or are switching to. It is called on every change
 	// and when the input becomes current. Other layers need not be NACKed or relayed from another node.
 	WantLayers(wanted LayerSet)
-	// Encodings appends the currently active layers, lowest rate first.
+	// Encodings appends the layers that are being sent or would be if wanted, worst first.
 	Encodings(now time.Duration, to []Encoding) []Encoding
 }
 
@@ -119,7 +123,7 @@ func (t *Track) RequestKeyframe(stream uint64) {
 	}
 }
 
-// Encodings appends the currently active layers, lowest rate first.
+// Encodings appends the available layers, worst first.
 func (t *Track) Encodings(now time.Duration, to []Encoding) []Encoding {
 	if f := t.current.Load(); f != nil {
 		return f.Upstream.Encodings(now, to)

@@ -1,6 +1,7 @@
 package video
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -9,8 +10,14 @@ import (
 	"hubbub/sfu/track"
 )
 
-// trackIdleTimeout is how long a track may send nothing before it counts as ended and loses its slots.
-const trackIdleTimeout = 3 * time.Second
+const (
+	// trackIdleTimeout is how long a track may send nothing before it counts as ended and loses its slots.
+	trackIdleTimeout = 3 * time.Second
+	// reviewInterval is how often a room's tracks are checked for that, and reordered.
+	reviewInterval = 100 * time.Millisecond
+	// speakerHold is how long a camera keeps its place after its participant's last word.
+	speakerHold = 2 * time.Second
+)
 
 // Fanout holds a room's live video tracks and their sinks on this node. Its lock is taken after a router's or relay's,
 // never before.
@@ -18,9 +25,10 @@ type Fanout struct {
 	// sinks is copy-on-write, so forwarding takes no lock.
 	sinks atomic.Pointer[[]Sink]
 
-	mu    sync.Mutex
-	live  []*track.Track // in slot assignment order
-	began uint64         // number of track starts
+	reviewedAt atomic.Int64 // see Tick
+
+	mu   sync.Mutex
+	live []*track.Track // screens, oldest first; then cameras, those of the most recent speakers first
 }
 
 // NewFanout returns an empty Fanout.
@@ -61,6 +69,15 @@ func (a *Fanout) Join(now time.Duration, sink Sink) {
 	sink.AssignVideo(now, a.live)
 }
 
+// Refresh gives a sink the live tracks again, if it has joined.
+func (a *Fanout) Refresh(now time.Duration, sink Sink) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if slices.Contains(*a.sinks.Load(), sink) {
+		sink.AssignVideo(now, a.live)
+	}
+}
+
 // Leave removes a sink. It may still get packets in flight.
 func (a *Fanout) Leave(sink Sink) {
 	a.mu.Lock()
@@ -78,27 +95,11 @@ func (a *Fanout) Begin(now time.Duration, c *track.Track) {
 		return
 	}
 	if !c.Live.Load() {
-		a.began++
-		c.StartOrder = a.began
 		c.Live.Store(true)
-		at, _ := slices.BinarySearchFunc(a.live, c, compareSlotOrder)
-		a.live = slices.Insert(a.live, at, c)
+		a.live = append(a.live, c)
+		a.reorder(now)
 	}
 	a.assign(now)
-}
-
-// compareSlotOrder orders tracks for slot assignment: screens first, then by start.
-func compareSlotOrder(a, b *track.Track) int {
-	if (a.Source == track.Screen) != (b.Source == track.Screen) {
-		if a.Source == track.Screen {
-			return -1
-		}
-		return 1
-	}
-	if a.StartOrder < b.StartOrder {
-		return -1
-	}
-	return 1
 }
 
 // End frees the slots of a track that has stopped. Its next packet restarts it, unless it has left the room.
@@ -113,22 +114,49 @@ func (a *Fanout) End(now time.Duration, c *track.Track) {
 	a.assign(now)
 }
 
-// Expire ends tracks idle for trackIdleTimeout. A subscriber calls it on finding one in its slots.
-func (a *Fanout) Expire(now time.Duration) {
+// reorder moves screens to the front, then the cameras of those who speak, and reports whether any has moved. The sort
+// is stable, so speakers do not overtake each other, and the others stay in the order in which they last spoke.
+func (a *Fanout) reorder(now time.Duration) bool {
+	const screen, speaking, silent = 0, 1, 2
+	sorted := true
+	for i, c := range a.live {
+		c.Class = silent
+		if c.Source == track.Screen {
+			c.Class = screen
+		} else if at := time.Duration(c.Participant.SpokeAt.Load()); at > 0 && now-at < speakerHold {
+			c.Class = speaking
+		}
+		sorted = sorted && (i == 0 || a.live[i-1].Class <= c.Class)
+	}
+	if !sorted {
+		slices.SortStableFunc(a.live, func(x, y *track.Track) int { return cmp.Compare(x.Class, y.Class) })
+	}
+	return !sorted
+}
+
+// Tick calls Review at most every 100 ms, however many subscribers call it.
+func (a *Fanout) Tick(now time.Duration) {
+	if last := a.reviewedAt.Load(); now-time.Duration(last) >= reviewInterval &&
+		a.reviewedAt.CompareAndSwap(last, int64(now)) {
+		a.Review(now)
+	}
+}
+
+// Review ends the tracks that have been idle for trackIdleTimeout, and has the order follow the speakers.
+func (a *Fanout) Review(now time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	silent := func(c *track.Track) bool { return now-time.Duration(c.ReceivedAt.Load()) >= trackIdleTimeout }
-	if !slices.ContainsFunc(a.live, silent) {
-		return
-	}
+	before := len(a.live)
 	a.live = slices.DeleteFunc(a.live, func(c *track.Track) bool {
-		if silent(c) {
+		idle := now-time.Duration(c.ReceivedAt.Load()) >= trackIdleTimeout && now >= time.Duration(c.StalledUntil.Load())
+		if idle {
 			c.Live.Store(false)
-			return true
 		}
-		return false
+		return idle
 	})
-	a.assign(now)
+	if a.reorder(now) || len(a.live) != before {
+		a.assign(now)
+	}
 }
 
 func (a *Fanout) assign(now time.Duration) {

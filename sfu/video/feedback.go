@@ -5,23 +5,19 @@ import (
 	"time"
 
 	"github.com/pion/rtcp"
-
-	"hubbub/sfu/metrics"
 )
 
 // maxNACKs limits the retransmissions per NACK. Browsers request a few dozen at a time.
 const maxNACKs = 256
 
-// ReceiveFeedback handles TWCC, NACK, PLI and FIR, ignoring unknown SSRCs. RTCP goroutine only.
+// ReceiveFeedback handles NACK, PLI and FIR, ignoring unknown SSRCs. RTCP goroutine only.
 func (s *Subscriber) ReceiveFeedback(now time.Duration, packet rtcp.Packet) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.ended || s.estimator == nil {
+	if s.ended || s.pacer == nil {
 		return
 	}
 	switch f := packet.(type) {
-	case *rtcp.TransportLayerCC:
-		s.handleTWCC(now, f)
 	case *rtcp.TransportLayerNack:
 		s.handleNACK(now, f)
 	case *rtcp.PictureLossIndication:
@@ -33,22 +29,6 @@ func (s *Subscriber) ReceiveFeedback(now time.Duration, packet rtcp.Packet) {
 	}
 }
 
-func (s *Subscriber) handleTWCC(now time.Duration, f *rtcp.TransportLayerCC) {
-	if s.twccID == 0 {
-		return
-	}
-	if err := s.estimator.Feedback(now, f); err != nil {
-		s.counters.Drop(metrics.Malformed)
-		return
-	}
-	s.pacer.SetBurst(s.estimator.Burst(now))
-	if rate := s.estimator.Rate(now); rate < s.rate {
-		s.allocate(now) // downgrade immediately
-	} else if s.rate > 0 {
-		s.pacer.SetRate(rate)
-	}
-}
-
 // handlePLI requests keyframes from the publishers of the slots whose SSRC lost matches.
 func (s *Subscriber) handlePLI(now time.Duration, lost func(ssrc uint32) bool) {
 	for _, t := range s.slots {
@@ -56,8 +36,9 @@ func (s *Subscriber) handlePLI(now time.Duration, lost func(ssrc uint32) bool) {
 			continue
 		}
 		s.counters.Video.KeyframeRequestsIn.Add(1)
-		if stream, ok := t.stream.Current(); ok {
-			t.occupant.RequestKeyframe(stream)
+		if _, ok := t.stream.Current(); ok && !t.keyframe.explainsPLI(now, s.pacer.Backlog(t.lane) > 0) {
+			t.keyframe.requested = true
+			s.requestKeyframe(now, t)
 			t.replayAgain(now)
 		}
 	}
@@ -75,7 +56,8 @@ func (s *Subscriber) handleNACK(now time.Duration, f *rtcp.TransportLayerNack) {
 		return
 	}
 	s.counters.Video.NacksIn.Add(1)
-	rtt := s.estimator.RTT()
+	// The client repeats a NACK after its own RTT estimate, which may be a little shorter.
+	rtt := s.client.Downlink.RTT() * 3 / 4
 	requested := 0
 	for _, pair := range f.Nacks {
 		pair.Range(func(number uint16) bool {

@@ -92,7 +92,8 @@ func (t *slot) defersTo(now time.Duration, p *Packet) bool {
 		r.active = false // a newer keyframe is the faster way to catch up
 		t.stream.Break()
 	}
-	if _, live := t.stream.Current(); live || p.gop == nil || p.Info.Keyframe || same && now-r.began < replayInterval {
+	if _, live := t.stream.Current(); live || p.gop == nil || p.Info.Keyframe || t.keyframe.behind != 0 ||
+		same && now-r.began < replayInterval {
 		return false
 	}
 	if wanted, needed := t.stream.NeedsKeyframe(); needed && wanted == p.Source {

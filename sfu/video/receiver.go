@@ -64,6 +64,7 @@ func (r *Receiver) configure(plans []sdp.VideoSource) []*Source {
 		}
 		if source == nil {
 			source = newSource(r, plan)
+			source.replaced = slices.ContainsFunc(old, func(s *Source) bool { return s.plan.Kind == plan.Kind })
 		}
 		r.sources = append(r.sources, source)
 	}
@@ -222,7 +223,10 @@ func (t *stream) buildPacket(
 	if t.reception.Waiting() {
 		t.source.receiver.client.hurry()
 	}
-	t.meter.observe(now, len(payload)+packetOverhead, info.Temporal)
+	t.meter.observe(now, len(payload)+packetOverhead, info.Temporal, h.Timestamp)
+	if h.Marker && c.Source == track.Screen {
+		c.StalledUntil.Store(max(int64(now+t.meter.stall(t.assumedRate())), c.StalledUntil.Load()))
+	}
 	if info.Keyframe {
 		t.keyframeDue = false
 		if info.Width > 0 {

@@ -19,6 +19,27 @@ const (
 	maxFeedbackPackets = 8
 )
 
+// updateDemand tells the client which layers are wanted, where that has changed.
+func (r *Receiver) updateDemand(now time.Duration) {
+	var space [2]Layers // a camera and a screen
+	changes := space[:0]
+	r.mu.Lock()
+	for _, s := range r.sources {
+		if s.plan.Ingest {
+			continue
+		}
+		if on, changed := s.updateDemand(now); changed || s.replaced {
+			changes, s.replaced = append(changes, Layers{Source: s.plan.Kind, Wanted: on}), false
+		}
+	}
+	r.mu.Unlock()
+	for _, layers := range changes {
+		if r.client.OnLayers != nil {
+			r.client.OnLayers(layers)
+		}
+	}
+}
+
 // appendFeedback appends the due NACKs, PLIs and TWCC feedback.
 func (r *Receiver) appendFeedback(to []rtcp.Packet, now time.Duration) []rtcp.Packet {
 	r.mu.Lock()
@@ -56,7 +77,7 @@ func (r *Receiver) appendRequests(to []rtcp.Packet, now time.Duration) []rtcp.Pa
 					Nacks:      rtcp.NackPairsFromSequenceNumbers(r.missing),
 				})
 			}
-			if t.keyframeDue && now-t.keyframeAt >= max(KeyframeInterval, rtt) {
+			if t.keyframeDue && now-t.keyframeAt >= max(s.keyframeInterval(), rtt) && !t.awaitsWaking(now) {
 				t.keyframeDue, t.keyframeAt = false, now
 				counters.KeyframeRequestsOut.Add(1)
 				to = append(to, &rtcp.PictureLossIndication{SenderSSRC: r.client.RTCPSSRC, MediaSSRC: t.ssrc})

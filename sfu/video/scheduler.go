@@ -26,8 +26,10 @@ const (
 // Client is the video state of one client: Receiver for what it publishes, Subscriber for what it receives.
 type Client struct {
 	*worker.Client
-	Scheduler  *Scheduler
-	Fanout     *Fanout                    // the room's; set before Subscriber or an active input
+	Scheduler *Scheduler
+	Fanout    *Fanout // the room's; set before Subscriber or an active input
+	// OnLayers, if not nil, is called when the layers wanted from a source change. It must not block.
+	OnLayers   func(Layers)
 	Publishing atomic.Bool                // the client's video is forwarded
 	scheduled  atomic.Bool                // the client is in Scheduler.clients
 	deferred   atomic.Bool                // the client is in the worker's backlog
@@ -244,13 +246,12 @@ func (k *Scheduler) feedback(c *Client) (packets []rtcp.Packet) {
 	defer c.RecoverPanic()
 	now := k.worker.Now()
 	if r := c.Receiver.Load(); r != nil {
+		r.updateDemand(now)
 		packets = r.appendFeedback(packets, now)
 	}
 	if v := c.Subscriber.Load(); v != nil {
 		packets = v.tick(now, packets)
-		if v.hasIdleTrack(now) {
-			c.Fanout.Expire(now)
-		}
+		c.Fanout.Tick(now)
 	}
 	return packets
 }

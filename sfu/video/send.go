@@ -77,18 +77,6 @@ func (s *Subscriber) tick(now time.Duration, to []rtcp.Packet) []rtcp.Packet {
 	return to
 }
 
-// hasIdleTrack reports whether a slot's track has been idle for trackIdleTimeout.
-func (s *Subscriber) hasIdleTrack(now time.Duration) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, t := range s.slots {
-		if t.occupant != nil && now-time.Duration(t.occupant.ReceivedAt.Load()) >= trackIdleTimeout {
-			return true
-		}
-	}
-	return false
-}
-
 // busy reports whether the client may soon need video or reports.
 func (s *Subscriber) busy() bool {
 	s.mu.Lock()
@@ -152,7 +140,7 @@ func (s *Subscriber) next(now time.Duration) (header *rtp.Header, payload []byte
 	}
 	for _, t := range s.slots {
 		if header, payload = s.probe(now, t, bytes, probe); header != nil {
-			s.pacer.Padded(now, s.size(header, payload))
+			s.pacer.Padded(now, wire.SRTPSize(header, payload))
 			return header, payload, true
 		}
 	}
@@ -175,7 +163,7 @@ func (s *Subscriber) probe(now time.Duration, t *slot, bytes int, probe uint32) 
 	if v, ok := t.padding(now); ok {
 		return s.retransmit(now, v, probe)
 	}
-	return nil, nil
+	return s.pad(now, t, bytes, probe)
 }
 
 // pad builds a padding-only packet (RFC 3550, section 5.1) as close to the given size as possible.
@@ -206,15 +194,16 @@ func (s *Subscriber) write(now time.Duration, v queuedPacket, probe uint32) (*rt
 	header.SSRC, header.PayloadType = t.plan.SSRC, codec.PayloadType
 	header.SequenceNumber = v.out.Number
 	payload := v.out.AppendPayload(s.writer.payload[:0], v.packet.Payload())
-	s.count(now, header, payload, probe)
+	number := s.count(now, header, payload, probe)
+	t.keyframe.sent(now, v.out.Timestamp, v.out.Marker)
 	t.payloadType = codec.RTXPayloadType
 	t.packets++
 	t.octets += uint32(len(payload))
 	t.sent, t.captured, t.sentAt = v.out, v.packet.Captured, now
-	t.history.Put(v.out, retainedPacket{v.packet, s.number, s.twccID != 0})
+	t.history.Put(v.out, retainedPacket{v.packet, number, s.twccID != 0})
 	// Packets that have arrived will not be NACKed, and they are most of a video call's memory.
 	t.history.Release(v.out.Number-minHistory,
-		func(p retainedPacket) bool { return p.numbered && s.estimator.Received(p.number) })
+		func(p retainedPacket) bool { return p.numbered && s.client.Downlink.Received(p.number) })
 	return header, payload
 }
 
@@ -253,20 +242,14 @@ func (s *Subscriber) header(v queuedPacket) *rtp.Header {
 	return header
 }
 
-// count assigns the transport-wide sequence number and reports the packet to the estimator.
-func (s *Subscriber) count(now time.Duration, header *rtp.Header, payload []byte, probe uint32) {
+// count records a packet in the client's budget, and assigns and returns its transport-wide sequence number.
+func (s *Subscriber) count(now time.Duration, header *rtp.Header, payload []byte, probe uint32) uint16 {
 	if s.twccID == 0 {
-		return
+		return 0
 	}
-	s.number++
-	binary.BigEndian.PutUint16(s.writer.number[:], s.number)
-	s.estimator.Sent(now, s.number, s.size(header, payload), probe)
-}
-
-// size returns a packet's size as UDP payload.
-func (s *Subscriber) size(header *rtp.Header, payload []byte) int {
-	const tag = 16 // AES-GCM
-	return header.MarshalSize() + len(payload) + tag
+	number := s.client.Downlink.SentVideo(now, wire.SRTPSize(header, payload), probe)
+	binary.BigEndian.PutUint16(s.writer.number[:], number)
+	return number
 }
 
 // padding returns a recent packet to resend as a probe. ok is false if there is none, or without RTX, where browsers

@@ -18,7 +18,7 @@ import (
 
 // Sink receives the video of a room.
 type Sink interface {
-	// AssignVideo is called when the live tracks change, with them in slot assignment order. Calls are serialized under
+	// AssignVideo is called when the live tracks or their order change, with the most important first. Calls are serialized under
 	// the Fanout's lock, from any goroutine. It must not retain the slice.
 	AssignVideo(now time.Duration, live []*track.Track)
 	// WriteVideo is called on the receiving goroutine for every packet in the room, including the sink's own. It must

@@ -6,6 +6,7 @@ import (
 
 	"github.com/pion/rtcp"
 
+	"hubbub/sfu/bandwidth"
 	"hubbub/sfu/sdp"
 	"hubbub/sfu/track"
 	"hubbub/sfu/video/encoding"
@@ -27,12 +28,21 @@ const (
 
 // slot is a recvonly video m-line of a peer. It is guarded by Subscriber.mu.
 type slot struct {
-	plan     sdp.VideoSlot
-	occupant *track.Track   // the track in the slot; nil: none
-	used     track.LayerSet // layers last requested from the track
-	paused   bool           // no layer fits the bandwidth
-	wanted   track.Encoding // the encoding to be sent; while paused, the last one
-	sending  uint8          // layer of the last forwarded packet
+	plan            sdp.VideoSlot
+	occupant        *track.Track // the track in the slot; nil: none
+	occupiedAt      time.Duration
+	lane            bandwidth.Lane
+	rank, maxHeight int // see choice
+
+	encodings        []track.Encoding // those worth sending, as of the last allocation
+	used, usedBefore track.LayerSet   // layers last requested from the track, and before that
+	paused           bool             // no layer fits the bandwidth
+	pausedAt         time.Duration
+	reason           track.PauseReason // as told to the client
+	wanted           track.Encoding    // the encoding to be sent; while paused, the last one
+	sending          uint8             // layer of the last forwarded frame
+	frame            uint32            // its incoming timestamp
+	keyframe         keyframeState
 
 	stream  *encoding.Stream // nil until the slot has had a track
 	history *encoding.History[retainedPacket]
@@ -85,6 +95,10 @@ func (t *slot) occupy(sink Sink, c *track.Track) {
 	}
 	t.occupant, t.used, t.paused, t.wanted = c, 0, false, track.Encoding{}
 	t.replay, t.cached = replay{}, false
+	t.usedBefore, t.reason, t.keyframe, t.lane = 0, "", keyframeState{}, bandwidth.Live
+	if c != nil && c.Source == track.Screen {
+		t.lane = bandwidth.Bulk
+	}
 	if c != nil && t.stream == nil {
 		t.stream = encoding.NewStream(wire.InitialSeq(), rand.Uint32())
 		t.history = encoding.NewHistory(historyLength, retainedPacket.Release)

@@ -1,6 +1,7 @@
 package video
 
 import (
+	"cmp"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -15,6 +16,8 @@ const (
 	// KeyframeInterval is the minimum time between keyframe requests per layer, about the time one takes to arrive.
 	// More requests would only cause back-to-back keyframes, which are expensive.
 	KeyframeInterval = 300 * time.Millisecond
+	// screenRequestInterval replaces it for screens, whose keyframes are ten times as large.
+	screenRequestInterval = time.Second
 
 	// assumedRate is the bitrate assumed for a non-simulcast source until measured. It fits the initial bandwidth
 	// estimate, so new video starts immediately.
@@ -33,6 +36,8 @@ type Source struct {
 	Input    track.Input
 	streams  []*stream     // by layer
 	wanted   atomic.Uint32 // LayerSet
+	usedAt   time.Duration // when any layer last had a viewer
+	replaced bool          // it has replaced another source, and the client has yet to be told that all layers are on
 }
 
 // stream is one simulcast layer: an incoming RTP stream and its RTX stream (RFC 4588).
@@ -46,6 +51,7 @@ type stream struct {
 	reception encoding.NACKTracker
 	clock     encoding.Clock
 	meter     meter
+	demand    demand
 	stats     wire.ReceptionStats
 	gop       *gop // nil unless the source is a broadcast encoder
 
@@ -62,7 +68,7 @@ func newSource(r *Receiver, plan sdp.VideoSource) *Source {
 		s.streams = append(s.streams, &stream{
 			source:     s,
 			layer:      uint8(layer),
-			keyframeAt: -KeyframeInterval,
+			keyframeAt: -screenRequestInterval,
 			stats:      wire.ReceptionStats{Clock: wire.VideoClock},
 		})
 		if plan.Ingest {
@@ -97,36 +103,77 @@ func (s *Source) RequestKeyframe(stream uint64) {
 }
 
 // WantLayers implements track.Upstream.
-func (s *Source) WantLayers(wanted track.LayerSet) { s.wanted.Store(uint32(wanted)) }
+func (s *Source) WantLayers(wanted track.LayerSet) {
+	if s.wanted.Swap(uint32(wanted)) != uint32(wanted) {
+		s.receiver.client.hurry()
+	}
+}
+
+// keyframeInterval returns the minimum time between keyframe requests per layer.
+func (s *Source) keyframeInterval() time.Duration {
+	if s.plan.Kind == track.Screen {
+		return screenRequestInterval
+	}
+	return KeyframeInterval
+}
 
 // wants reports whether a layer is in use.
 func (s *Source) wants(layer uint8) bool { return track.LayerSet(s.wanted.Load()).Has(layer) }
 
 // Encodings implements track.Upstream.
-func (s *Source) Encodings(_ time.Duration, to []track.Encoding) []track.Encoding {
+func (s *Source) Encodings(now time.Duration, to []track.Encoding) []track.Encoding {
 	s.receiver.mu.Lock()
 	defer s.receiver.mu.Unlock()
-	var newest time.Duration
+	begin, newest := len(to), s.newestPacket()
 	for _, t := range s.streams {
-		newest = max(newest, t.meter.receivedAt)
-	}
-	begin := len(to)
-	for _, t := range s.streams {
-		if t.ssrc == 0 || t.meter.receivedAt == 0 || newest-t.meter.receivedAt > layerIdleTimeout {
-			continue
+		if t.isSending(newest) || t.isDormant(now) {
+			to = append(to, t.encoding(now))
 		}
-		assumed := assumedRate
-		if len(s.streams) > 1 {
-			assumed = assumedRates[t.layer]
-		}
-		e := track.Encoding{Stream: t.id, Layer: t.layer, Width: t.width, Height: t.height}
-		e.Rates, e.Temporal = t.meter.rates(assumed)
-		to = append(to, e)
 	}
-	slices.SortStableFunc(to[begin:], func(a, b track.Encoding) int {
-		return a.Rates[track.MaxTemporalLayers-1] - b.Rates[track.MaxTemporalLayers-1]
-	})
+	order(to[begin:], s.plan.Kind)
 	return to
+}
+
+// order sorts a source's encodings worst first, and makes their rates rise in that order. Rates alone do not tell: they
+// were measured at different times, and an idle screen costs next to nothing in any layer.
+func order(encodings []track.Encoding, kind track.Source) {
+	sized := !slices.ContainsFunc(encodings, func(e track.Encoding) bool { return e.Height == 0 })
+	slices.SortStableFunc(encodings, func(a, b track.Encoding) int {
+		switch {
+		case sized && a.Height != b.Height:
+			return cmp.Compare(a.Height, b.Height)
+		case sized && kind == track.Screen:
+			return cmp.Compare(a.Layer, b.Layer)
+		}
+		return cmp.Compare(a.Rate(), b.Rate())
+	})
+	for i := len(encodings) - 2; i >= 0; i-- {
+		if better := max(encodings[i+1].Rate(), 2); encodings[i].Rate() >= better {
+			encodings[i].Scale(better - 1)
+		}
+	}
+}
+
+// encoding describes the layer as it is when switched on.
+func (t *stream) encoding(now time.Duration) track.Encoding {
+	e := track.Encoding{Stream: t.id, Layer: t.layer, Width: t.width, Height: t.height}
+	e.Rates, e.Temporal = t.meter.rates(t.assumedRate())
+	if peak := t.meter.peakRate(); t.source.plan.Kind == track.Screen && peak > e.Rate() {
+		e.Scale(peak)
+	}
+	d := &t.demand
+	if d.last.Stream != 0 && (d.off || now-d.wokeAt < wakeSettling) && (!t.meter.measured() || d.last.Rate() > e.Rate()) {
+		e.Rates, e.Temporal = d.last.Rates, d.last.Temporal
+	}
+	return e
+}
+
+// assumedRate returns the layer's bitrate until it is measured.
+func (t *stream) assumedRate() int {
+	if len(t.source.streams) > 1 {
+		return assumedRates[t.layer]
+	}
+	return assumedRate
 }
 
 // codec returns the codec of a payload type. rtx is true for its RTX type.

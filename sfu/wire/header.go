@@ -3,6 +3,8 @@ package wire
 import (
 	"encoding/binary"
 
+	"github.com/pion/rtp"
+
 	"hubbub/sfu/speech"
 )
 
@@ -11,7 +13,7 @@ type ExtensionIDs struct {
 	Level uint8 // urn:ietf:params:rtp-hdrext:ssrc-audio-level, RFC 6464
 	Mid   uint8 // urn:ietf:params:rtp-hdrext:sdes:mid, RFC 9143
 
-	// Video only.
+	// Video only, except that audio slots may have TransportWide.
 	RID           uint8 // urn:ietf:params:rtp-hdrext:sdes:rtp-stream-id, RFC 8852
 	RepairedRID   uint8 // urn:ietf:params:rtp-hdrext:sdes:repaired-rtp-stream-id, RFC 8852
 	TransportWide uint8 // draft-holmer-rmcat-transport-wide-cc-extensions-01
@@ -133,6 +135,12 @@ func nextExtension(profile uint16, block []byte) (id uint8, element, rest []byte
 		return 0, nil, nil, false
 	}
 	return id, block[head : head+length], block[head+length:], true
+}
+
+// SRTPSize returns the size of an outgoing packet as UDP payload.
+func SRTPSize(header *rtp.Header, payload []byte) int {
+	const tag = 16 // AES-GCM
+	return header.MarshalSize() + len(payload) + tag
 }
 
 // IsRTP reports whether a packet is RTP, by its first two bytes (RFC 7983; RFC 5761, section 4).

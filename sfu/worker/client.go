@@ -6,6 +6,7 @@ import (
 
 	"github.com/pion/rtcp"
 
+	"hubbub/sfu/bandwidth"
 	"hubbub/sfu/transport"
 	"hubbub/sfu/wire"
 )
@@ -24,6 +25,7 @@ type Client struct {
 	OnPanic      func(v any)
 	Connected    atomic.Bool
 	failed       atomic.Bool
+	Downlink     bandwidth.Downlink
 	rtt          atomic.Int64 // smoothed, in nanoseconds; 0: not measured yet
 	AudioTransit wire.Transit
 }
@@ -49,11 +51,10 @@ func (c *Client) MeasuredRoundTrip() (rtt time.Duration, measured bool) {
 	return rtt, rtt > 0
 }
 
-// HandleReceptionReports measures the RTT from LSR and DLSR (RFC 3550, section 6.4.1).
-func (c *Client) HandleReceptionReports(now time.Duration, blocks []rtcp.ReceptionReport) {
+// HandleReceptionReports measures the RTT from LSR and DLSR (RFC 3550, section 6.4.1). It returns the sample, or 0.
+func (c *Client) HandleReceptionReports(now time.Duration, blocks []rtcp.ReceptionReport) (last time.Duration) {
 	const longest = 5 * time.Second
 	sent := uint32(wire.NTPTime(c.Worker.WallClock(now)) >> 16)
-	var last time.Duration
 	for _, b := range blocks {
 		if b.LastSenderReport == 0 {
 			continue
@@ -71,6 +72,7 @@ func (c *Client) HandleReceptionReports(now time.Duration, blocks []rtcp.Recepti
 	if last > 0 { // one sample per RTCP packet
 		c.Worker.Counters.ObserveRoundTrip(last)
 	}
+	return last
 }
 
 // A panic while handling a client's packet closes that connection, not the process. Every goroutine that handles

@@ -116,6 +116,24 @@ func (c *Client) SetMix(ctx context.Context, enabled bool) error {
 	return err
 }
 
+// WatchedVideo is a video that the client displays.
+type WatchedVideo struct {
+	Participant string `json:"participant"`
+	Source      string `json:"source"`              // "camera", "screen"
+	MaxHeight   int    `json:"maxHeight,omitempty"` // the displayed height in pixels; 0: the best layer
+}
+
+// Watch sets the videos that the client gets, in order of priority, until it leaves the room. An empty list means no
+// video, and nil lets the server choose.
+func (c *Client) Watch(ctx context.Context, videos []WatchedVideo) error {
+	params := object{}
+	if videos != nil {
+		params["videos"] = videos
+	}
+	_, err := invoke[struct{}](ctx, c, "watch", params)
+	return err
+}
+
 // NegotiateParams carry an offer that restarts ICE or adds media.
 type NegotiateParams struct {
 	Offer   string            `json:"offer"` // SDP

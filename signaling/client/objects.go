@@ -123,10 +123,11 @@ type Call struct {
 // Slot is a receive-only m-line and the participant it currently carries.
 type Slot struct {
 	Mid         string `json:"mid"`
-	Kind        string `json:"kind"`        // "audio", "video"
-	Participant string `json:"participant"` // "" when empty (null on the wire)
-	Source      string `json:"source"`      // "microphone", …; "" when empty
-	Mix         bool   `json:"mix"`         // it carries the room's mix
+	Kind        string `json:"kind"`             // "audio", "video"
+	Participant string `json:"participant"`      // "" when empty (null on the wire)
+	Source      string `json:"source"`           // "microphone", …; "" when empty
+	Mix         bool   `json:"mix"`              // it carries the room's mix
+	Paused      string `json:"paused,omitempty"` // why its video is not sent: "bandwidth", "codec"; "" while it is
 }
 
 // OnlineUser is an entry of the list of users.
@@ -221,6 +222,12 @@ type SlotsEvent struct {
 // ThinnedEvent is the params of sound_thinned: the client's audio exceeds the room's bitrate cap.
 type ThinnedEvent struct {
 	Most int `json:"most"` // the cap, in kbit/s
+}
+
+// LayersEvent is the params of layers: the simulcast layers of the client's camera or screen that have viewers.
+type LayersEvent struct {
+	Source string `json:"source"`
+	Wanted []int  `json:"wanted"` // indexes in the order of the offer; empty if nobody watches
 }
 
 // CallEvent is the params of call: the state of one of the user's calls changed.

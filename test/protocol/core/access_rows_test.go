@@ -46,6 +46,7 @@ func accessRows() []accessRow {
 		{name: "ice_servers", want: anyone},
 		{name: "echo", params: `{"offer":"v=0"}`, want: all(400)},
 		{name: "set_mix", params: `{"enabled":true}`, want: anyone},
+		{name: "watch", params: `{"videos":[]}`, want: anyone},
 		{name: "negotiate", params: `{"offer":"v=0"}`, want: all(409)},
 		{name: "translate", params: `{"text":"hello","to":"de"}`, want: anyone},
 		{name: "POST /v1/rpc", params: `{"jsonrpc":"2.0","id":1,"method":"ping"}`, want: outcomes{401}},
