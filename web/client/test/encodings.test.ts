@@ -77,13 +77,39 @@ describe("the camera's m-line", () => {
 });
 
 describe("the screen's m-line", () => {
-  it("has one layer and maintains its resolution", async () => {
+  async function tuned(width: number, height: number, contentHint = "detail") {
     const screen = addScreen(connection());
-    await tuneScreen(screen.sender);
-    expect(sender(screen)).toMatchObject({
-      encodings: [{ maxBitrate: 2_500_000 }],
+    await tuneScreen(screen.sender, Object.assign(track({ width, height }), { contentHint }));
+    return sender(screen);
+  }
+
+  it("has three layers without temporal layers for text, and maintains its resolution", async () => {
+    expect(await tuned(1280, 720)).toMatchObject({
+      encodings: [
+        { rid: "l", scaleResolutionDownBy: 1, maxBitrate: 100_000, maxFramerate: 3, scalabilityMode: "L1T1" },
+        { rid: "m", scaleResolutionDownBy: 1, maxBitrate: 500_000, maxFramerate: 10, scalabilityMode: "L1T1" },
+        { rid: "h", scaleResolutionDownBy: 1, maxBitrate: 2_500_000, scalabilityMode: "L1T1" },
+      ],
       degradationPreference: "maintain-resolution",
     });
+  });
+
+  it.each([
+    [1920, 1080, "detail", [1.5, 1.2, 1]],
+    [1920, 1080, "motion", [4, 2, 1]],
+    [640, 480, "detail", [1, 1]],
+    [640, 480, "motion", [2, 1]],
+    [320, 240, "detail", [1]],
+  ])("scales %d×%d with the hint %s by %o, and ends with the best layer", async (width, height, hint, scales) => {
+    const active = (await tuned(width, height, hint)).encodings.filter(({ active }) => active);
+    expect(active.map(({ scaleResolutionDownBy }) => scaleResolutionDownBy)).toEqual(scales);
+    expect(active.at(-1)?.maxBitrate).toBe(hint === "motion" ? 6_000_000 : 2_500_000);
+    expect(active.at(-1)).not.toHaveProperty("maxFramerate");
+  });
+
+  it("has only the best layer in a Firefox that cannot simulcast screens", async () => {
+    vi.stubGlobal("navigator", { userAgent: "Mozilla/5.0 (X11; Linux x86_64; rv:128.0) Gecko/20100101 Firefox/128.0" });
+    expect((await tuned(1920, 1080)).encodings).toMatchObject([{ scaleResolutionDownBy: 1, maxBitrate: 2_500_000 }]);
   });
 });
 

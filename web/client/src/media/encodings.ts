@@ -1,5 +1,7 @@
 /** Camera and screen encodings: simulcast layers, bitrates and degradation preferences. */
 
+import { LayerDemand } from "./layer-demand.js";
+
 /** Of webrtc-svc; not in TypeScript's DOM library. */
 export type Encoding = RTCRtpEncodingParameters & { scalabilityMode?: string };
 
@@ -17,9 +19,41 @@ const LAYERS = [
 const TWO_LAYERS = 480;
 const THREE_LAYERS = 960;
 
-const SCREEN_BITRATE = 2_500_000;
-/** For 1080p at 60 fps. */
-const MOTION_BITRATE = 6_000_000;
+type Layer = Pick<Encoding, "active" | "scaleResolutionDownBy" | "maxBitrate" | "maxFramerate">;
+
+/** `maxPixels` raises the scale for larger screens. */
+type ScreenLayer = Layer & { maxPixels?: number };
+
+/**
+ * A screen's layers for text, which differ in frame rate and bitrate more than in size. A new page of dense text costs
+ * 0.1 bytes a pixel however low the bitrate, so the sizes let it cross 300 kbit/s in 4 s, and 1 Mbit/s in under 2 s.
+ */
+const TEXT_LAYERS: readonly ScreenLayer[] = [
+  { maxPixels: 1280 * 720, maxBitrate: 100_000, maxFramerate: 3 },
+  { maxPixels: 1600 * 900, maxBitrate: 500_000, maxFramerate: 10 },
+  { maxBitrate: 2_500_000 },
+];
+
+/** A screen's layers for motion, up to 1080p at 60 fps. */
+const MOTION_LAYERS: readonly ScreenLayer[] = [
+  { scaleResolutionDownBy: 4, maxBitrate: 160_000, maxFramerate: 15 },
+  { scaleResolutionDownBy: 2, maxBitrate: 700_000, maxFramerate: 30 },
+  { maxBitrate: 6_000_000 },
+];
+
+/**
+ * Minimum pixel counts for two and three screen layers. Below them libwebrtc drops layers from the top, whatever their
+ * scale (`LimitSimulcastLayerCount`).
+ */
+const TWO_SCREEN_LAYERS = 480 * 270;
+const THREE_SCREEN_LAYERS = 960 * 540;
+
+/**
+ * What is sent while nobody watches, since the server ends a track after 3 s without packets. The video is small, so
+ * that no frame exceeds the bitrate by enough to stall the encoder.
+ */
+const STANDBY = { maxBitrate: 30_000, maxFramerate: 2 };
+const STANDBY_LONGER_SIDE = 320;
 
 /** Scalability modes in order of preference. The SFU drops temporal layers under congestion. */
 const SCALABILITY = ["L1T3", "L1T2", undefined];
@@ -33,26 +67,79 @@ export function addCamera(connection: RTCPeerConnection): RTCRtpTransceiver {
   );
 }
 
-/** Adds the screen transceiver, without simulcast since downscaled text is unreadable. */
+/** Adds the screen transceiver with all layers. `tuneScreen` adapts them to the track. */
 export function addScreen(connection: RTCPeerConnection): RTCRtpTransceiver {
-  return addSending(connection, [{ maxBitrate: SCREEN_BITRATE }]);
+  if (!canSimulcastScreens()) return addSending(connection, screenLayout(TEXT_LAYERS, Infinity, 1));
+  const layers = screenLayout(TEXT_LAYERS, Infinity, LAYERS.length);
+  return addSending(
+    connection,
+    LAYERS.map(({ rid }, i) => ({ rid, ...layers[i] })),
+  );
 }
 
-/** Adapts the layers to the camera's resolution, favoring frame rate. */
-export async function tuneCamera(sender: RTCRtpSender, track: MediaStreamTrack): Promise<void> {
+/** Firefox encodes a screen in one layer before version 134 (bugzil.la/1692873). */
+function canSimulcastScreens(): boolean {
+  const firefox = /Firefox\/(\d+)/.exec(navigator.userAgent);
+  return !firefox || Number(firefox[1]) >= 134;
+}
+
+/** Adapts the layers to the camera's resolution and to the demand, favoring frame rate. */
+export async function tuneCamera(
+  sender: RTCRtpSender,
+  track: MediaStreamTrack,
+  demand = new LayerDemand(),
+): Promise<void> {
   const { width, height } = track.getSettings();
   const longer = width && height ? Math.max(width, height) : Infinity;
   await tune(sender, "maintain-framerate", (encodings) => {
-    const layers = layout(longer, encodings.length);
-    encodings.forEach((encoding, i) => Object.assign(encoding, layers[i]));
+    assign(encodings, onDemand(layout(longer, encodings.length), demand, longer));
   });
 }
 
 /** Favors resolution to keep text sharp, or frame rate if the track's content hint is `motion`. */
-export async function tuneScreen(sender: RTCRtpSender, track?: MediaStreamTrack): Promise<void> {
+export async function tuneScreen(
+  sender: RTCRtpSender,
+  track?: MediaStreamTrack,
+  demand = new LayerDemand(),
+): Promise<void> {
   const motion = track?.contentHint === "motion";
+  const { width, height } = track?.getSettings() ?? {};
+  const [pixels, longer] = width && height ? [width * height, Math.max(width, height)] : [Infinity, Infinity];
   await tune(sender, motion ? "maintain-framerate" : "maintain-resolution", (encodings) => {
-    for (const encoding of encodings) encoding.maxBitrate = motion ? MOTION_BITRATE : SCREEN_BITRATE;
+    const layers = screenLayout(motion ? MOTION_LAYERS : TEXT_LAYERS, pixels, encodings.length);
+    assign(encodings, onDemand(layers, demand, longer));
+    // Each temporal layer would encode a new page of text again.
+    for (const encoding of encodings) if (encoding.scalabilityMode) encoding.scalabilityMode = motion ? "L1T3" : "L1T1";
+  });
+}
+
+/** Returns `count` layers. A small screen has fewer active ones, of which the last is always the best. */
+function screenLayout(layers: readonly ScreenLayer[], pixels: number, count: number): Layer[] {
+  const used = Math.min(count, pixels >= THREE_SCREEN_LAYERS ? 3 : pixels >= TWO_SCREEN_LAYERS ? 2 : 1);
+  return Array.from({ length: count }, (_, i) => {
+    const { maxPixels, scaleResolutionDownBy = 1, ...layer } = layers.at(i < used - 1 ? i : -1) ?? {};
+    const scale =
+      maxPixels && Number.isFinite(pixels)
+        ? Math.sqrt(pixels / maxPixels)
+        : Math.min(scaleResolutionDownBy, 2 ** (used - 1 - i));
+    return { ...layer, scaleResolutionDownBy: Math.max(1, scale), active: i < used };
+  });
+}
+
+/** Deactivates the layers without receivers. If that is all of them, the first stays active on standby. */
+function onDemand(layers: Layer[], demand: LayerDemand, longer: number): Layer[] {
+  const selected = demand.select(layers.filter(({ active }) => active).length);
+  return layers.map((layer, i) => {
+    if (i > 0 || selected.size > 0) return { ...layer, active: selected.has(i) };
+    const scale = Number.isFinite(longer) ? Math.max(1, longer / STANDBY_LONGER_SIDE) : 4;
+    return { ...STANDBY, scaleResolutionDownBy: scale, active: true };
+  });
+}
+
+function assign(encodings: Encoding[], layers: Layer[]): void {
+  encodings.forEach((encoding, i) => {
+    delete encoding.maxFramerate;
+    Object.assign(encoding, layers[i]);
   });
 }
 
@@ -60,10 +147,7 @@ export async function tuneScreen(sender: RTCRtpSender, track?: MediaStreamTrack)
  * Returns `count` layers for a video with the given longer side. Unused layers are disabled from the top, so the first
  * is always the smallest.
  */
-export function layout(
-  longer: number,
-  count: number,
-): Pick<Encoding, "active" | "scaleResolutionDownBy" | "maxBitrate">[] {
+export function layout(longer: number, count: number): Layer[] {
   const worth = longer >= THREE_LAYERS ? 3 : longer >= TWO_LAYERS ? 2 : 1;
   const used = Math.min(worth, count);
   return Array.from({ length: count }, (_, i) => {

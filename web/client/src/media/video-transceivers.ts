@@ -1,6 +1,8 @@
 import type { ConnectionCipher } from "../encryption/frames/frame-worker.js";
 import { preferOpus, preferVideo } from "./codecs.js";
 import { addCamera, addScreen, tuneCamera, tuneScreen } from "./encodings.js";
+import { LayerDemand } from "./layer-demand.js";
+import type { VideoSource } from "./remote-video.js";
 import { TrackSender } from "./track-sender.js";
 
 /**
@@ -12,6 +14,7 @@ export class VideoTransceivers {
   readonly #connection: RTCPeerConnection;
   readonly #cipher: ConnectionCipher | undefined;
   readonly #slots: RTCRtpTransceiver[] = [];
+  readonly #demand: Record<VideoSource, LayerDemand> = { camera: new LayerDemand(), screen: new LayerDemand() };
 
   constructor(connection: RTCPeerConnection, cipher: ConnectionCipher | undefined) {
     this.#connection = connection;
@@ -23,8 +26,8 @@ export class VideoTransceivers {
     preferVideo(screen, cipher !== undefined);
     preferOpus(audio);
     this.sending = [
-      new TrackSender("camera", camera, tuneCamera),
-      new TrackSender("screen", screen, tuneScreen),
+      new TrackSender("camera", camera, (sender, track) => tuneCamera(sender, track, this.#demand.camera)),
+      new TrackSender("screen", screen, (sender, track) => tuneScreen(sender, track, this.#demand.screen)),
       new TrackSender("screen_audio", audio),
     ];
     for (const { source, transceiver } of this.sending) cipher?.encrypt(transceiver.sender, source);
@@ -32,6 +35,19 @@ export class VideoTransceivers {
 
   get slots(): number {
     return this.#slots.length;
+  }
+
+  /** Encodes only these layers of the source, for this track and later ones. None means standby. */
+  setLayers(source: VideoSource, wanted: readonly number[]): void {
+    const sender = this.sending.find((sending) => sending.source === source);
+    if (!sender || this.#demand[source].wanted?.join() === wanted.join()) return;
+    this.#demand[source].wanted = wanted;
+    sender.retune();
+  }
+
+  /** Adapts the layers of tracks whose size has changed, such as a shared window. */
+  followSizes(): void {
+    for (const sender of this.sending) sender.followSize();
   }
 
   /** Adds slots up to the given count. */

@@ -19,6 +19,9 @@ export interface VideoHandlers {
   emit: <K extends keyof RoomEvents>(event: K, ...args: Parameters<RoomEvents[K]>) => void;
 }
 
+/** Milliseconds between checks of the size of the local tracks. */
+const SIZE_POLL = 1_000;
+
 /** A room's video: local camera and screen share, and remote tracks. */
 export class Video {
   readonly #media: Media;
@@ -30,6 +33,7 @@ export class Video {
   readonly #local: VideoState = { camera: false, screen: false };
   #published: VideoState = { camera: false, screen: false };
   #publishing: Promise<void> | undefined;
+  #sizePoll: ReturnType<typeof setInterval> | undefined;
   /** The latest local change per source. */
   #applied: Record<VideoSource, Promise<void>> = { camera: Promise.resolve(), screen: Promise.resolve() };
 
@@ -114,6 +118,11 @@ export class Video {
     this.#remote.setSlots(slots);
   }
 
+  /** Applies a `layers` notification, which is about the newest connection. */
+  setLayers(source: VideoSource, wanted: readonly number[]): void {
+    this.#media.videoTransceivers?.setLayers(source, wanted);
+  }
+
   attach(receivers: ReadonlyMap<string, RTCRtpReceiver>): void {
     this.#remote.attach(receivers);
   }
@@ -136,10 +145,14 @@ export class Video {
     this.#camera.close();
     this.#screen.close();
     this.#remote.close();
+    clearInterval(this.#sizePoll);
   }
 
   /** Starts or stops sending the source, then signals the change. */
   #apply(source: VideoSource): void {
+    clearInterval(this.#sizePoll);
+    if (this.camera ?? this.screen)
+      this.#sizePoll = setInterval(() => this.#media.videoTransceivers?.followSizes(), SIZE_POLL);
     const done = this.#send(source);
     this.#applied[source] = done;
     done.catch(() => undefined); // the caller awaits `#applied`

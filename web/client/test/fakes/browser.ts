@@ -128,6 +128,7 @@ export interface FakeEncoding {
   rid?: string;
   active?: boolean;
   maxBitrate?: number;
+  maxFramerate?: number;
   scaleResolutionDownBy?: number;
   scalabilityMode?: string;
 }

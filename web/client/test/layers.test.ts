@@ -1,0 +1,101 @@
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { fakeBrowser, fakeCamera, FakeMediaStream, FakePeerConnection, type FakeTrack } from "./fakes/browser.js";
+import { enter } from "./fakes/client.js";
+import { FakeServer, settle } from "./fakes/server.js";
+
+let server: FakeServer;
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  fakeBrowser();
+  server = new FakeServer();
+});
+
+afterEach(() => {
+  vi.useRealTimers();
+  vi.unstubAllGlobals();
+});
+
+type Source = "camera" | "screen";
+const HD = { width: 1280, height: 720 };
+const VGA = { width: 640, height: 480 };
+const asTrack = (fake: FakeTrack) => fake as unknown as MediaStreamTrack;
+const asStream = (fake: FakeTrack) => new FakeMediaStream([fake]) as unknown as MediaStream;
+const encodings = (source: Source = "camera") => FakePeerConnection.last.video[source].sender.encodings;
+const active = (source: Source = "camera") => encodings(source).flatMap(({ active }, i) => (active ? [i] : []));
+
+async function want(wanted: number[], source: Source = "camera"): Promise<void> {
+  server.connection.notify("layers", { source, wanted });
+  await settle();
+}
+
+async function sending(size = HD) {
+  const { room } = await enter({ video: 1 });
+  await room.setCamera(asTrack(fakeCamera(size)));
+  await settle();
+  return room;
+}
+
+it("encodes only the wanted layers of that source, without replacing the track", async () => {
+  const room = await sending();
+  await room.shareScreen(asStream(fakeCamera(HD)));
+  await want([0, 2]);
+  expect([active(), active("screen")]).toEqual([
+    [0, 2],
+    [0, 1, 2],
+  ]);
+  expect(FakePeerConnection.last.video.camera.sender.history).toHaveLength(1);
+});
+
+it.each<Source>(["camera", "screen"])("keeps a small, slow %s going on standby, and wakes it", async (source) => {
+  const room = await sending();
+  await room.shareScreen(asStream(fakeCamera(HD)));
+  const before = encodings(source);
+  await want([], source);
+  expect(active(source)).toEqual([0]);
+  expect(encodings(source)[0]).toMatchObject({ maxBitrate: 30_000, maxFramerate: 2, scaleResolutionDownBy: 4 });
+  await want([0, 1, 2], source);
+  expect(encodings(source)).toEqual(before);
+});
+
+it("applies the last of several notifications", async () => {
+  await sending();
+  for (const wanted of [[], [2], [1]]) server.connection.notify("layers", { source: "camera", wanted });
+  await settle();
+  expect(active()).toEqual([1]);
+});
+
+it("goes on standby if only a layer that the camera never had is wanted", async () => {
+  await sending(VGA);
+  await want([2]);
+  expect([active(), encodings()[0]?.maxFramerate]).toEqual([[0], 2]);
+});
+
+it("serves the viewers of the top layer after a change to a smaller camera", async () => {
+  const room = await sending();
+  await want([2]);
+  await room.setCamera(null);
+  await room.setCamera(asTrack(fakeCamera(VGA)));
+  expect(active()).toEqual([1]);
+});
+
+it("retains the state when the screen's mode or size changes", async () => {
+  const room = await sending();
+  const screen = fakeCamera(HD);
+  await room.shareScreen(asStream(screen));
+  await want([2], "screen");
+  await room.setScreenMode("motion");
+  expect([active("screen"), encodings("screen")[2]?.maxBitrate]).toEqual([[2], 6_000_000]);
+  screen.settings = VGA;
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect([active("screen"), encodings("screen")[1]?.maxBitrate]).toEqual([[1], 6_000_000]);
+});
+
+it("starts a new connection with all layers", async () => {
+  await sending();
+  await want([]);
+  server.resumable = false;
+  server.connection.close(1006);
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect([FakePeerConnection.made.length, active()]).toEqual([2, [0, 1, 2]]);
+});
