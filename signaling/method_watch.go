@@ -62,8 +62,6 @@ func (in watchParams) list() (list []sfu.Watch, err error) {
 		switch {
 		case v.Participant == "" || len(v.Participant) > maxParticipantBytes:
 			return nil, wire.Invalid("videos[%d].participant must be a participant's ID", i)
-		case !w.Source.IsVideo():
-			return nil, wire.Invalid("videos[%d].source must be camera or screen", i)
 		case v.MaxHeight < 0 || v.MaxHeight > maxWatchedHeight:
 			return nil, wire.Invalid("videos[%d].maxHeight must be 0 to %d", i, maxWatchedHeight)
 		case repeated:

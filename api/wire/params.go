@@ -28,15 +28,7 @@ type readValue func(name string, raw json.RawMessage, field reflect.Value) *Erro
 // nil. A tag such as enum:"audio,video" lists the allowed strings. An empty array, which generic JSON-RPC clients send,
 // counts as no params.
 func ReaderOf[P any]() func(json.RawMessage) (P, error) {
-	var fields []param
-	for _, f := range reflect.VisibleFields(reflect.TypeFor[P]()) {
-		if f.Anonymous || f.Type.Kind() == reflect.Interface { // interface fields are ignored and may hold anything
-			continue
-		}
-		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
-		optional := options == "omitempty"
-		fields = append(fields, param{name, !optional, f.Index, readerOf(f, optional)})
-	}
+	fields := paramsOf(reflect.TypeFor[P]())
 	return func(params json.RawMessage) (in P, err error) {
 		if isEmptyArray(params) {
 			params = nil
@@ -47,17 +39,58 @@ func ReaderOf[P any]() func(json.RawMessage) (P, error) {
 		if len(fields) == 0 {
 			return in, nil
 		}
-		given, to := split(params), reflect.ValueOf(&in).Elem()
-		for _, m := range fields {
-			if raw := given[m.name]; raw != nil && string(raw) != "null" {
-				if invalidErr := m.read(m.name, raw, to.FieldByIndex(m.index)); invalidErr != nil {
-					return in, invalidErr
-				}
-			} else if m.required {
-				return in, InvalidParams("%s is missing", m.name)
-			}
+		if invalidErr := readFields("", params, fields, reflect.ValueOf(&in).Elem()); invalidErr != nil {
+			return in, invalidErr
 		}
 		return in, nil
+	}
+}
+
+func paramsOf(t reflect.Type) (fields []param) {
+	for _, f := range reflect.VisibleFields(t) {
+		if f.Anonymous || f.Type.Kind() == reflect.Interface { // interface fields are ignored and may hold anything
+			continue
+		}
+		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
+		optional := options == "omitempty"
+		fields = append(fields, param{name, !optional, f.Index, readerOf(f, optional)})
+	}
+	return fields
+}
+
+// readFields decodes an object into a struct. Errors have prefix before the field's name.
+func readFields(prefix string, object json.RawMessage, fields []param, to reflect.Value) *Error {
+	given := split(object)
+	for _, m := range fields {
+		if raw := given[m.name]; raw != nil && string(raw) != "null" {
+			if invalidErr := m.read(prefix+m.name, raw, to.FieldByIndex(m.index)); invalidErr != nil {
+				return invalidErr
+			}
+		} else if m.required {
+			return InvalidParams("%s%s is missing", prefix, m.name)
+		}
+	}
+	return nil
+}
+
+// objectsReader decodes an array of objects by the rules of ReaderOf. An empty array yields a slice that is not nil.
+func objectsReader(element reflect.Type) readValue {
+	fields := paramsOf(element)
+	return func(name string, raw json.RawMessage, v reflect.Value) *Error {
+		var values []json.RawMessage
+		if json.Unmarshal(raw, &values) != nil {
+			return InvalidParams("%s is not an array", name)
+		}
+		v.Set(reflect.MakeSlice(v.Type(), len(values), len(values)))
+		for i, value := range values {
+			if value[0] != '{' {
+				return InvalidParams("%s[%d] is not an object", name, i)
+			}
+			if invalidErr := readFields(fmt.Sprintf("%s[%d].", name, i), value, fields, v.Index(i)); invalidErr != nil {
+				return invalidErr
+			}
+		}
+		return nil
 	}
 }
 
@@ -106,6 +139,8 @@ func readerOfType(t reflect.Type, allowed []string) readValue {
 		}
 	case t.Kind() == reflect.Struct:
 		return readStruct
+	case t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Struct:
+		return objectsReader(t.Elem())
 	}
 	panic(fmt.Sprintf("jsonrpc: unsupported param type %s", t))
 }

@@ -690,6 +690,15 @@ export interface LatestPost {
   readonly call?: CallRecord;
 }
 
+export interface LayersEvent {
+  readonly source: "camera" | "screen";
+  /**
+   * The indexes of the layers, in the order of the offer. If it is empty, send only enough of the
+   * first to keep the track alive.
+   */
+  readonly wanted: readonly number[];
+}
+
 /** A conversation that the user is no longer in. */
 export interface LeftConversation {
   readonly id: string;
@@ -1551,6 +1560,11 @@ export interface Slot {
   readonly source: string | null;
   /** The slot carries the room's mix, and its packets name the current speakers; see `set_mix`. */
   readonly mix?: true;
+  /**
+   * Why the slot's video is not being sent: the connection is too slow, or the client cannot decode
+   * it.
+   */
+  readonly paused?: "bandwidth" | "codec";
 }
 
 export interface SlotsEvent {
@@ -1698,6 +1712,18 @@ export interface UserState {
 
 export interface UsersResult {
   readonly users: readonly OnlineUser[];
+}
+
+/** A video that the client displays. */
+export interface WatchedVideo {
+  /** The participant's ID. They need not have the video yet. */
+  readonly participant: string;
+  readonly source: "camera" | "screen";
+  /**
+   * The displayed height in device pixels. The server sends the smallest layer that about covers
+   * it; 0 means the best.
+   */
+  readonly maxHeight?: number;
 }
 
 /** A link preview. */
@@ -2137,6 +2163,20 @@ export interface Methods {
   readonly set_mix: {
     readonly params: {
       readonly enabled: boolean;
+    };
+    readonly result: object;
+  };
+  /**
+   * Says which videos the client wants, how large and in what order. It replaces the previous list,
+   * and lasts until the session leaves the room.
+   */
+  readonly watch: {
+    readonly params: {
+      /**
+       * The videos in order of priority, up to 100. An empty list means no video. Without a list,
+       * the server chooses.
+       */
+      readonly videos?: readonly WatchedVideo[] | null;
     };
     readonly result: object;
   };
@@ -3301,6 +3341,11 @@ export interface Notices {
    * every 10 s while this lasts.
    */
   readonly sound_thinned: ThinnedEvent;
+  /**
+   * The simulcast layers of the client's camera or screen that have viewers changed. It need not
+   * encode the others.
+   */
+  readonly layers: LayersEvent;
   /**
    * A host asks the client to move: `leave` the current room and `join` the other. Only sent to
    * clients that connect with `moves`.
