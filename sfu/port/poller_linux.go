@@ -106,7 +106,7 @@ func (p *poller) serve(read func(socket uintptr) (more bool, pause time.Duration
 		case pause == 0 && !watching:
 			p.setTimer(0)
 			if watching = p.watch(unix.EPOLL_CTL_ADD, p.socketFD) == nil; !watching {
-				pause = coalescingPeriod // out of memory; keep polling
+				pause = minPeriod // out of memory; keep polling
 			}
 		}
 		if !watching {

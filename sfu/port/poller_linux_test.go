@@ -37,7 +37,7 @@ func TestPollerMissesNothingWhenItChangesMode(t *testing.T) {
 			if _, _, err := unix.Recvfrom(int(socket), b[:], unix.MSG_DONTWAIT); err == nil {
 				got <- b[0]
 			}
-			return b[0]%7 == 0 && len(got) > 0, time.Duration(b[0]/2%2) * coalescingPeriod
+			return b[0]%7 == 0 && len(got) > 0, time.Duration(b[0]/2%2) * minPeriod
 		})
 	}()
 	for i := range byte(255) {
