@@ -56,6 +56,26 @@ func TestMedianPerTarget(t *testing.T) {
 	assert.NotContains(t, text, "Joining", "a table without measurements")
 }
 
+func TestVideoIsComparedWithTheBaseline(t *testing.T) {
+	var r results
+	r.add("meeting", baselineName, figures{cpuPerSecond: 300, kbitEach: 12000, videoMemoryEach: 1000, videosEach: 8})
+	r.add("meeting", "lean", figures{cpuPerSecond: 90, kbitEach: 3000, videoMemoryEach: 800, videosEach: 8})
+	assert.Contains(t, r.tables([]string{"lean"}), "thumbnails | 0.30 / 0.25 / 0.80 |\n")
+}
+
+func TestSecondWorkerIsComparedWithinItsRound(t *testing.T) {
+	chosen, err := choose([]string{"calls-2"})
+	require.NoError(t, err)
+	var r results
+	r.add("calls", "lean", figures{cpuPerPacket: 40})
+	first, second := figures{cpuPerPacket: 50}, figures{cpuPerPacket: 60}
+	r.compareWorkers(chosen[0], "lean", first)
+	r.add("calls-2", "lean", first)
+	r.compareWorkers(chosen[0], "lean", second)
+	assert.Equal(t, figures{cpuPerPacket: 50, secondWorkerCost: 10, timesOneWorker: 1.25}, first)
+	assert.Equal(t, figures{cpuPerPacket: 60}, second)
+}
+
 func TestDelayQuantiles(t *testing.T) {
 	before := &delays{count: 10, bounds: []float64{0.001, 0.01}, counts: []uint64{10, 10}}
 	after := &delays{count: 210, bounds: []float64{0.001, 0.01}, counts: []uint64{110, 208}}

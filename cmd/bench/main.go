@@ -32,6 +32,7 @@ type runCommand struct {
 	Retries   int           `default:"3" help:"Maximum retries of a run disturbed by other processes."`
 	JSON      string        `name:"json" placeholder:"FILE" help:"Write the results of all runs to this file."`
 	Add       bool          `help:"Append to the results already in the --json file."`
+	Heaps     string        `type:"existingdir" placeholder:"DIR" help:"Save the server's heap profile after each forwarding run in this directory."`
 	List      bool          `help:"List the scenarios."`
 }
 
@@ -59,6 +60,7 @@ func (c *runCommand) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	bench.heaps = c.Heaps
 	if c.Baseline != "" {
 		c.Subjects = slices.Insert(c.Subjects, slices.Index(c.Subjects, floorName)+1, baselineName)
 	}
@@ -78,6 +80,7 @@ func (c *runCommand) Run(ctx context.Context) error {
 				if err != nil {
 					return fmt.Errorf("%s with %s: %w", scenario.name, name, err)
 				}
+				all.compareWorkers(scenario, name, figures)
 				all.add(scenario.name, name, figures)
 				if err := all.write(c.JSON); err != nil {
 					return err

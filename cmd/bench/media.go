@@ -24,6 +24,8 @@ const (
 	// Measurement starts after a pause that lets the server finish the joins. It forwards a silent microphone for 3 s.
 	speechPause  = 2 * time.Second
 	silencePause = 5 * time.Second
+	// In a meeting, bandwidth estimates must rise, and layers without viewers must end.
+	meetingPause = 10 * time.Second
 )
 
 // measureMedia measures what forwarding costs, once all have joined and receive the speakers.
@@ -43,12 +45,20 @@ func measureMedia(ctx context.Context, b *bench, name string, s *scenario, run u
 		if _, err := t.join(ctx, g, loadtest.Pace{Concurrency: maxConcurrentJoins}); err != nil {
 			return err
 		}
-		if f, err = b.measureForwarding(ctx, t, g, plan); err != nil || plan.Video.Bitrate == 0 {
+		if err := g.Watch(ctx); err != nil {
 			return err
 		}
-		memory, err := residentMemory(t.ID())
-		f[videoMemoryEach] = (memory - empty) / float64(plan.Rooms*plan.Participants)
-		return err
+		if f, err = b.measureForwarding(ctx, t, g, plan); err != nil {
+			return err
+		}
+		if plan.Video.Bitrate > 0 {
+			memory, err := residentMemory(t.ID())
+			if err != nil {
+				return err
+			}
+			f[videoMemoryEach] = (memory - empty) / float64(plan.Rooms*plan.Participants)
+		}
+		return t.saveHeap(ctx, b.heaps, s.name)
 	})
 	return f, err
 }
@@ -82,6 +92,9 @@ func (b *bench) measureForwarding(
 	if !plan.Audio.Voice {
 		pause = silencePause
 	}
+	if plan.Video.Tiles > 0 {
+		pause = meetingPause
+	}
 	if err := task.Sleep(ctx, pause); err != nil {
 		return nil, err
 	}
@@ -107,6 +120,8 @@ func (b *bench) measureForwarding(
 	}
 	if video := received.Video; video.Packets > 0 {
 		f[videoP50], f[videoP99] = milliseconds(video.Latency.P50), milliseconds(video.Latency.P99)
+		participants := float64(plan.Rooms * plan.Participants)
+		f[videosEach], f[largeVideosEach] = float64(video.Videos)/participants, float64(video.Large)/participants
 		stats.Packets += video.Packets
 		stats.Lost += video.Lost
 	}

@@ -46,6 +46,15 @@ const (
 	videoMemoryEach figure = "videoMemoryEachKiB" // RSS above that of the empty target, for each participant
 	timesBaseline   figure = "timesBaseline"      // cpuPerJoin or cpuPerPacket relative to the baseline's preceding run
 
+	videosEach       figure = "videosEach"       // received by each participant
+	largeVideosEach  figure = "largeVideosEach"  // those of them in the largest layer
+	videoCPURatio    figure = "videoCPURatio"    // cpuPerSecond relative to the baseline's preceding run
+	videoKbitRatio   figure = "videoKbitRatio"   // likewise, kbitEach
+	videoMemoryRatio figure = "videoMemoryRatio" // likewise, videoMemoryEach
+
+	secondWorkerCost figure = "secondWorkerUs" // cpuPerPacket above that with one worker in the same round
+	timesOneWorker   figure = "timesOneWorker" // ratio of the two
+
 	mixShare        figure = "mixPercent"        // of a core, for the mix and its first player
 	httpPlayerShare figure = "httpPlayerPercent" // of a core, for each further player
 	whepPlayerShare figure = "whepPlayerPercent" //
@@ -90,8 +99,24 @@ func (r *results) add(scenario, target string, f figures) {
 				f[timesBaseline] = f[cost] / baselines[round][cost]
 			}
 		}
+		if before := baselines[round]; before[videosEach] > 0 {
+			f[videoCPURatio] = f[cpuPerSecond] / before[cpuPerSecond]
+			f[videoKbitRatio] = f[kbitEach] / before[kbitEach]
+			if before[videoMemoryEach] > 0 {
+				f[videoMemoryRatio] = f[videoMemoryEach] / before[videoMemoryEach]
+			}
+		}
 	}
 	r.all = append(r.all, result{scenario, target, f})
+}
+
+// compareWorkers adds to a run that is about to be recorded what its second worker costs, if the scenario with one
+// worker has run in the same round.
+func (r *results) compareWorkers(s *scenario, target string, f figures) {
+	if runs, round := r.of(s.oneWorker, target), r.runs(s.name, target); round < len(runs) {
+		one := runs[round][cpuPerPacket]
+		f[secondWorkerCost], f[timesOneWorker] = f[cpuPerPacket]-one, f[cpuPerPacket]/one
+	}
 }
 
 // maxOthersShare is the percentage of a core that other processes may use before a run counts as disturbed.

@@ -20,6 +20,7 @@ type scenario struct {
 	flags       []string // additional server flags
 	nodes       int      // cluster size, or 0 for a standalone server
 	measured    int      // index of the measured node; the speakers are on node 0
+	oneWorker   string   // the scenario that differs only in having one media worker
 	optIn       bool     // runs only when named on the command line
 	once        bool     // runs once, for one target, since the transport does not matter
 	measure     func(ctx context.Context, b *bench, target string, s *scenario, run uint64) (figures, error)
@@ -43,6 +44,15 @@ func varied(plan loadtest.Plan) loadtest.Plan {
 func videoCalls(calls int, paced bool) loadtest.Plan {
 	plan := speaking(calls, 2, 2, slots)
 	plan.Video = loadtest.Video{Bitrate: 1_500_000, Paced: paced}
+	return plan
+}
+
+// meeting is a room in which one participant speaks and all have a camera with layers of 150, 500 and 1,500 kbit/s. Each
+// has the web app's eight video slots.
+func meeting(participants int) loadtest.Plan {
+	plan := speaking(1, participants, 1, slots)
+	plan.Microphones = participants
+	plan.Video = loadtest.Video{Bitrate: 1_500_000, Tiles: 8}
 	return plan
 }
 
@@ -93,6 +103,14 @@ var scenarios = []*scenario{
 		plan: videoCalls(10, false), measure: measureMedia},
 	{name: "video-paced", title: "10 video calls, paced senders", floor: true,
 		plan: videoCalls(10, true), measure: measureMedia},
+	{name: "meeting", title: "25 cameras, each viewer with one large tile and 7 thumbnails",
+		plan: meeting(25), measure: measureMedia},
+	{name: "50x3-2", title: "one room of 50, 3 speak, two media workers on the core",
+		flags: twoWorkers, oneWorker: "50x3", plan: speaking(1, 50, 3, slots), measure: measureMedia},
+	{name: "calls-2", title: "20 calls of two, two media workers on the core",
+		flags: twoWorkers, oneWorker: "calls", plan: speaking(20, 2, 2, slots), measure: measureMedia},
+	{name: "video-2", title: "10 video calls, two media workers on the core",
+		flags: twoWorkers, oneWorker: "video", plan: videoCalls(10, false), measure: measureMedia},
 	{name: "recorded1", title: "one room of 50, 1 speaks, recorded", optIn: true, flags: recordingFlags,
 		plan: speaking(1, 50, 1, slots), measure: measureRecording},
 	{name: "recorded3", title: "one room of 50, 3 speak, recorded", optIn: true, flags: recordingFlags,
@@ -131,12 +149,13 @@ var scenarios = []*scenario{
 	{name: "2000x3", title: "one room of 2,003, 3 speak", optIn: true, flags: []string{"--room-limit=2003"},
 		plan: speaking(1, 2003, 3, slots), measure: measureMedia},
 	{
-		name:    "1000x3-2",
-		title:   "one room of 1,003, 3 speak, two media workers on the core",
-		optIn:   true,
-		flags:   []string{"--lanes=2"},
-		plan:    speaking(1, 1003, 3, slots),
-		measure: measureMedia,
+		name:      "1000x3-2",
+		title:     "one room of 1,003, 3 speak, two media workers on the core",
+		optIn:     true,
+		flags:     twoWorkers,
+		oneWorker: "1000x3",
+		plan:      speaking(1, 1003, 3, slots),
+		measure:   measureMedia,
 	},
 	{name: "300x3", title: "one room of 303, 3 speak", floor: true, optIn: true,
 		plan: speaking(1, 303, 3, slots), measure: measureMedia},
@@ -178,6 +197,9 @@ var scenarios = []*scenario{
 		measure: measureMedia,
 	},
 }
+
+// twoWorkers overrides the single media worker of all other scenarios.
+var twoWorkers = []string{"--lanes=2"}
 
 // neverMerge disables packet merging at any room size.
 var neverMerge = []string{"--merge-sound-above=0"}

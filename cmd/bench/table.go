@@ -27,6 +27,17 @@ var tables = []struct {
 		"%.4g",
 		[]figure{videoP50, videoP99, videoMemoryEach},
 	},
+	{"Videos per participant: all / in the largest layer", "%.1f", []figure{videosEach, largeVideosEach}},
+	{
+		"Video, relative to the baseline: CPU per second / bandwidth / RSS",
+		"%.2f",
+		[]figure{videoCPURatio, videoKbitRatio, videoMemoryRatio},
+	},
+	{
+		"A second media worker: added CPU µs per received packet / ratio to one worker",
+		"%.2f",
+		[]figure{secondWorkerCost, timesOneWorker},
+	},
 	{"CPU per packet or join, relative to the baseline (median of per-round ratios)", "%.2f", []figure{timesBaseline}},
 	{
 		"Whole server: CPU ms/s / packets/s to listeners / p99 forwarding delay in ms",

@@ -3,12 +3,15 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
+	"path/filepath"
 	"time"
 
 	dto "github.com/prometheus/client_model/go"
@@ -32,6 +35,7 @@ type bench struct {
 	server   string // path of the server's binary
 	baseline string // path of the binary to compare with, or ""
 	self     string // path of this binary, which also runs the floor
+	heaps    string // directory for heap profiles, or ""
 	duration time.Duration
 }
 
@@ -125,22 +129,46 @@ func (t *target) join(ctx context.Context, g *loadtest.Generator, pace loadtest.
 	return joins, nil
 }
 
-// metrics reads the server's metrics.
-func (t *target) metrics(ctx context.Context) (map[string]*dto.MetricFamily, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, t.admin+"/metrics", http.NoBody)
+// get reads a path of the server's admin address.
+func (t *target) get(ctx context.Context, path string) ([]byte, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, t.admin+path, http.NoBody)
 	if err != nil {
-		return nil, fmt.Errorf("read the metrics: %w", err)
+		return nil, err
 	}
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return nil, fmt.Errorf("read the metrics: %w", err)
+		return nil, err
 	}
 	defer response.Body.Close() //nolint:errcheck // read to the end
 	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("read the metrics: %s", response.Status)
+		return nil, errors.New(response.Status)
+	}
+	return io.ReadAll(response.Body)
+}
+
+// saveHeap writes the server's heap profile to a file in dir. It does nothing for the floor, or without a directory.
+func (t *target) saveHeap(ctx context.Context, dir, scenario string) error {
+	if dir == "" || t.name == floorName {
+		return nil
+	}
+	profile, err := t.get(ctx, "/debug/pprof/heap?gc=1")
+	if err == nil {
+		err = os.WriteFile(filepath.Join(dir, scenario+"-"+t.name+".heap"), profile, 0o600)
+	}
+	if err != nil {
+		return fmt.Errorf("save the heap profile: %w", err)
+	}
+	return nil
+}
+
+// metrics reads the server's metrics.
+func (t *target) metrics(ctx context.Context) (map[string]*dto.MetricFamily, error) {
+	text, err := t.get(ctx, "/metrics")
+	if err != nil {
+		return nil, fmt.Errorf("read the metrics: %w", err)
 	}
 	parser := expfmt.NewTextParser(model.UTF8Validation)
-	families, err := parser.TextToMetricFamilies(response.Body)
+	families, err := parser.TextToMetricFamilies(bytes.NewReader(text))
 	if err != nil {
 		return nil, fmt.Errorf("read the metrics: %w", err)
 	}

@@ -17,7 +17,7 @@ import (
 // maxDatagram is the maximum datagram size, and udpOverhead the size of the UDP and IPv4 headers, in bytes.
 const maxDatagram, udpOverhead = 1500, 28
 
-// Generator simulates all participants of a run. It is not safe for concurrent use. Call New, Join, Speak,
+// Generator simulates all participants of a run. It is not safe for concurrent use. Call New, Join, Watch, Speak,
 // AwaitSpeakers, StartMeasuring, StopMeasuring and Close in that order.
 //
 // Participants join with the real protocol but have only a UDP socket and SRTP contexts instead of a PeerConnection, so

@@ -20,6 +20,7 @@ func TestNewRefusesImpossiblePlans(t *testing.T) {
 		{Rooms: 1, Participants: 2, Slots: 1, Speakers: 1},
 		{Rooms: 1, Participants: 2, Slots: 1, Microphones: 3},
 		{Rooms: 1, Participants: 2},
+		{Rooms: 1, Participants: 2, Slots: 1, Video: Video{Bitrate: 1, Tiles: 2}},
 		{Rooms: 1, Participants: 2, Slots: 1, Audio: Audio{PayloadBytes: 1001}},
 		{Rooms: 1, Participants: 2, Slots: 1, Audio: Audio{PayloadBytes: 990, Spread: 11}},
 		{Rooms: 1, Participants: 2, Slots: 1, Audio: Audio{PayloadBytes: 80, Spread: 81}},

@@ -109,7 +109,11 @@ func (g *Generator) signal(ctx context.Context, p *participant, s Server, room s
 	if err != nil {
 		return a, err
 	}
-	if p.client, err = client.Dial(ctx, address, client.Options{NetDial: g.dialFrom(p.number)}); err != nil {
+	options := client.Options{NetDial: g.dialFrom(p.number)}
+	if g.plan.isMeeting() {
+		options.OnNotification = p.followLayers
+	}
+	if p.client, err = client.Dial(ctx, address, options); err != nil {
 		return a, err
 	}
 	j.Opened = time.Since(j.started)
@@ -117,9 +121,9 @@ func (g *Generator) signal(ctx context.Context, p *participant, s Server, room s
 	if err != nil {
 		return a, err
 	}
-	params := client.JoinParams{Room: room, Offer: g.offer(p), Mix: g.plan.Mix}
+	params := client.JoinParams{Room: room, Offer: g.offer(p), Mix: g.plan.Mix, Sources: map[string]string{}}
 	if g.plan.hasMicrophone(p.number) {
-		params.Sources = map[string]string{"0": "microphone"}
+		params.Sources["0"] = "microphone"
 	}
 	if g.plan.hasCamera(p.number) {
 		params.Sources[cameraMid] = "camera"
@@ -130,6 +134,9 @@ func (g *Generator) signal(ctx context.Context, p *participant, s Server, room s
 	var joined json.RawMessage
 	err = errors.Join(p.client.Call(ctx, "join", params, &joined), connecting.Wait(ctx, &connected))
 	j.Node, j.Answered = connected.Node, time.Since(j.started)
+	if err == nil && g.plan.isMeeting() {
+		p.id, err = readParticipantID(joined)
+	}
 	if err != nil {
 		return a, err
 	}

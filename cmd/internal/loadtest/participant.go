@@ -27,9 +27,11 @@ type participant struct {
 	sent     rtp.Header // of the packet that is being sent
 	levelID  uint8      // of the audio level extension; 0: not negotiated
 	reporter reporter
+	unwanted atomic.Uint32 // one bit for each camera layer that the server has switched off
 
 	// For joining:
 	client  *client.Client
+	id      string // in the room; only in a meeting
 	ice     iceAgent
 	checked chan struct{}    // signaled on a connectivity check response
 	dtls    *packetio.Buffer // datagrams received

@@ -15,8 +15,8 @@ type Plan struct {
 	Microphones  int // per room, including speakers; the others only receive
 	Slots        int // audio slots per participant
 	Audio        Audio
-	Video        Video // sent by each speaker and received by everyone else in the room
-	Addresses    int   // source addresses in 127.0.0.0/8 (Linux only); 0 for the default
+	Video        Video
+	Addresses    int // source addresses in 127.0.0.0/8 (Linux only); 0 for the default
 	// Mix lets the participants accept the server's mix.
 	Mix bool
 	// Recording has Opus packets that the speakers send in a loop, in place of packets with send times. Only the mix is
@@ -64,6 +64,8 @@ func (p Plan) check() error {
 		return fmt.Errorf("the number of addresses must be 0 to %d", maxAddresses)
 	case p.Slots < 1:
 		return errors.New("a participant needs at least one slot")
+	case p.Video.Tiles < 0 || p.Video.Tiles >= p.Participants:
+		return fmt.Errorf("%d participants cannot fill %d tiles", p.Participants, p.Video.Tiles)
 	case p.Audio.Spread < 0 || p.Audio.Spread > p.Audio.PayloadBytes:
 		return fmt.Errorf("payload size %d is smaller than its spread of %d", p.Audio.PayloadBytes, p.Audio.Spread)
 	case p.Audio.PayloadBytes+p.Audio.Spread > maxPayload:
@@ -104,7 +106,25 @@ func (p Plan) index(number int) int { return number % p.Participants }
 func (p Plan) room(number int) int           { return number / p.Participants }
 func (p Plan) speaks(number int) bool        { return p.index(number) < p.Speakers }
 func (p Plan) hasMicrophone(number int) bool { return p.index(number) < p.Microphones }
-func (p Plan) hasCamera(number int) bool     { return p.Video.Bitrate > 0 && p.speaks(number) }
+
+func (p Plan) hasCamera(number int) bool {
+	return p.Video.Bitrate > 0 && (p.isMeeting() || p.speaks(number))
+}
+
+func (p Plan) isMeeting() bool { return p.Video.Tiles > 0 }
+
+// videoSlots is the number of videos that a participant receives.
+func (p Plan) videoSlots(number int) int {
+	switch {
+	case p.Video.Bitrate == 0:
+		return 0
+	case p.isMeeting():
+		return p.Video.Tiles
+	case p.speaks(number):
+		return p.Speakers - 1
+	}
+	return p.Speakers
+}
 
 // isForwarded reports whether the server forwards the audio and the receiver can parse it.
 func (p Plan) isForwarded() bool {

@@ -40,7 +40,7 @@ type reporter struct {
 	streams  []*wire.ReceptionStats // in the order of ssrcs
 	arrivals *twcc.Recorder         // nil until video arrives
 
-	keyframeRequested atomic.Bool
+	keyframeRequested [simulcastLayers]atomic.Bool
 }
 
 func (r *reporter) enable(out *srtp.Context) {
@@ -80,7 +80,9 @@ func (r *reporter) rtcpReceived(compound []byte, at time.Time) {
 	for _, packet := range packets {
 		switch report := packet.(type) {
 		case *rtcp.PictureLossIndication:
-			r.keyframeRequested.Store(true)
+			if _, layer := splitVideoID(report.MediaSSRC &^ (1 << 31)); layer < simulcastLayers {
+				r.keyframeRequested[layer].Store(true)
+			}
 		case *rtcp.SenderReport:
 			if i := slices.Index(r.ssrcs, report.SSRC); i >= 0 {
 				r.streams[i].HandleSenderReport(at.Sub(r.epoch), report)

@@ -36,13 +36,11 @@ func (g *Generator) offer(p *participant) string {
 		fmt.Fprintf(&b, " %d", mid)
 	}
 	var videos []string // mids
-	if g.plan.Video.Bitrate > 0 {
-		for i := range g.plan.Speakers {
-			videos = append(videos, "v"+strconv.Itoa(i))
-		}
-	}
 	if g.plan.hasCamera(p.number) {
-		videos[0] = cameraMid // it needs no slot for its own video
+		videos = append(videos, cameraMid)
+	}
+	for i := range g.plan.videoSlots(p.number) {
+		videos = append(videos, "v"+strconv.Itoa(i))
 	}
 	for _, mid := range videos {
 		b.WriteString(" " + mid)
@@ -68,10 +66,18 @@ func (g *Generator) offer(p *participant) string {
 		line("a=rtpmap:%[1]d VP8/90000\r\na=rtpmap:%[2]d rtx/90000\r\na=fmtp:%[2]d apt=%[1]d", vp8PayloadType,
 			rtxPayloadType)
 		line("a=rtcp-fb:%[1]d transport-cc\r\na=rtcp-fb:%[1]d nack\r\na=rtcp-fb:%[1]d nack pli", vp8PayloadType)
-		if mid == cameraMid {
-			line("a=sendonly\r\na=ssrc:%d cname:load", videoSSRCOf(p.number))
-		} else {
+		if mid != cameraMid {
 			line("a=recvonly")
+			continue
+		}
+		line("a=sendonly")
+		var ssrcs []string
+		for i := range g.plan.Video.layers() {
+			ssrcs = append(ssrcs, strconv.FormatUint(uint64(videoSSRCOf(p.number, i)), 10))
+			line("a=ssrc:%s cname:load", ssrcs[i])
+		}
+		if len(ssrcs) > 1 {
+			line("a=ssrc-group:SIM %s", strings.Join(ssrcs, " "))
 		}
 	}
 	return b.String()

@@ -1,16 +1,6 @@
 package loadtest
 
-import (
-	"cmp"
-	"context"
-	"encoding/binary"
-	"math/rand/v2"
-	"runtime"
-	"slices"
-	"time"
-
-	"github.com/pion/rtp"
-)
+import "time"
 
 const (
 	vp8PayloadType, rtxPayloadType = 96, 97
@@ -26,121 +16,65 @@ const (
 	// steadyFrames is how many frames must arrive without a gap before a video counts as received. A server may pause
 	// it until its bandwidth estimate has converged.
 	steadyFrames = 60
+
+	largeHeight, thumbnailHeight = 720, 180 // pixels
 )
 
-// Video is what a speaker's camera sends: one VP8 layer at 30 frames per second, with a keyframe on request. The zero
-// value is no camera.
+// Video is what a camera sends: VP8 at 30 frames per second, with a keyframe on request. The zero value is no camera.
 type Video struct {
-	Bitrate int // of the payload, in bits per second
+	Bitrate int // of the largest layer's payload, in bits per second
 	// Paced spreads a frame's packets evenly over the frame interval. Otherwise they are sent as a burst.
 	Paced bool
+	// Tiles, if not 0, makes each room a meeting. Everyone then has a camera with three simulcast layers, and displays
+	// this many videos: the first speaker large, and others as thumbnails. Otherwise each speaker sends one layer to
+	// everyone.
+	Tiles int
 }
 
-// packets returns the number of packets per frame, and the size of each payload.
-func (v Video) packets() (count, size int) {
-	frame := int(float64(v.Bitrate) / 8 * frameInterval.Seconds())
-	count = max((frame+maxVideoPayload-1)/maxVideoPayload, 1)
-	return count, max(frame/count, vp8HeaderBytes+payloadHeaderBytes)
+// simulcastLayers is the number of a camera's layers in a meeting.
+const simulcastLayers = 3
+
+// layer is one encoding of a camera.
+type layer struct {
+	width, height uint16
+	packets, size int // per frame, and bytes per payload
 }
 
-// camera is the sending state of a speaker's video.
-type camera struct {
-	*participant
-	header   rtp.Header
-	frames   uint16
-	packets  uint32
-	keyframe bool // of the current frame
-}
-
-// scheduledCamera is the time at which a camera sends one packet of each frame.
-type scheduledCamera struct {
-	camera *camera
-	phase  time.Duration // within a frame interval
-	index  int           // within the frame
-}
-
-// sendVideo sends the video of all speakers until ctx ends.
-func (g *Generator) sendVideo(ctx context.Context) {
-	count, size := g.plan.Video.packets()
-	random := rand.New(rand.NewPCG(g.plan.Seed, 1))
-	var schedule []scheduledCamera
-	for _, p := range g.participants {
-		if !g.plan.hasCamera(p.number) {
-			continue
-		}
-		c := &camera{
-			participant: p,
-			header:      rtp.Header{Version: 2, PayloadType: vp8PayloadType, SSRC: videoSSRCOf(p.number)},
-		}
-		phase := time.Duration(random.Int64N(int64(frameInterval)))
-		for i := range count {
-			schedule = append(schedule, scheduledCamera{c, phase, i})
-			if g.plan.Video.Paced {
-				phase = (phase + frameInterval/time.Duration(count)) % frameInterval
-			}
-		}
+// layers returns a camera's encodings, smallest first.
+func (v Video) layers() []layer {
+	encoding := func(bitrate int, height uint16) layer {
+		frame := int(float64(bitrate) / 8 * frameInterval.Seconds())
+		count := max((frame+maxVideoPayload-1)/maxVideoPayload, 1)
+		return layer{height * 16 / 9, height, count, max(frame/count, vp8HeaderBytes+payloadHeaderBytes)}
 	}
-	if len(schedule) == 0 {
-		return
+	if v.Tiles == 0 {
+		return []layer{encoding(v.Bitrate, largeHeight)}
 	}
-	slices.SortStableFunc(schedule, func(a, b scheduledCamera) int { return cmp.Compare(a.phase, b.phase) })
-	runtime.LockOSThread()
-	defer runtime.UnlockOSThread()
-	preparePacing()
-	plain, sealed := make([]byte, maxDatagram), make([]byte, 0, maxDatagram)
-	begin := time.Now()
-	for interval := time.Duration(0); ctx.Err() == nil; interval += frameInterval {
-		for _, t := range schedule {
-			sleep(interval + t.phase - time.Since(begin))
-			if c := t.camera; c.out.Load() != nil && t.index == int(c.packets%uint32(count)) {
-				c.sendRTP(c.next(plain, t.index == 0, t.index == count-1, size), sealed)
-			}
-		}
+	return []layer{
+		encoding(v.Bitrate/10, thumbnailHeight), encoding(v.Bitrate/3, largeHeight/2), encoding(v.Bitrate, largeHeight),
 	}
 }
 
-// next builds the camera's next packet in buffer.
-func (c *camera) next(buffer []byte, first, last bool, size int) []byte {
-	h := &c.header
-	if first {
-		c.keyframe = c.reporter.keyframeRequested.Swap(false) || c.packets == 0
-		c.frames++
-		h.Timestamp += uint32(90_000 / (time.Second / frameInterval))
-	}
-	h.Marker = last
-	h.SequenceNumber++
-	// Neither call can fail: the ID and the length are valid, and the buffer holds any header.
-	_ = h.SetExtension(transportID, binary.BigEndian.AppendUint16(nil, h.SequenceNumber))
-	n, _ := h.MarshalTo(buffer)
-	payload := buffer[n : n+size]
-	copy(
-		payload,
-		[]byte{0x80, 0x80, 0x80 | byte(c.frames>>8), byte(c.frames), 1, 0, 0, 0x9d, 0x01, 0x2a, 0x00, 0x05, 0xd0, 0x02},
-	) // 1280×720
-	if first {
-		payload[0] |= 0x10
-		if c.keyframe {
-			payload[4] = 0
-		}
-	}
-	payloadHeader{uint32(c.number), c.packets, time.Duration(time.Now().UnixNano())}.marshalTo(payload[vp8HeaderBytes:])
-	c.packets++
-	return buffer[:n+size]
-}
+// videoID identifies a layer of a participant's camera in a payloadHeader.
+func videoID(number, layer int) uint32 { return uint32(layer<<24 | number) }
+
+func splitVideoID(id uint32) (number, layer int) { return int(id & (1<<24 - 1)), int(id >> 24) }
 
 // videoSSRCOf differs from all results of ssrcOf.
-func videoSSRCOf(number int) uint32 { return 1<<31 | ssrcOf(number) }
+func videoSSRCOf(number, layer int) uint32 { return 1<<31 | videoID(int(ssrcOf(number)), layer) }
 
 // VideoStatistics describes the video that all participants received during a measurement, without retransmissions and
 // probes.
 type VideoStatistics struct {
 	Packets, Lost uint64
 	Latency       Quantiles // from a camera's sending to the arrival at a receiver's socket
+	Videos, Large int       // videos that arrived, and those of them that ended in the largest layer
 }
 
 // videoReceiver evaluates the video of all participants. It is guarded by receiver.mu.
 type videoReceiver struct {
 	plan    Plan
+	layers  []layer
 	streams map[videoRoute]videoStream
 	stats   VideoStatistics
 	latency *durations
@@ -149,31 +83,38 @@ type videoReceiver struct {
 type videoRoute struct{ from, to int }
 
 type videoStream struct {
+	layer       int    // of the last packet
 	number      uint32 // of the last packet
-	consecutive int    // packets since the last gap
+	consecutive int    // packets since the last gap or change of layer
+	measured    bool   // a packet has arrived since the last reset
 }
 
 func newVideoReceiver(plan Plan) *videoReceiver {
-	return &videoReceiver{plan: plan, streams: make(map[videoRoute]videoStream), latency: newDurations()}
+	return &videoReceiver{
+		plan: plan, layers: plan.Video.layers(), streams: make(map[videoRoute]videoStream), latency: newDurations(),
+	}
 }
 
 // packetReceived evaluates a VP8 payload. It returns false if that is not from another camera in the room.
 func (r *videoReceiver) packetReceived(participant int, payload []byte, at time.Time) bool {
 	h, ok := parseFrame(payload[min(vp8HeaderBytes+1, len(payload)):])
-	route := videoRoute{int(h.speaker), participant}
-	if !ok || route.from == route.to || !r.plan.hasCamera(route.from) ||
+	from, layer := splitVideoID(h.speaker)
+	route := videoRoute{from, participant}
+	if !ok || layer >= len(r.layers) || route.from == route.to || !r.plan.hasCamera(route.from) ||
 		r.plan.room(route.from) != r.plan.room(route.to) {
 		return false
 	}
 	s, started := r.streams[route]
 	switch step := int32(h.number - s.number); {
+	case layer != s.layer:
+		s.consecutive = 0
 	case started && step <= 0:
 		return true // a duplicate, or late
 	case started && step > 1:
 		r.stats.Lost += uint64(step - 1)
 		s.consecutive = 0
 	}
-	r.streams[route] = videoStream{h.number, s.consecutive + 1}
+	r.streams[route] = videoStream{layer, h.number, s.consecutive + 1, true}
 	r.stats.Packets++
 	r.latency.record(time.Duration(at.UnixNano()) - h.sent)
 	return true
@@ -184,22 +125,37 @@ func (r *videoReceiver) missing() int {
 	if r.plan.Video.Bitrate == 0 {
 		return 0
 	}
-	count, _ := r.plan.Video.packets()
-	missing := r.plan.Rooms * r.plan.Speakers * (r.plan.Participants - 1)
+	missing := 0
+	for number := range r.plan.total() {
+		missing += r.plan.videoSlots(number)
+	}
 	for _, s := range r.streams {
-		if s.consecutive >= steadyFrames*count {
+		if s.consecutive >= steadyFrames*r.layers[s.layer].packets {
 			missing--
 		}
 	}
-	return missing
+	return max(missing, 0)
 }
 
 func (r *videoReceiver) reset() {
 	r.stats = VideoStatistics{}
 	r.latency.reset()
+	for route, s := range r.streams {
+		s.measured = false
+		r.streams[route] = s
+	}
 }
 
 func (r *videoReceiver) statistics() VideoStatistics {
-	r.stats.Latency = r.latency.quantiles()
-	return r.stats
+	stats := r.stats
+	stats.Latency = r.latency.quantiles()
+	for _, s := range r.streams {
+		if s.measured {
+			stats.Videos++
+			if s.layer == len(r.layers)-1 {
+				stats.Large++
+			}
+		}
+	}
+	return stats
 }
