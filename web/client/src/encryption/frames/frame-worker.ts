@@ -1,5 +1,5 @@
 import type { Source } from "../../core/protocol.js";
-import type { FrameKeys, KeySink, KeysMessage, TransformOptions } from "./messages.js";
+import type { FrameKeys, KeySink, KeysMessage, TransformOptions, WorkerMessage } from "./messages.js";
 
 /** Milliseconds for the worker's script to load. */
 const START_TIMEOUT = 15_000;
@@ -8,6 +8,8 @@ const START_TIMEOUT = 15_000;
 export interface ConnectionCipher {
   encrypt(sender: RTCRtpSender, source: Source): void;
   decrypt(receiver: RTCRtpReceiver, kind: "audio" | "video"): void;
+  /** Whether a sender may switch to RED. False until it has sent some audio. */
+  encryptsRed(): boolean;
 }
 
 /** The keys of one room, call or voice whisper in the worker. */
@@ -23,11 +25,15 @@ export class FrameWorker {
   #worker: Worker | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #lastId = 0;
+  #hasPayloadTypes = false;
 
   constructor(create: () => Worker) {
     this.ready = new Promise<boolean>((resolve) => {
       const worker = (this.#worker = create());
-      worker.onmessage = () => resolve(true);
+      worker.onmessage = ({ data }: MessageEvent<WorkerMessage>) => {
+        this.#hasPayloadTypes ||= data === "payloadTypes";
+        resolve(true);
+      };
       worker.onerror = () => resolve(false);
       this.#timer = setTimeout(resolve, START_TIMEOUT, false);
     }).catch(() => false);
@@ -53,6 +59,7 @@ export class FrameWorker {
         return {
           encrypt: (sender, send) => void (sender.transform = transform({ context, send })),
           decrypt: (receiver, receive) => void (receiver.transform = transform({ context, receive, connection })),
+          encryptsRed: () => this.#hasPayloadTypes,
         };
       },
     };

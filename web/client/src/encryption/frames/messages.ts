@@ -1,4 +1,4 @@
-/** What the page tells the encryption worker. */
+/** The messages between the page and the encryption worker. */
 import type { Source } from "../../core/protocol.js";
 import type { Bytes } from "../crypto/bytes.js";
 
@@ -19,6 +19,9 @@ export interface KeysMessage {
   readonly context: number;
   readonly keys?: FrameKeys;
 }
+
+/** `payloadTypes`: outgoing frames have a payload type, without which RED cannot be told from Opus. */
+export type WorkerMessage = "ready" | "payloadTypes";
 
 /** The options of an `RTCRtpScriptTransform`. */
 export type TransformOptions =

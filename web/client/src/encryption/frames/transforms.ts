@@ -1,5 +1,6 @@
 import type { Source } from "../../core/protocol.js";
 import type { Bytes } from "../crypto/bytes.js";
+import { AudioEncryptor } from "./audio-encryptor.js";
 import { FrameCipher, isVp8KeyFrame, NO_KEY_YET, type Counters, type Decrypted } from "./frame-cipher.js";
 import type { KeysMessage, TransformOptions } from "./messages.js";
 
@@ -12,7 +13,7 @@ const KEY_FRAME_INTERVAL = 500;
 /** The parts of `RTCEncodedAudioFrame` and `RTCEncodedVideoFrame` in use. */
 export interface EncodedFrame {
   data: ArrayBuffer;
-  getMetadata(): { mimeType?: string };
+  getMetadata(): { mimeType?: string; payloadType?: number };
 }
 
 /** `RTCRtpScriptTransformer` (W3C WebRTC Encoded Transform), which is not in TypeScript's DOM library. */
@@ -30,6 +31,12 @@ export class Transforms {
   readonly #ciphers = new Map<number, FrameCipher>();
   /** Wakes the frames that wait for a key. */
   readonly #waiting = new Set<() => void>();
+  #payloadTypesSeen: (() => void) | undefined;
+
+  /** `payloadTypesSeen` is called for the first outgoing audio frame that has a payload type. */
+  constructor(payloadTypesSeen?: () => void) {
+    this.#payloadTypesSeen = payloadTypesSeen;
+  }
 
   setKeys({ context, keys }: KeysMessage): void {
     const cipher = this.#ciphers.get(context) ?? new FrameCipher(this.#counters);
@@ -50,17 +57,16 @@ export class Transforms {
           "send" in options ? transformer.generateKeyFrame?.() : transformer.sendKeyFrameRequest?.(),
         )
       : undefined;
+    const transform =
+      "send" in options
+        ? this.#encryptor(options.context, options.send, isVideo)
+        : (frame: EncodedFrame, data: Bytes, deadline: number) => this.#decrypt(options, frame, data, deadline);
     let queued = 0;
     let last = Promise.resolve();
     const forward = async (frame: EncodedFrame, deadline: number) => {
       const data = new Uint8Array(frame.data);
       // Browsers pass empty frames during silence, and send nothing for them.
-      const result =
-        data.length === 0
-          ? data
-          : "send" in options
-            ? await this.#encrypt(options.context, options.send, data)
-            : await this.#decrypt(options, frame, data, deadline);
+      const result = data.length === 0 ? data : await transform(frame, data, deadline);
       if (!result) return recovery?.dropped();
       if (result.length > 0) recovery?.passed(result);
       frame.data = result.byteLength === result.buffer.byteLength ? result.buffer : result.slice().buffer;
@@ -82,8 +88,22 @@ export class Transforms {
     await last;
   }
 
-  async #encrypt(context: number, source: Source, data: Bytes): Promise<Bytes | undefined> {
-    return this.#ciphers.get(context)?.encrypt(source, data);
+  #encryptor(
+    context: number,
+    source: Source,
+    isVideo: boolean,
+  ): (frame: EncodedFrame, data: Bytes) => Promise<Bytes | undefined> {
+    const encrypt = async (data: Bytes) => this.#ciphers.get(context)?.encrypt(source, data);
+    if (isVideo) return (_, data) => encrypt(data);
+    const audio = new AudioEncryptor(encrypt);
+    return (frame, data) => {
+      const { payloadType } = frame.getMetadata();
+      if (payloadType !== undefined) {
+        this.#payloadTypesSeen?.();
+        this.#payloadTypesSeen = undefined;
+      }
+      return audio.encrypt(payloadType, data);
+    };
   }
 
   async #decrypt(
