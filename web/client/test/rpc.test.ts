@@ -108,3 +108,23 @@ describe("RpcConnection", () => {
     expect(notifications).toEqual([["chat", { text: "hi" }]]);
   });
 });
+
+describe("a discarded connection", () => {
+  it("closes after its handshake, without sending its requests", async () => {
+    const rpc = open();
+    const request = rpc.request("ping", {}).catch((error: HubbubError) => error.reason);
+    rpc.discard(3000, "unused");
+    await settle();
+    expect([await request, closed.length, vi.getTimerCount()]).toEqual(["unreachable", 1, 0]);
+    expect([server.connection.requests, server.connection.closedByClient?.reason]).toEqual([[], "unused"]);
+  });
+
+  it("interrupts a handshake that hangs", () => {
+    const close = vi.fn();
+    const rpc = new RpcConnection({ close } as unknown as WebSocket, { notification: vi.fn(), closed: vi.fn() });
+    rpc.discard(3000, "unused");
+    expect(close).not.toHaveBeenCalled();
+    vi.advanceTimersByTime(2_000);
+    expect(close).toHaveBeenCalledOnce();
+  });
+});

@@ -7,17 +7,25 @@ import type { Method, Params, Result, ServerNotification } from "./rpc-types.js"
 export interface LinkHandlers {
   notification: (link: Link, ...notification: ServerNotification) => void;
   closed: (link: Link, how: Closed) => void;
+  /** `verify` awaits a response, until `signal` aborts. */
+  doubted: (link: Link, signal: AbortSignal) => void;
 }
 
+/** The abort reason when a doubted link turns out to work. */
+const FALSE_ALARM = "false alarm";
 const CONNECT_TIMEOUT = 10_000;
+/** Longer than the heartbeat takes to close a dead link. */
+const VERIFY_TIMEOUT = 15_000;
 
 /** One signaling WebSocket with a completed `connect` and a heartbeat. A reconnect creates a new one. */
 export class Link {
   readonly #rpc: RpcConnection;
+  readonly #handlers: LinkHandlers;
   #heartbeat: Heartbeat | undefined;
   #welcome: ConnectResult | undefined;
 
   private constructor(url: string, handlers: LinkHandlers) {
+    this.#handlers = handlers;
     const socket = new WebSocket(url, SUBPROTOCOL);
     this.#rpc = new RpcConnection(socket, {
       notification: (...notification) => handlers.notification(this, ...notification),
@@ -37,7 +45,8 @@ export class Link {
   ): Promise<Link> {
     if (signal.aborted) throw new HubbubError(0, "closed", "connection attempt aborted");
     const link = new Link(url, handlers);
-    const abort = () => link.abandon("aborted");
+    const abort = () =>
+      signal.reason === FALSE_ALARM ? link.#rpc.discard(CloseCode.Abandoned, FALSE_ALARM) : link.abandon("aborted");
     signal.addEventListener("abort", abort, { once: true });
     try {
       link.#welcome = await link.#rpc.request("connect", params, CONNECT_TIMEOUT);
@@ -77,6 +86,26 @@ export class Link {
   /** Checks liveness immediately. */
   probe(): void {
     this.#heartbeat?.probe();
+  }
+
+  /**
+   * Pings, and resolves with whether the server responded. Unlike `probe` it sets no deadline, so it is safe on a weak
+   * hint. Until `signal` aborts, the session may replace the link with one that connects meanwhile.
+   */
+  async verify(signal: AbortSignal): Promise<boolean> {
+    const doubt = new AbortController();
+    const settle = () => doubt.abort(this.closed ? undefined : FALSE_ALARM);
+    signal.addEventListener("abort", settle);
+    if (!signal.aborted) this.#handlers.doubted(this, doubt.signal);
+    try {
+      await this.#rpc.request("ping", {}, VERIFY_TIMEOUT);
+      return true;
+    } catch (error) {
+      return (error as HubbubError).code !== 0; // an error response (429) also proves liveness
+    } finally {
+      signal.removeEventListener("abort", settle);
+      settle();
+    }
   }
 
   /** Closes so that the server removes the participant without a grace period. */

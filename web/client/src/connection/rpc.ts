@@ -37,6 +37,8 @@ export interface RpcHandlers {
 }
 
 const REQUEST_TIMEOUT = 10_000;
+/** How long `discard` lets a handshake continue. It holds up other WebSockets to the host (RFC 6455, section 4.1). */
+const DISCARD_TIMEOUT = 2_000;
 /** `WebSocket.OPEN` */
 const OPEN = 1;
 
@@ -110,6 +112,18 @@ export class RpcConnection {
     } finally {
       this.#finish(code, reason);
     }
+  }
+
+  /** Like `close`, but lets a handshake finish first: browsers log an error for an interrupted one. */
+  discard(code: number, reason: string): void {
+    if (this.#opened || this.#closed) return this.close(code, reason);
+    this.#finish(code, reason);
+    const close = () => {
+      clearTimeout(timer);
+      this.#socket.close(code, reason);
+    };
+    const timer = setTimeout(close, DISCARD_TIMEOUT);
+    this.#socket.onopen = close;
   }
 
   #send(frame: object): void {

@@ -5,7 +5,9 @@ import { Link } from "./link.js";
 import type { ClientOptions, ConnectionState, Ended, StateDetail } from "../core/options.js";
 import { CloseCode, type ConnectResult } from "../core/protocol.js";
 import { ReconnectPolicy } from "./reconnect.js";
+import { Renewals } from "./renewals.js";
 import type { Closed } from "./rpc.js";
+import { openStandby } from "./standby.js";
 import { sleep } from "../core/sleep.js";
 import type { Method, Params, RequestOptions, Result, ServerNotification } from "./rpc-types.js";
 
@@ -38,15 +40,6 @@ const INITIAL_CONNECT_TIMEOUT = 10_000;
 /** How long a request waits for a reconnect. */
 const RECONNECT_WAIT_TIMEOUT = 60_000;
 const RATE_LIMIT_TRIES = 5;
-/** An access token is renewed this long before expiry, or in its last quarter if that is shorter. */
-const RENEWAL_LEAD = 60_000;
-const RENEWAL_RETRY = 10_000;
-/** TURN credentials allow new allocations for a day, and an ICE restart needs valid ones. */
-const RELAYS_RENEWAL = 12 * 60 * 60 * 1_000;
-/** Minimum remaining validity of TURN credentials when a connection starts. */
-const RELAYS_MARGIN = 30_000;
-/** The maximum `setTimeout` delay. */
-const MAX_TIMEOUT = 2 ** 31 - 1;
 const TIMEOUT_TRIES = 3;
 
 /** A signaling session that spans connections. It reconnects, resumes, and holds requests until a link is available. */
@@ -69,10 +62,13 @@ export class Session {
   #token: ClientOptions["token"];
   /** The link being replaced. The server may close it during the handover. */
   #outgoing: Link | undefined;
-  #renewal: ReturnType<typeof setTimeout> | undefined;
-  #relaysRenewal: ReturnType<typeof setTimeout> | undefined;
-  /** Local clock minus server clock, in milliseconds. */
-  #clockOffset = 0;
+  readonly #renewals = new Renewals({
+    link: () => this.#link,
+    token: () => this.#token,
+    welcome: () => this.welcome,
+    renewed: (changed) => (this.#welcome = { ...this.welcome, ...changed }),
+    resumeToken: (resume) => (this.#resume = resume),
+  });
   #skipBackoff: (() => void) | undefined;
   #stopWatching: (() => void) | undefined;
   readonly #waiting = new Set<{ resolve: (link: Link) => void; reject: (error: HubbubError) => void }>();
@@ -130,19 +126,14 @@ export class Session {
   }
 
   /** Returns the TURN servers, refreshing their credentials if they are about to expire. */
-  async relays(): Promise<readonly RTCIceServer[]> {
-    const { iceServers } = this.welcome;
-    const link = this.#link;
-    if (link && iceServers.some((server) => expiryOf(server) + this.#clockOffset < Date.now() + RELAYS_MARGIN))
-      await this.#renewRelays(link);
-    return this.welcome.iceServers;
+  relays(): Promise<readonly RTCIceServer[]> {
+    return this.#renewals.relays();
   }
 
   /** Renews the session with `token`, which is also used for all later connections. */
   setToken(token: NonNullable<ClientOptions["token"]>): void {
     this.#token = token;
-    clearTimeout(this.#renewal);
-    if (this.#link) void this.#renew(this.#link, this.#clockOffset);
+    this.#renewals.tokenChanged();
   }
 
   /** Sets the name for later connections. */
@@ -245,21 +236,24 @@ export class Session {
     }
   }
 
-  async #recover(cause: Closed): Promise<void> {
+  /** The first attempt uses `standby`, if any, without a delay. */
+  async #recover(cause: Closed, standby?: Link): Promise<void> {
     const run = this.#startRun();
     // An expired access token is recoverable if there is a token provider.
     const renewable = cause.code === CloseCode.Unauthorized && typeof this.#token === "function";
     let decision = this.#policy.closed(renewable ? CloseCode.Abandoned : cause.code, cause.reason);
     let error = new HubbubError(0, "disconnected", cause.reason || "connection lost", { closeCode: cause.code });
-    for (;;) {
+    for (; ; standby = undefined) {
       if (!decision.retry) return this.#end(decision.ended);
-      this.#setState("reconnecting", { error, retryAt: Date.now() + decision.delay });
-      await this.#pause(decision.delay, run);
-      if (run.signal.aborted) return;
+      if (!standby) {
+        this.#setState("reconnecting", { error, retryAt: Date.now() + decision.delay });
+        await this.#pause(decision.delay, run);
+        if (run.signal.aborted) return;
+      }
       this.#setState("reconnecting", { error });
       let link: Link | undefined;
       try {
-        link = await this.#open(run);
+        link = await this.#open(run, standby);
         await this.#handlers.rejoin(link, { resumed: link.welcome.resumed, moving: false });
         if (run.signal.aborted) return link.abandon("aborted");
         return this.#adopt(link);
@@ -332,7 +326,15 @@ export class Session {
     }
   }
 
-  async #open(run: AbortController): Promise<Link> {
+  async #open(run: AbortController, standby?: Link): Promise<Link> {
+    const link = standby ?? (await this.#dial(run.signal));
+    this.#welcome = link.welcome;
+    this.#guest = link.welcome.guest;
+    this.#handlers.welcomed(link.welcome);
+    return link;
+  }
+
+  async #dial(signal: AbortSignal): Promise<Link> {
     const { client, conversations, moves } = this.#options;
     const token = this.#token;
     const params: Mutable<Params<"connect">> = { groups: true };
@@ -352,19 +354,16 @@ export class Session {
         if (params.resume === undefined) throw cause;
       }
     }
-    const link = await Link.open(
+    return Link.open(
       this.#url,
       params,
       {
         notification: (from, ...notification) => this.#notified(from, ...notification),
         closed: (which, how) => this.#closed(which, how),
+        doubted: (which, until) => void this.#race(which, until),
       },
-      run.signal,
+      signal,
     );
-    this.#welcome = link.welcome;
-    this.#guest = link.welcome.guest;
-    this.#handlers.welcomed(link.welcome);
-    return link;
   }
 
   #adopt(link: Link): void {
@@ -373,65 +372,28 @@ export class Session {
     this.#resume = link.welcome.resume;
     if (link.closed) return this.#closed(link, link.closed);
     this.#policy.succeeded();
-    this.#clockOffset = Date.now() - link.welcome.serverTime;
-    this.#renewLater(link, link.welcome.expires, this.#clockOffset);
-    this.#renewRelaysLater(link);
+    this.#renewals.start(link);
     this.#stopWatching ??= watchEnvironment((hint) => this.#hinted(hint));
     this.#setState("connected", {});
     for (const waiter of [...this.#waiting]) waiter.resolve(link);
   }
 
-  /**
-   * Schedules renewal of the access token before it expires. `clockOffset` is the local clock minus the server's, in
-   * milliseconds.
-   */
-  #renewLater(link: Link, expires: number | undefined, clockOffset: number): void {
-    clearTimeout(this.#renewal);
-    if (expires === undefined || typeof this.#token !== "function") return;
-    const left = Math.max(0, expires + clockOffset - Date.now());
-    this.#renewAfter(left - Math.min(RENEWAL_LEAD, left / 4), link, clockOffset);
-  }
-
-  #renewAfter(delay: number, link: Link, clockOffset: number): void {
-    clearTimeout(this.#renewal);
-    this.#renewal = setTimeout(() => void this.#renew(link, clockOffset), Math.min(delay, MAX_TIMEOUT));
-  }
-
-  async #renew(link: Link, clockOffset: number): Promise<void> {
-    const token = this.#token;
-    if (token === undefined) return;
-    try {
-      const { resume, ...renewed } = await link.request("renew", {
-        token: typeof token === "string" ? token : await token(),
-      });
-      if (link !== this.#link) return;
-      this.#resume = resume;
-      this.#welcome = { ...this.welcome, ...renewed };
-      this.#renewLater(link, renewed.expires, clockOffset);
-    } catch {
-      // Retry until the server closes the connection. The reconnect then fetches a new token.
-      if (link === this.#link) this.#renewAfter(RENEWAL_RETRY, link, clockOffset);
-    }
-  }
-
-  #renewRelaysLater(link: Link): void {
-    clearTimeout(this.#relaysRenewal);
-    if (this.welcome.iceServers.length === 0) return;
-    this.#relaysRenewal = setTimeout(() => void this.#renewRelays(link), RELAYS_RENEWAL);
-  }
-
-  async #renewRelays(link: Link): Promise<void> {
-    const renewed = await link.request("ice_servers", {}).catch(() => ({}));
-    if (link !== this.#link) return;
-    this.#welcome = { ...this.welcome, ...renewed };
-    this.#renewRelaysLater(link);
+  /** Replaces a link that has fallen silent, if another connects first. `signal` aborts once it responds or closes. */
+  async #race(old: Link, signal: AbortSignal): Promise<void> {
+    const run = this.#run;
+    const standby = await openStandby(old, (signal) => this.#dial(signal), signal);
+    if (!standby) return;
+    if (old !== this.#link || old === this.#outgoing || run !== this.#run) return standby.abandon("not needed");
+    this.#link = undefined;
+    this.#renewals.stop();
+    void this.#recover({ code: CloseCode.Abandoned, reason: "network changed", opened: true }, standby);
+    old.abandon("network changed");
   }
 
   #closed(link: Link, how: Closed): void {
     if (link !== this.#link) return; // abandoned, or not yet adopted
     this.#link = undefined;
-    clearTimeout(this.#renewal);
-    clearTimeout(this.#relaysRenewal);
+    this.#renewals.stop();
     if (link !== this.#outgoing) void this.#recover(how);
   }
 
@@ -477,8 +439,7 @@ export class Session {
 
   #teardown(): void {
     this.#run.abort();
-    clearTimeout(this.#renewal);
-    clearTimeout(this.#relaysRenewal);
+    this.#renewals.stop();
     this.#link = undefined;
     this.#resume = undefined;
     this.#stopWatching?.();
@@ -494,10 +455,4 @@ export class Session {
 
 function notConnected(): HubbubError {
   return new HubbubError(0, "closed", "client is not connected");
-}
-
-/** Returns the expiry of TURN credentials, whose username starts with it in Unix seconds. */
-function expiryOf({ username }: RTCIceServer): number {
-  const [, seconds] = /^(\d+):/.exec(username ?? "") ?? [];
-  return seconds === undefined ? Infinity : Number(seconds) * 1_000;
 }

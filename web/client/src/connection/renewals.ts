@@ -1,0 +1,112 @@
+import type { ClientOptions } from "../core/options.js";
+import type { ConnectResult } from "../core/protocol.js";
+import type { Link } from "./link.js";
+
+export interface RenewalHandlers {
+  /** The current link. */
+  link: () => Link | undefined;
+  token: () => ClientOptions["token"];
+  welcome: () => ConnectResult;
+  /** These members of the `connect` result changed. */
+  renewed: (changed: Partial<ConnectResult>) => void;
+  resumeToken: (resume: string) => void;
+}
+
+/** An access token is renewed this long before expiry, or in its last quarter if that is shorter. */
+const RENEWAL_LEAD = 60_000;
+const RENEWAL_RETRY = 10_000;
+/** TURN credentials allow new allocations for a day, and an ICE restart needs valid ones. */
+const RELAYS_RENEWAL = 12 * 60 * 60 * 1_000;
+/** Minimum remaining validity of TURN credentials when a connection starts. */
+const RELAYS_MARGIN = 30_000;
+/** The maximum `setTimeout` delay. */
+const MAX_TIMEOUT = 2 ** 31 - 1;
+
+/** Renews a session's access token and TURN credentials before they expire. */
+export class Renewals {
+  readonly #handlers: RenewalHandlers;
+  #tokenTimer: ReturnType<typeof setTimeout> | undefined;
+  #relaysTimer: ReturnType<typeof setTimeout> | undefined;
+  /** Local clock minus server clock, in milliseconds. */
+  #clockOffset = 0;
+
+  constructor(handlers: RenewalHandlers) {
+    this.#handlers = handlers;
+  }
+
+  /** Schedules the renewals of a link that has become current. */
+  start(link: Link): void {
+    this.#clockOffset = Date.now() - link.welcome.serverTime;
+    this.#renewTokenLater(link, link.welcome.expires);
+    this.#renewRelaysLater(link);
+  }
+
+  stop(): void {
+    clearTimeout(this.#tokenTimer);
+    clearTimeout(this.#relaysTimer);
+  }
+
+  /** Renews the session immediately, if connected. */
+  tokenChanged(): void {
+    clearTimeout(this.#tokenTimer);
+    const link = this.#handlers.link();
+    if (link) void this.#renewToken(link);
+  }
+
+  /** Returns the TURN servers, refreshing their credentials if they are about to expire. */
+  async relays(): Promise<readonly RTCIceServer[]> {
+    const { iceServers } = this.#handlers.welcome();
+    const link = this.#handlers.link();
+    if (link && iceServers.some((server) => expiryOf(server) + this.#clockOffset < Date.now() + RELAYS_MARGIN))
+      await this.#renewRelays(link);
+    return this.#handlers.welcome().iceServers;
+  }
+
+  #renewTokenLater(link: Link, expires: number | undefined): void {
+    clearTimeout(this.#tokenTimer);
+    if (expires === undefined || typeof this.#handlers.token() !== "function") return;
+    const left = Math.max(0, expires + this.#clockOffset - Date.now());
+    this.#renewTokenAfter(left - Math.min(RENEWAL_LEAD, left / 4), link);
+  }
+
+  #renewTokenAfter(delay: number, link: Link): void {
+    clearTimeout(this.#tokenTimer);
+    this.#tokenTimer = setTimeout(() => void this.#renewToken(link), Math.min(delay, MAX_TIMEOUT));
+  }
+
+  async #renewToken(link: Link): Promise<void> {
+    const token = this.#handlers.token();
+    if (token === undefined) return;
+    try {
+      const { resume, ...renewed } = await link.request("renew", {
+        token: typeof token === "string" ? token : await token(),
+      });
+      if (link !== this.#handlers.link()) return;
+      this.#handlers.resumeToken(resume);
+      this.#handlers.renewed(renewed);
+      this.#renewTokenLater(link, renewed.expires);
+    } catch {
+      // Retry until the server closes the connection. The reconnect then fetches a new token.
+      if (link === this.#handlers.link()) this.#renewTokenAfter(RENEWAL_RETRY, link);
+    }
+  }
+
+  #renewRelaysLater(link: Link): void {
+    clearTimeout(this.#relaysTimer);
+    if (this.#handlers.welcome().iceServers.length === 0) return;
+    this.#relaysTimer = setTimeout(() => void this.#renewRelays(link), RELAYS_RENEWAL);
+  }
+
+  async #renewRelays(link: Link): Promise<void> {
+    const renewed = await link.request("ice_servers", {}).catch(() => ({}));
+    if (link !== this.#handlers.link()) return;
+    this.#handlers.renewed(renewed);
+    this.#renewRelaysLater(link);
+  }
+}
+
+/** Returns the expiry of TURN credentials, whose username starts with it in Unix seconds. */
+function expiryOf({ username }: RTCIceServer): number {
+  const [, seconds] = /^(\d+):/.exec(username ?? "") ?? [];
+  return seconds === undefined ? Infinity : Number(seconds) * 1_000;
+}
