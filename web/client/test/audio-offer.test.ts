@@ -26,7 +26,10 @@ describe("the offer", () => {
     const { transceivers } = FakePeerConnection.last;
     expect(transceivers.map((t) => t.direction)).toEqual(["sendonly", "recvonly", "recvonly", "recvonly"]);
     const [microphone, ...slots] = transceivers.map(({ codecs }) => codecs.map(({ mimeType }) => mimeType));
-    expect([microphone, new Set(slots.map(String))]).toEqual([["audio/opus"], new Set(["audio/opus,audio/red"])]);
+    expect([microphone, new Set(slots.map(String))]).toEqual([
+      ["audio/opus", "audio/red"],
+      new Set(["audio/opus,audio/red"]),
+    ]);
     expect(server.connection.last("join")?.params).toMatchObject({ offer: "offer", sources: { "0": "microphone" } });
     expect(room.mediaState).toBe("connected");
   });

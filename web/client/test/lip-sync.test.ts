@@ -37,7 +37,7 @@ class Receiver {
 let receivers: Record<"a0" | "a1" | "v0", Receiver>;
 let sync: LipSync;
 
-const slot = (mid: string, participant: string | null, source: string, more: object = {}): Slot => ({
+const slot = (mid: string, participant: string | null, source: string, more: Partial<Slot> = {}): Slot => ({
   mid,
   kind: source === "camera" || source === "screen" ? "video" : "audio",
   participant,

@@ -1,11 +1,11 @@
 /** Codec preferences. The server's answer preserves their order. */
 
 /**
- * Offers Opus only, plus RED (RFC 2198) for receiving, which the server uses under heavy packet loss. The Opus
- * parameters come from the server's answer.
+ * Offers Opus only, plus RED (RFC 2198) for use under packet loss if `redundancy` is set. The Opus parameters come from
+ * the server's answer.
  */
-export function preferOpus(transceiver: RTCRtpTransceiver): void {
-  const mimeTypes = transceiver.direction === "recvonly" ? ["audio/opus", "audio/red"] : ["audio/opus"];
+export function preferOpus(transceiver: RTCRtpTransceiver, redundancy = false): void {
+  const mimeTypes = redundancy ? ["audio/opus", "audio/red"] : ["audio/opus"];
   const codecs = capabilities("RTCRtpReceiver", "audio");
   prefer(
     transceiver,

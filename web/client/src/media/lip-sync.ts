@@ -49,7 +49,7 @@ export class LipSync {
   /** Pairs the slots. The delays of a pair that has ended are released immediately. */
   update(slots: readonly Slot[], receiverOf: (mid: string) => RTCRtpReceiver | undefined): void {
     const ended = new Map(this.#pairs);
-    for (const { kind, mid, participant, source, paused } of slots as readonly (Slot & { paused?: string })[]) {
+    for (const { kind, mid, participant, source, paused } of slots) {
       if (kind !== "video" || participant === null || paused) continue;
       const audioSource = source === "screen" ? "screen_audio" : "microphone";
       const audioMid = slots.find((slot) => slot.participant === participant && slot.source === audioSource)?.mid;

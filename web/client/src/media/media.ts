@@ -1,50 +1,28 @@
 import type { Hint } from "../connection/environment.js";
+import { isSignalingDown, reach } from "../connection/reach.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
 import type { FrameContext } from "../encryption/frames/frame-worker.js";
 import type { ConnectionQuality, MediaProblem, MediaState } from "./room-options.js";
 import { LipSync } from "./lip-sync.js";
+import type { Answered, MediaHandlers, Prepared } from "./media-handlers.js";
+import { Monitor } from "./monitor.js";
+import { Outgoing } from "./outgoing.js";
 import { Peer, type Offer } from "./peer.js";
 import { Playback, type Listening } from "./playback.js";
 import type { NegotiateResult, Slot, Source } from "../core/protocol.js";
 import { assess, readCounters, type Counters } from "./quality.js";
+import { SlotTable } from "./slot-table.js";
 import type { VideoTransceivers } from "./video-transceivers.js";
 
-/** A peer connection whose offer awaits an answer. */
-export interface Prepared {
-  readonly peer: Peer;
-  readonly description: Offer;
-}
-
-export interface Answered {
-  answer?: string;
-  slots: readonly Slot[];
-}
-
-export interface MediaHandlers {
-  configuration: () => Promise<RTCConfiguration>;
-  negotiate: (offer: Offer) => Promise<NegotiateResult>;
-  /** Rejoins the current room with a new peer connection. */
-  join: (offer: Offer) => Promise<Answered>;
-  /** Resolves when signaling is connected. */
-  ready: () => Promise<unknown>;
-  state: (state: MediaState, problem: MediaProblem | undefined) => void;
-  slots: (slots: readonly Slot[]) => void;
-  playbackBlocked: (blocked: boolean) => void;
-  /** The audio receivers changed. */
-  receivers: (receivers: ReadonlyMap<string, RTCRtpReceiver>) => void;
-  /** The video receivers changed. */
-  videoReceivers: (receivers: ReadonlyMap<string, RTCRtpReceiver>) => void;
-  /** 0..2 */
-  volume: (participant: string, source: "microphone" | "screen_audio") => number;
-  /** The stereo position of a voice, from -1 to 1. */
-  pan?: (participant: string) => number;
-}
+export type { Answered, MediaHandlers, Prepared };
 
 /** Milliseconds allowed for connecting after an answer, and for an ICE restart. */
 const CONNECT_TIMEOUT = 10_000;
 const ICE_RESTART_TIMEOUT = 6_000;
 /** A brief `disconnected` may recover by itself; a longer one is audible. */
 const DISCONNECTED_GRACE = 500;
+/** How long an ICE restart needs before silence says anything about it. */
+const ICE_RESTART_GRACE = 1_000;
 /** Backoff delays. The last one repeats. */
 const RETRIES = [2_000, 5_000, 10_000, 20_000];
 /**
@@ -66,33 +44,25 @@ export class Media {
   /** Set if new connections are end-to-end encrypted. */
   #frames: FrameContext | undefined;
   #peer: Peer | undefined;
+  #monitor: Monitor | undefined;
   #playback: Playback | undefined;
   #state: MediaState = "none";
   #problem: MediaProblem | undefined;
-  #slots: readonly Slot[] = [];
+  readonly #table = new SlotTable();
   /** Slot updates for a connection that is answered but not yet in use. */
   #early: Slot[] | undefined;
-  /** Participant by mid, from `slots` or the RTP packets, whichever is newer. */
-  readonly #occupants = new Map<string, string>();
   readonly #lipSync = new LipSync();
-  readonly #tracks: Record<Source, MediaStreamTrack | null> = {
-    microphone: null,
-    camera: null,
-    screen: null,
-    screen_audio: null,
-  };
-  #muted = false;
+  readonly #outgoing = new Outgoing();
   #music = false;
   /** The room's audio bitrate cap in kbit/s. */
   #quality: number | undefined;
-  /** The microphone is withheld from the room. */
-  #heldBack = false;
   /** The highest count requested. Undefined until video is needed. */
   #videoSlots: number | undefined;
   #recovery: Promise<void> | undefined;
-  /** Recovery is waiting for signaling. */
+  /** Recovery is waiting for signaling: `recoverIfNeeded` runs after the reconnect. */
   #recoveryDeferred = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
+  #restartedAt = -Infinity;
   #failures = 0;
   #closed = false;
   #blocked = false;
@@ -113,7 +83,7 @@ export class Media {
   }
 
   get slots(): readonly Slot[] {
-    return this.#slots;
+    return this.#table.slots;
   }
 
   get playbackBlocked(): boolean {
@@ -169,7 +139,7 @@ export class Media {
     const old = { peer: this.#peer, playback: this.#playback };
     if (this.#closed) return peer.close();
     const early: Slot[] = (this.#early = []);
-    this.#peer = peer;
+    this.#use(peer);
     this.#recoveryDeferred = false;
     this.#watch(CONNECT_TIMEOUT, () => this.#failed());
     if (this.#state !== "connected") this.#setState("connecting", undefined);
@@ -177,9 +147,12 @@ export class Media {
       if (answer === undefined) throw new Error("server sent no SDP answer");
       await peer.accept(answer);
     } catch {
-      if (peer === this.#peer) this.#peer = this.#early = undefined;
+      if (peer === this.#peer) {
+        this.#use(undefined);
+        this.#early = undefined;
+      }
       peer.close();
-      if (old.peer && !this.#closed) this.#peer = old.peer;
+      if (old.peer && !this.#closed) this.#use(old.peer);
       return this.#failed("rejected");
     }
     void this.#send().catch(() => undefined); // already reported to the caller of setTrack
@@ -219,30 +192,23 @@ export class Media {
   /** Applies a full or partial `slots` update. */
   setSlots(changed: readonly Slot[]): void {
     this.#early?.push(...changed);
-    const slots = new Map(this.#slots.map((slot) => [slot.mid, slot]));
-    for (const slot of changed) {
-      slots.set(slot.mid, slot);
-      if (slot.mix) this.#playback?.setVolume(slot.mid, 1);
-      if (slot.participant === null) this.#occupants.delete(slot.mid);
-      else this.#occupants.set(slot.mid, slot.participant);
-    }
-    this.#slots = [...slots.values()];
+    this.#table.update(changed);
+    for (const slot of changed) if (slot.mix) this.#playback?.setVolume(slot.mid, 1);
     this.applyVolumes();
     this.#synchronize();
-    this.#handlers.slots(this.#slots);
+    this.#handlers.slots(this.slots);
   }
 
   /** Records a slot's occupant from RTP, which unlike `slots` is synchronized with the audio. */
   setOccupant(mid: string, participant: string): void {
-    if (this.#occupants.get(mid) === participant) return;
-    this.#occupants.set(mid, participant);
+    if (!this.#table.setOccupant(mid, participant)) return;
     this.applyVolumes();
     this.#synchronize();
   }
 
   applyVolumes(): void {
-    for (const [mid, participant] of this.#occupants) {
-      const isVoice = this.slots.find((slot) => slot.mid === mid)?.source !== "screen_audio";
+    for (const { mid, participant, source } of this.#table.occupied) {
+      const isVoice = source !== "screen_audio";
       this.#playback?.setVolume(
         mid,
         this.#handlers.volume(participant, isVoice ? "microphone" : "screen_audio"),
@@ -258,19 +224,19 @@ export class Media {
 
   /** Sets a source's track for this and all later connections. */
   async setTrack(source: Source, track: MediaStreamTrack | null): Promise<void> {
-    this.#tracks[source] = track;
-    await this.#peer?.send(source, this.#outgoing(source));
+    this.#outgoing.tracks[source] = track;
+    await this.#outgoing.sendTo(this.#peer, [source]);
   }
 
   /** Stops sending audio. Video is unaffected. */
   async setMuted(muted: boolean): Promise<void> {
-    this.#muted = muted;
+    this.#outgoing.muted = muted;
     await this.#send();
   }
 
   /** Withholds the microphone regardless of mute. Screen audio is unaffected. */
   async setHeldBack(heldBack: boolean): Promise<void> {
-    this.#heldBack = heldBack;
+    this.#outgoing.heldBack = heldBack;
     await this.#send();
   }
 
@@ -379,13 +345,28 @@ export class Media {
     this.#lipSync.close();
     this.#playback?.close();
     this.#peer?.close();
-    this.#playback = this.#peer = undefined;
+    this.#playback = undefined;
+    this.#use(undefined);
     this.#state = "none";
+  }
+
+  #use(peer: Peer | undefined): void {
+    this.#peer = peer;
+    this.#monitor?.close();
+    this.#monitor =
+      peer &&
+      new Monitor(peer, { reach: (signal) => reach(this.#handlers.ready, signal), dead: () => this.#pathDied() });
+  }
+
+  /** In other states, recovery is under way. */
+  #pathDied(): void {
+    if (this.#peer?.state === "connected" && performance.now() - this.#restartedAt > ICE_RESTART_GRACE)
+      void this.#recover();
   }
 
   #synchronize(): void {
     this.#lipSync.update(
-      this.#slots.map((slot) => ({ ...slot, participant: this.#occupants.get(slot.mid) ?? null })),
+      this.#table.occupied,
       (mid) => this.#peer?.receivers.get(mid) ?? this.#peer?.videoReceivers.get(mid),
     );
   }
@@ -399,15 +380,8 @@ export class Media {
     if (this.#isOutdated) await this.#recover();
   }
 
-  async #send(): Promise<void> {
-    const sources = Object.keys(this.#tracks) as Source[];
-    await Promise.all(sources.map((source) => this.#peer?.send(source, this.#outgoing(source))));
-  }
-
-  #outgoing(source: Source): MediaStreamTrack | null {
-    const isAudio = source === "microphone" || source === "screen_audio";
-    if (this.#heldBack && source === "microphone") return null;
-    return this.#muted && isAudio ? null : this.#tracks[source];
+  #send(): Promise<void> {
+    return this.#outgoing.sendTo(this.#peer);
   }
 
   async #negotiateMusic(peer: Peer): Promise<void> {
@@ -471,6 +445,7 @@ export class Media {
       peer.configure(await this.#handlers.configuration());
       await peer.negotiate((offer) => this.#negotiate(offer), { iceRestart: true, videoSlots: this.#videoSlots });
       if (peer !== this.#peer) return;
+      this.#restartedAt = performance.now();
       this.#handlers.videoReceivers(peer.videoReceivers);
       void this.#send().catch(() => undefined);
       this.#watch(ICE_RESTART_TIMEOUT, () => void this.#recover({ replace: true }));
@@ -521,10 +496,4 @@ export class Media {
 
 function bounded(slots: number): number {
   return Math.max(0, Math.min(MAX_VIDEO_SLOTS, Math.floor(slots)));
-}
-
-/** If so, `recoverIfNeeded` runs after the reconnect. */
-function isSignalingDown(cause: unknown): boolean {
-  const error = toHubbubError(cause);
-  return error.isConnectionLoss && error.reason !== "timeout";
 }

@@ -1,6 +1,7 @@
 import { preferOpus } from "./codecs.js";
 import { separateStreams } from "./lip-sync.js";
 import { announceMusic, requestStereo, limitTo } from "./opus.js";
+import { preferRed } from "./redundancy.js";
 import type { Source } from "../core/protocol.js";
 import type { ConnectionCipher } from "../encryption/frames/frame-worker.js";
 import { TrackSender } from "./track-sender.js";
@@ -34,6 +35,8 @@ export class Peer {
   #everConnected = false;
   /** The server's last SDP answer. */
   #answer = "";
+  /** Whether the microphone should send RED. */
+  #redundant = false;
 
   /**
    * Throws if WebRTC is unsupported. An undefined `videoSlots` starts without video. With a `cipher`, every m-line is
@@ -60,7 +63,7 @@ export class Peer {
     );
     for (let i = 0; i < slots; i++)
       this.#slots.push(this.#connection.addTransceiver("audio", { direction: "recvonly" }));
-    for (const transceiver of [this.#microphone.transceiver, ...this.#slots]) preferOpus(transceiver);
+    for (const transceiver of [this.#microphone.transceiver, ...this.#slots]) preferOpus(transceiver, true);
     cipher?.encrypt(this.#microphone.transceiver.sender, "microphone");
     for (const { receiver } of this.#slots) cipher?.decrypt(receiver, "audio");
     if (videoSlots !== undefined) this.#addVideo(videoSlots);
@@ -127,7 +130,8 @@ export class Peer {
   }
 
   async accept(answer: string): Promise<void> {
-    await this.#connection.setRemoteDescription({ type: "answer", sdp: separateStreams(answer) });
+    const sdp = separateStreams(this.#redundant ? preferRed(answer, this.#microphone.transceiver.mid) : answer);
+    await this.#connection.setRemoteDescription({ type: "answer", sdp });
     this.#answer = answer;
     this.#answeredSlots = this.#offeredSlots;
     this.#firstAnswered();
@@ -150,14 +154,18 @@ export class Peer {
 
   /** Caps the audio bitrate at `quality` kbit/s by renegotiating locally, without the server. */
   limitAudioBitrate(quality: number): Promise<void> {
-    const done = this.#negotiations.then(async () => {
+    return this.#renegotiateLocally(() => {
       const answer = limitTo(quality, this.#answer);
-      if (answer === this.#answer || this.state === "closed") return;
-      await this.offer();
-      await this.accept(answer);
+      return answer === this.#answer ? undefined : answer;
     });
-    this.#negotiations = done.catch(() => undefined);
-    return done;
+  }
+
+  /** Turns the microphone's RED on or off, without the server. Does nothing unless both ends support it. */
+  async setRedundancy(redundant: boolean): Promise<void> {
+    if (redundant === this.#redundant || this.#cipher?.encryptsRed() === false) return;
+    if (preferRed(this.#answer, this.#microphone.transceiver.mid) === this.#answer) return;
+    this.#redundant = redundant;
+    await this.#renegotiateLocally(() => this.#answer);
   }
 
   /** Sets or clears the track of a source. Does nothing if its m-line does not exist yet. */
@@ -186,6 +194,10 @@ export class Peer {
     return this.#connection.getStats();
   }
 
+  microphoneStats(): Promise<RTCStatsReport> {
+    return this.#microphone.transceiver.sender.getStats();
+  }
+
   close(): void {
     this.#connection.onconnectionstatechange = null;
     this.#connection.close();
@@ -195,6 +207,19 @@ export class Peer {
 
   get #sending(): readonly TrackSender[] {
     return [this.#microphone, ...(this.#video?.sending ?? [])];
+  }
+
+  /** Applies the answer that `rewrite` returns, if any, after the negotiations in progress. */
+  #renegotiateLocally(rewrite: () => string | undefined): Promise<void> {
+    const done = this.#negotiations.then(async () => {
+      const answer = rewrite();
+      // The old answer does not fit an offer that went unanswered. The next answer brings the change.
+      if (answer === undefined || this.#connection.signalingState !== "stable") return;
+      await this.offer();
+      await this.accept(answer);
+    });
+    this.#negotiations = done.catch(() => undefined);
+    return done;
   }
 
   #addVideo(slots: number): void {

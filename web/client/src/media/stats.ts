@@ -13,3 +13,13 @@ export function numberOf(entry: StatsEntry | undefined, name: string): number | 
   const value = entry?.[name];
   return typeof value === "number" ? value : undefined;
 }
+
+/** Returns the candidate pair in use. */
+export function selectedPair(report: StatsReport): StatsEntry | undefined {
+  const selectedId = findEntry(report, "transport")?.["selectedCandidatePairId"];
+  for (const [id, entry] of report) {
+    // Older Firefox has `selected` instead.
+    if (selectedId === undefined ? (entry as StatsEntry)["selected"] : id === selectedId) return entry as StatsEntry;
+  }
+  return undefined;
+}
