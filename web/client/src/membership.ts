@@ -251,6 +251,7 @@ export class Membership {
   #rosterChanged(): void {
     const { locked, quality } = this.info;
     this.#parts.audio.media.setQuality(quality);
+    this.#parts.audio.rosterChanged();
     this.#parts.video.rosterChanged();
     this.#parts.encryption?.roomChanged();
     this.#parts.captions.sync();

@@ -4,9 +4,17 @@ import type { RoomAudio } from "./media/audio.js";
 import type { CameraOptions } from "./media/camera.js";
 import type { HeldBack } from "./media/held-back.js";
 import type { MicrophoneOptions } from "./media/microphone.js";
-import type { ConnectionQuality, MediaProblem, MediaState, RoomEvents } from "./media/room-options.js";
+import type {
+  ConnectionQuality,
+  LevelingOptions,
+  MediaProblem,
+  MediaState,
+  RoomEvents,
+  VideoStatus,
+} from "./media/room-options.js";
 import type { ScreenMode } from "./media/screen.js";
 import type { Video } from "./media/video.js";
+import type { WatchedVideo } from "./media/watch-list.js";
 
 /** The part of `Room` that controls the microphone, camera, screen share and playback. */
 export abstract class RoomMedia extends Emitter<RoomEvents> {
@@ -145,6 +153,21 @@ export abstract class RoomMedia extends Emitter<RoomEvents> {
     return this.video.of(participantId, source);
   }
 
+  /**
+   * Chooses the videos to receive, most important first: the first that are live get the slots and the bandwidth. `[]`
+   * stops all video. With `null`, the default, the server chooses: screens, then recent speakers. Call it as often as
+   * the layout changes; the latest list is sent, also after reconnecting. Only the first 100 videos count. Older
+   * servers ignore it. Throws a `TypeError` for an invalid entry.
+   */
+  watch(videos: readonly WatchedVideo[] | null): void {
+    this.video.watch(videos);
+  }
+
+  /** Returns whether a remote video arrives, or why not. Changes emit `videoStatus`. */
+  videoStatus(participantId: string, source: "camera" | "screen"): VideoStatus {
+    return this.video.status(participantId, source);
+  }
+
   /** @internal Diverts the microphone to `Asides`. */
   holdBack(): HeldBack | undefined {
     return this.audio.holdBack();
@@ -168,7 +191,7 @@ export abstract class RoomMedia extends Emitter<RoomEvents> {
 
   /**
    * Sets a participant's volume, from 0 to 2, until the room is left. Values above 1 amplify. iOS ignores values
-   * between 0 and 1.
+   * between 0 and 1. It applies to their screen audio too, unless `setScreenVolume` has set that.
    */
   setVolume(participantId: string, volume: number): void {
     this.audio.setVolume(participantId, volume);
@@ -177,6 +200,24 @@ export abstract class RoomMedia extends Emitter<RoomEvents> {
 
   volume(participantId: string): number {
     return this.audio.volume(participantId);
+  }
+
+  /** Sets the volume of a participant's screen audio alone, from 0 to 2. With `null`, it follows `setVolume` again. */
+  setScreenVolume(participantId: string, volume: number | null): void {
+    this.audio.setScreenVolume(participantId, volume);
+  }
+
+  screenVolume(participantId: string): number {
+    return this.audio.screenVolume(participantId);
+  }
+
+  /**
+   * Slowly lowers loud speakers and raises quiet ones, by up to 9 dB on top of `setVolume`. Off by default. Voices are
+   * raised only where that cannot cause echo: in Chromium and Firefox on desktops. Screen audio and the mix of a large
+   * room are not leveled.
+   */
+  setLeveling(enabled: boolean, options: LevelingOptions = {}): void {
+    this.audio.setLeveling(enabled, options);
   }
 
   /** @internal */

@@ -82,7 +82,13 @@ export class Room extends RoomHosting {
     this.video = new Video(this.audio.media, {
       connect: () => this.audio.connect(),
       update: (shown) => this.#membership.update(shown),
-      isSharing: (id) => this.#membership.participants.get(id)?.screen === true,
+      // Not through the session, which would repeat an outdated list.
+      watch: async (params) => {
+        const link = await session.ready();
+        this.assertJoined();
+        return link.request("watch", params);
+      },
+      participant: (id) => this.#membership.participants.get(id),
       emit,
     });
     const request: RequestFn = (method, params, how) => session.request(method, params, how);

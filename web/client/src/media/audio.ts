@@ -9,7 +9,8 @@ import {
   sameProcessing,
   type MicrophoneOptions,
 } from "./microphone.js";
-import type { ConnectionQuality, RoomEvents } from "./room-options.js";
+import { Leveling } from "./leveling.js";
+import type { ConnectionQuality, LevelingOptions, RoomEvents } from "./room-options.js";
 import { OwnVoice } from "./local-level.js";
 import type { Offer } from "./peer.js";
 import type { NegotiateResult, Participant, Slot } from "../core/protocol.js";
@@ -52,6 +53,9 @@ export class RoomAudio {
   readonly #speakers: Speakers;
   /** Keyed by user, since the participant id changes on rejoining. */
   readonly #volumes = new Map<string, number>();
+  /** Likewise. Without an entry, screen audio follows `#volumes`. */
+  readonly #screenVolumes = new Map<string, number>();
+  #leveling: Leveling | undefined;
   readonly #qualityTimer: ReturnType<typeof setInterval>;
   #wanted: boolean;
   #muted = false;
@@ -75,7 +79,8 @@ export class RoomAudio {
       videoReceivers: handlers.videoReceivers,
       playbackBlocked: (blocked) => handlers.emit("playbackBlocked", blocked),
       receivers: (receivers) => this.#speakers.attach(receivers),
-      volume: (participant) => this.volume(participant),
+      volume: (participant, source) =>
+        source === "screen_audio" ? this.screenVolume(participant) : this.#leveledVolume(participant),
       pan: (participant) => this.#placement?.of(participant, handlers.participants()) ?? 0,
     });
     this.#voice = new OwnVoice((speaking) => handlers.emit("speaking", handlers.selfId(), speaking));
@@ -91,6 +96,9 @@ export class RoomAudio {
       speaking: (csrc, speaking) => {
         const participant = this.#byCsrc(csrc);
         if (participant) handlers.emit("speaking", participant.id, speaking);
+      },
+      level: (csrc, decibels, now) => {
+        if (this.#leveling?.observe(csrc, decibels, now)) this.media.applyVolumes();
       },
     });
     this.#capture = new Capture<MicrophoneOptions, MicrophoneError>({
@@ -215,6 +223,26 @@ export class RoomAudio {
     this.#volumesChanged();
   }
 
+  setScreenVolume(participantId: string, volume: number | null): void {
+    const participant = this.#handlers.participants().get(participantId);
+    if (!participant) return;
+    if (volume === null) this.#screenVolumes.delete(participant.user);
+    else this.#screenVolumes.set(participant.user, Math.max(0, Math.min(2, volume)));
+    this.#volumesChanged();
+  }
+
+  /** Leveling is no reason to refuse the mix, which is then played as it is. */
+  setLeveling(enabled: boolean, { except }: LevelingOptions): void {
+    this.#leveling = enabled ? (this.#leveling ?? new Leveling()) : undefined;
+    if (this.#leveling) this.#leveling.except = except;
+    this.media.applyVolumes();
+  }
+
+  /** Who is exempt from leveling may have changed. */
+  rosterChanged(): void {
+    if (this.#leveling?.except) this.media.applyVolumes();
+  }
+
   setStereoPlacement(placed: boolean): void {
     this.#placement = placed ? (this.#placement ?? new Placement()) : undefined;
     this.#volumesChanged();
@@ -227,7 +255,8 @@ export class RoomAudio {
 
   #volumesChanged(): void {
     this.media.applyVolumes();
-    const accepts = !this.#placement && [...this.#volumes.values()].every((volume) => volume === 1);
+    const volumes = [...this.#volumes.values(), ...this.#screenVolumes.values()];
+    const accepts = !this.#placement && volumes.every((volume) => volume === 1);
     if (accepts === this.#acceptsMix) return;
     this.#acceptsMix = accepts;
     this.#handlers.acceptsMix(accepts);
@@ -236,6 +265,17 @@ export class RoomAudio {
   volume(participantId: string): number {
     const user = this.#handlers.participants().get(participantId)?.user;
     return user === undefined ? 1 : this.volumeOfUser(user);
+  }
+
+  screenVolume(participantId: string): number {
+    const user = this.#handlers.participants().get(participantId)?.user;
+    return user === undefined ? 1 : (this.#screenVolumes.get(user) ?? this.volumeOfUser(user));
+  }
+
+  #leveledVolume(participantId: string): number {
+    const participant = this.#handlers.participants().get(participantId);
+    if (!participant) return 1;
+    return this.volumeOfUser(participant.user) * (this.#leveling?.gain(participant) ?? 1);
   }
 
   volumeOfUser(user: string): number {

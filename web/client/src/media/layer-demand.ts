@@ -1,7 +1,10 @@
+/** Layer indexes, or only the best layer that the track allows. */
+export type WantedLayers = readonly number[] | "best";
+
 /** Which simulcast layers of one m-line have receivers, according to the server's `layers` notification. */
 export class LayerDemand {
-  /** Layer indexes. Undefined stands for all, as on a new connection. */
-  wanted: readonly number[] | undefined;
+  /** Undefined stands for all, as on a new connection. */
+  wanted: WantedLayers | undefined;
   /** The most layers that any track of this m-line had. */
   #mostUsable = 0;
 
@@ -13,6 +16,7 @@ export class LayerDemand {
    */
   select(usable: number): ReadonlySet<number> {
     this.#mostUsable = Math.max(this.#mostUsable, usable);
+    if (this.wanted === "best") return new Set([usable - 1]);
     const wanted = this.wanted ?? Array.from({ length: usable }, (_, i) => i);
     return new Set(wanted.filter((i) => i >= 0 && i < this.#mostUsable).map((i) => Math.min(i, usable - 1)));
   }

@@ -28,6 +28,16 @@ export class RemoteVideo {
     return this.#shown.get(key(participant, source)) ?? null;
   }
 
+  /** The slot that the server has given to this video. */
+  slotOf(participant: string, source: VideoSource): Slot | undefined {
+    return this.#slots.find((slot) => slot.participant === participant && slot.source === source);
+  }
+
+  /** Whether there are slots, and all of them are taken. */
+  get full(): boolean {
+    return this.#receivers.size > 0 && this.#occupied.size >= this.#receivers.size;
+  }
+
   /** Ids of the tracks that show a participant. */
   get trackIds(): ReadonlySet<string> {
     return new Set([...this.#shown.values()].map((track) => track.id));

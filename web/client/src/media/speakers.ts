@@ -10,6 +10,8 @@ export interface SpeakersHandlers {
   /** The CSRC of the slot's occupant according to signaling; undefined for an empty slot. */
   assigned: (mid: string) => number | undefined;
   speaking: (csrc: number, speaking: boolean) => void;
+  /** A reading of a voice's own level in dBov, also while it is silent. Voices in the mix have none. */
+  level?: (csrc: number, decibels: number, now: number) => void;
 }
 
 /** Milliseconds without a packet after which a voice is silent. Speech has a packet every 20 ms. */
@@ -33,6 +35,8 @@ interface Voice {
   timestamp: number;
   /** When `timestamp` last advanced, on the local clock. */
   lastActiveAt: number;
+  /** Whether the last packet was the mix's. */
+  mixed: boolean;
 }
 
 /**
@@ -92,7 +96,9 @@ export class Speakers {
     }
     for (const [csrc, voice] of this.#voices) {
       const before = voice.detector.speaking;
-      const speaking = voice.detector.observe(now - voice.lastActiveAt > STALE ? -127 : voice.decibels, now);
+      const decibels = now - voice.lastActiveAt > STALE ? -127 : voice.decibels;
+      const speaking = voice.detector.observe(decibels, now);
+      if (!voice.mixed) this.#handlers.level?.(csrc, decibels, now);
       if (speaking !== before) this.#handlers.speaking(csrc, speaking);
       if (now - voice.lastActiveAt > EVICT_AFTER) this.#voices.delete(csrc);
     }
@@ -111,6 +117,7 @@ export class Speakers {
         timestamp,
         Math.max(audioLevel ?? receiver.getSynchronizationSources()[0]?.audioLevel ?? 0, SPEECH_LEVEL),
         now,
+        true,
       );
     }
     this.#latest.set(mid, latest);
@@ -155,7 +162,7 @@ export class Speakers {
   }
 
   /** Returns false if a newer packet of that voice was read already. */
-  #recordPacket(csrc: number, timestamp: number, level: number | undefined, now: number): boolean {
+  #recordPacket(csrc: number, timestamp: number, level: number | undefined, now: number, mixed = false): boolean {
     let voice = this.#voices.get(csrc);
     if (!voice) {
       voice = {
@@ -164,12 +171,14 @@ export class Speakers {
         decibels: -127,
         timestamp: -Infinity,
         lastActiveAt: -Infinity,
+        mixed,
       };
       this.#voices.set(csrc, voice);
     }
     if (timestamp <= voice.timestamp) return false;
     voice.timestamp = timestamp;
     voice.lastActiveAt = now;
+    voice.mixed = mixed;
     voice.decibels = toDecibels(level ?? 0);
     return true;
   }

@@ -1,7 +1,7 @@
 import type { ConnectionCipher } from "../encryption/frames/frame-worker.js";
 import { preferOpus, preferVideo } from "./codecs.js";
 import { addCamera, addScreen, tuneCamera, tuneScreen } from "./encodings.js";
-import { LayerDemand } from "./layer-demand.js";
+import { LayerDemand, type WantedLayers } from "./layer-demand.js";
 import type { VideoSource } from "./remote-video.js";
 import { TrackSender } from "./track-sender.js";
 
@@ -38,9 +38,9 @@ export class VideoTransceivers {
   }
 
   /** Encodes only these layers of the source, for this track and later ones. None means standby. */
-  setLayers(source: VideoSource, wanted: readonly number[]): void {
+  setLayers(source: VideoSource, wanted: WantedLayers): void {
     const sender = this.sending.find((sending) => sending.source === source);
-    if (!sender || this.#demand[source].wanted?.join() === wanted.join()) return;
+    if (!sender || this.#demand[source].wanted?.toString() === wanted.toString()) return;
     this.#demand[source].wanted = wanted;
     sender.retune();
   }

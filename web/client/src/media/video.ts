@@ -2,10 +2,12 @@ import { acquireCamera, CameraError, replacementCamera, type CameraOptions } fro
 import { Capture } from "./capture.js";
 import { HubbubError } from "../core/errors.js";
 import type { Media } from "./media.js";
-import type { RoomEvents } from "./room-options.js";
+import type { RoomEvents, VideoStatus } from "./room-options.js";
 import { RemoteVideo, type VideoSource } from "./remote-video.js";
 import type { Participant, Slot } from "../core/protocol.js";
 import { ScreenShare, type ScreenMode } from "./screen.js";
+import { SlotHandover } from "./slot-handover.js";
+import { WatchList, type WatchedVideo, type WatchListHandlers } from "./watch-list.js";
 
 /** The video state signaled to other participants. */
 export type VideoState = Record<VideoSource, boolean>;
@@ -14,8 +16,8 @@ export interface VideoHandlers {
   /** Ensures a media connection, even for a text-only participant. */
   connect: () => Promise<void>;
   update: (shown: Partial<VideoState>) => Promise<unknown>;
-  /** Whether that participant is in the room, with `screen` set. */
-  isSharing: (participant: string) => boolean;
+  watch: WatchListHandlers["send"];
+  participant: (id: string) => Participant | undefined;
   emit: <K extends keyof RoomEvents>(event: K, ...args: Parameters<RoomEvents[K]>) => void;
 }
 
@@ -29,6 +31,10 @@ export class Video {
   readonly #camera: Capture<CameraOptions, CameraError>;
   readonly #screen: ScreenShare;
   readonly #remote: RemoteVideo;
+  readonly #watched: WatchList;
+  readonly #handover: SlotHandover;
+  /** The video slots as last reported by `videoStatus`, serialized. */
+  #reportedSlots = "[]";
   /** The local state, and the state last signaled to the server. */
   readonly #local: VideoState = { camera: false, screen: false };
   #published: VideoState = { camera: false, screen: false };
@@ -53,7 +59,22 @@ export class Video {
       this.#apply("screen");
       handlers.emit("screen", stream);
     });
-    this.#remote = new RemoteVideo(() => handlers.emit("video"), handlers.isSharing);
+    this.#remote = new RemoteVideo(
+      () => {
+        handlers.emit("video");
+        handlers.emit("videoStatus");
+      },
+      (id) => handlers.participant(id)?.screen === true,
+    );
+    this.#handover = new SlotHandover(
+      (id) => handlers.participant(id)?.csrc,
+      () => handlers.emit("videoStatus"),
+    );
+    this.#watched = new WatchList({
+      send: handlers.watch,
+      // Such a node would receive all layers all the time, and takes the pauses of a slow one for its end.
+      unsupported: () => media.videoTransceivers?.setLayers("screen", "best"),
+    });
   }
 
   get camera(): MediaStreamTrack | null {
@@ -71,6 +92,20 @@ export class Video {
 
   of(participant: string, source: VideoSource): MediaStreamTrack | null {
     return this.#remote.of(participant, source);
+  }
+
+  watch(videos: readonly WatchedVideo[] | null): void {
+    if (this.#watched.set(videos)) this.#handlers.emit("videoStatus");
+  }
+
+  status(participant: string, source: VideoSource): VideoStatus {
+    const slot = this.#remote.slotOf(participant, source);
+    const track = this.of(participant, source);
+    if (!track && !this.#handlers.participant(participant)?.[source]) return "off";
+    if (!this.#watched.includes(participant, source)) return "not_watched";
+    if (slot?.paused) return slot.paused;
+    if (track) return this.#handover.isPending(track) ? "loading" : "receiving";
+    return !slot && this.#remote.full ? "no_slot" : "loading";
   }
 
   async showVideo(slots: number): Promise<void> {
@@ -115,7 +150,13 @@ export class Video {
   }
 
   setSlots(slots: readonly Slot[]): void {
-    this.#remote.setSlots(slots);
+    const video = slots.filter(({ kind }) => kind === "video");
+    this.#handover.setSlots(video);
+    this.#remote.setSlots(video);
+    const serialized = JSON.stringify(video);
+    if (serialized === this.#reportedSlots) return;
+    this.#reportedSlots = serialized;
+    this.#handlers.emit("videoStatus");
   }
 
   /** Applies a `layers` notification, which is about the newest connection. */
@@ -124,7 +165,9 @@ export class Video {
   }
 
   attach(receivers: ReadonlyMap<string, RTCRtpReceiver>): void {
+    this.#handover.attach(receivers);
     this.#remote.attach(receivers);
+    this.#handlers.emit("videoStatus");
   }
 
   participantUpdated(now: Participant, before: Participant): void {
@@ -139,12 +182,15 @@ export class Video {
   joined({ camera, screen }: VideoState): void {
     this.#published = { camera, screen };
     this.#publish().catch(() => undefined); // the room was left
+    if (!this.#watched.isAutomatic || this.screen) this.#watched.resend();
   }
 
   close(): void {
     this.#camera.close();
     this.#screen.close();
     this.#remote.close();
+    this.#watched.close();
+    this.#handover.close();
     clearInterval(this.#sizePoll);
   }
 
@@ -168,6 +214,8 @@ export class Video {
       if (track) {
         await this.showVideo(0);
         if (this.#media.videoRejected) throw new HubbubError(0, "unsupported", "server rejected video");
+        // The response reveals whether the node sends `layers`.
+        if (source === "screen") this.#watched.resend();
         this.#local[source] = this.#track(source) !== null; // or it was turned off meanwhile
       }
     } catch (error) {
