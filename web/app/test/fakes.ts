@@ -8,6 +8,7 @@ import {
   type RoomEvents,
   type Sound,
   type SoundsEvents,
+  type VideoStatus,
 } from "@hubbub/client";
 import { vi } from "vitest";
 import { fakeCaptions } from "../src/fixture/fake-captions";
@@ -52,6 +53,9 @@ export class Room extends Source<RoomEvents> {
   level = () => 0;
   setAttributes = async () => {};
   setVolume = vi.fn();
+  setScreenVolume = vi.fn();
+  watch = vi.fn();
+  videoStatus = vi.fn((): VideoStatus => "receiving");
   setLowered = vi.fn();
   setScreenMode = vi.fn(async () => {});
   readonly leave = vi.fn(async () => {});

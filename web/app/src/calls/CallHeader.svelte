@@ -65,10 +65,10 @@
     </div>
   {/snippet}
   {#snippet tools()}
-    {#if hasVideo && other}{@render tool(
+    {#if other && (hasVideo || other.camera || other.screen)}{@render tool(
         "call-volume",
-        "speaker",
-        t.video.volume(current.person.name),
+        "more",
+        t.video.options(current.person.name),
         "",
         (event) => (anchor = event.currentTarget),
       )}{/if}

@@ -8,6 +8,7 @@
   import Tile from "../room/Tile.svelte";
   import { frameOf } from "../video/framing";
   import { FullScreen } from "../video/fullscreen.svelte";
+  import StoppedScreens from "../video/StoppedScreens.svelte";
   import CallControls from "./CallControls.svelte";
   import CallHeader from "./CallHeader.svelte";
   import Avatar from "../ui/Avatar.svelte";
@@ -36,12 +37,20 @@
 
   /** The seat that the user chose to enlarge. */
   let front = $state<Seat>();
-  const theirScreen = $derived(Boolean(other && video?.of(other, "screen")));
-  const theirCamera = $derived(Boolean(other && video?.of(other, "camera")));
+  const theirScreen = $derived(Boolean(other && video?.isShown(other, "screen")));
+  const theirCamera = $derived(Boolean(other && video?.isShown(other, "camera")));
   const seats = $derived(seatsOf({ theirScreen, theirCamera, ownCamera: Boolean(video?.camera) }, front));
   // New remote video takes the stage.
   $effect(() => {
     if (theirScreen || theirCamera) front = undefined;
+  });
+  /** Why the enlarged video is absent. */
+  const absence = $derived.by(() => {
+    const source = seats.large === "their-screen" ? "screen" : "camera";
+    if (!other || !video || !seats.large?.startsWith("their")) return "";
+    return video.status(other, source) === "loading"
+      ? language.t.video.onItsWay(person.name)
+      : video.whyAbsent(other, source);
   });
   const status = $derived(
     !roster
@@ -52,11 +61,7 @@
           ? t.reconnecting(person.name)
           : transport?.media === "connecting"
             ? t.connecting
-            : other.muted
-              ? t.theyAreMuted(person.name)
-              : other.camera && !video?.of(other, "camera")
-                ? language.t.video.onItsWay(person.name)
-                : "",
+            : [other.muted && t.theyAreMuted(person.name), absence].filter(Boolean).join(" · "),
   );
 
   let width = $state(0);
@@ -145,7 +150,7 @@
   {#if roster && seats.large}
     <div class="large" style:top="{free.top}px" style:bottom="{free.bottom}px">
       <div class="frame" style:width="{frame.width}px" style:height="{frame.height}px">
-        <SeatVideo seat={seats.large} {person} onaspect={(now) => (aspect = now)} />
+        <SeatVideo seat={seats.large} {person} large portrait="120px" onaspect={(now) => (aspect = now)} />
       </div>
     </div>
   {/if}
@@ -155,6 +160,7 @@
     <div class="banner">
       {#if roster}<Banner />{/if}
     </div>
+    {#if video}<StoppedScreens />{/if}
   </div>
 
   <div class="stage">

@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { User } from "@hubbub/client";
   import { usePage, useRoomPart } from "../state/context";
+  import VideoNotice from "../video/VideoNotice.svelte";
   import VideoTrack from "../video/VideoTrack.svelte";
   import Avatar from "../ui/Avatar.svelte";
   import type { Seat } from "./seats";
@@ -11,29 +12,52 @@
     person: User;
     /** The avatar's CSS width. */
     portrait?: string;
+    /** Whether it fills the stage. */
+    large?: boolean;
     onaspect?: (aspect: number) => void;
   }
-  let { seat, person, portrait = "64px", onaspect }: Props = $props();
+  let { seat, person, portrait = "64px", large = false, onaspect }: Props = $props();
   const { camera } = usePage();
   const roster = $derived.by(useRoomPart("roster"));
   const video = $derived.by(useRoomPart("video"));
+  const watching = $derived.by(useRoomPart("watching"));
   const other = $derived(roster.people.find(({ id }) => id !== roster.self.id));
   const own = $derived(seat.startsWith("own"));
   const source = $derived(seat === "their-screen" ? "screen" : "camera");
   const who = $derived(own ? roster.self : other);
-  const track = $derived(who && !seat.endsWith("portrait") ? video.of(who, source) : null);
+  const isVideo = $derived(!seat.endsWith("portrait"));
+  const track = $derived(who && isVideo ? video.of(who, source) : null);
+  const receiving = $derived(who && track && video.status(who, source) === "receiving");
+  const remoteId = $derived(isVideo && !own ? who?.id : undefined);
+  const whyAbsent = $derived(who && isVideo ? video.whyAbsent(who, source) : "");
 </script>
 
-{#if who && track}
-  <VideoTrack
-    person={who}
-    {track}
-    {source}
-    {own}
-    mirrored={own && !camera.isRear}
-    whole={source === "screen"}
-    {onaspect}
-  />
-{:else}
-  <Avatar person={own ? { id: roster.self.user, name: roster.self.name } : person} size={portrait} />
-{/if}
+<span class="seat" {@attach remoteId !== undefined && watching.attach({ participant: remoteId, source, large })}>
+  {#if who && track}
+    <VideoTrack
+      person={who}
+      {track}
+      {source}
+      {own}
+      mirrored={own && !camera.isRear}
+      whole={source === "screen"}
+      concealed={!receiving}
+      {onaspect}
+    />
+  {/if}
+  {#if !receiving}
+    <Avatar person={own ? { id: roster.self.user, name: roster.self.name } : person} size={portrait} />
+  {/if}
+  <!-- The call's status line speaks for the large seat. -->
+  {#if whyAbsent && !large}<VideoNotice text={whyAbsent} />{/if}
+</span>
+
+<style>
+  .seat {
+    position: absolute;
+    inset: 0;
+    display: grid;
+    place-items: center;
+    border-radius: inherit;
+  }
+</style>

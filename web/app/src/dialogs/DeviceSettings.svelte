@@ -180,6 +180,10 @@
     <input type="checkbox" data-testid="settings-stereo" bind:checked={preferences.stereo} />
     {language.t.input.stereo}
   </label>
+  <label class="check">
+    <input type="checkbox" data-testid="settings-leveling" bind:checked={preferences.leveling} />
+    {language.t.input.leveling}
+  </label>
 </div>
 
 {#if devices.cameras.length > 0}

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { useOptionalRoomPart, usePage } from "../state/context";
   import type { TalkMode } from "../state/app/preferences.svelte";
+  import IncomingVideoSwitch from "../ui/IncomingVideoSwitch.svelte";
   import DeviceSettings from "./DeviceSettings.svelte";
   import RemoteControl from "./RemoteControl.svelte";
   import TalkKeyField from "./TalkKeyField.svelte";
@@ -39,6 +40,7 @@
     <RemoteControl />
   {/snippet}
 </DeviceSettings>
+<IncomingVideoSwitch testid="settings-incoming-video" />
 <label class="check">
   <input type="checkbox" data-testid="settings-sounds" bind:checked={preferences.sounds} />
   {t.sounds}

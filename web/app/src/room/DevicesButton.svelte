@@ -1,5 +1,6 @@
 <script lang="ts">
   import BlurSwitch from "../ui/BlurSwitch.svelte";
+  import IncomingVideoSwitch from "../ui/IncomingVideoSwitch.svelte";
   import MusicSwitch from "../ui/MusicSwitch.svelte";
   import { usePage, useRoomPart } from "../state/context";
   import DevicePicker from "../ui/DevicePicker.svelte";
@@ -46,6 +47,7 @@
         <DevicePicker kind="camera" testid="room-camera" onpick={(id) => video.useCamera(id)} />
         <BlurSwitch />
       {/if}
+      <IncomingVideoSwitch testid="room-incoming-video" />
     </div>
   </Popover>
 {/if}

@@ -2,10 +2,10 @@
   import type { CallMedia, Moderation, Participant, Role } from "@hubbub/client";
   import { useCalls, usePage, usePeople, useRoomPart } from "../state/context";
   import { isGatewayUser } from "../text/gateway-user";
-  import Icon from "../ui/Icon.svelte";
   import MenuItem from "../ui/MenuItem.svelte";
   import Popover from "../ui/Popover.svelte";
   import SafetyActions from "../ui/SafetyActions.svelte";
+  import VolumeSlider from "../ui/VolumeSlider.svelte";
   import MoveDialog from "./MoveDialog.svelte";
   import Confirm from "../dialogs/Confirm.svelte";
 
@@ -30,10 +30,15 @@
   const chat = $derived.by(useRoomPart("chat"));
   const whispers = $derived.by(useRoomPart("whispers"));
   const volumes = $derived.by(useRoomPart("volumes"));
+  const video = $derived.by(useRoomPart("video"));
   const t = $derived(language.t.person);
   const own = $derived(person.id === roster.self.id);
   const isModerator = $derived(["owner", "moderator"].includes(people.of(person.user)?.role ?? ""));
-  const percent = $derived(Math.round(volumes.volumeOf(person.id) * 100));
+  const sources = ["camera", "screen"] as const;
+  const watchLabels = $derived({
+    camera: { start: language.t.video.watch, stop: language.t.video.stopWatching },
+    screen: { start: language.t.video.watchScreen, stop: language.t.video.stopWatchingScreen },
+  });
   const roles: { role: Role; testid: string }[] = [
     { role: "host", testid: "person-role-host" },
     { role: "speaker", testid: "person-role-speaker" },
@@ -53,6 +58,11 @@
   }
   function call(media: CallMedia) {
     void calls.place({ id: person.user, name: person.name }, media);
+    onclose();
+  }
+  function watch(source: (typeof sources)[number], watches: boolean) {
+    video.choices.set(person, source, watches);
+    anchor.focus({ preventScroll: true });
     onclose();
   }
   function rename() {
@@ -120,18 +130,32 @@
       {/if}
     {/if}
     {#if !own}
-      <label class="volume">
-        <span><Icon name="speaker" size={19} /> {t.volume} <output>{percent} %</output></span>
-        <input
-          type="range"
-          min="0"
-          max="200"
-          step="5"
-          value={percent}
-          data-testid="person-volume"
-          oninput={(event) => volumes.setVolume(person.id, event.currentTarget.valueAsNumber / 100)}
+      {#each sources.filter((source) => person[source]) as source (source)}
+        {@const watches = video.choices.watches(person, source)}
+        <MenuItem
+          icon={watches ? "eye-off" : "eye"}
+          testid="person-watch-{source}"
+          onclick={() => watch(source, !watches)}
+        >
+          {watchLabels[source][watches ? "stop" : "start"]}
+        </MenuItem>
+      {/each}
+      <VolumeSlider
+        icon="speaker"
+        label={t.volume}
+        testid="person-volume"
+        volume={volumes.volumeOf(person.id)}
+        onchange={(volume) => volumes.setVolume(person.id, volume)}
+      />
+      {#if person.screen}
+        <VolumeSlider
+          icon="screen"
+          label={t.screenVolume}
+          testid="person-screen-volume"
+          volume={volumes.screenVolumeOf(person.id)}
+          onchange={(volume) => volumes.setScreenVolume(person.id, volume)}
         />
-      </label>
+      {/if}
     {/if}
     {#if permissions.mayModerate && !own && !roomInfo.inCall}
       <h3>{t.hostTools}</h3>
@@ -192,29 +216,6 @@
     font-weight: 600;
     letter-spacing: 0;
     color: var(--ink-soft);
-  }
-  .volume {
-    display: grid;
-    gap: 6px;
-    padding: 8px 10px;
-  }
-  .volume span {
-    display: flex;
-    align-items: center;
-    gap: 12px;
-    font-weight: 600;
-  }
-  output {
-    margin-left: auto;
-    font-variant-numeric: tabular-nums;
-    font-weight: 500;
-    color: var(--ink-soft);
-  }
-  input {
-    width: 100%;
-    height: 28px;
-    margin: 0;
-    accent-color: var(--ember);
   }
   .segments {
     margin: 0 10px 6px;

@@ -13,6 +13,7 @@
   const layout = $derived.by(useRoomPart("layout"));
   const voice = $derived.by(useRoomPart("voice"));
   const video = $derived.by(useRoomPart("video"));
+  const watching = $derived.by(useRoomPart("watching"));
   const t = $derived(language.t.video);
   const context = getAllContexts();
   const small = $derived(pictureInPictureOf(roomInfo));
@@ -34,7 +35,7 @@
     const opened = small;
     void opened.toggle(
       PictureInPictureView,
-      { roomInfo, roster, layout, voice, video, onended: () => opened.close() },
+      { roomInfo, roster, layout, voice, video, watching, onended: () => opened.close() },
       context,
       largest,
     );

@@ -4,6 +4,7 @@
   import { MediaQuery } from "svelte/reactivity";
   import ChatPanel from "../chat/ChatPanel.svelte";
   import { usePage, useRoomPart } from "../state/context";
+  import StoppedScreens from "../video/StoppedScreens.svelte";
   import Audience from "./Audience.svelte";
   import Banner from "./Banner.svelte";
   import MovedBanner from "./MovedBanner.svelte";
@@ -104,13 +105,16 @@
     <Banner />
     <MovedBanner />
     <IdlePrompt />
-    <div class="stage" class:hall={layout.active} class:sharing inert={chatShown && !wide}>
-      {#snippet tool(person: Participant)}<DemoteButton {person} />{/snippet}
-      <Stage
-        people={layout.active ? layout.stage : roster.people}
-        tool={layout.active && permissions.mayModerate ? tool : undefined}
-      />
-      {#if layout.active}<Audience />{/if}
+    <div class="videos" inert={chatShown && !wide}>
+      <StoppedScreens />
+      <div class="stage" class:hall={layout.active} class:sharing>
+        {#snippet tool(person: Participant)}<DemoteButton {person} />{/snippet}
+        <Stage
+          people={layout.active ? layout.stage : roster.people}
+          tool={layout.active && permissions.mayModerate ? tool : undefined}
+        />
+        {#if layout.active}<Audience />{/if}
+      </div>
     </div>
     <ActiveSpeakers />
     <Controls {chatShown} onchat={() => panel.toggle(docked)} />
@@ -138,7 +142,13 @@
     /* A soft glow from above. */
     background: radial-gradient(ellipse 75% 60% at 50% 0, var(--lamp), transparent 75%);
   }
+  .videos {
+    display: flex;
+    flex-direction: column;
+    min-height: 0;
+  }
   .stage {
+    flex: 1 1 0;
     display: grid;
     min-height: 0;
     transition: opacity 0.6s;

@@ -1,7 +1,10 @@
 <script lang="ts">
   import type { Participant } from "@hubbub/client";
+  import { tick } from "svelte";
   import { usePage, useRoomPart } from "../state/context";
   import Icon from "../ui/Icon.svelte";
+  import Popover from "../ui/Popover.svelte";
+  import VolumeSlider from "../ui/VolumeSlider.svelte";
   import { frameOf } from "../video/framing";
   import { FullScreen } from "../video/fullscreen.svelte";
   import VideoTrack from "../video/VideoTrack.svelte";
@@ -12,17 +15,32 @@
   let { presenter, onaspect }: { presenter: Participant; onaspect: (aspect: number) => void } = $props();
   const { language } = usePage();
   const video = $derived.by(useRoomPart("video"));
+  const watching = $derived.by(useRoomPart("watching"));
+  const volumes = $derived.by(useRoomPart("volumes"));
   const t = $derived(language.t.video);
   const { screens } = $derived(video);
   const track = $derived(video.of(presenter, "screen"));
+  const id = $derived(presenter.id);
+  const receiving = $derived(video.status(presenter, "screen") === "receiving");
+  let volumeAnchor = $state<HTMLElement>();
   const fullScreen = new FullScreen();
   $effect(() => fullScreen.follow());
 
   /** A double click toggles full screen. */
   function doubleClick(element: HTMLElement) {
-    const toggle = () => fullScreen.supported && fullScreen.toggle(element);
+    const toggle = ({ target }: Event) => {
+      if (!(target as Element).closest("button, [popover]")) fullScreen.toggle(element);
+    };
     element.addEventListener("dblclick", toggle);
     return () => element.removeEventListener("dblclick", toggle);
+  }
+
+  async function stopWatching() {
+    const selector = `[data-watches="${CSS.escape(id)}"]`;
+    video.choices.set(presenter, "screen", false);
+    // This button is gone, so its counterpart takes the focus.
+    await tick();
+    document.querySelector<HTMLElement>(selector)?.focus({ preventScroll: true });
   }
 
   const label = $derived(fullScreen.on ? t.leaveFullscreen : t.fullscreen);
@@ -44,6 +62,7 @@
   <div
     class="frame"
     {@attach doubleClick}
+    {@attach watching.attach({ participant: id, source: "screen", large: true })}
     bind:this={frame}
     style:width="{size.width}px"
     style:height="{size.height}px"
@@ -54,25 +73,71 @@
         {track}
         source="screen"
         whole
+        concealed={!receiving}
         onaspect={(now) => {
           aspect = now;
           onaspect(now);
         }}
       />
     {/if}
-    <!-- On phones, the room header has no space for this. -->
-    <span class="small"><PictureInPictureButton over /></span>
-    {#if fullScreen.supported}
+    <p class="absent" role="status" data-testid="screen-status">
+      {receiving ? "" : video.whyAbsent(presenter, "screen") || t.screenLoading}
+    </p>
+    <div class="tools">
       <button
         type="button"
         class="icon-button over"
-        data-testid="fullscreen"
-        title={label}
-        aria-label={label}
-        onclick={() => fullScreen.toggle(frame)}
+        data-testid="screen-stop-watching"
+        data-undoes="watch"
+        title={t.stopWatching}
+        aria-label={t.stopWatching}
+        onclick={stopWatching}
       >
-        <Icon name={fullScreen.on ? "shrink" : "expand"} />
+        <Icon name="eye-off" />
       </button>
+      <button
+        type="button"
+        class="icon-button over"
+        data-testid="screen-volume-open"
+        title={language.t.person.screenVolume}
+        aria-label={language.t.person.screenVolume}
+        aria-haspopup="dialog"
+        aria-expanded={volumeAnchor !== undefined}
+        onclick={(event) => (volumeAnchor = event.currentTarget)}
+      >
+        <Icon name="speaker" />
+      </button>
+      <!-- On phones, the room header has no space for this. -->
+      <span class="small"><PictureInPictureButton over /></span>
+      {#if fullScreen.supported}
+        <button
+          type="button"
+          class="icon-button over"
+          data-testid="fullscreen"
+          title={label}
+          aria-label={label}
+          onclick={() => fullScreen.toggle(frame)}
+        >
+          <Icon name={fullScreen.on ? "shrink" : "expand"} />
+        </button>
+      {/if}
+    </div>
+    <!-- Inside the frame, since everything else is inert in full screen. -->
+    {#if volumeAnchor}
+      <Popover
+        anchor={volumeAnchor}
+        label={t.screen(presenter.name)}
+        testid="screen-menu"
+        onclose={() => (volumeAnchor = undefined)}
+      >
+        <VolumeSlider
+          icon="screen"
+          label={language.t.person.screenVolume}
+          testid="screen-volume"
+          volume={volumes.screenVolumeOf(id)}
+          onchange={(volume) => volumes.setScreenVolume(id, volume)}
+        />
+      </Popover>
     {/if}
   </div>
   <figcaption>
@@ -115,16 +180,30 @@
   .frame:fullscreen {
     border-radius: 0;
   }
-  .icon-button {
+  .absent {
+    position: absolute;
+    inset: 0;
+    display: grid;
+    place-items: center;
+    color: #fffaf2;
+    font-weight: 600;
+    pointer-events: none;
+  }
+  .tools {
     position: absolute;
     right: 8px;
     bottom: 8px;
+    display: flex;
+    gap: 4px;
+  }
+  /* They cover a corner of the screen, so with a mouse they show only on demand. */
+  @media (hover: hover) {
+    .frame:not(:hover, :has(:focus-visible, :popover-open)) .tools > :not([data-testid="fullscreen"]) {
+      opacity: 0;
+    }
   }
   .small {
     display: none;
-    position: absolute;
-    right: 54px;
-    bottom: 8px;
   }
   figcaption {
     display: flex;

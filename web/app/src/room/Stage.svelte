@@ -47,7 +47,7 @@
   });
   const others = $derived(pinned ? people.filter(({ id }) => id !== pinned.id) : people);
 
-  const hasCameras = $derived(others.some((person) => video.of(person, "camera")));
+  const hasCameras = $derived(others.some((person) => video.isShown(person, "camera")));
   const layout = $derived(
     layoutFor(others.length, width, alone ? height - 150 : height, hasCameras ? "videos" : "portraits"),
   );
@@ -68,7 +68,7 @@
 
   let screenAspect = $state(16 / 9);
   let pinnedAspect = $state(16 / 9);
-  const pinnedCamera = $derived(pinned && video.of(pinned, "camera"));
+  const pinnedCamera = $derived(pinned && video.isShown(pinned, "camera"));
   const largeAspect = $derived(!pinned ? screenAspect : pinnedCamera ? pinnedAspect : portraitAspect);
   const split = $derived(pinned || presenter ? splitFor(largeAspect, stageWidth, stageHeight) : undefined);
   let largeWidth = $state(0);

@@ -4,6 +4,7 @@
   import { initials } from "../text/initials";
   import { frameOf } from "../video/framing";
   import VideoTrack from "../video/VideoTrack.svelte";
+  import VideoNotice from "../video/VideoNotice.svelte";
   import QualityBars from "../ui/QualityBars.svelte";
   import BotBadge from "../ui/BotBadge.svelte";
   import Icon from "../ui/Icon.svelte";
@@ -36,6 +37,7 @@
   const transport = $derived.by(useRoomPart("transport"));
   const voice = $derived.by(useRoomPart("voice"));
   const video = $derived.by(useRoomPart("video"));
+  const watching = $derived.by(useRoomPart("watching"));
   const volumes = $derived.by(useRoomPart("volumes"));
   const rings = $derived.by(useRoomPart("rings"));
   const soundboard = $derived.by(useRoomPart("soundboard"));
@@ -52,19 +54,26 @@
   const quality = $derived(own ? (transport.qualityScore ?? "unknown") : published.quality);
   const away = $derived(person.state === "reconnecting");
   const track = $derived(blocked ? null : video.of(person, "camera"));
+  const status = $derived(blocked ? "off" : video.status(person, "camera"));
+  const whyAbsent = $derived(blocked ? "" : video.whyAbsent(person, "camera"));
   const listener = $derived(person.role === "listener");
   /** The position in the hand queue, if several hands are raised. */
   const place = $derived(
     person.hand && layout.hands.length > 1 ? layout.hands.findIndex(({ id }) => id === person.id) + 1 : 0,
   );
   const volume = $derived(volumes.volumeOf(person.id));
-  let cameraAspect = $state(4 / 3);
+  let cameraAspect = $state<number>();
   /** The video's size in percent of the tile, limited so that it is not cropped too much. */
   const frame = $derived.by(() => {
     const shape = aspect ?? portraitAspect;
-    const { width, height } = frameOf(cameraAspect, { width: 100 * shape, height: 100 }, large);
+    const { width, height } = frameOf(cameraAspect ?? 4 / 3, { width: 100 * shape, height: 100 }, large);
     return { width: width / shape, height };
   });
+  /** The height of the uncropped video relative to the tile's. */
+  const zoom = $derived(
+    cameraAspect ? Math.max(frame.height, (frame.width * (aspect ?? portraitAspect)) / cameraAspect) / 100 : 1,
+  );
+  const isRemoteCamera = $derived(!own && !blocked);
   // Compact tiles show only bad connection quality.
   const showBars = $derived(density === "compact" ? quality === "poor" || quality === "lost" : quality !== "unknown");
   /** The soundboard sound they just played. */
@@ -79,6 +88,7 @@
       person.serverMuted ? language.t.safety.serverMuted : muted && !listener && t.muted,
       blocked && language.t.safety.blocked,
       person.camera && t.camera,
+      whyAbsent,
       person.hand && (place > 0 ? `${t.hand}, ${language.t.hall.place(place)}` : t.hand),
       deafened && t.deafened,
       volume < 1 && t.quietened(Math.round(volume * 100)),
@@ -125,6 +135,7 @@
   data-muted={muted}
   data-hand={person.hand}
   data-camera={person.camera}
+  data-video={status}
   data-self={own}
   data-role={person.role}
   data-state={person.state}
@@ -145,14 +156,19 @@
     {oncontextmenu}
   >
     <span class="glow" {@attach speaking && rings.attach(id)}></span>
-    <span class="window" data-initials={profile?.picture ? "" : initials(person.name)}>
-      {#if profile?.picture && !track}<img src={profile.picture} alt="" />{/if}
+    <span
+      class="window"
+      data-initials={profile?.picture ? "" : initials(person.name)}
+      {@attach isRemoteCamera && watching.attach({ participant: id, source: "camera", large, zoom })}
+    >
+      {#if profile?.picture && status !== "receiving"}<img src={profile.picture} alt="" />{/if}
       {#if track}
         <span class="camera" style:width="{frame.width}%" style:height="{frame.height}%">
           <VideoTrack
             {person}
             {track}
             {own}
+            concealed={status !== "receiving"}
             mirrored={own && !camera.isRear}
             onaspect={(now) => {
               cameraAspect = now;
@@ -162,6 +178,7 @@
         </span>
       {/if}
     </span>
+    {#if whyAbsent}<VideoNotice text={whyAbsent} chosen={status === "not_watched"} />{/if}
     <span class="frame"></span>
     {#if person.hand}
       <span class="chip hand" title={t.hand}>

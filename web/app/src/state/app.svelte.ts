@@ -100,6 +100,7 @@ export class App {
     $effect(() => microphone.applyInputSettings());
     $effect(() => void camera.setBlur(preferences.blur));
     $effect(() => navigation.session?.voice.setStereoPlacement(preferences.stereo));
+    $effect(() => navigation.session?.voice.setLeveling(preferences.leveling, (user) => Boolean(people.of(user)?.bot)));
     $effect(() => void (page.quiet.doNotDisturb = connection.userState?.status === "dnd"));
     followMediaSession(() => navigation.session?.voice);
     // Device labels are empty until permission is granted for that kind of device.

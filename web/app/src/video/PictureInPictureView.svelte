@@ -6,9 +6,11 @@
   import Icon from "../ui/Icon.svelte";
 
   // The parts are props because the window opens asynchronously, possibly after the room was left.
-  type Props = Pick<RoomParts, "roomInfo" | "roster" | "layout" | "voice" | "video"> & { onended: () => void };
+  type Props = Pick<RoomParts, "roomInfo" | "roster" | "layout" | "voice" | "video" | "watching"> & {
+    onended: () => void;
+  };
   /** The picture-in-picture content: the screen share or active speaker, and a mute button. */
-  let { roomInfo, roster, layout, voice, video, onended }: Props = $props();
+  let { roomInfo, roster, layout, voice, video, watching, onended }: Props = $props();
   const { language } = usePage();
   const joined = $derived.by(useOptionalRoomPart("roomInfo"));
   $effect(() => {
@@ -22,7 +24,10 @@
     layout.recentSpeakers.map((id) => others.find((person) => person.id === id)).find(Boolean) ?? others[0],
   );
   const person = $derived(presenter ?? speaker);
-  const track = $derived(person && video.of(person, presenter ? "screen" : "camera"));
+  const id = $derived(person?.id);
+  const source = $derived(presenter ? "screen" : "camera");
+  const track = $derived(person && video.of(person, source));
+  const receiving = $derived(person && video.status(person, source) === "receiving");
   const muted = $derived(voice.muted || !voice.hasMicrophone || roster.listener);
   const label = $derived(muted ? t.controls.unmute : t.controls.mute);
 
@@ -33,11 +38,18 @@
   };
 </script>
 
-<main data-testid="small-view" data-participant-id={person?.id} data-source={presenter ? "screen" : "camera"}>
+<main
+  data-testid="small-view"
+  data-participant-id={id}
+  data-source={source}
+  {@attach id !== undefined && watching.attach({ participant: id, source, large: true })}
+>
   {#if track}
     <!-- Audio plays in the main page. -->
-    <video {@attach play(track)} class:whole={presenter} autoplay playsinline muted></video>
-  {:else if person}
+    <video {@attach play(track)} class:whole={presenter} class:concealed={!receiving} autoplay playsinline muted
+    ></video>
+  {/if}
+  {#if person && !receiving}
     <span class="portrait" class:speaking={roster.isSpeaking(person)} style:--hue={hueOf(person.user)}>
       {initials(person.name)}
     </span>
@@ -73,6 +85,10 @@
     height: 100%;
     min-height: 0;
     object-fit: cover;
+  }
+  .concealed {
+    position: absolute;
+    opacity: 0;
   }
   .whole {
     object-fit: contain;

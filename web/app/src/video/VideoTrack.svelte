@@ -14,10 +14,21 @@
     mirrored?: boolean;
     /** Disables cropping. */
     whole?: boolean;
+    /** Plays the track invisibly, so that its first frame is not missed. */
+    concealed?: boolean;
     /** Reports the aspect ratio. */
     onaspect?: (aspect: number) => void;
   }
-  let { person, track, source = "camera", own = false, mirrored = false, whole = false, onaspect }: Props = $props();
+  let {
+    person,
+    track,
+    source = "camera",
+    own = false,
+    mirrored = false,
+    whole = false,
+    concealed = false,
+    onaspect,
+  }: Props = $props();
   const { language } = usePage();
   const t = $derived(language.t.video);
   const { id } = $derived(person);
@@ -33,7 +44,7 @@
     };
     let request = video.requestVideoFrameCallback?.(draw);
     const check = () => {
-      if (document.hidden) frames.skip();
+      if (document.hidden || concealed) frames.skip();
       else flow = frames.read(Math.max(drawn, video.getVideoPlaybackQuality().totalVideoFrames), performance.now());
     };
     flow = "waiting";
@@ -56,11 +67,13 @@
 
 <span
   class="picture {flow}"
+  class:concealed
   data-testid="picture"
   data-participant-id={id}
   data-source={source}
   data-self={own}
-  data-state={flow}
+  data-state={concealed ? "waiting" : flow}
+  aria-hidden={concealed}
 >
   <!-- A slot's track can switch to another participant, so remount. -->
   {#key `${id} ${track.id}`}
@@ -77,7 +90,7 @@
       onloadedmetadata={measured}
     ></video>
   {/key}
-  {#if flow === "paused"}
+  {#if flow === "paused" && !concealed}
     <span class="pause" title={t.paused}><Icon name="alert" size={18} /> <span class="words">{t.paused}</span></span>
   {/if}
 </span>
@@ -108,6 +121,10 @@
   /* Transparent until the first frame. */
   .waiting video {
     opacity: 0;
+  }
+  .concealed video {
+    opacity: 0;
+    transition: none;
   }
   .paused video {
     filter: saturate(0.4) brightness(0.6);

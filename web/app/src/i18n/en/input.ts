@@ -12,6 +12,7 @@ export const input = {
   level: "Input level",
   failed: "Input sensitivity and volume are unavailable. Your microphone is used without them.",
   stereo: "Stereo placement of voices (for headphones)",
+  leveling: "Even out loud and quiet voices",
   blur: "Blur background",
   preview: "Your screen",
   hidePreview: "Hide preview",

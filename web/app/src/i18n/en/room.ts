@@ -106,6 +106,7 @@ export const controls = {
 export const person = {
   whisper: "Private message",
   volume: "User volume",
+  screenVolume: "Screen volume",
   changeName: "Change name",
   enlarge: "Pin",
   shrink: "Unpin",
@@ -158,5 +159,17 @@ export const video = {
   leaveFullscreen: "Exit full screen",
   pictureInPicture: "Picture-in-picture",
   closeSmallWindow: "Exit picture-in-picture",
-  volume: (name: string) => `Volume for ${name}`,
+  options: (name: string) => `Volume and video options for ${name}`,
+  watch: "Watch",
+  stopWatching: "Stop watching",
+  watchScreen: "Watch screen",
+  stopWatchingScreen: "Stop watching screen",
+  incomingOff: "Turn off incoming video",
+  screenLoading: "Loading…",
+  absent: {
+    bandwidth: "Slow connection",
+    no_slot: "Too many videos",
+    not_watched: "Not watching",
+    codec: "Format not supported",
+  },
 };

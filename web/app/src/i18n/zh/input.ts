@@ -13,6 +13,7 @@ export const input: typeof en.input = {
   level: "输入电平",
   failed: "输入灵敏度和音量调节不可用，正在直接使用麦克风。",
   stereo: "立体声定位人声（适合耳机）",
+  leveling: "自动均衡他人音量",
   blur: "背景虚化",
   preview: "您的屏幕",
   hidePreview: "隐藏预览",

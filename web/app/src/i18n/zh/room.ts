@@ -94,6 +94,7 @@ export const controls: typeof en.controls = {
 export const person: typeof en.person = {
   whisper: "私聊",
   volume: "用户音量",
+  screenVolume: "屏幕共享音量",
   changeName: "修改昵称",
   enlarge: "固定画面",
   shrink: "取消固定",
@@ -145,5 +146,17 @@ export const video: typeof en.video = {
   leaveFullscreen: "退出全屏",
   pictureInPicture: "画中画",
   closeSmallWindow: "退出画中画",
-  volume: (name) => `${name}的音量`,
+  options: (name) => `${name}的音量和视频选项`,
+  watch: "观看",
+  stopWatching: "停止观看",
+  watchScreen: "观看屏幕",
+  stopWatchingScreen: "停止观看屏幕",
+  incomingOff: "关闭接收视频",
+  screenLoading: "正在加载…",
+  absent: {
+    bandwidth: "网速较慢",
+    no_slot: "视频过多",
+    not_watched: "未观看",
+    codec: "格式不受支持",
+  },
 };

@@ -55,6 +55,10 @@ export class Preferences {
   inputVolume = $state(defaultInput.volume);
   /** Stereo placement of voices. */
   stereo = $state(false);
+  /** Automatic loudness leveling of other speakers. */
+  leveling = $state(true);
+  /** Whether other people's cameras and screens are received. */
+  incomingVideo = $state(true);
   /** Background blur, where the browser provides it. */
   blur = $state(false);
   screenMode = $state<ScreenMode>("text");
@@ -80,6 +84,8 @@ export class Preferences {
   emoji = $state.raw<readonly string[]>([]);
   /** Volume by user id, most recently set last. */
   volumes = $state.raw<readonly (readonly [user: string, volume: number])[]>([]);
+  /** The same for screen audio. */
+  screenVolumes = $state.raw<Preferences["volumes"]>([]);
 
   constructor() {
     const saved = read();
@@ -113,10 +119,14 @@ export class Preferences {
     if (typeof saved.inputVolume === "number" && saved.inputVolume >= 0 && saved.inputVolume <= 2)
       this.inputVolume = saved.inputVolume;
     this.stereo = saved.stereo === true;
+    this.leveling = saved.leveling !== false;
+    this.incomingVideo = saved.incomingVideo !== false;
     this.blur = saved.blur === true;
     this.screenMode = oneOf(saved.screenMode, ["text", "motion"]);
     if (Array.isArray(saved.collapsed)) this.collapsed = saved.collapsed.filter((name) => typeof name === "string");
     if (Array.isArray(saved.volumes)) this.volumes = saved.volumes.filter(isVolume).slice(-maxVolumes);
+    if (Array.isArray(saved.screenVolumes))
+      this.screenVolumes = saved.screenVolumes.filter(isVolume).slice(-maxVolumes);
     this.corner = corners.find((corner) => corner === saved.corner) ?? "bottom-right";
   }
 
@@ -130,8 +140,15 @@ export class Preferences {
   }
 
   setVolume(user: string, volume: number): void {
-    const others = this.volumes.filter(([id]) => id !== user);
-    this.volumes = volume === 1 ? others : [...others, [user, volume] as const].slice(-maxVolumes);
+    this.volumes = withVolume(this.volumes, user, volume);
+  }
+
+  screenVolumeOf(user: string): number {
+    return this.screenVolumes.find(([id]) => id === user)?.[1] ?? 1;
+  }
+
+  setScreenVolume(user: string, volume: number): void {
+    this.screenVolumes = withVolume(this.screenVolumes, user, volume);
   }
 
   /** Call from an effect, which then depends on every preference. */
@@ -160,6 +177,7 @@ export class Preferences {
       music,
     } = this;
     const { gate, threshold, inputVolume, stereo, blur, screenMode, collapsed, captions, captionLanguage } = this;
+    const { leveling, incomingVideo, screenVolumes } = this;
     const text = JSON.stringify({
       name,
       locale,
@@ -191,6 +209,9 @@ export class Preferences {
       collapsed,
       captions,
       captionLanguage,
+      leveling,
+      incomingVideo,
+      screenVolumes,
     });
     try {
       localStorage.setItem(key, text);
@@ -207,6 +228,11 @@ function read(): Record<string, unknown> {
   } catch {
     return {};
   }
+}
+
+function withVolume(volumes: Preferences["volumes"], user: string, volume: number): Preferences["volumes"] {
+  const others = volumes.filter(([id]) => id !== user);
+  return volume === 1 ? others : [...others, [user, volume] as const].slice(-maxVolumes);
 }
 
 function isVolume(entry: unknown): entry is [string, number] {

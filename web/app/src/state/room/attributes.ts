@@ -13,10 +13,15 @@ export function attributesOf(person: Participant): PublishedAttributes {
   return { quality: scores.includes(quality) ? (quality as QualityScore) : "unknown", deafened: deafened === "yes" };
 }
 
+/** Whether the participant's microphone is in music mode. */
+export function playsMusic(person: Participant): boolean {
+  return person.attributes["music"] === "yes";
+}
+
 const qualityDebounceMs = 5000;
 
 /**
- * Publishes the user's connection quality and deafened state. Quality is debounced by five seconds to limit broadcasts
+ * Publishes the user's connection quality, deafened state and music mode. Quality is debounced by five seconds to limit broadcasts
  * in large rooms.
  */
 export class AttributePublisher {
@@ -24,6 +29,7 @@ export class AttributePublisher {
   #lastSent = "";
   #quality: QualityScore | undefined;
   #deafened = false;
+  #music = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #waiting: QualityScore | undefined;
 
@@ -46,6 +52,12 @@ export class AttributePublisher {
     this.#publish();
   }
 
+  music(music: boolean): void {
+    if (music === this.#music) return;
+    this.#music = music;
+    this.#publish();
+  }
+
   close(): void {
     clearTimeout(this.#timer);
   }
@@ -54,6 +66,7 @@ export class AttributePublisher {
     const attributes: Record<string, string> = {};
     if (this.#quality) attributes["quality"] = this.#quality;
     if (this.#deafened) attributes["deafened"] = "yes";
+    if (this.#music) attributes["music"] = "yes";
     const serialized = JSON.stringify(attributes);
     if (serialized === this.#lastSent) return;
     this.#lastSent = serialized;

@@ -17,6 +17,7 @@ import type { Video } from "./video.svelte";
 import type { VoiceWhispers } from "./voice-whispers.svelte";
 import type { Voice } from "./voice.svelte";
 import type { Volumes } from "./volumes";
+import type { Watching } from "./watching.svelte";
 
 /** The state of a joined room or call, by job. Components get each part with `useRoomPart`. */
 export interface RoomParts {
@@ -31,6 +32,7 @@ export interface RoomParts {
   readonly chat: RoomChat;
   readonly voice: Voice;
   readonly video: Video;
+  readonly watching: Watching;
   readonly whispers: VoiceWhispers;
   readonly volumes: Volumes;
   readonly rings: SpeakingRings;

@@ -32,6 +32,7 @@ import { VoiceWhispers } from "./voice-whispers.svelte";
 import { Voice } from "./voice.svelte";
 import { Volumes } from "./volumes";
 import { keepAwake } from "./wake-lock";
+import { Watching } from "./watching.svelte";
 
 export interface SessionOptions {
   /** Whether the room belongs to a call. */
@@ -56,6 +57,7 @@ export class Session implements RoomParts {
   readonly chat: RoomChat;
   readonly voice: Voice;
   readonly video: Video;
+  readonly watching: Watching;
   readonly whispers: VoiceWhispers;
   readonly volumes: Volumes;
   readonly rings: SpeakingRings;
@@ -93,9 +95,18 @@ export class Session implements RoomParts {
     this.voice = new Voice(page, room, this.#publisher, inCall);
     this.voice.whySilenced = () => this.permissions.whySilenced;
     this.video = new Video(page, room, () => this.roster.people, inCall);
+    this.watching = new Watching({
+      room,
+      choices: this.video.choices,
+      people: () => this.roster.people,
+      recentSpeakers: () => this.layout.recentSpeakers,
+      hasVideo: inCall,
+    });
     this.speakingPermission = new SpeakingPermission(page, room, this.voice, this.video);
     this.whispers = new VoiceWhispers({ page, client, room, voice: this.voice, inCall, announce });
     this.volumes = new Volumes(page.preferences, room, this.roster, () => this.whispers.applyPlayback());
+    this.volumes.isScreenStopped = (person) => this.video.choices.stoppedScreen(person);
+    this.video.choices.onscreenchange = (person) => this.volumes.applyScreen(person);
     this.rings = new SpeakingRings((id) => this.roster.level(id));
     this.soundboard = inCall
       ? undefined
@@ -151,7 +162,7 @@ export class Session implements RoomParts {
     for (const stop of this.#stops.splice(0)) stop();
     const { idle, chat, whispers, voice, video, announcer, ownActions, soundboard, captions, capture } = this;
     for (const part of [idle, chat, whispers, voice, video, announcer, this.#context.chimes]) part.close();
-    for (const part of [ownActions, this.#publisher, soundboard, captions, capture]) part?.close();
+    for (const part of [this.watching, ownActions, this.#publisher, soundboard, captions, capture]) part?.close();
   }
 
   #watchEnd(ended: SessionOptions["ended"]): void {

@@ -1,7 +1,8 @@
-import { canShareScreen, type Participant, type ScreenMode, type VideoQuality } from "@hubbub/client";
+import { canShareScreen, type Participant, type ScreenMode, type VideoQuality, type VideoStatus } from "@hubbub/client";
 import { toCaptureError } from "../app/capture.svelte";
 import type { Page } from "../app/page.svelte";
 import type { VoiceRoom } from "../app/voice-client";
+import { VideoChoices } from "./video-choices.svelte";
 
 export type VideoSource = "camera" | "screen";
 
@@ -18,8 +19,9 @@ export class Video {
   /** Measured on received video over the last two seconds. */
   quality = $state.raw<VideoQuality>();
   readonly canShare = canShareScreen();
+  readonly choices: VideoChoices;
 
-  /** Incremented when a remote track changes. */
+  /** Incremented when a remote track or its status changes. */
   #changes = $state(0);
   /** The selected presenter if there are several. */
   #chosen = $state("");
@@ -30,9 +32,12 @@ export class Video {
   #closed = false;
   readonly #stops: (() => void)[];
 
-  /** Remote participants who share a screen. */
+  /** Remote participants whose screen the user watches, and those whose screen they do not. */
   readonly screens = $derived.by(() =>
-    this.#people().filter((person) => !this.#isOwn(person) && this.of(person, "screen") !== null),
+    this.#people().filter((person) => !this.#isOwn(person) && this.isShown(person, "screen")),
+  );
+  readonly stoppedScreens = $derived.by(() =>
+    this.#people().filter((person) => this.status(person, "screen") === "not_watched"),
   );
   /** The participant whose screen is featured. */
   readonly presenter = $derived.by(() => this.screens.find(({ id }) => id === this.#chosen) ?? this.screens[0]);
@@ -46,12 +51,20 @@ export class Video {
     this.#room = room;
     this.#people = people;
     this.#requested = requested;
+    this.choices = new VideoChoices(page.preferences);
     this.camera = room.camera;
     this.screen = room.screen;
     page.camera.onreplaced = (track) => void this.#publishCamera(track);
     this.#stops = [
       () => (page.camera.onreplaced = () => {}),
       room.on("video", () => void this.#changes++),
+      room.on("videoStatus", () => void this.#changes++),
+      room.on("participantUpdated", (person, before) => {
+        if (before.screen && !person.screen) this.choices.shareEnded(person);
+      }),
+      room.on("participantJoined", (person) => {
+        if (!person.screen) this.choices.shareEnded(person);
+      }),
       room.on("camera", (track, error) => {
         this.camera = track;
         if (track) page.camera.error = null;
@@ -69,7 +82,30 @@ export class Video {
     if (this.#isOwn(person)) return source === "camera" ? this.camera : null;
     void this.#changes;
     // The participant's flag clears before the last frames arrive.
-    return person[source] ? this.#room.videoOf(person.id, source) : null;
+    return this.isShown(person, source) ? this.#room.videoOf(person.id, source) : null;
+  }
+
+  /** Whether the layout has a place for this video. That does not wait for its track, which is sent only if it has. */
+  isShown(person: Participant, source: VideoSource): boolean {
+    if (this.#isOwn(person)) return source === "camera" && this.camera !== null;
+    return person[source] && this.choices.watches(person, source);
+  }
+
+  /** Render the track only while it is `receiving`. `not_watched` is the user's own choice. */
+  status(person: Participant, source: VideoSource): VideoStatus {
+    if (this.#isOwn(person)) return this.isShown(person, source) ? "receiving" : "off";
+    if (!person[source]) return "off";
+    if (!this.choices.watches(person, source)) return "not_watched";
+    void this.#changes;
+    const status = this.#room.videoStatus(person.id, source);
+    // The video was out of sight, and is about to be requested.
+    return status === "not_watched" ? "loading" : status;
+  }
+
+  /** The localized reason why a video that is on is absent; empty if it is there or on its way. */
+  whyAbsent(person: Participant, source: VideoSource): string {
+    const reasons: Partial<Record<VideoStatus, string>> = this.#page.language.t.video.absent;
+    return reasons[this.status(person, source)] ?? "";
   }
 
   /** The localized reason why the user cannot publish; empty if they can. */

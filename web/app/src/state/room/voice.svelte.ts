@@ -1,7 +1,7 @@
 import type { MicrophoneError } from "@hubbub/client";
 import type { Page } from "../app/page.svelte";
 import type { TalkMode } from "../app/preferences.svelte";
-import type { AttributePublisher } from "./attributes";
+import { playsMusic, type AttributePublisher } from "./attributes";
 import type { VoiceRoom } from "../app/voice-client";
 
 /** Mute, deafen and push-to-talk state in one room. */
@@ -46,6 +46,7 @@ export class Voice {
     // The noise filter may have replaced the track during the join.
     if (page.microphone.track && page.microphone.track !== room.microphone) republish(page.microphone.track);
     if (page.preferences.music) void page.attempt(room.setMusic(true));
+    publisher.music(page.preferences.music);
     this.#stops = [
       () => (page.microphone.onreplaced = () => {}),
       room.on("muted", (muted) => this.#onMuted(muted)),
@@ -184,6 +185,7 @@ export class Voice {
   async useMicrophone(deviceId: string): Promise<void> {
     const { microphone, preferences } = this.#page;
     void this.#page.attempt(this.#room.setMusic(preferences.music));
+    this.#publisher.music(preferences.music);
     // The settings can open a microphone for testing while the room has none.
     if (!this.hasMicrophone && !microphone.track) return void (preferences.microphone = deviceId);
     const track = await microphone.choose(deviceId);
@@ -192,6 +194,11 @@ export class Voice {
 
   setStereoPlacement(placed: boolean): void {
     this.#room.setStereoPlacement(placed);
+  }
+
+  /** Music is left alone, and so are bots, which often play it. */
+  setLeveling(enabled: boolean, isBot: (user: string) => boolean): void {
+    this.#room.setLeveling(enabled, { except: (person) => playsMusic(person) || isBot(person.user) });
   }
 
   async stopMusic(): Promise<void> {

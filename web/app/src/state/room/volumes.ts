@@ -3,10 +3,13 @@ import type { Page } from "../app/page.svelte";
 import type { VoiceRoom } from "../app/voice-client";
 import type { Roster } from "./roster.svelte";
 
-type StoredVolumes = Pick<Page["preferences"], "volumeOf" | "setVolume">;
+type StoredVolumes = Pick<Page["preferences"], "volumeOf" | "setVolume" | "screenVolumeOf" | "setScreenVolume">;
 
-/** The playback volume of each participant, from 0 to 2. It is stored per user, across rooms. */
+/** The playback volume of each participant and of their screen audio, from 0 to 2. They are stored per user, across rooms. */
 export class Volumes {
+  /** Whether a participant's screen audio is off, whatever its volume. */
+  isScreenStopped: (person: Participant) => boolean = () => false;
+
   readonly #stored: StoredVolumes;
   readonly #room: VoiceRoom;
   readonly #roster: Pick<Roster, "people" | "person">;
@@ -32,13 +35,34 @@ export class Volumes {
 
   setVolume(id: string, volume: number): void {
     const person = this.#roster.person(id);
-    if (person) this.#stored.setVolume(person.user, volume);
+    if (person) {
+      this.#stored.setVolume(person.user, volume);
+      this.applyScreen(person);
+    }
     this.#room.setVolume(id, volume);
     this.#onChange();
   }
 
-  #apply({ id, user }: Participant): void {
-    const volume = this.#stored.volumeOf(user);
-    if (volume !== 1) this.#room.setVolume(id, volume);
+  screenVolumeOf(id: string): number {
+    const person = this.#roster.person(id);
+    return person ? this.#stored.screenVolumeOf(person.user) : 1;
+  }
+
+  setScreenVolume(id: string, volume: number): void {
+    const person = this.#roster.person(id);
+    if (!person) return;
+    this.#stored.setScreenVolume(person.user, volume);
+    this.applyScreen(person);
+  }
+
+  /** Sets the screen audio's volume, which without that would follow the voice's. */
+  applyScreen(person: Participant): void {
+    this.#room.setScreenVolume(person.id, this.isScreenStopped(person) ? 0 : this.#stored.screenVolumeOf(person.user));
+  }
+
+  #apply(person: Participant): void {
+    const volume = this.#stored.volumeOf(person.user);
+    if (volume !== 1) this.#room.setVolume(person.id, volume);
+    if (volume !== 1 || this.#stored.screenVolumeOf(person.user) !== 1) this.applyScreen(person);
   }
 }

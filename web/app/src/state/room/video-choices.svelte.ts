@@ -1,0 +1,45 @@
+import type { Participant, WatchedVideo } from "@hubbub/client";
+import { SvelteMap } from "svelte/reactivity";
+import type { Preferences } from "../app/preferences.svelte";
+
+type VideoSource = WatchedVideo["source"];
+
+/** Which remote videos the user wants: all or none by preference, with exceptions for this room. */
+export class VideoChoices {
+  /** Called when a participant's screen was stopped or resumed, and its audio with it. */
+  onscreenchange: (person: Participant) => void = () => {};
+
+  readonly #preferences: Pick<Preferences, "incomingVideo">;
+  /** By user, since the participant id changes on rejoining. */
+  readonly #exceptions = { camera: new SvelteMap<string, boolean>(), screen: new SvelteMap<string, boolean>() };
+
+  constructor(preferences: Pick<Preferences, "incomingVideo">) {
+    this.#preferences = preferences;
+  }
+
+  watches({ user }: Participant, source: VideoSource): boolean {
+    return this.#exceptions[source].get(user) ?? this.#preferences.incomingVideo;
+  }
+
+  /** Whether the user stopped this very screen. Turning off incoming video leaves a screen's audio on. */
+  stoppedScreen({ user }: Participant): boolean {
+    return this.#exceptions.screen.get(user) === false;
+  }
+
+  set(person: Participant, source: VideoSource, watches: boolean): void {
+    this.#exceptions[source].set(person.user, watches);
+    if (source === "screen") this.onscreenchange(person);
+  }
+
+  /** Turning incoming video off includes the videos that were chosen one by one. */
+  setIncoming(on: boolean): void {
+    this.#preferences.incomingVideo = on;
+    for (const exceptions of Object.values(this.#exceptions))
+      for (const [user, watches] of exceptions) if (watches) exceptions.delete(user);
+  }
+
+  /** A choice about a screen lasts for that share only. */
+  shareEnded(person: Participant): void {
+    if (this.#exceptions.screen.delete(person.user)) this.onscreenchange(person);
+  }
+}

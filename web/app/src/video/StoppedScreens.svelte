@@ -1,0 +1,70 @@
+<script lang="ts">
+  import type { Participant } from "@hubbub/client";
+  import { tick } from "svelte";
+  import { usePage, useRoomPart } from "../state/context";
+  import Icon from "../ui/Icon.svelte";
+
+  /** Offers the shared screens that the user is not watching. */
+  const { language } = usePage();
+  const video = $derived.by(useRoomPart("video"));
+  const t = $derived(language.t.video);
+
+  async function watch(person: Participant) {
+    video.choices.set(person, "screen", true);
+    video.choose(person);
+    // This button is gone, so its counterpart takes the focus.
+    await tick();
+    document.querySelector<HTMLElement>("[data-undoes=watch]")?.focus({ preventScroll: true });
+  }
+</script>
+
+{#if video.stoppedScreens.length > 0}
+  <ul data-testid="stopped-screens" aria-label={t.choose}>
+    {#each video.stoppedScreens as person (person.id)}
+      <li>
+        <Icon name="screen" size={18} />
+        <span class="cut">{t.screen(person.name)}</span>
+        <button
+          type="button"
+          data-testid="screen-watch"
+          data-watches={person.id}
+          aria-label="{t.watch}: {t.screen(person.name)}"
+          onclick={() => watch(person)}
+        >
+          {t.watch}
+        </button>
+      </li>
+    {/each}
+  </ul>
+{/if}
+
+<style>
+  ul {
+    display: flex;
+    flex-wrap: wrap;
+    justify-content: center;
+    gap: 6px;
+    padding: 6px 16px 0;
+  }
+  li {
+    display: flex;
+    align-items: center;
+    gap: 8px;
+    min-width: 0;
+    padding: 4px 4px 4px 14px;
+    border-radius: 999px;
+    background: var(--surface);
+    box-shadow: inset 0 0 0 1px var(--line);
+    font-size: 0.9375rem;
+    font-weight: 600;
+  }
+  button {
+    flex: none;
+    min-height: 34px;
+    padding: 0 16px;
+    border-radius: 999px;
+    background: var(--ember);
+    color: var(--ember-ink);
+    font-weight: 600;
+  }
+</style>
