@@ -44,14 +44,6 @@
   $effect(() => {
     if (theirScreen || theirCamera) front = undefined;
   });
-  /** Why the enlarged video is absent. */
-  const absence = $derived.by(() => {
-    const source = seats.large === "their-screen" ? "screen" : "camera";
-    if (!other || !video || !seats.large?.startsWith("their")) return "";
-    return video.status(other, source) === "loading"
-      ? language.t.video.onItsWay(person.name)
-      : video.whyAbsent(other, source);
-  });
   const status = $derived(
     !roster
       ? t.connecting
@@ -61,7 +53,11 @@
           ? t.reconnecting(person.name)
           : transport?.media === "connecting"
             ? t.connecting
-            : [other.muted && t.theyAreMuted(person.name), absence].filter(Boolean).join(" · "),
+            : other.muted
+              ? t.theyAreMuted(person.name)
+              : video?.status(other, "camera") === "loading" || video?.status(other, "screen") === "loading"
+                ? language.t.video.onItsWay(person.name)
+                : "",
   );
 
   let width = $state(0);

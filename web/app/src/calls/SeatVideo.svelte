@@ -48,8 +48,11 @@
   {#if !receiving}
     <Avatar person={own ? { id: roster.self.user, name: roster.self.name } : person} size={portrait} />
   {/if}
-  <!-- The call's status line speaks for the large seat. -->
-  {#if whyAbsent && !large}<VideoNotice text={whyAbsent} />{/if}
+  {#if large}
+    <span class="reason" role="status" data-testid="video-notice">{whyAbsent}</span>
+  {:else if whyAbsent}
+    <VideoNotice text={whyAbsent} />
+  {/if}
 </span>
 
 <style>
@@ -57,7 +60,13 @@
     position: absolute;
     inset: 0;
     display: grid;
-    place-items: center;
+    place-content: center;
+    justify-items: center;
     border-radius: inherit;
+  }
+  .reason {
+    min-height: 2.5em;
+    padding-top: 1em;
+    font-weight: 600;
   }
 </style>

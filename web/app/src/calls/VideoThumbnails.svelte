@@ -21,6 +21,7 @@
   const { language, preferences } = usePage();
   const roster = $derived.by(useRoomPart("roster"));
   const voice = $derived.by(useRoomPart("voice"));
+  const video = $derived.by(useRoomPart("video"));
   const announcer = $derived.by(useRoomPart("announcer"));
   const t = $derived(language.t.video);
 
@@ -37,6 +38,13 @@
     "their-portrait": () => t.picture(person.name),
     "their-screen": () => t.screen(person.name),
   };
+
+  function labelOf(seat: Seat): string {
+    if (seat.endsWith("portrait")) return names[seat]();
+    const other = seat.startsWith("their") ? roster.people.find(({ id }) => id !== roster.self.id) : undefined;
+    const whyAbsent = other && video.whyAbsent(other, seat === "their-screen" ? "screen" : "camera");
+    return [t.enlarge(names[seat]()), whyAbsent].filter(Boolean).join(", ");
+  }
 
   function sizeOf(seat: Seat): Size {
     const size = thumbnailSize(seat.endsWith("portrait") ? 1 : (aspects[seat] ?? 4 / 3), place);
@@ -94,7 +102,7 @@
         class:speaking={own && roster.isSpeaking(roster.self)}
         style:width="{width}px"
         style:height="{height}px"
-        aria-label={seat.endsWith("portrait") ? names[seat]() : t.enlarge(names[seat]())}
+        aria-label={labelOf(seat)}
         onclick={() => onfront(seat)}
       >
         <SeatVideo {seat} {person} portrait="{height * 0.66}px" onaspect={(aspect) => (aspects[seat] = aspect)} />

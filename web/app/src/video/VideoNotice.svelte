@@ -42,14 +42,25 @@
     font-weight: 600;
     line-height: 1.25;
   }
+  /* A small tile has badges in its corners, so a reason covers the initials, and a choice is only an icon. */
   @container (max-width: 190px) {
-    .pill {
-      margin-bottom: 4px;
+    .notice:not(.chosen) .pill {
+      align-self: center;
+      min-height: 30px;
+      margin: 0;
       padding: 2px 6px;
+      background: #3a302b;
       font-size: 0.6875rem;
+      text-align: center;
     }
-    .pill > :global(svg) {
+    .notice:not(.chosen) .pill > :global(svg),
+    .chosen .words {
       display: none;
+    }
+    .chosen .pill {
+      justify-self: start;
+      margin: 3px;
+      padding: 4px;
     }
   }
   @keyframes wait {
