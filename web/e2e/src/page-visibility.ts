@@ -1,0 +1,8 @@
+/** Runs in the page: makes it believe that its tab is hidden or shown, which a headless browser never reports. */
+export function setPageHidden(hidden: boolean): void {
+  Object.defineProperties(document, {
+    hidden: { value: hidden, configurable: true },
+    visibilityState: { value: hidden ? "hidden" : "visible", configurable: true },
+  });
+  document.dispatchEvent(new Event("visibilitychange"));
+}
