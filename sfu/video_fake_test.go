@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -44,6 +45,8 @@ func newVideoRoom(t testing.TB) *videoRoom {
 	s := newTestSFUWithClock(t, Config{Workers: 1, VideoSlots: 8},
 		func() time.Duration { return time.Duration(now.Load()) })
 	s.workers[0].video.Close() // wait drives the scheduler instead
+	s.events.close()           // and delivers the events
+	s.events.stop = make(chan struct{})
 	r := &videoRoom{t: t, sfu: withFakeTransports(s), router: s.NewRouter(), now: now}
 	t.Cleanup(r.router.Close)
 	return r
@@ -57,6 +60,7 @@ func (r *videoRoom) wait(d time.Duration) {
 			if !p.gone {
 				p.peer.worker.video.Tick(&p.peer.video)
 				p.peer.worker.Do(func() {}) // the worker's goroutine may be sending
+				p.peer.subscriber.Load().notify()
 				p.downlink.carry(p, r.clock())
 			}
 		}
@@ -77,6 +81,9 @@ type videoPerson struct {
 
 	transportNumber uint16
 	downlink        testLink
+
+	mu     sync.Mutex
+	layers map[track.Source]track.LayerSet // as last notified
 }
 
 // testLink simulates a downlink with a drop-tail queue and a client that sends TWCC feedback.
@@ -135,7 +142,8 @@ type videoOptions struct {
 	slots       int
 	camera      bool
 	screen      bool
-	rids        []string // of the camera
+	rids        []string // of the camera and the screen
+	audioSlots  int      // default 1
 	h264        bool     // supports only H.264
 	withoutRTX  bool
 	withoutTWCC bool
@@ -145,9 +153,15 @@ type videoOptions struct {
 func (r *videoRoom) join(id string, csrc uint32, o videoOptions) *videoPerson {
 	r.t.Helper()
 	offer := Offer{SDP: videoOffer(o), Sources: map[string]track.Source{"camera": track.Camera, "screen": track.Screen}}
-	c, _ := attachFake(r.t, r.sfu, r.router, offer,
-		Attachment{Participant: id, CSRC: csrc, Publishing: !o.muted, VideoPublishing: true})
-	person := &videoPerson{fakeClient: c, room: r, id: id}
+	person := &videoPerson{room: r, id: id, layers: make(map[track.Source]track.LayerSet)}
+	person.fakeClient, _ = attachFake(r.t, r.sfu, r.router, offer, Attachment{
+		Participant: id, CSRC: csrc, Publishing: !o.muted, VideoPublishing: true,
+		OnLayers: func(l Layers) {
+			person.mu.Lock()
+			defer person.mu.Unlock()
+			person.layers[l.Source] = l.Wanted
+		},
+	})
 	r.people = append(r.people, person)
 	return person
 }
@@ -183,18 +197,18 @@ func videoOffer(o videoOptions) string {
 		common = append(common, fmt.Sprintf("a=extmap:%d %s", id, uri))
 	}
 	var lines strings.Builder
+	own := slices.Clone(common)
+	for _, rid := range o.rids {
+		own = append(own, fmt.Sprintf("a=rid:%s send", rid))
+	}
+	if len(o.rids) > 0 {
+		own = append(own, "a=simulcast:send "+strings.Join(o.rids, ";"))
+	}
 	if o.camera {
-		own := slices.Clone(common)
-		for _, rid := range o.rids {
-			own = append(own, fmt.Sprintf("a=rid:%s send", rid))
-		}
-		if len(o.rids) > 0 {
-			own = append(own, "a=simulcast:send "+strings.Join(o.rids, ";"))
-		}
 		lines.WriteString(media.Video("camera", "sendonly", own...))
 	}
 	if o.screen {
-		lines.WriteString(media.Video("screen", "sendonly", common...))
+		lines.WriteString(media.Video("screen", "sendonly", own...))
 	}
 	for i := range o.slots {
 		lines.WriteString(media.Video(fmt.Sprint("v", i), "recvonly", common...))
@@ -207,7 +221,7 @@ func videoOffer(o videoOptions) string {
 		text = strings.NewReplacer("96", "98", "97", "99", "VP8/90000", "H264/90000\r\na=fmtp:98 level-asymmetry-allowed=1;packetization-mode=1;profile-level-id=42e01f").
 			Replace(text)
 	}
-	return media.OfferWith(1, text)
+	return media.OfferWith(max(o.audioSlots, 1), text)
 }
 
 // testEncoder generates one simulcast layer: VP8 with three temporal layers.
@@ -216,14 +230,17 @@ type testEncoder struct {
 	mid, rid string
 	ssrc     uint32
 	width    uint16
-	packets  int // of each frame
-	size     int // of a packet's payload
+	height   uint16 // default 90
+	flat     bool   // it has no temporal layers
+	packets  int    // of each frame
+	size     int    // of a packet's payload
 
 	seq       uint16
 	frame     int
 	picture   uint16
 	tl0       uint8
 	keyframes int
+	active    bool                  // see obey
 	lose      func(seq uint16) bool // uplink loss
 	kept      map[uint16]sentFrame
 }
@@ -268,6 +285,9 @@ func testPayload(keyframe, begins bool, picture uint16, tl0, temporal uint8, syn
 // frames a second.
 func (e *testEncoder) next(keyframe bool) {
 	temporal := [4]uint8{0, 2, 1, 2}[e.frame%4]
+	if e.flat {
+		temporal = 0
+	}
 	if keyframe {
 		e.frame, temporal = 0, 0
 		e.keyframes++
@@ -278,6 +298,9 @@ func (e *testEncoder) next(keyframe bool) {
 	timestamp := uint32(int64(e.person.room.clock()) * 9 / 100_000)
 	for i := range e.packets {
 		payload := testPayload(keyframe, i == 0, e.picture, e.tl0, temporal, temporal == 1, e.width, e.size)
+		if keyframe && i == 0 && e.height > 0 {
+			binary.LittleEndian.PutUint16(payload[14:], e.height)
+		}
 		marker := i == e.packets-1
 		e.kept[e.seq] = sentFrame{payload, timestamp, marker}
 		if e.lose == nil || !e.lose(e.seq) {

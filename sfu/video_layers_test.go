@@ -13,11 +13,15 @@ import (
 // simulcast adds a publisher with three layers of about 110, 460 and 1,270 kbit/s.
 func (r *videoRoom) simulcast() encodings {
 	p := r.join("anna", 1, videoOptions{camera: true, rids: []string{"l", "m", "h"}})
-	return encodings{
+	camera := encodings{
 		p.encoder("camera", "l", 9000, 1, 400),
 		p.encoder("camera", "m", 9010, 2, 900),
 		p.encoder("camera", "h", 9020, 5, 1000),
 	}
+	for i, e := range camera {
+		e.height = 180 << i
+	}
+	return camera
 }
 
 // layer returns the simulcast layer in the person's first slot, inferred from packet length.

@@ -12,7 +12,10 @@ import (
 	"pgregory.net/rapid"
 
 	"hubbub/sfu/bandwidth"
+	"hubbub/sfu/sdp"
+	"hubbub/sfu/speech"
 	"hubbub/sfu/wire"
+	"hubbub/sfu/worker"
 )
 
 // unpacked splits a RED payload (RFC 2198, section 3) into blocks by timestamp offset.
@@ -84,4 +87,40 @@ func TestSevereLossEnablesRED(t *testing.T) {
 		assert.Equal(t, map[uint32][]byte{1920: second[0], 960: third[0]}, repeated,
 			"the previous two packets are included")
 	})
+}
+
+func FuzzParseRED(f *testing.F) {
+	f.Add([]byte{111, 1, 2, 3})
+	f.Add([]byte{0x80 | 111, 0x0f, 0x00, 2, 111, 1, 2, 3})
+	f.Add([]byte{0x80 | 111, 0x0f, 0x03, 0xff, 111, 1})
+	f.Add([]byte{0x80 | 111, 0x0f})
+	f.Add([]byte{0x80 | 8, 0x0f, 0x00, 0, 111, 1})
+	f.Add(append(bytes.Repeat([]byte{0x80 | 111, 0x0f, 0x00, 0}, maxREDBlocks), 111, 1))
+	f.Fuzz(func(t *testing.T, b []byte) {
+		frames, ok := parseRED(nil, b, 111)
+		if !ok {
+			return
+		}
+		require.LessOrEqual(t, len(frames), maxREDBlocks)
+		want := make(map[uint32][]byte)
+		for _, frame := range frames {
+			want[frame.offset] = frame.payload
+		}
+		require.Equal(t, unpacked(t, b), want)
+	})
+}
+
+func TestMeasuredAudioDoesNotAllocate(t *testing.T) {
+	s := &Slots{client: &Client{Client: &worker.Client{}}, queue: &Queue{Worker: &worker.Worker{Group: &worker.Group{}}}}
+	var now time.Duration
+	s.queue.Now = func() time.Duration { return now }
+	s.client.Downlink.Report(now, bandwidth.Report{Packets: 250, Lost: 20})
+	stream := newSlotStream(now, &sdp.Slot{SSRC: 1, PayloadType: 111, LevelID: 1, REDType: 63, TransportID: 3}, nil)
+	payload := make([]byte, 80)
+	assert.Zero(t, testing.AllocsPerRun(100, func() {
+		now += packetDuration
+		header := s.queue.headers.leveledFor(stream, speech.Level{Present: true})
+		header.Timestamp += 960
+		s.measure(stream, header, payload, 960, redDistance)
+	}))
 }

@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -64,6 +66,27 @@ func TestCrossNodeVideoCallRoomClosesWithCall(t *testing.T) {
 	ada.WantCall(call.ID, "ringing", "accepted", "ended")
 	c.wantGone(t, call.Room)
 	testclient.WantError(t, ada.TryJoin(call.Room), 404)
+}
+
+func TestWantedLayersCrossNodes(t *testing.T) {
+	t.Parallel()
+	c := sharedCluster(t)
+	room := testclient.Unique("video")
+	ada := c.joinWithVideo(t, c.members[0], room, testclient.Unique("ada"))
+	bea := c.joinWithVideo(t, c.members[2], room, testclient.Unique("bea"))
+	wantTogether(t, ada, bea)
+	wantLayers := func(layers ...int) {
+		wait.Until(t, fmt.Sprint("ada is asked for the layers ", layers), func() bool {
+			events := testclient.Received[client.LayersEvent](ada, "layers")
+			return len(events) > 0 && slices.Equal(events[len(events)-1].Wanted, layers)
+		})
+	}
+	require.NoError(t, bea.Watch(t.Context(), []client.WatchedVideo{}))
+	wantLayers()
+	thumbnail := client.WatchedVideo{Participant: ada.ID(), Source: "camera", MaxHeight: 90}
+	require.NoError(t, bea.Watch(t.Context(), []client.WatchedVideo{thumbnail}))
+	wantLayers(0)
+	wantTogether(t, ada, bea)
 }
 
 // TestVideoContinuesDuringDrain drains the owner node. Like the web app, the migrating client sends video on both

@@ -1,0 +1,68 @@
+package core
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"hubbub/signaling/client"
+	"hubbub/signaling/client/vp8"
+	"hubbub/test/inprocess"
+	"hubbub/test/scenario"
+	"hubbub/test/testclient"
+)
+
+func TestInvalidWatchListsAreNamed(t *testing.T) {
+	ada := inprocess.Start(t, scenario.TokensAndGuests).Guest(t, "Ada").In("tea")
+	const camera = `{"participant":"p","source":"camera"}`
+	for videos, want := range map[string]string{
+		`{}`:                                     "videos is not an array",
+		`[null]`:                                 "videos[0] is not an object",
+		`[{"source":"camera"}]`:                  "videos[0].participant is missing",
+		`[{"participant":"","source":"camera"}]`: "videos[0].participant must be",
+		`[{"participant":"p","source":"microphone"}]`:             "videos[0].source is",
+		`[{"participant":"p","source":"camera","maxHeight":-1}]`:  "videos[0].maxHeight must be",
+		`[{"participant":"p","source":"camera","maxHeight":1.5}]`: "videos[0].maxHeight is not an integer",
+		"[" + camera + "," + camera + "]":                         "videos[1] repeats videos[0]",
+		"[" + strings.Repeat(camera+",", 100) + camera + "]":      "101 entries (limit 100)",
+	} {
+		err := ada.Call(t.Context(), "watch", object{"videos": json.RawMessage(videos)}, nil)
+		assert.ErrorContains(t, err, want)
+	}
+}
+
+func TestWatchIsRateLimited(t *testing.T) {
+	ada := inprocess.Start(t, scenario.TokensAndGuests).Guest(t, "Ada").In("tea")
+	var err error
+	calls := 0
+	for ; err == nil && calls < 1000; calls++ {
+		err = ada.Watch(t.Context(), []client.WatchedVideo{{Participant: fmt.Sprint(calls), Source: "camera"}})
+	}
+	testclient.WantError(t, err, 429)
+	assert.Greater(t, calls, 30)
+}
+
+func TestWatchListLastsUntilLeave(t *testing.T) {
+	s := inprocess.Start(t, scenario.TokensAndGuests)
+	var senders []*testclient.Person
+	for _, name := range []string{"Ada", "Bea"} {
+		p := s.Guest(t, name).InWith("tea", client.EngineConfig{}, client.MediaConfig{Camera: vp8.SimulcastCamera()})
+		testclient.SendVideo(t, p.Media.Camera())
+		senders = append(senders, p)
+	}
+	ada, bea, viewer := senders[0], senders[1], s.Guest(t, "Cleo")
+	join := func() { viewer.InWith("tea", client.EngineConfig{}, client.MediaConfig{Slots: 1, VideoSlots: 2}) }
+	require.NoError(t, viewer.Watch(t.Context(), []client.WatchedVideo{{Participant: bea.ID(), Source: "camera"}}))
+	for range 2 { // the second join replaces the media
+		join()
+		viewer.WantSees(bea, bea.Media.Camera())
+		assert.Empty(t, viewer.VideoSink.Seen(ada.Media.Camera(), 0))
+	}
+	viewer.MustLeaveRoom()
+	join()
+	viewer.WantSees(ada, ada.Media.Camera())
+}
