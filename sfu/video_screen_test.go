@@ -143,6 +143,31 @@ func TestScreenThatNeverFitsIsASlideShow(t *testing.T) {
 	assert.LessOrEqual(t, screen.keyframes, frames+2)
 }
 
+// A publisher's pacer sends the keyframes of its layers one after the other, each for a second on a slow uplink.
+func TestKeyframeIsNotRequestedAgainWhileItIsOnItsWay(t *testing.T) {
+	r := newVideoRoom(t)
+	viewer := r.join("viewer", 2, videoOptions{slots: 1})
+	screen := r.present(30, 30)
+	screen.frame(false)
+	r.wait(2 * time.Second)
+	screen.frame(false)
+	screen.frame(false)
+	r.wait(time.Second / 2)
+	screen.frame(false)
+	r.wait(time.Second / 2)
+	viewer.peer.Watch([]Watch{})
+	viewer.peer.Watch(nil)
+	r.wait(time.Second)
+	require.True(t, screen.layers[1].asked())
+	for _, e := range screen.layers {
+		e.packets = 60
+		e.lose = func(uint16) bool { r.wait(20 * time.Millisecond); return false }
+		e.next(true)
+	}
+	r.wait(time.Second)
+	assert.False(t, screen.layers[1].asked())
+}
+
 func TestScreenOutlastsItsEncodersStall(t *testing.T) {
 	r := newVideoRoom(t)
 	viewer := r.join("viewer", 2, videoOptions{slots: 1})

@@ -164,7 +164,9 @@ func (e *Estimator) applyReport(r report) bool {
 		if !r.arrived {
 			e.lost++
 		}
-		if !p.audio {
+		if p.audio {
+			e.loss.carry(int(p.bytes))
+		} else {
 			e.loss.report(p.at, int(p.bytes), !r.arrived)
 		}
 	}

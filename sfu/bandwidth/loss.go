@@ -18,7 +18,7 @@ const (
 	maxRandom         = 0.4  // higher loss always counts as congestion
 	randomMargin      = 0.06 // how far loss may exceed the tested random loss
 
-	// After a test has found congestion, loss counts as such without another for this long.
+	// After a queue or a test has shown congestion, loss counts as such without another for this long.
 	verdictLasts = 10 * time.Second
 	// randomWeight is the weight of an observation in the average of the random loss.
 	randomWeight = 0.1
@@ -39,7 +39,7 @@ const (
 	memoryPackets  = 100  // maximum weight of a bucket, in packets
 	memoryBelow    = 0.95 // fraction of the candidate capacity; loss at higher rates may have other causes
 
-	lossMargin = 0.95 // fraction of the capacity that is used
+	lossMargin = 0.92 // fraction of the capacity that is used
 	lossGrowth = 1.02 // per observation without congestion
 	lossFloor  = 0.6  // one decrease keeps at least this fraction of the rate
 )
@@ -80,7 +80,7 @@ type lossController struct {
 	suspected   float64       // the bound that awaits a test; 0: none
 	suspectLoss float64       // the loss that caused it
 	suspectRate float64       // the highest send rate at that time
-	congestedAt time.Duration // when a test last found congestion; 0: never
+	congestedAt time.Duration // when congestion was last shown; 0: never
 	random      float64       // the fraction that is lost at any rate
 	tested      float64       // the highest that a test has found it to be, for as long as it lasts
 }
@@ -98,6 +98,13 @@ func (l *lossController) report(sent time.Duration, bytes int, missing bool) {
 	l.bytes += bytes
 	if missing {
 		l.losses++
+	}
+}
+
+// carry adds bytes to the send rate whose loss does not count.
+func (l *lossController) carry(bytes int) {
+	if l.open {
+		l.bytes += bytes
 	}
 }
 
@@ -138,11 +145,13 @@ func (l *lossController) update(rate float64, queued bool) {
 		bound := max(lossMargin*capacity, lossFloor*min(rate, sending))
 		switch {
 		case l.bound > 0 && capacity >= l.bound:
-		case queued || loss > maxRandom || l.congestedAt > 0 && l.latest-l.congestedAt < verdictLasts:
+		case queued || loss > maxRandom:
+			l.bound, l.suspected, l.congestedAt = bound, 0, l.latest
+		case l.congestedAt > 0 && l.latest-l.congestedAt < verdictLasts:
 			l.bound, l.suspected = bound, 0
 		default:
 			l.suspected, l.suspectLoss = bound, loss
-			l.suspectRate = l.fastest(lossWindow)
+			l.suspectRate = min(l.fastest(lossWindow), rate)
 		}
 		return
 	}

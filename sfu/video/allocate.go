@@ -123,7 +123,7 @@ func (s *Subscriber) collectDemands(now time.Duration, budget int, starting bool
 func (s *Subscriber) play(now time.Duration, t *slot, layer bandwidth.Layer) {
 	for _, e := range t.encodings {
 		if e.Layer == layer.Spatial {
-			t.paused, t.wanted = false, e
+			t.paused, t.wanted, t.temporal = false, e, layer.Temporal
 			t.stream.Want(e.Stream, layer.Temporal)
 		}
 	}

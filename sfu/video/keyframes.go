@@ -25,7 +25,7 @@ type keyframeState struct {
 	requested bool   // the client has sent a PLI that is not yet passed on
 	behind    uint64 // the stream whose frames are left out until the backlog is sent, or 0
 
-	queued    bool   // part of a keyframe is in the pacer
+	queued    bool   // a keyframe has begun, and is not yet sent in full
 	timestamp uint32 // its outgoing timestamp
 
 	frameSentAt time.Duration // when the last frame was complete; 0: never
@@ -84,5 +84,5 @@ func (k *keyframeState) sent(now time.Duration, timestamp uint32, marker bool) {
 // explainsPLI reports whether a PLI is due to the slow arrival of frames, which another keyframe would make slower. A
 // client that has really lost data repeats it. backlogged is set if the pacer has a backlog.
 func (k *keyframeState) explainsPLI(now time.Duration, backlogged bool) bool {
-	return backlogged && (k.queued || k.frameSentAt > 0 && now-k.frameSentAt >= starvedAfter) || now < k.starvedTill
+	return k.queued || backlogged && k.frameSentAt > 0 && now-k.frameSentAt >= starvedAfter || now < k.starvedTill
 }

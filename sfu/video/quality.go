@@ -18,7 +18,7 @@ const (
 	// A video shown at a thumbnailDivisor of its height is a thumbnail, which gets the worst of equally large layers.
 	thumbnailDivisor = 3
 
-	// A screen keeps its layer until its backlog reaches screenPatience, or the layer needs twice its share.
+	// A screen keeps its layer until its backlog reaches screenPatience. Until then it claims at most half the budget.
 	screenPatience = 1500 * time.Millisecond
 	// A screen's lowest layer is sent, late if need be, as long as the budget has minScreenRate. It claims at most
 	// lowestScreenPercent of the budget, and lowestScreenRate if there are better layers.
@@ -74,10 +74,13 @@ func appendQualities(to []bandwidth.Layer, encodings []track.Encoding, kind trac
 // switch or a pause costs a keyframe as large as a page.
 func adaptToScreen(layers []bandwidth.Layer, t *slot, backlog time.Duration, budget int) {
 	if _, live := t.stream.Current(); live && backlog < screenPatience {
-		kept := false
-		for i := len(layers) - 1; i >= 0; i-- {
-			if kept = kept || layers[i].Spatial == t.wanted.Layer; kept {
-				layers[i].Rate = (layers[i].Rate + 1) / 2
+		for i, claim := len(layers)-1, 0; i > 0; i-- {
+			if claim == 0 && layers[i].Spatial == t.wanted.Layer && layers[i].Temporal == t.temporal {
+				claim = max(budget/2, minScreenRate)
+			}
+			if claim > 0 {
+				layers[i].Rate = min(layers[i].Rate, claim)
+				claim = max(layers[i].Rate*3/4, 1)
 			}
 		}
 	}

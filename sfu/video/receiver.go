@@ -228,10 +228,13 @@ func (t *stream) buildPacket(
 		c.StalledUntil.Store(max(int64(now+t.meter.stall(t.assumedRate())), c.StalledUntil.Load()))
 	}
 	if info.Keyframe {
-		t.keyframeDue = false
+		t.keyframeDue, t.keyframe = false, h.Timestamp
 		if info.Width > 0 {
 			t.width, t.height = info.Width, info.Height
 		}
+	}
+	if len(payload) > 0 && !late && (h.Timestamp == t.keyframe || now-t.meter.frameAt >= slowFrame) {
+		t.source.busyAt = now
 	}
 	p := NewPacket(payload)
 	p.Packet = encoding.Packet{

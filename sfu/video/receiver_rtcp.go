@@ -77,7 +77,7 @@ func (r *Receiver) appendRequests(to []rtcp.Packet, now time.Duration) []rtcp.Pa
 					Nacks:      rtcp.NackPairsFromSequenceNumbers(r.missing),
 				})
 			}
-			if t.keyframeDue && now-t.keyframeAt >= max(s.keyframeInterval(), rtt) && !t.awaitsWaking(now) {
+			if t.keyframeDue && t.mayRequestKeyframe(now, rtt) {
 				t.keyframeDue, t.keyframeAt = false, now
 				counters.KeyframeRequestsOut.Add(1)
 				to = append(to, &rtcp.PictureLossIndication{SenderSSRC: r.client.RTCPSSRC, MediaSSRC: t.ssrc})

@@ -38,10 +38,12 @@ type slot struct {
 	used, usedBefore track.LayerSet   // layers last requested from the track, and before that
 	paused           bool             // no layer fits the bandwidth
 	pausedAt         time.Duration
-	reason           track.PauseReason // as told to the client
-	wanted           track.Encoding    // the encoding to be sent; while paused, the last one
-	sending          uint8             // layer of the last forwarded frame
-	frame            uint32            // its incoming timestamp
+	reason           track.PauseReason              // as told to the client
+	wanted           track.Encoding                 // the encoding to be sent; while paused, the last one
+	temporal         uint8                          // and its highest temporal layer
+	sending          uint8                          // layer of the last forwarded frame
+	frame            uint32                         // its incoming timestamp
+	offeredAt        [track.MaxLayers]time.Duration // when each layer's keyframe last caused an allocation
 	keyframe         keyframeState
 
 	stream  *encoding.Stream // nil until the slot has had a track

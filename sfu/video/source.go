@@ -18,6 +18,11 @@ const (
 	KeyframeInterval = 300 * time.Millisecond
 	// screenRequestInterval replaces it for screens, whose keyframes are ten times as large.
 	screenRequestInterval = time.Second
+	// A publisher is busy until busyFor after a packet of a keyframe, or of a frame that has been arriving for slowFrame. A
+	// request waits for that for up to maxRequestWait times its interval.
+	busyFor        = 150 * time.Millisecond
+	slowFrame      = 100 * time.Millisecond
+	maxRequestWait = 3
 
 	// assumedRate is the bitrate assumed for a non-simulcast source until measured. It fits the initial bandwidth
 	// estimate, so new video starts immediately.
@@ -36,6 +41,7 @@ type Source struct {
 	Input    track.Input
 	streams  []*stream     // by layer
 	wanted   atomic.Uint32 // LayerSet
+	busyAt   time.Duration // arrival of the last packet of a keyframe or of a slow frame
 	usedAt   time.Duration // when any layer last had a viewer
 	replaced bool          // it has replaced another source, and the client has yet to be told that all layers are on
 }
@@ -57,7 +63,9 @@ type stream struct {
 
 	width, height uint16
 	keyframeDue   bool          // a PLI is pending
+	keyframeDueAt time.Duration // since when
 	keyframeAt    time.Duration // time of the last PLI
+	keyframe      uint32        // timestamp of the last keyframe
 }
 
 func newSource(r *Receiver, plan sdp.VideoSource) *Source {
@@ -93,7 +101,7 @@ func (s *Source) RequestKeyframe(stream uint64) {
 	due := false
 	for _, t := range s.streams {
 		if t.id == stream && t.ssrc != 0 && !t.keyframeDue {
-			t.keyframeDue, due = true, true
+			t.keyframeDue, t.keyframeDueAt, due = true, s.receiver.client.Worker.Now(), true
 		}
 	}
 	s.receiver.mu.Unlock()
@@ -107,6 +115,14 @@ func (s *Source) WantLayers(wanted track.LayerSet) {
 	if s.wanted.Swap(uint32(wanted)) != uint32(wanted) {
 		s.receiver.client.hurry()
 	}
+}
+
+// mayRequestKeyframe reports whether a pending PLI is to be sent. While the publisher is busy, the keyframe that an earlier
+// one asked for may still be in its pacer, behind those of other layers, and every further one delays it.
+func (t *stream) mayRequestKeyframe(now, rtt time.Duration) bool {
+	interval := max(t.source.keyframeInterval(), rtt)
+	busy := now-t.source.busyAt < busyFor && now-t.keyframeDueAt < maxRequestWait*interval
+	return now-t.keyframeAt >= interval && !busy && !t.awaitsWaking(now)
 }
 
 // keyframeInterval returns the minimum time between keyframe requests per layer.

@@ -131,7 +131,7 @@ func (s *Subscriber) Close() {
 
 // WriteVideo implements Sink.
 func (s *Subscriber) WriteVideo(now time.Duration, p *Packet) {
-	if s.interest.mayWant(p) {
+	if s.interest.mayWant(p) || p.Info.Keyframe {
 		s.forward(now, p)
 	}
 }
@@ -152,6 +152,11 @@ func (s *Subscriber) forward(now time.Duration, p *Packet) {
 		t.stream.Break()
 		s.counters.Drop(metrics.Unsent)
 		return
+	}
+	if p.Info.Keyframe && p.Layer != t.wanted.Layer && now-t.offeredAt[p.Layer] >= time.Second {
+		// The layer may have just started. Choosing it any later would cost another keyframe.
+		t.offeredAt[p.Layer] = now
+		s.allocate(now)
 	}
 	if p.Info.Keyframe && p.Layer == t.wanted.Layer && t.wanted.Stream != 0 && !t.paused &&
 		p.Source != t.wanted.Stream {
