@@ -95,6 +95,22 @@ func TestLayerThatCannotStartIsNotAwaited(t *testing.T) {
 	assert.EqualValues(t, 0b110, camera[0].person.wanted(Camera), "it may start later")
 }
 
+func TestOrderOfLayersSurvivesAChangeOfSize(t *testing.T) {
+	r := newVideoRoom(t)
+	camera := r.simulcast()
+	camera[0].rid, camera[2].rid = "h", "l" // the best one is offered first
+	offered := encodings{camera[2], camera[1], camera[0]}
+	viewer := r.join("viewer", 2, videoOptions{slots: 1})
+	offered.obey(15 * fps)
+	require.EqualValues(t, 0b001, camera[0].person.wanted(Camera))
+	camera[2].height = 120 // below those that are off
+	camera[2].next(true)
+	keyframes := camera[2].keyframes
+	offered.obey(10 * fps)
+	assert.Equal(t, 2, viewer.layer(camera))
+	assert.Equal(t, keyframes, camera[2].keyframes)
+}
+
 // At a low frame rate, an encoder skips frames of a layer for a long time after its keyframe.
 func TestSlowCameraHasNoKeyframeLoop(t *testing.T) {
 	r := newVideoRoom(t)

@@ -21,13 +21,11 @@ const (
 	minOveruseQueue = 25 * time.Millisecond
 	// Above this queuing delay the rate does not increase, whatever the trend.
 	longQueue = 60 * time.Millisecond
-	// A queue this long is drained even if it has stopped growing, since the buffer may be full. If drainSteps
-	// decreases do not shorten it, cross traffic or a new route causes it. Backing off further would only cede the link,
-	// so that much delay is ignored.
-	fullQueue   = 100 * time.Millisecond
-	drainSteps  = 3
-	drainEffect = 0.9
-	drainWait   = 500 * time.Millisecond // for the effect of the last one
+	// A queue this long is drained even if it has stopped growing, since the buffer may be full.
+	fullQueue = 100 * time.Millisecond
+	// If the sender has left room for twice the queue and drainMargin, and the queue is still there, cross traffic or a
+	// new route causes it. Backing off further would only cede the link, so that much delay is ignored.
+	drainMargin = 100 * time.Millisecond
 )
 
 // aimd is the rate controller of draft-ietf-rmcat-gcc-02, section 5.5.
@@ -37,9 +35,10 @@ type aimd struct {
 	reduced time.Duration // time of the last decrease
 	holding bool
 
-	drains  int           // decreases made to drain the queue
-	drained time.Duration // queuing delay before the first of them
-	foreign time.Duration // the part of the queuing delay that they have not changed
+	bottleneck float64       // the acked rate at the last decrease; 0 once the queue is gone
+	drained    time.Duration // by how much sending less than that should have shortened the queue
+	updated    time.Duration
+	foreign    time.Duration // the part of the queuing delay that stays regardless
 
 	// Link capacity estimate, from the acked rate at overuse: mean (0 if unknown) and normalized variance.
 	capacity, variance float64
@@ -47,13 +46,8 @@ type aimd struct {
 
 // update adjusts the rate after feedback, given the overuse detector's state, the queuing delay and the measured rates.
 func (a *aimd) update(now time.Duration, state usage, queue, rtt time.Duration, acked, sent *ackedRate) {
-	if a.foreign = min(a.foreign, queue); a.drains >= drainSteps && now-a.reduced >= drainWait &&
-		!a.selfInflicted(a.own(queue)) {
-		a.foreign = queue
-	}
-	if queue = a.own(queue); queue < longQueue {
-		a.drains = 0
-	}
+	a.trackDraining(now, queue, sent)
+	queue = a.own(queue)
 	pause := min(max(rtt, 10*time.Millisecond), 200*time.Millisecond)
 	switch {
 	case state == overuse && queue >= minOveruseQueue:
@@ -62,9 +56,8 @@ func (a *aimd) update(now time.Duration, state usage, queue, rtt time.Duration, 
 		}
 	case state == underuse || state == overuse:
 		a.holding = true
-	case queue >= fullQueue && a.selfInflicted(queue):
+	case queue >= fullQueue:
 		if now-a.reduced >= pause+200*time.Millisecond {
-			a.drains++
 			a.decrease(now, acked, sent)
 		}
 	case a.holding:
@@ -77,20 +70,28 @@ func (a *aimd) update(now time.Duration, state usage, queue, rtt time.Duration, 
 	}
 }
 
+// trackDraining attributes a queue to other causes if sending less does not shorten it.
+func (a *aimd) trackDraining(now, queue time.Duration, sent *ackedRate) {
+	elapsed := min(now-a.updated, time.Second)
+	a.updated, a.foreign = now, min(a.foreign, queue)
+	if a.bottleneck == 0 || a.own(queue) < minOveruseQueue {
+		a.bottleneck, a.drained = 0, 0
+		return
+	}
+	sentBps, _ := sent.rate()
+	a.drained = max(a.drained+time.Duration(float64(elapsed)*(1-sentBps/a.bottleneck)), 0)
+	if a.drained > 2*a.own(queue)+drainMargin {
+		a.foreign = queue
+	}
+}
+
 // own returns the part of a queuing delay that our traffic may have caused.
 func (a *aimd) own(queue time.Duration) time.Duration { return max(queue-a.foreign, 0) }
-
-// selfInflicted reports whether our own traffic appears to cause a long queue.
-func (a *aimd) selfInflicted(queue time.Duration) bool {
-	if a.drains == 0 || float64(queue) < drainEffect*float64(a.drained) {
-		a.drains, a.drained = 0, queue
-	}
-	return a.drains < drainSteps
-}
 
 func (a *aimd) decrease(now time.Duration, acked, sent *ackedRate) {
 	a.changed, a.reduced, a.holding = now, now, true
 	ackedBps := acked.peak()
+	a.bottleneck = ackedBps
 	if ackedBps == 0 {
 		a.rate *= backoff
 		return

@@ -215,7 +215,7 @@ func (e *Estimator) applyProbeResult(now time.Duration) {
 			return
 		}
 	}
-	if rate, ok := e.probes.evaluate(now, e.estimate(), e.loss.random, e.queue.jitter()); ok {
+	if rate, ok := e.probes.evaluate(now, e.estimate(), e.loss.random); ok {
 		e.aimd.raise(now, min(rate, float64(e.cfg.Max)))
 		e.loss.raise(rate)
 	}

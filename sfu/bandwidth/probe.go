@@ -18,6 +18,7 @@ const (
 	probeGain          = 1.05 // minimum worthwhile gain
 	initialProbeFactor = 3.0  // probe rate relative to the estimate, until a probe saturates the link
 	probeFactor        = 2.0
+	gentleProbeFactor  = 1.5 // after probes have failed repeatedly, since each delays audio
 
 	// Fraction of a saturated link's receive rate that is used.
 	probeMargin    = 0.9
@@ -63,7 +64,7 @@ type prober struct {
 	nextID    uint32
 	notBefore time.Duration // no probe before this time
 	wait      time.Duration // backoff after the next failed probe
-	saturated bool          // a probe has saturated the link
+	saturated bool          // the link has been saturated
 	settled   bool          // the first series of probes is over
 
 	raised           time.Duration // time of the last successful probe
@@ -80,14 +81,18 @@ func (p *prober) next(now time.Duration, estimate, wanted, maxRate float64, jitt
 		return Probe{}, false
 	}
 	step := initialProbeFactor
-	if p.saturated {
+	if p.wait == maxProbeWait {
+		step = gentleProbeFactor
+	} else if p.saturated {
 		step = probeFactor
 	}
-	rate := min(step*estimate, max(wanted/probeMargin, 1.2*estimate), maxRate)
+	span := min(max(probeSpan, probeJitters*jitter), maxProbeSpan)
+	spread := 1 + 2*float64(jitter)/float64(span) // jitter may make the result that much lower
+	rate := min(step*estimate, spread*max(wanted/probeMargin, 1.2*estimate), maxRate)
 	if rate < probeGain*estimate {
 		return Probe{}, false
 	}
-	return p.start(now, rate, min(max(probeSpan, probeJitters*jitter), maxProbeSpan), probePackets), true
+	return p.start(now, rate, span, probePackets), true
 }
 
 // testLoss returns a probe at twice the rate at which packets are being lost, unless another is active.
@@ -156,15 +161,15 @@ func (p *prober) finish(now, rtt time.Duration) (*cluster, bool) {
 	return c, true
 }
 
-// evaluate returns the rate that the finished probe has measured, given the link's random loss and jitter. ok is false
-// if it does not exceed the estimate.
-func (p *prober) evaluate(now time.Duration, estimate, loss float64, jitter time.Duration) (rate float64, ok bool) {
+// evaluate returns the rate that the finished probe has measured, given the link's random loss. ok is false if it
+// does not exceed the estimate.
+func (p *prober) evaluate(now time.Duration, estimate, loss float64) (rate float64, ok bool) {
 	c := &p.current
 	if float64(c.reported) < minProbeRatio*float64(c.packets) {
 		p.notBefore = now + probeRetry
 		return 0, false
 	}
-	rate, limited := c.rate(loss, jitter)
+	rate, limited := c.rate(loss)
 	p.saturated = p.saturated || limited
 	if rate > probeGain*estimate {
 		if p.lastResult > 0 && now-p.raised > overshootWait {
@@ -184,7 +189,7 @@ func (p *prober) evaluate(now time.Duration, estimate, loss float64, jitter time
 // congested delays the next probe after a decrease. Some links pass short bursts above their sustained capacity; if
 // that appears to be so, probing backs off.
 func (p *prober) congested(now time.Duration, estimate float64) {
-	p.notBefore = max(p.notBefore, now+congestionWait)
+	p.notBefore, p.saturated = max(p.notBefore, now+congestionWait), true
 	if now-p.raised < overshootWait && estimate < overshootRatio*p.lastResult {
 		p.notBefore = max(p.notBefore, now+p.overshootBackoff)
 		p.overshootBackoff = min(2*p.overshootBackoff, maxOvershootWait)
@@ -198,16 +203,13 @@ func (p *prober) restart(now time.Duration) {
 }
 
 // rate returns the measured rate in bits per second, or 0. limited reports that the probe saturated the link.
-func (c *cluster) rate(loss float64, jitter time.Duration) (rate float64, limited bool) {
+func (c *cluster) rate(loss float64) (rate float64, limited bool) {
 	if c.arrivedPackets < 3 || float64(c.arrivedPackets) < minProbeRatio*float64(c.reported)*(1-loss) {
 		return 0, true
 	}
 	sending, arriving := c.lastArrivedSent-c.firstArrivedSent, c.lastArrived-c.firstArrived
 	if sending <= 0 || arriving <= 0 || sending > time.Second || arriving > time.Second {
 		return 0, false
-	}
-	if arriving > sending {
-		arriving = max(arriving-jitter, sending)
 	}
 	// Packets lost at random would have fit as well.
 	fitted := 1 / max(1-loss, float64(c.arrivedPackets)/float64(max(c.reported, 1)))

@@ -13,7 +13,7 @@ func result(p *prober, now time.Duration, estimate float64) (rate float64, ok bo
 	if _, over := p.finish(now, 0); !over {
 		return 0, false
 	}
-	return p.evaluate(now, estimate, 0, 0)
+	return p.evaluate(now, estimate, 0)
 }
 
 // Checks the result of a ten-packet probe for various probe rates, link rates and losses.

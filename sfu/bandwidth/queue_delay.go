@@ -11,7 +11,7 @@ const (
 	swingWeight = 8
 	// Jitter is taken to be swingFactor times the swing, which shows only part of its range, less swingFloor.
 	swingFactor = 3
-	swingFloor  = 15 * time.Millisecond
+	swingFloor  = 25 * time.Millisecond
 	maxJitter   = 100 * time.Millisecond
 )
 

@@ -95,7 +95,7 @@ func (s *Subscriber) collectDemands(now time.Duration, budget int, starting bool
 		begin := len(s.layers)
 		t.encodings = t.encodings[:0]
 		if t.canDecode(t.occupant) {
-			t.encodings = fitting(t.occupant.Encodings(now, t.encodings), t.maxHeight)
+			t.encodings = fitting(t.occupant.Encodings(now, t.encodings), t.occupant.Source, t.maxHeight)
 		}
 		switch {
 		case len(t.encodings) == 0:

@@ -44,7 +44,9 @@ type demand struct {
 // offered to viewers as if it could.
 func (s *Source) updateDemand(now time.Duration) (on track.LayerSet, changed bool) {
 	wanted, newest := track.LayerSet(s.wanted.Load()), s.newestPacket()
-	if wanted != 0 || newest == 0 || s.usedAt == 0 {
+	// The time for which a source was stopped does not count. Its viewers need a moment to return.
+	restarted := now-s.updatedAt >= time.Second && s.updatedAt-s.usedAt < layerLinger
+	if s.updatedAt = now; wanted != 0 || newest == 0 || restarted {
 		s.usedAt = now
 	}
 	standby := now-s.usedAt >= layerLinger
@@ -55,7 +57,7 @@ func (s *Source) updateDemand(now time.Duration) (on track.LayerSet, changed boo
 		} else if t.meter.receivedAt > d.offAt+obeyTimeout && !t.isSending(newest) {
 			d.last = track.Encoding{} // it has stopped for a reason of its own
 		}
-		if wanted.Has(t.layer) || d.usedAt == 0 || !d.off && !t.isSending(newest) || d.off && d.last.Stream == 0 {
+		if wanted.Has(t.layer) || !d.off && (restarted || !t.isSending(newest)) || d.off && d.last.Stream == 0 {
 			d.usedAt = now
 		}
 		switch off := standby || now-d.usedAt >= layerLinger; {

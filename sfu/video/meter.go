@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"hubbub/sfu/track"
+	"hubbub/sfu/video/encoding"
 )
 
 const (
@@ -13,9 +14,10 @@ const (
 	meterInterval = 500 * time.Millisecond
 	meterValues   = 3
 
-	// A screen is idle between pages, so its peak rate is what counts: the rate that delivers its largest recent burst
-	// within about burstTime. It fades with peakHalfLife.
-	burstTime    = 1500 * time.Millisecond
+	// A screen is idle between pages, so its peak rate is what counts: the rate that delivers its largest recent frame in
+	// frameTime, and its largest burst of frames, without keyframes, in about burstTime. It fades with peakHalfLife.
+	frameTime    = 1500 * time.Millisecond
+	burstTime    = 2500 * time.Millisecond
 	peakHalfLife = 30 * time.Second
 
 	// A layer counts as disabled, as browsers do on a congested uplink, when it has been idle while others of its source
@@ -37,6 +39,8 @@ type meter struct {
 	count      int                                       // how many values there have been
 
 	burst, peak float64 // bits/s: a moving average over burstTime, and its fading maximum
+	keyBytes    int     // of keyframes in the current interval
+	isKey       bool    // the newest frame is one
 
 	timestamp     uint32 // of the newest frame
 	frameBytes    int    // its size so far
@@ -45,20 +49,24 @@ type meter struct {
 }
 
 // observe counts a packet.
-func (m *meter) observe(now time.Duration, bytes int, temporal uint8, timestamp uint32) {
+func (m *meter) observe(now time.Duration, bytes int, info *encoding.FrameInfo, timestamp uint32) {
 	if m.receivedAt == 0 || now-m.receivedAt > trackIdleTimeout {
 		m.endInterval(now)
-		m.count, m.timestamp, m.frameBytes, m.frameAt = 0, timestamp, 0, now
+		m.count, m.timestamp, m.frameBytes, m.frameAt, m.isKey = 0, timestamp, 0, now, false
 	} else if now-m.begun >= meterInterval {
 		m.endInterval(now)
 	}
 	m.receivedAt = now
-	m.counting[min(temporal, track.MaxTemporalLayers-1)] += bytes
+	m.counting[min(info.Temporal, track.MaxTemporalLayers-1)] += bytes
 	if int32(timestamp-m.timestamp) > 0 {
 		m.frameInterval = max(min(now-m.frameAt, maxFrameInterval), m.frameInterval*7/8)
-		m.timestamp, m.frameBytes, m.frameAt = timestamp, 0, now
+		m.timestamp, m.frameBytes, m.frameAt, m.isKey = timestamp, 0, now, false
 	}
 	m.frameBytes += bytes
+	if m.isKey = m.isKey || info.Keyframe; m.isKey {
+		m.keyBytes += bytes
+	}
+	m.peak = max(m.peak, float64(m.frameBytes)*8/frameTime.Seconds())
 }
 
 func (m *meter) endInterval(now time.Duration) {
@@ -71,12 +79,12 @@ func (m *meter) endInterval(now time.Duration) {
 	m.peak = max(m.burst, m.peak*math.Exp2(-float64(min(elapsed, trackIdleTimeout))/float64(peakHalfLife)))
 	m.burst *= math.Exp(-float64(elapsed-meterInterval) / float64(burstTime))
 	m.count++
-	m.begun, m.counting = now, [track.MaxTemporalLayers]int{}
+	m.begun, m.counting, m.keyBytes = now, [track.MaxTemporalLayers]int{}, 0
 }
 
 // openBurst returns the moving average with the current interval.
 func (m *meter) openBurst() float64 {
-	bytes := 0
+	bytes := -m.keyBytes
 	for _, counted := range m.counting {
 		bytes += counted
 	}
@@ -108,7 +116,7 @@ func (m *meter) rates(assumed int) (rates [track.MaxTemporalLayers]int, temporal
 	return rates, temporal
 }
 
-// peakRate returns the highest recent rate over burstTime.
+// peakRate returns a screen's rate.
 func (m *meter) peakRate() int { return int(max(m.peak, m.openBurst())) }
 
 // patience returns how long the layer may be idle without having stopped. assumed is as for rates.

@@ -15,11 +15,13 @@ const (
 	assumedHeight = 720
 	// A layer covers a tile if it has coverPercent of the tile's height: so little upscaling does not show.
 	coverPercent = 75
-	// A video shown at a thumbnailDivisor of its height is a thumbnail, which gets the worst of equally large layers.
-	thumbnailDivisor = 3
+	// A screen's layers differ in frame rate more than in size. Shown at up to these percentages of its height, it gets only
+	// the worst layer, or all but the best.
+	thumbnailPercent = 33
+	smallPercent     = 50
 
 	// A screen keeps its layer until its backlog reaches screenPatience. Until then it claims at most half the budget.
-	screenPatience = 1500 * time.Millisecond
+	screenPatience = 2 * time.Second
 	// A screen's lowest layer is sent, late if need be, as long as the budget has minScreenRate. It claims at most
 	// lowestScreenPercent of the budget, and lowestScreenRate if there are better layers.
 	minScreenRate       = 30_000
@@ -27,22 +29,29 @@ const (
 	lowestScreenRate    = 250_000
 )
 
-// fitting returns those of a source's encodings that are worth sending to a tile of the given height, 0 for any: all up
-// to the first that covers it. Better encodings of the same size are included, except for a thumbnail.
-func fitting(encodings []track.Encoding, maxHeight int) []track.Encoding {
-	if maxHeight == 0 {
+// fitting returns those of a source's encodings that are worth sending to a tile of the given height, 0 for any.
+func fitting(encodings []track.Encoding, kind track.Source, maxHeight int) []track.Encoding {
+	best := len(encodings) - 1
+	if maxHeight == 0 || best < 1 {
 		return encodings
 	}
 	height := func(i int) int {
 		if h := int(encodings[i].Height); h > 0 {
 			return h
 		}
-		return assumedHeight >> (len(encodings) - 1 - i)
+		return assumedHeight >> (best - i)
 	}
-	for i := range encodings {
-		covers := 100*height(i) >= coverPercent*maxHeight
-		thumbnail := height(i) >= thumbnailDivisor*maxHeight
-		if thumbnail || covers && i+1 < len(encodings) && height(i+1) > height(i) {
+	if kind == track.Screen {
+		switch percent := 100 * maxHeight / height(best); {
+		case percent <= thumbnailPercent:
+			return encodings[:1]
+		case percent <= smallPercent && best > 1:
+			return encodings[:best]
+		}
+		return encodings
+	}
+	for i := range best {
+		if 100*height(i) >= coverPercent*maxHeight && height(i+1) > height(i) {
 			return encodings[:i+1]
 		}
 	}

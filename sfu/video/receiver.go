@@ -223,7 +223,7 @@ func (t *stream) buildPacket(
 	if t.reception.Waiting() {
 		t.source.receiver.client.hurry()
 	}
-	t.meter.observe(now, len(payload)+packetOverhead, info.Temporal, h.Timestamp)
+	t.meter.observe(now, len(payload)+packetOverhead, &info, h.Timestamp)
 	if h.Marker && c.Source == track.Screen {
 		c.StalledUntil.Store(max(int64(now+t.meter.stall(t.assumedRate())), c.StalledUntil.Load()))
 	}

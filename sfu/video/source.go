@@ -1,7 +1,6 @@
 package video
 
 import (
-	"cmp"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -23,33 +22,27 @@ const (
 	busyFor        = 150 * time.Millisecond
 	slowFrame      = 100 * time.Millisecond
 	maxRequestWait = 3
-
-	// assumedRate is the bitrate assumed for a non-simulcast source until measured. It fits the initial bandwidth
-	// estimate, so new video starts immediately.
-	assumedRate = 250_000
 )
-
-// assumedRates are the bitrates assumed for simulcast layers until measured, typical of 180p, 360p and 720p in
-// browsers.
-var assumedRates = [track.MaxLayers]int{150_000, 500_000, 1_500_000}
 
 // Source is a sending video m-line of a peer: a camera or a screen, in one or more encodings. The
 // receiver's lock guards the fields that are not atomic, except plan, which never changes.
 type Source struct {
-	receiver *Receiver
-	plan     sdp.VideoSource
-	Input    track.Input
-	streams  []*stream     // by layer
-	wanted   atomic.Uint32 // LayerSet
-	busyAt   time.Duration // arrival of the last packet of a keyframe or of a slow frame
-	usedAt   time.Duration // when any layer last had a viewer
-	replaced bool          // it has replaced another source, and the client has yet to be told that all layers are on
+	receiver  *Receiver
+	plan      sdp.VideoSource
+	Input     track.Input
+	streams   []*stream     // by layer
+	wanted    atomic.Uint32 // LayerSet
+	busyAt    time.Duration // arrival of the last packet of a keyframe or of a slow frame
+	updatedAt time.Duration // of the last updateDemand
+	usedAt    time.Duration // when any layer last had a viewer
+	replaced  bool          // it has replaced another source, and the client has yet to be told that all layers are on
 }
 
 // stream is one simulcast layer: an incoming RTP stream and its RTX stream (RFC 4588).
 type stream struct {
 	source *Source
 	layer  uint8
+	rank   uint8 // among the source's layers, the worst first; see Source.rank
 
 	ssrc      uint32 // 0 until bound
 	id        uint64 // changes with each new SSRC
@@ -76,6 +69,7 @@ func newSource(r *Receiver, plan sdp.VideoSource) *Source {
 		s.streams = append(s.streams, &stream{
 			source:     s,
 			layer:      uint8(layer),
+			rank:       uint8(layer),
 			keyframeAt: -screenRequestInterval,
 			stats:      wire.ReceptionStats{Clock: wire.VideoClock},
 		})
@@ -135,62 +129,6 @@ func (s *Source) keyframeInterval() time.Duration {
 
 // wants reports whether a layer is in use.
 func (s *Source) wants(layer uint8) bool { return track.LayerSet(s.wanted.Load()).Has(layer) }
-
-// Encodings implements track.Upstream.
-func (s *Source) Encodings(now time.Duration, to []track.Encoding) []track.Encoding {
-	s.receiver.mu.Lock()
-	defer s.receiver.mu.Unlock()
-	begin, newest := len(to), s.newestPacket()
-	for _, t := range s.streams {
-		if t.isSending(newest) || t.isDormant(now) {
-			to = append(to, t.encoding(now))
-		}
-	}
-	order(to[begin:], s.plan.Kind)
-	return to
-}
-
-// order sorts a source's encodings worst first, and makes their rates rise in that order. Rates alone do not tell: they
-// were measured at different times, and an idle screen costs next to nothing in any layer.
-func order(encodings []track.Encoding, kind track.Source) {
-	sized := !slices.ContainsFunc(encodings, func(e track.Encoding) bool { return e.Height == 0 })
-	slices.SortStableFunc(encodings, func(a, b track.Encoding) int {
-		switch {
-		case sized && a.Height != b.Height:
-			return cmp.Compare(a.Height, b.Height)
-		case sized && kind == track.Screen:
-			return cmp.Compare(a.Layer, b.Layer)
-		}
-		return cmp.Compare(a.Rate(), b.Rate())
-	})
-	for i := len(encodings) - 2; i >= 0; i-- {
-		if better := max(encodings[i+1].Rate(), 2); encodings[i].Rate() >= better {
-			encodings[i].Scale(better - 1)
-		}
-	}
-}
-
-// encoding describes the layer as it is when switched on.
-func (t *stream) encoding(now time.Duration) track.Encoding {
-	e := track.Encoding{Stream: t.id, Layer: t.layer, Width: t.width, Height: t.height}
-	e.Rates, e.Temporal = t.meter.rates(t.assumedRate())
-	if peak := t.meter.peakRate(); t.source.plan.Kind == track.Screen && peak > e.Rate() {
-		e.Scale(peak)
-	}
-	d := &t.demand
-	if d.last.Stream != 0 && (d.off || now-d.wokeAt < wakeSettling) && (!t.meter.measured() || d.last.Rate() > e.Rate()) {
-		e.Rates, e.Temporal = d.last.Rates, d.last.Temporal
-	}
-	return e
-}
-
-// assumedRate returns the layer's bitrate until it is measured.
-func (t *stream) assumedRate() int {
-	if len(t.source.streams) > 1 {
-		return assumedRates[t.layer]
-	}
-	return assumedRate
-}
 
 // codec returns the codec of a payload type. rtx is true for its RTX type.
 func (s *Source) codec(payloadType uint8) (codec encoding.Codec, rtx, ok bool) {

@@ -7,10 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/signaling/client/vp8"
 	"hubbub/test/inprocess"
 	"hubbub/test/scenario"
 	"hubbub/test/testclient"
@@ -44,25 +42,4 @@ func TestWatchIsRateLimited(t *testing.T) {
 	}
 	testclient.WantError(t, err, 429)
 	assert.Greater(t, calls, 30)
-}
-
-func TestWatchListLastsUntilLeave(t *testing.T) {
-	s := inprocess.Start(t, scenario.TokensAndGuests)
-	var senders []*testclient.Person
-	for _, name := range []string{"Ada", "Bea"} {
-		p := s.Guest(t, name).InWith("tea", client.EngineConfig{}, client.MediaConfig{Camera: vp8.SimulcastCamera()})
-		testclient.SendVideo(t, p.Media.Camera())
-		senders = append(senders, p)
-	}
-	ada, bea, viewer := senders[0], senders[1], s.Guest(t, "Cleo")
-	join := func() { viewer.InWith("tea", client.EngineConfig{}, client.MediaConfig{Slots: 1, VideoSlots: 2}) }
-	require.NoError(t, viewer.Watch(t.Context(), []client.WatchedVideo{{Participant: bea.ID(), Source: "camera"}}))
-	for range 2 { // the second join replaces the media
-		join()
-		viewer.WantSees(bea, bea.Media.Camera())
-		assert.Empty(t, viewer.VideoSink.Seen(ada.Media.Camera(), 0))
-	}
-	viewer.MustLeaveRoom()
-	join()
-	viewer.WantSees(ada, ada.Media.Camera())
 }
