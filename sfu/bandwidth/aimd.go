@@ -26,6 +26,7 @@ const (
 	// If the sender has left room for twice the queue and drainMargin, and the queue is still there, cross traffic or a
 	// new route causes it. Backing off further would only cede the link, so that much delay is ignored.
 	drainMargin = 100 * time.Millisecond
+	foreignFade = 16 // reports over which it follows a shorter queue, which may be only noise
 )
 
 // aimd is the rate controller of draft-ietf-rmcat-gcc-02, section 5.5.
@@ -73,7 +74,9 @@ func (a *aimd) update(now time.Duration, state usage, queue, rtt time.Duration, 
 // trackDraining attributes a queue to other causes if sending less does not shorten it.
 func (a *aimd) trackDraining(now, queue time.Duration, sent *ackedRate) {
 	elapsed := min(now-a.updated, time.Second)
-	a.updated, a.foreign = now, min(a.foreign, queue)
+	if a.updated = now; queue < a.foreign {
+		a.foreign -= (a.foreign - queue) / foreignFade
+	}
 	if a.bottleneck == 0 || a.own(queue) < minOveruseQueue {
 		a.bottleneck, a.drained = 0, 0
 		return

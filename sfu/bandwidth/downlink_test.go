@@ -160,8 +160,14 @@ func TestRandomLossAndJitterAreNotCongestion(t *testing.T) {
 	} {
 		for _, after := range []time.Duration{0, 20 * time.Second} {
 			t.Run(fmt.Sprint(name, " after ", after), func(t *testing.T) {
-				for seed := range uint64(2) {
+				for seed := range uint64(4) {
 					s := newSimulcast(seed, 1)
+					if seed >= 2 { // a small camera at 10 frames a second
+						s.every = 100 * time.Millisecond
+						for i := range s.demands[0].Layers {
+							s.demands[0].Layers[i].Rate /= 3
+						}
+					}
 					d := newDownlink(t, seed, newLink(50_000_000, 0), s)
 					d.run(after)
 					impair(d)
@@ -171,5 +177,18 @@ func TestRandomLossAndJitterAreNotCongestion(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestCongestionIsFoundBeneathJitter(t *testing.T) {
+	for seed := range uint64(seeds) {
+		l := newLink(1_000_000, 0)
+		l.propagation, l.spread, l.reorders, l.queue = 80*time.Millisecond, 50*time.Millisecond, seed%2 == 0, 2*time.Second
+		d := newDownlink(t, seed, l, newSimulcast(seed, 3))
+		d.run(15 * time.Second)
+		d.forget()
+		d.run(40 * time.Second)
+		assert.LessOrEqual(t, d.wait(), 250*time.Millisecond, "seed %d: p95 audio queuing delay", seed)
+		assert.Greater(t, d.arrived*8/40, 400_000, "seed %d: video bits per second", seed)
 	}
 }

@@ -342,10 +342,11 @@ type simulcast struct {
 	shown     []int // layer by demand, -1 pauses
 	changes   int
 	wants     int
+	every     time.Duration // the frame interval
 }
 
 func newSimulcast(seed uint64, cameras int) *simulcast {
-	s := &simulcast{rnd: rand.New(rand.NewPCG(seed, 7)), allocator: NewAllocator()}
+	s := &simulcast{rnd: rand.New(rand.NewPCG(seed, 7)), allocator: NewAllocator(), every: frameEvery}
 	for i := range cameras {
 		s.demands = append(s.demands, Demand{
 			Slot:   i,
@@ -381,10 +382,10 @@ func (s *simulcast) frames(now time.Duration, estimate int) (sizes []int) {
 		}
 	}
 	for i, layer := range s.shown {
-		if layer < 0 || now%frameEvery != 0 && !key[i] {
+		if layer < 0 || now%s.every != 0 && !key[i] {
 			continue
 		}
-		size := float64(s.demands[i].Layers[layer].Rate) / 8 * frameEvery.Seconds() * (0.7 + 0.6*s.rnd.Float64())
+		size := float64(s.demands[i].Layers[layer].Rate) / 8 * s.every.Seconds() * (0.7 + 0.6*s.rnd.Float64())
 		if key[i] {
 			size *= 5
 		}

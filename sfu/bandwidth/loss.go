@@ -15,7 +15,7 @@ const (
 	minCongestionLoss = 0.02 // lower loss never counts as congestion
 	minLostPackets    = 4    // fewer lost packets are insignificant
 	maxInherent       = 0.12 // higher loss is suspected of being congestion
-	maxRandom         = 0.4  // higher loss always counts as congestion
+	maxRandom         = 0.4  // higher loss is congestion, and needs no test if it is of many packets
 	randomMargin      = 0.06 // how far loss may exceed the tested random loss
 
 	// After a queue or a test has shown congestion, loss counts as such without another for this long.
@@ -145,12 +145,12 @@ func (l *lossController) update(rate float64, queued bool) {
 		bound := max(lossMargin*capacity, lossFloor*min(rate, sending))
 		switch {
 		case l.bound > 0 && capacity >= l.bound:
-		case queued || loss > maxRandom:
+		case queued || loss > maxRandom && l.newest(0).packets >= 4*lossPackets:
 			l.bound, l.suspected, l.congestedAt = bound, 0, l.latest
 		case l.congestedAt > 0 && l.latest-l.congestedAt < verdictLasts:
 			l.bound, l.suspected = bound, 0
 		default:
-			l.suspected, l.suspectLoss = bound, loss
+			l.suspected, l.suspectLoss = bound, min(loss, maxRandom)
 			l.suspectRate = min(l.fastest(lossWindow), rate)
 		}
 		return

@@ -8,11 +8,17 @@ const (
 	baseWindow = 10 * time.Second
 
 	// swingWeight is the inverse of a report's weight in the average swing.
-	swingWeight = 8
-	// Jitter is taken to be swingFactor times the swing, which shows only part of its range, less swingFloor.
+	swingWeight = 12
+	// Jitter is taken to be swingFactor times the swing, which shows only part of its range, less swingFloor. It shows half
+	// as much where packets wait for each other and arrive in bunches.
 	swingFactor = 3
 	swingFloor  = 25 * time.Millisecond
-	maxJitter   = 100 * time.Millisecond
+	maxJitter   = 120 * time.Millisecond
+
+	// A link is faster than the estimate if more than minBunched of the packets arrive at bunchedFactor times that rate.
+	bunchedFactor = 4
+	minBunched    = 0.15
+	bunchedWeight = 1.0 / 64
 )
 
 // queueDelay estimates the queuing delay to the subscriber: the minimum delay in the last two reports minus the minimum
@@ -33,6 +39,10 @@ type queueDelay struct {
 	largest             int
 
 	swing time.Duration // average
+
+	arrived time.Duration // of the previous packet
+	rate    float64       // as last passed to standing
+	bunched float64       // the average share of packets that arrive far faster than that
 }
 
 func (q *queueDelay) reset() { *q = queueDelay{} }
@@ -46,6 +56,11 @@ func (q *queueDelay) add(sent, arrived time.Duration, bytes int) {
 		q.began, q.last, q.base = sent, q.base, delay
 	}
 	q.base = min(q.base, delay)
+	bunched := 0.0
+	if q.rate > 0 && bunchedFactor*(arrived-q.arrived).Seconds()*q.rate < float64(bytes)*8 {
+		bunched = 1
+	}
+	q.arrived, q.bunched = arrived, q.bunched+bunchedWeight*(bunched-q.bunched)
 	if !q.hasSample {
 		q.current, q.highest, q.rise, q.fall, q.largest, q.hasSample = delay, delay, 0, 0, 0, true
 	}
@@ -61,7 +76,10 @@ func (q *queueDelay) standing(rate float64) time.Duration {
 		least = min(least, q.current)
 		q.before, q.hasSample = q.current, false
 		// On a slow link, one large packet among small ones is enough for a swing.
-		serialization := time.Duration(float64(q.largest) * 8 / rate * float64(time.Second))
+		var serialization time.Duration
+		if q.rate = rate; q.bunched < minBunched {
+			serialization = time.Duration(float64(q.largest) * 8 / rate * float64(time.Second))
+		}
 		q.swing += (max(min(q.rise, q.fall)-serialization, 0) - q.swing) / swingWeight
 	}
 	return max(least-min(q.base, q.last)-q.jitter(), 0)
@@ -69,5 +87,9 @@ func (q *queueDelay) standing(rate float64) time.Duration {
 
 // jitter returns by how much the delay varies for other reasons than a queue.
 func (q *queueDelay) jitter() time.Duration {
-	return min(max(swingFactor*q.swing-swingFloor, 0), maxJitter)
+	swing := q.swing
+	if q.bunched >= minBunched {
+		swing *= 2
+	}
+	return min(max(swingFactor*swing-swingFloor, 0), maxJitter)
 }
