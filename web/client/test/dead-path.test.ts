@@ -21,12 +21,14 @@ class Path {
 
   constructor(connection: FakePeerConnection) {
     setInterval(() => this.#tick(), 50);
-    const getStats = async () =>
-      new Map<string, object>([
-        ["t", { type: "transport", selectedCandidatePairId: "p" }],
-        ["p", this.countsChecks ? { ...this.#pair } : { bytesReceived: this.#pair.bytesReceived }],
-        ["m", { ...this.#microphone }],
-      ]);
+    const getStats = () =>
+      Promise.resolve(
+        new Map<string, object>([
+          ["t", { type: "transport", selectedCandidatePairId: "p" }],
+          ["p", this.countsChecks ? { ...this.#pair } : { bytesReceived: this.#pair.bytesReceived }],
+          ["m", { ...this.#microphone }],
+        ]),
+      );
     Object.assign(connection.transceivers[0]!.sender, { getStats });
   }
 
@@ -152,7 +154,7 @@ describe("a dead media path", () => {
     path.works = () => false;
     stall();
     await pass(3_000);
-    joined.client.close();
+    await joined.client.close();
     await pass(20_000);
     expect(server.connections.map(({ closedByClient }) => closedByClient !== undefined)).toEqual([true, true]);
   });
@@ -205,7 +207,7 @@ describe("the watchdog", () => {
     requestsSent: 0,
     roundTrip: 40,
   });
-  const handlers = () => ({ reach: vi.fn(async () => ({ reconnected: false })), dead: vi.fn() });
+  const handlers = () => ({ reach: vi.fn(() => Promise.resolve({ reconnected: false })), dead: vi.fn() });
 
   it("does not count a frozen page as silence", () => {
     const calls = handlers();

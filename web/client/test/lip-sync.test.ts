@@ -22,15 +22,17 @@ class Receiver {
     public rate: number,
   ) {}
 
-  getStats = async () => {
+  getStats = () => {
     this.reads++;
     this.#count += this.rate;
     this.#total += (this.rate * Math.max(this.delay, this.jitterBufferTarget ?? 0)) / 1000;
     this.#outputTotal += (this.rate * this.output) / 1000;
-    return new Map([
-      ["i", { type: "inbound-rtp", jitterBufferDelay: this.#total, jitterBufferEmittedCount: this.#count }],
-      ["p", { type: "media-playout", totalPlayoutDelay: this.#outputTotal, totalSamplesCount: this.#count }],
-    ]);
+    return Promise.resolve(
+      new Map([
+        ["i", { type: "inbound-rtp", jitterBufferDelay: this.#total, jitterBufferEmittedCount: this.#count }],
+        ["p", { type: "media-playout", totalPlayoutDelay: this.#outputTotal, totalSamplesCount: this.#count }],
+      ]),
+    );
   };
 }
 

@@ -101,15 +101,19 @@ describe("a connection with a lossy uplink", () => {
     const connection = FakePeerConnection.last;
     const applied: string[] = [];
     const start = Date.now();
-    const getStats = async () => {
+    const getStats = () => {
       const second = Math.floor((Date.now() - start) / 1_000);
-      return new Map<string, object>([
-        ["o", { type: "outbound-rtp", packetsSent: 50 * second, bytesSent: 4_000 * second }],
-        ["r", { type: "remote-inbound-rtp", timestamp: second, packetsLost: 7 * second, roundTripTime: 0.04 }],
-      ]);
+      return Promise.resolve(
+        new Map<string, object>([
+          ["o", { type: "outbound-rtp", packetsSent: 50 * second, bytesSent: 4_000 * second }],
+          ["r", { type: "remote-inbound-rtp", timestamp: second, packetsLost: 7 * second, roundTripTime: 0.04 }],
+        ]),
+      );
     };
     Object.assign(connection.transceivers[0]!.sender, { getStats });
-    Object.assign(connection, { setRemoteDescription: async ({ sdp }: { sdp: string }) => void applied.push(sdp) });
+    Object.assign(connection, {
+      setRemoteDescription: ({ sdp }: { sdp: string }) => Promise.resolve(applied.push(sdp)),
+    });
     await peer.offer();
     await peer.accept(answer);
     connection.become("connected");
@@ -122,7 +126,7 @@ describe("a connection with a lossy uplink", () => {
 
   it("puts RED first on the microphone only, in later answers too, until it is turned off", async () => {
     const { peer, applied } = await lose(PLAIN);
-    await peer.negotiate(async () => ({ answer: PLAIN }), { iceRestart: true });
+    await peer.negotiate(() => Promise.resolve({ answer: PLAIN }), { iceRestart: true });
     await peer.setRedundancy(false);
     expect(applied).toEqual([PLAIN, RED, RED, PLAIN]);
   });
@@ -139,7 +143,7 @@ describe("a connection with a lossy uplink", () => {
   it("does not apply the old answer to an unanswered offer", async () => {
     const { peer, applied } = await lose(PLAIN, (connection) => (connection.signalingState = "have-local-offer"));
     expect(applied).toEqual([PLAIN]);
-    await peer.negotiate(async () => ({ answer: PLAIN }), { iceRestart: true });
+    await peer.negotiate(() => Promise.resolve({ answer: PLAIN }), { iceRestart: true });
     expect(applied).toEqual([PLAIN, RED]);
   });
 });

@@ -15,10 +15,13 @@ async function recordStates({ page }: SDKPerson): Promise<() => Promise<string[]
 }
 
 /** The selected candidate pair of the first connection, and its protocol. */
-function path({ page }: SDKPerson): Promise<{ id: string; protocol: string }> {
+function path({ page }: SDKPerson): Promise<{ id: string | undefined; protocol: string | undefined }> {
   return page.evaluate(async () => {
-    const stats = await window.instrument.connections[0]!.getStats();
-    const id = [...stats.values()].find(({ type }) => type === "transport").selectedCandidatePairId;
+    const stats: ReadonlyMap<
+      string | undefined,
+      Record<string, string>
+    > = await window.instrument.connections[0]!.getStats();
+    const id = [...stats.values()].find(({ type }) => type === "transport")?.selectedCandidatePairId;
     return { id, protocol: stats.get(stats.get(id)?.localCandidateId)?.protocol };
   });
 }

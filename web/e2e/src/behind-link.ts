@@ -10,6 +10,7 @@ interface Fixtures {
 }
 
 export const test = base.extend<Fixtures>({
+  // eslint-disable-next-line no-empty-pattern -- Playwright reads a fixture's dependencies from this pattern.
   link: async ({}, use) => {
     const link = new Link();
     await use(link);

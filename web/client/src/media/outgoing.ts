@@ -12,7 +12,7 @@ export class Outgoing {
   heldBack = false;
 
   async sendTo(peer: Peer | undefined, sources = SOURCES): Promise<void> {
-    await Promise.all(sources.map((source) => peer?.send(source, this.#sent(source))));
+    if (peer) await Promise.all(sources.map((source) => peer.send(source, this.#sent(source))));
   }
 
   #sent(source: Source): MediaStreamTrack | null {
