@@ -12,7 +12,9 @@ export async function videoRates(
   const after = await stats();
   const rate = (bytes: (of: VideoStats) => number) =>
     (8 * (bytes(after) - bytes(before))) / (performance.now() - start);
-  const framesBefore = (rid: string) => before.sent.find((layer) => layer.rid === rid)?.frames ?? 0;
+  // The idle screen has the same rids, and may have sent padding.
+  const framesBefore = (rid: string) =>
+    Math.max(0, ...before.sent.filter((layer) => layer.rid === rid).map(({ frames }) => frames));
   return {
     sent: rate(({ sent }) => sent.reduce((sum, { bytes }) => sum + bytes, 0)),
     received: rate(({ received }) => received.bytes),
