@@ -58,6 +58,13 @@ it.each<Source>(["camera", "screen"])("keeps a small, slow %s going on standby, 
   expect(encodings(source)).toEqual(before);
 });
 
+it("leaves the frame rate alone on standby in Firefox", async () => {
+  Object.assign(navigator, { userAgent: "Gecko/20100101 Firefox/153.0" });
+  await sending();
+  await want([]);
+  expect([active(), encodings()[0]?.maxBitrate, encodings()[0]?.maxFramerate]).toEqual([[0], 30_000, undefined]);
+});
+
 it("applies the last of several notifications", async () => {
   await sending();
   for (const wanted of [[], [2], [1]]) server.connection.notify("layers", { source: "camera", wanted });

@@ -16,15 +16,25 @@ it.each(["camera", "screen"])("Firefox puts its %s on standby while nobody watch
   await ben.sees(ada);
 
   await ben.page.evaluate(setPageHidden, true);
-  // Two frames a second, where one layer has ten.
-  const isOnStandby = async () => {
-    const before = await frames();
-    const { sent, widths } = await rates(ada);
-    return sent < 50 && widths.length === 1 && (await frames()) - before <= 6;
-  };
-  await expect.poll(isOnStandby, patience).toBe(true);
+  const maxBitrates = () =>
+    ada.page.evaluate(() =>
+      window.instrument.connections
+        .flatMap((connection) => connection.getSenders())
+        .filter(({ track }) => track?.kind === "video")
+        .flatMap((sender) => sender.getParameters().encodings)
+        .flatMap(({ active, maxBitrate }) => (active ? [maxBitrate] : [])),
+    );
+  await expect.poll(maxBitrates, patience).toEqual([30_000]);
+  await expect.poll(async () => (await rates(ada)).sent, patience).toBeLessThan(50);
 
   await ben.page.evaluate(setPageHidden, false);
   await ben.sees(ada);
-  await expect.poll(isOnStandby, patience).toBe(false);
+  await expect.poll(maxBitrates, patience).not.toContain(30_000);
+  // The source has ten frames a second.
+  const framesInTwoSeconds = async () => {
+    const before = await frames();
+    await rates(ada);
+    return (await frames()) - before;
+  };
+  await expect.poll(framesInTwoSeconds, patience).toBeGreaterThan(12);
 });

@@ -79,8 +79,12 @@ export function addScreen(connection: RTCPeerConnection): RTCRtpTransceiver {
 
 /** Firefox encodes a screen in one layer before version 134 (bugzil.la/1692873). */
 function canSimulcastScreens(): boolean {
-  const firefox = /Firefox\/(\d+)/.exec(navigator.userAgent);
-  return !firefox || Number(firefox[1]) >= 134;
+  return (firefoxVersion() ?? Infinity) >= 134;
+}
+
+function firefoxVersion(): number | undefined {
+  const match = /Firefox\/(\d+)/.exec(navigator.userAgent);
+  return match ? Number(match[1]) : undefined;
 }
 
 /** Adapts the layers to the camera's resolution and to the demand, favoring frame rate. */
@@ -132,7 +136,9 @@ function onDemand(layers: Layer[], demand: LayerDemand, longer: number): Layer[]
   return layers.map((layer, i) => {
     if (i > 0 || selected.size > 0) return { ...layer, active: selected.has(i) };
     const scale = Number.isFinite(longer) ? Math.max(1, longer / STANDBY_LONGER_SIDE) : 4;
-    return { ...STANDBY, scaleResolutionDownBy: scale, active: true };
+    // Firefox 153 stays at a lowered frame rate when only the limit is raised again, so its bitrate alone is limited.
+    const limits = firefoxVersion() === undefined ? STANDBY : { ...layer, maxBitrate: STANDBY.maxBitrate };
+    return { ...limits, scaleResolutionDownBy: scale, active: true };
   });
 }
 
