@@ -52,7 +52,7 @@ func TestOnlyUnconfirmedVideoIsRetained(t *testing.T) {
 			r.wait(10 * time.Millisecond)
 			return counter.Load() > before
 		}
-		assert.True(t, retransmits(40), "a recent packet")
+		assert.True(t, retransmits(10), "a recent packet")
 		assert.Equal(t, !confirmed, retransmits(150), "an old packet, confirmed: %t", confirmed)
 	}
 }

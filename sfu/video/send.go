@@ -202,8 +202,10 @@ func (s *Subscriber) write(now time.Duration, v queuedPacket, probe uint32) (*rt
 	t.sent, t.captured, t.sentAt = v.out, v.packet.Captured, now
 	t.history.Put(v.out, retainedPacket{v.packet, number, s.twccID != 0})
 	// Packets that have arrived will not be NACKed, and they are most of a video call's memory.
-	t.history.Release(v.out.Number-minHistory,
-		func(p retainedPacket) bool { return p.numbered && s.client.Downlink.Received(p.number) })
+	for _, age := range [...]uint16{paddingRepeats, lateRelease} {
+		t.history.Release(v.out.Number-age,
+			func(p retainedPacket) bool { return p.numbered && s.client.Downlink.Received(p.number) })
+	}
 	return header, payload
 }
 

@@ -17,9 +17,9 @@ const (
 	// historyLength is the retransmission buffer size per slot: one second of the largest videos. The packets are
 	// shared by all subscribers.
 	historyLength = 512
-	// minHistory is the number of packets after which one is released if TWCC feedback has confirmed it: a third of a
-	// second at 1.5 Mbit/s. Others stay until they are overwritten.
-	minHistory = 64
+	// A packet that TWCC feedback has confirmed is released after paddingRepeats others, or else after lateRelease: a third
+	// of a second at 1.5 Mbit/s. Others stay until they are overwritten.
+	lateRelease = 64
 	// paddingRepeats is the number of recent packets resent in rotation for probing.
 	paddingRepeats = 16
 	// reportInterval is the sender report interval. Browsers need two reports for A/V sync.

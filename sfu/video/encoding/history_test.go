@@ -43,6 +43,22 @@ func TestHistory(t *testing.T) {
 	assert.Len(t, released, 6, "released")
 }
 
+func TestHistoryGrowsOnlyForPacketsThatItKeeps(t *testing.T) {
+	h := NewHistory[uint16](512, nil)
+	for n := uint16(65000); n != 1000; n++ {
+		h.Put(Out{Number: n}, n)
+		h.Release(n-16, func(uint16) bool { return true })
+	}
+	assert.Len(t, h.entries, initialHistory)
+	for n := uint16(1000); n < 2000; n++ {
+		h.Put(Out{Number: n}, n)
+	}
+	for n := uint16(1000); n < 2000; n++ {
+		_, packet, ok := h.Get(0, n, 0)
+		assert.Equal(t, n >= 2000-512, ok && packet == n, "packet %d", n)
+	}
+}
+
 func TestHistoryRequiresPowerOfTwo(t *testing.T) {
 	for _, size := range []int{-1, 0, 3, 1 << 16} {
 		assert.Panics(t, func() { NewHistory[int](size, nil) }, "a History of %d", size)
