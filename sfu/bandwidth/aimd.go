@@ -26,7 +26,7 @@ const (
 	// If the sender has left room for twice the queue and drainMargin, and the queue is still there, cross traffic or a
 	// new route causes it. Backing off further would only cede the link, so that much delay is ignored.
 	drainMargin = 100 * time.Millisecond
-	foreignFade = 16 // reports over which it follows a shorter queue, which may be only noise
+	foreignFade = 48 // reports over which it follows a shorter queue, which may be only noise
 )
 
 // aimd is the rate controller of draft-ietf-rmcat-gcc-02, section 5.5.

@@ -13,6 +13,8 @@ const (
 	fastUpgradeMargin = 0.6 // fraction below which the minimum delay suffices
 	minUpgradeDelay   = time.Second
 	maxUpgradeDelay   = 32 * time.Second
+	// While the budget rises by risingRatio within the minimum delay, upgrades wait, since each step costs a keyframe.
+	risingRatio = 1.5
 	// An upgrade reverted within this time was premature.
 	flapWindow = 20 * time.Second
 )
@@ -90,16 +92,18 @@ func (a *Allocator) Allocate(now time.Duration, budget int, demands []Demand) Al
 	a.prepare(considered)
 	lowered, starved := a.keep(budget, considered)
 	if lowered {
-		if now-a.raised < flapWindow {
-			a.upgradeDelay = min(2*a.upgradeDelay, maxUpgradeDelay)
-		} else {
+		switch {
+		case now-a.raised >= flapWindow:
 			a.upgradeDelay = minUpgradeDelay
+		case a.raised > a.lowered: // further steps down are part of the same failure
+			a.upgradeDelay = min(2*a.upgradeDelay, maxUpgradeDelay)
 		}
 		a.lowered = now
 	}
 	chosen := a.kept
-	if a.tryUpgrade(now, a.upgradeDelay, upgradeMargin, starved) ||
-		a.tryUpgrade(now, minUpgradeDelay, fastUpgradeMargin, starved) {
+	rising := !starved && float64(budget) > risingRatio*float64(a.minBudget.low(now, minUpgradeDelay))
+	if !rising && (a.tryUpgrade(now, a.upgradeDelay, upgradeMargin, starved) ||
+		a.tryUpgrade(now, minUpgradeDelay, fastUpgradeMargin, starved)) {
 		chosen, a.raised = a.better, now
 	}
 	return a.commit(demands, chosen)

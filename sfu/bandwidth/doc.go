@@ -13,7 +13,7 @@
 // Control (draft-ietf-rmcat-gcc-02) with the trendline filter that browsers have since adopted: when delay grows, it
 // backs off below the acked rate before packets are lost. The loss-based one (loss.go) fits a model to the last few
 // seconds to separate congestion loss from inherent loss, as on wireless links, where backing off does not help. Jitter
-// is measured and subtracted from the queuing delay (queue_delay.go).
+// is measured and subtracted from the queuing delay (jitter.go).
 //
 // The server is application-limited by what cameras produce, so only probes (short bursts at a higher rate) can show
 // that a higher layer would fit.

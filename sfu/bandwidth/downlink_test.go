@@ -169,6 +169,7 @@ func TestRandomLossAndJitterAreNotCongestion(t *testing.T) {
 						}
 					}
 					d := newDownlink(t, seed, newLink(50_000_000, 0), s)
+					d.feedbackEvery /= time.Duration(1 + seed%2) // browsers use 50 ms at high rates
 					d.run(after)
 					impair(d)
 					d.run(12*time.Second + after/2) // a longer route looks like a queue at first

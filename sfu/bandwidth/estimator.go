@@ -42,6 +42,8 @@ type Estimator struct {
 	trend        trendline
 	acked, sent  ackedRate
 	queue        queueDelay
+	jitter       jitterMeter
+	carried      float64 // bits per second that the link is known to carry
 	bursts       burstMeter
 	rtt          time.Duration // to the feedback, which includes part of its interval
 	lag          time.Duration // its latest sample
@@ -72,6 +74,7 @@ func NewEstimator(cfg Config) *Estimator {
 		probes:  newProber(),
 		rtt:     defaultRTT,
 		pathRTT: defaultRTT,
+		carried: float64(cfg.Initial),
 		aimd:    aimd{rate: float64(cfg.Initial)},
 	}
 }
@@ -113,6 +116,7 @@ func (e *Estimator) Feedback(now time.Duration, f *rtcp.TransportLayerCC) error 
 		e.trend.reset()
 		e.acked.reset()
 		e.queue.reset()
+		e.jitter = jitterMeter{}
 	}
 	if len(e.feedback.reports) == 0 {
 		return nil
@@ -157,7 +161,7 @@ func (e *Estimator) applyReport(r report) bool {
 	case p.state == lost:
 		e.lost--
 		if !p.audio {
-			e.loss.undoLoss()
+			e.loss.undoLoss(p.at)
 		}
 	default:
 		e.reported++
@@ -176,7 +180,8 @@ func (e *Estimator) applyReport(r report) bool {
 	}
 	p.state = received
 	e.acked.add(r.arrival, int(p.bytes))
-	e.queue.add(p.at, r.arrival, int(p.bytes))
+	e.queue.add(p.at, r.arrival)
+	e.jitter.add(p.at, r.arrival, int(p.bytes), e.carried)
 	e.bursts.add(p.at, r.arrival, int(p.bytes))
 	if p.probe != 0 {
 		e.trend.reset() // probes build a queue on purpose
@@ -189,12 +194,14 @@ func (e *Estimator) applyReport(r report) bool {
 // adjust updates the estimate from the recorded reports.
 func (e *Estimator) adjust(now time.Duration) {
 	before := e.estimate()
-	e.standing = e.queue.standing(max(before, e.acked.peak()))
+	e.carried = max(before, e.acked.peak())
+	// Jitter lifts the minimum delay of a few packets above that of many.
+	e.standing = max(e.queue.standing()-e.jitter.value(), 0)
 	if e.standing >= minOveruseQueue {
 		e.bursts.congested(now)
 	}
 	e.aimd.update(now, e.trend.state, e.standing, e.rtt, &e.acked, &e.sent)
-	e.loss.update(before, e.aimd.own(e.standing) >= minOveruseQueue)
+	e.loss.update(before, e.aimd.own(e.standing) >= minOveruseQueue, e.jitter.value())
 	e.aimd.rate = min(max(e.aimd.rate, float64(e.cfg.Min)), float64(e.cfg.Max))
 	if after := e.estimate(); after < before {
 		e.probes.congested(now, after)
@@ -204,7 +211,7 @@ func (e *Estimator) adjust(now time.Duration) {
 
 // applyProbeResult raises the estimate if a finished probe measured a higher rate.
 func (e *Estimator) applyProbeResult(now time.Duration) {
-	c, ok := e.probes.finish(now, e.rtt)
+	c, ok := e.probes.finish(now, e.rtt, e.jitter.value())
 	if !ok {
 		return
 	}
@@ -269,5 +276,5 @@ func (e *Estimator) Probe(now time.Duration, wanted, floor int) (p Probe, ok boo
 	if e.aimd.own(e.standing) >= longQueue && now-e.feedbackAt < time.Second {
 		return Probe{}, false
 	}
-	return e.probes.next(now, float64(max(e.Rate(now), floor)), float64(wanted), float64(e.cfg.Max), e.queue.jitter())
+	return e.probes.next(now, float64(max(e.Rate(now), floor)), float64(wanted), float64(e.cfg.Max), e.jitter.value())
 }

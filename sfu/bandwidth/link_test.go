@@ -60,8 +60,7 @@ const (
 	voiceEvery   = 20 * time.Millisecond
 	voiceRate    = 44_000.0
 
-	feedbackEvery = 100 * time.Millisecond
-	reportEvery   = 5 * time.Second // as Chromium does for audio
+	reportEvery = 5 * time.Second // as Chromium does for audio
 )
 
 // downlink simulates a server sending audio and video over a link and a browser returning feedback, on a fake clock.
@@ -70,10 +69,11 @@ type downlink struct {
 	rnd *rand.Rand
 	now time.Duration
 
-	link         *link
-	feedbackLoss float64
-	download     *download // competing traffic, if any
-	pictures     pictures
+	link          *link
+	feedbackLoss  float64
+	feedbackEvery time.Duration
+	download      *download // competing traffic, if any
+	pictures      pictures
 
 	voices      int
 	withoutTWCC bool // for audio, which then has only receiver reports
@@ -121,15 +121,16 @@ func newDownlink(t *testing.T, seed uint64, l *link, p pictures) *downlink {
 	rnd := rand.New(rand.NewPCG(seed, 5))
 	l.rnd = rand.New(rand.NewPCG(seed, 6))
 	d := &downlink{
-		t:        t,
-		rnd:      rnd,
-		now:      3 * time.Hour,
-		link:     l,
-		pictures: p,
-		voices:   1,
-		budget:   &Downlink{},
-		recorder: twcc.NewRecorder(1),
-		epoch:    time.Duration(rnd.Int64N(int64(time.Hour))),
+		t:             t,
+		rnd:           rnd,
+		now:           3 * time.Hour,
+		link:          l,
+		pictures:      p,
+		voices:        1,
+		feedbackEvery: 100 * time.Millisecond,
+		budget:        &Downlink{},
+		recorder:      twcc.NewRecorder(1),
+		epoch:         time.Duration(rnd.Int64N(int64(time.Hour))),
 	}
 	d.budget.measure(d.now, 0).number = uint16(rnd.Uint32())
 	d.pacer = NewPacer[int](0)
@@ -208,7 +209,7 @@ func (d *downlink) arrive() {
 
 // answer exchanges feedback in wire format.
 func (d *downlink) answer() {
-	if d.now%feedbackEvery == 0 {
+	if d.now%d.feedbackEvery == 0 {
 		for _, packet := range d.recorder.BuildFeedbackPacket() {
 			raw, err := packet.Marshal()
 			require.NoError(d.t, err)

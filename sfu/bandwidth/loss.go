@@ -108,14 +108,17 @@ func (l *lossController) carry(bytes int) {
 	}
 }
 
-// undoLoss retracts the loss of a packet that arrived late.
-func (l *lossController) undoLoss() {
-	if l.losses > 0 {
-		l.losses--
+// undoLoss retracts the loss of a packet that was sent at that time and has arrived late.
+func (l *lossController) undoLoss(sent time.Duration) {
+	if l.open && sent >= l.began {
+		l.losses = max(l.losses-1, 0)
 		return
 	}
-	newest := l.newest(0)
-	newest.losses = max(newest.losses-1, 0)
+	o := l.newest(0)
+	for i := 1; i < lossWindow && l.newest(i).at >= sent; i++ {
+		o = l.newest(i)
+	}
+	o.losses = max(o.losses-1, 0)
 }
 
 // observe closes the current observation.
@@ -129,9 +132,9 @@ func (l *lossController) observe(span time.Duration) {
 }
 
 // update adjusts the bound if there are new observations. rate is the estimate at which packets were sent. queued is set
-// if the link has a standing queue.
-func (l *lossController) update(rate float64, queued bool) {
-	if l.pending == 0 {
+// if the link has a standing queue. An observation counts once the packets that jitter may have delayed are in.
+func (l *lossController) update(rate float64, queued bool, jitter time.Duration) {
+	if l.pending == 0 || l.latest-l.newest(0).at < jitter {
 		return
 	}
 	observations := l.pending

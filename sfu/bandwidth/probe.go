@@ -49,6 +49,7 @@ type cluster struct {
 	dueAt          time.Duration // when it has been sent at the latest
 	packets, bytes int           // sent
 	reported       int           // packets covered by feedback
+	reportedAt     time.Duration // when all were
 
 	arrivedPackets, arrivedBytes      int
 	firstArrived, lastArrived         time.Duration
@@ -150,11 +151,16 @@ func (p *prober) report(r report) {
 	c.arrivedBytes += bytes
 }
 
-// finish ends and returns the active probe once its feedback is complete or has timed out.
-func (p *prober) finish(now, rtt time.Duration) (*cluster, bool) {
+// finish ends and returns the active probe once its feedback is complete or has timed out. Missing packets are awaited
+// for as long as the jitter.
+func (p *prober) finish(now, rtt, jitter time.Duration) (*cluster, bool) {
 	c := &p.current
-	complete := c.packets >= c.probe.Packets && c.bytes >= c.probe.Bytes
-	if !p.active || (!complete || c.reported < c.packets) && now-c.dueAt < probeTimeout+2*rtt {
+	complete := c.packets >= c.probe.Packets && c.bytes >= c.probe.Bytes && c.reported == c.packets
+	if complete && c.reportedAt == 0 {
+		c.reportedAt = now
+	}
+	complete = complete && (c.arrivedPackets == c.packets || now-c.reportedAt >= jitter)
+	if !p.active || !complete && now-c.dueAt < probeTimeout+2*rtt {
 		return nil, false
 	}
 	p.active = false

@@ -10,7 +10,7 @@ import (
 
 // result returns what the active probe has measured, if it is over.
 func result(p *prober, now time.Duration, estimate float64) (rate float64, ok bool) {
-	if _, over := p.finish(now, 0); !over {
+	if _, over := p.finish(now, 0, 0); !over {
 		return 0, false
 	}
 	return p.evaluate(now, estimate, 0)

@@ -18,6 +18,8 @@ const (
 	reportPauseAfter = time.Second
 	// startWait is how long a screen waits for the first estimate, since each step to a better layer costs a keyframe.
 	startWait = time.Second
+	// headroom is how much more than the best layers' present rate is probed for, since that rises with motion.
+	headroom = 1.3
 	// minScreenWanted is the rate that is probed for while a screen is shown. It needs little on average, but a page
 	// arrives as fast as the estimate allows.
 	minScreenWanted = 4_000_000
@@ -68,7 +70,7 @@ func (s *Subscriber) allocate(now time.Duration) {
 	if s.twccID == 0 {
 		return
 	}
-	wanted := int(float64(allocation.Wanted+screensWant) / (1 - budget.Loss))
+	wanted := int((headroom*float64(allocation.Wanted) + float64(screensWant)) / (1 - budget.Loss))
 	if probe, ok := s.client.Downlink.Probe(now, wanted); ok {
 		s.pacer.Start(probe)
 		s.client.hurry()

@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// layerLinger is how long a layer stays on without a viewer. Switching it on restarts a browser's encoder, and costs a
+	// layerLinger is how long a layer stays on without a viewer. Each change may restart a browser's encoder, which costs a
 	// keyframe in every layer.
 	layerLinger = 4 * time.Second
 	// A layer that was switched on is offered for this long, plus the RTT, even if it has sent nothing. A screen may send

@@ -86,7 +86,7 @@ describe("the screen's m-line", () => {
   it("has three layers without temporal layers for text, and maintains its resolution", async () => {
     expect(await tuned(1280, 720)).toMatchObject({
       encodings: [
-        { rid: "l", scaleResolutionDownBy: 1, maxBitrate: 100_000, maxFramerate: 3, scalabilityMode: "L1T1" },
+        { rid: "l", scaleResolutionDownBy: 4 / 3, maxBitrate: 100_000, maxFramerate: 3, scalabilityMode: "L1T1" },
         { rid: "m", scaleResolutionDownBy: 1, maxBitrate: 500_000, maxFramerate: 10, scalabilityMode: "L1T1" },
         { rid: "h", scaleResolutionDownBy: 1, maxBitrate: 2_500_000, scalabilityMode: "L1T1" },
       ],
@@ -95,7 +95,7 @@ describe("the screen's m-line", () => {
   });
 
   it.each([
-    [1920, 1080, "detail", [1.5, 1.2, 1]],
+    [1920, 1080, "detail", [2, 1.2, 1]],
     [1920, 1080, "motion", [4, 2, 1]],
     [640, 480, "detail", [1, 1]],
     [640, 480, "motion", [2, 1]],

@@ -26,10 +26,11 @@ type ScreenLayer = Layer & { maxPixels?: number };
 
 /**
  * A screen's layers for text, which differ in frame rate and bitrate more than in size. A new page of dense text costs
- * 0.1 bytes a pixel however low the bitrate, so the sizes let it cross 300 kbit/s in 4 s, and 1 Mbit/s in under 2 s.
+ * over 0.1 bytes a pixel however low the bitrate, so the sizes let it cross 300 kbit/s beside a voice in 3 s, and 1 Mbit/s
+ * in under 2 s.
  */
 const TEXT_LAYERS: readonly ScreenLayer[] = [
-  { maxPixels: 1280 * 720, maxBitrate: 100_000, maxFramerate: 3 },
+  { maxPixels: 960 * 540, maxBitrate: 100_000, maxFramerate: 3 },
   { maxPixels: 1600 * 900, maxBitrate: 500_000, maxFramerate: 10 },
   { maxBitrate: 2_500_000 },
 ];
