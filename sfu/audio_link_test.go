@@ -42,7 +42,11 @@ func (p *videoPerson) sendRED(n int) {
 		frames = append(frames, frame...)
 	}
 	h := rtp.Header{
-		Version: 2, PayloadType: testRED, SequenceNumber: uint16(65530 + n), Timestamp: uint32(960 * n), SSRC: microphoneSSRC,
+		Version:        2,
+		PayloadType:    testRED,
+		SequenceNumber: uint16(65530 + n),
+		Timestamp:      uint32(960 * n),
+		SSRC:           microphoneSSRC,
 	}
 	require.NoError(p.t, h.SetExtension(1, []byte{0x80 | 20}))
 	b, err := (&rtp.Packet{Header: h, Payload: fmt.Append(slices.Concat(headers, []byte{111}, frames), "frame ", n)}).Marshal()

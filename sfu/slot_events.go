@@ -120,7 +120,8 @@ func (e *slotEvents) close() {
 // changed queues a subscriber that has unreported slot changes or another pending callback.
 func (e *slotEvents) changed(s *subscriber) {
 	s.mu.Lock()
-	queue := !s.queued && (s.exceededCap != 0 || len(s.layers) > 0 || s.onSlots != nil && !slices.Equal(s.current, s.notified))
+	queue := !s.queued &&
+		(s.exceededCap != 0 || len(s.layers) > 0 || s.onSlots != nil && !slices.Equal(s.current, s.notified))
 	s.queued = s.queued || queue
 	s.mu.Unlock()
 	if !queue {

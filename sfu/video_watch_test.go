@@ -75,8 +75,14 @@ func TestWatchSelectsAndOrders(t *testing.T) {
 	viewer := r.join("viewer", 9, videoOptions{slots: 2})
 	all := r.cameras(4)
 	viewer.peer.Watch([]Watch{
-		{Participant: "absent", Source: Camera}, {Participant: "p0", Source: Screen}, {Participant: "p3", Source: Camera},
-		{Participant: "p1", Source: Camera}, {Participant: "p2", Source: Camera},
+		{
+			Participant: "absent",
+			Source:      Camera,
+		},
+		{Participant: "p0", Source: Screen},
+		{Participant: "p3", Source: Camera},
+		{Participant: "p1", Source: Camera},
+		{Participant: "p2", Source: Camera},
 	})
 	r.meet(time.Second, all, all[0].person)
 	requireSees(t, viewer, "p3/camera", "p1/camera")
@@ -122,11 +128,20 @@ func TestBandwidthGoesToTheFirstWatched(t *testing.T) {
 	all[0].flat, all[1].flat = true, true
 	for _, order := range [][]int{{0, 1}, {1, 0}} {
 		viewer.peer.Watch([]Watch{
-			{Participant: all[order[0]].person.id, Source: Camera}, {Participant: all[order[1]].person.id, Source: Camera},
+			{
+				Participant: all[order[0]].person.id,
+				Source:      Camera,
+			},
+			{Participant: all[order[1]].person.id, Source: Camera},
 		})
 		r.meet(15*time.Second, all)
 		for _, s := range viewer.peer.Slots()[1:] {
-			assert.Equal(t, s.Participant == all[order[1]].person.id, s.Paused == track.PausedByBandwidth, s.Participant)
+			assert.Equal(
+				t,
+				s.Participant == all[order[1]].person.id,
+				s.Paused == track.PausedByBandwidth,
+				s.Participant,
+			)
 		}
 	}
 	viewer.downlink.rate = 0

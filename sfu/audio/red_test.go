@@ -111,7 +111,10 @@ func FuzzParseRED(f *testing.F) {
 }
 
 func TestMeasuredAudioDoesNotAllocate(t *testing.T) {
-	s := &Slots{client: &Client{Client: &worker.Client{}}, queue: &Queue{Worker: &worker.Worker{Group: &worker.Group{}}}}
+	s := &Slots{
+		client: &Client{Client: &worker.Client{}},
+		queue:  &Queue{Worker: &worker.Worker{Group: &worker.Group{}}},
+	}
 	var now time.Duration
 	s.queue.Now = func() time.Duration { return now }
 	s.client.Downlink.Report(now, bandwidth.Report{Packets: 250, Lost: 20})

@@ -283,7 +283,13 @@ func (s *Slots) streamOf(now time.Duration, slot int) *slotStream {
 }
 
 // transmit sends and counts a packet with that many samples, and reports whether it was sent.
-func (s *Slots) transmit(now time.Duration, stream *slotStream, header *rtp.Header, payload []byte, samples uint32) bool {
+func (s *Slots) transmit(
+	now time.Duration,
+	stream *slotStream,
+	header *rtp.Header,
+	payload []byte,
+	samples uint32,
+) bool {
 	counters := &s.queue.Counters
 	if plan := s.client.Downlink.Audio(); plan.Measured {
 		header, payload = s.measure(stream, header, payload, samples, plan.Redundancy)

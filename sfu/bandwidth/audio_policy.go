@@ -125,7 +125,8 @@ func (p *audioPolicy) observe(now time.Duration, s sample) {
 		}
 	}
 	// Loss that returns with the speakers needs no queue to confirm it.
-	relapsed := p.speakers.span > 0 && p.speakers.value == 0 && now-p.speakers.until < relapse && s.loss() >= suspectLoss
+	relapsed := p.speakers.span > 0 && p.speakers.value == 0 && now-p.speakers.until < relapse &&
+		s.loss() >= suspectLoss
 	overloaded := !s.redundant && (s.queue >= audioQueue && s.loss() >= audioLoss || s.queue >= deepQueue || relapsed)
 	if p.overloads++; !overloaded || s.video {
 		p.overloads = 0

@@ -55,7 +55,12 @@ func TestPacerLimits(t *testing.T) {
 	dropped := 0
 	fast.Clear(func(int) { dropped++ })
 	slow.Clear(nil)
-	assert.True(t, dropped == queued && fast.Len() == 0 && slow.Len() == 0 && fast.Push(Live, 1, 1000), "%d dropped", dropped)
+	assert.True(
+		t,
+		dropped == queued && fast.Len() == 0 && slow.Len() == 0 && fast.Push(Live, 1, 1000),
+		"%d dropped",
+		dropped,
+	)
 }
 
 func TestPacerSendsALongBacklogAtItsRateBehindLiveVideo(t *testing.T) {

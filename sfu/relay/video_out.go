@@ -71,7 +71,13 @@ type outgoingLayer struct {
 }
 
 func newVideoSender(l *Link, streams int, clock uint32) *videoSender {
-	v := &videoSender{link: l, limit: streams, byTrack: make(map[*track.Track]*outgoingTrack), stream: clock, serial: clock}
+	v := &videoSender{
+		link:    l,
+		limit:   streams,
+		byTrack: make(map[*track.Track]*outgoingTrack),
+		stream:  clock,
+		serial:  clock,
+	}
 	v.timer = time.AfterFunc(time.Hour, v.Tick)
 	v.timer.Stop()
 	return v

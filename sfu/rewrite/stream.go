@@ -99,7 +99,8 @@ func (s *Stream) switchSource(now time.Duration, p Packet) (seq uint16, timestam
 	next := s.newest + 1
 	at := s.clock(now)
 	if s.started {
-		if p.Source == s.previous && p.Number <= s.previousNewest || p.Source == s.source && p.Number+s.offset <= s.newest {
+		if p.Source == s.previous && p.Number <= s.previousNewest ||
+			p.Source == s.source && p.Number+s.offset <= s.newest {
 			return 0, 0, false
 		}
 		s.previous, s.previousNewest = s.source, s.newest-s.offset

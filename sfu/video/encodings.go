@@ -78,7 +78,8 @@ func (t *stream) encoding(now time.Duration) track.Encoding {
 		e.Scale(max(peak, 1))
 	}
 	d := &t.demand
-	if d.last.Stream != 0 && (d.off || now-d.wokeAt < wakeSettling) && (!t.meter.measured() || d.last.Rate() > e.Rate()) {
+	if d.last.Stream != 0 && (d.off || now-d.wokeAt < wakeSettling) &&
+		(!t.meter.measured() || d.last.Rate() > e.Rate()) {
 		e.Rates, e.Temporal = d.last.Rates, d.last.Temporal
 	}
 	return e

@@ -148,7 +148,8 @@ func (a *Fanout) Review(now time.Duration) {
 	defer a.mu.Unlock()
 	before := len(a.live)
 	a.live = slices.DeleteFunc(a.live, func(c *track.Track) bool {
-		idle := now-time.Duration(c.ReceivedAt.Load()) >= trackIdleTimeout && now >= time.Duration(c.StalledUntil.Load())
+		idle := now-time.Duration(c.ReceivedAt.Load()) >= trackIdleTimeout &&
+			now >= time.Duration(c.StalledUntil.Load())
 		if idle {
 			c.Live.Store(false)
 		}
