@@ -257,3 +257,17 @@ func TestBitrateExceededIsNotified(t *testing.T) {
 	feed.exceeded(16)
 	require.Equal(t, []string{"thinned to 16"}, ana.frames())
 }
+
+func TestWantedLayersAreRepeatedToAResumedSession(t *testing.T) {
+	t.Parallel()
+	before, after := newTestClient("ana"), newTestClient("ana")
+	feed := &slotFeed{encoder: textEncoder{}, held: true}
+	feed.release(before.Seat)
+	feed.layersChanged(sfu.Layers{Source: sfu.Camera, Wanted: 0b100})
+	feed.layersChanged(sfu.Layers{Source: sfu.Screen})
+	feed.hold()
+	feed.layersChanged(sfu.Layers{Source: sfu.Camera, Wanted: 0b011})
+	feed.release(after.Seat)
+	require.Equal(t, []string{"camera [2]", "screen []"}, before.frames())
+	require.Equal(t, []string{"screen []", "camera [0 1]"}, after.frames())
+}

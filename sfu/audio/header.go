@@ -52,7 +52,8 @@ func (h *headers) leveledFor(s *slotStream, level speech.Level) *rtp.Header {
 
 // withNumber returns a copy of a stream's header that also has h.number, valid until the next call.
 func (h *headers) withNumber(header *rtp.Header, s *slotStream) *rtp.Header {
-	extensions := append(h.numbered.Extensions[:0], header.Extensions...)
+	extensions := h.numbered.Extensions[:0]
+	extensions = append(extensions, header.Extensions...)
 	h.numbered = *header
 	h.numbered.Extension, h.numbered.Extensions = true, extensions
 	h.numbered.ExtensionProfile = rtp.ExtensionProfileOneByte

@@ -102,11 +102,11 @@ func FuzzParseRED(f *testing.F) {
 			return
 		}
 		require.LessOrEqual(t, len(frames), maxREDBlocks)
-		want := make(map[uint32][]byte)
+		parsed := make(map[uint32][]byte)
 		for _, frame := range frames {
-			want[frame.offset] = frame.payload
+			parsed[frame.offset] = frame.payload
 		}
-		require.Equal(t, unpacked(t, b), want)
+		require.Equal(t, unpacked(t, b), parsed)
 	})
 }
 

@@ -58,9 +58,9 @@ func (m *jitterMeter) add(sent, arrived time.Duration, bytes int, rate float64) 
 
 // value returns the jitter.
 func (m *jitterMeter) value() time.Duration {
-	factor := time.Duration(swingFactor)
+	jitter := swingFactor * m.swing
 	if m.bunched >= minBunched {
-		factor = bunchedSwingFactor
+		jitter = bunchedSwingFactor * m.swing
 	}
-	return min(max(factor*m.swing-swingFloor, 0), maxJitter)
+	return min(max(jitter-swingFloor, 0), maxJitter)
 }
