@@ -60,6 +60,9 @@ func TestUplinkLossIsNACKed(t *testing.T) {
 // Downlink loss is retransmitted over RTX (RFC 4588), once per RTT.
 func TestDownlinkLossIsRetransmitted(t *testing.T) {
 	r, _, viewer, camera := newScene(t, 3, 300)
+	camera.play(3 * fps) // until the probes have ended
+	viewer.videoPackets(0)
+	probed, resent := viewer.taken, r.sfu.workers[0].Counters.Video.RtxOut.Load()
 	camera.play(5)
 	seen := viewer.videoPackets(0)
 	slot := viewer.peer.plan.VideoSlots[0]
@@ -76,7 +79,7 @@ func TestDownlinkLossIsRetransmitted(t *testing.T) {
 		&rtcp.TransportLayerNack{MediaSSRC: slot.SSRC + 1, Nacks: []rtcp.NackPair{{PacketID: lost.SequenceNumber}}},
 	)
 	r.wait(50 * time.Millisecond)
-	repeated := ofStream(viewer.transport.packets(), slot.RTXSSRC)
+	repeated := ofStream(viewer.transport.packetsFrom(probed), slot.RTXSSRC)
 	require.Len(t, repeated, 1)
 	p := repeated[0]
 	assert.Equal(t, []any{uint8(testVP8RTX), lost.Timestamp, lost.Marker}, []any{p.PayloadType, p.Timestamp, p.Marker})
@@ -85,7 +88,7 @@ func TestDownlinkLossIsRetransmitted(t *testing.T) {
 	r.wait(time.Second)
 	viewer.feedback(nack)
 	r.wait(50 * time.Millisecond)
-	assert.EqualValues(t, 2, r.sfu.workers[0].Counters.Video.RtxOut.Load())
+	assert.Equal(t, resent+2, r.sfu.workers[0].Counters.Video.RtxOut.Load())
 }
 
 // A client without RTX gets a plain resend.
