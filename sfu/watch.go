@@ -24,6 +24,9 @@ func (p *Peer) Watch(list []Watch) {
 	p.router.videoFanout.Refresh(p.worker.Now(), s.video)
 }
 
+// MuteScreens stops the screen audio of these participants for the peer, and restores that of all others.
+func (p *Peer) MuteScreens(participants []string) { p.audio.MuteScreens(participants) }
+
 // updateWatching records whether the peer takes video, which keeps it out of the room's mix. The caller holds p.mu.
 func (p *Peer) updateWatching() {
 	p.audio.WatchesVideo.Store(len(p.plan.VideoSlots) > 0 && !p.watchesNone)

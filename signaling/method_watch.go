@@ -2,6 +2,7 @@ package signaling
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"hubbub/api/wire"
@@ -20,6 +21,8 @@ const (
 type watchParams struct {
 	// The videos in order of priority, up to 100. An empty list means no video. Without a list, the server chooses.
 	Videos []watchedVideo `json:"videos,omitempty"`
+	// The IDs of up to 100 participants whose screen audio is not sent.
+	MutedScreens []string `json:"mutedScreens,omitempty"`
 }
 
 // watchedVideo is a video that the client displays.
@@ -43,14 +46,24 @@ func watch(_ context.Context, c *request, in watchParams) (any, error) {
 			return nil, wire.RateLimited(wait)
 		}
 	}
-	c.session.seat.Watch(list)
+	c.session.seat.Watch(list, in.MutedScreens)
 	return struct{}{}, nil
 }
 
-// list validates the videos. It returns nil if the client gave no list.
+func isNoID(participant string) bool {
+	return participant == "" || len(participant) > maxParticipantBytes
+}
+
+// list validates the parameters and returns the videos, or nil if the client gave no list.
 func (in watchParams) list() (list []sfu.Watch, err error) {
 	if len(in.Videos) > maxWatched {
 		return nil, wire.Invalid("videos has %d entries (limit %d)", len(in.Videos), maxWatched)
+	}
+	if len(in.MutedScreens) > maxWatched {
+		return nil, wire.Invalid("mutedScreens has %d entries (limit %d)", len(in.MutedScreens), maxWatched)
+	}
+	if i := slices.IndexFunc(in.MutedScreens, isNoID); i >= 0 {
+		return nil, wire.Invalid("mutedScreens[%d] must be a participant's ID", i)
 	}
 	if in.Videos != nil {
 		list = make([]sfu.Watch, 0, len(in.Videos))
@@ -60,7 +73,7 @@ func (in watchParams) list() (list []sfu.Watch, err error) {
 		w := sfu.Watch{Participant: v.Participant, Source: sfu.Source(v.Source)}
 		earlier, repeated := first[w]
 		switch {
-		case v.Participant == "" || len(v.Participant) > maxParticipantBytes:
+		case isNoID(v.Participant):
 			return nil, wire.Invalid("videos[%d].participant must be a participant's ID", i)
 		case v.MaxHeight < 0 || v.MaxHeight > maxWatchedHeight:
 			return nil, wire.Invalid("videos[%d].maxHeight must be 0 to %d", i, maxWatchedHeight)

@@ -97,6 +97,8 @@ type (
 		Mix bool `json:"mix,omitempty"`
 		// Why the slot's video is not being sent: the connection is too slow, or the client cannot decode it.
 		Paused string `json:"paused,omitempty" enum:"bandwidth,codec"`
+		// The slot's screen arrives several seconds late, because the connection is too slow.
+		Delayed bool `json:"delayed,omitempty"`
 	}
 
 	// ChatResult is the message that was sent.
@@ -226,7 +228,7 @@ func MessageOf(m room.Message) Message {
 func SlotsOf(slots []sfu.Slot) []Slot {
 	out := make([]Slot, 0, len(slots))
 	for _, s := range slots {
-		o := Slot{Mid: s.Mid, Kind: s.Kind, Mix: s.Mix, Paused: string(s.Paused)}
+		o := Slot{Mid: s.Mid, Kind: s.Kind, Mix: s.Mix, Paused: string(s.Paused), Delayed: s.Delayed}
 		if s.Participant != "" {
 			participant, source := s.Participant, string(s.Source)
 			o.Participant, o.Source = &participant, &source

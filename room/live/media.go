@@ -225,10 +225,10 @@ func (m *member) forward(audio, video bool) {
 func (r *liveRoom) attach(m *member, md *media, p room.Participant) error {
 	defer r.applyMix(m) // after the blocks
 	defer r.applyBlocks(m)
+	defer m.applyWatch()
 	if md == nil {
 		m.slots.hold()
 		m.applyPermissions(p)
-		m.applyWatch()
 		return nil
 	}
 	feed := &slotFeed{encoder: r.rooms.cfg.Encoder, held: true}

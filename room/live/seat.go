@@ -15,8 +15,8 @@ type Seat struct {
 	client  Client
 	gate    *Gate // nil: only the participant's state controls forwarding
 
-	acceptsMix atomic.Bool                 // see AcceptMix
-	watched    atomic.Pointer[[]sfu.Watch] // see Watch; nil until it is called
+	acceptsMix atomic.Bool              // see AcceptMix
+	watched    atomic.Pointer[watching] // see Watch; nil until it is called
 
 	mu        sync.Mutex
 	member    *member // nil outside of a room

@@ -2,10 +2,16 @@ package live
 
 import "hubbub/sfu"
 
-// Watch sets the videos that the session's participant gets, as in [sfu.Peer.Watch]. The list applies to all later media
-// until the session leaves a room.
-func (s *Seat) Watch(list []sfu.Watch) {
-	s.watched.Store(&list)
+// watching is what a session has asked for with Watch.
+type watching struct {
+	videos       []sfu.Watch
+	mutedScreens []string
+}
+
+// Watch sets the videos that the session's participant gets, as in [sfu.Peer.Watch], and the participants whose screen
+// audio it does not get. Both apply to all later media until the session leaves a room.
+func (s *Seat) Watch(videos []sfu.Watch, mutedScreens []string) {
+	s.watched.Store(&watching{videos, mutedScreens})
 	if m := s.current(); m != nil {
 		m.room.mu.Lock()
 		defer m.room.mu.Unlock()
@@ -16,8 +22,8 @@ func (s *Seat) Watch(list []sfu.Watch) {
 }
 
 func (s *Seat) watchList() []sfu.Watch {
-	if list := s.watched.Load(); list != nil {
-		return *list
+	if w := s.watched.Load(); w != nil {
+		return w.videos
 	}
 	return nil
 }
@@ -25,7 +31,8 @@ func (s *Seat) watchList() []sfu.Watch {
 // applyWatch passes the session's list to the member's media. Media that a resumed session has taken over keeps its list
 // until the session sets one. The room must be locked.
 func (m *member) applyWatch() {
-	if list := m.seat.watched.Load(); list != nil && m.peer != nil {
-		m.peer.Watch(*list)
+	if w := m.seat.watched.Load(); w != nil && m.peer != nil {
+		m.peer.Watch(w.videos)
+		m.peer.MuteScreens(w.mutedScreens)
 	}
 }

@@ -25,3 +25,20 @@ func (c *Client) ignores(p *track.Participant) bool {
 	ignored := c.ignored.Load()
 	return ignored != nil && slices.Contains(*ignored, p.ID)
 }
+
+// MuteScreens sets the participants whose screen audio the client is not sent. The slice must not be modified afterwards.
+func (c *Client) MuteScreens(participants []string) {
+	if len(participants) == 0 {
+		c.mutedScreens.Store(nil)
+	} else {
+		c.mutedScreens.Store(&participants)
+	}
+}
+
+func (c *Client) mutesScreen(t *track.Track) bool {
+	if t.Source != track.ScreenAudio {
+		return false
+	}
+	muted := c.mutedScreens.Load()
+	return muted != nil && slices.Contains(*muted, t.Participant.ID)
+}

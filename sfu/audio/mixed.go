@@ -156,7 +156,7 @@ type mixState struct {
 // WantsMix reports whether the client accepts the mix and does not speak. video is as in Mix.
 func (c *Client) WantsMix(video bool) bool {
 	return c.AcceptsMix.Load() && !c.MaySpeak() && !(video && c.WatchesVideo.Load()) && c.ignored.Load() == nil &&
-		!c.Loss.Heavy()
+		c.mutedScreens.Load() == nil && !c.Loss.Heavy()
 }
 
 // deliverMix reports whether the subscriber has entered or left the mix.

@@ -227,6 +227,10 @@ func (s *Slots) forward(now time.Duration, p *Packet) {
 	if p.Track.Participant == s.own || p.Track.IsGone() || s.client.ignores(p.Track.Participant) {
 		return
 	}
+	if s.client.mutesScreen(p.Track) {
+		s.remove(p.Track) // which also makes its return a switch, and not loss
+		return
+	}
 	counters := &s.queue.Counters
 	i, switched, ok := s.Assign(now, p)
 	if !ok {

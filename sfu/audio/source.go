@@ -48,7 +48,8 @@ type Client struct {
 	UplinkLoss atomic.Uint32 // uplink fraction lost in the last report, in 1/256
 	slotStats  atomic.Pointer[[]*SlotStats]
 
-	ignored atomic.Pointer[[]string] // see Ignore
+	ignored      atomic.Pointer[[]string] // see Ignore
+	mutedScreens atomic.Pointer[[]string] // see MuteScreens
 
 	AcceptsMix, WatchesVideo atomic.Bool // see WantsMix
 }

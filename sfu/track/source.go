@@ -23,6 +23,7 @@ type Slot struct {
 	Source      Source
 	Mix         bool // it carries the room's mix instead
 	Paused      PauseReason
+	Delayed     bool // its screen is sent several seconds late
 }
 
 // PauseReason says why a slot's video is not being sent. It is empty while it is.

@@ -16,6 +16,9 @@ const (
 
 	// reportPauseAfter is how long a pause lasts before the client is told. Shorter ones are part of starting up.
 	reportPauseAfter = time.Second
+	// A screen is reported as delayed from a backlog of reportDelayAbove, until reportDelayFor after the last such.
+	reportDelayAbove = 5 * time.Second
+	reportDelayFor   = 10 * time.Second
 	// startWait is how long a screen waits for the first estimate, since each step to a better layer costs a keyframe.
 	startWait = time.Second
 	// headroom is how much more than the best layers' present rate is probed for, since that rises with motion.
@@ -60,8 +63,11 @@ func (s *Subscriber) allocate(now time.Duration) {
 		} else {
 			s.play(now, t, layers[choice.Layer])
 		}
-		if reason := t.pauseReason(now); reason != t.reason {
-			t.reason, changed = reason, true
+		if t.lane == bandwidth.Bulk && s.pacer.Backlog(t.lane) > reportDelayAbove {
+			t.delayedUntil = now + reportDelayFor
+		}
+		if reason, delayed := t.pauseReason(now), now < t.delayedUntil; reason != t.reason || delayed != t.delayed {
+			t.reason, t.delayed, changed = reason, delayed, true
 		}
 	}
 	if changed {

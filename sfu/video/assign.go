@@ -183,6 +183,7 @@ func (s *Subscriber) publish() {
 		slot := track.Slot{Mid: t.plan.Mid, Kind: "video"}
 		if c := t.occupant; c != nil {
 			slot.Participant, slot.Source, slot.Paused = c.Participant.ID, c.Source, t.reason
+			slot.Delayed = t.delayed
 		}
 		seen = append(seen, slot)
 	}

@@ -38,7 +38,9 @@ type slot struct {
 	used, usedBefore track.LayerSet   // layers last requested from the track, and before that
 	paused           bool             // no layer fits the bandwidth
 	pausedAt         time.Duration
-	reason           track.PauseReason              // as told to the client
+	reason           track.PauseReason // as told to the client
+	delayed          bool              // as told to the client
+	delayedUntil     time.Duration
 	wanted           track.Encoding                 // the encoding to be sent; while paused, the last one
 	temporal         uint8                          // and its highest temporal layer
 	sending          uint8                          // layer of the last forwarded frame
@@ -98,6 +100,7 @@ func (t *slot) occupy(sink Sink, c *track.Track) {
 	t.occupant, t.used, t.paused, t.wanted = c, 0, false, track.Encoding{}
 	t.replay, t.cached = replay{}, false
 	t.usedBefore, t.reason, t.keyframe, t.lane = 0, "", keyframeState{}, bandwidth.Live
+	t.delayed, t.delayedUntil = false, 0
 	if c != nil && c.Source == track.Screen {
 		t.lane = bandwidth.Bulk
 	}

@@ -123,11 +123,12 @@ type Call struct {
 // Slot is a receive-only m-line and the participant it currently carries.
 type Slot struct {
 	Mid         string `json:"mid"`
-	Kind        string `json:"kind"`             // "audio", "video"
-	Participant string `json:"participant"`      // "" when empty (null on the wire)
-	Source      string `json:"source"`           // "microphone", …; "" when empty
-	Mix         bool   `json:"mix"`              // it carries the room's mix
-	Paused      string `json:"paused,omitempty"` // why its video is not sent: "bandwidth", "codec"; "" while it is
+	Kind        string `json:"kind"`              // "audio", "video"
+	Participant string `json:"participant"`       // "" when empty (null on the wire)
+	Source      string `json:"source"`            // "microphone", …; "" when empty
+	Mix         bool   `json:"mix"`               // it carries the room's mix
+	Paused      string `json:"paused,omitempty"`  // why its video is not sent: "bandwidth", "codec"; "" while it is
+	Delayed     bool   `json:"delayed,omitempty"` // its screen arrives several seconds late
 }
 
 // OnlineUser is an entry of the list of users.

@@ -1565,6 +1565,8 @@ export interface Slot {
    * it.
    */
   readonly paused?: "bandwidth" | "codec";
+  /** The slot's screen arrives several seconds late, because the connection is too slow. */
+  readonly delayed?: true;
 }
 
 export interface SlotsEvent {
@@ -2177,6 +2179,8 @@ export interface Methods {
        * the server chooses.
        */
       readonly videos?: readonly WatchedVideo[] | null;
+      /** The IDs of up to 100 participants whose screen audio is not sent. */
+      readonly mutedScreens?: readonly string[] | null;
     };
     readonly result: object;
   };
