@@ -73,8 +73,9 @@ export class Playback {
       const volume = (this.#volumes.get(mid) ?? 1) * (this.#listening.lowered ? LOWERED : 1);
       const silent = !this.#audible || this.#listening.deafened || volume === 0;
       element.volume = Math.min(1, volume);
+      const amplified = this.#amplify(mid, silent ? 0 : volume);
       // iOS ignores volume, but not muted.
-      element.muted = silent || this.#amplifies(mid, silent ? 0 : volume);
+      element.muted = silent || amplified;
     }
   }
 
@@ -106,8 +107,8 @@ export class Playback {
     this.#elements.clear();
   }
 
-  /** Returns whether Web Audio plays the slot, in which case its element must be muted. */
-  #amplifies(mid: string, volume: number): boolean {
+  /** Adds the slot to Web Audio or removes it. Returns whether it plays there, in which case its element must be muted. */
+  #amplify(mid: string, volume: number): boolean {
     const track = this.#tracks.get(mid)!;
     const pan = this.#pans.get(mid) ?? 0;
     if (volume === 0 || (volume <= 1 && pan === 0) || typeof AudioContext === "undefined") {
