@@ -188,6 +188,28 @@ func (n *node) joinSharer(slots int) *fakeClient {
 }
 
 // Clients negotiate screen audio up front, so it must not take a slot until it is audible.
+func TestMutedScreenIsNotSent(t *testing.T) {
+	n := newNode(t)
+	listener, sharer := n.join(2), n.joinSharer(1)
+	heard := func(ssrc uint16) int {
+		before := len(listener.transport.packets())
+		sharer.ssrc = ssrc
+		for range 50 {
+			sharer.send([]byte("sound"), 20, true)
+			n.nodes.tick()
+		}
+		return len(listener.transport.packets()) - before
+	}
+	require.Equal(t, 50, heard(screenAudioSSRC))
+	listener.peer.MuteScreens([]string{"p2"})
+	assert.Zero(t, heard(screenAudioSSRC))
+	listener.peer.MuteScreens(nil)
+	assert.Equal(t, 50, heard(screenAudioSSRC))
+	requireContinuous(t, listener.transport.packets(), 0)
+	listener.peer.MuteScreens([]string{"p2"})
+	assert.Equal(t, 50, heard(microphoneSSRC), "the presenter's voice")
+}
+
 func TestScreenAudioGetsSlotWhenAudible(t *testing.T) {
 	n := newNode(t)
 	listener := n.join(3)

@@ -21,6 +21,7 @@ type presentation struct {
 	pageSizes []int // in packets of 1,000 bytes, by layer
 	turnedAt  time.Duration
 	keyframes int
+	narrow    bool // the uplink carries only the lowest layer that is on
 }
 
 func (r *videoRoom) present(pageSizes ...int) *presentation {
@@ -62,6 +63,9 @@ func (s *presentation) show(pages int, viewers ...*videoPerson) (delays map[*vid
 func (s *presentation) frame(turn bool) {
 	p := s.layers[0].person
 	wanted, reports, key := p.wanted(track.Screen), p.reports(), false
+	if s.narrow {
+		wanted &= -wanted
+	}
 	for i, e := range s.layers {
 		on := wanted.Has(uint8(i)) || wanted == 0 && i == 0
 		key = key || e.askedIn(reports) || on && !e.active
@@ -118,8 +122,30 @@ func TestSlowViewerGetsEveryPageAndCostsOthersNothing(t *testing.T) {
 			}
 			assert.Equal(t, 1, screen.keyframes-before, "keyframes caused")
 			assert.Empty(t, slow.pauseReason(0))
+			assert.False(t, slow.peer.Slots()[1].Delayed)
 		})
 	}
+}
+
+func TestSmallViewerDoesNotDisplaceTheLayerOfOthers(t *testing.T) {
+	r := newVideoRoom(t)
+	large := r.join("large", 2, videoOptions{slots: 1})
+	screen := r.present(60, 90, 120)
+	screen.show(2)
+	screen.narrow = true
+	small := r.join("small", 3, videoOptions{slots: 1})
+	small.peer.Watch([]Watch{{Participant: "anna", Source: Screen, MaxHeight: 200}})
+	screen.show(2)
+	keyframes := screen.keyframes
+	delays := screen.show(12, large, small)
+	assert.EqualValues(t, 0b100, screen.layers[0].person.wanted(Screen))
+	assert.Len(t, delays[large], 12)
+	assert.Len(t, delays[small], 12)
+	assert.Equal(t, keyframes, screen.keyframes)
+
+	screen.narrow = false
+	screen.show(14)
+	assert.EqualValues(t, 0b101, screen.layers[0].person.wanted(Screen), "once the uplink has recovered")
 }
 
 // A publisher without layers sends three times what the link carries.
@@ -141,6 +167,7 @@ func TestScreenThatNeverFitsIsASlideShow(t *testing.T) {
 	}
 	assert.GreaterOrEqual(t, frames, 3, "whole pages in a minute")
 	assert.LessOrEqual(t, screen.keyframes, frames+2)
+	assert.True(t, slow.peer.Slots()[1].Delayed)
 }
 
 // A publisher's pacer sends the keyframes of its layers one after the other, each for a second on a slow uplink.

@@ -28,6 +28,8 @@ const (
 	minLimit = 10 * time.Second
 	maxLimit = 80 * time.Second
 	relapse  = 15 * time.Second
+	// Silenced speakers are missed far more than redundancy, so their limit does not grow.
+	speakersLimit = 6 * time.Second
 
 	// Redundancy is suspected of causing loss that has risen by worseLoss since it began, or that has been above
 	// suspectLoss for firstCheck, and then every nextCheck. Its trial takes away one copy, by a limit of oneCopyLess.
@@ -120,13 +122,13 @@ type trial struct {
 
 func (p *audioPolicy) observe(now time.Duration, s sample) {
 	for _, l := range []*limit{&p.capacity, &p.speakers} {
-		if now >= l.until {
+		if now >= l.until && !p.trial.active {
 			l.value = 0
 		}
 	}
-	// Loss that returns with the speakers needs no queue to confirm it.
+	// Loss or a queue that returns with the speakers needs no confirmation.
 	relapsed := p.speakers.span > 0 && p.speakers.value == 0 && now-p.speakers.until < relapse &&
-		s.loss() >= suspectLoss
+		(s.loss() >= suspectLoss || s.queue >= audioQueue)
 	overloaded := !s.redundant && (s.queue >= audioQueue && s.loss() >= audioLoss || s.queue >= deepQueue || relapsed)
 	if p.overloads++; !overloaded || s.video {
 		p.overloads = 0
@@ -140,7 +142,7 @@ func (p *audioPolicy) observe(now time.Duration, s sample) {
 	}
 	switch loss := p.redundant.loss(); {
 	case s.video || now < p.heldOff || s.delivered == 0:
-	case p.overloads >= 2:
+	case p.overloads >= 2 || p.overloads > 0 && relapsed:
 		p.limitSpeakers(now, &s, s.loss())
 	case s.redundant && s.queue >= audioQueue:
 		p.capacity.set(now, audioMargin*s.delivered)
@@ -177,6 +179,7 @@ func (p *audioPolicy) limitSpeakers(now time.Duration, s *sample, loss float64) 
 	p.overloads = 0
 	if s.voices > 1 {
 		p.speakers.set(now, max(math.Floor(s.voices*audioMargin*s.delivered/s.plain), 1))
+		p.speakers.until = now + speakersLimit + s.lag
 		p.capacity.set(now, audioMargin*s.delivered)
 		p.capacity.until = p.speakers.until + relapse
 		p.try(now, s, loss)

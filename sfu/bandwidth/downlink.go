@@ -24,6 +24,8 @@ const (
 	samplePackets = 15
 	// sampleTimeout is how long TWCC may yield no sample before receiver reports are used.
 	sampleTimeout = 2500 * time.Millisecond
+	// feedbackWait is how long the newest packet of a TWCC report may have waited for it.
+	feedbackWait = 40 * time.Millisecond
 	// videoShare is the fraction of the bytes below which video is not the cause of congestion.
 	videoShare = 0.15
 
@@ -88,6 +90,7 @@ type measurement struct {
 	estimator *Estimator
 	number    uint16        // the last transport-wide sequence number
 	remaining int           // audio packets that are still to be measured
+	since     time.Duration // when that began
 	until     time.Duration // the earliest end of that
 
 	plain, repeat peakMeter // audio without redundancy, and one copy of its payload
@@ -98,6 +101,7 @@ type measurement struct {
 	reported, lost    int // the estimator's counts at its start
 	audio, red, video int // bytes
 	voiced            time.Duration
+	lag               time.Duration // the shortest time to feedback
 	hadVideo          bool
 }
 
@@ -114,6 +118,7 @@ func (d *Downlink) measure(now time.Duration, packets int) *measurement {
 	}
 	if d.m.remaining == 0 && packets > 0 {
 		d.m.beginSample(now)
+		d.m.since = now
 		d.plan.Store(1)
 	}
 	d.m.remaining = max(d.m.remaining, packets)
@@ -168,9 +173,17 @@ func (d *Downlink) Feedback(now time.Duration, f *rtcp.TransportLayerCC) error {
 	if err := e.Feedback(now, f); err != nil {
 		return err
 	}
+	if m.lag == 0 || e.lag < m.lag {
+		m.lag = e.lag
+	}
 	if packets := e.reported - m.reported; e.audioAcked && packets >= samplePackets && now-m.began >= sampleSpan {
+		lag := m.lag
 		s := m.endSample(now, packets, e.lost-m.lost, e.standing)
 		s.lag = e.lag
+		if now-m.since < 2*baseWindow && d.minRTT > 0 && s.loss() >= audioLoss {
+			// A queue that was full before the measurement began is part of the estimator's baseline.
+			s.queue = max(s.queue, lag-d.minRTT-e.jitter.value()-feedbackWait)
+		}
 		if acked := e.acked.peak(); acked > 0 {
 			s.delivered = acked
 		}
@@ -216,7 +229,7 @@ func (d *Downlink) observe(now time.Duration, s sample) {
 
 func (m *measurement) beginSample(now time.Duration) {
 	m.began, m.reported, m.lost = now, m.estimator.reported, m.estimator.lost
-	m.audio, m.red, m.video, m.voiced = 0, 0, 0, 0
+	m.audio, m.red, m.video, m.voiced, m.lag = 0, 0, 0, 0, 0
 }
 
 // endSample returns the open sample and begins the next.

@@ -113,10 +113,22 @@ func TestSpeakersAreLimitedToWhatFits(t *testing.T) {
 				assert.GreaterOrEqual(t, d.share(time.Minute, limited), 0.85, "seed %d", seed)
 				assert.LessOrEqual(t, d.voiceLoss(), 0.08, "seed %d: unlimited, a third is lost", seed)
 				l.rate = 1_000_000
-				d.run(maxLimit)
+				d.run(speakersLimit + 2*time.Second + queue)
 				assert.Zero(t, d.budget.Audio().Speakers, "seed %d: after the link has recovered", seed)
 			}
 		})
+	}
+}
+
+func TestFullLinkGetsNoRedundancy(t *testing.T) {
+	for seed := range uint64(seeds) {
+		l := newLink(1_000_000, 0)
+		d := newCall(t, seed, l, 3)
+		l.rate = 2.2 * voiceRate
+		assert.Zero(t, d.share(reportEvery+2500*time.Millisecond, redundant), "seed %d", seed)
+		d.forget()
+		assert.Zero(t, d.share(time.Minute, redundant), "seed %d", seed)
+		assert.LessOrEqual(t, d.voiceLoss(), 0.01, "seed %d", seed)
 	}
 }
 

@@ -16,6 +16,8 @@ const (
 	screenWakeTimeout = 3 * time.Second
 	// A layer that still sends this long after it was switched off is not under the server's control.
 	obeyTimeout = 1500 * time.Millisecond
+	// minScreenPatience covers the drop to one frame a second when a screen's content stops changing.
+	minScreenPatience = 1500 * time.Millisecond
 	// wakeSettling is how long the meter takes to forget the time before a layer was switched on.
 	wakeSettling = (meterValues + 1) * meterInterval
 )
@@ -30,10 +32,12 @@ type Layers struct {
 // demand is whether the publisher has been asked for a layer. Clients may ignore that, so it says nothing about what
 // arrives.
 type demand struct {
-	off    bool
-	usedAt time.Duration // when the layer last had a viewer, or was silent while on
-	offAt  time.Duration // when it was last switched off, or in standby
-	wokeAt time.Duration // when it was last switched on; 0: never
+	off      bool
+	sending  bool          // as of the last update
+	wantedAt time.Duration // when the layer last had a viewer
+	usedAt   time.Duration // the same, or when it was silent while on
+	offAt    time.Duration // when it was last switched off, or in standby
+	wokeAt   time.Duration // when it was last switched on; 0: never
 	// last describes the layer as it was when switched off. Viewers choose by it, and so switch the layer on again.
 	last track.Encoding
 }
@@ -50,6 +54,10 @@ func (s *Source) updateDemand(now time.Duration) (on track.LayerSet, changed boo
 		s.usedAt = now
 	}
 	standby := now-s.usedAt >= layerLinger
+	if standby {
+		s.shedding.saved = nil
+	}
+	s.updateShedding(now, wanted, newest)
 	for _, t := range s.streams {
 		d := &t.demand
 		if !d.off || standby && t.layer == 0 {
@@ -60,7 +68,10 @@ func (s *Source) updateDemand(now time.Duration) (on track.LayerSet, changed boo
 		if wanted.Has(t.layer) || !d.off && (restarted || !t.isSending(newest)) || d.off && d.last.Stream == 0 {
 			d.usedAt = now
 		}
-		switch off := standby || now-d.usedAt >= layerLinger; {
+		if t == s.shedding.saved {
+			d.usedAt = now
+		}
+		switch off := standby || now-d.usedAt >= layerLinger || s.shedding.sheds(t); {
 		case off == d.off:
 		case off:
 			d.last = track.Encoding{}
@@ -88,7 +99,11 @@ func (s *Source) newestPacket() (newest time.Duration) {
 
 // isSending reports whether the layer keeps up with the source's newest packet.
 func (t *stream) isSending(newest time.Duration) bool {
-	return t.ssrc != 0 && t.meter.receivedAt != 0 && newest-t.meter.receivedAt <= t.meter.patience(t.assumedRate())
+	patience := t.meter.patience(t.assumedRate())
+	if t.source.plan.Kind == track.Screen {
+		patience = max(patience, minScreenPatience)
+	}
+	return t.ssrc != 0 && t.meter.receivedAt != 0 && newest-t.meter.receivedAt <= patience
 }
 
 // isDormant reports whether the layer is switched off or about to start, so that it counts as available though it may

@@ -25,7 +25,7 @@ func (s *Source) Encodings(now time.Duration, to []track.Encoding) []track.Encod
 	defer s.receiver.mu.Unlock()
 	begin, newest, current := len(to), s.newestPacket(), now-s.busyAt >= rankAfter
 	for _, t := range s.streams {
-		if sending := t.isSending(newest); sending || t.isDormant(now) {
+		if sending := t.isSending(newest); (sending || t.isDormant(now)) && !s.shedding.hides(t) {
 			to = append(to, t.encoding(now))
 			current = current && sending
 		}

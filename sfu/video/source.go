@@ -35,7 +35,8 @@ type Source struct {
 	busyAt    time.Duration // arrival of the last packet of a keyframe or of a slow frame
 	updatedAt time.Duration // of the last updateDemand
 	usedAt    time.Duration // when any layer last had a viewer
-	replaced  bool          // it has replaced another source, and the client has yet to be told that all layers are on
+	shedding  shedding
+	replaced  bool // it has replaced another source, and the client has yet to be told that all layers are on
 }
 
 // stream is one simulcast layer: an incoming RTP stream and its RTX stream (RFC 4588).

@@ -31,6 +31,9 @@ func TestInvalidWatchListsAreNamed(t *testing.T) {
 		err := ada.Call(t.Context(), "watch", object{"videos": json.RawMessage(videos)}, nil)
 		assert.ErrorContains(t, err, want)
 	}
+	for want, muted := range map[string][]string{"mutedScreens[1] must be": {"p", ""}, "101 entries": make([]string, 101)} {
+		assert.ErrorContains(t, ada.Call(t.Context(), "watch", object{"mutedScreens": muted}, nil), want)
+	}
 }
 
 func TestWatchIsRateLimited(t *testing.T) {
