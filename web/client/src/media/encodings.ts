@@ -83,7 +83,7 @@ function canSimulcastScreens(): boolean {
   return (firefoxVersion() ?? Infinity) >= 134;
 }
 
-function firefoxVersion(): number | undefined {
+export function firefoxVersion(): number | undefined {
   const match = /Firefox\/(\d+)/.exec(navigator.userAgent);
   return match ? Number(match[1]) : undefined;
 }
@@ -116,6 +116,11 @@ export async function tuneScreen(
     // Each temporal layer would encode a new page of text again.
     for (const encoding of encodings) if (encoding.scalabilityMode) encoding.scalabilityMode = motion ? "L1T3" : "L1T1";
   });
+}
+
+/** Deactivates all layers, until the sender is tuned for a track. */
+export function deactivate(sender: RTCRtpSender): Promise<void> {
+  return tune(sender, undefined, (encodings) => encodings.forEach((encoding) => (encoding.active = false)));
 }
 
 /** Returns `count` layers. A small screen has fewer active ones, of which the last is always the best. */
@@ -179,7 +184,7 @@ function addSending(connection: RTCPeerConnection, encodings: Encoding[]): RTCRt
 
 async function tune(
   sender: RTCRtpSender,
-  preference: RTCDegradationPreference,
+  preference: RTCDegradationPreference | undefined,
   change: (encodings: Encoding[]) => void,
 ): Promise<void> {
   for (const layered of [true, false]) {
@@ -189,7 +194,7 @@ async function tune(
     change(encodings);
     // The negotiated codec may not support the scalability mode.
     if (!layered) encodings.forEach((encoding) => delete encoding.scalabilityMode);
-    parameters.degradationPreference = preference;
+    if (preference) parameters.degradationPreference = preference;
     try {
       return await sender.setParameters(parameters);
     } catch {

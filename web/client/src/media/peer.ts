@@ -132,6 +132,7 @@ export class Peer {
   async accept(answer: string): Promise<void> {
     const sdp = separateStreams(this.#redundant ? preferRed(answer, this.#microphone.transceiver.mid) : answer);
     await this.#connection.setRemoteDescription({ type: "answer", sdp });
+    this.#video?.retune();
     this.#answer = answer;
     this.#answeredSlots = this.#offeredSlots;
     this.#firstAnswered();

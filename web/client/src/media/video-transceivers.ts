@@ -45,9 +45,14 @@ export class VideoTransceivers {
     sender.retune();
   }
 
-  /** Adapts the layers of tracks whose size has changed, such as a shared window. */
+  /** Adapts the layers of tracks whose size has changed, such as a shared window, or that were stopped. */
   followSizes(): void {
-    for (const sender of this.sending) sender.followSize();
+    for (const sender of this.sending) sender.followTrack();
+  }
+
+  /** Restores the layers after a negotiation, in which libwebrtc sets `active` from the SDP's `a=simulcast`. */
+  retune(): void {
+    for (const sender of this.sending) sender.retune();
   }
 
   /** Adds slots up to the given count. */
