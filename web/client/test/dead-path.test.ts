@@ -128,6 +128,30 @@ describe("a dead media path", () => {
     ]);
   });
 
+  it.each([
+    ["`disconnected`", () => connection.become("disconnected")],
+    ["`failed`", () => connection.become("failed")],
+    ["another network", () => window.dispatchEvent(new Event("online"))],
+  ])("is replaced together with a dead WebSocket within 1 s when the browser reports %s", async (_, report) => {
+    await start();
+    const dead = killSocket();
+    report();
+    await pass(1_000);
+    expect(dead.closedByClient?.reason).toBe("network changed");
+    const offers = server.connection.requests.filter(({ params }) => "offer" in params);
+    expect([offers.length, server.connections.length]).toEqual([1, 2]);
+  });
+
+  it("opens one second WebSocket when both silence and the browser report it", async () => {
+    await start();
+    path.works = () => false;
+    stall();
+    await pass(2_500);
+    connection.become("failed");
+    await pass(1_000);
+    expect(server.connections).toHaveLength(2);
+  });
+
   it("is replaced as soon as the next network is up", async () => {
     await start();
     path.works = () => false;

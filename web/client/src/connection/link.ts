@@ -23,6 +23,8 @@ export class Link {
   readonly #handlers: LinkHandlers;
   #heartbeat: Heartbeat | undefined;
   #welcome: ConnectResult | undefined;
+  /** Shared by concurrent calls of `verify`, so that they open one second link. */
+  #doubt: { readonly abort: AbortController; readonly callers: Set<object> } | undefined;
 
   private constructor(url: string, handlers: LinkHandlers) {
     this.#handlers = handlers;
@@ -93,10 +95,8 @@ export class Link {
    * hint. Until `signal` aborts, the session may replace the link with one that connects meanwhile.
    */
   async verify(signal: AbortSignal): Promise<boolean> {
-    const doubt = new AbortController();
-    const settle = () => doubt.abort(this.closed ? undefined : FALSE_ALARM);
+    const settle = signal.aborted ? () => undefined : this.#raiseDoubt();
     signal.addEventListener("abort", settle);
-    if (!signal.aborted) this.#handlers.doubted(this, doubt.signal);
     try {
       await this.#rpc.request("ping", {}, VERIFY_TIMEOUT);
       return true;
@@ -121,5 +121,19 @@ export class Link {
   /** Closes without leaving, so that the session can resume within the grace period. */
   abandon(why: string): void {
     this.#rpc.close(CloseCode.Abandoned, why);
+  }
+
+  /** Returns a function that withdraws the doubt. It lasts until all callers have done so. */
+  #raiseDoubt(): () => void {
+    const isNew = !this.#doubt;
+    const { abort, callers } = (this.#doubt ??= { abort: new AbortController(), callers: new Set() });
+    const settle = () => {
+      if (!callers.delete(settle) || callers.size > 0) return;
+      this.#doubt = undefined;
+      abort.abort(this.closed ? undefined : FALSE_ALARM);
+    };
+    callers.add(settle);
+    if (isNew) this.#handlers.doubted(this, abort.signal);
+    return settle;
   }
 }

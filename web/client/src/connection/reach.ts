@@ -12,6 +12,20 @@ export async function reach(ready: () => Promise<unknown>, signal: AbortSignal):
   return { reconnected: (await ready()) !== link };
 }
 
+/**
+ * Runs work that needs signaling while the network is in doubt. If the link is dead, a second one replaces it as soon
+ * as it connects, which fails the work's requests without waiting for the heartbeat.
+ */
+export async function whileReaching(ready: () => Promise<unknown>, work: () => Promise<void>): Promise<void> {
+  const done = new AbortController();
+  reach(ready, done.signal).catch(() => undefined); // the session ended
+  try {
+    await work();
+  } finally {
+    done.abort();
+  }
+}
+
 /** Whether a request failed because its link closed. */
 export function isSignalingDown(cause: unknown): boolean {
   const error = toHubbubError(cause);

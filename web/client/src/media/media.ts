@@ -1,5 +1,5 @@
 import type { Hint } from "../connection/environment.js";
-import { isSignalingDown, reach } from "../connection/reach.js";
+import { isSignalingDown, reach, whileReaching } from "../connection/reach.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
 import type { FrameContext } from "../encryption/frames/frame-worker.js";
 import type { ConnectionQuality, MediaProblem, MediaState } from "./room-options.js";
@@ -25,10 +25,7 @@ const DISCONNECTED_GRACE = 500;
 const ICE_RESTART_GRACE = 1_000;
 /** Backoff delays. The last one repeats. */
 const RETRIES = [2_000, 5_000, 10_000, 20_000];
-/**
- * Each adds about 3 kB to the offer, which with ten audio slots must stay well below the signaling frame limit (65,536
- * bytes).
- */
+/** Each adds about 3 kB to the offer, which with ten audio slots must stay well below the 64 KiB frame limit. */
 const MAX_VIDEO_SLOTS = 12;
 /** How long the old connection keeps playing while its replacement connects. */
 const HANDOVER_TIMEOUT = 8_000;
@@ -315,9 +312,11 @@ export class Media {
     this.#playback?.resume();
   }
 
-  /** Runs deferred recovery after a rejoin without an offer. */
+  /** Runs deferred recovery after a rejoin without an offer. One in progress may yet fail on the old link. */
   recoverIfNeeded(): void {
-    if (this.#recoveryDeferred || this.#peer?.state === "disconnected") void this.#recover();
+    if (this.#closed) return;
+    if (this.#recovery) void this.#recovery.then(() => this.#recoveryDeferred && this.recoverIfNeeded());
+    else if (this.#recoveryDeferred || this.#peer?.state === "disconnected") void this.#recover();
   }
 
   hint(hint: Hint): void {
@@ -434,8 +433,8 @@ export class Media {
   }
 
   #recover({ replace = false } = {}): Promise<void> {
-    this.#recovery ??= (
-      replace || !this.#peer || this.#isOutdated ? this.#replace() : this.#restart(this.#peer)
+    this.#recovery ??= whileReaching(this.#handlers.ready, () =>
+      replace || !this.#peer || this.#isOutdated ? this.#replace() : this.#restart(this.#peer),
     ).finally(() => (this.#recovery = undefined));
     return this.#recovery;
   }
@@ -446,6 +445,7 @@ export class Media {
       await peer.negotiate((offer) => this.#negotiate(offer), { iceRestart: true, videoSlots: this.#videoSlots });
       if (peer !== this.#peer) return;
       this.#restartedAt = performance.now();
+      this.#recoveryDeferred = false;
       this.#handlers.videoReceivers(peer.videoReceivers);
       void this.#send().catch(() => undefined);
       this.#watch(ICE_RESTART_TIMEOUT, () => void this.#recover({ replace: true }));
