@@ -168,6 +168,11 @@ export abstract class RoomMedia extends Emitter<RoomEvents> {
     return this.video.status(participantId, source);
   }
 
+  /** Whether a remote screen arrives several seconds late, because our connection is slow. Changes emit `videoStatus`. */
+  isVideoDelayed(participantId: string, source: "camera" | "screen"): boolean {
+    return this.video.isDelayed(participantId, source);
+  }
+
   /** @internal Diverts the microphone to `Asides`. */
   holdBack(): HeldBack | undefined {
     return this.audio.holdBack();
@@ -202,7 +207,10 @@ export abstract class RoomMedia extends Emitter<RoomEvents> {
     return this.audio.volume(participantId);
   }
 
-  /** Sets the volume of a participant's screen audio alone, from 0 to 2. With `null`, it follows `setVolume` again. */
+  /**
+   * Sets the volume of a participant's screen audio alone, from 0 to 2. With `null`, it follows `setVolume` again. At 0,
+   * the server stops sending it.
+   */
   setScreenVolume(participantId: string, volume: number | null): void {
     this.audio.setScreenVolume(participantId, volume);
   }

@@ -65,6 +65,7 @@ export class Room extends RoomHosting {
       ready: () => session.ready(),
       // If this fails, the next `join` has the value, or the server is too old to mix.
       acceptsMix: (enabled) => void session.request("set_mix", { enabled }, { repeat: true }).catch(() => undefined),
+      mutedScreens: (participants) => this.video.setMutedScreens(participants),
       slots: (now) => {
         this.video.setSlots(now);
         emit("slots", now);

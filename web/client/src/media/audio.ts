@@ -25,6 +25,8 @@ export interface AudioHandlers {
   ready: () => Promise<unknown>;
   /** `acceptsMix` changed. */
   acceptsMix: (accepts: boolean) => void;
+  /** The sharing participants whose screen audio has the volume 0. Also called without a change. */
+  mutedScreens: (participants: readonly string[]) => void;
   /** The audio and video slot assignments changed. */
   slots: (slots: readonly Slot[]) => void;
   videoReceivers: (receivers: ReadonlyMap<string, RTCRtpReceiver>) => void;
@@ -238,9 +240,16 @@ export class RoomAudio {
     this.media.applyVolumes();
   }
 
-  /** Who is exempt from leveling may have changed. */
+  /** Who is exempt from leveling, and who shares a screen, may have changed. */
   rosterChanged(): void {
     if (this.#leveling?.except) this.media.applyVolumes();
+    this.#reportMutedScreens();
+  }
+
+  #reportMutedScreens(): void {
+    const { participants, selfId, mutedScreens } = this.#handlers;
+    const sharing = [...participants().values()].filter(({ id, screen }) => screen && id !== selfId());
+    mutedScreens(sharing.map(({ id }) => id).filter((id) => this.screenVolume(id) === 0));
   }
 
   setStereoPlacement(placed: boolean): void {
@@ -255,6 +264,7 @@ export class RoomAudio {
 
   #volumesChanged(): void {
     this.media.applyVolumes();
+    this.#reportMutedScreens();
     const volumes = [...this.#volumes.values(), ...this.#screenVolumes.values()];
     const accepts = !this.#placement && volumes.every((volume) => volume === 1);
     if (accepts === this.#acceptsMix) return;

@@ -79,10 +79,10 @@ export interface ConnectionQuality {
  * Whether a remote camera or screen arrives, and why not.
  * - `off`: the participant does not publish it
  * - `receiving`: the track of `videoOf` shows it
- * - `loading`: it is on its way. Hide the track, which may still show the slot's previous participant.
+ * - `loading`: it is on its way. Hide the track, which may still show another video or an outdated frame.
  * - `not_watched`: it is not in the list given to `watch`
  * - `no_slot`: other videos occupy all slots
- * - `bandwidth`: the server paused it, because the connection is too slow
+ * - `bandwidth`: the server paused it, because our connection is too slow
  * - `codec`: this browser cannot decode it
  */
 export type VideoStatus = "off" | "receiving" | "loading" | "not_watched" | "no_slot" | "bandwidth" | "codec";
@@ -139,7 +139,7 @@ export type RoomEvents = {
   microphone: (track: MediaStreamTrack | null, error: MicrophoneError | undefined) => void;
   /** A track returned by `Room.videoOf` was added, removed or replaced. */
   video: () => void;
-  /** A result of `Room.videoStatus` may have changed. `participants` reports the changes from and to `off`. */
+  /** `Room.videoStatus` or `isVideoDelayed` may have changed. `participants` reports the changes from and to `off`. */
   videoStatus: () => void;
   /** The camera was set, replaced or lost. If lost, the track is null and `error` is set. */
   camera: (track: MediaStreamTrack | null, error: CameraError | undefined) => void;

@@ -66,10 +66,11 @@ export class Video {
       },
       (id) => handlers.participant(id)?.screen === true,
     );
-    this.#handover = new SlotHandover(
-      (id) => handlers.participant(id)?.csrc,
-      () => handlers.emit("videoStatus"),
-    );
+    this.#handover = new SlotHandover({
+      csrcOf: (id) => handlers.participant(id)?.csrc,
+      wantsScreen: (id) => handlers.participant(id)?.screen === true && this.#watched.includes(id, "screen"),
+      completed: () => handlers.emit("videoStatus"),
+    });
     this.#watched = new WatchList({
       send: handlers.watch,
       // Such a node would receive all layers all the time, and takes the pauses of a slow one for its end.
@@ -95,7 +96,17 @@ export class Video {
   }
 
   watch(videos: readonly WatchedVideo[] | null): void {
-    if (this.#watched.set(videos)) this.#handlers.emit("videoStatus");
+    if (!this.#watched.set(videos)) return;
+    this.#handover.watchedChanged();
+    this.#handlers.emit("videoStatus");
+  }
+
+  setMutedScreens(participants: readonly string[]): void {
+    this.#watched.setMutedScreens(participants);
+  }
+
+  isDelayed(participant: string, source: VideoSource): boolean {
+    return this.#remote.slotOf(participant, source)?.delayed === true;
   }
 
   status(participant: string, source: VideoSource): VideoStatus {
@@ -151,10 +162,10 @@ export class Video {
 
   setSlots(slots: readonly Slot[]): void {
     const video = slots.filter(({ kind }) => kind === "video");
-    this.#handover.setSlots(video);
+    const completed = this.#handover.setSlots(video);
     this.#remote.setSlots(video);
     const serialized = JSON.stringify(video);
-    if (serialized === this.#reportedSlots) return;
+    if (serialized === this.#reportedSlots && !completed) return;
     this.#reportedSlots = serialized;
     this.#handlers.emit("videoStatus");
   }
@@ -171,7 +182,11 @@ export class Video {
   }
 
   participantUpdated(now: Participant, before: Participant): void {
+    const restarted = (["camera", "screen"] as const).filter(
+      (source) => now[source] !== before[source] && this.#handover.restarted(now.id, source),
+    );
     this.#remote.participantUpdated(now, before);
+    if (restarted.length > 0) this.#handlers.emit("videoStatus");
   }
 
   rosterChanged(): void {
@@ -182,7 +197,7 @@ export class Video {
   joined({ camera, screen }: VideoState): void {
     this.#published = { camera, screen };
     this.#publish().catch(() => undefined); // the room was left
-    if (!this.#watched.isAutomatic || this.screen) this.#watched.resend();
+    if (this.#watched.used || this.screen) this.#watched.resend();
   }
 
   close(): void {

@@ -12,7 +12,7 @@ export interface WatchedVideo {
 
 export interface WatchListHandlers {
   /** Calls `watch` on the current or next link. */
-  send: (params: { videos?: WatchedVideo[] }) => Promise<unknown>;
+  send: (params: { videos?: WatchedVideo[]; mutedScreens?: string[] }) => Promise<unknown>;
   /** The node predates `watch` and `layers`. */
   unsupported: () => void;
 }
@@ -29,12 +29,14 @@ const RETRY_DELAY = 2_000;
 /** JSON-RPC 2.0, section 5.1. */
 const METHOD_NOT_FOUND = -32601;
 
-/** The videos that the user wants, and their delivery to the server: one request at a time, always the latest list. */
+/** The videos and screen audio that the user wants. Sends one request at a time, always with the latest lists. */
 export class WatchList {
   readonly #handlers: WatchListHandlers;
   /** Null while the server chooses. */
   #videos: WatchedVideo[] | null = null;
-  /** The server may not have `#videos`. */
+  #mutedScreens: string[] = [];
+  #used = false;
+  /** The server may not have the lists. */
   #dirty = false;
   #sending = false;
   #credits = BURST;
@@ -47,8 +49,9 @@ export class WatchList {
     this.#handlers = handlers;
   }
 
-  get isAutomatic(): boolean {
-    return this.#videos === null;
+  /** Whether a list was ever set, so that a node may have an outdated one. */
+  get used(): boolean {
+    return this.#used;
   }
 
   includes(participant: string, source: VideoSource): boolean {
@@ -60,9 +63,16 @@ export class WatchList {
     const next = videos && normalize(videos);
     if (JSON.stringify(next) === JSON.stringify(this.#videos)) return false;
     this.#videos = next;
-    this.#dirty = true;
-    this.#flush();
+    this.#changed();
     return true;
+  }
+
+  /** Sets the participants whose screen audio the server should not send. */
+  setMutedScreens(participants: readonly string[]): void {
+    const next = participants.slice(0, MAX_ENTRIES);
+    if (JSON.stringify(next) === JSON.stringify(this.#mutedScreens)) return;
+    this.#mutedScreens = next;
+    this.#changed();
   }
 
   /** Sends the list although it has not changed, to a node that may be another. */
@@ -78,13 +88,23 @@ export class WatchList {
     clearTimeout(this.#retry);
   }
 
+  #changed(): void {
+    this.#used = true;
+    this.#dirty = true;
+    this.#flush();
+  }
+
   #flush(): void {
     if (!this.#dirty || this.#sending || this.#credits === 0 || this.#unsupported || this.#closed) return;
     this.#dirty = false;
     this.#sending = true;
     this.#credits--;
     this.#refillLater();
-    this.#handlers.send(this.#videos ? { videos: this.#videos } : {}).then(
+    const params = {
+      ...(this.#videos && { videos: this.#videos }),
+      ...(this.#mutedScreens.length > 0 && { mutedScreens: this.#mutedScreens }),
+    };
+    this.#handlers.send(params).then(
       () => this.#sent(),
       (cause: unknown) => this.#failed(cause),
     );
