@@ -55,6 +55,7 @@ export class Room extends Source<RoomEvents> {
   setVolume = vi.fn();
   setScreenVolume = vi.fn();
   watch = vi.fn();
+  isVideoDelayed = vi.fn<(id: string) => boolean>(() => false);
   videoStatus = vi.fn((): VideoStatus => "receiving");
   setLowered = vi.fn();
   setScreenMode = vi.fn(async () => {});

@@ -119,7 +119,7 @@ describe("a remote video", () => {
   }
 
   test.each([
-    ["bandwidth", "Slow connection"],
+    ["bandwidth", "Your connection is slow"],
     ["no_slot", "Too many videos"],
     ["codec", "Format not supported"],
     ["not_watched", ""],
@@ -137,13 +137,38 @@ describe("a remote video", () => {
     expect([video.of(ben, "camera"), video.whyAbsent(ben, "camera")]).toEqual([null, "Not watching"]);
   });
 
-  test("is silent while its screen is stopped, until that share ends", () => {
+  test("is silent while its screen is stopped, also in later shares, until it is watched", () => {
     const { room, video, volumes, screenVolume } = joined();
     volumes.setScreenVolume("ben", 0.4);
     video.choices.set(ben, "screen", false);
     expect(screenVolume()).toBe(0);
     room.emit("participantUpdated", { ...ben, screen: false }, ben);
+    room.emit("participantJoined", { ...ben, id: "rejoined", screen: false });
+    room.emit("participantUpdated", ben, { ...ben, screen: false });
+    expect([screenVolume(), video.choices.watches(ben, "screen")]).toEqual([0, false]);
+    video.choices.set(ben, "screen", true);
     expect([screenVolume(), video.choices.watches(ben, "screen")]).toEqual([0.4, true]);
+  });
+
+  test("has audible screen audio without incoming video, unless it is stopped or turned down", () => {
+    const { video, volumes } = joined();
+    video.choices.setIncoming(false);
+    expect(volumes.isScreenAudible(ben)).toBe(true);
+    volumes.setScreenVolume("ben", 0);
+    expect(volumes.isScreenAudible(ben)).toBe(false);
+    volumes.setScreenVolume("ben", 1);
+    video.choices.set(ben, "screen", false);
+    expect(volumes.isScreenAudible(ben)).toBe(false);
+  });
+
+  test("that is paused or delayed keeps the user's connection from being called good", () => {
+    const { room, video } = joined();
+    expect([video.ownQuality("good"), video.ownQuality(undefined)]).toEqual(["good", "unknown"]);
+    room.isVideoDelayed.mockImplementation((id) => id === "ben");
+    expect([video.isDelayed(ben, "screen"), video.ownQuality("good")]).toEqual([true, "fair"]);
+    room.videoStatus.mockReturnValue("bandwidth");
+    expect(video.isDelayed(ben, "screen")).toBe(false);
+    expect([video.ownQuality("good"), video.ownQuality("poor")]).toEqual(["fair", "poor"]);
   });
 
   test("keeps its screen's audio when the voice is turned down, or incoming video off", () => {

@@ -51,6 +51,7 @@ test("a viewer stops watching a screen with its audio, a camera, and all video",
   await ada.get("person-screen-volume").fill("0");
   await expectToHear(ada, [ben.tone]);
   await ada.get("person-screen-volume").fill("100");
+  await expect(ada.get("person-watch-camera")).toHaveText("Stop watching camera");
   await ada.get("person-watch-camera").click();
   await expectToSee(ada, [ben.screenPicture]);
   await expect(ada.tile(ben).getByTestId("tile-open")).toHaveAccessibleName(/Not watching/);
@@ -59,6 +60,7 @@ test("a viewer stops watching a screen with its audio, a camera, and all video",
   await expectToHear(ada, [ben.tone]);
   await expectNoVideo(ada);
   await expect(ada.get("screen-watch")).toBeFocused();
+  await expect(ada.get("screen-audio-on")).toBeHidden();
   await expectAccessible(ada.page);
   await ada.page.keyboard.press("Enter");
   await expectToSee(ada, [ben.screenPicture]);
@@ -67,6 +69,13 @@ test("a viewer stops watching a screen with its audio, a camera, and all video",
   await ada.get("devices").click();
   await ada.get("room-incoming-video").check();
   await expectNoVideo(ada);
+  await ada.page.keyboard.press("Escape");
+  await expect(ada.get("screen-audio-on")).toBeVisible();
+  await expectToHear(ada, [ben.tone, ben.screenTone]);
+  await expectAccessible(ada.page);
+  await ada.get("screen-mute").press("Enter");
+  await expect(ada.get("screen-watch")).toBeFocused();
+  await expectToHear(ada, [ben.tone]);
   await ada.page.reload();
   await ada.expectConnected();
   await expect(ada.get("screen-watch")).toBeVisible();

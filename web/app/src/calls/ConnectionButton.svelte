@@ -6,9 +6,9 @@
   /** The connection quality indicator, with statistics in a popover. */
   const { language } = usePage();
   const transport = $derived.by(useRoomPart("transport"));
-  const { quality: video } = $derived.by(useRoomPart("video"));
+  const video = $derived.by(useRoomPart("video"));
   const t = $derived(language.t.connection);
-  const score = $derived(transport.qualityScore ?? "unknown");
+  const score = $derived(video.ownQuality(transport.qualityScore));
   const words = $derived(language.t.tile.quality[score]);
   const figures = $derived.by(() => {
     const { quality } = transport;
@@ -16,9 +16,10 @@
     if (quality?.roundTrip !== undefined) rows.push([t.roundTrip, `${Math.round(quality.roundTrip)} ms`]);
     if (quality?.loss !== undefined) rows.push([t.loss, `${(quality.loss * 100).toFixed(1)} %`]);
     if (quality?.jitter !== undefined) rows.push([t.jitter, `${Math.round(quality.jitter)} ms`]);
-    if (video) {
-      rows.push([t.picture, `${video.width} × ${video.height}, ${t.frames(Math.round(video.framesPerSecond))}`]);
-      rows.push([t.freezes, String(video.freezes)]);
+    if (video.quality) {
+      const { width, height, framesPerSecond, freezes } = video.quality;
+      rows.push([t.picture, `${width} × ${height}, ${t.frames(Math.round(framesPerSecond))}`]);
+      rows.push([t.freezes, String(freezes)]);
     }
     return rows;
   });

@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { User } from "@hubbub/client";
   import { usePage, useRoomPart } from "../state/context";
+  import DelayedLabel from "../video/DelayedLabel.svelte";
   import VideoNotice from "../video/VideoNotice.svelte";
   import VideoTrack from "../video/VideoTrack.svelte";
   import Avatar from "../ui/Avatar.svelte";
@@ -44,6 +45,10 @@
       concealed={!receiving}
       {onaspect}
     />
+  {/if}
+  {#if who && isVideo && video.isDelayed(who, source)}
+    <!-- The call's header covers the top of the stage. -->
+    <DelayedLabel top={large ? "80px" : "6px"} />
   {/if}
   {#if !receiving}
     <Avatar person={own ? { id: roster.self.user, name: roster.self.name } : person} size={portrait} />

@@ -36,9 +36,13 @@
   const isModerator = $derived(["owner", "moderator"].includes(people.of(person.user)?.role ?? ""));
   const sources = ["camera", "screen"] as const;
   const watchLabels = $derived({
-    camera: { start: language.t.video.watch, stop: language.t.video.stopWatching },
+    camera: { start: language.t.video.watchCamera, stop: language.t.video.stopWatchingCamera },
     screen: { start: language.t.video.watchScreen, stop: language.t.video.stopWatchingScreen },
   });
+  const watchIcons = {
+    camera: { start: "video-play", stop: "video-off" },
+    screen: { start: "screen-play", stop: "screen-off" },
+  } as const;
   const roles: { role: Role; testid: string }[] = [
     { role: "host", testid: "person-role-host" },
     { role: "speaker", testid: "person-role-speaker" },
@@ -133,7 +137,7 @@
       {#each sources.filter((source) => person[source]) as source (source)}
         {@const watches = video.choices.watches(person, source)}
         <MenuItem
-          icon={watches ? "eye-off" : "eye"}
+          icon={watchIcons[source][watches ? "stop" : "start"]}
           testid="person-watch-{source}"
           onclick={() => watch(source, !watches)}
         >

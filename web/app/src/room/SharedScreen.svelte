@@ -5,6 +5,7 @@
   import Icon from "../ui/Icon.svelte";
   import Popover from "../ui/Popover.svelte";
   import VolumeSlider from "../ui/VolumeSlider.svelte";
+  import DelayedLabel from "../video/DelayedLabel.svelte";
   import { frameOf } from "../video/framing";
   import { FullScreen } from "../video/fullscreen.svelte";
   import VideoTrack from "../video/VideoTrack.svelte";
@@ -80,6 +81,7 @@
         }}
       />
     {/if}
+    {#if video.isDelayed(presenter, "screen")}<DelayedLabel />{/if}
     <p class="absent" role="status" data-testid="screen-status">
       {receiving ? "" : video.whyAbsent(presenter, "screen") || t.screenLoading}
     </p>

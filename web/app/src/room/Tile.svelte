@@ -51,7 +51,7 @@
   const speaking = $derived(roster.isSpeaking(person));
   const published = $derived(attributesOf(person));
   const deafened = $derived(own ? voice.deafened : published.deafened);
-  const quality = $derived(own ? (transport.qualityScore ?? "unknown") : published.quality);
+  const quality = $derived(own ? video.ownQuality(transport.qualityScore) : published.quality);
   const away = $derived(person.state === "reconnecting");
   const track = $derived(blocked ? null : video.of(person, "camera"));
   const status = $derived(blocked ? "off" : video.status(person, "camera"));
@@ -74,8 +74,10 @@
     cameraAspect ? Math.max(frame.height, (frame.width * (aspect ?? portraitAspect)) / cameraAspect) / 100 : 1,
   );
   const isRemoteCamera = $derived(!own && !blocked);
-  // Compact tiles show only bad connection quality.
-  const showBars = $derived(density === "compact" ? quality === "poor" || quality === "lost" : quality !== "unknown");
+  // Only bad quality is shown on a compact tile, or beside the notice that the user's connection is slow.
+  const showBars = $derived(
+    density === "compact" || status === "bandwidth" ? quality === "poor" || quality === "lost" : quality !== "unknown",
+  );
   /** The soundboard sound they just played. */
   const sound = $derived(soundboard?.played.get(person.user));
   const label = $derived(

@@ -7,6 +7,7 @@
   /** Offers the shared screens that the user is not watching. */
   const { language } = usePage();
   const video = $derived.by(useRoomPart("video"));
+  const volumes = $derived.by(useRoomPart("volumes"));
   const t = $derived(language.t.video);
 
   async function watch(person: Participant) {
@@ -16,6 +17,12 @@
     await tick();
     document.querySelector<HTMLElement>("[data-undoes=watch]")?.focus({ preventScroll: true });
   }
+
+  function mute(person: Participant) {
+    // This button is about to go, so its neighbor takes the focus.
+    document.querySelector<HTMLElement>(`[data-watches="${CSS.escape(person.id)}"]`)?.focus({ preventScroll: true });
+    video.choices.set(person, "screen", false);
+  }
 </script>
 
 {#if video.stoppedScreens.length > 0}
@@ -24,6 +31,18 @@
       <li>
         <Icon name="screen" size={18} />
         <span class="cut">{t.screen(person.name)}</span>
+        {#if volumes.isScreenAudible(person)}
+          <span class="audio" data-testid="screen-audio-on">{t.screenAudioOn}</span>
+          <button
+            type="button"
+            class="mute"
+            data-testid="screen-mute"
+            aria-label="{t.muteScreen}: {t.screen(person.name)}"
+            onclick={() => mute(person)}
+          >
+            {t.muteScreen}
+          </button>
+        {/if}
         <button
           type="button"
           data-testid="screen-watch"
@@ -66,5 +85,15 @@
     background: var(--ember);
     color: var(--ember-ink);
     font-weight: 600;
+  }
+  .audio {
+    flex: none;
+    color: var(--ink-soft);
+    font-size: 0.8125rem;
+  }
+  .mute {
+    padding: 0 12px;
+    background: var(--ember-wash);
+    color: var(--ink);
   }
 </style>

@@ -21,7 +21,7 @@ export class VideoChoices {
     return this.#exceptions[source].get(user) ?? this.#preferences.incomingVideo;
   }
 
-  /** Whether the user stopped this very screen. Turning off incoming video leaves a screen's audio on. */
+  /** Whether the user stopped this person's screen. Turning off incoming video leaves a screen's audio on. */
   stoppedScreen({ user }: Participant): boolean {
     return this.#exceptions.screen.get(user) === false;
   }
@@ -36,10 +36,5 @@ export class VideoChoices {
     this.#preferences.incomingVideo = on;
     for (const exceptions of Object.values(this.#exceptions))
       for (const [user, watches] of exceptions) if (watches) exceptions.delete(user);
-  }
-
-  /** A choice about a screen lasts for that share only. */
-  shareEnded(person: Participant): void {
-    if (this.#exceptions.screen.delete(person.user)) this.onscreenchange(person);
   }
 }

@@ -1,10 +1,19 @@
-import { canShareScreen, type Participant, type ScreenMode, type VideoQuality, type VideoStatus } from "@hubbub/client";
+import {
+  canShareScreen,
+  type Participant,
+  type QualityScore,
+  type ScreenMode,
+  type VideoQuality,
+  type VideoStatus,
+} from "@hubbub/client";
 import { toCaptureError } from "../app/capture.svelte";
 import type { Page } from "../app/page.svelte";
 import type { VoiceRoom } from "../app/voice-client";
 import { VideoChoices } from "./video-choices.svelte";
 
 export type VideoSource = "camera" | "screen";
+
+const sources = ["camera", "screen"] as const;
 
 /** Maximum received video tracks in a room. */
 const roomVideoSlots = 8;
@@ -59,12 +68,6 @@ export class Video {
       () => (page.camera.onreplaced = () => {}),
       room.on("video", () => void this.#changes++),
       room.on("videoStatus", () => void this.#changes++),
-      room.on("participantUpdated", (person, before) => {
-        if (before.screen && !person.screen) this.choices.shareEnded(person);
-      }),
-      room.on("participantJoined", (person) => {
-        if (!person.screen) this.choices.shareEnded(person);
-      }),
       room.on("camera", (track, error) => {
         this.camera = track;
         if (track) page.camera.error = null;
@@ -106,6 +109,19 @@ export class Video {
   whyAbsent(person: Participant, source: VideoSource): string {
     const reasons: Partial<Record<VideoStatus, string>> = this.#page.language.t.video.absent;
     return reasons[this.status(person, source)] ?? "";
+  }
+
+  /** Whether the video is on display, but several seconds late. */
+  isDelayed(person: Participant, source: VideoSource): boolean {
+    return this.status(person, source) === "receiving" && this.#room.isVideoDelayed(person.id, source);
+  }
+
+  /** The user's connection quality, given that of their audio. It is not good while it pauses or delays a video. */
+  ownQuality(audio: QualityScore | undefined): QualityScore | "unknown" {
+    if (audio !== "good") return audio ?? "unknown";
+    const isLimited = (person: Participant) =>
+      sources.some((source) => this.status(person, source) === "bandwidth" || this.isDelayed(person, source));
+    return this.#people().some(isLimited) ? "fair" : "good";
   }
 
   /** The localized reason why the user cannot publish; empty if they can. */

@@ -55,6 +55,10 @@ export class Volumes {
     this.applyScreen(person);
   }
 
+  isScreenAudible(person: Participant): boolean {
+    return !this.isScreenStopped(person) && this.#stored.screenVolumeOf(person.user) > 0;
+  }
+
   /** Sets the screen audio's volume, which without that would follow the voice's. */
   applyScreen(person: Participant): void {
     this.#room.setScreenVolume(person.id, this.isScreenStopped(person) ? 0 : this.#stored.screenVolumeOf(person.user));
