@@ -13,7 +13,9 @@ const (
 	capacityAlpha = 0.05 // EWMA weight of a new capacity sample
 	packetBits    = 1200 * 8
 
-	// While less than idleRatio of the rate is sent, overuse reduces the rate by idleBackoff at most.
+	// While less than idleRatio of the rate is sent, overuse reduces the rate by idleBackoff at most, once per
+	// idlePause. A receiver whose CPU stalls reports overuse many times in a row.
+	idlePause   = time.Second
 	idleRatio   = 0.6
 	idleBackoff = 0.75
 
@@ -31,10 +33,11 @@ const (
 
 // aimd is the rate controller of draft-ietf-rmcat-gcc-02, section 5.5.
 type aimd struct {
-	rate    float64 // bits per second
-	changed time.Duration
-	reduced time.Duration // time of the last decrease
-	holding bool
+	rate        float64 // bits per second
+	changed     time.Duration
+	reduced     time.Duration // time of the last decrease
+	idleReduced time.Duration // the same, while mostly idle
+	holding     bool
 
 	bottleneck float64       // the acked rate at the last decrease; 0 once the queue is gone
 	drained    time.Duration // by how much sending less than that should have shortened the queue
@@ -101,7 +104,9 @@ func (a *aimd) decrease(now time.Duration, acked, sent *ackedRate) {
 	}
 	if sentBps, _ := sent.rate(); sentBps < idleRatio*a.rate && ackedBps >= backoff*sentBps {
 		// The acked rate is that of a mostly idle sender, such as a screen at the turn of a page, and not the link's.
-		a.rate = max(idleBackoff*a.rate, min(a.rate, backoff*ackedBps))
+		if now-a.idleReduced >= idlePause {
+			a.rate, a.idleReduced = max(idleBackoff*a.rate, min(a.rate, backoff*ackedBps)), now
+		}
 		return
 	}
 	if ackedBps < a.capacity-a.deviation() {
