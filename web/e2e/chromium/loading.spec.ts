@@ -55,7 +55,7 @@ test("a chunk that an upgrade has removed does not interrupt a room", async ({ p
   await ada.get("settings").click();
   await ada.get("settings-noise-strong").check();
   await expect(ada.get("settings-noise-failed")).toBeVisible();
-  await expect(ada.page.getByText("A new version is available")).toBeVisible();
+  await expect(ada.get("toast").filter({ hasText: "A new version is available" })).toBeVisible();
   await expect(ada.page.locator("body")).toHaveAttribute("data-loaded", "once");
   await expectToHearEachOther(ada, ben);
 });
