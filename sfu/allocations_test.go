@@ -31,18 +31,24 @@ func TestForwardingDoesNotAllocate(t *testing.T) {
 	}).Marshal()
 	require.NoError(t, err)
 	speech, before := []byte("speech"), viewer.transport.sent.Load()
-	const runs = 50
-	assert.Zero(t, testing.AllocsPerRun(runs, func() {
-		r.now.Add(int64(20 * time.Millisecond))
+	const runs = 100
+	// Audio and video are measured apart, since sync.Pool drops a quarter of its items under the race detector.
+	allocations := func(receive func()) float64 {
+		return testing.AllocsPerRun(runs, func() {
+			r.now.Add(int64(10 * time.Millisecond))
+			anna.peer.worker.Enter()
+			defer anna.peer.worker.Leave()
+			receive()
+		})
+	}
+	assert.Zero(t, allocations(func() { anna.send(speech, 20, true) }), "audio")
+	assert.Zero(t, allocations(func() {
 		binary.BigEndian.PutUint16(frame[2:], camera.seq)
 		binary.BigEndian.PutUint32(frame[4:], uint32(int64(r.clock())*9/100_000))
 		binary.BigEndian.PutUint16(frame[14:], 0x8000|camera.picture)
 		camera.seq++
 		camera.picture++
-		anna.peer.worker.Enter()
 		anna.peer.ReceiveRTP(frame)
-		anna.send(speech, 20, true)
-		anna.peer.worker.Leave()
-	}))
+	}), "video")
 	assert.GreaterOrEqual(t, viewer.transport.sent.Load()-before, int64(2*runs))
 }
