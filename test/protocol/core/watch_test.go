@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
@@ -29,7 +30,7 @@ func TestInvalidWatchListsAreNamed(t *testing.T) {
 		"[" + strings.Repeat(camera+",", 100) + camera + "]":      "101 entries (limit 100)",
 	} {
 		err := ada.Call(t.Context(), "watch", object{"videos": json.RawMessage(videos)}, nil)
-		assert.ErrorContains(t, err, want)
+		require.ErrorContains(t, err, want)
 	}
 	for want, muted := range map[string][]string{"mutedScreens[1] must be": {"p", ""}, "101 entries": make([]string, 101)} {
 		assert.ErrorContains(t, ada.Call(t.Context(), "watch", object{"mutedScreens": muted}, nil), want)
