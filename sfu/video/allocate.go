@@ -14,7 +14,7 @@ const (
 	unmeasuredRate = 1_500_000
 	fastLinkRate   = 25_000_000 // see AssumeFastLink
 
-	// reportPauseAfter is how long a pause lasts before the client is told. Shorter ones are part of starting up.
+	// reportPauseAfter is how long a pause lasts before the client is notified. Shorter ones occur at startup.
 	reportPauseAfter = time.Second
 	// A screen is reported as delayed from a backlog of reportDelayAbove, until reportDelayFor after the last such.
 	reportDelayAbove = 5 * time.Second

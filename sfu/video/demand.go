@@ -42,7 +42,7 @@ type demand struct {
 	last track.Encoding
 }
 
-// updateDemand switches layers on and off, and returns those that are on. changed is set if the publisher must be told.
+// updateDemand switches layers on and off, and returns those that are on. changed is set if the publisher must be notified.
 //
 // A silent layer stays on while anybody watches. The publisher cannot send it at present, and it would otherwise be
 // offered to viewers as if it could.

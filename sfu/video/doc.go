@@ -8,7 +8,7 @@
 // The slots go to the videos that a subscriber watches, or else to screens and recent speakers (assign.go). Sources send
 // up to three layers, from which package encoding builds one decodable stream per slot. Ten times a second, package
 // bandwidth selects the layers (allocate.go). A camera that does not fit pauses, and a screen is sent late. Publishers are
-// told which layers are in use, so that they encode no others (demand.go).
+// notified of the layers in use, so that they encode no others (demand.go).
 //
 // Equal-sized packets of a frame are sent with UDP GSO (see sfu/port), at a third of the cost. NACKed packets are
 // retransmitted from the slot's history (RTX). Each subscriber has a quota of keyframes (keyframes.go). Sender reports

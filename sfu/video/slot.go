@@ -38,8 +38,8 @@ type slot struct {
 	used, usedBefore track.LayerSet   // layers last requested from the track, and before that
 	paused           bool             // no layer fits the bandwidth
 	pausedAt         time.Duration
-	reason           track.PauseReason // as told to the client
-	delayed          bool              // as told to the client
+	reason           track.PauseReason // as reported to the client
+	delayed          bool              // as reported to the client
 	delayedUntil     time.Duration
 	wanted           track.Encoding                 // the encoding to be sent; while paused, the last one
 	temporal         uint8                          // and its highest temporal layer

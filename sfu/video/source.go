@@ -36,7 +36,7 @@ type Source struct {
 	updatedAt time.Duration // of the last updateDemand
 	usedAt    time.Duration // when any layer last had a viewer
 	shedding  shedding
-	replaced  bool // it has replaced another source, and the client has yet to be told that all layers are on
+	replaced  bool // it has replaced another source, and the client has yet to be notified that all layers are on
 }
 
 // stream is one simulcast layer: an incoming RTP stream and its RTX stream (RFC 4588).
