@@ -17,7 +17,7 @@ const allLayers = 1<<track.MaxLayers - 1
 func (p *videoPerson) wanted(source track.Source) track.LayerSet {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if layers, told := p.layers[source]; told {
+	if layers, notified := p.layers[source]; notified {
 		return layers
 	}
 	return allLayers

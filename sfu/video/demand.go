@@ -22,7 +22,7 @@ const (
 	wakeSettling = (meterValues + 1) * meterInterval
 )
 
-// Layers tells a publisher which layers of a source have viewers on any node.
+// Layers names the layers of a source that have viewers on any node.
 type Layers struct {
 	Source track.Source
 	// Wanted is empty if nobody watches. The publisher then sends just enough of its first layer to keep the track live.

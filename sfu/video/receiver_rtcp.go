@@ -19,7 +19,7 @@ const (
 	maxFeedbackPackets = 8
 )
 
-// updateDemand tells the client which layers are wanted, where that has changed.
+// updateDemand notifies the client of changes in the wanted layers.
 func (r *Receiver) updateDemand(now time.Duration) {
 	var space [2]Layers // a camera and a screen
 	changes := space[:0]
