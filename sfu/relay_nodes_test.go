@@ -104,7 +104,8 @@ func (w *direction) note(packet []byte) (sound bool) {
 	}
 	_, _, keyframe := format.ParseKeyframeRequest(packet)
 	_, _, packets := format.ParseNACK(packet)
-	if !keyframe && !packets && !format.ParseTrackInfo(packet, func(uint32, *format.TrackInfo) {}) &&
+	_, _, capacity := format.ParseCapacity(packet)
+	if !keyframe && !packets && !capacity && !format.ParseTrackInfo(packet, func(uint32, *format.TrackInfo) {}) &&
 		!format.ParseWants(packet, func(uint32, format.Key, track.LayerSet) {}) {
 		panic(fmt.Sprintf("a relay sent % x", packet))
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"hubbub/sfu/track"
@@ -13,9 +14,10 @@ import (
 
 // fakeVideo is a fake camera or screen. It implements track.Upstream.
 type fakeVideo struct {
-	node *node
-	feed track.Input
-	csrc uint32
+	capacity atomic.Int64
+	node     *node
+	feed     track.Input
+	csrc     uint32
 
 	mu        sync.Mutex
 	wanted    track.LayerSet
@@ -54,6 +56,8 @@ func (v *fakeVideo) WantLayers(wanted track.LayerSet) {
 	defer v.mu.Unlock()
 	v.wanted = wanted
 }
+
+func (v *fakeVideo) FitTo(capacity int) { v.capacity.Store(int64(capacity)) }
 
 func (v *fakeVideo) Encodings(_ time.Duration, to []track.Encoding) []track.Encoding {
 	v.mu.Lock()

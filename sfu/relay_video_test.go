@@ -350,3 +350,15 @@ func shownExample() []byte {
 	})
 	return b
 }
+
+func TestCapacityCrossesNodesAndExpires(t *testing.T) {
+	n, link, camera, a := newVideoNodes(t, 1)
+	n.roll(20, camera)
+	a.live[0].SetCapacity(a, 70_000)
+	n.roll(2*memory, camera)
+	require.EqualValues(t, 70_000, camera.capacity.Load())
+
+	link.back.connect(nil)
+	n.roll(2*memory, camera)
+	require.Zero(t, camera.capacity.Load())
+}

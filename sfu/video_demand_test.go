@@ -160,3 +160,43 @@ func TestOneViewerCannotCauseAKeyframeStorm(t *testing.T) {
 		})
 	}
 }
+
+func TestCameraIsFittedToItsOnlyViewer(t *testing.T) {
+	r := newVideoRoom(t)
+	camera := r.simulcast()
+	anna, usual := camera[0].person, camera[0].size
+	bitrate := func() int {
+		anna.mu.Lock()
+		defer anna.mu.Unlock()
+		return anna.bitrate
+	}
+	play := func(seconds int) {
+		for range seconds {
+			if camera[0].size = usual; bitrate() > 0 {
+				camera[0].size = min(bitrate()/8/fps, 1100)
+			}
+			camera.obey(fps)
+		}
+	}
+	viewer := r.join("viewer", 2, videoOptions{slots: 1})
+	play(10)
+	require.Zero(t, bitrate(), "a fast link limits the camera")
+
+	viewer.downlink.rate = 380_000
+	play(40)
+	assert.GreaterOrEqual(t, bitrate(), 200_000)
+	assert.Less(t, bitrate(), 380_000)
+	assert.Equal(t, 0, viewer.layer(camera))
+
+	viewer.downlink.rate = 90_000
+	play(30)
+	assert.Positive(t, bitrate())
+	assert.Less(t, bitrate(), 90_000)
+	viewer.videoPackets(0)
+	play(5)
+	assert.Greater(t, len(viewer.videoPackets(0)), 2*fps)
+
+	r.join("other", 3, videoOptions{slots: 1})
+	play(3)
+	assert.Zero(t, bitrate(), "a weak viewer sets the quality for another")
+}

@@ -82,8 +82,9 @@ type videoPerson struct {
 	transportNumber uint16
 	downlink        testLink
 
-	mu     sync.Mutex
-	layers map[track.Source]track.LayerSet // as last notified
+	mu      sync.Mutex
+	layers  map[track.Source]track.LayerSet // as last notified
+	bitrate int                             // of the last Layers
 }
 
 // testLink simulates a downlink with a drop-tail queue and a client that sends TWCC feedback.
@@ -159,7 +160,7 @@ func (r *videoRoom) join(id string, csrc uint32, o videoOptions) *videoPerson {
 		OnLayers: func(l Layers) {
 			person.mu.Lock()
 			defer person.mu.Unlock()
-			person.layers[l.Source] = l.Wanted
+			person.layers[l.Source], person.bitrate = l.Wanted, l.Bitrate
 		},
 	})
 	r.people = append(r.people, person)

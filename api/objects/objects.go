@@ -293,6 +293,9 @@ type layersEvent struct {
 	// The indexes of the layers, in the order of the offer. If it is empty, send only enough of the first to keep the
 	// track alive.
 	Wanted []int `json:"wanted"`
+	// In bit/s. It is present while a camera has one viewer, whose link allows at most the worst layer. Fit that layer's
+	// bitrate and size to it.
+	Bitrate int `json:"bitrate,omitempty"`
 }
 
 type slotsEvent struct {
@@ -396,7 +399,7 @@ func (Encoder) BitrateExceeded(most int) []byte {
 
 // Layers encodes a layers notification.
 func (Encoder) Layers(l sfu.Layers) []byte {
-	return noticeLayers.Frame(layersEvent{Source: string(l.Source), Wanted: l.Wanted.Indexes()})
+	return noticeLayers.Frame(layersEvent{Source: string(l.Source), Wanted: l.Wanted.Indexes(), Bitrate: l.Bitrate})
 }
 
 // EncodeError encodes err as a JSON [wire.Error].

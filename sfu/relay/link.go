@@ -152,6 +152,7 @@ func (l *Link) RemoveSource(s *Source) {
 	}
 	if s.video != nil {
 		s.video.WantLayers(0)
+		s.video.FitTo(0)
 	}
 }
 

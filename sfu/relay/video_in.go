@@ -26,6 +26,7 @@ type videoSource struct {
 	// mu may be taken with any other lock held. Only link.sending is taken while holding it.
 	mu                  sync.Mutex
 	wanted              track.LayerSet
+	capacity            int            // see FitTo
 	resumed             track.LayerSet // layers requested again that have had no packet since
 	sources             [track.MaxLayers]uint64
 	keyframeRequestedAt [track.MaxLayers]time.Duration // time of the last keyframe request
@@ -103,6 +104,21 @@ func (u *videoSource) WantLayers(wanted track.LayerSet) {
 		wanted,
 	)
 	u.link.transmit(b)
+}
+
+// FitTo implements track.Upstream.
+func (u *videoSource) FitTo(capacity int) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if capacity != u.capacity {
+		u.capacity = capacity
+		u.sendCapacity(capacity)
+	}
+}
+
+func (u *videoSource) sendCapacity(capacity int) {
+	var buffer [format.PacketsHeader]byte
+	u.link.transmit(format.AppendCapacity(buffer[:0], u.Key, capacity))
 }
 
 // Encodings implements track.Upstream.
@@ -350,10 +366,14 @@ func (l *Link) tickVideo(now time.Duration) (hasSources, receives bool) {
 		hasSources = true
 		if current := c.Current(); current != nil && current.NewerThan(&u.Input) {
 			u.WantLayers(0) // superseded by another input
+			u.FitTo(0)
 		}
 		u.mu.Lock()
-		wanted := u.wanted
+		wanted, capacity := u.wanted, u.capacity
 		u.mu.Unlock()
+		if repeat && capacity != 0 {
+			u.sendCapacity(capacity)
+		}
 		for layer := range u.streams {
 			if t := &u.streams[layer]; wanted.Has(uint8(layer)) && t.source != 0 && t.receivedAt != 0 {
 				receives = receives || now-t.receivedAt < refreshInterval

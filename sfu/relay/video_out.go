@@ -57,8 +57,9 @@ type outgoingTrack struct {
 	key           format.Key
 	wanted        track.LayerSet // layers the other node has requested
 	until         time.Duration
-	requestSerial uint32 // serial number of that request
-	hasRequest    bool   // a request has been received
+	capacityUntil time.Duration // when the capacity that it has reported expires; 0: none
+	requestSerial uint32        // serial number of that request
+	hasRequest    bool          // a request has been received
 	encodings     [track.MaxLayers]outgoingLayer
 	announced     track.LayerSet // layers announced to the other node
 }
@@ -164,6 +165,7 @@ func (v *videoSender) findKey(key format.Key) *outgoingTrack {
 
 func (v *videoSender) vacate(s *outgoingTrack) {
 	s.track.Want(v, 0)
+	s.track.SetCapacity(v, 0)
 	for i := range s.encodings {
 		s.encodings[i].clearHistory()
 	}
@@ -324,6 +326,13 @@ func (v *videoSender) receiveRequest(now time.Duration, packet []byte) (ok bool)
 			s.track.RequestKeyframe(s.encodings[layer].source)
 		}
 		return ok
+	case format.RequestCapacity:
+		key, capacity, ok := format.ParseCapacity(packet)
+		if s := v.findKey(key); ok && s != nil {
+			s.capacityUntil = now + softStateTTL
+			s.track.SetCapacity(v, capacity)
+		}
+		return ok
 	case format.RequestPackets:
 		r, numbers, ok := format.ParseNACK(packet)
 		if ok {
@@ -391,6 +400,10 @@ func (v *videoSender) Tick() {
 	for _, s := range v.slots {
 		if s.wanted != 0 && now >= s.until {
 			v.want(s, 0)
+		}
+		if s.capacityUntil != 0 && now >= s.capacityUntil {
+			s.capacityUntil = 0
+			s.track.SetCapacity(v, 0)
 		}
 	}
 	everything := now-v.announcedAt >= refreshInterval

@@ -47,6 +47,9 @@ type Track struct {
 	mu     sync.Mutex
 	wanted map[any]LayerSet // by subscriber or relay; no set is empty
 	union  LayerSet         // of wanted
+
+	capacities map[any]int // by subscriber or relay; none is 0
+	capacity   int         // that of the only viewer, or 0
 }
 
 // Input is a connection that carries a track's packets: a client's m-line or a relay.
@@ -68,6 +71,9 @@ type Upstream interface {
 	// WantLayers sets the layers that subscribers on this node use or are switching to. It is called on every change
 	// and when the input becomes current. Other layers need not be NACKed or relayed from another node.
 	WantLayers(wanted LayerSet)
+	// FitTo sets the capacity of the track's only viewer on this node in bits per second, or 0. It is called like
+	// WantLayers.
+	FitTo(capacity int)
 	// Encodings appends the layers that are being sent or would be if wanted, worst first.
 	Encodings(now time.Duration, to []Encoding) []Encoding
 }
@@ -95,6 +101,7 @@ func (t *Track) Accept(f *Input) bool {
 			if f.Upstream != nil {
 				t.mu.Lock()
 				f.Upstream.WantLayers(t.union)
+				f.Upstream.FitTo(t.capacity)
 				t.mu.Unlock()
 			}
 			return true
@@ -140,6 +147,7 @@ func (t *Track) Want(by any, layers LayerSet) {
 	} else {
 		t.wanted[by] = layers
 	}
+	t.updateCapacity()
 	var union LayerSet
 	for _, set := range t.wanted {
 		union |= set
@@ -150,6 +158,41 @@ func (t *Track) Want(by any, layers LayerSet) {
 	t.union = union
 	if f := t.current.Load(); f != nil {
 		f.Upstream.WantLayers(union)
+	}
+}
+
+// SetCapacity sets how many bits per second a subscriber or relay can receive, while that allows at most the worst
+// layer. The publisher learns it only while there is no other viewer. Each must eventually set 0.
+func (t *Track) SetCapacity(by any, rate int) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	switch {
+	case rate == 0:
+		delete(t.capacities, by)
+	case t.capacities == nil:
+		t.capacities = map[any]int{by: rate}
+	default:
+		t.capacities[by] = rate
+	}
+	t.updateCapacity()
+}
+
+// updateCapacity passes a change of the only viewer's capacity upstream. The caller holds t.mu.
+func (t *Track) updateCapacity() {
+	capacity := 0
+	if len(t.capacities) == 1 {
+		for by, rate := range t.capacities {
+			if len(t.wanted) == 0 || len(t.wanted) == 1 && t.wanted[by] != 0 {
+				capacity = rate
+			}
+		}
+	}
+	if capacity == t.capacity {
+		return
+	}
+	t.capacity = capacity
+	if f := t.current.Load(); f != nil {
+		f.Upstream.FitTo(capacity)
 	}
 }
 

@@ -63,6 +63,7 @@ func (s *Subscriber) allocate(now time.Duration) {
 		} else {
 			s.play(now, t, layers[choice.Layer])
 		}
+		s.updateCapacity(now, t, usable, budget.Starting)
 		if t.lane == bandwidth.Bulk && s.pacer.Backlog(t.lane) > reportDelayAbove {
 			t.delayedUntil = now + reportDelayFor
 		}

@@ -27,6 +27,8 @@ type Layers struct {
 	Source track.Source
 	// Wanted is empty if nobody watches. The publisher then sends just enough of its first layer to keep the track live.
 	Wanted track.LayerSet
+	// Bitrate is what the worst layer is to be fitted to, in bits per second; 0: nothing. See track.Track.SetCapacity.
+	Bitrate int
 }
 
 // demand is whether the publisher has been asked for a layer. Clients may ignore that, so it says nothing about what
@@ -48,6 +50,13 @@ type demand struct {
 // offered to viewers as if it could.
 func (s *Source) updateDemand(now time.Duration) (on track.LayerSet, changed bool) {
 	wanted, newest := track.LayerSet(s.wanted.Load()), s.newestPacket()
+	capacity := int(s.capacity.Load())
+	s.fittedTo, changed = capacity, capacity != s.fittedTo
+	for _, t := range s.streams {
+		if capacity > 0 && t.rank == 0 {
+			wanted |= 1 << t.layer // a paused viewer resumes once it is measured to fit
+		}
+	}
 	// The time for which a source was stopped does not count. Its viewers need a moment to return.
 	restarted := now-s.updatedAt >= time.Second && s.updatedAt-s.usedAt < layerLinger
 	if s.updatedAt = now; wanted != 0 || newest == 0 || restarted {

@@ -84,6 +84,8 @@ type placeholderUpstream struct{}
 func (placeholderUpstream) RequestKeyframe(uint64)    {}
 func (placeholderUpstream) WantLayers(track.LayerSet) {}
 
+func (placeholderUpstream) FitTo(int) {}
+
 func (placeholderUpstream) Encodings(_ time.Duration, to []track.Encoding) []track.Encoding {
 	e := track.Encoding{Stream: placeholderStream, Temporal: 1}
 	for i := range e.Rates {

@@ -29,7 +29,7 @@ func (r *Receiver) updateDemand(now time.Duration) {
 			continue
 		}
 		if on, changed := s.updateDemand(now); changed || s.replaced {
-			changes, s.replaced = append(changes, Layers{Source: s.plan.Kind, Wanted: on}), false
+			changes, s.replaced = append(changes, Layers{Source: s.plan.Kind, Wanted: on, Bitrate: s.fittedTo}), false
 		}
 	}
 	r.mu.Unlock()

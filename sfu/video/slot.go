@@ -47,6 +47,7 @@ type slot struct {
 	frame            uint32                         // its incoming timestamp
 	offeredAt        [track.MaxLayers]time.Duration // when each layer's keyframe last caused an allocation
 	keyframe         keyframeState
+	capacity         capacity
 
 	stream  *encoding.Stream // nil until the slot has had a track
 	history *encoding.History[retainedPacket]
@@ -95,12 +96,13 @@ func (t *slot) codec(c encoding.Codec) (found sdp.VideoFormat, ok bool) {
 func (t *slot) occupy(sink Sink, c *track.Track) {
 	if t.occupant != nil {
 		t.occupant.Want(sink, 0)
+		t.occupant.SetCapacity(sink, 0)
 		t.stream.Pause()
 	}
 	t.occupant, t.used, t.paused, t.wanted = c, 0, false, track.Encoding{}
 	t.replay, t.cached = replay{}, false
 	t.usedBefore, t.reason, t.keyframe, t.lane = 0, "", keyframeState{}, bandwidth.Live
-	t.delayed, t.delayedUntil = false, 0
+	t.delayed, t.delayedUntil, t.capacity = false, 0, capacity{}
 	if c != nil && c.Source == track.Screen {
 		t.lane = bandwidth.Bulk
 	}

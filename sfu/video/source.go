@@ -32,6 +32,8 @@ type Source struct {
 	Input     track.Input
 	streams   []*stream     // by layer
 	wanted    atomic.Uint32 // LayerSet
+	capacity  atomic.Int32  // see FitTo
+	fittedTo  int           // the capacity that the client was last notified of
 	busyAt    time.Duration // arrival of the last packet of a keyframe or of a slow frame
 	updatedAt time.Duration // of the last updateDemand
 	usedAt    time.Duration // when any layer last had a viewer
@@ -108,6 +110,13 @@ func (s *Source) RequestKeyframe(stream uint64) {
 // WantLayers implements track.Upstream.
 func (s *Source) WantLayers(wanted track.LayerSet) {
 	if s.wanted.Swap(uint32(wanted)) != uint32(wanted) {
+		s.receiver.client.hurry()
+	}
+}
+
+// FitTo implements track.Upstream.
+func (s *Source) FitTo(capacity int) {
+	if s.capacity.Swap(int32(capacity)) != int32(capacity) {
 		s.receiver.client.hurry()
 	}
 }

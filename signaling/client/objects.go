@@ -229,6 +229,8 @@ type ThinnedEvent struct {
 type LayersEvent struct {
 	Source string `json:"source"`
 	Wanted []int  `json:"wanted"` // indexes in the order of the offer; empty if nobody watches
+	// Bitrate is what a camera's worst layer should be fitted to for its only viewer, in bit/s; 0: nothing.
+	Bitrate int `json:"bitrate"`
 }
 
 // CallEvent is the params of call: the state of one of the user's calls changed.

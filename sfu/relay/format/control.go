@@ -22,10 +22,12 @@ import (
 //	1  wanted layers: number of entries (8), serial number (32), and for each source: CSRC (32), kind (3), 0 (2), a bit for each layer (3)
 //	2  keyframe: CSRC (32), kind (3), layer (2), 0 (3)
 //	3  NACK: CSRC (32), kind (3), layer (2), 0 (3), stream (32), the low 16 bits of each packet number
+//	4  capacity of the only viewer: CSRC (32), kind (3), 0 (5), kbit/s (16). Nodes of release 47f52390 and earlier drop it.
 const (
 	RequestLayers   = 1
 	RequestKeyframe = 2
 	RequestPackets  = 3
+	RequestCapacity = 4
 )
 
 const (
@@ -173,6 +175,20 @@ func ParseWants(b []byte, yield func(serial uint32, key Key, wanted track.LayerS
 		yield(serial, Key{binary.BigEndian.Uint32(at), at[4] >> 5}, track.LayerSet(at[4]&7))
 	}
 	return true
+}
+
+// AppendCapacity appends a capacity in bits per second, rounded down to kbit/s.
+func AppendCapacity(b []byte, key Key, rate int) []byte {
+	b = binary.BigEndian.AppendUint32(append(b, RequestVersion<<4|RequestCapacity), key.CSRC)
+	return binary.BigEndian.AppendUint16(append(b, key.Kind<<5), uint16(rate/1000))
+}
+
+// ParseCapacity returns the source and its capacity in bits per second. ok is false if the packet is malformed.
+func ParseCapacity(b []byte) (key Key, rate int, ok bool) {
+	if len(b) != 8 || b[0] != RequestVersion<<4|RequestCapacity || !isVideo(b[5]>>5) || b[5]&0x1f != 0 {
+		return Key{}, 0, false
+	}
+	return Key{binary.BigEndian.Uint32(b[1:]), b[5] >> 5}, 1000 * int(binary.BigEndian.Uint16(b[6:])), true
 }
 
 // AppendKeyframeRequest appends a keyframe request.

@@ -177,7 +177,7 @@ export class Membership {
     const [method, params] = notification;
     if (method === "sound_thinned") this.#parts.emit("soundThinned", params.most);
     else if (method === "slots") this.#parts.audio.media.setSlots(params.slots);
-    else if (method === "layers") this.#parts.video.setLayers(params.source, params.wanted);
+    else if (method === "layers") this.#parts.video.setLayers(params.source, params.wanted, params.bitrate);
     else if (method === "whispering") this.#parts.emit("whispering", params.participant, params.whispering);
     else if (method === "chat") this.#parts.chat.receive(params);
     else if (method === "caption") this.#parts.captions.receive(params);

@@ -106,3 +106,17 @@ it("starts a new connection with all layers", async () => {
   await vi.advanceTimersByTimeAsync(1_000);
   expect([FakePeerConnection.made.length, active()]).toEqual([2, [0, 1, 2]]);
 });
+
+it.each([
+  [45_000, { maxBitrate: 45_000, scaleResolutionDownBy: 4, maxFramerate: 10 }],
+  [270_000, { maxBitrate: 270_000, scaleResolutionDownBy: 4 / 1.5 }],
+])("fits the smallest layer to %i bit/s for its only viewer, and restores it", async (bitrate, fitted) => {
+  await sending();
+  await want([0]);
+  const before = encodings();
+  server.connection.notify("layers", { source: "camera", wanted: [0], bitrate });
+  await settle();
+  expect(encodings()[0]).toMatchObject(fitted);
+  await want([0]);
+  expect(encodings()).toEqual(before);
+});

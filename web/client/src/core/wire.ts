@@ -697,6 +697,11 @@ export interface LayersEvent {
    * first to keep the track alive.
    */
   readonly wanted: readonly number[];
+  /**
+   * In bit/s. It is present while a camera has one viewer, whose link allows at most the worst
+   * layer. Fit that layer's bitrate and size to it.
+   */
+  readonly bitrate?: number;
 }
 
 /** A conversation that the user is no longer in. */

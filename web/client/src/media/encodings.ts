@@ -15,6 +15,12 @@ const LAYERS = [
   { rid: "h", maxBitrate: 1_700_000 },
 ] as const;
 
+/** The smallest layer grows when its only viewer has more bits per second than it needs, and slows when far fewer. */
+const LARGER_FROM = 200_000;
+const LARGER_BY = 1.5;
+const SLOWER_BELOW = 70_000;
+const SLOWER_FRAME_RATE = 10;
+
 /** Minimum length of the longer side, in pixels, for two and three layers. */
 const TWO_LAYERS = 480;
 const THREE_LAYERS = 960;
@@ -97,7 +103,7 @@ export async function tuneCamera(
   const { width, height } = track.getSettings();
   const longer = width && height ? Math.max(width, height) : Infinity;
   await tune(sender, "maintain-framerate", (encodings) => {
-    assign(encodings, onDemand(layout(longer, encodings.length), demand, longer));
+    assign(encodings, onDemand(fitted(layout(longer, encodings.length), demand.bitrate), demand, longer));
   });
 }
 
@@ -134,6 +140,21 @@ function screenLayout(layers: readonly ScreenLayer[], pixels: number, count: num
         : Math.min(scaleResolutionDownBy, 2 ** (used - 1 - i));
     return { ...layer, scaleResolutionDownBy: Math.max(1, scale), active: i < used };
   });
+}
+
+/** Fits the smallest layer to the bitrate of its only viewer. */
+function fitted(layers: Layer[], bitrate: number | undefined): Layer[] {
+  const [first, second] = layers;
+  if (!first || !bitrate) return layers;
+  const larger = second?.active === true && bitrate >= LARGER_FROM;
+  const layer = {
+    ...first,
+    maxBitrate: bitrate,
+    scaleResolutionDownBy: (first.scaleResolutionDownBy ?? 1) / (larger ? LARGER_BY : 1),
+    // See `onDemand` for Firefox.
+    ...(bitrate < SLOWER_BELOW && firefoxVersion() === undefined ? { maxFramerate: SLOWER_FRAME_RATE } : {}),
+  };
+  return [layer, ...layers.slice(1)];
 }
 
 /** Deactivates the layers without receivers. If that is all of them, the first stays active on standby. */

@@ -5,6 +5,8 @@ export type WantedLayers = readonly number[] | "best";
 export class LayerDemand {
   /** Undefined stands for all, as on a new connection. */
   wanted: WantedLayers | undefined;
+  /** What the only viewer can receive in bits per second, while that allows at most the smallest layer. */
+  bitrate: number | undefined;
   /** The most layers that any track of this m-line had. */
   #mostUsable = 0;
 

@@ -38,10 +38,12 @@ export class VideoTransceivers {
   }
 
   /** Encodes only these layers of the source, for this track and later ones. None means standby. */
-  setLayers(source: VideoSource, wanted: WantedLayers): void {
+  setLayers(source: VideoSource, wanted: WantedLayers, bitrate?: number): void {
     const sender = this.sending.find((sending) => sending.source === source);
-    if (!sender || this.#demand[source].wanted?.toString() === wanted.toString()) return;
-    this.#demand[source].wanted = wanted;
+    const demand = this.#demand[source];
+    if (!sender || (demand.wanted?.toString() === wanted.toString() && demand.bitrate === bitrate)) return;
+    demand.wanted = wanted;
+    demand.bitrate = bitrate;
     sender.retune();
   }
 

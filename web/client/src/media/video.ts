@@ -171,8 +171,8 @@ export class Video {
   }
 
   /** Applies a `layers` notification, which is about the newest connection. */
-  setLayers(source: VideoSource, wanted: readonly number[]): void {
-    this.#media.videoTransceivers?.setLayers(source, wanted);
+  setLayers(source: VideoSource, wanted: readonly number[], bitrate?: number): void {
+    this.#media.videoTransceivers?.setLayers(source, wanted, bitrate);
   }
 
   attach(receivers: ReadonlyMap<string, RTCRtpReceiver>): void {

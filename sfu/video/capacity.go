@@ -1,0 +1,74 @@
+package video
+
+import (
+	"time"
+
+	"hubbub/sfu/track"
+)
+
+const (
+	// usualLowestRate is the bitrate of a camera's worst layer in browsers.
+	usualLowestRate = 150_000
+	// capacityPercent of the budget is offered to the encoder, which overshoots and does not count headers.
+	capacityPercent = 80
+	// A capacity must hold for this long before it is reported, since a new frame size costs a keyframe.
+	lowerCapacityAfter = 500 * time.Millisecond
+	raiseCapacityAfter = 4 * time.Second
+)
+
+// capacitySteps are the bitrates that a worst layer is fitted to. They end below that of a usual second layer.
+var capacitySteps = [...]int{30_000, 45_000, 70_000, 100_000, usualLowestRate, 200_000, 270_000, 360_000}
+
+// capacity is the bitrate that a viewer on a slow link can receive of a camera. Simulcast layers are a factor of three
+// apart, so a publisher with no other viewer does better by fitting its worst layer to it.
+type capacity struct {
+	rate    int           // as reported to the track; 0: the usual
+	pending int           // the step nearest to rate among those that have been due since then; 0: none
+	since   time.Duration // when pending began
+}
+
+// update takes the present budget. improves is set if the viewer would display a better layer.
+func (c *capacity) update(now time.Duration, budget int, improves bool) {
+	due := capacitySteps[0]
+	for _, step := range capacitySteps {
+		if step <= budget*capacityPercent/100 && (improves || step <= usualLowestRate) {
+			due = step
+		}
+	}
+	current := c.rate
+	if current == 0 {
+		current = usualLowestRate
+	}
+	switch {
+	case due == current:
+		c.pending = 0
+	case c.pending == 0 || (due > current) != (c.pending > current):
+		c.pending, c.since = due, now
+	case due > current:
+		c.pending = min(c.pending, due)
+	default:
+		c.pending = max(c.pending, due)
+	}
+	if waited := now - c.since; c.pending != 0 &&
+		(waited >= raiseCapacityAfter || c.pending < current && waited >= lowerCapacityAfter) {
+		c.rate, c.pending = c.pending, 0
+		if c.rate == usualLowestRate {
+			c.rate = 0
+		}
+	}
+}
+
+// updateCapacity informs the slot's track of the budget, if that is all for one camera and allows at most its worst
+// layer.
+func (s *Subscriber) updateCapacity(now time.Duration, t *slot, budget int, starting bool) {
+	before := t.capacity.rate
+	if len(s.demands) == 1 && t.occupant.Source == track.Camera && len(t.encodings) > 0 && !starting &&
+		(t.paused || t.wanted.Layer == t.encodings[0].Layer) {
+		t.capacity.update(now, budget, len(t.encodings) > 1)
+	} else {
+		t.capacity = capacity{}
+	}
+	if t.capacity.rate != before {
+		t.occupant.SetCapacity(s, t.capacity.rate)
+	}
+}
