@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"time"
 
+	"hubbub/api/caller"
 	"hubbub/api/endpoint"
 	"hubbub/api/identity"
 	"hubbub/api/module"
@@ -81,6 +82,7 @@ func newAccounts(
 	b.add(signIn.Module(), keys.Module(), provider.Module(), profile.Module())
 	b.add(core.service.Module(), data.Module(), info.Module(), core.router.Module())
 	admin, tokenUsers := addUserAdministration(b, core, data, signal)
+	b.sources.ban = tokenUsers.CheckBan
 	return accountArea{
 		devices:      devices{Service: core.service, Router: core.router},
 		bans:         tokenUsers,
@@ -217,12 +219,12 @@ func addUserAdministration(
 
 // withoutAccounts answers for the routes of accounts on a server without a database.
 func withoutAccounts(tokens *identity.Tokens) module.Module {
-	routes := http.NewServeMux()
-	routes.HandleFunc("GET /v1/home", func(w http.ResponseWriter, _ *http.Request) {
+	routes := new(caller.Mux)
+	routes.Handle(wire.PublicRoute("GET /v1/home"), func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Cache-Control", "no-store")
 		wire.WriteJSON(w, http.StatusOK, accounts.Home{Registration: "closed", Guests: tokens.HaveGuests()})
 	})
-	return module.Module{Mount: func(mux *http.ServeMux) { mux.Handle("/v1/", routes) }}
+	return module.Module{Mount: func(mux *caller.Mux) { mux.Handle(wire.PublicRoute("/v1/"), routes.ServeHTTP) }}
 }
 
 // maxFileSize is the upload size limit, or 0 if uploads are disabled.

@@ -10,7 +10,7 @@ import (
 	"hubbub/signaling"
 )
 
-func newModeration(b *base, users userArea, rooms roomArea, endpoint *signaling.Server) *moderation.Service {
+func addModeration(b *base, users userArea, rooms roomArea, endpoint *signaling.Server) {
 	moderator := moderation.New(moderation.Config{
 		Rooms:         rooms.live,
 		Catalog:       rooms.catalog,
@@ -29,7 +29,6 @@ func newModeration(b *base, users userArea, rooms roomArea, endpoint *signaling.
 		},
 	})
 	b.add(moderator.Module())
-	return moderator
 }
 
 // addTimeouts needs a database.

@@ -27,6 +27,7 @@ type base struct {
 	audit   *audit.Log
 
 	back     backlinks
+	sources  sources
 	reloaded event[Changes]
 	modules  []module.Module
 }

@@ -9,7 +9,6 @@ import (
 	"hubbub/api/identity"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage/blob"
-	"hubbub/service/admin/moderation"
 	"hubbub/service/chat/conversation"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/files"
@@ -158,10 +157,9 @@ func addFiles(b *base, auth *signaling.Auth, chat chatArea) {
 	}).Module())
 }
 
-func addRoomChat(b *base, rooms roomArea, chat chatArea, moderator *moderation.Service) {
+func addRoomChat(b *base, rooms roomArea, chat chatArea) {
 	cfg := roomchat.Config{
-		TargetRoom: moderator.TargetRoom,
-		Announce:   rooms.live.Announce,
+		Announce: rooms.live.Announce,
 		OnMessage: func(m roomchat.Message) {
 			b.back.messageSent.emit(
 				bots.Message{From: m.From, Text: m.Text, Room: m.Room, ID: m.ID, Network: m.Network},

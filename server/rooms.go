@@ -70,7 +70,9 @@ func newRooms(b *base, users userArea, hooks webhooks, speech speechArea) roomAr
 	})
 	b.back.catalog.set(catalog)
 	b.add(catalog.Module(), b.audit.Module(rooms))
-	return roomArea{live: rooms, catalog: catalog}
+	area := roomArea{live: rooms, catalog: catalog}
+	b.sources.rooms.set(area)
+	return area
 }
 
 // policyOf implements [live.Config.Policy].
@@ -85,7 +87,7 @@ func restrictions(
 	store *records.Store, catalog *late[*roomcatalog.Rooms],
 ) func(name string, who room.JoinRequest) room.Restriction {
 	return func(name string, who room.JoinRequest) room.Restriction {
-		if timeouts.Until(store, who.User, who.Origin, who.Since) != 0 {
+		if timeouts.Of(store, who.User, who.Origin, who.Since).Until != 0 {
 			return room.InTimeout
 		}
 		if persistent, _ := catalog.get().Find(name); persistent.TextOnly {

@@ -42,8 +42,8 @@ func New(cfg Config) *Server {
 	voice := newVoice(b, users, hooks, rooms, endpoint, chat)
 	push := newPush(b, users, chat, voice)
 	media := newMedia(b, users, speech, rooms, endpoint, chat)
-	moderator := newModeration(b, users, rooms, endpoint)
-	addRoomChat(b, rooms, chat, moderator)
+	addModeration(b, users, rooms, endpoint)
+	addRoomChat(b, rooms, chat)
 	addLobby(b, rooms, endpoint, media)
 	accounts := newAccounts(b, users, hooks, rooms, endpoint, chat, voice, push, media)
 	addServerStatus(b, hooks, rooms, endpoint, chat, accounts)
@@ -54,7 +54,7 @@ func New(cfg Config) *Server {
 		Modules:     b.modules,
 		Greeter:     greeter,
 		AdmitToCall: voice.calls.Admit,
-		CheckBlocks: users.privacy.CheckBlocks,
+		Guard:       users.access,
 		Accounts:    accounts.devices,
 		Bans:        accounts.bans,
 	})

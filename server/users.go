@@ -1,6 +1,7 @@
 package server
 
 import (
+	"hubbub/api/access"
 	"hubbub/api/online"
 	"hubbub/api/records"
 	"hubbub/service/admin/timeouts"
@@ -18,6 +19,7 @@ type userArea struct {
 	directory *directory.Directory
 	privacy   *privacy.Service
 	groups    *groups.Service
+	access    *access.Checker
 }
 
 func newUsers(b *base) userArea {
@@ -31,6 +33,7 @@ func newUsers(b *base) userArea {
 			groups.Config{DB: b.cfg.Storage, Records: store, Names: users.Names, Hub: b.hub, Log: b.log},
 		),
 	}
+	area.access = newChecker(b, store, area.privacy)
 	if b.hasDatabase() {
 		b.add(area.privacy.Module(), area.groups.Module())
 	}
@@ -59,7 +62,7 @@ func newGreeter(b *base, users userArea, rooms roomArea, voice voiceArea, accoun
 		Privacy:        users.privacy,
 		HasRemoteToken: voice.remote.HasToken,
 		TimeoutUntil: func(c *online.Client) int64 {
-			return timeouts.Until(users.records, c.User, c.Network.String(), c.Identify().Since)
+			return timeouts.Of(users.records, c.User, c.Network.String(), c.Identify().Since).Until
 		},
 	})
 	b.back.remoteChanged.subscribe(state.Notify)

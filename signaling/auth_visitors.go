@@ -29,6 +29,9 @@ func (a *Auth) ServeVisitors(handle func(context.Context, caller.Viewer, *http.R
 			defer cancel()
 			var who caller.Viewer
 			if who, err = a.visitorOf(ctx, r); err == nil {
+				err = caller.Admit(r, who, caller.Target{})
+			}
+			if err == nil {
 				view, err = handle(ctx, who, r)
 			}
 		}

@@ -25,8 +25,8 @@ type Features struct {
 	// AdmitToCall returns a protocol error unless the user is a party to the call that a room belongs to. It may wait
 	// for the call store.
 	AdmitToCall func(ctx context.Context, user, room string) error
-	// CheckBlocks becomes [caller.Caller.CheckBlocks].
-	CheckBlocks func(from, to string) error
+	// Guard applies the access policy to methods and routes.
+	Guard caller.Guard
 	// Accounts and Bans are nil without a database.
 	Accounts Accounts
 	Bans     Bans

@@ -5,9 +5,11 @@ import (
 	"encoding/json"
 	"time"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/objects"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/sfu"
@@ -158,6 +160,14 @@ type updateParams struct {
 	KeyPackage *string `json:"keyPackage,omitempty"`
 }
 
+// Escalation implements [caller.Escalating]. A name is a way to write to the room.
+func (in updateParams) Escalation(c caller.Caller) policy.Action {
+	if in.Name != nil && *in.Name != c.User.Name {
+		return policy.Rename
+	}
+	return ""
+}
+
 type participantResult struct {
 	Participant objects.Participant `json:"participant"`
 }
@@ -181,9 +191,6 @@ func update(ctx context.Context, c *request, in updateParams) (any, error) {
 			return nil, err
 		}
 		change.KeyPackage = in.KeyPackage
-	}
-	if in.Name != nil && c.session.Named && *in.Name != c.session.User.Name {
-		return nil, wire.Forbidden("the name is fixed by the token")
 	}
 	return nil, c.session.seat.Update(ctx, change, func(now room.Participant) {
 		c.Reply(participantResult{objects.ParticipantOf(now)})

@@ -131,7 +131,7 @@ func (s *Server) Auth() *Auth { return s.auth }
 func (s *Server) Sessions() *Sessions { return s.sessions }
 
 // Install adds the features. Call it once, before Route and before the node joins the cluster. It panics if two modules
-// have a method of the same name.
+// have a method of the same name, or a method has no action.
 func (s *Server) Install(f Features) {
 	s.features = f
 	s.auth.accounts, s.auth.bans = f.Accounts, f.Bans
@@ -143,6 +143,7 @@ func (s *Server) Install(f Features) {
 			if _, taken := s.methods[method.Name]; taken {
 				panic("signaling: two modules have the method " + method.Name)
 			}
+			wire.MustHaveRule(method.Action)
 			s.methods[method.Name] = method
 		}
 	}
@@ -157,13 +158,13 @@ func (s *Server) Route(mux *http.ServeMux) {
 	mux.Handle("GET /v1/signal", s)
 	mux.Handle("GET /v1/openrpc.json", specHandler(spec.OpenRPC))
 	mux.Handle("GET /v1/openapi.json", specHandler(spec.OpenAPI))
-	api := http.NewServeMux()
+	api := new(caller.Mux)
 	for _, m := range s.modules {
 		if m.Mount != nil {
 			m.Mount(api)
 		}
 	}
-	mux.Handle("/v1/", s.withCORS(api))
+	mux.Handle("/v1/", s.withCORS(caller.WithGuard(s.features.Guard, api)))
 }
 
 // begin registers in-flight work that Shutdown waits for. It returns false once Shutdown has started. After each

@@ -30,8 +30,8 @@ type Caller struct {
 	// OverHTTP means that the request has no connection, and its session is in no room.
 	OverHTTP bool
 
-	// CheckBlocks returns an error if either of two users has blocked the other. It may be nil.
-	CheckBlocks func(from, to string) error
+	// Guard answers [Caller.May].
+	Guard Guard
 }
 
 // Viewer is a user and their source network, which together decide what they may see. They need no session.
@@ -50,30 +50,18 @@ type RoomParams struct {
 	Room string `json:"room,omitempty"`
 }
 
+// Target returns the room, and whether the caller is outside it. The method's action must be one in a room, so that the
+// access policy has checked both.
+func (in RoomParams) Target(c Caller) (name string, outside bool) {
+	own := c.Seat.Room()
+	if in.Room == "" || in.Room == own {
+		return own, false
+	}
+	return in.Room, true
+}
+
 // ErrRoomEmpty is the response when [RoomParams] name a room that does not exist.
 var ErrRoomEmpty = wire.NotFound("no such room: it is empty and not persistent")
-
-// MayWhisper returns an error if the caller's token does not allow private messages to the user, or either
-// has blocked the other.
-func (c Caller) MayWhisper(to string) error {
-	switch scope := c.Grants.Whisper; {
-	case scope == identity.WhisperAny:
-	case scope == identity.WhisperRoom && c.Seat.RoomWith(to) != "":
-	case scope == identity.WhisperRoom:
-		return wire.Forbidden("token only allows whispers within the same room")
-	default:
-		return wire.Forbidden("token does not allow whispers")
-	}
-	return c.MayContact(to)
-}
-
-// MayContact returns an error if the caller has blocked the user or is blocked by them.
-func (c Caller) MayContact(to string) error {
-	if c.CheckBlocks == nil {
-		return nil
-	}
-	return c.CheckBlocks(c.User.ID, to)
-}
 
 // PersonOf converts an identity to its database representation.
 func PersonOf(who identity.Identity) person.Person {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Last is a result after which the session may end. Then is called once the response is queued.
@@ -26,15 +27,16 @@ type Method struct {
 	Inline func(ctx context.Context, r Request, params json.RawMessage) (result any, err error)
 }
 
-// Serve declares a method handled by begin. R is the result type.
+// Serve declares a method handled by begin, which runs only if the access policy allows the action. The action's room is
+// the param `room`, or else the caller's; see also [Targeting] and [Escalating]. R is the result type.
 func Serve[R, P any](
-	name string, begin func(context.Context, Caller, P) (Continuation, error), flags ...wire.Flags,
+	name string, action policy.Action, begin func(context.Context, Caller, P) (Continuation, error), flags ...wire.Flags,
 ) Method {
-	read := wire.ReaderOf[P]()
+	read := permittedParams[P](action)
 	return Method{
-		Method: wire.Declare[R, P](name, begin, flags...),
+		Method: wire.Declare[R, P](name, action, begin, flags...),
 		Begin: func(ctx context.Context, c Caller, params json.RawMessage) (Continuation, error) {
-			in, err := read(params)
+			in, err := read(c, params)
 			if err != nil {
 				return nil, err
 			}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Request is a request whose handler controls the response; see [ServeInline]. It is valid until the handler returns.
@@ -39,13 +40,13 @@ type Responder interface {
 // ServeInline declares a method whose handler runs on the connection's goroutine: later requests wait until it
 // returns. Use it for methods that must take effect in request order, and [Serve] otherwise. R is the result type.
 func ServeInline[R, P any](
-	name string, handle func(context.Context, Request, P) (any, error), flags ...wire.Flags,
+	name string, action policy.Action, handle func(context.Context, Request, P) (any, error), flags ...wire.Flags,
 ) Method {
-	read := wire.ReaderOf[P]()
+	read := permittedParams[P](action)
 	return Method{
-		Method: wire.Declare[R, P](name, handle, flags...),
+		Method: wire.Declare[R, P](name, action, handle, flags...),
 		Inline: func(ctx context.Context, r Request, params json.RawMessage) (any, error) {
-			in, err := read(params)
+			in, err := read(r.Caller, params)
 			if err != nil {
 				return nil, err
 			}

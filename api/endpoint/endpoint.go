@@ -7,6 +7,7 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Handler serves a request of an authenticated account. It returns the response or a protocol error.
@@ -20,6 +21,6 @@ type Endpoint struct {
 }
 
 // Of returns an Endpoint. The body of a POST is {}.
-func Of[Query, Response any](pattern string, serve Handler) Endpoint {
-	return Endpoint{Route: wire.RouteOf[Query, struct{}, Response](pattern, serve), Serve: serve}
+func Of[Query, Response any](pattern string, action policy.Action, serve Handler) Endpoint {
+	return Endpoint{Route: wire.RouteOf[Query, struct{}, Response](pattern, action, serve), Serve: serve}
 }

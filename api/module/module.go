@@ -5,7 +5,6 @@ package module
 import (
 	"context"
 	"encoding/json"
-	"net/http"
 
 	"hubbub/api/caller"
 	"hubbub/api/online"
@@ -21,7 +20,7 @@ type Module struct {
 	Routes        []wire.Route
 
 	// Mount registers the handlers of Routes. They get only requests under /v1/ from allowed origins.
-	Mount func(*http.ServeMux)
+	Mount func(*caller.Mux)
 	// ServesOptions reports whether OPTIONS requests for a path go to the handlers, and not only get the CORS headers.
 	ServesOptions func(path string) bool
 

@@ -3,7 +3,10 @@ package wire
 import (
 	"reflect"
 	"runtime"
+	"strconv"
 	"strings"
+
+	"hubbub/internal/policy"
 )
 
 // Method describes a protocol method. It drives dispatch, and cmd/apigen generates the OpenRPC document, the reference
@@ -12,6 +15,8 @@ type Method struct {
 	Name           string
 	Params, Result reflect.Type
 	Flags          Flags
+	// Action is what the access policy must allow before the handler runs.
+	Action policy.Action
 	// Function names the handler, whose doc comment documents the method.
 	Function string
 
@@ -39,13 +44,20 @@ const (
 func (m Flags) Has(flags Flags) bool { return m&flags == flags }
 
 // Declare describes a method handled by function. P is the params type (see [ReaderOf]) and R the result type.
-func Declare[R, P any](name string, function any, flags ...Flags) Method {
+func Declare[R, P any](name string, action policy.Action, function any, flags ...Flags) Method {
 	m := Method{Name: name, Params: reflect.TypeFor[P](), Result: reflect.TypeFor[R](), Function: NameOf(function)}
-	m.names = namesOf(m.Params)
+	m.Action, m.names = action, namesOf(m.Params)
 	for _, flag := range flags {
 		m.Flags |= flag
 	}
 	return m
+}
+
+// MustHaveRule panics unless the access policy has a rule for a method's or route's action.
+func MustHaveRule(action policy.Action) {
+	if _, declared := policy.RuleOf(action); !declared {
+		panic("the access policy has no rule for the action " + strconv.Quote(string(action)))
+	}
 }
 
 // NameOf returns a function's qualified name, such as "hubbub/room.(*Room).Join".

@@ -125,3 +125,15 @@ func (s *Seat) Rules() (rules room.Rules, err error) {
 	err = s.read(func(_ room.Participant, model *room.Room) { rules = model.Rules() })
 	return rules, err
 }
+
+// StandingOf returns the decisions about a user according to the local replica. It is false without one.
+func (rs *Rooms) StandingOf(name string, who room.JoinRequest) (standing room.Standing, found bool) {
+	rs.read(name, func(state *replica.Replica) { standing, found = state.Room().StandingOf(who), true })
+	return standing, found
+}
+
+// IsInviting reports whether all participants may invite, according to the local replica.
+func (rs *Rooms) IsInviting(name string) (inviting bool) {
+	rs.read(name, func(state *replica.Replica) { inviting = state.Room().Info().Inviting })
+	return inviting
+}

@@ -6,6 +6,7 @@ import (
 
 	"hubbub/api/caller"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/room"
 )
 
@@ -41,10 +42,11 @@ func (s *Service) invite(_ context.Context, c caller.Request, in inviteParams) (
 	if ttl < minInvitation || ttl > maxInvitation {
 		return nil, wire.Invalid("ttl is %d, must be %d to %d ms", ttl, minInvitation, maxInvitation)
 	}
-	name, moderates, err := s.mayInvite(c, in.RoomParams)
-	if err != nil {
-		return nil, err
+	name, _ := in.Target(c.Caller)
+	if room.IsCall(name) {
+		return nil, wire.Forbidden("nobody can be invited to a call")
 	}
+	moderates := c.RankIn(name) >= policy.RoomHost
 	if s.cfg.Tokens.HaveGuests() && !s.cfg.Catalog.NeedsInvitation(name) {
 		return inviteResult{}, nil
 	}
@@ -67,24 +69,4 @@ func (s *Service) invite(_ context.Context, c caller.Request, in inviteParams) (
 	}
 	c.LogAction("invited", "room", name, "by", c.User.ID, "until", expires)
 	return inviteResult{Token: token, Expires: expires.UnixMilli()}, nil
-}
-
-// mayInvite returns the room into which the client invites, and whether the client moderates it.
-func (s *Service) mayInvite(c caller.Request, in caller.RoomParams) (name string, moderates bool, err error) {
-	name, outside, err := s.TargetRoom(c.Caller, in)
-	if err != nil || outside {
-		return name, outside, err
-	}
-	own, err := c.Seat.Participant()
-	if err != nil {
-		return "", false, err
-	}
-	moderates = own.Role == room.Host || c.Grants.Admin
-	switch {
-	case !moderates && !c.Seat.MayInvite():
-		return "", false, wire.Forbidden("only hosts may invite to this room")
-	case room.IsCall(name):
-		return "", false, wire.Forbidden("nobody can be invited to a call")
-	}
-	return name, moderates, nil
 }

@@ -8,6 +8,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/room/live"
 )
@@ -24,6 +25,14 @@ type moderateParams struct {
 	Role room.Role `json:"role,omitempty" enum:"host,speaker,listener"`
 	// For a persistent room's audit log.
 	Reason string `json:"reason,omitempty"`
+}
+
+// Escalation implements [caller.Escalating].
+func (in moderateParams) Escalation(caller.Caller) policy.Action {
+	if in.Action == room.SetRole && in.Role != room.Listener {
+		return policy.Promote
+	}
+	return ""
 }
 
 // moderate mutes, removes or bans a participant, lowers its hand, or gives it another role. It is
@@ -66,10 +75,7 @@ func (s *Service) applyThen(
 	reason string,
 	then func(live.Person, time.Time),
 ) error {
-	name, outside, err := s.TargetRoom(c.Caller, in)
-	if err != nil {
-		return err
-	}
+	name, outside := in.Target(c.Caller)
 	if err := s.cfg.Catalog.MayChange(name, c.QuotaKey); err != nil {
 		return err
 	}
@@ -78,6 +84,7 @@ func (s *Service) applyThen(
 		s.cfg.Catalog.Moderated(name, c.Identity, o, about, reason, at)
 		then(about, at)
 	}
+	var err error
 	if outside {
 		err = s.moderateRemotely(ctx, name, user, o, done)
 	} else {

@@ -12,6 +12,7 @@ import (
 	"hubbub/api/module"
 	"hubbub/api/objects"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/room"
 	"hubbub/room/live"
@@ -32,8 +33,6 @@ type Rooms interface {
 
 // Catalog holds the rules of persistent rooms. Its methods do not block, and accept the names of ephemeral rooms.
 type Catalog interface {
-	// MayModerate reports whether a user is a host of a persistent room or a server moderator.
-	MayModerate(name string, who identity.Identity) bool
 	// MayChange charges a change to the rate limit and returns an error if it is exceeded.
 	MayChange(name string, by quota.Key) error
 	// Moderated stores an action in the background. Calls must be in the room's order.
@@ -97,14 +96,14 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Rooms",
 		Methods: []caller.Method{
-			caller.ServeInline[struct{}]("moderate", s.moderate),
-			caller.ServeInline[struct{}]("mute_everyone", s.muteEveryone),
-			caller.ServeInline[struct{}]("lock", s.lock),
-			caller.ServeInline[struct{}]("allow_inviting", s.allowInviting),
-			caller.ServeInline[struct{}]("set_quality", s.setQuality, wire.NeedsConnection),
-			caller.ServeInline[struct{}]("close_room", s.closeRoom),
-			caller.ServeInline[objects.Interior]("inspect_room", s.inspectRoom, wire.LargeResponse),
-			caller.ServeInline[inviteResult]("invite", s.invite),
+			caller.ServeInline[struct{}]("moderate", policy.Moderate, s.moderate),
+			caller.ServeInline[struct{}]("mute_everyone", policy.Moderate, s.muteEveryone),
+			caller.ServeInline[struct{}]("lock", policy.Moderate, s.lock),
+			caller.ServeInline[struct{}]("allow_inviting", policy.Moderate, s.allowInviting),
+			caller.ServeInline[struct{}]("set_quality", policy.Moderate, s.setQuality, wire.NeedsConnection),
+			caller.ServeInline[struct{}]("close_room", policy.Moderate, s.closeRoom),
+			caller.ServeInline[objects.Interior]("inspect_room", policy.Moderate, s.inspectRoom, wire.LargeResponse),
+			caller.ServeInline[inviteResult]("invite", policy.Invite, s.invite),
 		},
 	}
 }

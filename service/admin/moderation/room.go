@@ -18,10 +18,7 @@ const closeRounds = 3
 
 // closeRoom removes all other participants, which ends an ephemeral room. It requires a host or a token with `admin`.
 func (s *Service) closeRoom(ctx context.Context, c caller.Request, in caller.RoomParams) (any, error) {
-	name, outside, err := s.asHost(c, in)
-	if err != nil {
-		return nil, err
-	}
+	name, outside := in.Target(c.Caller)
 	if err := s.cfg.Catalog.MayChange(name, c.QuotaKey); err != nil {
 		return nil, err
 	}
@@ -69,10 +66,7 @@ func (s *Service) closeRoom(ctx context.Context, c caller.Request, in caller.Roo
 
 // inspectRoom returns a room's participants and their connection quality. It requires a host or a token with `admin`.
 func (s *Service) inspectRoom(ctx context.Context, c caller.Request, in caller.RoomParams) (any, error) {
-	name, _, err := s.asHost(c, in)
-	if err != nil {
-		return nil, err
-	}
+	name, _ := in.Target(c.Caller)
 	inside, err := s.cfg.Rooms.Inspect(ctx, name)
 	if errors.Is(err, live.ErrEmptyRoom) && s.isPersistent(name) {
 		return objects.Interior{People: []objects.Insider{}}, nil

@@ -14,10 +14,7 @@ import (
 
 // serverMute applies or lifts a server mute. It takes effect at once, and the response waits until it is stored.
 func (s *Service) serverMute(ctx context.Context, c caller.Request, in moderateParams) (any, error) {
-	name, outside, err := s.asHost(c, in.RoomParams)
-	if err != nil {
-		return nil, err
-	}
+	name, outside := in.RoomParams.Target(c.Caller)
 	o := room.ModerationRequest{
 		Target:      in.Participant,
 		Action:      in.Action,

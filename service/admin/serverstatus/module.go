@@ -4,6 +4,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Module returns the methods of the admin view.
@@ -11,9 +12,9 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Administration",
 		Methods: []caller.Method{
-			caller.Serve[statusResult]("server_status", s.status, wire.LargeResponse),
-			caller.Serve[liveRoomsResult]("live_rooms", s.liveRooms, wire.LargeResponse),
-			caller.Serve[auditResult]("audit_log", s.auditLog, wire.UsesDatabase),
+			caller.Serve[statusResult]("server_status", policy.InspectServer, s.status, wire.LargeResponse),
+			caller.Serve[liveRoomsResult]("live_rooms", policy.InspectServer, s.liveRooms, wire.LargeResponse),
+			caller.Serve[auditResult]("audit_log", policy.InspectServer, s.auditLog, wire.UsesDatabase),
 		},
 	}
 }

@@ -9,10 +9,10 @@ import (
 	"sync"
 	"time"
 
+	"hubbub/api/access"
 	"hubbub/api/caller"
 	"hubbub/api/online"
 	"hubbub/api/records"
-	"hubbub/api/wire"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 	"hubbub/service/user/directory"
@@ -21,6 +21,8 @@ import (
 const (
 	// kindUser is a user's timeout. Its value is their name.
 	kindUser records.Kind = "timeout"
+	// kindReason is the reason for a user's timeout, which they are shown.
+	kindReason records.Kind = "timeout_reason"
 	// kindAddress extends a guest's timeout to later guests from their network, which owns the record. Its subject is
 	// the guest, and its value the start in Unix milliseconds.
 	kindAddress records.Kind = "timeout_address"
@@ -46,7 +48,7 @@ type Config struct {
 	Records *records.Store
 	Users   Directory
 	Hub     *online.Hub
-	// ApplyRestrictions makes the rooms query [Until] for their local participants. It does not wait for other nodes.
+	// ApplyRestrictions makes the rooms query [Of] for their local participants. It does not wait for other nodes.
 	ApplyRestrictions func()
 	// Changed is called with a local client whose timeout has begun, changed or ended. It must not block.
 	Changed func(*online.Client)
@@ -100,7 +102,7 @@ func (s *Service) apply() {
 	defer s.mu.Unlock()
 	current := make(map[*online.Client]int64)
 	for _, c := range s.cfg.Hub.All() {
-		until := Until(s.cfg.Records, c.User, c.Network.String(), c.Identify().Since)
+		until := Of(s.cfg.Records, c.User, c.Network.String(), c.Identify().Since).Until
 		if until != 0 {
 			current[c] = until
 		}
@@ -111,25 +113,22 @@ func (s *Service) apply() {
 	s.until = current
 }
 
-// Until returns when a user's timeout ends in Unix milliseconds, or 0. since is when a guest was first seen, and zero
-// for other users. It does not block.
-func Until(store *records.Store, user, network string, since time.Time) int64 {
+// Of returns the timeout that applies to a user, or the zero value. since is when a guest was first seen, and zero for
+// other users. It does not block.
+func Of(store *records.Store, user, network string, since time.Time) access.Timeout {
 	own, _ := store.Get(kindUser, user, "")
-	until := own.Expires
+	reason, _ := store.Get(kindReason, user, "")
+	timeout := access.Timeout{Until: own.Expires}
+	if own.Expires == reason.Expires { // an older node may have replaced only the timeout
+		timeout.Reason = reason.Value
+	}
 	if since.IsZero() {
-		return until
+		return timeout
 	}
 	for _, r := range store.Of(kindAddress, network) {
 		if start, err := strconv.ParseInt(r.Value, 10, 64); err == nil && since.UnixMilli() >= start {
-			until = max(until, r.Expires)
+			timeout.Until = max(timeout.Until, r.Expires)
 		}
 	}
-	return until
-}
-
-// Refusal returns the error for a request during a timeout that ends at until.
-func Refusal(until int64) error {
-	e := wire.Forbidden("a moderator has timed you out until %s", time.UnixMilli(until).UTC().Format(time.RFC3339))
-	e.Data.TimeoutUntil = until
-	return e
+	return timeout
 }

@@ -1,7 +1,6 @@
 package conversation
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"net/netip"
@@ -11,6 +10,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/online"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/postdb"
@@ -185,10 +185,18 @@ func (sc scope) checkBlocks(c caller.Caller) error {
 	if sc.kind != postdb.Direct {
 		return nil
 	}
-	return c.MayContact(sc.other(c.User.ID))
+	return c.May(policy.Write, caller.Target{Recipient: sc.other(c.User.ID)})
 }
 
 // mayWrite returns an error if a block or an announcement room keeps the caller from writing.
-func (s *Service) mayWrite(c caller.Caller, sc scope) error {
-	return cmp.Or(sc.checkBlocks(c), s.Rooms.MayPost(sc.room, c.Identity))
+func (sc scope) mayWrite(c caller.Caller) error {
+	if sc.kind == postdb.Room {
+		return c.May(policy.PostInRoom, caller.Target{Room: sc.room})
+	}
+	return sc.checkBlocks(c)
+}
+
+// isModeratedBy reports whether the caller may act on the messages of others.
+func (sc scope) isModeratedBy(c caller.Caller) bool {
+	return sc.kind == postdb.Room && c.May(policy.ModerateMessages, caller.Target{Room: sc.room}) == nil
 }

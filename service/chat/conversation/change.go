@@ -9,6 +9,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/postdb"
@@ -66,7 +67,7 @@ func (s *Service) scopedMentions(c caller.Caller, sc scope, mentions []string) [
 			func(user string) bool { return !slices.Contains(sc.users, user) })
 	}
 	return slices.DeleteFunc(slices.Clone(mentions), func(user string) bool {
-		return user == postdb.Everyone && !s.Rooms.MayModerate(sc.room, c.Identity)
+		return user == postdb.Everyone && !sc.isModeratedBy(c)
 	})
 }
 
@@ -79,6 +80,14 @@ type openParams struct {
 	Name string `json:"name,omitempty"`
 	// The name of a persistent room.
 	Room *string `json:"room,omitempty"`
+}
+
+// Escalation implements [caller.Escalating].
+func (in openParams) Escalation(caller.Caller) policy.Action {
+	if len(in.Users) > 1 || len(in.Users) == 1 && in.Name != "" {
+		return policy.CreateGroupChat
+	}
+	return ""
 }
 
 // open returns a direct or room conversation, or creates a group of up to 50 members.
@@ -98,8 +107,7 @@ func (s *Service) open(ctx context.Context, c caller.Caller, in openParams) (cal
 		if err := identity.CheckIdentifier("user", user); err != nil {
 			return nil, err
 		}
-		c.CheckBlocks = nil // the history stays readable
-		if err := c.MayWhisper(user); err != nil {
+		if err := c.May(policy.OpenDirect, caller.Target{Recipient: user}); err != nil {
 			return nil, err
 		}
 		return func() (any, error) { return s.openDirect(ctx, c, user) }, nil
@@ -110,7 +118,7 @@ func (s *Service) open(ctx context.Context, c caller.Caller, in openParams) (cal
 		return nil, err
 	}
 	for _, other := range users {
-		if err := c.MayWhisper(other); err != nil {
+		if err := c.May(policy.Whisper, caller.Target{Recipient: other}); err != nil {
 			return nil, err
 		}
 	}
@@ -213,9 +221,6 @@ func (s *Service) resolveUsers(ctx context.Context, users []string) ([]person.Pe
 }
 
 func (s *Service) openGroup(ctx context.Context, c caller.Caller, users []string, name string) (any, error) {
-	if c.Guest {
-		return nil, wire.Forbidden("guests cannot create groups")
-	}
 	with, err := s.resolveUsers(ctx, users)
 	if err != nil {
 		return nil, err
@@ -239,6 +244,14 @@ type changeParams struct {
 	Leave  bool          `json:"leave,omitempty"`
 }
 
+// Escalation implements [caller.Escalating].
+func (in changeParams) Escalation(caller.Caller) policy.Action {
+	if in.Name != nil || len(in.Add) > 0 {
+		return policy.Write
+	}
+	return ""
+}
+
 // change renames a group, adds members, leaves a conversation, or sets its notification level.
 func (s *Service) change(ctx context.Context, c caller.Caller, in changeParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
@@ -253,7 +266,7 @@ func (s *Service) change(ctx context.Context, c caller.Caller, in changeParams) 
 		return nil, err
 	}
 	for _, user := range add {
-		if err := c.MayWhisper(user); err != nil {
+		if err := c.May(policy.Whisper, caller.Target{Recipient: user}); err != nil {
 			return nil, err
 		}
 	}
@@ -363,7 +376,7 @@ func (s *Service) edit(ctx context.Context, c caller.Caller, in editParams) (cal
 	}
 	return func() (any, error) {
 		return s.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
-			if err := s.mayWrite(c, sc); err != nil {
+			if err := sc.mayWrite(c); err != nil {
 				return postdb.Post{}, err
 			}
 			post, newMentions, err := s.store.Edit(ctx, id, seq, c.User.ID, text, s.effectiveMentions(c, sc, mentions))
@@ -415,7 +428,7 @@ func (s *Service) remove(ctx context.Context, c caller.Caller, in seqParams) (ca
 			defer s.OnFilesReleased()
 		}
 		return s.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
-			moderator := sc.kind == postdb.Room && s.Rooms.MayModerate(sc.room, c.Identity)
+			moderator := sc.isModeratedBy(c)
 			post, err := s.store.Delete(ctx, id, seq, c.User.ID, moderator)
 			if err == nil {
 				s.Notifier().Changed(id, seq)
@@ -477,7 +490,7 @@ func (s *Service) typing(_ context.Context, c caller.Caller, in typingParams) (c
 	if !known {
 		return nil, errNoConversation
 	}
-	if err := s.mayWrite(c, sc); err != nil {
+	if err := sc.mayWrite(c); err != nil {
 		return nil, err
 	}
 	if !d.allowTyping(c.Received) || s.typingLimit.Admit(c.Received, c.QuotaKey.Network) > 0 {

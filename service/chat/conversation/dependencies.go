@@ -20,10 +20,6 @@ type Rooms interface {
 	ReadableConversations(who identity.Identity, network netip.Prefix) []postdb.RoomConversation
 	// Admit returns a protocol error unless the user may read a room's messages.
 	Admit(room string, who identity.Identity, network netip.Prefix) error
-	// MayPost returns a protocol error if only others may post in a room. It returns nil for an unknown room or "".
-	MayPost(room string, who identity.Identity) error
-	// MayModerate reports whether the user moderates a persistent room.
-	MayModerate(room string, who identity.Identity) bool
 }
 
 // Groups resolves mentions of user groups.

@@ -9,6 +9,7 @@ import (
 	"hubbub/api/module"
 	"hubbub/api/online"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Module returns the methods of conversations and the images of link previews. network returns the network that an
@@ -17,22 +18,22 @@ func (s *Service) Module(network func(*http.Request) netip.Prefix) module.Module
 	return module.Module{
 		Topic: "Conversations",
 		Methods: []caller.Method{
-			caller.Serve[conversationsResult]("conversations", s.list, wire.UsesDatabase, wire.LargeResponse),
-			caller.Serve[conversationResult]("open_conversation", s.open, wire.UsesDatabase),
-			caller.Serve[conversationResult]("change_conversation", s.change, wire.UsesDatabase),
-			caller.Serve[postsResult]("posts", s.read, wire.UsesDatabase, wire.LargeResponse),
+			caller.Serve[conversationsResult]("conversations", policy.Read, s.list, wire.UsesDatabase, wire.LargeResponse),
+			caller.Serve[conversationResult]("open_conversation", policy.Read, s.open, wire.UsesDatabase),
+			caller.Serve[conversationResult]("change_conversation", policy.Read, s.change, wire.UsesDatabase),
+			caller.Serve[postsResult]("posts", policy.Read, s.read, wire.UsesDatabase, wire.LargeResponse),
 			// post waits for the connection's earlier messages and has its own rate limit.
-			caller.Serve[postedObject]("post", s.post),
-			caller.Serve[postResult]("edit", s.edit, wire.UsesDatabase),
-			caller.Serve[postResult]("delete", s.remove, wire.UsesDatabase),
-			caller.Serve[postResult]("react", s.react, wire.UsesDatabase),
-			caller.Serve[postResult]("remove_preview", s.removePreview, wire.UsesDatabase),
-			caller.Serve[postResult]("pin", s.pin, wire.UsesDatabase),
-			caller.Serve[pinsResult]("pins", s.pins, wire.UsesDatabase, wire.LargeResponse),
-			caller.Serve[struct{}]("read", s.markRead, wire.UsesDatabase),
-			caller.Serve[struct{}]("typing", s.typing, wire.UsesDatabase),
-			caller.Serve[struct{}]("looking", s.looking, wire.UsesDatabase, wire.NeedsConnection),
-			caller.Serve[postsResult]("search", s.search, wire.UsesDatabase, wire.LargeResponse),
+			caller.Serve[postedObject]("post", policy.Write, s.post),
+			caller.Serve[postResult]("edit", policy.Write, s.edit, wire.UsesDatabase),
+			caller.Serve[postResult]("delete", policy.RemoveOwn, s.remove, wire.UsesDatabase),
+			caller.Serve[postResult]("react", policy.Write, s.react, wire.UsesDatabase),
+			caller.Serve[postResult]("remove_preview", policy.RemoveOwn, s.removePreview, wire.UsesDatabase),
+			caller.Serve[postResult]("pin", policy.Write, s.pin, wire.UsesDatabase),
+			caller.Serve[pinsResult]("pins", policy.Read, s.pins, wire.UsesDatabase, wire.LargeResponse),
+			caller.Serve[struct{}]("read", policy.Read, s.markRead, wire.UsesDatabase),
+			caller.Serve[struct{}]("typing", policy.Write, s.typing, wire.UsesDatabase),
+			caller.Serve[struct{}]("looking", policy.Read, s.looking, wire.UsesDatabase, wire.NeedsConnection),
+			caller.Serve[postsResult]("search", policy.Read, s.search, wire.UsesDatabase, wire.LargeResponse),
 		},
 		Notifications: []wire.NotificationSpec{
 			noticePost.Spec(),
@@ -42,8 +43,9 @@ func (s *Service) Module(network func(*http.Request) netip.Prefix) module.Module
 			noticeRead.Spec(),
 			noticeTyping.Spec(),
 		},
-		Mount: func(mux *http.ServeMux) {
-			mux.HandleFunc("GET "+LinkPath+"{conversation}/{seq}/{key}", func(w http.ResponseWriter, r *http.Request) {
+		Mount: func(mux *caller.Mux) {
+			// The key in the path is the credential.
+			mux.Handle(wire.PublicRoute("GET "+LinkPath+"{conversation}/{seq}/{key}"), func(w http.ResponseWriter, r *http.Request) {
 				s.ServeLink(w, r, network(r))
 			})
 		},

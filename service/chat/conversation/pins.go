@@ -25,7 +25,7 @@ func (s *Service) pin(ctx context.Context, c caller.Caller, in pinParams) (calle
 	}
 	return func() (any, error) {
 		return s.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
-			if sc.kind == postdb.Room && !s.Rooms.MayModerate(sc.room, c.Identity) {
+			if sc.kind == postdb.Room && !sc.isModeratedBy(c) {
 				return postdb.Post{}, wire.Forbidden("only hosts can pin messages in a room")
 			}
 			if err := sc.checkBlocks(c); err != nil {

@@ -110,7 +110,7 @@ func (s *Service) removePreview(ctx context.Context, c caller.Caller, in seqPara
 	}
 	return func() (any, error) {
 		return s.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
-			moderator := sc.kind == postdb.Room && s.Rooms.MayModerate(sc.room, c.Identity)
+			moderator := sc.isModeratedBy(c)
 			return s.store.RemoveLink(ctx, id, in.Seq, c.User.ID, moderator)
 		})
 	}, nil

@@ -42,9 +42,6 @@ func (s *Service) Chat(c caller.Caller, room, text, nonce string) (caller.Contin
 	if !persistent {
 		return nil, wire.NotFound("room not found")
 	}
-	if err := s.Rooms.MayPost(room, c.Identity); err != nil {
-		return nil, err
-	}
 	p, err := s.newPendingPost(c, text, nonce)
 	if err != nil {
 		return nil, err

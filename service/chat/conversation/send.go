@@ -12,6 +12,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/objects"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/postdb"
@@ -227,7 +228,7 @@ func (s *Service) post(_ context.Context, c caller.Caller, in postParams) (calle
 		if p.scope, err = s.resolveScope(ctx, c, p.device, id); err != nil {
 			return nil, err
 		}
-		if err := s.mayWrite(c, p.scope); err != nil {
+		if err := p.scope.mayWrite(c); err != nil {
 			return nil, err
 		}
 		p.draft.Mentions = s.effectiveMentions(c, p.scope, in.Mentions)
@@ -243,7 +244,7 @@ func (s *Service) post(_ context.Context, c caller.Caller, in postParams) (calle
 // postDirect sends a direct message, also to devices that only support whispers.
 func (p *pendingPost) postDirect(ctx context.Context) (any, error) {
 	to := p.scope.other(p.from.User.ID)
-	if err := p.from.MayWhisper(to); err != nil {
+	if err := p.from.May(policy.Whisper, caller.Target{Recipient: to}); err != nil {
 		return nil, err
 	}
 	p.address(to)

@@ -26,8 +26,8 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
-
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
 	"hubbub/service/chat/files/filedb"
@@ -72,7 +72,7 @@ const (
 // Files serves everything below Path. It is safe for concurrent use.
 type Files struct {
 	cfg         Config
-	mux         *http.ServeMux
+	mux         *caller.Mux
 	begins      *quota.NetworkLimiter
 	volume      *quota.NetworkLimiter
 	reads       *quota.NetworkLimiter
@@ -88,7 +88,7 @@ type Files struct {
 func New(cfg Config) *Files {
 	f := &Files{
 		cfg:         cfg,
-		mux:         http.NewServeMux(),
+		mux:         new(caller.Mux),
 		begins:      quota.NewNetworkLimiter(time.Second/uploadsPerSecond, uploadBurst),
 		volume:      quota.NewNetworkLimiter(time.Second/kilobytesPerSecond, kilobyteBurst),
 		reads:       quota.NewNetworkLimiter(time.Second/readsPerSecond, readBurst),
@@ -99,9 +99,9 @@ func New(cfg Config) *Files {
 		transcripts: quota.NewPool(maxTranscriptDownloads),
 	}
 	for _, r := range f.requests() {
-		f.mux.HandleFunc(r.Pattern, f.serve(r.handle))
+		f.mux.Handle(r.Route, f.serve(r.handle))
 	}
-	f.mux.HandleFunc("/", f.serve(func(_ http.ResponseWriter, r *http.Request) error {
+	f.mux.Handle(wire.PublicRoute("/"), f.serve(func(_ http.ResponseWriter, r *http.Request) error {
 		return wire.NotFound("no route for %s %.64q", r.Method, r.URL.Path)
 	}))
 	return f
@@ -119,25 +119,25 @@ type (
 	content = []byte
 )
 
-func requestOf[Body, Response any](pattern string, handle func(http.ResponseWriter, *http.Request) error) request {
-	return request{wire.RouteOf[none, Body, Response](pattern, handle), handle}
+func requestOf[Body, Response any](pattern string, action policy.Action, handle func(http.ResponseWriter, *http.Request) error) request {
+	return request{wire.RouteOf[none, Body, Response](pattern, action, handle), handle}
 }
 
 func (f *Files) requests() []request {
 	one := Path + "/{id}"
 	return []request{
-		requestOf[none, none]("POST "+Path, f.begin),
-		requestOf[none, none]("POST "+Path+"/access", f.giveAccess),
-		requestOf[content, none]("PATCH "+one, f.receive),
-		requestOf[none, none]("HEAD "+one, f.describe),
-		requestOf[none, none]("DELETE "+one, f.remove),
-		requestOf[none, content]("GET "+one, f.send),
-		requestOf[none, content]("GET "+one+"/preview", f.sendPreview),
-		requestOf[none, content]("GET "+one+"/parts/{part}", f.sendPart),
-		requestOf[none, content]("GET "+one+"/mix", f.sendMix),
-		requestOf[none, transcriptObject]("GET "+one+"/transcript", f.sendTranscript),
-		requestOf[none, content]("GET "+one+"/transcript.vtt", f.sendWebVTT),
-		requestOf[none, content]("GET "+one+"/transcript.txt", f.sendTranscriptText),
+		requestOf[none, none]("POST "+Path, policy.Write, f.begin),
+		requestOf[none, none]("POST "+Path+"/access", policy.Read, f.giveAccess),
+		requestOf[content, none]("PATCH "+one, policy.Write, f.receive),
+		requestOf[none, none]("HEAD "+one, policy.Read, f.describe),
+		requestOf[none, none]("DELETE "+one, policy.RemoveOwn, f.remove),
+		requestOf[none, content]("GET "+one, policy.Read, f.send),
+		requestOf[none, content]("GET "+one+"/preview", policy.Read, f.sendPreview),
+		requestOf[none, content]("GET "+one+"/parts/{part}", policy.Read, f.sendPart),
+		requestOf[none, content]("GET "+one+"/mix", policy.Read, f.sendMix),
+		requestOf[none, transcriptObject]("GET "+one+"/transcript", policy.Read, f.sendTranscript),
+		requestOf[none, content]("GET "+one+"/transcript.vtt", policy.Read, f.sendWebVTT),
+		requestOf[none, content]("GET "+one+"/transcript.txt", policy.Read, f.sendTranscriptText),
 	}
 }
 
@@ -222,7 +222,14 @@ func tokenOf(r *http.Request) string {
 // caller authenticates a mutating request, by bearer token or sign-in cookie only.
 func (f *Files) caller(r *http.Request) (caller.Caller, error) {
 	who, err := f.cfg.Identify(r.Context(), r, tokenOf(r))
-	return f.callerFrom(r, who), err
+	if err != nil {
+		return caller.Caller{}, err
+	}
+	return f.callerFrom(r, who), f.admit(r, who)
+}
+
+func (f *Files) admit(r *http.Request, who identity.Identity) error {
+	return caller.Admit(r, caller.Viewer{Identity: who, Network: f.cfg.Network(r)}, caller.Target{})
 }
 
 func (f *Files) callerFrom(r *http.Request, who identity.Identity) caller.Caller {
@@ -243,6 +250,9 @@ func (f *Files) readers(r *http.Request) (all []caller.Caller, err error) {
 	}
 	for _, token := range tokens {
 		who, refused := f.cfg.Identify(r.Context(), r, token)
+		if refused == nil {
+			refused = f.admit(r, who)
+		}
 		if refused != nil {
 			err = refused
 			continue

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 
+	"hubbub/api/caller"
 	"hubbub/api/module"
 	"hubbub/api/wire"
 )
@@ -26,9 +27,10 @@ func Disabled() module.Module {
 	}))}
 }
 
-func mount(h http.Handler) func(*http.ServeMux) {
-	return func(mux *http.ServeMux) {
-		mux.Handle(Path, h)
-		mux.Handle(Path+"/", h)
+// mount leaves the routing to h, since tus can override the method.
+func mount(h http.Handler) func(*caller.Mux) {
+	return func(mux *caller.Mux) {
+		mux.Handle(wire.PublicRoute(Path), h.ServeHTTP)
+		mux.Handle(wire.PublicRoute(Path+"/"), h.ServeHTTP)
 	}
 }

@@ -13,13 +13,13 @@ import (
 	"hubbub/api/endpoint"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
-	"hubbub/service/chat/conversation"
-	"hubbub/service/voice/call"
-
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
+	"hubbub/service/chat/conversation"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/push/pushdb"
 	"hubbub/service/chat/push/webpush"
+	"hubbub/service/voice/call"
 )
 
 // maxEndpoint is the maximum endpoint URL length in bytes. Real ones have up to 700.
@@ -30,9 +30,6 @@ const noticeQuiet wire.Notice[quietEvent] = "quiet_hours"
 
 // forDevice wraps a method that requires a signed-in device.
 func (n *Notifier) forDevice(c caller.Caller, f func() (any, error)) (caller.Continuation, error) {
-	if c.Device == "" {
-		return nil, wire.Forbidden("an account is required")
-	}
 	if wait := n.changes.Admit(c.Received, c.QuotaKey.Network); wait > 0 {
 		return nil, wire.RateLimited(wait)
 	}
@@ -177,10 +174,10 @@ func (n *Notifier) acknowledge(device string, id postdb.ID, seq int) {
 // Endpoints returns the HTTP endpoints that the service worker uses to fetch and dismiss notifications.
 func (n *Notifier) Endpoints() []endpoint.Endpoint {
 	return []endpoint.Endpoint{
-		endpoint.Of[struct{}, conversation.Digest]("GET /v1/notifications/conversations/{id}", n.showConversation),
-		endpoint.Of[dismissQuery, struct{}]("POST /v1/notifications/conversations/{id}/told", n.dismiss),
-		endpoint.Of[struct{}, call.Result]("GET /v1/notifications/calls/{id}", n.showCall),
-		endpoint.Of[struct{}, call.Result]("POST /v1/notifications/calls/{id}/decline", n.declineCall),
+		endpoint.Of[struct{}, conversation.Digest]("GET /v1/notifications/conversations/{id}", policy.UseAccount, n.showConversation),
+		endpoint.Of[dismissQuery, struct{}]("POST /v1/notifications/conversations/{id}/told", policy.UseAccount, n.dismiss),
+		endpoint.Of[struct{}, call.Result]("GET /v1/notifications/calls/{id}", policy.UseAccount, n.showCall),
+		endpoint.Of[struct{}, call.Result]("POST /v1/notifications/calls/{id}/decline", policy.UseAccount, n.declineCall),
 	}
 }
 

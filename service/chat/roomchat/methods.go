@@ -33,10 +33,8 @@ func (s *Service) chat(ctx context.Context, c caller.Request, in chatParams) (an
 	if err := caller.CheckNonce(in.Nonce); err != nil {
 		return nil, err
 	}
-	name, outside, err := s.cfg.TargetRoom(c.Caller, in.RoomParams)
+	name, outside := in.Target(c.Caller)
 	switch {
-	case err != nil:
-		return nil, err
 	case encrypted && outside:
 		return nil, caller.NeedsPlaintext("chat to another room")
 	case !encrypted && s.isStored(name):

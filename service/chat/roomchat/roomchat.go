@@ -11,6 +11,7 @@ import (
 	"hubbub/api/module"
 	"hubbub/api/objects"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/room"
 )
 
@@ -47,9 +48,6 @@ type Message struct {
 type Config struct {
 	// Conversations is nil without a database.
 	Conversations Conversations
-	// TargetRoom returns the room that a request applies to. outside means that the caller moderates it without being
-	// in it. It does not block.
-	TargetRoom func(caller.Caller, caller.RoomParams) (name string, outside bool, err error)
 	// Announce sends a message to a room on any node. It fails with [live.ErrEmptyRoom] if nobody is in it.
 	Announce func(
 		ctx context.Context, name string, from room.JoinRequest, text, nonce string, automatic bool,
@@ -69,8 +67,8 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Rooms",
 		Methods: []caller.Method{
-			caller.ServeInline[objects.ChatResult]("chat", s.chat),
-			caller.ServeInline[objects.HistoryResult]("history", s.history, wire.LargeResponse, wire.NeedsConnection),
+			caller.ServeInline[objects.ChatResult]("chat", policy.Chat, s.chat),
+			caller.ServeInline[objects.HistoryResult]("history", policy.Read, s.history, wire.LargeResponse, wire.NeedsConnection),
 		},
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // DirectMessages stores whispers as messages of the two users' conversation.
@@ -56,7 +57,7 @@ func (m *methods) sendWhisper(ctx context.Context, c caller.Request, in whisperP
 	if err := caller.CheckNonce(nonce); err != nil {
 		return nil, err
 	}
-	if err := c.Caller.MayWhisper(to); err != nil {
+	if err := c.May(policy.Whisper, caller.Target{Recipient: to}); err != nil {
 		return nil, err
 	}
 	if m.direct != nil {

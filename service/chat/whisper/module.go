@@ -4,6 +4,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Module returns the whisper methods, and delivers the inbox to each new client. direct is nil without a database.
@@ -12,8 +13,8 @@ func (w *Whispers) Module(direct DirectMessages) module.Module {
 	return module.Module{
 		Topic: "Whispers and calls",
 		Methods: []caller.Method{
-			caller.ServeInline[Result]("whisper", m.sendWhisper),
-			caller.ServeInline[struct{}]("ack", m.ack, wire.NeedsConnection),
+			caller.ServeInline[Result]("whisper", policy.Whisper, m.sendWhisper),
+			caller.ServeInline[struct{}]("ack", policy.Read, m.ack, wire.NeedsConnection),
 		},
 		Notifications: []wire.NotificationSpec{noticeWhisper.Spec()},
 		Hooks:         module.Hooks{Opened: w.begin},

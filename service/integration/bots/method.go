@@ -48,9 +48,6 @@ type setParams struct {
 
 // set replaces the calling bot's commands.
 func (b *Bots) set(ctx context.Context, c caller.Caller, in setParams) (caller.Continuation, error) {
-	if !c.Bot {
-		return nil, wire.Forbidden("only bots can set commands: authenticate with a bot token")
-	}
 	if len(in.Commands) > maxCommands {
 		return nil, wire.Invalid("commands has %d entries, maximum is %d", len(in.Commands), maxCommands)
 	}

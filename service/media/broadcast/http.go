@@ -13,8 +13,10 @@ import (
 	"strings"
 	"time"
 
+	"hubbub/api/caller"
 	"hubbub/api/objects"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/sfu"
 )
 
@@ -49,7 +51,7 @@ type route struct {
 }
 
 func routeOf[Query any](pattern string, handle func(http.ResponseWriter, *http.Request) error) route {
-	return route{wire.RouteOf[Query, []byte, []byte](pattern, handle), handle}
+	return route{wire.RouteOf[Query, []byte, []byte](pattern, policy.Discover, handle), handle}
 }
 
 func (s *Service) routes() []route {
@@ -60,7 +62,7 @@ func (s *Service) routes() []route {
 		routeOf[tokenQuery]("POST "+whepPath+"{room}", s.play),
 		routeOf[struct{}]("PATCH "+whepPath+"{room}/{session}", s.patch),
 		routeOf[struct{}]("DELETE "+whepPath+"{room}/{session}", s.end),
-		{wire.RouteOf[tokenQuery, struct{}, []byte]("GET "+listenPath+"{room}", s.listen), s.listen},
+		{wire.RouteOf[tokenQuery, struct{}, []byte]("GET "+listenPath+"{room}", policy.Discover, s.listen), s.listen},
 	}
 }
 
@@ -74,16 +76,16 @@ func (s *Service) Routes() []wire.Route {
 }
 
 // Route registers the HTTP endpoints.
-func (s *Service) Route(mux *http.ServeMux) {
+func (s *Service) Route(mux *caller.Mux) {
 	for _, r := range s.routes() {
-		mux.HandleFunc(r.Pattern, s.serve(r.handle))
+		mux.Handle(r.Route, s.serve(r.handle))
 	}
 	// RFC 9725, section 4.1, asks for an empty response to GET.
 	empty := func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) }
 	for _, path := range []string{whipPath, whepPath} {
-		mux.HandleFunc("OPTIONS "+path+"{room}", s.serve(s.options))
-		mux.HandleFunc("OPTIONS "+path, empty)
-		mux.HandleFunc("GET "+path, empty)
+		mux.Handle(wire.PublicRoute("OPTIONS "+path+"{room}"), s.serve(s.options))
+		mux.Handle(wire.PublicRoute("OPTIONS "+path), empty)
+		mux.Handle(wire.PublicRoute("GET "+path), empty)
 	}
 }
 

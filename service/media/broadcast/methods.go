@@ -8,6 +8,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/room"
 )
 
@@ -168,6 +169,14 @@ type setListenLinkParams struct {
 	Room string `json:"room"`
 	// False revokes the link and disconnects its listeners. Switching it on again creates a new one.
 	Enabled bool `json:"enabled"`
+}
+
+// Escalation implements [caller.Escalating].
+func (in setListenLinkParams) Escalation(caller.Caller) policy.Action {
+	if in.Enabled {
+		return policy.Broadcast
+	}
+	return ""
 }
 
 // setListenLink switches the room's public listen link on or off, and notifies all participants.

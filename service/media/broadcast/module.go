@@ -4,6 +4,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Module returns the methods for stream keys and listen links, and the routes of WHIP, WHEP and listening.
@@ -11,10 +12,10 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Broadcast",
 		Methods: []caller.Method{
-			caller.Serve[settingsResult]("broadcast_settings", s.settings),
-			caller.Serve[streamKeyResult]("create_stream_key", s.createStreamKey, wire.UsesDatabase),
-			caller.Serve[settingsResult]("revoke_stream_key", s.revokeStreamKey, wire.UsesDatabase),
-			caller.Serve[settingsResult]("set_listen_link", s.setListenLink, wire.UsesDatabase),
+			caller.Serve[settingsResult]("broadcast_settings", policy.ViewBroadcast, s.settings),
+			caller.Serve[streamKeyResult]("create_stream_key", policy.Broadcast, s.createStreamKey, wire.UsesDatabase),
+			caller.Serve[settingsResult]("revoke_stream_key", policy.EndBroadcast, s.revokeStreamKey, wire.UsesDatabase),
+			caller.Serve[settingsResult]("set_listen_link", policy.EndBroadcast, s.setListenLink, wire.UsesDatabase),
 		},
 		Routes: s.Routes(),
 		Mount:  s.Route,

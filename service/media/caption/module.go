@@ -4,6 +4,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Module returns the methods of captions.
@@ -11,8 +12,8 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Captions",
 		Methods: []caller.Method{
-			caller.Serve[struct{}]("captions", s.captions, wire.NeedsConnection),
-			caller.Serve[struct{}]("send_caption", s.sendCaption, wire.NeedsConnection),
+			caller.Serve[struct{}]("captions", policy.Attend, s.captions, wire.NeedsConnection),
+			caller.Serve[struct{}]("send_caption", policy.SendCaptions, s.sendCaption, wire.NeedsConnection),
 		},
 		Notifications: []wire.NotificationSpec{noticeCaption.Spec(), noticeProblem.Spec()},
 	}

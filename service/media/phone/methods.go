@@ -8,6 +8,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/cluster/rpc"
+	"hubbub/internal/policy"
 	"hubbub/room"
 )
 
@@ -100,6 +101,14 @@ type setDialInParams struct {
 	Room string `json:"room"`
 	// False revokes the PIN; callers who are in the room stay. Switching it on again creates a new one.
 	Enabled bool `json:"enabled"`
+}
+
+// Escalation implements [caller.Escalating].
+func (in setDialInParams) Escalation(caller.Caller) policy.Action {
+	if in.Enabled {
+		return policy.Broadcast
+	}
+	return ""
 }
 
 // setDialIn switches dial-in on or off for a room. Allowed for its hosts and tokens with `admin`. An ephemeral room's

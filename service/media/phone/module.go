@@ -4,6 +4,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Module returns the methods of phone calls. Calls cannot move, so a drain waits for them.
@@ -11,10 +12,10 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Phone calls",
 		Methods: []caller.Method{
-			caller.Serve[dialInResult]("dial_in", s.dialIn),
-			caller.Serve[dialInResult]("set_dial_in", s.setDialIn, wire.UsesDatabase),
-			caller.Serve[callObject]("call_phone", s.callPhone),
-			caller.Serve[struct{}]("cancel_phone_call", s.cancelPhoneCall),
+			caller.Serve[dialInResult]("dial_in", policy.Attend, s.dialIn),
+			caller.Serve[dialInResult]("set_dial_in", policy.EndBroadcast, s.setDialIn, wire.UsesDatabase),
+			caller.Serve[callObject]("call_phone", policy.CallPhones, s.callPhone),
+			caller.Serve[struct{}]("cancel_phone_call", policy.Attend, s.cancelPhoneCall),
 		},
 		Notifications: []wire.NotificationSpec{noticeCall.Spec()},
 		Drain:         module.Drain{Begin: s.Drain, Clients: s.Calls},

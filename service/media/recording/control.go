@@ -6,6 +6,7 @@ import (
 
 	"hubbub/api/caller"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 )
 
@@ -29,6 +30,14 @@ type recordParams struct {
 	Transcript bool `json:"transcript,omitempty"`
 }
 
+// Escalation implements [caller.Escalating].
+func (in recordParams) Escalation(caller.Caller) policy.Action {
+	if in.Recording {
+		return policy.Record
+	}
+	return ""
+}
+
 // record starts or stops recording the caller's persistent room and notifies all participants. The finished recording
 // is posted to the room's conversation. Allowed for hosts, tokens with `admin`, and users whom the hosts permit to
 // record.
@@ -36,15 +45,8 @@ func (ctl *Control) record(ctx context.Context, c caller.Caller, in recordParams
 	if in.Room != "" && in.Room != c.Seat.Room() {
 		return ctl.recordFromOutside(ctx, c, in)
 	}
-	own, err := c.Seat.Participant()
-	if err != nil {
-		return nil, err
-	}
 	if c.Seat.Encrypted() {
 		return nil, caller.NeedsPlaintext("recording")
-	}
-	if err := ctl.Catalog.MayRecord(c.Seat.Room(), c.Identity, own.Role); err != nil {
-		return nil, err
 	}
 	return ctl.switchRecording(ctx, c, c.Seat.(Seat), in)
 }

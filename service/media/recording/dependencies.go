@@ -4,7 +4,6 @@ import (
 	"context"
 	"os"
 
-	"hubbub/api/identity"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/room"
@@ -17,10 +16,6 @@ import (
 type Catalog interface {
 	// Find returns a persistent room, or false for any other name.
 	Find(name string) (roomdb.Room, bool)
-	// MayRecord returns an error unless a participant with that role may record the room.
-	MayRecord(name string, who identity.Identity, role room.Role) error
-	// MayModerate reports whether a user moderates a persistent room.
-	MayModerate(name string, who identity.Identity) bool
 	// MayChange charges a change to the rate limit, and returns an error if that is exceeded.
 	MayChange(name string, by quota.Key) error
 }

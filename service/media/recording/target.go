@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"hubbub/api/caller"
-	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/room"
 	"hubbub/room/live"
@@ -60,12 +59,6 @@ func asEmpty(err error) error {
 func (ctl *Control) recordFromOutside(
 	ctx context.Context, c caller.Caller, in recordParams,
 ) (caller.Continuation, error) {
-	if err := identity.CheckIdentifier("room", in.Room); err != nil {
-		return nil, err
-	}
-	if room.IsCall(in.Room) || !c.Grants.Admin && !ctl.Catalog.MayModerate(in.Room, c.Identity) {
-		return nil, wire.Forbidden("only moderators of this room may do this without being in it")
-	}
 	return func() (any, error) {
 		found, err := ctl.Rooms.Inspect(ctx, in.Room)
 		if errors.Is(err, live.ErrEmptyRoom) && !in.Recording {

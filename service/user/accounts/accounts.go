@@ -19,6 +19,7 @@ import (
 	"hubbub/api/module"
 	"hubbub/api/wire"
 	"hubbub/cluster/rpc"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
@@ -96,6 +97,6 @@ func New(ctx context.Context, cfg Config) *Service {
 func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic:   "Accounts",
-		Methods: []caller.Method{caller.Serve[devicesResult]("sign_out_device", s.signOutDevice, wire.UsesDatabase)},
+		Methods: []caller.Method{caller.Serve[devicesResult]("sign_out_device", policy.UseAccount, s.signOutDevice, wire.UsesDatabase)},
 	}
 }

@@ -35,9 +35,6 @@ type AdminFunc = func(ctx context.Context, me accountdb.Account) (any, error)
 func (s *Service) Administer(
 	ctx context.Context, c caller.Caller, required accountdb.Role, f AdminFunc,
 ) (caller.Continuation, error) {
-	if err := RequireAccount(c.Identity); err != nil && !c.Key {
-		return nil, err
-	}
 	return s.Continuation(ctx, func(ctx context.Context) (any, error) {
 		me, err := s.administrator(ctx, c.Identity)
 		switch {

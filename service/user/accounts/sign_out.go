@@ -93,9 +93,6 @@ type devicesResult struct {
 // signOutDevice signs out one of the caller's devices, which may be the current one.
 func (s *Service) signOutDevice(ctx context.Context, c caller.Caller, in signOutParams) (caller.Continuation, error) {
 	device := in.Device
-	if err := RequireAccount(c.Identity); err != nil {
-		return nil, err
-	}
 	return s.RespondBeforeSignOut(c.Identity, s.Continuation(ctx, func(ctx context.Context) (any, error) {
 		if err := s.store.RemoveDevice(ctx, c.User.ID, device); err != nil {
 			return nil, err

@@ -8,6 +8,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
@@ -47,10 +48,10 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Bots",
 		Methods: []caller.Method{
-			caller.Serve[botsResult]("bots", s.bots, wire.UsesDatabase),
-			caller.Serve[madeBotResult]("make_bot", s.createBot, wire.UsesDatabase),
-			caller.Serve[madeBotResult]("change_bot", s.changeBot, wire.UsesDatabase),
-			caller.Serve[botsResult]("remove_bot", s.removeBot, wire.UsesDatabase),
+			caller.Serve[botsResult]("bots", policy.ManageAccounts, s.bots, wire.UsesDatabase),
+			caller.Serve[madeBotResult]("make_bot", policy.ManageAccounts, s.createBot, wire.UsesDatabase),
+			caller.Serve[madeBotResult]("change_bot", policy.ManageAccounts, s.changeBot, wire.UsesDatabase),
+			caller.Serve[botsResult]("remove_bot", policy.ManageAccounts, s.removeBot, wire.UsesDatabase),
 		},
 	}
 }

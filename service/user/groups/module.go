@@ -4,6 +4,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Module returns the methods of groups.
@@ -11,11 +12,11 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Groups",
 		Methods: []caller.Method{
-			caller.Serve[groupsResult]("groups", s.list),
-			caller.Serve[membersResult]("group_members", s.members, wire.UsesDatabase, wire.LargeResponse),
-			caller.Serve[groupResult]("make_group", s.create, wire.UsesDatabase),
-			caller.Serve[groupResult]("change_group", s.change, wire.UsesDatabase),
-			caller.Serve[struct{}]("remove_group", s.remove, wire.UsesDatabase),
+			caller.Serve[groupsResult]("groups", policy.SearchUsers, s.list),
+			caller.Serve[membersResult]("group_members", policy.ManageGroups, s.members, wire.UsesDatabase, wire.LargeResponse),
+			caller.Serve[groupResult]("make_group", policy.ManageGroups, s.create, wire.UsesDatabase),
+			caller.Serve[groupResult]("change_group", policy.ManageGroups, s.change, wire.UsesDatabase),
+			caller.Serve[struct{}]("remove_group", policy.ManageGroups, s.remove, wire.UsesDatabase),
 		},
 		Notifications: []wire.NotificationSpec{noticeChanged.Spec()},
 	}

@@ -12,6 +12,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
@@ -67,13 +68,13 @@ func New(cfg Config) *Service { return &Service{cfg: cfg, store: accountdb.New(c
 // Module returns the service's method and route.
 func (s *Service) Module() module.Module {
 	routes := []accounthttp.Route{
-		accounthttp.Raw[accounthttp.None, accounthttp.None, accounts.Home]("GET /v1/home", s.home),
+		accounthttp.Raw[accounthttp.None, accounthttp.None, accounts.Home]("GET /v1/home", policy.Discover, s.home),
 	}
 	return module.Module{
 		Topic:   "Accounts",
-		Methods: []caller.Method{caller.Serve[homeResult]("change_server", s.changeServer, wire.UsesDatabase)},
+		Methods: []caller.Method{caller.Serve[homeResult]("change_server", policy.ManageServer, s.changeServer, wire.UsesDatabase)},
 		Routes:  accounthttp.Specs(routes),
-		Mount:   func(mux *http.ServeMux) { s.cfg.Mount(mux, routes...) },
+		Mount:   func(mux *caller.Mux) { s.cfg.Mount(mux, routes...) },
 	}
 }
 

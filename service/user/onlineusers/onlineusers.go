@@ -10,6 +10,7 @@ import (
 	"hubbub/api/online"
 	"hubbub/api/wire"
 	"hubbub/cluster/rpc"
+	"hubbub/internal/policy"
 	"hubbub/room/live"
 )
 
@@ -54,6 +55,6 @@ func New(ctx context.Context, cfg Config) *Service {
 func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic:   "Connecting",
-		Methods: []caller.Method{caller.ServeInline[usersResult]("users", s.users, wire.LargeResponse)},
+		Methods: []caller.Method{caller.ServeInline[usersResult]("users", policy.Attend, s.users, wire.LargeResponse)},
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
 	"hubbub/cluster/sharedstore"
+	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/service/user/privacy"
 )
@@ -36,6 +37,14 @@ type usersParams struct {
 	Room *string `json:"room,omitempty"`
 }
 
+// Escalation implements [caller.Escalating].
+func (in usersParams) Escalation(c caller.Caller) policy.Action {
+	if in.Room == nil || *in.Room != c.Seat.Room() {
+		return policy.ListUsers
+	}
+	return ""
+}
+
 type usersResult struct {
 	Users []onlineObject `json:"users"`
 }
@@ -54,10 +63,7 @@ func (s *Service) usersOfRoom(ctx context.Context, c caller.Request, name string
 		return nil, err
 	}
 	outside := c.Seat.Room() != name
-	switch {
-	case outside && !c.Grants.List:
-		return nil, wire.Forbidden("token does not allow listing")
-	case outside && (room.IsCall(name) || !s.cfg.IsListed(name, c.Viewer())):
+	if outside && (room.IsCall(name) || !s.cfg.IsListed(name, c.Viewer())) {
 		return nil, wire.NotFound("no such room")
 	}
 	users, found := s.cfg.Roster(ctx, name)
@@ -82,9 +88,6 @@ func (s *Service) withStatus(listed []onlineObject) []onlineObject {
 }
 
 func (s *Service) usersAnywhere(c caller.Request) (any, error) {
-	if !c.Grants.List {
-		return nil, wire.Forbidden("token does not allow listing")
-	}
 	list, err := s.cache.read(func() ([]onlineObject, error) { return s.online(s.ctx) })
 	if err != nil {
 		return nil, err

@@ -5,13 +5,13 @@ package passkeys
 import (
 	"context"
 	"log/slog"
-	"net/http"
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"hubbub/api/caller"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
@@ -64,15 +64,15 @@ func New(cfg Config) *Service {
 
 // Module returns the service's methods and route.
 func (s *Service) Module() module.Module {
-	routes := []accounthttp.Route{accounthttp.JSON[passkeySignInResult]("/v1/account/passkey", s.signInByPasskey)}
+	routes := []accounthttp.Route{accounthttp.JSON[passkeySignInResult]("/v1/account/passkey", policy.Discover, s.signInByPasskey)}
 	return module.Module{
 		Topic: "Accounts",
 		Methods: []caller.Method{
-			caller.Serve[newPasskeyResult]("add_passkey", s.addPasskey, wire.UsesDatabase),
-			caller.Serve[passkeysResult]("remove_passkey", s.removePasskey, wire.UsesDatabase),
+			caller.Serve[newPasskeyResult]("add_passkey", policy.SecureAccount, s.addPasskey, wire.UsesDatabase),
+			caller.Serve[passkeysResult]("remove_passkey", policy.UseAccount, s.removePasskey, wire.UsesDatabase),
 		},
 		Routes: accounthttp.Specs(routes),
-		Mount:  func(mux *http.ServeMux) { s.cfg.Mount(mux, routes...) },
+		Mount:  func(mux *caller.Mux) { s.cfg.Mount(mux, routes...) },
 	}
 }
 

@@ -34,9 +34,6 @@ type newPasskeyResult struct {
 // credential.
 func (s *Service) addPasskey(ctx context.Context, c caller.Caller, in addPasskeyParams) (caller.Continuation, error) {
 	label := accounts.CleanLabel(in.Label)
-	if err := accounts.RequireHuman(c.Identity); err != nil {
-		return nil, err
-	}
 	party := s.relyingParty(c.Origin)
 	if party == nil {
 		return nil, errNoPasskeys
@@ -113,9 +110,6 @@ type removePasskeyParams struct {
 func (s *Service) removePasskey(
 	ctx context.Context, c caller.Caller, in removePasskeyParams,
 ) (caller.Continuation, error) {
-	if err := accounts.RequireAccount(c.Identity); err != nil {
-		return nil, err
-	}
 	return s.cfg.Accounts.Continuation(ctx, func(ctx context.Context) (any, error) {
 		if err := s.store.RemovePasskey(ctx, c.User.ID, in.Passkey); err != nil {
 			return nil, err

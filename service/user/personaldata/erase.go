@@ -25,9 +25,6 @@ type deleteParams struct {
 // deleteOwn deletes the caller's account with its messages, reactions, roles and images. Conversations keep their
 // sequence numbers.
 func (s *Service) deleteOwn(ctx context.Context, c caller.Caller, in deleteParams) (caller.Continuation, error) {
-	if err := accounts.RequireHuman(c.Identity); err != nil {
-		return nil, err
-	}
 	return s.cfg.Accounts.RespondBeforeSignOut(
 		c.Identity,
 		s.cfg.Accounts.Continuation(ctx, func(ctx context.Context) (any, error) {

@@ -55,6 +55,9 @@ func (s *Service) exportUser(ctx context.Context, r *accounthttp.Request) (int, 
 	if err != nil {
 		return 0, nil, err
 	}
+	if err := r.Admit(key); err != nil {
+		return 0, nil, err
+	}
 	user := r.PathValue("id")
 	if err := s.cfg.Accounts.CheckTokenUser(ctx, user); err != nil {
 		return 0, nil, err

@@ -12,6 +12,7 @@ import (
 	"hubbub/api/module"
 	"hubbub/api/userdata"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/service/admin/audit/auditdb"
@@ -79,13 +80,13 @@ func New(cfg Config) *Service {
 // Module returns the service's method and routes.
 func (s *Service) Module() module.Module {
 	routes := []accounthttp.Route{
-		accounthttp.Raw[exportQuery, accounthttp.None, accounthttp.Binary]("GET /v1/account/export", s.export),
-		accounthttp.Raw[exportQuery, accounthttp.None, accounthttp.Binary]("GET /v1/users/{id}/export", s.exportUser),
+		accounthttp.Raw[exportQuery, accounthttp.None, accounthttp.Binary]("GET /v1/account/export", policy.UseAccount, s.export),
+		accounthttp.Raw[exportQuery, accounthttp.None, accounthttp.Binary]("GET /v1/users/{id}/export", policy.HandleUserData, s.exportUser),
 	}
 	return module.Module{
 		Topic:   "Accounts",
-		Methods: []caller.Method{caller.Serve[struct{}]("delete_account", s.deleteOwn, wire.UsesDatabase)},
+		Methods: []caller.Method{caller.Serve[struct{}]("delete_account", policy.SecureAccount, s.deleteOwn, wire.UsesDatabase)},
 		Routes:  accounthttp.Specs(routes),
-		Mount:   func(mux *http.ServeMux) { s.cfg.Mount(mux, routes...) },
+		Mount:   func(mux *caller.Mux) { s.cfg.Mount(mux, routes...) },
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Module returns the methods for blocks and status.
@@ -11,9 +12,9 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Timeouts, blocks and status",
 		Methods: []caller.Method{
-			caller.Serve[struct{}]("block", s.block, wire.UsesDatabase),
-			caller.Serve[struct{}]("unblock", s.unblock, wire.UsesDatabase),
-			caller.Serve[struct{}]("set_status", s.setStatus, wire.UsesDatabase),
+			caller.Serve[struct{}]("block", policy.SetOwnRules, s.block, wire.UsesDatabase),
+			caller.Serve[struct{}]("unblock", policy.SetOwnRules, s.unblock, wire.UsesDatabase),
+			caller.Serve[struct{}]("set_status", policy.SetOwnRules, s.setStatus, wire.UsesDatabase),
 		},
 	}
 }

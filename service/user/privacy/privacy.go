@@ -79,22 +79,6 @@ func (s *Service) BlockedIDs(user string) (ids []string) {
 	return ids
 }
 
-// CheckBlocks returns a protocol error if either user has blocked the other. A block works both ways, so that no user
-// receives messages that they cannot reply to.
-func (s *Service) CheckBlocks(from, to string) error {
-	var e *wire.Error
-	switch {
-	case s.HasBlocked(from, to):
-		e = wire.Forbidden("you have blocked this user: unblock them first")
-	case s.HasBlocked(to, from):
-		e = wire.Forbidden("this user does not accept messages or calls from you")
-	default:
-		return nil
-	}
-	e.Data.Blocked = true
-	return e
-}
-
 // Status returns a user's status.
 func (s *Service) Status(user string) string {
 	r, _ := s.cfg.Records.Get(kindStatus, user, "")

@@ -8,6 +8,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/accounts/accountwire"
@@ -27,9 +28,6 @@ type ownResult struct {
 
 // own returns the caller's account.
 func (s *Service) own(ctx context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
-	if err := accounts.RequireAccount(c.Identity); err != nil {
-		return nil, err
-	}
 	return s.cfg.Accounts.Continuation(ctx, func(ctx context.Context) (any, error) {
 		a, err := s.store.ByUser(ctx, c.User.ID)
 		if err != nil {
@@ -65,6 +63,14 @@ type profileParams struct {
 	Current *string `json:"current,omitempty"`
 }
 
+// Escalation implements [caller.Escalating].
+func (in profileParams) Escalation(caller.Caller) policy.Action {
+	if in.Name != nil || in.About != nil || in.Hue != nil {
+		return policy.EditProfile
+	}
+	return ""
+}
+
 // changes validates the params. The returned password is not yet hashed.
 func (in profileParams) changes() (accountdb.Changes, error) {
 	c := accountdb.Changes{Name: in.Name, About: in.About, Hue: in.Hue, Login: in.Login, Password: in.Password}
@@ -97,9 +103,6 @@ func (in profileParams) changes() (accountdb.Changes, error) {
 // changeOwn updates the caller's account. A new password signs out all other devices. A new name appears immediately in
 // rooms.
 func (s *Service) changeOwn(ctx context.Context, c caller.Caller, in profileParams) (caller.Continuation, error) {
-	if err := accounts.RequireAccount(c.Identity); err != nil {
-		return nil, err
-	}
 	changes, err := in.changes()
 	if err != nil {
 		return nil, err

@@ -5,6 +5,7 @@ import (
 
 	"hubbub/api/caller"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/accounts/accountwire"
@@ -15,6 +16,14 @@ type peopleParams struct {
 	Users []string `json:"users,omitempty"`
 	// A name or login prefix, instead of `users`.
 	Search *string `json:"search,omitempty"`
+}
+
+// Escalation implements [caller.Escalating].
+func (in peopleParams) Escalation(caller.Caller) policy.Action {
+	if in.Search != nil {
+		return policy.SearchUsers
+	}
+	return ""
 }
 
 type peopleResult struct {
@@ -29,8 +38,6 @@ func (s *Service) people(ctx context.Context, c caller.Caller, in peopleParams) 
 		return nil, wire.InvalidParams("exactly one of users and search is required")
 	case len(users) > accounts.PageSize:
 		return nil, wire.Invalid("users has %d IDs, the maximum is %d", len(users), accounts.PageSize)
-	case in.Search != nil && (c.Guest || !c.Grants.List):
-		return nil, wire.Forbidden("not allowed to search for users")
 	}
 	return s.cfg.Accounts.Continuation(ctx, func(ctx context.Context) (any, error) {
 		found := []accountwire.Person{}

@@ -4,11 +4,11 @@ package profiles
 
 import (
 	"context"
-	"net/http"
 
 	"hubbub/api/caller"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/service/user/accounts"
@@ -62,18 +62,18 @@ func (s *Service) Module() module.Module {
 	type none = accounthttp.None
 	routes := []accounthttp.Route{
 		accounthttp.Asset(accountwire.AvatarPath+"{id}", s.serveAvatar),
-		accounthttp.Raw[none, accounthttp.Binary, pictureResult]("PUT /v1/account/picture", s.putAvatar),
-		accounthttp.Raw[none, none, none]("DELETE /v1/account/picture", s.deleteAvatar),
+		accounthttp.Raw[none, accounthttp.Binary, pictureResult]("PUT /v1/account/picture", policy.EditProfile, s.putAvatar),
+		accounthttp.Raw[none, none, none]("DELETE /v1/account/picture", policy.UseAccount, s.deleteAvatar),
 	}
 	return module.Module{
 		Topic: "Accounts",
 		Methods: []caller.Method{
-			caller.Serve[ownResult]("account", s.own, wire.UsesDatabase),
-			caller.Serve[accountwire.AccountResult]("change_account", s.changeOwn, wire.UsesDatabase),
-			caller.Serve[peopleResult]("people", s.people, wire.UsesDatabase),
+			caller.Serve[ownResult]("account", policy.UseAccount, s.own, wire.UsesDatabase),
+			caller.Serve[accountwire.AccountResult]("change_account", policy.UseAccount, s.changeOwn, wire.UsesDatabase),
+			caller.Serve[peopleResult]("people", policy.Attend, s.people, wire.UsesDatabase),
 		},
 		Notifications: []wire.NotificationSpec{noticePerson.Spec()},
 		Routes:        accounthttp.Specs(routes),
-		Mount:         func(mux *http.ServeMux) { s.cfg.Mount(mux, routes...) },
+		Mount:         func(mux *caller.Mux) { s.cfg.Mount(mux, routes...) },
 	}
 }

@@ -5,14 +5,15 @@ package signin
 import (
 	"context"
 	"log/slog"
-	"net/http"
 	"net/netip"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/module"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/service/admin/audit/auditdb"
@@ -89,15 +90,15 @@ func New(cfg Config) *Service {
 // Module returns the service's routes.
 func (s *Service) Module() module.Module {
 	routes := []accounthttp.Route{
-		accounthttp.JSON[signedInResult]("/v1/account/sign_up", s.signUp),
-		accounthttp.JSON[signedInResult]("/v1/account/sign_in", s.signIn),
-		accounthttp.JSON[signedInResult]("/v1/account/reset", s.reset),
-		accounthttp.JSON[invitedResult]("/v1/account/link", s.describeLink),
-		accounthttp.JSON[accounthttp.None]("/v1/account/sign_out", s.signOut),
+		accounthttp.JSON[signedInResult]("/v1/account/sign_up", policy.Discover, s.signUp),
+		accounthttp.JSON[signedInResult]("/v1/account/sign_in", policy.Discover, s.signIn),
+		accounthttp.JSON[signedInResult]("/v1/account/reset", policy.Discover, s.reset),
+		accounthttp.JSON[invitedResult]("/v1/account/link", policy.Discover, s.describeLink),
+		accounthttp.JSON[accounthttp.None]("/v1/account/sign_out", policy.Discover, s.signOut),
 	}
 	return module.Module{
 		Topic:  "Accounts",
 		Routes: accounthttp.Specs(routes),
-		Mount:  func(mux *http.ServeMux) { s.cfg.Mount(mux, routes...) },
+		Mount:  func(mux *caller.Mux) { s.cfg.Mount(mux, routes...) },
 	}
 }

@@ -6,7 +6,6 @@ import (
 
 	"hubbub/api/caller"
 	"hubbub/api/wire"
-	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/accounts/accounthttp"
 	"hubbub/service/user/accounts/accountwire"
@@ -59,9 +58,6 @@ type identitiesResult struct {
 func (s *Service) removeIdentity(
 	ctx context.Context, c caller.Caller, in removeIdentityParams,
 ) (caller.Continuation, error) {
-	if err := accounts.RequireHuman(c.Identity); err != nil {
-		return nil, err
-	}
 	return s.cfg.Accounts.Continuation(ctx, func(ctx context.Context) (any, error) {
 		if err := s.checkMayUnlink(ctx, c.User.ID); err != nil {
 			return nil, err

@@ -14,6 +14,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/safehttp"
 	"hubbub/internal/storage"
@@ -105,18 +106,18 @@ func (s *Service) Module() module.Module {
 		binary = accounthttp.Binary
 	)
 	routes := []accounthttp.Route{
-		accounthttp.JSON[startResult](oidcPath, s.startOIDC),
-		accounthttp.Raw[callbackQuery, none, binary]("GET "+oidcPath, s.oidcCallback),
+		accounthttp.JSON[startResult](oidcPath, policy.Discover, s.startOIDC),
+		accounthttp.Raw[callbackQuery, none, binary]("GET "+oidcPath, policy.Discover, s.oidcCallback),
 		// A provider may sign out all of its users in one burst.
-		accounthttp.Raw[none, binary, none]("POST "+oidcPath+"/logout", s.backchannelLogout).Bursty(),
+		accounthttp.Raw[none, binary, none]("POST "+oidcPath+"/logout", policy.Discover, s.backchannelLogout).Bursty(),
 	}
 	return module.Module{
 		Topic: "Accounts",
 		Methods: []caller.Method{
-			caller.Serve[identitiesResult]("remove_identity", s.removeIdentity, wire.UsesDatabase),
+			caller.Serve[identitiesResult]("remove_identity", policy.SecureAccount, s.removeIdentity, wire.UsesDatabase),
 		},
 		Routes: accounthttp.Specs(routes),
-		Mount:  func(mux *http.ServeMux) { s.cfg.Mount(mux, routes...) },
+		Mount:  func(mux *caller.Mux) { s.cfg.Mount(mux, routes...) },
 	}
 }
 

@@ -11,8 +11,6 @@ import (
 	"hubbub/service/user/accounts/accountdb"
 )
 
-var errNeedsKey = wire.Forbidden("requires an API key")
-
 type banParams struct {
 	// The `sub` of the user's access tokens.
 	User string `json:"user"`
@@ -118,9 +116,6 @@ func (s *Service) bannedUsers(ctx context.Context, c caller.Caller, in bansParam
 // eraseUser ends the sessions of a user without an account, and deletes what `delete_account` deletes: messages,
 // reactions, files, roles and the name. A server-wide ban remains. It can be repeated. Requires an API key.
 func (s *Service) eraseUser(ctx context.Context, c caller.Caller, in tokenUserParams) (caller.Continuation, error) {
-	if !c.Key {
-		return nil, errNeedsKey
-	}
 	return s.cfg.Accounts.Continuation(ctx, func(ctx context.Context) (any, error) {
 		if err := s.cfg.Accounts.CheckTokenUser(ctx, in.User); err != nil {
 			return nil, err

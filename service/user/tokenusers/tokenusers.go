@@ -8,6 +8,7 @@ import (
 	"hubbub/api/module"
 	"hubbub/api/wire"
 	"hubbub/cluster/rpc"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 	"hubbub/service/user/accounts"
@@ -59,10 +60,10 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Administration",
 		Methods: []caller.Method{
-			caller.Serve[struct{}]("ban_user", s.banUser, wire.UsesDatabase),
-			caller.Serve[struct{}]("unban_user", s.unbanUser, wire.UsesDatabase),
-			caller.Serve[bansResult]("banned_users", s.bannedUsers, wire.UsesDatabase),
-			caller.Serve[struct{}]("erase_user", s.eraseUser, wire.UsesDatabase),
+			caller.Serve[struct{}]("ban_user", policy.ManageAccounts, s.banUser, wire.UsesDatabase),
+			caller.Serve[struct{}]("unban_user", policy.ManageAccounts, s.unbanUser, wire.UsesDatabase),
+			caller.Serve[bansResult]("banned_users", policy.ManageAccounts, s.bannedUsers, wire.UsesDatabase),
+			caller.Serve[struct{}]("erase_user", policy.HandleUserData, s.eraseUser, wire.UsesDatabase),
 		},
 	}
 }

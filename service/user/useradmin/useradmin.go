@@ -10,6 +10,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
@@ -55,11 +56,11 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Accounts",
 		Methods: []caller.Method{
-			caller.Serve[accountsResult]("accounts", s.list, wire.UsesDatabase),
-			caller.Serve[accountwire.AccountResult]("change_person", s.changePerson, wire.UsesDatabase),
-			caller.Serve[newLinkResult]("make_link", s.createLink, wire.UsesDatabase),
-			caller.Serve[linksResult]("links", s.links, wire.UsesDatabase),
-			caller.Serve[linksResult]("remove_link", s.removeLink, wire.UsesDatabase),
+			caller.Serve[accountsResult]("accounts", policy.ManageAccounts, s.list, wire.UsesDatabase),
+			caller.Serve[accountwire.AccountResult]("change_person", policy.ManageAccounts, s.changePerson, wire.UsesDatabase),
+			caller.Serve[newLinkResult]("make_link", policy.ManageAccounts, s.createLink, wire.UsesDatabase),
+			caller.Serve[linksResult]("links", policy.ManageAccounts, s.links, wire.UsesDatabase),
+			caller.Serve[linksResult]("remove_link", policy.ManageAccounts, s.removeLink, wire.UsesDatabase),
 		},
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 type callParams struct {
@@ -20,10 +21,7 @@ func (cs *Calls) callUser(ctx context.Context, c caller.Request, in callParams) 
 		return nil, err
 	}
 	from := c.User
-	switch {
-	case !c.Grants.Call:
-		return nil, wire.Forbidden("the token does not allow calls")
-	case in.To == from.ID:
+	if in.To == from.ID {
 		return nil, wire.Invalid("to is the caller")
 	}
 	if err := cs.refuse(c.Caller, in); err != nil {
@@ -62,7 +60,7 @@ func (cs *Calls) hangUp(ctx context.Context, c caller.Request, in hangUpParams) 
 
 // refuse returns an error if a block or the callee's status stops a call.
 func (cs *Calls) refuse(c caller.Caller, in callParams) error {
-	if err := c.MayContact(in.To); err != nil || !cs.Privacy.DoNotDisturb(in.To) {
+	if err := c.May(policy.Call, caller.Target{Recipient: in.To}); err != nil || !cs.Privacy.DoNotDisturb(in.To) {
 		return err
 	}
 	if cs.Refused != nil {

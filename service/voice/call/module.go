@@ -7,6 +7,7 @@ import (
 	"hubbub/api/module"
 	"hubbub/api/online"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/room"
 )
 
@@ -15,9 +16,9 @@ func (cs *Calls) Module() module.Module {
 	return module.Module{
 		Topic: "Whispers and calls",
 		Methods: []caller.Method{
-			caller.ServeInline[Result]("call", cs.callUser, wire.NeedsConnection),
-			caller.ServeInline[Result]("answer", cs.answerCall, wire.NeedsConnection),
-			caller.ServeInline[Result]("hangup", cs.hangUp, wire.NeedsConnection),
+			caller.ServeInline[Result]("call", policy.Call, cs.callUser, wire.NeedsConnection),
+			caller.ServeInline[Result]("answer", policy.Attend, cs.answerCall, wire.NeedsConnection),
+			caller.ServeInline[Result]("hangup", policy.Attend, cs.hangUp, wire.NeedsConnection),
 		},
 		Notifications: []wire.NotificationSpec{noticeCall.Spec()},
 		Hooks: module.Hooks{

@@ -5,7 +5,6 @@ import (
 
 	"hubbub/api/caller"
 	"hubbub/api/wire"
-	"hubbub/service/voice/roomcatalog"
 )
 
 type roomsParams struct {
@@ -15,9 +14,6 @@ type roomsParams struct {
 
 // listRooms lists the occupied rooms, and the persistent ones that the caller may join.
 func (s *Service) listRooms(ctx context.Context, c caller.Request, in roomsParams) (any, error) {
-	if !roomcatalog.MayList(c.Identity) {
-		return nil, wire.Forbidden("token does not allow listing")
-	}
 	if in.Watch != nil && *in.Watch {
 		if c.OverHTTP {
 			return nil, wire.WebSocketOnly("rooms with watch")

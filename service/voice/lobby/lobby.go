@@ -10,6 +10,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/voice/roomcatalog"
@@ -61,17 +62,17 @@ func New(cfg Config) *Service { return &Service{cfg: cfg} }
 
 // Module returns the rooms method and the routes for visitors.
 func (s *Service) Module() module.Module {
-	preJoin := wire.RouteOf[doorQuery, struct{}, roomcatalog.View]("GET /v1/door", s.preJoin)
-	occupied := wire.RouteOf[struct{}, struct{}, lobbyResult]("GET /v1/rooms", s.occupied)
+	preJoin := wire.RouteOf[doorQuery, struct{}, roomcatalog.View]("GET /v1/door", policy.Attend, s.preJoin)
+	occupied := wire.RouteOf[struct{}, struct{}, lobbyResult]("GET /v1/rooms", policy.Attend, s.occupied)
 	return module.Module{
 		Topic: "Rooms",
 		Methods: []caller.Method{
-			caller.ServeInline[roomcatalog.ListResult]("rooms", s.listRooms, wire.LargeResponse),
+			caller.ServeInline[roomcatalog.ListResult]("rooms", policy.ListRooms, s.listRooms, wire.LargeResponse),
 		},
 		Routes: []wire.Route{preJoin, occupied},
-		Mount: func(mux *http.ServeMux) {
-			mux.Handle(preJoin.Pattern, s.cfg.ServeVisitors(s.preJoin))
-			mux.Handle(occupied.Pattern, s.cfg.ServeVisitors(s.occupied))
+		Mount: func(mux *caller.Mux) {
+			mux.Handle(preJoin, s.cfg.ServeVisitors(s.preJoin).ServeHTTP)
+			mux.Handle(occupied, s.cfg.ServeVisitors(s.occupied).ServeHTTP)
 		},
 	}
 }

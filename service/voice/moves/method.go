@@ -9,6 +9,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/cluster/rpc"
+	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/room/live"
 )
@@ -21,6 +22,9 @@ type moveParams struct {
 	// The source room, a persistent room that the caller moderates. By default, the caller's current room.
 	From string `json:"from,omitempty"`
 }
+
+// TargetRoom implements [caller.Targeting].
+func (in moveParams) TargetRoom() string { return in.From }
 
 // moveResult is the outcome for each user.
 type moveResult struct {
@@ -45,7 +49,7 @@ func (m *Moves) move(ctx context.Context, c caller.Caller, in moveParams) (calle
 	if from == "" {
 		from = c.Seat.Room()
 	}
-	if err := m.check(c, from, in); err != nil {
+	if err := checkMove(from, in); err != nil {
 		return nil, err
 	}
 	if wait := m.rate.Admit(time.Now(), c.QuotaKey.Network); wait > 0 {
@@ -64,19 +68,17 @@ func (m *Moves) move(ctx context.Context, c caller.Caller, in moveParams) (calle
 			return nil, err
 		}
 		req := moveRequest{ID: identity.NewID(), From: from, To: in.Room, By: c.User, Users: in.Users}
-		req.Invites = m.cfg.PersistentRooms.MayModerate(in.Room, c.Identity) || !c.Guest && m.cfg.IsFree(ctx, in.Room)
+		req.Invites = c.May(policy.Invite, caller.Target{Room: in.Room}) == nil || !c.Guest && m.cfg.IsFree(ctx, in.Room)
 		return m.broadcast(ctx, c.Identity, req), nil
 	}, nil
 }
 
-// check validates the params and the caller's permission.
-func (m *Moves) check(c caller.Caller, from string, in moveParams) error {
+// checkMove validates the params.
+func checkMove(from string, in moveParams) error {
 	if err := identity.CheckIdentifier("room", in.Room); err != nil {
 		return err
 	}
 	switch {
-	case from == "":
-		return wire.Conflict("not in a room: name the room in from")
 	case in.Room == from:
 		return wire.Invalid("source and destination are the same room")
 	case room.IsCall(in.Room), room.IsCall(from):
@@ -85,16 +87,6 @@ func (m *Moves) check(c caller.Caller, from string, in moveParams) error {
 		return wire.Invalid("users has %d entries, must be at most %d", len(in.Users), maxUsers)
 	case in.Users != nil && len(in.Users) == 0:
 		return wire.Invalid("users is empty: omit it to move everyone")
-	case c.Grants.Admin, m.cfg.PersistentRooms.MayModerate(from, c.Identity):
-		return nil
-	case from != c.Seat.Room():
-		return wire.Forbidden("only hosts of the source room can move users")
-	}
-	switch p, err := c.Seat.Participant(); {
-	case err != nil:
-		return err
-	case p.Role != room.Host:
-		return wire.Forbidden("only hosts can move users")
 	}
 	return nil
 }

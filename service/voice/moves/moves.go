@@ -41,8 +41,6 @@ const (
 
 // PersistentRooms is the catalog of persistent rooms. No method blocks.
 type PersistentRooms interface {
-	// MayModerate reports whether a user moderates a room. It is false for an ephemeral room.
-	MayModerate(room string, who identity.Identity) bool
 	// MayChange charges a change to the rate limit, and returns a protocol error if that is exceeded.
 	MayChange(room string, by quota.Key) error
 	// Moderated queues an entry for a room's audit log. It does nothing for an ephemeral room.

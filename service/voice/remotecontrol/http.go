@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Pattern is the route of [Service.ServeHTTP].
@@ -32,7 +33,7 @@ type controlQuery struct {
 
 // Routes returns the HTTP endpoints.
 func (s *Service) Routes() []wire.Route {
-	return []wire.Route{wire.RouteOf[controlQuery, struct{}, struct{}](Pattern, s.ServeHTTP)}
+	return []wire.Route{wire.RouteOf[controlQuery, struct{}, struct{}](Pattern, policy.Discover, s.ServeHTTP)}
 }
 
 // ServeHTTP controls the voice session of a remote-control token's user. The action is `press` or `release` for

@@ -1,11 +1,10 @@
 package remotecontrol
 
 import (
-	"net/http"
-
 	"hubbub/api/caller"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Module returns the methods for tokens, and the route that hotkey tools call.
@@ -13,11 +12,11 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Remote control",
 		Methods: []caller.Method{
-			caller.Serve[remoteTokenResult]("make_remote_token", s.create, wire.UsesDatabase),
-			caller.Serve[struct{}]("revoke_remote_token", s.revoke, wire.UsesDatabase),
+			caller.Serve[remoteTokenResult]("make_remote_token", policy.SetOwnRules, s.create, wire.UsesDatabase),
+			caller.Serve[struct{}]("revoke_remote_token", policy.SetOwnRules, s.revoke, wire.UsesDatabase),
 		},
 		Notifications: []wire.NotificationSpec{noticeControl.Spec()},
 		Routes:        s.Routes(),
-		Mount:         func(mux *http.ServeMux) { mux.Handle(Pattern, s) },
+		Mount:         func(mux *caller.Mux) { mux.Handle(s.Routes()[0], s.ServeHTTP) },
 	}
 }

@@ -6,46 +6,34 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Viewer is the subject of an access check. Guests are also banned by their network; the zero Prefix
 // is an unknown network.
 type Viewer = caller.Viewer
 
-// access is the result of an access check.
-type access int
-
-const (
-	granted access = iota
-	deniedByToken
-	deniedByBan
-	deniedToGuests
-	deniedWithoutInvitation
-)
-
 // accessTo is the one access check for rooms: joins, lists, history, search, downloads, exports and
 // notifications all go through it. e is nil for an ephemeral room, whose bans and lock live in the
 // room itself and apply to joins only.
-func accessTo(name string, e *entry, v Viewer) access {
-	switch {
-	case !v.Grants.MayEnter(name):
-		return deniedByToken
-	case e == nil:
-		return granted
-	case e.bans(v.Identity, v.Network):
-		return deniedByBan
-	case e.role(v.User.ID) != "" || v.Grants.Names(name, e.CreatedAt) || e.isModeratedBy(v.Identity):
-		return granted
-	case e.Enter == EnterInvited:
-		return deniedWithoutInvitation
-	case e.Enter == EnterMembers && v.Guest:
-		return deniedToGuests
+func accessTo(name string, e *entry, v Viewer) policy.Admission {
+	door := policy.Door{Covered: v.Grants.MayEnter(name), Guest: v.Guest}
+	if e == nil {
+		return policy.Admit(door)
 	}
-	return granted
+	door.Banned = e.bans(v.Identity, v.Network)
+	door.Invited = e.role(v.User.ID) != "" || v.Grants.Names(name, e.CreatedAt) || e.isModeratedBy(v.Identity)
+	switch e.Enter {
+	case EnterMembers:
+		door.Level = policy.MembersOnly
+	case EnterInvited:
+		door.Level = policy.Nobody
+	}
+	return policy.Admit(door)
 }
 
 // admits reports whether the viewer may enter the room and read its content.
-func (e *entry) admits(v Viewer) bool { return accessTo(e.Name, e, v) == granted }
+func (e *entry) admits(v Viewer) bool { return accessTo(e.Name, e, v) == policy.Admitted }
 
 // isListedFor reports whether lists may show a room and its participants to the viewer. That takes
 // the list grant or an invitation to the room, and for a persistent room also access to it.
@@ -58,10 +46,6 @@ func isListedFor(name string, e *entry, v Viewer) bool {
 	}
 	return e == nil || e.admits(v)
 }
-
-// MayList reports whether a user sees any rooms: all with the list grant, or the one that an
-// invitation is for.
-func MayList(who identity.Identity) bool { return who.Grants.List || hasInvitation(who) }
 
 func hasInvitation(who identity.Identity) bool { return who.Guest && who.Grants.Room != "*" }
 
@@ -77,15 +61,15 @@ func (r *Rooms) IsListed(name string, v Viewer) bool {
 func (r *Rooms) Admit(name string, who identity.Identity, network netip.Prefix) error {
 	c := r.current.Load()
 	switch accessTo(name, c.byName[name], Viewer{Identity: who, Network: network}) {
-	case deniedByToken:
+	case policy.NotCovered:
 		return wire.Forbidden("token is not valid for this room")
-	case deniedByBan:
+	case policy.Banned:
 		return wire.Banned("you are banned from this room")
-	case deniedToGuests:
+	case policy.NeedsAccount:
 		return wire.Forbidden("this room requires an account or an invitation")
-	case deniedWithoutInvitation:
+	case policy.NeedsInvitation:
 		return wire.Forbidden("this room requires an invitation")
-	case granted:
+	case policy.Admitted:
 	}
 	if !c.loaded {
 		return wire.Unavailable("database unavailable, room permissions are not loaded yet")

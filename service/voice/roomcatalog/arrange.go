@@ -8,6 +8,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/service/voice/roomcatalog/roomdb"
 )
@@ -24,9 +25,6 @@ type arrangeParams struct {
 
 // arrangeRooms sets the `position` of persistent rooms to their order in the request. It is for server moderators.
 func (r *Rooms) arrangeRooms(ctx context.Context, c caller.Caller, in arrangeParams) (caller.Continuation, error) {
-	if !c.Grants.Admin {
-		return nil, wire.Forbidden("only server moderators may arrange the room list")
-	}
 	if len(in.Rooms) == 0 || len(in.Rooms) > maxArranged {
 		return nil, wire.Invalid("rooms has %d entries, must have 1 to %d", len(in.Rooms), maxArranged)
 	}
@@ -107,7 +105,7 @@ func (r *Rooms) resolveCategory(c caller.Caller, name string, wanted *string) er
 			return nil
 		}
 	}
-	if !c.Grants.Admin {
+	if c.May(policy.ArrangeRooms, caller.Target{}) != nil {
 		return wire.Forbidden("there is no category %.64q, and only server moderators may create one", *wanted)
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/records"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/service/user/groups"
 	"hubbub/service/voice/roomcatalog/roomdb"
@@ -113,10 +114,18 @@ type roomGroupParams struct {
 	Role *string `json:"role,omitempty" enum:"host,speaker,listener"`
 }
 
+// Escalation implements [caller.Escalating].
+func (in roomGroupParams) Escalation(caller.Caller) policy.Action {
+	if in.Role != nil {
+		return policy.AssignRoles
+	}
+	return ""
+}
+
 // setRoomGroup gives a group's members access to a persistent room, with a role. A user's own role or ban takes
 // precedence. It is for the room's hosts and server moderators.
 func (r *Rooms) setRoomGroup(ctx context.Context, c caller.Caller, in roomGroupParams) (caller.Continuation, error) {
-	e, err := r.moderated(c, in.Room)
+	e, err := r.require(in.Room)
 	if err != nil {
 		return nil, err
 	}

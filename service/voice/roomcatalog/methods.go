@@ -11,6 +11,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
@@ -103,8 +104,6 @@ func (r *Rooms) createRoom(ctx context.Context, c caller.Caller, in makeRoomPara
 	switch {
 	case r.cfg.Storage == nil:
 		return nil, wire.Unavailable("persistent rooms require a database")
-	case c.Guest:
-		return nil, wire.Forbidden("sign in to create a persistent room")
 	case room.IsCall(name):
 		return nil, wire.Invalid("this room name is reserved for calls")
 	case !c.Grants.MayEnter(name):
@@ -140,12 +139,9 @@ func (r *Rooms) takeOver(ctx context.Context, c caller.Caller, name string) (ear
 		return room.Rules{}, caller.NeedsPlaintext("storing the room")
 	}
 	if c.Seat.Room() == name {
-		p, err := c.Seat.Participant()
-		if err != nil {
+		// The caller becomes its stored host.
+		if err := c.May(policy.Promote, caller.Target{}); err != nil {
 			return room.Rules{}, err
-		}
-		if p.Role != room.Host && !c.Grants.Admin {
-			return room.Rules{}, wire.Forbidden("only a host can make this room persistent")
 		}
 		return c.Seat.Rules()
 	}
@@ -254,22 +250,6 @@ func (r *Rooms) require(name string) (*entry, error) {
 	return nil, wire.NotFound("persistent room not found")
 }
 
-// moderated returns the entry of a room that the caller moderates. It hides the room's existence from callers without
-// access.
-func (r *Rooms) moderated(c caller.Caller, name string) (*entry, error) {
-	e, err := r.require(name)
-	if err != nil {
-		return nil, err
-	}
-	if !e.isModeratedBy(c.Identity) {
-		if !e.admits(Viewer{Identity: c.Identity, Network: c.QuotaKey.Network}) {
-			return nil, wire.NotFound("persistent room not found")
-		}
-		return nil, wire.Forbidden("requires the host role in this room")
-	}
-	return e, nil
-}
-
 type changeRoomParams struct {
 	Room string `json:"room"`
 	settingsParams
@@ -278,7 +258,7 @@ type changeRoomParams struct {
 // changeRoom changes a persistent room's settings. It is for the room's hosts and server moderators.
 func (r *Rooms) changeRoom(ctx context.Context, c caller.Caller, in changeRoomParams) (caller.Continuation, error) {
 	name := in.Room
-	e, err := r.moderated(c, name)
+	e, err := r.require(name)
 	if err != nil {
 		return nil, err
 	}
@@ -352,7 +332,7 @@ type removeRoomParams struct {
 // removeRoom deletes a persistent room and its messages. It is for the room's hosts and server moderators.
 func (r *Rooms) removeRoom(ctx context.Context, c caller.Caller, in removeRoomParams) (caller.Continuation, error) {
 	name := in.Room
-	e, err := r.moderated(c, name)
+	e, err := r.require(name)
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"hubbub/api/module"
 	"hubbub/api/online"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Module returns the methods of persistent rooms, and sends a room's settings to those who join.
@@ -14,14 +15,14 @@ func (r *Rooms) Module() module.Module {
 	return module.Module{
 		Topic: "Persistent rooms",
 		Methods: []caller.Method{
-			caller.Serve[roomResult]("make_room", r.createRoom, wire.UsesDatabase),
-			caller.Serve[roomResult]("change_room", r.changeRoom, wire.UsesDatabase),
-			caller.Serve[struct{}]("remove_room", r.removeRoom, wire.UsesDatabase),
-			caller.Serve[roomPeopleResult]("room_people", r.roomPeople, wire.UsesDatabase),
-			caller.Serve[struct{}]("set_room_role", r.setRoomRole, wire.UsesDatabase),
-			caller.Serve[struct{}]("set_room_group", r.setRoomGroup, wire.UsesDatabase),
-			caller.Serve[struct{}]("arrange_rooms", r.arrangeRooms, wire.UsesDatabase),
-			caller.Serve[roomLogResult]("room_log", r.roomLog, wire.UsesDatabase),
+			caller.Serve[roomResult]("make_room", policy.CreateRoom, r.createRoom, wire.UsesDatabase),
+			caller.Serve[roomResult]("change_room", policy.ManageRoom, r.changeRoom, wire.UsesDatabase),
+			caller.Serve[struct{}]("remove_room", policy.ManageRoom, r.removeRoom, wire.UsesDatabase),
+			caller.Serve[roomPeopleResult]("room_people", policy.ManageRoom, r.roomPeople, wire.UsesDatabase),
+			caller.Serve[struct{}]("set_room_role", policy.ManageRoom, r.setRoomRole, wire.UsesDatabase),
+			caller.Serve[struct{}]("set_room_group", policy.ManageRoom, r.setRoomGroup, wire.UsesDatabase),
+			caller.Serve[struct{}]("arrange_rooms", policy.ArrangeRooms, r.arrangeRooms, wire.UsesDatabase),
+			caller.Serve[roomLogResult]("room_log", policy.ManageRoom, r.roomLog, wire.UsesDatabase),
 		},
 		Notifications: []wire.NotificationSpec{noticeRooms.Spec(), noticeSettings.Spec()},
 		Hooks: module.Hooks{Joined: func(_ context.Context, c *online.Client, room string, _ bool) {

@@ -3,8 +3,8 @@ package roomcatalog
 import (
 	"cmp"
 
-	"hubbub/api/identity"
-	"hubbub/api/wire"
+	"hubbub/api/access"
+	"hubbub/internal/policy"
 	"hubbub/room"
 )
 
@@ -16,57 +16,58 @@ const (
 	Nobody   = "off"
 )
 
-// isPermitted reports whether a user with a role meets a permission level.
-func isPermitted(allowed string, who identity.Identity, role room.Role) bool {
+// LevelOf converts a stored permission level. An unknown one, from a later release, allows nobody.
+func LevelOf(stored string) policy.Level {
+	switch stored {
+	case Everyone:
+		return policy.Everyone
+	case Members:
+		return policy.MembersOnly
+	case Hosts:
+		return policy.HostsOnly
+	}
+	return policy.Nobody
+}
+
+// Level returns a room's setting, which is the default for an ephemeral room. It does not block.
+func (r *Rooms) Level(setting policy.Setting, name string) policy.Level {
+	e := cmp.Or(r.current.Load().byName[name], &entry{})
 	switch {
-	case allowed == Nobody:
-		return false
-	case role == room.Host, who.Grants.Admin:
-		return true
-	case role == room.Listener:
-		return false
+	case setting == policy.SoundsSetting:
+		return LevelOf(cmp.Or(e.Sounds, Everyone)) // absent in rooms synced from older nodes
+	case setting == policy.RecordSetting:
+		return LevelOf(cmp.Or(e.Record, Hosts))
+	case setting == policy.AnnouncementSetting && !e.Announcement, setting == policy.InvitingSetting && e.Inviting,
+		setting == policy.CreationSetting:
+		return policy.Everyone
 	}
-	return allowed == Everyone || allowed == Members && !who.Guest
+	return policy.HostsOnly
 }
 
-// MayPlaySounds returns a protocol error unless the user may use the soundboard. Ephemeral rooms use the level
-// Everyone. It does not block.
-func (r *Rooms) MayPlaySounds(name string, who identity.Identity, role room.Role) error {
-	allowed := Everyone
-	if e := r.current.Load().byName[name]; e != nil {
-		allowed = cmp.Or(e.Sounds, Everyone) // absent in rooms synced from older nodes
-	}
+// Standing returns what a user is in a room by their token and its stored rules. It does not block.
+func (r *Rooms) Standing(name string, v Viewer) access.Standing {
+	e := r.current.Load().byName[name]
+	standing := access.Standing{Persistent: e != nil, Refusal: r.Admit(name, v.Identity, v.Network)}
 	switch {
-	case isPermitted(allowed, who, role):
-		return nil
-	case allowed == Nobody:
-		return wire.Forbidden("the soundboard is disabled in this room")
-	case role == room.Listener:
-		return wire.Forbidden("listeners cannot use the soundboard")
+	case standing.Refusal != nil:
+	case e == nil && v.Guest && v.Grants.Role == room.Host: // a host's invitation makes a host only on joining
+		standing.Role = policy.Speaker
+	case e == nil:
+		standing.Role = access.RoleOf(v.Grants.Role)
+	default:
+		standing.Role = access.RoleOf(e.joinsAs(v.Identity))
 	}
-	return wire.Forbidden("only %s can use the soundboard in this room", allowed)
-}
-
-// MayRecord returns a protocol error unless the user may record the room. It does not block.
-func (r *Rooms) MayRecord(name string, who identity.Identity, role room.Role) error {
-	allowed := Hosts
-	if e := r.current.Load().byName[name]; e != nil {
-		if e.TextOnly {
-			return wire.Forbidden("a text-only room cannot be recorded")
-		}
-		allowed = cmp.Or(e.Record, Hosts)
+	if e == nil {
+		return standing
 	}
-	if !isPermitted(allowed, who, role) {
-		return wire.Forbidden("only %s can record this room", allowed)
+	if e.bans(v.Identity, v.Network) {
+		standing.Restrictions |= policy.RoomBan
 	}
-	return nil
-}
-
-// MayPost returns a protocol error if the room is an announcement room that the user does not moderate. It does not
-// block.
-func (r *Rooms) MayPost(name string, who identity.Identity) error {
-	if e := r.current.Load().byName[name]; e != nil && e.Announcement && !e.isModeratedBy(who) {
-		return wire.Forbidden("only hosts can post in an announcement room")
+	if _, muted := r.cfg.Records.Get(kindServerMute, recordOwner(e.Key), v.User.ID); muted {
+		standing.Restrictions |= policy.ServerMute
 	}
-	return nil
+	if e.TextOnly {
+		standing.Restrictions |= policy.TextOnly
+	}
+	return standing
 }

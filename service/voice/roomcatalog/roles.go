@@ -8,6 +8,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
@@ -42,7 +43,7 @@ type roomPeopleResult struct {
 
 // roomPeople lists the roles, bans and server mutes of a persistent room. It is for the room's hosts and server moderators.
 func (r *Rooms) roomPeople(ctx context.Context, c caller.Caller, in roomPeopleParams) (caller.Continuation, error) {
-	e, err := r.moderated(c, in.Room)
+	e, err := r.require(in.Room)
 	if err != nil {
 		return nil, err
 	}
@@ -82,6 +83,14 @@ type roomRoleParams struct {
 	Role *string `json:"role,omitempty" enum:"host,speaker,listener,banned"`
 }
 
+// Escalation implements [caller.Escalating].
+func (in roomRoleParams) Escalation(caller.Caller) policy.Action {
+	if in.Role == nil || *in.Role != roleBanned {
+		return policy.AssignRoles
+	}
+	return ""
+}
+
 // setRoomRole assigns a role in a persistent room. The user need not be present, and the role grants access to an
 // invitation-only room. It is for the room's hosts and server moderators. Moderators can also use it on an ephemeral
 // room, where it lasts while the room is occupied.
@@ -96,7 +105,7 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 	if c.Grants.Admin && r.current.Load().byName[name] == nil {
 		return func() (any, error) { return struct{}{}, r.decideEphemeral(ctx, name, user, role) }, nil
 	}
-	e, err := r.moderated(c, name)
+	e, err := r.require(name)
 	if err != nil {
 		return nil, err
 	}
@@ -221,7 +230,7 @@ func (r *Rooms) roomLog(ctx context.Context, c caller.Caller, in roomLogParams) 
 			return nil, wire.Invalid("before is %d, must be at least 1", before)
 		}
 	}
-	e, err := r.moderated(c, in.Room)
+	e, err := r.require(in.Room)
 	if err != nil {
 		return nil, err
 	}

@@ -1,7 +1,6 @@
 package soundboard
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -11,6 +10,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/service/chat/files/filedb"
 	"hubbub/service/voice/roomcatalog/roomdb"
@@ -29,9 +29,6 @@ func (s *Sounds) playSound(ctx context.Context, c caller.Caller, in playParams) 
 		return nil, err
 	}
 	name := c.Seat.Room()
-	if err := cmp.Or(own.CheckVoice(), s.cfg.Access.MayPlaySounds(name, c.Identity, own.Role)); err != nil {
-		return nil, err
-	}
 	event := playedEvent{Room: name, Sound: in.Sound, By: identity.User{ID: own.User, Name: own.Name}}
 	if isBuiltIn(in.Sound) {
 		return nil, s.play(c, event)
@@ -133,17 +130,12 @@ func (s *Sounds) add(ctx context.Context, c caller.Caller, in addParams) (caller
 	switch n := utf8.RuneCountInString(in.Emoji); {
 	case s.cfg.Uploads == nil:
 		return nil, wire.Unavailable("file uploads are disabled")
-	case c.Guest:
-		return nil, wire.Forbidden("sign in to add a sound")
 	case n < 1 || n > maxEmoji:
 		return nil, wire.Invalid("emoji has %d characters, must have 1 to %d", n, maxEmoji)
 	case identity.CheckName(in.Emoji) != nil:
 		return nil, wire.Invalid("emoji cannot be shown")
 	}
 	if err := identity.CheckTitle("name", added.Name); err != nil {
-		return nil, err
-	}
-	if err := s.cfg.Access.MayPlaySounds(in.Room, c.Identity, s.roleIn(in.Room, c)); err != nil {
 		return nil, err
 	}
 	if err := s.cfg.Access.MayChange(in.Room, c.QuotaKey); err != nil {
@@ -200,11 +192,11 @@ func (s *Sounds) remove(ctx context.Context, c caller.Caller, in removeParams) (
 			return nil, err
 		}
 		i := slices.IndexFunc(all, func(one sounddb.Sound) bool { return one.ID == in.Sound })
-		switch {
-		case i < 0:
+		if i < 0 {
 			return nil, errNoSound
-		case all[i].By != c.User.ID && !s.cfg.Access.MayModerate(in.Room, c.Identity):
-			return nil, wire.Forbidden("only hosts can remove other users' sounds")
+		}
+		if err := c.May(policy.ModerateMessages, caller.Target{Room: in.Room}); err != nil && all[i].By != c.User.ID {
+			return nil, err
 		}
 		var found bool
 		if err := s.cfg.DB.Write(ctx, func(q storage.Querier) (err error) {

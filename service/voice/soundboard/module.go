@@ -4,6 +4,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Module returns the methods of the soundboard.
@@ -11,10 +12,10 @@ func (s *Sounds) Module() module.Module {
 	return module.Module{
 		Topic: "Soundboard",
 		Methods: []caller.Method{
-			caller.Serve[struct{}]("play_sound", s.playSound, wire.NeedsConnection),
-			caller.Serve[soundsResult]("sounds", s.list, wire.UsesDatabase),
-			caller.Serve[soundResult]("add_sound", s.add, wire.UsesDatabase),
-			caller.Serve[struct{}]("remove_sound", s.remove, wire.UsesDatabase),
+			caller.Serve[struct{}]("play_sound", policy.PlaySounds, s.playSound, wire.NeedsConnection),
+			caller.Serve[soundsResult]("sounds", policy.Read, s.list, wire.UsesDatabase),
+			caller.Serve[soundResult]("add_sound", policy.AddSounds, s.add, wire.UsesDatabase),
+			caller.Serve[struct{}]("remove_sound", policy.RemoveOwn, s.remove, wire.UsesDatabase),
 		},
 		Notifications: []wire.NotificationSpec{noticePlayed.Spec(), noticeChanged.Spec()},
 	}

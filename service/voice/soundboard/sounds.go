@@ -47,10 +47,6 @@ type Rooms interface {
 type Access interface {
 	// Admit returns an error unless the user may enter a room and read its content.
 	Admit(name string, who identity.Identity, network netip.Prefix) error
-	// MayPlaySounds returns an error unless a user with that role may use the room's soundboard.
-	MayPlaySounds(name string, who identity.Identity, role room.Role) error
-	// MayModerate reports whether a user moderates a persistent room.
-	MayModerate(name string, who identity.Identity) bool
 	// MayChange charges a change to the rate limit, and returns an error if that is exceeded.
 	MayChange(name string, by quota.Key) error
 }
@@ -166,17 +162,6 @@ const (
 	// The room's custom sounds changed. Reload them with `sounds`.
 	noticeChanged wire.Notice[soundsChangedEvent] = "sounds_changed"
 )
-
-// roleIn returns the caller's role in a room, or the role they would join with.
-func (s *Sounds) roleIn(name string, c caller.Caller) room.Role {
-	if c.Seat.Room() == name {
-		if p, err := c.Seat.Participant(); err == nil {
-			return p.Role
-		}
-	}
-	role, _ := s.cfg.Rooms.RoleFor(name, c.Identity)
-	return role
-}
 
 // Export calls write with each sound that a user has added to a room.
 func (s *Sounds) Export(ctx context.Context, who identity.Identity, write func(any) error) error {

@@ -9,6 +9,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/sfu"
@@ -63,7 +64,7 @@ func (s *Service) begin(ctx context.Context, c caller.Caller, in beginParams) (c
 		if err := identity.CheckIdentifier("to", user); err != nil {
 			return nil, err
 		}
-		if err := c.MayWhisper(user); err != nil {
+		if err := c.May(policy.VoiceWhisper, caller.Target{Recipient: user}); err != nil {
 			return nil, err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"hubbub/api/module"
 	"hubbub/api/online"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Module returns the methods of voice whispers, which follow their members' sessions.
@@ -12,10 +13,10 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Voice whispers",
 		Methods: []caller.Method{
-			caller.Serve[beginResult]("aside", s.begin, wire.NeedsConnection),
-			caller.Serve[joinResult]("join_aside", s.join, wire.NeedsConnection),
-			caller.Serve[struct{}]("speak_aside", s.speak, wire.NeedsConnection),
-			caller.Serve[struct{}]("leave_aside", s.leaveWhisper, wire.NeedsConnection),
+			caller.Serve[beginResult]("aside", policy.VoiceWhisper, s.begin, wire.NeedsConnection),
+			caller.Serve[joinResult]("join_aside", policy.Attend, s.join, wire.NeedsConnection),
+			caller.Serve[struct{}]("speak_aside", policy.Attend, s.speak, wire.NeedsConnection),
+			caller.Serve[struct{}]("leave_aside", policy.Attend, s.leaveWhisper, wire.NeedsConnection),
 		},
 		Notifications: []wire.NotificationSpec{noticeAside.Spec(), noticeWhispering.Spec()},
 		Hooks: module.Hooks{

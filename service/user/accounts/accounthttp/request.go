@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/internal/quota"
@@ -63,7 +64,8 @@ func (r *Request) ReadBody(limit int64) ([]byte, error) {
 	return body, nil
 }
 
-// Caller authenticates the request by its bearer token or trusted cookie. It returns protocol errors.
+// Caller authenticates the request by its bearer token or trusted cookie. It returns protocol errors, also if the
+// user may not do the route's action.
 func (r *Request) Caller(ctx context.Context) (identity.Identity, error) {
 	token, given := wire.Bearer(r.Request)
 	if !given {
@@ -77,7 +79,16 @@ func (r *Request) Caller(ctx context.Context) (identity.Identity, error) {
 			"this route requires an account's device token, not an access token",
 		)
 	}
-	return r.router.cfg.Accounts.Authenticate(ctx, token, r.QuotaKey.Network)
+	who, err := r.router.cfg.Accounts.Authenticate(ctx, token, r.QuotaKey.Network)
+	if err != nil {
+		return who, err
+	}
+	return who, r.Admit(who)
+}
+
+// Admit returns a protocol error unless a sender who was authenticated otherwise may do the route's action.
+func (r *Request) Admit(who identity.Identity) error {
+	return caller.Admit(r.Request, caller.Viewer{Identity: who}, caller.Target{})
 }
 
 // Charge counts an expensive request as cost more requests. It returns a protocol error above the rate limit.

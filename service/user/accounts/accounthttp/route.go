@@ -7,6 +7,7 @@ import (
 
 	"hubbub/api/endpoint"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 // Handler serves a request. A result other than nil is encoded as the JSON response.
@@ -30,10 +31,10 @@ type Route struct {
 }
 
 // JSON returns a route for a POST with a JSON body. R is the result type.
-func JSON[R, B any](path string, f func(context.Context, *Request, B) (int, any, error)) Route {
+func JSON[R, B any](path string, action policy.Action, f func(context.Context, *Request, B) (int, any, error)) Route {
 	read := wire.ReaderOf[B]()
 	return Route{
-		spec: wire.RouteOf[None, B, R]("POST "+path, f),
+		spec: wire.RouteOf[None, B, R]("POST "+path, action, f),
 		json: true,
 		handle: func(ctx context.Context, r *Request) (int, any, error) {
 			in, err := read(r.body)
@@ -47,13 +48,13 @@ func JSON[R, B any](path string, f func(context.Context, *Request, B) (int, any,
 
 // Raw returns a route without a JSON body. Q, B and R are the query, body and result types. Browsers send such a GET
 // or POST without a CORS preflight, so use [JSON] for one that changes the caller's account.
-func Raw[Q, B, R any](pattern string, f Handler) Route {
-	return Route{spec: wire.RouteOf[Q, B, R](pattern, f), handle: f}
+func Raw[Q, B, R any](pattern string, action policy.Action, f Handler) Route {
+	return Route{spec: wire.RouteOf[Q, B, R](pattern, action, f), handle: f}
 }
 
 // Asset returns a route for a GET of public content, with the higher rate limit. f sets Cache-Control.
 func Asset(path string, f http.HandlerFunc) Route {
-	return Route{spec: wire.RouteOf[None, None, Binary]("GET "+path, f), asset: f, bursty: true}
+	return Route{spec: wire.RouteOf[None, None, Binary]("GET "+path, policy.Discover, f), asset: f, bursty: true}
 }
 
 // Bursty returns the route with the higher rate limit.

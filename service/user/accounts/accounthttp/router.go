@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"time"
 
+	"hubbub/api/caller"
 	"hubbub/api/endpoint"
 	"hubbub/api/identity"
 	"hubbub/api/module"
@@ -68,23 +69,23 @@ func NewRouter(cfg Config) *Router {
 
 // Module serves Config.Endpoints, and responds with 404 to every path and verb under /v1/ that has no route.
 func (rt *Router) Module() module.Module {
-	return module.Module{Topic: "Accounts", Mount: func(mux *http.ServeMux) {
+	return module.Module{Topic: "Accounts", Mount: func(mux *caller.Mux) {
 		for _, e := range rt.cfg.Endpoints {
 			rt.Mount(mux, routeOf(e))
 		}
-		mux.HandleFunc("/v1/", func(w http.ResponseWriter, r *http.Request) {
+		mux.Handle(wire.PublicRoute("/v1/"), func(w http.ResponseWriter, r *http.Request) {
 			wire.WriteError(w, wire.NotFound("no route for %s %.64q", r.Method, r.URL.Path))
 		})
 	}}
 }
 
 // MountFunc is [Router.Mount], which is all that an account feature needs of the router.
-type MountFunc func(mux *http.ServeMux, routes ...Route)
+type MountFunc func(mux *caller.Mux, routes ...Route)
 
 // Mount registers routes.
-func (rt *Router) Mount(mux *http.ServeMux, routes ...Route) {
+func (rt *Router) Mount(mux *caller.Mux, routes ...Route) {
 	for _, route := range routes {
-		mux.HandleFunc(route.spec.Pattern, func(w http.ResponseWriter, r *http.Request) { rt.serve(route, w, r) })
+		mux.Handle(route.spec, func(w http.ResponseWriter, r *http.Request) { rt.serve(route, w, r) })
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"hubbub/api/caller"
 	"hubbub/api/endpoint"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
@@ -29,7 +30,7 @@ func (oneDevice) Authenticate(_ context.Context, token string, _ netip.Prefix) (
 	return identity.Member(identity.User{ID: "ada"}, "laptop", false), nil
 }
 
-func newTestMux() *http.ServeMux {
+func newTestMux() *caller.Mux {
 	empty := func(context.Context, identity.Identity, *http.Request) (any, error) { return None{}, nil }
 	router := NewRouter(Config{
 		Accounts:      oneDevice{},
@@ -52,7 +53,7 @@ func newTestMux() *http.ServeMux {
 }
 
 // send sends a request with Ada's cookie.
-func send(mux *http.ServeMux, method, path, contentType, origin string) *httptest.ResponseRecorder {
+func send(mux *caller.Mux, method, path, contentType, origin string) *httptest.ResponseRecorder {
 	r, w := httptest.NewRequest(method, "https://voice.example"+path, strings.NewReader("{}")), httptest.NewRecorder()
 	r.Header.Set("Content-Type", contentType)
 	r.Header.Set("Origin", origin)

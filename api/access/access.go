@@ -1,0 +1,265 @@
+// Package access applies the access policy to the server's present state. A [Checker] gathers the facts about a user
+// from in-memory sources, asks package policy, and turns a denial into a protocol error. No check waits for the
+// database or another node.
+package access
+
+import (
+	"cmp"
+	"sync"
+	"time"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/wire"
+	"hubbub/internal/policy"
+	"hubbub/room"
+)
+
+// Facts are the sources of a Checker. All are required, and none may block. Room may take a room's lock.
+type Facts struct {
+	// Timeout returns a user's timeout, or the zero value.
+	Timeout func(who caller.Viewer) Timeout
+	// HasBlocked reports whether a user has blocked another.
+	HasBlocked func(user, other string) bool
+	// Room returns what a user is in a room.
+	Room func(name string, who caller.Viewer) Standing
+	// Level returns a setting's value. room is "" for a setting of the server.
+	Level func(setting policy.Setting, room string) policy.Level
+	// Account returns the state of an account. known is false while the accounts are not loaded.
+	Account func(user string) (account Account, known bool)
+	// IsBanned reports whether a user without an account is banned from the server.
+	IsBanned func(user string) bool
+	// HasKey reports whether an API key with this ID is configured.
+	HasKey func(id string) bool
+}
+
+// Timeout is a server moderator's restriction of a user.
+type Timeout struct {
+	Until  int64 // Unix milliseconds
+	Reason string
+}
+
+// Account is what the policy needs to know of an account while it has no session.
+type Account struct {
+	Rank policy.Rank
+	// Active is false for a disabled, pending or deleted account, and for a user who has none.
+	Active          bool
+	PasswordChanged time.Time
+}
+
+// Standing is what a user is in a room, whichever session is in it.
+type Standing struct {
+	Persistent bool
+	// Role is what the user joins as, by their token and the room's stored rules.
+	Role         policy.Role
+	Restrictions policy.Restriction
+	// Demoted means that a host of an ephemeral room has made the user a listener.
+	Demoted bool
+	// Capped means that the user's host role is suspended, as whoever gave it is restricted.
+	Capped bool
+	// Refusal is why the user may not enter, if Role is Outsider.
+	Refusal error
+}
+
+// Checker implements [caller.Guard]. It is safe for concurrent use.
+type Checker struct {
+	facts Facts
+
+	mu       sync.Mutex
+	watchers []func()
+}
+
+// New returns a Checker.
+func New(facts Facts) *Checker { return &Checker{facts: facts} }
+
+// Watch has f called whenever a fact may have changed on this node, so that whatever lasts can be checked again. f must
+// not block, and may be called with locks held, so it should only wake a goroutine.
+func (c *Checker) Watch(f func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.watchers = append(c.watchers, f)
+}
+
+// Changed is called by the sources of the facts. It does not block.
+func (c *Checker) Changed() {
+	c.mu.Lock()
+	watchers := c.watchers
+	c.mu.Unlock()
+	for _, f := range watchers {
+		f()
+	}
+}
+
+// question is one check with the facts gathered for it.
+type question struct {
+	rule       policy.Rule
+	actor      policy.Actor
+	target     policy.Target
+	timeout    Timeout
+	standing   Standing
+	hasBlocked bool // the actor has blocked the recipient, and not only the reverse
+}
+
+// Check implements [caller.Guard].
+func (c *Checker) Check(who caller.Viewer, seat caller.Seat, action policy.Action, on caller.Target) error {
+	if action == policy.Discover {
+		return nil
+	}
+	q := c.ask(who, action, on)
+	q.target.Distant = on.Recipient != "" && q.rule.Grant&policy.Whispering != 0 &&
+		(seat == nil || seat.RoomWith(on.Recipient) == "")
+	if q.rule.Role != policy.Outsider {
+		name, err := roomOf(seat, on)
+		if err != nil {
+			// A denial that needs no room comes first.
+			q.actor.Role, q.actor.Present = policy.Host, true
+			return cmp.Or(q.answer(), err)
+		}
+		c.place(&q, who, seat, name)
+	}
+	return q.answer()
+}
+
+// ask gathers the facts that need no room.
+func (c *Checker) ask(who caller.Viewer, action policy.Action, on caller.Target) question {
+	q := question{actor: c.actorOf(who.Identity), target: policy.Target{Rank: on.Rank, DecidedBy: on.DecidedBy}}
+	q.rule, _ = policy.RuleOf(action)
+	if q.timeout = c.facts.Timeout(who); q.timeout.Until != 0 && !who.Key {
+		q.actor.Restrictions |= policy.Timeout
+	}
+	if on.Recipient != "" {
+		q.hasBlocked = c.facts.HasBlocked(who.User.ID, on.Recipient)
+		if q.hasBlocked || c.facts.HasBlocked(on.Recipient, who.User.ID) {
+			q.actor.Restrictions |= policy.Block
+		}
+	}
+	if q.rule.Setting != "" && q.rule.Role == policy.Outsider {
+		q.target.Level = c.facts.Level(q.rule.Setting, "")
+	}
+	return q
+}
+
+// roomOf returns the room that an action applies to.
+func roomOf(seat caller.Seat, on caller.Target) (string, error) {
+	own := ""
+	if seat != nil {
+		own = seat.Room()
+	}
+	switch {
+	case on.Room == "" && own == "":
+		return "", wire.Conflict("not in a room: join one, or name it")
+	case on.Room == "" || on.Room == own:
+		return own, nil
+	case room.IsCall(on.Room):
+		return "", caller.ErrRoomEmpty
+	}
+	if err := identity.CheckIdentifier("room", on.Room); err != nil {
+		return "", err
+	}
+	return on.Room, nil
+}
+
+// place adds the facts about a room. A participant has the role that the room shows, even if it would not admit them
+// again.
+func (c *Checker) place(q *question, who caller.Viewer, seat caller.Seat, name string) {
+	q.standing = c.facts.Room(name, who)
+	q.actor.Role = q.standing.Role
+	q.actor.Restrictions |= q.standing.Restrictions
+	if q.rule.Setting != "" {
+		q.target.Level = c.facts.Level(q.rule.Setting, name)
+	}
+	if seat == nil || seat.Room() != name {
+		return
+	}
+	own, err := seat.Participant()
+	if err != nil {
+		return
+	}
+	// A stored host who has stepped down for this visit still manages the room.
+	if q.actor.Present = true; !q.standing.Persistent || q.actor.Role != policy.Host || q.rule.Role == policy.Speaker {
+		q.actor.Role = RoleOf(own.Role)
+	}
+	if q.standing.Capped {
+		q.actor.Role = min(q.actor.Role, policy.Speaker)
+	}
+	if q.actor.Restrictions &^= policy.RoomBan | policy.ServerMute; own.ServerMuted {
+		q.actor.Restrictions |= policy.ServerMute
+	}
+}
+
+// RoleOf converts a participant's role.
+func RoleOf(role room.Role) policy.Role {
+	switch role {
+	case room.Host:
+		return policy.Host
+	case room.Listener:
+		return policy.Listener
+	case room.Speaker:
+	}
+	return policy.Speaker
+}
+
+// RankIn implements [caller.Guard].
+func (c *Checker) RankIn(who caller.Viewer, seat caller.Seat, name string) policy.Rank {
+	q := c.ask(who, policy.Moderate, caller.Target{})
+	c.place(&q, who, seat, name)
+	return q.actor.RankInRoom()
+}
+
+// RankOf returns a user's rank on the server. admin is whether one of their sessions has that grant.
+func (c *Checker) RankOf(user string, admin bool) policy.Rank {
+	rank := policy.Member
+	if admin || identity.IsKeyUser(user) {
+		rank = policy.Moderator
+	}
+	if account, _ := c.facts.Account(user); account.Active {
+		rank = max(rank, account.Rank)
+	}
+	return rank
+}
+
+func (c *Checker) actorOf(who identity.Identity) policy.Actor {
+	a := policy.Actor{Kind: kindOf(who), Rank: policy.Member, Grants: grantsOf(who)}
+	if who.Grants.Admin {
+		a.Rank = policy.Moderator
+	}
+	if a.Kind&policy.Accounts != 0 {
+		// A session's grants follow a change of role a moment later.
+		if account, _ := c.facts.Account(who.User.ID); account.Active {
+			a.Rank = account.Rank
+		}
+	}
+	return a
+}
+
+func kindOf(who identity.Identity) policy.Kind {
+	switch {
+	case who.User.ID == "":
+		return policy.Visitor
+	case who.Key:
+		return policy.APIKey
+	case who.Bot:
+		return policy.Bot
+	case who.Device != "":
+		return policy.Account
+	case who.Guest:
+		return policy.Guest
+	}
+	return policy.TokenUser
+}
+
+func grantsOf(who identity.Identity) (grants policy.Grant) {
+	add := func(grant policy.Grant, given bool) {
+		if given {
+			grants |= grant
+		}
+	}
+	g := who.Grants
+	add(policy.ListingRooms, g.List || who.Guest && g.Room != "*")
+	add(policy.ListingUsers, g.List)
+	add(policy.Calling, g.Call)
+	add(policy.Whispering, g.Whisper == identity.WhisperAny || g.Whisper == identity.WhisperRoom)
+	add(policy.WhisperingAnywhere, g.Whisper == identity.WhisperAny)
+	add(policy.Renaming, !who.Named)
+	return grants
+}

@@ -1,0 +1,75 @@
+package access
+
+import (
+	"strings"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/wire"
+	"hubbub/internal/policy"
+	"hubbub/room"
+)
+
+// IssuerOf implements [caller.Guard].
+func (c *Checker) IssuerOf(who caller.Viewer, seat caller.Seat, name string) policy.Issuer {
+	issuer := policy.Issuer{User: who.User.ID, Kind: kindOf(who.Identity)}
+	if issuer.Kind == policy.TokenUser {
+		issuer.Admin, issuer.Host = who.Grants.Admin, who.Grants.Role == room.Host
+	}
+	if name != "" {
+		q := c.ask(who, policy.Moderate, caller.Target{})
+		c.place(&q, who, seat, name)
+		issuer.Host = issuer.Host || !q.standing.Persistent && q.actor.Role == policy.Host
+	}
+	return issuer
+}
+
+// CheckIssuer returns a protocol error unless the issuer of a credential may do an action now, wherever they are. The
+// error is 401 if a new password has revoked the credential.
+func (c *Checker) CheckIssuer(issuer policy.Issuer, action policy.Action, on caller.Target) error {
+	if issuer.User == "" {
+		return nil
+	}
+	who, restrictions, revoked := c.identityOf(issuer, on.Room)
+	if revoked {
+		return wire.Unauthorized("this was revoked when its creator changed their password")
+	}
+	q := c.ask(who, action, on)
+	q.actor.Restrictions |= restrictions
+	if q.rule.Role != policy.Outsider {
+		c.place(&q, who, nil, on.Room)
+		if !q.standing.Persistent && issuer.Host && !q.standing.Demoted {
+			q.actor.Role = policy.Host // an ephemeral room forgets its hosts when they leave
+		}
+		q.actor.Present = true
+	}
+	return q.answerForIssuer()
+}
+
+// identityOf returns an issuer as they would connect now.
+func (c *Checker) identityOf(
+	issuer policy.Issuer, name string,
+) (who caller.Viewer, restrictions policy.Restriction, revoked bool) {
+	who.Identity = identity.Member(identity.User{ID: issuer.User}, "", issuer.Admin)
+	gone := false
+	switch issuer.Kind {
+	case policy.Account, policy.Bot:
+		account, known := c.facts.Account(issuer.User)
+		who.Device, who.Bot, who.Grants.Admin = "issuer", issuer.Kind == policy.Bot, account.Rank >= policy.Moderator
+		gone = known && !account.Active
+		revoked = issuer.At != 0 && account.PasswordChanged.UnixMilli() > issuer.At
+	case policy.APIKey:
+		_, id, _ := strings.Cut(issuer.User, ":")
+		who.Key, who.Grants.Admin, gone = true, true, !c.facts.HasKey(id)
+	default:
+		// Their token admitted them to the room, and cannot be looked up.
+		who.Guest, who.Grants.Room, gone = issuer.Kind == policy.Guest, name, c.facts.IsBanned(issuer.User)
+		if issuer.Host && !who.Guest {
+			who.Grants.Role = room.Host
+		}
+	}
+	if gone {
+		restrictions = policy.ServerBan
+	}
+	return who, restrictions, revoked
+}

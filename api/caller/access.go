@@ -1,0 +1,96 @@
+package caller
+
+import (
+	"encoding/json"
+	"reflect"
+	"strings"
+
+	"hubbub/api/wire"
+	"hubbub/internal/policy"
+)
+
+// Guard applies the access policy. Package api/access implements it. Its methods do not block, but may take a room's
+// lock.
+type Guard interface {
+	// Check returns a protocol error unless the user may do the action. seat is nil for a user without a session.
+	Check(who Viewer, seat Seat, action policy.Action, on Target) error
+	// RankIn returns the user's rank in a room, which their decisions there record.
+	RankIn(who Viewer, seat Seat, room string) policy.Rank
+	// IssuerOf describes the user as the issuer of a credential for a room.
+	IssuerOf(who Viewer, seat Seat, room string) policy.Issuer
+}
+
+// Target is what an action applies to. All fields are optional.
+type Target struct {
+	// Room defaults to the caller's current room. Actions without a room ignore it.
+	Room string
+	// Recipient is a user whom the action reaches, and who may have blocked the caller.
+	Recipient string
+	// Rank is that of a user whom the action restricts, and DecidedBy that behind a decision which it lifts.
+	Rank, DecidedBy policy.Rank
+}
+
+// May returns a protocol error unless the caller may do an action. The method's declared action has been checked
+// already. Use it for what only the handler can know, such as a message's author.
+func (c Caller) May(action policy.Action, on Target) error {
+	return c.Guard.Check(c.Viewer(), c.Seat, action, on)
+}
+
+// RankIn returns the caller's rank in a room.
+func (c Caller) RankIn(room string) policy.Rank { return c.Guard.RankIn(c.Viewer(), c.Seat, room) }
+
+// AsIssuer describes the caller as the issuer of a credential for a room.
+func (c Caller) AsIssuer(room string) policy.Issuer {
+	return c.Guard.IssuerOf(c.Viewer(), c.Seat, room)
+}
+
+// Escalating params can ask for more than their method's declared action, which must then be the least that it does.
+type Escalating interface {
+	// Escalation returns the action that the params ask for in addition, or "".
+	Escalation(c Caller) policy.Action
+}
+
+// Targeting params name the room that they act on otherwise than in `room`.
+type Targeting interface {
+	// TargetRoom returns the room, or "" for the caller's current one.
+	TargetRoom() string
+}
+
+// gateOf returns the check that precedes a method's handler. It panics if the action has no rule.
+func gateOf[P any](action policy.Action) func(Caller, P) error {
+	wire.MustHaveRule(action)
+	var roomField []int
+	for _, field := range reflect.VisibleFields(reflect.TypeFor[P]()) {
+		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name == "room" && field.Type.Kind() == reflect.String {
+			roomField = field.Index
+		}
+	}
+	return func(c Caller, in P) error {
+		var on Target
+		if targeting, is := any(in).(Targeting); is {
+			on.Room = targeting.TargetRoom()
+		} else if roomField != nil {
+			on.Room = reflect.ValueOf(in).FieldByIndex(roomField).String()
+		}
+		if escalating, is := any(in).(Escalating); is {
+			if further := escalating.Escalation(c); further != "" {
+				if err := c.May(further, on); err != nil {
+					return err
+				}
+			}
+		}
+		return c.May(action, on)
+	}
+}
+
+// permittedParams returns the only way from a request to its handler's params, which leads through the access policy.
+func permittedParams[P any](action policy.Action) func(Caller, json.RawMessage) (P, error) {
+	read, gate := wire.ReaderOf[P](), gateOf[P](action)
+	return func(c Caller, params json.RawMessage) (P, error) {
+		in, err := read(params)
+		if err != nil {
+			return in, err
+		}
+		return in, gate(c, in)
+	}
+}

@@ -1,0 +1,15 @@
+package room
+
+// Standing is what a room's moderation state says about a user, present or not.
+type Standing struct {
+	Banned, Demoted, ServerMuted bool
+}
+
+// StandingOf returns the decisions that apply to a user.
+func (r *Room) StandingOf(j JoinRequest) Standing {
+	state := r.decidedFor(j).State
+	if m, here := r.byUser[j.User]; here {
+		return Standing{Demoted: m.Role == Listener, ServerMuted: m.ServerMuted}
+	}
+	return Standing{Banned: state == StateBanned, Demoted: state == StateListenOnly, ServerMuted: r.isServerMuted(j)}
+}

@@ -1,0 +1,84 @@
+package server
+
+import (
+	"hubbub/api/access"
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/records"
+	"hubbub/internal/policy"
+	"hubbub/room"
+	"hubbub/service/admin/timeouts"
+	"hubbub/service/user/privacy"
+)
+
+// sources are the facts of the access policy that come from areas built after its checker. Each area sets its own
+// during New. Those of accounts stay nil without a database.
+type sources struct {
+	rooms late[roomArea]
+	// levels returns the settings that the room catalog does not hold.
+	levels  map[policy.Setting]func(room string) policy.Level
+	account func(user string) (access.Account, bool)
+	ban     func(identity.Identity) error
+}
+
+// newChecker creates the access policy's checker.
+func newChecker(b *base, store *records.Store, blocks *privacy.Service) *access.Checker {
+	from := &b.sources
+	from.levels = make(map[policy.Setting]func(string) policy.Level)
+	checker := access.New(access.Facts{
+		Timeout: func(who caller.Viewer) access.Timeout {
+			return timeouts.Of(store, who.User.ID, who.Network.String(), who.Since)
+		},
+		HasBlocked: blocks.HasBlocked,
+		Room:       func(name string, who caller.Viewer) access.Standing { return from.rooms.get().standing(name, who) },
+		Level: func(setting policy.Setting, name string) policy.Level {
+			if level := from.levels[setting]; level != nil {
+				return level(name)
+			}
+			return from.rooms.get().level(setting, name)
+		},
+		Account: func(user string) (access.Account, bool) {
+			if from.account == nil {
+				return access.Account{}, false
+			}
+			return from.account(user)
+		},
+		IsBanned: func(user string) bool {
+			return from.ban != nil && from.ban(identity.Identity{User: identity.User{ID: user}}) != nil
+		},
+		HasKey: b.tokens.HasKey,
+	})
+	store.Subscribe(func([]records.Record) { checker.Changed() })
+	b.reloaded.subscribe(func(Changes) { checker.Changed() })
+	return checker
+}
+
+// standing combines a room's stored rules with the decisions in its local replica.
+func (rooms roomArea) standing(name string, who caller.Viewer) access.Standing {
+	standing := rooms.catalog.Standing(name, who)
+	j := room.JoinRequest{User: who.User.ID, RoleFixed: !who.Guest, Since: who.Since}
+	if who.Network.IsValid() {
+		j.Origin = who.Network.String()
+	}
+	decided, _ := rooms.live.StandingOf(name, j)
+	if decided.ServerMuted {
+		standing.Restrictions |= policy.ServerMute
+	}
+	if standing.Persistent {
+		return standing
+	}
+	if decided.Banned {
+		standing.Restrictions |= policy.RoomBan
+	}
+	if standing.Demoted = decided.Demoted; decided.Demoted {
+		standing.Role = min(standing.Role, policy.Listener)
+	}
+	return standing
+}
+
+func (rooms roomArea) level(setting policy.Setting, name string) policy.Level {
+	if setting == policy.InvitingSetting && rooms.live.IsInviting(name) {
+		return policy.Everyone
+	}
+	return rooms.catalog.Level(setting, name)
+}
