@@ -3,6 +3,8 @@ package room
 import (
 	"fmt"
 	"time"
+
+	"hubbub/internal/policy"
 )
 
 // Action is the kind of a ModerationRequest.
@@ -44,13 +46,23 @@ type ModerationRequest struct {
 	ByModerator bool `json:",omitempty"`
 	// TargetUser is the user of a ServerUnmute, in case they are not in the room.
 	TargetUser string `json:",omitempty"`
+	// Rank is the moderator's. It is 0 in requests of the server itself and of earlier releases, which lift anything.
+	Rank policy.Rank `json:",omitempty"`
+}
+
+// CheckLift returns ErrForbidden if the request may not lift a decision of the given rank.
+func (o ModerationRequest) CheckLift(decidedBy policy.Rank) error {
+	if o.Rank != 0 && !policy.MayLift(o.Rank, decidedBy) {
+		return fmt.Errorf("%w: only %s may lift this decision", ErrForbidden, decidedBy)
+	}
+	return nil
 }
 
 // Moderate performs a moderation request. Hosts and admins may moderate anyone, but cannot remove or ban themselves. A
 // no-op succeeds without an event.
 //
-// It fails with ErrForbidden (the caller is neither host nor admin, or the room would lose its only possible host),
-// ErrNotFound (unknown target) or ErrInvalid (unknown action or role, or self-removal).
+// It fails with ErrForbidden (the caller is neither host nor admin, ranks below the decision that they would lift, or
+// the room would lose its only possible host), ErrNotFound (unknown target) or ErrInvalid (unknown action or role, or self-removal).
 func (r *Room) Moderate(now time.Time, o ModerationRequest) ([]Event, error) {
 	by := r.byID[o.By]
 	if !o.Admin && (by == nil || by.Role != Host) {
@@ -84,12 +96,12 @@ func (r *Room) Moderate(now time.Time, o ModerationRequest) ([]Event, error) {
 		next.Hand, next.HandSince = false, time.Time{}
 		return r.update(target, next), nil
 	case SetRole:
-		return r.setRole(now, by, target, o.Role)
+		return r.setRole(now, by, target, o)
 	case Remove, Ban:
 		if by == target {
 			return nil, fmt.Errorf("%w: cannot %s yourself", ErrInvalid, o.Action)
 		}
-		return r.expel(now, target, o.Action), nil
+		return r.expel(now, target, o), nil
 	default:
 	}
 	return nil, fmt.Errorf("%w action %q", ErrInvalid, o.Action)
@@ -109,11 +121,11 @@ func (r *Room) muteEveryone(by *member) []Event {
 	return events
 }
 
-func (r *Room) expel(now time.Time, target *member, a Action) []Event {
+func (r *Room) expel(now time.Time, target *member, o ModerationRequest) []Event {
 	reason := Removed
-	if a == Ban {
+	if o.Action == Ban {
 		reason = Banned
-		r.decide(now, target, StateBanned)
+		r.decide(now, target, StateBanned, o.Rank)
 	}
 	r.keepOut(target.User)
 	return append(r.remove(target, reason), r.ensureHost(nil)...)
@@ -121,7 +133,8 @@ func (r *Room) expel(now time.Time, target *member, a Action) []Event {
 
 // setRole changes a participant's role. A demotion to listener persists across rejoins until a moderator assigns
 // another role, except when hosts demote themselves.
-func (r *Room) setRole(now time.Time, by, target *member, role Role) ([]Event, error) {
+func (r *Room) setRole(now time.Time, by, target *member, o ModerationRequest) ([]Event, error) {
+	role := o.Role
 	if !role.Valid() {
 		return nil, fmt.Errorf("%w role %q", ErrInvalid, role)
 	}
@@ -131,11 +144,14 @@ func (r *Room) setRole(now time.Time, by, target *member, role Role) ([]Event, e
 	}
 	switch {
 	case role != Listener:
-		if r.decided(target.User, target.guestOrigin()).State == StateListenOnly {
-			r.decide(now, target, StateUnrestricted)
+		if d := r.decided(target.User, target.guestOrigin()); d.State == StateListenOnly {
+			if err := o.CheckLift(d.Rank); err != nil {
+				return nil, err
+			}
+			r.decide(now, target, StateUnrestricted, o.Rank)
 		}
 	case by != target && target.Role != Listener:
-		r.decide(now, target, StateListenOnly)
+		r.decide(now, target, StateListenOnly, o.Rank)
 	}
 	next := target.Participant
 	next.Role = role

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"hubbub/internal/policy"
 )
 
 // ModerationState determines how a user may join a room. It lasts as long as the room.
@@ -27,6 +29,8 @@ type Decision struct {
 	// decision.
 	Granted Role
 	Time    time.Time
+	// Rank is that of whoever imposed a restriction, or 0 if it is unknown.
+	Rank policy.Rank `json:",omitempty"`
 }
 
 // clockSkewMargin is how long before an address-based decision a guest must have been first seen to be exempt from it.
@@ -196,8 +200,8 @@ func (r *Room) NextDecisionTime(now time.Time) time.Time {
 	return now
 }
 
-// DecidedAt returns the time of the last decision about a user; zero if there is none.
-func (r *Room) DecidedAt(user string) time.Time { return r.decisions.of(subject{user: user}).Time }
+// DecisionAbout returns the last decision about a user, or the zero value.
+func (r *Room) DecisionAbout(user string) Decision { return r.decisions.of(subject{user: user}) }
 
 // decided returns the decision for a user at an address, or the zero Decision.
 func (r *Room) decided(user, origin string) Decision {
@@ -220,10 +224,15 @@ func (r *Room) decidedFor(j JoinRequest) Decision {
 }
 
 // decide records a decision for a participant and their address, since a guest can get a new user ID by reconnecting.
-func (r *Room) decide(now time.Time, m *member, state ModerationState) {
-	r.decisions.add(Decision{User: m.User, State: state, Granted: m.granted, Time: now})
+func (r *Room) decide(now time.Time, m *member, state ModerationState, by policy.Rank) {
+	if state == StateUnrestricted {
+		by = 0
+	} else { // a restriction that is only tightened keeps the higher rank
+		by = max(by, r.decided(m.User, m.guestOrigin()).Rank)
+	}
+	r.decisions.add(Decision{User: m.User, State: state, Granted: m.granted, Time: now, Rank: by})
 	if m.origin != "" {
-		r.decisions.add(Decision{Origin: m.origin, State: state, Time: now})
+		r.decisions.add(Decision{Origin: m.origin, State: state, Time: now, Rank: by})
 	}
 }
 

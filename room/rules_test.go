@@ -135,7 +135,7 @@ func TestLockedRoomAdmitsOnlyAdminsAndFormerParticipants(t *testing.T) {
 func TestDecisionTimesAreMonotonic(t *testing.T) {
 	s := newScript(t, testConfig(), "ana", "ben")
 	s.order("ana", "ben", room.SetRole, room.Listener)
-	at := s.room.DecidedAt("ben")
+	at := s.room.DecisionAbout("ben").Time
 	require.Equal(t, s.now, at)
 	require.Equal(t, at.Add(time.Millisecond), s.room.NextDecisionTime(at))
 	require.Equal(t, at.Add(time.Millisecond), s.room.NextDecisionTime(at.Add(-time.Hour)))

@@ -1,6 +1,7 @@
 package room
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -74,7 +75,7 @@ func (r *Room) liftAbsentMute(now time.Time, o ModerationRequest) (events []Even
 	if mute.State == "" {
 		return nil, fmt.Errorf("lifting the server mute of %q: %w", o.TargetUser, ErrNotFound)
 	}
-	if err := o.CheckNotOwn(o.TargetUser); err != nil || mute.State != StateServerMuted {
+	if err := cmp.Or(o.CheckNotOwn(o.TargetUser), o.CheckLift(mute.Rank)); err != nil || mute.State != StateServerMuted {
 		return nil, err
 	}
 	origin := Rules{Decisions: r.mutes.all()}.OriginWith(mute)
@@ -104,13 +105,22 @@ func (r *Room) setServerMute(now time.Time, target *member, o ModerationRequest)
 	next := target.Participant
 	next.ServerMuted = o.Action == ServerMute
 	d := Decision{User: target.User, State: StateUnrestricted, Time: now}
+	previous := r.mutes.of(subject{user: target.User})
+	if previous.State == "" && target.ServerMuted {
+		previous = r.mutes.of(subject{origin: target.guestOrigin()})
+	}
 	if next.ServerMuted {
-		d.State = StateServerMuted
+		d.State, d.Rank = StateServerMuted, max(o.Rank, previous.Rank)
+	} else if err := o.CheckLift(previous.Rank); err != nil {
+		return nil, err
 	}
 	r.mutes.add(d)
 	if origin := target.guestOrigin(); origin != "" {
+		// Another guest at the address may be muted by a higher rank.
 		d.User, d.Origin = "", origin
-		r.mutes.add(d)
+		if o.CheckLift(r.mutes.of(d.subject()).Rank) == nil {
+			r.mutes.add(d)
+		}
 	}
 	return r.update(target, next), nil
 }

@@ -1,6 +1,8 @@
 package server
 
 import (
+	"context"
+
 	"hubbub/api/access"
 	"hubbub/api/caller"
 	"hubbub/api/identity"
@@ -81,4 +83,14 @@ func (rooms roomArea) level(setting policy.Setting, name string) policy.Level {
 		return policy.Everyone
 	}
 	return rooms.catalog.Level(setting, name)
+}
+
+// ranks returns users' ranks on the server. Only a token user's session knows whether they are a moderator.
+func (users userArea) ranks(ctx context.Context, ids ...string) map[string]policy.Rank {
+	connected := users.directory.Connected(ctx, ids...)
+	ranks := make(map[string]policy.Rank, len(ids))
+	for _, id := range ids {
+		ranks[id] = users.access.RankOf(id, connected[id].Moderator)
+	}
+	return ranks
 }

@@ -1,8 +1,6 @@
 package server
 
 import (
-	"context"
-
 	"hubbub/service/admin/moderation"
 	"hubbub/service/admin/timeouts"
 	"hubbub/service/user/userstate"
@@ -18,14 +16,7 @@ func addModeration(b *base, users userArea, rooms roomArea, endpoint *signaling.
 		Tokens:        b.tokens,
 		CreatedAt:     rooms.catalog.CreatedAt,
 		InvitationKey: endpoint.Auth().InvitationKey,
-		HasModerator: func(ctx context.Context, among []string) bool {
-			for _, connection := range users.directory.Connected(ctx, among...) {
-				if connection.Moderator {
-					return true
-				}
-			}
-			return false
-		},
+		Ranks:         users.ranks,
 	})
 	b.add(moderator.Module())
 }
@@ -37,6 +28,7 @@ func addTimeouts(b *base, users userArea, rooms roomArea, state *userstate.Servi
 		Records:           users.records,
 		Users:             users.directory,
 		Hub:               b.hub,
+		RankOf:            users.access.RankOf,
 		ApplyRestrictions: rooms.live.ApplyRestrictions,
 		Changed:           state.Send,
 		Tasks:             b.tasks,

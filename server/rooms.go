@@ -64,6 +64,8 @@ func newRooms(b *base, users userArea, hooks webhooks, speech speechArea) roomAr
 		Groups:     users.groups,
 		Quality:    b.cfg.RoomQuality,
 		Identify:   signaling.ViewerOf,
+		Changed:    users.access.Changed,
+		Ranks:      users.ranks,
 		Sweep:      func() { b.back.retentionChanged.emit(struct{}{}) },
 		Tasks:      b.tasks,
 		Log:        b.log,
@@ -98,7 +100,7 @@ func restrictions(
 }
 
 // addLobby adds the services that look into rooms from outside: the room list, pre-join info and moves.
-func addLobby(b *base, rooms roomArea, endpoint *signaling.Server, media mediaArea) {
+func addLobby(b *base, users userArea, rooms roomArea, endpoint *signaling.Server, media mediaArea) {
 	sessions := endpoint.Sessions()
 	entrance := lobby.New(lobby.Config{
 		Catalog:          rooms.catalog,
@@ -111,6 +113,7 @@ func addLobby(b *base, rooms roomArea, endpoint *signaling.Server, media mediaAr
 	})
 	mover := moves.New(moves.Config{
 		Nodes:           b.cfg.Nodes,
+		RankOf:          users.access.RankOf,
 		PersistentRooms: rooms.catalog,
 		In:              sessions.MembersOf,
 		Gateways:        media.gateways,

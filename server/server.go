@@ -44,7 +44,7 @@ func New(cfg Config) *Server {
 	media := newMedia(b, users, speech, rooms, endpoint, chat)
 	addModeration(b, users, rooms, endpoint)
 	addRoomChat(b, rooms, chat)
-	addLobby(b, rooms, endpoint, media)
+	addLobby(b, users, rooms, endpoint, media)
 	accounts := newAccounts(b, users, hooks, rooms, endpoint, chat, voice, push, media)
 	addServerStatus(b, hooks, rooms, endpoint, chat, accounts)
 	greeter := newGreeter(b, users, rooms, voice, accounts)
@@ -54,7 +54,7 @@ func New(cfg Config) *Server {
 		Modules:     b.modules,
 		Greeter:     greeter,
 		AdmitToCall: voice.calls.Admit,
-		Guard:       users.access,
+		Access:      users.access,
 		Accounts:    accounts.devices,
 		Bans:        accounts.bans,
 	})

@@ -1,6 +1,7 @@
 package signaling
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 	"hubbub/api/objects"
 	"hubbub/api/wire"
 	"hubbub/internal/clientip"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 )
 
@@ -29,6 +31,7 @@ type Auth struct {
 
 	accounts Accounts // nil without a database
 	bans     Bans     // nil without a database
+	access   Access
 }
 
 func newAuth(cfg Config) *Auth {
@@ -77,13 +80,13 @@ func (a *Auth) byToken(ctx context.Context, by credentials) (who identity.Identi
 		return who, true, err
 	case by.token != "" && a.tokens.HaveTokens():
 		if who, err = a.tokens.ByToken(by.token, by.name); err == nil {
-			err = a.CheckBan(who)
+			err = cmp.Or(a.CheckBan(who), a.checkInvitation(who.Grants, policy.Invite))
 		}
 		return who, true, err
 	}
 	if by.token != "" && a.accounts != nil {
 		if who, is, err := identity.ByInvitation(a.accounts.InvitationKey(), by.token, by.name); is {
-			return who, true, err
+			return who, true, cmp.Or(err, a.checkInvitation(who.Grants, policy.Invite))
 		}
 	}
 	if by.cookie != "" && a.accounts != nil {
@@ -106,7 +109,8 @@ func (a *Auth) invited(ctx context.Context, by credentials) (who identity.Identi
 		return who, false
 	}
 	who, err := a.accounts.Authenticate(ctx, by.cookie, by.network)
-	if created, found := a.catalog.CreatedAt(grants.Room); err == nil && found && grants.Names(grants.Room, created) {
+	if created, found := a.catalog.CreatedAt(grants.Room); err == nil && found &&
+		grants.Names(grants.Room, created) && a.checkInvitation(grants, policy.Invite) == nil {
 		err = a.catalog.Invite(ctx, who.User, []string{grants.Room})
 	}
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"hubbub/api/online"
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
+	"hubbub/internal/policy"
 	"hubbub/room"
 )
 
@@ -25,11 +26,17 @@ type Features struct {
 	// AdmitToCall returns a protocol error unless the user is a party to the call that a room belongs to. It may wait
 	// for the call store.
 	AdmitToCall func(ctx context.Context, user, room string) error
-	// Guard applies the access policy to methods and routes.
-	Guard caller.Guard
+	Access      Access
 	// Accounts and Bans are nil without a database.
 	Accounts Accounts
 	Bans     Bans
+}
+
+// Access applies the access policy. Its methods do not block.
+type Access interface {
+	caller.Guard
+	// CheckIssuer returns a protocol error unless the issuer of a credential may do an action now.
+	CheckIssuer(issuer policy.Issuer, action policy.Action, on caller.Target) error
 }
 
 // Greeter builds the response to connect.

@@ -9,6 +9,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/objects"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/sfu/turn"
 )
@@ -93,6 +94,7 @@ func connect(ctx context.Context, c *request, in connectParams) (any, error) {
 		}
 	}
 	c.dispatcher.session = s
+	c.server.sessions.noteInvitation(who)
 	describe := func() objects.Session { return c.server.describe(s, signed, guestToken) }
 	c.server.features.Greeter.Greet(ctx, c.caller(), s.client, describe, func(result any) {
 		c.Reply(result)
@@ -168,6 +170,9 @@ func renew(ctx context.Context, c *request, in renewParams) (any, error) {
 		if err != nil {
 			return nil, err
 		}
+		if err := c.server.auth.checkInvitation(byToken.Grants, policy.Invite); err != nil {
+			return nil, err
+		}
 		name := s.seat.Room()
 		if name != "" && !room.IsCall(name) && !byToken.Grants.MayEnter(name) {
 			return nil, wire.Forbidden("the token is not for the room that you are in: leave it first")
@@ -177,6 +182,7 @@ func renew(ctx context.Context, c *request, in renewParams) (any, error) {
 			return nil, wire.Forbidden("the token is another user's")
 		}
 		c.server.sessions.expireLater(s)
+		c.server.sessions.noteInvitation(byToken)
 		if name != "" && !room.IsCall(name) && s.Grants.Role != before {
 			if err := s.seat.Renew(ctx, s.joinRequest(name)); err != nil {
 				return nil, err

@@ -76,6 +76,9 @@ func (c *request) mayJoin(ctx context.Context, name string) error {
 		return wire.Forbidden("the token is not for this room")
 	}
 	err := c.server.cfg.Catalog.Admit(name, s.Identity, s.network)
+	if refused := c.server.auth.checkInvitation(s.Grants, policy.Invite); err == nil && refused != nil {
+		err = wire.Forbidden("%s", objects.ErrorOf(refused).Message)
+	}
 	if err != nil {
 		// A current participant may rejoin even if the room's rules have changed.
 		if _, here := c.server.cfg.Rooms.NodeOf(name, s.User.ID); here {

@@ -24,6 +24,9 @@ func (c *request) checkEncryption(in joinParams) *wire.Error {
 	if _, persistent := c.server.cfg.Catalog.CreatedAt(in.Room); persistent {
 		return wire.Conflict("persistent rooms are not end-to-end encrypted").WithEncryption(wire.NotEncrypted)
 	}
+	if in.Room == room.DefaultName {
+		return wire.Conflict("the default room is not end-to-end encrypted").WithEncryption(wire.NotEncrypted)
+	}
 	return caller.CheckOpaque("keyPackage", in.KeyPackage, caller.MaxKeyPackage)
 }
 

@@ -202,7 +202,7 @@ func (c *request) caller() caller.Caller {
 		Address:  c.from,
 		Network:  c.network,
 		OverHTTP: c.conn == nil,
-		Guard:    c.server.features.Guard,
+		Guard:    c.server.features.Access,
 	}
 	if s := c.session; s != nil {
 		by.Identity, by.Session, by.QuotaKey, by.Seat = s.Identity, s.id, s.QuotaKey(), s.seat

@@ -134,7 +134,7 @@ func (s *Server) Sessions() *Sessions { return s.sessions }
 // have a method of the same name, or a method has no action.
 func (s *Server) Install(f Features) {
 	s.features = f
-	s.auth.accounts, s.auth.bans = f.Accounts, f.Bans
+	s.auth.accounts, s.auth.bans, s.auth.access = f.Accounts, f.Bans, f.Access
 	s.modules = append(s.ownModules(), f.Modules...)
 	s.methods = make(map[string]caller.Method)
 	for i, m := range s.modules {
@@ -164,7 +164,7 @@ func (s *Server) Route(mux *http.ServeMux) {
 			m.Mount(api)
 		}
 	}
-	mux.Handle("/v1/", s.withCORS(caller.WithGuard(s.features.Guard, api)))
+	mux.Handle("/v1/", s.withCORS(caller.WithGuard(s.features.Access, api)))
 }
 
 // begin registers in-flight work that Shutdown waits for. It returns false once Shutdown has started. After each

@@ -38,6 +38,8 @@ type Sessions struct {
 	log   *slog.Logger
 	// journal is the access log.
 	journal *accesslog.Logger
+
+	invited chan struct{} // signals a new session by invitation
 }
 
 // newSessions creates a server's session manager and registers its RPC handlers.
@@ -59,6 +61,8 @@ func newSessions(ctx context.Context, cfg Config, auth *Auth) *Sessions {
 		log:       cfg.Logger,
 		journal:   accesslog.New(cfg.Logger),
 	}
+	ss.invited = make(chan struct{}, 1)
+	ss.tasks.Loop(ctx, func() { ss.watchInvitations(ctx) })
 	rpc.Handle(ss.nodes, kindSession, ss.handleSession)
 	rpc.Handle(ss.nodes, kindEnded, ss.handleEnded)
 	ss.tasks.Loop(ctx, ss.sweep)

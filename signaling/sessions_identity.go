@@ -5,6 +5,7 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/api/online"
+	"hubbub/api/wire"
 	"hubbub/room"
 )
 
@@ -15,10 +16,7 @@ func (ss *Sessions) SignOut(user string, ended func(device string) bool) {
 		if device := s.identity().Device; device == "" || !ended(device) {
 			continue
 		}
-		s.invalidate()
-		s.close(closeSignedOut)
-		ss.broadcastEnded(s.id)
-		ss.retire(s) // in case it has no connection
+		ss.terminate(s, closeSignedOut)
 	}
 }
 
@@ -26,12 +24,17 @@ func (ss *Sessions) SignOut(user string, ended func(device string) bool) {
 func (ss *Sessions) DisconnectTokenUser(user string) {
 	for _, c := range ss.hub.Known(user) {
 		if s := sessionOf(c.Seat); s.identity().Device == "" {
-			s.invalidate()
-			s.close(closeRemoved)
-			ss.broadcastEnded(s.id)
-			ss.retire(s) // in case it has no connection
+			ss.terminate(s, closeRemoved)
 		}
 	}
+}
+
+// terminate ends a session so that it cannot be resumed.
+func (ss *Sessions) terminate(s *session, status wire.Status) {
+	s.invalidate()
+	s.close(status)
+	ss.broadcastEnded(s.id)
+	ss.retire(s) // in case it has no connection
 }
 
 // Devices returns the signed-in devices of a user that have a session on this node.

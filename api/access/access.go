@@ -5,6 +5,7 @@ package access
 
 import (
 	"cmp"
+	"slices"
 	"sync"
 	"time"
 
@@ -41,7 +42,7 @@ type Timeout struct {
 
 // Account is what the policy needs to know of an account while it has no session.
 type Account struct {
-	Rank policy.Rank
+	Rank policy.Rank // 0 if the user has no account
 	// Active is false for a disabled, pending or deleted account, and for a user who has none.
 	Active          bool
 	PasswordChanged time.Time
@@ -55,7 +56,9 @@ type Standing struct {
 	Restrictions policy.Restriction
 	// Demoted means that a host of an ephemeral room has made the user a listener.
 	Demoted bool
-	// Capped means that the user's host role is suspended, as whoever gave it is restricted.
+	// HostIssuers are those who gave the user the host role, or passed it on to them.
+	HostIssuers []string
+	// Capped means that the user's host role is suspended, as one of them is restricted.
 	Capped bool
 	// Refusal is why the user may not enter, if Role is Outsider.
 	Refusal error
@@ -163,7 +166,10 @@ func roomOf(seat caller.Seat, on caller.Target) (string, error) {
 // again.
 func (c *Checker) place(q *question, who caller.Viewer, seat caller.Seat, name string) {
 	q.standing = c.facts.Room(name, who)
-	q.actor.Role = q.standing.Role
+	q.standing.Capped = q.standing.Capped || slices.ContainsFunc(q.standing.HostIssuers, c.isRestricted)
+	if q.actor.Role = q.standing.Role; q.standing.Capped {
+		q.actor.Role = min(q.actor.Role, policy.Speaker)
+	}
 	q.actor.Restrictions |= q.standing.Restrictions
 	if q.rule.Setting != "" {
 		q.target.Level = c.facts.Level(q.rule.Setting, name)
@@ -187,6 +193,13 @@ func (c *Checker) place(q *question, who caller.Viewer, seat caller.Seat, name s
 	}
 }
 
+// isRestricted reports whether a user is timed out, banned from the server or disabled.
+func (c *Checker) isRestricted(user string) bool {
+	account, _ := c.facts.Account(user)
+	return account.Rank != 0 && !account.Active || c.facts.IsBanned(user) ||
+		c.facts.Timeout(caller.Viewer{Identity: identity.Identity{User: identity.User{ID: user}}}).Until != 0
+}
+
 // RoleOf converts a participant's role.
 func RoleOf(role room.Role) policy.Role {
 	switch role {
@@ -202,7 +215,9 @@ func RoleOf(role room.Role) policy.Role {
 // RankIn implements [caller.Guard].
 func (c *Checker) RankIn(who caller.Viewer, seat caller.Seat, name string) policy.Rank {
 	q := c.ask(who, policy.Moderate, caller.Target{})
-	c.place(&q, who, seat, name)
+	if name != "" {
+		c.place(&q, who, seat, name)
+	}
 	return q.actor.RankInRoom()
 }
 

@@ -41,6 +41,9 @@ func (c *Checker) CheckIssuer(issuer policy.Issuer, action policy.Action, on cal
 		if !q.standing.Persistent && issuer.Host && !q.standing.Demoted {
 			q.actor.Role = policy.Host // an ephemeral room forgets its hosts when they leave
 		}
+		if !q.standing.Persistent && q.rule.Setting == policy.InvitingSetting {
+			q.target.Level = policy.Everyone // and its settings, which not every node knows
+		}
 		q.actor.Present = true
 	}
 	return q.answerForIssuer()

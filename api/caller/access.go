@@ -14,7 +14,7 @@ import (
 type Guard interface {
 	// Check returns a protocol error unless the user may do the action. seat is nil for a user without a session.
 	Check(who Viewer, seat Seat, action policy.Action, on Target) error
-	// RankIn returns the user's rank in a room, which their decisions there record.
+	// RankIn returns the user's rank in a room, which their decisions there record, or on the server for "".
 	RankIn(who Viewer, seat Seat, room string) policy.Rank
 	// IssuerOf describes the user as the issuer of a credential for a room.
 	IssuerOf(who Viewer, seat Seat, room string) policy.Issuer

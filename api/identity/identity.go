@@ -209,18 +209,19 @@ func (t Token) identity(name string) (Identity, error) {
 	return who, nil
 }
 
-// Invite issues an invitation that admits its bearer to a room. Without API keys it is signed with serverKey: see
+// InvitationTo returns the grants of an invitation to a room.
+func InvitationTo(name string, issued time.Time) Grants {
+	return Grants{Room: name, Role: room.Speaker, Whisper: WhisperRoom, Issued: issued.UnixMilli()}
+}
+
+// Invite issues an invitation with grants from [InvitationTo]. Without API keys it is signed with serverKey: see
 // [ByInvitation].
-func (ts *Tokens) Invite(to string, issued, expires time.Time, serverKey []byte) (string, error) {
+func (ts *Tokens) Invite(grants Grants, expires time.Time, serverKey []byte) (string, error) {
 	key := ts.accessPolicy.Load().signing
 	if !ts.HaveTokens() {
 		key = APIKey{ID: invitationKeyID, Secret: string(serverKey)}
 	}
-	invitation := Token{
-		Expires: expires,
-		Grants:  Grants{Room: to, Role: room.Speaker, Whisper: WhisperRoom, Issued: issued.UnixMilli()},
-	}
-	return invitation.Sign(key)
+	return Token{Expires: expires, Grants: grants}.Sign(key)
 }
 
 // InvitedTo returns the grants of an invitation, or false for any other token. serverKey may be nil.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
+	"hubbub/internal/policy"
 	"hubbub/room"
 )
 
@@ -62,6 +63,9 @@ type Grants struct {
 	// Issued is when a client created this invitation, in Unix milliseconds. It is 0 in tokens signed by the operator,
 	// a backend or an earlier release.
 	Issued int64 `json:"issued,omitempty"`
+	// By is who created this invitation. If that was an invited guest, Via is who began the chain.
+	By  policy.Issuer `json:"by,omitzero"`
+	Via policy.Issuer `json:"via,omitzero"`
 }
 
 // guestGrants apply to clients without a token.

@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	firstRoom = "veranda" // target of the invitation printed at startup
+	firstRoom = room.DefaultName // target of the invitation printed at startup
 	firstTTL  = 30 * 24 * time.Hour
 	maxTTL    = 366 * 24 * time.Hour
 )

@@ -149,3 +149,16 @@ func RuleOf(action Action) (Rule, bool) {
 	}
 	return rules[i], true
 }
+
+// MayLift reports whether a host of the given rank may lift a decision. The replicated room, which knows nothing else of
+// its moderators, asks this.
+func MayLift(rank, decidedBy Rank) bool {
+	actor := Actor{Kind: TokenUser, Rank: rank, Role: Host}
+	return Decide(actor, Moderate, Target{DecidedBy: decidedBy}) == Allowed
+}
+
+// MayRestrict is like MayLift for the node of the user whom a host's request restricts.
+func MayRestrict(rank, target Rank) bool {
+	actor := Actor{Kind: TokenUser, Rank: rank, Role: Host}
+	return Decide(actor, Moderate, Target{Rank: target}) == Allowed
+}

@@ -2,6 +2,7 @@ package policy
 
 // Actions in and on rooms.
 const (
+	Enter        Action = "enter"
 	Speak        Action = "speak"
 	VoiceWhisper Action = "voice_whisper"
 	PlaySounds   Action = "play_sounds"
@@ -25,6 +26,7 @@ const (
 )
 
 var roomRules = []Rule{
+	{Action: Enter, Verb: "enter this room", Kinds: Users, Role: Listener, Despite: Timeout | noVoice},
 	{Action: Speak, Verb: "speak", Kinds: Users, Role: Speaker},
 	{Action: VoiceWhisper, Verb: "send voice whispers", Kinds: Users, Grant: Whispering, Role: Speaker, Present: true},
 	{Action: PlaySounds, Verb: "use the soundboard", Kinds: Users, Role: Speaker, Present: true, Setting: SoundsSetting},

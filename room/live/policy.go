@@ -1,8 +1,6 @@
 package live
 
 import (
-	"time"
-
 	"hubbub/room"
 	"hubbub/room/replica"
 )
@@ -91,10 +89,10 @@ func (rs *Rooms) ApplyOverride(name string, override room.RoleOverride) (owned b
 	return owned
 }
 
-// DecidedAt returns the time of the last locally known moderation decision about a user, or zero.
-func (rs *Rooms) DecidedAt(name, user string) (at time.Time) {
-	rs.read(name, func(state *replica.Replica) { at = state.Room().DecidedAt(user) })
-	return at
+// DecisionAbout returns the last locally known moderation decision about a user, or the zero value.
+func (rs *Rooms) DecisionAbout(name, user string) (d room.Decision) {
+	rs.read(name, func(state *replica.Replica) { d = state.Room().DecisionAbout(user) })
+	return d
 }
 
 // Person is a participant with the details that moderators need.

@@ -1,10 +1,12 @@
 package moderation
 
 import (
+	"cmp"
 	"context"
 	"time"
 
 	"hubbub/api/caller"
+	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/room"
@@ -33,7 +35,7 @@ type inviteResult struct {
 }
 
 // invite creates a token that admits its bearer to a room. It requires a host or a token with `admin`, unless the room
-// is `inviting`.
+// is `inviting`. The token admits guests only while its creator may invite.
 func (s *Service) invite(_ context.Context, c caller.Request, in inviteParams) (any, error) {
 	ttl := defaultInvitation
 	if in.TTL != nil {
@@ -63,7 +65,11 @@ func (s *Service) invite(_ context.Context, c caller.Request, in inviteParams) (
 	if created, found := s.cfg.CreatedAt(name); found && issued.Before(created) {
 		issued = created // clock skew between nodes
 	}
-	token, err := s.cfg.Tokens.Invite(name, issued, expires, own)
+	grants := identity.InvitationTo(name, issued)
+	// An invited guest passes on what they were given.
+	grants.By, grants.Via = c.AsIssuer(name), cmp.Or(c.Grants.Via, c.Grants.By)
+	grants.By.At = c.Received.UnixMilli()
+	token, err := s.cfg.Tokens.Invite(grants, expires, own)
 	if err != nil {
 		return nil, err
 	}

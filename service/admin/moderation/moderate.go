@@ -50,6 +50,9 @@ func (s *Service) moderate(ctx context.Context, c caller.Request, in moderatePar
 			return nil, err
 		}
 	}
+	if err := s.checkRanks(ctx, c, in); err != nil {
+		return nil, err
+	}
 	if in.Action == room.ServerMute || in.Action == room.ServerUnmute {
 		return s.serverMute(ctx, c, in)
 	}
@@ -79,6 +82,7 @@ func (s *Service) applyThen(
 	if err := s.cfg.Catalog.MayChange(name, c.QuotaKey); err != nil {
 		return err
 	}
+	o.Rank = c.RankIn(name)
 	done := func(about live.Person, at time.Time) {
 		// Record it before another decision can follow.
 		s.cfg.Catalog.Moderated(name, c.Identity, o, about, reason, at)
@@ -91,7 +95,7 @@ func (s *Service) applyThen(
 		if o.Target == "" {
 			o.Target = s.cfg.Rooms.FindUser(name, user).ID
 		}
-		o.Admin = c.Grants.Admin
+		o.Admin = o.Rank >= policy.Moderator
 		err = seatOf(c).Moderate(ctx, o, done)
 	}
 	if err != nil {

@@ -39,16 +39,18 @@ type Catalog interface {
 	Moderated(
 		name string, by identity.Identity, o room.ModerationRequest, target live.Person, reason string, at time.Time,
 	)
+	// DecidedBy returns the rank behind the stored ban or demotion that giving a user this role would lift, or 0.
+	DecidedBy(name, user, role string) policy.Rank
 	// NeedsInvitation reports whether guests need an invitation to a room.
 	NeedsInvitation(name string) bool
 }
 
 // Mutes stores the server mutes of persistent rooms.
 type Mutes interface {
-	// ServerMuted returns the user of a stored server mute, or false if there is none. It does not block.
-	ServerMuted(name, user string) (live.Person, bool)
+	// ServerMuted returns the user of a stored server mute and the rank behind it, or false. It does not block.
+	ServerMuted(name, user string) (live.Person, policy.Rank, bool)
 	// SaveServerMute stores or lifts a server mute, and waits for the database.
-	SaveServerMute(ctx context.Context, name string, by quota.Key, target live.Person, muted bool, at time.Time) error
+	SaveServerMute(ctx context.Context, name string, by quota.Key, rank policy.Rank, target live.Person, muted bool, at time.Time) error
 }
 
 // Quality knows the audio bitrate caps. Its methods do not block.
@@ -81,8 +83,8 @@ type Config struct {
 	CreatedAt func(name string) (time.Time, bool)
 	// InvitationKey signs invitations if there are no API keys. It returns nil while there is none.
 	InvitationKey func() []byte
-	// HasModerator reports whether one of the users is connected to any node as a server moderator.
-	HasModerator func(ctx context.Context, users []string) bool
+	// Ranks returns users' ranks on the server. It may wait briefly for other nodes.
+	Ranks func(ctx context.Context, users ...string) map[string]policy.Rank
 }
 
 // Service handles the moderation methods. It is safe for concurrent use.

@@ -8,6 +8,7 @@ import (
 
 	"hubbub/api/caller"
 	"hubbub/api/objects"
+	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/voice/roomcatalog"
@@ -16,7 +17,7 @@ import (
 // closeRounds limits closeRoom's passes over participants who joined in the meantime.
 const closeRounds = 3
 
-// closeRoom removes all other participants, which ends an ephemeral room. It requires a host or a token with `admin`.
+// closeRoom removes all other participants but those of higher rank, which ends an ephemeral room. It requires a host or a token with `admin`.
 func (s *Service) closeRoom(ctx context.Context, c caller.Request, in caller.RoomParams) (any, error) {
 	name, outside := in.Target(c.Caller)
 	if err := s.cfg.Catalog.MayChange(name, c.QuotaKey); err != nil {
@@ -28,16 +29,16 @@ func (s *Service) closeRoom(ctx context.Context, c caller.Request, in caller.Roo
 			_, _, err := s.cfg.Rooms.Moderate(ctx, name, user, o)
 			return err
 		}
-		o.Target, o.Admin = s.cfg.Rooms.FindUser(name, user).ID, c.Grants.Admin
+		o.Target, o.Admin = s.cfg.Rooms.FindUser(name, user).ID, c.RankIn(name) >= policy.Moderator
 		return seatOf(c).Moderate(ctx, o, func(live.Person, time.Time) {})
 	}
 	removed := 0
 	for range closeRounds {
 		people, _ := s.cfg.Rooms.Roster(ctx, name)
-		before := removed
+		before, ranks := removed, s.ranksOf(ctx, people)
 		// Hosts usually joined first. Removing them last prevents others from being promoted.
 		for _, p := range slices.Backward(people) {
-			if p.ID == c.User.ID {
+			if p.ID == c.User.ID || c.May(policy.Moderate, caller.Target{Room: name, Rank: ranks[p.ID]}) != nil {
 				continue
 			}
 			switch err := order(p.ID); {

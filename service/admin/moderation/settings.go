@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"hubbub/api/caller"
+	"hubbub/internal/policy"
 	"hubbub/room"
 )
 
@@ -57,7 +58,7 @@ func (s *Service) setQuality(ctx context.Context, c caller.Request, in setQualit
 	if err := s.cfg.Quality.CheckQuality(in.Quality); err != nil {
 		return nil, err
 	}
-	if err := seatOf(c).SetQuality(ctx, in.Quality, c.Grants.Admin); err != nil {
+	if err := seatOf(c).SetQuality(ctx, in.Quality, c.RankIn(name) >= policy.Moderator); err != nil {
 		return nil, err
 	}
 	return struct{}{}, nil

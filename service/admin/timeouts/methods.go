@@ -5,14 +5,17 @@ import (
 	"context"
 	"errors"
 	"net/netip"
-	"slices"
 	"strconv"
+	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/records"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/directory"
 )
@@ -22,6 +25,8 @@ type timeoutParams struct {
 	User string `json:"user"`
 	// In milliseconds, from 1,000 to 28 days. 0 ends the timeout.
 	Duration int `json:"duration"`
+	// Up to 200 characters, for the user and the audit log.
+	Reason string `json:"reason,omitempty"`
 }
 
 type timeoutResult struct {
@@ -34,8 +39,12 @@ func (s *Service) set(ctx context.Context, c caller.Caller, in timeoutParams) (c
 	if err := identity.CheckIdentifier("user", in.User); err != nil {
 		return nil, err
 	}
-	ms := int64(in.Duration)
+	ms, reason := int64(in.Duration), strings.Join(strings.Fields(in.Reason), " ")
 	switch {
+	case utf8.RuneCountInString(reason) > maxReason:
+		return nil, wire.Invalid("reason has %d characters, must be at most %d", utf8.RuneCountInString(reason), maxReason)
+	case strings.ContainsFunc(reason, unicode.IsControl):
+		return nil, wire.Invalid("reason contains a control character")
 	case in.User == c.User.ID:
 		return nil, wire.Invalid("user is the caller")
 	case ms != 0 && (ms < minDuration.Milliseconds() || ms > maxDuration.Milliseconds()):
@@ -46,8 +55,11 @@ func (s *Service) set(ctx context.Context, c caller.Caller, in timeoutParams) (c
 	}
 	return func() (any, error) {
 		own := records.Record{Kind: kindUser, Owner: in.User}
-		addresses := slices.DeleteFunc(s.cfg.Records.All(kindAddress),
-			func(r records.Record) bool { return r.Subject != in.User })
+		addresses, more := s.addressesOf(in.User), records.Record{Kind: kindDetails, Owner: in.User}
+		active, _ := s.cfg.Records.Get(kindUser, in.User, "")
+		if err := c.May(policy.TimeOut, caller.Target{DecidedBy: detailsOf(s.cfg.Records, active).Rank}); err != nil {
+			return nil, err
+		}
 		if ms == 0 {
 			addresses = records.Deleted(addresses...)
 		} else {
@@ -55,11 +67,12 @@ func (s *Service) set(ctx context.Context, c caller.Caller, in timeoutParams) (c
 			if err != nil {
 				return nil, err
 			}
-			if who.Moderator {
-				return nil, wire.Forbidden("a server moderator cannot be timed out")
+			if err := c.May(policy.TimeOut, caller.Target{Rank: s.cfg.RankOf(in.User, who.Moderator)}); err != nil {
+				return nil, err
 			}
 			now := time.Now().UnixMilli()
 			own.Value, own.Expires = cmp.Or(who.Name, in.User), now+ms
+			more.Value, more.Expires = string(wire.Encode(details{reason, c.RankIn("")})), own.Expires
 			if who.Network != "" && len(addresses) == 0 {
 				addresses = []records.Record{
 					{Kind: kindAddress, Owner: who.Network, Subject: in.User, Value: strconv.FormatInt(now, 10)},
@@ -69,7 +82,7 @@ func (s *Service) set(ctx context.Context, c caller.Caller, in timeoutParams) (c
 				addresses[i].Expires = own.Expires
 			}
 		}
-		if err := s.cfg.Records.Write(ctx, netip.Prefix{}, append(addresses, own)...); err != nil {
+		if err := s.cfg.Records.Write(ctx, netip.Prefix{}, append(addresses, own, more)...); err != nil {
 			return nil, err
 		}
 		s.cfg.Log.Info("timeout set", "user", in.User, "by", c.User.ID, "duration", time.Duration(ms)*time.Millisecond)
@@ -79,6 +92,9 @@ func (s *Service) set(ctx context.Context, c caller.Caller, in timeoutParams) (c
 
 // describe returns what is known about the user of a timeout, or a not-found error.
 func (s *Service) describe(ctx context.Context, c caller.Caller, user string) (directory.Connection, error) {
+	if identity.IsKeyUser(user) {
+		return directory.Connection{}, nil
+	}
 	switch a, err := accountdb.New(s.cfg.DB).ByUser(ctx, user); {
 	case err == nil:
 		return directory.Connection{
@@ -103,6 +119,8 @@ type timeoutObject struct {
 	User identity.User `json:"user"`
 	// When it ends, in Unix milliseconds.
 	Until int64 `json:"until"`
+	// The moderator's reason, if they gave one.
+	Reason string `json:"reason,omitempty"`
 }
 
 type timeoutsResult struct {
@@ -114,7 +132,7 @@ func (s *Service) list(_ context.Context, _ caller.Caller, _ struct{}) (caller.C
 	return func() (any, error) {
 		all := []timeoutObject{}
 		for _, r := range s.cfg.Records.All(kindUser) {
-			all = append(all, timeoutObject{identity.User{ID: r.Owner, Name: r.Value}, r.Expires})
+			all = append(all, timeoutObject{identity.User{ID: r.Owner, Name: r.Value}, r.Expires, detailsOf(s.cfg.Records, r).Reason})
 		}
 		return timeoutsResult{all}, nil
 	}, nil

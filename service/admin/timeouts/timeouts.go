@@ -3,6 +3,7 @@ package timeouts
 
 import (
 	"context"
+	"encoding/json"
 	"log/slog"
 	"slices"
 	"strconv"
@@ -13,6 +14,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/online"
 	"hubbub/api/records"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 	"hubbub/service/user/directory"
@@ -21,18 +23,33 @@ import (
 const (
 	// kindUser is a user's timeout. Its value is their name.
 	kindUser records.Kind = "timeout"
-	// kindReason is the reason for a user's timeout, which they are shown.
-	kindReason records.Kind = "timeout_reason"
-	// kindAddress extends a guest's timeout to later guests from their network, which owns the record. Its subject is
-	// the guest, and its value the start in Unix milliseconds.
+	// kindDetails belongs to a user's timeout with the same expiry. Its value is a details as JSON.
+	kindDetails records.Kind = "timeout_details"
+	// kindAddress extends a timeout to later guests from the user's network, which owns the record. Its subject is
+	// the user, and its value the start in Unix milliseconds.
 	kindAddress records.Kind = "timeout_address"
 
 	minDuration = time.Second
 	maxDuration = 28 * 24 * time.Hour
 	maxActive   = 5000
+	maxReason   = 200 // code points
 	// checkInterval is how often active timeouts are applied again, which also ends the expired ones.
 	checkInterval = time.Second
 )
+
+// details are what earlier releases do not store about a timeout.
+type details struct {
+	Reason string      `json:"reason,omitempty"`
+	Rank   policy.Rank `json:"rank"` // of whoever imposed it
+}
+
+// detailsOf returns the details of a timeout, or the zero value if an older node has set it.
+func detailsOf(store *records.Store, timeout records.Record) (d details) {
+	if stored, found := store.Get(kindDetails, timeout.Owner, ""); found && stored.Expires == timeout.Expires {
+		_ = json.Unmarshal([]byte(stored.Value), &d) // without them, the timeout still holds
+	}
+	return d
+}
 
 // Directory resolves user IDs. Both methods may block until ctx ends.
 type Directory interface {
@@ -48,6 +65,8 @@ type Config struct {
 	Records *records.Store
 	Users   Directory
 	Hub     *online.Hub
+	// RankOf returns a user's rank. admin is whether one of their sessions has that grant. It must not block.
+	RankOf func(user string, admin bool) policy.Rank
 	// ApplyRestrictions makes the rooms query [Of] for their local participants. It does not wait for other nodes.
 	ApplyRestrictions func()
 	// Changed is called with a local client whose timeout has begun, changed or ended. It must not block.
@@ -61,8 +80,9 @@ type Service struct {
 	cfg  Config
 	wake chan struct{}
 
-	mu    sync.Mutex
-	until map[*online.Client]int64 // of the local clients in a timeout, as last reported
+	mu      sync.Mutex
+	until   map[*online.Client]int64 // of the local clients in a timeout, as last reported
+	unsaved []records.Record         // see noteAddress
 }
 
 // New starts a Service that runs until ctx is done.
@@ -84,6 +104,7 @@ func (s *Service) watch(ctx context.Context) {
 		for active := true; active; {
 			active = len(s.cfg.Records.All(kindUser)) > 0
 			s.apply()
+			s.saveAddresses(ctx)
 			if active && task.Sleep(ctx, checkInterval) != nil {
 				return
 			}
@@ -109,6 +130,9 @@ func (s *Service) apply() {
 		if until != s.until[c] {
 			s.cfg.Changed(c)
 		}
+		if until > s.until[c] {
+			s.noteAddress(c, until)
+		}
 	}
 	s.until = current
 }
@@ -117,17 +141,14 @@ func (s *Service) apply() {
 // other users. It does not block.
 func Of(store *records.Store, user, network string, since time.Time) access.Timeout {
 	own, _ := store.Get(kindUser, user, "")
-	reason, _ := store.Get(kindReason, user, "")
-	timeout := access.Timeout{Until: own.Expires}
-	if own.Expires == reason.Expires { // an older node may have replaced only the timeout
-		timeout.Reason = reason.Value
-	}
+	timeout := access.Timeout{Until: own.Expires, Reason: detailsOf(store, own).Reason}
 	if since.IsZero() {
 		return timeout
 	}
 	for _, r := range store.Of(kindAddress, network) {
 		if start, err := strconv.ParseInt(r.Value, 10, 64); err == nil && since.UnixMilli() >= start {
-			timeout.Until = max(timeout.Until, r.Expires)
+			cause, _ := store.Get(kindUser, r.Subject, "")
+			timeout.Until = max(timeout.Until, min(r.Expires, cause.Expires))
 		}
 	}
 	return timeout

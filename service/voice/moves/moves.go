@@ -19,6 +19,7 @@ import (
 	"hubbub/api/wire"
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/room"
 	"hubbub/room/live"
@@ -56,6 +57,8 @@ type PersistentRooms interface {
 
 // Config holds the dependencies of Moves.
 type Config struct {
+	// RankOf returns a user's rank. admin is whether their session has that grant. It must not block.
+	RankOf          func(user string, admin bool) policy.Rank
 	Nodes           rpc.Peers
 	PersistentRooms PersistentRooms
 	// In returns the local clients with a participant in the room, including disconnected ones.
@@ -112,6 +115,8 @@ type moveRequest struct {
 	Users []string `json:"users,omitempty"`
 	// Invites extends guests' invitations to the destination room.
 	Invites bool `json:"invites,omitempty"`
+	// Rank is that of By, or 0 from an earlier release.
+	Rank policy.Rank `json:"rank,omitempty"`
 }
 
 func (req moveRequest) appliesTo(user string) bool {
@@ -148,6 +153,9 @@ func (m *Moves) execute(ctx context.Context, req moveRequest) []outcome {
 
 // moveClient sends a client the moved notification, or returns why its user cannot move.
 func (m *Moves) moveClient(ctx context.Context, req moveRequest, c *online.Client, who identity.Identity) *wire.Error {
+	if req.Rank != 0 && !policy.MayRestrict(req.Rank, m.cfg.RankOf(c.User, who.Grants.Admin)) {
+		return wire.Forbidden("this user ranks above you")
+	}
 	if !c.SupportsMoves {
 		return wire.Conflict("their client does not support moves")
 	}

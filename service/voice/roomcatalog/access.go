@@ -22,7 +22,7 @@ func accessTo(name string, e *entry, v Viewer) policy.Admission {
 		return policy.Admit(door)
 	}
 	door.Banned = e.bans(v.Identity, v.Network)
-	door.Invited = e.role(v.User.ID) != "" || v.Grants.Names(name, e.CreatedAt) || e.isModeratedBy(v.Identity)
+	door.Invited = e.isInvited(v.User.ID) || v.Grants.Names(name, e.CreatedAt) || e.isModeratedBy(v.Identity)
 	switch e.Enter {
 	case EnterMembers:
 		door.Level = policy.MembersOnly

@@ -1,6 +1,7 @@
 package roomcatalog
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -16,7 +17,7 @@ import (
 func (r *Rooms) Invite(ctx context.Context, who identity.User, names []string) error {
 	var open []*entry
 	for _, name := range names {
-		if e := r.current.Load().byName[name]; e != nil && e.role(who.ID) == "" {
+		if e := r.current.Load().byName[name]; e != nil && !e.isInvited(who.ID) && e.role(who.ID) != roleBanned {
 			open = append(open, e)
 		}
 	}
@@ -26,8 +27,12 @@ func (r *Rooms) Invite(ctx context.Context, who identity.User, names []string) e
 	target := person.Person{ID: who.ID, Name: who.Name}
 	return r.write(ctx, func(q storage.Querier) error {
 		for _, e := range open {
-			role := room.Speaker
-			if e.Speak == SpeakHosts {
+			visit := e.people[who.ID] // a role from an earlier visit stays, and so does a demotion
+			role := cmp.Or(room.Role(visit.Role), room.Speaker)
+			if role == room.Host {
+				continue
+			}
+			if visit.Role == "" && e.Speak == SpeakHosts {
 				role = room.Listener
 			}
 			if err := roomdb.Decide(
@@ -35,7 +40,7 @@ func (r *Rooms) Invite(ctx context.Context, who identity.User, names []string) e
 				q,
 				e.Key,
 				target,
-				roomdb.RoleOverride{Role: string(role), At: r.nextDecisionTime(e.Key, who.ID)},
+				roomdb.RoleOverride{Role: string(role), At: r.nextDecisionTime(e.Key, who.ID), Rank: visit.Rank},
 				target,
 			); err != nil {
 				return err

@@ -138,7 +138,10 @@ func (e *entry) rules() room.Rules {
 		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.User, b.User))
 	})
 	for _, p := range people {
-		d := room.Decision{User: p.User, State: moderationState(p.Role), Time: p.At}
+		d := room.Decision{User: p.User, State: moderationState(p.Role), Time: p.At, Rank: p.Rank}
+		if d.State == room.StateUnrestricted {
+			d.Rank = 0
+		}
 		if p.Role == "" || d.State == room.StateUnrestricted && p.Network == "" {
 			continue
 		}
@@ -304,6 +307,7 @@ func (r *Rooms) applyChanges(c roomdb.Changes, full bool) (changed []string) {
 		next.reuse(before)
 	}
 	r.current.Store(&next.catalog)
+	r.cfg.Changed()
 	for name := range next.byName {
 		if next.byName[name] != before.byName[name] {
 			changed = append(changed, name)

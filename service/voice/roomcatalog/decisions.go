@@ -68,7 +68,7 @@ func later(at, earlier time.Time) time.Time {
 // apply adds an entry's effect to the catalog being built.
 func (n *catalogBuilder) apply(a auditEntry) {
 	if a.override != nil {
-		n.decide(decisionOf(a.room, *a.record.Target, *a.override))
+		n.decide(decisionOf(a.room, *a.record.Target, *a.override, a.record.By.ID))
 	}
 	if e := n.byKey[a.room]; a.locked != nil && e != nil && e.LockedAt.Before(a.record.At) {
 		e = n.modify(a.room)
@@ -80,8 +80,11 @@ func (n *catalogBuilder) apply(a auditEntry) {
 	}
 }
 
-func decisionOf(of int64, target person.Person, r roomdb.RoleOverride) roomdb.Decision {
-	return roomdb.Decision{Room: of, User: target.ID, Guest: target.Guest, Role: r.Role, Network: r.Network, At: r.At}
+func decisionOf(of int64, target person.Person, r roomdb.RoleOverride, by string) roomdb.Decision {
+	return roomdb.Decision{
+		Room: of, User: target.ID, Guest: target.Guest, Role: r.Role, Network: r.Network, At: r.At,
+		By: by, Rank: r.Rank, VisitOnly: r.VisitOnly,
+	}
 }
 
 func (a auditEntry) save(ctx context.Context, q storage.Querier) error {
@@ -153,11 +156,17 @@ func (r *Rooms) Moderated(
 	switch {
 	case o.Action == room.Ban:
 		a.override = &roomdb.RoleOverride{Role: roleBanned, Network: target.Origin}
+	case o.Action == room.SetRole && e.keepsIssuer(target.User, string(o.Role), o.Rank):
 	case o.Action == room.SetRole && target.User != by.User.ID: // a host who steps down does so only for this visit
 		a.override = &roomdb.RoleOverride{Role: string(o.Role)}
 		if o.Role == room.Listener || target.Guest {
 			a.override.Network = target.Origin
 		}
+	}
+	if a.override != nil {
+		previous := e.people[target.User]
+		a.override.VisitOnly = previous.Role == "" || previous.VisitOnly
+		a.override.Rank = e.rankAfter(target.User, string(target.Role), a.override.Role, o.Rank)
 	}
 	if o.Action == room.SetRole {
 		a.record.Detail = string(o.Role)
@@ -178,6 +187,7 @@ func (r *Rooms) enqueue(a auditEntry) {
 	}
 	next.apply(a)
 	r.current.Store(&next.catalog)
+	r.cfg.Changed()
 	if len(r.unsaved) >= maxUnsaved {
 		if !r.full {
 			r.log.Warn("moderation queue full, decisions will not be persisted")
@@ -264,10 +274,10 @@ func (r *Rooms) handleRoleOverride(_ context.Context, _ node.Process, n roleOver
 // applyLive applies a decision to the live room, on whichever node owns it.
 func (r *Rooms) applyLive(ctx context.Context, name string, d roomdb.Decision) {
 	override := room.RoleOverride{Role: room.Role(d.Role), Decision: room.Decision{
-		User: d.User, Origin: d.Network, State: moderationState(d.Role), Time: d.At,
+		User: d.User, Origin: d.Network, State: moderationState(d.Role), Time: d.At, Rank: d.Rank,
 	}}
 	if override.State == room.StateUnrestricted {
-		override.State = room.StateUnbanned
+		override.State, override.Rank = room.StateUnbanned, 0
 	}
 	switch d.Role {
 	case "":

@@ -32,8 +32,8 @@ type Moderation interface {
 	ApplyOverride(name string, override room.RoleOverride) (owned bool)
 	// Moderate performs a request from outside the room. It returns live.ErrEmptyRoom if the room is empty.
 	Moderate(ctx context.Context, name, user string, req room.ModerationRequest) (live.Person, time.Time, error)
-	// DecidedAt returns the time of the last decision about a user that this node knows, or zero.
-	DecidedAt(name, user string) time.Time
+	// DecisionAbout returns the last decision about a user that this node knows, or the zero value.
+	DecisionAbout(name, user string) room.Decision
 	// FindUser returns a user in a room according to this node's replica, or the zero Person.
 	FindUser(name, user string) live.Person
 }

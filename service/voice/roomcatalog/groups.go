@@ -67,6 +67,7 @@ func (r *Rooms) groupsChanged(changed []records.Record) {
 	r.attachGroups(next)
 	r.current.Store(&next.catalog)
 	r.mu.Unlock()
+	r.cfg.Changed()
 	for key := range next.copied {
 		r.cfg.Tasks.Go(func() { r.reseat(before.byKey[key], next.byKey[key]) })
 	}

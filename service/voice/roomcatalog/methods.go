@@ -220,7 +220,7 @@ func imported(earlier room.Rules) []importedDecision {
 			continue
 		}
 		found = append(found,
-			importedDecision{d.User, roomdb.RoleOverride{Role: role, At: d.Time, Network: earlier.OriginWith(d)}})
+			importedDecision{d.User, roomdb.RoleOverride{Role: role, At: d.Time, Network: earlier.OriginWith(d), Rank: d.Rank, VisitOnly: true}})
 	}
 	return found[max(0, len(found)-upper):]
 }

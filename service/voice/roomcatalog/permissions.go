@@ -60,6 +60,7 @@ func (r *Rooms) Standing(name string, v Viewer) access.Standing {
 	if e == nil {
 		return standing
 	}
+	standing.HostIssuers, standing.Capped = r.hostIssuers(e, v.User.ID)
 	if e.bans(v.Identity, v.Network) {
 		standing.Restrictions |= policy.RoomBan
 	}

@@ -102,8 +102,9 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 	if err := identity.CheckIdentifier("user", user); err != nil {
 		return nil, err
 	}
-	if c.Grants.Admin && r.current.Load().byName[name] == nil {
-		return func() (any, error) { return struct{}{}, r.decideEphemeral(ctx, name, user, role) }, nil
+	rank := c.RankIn(name)
+	if rank >= policy.Moderator && r.current.Load().byName[name] == nil {
+		return func() (any, error) { return struct{}{}, r.decideEphemeral(ctx, c, name, user, role) }, nil
 	}
 	e, err := r.require(name)
 	if err != nil {
@@ -115,6 +116,9 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 	case role != roleHost && e.isLastHost(user):
 		return nil, wire.Conflict("cannot remove the last host: appoint another host first")
 	}
+	if e.keepsIssuer(user, role, rank) {
+		return func() (any, error) { return struct{}{}, nil }, nil
+	}
 	if err := r.charge(c.QuotaKey); err != nil {
 		return nil, err
 	}
@@ -123,11 +127,19 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 		return nil, wire.Unavailable("room role quota exceeded")
 	}
 	return func() (any, error) {
+		inside := r.cfg.Moderation.FindUser(name, user)
+		before := cmp.Or(e.role(user), string(inside.Role))
+		if err := r.checkRanks(ctx, c, name, user, before, role, r.DecidedBy(name, user, role)); err != nil {
+			return nil, err
+		}
 		target, network := person.Person{ID: user, Guest: e.people[user].Guest}, e.people[user].Network
-		if inside := r.cfg.Moderation.FindUser(name, user); inside.Guest {
+		if inside.Guest {
 			target.Name, target.Guest, network = inside.Name, true, cmp.Or(network, inside.Origin)
 		}
 		override := roomdb.RoleOverride{Role: role, At: r.nextDecisionTime(e.Key, user)}
+		if user != c.User.ID {
+			override.Rank = e.rankAfter(user, before, role, rank)
+		}
 		if target.Guest && role != "" { // a guest's ID changes with each visit
 			override.Network = network
 		}
@@ -151,18 +163,34 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 		}
 		// The new decision also supersedes any earlier one about the user's network.
 		override.Network = network
-		r.applyLive(ctx, name, decisionOf(e.Key, target, override))
+		r.applyLive(ctx, name, decisionOf(e.Key, target, override, c.User.ID))
 		return struct{}{}, nil
 	}, nil
 }
 
+// checkRanks returns an error if a new role restricts a user of higher rank than the caller, or lifts a decision of
+// one. Revoking a role may take away access.
+func (r *Rooms) checkRanks(
+	ctx context.Context, c caller.Caller, name, user, before, role string, decidedBy policy.Rank,
+) error {
+	on := caller.Target{Room: name, DecidedBy: decidedBy}
+	if isAbove(before, role) || role == "" && before != roleBanned {
+		on.Rank = r.cfg.Ranks(ctx, user)[user]
+	}
+	return c.May(policy.Moderate, on)
+}
+
 // decideEphemeral assigns or revokes a role in an ephemeral room.
-func (r *Rooms) decideEphemeral(ctx context.Context, name, user, role string) error {
+func (r *Rooms) decideEphemeral(ctx context.Context, c caller.Caller, name, user, role string) error {
 	if people, found := r.cfg.Occupancy.Roster(ctx, name); !found || len(people) == 0 || room.IsCall(name) {
 		return wire.NotFound("room is empty and not persistent")
 	}
-	at := later(nowMillis(), r.cfg.Moderation.DecidedAt(name, user))
-	r.applyLive(ctx, name, roomdb.Decision{User: user, Role: role, At: at})
+	previous := r.cfg.Moderation.DecisionAbout(name, user)
+	if err := r.checkRanks(ctx, c, name, user, roleHost, role, previous.Rank); err != nil {
+		return err
+	}
+	at := later(nowMillis(), previous.Time)
+	r.applyLive(ctx, name, roomdb.Decision{User: user, Role: role, At: at, Rank: c.RankIn(name)})
 	return nil
 }
 
@@ -172,7 +200,7 @@ func (r *Rooms) nextDecisionTime(of int64, user string) time.Time {
 	if e == nil {
 		return nowMillis() // removed concurrently
 	}
-	return later(later(nowMillis(), e.people[user].At), r.cfg.Moderation.DecidedAt(e.Name, user))
+	return later(later(nowMillis(), e.people[user].At), r.cfg.Moderation.DecisionAbout(e.Name, user).Time)
 }
 
 func (e *entry) isLastHost(user string) bool {

@@ -15,6 +15,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/records"
 	"hubbub/cluster/rpc"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
@@ -49,6 +50,10 @@ type Config struct {
 	Seats func(room string) []Seat
 	// Identify returns a seat's current user. It must not block.
 	Identify func(caller.Seat) Viewer
+	// Changed is called when a room's rules may have changed. It must not block.
+	Changed func()
+	// Ranks returns users' ranks on the server. It may wait briefly for other nodes.
+	Ranks func(ctx context.Context, users ...string) map[string]policy.Rank
 	// Sweep is called when messages may have expired. It must not block.
 	Sweep func()
 	Tasks *task.Group

@@ -11,6 +11,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/records"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/room"
@@ -22,9 +23,10 @@ import (
 const kindServerMute records.Kind = "server_mute"
 
 type storedMute struct {
-	At     int64  `json:"at"`               // Unix milliseconds
-	Origin string `json:"origin,omitempty"` // a guest's address
-	Name   string `json:"name,omitempty"`
+	At     int64       `json:"at"`               // Unix milliseconds
+	Origin string      `json:"origin,omitempty"` // a guest's address
+	Name   string      `json:"name,omitempty"`
+	Rank   policy.Rank `json:"rank,omitempty"` // of whoever imposed it
 }
 
 func decodeMute(record records.Record) (stored storedMute) {
@@ -48,11 +50,12 @@ func (r *Rooms) serverMutesOnWire(e *entry) (all []serverMuteObject) {
 	return all
 }
 
-// ServerMuted returns the user of a persistent room's stored server mute, or false if there is none. It does not block.
-func (r *Rooms) ServerMuted(name, user string) (live.Person, bool) {
+// ServerMuted returns the user of a persistent room's stored server mute and the rank behind it, or false if there is
+// none. It does not block.
+func (r *Rooms) ServerMuted(name, user string) (live.Person, policy.Rank, bool) {
 	e := r.current.Load().byName[name]
 	if e == nil {
-		return live.Person{}, false
+		return live.Person{}, 0, false
 	}
 	record, found := r.cfg.Records.Get(kindServerMute, recordOwner(e.Key), user)
 	stored := decodeMute(record)
@@ -60,14 +63,14 @@ func (r *Rooms) ServerMuted(name, user string) (live.Person, bool) {
 		Participant: room.Participant{User: user, Name: stored.Name},
 		Origin:      stored.Origin,
 		Guest:       stored.Origin != "",
-	}, found
+	}, stored.Rank, found
 }
 
 // serverMutes returns the server mutes with which a persistent room opens.
 func (r *Rooms) serverMutes(e *entry) (all []room.Decision) {
 	for _, record := range r.cfg.Records.Of(kindServerMute, recordOwner(e.Key)) {
 		stored := decodeMute(record)
-		d := room.Decision{User: record.Subject, State: room.StateServerMuted, Time: time.UnixMilli(stored.At)}
+		d := room.Decision{User: record.Subject, State: room.StateServerMuted, Time: time.UnixMilli(stored.At), Rank: stored.Rank}
 		all = append(all, d)
 		if stored.Origin != "" {
 			d.User, d.Origin = "", stored.Origin
@@ -77,12 +80,12 @@ func (r *Rooms) serverMutes(e *entry) (all []room.Decision) {
 	return all
 }
 
-func muteRecord(key int64, user, name, origin string, at time.Time) records.Record {
+func muteRecord(key int64, user, name, origin string, at time.Time, rank policy.Rank) records.Record {
 	record := records.Record{
 		Kind:    kindServerMute,
 		Owner:   recordOwner(key),
 		Subject: user,
-		Value:   string(wire.Encode(storedMute{at.UnixMilli(), origin, name})),
+		Value:   string(wire.Encode(storedMute{at.UnixMilli(), origin, name, rank})),
 	}
 	if origin != "" {
 		record.Expires = at.Add(guestRetention).UnixMilli()
@@ -93,7 +96,7 @@ func muteRecord(key int64, user, name, origin string, at time.Time) records.Reco
 // SaveServerMute stores or lifts a server mute in a persistent room, so that it outlasts the room becoming empty. It
 // does nothing for an ephemeral room.
 func (r *Rooms) SaveServerMute(
-	ctx context.Context, name string, by quota.Key, target live.Person, muted bool, at time.Time,
+	ctx context.Context, name string, by quota.Key, rank policy.Rank, target live.Person, muted bool, at time.Time,
 ) error {
 	e := r.current.Load().byName[name]
 	if e == nil {
@@ -103,12 +106,13 @@ func (r *Rooms) SaveServerMute(
 	if target.Guest {
 		origin = target.Origin
 	}
-	changes := []records.Record{muteRecord(e.Key, target.User, target.Name, origin, at)}
+	_, previous, _ := r.ServerMuted(name, target.User)
+	changes := []records.Record{muteRecord(e.Key, target.User, target.Name, origin, at, max(rank, previous))}
 	if !muted {
 		mutes := room.Rules{Decisions: r.serverMutes(e)}
 		for _, d := range mutes.Decisions { // the guest may have been muted under an earlier ID
-			if d.User != "" && origin != "" && mutes.OriginWith(d) == origin {
-				changes = append(changes, muteRecord(e.Key, d.User, "", "", at))
+			if d.User != "" && origin != "" && mutes.OriginWith(d) == origin && policy.MayLift(rank, d.Rank) {
+				changes = append(changes, muteRecord(e.Key, d.User, "", "", at, 0))
 			}
 		}
 		changes = records.Deleted(changes...)
@@ -128,7 +132,7 @@ func (r *Rooms) importServerMutes(
 	for _, d := range mutes {
 		if d.User != "" && d.State == room.StateServerMuted {
 			all = append(all, muteRecord(key, d.User, r.cfg.Moderation.FindUser(name, d.User).Name,
-				room.Rules{Decisions: mutes}.OriginWith(d), d.Time))
+				room.Rules{Decisions: mutes}.OriginWith(d), d.Time, d.Rank))
 		}
 	}
 	return r.cfg.Records.Write(ctx, by.Network, all...)

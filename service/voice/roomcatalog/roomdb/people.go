@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
 )
@@ -15,6 +16,40 @@ type RoleOverride struct {
 	Role    string // host, speaker, listener or banned; empty revokes
 	Network string // for guests, a network that it also applies to
 	At      time.Time
+	// Rank is that of whoever banned the user or lowered their role, or 0.
+	Rank policy.Rank
+	// VisitOnly means that the role was given to a participant, and is no invitation to the room.
+	VisitOnly bool
+}
+
+// Decision is a user's role or ban in a room.
+type Decision struct {
+	Room    int64
+	User    string
+	Guest   bool
+	Role    string // host, speaker, listener or banned; empty if revoked
+	Network string // for guests, a network that it also applies to
+	At      time.Time
+	By      string `json:",omitempty"` // who decided; empty if that account was deleted
+	// As in RoleOverride.
+	Rank      policy.Rank `json:",omitempty"`
+	VisitOnly bool        `json:",omitempty"`
+}
+
+func decisionsSince(ctx context.Context, q storage.Querier, after int64) ([]Decision, error) {
+	var found []Decision
+	err := storage.Each(ctx, q, `
+		SELECT room, people.id, people.guest, role, network, at, coalesce(maker.id, ''), by_rank, visit_only
+		FROM room_people JOIN people ON people.key = room_people.person LEFT JOIN people maker ON maker.key = made_by
+		WHERE changed > $1`, []any{after}, func(scan func(...any) error) error {
+		var d Decision
+		var guest, at, visitOnly int64
+		err := scan(&d.Room, &d.User, &guest, &d.Role, &d.Network, &at, &d.By, &d.Rank, &visitOnly)
+		d.Guest, d.At, d.VisitOnly = guest != 0, asTime(at), visitOnly != 0
+		found = append(found, d)
+		return err
+	})
+	return found, err
 }
 
 // maxPeople limits the decisions per room. Beyond it, the oldest decision about a guest is evicted.
@@ -40,18 +75,23 @@ func Decide(
 }
 
 func decide(ctx context.Context, q storage.Querier, room, target int64, r RoleOverride, by, changed int64) error {
+	visitOnly := 0
+	if r.VisitOnly {
+		visitOnly = 1
+	}
 	_, err := q.ExecContext(ctx, `
-		INSERT INTO room_people (room, person, role, network, made_by, at, changed)
-		SELECT $1, $2, $3, $4, $5, $6, $7 WHERE EXISTS (SELECT 1 FROM rooms WHERE key = $1 AND removed_at = 0)
+		INSERT INTO room_people (room, person, role, network, made_by, at, changed, by_rank, visit_only)
+		SELECT $1, $2, $3, $4, $5, $6, $7, $8, $9 WHERE EXISTS (SELECT 1 FROM rooms WHERE key = $1 AND removed_at = 0)
 		ON CONFLICT (room, person) DO UPDATE SET role = excluded.role, network = excluded.network,
-			made_by = excluded.made_by, at = excluded.at, changed = excluded.changed
+			made_by = excluded.made_by, at = excluded.at, changed = excluded.changed, by_rank = excluded.by_rank,
+			visit_only = excluded.visit_only
 		WHERE excluded.at >= room_people.at`,
-		room, target, r.Role, r.Network, by, r.At.UnixMilli(), changed)
+		room, target, r.Role, r.Network, by, r.At.UnixMilli(), changed, int64(r.Rank), visitOnly)
 	if err != nil {
 		return fmt.Errorf("store room role: %w", err)
 	}
 	_, err = q.ExecContext(ctx, `
-		UPDATE room_people SET role = '', network = '', changed = $1
+		UPDATE room_people SET role = '', network = '', by_rank = 0, changed = $1
 		WHERE room = $2 AND role <> '' AND (SELECT count(*) FROM room_people WHERE room = $2 AND role <> '') > $3
 			AND person = (SELECT person FROM room_people JOIN people ON people.key = person
 				WHERE room = $2 AND role <> '' AND guest = 1 AND person <> $4 ORDER BY at LIMIT 1)`,
@@ -159,7 +199,7 @@ func Expire(ctx context.Context, q storage.Querier, guests, log, removed time.Ti
 		statement string
 		args      []any
 	}{
-		{`UPDATE room_people SET role = '', network = '', changed = $1, at = $2
+		{`UPDATE room_people SET role = '', network = '', by_rank = 0, changed = $1, at = $2
 			WHERE at < $3 AND role <> '' AND person IN (SELECT key FROM people WHERE guest = 1)`,
 			[]any{changed, removed.UnixMilli() + 1, guests.UnixMilli()}},
 		{`DELETE FROM room_people WHERE role = '' AND at < $1`, []any{removed.UnixMilli()}},
@@ -180,7 +220,7 @@ func RevokeAll(ctx context.Context, q storage.Querier, user string, now time.Tim
 		return err
 	}
 	_, err = q.ExecContext(ctx, `
-		UPDATE room_people SET role = '', network = '', at = $1, changed = $2
+		UPDATE room_people SET role = '', network = '', by_rank = 0, at = $1, changed = $2
 		WHERE role <> '' AND person = (SELECT key FROM people WHERE id = $3)`, now.UnixMilli(), changed, user)
 	if err != nil {
 		return fmt.Errorf("revoke user's room roles: %w", err)

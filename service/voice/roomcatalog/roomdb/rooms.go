@@ -56,16 +56,6 @@ type Room struct {
 	Removed      bool
 }
 
-// Decision is a user's role or ban in a room.
-type Decision struct {
-	Room    int64
-	User    string
-	Guest   bool
-	Role    string // host, speaker, listener or banned; empty if revoked
-	Network string // for guests, a network that it also applies to
-	At      time.Time
-}
-
 // Changes is an incremental update of the catalog.
 type Changes struct {
 	Last   int64 // last change number, the next cursor
@@ -105,22 +95,6 @@ func roomsSince(ctx context.Context, q storage.Querier, after int64) ([]Room, er
 		r.Locked, r.LockedAt, r.CreatedAt, r.Removed = locked != 0, asTime(lockedAt), asTime(createdAt), removedAt != 0
 		r.Inviting, r.InvitingAt = inviting != 0, asTime(invitingAt)
 		found = append(found, r)
-		return err
-	})
-	return found, err
-}
-
-func decisionsSince(ctx context.Context, q storage.Querier, after int64) ([]Decision, error) {
-	var found []Decision
-	err := storage.Each(ctx, q, `
-		SELECT room, people.id, people.guest, role, network, at
-		FROM room_people JOIN people ON people.key = room_people.person
-		WHERE changed > $1`, []any{after}, func(scan func(...any) error) error {
-		var d Decision
-		var guest, at int64
-		err := scan(&d.Room, &d.User, &guest, &d.Role, &d.Network, &at)
-		d.Guest, d.At = guest != 0, asTime(at)
-		found = append(found, d)
 		return err
 	})
 	return found, err

@@ -1,0 +1,74 @@
+package roomcatalog
+
+import (
+	"slices"
+
+	"hubbub/internal/policy"
+	"hubbub/service/voice/roomcatalog/roomdb"
+)
+
+// maxIssuers limits how far a host role is traced back through those who passed it on.
+const maxIssuers = 8
+
+// isAbove reports whether role a allows more than b. No role ranks with a speaker's, which is the usual default.
+func isAbove(a, b string) bool {
+	level := func(role string) int {
+		if role == "" {
+			role = roleSpeaker
+		}
+		return slices.Index([]string{roleBanned, roleListener, roleSpeaker, roleHost}, role)
+	}
+	return level(a) > level(b)
+}
+
+// DecidedBy returns the rank behind the stored ban or demotion that giving a user this role would lift, or 0. It does
+// not block.
+func (r *Rooms) DecidedBy(name, user, role string) policy.Rank {
+	e := r.current.Load().byName[name]
+	if e == nil {
+		return 0
+	}
+	if d := e.people[user]; role == "" || isAbove(role, d.Role) {
+		return d.Rank
+	}
+	return 0
+}
+
+// rankAfter returns the rank to store with a user's new role. before is their present role, or "" if they have none.
+// A restriction that is only tightened keeps the higher rank, or else the next step could undo both.
+func (e *entry) rankAfter(user, before, role string, by policy.Rank) policy.Rank {
+	previous := e.people[user]
+	switch {
+	case role == "" || isAbove(role, previous.Role):
+		return 0
+	case role == roleBanned || before != "" && isAbove(before, role):
+		return max(previous.Rank, by)
+	}
+	return previous.Rank
+}
+
+// isInvited reports whether a user's own role, or one of their groups, gives them access.
+func (e *entry) isInvited(user string) bool {
+	d := e.people[user]
+	return d.Role != "" && !d.VisitOnly || e.roleByGroups(user) != ""
+}
+
+// keepsIssuer reports whether an assignment must leave a host role as it is. Otherwise hosts could detach their roles
+// from whoever gave them.
+func (e *entry) keepsIssuer(user, role string, by policy.Rank) bool {
+	return role == roleHost && e.people[user].Role == roleHost && by < policy.Moderator
+}
+
+// hostIssuers returns who gave a user the host role, who gave it to them, and so on. restricted is set if a server
+// moderator has since banned, demoted or muted one of them in the room.
+func (r *Rooms) hostIssuers(e *entry, user string) (issuers []string, restricted bool) {
+	passedOn := func(d roomdb.Decision) bool {
+		return d.Role == roleHost && d.By != "" && d.By != d.User && d.By != user && !slices.Contains(issuers, d.By)
+	}
+	for d := e.people[user]; passedOn(d) && len(issuers) < maxIssuers; d = e.people[d.By] {
+		issuers = append(issuers, d.By)
+		mute, _ := r.cfg.Records.Get(kindServerMute, recordOwner(e.Key), d.By)
+		restricted = restricted || max(e.people[d.By].Rank, decodeMute(mute).Rank) >= policy.Moderator
+	}
+	return issuers, restricted
+}
