@@ -10,6 +10,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/service/media/recording"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accounthooks"
@@ -28,11 +29,11 @@ import (
 
 // accountArea has what later areas need of accounts. Without a database, only firstOwner is set.
 type accountArea struct {
-	devices      signaling.Accounts
-	bans         signaling.Bans
-	home         func(ctx context.Context, who identity.Identity, origin string) *accounts.Home
-	requireOwner func(context.Context, identity.Identity) error
-	firstOwner   func(context.Context) (link string, err error)
+	devices    signaling.Accounts
+	bans       signaling.Bans
+	home       func(ctx context.Context, who identity.Identity, origin string) *accounts.Home
+	confirm    func(context.Context, caller.Caller, policy.Action) error
+	firstOwner func(context.Context) (link string, err error)
 }
 
 func newAccounts(
@@ -41,10 +42,15 @@ func newAccounts(
 ) accountArea {
 	if !b.hasDatabase() {
 		b.add(withoutAccounts(b.tokens))
+		setLevels(b, func() accounts.Settings {
+			return accounts.Settings{RoomCreation: accounts.OpenRoomCreation, Transcription: accounts.OpenTranscription}
+		})
 		return accountArea{firstOwner: func(context.Context) (string, error) { return "", nil }}
 	}
-	core := newAccountCore(b, hooks, signal, pushRoutes)
-	signIn := newSignIn(b, core, rooms, signal)
+	core := newAccountCore(b, users, hooks, signal, pushRoutes)
+	b.sources.account = core.service.Standing
+	setLevels(b, core.service.Settings)
+	signIn := newSignIn(b, core, users, rooms, signal)
 	keys := newPasskeys(b, core, signIn, signal)
 	provider := newSSO(b, core, signIn, users, chat, signal)
 	profile := profiles.New(profiles.Config{
@@ -81,15 +87,23 @@ func newAccounts(
 	})
 	b.add(signIn.Module(), keys.Module(), provider.Module(), profile.Module())
 	b.add(core.service.Module(), data.Module(), info.Module(), core.router.Module())
-	admin, tokenUsers := addUserAdministration(b, core, data, signal)
+	admin, tokenUsers := addUserAdministration(b, core, users, data, signal)
 	b.sources.ban = tokenUsers.CheckBan
 	return accountArea{
-		devices:      devices{Service: core.service, Router: core.router},
-		bans:         tokenUsers,
-		home:         info.Home,
-		requireOwner: core.service.RequireOwner,
-		firstOwner:   admin.FirstOwner,
+		devices:    devices{Service: core.service, Router: core.router},
+		bans:       tokenUsers,
+		home:       info.Home,
+		confirm:    core.service.Confirm,
+		firstOwner: admin.FirstOwner,
 	}
+}
+
+// setLevels gives the access policy the server's settings.
+func setLevels(b *base, settings func() accounts.Settings) {
+	b.sources.levels[policy.CreationSetting] = func(string) policy.Level {
+		return accounts.LevelOf(settings().RoomCreation)
+	}
+	b.sources.levels["transcription"] = func(string) policy.Level { return accounts.LevelOf(settings().Transcription) }
 }
 
 // devices implements [signaling.Accounts].
@@ -106,22 +120,25 @@ type accountCore struct {
 	watchers *profiles.Watchers
 }
 
-func newAccountCore(b *base, hooks webhooks, signal *signaling.Server, pushRoutes []endpoint.Endpoint) accountCore {
+func newAccountCore(
+	b *base, users userArea, hooks webhooks, signal *signaling.Server, pushRoutes []endpoint.Endpoint,
+) accountCore {
 	reporting := accounthooks.Config{DB: b.cfg.Storage}
 	if hooks.Hooks != nil {
 		reporting.Hooks = hooks.Hooks
 	}
 	core := accountCore{report: accounthooks.New(reporting), watchers: profiles.NewWatchers(b.ctx, b.tasks)}
 	core.service = accounts.New(b.ctx, accounts.Config{
-		DB:          b.cfg.Storage,
-		Nodes:       b.cfg.Nodes,
-		Sessions:    signal.Sessions(),
-		Address:     b.cfg.Address,
-		Changed:     core.report.Changed,
-		Reloaded:    core.watchers.Publish,
-		OnFormerKey: b.tokens.AcceptInvitationsOf,
-		Tasks:       b.tasks,
-		Log:         b.log,
+		DB:            b.cfg.Storage,
+		Nodes:         b.cfg.Nodes,
+		Sessions:      signal.Sessions(),
+		Address:       b.cfg.Address,
+		Changed:       core.report.Changed,
+		Reloaded:      core.watchers.Publish,
+		AccessChanged: users.access.Changed,
+		OnFormerKey:   b.tokens.AcceptInvitationsOf,
+		Tasks:         b.tasks,
+		Log:           b.log,
 	})
 	core.router = accounthttp.NewRouter(accounthttp.Config{
 		Accounts:      core.service,
@@ -134,13 +151,14 @@ func newAccountCore(b *base, hooks webhooks, signal *signaling.Server, pushRoute
 	return core
 }
 
-func newSignIn(b *base, core accountCore, rooms roomArea, signal *signaling.Server) *signin.Service {
+func newSignIn(b *base, core accountCore, users userArea, rooms roomArea, signal *signaling.Server) *signin.Service {
 	return signin.New(signin.Config{
 		DB:           b.cfg.Storage,
 		Accounts:     core.service,
 		Mount:        core.router.Mount,
 		Audit:        b.audit,
 		Managed:      sso.ManagedBy(b.cfg.OIDC),
+		CheckIssuer:  users.access.CheckIssuer,
 		PasswordCost: b.cfg.PasswordCost,
 		Guest:        signal.Sessions().Guest,
 		Invited:      rooms.catalog.Invite,
@@ -173,6 +191,7 @@ func newSSO(
 		DB:              b.cfg.Storage,
 		Accounts:        core.service,
 		SignIn:          signIn,
+		Guard:           users.access,
 		Mount:           core.router.Mount,
 		Address:         b.cfg.Address,
 		Guest:           signal.Sessions().Guest,
@@ -187,7 +206,7 @@ func newSSO(
 
 // addUserAdministration adds the services that manage accounts, token users and bots.
 func addUserAdministration(
-	b *base, core accountCore, data *personaldata.Service, signal *signaling.Server,
+	b *base, core accountCore, users userArea, data *personaldata.Service, signal *signaling.Server,
 ) (*useradmin.Service, *tokenusers.Service) {
 	admin := useradmin.New(useradmin.Config{
 		DB:       b.cfg.Storage,
@@ -202,9 +221,13 @@ func addUserAdministration(
 		Nodes:      b.cfg.Nodes,
 		Accounts:   core.service,
 		Disconnect: signal.Sessions().DisconnectTokenUser,
-		Erase:      data.Erase,
-		Deleted:    core.report.Deleted,
-		Tasks:      b.tasks,
+		IsModerator: func(ctx context.Context, user string) bool {
+			return users.directory.Connected(ctx, user)[user].Moderator
+		},
+		BansChanged: users.access.Changed,
+		Erase:       data.Erase,
+		Deleted:     core.report.Deleted,
+		Tasks:       b.tasks,
 	})
 	bots := botaccounts.New(botaccounts.Config{
 		DB:       b.cfg.Storage,

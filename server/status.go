@@ -15,15 +15,15 @@ func addServerStatus(
 		return
 	}
 	cfg := serverstatus.Config{
-		Host:      b.cfg.Host,
-		Nodes:     b.cfg.Nodes,
-		Rooms:     rooms.live,
-		Media:     b.cfg.SFU,
-		DB:        b.cfg.Storage,
-		Audit:     b.audit,
-		Authorize: accounts.requireOwner,
-		Draining:  endpoint.Draining,
-		Tasks:     b.tasks,
+		Host:     b.cfg.Host,
+		Nodes:    b.cfg.Nodes,
+		Rooms:    rooms.live,
+		Media:    b.cfg.SFU,
+		DB:       b.cfg.Storage,
+		Audit:    b.audit,
+		Confirm:  accounts.confirm,
+		Draining: endpoint.Draining,
+		Tasks:    b.tasks,
 	}
 	if hooks.Hooks != nil {
 		cfg.Webhooks = hooks.View

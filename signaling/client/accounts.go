@@ -19,6 +19,10 @@ type Home struct {
 	Translates   bool     `json:"translates"`
 	Previews     bool     `json:"previews"`
 	Guests       bool     `json:"guests"` // users may connect without an account or invitation
+	// RoomCreation is "members" or "moderators", and Transcription "all", "members", "hosts" or "off". Earlier
+	// releases send neither.
+	RoomCreation  string `json:"roomCreation"`
+	Transcription string `json:"transcription"`
 	// Provider is the OpenID Connect provider that users may sign in with, or nil.
 	Provider *struct {
 		Name   string `json:"name"`

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/api/access"
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/cluster"
@@ -19,6 +20,7 @@ import (
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/test/database"
+	"hubbub/test/testaccess"
 )
 
 // Core has two owners, ada and ben. Ada has one session, on the device "laptop".
@@ -48,14 +50,16 @@ func New(t *testing.T) *Core {
 	laptop := accountdb.Device{ID: "laptop", Secret: []byte{1}, CreatedAt: now, UsedAt: now}
 	require.NoError(t, store.AddDevice(ctx, "ada", laptop))
 	c.Service = accounts.New(ctx, accounts.Config{
-		DB:       c.DB,
-		Nodes:    cluster.Standalone(node.Process{}),
-		Sessions: &c.session,
-		Changed:  func(context.Context, string) {},
-		Reloaded: func(accountdb.Account) {},
-		Tasks:    task.NewGroup(&task.Guard{}),
-		Log:      slog.New(slog.DiscardHandler),
+		DB:            c.DB,
+		Nodes:         cluster.Standalone(node.Process{}),
+		Sessions:      &c.session,
+		Changed:       func(context.Context, string) {},
+		Reloaded:      func(accountdb.Account) {},
+		AccessChanged: func() {},
+		Tasks:         task.NewGroup(&task.Guard{}),
+		Log:           slog.New(slog.DiscardHandler),
 	})
+	c.Ada.Guard = testaccess.Guard(func(f *access.Facts) { f.Account = c.Standing })
 	return c
 }
 

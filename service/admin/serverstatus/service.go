@@ -4,14 +4,17 @@ package serverstatus
 
 import (
 	"context"
+	"errors"
+	"net/http"
 	"net/netip"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"hubbub/api/caller"
-	"hubbub/api/identity"
+	"hubbub/api/wire"
 	"hubbub/cluster/rpc"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 	"hubbub/room/live"
@@ -60,10 +63,10 @@ type Config struct {
 	FileUsage func(context.Context) (used, limit int64, err error)
 	// Webhooks returns the state of webhook deliveries. It is nil without webhooks.
 	Webhooks func(context.Context) (webhook.View, error)
-	// Authorize returns a protocol error unless the caller may use the service.
-	Authorize func(context.Context, identity.Identity) error
-	Draining  func() bool
-	Tasks     *task.Group
+	// Confirm checks an action again with the caller's stored role. It returns 503 if only the node's copy allows it.
+	Confirm  func(context.Context, caller.Caller, policy.Action) error
+	Draining func() bool
+	Tasks    *task.Group
 }
 
 // queryTimeout limits the wait for the database and for other nodes. The view is needed most when they fail.
@@ -85,12 +88,14 @@ func New(ctx context.Context, cfg Config) *Service {
 	return s
 }
 
-// authorized returns a continuation that runs f for an owner or an API key.
+// authorized returns a continuation that runs f if the caller still may inspect the server, also during a
+// database outage.
 func (s *Service) authorized(ctx context.Context, c caller.Caller, f func() (any, error)) (caller.Continuation, error) {
 	return func() (any, error) {
 		ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 		defer cancel()
-		if err := s.cfg.Authorize(ctx, c.Identity); err != nil {
+		err := s.cfg.Confirm(ctx, c, policy.InspectServer)
+		if refusal, is := errors.AsType[*wire.Error](err); err != nil && (!is || refusal.Code != http.StatusServiceUnavailable) {
 			return nil, err
 		}
 		return f()

@@ -1,6 +1,6 @@
 // Package accounts is the core of the account features, which docs/protocol/accounts.md describes. It authenticates
-// device tokens, from a cache during a database outage, applies account changes and sign-outs on all nodes, checks
-// server roles, and holds the server-wide settings and key.
+// device tokens, from a cache during a database outage, applies account changes and sign-outs on all nodes, holds
+// every account's standing for the access policy, and holds the server-wide settings and key.
 //
 // The features are the packages signin, passkeys, sso, profiles, home, useradmin, botaccounts, tokenusers and
 // personaldata. They share the subpackages of this one.
@@ -48,6 +48,8 @@ type Config struct {
 	Changed func(ctx context.Context, user string)
 	// Reloaded is called on every node with an account that may have changed, in order. It must not block.
 	Reloaded func(accountdb.Account)
+	// AccessChanged is called when a standing or a setting has changed. It must not block.
+	AccessChanged func()
 	// OnFormerKey, if not nil, receives the key that signed invitations before the database was migrated.
 	OnFormerKey func(identity.APIKey)
 	Tasks       *task.Group
@@ -65,38 +67,48 @@ const deviceCacheSize = 20_000
 
 // Service is the account core of this node. It is safe for concurrent use.
 type Service struct {
-	cfg         Config
-	store       *accountdb.Store
-	deviceCache *lru.Cache[string, cachedDevice] // by device ID
-	reads       readGuard                        // of accounts and devices
-	rechecks    chan deviceRef
-	signOuts    pendingSignOuts
-	settings    atomic.Pointer[storedSettings]
-	lookups     *quota.NetworkLimiter // device lookups in the database
-	dbDown      atomic.Bool           // a database outage has been logged
+	cfg             Config
+	store           *accountdb.Store
+	deviceCache     *lru.Cache[string, cachedDevice] // by device ID
+	reads           readGuard                        // of accounts and devices
+	rechecks        chan deviceRef
+	standings       standings
+	stale           chan struct{} // signals that an event could not be applied
+	loadingSettings chan struct{} // capacity 1: held from a query until its result is stored
+	signOuts        pendingSignOuts
+	settings        atomic.Pointer[storedSettings]
+	lookups         *quota.NetworkLimiter // device lookups in the database
+	dbDown          atomic.Bool           // a database outage has been logged
 }
 
 // New returns a Service that runs until ctx is done. Call it before the node joins the cluster.
 func New(ctx context.Context, cfg Config) *Service {
 	cache, _ := lru.New[string, cachedDevice](deviceCacheSize) // fails only for sizes below 1
 	s := &Service{
-		cfg:         cfg,
-		store:       accountdb.New(cfg.DB),
-		deviceCache: cache,
-		rechecks:    make(chan deviceRef, 1024),
-		lookups:     quota.NewNetworkLimiter(time.Second/lookupsPerSecond, lookupBurst),
+		cfg:             cfg,
+		store:           accountdb.New(cfg.DB),
+		deviceCache:     cache,
+		rechecks:        make(chan deviceRef, 1024),
+		loadingSettings: make(chan struct{}, 1),
+		stale:           make(chan struct{}, 1),
+		lookups:         quota.NewNetworkLimiter(time.Second/lookupsPerSecond, lookupBurst),
 	}
-	s.settings.Store(&storedSettings{Settings: Settings{Registration: RegistrationInvite}})
+	s.settings.Store(&storedSettings{Settings: s.settingsOf(nil)})
 	rpc.Handle(cfg.Nodes, kindAccountEvent, s.handleEvent)
-	s.initSettings(ctx)
-	cfg.Tasks.Loop(ctx, func() { s.recheckLoop(ctx) })
+	err := s.reloadAll(ctx)
+	s.storeAddress(ctx)
+	cfg.Tasks.Loop(ctx, func() { s.reloadLoop(ctx, err) })
+	cfg.Tasks.Loop(ctx, func() { s.recheckLoop(ctx, err != nil) })
 	return s
 }
 
-// Module returns the method that signs out a device.
+// Module returns the methods that sign out devices.
 func (s *Service) Module() module.Module {
 	return module.Module{
-		Topic:   "Accounts",
-		Methods: []caller.Method{caller.Serve[devicesResult]("sign_out_device", policy.UseAccount, s.signOutDevice, wire.UsesDatabase)},
+		Topic: "Accounts",
+		Methods: []caller.Method{
+			caller.Serve[devicesResult]("sign_out_device", policy.UseAccount, s.signOutDevice, wire.UsesDatabase),
+			caller.Serve[devicesResult]("sign_out_others", policy.UseAccount, s.signOutOthers, wire.UsesDatabase),
+		},
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/service/user/accounts/accountdb"
 )
 
@@ -24,8 +25,7 @@ type cachedDevice struct {
 
 func (d cachedDevice) identity(device string) identity.Identity {
 	a := d.account
-	who := identity.Member(identity.User{ID: a.User, Name: a.Name}, device,
-		a.Role == accountdb.Owner || a.Role == accountdb.Moderator)
+	who := identity.Member(identity.User{ID: a.User, Name: a.Name}, device, a.Role.Rank() >= policy.Moderator)
 	who.Bot = a.IsBot()
 	return who
 }
@@ -81,8 +81,11 @@ func (s *Service) loadDevice(ctx context.Context, id string, then func(cachedDev
 
 // readDevice reads a device from the database and periodically updates its last-used time.
 func (s *Service) readDevice(ctx context.Context, id string) (cachedDevice, error) {
-	now := time.Now()
+	now, read := time.Now(), s.standings.begin()
 	a, device, err := s.store.Device(ctx, id, now)
+	if err == nil {
+		s.setStanding(read, a.User, a)
+	}
 	switch {
 	case errors.Is(err, accountdb.ErrNotFound) || err == nil && a.State != accountdb.Active:
 		s.deviceCache.Remove(id)
@@ -115,14 +118,15 @@ type deviceRef struct {
 const recheckInterval = 5 * time.Minute
 
 // recheckLoop rechecks devices accepted from the cache, and periodically all cached devices.
-func (s *Service) recheckLoop(ctx context.Context) {
+func (s *Service) recheckLoop(ctx context.Context, startedInOutage bool) {
 	select {
 	case <-s.cfg.DB.Opened():
 	case <-ctx.Done():
 		return
 	}
-	if s.Key() == nil {
-		s.initSettings(ctx) // the database was unavailable at startup
+	if startedInOutage {
+		_ = s.loadSettings(ctx) // reloadLoop retries
+		s.storeAddress(ctx)
 	}
 	all := time.NewTicker(recheckInterval)
 	defer all.Stop()
@@ -133,7 +137,6 @@ func (s *Service) recheckLoop(ctx context.Context) {
 		case in := <-s.rechecks:
 			s.recheck(ctx, in)
 		case <-all.C:
-			_ = s.loadSettings(ctx) // retried on the next tick
 			if s.cfg.Nodes.IsStandalone() {
 				continue
 			}

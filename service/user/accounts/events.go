@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hubbub/cluster/node"
+	"hubbub/internal/task"
 	"hubbub/service/user/accounts/accountdb"
 )
 
@@ -57,7 +58,12 @@ func (s *Service) handleEvent(ctx context.Context, _ node.Process, event Event) 
 }
 
 // applyEvent reloads what changed and updates this node's sessions. It fails if the database is unavailable.
-func (s *Service) applyEvent(ctx context.Context, event Event) error {
+func (s *Service) applyEvent(ctx context.Context, event Event) (err error) {
+	defer func() {
+		if err != nil {
+			task.Wake(s.stale)
+		}
+	}()
 	ctx, cancel := context.WithTimeout(ctx, DBTimeout)
 	defer cancel()
 	s.reads.invalidate()
@@ -68,6 +74,10 @@ func (s *Service) applyEvent(ctx context.Context, event Event) error {
 		ended := func(device string) bool { return (device == event.Device) != event.Others }
 		s.evict(event.User, ended)
 		s.cfg.Sessions.SignOut(event.User, ended)
+		// The account may have been disabled or deleted, or have a new password.
+		if event.Others && s.Refresh(ctx, event.User) != nil {
+			task.Wake(s.stale)
+		}
 		return nil
 	}
 	if err := s.reloadAccount(ctx, event.User, event.Device); err != nil || !event.Check {
@@ -80,7 +90,7 @@ func (s *Service) applyEvent(ctx context.Context, event Event) error {
 func (s *Service) reloadAccount(ctx context.Context, user, device string) error {
 	var a accountdb.Account
 	err := s.reads.do(func() (err error) {
-		a, err = s.store.ByUser(ctx, user)
+		a, err = s.readAccount(ctx, user)
 		return err
 	}, func() {
 		for _, id := range s.devicesOf(user) {

@@ -8,6 +8,10 @@ type Home struct {
 	Name string `json:"name"`
 	// The sign-up policy.
 	Registration string `json:"registration" enum:"invite,approve,open,closed"`
+	// Who may create persistent rooms.
+	RoomCreation string `json:"roomCreation,omitempty" enum:"members,moderators"`
+	// Who may use the speech service, if the server has one.
+	Transcription string `json:"transcription,omitempty" enum:"all,members,hosts,off"`
 	// Whether data persists across restarts.
 	Lasting bool `json:"lasting"`
 	// Whether passkey sign-in is available.

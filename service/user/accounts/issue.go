@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"hubbub/api/identity"
+	"hubbub/internal/task"
 	"hubbub/service/user/accounts/accountdb"
 )
 
@@ -25,9 +26,14 @@ func IssueDevice(label string) IssuedDevice {
 }
 
 // SignedIn caches a device that was just stored, and upgrades guest sessions with the same user ID on all nodes. It
-// does not block.
+// may block on the database, but not on other nodes.
 func (s *Service) SignedIn(ctx context.Context, a accountdb.Account, device accountdb.Device) {
 	cached := cachedDevice{account: a, secret: device.Secret}
+	if standing, _ := s.standings.get(a.User); !standing.Active { // the account is new to this node
+		if s.Refresh(ctx, a.User) != nil {
+			task.Wake(s.stale)
+		}
+	}
 	s.deviceCache.Add(device.ID, cached)
 	s.cfg.Sessions.Renew(cached.identity(device.ID))
 	if !s.cfg.Nodes.IsStandalone() {

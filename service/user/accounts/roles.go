@@ -1,80 +1,80 @@
 package accounts
 
 import (
+	"cmp"
 	"context"
+	"errors"
 
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/service/user/accounts/accountdb"
 )
 
-// RequireAccount rejects callers without an account.
-func RequireAccount(who identity.Identity) error {
-	if who.Device == "" {
-		return wire.Forbidden("requires an account")
+// ErrBot refuses to give a bot what only humans can have.
+var ErrBot = wire.Forbidden("not available for bot accounts")
+
+// Refresh reads a user's standing from the database, so that the next check holds even if this node has missed an
+// event. It returns a protocol error during a database outage.
+func (s *Service) Refresh(ctx context.Context, user string) error {
+	ctx, cancel := context.WithTimeout(ctx, DBTimeout)
+	defer cancel()
+	if _, err := s.readAccount(ctx, user); !errors.Is(err, accountdb.ErrNotFound) {
+		return s.ProtocolError(err)
 	}
 	return nil
 }
 
-// ErrBot refuses a bot's request for what only humans may do.
-var ErrBot = wire.Forbidden("not available for bot accounts")
-
-// RequireHuman rejects bots and callers without an account.
-func RequireHuman(who identity.Identity) error {
-	if who.Bot {
-		return ErrBot
-	}
-	return RequireAccount(who)
-}
-
-// AdminFunc is the blocking part of an administrative method. me is the caller's current account.
-type AdminFunc = func(ctx context.Context, me accountdb.Account) (any, error)
-
-// Administer returns the continuation of a method that requires the given role. An API key acts as a moderator.
-func (s *Service) Administer(
-	ctx context.Context, c caller.Caller, required accountdb.Role, f AdminFunc,
-) (caller.Continuation, error) {
-	return s.Continuation(ctx, func(ctx context.Context) (any, error) {
-		me, err := s.administrator(ctx, c.Identity)
-		switch {
-		case err != nil:
-			return nil, err
-		case me.State != accountdb.Active || me.Role != accountdb.Owner && (required == accountdb.Owner || me.Role != accountdb.Moderator):
-			return nil, wire.Forbidden("requires the server role %s", required)
+// Confirm checks an action again with the caller's current standing, which may have changed while the request waited.
+// During a database outage it goes by this node's copy, and returns 503 if that allows the action.
+func (s *Service) Confirm(ctx context.Context, c caller.Caller, action policy.Action) error {
+	var outage error
+	if c.Device != "" {
+		outage = s.Refresh(ctx, c.User.ID)
+		if standing, known := s.standings.get(c.User.ID); known && !standing.Active {
+			return wire.Forbidden("this account is disabled")
 		}
-		return f(ctx, me)
-	}), nil
+	}
+	return cmp.Or(c.May(action, caller.Target{}), outage)
 }
 
-func (s *Service) administrator(ctx context.Context, who identity.Identity) (accountdb.Account, error) {
-	if who.Key {
-		return accountdb.Account{
-			User:  who.User.ID,
-			Name:  who.User.Name,
-			Role:  accountdb.Moderator,
-			State: accountdb.Active,
-		}, nil
-	}
-	return s.store.ByUser(ctx, who.User.ID)
+// Confirmed returns a continuation that calls [Service.Confirm] and then f.
+func (s *Service) Confirmed(
+	ctx context.Context, c caller.Caller, action policy.Action, f func(context.Context) (any, error),
+) caller.Continuation {
+	return s.Continuation(ctx, func(ctx context.Context) (any, error) {
+		if err := s.Confirm(ctx, c, action); err != nil {
+			return nil, err
+		}
+		return f(ctx)
+	})
 }
 
-// RequireOwner returns a protocol error unless the caller is an owner or an API key. During a database outage it goes
-// by the cached account.
-func (s *Service) RequireOwner(ctx context.Context, who identity.Identity) error {
-	if who.Key {
-		return nil
+// AsTarget describes an account as the target of a change. Only owners change moderators, whom they have appointed.
+func AsTarget(a accountdb.Account) caller.Target {
+	if a.Role.Rank() >= policy.Moderator {
+		return caller.Target{Rank: policy.Owner}
 	}
-	refused := wire.Forbidden("requires the server role owner")
-	if who.Device == "" || !who.Grants.Admin {
-		return refused
+	return caller.Target{Rank: policy.Member}
+}
+
+// RankOf returns the rank of an account or API key, which its decisions record. It does not block.
+func (s *Service) RankOf(user string) policy.Rank {
+	if identity.IsKeyUser(user) {
+		return policy.Moderator
 	}
-	a, err := s.store.ByUser(ctx, who.User.ID)
-	if cached, found := s.deviceCache.Peek(who.Device); found && s.IsUnavailable(err) {
-		a, err = cached.account, nil
+	if standing, _ := s.standings.get(user); standing.Active {
+		return standing.Rank
 	}
-	if err == nil && (a.Role != accountdb.Owner || a.State != accountdb.Active) {
-		return refused
-	}
-	return s.ProtocolError(err)
+	return policy.Member
+}
+
+// ActingFor describes the caller as the issuer of a credential that ends with their password.
+func (s *Service) ActingFor(c caller.Caller) policy.Issuer {
+	issuer := c.AsIssuer("")
+	// The last revocation stands for the time of issue, so that the nodes' clocks need not agree.
+	standing, _ := s.standings.get(c.User.ID)
+	issuer.At = max(standing.RevokedAt, 1)
+	return issuer
 }

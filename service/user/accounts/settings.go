@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 
 	"hubbub/api/identity"
+	"hubbub/internal/policy"
 	"hubbub/service/user/accounts/accountdb"
 )
 
@@ -17,10 +18,32 @@ const (
 	RegistrationClosed  = "closed" // no sign-ups
 )
 
+// levels are the values of the settings that say who may do something.
+var levels = map[string]policy.Level{
+	"all": policy.Everyone, "members": policy.MembersOnly, "hosts": policy.HostsOnly,
+	"moderators": policy.ModeratorsOnly, "off": policy.Nobody,
+}
+
+// LevelOf converts the value of RoomCreation or Transcription. One of a later release includes nobody.
+func LevelOf(value string) policy.Level {
+	if level, known := levels[value]; known {
+		return level
+	}
+	return policy.Nobody
+}
+
+// The behavior of releases without these settings. It also applies where a setting cannot outlast the process.
+const (
+	OpenRoomCreation  = "members"
+	OpenTranscription = "all"
+)
+
 // Settings are the server-wide settings that owners change.
 type Settings struct {
-	Name         string
-	Registration string // the sign-up policy
+	Name          string
+	Registration  string // the sign-up policy
+	RoomCreation  string // who may create persistent rooms
+	Transcription string // who may cause requests to the speech service
 }
 
 // storedSettings is this node's copy of the settings table.
@@ -33,9 +56,23 @@ type storedSettings struct {
 // Settings returns the server-wide settings. It does not block.
 func (s *Service) Settings() Settings { return s.settings.Load().Settings }
 
-// initSettings loads the server settings and stores the public URL for the CLI.
-func (s *Service) initSettings(ctx context.Context) {
-	_ = s.loadSettings(ctx) // retried in the background once the database is available
+// settingsOf applies the defaults to stored values. A migration stores the open values in a database that has been
+// used. An in-memory database is new at every start, so stricter defaults would change its server on an upgrade.
+func (s *Service) settingsOf(values map[accountdb.Setting]string) Settings {
+	creation, transcription := "moderators", "members"
+	if !s.cfg.DB.Persistent() {
+		creation, transcription = OpenRoomCreation, OpenTranscription
+	}
+	return Settings{
+		Name:          values[accountdb.ServerName],
+		Registration:  cmp.Or(values[accountdb.Registration], RegistrationInvite),
+		RoomCreation:  cmp.Or(values[accountdb.RoomCreation], creation),
+		Transcription: cmp.Or(values[accountdb.Transcription], transcription),
+	}
+}
+
+// storeAddress stores the public URL for the CLI.
+func (s *Service) storeAddress(ctx context.Context) {
 	if err := s.store.Set(ctx, map[accountdb.Setting]string{accountdb.Address: s.cfg.Address}); err != nil &&
 		!s.IsUnavailable(err) {
 		s.cfg.Log.Warn("failed to store the public URL for the CLI", "err", err)
@@ -46,6 +83,12 @@ func (s *Service) initSettings(ctx context.Context) {
 func (s *Service) loadSettings(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, DBTimeout)
 	defer cancel()
+	select {
+	case s.loadingSettings <- struct{}{}:
+		defer func() { <-s.loadingSettings }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 	values, err := s.store.Settings(ctx)
 	if err == nil && values[accountdb.SigningKey] == "" {
 		values[accountdb.SigningKey], err = s.store.SetOnce(ctx, accountdb.SigningKey, NewSecret())
@@ -54,12 +97,11 @@ func (s *Service) loadSettings(ctx context.Context) error {
 		s.IsUnavailable(err)
 		return err
 	}
-	loaded := &storedSettings{Settings: Settings{
-		Name:         values[accountdb.ServerName],
-		Registration: cmp.Or(values[accountdb.Registration], RegistrationInvite),
-	}}
+	loaded := &storedSettings{Settings: s.settingsOf(values)}
 	loaded.key, _ = hex.DecodeString(values[accountdb.SigningKey])
-	s.settings.Store(loaded)
+	if s.settings.Swap(loaded).Settings != loaded.Settings {
+		s.cfg.AccessChanged()
+	}
 	if former := new(identity.APIKey); former.UnmarshalText([]byte(values[accountdb.FormerKey])) == nil &&
 		s.cfg.OnFormerKey != nil {
 		s.cfg.OnFormerKey(*former)

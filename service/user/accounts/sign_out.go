@@ -112,3 +112,15 @@ func (s *Service) signOutDevice(ctx context.Context, c caller.Caller, in signOut
 		return result, nil
 	})), nil
 }
+
+// signOutOthers signs out all of the caller's other devices, and revokes what acts for the account, such as its
+// remote-control token.
+func (s *Service) signOutOthers(ctx context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
+	return s.Continuation(ctx, func(ctx context.Context) (any, error) {
+		if err := s.SignOutOthers(ctx, c.User.ID, c.Device); err != nil {
+			return nil, err
+		}
+		devices, err := s.store.Devices(ctx, c.User.ID, time.Now())
+		return devicesResult{accountwire.DevicesOf(devices, c.Device)}, err
+	}), nil
+}

@@ -16,10 +16,12 @@ import (
 
 // Accounts is the account core, [accounts.Service].
 type Accounts interface {
-	// Administer is like a continuation that first checks the caller's server role in the database.
-	Administer(
-		ctx context.Context, c caller.Caller, required accountdb.Role, f accounts.AdminFunc,
-	) (caller.Continuation, error)
+	// Confirmed returns a continuation that checks an action again with the caller's stored role, and then runs f.
+	Confirmed(
+		ctx context.Context, c caller.Caller, action policy.Action, f func(context.Context) (any, error),
+	) caller.Continuation
+	// RankOf returns the rank of an account or API key. It does not block.
+	RankOf(user string) policy.Rank
 	// Publish applies an event on all nodes. It blocks for at most [accounts.PublishTimeout] on other nodes.
 	Publish(ctx context.Context, event accounts.Event)
 }
@@ -48,10 +50,10 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Bots",
 		Methods: []caller.Method{
-			caller.Serve[botsResult]("bots", policy.ManageAccounts, s.bots, wire.UsesDatabase),
-			caller.Serve[madeBotResult]("make_bot", policy.ManageAccounts, s.createBot, wire.UsesDatabase),
-			caller.Serve[madeBotResult]("change_bot", policy.ManageAccounts, s.changeBot, wire.UsesDatabase),
-			caller.Serve[botsResult]("remove_bot", policy.ManageAccounts, s.removeBot, wire.UsesDatabase),
+			caller.Serve[botsResult]("bots", policy.ManageBots, s.bots, wire.UsesDatabase),
+			caller.Serve[madeBotResult]("make_bot", policy.ManageBots, s.createBot, wire.UsesDatabase),
+			caller.Serve[madeBotResult]("change_bot", policy.ManageBots, s.changeBot, wire.UsesDatabase),
+			caller.Serve[botsResult]("remove_bot", policy.ManageBots, s.removeBot, wire.UsesDatabase),
 		},
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"hubbub/api/caller"
 	"hubbub/api/identity"
+	"hubbub/internal/policy"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/accounts/accountwire"
@@ -48,14 +49,15 @@ type madeBotResult struct {
 	Token string `json:"token,omitempty"`
 }
 
-// administerBots returns the continuation of a bot management method, which requires a human moderator or owner.
-func (s *Service) administerBots(
-	ctx context.Context, c caller.Caller, f accounts.AdminFunc,
-) (caller.Continuation, error) {
-	if c.Bot {
-		return nil, accounts.ErrBot // so that a leaked bot token cannot be used to create more
+// mayChange returns a protocol error unless the caller may change or remove a bot. Its token gives its rank and its
+// conversations, so an owner's bot and one that moderates are for owners.
+func (s *Service) mayChange(c caller.Caller, bot accountdb.Bot) error {
+	target := accounts.AsTarget(bot.Account)
+	target.DecidedBy = s.cfg.Accounts.RankOf(bot.Creator)
+	if bot.State == accountdb.Disabled || !bot.HasToken {
+		target.DecidedBy = max(target.DecidedBy, bot.RestrictedBy)
 	}
-	return s.cfg.Accounts.Administer(ctx, c, accountdb.Moderator, f)
+	return c.May(policy.ManageBots, target)
 }
 
 func (s *Service) listBots(ctx context.Context) (any, error) {
@@ -69,8 +71,7 @@ func (s *Service) listBots(ctx context.Context) (any, error) {
 
 // bots lists the bot accounts. Requires the moderator or owner role.
 func (s *Service) bots(ctx context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
-	return s.administerBots(ctx, c,
-		func(ctx context.Context, _ accountdb.Account) (any, error) { return s.listBots(ctx) })
+	return s.cfg.Accounts.Confirmed(ctx, c, policy.ManageBots, s.listBots), nil
 }
 
 type makeBotParams struct {
@@ -90,7 +91,7 @@ func (s *Service) createBot(ctx context.Context, c caller.Caller, in makeBotPara
 	if err := accounts.CheckAbout(in.About); err != nil {
 		return nil, err
 	}
-	return s.administerBots(ctx, c, func(ctx context.Context, me accountdb.Account) (any, error) {
+	return s.cfg.Accounts.Confirmed(ctx, c, policy.ManageBots, func(ctx context.Context) (any, error) {
 		id, device := identity.NewID(), accounts.IssueDevice(tokenLabel)
 		created, err := s.store.CreateBot(ctx, accountdb.Account{
 			User:    id,
@@ -99,15 +100,16 @@ func (s *Service) createBot(ctx context.Context, c caller.Caller, in makeBotPara
 			About:   in.About,
 			Role:    accountdb.Member,
 			State:   accountdb.Active,
-			Creator: me.User,
+			Creator: c.User.ID,
 		}, device.Device)
 		if err != nil {
 			return nil, err
 		}
-		s.cfg.Log.Info("bot created", "by", me.User, "user", created.User, "name", created.Name)
+		s.cfg.Log.Info("bot created", "by", c.User.ID, "user", created.User, "name", created.Name)
 		s.cfg.Created(created)
+		s.cfg.Accounts.Publish(ctx, accounts.Event{User: created.User, Check: true})
 		return madeBotResult{botOnWire(accountdb.Bot{Account: created, HasToken: true}), device.Token}, nil
-	})
+	}), nil
 }
 
 type changeBotParams struct {
@@ -132,8 +134,8 @@ func (s *Service) changeBot(ctx context.Context, c caller.Caller, in changeBotPa
 		}
 	}
 	changes := accountdb.Changes{Name: in.Name, About: in.About}
-	return s.administerBots(ctx, c, func(ctx context.Context, me accountdb.Account) (any, error) {
-		bot, err := s.findBot(ctx, in.User)
+	return s.cfg.Accounts.Confirmed(ctx, c, policy.ManageBots, func(ctx context.Context) (any, error) {
+		bot, err := s.findBot(ctx, c, in.User)
 		if err != nil {
 			return nil, err
 		}
@@ -143,21 +145,24 @@ func (s *Service) changeBot(ctx context.Context, c caller.Caller, in changeBotPa
 				return nil, err
 			}
 			bot.HasToken = token != ""
-			s.cfg.Log.Info("bot token revoked", "by", me.User, "user", in.User, "reissued", bot.HasToken)
+			s.cfg.Log.Info("bot token revoked", "by", c.User.ID, "user", in.User, "reissued", bot.HasToken)
 		}
 		if token != "" { // the account may have been disabled
 			active := accountdb.Active
 			changes.State = &active
+		} else if in.Token != "" {
+			changes.RestrictedBy = new(s.cfg.Accounts.RankOf(c.User.ID))
 		}
 		if bot.Account, err = s.store.Change(ctx, in.User, changes); err != nil {
 			return nil, err
 		}
 		s.cfg.Accounts.Publish(ctx, accounts.Event{User: in.User})
 		return madeBotResult{botOnWire(bot), token}, nil
-	})
+	}), nil
 }
 
-func (s *Service) findBot(ctx context.Context, user string) (accountdb.Bot, error) {
+// findBot returns a bot that the caller may change.
+func (s *Service) findBot(ctx context.Context, c caller.Caller, user string) (accountdb.Bot, error) {
 	all, err := s.store.Bots(ctx, time.Now())
 	if err != nil {
 		return accountdb.Bot{}, err
@@ -166,7 +171,7 @@ func (s *Service) findBot(ctx context.Context, user string) (accountdb.Bot, erro
 	if i < 0 {
 		return accountdb.Bot{}, accountdb.ErrNotFound
 	}
-	return all[i], nil
+	return all[i], s.mayChange(c, all[i])
 }
 
 // replaceToken revokes a bot's token, ends its sessions and, if reissue is set, returns a new token.
@@ -195,13 +200,16 @@ type removeBotParams struct {
 
 // removeBot deletes a bot. Its messages remain. Requires the moderator or owner role.
 func (s *Service) removeBot(ctx context.Context, c caller.Caller, in removeBotParams) (caller.Continuation, error) {
-	return s.administerBots(ctx, c, func(ctx context.Context, me accountdb.Account) (any, error) {
+	return s.cfg.Accounts.Confirmed(ctx, c, policy.ManageBots, func(ctx context.Context) (any, error) {
+		if _, err := s.findBot(ctx, c, in.User); err != nil {
+			return nil, err
+		}
 		if err := s.store.RemoveBot(ctx, in.User); err != nil {
 			return nil, err
 		}
 		s.signOutBot(ctx, in.User)
-		s.cfg.Log.Info("bot removed", "by", me.User, "user", in.User)
+		s.cfg.Log.Info("bot removed", "by", c.User.ID, "user", in.User)
 		s.cfg.Deleted(in.User)
 		return s.listBots(ctx)
-	})
+	}), nil
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/caller"
-	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/test/testaccounts"
 )
@@ -26,6 +25,10 @@ func TestBotTokenAuthenticatesButCannotCreateBots(t *testing.T) {
 	bot, err := core.Authenticate(ctx, result.(madeBotResult).Token, netip.Prefix{})
 	require.NoError(t, err)
 	require.True(t, bot.Bot)
-	_, err = s.createBot(ctx, caller.Caller{Identity: bot}, makeBotParams{Name: "Another"})
-	require.ErrorIs(t, err, accounts.ErrBot)
+	_, err = s.store.Change(ctx, bot.User.ID, accountdb.Changes{Role: new(accountdb.Moderator)})
+	require.NoError(t, err)
+	cont, err = s.createBot(ctx, caller.Caller{Identity: bot, Guard: core.Ada.Guard}, makeBotParams{Name: "Another"})
+	require.NoError(t, err)
+	_, err = cont()
+	require.ErrorContains(t, err, "may manage bots")
 }

@@ -1,7 +1,8 @@
-// Package home describes the server to its clients, and lets owners change its name and sign-up policy.
+// Package home describes the server to its clients, and lets owners change its settings.
 package home
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -26,10 +27,12 @@ type Accounts interface {
 	Settings() accounts.Settings
 	// AccountOf returns the account of a signed-in caller. It blocks briefly if the device is not cached.
 	AccountOf(ctx context.Context, who identity.Identity) accountdb.Account
-	// Administer is like a continuation that first checks the caller's server role in the database.
-	Administer(
-		ctx context.Context, c caller.Caller, required accountdb.Role, f accounts.AdminFunc,
-	) (caller.Continuation, error)
+	// Confirmed returns a continuation that checks an action again with the caller's stored role, and then runs f.
+	Confirmed(
+		ctx context.Context, c caller.Caller, action policy.Action, f func(context.Context) (any, error),
+	) caller.Continuation
+	// HasOwner reports whether an active owner exists. It does not block.
+	HasOwner() bool
 	// Publish applies an event on all nodes. It blocks for at most [accounts.PublishTimeout] on other nodes.
 	Publish(ctx context.Context, event accounts.Event)
 }
@@ -71,10 +74,12 @@ func (s *Service) Module() module.Module {
 		accounthttp.Raw[accounthttp.None, accounthttp.None, accounts.Home]("GET /v1/home", policy.Discover, s.home),
 	}
 	return module.Module{
-		Topic:   "Accounts",
-		Methods: []caller.Method{caller.Serve[homeResult]("change_server", policy.ManageServer, s.changeServer, wire.UsesDatabase)},
-		Routes:  accounthttp.Specs(routes),
-		Mount:   func(mux *caller.Mux) { s.cfg.Mount(mux, routes...) },
+		Topic: "Accounts",
+		Methods: []caller.Method{
+			caller.Serve[homeResult]("change_server", policy.SetServerRules, s.changeServer, wire.UsesDatabase),
+		},
+		Routes: accounthttp.Specs(routes),
+		Mount:  func(mux *caller.Mux) { s.cfg.Mount(mux, routes...) },
 	}
 }
 
@@ -82,14 +87,16 @@ func (s *Service) Module() module.Module {
 func (s *Service) Home(ctx context.Context, who identity.Identity, origin string) *accounts.Home {
 	settings := s.cfg.Accounts.Settings()
 	info := &accounts.Home{
-		Name:         settings.Name,
-		Registration: settings.Registration,
-		Lasting:      s.cfg.DB.Persistent(),
-		Passkeys:     s.cfg.Passkeys(origin),
-		Guests:       s.cfg.Guests,
-		Translates:   s.cfg.Translation,
-		Previews:     s.cfg.LinkPreviews,
-		Provider:     s.cfg.Provider(),
+		Name:          settings.Name,
+		Registration:  settings.Registration,
+		RoomCreation:  settings.RoomCreation,
+		Transcription: settings.Transcription,
+		Lasting:       s.cfg.DB.Persistent(),
+		Passkeys:      s.cfg.Passkeys(origin),
+		Guests:        s.cfg.Guests,
+		Translates:    s.cfg.Translation,
+		Previews:      s.cfg.LinkPreviews,
+		Provider:      s.cfg.Provider(),
 	}
 	if maxSize := s.cfg.MaxFileSize(); maxSize > 0 {
 		info.Files = &accounts.FileLimits{Most: maxSize, Recording: s.cfg.MaxRecordingDuration().Milliseconds()}
@@ -114,13 +121,26 @@ type serverParams struct {
 	Name *string `json:"name,omitempty"`
 	// The sign-up policy.
 	Registration *string `json:"registration,omitempty" enum:"invite,approve,open,closed"`
+	// Who may create persistent rooms.
+	RoomCreation *string `json:"roomCreation,omitempty" enum:"members,moderators"`
+	// Who may use the speech service: everyone, all but guests, a room's hosts, or nobody.
+	Transcription *string `json:"transcription,omitempty" enum:"all,members,hosts,off"`
+}
+
+// Escalation implements [caller.Escalating].
+func (in serverParams) Escalation(caller.Caller) policy.Action {
+	if in.Name != nil || in.Registration != nil {
+		return policy.ManageServer
+	}
+	return ""
 }
 
 type homeResult struct {
 	Home *accounts.Home `json:"home"`
 }
 
-// changeServer sets the server's name or sign-up policy. Requires the owner role.
+// changeServer changes the server's settings. Requires the owner role. While the server has no owner, an API key can
+// set `roomCreation` and `transcription`.
 func (s *Service) changeServer(ctx context.Context, c caller.Caller, in serverParams) (caller.Continuation, error) {
 	values := make(map[accountdb.Setting]string)
 	if in.Name != nil {
@@ -131,20 +151,27 @@ func (s *Service) changeServer(ctx context.Context, c caller.Caller, in serverPa
 			}
 		}
 	}
-	if in.Registration != nil {
-		values[accountdb.Registration] = *in.Registration
+	for setting, value := range map[accountdb.Setting]*string{
+		accountdb.Registration:  in.Registration,
+		accountdb.RoomCreation:  in.RoomCreation,
+		accountdb.Transcription: in.Transcription,
+	} {
+		if value != nil {
+			values[setting] = *value
+		}
 	}
-	return s.cfg.Accounts.Administer(
-		ctx,
-		c,
-		accountdb.Owner,
-		func(ctx context.Context, me accountdb.Account) (any, error) {
-			if err := s.store.Set(ctx, values); err != nil {
+	action := cmp.Or(in.Escalation(c), policy.SetServerRules)
+	return s.cfg.Accounts.Confirmed(ctx, c, action, func(ctx context.Context) (any, error) {
+		if s.cfg.Accounts.HasOwner() {
+			if err := c.May(action, caller.Target{DecidedBy: policy.Owner}); err != nil {
 				return nil, err
 			}
-			s.cfg.Log.Info("server settings updated", "by", me.User, "settings", values)
-			s.cfg.Accounts.Publish(ctx, accounts.Event{Server: true})
-			return homeResult{s.Home(ctx, c.Identity, c.Origin)}, nil
-		},
-	)
+		}
+		if err := s.store.Set(ctx, values); err != nil {
+			return nil, err
+		}
+		s.cfg.Log.Info("server settings updated", "by", c.User.ID, "settings", values)
+		s.cfg.Accounts.Publish(ctx, accounts.Event{Server: true})
+		return homeResult{s.Home(ctx, c.Identity, c.Origin)}, nil
+	}), nil
 }

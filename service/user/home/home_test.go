@@ -22,7 +22,9 @@ func TestHomeDescribesOnlyWhatTheCallerHas(t *testing.T) {
 		MaxFileSize: func() int64 { return 0 },
 	})
 	guest := s.Home(t.Context(), identity.Identity{}, "")
-	require.Equal(t, &accounts.Home{Registration: accounts.RegistrationInvite}, guest)
+	require.Equal(t, &accounts.Home{
+		Registration: accounts.RegistrationInvite, RoomCreation: "members", Transcription: "all",
+	}, guest, "an in-memory database has the open defaults")
 	ada := s.Home(t.Context(), core.Ada.Identity, "https://voice.example")
 	require.True(t, ada.Passkeys)
 	require.Equal(t, accountdb.Owner, ada.Account.Role)

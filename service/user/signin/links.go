@@ -1,15 +1,37 @@
 package signin
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"time"
 
 	"hubbub/api/caller"
+	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/accounts/accounthttp"
 )
+
+// findLink returns a valid link whose creator could create it again.
+func (s *Service) findLink(ctx context.Context, secret string) (accountdb.Link, error) {
+	l, err := s.store.Link(ctx, secret, time.Now())
+	if err != nil || l.Issuer.User == "" {
+		return l, err
+	}
+	if err := s.cfg.Accounts.Refresh(ctx, l.Issuer.User); err != nil {
+		return l, err
+	}
+	err = s.cfg.CheckIssuer(l.Issuer, l.Kind.Action(), caller.Target{})
+	for _, name := range l.Rooms {
+		err = cmp.Or(err, s.cfg.CheckIssuer(l.Issuer, policy.AssignRoles, caller.Target{Room: name}))
+	}
+	if err != nil {
+		return l, wire.NotFound("this link is not valid: its creator's rights or password have changed")
+	}
+	return l, nil
+}
 
 type resetBody struct {
 	// The secret of a password reset link.
@@ -24,7 +46,7 @@ func (s *Service) reset(ctx context.Context, r *accounthttp.Request, in resetBod
 	if err := accounts.CheckPassword(secret); err != nil {
 		return 0, nil, err
 	}
-	if _, err := s.store.Link(ctx, link, time.Now()); err != nil {
+	if _, err := s.findLink(ctx, link); err != nil {
 		return 0, nil, err // fail before hashing
 	}
 	hash, err := s.hasher.Hash(ctx, r.QuotaKey, secret)
@@ -66,7 +88,7 @@ type invitedResult struct {
 
 // describeLink describes an invitation or reset link without redeeming it.
 func (s *Service) describeLink(ctx context.Context, _ *accounthttp.Request, in linkBody) (int, any, error) {
-	l, err := s.store.Link(ctx, in.Link, time.Now())
+	l, err := s.findLink(ctx, in.Link)
 	if err != nil {
 		return 0, nil, err
 	}

@@ -83,7 +83,7 @@ func (s *Service) OnCreated(ctx context.Context, r *accounthttp.Request, a accou
 func (s *Service) CheckSignUp(ctx context.Context, r *accounthttp.Request, link string) (accountdb.State, error) {
 	registration := s.cfg.Accounts.Settings().Registration
 	if link != "" {
-		l, err := s.store.Link(ctx, link, time.Now())
+		l, err := s.findLink(ctx, link)
 		switch {
 		case err != nil:
 			return "", err

@@ -27,8 +27,10 @@ import (
 type Accounts interface {
 	// Settings returns the server-wide settings. It does not block.
 	Settings() accounts.Settings
-	// SignedIn caches a stored device and upgrades the user's guest sessions. It does not block.
+	// SignedIn caches a stored device and upgrades the user's guest sessions. It may block on the database.
 	SignedIn(ctx context.Context, a accountdb.Account, device accountdb.Device)
+	// Refresh reads a user's standing from the database, or returns a protocol error.
+	Refresh(ctx context.Context, user string) error
 	// Publish applies an event on all nodes. It blocks for at most [accounts.PublishTimeout] on other nodes.
 	Publish(ctx context.Context, event accounts.Event)
 }
@@ -47,6 +49,8 @@ type Config struct {
 	Mount    accounthttp.MountFunc
 	Audit    AuditLog
 	Managed  Managed
+	// CheckIssuer returns an error unless the creator of a link may do an action. It must not block.
+	CheckIssuer func(policy.Issuer, policy.Action, caller.Target) error
 	// PasswordCost is the password hashing cost. Hashes with another cost cannot be verified.
 	PasswordCost password.Cost
 	// Guest returns the guest that owns a resume token, or false if it is not a guest's. It may block until ctx ends.

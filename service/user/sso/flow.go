@@ -11,7 +11,9 @@ import (
 	"strings"
 	"time"
 
+	"hubbub/api/caller"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/accounts/accounthttp"
@@ -126,7 +128,7 @@ func (s *Service) startOIDC(ctx context.Context, r *accounthttp.Request, in star
 	if in.Add {
 		who, err := r.Caller(ctx)
 		if err == nil {
-			err = accounts.RequireHuman(who)
+			err = s.cfg.Guard.Check(caller.Viewer{Identity: who}, nil, policy.SecureAccount, caller.Target{})
 		}
 		if err != nil {
 			return 0, nil, err

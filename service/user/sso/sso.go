@@ -57,6 +57,7 @@ type Config struct {
 	DB       *storage.DB
 	Accounts Accounts
 	SignIn   SignIn
+	Guard    caller.Guard
 	Mount    accounthttp.MountFunc
 	// Address is the web app's public URL.
 	Address string

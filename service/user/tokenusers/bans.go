@@ -90,15 +90,20 @@ func (s *Service) loadBans(ctx context.Context, user string) (err error) {
 	}
 	var found []accountdb.Ban
 	if user == "" {
-		found, err = s.store.Bans(ctx, "", 2*accountdb.MaxBans, time.Now()) // concurrent requests can exceed the limit
+		found, err = s.store.Bans(ctx, "", 2*accountdb.MaxBans, time.Now()) // earlier releases could exceed the limit
 	} else {
 		found, err = s.store.BansOf(ctx, user, time.Now())
 	}
 	if err != nil {
 		return err
 	}
-	for _, banned := range s.bans.replace(user, found) {
+	before := len(s.bans.expires) // only the holder of s.bans.loading changes it
+	added := s.bans.replace(user, found)
+	for _, banned := range added {
 		s.cfg.Disconnect(banned)
+	}
+	if len(added) > 0 || len(s.bans.expires) != before {
+		s.cfg.BansChanged()
 	}
 	return nil
 }

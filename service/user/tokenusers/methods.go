@@ -7,6 +7,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
 )
@@ -34,20 +35,26 @@ func (s *Service) banUser(ctx context.Context, c caller.Caller, in banParams) (c
 		}
 		ban.Expires = ban.CreatedAt.Add(time.Duration(*in.TTL) * time.Millisecond)
 	}
-	return s.cfg.Accounts.Administer(
-		ctx,
-		c,
-		accountdb.Moderator,
-		func(ctx context.Context, _ accountdb.Account) (any, error) {
-			if err := s.cfg.Accounts.CheckTokenUser(ctx, in.User); err != nil {
+	return s.cfg.Accounts.Confirmed(ctx, c, policy.ManageAccounts, func(ctx context.Context) (any, error) {
+		if err := s.cfg.Accounts.CheckTokenUser(ctx, in.User); err != nil {
+			return nil, err
+		}
+		if s.cfg.IsModerator(ctx, in.User) {
+			if err := c.May(policy.BanModerators, caller.Target{}); err != nil {
 				return nil, err
 			}
-			if err := s.store.AddBan(ctx, ban); err != nil {
-				return nil, err
-			}
-			return struct{}{}, s.publishUserEvent(ctx, userEvent{User: in.User})
-		},
-	)
+		}
+		ban.DecidedBy = s.cfg.Accounts.RankOf(c.User.ID)
+		if err := s.store.AddBan(ctx, ban, mayLift(c)); err != nil {
+			return nil, err
+		}
+		return struct{}{}, s.publishUserEvent(ctx, userEvent{User: in.User})
+	}), nil
+}
+
+// mayLift returns the check for ending or shortening a ban.
+func mayLift(c caller.Caller) func(policy.Rank) error {
+	return func(by policy.Rank) error { return c.May(policy.ManageAccounts, caller.Target{DecidedBy: by}) }
 }
 
 type tokenUserParams struct {
@@ -56,21 +63,17 @@ type tokenUserParams struct {
 }
 
 // unbanUser lifts a server-wide ban. It succeeds if there is none. Requires an API key, or the moderator or owner role.
+// Only an owner lifts an owner's ban.
 func (s *Service) unbanUser(ctx context.Context, c caller.Caller, in tokenUserParams) (caller.Continuation, error) {
 	if err := identity.CheckIdentifier("user", in.User); err != nil {
 		return nil, err
 	}
-	return s.cfg.Accounts.Administer(
-		ctx,
-		c,
-		accountdb.Moderator,
-		func(ctx context.Context, _ accountdb.Account) (any, error) {
-			if err := s.store.RemoveBan(ctx, in.User); err != nil {
-				return nil, err
-			}
-			return struct{}{}, s.publishUserEvent(ctx, userEvent{User: in.User})
-		},
-	)
+	return s.cfg.Accounts.Confirmed(ctx, c, policy.ManageAccounts, func(ctx context.Context) (any, error) {
+		if err := s.store.RemoveBan(ctx, in.User, mayLift(c)); err != nil {
+			return nil, err
+		}
+		return struct{}{}, s.publishUserEvent(ctx, userEvent{User: in.User})
+	}), nil
 }
 
 type bansParams struct {
@@ -98,19 +101,14 @@ func (s *Service) bannedUsers(ctx context.Context, c caller.Caller, in bansParam
 	if err := identity.CheckIdentifier("after", in.After); err != nil && in.After != "" {
 		return nil, err
 	}
-	return s.cfg.Accounts.Administer(
-		ctx,
-		c,
-		accountdb.Moderator,
-		func(ctx context.Context, _ accountdb.Account) (any, error) {
-			found, err := s.store.Bans(ctx, in.After, accounts.PageSize, time.Now())
-			result := bansResult{make([]banObject, len(found))}
-			for i, b := range found {
-				result.Bans[i] = banObject{b.User, b.Reason, b.CreatedAt.UnixMilli(), caller.Millis(b.Expires)}
-			}
-			return result, err
-		},
-	)
+	return s.cfg.Accounts.Confirmed(ctx, c, policy.ManageAccounts, func(ctx context.Context) (any, error) {
+		found, err := s.store.Bans(ctx, in.After, accounts.PageSize, time.Now())
+		result := bansResult{make([]banObject, len(found))}
+		for i, b := range found {
+			result.Bans[i] = banObject{b.User, b.Reason, b.CreatedAt.UnixMilli(), caller.Millis(b.Expires)}
+		}
+		return result, err
+	}), nil
 }
 
 // eraseUser ends the sessions of a user without an account, and deletes what `delete_account` deletes: messages,

@@ -11,16 +11,17 @@ import (
 	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
-	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
 )
 
 // Accounts is the account core, [accounts.Service].
 type Accounts interface {
-	// Administer is like a continuation that first checks the caller's server role in the database.
-	Administer(
-		ctx context.Context, c caller.Caller, required accountdb.Role, f accounts.AdminFunc,
-	) (caller.Continuation, error)
+	// Confirmed returns a continuation that checks an action again with the caller's stored role, and then runs f.
+	Confirmed(
+		ctx context.Context, c caller.Caller, action policy.Action, f func(context.Context) (any, error),
+	) caller.Continuation
+	// RankOf returns the rank of an account or API key. It does not block.
+	RankOf(user string) policy.Rank
 	// Continuation wraps the blocking part of a method with a timeout, and maps its errors to protocol errors.
 	Continuation(ctx context.Context, f func(context.Context) (any, error)) caller.Continuation
 	// CheckTokenUser fails unless user is a valid user ID without an account. It blocks on the database.
@@ -34,6 +35,10 @@ type Config struct {
 	Accounts Accounts
 	// Disconnect ends the sessions that a user has without an account, on this node. It must not block.
 	Disconnect func(user string)
+	// IsModerator reports whether a user is connected with a token that has `admin`. It may block until ctx ends.
+	IsModerator func(ctx context.Context, user string) bool
+	// BansChanged is called when a ban may have begun or ended on this node. It must not block.
+	BansChanged func()
 	// Erase deletes what other services store about a user. It is idempotent, and may block until ctx ends.
 	Erase func(ctx context.Context, user string) error
 	// Deleted is called for an erased user. It must not block.

@@ -1,10 +1,11 @@
 package useradmin
 
 import (
+	"cmp"
 	"context"
 
 	"hubbub/api/caller"
-	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/accounts/accountwire"
@@ -26,19 +27,14 @@ type accountsResult struct {
 // list returns a page of the server's accounts. Requires the moderator or owner role.
 func (s *Service) list(ctx context.Context, c caller.Caller, in accountsParams) (caller.Continuation, error) {
 	query := accountdb.Query{Search: in.Search, State: in.State, After: in.After, Limit: accounts.PageSize}
-	return s.cfg.Accounts.Administer(
-		ctx,
-		c,
-		accountdb.Moderator,
-		func(ctx context.Context, _ accountdb.Account) (any, error) {
-			found, err := s.store.List(ctx, query)
-			all := make([]accountwire.Account, len(found))
-			for i, a := range found {
-				all[i] = accountwire.AccountOf(a)
-			}
-			return accountsResult{all}, err
-		},
-	)
+	return s.cfg.Accounts.Confirmed(ctx, c, policy.ManageAccounts, func(ctx context.Context) (any, error) {
+		found, err := s.store.List(ctx, query)
+		all := make([]accountwire.Account, len(found))
+		for i, a := range found {
+			all[i] = accountwire.AccountOf(a)
+		}
+		return accountsResult{all}, err
+	}), nil
 }
 
 type changePersonParams struct {
@@ -50,52 +46,54 @@ type changePersonParams struct {
 	State *accountdb.State `json:"state,omitempty" enum:"active,disabled"`
 }
 
+// Escalation implements [caller.Escalating].
+func (in changePersonParams) Escalation(caller.Caller) policy.Action {
+	if in.Role != nil {
+		return policy.ManageServer
+	}
+	return ""
+}
+
 // changePerson changes an account's role or state. Moderators can change members; only owners can change moderators and
-// owners. The last owner cannot be demoted.
+// owners, or enable an account that an owner has disabled. The last owner cannot be demoted.
 func (s *Service) changePerson(
 	ctx context.Context, c caller.Caller, in changePersonParams,
 ) (caller.Continuation, error) {
 	user, changes := in.User, accountdb.Changes{Role: in.Role, State: in.State}
-	cont, err := s.cfg.Accounts.Administer(
-		ctx,
-		c,
-		accountdb.Moderator,
-		func(ctx context.Context, me accountdb.Account) (any, error) {
-			if me.Role != accountdb.Owner {
-				target, err := s.store.ByUser(ctx, user)
-				switch {
-				case err != nil:
-					return nil, err
-				case changes.Role != nil:
-					return nil, wire.Forbidden("only owners can change roles")
-				case target.Role != accountdb.Member:
-					return nil, wire.Forbidden("only owners can change moderators and owners")
-				}
+	action := cmp.Or(in.Escalation(c), policy.ManageAccounts)
+	cont := s.cfg.Accounts.Confirmed(ctx, c, action, func(ctx context.Context) (any, error) {
+		if in.State != nil && *in.State == accountdb.Disabled {
+			changes.RestrictedBy = new(s.cfg.Accounts.RankOf(c.User.ID))
+		}
+		a, err := s.store.ChangeIf(ctx, user, changes, func(a accountdb.Account) error {
+			target := accounts.AsTarget(a)
+			if in.State != nil && *in.State == accountdb.Active {
+				target.DecidedBy = a.RestrictedBy
 			}
-			a, err := s.store.Change(ctx, user, changes)
-			if err != nil {
-				return nil, err
-			}
-			s.cfg.Log.Info("account updated", "by", me.User, "user", user, "role", a.Role, "state", a.State)
-			result := accountwire.AccountResult{Account: accountwire.AccountOf(a)}
-			if a.State == accountdb.Active {
-				s.cfg.Accounts.Publish(ctx, accounts.Event{User: user})
-				return result, nil
-			}
-			s.cfg.Updated(a)
-			if err := s.store.RemoveOtherDevices(ctx, user, ""); err != nil {
-				return nil, err
-			}
-			signOut := func() { s.cfg.Accounts.Publish(ctx, accounts.Event{User: user, SignedOut: true, Others: true}) }
-			if user == me.User {
-				return caller.Last{Result: result, Then: signOut}, nil
-			}
-			signOut()
+			return c.May(action, target)
+		})
+		if err != nil {
+			return nil, err
+		}
+		s.cfg.Log.Info("account updated", "by", c.User.ID, "user", user, "role", a.Role, "state", a.State)
+		result := accountwire.AccountResult{Account: accountwire.AccountOf(a)}
+		if a.State == accountdb.Active {
+			s.cfg.Accounts.Publish(ctx, accounts.Event{User: user})
 			return result, nil
-		},
-	)
-	if err != nil || c.Key { // an API key has no device to sign out
-		return cont, err
+		}
+		s.cfg.Updated(a)
+		if err := s.store.RemoveOtherDevices(ctx, user, ""); err != nil {
+			return nil, err
+		}
+		signOut := func() { s.cfg.Accounts.Publish(ctx, accounts.Event{User: user, SignedOut: true, Others: true}) }
+		if user == c.User.ID {
+			return caller.Last{Result: result, Then: signOut}, nil
+		}
+		signOut()
+		return result, nil
+	})
+	if c.Key { // an API key has no device to sign out
+		return cont, nil
 	}
 	return s.cfg.Accounts.RespondBeforeSignOut(c.Identity, cont), nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"hubbub/api/wire"
 	"hubbub/internal/cors"
 	"hubbub/internal/edge"
+	"hubbub/internal/policy"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
 )
@@ -37,6 +39,8 @@ type linkObject struct {
 	Expires int64 `json:"expires,omitempty"`
 	// Unix time in milliseconds.
 	CreatedAt int64 `json:"createdAt"`
+	// The creator's user ID. Absent for links from the command line and from earlier releases.
+	Maker string `json:"maker,omitempty"`
 }
 
 func linksOnWire(links []accountdb.Link) []linkObject {
@@ -50,6 +54,7 @@ func linksOnWire(links []accountdb.Link) []linkObject {
 			l.Uses,
 			caller.Millis(l.Expires),
 			l.CreatedAt.UnixMilli(),
+			l.Issuer.User,
 		}
 	}
 	return all
@@ -103,27 +108,43 @@ type newLinkResult struct {
 	Expires int64 `json:"expires,omitempty"`
 }
 
+// Escalation implements [caller.Escalating].
+func (in linkParams) Escalation(caller.Caller) policy.Action {
+	if in.Kind == accountdb.ResetLink {
+		return policy.ManageServer
+	}
+	return ""
+}
+
 // createLink creates an invitation (moderators and owners) or a password reset link (owners only). A reset link is
-// single-use and valid for one day.
+// single-use and valid for one day. A link works only while its creator could create it again.
 func (s *Service) createLink(ctx context.Context, c caller.Caller, in linkParams) (caller.Continuation, error) {
-	l, required := accountdb.Link{ID: identity.NewID(), Kind: in.Kind, Rooms: in.Rooms, CreatedAt: time.Now()},
-		accountdb.Moderator
+	l := accountdb.Link{ID: identity.NewID(), Kind: in.Kind, Rooms: in.Rooms, CreatedAt: time.Now()}
 	if in.Kind == accountdb.ResetLink {
 		if in.User == "" {
 			return nil, wire.InvalidParams("user is required")
 		}
-		l, required = resetLink(in.User, l.CreatedAt), accountdb.Owner
+		l = resetLink(in.User, l.CreatedAt)
 	} else if err := in.checkInvitation(&l); err != nil {
 		return nil, err
 	}
-	return s.cfg.Accounts.Administer(ctx, c, required, func(ctx context.Context, me accountdb.Account) (any, error) {
+	return s.cfg.Accounts.Confirmed(ctx, c, l.Kind.Action(), func(ctx context.Context) (any, error) {
+		for _, name := range l.Rooms {
+			if err := c.May(policy.AssignRoles, caller.Target{Room: name}); err != nil {
+				return nil, err
+			}
+		}
+		// An intruder in an owner's account must not keep a way into others.
+		if l.Issuer = c.AsIssuer(""); l.Kind == accountdb.ResetLink {
+			l.Issuer = s.cfg.Accounts.ActingFor(c)
+		}
 		secret := identity.NewID()
 		if err := s.store.AddLink(ctx, l, secret); err != nil {
 			return nil, err
 		}
-		s.cfg.Log.Info("link created", "by", me.User, "kind", l.Kind, "for", l.User, "until", l.Expires)
+		s.cfg.Log.Info("link created", "by", c.User.ID, "kind", l.Kind, "for", l.User, "until", l.Expires)
 		return newLinkResult{l.ID, s.address(c.Origin) + joinPath + secret, secret, caller.Millis(l.Expires)}, nil
-	})
+	}), nil
 }
 
 // resetLink returns a single-use password reset link that is valid for one day.
@@ -171,14 +192,9 @@ func (s *Service) listLinks(ctx context.Context) (any, error) {
 
 // links lists the valid invitations and reset links. Requires the moderator or owner role.
 func (s *Service) links(ctx context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
-	return s.cfg.Accounts.Administer(
-		ctx,
-		c,
-		accountdb.Moderator,
-		func(ctx context.Context, _ accountdb.Account) (any, error) {
-			return s.listLinks(ctx)
-		},
-	)
+	return s.cfg.Accounts.Confirmed(ctx, c, policy.ManageAccounts, func(ctx context.Context) (any, error) {
+		return s.listLinks(ctx)
+	}), nil
 }
 
 type removeLinkParams struct {
@@ -186,19 +202,24 @@ type removeLinkParams struct {
 	Link string `json:"link"`
 }
 
-// removeLink revokes a link. Requires the moderator or owner role.
+// removeLink revokes a link. Requires the moderator or owner role, and the latter for an owner's link.
 func (s *Service) removeLink(ctx context.Context, c caller.Caller, in removeLinkParams) (caller.Continuation, error) {
-	return s.cfg.Accounts.Administer(
-		ctx,
-		c,
-		accountdb.Moderator,
-		func(ctx context.Context, _ accountdb.Account) (any, error) {
-			if err := s.store.RemoveLink(ctx, in.Link); err != nil {
+	return s.cfg.Accounts.Confirmed(ctx, c, policy.ManageAccounts, func(ctx context.Context) (any, error) {
+		all, err := s.store.Links(ctx, time.Now())
+		if err != nil {
+			return nil, err
+		}
+		if i := slices.IndexFunc(all, func(l accountdb.Link) bool { return l.ID == in.Link }); i >= 0 {
+			by := s.cfg.Accounts.RankOf(all[i].Issuer.User)
+			if err := c.May(policy.ManageAccounts, caller.Target{DecidedBy: by}); err != nil {
 				return nil, err
 			}
-			return s.listLinks(ctx)
-		},
-	)
+		}
+		if err := s.store.RemoveLink(ctx, in.Link); err != nil {
+			return nil, err
+		}
+		return s.listLinks(ctx)
+	}), nil
 }
 
 // FirstOwner returns the link that creates the first owner, or "" once an owner exists.

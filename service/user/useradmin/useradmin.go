@@ -19,10 +19,14 @@ import (
 
 // Accounts is the account core, [accounts.Service].
 type Accounts interface {
-	// Administer is like a continuation that first checks the caller's server role in the database.
-	Administer(
-		ctx context.Context, c caller.Caller, required accountdb.Role, f accounts.AdminFunc,
-	) (caller.Continuation, error)
+	// Confirmed returns a continuation that checks an action again with the caller's stored role, and then runs f.
+	Confirmed(
+		ctx context.Context, c caller.Caller, action policy.Action, f func(context.Context) (any, error),
+	) caller.Continuation
+	// RankOf returns the rank of an account or API key. It does not block.
+	RankOf(user string) policy.Rank
+	// ActingFor describes the caller as the issuer of a credential that ends with their password.
+	ActingFor(c caller.Caller) policy.Issuer
 	// Publish applies an event on all nodes. It blocks for at most [accounts.PublishTimeout] on other nodes.
 	Publish(ctx context.Context, event accounts.Event)
 	// RespondBeforeSignOut keeps the caller's session open until the response of cont is queued.

@@ -13,6 +13,8 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
 )
@@ -56,6 +58,18 @@ const (
 	Member    Role = "member"
 )
 
+// Rank returns the role's rank in the access policy.
+func (r Role) Rank() policy.Rank {
+	switch r {
+	case Owner:
+		return policy.Owner
+	case Moderator:
+		return policy.Moderator
+	case Member:
+	}
+	return policy.Member
+}
+
 // State determines whether an account can sign in.
 type State string
 
@@ -80,6 +94,10 @@ type Account struct {
 	CreatedAt time.Time
 	SeenAt    time.Time // zero if never signed in
 	Creator   string    // user ID of the bot's creator; empty for humans
+	// RevokedAt is when the credentials that act for the account were last revoked, in Unix milliseconds, or 0.
+	RevokedAt int64
+	// RestrictedBy is the rank that disabled the account, or that left the bot without a token.
+	RestrictedBy policy.Rank
 
 	key int64 // people.key
 }
@@ -105,7 +123,8 @@ func Hash(secret string) []byte {
 }
 
 // columns are the columns that scan reads from accounts a and people p.
-const columns = `a.person, p.id, a.login, a.name, a.password, a.role, a.state, a.about, a.hue, a.picture, a.created_at, a.seen_at, a.maker`
+const columns = `a.person, p.id, a.login, a.name, a.password, a.role, a.state, a.about, a.hue, a.picture,
+	a.created_at, a.seen_at, a.maker, a.revoked_at, a.restricted_by`
 
 const tables = ` FROM accounts a JOIN people p ON p.key = a.person `
 
@@ -117,7 +136,7 @@ func scan(row interface{ Scan(into ...any) error }, more ...any) (Account, error
 	var created int64
 	err := row.Scan(append([]any{
 		&a.key, &a.User, &a.Login, &a.Name, &a.Password, &a.Role, &a.State, &a.About, &hue, &picture, &created, &seen,
-		&a.Creator,
+		&a.Creator, &a.RevokedAt, &a.RestrictedBy,
 	}, more...)...)
 	if errors.Is(err, sql.ErrNoRows) {
 		return Account{}, ErrNotFound
@@ -190,6 +209,11 @@ func (s *Store) create(
 ) (created Account, rooms []string, err error) {
 	err = s.db.Write(ctx, func(q storage.Querier) error {
 		created, rooms = a, nil
+		if a.IsBot() {
+			if err := s.checkBotLimit(ctx, q); err != nil {
+				return err
+			}
+		}
 		if secret != "" {
 			link, err := useLink(ctx, q, secret, now)
 			if err != nil {
@@ -232,6 +256,7 @@ type Changes struct {
 	Hue                          *int
 	Role                         *Role
 	State                        *State
+	RestrictedBy                 *policy.Rank
 
 	// VerifiedHash is the password hash that the user authenticated against. The update fails if the password has
 	// changed since.
@@ -240,9 +265,17 @@ type Changes struct {
 
 // Change updates an account and returns the result. It fails with ErrNotFound, ErrLoginTaken, ErrPasswordChanged,
 // ErrBot if a bot would become an owner, or ErrLastOwner if no active owner would remain.
-func (s *Store) Change(ctx context.Context, user string, c Changes) (a Account, err error) {
+func (s *Store) Change(ctx context.Context, user string, c Changes) (Account, error) {
+	return s.ChangeIf(ctx, user, c, func(Account) error { return nil })
+}
+
+// ChangeIf is like Change, but first passes the locked account to check, and fails with its error.
+func (s *Store) ChangeIf(ctx context.Context, user string, c Changes, check func(Account) error) (a Account, err error) {
 	err = s.db.Write(ctx, func(q storage.Querier) error {
 		if a, err = s.lockUser(ctx, q, user, Owner); err != nil {
+			return err
+		}
+		if err := check(a); err != nil {
 			return err
 		}
 		if c.VerifiedHash != nil && *c.VerifiedHash != a.Password {
@@ -255,6 +288,16 @@ func (s *Store) Change(ctx context.Context, user string, c Changes) (a Account, 
 		set(&a.Password, c.Password)
 		set(&a.Role, c.Role)
 		set(&a.State, c.State)
+		if c.RestrictedBy != nil { // repeating a restriction does not make it easier to lift
+			a.RestrictedBy = max(a.RestrictedBy, *c.RestrictedBy)
+		} else if c.State != nil && *c.State == Active {
+			a.RestrictedBy = 0
+		}
+		if c.Password != nil || a.State == Disabled {
+			if a.RevokedAt, err = revoke(ctx, q, user); err != nil {
+				return err
+			}
+		}
 		if c.Hue != nil {
 			a.Hue = c.Hue
 		}
@@ -268,8 +311,9 @@ func (s *Store) Change(ctx context.Context, user string, c Changes) (a Account, 
 		}
 		_, err := q.ExecContext(ctx, `
 			UPDATE accounts SET name = $1, name_key = $2, about = $3, login = $4, login_key = $5, password = $6, role = $7,
-			state = $8, hue = $9 WHERE person = $10`,
-			a.Name, searchKey(a.Name), a.About, a.Login, LoginKey(a.Login), a.Password, a.Role, a.State, a.Hue, a.key)
+			state = $8, hue = $9, restricted_by = $10 WHERE person = $11`,
+			a.Name, searchKey(a.Name), a.About, a.Login, LoginKey(a.Login), a.Password, a.Role, a.State, a.Hue,
+			int(a.RestrictedBy), a.key)
 		if storage.IsDuplicate(err) {
 			return ErrLoginTaken
 		}
@@ -354,6 +398,9 @@ func (s *Store) Delete(ctx context.Context, user string) error {
 func wrap(op string, err error) error {
 	if limit, ok := errors.AsType[*LimitError](err); ok {
 		return limit
+	}
+	if refusal, ok := errors.AsType[*wire.Error](err); ok { // from a caller's check
+		return refusal
 	}
 	for _, known := range []error{ErrNotFound, ErrLoginTaken, ErrLastOwner, ErrPasskeyExists, ErrPasswordChanged, ErrIdentityTaken, ErrLastSignInMethod, ErrBot} {
 		if errors.Is(err, known) {

@@ -2,8 +2,11 @@ package accountdb
 
 import (
 	"context"
+	"database/sql"
+	"errors"
 	"time"
 
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 )
 
@@ -16,18 +19,27 @@ type Ban struct {
 	Reason    string
 	CreatedAt time.Time
 	Expires   time.Time // zero: never
+	DecidedBy policy.Rank
 }
 
-// AddBan stores or replaces a ban, and deletes expired ones.
-func (s *Store) AddBan(ctx context.Context, b Ban) error {
+// AddBan stores or replaces a ban, and deletes expired ones. Before it shortens a ban, it passes that one's rank to
+// mayLift, and fails with its error.
+func (s *Store) AddBan(ctx context.Context, b Ban, mayLift func(policy.Rank) error) error {
 	var expires int64
 	if !b.Expires.IsZero() {
 		expires = b.Expires.UnixMilli()
 	}
 	return wrap("ban user", s.db.Write(ctx, func(q storage.Querier) error {
-		if _, err := q.ExecContext(
-			ctx, `DELETE FROM user_bans WHERE expires_at BETWEEN 1 AND $1`, b.CreatedAt.UnixMilli(),
-		); err != nil {
+		rank := b.DecidedBy
+		earlier, until, err := s.lockBan(ctx, q, b.User)
+		switch {
+		case err != nil:
+		case expires != 0 && (until == 0 || expires < until):
+			err = mayLift(earlier)
+		default:
+			rank = max(rank, earlier)
+		}
+		if err != nil {
 			return err
 		}
 		var others int
@@ -38,17 +50,42 @@ func (s *Store) AddBan(ctx context.Context, b Ban) error {
 		if others >= MaxBans {
 			return &LimitError{Resource: "ban", Limit: MaxBans, Scope: "server"}
 		}
-		_, err := q.ExecContext(ctx, `INSERT INTO user_bans (id, reason, created_at, expires_at) VALUES ($1, $2, $3, $4)
-			ON CONFLICT (id) DO UPDATE SET reason = excluded.reason, created_at = excluded.created_at, expires_at = excluded.expires_at`,
-			b.User, b.Reason, b.CreatedAt.UnixMilli(), expires)
+		_, err = q.ExecContext(ctx, `
+			INSERT INTO user_bans (id, reason, created_at, expires_at, decided_by) VALUES ($1, $2, $3, $4, $5)
+			ON CONFLICT (id) DO UPDATE SET reason = excluded.reason, created_at = excluded.created_at,
+			expires_at = excluded.expires_at, decided_by = excluded.decided_by`,
+			b.User, b.Reason, b.CreatedAt.UnixMilli(), expires, int(rank))
 		return err
 	}))
 }
 
-// RemoveBan deletes a user's ban, if there is one.
-func (s *Store) RemoveBan(ctx context.Context, user string) error {
+// lockBan excludes other writers of bans and deletes the expired ones. It returns the rank and the end of a user's ban,
+// or zeros if there is none.
+func (s *Store) lockBan(ctx context.Context, q storage.Querier, user string) (by policy.Rank, until int64, err error) {
+	if err := s.db.Serialize(ctx, q, "bans"); err != nil {
+		return 0, 0, err
+	}
+	_, err = q.ExecContext(ctx, `DELETE FROM user_bans WHERE expires_at BETWEEN 1 AND $1`, time.Now().UnixMilli())
+	if err != nil {
+		return 0, 0, err
+	}
+	err = q.QueryRowContext(ctx, `SELECT decided_by, expires_at FROM user_bans WHERE id = $1`, user).Scan(&by, &until)
+	if errors.Is(err, sql.ErrNoRows) {
+		return 0, 0, nil
+	}
+	return by, until, err
+}
+
+// RemoveBan deletes a user's ban, if there is one. It passes the ban's rank to mayLift, and fails with its error.
+func (s *Store) RemoveBan(ctx context.Context, user string, mayLift func(policy.Rank) error) error {
 	return wrap("unban user", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `DELETE FROM user_bans WHERE id = $1`, user)
+		rank, _, err := s.lockBan(ctx, q, user)
+		if err == nil {
+			err = mayLift(rank)
+		}
+		if err == nil {
+			_, err = q.ExecContext(ctx, `DELETE FROM user_bans WHERE id = $1`, user)
+		}
 		return err
 	}))
 }

@@ -19,18 +19,23 @@ type Bot struct {
 
 // CreateBot creates a bot account that authenticates with a device token. It fails with ErrFull or ErrLoginTaken.
 func (s *Store) CreateBot(ctx context.Context, a Account, token Device) (Account, error) {
-	bots, err := s.Bots(ctx, token.CreatedAt)
-	if err != nil {
-		return a, err
-	}
-	if len(bots) >= maxBots {
-		return a, &LimitError{"bot", maxBots, "server"}
-	}
 	created, _, err := s.Create(ctx, a, "", token.CreatedAt)
 	if err != nil {
 		return created, err
 	}
 	return created, s.SetToken(ctx, created.User, &token)
+}
+
+func (s *Store) checkBotLimit(ctx context.Context, q storage.Querier) error {
+	if err := s.db.Serialize(ctx, q, "bots"); err != nil {
+		return err
+	}
+	var count int
+	err := q.QueryRowContext(ctx, `SELECT count(*) FROM accounts WHERE maker <> ''`).Scan(&count)
+	if err == nil && count >= maxBots {
+		return &LimitError{"bot", maxBots, "server"}
+	}
+	return err
 }
 
 // Bots returns all bots, ordered by name.
@@ -69,6 +74,9 @@ func (s *Store) SetToken(ctx context.Context, user string, token *Device) error 
 		}
 		if !a.IsBot() {
 			return ErrNotFound
+		}
+		if _, err := revoke(ctx, q, user); err != nil {
+			return err
 		}
 		if _, err := q.ExecContext(ctx, `DELETE FROM devices WHERE person = $1`, a.key); err != nil || token == nil {
 			return err

@@ -3,6 +3,7 @@ package accountdb
 import (
 	"cmp"
 	"context"
+	"errors"
 	"time"
 
 	"hubbub/internal/storage"
@@ -127,17 +128,23 @@ func (s *Store) Devices(ctx context.Context, user string, now time.Time) (all []
 
 // RemoveDevice signs out a device. It is idempotent.
 func (s *Store) RemoveDevice(ctx context.Context, user, id string) error {
-	return s.removeDevices(ctx, `person = (SELECT key FROM people WHERE id = $1) AND id = $2`, user, id)
+	return wrap("remove device", s.db.Write(ctx, func(q storage.Querier) error {
+		_, err := q.ExecContext(ctx, `DELETE FROM devices WHERE `+ofUser+` AND id = $2`, user, id)
+		return err
+	}))
 }
 
-// RemoveOtherDevices signs out all of an account's devices except one, or all if except is empty.
+// ofUser is the SQL condition for the devices of the user $1.
+const ofUser = `person = (SELECT key FROM people WHERE id = $1)`
+
+// RemoveOtherDevices signs out all of an account's devices except one, or all if except is empty. It also revokes the
+// credentials that act for the account.
 func (s *Store) RemoveOtherDevices(ctx context.Context, user, except string) error {
-	return s.removeDevices(ctx, `person = (SELECT key FROM people WHERE id = $1) AND id <> $2`, user, except)
-}
-
-func (s *Store) removeDevices(ctx context.Context, where string, arguments ...any) error {
 	return wrap("remove devices", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `DELETE FROM devices WHERE `+where, arguments...)
+		if _, err := revoke(ctx, q, user); err != nil && !errors.Is(err, ErrNotFound) {
+			return err
+		}
+		_, err := q.ExecContext(ctx, `DELETE FROM devices WHERE `+ofUser+` AND id <> $2`, user, except)
 		return err
 	}))
 }

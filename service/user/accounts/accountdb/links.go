@@ -7,6 +7,7 @@ import (
 	"errors"
 	"time"
 
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 )
 
@@ -22,6 +23,14 @@ const (
 	ResetLink  LinkKind = "reset"  // resets an account's password
 )
 
+// Action returns what the issuer of such a link must be allowed to do.
+func (k LinkKind) Action() policy.Action {
+	if k == InviteLink {
+		return policy.ManageAccounts
+	}
+	return policy.ManageServer
+}
+
 // Link is an invitation or reset link, redeemed with its secret.
 type Link struct {
 	ID        string
@@ -32,9 +41,10 @@ type Link struct {
 	Uses      *int      // remaining; nil means unlimited
 	Expires   time.Time // zero means never
 	CreatedAt time.Time
+	Issuer    policy.Issuer
 }
 
-const linkColumns = `l.id, l.kind, l.rooms, l.uses, l.expires_at, l.created_at, p.id, a.login
+const linkColumns = `l.id, l.kind, l.rooms, l.uses, l.expires_at, l.created_at, p.id, a.login, l.issuer
 	FROM links l LEFT JOIN accounts a ON a.person = l.person LEFT JOIN people p ON p.key = l.person `
 
 // isValid is the SQL condition for a link that is usable at time $1.
@@ -42,11 +52,11 @@ const isValid = `(uses IS NULL OR uses > 0) AND (expires_at IS NULL OR expires_a
 
 func scanLink(row interface{ Scan(into ...any) error }) (Link, error) {
 	var l Link
-	var rooms string
+	var rooms, issuer string
 	var uses, expires sql.NullInt64
 	var created int64
 	var user, login sql.NullString
-	err := row.Scan(&l.ID, &l.Kind, &rooms, &uses, &expires, &created, &user, &login)
+	err := row.Scan(&l.ID, &l.Kind, &rooms, &uses, &expires, &created, &user, &login, &issuer)
 	if errors.Is(err, sql.ErrNoRows) {
 		return l, ErrNotFound
 	}
@@ -61,6 +71,11 @@ func scanLink(row interface{ Scan(into ...any) error }) (Link, error) {
 		l.Expires = time.UnixMilli(expires.Int64)
 	}
 	l.CreatedAt, l.User, l.Login = time.UnixMilli(created), user.String, login.String
+	if issuer != "" {
+		if err := json.Unmarshal([]byte(issuer), &l.Issuer); err != nil {
+			return l, err
+		}
+	}
 	return l, json.Unmarshal([]byte(rooms), &l.Rooms)
 }
 
@@ -68,6 +83,9 @@ func scanLink(row interface{ Scan(into ...any) error }) (Link, error) {
 // ErrNotFound for an unknown account, ErrBot or ErrFull.
 func (s *Store) AddLink(ctx context.Context, l Link, secret string) error {
 	return wrap("add link", s.db.Write(ctx, func(q storage.Querier) error {
+		if err := s.db.Serialize(ctx, q, "links"); err != nil {
+			return err
+		}
 		if _, err := q.ExecContext(
 			ctx, `DELETE FROM links WHERE NOT (`+isValid+`)`, l.CreatedAt.UnixMilli(),
 		); err != nil {
@@ -103,15 +121,22 @@ func insertLink(ctx context.Context, q storage.Querier, l Link, person *int64, s
 	if err != nil {
 		return err
 	}
+	var issuer []byte
+	if l.Issuer.User != "" {
+		if issuer, err = json.Marshal(l.Issuer); err != nil {
+			return err
+		}
+	}
 	var expires *int64
 	if !l.Expires.IsZero() {
 		at := l.Expires.UnixMilli()
 		expires = &at
 	}
 	_, err = q.ExecContext(ctx, `
-		INSERT INTO links (id, secret, printed, kind, person, rooms, uses, expires_at, created_at)
-		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT (id) DO NOTHING`,
-		l.ID, Hash(secret), printed, l.Kind, person, string(rooms), l.Uses, expires, l.CreatedAt.UnixMilli())
+		INSERT INTO links (id, secret, printed, kind, person, rooms, uses, expires_at, created_at, issuer)
+		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) ON CONFLICT (id) DO NOTHING`,
+		l.ID, Hash(secret), printed, l.Kind, person, string(rooms), l.Uses, expires, l.CreatedAt.UnixMilli(),
+		string(issuer))
 	return err
 }
 
@@ -202,6 +227,9 @@ func (s *Store) Reset(ctx context.Context, secret, password string, now time.Tim
 			return err
 		}
 		a.Password = password
+		if a.RevokedAt, err = revoke(ctx, q, a.User); err != nil {
+			return err
+		}
 		if _, err := q.ExecContext(
 			ctx, `UPDATE accounts SET password = $1 WHERE person = $2`, password, a.key,
 		); err != nil {

@@ -13,20 +13,24 @@ type Setting string
 
 // Settings used by this package.
 const (
-	ServerName   Setting = "name"
-	Registration Setting = "registration" // sign-up policy
-	SigningKey   Setting = "signing key"  // shared by all nodes
-	Address      Setting = "address"      // public URL of the web app
+	ServerName    Setting = "name"
+	Registration  Setting = "registration" // sign-up policy
+	RoomCreation  Setting = "room creation"
+	Transcription Setting = "transcription"
+	SigningKey    Setting = "signing key" // shared by all nodes
+	Address       Setting = "address"     // public URL of the web app
 	// FormerKey is the ID:SECRET that signed invitations before `hubbub migrate`.
 	FormerKey Setting = "former key"
 )
 
 // Settings returns the settings that are set.
 func (s *Store) Settings(ctx context.Context) (values map[Setting]string, err error) {
+	placeholders, names := storage.List(
+		[]Setting{ServerName, Registration, RoomCreation, Transcription, SigningKey, Address, FormerKey})
 	err = s.db.Read(ctx, func(q storage.Querier) error {
 		values = make(map[Setting]string)
-		return storage.Each(ctx, q, `SELECT name, value FROM settings WHERE name IN ($1, $2, $3, $4, $5)`,
-			[]any{ServerName, Registration, SigningKey, Address, FormerKey}, func(scan func(...any) error) error {
+		return storage.Each(ctx, q, `SELECT name, value FROM settings WHERE name IN `+placeholders, names,
+			func(scan func(...any) error) error {
 				var name, value string
 				err := scan(&name, &value)
 				values[Setting(name)] = value

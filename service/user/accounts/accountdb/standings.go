@@ -1,0 +1,47 @@
+package accountdb
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"time"
+
+	"hubbub/internal/policy"
+	"hubbub/internal/storage"
+)
+
+// Standing is what the access policy needs to know of an account.
+type Standing struct {
+	Rank      policy.Rank
+	Active    bool
+	RevokedAt int64 // see [Account]
+}
+
+// Standing returns the account's standing. That of the zero Account is inactive.
+func (a Account) Standing() Standing { return Standing{a.Role.Rank(), a.State == Active, a.RevokedAt} }
+
+// Standings returns the standing of every account, by user ID.
+func (s *Store) Standings(ctx context.Context) (all map[string]Standing, err error) {
+	err = s.db.Read(ctx, func(q storage.Querier) error {
+		all = make(map[string]Standing)
+		return storage.Each(ctx, q, `SELECT p.id, a.role, a.state, a.revoked_at`+tables, nil,
+			func(scan func(...any) error) error {
+				var a Account
+				err := scan(&a.User, &a.Role, &a.State, &a.RevokedAt)
+				all[a.User] = a.Standing()
+				return err
+			})
+	})
+	return all, wrap("list account standings", err)
+}
+
+// revoke advances an account's RevokedAt and returns it. It grows with each call, whatever the nodes' clocks say.
+func revoke(ctx context.Context, q storage.Querier, user string) (at int64, err error) {
+	err = q.QueryRowContext(ctx, `
+		UPDATE accounts SET revoked_at = CASE WHEN revoked_at < $1 THEN $1 ELSE revoked_at + 1 END
+		WHERE person = (SELECT key FROM people WHERE id = $2) RETURNING revoked_at`, time.Now().UnixMilli(), user).Scan(&at)
+	if errors.Is(err, sql.ErrNoRows) {
+		return 0, ErrNotFound
+	}
+	return at, err
+}
