@@ -545,6 +545,10 @@ export interface Home {
   readonly name: string;
   /** The sign-up policy. */
   readonly registration: "invite" | "approve" | "open" | "closed";
+  /** Who may create persistent rooms. */
+  readonly roomCreation?: "members" | "moderators";
+  /** Who may use the speech service, if the server has one. */
+  readonly transcription?: "all" | "members" | "hosts" | "off";
   /** Whether data persists across restarts. */
   readonly lasting: boolean;
   /** Whether passkey sign-in is available. */
@@ -738,6 +742,8 @@ export interface Link {
   readonly expires?: number;
   /** Unix time in milliseconds. */
   readonly createdAt: number;
+  /** The creator's user ID. Absent for links from the command line and from earlier releases. */
+  readonly maker?: string;
 }
 
 export interface LinksResult {
@@ -1650,6 +1656,8 @@ export interface Timeout {
   readonly user: User;
   /** When it ends, in Unix milliseconds. */
   readonly until: number;
+  /** The moderator's reason, if they gave one. */
+  readonly reason?: string;
 }
 
 export interface TimeoutResult {
@@ -2063,8 +2071,8 @@ export interface Methods {
     readonly result: object;
   };
   /**
-   * Removes all other participants, which ends an ephemeral room. It requires a host or a token
-   * with `admin`.
+   * Removes all other participants but those of higher rank, which ends an ephemeral room. It
+   * requires a host or a token with `admin`.
    */
   readonly close_room: {
     readonly params: {
@@ -2086,7 +2094,7 @@ export interface Methods {
   };
   /**
    * Creates a token that admits its bearer to a room. It requires a host or a token with `admin`,
-   * unless the room is `inviting`.
+   * unless the room is `inviting`. The token admits guests only while its creator may invite.
    */
   readonly invite: {
     readonly params: {
@@ -2387,6 +2395,14 @@ export interface Methods {
     readonly result: DevicesResult;
   };
   /**
+   * Signs out all of the caller's other devices, and revokes what acts for the account, such as its
+   * remote-control token.
+   */
+  readonly sign_out_others: {
+    readonly params: object;
+    readonly result: DevicesResult;
+  };
+  /**
    * Deletes the caller's account with its messages, reactions, roles and images. Conversations keep
    * their sequence numbers.
    */
@@ -2397,13 +2413,20 @@ export interface Methods {
     };
     readonly result: object;
   };
-  /** Sets the server's name or sign-up policy. Requires the owner role. */
+  /**
+   * Changes the server's settings. Requires the owner role. While the server has no owner, an API
+   * key can set `roomCreation` and `transcription`.
+   */
   readonly change_server: {
     readonly params: {
       /** An empty string removes the name. */
       readonly name?: string | null;
       /** The sign-up policy. */
       readonly registration?: "invite" | "approve" | "open" | "closed" | null;
+      /** Who may create persistent rooms. */
+      readonly roomCreation?: "members" | "moderators" | null;
+      /** Who may use the speech service: everyone, all but guests, a room's hosts, or nobody. */
+      readonly transcription?: "all" | "members" | "hosts" | "off" | null;
     };
     readonly result: HomeResult;
   };
@@ -2420,7 +2443,8 @@ export interface Methods {
   };
   /**
    * Changes an account's role or state. Moderators can change members; only owners can change
-   * moderators and owners. The last owner cannot be demoted.
+   * moderators and owners, or enable an account that an owner has disabled. The last owner cannot
+   * be demoted.
    */
   readonly change_person: {
     readonly params: {
@@ -2435,7 +2459,8 @@ export interface Methods {
   };
   /**
    * Creates an invitation (moderators and owners) or a password reset link (owners only). A reset
-   * link is single-use and valid for one day.
+   * link is single-use and valid for one day. A link works only while its creator could create it
+   * again.
    */
   readonly make_link: {
     readonly params: {
@@ -2457,7 +2482,7 @@ export interface Methods {
     readonly params: object;
     readonly result: LinksResult;
   };
-  /** Revokes a link. Requires the moderator or owner role. */
+  /** Revokes a link. Requires the moderator or owner role, and the latter for an owner's link. */
   readonly remove_link: {
     readonly params: {
       /** The link ID. */
@@ -2482,7 +2507,7 @@ export interface Methods {
   };
   /**
    * Lifts a server-wide ban. It succeeds if there is none. Requires an API key, or the moderator or
-   * owner role.
+   * owner role. Only an owner lifts an owner's ban.
    */
   readonly unban_user: {
     readonly params: {
@@ -3006,6 +3031,8 @@ export interface Methods {
       readonly user: string;
       /** In milliseconds, from 1,000 to 28 days. 0 ends the timeout. */
       readonly duration: number;
+      /** Up to 200 characters, for the user and the audit log. */
+      readonly reason?: string | null;
     };
     readonly result: TimeoutResult;
   };
