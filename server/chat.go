@@ -7,8 +7,10 @@ import (
 
 	"hubbub/api/endpoint"
 	"hubbub/api/identity"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage/blob"
+	"hubbub/service/admin/reports"
 	"hubbub/service/chat/conversation"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/files"
@@ -33,12 +35,14 @@ const (
 // chatArea has what later areas need of stored messages. It is the zero value without a database.
 type chatArea struct {
 	conversations *conversation.Service
+	reports       *reports.Service
 	files         *filedb.Store // nil if uploads are disabled
 	transcripts   files.Transcripts
 	imageQueue    *quota.FairQueue // images are resized one at a time, since each takes a lot of memory
 }
 
 func newChat(b *base, users userArea, hooks webhooks, rooms roomArea, endpoint *signaling.Server) chatArea {
+	b.hub.SetBlocks(users.privacy.BlockedIDs)
 	if b.cfg.Translator != nil {
 		b.add(b.cfg.Translator.Module())
 	}
@@ -54,11 +58,17 @@ func newChat(b *base, users userArea, hooks webhooks, rooms roomArea, endpoint *
 		imageQueue:  quota.NewFairQueue(1, maxImageQueue),
 	}
 	cfg := conversation.Config{
-		Storage:  b.cfg.Storage,
-		Hub:      b.hub,
-		Rooms:    rooms.catalog,
-		Groups:   users.groups,
-		Privacy:  users.privacy,
+		Storage: b.cfg.Storage,
+		Hub:     b.hub,
+		Rooms:   rooms.catalog,
+		Groups:  users.groups,
+		SlowMode: func(room string) time.Duration {
+			found, _ := rooms.catalog.Find(room)
+			return time.Duration(found.SlowMode) * time.Second
+		},
+		RankOf: func(ctx context.Context, user string) policy.Rank {
+			return users.access.RankOf(user, users.directory.Connected(ctx, user)[user].Moderator)
+		},
 		Whispers: whispers,
 		Inbox:    inbox,
 		Notifier: b.back.notifier.get,
@@ -92,6 +102,7 @@ func newChat(b *base, users userArea, hooks webhooks, rooms roomArea, endpoint *
 	b.add(conversations.Module(endpoint.Auth().QuotaNetwork), whispers.Module(conversations))
 	addFiles(b, endpoint.Auth(), area)
 	addBots(b, rooms, conversations)
+	area.reports = newReports(b, users, rooms, conversations)
 	return area
 }
 

@@ -28,6 +28,7 @@ func userData(users userArea, rooms roomArea, chat chatArea, voice voiceArea, me
 		{Name: "rooms", Export: rooms.catalog.Export, Erase: rooms.catalog.EraseUser},
 		{Name: "groups", Export: users.groups.Export, Erase: users.records.EraseUser},
 		{Name: "blocks", Export: users.privacy.Export, Erase: users.records.EraseUser},
+		{Name: "reports", Export: chat.reports.Export, Erase: chat.reports.EraseUser},
 		{Name: "sounds", Export: voice.sounds.Export, Erase: voice.sounds.Forget},
 	}
 	if chat.files != nil {

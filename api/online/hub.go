@@ -4,6 +4,8 @@
 // node go through a [Topic]: [Subscribe] registers the handler and [Topic.Publish] delivers to it. Events from one node
 // arrive in publication order. Up to 10,000 are queued for an unreachable node and delivered later.
 //
+// What one user causes for another passes the recipient's [Filter], which applies their blocks; see [Hub.SendFrom].
+//
 // A [Locator] finds the nodes that a user is connected to, so that events go only to those. Events are broadcast to all
 // nodes without a Locator, while it is unavailable, and for users that it does not know.
 package online
@@ -14,6 +16,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -45,6 +48,7 @@ type Hub struct {
 	local    chan func()   // local deliveries
 	remote   chan envelope // events for other nodes
 	fullOnce sync.Once     // logs a full queue only once
+	blocks   atomic.Pointer[Blocks]
 
 	mu    sync.Mutex
 	users map[string][]*Client // by user ID, oldest first; never empty

@@ -13,6 +13,13 @@ const (
 	PostInRoom       Action = "post_in_room"
 	ModerateMessages Action = "moderate_messages"
 	SetCommands      Action = "set_commands"
+
+	SkipSlowMode        Action = "skip_slow_mode"
+	PurgeEverywhere     Action = "purge_everywhere"
+	RemoveFromGroupChat Action = "remove_from_group_chat"
+	Report              Action = "report"
+	ReviewRoomReports   Action = "review_room_reports"
+	ReviewReports       Action = "review_reports"
 )
 
 // AnnouncementSetting limits posting in a room to its hosts.
@@ -37,5 +44,11 @@ var chatRules = []Rule{
 		Action: ModerateMessages, Verb: "pin, mention everyone, and delete others' messages and sounds", Kinds: Users,
 		Role: Host, Despite: noVoice,
 	},
+	{Action: SkipSlowMode, Verb: "post without waiting in slow mode", Kinds: Users, Role: Host, Despite: noVoice},
+	{Action: PurgeEverywhere, Verb: "delete a user's recent messages in all rooms", Kinds: Users, Rank: Moderator},
+	{Action: RemoveFromGroupChat, Verb: "remove members from a group chat that they own", Kinds: Users},
+	{Action: Report, Verb: "report messages and users", Kinds: Users, Despite: Timeout | Block},
+	{Action: ReviewRoomReports, Verb: "review this room's reports", Kinds: Users, Role: Host, Despite: noVoice},
+	{Action: ReviewReports, Verb: "review all reports", Kinds: Users, Rank: Moderator},
 	{Action: SetCommands, Verb: "set commands", Kinds: Bot},
 }

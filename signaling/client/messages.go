@@ -1,6 +1,9 @@
 package client
 
-import "context"
+import (
+	"context"
+	"time"
+)
 
 // Conversation is a conversation from one member's point of view.
 type Conversation struct {
@@ -16,7 +19,8 @@ type Conversation struct {
 	Unread   int    `json:"unread"`
 	Mentions int    `json:"mentions"`
 	Notify   string `json:"notify"`
-	Left     bool   `json:"left"` // in notifications: the user is no longer a member
+	Left     bool   `json:"left"`  // in notifications: the user is no longer a member
+	Owner    string `json:"owner"` // of a group: the ID of the member who may remove others
 
 	Latest *LatestPost `json:"latest"` // nil if there is none
 }
@@ -61,6 +65,8 @@ type Post struct {
 	Files     []File          `json:"files"`
 	Link      *WebPage        `json:"link"`
 	Call      *CallEnd        `json:"call"`
+	Mentioned bool            `json:"mentioned"` // it mentions this user, also through a group or "*"
+	Removed   *User           `json:"removed"`   // in a system message: the member whom From removed
 }
 
 // WebPage is the preview of a message's first link.
@@ -164,6 +170,25 @@ func (c *Client) Edit(ctx context.Context, conversation string, seq int, text st
 // Delete deletes the content of one of the user's messages. A room's hosts may delete any.
 func (c *Client) Delete(ctx context.Context, conversation string, seq int) (Post, error) {
 	return invokeField[Post](ctx, c, "post", "delete", postRef{conversation, seq})
+}
+
+// PurgeResult is the outcome of [Client.PurgeMessages].
+type PurgeResult struct {
+	Deleted int  `json:"deleted"`
+	More    bool `json:"more"` // the limit per request was reached: call it again
+}
+
+// PurgeMessages deletes what a user has written since a time, at most 7 days ago. It requires a host of the room, or a
+// server moderator for all rooms if room is "".
+func (c *Client) PurgeMessages(ctx context.Context, user, room string, since time.Time) (PurgeResult, error) {
+	return invoke[PurgeResult](ctx, c, "purge_messages",
+		object{"user": user, "room": room, "since": max(0, since.UnixMilli())})
+}
+
+// RemoveFromGroupChat removes members from a group conversation. It requires its owner.
+func (c *Client) RemoveFromGroupChat(ctx context.Context, conversation string, users ...string) (Conversation, error) {
+	return invokeField[Conversation](ctx, c, "conversation", "change_conversation",
+		object{"conversation": conversation, "remove": users})
 }
 
 // RemovePreview removes the link preview from one of the user's messages. A room's hosts may remove any.

@@ -24,6 +24,7 @@ type LastingRoom struct {
 	Position     int    `json:"position"` // in the room list, from 1; 0: after the arranged rooms
 	TextOnly     bool   `json:"textOnly"`
 	Announcement bool   `json:"announcement"` // only hosts post
+	SlowMode     int    `json:"slowMode"`     // seconds between a user's messages; 0: off
 }
 
 // RoomSettings are the params of make_room and change_room; nil fields are unchanged.
@@ -48,6 +49,8 @@ type RoomSettings struct {
 	Category     *string `json:"category,omitempty"`
 	TextOnly     *bool   `json:"textOnly,omitempty"`
 	Announcement *bool   `json:"announcement,omitempty"`
+	// SlowMode is the seconds that users other than hosts must wait between messages; 0 switches it off.
+	SlowMode *int `json:"slowMode,omitempty"`
 }
 
 // RoomSettingsEvent is the params of room_settings: the settings of a persistent room that clients apply themselves.
@@ -56,6 +59,7 @@ type RoomSettingsEvent struct {
 	Idle     int    `json:"idle"`     // as in [LastingRoom]
 	IdleRoom string `json:"idleRoom"` // as in [LastingRoom]
 	Sounds   string `json:"sounds"`   // as in [LastingRoom]
+	SlowMode int    `json:"slowMode"` // as in [LastingRoom]
 }
 
 // MakeRoom creates a persistent room. It requires an account or an access token.

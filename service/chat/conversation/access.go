@@ -1,6 +1,7 @@
 package conversation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/netip"
@@ -36,14 +37,17 @@ func scopeOf(c postdb.Conversation) scope {
 
 var errNoConversation = wire.NotFound("conversation not found")
 
+// networkOf returns the network by which a guest may be banned. A download has only its quota key.
+func networkOf(c caller.Caller) netip.Prefix { return cmp.Or(c.Network, c.QuotaKey.Network) }
+
 // mayRead returns an error unless the caller may read a room's messages.
 func (s *Service) mayRead(room string, c caller.Caller) error {
-	return s.Rooms.Admit(room, c.Identity, c.QuotaKey.Network)
+	return s.Rooms.Admit(room, c.Identity, networkOf(c))
 }
 
 // readable returns the persistent rooms whose messages the caller may read.
 func (s *Service) readable(c caller.Caller) []postdb.RoomConversation {
-	return s.Rooms.ReadableConversations(c.Identity, c.QuotaKey.Network)
+	return s.Rooms.ReadableConversations(c.Identity, networkOf(c))
 }
 
 // canRead reports whether a client outside a room may receive its messages.
@@ -116,7 +120,7 @@ func (s *Service) resolveScope(ctx context.Context, c caller.Caller, d *device, 
 	if err != nil {
 		return scope{}, err
 	}
-	s.introduce(ctx, found)
+	s.introduce(ctx, c.User.ID, found)
 	return scopeOf(found), nil
 }
 
@@ -199,4 +203,21 @@ func (sc scope) mayWrite(c caller.Caller) error {
 // isModeratedBy reports whether the caller may act on the messages of others.
 func (sc scope) isModeratedBy(c caller.Caller) bool {
 	return sc.kind == postdb.Room && c.May(policy.ModerateMessages, caller.Target{Room: sc.room}) == nil
+}
+
+// moderates reports whether a message in a room is another user's. If so, it returns an error unless the caller may
+// change it.
+func (s *Service) moderates(ctx context.Context, c caller.Caller, sc scope, message seqParams) (bool, error) {
+	if sc.kind != postdb.Room {
+		return false, nil
+	}
+	author, _, err := s.Author(ctx, message.Conversation, message.Seq)
+	if err != nil || author == c.User.ID {
+		return false, err
+	}
+	// The first check spares the other nodes a request for the author's rank.
+	if err := c.May(policy.ModerateMessages, caller.Target{Room: sc.room}); err != nil {
+		return false, err
+	}
+	return true, c.May(policy.ModerateMessages, caller.Target{Room: sc.room, Rank: s.RankOf(ctx, author)})
 }

@@ -27,12 +27,8 @@ type Groups interface {
 	// ExpandMentions adds the members of the mentioned groups, and drops the groups that the user may not mention. It
 	// must not block.
 	ExpandMentions(by identity.Identity, mentions []string) []string
-}
-
-// Privacy knows which users have blocked each other.
-type Privacy interface {
-	// HasBlocked reports whether user has blocked other. It must not block.
-	HasBlocked(user, other string) bool
+	// Members returns the sorted IDs of a group's members. It must not block.
+	Members(id string) []string
 }
 
 // Notifier sends push notifications to offline users. Its methods must not block.

@@ -26,6 +26,10 @@ type event struct {
 	// Users addresses all devices of these users.
 	Users  []string `json:"users,omitempty"`
 	Except string   `json:"except,omitempty"` // a session to skip
+	// From is the sender, whom recipients may have blocked; see [Service.publish].
+	From string `json:"from,omitempty"`
+	// Personal means that Frame is a message that differs between its readers.
+	Personal bool `json:"personal,omitempty"`
 	// Frame is for clients that support conversations.
 	Frame json.RawMessage `json:"frame"`
 	// Chat is for the room's other clients. If nil, they receive nothing.
@@ -37,8 +41,21 @@ type event struct {
 	People []string `json:"people"`
 }
 
-// publish sends an event to clients on all nodes. It does not block.
-func (s *Service) publish(e event) {
+// postEvent returns the event of a new or changed message, for everyone who has its conversation open.
+func postEvent(o postObject, id postdb.ID, sc scope) event {
+	return event{
+		Conversation: id,
+		Room:         sc.room,
+		Users:        union(slices.Clone(sc.users)...),
+		Personal:     len(o.Mentions)+len(o.Reactions) > 0,
+		Frame:        noticePost.Frame(postResult{o}),
+	}
+}
+
+// publish sends an event to clients on all nodes, except to users who have blocked its sender. Messages themselves
+// have [online.NoSender], so that seq has no gaps, and pass a [reader] instead. It does not block.
+func (s *Service) publish(sender string, e event) {
+	e.From = sender
 	to := e.Users
 	if e.Room != "" && !e.Only {
 		to = nil
@@ -73,6 +90,7 @@ func (s *Service) activityLoop() {
 // deliver sends an event to its recipients on this node. Room access is checked every time: it may have been revoked
 // since a device subscribed, and a mentioned user may never have had it.
 func (s *Service) deliver(e event) {
+	send := s.senderOf(e)
 	notified := make(map[*online.Client]struct{})
 	for _, user := range e.Users {
 		for _, c := range s.Hub.Of(user) {
@@ -84,7 +102,7 @@ func (s *Service) deliver(e event) {
 			}
 			notified[c] = struct{}{}
 			if c.ReadsConversations && c.Session != e.Except {
-				c.Send(e.Frame)
+				send(c)
 			}
 		}
 	}
@@ -99,15 +117,44 @@ func (s *Service) deliver(e event) {
 		switch {
 		case c.Session == e.Except:
 		case c.ReadsConversations:
-			c.Send(e.Frame)
+			send(c)
 		case e.Chat != nil:
-			c.Send(e.Chat)
+			s.Hub.SendFrom(e.From, c, e.Chat)
 		}
 	}
 	for _, d := range s.audience.readersOf(e.Conversation) {
 		if _, already := notified[d.Client]; !already && d.Session != e.Except && s.canRead(d.Client, e.Room) {
-			d.Send(e.Frame)
+			send(d.Client)
 		}
+	}
+}
+
+// senderOf returns the function that sends an event's frame to a client.
+func (s *Service) senderOf(e event) func(*online.Client) {
+	if !e.Personal {
+		return func(c *online.Client) { s.Hub.SendFrom(e.From, c, e.Frame) }
+	}
+	var shared struct {
+		Params postResult `json:"params"`
+	}
+	if err := json.Unmarshal(e.Frame, &shared); err != nil {
+		s.Log.Error("failed to decode a message event", "err", err)
+		return func(*online.Client) {}
+	}
+	r := s.readerOf("")
+	common := make(map[bool][]byte, 2) // by Mentioned, for the many readers whose view has nothing of their own
+	return func(c *online.Client) {
+		r.user, r.filter = c.User, s.Hub.FilterFor(c.User)
+		o := r.see(shared.Params.Post)
+		isCommon := r.filter.IsEmpty() && slices.Equal(o.Mentions, shared.Params.Post.Mentions)
+		frame := common[o.Mentioned]
+		if !isCommon || frame == nil {
+			frame = noticePost.Frame(postResult{o})
+		}
+		if isCommon {
+			common[o.Mentioned] = frame
+		}
+		s.Hub.SendFrom(e.From, c, frame)
 	}
 }
 

@@ -12,12 +12,13 @@ import (
 // Export calls write with every message that the user has written, including those in rooms they can no longer enter. A
 // recording belongs to the room, so it requires read access.
 func (s *Service) Export(ctx context.Context, who identity.Identity, write func(any) error) error {
+	own := s.readerOf(who.User.ID)
 	return s.store.Export(ctx, who.User.ID, func(post postdb.Post) error {
 		if slices.ContainsFunc(post.Files, func(f filedb.File) bool { return f.Recording != nil }) {
 			if _, readable, err := s.View(ctx, who, post.Conversation); !readable {
 				return err
 			}
 		}
-		return write(postOnWire(post))
+		return write(own.post(post))
 	})
 }

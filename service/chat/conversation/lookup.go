@@ -20,19 +20,23 @@ func (s *Service) Scope(
 	return sc.room, sc.users, err
 }
 
-// Author returns a message's author and current text. A deleted message is not found. It does not check read access.
+// Author returns a message's author and current text, as [Service.Message] does.
 func (s *Service) Author(ctx context.Context, conversation string, seq int) (user, text string, err error) {
+	post, err := s.Message(ctx, conversation, seq)
+	return post.From.ID, post.Text, err
+}
+
+// Message returns a message. A deleted one is not found. It does not check read access.
+func (s *Service) Message(ctx context.Context, conversation string, seq int) (postdb.Post, error) {
 	id, err := parseID(conversation)
 	if err != nil {
-		return "", "", err
+		return postdb.Post{}, err
 	}
-	before := seq - 1
-	posts, err := s.store.Posts(ctx, postdb.Query{Conversation: id, After: &before, Limit: 1})
-	if err == nil && (len(posts) == 0 || posts[0].Seq != seq || posts[0].Deleted) {
+	ref := postdb.Ref{Conversation: id, Seq: seq}
+	posts, err := s.store.At(ctx, []postdb.Ref{ref})
+	post, found := posts[ref]
+	if err == nil && (!found || post.Deleted) {
 		err = postdb.ErrNotFound
 	}
-	if err != nil {
-		return "", "", toProtocolError(err)
-	}
-	return posts[0].From.ID, posts[0].Text, nil
+	return post, toProtocolError(err)
 }

@@ -26,6 +26,7 @@ func (s *Service) Module(network func(*http.Request) netip.Prefix) module.Module
 			caller.Serve[postedObject]("post", policy.Write, s.post),
 			caller.Serve[postResult]("edit", policy.Write, s.edit, wire.UsesDatabase),
 			caller.Serve[postResult]("delete", policy.RemoveOwn, s.remove, wire.UsesDatabase),
+			caller.Serve[purgeResult]("purge_messages", policy.Write, s.purge, wire.UsesDatabase),
 			caller.Serve[postResult]("react", policy.Write, s.react, wire.UsesDatabase),
 			caller.Serve[postResult]("remove_preview", policy.RemoveOwn, s.removePreview, wire.UsesDatabase),
 			caller.Serve[postResult]("pin", policy.Write, s.pin, wire.UsesDatabase),

@@ -10,6 +10,7 @@ import (
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
+	"hubbub/api/online"
 	"hubbub/api/wire"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
@@ -48,6 +49,8 @@ type outageBuffer struct {
 	cause    error                          // for the log
 	// committed caches recent results, to deduplicate retries while the database cannot be asked for a nonce.
 	committed *lru.Cache[idempotencyKey, postOutcome]
+	// lastPosted holds the recent messages in slow mode, by their cooldown keys.
+	lastPosted *lru.Cache[int64, time.Time]
 }
 
 // idempotencyKey identifies a message across retries.
@@ -103,12 +106,14 @@ func (o *outageBuffer) recentlyFailed() bool {
 
 func newOutageBuffer(s *Service) *outageBuffer {
 	written, _ := lru.New[idempotencyKey, postOutcome](resultCacheSize) // fails only for sizes below 1
+	lastPosted, _ := lru.New[int64, time.Time](resultCacheSize)
 	return &outageBuffer{
-		service:   s,
-		space:     quota.NewPool(maxBufferedBytes),
-		wake:      make(chan struct{}, 1),
-		results:   make(map[idempotencyKey]postOutcome),
-		committed: written,
+		lastPosted: lastPosted,
+		service:    s,
+		space:      quota.NewPool(maxBufferedBytes),
+		wake:       make(chan struct{}, 1),
+		results:    make(map[idempotencyKey]postOutcome),
+		committed:  written,
 	}
 }
 
@@ -148,12 +153,14 @@ func (o *outageBuffer) buffer(p *pendingPost) (postOutcome, error) {
 		Text:         p.draft.Text,
 		Reply:        p.draft.Reply,
 		Mentions:     p.draft.Mentions,
+		Members:      p.draft.Members,
 		Automatic:    p.draft.Automatic,
 		Room:         p.draft.Room,
 	}
 	ev := p.event(post)
 	ev.Except = p.from.Session
-	return o.add(p, postOutcome{post: ackFields(post), pending: p.pending}, func() { o.service.publish(ev) }), nil
+	result := postOutcome{post: ackFields(post), pending: p.pending}
+	return o.add(p, result, func() { o.service.publish(online.NoSender, ev) })
 }
 
 // ackFields strips a message to the fields returned to its sender.
@@ -184,15 +191,21 @@ func (o *outageBuffer) find(u idempotencyKey) (before postOutcome, found bool) {
 }
 
 // add appends a message whose space is already reserved. It returns the result for the sender, which is the earlier one
-// for a duplicate. publish is called in message order.
-func (o *outageBuffer) add(p *pendingPost, result postOutcome, publish func()) postOutcome {
+// for a duplicate. publish is called in message order. Only slow mode refuses a message.
+func (o *outageBuffer) add(p *pendingPost, result postOutcome, publish func()) (postOutcome, error) {
 	o.mu.Lock()
 	p.bufferKey = p.idempotencyKey()
-	if before, duplicate := o.find(p.bufferKey); duplicate {
+	before, duplicate := o.find(p.bufferKey)
+	if err := o.checkCooldown(p.draft); duplicate || err != nil {
 		o.mu.Unlock()
 		o.space.Release(p.from.QuotaKey, p.bufferedSize())
-		return before
+		if duplicate {
+			return before, nil
+		}
+		return postOutcome{}, toProtocolError(err)
 	}
+	o.startCooldown(p.draft)
+	p.draft.Cooldown.Admitted = true
 	first := len(o.pending) == 0
 	o.pending = append(o.pending, p)
 	o.results[p.bufferKey] = result
@@ -204,7 +217,7 @@ func (o *outageBuffer) add(p *pendingPost, result postOutcome, publish func()) p
 			"err", cause)
 		task.Wake(o.wake)
 	}
-	return result
+	return result, nil
 }
 
 // bufferUnresolved buffers a message or call record whose conversation is not known yet. It returns false if the buffer
@@ -215,8 +228,8 @@ func (o *outageBuffer) bufferUnresolved(p *pendingPost, to string) (persisted bo
 	}
 	p.to = to
 	p.pending = p.idempotencyKey().pendingID()
-	o.add(p, postOutcome{pending: p.pending}, func() {})
-	return true
+	_, err := o.add(p, postOutcome{pending: p.pending}, func() {})
+	return err == nil
 }
 
 // resolve finds the conversation of an unresolved message. persisted is false if nothing is to be stored, as between
@@ -231,7 +244,7 @@ func (p *pendingPost) resolve(ctx context.Context) (persisted bool, err error) {
 	if err != nil || !persisted {
 		return false, err
 	}
-	p.service.introduce(ctx, found)
+	p.service.introduce(ctx, p.draft.From.ID, found)
 	p.scope, p.draft.Conversation, p.to = scopeOf(found), found.ID, ""
 	return true, nil
 }
@@ -297,7 +310,7 @@ func (o *outageBuffer) drain() {
 			}
 			if repeated { // committed before the outage
 				o.cacheResult(p, post)
-				o.service.publish(p.event(post))
+				o.service.publish(online.NoSender, p.event(post))
 			}
 			p.redeliver(post)
 			o.remove(p)

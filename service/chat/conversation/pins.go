@@ -5,7 +5,9 @@ import (
 	"errors"
 
 	"hubbub/api/caller"
+	"hubbub/api/online"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/service/chat/conversation/postdb"
 )
 
@@ -24,9 +26,11 @@ func (s *Service) pin(ctx context.Context, c caller.Caller, in pinParams) (calle
 		return nil, err
 	}
 	return func() (any, error) {
-		return s.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
-			if sc.kind == postdb.Room && !sc.isModeratedBy(c) {
-				return postdb.Post{}, wire.Forbidden("only hosts can pin messages in a room")
+		return s.updatePost(ctx, c, online.NoSender, id, func(sc scope) (postdb.Post, error) {
+			if sc.kind == postdb.Room {
+				if err := c.May(policy.ModerateMessages, caller.Target{Room: sc.room}); err != nil {
+					return postdb.Post{}, err
+				}
 			}
 			if err := sc.checkBlocks(c); err != nil {
 				return postdb.Post{}, err
@@ -60,6 +64,6 @@ func (s *Service) pins(ctx context.Context, c caller.Caller, in pinsParams) (cal
 			return nil, err
 		}
 		found, err := s.store.Pins(ctx, id)
-		return pinsResult{postsOnWire(found, "").Posts}, err
+		return pinsResult{s.readerOf(c.User.ID).posts(found)}, err
 	}, nil
 }

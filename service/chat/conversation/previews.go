@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hubbub/api/caller"
+	"hubbub/api/online"
 	"hubbub/internal/quota"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/linkpreview"
@@ -93,12 +94,7 @@ func (p *previewer) fetch(job previewJob) {
 	if err != nil || !added {
 		return // message deleted, or database unavailable
 	}
-	p.service.publish(event{
-		Conversation: job.conversation,
-		Room:         job.sc.room,
-		Users:        union(job.sc.users...),
-		Frame:        postFrame(postOnWire(post)),
-	})
+	p.service.publish(online.NoSender, postEvent(sharedPost(post), job.conversation, job.sc))
 }
 
 // removePreview permanently removes the link preview from one of the caller's messages. Room hosts can do so for any
@@ -109,8 +105,11 @@ func (s *Service) removePreview(ctx context.Context, c caller.Caller, in seqPara
 		return nil, err
 	}
 	return func() (any, error) {
-		return s.updatePost(ctx, c, id, func(sc scope) (postdb.Post, error) {
-			moderator := sc.isModeratedBy(c)
+		return s.updatePost(ctx, c, online.NoSender, id, func(sc scope) (postdb.Post, error) {
+			moderator, err := s.moderates(ctx, c, sc, in)
+			if err != nil {
+				return postdb.Post{}, err
+			}
 			return s.store.RemoveLink(ctx, id, in.Seq, c.User.ID, moderator)
 		})
 	}, nil

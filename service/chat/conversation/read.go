@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"hubbub/api/caller"
+	"hubbub/api/online"
 	"hubbub/api/wire"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
@@ -86,7 +87,7 @@ func (s *Service) read(ctx context.Context, c caller.Caller, in postsParams) (ca
 			return nil, err
 		}
 		found, err := s.store.Posts(ctx, q)
-		return postsOnWire(found, ""), err
+		return postsResult{Posts: s.readerOf(c.User.ID).posts(found)}, err
 	}, nil
 }
 
@@ -142,7 +143,7 @@ func (s *Service) search(ctx context.Context, c caller.Caller, in searchParams) 
 			}
 		}
 		found, next, err := s.store.Search(ctx, q)
-		return postsOnWire(found, next), toProtocolError(err)
+		return postsResult{s.readerOf(c.User.ID).posts(found), next}, toProtocolError(err)
 	}, nil
 }
 
@@ -168,6 +169,7 @@ func (s *Service) markRead(ctx context.Context, c caller.Caller, in seqParams) (
 		}
 		s.Notifier().Read(c.User.ID, c.Device, id, seq)
 		s.publish(
+			online.NoSender,
 			event{
 				Conversation: id,
 				Users:        []string{c.User.ID},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"hubbub/api/online"
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/files/filedb"
@@ -40,7 +41,7 @@ func (s *Service) FinishTranscript(ctx context.Context, file, state string) erro
 		return nil
 	}
 	if err == nil {
-		s.publish(event{Conversation: post.Conversation, Room: room, Frame: postFrame(postOnWire(post))})
+		s.publish(online.NoSender, postEvent(sharedPost(post), post.Conversation, scope{kind: postdb.Room, room: room}))
 	}
 	return err
 }

@@ -7,7 +7,8 @@ import (
 	"hubbub/service/chat/whisper"
 )
 
-// Revise implements [whisper.MessageStore]: it applies edits and deletions to queued private messages before delivery.
+// Revise implements [whisper.MessageStore]: it applies edits, deletions and blocks to queued private messages before
+// delivery.
 func (s *Service) Revise(ctx context.Context, queued []whisper.Whisper) ([]whisper.Whisper, error) {
 	refs := make([]postdb.Ref, len(queued))
 	var all []postdb.Ref
@@ -21,17 +22,17 @@ func (s *Service) Revise(ctx context.Context, queued []whisper.Whisper) ([]whisp
 			all = append(all, ref)
 		}
 	}
-	if len(all) == 0 {
-		return queued, nil
-	}
-	posts, err := s.store.At(ctx, all)
-	if err != nil {
-		return queued, err
+	var posts map[postdb.Ref]postdb.Post
+	if len(all) > 0 {
+		var err error
+		if posts, err = s.store.At(ctx, all); err != nil {
+			return queued, err
+		}
 	}
 	current := make([]whisper.Whisper, 0, len(queued))
 	for i, w := range queued {
 		post, known := posts[refs[i]]
-		if post.Deleted || !known && w.Seq > 0 {
+		if post.Deleted || !known && w.Seq > 0 || s.Hub.FilterFor(w.To).Drops(w.From) {
 			continue
 		}
 		if known {

@@ -56,7 +56,7 @@ func (s *Service) Chat(c caller.Caller, room, text, nonce string) (caller.Contin
 		if err != nil {
 			return nil, err
 		}
-		o := postOnWire(done.post)
+		o := sharedPost(done.post)
 		o.Pending = done.pending
 		return objects.ChatResult{ID: chatID(o), Seq: o.Seq, Time: o.Time}, nil
 	}), nil
@@ -77,7 +77,7 @@ func (s *Service) History(ctx context.Context, room string, before, after *int, 
 		}
 		messages := make([]objects.Message, 0, len(posts))
 		for _, post := range posts {
-			messages = append(messages, chatOnWire(postOnWire(post), ""))
+			messages = append(messages, chatOnWire(sharedPost(post), ""))
 		}
 		return objects.HistoryResult{Messages: messages}, nil
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/objects"
+	"hubbub/api/online"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/internal/storage"
@@ -94,6 +96,7 @@ func (p *pendingPost) inOrder(f func(ctx context.Context, next func()) (any, err
 // later. queued is called once later messages can proceed.
 func (p *pendingPost) persist(ctx context.Context, queued func()) (postOutcome, error) {
 	s := p.service
+	p.draft.Cooldown = p.cooldown()
 	if s.outage.active() || s.outage.recentlyFailed() {
 		return s.outage.buffer(p)
 	}
@@ -139,8 +142,9 @@ func (s *Service) committed(posts []postdb.Post) {
 	for _, post := range posts {
 		if p, ok := post.Tag.(*pendingPost); ok {
 			s.outage.cacheResult(p, post)
+			s.outage.startCooldown(p.draft)
 			s.Notifier().Posted(post, p.from.QuotaKey.Network)
-			s.publish(p.event(post))
+			s.publish(online.NoSender, p.event(post))
 			s.previews.schedule(post, p.scope, p.from.QuotaKey)
 			if post.Kind == postdb.KindText && !post.Automatic {
 				s.OnMessage(post, p.scope.room, p.scope.users)
@@ -151,17 +155,17 @@ func (s *Service) committed(posts []postdb.Post) {
 
 // event returns the event for a stored or buffered message.
 func (p *pendingPost) event(post postdb.Post) event {
-	o := postOnWire(post)
+	o := sharedPost(post)
 	o.Pending = p.pending
-	e := event{Conversation: post.Conversation, Room: p.scope.room, Except: p.from.Session, Frame: postFrame(o)}
+	e := postEvent(o, post.Conversation, p.scope)
+	e.Except = p.from.Session
 	if p.pending != "" {
 		e.Except = "" // the sender needs the final seq too
 	}
 	if p.scope.room == "" {
-		e.Users = union(p.scope.users...)
 		return e
 	}
-	e.Users = union(post.Mentions...)
+	e.Users = union(slices.Concat(post.Mentions, post.Members)...)
 	e.Chat = objects.ChatNotice(chatOnWire(o, p.participant))
 	e.Last, e.LastAt = post.Seq, caller.Millis(post.Time)
 	return e
@@ -231,7 +235,7 @@ func (s *Service) post(_ context.Context, c caller.Caller, in postParams) (calle
 		if err := p.scope.mayWrite(c); err != nil {
 			return nil, err
 		}
-		p.draft.Mentions = s.effectiveMentions(c, p.scope, in.Mentions)
+		p.draft.Mentions, p.draft.Members = s.effectiveMentions(c, p.scope, in.Mentions)
 		if p.scope.kind == postdb.Direct {
 			return p.postDirect(ctx)
 		}
@@ -289,7 +293,7 @@ func (s *Service) Whisper(c caller.Caller, to, text, nonce string, files []strin
 				return nil, err
 			}
 			p.scope, p.draft.Conversation, p.draft.Room = scopeOf(found), found.ID, c.Seat.RoomWith(to)
-			s.introduce(ctx, found)
+			s.introduce(ctx, c.User.ID, found)
 			if done, err = p.persist(ctx, func() {}); err != nil {
 				return nil, err
 			}
@@ -371,8 +375,8 @@ func (sc scope) other(than string) string {
 	return than
 }
 
-// introduce notifies the members of a conversation that has no messages yet.
-func (s *Service) introduce(ctx context.Context, c postdb.Conversation) {
+// introduce notifies the members of a conversation that has no messages yet, on behalf of a user.
+func (s *Service) introduce(ctx context.Context, by string, c postdb.Conversation) {
 	if c.Last > 0 || c.Kind == postdb.Room {
 		return
 	}
@@ -381,7 +385,7 @@ func (s *Service) introduce(ctx context.Context, c postdb.Conversation) {
 		if err != nil || !member {
 			continue
 		}
-		s.publish(event{
+		s.publish(by, event{
 			Conversation: c.ID, Users: []string{who.ID},
 			Frame: noticeConversation.Frame(conversationResult{conversationOnWire(view)}),
 		})

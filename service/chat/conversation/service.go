@@ -2,7 +2,7 @@
 // conversation methods and delivers each message to its recipients on all nodes.
 //
 // [Service] is the entry point. A message enters in send.go, is stored by package postdb, and is published in
-// events.go. During a database outage, outage.go buffers it.
+// events.go. During a database outage, outage.go buffers it. reader.go adapts it to each recipient.
 package conversation
 
 import (
@@ -14,6 +14,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/online"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
@@ -26,7 +27,10 @@ type Config struct {
 	Storage *storage.DB
 	Rooms   Rooms
 	Groups  Groups
-	Privacy Privacy
+	// SlowMode returns the time that a user must wait between messages in a room, or 0. It must not block.
+	SlowMode func(room string) time.Duration
+	// RankOf returns a user's rank on the server. It may block until ctx ends.
+	RankOf func(ctx context.Context, user string) policy.Rank
 	// Notifier returns the push notifier for offline users. It is not called before the first message.
 	Notifier func() Notifier
 	Hub      *online.Hub

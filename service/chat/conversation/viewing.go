@@ -45,7 +45,7 @@ func (s *Service) IsViewing(user string, id postdb.ID) bool {
 
 // NotifyUser sends a notification to all of a user's connections except one session. It does not block.
 func (s *Service) NotifyUser(user, except string, frame []byte) {
-	s.publish(event{Users: []string{user}, Except: except, Frame: frame})
+	s.publish(online.NoSender, event{Users: []string{user}, Except: except, Frame: frame})
 }
 
 // View returns a user's view of a conversation, or false if they may not read it.
@@ -92,13 +92,14 @@ func (s *Service) UnreadDigest(ctx context.Context, who identity.Identity, id po
 		}
 		slices.SortFunc(unread, func(a, b postdb.Post) int { return a.Seq - b.Seq })
 	}
+	r := s.readerOf(who.User.ID)
 	unread = slices.DeleteFunc(unread, func(post postdb.Post) bool {
-		return post.From.ID == who.User.ID || post.IsQuiet() || s.Privacy.HasBlocked(who.User.ID, post.From.ID)
+		return post.From.ID == who.User.ID || post.IsQuiet() || r.filter.Drops(post.From.ID)
 	})
 	if len(unread) > maxDigestPosts {
 		unread = unread[len(unread)-maxDigestPosts:]
 	}
-	digest := Digest{Conversation: conversationOnWire(found), Posts: postsOnWire(unread, "").Posts}
+	digest := Digest{Conversation: conversationOnWire(found), Posts: r.posts(unread)}
 	all, err := s.store.List(ctx, who.User.ID, maxConversations)
 	for _, c := range all {
 		if c.Kind == postdb.Room && s.mayRead(c.Room, caller.Caller{Identity: who}) != nil {

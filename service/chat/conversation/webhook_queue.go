@@ -19,7 +19,7 @@ func (s *Service) enqueueWebhooks(ctx context.Context, q storage.Querier, posts 
 		if p, ok := post.Tag.(*pendingPost); ok && p.scope.kind == postdb.Room {
 			messages = append(messages, webhook.StoredMessage{
 				Room: p.scope.room, Conversation: int64(post.Conversation), At: post.Time,
-				Message: chatOnWire(postOnWire(post), p.participant), Files: post.Files, Automatic: post.Automatic,
+				Message: chatOnWire(sharedPost(post), p.participant), Files: post.Files, Automatic: post.Automatic,
 			})
 		}
 	}
@@ -39,7 +39,7 @@ func (s *Service) enqueueRevision(ctx context.Context, q storage.Querier, post p
 		Room:         room,
 		Conversation: int64(post.Conversation),
 		At:           time.Now(),
-		Message:      chatOnWire(postOnWire(post), ""),
+		Message:      chatOnWire(sharedPost(post), ""),
 		Files:        post.Files,
 		Automatic:    post.Automatic,
 	}

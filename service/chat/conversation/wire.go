@@ -31,8 +31,13 @@ type postObject struct {
 	Deleted bool  `json:"deleted,omitempty"`
 	// When it was pinned, as Unix time in milliseconds.
 	Pinned int64 `json:"pinned,omitempty"`
-	// User IDs. `*` means everyone. `group:` and an ID names a group, whose members are listed too.
+	// User IDs. `*` means everyone. `group:` and an ID names a group; its members also find their own ID here.
 	Mentions []string `json:"mentions,omitempty"`
+	// Whether it mentions the reader: by ID, through a group that they are in, or with `*`. Never set if they have
+	// blocked its author.
+	Mentioned bool `json:"mentioned,omitempty"`
+	// Set in a system message: `from` has removed this user from the group. `text` says so in English.
+	Removed *identity.User `json:"removed,omitempty"`
 	// Whether a bot or integration sent it.
 	Automatic bool             `json:"automatic,omitempty"`
 	Reactions []reactionObject `json:"reactions,omitempty"`
@@ -85,6 +90,8 @@ type conversationObject struct {
 	Room string `json:"room,omitempty"`
 	// The members, including the caller. Empty for a room.
 	People []identity.User `json:"people"`
+	// For a group, the ID of the member who may remove others: its creator, or their successor.
+	Owner string `json:"owner,omitempty"`
 	// The `seq` of the newest message, or 0 if there is none.
 	Last int `json:"last"`
 	// When it was sent, as Unix time in milliseconds.
@@ -181,7 +188,8 @@ type postsResult struct {
 
 func userOnWire(p person.Person) identity.User { return identity.User{ID: p.ID, Name: p.Name} }
 
-func postOnWire(p postdb.Post) postObject {
+// sharedPost converts a message regardless of who reads it. Clients get it through a [reader].
+func sharedPost(p postdb.Post) postObject {
 	o := postObject{
 		Conversation: p.Conversation.String(),
 		Seq:          p.Seq,
@@ -204,6 +212,9 @@ func postOnWire(p postdb.Post) postObject {
 		o.Reactions = append(o.Reactions, reactionObject(r))
 	}
 	o.Call = callOnWire(p.Call)
+	if p.Removed != nil {
+		o.Removed = new(userOnWire(*p.Removed))
+	}
 	if p.Link != nil {
 		o.Link = &linkObject{URL: p.Link.URL, Title: p.Link.Title, Site: p.Link.Site, Text: p.Link.Text}
 		if p.Link.Key != "" {
@@ -221,14 +232,6 @@ func callOnWire(c *postdb.Call) *callObject {
 	return &callObject{Media: c.Media, State: c.State, Duration: c.Duration.Milliseconds()}
 }
 
-func postsOnWire(posts []postdb.Post, next string) postsResult {
-	result := postsResult{Posts: make([]postObject, 0, len(posts)), Next: next}
-	for _, p := range posts {
-		result.Posts = append(result.Posts, postOnWire(p))
-	}
-	return result
-}
-
 func conversationOnWire(c postdb.Conversation) conversationObject {
 	o := conversationObject{
 		ID:       c.ID.String(),
@@ -236,6 +239,7 @@ func conversationOnWire(c postdb.Conversation) conversationObject {
 		Name:     c.Name,
 		Room:     c.Room,
 		People:   make([]identity.User, 0, len(c.People)),
+		Owner:    c.Owner,
 		Last:     c.Last,
 		LastAt:   caller.Millis(c.LastAt),
 		Changes:  c.Changes,
@@ -259,8 +263,6 @@ func conversationOnWire(c postdb.Conversation) conversationObject {
 	}
 	return o
 }
-
-func postFrame(o postObject) []byte { return noticePost.Frame(postResult{o}) }
 
 // chatOnWire converts a message for clients without conversation support.
 func chatOnWire(o postObject, participant string) objects.Message {

@@ -72,6 +72,7 @@ type Bots struct {
 // botEvent carries a bot's notification between nodes.
 type botEvent struct {
 	Bot   string          `json:"bot"`
+	From  string          `json:"from,omitempty"` // user ID
 	Frame json.RawMessage `json:"frame"`
 }
 
@@ -91,7 +92,7 @@ func New(ctx context.Context, cfg Config) *Bots {
 	}
 	b.events = online.Subscribe(cfg.Hub, kindCommand, func(n botEvent) {
 		for _, c := range cfg.Hub.Of(n.Bot) {
-			c.Send(n.Frame)
+			cfg.Hub.SendFrom(n.From, c, n.Frame)
 		}
 	})
 	rpc.Handle(cfg.Hub.Nodes, kindPresent, func(_ context.Context, _ node.Process, bots []string) ([]string, error) {
@@ -208,7 +209,7 @@ func (b *Bots) hasAccess(bot botdb.Bot, room string, users, inside []string) boo
 }
 
 func (b *Bots) notify(bot string, e commandEvent) {
-	b.events.Publish([]string{bot}, botEvent{bot, noticeCommand.Frame(e)})
+	b.events.Publish([]string{bot}, botEvent{bot, e.From.ID, noticeCommand.Frame(e)})
 }
 
 // connectedLocally filters bots to those connected to this node.

@@ -9,6 +9,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/service/integration/bots/botdb"
 )
 
@@ -168,6 +169,9 @@ func (b *Bots) press(ctx context.Context, c caller.Caller, in pressParams) (call
 		}
 		author, post, err := b.cfg.Author(ctx, in.Conversation, in.Seq)
 		if err != nil {
+			return nil, err
+		}
+		if err := c.May(policy.Write, caller.Target{Recipient: author}); err != nil {
 			return nil, err
 		}
 		command, found, err := b.store.Find(ctx, name)

@@ -31,6 +31,7 @@ func changeEntry(by person.Person, before, after roomdb.Settings) (roomdb.AuditR
 		IdleRoom:     ifChanged(&summary, "idleRoom", before.IdleRoom, after.IdleRoom),
 		TextOnly:     ifChanged(&summary, "textOnly", before.TextOnly, after.TextOnly),
 		Announcement: ifChanged(&summary, "announcement", before.Announcement, after.Announcement),
+		SlowMode:     ifChanged(&summary, "slowMode", before.SlowMode, after.SlowMode),
 		Category:     ifChanged(&summary, "category", before.Category, after.Category),
 		Title:        ifChanged(&summary, "title", before.Title, after.Title),
 		Topic:        ifChanged(&summary, "topic", before.Topic, after.Topic),

@@ -18,6 +18,8 @@ type roomSettingsEvent struct {
 	TextOnly bool `json:"textOnly,omitempty"`
 	// Only hosts and server moderators may post.
 	Announcement bool `json:"announcement,omitempty"`
+	// Slow mode: the seconds that a user must wait between messages, unless they are a host. Absent if disabled.
+	SlowMode int `json:"slowMode,omitempty"`
 }
 
 // A persistent room's client-side settings. Sent on join and on every change.
@@ -34,6 +36,7 @@ func settingsOf(e *entry) roomSettingsEvent {
 		Sounds:       e.Sounds,
 		TextOnly:     e.TextOnly,
 		Announcement: e.Announcement,
+		SlowMode:     e.SlowMode,
 	}
 }
 

@@ -49,6 +49,8 @@ type roomObject struct {
 	TextOnly bool `json:"textOnly,omitempty"`
 	// Only hosts and server moderators may post.
 	Announcement bool `json:"announcement,omitempty"`
+	// Slow mode: the seconds that a user must wait between messages, unless they are a host. Absent if disabled.
+	SlowMode int `json:"slowMode,omitempty"`
 	// Its place in the room list, from 1. Rooms without one come last. See `arrange_rooms`.
 	Position int `json:"position,omitempty"`
 	// The ID of the room's conversation.
@@ -78,6 +80,7 @@ func roomOnWire(e *entry, role string) roomObject {
 		Position:     e.Position,
 		TextOnly:     e.TextOnly,
 		Announcement: e.Announcement,
+		SlowMode:     e.SlowMode,
 		Conversation: e.Conversation.String(),
 		CreatedAt:    e.CreatedAt.UnixMilli(),
 		Role:         role,

@@ -18,6 +18,7 @@ import (
 	"hubbub/internal/task"
 	"hubbub/room"
 	"hubbub/room/live"
+	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/voice/roomcatalog/roomdb"
 	"hubbub/service/voice/voicewhisper"
 )
@@ -77,6 +78,9 @@ type settingsParams struct {
 	TextOnly *bool `json:"textOnly,omitempty"`
 	// Only hosts and server moderators may post.
 	Announcement *bool `json:"announcement,omitempty"`
+	// Slow mode: the seconds that a user must wait between messages, up to 21,600. 0 disables it. Hosts and server
+	// moderators are exempt.
+	SlowMode *int `json:"slowMode,omitempty"`
 }
 
 // createRoom creates a persistent room. It requires an account or access token. An occupied ephemeral room can be made
@@ -409,6 +413,9 @@ func (r *Rooms) apply(in settingsParams, name string, s roomdb.Settings) (roomdb
 	upper := r.cfg.Occupancy.Limit()
 	if upper == 0 {
 		upper = maxRooms
+	}
+	if err := setWithin("slowMode", in.SlowMode, &s.SlowMode, 0, int(postdb.MaxCooldown.Seconds())); err != nil {
+		return s, err
 	}
 	if err := setWithin("keep", in.Keep, &s.Keep, -1, maxRetention); err != nil {
 		return s, err

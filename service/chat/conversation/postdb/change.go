@@ -27,8 +27,13 @@ func (s *Store) Change(ctx context.Context, id ID, who string, change Change) (c
 		if err != nil {
 			return err
 		}
-		if viewer == 0 || before.Kind != Group && (change.Name != nil || len(added) > 0) {
+		if viewer == 0 || before.Kind != Group && (change.Name != nil || len(added)+len(change.Remove) > 0) {
 			return ErrForbidden
+		}
+		if before.Kind == Group {
+			if err := changeMembership(ctx, q, before, who, added, change.Remove); err != nil {
+				return err
+			}
 		}
 		if change.Name != nil {
 			if _, err := q.ExecContext(

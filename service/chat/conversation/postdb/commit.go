@@ -63,12 +63,13 @@ type transaction struct {
 	q     storage.Querier
 	batch batch
 
-	people  map[string]int64 // keys of senders and mentioned users
-	locked  map[ID]*lockedRow
-	members map[reader]bool // membership of senders, except in rooms
-	sent    map[int64]int   // seq by nonce
-	read    map[reader]int
-	files   map[string]filedb.Unattached
+	people    map[string]int64 // keys of senders and mentioned users
+	locked    map[ID]*lockedRow
+	members   map[reader]bool // membership of senders, except in rooms
+	sent      map[int64]int   // seq by nonce
+	read      map[reader]int
+	cooldowns cooldowns
+	files     map[string]filedb.Unattached
 
 	posts, mentions, nonces []any     // rows
 	roomMentions            [][]int64 // room mentions: user, conversation and preceding seq
@@ -100,7 +101,10 @@ func (t *transaction) prepare(ctx context.Context) (err error) {
 	for _, a := range t.batch.drafts {
 		senders = append(senders, a.draft.From)
 		ids[a.draft.Conversation] = true
-		mentioned = append(mentioned, a.draft.Mentions...)
+		mentioned = append(append(mentioned, a.draft.Mentions...), a.draft.Members...)
+		if a.draft.Removed != nil {
+			mentioned = append(mentioned, a.draft.Removed.ID)
+		}
 	}
 	for _, m := range t.batch.readMarks {
 		ids[m.conversation] = true
@@ -112,7 +116,7 @@ func (t *transaction) prepare(ctx context.Context) (err error) {
 		return fmt.Errorf("lock conversations: %w", err)
 	}
 	if len(mentioned) > 0 {
-		others, err := person.FindAll(ctx, t.q, mentioned)
+		others, err := person.FindAll(ctx, t.q, slices.Compact(slices.Sorted(slices.Values(mentioned))))
 		if err != nil {
 			return err
 		}
@@ -124,6 +128,9 @@ func (t *transaction) prepare(ctx context.Context) (err error) {
 	}
 	if err := t.findSent(ctx); err != nil {
 		return fmt.Errorf("read nonces: %w", err)
+	}
+	if t.cooldowns, err = loadCooldowns(ctx, t.q, t.batch.drafts); err != nil {
+		return err
 	}
 	var files []string
 	for _, a := range t.batch.drafts {
@@ -193,15 +200,20 @@ func (t *transaction) assignSeq(a *PendingAppend) outcome {
 	post := Post{
 		Conversation: d.Conversation, From: d.From, Time: d.Time.Truncate(time.Millisecond), Kind: d.Kind, Text: d.Text,
 		Reply: d.Reply, Mentions: d.Mentions, Automatic: d.Automatic, Room: d.Room, Call: d.Call, Tag: d.Tag,
+		Members: d.Members, Removed: d.Removed,
 	}
 	seq, ok := t.sent[a.nonce]
 	if ok && a.nonce != 0 {
 		post.Seq = seq
 		return outcome{post: post, repeated: true}
 	}
+	if err := t.cooldowns.check(d); err != nil {
+		return outcome{err: err}
+	}
 	if post.Files, ok = t.takeFiles(d); !ok {
 		return outcome{err: ErrNoFile}
 	}
+	t.cooldowns.start(d)
 	p.posted = true
 	p.last++
 	p.changes++
@@ -253,12 +265,15 @@ func (t *transaction) markRead(r reader, seq int) { t.read[r] = max(t.read[r], s
 func (t *transaction) addRows(a *PendingAppend, p Post, sender int64, kind Kind) {
 	t.posts = append(t.posts, int64(p.Conversation), p.Seq, p.Change, int64(0), sender, p.Time.UnixMilli(), p.Text,
 		detailsOf(p), quietOf(p))
-	mentioned := keysOf(p.Mentions, t.people)
+	mentioned := keysOf(slices.Concat(p.Mentions, p.Members), t.people)
 	for _, key := range mentioned {
 		t.mentions = append(t.mentions, int64(p.Conversation), key, p.Seq)
 		if kind == Room && key != 0 {
 			t.roomMentions = append(t.roomMentions, []int64{key, int64(p.Conversation), int64(p.Seq) - 1})
 		}
+	}
+	if p.Removed != nil { // so that erasing that user finds the post
+		mentioned = append(mentioned, t.people[p.Removed.ID])
 	}
 	t.entries = append(
 		t.entries,
@@ -289,11 +304,12 @@ func keysOf(mentions []string, people map[string]int64) []int64 {
 		if id == Everyone {
 			key, ok = 0, true
 		}
-		if ok && !slices.Contains(keys, key) {
+		if ok {
 			keys = append(keys, key)
 		}
 	}
-	return keys
+	slices.Sort(keys)
+	return slices.Compact(keys)
 }
 
 const (
@@ -337,6 +353,9 @@ func (t *transaction) insert(ctx context.Context) error {
 		if err := filedb.Attach(ctx, t.q, p.Files, int64(p.Conversation), p.Seq, p.retained); err != nil {
 			return err
 		}
+	}
+	if err := t.cooldowns.store(ctx, t.q); err != nil {
+		return err
 	}
 	return t.update(ctx)
 }

@@ -77,6 +77,7 @@ type Conversation struct {
 	Name    string          // of a group
 	Room    string          // the room's name, for Room
 	People  []person.Person // members of Direct and Group, including the viewer
+	Owner   string          // the ID of the member who may remove others from a Group
 	Last    int             // seq of the newest post, or 0
 	LastAt  time.Time
 	Changes int // increases with each new or changed post
@@ -104,16 +105,19 @@ type Post struct {
 	Reply        int // seq of the post replied to, or 0
 	Edited       time.Time
 	Deleted      bool
-	Mentions     []string // user IDs, or Everyone
-	Automatic    bool     // sent by a bot or integration
-	Reactions    []Reaction
-	Room         string // the room that a whisper was sent from
-	Call         *Call
-	Files        []filedb.File
-	Link         *Link     // preview of the first URL in the text
-	NoLink       bool      // the preview was removed
-	Pinned       time.Time // when it was pinned; zero: it is not
-	Tag          any       // Draft.Tag; set only for Config callbacks
+	Mentions     []string // user IDs, user groups, or Everyone
+	// Members are the users mentioned through a user group. They are only indexed, so a post that was read has none.
+	Members   []string
+	Removed   *person.Person // the member whose removal from a group the post records
+	Automatic bool           // sent by a bot or integration
+	Reactions []Reaction
+	Room      string // the room that a whisper was sent from
+	Call      *Call
+	Files     []filedb.File
+	Link      *Link     // preview of the first URL in the text
+	NoLink    bool      // the preview was removed
+	Pinned    time.Time // when it was pinned; zero: it is not
+	Tag       any       // Draft.Tag; set only for Config callbacks
 	// Spoken is the line of a recording's transcript that a search has found.
 	Spoken *filedb.Line
 }
@@ -167,6 +171,9 @@ type Draft struct {
 	Text         string
 	Reply        int
 	Mentions     []string
+	Members      []string       // as in Post
+	Removed      *person.Person // as in Post
+	Cooldown     Cooldown
 	Automatic    bool // sent by a bot or integration
 	Room         string
 	Nonce        string // optional idempotency key, per sender
@@ -202,6 +209,7 @@ type Search struct {
 type Change struct {
 	Name   *string         // of a group
 	Add    []person.Person // to a group
+	Remove []string        // user IDs, from a group
 	Notify Notify
 	Leave  bool
 }

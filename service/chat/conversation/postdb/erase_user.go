@@ -158,6 +158,9 @@ func (s *Store) eraseUser(ctx context.Context, key int64, transactions int) erro
 		); err != nil {
 			return err
 		}
+		if _, err := q.ExecContext(ctx, `DELETE FROM removed_members WHERE person = $1`, key); err != nil {
+			return err
+		}
 		_, err := q.ExecContext(ctx, `DELETE FROM forgotten WHERE person = $1`, key)
 		return err
 	})
@@ -183,11 +186,20 @@ func (s *Store) eraseMentions(ctx context.Context, q storage.Querier, key int64,
 		return err
 	}
 	return s.reviseAll(ctx, q, hits, func(p *stored) error {
-		keys, err := setMentions(ctx, q, p,
-			slices.DeleteFunc(slices.Clone(p.Mentions), func(m string) bool { return m == id }))
+		if p.Removed != nil { // it names the user
+			if err := clearContent(ctx, q, p); err != nil {
+				return err
+			}
+		}
+		keys, err := mentionedKeys(ctx, q, p)
 		if err != nil {
 			return err
 		}
+		keys = slices.DeleteFunc(keys, func(other int64) bool { return other == key })
+		if _, err := indexMentions(ctx, q, p, keys); err != nil {
+			return err
+		}
+		p.Mentions = slices.DeleteFunc(p.Mentions, func(m string) bool { return m == id })
 		return s.reindex(ctx, q, p, keys)
 	})
 }

@@ -7,7 +7,58 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
+	"hubbub/service/user/privacy"
 )
+
+// SelectBlock returns a query that finds a user's block of another. user is an SQL expression for a key, and other for
+// an ID. It is the database's counterpart of package online's Filter.
+func SelectBlock(user, other string) string { return selectBlocks(user) + ` AND b.subject = ` + other }
+
+func selectBlocks(user string) string {
+	return `SELECT 1 FROM people u CROSS JOIN records b WHERE u.key = ` + user + ` AND b.kind = '` +
+		string(privacy.KindBlock) + `' AND b.owner = u.id AND b.value <> ''`
+}
+
+// notFromBlocked returns the condition that user has not blocked the sender of the post that a row of table refers to.
+// Most users have blocked nobody, which spares the lookup of each post.
+func notFromBlocked(user, table string) string {
+	return `(NOT EXISTS (` + selectBlocks(user) + `) OR NOT EXISTS (` + SelectBlock(user,
+		`(SELECT s.id FROM posts o JOIN people s ON s.key = o.sender
+			WHERE o.conversation = `+table+`.conversation AND o.seq = `+table+`.seq)`) + `))`
+}
+
+// mentionedKeys returns the keys of the users whom a post mentions, also through user groups.
+func mentionedKeys(ctx context.Context, q storage.Querier, p *stored) ([]int64, error) {
+	keys, err := queryInts(ctx, q, `SELECT person FROM mentions WHERE conversation = $1 AND seq = $2`,
+		int64(p.Conversation), p.Seq)
+	if err != nil {
+		return nil, fmt.Errorf("read mentions: %w", err)
+	}
+	return keys, nil
+}
+
+// indexMentions replaces the keys of the users whom a post mentions, and returns the earlier ones.
+func indexMentions(ctx context.Context, q storage.Querier, p *stored, keys []int64) (before []int64, err error) {
+	if before, err = mentionedKeys(ctx, q, p); err != nil {
+		return nil, err
+	}
+	if _, err := q.ExecContext(
+		ctx, `DELETE FROM mentions WHERE conversation = $1 AND seq = $2`, int64(p.Conversation), p.Seq,
+	); err != nil {
+		return nil, fmt.Errorf("remove mentions: %w", err)
+	}
+	if err := removeEditMentions(ctx, q, p, before, keys); err != nil {
+		return nil, err
+	}
+	var rows []any
+	for _, key := range keys {
+		rows = append(rows, int64(p.Conversation), key, p.Seq)
+	}
+	if err := storage.Insert(ctx, q, insertMentions, columnsOf(3), rows); err != nil {
+		return nil, fmt.Errorf("insert mentions: %w", err)
+	}
+	return before, nil
+}
 
 // addEditMentions makes a post unread again for users whom an edit mentions for the first time, and adds a room to
 // their list. The key 0 means everyone.
@@ -37,6 +88,9 @@ func addEditMentions(ctx context.Context, q storage.Querier, p *stored, mentione
 
 // removeEditMentions undoes addEditMentions for users who are no longer mentioned.
 func removeEditMentions(ctx context.Context, q storage.Querier, p *stored, before, now []int64) error {
+	if len(before) > 0 && len(now) == 0 {
+		before = []int64{0} // one statement for all
+	}
 	for _, key := range before {
 		if slices.Contains(now, key) {
 			continue
@@ -65,7 +119,8 @@ func follow(ctx context.Context, q storage.Querier, mentioned [][]int64) error {
 	return nil
 }
 
-// UnreadMentions returns the newest unread posts that mention a user, including through an edit, oldest first.
+// UnreadMentions returns the newest unread posts that mention a user, including through an edit, oldest first. It omits
+// those of blocked users.
 func (s *Store) UnreadMentions(ctx context.Context, c Conversation, who string, limit int) ([]Post, error) {
 	var posts []stored
 	err := s.cfg.DB.Read(ctx, func(q storage.Querier) error {
@@ -76,8 +131,10 @@ func (s *Store) UnreadMentions(ctx context.Context, c Conversation, who string, 
 		hits, err := collect(
 			ctx,
 			q,
-			`SELECT 0, conversation, seq FROM mentions WHERE conversation = $1 AND person IN (0, $2) AND seq > $3
-			UNION SELECT 0, conversation, seq FROM recalls WHERE conversation = $1 AND person = $2 AND read_seq = $3 ORDER BY seq DESC LIMIT $4`,
+			`SELECT 0, conversation, seq FROM mentions n WHERE conversation = $1 AND person IN (0, $2) AND seq > $3
+				AND `+notFromBlocked("$2", "n")+`
+			UNION SELECT 0, conversation, seq FROM recalls r WHERE conversation = $1 AND person = $2 AND read_seq = $3
+				AND `+notFromBlocked("$2", "r")+` ORDER BY seq DESC LIMIT $4`,
 			int64(c.ID),
 			key,
 			c.Read,

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"hubbub/internal/storage"
+	"hubbub/internal/storage/person"
 	"hubbub/service/chat/files/filedb"
 )
 
@@ -23,10 +24,17 @@ type details struct {
 	Program  bool         `json:"program,omitempty"` // Post.Automatic
 	Call     *callDetails `json:"call,omitempty"`
 
+	Removed *removedDetails `json:"removed,omitempty"`
+
 	Files  []filedb.File `json:"files,omitempty"`
 	Link   *Link         `json:"link,omitempty"`
 	NoLink bool          `json:"nolink,omitempty"`
 	Pinned int64         `json:"pinned,omitempty"` // Unix ms
+}
+
+type removedDetails struct {
+	ID   string `json:"id"`
+	Name string `json:"name"`
 }
 
 type callDetails struct {
@@ -52,6 +60,9 @@ func detailsOf(p Post) string {
 	}
 	if p.Call != nil {
 		d.Call = &callDetails{p.Call.Media, p.Call.State, p.Call.Duration.Milliseconds()}
+	}
+	if p.Removed != nil {
+		d.Removed = &removedDetails{p.Removed.ID, p.Removed.Name}
 	}
 	return asJSON(d)
 }
@@ -95,6 +106,9 @@ func (p *Post) setDetails(text string) error {
 	}
 	if d.Edited != 0 {
 		p.Edited = time.UnixMilli(d.Edited)
+	}
+	if d.Removed != nil {
+		p.Removed = &person.Person{ID: d.Removed.ID, Name: d.Removed.Name}
 	}
 	if d.Call != nil {
 		p.Kind = KindCall

@@ -16,13 +16,14 @@ import (
 // maxReactionUsers is how many users a Reaction lists.
 const maxReactionUsers = 100
 
-// Edit replaces a post's text. by must be the author. newMentions are the users mentioned for the first time.
+// Edit replaces a post's text. by must be the author. members are as in [Post]. newMentions are the users mentioned
+// for the first time.
 func (s *Store) Edit(
-	ctx context.Context, id ID, seq int, by, text string, mentions []string,
+	ctx context.Context, id ID, seq int, by, text string, mentions []string, members ...string,
 ) (p Post, newMentions []string, err error) {
 	err = s.cfg.DB.Write(ctx, func(q storage.Querier) (err error) {
 		p, err = s.revise(ctx, q, id, seq, func(p *stored) (changed bool, err error) {
-			if p.From.ID != by || p.Kind != KindText {
+			if p.From.ID != by || p.Kind != KindText || p.Removed != nil {
 				return false, ErrForbidden
 			}
 			if text == "" && len(p.Files) == 0 {
@@ -32,17 +33,21 @@ func (s *Store) Edit(
 			if p.Link != nil && !strings.Contains(p.Text, p.Link.URL) {
 				p.Link = nil
 			}
-			before := p.Mentions
-			keys, err := setMentions(ctx, q, p, mentions)
+			all := slices.Concat(mentions, members)
+			people, err := person.FindAll(ctx, q, all)
 			if err != nil {
 				return false, err
 			}
-			newMentions = slices.DeleteFunc(slices.Clone(mentions),
-				func(user string) bool { return slices.Contains(before, user) || user == by })
-			people, err := person.FindAll(ctx, q, newMentions)
+			keys := keysOf(all, people)
+			before, err := indexMentions(ctx, q, p, keys)
 			if err != nil {
 				return false, err
 			}
+			newMentions = slices.DeleteFunc(all, func(user string) bool {
+				return user == by || slices.Contains(p.Mentions, user) ||
+					people[user] != 0 && slices.Contains(before, people[user])
+			})
+			p.Mentions = mentions
 			if err := addEditMentions(ctx, q, p, keysOf(newMentions, people)); err != nil {
 				return false, err
 			}
@@ -149,8 +154,10 @@ func clearContent(ctx context.Context, q storage.Querier, p *stored) error {
 			return fmt.Errorf("remove reactions: %w", err)
 		}
 	}
-	if _, err := setMentions(ctx, q, p, nil); err != nil {
-		return err
+	if len(p.Mentions) > 0 {
+		if _, err := indexMentions(ctx, q, p, nil); err != nil {
+			return err
+		}
 	}
 	if len(p.Files) > 0 {
 		if err := filedb.Release(ctx, q, int64(p.Conversation), p.Seq, p.Seq); err != nil {
@@ -170,33 +177,6 @@ func clearContent(ctx context.Context, q storage.Querier, p *stored) error {
 		Deleted:      true,
 	}
 	return nil
-}
-
-// setMentions replaces a post's mentions and returns their keys.
-func setMentions(ctx context.Context, q storage.Querier, p *stored, mentions []string) (keys []int64, err error) {
-	people, err := person.FindAll(ctx, q, slices.Concat(mentions, p.Mentions))
-	if err != nil {
-		return nil, err
-	}
-	for _, key := range keysOf(p.Mentions, people) {
-		if _, err := q.ExecContext(ctx, `DELETE FROM mentions WHERE conversation = $1 AND person = $2 AND seq = $3`,
-			int64(p.Conversation), key, p.Seq); err != nil {
-			return nil, fmt.Errorf("remove mention: %w", err)
-		}
-	}
-	keys = keysOf(mentions, people)
-	if err := removeEditMentions(ctx, q, p, keysOf(p.Mentions, people), keys); err != nil {
-		return nil, err
-	}
-	p.Mentions = mentions
-	var rows []any
-	for _, key := range keys {
-		rows = append(rows, int64(p.Conversation), key, p.Seq)
-	}
-	if err := storage.Insert(ctx, q, insertMentions, columnsOf(3), rows); err != nil {
-		return nil, fmt.Errorf("insert mentions: %w", err)
-	}
-	return keys, nil
 }
 
 // reindex updates a post's index entry.

@@ -203,14 +203,21 @@ func (w *sweeper) resumeErasures(ctx context.Context) error {
 	return err
 }
 
-// expireNonces deletes old nonces from one partition per sweep. Nonces are hashes, so the partitions are even.
+// expireNonces deletes old nonces and cooldowns from one partition per sweep. Their keys are hashes, so the partitions
+// are even.
 func (w *sweeper) expireNonces(ctx context.Context) error {
 	const bits = 57 // of 63
 	first := w.nonces << bits
 	w.nonces = (w.nonces + 1) % (1 << (63 - bits))
 	return w.store.cfg.DB.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `DELETE FROM sent WHERE key BETWEEN $1 AND $2 AND day < $3`, first,
-			first+(1<<bits-1), today()-nonceDays)
+		last := first + (1<<bits - 1)
+		_, err := q.ExecContext(ctx, `DELETE FROM sent WHERE key BETWEEN $1 AND $2 AND day < $3`, first, last,
+			today()-nonceDays)
+		if err != nil {
+			return err
+		}
+		_, err = q.ExecContext(ctx, `DELETE FROM cooldowns WHERE key BETWEEN $1 AND $2 AND at < $3`, first, last,
+			time.Now().Add(-MaxCooldown).UnixMilli())
 		return err
 	})
 }

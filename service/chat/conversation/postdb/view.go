@@ -12,14 +12,17 @@ import (
 const maxListed = 500
 
 // selectView selects a conversation as member m sees it. Counts of mentions and quiet posts stop at 1000. The last
-// three columns are the highest expired seq, the quiet posts, and the edit mentions.
-const selectView = `SELECT c.id, c.kind, c.name, c.last_seq, c.last_at, c.changes, c.keep,
+// three columns are the highest expired seq, the quiet posts, and the edit mentions. Mentions by blocked users do not
+// count.
+var selectView = `SELECT c.id, c.kind, c.name, c.last_seq, c.last_at, c.changes, c.keep,
 	COALESCE(m.read_seq, c.last_seq), COALESCE(m.notify, CASE c.kind WHEN 'room' THEN 'mentions' ELSE 'all' END), COALESCE(m.person, 0),
 	(SELECT count(*) FROM (SELECT DISTINCT n.seq FROM mentions n
-		WHERE n.conversation = c.id AND n.person IN (0, m.person) AND n.seq > m.read_seq LIMIT 1000) AS unread),
+		WHERE n.conversation = c.id AND n.person IN (0, m.person) AND n.seq > m.read_seq
+		AND ` + notFromBlocked("m.person", "n") + ` LIMIT 1000) AS unread),
 	CASE WHEN c.keep > 0 THEN COALESCE((SELECT p.seq FROM posts p WHERE p.conversation = c.id ORDER BY p.seq LIMIT 1) - 1, c.last_seq) ELSE 0 END,
 	(SELECT count(*) FROM (SELECT 1 FROM posts q WHERE q.conversation = c.id AND q.quiet = 1 AND q.seq > m.read_seq LIMIT 1000) AS quiet),
-	(SELECT count(*) FROM recalls r WHERE r.conversation = c.id AND r.person = m.person AND r.read_seq = m.read_seq)
+	(SELECT count(*) FROM recalls r WHERE r.conversation = c.id AND r.person = m.person AND r.read_seq = m.read_seq
+		AND ` + notFromBlocked("m.person", "r") + `)
 	FROM conversations c `
 
 // Get returns a user's view of a conversation, and whether they are a member or follow the room.
@@ -118,19 +121,31 @@ func loadViews(
 	err = storage.Each(
 		ctx,
 		q,
-		`SELECT m.conversation, u.id, u.name, u.guest FROM members m JOIN people u ON u.key = m.person
+		`SELECT m.conversation, u.id, u.name, u.guest, m.person = CASE c.owner WHEN 0 THEN c.maker ELSE c.owner END
+		FROM members m JOIN people u ON u.key = m.person JOIN conversations c ON c.id = m.conversation
 		WHERE m.conversation IN `+placeholders+` ORDER BY m.conversation, m.person`,
 		args,
 		func(scan func(...any) error) error {
 			var id ID
 			var p person.Person
-			err := scan(&id, &p.ID, &p.Name, &p.Guest)
-			all[at[id]].People = append(all[at[id]].People, p)
-			return err
+			var owns bool
+			if err := scan(&id, &p.ID, &p.Name, &p.Guest, &owns); err != nil {
+				return err
+			}
+			c := &all[at[id]]
+			if c.People = append(c.People, p); owns && c.Kind == Group {
+				c.Owner = p.ID
+			}
+			return nil
 		},
 	)
 	if err != nil {
 		return nil, nil, fmt.Errorf("read members: %w", err)
+	}
+	for i, c := range all {
+		if c.Kind == Group && c.Owner == "" {
+			all[i].Owner = successorAmong(c.People)
+		}
 	}
 	return all, viewers, nil
 }

@@ -11,7 +11,6 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/service/chat/conversation/postdb"
-	"hubbub/service/user/privacy"
 )
 
 // Limits per account and per device. The oldest entry is evicted.
@@ -189,7 +188,7 @@ type Post struct {
 // fromRecipients selects the devices of users who have not read a message and want notifications for it. It scans all
 // members only if the message mentions everyone: SQLite starts with the left table of a CROSS JOIN
 // (https://sqlite.org/lang_select.html).
-const fromRecipients = ` FROM (
+var fromRecipients = ` FROM (
 		SELECT person FROM members WHERE conversation = $1 AND notify = 'all' AND read_seq < $2
 		UNION SELECT m.person FROM mentions n CROSS JOIN members m WHERE n.conversation = $1 AND n.seq = $2
 			AND m.person = n.person AND m.conversation = n.conversation AND m.notify = 'mentions' AND m.read_seq < $2
@@ -197,11 +196,7 @@ const fromRecipients = ` FROM (
 			AND m.conversation = n.conversation AND m.notify = 'mentions' AND m.read_seq < $2) AS m
 	JOIN push_devices d ON d.person = m.person JOIN conversations c ON c.id = $1
 	WHERE c.keep <> 0 AND m.person <> COALESCE((SELECT key FROM people WHERE id = $3), 0)
-	AND NOT EXISTS (` + selectBlock + `$3)`
-
-// selectBlock finds member m's block of a user, whose ID completes it.
-const selectBlock = `SELECT 1 FROM people u JOIN records b ON b.owner = u.id
-	WHERE u.key = m.person AND b.kind = '` + string(privacy.KindBlock) + `' AND b.value <> '' AND b.subject = `
+	AND NOT EXISTS (` + postdb.SelectBlock("m.person", "$3") + `)`
 
 // Announce schedules pushes for an unread message and reports whether there are any recipients.
 func (s *Store) Announce(ctx context.Context, p Post, due, until time.Time) (found bool, err error) {
@@ -238,7 +233,7 @@ func (s *Store) AnnounceMention(
 			err := do(`WITH concerned AS (SELECT d.device, m.conversation FROM push_devices d
 					JOIN members m ON m.person = d.person JOIN conversations c ON c.id = m.conversation
 					WHERE m.conversation = $1 AND c.keep <> 0 AND m.notify <> 'nothing' AND m.person <> COALESCE((SELECT key FROM people WHERE id = $2), 0)
-					AND NOT EXISTS (`+selectBlock+`$2)
+					AND NOT EXISTS (`+postdb.SelectBlock("m.person", "$2")+`)
 					AND (CAST($3 AS TEXT) = '`+postdb.Everyone+`' OR m.person = (SELECT key FROM people WHERE id = CAST($3 AS TEXT))))
 				INSERT INTO pushes (device, conversation, call, seq, over, due_at, attempts, shown, until)
 				SELECT device, conversation, '', CAST($4 AS INTEGER), '', CAST($5 AS BIGINT), 0, 0, CAST($6 AS BIGINT) FROM concerned WHERE true

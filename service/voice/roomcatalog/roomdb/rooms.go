@@ -38,6 +38,7 @@ type Settings struct {
 	Position     int    // in the room list, from 1; 0: not arranged
 	TextOnly     bool
 	Announcement bool // only hosts post
+	SlowMode     int  // seconds between a user's messages; 0 disables it
 }
 
 // Room is a persistent room.

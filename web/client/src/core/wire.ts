@@ -345,6 +345,8 @@ export interface Conversation {
   readonly room?: string;
   /** The members, including the caller. Empty for a room. */
   readonly people: readonly User[];
+  /** For a group, the ID of the member who may remove others: its creator, or their successor. */
+  readonly owner?: string;
   /** The `seq` of the newest message, or 0 if there is none. */
   readonly last: number;
   /** When it was sent, as Unix time in milliseconds. */
@@ -673,6 +675,11 @@ export interface LastingRoom {
   readonly textOnly?: true;
   /** Only hosts and server moderators may post. */
   readonly announcement?: true;
+  /**
+   * Slow mode: the seconds that a user must wait between messages, unless they are a host. Absent
+   * if disabled.
+   */
+  readonly slowMode?: number;
   /** Its place in the room list, from 1. Rooms without one come last. See `arrange_rooms`. */
   readonly position?: number;
   /** The ID of the room's conversation. */
@@ -1132,9 +1139,20 @@ export interface Post {
   /** When it was pinned, as Unix time in milliseconds. */
   readonly pinned?: number;
   /**
-   * User IDs. `*` means everyone. `group:` and an ID names a group, whose members are listed too.
+   * User IDs. `*` means everyone. `group:` and an ID names a group; its members also find their own
+   * ID here.
    */
   readonly mentions?: readonly string[];
+  /**
+   * Whether it mentions the reader: by ID, through a group that they are in, or with `*`. Never set
+   * if they have blocked its author.
+   */
+  readonly mentioned?: true;
+  /**
+   * Set in a system message: `from` has removed this user from the group. `text` says so in
+   * English.
+   */
+  readonly removed?: User;
   /** Whether a bot or integration sent it. */
   readonly automatic?: true;
   readonly reactions?: readonly Reaction[];
@@ -1195,6 +1213,13 @@ export interface Provider {
   readonly issuer: string;
   /** The provider was unavailable at the last check. It may have recovered since. */
   readonly away?: true;
+}
+
+export interface PurgeResult {
+  /** The number of deleted messages. */
+  readonly deleted: number;
+  /** The limit of 1,000 per request was reached. Repeat the request for the rest. */
+  readonly more?: true;
 }
 
 /** The keys of a push subscription, in base64url. */
@@ -1287,6 +1312,45 @@ export interface RenewResult {
   readonly expires?: number;
 }
 
+/** The acknowledgment of a report. */
+export interface ReportReceipt {
+  /** The report's ID. Reporting the same again returns the same ID. */
+  readonly id: string;
+}
+
+/** A copy of a message, as it was when it was reported. */
+export interface ReportedMessage {
+  /** Absent in an ephemeral room. */
+  readonly conversation?: string;
+  readonly seq: number;
+  /** Unix time in milliseconds. */
+  readonly time: number;
+  readonly text: string;
+  /** The names of its files. Their content is not copied. */
+  readonly files?: readonly string[];
+}
+
+export interface ReportsChangedEvent {
+  /** The report's ID. */
+  readonly report: string;
+  readonly state: "open" | "resolved";
+  readonly room?: string;
+}
+
+export interface ReportsResult {
+  /** Newest first. */
+  readonly reports: readonly UserReport[];
+  /** The number of open reports in all pages, whatever `state` is. */
+  readonly open: number;
+  /** Pass it as `before` for older reports. Absent on the last page. */
+  readonly next?: string;
+}
+
+/** A report after it was resolved. */
+export interface ResolvedReport {
+  readonly report: UserReport;
+}
+
 /** The new value of each changed setting. */
 export interface RoomChanges {
   /** The display name. */
@@ -1326,6 +1390,11 @@ export interface RoomChanges {
   readonly textOnly?: boolean;
   /** Only hosts and server moderators may post. */
   readonly announcement?: boolean;
+  /**
+   * Slow mode: the seconds that a user must wait between messages, up to 21,600. 0 disables it.
+   * Hosts and server moderators are exempt.
+   */
+  readonly slowMode?: number;
 }
 
 export interface RoomEvent {
@@ -1433,6 +1502,11 @@ export interface RoomSettingsEvent {
   readonly textOnly?: true;
   /** Only hosts and server moderators may post. */
   readonly announcement?: true;
+  /**
+   * Slow mode: the seconds that a user must wait between messages, unless they are a host. Absent
+   * if disabled.
+   */
+  readonly slowMode?: number;
 }
 
 /** A room with all its participants. */
@@ -1711,6 +1785,28 @@ export interface UserGroup {
   readonly members: number;
   /** The value of the OIDC role claim that it follows. Only server moderators get it. */
   readonly oidc?: string;
+}
+
+/** A report of a message or a user. */
+export interface UserReport {
+  readonly id: string;
+  /** Unix time in milliseconds. */
+  readonly time: number;
+  readonly state: "open" | "resolved";
+  /** The reported user, or the author of the reported message. */
+  readonly user: User;
+  /** Only server moderators see it. Absent if that account was deleted. */
+  readonly reporter?: User;
+  /** Empty if the reporter's account was deleted. */
+  readonly reason: string;
+  /** Absent for a report from outside a room, such as from a direct conversation. */
+  readonly room?: string;
+  /** Absent for a report of a user. */
+  readonly message?: ReportedMessage;
+  readonly outcome?: "actioned" | "dismissed";
+  readonly resolvedBy?: User;
+  /** Unix time in milliseconds. */
+  readonly resolvedAt?: number;
 }
 
 /** The caller's own status and restrictions, shared by their devices. */
@@ -2690,6 +2786,11 @@ export interface Methods {
       readonly textOnly?: boolean | null;
       /** Only hosts and server moderators may post. */
       readonly announcement?: boolean | null;
+      /**
+       * Slow mode: the seconds that a user must wait between messages, up to 21,600. 0 disables it.
+       * Hosts and server moderators are exempt.
+       */
+      readonly slowMode?: number | null;
     };
     readonly result: RoomResult;
   };
@@ -2735,6 +2836,11 @@ export interface Methods {
       readonly textOnly?: boolean | null;
       /** Only hosts and server moderators may post. */
       readonly announcement?: boolean | null;
+      /**
+       * Slow mode: the seconds that a user must wait between messages, up to 21,600. 0 disables it.
+       * Hosts and server moderators are exempt.
+       */
+      readonly slowMode?: number | null;
     };
     readonly result: RoomResult;
   };
@@ -2830,7 +2936,10 @@ export interface Methods {
     };
     readonly result: ConversationResult;
   };
-  /** Renames a group, adds members, leaves a conversation, or sets its notification level. */
+  /**
+   * Renames a group, adds or removes members, leaves a conversation, or sets its notification
+   * level.
+   */
   readonly change_conversation: {
     readonly params: {
       readonly conversation: string;
@@ -2838,6 +2947,11 @@ export interface Methods {
       readonly name?: string | null;
       /** User IDs to add to a group. */
       readonly add?: readonly string[] | null;
+      /**
+       * User IDs to remove from a group. It is for the group's `owner`, who alone can add them
+       * again.
+       */
+      readonly remove?: readonly string[] | null;
       /** Which messages trigger notifications. */
       readonly notify?: "all" | "mentions" | "nothing" | null;
       readonly leave?: boolean | null;
@@ -2890,12 +3004,15 @@ export interface Methods {
       /** The message's sequence number. */
       readonly seq: number;
       readonly text: string;
-      /** User IDs. Room hosts can use `*` for everyone. */
+      /** User IDs, or `group:` and a group's ID. Room hosts can use `*` for everyone. */
       readonly mentions?: readonly string[] | null;
     };
     readonly result: ChangedPost;
   };
-  /** Deletes one of the caller's messages. Room hosts can delete any message. */
+  /**
+   * Deletes one of the caller's messages. Room hosts can delete any message, unless its author
+   * ranks above them.
+   */
   readonly delete: {
     readonly params: {
       readonly conversation: string;
@@ -2903,6 +3020,22 @@ export interface Methods {
       readonly seq: number;
     };
     readonly result: ChangedPost;
+  };
+  /**
+   * Deletes a user's recent messages in rooms with their files, and the user's reactions to
+   * messages of that period. It is for a room's hosts and server moderators, unless the user ranks
+   * above them.
+   */
+  readonly purge_messages: {
+    readonly params: {
+      /** The author's user ID. */
+      readonly user: string;
+      /** A persistent room. Without it, all rooms, which is for server moderators. */
+      readonly room?: string | null;
+      /** Unix time in milliseconds. A time more than 7 days ago counts as 7 days ago. */
+      readonly since: number;
+    };
+    readonly result: PurgeResult;
   };
   /** Adds or removes an emoji reaction. A message can have up to 20 distinct emoji. */
   readonly react: {
@@ -3349,6 +3482,53 @@ export interface Methods {
     };
     readonly result: Translation;
   };
+  /**
+   * Reports a message or a user to the moderators. It stores a copy of the message. The reported
+   * user learns nothing of it.
+   */
+  readonly report: {
+    readonly params: {
+      /**
+       * The conversation that the message is in, or in which the user was met. Defaults to the
+       * current room.
+       */
+      readonly conversation?: string | null;
+      /** The message to report. */
+      readonly seq?: number | null;
+      /** The ID of the user to report. With `seq`, it must be the message's author. */
+      readonly user?: string | null;
+      /** 1 to 500 characters. */
+      readonly reason: string;
+    };
+    readonly result: ReportReceipt;
+  };
+  /**
+   * Returns the queue of reports: all for server moderators, and a persistent room's for its hosts.
+   * It never contains reports about the caller.
+   */
+  readonly reports: {
+    readonly params: {
+      /** Only reports from this room. Hosts must name it. */
+      readonly room?: string | null;
+      /** Defaults to `open`. */
+      readonly state?: "open" | "resolved" | null;
+      /** Only reports older than the one with this ID. */
+      readonly before?: string | null;
+      /** The page size, 1 to 50 (the default). */
+      readonly limit?: number | null;
+    };
+    readonly result: ReportsResult;
+  };
+  /** Closes a report that the caller may review. It does nothing to the message or the user. */
+  readonly resolve_report: {
+    readonly params: {
+      /** The report's ID. */
+      readonly report: string;
+      /** Whether something was done about it. */
+      readonly outcome: "actioned" | "dismissed";
+    };
+    readonly result: ResolvedReport;
+  };
 }
 
 /** The params of each server notification, by name. */
@@ -3438,4 +3618,9 @@ export interface Notices {
   readonly phone_call: PhoneCall;
   /** Another of the user's devices changed the quiet hours. */
   readonly quiet_hours: QuietEvent;
+  /**
+   * A report that the user may review was made or resolved. `reports` returns it, and the number of
+   * open ones.
+   */
+  readonly reports_changed: ReportsChangedEvent;
 }

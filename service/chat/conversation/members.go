@@ -1,0 +1,163 @@
+package conversation
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/online"
+	"hubbub/api/wire"
+	"hubbub/internal/policy"
+	"hubbub/service/chat/conversation/postdb"
+)
+
+type changeParams struct {
+	Conversation string `json:"conversation"`
+	// The group's new name.
+	Name *string `json:"name,omitempty"`
+	// User IDs to add to a group.
+	Add []string `json:"add,omitempty"`
+	// User IDs to remove from a group. It is for the group's `owner`, who alone can add them again.
+	Remove []string `json:"remove,omitempty"`
+	// Which messages trigger notifications.
+	Notify postdb.Notify `json:"notify,omitempty" enum:"all,mentions,nothing"`
+	Leave  bool          `json:"leave,omitempty"`
+}
+
+// Escalation implements [caller.Escalating].
+func (in changeParams) Escalation(caller.Caller) policy.Action {
+	if len(in.Remove) > 0 {
+		return policy.RemoveFromGroupChat
+	}
+	if in.Name != nil || len(in.Add) > 0 {
+		return policy.Write
+	}
+	return ""
+}
+
+// change renames a group, adds or removes members, leaves a conversation, or sets its notification level.
+func (s *Service) change(ctx context.Context, c caller.Caller, in changeParams) (caller.Continuation, error) {
+	id, err := parseID(in.Conversation)
+	if err != nil {
+		return nil, err
+	}
+	name, add := "", in.Add
+	if in.Name != nil {
+		name = *in.Name
+	}
+	if err := checkGroup(name, add); err != nil {
+		return nil, err
+	}
+	if err := in.checkRemoval(c.User.ID); err != nil {
+		return nil, err
+	}
+	for _, user := range add {
+		if err := c.May(policy.Whisper, caller.Target{Recipient: user}); err != nil {
+			return nil, err
+		}
+	}
+	if err := s.admit(c, name); err != nil {
+		return nil, err
+	}
+	return func() (any, error) {
+		before, err := s.find(ctx, c, id)
+		if err != nil {
+			return nil, err
+		}
+		regroups := in.Name != nil || len(add)+len(in.Remove) > 0
+		if before.Kind != postdb.Group && regroups {
+			return nil, wire.Invalid("only groups can be renamed or have members added or removed")
+		}
+		with, err := s.resolveUsers(ctx, add)
+		if err != nil {
+			return nil, err
+		}
+		change := postdb.Change{Name: in.Name, Add: with, Remove: in.Remove, Notify: in.Notify, Leave: in.Leave}
+		now, err := s.store.Change(ctx, id, c.User.ID, change)
+		if err != nil {
+			return nil, toProtocolError(err)
+		}
+		one := []postdb.Conversation{now}
+		if err := s.store.AddLatest(ctx, one); err != nil {
+			return nil, err
+		}
+		now = one[0]
+		switch {
+		case now.Kind == postdb.Group && (regroups || change.Leave):
+			s.notifyMembers(ctx, now, slices.Concat(scopeOf(before).users, scopeOf(now).users))
+			s.announceRemovals(ctx, c, before, now, in.Remove)
+		case change.Leave:
+			s.publish(online.NoSender, event{Conversation: id, Users: []string{c.User.ID}, Frame: leftFrame(id)})
+		}
+		return conversationResult{conversationOnWire(now)}, nil
+	}, nil
+}
+
+// leftFrame notifies a user that they are no longer in a conversation.
+func leftFrame(id postdb.ID) []byte {
+	return noticeGone.Frame(goneEvent{goneObject{ID: id.String(), Left: true}})
+}
+
+// notifyMembers sends each user their own view of a changed group.
+func (s *Service) notifyMembers(ctx context.Context, c postdb.Conversation, users []string) {
+	for _, user := range union(users...) {
+		view, member, err := s.store.Get(ctx, c.ID, user)
+		if err != nil && !errors.Is(err, postdb.ErrNotFound) { // a group is deleted when its last member leaves
+			continue // the client reloads its conversations on reconnect
+		}
+		e := event{
+			Conversation: c.ID,
+			Users:        []string{user},
+			People:       append([]string{}, scopeOf(view).users...),
+			Frame:        leftFrame(c.ID),
+		}
+		if member {
+			view.Latest = c.Latest
+			e.Frame = noticeConversation.Frame(conversationResult{conversationOnWire(view)})
+		}
+		s.publish(online.NoSender, e)
+	}
+}
+
+func (in changeParams) checkRemoval(by string) error {
+	if len(in.Remove) > postdb.MaxMembers {
+		return wire.Invalid("remove has %d users, the maximum is %d", len(in.Remove), postdb.MaxMembers)
+	}
+	for _, user := range in.Remove {
+		if err := identity.CheckIdentifier("remove", user); err != nil {
+			return err
+		}
+		switch {
+		case user == by:
+			return wire.Invalid("remove contains the caller: use leave")
+		case in.Leave:
+			return wire.Invalid("remove and leave cannot be combined")
+		case slices.Contains(in.Add, user):
+			return wire.Invalid("user %q is in both add and remove", user)
+		}
+	}
+	return nil
+}
+
+// announceRemovals dismisses the notifications of those who were removed, and posts a system message about each.
+func (s *Service) announceRemovals(ctx context.Context, c caller.Caller, before, now postdb.Conversation, users []string) {
+	for _, removed := range before.People {
+		if !slices.Contains(users, removed.ID) {
+			continue
+		}
+		s.Notifier().Read(removed.ID, "", now.ID, now.Last)
+		_, _, err := s.store.Append(postdb.Draft{
+			Conversation: now.ID,
+			From:         caller.PersonOf(c.Identity),
+			Text:         "Removed " + removed.Name + " from the group.",
+			Removed:      &removed,
+			Automatic:    true,
+			Tag:          &pendingPost{service: s, scope: scopeOf(now)},
+		}).Wait(ctx)
+		if err != nil {
+			s.Log.Warn("failed to post the removal of a group member", "conversation", now.ID, "err", err)
+		}
+	}
+}
