@@ -174,3 +174,26 @@ func TestSenderReportsKeepAVSync(t *testing.T) {
 	off := time.Duration(int64(reported-heard)) * time.Second >> 32
 	assert.LessOrEqual(t, off.Abs(), 15*time.Millisecond, "video is out of sync with its audio")
 }
+
+// What a client has lost of a larger layer would delay the smaller one by seconds.
+func TestLayerThatWasLeftIsNotRetransmitted(t *testing.T) {
+	r := newVideoRoom(t)
+	camera := r.simulcast()
+	viewer := r.join("viewer", 2, videoOptions{slots: 1, withoutTWCC: true})
+	camera.play(3 * fps)
+	large := viewer.videoPackets(0)
+	require.NotEqual(t, 0, viewer.layer(camera))
+	viewer.peer.Watch([]Watch{{Participant: "anna", Source: Camera, MaxHeight: 100}})
+	camera.play(fps)
+	require.Equal(t, 0, viewer.layer(camera))
+	retransmits := func(of []rtp.Packet) bool {
+		counter, last := &viewer.peer.worker.Counters.Video.RtxOut, of[len(of)-1]
+		before := counter.Load()
+		viewer.feedback(
+			&rtcp.TransportLayerNack{MediaSSRC: last.SSRC, Nacks: []rtcp.NackPair{{PacketID: last.SequenceNumber}}})
+		r.wait(50 * time.Millisecond)
+		return counter.Load() > before
+	}
+	assert.False(t, retransmits(large))
+	assert.True(t, retransmits(viewer.videoPackets(0)))
+}

@@ -52,7 +52,7 @@ func (s *Subscriber) handleNACK(now time.Duration, f *rtcp.TransportLayerNack) {
 			slot = t
 		}
 	}
-	if slot == nil {
+	if slot == nil || slot.paused {
 		return
 	}
 	s.counters.Video.NacksIn.Add(1)
@@ -63,7 +63,7 @@ func (s *Subscriber) handleNACK(now time.Duration, f *rtcp.TransportLayerNack) {
 		pair.Range(func(number uint16) bool {
 			requested++
 			out, kept, ok := slot.history.Get(now, number, rtt)
-			if ok {
+			if ok && !slot.keyframe.isObsolete(now, number) {
 				packet := kept.Packet
 				packet.Retain()
 				v := queuedPacket{slot: slot, out: out, packet: packet, rtx: true}

@@ -17,6 +17,9 @@ const (
 	// After starvedAfter without one, and until starvedFor after the next, a PLI is taken to mean only that.
 	starvedAfter = 2500 * time.Millisecond
 	starvedFor   = time.Second
+
+	// obsoleteFor is how long a client may go on requesting packets from before a keyframe that has yet to reach it.
+	obsoleteFor = 10 * time.Second
 )
 
 // keyframeState is a slot's need for a keyframe.
@@ -27,6 +30,11 @@ type keyframeState struct {
 
 	queued    bool   // a keyframe has begun, and is not yet sent in full
 	timestamp uint32 // its outgoing timestamp
+
+	// restart is the number of the first packet of the keyframe that last followed a switch or a gap. Until
+	// restartUntil, earlier packets are of no use to the client.
+	restart      uint16
+	restartUntil time.Duration
 
 	frameSentAt time.Duration // when the last frame was complete; 0: never
 	starvedTill time.Duration
@@ -65,6 +73,12 @@ func (s *Subscriber) chargeKeyframe(now time.Duration, c *track.Track) bool {
 func (k *keyframeState) keyframeQueued(timestamp uint32, wanted bool) {
 	k.queued, k.timestamp, k.requested, k.behind = true, timestamp, false, 0
 	k.granted = k.granted && !wanted
+}
+
+// isObsolete reports whether a packet precedes a keyframe that replaces it. When a link narrows, the client has lost
+// seconds' worth of the larger layer, and resending that would hold up the keyframe of the smaller one.
+func (k *keyframeState) isObsolete(now time.Duration, number uint16) bool {
+	return now < k.restartUntil && int16(number-k.restart) < 0
 }
 
 // sent records a packet that has left the pacer.

@@ -192,6 +192,9 @@ func (s *Subscriber) enqueue(now time.Duration, t *slot, p *Packet) bool {
 		t.sending, t.frame = p.Layer, p.Timestamp
 		if p.Info.Keyframe {
 			s.discardBacklog(t, p.Source == current)
+			if t.lane == bandwidth.Live && (!live || p.Source != current) {
+				t.keyframe.restart, t.keyframe.restartUntil = out.Number, now+obsoleteFor
+			}
 			t.keyframe.keyframeQueued(out.Timestamp, p.Source == t.wanted.Stream)
 		}
 	}
