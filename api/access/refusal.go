@@ -61,7 +61,10 @@ func (q *question) reason(verdict policy.Verdict) string {
 	case policy.BelowLevel:
 		return only(q.target.Level.String())
 	case policy.TargetOutranks:
-		return "this user is a server moderator or ranks above you, so you may not restrict them"
+		if q.rule.Immune != 0 {
+			return q.rule.Immune.String() + " are exempt: you may not restrict this user"
+		}
+		return "this user ranks above you"
 	case policy.DecisionOutranks:
 		return "only " + q.target.DecidedBy.String() + " may lift this decision"
 	case policy.BannedFromServer:

@@ -50,6 +50,12 @@ type Escalating interface {
 	Escalation(c Caller) policy.Action
 }
 
+// Validating params are checked before the policy, so that a malformed request gets the same error from every caller.
+type Validating interface {
+	// Validate returns a protocol error for params that make no sense.
+	Validate() error
+}
+
 // Targeting params name the room that they act on otherwise than in `room`.
 type Targeting interface {
 	// TargetRoom returns the room, or "" for the caller's current one.
@@ -66,6 +72,11 @@ func gateOf[P any](action policy.Action) func(Caller, P) error {
 		}
 	}
 	return func(c Caller, in P) error {
+		if validating, is := any(in).(Validating); is {
+			if err := validating.Validate(); err != nil {
+				return err
+			}
+		}
 		var on Target
 		if targeting, is := any(in).(Targeting); is {
 			on.Room = targeting.TargetRoom()

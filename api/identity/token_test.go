@@ -29,7 +29,7 @@ func TestForeignAudienceIsRejected(t *testing.T) {
 		_, err = named.ByToken(token, "")
 		require.Equal(t, c.good, err == nil, "%v: %v", c.audience, err)
 	}
-	invitation, err := named.Invite(InvitationTo("tea", time.Now()), time.Now().Add(time.Hour), nil)
+	invitation, err := named.Invite(identity.InvitationTo("tea", time.Now()), time.Now().Add(time.Hour), nil)
 	require.NoError(t, err)
 	_, err = named.ByToken(invitation, "Ben")
 	require.NoError(t, err)
@@ -65,7 +65,7 @@ func TestServerKeySignsInvitationsWithoutAPIKeys(t *testing.T) {
 	t.Parallel()
 	own, another := bytes.Repeat([]byte{1}, 32), bytes.Repeat([]byte{2}, 32)
 	accounts := identity.New(nil, false, nil)
-	token, err := accounts.Invite(InvitationTo("tea", time.Now()), time.Now().Add(time.Hour), own)
+	token, err := accounts.Invite(identity.InvitationTo("tea", time.Now()), time.Now().Add(time.Hour), own)
 	require.NoError(t, err)
 
 	who, is, err := identity.ByInvitation(own, token, "Ada")
@@ -82,7 +82,7 @@ func TestServerKeySignsInvitationsWithoutAPIKeys(t *testing.T) {
 		require.False(t, is)
 		require.NoError(t, err)
 	}
-	ended, err := accounts.Invite(InvitationTo("tea", time.Now()), time.Now().Add(-time.Hour), own)
+	ended, err := accounts.Invite(identity.InvitationTo("tea", time.Now()), time.Now().Add(-time.Hour), own)
 	require.NoError(t, err)
 	_, is, err = identity.ByInvitation(own, ended, "Ada")
 	require.True(t, is)

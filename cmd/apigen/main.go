@@ -1,4 +1,4 @@
-// Command apigen generates the OpenRPC and OpenAPI documents, the protocol reference and the TypeScript client's types
+// Command apigen generates the OpenRPC and OpenAPI documents, the protocol reference, the permissions and the TypeScript client's types
 // from the server's Go declarations. Run it in the repository root.
 package main
 
@@ -38,9 +38,10 @@ func generate(root string) (map[string][]byte, error) {
 		return nil, err
 	}
 	return map[string][]byte{
-		"api/spec/openapi.json":       openAPI,
-		"api/spec/openrpc.json":       p.openRPC(),
-		"docs/protocol/reference.md":  p.reference(),
-		"web/client/src/core/wire.ts": p.typeScript(),
+		"api/spec/openapi.json":        openAPI,
+		"api/spec/openrpc.json":        p.openRPC(),
+		"docs/protocol/permissions.md": p.permissions(),
+		"docs/protocol/reference.md":   p.reference(),
+		"web/client/src/core/wire.ts":  p.typeScript(),
 	}, nil
 }

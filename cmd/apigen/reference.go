@@ -88,6 +88,7 @@ func (p *protocol) reference() []byte {
 			if m.Flags.Has(wire.NeedsConnection) {
 				text += " WebSocket only."
 			}
+			text += " [Action](permissions.md): `" + string(m.Action) + "`."
 			switch {
 			case len(m.result.fields) == 0:
 				text += " The result is `{}`."

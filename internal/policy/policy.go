@@ -88,10 +88,10 @@ func Decide(actor Actor, action Action, target Target) Verdict {
 	switch {
 	case restrictions&ServerBan != 0:
 		return BannedFromServer
-	case rule.Kinds&actor.Kind == 0:
-		return WrongKind
 	case restrictions&Timeout != 0:
 		return InTimeout
+	case rule.Kinds&actor.Kind == 0:
+		return WrongKind
 	case actor.Rank < rule.Rank && (!rule.Keys || actor.Kind != APIKey):
 		return RankTooLow
 	case actor.Grants&rule.Grant != rule.Grant:

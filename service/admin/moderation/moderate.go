@@ -27,6 +27,22 @@ type moderateParams struct {
 	Reason string `json:"reason,omitempty"`
 }
 
+// Validate implements [caller.Validating].
+func (in moderateParams) Validate() error {
+	switch {
+	case in.Action == room.SetRole && in.Role == "":
+		return wire.InvalidParams("role is missing")
+	case in.Participant == "" && in.User == "":
+		return wire.InvalidParams("participant is missing")
+	case in.User == "":
+		return nil
+	}
+	if err := identity.CheckIdentifier("user", in.User); err != nil {
+		return err
+	}
+	return nil
+}
+
 // Escalation implements [caller.Escalating].
 func (in moderateParams) Escalation(caller.Caller) policy.Action {
 	if in.Action == room.SetRole && in.Role != room.Listener {
@@ -39,17 +55,6 @@ func (in moderateParams) Escalation(caller.Caller) policy.Action {
 // for hosts, and tokens with `admin`. Only `server_unmute` undoes a `server_mute`. With `user`, it also
 // works while they are absent.
 func (s *Service) moderate(ctx context.Context, c caller.Request, in moderateParams) (any, error) {
-	if in.Action == room.SetRole && in.Role == "" {
-		return nil, wire.InvalidParams("role is missing")
-	}
-	if in.Participant == "" && in.User == "" {
-		return nil, wire.InvalidParams("participant is missing")
-	}
-	if in.User != "" {
-		if err := identity.CheckIdentifier("user", in.User); err != nil {
-			return nil, err
-		}
-	}
 	if err := s.checkRanks(ctx, c, in); err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/service/user/directory"
 	"hubbub/test/database"
+	"hubbub/test/testaccess"
 	"hubbub/test/testrecords"
 )
 
@@ -32,21 +33,23 @@ func (fakeDirectory) Names(context.Context, caller.Caller, ...string) (map[strin
 func TestGuestTimeoutExtendsToLaterGuestsOfTheNetwork(t *testing.T) {
 	t.Parallel()
 	const network = "192.0.2.1/32"
+	guard := testaccess.Guard()
 	s := &Service{cfg: Config{
+		RankOf:  guard.RankOf,
 		DB:      database.Open(t, storage.Location{Memory: true}),
 		Records: testrecords.New(t),
 		Users:   fakeDirectory{"guest": {Network: network}, "host": {Moderator: true}},
 		Log:     slog.New(slog.DiscardHandler),
 	}}
 	set := func(user string, ms int) error {
-		moderator := caller.Caller{Identity: identity.Member(identity.User{ID: "ada"}, "laptop", true)}
+		moderator := caller.Caller{Identity: identity.Member(identity.User{ID: "ada"}, "laptop", true), Guard: guard}
 		cont, err := s.set(t.Context(), moderator, timeoutParams{User: user, Duration: ms})
 		if err == nil {
 			_, err = cont()
 		}
 		return err
 	}
-	require.ErrorContains(t, set("host", 600_000), "moderator cannot be timed out")
+	require.ErrorContains(t, set("host", 600_000), "server moderators are exempt")
 	require.ErrorContains(t, set("unknown", 600_000), "not found")
 	require.NoError(t, set("guest", 600_000))
 
@@ -62,8 +65,8 @@ func TestGuestTimeoutExtendsToLaterGuestsOfTheNetwork(t *testing.T) {
 		{"guest elsewhere", "192.0.2.2/32", later, false},
 		{"account", network, time.Time{}, false},
 	} {
-		assert.Equal(t, c.want, Until(s.cfg.Records, c.user, c.network, c.since) != 0, c.user)
+		assert.Equal(t, c.want, Of(s.cfg.Records, c.user, c.network, c.since).Until != 0, c.user)
 	}
 	require.NoError(t, set("guest", 0))
-	require.Zero(t, Until(s.cfg.Records, "later guest", network, later))
+	require.Zero(t, Of(s.cfg.Records, "later guest", network, later))
 }

@@ -9,12 +9,15 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/api/access"
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/room"
 	"hubbub/room/live"
+	"hubbub/test/testaccess"
 )
 
 // fakeSeat is a session in the room "tea".
@@ -27,11 +30,10 @@ type fakeSeat struct {
 func (fakeSeat) Room() string                             { return "tea" }
 func (s fakeSeat) Participant() (room.Participant, error) { return room.Participant{Role: s.role}, nil }
 
-// fakeRooms has one moderated room, "lounge", and collects the audit log.
+// fakeRooms collects the audit log.
 type fakeRooms struct{ logged []room.ModerationRequest }
 
-func (*fakeRooms) MayModerate(name string, _ identity.Identity) bool { return name == "lounge" }
-func (*fakeRooms) MayChange(string, quota.Key) error                 { return nil }
+func (*fakeRooms) MayChange(string, quota.Key) error { return nil }
 
 func (f *fakeRooms) Moderated(
 	_ string, _ identity.Identity, req room.ModerationRequest, _ live.Person, _ string, _ time.Time,
@@ -52,7 +54,15 @@ func codeOf(t *testing.T, err error) int {
 
 func TestMoveNeedsHostOfSourceRoom(t *testing.T) {
 	t.Parallel()
-	m := &Moves{cfg: Config{PersistentRooms: new(fakeRooms)}}
+	m := &Moves{cfg: Config{PersistentRooms: new(fakeRooms)}, rate: quota.NewNetworkLimiter(time.Second, 100)}
+	guard := testaccess.Guard(func(f *access.Facts) {
+		f.Room = func(name string, _ caller.Viewer) access.Standing {
+			if name == "lounge" {
+				return access.Standing{Persistent: true, Role: policy.Host}
+			}
+			return access.Standing{Role: policy.Speaker}
+		}
+	})
 	for name, tc := range map[string]struct {
 		role     room.Role
 		from, to string
@@ -65,7 +75,11 @@ func TestMoveNeedsHostOfSourceRoom(t *testing.T) {
 		"no source":              {room.Host, "", "games", 409},
 		"same room":              {room.Host, "tea", "tea", wire.Invalid("").Code},
 	} {
-		err := m.check(caller.Caller{Seat: fakeSeat{role: tc.role}}, tc.from, moveParams{Room: tc.to})
+		c := caller.Caller{Identity: identity.Identity{User: identity.User{ID: "ada"}}, Guard: guard}
+		if tc.from != "" {
+			c.Seat = fakeSeat{role: tc.role}
+		}
+		_, err := m.Module().Methods[0].Begin(t.Context(), c, wire.Encode(moveParams{Room: tc.to, From: tc.from}))
 		assert.Equal(t, tc.want, codeOf(t, err), name)
 	}
 }

@@ -133,7 +133,7 @@ func TestServerModeratorsAreNotServerMuted(t *testing.T) {
 		for _, by := range []*testclient.Person{host, outside} {
 			for _, target := range []client.Order{{User: "mod"}, {Participant: mod.ID()}, {Participant: mod.ID(), User: "ben"}} {
 				target.Room, target.Action = "tea", "server_mute"
-				require.ErrorContains(t, by.Moderate(t.Context(), target), "moderator cannot be server muted")
+				require.ErrorContains(t, by.Moderate(t.Context(), target), "server moderators are exempt")
 			}
 		}
 

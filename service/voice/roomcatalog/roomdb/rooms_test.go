@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/postdb"
@@ -91,7 +92,7 @@ func TestRoomRoundTrip(t *testing.T) {
 		}
 		require.Equal(t, []roomdb.Room{want}, all.Rooms)
 		require.Equal(t, -1, kept(want.Conversation))
-		require.Equal(t, []roomdb.Decision{{Room: key, User: "ada", Role: "host", At: began}}, all.People)
+		require.Equal(t, []roomdb.Decision{{Room: key, User: "ada", Role: "host", At: began, By: "ada"}}, all.People)
 		require.ErrorIs(t, db.Write(t.Context(), func(q storage.Querier) error {
 			_, err := roomdb.Create(t.Context(), q, roomdb.Room{Name: "茶", CreatedAt: began}, ben)
 			return err
@@ -156,7 +157,7 @@ func TestLatestRoleOverrideWins(t *testing.T) {
 			write(t, db, func(q storage.Querier) error { return roomdb.Decide(t.Context(), q, key, p, r, ada) })
 		}
 		guest := person.Person{ID: "guest-1", Name: "Mallory", Guest: true}
-		decide(guest, roomdb.RoleOverride{Role: "banned", Network: "203.0.113.9/32", At: after(2 * time.Second)})
+		decide(guest, roomdb.RoleOverride{Role: "banned", Network: "203.0.113.9/32", At: after(2 * time.Second), Rank: policy.Owner, VisitOnly: true})
 		decide(guest, roomdb.RoleOverride{Role: "speaker", At: after(time.Second)}) // stale
 		decide(person.Person{ID: "ben"}, roomdb.RoleOverride{Role: "host", At: after(3 * time.Second)})
 		known := since(t, db, 0)
@@ -167,6 +168,7 @@ func TestLatestRoleOverrideWins(t *testing.T) {
 			Role:    "banned",
 			Network: "203.0.113.9/32",
 			At:      after(2 * time.Second),
+			By:      "ada", Rank: policy.Owner, VisitOnly: true,
 		})
 
 		people := func() (found []roomdb.Member) {

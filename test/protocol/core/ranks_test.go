@@ -1,0 +1,189 @@
+package core
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"hubbub/signaling/client"
+	"hubbub/test/inprocess"
+	"hubbub/test/scenario"
+	"hubbub/test/testclient"
+)
+
+// claimSpread lets the other node learn who owns a new room.
+const claimSpread = 2 * time.Second
+
+func moderator(t *testing.T, s *inprocess.Server) *person {
+	t.Helper()
+	return s.Member(t, "mod", testclient.Grants{"admin": true})
+}
+
+func order(user, action string, more ...string) object {
+	params := object{"room": "tea", "user": user, "action": action}
+	if len(more) > 0 {
+		params["role"] = more[0]
+	}
+	return params
+}
+
+func TestHostCannotLiftAModeratorsDecision(t *testing.T) {
+	t.Parallel()
+	for name, persistent := range map[string]bool{"ephemeral": false, "persistent": true} {
+		t.Run(name, func(t *testing.T) {
+			inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
+				mod, host := moderator(t, a), b.Member(t, "host", testclient.Grants{"role": "host"})
+				if persistent {
+					host.MustMakeRoom("tea", client.RoomSettings{})
+				}
+				host.In("tea")
+				time.Sleep(claimSpread)
+				a.Member(t, "ben", nil).In("tea")
+				mod.MustCall("moderate", order("ben", "server_mute"), nil)
+				mod.MustCall("moderate", order("ben", "role", "listener"), nil)
+				time.Sleep(claimSpread)
+
+				// Repeating a decision does not make it the host's own.
+				host.MustCall("moderate", order("ben", "server_mute"), nil)
+				host.MustCall("moderate", order("ben", "role", "listener"), nil)
+				assert.Equal(t, 403, host.ErrorCode("moderate", order("ben", "server_unmute")))
+				assert.Equal(t, 403, host.ErrorCode("moderate", order("ben", "role", "speaker")))
+				if persistent {
+					scenario.SetRole(host, "tea", "ben", "banned")
+					for _, role := range []any{nil, "listener", "speaker", "host"} {
+						assert.Equal(t, 403, host.ErrorCode("set_room_role", object{"room": "tea", "user": "ben", "role": role}))
+					}
+					host.MustLeaveRoom()
+					assert.Equal(t, 403, host.ErrorCode("moderate", order("ben", "server_unmute")), "in the empty room")
+					scenario.SetRole(mod, "tea", "ben", "speaker")
+				}
+				mod.MustCall("moderate", order("ben", "server_unmute"), nil)
+			})
+		})
+	}
+}
+
+func TestHostCannotRestrictAModerator(t *testing.T) {
+	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
+		host := a.Member(t, "host", nil)
+		host.MustMakeRoom("tea", client.RoomSettings{})
+		host.In("tea")
+		time.Sleep(claimSpread)
+		token := testclient.Token(t, "mod", testclient.Speaker(testclient.Grants{"admin": true}))
+		mod := b.Connect(t, client.ConnectParams{Token: token, Moves: true}).In("tea")
+		ben := a.Member(t, "ben", nil).In("tea")
+		for _, params := range []object{
+			order("mod", "remove"), order("mod", "ban"), order("mod", "role", "listener"),
+			{"participant": mod.ID(), "action": "ban"}, {"participant": mod.ID(), "user": "ben", "action": "ban"},
+		} {
+			assert.Equal(t, 403, host.ErrorCode("moderate", params), params)
+		}
+		for _, user := range []string{"mod", "key:" + testclient.TestKey.ID} {
+			assert.Equal(t, 403, host.ErrorCode("set_room_role", object{"room": "tea", "user": user, "role": "banned"}))
+		}
+		moved := scenario.Move(host, client.MoveParams{Room: "garden", Users: []string{"mod"}})
+		assert.Empty(t, moved.Moved)
+		host.MustCall("close_room", object{}, nil)
+		ben.WantClosed(4003)
+		mod.MustChat("still here")
+	})
+}
+
+func TestHostRoleIsSuspendedWithItsIssuer(t *testing.T) {
+	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
+		mod, host, friend := moderator(t, a), a.Member(t, "host", nil), b.Member(t, "friend", nil)
+		host.MustMakeRoom("tea", client.RoomSettings{})
+		scenario.SetRole(host, "tea", "friend", "host")
+		scenario.SetRole(friend, "tea", "friend", "host")
+		scenario.SetRole(friend, "tea", "third", "host")
+		third := b.Member(t, "third", nil)
+		manage := func(p *person) int { return p.ErrorCode("change_room", object{"room": "tea", "topic": "mine"}) }
+
+		require.NoError(t, mod.SetTimeout(t.Context(), "host", time.Hour))
+		assert.Equal(t, []int{403, 403}, []int{manage(friend), manage(third)})
+		require.NoError(t, mod.SetTimeout(t.Context(), "host", 0))
+		friend.MustCall("room_people", object{"room": "tea"}, nil)
+
+		host.In("tea")
+		mod.MustCall("moderate", order("host", "server_mute"), nil)
+		assert.Equal(t, 403, host.ErrorCode("set_room_role", object{"room": "tea", "user": "tab", "role": "host"}))
+		assert.Equal(t, 403, manage(friend))
+		scenario.SetRole(mod, "tea", "friend", "host")
+		third.MustCall("room_people", object{"room": "tea"}, nil)
+	})
+}
+
+func TestRoleFromModerateIsNoInvitation(t *testing.T) {
+	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
+		mod, ben := moderator(t, s), s.Reader(t, "ben")
+		mod.MustMakeRoom("tea", client.RoomSettings{Enter: new("invited")})
+		var made struct{ Group struct{ ID string } }
+		mod.MustCall("make_group", object{"name": "Staff"}, &made)
+		mod.MustCall("change_group", object{"group": made.Group.ID, "add": []string{"ben"}}, nil)
+		mod.MustCall("set_room_group", object{"room": "tea", "group": made.Group.ID, "role": "speaker"}, nil)
+		ben.In("tea")
+		for _, role := range []string{"listener", "host", "speaker"} {
+			mod.MustCall("moderate", order("ben", "role", role), nil)
+		}
+		s.Settle()
+		mod.MustCall("change_group", object{"group": made.Group.ID, "remove": []string{"ben"}}, nil)
+		ben.WantClosed(4003)
+		s = s.Restart(t, scenario.TokensAndGuests)
+		assert.Equal(t, 403, s.Reader(t, "ben").ErrorCode("open_conversation", object{"room": "tea"}))
+	})
+}
+
+func TestInvitationHasNoMoreRightsThanItsIssuer(t *testing.T) {
+	inprocess.TestPair(t, scenario.TokensOnly, func(t *testing.T, a, b *inprocess.Server) {
+		mod, host := moderator(t, a), a.Member(t, "host", nil)
+		mod.MustMakeRoom("tea", client.RoomSettings{Enter: new("invited")})
+		scenario.SetRole(mod, "tea", "host", "host")
+		invitation := client.ConnectParams{Token: scenario.Invite(host.In("tea"), time.Hour).Token, Name: "Guest"}
+		host.MustCall("allow_inviting", object{"allowed": true}, nil)
+		time.Sleep(claimSpread)
+		guest, waiting := b.Connect(t, invitation).In("tea"), b.Connect(t, invitation)
+		further := client.ConnectParams{Token: scenario.Invite(guest, time.Hour).Token, Name: "Further"}
+		b.Connect(t, further)
+		time.Sleep(time.Second) // a timeout covers later guests from the same address
+
+		require.NoError(t, mod.SetTimeout(t.Context(), "host", time.Hour))
+		assert.Equal(t, 401, b.ConnectErrorCode(t, invitation))
+		assert.Equal(t, 401, b.ConnectErrorCode(t, further))
+		testclient.WantError(t, waiting.TryJoin("tea"), 403)
+		time.Sleep(claimSpread)
+		guest.MustChat("those who are in stay")
+		require.NoError(t, mod.SetTimeout(t.Context(), "host", 0))
+		waiting.In("tea")
+
+		scenario.SetRole(mod, "tea", "host", "banned")
+		guest.WantClosed(4003)
+		assert.Equal(t, 401, b.ConnectErrorCode(t, invitation))
+	})
+}
+
+func TestTimeoutHasAReasonAndCoversGuestsOfTheAddress(t *testing.T) {
+	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
+		mod, home := moderator(t, a), b.From("198.51.100.7")
+		troll, sibling := home.Member(t, "troll", nil).In("tea"), home.Guest(t, "Sibling").In("tea")
+		time.Sleep(time.Second)
+		assert.Equal(t, 403, mod.ErrorCode("timeout", object{"user": "key:" + testclient.TestKey.ID, "duration": 60_000}))
+		mod.MustCall("timeout", object{"user": "troll", "duration": 600_000, "reason": " spam\nagain "}, nil)
+		require.ErrorContains(t, troll.Call(t.Context(), "chat", object{"text": "hi"}, nil), ": spam again")
+		time.Sleep(claimSpread)
+		signedOut := home.Guest(t, "Troll").In("tea")
+		assert.Equal(t, 403, signedOut.ErrorCode("chat", object{"text": "hi"}))
+		sibling.MustChat("I was here before")
+		require.NoError(t, mod.SetTimeout(t.Context(), "troll", 0))
+		signedOut.MustChat("sorry")
+	})
+}
+
+func TestDefaultRoomCannotBeEncrypted(t *testing.T) {
+	inprocess.Test(t, nil, func(t *testing.T, s *inprocess.Server) {
+		params := object{"room": "veranda", "keyId": "AAAA", "keyPackage": "AAAA"}
+		assert.Equal(t, 409, s.Guest(t, "Eve").ErrorCode("join", params))
+		s.Guest(t, "Ada").In("veranda")
+	})
+}
