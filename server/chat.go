@@ -102,7 +102,7 @@ func newChat(b *base, users userArea, hooks webhooks, rooms roomArea, endpoint *
 	b.add(conversations.Module(endpoint.Auth().QuotaNetwork), whispers.Module(conversations))
 	addFiles(b, endpoint.Auth(), area)
 	addBots(b, rooms, conversations)
-	area.reports = newReports(b, users, rooms, conversations)
+	area.reports = newReports(b, users, hooks, rooms, conversations)
 	return area
 }
 

@@ -9,8 +9,10 @@ import (
 var _ reports.Seat = (*live.Seat)(nil)
 
 // newReports adds the reports of messages and users. It needs a database.
-func newReports(b *base, users userArea, rooms roomArea, conversations *conversation.Service) *reports.Service {
-	service := reports.New(b.ctx, reports.Config{
+func newReports(
+	b *base, users userArea, hooks webhooks, rooms roomArea, conversations *conversation.Service,
+) *reports.Service {
+	cfg := reports.Config{
 		DB:            b.cfg.Storage,
 		Hub:           b.hub,
 		Guard:         users.access,
@@ -19,7 +21,11 @@ func newReports(b *base, users userArea, rooms roomArea, conversations *conversa
 		Names:         users.directory.Names,
 		Tasks:         b.tasks,
 		Log:           b.log,
-	})
+	}
+	if hooks.Hooks != nil {
+		cfg.OnReport = hooks.ReportCreated
+	}
+	service := reports.New(b.ctx, cfg)
 	b.add(service.Module())
 	return service
 }

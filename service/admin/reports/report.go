@@ -88,10 +88,14 @@ func (s *Service) report(ctx context.Context, c caller.Caller, in reportParams) 
 			return nil, wire.Conflict("too many open reports (at most %d per user): wait until moderators resolve some",
 				reportdb.MaxOpenPerUser)
 		}
+		result := reportResult{strconv.FormatInt(id, 10)}
 		if r.ID = id; added {
 			s.publish(r)
+			if s.cfg.OnReport != nil {
+				s.cfg.OnReport(result.ID, r.Room)
+			}
 		}
-		return reportResult{strconv.FormatInt(id, 10)}, err
+		return result, err
 	}, nil
 }
 

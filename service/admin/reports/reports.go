@@ -49,7 +49,7 @@ type Rooms interface {
 	ConversationOf(room string) (postdb.RoomConversation, bool)
 }
 
-// Config holds the dependencies of a Service. All are required.
+// Config holds the dependencies of a Service. Only OnReport may be nil.
 type Config struct {
 	DB            *storage.DB
 	Hub           *online.Hub
@@ -58,8 +58,10 @@ type Config struct {
 	Rooms         Rooms
 	// Names returns the users' names by ID, or a not-found error for an unknown user. It may block until ctx ends.
 	Names func(ctx context.Context, c caller.Caller, users ...string) (map[string]string, error)
-	Tasks *task.Group
-	Log   *slog.Logger
+	// OnReport is called with each new report's ID and room. It must not block.
+	OnReport func(id, room string)
+	Tasks    *task.Group
+	Log      *slog.Logger
 }
 
 // Service is safe for concurrent use.

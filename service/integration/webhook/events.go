@@ -51,6 +51,8 @@ const (
 	accountUpdated Event[accountData] = "account.updated"
 	// An account or a bot was deleted, or a token user was erased. Sent only on request.
 	accountDeleted Event[deletedAccountData] = "account.deleted"
+	// A user reported a message or another user. Sent only on request.
+	reportCreated Event[reportData] = "report.created"
 )
 
 // isDefault reports whether receivers get an event type without naming it. The list never grows, since a receiver may
@@ -76,7 +78,7 @@ func Events() []wire.NotificationSpec {
 		messageCreated.described(), recordingReady.described(), callChanged.described(),
 		participantMuted.described(), participantUnmuted.described(), participantRoleChanged.described(),
 		messageEdited.described(), messageDeleted.described(), accountCreated.described(), accountUpdated.described(),
-		accountDeleted.described(),
+		accountDeleted.described(), reportCreated.described(),
 	}
 }
 

@@ -23,7 +23,8 @@ func TestChangesReachOnlyReceiversThatAsk(t *testing.T) {
 			"participant.role_changed tea bea",
 			"message.created tea first", "message.edited tea second", "message.deleted tea",
 		},
-		"account.*": {"account.created", "account.updated", "account.created", "account.updated", "account.deleted", "account.deleted"},
+		"report.created": {"report.created tea"},
+		"account.*":      {"account.created", "account.updated", "account.created", "account.updated", "account.deleted", "account.deleted"},
 	} {
 		t.Run(patterns, func(t *testing.T) {
 			r, change := newReceiver(t, strings.Fields(patterns)...)
@@ -45,6 +46,7 @@ func TestChangesReachOnlyReceiversThatAsk(t *testing.T) {
 					func() { bea.MustPost(tea, "first") },
 					func() { bea.MustCall("edit", object{"conversation": tea, "seq": 1, "text": "second"}, nil) },
 					func() { bea.MustCall("react", object{"conversation": tea, "seq": 1, "emoji": "👍"}, nil) },
+					func() { boss.MustCall("report", object{"conversation": tea, "seq": 1, "reason": "spam"}, nil) },
 					func() { boss.MustCall("delete", object{"conversation": tea, "seq": 1}, nil) },
 					func() { boss.MustPost(direct, "private") },
 					func() { boss.MustCall("edit", object{"conversation": direct, "seq": 1, "text": "still private"}, nil) },

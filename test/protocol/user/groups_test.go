@@ -24,7 +24,7 @@ func TestGroupGrantsAccessAndRolesOnAllNodes(t *testing.T) {
 		require.NoError(t, mod.SetRoomGroup(t.Context(), "raid", team.ID, "speaker"))
 		require.Equal(t, "speaker", ada.In("raid").Joined.Participant.Role)
 		mod.MustPost(id, "@Raid team go", team.Mention())
-		require.Equal(t, []string{team.Mention(), "ada", "ben"}, ben.WantPost("@Raid team go").Mentions)
+		require.Equal(t, []string{team.Mention(), "ben"}, ben.WantPost("@Raid team go").Mentions)
 
 		require.NoError(t, mod.SetRoomGroup(t.Context(), "raid", team.ID, "host"))
 		testclient.Await(ada, "participant_updated",

@@ -1,0 +1,44 @@
+package reportdb
+
+import (
+	"math"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"hubbub/internal/storage"
+	"hubbub/test/database"
+)
+
+func TestQuotaAndRetention(t *testing.T) {
+	t.Parallel()
+	database.Each(t, func(t *testing.T, db *storage.DB) {
+		s, now := New(db), time.Now()
+		add := func(target int) (int64, error) {
+			r := Report{At: now.UnixMilli(), Reporter: User{ID: "ada"}, Target: User{ID: strconv.Itoa(target)}}
+			id, _, err := s.Add(t.Context(), r, "192.0.2.1/32")
+			return id, err
+		}
+		for target := range MaxOpenPerUser {
+			_, err := add(target)
+			require.NoError(t, err)
+		}
+		_, err := add(MaxOpenPerUser)
+		require.ErrorIs(t, err, ErrQuota)
+		first, err := add(0)
+		require.NoError(t, err, "a duplicate needs no quota")
+		require.NoError(t, s.Resolve(t.Context(), Report{ID: first, Outcome: "dismissed", ResolvedAt: now.UnixMilli()}))
+		second, err := add(0)
+		require.NoError(t, err)
+		require.NotEqual(t, first, second)
+
+		for _, step := range []struct{ days, open, resolved int }{{29, MaxOpenPerUser, 1}, {31, MaxOpenPerUser, 0}, {91, 0, 0}} {
+			require.NoError(t, s.Sweep(t.Context(), now.AddDate(0, 0, step.days)))
+			resolved, open, err := s.List(t.Context(), Query{Viewer: "mod", Resolved: true, Before: math.MaxInt64, Limit: 10})
+			require.NoError(t, err)
+			require.Equal(t, []int{step.open, step.resolved}, []int{open, len(resolved)}, step.days)
+		}
+	})
+}

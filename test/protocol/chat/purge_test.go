@@ -1,0 +1,78 @@
+package chat
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"hubbub/signaling/client"
+	"hubbub/test/database"
+	"hubbub/test/inprocess"
+	"hubbub/test/scenario"
+	"hubbub/test/testclient"
+)
+
+func TestPurgeDeletesRecentMessagesInRooms(t *testing.T) {
+	onEachDatabase(t, func(t *testing.T, s *fileServer) {
+		mod, host, spammer, ada := moderator(t, s.Endpoint, "mod"), s.user("host"), s.user("spammer"), s.user("ada")
+		tea := host.MustMakeRoom("tea", client.RoomSettings{}).Conversation
+		other := ada.MustMakeRoom("other", client.RoomSettings{}).Conversation
+		spammer.MustPost(tea, "old")
+		database.Exec(t, s.DB, `UPDATE posts SET at = $1`, time.Now().AddDate(0, 0, -8).UnixMilli())
+		seq := host.MustPost(tea, "welcome").Seq
+		_, err := spammer.React(t.Context(), tea, seq, "💩", false)
+		require.NoError(t, err)
+		spammer.MustPost(tea, "spam", "ada")
+		file := spammer.post(tea, "spam.txt", "spam")
+		spammer.MustPost(other, "spam")
+		direct := spammer.with("ada")
+		spammer.MustPost(direct, "private")
+		purge := func(by *person, user, room string) (client.PurgeResult, error) {
+			return by.PurgeMessages(t.Context(), user, room, time.Time{})
+		}
+		for _, refused := range [][2]string{{"spammer", ""}, {"spammer", "other"}, {"mod", "tea"}} {
+			_, err := purge(host.Person, refused[0], refused[1])
+			testclient.WantError(t, err, 403)
+		}
+
+		var result client.PurgeResult
+		since := time.Now().AddDate(0, 0, -30).UnixMilli()
+		require.NoError(t, overHTTP(host.Person, "purge_messages",
+			map[string]any{"user": "spammer", "room": "tea", "since": since}, &result))
+		require.Equal(t, client.PurgeResult{Deleted: 2}, result)
+		testclient.Await(ada.Person, "post", func(e client.PostEvent) bool { return e.Post.Seq == 3 && e.Post.Deleted })
+		posts := historyOf(ada.Person, tea)
+		require.Equal(t, []any{"old", "welcome", true, true}, []any{posts[0].Text, posts[1].Text, posts[2].Deleted, posts[3].Deleted})
+		require.Empty(t, posts[1].Reactions)
+		require.Zero(t, unreadMentions(ada.Person, "tea"))
+		_, err = ada.web.Download(t.Context(), file.ID)
+		testclient.WantError(t, err, 404)
+
+		result, err = purge(mod, "spammer", "")
+		require.NoError(t, err)
+		require.Equal(t, client.PurgeResult{Deleted: 1}, result)
+		require.Equal(t, "private", historyOf(ada.Person, direct)[0].Text)
+	})
+}
+
+func TestDeletingOthersMessagesRespectsRanksAndTimeouts(t *testing.T) {
+	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
+		mod, host, ada := moderator(t, s.Endpoint, "mod"), s.Reader(t, "host"), s.Reader(t, "ada")
+		id := host.MustMakeRoom("tea", client.RoomSettings{}).Conversation
+		from := func(p *person) map[string]any {
+			return map[string]any{"conversation": id, "seq": p.MustPost(id, "hi").Seq}
+		}
+		own, others, higher := from(host), from(ada), from(mod)
+		require.Equal(t, 403, host.ErrorCode("delete", higher))
+		require.Equal(t, 403, host.ErrorCode("remove_preview", higher))
+		host.MustCall("delete", from(ada), nil)
+		mod.MustCall("delete", from(host), nil)
+
+		require.NoError(t, mod.SetTimeout(t.Context(), "host", time.Hour))
+		require.Equal(t, 403, host.ErrorCode("delete", others))
+		require.Equal(t, 403, host.ErrorCode("remove_preview", others))
+		require.Equal(t, 403, host.ErrorCode("purge_messages", map[string]any{"user": "ada", "room": "tea", "since": 0}))
+		host.MustCall("delete", own, nil)
+	})
+}
