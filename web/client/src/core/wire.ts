@@ -1933,6 +1933,14 @@ export interface WebhookRecording {
   readonly file: PostFile;
 }
 
+/** A new report. `reports` returns its content. */
+export interface WebhookReport {
+  /** The report's ID. */
+  readonly report: string;
+  /** Absent for a report from outside a room. */
+  readonly room?: string;
+}
+
 /** The participant whose role changed. */
 export interface WebhookRole {
   readonly room: string;
