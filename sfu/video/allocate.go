@@ -18,7 +18,7 @@ const (
 	reportPauseAfter = time.Second
 	// A screen is reported as delayed from a backlog of reportDelayAbove, until reportDelayFor after the last such.
 	reportDelayAbove = 5 * time.Second
-	reportDelayFor   = 10 * time.Second
+	reportDelayFor   = 6 * time.Second
 	// startWait is how long a screen waits for the first estimate, since each step to a better layer costs a keyframe.
 	startWait = time.Second
 	// headroom is how much more than the best layers' present rate is probed for, since that rises with motion.

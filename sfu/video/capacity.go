@@ -10,14 +10,16 @@ const (
 	// usualLowestRate is the bitrate of a camera's worst layer in browsers.
 	usualLowestRate = 150_000
 	// capacityPercent of the budget is offered to the encoder, which overshoots and does not count headers.
-	capacityPercent = 80
+	capacityPercent = 90
 	// A capacity must hold for this long before it is reported, since a new frame size costs a keyframe.
 	lowerCapacityAfter = 500 * time.Millisecond
 	raiseCapacityAfter = 4 * time.Second
 )
 
 // capacitySteps are the bitrates that a worst layer is fitted to. They end below that of a usual second layer.
-var capacitySteps = [...]int{30_000, 45_000, 70_000, 100_000, usualLowestRate, 200_000, 270_000, 360_000}
+var capacitySteps = [...]int{
+	30_000, 40_000, 55_000, 70_000, 90_000, 115_000, usualLowestRate, 200_000, 250_000, 310_000, 380_000,
+}
 
 // capacity is the bitrate that a viewer on a slow link can receive of a camera. Simulcast layers are a factor of three
 // apart, so a publisher with no other viewer does better by fitting its worst layer to it.
