@@ -128,3 +128,20 @@ describe("ChatLog", () => {
     expect(seqs(log)).toEqual([1, 2, 3, 4]);
   });
 });
+
+it.each(["fails", "succeeds"])("shows each message once if one arrives during a fetch that %s", async (outcome) => {
+  const log = await joined(5);
+  let respond = (): void => undefined;
+  answers = new Promise((resolve, reject) => (respond = outcome === "fails" ? () => reject(new Error()) : resolve));
+  log.catchUp();
+  stored.push(message(6));
+  log.receive(message(6));
+  answers = "at once";
+  respond();
+  await settled();
+  stored.push(message(7));
+  log.receive(message(7));
+  await settled();
+  expect(seqs(log)).toEqual([1, 2, 3, 4, 5, 6, 7]);
+  expect(emitted).toEqual([6, 7]);
+});

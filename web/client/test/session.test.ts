@@ -401,6 +401,18 @@ describe("migrating to another node", () => {
     expect([client.state, FakePeerConnection.open.length]).toEqual(["connected", 1]);
   });
 
+  it("sends what follows the join on the new connection", async () => {
+    const { room } = await enter({ video: 1 });
+    room.watch([]);
+    await settle();
+    const old = server.connection;
+    const before = old.last("watch");
+    old.notify("reconnect", { reason: "draining", after: 30_000 });
+    await settle();
+    expect(server.connection.last("watch")?.params).toEqual({ videos: [] });
+    expect([server.connection === old, old.last("watch")]).toEqual([false, before]);
+  });
+
   it("retries on a draining node while the old connection stays in use", async () => {
     const { client, states } = await enter();
     let refusals = 2;

@@ -62,6 +62,8 @@ export class Session {
   #token: ClientOptions["token"];
   /** The link being replaced. The server may close it during the handover. */
   #outgoing: Link | undefined;
+  /** Set while a new link takes over from one that still works. The old one would refuse or lose requests. */
+  #handover: Promise<unknown> | undefined;
   readonly #renewals = new Renewals({
     link: () => this.#link,
     token: () => this.#token,
@@ -150,6 +152,7 @@ export class Session {
 
   /** Resolves with the current link once connected. Rejects with `disconnected` after a minute, or with `closed`. */
   ready(): Promise<Link> {
+    if (this.#handover) return this.#handover.then(() => this.ready());
     if (this.#state === "connected" && this.#link) return Promise.resolve(this.#link);
     if (this.#state === "idle" || this.#state === "closed") return Promise.reject(notConnected());
     return new Promise((resolve, reject) => {
@@ -275,11 +278,9 @@ export class Session {
       let link: Link | undefined;
       try {
         link = await this.#open(run);
-        const { mediaReady } = await this.#handlers.rejoin(link, { resumed: link.welcome.resumed, moving: true });
-        if (run.signal.aborted) return link.abandon("aborted");
-        // From here on, closing the old link does not trigger a reconnect.
-        this.#adopt(link);
-        await mediaReady;
+        const taken = await this.#takeOver(link, run, true);
+        if (!taken) return link.abandon("aborted");
+        await taken.mediaReady;
         old?.abandon("moved");
         return;
       } catch (cause) {
@@ -308,10 +309,9 @@ export class Session {
     let link: Link | undefined;
     try {
       link = await this.#open(run);
-      const { mediaReady } = await this.#handlers.rejoin(link, { resumed: link.welcome.resumed, moving: false });
-      if (run.signal.aborted) return link.abandon("aborted");
-      this.#adopt(link);
-      await mediaReady;
+      const taken = await this.#takeOver(link, run, false);
+      if (!taken) return link.abandon("aborted");
+      await taken.mediaReady;
       if (link.welcome.resumed) old.abandon("continued on another connection");
       else old.leave(); // as the previous user
     } catch {
@@ -323,6 +323,26 @@ export class Session {
       void this.#recover({ code: CloseCode.Abandoned, reason: "signed in", opened: true });
     } finally {
       this.#outgoing = undefined;
+    }
+  }
+
+  /** Rejoins on a new link beside the current one, and adopts it unless the run is aborted. Requests wait for that. */
+  async #takeOver(
+    link: Link,
+    run: AbortController,
+    moving: boolean,
+  ): Promise<{ mediaReady: Promise<void> } | undefined> {
+    let done = (): void => undefined;
+    const handover = (this.#handover = new Promise<void>((resolve) => (done = resolve)));
+    try {
+      const rejoined = await this.#handlers.rejoin(link, { resumed: link.welcome.resumed, moving });
+      if (run.signal.aborted) return undefined;
+      // From here on, closing the old link does not trigger a reconnect.
+      this.#adopt(link);
+      return rejoined;
+    } finally {
+      if (this.#handover === handover) this.#handover = undefined;
+      done();
     }
   }
 

@@ -22,9 +22,11 @@ export class ChatLog {
   /** Highest `seq` with no gaps below it. Undefined until the first fetch. */
   #last: number | undefined;
   /** Messages buffered behind a gap. */
-  readonly #clockOffset = new Map<number, Message>();
+  readonly #buffered = new Map<number, Message>();
   #fetching: Promise<void> | undefined;
   #refetch = false;
+  /** Counts restarts, after which a fetch that was under way is about the previous room. */
+  #numbering = 0;
 
   constructor(handlers: ChatLogHandlers) {
     this.#handlers = handlers;
@@ -38,10 +40,10 @@ export class ChatLog {
   receive(message: Message): void {
     if (message.seq === 0) return this.#addUnstored(message);
     if (this.#last !== undefined && message.seq <= this.#last) return; // duplicate
-    this.#clockOffset.set(message.seq, message);
+    this.#buffered.set(message.seq, message);
     if (this.#last === undefined) return this.catchUp();
     this.#advance();
-    if (this.#clockOffset.size > 0) this.catchUp();
+    if (this.#buffered.size > 0) this.catchUp();
   }
 
   /** Fetches missed messages. Called after joining and after each reconnect. */
@@ -60,8 +62,9 @@ export class ChatLog {
 
   /** Restarts numbering because the room was recreated. Earlier messages stay visible. */
   restart(): void {
+    this.#numbering++;
     this.#last = 0;
-    this.#clockOffset.clear();
+    this.#buffered.clear();
   }
 
   /** Adds older history. */
@@ -73,38 +76,42 @@ export class ChatLog {
   }
 
   async #fetch(): Promise<void> {
-    const after = this.#last;
+    const [after, numbering] = [this.#last, this.#numbering];
     let found: readonly Message[];
     try {
       found = await this.#handlers.history(after);
     } catch {
       // The connection was lost (catchUp runs again on reconnect) or history is unavailable. Show what we have.
-      this.#skip(after ?? 0);
+      if (numbering === this.#numbering) this.#skip();
       return;
     }
-    if (after !== this.#last) return; // restarted meanwhile; catchUp was called again
+    if (numbering !== this.#numbering) return; // catchUp was called again
     if (after === undefined) {
       // Initial load: only messages that arrived during the fetch count as new.
-      const live = Math.min(...this.#clockOffset.keys());
+      const live = Math.min(...this.#buffered.keys());
       const old = found.filter((m) => m.seq < live);
-      for (const m of found.slice(old.length)) this.#clockOffset.set(m.seq, m);
+      for (const m of found.slice(old.length)) this.#buffered.set(m.seq, m);
       this.#last = old.at(-1)?.seq ?? (Number.isFinite(live) ? live - 1 : 0);
       if (old.length > 0) this.#show(old);
     } else {
-      for (const m of found) this.#clockOffset.set(m.seq, m);
+      // Notifications may have brought some of them meanwhile.
+      const last = this.#last ?? after;
+      for (const m of found) if (m.seq > last) this.#buffered.set(m.seq, m);
       // The server no longer has anything older than the first message it returned.
-      if (found[0]) this.#last = Math.max(after, found[0].seq - 1);
+      if (found[0]) this.#last = Math.max(last, found[0].seq - 1);
     }
     this.#advance();
-    if (this.#clockOffset.size > 0) {
+    if (this.#buffered.size > 0) {
+      // A gap that opened during the fetch has yet to be asked for.
       if (found.length > 0) this.#refetch = true;
-      else this.#skip(this.#last ?? 0);
+      else if (!this.#refetch) this.#skip();
     }
   }
 
   /** Skips the current gap. */
-  #skip(from: number): void {
-    const next = Math.min(...this.#clockOffset.keys());
+  #skip(): void {
+    const from = this.#last ?? 0;
+    const next = Math.min(...this.#buffered.keys());
     this.#last = Math.max(from, Number.isFinite(next) ? next - 1 : from);
     this.#advance();
   }
@@ -112,9 +119,9 @@ export class ChatLog {
   #advance(): void {
     const fresh: Message[] = [];
     for (;;) {
-      const message = this.#clockOffset.get((this.#last ?? 0) + 1);
+      const message = this.#buffered.get((this.#last ?? 0) + 1);
       if (!message) break;
-      this.#clockOffset.delete(message.seq);
+      this.#buffered.delete(message.seq);
       this.#last = message.seq;
       fresh.push(message);
     }
