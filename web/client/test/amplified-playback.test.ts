@@ -97,3 +97,21 @@ describe.each([
     expect(heard()).toEqual(["element"]);
   });
 });
+
+it("plays without an element, which would change the pitch, where the context can select its device", async () => {
+  const [destination, setSinkId] = [new FakeNode(), vi.fn(() => Promise.resolve())];
+  vi.stubGlobal(
+    "AudioContext",
+    class extends FakeContext {
+      readonly destination = destination;
+      readonly setSinkId = setSinkId;
+    },
+  );
+  const reaches = (node: FakeNode): boolean => node === destination || [...node.outputs].some(reaches);
+  playback.start();
+  playback.setVolume("1", 2);
+  expect([heard(), sources.map(reaches)]).toEqual([[], [true]]);
+  listening.speaker = "headset";
+  await playback.applySpeaker();
+  expect(setSinkId).toHaveBeenLastCalledWith("headset");
+});

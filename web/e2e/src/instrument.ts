@@ -77,6 +77,20 @@ function install(options: InstrumentOptions, detect: typeof detectTones): void {
   let shared: AudioContext | undefined;
   const context = (): AudioContext => (shared ??= new AudioContext({ sampleRate: 48_000 }));
 
+  // The amplifier plays without an element in Chromium. The probes listen to elements, so it gets one.
+  const connect = AudioNode.prototype.connect as (this: AudioNode, to: AudioNode) => AudioNode;
+  DynamicsCompressorNode.prototype.connect = function (this: AudioNode, to: AudioNode): AudioNode {
+    if (to instanceof AudioDestinationNode && this.context instanceof AudioContext) {
+      const mirror = new MediaStreamAudioDestinationNode(this.context);
+      const element = document.body.appendChild(new Audio());
+      element.srcObject = mirror.stream;
+      void element.play().catch(() => undefined);
+      this.context.addEventListener("statechange", () => this.context.state === "closed" && element.remove());
+      return connect.call(this, mirror);
+    }
+    return connect.call(this, to);
+  } as typeof AudioNode.prototype.connect;
+
   // Fake microphone.
   const devices = navigator.mediaDevices as MediaDevices | undefined; // undefined on an insecure origin
   if (devices) {

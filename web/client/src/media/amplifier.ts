@@ -1,4 +1,4 @@
-import { keepInDocument } from "./audio-element.js";
+import { graphOutput, type GraphOutput } from "./graph-output.js";
 
 interface Amplified {
   readonly source: MediaStreamAudioSourceNode;
@@ -9,10 +9,11 @@ interface Amplified {
 
 /** Gain ramp duration in seconds, to avoid clicks. */
 const RAMP_SECONDS = 0.05;
+/** What the limiter adds: 0.6 of its reduction at full scale, 2.85 dB (Web Audio API, "Computing the makeup gain"). */
+const MAKEUP_GAIN = 10 ** ((0.6 * 2.85) / 20);
 
 /**
- * Amplifies tracks beyond the maximum `volume` of an `<audio>` element. The audio runs through Web Audio into a
- * separate element, so that `setSinkId` can select its output device.
+ * Amplifies tracks beyond the maximum `volume` of an `<audio>` element. The audio runs through Web Audio.
  *
  * Chromium feeds a remote track to Web Audio only while an element, possibly muted, also plays it (crbug.com/933677).
  * On desktop, echo cancellation covers all browser output ("Chrome-wide echo cancellation", quoted in
@@ -21,7 +22,6 @@ const RAMP_SECONDS = 0.05;
  */
 export class Amplifier {
   readonly #context = new AudioContext({ latencyHint: "interactive" });
-  readonly #destination = new MediaStreamAudioDestinationNode(this.#context);
   /** Prevents clipping. */
   readonly #limiter = new DynamicsCompressorNode(this.#context, {
     threshold: -3,
@@ -31,28 +31,24 @@ export class Amplifier {
     release: 0.1,
   });
   readonly #amplified = new Map<MediaStreamTrack, Amplified>();
-  readonly #element = document.createElement("audio");
-  readonly #removeElement = keepInDocument(this.#element);
+  readonly output: GraphOutput;
   readonly #clicked = () => this.resume();
   readonly #changed: () => void;
 
   /** `changed` is called when the browser starts or suspends playback. */
   constructor(changed: () => void) {
     this.#changed = changed;
-    this.#limiter.connect(this.#destination);
-    this.#element.dataset["hubbubAmplified"] = "";
-    this.#element.srcObject = this.#destination.stream;
+    this.output = graphOutput(this.#context, changed);
+    this.#limiter.connect(this.output.node);
     // WebKit starts a context only during capture or a gesture, and a saved volume is restored without one.
     document.addEventListener("click", this.#clicked, { capture: true });
     this.#context.addEventListener("statechange", changed);
-    this.#element.addEventListener("playing", changed);
-    this.#element.addEventListener("pause", changed);
     this.resume();
   }
 
   /** False before the first user gesture, and during a phone call on iOS. */
   get running(): boolean {
-    return this.#context.state === "running" && !this.#element.paused;
+    return this.#context.state === "running" && this.output.playing;
   }
 
   /** Plays the track with the given linear gain, at a stereo position from -1 to 1. */
@@ -68,7 +64,8 @@ export class Amplifier {
     }
     if (amplified.panner) amplified.panner.pan.value = pan;
     // Equal-power panning has half the power of the same signal on both channels.
-    gain.gain.setTargetAtTime(pan === 0 ? factor : factor * Math.SQRT2, this.#context.currentTime, RAMP_SECONDS / 3);
+    const panned = pan === 0 ? factor : factor * Math.SQRT2;
+    gain.gain.setTargetAtTime(panned / MAKEUP_GAIN, this.#context.currentTime, RAMP_SECONDS / 3);
   }
 
   drop(track: MediaStreamTrack): void {
@@ -79,24 +76,18 @@ export class Amplifier {
     panner?.disconnect();
   }
 
-  get output(): HTMLAudioElement {
-    return this.#element;
-  }
-
   /** Retries playback. Call it from a user gesture if autoplay was blocked. */
   resume(): void {
     // Also covers WebKit's nonstandard "interrupted" state.
     if (this.#context.state !== "running") void this.#context.resume().catch(() => undefined);
-    if (this.#element.paused) void this.#element.play().catch(() => undefined);
+    this.output.resume();
   }
 
   close(): void {
     this.#context.removeEventListener("statechange", this.#changed);
-    this.#element.removeEventListener("playing", this.#changed);
-    this.#element.removeEventListener("pause", this.#changed);
     for (const track of [...this.#amplified.keys()]) this.drop(track);
     document.removeEventListener("click", this.#clicked, { capture: true });
-    this.#removeElement();
+    this.output.close();
     void this.#context.close().catch(() => undefined);
   }
 

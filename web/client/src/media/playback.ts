@@ -123,9 +123,7 @@ export class Playback {
     return this.#amplifier.running;
   }
 
-  async #route(element: HTMLAudioElement): Promise<void> {
-    await (element as HTMLAudioElement & { setSinkId?: (id: string) => Promise<void> }).setSinkId?.(
-      this.#listening.speaker,
-    );
+  async #route(output: { setSinkId?: (id: string) => Promise<void> }): Promise<void> {
+    await output.setSinkId?.(this.#listening.speaker);
   }
 }
