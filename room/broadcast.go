@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"hubbub/internal/policy"
 )
 
 // MaxStreamKeys limits the stream keys of a room.
@@ -39,6 +41,15 @@ type BroadcastKey struct {
 	// Secret is the SHA-256 hash of a stream key, or the link's token itself, which hosts can read again.
 	Secret    string
 	CreatedAt time.Time
+	Issuer    policy.Issuer `json:",omitzero"`
+}
+
+// Stream marks a participant as an encoder's. `mute_everyone` spares it, since it cannot unmute itself. Only the server
+// sets it, unlike the attribute `source`.
+type Stream struct {
+	Participant string
+	// Issuer is the user who created its stream key, if any. A block of them covers the stream.
+	Issuer string `json:",omitempty"`
 }
 
 // NodeListeners counts the listeners that one node serves.
@@ -55,6 +66,12 @@ type Broadcast struct {
 	Keys       []BroadcastKey  `json:",omitempty"`
 	StoredLink bool            `json:",omitempty"`
 	Listeners  []NodeListeners `json:",omitempty"`
+	Streams    []Stream        `json:",omitempty"` // some may have left
+}
+
+// IsStream reports whether a participant is a [Stream].
+func (b Broadcast) IsStream(participant string) bool {
+	return slices.ContainsFunc(b.Streams, func(s Stream) bool { return s.Participant == participant })
 }
 
 // Status summarizes the state.
@@ -92,6 +109,8 @@ type BroadcastChange struct {
 	Listeners *NodeListeners `json:",omitempty"`
 	// StoredLink also drops the keys from before the room became persistent.
 	StoredLink *bool `json:",omitempty"`
+	// AddStream must wait until all nodes know it: earlier releases ignore it, and their replicas would diverge.
+	AddStream *Stream `json:",omitempty"`
 }
 
 // Broadcast returns the room's broadcast state.
@@ -123,6 +142,10 @@ func (r *Room) ChangeBroadcast(_ time.Time, c BroadcastChange) ([]Event, error) 
 		}
 	case c.StoredLink != nil:
 		b.Keys, b.StoredLink = nil, *c.StoredLink
+	case c.AddStream != nil:
+		b.Streams = append(slices.DeleteFunc(slices.Clone(b.Streams), func(s Stream) bool {
+			return s.Participant == c.AddStream.Participant || r.byID[s.Participant] == nil
+		}), *c.AddStream)
 	}
 	if r.broadcastStatus() == before {
 		return nil, nil

@@ -33,7 +33,7 @@ func (i Info) Transcribed() bool { return i.Captions.Transcribing || i.Recording
 type CaptionDemand struct {
 	Node   string
 	Wanted bool `json:",omitempty"`
-	Engine bool `json:",omitempty"` // the node has a speech-to-text service; only with Wanted
+	Engine bool `json:",omitempty"` // the node has a speech-to-text service, and a viewer who may use it
 }
 
 // CaptionDemands returns the nodes that want captions. Do not modify the slice: snapshots share it.

@@ -107,11 +107,11 @@ func (r *Room) Moderate(now time.Time, o ModerationRequest) ([]Event, error) {
 	return nil, fmt.Errorf("%w action %q", ErrInvalid, o.Action)
 }
 
-// muteEveryone also mutes listeners, so that one who is later promoted stays muted.
+// muteEveryone also mutes listeners, so that one who is later promoted stays muted. It spares streams.
 func (r *Room) muteEveryone(by *member) []Event {
 	var events []Event
 	for _, m := range r.members {
-		if m == by || m.Role == Host {
+		if m == by || m.Role == Host || r.broadcast.IsStream(m.ID) {
 			continue
 		}
 		next := m.Participant

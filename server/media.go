@@ -4,6 +4,8 @@ import (
 	"net/netip"
 
 	"hubbub/api/identity"
+	"hubbub/api/userdata"
+	"hubbub/internal/policy"
 	"hubbub/room/live"
 	"hubbub/service/media/broadcast"
 	"hubbub/service/media/caption"
@@ -22,6 +24,13 @@ type speechArea struct {
 }
 
 func newSpeech(b *base) speechArea {
+	levels := b.sources.levels
+	if levels[policy.TranscriptionSetting] == nil { // the setting is stored with the accounts, if there are any
+		levels[policy.TranscriptionSetting] = func(string) policy.Level { return policy.Everyone }
+	}
+	levels[policy.GuestTranscriptionSetting] = func(string) policy.Level {
+		return min(levels[policy.TranscriptionSetting](""), policy.MembersOnly)
+	}
 	engine := stt.New(b.cfg.Transcription, b.metrics, b.log)
 	cfg := caption.Config{Metrics: b.metrics, Tasks: b.tasks}
 	if engine != nil {
@@ -45,24 +54,32 @@ func newMedia(
 ) mediaArea {
 	return mediaArea{
 		recordings: newRecordings(b, speech, rooms, chat),
-		broadcasts: newBroadcasts(b, rooms, endpoint),
+		broadcasts: newBroadcasts(b, users, rooms, endpoint),
 		takesCalls: b.cfg.Phone.Agent != nil,
 		gateways:   addPhone(b, users, rooms, endpoint),
 	}
 }
 
+// userData lists the credentials that are exported and erased with the user who created them.
+func (media mediaArea) userData(users userArea) []userdata.Provider {
+	return []userdata.Provider{media.broadcasts.UserData(), phone.UserData(users.records)}
+}
+
 func newRecordings(b *base, speech speechArea, rooms roomArea, chat chatArea) *recording.Control {
 	// Transcripts that are already queued are written even if recording has been switched off since.
 	var wakeTranscriber func()
+	var checkTranscript func(user string) error
 	if speech.engine != nil && chat.files != nil {
-		wakeTranscriber = transcript.New(b.ctx, transcript.Config{
+		transcripts := transcript.New(b.ctx, transcript.Config{
 			DB:         b.cfg.Storage,
 			Files:      chat.files,
 			Transcribe: speech.engine.TranscribeInBackground,
+			CheckQuota: speech.engine.CheckQuota,
 			Finish:     chat.conversations.FinishTranscript,
 			Tasks:      b.tasks,
 			Log:        b.log,
-		}).Wake
+		})
+		wakeTranscriber, checkTranscript = transcripts.Wake, transcripts.Check
 	}
 	control := &recording.Control{DB: b.cfg.Storage, Rooms: rooms.live, Catalog: rooms.catalog, Log: b.log}
 	var recorder live.Recorder
@@ -76,6 +93,7 @@ func newRecordings(b *base, speech speechArea, rooms roomArea, chat chatArea) *r
 			Post:            chat.conversations.PostRecording,
 			Lost:            b.metrics.unrecorded,
 			WakeTranscriber: wakeTranscriber,
+			CheckTranscript: checkTranscript,
 			Tasks:           b.tasks,
 			Log:             b.log,
 		})
@@ -86,7 +104,7 @@ func newRecordings(b *base, speech speechArea, rooms roomArea, chat chatArea) *r
 	return control
 }
 
-func newBroadcasts(b *base, rooms roomArea, endpoint *signaling.Server) *broadcast.Service {
+func newBroadcasts(b *base, users userArea, rooms roomArea, endpoint *signaling.Server) *broadcast.Service {
 	auth := endpoint.Auth()
 	broadcasts := broadcast.New(b.ctx, broadcast.Config{
 		Nodes:        b.cfg.Nodes,
@@ -94,6 +112,7 @@ func newBroadcasts(b *base, rooms roomArea, endpoint *signaling.Server) *broadca
 		Rooms:        rooms.live,
 		State:        rooms.live,
 		Catalog:      rooms.catalog,
+		Access:       users.access,
 		DB:           b.cfg.Storage,
 		Authenticate: auth.AuthenticateEndpoint,
 		CheckBan:     auth.CheckBan,
@@ -128,6 +147,7 @@ func addPhone(
 		Rooms:       rooms.live,
 		Join:        rooms.live.Join,
 		Catalog:     rooms.catalog,
+		Access:      users.access,
 		Records:     users.records,
 		JoinRequest: endpoint.Sessions().JoinRequest,
 		Secret:      endpoint.Auth().InvitationKey,

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"hubbub/cluster/node"
@@ -109,9 +110,12 @@ func nodeID(p node.Process) string { return p.Name + "/" + p.Boot }
 // syncBroadcast makes the room's state count this node's listeners, and lets media reach them only while it does. It
 // runs after every change, with the room locked.
 func (r *liveRoom) syncBroadcast() {
+	if r.replica == nil || r.ended {
+		return
+	}
+	r.blockStreams()
 	b := &r.broadcasting
-	if r.replica == nil || r.ended ||
-		b.audience == nil && b.pending == nil && len(r.replica.Room().Broadcast().Listeners) == 0 {
+	if b.audience == nil && b.pending == nil && len(r.replica.Room().Broadcast().Listeners) == 0 {
 		return
 	}
 	if a := b.audience; a != nil {
@@ -137,6 +141,22 @@ func (r *liveRoom) syncBroadcast() {
 		b.audience.setAnnounced(announced() > 0)
 	}
 	r.watchOrphans()
+}
+
+// blockStreams extends each member's block of a user to the streams whose keys that user has created.
+func (r *liveRoom) blockStreams() {
+	for _, s := range r.replica.Room().Broadcast().Streams {
+		p, here := r.replica.Room().Participant(s.Participant)
+		if !here || s.Issuer == "" {
+			continue
+		}
+		for _, m := range r.members {
+			if i, blocked := slices.BinarySearch(m.blocked, p.User); !blocked && m.hasBlocked(s.Issuer) {
+				m.blocked = slices.Insert(slices.Clone(m.blocked), i, p.User)
+				r.ignoreBlocked(m)
+			}
+		}
+	}
 }
 
 func broadcastRequest(c room.BroadcastChange) *request {
@@ -206,6 +226,22 @@ func (s *Seat) ChangeBroadcast(ctx context.Context, c room.BroadcastChange) erro
 	return err
 }
 
+// AnnounceStream marks the session's participant as a [room.Stream]. Call it only if all nodes know that type.
+func (s *Seat) AnnounceStream(ctx context.Context, issuer string) error {
+	own, err := s.Participant()
+	if err != nil {
+		return err
+	}
+	return s.ChangeBroadcast(ctx, room.BroadcastChange{AddStream: &room.Stream{Participant: own.ID, Issuer: issuer}})
+}
+
+// IsStream reports whether the session's participant is marked as a [room.Stream].
+func (s *Seat) IsStream() (is bool) {
+	// Outside of a room, it is none.
+	_ = s.read(func(own room.Participant, model *room.Room) { is = model.Broadcast().IsStream(own.ID) })
+	return is
+}
+
 type keysResponse struct {
 	Keys []room.BroadcastKey `json:"keys"`
 }
@@ -249,9 +285,8 @@ func (s *Seat) Peer() (peer *sfu.Peer) {
 	return peer
 }
 
-// Banned reports whether the local replica of a room bans a user.
-func (rs *Rooms) Banned(name string, who room.JoinRequest) bool {
-	var err error
-	rs.read(name, func(state *replica.Replica) { err = state.Room().Admissible(who) })
-	return errors.Is(err, room.ErrBanned) || errors.Is(err, room.ErrAddressBanned)
+// IsLocked reports whether the local replica of a room is locked.
+func (rs *Rooms) IsLocked(name string) (locked bool) {
+	rs.read(name, func(state *replica.Replica) { locked = state.Room().Info().Locked })
+	return locked
 }

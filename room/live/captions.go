@@ -23,6 +23,8 @@ type Caption struct {
 // captioning is a room's caption state on this node. Guarded by the room lock.
 type captioning struct {
 	viewers       map[string]*member // by participant ID
+	permits       map[string]*permit // of the viewers who have one
+	checking      bool               // a check of the permits is scheduled or running
 	pending       *request           // announces this node's demand
 	refusedBy     owner              // rejected the last announcement
 	orphans       *time.Timer
@@ -30,16 +32,24 @@ type captioning struct {
 }
 
 // WatchCaptions starts or stops sending the room's captions to the session. The choice lasts while the participant
-// stays on this node and device. It does not block; announced waits until the room's state shows a new demand.
-func (s *Seat) WatchCaptions(watch bool) (announced func(context.Context) error, err error) {
+// stays on this node and device. The session causes transcription only while check, which may be nil, allows it. It does
+// not block; announced waits until the room's state shows a new demand.
+func (s *Seat) WatchCaptions(watch bool, check Permit) (announced func(context.Context) error, err error) {
 	m := s.current()
 	if m == nil {
 		return nil, replica.ErrNotSeated
 	}
+	var p *permit
+	if watch && check != nil {
+		p = &permit{check: check, granted: check(s)}
+	}
 	r := m.room
 	r.do(func() {
-		if _, err = r.check(m, s); err == nil {
-			r.setViewer(m, watch)
+		if _, err = r.check(m, s); err != nil {
+			return
+		}
+		if r.setViewer(m, watch); p != nil {
+			r.captioning.permits[m.id] = p
 		}
 	})
 	return r.awaitDemand, err
@@ -127,8 +137,9 @@ func (r *liveRoom) setViewer(m *member, watch bool) {
 	switch {
 	case !watch:
 		delete(c.viewers, m.id)
+		delete(c.permits, m.id)
 	case c.viewers == nil:
-		c.viewers = map[string]*member{m.id: m}
+		c.viewers, c.permits = map[string]*member{m.id: m}, make(map[string]*permit)
 	default:
 		c.viewers[m.id] = m
 	}
@@ -139,7 +150,7 @@ func (r *liveRoom) captionDemand() room.CaptionDemand {
 	return room.CaptionDemand{
 		Node:   nodeID(r.rooms.self),
 		Wanted: wanted,
-		Engine: wanted && r.rooms.cfg.Transcriber != nil,
+		Engine: r.rooms.cfg.Transcriber != nil && r.captioning.mayTranscribe(),
 	}
 }
 
@@ -155,6 +166,7 @@ func (r *liveRoom) syncCaptions() {
 		len(c.viewers) == 0 && c.pending == nil && len(r.replica.Room().CaptionDemands()) == 0 {
 		return
 	}
+	r.watchPermits()
 	if c.pending != nil && !r.requests.has(c.pending.command.Request) {
 		select {
 		case err := <-c.pending.result:

@@ -14,6 +14,14 @@ type StreamKey struct {
 	Name      string `json:"name"`      // of the stream's participant
 	User      string `json:"user"`      // that participant's user ID
 	CreatedAt int64  `json:"createdAt"` // Unix milliseconds
+	CreatedBy string `json:"createdBy"` // user ID; empty for a key from an earlier release
+	Suspended bool   `json:"suspended"` // its creator could not create it now, or has changed their password
+}
+
+// BroadcastListener is a user who listens from outside with their own token.
+type BroadcastListener struct {
+	User  User  `json:"user"`
+	Since int64 `json:"since"` // Unix milliseconds
 }
 
 // NewStreamKey is a stream key with its secret.
@@ -22,10 +30,13 @@ type NewStreamKey struct {
 	Token string    `json:"token"` // the bearer token; it cannot be retrieved again
 }
 
-// BroadcastSettings has a room's stream keys and listen link.
+// BroadcastSettings has a room's stream keys, listen link and named listeners.
 type BroadcastSettings struct {
 	StreamKeys  []StreamKey `json:"streamKeys"`
 	ListenToken string      `json:"listenToken"` // empty while the public link is off
+	// ListenSuspended means that the link does not work, because its creator could not create it now.
+	ListenSuspended bool                `json:"listenSuspended"`
+	Listeners       []BroadcastListener `json:"listeners"`
 }
 
 // BroadcastSettings returns a room's stream keys and listen link. Like the methods that change them, it requires a host
@@ -47,4 +58,17 @@ func (c *Client) RevokeStreamKey(ctx context.Context, room, key string) (Broadca
 // SetListenLink switches a room's public listen link on or off.
 func (c *Client) SetListenLink(ctx context.Context, room string, enabled bool) (BroadcastSettings, error) {
 	return invoke[BroadcastSettings](ctx, c, "set_listen_link", object{"room": room, "enabled": enabled})
+}
+
+// RemoveListener disconnects a user who listens from outside with their own token, and optionally bans them from the
+// room.
+func (c *Client) RemoveListener(ctx context.Context, room, user string, ban bool) error {
+	_, err := invoke[struct{}](ctx, c, "remove_listener", object{"room": room, "user": user, "ban": ban})
+	return err
+}
+
+// UnmuteStream unmutes the WHIP stream of a user. It does not lift a server mute.
+func (c *Client) UnmuteStream(ctx context.Context, room, user string) error {
+	_, err := invoke[struct{}](ctx, c, "unmute_stream", object{"room": room, "user": user})
+	return err
 }

@@ -29,6 +29,7 @@ type Caption struct {
 // CaptionProblem is the params of caption_problem: the server's captions are late or missing.
 type CaptionProblem struct {
 	Problem     string `json:"problem"` // "slow", "failed"
+	Cause       string `json:"cause"`   // of "failed", unless it is the service: "quota", "not_allowed"
 	Participant string `json:"participant"`
 }
 

@@ -4,10 +4,11 @@ import "context"
 
 // DialIn describes how to join a room by phone.
 type DialIn struct {
-	Numbers  []string `json:"numbers"`
-	PIN      string   `json:"pin"`      // empty while dial-in is off
-	Host     bool     `json:"host"`     // this user may call SetDialIn
-	Prefixes []string `json:"prefixes"` // of the numbers that this user may pass to CallPhone
+	Numbers   []string `json:"numbers"`
+	PIN       string   `json:"pin"`       // empty while dial-in is off or suspended
+	Suspended bool     `json:"suspended"` // the PIN's creator could not create it now
+	Host      bool     `json:"host"`      // this user may call SetDialIn
+	Prefixes  []string `json:"prefixes"`  // of the numbers that this user may pass to CallPhone
 }
 
 // PhoneCall is a call that a host has placed. It is also the payload of the "phone_call" notification.
@@ -27,6 +28,11 @@ func (c *Client) DialIn(ctx context.Context, room string) (DialIn, error) {
 // SetDialIn switches dial-in on or off. It requires a host or admin.
 func (c *Client) SetDialIn(ctx context.Context, room string, enabled bool) (DialIn, error) {
 	return invoke[DialIn](ctx, c, "set_dial_in", object{"room": room, "enabled": enabled})
+}
+
+// ReplacePIN revokes a room's PIN and creates a new one. It requires a host or admin.
+func (c *Client) ReplacePIN(ctx context.Context, room string) (DialIn, error) {
+	return invoke[DialIn](ctx, c, "replace_pin", object{"room": room})
 }
 
 // CallPhone calls a number into a room. The outcome follows in "phone_call" notifications.

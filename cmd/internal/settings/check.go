@@ -80,6 +80,8 @@ func (s *Server) Check(checkRedisURL func(string) error) error {
 		{"transcribe-url", s.checkTranscribeURL},
 		{"transcribe-language", s.checkTranscribeLanguage},
 		{"transcribe-concurrency", s.checkTranscribeConcurrency},
+		{"transcribe-quota", func() error { return checkTranscribeQuota(s.TranscribeQuota) }},
+		{"transcribe-user-quota", func() error { return checkTranscribeQuota(s.TranscribeUserQuota) }},
 		{"oidc-issuer", s.checkProvider},
 		{"oidc-revalidate", func() error { return checkLifetime(s.OIDC.Revalidate) }},
 		{"oidc-max-age", func() error { return checkLifetime(s.OIDC.MaxAge) }},

@@ -85,6 +85,8 @@ type Server struct {
 	TranscribeModel       string             `group:"Integrations" placeholder:"NAME" default:"whisper-1" help:"Model to request from --transcribe-url."`
 	TranscribeLanguage    string             `group:"Integrations" placeholder:"CODE" unset:"detected" help:"Language spoken on this server, as an ISO 639-1 code such as en or zh. Short utterances are recognized better with it."`
 	TranscribeConcurrency int                `group:"Integrations" placeholder:"N" default:"4" help:"Simultaneous requests to --transcribe-url, per node."`
+	TranscribeQuota       time.Duration      `group:"Integrations" default:"240h" help:"Audio that a node sends to --transcribe-url in a day. 0 means unlimited."`
+	TranscribeUserQuota   time.Duration      `group:"Integrations" default:"24h" help:"The part of --transcribe-quota for one user or address. 0 means unlimited."`
 	Webhook               []webhook.Receiver `group:"Integrations" placeholder:"NAME=URL" unset:"none" help:"Webhook receiver (Standard Webhooks), such as crm=https://crm.example.org/hubbub. Append #room+participant.left to send only those events, or #* for all types. Repeatable."`
 	WebhookSecret         []webhook.Secret   `group:"Integrations" placeholder:"NAME=SECRET" unset:"none" help:"Signing secret for a --webhook, such as crm=whsec_…. Generate the part after whsec_ with openssl rand -base64 32. Repeat a name to rotate its secret."`
 	AllowRequestsTo       []string           `group:"Integrations" placeholder:"HOST[:PORT]" unset:"none" help:"Private hosts exempt from SSRF protection, such as your own push service. Otherwise, client-supplied URLs may only point to public addresses. Repeatable."`

@@ -2,6 +2,7 @@ package settings
 
 import (
 	"fmt"
+	"time"
 
 	"golang.org/x/text/language"
 
@@ -18,6 +19,8 @@ func (s *Server) Transcription() stt.Settings {
 		Model:       s.TranscribeModel,
 		Language:    s.TranscribeLanguage,
 		Concurrency: s.TranscribeConcurrency,
+		Quota:       s.TranscribeQuota,
+		UserQuota:   s.TranscribeUserQuota,
 	}
 }
 
@@ -39,6 +42,14 @@ func (s *Server) checkTranscribeLanguage() error {
 func (s *Server) checkTranscribeConcurrency() error {
 	if s.TranscribeConcurrency < 1 || s.TranscribeConcurrency > maxTranscribeConcurrency {
 		return fmt.Errorf("expected 1 to %d but got %d", maxTranscribeConcurrency, s.TranscribeConcurrency)
+	}
+	return nil
+}
+
+// checkTranscribeQuota refuses a quota that a single request might not fit into.
+func checkTranscribeQuota(quota time.Duration) error {
+	if quota != 0 && quota < time.Minute {
+		return fmt.Errorf("expected 0 or at least 1m but got %s", quota)
 	}
 	return nil
 }

@@ -4,12 +4,14 @@ import (
 	"context"
 	"net/http"
 	"net/netip"
+	"slices"
 	"strings"
 
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/objects"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/room"
 )
@@ -24,11 +26,15 @@ type credential struct {
 	network     netip.Prefix
 }
 
+func (c credential) isKey() bool  { return strings.HasPrefix(c.token, streamKeyPrefix) }
+func (c credential) isLink() bool { return strings.HasPrefix(c.token, listenLinkPrefix) }
+
 // grant is an authorized credential.
 type grant struct {
 	credential
 
-	who identity.Identity // zero for the listen link
+	who    identity.Identity // zero for the listen link
+	issuer policy.Issuer     // of a stream key or the listen link
 }
 
 // credentialOf reads the Authorization header, or else the query parameter for players that cannot set one. Cookies are
@@ -49,13 +55,52 @@ func (s *Service) credentialOf(r *http.Request, publishes bool) credential {
 // quotaKey returns what a grant's resources are charged to.
 func (g grant) quotaKey() quota.Key { return quota.Key{Network: g.network, User: g.who.User.ID} }
 
-// authorize checks a credential without regard to who is in the room. It is cheap enough to repeat every second.
-func (s *Service) authorize(ctx context.Context, c credential) (g grant, err error) {
+func (g grant) viewer() caller.Viewer { return caller.Viewer{Identity: g.who, Network: g.network} }
+
+// admit authorizes a request for its route's action.
+func (s *Service) admit(r *http.Request, publishes bool) (g grant, err error) {
+	err = caller.AdmitBy(r, func(_ caller.Guard, action policy.Action) (err error) {
+		g, err = s.authorize(r.Context(), s.credentialOf(r, publishes), action)
+		return err
+	})
+	return g, err
+}
+
+// authorize checks that a credential allows an action, or for a stream key or listen link, that its issuer could create
+// it now. It is cheap enough to repeat every second.
+func (s *Service) authorize(ctx context.Context, c credential, action policy.Action) (grant, error) {
+	g, err := s.authenticate(ctx, c)
+	if err != nil {
+		return g, err
+	}
+	if c.isKey() || c.isLink() {
+		if err := s.checkIssuer(g.issuer, c.room); err != nil || c.isLink() {
+			return g, err
+		}
+		if err := s.cfg.CheckBan(g.who); err != nil {
+			return g, err
+		}
+		action = policy.Enter // it speaks by its issuer's right, even where only hosts do
+	}
+	// The policy lets a token with `admin` moderate rooms that it is not valid for, but it may not enter them.
+	if err := s.cfg.Catalog.Admit(c.room, g.who, c.network); err != nil {
+		return g, err
+	}
+	if err := s.check(g, action); err != nil {
+		return g, err
+	}
+	if action == policy.Listen && !s.isInvitedToListen(ctx, g) {
+		return g, wire.Forbidden("an account can listen from outside only while the room's listen link is on")
+	}
+	return g, nil
+}
+
+// authenticate finds a credential's user or issuer.
+func (s *Service) authenticate(ctx context.Context, c credential) (g grant, err error) {
 	g.credential = c
 	if err := identity.CheckIdentifier("room", c.room); err != nil {
 		return g, err
 	}
-	isKey, isLink := strings.HasPrefix(c.token, streamKeyPrefix), strings.HasPrefix(c.token, listenLinkPrefix)
 	switch {
 	case room.IsCall(c.room):
 		return g, wire.NotFound("no such room")
@@ -63,68 +108,91 @@ func (s *Service) authorize(ctx context.Context, c credential) (g grant, err err
 		return g, wire.Unauthorized("authentication required: send a stream key or an access token as the bearer token")
 	case c.token == "":
 		return g, wire.Unauthorized("authentication required: use the room's listen link, or send an access token")
-	case isKey && !c.publishes:
+	case c.isKey() && !c.publishes:
 		return g, wire.Forbidden("a stream key cannot listen: use the room's listen link")
-	case isLink && c.publishes:
+	case c.isLink() && c.publishes:
 		return g, wire.Forbidden("a listen link cannot stream: use a stream key")
-	case isKey || isLink:
-		key, err := s.keys.find(ctx, c.room, c.token)
-		if err != nil || isLink {
-			return g, err
-		}
+	case !c.isKey() && !c.isLink():
+		g.who, err = s.cfg.Authenticate(ctx, c.token, c.network)
+		return g, err
+	}
+	key, err := s.keys.find(ctx, c.room, c.token)
+	if g.issuer = key.Issuer; err == nil && c.isKey() {
 		g.who = identity.Identity{
 			User: identity.User{ID: streamUserPrefix + key.ID, Name: key.Name}, Named: true,
 			Grants: identity.Grants{Room: c.room, Role: room.Speaker},
 		}
-		if err := s.cfg.CheckBan(g.who); err != nil {
-			return g, err
-		}
-	default:
-		if g.who, err = s.cfg.Authenticate(ctx, c.token, c.network); err != nil {
-			return g, err
-		}
 	}
-	if err := s.cfg.Catalog.Admit(c.room, g.who, c.network); err != nil {
-		return g, err
-	}
-	if s.cfg.State.Banned(c.room, s.joinRequest(g)) {
-		return g, room.ErrBanned
-	}
-	return g, nil
+	return g, err
 }
 
-// joinRequest returns how a grant's user joins. A stream never becomes host by being first, and a host's stream key may
-// speak even where only hosts do.
+func (s *Service) check(g grant, action policy.Action) error {
+	return s.cfg.Access.Check(g.viewer(), nil, action, caller.Target{Room: g.room})
+}
+
+func (s *Service) checkIssuer(issuer policy.Issuer, name string) error {
+	return s.cfg.Access.CheckIssuer(issuer, policy.Broadcast, caller.Target{Room: name})
+}
+
+// isInvitedToListen reports whether the operator or a host has let a token's user listen from outside.
+func (s *Service) isInvitedToListen(ctx context.Context, g grant) bool {
+	// Only an ephemeral room itself knows its hosts.
+	if s.check(g, policy.ListenAsProgram) == nil || s.check(g, policy.ListenAsHost) == nil ||
+		s.cfg.State.FindUser(g.room, g.who.User.ID).Role == room.Host {
+		return true
+	}
+	keys, _ := s.keys.list(ctx, g.room) // privacy fails closed
+	i := slices.IndexFunc(keys, room.BroadcastKey.IsLink)
+	return i >= 0 && s.checkIssuer(keys[i].Issuer, g.room) == nil
+}
+
+// joinRequest returns how a grant's user joins. A stream never becomes host by being first. A host's stream key may
+// speak even where only hosts do, and passes the lock.
 func (s *Service) joinRequest(g grant) room.JoinRequest {
 	j := s.cfg.JoinRequest(g.room, g.who, g.network)
 	j.RoleFixed = true
-	if strings.HasPrefix(g.token, streamKeyPrefix) {
-		j.Role = room.Speaker
+	if g.isKey() {
+		j.Role, j.Admin = room.Speaker, true
 	}
 	return j
 }
 
 // admitListener authorizes a new player. A token's user must be able to join the room, even if it is full.
-func (s *Service) admitListener(ctx context.Context, c credential) (grant, error) {
-	g, err := s.authorize(ctx, c)
+func (s *Service) admitListener(r *http.Request) (grant, error) {
+	g, err := s.admit(r, false)
 	if err != nil {
 		return g, err
 	}
-	if g.who.User.ID != "" {
-		if _, err := s.cfg.State.Preview(ctx, g.room, s.joinRequest(g)); err != nil &&
-			objects.ErrorOf(err).Code != wire.RoomFull.Code {
+	if !g.isLink() {
+		if err := s.preview(r.Context(), g); err != nil {
 			return g, err
 		}
 	}
-	if s.cfg.State.Encrypted(ctx, g.room) {
+	if s.cfg.State.Encrypted(r.Context(), g.room) {
 		return g, caller.NeedsPlaintext("listening")
 	}
 	return g, nil
 }
 
+// preview returns the error, other than a full room, that joining would give a grant's user.
+func (s *Service) preview(ctx context.Context, g grant) error {
+	_, err := s.cfg.State.Preview(ctx, g.room, s.joinRequest(g))
+	if err != nil && objects.ErrorOf(err).Code == wire.RoomFull.Code {
+		return nil
+	}
+	return err
+}
+
 // recheck returns an error once a grant has been revoked. An outage does not end what is already running.
 func (s *Service) recheck(ctx context.Context, g grant) error {
-	_, err := s.authorize(ctx, g.credential)
+	action := policy.Listen
+	if g.publishes {
+		action = policy.Enter // the room itself silences a restricted stream
+	}
+	_, err := s.authorize(ctx, g.credential, action)
+	if err == nil && !g.publishes && !g.isLink() && s.isLocked(g.room) {
+		err = s.preview(ctx, g)
+	}
 	if err == nil {
 		return nil
 	}
@@ -132,4 +200,10 @@ func (s *Service) recheck(ctx context.Context, g grant) error {
 		return nil
 	}
 	return err
+}
+
+// isLocked reports whether this node knows a room to be locked. It does not block.
+func (s *Service) isLocked(name string) bool {
+	stored, _ := s.cfg.Catalog.Find(name)
+	return stored.Locked || s.cfg.State.IsLocked(name)
 }

@@ -8,11 +8,15 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/api/access"
+	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/objects"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/room"
 	"hubbub/service/voice/roomcatalog/roomdb"
+	"hubbub/test/testaccess"
 )
 
 const (
@@ -34,16 +38,21 @@ type fakeState struct {
 	outage error
 }
 
-func (s fakeState) Banned(string, room.JoinRequest) bool { return s.banned }
-
 func (s fakeState) BroadcastKeys(context.Context, string) ([]room.BroadcastKey, error) {
 	return []room.BroadcastKey{{ID: "1", Secret: hashOf(testKey)}, {ID: room.ListenLinkID, Secret: testLink}}, s.outage
 }
 
 func serviceWith(state fakeState) *Service {
 	s := &Service{cfg: Config{
-		Catalog:     fakeCatalog{},
-		State:       state,
+		Catalog: fakeCatalog{},
+		State:   state,
+		Access: testaccess.Guard(func(f *access.Facts) {
+			if state.banned {
+				f.Room = func(string, caller.Viewer) access.Standing {
+					return access.Standing{Role: policy.Speaker, Restrictions: policy.RoomBan}
+				}
+			}
+		}),
 		CheckBan:    func(identity.Identity) error { return nil },
 		JoinRequest: func(string, identity.Identity, netip.Prefix) room.JoinRequest { return room.JoinRequest{} },
 	}}
@@ -67,7 +76,7 @@ func TestKeysStreamAndLinksListen(t *testing.T) {
 		"no token":     {"", false, 401},
 	} {
 		code, c := 0, credential{room: "tea", token: tc.token, publishes: tc.publishes}
-		if _, err := serviceWith(fakeState{}).authorize(t.Context(), c); err != nil {
+		if _, err := serviceWith(fakeState{}).authorize(t.Context(), c, policy.Stream); err != nil {
 			code = objects.ErrorOf(err).Code
 		}
 		assert.Equal(t, tc.want, code, name)
@@ -77,6 +86,8 @@ func TestKeysStreamAndLinksListen(t *testing.T) {
 func TestBanEndsStreamButOutageDoesNot(t *testing.T) {
 	t.Parallel()
 	g := grant{credential: credential{room: "tea", token: testKey, publishes: true}}
-	require.ErrorIs(t, serviceWith(fakeState{banned: true}).recheck(t.Context(), g), room.ErrBanned)
+	err := serviceWith(fakeState{banned: true}).recheck(t.Context(), g)
+	require.Error(t, err)
+	require.True(t, objects.ErrorOf(err).Data.Banned)
 	require.NoError(t, serviceWith(fakeState{outage: storage.ErrUnavailable}).recheck(t.Context(), g))
 }

@@ -1,9 +1,10 @@
 // Package broadcast connects rooms to standard streaming software: WHIP ingest (whip.go), and WHEP (whep.go) and Ogg
 // Opus over HTTP (listen.go) for the room's mix.
 //
-// A WHIP stream is an ordinary participant. Players are not: a node mixes a room once for all of them (station.go), and
-// the room only counts them. Requests are authorized by an access token, or by a stream key or listen link that a host
-// has created (keys.go), and are authorized again for as long as they last (access.go).
+// A WHIP stream is a participant (stream.go). Players are not: a node mixes a room once for all of them (station.go),
+// and the room only counts them. Hosts see and remove those with an access token (listeners.go). Requests are authorized
+// by such a token, or by a stream key or listen link that a host has created (keys.go), and are authorized again for as
+// long as they last (access.go).
 package broadcast
 
 import (
@@ -41,6 +42,7 @@ type Config struct {
 	Rooms   Rooms
 	State   RoomState
 	Catalog Catalog
+	Access  Access
 	DB      *storage.DB
 	// NewAudience returns an empty set of WHEP viewers, which the caller must end with Show(nil). It does not block.
 	NewAudience func() *sfu.Audience
@@ -90,6 +92,9 @@ func New(ctx context.Context, cfg Config) *Service {
 	s.ctx, s.cancel = context.WithCancel(ctx)
 	s.keys = newKeyStore(s.ctx, &s.cfg)
 	rpc.Handle(cfg.Nodes, kindSession, s.serveSession)
+	rpc.Handle(cfg.Nodes, kindListeners, s.serveListeners)
+	rpc.Handle(cfg.Nodes, kindRemoveListeners, s.serveRemoval)
+	rpc.Handle(cfg.Nodes, kindUnmute, s.serveUnmute)
 	return s
 }
 
@@ -111,7 +116,7 @@ func (s *Service) Waiting(name string) room.BroadcastStatus {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if st := s.stations[name]; st != nil {
-		status.Listeners = st.players
+		status.Listeners = len(st.players)
 	}
 	return status
 }

@@ -3,13 +3,26 @@ package broadcast
 import (
 	"context"
 	"net/netip"
+	"time"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/voice/roomcatalog/roomdb"
 )
+
+// Access applies the access policy. No method blocks, and all errors are protocol errors.
+type Access interface {
+	// Check returns an error unless the user may do an action.
+	Check(who caller.Viewer, seat caller.Seat, action policy.Action, on caller.Target) error
+	// CheckIssuer returns an error unless the issuer of a credential may do an action now.
+	CheckIssuer(issuer policy.Issuer, action policy.Action, on caller.Target) error
+	// RankIn returns a user's rank in a room.
+	RankIn(who caller.Viewer, seat caller.Seat, room string) policy.Rank
+}
 
 // Catalog has the persistent rooms. No method blocks, and all errors are protocol errors.
 type Catalog interface {
@@ -17,8 +30,10 @@ type Catalog interface {
 	Find(name string) (roomdb.Room, bool)
 	// Admit returns an error unless the user may enter a room.
 	Admit(name string, who identity.Identity, network netip.Prefix) error
-	// MayModerate reports whether a user moderates a persistent room.
-	MayModerate(name string, who identity.Identity) bool
+	// Moderated stores a moderator's action in the background, if the room is persistent.
+	Moderated(
+		name string, by identity.Identity, o room.ModerationRequest, target live.Person, reason string, at time.Time,
+	)
 	// MayChange charges a change to the rate limit, and returns an error if that is exceeded.
 	MayChange(name string, by quota.Key) error
 }
@@ -32,8 +47,8 @@ type RoomState interface {
 	Encrypted(ctx context.Context, name string) bool
 	// BroadcastKeys returns the stream keys and the listen link of an ephemeral room. Do not modify them.
 	BroadcastKeys(ctx context.Context, name string) ([]room.BroadcastKey, error)
-	// Banned reports whether a room bans a user.
-	Banned(name string, who room.JoinRequest) bool
+	// IsLocked reports whether a room is locked.
+	IsLocked(name string) bool
 	// FindUser returns a user in a room, or the zero Person.
 	FindUser(name, user string) live.Person
 }
@@ -47,6 +62,8 @@ type Rooms interface {
 	OpenAudience(name string, listeners int, opener quota.Key) (*live.Audience, error)
 	// Configure reapplies a room's policy, which includes [Service.HasListenLink]. It does not wait for other nodes.
 	Configure(name string)
+	// ApplyOverride applies a decision about a user, present or not, and reports whether this node owns the room.
+	ApplyOverride(name string, override room.RoleOverride) (owned bool)
 }
 
 // Seat is what broadcasting needs of the caller's seat in addition to [caller.Seat].

@@ -50,19 +50,21 @@ type route struct {
 	handle func(http.ResponseWriter, *http.Request) error
 }
 
-func routeOf[Query any](pattern string, handle func(http.ResponseWriter, *http.Request) error) route {
-	return route{wire.RouteOf[Query, []byte, []byte](pattern, policy.Discover, handle), handle}
+func routeOf[Query any](
+	pattern string, action policy.Action, handle func(http.ResponseWriter, *http.Request) error,
+) route {
+	return route{wire.RouteOf[Query, []byte, []byte](pattern, action, handle), handle}
 }
 
 func (s *Service) routes() []route {
 	return []route{
-		routeOf[tokenQuery]("POST "+whipPath+"{room}", s.publish),
-		routeOf[struct{}]("PATCH "+whipPath+"{room}/{session}", s.patch),
-		routeOf[struct{}]("DELETE "+whipPath+"{room}/{session}", s.end),
-		routeOf[tokenQuery]("POST "+whepPath+"{room}", s.play),
-		routeOf[struct{}]("PATCH "+whepPath+"{room}/{session}", s.patch),
-		routeOf[struct{}]("DELETE "+whepPath+"{room}/{session}", s.end),
-		{wire.RouteOf[tokenQuery, struct{}, []byte]("GET "+listenPath+"{room}", policy.Discover, s.listen), s.listen},
+		routeOf[tokenQuery]("POST "+whipPath+"{room}", policy.Stream, s.publish),
+		routeOf[struct{}]("PATCH "+whipPath+"{room}/{session}", policy.UseSession, s.patch),
+		routeOf[struct{}]("DELETE "+whipPath+"{room}/{session}", policy.UseSession, s.end),
+		routeOf[tokenQuery]("POST "+whepPath+"{room}", policy.Listen, s.play),
+		routeOf[struct{}]("PATCH "+whepPath+"{room}/{session}", policy.UseSession, s.patch),
+		routeOf[struct{}]("DELETE "+whepPath+"{room}/{session}", policy.UseSession, s.end),
+		{wire.RouteOf[tokenQuery, struct{}, []byte]("GET "+listenPath+"{room}", policy.Listen, s.listen), s.listen},
 	}
 }
 
@@ -188,7 +190,11 @@ func (s *Service) addICEServers(h http.Header, g grant) {
 // options describes an endpoint. With a valid token it also has the ICE servers, for clients that need them before
 // their offer.
 func (s *Service) options(w http.ResponseWriter, r *http.Request) error {
-	if g, err := s.authorize(r.Context(), s.credentialOf(r, strings.HasPrefix(r.URL.Path, whipPath))); err == nil {
+	c, action := s.credentialOf(r, strings.HasPrefix(r.URL.Path, whipPath)), policy.Listen
+	if c.publishes {
+		action = policy.Stream
+	}
+	if g, err := s.authorize(r.Context(), c, action); err == nil {
 		s.addICEServers(w.Header(), g)
 	}
 	w.Header().Set("Accept-Post", sdpType)
@@ -202,13 +208,7 @@ func (s *Service) patch(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	a, err := s.forward(r.Context(), sessionRequest{
-		Method:   r.Method,
-		Room:     r.PathValue("room"),
-		ID:       r.PathValue("session"),
-		IfMatch:  r.Header.Get("If-Match"),
-		Fragment: fragment,
-	})
+	a, err := s.forward(r, fragment)
 	switch {
 	case err != nil:
 		return err
@@ -224,9 +224,7 @@ func (s *Service) patch(w http.ResponseWriter, r *http.Request) error {
 
 // end ends a session. The session's URL authorizes it.
 func (s *Service) end(w http.ResponseWriter, r *http.Request) error {
-	if _, err := s.forward(
-		r.Context(), sessionRequest{Method: r.Method, Room: r.PathValue("room"), ID: r.PathValue("session")},
-	); err != nil {
+	if _, err := s.forward(r, ""); err != nil {
 		return err
 	}
 	wire.WriteJSON(w, http.StatusOK, struct{}{}) // OBS accepts no other status

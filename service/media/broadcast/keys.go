@@ -135,10 +135,14 @@ func (ks *keyStore) change(ctx context.Context, name string, seat caller.Seat, c
 	if err != nil {
 		return err
 	}
-	// The change is committed, so it must take effect even if the caller has gone.
+	return ks.publish(ctx)
+}
+
+// publish has all reachable nodes load a committed change, even if the caller has gone.
+func (ks *keyStore) publish(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), reloadTimeout)
 	defer cancel()
-	err = ks.reload(ctx)
+	err := ks.reload(ctx)
 	if !ks.cfg.Nodes.IsStandalone() {
 		rpc.CallAll[struct{}](ctx, ks.cfg.Nodes, kindKeysChanged, struct{}{})
 	}

@@ -26,7 +26,7 @@ const (
 // listen streams the room's mix as Ogg Opus, with silence while nobody speaks. It ends when the token is revoked or
 // expires.
 func (s *Service) listen(w http.ResponseWriter, r *http.Request) error {
-	g, err := s.admitListener(r.Context(), s.credentialOf(r, false))
+	g, err := s.admitListener(r)
 	if err != nil {
 		return err
 	}
@@ -34,15 +34,15 @@ func (s *Service) listen(w http.ResponseWriter, r *http.Request) error {
 		setStreamHeaders(w.Header())
 		return nil
 	}
-	st, leave, err := s.tuneIn(g)
+	p, err := s.tuneIn(g)
 	if err != nil {
 		return err
 	}
-	defer leave()
+	defer p.leave()
 	ctx, cancel := context.WithCancelCause(r.Context())
 	defer cancel(nil)
-	defer context.AfterFunc(st.ctx, func() { cancel(context.Cause(st.ctx)) })()
-	batches, unsubscribe := st.subscribe(cancel)
+	defer context.AfterFunc(p.ctx, func() { cancel(context.Cause(p.ctx)) })()
+	batches, unsubscribe := p.station.subscribe(cancel)
 	defer unsubscribe()
 
 	setStreamHeaders(w.Header())
@@ -64,7 +64,7 @@ func (s *Service) listen(w http.ResponseWriter, r *http.Request) error {
 			err = context.Cause(ctx)
 		}
 	}
-	s.cfg.Log.Debug("listener left", "room", g.room, "user", g.who.User.ID, "reason", err)
+	p.cancel(err)
 	return nil
 }
 

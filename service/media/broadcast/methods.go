@@ -21,56 +21,71 @@ type streamKeyObject struct {
 	User string `json:"user"`
 	// Unix milliseconds.
 	CreatedAt int64 `json:"createdAt"`
+	// The user ID of its creator; absent for a key from a release that did not store it.
+	CreatedBy string `json:"createdBy,omitempty"`
+	// It does not work, because its creator could not create it now or has changed their password.
+	Suspended bool `json:"suspended,omitempty"`
 }
 
-func streamKeyOf(k room.BroadcastKey) streamKeyObject {
-	return streamKeyObject{ID: k.ID, Name: k.Name, User: streamUserPrefix + k.ID, CreatedAt: k.CreatedAt.UnixMilli()}
+func (s *Service) streamKeyOf(k room.BroadcastKey, name string) streamKeyObject {
+	return streamKeyObject{
+		ID: k.ID, Name: k.Name, User: streamUserPrefix + k.ID, CreatedAt: k.CreatedAt.UnixMilli(),
+		CreatedBy: k.Issuer.User, Suspended: s.checkIssuer(k.Issuer, name) != nil,
+	}
 }
 
-// settingsResult is a BroadcastSettings of the protocol: the stream keys and the listen link of a room.
+// settingsResult is a BroadcastSettings of the protocol: the stream keys, listen link and named listeners of a room.
 type settingsResult struct {
 	// Oldest first.
 	StreamKeys []streamKeyObject `json:"streamKeys"`
 	// The token of the public listen link; absent while it is off.
 	ListenToken string `json:"listenToken,omitempty"`
+	// The link does not work, because its creator could not create it now. Switching it on replaces it.
+	ListenSuspended bool `json:"listenSuspended,omitempty"`
+	// Who listens from outside with their own token, oldest first; up to 1,000. Absent if nobody does.
+	Listeners []listenerObject `json:"listeners,omitempty"`
 }
 
-func (s *Service) settingsOf(ctx context.Context, name string) (any, error) {
+func (s *Service) settingsOf(ctx context.Context, c caller.Caller, name string) (any, error) {
+	result := settingsResult{StreamKeys: []streamKeyObject{}}
+	if c.May(policy.ViewBroadcast, caller.Target{Room: name}) != nil {
+		return result, nil //nolint:nilerr // a host in a timeout may revoke, but not see
+	}
 	keys, err := s.keys.list(ctx, name)
 	if err != nil {
 		return nil, err
 	}
-	result := settingsResult{StreamKeys: []streamKeyObject{}}
 	for _, k := range keys {
 		if k.IsLink() {
-			result.ListenToken = k.Secret
+			result.ListenToken, result.ListenSuspended = k.Secret, s.checkIssuer(k.Issuer, name) != nil
 		} else {
-			result.StreamKeys = append(result.StreamKeys, streamKeyOf(k))
+			result.StreamKeys = append(result.StreamKeys, s.streamKeyOf(k, name))
 		}
+	}
+	for _, l := range s.listenersOf(ctx, listenerFilter{Room: name}) {
+		result.Listeners = append(result.Listeners, l.listenerObject)
 	}
 	return result, nil
 }
 
-// mayManage returns an error unless the caller is a host of the room. Only a persistent room can be managed from
-// outside.
-func (s *Service) mayManage(c caller.Caller, name string) error {
+// checkRoom returns an error unless a host can reach a room's keys: those of an ephemeral room only from inside.
+func (s *Service) checkRoom(c caller.Caller, name string) error {
 	if err := identity.CheckIdentifier("room", name); err != nil {
 		return err
 	}
-	own, err := c.Seat.Participant()
-	inside := err == nil && c.Seat.Room() == name && !room.IsCall(name)
-	if inside && (own.Role == room.Host || c.Grants.Admin) || s.cfg.Catalog.MayModerate(name, c.Identity) {
+	if _, persistent := s.cfg.Catalog.Find(name); persistent || c.Seat.Room() == name && !room.IsCall(name) {
 		return nil
 	}
-	if c.Grants.Admin {
-		return wire.Conflict("an ephemeral room can only be broadcast from inside: join it first")
+	const reason = "an ephemeral room can only be broadcast from inside: join it first"
+	if c.RankIn(name) < policy.Moderator {
+		return wire.Forbidden(reason) // both codes are part of the protocol
 	}
-	return wire.Forbidden("only hosts can broadcast this room")
+	return wire.Conflict(reason)
 }
 
-// mayOpen is mayManage for changes that give access.
-func (s *Service) mayOpen(c caller.Caller, name string) error {
-	if err := s.mayManage(c, name); err != nil {
+// checkChange is checkRoom for changes that give access, which are rate limited.
+func (s *Service) checkChange(c caller.Caller, name string) error {
+	if err := s.checkRoom(c, name); err != nil {
 		return err
 	}
 	return s.cfg.Catalog.MayChange(name, c.QuotaKey)
@@ -88,15 +103,15 @@ type broadcastSettingsParams struct {
 	Room string `json:"room"`
 }
 
-// settings returns a room's stream keys and listen link. Allowed for its hosts and tokens with `admin`, who must be in
-// the room unless it is persistent.
+// settings returns a room's stream keys, listen link and named listeners. Allowed for its hosts and tokens with `admin`,
+// who must be in the room unless it is persistent.
 func (s *Service) settings(
 	ctx context.Context, c caller.Caller, in broadcastSettingsParams,
 ) (caller.Continuation, error) {
-	if err := s.mayManage(c, in.Room); err != nil {
+	if err := s.checkRoom(c, in.Room); err != nil {
 		return nil, err
 	}
-	return func() (any, error) { return s.settingsOf(ctx, in.Room) }, nil
+	return func() (any, error) { return s.settingsOf(ctx, c, in.Room) }, nil
 }
 
 type createStreamKeyParams struct {
@@ -113,24 +128,27 @@ type streamKeyResult struct {
 	Token string `json:"token"`
 }
 
-// createStreamKey creates a key with which an encoder can stream into the room by WHIP. A room has up to 10.
+// createStreamKey creates a key with which an encoder can stream into the room by WHIP. A room has up to 10. It
+// works while its creator could create it, and until they change their password.
 func (s *Service) createStreamKey(
 	ctx context.Context, c caller.Caller, in createStreamKeyParams,
 ) (caller.Continuation, error) {
 	if err := identity.CheckName(in.Name); err != nil {
 		return nil, err
 	}
-	if err := s.mayOpen(c, in.Room); err != nil {
+	if err := s.checkChange(c, in.Room); err != nil {
 		return nil, err
 	}
 	token := streamKeyPrefix + identity.NewID()
 	k := room.BroadcastKey{ID: identity.NewID(), Name: in.Name, Secret: hashOf(token), CreatedAt: time.Now()}
+	k.Issuer = c.AsIssuer(in.Room)
+	k.Issuer.At = k.CreatedAt.UnixMilli()
 	return func() (any, error) {
 		if err := s.addKey(ctx, c, in.Room, k); err != nil {
 			return nil, err
 		}
 		s.journal.Write(c.QuotaKey.Network, "stream key created", "room", in.Room, "by", c.User.ID, "key", k.ID)
-		return streamKeyResult{Key: streamKeyOf(k), Token: token}, nil
+		return streamKeyResult{Key: s.streamKeyOf(k, in.Room), Token: token}, nil
 	}, nil
 }
 
@@ -145,7 +163,7 @@ type revokeStreamKeyParams struct {
 func (s *Service) revokeStreamKey(
 	ctx context.Context, c caller.Caller, in revokeStreamKeyParams,
 ) (caller.Continuation, error) {
-	if err := s.mayManage(c, in.Room); err != nil {
+	if err := s.checkRoom(c, in.Room); err != nil {
 		return nil, err
 	}
 	return func() (any, error) {
@@ -160,7 +178,7 @@ func (s *Service) revokeStreamKey(
 			return nil, err
 		}
 		s.journal.Write(c.QuotaKey.Network, "stream key revoked", "room", in.Room, "by", c.User.ID, "key", in.Key)
-		return s.settingsOf(ctx, in.Room)
+		return s.settingsOf(ctx, c, in.Room)
 	}, nil
 }
 
@@ -179,25 +197,17 @@ func (in setListenLinkParams) Escalation(caller.Caller) policy.Action {
 	return ""
 }
 
-// setListenLink switches the room's public listen link on or off, and notifies all participants.
+// setListenLink switches the room's public listen link on or off, and notifies all participants. The link works while
+// its creator could create it.
 func (s *Service) setListenLink(
 	ctx context.Context, c caller.Caller, in setListenLinkParams,
 ) (caller.Continuation, error) {
-	if err := s.mayOpen(c, in.Room); err != nil {
+	if err := s.checkChange(c, in.Room); err != nil {
 		return nil, err
 	}
 	return func() (_ any, err error) {
 		if in.Enabled {
-			err = s.addKey(
-				ctx,
-				c,
-				in.Room,
-				room.BroadcastKey{
-					ID:        room.ListenLinkID,
-					Secret:    listenLinkPrefix + identity.NewID(),
-					CreatedAt: time.Now(),
-				},
-			)
+			err = s.addLink(ctx, c, in.Room)
 		} else {
 			err = s.keys.change(ctx, in.Room, c.Seat, room.BroadcastChange{RemoveKey: room.ListenLinkID})
 		}
@@ -206,6 +216,21 @@ func (s *Service) setListenLink(
 		}
 		s.journal.Write(c.QuotaKey.Network, "listen link changed", "room", in.Room, "by", c.User.ID,
 			"enabled", in.Enabled)
-		return s.settingsOf(ctx, in.Room)
+		return s.settingsOf(ctx, c, in.Room)
 	}, nil
+}
+
+// addLink gives a room a listen link, unless it has one that works.
+func (s *Service) addLink(ctx context.Context, c caller.Caller, name string) error {
+	keys, err := s.keys.list(ctx, name)
+	if i := slices.IndexFunc(keys, room.BroadcastKey.IsLink); i >= 0 && s.checkIssuer(keys[i].Issuer, name) != nil {
+		err = s.keys.change(ctx, name, c.Seat, room.BroadcastChange{RemoveKey: room.ListenLinkID})
+	}
+	if err != nil {
+		return err
+	}
+	return s.addKey(ctx, c, name, room.BroadcastKey{
+		ID: room.ListenLinkID, Secret: listenLinkPrefix + identity.NewID(), CreatedAt: time.Now(),
+		Issuer: c.AsIssuer(name),
+	})
 }

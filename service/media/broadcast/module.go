@@ -7,7 +7,7 @@ import (
 	"hubbub/internal/policy"
 )
 
-// Module returns the methods for stream keys and listen links, and the routes of WHIP, WHEP and listening.
+// Module returns the methods for streams, listeners and their credentials, and the routes of WHIP, WHEP and listening.
 func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Broadcast",
@@ -16,11 +16,14 @@ func (s *Service) Module() module.Module {
 			caller.Serve[streamKeyResult]("create_stream_key", policy.Broadcast, s.createStreamKey, wire.UsesDatabase),
 			caller.Serve[settingsResult]("revoke_stream_key", policy.EndBroadcast, s.revokeStreamKey, wire.UsesDatabase),
 			caller.Serve[settingsResult]("set_listen_link", policy.EndBroadcast, s.setListenLink, wire.UsesDatabase),
+			caller.Serve[struct{}]("remove_listener", policy.Moderate, s.removeListener),
+			caller.Serve[struct{}]("unmute_stream", policy.UnmuteStream, s.unmuteStream),
 		},
 		Routes: s.Routes(),
 		Mount:  s.Route,
 		// WHIP clients discover the ICE servers with OPTIONS.
 		ServesOptions: ServesOptions,
+		Hooks:         module.Hooks{Request: s.followCloseRoom},
 		Drain:         module.Drain{Migrate: s.Close},
 		Close:         s.Close,
 	}

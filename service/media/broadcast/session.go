@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/objects"
 	"hubbub/api/wire"
@@ -40,6 +41,7 @@ type session struct {
 	id     string
 	grant  grant
 	peer   *sfu.Peer
+	stream *stream         // nil for WHEP
 	ctx    context.Context // its cause is why the session ends
 	cancel context.CancelCauseFunc
 	done   chan struct{} // closed once it has ended
@@ -88,9 +90,15 @@ func (s *Service) start(ss *session, end func(reason error)) error {
 func (s *Service) supervise(ss *session) {
 	tick := time.NewTicker(recheckInterval)
 	defer tick.Stop()
+	var changed <-chan struct{}
+	if ss.stream != nil {
+		changed = ss.stream.changed
+	}
 	for ss.ctx.Err() == nil {
 		select {
 		case <-ss.ctx.Done():
+		case <-changed:
+			ss.stream.follow()
 		case <-ss.peer.Done():
 			ss.cancel(errHungUp)
 		case <-tick.C:
@@ -98,6 +106,9 @@ func (s *Service) supervise(ss *session) {
 				ss.cancel(errIdle)
 			} else if err := s.recheck(ss.ctx, ss.grant); err != nil {
 				ss.cancel(err)
+			} else if ss.stream != nil {
+				ss.stream.follow()
+				s.announce(ss.ctx, ss.stream)
 			}
 		}
 	}
@@ -120,10 +131,20 @@ type sessionResponse struct {
 }
 
 // forward serves a request on whichever node has the session, since load balancers need no sticky sessions.
-func (s *Service) forward(ctx context.Context, q sessionRequest) (sessionResponse, error) {
-	ctx, cancel := context.WithTimeout(ctx, forwardTimeout)
+func (s *Service) forward(r *http.Request, fragment string) (a sessionResponse, _ error) {
+	if err := caller.Admit(r, caller.Viewer{}, caller.Target{}); err != nil {
+		return a, err
+	}
+	q := sessionRequest{
+		Method:   r.Method,
+		Room:     r.PathValue("room"),
+		ID:       r.PathValue("session"),
+		IfMatch:  r.Header.Get("If-Match"),
+		Fragment: fragment,
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), forwardTimeout)
 	defer cancel()
-	a, _ := s.serveSession(ctx, node.Process{}, q) // never fails
+	a, _ = s.serveSession(ctx, node.Process{}, q) // never fails
 	if !a.Found && !s.cfg.Nodes.IsStandalone() {
 		for _, remote := range rpc.CallAll[sessionResponse](ctx, s.cfg.Nodes, kindSession, q) {
 			if remote.Found {

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -41,7 +43,7 @@ type station struct {
 	room    string
 	opener  quota.Key // charged for the mix
 	viewers *sfu.Audience
-	players int // guarded by Service.mu
+	players map[*player]struct{} // guarded by Service.mu
 
 	ctx    context.Context // its cause is why the players must leave
 	cancel context.CancelCauseFunc
@@ -57,24 +59,36 @@ type queue struct {
 	drop    func(reason error)
 }
 
-// tuneIn adds a player to a room's station, starting it if necessary. The caller must call leave once.
-func (s *Service) tuneIn(g grant) (st *station, leave func(), err error) {
+// player is one listener of a station, by WHEP or HTTP.
+type player struct {
+	grant
+
+	station *station
+	since   time.Time
+	ctx     context.Context // its cause is why the player must leave
+	cancel  context.CancelCauseFunc
+}
+
+// tuneIn adds a player to a room's station, starting it if necessary. The caller must call its leave once.
+func (s *Service) tuneIn(g grant) (*player, error) {
 	key := g.quotaKey()
 	if !s.listeners.Acquire(key, 1) {
-		return nil, nil, quotaExceeded("listeners")
+		return nil, quotaExceeded("listeners")
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if st = s.stations[g.room]; st == nil || st.ctx.Err() != nil {
+	st := s.stations[g.room]
+	if st == nil || st.ctx.Err() != nil {
 		if !s.mixes.Acquire(key, 1) {
 			s.listeners.Release(key, 1)
-			return nil, nil, quotaExceeded("broadcast rooms")
+			return nil, quotaExceeded("broadcast rooms")
 		}
 		st = &station{
 			service: s,
 			room:    g.room,
 			opener:  key,
 			viewers: s.cfg.NewAudience(),
+			players: make(map[*player]struct{}),
 			queues:  make(map[*queue]struct{}),
 		}
 		st.ctx, st.cancel = context.WithCancelCause(s.ctx)
@@ -82,11 +96,21 @@ func (s *Service) tuneIn(g grant) (st *station, leave func(), err error) {
 		s.cfg.Tasks.Go(st.mix)
 		s.cfg.Tasks.Go(st.follow)
 	}
-	st.players++
-	return st, func() {
-		s.listeners.Release(key, 1)
-		st.leave()
-	}, nil
+	p := &player{grant: g, station: st, since: time.Now()}
+	p.ctx, p.cancel = context.WithCancelCause(st.ctx)
+	st.players[p] = struct{}{}
+	p.log("listener joined", "name", g.who.User.Name, "network", g.network)
+	return p, nil
+}
+
+// log reports a named listener in the access log, and an anonymous one only for debugging.
+func (p *player) log(event string, args ...any) {
+	s, args := p.station.service, append([]any{"room", p.room, "user", p.who.User.ID}, args...)
+	if p.isLink() {
+		s.cfg.Log.Debug(event, args...)
+	} else {
+		s.journal.Write(p.network, event, args...)
+	}
 }
 
 func quotaExceeded(what string) error {
@@ -95,11 +119,14 @@ func quotaExceeded(what string) error {
 	return e
 }
 
-func (st *station) leave() {
-	s := st.service
+func (p *player) leave() {
+	st, s := p.station, p.station.service
+	p.cancel(nil)
+	p.log("listener left", "reason", context.Cause(p.ctx).Error())
+	s.listeners.Release(p.quotaKey(), 1)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if st.players--; st.players > 0 {
+	if delete(st.players, p); len(st.players) > 0 {
 		return
 	}
 	st.cancel(nil)
@@ -112,7 +139,22 @@ func (st *station) leave() {
 func (st *station) playerCount() int {
 	st.service.mu.Lock()
 	defer st.service.mu.Unlock()
-	return max(st.players, 1) // 0 only as the station ends
+	return max(len(st.players), 1) // 0 only as the station ends
+}
+
+func (st *station) allPlayers() []*player {
+	st.service.mu.Lock()
+	defer st.service.mu.Unlock()
+	return slices.Collect(maps.Keys(st.players))
+}
+
+// recheck disconnects the players whose grants have been revoked.
+func (st *station) recheck() {
+	for _, p := range st.allPlayers() {
+		if err := st.service.recheck(st.ctx, p.grant); err != nil {
+			p.cancel(err)
+		}
+	}
 }
 
 // follow keeps the station attached to its room. It is separate from mix, which must never wait for the room's lock.
@@ -128,6 +170,7 @@ func (st *station) follow() {
 	tick := time.NewTicker(followInterval)
 	defer tick.Stop()
 	var countedAt time.Time
+	var attached bool
 	for st.ctx.Err() == nil {
 		if audience == nil {
 			// On failure the room is empty, or this is temporary.
@@ -145,6 +188,10 @@ func (st *station) follow() {
 				st.cancel(err)
 			}
 		}
+		if feed != nil && !attached {
+			st.recheck() // this node has only just learned the room's decisions
+		}
+		attached = feed != nil
 		st.mu.Lock()
 		st.feed = feed
 		st.mu.Unlock()

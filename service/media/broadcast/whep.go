@@ -4,7 +4,7 @@ import "net/http"
 
 // play plays the room by WHEP: its mix, and the shared screen or else the active speaker's camera.
 func (s *Service) play(w http.ResponseWriter, r *http.Request) error {
-	g, err := s.admitListener(r.Context(), s.credentialOf(r, false))
+	g, err := s.admitListener(r)
 	if err != nil {
 		return err
 	}
@@ -12,21 +12,24 @@ func (s *Service) play(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	st, leave, err := s.tuneIn(g)
+	p, err := s.tuneIn(g)
 	if err != nil {
 		return err
 	}
-	viewer, answer, err := st.viewers.NewViewer(r.Context(), offer, r.Header.Get("Origin") != "")
+	viewer, answer, err := p.station.viewers.NewViewer(r.Context(), offer, r.Header.Get("Origin") != "")
 	if err != nil {
-		leave()
+		p.cancel(err)
+		p.leave()
 		return err
 	}
-	ss := newSession(st.ctx, g)
+	ss := newSession(p.ctx, g)
 	ss.peer = viewer.Peer
 	err = s.start(ss, func(reason error) {
-		err := viewer.Close()
-		leave()
-		s.cfg.Log.Debug("viewer left", "room", g.room, "user", g.who.User.ID, "reason", reason, "err", err)
+		if err := viewer.Close(); err != nil {
+			s.cfg.Log.Debug("failed to close a viewer's connection", "room", g.room, "err", err)
+		}
+		p.cancel(reason)
+		p.leave()
 	})
 	if err != nil {
 		return err

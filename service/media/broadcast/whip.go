@@ -2,13 +2,11 @@ package broadcast
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"slices"
 
 	"hubbub/api/caller"
 	"hubbub/api/wire"
-	"hubbub/internal/quota"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/sfu"
@@ -17,7 +15,7 @@ import (
 // publish streams into the room by WHIP (RFC 9725). The stream joins as a participant, and replaces an earlier one of
 // the same stream key or user.
 func (s *Service) publish(w http.ResponseWriter, r *http.Request) error {
-	g, err := s.authorize(r.Context(), s.credentialOf(r, true))
+	g, err := s.admit(r, true)
 	if err != nil {
 		return err
 	}
@@ -30,7 +28,9 @@ func (s *Service) publish(w http.ResponseWriter, r *http.Request) error {
 		return quotaExceeded("streams")
 	}
 	ss := newSession(s.ctx, g)
-	seat := live.NewSeat(ss.id, publisher{ss}, live.Origin{})
+	ss.stream = &stream{session: ss, changed: make(chan struct{}, 1)}
+	seat := live.NewSeat(ss.id, ss.stream, live.Origin{})
+	ss.stream.seat = seat
 	leave := func() {
 		seat.Leave(context.WithoutCancel(s.ctx), "")
 		s.streams.Release(g.quotaKey(), 1)
@@ -42,7 +42,7 @@ func (s *Service) publish(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	s.journal.Write(g.network, "stream started", "room", g.room, "user", g.who.User.ID, "name", g.who.User.Name,
-		"address", offer.From)
+		"issuer", g.issuer.User, "address", offer.From)
 	err = s.start(ss, func(reason error) {
 		leave()
 		s.journal.Write(g.network, "stream ended", "room", g.room, "user", g.who.User.ID, "reason", reason.Error())
@@ -54,7 +54,7 @@ func (s *Service) publish(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-var errMayNotSpeak = wire.Forbidden("listeners cannot stream into this room")
+var errMayNotSpeak = wire.Forbidden("listeners may not stream into this room")
 
 // join seats a stream and sets its session's peer.
 func (s *Service) join(ctx context.Context, ss *session, seat *live.Seat, offer sfu.Offer) (answer string, err error) {
@@ -79,6 +79,12 @@ func (s *Service) join(ctx context.Context, ss *session, seat *live.Seat, offer 
 	case joined.Silenced():
 		return "", wire.Forbidden("this user is server-muted or timed out, or the room is text-only")
 	}
+	// Only since the join does this node know an ephemeral room's decisions about a key's issuer.
+	if err := s.recheck(ctx, ss.grant); err != nil {
+		return "", err
+	}
+	ss.stream.hostMuted = joined.Muted
+	s.announce(ctx, ss.stream)
 	if ss.peer = seat.Peer(); ss.peer == nil {
 		return "", wire.Conflict("another connection has replaced this stream")
 	}
@@ -86,16 +92,3 @@ func (s *Service) join(ctx context.Context, ss *session, seat *live.Seat, offer 
 	return answer, seat.Update(ctx, room.Change{Screen: &screen, Attributes: &who.Attributes},
 		func(room.Participant) {})
 }
-
-// publisher is the live.Client of a stream, which has no signaling connection.
-type publisher struct{ *session }
-
-func (p publisher) QuotaKey() quota.Key  { return p.grant.quotaKey() }
-func (p publisher) Connected() bool      { return true }
-func (p publisher) Notify([]byte)        {}
-func (p publisher) AcceptsBatches() bool { return true }
-func (p publisher) Replaced()            { p.cancel(errors.New("replaced by another connection")) }
-func (p publisher) Removed()             { p.cancel(errors.New("removed by a host")) }
-func (p publisher) Ended()               { p.cancel(errors.New("left the room")) }
-
-func (p publisher) LeftRoom(string, room.LeaveReason) {}

@@ -31,7 +31,8 @@ const (
 // Config configures a Service.
 type Config struct {
 	// Transcribe returns the words of an utterance, or "" if it has none. pcm is mono at utterance.Rate. It blocks until
-	// ctx ends at the latest, and returns stt.ErrBusy if it is overloaded. If it is nil, captions come only from clients.
+	// ctx ends at the latest, and returns stt.ErrBusy if it is overloaded, or a *stt.QuotaError. If it is nil, captions
+	// come only from clients.
 	Transcribe func(ctx context.Context, key quota.Key, pcm []int16) (string, error)
 	Metrics    prometheus.Registerer
 	Tasks      *task.Group
@@ -71,7 +72,7 @@ func New(ctx context.Context, cfg Config) *Service {
 		dropped: metrics.NewCounterVec(prometheus.CounterOpts{
 			Namespace: "hubbub",
 			Name:      "caption_dropped_utterances_total",
-			Help:      "Utterances without a live caption, because the speech-to-text service was slow or failed.",
+			Help:      "Utterances without a live caption, by reason: the speech-to-text service was slow or failed, or a quota was used up.",
 		}, []string{"reason"}),
 		delays: metrics.NewHistogram(prometheus.HistogramOpts{
 			Namespace: "hubbub",
@@ -82,6 +83,7 @@ func New(ctx context.Context, cfg Config) *Service {
 	}
 	s.dropped.WithLabelValues(problemSlow)
 	s.dropped.WithLabelValues(problemFailed)
+	s.dropped.WithLabelValues(causeQuota)
 	metrics.NewGaugeFunc(
 		prometheus.GaugeOpts{Namespace: "hubbub", Name: "caption_rooms", Help: "Rooms that this node is transcribing."},
 		func() float64 { return float64(len(s.running())) },

@@ -12,6 +12,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/media/caption/stt"
@@ -33,6 +34,12 @@ const (
 const (
 	problemSlow   = "slow"
 	problemFailed = "failed"
+)
+
+// Causes of problemFailed other than the service.
+const (
+	causeQuota      = "quota"
+	causeNotAllowed = "not_allowed"
 )
 
 const (
@@ -63,10 +70,13 @@ type captionEvent struct {
 	By *identity.User `json:"by,omitempty"`
 }
 
-// problemEvent is a CaptionProblem of the protocol: the speech-to-text service is slow or has failed.
+// problemEvent is a CaptionProblem of the protocol: the speech-to-text service is slow, has failed, or may not be used.
 type problemEvent struct {
 	Problem string `json:"problem" enum:"slow,failed"`
-	// A speaker who is affected.
+	// Why it has `failed`, if the service is not at fault: a `quota` is used up, or this user is `not_allowed` to have
+	// the room transcribed, and nobody else does. The latter is not repeated.
+	Cause string `json:"cause,omitempty" enum:"quota,not_allowed"`
+	// A speaker who is affected, or the recipient for `not_allowed`.
 	Participant string `json:"participant"`
 }
 
@@ -76,8 +86,9 @@ type Seat interface {
 	// Captions returns the demand for captions in the current room.
 	Captions() room.Captions
 	// WatchCaptions starts or stops sending the room's captions to the session. It fails outside a room. announced
-	// waits until the room's state shows a new demand.
-	WatchCaptions(watch bool) (announced func(context.Context) error, err error)
+	// waits until the room's state shows a new demand. The session causes transcription while permit allows it, and never
+	// if that is nil.
+	WatchCaptions(watch bool, permit live.Permit) (announced func(context.Context) error, err error)
 	// SendCaption sends what compose returns to the viewers on all nodes, or returns its error. compose runs under the
 	// room's lock, and must not block.
 	SendCaption(compose func(own room.Participant, model *room.Room) (live.Caption, error)) error
@@ -93,7 +104,8 @@ type captionsParams struct {
 }
 
 // captions turns the `caption` notifications of the current room on or off. While anyone has them on, the room has
-// `captions`, and a server with a speech-to-text service transcribes it. Repeat it after each `join`.
+// `captions`, and a server with a speech-to-text service transcribes it, if its `transcription` setting includes one of
+// them. Repeat it after each `join`.
 func (s *Service) captions(ctx context.Context, c caller.Caller, in captionsParams) (caller.Continuation, error) {
 	name := c.Seat.Room()
 	if room.IsCall(name) {
@@ -104,11 +116,36 @@ func (s *Service) captions(ctx context.Context, c caller.Caller, in captionsPara
 			return nil, wire.RateLimited(wait)
 		}
 	}
-	announced, err := seatOf(c).WatchCaptions(in.Enabled)
+	announced, err := seatOf(c).WatchCaptions(in.Enabled, s.permitOf(c))
 	if err != nil {
 		return nil, err
 	}
 	return func() (any, error) { return struct{}{}, announced(ctx) }, nil
+}
+
+// permitOf returns the check whether a viewer may cause transcription, or nil without a speech-to-text service. It
+// notifies the viewer when that leaves them without the server's captions.
+func (s *Service) permitOf(c caller.Caller) live.Permit {
+	if s.cfg.Transcribe == nil {
+		return nil
+	}
+	var allowed, notified bool
+	return func(seat *live.Seat) bool {
+		own, info, err := seat.State()
+		if err != nil {
+			return allowed // the session is resuming, or the room is recovering
+		}
+		c.Seat = seat // a resumed session has another
+		allowed = c.May(policy.Transcribe, caller.Target{}) == nil &&
+			c.May(policy.UseSpeechService, caller.Target{}) == nil
+		missing := !allowed && !info.Captions.Transcribing && !info.Encrypted
+		if missing && !notified {
+			seat.Notify(noticeProblem.Frame(
+				problemEvent{Problem: problemFailed, Cause: causeNotAllowed, Participant: own.ID}))
+		}
+		notified = missing
+		return allowed
+	}
 }
 
 type sendParams struct {
@@ -124,6 +161,14 @@ type sendParams struct {
 	Participant string `json:"participant,omitempty"`
 }
 
+// Escalation implements [caller.Escalating].
+func (in sendParams) Escalation(c caller.Caller) policy.Action {
+	if own, _ := c.Seat.Participant(); in.Participant != "" && in.Participant != own.ID {
+		return policy.CaptionOthers
+	}
+	return ""
+}
+
 // sendCaption sends a caption to those in the room who have captions on. It is not stored. The speaker must be allowed
 // to speak.
 func (s *Service) sendCaption(_ context.Context, c caller.Caller, in sendParams) (caller.Continuation, error) {
@@ -137,7 +182,7 @@ func (s *Service) sendCaption(_ context.Context, c caller.Caller, in sendParams)
 		return nil, wire.RateLimited(wait)
 	}
 	err := seatOf(c).SendCaption(func(own room.Participant, model *room.Room) (live.Caption, error) {
-		speaker, err := speakerOf(in.Participant, own, c.Grants.Admin, model)
+		speaker, err := speakerOf(in.Participant, own, model)
 		if err != nil {
 			return live.Caption{}, err
 		}
@@ -186,7 +231,7 @@ func (in sendParams) check() error {
 
 // speakerOf returns whom a participant captions. A muted speaker is accepted, because the text follows the speech: with
 // push-to-talk, the last words always arrive after the mute.
-func speakerOf(id string, own room.Participant, admin bool, model *room.Room) (room.Participant, error) {
+func speakerOf(id string, own room.Participant, model *room.Room) (room.Participant, error) {
 	speaker := own
 	if room.IsCall(model.Info().Name) {
 		return speaker, errCall
@@ -194,8 +239,6 @@ func speakerOf(id string, own room.Participant, admin bool, model *room.Room) (r
 	if id != "" && id != own.ID {
 		var here bool
 		switch speaker, here = model.Participant(id); {
-		case own.Role != room.Host && !admin:
-			return speaker, wire.Forbidden("only hosts may caption other participants")
 		case model.Encrypted():
 			return speaker, caller.NeedsPlaintext("captioning another participant")
 		case !here:

@@ -24,7 +24,7 @@ type fakeSeat struct {
 func (s fakeSeat) Room() string            { return s.room }
 func (s fakeSeat) Captions() room.Captions { return room.Captions{Wanted: s.wanted} }
 
-func (fakeSeat) WatchCaptions(bool) (func(context.Context) error, error) {
+func (fakeSeat) WatchCaptions(bool, live.Permit) (func(context.Context) error, error) {
 	return func(context.Context) error { return nil }, nil
 }
 

@@ -12,7 +12,7 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Captions",
 		Methods: []caller.Method{
-			caller.Serve[struct{}]("captions", policy.Attend, s.captions, wire.NeedsConnection),
+			caller.Serve[struct{}]("captions", policy.ReadCaptions, s.captions, wire.NeedsConnection),
 			caller.Serve[struct{}]("send_caption", policy.SendCaptions, s.sendCaption, wire.NeedsConnection),
 		},
 		Notifications: []wire.NotificationSpec{noticeCaption.Spec(), noticeProblem.Spec()},

@@ -103,6 +103,8 @@ func (q *requests) transcribe(batch []queued, speaker room.Participant) {
 		problem := problemFailed
 		if errors.Is(err, stt.ErrBusy) {
 			problem = problemSlow
+		} else if _, is := errors.AsType[*stt.QuotaError](err); is {
+			problem = causeQuota
 		}
 		r.service.dropped.WithLabelValues(problem).Add(float64(len(batch)))
 		r.report(problem, speaker)
@@ -115,7 +117,7 @@ func (q *requests) transcribe(batch []queued, speaker room.Participant) {
 	}
 }
 
-// report notifies the viewers that a speaker's captions are late or missing.
+// report notifies the viewers that a speaker's captions are late or missing. problem may also be causeQuota.
 func (r *transcribedRoom) report(problem string, speaker room.Participant) {
 	r.mu.Lock()
 	due := time.Since(r.reported[problem]) >= reportInterval
@@ -126,7 +128,12 @@ func (r *transcribedRoom) report(problem string, speaker room.Participant) {
 		r.reported[problem] = time.Now()
 	}
 	r.mu.Unlock()
-	if due {
-		r.Send(live.Caption{Frame: noticeProblem.Frame(problemEvent{Problem: problem, Participant: speaker.ID})})
+	if !due {
+		return
 	}
+	event := problemEvent{Problem: problem, Participant: speaker.ID}
+	if problem == causeQuota {
+		event.Problem, event.Cause = problemFailed, causeQuota
+	}
+	r.Send(live.Caption{Frame: noticeProblem.Frame(event)})
 }

@@ -1,7 +1,6 @@
 package phone
 
 import (
-	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/rand"
@@ -11,9 +10,11 @@ import (
 	"strconv"
 	"strings"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/objects"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/service/media/phone/telephony"
 )
@@ -79,44 +80,86 @@ func guestOf(user identity.User, name string) identity.Identity {
 	}
 }
 
-// joinRequest returns how a phone joins. It never becomes host by being first.
-func (s *Service) joinRequest(name string, who identity.Identity) room.JoinRequest {
+// joinRequest returns how a phone joins. It never becomes host by being first. One that a host has called passes the
+// lock.
+func (s *Service) joinRequest(name string, who identity.Identity, called bool) room.JoinRequest {
 	j := s.cfg.JoinRequest(name, who, netip.Prefix{})
-	j.RoleFixed, j.Attributes = true, map[string]string{"source": "phone"}
+	j.RoleFixed, j.Admin, j.Attributes = true, called, map[string]string{"source": "phone"}
 	return j
 }
 
-// admit returns the identity with which a phone joins a room. A further call from the same number gets an ID with a
-// suffix, and a ban of any of them refuses all.
-func (s *Service) admit(ctx context.Context, p telephony.Party, name string) (who identity.Identity, err error) {
+// checkTicket returns an error unless the issuer of a ticket could issue it now.
+func (cfg *Config) checkTicket(t ticket) error {
+	return cfg.Access.CheckIssuer(t.issuer, t.action, caller.Target{Room: t.Room})
+}
+
+// linesOf returns the identities that calls from a phone have in a room. All but the first have an ID with a suffix.
+func (s *Service) linesOf(p telephony.Party, name string) ([]identity.Identity, error) {
 	base, err := s.userOf(p)
 	if err != nil {
-		return who, err
+		return nil, err
+	}
+	lines := make([]identity.Identity, linesPerNumber)
+	for i := range lines {
+		if lines[i] = guestOf(identity.User{ID: base, Name: nameOf(p)}, name); i > 0 {
+			lines[i].User.ID += "-" + strconv.Itoa(i+1)
+		}
+	}
+	return lines, nil
+}
+
+// checkLines returns an error if one of a number's lines is banned, and otherwise those that are server muted or timed
+// out. A decision about one line is about the number. It does not block.
+func (s *Service) checkLines(lines []identity.Identity, name string) (silenced []identity.Identity, err error) {
+	in := caller.Target{Room: name}
+	for _, line := range lines {
+		who := caller.Viewer{Identity: line}
+		if err := s.cfg.CheckBan(line); err != nil {
+			return nil, err
+		}
+		if err := s.cfg.Access.Check(who, nil, policy.Enter, in); err != nil {
+			return nil, err
+		}
+		if err := s.cfg.Access.Check(who, nil, policy.Speak, in); err != nil {
+			if cause := objects.ErrorOf(err).Data; cause.ServerMuted || cause.TimeoutUntil != 0 {
+				silenced = append(silenced, line)
+			}
+		}
+	}
+	return silenced, nil
+}
+
+// admit returns the identity with which a phone joins a room, and all lines of its number.
+func (s *Service) admit(
+	ctx context.Context, p telephony.Party, name string,
+) (who identity.Identity, lines []identity.Identity, err error) {
+	if lines, err = s.linesOf(p, name); err != nil {
+		return who, nil, err
+	}
+	silenced, err := s.checkLines(lines, name)
+	if err != nil {
+		return who, nil, err
+	}
+	// Only the owner node of an ephemeral room may know its bans.
+	for _, line := range lines {
+		if _, err := s.cfg.Rooms.Preview(ctx, name, s.joinRequest(name, line, false)); err != nil &&
+			objects.ErrorOf(err).Data.Banned {
+			return who, nil, err
+		}
+	}
+	// A further call takes the line of a server mute, and replaces a call on it, so that hosts see and can lift it.
+	if len(silenced) > 0 {
+		return silenced[0], lines, nil
 	}
 	present := make(map[string]bool)
 	users, _ := s.cfg.Rooms.Roster(ctx, name)
 	for _, user := range users {
 		present[user.ID] = true
 	}
-	for i := linesPerNumber; i >= 1; i-- {
-		line := guestOf(identity.User{ID: base, Name: nameOf(p)}, name)
-		if i > 1 {
-			line.User.ID += "-" + strconv.Itoa(i)
-		}
-		if err := cmp.Or(s.cfg.CheckBan(line), s.cfg.Catalog.Admit(name, line, netip.Prefix{})); err != nil {
-			return who, err
-		}
-		if _, err := s.cfg.Rooms.Preview(ctx, name, s.joinRequest(name, line)); err != nil &&
-			objects.ErrorOf(err).Data.Banned {
-			return who, err
-		}
-		// A second call must not escape a server mute, so it replaces the first.
-		if s.cfg.Rooms.FindUser(name, line.User.ID).ServerMuted {
-			return line, nil
-		}
-		if !present[line.User.ID] || i == linesPerNumber {
-			who = line
+	for _, who = range lines {
+		if !present[who.User.ID] {
+			break
 		}
 	}
-	return who, nil
+	return who, lines, nil
 }

@@ -8,17 +8,15 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/api/access"
+	"hubbub/api/caller"
 	"hubbub/api/identity"
+	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/media/phone/telephony"
+	"hubbub/test/testaccess"
 )
-
-// fakeCatalog admits everyone, and has no moderators.
-type fakeCatalog struct{ Catalog }
-
-func (fakeCatalog) Admit(string, identity.Identity, netip.Prefix) error { return nil }
-func (fakeCatalog) MayModerate(string, identity.Identity) bool          { return false }
 
 // fakeRooms is a room's state, by user ID.
 type fakeRooms struct {
@@ -30,10 +28,6 @@ type fakeRooms struct {
 
 func (r fakeRooms) Roster(context.Context, string) ([]live.User, bool) { return r.present, true }
 
-func (r fakeRooms) FindUser(_, user string) live.Person {
-	return live.Person{Participant: room.Participant{ServerMuted: user == r.muted}}
-}
-
 func (r fakeRooms) Preview(_ context.Context, _ string, who room.JoinRequest) (live.Preview, error) {
 	if who.User == r.banned {
 		return live.Preview{}, room.ErrBanned
@@ -44,7 +38,6 @@ func (r fakeRooms) Preview(_ context.Context, _ string, who room.JoinRequest) (l
 func TestFurtherCallsFromOneNumberEscapeNoModeration(t *testing.T) {
 	t.Parallel()
 	s := &Service{cfg: Config{
-		Catalog:  fakeCatalog{},
 		Secret:   func() []byte { return []byte("secret") },
 		CheckBan: func(identity.Identity) error { return nil },
 		JoinRequest: func(_ string, who identity.Identity, _ netip.Prefix) room.JoinRequest {
@@ -59,13 +52,22 @@ func TestFurtherCallsFromOneNumberEscapeNoModeration(t *testing.T) {
 		want    string
 		wantErr error
 	}{
-		"first call":             {fakeRooms{}, first, nil},
-		"second call":            {fakeRooms{present: []live.User{{ID: first}}}, first + "-2", nil},
-		"first is server muted":  {fakeRooms{present: []live.User{{ID: first}}, muted: first}, first, nil},
-		"another line is banned": {fakeRooms{banned: first + "-3"}, "", room.ErrBanned},
+		"first call":              {fakeRooms{}, first, nil},
+		"second call":             {fakeRooms{present: []live.User{{ID: first}}}, first + "-2", nil},
+		"first is server muted":   {fakeRooms{present: []live.User{{ID: first}}, muted: first}, first, nil},
+		"an absent line is muted": {fakeRooms{muted: first + "-2"}, first + "-2", nil},
+		"another line is banned":  {fakeRooms{banned: first + "-3"}, "", room.ErrBanned},
 	} {
 		s.cfg.Rooms = tc.rooms
-		who, err := s.admit(t.Context(), from, "tea")
+		s.cfg.Access = testaccess.Guard(func(f *access.Facts) {
+			f.Room = func(_ string, who caller.Viewer) access.Standing {
+				if who.User.ID == tc.rooms.muted {
+					return access.Standing{Role: policy.Speaker, Restrictions: policy.ServerMute}
+				}
+				return access.Standing{Role: policy.Speaker}
+			}
+		})
+		who, _, err := s.admit(t.Context(), from, "tea")
 		require.ErrorIs(t, err, tc.wantErr, name)
 		if err == nil {
 			assert.Equal(t, tc.want, who.User.ID, name)

@@ -2,10 +2,10 @@ package phone
 
 import (
 	"context"
-	"net/netip"
 
-	"hubbub/api/identity"
+	"hubbub/api/caller"
 	"hubbub/cluster/rpc"
+	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/voice/roomcatalog/roomdb"
@@ -18,14 +18,20 @@ type Cluster interface {
 	AwaitReady(ctx context.Context)
 }
 
+// Access applies the access policy. No method blocks, and all errors are protocol errors.
+type Access interface {
+	// Check returns an error unless the user may do an action.
+	Check(who caller.Viewer, seat caller.Seat, action policy.Action, on caller.Target) error
+	// CheckIssuer returns an error unless the issuer of a credential may do an action now.
+	CheckIssuer(issuer policy.Issuer, action policy.Action, on caller.Target) error
+	// Watch has f called whenever a rule may have changed. f must not block.
+	Watch(f func())
+}
+
 // Catalog has the persistent rooms. No method blocks.
 type Catalog interface {
 	// Find returns a persistent room, or false for any other name.
 	Find(name string) (roomdb.Room, bool)
-	// Admit returns a protocol error unless the user may enter a room.
-	Admit(name string, who identity.Identity, network netip.Prefix) error
-	// MayModerate reports whether a user moderates a persistent room.
-	MayModerate(name string, who identity.Identity) bool
 }
 
 // Rooms describes occupied rooms. Methods with a context may query other nodes until it ends.
@@ -38,6 +44,4 @@ type Rooms interface {
 	Encrypted(ctx context.Context, name string) bool
 	// Preview returns the error that joining a room would give the user.
 	Preview(ctx context.Context, name string, who room.JoinRequest) (live.Preview, error)
-	// FindUser returns a user in a room according to this node's replica, or the zero Person.
-	FindUser(name, user string) live.Person
 }

@@ -61,7 +61,7 @@ func (s *Service) answer(in telephony.Incoming) {
 		if err != nil {
 			return err
 		}
-		return ss.attend(to, false)
+		return ss.attend(to)
 	})
 }
 
@@ -90,8 +90,8 @@ func (s *Service) admitCall(number string) (release func(), err error) {
 	}, nil
 }
 
-// askForPIN returns the room whose PIN the caller enters.
-func (ss *session) askForPIN() (destination, error) {
+// askForPIN returns what the PIN that the caller enters admits to.
+func (ss *session) askForPIN() (ticket, error) {
 	ctx, cancel := context.WithTimeoutCause(ss.call.Context(), lobbyTimeout,
 		endWith(prompt.Goodbye, "no PIN entered in time"))
 	defer cancel()
@@ -99,7 +99,7 @@ func (ss *session) askForPIN() (destination, error) {
 	for attempt := range attemptsPerCall {
 		pin, err := ss.readPIN(ctx)
 		if err != nil {
-			return destination{}, err
+			return ticket{}, err
 		}
 		if pin == "" {
 			continue
@@ -111,7 +111,7 @@ func (ss *session) askForPIN() (destination, error) {
 			ss.play(prompt.WrongPIN)
 		}
 	}
-	return destination{}, cause
+	return ticket{}, cause
 }
 
 // readPIN collects digits until there are enough, # is pressed, or the caller stops. * starts over.
@@ -135,7 +135,7 @@ func (ss *session) readPIN(ctx context.Context) (string, error) {
 }
 
 // tryPIN counts an attempt, unless it succeeds. When all callers together have guessed too often, each waits its turn.
-func (ss *session) tryPIN(ctx context.Context, pin string) (to destination, found bool, err error) {
+func (ss *session) tryPIN(ctx context.Context, pin string) (to ticket, found bool, err error) {
 	number := canonical(ss.call.Number)
 	if number != "" && ss.guesses.byNumber.Admit(time.Now(), number) > 0 {
 		return to, false, endWith(prompt.TooManyAttempts, "too many wrong PINs from this number")

@@ -10,9 +10,11 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"hubbub/api/objects"
 	"hubbub/api/wire"
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
+	"hubbub/internal/policy"
 	"hubbub/service/media/phone/prompt"
 	"hubbub/service/media/phone/telephony"
 )
@@ -56,12 +58,25 @@ func (s *Service) mayDial(number string) error {
 	return nil
 }
 
+// checkJoin returns an error if a number could not join a room, so that its phone does not ring in vain.
+func (s *Service) checkJoin(ctx context.Context, number, name string) error {
+	who, _, err := s.admit(ctx, telephony.Party{Number: number}, name)
+	if err == nil {
+		_, err = s.cfg.Rooms.Preview(ctx, name, s.joinRequest(name, who, true))
+	}
+	if err != nil && objects.ErrorOf(err).Data.Banned { // in a response, that would mean the host
+		return wire.Conflict("this number is banned from the room or the server")
+	}
+	return err
+}
+
 // dialRequest is sent between nodes as JSON.
 type dialRequest struct {
-	ID     string      `json:"id"`
-	By     string      `json:"by"` // the host's user ID
-	Number string      `json:"number"`
-	To     destination `json:"to"`
+	ID     string        `json:"id"`
+	By     string        `json:"by"` // the host's user ID
+	Number string        `json:"number"`
+	To     destination   `json:"to"`
+	Issuer policy.Issuer `json:"issuer,omitzero"`
 }
 
 type dialResponse struct {
@@ -155,7 +170,7 @@ func (s *Service) place(ctx context.Context, q dialRequest) (reason string) {
 		err := ss.askToJoin()
 		if err == nil {
 			ss.onJoined = func() { s.notify(q, stateJoined, "") }
-			if err, reason = ss.attend(q.To, true), reasonLeft; !ss.joined {
+			if err, reason = ss.attend(ticket{q.To, q.Issuer, policy.CallPhones}), reasonLeft; !ss.joined {
 				reason = reasonRefused
 			}
 		}

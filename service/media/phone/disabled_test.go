@@ -7,9 +7,13 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/api/access"
 	"hubbub/api/caller"
+	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/room"
+	"hubbub/test/testaccess"
 )
 
 // fakeSeat is a session in the room "tea".
@@ -21,7 +25,6 @@ type fakeSeat struct {
 
 func (fakeSeat) Room() string                             { return "tea" }
 func (s fakeSeat) Participant() (room.Participant, error) { return room.Participant{Role: s.role}, nil }
-func (fakeSeat) MayInvite() bool                          { return false }
 
 // codeOf returns the code of a protocol error, or 0 for nil.
 func codeOf(t *testing.T, err error) int {
@@ -36,7 +39,10 @@ func codeOf(t *testing.T, err error) int {
 
 func TestDisabledMethodsCheckAccessFirst(t *testing.T) {
 	t.Parallel()
-	m := refusing(&Config{Catalog: fakeCatalog{}, IsOpen: func(string) bool { return false }})
+	m := refusing(Config{IsOpen: func(string) bool { return false }})
+	guard := testaccess.Guard(func(f *access.Facts) {
+		f.Level = func(policy.Setting, string) policy.Level { return policy.HostsOnly }
+	})
 	require.Len(t, m.Methods, len(new(Service).Module().Methods))
 	for _, method := range m.Methods {
 		params, wantForSpeaker := `{"room":"tea"}`, 403
@@ -49,7 +55,10 @@ func TestDisabledMethodsCheckAccessFirst(t *testing.T) {
 			params, wantForSpeaker = `{"call":"1"}`, 404
 		}
 		for role, want := range map[room.Role]int{room.Host: 404, room.Speaker: wantForSpeaker} {
-			_, err := method.Begin(t.Context(), caller.Caller{Seat: fakeSeat{role: role}}, json.RawMessage(params))
+			c := caller.Caller{
+				Identity: identity.Member(identity.User{ID: "ada"}, "", false), Seat: fakeSeat{role: role}, Guard: guard,
+			}
+			_, err := method.Begin(t.Context(), c, json.RawMessage(params))
 			assert.Equal(t, want, codeOf(t, err), "%s by a %s", method.Name, role)
 		}
 	}

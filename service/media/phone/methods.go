@@ -18,51 +18,49 @@ var errTextOnly = wire.Conflict("a text-only room has no phone callers")
 type dialInResult struct {
 	// The numbers to call, as the operator wrote them. It may be empty.
 	Numbers []string `json:"numbers"`
-	// Ten digits; absent while dial-in is off.
+	// Ten digits; absent while dial-in is off or suspended.
 	PIN string `json:"pin,omitempty"`
+	// The PIN does not work, because its creator could not create it now. Switching dial-in on replaces it.
+	Suspended bool `json:"suspended,omitempty"`
 	// The caller may use `set_dial_in`.
 	Host bool `json:"host"`
 	// The beginnings of the numbers that the caller may pass to `call_phone`; empty if there are none.
 	Prefixes []string `json:"prefixes"`
 }
 
-func (s *Service) dialInOf(ctx context.Context, c caller.Caller, name string, hosts bool) dialInResult {
-	result := dialInResult{
-		Numbers:  append([]string{}, s.cfg.Numbers...),
-		PIN:      s.pins.of(ctx, name),
-		Host:     hosts,
-		Prefixes: []string{},
+func (s *Service) dialInOf(ctx context.Context, c caller.Caller, name string) (any, error) {
+	p, err := s.pins.reveal(ctx, name)
+	if err != nil {
+		return nil, err
 	}
-	if hosts && !c.Guest {
+	in := caller.Target{Room: name}
+	result := dialInResult{
+		Numbers:   append([]string{}, s.cfg.Numbers...),
+		Suspended: s.cfg.checkTicket(p.ticket()) != nil,
+		Host:      c.May(policy.EndBroadcast, in) == nil,
+		Prefixes:  []string{},
+	}
+	if !result.Suspended && c.May(policy.SeePIN, in) == nil {
+		result.PIN = p.PIN
+	}
+	if c.May(policy.CallPhones, in) == nil {
 		result.Prefixes = append(result.Prefixes, s.cfg.DialPrefixes...)
 	}
-	return result
+	return result, nil
 }
 
-// authorize reports whether the caller hosts a room, and returns an error unless they may at least invite to it.
-func (cfg *Config) authorize(c caller.Caller, name string) (hosts bool, err error) {
+// checkRoom returns an error unless a name is that of a room, on a server that takes calls.
+func (s *Service) checkRoom(name string) error {
 	if err := identity.CheckIdentifier("room", name); err != nil {
-		return false, err
+		return err
 	}
-	own, err := c.Seat.Participant()
-	inside := err == nil && c.Seat.Room() == name
-	hosts = inside && own.Role == room.Host || c.Grants.Admin || cfg.Catalog.MayModerate(name, c.Identity)
-	switch {
-	case room.IsCall(name):
-		return false, wire.Forbidden("nobody can be invited to a call")
-	case !hosts && (!inside || !c.Seat.MayInvite() && !cfg.IsOpen(name)):
-		return false, wire.Forbidden("only hosts may invite to this room")
+	if room.IsCall(name) {
+		return wire.Forbidden("nobody can be invited to a call")
 	}
-	return hosts, nil
-}
-
-// authorizeHost returns an error unless the caller may let phones into a room.
-func (s *Service) authorizeHost(c caller.Caller, name string) error {
-	hosts, err := s.cfg.authorize(c, name)
-	if err == nil && !hosts {
-		return wire.Forbidden("only hosts can let phones into this room")
+	if s.cfg.Agent == nil {
+		return errDisabled
 	}
-	return err
+	return nil
 }
 
 // checkOpen returns an error if phones cannot take part in a room.
@@ -84,15 +82,19 @@ type dialInParams struct {
 // dialIn returns the numbers and the PIN with which phones join a room. Allowed for whoever may `invite` to it, and
 // for all participants of a room that guests can join without an invitation.
 func (s *Service) dialIn(ctx context.Context, c caller.Caller, in dialInParams) (caller.Continuation, error) {
-	hosts, err := s.cfg.authorize(c, in.Room)
-	if err != nil {
+	if !s.cfg.IsOpen(in.Room) {
+		if err := c.May(policy.Invite, caller.Target{Room: in.Room}); err != nil {
+			return nil, err
+		}
+	}
+	if err := s.checkRoom(in.Room); err != nil {
 		return nil, err
 	}
 	return func() (any, error) {
 		if _, err := s.pins.locate(ctx, in.Room); err != nil {
 			return nil, err
 		}
-		return s.dialInOf(ctx, c, in.Room, hosts), nil
+		return s.dialInOf(ctx, c, in.Room)
 	}, nil
 }
 
@@ -111,24 +113,42 @@ func (in setDialInParams) Escalation(caller.Caller) policy.Action {
 	return ""
 }
 
-// setDialIn switches dial-in on or off for a room. Allowed for its hosts and tokens with `admin`. An ephemeral room's
-// PIN ends with the room.
+// setDialIn switches dial-in on or off for a room. Allowed for its hosts and tokens with `admin`. The PIN works while its
+// creator could create it, and is replaced when the room's `enter` narrows. An ephemeral room's ends with the room.
 func (s *Service) setDialIn(ctx context.Context, c caller.Caller, in setDialInParams) (caller.Continuation, error) {
-	if err := s.authorizeHost(c, in.Room); err != nil {
+	if err := s.checkRoom(in.Room); err != nil {
 		return nil, err
 	}
 	return func() (any, error) {
-		change := s.pins.disable
-		if in.Enabled {
-			if err := s.checkOpen(ctx, in.Room); err != nil {
-				return nil, err
-			}
-			change = s.pins.enable
+		var err error
+		if !in.Enabled {
+			err = s.pins.disable(ctx, in.Room, c.QuotaKey.Network)
+		} else if err = s.checkOpen(ctx, in.Room); err == nil {
+			err = s.pins.enable(ctx, in.Room, c.AsIssuer(in.Room), c.QuotaKey.Network)
 		}
-		if err := change(ctx, in.Room, c.QuotaKey.Network); err != nil {
+		if err != nil {
 			return nil, err
 		}
-		return s.dialInOf(ctx, c, in.Room, true), nil
+		return s.dialInOf(ctx, c, in.Room)
+	}, nil
+}
+
+type replacePINParams struct {
+	// The room's name.
+	Room string `json:"room"`
+}
+
+// replacePIN revokes a room's PIN and creates a new one, for example after a ban. Callers who are in the room stay.
+// Allowed for its hosts and tokens with `admin`, while dial-in is on.
+func (s *Service) replacePIN(ctx context.Context, c caller.Caller, in replacePINParams) (caller.Continuation, error) {
+	if err := s.checkRoom(in.Room); err != nil {
+		return nil, err
+	}
+	return func() (any, error) {
+		if err := s.pins.replace(ctx, in.Room, c.AsIssuer(in.Room), c.QuotaKey.Network); err != nil {
+			return nil, err
+		}
+		return s.dialInOf(ctx, c, in.Room)
 	}, nil
 }
 
@@ -139,14 +159,11 @@ type callPhoneParams struct {
 	Number string `json:"number"`
 }
 
-// callPhone calls a number and invites it into a room, whether or not dial-in is on. Allowed for the room's hosts except
-// guests, and for tokens with `admin`. The outcome follows in `phone_call` notifications.
+// callPhone calls a number and invites it into a room, even a locked one, whether or not dial-in is on. Allowed for the
+// room's hosts except guests, and for tokens with `admin`. The outcome follows in `phone_call` notifications.
 func (s *Service) callPhone(ctx context.Context, c caller.Caller, in callPhoneParams) (caller.Continuation, error) {
-	if err := s.authorizeHost(c, in.Room); err != nil {
+	if err := s.checkRoom(in.Room); err != nil {
 		return nil, err
-	}
-	if c.Guest {
-		return nil, wire.Forbidden("guests cannot place phone calls: sign in")
 	}
 	number, ok := ParseNumber(in.Number)
 	if !ok {
@@ -163,7 +180,10 @@ func (s *Service) callPhone(ctx context.Context, c caller.Caller, in callPhonePa
 		if err != nil {
 			return nil, err
 		}
-		q := dialRequest{ID: identity.NewID(), By: c.User.ID, Number: number, To: to}
+		if err := s.checkJoin(ctx, number, in.Room); err != nil {
+			return nil, err
+		}
+		q := dialRequest{ID: identity.NewID(), By: c.User.ID, Number: number, To: to, Issuer: c.AsIssuer(in.Room)}
 		return q.object(stateCalling, ""), s.dial(ctx, q)
 	}, nil
 }
@@ -177,6 +197,9 @@ type cancelPhoneCallParams struct {
 func (s *Service) cancelPhoneCall(
 	ctx context.Context, c caller.Caller, in cancelPhoneCallParams,
 ) (caller.Continuation, error) {
+	if s.cfg.Agent == nil {
+		return nil, errDisabled
+	}
 	return func() (any, error) {
 		ctx, cancel := context.WithTimeout(ctx, forwardTimeout)
 		defer cancel()

@@ -12,8 +12,9 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Phone calls",
 		Methods: []caller.Method{
-			caller.Serve[dialInResult]("dial_in", policy.Attend, s.dialIn),
+			caller.Serve[dialInResult]("dial_in", policy.SeePIN, s.dialIn),
 			caller.Serve[dialInResult]("set_dial_in", policy.EndBroadcast, s.setDialIn, wire.UsesDatabase),
+			caller.Serve[dialInResult]("replace_pin", policy.Broadcast, s.replacePIN, wire.UsesDatabase),
 			caller.Serve[callObject]("call_phone", policy.CallPhones, s.callPhone),
 			caller.Serve[struct{}]("cancel_phone_call", policy.Attend, s.cancelPhoneCall),
 		},

@@ -3,6 +3,7 @@ package phone
 import (
 	"context"
 	"errors"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -24,7 +25,7 @@ const (
 	muteAbove = 20
 	// commandTimeout is how long * waits for the key that completes a command.
 	commandTimeout = 5 * time.Second
-	// checkInterval is how often a call checks for a server-wide ban.
+	// checkInterval is how often a call is checked against the access policy.
 	checkInterval = time.Second
 	// maxUnattended ends an outgoing call in a room with only phones, since it costs money.
 	maxUnattended = time.Minute
@@ -35,14 +36,18 @@ const (
 type participant struct {
 	*session
 	who     identity.Identity
-	name    string // of the room
+	name    string              // of the room
+	ticket  *ticket             // nil in a room that a host has moved the caller to
+	lines   []identity.Identity // of the caller's number, including who
 	seat    *live.Seat
 	peer    *sfu.Peer
 	changed chan struct{} // signals a change of the room
 	moved   chan string   // the room that a host has moved the caller to
 	end     context.CancelCauseFunc
 
-	self    room.Participant
+	self room.Participant
+	// barred means that another line of the number is server muted or timed out. The room silences only that one.
+	barred  bool
 	notices []prompt.Name // that apply now
 	// informing is closed once the caller has heard the notices that applied when they joined. It is nil from then on.
 	informing <-chan struct{}
@@ -60,24 +65,23 @@ func (p *participant) Removed() {
 func (p *participant) Ended() { p.end(endWith(prompt.Goodbye, "left the room")) }
 
 // attend keeps the caller in a room, and in those that hosts move them to, and returns why that has ended.
-func (ss *session) attend(to destination, outgoing bool) error {
-	users, _ := ss.cfg.Rooms.Roster(ss.call.Context(), to.Room)
-	name, muted, greeting := to.Room, len(users) > muteAbove, prompt.Joined
-	for stillThere := func(ctx context.Context) bool { return ss.pins.exists(ctx, to) }; ; {
-		p := &participant{session: ss, name: name, changed: make(chan struct{}, 1), moved: make(chan string, 1)}
-		next, err := p.visit(muted, greeting, stillThere, outgoing)
+func (ss *session) attend(t ticket) error {
+	users, _ := ss.cfg.Rooms.Roster(ss.call.Context(), t.Room)
+	name, muted, greeting, invited := t.Room, len(users) > muteAbove, prompt.Joined, &t
+	for {
+		p := &participant{
+			session: ss, name: name, ticket: invited, changed: make(chan struct{}, 1), moved: make(chan string, 1),
+		}
+		next, err := p.visit(muted, greeting, t.isOutgoing())
 		if err != nil {
 			return err
 		}
-		name, muted, greeting, stillThere = next, p.self.Muted, prompt.Moved, func(context.Context) bool { return true }
+		name, muted, greeting, invited = next, p.self.Muted, prompt.Moved, nil
 	}
 }
 
-// visit joins the room, and returns after leaving it: with the next room, or with why the call ends. stillThere is
-// asked after the join, which would otherwise open a new room if the invited one had just ended.
-func (p *participant) visit(
-	muted bool, greeting prompt.Name, stillThere func(context.Context) bool, outgoing bool,
-) (next string, err error) {
+// visit joins the room, and returns after leaving it: with the next room, or with why the call ends.
+func (p *participant) visit(muted bool, greeting prompt.Name, outgoing bool) (next string, err error) {
 	ctx, end := context.WithCancelCause(p.call.Context())
 	defer end(nil)
 	p.room, p.end, p.seat = p.name, end, live.NewSeat(identity.NewID(), p, live.Origin{})
@@ -85,8 +89,13 @@ func (p *participant) visit(
 	if err := p.join(ctx, muted); err != nil {
 		return "", refusal(err)
 	}
-	if !stillThere(ctx) {
+	// If the invited room has just ended, the join has opened a new one.
+	if p.ticket != nil && !p.pins.exists(ctx, p.ticket.destination) {
 		return "", endWith(prompt.Refused, "the room has ended")
+	}
+	// Only since the join does this node know an ephemeral room's decisions.
+	if err := p.recheck(); err != nil {
+		return "", &farewell{prompt.Refused, err}
 	}
 	if !p.joined && p.onJoined != nil {
 		p.onJoined()
@@ -105,11 +114,14 @@ func (p *participant) visit(
 }
 
 func (p *participant) join(ctx context.Context, muted bool) (err error) {
-	if p.who, err = p.admit(ctx, p.call.Party, p.name); err != nil {
+	if p.who, p.lines, err = p.admit(ctx, p.call.Party, p.name); err != nil {
+		return err
+	}
+	if err := p.recheck(); err != nil {
 		return err
 	}
 	_, err = p.cfg.Join(ctx, p.seat, p.name, live.JoinRequest{
-		Who:   p.joinRequest(p.name, p.who),
+		Who:   p.joinRequest(p.name, p.who, p.ticket != nil && p.ticket.isOutgoing()),
 		Offer: &sfu.Offer{Endpoint: sfu.Gateway},
 		Muted: &muted,
 		Reply: func(j live.Joined) { p.self = j.Participant },
@@ -117,12 +129,25 @@ func (p *participant) join(ctx context.Context, muted bool) (err error) {
 	if err != nil {
 		return err
 	}
-	if p.self.Restriction == room.InTextRoom {
-		return errTextOnly
-	}
 	if p.peer = p.seat.Peer(); p.peer == nil {
 		return errors.New("replaced by another call")
 	}
+	return nil
+}
+
+// recheck returns an error once the caller may not stay, and updates barred. An outage does not end a call.
+func (p *participant) recheck() error {
+	if r, _ := p.cfg.Catalog.Find(p.name); r.TextOnly {
+		return errTextOnly
+	}
+	silenced, err := p.checkLines(p.lines, p.name)
+	if err == nil && p.ticket != nil {
+		err = p.cfg.checkTicket(*p.ticket)
+	}
+	if err != nil && objects.ErrorOf(err).Code != http.StatusServiceUnavailable {
+		return err
+	}
+	p.barred = slices.ContainsFunc(silenced, func(line identity.Identity) bool { return line.User != p.who.User })
 	return nil
 }
 
@@ -195,8 +220,11 @@ func (p *participant) run(ctx context.Context, outgoing bool) (next string, err 
 				starAt = time.Now()
 			}
 		case now := <-check.C:
-			if err := p.cfg.CheckBan(p.who); err != nil {
+			if err := p.recheck(); err != nil {
 				return "", &farewell{prompt.Removed, err}
+			}
+			if p.barred {
+				p.follow(ctx)
 			}
 			if !outgoing || p.hasCompany() {
 				attendedAt = now
@@ -225,7 +253,7 @@ func (p *participant) command(ctx context.Context, key byte) {
 		return
 	}
 	p.earpiece.Interrupt()
-	if change.Muted != nil && !maySpeak(p.self) {
+	if change.Muted != nil && (!maySpeak(p.self) || p.barred) {
 		p.play(prompt.CannotUnmute)
 		return
 	}
@@ -241,7 +269,7 @@ func (p *participant) follow(ctx context.Context) {
 	if err != nil {
 		return // the room says why, or is recovering
 	}
-	if self.Role == room.Listener && !self.Muted { // or a promotion would open the microphone
+	if (self.Role == room.Listener || p.barred) && !self.Muted { // or a promotion would open the microphone
 		_ = p.seat.Update(
 			ctx,
 			room.Change{Muted: new(true)},
@@ -262,7 +290,7 @@ func (p *participant) follow(ctx context.Context) {
 	p.self, p.notices = self, notices
 	p.announce(before)
 	p.earpiece.SetSpeaking(self.MayPublish())
-	if self.MayPublish() && p.informing == nil {
+	if self.MayPublish() && !p.barred && p.informing == nil {
 		p.microphone.Connect(p.peer)
 	} else {
 		p.microphone.Connect(nil)

@@ -1,8 +1,8 @@
 // Package phone lets phone callers take part in rooms, through a SIP trunk.
 //
-// A caller enters a room's PIN (dial_in.go, pins.go), or a host calls them (dial_out.go). They then are an ordinary
-// participant (participant.go), whose audio package bridge converts. In a cluster, one node registers at the trunk and
-// places the calls (leader.go).
+// A caller enters a room's PIN (dial_in.go, pins.go, rotation.go), or a host calls them (dial_out.go). They then are an
+// ordinary participant (participant.go), whose audio package bridge converts. In a cluster, one node registers at the
+// trunk and places the calls (leader.go).
 package phone
 
 import (
@@ -50,6 +50,7 @@ type Config struct {
 	Hub     *online.Hub
 	Rooms   Rooms
 	Catalog Catalog
+	Access  Access
 	Records *records.Store
 	// Join adds a seat to a room. It waits for the owner node or until ctx ends, and calls j.Reply before it succeeds.
 	Join func(ctx context.Context, seat *live.Seat, name string, j live.JoinRequest) (entered bool, err error)
@@ -97,7 +98,6 @@ func New(ctx context.Context, cfg Config) *Service {
 	s := &Service{
 		cfg:       cfg,
 		mixers:    bridge.NewMixers(cfg.Tasks),
-		pins:      &pinStore{cfg.Records, cfg.Catalog, cfg.Rooms},
 		guesses:   newGuessLimits(),
 		userDials: quota.NewLimiter[string](dialInterval, dialBurst),
 		logLimit:  rate.NewLimiter(1, 100),
@@ -106,6 +106,10 @@ func New(ctx context.Context, cfg Config) *Service {
 		attendees: make(map[*participant]struct{}),
 	}
 	s.ctx, s.cancel = context.WithCancelCause(ctx)
+	s.pins = &pinStore{cfg: &s.cfg}
+	changed := make(chan struct{}, 1)
+	cfg.Access.Watch(func() { task.Wake(changed) })
+	cfg.Tasks.Loop(s.ctx, func() { s.pins.rotate(s.ctx, changed) })
 	s.events = subscribe(cfg.Hub)
 	rpc.Handle(cfg.Nodes, kindCandidate, s.serveCandidate)
 	rpc.Handle(cfg.Nodes, kindDial, s.serveDial)

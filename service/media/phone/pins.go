@@ -2,17 +2,20 @@ package phone
 
 import (
 	"context"
+	"crypto/hmac"
 	"crypto/rand"
+	"crypto/sha256"
 	"crypto/subtle"
+	"encoding/binary"
 	"encoding/json"
-	"fmt"
-	"math/big"
 	"net/netip"
 	"strconv"
+	"sync"
 	"time"
 
 	"hubbub/api/records"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 )
 
 const (
@@ -35,26 +38,43 @@ type destination struct {
 	Created int64 `json:"created,omitempty"`
 }
 
+// ticket is what lets a phone into a room: a PIN, or a host's call.
+type ticket struct {
+	destination
+
+	issuer policy.Issuer
+	action policy.Action // that the issuer must still be allowed
+}
+
+// isOutgoing reports whether a host has placed the call.
+func (t ticket) isOutgoing() bool { return t.action == policy.CallPhones }
+
 // storedPIN is the value of a record.
 type storedPIN struct {
 	destination
 
-	PIN string `json:"pin"`
+	PIN    string        `json:"pin"`
+	Issuer policy.Issuer `json:"issuer,omitzero"`
+	// Enter is the widest `enter` under which the PIN was shown. It is empty in a record of an earlier release.
+	Enter string `json:"enter,omitempty"`
+
+	expires int64 // of its record
 }
 
-// pinStore has the PINs of all rooms. Reading them needs no database.
+func (p storedPIN) ticket() ticket { return ticket{p.destination, p.Issuer, policy.Broadcast} }
+
+// pinStore has the PINs of all rooms. Finding one needs no database.
 type pinStore struct {
-	records *records.Store
-	catalog Catalog
-	rooms   Rooms
+	cfg *Config
+	mu  sync.Mutex // held from reading a record to writing it
 }
 
 // locate returns the destination that a name has now.
 func (ps *pinStore) locate(ctx context.Context, name string) (destination, error) {
-	if r, persistent := ps.catalog.Find(name); persistent {
+	if r, persistent := ps.cfg.Catalog.Find(name); persistent {
 		return destination{Room: name, Key: r.Key}, nil
 	}
-	created := ps.rooms.CreatedAt(ctx, name)
+	created := ps.cfg.Rooms.CreatedAt(ctx, name)
 	if created == 0 {
 		return destination{}, wire.NotFound("no such room")
 	}
@@ -64,68 +84,114 @@ func (ps *pinStore) locate(ctx context.Context, name string) (destination, error
 // exists reports whether a destination is still there.
 func (ps *pinStore) exists(ctx context.Context, d destination) bool {
 	if d.Created != 0 {
-		return ps.rooms.CreatedAt(ctx, d.Room) == d.Created
+		return ps.cfg.Rooms.CreatedAt(ctx, d.Room) == d.Created
 	}
-	r, persistent := ps.catalog.Find(d.Room)
+	r, persistent := ps.cfg.Catalog.Find(d.Room)
 	return persistent && r.Key == d.Key
 }
 
 func decodePIN(r records.Record) (stored storedPIN) {
 	_ = json.Unmarshal([]byte(r.Value), &stored) // a missing or damaged record has no PIN
+	if stored.expires = r.Expires; stored.Created != 0 && stored.Enter == "" {
+		stored.Enter = enterLevels[0]
+	}
 	return stored
 }
 
-// of returns a room's PIN, or "" if dial-in is off.
-func (ps *pinStore) of(ctx context.Context, name string) string {
-	r, _ := ps.records.Get(kindDialIn, pinOwner, roomPrefix+name)
-	if stored := decodePIN(r); stored.PIN != "" && ps.exists(ctx, stored.destination) {
-		return stored.PIN
+func (ps *pinStore) all() (all []storedPIN) {
+	for _, r := range ps.cfg.Records.Of(kindDialIn, pinOwner) {
+		all = append(all, decodePIN(r))
 	}
-	return ""
+	return all
 }
 
-// find returns the room of a PIN.
-func (ps *pinStore) find(ctx context.Context, pin string) (destination, bool) {
-	for _, r := range ps.records.Of(kindDialIn, pinOwner) {
-		if stored := decodePIN(r); pin != "" && subtle.ConstantTimeCompare([]byte(stored.PIN), []byte(pin)) == 1 {
-			return stored.destination, ps.exists(ctx, stored.destination)
+// get returns a room's record, whose room may be gone.
+func (ps *pinStore) get(name string) storedPIN {
+	r, _ := ps.cfg.Records.Get(kindDialIn, pinOwner, roomPrefix+name)
+	return decodePIN(r)
+}
+
+// isOn reports whether a record is the PIN of an existing room.
+func (ps *pinStore) isOn(ctx context.Context, p storedPIN) bool {
+	return p.PIN != "" && ps.exists(ctx, p.destination)
+}
+
+// find returns what a PIN admits to, or false if it does not work now.
+func (ps *pinStore) find(ctx context.Context, pin string) (ticket, bool) {
+	for _, p := range ps.all() {
+		if subtle.ConstantTimeCompare([]byte(p.PIN), []byte(pin)) == 1 && ps.isOn(ctx, p) {
+			return p.ticket(), !ps.isOutdated(p) && ps.cfg.checkTicket(p.ticket()) == nil
 		}
 	}
-	return destination{}, false
+	return ticket{}, false
 }
 
-// enable gives a room a PIN, unless it has one.
-func (ps *pinStore) enable(ctx context.Context, name string, by netip.Prefix) error {
-	if ps.of(ctx, name) != "" {
-		return nil
-	}
+// enable gives a room a PIN, unless it has one that works.
+func (ps *pinStore) enable(ctx context.Context, name string, issuer policy.Issuer, by netip.Prefix) error {
+	return ps.issue(ctx, name, issuer, by, func(old storedPIN) (bool, error) {
+		return !ps.isOn(ctx, old) || ps.cfg.checkTicket(old.ticket()) != nil, nil
+	})
+}
+
+// replace gives a room that has a PIN a new one.
+func (ps *pinStore) replace(ctx context.Context, name string, issuer policy.Issuer, by netip.Prefix) error {
+	return ps.issue(ctx, name, issuer, by, func(old storedPIN) (bool, error) {
+		if !ps.isOn(ctx, old) {
+			return false, wire.Conflict("dial-in is off in this room")
+		}
+		return true, nil
+	})
+}
+
+// issue stores a new PIN if needed says so of the present one.
+func (ps *pinStore) issue(
+	ctx context.Context, name string, issuer policy.Issuer, by netip.Prefix, needed func(storedPIN) (bool, error),
+) error {
 	d, err := ps.locate(ctx, name)
 	if err != nil {
 		return err
 	}
-	stored := storedPIN{destination: d}
-	for taken := true; taken; {
-		n, err := rand.Int(rand.Reader, big.NewInt(9e9))
-		if err != nil {
-			return fmt.Errorf("generate PIN: %w", err)
-		}
-		stored.PIN = strconv.FormatInt(1e9+n.Int64(), 10)
-		other, _ := ps.find(ctx, stored.PIN)
-		taken = other.Room != ""
+	old := ps.get(name)
+	if is, err := needed(old); !is {
+		return err
 	}
-	r := records.Record{
-		Kind:    kindDialIn,
-		Owner:   pinOwner,
-		Subject: roomPrefix + name,
-		Value:   string(wire.Encode(stored)),
-	}
+	p := storedPIN{destination: d, Issuer: issuer, Enter: ps.enterOf(name)}
 	if d.Created != 0 {
-		r.Expires = time.Now().Add(ephemeralRetention).UnixMilli()
+		p.expires = time.Now().Add(ephemeralRetention).UnixMilli()
 	}
-	return ps.records.Write(ctx, by, r)
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	p.PIN = ps.derive([]byte(rand.Text()), old)
+	return ps.write(ctx, by, p)
+}
+
+// derive returns a successor to a room's PIN that no other room has. It is unpredictable without the key.
+func (ps *pinStore) derive(key []byte, old storedPIN) string {
+	taken := map[string]bool{old.PIN: true}
+	for _, p := range ps.all() {
+		taken[p.PIN] = true
+	}
+	mac := hmac.New(sha256.New, key)
+	for {
+		mac.Write([]byte("dial-in PIN\n" + old.Room + "\n" + old.PIN))
+		if pin := strconv.FormatUint(1e9+binary.BigEndian.Uint64(mac.Sum(nil))%9e9, 10); !taken[pin] {
+			return pin
+		}
+	}
+}
+
+// write stores a record, or deletes it if it has no PIN. ps.mu is held.
+func (ps *pinStore) write(ctx context.Context, by netip.Prefix, p storedPIN) error {
+	r := records.Record{Kind: kindDialIn, Owner: pinOwner, Subject: roomPrefix + p.Room, Expires: p.expires}
+	if p.PIN != "" {
+		r.Value = string(wire.Encode(p))
+	}
+	return ps.cfg.Records.Write(ctx, by, r)
 }
 
 // disable revokes a room's PIN.
 func (ps *pinStore) disable(ctx context.Context, name string, by netip.Prefix) error {
-	return ps.records.Write(ctx, by, records.Record{Kind: kindDialIn, Owner: pinOwner, Subject: roomPrefix + name})
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	return ps.write(ctx, by, storedPIN{destination: destination{Room: name}})
 }

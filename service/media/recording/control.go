@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 
@@ -26,7 +27,8 @@ type recordParams struct {
 	Room string `json:"room,omitempty"`
 	// False stops the recording.
 	Recording bool `json:"recording"`
-	// Also transcribe the recording, once it is posted. It needs a server with `transcribes`.
+	// Also transcribe the recording, once it is posted. It needs a server with `transcribes`, whose `transcription`
+	// setting includes the caller.
 	Transcript bool `json:"transcript,omitempty"`
 }
 
@@ -42,6 +44,11 @@ func (in recordParams) Escalation(caller.Caller) policy.Action {
 // is posted to the room's conversation. Allowed for hosts, tokens with `admin`, and users whom the hosts permit to
 // record.
 func (ctl *Control) record(ctx context.Context, c caller.Caller, in recordParams) (caller.Continuation, error) {
+	if on := (caller.Target{Room: in.Room}); in.Recording && in.Transcript {
+		if err := cmp.Or(c.May(policy.Transcribe, on), c.May(policy.UseSpeechService, on)); err != nil {
+			return nil, err
+		}
+	}
 	if in.Room != "" && in.Room != c.Seat.Room() {
 		return ctl.recordFromOutside(ctx, c, in)
 	}

@@ -2,16 +2,20 @@ package recording
 
 import (
 	"context"
+	"encoding/json"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/api/access"
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/service/voice/roomcatalog/roomdb"
+	"hubbub/test/testaccess"
 )
 
 // fakeSeat is a session in the room "tea".
@@ -37,7 +41,7 @@ func (s *fakeSeat) StopRecording(_ context.Context, id string) error {
 	return nil
 }
 
-// fakeCatalog lets hosts record. Its rooms are ephemeral, or persistent without retention.
+// fakeCatalog has rooms that are ephemeral, or persistent without retention.
 type fakeCatalog struct {
 	Catalog
 
@@ -46,11 +50,18 @@ type fakeCatalog struct {
 
 func (c fakeCatalog) Find(string) (roomdb.Room, bool) { return roomdb.Room{}, c.persistent }
 
-func (fakeCatalog) MayRecord(_ string, _ identity.Identity, role room.Role) error {
-	if role != room.Host {
-		return wire.Forbidden("only hosts")
-	}
-	return nil
+// record calls the method as a member, on a server where only hosts may record.
+func record(ctx context.Context, ctl *Control, seat *fakeSeat, in recordParams) (caller.Continuation, error) {
+	guard := testaccess.Guard(func(f *access.Facts) {
+		f.Level = func(setting policy.Setting, _ string) policy.Level {
+			if setting == policy.RecordSetting {
+				return policy.HostsOnly
+			}
+			return policy.Everyone
+		}
+	})
+	c := caller.Caller{Identity: identity.Member(identity.User{ID: "ada"}, "", false), Seat: seat, Guard: guard}
+	return ctl.Module().Methods[0].Begin(ctx, c, json.RawMessage(wire.Encode(in)))
 }
 
 // codeOf returns the code of a protocol error, or 0 for nil.
@@ -81,8 +92,7 @@ func TestStartIsRefused(t *testing.T) {
 		"room retains no messages": {unretained, room.Host, false, 409},
 	} {
 		ctl := &Control{Catalog: fakeCatalog{}, Recordings: tc.recordings}
-		c := caller.Caller{Seat: &fakeSeat{role: tc.role}}
-		_, err := ctl.record(t.Context(), c, recordParams{Recording: true, Transcript: tc.transcript})
+		_, err := record(t.Context(), ctl, &fakeSeat{role: tc.role}, recordParams{Recording: true, Transcript: tc.transcript})
 		assert.Equal(t, tc.want, codeOf(t, err), name)
 	}
 }
@@ -90,7 +100,7 @@ func TestStartIsRefused(t *testing.T) {
 func TestNodeThatDoesNotRecordCanStopRecording(t *testing.T) {
 	t.Parallel()
 	seat, ctl := &fakeSeat{role: room.Host, running: room.Recording{ID: "1"}}, &Control{Catalog: fakeCatalog{}}
-	continuation, err := ctl.record(t.Context(), caller.Caller{Seat: seat}, recordParams{})
+	continuation, err := record(t.Context(), ctl, seat, recordParams{})
 	require.NoError(t, err)
 	_, err = continuation()
 	require.NoError(t, err)

@@ -64,6 +64,9 @@ type Config struct {
 	Lost prometheus.Counter // packets dropped while the database was unavailable
 	// WakeTranscriber reports a queued transcript, and must not block. It is nil without a speech-to-text service.
 	WakeTranscriber func()
+	// CheckTranscript returns a protocol error if a user's transcript would have to wait for a quota. It does not block,
+	// and is set with WakeTranscriber.
+	CheckTranscript func(user string) error
 	Tasks           *task.Group
 	Log             *slog.Logger
 }
@@ -112,6 +115,11 @@ func (r *Recordings) start(
 		return nil, wire.Conflict("%s", room.ErrRecorded)
 	case r.running() >= maxRunning:
 		return nil, wire.Unavailable("concurrent recording limit reached")
+	}
+	if in.Transcript {
+		if err := r.CheckTranscript(c.User.ID); err != nil {
+			return nil, err
+		}
 	}
 	if err := r.Catalog.MayChange(name, c.QuotaKey); err != nil {
 		return nil, err
@@ -253,8 +261,12 @@ func (r *Recordings) save(ctx context.Context, w *writer) {
 		w.collect()
 	}
 	p, due := w.next(now, ended)
-	// The cached settings may be stale, so they only make the database decide sooner.
-	if settings, persistent := r.Catalog.Find(w.room); !due && persistent && settings.Keep != 0 {
+	settings, persistent := r.Catalog.Find(w.room)
+	if settings.TextOnly && !ended {
+		r.Rooms.StopRecording(w.room, w.ID)
+	}
+	// The cached retention may be stale, so it only makes the database decide sooner.
+	if !due && persistent && settings.Keep != 0 {
 		return
 	}
 	var stored recorddb.Recording

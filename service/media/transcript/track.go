@@ -6,6 +6,7 @@ import (
 	"io"
 	"time"
 
+	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/files/filedb"
@@ -99,10 +100,11 @@ func (r *jobRun) transcribeTrack(ctx context.Context, file filedb.Stored, track 
 // add transcribes an utterance and stores the progress.
 func (r *jobRun) add(ctx context.Context, u utterance.Utterance) error {
 	// The audio of a deleted recording must not leave the server.
-	if _, err := r.Files.Get(ctx, r.job.File); err != nil {
+	file, err := r.Files.Get(ctx, r.job.File)
+	if err != nil {
 		return err
 	}
-	text, err := r.Transcribe(ctx, u.PCM)
+	text, err := r.Transcribe(ctx, quota.Key{User: file.Owner}, u.PCM)
 	if stt.IsRejected(err) && r.rejected+1 < maxRejected {
 		r.rejected++
 		return nil

@@ -10,11 +10,14 @@ import (
 	"log/slog"
 	"time"
 
+	"hubbub/api/wire"
+	"hubbub/internal/quota"
 	"hubbub/internal/retry"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
 	"hubbub/internal/task"
 	"hubbub/service/chat/files/filedb"
+	"hubbub/service/media/caption/stt"
 	"hubbub/service/media/transcript/transcriptdb"
 )
 
@@ -26,6 +29,8 @@ const (
 	timeSlice = 2 * time.Minute
 	// A job that makes no progress is retried with backoff. maxFailures take about a day.
 	firstBackoff, maxBackoff, maxFailures = 15 * time.Second, time.Hour, 32
+	// minQuota is the audio time that a user must have left to order a transcript.
+	minQuota = 30 * time.Second
 	// releaseTimeout limits giving a job back at shutdown.
 	releaseTimeout = 2 * time.Second
 	// maxBytes limits a transcript, with lineOverhead for each line. Four hours of talk take about a quarter of it.
@@ -45,8 +50,11 @@ type Config struct {
 	DB    *storage.DB
 	Files Files
 	// Transcribe returns the words of an utterance, or "" if it has none. pcm is mono at utterance.Rate. It blocks until
-	// ctx ends at the latest. An error for which stt.IsRejected holds skips the utterance; others are retried.
-	Transcribe func(ctx context.Context, pcm []int16) (string, error)
+	// ctx ends at the latest. An error for which stt.IsRejected holds skips the utterance; others are retried. key is
+	// the user who started the recording.
+	Transcribe func(ctx context.Context, key quota.Key, pcm []int16) (string, error)
+	// CheckQuota returns a *stt.QuotaError unless a key's quota has room for some audio. It does not block.
+	CheckQuota func(key quota.Key, audio time.Duration) error
 	// Finish stores the final state of a recording's transcript, and publishes the changed message. It must be
 	// idempotent.
 	Finish func(ctx context.Context, file, state string) error
@@ -69,6 +77,17 @@ func New(ctx context.Context, cfg Config) *Service {
 
 // Wake reports a new job. It does not block.
 func (s *Service) Wake() { task.Wake(s.queued) }
+
+// Check returns a protocol error if a user's transcript would have to wait for a quota. It does not block.
+func (s *Service) Check(user string) error {
+	spent, is := errors.AsType[*stt.QuotaError](s.cfg.CheckQuota(quota.Key{User: user}, minQuota))
+	if !is {
+		return nil
+	}
+	refusal := wire.RateLimited(spent.Wait)
+	refusal.Message = "your or the server's transcription quota is used up: record without a transcript, or try later"
+	return refusal
+}
 
 func (s *Service) run(ctx context.Context) {
 	for ctx.Err() == nil {
@@ -101,7 +120,10 @@ func (s *Service) runNext(ctx context.Context) error {
 		return err
 	}
 	err = run.transcribe(ctx)
+	spent, lacksQuota := errors.AsType[*stt.QuotaError](err)
 	switch job := run.job; {
+	case lacksQuota: // no failure: it continues as the quota refills
+		return run.save(ctx, job, max(spent.Wait, firstBackoff), nil)
 	case err == nil && run.rejected > 0 && job.Bytes == 0, errors.Is(err, errTooLong):
 		return s.finish(ctx, job, filedb.TranscriptFailed)
 	case err == nil:

@@ -225,7 +225,7 @@ func TestOffersAndCredentials(t *testing.T) {
 	s := newBroadcastStudio(t, "")
 	key, link, h264 := streamKey(s.host).Token, setLink(s.host, true), idleOffer("H264")
 	invitation, err := identity.New([]identity.APIKey{{ID: testclient.TestKey.ID, Secret: testclient.TestKey.Secret}}, false, nil).
-		Invite(tea, time.Now(), time.Now().Add(time.Hour), nil)
+		Invite(identity.InvitationTo(tea, time.Now()), time.Now().Add(time.Hour), nil)
 	require.NoError(t, err)
 	for name, c := range map[string]struct {
 		path, token, offer string
@@ -246,7 +246,7 @@ func TestOffersAndCredentials(t *testing.T) {
 		"forged token":    {"whep/tea", "forged", h264, 401, ""},
 		"other room":      {"whip/coffee", key, h264, 401, "not for this room"},
 		"other token":     {"whep/tea", testclient.Token(t, "cem", testclient.Grants{"room": "coffee"}), h264, 403, "not valid for this room"},
-		"listener":        {"whip/tea", testclient.Token(t, "dan", testclient.Grants{"role": "listener"}), h264, 403, "listeners cannot stream"},
+		"listener":        {"whip/tea", testclient.Token(t, "dan", testclient.Grants{"role": "listener"}), h264, 403, "listeners may not stream"},
 		"invitation":      {"whep/tea", invitation, h264, 401, "an invitation"},
 		"link as key":     {"whip/tea", link, h264, 403, "cannot stream"},
 		"key as link":     {"whep/tea", key, h264, 403, "cannot listen"},

@@ -216,7 +216,9 @@ func TestWhoMaySeeAndChangeDialIn(t *testing.T) {
 	o.host.MustCall("allow_inviting", map[string]bool{"allowed": true}, nil)
 	dialIn, err := speaker.DialIn(ctx, tea)
 	require.NoError(t, err)
-	assert.Equal(t, client.DialIn{Numbers: []string{"+1 555 0199"}, PIN: o.pin, Prefixes: []string{}}, dialIn)
+	pin := o.setDialIn(tea, true).PIN
+	assert.NotContains(t, []string{"", o.pin}, pin, "the room's access has narrowed")
+	assert.Equal(t, client.DialIn{Numbers: []string{"+1 555 0199"}, PIN: pin, Prefixes: []string{}}, dialIn)
 	_, err = speaker.SetDialIn(ctx, tea, false)
 	testclient.WantError(t, err, 403)
 	_, err = outsider.DialIn(ctx, tea)

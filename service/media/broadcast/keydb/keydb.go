@@ -3,6 +3,7 @@ package keydb
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -17,6 +18,11 @@ var ErrNoRoom = errors.New("persistent room not found")
 // All returns the keys of all rooms by room name, oldest first.
 func All(ctx context.Context, q storage.Querier) (map[string]Keys, error) { return read(ctx, q, "") }
 
+// IssuedBy is All for the keys that a user has created.
+func IssuedBy(ctx context.Context, q storage.Querier, user string) (map[string]Keys, error) {
+	return read(ctx, q, "AND k.issuer_user = $1", user)
+}
+
 // Keys are the keys of one room.
 type Keys struct {
 	Room int64 // its database key, which a later room of the same name does not share
@@ -25,12 +31,16 @@ type Keys struct {
 
 func read(ctx context.Context, q storage.Querier, condition string, args ...any) (map[string]Keys, error) {
 	all := make(map[string]Keys)
-	err := storage.Each(ctx, q, `SELECT r.name, k.room, k.id, k.name, k.secret, k.created_at FROM broadcast_keys k
-		JOIN rooms r ON r.key = k.room WHERE r.removed_at = 0 `+condition+` ORDER BY k.created_at, k.id`, args, func(scan func(...any) error) error {
-		var name string
+	query := `SELECT r.name, k.room, k.id, k.name, k.secret, k.created_at, k.issuer FROM broadcast_keys k
+		JOIN rooms r ON r.key = k.room WHERE r.removed_at = 0 ` + condition + ` ORDER BY k.created_at, k.id`
+	err := storage.Each(ctx, q, query, args, func(scan func(...any) error) error {
+		var name, issuer string
 		var roomKey, created int64
 		var k room.BroadcastKey
-		err := scan(&name, &roomKey, &k.ID, &k.Name, &k.Secret, &created)
+		err := scan(&name, &roomKey, &k.ID, &k.Name, &k.Secret, &created, &issuer)
+		if err == nil && issuer != "" {
+			err = json.Unmarshal([]byte(issuer), &k.Issuer)
+		}
 		k.CreatedAt = time.UnixMilli(created)
 		all[name] = Keys{Room: roomKey, All: append(all[name].All, k)}
 		return err
@@ -60,15 +70,21 @@ func Add(ctx context.Context, q storage.Querier, roomKey int64, k room.Broadcast
 			return err
 		}
 	}
+	issuer, err := json.Marshal(k.Issuer)
+	if err != nil {
+		return fmt.Errorf("encode the issuer of a broadcast key: %w", err)
+	}
 	if _, err := q.ExecContext(
 		ctx,
-		`INSERT INTO broadcast_keys (room, id, name, secret, created_at) VALUES ($1, $2, $3, $4, $5)
-		ON CONFLICT DO NOTHING`,
+		`INSERT INTO broadcast_keys (room, id, name, secret, created_at, issuer_user, issuer)
+		VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT DO NOTHING`,
 		roomKey,
 		k.ID,
 		k.Name,
 		k.Secret,
 		k.CreatedAt.UnixMilli(),
+		k.Issuer.User,
+		string(issuer),
 	); err != nil {
 		return fmt.Errorf("add broadcast key: %w", err)
 	}
@@ -79,6 +95,16 @@ func Add(ctx context.Context, q storage.Querier, roomKey int64, k room.Broadcast
 func Remove(ctx context.Context, q storage.Querier, roomKey int64, id string) error {
 	if _, err := q.ExecContext(ctx, `DELETE FROM broadcast_keys WHERE room = $1 AND id = $2`, roomKey, id); err != nil {
 		return fmt.Errorf("remove broadcast key: %w", err)
+	}
+	return nil
+}
+
+// RemoveIssuedBy deletes the keys that a user has created.
+func RemoveIssuedBy(ctx context.Context, q storage.Querier, user string) error {
+	if _, err := q.ExecContext(
+		ctx, `DELETE FROM broadcast_keys WHERE issuer_user = $1 AND issuer_user <> ''`, user,
+	); err != nil {
+		return fmt.Errorf("remove a user's broadcast keys: %w", err)
 	}
 	return nil
 }

@@ -47,6 +47,8 @@ type Settings struct {
 	Language string // ISO 639-1; empty: the service decides
 	// Concurrency limits the simultaneous requests of this node.
 	Concurrency int
+	// Quota limits the audio that this node sends in a day, and UserQuota that of one user or address. 0 is unlimited.
+	Quota, UserQuota time.Duration
 	// Transport replaces the default in tests.
 	Transport http.RoundTripper
 }
@@ -76,13 +78,15 @@ type Engine struct {
 	endpoint string
 	client   *http.Client
 	queue    *quota.FairQueue
+	quota    audioQuota
 	live     atomic.Int32 // calls of Transcribe in progress
 
-	requests  *prometheus.CounterVec
-	audio     prometheus.Counter
-	durations prometheus.Histogram
-	log       *slog.Logger
-	logLimit  rate.Sometimes
+	requests      *prometheus.CounterVec
+	audio         prometheus.Counter
+	durations     prometheus.Histogram
+	log           *slog.Logger
+	logLimit      rate.Sometimes
+	quotaLogLimit rate.Sometimes
 
 	mu          sync.Mutex
 	pausedUntil time.Time // by a Retry-After header
@@ -92,10 +96,12 @@ type Engine struct {
 func New(s Settings, metrics prometheus.Registerer, log *slog.Logger) *Engine {
 	factory := promauto.With(metrics)
 	e := &Engine{
-		settings: s,
-		queue:    quota.NewFairQueue(max(s.Concurrency, 1), maxWaiting),
-		log:      log,
-		logLimit: rate.Sometimes{Interval: time.Minute},
+		settings:      s,
+		queue:         quota.NewFairQueue(max(s.Concurrency, 1), maxWaiting),
+		quota:         newAudioQuota(s),
+		log:           log,
+		logLimit:      rate.Sometimes{Interval: time.Minute},
+		quotaLogLimit: rate.Sometimes{Interval: time.Hour},
 		// A redirect would take the audio to a host that the operator has not named.
 		client: &http.Client{
 			Transport:     s.Transport,
@@ -129,7 +135,8 @@ func New(s Settings, metrics prometheus.Registerer, log *slog.Logger) *Engine {
 }
 
 // Transcribe returns the words of an utterance, or "" if it has none. pcm is mono at utterance.Rate. Waiting requests
-// are served fairly by key. A transient failure is retried while ctx allows it.
+// are served fairly by key, whose quota is charged; the error is a *QuotaError if that is used up. A transient failure is
+// retried while ctx allows it.
 func (e *Engine) Transcribe(ctx context.Context, key quota.Key, pcm []int16) (string, error) {
 	e.live.Add(1)
 	defer e.live.Add(-1)
@@ -137,16 +144,42 @@ func (e *Engine) Transcribe(ctx context.Context, key quota.Key, pcm []int16) (st
 }
 
 // TranscribeInBackground is like Transcribe, but lets live captions go first.
-func (e *Engine) TranscribeInBackground(ctx context.Context, pcm []int16) (string, error) {
+func (e *Engine) TranscribeInBackground(ctx context.Context, key quota.Key, pcm []int16) (string, error) {
 	for waited := time.Duration(0); e.live.Load() > 0 && waited < maxYield; waited += yieldInterval {
 		if err := task.Sleep(ctx, yieldInterval); err != nil {
 			return "", err
 		}
 	}
-	return e.transcribe(ctx, quota.Key{}, pcm)
+	return e.transcribe(ctx, key, pcm)
+}
+
+// CheckQuota returns a *QuotaError unless a key's quota has room for some audio. It does not block.
+func (e *Engine) CheckQuota(key quota.Key, audio time.Duration) error {
+	refund, err := e.quota.charge(key, audio)
+	if err == nil {
+		refund()
+	}
+	return err
 }
 
 func (e *Engine) transcribe(ctx context.Context, key quota.Key, pcm []int16) (string, error) {
+	refund, err := e.quota.charge(key, durationOf(pcm))
+	if err != nil {
+		e.quotaLogLimit.Do(func() {
+			e.log.Warn("transcription quota used up", "user", key.User, "network", key.Network,
+				"hint", "see --transcribe-quota and --transcribe-user-quota")
+		})
+		return "", err
+	}
+	text, err := e.sendWithRetries(ctx, key, pcm)
+	// The service may bill a request that was given up while it worked on it.
+	if errors.Is(err, ErrBusy) || err != nil && ctx.Err() == nil {
+		refund()
+	}
+	return text, err
+}
+
+func (e *Engine) sendWithRetries(ctx context.Context, key quota.Key, pcm []int16) (string, error) {
 	for attempt := 1; ; attempt++ {
 		text, err := e.attempt(ctx, key, pcm)
 		if err == nil || attempt == attempts || ctx.Err() != nil || !isTransient(err) {

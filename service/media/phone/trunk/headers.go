@@ -5,15 +5,12 @@ import (
 	"io"
 	"mime"
 	"mime/multipart"
-	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/emiago/sipgo/sip"
 
 	"hubbub/service/media/phone/line"
-	"hubbub/service/media/phone/telephony"
 )
 
 const sdpType = "application/sdp"
@@ -90,41 +87,4 @@ func keyIn(info sip.Message) byte {
 		return signal[0]
 	}
 	return 0
-}
-
-// callerOf prefers the identity that the trunk asserts (RFC 3325) to the From header, which a caller may choose.
-func callerOf(invite *sip.Request) telephony.Party {
-	shown := userOf(invite.From().Address.String())
-	asserted := userOf(firstOf(invite, "P-Asserted-Identity"))
-	p := telephony.Party{
-		Number: asserted,
-		Private: shown == "" ||
-			slices.ContainsFunc(tokensOf(invite, "Privacy"), func(t string) bool { return t != "none" }),
-	}
-	if asserted == "" {
-		p.Number = shown
-	}
-	return p
-}
-
-// userOf returns the user or number in the first sip, sips or tel URI of a header, or "" for an anonymous one.
-func userOf(value string) string {
-	if _, inner, bracketed := strings.Cut(value, "<"); bracketed {
-		value = inner
-	}
-	scheme, user, _ := strings.Cut(value, ":")
-	if !strings.EqualFold(scheme, "tel") && !strings.Contains(user, "@") {
-		return ""
-	}
-	if end := strings.IndexAny(user, "@;>,:"); end >= 0 {
-		user = user[:end]
-	}
-	user, _ = url.PathUnescape(user) // empty if malformed
-	if slices.Contains(
-		[]string{"anonymous", "unknown", "unavailable", "restricted", "private"},
-		strings.ToLower(user),
-	) {
-		return ""
-	}
-	return user
 }

@@ -51,6 +51,15 @@ func TestCallerOf(t *testing.T) {
 		{"<sip:Anonymous@anonymous.invalid>", "P-Asserted-Identity: tel:3\r\n", telephony.Party{Number: "3", Private: true}},
 		{"<sip:1@b>", "Privacy: header;id\r\n", telephony.Party{Number: "1", Private: true}},
 		{"<sip:192.0.2.1>", "", telephony.Party{Private: true}},
+		{`"Anonymous" <sip:1@b>`, "", telephony.Party{Number: "1", Private: true}},
+		{"<sip:1@anonymous.invalid>", "", telephony.Party{Number: "1", Private: true}},
+		{"<sip:1@b>", "Remote-Party-ID: <sip:1@b>;screen=yes;privacy=full\r\n", telephony.Party{Number: "1", Private: true}},
+		{"<sip:1@b>", "Remote-Party-ID: <sip:1@b>; Privacy = uri\r\n", telephony.Party{Number: "1", Private: true}},
+		{"<sip:1@b>", "Remote-Party-ID: <sip:1@b>;privacy=off;screen=no\r\n", telephony.Party{Number: "1"}},
+		{"<sip:anonymous@b>", "Remote-Party-ID: <sip:2@b>\r\n", telephony.Party{Number: "2", Private: true}},
+		{"<sip:+266696687@b>", "", telephony.Party{Private: true}},
+		{"<sip:0000000000@b>", "P-Asserted-Identity: <tel:+7378742833>\r\n", telephony.Party{Private: true}},
+		{"<sip:+17378742833@b>", "", telephony.Party{Number: "+17378742833"}},
 	} {
 		m, err := sip.ParseMessage([]byte(invite(tc.from, tc.headers)))
 		require.NoError(t, err, tc.from)

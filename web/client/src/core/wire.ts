@@ -164,12 +164,29 @@ export interface BotsResult {
   readonly bots: readonly Bot[];
 }
 
-/** The stream keys and the listen link of a room. */
+/** A user who listens from outside with their own token. */
+export interface BroadcastListener {
+  readonly user: User;
+  /** When their oldest player connected, in Unix milliseconds. */
+  readonly since: number;
+}
+
+/** The stream keys, listen link and named listeners of a room. */
 export interface BroadcastSettings {
   /** Oldest first. */
   readonly streamKeys: readonly StreamKey[];
   /** The token of the public listen link; absent while it is off. */
   readonly listenToken?: string;
+  /**
+   * The link does not work, because its creator could not create it now. Switching it on replaces
+   * it.
+   */
+  readonly listenSuspended?: true;
+  /**
+   * Who listens from outside with their own token, oldest first; up to 1,000. Absent if nobody
+   * does.
+   */
+  readonly listeners?: readonly BroadcastListener[];
 }
 
 /** Describes who can listen to a room from outside. */
@@ -228,10 +245,15 @@ export interface Caption {
   readonly by?: User;
 }
 
-/** The speech-to-text service is slow or has failed. */
+/** The speech-to-text service is slow, has failed, or may not be used. */
 export interface CaptionProblem {
   readonly problem: "slow" | "failed";
-  /** A speaker who is affected. */
+  /**
+   * Why it has `failed`, if the service is not at fault: a `quota` is used up, or this user is
+   * `not_allowed` to have the room transcribed, and nobody else does. The latter is not repeated.
+   */
+  readonly cause?: "quota" | "not_allowed";
+  /** A speaker who is affected, or the recipient for `not_allowed`. */
   readonly participant: string;
 }
 
@@ -406,8 +428,13 @@ export interface DevicesResult {
 export interface DialIn {
   /** The numbers to call, as the operator wrote them. It may be empty. */
   readonly numbers: readonly string[];
-  /** Ten digits; absent while dial-in is off. */
+  /** Ten digits; absent while dial-in is off or suspended. */
   readonly pin?: string;
+  /**
+   * The PIN does not work, because its creator could not create it now. Switching dial-in on
+   * replaces it.
+   */
+  readonly suspended?: true;
   /** The caller may use `set_dial_in`. */
   readonly host: boolean;
   /**
@@ -1718,6 +1745,12 @@ export interface StreamKey {
   readonly user: string;
   /** Unix milliseconds. */
   readonly createdAt: number;
+  /** The user ID of its creator; absent for a key from a release that did not store it. */
+  readonly createdBy?: string;
+  /**
+   * It does not work, because its creator could not create it now or has changed their password.
+   */
+  readonly suspended?: true;
 }
 
 export interface ThinnedEvent {
@@ -3308,15 +3341,18 @@ export interface Methods {
       readonly room?: string | null;
       /** False stops the recording. */
       readonly recording: boolean;
-      /** Also transcribe the recording, once it is posted. It needs a server with `transcribes`. */
+      /**
+       * Also transcribe the recording, once it is posted. It needs a server with `transcribes`,
+       * whose `transcription` setting includes the caller.
+       */
       readonly transcript?: boolean | null;
     };
     readonly result: object;
   };
   /**
    * Turns the `caption` notifications of the current room on or off. While anyone has them on, the
-   * room has `captions`, and a server with a speech-to-text service transcribes it. Repeat it after
-   * each `join`.
+   * room has `captions`, and a server with a speech-to-text service transcribes it, if its
+   * `transcription` setting includes one of them. Repeat it after each `join`.
    */
   readonly captions: {
     readonly params: {
@@ -3348,8 +3384,8 @@ export interface Methods {
     readonly result: object;
   };
   /**
-   * Returns a room's stream keys and listen link. Allowed for its hosts and tokens with `admin`,
-   * who must be in the room unless it is persistent.
+   * Returns a room's stream keys, listen link and named listeners. Allowed for its hosts and tokens
+   * with `admin`, who must be in the room unless it is persistent.
    */
   readonly broadcast_settings: {
     readonly params: {
@@ -3358,7 +3394,10 @@ export interface Methods {
     };
     readonly result: BroadcastSettings;
   };
-  /** Creates a key with which an encoder can stream into the room by WHIP. A room has up to 10. */
+  /**
+   * Creates a key with which an encoder can stream into the room by WHIP. A room has up to 10. It
+   * works while its creator could create it, and until they change their password.
+   */
   readonly create_stream_key: {
     readonly params: {
       /** The room's name. */
@@ -3378,7 +3417,10 @@ export interface Methods {
     };
     readonly result: BroadcastSettings;
   };
-  /** Switches the room's public listen link on or off, and notifies all participants. */
+  /**
+   * Switches the room's public listen link on or off, and notifies all participants. The link works
+   * while its creator could create it.
+   */
   readonly set_listen_link: {
     readonly params: {
       /** The room's name. */
@@ -3392,6 +3434,38 @@ export interface Methods {
     readonly result: BroadcastSettings;
   };
   /**
+   * Disconnects the players of a user who listens from outside with their own token. Allowed for
+   * the room's hosts and server moderators, unless the listener ranks above them.
+   */
+  readonly remove_listener: {
+    readonly params: {
+      /** A room that the caller moderates without being in it. By default, the current room. */
+      readonly room?: string | null;
+      /** The listener's user ID. */
+      readonly user: string;
+      /**
+       * Also ban them from the room, as `moderate` does. Otherwise their player may connect again.
+       */
+      readonly ban?: boolean | null;
+      /** For a persistent room's audit log. */
+      readonly reason?: string | null;
+    };
+    readonly result: object;
+  };
+  /**
+   * Unmutes a WHIP stream, which cannot do that itself. Allowed for the room's hosts and server
+   * moderators. It does not lift a server mute.
+   */
+  readonly unmute_stream: {
+    readonly params: {
+      /** A room that the caller moderates without being in it. By default, the current room. */
+      readonly room?: string | null;
+      /** The user ID of the stream's participant. */
+      readonly user: string;
+    };
+    readonly result: object;
+  };
+  /**
    * Returns the numbers and the PIN with which phones join a room. Allowed for whoever may `invite`
    * to it, and for all participants of a room that guests can join without an invitation.
    */
@@ -3403,8 +3477,9 @@ export interface Methods {
     readonly result: DialIn;
   };
   /**
-   * Switches dial-in on or off for a room. Allowed for its hosts and tokens with `admin`. An
-   * ephemeral room's PIN ends with the room.
+   * Switches dial-in on or off for a room. Allowed for its hosts and tokens with `admin`. The PIN
+   * works while its creator could create it, and is replaced when the room's `enter` narrows. An
+   * ephemeral room's ends with the room.
    */
   readonly set_dial_in: {
     readonly params: {
@@ -3419,9 +3494,20 @@ export interface Methods {
     readonly result: DialIn;
   };
   /**
-   * Calls a number and invites it into a room, whether or not dial-in is on. Allowed for the room's
-   * hosts except guests, and for tokens with `admin`. The outcome follows in `phone_call`
-   * notifications.
+   * Revokes a room's PIN and creates a new one, for example after a ban. Callers who are in the
+   * room stay. Allowed for its hosts and tokens with `admin`, while dial-in is on.
+   */
+  readonly replace_pin: {
+    readonly params: {
+      /** The room's name. */
+      readonly room: string;
+    };
+    readonly result: DialIn;
+  };
+  /**
+   * Calls a number and invites it into a room, even a locked one, whether or not dial-in is on.
+   * Allowed for the room's hosts except guests, and for tokens with `admin`. The outcome follows in
+   * `phone_call` notifications.
    */
   readonly call_phone: {
     readonly params: {

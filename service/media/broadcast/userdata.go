@@ -1,0 +1,50 @@
+package broadcast
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"hubbub/api/identity"
+	"hubbub/api/userdata"
+	"hubbub/internal/storage"
+	"hubbub/service/media/broadcast/keydb"
+)
+
+// exportedKey is a stream key or listen link in a user's export. It has no secret.
+type exportedKey struct {
+	Room       string `json:"room"`
+	Name       string `json:"name,omitempty"`
+	ListenLink bool   `json:"listenLink,omitempty"`
+	CreatedAt  int64  `json:"createdAt"`
+}
+
+// UserData exports and erases the stored stream keys and listen links that a user has created. It needs a database.
+func (s *Service) UserData() userdata.Provider {
+	return userdata.Provider{Name: "broadcastKeys", Export: s.keys.export, Erase: s.keys.erase}
+}
+
+func (ks *keyStore) export(ctx context.Context, who identity.Identity, write func(any) error) error {
+	var issued map[string]keydb.Keys
+	if err := ks.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
+		issued, err = keydb.IssuedBy(ctx, q, who.User.ID)
+		return err
+	}); err != nil {
+		return err
+	}
+	for _, name := range slices.Sorted(maps.Keys(issued)) {
+		for _, k := range issued[name].All {
+			if err := write(exportedKey{name, k.Name, k.IsLink(), k.CreatedAt.UnixMilli()}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (ks *keyStore) erase(ctx context.Context, user string) error {
+	if err := ks.cfg.DB.Write(ctx, func(q storage.Querier) error { return keydb.RemoveIssuedBy(ctx, q, user) }); err != nil {
+		return err
+	}
+	return ks.publish(ctx)
+}

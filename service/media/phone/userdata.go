@@ -1,0 +1,41 @@
+package phone
+
+import (
+	"context"
+	"net/netip"
+
+	"hubbub/api/identity"
+	"hubbub/api/records"
+	"hubbub/api/userdata"
+)
+
+// exportedPIN names a room whose PIN a user has created.
+type exportedPIN struct {
+	Room string `json:"room"`
+}
+
+// UserData exports and erases the PINs that a user has created. It also works while phone calls are off.
+func UserData(store *records.Store) userdata.Provider {
+	issuedBy := func(user string) (all []records.Record) {
+		for _, r := range store.Of(kindDialIn, pinOwner) {
+			if user != "" && decodePIN(r).Issuer.User == user {
+				all = append(all, r)
+			}
+		}
+		return all
+	}
+	return userdata.Provider{
+		Name: "dialIn",
+		Export: func(_ context.Context, who identity.Identity, write func(any) error) error {
+			for _, r := range issuedBy(who.User.ID) {
+				if err := write(exportedPIN{decodePIN(r).Room}); err != nil {
+					return err
+				}
+			}
+			return nil
+		},
+		Erase: func(ctx context.Context, user string) error {
+			return store.Write(ctx, netip.Prefix{}, records.Deleted(issuedBy(user)...)...)
+		},
+	}
+}
