@@ -5,6 +5,9 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"golang.org/x/text/cases"
+	"golang.org/x/text/unicode/norm"
+
 	"hubbub/api/wire"
 )
 
@@ -46,6 +49,20 @@ func CheckTitle(field, s string) *wire.Error {
 		return wire.Invalid("%s has no visible character", field)
 	}
 	return nil
+}
+
+// NameKey returns what identifies a name that must be unique. Case, white space, invisible characters and equivalent
+// encodings do not count.
+func NameKey(name string) string {
+	visible := strings.Map(func(r rune) rune {
+		if unicode.In(r, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point) && !isTag(r) {
+			return -1
+		}
+		return r
+	}, name)
+	// The result of cases.Fold need not be normalized.
+	folded := norm.NFKC.String(cases.Fold().String(norm.NFKD.String(visible)))
+	return strings.Join(strings.Fields(folded), " ")
 }
 
 // Code points with special handling in names.

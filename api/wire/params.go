@@ -9,7 +9,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 	"unicode/utf16"
+
+	"golang.org/x/text/unicode/norm"
 )
 
 // param maps a JSON parameter to a struct field.
@@ -26,7 +29,8 @@ type readValue func(name string, raw json.RawMessage, field reflect.Value) *Erro
 // ReaderOf returns a function that decodes request params into a struct, using its json tags. A field is required
 // unless it has omitempty. null counts as absent, since clients send it for omitted values; a pointer field then stays
 // nil. A tag such as enum:"audio,video" lists the allowed strings. An empty array, which generic JSON-RPC clients send,
-// counts as no params.
+// counts as no params. Every integer has a range (see rangeOf), and a string tagged text:"name" is normalized by
+// [NormalizeName].
 func ReaderOf[P any]() func(json.RawMessage) (P, error) {
 	fields := paramsOf(reflect.TypeFor[P]())
 	return func(params json.RawMessage) (in P, err error) {
@@ -53,7 +57,7 @@ func paramsOf(t reflect.Type) (fields []param) {
 		}
 		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 		optional := options == "omitempty"
-		fields = append(fields, param{name, !optional, f.Index, readerOf(f, optional)})
+		fields = append(fields, param{name, !optional, f.Index, readerOf(f, name, optional)})
 	}
 	return fields
 }
@@ -98,7 +102,7 @@ func isEmptyArray(raw json.RawMessage) bool {
 	return len(raw) >= 2 && raw[0] == '[' && string(bytes.TrimSpace(raw[1:])) == "]"
 }
 
-func readerOf(f reflect.StructField, optional bool) readValue {
+func readerOf(f reflect.StructField, name string, optional bool) readValue {
 	var allowed []string
 	if list, ok := f.Tag.Lookup("enum"); ok {
 		allowed = strings.Split(list, ",")
@@ -108,13 +112,36 @@ func readerOf(f reflect.StructField, optional bool) readValue {
 	}
 	t := f.Type
 	if t.Kind() == reflect.Pointer {
-		read := readerOfType(t.Elem(), allowed)
-		return func(name string, raw json.RawMessage, v reflect.Value) *Error {
-			v.Set(reflect.New(t.Elem()))
-			return read(name, raw, v.Elem())
-		}
+		t = t.Elem()
 	}
-	return readerOfType(t, allowed)
+	var read readValue
+	switch {
+	case t.Kind() == reflect.Int:
+		read = rangeOf(f, name).read
+	case f.Tag.Get("text") == "name":
+		read = readName
+	default:
+		read = readerOfType(t, allowed)
+	}
+	if t == f.Type {
+		return read
+	}
+	return func(name string, raw json.RawMessage, v reflect.Value) *Error {
+		v.Set(reflect.New(t))
+		return read(name, raw, v.Elem())
+	}
+}
+
+func readName(name string, raw json.RawMessage, v reflect.Value) *Error {
+	s, invalidErr := readText(name, raw, "is not a string", nil)
+	v.SetString(NormalizeName(s))
+	return invalidErr
+}
+
+// NormalizeName returns a name in NFC, with single spaces between its words and no white space around them.
+func NormalizeName(s string) string {
+	isSpace := func(r rune) bool { return unicode.Is(unicode.Zs, r) }
+	return norm.NFC.String(strings.Join(strings.FieldsFunc(strings.TrimSpace(s), isSpace), " "))
 }
 
 func readerOfType(t reflect.Type, allowed []string) readValue {
@@ -127,8 +154,6 @@ func readerOfType(t reflect.Type, allowed []string) readValue {
 			v.SetString(s)
 			return invalidErr
 		}
-	case t.Kind() == reflect.Int:
-		return readInt
 	case t.Kind() == reflect.Bool:
 		return readBoolean
 	case t == reflect.TypeFor[[]string]():
@@ -160,15 +185,6 @@ func readText(name string, raw json.RawMessage, typeError string, allowed []stri
 	return s, nil
 }
 
-func readInt(name string, raw json.RawMessage, v reflect.Value) *Error {
-	var n int
-	if json.Unmarshal(raw, &n) != nil {
-		return InvalidParams("%s is not an integer", name)
-	}
-	v.SetInt(int64(n))
-	return nil
-}
-
 func readBoolean(name string, raw json.RawMessage, v reflect.Value) *Error {
 	text := string(raw)
 	if text != "true" && text != "false" {
@@ -193,7 +209,7 @@ func readStruct(name string, raw json.RawMessage, v reflect.Value) *Error {
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](json.Unmarshal(raw, v.Addr().Interface())); ok {
 		return Invalid("%s.%s is not of the type %s", name, wrong.Field, wrong.Type.Kind())
 	}
-	return nil
+	return checkRanges(name, v)
 }
 
 func readList(name string, raw json.RawMessage, v reflect.Value, allowed []string) *Error {

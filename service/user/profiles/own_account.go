@@ -7,7 +7,6 @@ import (
 
 	"hubbub/api/caller"
 	"hubbub/api/identity"
-	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
@@ -49,14 +48,12 @@ func (s *Service) own(ctx context.Context, c caller.Caller, _ struct{}) (caller.
 	}), nil
 }
 
-const maxHue = 359
-
 // profileParams are a Profile of the protocol: changes to the caller's account. Omitted fields are unchanged.
 type profileParams struct {
 	Name  *string `json:"name,omitempty"`
 	About *string `json:"about,omitempty"`
 	// 0 to 359.
-	Hue      *int    `json:"hue,omitempty"`
+	Hue      *int    `json:"hue,omitempty" range:"0,359"`
 	Login    *string `json:"login,omitempty"`
 	Password *string `json:"password,omitempty"`
 	// The current password, if the account has one. Required to change `login` or `password`.
@@ -83,9 +80,6 @@ func (in profileParams) changes() (accountdb.Changes, error) {
 		if err := accounts.CheckAbout(*c.About); err != nil {
 			return c, err
 		}
-	}
-	if c.Hue != nil && (*c.Hue < 0 || *c.Hue > maxHue) {
-		return c, wire.Invalid("hue is %d, must be between 0 and %d", *c.Hue, maxHue)
 	}
 	if c.Password != nil {
 		if err := accounts.CheckPassword(*c.Password); err != nil {
