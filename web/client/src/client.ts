@@ -233,6 +233,9 @@ export class Client extends Emitter<ClientEvents> {
    */
   whisper(to: string, text: string, files: readonly Upload[] = []): Promise<WhisperReceipt> {
     if (this.room?.key === undefined) return this.#whispers.send(to, text, files);
+    // The server cannot distinguish an encrypted whisper from chat, so it cannot check the grant.
+    if (this.grants?.whisper === "none")
+      return Promise.reject(new HubbubError(403, "forbidden", "the token does not allow you to send whispers"));
     if (this.#hasBlocked(to))
       return Promise.reject(new HubbubError(403, "forbidden", "you have blocked this user", { blocked: true }));
     if (files.length === 0) return this.room.whisper(to, text);

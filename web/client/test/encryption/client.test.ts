@@ -60,6 +60,13 @@ it("lets the server neither move it out of the room nor get text to translate", 
   expect([moved.mock.calls, server.connection.count("translate")]).toEqual([[], 0]);
 });
 
+it("refuses whispers that the token does not allow", async () => {
+  await client.join("lounge", { key, slots: 0 });
+  vi.spyOn(client, "grants", "get").mockReturnValue({ ...client.grants!, whisper: "none" });
+  await expect(client.whisper("u-ben", "psst")).rejects.toMatchObject({ code: 403, reason: "forbidden" });
+  expect(server.connection.count("chat")).toBe(0);
+});
+
 it("drops the whispers of blocked users", async () => {
   const whispers: string[] = [];
   client.on("whisper", ({ text }) => whispers.push(text));
