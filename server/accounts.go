@@ -47,7 +47,7 @@ func newAccounts(
 		})
 		return accountArea{firstOwner: func(context.Context) (string, error) { return "", nil }}
 	}
-	core := newAccountCore(b, users, hooks, signal, pushRoutes)
+	core := newAccountCore(b, users, hooks, voice, signal, pushRoutes)
 	b.sources.account = core.service.Standing
 	setLevels(b, core.service.Settings)
 	signIn := newSignIn(b, core, users, rooms, signal)
@@ -121,7 +121,8 @@ type accountCore struct {
 }
 
 func newAccountCore(
-	b *base, users userArea, hooks webhooks, signal *signaling.Server, pushRoutes []endpoint.Endpoint,
+	b *base, users userArea, hooks webhooks, voice voiceArea, signal *signaling.Server,
+	pushRoutes []endpoint.Endpoint,
 ) accountCore {
 	reporting := accounthooks.Config{DB: b.cfg.Storage}
 	if hooks.Hooks != nil {
@@ -136,6 +137,7 @@ func newAccountCore(
 		Changed:       core.report.Changed,
 		Reloaded:      core.watchers.Publish,
 		AccessChanged: users.access.Changed,
+		Revoked:       voice.remote.Recheck,
 		OnFormerKey:   b.tokens.AcceptInvitationsOf,
 		Tasks:         b.tasks,
 		Log:           b.log,
@@ -230,11 +232,12 @@ func addUserAdministration(
 		Tasks:       b.tasks,
 	})
 	bots := botaccounts.New(botaccounts.Config{
-		DB:       b.cfg.Storage,
-		Accounts: core.service,
-		Created:  core.report.Created,
-		Deleted:  core.report.Deleted,
-		Log:      b.log,
+		DB:           b.cfg.Storage,
+		Accounts:     core.service,
+		Created:      core.report.Created,
+		Deleted:      core.report.Deleted,
+		EraseRecords: users.records.EraseUser,
+		Log:          b.log,
 	})
 	b.add(admin.Module(), tokenUsers.Module(), bots.Module())
 	return admin, tokenUsers

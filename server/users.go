@@ -29,11 +29,18 @@ func newUsers(b *base) userArea {
 		records:   store,
 		directory: users,
 		privacy:   privacy.New(privacy.Config{Names: users.Names, Records: store, Changed: b.back.privacyChanged.emit}),
-		groups: groups.New(
-			groups.Config{DB: b.cfg.Storage, Records: store, Names: users.Names, Hub: b.hub, Log: b.log},
-		),
 	}
 	area.access = newChecker(b, store, area.privacy)
+	area.groups = groups.New(groups.Config{
+		DB:      b.cfg.Storage,
+		Records: store,
+		Guard:   area.access,
+		Names:   users.Names,
+		Hub:     b.hub,
+		Audit:   b.audit.Record,
+		Log:     b.log,
+	})
+	b.audit.NameGroupsWith(area.groups.Name)
 	if b.hasDatabase() {
 		b.add(area.privacy.Module(), area.groups.Module())
 	}

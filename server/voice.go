@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"hubbub/api/access"
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/module"
@@ -33,6 +34,7 @@ func newVoice(
 		Observe:    rooms.live.Observe,
 		Mode:       rooms.catalog.Asides,
 		HasBlocked: users.privacy.HasBlocked,
+		Access:     users.access,
 		Tasks:      b.tasks,
 	})
 	b.back.privacyChanged.subscribe(func([]string) { whispers.BlocksChanged() })
@@ -62,6 +64,7 @@ func newCalls(b *base, users userArea, hooks webhooks, sessions *signaling.Sessi
 		Store:   b.cfg.Calls,
 		Grace:   b.cfg.Grace,
 		Privacy: users.privacy,
+		Access:  users.access,
 		Clear:   sessions.Clear,
 		Changed: b.back.callChanged.emit,
 		Reachable: func(ctx context.Context, user string) (name string, reachable bool) {
@@ -114,6 +117,13 @@ func newRemoteControl(b *base, users userArea, auth *signaling.Auth) *remotecont
 	remote := remotecontrol.New(b.ctx, remotecontrol.Config{
 		Records: users.records,
 		Hub:     b.hub,
+		Access:  users.access,
+		Account: func(user string) (access.Account, bool) {
+			if b.sources.account == nil {
+				return access.Account{}, false
+			}
+			return b.sources.account(user)
+		},
 		Network: auth.QuotaNetwork,
 		Changed: b.back.remoteChanged.emit,
 		Guard:   b.guard,

@@ -22,7 +22,7 @@ import (
 	"hubbub/internal/task"
 )
 
-// Kind names a feature's records. The values are stored.
+// Kind names a feature's records. The values are stored, and each needs an entry in rules.
 type Kind string
 
 // Record is a value about a subject, filed under an owner. Subject is empty where an owner has one record of a kind.
@@ -160,8 +160,18 @@ func Deleted(all ...Record) []Record {
 }
 
 // Write stores records in one transaction and applies them on all nodes. They count against the rate limit and the
-// quota of a valid network. A caller that passes the zero Prefix must bound its records itself.
+// quota of a valid network. A caller that passes the zero Prefix must bound its records itself, or by a rule. It
+// returns a protocol error, and stores nothing, if they break the rule of their kind.
 func (s *Store) Write(ctx context.Context, by netip.Prefix, all ...Record) error {
+	return s.write(ctx, by, nil, all)
+}
+
+// Update is like Write, but returns a not-found error unless a record with the key of existing is still stored.
+func (s *Store) Update(ctx context.Context, by netip.Prefix, existing Record, all ...Record) error {
+	return s.write(ctx, by, &existing, all)
+}
+
+func (s *Store) write(ctx context.Context, by netip.Prefix, existing *Record, all []Record) error {
 	if len(all) == 0 {
 		return nil
 	}
@@ -178,7 +188,14 @@ func (s *Store) Write(ctx context.Context, by netip.Prefix, all ...Record) error
 			return wire.Unavailable("the quota of blocks and other settings for this address is exhausted")
 		}
 	}
-	return s.commit(ctx, func(q storage.Querier) error { return put(ctx, q, network, all) })
+	return s.commit(ctx, func(t transaction) error {
+		if existing != nil {
+			if err := t.require(ctx, *existing); err != nil {
+				return err
+			}
+		}
+		return t.write(ctx, network, all)
+	})
 }
 
 func (s *Store) hasQuota(network string, all []Record) bool {
@@ -195,7 +212,7 @@ func (s *Store) hasQuota(network string, all []Record) bool {
 
 // EraseUser deletes the records that a user owns or is the subject of.
 func (s *Store) EraseUser(ctx context.Context, user string) error {
-	return s.commit(ctx, func(q storage.Querier) error { return erase(ctx, q, user) })
+	return s.commit(ctx, func(t transaction) error { return t.remove(ctx, `(owner = $3 OR subject = $3)`, user) })
 }
 
 // apply updates the cache and notifies the subscribers. If full is set, all is a complete snapshot. s.loadMu is held.

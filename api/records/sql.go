@@ -17,38 +17,24 @@ func nextChange(ctx context.Context, q storage.Querier) (number int64, err error
 	return number, nil
 }
 
-func put(ctx context.Context, q storage.Querier, network string, all []Record) error {
-	changed, err := nextChange(ctx, q)
+func (t transaction) store(ctx context.Context, network string, r Record) error {
+	_, err := t.ExecContext(ctx, `INSERT INTO records (kind, owner, subject, value, network, expires_at, changed)
+		VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (kind, owner, subject) DO UPDATE
+		SET value = excluded.value, network = excluded.network, expires_at = excluded.expires_at, changed = excluded.changed`,
+		string(r.Kind), r.Owner, r.Subject, r.Value, network, r.Expires, t.number)
 	if err != nil {
-		return err
-	}
-	for _, r := range all {
-		if r.Value == "" { // an update, so that deleting what does not exist adds no row
-			_, err = q.ExecContext(ctx, `UPDATE records SET value = '', network = '', expires_at = $1, changed = $2
-				WHERE kind = $3 AND owner = $4 AND subject = $5`, time.Now().UnixMilli(), changed, string(r.Kind),
-				r.Owner, r.Subject)
-		} else {
-			_, err = q.ExecContext(ctx, `INSERT INTO records (kind, owner, subject, value, network, expires_at, changed)
-				VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (kind, owner, subject) DO UPDATE
-				SET value = excluded.value, network = excluded.network, expires_at = excluded.expires_at, changed = excluded.changed`,
-				string(r.Kind), r.Owner, r.Subject, r.Value, network, r.Expires, changed)
-		}
-		if err != nil {
-			return fmt.Errorf("store %s record: %w", r.Kind, err)
-		}
+		return fmt.Errorf("store %s record: %w", r.Kind, err)
 	}
 	return nil
 }
 
-func erase(ctx context.Context, q storage.Querier, user string) error {
-	changed, err := nextChange(ctx, q)
+// remove deletes the records that match a condition, whose placeholders begin with $3. Their rows stay, so that all
+// nodes notice.
+func (t transaction) remove(ctx context.Context, condition string, args ...any) error {
+	_, err := t.ExecContext(ctx, `UPDATE records SET value = '', network = '', expires_at = $1, changed = $2
+		WHERE value <> '' AND `+condition, append([]any{t.now, t.number}, args...)...)
 	if err != nil {
-		return err
-	}
-	_, err = q.ExecContext(ctx, `UPDATE records SET value = '', network = '', expires_at = $1, changed = $2
-		WHERE value <> '' AND (owner = $3 OR subject = $3)`, time.Now().UnixMilli(), changed, user)
-	if err != nil {
-		return fmt.Errorf("delete user's records: %w", err)
+		return fmt.Errorf("delete records: %w", err)
 	}
 	return nil
 }

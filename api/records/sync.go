@@ -40,8 +40,14 @@ func (s *Store) start(ctx context.Context) {
 }
 
 // commit runs a transaction and has all nodes load it.
-func (s *Store) commit(ctx context.Context, f func(storage.Querier) error) error {
-	if err := s.cfg.DB.Write(ctx, f); err != nil {
+func (s *Store) commit(ctx context.Context, f func(transaction) error) error {
+	if err := s.cfg.DB.Write(ctx, func(q storage.Querier) error {
+		t, err := begin(ctx, q)
+		if err != nil {
+			return err
+		}
+		return f(t)
+	}); err != nil {
 		return err
 	}
 	ctx = context.WithoutCancel(ctx) // the change is stored, even if its client has gone

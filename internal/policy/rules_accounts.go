@@ -2,24 +2,27 @@ package policy
 
 // Actions on accounts and on the server.
 const (
-	UseAccount     Action = "use_account"
-	SecureAccount  Action = "secure_account"
-	EditProfile    Action = "edit_profile"
-	SearchUsers    Action = "search_users"
-	ManageGroups   Action = "manage_groups"
-	ManageAccounts Action = "manage_accounts"
-	ManageBots     Action = "manage_bots"
-	BanModerators  Action = "ban_moderators"
-	ManageServer   Action = "manage_server"
-	SetServerRules Action = "set_server_rules"
-	InspectServer  Action = "inspect_server"
-	HandleUserData Action = "handle_user_data"
+	UseAccount      Action = "use_account"
+	SecureAccount   Action = "secure_account"
+	EditProfile     Action = "edit_profile"
+	ControlRemotely Action = "control_remotely"
+	SearchUsers     Action = "search_users"
+	ManageGroups    Action = "manage_groups"
+	ManageAccounts  Action = "manage_accounts"
+	ManageBots      Action = "manage_bots"
+	BanModerators   Action = "ban_moderators"
+	ManageServer    Action = "manage_server"
+	SetServerRules  Action = "set_server_rules"
+	InspectServer   Action = "inspect_server"
+	HandleUserData  Action = "handle_user_data"
 )
 
 var accountRules = []Rule{
 	{Action: UseAccount, Verb: "see their account, its devices and notifications", Kinds: Accounts, Despite: Timeout},
 	{Action: SecureAccount, Verb: "change how they sign in, or delete their account", Kinds: Account, Despite: Timeout},
 	{Action: EditProfile, Verb: "change their profile", Kinds: Accounts},
+	// Opening the microphone also takes Speak.
+	{Action: ControlRemotely, Verb: "use a remote-control token", Kinds: Users, Despite: Timeout},
 	{Action: SearchUsers, Verb: "search for users and list groups", Kinds: Members, Grant: ListingUsers, Despite: Timeout},
 	{Action: ManageGroups, Verb: "manage groups", Kinds: Users, Rank: Moderator},
 	{Action: ManageAccounts, Verb: "manage accounts, bans and sign-up links", Kinds: Administrators, Rank: Moderator},

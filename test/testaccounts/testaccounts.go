@@ -56,6 +56,7 @@ func New(t *testing.T) *Core {
 		Changed:       func(context.Context, string) {},
 		Reloaded:      func(accountdb.Account) {},
 		AccessChanged: func() {},
+		Revoked:       func(string) {},
 		Tasks:         task.NewGroup(&task.Guard{}),
 		Log:           slog.New(slog.DiscardHandler),
 	})

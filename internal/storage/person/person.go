@@ -104,14 +104,32 @@ type Seen struct {
 	At time.Time
 }
 
-// GetAll returns the stored people among ids.
+// isErased is the SQL condition for a user who was deleted, or is being erased. Their row stays while others refer to it.
+const isErased = `(seen_at = 0 OR name = '' AND guest = 1 OR EXISTS (SELECT 1 FROM forgotten f WHERE f.person = people.key))`
+
+// Erased returns those of ids that belong to deleted users.
+func Erased(ctx context.Context, q storage.Querier, ids []string) (erased []string, err error) {
+	if len(ids) == 0 {
+		return nil, nil
+	}
+	keys := make(map[string]int64)
+	placeholders, args := storage.List(ids)
+	err = collect(ctx, q, keys, `SELECT key, id FROM people WHERE id IN `+placeholders+` AND `+isErased, args)
+	if err != nil {
+		return nil, fmt.Errorf("find deleted users: %w", err)
+	}
+	return slices.Sorted(maps.Keys(keys)), nil
+}
+
+// GetAll returns the stored people among ids, without those who were deleted.
 func GetAll(ctx context.Context, q storage.Querier, ids []string) (found map[string]Seen, err error) {
 	found = make(map[string]Seen, len(ids))
 	if len(ids) == 0 {
 		return found, nil
 	}
 	placeholders, args := storage.List(ids)
-	err = storage.Each(ctx, q, `SELECT id, name, guest, seen_at FROM people WHERE id IN `+placeholders, args,
+	err = storage.Each(ctx, q,
+		`SELECT id, name, guest, seen_at FROM people WHERE id IN `+placeholders+` AND NOT `+isErased, args,
 		func(scan func(...any) error) error {
 			var s Seen
 			var guest int

@@ -53,6 +53,7 @@ type Log struct {
 	wake            chan struct{}
 	writing         chan struct{} // capacity 1: held during a flush, which keeps the order
 	warning         rate.Sometimes
+	groupName       func(id string) (string, bool)
 
 	mu      sync.Mutex
 	queue   []auditdb.Event
@@ -71,6 +72,7 @@ func New(ctx context.Context, cfg Config) *Log {
 		wake:        make(chan struct{}, 1),
 		writing:     make(chan struct{}, 1),
 		warning:     rate.Sometimes{Interval: time.Minute},
+		groupName:   func(string) (string, bool) { return "", false },
 		queued:      make(map[auditdb.Class]int),
 		omitted:     make(map[auditdb.Class]int),
 	}

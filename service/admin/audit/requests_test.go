@@ -12,8 +12,8 @@ import (
 	"hubbub/test/logcapture"
 )
 
-// TestAuditRulesMatchTheProtocol checks that each rule names a method and its params, and that its action is documented
-// and has a label.
+// TestAuditRulesMatchTheProtocol checks that each rule names a method and its params, and that its action is
+// documented.
 func TestAuditRulesMatchTheProtocol(t *testing.T) {
 	t.Parallel()
 	var protocol struct {
@@ -30,14 +30,22 @@ func TestAuditRulesMatchTheProtocol(t *testing.T) {
 			params[m.Name] = append(params[m.Name], p.Name)
 		}
 	}
-	docs, labels := logcapture.File(t, "../../../docs/audit-log.md"),
-		logcapture.File(t, "../../../web/app/src/i18n/en/admin.ts")
+	docs := logcapture.File(t, "../../../docs/audit-log.md")
 	for method, rules := range auditRules() {
 		require.NotNil(t, params[method], method)
 		for _, rule := range rules {
 			assert.Subset(t, params[method], strings.Fields(rule.details+" "+rule.when), method)
 			assert.Contains(t, docs, "`"+rule.action+"`", "%s is not documented", rule.action)
-			assert.Contains(t, labels, `"`+rule.action+`"`, "%s has no label", rule.action)
+		}
+	}
+}
+
+func TestAuditActionsHaveLabels(t *testing.T) {
+	t.Parallel()
+	labels := logcapture.File(t, "../../../web/app/src/i18n/en/admin.ts")
+	for _, rules := range auditRules() {
+		for _, rule := range rules {
+			assert.True(t, strings.Contains(labels, `"`+rule.action+`"`), "%s has no label", rule.action)
 		}
 	}
 }

@@ -15,10 +15,10 @@ const auditPage = 100
 
 type auditParams struct {
 	// The `id` of the last entry of the previous page.
-	Before int `json:"before,omitempty"`
+	Before int `json:"before,omitempty" range:"-9223372036854775808,9223372036854775807"`
 	// An action such as `sign_in.failed`, or a group such as `sign_in`.
 	Action string `json:"action,omitempty"`
-	// A user ID, as the actor or the target.
+	// A user ID, as the actor, the target, or one of several users whom the action concerns.
 	User string `json:"user,omitempty"`
 	Room string `json:"room,omitempty"`
 }

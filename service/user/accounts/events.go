@@ -74,9 +74,11 @@ func (s *Service) applyEvent(ctx context.Context, event Event) (err error) {
 		ended := func(device string) bool { return (device == event.Device) != event.Others }
 		s.evict(event.User, ended)
 		s.cfg.Sessions.SignOut(event.User, ended)
-		// The account may have been disabled or deleted, or have a new password.
-		if event.Others && s.Refresh(ctx, event.User) != nil {
-			task.Wake(s.stale)
+		if event.Others { // the account may have been disabled or deleted, or have a new password
+			if s.Refresh(ctx, event.User) != nil {
+				task.Wake(s.stale)
+			}
+			s.cfg.Revoked(event.User)
 		}
 		return nil
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hubbub/api/access"
+	"hubbub/api/identity"
 	"hubbub/internal/policy"
 	"hubbub/internal/task"
 	"hubbub/service/user/accounts/accountdb"
@@ -63,8 +64,8 @@ func (t *standings) set(read uint64, user string, to accountdb.Standing) (change
 	return before.Standing != to
 }
 
-// setAll stores the result of a read of all accounts, and reports whether it differs.
-func (t *standings) setAll(read uint64, all map[string]accountdb.Standing) (changed bool) {
+// setAll stores the result of a read of all accounts, and reports whether it differs, and for which known users.
+func (t *standings) setAll(read uint64, all map[string]accountdb.Standing) (changed bool, users []string) {
 	next := make(map[string]numberedStanding, len(all))
 	for user, standing := range all {
 		next[user] = numberedStanding{standing, read}
@@ -75,11 +76,13 @@ func (t *standings) setAll(read uint64, all map[string]accountdb.Standing) (chan
 		if entry.read > read {
 			next[user] = entry
 		}
-		changed = changed || next[user].Standing != entry.Standing
+		if next[user].Standing != entry.Standing {
+			users = append(users, user)
+		}
 	}
-	changed = changed || len(next) != len(t.byUser) || t.complete == 0
+	changed = len(users) > 0 || len(next) != len(t.byUser) || t.complete == 0
 	t.byUser, t.complete = next, read
-	return changed
+	return changed, users
 }
 
 // Standing returns what the access policy needs to know of a user's account. known is false until the database has
@@ -108,7 +111,17 @@ func (s *Service) HasOwner() bool {
 // setStanding stores the result of a read of an account, which is the zero Account if there is none.
 func (s *Service) setStanding(read uint64, user string, a accountdb.Account) {
 	if s.standings.set(read, user, a.Standing()) {
-		s.cfg.AccessChanged()
+		s.standingsChanged(user)
+	}
+}
+
+// standingsChanged also rechecks the users' sessions, which are outdated if this node has missed an event.
+func (s *Service) standingsChanged(users ...string) {
+	s.cfg.AccessChanged()
+	for _, user := range users {
+		for _, device := range s.cfg.Sessions.Devices(user) {
+			s.Recheck(identity.Identity{User: identity.User{ID: user}, Device: device})
+		}
 	}
 }
 
@@ -131,10 +144,13 @@ func (s *Service) reloadAll(ctx context.Context) error {
 	defer cancel()
 	read := s.standings.begin()
 	all, err := s.store.Standings(ctx)
-	if err == nil && s.standings.setAll(read, all) {
-		s.cfg.AccessChanged()
+	if err != nil {
+		return err
 	}
-	return err
+	if changed, users := s.standings.setAll(read, all); changed {
+		s.standingsChanged(users...)
+	}
+	return nil
 }
 
 // reloadLoop calls reloadAll periodically, and after a failure until it succeeds. err is that of the last call.

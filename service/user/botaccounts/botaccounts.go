@@ -33,7 +33,9 @@ type Config struct {
 	// Created and Deleted are called for each new and removed bot. They must not block.
 	Created func(accountdb.Account)
 	Deleted func(user string)
-	Log     *slog.Logger
+	// EraseRecords deletes a user's group memberships, blocks and the like. It may block until ctx ends.
+	EraseRecords func(ctx context.Context, user string) error
+	Log          *slog.Logger
 }
 
 // Service is safe for concurrent use.

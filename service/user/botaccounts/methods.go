@@ -210,6 +210,9 @@ func (s *Service) removeBot(ctx context.Context, c caller.Caller, in removeBotPa
 		s.signOutBot(ctx, in.User)
 		s.cfg.Log.Info("bot removed", "by", c.User.ID, "user", in.User)
 		s.cfg.Deleted(in.User)
+		if err := s.cfg.EraseRecords(ctx, in.User); err != nil {
+			return nil, err
+		}
 		return s.listBots(ctx)
 	}), nil
 }

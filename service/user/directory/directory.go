@@ -81,7 +81,7 @@ func (d *Directory) Connected(ctx context.Context, users ...string) map[string]C
 }
 
 // Names returns the users' names by ID, or a not-found error for one who is neither in the caller's room, stored nor
-// connected.
+// connected. A deleted user does not count as stored.
 func (d *Directory) Names(ctx context.Context, c caller.Caller, users ...string) (map[string]string, error) {
 	names := make(map[string]string, len(users))
 	for _, p := range c.Seat.Participants() { // some have no connection, such as streams

@@ -4,6 +4,7 @@ package groups
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"net/netip"
 	"slices"
@@ -13,7 +14,10 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/api/records"
+	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
+	"hubbub/service/admin/audit/auditdb"
 )
 
 const (
@@ -32,13 +36,12 @@ const (
 	// MentionPrefix followed by a group's ID mentions its members.
 	MentionPrefix = "group:"
 
-	maxGroups  = 100
-	maxMembers = 1000
+	maxMembers = records.MaxGroupMembers
 	maxClaim   = 256 // bytes
 )
 
-// keyOf returns the owner of a group's records. It contains a space, so it is no user ID.
-func keyOf(id string) string { return "group " + id }
+// keyOf returns the owner of a group's records.
+func keyOf(id string) string { return records.GroupPrefix + id }
 
 func idOf(key string) string { return strings.TrimPrefix(key, keyOf("")) }
 
@@ -51,9 +54,12 @@ func IsChange(r records.Record) bool {
 type Config struct {
 	DB      *storage.DB
 	Records *records.Store
+	Guard   caller.Guard
 	// Names returns the users' names by ID, or a not-found error for an unknown user. It may block until ctx ends.
 	Names func(ctx context.Context, c caller.Caller, users ...string) (map[string]string, error)
 	Hub   *online.Hub
+	// Audit records an event. It must not block.
+	Audit func(auditdb.Event)
 	Log   *slog.Logger
 }
 
@@ -62,6 +68,7 @@ type Service struct{ cfg Config }
 
 // New returns a Service.
 func New(cfg Config) *Service {
+	s := &Service{cfg}
 	cfg.Records.Subscribe(func(changed []records.Record) {
 		var ids []string
 		for _, r := range changed {
@@ -74,16 +81,24 @@ func New(cfg Config) *Service {
 		}
 		frame := noticeChanged.Frame(groupsChangedEvent{ids})
 		for _, c := range cfg.Hub.All() {
-			if maySee(c.Identify()) {
+			if s.maySee(c.Identify()) {
 				c.Send(frame)
 			}
 		}
 	})
-	return &Service{cfg}
+	return s
+}
+
+// mayManage reports whether a user may manage groups.
+func (s *Service) mayManage(who identity.Identity) bool {
+	return s.cfg.Guard.Check(caller.Viewer{Identity: who}, nil, policy.ManageGroups, caller.Target{}) == nil
 }
 
 // maySee reports whether a user may list and mention groups.
-func maySee(who identity.Identity) bool { return who.Grants.Admin || !who.Guest && who.Grants.List }
+func (s *Service) maySee(who identity.Identity) bool {
+	return s.cfg.Guard.Check(caller.Viewer{Identity: who}, nil, policy.SearchUsers, caller.Target{}) == nil ||
+		s.mayManage(who)
+}
 
 // Name returns a group's name, or false if it does not exist.
 func (s *Service) Name(id string) (string, bool) {
@@ -108,7 +123,7 @@ func (s *Service) ExpandMentions(by identity.Identity, mentions []string) []stri
 	var members []string
 	mentions = slices.DeleteFunc(slices.Clone(mentions), func(mention string) bool {
 		id, isGroup := strings.CutPrefix(mention, MentionPrefix)
-		if _, exists := s.Name(id); !isGroup || !exists || !maySee(by) {
+		if _, exists := s.Name(id); !isGroup || !exists || !s.maySee(by) {
 			return isGroup
 		}
 		members = append(members, s.Members(id)...)
@@ -126,21 +141,31 @@ func (s *Service) FollowsProvider() bool { return len(s.cfg.Records.All(kindClai
 // SyncProvider makes a user a member of exactly those following groups whose value the provider reports. Members whom
 // a moderator added stay.
 func (s *Service) SyncProvider(ctx context.Context, user string, values []string) error {
-	var changes []records.Record
 	for _, claim := range s.cfg.Records.All(kindClaim) {
 		member, is := s.cfg.Records.Get(kindMember, claim.Owner, user)
+		change, list := records.Record{Kind: kindMember, Owner: claim.Owner, Subject: user}, "remove"
 		switch should := slices.Contains(values, claim.Value); {
-		case should && !is && len(s.cfg.Records.Of(kindMember, claim.Owner)) >= maxMembers:
-			s.cfg.Log.Warn("group is full, not adding the provider's user", "group", idOf(claim.Owner), "user", user,
-				"limit", maxMembers)
 		case should && !is:
-			changes = append(changes,
-				records.Record{Kind: kindMember, Owner: claim.Owner, Subject: user, Value: byProvider})
-		case !should && member.Value == byProvider:
-			changes = append(changes, records.Deleted(member)...)
+			change.Value, list = byProvider, "add"
+		case should || member.Value != byProvider:
+			continue
 		}
+		id := idOf(claim.Owner)
+		err := s.cfg.Records.Write(ctx, netip.Prefix{}, change)
+		if refusal, refused := errors.AsType[*wire.Error](err); refused { // the group is full, or was just removed
+			s.cfg.Log.Warn("not adding the provider's user to a group", "group", id, "user", user, "err", refusal)
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		name, _ := s.Name(id)
+		s.cfg.Audit(auditdb.Event{
+			Class: auditdb.Admin, Action: "server.group_changed", Target: user,
+			Details: map[string]any{"group": id, "name": name, list: []string{user}, "via": "oidc"},
+		})
 	}
-	return s.cfg.Records.Write(ctx, netip.Prefix{}, changes...)
+	return nil
 }
 
 // Export calls write with the name of each group that a user is in.

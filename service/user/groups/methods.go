@@ -11,6 +11,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/records"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
 )
@@ -45,14 +46,24 @@ type groupsResult struct {
 func (s *Service) object(id string, viewer identity.Identity) groupObject {
 	name, _ := s.Name(id)
 	o := groupObject{ID: id, Name: name, Members: len(s.Members(id))}
-	if claim, _ := s.cfg.Records.Get(kindClaim, keyOf(id), ""); viewer.Grants.Admin {
+	if claim, _ := s.cfg.Records.Get(kindClaim, keyOf(id), ""); s.mayManage(viewer) {
 		o.OIDC = claim.Value
 	}
 	return o
 }
 
-// list returns all groups. It requires an account, or a token with `list`.
-func (s *Service) list(_ context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
+type listParams struct{}
+
+// Escalation implements [caller.Escalating].
+func (listParams) Escalation(c caller.Caller) policy.Action {
+	if c.May(policy.ManageGroups, caller.Target{}) == nil {
+		return ""
+	}
+	return policy.SearchUsers
+}
+
+// list returns all groups. It requires an account, or a token with `list` or `admin`.
+func (s *Service) list(_ context.Context, c caller.Caller, _ listParams) (caller.Continuation, error) {
 	return func() (any, error) {
 		all := []groupObject{}
 		for _, r := range s.cfg.Records.All(kindName) {
@@ -116,8 +127,8 @@ func (s *Service) members(ctx context.Context, c caller.Caller, in groupParams) 
 }
 
 type makeGroupParams struct {
-	// Up to 64 characters, and unique regardless of case.
-	Name string `json:"name"`
+	// Up to 64 characters, and unique regardless of case and spacing.
+	Name string `json:"name" text:"name"`
 	// A value of the OIDC role claim. Its users become members.
 	OIDC string `json:"oidc,omitempty"`
 	// The members' user IDs.
@@ -126,20 +137,16 @@ type makeGroupParams struct {
 
 // create creates a group. It is for server moderators.
 func (s *Service) create(ctx context.Context, c caller.Caller, in makeGroupParams) (caller.Continuation, error) {
-	if len(s.cfg.Records.All(kindName)) >= maxGroups {
-		return nil, wire.Conflict("group limit reached (%d)", maxGroups)
-	}
-	return s.save(
-		ctx,
-		c,
-		changeGroupParams{Group: identity.NewID()[:12], Name: &in.Name, OIDC: &in.OIDC, Add: in.Add},
-	), nil
+	group := changeGroupParams{Group: identity.NewID()[:12], Name: &in.Name, OIDC: &in.OIDC, Add: in.Add}
+	return s.save(ctx, c, group, func(changes []records.Record) error {
+		return s.cfg.Records.Write(ctx, netip.Prefix{}, changes...)
+	}), nil
 }
 
 type changeGroupParams struct {
 	// The group's ID.
 	Group string  `json:"group"`
-	Name  *string `json:"name,omitempty"`
+	Name  *string `json:"name,omitempty" text:"name"`
 	// As in `make_group`; empty follows none. A change removes the members that the provider added.
 	OIDC *string `json:"oidc,omitempty"`
 	// User IDs to add.
@@ -153,19 +160,22 @@ func (s *Service) change(ctx context.Context, c caller.Caller, in changeGroupPar
 	if err := s.checkExists(in.Group); err != nil {
 		return nil, err
 	}
-	return s.save(ctx, c, in), nil
+	return s.save(ctx, c, in, func(changes []records.Record) error {
+		// A new name must not restore a group that was removed meanwhile.
+		return s.cfg.Records.Update(ctx, netip.Prefix{}, records.Record{Kind: kindName, Owner: keyOf(in.Group)}, changes...)
+	}), nil
 }
 
-func (s *Service) save(ctx context.Context, c caller.Caller, in changeGroupParams) caller.Continuation {
+func (s *Service) save(
+	ctx context.Context, c caller.Caller, in changeGroupParams, write func([]records.Record) error,
+) caller.Continuation {
 	return func() (any, error) {
 		changes, err := s.settingChanges(in)
 		if err != nil {
 			return nil, err
 		}
-		members := slices.DeleteFunc(s.Members(in.Group),
-			func(user string) bool { return slices.Contains(in.Remove, user) })
-		if n := len(slices.Compact(slices.Sorted(slices.Values(append(members, in.Add...))))); n > maxMembers {
-			return nil, wire.Conflict("the group would have %d members, the maximum is %d", n, maxMembers)
+		if n := len(slices.Compact(slices.Sorted(slices.Values(in.Add)))); n > maxMembers {
+			return nil, wire.Conflict("add has %d users, the maximum of a group is %d", n, maxMembers)
 		}
 		for i, user := range slices.Concat(in.Remove, in.Add) {
 			if err := identity.CheckIdentifier("user", user); err != nil {
@@ -184,7 +194,7 @@ func (s *Service) save(ctx context.Context, c caller.Caller, in changeGroupParam
 		if _, err := s.cfg.Names(ctx, c, added...); err != nil {
 			return nil, err
 		}
-		if err := s.cfg.Records.Write(ctx, netip.Prefix{}, changes...); err != nil {
+		if err := write(changes); err != nil {
 			return nil, err
 		}
 		s.cfg.Log.Info("group saved", "group", in.Group, "by", c.User.ID, "added", len(in.Add),
@@ -197,17 +207,10 @@ func (s *Service) save(ctx context.Context, c caller.Caller, in changeGroupParam
 func (s *Service) settingChanges(in changeGroupParams) (changes []records.Record, err error) {
 	key := keyOf(in.Group)
 	if in.Name != nil {
-		name := strings.TrimSpace(*in.Name)
-		if err := identity.CheckName(name); err != nil {
+		if err := identity.CheckName(*in.Name); err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(
-			s.cfg.Records.All(kindName),
-			func(r records.Record) bool { return r.Owner != key && strings.EqualFold(r.Value, name) },
-		) {
-			return nil, wire.Conflict("a group of that name already exists")
-		}
-		changes = append(changes, records.Record{Kind: kindName, Owner: key, Value: name})
+		changes = append(changes, records.Record{Kind: kindName, Owner: key, Value: *in.Name})
 	}
 	before, _ := s.cfg.Records.Get(kindClaim, key, "")
 	if in.OIDC == nil || strings.TrimSpace(*in.OIDC) == before.Value {
@@ -231,10 +234,8 @@ func (s *Service) remove(ctx context.Context, c caller.Caller, in groupParams) (
 		return nil, err
 	}
 	return func() (any, error) {
-		key, store := keyOf(in.Group), s.cfg.Records
-		all := slices.Concat(store.Of(kindName, key), store.Of(kindClaim, key), store.Of(kindMember, key),
-			slices.DeleteFunc(store.All(KindRoomRole), func(r records.Record) bool { return r.Subject != in.Group }))
-		if err := store.Write(ctx, netip.Prefix{}, records.Deleted(all...)...); err != nil {
+		// The group's other records go with this one.
+		if err := s.cfg.Records.Write(ctx, netip.Prefix{}, records.Record{Kind: kindName, Owner: keyOf(in.Group)}); err != nil {
 			return nil, err
 		}
 		s.cfg.Log.Info("group removed", "group", in.Group, "by", c.User.ID)

@@ -12,7 +12,7 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Groups",
 		Methods: []caller.Method{
-			caller.Serve[groupsResult]("groups", policy.SearchUsers, s.list),
+			caller.Serve[groupsResult]("groups", policy.Attend, s.list),
 			caller.Serve[membersResult]("group_members", policy.ManageGroups, s.members, wire.UsesDatabase, wire.LargeResponse),
 			caller.Serve[groupResult]("make_group", policy.ManageGroups, s.create, wire.UsesDatabase),
 			caller.Serve[groupResult]("change_group", policy.ManageGroups, s.change, wire.UsesDatabase),

@@ -7,13 +7,17 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/records"
+	"hubbub/service/admin/audit/auditdb"
 	"hubbub/test/testrecords"
 )
 
 func TestSyncProviderKeepsMembersThatModeratorsAdded(t *testing.T) {
 	t.Parallel()
 	ctx, key := t.Context(), keyOf("hosts")
-	s := &Service{Config{Records: testrecords.New(t)}}
+	var audited []string
+	s := &Service{Config{
+		Records: testrecords.New(t), Audit: func(e auditdb.Event) { audited = append(audited, e.Target) },
+	}}
 	require.NoError(t, s.cfg.Records.Write(ctx, netip.Prefix{},
 		records.Record{Kind: kindName, Owner: key, Value: "Hosts"},
 		records.Record{Kind: kindClaim, Owner: key, Value: "staff"},
@@ -31,4 +35,5 @@ func TestSyncProviderKeepsMembersThatModeratorsAdded(t *testing.T) {
 		require.NoError(t, s.SyncProvider(ctx, step.user, step.values))
 		require.Equal(t, step.want, s.Members("hosts"), "%+v", step)
 	}
+	require.Equal(t, []string{"ben", "ben"}, audited)
 }

@@ -6,9 +6,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/api/access"
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
+	"hubbub/test/testaccess"
 	"hubbub/test/testrecords"
 )
 
@@ -43,8 +46,13 @@ func TestBlockAppliesInBothDirections(t *testing.T) {
 	require.NoError(t, run(s.block(ctx, ada, blockParams{User: "ben"})))
 	require.Equal(t, []identity.User{{ID: "ben", Name: "Ben"}}, s.Blocked("ada"))
 	require.Equal(t, []string{"ada"}, *changed)
-	require.ErrorContains(t, s.CheckBlocks("ada", "ben"), "you have blocked")
-	require.ErrorContains(t, s.CheckBlocks("ben", "ada"), "does not accept")
+	guard := testaccess.Guard(func(f *access.Facts) { f.HasBlocked = s.HasBlocked })
+	check := func(from, to string) error {
+		who := caller.Viewer{Identity: identity.Member(identity.User{ID: from}, "", false)}
+		return guard.Check(who, nil, policy.Call, caller.Target{Recipient: to})
+	}
+	require.ErrorContains(t, check("ada", "ben"), "you have blocked")
+	require.ErrorContains(t, check("ben", "ada"), "does not accept")
 	require.NoError(t, run(s.unblock(ctx, ada, blockParams{User: "ben"})))
-	require.NoError(t, s.CheckBlocks("ben", "ada"))
+	require.NoError(t, check("ben", "ada"))
 }

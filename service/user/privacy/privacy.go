@@ -17,8 +17,6 @@ const (
 	KindBlock records.Kind = "block"
 	// kindStatus is a status other than Online.
 	kindStatus records.Kind = "status"
-
-	maxBlocks = 1000 // per user
 )
 
 // Statuses. The values are part of the protocol.
@@ -115,9 +113,6 @@ func (s *Service) block(ctx context.Context, c caller.Caller, in blockParams) (c
 	return func() (any, error) {
 		if s.HasBlocked(c.User.ID, in.User) {
 			return struct{}{}, nil
-		}
-		if len(s.cfg.Records.Of(KindBlock, c.User.ID)) >= maxBlocks {
-			return nil, wire.Conflict("block limit reached (%d users): unblock someone first", maxBlocks)
 		}
 		names, err := s.cfg.Names(ctx, c, in.User)
 		if err != nil {

@@ -20,6 +20,7 @@ import (
 	"hubbub/api/wire"
 	"hubbub/cluster/rpc"
 	"hubbub/cluster/sharedstore"
+	"hubbub/internal/policy"
 	"hubbub/internal/task"
 	"hubbub/room"
 )
@@ -40,12 +41,21 @@ type Privacy interface {
 	DoNotDisturb(user string) bool
 }
 
+// Access applies the access policy.
+type Access interface {
+	// Check returns a protocol error unless a user may do an action. It does not block, but may take a room's lock.
+	Check(who caller.Viewer, seat caller.Seat, action policy.Action, on caller.Target) error
+	// Watch has f called whenever a result of Check may have changed. f must not block.
+	Watch(f func())
+}
+
 // Config holds the dependencies of Calls. Only Store may be nil.
 type Config struct {
 	Hub     *online.Hub
 	Store   Store         // shared by all nodes; if nil, calls work only within this node
 	Grace   time.Duration // grace period for resuming a broken connection
 	Privacy Privacy
+	Access  Access
 	// Refused, if not nil, is called with a call that do not disturb has stopped. It must not block.
 	Refused func(by caller.Caller, c Call)
 	// Clear removes all local participants from a room.
@@ -69,14 +79,17 @@ type Calls struct {
 	ctx    context.Context
 	table  *table
 	states *online.Topic[Call]
+	stale  chan struct{} // signals that the access policy's facts have changed
 }
 
 // New starts the call service, which runs until ctx is done.
 func New(ctx context.Context, cfg Config) *Calls {
-	cs := &Calls{Config: cfg, ctx: ctx, table: newTable(cfg.Store, cfg.Grace)}
+	cs := &Calls{Config: cfg, ctx: ctx, table: newTable(cfg.Store, cfg.Grace), stale: make(chan struct{}, 1)}
 	cs.states = online.Subscribe(cfg.Hub, kindCall, cs.onRemoteState)
 	rpc.Handle(cfg.Hub.Nodes, kindReach, cs.handleReach)
+	cfg.Access.Watch(func() { task.Wake(cs.stale) })
 	cfg.Tasks.Loop(ctx, cs.run)
+	cfg.Tasks.Loop(ctx, cs.recheckLoop)
 	return cs
 }
 

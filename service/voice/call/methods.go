@@ -2,6 +2,7 @@ package call
 
 import (
 	"context"
+	"errors"
 
 	"hubbub/api/caller"
 	"hubbub/api/identity"
@@ -24,7 +25,7 @@ func (cs *Calls) callUser(ctx context.Context, c caller.Request, in callParams) 
 	if in.To == from.ID {
 		return nil, wire.Invalid("to is the caller")
 	}
-	if err := cs.refuse(c.Caller, in); err != nil {
+	if err := cs.refuse(ctx, c.Caller, in); err != nil {
 		return nil, err
 	}
 	defer cs.ApplyPrivacy(in.To) // a block may arrive while the call is created
@@ -59,14 +60,18 @@ func (cs *Calls) hangUp(ctx context.Context, c caller.Request, in hangUpParams) 
 }
 
 // refuse returns an error if a block or the callee's status stops a call.
-func (cs *Calls) refuse(c caller.Caller, in callParams) error {
+func (cs *Calls) refuse(ctx context.Context, c caller.Caller, in callParams) error {
 	if err := c.May(policy.Call, caller.Target{Recipient: in.To}); err != nil || !cs.Privacy.DoNotDisturb(in.To) {
 		return err
 	}
-	if cs.Refused != nil {
-		cs.Refused(c, Call{
-			ID: identity.NewID(), From: c.User.ID, FromName: c.User.Name, To: in.To, Media: in.Media, State: Missed,
-		})
+	missed, err := cs.storeMissed(ctx, Call{
+		From: c.User.ID, FromName: c.User.Name, To: in.To, Media: in.Media, Network: c.Network,
+	}, c.Received)
+	if errors.Is(err, ErrTooMany) || errors.Is(err, ErrFull) {
+		return asError(err)
+	}
+	if err == nil && cs.Refused != nil {
+		cs.Refused(c, missed)
 	}
 	e := wire.Busy.Error("this user's status is do not disturb")
 	e.Data.DoNotDisturb = true

@@ -8,6 +8,7 @@ import (
 	"hubbub/api/online"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
+	"hubbub/internal/task"
 	"hubbub/room"
 )
 
@@ -27,7 +28,8 @@ func (cs *Calls) Module() module.Module {
 					cs.Clear(name) // the call ended during the join
 				}
 			},
-			Ended: func(c *online.Client) { cs.Disconnected(c.User) },
+			GrantsChanged: func(*online.Client) { task.Wake(cs.stale) },
+			Ended:         func(c *online.Client) { cs.Disconnected(c.User) },
 		},
 	}
 }

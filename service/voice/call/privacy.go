@@ -1,6 +1,17 @@
 package call
 
-import "time"
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"hubbub/api/caller"
+	"hubbub/api/identity"
+	"hubbub/api/online"
+	"hubbub/cluster/sharedstore"
+	"hubbub/internal/policy"
+)
 
 // EndUnwanted ends those calls of a user that their blocks or status no longer allow: any call with a user whom they have
 // blocked and, if they are not to be disturbed, the calls that ring for them. It does not block.
@@ -24,4 +35,55 @@ func (cs *Calls) EndUnwanted(user string, hasBlocked func(user, other string) bo
 			})
 		}
 	}
+}
+
+// storeMissed stores a call that never rings, so that it counts against the caller's limits like any other.
+func (cs *Calls) storeMissed(ctx context.Context, c Call, now time.Time) (Call, error) {
+	c.ID = identity.NewID()
+	c.Room, c.State, c.Expires = roomOf(c.ID), Ringing, now.Add(ringTimeout).Truncate(time.Millisecond)
+	store, err := cs.table.shared, sharedstore.ErrUnavailable
+	if store != nil {
+		err = store.Create(ctx, c)
+	}
+	if errors.Is(err, sharedstore.ErrUnavailable) {
+		store, err = cs.table.local, cs.table.local.Create(ctx, c)
+	}
+	if err != nil {
+		return c, err
+	}
+	c, _, err = store.Transition(context.WithoutCancel(ctx), c, Missed)
+	if _, shown := cs.table.find(c.ID); shown && err == nil { // to a device that connected in between
+		cs.announce(c)
+	}
+	return c, err
+}
+
+// recheckLoop cancels the ringing calls of local users who may not call any more, such as after a timeout. An accepted
+// call continues, and its room silences them.
+func (cs *Calls) recheckLoop() {
+	for {
+		select {
+		case <-cs.ctx.Done():
+			return
+		case <-cs.stale:
+		}
+		if cs.Count(Ringing) == 0 {
+			continue
+		}
+		for _, client := range cs.Hub.All() {
+			ringing := cs.table.ringingFrom(client.User)
+			// Another of the user's connections may have a token with more rights.
+			if len(ringing) == 0 || cs.mayCall(client) || slices.ContainsFunc(cs.Hub.Of(client.User), cs.mayCall) {
+				continue
+			}
+			for _, c := range ringing {
+				cs.cancel(c)
+			}
+		}
+	}
+}
+
+func (cs *Calls) mayCall(c *online.Client) bool {
+	who := caller.Viewer{Identity: c.Identify(), Network: c.Network}
+	return cs.Access.Check(who, nil, policy.Call, caller.Target{}) == nil
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"hubbub/api/caller"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 )
@@ -33,7 +34,7 @@ type controlQuery struct {
 
 // Routes returns the HTTP endpoints.
 func (s *Service) Routes() []wire.Route {
-	return []wire.Route{wire.RouteOf[controlQuery, struct{}, struct{}](Pattern, policy.Discover, s.ServeHTTP)}
+	return []wire.Route{wire.RouteOf[controlQuery, struct{}, struct{}](Pattern, policy.ControlRemotely, s.ServeHTTP)}
 }
 
 // ServeHTTP controls the voice session of a remote-control token's user. The action is `press` or `release` for
@@ -48,7 +49,7 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusNoContent)
 }
 
-func (s *Service) control(r *http.Request) *wire.Error {
+func (s *Service) control(r *http.Request) error {
 	if wait := s.rate.Admit(time.Now(), s.cfg.Network(r)); wait > 0 {
 		return wire.RateLimited(wait)
 	}
@@ -56,6 +57,11 @@ func (s *Service) control(r *http.Request) *wire.Error {
 	user, valid := s.userOf(token)
 	if !valid {
 		return wire.Unauthorized("the remote-control token is missing or revoked")
+	}
+	if err := caller.AdmitBy(r, func(_ caller.Guard, action policy.Action) error {
+		return s.cfg.Access.CheckIssuer(s.issuerOf(user), action, caller.Target{})
+	}); err != nil {
+		return err
 	}
 	c := command{User: user, Action: r.PathValue("action")}
 	switch c.Action {
@@ -73,8 +79,11 @@ func (s *Service) control(r *http.Request) *wire.Error {
 		return wire.NotFound("no action %.20q: use press, release, mute or deafen", c.Action)
 	}
 	result := s.route(r.Context(), c)
-	if result.Refusal == nil && !result.Found {
+	switch {
+	case result.Refusal != nil:
+		return result.Refusal
+	case !result.Found:
 		return wire.Conflict("you are not in a voice room or call, or your client does not support remote control")
 	}
-	return result.Refusal
+	return nil
 }

@@ -7,16 +7,22 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"hubbub/api/caller"
+	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/room"
+	"hubbub/test/testaccess"
 )
 
 // fakeSeat collects the changes of its participant.
 type fakeSeat struct {
 	caller.Seat
 
+	own     room.Participant
 	changes []room.Change
 }
+
+func (*fakeSeat) Room() string                             { return "tea" }
+func (s *fakeSeat) Participant() (room.Participant, error) { return s.own, nil }
 
 func (s *fakeSeat) Update(_ context.Context, change room.Change, _ func(room.Participant)) error {
 	s.changes = append(s.changes, change)
@@ -51,7 +57,11 @@ func TestActionsThatCannotOpenTheMicrophoneAreRefused(t *testing.T) {
 		"deafened toggles": {deafened, mute, 0},
 	} {
 		code := 0
-		if err := refusal(tc.participant, tc.action); err != nil {
+		s := &Service{cfg: Config{Access: testaccess.Guard()}}
+		client := &online.Client{Seat: &fakeSeat{own: tc.participant}, Identify: func() identity.Identity {
+			return identity.Member(identity.User{ID: "ada"}, "", false)
+		}}
+		if err := s.refusal(client, tc.participant, tc.action); err != nil {
 			code = err.Code
 		}
 		assert.Equal(t, tc.want, code, name)

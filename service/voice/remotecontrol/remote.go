@@ -7,18 +7,21 @@ package remotecontrol
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"net/http"
 	"net/netip"
 	"sync"
 	"time"
 
-	"hubbub/api/objects"
+	"hubbub/api/access"
+	"hubbub/api/caller"
 	"hubbub/api/online"
 	"hubbub/api/records"
 	"hubbub/api/wire"
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
 	"hubbub/room"
@@ -48,10 +51,21 @@ type Seat interface {
 	Update(ctx context.Context, change room.Change, reply func(room.Participant)) error
 }
 
+// Access applies the access policy. Its methods return protocol errors, and do not block.
+type Access interface {
+	// Check decides whether a user may do an action. It may take a room's lock.
+	Check(who caller.Viewer, seat caller.Seat, action policy.Action, on caller.Target) error
+	// CheckIssuer decides whether the issuer of a credential may do an action.
+	CheckIssuer(issuer policy.Issuer, action policy.Action, on caller.Target) error
+}
+
 // Config holds the dependencies of a Service. All are required.
 type Config struct {
 	Records *records.Store
 	Hub     *online.Hub
+	Access  Access
+	// Account returns the state of a user's account. It must not block.
+	Account func(user string) (_ access.Account, known bool)
 	// Network returns the network that a request is charged to.
 	Network func(*http.Request) netip.Prefix
 	// Changed is called on every node with a user whose token was created or revoked. It must not block.
@@ -174,13 +188,13 @@ type controlEvent struct {
 const noticeControl wire.Notice[controlEvent] = "remote_control"
 
 // refusal returns why an action cannot open a participant's microphone, or nil. Toggling mute also undeafens.
-func refusal(p room.Participant, action string) *wire.Error {
-	switch err := p.CheckVoice(); {
+func (s *Service) refusal(c *online.Client, p room.Participant, action string) *wire.Error {
+	who := caller.Viewer{Identity: c.Identify(), Network: c.Network}
+	denied, _ := errors.AsType[*wire.Error](s.cfg.Access.Check(who, c.Seat, policy.Speak, caller.Target{}))
+	switch {
 	case action == deafen:
-	case err != nil:
-		return objects.ErrorOf(err)
-	case p.Role == room.Listener:
-		return wire.Forbidden("you cannot speak: you are a listener in this room")
+	case denied != nil:
+		return denied
 	case action == press && p.Attributes["deafened"] == "yes":
 		return wire.Conflict("you cannot speak: you are deafened")
 	}
@@ -198,7 +212,7 @@ func (s *Service) deliver(c command) outcome {
 		return outcome{}
 	}
 	p, _ := client.Seat.Participant()
-	if err := refusal(p, c.Action); err != nil {
+	if err := s.refusal(client, p, c.Action); err != nil {
 		return outcome{Found: true, Refusal: err}
 	}
 	s.mu.Lock()

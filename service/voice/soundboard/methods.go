@@ -45,6 +45,9 @@ func (s *Sounds) playSound(ctx context.Context, c caller.Caller, in playParams) 
 		if !slices.ContainsFunc(all, func(one sounddb.Sound) bool { return one.ID == in.Sound }) {
 			return nil, errNoSound
 		}
+		if err := c.May(policy.PlaySounds, caller.Target{Room: name}); err != nil { // the request may have waited
+			return nil, err
+		}
 		return struct{}{}, s.play(c, event)
 	}, nil
 }

@@ -29,6 +29,7 @@ type member struct {
 	room       string           // the session's room
 	own        room.Participant // the session's participant there; zero until it is known
 	outsiders  bool             // the whisper includes a user who is not in that room
+	denial     error            // the last result of askPolicy
 	speaking   bool             // the client has sent speak_aside
 	muted      bool             // a moderator has stopped the audio
 	announced  bool             // the other members were notified that this one speaks

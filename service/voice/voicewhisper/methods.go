@@ -73,7 +73,7 @@ func (s *Service) begin(ctx context.Context, c caller.Caller, in beginParams) (c
 		return nil, err
 	}
 	heardIn, err := scopeOf(c, in)
-	if err := cmp.Or(err, s.mayJoin(own, c.Seat, heardIn), mayTalk(own)); err != nil {
+	if err := cmp.Or(err, s.mayJoin(own, c.Seat, heardIn)); err != nil {
 		return nil, err
 	}
 	client, err := s.clientOf(c)
@@ -181,7 +181,9 @@ func (s *Service) enter(ctx context.Context, m *member, c caller.Caller, offer s
 	defer m.joining.Unlock()
 	own, err := c.Seat.Participant()
 	if err == nil {
+		denial := m.askPolicy()
 		s.mu.Lock()
+		m.denial = denial
 		if m.own.ID == "" { // otherwise Updated has reported a state that is at least as new
 			m.own = own
 		}
@@ -218,13 +220,14 @@ func (s *Service) speak(_ context.Context, c caller.Caller, in speakParams) (cal
 		return nil, err
 	}
 	outsiders := in.Speaking && m.hasOutsiders(participants([]*member{m}))
+	denial := m.askPolicy()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if m.detached {
 		return nil, errNoWhisper
 	}
 	if in.Speaking {
-		m.outsiders = outsiders
+		m.outsiders, m.denial = outsiders, denial
 		if err = m.maySpeak(); err == nil && m.muted {
 			m.muted, m.shown = false, Object{} // the client gets an update even if another mute follows
 		}

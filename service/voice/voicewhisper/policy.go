@@ -2,12 +2,14 @@ package voicewhisper
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/room/live"
 )
@@ -41,6 +43,36 @@ func (s *Service) mayJoin(own room.Participant, seat caller.Seat, heardIn scope)
 	return s.mayHear(own, seat.Room(), heardIn.within)
 }
 
+// askPolicy returns why the access policy forbids the session to speak in its whisper, or nil. No lock is held.
+func (m *member) askPolicy() error {
+	who := caller.Viewer{Identity: m.client.Identify(), Network: m.client.Network}
+	err := m.service.Access.Check(who, m.client.Seat, policy.VoiceWhisper, caller.Target{})
+	if !m.isOpener() {
+		return err
+	}
+	for _, user := range m.whisper.to { // only for blocks: a recipient who leaves the room does not end the whisper
+		err = cmp.Or(err, m.service.Access.Check(who, nil, policy.Attend, caller.Target{Recipient: user}))
+	}
+	return err
+}
+
+// recheckLoop has every whisper's members checked again after each signal.
+func (s *Service) recheckLoop(ctx context.Context, stale <-chan struct{}) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-stale:
+		}
+		s.mu.Lock()
+		for _, w := range s.byID {
+			s.changed(w)
+		}
+		s.mu.Unlock()
+	}
+}
+
+// mayTalk stops the audio in the moment that the room changes a participant. askPolicy cannot run under its lock.
 func mayTalk(own room.Participant) error {
 	if own.Role == room.Listener {
 		return wire.Forbidden("listeners may not send voice whispers")
@@ -71,7 +103,7 @@ func (m *member) mayStay() bool {
 	}
 	// A narrower grant ends the whisper, because its recipients were admitted under the wider one.
 	grant := m.client.Identify().Grants.Whisper
-	return mayTalk(m.own) == nil &&
+	return mayTalk(m.own) == nil && m.denial == nil &&
 		(grant == identity.WhisperAny || grant == identity.WhisperRoom && m.whisper.within != "")
 }
 
@@ -88,7 +120,7 @@ func (m *member) maySpeak() error {
 	default:
 		err = wire.Forbidden("token does not allow whispers")
 	}
-	return cmp.Or(mayTalk(m.own), err)
+	return cmp.Or(mayTalk(m.own), err, m.denial)
 }
 
 // enforce applies the current rules to a member. It is called whenever one of their inputs changes, and does not block.

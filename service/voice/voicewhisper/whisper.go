@@ -22,6 +22,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
 	"hubbub/room"
@@ -52,12 +53,21 @@ const roomPrefix = "call:aside:"
 // IsRoom reports whether a room belongs to a voice whisper.
 func IsRoom(name string) bool { return strings.HasPrefix(name, roomPrefix) }
 
+// Access applies the access policy.
+type Access interface {
+	// Check returns a protocol error unless a user may do an action. It does not block, but may take a room's lock.
+	Check(who caller.Viewer, seat caller.Seat, action policy.Action, on caller.Target) error
+	// Watch has f called whenever a result of Check may have changed. f must not block.
+	Watch(f func())
+}
+
 // Config holds the dependencies of a Service.
 type Config struct {
 	// HasBlocked reports whether a user has blocked another. It must not block.
 	HasBlocked func(user, other string) bool
 
-	Hub *online.Hub
+	Access Access
+	Hub    *online.Hub
 	// Join adds a seat to a room, or renegotiates its media if it is there already. It waits for the room's owner node
 	// or until ctx ends, and calls j.Reply before it succeeds.
 	Join func(ctx context.Context, seat *live.Seat, room string, j live.JoinRequest) (entered bool, err error)
@@ -94,6 +104,9 @@ func New(ctx context.Context, cfg Config) *Service {
 	s.retries = online.Subscribe(cfg.Hub, kindRetry, s.onRetry)
 	s.events = online.Subscribe(cfg.Hub, kindAside, s.onEvent)
 	s.indicators = online.Subscribe(cfg.Hub, kindWhispering, s.onIndicator)
+	stale := make(chan struct{}, 1)
+	cfg.Access.Watch(func() { task.Wake(stale) })
+	cfg.Tasks.Loop(ctx, func() { s.recheckLoop(ctx, stale) })
 	cfg.Tasks.Loop(ctx, func() { task.Every(ctx, inviteInterval, s.watch) })
 	return s
 }
@@ -211,8 +224,9 @@ func (s *Service) sendUpdates(w *whisper) {
 	s.mu.Unlock()
 	for _, m := range members {
 		slots, outsiders := m.slots(present), m.hasOutsiders(present)
+		denial := m.askPolicy()
 		s.mu.Lock()
-		m.outsiders = outsiders
+		m.outsiders, m.denial = outsiders, denial
 		s.enforce(m)
 		if grown && m.announced { // the newcomer's node may have missed it
 			s.publishSpeaking(m)

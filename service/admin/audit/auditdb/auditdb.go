@@ -73,10 +73,15 @@ func Add(ctx context.Context, db *storage.DB, events ...Event) error {
 type Query struct {
 	Before int64  // an ID
 	Action string // or its group
-	User   string // as the actor or the target
+	User   string // as the actor, the target, or in a list of users
 	Room   string
 	Limit  int
 }
+
+// listsUser is the SQL condition for an entry whose details list the user $. Unlike LIKE, replace has no wildcards, and
+// respects case in both databases.
+const listsUser = `l.action IN ('server.group_created', 'server.group_changed', 'room.moved_users',
+	'conversation.members_removed') AND length(replace(replace(l.details, ']', ','), '"' || $ || '",', '')) < length(l.details)`
 
 // List returns entries, newest first.
 func List(ctx context.Context, db *storage.DB, filter Query) (entries []Entry, err error) {
@@ -89,7 +94,7 @@ func List(ctx context.Context, db *storage.DB, filter Query) (entries []Entry, e
 	}
 	where(filter.Before > 0, `l.id < $`, filter.Before)
 	where(filter.Action != "", `substr(l.action || '.', 1, length(CAST($ AS TEXT))) = $`, filter.Action+".")
-	where(filter.User != "", `(l.actor = $ OR l.target = $)`, filter.User)
+	where(filter.User != "", `(l.actor = $ OR l.target = $ OR `+listsUser+`)`, filter.User)
 	where(filter.Room != "", `l.room = $`, filter.Room)
 	query := `SELECT l.id, l.at, l.action, l.actor, l.address, l.target, l.room, l.details, COALESCE(a.name, ''), COALESCE(t.name, '')
 		FROM audit_log l LEFT JOIN people a ON a.id = l.actor LEFT JOIN people t ON t.id = l.target

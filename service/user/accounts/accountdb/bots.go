@@ -95,7 +95,10 @@ func (s *Store) RemoveBot(ctx context.Context, user string) error {
 		if !a.IsBot() {
 			return ErrNotFound
 		}
-		_, err = q.ExecContext(ctx, `DELETE FROM accounts WHERE person = $1`, a.key)
+		if _, err := q.ExecContext(ctx, `DELETE FROM accounts WHERE person = $1`, a.key); err != nil {
+			return err
+		}
+		_, err = q.ExecContext(ctx, `UPDATE people SET seen_at = 0 WHERE key = $1`, a.key) // see person.Erased
 		return err
 	}))
 }

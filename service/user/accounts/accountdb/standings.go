@@ -17,8 +17,13 @@ type Standing struct {
 	RevokedAt int64 // see [Account]
 }
 
-// Standing returns the account's standing. That of the zero Account is inactive.
-func (a Account) Standing() Standing { return Standing{a.Role.Rank(), a.State == Active, a.RevokedAt} }
+// Standing returns the account's standing. That of the zero Account is zero.
+func (a Account) Standing() Standing {
+	if a.User == "" {
+		return Standing{}
+	}
+	return Standing{a.Role.Rank(), a.State == Active, a.RevokedAt}
+}
 
 // Standings returns the standing of every account, by user ID.
 func (s *Store) Standings(ctx context.Context) (all map[string]Standing, err error) {

@@ -2701,7 +2701,7 @@ export interface Methods {
       readonly before?: number | null;
       /** An action such as `sign_in.failed`, or a group such as `sign_in`. */
       readonly action?: string | null;
-      /** A user ID, as the actor or the target. */
+      /** A user ID, as the actor, the target, or one of several users whom the action concerns. */
       readonly user?: string | null;
       readonly room?: string | null;
     };
@@ -3215,7 +3215,7 @@ export interface Methods {
     readonly params: object;
     readonly result: TimeoutsResult;
   };
-  /** Returns all groups. It requires an account, or a token with `list`. */
+  /** Returns all groups. It requires an account, or a token with `list` or `admin`. */
   readonly groups: {
     readonly params: object;
     readonly result: GroupsResult;
@@ -3231,7 +3231,7 @@ export interface Methods {
   /** Creates a group. It is for server moderators. */
   readonly make_group: {
     readonly params: {
-      /** Up to 64 characters, and unique regardless of case. */
+      /** Up to 64 characters, and unique regardless of case and spacing. */
       readonly name: string;
       /** A value of the OIDC role claim. Its users become members. */
       readonly oidc?: string | null;
@@ -3269,7 +3269,10 @@ export interface Methods {
     };
     readonly result: object;
   };
-  /** Creates the caller's remote-control token, and revokes any earlier one. */
+  /**
+   * Creates the caller's remote-control token, and revokes any earlier one. A new password revokes
+   * it too.
+   */
   readonly make_remote_token: {
     readonly params: object;
     readonly result: RemoteTokenResult;
