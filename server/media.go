@@ -25,9 +25,6 @@ type speechArea struct {
 
 func newSpeech(b *base) speechArea {
 	levels := b.sources.levels
-	if levels[policy.TranscriptionSetting] == nil { // the setting is stored with the accounts, if there are any
-		levels[policy.TranscriptionSetting] = func(string) policy.Level { return policy.Everyone }
-	}
 	levels[policy.GuestTranscriptionSetting] = func(string) policy.Level {
 		return min(levels[policy.TranscriptionSetting](""), policy.MembersOnly)
 	}

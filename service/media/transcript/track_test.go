@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/internal/quota"
 	"hubbub/service/chat/files/filedb"
 	"hubbub/service/media/caption/stt"
 	"hubbub/service/media/caption/utterance"
@@ -19,13 +20,15 @@ type fakeFiles struct {
 	err error
 }
 
-func (f fakeFiles) Get(context.Context, string) (filedb.Stored, error) { return filedb.Stored{}, f.err }
+func (f fakeFiles) Get(context.Context, string) (filedb.Stored, error) {
+	return filedb.Stored{Owner: "ada"}, f.err
+}
 
 func TestAudioOfDeletedRecordingIsNotSent(t *testing.T) {
 	t.Parallel()
 	run := jobRun{Config: Config{
 		Files: fakeFiles{err: filedb.ErrNotFound},
-		Transcribe: func(context.Context, []int16) (string, error) {
+		Transcribe: func(context.Context, quota.Key, []int16) (string, error) {
 			t.Error("audio was sent")
 			return "", nil
 		},
@@ -39,11 +42,24 @@ func TestOnlyFewRejectedUtterancesAreSkipped(t *testing.T) {
 		refusal := &stt.ResponseError{Status: status}
 		run := jobRun{Config: Config{
 			Files:      fakeFiles{},
-			Transcribe: func(context.Context, []int16) (string, error) { return "", refusal },
+			Transcribe: func(context.Context, quota.Key, []int16) (string, error) { return "", refusal },
 		}}
 		for range skipped {
 			require.NoError(t, run.add(t.Context(), utterance.Utterance{}))
 		}
 		require.ErrorIs(t, run.add(t.Context(), utterance.Utterance{}), refusal)
 	}
+}
+
+func TestUtteranceBeyondTheStartersQuotaIsNotSkipped(t *testing.T) {
+	t.Parallel()
+	spent := new(stt.QuotaError)
+	run := jobRun{Config: Config{
+		Files: fakeFiles{},
+		Transcribe: func(_ context.Context, key quota.Key, _ []int16) (string, error) {
+			require.Equal(t, quota.Key{User: "ada"}, key)
+			return "", spent
+		},
+	}}
+	require.ErrorIs(t, run.add(t.Context(), utterance.Utterance{}), spent)
 }

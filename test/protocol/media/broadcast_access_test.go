@@ -77,11 +77,6 @@ func TestKeysAndLinksHaveTheRightsOfTheirIssuer(t *testing.T) {
 	setRole := func(role string) func(club, *testclient.Person) {
 		return func(c club, host *testclient.Person) { scenario.SetRole(c.owner, tea, host.User(), role) }
 	}
-	setState := func(state string) func(club, *testclient.Person) {
-		return func(c club, host *testclient.Person) {
-			c.owner.MustCall("change_person", object{"user": host.User(), "state": state}, nil)
-		}
-	}
 	for name, tc := range map[string]struct {
 		restrict, lift func(club, *testclient.Person)
 	}{
@@ -89,7 +84,6 @@ func TestKeysAndLinksHaveTheRightsOfTheirIssuer(t *testing.T) {
 		"timeout":     {timeOut(time.Hour), timeOut(0)},
 		"demotion":    {setRole("speaker"), setRole("host")},
 		"ban":         {moderate("ban"), setRole("host")},
-		"disabled":    {setState("disabled"), setState("active")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
@@ -125,6 +119,17 @@ func TestNewPasswordRevokesStreamKeys(t *testing.T) {
 	assert.Equal(t, http.StatusUnauthorized, streamStatus(t, c.Endpoint, key.Token))
 	assert.Equal(t, http.StatusOK, get(t, c.Endpoint, tea, link).status)
 	assert.Equal(t, http.StatusUnsupportedMediaType, streamStatus(t, c.Endpoint, streamKey(host).Token))
+}
+
+func TestDisablingAnAccountEndsItsKeysAndLinks(t *testing.T) {
+	t.Parallel()
+	c := newClub(t, inprocess.Start(t, scenario.TokensAndGuests))
+	host := c.cohost(t)
+	key, link := streamKey(host), setLink(host, true)
+	wait.Until(t, "the next millisecond", func() bool { return time.Now().UnixMilli() > key.Key.CreatedAt })
+	c.owner.MustCall("change_person", object{"user": host.User(), "state": "disabled"}, nil)
+	assert.Equal(t, http.StatusUnauthorized, streamStatus(t, c.Endpoint, key.Token))
+	assert.Equal(t, http.StatusForbidden, get(t, c.Endpoint, tea, link).status)
 }
 
 func TestAnotherHostReplacesASuspendedLink(t *testing.T) {

@@ -19,10 +19,11 @@ func wantProblemCause(p *testclient.Person, cause string) {
 		func(e client.CaptionProblem) bool { return e.Problem == "failed" && e.Cause == cause })
 }
 
-func TestNewServerTranscribesOnlyForMembers(t *testing.T) {
+func TestOnlyPermittedReadersCauseTranscription(t *testing.T) {
 	inprocess.Test(t, withEngine(new(fakestt.Engine)), func(t *testing.T, s *inprocess.Server) {
 		c := newClub(t, s)
 		set := func(who string) { c.owner.MustCall("change_server", object{"transcription": who}, nil) }
+		set("members")
 		guest := s.Guest(t, "Gus").In(tea)
 		c.owner.MustCall("moderate", object{"room": tea, "user": guest.User(), "action": "role", "role": "host"}, nil)
 		setCaptions(guest, true)
