@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"hubbub/internal/policy"
 )
 
 func TestUnknownParametersAreNamed(t *testing.T) {
 	t.Parallel()
-	m := Declare[struct{}, orderParams]("order", namesOf)
+	m := Declare[struct{}, orderParams]("order", policy.Attend, namesOf)
 	for _, params := range []string{``, `[]`, `{}`, `{"cup":"small","lumps":null,"free":{"other":1}}`} {
 		require.Empty(t, m.Warnings(json.RawMessage(params)), params)
 	}

@@ -31,7 +31,10 @@ var accountRules = []Rule{
 	// An API key has signed the token that makes such a user a moderator.
 	{Action: BanModerators, Verb: "ban a token user who is a moderator", Kinds: Administrators, Rank: Owner, Keys: true},
 	{Action: ManageServer, Verb: "change server roles and settings, and reset passwords", Kinds: Accounts, Rank: Owner},
-	{Action: SetServerRules, Verb: "set who may create rooms and transcribe", Kinds: Administrators, Rank: Owner, Keys: true},
+	{
+		Action: SetServerRules, Verb: "set who may create rooms and transcribe", Kinds: Administrators, Rank: Owner,
+		Keys: true,
+	},
 	{Action: InspectServer, Verb: "see the server's status and audit log", Kinds: Administrators, Rank: Owner, Keys: true},
 	{Action: HandleUserData, Verb: "export or erase another user's data", Kinds: APIKey},
 }

@@ -104,8 +104,10 @@ type Seen struct {
 	At time.Time
 }
 
-// isErased is the SQL condition for a user who was deleted, or is being erased. Their row stays while others refer to it.
-const isErased = `(seen_at = 0 OR name = '' AND guest = 1 OR EXISTS (SELECT 1 FROM forgotten f WHERE f.person = people.key))`
+// isErased is the SQL condition for a user who was deleted, or is being erased. Their row stays while others
+// refer to it.
+const isErased = `(seen_at = 0 OR name = '' AND guest = 1
+	OR EXISTS (SELECT 1 FROM forgotten f WHERE f.person = people.key))`
 
 // Erased returns those of ids that belong to deleted users.
 func Erased(ctx context.Context, q storage.Querier, ids []string) (erased []string, err error) {

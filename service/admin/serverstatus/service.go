@@ -95,7 +95,8 @@ func (s *Service) authorized(ctx context.Context, c caller.Caller, f func() (any
 		ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 		defer cancel()
 		err := s.cfg.Confirm(ctx, c, policy.InspectServer)
-		if refusal, is := errors.AsType[*wire.Error](err); err != nil && (!is || refusal.Code != http.StatusServiceUnavailable) {
+		refusal, is := errors.AsType[*wire.Error](err)
+		if outage := is && refusal.Code == http.StatusServiceUnavailable; err != nil && !outage {
 			return nil, err
 		}
 		return f()

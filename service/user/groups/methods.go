@@ -234,8 +234,8 @@ func (s *Service) remove(ctx context.Context, c caller.Caller, in groupParams) (
 		return nil, err
 	}
 	return func() (any, error) {
-		// The group's other records go with this one.
-		if err := s.cfg.Records.Write(ctx, netip.Prefix{}, records.Record{Kind: kindName, Owner: keyOf(in.Group)}); err != nil {
+		name := records.Record{Kind: kindName, Owner: keyOf(in.Group)} // the group's other records go with it
+		if err := s.cfg.Records.Write(ctx, netip.Prefix{}, name); err != nil {
 			return nil, err
 		}
 		s.cfg.Log.Info("group removed", "group", in.Group, "by", c.User.ID)

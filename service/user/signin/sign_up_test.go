@@ -10,14 +10,16 @@ import (
 	"hubbub/service/user/accounts/accounthttp"
 )
 
-// policy is an account core with a sign-up policy.
-type policy struct {
+// fixedSettings is an account core with a sign-up policy.
+type fixedSettings struct {
 	Accounts
 
 	registration string
 }
 
-func (p policy) Settings() accounts.Settings { return accounts.Settings{Registration: p.registration} }
+func (p fixedSettings) Settings() accounts.Settings {
+	return accounts.Settings{Registration: p.registration}
+}
 
 func TestSignUpPolicyWithoutInvitation(t *testing.T) {
 	t.Parallel()
@@ -28,7 +30,7 @@ func TestSignUpPolicyWithoutInvitation(t *testing.T) {
 		accounts.RegistrationClosed:  "",
 		"of a later release":         "",
 	} {
-		s := New(Config{Accounts: policy{registration: registration}})
+		s := New(Config{Accounts: fixedSettings{registration: registration}})
 		state, err := s.CheckSignUp(t.Context(), new(accounthttp.Request), "")
 		assert.Equal(t, want, state, registration)
 		assert.Equal(t, want == "", err != nil, registration)

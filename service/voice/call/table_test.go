@@ -19,6 +19,7 @@ import (
 	"hubbub/cluster/node"
 	"hubbub/cluster/sharedstore"
 	"hubbub/test/tasks"
+	"hubbub/test/testaccess"
 )
 
 // Call events from several nodes arrive reordered and duplicated. The reported states must only advance, and end with
@@ -136,7 +137,8 @@ func TestEarlyConnectDoesNotSuppressCallAnnouncement(t *testing.T) {
 		hub := online.NewHub(ctx,
 			online.Config{Nodes: cluster.Standalone(node.Process{Name: "test"}), Tasks: all, Log: log})
 		calls := New(ctx, Config{
-			Hub: hub, Store: shared, Grace: time.Minute, Clear: func(string) {}, Tasks: all,
+			Access: testaccess.Guard(),
+			Hub:    hub, Store: shared, Grace: time.Minute, Clear: func(string) {}, Tasks: all,
 			Counts: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "calls"}, []string{"state"}), Log: log,
 		})
 		connect := func(user string) (notified *frameCounter, found int) {

@@ -160,7 +160,8 @@ func TestNewServerReservesRoomCreation(t *testing.T) {
 	inprocess.TestNew(t, scenario.TokensAndGuests, func(t *testing.T, node *inprocess.Server) {
 		s := own(t, node)
 		ben := s.Reader(t, "ben")
-		require.Equal(t, []string{"moderators", "members"}, []string{ben.Hello.Home.RoomCreation, ben.Hello.Home.Transcription})
+		require.Equal(t, "moderators", ben.Hello.Home.RoomCreation)
+		require.Equal(t, "members", ben.Hello.Home.Transcription)
 		require.Equal(t, 403, ben.ErrorCode("make_room", object{"name": "tea"}))
 		testclient.WantError(t, s.key().Call(t.Context(), "change_server", object{"name": "Mine"}, nil), 403)
 		require.NoError(t, s.key().Call(t.Context(), "change_server", object{"roomCreation": "members"}, nil))

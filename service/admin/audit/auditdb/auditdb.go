@@ -81,7 +81,8 @@ type Query struct {
 // listsUser is the SQL condition for an entry whose details list the user $. Unlike LIKE, replace has no wildcards, and
 // respects case in both databases.
 const listsUser = `l.action IN ('server.group_created', 'server.group_changed', 'room.moved_users',
-	'conversation.members_removed') AND length(replace(replace(l.details, ']', ','), '"' || $ || '",', '')) < length(l.details)`
+	'conversation.members_removed')
+	AND length(replace(replace(l.details, ']', ','), '"' || $ || '",', '')) < length(l.details)`
 
 // List returns entries, newest first.
 func List(ctx context.Context, db *storage.DB, filter Query) (entries []Entry, err error) {
