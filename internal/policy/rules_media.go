@@ -74,10 +74,7 @@ var mediaRules = []Rule{
 	},
 	{Action: Stream, Verb: "stream into this room", Kinds: Members, Role: Speaker},
 	{Action: UnmuteStream, Verb: "unmute a stream", Kinds: Users, Role: Host},
-	{
-		Action: UseSession, Verb: "update or end a WHIP or WHEP session by its URL", Kinds: Anyone,
-		Despite: ^Restriction(0),
-	},
+	{Action: UseSession, Verb: "update or end a WHIP or WHEP session by its URL", Kinds: Anyone, Despite: Timeout},
 
 	// A player with an access token needs Listen, and one of the other two unless the listen link is on.
 	{
