@@ -94,7 +94,6 @@ func (s *Service) loadSettings(ctx context.Context) error {
 		values[accountdb.SigningKey], err = s.store.SetOnce(ctx, accountdb.SigningKey, NewSecret())
 	}
 	if err != nil {
-		s.IsUnavailable(err)
 		return err
 	}
 	loaded := &storedSettings{Settings: s.settingsOf(values)}

@@ -8,7 +8,6 @@ import (
 
 	"hubbub/api/access"
 	"hubbub/api/identity"
-	"hubbub/internal/policy"
 	"hubbub/internal/task"
 	"hubbub/service/user/accounts/accountdb"
 )
@@ -94,18 +93,6 @@ func (s *Service) Standing(user string) (_ access.Account, known bool) {
 		account.PasswordChanged = time.UnixMilli(standing.RevokedAt)
 	}
 	return account, known
-}
-
-// HasOwner reports whether an active owner exists. It does not block.
-func (s *Service) HasOwner() bool {
-	s.standings.mu.RLock()
-	defer s.standings.mu.RUnlock()
-	for _, entry := range s.standings.byUser {
-		if entry.Active && entry.Rank == policy.Owner {
-			return true
-		}
-	}
-	return s.standings.complete == 0
 }
 
 // setStanding stores the result of a read of an account, which is the zero Account if there is none.

@@ -4,6 +4,7 @@ package home
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"log/slog"
 	"net/http"
@@ -25,14 +26,14 @@ import (
 type Accounts interface {
 	// Settings returns the server-wide settings. It does not block.
 	Settings() accounts.Settings
+	// Key is empty until the settings have been read. It does not block.
+	Key() accounts.Key
 	// AccountOf returns the account of a signed-in caller. It blocks briefly if the device is not cached.
 	AccountOf(ctx context.Context, who identity.Identity) accountdb.Account
 	// Confirmed returns a continuation that checks an action again with the caller's stored role, and then runs f.
 	Confirmed(
 		ctx context.Context, c caller.Caller, action policy.Action, f func(context.Context) (any, error),
 	) caller.Continuation
-	// HasOwner reports whether an active owner exists. It does not block.
-	HasOwner() bool
 	// Publish applies an event on all nodes. It blocks for at most [accounts.PublishTimeout] on other nodes.
 	Publish(ctx context.Context, event accounts.Event)
 }
@@ -80,7 +81,17 @@ func (s *Service) Module() module.Module {
 		},
 		Routes: accounthttp.Specs(routes),
 		Mount:  func(mux *caller.Mux) { s.cfg.Mount(mux, routes...) },
+		Hooks:  module.Hooks{Request: s.awaitSettings},
 	}
+}
+
+// awaitSettings reports the outage to make_room on a node that has not read `roomCreation` yet, where the policy would
+// refuse it by the default.
+func (s *Service) awaitSettings(_ caller.Caller, method string, _ json.RawMessage) (succeeded func(any), _ error) {
+	if method == "make_room" && len(s.cfg.Accounts.Key()) == 0 {
+		return nil, wire.Unavailable("database unavailable")
+	}
+	return nil, nil
 }
 
 // Home returns the server information for a caller. origin is empty for non-browser clients.
@@ -162,7 +173,11 @@ func (s *Service) changeServer(ctx context.Context, c caller.Caller, in serverPa
 	}
 	action := cmp.Or(in.Escalation(c), policy.SetServerRules)
 	return s.cfg.Accounts.Confirmed(ctx, c, action, func(ctx context.Context) (any, error) {
-		if s.cfg.Accounts.HasOwner() {
+		owned, err := s.store.HasOwner(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if owned {
 			if err := c.May(action, caller.Target{DecidedBy: policy.Owner}); err != nil {
 				return nil, err
 			}

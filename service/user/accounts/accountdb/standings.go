@@ -40,6 +40,14 @@ func (s *Store) Standings(ctx context.Context) (all map[string]Standing, err err
 	return all, wrap("list account standings", err)
 }
 
+// HasOwner reports whether the server has an owner.
+func (s *Store) HasOwner(ctx context.Context) (owned bool, err error) {
+	err = s.db.Read(ctx, func(q storage.Querier) error {
+		return q.QueryRowContext(ctx, `SELECT EXISTS (SELECT 1 FROM accounts WHERE role = $1)`, Owner).Scan(&owned)
+	})
+	return owned, wrap("find an owner", err)
+}
+
 // revoke advances an account's RevokedAt and returns it. It grows with each call, whatever the nodes' clocks say.
 func revoke(ctx context.Context, q storage.Querier, user string) (at int64, err error) {
 	err = q.QueryRowContext(ctx, `
