@@ -24,7 +24,7 @@ var unaudited = []string{
 	"accounts", "audit_log", "banned_users", "bots", "broadcast_settings", "group_members", "groups", "inspect_room",
 	"links", "live_rooms", "people", "reports", "room_log", "room_people", "server_status", "timeouts", "users",
 	// What they escalate to needs no rank.
-	"open_conversation", "update",
+	"open_conversation", "send_caption", "update",
 }
 
 func TestAdministrativeMethodsAreAudited(t *testing.T) {
