@@ -103,7 +103,9 @@ func setLevels(b *base, settings func() accounts.Settings) {
 	b.sources.levels[policy.CreationSetting] = func(string) policy.Level {
 		return accounts.LevelOf(settings().RoomCreation)
 	}
-	b.sources.levels["transcription"] = func(string) policy.Level { return accounts.LevelOf(settings().Transcription) }
+	b.sources.levels[policy.TranscriptionSetting] = func(string) policy.Level {
+		return accounts.LevelOf(settings().Transcription)
+	}
 }
 
 // devices implements [signaling.Accounts].

@@ -6,10 +6,12 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"hubbub/api/access"
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/room"
+	"hubbub/test/testaccess"
 )
 
 // fakeSeat is a session in a room.
@@ -76,5 +78,34 @@ func TestSenderStaysWhileAllowedToWhisper(t *testing.T) {
 			own:  room.Participant{User: "ada", Role: tc.role},
 		}
 		assert.Equal(t, tc.want, sender.mayStay(), name)
+	}
+}
+
+func (fakeSeat) Participant() (room.Participant, error) {
+	return room.Participant{Role: room.Speaker}, nil
+}
+
+func TestAccessPolicyEndsARunningWhisper(t *testing.T) {
+	t.Parallel()
+	ada := identity.Member(identity.User{ID: "ada"}, "", false)
+	for name, change := range map[string]func(*access.Facts){
+		"unchanged": func(*access.Facts) {},
+		"timeout": func(f *access.Facts) {
+			f.Timeout = func(caller.Viewer) access.Timeout { return access.Timeout{Until: 1} }
+		},
+		"the sender blocks": func(f *access.Facts) { f.HasBlocked = func(user, _ string) bool { return user == "ada" } },
+	} {
+		sender := member{
+			service: newPolicy(),
+			whisper: newWhisper("w", ada.User, []string{"ben"}, "session", scope{}),
+			client: &online.Client{
+				Session: "session", Seat: fakeSeat{room: "tea"}, Identify: func() identity.Identity { return ada },
+			},
+			room: "tea",
+			own:  room.Participant{User: "ada", Role: room.Speaker},
+		}
+		sender.service.Access = testaccess.Guard(change)
+		sender.denial = sender.askPolicy()
+		assert.Equal(t, name == "unchanged", sender.mayStay(), name)
 	}
 }
