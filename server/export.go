@@ -31,6 +31,7 @@ func userData(users userArea, rooms roomArea, chat chatArea, voice voiceArea, me
 		{Name: "reports", Export: chat.reports.Export, Erase: chat.reports.EraseUser},
 		{Name: "sounds", Export: voice.sounds.Export, Erase: voice.sounds.Forget},
 	}
+	providers = append(providers, media.userData(users)...)
 	if chat.files != nil {
 		providers = append(providers, chat.exportedFiles())
 	}
