@@ -72,7 +72,8 @@ func (rooms roomArea) standing(name string, who caller.Viewer) access.Standing {
 	if decided.Banned {
 		standing.Restrictions |= policy.RoomBan
 	}
-	if standing.Demoted = decided.Demoted; decided.Demoted {
+	standing.Demoted = decided.Demoted || decided.Role == room.Speaker
+	if decided.Demoted {
 		standing.Role = min(standing.Role, policy.Listener)
 	}
 	return standing

@@ -68,8 +68,8 @@ func newGreeter(b *base, users userArea, rooms roomArea, voice voiceArea, accoun
 		Hub:            b.hub,
 		Privacy:        users.privacy,
 		HasRemoteToken: voice.remote.HasToken,
-		TimeoutUntil: func(c *online.Client) int64 {
-			return timeouts.Of(users.records, c.User, c.Network.String(), c.Identify().Since).Until
+		Timeout: func(c *online.Client) access.Timeout {
+			return timeouts.Of(users.records, c.User, c.Network.String(), c.Identify().Since)
 		},
 	})
 	b.back.remoteChanged.subscribe(state.Notify)

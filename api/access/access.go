@@ -54,7 +54,7 @@ type Standing struct {
 	// Role is what the user joins as, by their token and the room's stored rules.
 	Role         policy.Role
 	Restrictions policy.Restriction
-	// Demoted means that a host of an ephemeral room has made the user a listener.
+	// Demoted means that the user is a listener by a decision in an ephemeral room, or is in it and no host.
 	Demoted bool
 	// HostIssuers are those who gave the user the host role, or passed it on to them.
 	HostIssuers []string
@@ -242,6 +242,8 @@ func (c *Checker) actorOf(who identity.Identity) policy.Actor {
 		// A session's grants follow a change of role a moment later.
 		if account, _ := c.facts.Account(who.User.ID); account.Active {
 			a.Rank = account.Rank
+		} else if account.Rank != 0 {
+			a.Restrictions |= policy.ServerBan
 		}
 	}
 	return a

@@ -7,10 +7,11 @@ import (
 
 // UserState is the user's own status and restrictions. It is in [ConnectResult], and the params of user_state.
 type UserState struct {
-	Status       string `json:"status"` // "online", "idle", "dnd"
-	Blocked      []User `json:"blocked"`
-	TimeoutUntil int64  `json:"timeoutUntil"` // Unix milliseconds; 0: no timeout
-	RemoteToken  bool   `json:"remoteToken"`  // the user has a remote-control token
+	Status        string `json:"status"` // "online", "idle", "dnd"
+	Blocked       []User `json:"blocked"`
+	TimeoutUntil  int64  `json:"timeoutUntil"` // Unix milliseconds; 0: no timeout
+	TimeoutReason string `json:"timeoutReason"`
+	RemoteToken   bool   `json:"remoteToken"` // the user has a remote-control token
 }
 
 // Block stops a user's calls, private messages, voice whispers, notifications and audio.
@@ -30,8 +31,9 @@ func (c *Client) SetStatus(ctx context.Context, status string) error {
 
 // Timeout is a user who may not speak or write for a time.
 type Timeout struct {
-	User  User  `json:"user"`
-	Until int64 `json:"until"` // Unix milliseconds
+	User   User   `json:"user"`
+	Until  int64  `json:"until"` // Unix milliseconds
+	Reason string `json:"reason"`
 }
 
 // SetTimeout bars a user from speaking and writing for a duration; 0 ends that. It requires a server moderator.

@@ -3,6 +3,7 @@ package audit
 import (
 	"cmp"
 	"encoding/json"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -76,7 +77,9 @@ func (l *Log) prepare(
 		Room:    text("room"),
 		Details: make(map[string]any),
 	}}
-	if c.Grants.Admin {
+	if p.anonymous {
+		p.Actor, p.Address, p.Target = "", netip.Addr{}, ""
+	} else if c.Grants.Admin {
 		p.Class = auditdb.Admin
 	}
 	if method == "make_room" {

@@ -3,14 +3,15 @@ package audit
 // auditRule turns a successful request into an entry of the audit log. The params `user` and `room` become its target
 // and room.
 type auditRule struct {
-	action  string
-	when    string // a param that must be given, and be neither false nor []; empty: always
-	details string // the params to record, separated by spaces; never secrets or messages
-	inRoom  bool   // without `room`, it applies to the caller's room
-	target  string // the path of the target's user ID in the result, as in "bot.id"
-	result  string // the path of a string in the result to record, under its first name
-	members bool   // its lists of users are recorded in full, so that `audit_log {user}` finds each
-	others  bool   // only if the target is not the caller
+	action    string
+	when      string // a param that must be given, and be neither false nor []; empty: always
+	details   string // the params to record, separated by spaces; never secrets or messages
+	inRoom    bool   // without `room`, it applies to the caller's room
+	target    string // the path of the target's user ID in the result, as in "bot.id"
+	result    string // the path of a string in the result to record, under its first name
+	members   bool   // its lists of users are recorded in full, so that `audit_log {user}` finds each
+	anonymous bool   // the entry names neither its actor nor its target, who may be the log's reader
+	others    bool   // only if the target is not the caller
 }
 
 // auditRules returns the rules by method. The first one that applies is used.
@@ -87,7 +88,7 @@ func auditRules() map[string][]auditRule {
 		},
 		"purge_messages":      {{action: "message.purged", details: "since"}},
 		"change_conversation": {{action: "conversation.members_removed", when: "remove", details: "conversation remove"}},
-		"report":              {{action: "report.created", details: "conversation seq reason", result: "id"}},
+		"report":              {{action: "report.created", anonymous: true, result: "id"}},
 		"resolve_report":      {{action: "report.resolved", details: "report outcome", target: "report.user.id"}},
 	}
 }

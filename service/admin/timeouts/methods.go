@@ -50,8 +50,6 @@ func (s *Service) set(ctx context.Context, c caller.Caller, in timeoutParams) (c
 	case ms != 0 && (ms < minDuration.Milliseconds() || ms > maxDuration.Milliseconds()):
 		return nil, wire.Invalid("duration is %d, must be 0 or %d to %d ms", ms, minDuration.Milliseconds(),
 			maxDuration.Milliseconds())
-	case ms != 0 && len(s.cfg.Records.All(kindUser)) >= maxActive:
-		return nil, wire.Conflict("%d users are in a timeout already", maxActive)
 	}
 	return func() (any, error) {
 		own := records.Record{Kind: kindUser, Owner: in.User}

@@ -31,7 +31,6 @@ const (
 
 	minDuration = time.Second
 	maxDuration = 28 * 24 * time.Hour
-	maxActive   = 5000
 	maxReason   = 200 // code points
 	// checkInterval is how often active timeouts are applied again, which also ends the expired ones.
 	checkInterval = time.Second

@@ -11,6 +11,7 @@ import (
 
 	"hubbub/api/caller"
 	"hubbub/api/online"
+	"hubbub/api/wire"
 	"hubbub/internal/quota"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/linkpreview"
@@ -129,7 +130,7 @@ func (s *Service) ServeLink(w http.ResponseWriter, r *http.Request, network neti
 		http.NotFound(w, r)
 		return
 	}
-	link, err := s.store.LinkImage(r.Context(), id, seq, r.PathValue("key"))
+	link, err := s.store.LinkImage(r.Context(), id, wire.Position(seq), r.PathValue("key"))
 	switch {
 	case errors.Is(err, postdb.ErrNotFound):
 		http.NotFound(w, r)

@@ -214,7 +214,7 @@ func (n *Notifier) dismiss(_ context.Context, who identity.Identity, r *http.Req
 	if err != nil {
 		return nil, wire.Invalid("seq is not a number")
 	}
-	n.acknowledge(who.Device, id, seq)
+	n.acknowledge(who.Device, id, wire.Position(seq))
 	return struct{}{}, nil
 }
 

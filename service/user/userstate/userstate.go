@@ -2,6 +2,7 @@
 package userstate
 
 import (
+	"hubbub/api/access"
 	"hubbub/api/identity"
 	"hubbub/api/module"
 	"hubbub/api/online"
@@ -22,8 +23,8 @@ type Config struct {
 	Privacy Privacy
 	// HasRemoteToken reports whether a user has a remote-control token.
 	HasRemoteToken func(user string) bool
-	// TimeoutUntil returns when a client's timeout ends in Unix milliseconds, or 0.
-	TimeoutUntil func(*online.Client) int64
+	// Timeout returns a client's timeout, or the zero value.
+	Timeout func(*online.Client) access.Timeout
 }
 
 // Service collects and sends the state. It is safe for concurrent use, and no method blocks.
@@ -48,6 +49,8 @@ type Object struct {
 	Blocked []identity.User `json:"blocked"`
 	// When their timeout ends, in Unix milliseconds.
 	TimeoutUntil int64 `json:"timeoutUntil,omitempty"`
+	// The moderator's reason for it, if they gave one.
+	TimeoutReason string `json:"timeoutReason,omitempty"`
 	// They have a remote-control token.
 	RemoteToken bool `json:"remoteToken,omitempty"`
 }
@@ -57,11 +60,13 @@ const noticeUserState wire.Notice[Object] = "user_state"
 
 // Of returns the state of a client's user.
 func (s *Service) Of(c *online.Client) Object {
+	timeout := s.cfg.Timeout(c)
 	return Object{
-		Status:       s.cfg.Privacy.Status(c.User),
-		Blocked:      s.cfg.Privacy.Blocked(c.User),
-		RemoteToken:  s.cfg.HasRemoteToken(c.User),
-		TimeoutUntil: s.cfg.TimeoutUntil(c),
+		Status:        s.cfg.Privacy.Status(c.User),
+		Blocked:       s.cfg.Privacy.Blocked(c.User),
+		RemoteToken:   s.cfg.HasRemoteToken(c.User),
+		TimeoutUntil:  timeout.Until,
+		TimeoutReason: timeout.Reason,
 	}
 }
 

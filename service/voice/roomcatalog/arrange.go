@@ -85,22 +85,17 @@ func setCategory(wanted *string, s *roomdb.Settings) error {
 	return nil
 }
 
-// foldCategory returns what identifies a category: case and the amount of white space do not count.
-func foldCategory(category string) string {
-	return strings.ToLower(strings.Join(strings.Fields(category), " "))
-}
-
 // resolveCategory replaces a room's wanted category, if given, by its existing spelling. Only server moderators may
 // create a category, or respell that of its only room.
 func (r *Rooms) resolveCategory(c caller.Caller, name string, wanted *string) error {
 	if wanted == nil || strings.TrimSpace(*wanted) == "" {
 		return nil
 	}
-	key := foldCategory(*wanted)
+	key := identity.NameKey(*wanted)
 	for _, e := range r.current.Load().byName {
 		counts := c.Grants.Admin && e.Name != name ||
 			!c.Grants.Admin && e.admits(Viewer{Identity: c.Identity, Network: c.QuotaKey.Network})
-		if counts && foldCategory(e.Category) == key {
+		if counts && identity.NameKey(e.Category) == key {
 			*wanted = e.Category
 			return nil
 		}
@@ -121,7 +116,7 @@ func (r *Rooms) resolveCategories(in arrangeParams) error {
 	}
 	spellings := make(map[string]string)
 	spell := func(category string) string {
-		key := foldCategory(category)
+		key := identity.NameKey(category)
 		if _, known := spellings[key]; !known {
 			spellings[key] = category
 		}

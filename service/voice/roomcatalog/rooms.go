@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"hubbub/api/caller"
-	"hubbub/api/identity"
 	"hubbub/api/records"
 	"hubbub/cluster/rpc"
 	"hubbub/internal/policy"
@@ -122,10 +121,4 @@ func (r *Rooms) Find(name string) (roomdb.Room, bool) {
 func (r *Rooms) NeedsInvitation(name string) bool {
 	e := r.current.Load().byName[name]
 	return e != nil && e.Enter != EnterLink
-}
-
-// MayModerate reports whether a user is a host of a persistent room or a server moderator. It does not block.
-func (r *Rooms) MayModerate(name string, who identity.Identity) bool {
-	e := r.current.Load().byName[name]
-	return e != nil && e.isModeratedBy(who)
 }

@@ -171,6 +171,7 @@ func TestTimeoutHasAReasonAndCoversGuestsOfTheAddress(t *testing.T) {
 		assert.Equal(t, 403, mod.ErrorCode("timeout", object{"user": "key:" + testclient.TestKey.ID, "duration": 60_000}))
 		mod.MustCall("timeout", object{"user": "troll", "duration": 600_000, "reason": " spam\nagain "}, nil)
 		require.ErrorContains(t, troll.Call(t.Context(), "chat", object{"text": "hi"}, nil), ": spam again")
+		testclient.Await(troll, "user_state", func(e client.UserState) bool { return e.TimeoutReason == "spam again" })
 		time.Sleep(claimSpread)
 		signedOut := home.Guest(t, "Troll").In("tea")
 		assert.Equal(t, 403, signedOut.ErrorCode("chat", object{"text": "hi"}))

@@ -10,6 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/caller"
+	"hubbub/api/module"
+	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/server"
 	"hubbub/service/admin/audit"
@@ -110,7 +112,9 @@ func TestAuditLogOfChatModeration(t *testing.T) {
 		}
 		assert.Equal(t, []string{"message.purged", "user.banned", "conversation.members_removed", "report.resolved"}, actions)
 		assert.Len(t, auditLog(owner, object{"action": "conversation"}), 1)
-		assert.Equal(t, "spam", auditLog(owner, object{"action": "report.created"})[0].Details["reason"])
+		created := auditLog(owner, object{"action": "report.created"})[0]
+		assert.Len(t, created.Details, 1)
+		assert.NotContains(t, string(wire.Encode(created)), owner.User(), "the log reveals the reporter")
 		assert.Equal(t, object{"slowMode": 30.0}, auditLog(owner, object{"action": "room.changed"})[0].Details)
 	})
 }

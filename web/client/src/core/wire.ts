@@ -1850,6 +1850,8 @@ export interface UserState {
   readonly blocked: readonly User[];
   /** When their timeout ends, in Unix milliseconds. */
   readonly timeoutUntil?: number;
+  /** The moderator's reason for it, if they gave one. */
+  readonly timeoutReason?: string;
   /** They have a remote-control token. */
   readonly remoteToken?: true;
 }
