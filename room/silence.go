@@ -75,7 +75,11 @@ func (r *Room) liftAbsentMute(now time.Time, o ModerationRequest) (events []Even
 	if mute.State == "" {
 		return nil, fmt.Errorf("lifting the server mute of %q: %w", o.TargetUser, ErrNotFound)
 	}
-	if err := cmp.Or(o.CheckNotOwn(o.TargetUser), o.CheckLift(mute.Rank)); err != nil || mute.State != StateServerMuted {
+	if err := cmp.Or(
+		o.CheckNotOwn(o.TargetUser),
+		o.CheckLift(mute.Rank),
+	); err != nil ||
+		mute.State != StateServerMuted {
 		return nil, err
 	}
 	origin := Rules{Decisions: r.mutes.all()}.OriginWith(mute)

@@ -45,7 +45,13 @@ func (s *Server) ownModules() []module.Module {
 			serve[negotiateResult]("negotiate", policy.Attend, negotiate, wire.NeedsConnection),
 			serve[struct{}]("set_mix", policy.Attend, setMix, wire.NeedsConnection),
 			serve[struct{}]("watch", policy.Attend, watch, wire.NeedsConnection),
-			serve[iceServersResult]("ice_servers", policy.Discover, iceServersAgain, wire.BeforeConnect, wire.NeedsConnection),
+			serve[iceServersResult](
+				"ice_servers",
+				policy.Discover,
+				iceServersAgain,
+				wire.BeforeConnect,
+				wire.NeedsConnection,
+			),
 		},
 	}}
 }

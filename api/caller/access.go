@@ -67,7 +67,11 @@ func gateOf[P any](action policy.Action) func(Caller, P) error {
 	wire.MustHaveRule(action)
 	var roomField []int
 	for _, field := range reflect.VisibleFields(reflect.TypeFor[P]()) {
-		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name == "room" && field.Type.Kind() == reflect.String {
+		if name, _, _ := strings.Cut(
+			field.Tag.Get("json"),
+			",",
+		); name == "room" &&
+			field.Type.Kind() == reflect.String {
 			roomField = field.Index
 		}
 	}

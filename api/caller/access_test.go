@@ -51,7 +51,12 @@ func TestRouteCannotSucceedWithoutAdmission(t *testing.T) {
 		w := httptest.NewRecorder()
 		caller.WithGuard(testaccess.Guard(), mux).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil))
 		assert.Equal(t, c.want, w.Code, name)
-		assert.Equal(t, c.want == http.StatusOK, strings.Contains(w.Body.String()+w.Header().Get("X-Name"), "secret"), name)
+		assert.Equal(
+			t,
+			c.want == http.StatusOK,
+			strings.Contains(w.Body.String()+w.Header().Get("X-Name"), "secret"),
+			name,
+		)
 	}
 }
 

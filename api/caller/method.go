@@ -30,7 +30,10 @@ type Method struct {
 // Serve declares a method handled by begin, which runs only if the access policy allows the action. The action's room is
 // the param `room`, or else the caller's; see also [Targeting] and [Escalating]. R is the result type.
 func Serve[R, P any](
-	name string, action policy.Action, begin func(context.Context, Caller, P) (Continuation, error), flags ...wire.Flags,
+	name string,
+	action policy.Action,
+	begin func(context.Context, Caller, P) (Continuation, error),
+	flags ...wire.Flags,
 ) Method {
 	read := permittedParams[P](action)
 	return Method{

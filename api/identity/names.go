@@ -55,7 +55,8 @@ func CheckTitle(field, s string) *wire.Error {
 // encodings do not count.
 func NameKey(name string) string {
 	visible := strings.Map(func(r rune) rune {
-		if unicode.In(r, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point) && !isTag(r) {
+		if unicode.In(r, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point) &&
+			!isTag(r) {
 			return -1
 		}
 		return r

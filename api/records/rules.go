@@ -139,7 +139,13 @@ func (t transaction) count(ctx context.Context, of scope) (n int, err error) {
 // put stores or deletes one record.
 func (t transaction) put(ctx context.Context, network string, r Record) error {
 	if r.Value == "" {
-		if err := t.remove(ctx, `kind = $3 AND owner = $4 AND subject = $5`, string(r.Kind), r.Owner, r.Subject); err != nil {
+		if err := t.remove(
+			ctx,
+			`kind = $3 AND owner = $4 AND subject = $5`,
+			string(r.Kind),
+			r.Owner,
+			r.Subject,
+		); err != nil {
 			return err
 		}
 		return t.removeChildren(ctx, r)
@@ -194,7 +200,12 @@ func (t transaction) checkUnique(ctx context.Context, r Record) error {
 	err := storage.Each(ctx, t, `SELECT owner, subject, value FROM records WHERE `+isLive, []any{string(r.Kind), t.now},
 		func(scan func(...any) error) error {
 			var other Record
-			if err := scan(&other.Owner, &other.Subject, &other.Value); err != nil || identity.NameKey(other.Value) != key {
+			if err := scan(
+				&other.Owner,
+				&other.Subject,
+				&other.Value,
+			); err != nil ||
+				identity.NameKey(other.Value) != key {
 				return err
 			}
 			taken, kept = true, kept || other.Owner == r.Owner && other.Subject == r.Subject

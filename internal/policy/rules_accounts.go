@@ -23,18 +23,36 @@ var accountRules = []Rule{
 	{Action: EditProfile, Verb: "change their profile", Kinds: Accounts},
 	// Opening the microphone also takes Speak.
 	{Action: ControlRemotely, Verb: "use a remote-control token", Kinds: Users, Despite: Timeout},
-	{Action: SearchUsers, Verb: "search for users and list groups", Kinds: Members, Grant: ListingUsers, Despite: Timeout},
+	{
+		Action:  SearchUsers,
+		Verb:    "search for users and list groups",
+		Kinds:   Members,
+		Grant:   ListingUsers,
+		Despite: Timeout,
+	},
 	{Action: ManageGroups, Verb: "manage groups", Kinds: Users, Rank: Moderator},
 	{Action: ManageAccounts, Verb: "manage accounts, bans and sign-up links", Kinds: Administrators, Rank: Moderator},
 	// Not for bots, so that a leaked bot token cannot create more.
 	{Action: ManageBots, Verb: "manage bots", Kinds: Account | APIKey, Rank: Moderator},
 	// An API key has signed the token that makes such a user a moderator.
-	{Action: BanModerators, Verb: "ban a token user who is a moderator", Kinds: Administrators, Rank: Owner, Keys: true},
+	{
+		Action: BanModerators,
+		Verb:   "ban a token user who is a moderator",
+		Kinds:  Administrators,
+		Rank:   Owner,
+		Keys:   true,
+	},
 	{Action: ManageServer, Verb: "change server roles and settings, and reset passwords", Kinds: Accounts, Rank: Owner},
 	{
 		Action: SetServerRules, Verb: "set who may create rooms and transcribe", Kinds: Administrators, Rank: Owner,
 		Keys: true,
 	},
-	{Action: InspectServer, Verb: "see the server's status and audit log", Kinds: Administrators, Rank: Owner, Keys: true},
+	{
+		Action: InspectServer,
+		Verb:   "see the server's status and audit log",
+		Kinds:  Administrators,
+		Rank:   Owner,
+		Keys:   true,
+	},
 	{Action: HandleUserData, Verb: "export or erase another user's data", Kinds: APIKey},
 }

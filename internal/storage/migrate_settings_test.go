@@ -14,8 +14,12 @@ import (
 func TestMigrationKeepsAUsedServerOpen(t *testing.T) {
 	withOldSchema(t, 110, func(t *testing.T, at storage.Location, old *storage.DB) {
 		database.Exec(t, old, `INSERT INTO settings (name, value) VALUES ('signing key', '00')`)
-		database.Exec(t, old, `INSERT INTO links (id, secret, kind, rooms, created_at) VALUES ('l', $1, 'invite', '[]', 1)`,
-			accountdb.Hash("secret"))
+		database.Exec(
+			t,
+			old,
+			`INSERT INTO links (id, secret, kind, rooms, created_at) VALUES ('l', $1, 'invite', '[]', 1)`,
+			accountdb.Hash("secret"),
+		)
 		require.NoError(t, old.Close())
 
 		store := accountdb.New(database.Open(t, at))

@@ -153,7 +153,12 @@ func (p Endpoint) LetMembersCreateRooms(t testing.TB) {
 	t.Helper()
 	backend := p.HTTPClient("")
 	backend.Key = TestKey.Flag()
-	if err := backend.Call(t.Context(), "change_server", map[string]string{"roomCreation": "members"}, nil); err != nil {
+	if err := backend.Call(
+		t.Context(),
+		"change_server",
+		map[string]string{"roomCreation": "members"},
+		nil,
+	); err != nil {
 		t.Fatal(err)
 	}
 }

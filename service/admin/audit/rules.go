@@ -36,7 +36,9 @@ func auditRules() map[string][]auditRule {
 		"erase_user": {{action: "user.erased"}},
 		"timeout":    {{action: "user.timeout", details: "duration reason"}},
 
-		"make_group":     {{action: "server.group_created", details: "name oidc add", result: "group.id", members: true}},
+		"make_group": {
+			{action: "server.group_created", details: "name oidc add", result: "group.id", members: true},
+		},
 		"change_group":   {{action: "server.group_changed", details: "group name oidc add remove", members: true}},
 		"remove_group":   {{action: "server.group_removed", details: "group"}},
 		"set_room_group": {{action: "room.role_changed", details: "group role"}},
@@ -86,10 +88,12 @@ func auditRules() map[string][]auditRule {
 		"delete": {
 			{action: "message.deleted", details: "conversation seq", target: "post.from.id", others: true},
 		},
-		"purge_messages":      {{action: "message.purged", details: "since"}},
-		"change_conversation": {{action: "conversation.members_removed", when: "remove", details: "conversation remove"}},
-		"report":              {{action: "report.created", anonymous: true, result: "id"}},
-		"resolve_report":      {{action: "report.resolved", details: "report outcome", target: "report.user.id"}},
+		"purge_messages": {{action: "message.purged", details: "since"}},
+		"change_conversation": {
+			{action: "conversation.members_removed", when: "remove", details: "conversation remove"},
+		},
+		"report":         {{action: "report.created", anonymous: true, result: "id"}},
+		"resolve_report": {{action: "report.resolved", details: "report outcome", target: "report.user.id"}},
 	}
 }
 

@@ -50,7 +50,15 @@ type Mutes interface {
 	// ServerMuted returns the user of a stored server mute and the rank behind it, or false. It does not block.
 	ServerMuted(name, user string) (live.Person, policy.Rank, bool)
 	// SaveServerMute stores or lifts a server mute, and waits for the database.
-	SaveServerMute(ctx context.Context, name string, by quota.Key, rank policy.Rank, target live.Person, muted bool, at time.Time) error
+	SaveServerMute(
+		ctx context.Context,
+		name string,
+		by quota.Key,
+		rank policy.Rank,
+		target live.Person,
+		muted bool,
+		at time.Time,
+	) error
 }
 
 // Quality knows the audio bitrate caps. Its methods do not block.

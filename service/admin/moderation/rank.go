@@ -32,7 +32,8 @@ func (s *Service) checkRanks(ctx context.Context, c caller.Request, in moderateP
 		if in.Action == room.SetRole {
 			on.DecidedBy = s.cfg.Catalog.DecidedBy(name, target.User, string(in.Role))
 		}
-		if in.Action != room.SetRole || in.Role == room.Listener || in.Role == room.Speaker && target.Role != room.Listener {
+		if in.Action != room.SetRole || in.Role == room.Listener ||
+			in.Role == room.Speaker && target.Role != room.Listener {
 			on.Rank = s.cfg.Ranks(ctx, target.User)[target.User]
 		}
 		if err := c.May(action, on); err != nil {

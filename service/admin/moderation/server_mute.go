@@ -52,7 +52,11 @@ func (s *Service) changeServerMute(
 			func(about live.Person, when time.Time) { target, at = about, when })
 		return target, at, err
 	}
-	if err := cmp.Or(o.CheckNotOwn(o.TargetUser), o.CheckLift(decidedBy), s.cfg.Catalog.MayChange(name, c.QuotaKey)); err != nil {
+	if err := cmp.Or(
+		o.CheckNotOwn(o.TargetUser),
+		o.CheckLift(decidedBy),
+		s.cfg.Catalog.MayChange(name, c.QuotaKey),
+	); err != nil {
 		return target, at, err
 	}
 	// The caller's authority is checked, so the request can take the same path from inside the room.

@@ -25,7 +25,12 @@ func (s *Service) noteAddress(c *online.Client, until int64) {
 	if !c.Network.IsValid() || c.Identify().Guest {
 		return
 	}
-	if _, known := s.cfg.Records.Get(kindAddress, c.Network.String(), c.User); !known && len(s.unsaved) < records.MaxTimeouts {
+	if _, known := s.cfg.Records.Get(
+		kindAddress,
+		c.Network.String(),
+		c.User,
+	); !known &&
+		len(s.unsaved) < records.MaxTimeouts {
 		s.unsaved = append(s.unsaved, records.Record{
 			Kind: kindAddress, Owner: c.Network.String(), Subject: c.User,
 			Value: strconv.FormatInt(time.Now().UnixMilli(), 10), Expires: until,

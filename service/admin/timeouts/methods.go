@@ -42,7 +42,11 @@ func (s *Service) set(ctx context.Context, c caller.Caller, in timeoutParams) (c
 	ms, reason := int64(in.Duration), strings.Join(strings.Fields(in.Reason), " ")
 	switch {
 	case utf8.RuneCountInString(reason) > maxReason:
-		return nil, wire.Invalid("reason has %d characters, must be at most %d", utf8.RuneCountInString(reason), maxReason)
+		return nil, wire.Invalid(
+			"reason has %d characters, must be at most %d",
+			utf8.RuneCountInString(reason),
+			maxReason,
+		)
 	case strings.ContainsFunc(reason, unicode.IsControl):
 		return nil, wire.Invalid("reason contains a control character")
 	case in.User == c.User.ID:
@@ -130,7 +134,10 @@ func (s *Service) list(_ context.Context, _ caller.Caller, _ struct{}) (caller.C
 	return func() (any, error) {
 		all := []timeoutObject{}
 		for _, r := range s.cfg.Records.All(kindUser) {
-			all = append(all, timeoutObject{identity.User{ID: r.Owner, Name: r.Value}, r.Expires, detailsOf(s.cfg.Records, r).Reason})
+			all = append(
+				all,
+				timeoutObject{identity.User{ID: r.Owner, Name: r.Value}, r.Expires, detailsOf(s.cfg.Records, r).Reason},
+			)
 		}
 		return timeoutsResult{all}, nil
 	}, nil

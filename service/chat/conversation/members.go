@@ -142,7 +142,12 @@ func (in changeParams) checkRemoval(by string) error {
 }
 
 // announceRemovals dismisses the notifications of those who were removed, and posts a system message about each.
-func (s *Service) announceRemovals(ctx context.Context, c caller.Caller, before, now postdb.Conversation, users []string) {
+func (s *Service) announceRemovals(
+	ctx context.Context,
+	c caller.Caller,
+	before, now postdb.Conversation,
+	users []string,
+) {
 	for _, removed := range before.People {
 		if !slices.Contains(users, removed.ID) {
 			continue

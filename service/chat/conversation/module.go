@@ -18,7 +18,13 @@ func (s *Service) Module(network func(*http.Request) netip.Prefix) module.Module
 	return module.Module{
 		Topic: "Conversations",
 		Methods: []caller.Method{
-			caller.Serve[conversationsResult]("conversations", policy.Read, s.list, wire.UsesDatabase, wire.LargeResponse),
+			caller.Serve[conversationsResult](
+				"conversations",
+				policy.Read,
+				s.list,
+				wire.UsesDatabase,
+				wire.LargeResponse,
+			),
 			caller.Serve[conversationResult]("open_conversation", policy.Read, s.open, wire.UsesDatabase),
 			caller.Serve[conversationResult]("change_conversation", policy.Read, s.change, wire.UsesDatabase),
 			caller.Serve[postsResult]("posts", policy.Read, s.read, wire.UsesDatabase, wire.LargeResponse),
@@ -46,9 +52,12 @@ func (s *Service) Module(network func(*http.Request) netip.Prefix) module.Module
 		},
 		Mount: func(mux *caller.Mux) {
 			// The key in the path is the credential.
-			mux.Handle(wire.PublicRoute("GET "+LinkPath+"{conversation}/{seq}/{key}"), func(w http.ResponseWriter, r *http.Request) {
-				s.ServeLink(w, r, network(r))
-			})
+			mux.Handle(
+				wire.PublicRoute("GET "+LinkPath+"{conversation}/{seq}/{key}"),
+				func(w http.ResponseWriter, r *http.Request) {
+					s.ServeLink(w, r, network(r))
+				},
+			)
 		},
 		Hooks: module.Hooks{
 			Connecting: func(ctx context.Context, c *online.Client) { s.RegisterUser(ctx, c.Identify(), c.Network) },

@@ -119,7 +119,11 @@ type (
 	content = []byte
 )
 
-func requestOf[Body, Response any](pattern string, action policy.Action, handle func(http.ResponseWriter, *http.Request) error) request {
+func requestOf[Body, Response any](
+	pattern string,
+	action policy.Action,
+	handle func(http.ResponseWriter, *http.Request) error,
+) request {
 	return request{wire.RouteOf[none, Body, Response](pattern, action, handle), handle}
 }
 

@@ -174,10 +174,22 @@ func (n *Notifier) acknowledge(device string, id postdb.ID, seq int) {
 // Endpoints returns the HTTP endpoints that the service worker uses to fetch and dismiss notifications.
 func (n *Notifier) Endpoints() []endpoint.Endpoint {
 	return []endpoint.Endpoint{
-		endpoint.Of[struct{}, conversation.Digest]("GET /v1/notifications/conversations/{id}", policy.UseAccount, n.showConversation),
-		endpoint.Of[dismissQuery, struct{}]("POST /v1/notifications/conversations/{id}/told", policy.UseAccount, n.dismiss),
+		endpoint.Of[struct{}, conversation.Digest](
+			"GET /v1/notifications/conversations/{id}",
+			policy.UseAccount,
+			n.showConversation,
+		),
+		endpoint.Of[dismissQuery, struct{}](
+			"POST /v1/notifications/conversations/{id}/told",
+			policy.UseAccount,
+			n.dismiss,
+		),
 		endpoint.Of[struct{}, call.Result]("GET /v1/notifications/calls/{id}", policy.UseAccount, n.showCall),
-		endpoint.Of[struct{}, call.Result]("POST /v1/notifications/calls/{id}/decline", policy.UseAccount, n.declineCall),
+		endpoint.Of[struct{}, call.Result](
+			"POST /v1/notifications/calls/{id}/decline",
+			policy.UseAccount,
+			n.declineCall,
+		),
 	}
 }
 

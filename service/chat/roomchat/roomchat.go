@@ -68,7 +68,13 @@ func (s *Service) Module() module.Module {
 		Topic: "Rooms",
 		Methods: []caller.Method{
 			caller.ServeInline[objects.ChatResult]("chat", policy.Chat, s.chat),
-			caller.ServeInline[objects.HistoryResult]("history", policy.Read, s.history, wire.LargeResponse, wire.NeedsConnection),
+			caller.ServeInline[objects.HistoryResult](
+				"history",
+				policy.Read,
+				s.history,
+				wire.LargeResponse,
+				wire.NeedsConnection,
+			),
 		},
 	}
 }

@@ -14,7 +14,12 @@ func (s *Service) Module() module.Module {
 		Methods: []caller.Method{
 			caller.Serve[settingsResult]("broadcast_settings", policy.ViewBroadcast, s.settings),
 			caller.Serve[streamKeyResult]("create_stream_key", policy.Broadcast, s.createStreamKey, wire.UsesDatabase),
-			caller.Serve[settingsResult]("revoke_stream_key", policy.EndBroadcast, s.revokeStreamKey, wire.UsesDatabase),
+			caller.Serve[settingsResult](
+				"revoke_stream_key",
+				policy.EndBroadcast,
+				s.revokeStreamKey,
+				wire.UsesDatabase,
+			),
 			caller.Serve[settingsResult]("set_listen_link", policy.EndBroadcast, s.setListenLink, wire.UsesDatabase),
 			caller.Serve[struct{}]("remove_listener", policy.Moderate, s.removeListener),
 			caller.Serve[struct{}]("unmute_stream", policy.UnmuteStream, s.unmuteStream),

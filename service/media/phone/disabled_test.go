@@ -56,7 +56,13 @@ func TestDisabledMethodsCheckAccessFirst(t *testing.T) {
 		}
 		for role, want := range map[room.Role]int{room.Host: 404, room.Speaker: wantForSpeaker} {
 			c := caller.Caller{
-				Identity: identity.Member(identity.User{ID: "ada"}, "", false), Seat: fakeSeat{role: role}, Guard: guard,
+				Identity: identity.Member(
+					identity.User{ID: "ada"},
+					"",
+					false,
+				),
+				Seat:  fakeSeat{role: role},
+				Guard: guard,
 			}
 			_, err := method.Begin(t.Context(), c, json.RawMessage(params))
 			assert.Equal(t, want, codeOf(t, err), "%s by a %s", method.Name, role)

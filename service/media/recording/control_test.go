@@ -92,7 +92,12 @@ func TestStartIsRefused(t *testing.T) {
 		"room retains no messages": {unretained, room.Host, false, 409},
 	} {
 		ctl := &Control{Catalog: fakeCatalog{}, Recordings: tc.recordings}
-		_, err := record(t.Context(), ctl, &fakeSeat{role: tc.role}, recordParams{Recording: true, Transcript: tc.transcript})
+		_, err := record(
+			t.Context(),
+			ctl,
+			&fakeSeat{role: tc.role},
+			recordParams{Recording: true, Transcript: tc.transcript},
+		)
 		assert.Equal(t, tc.want, codeOf(t, err), name)
 	}
 }

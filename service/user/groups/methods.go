@@ -162,7 +162,11 @@ func (s *Service) change(ctx context.Context, c caller.Caller, in changeGroupPar
 	}
 	return s.save(ctx, c, in, func(changes []records.Record) error {
 		// A new name must not restore a group that was removed meanwhile.
-		return s.cfg.Records.Update(ctx, netip.Prefix{}, records.Record{Kind: kindName, Owner: keyOf(in.Group)}, changes...)
+		return s.cfg.Records.Update(
+			ctx,
+			netip.Prefix{},
+			records.Record{Kind: kindName, Owner: keyOf(in.Group)},
+			changes...)
 	}), nil
 }
 

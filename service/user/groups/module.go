@@ -13,7 +13,13 @@ func (s *Service) Module() module.Module {
 		Topic: "Groups",
 		Methods: []caller.Method{
 			caller.Serve[groupsResult]("groups", policy.Attend, s.list),
-			caller.Serve[membersResult]("group_members", policy.ManageGroups, s.members, wire.UsesDatabase, wire.LargeResponse),
+			caller.Serve[membersResult](
+				"group_members",
+				policy.ManageGroups,
+				s.members,
+				wire.UsesDatabase,
+				wire.LargeResponse,
+			),
 			caller.Serve[groupResult]("make_group", policy.ManageGroups, s.create, wire.UsesDatabase),
 			caller.Serve[groupResult]("change_group", policy.ManageGroups, s.change, wire.UsesDatabase),
 			caller.Serve[struct{}]("remove_group", policy.ManageGroups, s.remove, wire.UsesDatabase),

@@ -64,7 +64,9 @@ func New(cfg Config) *Service {
 
 // Module returns the service's methods and route.
 func (s *Service) Module() module.Module {
-	routes := []accounthttp.Route{accounthttp.JSON[passkeySignInResult]("/v1/account/passkey", policy.Discover, s.signInByPasskey)}
+	routes := []accounthttp.Route{
+		accounthttp.JSON[passkeySignInResult]("/v1/account/passkey", policy.Discover, s.signInByPasskey),
+	}
 	return module.Module{
 		Topic: "Accounts",
 		Methods: []caller.Method{

@@ -80,13 +80,23 @@ func New(cfg Config) *Service {
 // Module returns the service's method and routes.
 func (s *Service) Module() module.Module {
 	routes := []accounthttp.Route{
-		accounthttp.Raw[exportQuery, accounthttp.None, accounthttp.Binary]("GET /v1/account/export", policy.UseAccount, s.export),
-		accounthttp.Raw[exportQuery, accounthttp.None, accounthttp.Binary]("GET /v1/users/{id}/export", policy.HandleUserData, s.exportUser),
+		accounthttp.Raw[exportQuery, accounthttp.None, accounthttp.Binary](
+			"GET /v1/account/export",
+			policy.UseAccount,
+			s.export,
+		),
+		accounthttp.Raw[exportQuery, accounthttp.None, accounthttp.Binary](
+			"GET /v1/users/{id}/export",
+			policy.HandleUserData,
+			s.exportUser,
+		),
 	}
 	return module.Module{
-		Topic:   "Accounts",
-		Methods: []caller.Method{caller.Serve[struct{}]("delete_account", policy.SecureAccount, s.deleteOwn, wire.UsesDatabase)},
-		Routes:  accounthttp.Specs(routes),
-		Mount:   func(mux *caller.Mux) { s.cfg.Mount(mux, routes...) },
+		Topic: "Accounts",
+		Methods: []caller.Method{
+			caller.Serve[struct{}]("delete_account", policy.SecureAccount, s.deleteOwn, wire.UsesDatabase),
+		},
+		Routes: accounthttp.Specs(routes),
+		Mount:  func(mux *caller.Mux) { s.cfg.Mount(mux, routes...) },
 	}
 }

@@ -62,14 +62,23 @@ func (s *Service) Module() module.Module {
 	type none = accounthttp.None
 	routes := []accounthttp.Route{
 		accounthttp.Asset(accountwire.AvatarPath+"{id}", s.serveAvatar),
-		accounthttp.Raw[none, accounthttp.Binary, pictureResult]("PUT /v1/account/picture", policy.EditProfile, s.putAvatar),
+		accounthttp.Raw[none, accounthttp.Binary, pictureResult](
+			"PUT /v1/account/picture",
+			policy.EditProfile,
+			s.putAvatar,
+		),
 		accounthttp.Raw[none, none, none]("DELETE /v1/account/picture", policy.UseAccount, s.deleteAvatar),
 	}
 	return module.Module{
 		Topic: "Accounts",
 		Methods: []caller.Method{
 			caller.Serve[ownResult]("account", policy.UseAccount, s.own, wire.UsesDatabase),
-			caller.Serve[accountwire.AccountResult]("change_account", policy.UseAccount, s.changeOwn, wire.UsesDatabase),
+			caller.Serve[accountwire.AccountResult](
+				"change_account",
+				policy.UseAccount,
+				s.changeOwn,
+				wire.UsesDatabase,
+			),
 			caller.Serve[peopleResult]("people", policy.Attend, s.people, wire.UsesDatabase),
 		},
 		Notifications: []wire.NotificationSpec{noticePerson.Spec()},

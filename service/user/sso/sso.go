@@ -115,7 +115,12 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Accounts",
 		Methods: []caller.Method{
-			caller.Serve[identitiesResult]("remove_identity", policy.SecureAccount, s.removeIdentity, wire.UsesDatabase),
+			caller.Serve[identitiesResult](
+				"remove_identity",
+				policy.SecureAccount,
+				s.removeIdentity,
+				wire.UsesDatabase,
+			),
 		},
 		Routes: accounthttp.Specs(routes),
 		Mount:  func(mux *caller.Mux) { s.cfg.Mount(mux, routes...) },

@@ -61,7 +61,12 @@ func (s *Service) Module() module.Module {
 		Topic: "Accounts",
 		Methods: []caller.Method{
 			caller.Serve[accountsResult]("accounts", policy.ManageAccounts, s.list, wire.UsesDatabase),
-			caller.Serve[accountwire.AccountResult]("change_person", policy.ManageAccounts, s.changePerson, wire.UsesDatabase),
+			caller.Serve[accountwire.AccountResult](
+				"change_person",
+				policy.ManageAccounts,
+				s.changePerson,
+				wire.UsesDatabase,
+			),
 			caller.Serve[newLinkResult]("make_link", policy.ManageAccounts, s.createLink, wire.UsesDatabase),
 			caller.Serve[linksResult]("links", policy.ManageAccounts, s.links, wire.UsesDatabase),
 			caller.Serve[linksResult]("remove_link", policy.ManageAccounts, s.removeLink, wire.UsesDatabase),

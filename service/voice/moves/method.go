@@ -67,8 +67,16 @@ func (m *Moves) move(ctx context.Context, c caller.Caller, in moveParams) (calle
 		if err := m.cfg.Admit(ctx, c.Identity, c.QuotaKey.Network, in.Room); err != nil {
 			return nil, err
 		}
-		req := moveRequest{ID: identity.NewID(), From: from, To: in.Room, By: c.User, Users: in.Users, Rank: c.RankIn(from)}
-		req.Invites = c.May(policy.Invite, caller.Target{Room: in.Room}) == nil || !c.Guest && m.cfg.IsFree(ctx, in.Room)
+		req := moveRequest{
+			ID:    identity.NewID(),
+			From:  from,
+			To:    in.Room,
+			By:    c.User,
+			Users: in.Users,
+			Rank:  c.RankIn(from),
+		}
+		req.Invites = c.May(policy.Invite, caller.Target{Room: in.Room}) == nil ||
+			!c.Guest && m.cfg.IsFree(ctx, in.Room)
 		return m.broadcast(ctx, c.Identity, req), nil
 	}, nil
 }

@@ -223,8 +223,19 @@ func imported(earlier room.Rules) []importedDecision {
 		if d.User == "" || role == "" {
 			continue
 		}
-		found = append(found,
-			importedDecision{d.User, roomdb.RoleOverride{Role: role, At: d.Time, Network: earlier.OriginWith(d), Rank: d.Rank, VisitOnly: true}})
+		found = append(
+			found,
+			importedDecision{
+				d.User,
+				roomdb.RoleOverride{
+					Role:      role,
+					At:        d.Time,
+					Network:   earlier.OriginWith(d),
+					Rank:      d.Rank,
+					VisitOnly: true,
+				},
+			},
+		)
 	}
 	return found[max(0, len(found)-upper):]
 }

@@ -70,7 +70,12 @@ func (r *Rooms) ServerMuted(name, user string) (live.Person, policy.Rank, bool) 
 func (r *Rooms) serverMutes(e *entry) (all []room.Decision) {
 	for _, record := range r.cfg.Records.Of(kindServerMute, recordOwner(e.Key)) {
 		stored := decodeMute(record)
-		d := room.Decision{User: record.Subject, State: room.StateServerMuted, Time: time.UnixMilli(stored.At), Rank: stored.Rank}
+		d := room.Decision{
+			User:  record.Subject,
+			State: room.StateServerMuted,
+			Time:  time.UnixMilli(stored.At),
+			Rank:  stored.Rank,
+		}
 		all = append(all, d)
 		if stored.Origin != "" {
 			d.User, d.Origin = "", stored.Origin

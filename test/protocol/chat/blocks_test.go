@@ -81,7 +81,11 @@ func TestBotGetsNoCommandsFromBlockedUser(t *testing.T) {
 		require.Len(t, testclient.Received[client.CommandEvent](bot, "command"), 1)
 		require.NoError(t, bot.Block(t.Context(), ada.User()))
 		ada.MustPost(id, "/roll")
-		require.Equal(t, 403, ada.ErrorCode("press", map[string]any{"conversation": id, "seq": seq, "command": "/roll"}))
+		require.Equal(
+			t,
+			403,
+			ada.ErrorCode("press", map[string]any{"conversation": id, "seq": seq, "command": "/roll"}),
+		)
 		require.Len(t, testclient.Received[client.CommandEvent](bot, "command"), 1)
 	})
 }

@@ -26,8 +26,16 @@ func TestOwnerRemovesMemberFromGroupChat(t *testing.T) {
 		group, err := ada.RemoveFromGroupChat(t.Context(), id, "cy")
 		require.NoError(t, err)
 		require.Len(t, group.People, 2)
-		testclient.Await(cy.Person, "conversation", func(e client.ConversationEvent) bool { return e.Conversation.Left })
-		notice := testclient.Await(ben.Person, "post", func(e client.PostEvent) bool { return e.Post.Removed != nil }).Post
+		testclient.Await(
+			cy.Person,
+			"conversation",
+			func(e client.ConversationEvent) bool { return e.Conversation.Left },
+		)
+		notice := testclient.Await(
+			ben.Person,
+			"post",
+			func(e client.PostEvent) bool { return e.Post.Removed != nil },
+		).Post
 		require.Equal(t, []string{"ada", "cy"}, []string{notice.From.ID, notice.Removed.ID})
 		_, err = ada.Edit(t.Context(), id, notice.Seq, "forged", nil)
 		testclient.WantError(t, err, 403)
@@ -42,7 +50,11 @@ func TestOwnerRemovesMemberFromGroupChat(t *testing.T) {
 
 		require.Equal(t, 403, change(ben, "add", []string{"cy"}))
 		require.Zero(t, change(ada, "leave", true))
-		testclient.Await(ben.Person, "conversation", func(e client.ConversationEvent) bool { return e.Conversation.Owner == "ben" })
+		testclient.Await(
+			ben.Person,
+			"conversation",
+			func(e client.ConversationEvent) bool { return e.Conversation.Owner == "ben" },
+		)
 		require.Zero(t, change(ben, "add", []string{"oldest", "ada", "cy"}))
 		for _, p := range []*uploader{oldest, ada} {
 			require.Equal(t, 403, change(p, "remove", []string{"ben"}), "joining does not make an owner")

@@ -35,7 +35,11 @@ func TestGroupMentionDoesNotListMembers(t *testing.T) {
 		require.Equal(t, []string{team.Mention()}, edited.Mentions)
 		require.Zero(t, unreadMentions(ada, "tea"), "she was mentioned before")
 
-		mod.MustCall("delete", map[string]any{"conversation": id, "seq": mod.MustPost(id, "oops", team.Mention()).Seq}, nil)
+		mod.MustCall(
+			"delete",
+			map[string]any{"conversation": id, "seq": mod.MustPost(id, "oops", team.Mention()).Seq},
+			nil,
+		)
 		require.Zero(t, unreadMentions(ada, "tea"))
 	})
 }

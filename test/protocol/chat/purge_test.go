@@ -43,7 +43,11 @@ func TestPurgeDeletesRecentMessagesInRooms(t *testing.T) {
 		require.Equal(t, client.PurgeResult{Deleted: 2}, result)
 		testclient.Await(ada.Person, "post", func(e client.PostEvent) bool { return e.Post.Seq == 3 && e.Post.Deleted })
 		posts := historyOf(ada.Person, tea)
-		require.Equal(t, []any{"old", "welcome", true, true}, []any{posts[0].Text, posts[1].Text, posts[2].Deleted, posts[3].Deleted})
+		require.Equal(
+			t,
+			[]any{"old", "welcome", true, true},
+			[]any{posts[0].Text, posts[1].Text, posts[2].Deleted, posts[3].Deleted},
+		)
 		require.Empty(t, posts[1].Reactions)
 		require.Zero(t, unreadMentions(ada.Person, "tea"))
 		_, err = ada.web.Download(t.Context(), file.ID)
@@ -72,7 +76,11 @@ func TestDeletingOthersMessagesRespectsRanksAndTimeouts(t *testing.T) {
 		require.NoError(t, mod.SetTimeout(t.Context(), "host", time.Hour))
 		require.Equal(t, 403, host.ErrorCode("delete", others))
 		require.Equal(t, 403, host.ErrorCode("remove_preview", others))
-		require.Equal(t, 403, host.ErrorCode("purge_messages", map[string]any{"user": "ada", "room": "tea", "since": 0}))
+		require.Equal(
+			t,
+			403,
+			host.ErrorCode("purge_messages", map[string]any{"user": "ada", "room": "tea", "since": 0}),
+		)
 		host.MustCall("delete", own, nil)
 	})
 }

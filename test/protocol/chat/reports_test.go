@@ -57,7 +57,11 @@ func TestReportKeepsEvidenceUntilResolved(t *testing.T) {
 		_, err = mod.ResolveReport(t.Context(), report, "dismissed")
 		testclient.WantError(t, err, 409)
 		page = queueOf(mod, client.ReportsParams{State: "resolved"})
-		require.Equal(t, []any{1, "actioned", "host"}, []any{page.Open, page.Reports[0].Outcome, page.Reports[0].ResolvedBy.ID})
+		require.Equal(
+			t,
+			[]any{1, "actioned", "host"},
+			[]any{page.Open, page.Reports[0].Outcome, page.Reports[0].ResolvedBy.ID},
+		)
 
 		backend := s.backend()
 		require.NoError(t, backend.EraseUser(t.Context(), "ada"))

@@ -29,7 +29,11 @@ func TestSlowModeSpacesMessages(t *testing.T) {
 		testclient.Await(ada, "room_settings", func(e client.RoomSettingsEvent) bool { return e.SlowMode == 30 })
 		log, err := host.RoomLog(t.Context(), "tea", 0)
 		require.NoError(t, err)
-		require.Contains(t, []*client.RoomSettings{log[0].Changes, log[1].Changes}, &client.RoomSettings{SlowMode: new(30)})
+		require.Contains(
+			t,
+			[]*client.RoomSettings{log[0].Changes, log[1].Changes},
+			&client.RoomSettings{SlowMode: new(30)},
+		)
 
 		first := client.PostParams{Conversation: id, Text: "one", Nonce: "n"}
 		sent, err := ada.Post(t.Context(), first)

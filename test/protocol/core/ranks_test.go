@@ -53,7 +53,11 @@ func TestHostCannotLiftAModeratorsDecision(t *testing.T) {
 				if persistent {
 					scenario.SetRole(host, "tea", "ben", "banned")
 					for _, role := range []any{nil, "listener", "speaker", "host"} {
-						assert.Equal(t, 403, host.ErrorCode("set_room_role", object{"room": "tea", "user": "ben", "role": role}))
+						assert.Equal(
+							t,
+							403,
+							host.ErrorCode("set_room_role", object{"room": "tea", "user": "ben", "role": role}),
+						)
 					}
 					host.MustLeaveRoom()
 					assert.Equal(t, 403, host.ErrorCode("moderate", order("ben", "server_unmute")), "in the empty room")
@@ -168,7 +172,11 @@ func TestTimeoutHasAReasonAndCoversGuestsOfTheAddress(t *testing.T) {
 		mod, home := moderator(t, a), b.From("198.51.100.7")
 		troll, sibling := home.Member(t, "troll", nil).In("tea"), home.Guest(t, "Sibling").In("tea")
 		time.Sleep(time.Second)
-		assert.Equal(t, 403, mod.ErrorCode("timeout", object{"user": "key:" + testclient.TestKey.ID, "duration": 60_000}))
+		assert.Equal(
+			t,
+			403,
+			mod.ErrorCode("timeout", object{"user": "key:" + testclient.TestKey.ID, "duration": 60_000}),
+		)
 		mod.MustCall("timeout", object{"user": "troll", "duration": 600_000, "reason": " spam\nagain "}, nil)
 		require.ErrorContains(t, troll.Call(t.Context(), "chat", object{"text": "hi"}, nil), ": spam again")
 		testclient.Await(troll, "user_state", func(e client.UserState) bool { return e.TimeoutReason == "spam again" })

@@ -36,7 +36,8 @@ func newClub(t *testing.T, s *inprocess.Server) club {
 // account signs a user up, and returns their session and device token.
 func (c club) account(t *testing.T, login string) (*testclient.Person, string) {
 	t.Helper()
-	in, err := c.HTTPClient("").SignUp(wait.Context(t), client.NewAccount{Login: login, Password: password, Name: login})
+	in, err := c.HTTPClient("").
+		SignUp(wait.Context(t), client.NewAccount{Login: login, Password: password, Name: login})
 	require.NoError(t, err)
 	return c.Connect(t, client.ConnectParams{Token: in.Token}), in.Token
 }

@@ -102,7 +102,11 @@ func TestAuditLogOfChatModeration(t *testing.T) {
 		var chat struct{ Conversation client.Conversation }
 		owner.MustCall("open_conversation", object{"users": []string{"ben", "cy"}}, &chat)
 		owner.MustCall("change_conversation", object{"conversation": chat.Conversation.ID, "name": "Private"}, nil)
-		owner.MustCall("change_conversation", object{"conversation": chat.Conversation.ID, "remove": []string{"ben"}}, nil)
+		owner.MustCall(
+			"change_conversation",
+			object{"conversation": chat.Conversation.ID, "remove": []string{"ben"}},
+			nil,
+		)
 		owner.MustCall("ban_user", object{"user": "ben"}, nil)
 		owner.MustCall("purge_messages", object{"user": "ben", "since": time.Now().Add(-time.Hour).UnixMilli()}, nil)
 
@@ -110,7 +114,11 @@ func TestAuditLogOfChatModeration(t *testing.T) {
 		for _, e := range auditLog(owner, object{"user": "ben"}) {
 			actions = append(actions, e.Action)
 		}
-		assert.Equal(t, []string{"message.purged", "user.banned", "conversation.members_removed", "report.resolved"}, actions)
+		assert.Equal(
+			t,
+			[]string{"message.purged", "user.banned", "conversation.members_removed", "report.resolved"},
+			actions,
+		)
 		assert.Len(t, auditLog(owner, object{"action": "conversation"}), 1)
 		created := auditLog(owner, object{"action": "report.created"})[0]
 		assert.Len(t, created.Details, 1)

@@ -93,8 +93,15 @@ func TestLinksFollowTheirIssuer(t *testing.T) {
 		mod := s.staff(owner, "mod", "moderator")
 		invitation := invite(mod, object{"rooms": []string{"tea"}})
 		owner.MustCall("change_person", object{"user": mod.User(), "role": "member"}, nil)
-		testclient.WantError(t,
-			other.post("sign_up", object{"login": "ben", "password": secret, "name": "Ben", "link": invitation}, nil), 404)
+		testclient.WantError(
+			t,
+			other.post(
+				"sign_up",
+				object{"login": "ben", "password": secret, "name": "Ben", "link": invitation},
+				nil,
+			),
+			404,
+		)
 		owner.MustCall("change_person", object{"user": mod.User(), "role": "moderator"}, nil)
 		other.signUp("ben", invitation)
 

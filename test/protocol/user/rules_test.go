@@ -36,12 +36,25 @@ func TestRulesHoldOnPostgreSQL(t *testing.T) {
 		return count
 	}
 	spellings := []string{"Équipe 1", "Équipe  1", "E\u0301quipe 1", " éQUIPE\u00a01", "Équipe\u200d 1", "Équipe １"}
-	assert.Equal(t, 1, succeeding(len(spellings), "make_group", func(i int) object { return object{"name": spellings[i]} }))
+	assert.Equal(
+		t,
+		1,
+		succeeding(len(spellings), "make_group", func(i int) object { return object{"name": spellings[i]} }),
+	)
 
 	for i := range 97 {
-		database.Exec(t, nodes[0].DB, `INSERT INTO records VALUES ('group', $1, '', $1, '', 0, 0)`, fmt.Sprint("group ", i))
+		database.Exec(
+			t,
+			nodes[0].DB,
+			`INSERT INTO records VALUES ('group', $1, '', $1, '', 0, 0)`,
+			fmt.Sprint("group ", i),
+		)
 	}
-	assert.Equal(t, 2, succeeding(6, "make_group", func(i int) object { return object{"name": fmt.Sprint("Team ", i)} }))
+	assert.Equal(
+		t,
+		2,
+		succeeding(6, "make_group", func(i int) object { return object{"name": fmt.Sprint("Team ", i)} }),
+	)
 
 	database.Exec(t, nodes[0].DB, `INSERT INTO people (id, name, guest, seen_at)
 		SELECT 'bot' || n, 'Bot', 0, 1 FROM generate_series(1, 99) n`)
@@ -66,8 +79,11 @@ func TestRulesHoldOnPostgreSQL(t *testing.T) {
 func TestGroupsFromBeforeTheRulesStayUsable(t *testing.T) {
 	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
 		database.Exec(t, s.DB, `UPDATE record_changes SET last = 1`)
-		database.Exec(t, s.DB,
-			`INSERT INTO records VALUES ('group', 'group a', '', 'Team', '', 0, 1), ('group', 'group b', '', 'team', '', 0, 1)`)
+		database.Exec(
+			t,
+			s.DB,
+			`INSERT INTO records VALUES ('group', 'group a', '', 'Team', '', 0, 1), ('group', 'group b', '', 'team', '', 0, 1)`,
+		)
 		s = s.Restart(t, scenario.TokensAndGuests)
 		mod := s.Member(t, "mod", testclient.Grants{"admin": true})
 		mod.MustCall("change_group", object{"group": "b", "name": "team", "add": []string{"mod"}}, nil)

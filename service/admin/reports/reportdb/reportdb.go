@@ -103,15 +103,34 @@ func checkQuota(ctx context.Context, q storage.Querier, reporter, network string
 }
 
 func load(ctx context.Context, q storage.Querier, where string, args ...any) (all []Report, err error) {
-	err = storage.Each(ctx, q, `SELECT id, at, reporter, reporter_name, reason, target, target_name, room, queue, message,
-		outcome, resolver, resolver_name, resolved_at FROM reports WHERE `+where, args,
+	err = storage.Each(
+		ctx,
+		q,
+		`SELECT id, at, reporter, reporter_name, reason, target, target_name, room, queue, message,
+		outcome, resolver, resolver_name, resolved_at FROM reports WHERE `+where,
+		args,
 		func(scan func(...any) error) error {
 			var r Report
-			err := scan(&r.ID, &r.At, &r.Reporter.ID, &r.Reporter.Name, &r.Reason, &r.Target.ID, &r.Target.Name, &r.Room,
-				&r.Queue, &r.Message, &r.Outcome, &r.Resolver.ID, &r.Resolver.Name, &r.ResolvedAt)
+			err := scan(
+				&r.ID,
+				&r.At,
+				&r.Reporter.ID,
+				&r.Reporter.Name,
+				&r.Reason,
+				&r.Target.ID,
+				&r.Target.Name,
+				&r.Room,
+				&r.Queue,
+				&r.Message,
+				&r.Outcome,
+				&r.Resolver.ID,
+				&r.Resolver.Name,
+				&r.ResolvedAt,
+			)
 			all = append(all, r)
 			return err
-		})
+		},
+	)
 	if err != nil {
 		return nil, fmt.Errorf("read reports: %w", err)
 	}
@@ -170,7 +189,8 @@ func (s *Store) Resolve(ctx context.Context, r Report) error {
 		err := q.QueryRowContext(ctx, `UPDATE reports SET outcome = $1, resolver = $2, resolver_name = $3, resolved_at = $4,
 			network = '', unique_key = CASE WHEN message <> '' THEN unique_key END
 			WHERE id = $5 AND outcome = '' RETURNING id`,
-			r.Outcome, r.Resolver.ID, r.Resolver.Name, r.ResolvedAt, r.ID).Scan(&id)
+			r.Outcome, r.Resolver.ID, r.Resolver.Name, r.ResolvedAt, r.ID).
+			Scan(&id)
 		if errors.Is(err, sql.ErrNoRows) {
 			return ErrResolved
 		}

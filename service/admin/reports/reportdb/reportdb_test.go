@@ -36,7 +36,10 @@ func TestQuotaAndRetention(t *testing.T) {
 
 		for _, step := range []struct{ days, open, resolved int }{{29, MaxOpenPerUser, 1}, {31, MaxOpenPerUser, 0}, {91, 0, 0}} {
 			require.NoError(t, s.Sweep(t.Context(), now.AddDate(0, 0, step.days)))
-			resolved, open, err := s.List(t.Context(), Query{Viewer: "mod", Resolved: true, Before: math.MaxInt64, Limit: 10})
+			resolved, open, err := s.List(
+				t.Context(),
+				Query{Viewer: "mod", Resolved: true, Before: math.MaxInt64, Limit: 10},
+			)
 			require.NoError(t, err)
 			require.Equal(t, []int{step.open, step.resolved}, []int{open, len(resolved)}, step.days)
 		}

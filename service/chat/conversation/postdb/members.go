@@ -66,7 +66,12 @@ func removeMember(ctx context.Context, q storage.Querier, id int64, user string)
 	if err != nil || !found {
 		return err
 	}
-	if _, err := q.ExecContext(ctx, `DELETE FROM members WHERE conversation = $1 AND person = $2`, id, key); err != nil {
+	if _, err := q.ExecContext(
+		ctx,
+		`DELETE FROM members WHERE conversation = $1 AND person = $2`,
+		id,
+		key,
+	); err != nil {
 		return err
 	}
 	if _, err := q.ExecContext(ctx, `INSERT INTO removed_members (conversation, person, at) VALUES ($1, $2, $3)

@@ -143,7 +143,14 @@ func (s *Store) recentPosts(ctx context.Context, q storage.Querier, key int64, p
 func isRecording(f filedb.File) bool { return f.Recording != nil }
 
 // newestOf returns a sender's posts with an ID below before, newest first. in is a conversation, or 0 for all.
-func (x index) newestOf(ctx context.Context, q storage.Querier, sender int64, in ID, before int64, limit int) ([]hit, error) {
+func (x index) newestOf(
+	ctx context.Context,
+	q storage.Querier,
+	sender int64,
+	in ID,
+	before int64,
+	limit int,
+) ([]hit, error) {
 	var only []ID
 	if in != 0 {
 		only = []ID{in}

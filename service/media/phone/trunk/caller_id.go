@@ -21,7 +21,10 @@ var standInNumbers = []string{"266696687", "8656696", "86282452253", "7378742833
 // From header, which a caller may choose.
 func callerOf(invite *sip.Request) telephony.Party {
 	shown := userOf(invite.From().Address.String())
-	p := telephony.Party{Number: userOf(firstOf(invite, "P-Asserted-Identity")), Private: shown == "" || wantsPrivacy(invite)}
+	p := telephony.Party{
+		Number:  userOf(firstOf(invite, "P-Asserted-Identity")),
+		Private: shown == "" || wantsPrivacy(invite),
+	}
 	if p.Number == "" {
 		p.Number = shown
 	}
@@ -64,7 +67,11 @@ func userOf(value string) string {
 		user = user[:end]
 	}
 	user, _ = url.PathUnescape(user) // empty if malformed
-	if digits := strings.TrimLeft(user, "+0"); digits == "" || isAnonymous(user) || slices.Contains(standInNumbers, digits) {
+	if digits := strings.TrimLeft(
+		user,
+		"+0",
+	); digits == "" || isAnonymous(user) ||
+		slices.Contains(standInNumbers, digits) {
 		return ""
 	}
 	return user

@@ -270,7 +270,12 @@ func (s *Store) Change(ctx context.Context, user string, c Changes) (Account, er
 }
 
 // ChangeIf is like Change, but first passes the locked account to check, and fails with its error.
-func (s *Store) ChangeIf(ctx context.Context, user string, c Changes, check func(Account) error) (a Account, err error) {
+func (s *Store) ChangeIf(
+	ctx context.Context,
+	user string,
+	c Changes,
+	check func(Account) error,
+) (a Account, err error) {
 	err = s.db.Write(ctx, func(q storage.Querier) error {
 		if a, err = s.lockUser(ctx, q, user, Owner); err != nil {
 			return err

@@ -157,7 +157,16 @@ func TestLatestRoleOverrideWins(t *testing.T) {
 			write(t, db, func(q storage.Querier) error { return roomdb.Decide(t.Context(), q, key, p, r, ada) })
 		}
 		guest := person.Person{ID: "guest-1", Name: "Mallory", Guest: true}
-		decide(guest, roomdb.RoleOverride{Role: "banned", Network: "203.0.113.9/32", At: after(2 * time.Second), Rank: policy.Owner, VisitOnly: true})
+		decide(
+			guest,
+			roomdb.RoleOverride{
+				Role:      "banned",
+				Network:   "203.0.113.9/32",
+				At:        after(2 * time.Second),
+				Rank:      policy.Owner,
+				VisitOnly: true,
+			},
+		)
 		decide(guest, roomdb.RoleOverride{Role: "speaker", At: after(time.Second)}) // stale
 		decide(person.Person{ID: "ben"}, roomdb.RoleOverride{Role: "host", At: after(3 * time.Second)})
 		known := since(t, db, 0)
