@@ -64,6 +64,8 @@ export interface NewLink {
   ttl?: number;
 }
 
+export type ServerSettings = Partial<Pick<Home, "name" | "registration" | "roomCreation" | "transcription">>;
+
 interface SignedIn {
   readonly token: string;
   readonly account: Account;
@@ -245,8 +247,8 @@ export class Accounts {
     return (await this.#parts.request("remove_link", { link }, once)).links;
   }
 
-  /** Changes the server's name and registration policy. Owners only. */
-  async changeServer(change: { name?: string; registration?: Home["registration"] }): Promise<Home> {
+  /** Changes the server's settings. Owners only. */
+  async changeServer(change: ServerSettings): Promise<Home> {
     // Null only on a server without accounts, which rejects this method.
     const home = (await this.#parts.request("change_server", change, read)).home!;
     this.#parts.changed(home);

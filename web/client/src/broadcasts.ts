@@ -37,6 +37,16 @@ export class Broadcasts {
     return this.#request("set_listen_link", { room, enabled }, repeatable);
   }
 
+  /** Disconnects a user who listens with their own token. Without `ban`, their player may connect again. */
+  async removeListener(room: string, user: string, ban = false): Promise<void> {
+    await this.#request("remove_listener", { room, user, ...(ban && { ban }) }, once);
+  }
+
+  /** Unmutes the stream of a participant's user ID, since an encoder cannot. It does not lift a server mute. */
+  async unmuteStream(room: string, user: string): Promise<void> {
+    await this.#request("unmute_stream", { room, user }, repeatable);
+  }
+
   /** Returns a room's WHIP endpoint, WHEP endpoint or Ogg Opus stream. `token` is for players that cannot send a header. */
   url(kind: "whip" | "whep" | "listen", room: string, token?: string): string {
     const query = token === undefined ? "" : `?token=${encodeURIComponent(token)}`;

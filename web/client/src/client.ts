@@ -32,10 +32,13 @@ import type {
   WhisperReceipt,
 } from "./core/protocol.js";
 import type { Link } from "./connection/link.js";
+import { reportingLongWaits } from "./connection/long-waits.js";
 import type { ClientEvents } from "./client-events.js";
 import type { ClientOptions, ConnectionState, Ended, StateDetail } from "./core/options.js";
 import type { JoinOptions } from "./media/room-options.js";
 import { OwnState } from "./own-state.js";
+import { Moderator } from "./moderator.js";
+import { Reports } from "./reports.js";
 import { RoomList } from "./room-list.js";
 import { Room } from "./room.js";
 import type { NotifyFn, RequestFn, ServerNotification } from "./connection/rpc-types.js";
@@ -77,6 +80,8 @@ export class Client extends Emitter<ClientEvents> {
   readonly ownState: OwnState;
   readonly groups: Groups;
   readonly timeouts: Timeouts;
+  readonly moderator: Moderator;
+  readonly reports: Reports;
   /** Stream keys and listen links. */
   readonly broadcasts: Broadcasts;
   /** Dial-in, and calls to phones. */
@@ -110,7 +115,7 @@ export class Client extends Emitter<ClientEvents> {
       hint: (hint) => this.room?.hint(hint),
       ended: (why) => this.#ended(why),
     });
-    const request: RequestFn = (method, params, how) => this.#session.request(method, params, how);
+    const request = reportingLongWaits(this.#session);
     const notify: NotifyFn = (method, params) => this.#session.notify(method, params);
     this.#whispers = new Whispers(request, (whisper) => {
       // Otherwise it is also delivered as a conversation message.
@@ -135,6 +140,8 @@ export class Client extends Emitter<ClientEvents> {
     this.ownState = new OwnState(request);
     this.groups = new Groups(request);
     this.timeouts = new Timeouts(request);
+    this.moderator = new Moderator(request);
+    this.reports = new Reports(request);
     this.broadcasts = new Broadcasts(request, httpOrigin(url));
     this.phone = new Phone(request, () => this.#session.known?.phone === true);
     this.notifications = new Notifications({ request, notify });
@@ -441,13 +448,8 @@ export class Client extends Emitter<ClientEvents> {
       return this.emit("roomSettings", params);
     }
     if (method === "person") return this.emit("person", params.person);
-    if (
-      this.ownState.receive(...notification) ||
-      this.groups.receive(...notification) ||
-      this.phone.receive(...notification)
-    )
-      return;
-    if (this.notifications.receive(...notification) || this.sounds.receive(...notification)) return;
+    const parts = [this.ownState, this.groups, this.phone, this.reports, this.notifications, this.sounds];
+    if (parts.some((part) => part.receive(...notification))) return;
     if (method === "post") this.#postedInRoom(link, params.post);
     if (!this.conversations.notification(...notification)) this.room?.notification(link, ...notification);
   }

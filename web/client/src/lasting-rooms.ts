@@ -31,6 +31,8 @@ export interface RoomSettings {
   textOnly?: boolean;
   /** Only hosts may post. */
   announcement?: boolean;
+  /** Seconds that users other than hosts must wait between messages, up to 21,600. The default, 0, disables it. */
+  slowMode?: number;
 }
 
 const read = { repeat: true };

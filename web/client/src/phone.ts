@@ -45,6 +45,11 @@ export class Phone extends Emitter<PhoneEvents> {
     return this.#request("set_dial_in", { room, enabled }, repeatable);
   }
 
+  /** Revokes the PIN and creates a new one. Callers who are in the room stay. For hosts. */
+  replacePin(room: string): Promise<DialIn> {
+    return this.#request("replace_pin", { room }, once);
+  }
+
   /** Calls a number into a room. Resolves once it is being called; the outcome follows in `call` events. For hosts. */
   async call(room: string, number: string): Promise<PhoneCall> {
     const call = await this.#request("call_phone", { room, number }, once);

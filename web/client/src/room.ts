@@ -1,4 +1,5 @@
 import { Captions } from "./captions/captions.js";
+import { reportingLongWaits } from "./connection/long-waits.js";
 import { RoomChat } from "./messaging/room-chat.js";
 import type { Keyring } from "./encryption/keyring.js";
 import type { EncryptionStatus } from "./encryption/options.js";
@@ -42,7 +43,7 @@ export class Room extends RoomHosting {
   /** @internal */
   protected readonly request: RequestFn = (method, params, how) => {
     this.assertJoined();
-    return this.#session.request(method, params, how);
+    return reportingLongWaits(this.#session)(method, params, how);
   };
   readonly #session: Session;
   readonly #encryption: RoomEncryption | undefined;
@@ -92,7 +93,7 @@ export class Room extends RoomHosting {
       participant: (id) => this.#membership.participants.get(id),
       emit,
     });
-    const request: RequestFn = (method, params, how) => session.request(method, params, how);
+    const request = reportingLongWaits(session);
     if (wantsEncryption(name, options)) {
       this.#encryption = new RoomEncryption(name, options, keyring, {
         request,
@@ -301,7 +302,9 @@ export class Room extends RoomHosting {
 
   /** @internal */
   notification(link: Link, ...notification: ServerNotification): void {
-    this.#membership.notification(link, ...notification);
+    const [method, params] = notification;
+    if (method === "caption_problem") this.captions.setProblem(params.problem, params.cause);
+    else this.#membership.notification(link, ...notification);
   }
 
   /** @internal */

@@ -10,9 +10,12 @@ export class Timeouts {
     this.#request = request;
   }
 
-  /** Bars a user from speaking, writing and calling for `duration` milliseconds, up to 28 days. 0 ends the timeout. */
-  async set(user: string, duration: number): Promise<void> {
-    await this.#request("timeout", { user, duration }, { repeat: true });
+  /**
+   * Bars a user from speaking, writing and calling for `duration` milliseconds, up to 28 days. 0 ends the timeout. The
+   * user sees the `reason`.
+   */
+  async set(user: string, duration: number, reason = ""): Promise<void> {
+    await this.#request("timeout", { user, duration, ...(reason && { reason }) }, { repeat: true });
   }
 
   async list(): Promise<readonly Timeout[]> {

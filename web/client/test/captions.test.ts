@@ -161,3 +161,19 @@ test("recognition restarts when the browser ends it, and is given up after repea
   }
   expect([captions.device, started.length]).toEqual(["unavailable", 5]);
 });
+
+test("a refusal lasts until the room is transcribed, while a used-up quota expires", async () => {
+  vi.useFakeTimers();
+  const { captions, change } = setUp();
+  await captions.setEnabled(true);
+  captions.setProblem("failed", "quota");
+  expect(captions.cause).toBe("quota");
+  vi.advanceTimersByTime(60_000);
+  expect(captions.cause).toBeUndefined();
+  captions.setProblem("failed", "not_allowed");
+  change({ status: { transcribing: false } as CaptionStatus });
+  vi.advanceTimersByTime(60_000);
+  expect(captions.cause).toBe("not_allowed");
+  change({ status: { transcribing: true } as CaptionStatus });
+  expect([captions.problem, captions.cause]).toEqual([undefined, undefined]);
+});

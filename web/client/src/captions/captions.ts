@@ -13,7 +13,7 @@ const PROBLEM_LIFETIME = 15_000;
 export type CaptionsEvents = {
   /** A new caption, or a new text for an earlier `id`. */
   caption: (caption: Caption) => void;
-  /** `enabled`, `status`, `problem` or `device` has changed. */
+  /** `enabled`, `status`, `problem`, `cause` or `device` has changed. */
   change: () => void;
 };
 
@@ -50,6 +50,7 @@ export class Captions extends Emitter<CaptionsEvents> {
   #enabled = false;
   #lines: readonly Caption[] = [];
   #problem: CaptionProblem["problem"] | undefined;
+  #cause: CaptionProblem["cause"];
   #problemTimer: ReturnType<typeof setTimeout> | undefined;
   /** The last emitted `status`, as JSON. */
   #status: string | undefined;
@@ -90,6 +91,14 @@ export class Captions extends Emitter<CaptionsEvents> {
   /** Set while the server's captions are late or missing. */
   get problem(): CaptionProblem["problem"] | undefined {
     return this.#problem;
+  }
+
+  /**
+   * Why captions have `failed`, unless the service is at fault: a `quota` is used up, or this user is `not_allowed` to
+   * have the room transcribed. The latter lasts until the room is transcribed.
+   */
+  get cause(): CaptionProblem["cause"] {
+    return this.#cause;
   }
 
   get device(): DeviceCaptionState {
@@ -151,6 +160,7 @@ export class Captions extends Emitter<CaptionsEvents> {
     this.#captioner?.listenTo(status && !status.transcribing ? this.#parts.audibleVoice() : null);
     if (JSON.stringify(status) === this.#status) return;
     this.#status = JSON.stringify(status);
+    if (status?.transcribing && this.#cause === "not_allowed") this.setProblem(undefined);
     this.emit("change");
   }
 
@@ -175,11 +185,14 @@ export class Captions extends Emitter<CaptionsEvents> {
   }
 
   /** @internal */
-  setProblem(problem: CaptionProblem["problem"] | undefined): void {
+  setProblem(problem: CaptionProblem["problem"] | undefined, cause?: CaptionProblem["cause"]): void {
     clearTimeout(this.#problemTimer);
-    if (problem) this.#problemTimer = setTimeout(() => this.setProblem(undefined), PROBLEM_LIFETIME);
-    if (problem === this.#problem) return;
+    // The server does not repeat a refusal.
+    if (problem && cause !== "not_allowed")
+      this.#problemTimer = setTimeout(() => this.setProblem(undefined), PROBLEM_LIFETIME);
+    if (problem === this.#problem && cause === this.#cause) return;
     this.#problem = problem;
+    this.#cause = cause;
     this.emit("change");
   }
 

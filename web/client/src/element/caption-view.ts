@@ -22,7 +22,7 @@ export class CaptionView {
 
   show(room: Room | undefined, { captions: words }: Words): void {
     const [toggle, own] = this.buttons;
-    const { enabled = false, status, device = "off", problem, lines = [] } = room?.captions ?? {};
+    const { enabled = false, status, device = "off", problem, cause, lines = [] } = room?.captions ?? {};
     const fromClients = status !== undefined && !status.transcribing;
     toggle.textContent = words.title;
     toggle.setAttribute("aria-pressed", String(enabled));
@@ -50,7 +50,7 @@ export class CaptionView {
       !own.hidden && device === "unavailable"
         ? words.unavailable
         : problem
-          ? words[problem]
+          ? words[cause === "not_allowed" ? "notAllowed" : (cause ?? problem)]
           : enabled && fromClients
             ? words.fromClients
             : "";

@@ -1,5 +1,6 @@
 import { ChangeCursor } from "./change-cursor.js";
 import { Emitter } from "../core/emitter.js";
+import { toHubbubError } from "../core/errors.js";
 import type { Post, User } from "../core/protocol.js";
 import { newNonce } from "./nonce.js";
 import { PostLog } from "./post-log.js";
@@ -161,7 +162,7 @@ export class ConversationTimeline extends Emitter<TimelineEvents> implements Tim
   retry(key: string): void {
     const failed = this.#pending.find((post) => post.key === key && post.status === "failed");
     if (!failed) return;
-    const { files: _, uploads = [], ...content } = failed;
+    const { files: _, error: _error, uploads = [], ...content } = failed;
     const taken = uploads.filter(({ error }) => !error || error.isConnectionLoss);
     const again = taken.length > 0 || content.text !== "" ? taken : uploads;
     for (const upload of again) upload.retry();
@@ -285,9 +286,10 @@ export class ConversationTimeline extends Emitter<TimelineEvents> implements Tim
       const post: Post = { ...content, ...(files && { files }), ...result, from, kind: "text" };
       this.#place(post, key);
       this.#onLocalChange(post);
-    } catch {
+    } catch (cause) {
       const draft = this.#pending.find((post) => post.key === key);
-      if (draft?.status === "sending") this.#replacePending(key, { ...draft, status: "failed" });
+      if (draft?.status === "sending")
+        this.#replacePending(key, { ...draft, status: "failed", error: toHubbubError(cause) });
     }
   }
 

@@ -1,6 +1,7 @@
 import { ConversationTimeline, type Requests } from "./conversation-timeline.js";
 import { Emitter } from "../core/emitter.js";
 import type { Conversation, LatestPost, Notices, Post, SearchResult } from "../core/protocol.js";
+import { mentionsUser } from "./mentions.js";
 import type { ServerNotification } from "../connection/rpc-types.js";
 
 export type ConversationsEvents = {
@@ -18,6 +19,8 @@ export interface ConversationChange {
   name?: string;
   /** User IDs to add to a group. */
   add?: readonly string[];
+  /** User IDs to remove from a group. It is for the group's `owner`. */
+  remove?: readonly string[];
   notify?: Conversation["notify"];
   leave?: true;
 }
@@ -251,14 +254,12 @@ export class Conversations extends Emitter<ConversationsEvents> {
   #mentionsNow(post: Post): boolean {
     const { conversation, seq, time, edited = 0 } = post;
     const self = this.#requests.self()?.id;
-    const names = ({ mentions }: Pick<Post, "mentions">) =>
-      mentions?.some((user) => user === self || user === "*") === true;
     const known = this.#timelines.get(conversation)?.posts.find((shown) => shown.seq === seq);
     const key = `${conversation}-${seq}`;
-    const before = this.#mentioned.has(key) || (known !== undefined && names(known));
+    const before = this.#mentioned.has(key) || (known !== undefined && mentionsUser(known, self));
     const fresh = Math.max(time, edited) > this.#newest;
     this.#newest = Math.max(this.#newest, time, edited);
-    if (!names(post)) return false;
+    if (!mentionsUser(post, self)) return false;
     this.#mentioned.add(key);
     if (this.#mentioned.size > MAX_MENTIONS)
       for (const oldest of [...this.#mentioned].slice(0, MAX_MENTIONS / 2)) this.#mentioned.delete(oldest);
@@ -282,7 +283,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
     // may be our own private message, which the server does not echo.
     const overtaken = before.kind === "direct" ? 0 : Math.max(0, post.seq - 1 - Math.max(before.last, before.read));
     const unread = before.unread + overtaken + (counts ? 1 : 0);
-    const mentioned = counts && post.mentions?.some((user) => user === self || user === "*");
+    const mentioned = counts && mentionsUser(post, self);
     this.#put({
       ...before,
       last: post.seq,

@@ -1,4 +1,5 @@
 import { Emitter } from "../core/emitter.js";
+import { toHubbubError } from "../core/errors.js";
 import { newNonce } from "./nonce.js";
 import type { HistoryOptions, RoomEvents } from "../media/room-options.js";
 import type { Message, User } from "../core/protocol.js";
@@ -78,7 +79,9 @@ export class RoomTimeline extends Emitter<TimelineEvents> implements Timeline {
 
   retry(key: string): void {
     const failed = this.#sending.find((post) => post.key === key && post.status === "failed");
-    if (failed) void this.#deliver(this.#change(failed, "sending"));
+    if (!failed) return;
+    const { error: _, ...draft } = failed;
+    void this.#deliver(this.#change(draft, "sending"));
   }
 
   discard(key: string): void {
@@ -95,8 +98,8 @@ export class RoomTimeline extends Emitter<TimelineEvents> implements Timeline {
     try {
       await this.#room.chat(draft.text);
       this.discard(draft.key);
-    } catch {
-      this.#change(draft, "failed");
+    } catch (cause) {
+      this.#change({ ...draft, error: toHubbubError(cause) }, "failed");
     }
   }
 

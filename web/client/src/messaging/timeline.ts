@@ -1,3 +1,4 @@
+import type { HubbubError } from "../core/errors.js";
 import type { Post, User } from "../core/protocol.js";
 import type { Upload } from "./upload.js";
 
@@ -16,12 +17,14 @@ export interface TimelinePost extends Post {
   readonly status: PostStatus;
   /** The uploads behind `files`, in the same order, while `sending` or `failed`. */
   readonly uploads?: readonly Upload[];
+  /** Why it `failed`. In slow mode, `retryAfter` is the remaining wait. */
+  readonly error?: HubbubError;
 }
 
 export interface SendOptions {
   /** The `seq` of the message being replied to. */
   reply?: number;
-  /** User ids; `*` is everyone. */
+  /** User ids, `group:` with a group's id, or `*` for everyone. */
   mentions?: readonly string[];
   /** Up to 10 attachments. Unfinished uploads are awaited. Not supported in ephemeral rooms. */
   files?: readonly Upload[];

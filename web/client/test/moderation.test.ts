@@ -1,0 +1,43 @@
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { Client, mentionsUser } from "../src/index.js";
+import { fakeBrowser } from "./fakes/browser.js";
+import { FakeServer } from "./fakes/server.js";
+
+let server: FakeServer;
+let client: Client;
+
+beforeEach(async () => {
+  vi.useFakeTimers();
+  fakeBrowser();
+  server = new FakeServer();
+  client = new Client({ url: "https://voice.example", name: "Ann" });
+  await client.connect();
+});
+
+afterEach(() => client.close());
+
+const limited = (retryAfter: number) => ({
+  error: { code: 429, message: "wait", data: { reason: "rate_limited", retryAfter } },
+});
+
+test("a purge continues until nothing is left", async () => {
+  const pages = [{ deleted: 1000, more: true }, { deleted: 7 }];
+  server.answers["purge_messages"] = () => ({ result: pages.shift()! });
+  expect(await client.moderator.purgeMessages("ben", 1)).toBe(1007);
+});
+
+test("a short rate limit is waited out, and a long one is reported", async () => {
+  const answers = [limited(1_000), { result: { id: "1" } }, limited(60_000)];
+  server.answers["report"] = () => answers.shift()!;
+  const sent = client.reports.send({ user: "ben" }, "Spam");
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(await sent).toBe("1");
+  await expect(client.reports.send({ user: "cy" }, "Spam")).rejects.toMatchObject({ retryAfter: 60_000 });
+});
+
+test.each([
+  [{ mentions: ["group:1"], mentioned: true }, true],
+  [{ mentions: ["group:1", "ben"] }, false],
+  [{ mentions: ["ann"] }, true],
+  [{ mentions: ["*"] }, true],
+] as const)("%j mentions Ann: %s", (post, expected) => expect(mentionsUser(post, "ann")).toBe(expected));
