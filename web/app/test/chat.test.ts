@@ -2,20 +2,24 @@ import { Client, type Conversation, type Post } from "@hubbub/client";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { fakeBrowser } from "../../client/test/fakes/browser";
 import { FakeServer, settle } from "../../client/test/fakes/server";
+import { BlockFilter } from "../src/state/app/block-filter.svelte";
 import { Chat } from "../src/state/room/chat.svelte";
+import type { SlowModeRule } from "../src/state/room/slow-mode.svelte";
 import { Trays } from "../src/files/uploads/trays";
 
 const bob = { id: "u-bob", name: "Bob" };
+const cy = { id: "u-cy", name: "Cy" };
 let server: FakeServer;
 let kept: Post[];
 let conversation: Conversation;
 let client: Client;
 let chat: Chat;
+let slowMode: SlowModeRule;
 
-/** Stores a post of Bob on the server, which does not tell the client. */
-function keep(text: string): Post {
+/** Stores a post on the server, which does not tell the client. */
+function keep(text: string, from = bob): Post {
   const seq = kept.length + 1;
-  const post: Post = { conversation: "7", seq, change: seq, from: bob, time: seq, kind: "text", text };
+  const post: Post = { conversation: "7", seq, change: seq, from, time: seq, kind: "text", text };
   kept.push(post);
   conversation = { ...conversation, last: seq, lastAt: seq, changes: seq, unread: seq - conversation.read };
   return post;
@@ -23,6 +27,16 @@ function keep(text: string): Post {
 
 const tell = (post: Post) => server.connection.notify("post", { post });
 const later = () => vi.advanceTimersByTimeAsync(3000);
+
+/** A chat of a user who has blocked Cy. */
+const newChat = () =>
+  new Chat(client, {
+    drafts: new Map(),
+    trays: new Trays(),
+    people: () => [],
+    blockFilter: new BlockFilter(() => [cy]),
+    slowMode: () => slowMode,
+  });
 
 beforeEach(async () => {
   vi.useFakeTimers();
@@ -57,7 +71,8 @@ beforeEach(async () => {
   client = new Client({ url: "https://voice.example", name: "Ann", conversations: true });
   await client.connect();
   await settle();
-  chat = new Chat(client, { drafts: new Map(), trays: new Trays(), people: () => [] });
+  slowMode = { interval: 0, exempt: false };
+  chat = newChat();
   await chat.open("7");
   chat.watch(true);
   await later();
@@ -110,5 +125,60 @@ describe.each<[string, () => void]>([
     happen();
     await later();
     expect({ unread: chat.unread, read: conversation.read }).toEqual({ unread: 2, read: 1 });
+  });
+});
+
+test("a blocked user reaches no view of the chat", async () => {
+  const heard = (chat.onmessage = vi.fn());
+  const post = keep("secret", cy);
+  server.answers["pins"] = () => ({ result: { posts: [post] } });
+  tell(post);
+  for (const user of [bob, cy]) server.connection.notify("typing", { conversation: "7", user });
+  await Promise.all([chat.loadPins(), settle()]);
+  expect([chat.entries.at(-1)?.text, chat.messageAt(2)?.text, chat.pins, chat.typing]).toEqual(["", "", [], [bob]]);
+  expect(heard).not.toHaveBeenCalled();
+  chat.reveal(chat.entries);
+  expect(chat.messageAt(2)?.text).toBe("secret");
+});
+
+describe("slow mode", () => {
+  beforeEach(() => {
+    slowMode = { interval: 30, exempt: false };
+    server.answers["post"] = () => ({ result: { seq: 2, change: 2, time: 2 } });
+  });
+
+  test("counts down from a message, also after the chat was reopened", async () => {
+    chat.sendMessage("two");
+    await later();
+    chat.close();
+    chat = newChat();
+    await chat.open("7");
+    expect(chat.slowMode.secondsLeft).toBe(27);
+    await vi.advanceTimersByTimeAsync(27_000);
+    expect(chat.slowMode.secondsLeft).toBe(0);
+  });
+
+  test("does not hold back a host", () => {
+    slowMode = { interval: 30, exempt: true };
+    chat.sendMessage("two");
+    expect(chat.slowMode.secondsLeft).toBe(0);
+  });
+
+  test("takes the server's wait, and returns a refused reply to the composer", async () => {
+    server.answers["post"] = () => ({
+      error: { code: 429, message: "slow mode is on", data: { reason: "rate_limited", retryAfter: 12_000 } },
+    });
+    chat.startReply(chat.entries[0]!);
+    chat.sendMessage("two");
+    await later();
+    expect([chat.draft, chat.replying?.seq, chat.entries.length]).toEqual(["two", 1, 1]);
+    expect(chat.slowMode.secondsLeft).toBe(9);
+  });
+
+  test("does not count a message that failed", async () => {
+    server.answers["post"] = () => ({ error: { code: 400, message: "", data: { reason: "invalid" } } });
+    chat.sendMessage("two");
+    await later();
+    expect([chat.entries.at(-1)?.delivery, chat.slowMode.secondsLeft]).toEqual(["failed", 0]);
   });
 });

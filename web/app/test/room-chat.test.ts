@@ -1,5 +1,6 @@
 import { Emitter, type RoomEvents } from "@hubbub/client";
 import { beforeEach, expect, test, vi } from "vitest";
+import { BlockFilter } from "../src/state/app/block-filter.svelte";
 import { RoomChat } from "../src/state/room/room-chat.svelte";
 import type { VoiceClient } from "../src/state/app/voice-client";
 import { Trays } from "../src/files/uploads/trays";
@@ -34,6 +35,7 @@ beforeEach(() => {
     drafts: new Map(),
     trays: new Trays(),
     people: () => [],
+    blockFilter: new BlockFilter(() => []),
     preferences: { chatOpen: true, sounds: false },
     inCall: false,
   });

@@ -1,6 +1,7 @@
 import type { Participant } from "@hubbub/client";
 import { beforeEach, expect, test, vi } from "vitest";
 import type { Page } from "../src/state/app/page.svelte";
+import { BlockFilter } from "../src/state/app/block-filter.svelte";
 import { Video } from "../src/state/room/video.svelte";
 import { asRoom, fakePage, person, Room, track } from "./fakes";
 
@@ -16,7 +17,7 @@ beforeEach(() => {
 });
 
 const toasts = () => vi.mocked(page.toasts.show).mock.calls;
-const video = (inCall = false) => new Video(page, asRoom(room), () => people, inCall);
+const video = (inCall = false) => new Video(page, asRoom(room), () => people, inCall, new BlockFilter(() => []));
 
 test("video is requested once, when the first camera or screen is on", async () => {
   const shown = video();

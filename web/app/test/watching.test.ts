@@ -1,5 +1,6 @@
 import type { Participant, WatchedVideo } from "@hubbub/client";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { BlockFilter } from "../src/state/app/block-filter.svelte";
 import { VideoChoices } from "../src/state/room/video-choices.svelte";
 import { Video } from "../src/state/room/video.svelte";
 import { Volumes } from "../src/state/room/volumes";
@@ -13,7 +14,7 @@ const on = (id: string) => person(id, { camera: true, screen: true });
 
 function watching(people: Participant[] = ["a", "b", "c"].map(on)) {
   const watch = vi.fn<(videos: readonly WatchedVideo[] | null) => void>();
-  const choices = new VideoChoices({ incomingVideo: true });
+  const choices = new VideoChoices({ incomingVideo: true }, new BlockFilter(() => []));
   const state = { speakers: [] as string[] };
   const part = new Watching({
     room: { watch, participants: new Map(people.map((one) => [one.id, one])) },
@@ -111,7 +112,7 @@ describe("a remote video", () => {
   function joined() {
     const [page, room] = [fakePage(), new Room()];
     const people = [person("me"), ben];
-    const video = new Video(page, asRoom(room), () => people, false);
+    const video = new Video(page, asRoom(room), () => people, false, new BlockFilter(() => []));
     const volumes = new Volumes(page.preferences, asRoom(room), { people, person: () => ben }, () => {});
     volumes.isScreenStopped = (who) => video.choices.stoppedScreen(who);
     video.choices.onscreenchange = (who) => volumes.applyScreen(who);

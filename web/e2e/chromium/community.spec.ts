@@ -42,10 +42,14 @@ test("moderation, blocking and voice controls decide who is heard", async ({ per
     await expectToHear(ada, [ben.tone]);
   });
 
-  await test.step("a blocked user is silent, and their messages are collapsed", async () => {
+  await test.step("a blocked user is silent and unseen, and their messages are collapsed", async () => {
+    await ben.get("screen").click();
+    await expect(ada.get("shared-screen")).toBeVisible();
     await choose("person-block");
     await ada.get("confirm").click();
     await expectToHear(ada, []);
+    await expect(ada.get("shared-screen")).toHaveCount(0);
+    await ben.get("stop-sharing").click();
     await ben.say("hello");
     await expect(ada.get("blocked-messages")).toBeVisible();
     await choose("person-block");

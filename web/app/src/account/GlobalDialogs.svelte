@@ -3,6 +3,10 @@
   import ConnectionTest from "../dialogs/ConnectionTest.svelte";
   import { useConnection, useHome, useNavigation, usePage } from "../state/context";
   import { closeGlobalDialog, globalDialogs, openSignIn } from "../state/app/global-dialogs.svelte";
+  import BanDialog from "../moderation/BanDialog.svelte";
+  import ReportDialog from "../moderation/ReportDialog.svelte";
+  import ReportsDialog from "../moderation/ReportsDialog.svelte";
+  import TimeoutDialog from "../moderation/TimeoutDialog.svelte";
   import InviteCard from "../room-settings/InviteCard.svelte";
   import NewRoom from "../room-settings/NewRoom.svelte";
   import OrganizeRooms from "../room-settings/OrganizeRooms.svelte";
@@ -16,7 +20,6 @@
   import { oidcResult } from "../state/app/oidc-result.svelte";
   import { secretIn } from "./secret";
   import SignIn from "./SignIn.svelte";
-  import TimeoutDialog from "./TimeoutDialog.svelte";
 
   /** Renders the global dialogs and the page for account links. */
   let secret = $state(secretIn(location));
@@ -71,6 +74,21 @@
       person={dialog.person}
       onclose={closeGlobalDialog}
     />{/key}
+{:else if dialog?.kind === "ban"}
+  {#key dialog}<BanDialog
+      person={dialog.person}
+      room={dialog.room}
+      preferred={dialog.scope}
+      onclose={closeGlobalDialog}
+    />{/key}
+{:else if dialog?.kind === "report"}
+  {#key dialog}<ReportDialog
+      person={dialog.person}
+      subject={dialog.subject}
+      text={dialog.text}
+      onclose={closeGlobalDialog}
+    />{/key}
+{:else if dialog?.kind === "reports"}<ReportsDialog onclose={closeGlobalDialog} />
 {:else if dialog?.kind === "organize"}<OrganizeRooms onclose={closeGlobalDialog} />
 {:else if dialog?.kind === "new-room"}<NewRoom onclose={closeGlobalDialog} />
 {:else if dialog?.kind === "room-settings"}<RoomSettings name={dialog.room} onclose={closeGlobalDialog} />

@@ -8,6 +8,7 @@
   import Bots from "./Bots.svelte";
   import Groups from "./Groups.svelte";
   import Invitations from "./Invitations.svelte";
+  import ServerBans from "./ServerBans.svelte";
   import ServerSettings from "./ServerSettings.svelte";
 
   /** Server administration: accounts, invitations, bots and settings. */
@@ -46,7 +47,7 @@
         {owner}
         {waiting}
         ondecided={(person) => (waiting = waiting.filter(({ id }) => id !== person.id))}
-      />
+      /><ServerBans />
     {:else if section === "groups"}<Groups />
     {:else if section === "invitations"}<Invitations />
     {:else if section === "bots"}<Bots />

@@ -106,7 +106,7 @@
         {whispers?.isFor(person.id) ? t.aside.stop : t.aside.choose}
       </MenuItem>
     {/if}
-    <SafetyActions {person} {onclose} />
+    <SafetyActions {person} room={home.viewedRoom} scope="server" {onclose} />
   {/if}
 </Popover>
 

@@ -5,9 +5,10 @@
   import Choices from "../ui/Choices.svelte";
   import Field from "../ui/Field.svelte";
   import FormError from "../ui/FormError.svelte";
+  import SelectField from "../ui/SelectField.svelte";
   import { FormRequest } from "../state/app/form-request.svelte";
 
-  /** The owner's form for the server name and registration policy. */
+  /** The owner's form for the server's settings. The first setup (not `again`) asks only for its name and sign-up policy. */
   let { onnamed, again = false }: { onnamed: () => void; again?: boolean } = $props();
   const { language } = usePage();
   const connection = useConnection();
@@ -15,14 +16,19 @@
   const attempt = new FormRequest(() => t.account.problem);
   let name = $state(connection.home?.name ?? "");
   let registration = $state<Home["registration"]>(connection.home?.registration ?? "invite");
+  const rules = $derived(t.moderation.rules);
+  let roomCreation = $state(connection.home?.roomCreation ?? "members");
+  let transcription = $state(connection.home?.transcription ?? "all");
+  const hasTranscription = $derived(connection.home?.transcription !== undefined);
   const choices = $derived(
     (["invite", "approve", "open", "closed"] as const).map((value) => ({ value, ...t.house.register[value] })),
   );
 
   async function onsubmit(event: SubmitEvent) {
     event.preventDefault();
-    if (await attempt.run(() => connection.client!.accounts.changeServer({ name: toName(name), registration })))
-      onnamed();
+    const permissions = again && { roomCreation, ...(hasTranscription && { transcription }) };
+    const settings = { name: toName(name), registration, ...permissions };
+    if (await attempt.run(() => connection.client!.accounts.changeServer(settings))) onnamed();
   }
 </script>
 
@@ -37,6 +43,27 @@
   />
   <Choices legend={t.house.registration} testid="registration" bind:value={registration} {choices} />
   <p>{connection.home?.guests ? t.house.guestsComeIn : t.house.guestsAreInvited}</p>
+  {#if again}
+    <SelectField
+      label={rules.roomCreation}
+      hint={rules.roomCreationHint}
+      testid="room-creation"
+      choices={(["moderators", "members"] as const).map((value) => ({ value, label: rules.creators[value] }))}
+      bind:value={roomCreation}
+    />
+    {#if hasTranscription}
+      <SelectField
+        label={rules.transcription}
+        hint={rules.transcriptionHint}
+        testid="transcription"
+        choices={(["all", "members", "hosts", "off"] as const).map((value) => ({
+          value,
+          label: rules.transcribers[value],
+        }))}
+        bind:value={transcription}
+      />
+    {/if}
+  {/if}
   <FormError text={attempt.problem} />
   <button class="button primary" type="submit" data-testid="save-server" disabled={attempt.busy}>
     {again ? t.account.save : t.account.link.done}

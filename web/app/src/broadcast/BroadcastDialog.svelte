@@ -1,16 +1,20 @@
 <script lang="ts">
-  import type { BroadcastSettings, NewStreamKey } from "@hubbub/client";
+  import type { BroadcastSettings, NewStreamKey, User } from "@hubbub/client";
   import { untrack } from "svelte";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { useConnection, usePage, useRoomPart } from "../state/context";
+  import { useAuthority } from "../state/use-authority";
+  import { useConfirm } from "../state/use-confirm";
   import Field from "../ui/Field.svelte";
   import FormError from "../ui/FormError.svelte";
   import Modal from "../ui/Modal.svelte";
   import CopyField from "./CopyField.svelte";
 
-  /** A host's controls for the public listen link and the stream keys. */
+  /** A host's controls for the public listen link, the named listeners and the stream keys. */
   let { onclose }: { onclose: () => void } = $props();
-  const { language } = usePage();
+  const { language, titles } = usePage();
+  const authority = useAuthority();
+  const confirm = useConfirm();
   const connection = useConnection();
   const roomInfo = $derived.by(useRoomPart("roomInfo"));
   const roster = $derived.by(useRoomPart("roster"));
@@ -31,6 +35,17 @@
     untrack(() => void run((api) => api.settings(roomInfo.name)));
   });
 
+  // Listeners come and go, and nothing reports that a key was suspended.
+  const refreshMs = 5_000;
+  $effect(() => {
+    const timer = setInterval(async () => {
+      const before = settings;
+      const now = await broadcasts?.settings(roomInfo.name).catch(() => undefined);
+      if (now && settings === before && !attempt.busy) settings = now;
+    }, refreshMs);
+    return () => clearInterval(timer);
+  });
+
   async function run(request: (api: NonNullable<typeof broadcasts>) => Promise<BroadcastSettings>) {
     const api = broadcasts;
     if (api) await attempt.run(async () => (settings = await request(api)), { conflict: t.keys.tooMany });
@@ -48,6 +63,17 @@
       name = "";
       return api.settings(roomInfo.name);
     });
+  }
+
+  async function removeListener({ id: user, name }: User, ban: boolean) {
+    const { moderation, person } = language.t;
+    const title = moderation.ban.roomTitle(name, titles.of(roomInfo.name));
+    if (ban && !(await confirm({ title, text: person.banText, yes: person.ban }))) return;
+    await run(async (api) => {
+      await api.removeListener(roomInfo.name, user, ban);
+      return api.settings(roomInfo.name);
+    });
+    (document.getElementById(`${id}-listeners`) ?? document.getElementById(`${id}-keys`))?.focus(); // the button is gone
   }
 
   function reveal(group: HTMLElement) {
@@ -77,7 +103,12 @@
           {t.link.title}
         </label>
         <p id="{id}-link" class="hint">{t.link.hint}</p>
-        {#if settings.listenToken}
+        {#if settings.listenSuspended}
+          <p class="hint" data-testid="link-suspended">{t.linkSuspended}</p>
+          <button type="button" class="button" onclick={() => run((api) => api.setListenLink(roomInfo.name, true))}>
+            {t.replaceLink}
+          </button>
+        {:else if settings.listenToken}
           <CopyField
             label={t.link.audio}
             value={broadcasts.url("listen", roomInfo.name, settings.listenToken)}
@@ -90,13 +121,46 @@
           />
         {/if}
       </section>
+      {#if settings.listeners?.length}
+        <section>
+          <h3 id="{id}-listeners" tabindex="-1">{t.listeners.title}</h3>
+          <p class="hint">{t.listeners.hint}</p>
+          {#each settings.listeners as { user } (user.id)}
+            <div class="key" data-testid="broadcast-listener">
+              <strong class="cut">{user.name}</strong>
+              {#if authority.mayRestrict(user.id)}
+                <button
+                  type="button"
+                  class="button"
+                  data-testid="remove-listener"
+                  aria-label={t.listeners.removeName(user.name)}
+                  onclick={() => removeListener(user, false)}
+                >
+                  {t.listeners.remove}
+                </button>
+                {#if user.id !== roster.self.user}
+                  <button
+                    type="button"
+                    class="button"
+                    aria-label={t.listeners.banName(user.name)}
+                    onclick={() => removeListener(user, true)}
+                  >
+                    {language.t.person.ban}
+                  </button>
+                {/if}
+              {/if}
+            </div>
+          {/each}
+        </section>
+      {/if}
       <section>
         <h3 id="{id}-keys" tabindex="-1">{t.keys.title}</h3>
         <p class="hint">{t.keys.hint}</p>
         {#each settings.streamKeys as key (key.id)}
           <div class="key" data-testid="stream-key">
             <strong class="cut">{key.name}</strong>
-            {#if roster.people.some(({ user }) => user === key.user)}<span class="streaming">
+            {#if key.suspended}<span class="badge">{t.suspended}</span>
+            {:else if roster.people.some(({ user }) => user === key.user)}<span class="streaming">
                 {t.keys.streaming}
               </span>{/if}
             <button
@@ -109,6 +173,7 @@
               {t.keys.revoke}
             </button>
           </div>
+          {#if key.suspended}<p class="hint">{t.keySuspended}</p>{/if}
           {#if created?.key.id === key.id}
             <div class="created" role="group" aria-labelledby="{id}-steps" {@attach reveal}>
               <p id="{id}-steps">{t.obs.steps}</p>
@@ -160,7 +225,7 @@
     align-items: center;
     gap: 10px;
   }
-  .key button {
+  .key button:first-of-type {
     margin-left: auto;
   }
   .streaming {

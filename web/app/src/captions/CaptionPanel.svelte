@@ -50,7 +50,7 @@
         <p class="empty">{captions.fromDevices ? t.fromDevices : t.waiting}</p>
       {/each}
     </div>
-    <p class="problem" role="status" data-testid="caption-problem">{captions.problem ? t[captions.problem] : ""}</p>
+    <p class="problem" role="status" data-testid="caption-problem">{captions.notice}</p>
   {/if}
   {#if speaks && captions.offersDevice}<OwnCaptions {captions} />{/if}
 </section>

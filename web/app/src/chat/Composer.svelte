@@ -16,6 +16,7 @@
   import EmojiPicker from "./EmojiPicker.svelte";
   import Suggestions, { type Suggestion } from "./Suggestions.svelte";
   import ComposerChip from "./ComposerChip.svelte";
+  import ComposerStatus from "./ComposerStatus.svelte";
 
   interface Props {
     chat: Chat;
@@ -77,6 +78,8 @@
   const tray = $derived(chat.editing || command.kind === "naming" || !isStored ? null : chat.tray);
   let recording = $state(false);
   const empty = $derived(chat.draft.trim() === "" && !tray?.ready.length);
+  /** Slow mode holds back new messages to the room. */
+  const waiting = $derived(!recipient && !chat.editing && chat.slowMode.secondsLeft > 0);
   const left = $derived(chat.limit - [...chat.draft].length);
 
   // Look up mention candidates who have not posted here.
@@ -85,6 +88,10 @@
     if (!typed) return;
     const timer = setTimeout(() => void chat.lookUp(typed), 200);
     return () => clearTimeout(timer);
+  });
+
+  $effect(() => {
+    if (!waiting && complaint === language.t.moderation.slowMode.wait) complaint = "";
   });
 
   // Handle focus requests from other components.
@@ -174,6 +181,8 @@
       room.send(command.text.trim(), command.to, tray?.take());
     } else if (command.kind === "naming") {
       return void (complaint = others.length === 0 ? t.nobodyElse : t.nobodyNamed(command.typed.trim()));
+    } else if (waiting) {
+      return void (complaint = language.t.moderation.slowMode.wait);
     } else {
       const botCommand = commandOf(draft, bots.all);
       if (botCommand?.away && complaint === "") {
@@ -257,11 +266,7 @@
     />
   {/if}
   {#if complaint}<p class="complaint" role="alert">{complaint}</p>{/if}
-  {#if chat.typing.length > 0}
-    <p class="typing" role="status" data-testid="typing">
-      {t.typing(language.list(chat.typing.slice(0, 3).map(({ name }) => name)), chat.typing.length)}
-    </p>
-  {/if}
+  <ComposerStatus {chat} isPrivate={recipient !== null} />
   <div class="box" class:whispering={target} class:recording={tray && recording}>
     {#if target}
       <ComposerChip
@@ -330,7 +335,7 @@
     >
       <Icon name="smile" size={22} />
     </button>
-    {#if tray && Recorder.supported && (empty || recording || tray.recorded)}
+    {#if tray && Recorder.supported && ((empty && !waiting) || recording || tray.recorded)}
       <VoiceRecorder
         {chat}
         {tray}
@@ -345,7 +350,7 @@
         data-testid="chat-send"
         aria-label={t.send}
         title={t.send}
-        disabled={(empty && !chat.editing?.files) || left < 0}
+        disabled={(empty && !chat.editing?.files) || left < 0 || waiting}
       >
         <Icon name="send" size={20} />
       </button>
@@ -445,7 +450,6 @@
     color: var(--ink-soft);
   }
   .complaint,
-  .typing,
   .left {
     padding: 4px 12px;
     font-size: 0.875rem;
@@ -455,17 +459,6 @@
   .over {
     color: var(--alarm);
     font-weight: 600;
-  }
-  /* Always reserved, since the indicator toggles constantly. */
-  .typing {
-    position: absolute;
-    inset: 0 max(14px, (100cqw - 830px) / 2) auto;
-    padding: 0 12px;
-    line-height: 22px;
-    font-size: 0.8125rem;
-    overflow: hidden;
-    text-overflow: ellipsis;
-    white-space: nowrap;
   }
   .left {
     padding-bottom: 0;

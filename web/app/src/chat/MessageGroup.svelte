@@ -3,7 +3,7 @@
   import Attachments from "../files/Attachments.svelte";
   import TranslatedText from "./TranslatedText.svelte";
   import LinkPreview from "./LinkPreview.svelte";
-  import { useConnection, useHome, usePage, usePeople } from "../state/context";
+  import { useHome, usePage, usePeople } from "../state/context";
   import { openPerson } from "../state/app/global-dialogs.svelte";
   import type { Chat } from "../state/room/chat.svelte";
   import type { RoomChat } from "../state/room/room-chat.svelte";
@@ -38,9 +38,7 @@
   const t = $derived(language.t.chat);
   const first = $derived(entries[0]!);
   const last = $derived(entries.at(-1)!);
-  const connection = useConnection();
-  let revealed = $state(false);
-  const hidden = $derived(!revealed && connection.hasBlocked(first.user));
+  const hidden = $derived(first.blocked === true);
   const whisper = $derived(first.kind === "whisper");
   const peer = $derived(first.peer);
   const byTouch = matchMedia("(hover: none)").matches;
@@ -48,10 +46,9 @@
   // Without hover, tapping a message opens its menu.
   function ontouch(event: MouseEvent & { currentTarget: HTMLElement }, entry: Entry) {
     const on = event.target as Element;
-    if (byTouch && hasTools(entry) && !on.closest("a, button, input, video") && !getSelection()?.toString())
+    if (byTouch && chat.hasMenu(entry) && !on.closest("a, button, input, video") && !getSelection()?.toString())
       ontools(entry, event.currentTarget, "menu");
   }
-  const hasTools = (entry: Entry) => Boolean(chat.kept && entry.seq && !entry.deleted && entry.kind === "message");
   /** Whether the message can be resent without its rejected attachments. */
   const canSendRest = ({ text, uploads = [] }: Entry) => {
     const refused = uploads.filter(({ error }) => error && !error.isConnectionLoss).length;
@@ -113,7 +110,7 @@
   <p class="status blocked" data-testid="blocked-messages">
     <Icon name="ban" size={15} />
     {language.t.safety.blockedMessages(entries.length)}
-    <button type="button" onclick={() => (revealed = true)}>{language.t.safety.show}</button>
+    <button type="button" onclick={() => chat.reveal(entries)}>{language.t.safety.show}</button>
   </p>
 {/if}
 <article {hidden} class:whisper class:own={first.own}>
@@ -199,6 +196,7 @@
                 text={entry.text}
                 mentioned={mentioned(entry)}
                 self={chat.self}
+                inGroup={entry.mentioned === true}
                 after={entry.edited ? edited : undefined}
                 onpress={people.of(entry.user)?.bot ? (command) => press(entry, command) : undefined}
               />{/if}
@@ -210,28 +208,30 @@
         </div>
       {/if}
       {@render status(entry)}
-      {#if hasTools(entry)}
+      {#if chat.hasMenu(entry)}
         <div class="tools">
-          <button
-            type="button"
-            tabindex="-1"
-            title={t.react}
-            aria-label={t.react}
-            data-testid="message-react"
-            onclick={(event) => ontools(entry, event.currentTarget, "emoji")}
-          >
-            <Icon name="smile" size={18} />
-          </button>
-          <button
-            type="button"
-            tabindex="-1"
-            title={t.reply}
-            aria-label={t.reply}
-            data-testid="message-reply"
-            onclick={() => chat.startReply(entry)}
-          >
-            <Icon name="reply" size={18} />
-          </button>
+          {#if chat.kept}
+            <button
+              type="button"
+              tabindex="-1"
+              title={t.react}
+              aria-label={t.react}
+              data-testid="message-react"
+              onclick={(event) => ontools(entry, event.currentTarget, "emoji")}
+            >
+              <Icon name="smile" size={18} />
+            </button>
+            <button
+              type="button"
+              tabindex="-1"
+              title={t.reply}
+              aria-label={t.reply}
+              data-testid="message-reply"
+              onclick={() => chat.startReply(entry)}
+            >
+              <Icon name="reply" size={18} />
+            </button>
+          {/if}
           <button
             type="button"
             tabindex={entry.key === current ? 0 : -1}

@@ -11,6 +11,7 @@
   import EmojiPicker from "./EmojiPicker.svelte";
   import MessageMenu from "./MessageMenu.svelte";
   import MessageGroup from "./MessageGroup.svelte";
+  import RemovalMessage from "./RemovalMessage.svelte";
   import { ScrollAnchor } from "./scroll-anchor";
 
   interface Props {
@@ -43,9 +44,7 @@
   let chosen = $state("");
   /** The last own message that triggered a scroll to the bottom. */
   let lastSentKey = "";
-  const last = $derived(
-    chat.entries.findLast((entry) => entry.seq && !entry.deleted && entry.kind === "message")?.key ?? "",
-  );
+  const last = $derived(chat.entries.findLast((entry) => chat.hasMenu(entry))?.key ?? "");
 
   $effect(() => {
     const timer = setInterval(() => (now = Date.now()), 30_000);
@@ -225,6 +224,8 @@
           <p class="new" data-testid="unread-line"><span>{t.unread}</span></p>
         {:else if block.entries[0]!.kind === "call"}
           <CallMessage entry={block.entries[0]!} {chat} {now} />
+        {:else if block.entries[0]!.kind === "removal"}
+          <RemovalMessage entry={block.entries[0]!} {now} />
         {:else}
           <MessageGroup
             entries={block.entries}

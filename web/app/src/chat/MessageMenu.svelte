@@ -1,8 +1,10 @@
 <script lang="ts">
   import type { HubbubError } from "@hubbub/client";
   import Confirm from "../dialogs/Confirm.svelte";
+  import { openPerson, openReport } from "../state/app/global-dialogs.svelte";
   import { useHome, usePage } from "../state/context";
   import type { Chat } from "../state/room/chat.svelte";
+  import { useAuthority } from "../state/use-authority";
   import type { Entry } from "../text/timeline";
   import { pathOfMessage } from "../text/view";
   import { copy } from "../ui/copy";
@@ -23,6 +25,9 @@
   let { entry, chat, self, mayDelete, anchor, onemoji, onclose }: Props = $props();
   const page = usePage();
   const home = useHome();
+  const authority = useAuthority();
+  const author = $derived({ id: entry.user, name: entry.name });
+  const mayRemove = $derived(entry.own || (mayDelete && authority.mayRestrict(entry.user)));
   const t = $derived(page.language.t.chat);
   const quick = ["👍️", "❤️", "😂", "🎉", "😮", "🙏"];
   let asking = $state<"delete" | "preview" | null>(null);
@@ -56,6 +61,15 @@
     onclose();
   }
 
+  function showAuthor() {
+    openPerson(author, anchor);
+    onclose();
+  }
+  function report() {
+    openReport(author, { seq: entry.seq!, ...(chat.kept && { conversation: chat.kept.id }) }, entry.text);
+    onclose();
+  }
+
   function translate() {
     void chat.translations.show(entry, page.language.locale);
     onclose();
@@ -84,23 +98,30 @@
   />
 {:else}
   <Popover {anchor} label={t.more} testid="message-menu" onclose={() => !asking && onclose()}>
-    <div class="quick">
-      {#each quick as emoji (emoji)}
-        <button type="button" data-testid="quick-reaction" aria-label="{t.react}: {emoji}" onclick={() => react(emoji)}>
-          {emoji}
+    {#if chat.kept}
+      <div class="quick">
+        {#each quick as emoji (emoji)}
+          <button
+            type="button"
+            data-testid="quick-reaction"
+            aria-label="{t.react}: {emoji}"
+            onclick={() => react(emoji)}
+          >
+            {emoji}
+          </button>
+        {/each}
+        <button
+          type="button"
+          data-testid="message-emoji"
+          title={t.otherEmoji}
+          aria-label={t.otherEmoji}
+          onclick={onemoji}
+        >
+          <Icon name="smile" size={21} />
         </button>
-      {/each}
-      <button
-        type="button"
-        data-testid="message-emoji"
-        title={t.otherEmoji}
-        aria-label={t.otherEmoji}
-        onclick={onemoji}
-      >
-        <Icon name="smile" size={21} />
-      </button>
-    </div>
-    <MenuItem icon="reply" testid="message-answer" onclick={answer}>{t.reply}</MenuItem>
+      </div>
+      <MenuItem icon="reply" testid="message-answer" onclick={answer}>{t.reply}</MenuItem>
+    {/if}
     {#if entry.text !== ""}
       <MenuItem icon="copy" testid="message-copy" onclick={copyText}>{t.copy}</MenuItem>
     {/if}
@@ -112,7 +133,7 @@
         {page.language.t.reading.translate}
       </MenuItem>
     {/if}
-    {#if mayDelete || (chat.conversation && chat.conversation.kind !== "room")}
+    {#if (mayDelete && chat.kept) || (chat.conversation && chat.conversation.kind !== "room")}
       <MenuItem icon="pin" testid="message-pin" onclick={togglePin}>
         {entry.pinned ? page.language.t.organize.unpin : page.language.t.organize.pin}
       </MenuItem>
@@ -120,12 +141,23 @@
     {#if entry.own}
       <MenuItem icon="pencil" testid="message-edit" onclick={edit}>{t.edit}</MenuItem>
     {/if}
-    {#if entry.link && (entry.own || mayDelete)}
+    {#if entry.link && mayRemove}
       <MenuItem icon="close" testid="remove-preview" onclick={() => (asking = "preview")}>
         {page.language.t.reading.removePreview}
       </MenuItem>
     {/if}
-    {#if entry.own || mayDelete}
+    <!-- In the joined room's chat, a click on the author's name begins a whisper. -->
+    {#if home.inVoiceRoom && !entry.own}
+      <MenuItem icon="people" testid="message-profile" onclick={showAuthor}>
+        {page.language.t.moderation.viewProfile}
+      </MenuItem>
+    {/if}
+    {#if chat.mayReport(entry)}
+      <MenuItem icon="flag" testid="message-report" onclick={report}>
+        {page.language.t.moderation.report.message}
+      </MenuItem>
+    {/if}
+    {#if chat.kept && mayRemove}
       <MenuItem icon="bin" colour="alarm" testid="message-delete" onclick={() => (asking = "delete")}>
         {t.delete}
       </MenuItem>

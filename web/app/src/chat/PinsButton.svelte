@@ -1,6 +1,6 @@
 <script lang="ts">
-  import type { Post } from "@hubbub/client";
-  import { useConnection, usePage } from "../state/context";
+  import { untrack } from "svelte";
+  import { usePage } from "../state/context";
   import type { Chat } from "../state/room/chat.svelte";
   import { describeFiles } from "../text/files";
   import { plain } from "../text/plain";
@@ -10,11 +10,8 @@
   /** Lists a stored conversation's pinned messages. It appears once there are any. */
   let { chat }: { chat: Chat } = $props();
   const { language } = usePage();
-  const connection = useConnection();
   const t = $derived(language.t);
   let anchor = $state<HTMLElement | null>(null);
-  let posts = $state.raw<readonly Post[]>([]);
-  const shown = $derived(posts.filter(({ from }) => !connection.hasBlocked(from.id)));
 
   // Pins among the loaded messages arrive as changes to them. Others are noticed when the list opens.
   const loadedPins = $derived(
@@ -24,13 +21,8 @@
       .join(),
   );
   $effect(() => {
-    void [loadedPins, anchor];
-    let current = true;
-    chat.kept?.pins().then(
-      (now) => current && (posts = now),
-      () => {},
-    ); // the list keeps what it had
-    return () => (current = false);
+    void [loadedPins, anchor, chat.kept];
+    untrack(() => void chat.loadPins());
   });
 
   function jump(seq: number) {
@@ -39,7 +31,7 @@
   }
 </script>
 
-{#if shown.length > 0 || anchor}
+{#if chat.pins.length > 0 || anchor}
   <button
     type="button"
     class="icon-button"
@@ -57,7 +49,7 @@
   <Popover {anchor} label={t.organize.pins} testid="pins-popover" onclose={() => (anchor = null)}>
     <h2>{t.organize.pins}</h2>
     <ul>
-      {#each shown as post (post.seq)}
+      {#each chat.pins as post (post.seq)}
         <li>
           <button type="button" class="line-button" data-testid="pinned-message" onclick={() => jump(post.seq)}>
             <small class="cut"><strong>{post.from.name}</strong> {language.when.short(post.time, Date.now())}</small>

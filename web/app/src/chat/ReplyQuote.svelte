@@ -15,6 +15,7 @@
 <button type="button" tabindex="-1" data-testid="answered" title={t.toAnswered} onclick={() => chat.find(seq)}>
   <Icon name="reply" size={14} />
   {#if !entry}<span>{t.earlier}</span>
+  {:else if entry.blocked}<span>{language.t.safety.blockedMessage}</span>
   {:else}<strong class="cut">{entry.name}</strong>
     <span>
       {#if entry.files?.length && !entry.deleted}<AttachmentSummary

@@ -19,7 +19,7 @@
   const deleted = $derived(chat.conversation !== undefined && isWithDeletedUser(chat.conversation));
   const blocked = $derived(
     chat.conversation?.kind === "direct"
-      ? chat.conversation.people.find(({ id }) => connection.hasBlocked(id))
+      ? chat.conversation.people.find(({ id }) => connection.blockFilter.has(id))
       : undefined,
   );
 </script>
@@ -27,7 +27,7 @@
 {#if until || blocked || deleted || hostsOnly}
   <p role="status" data-testid="cannot-write">
     {until
-      ? t.safety.youAreTimedOut(page.language.when.end(until, Date.now()))
+      ? page.describeTimeout(connection.userState)
       : blocked
         ? t.safety.youBlocked(blocked.name)
         : deleted
@@ -59,5 +59,6 @@
     background: var(--paper-deep);
     color: var(--ink-soft);
     text-align: center;
+    overflow-wrap: anywhere;
   }
 </style>

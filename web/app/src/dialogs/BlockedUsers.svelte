@@ -9,7 +9,7 @@
 </script>
 
 <ul>
-  {#each connection.userState?.blocked ?? [] as person (person.id)}
+  {#each connection.blockFilter.users as person (person.id)}
     <Row title={person.name} data-testid="blocked-user">
       {#snippet mark()}<Avatar {person} size="36px" />{/snippet}
       {#snippet tools()}<button

@@ -25,7 +25,7 @@
     { value: "voice" as const, label: t.sound },
     ...(account ? [{ value: "notifications" as const, label: language.t.notifications.title }] : []),
     { value: "general" as const, label: t.general },
-    ...(connection.userState?.blocked.length || section === "blocked"
+    ...(connection.blockFilter.users.length || section === "blocked"
       ? [{ value: "blocked" as const, label: language.t.safety.blocked }]
       : []),
   ]);

@@ -5,7 +5,7 @@
   import MessageLog from "../chat/MessageLog.svelte";
   import WriteGuard from "../chat/WriteGuard.svelte";
   import { Chat } from "../state/room/chat.svelte";
-  import { useHome, useOptionalRoomPart, usePage } from "../state/context";
+  import { useConnection, useHome, useOptionalRoomPart, usePage } from "../state/context";
   import type { VoiceClient } from "../state/app/voice-client";
   import type { Named } from "../text/markdown";
   import { isTextInput, producesText } from "../ui/shortcuts";
@@ -20,17 +20,32 @@
     mayDelete?: boolean;
     /** Only hosts may post, and the user is none. */
     hostsOnly?: boolean | undefined;
+    /** Seconds between messages, unless the user is a host (`mayDelete`). */
+    slowMode?: number | undefined;
     /** Gets the chat, for the tools in a header. */
     onchat?: (chat: Chat) => void;
     empty: Snippet;
   }
   /** A conversation's messages and composer. Remount it for each conversation. */
-  let { client, id, seq, people, placeholder, mayDelete = false, hostsOnly, onchat, empty }: Props = $props();
+  let {
+    client,
+    id,
+    seq,
+    people,
+    placeholder,
+    mayDelete = false,
+    hostsOnly,
+    slowMode = 0,
+    onchat,
+    empty,
+  }: Props = $props();
   const { drafts, language, trays, preferences } = usePage();
   const home = useHome();
   const voice = $derived.by(useOptionalRoomPart("voice"));
+  const { blockFilter } = useConnection();
+  const slowModeRule = () => ({ interval: slowMode, exempt: mayDelete });
   // svelte-ignore state_referenced_locally -- remounted for each client
-  const chat = new Chat(client, { drafts, trays, people: () => people() });
+  const chat = new Chat(client, { drafts, trays, blockFilter, people: () => people(), slowMode: slowModeRule });
 
   let begun = false;
   $effect(() => {

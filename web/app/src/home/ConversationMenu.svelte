@@ -1,8 +1,9 @@
 <script lang="ts">
-  import type { Conversation } from "@hubbub/client";
+  import type { Conversation, User } from "@hubbub/client";
   import Confirm from "../dialogs/Confirm.svelte";
   import { useConnection, useHome, usePage } from "../state/context";
   import { toName } from "../text/display-name";
+  import Icon from "../ui/Icon.svelte";
   import MenuItem from "../ui/MenuItem.svelte";
   import Popover from "../ui/Popover.svelte";
   import Avatar from "../ui/Avatar.svelte";
@@ -16,7 +17,9 @@
   const connection = useConnection();
   const t = $derived(page.language.t.home);
   const group = $derived(conversation.kind === "group");
-  let step = $state<"menu" | "add" | "leave">("menu");
+  let step = $state<"menu" | "add" | "leave" | { remove: User }>("menu");
+  const words = $derived(page.language.t.moderation.group);
+  const mayRemove = $derived(conversation.owner === home.account?.id && !connection.userState?.timeoutUntil);
   // svelte-ignore state_referenced_locally -- initial value
   let name = $state(conversation.name);
 
@@ -41,12 +44,21 @@
     {onclose}
   />
 {:else if step === "leave"}
-  {@const words = page.language.t.confirm.leaveGroup}
+  {@const leaving = page.language.t.confirm.leaveGroup}
   <Confirm
-    title={words.title}
-    text={conversation.people.some(({ id }) => id !== home.account?.id) ? words.text : words.textLast}
-    yes={words.yes}
+    title={leaving.title}
+    text={conversation.people.some(({ id }) => id !== home.account?.id) ? leaving.text : leaving.textLast}
+    yes={leaving.yes}
     onyes={leave}
+    {onclose}
+  />
+{:else if step !== "menu"}
+  {@const { id, name } = step.remove}
+  <Confirm
+    title={words.title(name)}
+    text={words.text}
+    yes={words.yes}
+    onyes={() => change({ remove: [id] })}
     {onclose}
   />
 {:else}
@@ -86,6 +98,19 @@
         <ul>
           {#each conversation.people as person (person.id)}<li>
               <Avatar {person} size="26px" /> <span class="cut">{person.name}</span>
+              {#if person.id === conversation.owner}<span class="badge">{words.owner}</span>
+              {:else if mayRemove}
+                <button
+                  type="button"
+                  class="icon-button"
+                  data-testid="remove-from-group"
+                  title={words.yes}
+                  aria-label={words.remove(person.name)}
+                  onclick={() => (step = { remove: person })}
+                >
+                  <Icon name="remove" size={18} />
+                </button>
+              {/if}
             </li>{/each}
         </ul>
         <div class="acts">
@@ -121,6 +146,15 @@
     display: flex;
     align-items: center;
     gap: 10px;
+  }
+  li .badge,
+  li .icon-button {
+    flex: none;
+    margin-left: auto;
+  }
+  li .icon-button {
+    width: 32px;
+    height: 32px;
   }
   .acts {
     margin: 0 -6px;

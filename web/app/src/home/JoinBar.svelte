@@ -2,6 +2,7 @@
   import type { RoomSummary } from "@hubbub/client";
   import { useNavigation, usePage, useRooms } from "../state/context";
   import { openPerson } from "../state/app/global-dialogs.svelte";
+  import DefaultRoomKey from "../ui/DefaultRoomKey.svelte";
   import EncryptionNotice from "../ui/EncryptionNotice.svelte";
   import Icon from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";
@@ -32,7 +33,8 @@
 </script>
 
 {#if room?.recorded}<div class="recorded"><RecordingNotice testid="inside-recorded" /></div>{/if}
-{#if keys.of(name) !== undefined && !room?.lasting}<div class="recorded"><EncryptionNotice /></div>{/if}
+{#if keys.isUnusable(name)}<div class="recorded"><DefaultRoomKey /></div>
+{:else if keys.of(name) !== undefined && !room?.lasting}<div class="recorded"><EncryptionNotice /></div>{/if}
 {#if room?.transcribing}<div class="recorded"><TranscribingNotice testid="inside-transcribing" /></div>{/if}
 {#if room?.broadcast}<div class="recorded">
     <BroadcastNotice status={room.broadcast} testid="inside-broadcast" />
@@ -64,7 +66,7 @@
     type="button"
     class="button primary"
     data-testid="join-voice"
-    disabled={joining || inCall}
+    disabled={joining || inCall || keys.isUnusable(name)}
     onclick={() => (elsewhere ? rooms.takeOver() : rooms.joinFromList(name, room?.recorded === true))}
   >
     <Icon name="microphone" size={19} />

@@ -4,6 +4,7 @@
   import { openNewRoom, openOrganize } from "../state/app/global-dialogs.svelte";
   import { categoriesOf } from "../text/room-order";
   import Icon from "../ui/Icon.svelte";
+  import ReportsButton from "./ReportsButton.svelte";
   import RoomRow from "./RoomRow.svelte";
   import Section from "./Section.svelte";
 
@@ -36,7 +37,15 @@
   }
 </script>
 
-<Section title={t.rooms} add={t.newRoom} testid="new-room" onadd={openNewRoom} empty={t.noRooms} count={rooms.length}>
+<ReportsButton />
+<Section
+  title={t.rooms}
+  add={t.newRoom}
+  testid="new-room"
+  onadd={home.mayCreateRooms ? openNewRoom : undefined}
+  empty={home.mayCreateRooms ? t.noRooms : t.noRoomsYet}
+  count={rooms.length}
+>
   {#snippet tool()}
     {#if mayOrganize}<button
         type="button"

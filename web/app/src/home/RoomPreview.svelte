@@ -5,6 +5,7 @@
   import { isSameRoom } from "../text/room-name";
   import Icon from "../ui/Icon.svelte";
   import TopBar from "../ui/TopBar.svelte";
+  import CloseRoomButton from "../moderation/CloseRoomButton.svelte";
   import RoomNotificationLevel from "../notifications/RoomNotificationLevel.svelte";
   import PinsButton from "../chat/PinsButton.svelte";
   import type { Chat } from "../state/room/chat.svelte";
@@ -117,6 +118,9 @@
       <p class="ended" role="alert" data-testid="voice-ended" data-reason={ended}>
         {#if ended}<strong>{language.t.ended[ended].title}</strong>
           {language.t.ended[ended].text(titles.of(name))}{:else}{rooms.error}{/if}
+        {#if home.isModerator && (ended === "key_required" || ended === "wrong_key")}<CloseRoomButton
+            room={name}
+          />{/if}
       </p>
     {/if}
     {#if !room?.lasting?.textOnly}<JoinBar {name} {room} />{/if}
@@ -131,6 +135,7 @@
         people={() => room?.people ?? []}
         placeholder={t.writeInRoom}
         mayDelete={mayManage}
+        slowMode={room?.lasting?.slowMode}
         hostsOnly={room?.lasting?.announcement && !mayManage}
       >
         {#snippet empty()}
@@ -152,7 +157,7 @@
         {/snippet}
       </ChatPane>
     {/key}
-  {:else if missing}
+  {:else if missing && !keys.isUnusable(name)}
     <div class="nothing">
       <Icon name="door" size={40} />
       <p>

@@ -8,7 +8,8 @@
     /** The add button's label. */
     add: string;
     testid: string;
-    onadd: () => void;
+    /** Undefined hides the add button. */
+    onadd: (() => void) | undefined;
     /** The empty state's text. */
     empty: string;
     count: number;
@@ -77,9 +78,11 @@
   <header>
     <h2 {id}>{title}</h2>
     {@render tool?.()}
-    <button type="button" class="icon-button" data-testid={testid} title={add} aria-label={add} onclick={onadd}>
-      <Icon name="plus" size={20} />
-    </button>
+    {#if onadd}
+      <button type="button" class="icon-button" data-testid={testid} title={add} aria-label={add} onclick={onadd}>
+        <Icon name="plus" size={20} />
+      </button>
+    {/if}
   </header>
   {#if count > 0}
     <ul class:more-above={moreAbove} class:more-below={moreBelow} {@attach watch}>{@render children()}</ul>
@@ -91,7 +94,7 @@
   {:else}
     <div class="empty">
       <p>{empty}</p>
-      <button type="button" class="button" onclick={onadd}><Icon name="plus" size={18} /> {add}</button>
+      {#if onadd}<button type="button" class="button" onclick={onadd}><Icon name="plus" size={18} /> {add}</button>{/if}
     </div>
   {/if}
 </section>

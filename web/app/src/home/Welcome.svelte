@@ -30,8 +30,8 @@
 <main data-testid="welcome">
   <div class="doorway" class:small={lively.length > 0}><Doorway name={home.account?.name ?? ""} /></div>
   <h1>{t.welcome(home.account?.name ?? "")}</h1>
-  <p>{home.rooms.size > 0 ? t.welcomeHint : t.firstHint}</p>
-  {#if home.rooms.size === 0}
+  <p>{home.rooms.size > 0 ? t.welcomeHint : home.mayCreateRooms ? t.firstHint : t.noRoomsYet}</p>
+  {#if home.rooms.size === 0 && home.mayCreateRooms}
     <div class="actions">
       <button type="button" class="button primary" data-testid="first-room" onclick={openNewRoom}>
         <Icon name="door" size={19} />

@@ -14,6 +14,7 @@ import { home } from "./en/home";
 import { house } from "./en/house";
 import { help, lobby, microphone } from "./en/lobby";
 import { idle, moves } from "./en/moves";
+import { moderation } from "./en/moderation";
 import { music } from "./en/music";
 import { notifications } from "./en/notifications";
 import { phone } from "./en/phone";
@@ -82,6 +83,7 @@ export const en = {
   organize,
   groups,
   safety,
+  moderation,
 };
 
 export type Dictionary = typeof en;

@@ -15,6 +15,7 @@ import { home } from "./zh/home";
 import { house } from "./zh/house";
 import { help, lobby, microphone } from "./zh/lobby";
 import { idle, moves } from "./zh/moves";
+import { moderation } from "./zh/moderation";
 import { music } from "./zh/music";
 import { notifications } from "./zh/notifications";
 import { phone } from "./zh/phone";
@@ -83,4 +84,5 @@ export const zh: Dictionary = {
   organize,
   groups,
   safety,
+  moderation,
 };

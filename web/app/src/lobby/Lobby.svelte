@@ -3,7 +3,8 @@
   import DeviceHelp from "../dialogs/DeviceHelp.svelte";
   import { useConnection, useOptionalRoomPart, usePage, useRooms } from "../state/context";
   import { openSignIn } from "../state/app/global-dialogs.svelte";
-  import { isSameRoom, toRoomName } from "../text/room-name";
+  import { defaultRoom, isSameRoom, toRoomName } from "../text/room-name";
+  import DefaultRoomKey from "../ui/DefaultRoomKey.svelte";
   import Doorway from "../ui/Doorway.svelte";
   import EncryptionNotice from "../ui/EncryptionNotice.svelte";
   import Icon from "../ui/Icon.svelte";
@@ -210,7 +211,9 @@
             </div>{/if}
           {#if transcribing}<TranscribingNotice testid="lobby-transcribing" />{/if}
           {#if single && preJoin.key !== undefined && !denial}<EncryptionNotice />{/if}
-          {#if denial}<JoinDenied
+          {#if denial === "not_encrypted" && name === defaultRoom}
+            <DefaultRoomKey ondropped={() => (preJoin.newKey = undefined)} />
+          {:else if denial}<JoinDenied
               refusal={denial}
               room={titles.of(name)}
               accounts={preJoin.server !== undefined}

@@ -58,6 +58,7 @@ export class PreJoin {
     const room = toRoomName(this.#rooms.name);
     const selected = this.selected && isSameRoom(this.selected.room, room) ? this.selected : undefined;
     if (key === undefined) return selected?.encrypted ? "key_required" : undefined;
+    if (room === defaultRoom) return "not_encrypted";
     if (!isRoomKey(key)) return "wrong_key";
     if (!canEncrypt()) return "cannot_encrypt";
     return selected?.room === room && selected.participants > 0 && !selected.encrypted ? "not_encrypted" : undefined;

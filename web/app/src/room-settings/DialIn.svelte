@@ -59,7 +59,7 @@
           />
           {t.title}
         </label>
-        <p id="{id}-hint">{t.hint}</p>
+        <p id="{id}-hint">{dialIn.suspended ? t.suspended : t.hint}</p>
       </div>
     {:else}
       <h3>{t.title}</h3>

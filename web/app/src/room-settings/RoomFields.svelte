@@ -5,7 +5,7 @@
     -readonly [
       K in "topic" | "enter" | "speak" | "keep" | "limit" | "quality" | "asides" | "sounds" | "record"
     ]: LastingRoom[K];
-  } & { idle: number; idleRoom: string; category: string; textOnly: boolean; announcement: boolean };
+  } & { idle: number; idleRoom: string; category: string; textOnly: boolean; announcement: boolean; slowMode: number };
   /** A section of a room's settings. */
   export type RoomPart = "settings" | "access" | "voice";
 
@@ -24,6 +24,7 @@
     category: "",
     textOnly: false,
     announcement: false,
+    slowMode: 0,
   };
 </script>
 
@@ -35,6 +36,7 @@
   import { describeRetention } from "./changes";
   import IdleFields from "./IdleFields.svelte";
   import QualityField from "./QualityField.svelte";
+  import SlowModeField from "./SlowModeField.svelte";
 
   interface Props {
     terms: RoomPolicy;
@@ -123,6 +125,7 @@
   <datalist id="{id}-categories">
     {#each categories as value (value)}<option {value}></option>{/each}
   </datalist>
+  <SlowModeField bind:seconds={terms.slowMode} {disabled} />
 {/snippet}
 
 {#snippet entry()}

@@ -39,6 +39,7 @@
     category: room.category ?? "",
     textOnly: room.textOnly ?? false,
     announcement: room.announcement ?? false,
+    slowMode: room.slowMode ?? 0,
   });
   // svelte-ignore state_referenced_locally
   let typed = $state(room.title ?? room.name);

@@ -41,9 +41,11 @@
 <Modal title={titles.of(name)} testid="room-settings-dialog" wide {onclose}>
   {#if !room}
     <p>{t.passing}</p>
-    <button type="button" class="button primary" data-testid="keep-room" disabled={attempt.busy} onclick={keep}>
-      {t.stay}
-    </button>
+    {#if home.mayCreateRooms}
+      <button type="button" class="button primary" data-testid="keep-room" disabled={attempt.busy} onclick={keep}>
+        {t.stay}
+      </button>
+    {/if}
     <FormError text={attempt.problem} />
   {:else}
     {#if !mayChange}<p>{t.readOnly}</p>{/if}

@@ -50,6 +50,8 @@ function describeValue(name: string, value: string, t: Messages): string {
       return value === "0" ? "128" : value;
     case "idle":
       return value === "0" ? t.idleNever : t.idleAfter(Number(value));
+    case "slowMode":
+      return value === "0" ? t.off : t.seconds(Number(value));
     case "idleRoom":
       return value === "" ? t.idleOut : value;
     default:

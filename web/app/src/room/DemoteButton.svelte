@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Participant } from "@hubbub/client";
   import { usePage, useRoomPart } from "../state/context";
+  import { useAuthority } from "../state/use-authority";
   import Icon from "../ui/Icon.svelte";
 
   /** A host's tile button that moves a speaker to the audience. */
@@ -8,10 +9,11 @@
   const { language } = usePage();
   const roster = $derived.by(useRoomPart("roster"));
   const hostActions = $derived.by(useRoomPart("hostActions"));
+  const authority = useAuthority();
   const label = $derived(language.t.hall.takeDown(person.name));
 </script>
 
-{#if person.role === "speaker" && person.id !== roster.self.id}
+{#if person.role === "speaker" && person.id !== roster.self.id && authority.mayRestrict(person.user)}
   <button
     type="button"
     data-testid="take-down"

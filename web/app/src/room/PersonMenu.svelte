@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { CallMedia, Moderation, Participant, Role } from "@hubbub/client";
   import { useCalls, usePage, usePeople, useRoomPart } from "../state/context";
+  import { useAuthority } from "../state/use-authority";
   import { isGatewayUser } from "../text/gateway-user";
   import MenuItem from "../ui/MenuItem.svelte";
   import Popover from "../ui/Popover.svelte";
@@ -33,7 +34,9 @@
   const video = $derived.by(useRoomPart("video"));
   const t = $derived(language.t.person);
   const own = $derived(person.id === roster.self.id);
-  const isModerator = $derived(["owner", "moderator"].includes(people.of(person.user)?.role ?? ""));
+  const authority = useAuthority();
+  const isModerator = $derived(authority.isImmune(person.user));
+  const mayRestrict = $derived(authority.mayRestrict(person.user));
   const sources = ["camera", "screen"] as const;
   const watchLabels = $derived({
     camera: { start: language.t.video.watchCamera, stop: language.t.video.stopWatchingCamera },
@@ -49,7 +52,7 @@
     { role: "listener", testid: "person-role-listener" },
   ];
   const roleName = $derived({ host: t.roleHost, speaker: t.roleSpeaker, listener: t.roleListener });
-  let asking = $state<"remove" | "ban" | "move" | null>(null);
+  let asking = $state<"remove" | "move" | null>(null);
 
   // Each action closes last, because closing unsets `person`.
   function whisper() {
@@ -77,6 +80,10 @@
     void hostActions.lock(!roomInfo.locked);
     onclose();
   }
+  function unmuteStream() {
+    void hostActions.unmuteStream(person.user);
+    onclose();
+  }
   function moderate(action: Moderation) {
     void hostActions.moderate(person.id, action);
     onclose();
@@ -86,12 +93,11 @@
 {#if asking === "move"}
   <MoveDialog {person} {onclose} />
 {:else if asking}
-  {@const action = asking}
   <Confirm
-    title={action === "ban" ? t.banTitle(person.name) : t.removeTitle(person.name)}
-    text={action === "ban" ? t.banText : t.removeText}
-    yes={action === "ban" ? t.ban : t.remove}
-    onyes={() => hostActions.moderate(person.id, action)}
+    title={t.removeTitle(person.name)}
+    text={t.removeText}
+    yes={t.remove}
+    onyes={() => hostActions.moderate(person.id, "remove")}
     {onclose}
   />
 {:else}
@@ -134,7 +140,7 @@
       {/if}
     {/if}
     {#if !own}
-      {#each sources.filter((source) => person[source]) as source (source)}
+      {#each sources.filter((source) => video.choices.isOffered(person, source)) as source (source)}
         {@const watches = video.choices.watches(person, source)}
         <MenuItem
           icon={watchIcons[source][watches ? "stop" : "start"]}
@@ -163,22 +169,30 @@
     {/if}
     {#if permissions.mayModerate && !own && !roomInfo.inCall}
       <h3>{t.hostTools}</h3>
-      <div class="segments" role="group" aria-label={t.role}>
-        {#each roles as { role, testid } (role)}
-          <button
-            type="button"
-            class="segment"
-            aria-pressed={person.role === role}
-            data-testid={testid}
-            onclick={() => person.role !== role && hostActions.moderate(person.id, "role", role)}
-          >
-            {roleName[role]}
-          </button>
-        {/each}
-      </div>
-      <MenuItem icon="microphone-off" testid="person-mute" disabled={person.muted} onclick={() => moderate("mute")}>
-        {t.mute}
-      </MenuItem>
+      {#if mayRestrict}
+        <div class="segments" role="group" aria-label={t.role}>
+          {#each roles as { role, testid } (role)}
+            <button
+              type="button"
+              class="segment"
+              aria-pressed={person.role === role}
+              data-testid={testid}
+              onclick={() => person.role !== role && hostActions.moderate(person.id, "role", role)}
+            >
+              {roleName[role]}
+            </button>
+          {/each}
+        </div>
+      {/if}
+      {#if person.muted && !person.serverMuted && person.attributes["source"] === "whip"}
+        <MenuItem icon="microphone" testid="person-unmute-stream" onclick={unmuteStream}>
+          {language.t.broadcast.unmuteStream}
+        </MenuItem>
+      {:else}
+        <MenuItem icon="microphone-off" testid="person-mute" disabled={person.muted} onclick={() => moderate("mute")}>
+          {t.mute}
+        </MenuItem>
+      {/if}
       {#if !person.timedOut && (person.serverMuted || !isModerator)}
         <MenuItem
           icon="mute-everyone"
@@ -188,20 +202,26 @@
           {person.serverMuted ? language.t.safety.serverUnmute : language.t.safety.serverMute}
         </MenuItem>
       {/if}
-      <MenuItem
-        icon="door"
-        testid="person-move"
-        disabled={roomInfo.key !== undefined}
-        onclick={() => (asking = "move")}
-      >
-        {language.t.moves.move}
-      </MenuItem>
-      <MenuItem icon="remove" colour="alarm" testid="person-remove" onclick={() => (asking = "remove")}>
-        {t.remove}
-      </MenuItem>
-      <MenuItem icon="ban" colour="alarm" testid="person-ban" onclick={() => (asking = "ban")}>{t.ban}</MenuItem>
+      {#if mayRestrict}
+        <MenuItem
+          icon="door"
+          testid="person-move"
+          disabled={roomInfo.key !== undefined}
+          onclick={() => (asking = "move")}
+        >
+          {language.t.moves.move}
+        </MenuItem>
+        <MenuItem icon="remove" colour="alarm" testid="person-remove" onclick={() => (asking = "remove")}>
+          {t.remove}
+        </MenuItem>
+      {/if}
     {/if}
-    {#if !own}<SafetyActions person={{ id: person.user, name: person.name }} {onclose} />{/if}
+    {#if !own}<SafetyActions
+        person={{ id: person.user, name: person.name }}
+        room={roomInfo.inCall ? undefined : roomInfo.name}
+        scope="room"
+        {onclose}
+      />{/if}
   </Popover>
 {/if}
 

@@ -7,6 +7,7 @@
   const { language } = usePage();
   const hostActions = $derived.by(useRoomPart("hostActions"));
   const captions = $derived.by(useRoomPart("captions"));
+  const permissions = $derived.by(useRoomPart("permissions"));
   const capture = $derived.by(useRoomPart("capture"));
   const t = $derived(language.t.recording);
   const label = $derived(capture.recording ? t.stop : t.start);
@@ -39,7 +40,7 @@
     yes={t.yes}
     onyes={start}
     onclose={() => (asking = false)}
-    {...captions?.hasEngine && { children: choice }}
+    {...captions?.hasEngine && permissions.mayTranscribe && { children: choice }}
   />{/if}
 
 <style>

@@ -41,7 +41,7 @@
   const volumes = $derived.by(useRoomPart("volumes"));
   const rings = $derived.by(useRoomPart("rings"));
   const soundboard = $derived.by(useRoomPart("soundboard"));
-  const blocked = $derived(connection.hasBlocked(person.user));
+  const blocked = $derived(connection.blockFilter.has(person.user));
   /** The user's profile. */
   const profile = $derived(people.of(person.user));
   const t = $derived(language.t.tile);
@@ -53,9 +53,9 @@
   const deafened = $derived(own ? voice.deafened : published.deafened);
   const quality = $derived(own ? video.ownQuality(transport.qualityScore) : published.quality);
   const away = $derived(person.state === "reconnecting");
-  const track = $derived(blocked ? null : video.of(person, "camera"));
-  const status = $derived(blocked ? "off" : video.status(person, "camera"));
-  const whyAbsent = $derived(blocked ? "" : video.whyAbsent(person, "camera"));
+  const track = $derived(video.of(person, "camera"));
+  const status = $derived(video.status(person, "camera"));
+  const whyAbsent = $derived(video.whyAbsent(person, "camera"));
   const listener = $derived(person.role === "listener");
   /** The position in the hand queue, if several hands are raised. */
   const place = $derived(
@@ -73,7 +73,7 @@
   const zoom = $derived(
     cameraAspect ? Math.max(frame.height, (frame.width * (aspect ?? portraitAspect)) / cameraAspect) / 100 : 1,
   );
-  const isRemoteCamera = $derived(!own && !blocked);
+  const isRemoteCamera = $derived(!own);
   // Only bad quality is shown on a compact tile, or beside the notice that the user's connection is slow.
   const showBars = $derived(
     density === "compact" || status === "bandwidth" ? quality === "poor" || quality === "lost" : quality !== "unknown",

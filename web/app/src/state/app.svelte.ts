@@ -15,6 +15,7 @@ import {
   provideRooms,
 } from "./context";
 import { Home } from "./home/home.svelte";
+import { wholeServer } from "./home/report-queue.svelte";
 import { followMediaSession } from "./room/media-session.svelte";
 import { Navigation } from "./room/navigation.svelte";
 import { Notifications } from "./home/notifications.svelte";
@@ -157,6 +158,16 @@ export class App {
       // Another tab took over, or a moderator closed the connection.
       if (!client) return void untrack(() => home.reconnect());
       return untrack(() => home.follow(client));
+    });
+    // A string, so that changes to the room list that leave it the same reload nothing.
+    const reviewed = $derived.by(() => {
+      if (!home.open || connection.userState?.timeoutUntil) return "[]";
+      const hosted = [...home.rooms.keys()].filter((room) => home.mayManage(room));
+      return JSON.stringify(home.isModerator ? [wholeServer] : hosted.sort());
+    });
+    $effect(() => {
+      const [{ client }, scopes] = [connection, JSON.parse(reviewed) as string[]];
+      if (client && scopes.length > 0) return untrack(() => home.reports.follow(client, scopes));
     });
     const callPartner = $derived(home.open ? navigation.call?.person : undefined);
     $effect(() => {

@@ -1,11 +1,11 @@
-import type { CallRecord, PostFile, Reaction, Upload, WebPage } from "@hubbub/client";
+import type { CallRecord, PostFile, Reaction, Upload, User, WebPage } from "@hubbub/client";
 
 export type Delivery = "sending" | "sent" | "unkept" | "delivered" | "stored" | "failed";
 
-/** A public message, private message or call record. */
+/** A public message, a private message, a call record, or the notice of a removal from a group chat. */
 export interface Entry {
   key: string;
-  kind: "message" | "whisper" | "call";
+  kind: "message" | "whisper" | "call" | "removal";
   /** The author. */
   user: string;
   name: string;
@@ -25,8 +25,14 @@ export interface Entry {
   deleted?: boolean;
   /** When it was pinned, in Unix milliseconds. */
   pinned?: number;
-  /** User ids; `*` is everyone. */
+  /** User ids; `*` is everyone, and `group:` precedes a group's id. */
   mentions?: readonly string[];
+  /** It mentions the user in one of these ways. */
+  mentioned?: true;
+  /** The user has blocked its author, so it has no content. */
+  blocked?: true;
+  /** The member whom the author has removed. */
+  removed?: User;
   reactions?: readonly Reaction[];
   /** The room that a direct message was sent from. */
   room?: string;
@@ -78,6 +84,8 @@ function sameGroup(last: Entry, next: Entry): boolean {
     last.user === next.user &&
     last.kind === next.kind &&
     next.kind !== "call" &&
+    next.kind !== "removal" &&
+    last.blocked === next.blocked &&
     last.peer?.user === next.peer?.user &&
     next.time - last.time < groupWindowMs
   );

@@ -1,19 +1,28 @@
 <script lang="ts">
   import type { User } from "@hubbub/client";
-  import { openTimeout } from "../state/app/global-dialogs.svelte";
-  import { useConnection, usePage, usePeople } from "../state/context";
+  import { openBan, openReport, openTimeout, type BanScope } from "../state/app/global-dialogs.svelte";
+  import { useConnection, useHome, usePage } from "../state/context";
+  import { useAuthority } from "../state/use-authority";
   import MenuItem from "./MenuItem.svelte";
 
-  /** The menu items that block another user or time them out. `onclose` closes the menu. */
-  let { person, onclose }: { person: User; onclose: () => void } = $props();
+  interface Props {
+    person: User;
+    /** The room in which the user met them. */
+    room: string | undefined;
+    /** The kind of ban to preselect. */
+    scope: BanScope;
+    /** Closes the menu. */
+    onclose: () => void;
+  }
+  /** The menu items that ban, time out, block or report another user. */
+  let { person, room, scope, onclose }: Props = $props();
   const page = usePage();
   const connection = useConnection();
-  const people = usePeople();
+  const home = useHome();
+  const authority = useAuthority();
   const t = $derived(page.language.t.safety);
-  const blocked = $derived(connection.hasBlocked(person.id));
-  const mayTimeOut = $derived(
-    connection.client?.grants?.admin === true && (people.of(person.id)?.role ?? "member") === "member",
-  );
+  const blocked = $derived(connection.blockFilter.has(person.id));
+  const mayBan = $derived(authority.mayBanFromRoom(person.id, room) || authority.mayBanFromServer(person.id));
 
   async function toggleBlock() {
     // Closing the menu unsets the props.
@@ -33,11 +42,28 @@
     onclose();
     openTimeout(target);
   }
+
+  function ban() {
+    const args = [person, room, scope] as const;
+    onclose();
+    openBan(...args);
+  }
+
+  function report() {
+    const target = person;
+    const conversation = room === undefined ? home.reading : home.ofRoom(room);
+    onclose();
+    openReport(target, conversation ? { conversation: conversation.id } : {});
+  }
 </script>
 
+{#if mayBan}
+  <MenuItem icon="ban" colour="alarm" testid="person-ban" onclick={ban}>{page.language.t.person.ban}</MenuItem>
+{/if}
 {#if connection.userState}
-  {#if mayTimeOut}<MenuItem icon="clock" colour="alarm" testid="person-timeout" onclick={timeOut}>
+  {#if authority.mayTimeOut(person.id)}<MenuItem icon="clock" colour="alarm" testid="person-timeout" onclick={timeOut}>
       {t.timeout}
     </MenuItem>{/if}
   <MenuItem icon="eye-off" testid="person-block" onclick={toggleBlock}>{blocked ? t.unblock : t.block}</MenuItem>
+  <MenuItem icon="flag" testid="person-report" onclick={report}>{page.language.t.moderation.report.user}</MenuItem>
 {/if}

@@ -29,6 +29,18 @@ export const broadcast = {
     revokeOf: (name: string) => `Revoke the key of ${name}`,
     tooMany: "This room has the maximum number of stream keys. Revoke one first.",
   },
+  suspended: "Suspended",
+  keySuspended: "Its creator can’t broadcast here right now, or has changed their password. Create a new key instead.",
+  linkSuspended: "This link is suspended because its creator can’t broadcast here right now.",
+  replaceLink: "Replace link",
+  listeners: {
+    title: "Listening with their own token",
+    hint: "They can connect again after you remove them, unless you ban them.",
+    remove: "Remove",
+    removeName: (name: string) => `Remove ${name}`,
+    banName: (name: string) => `Ban ${name}`,
+  },
+  unmuteStream: "Unmute stream",
   obs: {
     steps: "In OBS, open Settings → Stream, choose the service WHIP, and paste these. The token is shown only once.",
     server: "Server",

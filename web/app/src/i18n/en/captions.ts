@@ -12,6 +12,8 @@ export const captions = {
   fromDevices: "The server doesn’t transcribe this room. You’ll see captions from people who caption their own speech.",
   slow: "Captions are delayed because the transcription service is busy.",
   failed: "Some captions are missing because the transcription service isn’t working.",
+  quota: "Some captions are missing because the transcription quota is used up. It refills over the day.",
+  notAllowed: "You don’t have permission to turn on server captions. You’ll see them if someone who has turns them on.",
   loadFailed: "Couldn’t load captions. Reload the page.",
   by: (speaker: string, sender: string) => `${speaker} (captioned by ${sender})`,
   own: {
@@ -28,6 +30,7 @@ export const captions = {
     title: "Transcript",
     choose: "Also create a transcript",
     notice: "It will also be transcribed.",
+    quota: "The transcription quota is used up, so recording didn’t start. Try again without a transcript.",
     pending: "Transcribing…",
     failed: "The transcript couldn’t be completed.",
     empty: "No speech was recognized.",

@@ -2,6 +2,12 @@ export const encryption = {
   switch: "End-to-end encryption",
   switchHint:
     "The room’s link contains a key, and only people who have it can listen or read. No recording, files or bots.",
+  defaultRoom: {
+    title: "This room can’t be encrypted",
+    text: (room: string) =>
+      `${room} is the room that every visitor sees first. For end-to-end encryption, choose another room.`,
+    drop: "Continue without encryption",
+  },
   temporary: "The room and its chat disappear when everyone has left.",
   state: {
     on: "End-to-end encrypted",

@@ -38,7 +38,8 @@ export const ended = {
   },
   unauthorized: {
     title: "You need an invite",
-    text: () => "This invite is missing or has expired. Ask for a new one, or sign in if you have an account.",
+    text: () =>
+      "This invite is missing or has expired, or its creator can’t invite people right now. Ask for a new one, or sign in if you have an account.",
   },
   key_required: {
     title: "You need the full link",

@@ -15,6 +15,7 @@ export const home = {
   people: "Members and invites",
   profile: "My account",
   connectionTest: "Test connection",
+  noRoomsYet: "No rooms yet. A moderator can create them.",
   noRooms: "No rooms yet. Create the first one.",
   noMessages: "No direct messages yet.",
   inside: (n: number) => plural(n, "person in voice", "people in voice"),

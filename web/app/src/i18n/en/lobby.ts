@@ -12,9 +12,10 @@ export const lobby = {
   anotherRoom: "Another room",
   signInOrOpen: "Sign in or open your invite link.",
   uninvited: "Ask a member for an invite link to join without an account.",
-  ranOutTitle: "This invite has expired",
-  ranOut: "Ask for a new invite, or sign in if you have an account.",
-  ranOutOpen: "Your invite has expired, but you can join without one.",
+  ranOutTitle: "This invite isn’t valid",
+  ranOut:
+    "It has expired, or its creator can’t invite people right now. Ask for a new invite, or sign in if you have an account.",
+  ranOutOpen: "Your invite isn’t valid, but you can join without one.",
   recorded: "This room is being recorded.",
   keepsLooking: "This page will update automatically.",
   roomHint: "Anyone with the link can join.",

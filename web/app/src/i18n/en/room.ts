@@ -120,9 +120,8 @@ export const person = {
   ban: "Ban",
   removeTitle: (name: string) => `Kick ${name}?`,
   removeText: "They’ll be removed from the room, but can rejoin.",
-  banTitle: (name: string) => `Ban ${name}?`,
   banText:
-    "They’ll be removed from the room and can’t rejoin. Banning a guest also blocks other guests on the same network.",
+    "They’ll be removed from the room and can’t rejoin. Banning a guest who is in voice also blocks other guests on the same network.",
 };
 
 export const video = {

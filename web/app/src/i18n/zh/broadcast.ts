@@ -30,6 +30,18 @@ export const broadcast: typeof en.broadcast = {
     revokeOf: (name) => `撤销“${name}”的密钥`,
     tooMany: "此房间的推流密钥已达上限，请先撤销一个。",
   },
+  suspended: "已暂停",
+  keySuspended: "其创建者目前无权在此直播，或已更改密码。请创建新的密钥。",
+  linkSuspended: "此链接的创建者目前无权在此直播，链接已暂停。",
+  replaceLink: "更换链接",
+  listeners: {
+    title: "使用自己令牌的收听者",
+    hint: "移除后对方仍可重新连接，除非将其封禁。",
+    remove: "移除",
+    removeName: (name) => `移除 ${name}`,
+    banName: (name) => `封禁 ${name}`,
+  },
+  unmuteStream: "取消推流静音",
   obs: {
     steps: "在 OBS 中打开“设置 → 直播”，服务选择 WHIP，然后粘贴以下内容。令牌只显示一次。",
     server: "服务器",

@@ -12,6 +12,8 @@ export const captions: typeof en.captions = {
   fromDevices: "服务器不会转写此房间。成员为自己的发言生成字幕后，会显示在这里。",
   slow: "转写服务繁忙，字幕有延迟。",
   failed: "转写服务出现故障，部分字幕缺失。",
+  quota: "转写额度已用完，部分字幕缺失。额度会在一天内逐渐恢复。",
+  notAllowed: "您无权开启服务器字幕。有权限的成员开启后，您也能看到。",
   loadFailed: "字幕加载失败，请刷新页面。",
   by: (speaker, sender) => `${speaker}（字幕由 ${sender} 提供）`,
   own: {
@@ -28,6 +30,7 @@ export const captions: typeof en.captions = {
     title: "转写文稿",
     choose: "同时生成转写文稿",
     notice: "录音还将被转写为文字。",
+    quota: "转写额度已用完，录音未开始。请取消转写文稿后重试。",
     pending: "正在转写…",
     failed: "转写未能完成。",
     empty: "未识别到语音。",

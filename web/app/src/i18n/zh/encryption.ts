@@ -3,6 +3,11 @@ import type * as en from "../en/encryption";
 export const encryption: typeof en.encryption = {
   switch: "端到端加密",
   switchHint: "房间链接中包含密钥，只有持有它的人才能收听和阅读。不支持录制、文件和机器人。",
+  defaultRoom: {
+    title: "此房间无法加密",
+    text: (room) => `“${room}”是所有访客最先看到的房间。如需端到端加密，请选择其他房间。`,
+    drop: "不加密并继续",
+  },
   temporary: "所有人离开后，房间及其聊天记录将消失。",
   state: { on: "已端到端加密", pending: "正在加密…", off: "未端到端加密", failed: "加密失败" },
   short: { on: "已加密", pending: "正在加密…", off: "未加密", failed: "加密失败" },

@@ -22,7 +22,10 @@ export const ended: typeof en.ended = {
   room_full: { title: "房间已满", text: (room) => `“${room}”已达人数上限，请稍后再试。` },
   forbidden: { title: "您没有访问权限", text: (room) => `需要账户或邀请才能加入“${room}”。` },
   locked: { title: "房间已锁定", text: (room) => `“${room}”暂时无法加入，需由房间内的成员解锁。` },
-  unauthorized: { title: "需要邀请", text: () => "邀请无效或已过期。请索取新的邀请，或登录已有账户。" },
+  unauthorized: {
+    title: "需要邀请",
+    text: () => "邀请无效、已过期，或其创建者目前无权邀请他人。请索取新的邀请，或登录已有账户。",
+  },
   key_required: {
     title: "需要完整链接",
     text: (room) => `“${room}”已端到端加密。请向房间成员索取完整链接，其中“#k=”之后是密钥。`,

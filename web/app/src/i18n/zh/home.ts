@@ -14,6 +14,7 @@ export const home: typeof en.home = {
   people: "成员与邀请",
   profile: "我的账户",
   connectionTest: "网络检测",
+  noRoomsYet: "暂无房间，管理员可以创建。",
   noRooms: "暂无房间，来创建第一个吧。",
   noMessages: "暂无私信。",
   inside: (n) => `${n} 人在语音中`,

@@ -1,4 +1,5 @@
 import type { Call, Ended, Home, MovedEvent, Post, User, UserState, Whisper } from "@hubbub/client";
+import { BlockFilter } from "./block-filter.svelte";
 import { TabMemory } from "./tab-memory";
 import type { VoiceClient } from "./voice-client";
 
@@ -17,6 +18,7 @@ export class Connection {
   home = $state.raw<Home | undefined>();
   /** The user's status, blocks and timeout; undefined if the server has no database. */
   userState = $state.raw<UserState | undefined>();
+  readonly blockFilter = new BlockFilter(() => this.userState?.blocked);
   /** Incremented for each new client, to invalidate data loaded by the previous one. */
   generation = $state(0);
   connecting = $state(false);
@@ -86,10 +88,6 @@ export class Connection {
     } finally {
       this.connecting = false;
     }
-  }
-
-  hasBlocked(user: string): boolean {
-    return this.userState?.blocked.some(({ id }) => id === user) ?? false;
   }
 
   /** Records a name change made on the open connection. */

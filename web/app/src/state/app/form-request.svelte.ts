@@ -55,7 +55,7 @@ export function errorMessage(error: unknown, words: Messages, meanings: ReasonMe
     case "closed":
       return words.unreachable;
     case "forbidden":
-      return words.notAllowed;
+      return words.refused(message);
     case "invalid":
     case "too_large":
       return message;

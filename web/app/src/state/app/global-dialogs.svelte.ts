@@ -1,4 +1,6 @@
-import type { User } from "@hubbub/client";
+import type { ReportSubject, User } from "@hubbub/client";
+
+export type BanScope = "room" | "server";
 
 /** Account and persistent room dialogs, which open from many places. `account/GlobalDialogs.svelte` renders them. */
 export type GlobalDialog =
@@ -17,6 +19,12 @@ export type GlobalDialog =
   /** A profile card anchored to a user's name. */
   | { readonly kind: "person"; readonly person: User; readonly anchor: HTMLElement }
   | { readonly kind: "timeout"; readonly person: User }
+  /** `scope` is preselected if the user may ban from both the room and the server. */
+  | { readonly kind: "ban"; readonly person: User; readonly room: string | undefined; readonly scope: BanScope }
+  /** Reports a user, or with `subject.seq` their message, which is `text`. */
+  | { readonly kind: "report"; readonly person: User; readonly subject: ReportSubject; readonly text: string }
+  /** For moderators and hosts: the queue of reports. */
+  | { readonly kind: "reports" }
   /** For moderators: the order and categories of rooms. */
   | { readonly kind: "organize" }
   | { readonly kind: "connection" };
@@ -39,6 +47,11 @@ export const openAdmin = (): void => void (globalDialogs.open = { kind: "admin" 
 export const openPerson = (person: User, anchor: HTMLElement): void =>
   void (globalDialogs.open = { kind: "person", person, anchor });
 export const openTimeout = (person: User): void => void (globalDialogs.open = { kind: "timeout", person });
+export const openBan = (person: User, room: string | undefined, scope: BanScope): void =>
+  void (globalDialogs.open = { kind: "ban", person, room, scope });
+export const openReport = (person: User, subject: ReportSubject, text = ""): void =>
+  void (globalDialogs.open = { kind: "report", person, subject, text });
+export const openReports = (): void => void (globalDialogs.open = { kind: "reports" });
 export const openOrganize = (): void => void (globalDialogs.open = { kind: "organize" });
 export const openConnectionTest = (): void => void (globalDialogs.open = { kind: "connection" });
 /**

@@ -1,4 +1,4 @@
-import type { HubbubError } from "@hubbub/client";
+import type { HubbubError, UserState } from "@hubbub/client";
 import { Language, preferredLocale } from "../../i18n/language.svelte";
 import { QuietHoursPolicy } from "../../notifications/platform/quiet-hours.svelte";
 import { forgetToken, type TokenClaims } from "../../text/access-token";
@@ -66,20 +66,26 @@ export class Page {
     return talkMode === "toggle" ? controls.pressToTalk(key) : controls.holdToTalk(key);
   }
 
+  /** The notice for a timed-out user, with the end and the moderator's reason if they are known. */
+  describeTimeout({ timeoutUntil: until, timeoutReason: reason }: Partial<UserState> = {}): string {
+    const { t, when } = this.language;
+    const notice = until ? t.safety.youAreTimedOut(when.end(until, Date.now())) : t.safety.inTimeout;
+    return reason ? t.safety.withReason(notice, reason) : notice;
+  }
+
   /** Awaits a request and shows a toast if it fails. */
   async attempt(request: Promise<unknown>): Promise<void> {
     try {
       await request;
     } catch (error) {
-      const { room, safety } = this.language.t;
-      const { reason, data } = error as Partial<HubbubError>;
+      const { account, room, safety } = this.language.t;
+      const { reason, data, message } = error as Partial<HubbubError>;
       // The banner already reports the lost connection.
       if (reason === "disconnected" || reason === "closed") return;
       if (data?.["blocked"]) return this.toasts.show(safety.unreachable);
       if (data?.["timeoutUntil"]) return this.toasts.show(safety.inTimeout);
-      this.toasts.show(
-        reason === "rate_limited" ? room.rateLimited : reason === "forbidden" ? room.notAllowed : room.failed,
-      );
+      if (reason === "forbidden") return this.toasts.show(message ? account.problem.refused(message) : room.notAllowed);
+      this.toasts.show(reason === "rate_limited" ? room.rateLimited : room.failed);
     }
   }
 }

@@ -1,6 +1,6 @@
 import { SvelteMap } from "svelte/reactivity";
 import { keyFromUrl, linkFragment } from "../../text/room-key";
-import { pathOfRoom, roomFromPath } from "../../text/room-name";
+import { defaultRoom, pathOfRoom, roomFromPath } from "../../text/room-name";
 
 const maxKeys = 20;
 
@@ -20,6 +20,11 @@ export class RoomKeys {
 
   forget(room: string): void {
     this.#keys.delete(room);
+  }
+
+  /** Whether the room has a key that cannot work, because the server never encrypts the default room. */
+  isUnusable(room: string): boolean {
+    return room === defaultRoom && this.#keys.has(room);
   }
 
   /** Takes the key of a room link. It stays in the address, so that copying the address invites people. */

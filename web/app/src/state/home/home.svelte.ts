@@ -1,4 +1,4 @@
-import type { Account, Conversation, Post, RoomSummary, User } from "@hubbub/client";
+import { mentionsUser, type Account, type Conversation, type Post, type RoomSummary, type User } from "@hubbub/client";
 import { Chimes } from "../../audio/chimes";
 import { mayNotify, notify } from "../../notifications/platform/system";
 import { othersIn } from "../../text/others";
@@ -9,6 +9,7 @@ import { pathOfView, viewFromUrl, type View } from "../../text/view";
 import type { Connection } from "../app/connection.svelte";
 import type { Navigation } from "../room/navigation.svelte";
 import type { Page } from "../app/page.svelte";
+import { ReportQueue } from "./report-queue.svelte";
 import { Search } from "./search.svelte";
 import { lastView, signedIn } from "../app/signed-in";
 import type { VoiceClient } from "../app/voice-client";
@@ -30,7 +31,10 @@ export class Home {
   opening = $state(false);
   /** The server is unreachable and the connection is being retried. */
   unreachable = $state(false);
-  conversations = $state.raw<readonly Conversation[]>([]);
+  #conversations = $state.raw<readonly Conversation[]>([]);
+  readonly conversations = $derived.by(() =>
+    this.#conversations.map((conversation) => this.#connection.blockFilter.conversation(conversation)),
+  );
   rooms = $state.raw<ReadonlyMap<string, RoomSummary>>(new Map());
   /** On phones, the people drawer covers the view until the selection changes. */
   peopleDrawer = $state(false);
@@ -41,6 +45,7 @@ export class Home {
   /** The ID of the direct conversation with the other person of the call, if both have accounts. */
   callConversation = $state<string>();
   readonly search: Search;
+  readonly reports = new ReportQueue();
 
   readonly #page: Page;
   readonly #connection: Connection;
@@ -131,6 +136,16 @@ export class Home {
     return this.account?.role === "owner" || this.account?.role === "moderator";
   }
 
+  get mayCreateRooms(): boolean {
+    const { home, userState } = this.#connection;
+    return (home?.roomCreation !== "moderators" || this.isModerator) && !userState?.timeoutUntil;
+  }
+
+  /** The room in view, if any. */
+  get viewedRoom(): string | undefined {
+    return this.view.kind === "room" && !this.callShown ? this.view.room : undefined;
+  }
+
   /** Connects if this browser was signed in before. Guests connect when they join. */
   async start(): Promise<void> {
     if (!signedIn.expected) return;
@@ -149,7 +164,7 @@ export class Home {
   follow(client: VoiceClient): () => void {
     signedIn.remember(true);
     const { conversations, roomList } = client;
-    const read = () => (this.conversations = conversations.list);
+    const read = () => (this.#conversations = conversations.list);
     const list = () => (this.rooms = roomList.rooms);
     const stops = [
       conversations.on("list", read),
@@ -166,7 +181,7 @@ export class Home {
   /** Resets the state after sign-out. */
   leave(): void {
     signedIn.remember(false);
-    this.conversations = [];
+    this.#conversations = [];
     this.rooms = new Map();
     this.search.clear();
     this.view = { kind: "start" };
@@ -271,9 +286,9 @@ export class Home {
   }
 
   #onPost(post: Post, conversation: Conversation | undefined): void {
-    if (!conversation || conversation.notify === "nothing" || this.#connection.hasBlocked(post.from.id)) return;
+    if (!conversation || conversation.notify === "nothing" || this.#connection.blockFilter.has(post.from.id)) return;
     const forUser = conversation.notify === "all";
-    const mentioned = post.mentions?.some((id) => id === "*" || id === this.account?.id);
+    const mentioned = mentionsUser(post, this.account?.id);
     if ((!forUser && !mentioned) || post.kind === "call") return;
     const seen = !document.hidden && this.reading?.id === conversation.id;
     if (seen || this.#page.quiet.active) return;
@@ -287,7 +302,10 @@ export class Home {
   async #notify(post: Post, conversation: Conversation): Promise<void> {
     const place = conversation.kind === "direct" ? "" : this.nameOf(conversation);
     const title = place ? this.#page.language.t.notifications.shown.in(post.from.name, place) : post.from.name;
-    const body = plain(post.text) || describeFiles(post.files ?? [], this.#page.language.t.files);
+    const { files, moderation } = this.#page.language.t;
+    const body = post.removed
+      ? moderation.group.removed(post.from.name, post.removed.name)
+      : plain(post.text) || describeFiles(post.files ?? [], files);
     const told = document.hidden
       ? mayNotify() &&
         (await notify({

@@ -10,7 +10,8 @@ export class Search {
   from = $state("");
   /** Filters by conversation; empty for all. */
   within = $state("");
-  posts = $state.raw<readonly Post[]>([]);
+  #posts = $state.raw<readonly Post[]>([]);
+  readonly posts = $derived.by(() => this.#connection.blockFilter.posts(this.#posts));
   /** Users whose name or username starts with the query. */
   people = $state.raw<readonly Person[]>([]);
   /** The cursor for older results; undefined at the end. */
@@ -62,7 +63,7 @@ export class Search {
   }
 
   #resetResults(): void {
-    this.posts = [];
+    this.#posts = [];
     this.people = [];
     this.#next = undefined;
     this.state = "idle";
@@ -86,7 +87,7 @@ export class Search {
       };
       const found = await this.#connection.client?.conversations.search(this.text.trim(), options);
       if (generation !== this.#generation || !found) return;
-      this.posts = older ? [...this.posts, ...found.posts] : found.posts;
+      this.#posts = older ? [...this.#posts, ...found.posts] : found.posts;
       this.#next = found.next;
       this.state = "found";
     } catch {

@@ -2,20 +2,31 @@ import type { Named } from "../../text/markdown";
 import type { PartContext } from "./part-context";
 import type { Permissions } from "./permissions";
 import { RoomChat } from "./room-chat.svelte";
+import type { RoomInfo } from "./room-info.svelte";
 import type { Roster } from "./roster.svelte";
 
 /** Creates the chat of a joined room, with what `saveChat` stored on an earlier visit. */
 export function openChat(
-  { page, client, room, inCall, chimes, announce }: PartContext,
+  { page, client, room, blockFilter, inCall, chimes, announce }: PartContext,
   roster: Pick<Roster, "people">,
   permissions: Pick<Permissions, "mayModerate">,
+  roomInfo: Pick<RoomInfo, "settings">,
 ): RoomChat {
   const mentionable = (): Named[] => {
     const people = roster.people.map(({ user, name }) => ({ id: user, name }));
     return permissions.mayModerate ? [{ id: "*", name: page.language.t.chat.everyone }, ...people] : people;
   };
   const { preferences, drafts, trays } = page;
-  const chat = new RoomChat(client, room, { preferences, drafts, trays, inCall, people: mentionable });
+  const slowMode = () => ({ interval: roomInfo.settings?.slowMode ?? 0, exempt: permissions.mayModerate });
+  const chat = new RoomChat(client, room, {
+    preferences,
+    drafts,
+    trays,
+    inCall,
+    blockFilter,
+    slowMode,
+    people: mentionable,
+  });
   chat.onmessage = ({ kind, name, text }) => {
     if (kind !== "whisper") return;
     if (preferences.sounds && !page.quiet.doNotDisturb) chimes.whisper();

@@ -2,12 +2,13 @@ import {
   ConversationTimeline,
   type BotCommand,
   type Conversation,
+  type Post,
   type Timeline,
   type TimelinePost,
   type Upload,
   type User,
 } from "@hubbub/client";
-import { SvelteMap } from "svelte/reactivity";
+import { SvelteMap, SvelteSet } from "svelte/reactivity";
 import { Translations } from "./translations.svelte";
 import type { Named } from "../../text/markdown";
 import { mentionsIn } from "../../text/mention";
@@ -16,6 +17,8 @@ import type { Tray } from "../../files/uploads/tray.svelte";
 import type { Trays } from "../../files/uploads/trays";
 import { ChatFiles } from "./chat-files.svelte";
 import { LinkPlaceholders } from "./link-placeholders.svelte";
+import { SlowMode, type SlowModeRule } from "./slow-mode.svelte";
+import type { BlockFilter } from "../app/block-filter.svelte";
 import type { VoiceClient } from "../app/voice-client";
 
 export interface ChatOptions {
@@ -27,10 +30,14 @@ export interface ChatOptions {
   readonly trays: Trays;
   /** Mention candidates in addition to the message authors. */
   readonly people: () => readonly Named[];
+  readonly blockFilter: BlockFilter;
+  readonly slowMode?: () => SlowModeRule;
 }
 
 /** With more unread messages than this, the chat opens at the first unread one instead of the end. */
 const fewUnread = 30;
+
+const isSending = (key: string) => (post: TimelinePost) => post.key === key && post.status === "sending";
 
 /**
  * The view model of a conversation or an ephemeral room's chat. Only stored messages support edits, replies and
@@ -54,7 +61,12 @@ export class Chat {
   /** Unread counts for the conversation and for `extraEntries`. */
   #unread = $state(0);
   protected unreadOthers = $state(0);
-  typing = $state.raw<readonly User[]>([]);
+  #typing = $state.raw<readonly User[]>([]);
+  #pins = $state.raw<readonly Post[]>([]);
+  /** Incremented per request, so that stale responses are ignored. */
+  #pinRequests = 0;
+  /** The keys of blocked users' messages that the user has chosen to see. */
+  readonly #revealed = new SvelteSet<string>();
   draft = $state("");
   /** The message being replied to. */
   replying = $state.raw<Entry | null>(null);
@@ -77,8 +89,11 @@ export class Chat {
       if (last && this.#hasNewer && entry.time > last.time) continue;
       insert(all, entry);
     }
-    return all;
+    return all.map((entry) => this.#filter(entry));
   });
+  readonly typing = $derived.by(() => this.options.blockFilter.people(this.#typing));
+  /** The pinned messages, as of `loadPins`. */
+  readonly pins = $derived.by(() => this.options.blockFilter.posts(this.#pins));
   blocks = $derived(timeline(this.entries, this.#firstUnread));
   /** Mention candidates, excluding the user. */
   people = $derived.by(() => {
@@ -92,6 +107,10 @@ export class Chat {
   readonly files: ChatFiles;
   readonly translations: Translations;
   readonly links = new LinkPlaceholders();
+  readonly slowMode = new SlowMode(
+    () => this.options.slowMode?.(),
+    () => this.#timeline,
+  );
 
   /** Called for each new message from another user. */
   onmessage: (entry: Entry) => void = () => {};
@@ -178,7 +197,7 @@ export class Chat {
     this.#stops = [
       next.on("posts", () => this.#read()),
       next.on("post", (post) => this.handleIncoming(this.#entryOf(post))),
-      next.on("typing", () => (this.typing = next.typing)),
+      next.on("typing", () => (this.#typing = next.typing)),
     ];
     if (this.kept) {
       // The conversation list can count a message before the timeline has it, such as after a reconnect.
@@ -236,7 +255,35 @@ export class Chat {
     const shown = this.entries.find((entry) => entry.seq === seq);
     if (shown) return shown;
     if (!this.#quoted.has(seq)) void this.#quote(seq);
-    return this.#quoted.get(seq) ?? undefined;
+    const quoted = this.#quoted.get(seq);
+    return quoted ? this.#filter(quoted) : undefined;
+  }
+
+  /** Shows these messages of a blocked user. */
+  reveal(entries: readonly Entry[]): void {
+    for (const { key } of entries) this.#revealed.add(key);
+  }
+
+  /** On failure, `pins` keeps what it had. */
+  async loadPins(): Promise<void> {
+    const request = ++this.#pinRequests;
+    const pins = await this.kept?.pins().catch(() => undefined);
+    if (pins && request === this.#pinRequests) this.#pins = pins;
+  }
+
+  /** Whether the server has the message, so that it can be reported. */
+  mayReport({ kind, seq, own, deleted }: Entry): boolean {
+    return kind === "message" && Boolean(seq) && !own && !deleted && this.takesReports;
+  }
+
+  /** Whether there is anything to do with the message. */
+  hasMenu(entry: Entry): boolean {
+    if (entry.blocked) return false;
+    return this.kept ? Boolean(entry.seq) && !entry.deleted && entry.kind === "message" : this.mayReport(entry);
+  }
+
+  protected get takesReports(): boolean {
+    return this.client.home !== undefined && !this.options.encrypted;
   }
 
   /** Scrolls to a message, loading it if needed. */
@@ -266,6 +313,7 @@ export class Chat {
     const mentions = mentionsIn(text, this.people);
     this.#firstUnread = undefined;
     this.#timeline?.send(text, { mentions, files, ...(this.replying?.seq && { reply: this.replying.seq }) });
+    this.slowMode.sent();
     this.replying = null;
   }
 
@@ -325,6 +373,7 @@ export class Chat {
   }
 
   protected handleIncoming(entry: Entry): void {
+    if (this.options.blockFilter.has(entry.user)) return;
     this.#awaitLink(entry);
     if (!this.#watched) {
       if (this.unread === 0) this.#firstUnread = entry.key;
@@ -334,7 +383,30 @@ export class Chat {
       if (entry.kind === "whisper") this.markRead();
       this.kept?.trim(); // a page may stay open for weeks
     }
+    this.notify(entry);
+  }
+
+  protected notify(entry: Entry): void {
     this.onmessage(entry);
+  }
+
+  #filter(entry: Entry): Entry {
+    return this.options.blockFilter.entry(entry, this.#revealed.has(entry.key));
+  }
+
+  /** Corrects the countdown. A text that slow mode refused returns to the composer, if that is free. */
+  #undelivered({ key, text, reply, uploads, error }: TimelinePost): void {
+    if (!this.slowMode.applies) return;
+    const wait = error?.reason === "rate_limited" ? error.retryAfter : undefined;
+    this.slowMode.failed(wait);
+    if (wait === undefined || uploads || !this.composerIsFree) return;
+    this.draft = text;
+    this.replying = this.entries.find(({ seq }) => reply !== undefined && seq === reply) ?? null;
+    this.#timeline?.discard(key);
+  }
+
+  protected get composerIsFree(): boolean {
+    return this.draft === "" && !this.editing && !this.replying;
   }
 
   /** Reserves space for the link preview, which arrives a few seconds after the message. */
@@ -372,11 +444,13 @@ export class Chat {
     const newest = this.#posts.findLast(({ seq }) => seq > 0)?.seq ?? 0;
     // `handleIncoming` covers other users' messages.
     const own = wasAtEnd ? posts.filter(({ seq, from }) => (seq === 0 || seq > newest) && from.id === this.self) : [];
+    const failed = posts.filter((post) => post.status === "failed" && this.#posts.some(isSending(post.key)));
     this.#posts = posts;
     this.links.fill(posts);
     for (const post of own) this.#awaitLink(post);
     this.#hasOlder = hasOlder;
     this.#hasNewer = hasNewer;
+    for (const post of failed) this.#undelivered(post);
   }
 
   async #loadOnce(work: () => Promise<void> | undefined): Promise<void> {
@@ -400,16 +474,13 @@ export class Chat {
   #entryOf(post: TimelinePost): Entry {
     const known = this.#known.get(post);
     if (known) return known;
-    const { key, kind, from, text, time, status, conversation: _, change: _change, pending: _pending, ...rest } = post;
+    const { kind, from, status, conversation: _, change: _change, pending: _pending, error: _error, ...rest } = post;
     const entry: Entry = {
       ...rest,
-      key,
-      kind: kind === "call" ? "call" : "message",
+      kind: post.removed ? "removal" : kind === "call" ? "call" : "message",
       user: from.id,
       name: from.name,
       own: from.id === this.client.user?.id,
-      text,
-      time,
       delivery: status,
     };
     this.#known.set(post, entry);

@@ -1,4 +1,4 @@
-import type { Moderation, Role } from "@hubbub/client";
+import type { HubbubError, Moderation, Role } from "@hubbub/client";
 import type { Page } from "../app/page.svelte";
 import type { VoiceClient, VoiceRoom } from "../app/voice-client";
 import { moveUsers } from "./move-users";
@@ -32,7 +32,12 @@ export class HostActions {
 
   /** Starts or stops recording. */
   record(...args: Parameters<VoiceRoom["record"]>): Promise<void> {
-    return this.#page.attempt(this.#room.record(...args));
+    return this.#page.attempt(
+      this.#room.record(...args).catch((error: HubbubError) => {
+        if (!args[1]?.transcript || error.reason !== "rate_limited") throw error;
+        this.#page.toasts.show(this.#page.language.t.captions.transcript.quota);
+      }),
+    );
   }
 
   /** Participants can unmute themselves afterwards. */
@@ -42,6 +47,10 @@ export class HostActions {
 
   moderate(id: string, action: Moderation, role?: Role): Promise<void> {
     return this.#page.attempt(this.#room.moderate(id, action, role));
+  }
+
+  unmuteStream(user: string): Promise<void> {
+    return this.#page.attempt(this.#client.broadcasts.unmuteStream(this.#room.name, user));
   }
 
   /** Moves `users`, or by default everyone else, to another room. */

@@ -6,7 +6,7 @@ import type { RoomInfo } from "./room-info.svelte";
 import type { Roster } from "./roster.svelte";
 
 interface Sources {
-  readonly page: Pick<Page, "language">;
+  readonly page: Pick<Page, "language" | "describeTimeout">;
   readonly connection: Pick<Connection, "userState">;
   readonly client: VoiceClient;
   readonly roomInfo: RoomInfo;
@@ -59,13 +59,22 @@ export class Permissions {
     return !roster.listener && (room.record === "all" || (room.record === "members" && client.guest === undefined));
   }
 
+  /** Whether the server's settings let the user send audio to its speech service. */
+  get mayTranscribe(): boolean {
+    const { client } = this.#sources;
+    const who = client.home?.transcription ?? "all";
+    if (who === "all" || who === "off") return who === "all";
+    return (
+      (client.home?.account !== undefined || client.guest === undefined) && (who === "members" || this.mayModerate)
+    );
+  }
+
   /** Why the user is muted and cannot undo it; empty if that is not so. */
   get whySilenced(): string {
     const { page, connection, roomInfo, roster } = this.#sources;
-    const { t, when } = page.language;
-    const until = connection.userState?.timeoutUntil;
+    const { t } = page.language;
     if (!roster.self.serverMuted) return "";
-    if (roster.self.timedOut) return until ? t.safety.youAreTimedOut(when.end(until, Date.now())) : t.safety.inTimeout;
+    if (roster.self.timedOut) return page.describeTimeout(connection.userState);
     return roomInfo.settings?.textOnly ? t.organize.isTextOnly : t.safety.youAreServerMuted;
   }
 

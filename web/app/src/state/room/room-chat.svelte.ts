@@ -1,4 +1,4 @@
-import { RoomTimeline, type BotCommand, type Upload } from "@hubbub/client";
+import { mentionsUser, RoomTimeline, type BotCommand, type Upload } from "@hubbub/client";
 import { Chimes } from "../../audio/chimes";
 import type { Entry } from "../../text/timeline";
 import type { Recipient } from "../../text/whisper-command";
@@ -26,6 +26,7 @@ export class RoomChat extends Chat {
 
   readonly panel: ChatPanel;
   readonly #room: VoiceRoom;
+  readonly #inCall: boolean;
   readonly #ephemeral: RoomTimeline;
   #stop: (() => void) | undefined;
   /** Stored private messages that are still unread. */
@@ -40,6 +41,7 @@ export class RoomChat extends Chat {
     this.#preferences = options.preferences;
     this.panel = new ChatPanel(options.preferences);
     this.#room = room;
+    this.#inCall = options.inCall;
     this.#ephemeral = new RoomTimeline(room);
     this.#stopReading = client.conversations?.on("list", () => this.#readElsewhere());
     this.follow(this.#ephemeral);
@@ -51,6 +53,14 @@ export class RoomChat extends Chat {
     return this.#extraEntries;
   }
 
+  protected override get takesReports(): boolean {
+    return super.takesReports && !this.#inCall;
+  }
+
+  protected override get composerIsFree(): boolean {
+    return super.composerIsFree && !this.target;
+  }
+
   override close(): void {
     this.#stop?.();
     this.#stopReading?.();
@@ -60,10 +70,9 @@ export class RoomChat extends Chat {
   }
 
   /** Plays the mention chime for guests. `Home` does so for signed-in users. */
-  protected override handleIncoming(entry: Entry): void {
-    super.handleIncoming(entry);
-    const mentioned = entry.mentions?.some((id) => id === "*" || id === this.self);
-    if (!mentioned || this.client.home?.account || (this.shown && !document.hidden)) return;
+  protected override notify(entry: Entry): void {
+    super.notify(entry);
+    if (!mentionsUser(entry, this.self) || this.client.home?.account || (this.shown && !document.hidden)) return;
     if (this.#preferences.sounds) this.#chimes.whisper();
   }
 

@@ -161,6 +161,7 @@ export class Rooms {
   goHome(): void {
     this.#navigation.go({ kind: "lobby" });
     this.invited = false;
+    this.#page.keys.forget(defaultRoom); // it would keep the user out of the room that the lobby offers
     this.name = this.#page.claims?.room ?? defaultRoom;
     this.#pushAddress("");
   }
@@ -359,6 +360,7 @@ export class Rooms {
   }
 
   #onPrivateMessage(whisper: PrivateMessage): void {
+    if (this.#connection.blockFilter.has(whisper.from.id)) return;
     const { place } = this.#navigation;
     // Signed-in users see these as direct messages, and in the chat only of the room they were sent from.
     // The chat of an encrypted room shows nothing that the server could have read or written.

@@ -77,8 +77,9 @@ export class Session implements RoomParts {
     { inCall, ended, onIdle = () => {} }: SessionOptions,
   ) {
     const client = connection.client!;
+    const { blockFilter } = connection;
     const announce = (sentence: string) => this.announcer.announce(sentence);
-    this.#context = { page, client, room, inCall, announce, chimes: new Chimes() };
+    this.#context = { page, client, room, blockFilter, inCall, announce, chimes: new Chimes() };
     this.#publisher = new AttributePublisher((attributes) => void room.setAttributes(attributes).catch(() => {}));
 
     this.roomInfo = new RoomInfo(client, room, inCall);
@@ -89,12 +90,12 @@ export class Session implements RoomParts {
     });
     this.permissions = new Permissions({ page, connection, client, roomInfo: this.roomInfo, roster: this.roster });
     this.hostActions = new HostActions(page, client, room, this.roster);
-    this.chat = openChat(this.#context, this.roster, this.permissions);
+    this.chat = openChat(this.#context, this.roster, this.permissions, this.roomInfo);
     this.ownActions = new OwnActions(page, connection, room);
 
     this.voice = new Voice(page, room, this.#publisher, inCall);
     this.voice.whySilenced = () => this.permissions.whySilenced;
-    this.video = new Video(page, room, () => this.roster.people, inCall);
+    this.video = new Video(page, room, () => this.roster.people, inCall, blockFilter);
     this.watching = new Watching({
       room,
       choices: this.video.choices,
@@ -111,7 +112,7 @@ export class Session implements RoomParts {
     this.soundboard = inCall
       ? undefined
       : new Soundboard({ page, client, room: room.name, voice: this.voice, announce });
-    this.captions = inCall ? undefined : new RoomCaptions(page, room.captions);
+    this.captions = inCall ? undefined : new RoomCaptions(page, room.captions, blockFilter);
     this.idle = monitorIdle(this.#context, this.roster, this.video, onIdle);
 
     // Listeners run in the order of subscription, and the later ones read the state that the earlier ones update.

@@ -1,5 +1,6 @@
 import type { Participant, WatchedVideo } from "@hubbub/client";
 import { SvelteMap } from "svelte/reactivity";
+import type { BlockFilter } from "../app/block-filter.svelte";
 import type { Preferences } from "../app/preferences.svelte";
 
 type VideoSource = WatchedVideo["source"];
@@ -10,14 +11,22 @@ export class VideoChoices {
   onscreenchange: (person: Participant) => void = () => {};
 
   readonly #preferences: Pick<Preferences, "incomingVideo">;
+  readonly #blockFilter: BlockFilter;
   /** By user, since the participant id changes on rejoining. */
   readonly #exceptions = { camera: new SvelteMap<string, boolean>(), screen: new SvelteMap<string, boolean>() };
 
-  constructor(preferences: Pick<Preferences, "incomingVideo">) {
+  constructor(preferences: Pick<Preferences, "incomingVideo">, blockFilter: BlockFilter) {
     this.#preferences = preferences;
+    this.#blockFilter = blockFilter;
+  }
+
+  /** Whether the video is on, and the user could choose to watch it. */
+  isOffered(person: Participant, source: VideoSource): boolean {
+    return person[source] && !this.#blockFilter.has(person.user);
   }
 
   watches({ user }: Participant, source: VideoSource): boolean {
+    if (this.#blockFilter.has(user)) return false;
     return this.#exceptions[source].get(user) ?? this.#preferences.incomingVideo;
   }
 

@@ -6,6 +6,7 @@ import {
   type VideoQuality,
   type VideoStatus,
 } from "@hubbub/client";
+import type { BlockFilter } from "../app/block-filter.svelte";
 import { toCaptureError } from "../app/capture.svelte";
 import type { Page } from "../app/page.svelte";
 import type { VoiceRoom } from "../app/voice-client";
@@ -55,12 +56,18 @@ export class Video {
    * `people` lists everyone, the local participant first. `requested` is true if the room was joined with video, as
    * calls are.
    */
-  constructor(page: Page, room: VoiceRoom, people: () => readonly Participant[], requested: boolean) {
+  constructor(
+    page: Page,
+    room: VoiceRoom,
+    people: () => readonly Participant[],
+    requested: boolean,
+    blockFilter: BlockFilter,
+  ) {
     this.#page = page;
     this.#room = room;
     this.#people = people;
     this.#requested = requested;
-    this.choices = new VideoChoices(page.preferences);
+    this.choices = new VideoChoices(page.preferences, blockFilter);
     this.camera = room.camera;
     this.screen = room.screen;
     page.camera.onreplaced = (track) => void this.#publishCamera(track);
@@ -97,7 +104,7 @@ export class Video {
   /** Render the track only while it is `receiving`. `not_watched` is the user's own choice. */
   status(person: Participant, source: VideoSource): VideoStatus {
     if (this.#isOwn(person)) return this.isShown(person, source) ? "receiving" : "off";
-    if (!person[source]) return "off";
+    if (!this.choices.isOffered(person, source)) return "off";
     if (!this.choices.watches(person, source)) return "not_watched";
     void this.#changes;
     const status = this.#room.videoStatus(person.id, source);

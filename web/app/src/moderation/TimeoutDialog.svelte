@@ -3,6 +3,7 @@
   import { onMount } from "svelte";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { useConnection, usePage } from "../state/context";
+  import Field from "../ui/Field.svelte";
   import FormError from "../ui/FormError.svelte";
   import Modal from "../ui/Modal.svelte";
 
@@ -25,15 +26,18 @@
   ] as const;
   let duration = $state(5 * unitMs.minute);
   let until = $state<number>();
+  let reason = $state("");
 
   onMount(async () => {
     const all = await connection.client?.timeouts.list().catch(() => []);
-    until = all?.find(({ user }) => user.id === person.id)?.until;
+    const running = all?.find(({ user }) => user.id === person.id);
+    until = running?.until;
+    reason ||= running?.reason ?? "";
   });
 
   async function set(ms: number) {
     const { id, name } = person;
-    if (!(await attempt.run(() => connection.client!.timeouts.set(id, ms), { forbidden: t.notModerators }))) return;
+    if (!(await attempt.run(() => connection.client!.timeouts.set(id, ms, ms > 0 ? reason.trim() : "")))) return;
     toasts.show(
       ms === 0 ? t.timeoutRemoved(name) : t.timedOutUntil(name, language.when.end(Date.now() + ms, Date.now())),
     );
@@ -44,6 +48,7 @@
 <Modal title={t.timeoutTitle(person.name)} testid="timeout-dialog" {onclose}>
   <form onsubmit={(event) => (event.preventDefault(), set(duration))}>
     <p>{t.timeoutText}</p>
+    <p>{t.timeoutGuests}</p>
     <div class="field">
       <label for={id}>{t.duration}</label>
       <select {id} class="input" data-testid="timeout-duration" bind:value={duration}>
@@ -54,6 +59,14 @@
         {/each}
       </select>
     </div>
+    <Field
+      label={t.reason}
+      hint={t.timeoutReasonHint}
+      testid="timeout-reason"
+      maxlength={200}
+      autocomplete="off"
+      bind:value={reason}
+    />
     <FormError text={attempt.problem} />
     <button type="submit" class="button alarm" data-testid="timeout-set" disabled={attempt.busy}>{t.timeout}</button>
     {#if until}

@@ -1,0 +1,130 @@
+<script lang="ts">
+  import type { User } from "@hubbub/client";
+  import { onMount } from "svelte";
+  import Confirm from "../dialogs/Confirm.svelte";
+  import { FormRequest } from "../state/app/form-request.svelte";
+  import type { BanScope } from "../state/app/global-dialogs.svelte";
+  import { useConnection, useHome, useOptionalRoomPart, usePage, usePeople } from "../state/context";
+  import { useAuthority } from "../state/use-authority";
+  import FormError from "../ui/FormError.svelte";
+  import Segments from "../ui/Segments.svelte";
+  import SelectField from "../ui/SelectField.svelte";
+  import { Ban } from "./ban";
+
+  interface Props {
+    person: User;
+    /** The room in which the user met them. */
+    room: string | undefined;
+    /** The preselected scope, if the user may choose. */
+    preferred: BanScope;
+    onclose: () => void;
+  }
+  /** Bans a user from a room or the server, and deletes their recent messages. */
+  let { person, room, preferred, onclose }: Props = $props();
+  const { language, titles, toasts } = usePage();
+  const connection = useConnection();
+  const home = useHome();
+  const people = usePeople();
+  const authority = useAuthority();
+  const roomInfo = $derived.by(useOptionalRoomPart("roomInfo"));
+  const t = $derived(language.t.moderation.ban);
+  const attempt = new FormRequest(() => language.t.account.problem);
+  const ban = new Ban();
+  const id = $props.id();
+
+  const mayRoom = $derived(authority.mayBanFromRoom(person.id, room));
+  const mayServer = $derived(authority.mayBanFromServer(person.id));
+  let chosen = $derived(preferred);
+  const scope = $derived(mayRoom && mayServer ? chosen : mayServer ? "server" : "room");
+  const joined = $derived(room !== undefined && roomInfo?.name === room);
+  const persistent = $derived(
+    room !== undefined && (home.rooms.get(room)?.lasting !== undefined || (joined && roomInfo?.settings !== undefined)),
+  );
+  const text = $derived(
+    scope === "room" ? language.t.person.banText : people.of(person.id)?.account ? t.accountText : t.guestText,
+  );
+
+  const hours = [0, 1, 6, 12, 24, 72, 168];
+  const periods = $derived(
+    hours.map((value) => ({
+      value,
+      label: value ? t.previous(value) : t.keep,
+    })),
+  );
+  let purgeHours = $state(0);
+  const mayPurge = $derived(scope === "server" || persistent);
+  let hasPin = $state(false);
+  let replacePin = $state(false);
+  /** The ban succeeded, and a later step failed. */
+  let incomplete = $state(false);
+
+  onMount(async () => {
+    const phone = connection.client?.phone;
+    if (!phone?.available || room === undefined) return;
+    const dialIn = await phone.dialIn(room).catch(() => undefined);
+    hasPin = dialIn?.host === true && dialIn.pin !== undefined;
+  });
+
+  async function submit() {
+    const { id: user, name } = person;
+    const order = {
+      user,
+      scope,
+      room: room === undefined ? undefined : { name: room, joined, persistent },
+      purgeMs: mayPurge ? purgeHours * 3_600_000 : 0,
+      replacePin,
+    };
+    const done = await attempt.run(() => ban.run(connection.client!, order), { not_found: t.gone });
+    incomplete = !done && ban.isInEffect;
+    if (!done) return;
+    toasts.show(t.done(name));
+    onclose();
+  }
+</script>
+
+<Confirm
+  title={scope === "room" ? t.roomTitle(person.name, titles.of(room ?? "")) : t.serverTitle(person.name)}
+  {text}
+  yes={incomplete ? language.t.app.retry : language.t.person.ban}
+  disabled={attempt.busy}
+  onyes={submit}
+  {onclose}
+>
+  {#if mayRoom && mayServer && !incomplete}
+    <Segments
+      legend={t.from}
+      testid="ban-scope"
+      choices={[
+        { value: "room", label: t.room },
+        { value: "server", label: t.server },
+      ]}
+      bind:value={chosen}
+    />
+  {/if}
+  {#if mayPurge}
+    <SelectField
+      label={t.purge}
+      hint={purgeHours === 0 ? undefined : scope === "room" ? t.purgeRoom : t.purgeServer}
+      testid="ban-purge"
+      choices={periods}
+      bind:value={purgeHours}
+    />
+  {/if}
+  {#if hasPin}
+    <div>
+      <label class="check">
+        <input type="checkbox" data-testid="ban-replace-pin" aria-describedby="{id}-pin" bind:checked={replacePin} />
+        {t.replacePin}
+      </label>
+      <p id="{id}-pin">{t.replacePinHint}</p>
+    </div>
+  {/if}
+  <FormError text={incomplete && attempt.problem ? t.incomplete(attempt.problem) : attempt.problem} />
+</Confirm>
+
+<style>
+  p {
+    font-size: 0.875rem;
+    color: var(--ink-soft);
+  }
+</style>

@@ -1,0 +1,62 @@
+<script lang="ts">
+  import type { UserReport } from "@hubbub/client";
+  import { useHome, usePage } from "../state/context";
+  import Modal from "../ui/Modal.svelte";
+  import BanDialog from "./BanDialog.svelte";
+  import ReportCard from "./ReportCard.svelte";
+  import TimeoutDialog from "./TimeoutDialog.svelte";
+
+  /** The queue of open reports. */
+  let { onclose }: { onclose: () => void } = $props();
+  const { language } = usePage();
+  const home = useHome();
+  const queue = home.reports;
+  const t = $derived(language.t.moderation.queue);
+  /** It outlasts the report, which another moderator may resolve meanwhile. */
+  let acting = $state.raw<{ action: "ban" | "timeout"; report: UserReport }>();
+  let summary: HTMLElement | undefined = $state();
+
+  $effect(() => {
+    if (!home.account) onclose();
+  });
+</script>
+
+<Modal title={t.title} testid="reports-dialog" wide {onclose}>
+  <p role="status" tabindex="-1" bind:this={summary}>{queue.open > 0 ? t.open(queue.open) : t.none}</p>
+  {#if queue.reports.length > 0}
+    <ul>
+      {#each queue.reports as report (report.id)}
+        <ReportCard
+          {report}
+          onact={(action) => (acting = { action, report })}
+          onresolved={() => summary?.focus({ preventScroll: true })}
+          onleave={onclose}
+        />
+      {/each}
+    </ul>
+  {/if}
+  {#if queue.hasMore}<button type="button" class="button" onclick={() => queue.loadMore()}>{t.older}</button>{/if}
+</Modal>
+{#if acting?.action === "ban"}
+  <BanDialog
+    person={acting.report.user}
+    room={acting.report.room}
+    preferred="server"
+    onclose={() => (acting = undefined)}
+  />
+{:else if acting}
+  <TimeoutDialog person={acting.report.user} onclose={() => (acting = undefined)} />
+{/if}
+
+<style>
+  p {
+    color: var(--ink-soft);
+    outline: none;
+  }
+  ul {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 12px;
+    margin: 10px 0;
+  }
+</style>
