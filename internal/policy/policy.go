@@ -75,6 +75,11 @@ const (
 	BlockedByEither
 )
 
+// moderatorsWork is what a ban from a room leaves to server moderators. None of it lets them hear the room or be heard.
+var moderatorsWork = []Action{
+	Moderate, MuteInRoom, Promote, ManageRoom, AssignRoles, ModerateMessages, ReviewRoomReports, EndBroadcast,
+}
+
 // Decide returns whether an actor may do an action to a target.
 func Decide(actor Actor, action Action, target Target) Verdict {
 	rule, declared := RuleOf(action)
@@ -82,8 +87,8 @@ func Decide(actor Actor, action Action, target Target) Verdict {
 		return Undeclared
 	}
 	restrictions := actor.Restrictions &^ rule.Despite
-	if actor.Rank >= Moderator && rule.Role == Host {
-		restrictions &^= RoomBan // a host's ban does not keep moderators from their work
+	if actor.Rank >= Moderator && slices.Contains(moderatorsWork, action) {
+		restrictions &^= RoomBan
 	}
 	switch {
 	case restrictions&ServerBan != 0:
