@@ -129,6 +129,9 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 	return func() (any, error) {
 		inside := r.cfg.Moderation.FindUser(name, user)
 		before := cmp.Or(e.role(user), string(inside.Role))
+		if before == "" && e.Enter != EnterInvited { // otherwise a first role is an invitation, however low it is
+			before = roleSpeaker
+		}
 		if err := r.checkRanks(ctx, c, name, user, before, role, r.DecidedBy(name, user, role)); err != nil {
 			return nil, err
 		}
