@@ -46,6 +46,7 @@ var rules = map[Kind]rule{
 	"group_oidc":          {parent: "group"},
 	"group_member":        {noun: "group member", perOwner: MaxGroupMembers, userSubject: true, parent: "group"},
 	"room_group":          {parent: "group", parentPrefix: GroupPrefix},
+	"room_group_issuer":   {},
 	"timeout":             {noun: "timeout", total: MaxTimeouts},
 	"timeout_details":     {},
 	"timeout_address":     {},

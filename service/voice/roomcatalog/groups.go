@@ -19,10 +19,11 @@ import (
 type groupRole struct {
 	role    string
 	members []string // sorted
+	issuer  string   // who gave a host role, if that is known
 }
 
 func (g groupRole) equal(other groupRole) bool {
-	return g.role == other.role && slices.Equal(g.members, other.members)
+	return g.role == other.role && g.issuer == other.issuer && slices.Equal(g.members, other.members)
 }
 
 // recordOwner returns the owner of a room's records. It contains a space, so it is no user ID.
@@ -47,7 +48,8 @@ func (r *Rooms) attachGroups(n *catalogBuilder) {
 		if _, known := members[grant.Subject]; !known {
 			members[grant.Subject] = r.cfg.Groups.Members(grant.Subject)
 		}
-		byRoom[grant.Owner] = append(byRoom[grant.Owner], groupRole{grant.Value, members[grant.Subject]})
+		byRoom[grant.Owner] = append(byRoom[grant.Owner],
+			groupRole{grant.Value, members[grant.Subject], r.groupIssuer(grant)})
 	}
 	for key, e := range n.byKey {
 		if roles := byRoom[recordOwner(key)]; !slices.EqualFunc(e.groups, roles, groupRole.equal) {
@@ -58,7 +60,8 @@ func (r *Rooms) attachGroups(n *catalogBuilder) {
 
 // groupsChanged applies changed groups to the catalog and to this node's participants.
 func (r *Rooms) groupsChanged(changed []records.Record) {
-	if !slices.ContainsFunc(changed, groups.IsChange) {
+	isChange := func(c records.Record) bool { return groups.IsChange(c) || c.Kind == kindGroupIssuer }
+	if !slices.ContainsFunc(changed, isChange) {
 		return
 	}
 	r.mu.Lock()
@@ -138,8 +141,9 @@ func (r *Rooms) setRoomGroup(ctx context.Context, c caller.Caller, in roomGroupP
 	if in.Role != nil {
 		grant.Value = *in.Role
 	}
+	changes := append(r.groupIssuerChanges(grant, c.User.ID, c.RankIn(in.Room)), grant)
 	return func() (any, error) {
-		if err := r.cfg.Records.Write(ctx, c.QuotaKey.Network, grant); err != nil {
+		if err := r.cfg.Records.Write(ctx, c.QuotaKey.Network, changes...); err != nil {
 			return nil, err
 		}
 		detail := cmp.Or(grant.Value, "none") + ": " + name

@@ -60,8 +60,8 @@ func TestGroupChangeReachesParticipants(t *testing.T) {
 		},
 	}}
 	r.reseat(
-		withGroups(groupRole{roleSpeaker, []string{"ada", "ben", "cem"}}),
-		withGroups(groupRole{roleSpeaker, []string{"ada", "ben"}}, groupRole{roleHost, []string{"ada"}}),
+		withGroups(groupRole{role: roleSpeaker, members: []string{"ada", "ben", "cem"}}),
+		withGroups(groupRole{role: roleSpeaker, members: []string{"ada", "ben"}}, groupRole{role: roleHost, members: []string{"ada"}}),
 	)
 	assert.Equal(t, room.Host, promoted.role)
 	assert.Empty(t, unchanged.role)

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"hubbub/internal/policy"
-	"hubbub/service/voice/roomcatalog/roomdb"
 )
 
 // maxIssuers limits how far a host role is traced back through those who passed it on.
@@ -62,13 +61,27 @@ func (e *entry) keepsIssuer(user, role string, by policy.Rank) bool {
 // hostIssuers returns who gave a user the host role, who gave it to them, and so on. restricted is set if a server
 // moderator has since banned, demoted or muted one of them in the room.
 func (r *Rooms) hostIssuers(e *entry, user string) (issuers []string, restricted bool) {
-	passedOn := func(d roomdb.Decision) bool {
-		return d.Role == roleHost && d.By != "" && d.By != d.User && d.By != user && !slices.Contains(issuers, d.By)
-	}
-	for d := e.people[user]; passedOn(d) && len(issuers) < maxIssuers; d = e.people[d.By] {
-		issuers = append(issuers, d.By)
-		mute, _ := r.cfg.Records.Get(kindServerMute, recordOwner(e.Key), d.By)
-		restricted = restricted || max(e.people[d.By].Rank, decodeMute(mute).Rank) >= policy.Moderator
+	isNew := func(by string) bool { return by != "" && by != user && !slices.Contains(issuers, by) }
+	for by := e.hostIssuer(user); isNew(by) && len(issuers) < maxIssuers; by = e.hostIssuer(by) {
+		issuers = append(issuers, by)
+		mute, _ := r.cfg.Records.Get(kindServerMute, recordOwner(e.Key), by)
+		restricted = restricted || max(e.people[by].Rank, decodeMute(mute).Rank) >= policy.Moderator
 	}
 	return issuers, restricted
+}
+
+// hostIssuer returns who gave the host role to a user or to one of their groups, or "".
+func (e *entry) hostIssuer(user string) (by string) {
+	switch own := e.people[user]; {
+	case own.Role == roleHost:
+		return own.By
+	case own.Role != "":
+		return ""
+	}
+	for _, g := range e.groups {
+		if _, is := slices.BinarySearch(g.members, user); is && g.role == roleHost {
+			by = max(by, g.issuer) // the same one on every node
+		}
+	}
+	return by
 }

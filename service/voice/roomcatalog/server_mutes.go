@@ -145,7 +145,9 @@ func (r *Rooms) importServerMutes(
 
 // removeRecords deletes the server mutes and group roles of a removed room.
 func (r *Rooms) removeRecords(ctx context.Context, key int64) error {
-	all := append(r.cfg.Records.Of(kindServerMute, recordOwner(key)),
-		r.cfg.Records.Of(groups.KindRoomRole, recordOwner(key))...)
+	var all []records.Record
+	for _, kind := range []records.Kind{kindServerMute, groups.KindRoomRole, kindGroupIssuer} {
+		all = append(all, r.cfg.Records.Of(kind, recordOwner(key))...)
+	}
 	return r.cfg.Records.Write(ctx, netip.Prefix{}, records.Deleted(all...)...)
 }
