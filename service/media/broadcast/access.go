@@ -136,8 +136,11 @@ func (s *Service) checkIssuer(issuer policy.Issuer, name string) error {
 
 // isInvitedToListen reports whether the operator or a host has let a token's user listen from outside.
 func (s *Service) isInvitedToListen(ctx context.Context, g grant) bool {
-	// Only an ephemeral room itself knows its hosts.
-	if s.check(g, policy.ListenAsProgram) == nil || s.check(g, policy.ListenAsHost) == nil ||
+	if s.check(g, policy.ListenAsProgram) == nil || s.check(g, policy.ListenAsHost) == nil {
+		return true
+	}
+	// Only an ephemeral room itself knows its hosts. A persistent room also shows those whose role is suspended.
+	if _, persistent := s.cfg.Catalog.Find(g.room); !persistent &&
 		s.cfg.State.FindUser(g.room, g.who.User.ID).Role == room.Host {
 		return true
 	}
