@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"image"
 	"image/png"
 	"io"
@@ -153,6 +154,14 @@ func newMatrix(t *testing.T) matrix {
 	key := s.HTTPClient("")
 	key.Key = testclient.TestKey.Flag()
 	require.Equal(t, 401, s.ConnectErrorCode(t, client.ConnectParams{Token: key.Key}), "an API key opens no WebSocket")
+	// The owner outranks the API key, which needs things of its own rank or below to act on.
+	var (
+		keysBot  client.MadeBot
+		keysLink struct{ ID string }
+	)
+	require.NoError(t, key.Call(t.Context(), "make_bot", object{"name": "Backend"}, &keysBot))
+	require.NoError(t, key.Call(t.Context(), "make_link", object{"kind": "invite"}, &keysLink))
+	remark := bystander.MustPost(vault.Conversation, privateMark+" remark")
 	return matrix{
 		callers: []matrixCaller{
 			{name: "guest", socket: guest, http: s.HTTPClient(guest.Hello.Resume)},
@@ -165,7 +174,8 @@ func newMatrix(t *testing.T) matrix {
 		ids: strings.NewReplacer("CONVERSATION", vault.Conversation, "FILE", file, "RECORDING", recording.ID, "SOUND",
 			added.Sound.ID,
 			"BYSTANDER", bystander.User(), "SPARE_BOT", spareBot.Bot.ID, "LINK", link.ID, "SUBSCRIPTION",
-			string(subscription)),
+			string(subscription), "KEYS_BOT", keysBot.Bot.ID, "KEYS_LINK", keysLink.ID, "REMARK", fmt.Sprint(remark.Seq),
+			"NOW", fmt.Sprint(time.Now().UnixMilli())),
 	}
 }
 

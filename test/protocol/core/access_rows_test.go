@@ -21,7 +21,8 @@ func accessRows() []accessRow {
 	const (
 		vault        = `{"room":"vault"}`
 		conversation = `{"conversation":"CONVERSATION"}`
-		firstPost    = `{"conversation":"CONVERSATION","seq":1}`
+		firstPost    = `{"conversation":"CONVERSATION","seq":1}`      // the owner's
+		remark       = `{"conversation":"CONVERSATION","seq":REMARK}` // a speaker's
 	)
 	var (
 		anyone = outcomes{}
@@ -110,7 +111,8 @@ func accessRows() []accessRow {
 		{name: "typing", params: conversation, want: readers(404)},
 		{name: "looking", params: conversation, want: anyone},
 		{name: "change_conversation", params: `{"conversation":"CONVERSATION","notify":"all"}`, want: readers(403)},
-		{name: "remove_preview", params: firstPost, want: moderators},
+		{name: "remove_preview", params: firstPost, want: all(403)},
+		{name: "remove_preview", params: remark, want: moderators},
 		{name: "commands", params: conversation, want: readers(403)},
 		{name: "commands", params: vault, want: all(409)},
 		{
@@ -128,6 +130,13 @@ func accessRows() []accessRow {
 
 		{name: "pins", params: conversation, want: readers(403)},
 		{name: "pin", params: `{"conversation":"CONVERSATION","seq":1,"pinned":true}`, want: moderators},
+
+		// Reports.
+		{name: "report", params: `{"user":"BYSTANDER","reason":"spam"}`, want: anyone},
+		{name: "report", params: `{"conversation":"CONVERSATION","seq":1,"reason":"spam"}`, want: readers(403)},
+		{name: "reports", want: moderators, private: privateMark},
+		{name: "reports", params: vault, want: moderators, private: privateMark},
+		{name: "resolve_report", params: `{"report":"999","outcome":"dismissed"}`, want: all(404)},
 
 		// Blocks, status, timeouts, groups and remote control.
 		{name: "block", params: `{"user":"offline"}`, want: anyone},
@@ -198,6 +207,7 @@ func accessRows() []accessRow {
 		{name: "remove_passkey", params: `{"passkey":"unknown"}`, want: outcomes{403, 0, 0, 403, 409, 403}},
 		{name: "remove_identity", params: `{"identity":"unknown"}`, want: persons(0)},
 		{name: "sign_out_device", params: `{"device":"unknown"}`, want: accounts(0)},
+		{name: "sign_out_others", want: accounts(0)},
 		{name: "delete_account", params: `{"current":"wrong password"}`, want: all(403)},
 		{name: "PUT /v1/account/picture", params: "not an image", want: devices(400)},
 		{name: "DELETE /v1/account/picture", want: devices(0)},
@@ -222,7 +232,8 @@ func accessRows() []accessRow {
 		{name: "make_link", params: `{"kind":"invite"}`, want: moderators},
 		{name: "make_link", params: `{"kind":"reset","user":"BYSTANDER"}`, want: all(403)},
 		{name: "links", want: moderators},
-		{name: "remove_link", params: `{"link":"LINK"}`, want: moderators},
+		{name: "remove_link", params: `{"link":"LINK"}`, want: all(403)},
+		{name: "remove_link", params: `{"link":"KEYS_LINK"}`, want: moderators},
 		{name: "change_server", params: `{"name":"Taken over"}`, want: all(403)},
 		{name: "server_status", want: moderators},
 		{name: "live_rooms", want: moderators, private: "bystander"},
@@ -238,8 +249,10 @@ func accessRows() []accessRow {
 		{name: "erase_user", params: `{"user":"spammer"}`, want: moderators},
 		{name: "bots", want: moderators},
 		{name: "make_bot", params: `{"name":"Another"}`, want: moderators},
-		{name: "change_bot", params: `{"user":"SPARE_BOT","token":"new"}`, want: moderators},
-		{name: "remove_bot", params: `{"user":"SPARE_BOT"}`, want: moderators},
+		{name: "change_bot", params: `{"user":"SPARE_BOT","token":"new"}`, want: all(403)},
+		{name: "change_bot", params: `{"user":"KEYS_BOT","token":"new"}`, want: moderators},
+		{name: "remove_bot", params: `{"user":"SPARE_BOT"}`, want: all(403)},
+		{name: "remove_bot", params: `{"user":"KEYS_BOT"}`, want: moderators},
 
 		// Broadcast. Only a bearer token counts, so the API key is 401 for routes.
 		{name: "broadcast_settings", params: vault, want: moderators},
@@ -250,8 +263,15 @@ func accessRows() []accessRow {
 			want:   outcomes{403, 403, 403, 403, 403, 404},
 		},
 		{name: "set_listen_link", params: `{"room":"vault","enabled":false}`, want: moderators},
+		{
+			name:   "remove_listener",
+			params: `{"room":"vault","user":"BYSTANDER"}`,
+			want:   outcomes{403, 403, 403, 403, 403, 404},
+		},
+		{name: "unmute_stream", params: `{"room":"vault","user":"BYSTANDER"}`, want: outcomes{403, 403, 403, 403, 403, 404}},
 		// This server has no trunk, so those who are allowed get 404.
 		{name: "dial_in", params: vault, want: outcomes{403, 403, 403, 403, 403, 404}},
+		{name: "replace_pin", params: vault, want: outcomes{403, 403, 403, 403, 403, 404}},
 		{name: "set_dial_in", params: `{"room":"vault","enabled":true}`, want: outcomes{403, 403, 403, 403, 403, 404}},
 		{
 			name:   "call_phone",
@@ -260,7 +280,8 @@ func accessRows() []accessRow {
 		},
 		{name: "cancel_phone_call", params: `{"call":"unknown"}`, want: all(404)},
 		{name: "POST /v1/whip/{room}", path: "/v1/whip/vault", want: outcomes{401, 415, 403, 403, 403, 401}},
-		{name: "POST /v1/whep/{room}", path: "/v1/whep/vault", want: outcomes{401, 415, 403, 403, 403, 401}},
+		// An account listens only while the listen link is on.
+		{name: "POST /v1/whep/{room}", path: "/v1/whep/vault", want: outcomes{401, 403, 403, 403, 403, 401}},
 		{
 			name: "GET /v1/listen/{room}",
 			path: "/v1/listen/call:1",
@@ -287,7 +308,10 @@ func accessRows() []accessRow {
 		{name: "mute_everyone", params: vault, want: moderators},
 		{name: "move", params: `{"from":"vault","room":"garden"}`, want: moderators, private: "bystander"},
 		{name: "remove_sound", params: `{"room":"vault","sound":"SOUND"}`, want: moderators},
-		{name: "delete", params: firstPost, want: moderators},
+		{name: "delete", params: firstPost, want: all(403)},
+		{name: "delete", params: remark, want: moderators},
+		{name: "purge_messages", params: `{"room":"vault","user":"BYSTANDER","since":NOW}`, want: moderators},
+		{name: "purge_messages", params: `{"user":"BYSTANDER","since":NOW}`, want: moderators},
 		{name: "close_room", params: vault, want: moderators},
 		{name: "remove_room", params: vault, want: hosts},
 		{name: "POST /v1/account/sign_out", params: `{}`, want: anyone},
