@@ -169,3 +169,16 @@ test("in an encrypted room, speakers caption themselves and the server sees no t
   await ben.get("captions-toggle").click();
   await expect(body).toHaveAttribute("data-recognizing", "no");
 });
+
+test("a guest who may not turn on server captions is notified until a member does", async ({ person, server }) => {
+  const [ada, ben] = [await person("Ada"), await person("Ben")];
+  await new House(server).settle(ada, "/r/porch");
+  await ask(ada.page, [["change_server", { transcription: "members" }]]);
+  await ada.get("join-voice").click();
+  await ben.page.goto(`${server.url}/r/porch`);
+  await ben.join();
+  await ben.get("captions-toggle").click();
+  await expect(ben.get("caption-problem")).toContainText("You don’t have permission");
+  await ada.get("captions-toggle").click();
+  await expect(ben.get("caption-problem")).toBeEmpty();
+});

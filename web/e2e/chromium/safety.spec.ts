@@ -177,3 +177,34 @@ test("the default room drops a key only on request, and a moderator closes an en
   await expect(ben.get("ended")).toHaveAttribute("data-reason", "removed");
   await expect(ada.get("voice-ended")).toHaveCount(0);
 });
+
+test("a guest in an ephemeral room is reported, banned from the server and unbanned", async ({ person, server }) => {
+  const [ada, ben] = [await person("Ada", { viewport }), await person("Ben", { viewport })];
+  await new House(server).settle(ada, "/r/porch");
+  await ada.get("join-voice").click();
+  await ada.expectConnected();
+  await ben.page.goto(`${server.url}/r/porch`);
+  await ben.join();
+  await ben.say("Free coins");
+  await openMenu(ada, "Free coins");
+  await ada.get("message-report").click();
+  await ada.get("report-reason").fill("Spam");
+  await ada.get("send-report").click();
+  await expect(ada.get("toast").filter({ hasText: "Your report was sent to the moderators" })).toBeVisible();
+
+  await openMenu(ada, "Free coins");
+  await ada.get("message-profile").click();
+  await expect(ada.get("person-card")).toBeVisible();
+  await ada.page.keyboard.press("Escape");
+  await ada.openMenu(ben);
+  await ada.get("person-ban").click();
+  await expect(ada.get("ban-scope-room")).toBeChecked();
+  await ada.get("ban-scope-server").check();
+  await expectAccessible(ada.page);
+  await ada.get("confirm").click();
+  await expect(ben.get("ended")).toBeVisible();
+  await ada.page.getByRole("button", { name: "Members and invites" }).click();
+  await expect(ada.get("server-ban")).toContainText("Ben");
+  await ada.get("end-server-ban").click();
+  await expect(ada.get("server-ban")).toHaveCount(0);
+});

@@ -69,6 +69,7 @@
     const { id: user, name } = person;
     const order = {
       user,
+      name,
       scope,
       room: room === undefined ? undefined : { name: room, joined, persistent },
       purgeMs: mayPurge ? purgeHours * 3_600_000 : 0,

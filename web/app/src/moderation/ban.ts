@@ -4,6 +4,7 @@ import type { VoiceClient } from "../state/app/voice-client";
 
 export interface BanOrder {
   readonly user: string;
+  readonly name: string;
   readonly scope: BanScope;
   /** The room in which the user was met. */
   readonly room: { readonly name: string; readonly joined: boolean; readonly persistent: boolean } | undefined;
@@ -48,8 +49,9 @@ async function banFromRoom(client: Api, { user, room }: BanOrder): Promise<void>
   }
 }
 
-async function banFromServer(client: Api, { user }: BanOrder): Promise<void> {
+/** The server may forget a guest's name, so it goes into the reason, by which the list of bans identifies them. */
+async function banFromServer(client: Api, { user, name }: BanOrder): Promise<void> {
   const [profile] = await client.accounts.people([user]);
   if (profile?.account) await client.accounts.changePerson(user, { state: "disabled" });
-  else await client.moderator.banFromServer(user);
+  else await client.moderator.banFromServer(user, name);
 }
