@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/caller"
-	"hubbub/api/module"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/server"
