@@ -16,6 +16,8 @@ import (
 	"hubbub/api/endpoint"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
+	"hubbub/test/testaccess"
 )
 
 // oneDevice accepts only the token hbd_ada.
@@ -37,19 +39,19 @@ func newTestMux() *caller.Mux {
 		Origins:       func() []string { return []string{"https://club.example", "*"} },
 		Network:       func(*http.Request) netip.Prefix { return netip.MustParsePrefix("192.0.2.1/32") },
 		ClientAddress: func(*http.Request) netip.Addr { return netip.Addr{} },
-		Endpoints:     []endpoint.Endpoint{endpoint.Of[None, None]("POST /v1/endpoint", empty)},
+		Endpoints:     []endpoint.Endpoint{endpoint.Of[None, None]("POST /v1/endpoint", policy.UseAccount, empty)},
 		Log:           slog.New(slog.DiscardHandler),
 	})
-	mux := http.NewServeMux()
+	mux := new(caller.Mux)
 	router.Module().Mount(mux)
 	router.Mount(mux,
-		JSON[None]("/v1/json", func(ctx context.Context, r *Request, _ None) (int, any, error) {
+		JSON[None]("/v1/json", policy.UseAccount, func(ctx context.Context, r *Request, _ None) (int, any, error) {
 			_, err := r.Caller(ctx)
 			return http.StatusOK, None{}, err
 		}),
 		Asset("/v1/asset", func(http.ResponseWriter, *http.Request) {}),
 	)
-	return mux
+	return caller.WithGuard(testaccess.Guard(), mux)
 }
 
 // send sends a request with Ada's cookie.
