@@ -20,6 +20,7 @@ import (
 	"hubbub/service/chat/files/filedb"
 	"hubbub/test/database"
 	"hubbub/test/tasks"
+	"hubbub/test/testaccess"
 )
 
 // fakeMixer concatenates the tracks.
@@ -132,7 +133,7 @@ func TestDownloads(t *testing.T) {
 		request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, Path+"/"+c.path, http.NoBody)
 		request.Header.Set("Authorization", "Bearer "+c.user)
 		response := httptest.NewRecorder()
-		f.ServeHTTP(response, request)
+		caller.WithGuard(testaccess.Guard(), f).ServeHTTP(response, request)
 		if c.want == notFound {
 			require.Equal(t, http.StatusNotFound, response.Code, "%s gets %s", c.user, c.path)
 		} else {

@@ -32,7 +32,7 @@ func (oneDevice) Authenticate(_ context.Context, token string, _ netip.Prefix) (
 	return identity.Member(identity.User{ID: "ada"}, "laptop", false), nil
 }
 
-func newTestMux() *caller.Mux {
+func newTestMux() http.Handler {
 	empty := func(context.Context, identity.Identity, *http.Request) (any, error) { return None{}, nil }
 	router := NewRouter(Config{
 		Accounts:      oneDevice{},
@@ -55,7 +55,7 @@ func newTestMux() *caller.Mux {
 }
 
 // send sends a request with Ada's cookie.
-func send(mux *caller.Mux, method, path, contentType, origin string) *httptest.ResponseRecorder {
+func send(mux http.Handler, method, path, contentType, origin string) *httptest.ResponseRecorder {
 	r, w := httptest.NewRequest(method, "https://voice.example"+path, strings.NewReader("{}")), httptest.NewRecorder()
 	r.Header.Set("Content-Type", contentType)
 	r.Header.Set("Origin", origin)
