@@ -95,3 +95,11 @@ func (users userArea) ranks(ctx context.Context, ids ...string) map[string]polic
 	}
 	return ranks
 }
+
+// guestNetwork implements [roomcatalog.Config.GuestNetwork].
+func (users userArea) guestNetwork(ctx context.Context, user string) (network string, guest bool) {
+	if !identity.IsGuestID(user) || users.access.HasAccount(user) {
+		return "", false
+	}
+	return users.directory.Connected(ctx, user)[user].Network, true
+}

@@ -165,11 +165,14 @@ func newSignIn(b *base, core accountCore, users userArea, rooms roomArea, signal
 		CheckIssuer:  users.access.CheckIssuer,
 		PasswordCost: b.cfg.PasswordCost,
 		Guest:        signal.Sessions().Guest,
-		Invited:      rooms.catalog.Invite,
-		Created:      core.report.Created,
-		Changed:      core.report.Changed,
-		Refused:      b.metrics.refusedSignIns,
-		Log:          b.log,
+		Invited: func(ctx context.Context, who identity.User, names []string) error {
+			return rooms.catalog.Invite(ctx, who, names, "")
+		},
+		IsReplaced: rooms.catalog.IsReplaced,
+		Created:    core.report.Created,
+		Changed:    core.report.Changed,
+		Refused:    b.metrics.refusedSignIns,
+		Log:        b.log,
 	})
 }
 

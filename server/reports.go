@@ -19,6 +19,7 @@ func newReports(
 		Conversations: conversations,
 		Rooms:         rooms.catalog,
 		Names:         users.directory.Names,
+		Ranks:         users.ranks,
 		Tasks:         b.tasks,
 		Log:           b.log,
 	}

@@ -55,20 +55,22 @@ func newRooms(b *base, users userArea, hooks webhooks, speech speechArea) roomAr
 	b.metrics.count("participants", "Participants of all rooms.", rooms.Participants)
 
 	catalog := roomcatalog.New(b.ctx, roomcatalog.Config{
-		Nodes:      b.cfg.Nodes,
-		Storage:    b.cfg.Storage,
-		Occupancy:  rooms,
-		Moderation: rooms,
-		Seats:      roomcatalog.SeatsOf(rooms.Seats),
-		Records:    users.records,
-		Groups:     users.groups,
-		Quality:    b.cfg.RoomQuality,
-		Identify:   signaling.ViewerOf,
-		Changed:    users.access.Changed,
-		Ranks:      users.ranks,
-		Sweep:      func() { b.back.retentionChanged.emit(struct{}{}) },
-		Tasks:      b.tasks,
-		Log:        b.log,
+		Nodes:        b.cfg.Nodes,
+		Storage:      b.cfg.Storage,
+		Occupancy:    rooms,
+		Moderation:   rooms,
+		Seats:        roomcatalog.SeatsOf(rooms.Seats),
+		Records:      users.records,
+		Groups:       users.groups,
+		Quality:      b.cfg.RoomQuality,
+		Identify:     signaling.ViewerOf,
+		Changed:      users.access.Changed,
+		Ranks:        users.ranks,
+		IsRestricted: users.access.IsRestricted,
+		GuestNetwork: users.guestNetwork,
+		Sweep:        func() { b.back.retentionChanged.emit(struct{}{}) },
+		Tasks:        b.tasks,
+		Log:          b.log,
 	})
 	b.back.catalog.set(catalog)
 	b.add(catalog.Module(), b.audit.Module(rooms))

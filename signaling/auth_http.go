@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/netip"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 )
@@ -43,6 +44,15 @@ func (a *Auth) ClientAddress(r *http.Request) netip.Addr {
 // Identify authenticates an HTTP request by API key, access token, device token or the resume token of a live session.
 // An empty token selects the cookie.
 func (a *Auth) Identify(ctx context.Context, r *http.Request, token string) (identity.Identity, error) {
+	who, err := a.identify(ctx, r, token)
+	if err != nil {
+		return who, err
+	}
+	// A guest's restrictions follow their address, which the caller may know only as far as quotas go.
+	return who, caller.Admit(r, caller.Viewer{Identity: who, Network: a.proxies.NetworkOf(r)}, caller.Target{})
+}
+
+func (a *Auth) identify(ctx context.Context, r *http.Request, token string) (identity.Identity, error) {
 	if key, given, err := a.byAPIKey(r); given {
 		return key, err
 	}

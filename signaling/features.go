@@ -76,8 +76,8 @@ type Catalog interface {
 	RoleFor(name string, who identity.Identity) (room.Role, bool)
 	// CreatedAt returns when a persistent room was created, or false for an ephemeral room.
 	CreatedAt(name string) (time.Time, bool)
-	// Invite stores a user's access to rooms.
-	Invite(ctx context.Context, who identity.User, names []string) error
+	// Invite stores a user's access to rooms. by is the user who invited them, or "".
+	Invite(ctx context.Context, who identity.User, names []string, by string) error
 }
 
 // Cluster is the other nodes, where clients may resume their sessions.

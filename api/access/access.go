@@ -5,7 +5,6 @@ package access
 
 import (
 	"cmp"
-	"slices"
 	"sync"
 	"time"
 
@@ -56,9 +55,9 @@ type Standing struct {
 	Restrictions policy.Restriction
 	// Demoted means that the user is a listener by a decision in an ephemeral room, or is in it and no host.
 	Demoted bool
-	// HostIssuers are those who gave the user the host role, or passed it on to them.
-	HostIssuers []string
-	// Capped means that the user's host role is suspended, as one of them is restricted.
+	// BannedBy is the rank behind a ban from the room.
+	BannedBy policy.Rank
+	// Capped means that the user's host role is suspended, as whoever gave it is restricted.
 	Capped bool
 	// Refusal is why the user may not enter, if Role is Outsider.
 	Refusal error
@@ -166,7 +165,7 @@ func roomOf(seat caller.Seat, on caller.Target) (string, error) {
 // again.
 func (c *Checker) place(q *question, who caller.Viewer, seat caller.Seat, name string) {
 	q.standing = c.facts.Room(name, who)
-	q.standing.Capped = q.standing.Capped || slices.ContainsFunc(q.standing.HostIssuers, c.isRestricted)
+	q.actor.BannedBy = q.standing.BannedBy
 	if q.actor.Role = q.standing.Role; q.standing.Capped {
 		q.actor.Role = min(q.actor.Role, policy.Speaker)
 	}
@@ -193,11 +192,17 @@ func (c *Checker) place(q *question, who caller.Viewer, seat caller.Seat, name s
 	}
 }
 
-// isRestricted reports whether a user is timed out, banned from the server or disabled.
-func (c *Checker) isRestricted(user string) bool {
+// IsRestricted reports whether a user is timed out, banned from the server or disabled.
+func (c *Checker) IsRestricted(user string) bool {
 	account, _ := c.facts.Account(user)
 	return account.Rank != 0 && !account.Active || c.facts.IsBanned(user) ||
 		c.facts.Timeout(caller.Viewer{Identity: identity.Identity{User: identity.User{ID: user}}}).Until != 0
+}
+
+// HasAccount reports whether a user has an account, active or not.
+func (c *Checker) HasAccount(user string) bool {
+	account, _ := c.facts.Account(user)
+	return account.Rank != 0
 }
 
 // RoleOf converts a participant's role.

@@ -11,10 +11,15 @@ import (
 )
 
 // IssuerOf implements [caller.Guard].
-func (c *Checker) IssuerOf(who caller.Viewer, seat caller.Seat, name string) policy.Issuer {
+func (c *Checker) IssuerOf(who caller.Viewer, seat caller.Seat, name string, personal bool) policy.Issuer {
 	issuer := policy.Issuer{User: who.User.ID, Kind: kindOf(who.Identity)}
 	if issuer.Kind == policy.TokenUser {
 		issuer.Admin, issuer.Host = who.Grants.Admin, who.Grants.Role == room.Host
+	}
+	if personal {
+		// The last revocation stands for the time of issue, so that the nodes' clocks need not agree.
+		account, _ := c.facts.Account(who.User.ID)
+		issuer.At = max(account.PasswordChanged.UnixMilli(), 1)
 	}
 	if name != "" {
 		q := c.ask(who, policy.Moderate, caller.Target{})

@@ -16,8 +16,8 @@ type Guard interface {
 	Check(who Viewer, seat Seat, action policy.Action, on Target) error
 	// RankIn returns the user's rank in a room, which their decisions there record, or on the server for "".
 	RankIn(who Viewer, seat Seat, room string) policy.Rank
-	// IssuerOf describes the user as the issuer of a credential for a room.
-	IssuerOf(who Viewer, seat Seat, room string) policy.Issuer
+	// IssuerOf describes the user as the issuer of a credential for a room. A personal one ends with their password.
+	IssuerOf(who Viewer, seat Seat, room string, personal bool) policy.Issuer
 }
 
 // Target is what an action applies to. All fields are optional.
@@ -41,7 +41,12 @@ func (c Caller) RankIn(room string) policy.Rank { return c.Guard.RankIn(c.Viewer
 
 // AsIssuer describes the caller as the issuer of a credential for a room.
 func (c Caller) AsIssuer(room string) policy.Issuer {
-	return c.Guard.IssuerOf(c.Viewer(), c.Seat, room)
+	return c.Guard.IssuerOf(c.Viewer(), c.Seat, room, false)
+}
+
+// ActingFor is like AsIssuer for a credential that acts for the account, so that a new password revokes it.
+func (c Caller) ActingFor(room string) policy.Issuer {
+	return c.Guard.IssuerOf(c.Viewer(), c.Seat, room, true)
 }
 
 // Escalating params can ask for more than their method's declared action, which must then be the least that it does.

@@ -18,7 +18,9 @@ type (
 // WithGuard returns a handler whose requests can pass [Admit].
 func WithGuard(guard Guard, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), guardKey{}, guard)))
+		guarded := r.WithContext(context.WithValue(r.Context(), guardKey{}, guard))
+		next.ServeHTTP(w, guarded)
+		r.Pattern = guarded.Pattern // names the request's trace
 	})
 }
 

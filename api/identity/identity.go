@@ -127,7 +127,12 @@ func (ts *Tokens) Guest(name string) (Identity, error) {
 	return Identity{User: User{ID: newGuestID(), Name: name}, Grants: guestGrants, Guest: true, Since: nowMillis()}, nil
 }
 
-func newGuestID() string { return "guest-" + NewID()[:16] }
+const guestPrefix = "guest-"
+
+func newGuestID() string { return guestPrefix + NewID()[:16] }
+
+// IsGuestID reports whether a user ID was generated for a guest, who keeps it on signing up.
+func IsGuestID(user string) bool { return strings.HasPrefix(user, guestPrefix) }
 
 // nowMillis returns the current time truncated to milliseconds, so that it survives a round trip through a token.
 func nowMillis() time.Time { return time.UnixMilli(time.Now().UnixMilli()) }

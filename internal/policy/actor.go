@@ -6,6 +6,7 @@ type Actor struct {
 	Rank         Rank // on the server
 	Grants       Grant
 	Restrictions Restriction // on the server, in the target's room, and towards the recipient
+	BannedBy     Rank        // of whoever imposed the RoomBan
 	Role         Role        // in the target's room
 	Present      bool        // in that room
 }

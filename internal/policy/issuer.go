@@ -9,7 +9,7 @@ type Issuer struct {
 	// Admin and Host are rights that only a token or an ephemeral room knew of, and that cannot be looked up later.
 	Admin bool `json:"admin,omitempty"`
 	Host  bool `json:"host,omitempty"`
-	// At is when the credential was issued, in Unix milliseconds. It is set only for one that acts for the account, and
-	// so ends with the account's password.
+	// At is no earlier than the account's last new password before the credential was issued, in Unix milliseconds. It
+	// is set only for one that acts for the account, and so ends with the next.
 	At int64 `json:"at,omitempty"`
 }

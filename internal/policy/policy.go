@@ -75,9 +75,9 @@ const (
 	BlockedByEither
 )
 
-// moderatorsWork is what a ban from a room leaves to server moderators. None of it lets them hear the room or be heard.
+// moderatorsWork is what a ban from a room leaves to server moderators who may lift it. None of it lets them hear the room or be heard.
 var moderatorsWork = []Action{
-	Moderate, MuteInRoom, Promote, ManageRoom, AssignRoles, ModerateMessages, ReviewRoomReports, EndBroadcast,
+	Moderate, MuteInRoom, Promote, ManageRoom, RemoveRoom, AssignRoles, ModerateMessages, ReviewRoomReports, EndBroadcast,
 }
 
 // Decide returns whether an actor may do an action to a target.
@@ -87,7 +87,7 @@ func Decide(actor Actor, action Action, target Target) Verdict {
 		return Undeclared
 	}
 	restrictions := actor.Restrictions &^ rule.Despite
-	if actor.Rank >= Moderator && slices.Contains(moderatorsWork, action) {
+	if actor.Rank >= max(Moderator, actor.BannedBy) && slices.Contains(moderatorsWork, action) {
 		restrictions &^= RoomBan
 	}
 	switch {

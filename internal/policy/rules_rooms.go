@@ -12,6 +12,7 @@ const (
 	MuteInRoom   Action = "server_mute"
 	Promote      Action = "promote"
 	ManageRoom   Action = "manage_room"
+	RemoveRoom   Action = "remove_room"
 	AssignRoles  Action = "assign_roles"
 	CreateRoom   Action = "create_room"
 	ArrangeRooms Action = "arrange_rooms"
@@ -61,6 +62,7 @@ var roomRules = []Rule{
 		Conceals: true,
 		Despite:  TextOnly,
 	},
+	{Action: RemoveRoom, Verb: "delete this room", Kinds: Users, Role: Host, Conceals: true, Despite: TextOnly},
 	{Action: CreateRoom, Verb: "create persistent rooms", Kinds: Members, Setting: CreationSetting},
 	{Action: ArrangeRooms, Verb: "arrange the room list and create categories", Kinds: Users, Rank: Moderator},
 	{Action: TimeOut, Verb: "manage timeouts", Kinds: Users, Rank: Moderator, Immune: Moderator},

@@ -67,8 +67,7 @@ func (s *Service) invite(_ context.Context, c caller.Request, in inviteParams) (
 	}
 	grants := identity.InvitationTo(name, issued)
 	// An invited guest passes on what they were given.
-	grants.By, grants.Via = c.AsIssuer(name), cmp.Or(c.Grants.Via, c.Grants.By)
-	grants.By.At = c.Received.UnixMilli()
+	grants.By, grants.Via = c.ActingFor(name), cmp.Or(c.Grants.Via, c.Grants.By)
 	token, err := s.cfg.Tokens.Invite(grants, expires, own)
 	if err != nil {
 		return nil, err

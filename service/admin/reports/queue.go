@@ -237,6 +237,13 @@ func (s *Service) resolve(ctx context.Context, c caller.Caller, in resolveParams
 		case err != nil:
 			return nil, err
 		}
+		about := caller.Target{Room: r.Room, Rank: s.cfg.Ranks(ctx, r.Target.ID)[r.Target.ID]}
+		// An owner cannot review a report about themselves, so that is left to the moderators.
+		if about.Rank = min(about.Rank, policy.Moderator); c.May(policy.ReviewReports, about) != nil {
+			if err := c.May(policy.ReviewRoomReports, about); err != nil {
+				return nil, err
+			}
+		}
 		r.Outcome, r.Resolver, r.ResolvedAt = in.Outcome, reportdb.User(c.User), c.Received.UnixMilli()
 		if err := s.store.Resolve(ctx, r); errors.Is(err, reportdb.ErrResolved) {
 			return nil, wire.Conflict("%s", err)

@@ -141,8 +141,7 @@ func (s *Service) createStreamKey(
 	}
 	token := streamKeyPrefix + identity.NewID()
 	k := room.BroadcastKey{ID: identity.NewID(), Name: in.Name, Secret: hashOf(token), CreatedAt: time.Now()}
-	k.Issuer = c.AsIssuer(in.Room)
-	k.Issuer.At = k.CreatedAt.UnixMilli()
+	k.Issuer = c.ActingFor(in.Room)
 	return func() (any, error) {
 		if err := s.addKey(ctx, c, in.Room, k); err != nil {
 			return nil, err

@@ -69,12 +69,3 @@ func (s *Service) RankOf(user string) policy.Rank {
 	}
 	return policy.Member
 }
-
-// ActingFor describes the caller as the issuer of a credential that ends with their password.
-func (s *Service) ActingFor(c caller.Caller) policy.Issuer {
-	issuer := c.AsIssuer("")
-	// The last revocation stands for the time of issue, so that the nodes' clocks need not agree.
-	standing, _ := s.standings.get(c.User.ID)
-	issuer.At = max(standing.RevokedAt, 1)
-	return issuer
-}

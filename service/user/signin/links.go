@@ -26,6 +26,9 @@ func (s *Service) findLink(ctx context.Context, secret string) (accountdb.Link, 
 	err = s.cfg.CheckIssuer(l.Issuer, l.Kind.Action(), caller.Target{})
 	for _, name := range l.Rooms {
 		err = cmp.Or(err, s.cfg.CheckIssuer(l.Issuer, policy.AssignRoles, caller.Target{Room: name}))
+		if s.cfg.IsReplaced(name, l.Issuer.User, l.CreatedAt) {
+			return l, wire.NotFound("this link is not valid: it was made for an earlier room of the same name")
+		}
 	}
 	if err != nil {
 		return l, wire.NotFound("this link is not valid: its creator's rights or password have changed")

@@ -55,6 +55,8 @@ type Config struct {
 	PasswordCost password.Cost
 	// Guest returns the guest that owns a resume token, or false if it is not a guest's. It may block until ctx ends.
 	Guest func(ctx context.Context, resume string) (identity.User, bool)
+	// IsReplaced reports whether another user has created a room of this name since a time. It must not block.
+	IsReplaced func(room, user string, since time.Time) bool
 	// Invited, if not nil, is called for an account created through an invitation to rooms.
 	Invited func(ctx context.Context, who identity.User, rooms []string) error
 	// Created is called with a new account. It must not block.

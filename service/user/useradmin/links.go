@@ -135,9 +135,7 @@ func (s *Service) createLink(ctx context.Context, c caller.Caller, in linkParams
 			}
 		}
 		// An intruder in an owner's account must not keep a way into others.
-		if l.Issuer = c.AsIssuer(""); l.Kind == accountdb.ResetLink {
-			l.Issuer = s.cfg.Accounts.ActingFor(c)
-		}
+		l.Issuer = c.ActingFor("")
 		secret := identity.NewID()
 		if err := s.store.AddLink(ctx, l, secret); err != nil {
 			return nil, err

@@ -25,8 +25,6 @@ type Accounts interface {
 	) caller.Continuation
 	// RankOf returns the rank of an account or API key. It does not block.
 	RankOf(user string) policy.Rank
-	// ActingFor describes the caller as the issuer of a credential that ends with their password.
-	ActingFor(c caller.Caller) policy.Issuer
 	// Publish applies an event on all nodes. It blocks for at most [accounts.PublishTimeout] on other nodes.
 	Publish(ctx context.Context, event accounts.Event)
 	// RespondBeforeSignOut keeps the caller's session open until the response of cont is queued.

@@ -13,8 +13,8 @@ import (
 )
 
 // Invite grants a user access to rooms by assigning a role, unless they already have one. Ephemeral rooms are skipped.
-// The caller must authorize this.
-func (r *Rooms) Invite(ctx context.Context, who identity.User, names []string) error {
+// The caller must authorize this. by is the user who invited them, or "".
+func (r *Rooms) Invite(ctx context.Context, who identity.User, names []string, by string) error {
 	var open []*entry
 	for _, name := range names {
 		if e := r.current.Load().byName[name]; e != nil && !e.isInvited(who.ID) && e.role(who.ID) != roleBanned {
@@ -41,7 +41,7 @@ func (r *Rooms) Invite(ctx context.Context, who identity.User, names []string) e
 				e.Key,
 				target,
 				roomdb.RoleOverride{Role: string(role), At: r.nextDecisionTime(e.Key, who.ID), Rank: visit.Rank},
-				target,
+				person.Person{ID: cmp.Or(by, who.ID)},
 			); err != nil {
 				return err
 			}
@@ -50,9 +50,24 @@ func (r *Rooms) Invite(ctx context.Context, who identity.User, names []string) e
 	})
 }
 
-// EraseUser revokes all of a user's roles and bans before their account is deleted.
+// EraseUser revokes all of a user's roles and bans before their account is deleted. The host roles that are suspended
+// because of them become speakers', or else deleting the account would restore those.
 func (r *Rooms) EraseUser(ctx context.Context, user string) error {
-	return r.write(ctx, func(q storage.Querier) error { return roomdb.RevokeAll(ctx, q, user, nowMillis()) })
+	return r.write(ctx, func(q storage.Querier) error {
+		for _, e := range r.current.Load().byName {
+			for _, d := range e.people {
+				if d.By != user || d.User == user || !r.isSuspended(e, d.User) {
+					continue
+				}
+				speaker := roomdb.RoleOverride{Role: roleSpeaker, At: r.nextDecisionTime(e.Key, d.User)}
+				target := person.Person{ID: d.User, Guest: d.Guest}
+				if err := roomdb.Decide(ctx, q, e.Key, target, speaker, target); err != nil {
+					return err
+				}
+			}
+		}
+		return roomdb.RevokeAll(ctx, q, user, nowMillis())
+	})
 }
 
 // Export calls write with the user's role in each room.

@@ -102,7 +102,10 @@ func (r *Rooms) RoleFor(name string, who identity.Identity) (room.Role, bool) {
 	if e == nil {
 		return "", false
 	}
-	return e.joinsAs(who), true
+	if role := e.joinsAs(who); role != room.Host || !r.isSuspended(e, who.User.ID) {
+		return role, true
+	}
+	return room.Speaker, true
 }
 
 // Policy returns a room's policy for [live.Config]. It is the zero value for an ephemeral room.
@@ -272,6 +275,7 @@ func (r *Rooms) refresh(ctx context.Context) error {
 	for _, name := range r.applyChanges(c, after == 0) {
 		r.cfg.Moderation.Configure(name)
 		r.notifySettings(name, before.byName[name])
+		r.expelRevoked(before.byName[name], r.current.Load().byName[name])
 	}
 	return nil
 }

@@ -1,11 +1,8 @@
 package roomcatalog
 
 import (
-	"context"
-
 	"hubbub/api/caller"
 	"hubbub/api/module"
-	"hubbub/api/online"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 )
@@ -17,7 +14,7 @@ func (r *Rooms) Module() module.Module {
 		Methods: []caller.Method{
 			caller.Serve[roomResult]("make_room", policy.CreateRoom, r.createRoom, wire.UsesDatabase),
 			caller.Serve[roomResult]("change_room", policy.ManageRoom, r.changeRoom, wire.UsesDatabase),
-			caller.Serve[struct{}]("remove_room", policy.ManageRoom, r.removeRoom, wire.UsesDatabase),
+			caller.Serve[struct{}]("remove_room", policy.RemoveRoom, r.removeRoom, wire.UsesDatabase),
 			caller.Serve[roomPeopleResult]("room_people", policy.ManageRoom, r.roomPeople, wire.UsesDatabase),
 			caller.Serve[struct{}]("set_room_role", policy.ManageRoom, r.setRoomRole, wire.UsesDatabase),
 			caller.Serve[struct{}]("set_room_group", policy.ManageRoom, r.setRoomGroup, wire.UsesDatabase),
@@ -25,8 +22,6 @@ func (r *Rooms) Module() module.Module {
 			caller.Serve[roomLogResult]("room_log", policy.ManageRoom, r.roomLog, wire.UsesDatabase),
 		},
 		Notifications: []wire.NotificationSpec{noticeRooms.Spec(), noticeSettings.Spec()},
-		Hooks: module.Hooks{Joined: func(_ context.Context, c *online.Client, room string, _ bool) {
-			r.SendSettings(c.Seat, room)
-		}},
+		Hooks:         module.Hooks{Joined: r.joined, GrantsChanged: r.grantsChanged},
 	}
 }

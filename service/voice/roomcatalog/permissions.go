@@ -60,8 +60,9 @@ func (r *Rooms) Standing(name string, v Viewer) access.Standing {
 	if e == nil {
 		return standing
 	}
-	standing.HostIssuers, standing.Capped = r.hostIssuers(e, v.User.ID)
+	standing.Capped = r.isSuspended(e, v.User.ID)
 	if e.bans(v.Identity, v.Network) {
+		standing.BannedBy = e.people[v.User.ID].Rank
 		standing.Restrictions |= policy.RoomBan
 	}
 	if _, muted := r.cfg.Records.Get(kindServerMute, recordOwner(e.Key), v.User.ID); muted {

@@ -2,6 +2,7 @@ package roomcatalog
 
 import (
 	"slices"
+	"time"
 
 	"hubbub/internal/policy"
 )
@@ -84,4 +85,27 @@ func (e *entry) hostIssuer(user string) (by string) {
 		}
 	}
 	return by
+}
+
+// decidedForGuest returns the highest rank behind a ban or demotion of a guest's address, which a role of their own
+// would override. network is "" if the guest's address is unknown, so that any may be theirs.
+func (e *entry) decidedForGuest(network, role string) (rank policy.Rank) {
+	for _, d := range e.people {
+		if d.Network != "" && (network == "" || d.Network == network) && isAbove(role, d.Role) {
+			rank = max(rank, d.Rank)
+		}
+	}
+	return rank
+}
+
+// IsReplaced reports whether another user has created a persistent room of this name since a time. It does not block.
+func (r *Rooms) IsReplaced(name, user string, since time.Time) bool {
+	e := r.current.Load().byName[name]
+	return e != nil && e.CreatedAt.After(since) && e.Maker != user
+}
+
+// isSuspended reports whether a user's host role is suspended.
+func (r *Rooms) isSuspended(e *entry, user string) bool {
+	issuers, restricted := r.hostIssuers(e, user)
+	return restricted || slices.ContainsFunc(issuers, r.cfg.IsRestricted)
 }

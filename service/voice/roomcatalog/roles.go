@@ -16,6 +16,8 @@ import (
 	"hubbub/service/voice/roomcatalog/roomdb"
 )
 
+var errLastHost = wire.Conflict("cannot remove the last host: appoint another host first")
+
 // auditPageSize is the number of audit log entries per response.
 const auditPageSize = 50
 
@@ -27,6 +29,8 @@ type personObject struct {
 	By *identity.User `json:"by,omitempty"`
 	// Unix time in milliseconds.
 	Time int64 `json:"time"`
+	// The host role is suspended, because whoever gave it is restricted.
+	Suspended bool `json:"suspended,omitempty"`
 }
 
 type roomPeopleParams struct {
@@ -58,10 +62,11 @@ func (r *Rooms) roomPeople(ctx context.Context, c caller.Caller, in roomPeoplePa
 		people := make([]personObject, len(found))
 		for i, m := range found {
 			people[i] = personObject{
-				User: identity.User{ID: m.ID, Name: m.Name},
-				Role: m.Role,
-				By:   userOf(m.By),
-				Time: m.At.UnixMilli(),
+				User:      identity.User{ID: m.ID, Name: m.Name},
+				Role:      m.Role,
+				By:        userOf(m.By),
+				Time:      m.At.UnixMilli(),
+				Suspended: r.isSuspended(e, m.ID),
 			}
 		}
 		return roomPeopleResult{people, r.groupsOf(e), r.serverMutesOnWire(e)}, nil
@@ -114,7 +119,7 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 	case role == roleBanned && user == c.User.ID:
 		return nil, wire.Invalid("you cannot ban yourself")
 	case role != roleHost && e.isLastHost(user):
-		return nil, wire.Conflict("cannot remove the last host: appoint another host first")
+		return nil, errLastHost
 	}
 	if e.keepsIssuer(user, role, rank) {
 		return func() (any, error) { return struct{}{}, nil }, nil
@@ -132,7 +137,11 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 		if before == "" && e.Enter != EnterInvited { // otherwise a first role is an invitation, however low it is
 			before = roleSpeaker
 		}
-		if err := r.checkRanks(ctx, c, name, user, before, role, r.DecidedBy(name, user, role)); err != nil {
+		decidedBy := r.DecidedBy(name, user, role)
+		if network, guest := r.cfg.GuestNetwork(ctx, user); guest && role != "" {
+			decidedBy = max(decidedBy, e.decidedForGuest(cmp.Or(network, e.people[user].Network), role))
+		}
+		if err := r.checkRanks(ctx, c, name, user, before, role, decidedBy); err != nil {
 			return nil, err
 		}
 		target, network := person.Person{ID: user, Guest: e.people[user].Guest}, e.people[user].Network
@@ -159,6 +168,9 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 		if err := r.write(ctx, func(q storage.Querier) error {
 			if err := roomdb.Decide(ctx, q, e.Key, target, override, record.By); err != nil {
 				return err
+			}
+			if has, err := roomdb.HasHost(ctx, q, e.Key); err != nil || !has && e.people[user].Role == roleHost {
+				return cmp.Or[error](err, errLastHost)
 			}
 			return roomdb.AppendLog(ctx, q, e.Key, record)
 		}); err != nil {

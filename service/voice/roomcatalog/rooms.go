@@ -53,6 +53,10 @@ type Config struct {
 	Changed func()
 	// Ranks returns users' ranks on the server. It may wait briefly for other nodes.
 	Ranks func(ctx context.Context, users ...string) map[string]policy.Rank
+	// IsRestricted reports whether a user is timed out, banned from the server or disabled. It must not block.
+	IsRestricted func(user string) bool
+	// GuestNetwork reports whether a user is a guest, and their network if they are connected. It may wait briefly.
+	GuestNetwork func(ctx context.Context, user string) (network string, guest bool)
 	// Sweep is called when messages may have expired. It must not block.
 	Sweep func()
 	Tasks *task.Group

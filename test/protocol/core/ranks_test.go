@@ -1,6 +1,7 @@
 package core
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -113,7 +114,9 @@ func TestHostRoleIsSuspendedWithItsIssuer(t *testing.T) {
 		host.In("tea")
 		mod.MustCall("moderate", order("host", "server_mute"), nil)
 		assert.Equal(t, 403, host.ErrorCode("set_room_role", object{"room": "tea", "user": "tab", "role": "host"}))
+		assert.Equal(t, 403, host.ErrorCode("remove_room", object{"room": "tea"}))
 		assert.Equal(t, 403, manage(friend))
+		assert.Equal(t, "speaker", friend.In("tea").Joined.Participant.Role)
 		scenario.SetRole(mod, "tea", "friend", "host")
 		third.MustCall("room_people", object{"room": "tea"}, nil)
 	})
@@ -149,7 +152,7 @@ func TestInvitationHasNoMoreRightsThanItsIssuer(t *testing.T) {
 		time.Sleep(claimSpread)
 		guest, waiting := b.Connect(t, invitation).In("tea"), b.Connect(t, invitation)
 		further := client.ConnectParams{Token: scenario.Invite(guest, time.Hour).Token, Name: "Further"}
-		b.Connect(t, further)
+		secondHand := b.Connect(t, further).In("tea")
 		time.Sleep(time.Second) // a timeout covers later guests from the same address
 
 		require.NoError(t, mod.SetTimeout(t.Context(), "host", time.Hour))
@@ -163,6 +166,7 @@ func TestInvitationHasNoMoreRightsThanItsIssuer(t *testing.T) {
 
 		scenario.SetRole(mod, "tea", "host", "banned")
 		guest.WantClosed(4003)
+		secondHand.WantClosed(4003)
 		assert.Equal(t, 401, b.ConnectErrorCode(t, invitation))
 	})
 }
@@ -183,6 +187,8 @@ func TestTimeoutHasAReasonAndCoversGuestsOfTheAddress(t *testing.T) {
 		time.Sleep(claimSpread)
 		signedOut := home.Guest(t, "Troll").In("tea")
 		assert.Equal(t, 403, signedOut.ErrorCode("chat", object{"text": "hi"}))
+		_, err := home.HTTPClient(signedOut.Hello.Resume).Upload(t.Context(), "a.txt", strings.NewReader("a"))
+		testclient.WantError(t, err, 403)
 		sibling.MustChat("I was here before")
 		require.NoError(t, mod.SetTimeout(t.Context(), "troll", 0))
 		signedOut.MustChat("sorry")
@@ -194,5 +200,69 @@ func TestDefaultRoomCannotBeEncrypted(t *testing.T) {
 		params := object{"room": "veranda", "keyId": "AAAA", "keyPackage": "AAAA"}
 		assert.Equal(t, 409, s.Guest(t, "Eve").ErrorCode("join", params))
 		s.Guest(t, "Ada").In("veranda")
+	})
+}
+
+func TestHostCannotAdmitAGuestFromAnAddressThatAModeratorBanned(t *testing.T) {
+	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
+		mod, host, home := moderator(t, s), s.Member(t, "host", nil), s.From("198.51.100.7")
+		host.MustMakeRoom("tea", client.RoomSettings{})
+		mod.MustCall("moderate", order(home.Guest(t, "Troll").In("tea").User(), "ban"), nil)
+		again := home.Guest(t, "Troll").User()
+		assert.Equal(t, 403, host.ErrorCode("set_room_role", object{"room": "tea", "user": again, "role": "speaker"}))
+		scenario.SetRole(host, "tea", s.From("198.51.100.8").Guest(t, "Ben").User(), "speaker")
+	})
+}
+
+func TestParticipantLeavesWithTheirAccess(t *testing.T) {
+	inprocess.TestPair(t, scenario.TokensOnly, func(t *testing.T, a, b *inprocess.Server) {
+		host := a.Member(t, "host", nil)
+		host.MustMakeRoom("tea", client.RoomSettings{Enter: new("invited")})
+		scenario.SetRole(host.In("tea"), "tea", "ben", "speaker")
+		time.Sleep(claimSpread)
+		mod, ben := moderator(t, b).In("tea"), b.Member(t, "ben", nil).In("tea")
+		host.MustCall("set_room_role", object{"room": "tea", "user": "ben"}, nil)
+		ben.WantClosed(4003)
+		_ = mod.Call(t.Context(), "renew", object{"token": testclient.Token(t, "mod", testclient.Speaker(nil))}, nil)
+		mod.WantClosed(4003)
+	})
+}
+
+func TestRanksAmongAccounts(t *testing.T) {
+	inprocess.Test(t, nil, func(t *testing.T, s *inprocess.Server) {
+		owner := firstOwner(t, s)
+		mod, _ := signsUp(owner, "mod")
+		host, _ := signsUp(owner, "host")
+		friend, _ := signsUp(owner, "friend")
+		owner.MustCall("change_person", object{"user": mod.User(), "role": "moderator"}, nil)
+		tea := host.MustMakeRoom("tea", client.RoomSettings{}).Conversation
+
+		// A host does not close a report about a moderator.
+		mod.MustPost(tea, "rude")
+		var report struct{ ID string }
+		friend.MustCall("report", object{"conversation": tea, "seq": 1, "reason": "rude"}, &report)
+		assert.Equal(t, 403, host.ErrorCode("resolve_report", object{"report": report.ID, "outcome": "dismissed"}))
+
+		// A sign-up link does not open a later room of the same name.
+		var link struct{ Secret string }
+		owner.MustMakeRoom("old", client.RoomSettings{})
+		mod.MustCall("make_link", object{"kind": "invite", "rooms": []string{"old"}}, &link)
+		owner.MustCall("remove_room", object{"room": "old"}, nil)
+		time.Sleep(time.Second)
+		friend.MustMakeRoom("old", client.RoomSettings{Enter: new("invited")})
+		_, err := s.HTTPClient("").SignUp(t.Context(),
+			client.NewAccount{Login: "late", Password: testPassword, Name: "Late", Link: link.Secret})
+		testclient.WantError(t, err, 404)
+
+		// An owner's ban holds against a moderator.
+		scenario.SetRole(owner, "tea", mod.User(), "banned")
+		assert.Equal(t, 404, mod.ErrorCode("change_room", object{"room": "tea", "topic": "mine"}))
+
+		// Deleting an account does not restore the roles that it gave.
+		scenario.SetRole(host, "tea", friend.User(), "host")
+		scenario.SetRole(owner, "tea", host.User(), "banned")
+		_ = host.Call(t.Context(), "delete_account", object{"current": testPassword}, nil)
+		s.Settle()
+		assert.Equal(t, 403, friend.ErrorCode("change_room", object{"room": "tea", "topic": "mine"}))
 	})
 }

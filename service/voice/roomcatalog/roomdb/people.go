@@ -227,3 +227,14 @@ func RevokeAll(ctx context.Context, q storage.Querier, user string, now time.Tim
 	}
 	return nil
 }
+
+// HasHost reports whether any user has the host role in a room. After [Decide] in the same transaction, no other
+// decision is in progress.
+func HasHost(ctx context.Context, q storage.Querier, room int64) (has bool, err error) {
+	err = q.QueryRowContext(ctx, `SELECT EXISTS (SELECT 1 FROM room_people WHERE room = $1 AND role = 'host')`, room).
+		Scan(&has)
+	if err != nil {
+		return false, fmt.Errorf("look for a room's host: %w", err)
+	}
+	return has, nil
+}
