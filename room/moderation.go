@@ -153,6 +153,11 @@ func (r *Room) setRole(now time.Time, by, target *member, o ModerationRequest) (
 	case by != target && target.Role != Listener:
 		r.decide(now, target, StateListenOnly, o.Rank)
 	}
+	// Not for a request of an earlier release, whose node does not record it.
+	if deposed := role == Speaker && target.Role == Host && by != target; o.Rank != 0 &&
+		(deposed || role == Host && r.DecisionAbout(target.User).Deposed) {
+		r.decisions.add(Decision{User: target.User, State: StateUnrestricted, Time: now, Deposed: deposed})
+	}
 	next := target.Participant
 	next.Role = role
 	return append(r.update(target, next), r.ensureHost(target)...), nil

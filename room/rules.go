@@ -29,6 +29,8 @@ type Decision struct {
 	// decision.
 	Granted Role
 	Time    time.Time
+	// Deposed means that somebody has taken the host role from the user, who is otherwise unrestricted.
+	Deposed bool `json:",omitempty"`
 	// Rank is that of whoever imposed a restriction, or 0 if it is unknown.
 	Rank policy.Rank `json:",omitempty"`
 }

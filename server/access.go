@@ -72,8 +72,8 @@ func (rooms roomArea) standing(name string, who caller.Viewer) access.Standing {
 	if decided.Banned {
 		standing.Restrictions |= policy.RoomBan
 	}
-	standing.Demoted = decided.Demoted || decided.Role == room.Speaker
-	if decided.Demoted {
+	standing.Demoted, standing.InvitesClosed = decided.Listener || decided.Deposed, decided.InvitesClosed
+	if decided.Listener {
 		standing.Role = min(standing.Role, policy.Listener)
 	}
 	return standing

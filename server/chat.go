@@ -158,6 +158,7 @@ func addFiles(b *base, auth *signaling.Auth, chat chatArea) {
 	b.add(files.New(files.Config{
 		Store:       chat.files,
 		Identify:    auth.Identify,
+		Source:      auth.SourceNetwork,
 		MayRead:     chat.conversations.MayRead,
 		Network:     auth.QuotaNetwork,
 		Mixer:       mixdown.NewMixer(),

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"net/netip"
 
-	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 )
@@ -33,6 +32,10 @@ func (a *Auth) QuotaNetwork(r *http.Request) netip.Prefix {
 	return a.proxies.NetworkOf(r)
 }
 
+// SourceNetwork returns the network that a guest's bans and timeouts follow. Unlike QuotaNetwork, it is also set without
+// rate limits.
+func (a *Auth) SourceNetwork(r *http.Request) netip.Prefix { return a.proxies.NetworkOf(r) }
+
 // ClientAddress returns a request's client, or the zero Addr behind an undeclared proxy, which fail2ban must not ban.
 func (a *Auth) ClientAddress(r *http.Request) netip.Addr {
 	if !a.proxies.NetworkOf(r).IsValid() {
@@ -44,15 +47,6 @@ func (a *Auth) ClientAddress(r *http.Request) netip.Addr {
 // Identify authenticates an HTTP request by API key, access token, device token or the resume token of a live session.
 // An empty token selects the cookie.
 func (a *Auth) Identify(ctx context.Context, r *http.Request, token string) (identity.Identity, error) {
-	who, err := a.identify(ctx, r, token)
-	if err != nil {
-		return who, err
-	}
-	// A guest's restrictions follow their address, which the caller may know only as far as quotas go.
-	return who, caller.Admit(r, caller.Viewer{Identity: who, Network: a.proxies.NetworkOf(r)}, caller.Target{})
-}
-
-func (a *Auth) identify(ctx context.Context, r *http.Request, token string) (identity.Identity, error) {
 	if key, given, err := a.byAPIKey(r); given {
 		return key, err
 	}

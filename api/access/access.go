@@ -53,8 +53,10 @@ type Standing struct {
 	// Role is what the user joins as, by their token and the room's stored rules.
 	Role         policy.Role
 	Restrictions policy.Restriction
-	// Demoted means that the user is a listener by a decision in an ephemeral room, or is in it and no host.
+	// Demoted means that an ephemeral room has made the user a listener, or taken the host role from them.
 	Demoted bool
+	// InvitesClosed means that a host of an ephemeral room has taken back the right of all participants to invite.
+	InvitesClosed bool
 	// BannedBy is the rank behind a ban from the room.
 	BannedBy policy.Rank
 	// Capped means that the user's host role is suspended, as whoever gave it is restricted.

@@ -46,8 +46,9 @@ func (c *Checker) CheckIssuer(issuer policy.Issuer, action policy.Action, on cal
 		if !q.standing.Persistent && issuer.Host && !q.standing.Demoted {
 			q.actor.Role = policy.Host // an ephemeral room forgets its hosts when they leave
 		}
-		if !q.standing.Persistent && q.rule.Setting == policy.InvitingSetting {
-			q.target.Level = policy.Everyone // and its settings, which not every node knows
+		if !q.standing.Persistent && q.rule.Setting == policy.InvitingSetting && !q.standing.InvitesClosed &&
+			!(issuer.Host && q.standing.Demoted) {
+			q.target.Level = policy.Everyone // and its settings when it is empty
 		}
 		q.actor.Present = true
 	}

@@ -79,6 +79,7 @@ func downloadable(t *testing.T) *Files {
 		Mixer:       fakeMixer{},
 		Transcripts: fakeTranscripts{},
 		Network:     func(*http.Request) netip.Prefix { return netip.MustParsePrefix("192.0.2.1/32") },
+		Source:      func(*http.Request) netip.Prefix { return netip.MustParsePrefix("192.0.2.1/32") },
 		Log:         log,
 	})
 }

@@ -39,6 +39,8 @@ const Path = "/v1/files"
 // Config configures Files. All fields are required.
 type Config struct {
 	Store *filedb.Store
+	// Source returns the network that a guest's bans and timeouts follow.
+	Source func(*http.Request) netip.Prefix
 	// Identify authenticates a token or resume token. An empty token means the sign-in cookie.
 	Identify func(ctx context.Context, r *http.Request, token string) (identity.Identity, error)
 	// MayRead returns an error unless the caller may read a conversation.
@@ -233,15 +235,15 @@ func (f *Files) caller(r *http.Request) (caller.Caller, error) {
 }
 
 func (f *Files) admit(r *http.Request, who identity.Identity) error {
-	return caller.Admit(r, caller.Viewer{Identity: who, Network: f.cfg.Network(r)}, caller.Target{})
+	return caller.Admit(r, f.callerFrom(r, who).Viewer(), caller.Target{})
 }
 
 func (f *Files) callerFrom(r *http.Request, who identity.Identity) caller.Caller {
-	quotaKey := quota.Key{User: who.User.ID}
+	c := caller.Caller{Identity: who, Received: time.Now(), QuotaKey: quota.Key{User: who.User.ID}}
 	if !who.Key { // API keys are exempt from per-address quotas
-		quotaKey.Network = f.cfg.Network(r)
+		c.QuotaKey.Network, c.Network = f.cfg.Network(r), f.cfg.Source(r)
 	}
-	return caller.Caller{Identity: who, Received: time.Now(), QuotaKey: quotaKey}
+	return c
 }
 
 // readers returns the identities of a read request: two if the browser's two cookies belong to different users.

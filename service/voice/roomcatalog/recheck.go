@@ -38,7 +38,8 @@ func (r *Rooms) expelRevoked(before, after *entry) {
 	}
 	for _, seat := range r.cfg.Seats(after.Name) {
 		who := r.cfg.Identify(seat)
-		if before.admits(who) && !after.admits(who) && !after.bans(who.Identity, who.Network) {
+		erased := after.people[who.User.ID].By == "" // their sessions end with the account
+		if before.admits(who) && !after.admits(who) && !after.bans(who.Identity, who.Network) && !erased {
 			r.cfg.Tasks.Go(func() { r.expel(after.Name, who.User.ID) })
 		}
 	}

@@ -20,7 +20,7 @@ func TestBannedModeratorHasNoWayIntoTheRoom(t *testing.T) {
 		w.at.Settle()
 		assert.False(w.t, admitsStream(key, "whip"))
 		assert.False(w.t, admitsStream(link, "whep"))
-		w.must(w.actor, "mute_everyone", `"room":"tea"`)
+		assert.False(w.t, w.actor.call("mute_everyone", object{"room": tea}).ok())
 	})
 }
 

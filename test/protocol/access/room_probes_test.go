@@ -84,7 +84,7 @@ func roomProbes() []probe {
 		{name: "set_room_group", params: room + `,"group":"$team","role":null`, right: moderating},
 
 		{name: "close_room", params: room, right: moderating, after: (*world).reseat},
-		{name: "remove_room", params: room, right: moderating, once: true},
+		{name: "remove_room", params: room, right: admitting, once: true},
 		{name: "POST /v1/account/sign_out", params: `{}`, right: public},
 	}
 }

@@ -171,8 +171,8 @@ var (
 	reading   = may(admitted, roomBan)
 	writing   = may(admitted, timeout|roomBan)
 	speaking  = may(present.and(speakers), timeout|serverMute|textOnly)
-	// A ban from the room takes a host's role, but does not keep server moderators from their work.
-	hostsAfterBan = moderators.or(hosts.and(not(under(roomBan))))
+	// The ban from the room is an owner's, so only an owner goes on moderating it.
+	hostsAfterBan = kinds(owner).or(hosts.and(not(under(roomBan))))
 	moderating    = may(hostsAfterBan, timeout)
 	// admitting gives others access or a voice, which a server-muted host could use to get around the mute.
 	admitting     = may(hostsAfterBan, timeout|serverMute)

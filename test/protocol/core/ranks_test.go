@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/scenario"
@@ -172,7 +173,11 @@ func TestInvitationHasNoMoreRightsThanItsIssuer(t *testing.T) {
 }
 
 func TestTimeoutHasAReasonAndCoversGuestsOfTheAddress(t *testing.T) {
-	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
+	unlimited := func(cfg *server.Config) {
+		scenario.TokensAndGuests(cfg)
+		scenario.Unlimited(cfg)
+	}
+	inprocess.TestPair(t, unlimited, func(t *testing.T, a, b *inprocess.Server) {
 		mod, home := moderator(t, a), b.From("198.51.100.7")
 		troll, sibling := home.Member(t, "troll", nil).In("tea"), home.Guest(t, "Sibling").In("tea")
 		time.Sleep(time.Second)
@@ -264,5 +269,21 @@ func TestRanksAmongAccounts(t *testing.T) {
 		_ = host.Call(t.Context(), "delete_account", object{"current": testPassword}, nil)
 		s.Settle()
 		assert.Equal(t, 403, friend.ErrorCode("change_room", object{"room": "tea", "topic": "mine"}))
+	})
+}
+
+func TestInvitationToAnEphemeralRoomEndsWithADemotionOnly(t *testing.T) {
+	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
+		mod, host := moderator(t, s).In("tea"), s.Member(t, "host", nil).In("tea")
+		mod.MustCall("moderate", order("host", "role", "host"), nil)
+		invitation := client.ConnectParams{Token: scenario.Invite(host, time.Hour).Token, Name: "Guest"}
+		host.MustLeaveRoom()
+		require.Equal(t, "speaker", host.In("tea").Joined.Participant.Role)
+		s.Connect(t, invitation)
+
+		mod.MustCall("moderate", order("host", "role", "host"), nil)
+		mod.MustCall("moderate", order("host", "role", "speaker"), nil)
+		host.MustLeaveRoom()
+		assert.Equal(t, 401, s.ConnectErrorCode(t, invitation))
 	})
 }

@@ -104,10 +104,10 @@ func TestPersistentRoomEnforcesAccessPolicy(t *testing.T) {
 		require.Empty(t, roomsSeenBy(guest))
 		require.Equal(t, 404, cleo.ErrorCode("room_people", object{"room": "invited"}))
 
-		// A participant stays when the invitation is revoked, but cannot rejoin.
+		// A participant leaves with their invitation, and cannot rejoin.
 		scenario.SetRole(ada, "invited", "ben", "")
-		ben.MustLeaveRoom()
-		testclient.WantError(t, ben.TryJoin("invited"), 403)
+		ben.WantClosed(4003)
+		testclient.WantError(t, s.Member(t, "ben", nil).TryJoin("invited"), 403)
 		testclient.WantError(t, ada.SetRoomRole(t.Context(), "invited", "ada", "speaker"), 409) // the last host
 
 		// An invitation admits to and lists only that room. An open room needs none.

@@ -220,7 +220,7 @@ func RevokeAll(ctx context.Context, q storage.Querier, user string, now time.Tim
 		return err
 	}
 	_, err = q.ExecContext(ctx, `
-		UPDATE room_people SET role = '', network = '', by_rank = 0, at = $1, changed = $2
+		UPDATE room_people SET role = '', network = '', by_rank = 0, made_by = NULL, at = $1, changed = $2
 		WHERE role <> '' AND person = (SELECT key FROM people WHERE id = $3)`, now.UnixMilli(), changed, user)
 	if err != nil {
 		return fmt.Errorf("revoke user's room roles: %w", err)

@@ -1510,6 +1510,8 @@ export interface RoomPerson {
   readonly by?: User;
   /** Unix time in milliseconds. */
   readonly time: number;
+  /** The host role is suspended, because whoever gave it is restricted. */
+  readonly suspended?: true;
 }
 
 export interface RoomResult {
