@@ -43,16 +43,25 @@ func (c *Checker) CheckIssuer(issuer policy.Issuer, action policy.Action, on cal
 	q.actor.Restrictions |= restrictions
 	if q.rule.Role != policy.Outsider {
 		c.place(&q, who, nil, on.Room)
-		if !q.standing.Persistent && issuer.Host && !q.standing.Demoted {
-			q.actor.Role = policy.Host // an ephemeral room forgets its hosts when they leave
-		}
-		if !q.standing.Persistent && q.rule.Setting == policy.InvitingSetting && !q.standing.InvitesClosed &&
-			!(issuer.Host && q.standing.Demoted) {
-			q.target.Level = policy.Everyone // and its settings when it is empty
+		if !q.standing.Persistent {
+			q.recall(issuer)
 		}
 		q.actor.Present = true
 	}
 	return q.answerForIssuer()
+}
+
+// recall restores what an ephemeral room forgets: its hosts when they leave, and its settings when it is empty.
+func (q *question) recall(issuer policy.Issuer) {
+	switch {
+	case q.standing.Demoted:
+		q.actor.Role = min(q.actor.Role, policy.Speaker)
+	case issuer.Host:
+		q.actor.Role = policy.Host
+	}
+	if q.rule.Setting == policy.InvitingSetting && !issuer.Host && !q.standing.InvitesClosed {
+		q.target.Level = policy.Everyone
+	}
 }
 
 // identityOf returns an issuer as they would connect now.

@@ -77,7 +77,15 @@ const (
 
 // moderatorsWork is what a ban from a room leaves to server moderators who may lift it. None of it lets them hear the room or be heard.
 var moderatorsWork = []Action{
-	Moderate, MuteInRoom, Promote, ManageRoom, RemoveRoom, AssignRoles, ModerateMessages, ReviewRoomReports, EndBroadcast,
+	Moderate,
+	MuteInRoom,
+	Promote,
+	ManageRoom,
+	RemoveRoom,
+	AssignRoles,
+	ModerateMessages,
+	ReviewRoomReports,
+	EndBroadcast,
 }
 
 // Decide returns whether an actor may do an action to a target.

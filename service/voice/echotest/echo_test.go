@@ -45,7 +45,11 @@ func (e *Echoes) request(t *testing.T, address, offer string) error {
 	t.Helper()
 	params, err := json.Marshal(map[string]string{"offer": offer})
 	require.NoError(t, err)
-	who := caller.Caller{Guard: testaccess.Guard(), Session: "s", QuotaKey: quota.Key{Network: quota.Network(netip.MustParseAddr(address))}}
+	who := caller.Caller{
+		Guard:    testaccess.Guard(),
+		Session:  "s",
+		QuotaKey: quota.Key{Network: quota.Network(netip.MustParseAddr(address))},
+	}
 	continuation, err := e.Module().Methods[0].Begin(t.Context(), who, params)
 	require.NoError(t, err)
 	_, err = continuation()

@@ -61,7 +61,10 @@ func TestGroupChangeReachesParticipants(t *testing.T) {
 	}}
 	r.reseat(
 		withGroups(groupRole{role: roleSpeaker, members: []string{"ada", "ben", "cem"}}),
-		withGroups(groupRole{role: roleSpeaker, members: []string{"ada", "ben"}}, groupRole{role: roleHost, members: []string{"ada"}}),
+		withGroups(
+			groupRole{role: roleSpeaker, members: []string{"ada", "ben"}},
+			groupRole{role: roleHost, members: []string{"ada"}},
+		),
 	)
 	assert.Equal(t, room.Host, promoted.role)
 	assert.Empty(t, unchanged.role)

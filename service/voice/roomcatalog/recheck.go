@@ -46,7 +46,12 @@ func (r *Rooms) expelRevoked(before, after *entry) {
 }
 
 func (r *Rooms) expel(name, user string) {
-	if _, _, err := r.cfg.Moderation.Moderate(r.ctx, name, user, room.ModerationRequest{Action: room.Remove}); err != nil {
+	if _, _, err := r.cfg.Moderation.Moderate(
+		r.ctx,
+		name,
+		user,
+		room.ModerationRequest{Action: room.Remove},
+	); err != nil {
 		r.log.Debug("failed to remove a participant who has lost access", "room", name, "err", err)
 	}
 }

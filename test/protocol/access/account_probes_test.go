@@ -43,14 +43,23 @@ func accountProbes() []probe {
 			name: "POST /v1/notifications/conversations/{id}/told",
 			path: "/v1/notifications/conversations/$direct/told?seq=1", right: ownAccount,
 		},
-		{name: "GET /v1/notifications/calls/{id}", path: "/v1/notifications/calls/unknown", right: ownAccount, passes: 404},
+		{
+			name:   "GET /v1/notifications/calls/{id}",
+			path:   "/v1/notifications/calls/unknown",
+			right:  ownAccount,
+			passes: 404,
+		},
 		{
 			name: "POST /v1/notifications/calls/{id}/decline", path: "/v1/notifications/calls/unknown/decline",
 			right: ownAccount, passes: 404,
 		},
 
 		{name: "GET /v1/pictures/{id}", path: "/v1/pictures/unknown", right: public, passes: 404},
-		{name: "POST /v1/account/sign_up", params: `{"login":"$new","password":"correct horse","name":"N"}`, right: public},
+		{
+			name:   "POST /v1/account/sign_up",
+			params: `{"login":"$new","password":"correct horse","name":"N"}`,
+			right:  public,
+		},
 		{name: "POST /v1/account/sign_in", params: `{"login":"member","password":"correct horse"}`, right: public},
 		{name: "POST /v1/account/passkey", params: `{}`, right: public},
 		{name: "POST /v1/account/reset", params: `{"link":"x","password":"correct horse"}`, right: public, passes: 404},
@@ -97,9 +106,18 @@ func serverProbes() []probe {
 		{name: "accounts", right: administering},
 		{name: "change_person", params: `"user":"$member","state":"active"`, right: administering},
 		{name: "change_person", params: `"user":"$boss","state":"active"`, right: ownership},
-		{name: "change_person", params: `"user":"$member","role":"member"`, right: ownership, also: also(policy.ManageServer)},
+		{
+			name:   "change_person",
+			params: `"user":"$member","role":"member"`,
+			right:  ownership,
+			also:   also(policy.ManageServer),
+		},
 		{name: "make_link", params: `"kind":"invite"`, right: administering},
-		{name: "make_link", params: `"kind":"invite","rooms":["tea"]`, right: administering},
+		{
+			name:   "make_link",
+			params: `"kind":"invite","rooms":["tea"]`,
+			right:  may(administrators.and(hostsAfterBan), timeout),
+		},
 		{name: "make_link", params: `"kind":"reset","user":"$member"`, right: ownership},
 		{name: "links", right: administering},
 		{name: "remove_link", params: `"link":"unknown"`, right: administering},
@@ -107,7 +125,10 @@ func serverProbes() []probe {
 		{name: "ban_user", params: `"user":"spammer"`, right: administering},
 		{name: "unban_user", params: `"user":"spammer"`, right: administering},
 		{
-			name: "unban_user", params: `"user":"troll"`, right: ownership, before: byBoss("ban_user", `"user":"troll"`),
+			name:   "unban_user",
+			params: `"user":"troll"`,
+			right:  ownership,
+			before: byBoss("ban_user", `"user":"troll"`),
 		},
 		{
 			name: "ban_user", params: `"user":"troll","ttl":60000`, right: ownership, // shortens it

@@ -64,7 +64,11 @@ func chatProbes() []probe {
 			before: func(w *world) { w.values["seq"] = w.must(w.boss, "post", inRoom+`,"text":"rules"`).field("seq") },
 		},
 		{name: "purge_messages", params: `"user":"third","room":"tea","since":$now`, right: moderating},
-		{name: "purge_messages", params: `"user":"$deputy","room":"tea","since":$now`, right: may(moderators, 0)},
+		{
+			name:   "purge_messages",
+			params: `"user":"$deputy","room":"tea","since":$now`,
+			right:  may(moderators.and(hostsAfterBan), 0),
+		},
 		{
 			name: "purge_messages", params: `"user":"third","since":$now`, right: may(moderators, 0),
 			also: also(policy.PurgeEverywhere),
@@ -84,7 +88,11 @@ func chatProbes() []probe {
 		{name: "edit", params: ownPost + `,"text":"$new"`, right: inGroup},
 		{name: "pin", params: ownPost + `,"pinned":true`, right: inGroup},
 		{name: "change_conversation", params: `"conversation":"$group","name":"$new"`, right: inGroup},
-		{name: "change_conversation", params: `"conversation":"$group","add":["$member"]`, right: may(granted, timeout)},
+		{
+			name:   "change_conversation",
+			params: `"conversation":"$group","add":["$member"]`,
+			right:  may(granted, timeout),
+		},
 		{name: "change_conversation", params: `"conversation":"$group","remove":["third"]`, right: never},
 		{
 			name: "change_conversation", params: `"conversation":"$ownGroup","add":["$peer"]`,
@@ -104,7 +112,10 @@ func chatProbes() []probe {
 		{name: "reports", right: may(moderators, 0), also: also(policy.ReviewReports)},
 		{name: "reports", params: `"room":"tea"`, right: moderating, also: also(policy.ReviewRoomReports)},
 		{
-			name: "resolve_report", params: `"report":"$report","outcome":"dismissed"`, right: moderating, refusal: 404,
+			name:    "resolve_report",
+			params:  `"report":"$report","outcome":"dismissed"`,
+			right:   may(moderators.or(hostsAfterBan), timeout),
+			refusal: 404,
 			before: func(w *world) {
 				peerPosts(w)
 				w.values["report"] = w.must(w.boss, "report", inRoom+`,"seq":$seq,"reason":"spam"`).field("id")
@@ -113,10 +124,22 @@ func chatProbes() []probe {
 
 		{name: "POST /v1/files", right: may(everyone, timeout)},
 		{name: "POST /v1/files/access", right: always},
-		{name: "PATCH /v1/files/{id}", path: "/v1/files/unknown", params: "x", right: may(everyone, timeout), passes: 404},
+		{
+			name:   "PATCH /v1/files/{id}",
+			path:   "/v1/files/unknown",
+			params: "x",
+			right:  may(everyone, timeout),
+			passes: 404,
+		},
 		{name: "GET /v1/files/{id}", path: "/v1/files/$file", right: reading, refusal: 404},
 		// A response to HEAD has no data, so only its status can be compared.
-		{name: "HEAD /v1/files/{id}", path: "/v1/files/unknown", right: always, passes: 404, only: not(under(serverBan))},
+		{
+			name:   "HEAD /v1/files/{id}",
+			path:   "/v1/files/unknown",
+			right:  always,
+			passes: 404,
+			only:   not(under(serverBan)),
+		},
 		// The access matrix of package core has a real image and recording for these.
 		noFile("DELETE /v1/files/{id}"),
 		noFile("GET /v1/files/{id}/preview"),

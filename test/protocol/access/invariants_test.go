@@ -129,7 +129,13 @@ func (c *community) checkReaders(rt *rapid.T) {
 		} else if !c.isAdmitted(m) {
 			require.False(rt, hasReceived(m, text), "%s gets the room's messages", m)
 			require.False(rt, m.call("posts", object{"conversation": c.posts}).ok(), "%s reads the room", m)
-			require.NotContains(rt, string(m.call("search", object{"text": "text"}).result), "text-", "%s searches it", m)
+			require.NotContains(
+				rt,
+				string(m.call("search", object{"text": "text"}).result),
+				"text-",
+				"%s searches it",
+				m,
+			)
 			require.False(rt, admitsStream(m.user, "whep"), "%s may listen", m)
 		}
 	}
@@ -163,7 +169,10 @@ func (c *community) checkBlock(rt *rapid.T, blocker, m *member) {
 	seen := len(blocker.session.Notifications())
 	m.call("typing", object{"conversation": c.posts})
 	m.call("play_sound", object{"sound": "bell"})
-	m.call("post", object{"conversation": c.posts, "text": "hey", "mentions": []string{blocker.id, "*", "group:" + c.group}})
+	m.call(
+		"post",
+		object{"conversation": c.posts, "text": "hey", "mentions": []string{blocker.id, "*", "group:" + c.group}},
+	)
 	time.Sleep(spread / 10)
 	for _, n := range blocker.session.Notifications()[seen:] {
 		require.NotContains(rt, []string{"typing", "sound", "whisper", "call"}, n.Method, "%s reaches %s", m, blocker)

@@ -150,7 +150,8 @@ func (p probe) violation(s situation, got response) (want string) {
 		}
 	case stoppedBy != 0:
 		// What the room's outsiders may not know of, it conceals from those who are banned too.
-		if !refused || !cmp.Or(p.explainedAs, stoppedBy).explains(got) && !hidden && (stoppedBy != roomBan || !concealed) {
+		if !refused ||
+			!cmp.Or(p.explainedAs, stoppedBy).explains(got) && !hidden && (stoppedBy != roomBan || !concealed) {
 			return "a refusal with the data of a " + stoppedBy.String()
 		}
 	case got.Code != p.passes || concealed || outside:

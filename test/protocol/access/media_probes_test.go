@@ -48,7 +48,12 @@ func mediaProbes() []probe {
 			name: "add_sound", params: `"room":"tea","file":"unknown","name":"Horn","emoji":"📯"`,
 			right: may(members.and(speakers), timeout|serverMute|roomBan), passes: 404,
 		},
-		{name: "remove_sound", params: `"room":"tea","sound":"$sound"`, right: may(hosts, timeout|roomBan), before: addSound},
+		{
+			name:   "remove_sound",
+			params: `"room":"tea","sound":"$sound"`,
+			right:  may(hosts, timeout|roomBan),
+			before: addSound,
+		},
 
 		{
 			name: "record", params: `"room":"tea","recording":true`, right: may(hosts, timeout|textOnly|roomBan),
@@ -69,7 +74,9 @@ func mediaProbes() []probe {
 		{name: "captions", params: `"enabled":false`, right: attending},
 		{name: "send_caption", params: `"text":"hello"`, right: may(present.and(roles(speaker, host)), voice)},
 		{
-			name: "send_caption", params: `"text":"hello","participant":"$seat"`, right: may(present.and(hosts), voice),
+			name:   "send_caption",
+			params: `"text":"hello","participant":"$seat"`,
+			right:  may(present.and(hosts), voice),
 			also:   also(policy.CaptionOthers),
 			before: func(w *world) { w.values["seat"] = w.must(w.peer, "join", `"room":"tea"`).field("participant", "id") },
 		},
@@ -82,7 +89,12 @@ func mediaProbes() []probe {
 		{name: "remove_listener", params: `"room":"tea","user":"third"`, right: moderating, passes: 404},
 		{name: "unmute_stream", params: `"room":"tea","user":"third"`, right: may(hosts, voice|roomBan), passes: 404},
 		// Without an offer, those who are admitted get 415.
-		{name: "POST /v1/whip/{room}", path: "/v1/whip/tea", right: may(bearers.and(speakers), voice|roomBan), passes: 415},
+		{
+			name:   "POST /v1/whip/{room}",
+			path:   "/v1/whip/tea",
+			right:  may(bearers.and(speakers), voice|roomBan),
+			passes: 415,
+		},
 		{
 			name: "POST /v1/whep/{room}", path: "/v1/whep/tea", passes: 415,
 			right: may(bearers.and(programs.and(admitted).or(hosts)), roomBan),
@@ -109,8 +121,11 @@ func mediaProbes() []probe {
 		},
 		{name: "set_dial_in", params: `"room":"tea","enabled":false`, right: revoking},
 		{
-			name: "call_phone", params: `"room":"tea","number":"+15550100"`, right: may(hosts.and(members), voice|roomBan),
-			refusal: 409, after: func(w *world) { w.at.Settle() },
+			name:    "call_phone",
+			params:  `"room":"tea","number":"+15550100"`,
+			right:   may(hosts.and(members), voice|roomBan),
+			refusal: 409,
+			after:   func(w *world) { w.at.Settle() },
 		},
 		{name: "cancel_phone_call", params: `"call":"unknown"`, right: always, passes: 404},
 	}

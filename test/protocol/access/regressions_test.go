@@ -55,7 +55,11 @@ func TestHostCannotLiftTheDemotionOfAnAbsentUser(t *testing.T) {
 		w.must(w.boss, "change_room", `"room":"tea","enter":"link"`)
 		w.must(w.boss, "set_room_role", `"room":"tea","user":"third","role":"listener"`)
 		for _, role := range []any{nil, speaker, host} {
-			assert.Equal(w.t, 403, w.actor.call("set_room_role", object{"room": tea, "user": "third", "role": role}).Code)
+			assert.Equal(
+				w.t,
+				403,
+				w.actor.call("set_room_role", object{"room": tea, "user": "third", "role": role}).Code,
+			)
 		}
 	})
 }

@@ -47,8 +47,11 @@ func roomProbes() []probe {
 		{name: "moderate", params: peer + `,"action":"mute"`, right: moderating},
 		{name: "moderate", params: peer + `,"action":"lower_hand"`, right: moderating},
 		{
-			name: "moderate", params: peer + `,"action":"server_mute"`, right: moderating, also: also(policy.MuteInRoom),
-			after: unmutePeer,
+			name:   "moderate",
+			params: peer + `,"action":"server_mute"`,
+			right:  moderating,
+			also:   also(policy.MuteInRoom),
+			after:  unmutePeer,
 		},
 		{
 			name: "moderate", params: peer + `,"action":"server_unmute"`, right: overruling,
@@ -71,15 +74,22 @@ func roomProbes() []probe {
 
 		{name: "set_room_role", params: third + `,"role":"banned"`, right: moderating, after: restoreThird},
 		{
-			name: "set_room_role", params: third + `,"role":"listener"`, right: admitting, also: also(policy.AssignRoles),
-			after: restoreThird,
+			name:   "set_room_role",
+			params: third + `,"role":"listener"`,
+			right:  admitting,
+			also:   also(policy.AssignRoles),
+			after:  restoreThird,
 		},
 		{name: "set_room_role", params: third + `,"role":"host"`, right: admitting, after: restoreThird},
 		{
 			name: "set_room_role", params: third + `,"role":null`, right: overruling,
 			before: byBoss("set_room_role", third+`,"role":"banned"`), after: restoreThird,
 		},
-		{name: "set_room_role", params: room + `,"user":"$deputy","role":"banned"`, right: may(moderators, 0)},
+		{
+			name:   "set_room_role",
+			params: room + `,"user":"$deputy","role":"banned"`,
+			right:  may(moderators.and(hostsAfterBan), 0),
+		},
 		{name: "set_room_group", params: room + `,"group":"$team","role":"speaker"`, right: admitting},
 		{name: "set_room_group", params: room + `,"group":"$team","role":null`, right: moderating},
 

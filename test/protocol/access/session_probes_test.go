@@ -32,8 +32,11 @@ func sessionProbes() []probe {
 		{name: "leave", right: always, after: reseat},
 		{name: "rotate_keys", params: `"epoch":1,"commit":"AAAA"`, right: attending, passes: 409},
 		{
-			name: "update", params: `"muted":false`, right: may(present, timeout|serverMute|textOnly), explainedAs: serverMute,
-			also: also(policy.Speak),
+			name:        "update",
+			params:      `"muted":false`,
+			right:       may(present, timeout|serverMute|textOnly),
+			explainedAs: serverMute,
+			also:        also(policy.Speak),
 		},
 		{name: "update", params: `"muted":true`, right: attending},
 		{name: "update", params: `"hand":true`, right: attending},
@@ -43,11 +46,16 @@ func sessionProbes() []probe {
 		{name: "whisper", params: `"to":"$peer","text":"psst"`, right: may(whisperers, timeout|block)},
 		{name: "whisper", params: `"to":"absent","text":"psst"`, right: may(granted, timeout)},
 		{name: "ack", params: `"whisper":"unknown"`, right: always},
-		{name: "call", params: `"to":"$peer","media":"audio"`, right: may(granted, timeout|block), after: func(w *world) {
-			if w.last.ok() {
-				w.peer.must("hangup", object{"call": w.last.field("call", "id")})
-			}
-		}},
+		{
+			name:   "call",
+			params: `"to":"$peer","media":"audio"`,
+			right:  may(granted, timeout|block),
+			after: func(w *world) {
+				if w.last.ok() {
+					w.peer.must("hangup", object{"call": w.last.field("call", "id")})
+				}
+			},
+		},
 		{name: "answer", params: `"call":"unknown","accept":true`, right: always, passes: 404},
 		{name: "hangup", params: `"call":"unknown"`, right: always, passes: 404},
 		{

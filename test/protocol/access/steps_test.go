@@ -58,7 +58,10 @@ func (c *community) steps() map[string]func(*rapid.T) {
 			able := slices.DeleteFunc(slices.Clone(c.members), func(m *member) bool { return !c.mayIssue(m) })
 			s := step{community: c, rt: rt, by: rapid.SampledFrom(slices.Concat(able, c.members)).Draw(rt, "by")}
 			// rapid favors the first values, so the order of the targets is not that of the actors.
-			others := slices.DeleteFunc(slices.Concat(c.members[1:], c.members[:1]), func(m *member) bool { return m == s.by })
+			others := slices.DeleteFunc(
+				slices.Concat(c.members[1:], c.members[:1]),
+				func(m *member) bool { return m == s.by },
+			)
 			s.on, c.actor = rapid.SampledFrom(others).Draw(rt, "on"), s.by
 			run(s)
 		}
@@ -256,7 +259,8 @@ func (s step) changeRoom() {
 
 func (s step) issue() {
 	k := &credential{issuer: s.by}
-	k.kind = rapid.SampledFrom([]string{"create_stream_key", "invite", "set_listen_link", "set_dial_in"}).Draw(s.rt, "kind")
+	k.kind = rapid.SampledFrom([]string{"create_stream_key", "invite", "set_listen_link", "set_dial_in"}).
+		Draw(s.rt, "kind")
 	params, field := object{"room": tea}, "token"
 	switch k.kind {
 	case "create_stream_key":

@@ -268,7 +268,11 @@ func accessRows() []accessRow {
 			params: `{"room":"vault","user":"BYSTANDER"}`,
 			want:   outcomes{403, 403, 403, 403, 403, 404},
 		},
-		{name: "unmute_stream", params: `{"room":"vault","user":"BYSTANDER"}`, want: outcomes{403, 403, 403, 403, 403, 404}},
+		{
+			name:   "unmute_stream",
+			params: `{"room":"vault","user":"BYSTANDER"}`,
+			want:   outcomes{403, 403, 403, 403, 403, 404},
+		},
 		// This server has no trunk, so those who are allowed get 404.
 		{name: "dial_in", params: vault, want: outcomes{403, 403, 403, 403, 403, 404}},
 		{name: "replace_pin", params: vault, want: outcomes{403, 403, 403, 403, 403, 404}},

@@ -18,6 +18,12 @@ import (
 // claimSpread lets the other node learn who owns a new room.
 const claimSpread = 2 * time.Second
 
+// unlimited has no quotas, and so no quota keys, but restrictions still follow addresses.
+func unlimited(cfg *server.Config) {
+	scenario.TokensAndGuests(cfg)
+	scenario.Unlimited(cfg)
+}
+
 func moderator(t *testing.T, s *inprocess.Server) *person {
 	t.Helper()
 	return s.Member(t, "mod", testclient.Grants{"admin": true})
@@ -173,10 +179,6 @@ func TestInvitationHasNoMoreRightsThanItsIssuer(t *testing.T) {
 }
 
 func TestTimeoutHasAReasonAndCoversGuestsOfTheAddress(t *testing.T) {
-	unlimited := func(cfg *server.Config) {
-		scenario.TokensAndGuests(cfg)
-		scenario.Unlimited(cfg)
-	}
 	inprocess.TestPair(t, unlimited, func(t *testing.T, a, b *inprocess.Server) {
 		mod, home := moderator(t, a), b.From("198.51.100.7")
 		troll, sibling := home.Member(t, "troll", nil).In("tea"), home.Guest(t, "Sibling").In("tea")
@@ -209,11 +211,19 @@ func TestDefaultRoomCannotBeEncrypted(t *testing.T) {
 }
 
 func TestHostCannotAdmitAGuestFromAnAddressThatAModeratorBanned(t *testing.T) {
-	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
+	inprocess.Test(t, unlimited, func(t *testing.T, s *inprocess.Server) {
 		mod, host, home := moderator(t, s), s.Member(t, "host", nil), s.From("198.51.100.7")
-		host.MustMakeRoom("tea", client.RoomSettings{})
+		tea := host.MustMakeRoom("tea", client.RoomSettings{}).Conversation
+		file, err := s.HTTPClient(host.Hello.Resume).Upload(t.Context(), "a.txt", strings.NewReader("a"))
+		require.NoError(t, err)
+		host.MustCall("post", object{"conversation": tea, "text": "plans", "files": []string{file}}, nil)
 		mod.MustCall("moderate", order(home.Guest(t, "Troll").In("tea").User(), "ban"), nil)
-		again := home.Guest(t, "Troll").User()
+		troll := home.Guest(t, "Troll")
+		again := troll.User()
+		_, err = home.HTTPClient(troll.Hello.Resume).
+			Request(t.Context(), "GET", "/v1/files/"+file, nil, nil)
+			//nolint:bodyclose // it fails
+		testclient.WantError(t, err, 404)
 		assert.Equal(t, 403, host.ErrorCode("set_room_role", object{"room": "tea", "user": again, "role": "speaker"}))
 		scenario.SetRole(host, "tea", s.From("198.51.100.8").Guest(t, "Ben").User(), "speaker")
 	})

@@ -32,7 +32,6 @@ import type {
   WhisperReceipt,
 } from "./core/protocol.js";
 import type { Link } from "./connection/link.js";
-import { reportingLongWaits } from "./connection/long-waits.js";
 import type { ClientEvents } from "./client-events.js";
 import type { ClientOptions, ConnectionState, Ended, StateDetail } from "./core/options.js";
 import type { JoinOptions } from "./media/room-options.js";
@@ -115,7 +114,7 @@ export class Client extends Emitter<ClientEvents> {
       hint: (hint) => this.room?.hint(hint),
       ended: (why) => this.#ended(why),
     });
-    const request = reportingLongWaits(this.#session);
+    const request: RequestFn = (method, params, how) => this.#session.request(method, params, how);
     const notify: NotifyFn = (method, params) => this.#session.notify(method, params);
     this.#whispers = new Whispers(request, (whisper) => {
       // Otherwise it is also delivered as a conversation message.

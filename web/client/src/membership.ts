@@ -181,7 +181,7 @@ export class Membership {
     else if (method === "whispering") this.#parts.emit("whispering", params.participant, params.whispering);
     else if (method === "chat") this.#parts.chat.receive(params);
     else if (method === "caption") this.#parts.captions.receive(params);
-    else if (method === "caption_problem") this.#parts.captions.setProblem(params.problem);
+    else if (method === "caption_problem") this.#parts.captions.setProblem(params.problem, params.cause);
     else this.#roster.apply(...notification);
   }
 

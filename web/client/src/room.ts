@@ -1,5 +1,4 @@
 import { Captions } from "./captions/captions.js";
-import { reportingLongWaits } from "./connection/long-waits.js";
 import { RoomChat } from "./messaging/room-chat.js";
 import type { Keyring } from "./encryption/keyring.js";
 import type { EncryptionStatus } from "./encryption/options.js";
@@ -43,7 +42,7 @@ export class Room extends RoomHosting {
   /** @internal */
   protected readonly request: RequestFn = (method, params, how) => {
     this.assertJoined();
-    return reportingLongWaits(this.#session)(method, params, how);
+    return this.#session.request(method, params, how);
   };
   readonly #session: Session;
   readonly #encryption: RoomEncryption | undefined;
@@ -93,7 +92,7 @@ export class Room extends RoomHosting {
       participant: (id) => this.#membership.participants.get(id),
       emit,
     });
-    const request = reportingLongWaits(session);
+    const request: RequestFn = (method, params, how) => session.request(method, params, how);
     if (wantsEncryption(name, options)) {
       this.#encryption = new RoomEncryption(name, options, keyring, {
         request,
@@ -302,9 +301,7 @@ export class Room extends RoomHosting {
 
   /** @internal */
   notification(link: Link, ...notification: ServerNotification): void {
-    const [method, params] = notification;
-    if (method === "caption_problem") this.captions.setProblem(params.problem, params.cause);
-    else this.#membership.notification(link, ...notification);
+    this.#membership.notification(link, ...notification);
   }
 
   /** @internal */

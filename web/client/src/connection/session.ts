@@ -2,6 +2,7 @@ import { watchEnvironment, type Hint } from "./environment.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
 import type { Home } from "../core/protocol.js";
 import { Link } from "./link.js";
+import { isLongWait } from "./long-waits.js";
 import type { ClientOptions, ConnectionState, Ended, StateDetail } from "../core/options.js";
 import { CloseCode, type ConnectResult } from "../core/protocol.js";
 import { ReconnectPolicy } from "./reconnect.js";
@@ -184,7 +185,9 @@ export class Session {
         return await link.request(method, params);
       } catch (cause) {
         const error = toHubbubError(cause);
-        if (error.reason === "rate_limited" && limited++ < RATE_LIMIT_TRIES) await sleep(error.retryAfter ?? 1_000);
+        const wait = error.retryAfter ?? 1_000;
+        if (error.reason === "rate_limited" && !isLongWait(method, wait) && limited++ < RATE_LIMIT_TRIES)
+          await sleep(wait);
         else if (!repeat || !error.isConnectionLoss) throw error;
         else if (error.reason === "timeout" && ++timeouts >= TIMEOUT_TRIES) throw error;
       }
