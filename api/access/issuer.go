@@ -69,7 +69,7 @@ func (c *Checker) identityOf(
 	issuer policy.Issuer, name string,
 ) (who caller.Viewer, restrictions policy.Restriction, revoked bool) {
 	who.Identity = identity.Member(identity.User{ID: issuer.User}, "", issuer.Admin)
-	gone := false
+	var gone bool
 	switch issuer.Kind {
 	case policy.Account, policy.Bot:
 		account, known := c.facts.Account(issuer.User)

@@ -19,7 +19,7 @@ func TestParamsAreRangeCheckedAndNormalized(t *testing.T) {
 		TTL    int     `json:"ttl,omitempty"`
 		Before int     `json:"before,omitempty"`
 		Name   string  `json:"name,omitempty" text:"name"`
-		One    inner   `json:"one,omitempty"`
+		One    inner   `json:"one,omitempty"` //nolint:modernize // the parser reads omitempty as optional
 		Many   []inner `json:"many,omitempty"`
 	}
 	read := ReaderOf[params]()
@@ -28,7 +28,7 @@ func TestParamsAreRangeCheckedAndNormalized(t *testing.T) {
 		`{"one":{"count":2147483648}}`, `{"many":[{"count":2147483648}]}`,
 	} {
 		_, err := read(json.RawMessage(refused))
-		assert.ErrorContains(t, err, "must be between", refused)
+		require.ErrorContains(t, err, "must be between", refused)
 	}
 	in, err := read(json.RawMessage(
 		`{"count":2147483647,"hue":0,"ttl":31622400000,"before":9007199254740991,"name":" E\u0301quipe \u00a0 1\n"}`))

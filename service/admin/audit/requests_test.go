@@ -45,7 +45,7 @@ func TestAuditActionsHaveLabels(t *testing.T) {
 	labels := logcapture.File(t, "../../../web/app/src/i18n/en/admin.ts")
 	for _, rules := range auditRules() {
 		for _, rule := range rules {
-			assert.True(t, strings.Contains(labels, `"`+rule.action+`"`), "%s has no label", rule.action)
+			assert.Contains(t, labels, `"`+rule.action+`"`, "%s has no label", rule.action)
 		}
 	}
 }

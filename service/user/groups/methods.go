@@ -100,7 +100,7 @@ func (s *Service) checkExists(id string) error {
 }
 
 // members lists a group's members. It is for server moderators.
-func (s *Service) members(ctx context.Context, c caller.Caller, in groupParams) (caller.Continuation, error) {
+func (s *Service) members(ctx context.Context, _ caller.Caller, in groupParams) (caller.Continuation, error) {
 	if err := s.checkExists(in.Group); err != nil {
 		return nil, err
 	}

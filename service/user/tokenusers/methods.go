@@ -113,7 +113,7 @@ func (s *Service) bannedUsers(ctx context.Context, c caller.Caller, in bansParam
 
 // eraseUser ends the sessions of a user without an account, and deletes what `delete_account` deletes: messages,
 // reactions, files, roles and the name. A server-wide ban remains. It can be repeated. Requires an API key.
-func (s *Service) eraseUser(ctx context.Context, c caller.Caller, in tokenUserParams) (caller.Continuation, error) {
+func (s *Service) eraseUser(ctx context.Context, _ caller.Caller, in tokenUserParams) (caller.Continuation, error) {
 	return s.cfg.Accounts.Continuation(ctx, func(ctx context.Context) (any, error) {
 		if err := s.cfg.Accounts.CheckTokenUser(ctx, in.User); err != nil {
 			return nil, err

@@ -46,7 +46,7 @@ type roomPeopleResult struct {
 }
 
 // roomPeople lists the roles, bans and server mutes of a persistent room. It is for the room's hosts and server moderators.
-func (r *Rooms) roomPeople(ctx context.Context, c caller.Caller, in roomPeopleParams) (caller.Continuation, error) {
+func (r *Rooms) roomPeople(ctx context.Context, _ caller.Caller, in roomPeopleParams) (caller.Continuation, error) {
 	e, err := r.require(in.Room)
 	if err != nil {
 		return nil, err
@@ -265,7 +265,7 @@ type roomLogResult struct {
 
 // roomLog returns 50 entries of a persistent room's audit log, newest first. It is for the room's hosts and server
 // moderators.
-func (r *Rooms) roomLog(ctx context.Context, c caller.Caller, in roomLogParams) (caller.Continuation, error) {
+func (r *Rooms) roomLog(ctx context.Context, _ caller.Caller, in roomLogParams) (caller.Continuation, error) {
 	before := 0 // no cursor
 	if in.Before != nil {
 		before = *in.Before

@@ -222,7 +222,6 @@ func TestHostCannotAdmitAGuestFromAnAddressThatAModeratorBanned(t *testing.T) {
 		again := troll.User()
 		_, err = home.HTTPClient(troll.Hello.Resume).
 			Request(t.Context(), "GET", "/v1/files/"+file, nil, nil)
-			//nolint:bodyclose // it fails
 		testclient.WantError(t, err, 404)
 		assert.Equal(t, 403, host.ErrorCode("set_room_role", object{"room": "tea", "user": again, "role": "speaker"}))
 		scenario.SetRole(host, "tea", s.From("198.51.100.8").Guest(t, "Ben").User(), "speaker")

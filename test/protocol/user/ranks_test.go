@@ -79,7 +79,7 @@ func TestRoleChangeHoldsWithoutItsEvent(t *testing.T) {
 		database.Exec(t, s.DB, `UPDATE accounts SET role = 'member' WHERE login IN ('ben', 'dee')`)
 		database.Exec(t, s.DB, `UPDATE accounts SET state = 'disabled' WHERE login = 'cy'`)
 		assert.Equal(t, 403, demoted.ErrorCode("make_link", object{"kind": "invite"}))
-		assert.Error(t, disabled.Call(t.Context(), "audit_log", nil, nil))
+		require.Error(t, disabled.Call(t.Context(), "audit_log", nil, nil))
 		disabled.WantClosed(client.CloseUnauthorized)
 		time.Sleep(time.Minute + time.Second) // virtual
 		assert.Equal(t, 403, idle.ErrorCode("make_group", object{"name": "Team"}))
