@@ -142,6 +142,10 @@ func (r *Room) setRole(now time.Time, by, target *member, o ModerationRequest) (
 	if target.Role == Host && role == Speaker && r.cfg.Guests && target.granted == "" && !r.hasOtherHost(target) {
 		return nil, fmt.Errorf("%w: a room needs a host, and there is no other speaker", ErrForbidden)
 	}
+	earlier := r.DecisionAbout(target.User)
+	if err := o.CheckLift(earlier.Rank); err != nil && earlier.Deposed && role == Host {
+		return nil, err
+	}
 	switch {
 	case role != Listener:
 		if d := r.decided(target.User, target.guestOrigin()); d.State == StateListenOnly {
@@ -155,8 +159,12 @@ func (r *Room) setRole(now time.Time, by, target *member, o ModerationRequest) (
 	}
 	// Not for a request of an earlier release, whose node does not record it.
 	if deposed := role == Speaker && target.Role == Host && by != target; o.Rank != 0 &&
-		(deposed || role == Host && r.DecisionAbout(target.User).Deposed) {
-		r.decisions.add(Decision{User: target.User, State: StateUnrestricted, Time: now, Deposed: deposed})
+		(deposed || role == Host && earlier.Deposed) {
+		d := Decision{User: target.User, State: StateUnrestricted, Time: now, Deposed: deposed}
+		if deposed {
+			d.Rank = o.Rank
+		}
+		r.decisions.add(d)
 	}
 	next := target.Participant
 	next.Role = role

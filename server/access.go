@@ -48,10 +48,8 @@ func newChecker(b *base, store *records.Store, blocks *privacy.Service) *access.
 		IsBanned: func(user string) bool {
 			return from.ban != nil && from.ban(identity.Identity{User: identity.User{ID: user}}) != nil
 		},
-		HasKey: b.tokens.HasKey,
 	})
 	store.Subscribe(func([]records.Record) { checker.Changed() })
-	b.reloaded.subscribe(func(Changes) { checker.Changed() })
 	return checker
 }
 

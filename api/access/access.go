@@ -29,8 +29,6 @@ type Facts struct {
 	Account func(user string) (account Account, known bool)
 	// IsBanned reports whether a user without an account is banned from the server.
 	IsBanned func(user string) bool
-	// HasKey reports whether an API key with this ID is configured.
-	HasKey func(id string) bool
 }
 
 // Timeout is a server moderator's restriction of a user.

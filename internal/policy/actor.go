@@ -84,7 +84,7 @@ const (
 	ServerMute
 	TextOnly
 	RoomBan
-	ServerBan // also a disabled or deleted account, and a removed API key
+	ServerBan // also a disabled or deleted account
 	Block
 
 	// noVoice are the restrictions that take only the voice.

@@ -16,7 +16,6 @@ func Guard(changes ...func(*access.Facts)) *access.Checker {
 		Level:      func(policy.Setting, string) policy.Level { return policy.Everyone },
 		Account:    func(string) (access.Account, bool) { return access.Account{}, false },
 		IsBanned:   func(string) bool { return false },
-		HasKey:     func(string) bool { return true },
 	}
 	for _, change := range changes {
 		change(&facts)

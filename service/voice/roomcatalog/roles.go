@@ -115,10 +115,13 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 	if err != nil {
 		return nil, err
 	}
+	needsHost := role != roleHost && (role != roleBanned || rank < policy.Moderator)
 	switch {
 	case role == roleBanned && user == c.User.ID:
 		return nil, wire.Invalid("you cannot ban yourself")
-	case role != roleHost && e.isLastHost(user):
+	case role == roleHost && user == c.User.ID && e.people[user].Role != roleHost && rank < policy.Moderator:
+		return nil, wire.Forbidden("your host role comes from a group or a token: another host has to store it")
+	case needsHost && e.isLastHost(user):
 		return nil, errLastHost
 	}
 	if e.keepsIssuer(user, role, rank) {
@@ -138,8 +141,9 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 			before = roleSpeaker
 		}
 		decidedBy := r.DecidedBy(name, user, role)
-		if network, guest := r.cfg.GuestNetwork(ctx, user); guest && role != "" {
-			decidedBy = max(decidedBy, e.decidedForGuest(cmp.Or(network, e.people[user].Network), role))
+		connectedFrom, guest := r.cfg.GuestNetwork(ctx, user)
+		if guest && role != "" {
+			decidedBy = max(decidedBy, e.decidedForGuest(cmp.Or(connectedFrom, e.people[user].Network), role))
 		}
 		if err := r.checkRanks(ctx, c, name, user, before, role, decidedBy); err != nil {
 			return nil, err
@@ -147,6 +151,9 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 		target, network := person.Person{ID: user, Guest: e.people[user].Guest}, e.people[user].Network
 		if inside.Guest {
 			target.Name, target.Guest, network = inside.Name, true, cmp.Or(network, inside.Origin)
+		}
+		if connectedFrom != "" && role == roleBanned { // a guest can post without joining
+			target.Guest, network = true, cmp.Or(network, connectedFrom)
 		}
 		override := roomdb.RoleOverride{Role: role, At: r.nextDecisionTime(e.Key, user)}
 		if user != c.User.ID {
@@ -169,7 +176,12 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 			if err := roomdb.Decide(ctx, q, e.Key, target, override, record.By); err != nil {
 				return err
 			}
-			if has, err := roomdb.HasHost(ctx, q, e.Key); err != nil || !has && e.people[user].Role == roleHost {
+			if has, err := roomdb.HasHost(
+				ctx,
+				q,
+				e.Key,
+			); err != nil ||
+				!has && needsHost && e.people[user].Role == roleHost {
 				return cmp.Or[error](err, errLastHost)
 			}
 			return roomdb.AppendLog(ctx, q, e.Key, record)

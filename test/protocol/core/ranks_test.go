@@ -171,8 +171,10 @@ func TestInvitationHasNoMoreRightsThanItsIssuer(t *testing.T) {
 		require.NoError(t, mod.SetTimeout(t.Context(), "host", 0))
 		waiting.In("tea")
 
+		guest.MustLeave()
+		time.Sleep(claimSpread)
 		scenario.SetRole(mod, "tea", "host", "banned")
-		guest.WantClosed(4003)
+		waiting.WantClosed(4003)
 		secondHand.WantClosed(4003)
 		assert.Equal(t, 401, b.ConnectErrorCode(t, invitation))
 	})
@@ -292,7 +294,30 @@ func TestInvitationToAnEphemeralRoomEndsWithADemotionOnly(t *testing.T) {
 
 		mod.MustCall("moderate", order("host", "role", "host"), nil)
 		mod.MustCall("moderate", order("host", "role", "speaker"), nil)
+		other := s.Member(t, "other", testclient.Grants{"role": "host"}).In("tea")
+		assert.Equal(t, 403, other.ErrorCode("moderate", order("host", "role", "host")))
 		host.MustLeaveRoom()
 		assert.Equal(t, 401, s.ConnectErrorCode(t, invitation))
+	})
+}
+
+func TestStoredRolesOfHostsAndGuests(t *testing.T) {
+	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
+		mod, host, home := moderator(t, s), s.Member(t, "host", nil), s.From("198.51.100.7")
+		tea := host.MustMakeRoom("tea", client.RoomSettings{}).Conversation
+		borrowed := s.Member(t, "borrowed", testclient.Grants{"role": "host"})
+		assert.Equal(
+			t,
+			403,
+			borrowed.ErrorCode("set_room_role", object{"room": "tea", "user": "borrowed", "role": "host"}),
+		)
+
+		guest := client.ConnectParams{Name: "Spam", Conversations: true}
+		spammer := home.Connect(t, guest)
+		spammer.MustPost(tea, "without joining")
+		scenario.SetRole(host, "tea", spammer.User(), "banned")
+		assert.Equal(t, 403, home.Connect(t, guest).ErrorCode("post", object{"conversation": tea, "text": "again"}))
+
+		scenario.SetRole(mod, "tea", "host", "banned")
 	})
 }

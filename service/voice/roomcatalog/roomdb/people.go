@@ -30,7 +30,7 @@ type Decision struct {
 	Role    string // host, speaker, listener or banned; empty if revoked
 	Network string // for guests, a network that it also applies to
 	At      time.Time
-	By      string `json:",omitempty"` // who decided; empty if that account was deleted
+	By      string `json:",omitempty"` // who decided; empty if that account was deleted, or before schema 119
 	// As in RoleOverride.
 	Rank      policy.Rank `json:",omitempty"`
 	VisitOnly bool        `json:",omitempty"`
@@ -40,7 +40,8 @@ func decisionsSince(ctx context.Context, q storage.Querier, after int64) ([]Deci
 	var found []Decision
 	err := storage.Each(ctx, q, `
 		SELECT room, people.id, people.guest, role, network, at, coalesce(maker.id, ''), by_rank, visit_only
-		FROM room_people JOIN people ON people.key = room_people.person LEFT JOIN people maker ON maker.key = made_by
+		FROM room_people JOIN people ON people.key = room_people.person
+			LEFT JOIN people maker ON maker.key = made_by AND has_issuer = 1
 		WHERE changed > $1`, []any{after}, func(scan func(...any) error) error {
 		var d Decision
 		var guest, at, visitOnly int64
@@ -80,11 +81,11 @@ func decide(ctx context.Context, q storage.Querier, room, target int64, r RoleOv
 		visitOnly = 1
 	}
 	_, err := q.ExecContext(ctx, `
-		INSERT INTO room_people (room, person, role, network, made_by, at, changed, by_rank, visit_only)
-		SELECT $1, $2, $3, $4, $5, $6, $7, $8, $9 WHERE EXISTS (SELECT 1 FROM rooms WHERE key = $1 AND removed_at = 0)
+		INSERT INTO room_people (room, person, role, network, made_by, at, changed, by_rank, visit_only, has_issuer)
+		SELECT $1, $2, $3, $4, $5, $6, $7, $8, $9, 1 WHERE EXISTS (SELECT 1 FROM rooms WHERE key = $1 AND removed_at = 0)
 		ON CONFLICT (room, person) DO UPDATE SET role = excluded.role, network = excluded.network,
 			made_by = excluded.made_by, at = excluded.at, changed = excluded.changed, by_rank = excluded.by_rank,
-			visit_only = excluded.visit_only
+			visit_only = excluded.visit_only, has_issuer = 1
 		WHERE excluded.at >= room_people.at`,
 		room, target, r.Role, r.Network, by, r.At.UnixMilli(), changed, int64(r.Rank), visitOnly)
 	if err != nil {
