@@ -27,6 +27,7 @@ func TestMigrationRanksBansAndLeavesRolesWithoutIssuers(t *testing.T) {
 			`INSERT INTO room_people (room, person, role, network, made_by, at, changed)
 			VALUES (1, 3, 'host', '', 1, 1, 1), (1, 4, 'banned', '', 1, 1, 1), (1, 5, 'banned', '', 2, 1, 1),
 				(1, 6, 'banned', '', 3, 1, 1)`,
+			`UPDATE room_changes SET last = 1`,
 		} {
 			database.Exec(t, old, statement)
 		}
@@ -37,14 +38,12 @@ func TestMigrationRanksBansAndLeavesRolesWithoutIssuers(t *testing.T) {
 			all, err = roomdb.Since(t.Context(), q, 0)
 			return err
 		}))
-		for i := range all.People {
-			all.People[i].At = time.Time{}
-		}
+		began := time.UnixMilli(1)
 		require.ElementsMatch(t, []roomdb.Decision{
-			{Room: 1, User: "ada", Role: "host"},
-			{Room: 1, User: "ben", Role: "banned", Rank: policy.Owner},
-			{Room: 1, User: "cy", Role: "banned", Rank: policy.Moderator},
-			{Room: 1, User: "dee", Role: "banned"},
+			{Room: 1, User: "ada", Role: "host", At: began},
+			{Room: 1, User: "ben", Role: "banned", At: began, Rank: policy.Owner},
+			{Room: 1, User: "cy", Role: "banned", At: began, Rank: policy.Moderator},
+			{Room: 1, User: "dee", Role: "banned", At: began},
 		}, all.People)
 	})
 }
