@@ -5,6 +5,7 @@
   import MessageLog from "../chat/MessageLog.svelte";
   import WriteGuard from "../chat/WriteGuard.svelte";
   import { Chat } from "../state/room/chat.svelte";
+  import { unowned } from "../state/unowned.svelte";
   import { useConnection, useHome, useOptionalRoomPart, usePage } from "../state/context";
   import type { VoiceClient } from "../state/app/voice-client";
   import type { Named } from "../text/markdown";
@@ -44,8 +45,9 @@
   const voice = $derived.by(useOptionalRoomPart("voice"));
   const { blockFilter } = useConnection();
   const slowModeRule = () => ({ interval: slowMode, exempt: mayDelete });
-  // svelte-ignore state_referenced_locally -- remounted for each client
-  const chat = new Chat(client, { drafts, trays, blockFilter, people: () => people(), slowMode: slowModeRule });
+  const chat = unowned(
+    () => new Chat(client, { drafts, trays, blockFilter, people: () => people(), slowMode: slowModeRule }),
+  );
 
   let begun = false;
   $effect(() => {
