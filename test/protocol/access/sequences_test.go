@@ -39,7 +39,7 @@ func TestRandomModeration(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		ended := withCommunity(t, func(c *community) { rt.Repeat(c.steps()) })
-		// rapid tells failures apart by their stack, so a failed check must not share one with exhausted input.
+		// rapid distinguishes failures by their stack, so a failed check must not share one with exhausted input.
 		if rt.Failed() {
 			rt.FailNow()
 		}
