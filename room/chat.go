@@ -23,6 +23,9 @@ func (r *Room) Chat(now time.Time, id, text, nonce string) (m Message, repeated 
 	if !ok {
 		return Message{}, false, fmt.Errorf("chatting as %q: %w", id, ErrNotFound)
 	}
+	if _, sent := r.chat.byNonce(sender.User, nonce); !sent && r.keyChange != nil && sender.KeyPackage == "" {
+		return Message{}, false, ErrOutdatedKey // nobody would decrypt it
+	}
 	m, repeated = r.appendMessage(
 		Message{Participant: sender.ID, User: sender.User, Name: sender.Name, Text: text, Time: now},
 		nonce,

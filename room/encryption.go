@@ -1,6 +1,7 @@
 package room
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -50,7 +51,7 @@ func (r *Room) keyID() string {
 }
 
 // CheckKey checks that a client with this key ID, or with none, fits the room's encryption. It fails with
-// ErrKeyRequired, ErrWrongKey or ErrNotEncrypted.
+// ErrKeyRequired, ErrWrongKey (possibly a KeyChangedError) or ErrNotEncrypted.
 func (r *Room) CheckKey(keyID string) error {
 	switch {
 	case len(r.members) == 0 || keyID == r.keyID():
@@ -58,7 +59,7 @@ func (r *Room) CheckKey(keyID string) error {
 	case keyID == "":
 		return ErrKeyRequired
 	case r.Encrypted():
-		return ErrWrongKey
+		return cmp.Or(r.checkRetired(keyID), ErrWrongKey)
 	}
 	return ErrNotEncrypted
 }

@@ -6,9 +6,12 @@ import "time"
 // participant is rejected.
 //
 // A participant present in both replicas only takes the other's connection state. A user who is here as a different
-// participant stays that participant. Banned users are rejected, and so are those whose encryption key differs. The
-// participant limit does not apply, so that a partition evicts nobody.
+// participant stays that participant. Banned users are rejected, and so are those whose encryption key differs,
+// unless a key change gives them this room's. The participant limit does not apply, so that a partition evicts nobody.
 func (r *Room) Adopt(_ time.Time, m MemberSnapshot) (Participant, bool, []Event) {
+	if r.canFollow(m) {
+		m.KeyID, m.Participant.KeyPackage = r.keyChange.KeyID, ""
+	}
 	if known, here := r.byID[m.Participant.ID]; here {
 		next := known.Participant
 		next.State, next.KeyPackage = m.Participant.State, m.Participant.KeyPackage

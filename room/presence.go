@@ -198,6 +198,9 @@ func (r *Room) NextExpiry() (time.Time, bool) {
 }
 
 func (r *Room) add(m *member) {
+	if r.keyChange != nil && r.keyChange.KeyID != m.keyID {
+		r.keyChange = nil // the room was empty, and reopens with another key
+	}
 	r.members = append(r.members, m)
 	r.byID[m.ID] = m
 	r.byUser[m.User] = m

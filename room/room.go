@@ -82,6 +82,7 @@ type Room struct {
 	recording Recording
 	broadcast Broadcast
 	keys      Keys
+	keyChange *KeyChange // nil if the room has its first key
 
 	captionDemands []CaptionDemand
 }
@@ -128,6 +129,7 @@ type Info struct {
 	Captions  Captions
 	Encrypted bool // end-to-end
 	Keys      Keys
+	KeyChange *KeyChange // the last one, or nil
 }
 
 // Info returns the room's description.
@@ -144,6 +146,7 @@ func (r *Room) Info() Info {
 		Broadcast: r.broadcastStatus(),
 		Encrypted: r.Encrypted(),
 		Keys:      r.keys,
+		KeyChange: r.keyChange,
 		Captions:  r.Captions(),
 	}
 }
@@ -197,6 +200,7 @@ type Event struct {
 	Participant Participant // after the event; for Left, before it; empty for Changed
 	Reason      LeaveReason // for Left only
 	Room        Info        // for Changed only
+	KeyChanged  bool        // for Left only: removed because the new key was not for them
 }
 
 // record creates a participant event and increments the version.

@@ -11,9 +11,10 @@ type Snapshot struct {
 	Seq       int              // of the newest message ever; messages may be fewer
 	Messages  []MessageSnapshot
 	Rules     Rules
-	Recording Recording `json:",omitzero"`
-	Broadcast Broadcast `json:",omitzero"`
-	Keys      Keys      `json:",omitzero"`
+	Recording Recording  `json:",omitzero"`
+	Broadcast Broadcast  `json:",omitzero"`
+	Keys      Keys       `json:",omitzero"`
+	KeyChange *KeyChange `json:",omitempty"`
 
 	CaptionDemands []CaptionDemand `json:",omitempty"`
 }
@@ -41,7 +42,7 @@ func (r *Room) Export() Snapshot {
 		Seq:      r.chat.seq,
 		Messages: make([]MessageSnapshot, 0, len(r.chat.entries)),
 		Rules:    r.Rules(), Recording: r.recording, Broadcast: r.broadcast, Keys: r.keys,
-		CaptionDemands: r.captionDemands,
+		CaptionDemands: r.captionDemands, KeyChange: r.keyChange,
 	}
 	for _, m := range r.members {
 		s.Members = append(s.Members, MemberSnapshot{
@@ -79,7 +80,7 @@ func Restore(s Snapshot, cfg Config) *Room {
 	r.locked, r.lockedAt, r.inside = s.Rules.Locked, s.Rules.LockedAt, s.Rules.Inside
 	r.inviting, r.invitingAt = s.Rules.Inviting, s.Rules.InvitingAt
 	r.quality, r.qualityAt = s.Rules.Quality, s.Rules.QualityAt
-	r.recording, r.keys = s.Recording, s.Keys
+	r.recording, r.keys, r.keyChange = s.Recording, s.Keys, s.KeyChange
 	r.broadcast = s.Broadcast
 	r.captionDemands = s.CaptionDemands
 	return r

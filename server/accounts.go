@@ -78,6 +78,7 @@ func newAccounts(
 		Mount:                core.router.Mount,
 		Guests:               b.tokens.HaveGuests(),
 		Translation:          b.cfg.Translator != nil,
+		NoEncryptedRooms:     b.cfg.NoEncryptedRooms,
 		LinkPreviews:         !b.cfg.NoPreviews,
 		Passkeys:             keys.Available,
 		Provider:             provider.Provider,

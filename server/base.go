@@ -80,6 +80,8 @@ func newEndpoint(b *base, rooms roomArea) *signaling.Server {
 		Metrics:     b.metrics,
 		Tracer:      b.cfg.Tracer,
 		Logger:      b.log,
+
+		NoEncryptedRooms: b.cfg.NoEncryptedRooms,
 	})
 	b.back.sessions.set(endpoint.Sessions())
 	b.reloaded.subscribe(func(to Changes) { endpoint.SetOrigins(to.Origins) })

@@ -70,6 +70,8 @@ type Config struct {
 	Address string
 	// AllowRequestsTo lists the private hosts exempt from SSRF protection.
 	AllowRequestsTo safehttp.Hosts
+	// NoEncryptedRooms refuses end-to-end encrypted rooms.
+	NoEncryptedRooms bool
 	// NoPreviews disables link previews.
 	NoPreviews bool
 	// Translator translates messages. It may be nil.

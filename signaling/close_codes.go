@@ -15,7 +15,9 @@ var (
 	closeExpired   = wire.Status{Code: 4001, Text: "the access token has expired"}
 	closeSignedOut = wire.Status{Code: 4001, Text: "this device was signed out"}
 	closeRemoved   = wire.Status{Code: 4003, Text: "removed by a moderator"}
-	closeReplaced  = wire.Status{Code: 4010, Text: "replaced by a newer session of the same user"}
+	// Clients match this text (docs/protocol/key-change.md).
+	closeKeyChanged = wire.Status{Code: 4003, Text: "the room's link was changed"}
+	closeReplaced   = wire.Status{Code: 4010, Text: "replaced by a newer session of the same user"}
 )
 
 // closeCodeReloading is the code of a client that reloads its page.

@@ -17,6 +17,9 @@ func (c *request) checkEncryption(in joinParams) *wire.Error {
 		return wire.Invalid("keyId is for rooms: a call needs only keyPackage")
 	case room.IsCall(in.Room):
 		return caller.CheckOpaque("keyPackage", in.KeyPackage, caller.MaxKeyPackage)
+	case c.server.cfg.NoEncryptedRooms:
+		return wire.Forbidden("the operator has turned off end-to-end encrypted rooms on this server").
+			WithEncryption(wire.EncryptionForbidden)
 	}
 	if err := caller.CheckOpaque("keyId", in.KeyID, caller.MaxKeyID); err != nil {
 		return err

@@ -57,6 +57,8 @@ type Config struct {
 	VideoSlots int           // video slots of one participant
 	Unlimited  bool          // no rate limit, for load tests
 
+	NoEncryptedRooms bool // refuse a join with a room key
+
 	Tasks   *task.Group
 	Guard   *task.Guard // for panics in the work for clients
 	Metrics prometheus.Registerer

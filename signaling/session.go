@@ -180,6 +180,13 @@ func (s *session) Removed() {
 	s.sessions.broadcastEnded(s.id)
 }
 
+// KeyChanged implements [live.KeyHolder].
+func (s *session) KeyChanged() {
+	s.invalidate()
+	s.close(closeKeyChanged)
+	s.sessions.broadcastEnded(s.id)
+}
+
 // LeftRoom implements [live.Client].
 func (s *session) LeftRoom(name string, reason room.LeaveReason) {
 	s.sessions.journal.Write(s.network, "left", "room", name, "user", s.User.ID, "name", s.identity().User.Name,

@@ -14,6 +14,8 @@ const (
 	MaxKeyPackage = 256
 	// MaxCommit has room for [room.MaxEncrypted] participants.
 	MaxCommit = 13_000
+	// MaxKeyHistory has room for 30 replaced keys.
+	MaxKeyHistory = 1_024
 	// maxCiphertext has room for MaxText characters of four bytes each.
 	maxCiphertext = 22_000
 )

@@ -65,7 +65,16 @@ func ErrorOf(err error) *wire.Error {
 
 // asEncryptionError maps errors of end-to-end encryption. It returns nil for others.
 func asEncryptionError(err error) *wire.Error {
+	if changed, ok := errors.AsType[room.KeyChangedError](err); ok {
+		e := wire.Forbidden("%s", changed).WithEncryption(wire.WrongKey)
+		e.Data.KeyChanged, e.Data.KeyChange = true, keyChangeOf(changed.Next)
+		return e
+	}
 	switch {
+	case errors.Is(err, room.ErrOutdatedKey):
+		e := wire.Conflict("%s", room.ErrOutdatedKey).WithEncryption(wire.WrongKey)
+		e.Data.KeyChanged = true
+		return e
 	case errors.Is(err, room.ErrKeyRequired):
 		return wire.Forbidden("%s", room.ErrKeyRequired).WithEncryption(wire.KeyRequired)
 	case errors.Is(err, room.ErrWrongKey):

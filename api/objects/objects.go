@@ -69,6 +69,8 @@ type (
 		Encrypted bool `json:"encrypted,omitempty"`
 		// The current key epoch of an encrypted room.
 		Keys *keysObject `json:"keys,omitempty"`
+		// Present once a host has changed the key of an encrypted room.
+		KeyChange *wire.KeyChange `json:"keyChange,omitempty"`
 	}
 
 	// Message is a chat message in a room.
@@ -157,6 +159,8 @@ type roomInfoObject struct {
 	Encrypted bool `json:"encrypted,omitempty"`
 	// The current key epoch of an encrypted room.
 	Keys *keysObject `json:"keys,omitempty"`
+	// Present once a host has changed the key of an encrypted room.
+	KeyChange *wire.KeyChange `json:"keyChange,omitempty"`
 }
 
 // keysObject is a RoomKeys of the protocol: the last `rotate_keys` of an encrypted room.
@@ -170,6 +174,13 @@ func keysOf(k room.Keys) *keysObject {
 		return nil
 	}
 	return &keysObject{Epoch: k.Epoch, Commit: k.Commit}
+}
+
+func keyChangeOf(c *room.KeyChange) *wire.KeyChange {
+	if c == nil {
+		return nil
+	}
+	return &wire.KeyChange{By: c.By, KeyPackage: c.KeyPackage, Commit: c.Commit, History: c.History}
 }
 
 // recordingObject is a RunningRecording of the protocol: a recording in progress.
@@ -213,6 +224,7 @@ func roomInfoOf(info room.Info) roomInfoObject {
 		Captions:  info.Captions.Status(),
 		Encrypted: info.Encrypted,
 		Keys:      keysOf(info.Keys),
+		KeyChange: keyChangeOf(info.KeyChange),
 	}
 }
 
@@ -353,7 +365,7 @@ func (Encoder) Room(to []byte, info room.Info, participants [][]byte) []byte {
 		CreatedAt: info.CreatedAt.UnixMilli(), Limit: info.Limit, Locked: info.Locked, Inviting: info.Inviting,
 		Quality:   info.Quality,
 		Recording: recordingOf(info.Recording), Broadcast: info.Broadcast.OrNil(), Captions: info.Captions.Status(),
-		Encrypted: info.Encrypted, Keys: keysOf(info.Keys),
+		Encrypted: info.Encrypted, Keys: keysOf(info.Keys), KeyChange: keyChangeOf(info.KeyChange),
 	})
 	before, after, _ := bytes.Cut(empty, []byte("[]")) // room names cannot contain brackets
 	to = append(append(to, before...), '[')

@@ -113,7 +113,11 @@ type ErrorData struct {
 	// The state of an account that cannot sign in.
 	State string `json:"state,omitempty"`
 	// Set if end-to-end encryption is the cause.
-	Encryption string `json:"encryption,omitempty" enum:"key_required,wrong_key,not_encrypted,plaintext_refused"`
+	Encryption string `json:"encryption,omitempty" enum:"key_required,wrong_key,not_encrypted,plaintext_refused,forbidden"`
+	// The request was made under a room key that has been replaced.
+	KeyChanged bool `json:"keyChanged,omitempty"`
+	// The change that replaced the key of a `join`, unless another has followed.
+	KeyChange *KeyChange `json:"keyChange,omitempty"`
 }
 
 func (e *Error) Error() string { return fmt.Sprintf("%d %s: %s", e.Code, e.Data.Reason, e.Message) }

@@ -184,6 +184,8 @@ func serve(
 		ICEServers:      publicLn.iceServers,
 		AutomaticHosts:  cfg.OwnKey,
 		OIDC:            cfg.OIDC.Provider(),
+
+		NoEncryptedRooms: cfg.EncryptedRooms == "off",
 	})
 	if err := deps.nodes.Start(front.Rooms()); err != nil {
 		return fmt.Errorf("--cluster-listen: %w", err)

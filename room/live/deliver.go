@@ -112,7 +112,9 @@ func (r *liveRoom) apply(o replica.Outcome) {
 		case m == nil:
 		case e.Kind == room.Left:
 			m.seat.client.LeftRoom(r.name, e.Reason)
-			if e.Reason == room.Removed || e.Reason == room.Banned {
+			if e.KeyChanged {
+				endForKeyChange(m.seat.client)
+			} else if e.Reason == room.Removed || e.Reason == room.Banned {
 				m.seat.client.Removed()
 			}
 			r.remove(m)
@@ -138,7 +140,11 @@ func (r *liveRoom) apply(o replica.Outcome) {
 func (r *liveRoom) applyAdoption(o replica.Outcome) {
 	for id, seat := range o.Vacated {
 		if m := r.members[id]; m != nil && m.seat.session == seat.Session && seat.Process == r.rooms.self {
-			m.seat.client.Replaced()
+			if r.lostKey(o.Entry.Command.Diverged, id) {
+				endForKeyChange(m.seat.client)
+			} else {
+				m.seat.client.Replaced()
+			}
 			r.remove(m)
 			r.afterUnlock(m.seat.client.Ended)
 		}

@@ -73,6 +73,9 @@ func (o *localOwner) submit(c replica.Command) {
 
 // sequence appends a command to the replicated log.
 func (o *localOwner) sequence(c replica.Command) error {
+	if c.Kind == replica.ChangeKey && o.hasFollowerBefore(c.Kind.Generation()) {
+		return errOlderNode // its clients would not learn of the change
+	}
 	var seed [32]byte
 	_, _ = rand.Read(seed[:]) // never fails (crypto/rand)
 	outcome, err := o.latest.Sequence(o.epoch, o.room.rooms.self.Boot, time.Now(), seed, c)
@@ -91,6 +94,16 @@ func (o *localOwner) sequence(c replica.Command) error {
 		}
 	}
 	return nil
+}
+
+// hasFollowerBefore reports whether a follower's [replica.Generation] is older.
+func (o *localOwner) hasFollowerBefore(generation int) bool {
+	for _, f := range o.followers {
+		if f.generation < generation {
+			return true
+		}
+	}
+	return false
 }
 
 // armExpiry sets the timer that removes disconnected participants after their grace period.

@@ -39,6 +39,7 @@ type Occupancy struct {
 	People       []Occupant `json:"people,omitempty"`
 	Recorded     bool       `json:"recorded,omitempty"` // the room is being recorded
 	Transcribing bool       `json:"transcribing,omitempty"`
+	Encrypted    bool       `json:"encrypted,omitempty"` // end-to-end
 
 	Broadcast room.BroadcastStatus `json:"broadcast,omitzero"`
 }
@@ -202,6 +203,7 @@ func (n *entry) next(name string, model *room.Room, speaking []string) *entry {
 		version:   version,
 	}
 	now.Broadcast, now.Transcribing = model.Info().Broadcast, model.Info().Transcribed()
+	now.Encrypted = model.Encrypted()
 	for _, p := range model.First(maxOccupants) {
 		now.ids = append(now.ids, p.ID)
 		now.People = append(now.People, Occupant{
@@ -214,7 +216,7 @@ func (n *entry) next(name string, model *room.Room, speaking []string) *entry {
 		})
 	}
 	if n != nil && n.Participants == now.Participants && n.Recorded == now.Recorded && n.Broadcast == now.Broadcast &&
-		n.Transcribing == now.Transcribing && slices.Equal(n.People, now.People) {
+		n.Transcribing == now.Transcribing && n.Encrypted == now.Encrypted && slices.Equal(n.People, now.People) {
 		n.model, n.version, n.ids = now.model, now.version, now.ids // an invisible change, such as a raised hand
 		return n
 	}

@@ -41,11 +41,13 @@ const (
 	Broadcast  Kind = "broadcast"   // the stream keys, the listen link or the listeners changed: Broadcast
 
 	Captions Kind = "captions" // a node's demand for captions changed: Captions
+
+	ChangeKey Kind = "change_key" // a host replaces the key of an encrypted room: KeyChange
 )
 
 // Generation is the version of the command set. An older node would reject an entry of an unknown kind, so it is sent a
 // snapshot instead.
-const Generation = 3
+const Generation = 4
 
 // Generation returns the generation that introduced the kind.
 func (k Kind) Generation() int {
@@ -56,6 +58,8 @@ func (k Kind) Generation() int {
 		return 2
 	case Captions:
 		return 3
+	case ChangeKey:
+		return 4
 	default:
 		return 0
 	}
@@ -88,8 +92,9 @@ type Command struct {
 	Restriction room.Restriction `json:"restriction,omitempty"`
 	Keys        *room.Keys       `json:"keys,omitempty"`
 
-	Broadcast *room.BroadcastChange `json:"broadcast,omitempty"`
-	Captions  *room.CaptionDemand   `json:"captions,omitempty"`
+	Broadcast *room.BroadcastChange  `json:"broadcast,omitempty"`
+	Captions  *room.CaptionDemand    `json:"captions,omitempty"`
+	KeyChange *room.KeyChangeRequest `json:"keyChange,omitempty"`
 	// Automatic marks the message of a bot. It does not affect the replica.
 	Automatic bool `json:"automatic,omitempty"`
 }
@@ -141,6 +146,8 @@ type Entry struct {
 	Command Command `json:"command"`
 	// Silencing marks an entry that concerns a server mute or a restriction, which an older node would apply differently.
 	Silencing bool `json:"silencing,omitempty"`
+	// KeyChanged marks a merge into a room whose key has been changed, for the same reason.
+	KeyChanged bool `json:"keyChanged,omitempty"`
 }
 
 // silencingGeneration introduced server mutes and restrictions.
@@ -148,6 +155,9 @@ const silencingGeneration = 2
 
 // Generation returns the oldest generation that can apply the entry.
 func (e *Entry) Generation() int {
+	if e.KeyChanged {
+		return ChangeKey.Generation()
+	}
 	if e.Silencing {
 		return max(silencingGeneration, e.Command.Kind.Generation())
 	}

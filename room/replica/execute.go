@@ -109,6 +109,12 @@ func (r *Replica) executeCommand(e *Entry) (Outcome, error) {
 		}
 		events, err := r.model.RotateKeys(e.now(), *c.Keys)
 		return Outcome{Events: events}, err
+	case ChangeKey:
+		if c.KeyChange == nil {
+			break
+		}
+		events, err := r.model.ChangeKey(e.now(), c.Participant, *c.KeyChange)
+		return Outcome{Events: events}, err
 	case Moderate:
 		if c.Moderation == nil {
 			break

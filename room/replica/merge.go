@@ -12,6 +12,8 @@ type Diverged struct {
 	Messages []room.MessageSnapshot `json:"messages"`
 	Rules    room.Rules             `json:"rules"`
 	Version  int                    `json:"version"`
+	// KeyChange is this side's last one, if the other side has another key.
+	KeyChange *room.KeyChange `json:"keyChange,omitempty"`
 }
 
 // DivergedMember is a participant with their seat.
@@ -22,7 +24,8 @@ type DivergedMember struct {
 
 // Empty reports whether there is nothing to merge into a replica at the given version.
 func (m *Diverged) Empty(version int) bool {
-	return len(m.Members) == 0 && len(m.Messages) == 0 && m.Rules.Empty() && m.Version <= version
+	return len(m.Members) == 0 && len(m.Messages) == 0 && m.Rules.Empty() && m.KeyChange == nil &&
+		m.Version <= version
 }
 
 // DivergedFrom returns the state that r has and other lacks. It includes only the participants of one node, even those
@@ -52,6 +55,9 @@ func (r *Replica) DivergedFrom(of node.Process, other *Replica) Diverged {
 		}
 	}
 	diverged.Rules = mine.Rules.Since(theirs.Rules)
+	if c := mine.KeyChange; c != nil && other.model.CheckKey(c.KeyID) != nil {
+		diverged.KeyChange = c
+	}
 	return diverged
 }
 
@@ -67,6 +73,8 @@ func (r *Replica) adopt(e *Entry) Outcome {
 	// events.
 	r.model.BumpVersion(diverged.Version + 2)
 	o.Events = append(o.Events, r.model.AdoptRules(e.now(), diverged.Rules)...)
+	o.Events = append(o.Events, r.model.AdoptKeyChange(diverged.KeyChange)...)
+	e.KeyChanged = r.model.Info().KeyChange != nil
 	r.unseat(&o)
 	for _, m := range diverged.Members {
 		if seatedAs, ok := r.sessions[m.Seat.Session]; ok && seatedAs != m.Member.Participant.ID {

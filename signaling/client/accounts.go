@@ -19,6 +19,8 @@ type Home struct {
 	Translates   bool     `json:"translates"`
 	Previews     bool     `json:"previews"`
 	Guests       bool     `json:"guests"` // users may connect without an account or invitation
+	// NoEncryptedRooms means that the operator has turned off end-to-end encrypted rooms.
+	NoEncryptedRooms bool `json:"noEncryptedRooms"`
 	// RoomCreation is "members" or "moderators", and Transcription "all", "members", "hosts" or "off". Earlier
 	// releases send neither.
 	RoomCreation  string `json:"roomCreation"`

@@ -44,13 +44,17 @@ type Error struct {
 	RetryAfter time.Duration // how long to wait before retrying; 0 if unspecified
 	Locked     bool          // the room is locked
 	State      string        // the state of an account that cannot sign in
-	// Encryption is set if end-to-end encryption is the cause: "key_required", "wrong_key", "not_encrypted" or
-	// "plaintext_refused".
+	// Encryption is set if end-to-end encryption is the cause: "key_required", "wrong_key", "not_encrypted",
+	// "plaintext_refused" or "forbidden".
 	Encryption string
+	// KeyChanged means that a host has replaced the room key that the request used.
+	KeyChanged bool
 	// ServerMuted means that the caller cannot speak, and Blocked that one user has blocked the other.
 	ServerMuted, Blocked bool
 	DoNotDisturb         bool  // the callee's status refused the call
 	TimeoutUntil         int64 // when the caller's timeout ends, in Unix milliseconds
+
+	keyChange *KeyChange
 }
 
 func (e *Error) Error() string {
@@ -75,6 +79,9 @@ func (e *Error) UnmarshalJSON(data []byte) error {
 			Blocked      bool    `json:"blocked"`
 			DoNotDisturb bool    `json:"doNotDisturb"`
 			TimeoutUntil int64   `json:"timeoutUntil"`
+
+			KeyChanged bool       `json:"keyChanged"`
+			KeyChange  *KeyChange `json:"keyChange"`
 		} `json:"data"`
 	}
 	if err := json.Unmarshal(data, &wire); err != nil {
@@ -92,6 +99,8 @@ func (e *Error) UnmarshalJSON(data []byte) error {
 		Blocked:      wire.Data.Blocked,
 		DoNotDisturb: wire.Data.DoNotDisturb,
 		TimeoutUntil: wire.Data.TimeoutUntil,
+		KeyChanged:   wire.Data.KeyChanged,
+		keyChange:    wire.Data.KeyChange,
 	}
 	return nil
 }

@@ -46,6 +46,7 @@ type Room struct {
 	Recording *Recording `json:"recording"` // nil unless a recording is in progress
 	Encrypted bool       `json:"encrypted"` // end-to-end
 	Keys      *RoomKeys  `json:"keys"`      // nil unless the room is encrypted
+	KeyChange *KeyChange `json:"keyChange"` // nil unless a host has changed its key
 
 	Broadcast *BroadcastStatus `json:"broadcast"` // nil unless the room is being broadcast
 	Captions  *CaptionStatus   `json:"captions"`  // nil unless somebody has captions turned on
@@ -63,9 +64,18 @@ type RoomInfo struct {
 	Recording *Recording `json:"recording"` // nil unless a recording is in progress
 	Encrypted bool       `json:"encrypted"` // end-to-end
 	Keys      *RoomKeys  `json:"keys"`      // nil unless the room is encrypted
+	KeyChange *KeyChange `json:"keyChange"` // nil unless a host has changed its key
 
 	Broadcast *BroadcastStatus `json:"broadcast"` // nil unless the room is being broadcast
 	Captions  *CaptionStatus   `json:"captions"`  // nil unless somebody has captions turned on
+}
+
+// KeyChange is the last replacement of an end-to-end encrypted room's key. [Encryption] follows it by itself.
+type KeyChange struct {
+	By         string `json:"by"` // the author's user ID
+	KeyPackage string `json:"keyPackage"`
+	Commit     string `json:"commit"`
+	History    string `json:"history"`
 }
 
 // RoomKeys is the current key epoch of an end-to-end encrypted room.

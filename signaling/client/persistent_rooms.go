@@ -145,6 +145,7 @@ type RoomView struct {
 	Lasting      *LastingRoom `json:"lasting"`
 	Recorded     bool         `json:"recorded"`     // the room is being recorded
 	Transcribing bool         `json:"transcribing"` // for live captions or a recording
+	Encrypted    bool         `json:"encrypted"`    // end-to-end: joining needs its key
 
 	Broadcast *BroadcastStatus `json:"broadcast"` // nil unless the room is being broadcast
 }

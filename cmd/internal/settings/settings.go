@@ -48,6 +48,8 @@ type Server struct {
 	Origin        []originPattern   `group:"Access control" placeholder:"URL" unset:"none" help:"Origin allowed to connect cross-origin (CORS and WebSocket), such as https://example.org. https://*.example.org matches subdomains and * any origin. Its hostname is also accepted in the Host header. Repeatable."`
 	FrameOrigin   []frameAncestor   `group:"Access control" placeholder:"URL" unset:"none" help:"Origin allowed to embed the web app in an iframe. Same syntax as --origin."`
 
+	EncryptedRooms string `group:"Access control" default:"on" enum:"on,off" help:"Allow end-to-end encrypted rooms, which cannot be recorded or read by moderators: on or off. One-to-one calls stay encrypted."`
+
 	Data              string         `group:"Storage" placeholder:"FOLDER" unset:"~/.local/share/hubbub, or the systemd state directory" help:"Data folder for users, rooms, messages, the certificate and keys. With memory, users, rooms and messages are lost on shutdown."`
 	Database          string         `group:"Storage" placeholder:"URL" unset:"SQLite in --data" help:"PostgreSQL URL, shared by all nodes: postgres://USER:PASSWORD@HOST/DATABASE."`
 	Files             string         `group:"Storage" placeholder:"URL" unset:"a folder in --data" help:"Storage for uploaded files. A cluster needs S3: s3://KEY:SECRET@HOST/BUCKET. none disables uploads."`

@@ -68,6 +68,7 @@ func auditRules() map[string][]auditRule {
 		"remove_room":   {{action: "room.deleted"}},
 		"set_room_role": {{action: "room.role_changed", details: "role"}},
 		"moderate":      {{action: "room.moderated", details: "action role reason", inRoom: true}},
+		"change_key":    {{action: "room.link_changed", inRoom: true}},
 		"mute_everyone": {{action: "room.muted_everyone", inRoom: true}},
 		"lock": {
 			{action: "room.locked", when: "locked", inRoom: true},

@@ -111,6 +111,7 @@ func (s *Service) Module() module.Module {
 			caller.ServeInline[struct{}]("lock", policy.Moderate, s.lock),
 			caller.ServeInline[struct{}]("allow_inviting", policy.Moderate, s.allowInviting),
 			caller.ServeInline[struct{}]("set_quality", policy.Moderate, s.setQuality, wire.NeedsConnection),
+			caller.ServeInline[struct{}]("change_key", policy.Moderate, s.changeKey, wire.NeedsConnection),
 			caller.ServeInline[struct{}]("close_room", policy.Moderate, s.closeRoom),
 			caller.ServeInline[objects.Interior]("inspect_room", policy.Moderate, s.inspectRoom, wire.LargeResponse),
 			caller.ServeInline[inviteResult]("invite", policy.Invite, s.invite),

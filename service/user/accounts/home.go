@@ -22,6 +22,8 @@ type Home struct {
 	Translates bool `json:"translates,omitempty"`
 	// Whether messages with a URL get a `link` preview a few seconds later.
 	Previews bool `json:"previews,omitempty"`
+	// Whether the operator has turned off end-to-end encrypted rooms.
+	NoEncryptedRooms bool `json:"noEncryptedRooms,omitempty"`
 	// The single sign-on provider, if any.
 	Provider *ProviderInfo `json:"provider,omitempty"`
 	// The signed-in account. Absent for guests.

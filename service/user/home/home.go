@@ -49,6 +49,8 @@ type Config struct {
 	Translation bool
 	// LinkPreviews reports whether link previews are enabled.
 	LinkPreviews bool
+	// NoEncryptedRooms reports whether end-to-end encrypted rooms are refused.
+	NoEncryptedRooms bool
 	// Passkeys reports whether a web origin can use passkeys.
 	Passkeys func(origin string) bool
 	// Provider returns the single sign-on provider, or nil.
@@ -98,16 +100,17 @@ func (s *Service) awaitSettings(_ caller.Caller, method string, _ json.RawMessag
 func (s *Service) Home(ctx context.Context, who identity.Identity, origin string) *accounts.Home {
 	settings := s.cfg.Accounts.Settings()
 	info := &accounts.Home{
-		Name:          settings.Name,
-		Registration:  settings.Registration,
-		RoomCreation:  settings.RoomCreation,
-		Transcription: settings.Transcription,
-		Lasting:       s.cfg.DB.Persistent(),
-		Passkeys:      s.cfg.Passkeys(origin),
-		Guests:        s.cfg.Guests,
-		Translates:    s.cfg.Translation,
-		Previews:      s.cfg.LinkPreviews,
-		Provider:      s.cfg.Provider(),
+		Name:             settings.Name,
+		Registration:     settings.Registration,
+		RoomCreation:     settings.RoomCreation,
+		Transcription:    settings.Transcription,
+		Lasting:          s.cfg.DB.Persistent(),
+		Passkeys:         s.cfg.Passkeys(origin),
+		Guests:           s.cfg.Guests,
+		NoEncryptedRooms: s.cfg.NoEncryptedRooms,
+		Translates:       s.cfg.Translation,
+		Previews:         s.cfg.LinkPreviews,
+		Provider:         s.cfg.Provider(),
 	}
 	if maxSize := s.cfg.MaxFileSize(); maxSize > 0 {
 		info.Files = &accounts.FileLimits{Most: maxSize, Recording: s.cfg.MaxRecordingDuration().Milliseconds()}

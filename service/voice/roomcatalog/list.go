@@ -106,6 +106,8 @@ type summaryObject struct {
 	Recorded bool `json:"recorded,omitempty"`
 	// Whether speech in the room is transcribed, for live captions or for a recording.
 	Transcribing bool `json:"transcribing,omitempty"`
+	// Whether the room is end-to-end encrypted, so that joining needs its key.
+	Encrypted bool `json:"encrypted,omitempty"`
 	// Present while the room is being broadcast.
 	Broadcast *room.BroadcastStatus `json:"broadcast,omitempty"`
 	// The settings of a persistent room. Absent for an ephemeral room.
@@ -128,6 +130,7 @@ func (l *row) json(role string) []byte {
 	if l.occupancy != nil {
 		o.Participants, o.People, o.Recorded = l.occupancy.Participants, l.occupancy.People, l.occupancy.Recorded
 		o.Broadcast, o.Transcribing = l.occupancy.Broadcast.OrNil(), l.occupancy.Transcribing
+		o.Encrypted = l.occupancy.Encrypted
 	}
 	if l.entry != nil {
 		persistent := roomOnWire(l.entry, role)

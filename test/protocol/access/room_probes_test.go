@@ -31,6 +31,10 @@ func roomProbes() []probe {
 		{name: "change_room", params: room + `,"topic":"$new"`, right: moderating},
 		{name: "lock", params: room + `,"locked":true`, right: moderating, after: undo("lock", room+`,"locked":false`)},
 		{name: "set_quality", params: `"quality":64`, right: may(present.and(hosts), timeout)},
+		{
+			name: "change_key", right: may(present.and(hosts), timeout), passes: 409,
+			params: `"keyId":"AAAA","newKeyId":"BBBB","commit":"AAAA","history":"AAAA","recipients":[]`,
+		},
 		{name: "mute_everyone", params: room, right: moderating},
 		{name: "allow_inviting", params: room + `,"allowed":false`, right: moderating},
 		{name: "invite", params: room, right: inviting},

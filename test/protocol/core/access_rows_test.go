@@ -69,6 +69,11 @@ func accessRows() []accessRow {
 		{name: "update", params: `{"muted":true}`, want: all(409)},
 		{name: "history", want: all(409)},
 		{name: "set_quality", params: `{"quality":64}`, want: all(409)},
+		{
+			name:   "change_key",
+			params: `{"keyId":"AAAA","newKeyId":"BBBB","commit":"AAAA","history":"AAAA","recipients":[]}`,
+			want:   all(409),
+		},
 		{name: "rotate_keys", params: `{"epoch":1,"commit":"AAAA"}`, want: all(409)},
 		{name: "play_sound", params: `{"sound":"SOUND"}`, want: all(409)},
 		{name: "captions", params: `{"enabled":true}`, want: all(409)},

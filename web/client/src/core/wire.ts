@@ -503,7 +503,11 @@ export interface ErrorData {
   /** The state of an account that cannot sign in. */
   readonly state?: string;
   /** Set if end-to-end encryption is the cause. */
-  readonly encryption?: "key_required" | "wrong_key" | "not_encrypted" | "plaintext_refused";
+  readonly encryption?: "key_required" | "wrong_key" | "not_encrypted" | "plaintext_refused" | "forbidden";
+  /** The request was made under a room key that has been replaced. */
+  readonly keyChanged?: true;
+  /** The change that replaced the key of a `join`, unless another has followed. */
+  readonly keyChange?: KeyChange;
 }
 
 /** The error in a failed response. */
@@ -588,6 +592,8 @@ export interface Home {
   readonly translates?: true;
   /** Whether messages with a URL get a `link` preview a few seconds later. */
   readonly previews?: true;
+  /** Whether the operator has turned off end-to-end encrypted rooms. */
+  readonly noEncryptedRooms?: true;
   /** The single sign-on provider, if any. */
   readonly provider?: Provider;
   /** The signed-in account. Absent for guests. */
@@ -667,6 +673,18 @@ export interface JoinResult {
   /** The SDP answer, if the request had an offer. */
   readonly answer?: string;
   readonly slots: readonly Slot[];
+}
+
+/** The last `change_key` of an encrypted room. */
+export interface KeyChange {
+  /** The author's user ID. */
+  readonly by: string;
+  /** The author's key package under the replaced key. */
+  readonly keyPackage: string;
+  /** The new key, encrypted for each recipient. */
+  readonly commit: string;
+  /** The replaced keys, encrypted with the new one. */
+  readonly history: string;
 }
 
 /** A persistent room, which exists even when empty. */
@@ -1460,6 +1478,8 @@ export interface RoomInfo {
   readonly encrypted?: true;
   /** The current key epoch of an encrypted room. */
   readonly keys?: RoomKeys;
+  /** Present once a host has changed the key of an encrypted room. */
+  readonly keyChange?: KeyChange;
 }
 
 /** The last `rotate_keys` of an encrypted room. */
@@ -1564,6 +1584,8 @@ export interface RoomSnapshot {
   readonly encrypted?: true;
   /** The current key epoch of an encrypted room. */
   readonly keys?: RoomKeys;
+  /** Present once a host has changed the key of an encrypted room. */
+  readonly keyChange?: KeyChange;
 }
 
 /** An entry in the room list. */
@@ -1576,6 +1598,8 @@ export interface RoomSummary {
   readonly recorded?: true;
   /** Whether speech in the room is transcribed, for live captions or for a recording. */
   readonly transcribing?: true;
+  /** Whether the room is end-to-end encrypted, so that joining needs its key. */
+  readonly encrypted?: true;
   /** Present while the room is being broadcast. */
   readonly broadcast?: BroadcastStatus;
   /** The settings of a persistent room. Absent for an ephemeral room. */
@@ -2208,6 +2232,28 @@ export interface Methods {
        * The audio bitrate cap per participant in kbit/s, 16 to 256; 0 selects the default of 128.
        */
       readonly quality: number;
+    };
+    readonly result: object;
+  };
+  /**
+   * Replaces the key of the caller's end-to-end encrypted room, and so its link. Participants who
+   * are not recipients are removed. It is for hosts, and tokens with `admin`. Of concurrent calls,
+   * all but the first are 409.
+   */
+  readonly change_key: {
+    readonly params: {
+      /** Derived from the room's current key, as in `join`. */
+      readonly keyId: string;
+      /** Derived from the new key. */
+      readonly newKeyId: string;
+      /** The new key, encrypted for the caller and each recipient. */
+      readonly commit: string;
+      /** The replaced keys, encrypted with the new one. */
+      readonly history: string;
+      /** The IDs of the participants who stay, besides the caller. */
+      readonly recipients: readonly string[];
+      /** The ID of a participant to remove, as `moderate` does. */
+      readonly participant?: string | null;
     };
     readonly result: object;
   };

@@ -133,6 +133,7 @@ export const admin = {
       "room.deleted": "Room deleted",
       "room.role_changed": "Room role changed",
       "room.moderated": "Participant moderated",
+      "room.link_changed": "Link changed",
       "room.muted_everyone": "Everyone muted",
       "room.locked": "Room locked",
       "room.unlocked": "Room unlocked",

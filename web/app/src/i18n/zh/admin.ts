@@ -126,6 +126,7 @@ export const admin: typeof en.admin = {
       "room.deleted": "删除房间",
       "room.role_changed": "更改房间角色",
       "room.moderated": "管理参与者",
+      "room.link_changed": "更换链接",
       "room.muted_everyone": "全体静音",
       "room.locked": "锁定房间",
       "room.unlocked": "解锁房间",

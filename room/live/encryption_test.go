@@ -1,0 +1,49 @@
+package live
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"hubbub/room"
+	"hubbub/room/replica"
+	"hubbub/test/wait"
+)
+
+func joinWithKey(t *testing.T, rooms *Rooms, user, keyID string) (c *testClient, id string, err error) {
+	t.Helper()
+	c = newTestClient(user)
+	who := room.JoinRequest{User: user, Role: room.Host, RoleFixed: true, KeyID: keyID, KeyPackage: user}
+	_, err = rooms.Join(t.Context(), c.Seat, "tea", JoinRequest{Who: who, Reply: func(j Joined) { id = j.Participant.ID }})
+	return c, id, err
+}
+
+func TestKeyChangeNeedsCurrentNodesAndSurvivesFailover(t *testing.T) {
+	inCluster(t, func(t *testing.T, c testCluster) {
+		nodes := c.start(t, "a", "b", "c")
+		owner, follower := nodes[0], nodes[1]
+		ana, _, err := joinWithKey(t, owner, "ana", "A")
+		require.NoError(t, err)
+		wait.Until(t, "the owner is known",
+			func() bool { claim, _ := follower.nodes.Directory.Known("tea"); return claim.Owner == owner.self })
+		ben, benID, err := joinWithKey(t, follower, "ben", "A")
+		require.NoError(t, err)
+		setGeneration := func(generation int) {
+			tea := owner.find("tea")
+			tea.do(func() { tea.owner.(*localOwner).followers[follower.self].generation = generation })
+		}
+		change := room.KeyChangeRequest{KeyID: "A", NewKeyID: "B", Commit: "commit", Recipients: []string{benID}}
+
+		setGeneration(replica.ChangeKey.Generation() - 1)
+		require.ErrorIs(t, ana.ChangeKey(t.Context(), change), errOlderNode)
+		setGeneration(replica.Generation)
+		require.NoError(t, ana.ChangeKey(t.Context(), change))
+
+		_ = owner.nodes.Close(t.Context())
+		require.NoError(t, ben.Update(t.Context(), room.Change{KeyPackage: new("next")}, func(room.Participant) {}))
+		_, _, err = joinWithKey(t, follower, "eve", "A")
+		changed, _ := errors.AsType[room.KeyChangedError](err)
+		require.Equal(t, "commit", changed.Next.Commit)
+	})
+}
