@@ -30,17 +30,25 @@ func (n *Nodes) Broadcast(ctx context.Context, kind, subject string, event any) 
 	if p, is := event.(rpc.Perishable); is {
 		later = p.ForRetry()
 	}
+	//nolint:contextcheck // retries outlive the request
+	retry := func(to node.Process) {
+		body, err := json.Marshal(later)
+		if err != nil || !n.missed.add(n, to, missedEvent{kind, subject, string(body)}) {
+			n.log.Debug("dropping event for node: cannot queue it for retry", "node", to.Name, "kind", kind, "err", err)
+		}
+	}
+	others := n.Others()
+	// A node that is believed dead may only be stalled or cut off, unless another process has its name.
+	for _, absent := range n.departed.since(missedTTL) {
+		if !slices.ContainsFunc(others, func(other node.Member) bool { return other.Name == absent.Name }) {
+			retry(absent)
+		}
+	}
 	var wg sync.WaitGroup
-	for _, other := range n.Others() {
+	for _, other := range others {
 		wg.Go(func() {
-			if _, err := rpc.Call[struct{}](ctx, n, other.Process, kind, event); rpc.IsDelivered(err) {
-				return
-			}
-			body, err := json.Marshal(later)
-			//nolint:contextcheck // they outlive the request
-			if err != nil || !n.missed.add(n, other.Process, missedEvent{kind, subject, string(body)}) {
-				n.log.Debug("dropping event for node: cannot queue it for retry", "node", other.Name, "kind", kind,
-					"err", err)
+			if _, err := rpc.Call[struct{}](ctx, n, other.Process, kind, event); !rpc.IsDelivered(err) {
+				retry(other.Process)
 			}
 		})
 	}

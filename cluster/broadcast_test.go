@@ -70,3 +70,24 @@ func TestBroadcastRetriesMissedEvents(t *testing.T) {
 		require.ElementsMatch(t, []string{"twice", "signed out, late", "not in time", "at once"}, received)
 	})
 }
+
+func TestBroadcastReachesANodeThatWasBelievedDead(t *testing.T) {
+	simnet.Test(t, func(t *testing.T, network *simnet.Network) {
+		sender := gossip.Listen(t, network, "sender")
+		absent := gossip.Listen(t, network, "absent", sender)
+		var received atomic.Bool
+		rpc.Handle(absent, "news", func(context.Context, node.Process, string) (struct{}, error) {
+			received.Store(true)
+			return struct{}{}, nil
+		})
+		require.NoError(t, sender.Start(gossip.NoRooms{}))
+		require.NoError(t, absent.Start(gossip.NoRooms{}))
+		gossip.Meet(t, sender, absent)
+
+		network.Split(map[string]int{"absent": 1})
+		wait.Until(t, "the node is believed dead", func() bool { return len(sender.Others()) == 0 })
+		sender.Broadcast(t.Context(), "news", "ada", "banned")
+		network.Split(nil)
+		wait.Until(t, "the event", received.Load)
+	})
+}

@@ -234,3 +234,15 @@ func (d *departureLog) within(p node.Process, limit time.Duration) bool {
 	at, gone := d.when[p]
 	return gone && time.Since(at) <= limit
 }
+
+// since returns the processes that departed within limit.
+func (d *departureLog) since(limit time.Duration) (recent []node.Process) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for p, at := range d.when {
+		if time.Since(at) <= limit {
+			recent = append(recent, p)
+		}
+	}
+	return recent
+}

@@ -55,7 +55,7 @@ func (s *Store) commit(ctx context.Context, f func(transaction) error) error {
 	if !s.cfg.Nodes.IsStandalone() {
 		ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 		defer cancel()
-		rpc.CallAll[struct{}](ctx, s.cfg.Nodes, kindChanged, struct{}{})
+		s.cfg.Nodes.Broadcast(ctx, kindChanged, "", struct{}{})
 	}
 	return err
 }

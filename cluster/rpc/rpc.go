@@ -29,8 +29,9 @@ type Peers interface {
 	// if the handler failed. After any other error, it is not known whether the handler ran.
 	Request(ctx context.Context, to node.Process, kind string, body []byte) ([]byte, error)
 	// Broadcast sends an event to all other nodes and waits until they have responded or ctx ends. Failed deliveries
-	// are retried in the background, so events may be duplicated and reordered; see [Perishable]. Queued events count
-	// against the quota of subject, a user or room. An empty subject, for events about many, has no quota of its own.
+	// are retried in the background, and so is delivery to a node that returns after it was believed dead. Events may
+	// therefore be duplicated and reordered; see [Perishable]. Queued events count against the quota of subject, a user
+	// or room. An empty subject, for events about many, has no quota of its own.
 	Broadcast(ctx context.Context, kind, subject string, event any)
 }
 

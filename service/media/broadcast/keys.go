@@ -144,7 +144,7 @@ func (ks *keyStore) publish(ctx context.Context) error {
 	defer cancel()
 	err := ks.reload(ctx)
 	if !ks.cfg.Nodes.IsStandalone() {
-		rpc.CallAll[struct{}](ctx, ks.cfg.Nodes, kindKeysChanged, struct{}{})
+		ks.cfg.Nodes.Broadcast(ctx, kindKeysChanged, "", struct{}{})
 	}
 	return err
 }

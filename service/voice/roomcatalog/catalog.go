@@ -11,7 +11,6 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/cluster/node"
-	"hubbub/cluster/rpc"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
 	"hubbub/room"
@@ -205,7 +204,7 @@ func (r *Rooms) broadcastChanged(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
-	rpc.CallAll[struct{}](ctx, r.cfg.Nodes, kindChanged, changedRequest{})
+	r.cfg.Nodes.Broadcast(ctx, kindChanged, "", changedRequest{})
 }
 
 // refreshLoop reloads changes on notification, and periodically in case one was lost.
