@@ -40,7 +40,8 @@ type settingsResult struct {
 	StreamKeys []streamKeyObject `json:"streamKeys"`
 	// The token of the public listen link; absent while it is off.
 	ListenToken string `json:"listenToken,omitempty"`
-	// The link does not work, because its creator could not create it now. Switching it on replaces it.
+	// The link does not work, because its creator could not create it now or has changed their password. Switching it
+	// on replaces it.
 	ListenSuspended bool `json:"listenSuspended,omitempty"`
 	// Who listens from outside with their own token, oldest first; up to 1,000. Absent if nobody does.
 	Listeners []listenerObject `json:"listeners,omitempty"`
@@ -197,7 +198,7 @@ func (in setListenLinkParams) Escalation(caller.Caller) policy.Action {
 }
 
 // setListenLink switches the room's public listen link on or off, and notifies all participants. The link works while
-// its creator could create it.
+// its creator could create it, and until they change their password.
 func (s *Service) setListenLink(
 	ctx context.Context, c caller.Caller, in setListenLinkParams,
 ) (caller.Continuation, error) {
@@ -230,6 +231,6 @@ func (s *Service) addLink(ctx context.Context, c caller.Caller, name string) err
 	}
 	return s.addKey(ctx, c, name, room.BroadcastKey{
 		ID: room.ListenLinkID, Secret: listenLinkPrefix + identity.NewID(), CreatedAt: time.Now(),
-		Issuer: c.AsIssuer(name),
+		Issuer: c.ActingFor(name),
 	})
 }

@@ -20,7 +20,8 @@ type dialInResult struct {
 	Numbers []string `json:"numbers"`
 	// Ten digits; absent while dial-in is off or suspended.
 	PIN string `json:"pin,omitempty"`
-	// The PIN does not work, because its creator could not create it now. Switching dial-in on replaces it.
+	// The PIN does not work, because its creator could not create it now or has changed their password. Switching
+	// dial-in on replaces it.
 	Suspended bool `json:"suspended,omitempty"`
 	// The caller may use `set_dial_in`.
 	Host bool `json:"host"`
@@ -124,7 +125,7 @@ func (s *Service) setDialIn(ctx context.Context, c caller.Caller, in setDialInPa
 		if !in.Enabled {
 			err = s.pins.disable(ctx, in.Room, c.QuotaKey.Network)
 		} else if err = s.checkOpen(ctx, in.Room); err == nil {
-			err = s.pins.enable(ctx, in.Room, c.AsIssuer(in.Room), c.QuotaKey.Network)
+			err = s.pins.enable(ctx, in.Room, c.ActingFor(in.Room), c.QuotaKey.Network)
 		}
 		if err != nil {
 			return nil, err
@@ -145,7 +146,7 @@ func (s *Service) replacePIN(ctx context.Context, c caller.Caller, in replacePIN
 		return nil, err
 	}
 	return func() (any, error) {
-		if err := s.pins.replace(ctx, in.Room, c.AsIssuer(in.Room), c.QuotaKey.Network); err != nil {
+		if err := s.pins.replace(ctx, in.Room, c.ActingFor(in.Room), c.QuotaKey.Network); err != nil {
 			return nil, err
 		}
 		return s.dialInOf(ctx, c, in.Room)

@@ -290,7 +290,7 @@ func (s step) changePassword() {
 		s.rt.Skip("no password")
 	}
 	for _, k := range s.credentials {
-		k.revoked = k.revoked || k.issuer == s.by && (k.kind == "create_stream_key" || k.kind == "invite")
+		k.revoked = k.revoked || k.issuer == s.by
 	}
 }
 

@@ -110,7 +110,7 @@ func TestKeysAndLinksHaveTheRightsOfTheirIssuer(t *testing.T) {
 	}
 }
 
-func TestNewPasswordRevokesStreamKeys(t *testing.T) {
+func TestNewPasswordRevokesStreamKeysAndTheListenLink(t *testing.T) {
 	t.Parallel()
 	c := newClub(t, inprocess.Start(t, scenario.TokensAndGuests))
 	host := c.cohost(t)
@@ -118,7 +118,8 @@ func TestNewPasswordRevokesStreamKeys(t *testing.T) {
 	wait.Until(t, "the next millisecond", func() bool { return time.Now().UnixMilli() > key.Key.CreatedAt })
 	host.MustCall("change_account", object{"password": "another horse", "current": password}, nil)
 	assert.Equal(t, http.StatusUnauthorized, streamStatus(t, c.Endpoint, key.Token))
-	assert.Equal(t, http.StatusOK, get(t, c.Endpoint, tea, link).status)
+	assert.Equal(t, http.StatusUnauthorized, get(t, c.Endpoint, tea, link).status)
+	assert.Equal(t, http.StatusOK, get(t, c.Endpoint, tea, setLink(host, true)).status)
 	assert.Equal(t, http.StatusUnsupportedMediaType, streamStatus(t, c.Endpoint, streamKey(host).Token))
 }
 
@@ -130,7 +131,7 @@ func TestDisablingAnAccountEndsItsKeysAndLinks(t *testing.T) {
 	wait.Until(t, "the next millisecond", func() bool { return time.Now().UnixMilli() > key.Key.CreatedAt })
 	c.owner.MustCall("change_person", object{"user": host.User(), "state": "disabled"}, nil)
 	assert.Equal(t, http.StatusUnauthorized, streamStatus(t, c.Endpoint, key.Token))
-	assert.Equal(t, http.StatusForbidden, get(t, c.Endpoint, tea, link).status)
+	assert.Equal(t, http.StatusUnauthorized, get(t, c.Endpoint, tea, link).status)
 }
 
 func TestAnotherHostReplacesASuspendedLink(t *testing.T) {

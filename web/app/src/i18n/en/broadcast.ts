@@ -31,7 +31,8 @@ export const broadcast = {
   },
   suspended: "Suspended",
   keySuspended: "Its creator can’t broadcast here right now, or has changed their password. Create a new key instead.",
-  linkSuspended: "This link is suspended because its creator can’t broadcast here right now.",
+  linkSuspended:
+    "This link is suspended because its creator can’t broadcast here right now, or has changed their password.",
   replaceLink: "Replace link",
   listeners: {
     title: "Listening with their own token",

@@ -1,6 +1,7 @@
 export const phone = {
   title: "Join by phone",
-  suspended: "The PIN is suspended because its creator can’t manage this room right now. Turn this on for a new one.",
+  suspended:
+    "The PIN is suspended because its creator can’t manage this room right now, or has changed their password. Turn this on for a new one.",
   hint: "Anyone with the PIN can call in. Turning this off revokes the PIN.",
   dial: "Dial-in",
   pin: "PIN",

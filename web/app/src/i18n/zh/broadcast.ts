@@ -32,7 +32,7 @@ export const broadcast: typeof en.broadcast = {
   },
   suspended: "已暂停",
   keySuspended: "其创建者目前无权在此直播，或已更改密码。请创建新的密钥。",
-  linkSuspended: "此链接的创建者目前无权在此直播，链接已暂停。",
+  linkSuspended: "此链接的创建者目前无权在此直播，或已更改密码，链接已暂停。",
   replaceLink: "更换链接",
   listeners: {
     title: "使用自己令牌的收听者",

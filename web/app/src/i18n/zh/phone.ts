@@ -2,7 +2,7 @@ import type * as en from "../en/phone";
 
 export const phone: typeof en.phone = {
   title: "通过电话加入",
-  suspended: "PIN 码的创建者目前无权管理此房间，PIN 码已暂停。开启后将生成新的 PIN 码。",
+  suspended: "PIN 码的创建者目前无权管理此房间，或已更改密码，PIN 码已暂停。开启后将生成新的 PIN 码。",
   hint: "任何知道 PIN 码的人都可以拨入。关闭后 PIN 码即失效。",
   dial: "拨入号码",
   pin: "PIN 码",
