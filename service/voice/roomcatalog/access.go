@@ -22,7 +22,8 @@ func accessTo(name string, e *entry, v Viewer) policy.Admission {
 		return policy.Admit(door)
 	}
 	door.Banned = e.bans(v.Identity, v.Network)
-	door.Invited = e.isInvited(v.User.ID) || v.Grants.Names(name, e.CreatedAt) || e.isModeratedBy(v.Identity)
+	door.Invited = v.Grants.Admin || v.Grants.Names(name, e.CreatedAt) ||
+		(e.isInvited(v.User.ID) || e.isModeratedBy(v.Identity)) && e.bannedSponsors(v.User.ID) == nil
 	switch e.Enter {
 	case EnterMembers:
 		door.Level = policy.MembersOnly
@@ -68,6 +69,9 @@ func (r *Rooms) Admit(name string, who identity.Identity, network netip.Prefix) 
 	case policy.NeedsAccount:
 		return wire.Forbidden("this room requires an account or an invitation")
 	case policy.NeedsInvitation:
+		if c.byName[name].bannedSponsors(who.User.ID) != nil {
+			return wire.Forbidden("whoever let you into this room is banned from it: ask a host for a new invitation")
+		}
 		return wire.Forbidden("this room requires an invitation")
 	case policy.Admitted:
 	}

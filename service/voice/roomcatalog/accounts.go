@@ -3,6 +3,7 @@ package roomcatalog
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"hubbub/api/identity"
@@ -17,7 +18,8 @@ import (
 func (r *Rooms) Invite(ctx context.Context, who identity.User, names []string, by string) error {
 	var open []*entry
 	for _, name := range names {
-		if e := r.current.Load().byName[name]; e != nil && !e.isInvited(who.ID) && e.role(who.ID) != roleBanned {
+		if e := r.current.Load().byName[name]; e != nil && e.role(who.ID) != roleBanned &&
+			(!e.isInvited(who.ID) || e.bannedSponsors(who.ID) != nil) {
 			open = append(open, e)
 		}
 	}
@@ -29,8 +31,10 @@ func (r *Rooms) Invite(ctx context.Context, who identity.User, names []string, b
 		for _, e := range open {
 			visit := e.people[who.ID] // a role from an earlier visit stays, and so does a demotion
 			role := cmp.Or(room.Role(visit.Role), room.Speaker)
-			if role == room.Host {
+			if role == room.Host && e.bannedSponsors(who.ID) == nil {
 				continue
+			} else if role == room.Host { // only a server moderator restores that
+				role = room.Speaker
 			}
 			if visit.Role == "" && e.Speak == SpeakHosts {
 				role = room.Listener
@@ -50,18 +54,23 @@ func (r *Rooms) Invite(ctx context.Context, who identity.User, names []string, b
 	})
 }
 
-// EraseUser revokes all of a user's roles and bans before their account is deleted. The host roles that are suspended
-// because of them become speakers', or else deleting the account would restore those.
+// EraseUser revokes all of a user's roles and bans before their account is deleted. The roles that are suspended because
+// of them lose what is suspended, or else deleting the account would restore that.
 func (r *Rooms) EraseUser(ctx context.Context, user string) error {
 	return r.write(ctx, func(q storage.Querier) error {
 		for _, e := range r.current.Load().byName {
 			for _, d := range e.people {
-				if d.By != user || d.User == user || !r.isSuspended(e, d.User) {
+				rest := roomdb.RoleOverride{}
+				switch {
+				case slices.Contains(e.bannedSponsors(d.User), user):
+				case d.By == user && d.User != user && r.isSuspended(e, d.User):
+					rest.Role = roleSpeaker
+				default:
 					continue
 				}
-				speaker := roomdb.RoleOverride{Role: roleSpeaker, At: r.nextDecisionTime(e.Key, d.User)}
+				rest.At = r.nextDecisionTime(e.Key, d.User)
 				target := person.Person{ID: d.User, Guest: d.Guest}
-				if err := roomdb.Decide(ctx, q, e.Key, target, speaker, target); err != nil {
+				if err := roomdb.Decide(ctx, q, e.Key, target, rest, target); err != nil {
 					return err
 				}
 			}

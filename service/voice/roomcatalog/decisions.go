@@ -185,8 +185,12 @@ func (r *Rooms) enqueue(a auditEntry) {
 	if a.override != nil {
 		a.override.At = a.record.At
 	}
+	before := next.byKey[a.room]
 	next.apply(a)
 	r.current.Store(&next.catalog)
+	if after := next.byKey[a.room]; a.override != nil && a.override.Role == roleBanned {
+		r.cfg.Tasks.Go(func() { r.expelRevoked(before, after) }) // the room's lock may be held
+	}
 	r.cfg.Changed()
 	if len(r.unsaved) >= maxUnsaved {
 		if !r.full {

@@ -53,6 +53,22 @@ func (e *entry) isInvited(user string) bool {
 	return d.Role != "" && !d.VisitOnly || e.roleByGroups(user) != ""
 }
 
+// bannedSponsors returns who gave a user their role, who gave that user theirs, and so on, if this leads to somebody who
+// is banned from the room. The role then gives no access. A host depends only on a server moderator's ban, or else one
+// host could not ban another without locking themselves out.
+func (e *entry) bannedSponsors(user string) (sponsors []string) {
+	for d := e.people[user]; d.Role != "" && d.Role != roleBanned && len(sponsors) < maxIssuers; d = e.people[d.By] {
+		if d.By == "" || d.By == d.User || e.roleByGroups(d.User) != "" {
+			break
+		}
+		sponsors = append(sponsors, d.By)
+		if ban := e.people[d.By]; ban.Role == roleBanned && (d.Role != roleHost || ban.Rank >= policy.Moderator) {
+			return sponsors
+		}
+	}
+	return nil
+}
+
 // keepsIssuer reports whether an assignment must leave a host role as it is. Otherwise hosts could detach their roles
 // from whoever gave them.
 func (e *entry) keepsIssuer(user, role string, by policy.Rank) bool {

@@ -29,7 +29,7 @@ type personObject struct {
 	By *identity.User `json:"by,omitempty"`
 	// Unix time in milliseconds.
 	Time int64 `json:"time"`
-	// The host role is suspended, because whoever gave it is restricted.
+	// Whoever gave the role is restricted, so that it gives no host's rights, or no access to a private room.
 	Suspended bool `json:"suspended,omitempty"`
 }
 
@@ -66,7 +66,7 @@ func (r *Rooms) roomPeople(ctx context.Context, _ caller.Caller, in roomPeoplePa
 				Role:      m.Role,
 				By:        userOf(m.By),
 				Time:      m.At.UnixMilli(),
-				Suspended: r.isSuspended(e, m.ID),
+				Suspended: r.isSuspended(e, m.ID) || e.Enter == EnterInvited && e.bannedSponsors(m.ID) != nil,
 			}
 		}
 		return roomPeopleResult{people, r.groupsOf(e), r.serverMutesOnWire(e)}, nil

@@ -33,7 +33,7 @@ type member struct {
 
 	role      role    // their own in the room, or ""
 	invited   bool    // by a role from set_room_role
-	appointer *member // who gave them the host role
+	appointer *member // who gave them their role
 	inGroup   bool
 	blocks    map[*member]bool
 	inside    bool // as of the latest check
@@ -53,10 +53,16 @@ func (d *model) isAdmitted(m *member) bool {
 	switch {
 	case m.excludedBy != 0, m.role == banned:
 		return false
-	case m.rank >= moderatorRank, m.invited, m.role == host, m.inGroup && d.groupRole != "":
+	case m.rank >= moderatorRank, m.inGroup && d.groupRole != "", (m.invited || m.role == host) && !m.owesToBanned():
 		return true
 	}
 	return d.enter == "link" || d.enter == "members" && !m.isGuest()
+}
+
+// owesToBanned reports whether a user has their role from somebody who is banned from the room.
+func (m *member) owesToBanned() bool {
+	by := m.appointer
+	return by != nil && by.role == banned && (m.role != host || by.demotedBy >= moderatorRank)
 }
 
 // roleOf returns the role that a user would join with, if they are admitted.

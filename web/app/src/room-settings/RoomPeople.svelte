@@ -117,16 +117,28 @@
 {#if people}
   <ul>
     {#each members as person (person.user.id)}
-      {@const { user, role, by } = person}
+      {@const { user, role, by, suspended } = person}
       <Row
         title={user.name}
-        line={by && by.id !== user.id ? t.by(by.name) : ""}
+        line={suspended ? t.suspended(by?.name ?? "") : by && by.id !== user.id ? t.by(by.name) : ""}
         data-testid="room-person"
         data-name={user.name}
         data-role={role}
       >
         {#snippet mark()}<Avatar person={user} size="36px" />{/snippet}
         {#snippet tools()}
+          {#if suspended && (role !== "host" || home.isModerator)}
+            <button
+              type="button"
+              class="button"
+              data-testid="restore-role"
+              aria-label={t.restoreName(user.name)}
+              disabled={attempt.busy}
+              onclick={() => set(user.id, role)}
+            >
+              {t.restore}
+            </button>
+          {/if}
           <select
             class="input"
             aria-label={t.roleOf(user.name)}
