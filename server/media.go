@@ -50,7 +50,7 @@ func newMedia(
 	b *base, users userArea, speech speechArea, rooms roomArea, endpoint *signaling.Server, chat chatArea,
 ) mediaArea {
 	return mediaArea{
-		recordings: newRecordings(b, speech, rooms, chat),
+		recordings: newRecordings(b, users, speech, rooms, chat),
 		broadcasts: newBroadcasts(b, users, rooms, endpoint),
 		takesCalls: b.cfg.Phone.Agent != nil,
 		gateways:   addPhone(b, users, rooms, endpoint),
@@ -62,7 +62,7 @@ func (media mediaArea) userData(users userArea) []userdata.Provider {
 	return []userdata.Provider{media.broadcasts.UserData(), phone.UserData(users.records)}
 }
 
-func newRecordings(b *base, speech speechArea, rooms roomArea, chat chatArea) *recording.Control {
+func newRecordings(b *base, users userArea, speech speechArea, rooms roomArea, chat chatArea) *recording.Control {
 	// Transcripts that are already queued are written even if recording has been switched off since.
 	var wakeTranscriber func()
 	var checkTranscript func(user string) error
@@ -87,6 +87,7 @@ func newRecordings(b *base, speech speechArea, rooms roomArea, chat chatArea) *r
 			Blobs:           chat.files.Blobs,
 			Rooms:           rooms.live,
 			Catalog:         rooms.catalog,
+			RestrictionsOf:  users.access.RestrictionsOf,
 			Post:            chat.conversations.PostRecording,
 			Lost:            b.metrics.unrecorded,
 			WakeTranscriber: wakeTranscriber,
@@ -120,6 +121,7 @@ func newBroadcasts(b *base, users userArea, rooms roomArea, endpoint *signaling.
 		Tasks:        b.tasks,
 		Log:          b.log,
 	})
+	users.directory.Include(broadcasts.Describe)
 	b.back.hasListenLink.set(broadcasts.HasListenLink)
 	b.metrics.count("broadcast_streams", "Streams that arrive by WHIP.",
 		func() int { return broadcasts.Usage().Streams })
@@ -165,6 +167,7 @@ func addPhone(
 	} else {
 		phones := phone.New(b.ctx, cfg)
 		calls, registered, gateways = phones.Calls, phones.Registered, phones.In
+		users.directory.Include(phones.Describe)
 		b.add(phones.Module())
 	}
 	b.metrics.count("phone_calls", "Phone calls in progress.", calls)

@@ -1,6 +1,8 @@
 package server
 
 import (
+	"context"
+
 	"hubbub/room/live"
 	"hubbub/service/admin/reports"
 	"hubbub/service/chat/conversation"
@@ -20,8 +22,11 @@ func newReports(
 		Rooms:         rooms.catalog,
 		Names:         users.directory.Names,
 		Ranks:         users.ranks,
-		Tasks:         b.tasks,
-		Log:           b.log,
+		IssuerOf: func(ctx context.Context, user string) string {
+			return users.directory.Connected(ctx, user)[user].Issuer
+		},
+		Tasks: b.tasks,
+		Log:   b.log,
 	}
 	if hooks.Hooks != nil {
 		cfg.OnReport = hooks.ReportCreated

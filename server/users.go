@@ -42,7 +42,7 @@ func newUsers(b *base) userArea {
 	})
 	b.audit.NameGroupsWith(area.groups.Name)
 	if b.hasDatabase() {
-		b.add(area.privacy.Module(), area.groups.Module())
+		b.add(users.Module(), area.privacy.Module(), area.groups.Module())
 	}
 	return area
 }

@@ -192,12 +192,24 @@ func (c *Checker) place(q *question, who caller.Viewer, seat caller.Seat, name s
 	}
 }
 
-// IsRestricted reports whether a user is timed out, banned from the server or disabled.
-func (c *Checker) IsRestricted(user string) bool {
-	account, _ := c.facts.Account(user)
-	return account.Rank != 0 && !account.Active || c.facts.IsBanned(user) ||
-		c.facts.Timeout(caller.Viewer{Identity: identity.Identity{User: identity.User{ID: user}}}).Until != 0
+// RestrictionsOf returns the restrictions of a user who is known only by ID, on the server and in a room, which may be
+// "". It is for what they have set going, and lasts without their session.
+func (c *Checker) RestrictionsOf(user, name string) (restrictions policy.Restriction) {
+	who := caller.Viewer{Identity: identity.Identity{User: identity.User{ID: user}}}
+	if account, _ := c.facts.Account(user); account.Rank != 0 && !account.Active || c.facts.IsBanned(user) {
+		restrictions |= policy.ServerBan
+	}
+	if c.facts.Timeout(who).Until != 0 {
+		restrictions |= policy.Timeout
+	}
+	if name != "" {
+		restrictions |= c.facts.Room(name, who).Restrictions
+	}
+	return restrictions
 }
+
+// IsRestricted reports whether a user is timed out, banned from the server or disabled.
+func (c *Checker) IsRestricted(user string) bool { return c.RestrictionsOf(user, "") != 0 }
 
 // HasAccount reports whether a user has an account, active or not.
 func (c *Checker) HasAccount(user string) bool {

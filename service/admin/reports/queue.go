@@ -20,6 +20,8 @@ const (
 
 	stateOpen     = "open"
 	stateResolved = "resolved"
+
+	outcomeDismissed = "dismissed"
 )
 
 // reportObject is a UserReport of the protocol: a report of a message or a user.

@@ -10,6 +10,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/service/admin/reports/reportdb"
 )
@@ -77,6 +78,12 @@ func (s *Service) report(ctx context.Context, c caller.Caller, in reportParams) 
 		case in.User != "" && in.User != r.Target.ID:
 			return nil, wire.Invalid("user is not the message's author")
 		}
+		// Whoever created a stream's key answers for it, and must not review the report.
+		if issuer := s.cfg.IssuerOf(ctx, r.Target.ID); issuer != "" {
+			if names, err := s.cfg.Names(ctx, c, issuer); err == nil {
+				r.Target = reportdb.User{ID: issuer, Name: names[issuer]}
+			}
+		}
 		r.At, r.Reporter, r.Reason = c.Received.UnixMilli(), reportdb.User(c.User), strings.TrimSpace(in.Reason)
 		r.Queue = s.queueOf(r.Room)
 		network := ""
@@ -84,6 +91,10 @@ func (s *Service) report(ctx context.Context, c caller.Caller, in reportParams) 
 			network = c.QuotaKey.Network.String()
 		}
 		id, added, err := s.store.Add(ctx, r, network)
+		if err == nil && !added && s.wasDismissedByHost(ctx, id) {
+			r.Queue = 0 // an appeal to the server moderators
+			id, added, err = s.store.Add(ctx, r, network)
+		}
 		if errors.Is(err, reportdb.ErrQuota) {
 			return nil, wire.Conflict("too many open reports (at most %d per user): wait until moderators resolve some",
 				reportdb.MaxOpenPerUser)
@@ -97,6 +108,12 @@ func (s *Service) report(ctx context.Context, c caller.Caller, in reportParams) 
 		}
 		return result, err
 	}, nil
+}
+
+func (s *Service) wasDismissedByHost(ctx context.Context, id int64) bool {
+	r, err := s.store.Get(ctx, id)
+	return err == nil && r.Queue != 0 && r.Outcome == outcomeDismissed &&
+		s.cfg.Ranks(ctx, r.Resolver.ID)[r.Resolver.ID] < policy.Moderator
 }
 
 func (s *Service) admit(c caller.Caller) error {

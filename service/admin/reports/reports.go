@@ -58,6 +58,8 @@ type Config struct {
 	Rooms         Rooms
 	// Names returns the users' names by ID, or a not-found error for an unknown user. It may block until ctx ends.
 	Names func(ctx context.Context, c caller.Caller, users ...string) (map[string]string, error)
+	// IssuerOf returns who created the key of a running stream, or "" for another user. It may wait like Ranks.
+	IssuerOf func(ctx context.Context, user string) string
 	// Ranks returns users' ranks on the server. It may wait briefly for other nodes.
 	Ranks func(ctx context.Context, users ...string) map[string]policy.Rank
 	// OnReport is called with each new report's ID and room. It must not block.

@@ -16,6 +16,7 @@ import (
 	"hubbub/internal/task"
 	"hubbub/room"
 	"hubbub/room/live"
+	"hubbub/service/user/directory"
 )
 
 const (
@@ -84,6 +85,18 @@ func (s *Service) announce(ctx context.Context, p *stream) {
 		}
 	}
 	_ = p.seat.AnnounceStream(ctx, p.grant.issuer.User) // tried again after announceInterval
+}
+
+// Describe returns a user who streams to this node. It does not block.
+func (s *Service) Describe(user string) (directory.Connection, bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, ss := range s.sessions {
+		if g := ss.grant; ss.stream != nil && g.who.User.ID == user {
+			return directory.Connection{Name: g.who.User.Name, Moderator: g.who.Grants.Admin, Issuer: g.issuer.User}, true
+		}
+	}
+	return directory.Connection{}, false
 }
 
 // unmuteRequest is sent between nodes as JSON.

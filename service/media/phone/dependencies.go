@@ -24,6 +24,8 @@ type Access interface {
 	Check(who caller.Viewer, seat caller.Seat, action policy.Action, on caller.Target) error
 	// CheckIssuer returns an error unless the issuer of a credential may do an action now.
 	CheckIssuer(issuer policy.Issuer, action policy.Action, on caller.Target) error
+	// RestrictionsOf returns a user's restrictions on the server and in a room, which may be "".
+	RestrictionsOf(user, room string) policy.Restriction
 	// Watch has f called whenever a rule may have changed. f must not block.
 	Watch(f func())
 }

@@ -11,11 +11,13 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/objects"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/media/phone/prompt"
+	"hubbub/service/user/directory"
 	"hubbub/service/voice/moves"
 	"hubbub/sfu"
 )
@@ -38,6 +40,7 @@ type participant struct {
 	who     identity.Identity
 	name    string              // of the room
 	ticket  *ticket             // nil in a room that a host has moved the caller to
+	inviter string              // the issuer of the call's ticket, also after a move
 	lines   []identity.Identity // of the caller's number, including who
 	seat    *live.Seat
 	peer    *sfu.Peer
@@ -70,7 +73,8 @@ func (ss *session) attend(t ticket) error {
 	name, muted, greeting, invited := t.Room, len(users) > muteAbove, prompt.Joined, &t
 	for {
 		p := &participant{
-			session: ss, name: name, ticket: invited, changed: make(chan struct{}, 1), moved: make(chan string, 1),
+			session: ss, name: name, ticket: invited, inviter: t.issuer.User,
+			changed: make(chan struct{}, 1), moved: make(chan string, 1),
 		}
 		next, err := p.visit(muted, greeting, t.isOutgoing())
 		if err != nil {
@@ -143,6 +147,8 @@ func (p *participant) recheck() error {
 	silenced, err := p.checkLines(p.lines, p.name)
 	if err == nil && p.ticket != nil {
 		err = p.cfg.checkTicket(*p.ticket)
+	} else if err == nil && p.inviter != "" && p.cfg.Access.RestrictionsOf(p.inviter, "")&policy.ServerBan != 0 {
+		err = wire.Forbidden("whoever invited this caller is banned from the server")
 	}
 	if err != nil && objects.ErrorOf(err).Code != http.StatusServiceUnavailable {
 		return err
@@ -348,4 +354,16 @@ func (s *Service) In(name string) (all []moves.Gateway) {
 		}})
 	}
 	return all
+}
+
+// Describe returns a caller of this node who is in a room. It does not block.
+func (s *Service) Describe(user string) (directory.Connection, bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for p := range s.attendees {
+		if p.who.User.ID == user {
+			return directory.Connection{Name: p.who.User.Name}, true
+		}
+	}
+	return directory.Connection{}, false
 }

@@ -22,6 +22,7 @@ import (
 
 	"hubbub/api/caller"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
 	"hubbub/internal/task"
@@ -58,6 +59,8 @@ type Config struct {
 	Blobs   blob.Store // provides temporary files
 	Rooms   Rooms
 	Catalog Catalog
+	// RestrictionsOf returns a user's restrictions on the server and in a room. It must not block.
+	RestrictionsOf func(user, room string) policy.Restriction
 	// Post posts a stored recording to its room's conversation. It must be idempotent. postdb.ErrNotFound and
 	// postdb.ErrNoFile discard the recording; other errors are retried.
 	Post func(context.Context, conversation.Recording) error
@@ -262,7 +265,7 @@ func (r *Recordings) save(ctx context.Context, w *writer) {
 	}
 	p, due := w.next(now, ended)
 	settings, persistent := r.Catalog.Find(w.room)
-	if settings.TextOnly && !ended {
+	if !ended && (settings.TextOnly || r.RestrictionsOf(w.By, w.room)&(policy.RoomBan|policy.ServerBan) != 0) {
 		r.Rooms.StopRecording(w.room, w.ID)
 	}
 	// The cached retention may be stale, so it only makes the database decide sooner.

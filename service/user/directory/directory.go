@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hubbub/api/caller"
+	"hubbub/api/module"
 	"hubbub/api/online"
 	"hubbub/api/wire"
 	"hubbub/cluster/node"
@@ -28,17 +29,21 @@ type Connection struct {
 	Name      string `json:"name"`
 	Network   string `json:"network,omitempty"` // of a guest
 	Moderator bool   `json:"moderator,omitempty"`
+	// Issuer is the user who created a stream's key, if any.
+	Issuer string `json:"issuer,omitempty"`
 }
 
 // Directory is safe for concurrent use.
 type Directory struct {
-	db  *storage.DB
-	hub *online.Hub
+	db       *storage.DB
+	hub      *online.Hub
+	departed departedGuests
+	sources  []func(user string) (Connection, bool)
 }
 
 // New returns a Directory. db may be nil. Call it before the node joins the cluster.
 func New(db *storage.DB, hub *online.Hub) *Directory {
-	d := &Directory{db, hub}
+	d := &Directory{db: db, hub: hub}
 	rpc.Handle(
 		hub.Nodes,
 		kindConnected,
@@ -49,9 +54,32 @@ func New(db *storage.DB, hub *online.Hub) *Directory {
 	return d
 }
 
+// Include adds a source of this node's users who have no session, such as streams and phone callers. It must not block.
+// Call it before the node joins the cluster.
+func (d *Directory) Include(source func(user string) (Connection, bool)) {
+	d.sources = append(d.sources, source)
+}
+
+// Module returns the hook that remembers guests who leave.
+func (d *Directory) Module() module.Module {
+	return module.Module{Hooks: module.Hooks{Closed: func(c *online.Client) {
+		if who := c.Identify(); who.Guest {
+			d.departed.add(who.User, c.Network)
+		}
+	}}}
+}
+
 func (d *Directory) local(users []string) map[string]Connection {
 	found := make(map[string]Connection)
 	for _, user := range users {
+		for _, source := range d.sources {
+			if known, is := source(user); is {
+				found[user] = known
+			}
+		}
+		if known, is := d.departed.find(user); is && !d.hub.Expects(user) {
+			found[user] = known
+		}
 		for _, c := range d.hub.Known(user) {
 			who, known := c.Identify(), found[user]
 			known.Name, known.Moderator = who.User.Name, known.Moderator || who.Grants.Admin
@@ -64,8 +92,8 @@ func (d *Directory) local(users []string) map[string]Connection {
 	return found
 }
 
-// Connected returns those of the users who are connected to any node, or may resume there. Nodes of earlier releases do
-// not respond.
+// Connected returns those of the users who are connected to any node, or may resume there, and guests who have left
+// recently. Nodes of earlier releases do not respond.
 func (d *Directory) Connected(ctx context.Context, users ...string) map[string]Connection {
 	found := d.local(users)
 	elsewhere := missing(users, found)

@@ -72,7 +72,7 @@ func (s *Service) deliverInvitation(n whisperEvent) {
 		}
 		i := slices.IndexFunc(clients, func(c *online.Client) bool {
 			own, err := c.Seat.Participant()
-			return err == nil && s.mayJoin(own, c.Seat, heardIn) == nil
+			return err == nil && s.mayJoin(own, c.Seat, heardIn) == nil && !s.isShielded(c.Seat, n.From.ID)
 		})
 		s.mu.Lock()
 		w := s.byID[n.Aside]

@@ -127,7 +127,7 @@ func (s *Service) join(ctx context.Context, c caller.Caller, in joinParams) (cal
 		return nil, wire.Invalid("offer is empty")
 	}
 	w := s.find(in.Aside)
-	if w == nil || !w.isFor(c.User.ID) {
+	if w == nil || !w.isFor(c.User.ID) || s.isShielded(c.Seat, w.from.ID) {
 		return nil, errNoWhisper
 	}
 	own, err := c.Seat.Participant()

@@ -43,6 +43,12 @@ func (s *Service) mayJoin(own room.Participant, seat caller.Seat, heardIn scope)
 	return s.mayHear(own, seat.Room(), heardIn.within)
 }
 
+// isShielded reports whether a session's room has banned or muted a whisper's sender, who then cannot reach it from
+// another room either. No lock is held.
+func (s *Service) isShielded(seat caller.Seat, sender string) bool {
+	return s.Access.RestrictionsOf(sender, seat.Room())&(policy.RoomBan|policy.ServerMute) != 0
+}
+
 // askPolicy returns why the access policy forbids the session to speak in its whisper, or nil. No lock is held.
 func (m *member) askPolicy() error {
 	who := caller.Viewer{Identity: m.client.Identify(), Network: m.client.Network}

@@ -57,6 +57,8 @@ func IsRoom(name string) bool { return strings.HasPrefix(name, roomPrefix) }
 type Access interface {
 	// Check returns a protocol error unless a user may do an action. It does not block, but may take a room's lock.
 	Check(who caller.Viewer, seat caller.Seat, action policy.Action, on caller.Target) error
+	// RestrictionsOf returns a user's restrictions on the server and in a room, which may be "". It blocks like Check.
+	RestrictionsOf(user, room string) policy.Restriction
 	// Watch has f called whenever a result of Check may have changed. f must not block.
 	Watch(f func())
 }
@@ -224,9 +226,12 @@ func (s *Service) sendUpdates(w *whisper) {
 	s.mu.Unlock()
 	for _, m := range members {
 		slots, outsiders := m.slots(present), m.hasOutsiders(present)
-		denial := m.askPolicy()
+		denial, shielded := m.askPolicy(), s.isShielded(m.client.Seat, w.from.ID)
 		s.mu.Lock()
 		m.outsiders, m.denial = outsiders, denial
+		if shielded && !m.detached && !m.isOpener() {
+			s.evict(m)
+		}
 		s.enforce(m)
 		if grown && m.announced { // the newcomer's node may have missed it
 			s.publishSpeaking(m)

@@ -119,3 +119,22 @@ func TestReportsAreRateLimited(t *testing.T) {
 		require.Equal(t, 429, ada.ErrorCode("report", client.ReportParams{User: "ben", Reason: "spam"}))
 	})
 }
+
+func TestReportThatAHostDismissedGoesToTheModerators(t *testing.T) {
+	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
+		mod, host := s.Member(t, "mod", testclient.Grants{"admin": true}), s.Reader(t, "host")
+		ada, tea := s.Reader(t, "ada"), host.MustMakeRoom("tea", client.RoomSettings{}).Conversation
+		s.Reader(t, "friend").MustPost(tea, "rude")
+		message := client.ReportParams{Conversation: tea, Seq: 1}
+		dismiss := func(p *person, id string) {
+			p.MustCall("resolve_report", object{"report": id, "outcome": "dismissed"}, nil)
+		}
+		dismiss(host, mustReport(ada, message))
+
+		appeal := mustReport(ada, message)
+		require.Zero(t, queueOf(host, client.ReportsParams{Room: "tea"}).Open)
+		require.Equal(t, 1, queueOf(mod, client.ReportsParams{}).Open)
+		dismiss(mod, appeal)
+		require.Equal(t, appeal, mustReport(ada, message))
+	})
+}

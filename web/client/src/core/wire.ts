@@ -178,8 +178,8 @@ export interface BroadcastSettings {
   /** The token of the public listen link; absent while it is off. */
   readonly listenToken?: string;
   /**
-   * The link does not work, because its creator could not create it now. Switching it on replaces
-   * it.
+   * The link does not work, because its creator could not create it now or has changed their
+   * password. Switching it on replaces it.
    */
   readonly listenSuspended?: true;
   /**
@@ -431,8 +431,8 @@ export interface DialIn {
   /** Ten digits; absent while dial-in is off or suspended. */
   readonly pin?: string;
   /**
-   * The PIN does not work, because its creator could not create it now. Switching dial-in on
-   * replaces it.
+   * The PIN does not work, because its creator could not create it now or has changed their
+   * password. Switching dial-in on replaces it.
    */
   readonly suspended?: true;
   /** The caller may use `set_dial_in`. */
@@ -1530,7 +1530,10 @@ export interface RoomPerson {
   readonly by?: User;
   /** Unix time in milliseconds. */
   readonly time: number;
-  /** The host role is suspended, because whoever gave it is restricted. */
+  /**
+   * Whoever gave the role is restricted, so that it gives no host's rights, or no access to a
+   * private room.
+   */
   readonly suspended?: true;
 }
 
@@ -3472,7 +3475,7 @@ export interface Methods {
   };
   /**
    * Switches the room's public listen link on or off, and notifies all participants. The link works
-   * while its creator could create it.
+   * while its creator could create it, and until they change their password.
    */
   readonly set_listen_link: {
     readonly params: {
