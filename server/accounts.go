@@ -133,17 +133,18 @@ func newAccountCore(
 	}
 	core := accountCore{report: accounthooks.New(reporting), watchers: profiles.NewWatchers(b.ctx, b.tasks)}
 	core.service = accounts.New(b.ctx, accounts.Config{
-		DB:            b.cfg.Storage,
-		Nodes:         b.cfg.Nodes,
-		Sessions:      signal.Sessions(),
-		Address:       b.cfg.Address,
-		Changed:       core.report.Changed,
-		Reloaded:      core.watchers.Publish,
-		AccessChanged: users.access.Changed,
-		Revoked:       voice.remote.Recheck,
-		OnFormerKey:   b.tokens.AcceptInvitationsOf,
-		Tasks:         b.tasks,
-		Log:           b.log,
+		DB:              b.cfg.Storage,
+		Nodes:           b.cfg.Nodes,
+		Sessions:        signal.Sessions(),
+		Address:         b.cfg.Address,
+		Changed:         core.report.Changed,
+		Reloaded:        core.watchers.Publish,
+		AccessChanged:   users.access.Changed,
+		SettingsChanged: func(to accounts.Settings) { home.Announce(b.hub.All(), to) },
+		Revoked:         voice.remote.Recheck,
+		OnFormerKey:     b.tokens.AcceptInvitationsOf,
+		Tasks:           b.tasks,
+		Log:             b.log,
 	})
 	core.router = accounthttp.NewRouter(accounthttp.Config{
 		Accounts:      core.service,

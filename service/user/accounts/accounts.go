@@ -50,6 +50,8 @@ type Config struct {
 	Reloaded func(accountdb.Account)
 	// AccessChanged is called when a standing or a setting has changed. It must not block.
 	AccessChanged func()
+	// SettingsChanged, if not nil, is called on every node with the new settings. It must not block.
+	SettingsChanged func(Settings)
 	// Revoked is called on every node with a user whose RevokedAt may have advanced. It must not block.
 	Revoked func(user string)
 	// OnFormerKey, if not nil, receives the key that signed invitations before the database was migrated.

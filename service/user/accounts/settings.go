@@ -100,6 +100,9 @@ func (s *Service) loadSettings(ctx context.Context) error {
 	loaded.key, _ = hex.DecodeString(values[accountdb.SigningKey])
 	if s.settings.Swap(loaded).Settings != loaded.Settings {
 		s.cfg.AccessChanged()
+		if s.cfg.SettingsChanged != nil {
+			s.cfg.SettingsChanged(loaded.Settings)
+		}
 	}
 	if former := new(identity.APIKey); former.UnmarshalText([]byte(values[accountdb.FormerKey])) == nil &&
 		s.cfg.OnFormerKey != nil {

@@ -81,9 +81,10 @@ func (s *Service) Module() module.Module {
 		Methods: []caller.Method{
 			caller.Serve[homeResult]("change_server", policy.SetServerRules, s.changeServer, wire.UsesDatabase),
 		},
-		Routes: accounthttp.Specs(routes),
-		Mount:  func(mux *caller.Mux) { s.cfg.Mount(mux, routes...) },
-		Hooks:  module.Hooks{Request: s.awaitSettings},
+		Notifications: []wire.NotificationSpec{noticeChanged.Spec()},
+		Routes:        accounthttp.Specs(routes),
+		Mount:         func(mux *caller.Mux) { s.cfg.Mount(mux, routes...) },
+		Hooks:         module.Hooks{Request: s.awaitSettings},
 	}
 }
 

@@ -180,7 +180,9 @@ func TestNewServerReservesRoomCreation(t *testing.T) {
 
 func TestSettingsApplyOnAllNodes(t *testing.T) {
 	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
+		earlier := b.Reader(t, "cem")
 		own(t, a).ada().MustCall("change_server", object{"roomCreation": "moderators", "transcription": "off"}, nil)
+		testclient.Await(earlier, "server_changed", func(e object) bool { return e["transcription"] == "off" })
 		ben := b.Reader(t, "ben")
 		require.Equal(t, "off", ben.Hello.Home.Transcription)
 		require.Equal(t, 403, ben.ErrorCode("make_room", object{"name": "tea"}))

@@ -2,7 +2,7 @@ import { HubbubError } from "./core/errors.js";
 import type { Http } from "./connection/http.js";
 import type { Account, Device, Home, Identity, Invited, Link, OwnAccount, Passkey, Person } from "./core/protocol.js";
 import { createPasskey, usePasskey } from "./passkey.js";
-import type { Params, RequestFn } from "./connection/rpc-types.js";
+import type { Params, RequestFn, ServerNotification } from "./connection/rpc-types.js";
 
 export interface AccountsParts {
   http: Http;
@@ -86,6 +86,12 @@ export class Accounts {
   /** @internal Use `Client.accounts`. */
   constructor(parts: AccountsParts) {
     this.#parts = parts;
+  }
+
+  /** @internal Returns whether the notification was for this part. */
+  receive(...[method, params]: ServerNotification): boolean {
+    if (method === "server_changed") this.#parts.changed(params);
+    return method === "server_changed";
   }
 
   /** Returns the server info, or null if the server has no accounts. */

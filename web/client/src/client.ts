@@ -448,7 +448,7 @@ export class Client extends Emitter<ClientEvents> {
     }
     if (method === "person") return this.emit("person", params.person);
     const parts = [this.ownState, this.groups, this.phone, this.reports, this.notifications, this.sounds];
-    if (parts.some((part) => part.receive(...notification))) return;
+    if ([...parts, this.accounts].some((part) => part.receive(...notification))) return;
     if (method === "post") this.#postedInRoom(link, params.post);
     if (!this.conversations.notification(...notification)) this.room?.notification(link, ...notification);
   }

@@ -207,6 +207,9 @@ describe("accounts", () => {
     await client.accounts.change({ name: "Ann" });
     expect(emitted).toEqual([home, { ...home, name: "Coffee house" }, { ...home, name: "Coffee house", account: ann }]);
     expect(client.home).toEqual(emitted.at(-1));
+
+    server.connection.notify("server_changed", { roomCreation: "moderators" });
+    await vi.waitFor(() => expect(client.home).toMatchObject({ roomCreation: "moderators", account: ann }));
   });
 
   it("create shareable links", async () => {

@@ -1667,6 +1667,13 @@ export interface ServerBan {
   readonly expires?: number;
 }
 
+export interface ServerChangedEvent {
+  readonly name: string;
+  readonly registration: "invite" | "approve" | "open" | "closed";
+  readonly roomCreation: "members" | "moderators";
+  readonly transcription: "all" | "members" | "hosts" | "off";
+}
+
 /** A user who is server muted in a persistent room. */
 export interface ServerMute {
   readonly user: User;
@@ -3727,6 +3734,8 @@ export interface Notices {
   readonly whispering: WhisperingEvent;
   /** The name, avatar, color or `about` of a user that this connection requested has changed. */
   readonly person: PersonEvent;
+  /** The server's settings were changed. The fields replace those of `home`. */
+  readonly server_changed: ServerChangedEvent;
   /** A user sent this bot a command or pressed one of its buttons. */
   readonly command: CommandEvent;
   /** Changes to the room list, for watchers. Sent at most once a second. */
