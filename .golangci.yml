@@ -85,7 +85,7 @@ linters:
         public-client:
           files: ["${base-path}/signaling/client/**.go", "!$test"]
           list-mode: lax
-          allow: [hubbub/signaling/client, hubbub/sfu/opus]
+          allow: [hubbub/signaling/client, hubbub/sfu/opus, hubbub/internal/keylink]
           deny: [{pkg: hubbub, desc: "imports follow the layers"}]
         pure:
           files:

@@ -71,6 +71,8 @@ type HTTP struct {
 	Token  string // a device token, an access token or, for files, a resume token; not needed if Client has a cookie jar
 	Key    string // an API key (ID:SECRET) to use for Call instead of Token
 	Header http.Header
+	// AllowKeyLinks permits requests that give the server a room's key. Otherwise they fail with [ErrKeyLink].
+	AllowKeyLinks bool
 }
 
 // SignIn signs in with a password and returns a new device token.
@@ -133,6 +135,11 @@ func (h HTTP) Post(ctx context.Context, path string, params, result any) error {
 
 // Do is like Post for any method and content type.
 func (h HTTP) Do(ctx context.Context, method, path, contentType string, body []byte, result any) error {
+	if !h.AllowKeyLinks {
+		if err := checkJSON(body); err != nil {
+			return fmt.Errorf("%s request: %w", method, err)
+		}
+	}
 	header := make(http.Header)
 	if contentType != "" {
 		header.Set("Content-Type", contentType)

@@ -81,6 +81,8 @@ type Options struct {
 	TLS *tls.Config
 	// WriteTimeout limits sending one frame, after which the connection is broken. 0 means 10 s.
 	WriteTimeout time.Duration
+	// AllowKeyLinks permits requests that give the server a room's key. Otherwise they fail with [ErrKeyLink].
+	AllowKeyLinks bool
 }
 
 // Client is one WebSocket connection to a server, or for [RunBot] a session that spans several. All
@@ -97,6 +99,7 @@ type Client struct {
 	conn         *websocket.Conn
 	onNotify     func(Notification)
 	onFrame      func(sent bool, frame []byte)
+	allowKeys    bool
 	writeTimeout time.Duration
 	idleTimeout  time.Duration // closes a silent connection; 0 disables it
 
@@ -132,6 +135,9 @@ func Dial(ctx context.Context, url string, o Options) (*Client, error) {
 }
 
 func dial(ctx context.Context, url string, o Options, idleTimeout time.Duration) (*Client, error) {
+	if err := checkTexts(url); err != nil && !o.AllowKeyLinks {
+		return nil, fmt.Errorf("dialling: %w", err)
+	}
 	if o.Subprotocols == nil {
 		o.Subprotocols = []string{Subprotocol}
 	}
@@ -156,6 +162,7 @@ func dial(ctx context.Context, url string, o Options, idleTimeout time.Duration)
 		conn:         conn,
 		onNotify:     o.OnNotification,
 		onFrame:      o.OnFrame,
+		allowKeys:    o.AllowKeyLinks,
 		writeTimeout: o.WriteTimeout,
 		idleTimeout:  idleTimeout,
 		pending:      make(map[int64]chan response),
@@ -335,7 +342,7 @@ func (c *Client) Notify(method string, params any) error {
 }
 
 // WriteFrame sends a raw frame (websocket.TextMessage or websocket.BinaryMessage), for testing how a server handles
-// invalid input.
+// invalid input. It is not checked for room keys.
 func (c *Client) WriteFrame(kind int, data []byte) error {
 	c = c.connection()
 	c.writing.Lock()
@@ -353,6 +360,11 @@ func (c *Client) write(r request) error {
 	data, err := json.Marshal(r)
 	if err != nil {
 		return fmt.Errorf("encoding: %w", err)
+	}
+	if !c.allowKeys {
+		if err := checkJSON(data); err != nil {
+			return err
+		}
 	}
 	if c.onFrame != nil {
 		c.onFrame(true, data)

@@ -42,6 +42,9 @@ const uploadTries = 5
 // Upload uploads a file and returns the ID to attach to a message. It resumes after a connection failure. Token may be
 // a resume token.
 func (h HTTP) Upload(ctx context.Context, name string, content io.ReadSeeker) (id string, err error) {
+	if err := checkTexts(name); err != nil && !h.AllowKeyLinks {
+		return "", fmt.Errorf("uploading: %w", err)
+	}
 	size, err := content.Seek(0, io.SeekEnd)
 	if err != nil {
 		return "", fmt.Errorf("measuring %s: %w", name, err)
@@ -106,10 +109,13 @@ func (h HTTP) Download(ctx context.Context, id string) (io.ReadCloser, error) {
 }
 
 // Request sends any request and returns the response, whose body the caller must close. An error response is returned
-// as an [*Error].
+// as an [*Error]. The request's body is not checked for room keys.
 func (h HTTP) Request(
 	ctx context.Context, method, path string, body io.Reader, header http.Header,
 ) (*http.Response, error) {
+	if err := checkTexts(h.URL+path, h.Token); err != nil && !h.AllowKeyLinks {
+		return nil, fmt.Errorf("%s request: %w", method, err)
+	}
 	req, err := http.NewRequestWithContext(ctx, method, h.URL+path, body)
 	if err != nil {
 		return nil, fmt.Errorf("%s %s: %w", method, path, err)

@@ -8,6 +8,7 @@ import { Conversations } from "./messaging/conversations.js";
 import { cookiesFor, type Cookies } from "./connection/cookies.js";
 import { Emitter } from "./core/emitter.js";
 import { onPageGone } from "./connection/environment.js";
+import { resolveJoin } from "./encryption/join-link.js";
 import { wantsEncryption } from "./encryption/room-encryption.js";
 import { HubbubError } from "./core/errors.js";
 import { Files } from "./messaging/files.js";
@@ -221,7 +222,8 @@ export class Client extends Emitter<ClientEvents> {
 
   /**
    * Joins a room, first connecting and leaving any other room. Resolves once the server has admitted the user; media
-   * connects shortly after (`Room.mediaState`). Rejects with a `MicrophoneError` or a `HubbubError`.
+   * connects shortly after (`Room.mediaState`). Rejects with a `MicrophoneError` or a `HubbubError`. `name` may be the link
+   * of an encrypted room.
    */
   join(name: string, options: JoinOptions = {}): Promise<Room> {
     const joined = this.#joining.then(() => this.#join(name, options));
@@ -345,7 +347,9 @@ export class Client extends Emitter<ClientEvents> {
     return resume;
   }
 
-  async #join(name: string, options: JoinOptions): Promise<Room> {
+  async #join(nameOrLink: string, given: JoinOptions): Promise<Room> {
+    const { room: name, key } = resolveJoin(nameOrLink, given.key);
+    const options = key === undefined ? given : { ...given, key };
     wantsEncryption(name, options); // rejects bad options before anything is left
     if (this.room?.name === name && (options.key === undefined || options.key === this.room.key)) return this.room;
     await this.room?.leave();
@@ -388,7 +392,8 @@ export class Client extends Emitter<ClientEvents> {
     return new Files({
       origin,
       token,
-      http: new Http(origin, token, cookies),
+      http: new Http(origin, token, cookies, this.#session.guard),
+      guard: this.#session.guard,
       most: () => this.home?.files?.most,
       stats: () => this.room?.quality(),
     });
@@ -397,7 +402,12 @@ export class Client extends Emitter<ClientEvents> {
   #makeAccounts(origin: string, cookies: Cookies, request: RequestFn): Accounts {
     const hasCookie = cookies !== "none";
     return new Accounts({
-      http: new Http(origin, async () => (hasCookie ? undefined : tokenOf(this.#session)), cookies),
+      http: new Http(
+        origin,
+        async () => (hasCookie ? undefined : tokenOf(this.#session)),
+        cookies,
+        this.#session.guard,
+      ),
       request,
       guest: () => (this.#session.token === undefined && !this.home?.account ? this.#session.resume : undefined),
       signedIn: (token) => this.#session.continueAs(hasCookie ? undefined : token),

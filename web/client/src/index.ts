@@ -16,6 +16,9 @@ export type { UploadEvents, UploadOptions, UploadState } from "./messaging/uploa
 export { RoomList } from "./room-list.js";
 export type { RoomListEvents } from "./room-list.js";
 export { canEncrypt, generateRoomKey, isRoomKey } from "./encryption/room-key.js";
+export { hasRoomKey, withoutRoomKeys } from "./keylink/find.js";
+export { guardRoomKey } from "./keylink/known-keys.js";
+export { parseRoomLink, type RoomLink } from "./keylink/room-link.js";
 export { HubbubError } from "./core/errors.js";
 export { lookAround, lookAt, lookInside } from "./connection/http.js";
 export { Emitter } from "./core/emitter.js";

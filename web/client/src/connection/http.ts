@@ -1,6 +1,7 @@
 import type { Cookies } from "./cookies.js";
 import { HubbubError } from "../core/errors.js";
 import type { Door, Home } from "../core/protocol.js";
+import { KeyGuard, keyRefusal } from "../keylink/guard.js";
 import { refusal } from "./http-error.js";
 import { httpOrigin, signalUrl } from "./url.js";
 
@@ -12,9 +13,16 @@ export class Http {
   readonly #origin: string;
   readonly #token: () => Promise<string | undefined>;
   readonly #cookies: Cookies;
+  readonly #guard: KeyGuard;
 
   /** `token` authenticates cross-origin requests, which carry no cookie. */
-  constructor(origin: string, token: () => Promise<string | undefined>, cookies: Cookies = "none") {
+  constructor(
+    origin: string,
+    token: () => Promise<string | undefined>,
+    cookies: Cookies = "none",
+    guard = new KeyGuard(),
+  ) {
+    this.#guard = guard;
     this.#origin = origin;
     this.#token = token;
     this.#cookies = cookies;
@@ -24,7 +32,7 @@ export class Http {
     const init: { body?: BodyInit; headers: Record<string, string> } = { headers: {} };
     if (body instanceof Blob) init.body = body;
     else if (body) {
-      init.body = JSON.stringify(body);
+      init.body = JSON.stringify(await (this.#guard.review(path, body) ?? body));
       init.headers["Content-Type"] = "application/json";
     }
     const response = await this.#fetch(method, path, init);
@@ -41,6 +49,8 @@ export class Http {
     init: { body?: BodyInit; headers: Record<string, string> },
   ): Promise<Response> {
     const token = await this.#token();
+    const refused = keyRefusal(`a ${method} request`, this.#guard.pass([path, token]));
+    if (refused) throw refused;
     if (token !== undefined) init.headers["Authorization"] = `Bearer ${token}`;
     // Makes the server set partitioned cookies.
     if (this.#cookies === "framed") init.headers["Hubbub-Frame"] = "1";

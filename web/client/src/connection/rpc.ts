@@ -1,4 +1,5 @@
 import { HubbubError } from "../core/errors.js";
+import { keyRefusal } from "../keylink/guard.js";
 import type { Method, Params, Result, ServerNotification } from "./rpc-types.js";
 
 /** A JSON-RPC 2.0 error object, as the server sends it. */
@@ -44,7 +45,7 @@ const OPEN = 1;
 
 /**
  * JSON-RPC 2.0 over one WebSocket. Requests may be concurrent, and are queued until the socket opens. It does not
- * reconnect.
+ * reconnect, and sends no room key without consent.
  */
 export class RpcConnection {
   readonly #socket: WebSocket;
@@ -86,6 +87,8 @@ export class RpcConnection {
   request<M extends Method>(method: M, params: Params<M>, timeout = REQUEST_TIMEOUT): Promise<Result<M>> {
     return new Promise((resolve, reject) => {
       if (this.#closed) return reject(lost(method, this.#closed));
+      const refusal = keyRefusal(method, params);
+      if (refusal) return reject(refusal);
       const id = ++this.#lastId;
       const timer = setTimeout(() => {
         this.#pending.delete(id);
@@ -96,9 +99,9 @@ export class RpcConnection {
     });
   }
 
-  /** Sends a notification, which has no response. */
+  /** Sends a notification, which has no response. One that holds a room key is dropped. */
   notify<M extends Method>(method: M, params: Params<M>): void {
-    if (!this.#closed) this.#send({ jsonrpc: "2.0", method, params });
+    if (!this.#closed && !keyRefusal(method, params)) this.#send({ jsonrpc: "2.0", method, params });
   }
 
   /**

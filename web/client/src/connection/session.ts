@@ -1,6 +1,7 @@
 import { watchEnvironment, type Hint } from "./environment.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
 import type { Home } from "../core/protocol.js";
+import { KeyGuard } from "../keylink/guard.js";
 import { Link } from "./link.js";
 import { isLongWait } from "./long-waits.js";
 import type { ClientOptions, ConnectionState, Ended, StateDetail } from "../core/options.js";
@@ -45,6 +46,7 @@ const TIMEOUT_TRIES = 3;
 
 /** A signaling session that spans connections. It reconnects, resumes, and holds requests until a link is available. */
 export class Session {
+  readonly guard: KeyGuard;
   readonly #url: string;
   readonly #options: ClientOptions;
   readonly #handlers: SessionHandlers;
@@ -77,6 +79,7 @@ export class Session {
   readonly #waiting = new Set<{ resolve: (link: Link) => void; reject: (error: HubbubError) => void }>();
 
   constructor(url: string, options: ClientOptions, handlers: SessionHandlers, policy = new ReconnectPolicy()) {
+    this.guard = new KeyGuard(options.keyLinks);
     this.#url = url;
     this.#options = options;
     this.#handlers = handlers;
@@ -141,7 +144,7 @@ export class Session {
 
   /** Sets the name for later connections. */
   rename(name: string): void {
-    this.#name = name;
+    this.#name = this.guard.nameFor(name);
   }
 
   /** Connects. The initial attempt rejects on failure; only `unavailable` is retried, for a limited time. */
@@ -175,10 +178,12 @@ export class Session {
 
   /** Sends a notification, or drops it while disconnected. */
   notify<M extends Method>(method: M, params: Params<M>): void {
-    this.#link?.notify(method, params);
+    this.#link?.notify(method, this.guard.pass(params));
   }
 
   async request<M extends Method>(method: M, params: Params<M>, { repeat }: RequestOptions): Promise<Result<M>> {
+    const review = this.guard.review(method, params);
+    if (review) params = await review;
     for (let limited = 0, timeouts = 0; ;) {
       const link = await this.ready();
       try {
@@ -379,7 +384,7 @@ export class Session {
     }
     return Link.open(
       this.#url,
-      params,
+      this.guard.pass(params),
       {
         notification: (from, ...notification) => this.#notified(from, ...notification),
         closed: (which, how) => this.#closed(which, how),

@@ -4,7 +4,7 @@
  * `reason` is stable and machine-readable. It is the server's (`invalid`, `unauthorized`, `forbidden`, `not_found`,
  * `conflict`, `too_large`, `rate_limited`, `unavailable`, `room_full`, …) or, with code 0, the client's: `unreachable`
  * (could not connect), `disconnected` (connection lost), `timeout`, `closed` (the client was closed or left the room),
- * `unsupported` (by this browser).
+ * `unsupported` (by this browser), `key_link` (it holds a room key; see `ClientOptions.keyLinks`).
  */
 export class HubbubError extends Error {
   readonly code: number;

@@ -9,6 +9,19 @@ import type { HubbubError } from "./errors.js";
  */
 export type ConnectionState = "idle" | "connecting" | "connected" | "reconnecting" | "closed";
 
+/** A request that would give the server the key of an end-to-end encrypted room. */
+export interface KeyLinkRequest {
+  /** The protocol method, the path of an HTTP request, or `upload` for a file's name. */
+  readonly action: string;
+  /** The request's strings that hold a key. */
+  readonly texts: readonly string[];
+}
+
+/** `strip` sends the request without the keys. `cancel` rejects it with `key_link`. */
+export type KeyLinkDecision = "send" | "strip" | "cancel";
+
+export type KeyLinkPolicy = "allow" | ((request: KeyLinkRequest) => KeyLinkDecision | Promise<KeyLinkDecision>);
+
 export interface ClientOptions {
   /** Server URL, `https://host` or `wss://host/v1/signal`. Defaults to the page's origin. */
   url?: string;
@@ -32,6 +45,11 @@ export interface ClientOptions {
   moves?: boolean;
   /** Accepts remote control. The application must handle the `pushToTalk` and `toggle` events of `Client.ownState`. */
   remote?: boolean;
+  /**
+   * What to do with a request that holds a room's key, such as a message with its link: `"allow"`, or a function that
+   * asks the user. By default it rejects with `key_link`. The encrypted chat of a room is not affected.
+   */
+  keyLinks?: KeyLinkPolicy;
   /** Identifies the application in server logs. */
   client?: { name: string; version: string };
 }

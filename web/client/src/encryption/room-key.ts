@@ -1,9 +1,12 @@
+import { guardRoomKey } from "../keylink/known-keys.js";
 import { decode, encode, randomBytes } from "./crypto/bytes.js";
 import { KEY_LENGTH } from "./crypto/primitives.js";
 
 /** Returns a new key for an end-to-end encrypted room: 128 random bits as 22 base64url characters. */
 export function generateRoomKey(): string {
-  return encode(randomBytes(KEY_LENGTH));
+  const key = encode(randomBytes(KEY_LENGTH));
+  guardRoomKey(key);
+  return key;
 }
 
 /** Whether the text has the form of a room key. */

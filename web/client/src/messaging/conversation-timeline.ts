@@ -2,6 +2,7 @@ import { ChangeCursor } from "./change-cursor.js";
 import { Emitter } from "../core/emitter.js";
 import { toHubbubError } from "../core/errors.js";
 import type { Post, User } from "../core/protocol.js";
+import { asSent } from "../keylink/guard.js";
 import { newNonce } from "./nonce.js";
 import { PostLog } from "./post-log.js";
 import type { NotifyFn, Params, RequestFn } from "../connection/rpc-types.js";
@@ -275,14 +276,11 @@ export class ConversationTimeline extends Emitter<TimelineEvents> implements Tim
     };
     try {
       const files = uploads && (await Promise.all(uploads.map((upload) => upload.finished())));
-      const result = await this.#requests.request(
-        "post",
-        { ...params, ...(files && { files: files.map(({ id }) => id) }) },
-        { repeat: true },
-      );
+      const request = { ...params, ...(files && { files: files.map(({ id }) => id) }) };
+      const result = await this.#requests.request("post", request, { repeat: true });
       // It may have come as a notification already.
       if (result.seq > 0 && this.#log.has(result.seq)) return this.#replacePending(key);
-      const { nonce: _, ...content } = params;
+      const { nonce: _, files: _files, ...content } = asSent(request);
       const post: Post = { ...content, ...(files && { files }), ...result, from, kind: "text" };
       this.#place(post, key);
       this.#onLocalChange(post);

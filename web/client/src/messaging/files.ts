@@ -1,3 +1,4 @@
+import type { KeyGuard } from "../keylink/guard.js";
 import { HubbubError } from "../core/errors.js";
 import { Pace, type ConnectionStats } from "./pace.js";
 import type { Http } from "../connection/http.js";
@@ -6,6 +7,7 @@ import { Upload, type UploadOptions, type UploadParts } from "./upload.js";
 
 export interface FilesParts {
   http: Http;
+  guard?: KeyGuard;
   /** Server origin. */
   origin: string;
   /** The access or resume token. Undefined if a cookie authenticates. */
@@ -61,6 +63,7 @@ export class Files {
       },
       turn: (signal) => this.#acquirePermit(signal),
       pace: this.#pace,
+      guard: this.#parts.guard,
     };
   }
 

@@ -2,6 +2,7 @@ import type { Message, Participant, WhisperReceipt } from "../core/protocol.js";
 import type { RequestFn } from "../connection/rpc-types.js";
 import { notHere, type EncryptedChat } from "../encryption/encrypted-chat.js";
 import type { HistoryOptions } from "../media/room-options.js";
+import { asSent } from "../keylink/guard.js";
 import { ChatLog } from "./chat-log.js";
 import { newNonce } from "./nonce.js";
 
@@ -59,7 +60,9 @@ export class RoomChat {
 
   async send(text: string): Promise<Message> {
     const sent = this.#cipher ? await this.#cipher.seal(this.#handlers.self().user, text) : text;
-    const { id, seq, time } = await this.#handlers.request("chat", { text: sent, nonce: newNonce() }, { repeat: true });
+    const params = { text: sent, nonce: newNonce() };
+    const { id, seq, time } = await this.#handlers.request("chat", params, { repeat: true });
+    if (!this.#cipher) text = asSent(params).text;
     const { id: participant, user, name } = this.#handlers.self();
     const message: Message = { id, seq, participant, user: { id: user, name }, text, time };
     this.#log.receive(message);

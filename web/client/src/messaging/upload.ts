@@ -2,6 +2,7 @@ import { Emitter } from "../core/emitter.js";
 import { watchEnvironment } from "../connection/environment.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
 import type { PostFile } from "../core/protocol.js";
+import { KeyGuard } from "../keylink/guard.js";
 import type { Pace } from "./pace.js";
 import { sleep } from "../core/sleep.js";
 import { transfer, type Transfer } from "./transfer.js";
@@ -40,6 +41,8 @@ export interface UploadParts {
   turn: (signal: AbortSignal) => Promise<() => void>;
   /** Controls chunk size and timing. */
   pace: Pace;
+  /** Reviews the file's name. */
+  guard?: KeyGuard | undefined;
 }
 
 /** Maximum consecutive attempts without progress, about ten minutes. */
@@ -144,6 +147,8 @@ export class Upload extends Emitter<UploadEvents> {
     this.#setState("waiting");
     let next: (() => void) | undefined;
     try {
+      const review = (this.#parts.guard ?? new KeyGuard()).review("upload", { name: this.#file.name });
+      if (review) this.#file = { ...this.#file, ...(await review) };
       next = await this.#parts.turn(signal);
       await this.#send(signal);
       this.#setState("done");
