@@ -9,6 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"hubbub/api/wire"
+	"hubbub/internal/keylink"
 )
 
 // maxName limits display names, room names and user IDs, in code points.
@@ -23,6 +24,10 @@ func CheckIdentifier(field, s string) *wire.Error {
 		if !unicode.IsLetter(r) && !unicode.IsDigit(r) && !unicode.IsMark(r) && !strings.ContainsRune("-_.:", r) {
 			return wire.Invalid("%s contains %q, only letters, digits and -_.: are allowed", field, r)
 		}
+	}
+	// A client that makes a pasted link into a room name would put its key in room lists and logs.
+	if field == "room" && strings.HasPrefix(s, "http") && keylink.Contains(s) {
+		return wire.Invalid("room holds the key of an end-to-end encrypted room; open the link instead")
 	}
 	return nil
 }

@@ -29,6 +29,7 @@ var (
 	strippedWithScheme = regexp.MustCompile(`(?i)https?:[^/]+r[^/]+$`)
 	strippedHost       = regexp.MustCompile(`^[a-z\d.-]+(?:\.[a-z]{2,}|:\d+)r[^A-Z]+$`)
 	strippedRoom       = regexp.MustCompile(`^.[^A-Z]{2,}$`)
+	threeCapitals      = regexp.MustCompile(`[A-Z].*[A-Z].*[A-Z]`)
 
 	plainWord = regexp.MustCompile(`^(?:[a-z]*|\d*)$`)
 	// Underscores after a key may close Markdown emphasis, or Proofpoint's wrapper.
@@ -165,9 +166,10 @@ func strippedKeyIn(word string, isRoom bool) int {
 			return at
 		}
 	}
-	// Room names are cut at 64 characters.
+	// Room names are cut at 64 characters. Capitals before the "k" suggest some other random ID.
 	for cut := max(1, at); cut <= len(word)-minPart; cut++ {
-		if word[cut-1] == 'k' && looksRandom(word[cut:]) && strippedWithScheme.MatchString(word[:cut-1]) {
+		if word[cut-1] == 'k' && looksRandom(word[cut:]) && strippedWithScheme.MatchString(word[:cut-1]) &&
+			!threeCapitals.MatchString(word[:cut-1]) {
 			return cut
 		}
 	}

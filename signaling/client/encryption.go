@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"hubbub/internal/keylink"
 	"hubbub/signaling/client/e2ee"
 )
 
@@ -23,7 +24,11 @@ const (
 var ErrNeedsPlaintext = errors.New("not available in an end-to-end encrypted room")
 
 // GenerateRoomKey returns a new key for an end-to-end encrypted room. Its link is /r/NAME#k=KEY.
-func GenerateRoomKey() string { return e2ee.GenerateKey() }
+func GenerateRoomKey() string {
+	key := e2ee.GenerateKey()
+	keylink.Guard(key)
+	return key
+}
 
 // Encryption is one participant's keys in an end-to-end encrypted room (docs/protocol/encryption.md). Pass it in
 // [JoinParams], also when joining again after a reconnect. The audio of the Media that joins and [Client.Chat] are
@@ -43,6 +48,7 @@ func NewEncryption(room, key string) (*Encryption, error) {
 	if err != nil {
 		return nil, err
 	}
+	keylink.Guard(key)
 	return &Encryption{room: room, group: group, changed: make(chan struct{})}, nil
 }
 

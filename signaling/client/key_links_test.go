@@ -73,3 +73,15 @@ func TestKeyLinkNeedsConsentOverHTTP(t *testing.T) {
 		t.Errorf("with consent: %v, after %d requests", err, requests.Load())
 	}
 }
+
+func TestUsedKeysAreRecognizedWithoutTheirLink(t *testing.T) {
+	const given = "p8Lq2Wx_Rt5Yb-Nc7Hd3Fw"
+	if _, err := client.NewEncryption("plans", given); err != nil {
+		t.Fatal(err)
+	}
+	for _, key := range []string{given, client.GenerateRoomKey()} {
+		if got := client.StripKeyLinks("(" + key + ")"); got != "()" {
+			t.Errorf("got %q", got)
+		}
+	}
+}

@@ -56,12 +56,6 @@
     untrack(() => page.toasts.show(language.t.app.loadFailed));
   });
 
-  function onpopstate() {
-    page.keys.readUrl(location);
-    if (home.open) home.syncFromUrl();
-    else rooms.syncFromUrl();
-  }
-
   $effect.pre(() => {
     const root = document.documentElement;
     root.dataset["theme"] = theme;
@@ -73,7 +67,7 @@
 
 <svelte:head><title>{title}</title></svelte:head>
 <svelte:window
-  {onpopstate}
+  onpopstate={() => app.followAddress()}
   onhashchange={() => rooms.reloadOnNewToken()}
   ondragover={preventFileNavigation}
   ondrop={preventFileNavigation}

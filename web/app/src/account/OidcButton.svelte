@@ -3,6 +3,7 @@
   import { useConnection, usePage } from "../state/context";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { oidcResult } from "../state/app/oidc-result.svelte";
+  import { roomFromPath } from "../text/room-name";
   import Icon from "../ui/Icon.svelte";
   import FormError from "../ui/FormError.svelte";
   import { authClient } from "./auth";
@@ -33,6 +34,7 @@
       { unavailable: t.came.away },
     );
     if (left) oidcResult.outcome = null;
+    if (left) page.memory.redirectedFrom = roomFromPath(location.pathname);
   }
 </script>
 

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { hasRoomKey } from "@hubbub/client";
   import { tick, untrack } from "svelte";
   import { useConfirm } from "../state/use-confirm";
   import AttachButton from "../files/AttachButton.svelte";
@@ -150,8 +151,18 @@
     return known ? undefined : word;
   }
 
+  /** Asks about a room key while cancelling can still keep the draft. Resolves to whether to go on. */
+  async function reviewKey(): Promise<boolean> {
+    const [asking, draft, to] = [chat, chat.draft, target];
+    const reviewed = await page.keyConsent.review(draft);
+    if (reviewed === undefined || chat !== asking || chat.draft !== draft || target !== to) return false;
+    chat.draft = reviewed;
+    return field?.isConnected;
+  }
+
   /** Sends the draft. An unknown command may be a mistyped private message, so it needs confirmation. */
   async function submit() {
+    if (!chat.encrypted && left >= 0 && hasRoomKey(chat.draft) && !(await reviewKey())) return;
     if (unknownCommand() === undefined || left < 0) return send();
     const [asking, draft, to] = [chat, chat.draft, target];
     const unchanged = () => chat === asking && chat.draft === draft && target === to && field?.isConnected;

@@ -4,6 +4,7 @@
   import { openPerson } from "../state/app/global-dialogs.svelte";
   import DefaultRoomKey from "../ui/DefaultRoomKey.svelte";
   import EncryptionNotice from "../ui/EncryptionNotice.svelte";
+  import ExposedKeyNotice from "../ui/ExposedKeyNotice.svelte";
   import Icon from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";
   import TranscribingNotice from "../ui/TranscribingNotice.svelte";
@@ -34,6 +35,7 @@
 
 {#if room?.recorded}<div class="recorded"><RecordingNotice testid="inside-recorded" /></div>{/if}
 {#if keys.isUnusable(name)}<div class="recorded"><DefaultRoomKey /></div>
+{:else if keys.isExposed(name)}<div class="recorded"><ExposedKeyNotice /></div>
 {:else if keys.of(name) !== undefined && !room?.lasting}<div class="recorded"><EncryptionNotice /></div>{/if}
 {#if room?.transcribing}<div class="recorded"><TranscribingNotice testid="inside-transcribing" /></div>{/if}
 {#if room?.broadcast}<div class="recorded">

@@ -107,6 +107,7 @@
         id="find-people"
         class="input"
         data-testid="find-people"
+        data-opens-links
         bind:this={field}
         bind:value={typed}
         placeholder={t.findPeople}

@@ -40,6 +40,7 @@
   <input
     type="search"
     data-testid="search"
+    data-opens-links
     bind:this={field}
     value={search.text}
     oninput={(event) => search.setQuery(event.currentTarget.value)}

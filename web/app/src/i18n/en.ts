@@ -8,6 +8,7 @@ import { captions } from "./en/captions";
 import { chat, emoji } from "./en/chat";
 import { confirm } from "./en/confirm";
 import { encryption } from "./en/encryption";
+import { keyLinks } from "./en/key-links";
 import { banner, ended } from "./en/ends";
 import { files } from "./en/files";
 import { home } from "./en/home";
@@ -52,6 +53,7 @@ export const en = {
   confirm,
   emoji,
   encryption,
+  keyLinks,
   home,
   account,
   admin,

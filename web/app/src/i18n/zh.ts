@@ -9,6 +9,7 @@ import { captions } from "./zh/captions";
 import { chat, emoji } from "./zh/chat";
 import { confirm } from "./zh/confirm";
 import { encryption } from "./zh/encryption";
+import { keyLinks } from "./zh/key-links";
 import { banner, ended } from "./zh/ends";
 import { files } from "./zh/files";
 import { home } from "./zh/home";
@@ -53,6 +54,7 @@ export const zh: Dictionary = {
   confirm,
   emoji,
   encryption,
+  keyLinks,
   home,
   account,
   admin,

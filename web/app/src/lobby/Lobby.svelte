@@ -7,6 +7,7 @@
   import DefaultRoomKey from "../ui/DefaultRoomKey.svelte";
   import Doorway from "../ui/Doorway.svelte";
   import EncryptionNotice from "../ui/EncryptionNotice.svelte";
+  import ExposedKeyNotice from "../ui/ExposedKeyNotice.svelte";
   import Icon from "../ui/Icon.svelte";
   import Logo from "../ui/Logo.svelte";
   import TranscribingNotice from "../ui/TranscribingNotice.svelte";
@@ -104,8 +105,8 @@
     if (page.name !== "" && name !== "") {
       const meant = await preJoin.resolveRoomName();
       if (preJoin.closed || denied) return;
-      rooms.name = meant;
       if (preJoin.key !== undefined) page.keys.set(meant, preJoin.key);
+      rooms.name = meant;
     }
     await rooms.join(noticeShown, broadcastShown);
     if (!page.name) nameField?.focus();
@@ -171,6 +172,7 @@
                 id="name"
                 class="input"
                 data-testid="lobby-name"
+                data-opens-links
                 bind:this={nameField}
                 bind:value={preferences.name}
                 placeholder={t.lobby.namePlaceholder}
@@ -210,7 +212,8 @@
               <BroadcastNotice status={broadcast} testid="lobby-broadcast" />
             </div>{/if}
           {#if transcribing}<TranscribingNotice testid="lobby-transcribing" />{/if}
-          {#if single && preJoin.key !== undefined && !denial}<EncryptionNotice />{/if}
+          {#if page.keys.isExposed(name)}<ExposedKeyNotice />
+          {:else if single && preJoin.key !== undefined && !denial}<EncryptionNotice />{/if}
           {#if denial === "not_encrypted" && name === defaultRoom}
             <DefaultRoomKey ondropped={() => (preJoin.newKey = undefined)} />
           {:else if denial}<JoinDenied

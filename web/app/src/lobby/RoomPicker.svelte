@@ -99,6 +99,7 @@
         id="room"
         class="input"
         data-testid="lobby-room"
+        data-opens-links
         bind:this={field}
         bind:value={rooms.name}
         oninput={() => (typing = true)}

@@ -5,6 +5,7 @@ import {
   lookAround,
   lookAt,
   lookInside,
+  parseRoomLink,
   type Door,
   type Home,
 } from "@hubbub/client";
@@ -49,7 +50,8 @@ export class PreJoin {
 
   /** The key with which the selected room would be joined. */
   get key(): string | undefined {
-    return this.#page.keys.of(toRoomName(this.#rooms.name)) ?? this.newKey;
+    const typed = this.#rooms.name;
+    return parseRoomLink(typed)?.key ?? this.#page.keys.of(toRoomName(typed)) ?? this.newKey;
   }
 
   /** Why end-to-end encryption keeps the user out of the selected room, as far as is known before joining. */
@@ -136,6 +138,7 @@ export class PreJoin {
 
   #setRoom(selected: Door | undefined, denial?: DenialReason): void {
     if (selected) this.#page.titles.update([selected]);
+    if (selected?.encrypted) this.#page.keys.markEncrypted(selected.room);
     this.selected = selected;
     this.denial = denial;
   }

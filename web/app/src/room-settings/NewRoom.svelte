@@ -39,7 +39,6 @@
     const settings = { ...terms, ...(title !== name && { title }) };
     // An encrypted room is not stored: it comes into being when someone joins with the key.
     if (encrypted) keys.set(name, generateRoomKey());
-    else keys.forget(name);
     const made =
       encrypted ||
       (await attempt.run(() => connection.client!.lastingRooms.make(name, settings), {
@@ -47,6 +46,7 @@
         forbidden: t.nameTaken,
       }));
     if (!made) return;
+    if (!encrypted) keys.markUnencrypted(name);
     home.show({ kind: "room", room: name });
     onclose();
   }
@@ -58,6 +58,7 @@
     <Field
       label={t.name}
       testid="new-room-name"
+      data-opens-links
       bind:value={typed}
       placeholder={t.namePlaceholder}
       problem={tried ? problem : undefined}

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Participant } from "@hubbub/client";
+  import { parseRoomLink, type Participant } from "@hubbub/client";
   import { onDestroy } from "svelte";
   import { useConfirm } from "../state/use-confirm";
   import { useConnection, usePage, useRoomPart } from "../state/context";
@@ -40,6 +40,7 @@
   }
   async function onsubmit(event: SubmitEvent) {
     event.preventDefault();
+    if (parseRoomLink(other)?.key !== undefined) return page.toasts.show(language.t.keyLinks.noMove);
     const listed = findRoom(other, [roomInfo.name, ...rooms.map(({ name }) => name)], (room) => titles.of(room));
     if (listed !== undefined) return move(listed);
     const room = toRoomName(other);

@@ -1,6 +1,7 @@
 import type { Client as SDKClient } from "@hubbub/client";
 import { untrack } from "svelte";
 import { readToken, takeToken } from "../text/access-token";
+import { repairAddress } from "../text/key-address";
 import { Calls } from "./room/calls.svelte";
 import { Connection, type Connect } from "./app/connection.svelte";
 import {
@@ -21,6 +22,7 @@ import { Navigation } from "./room/navigation.svelte";
 import { Notifications } from "./home/notifications.svelte";
 import { People } from "./app/people.svelte";
 import { Page } from "./app/page.svelte";
+import { openPastedLinks } from "./app/pasted-links";
 import { consumeOidcResult } from "./app/oidc-result.svelte";
 import { Rooms } from "./room/rooms.svelte";
 import { followWhisperKey } from "./room/whisper-key";
@@ -54,7 +56,9 @@ export class App {
     return kind !== "ended" || needed ? "talking" : "none";
   });
 
-  constructor(connect?: Connect, token = connect ? undefined : takeToken()) {
+  constructor(connect?: Connect, token?: string) {
+    const exposed = repairAddress(location);
+    if (!connect) token ??= takeToken();
     this.page = new Page(token ? readToken(token) : null);
     this.connection = connect ? new Connection(connect, this.page.memory) : connectionByToken(this.page, token);
     this.navigation = new Navigation(this.page.dialog);
@@ -64,7 +68,13 @@ export class App {
     this.home = new Home(this.page, this.connection, this.navigation);
     this.notifications = new Notifications(this.page, this.connection, this.home, this.calls);
     this.#persistGuestIdentity();
-    this.page.keys.readUrl(location);
+    this.page.keys.guardAcrossTabs();
+    this.#readKey(exposed);
+    openPastedLinks(this.page, () => {
+      this.home.search.clear();
+      this.followAddress();
+      this.rooms.reloadOnNewToken();
+    });
     followWhisperKey(this.page, () => this.navigation.session?.whispers);
     // Must run before the client's own pagehide listener, which is added on first connect and ends the session.
     window.addEventListener("pagehide", (event) => {
@@ -78,6 +88,18 @@ export class App {
     void this.calls.restore();
     void this.rooms.restore();
     void this.home.start();
+  }
+
+  /** Shows what the address bar names, after it has changed. */
+  followAddress(): void {
+    this.#readKey(repairAddress(location));
+    if (this.home.open) this.home.syncFromUrl();
+    else this.rooms.syncFromUrl();
+  }
+
+  #readKey(exposed: string | undefined): void {
+    this.page.keys.readUrl(location);
+    if (exposed !== undefined) this.page.keys.markExposed(exposed);
   }
 
   /** Provides the state to descendant components, and installs the effects that release unused resources. */
@@ -194,6 +216,7 @@ function connectionByToken(page: Page, given: string | undefined): Connection {
       conversations: true,
       moves: true,
       remote: true,
+      keyLinks: (request) => page.keyConsent.decide(request),
       ...(token && { token }),
       ...(resume && { resume }),
       ...(guest && { guest }),

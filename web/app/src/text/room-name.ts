@@ -1,9 +1,16 @@
+import { parseRoomLink, withoutRoomKeys } from "@hubbub/client";
+
 const invalidChars = /[^\p{L}\p{N}\-_.:]+/gu;
 const maxLength = 64;
 
-/** Converts input to a valid room name (letters, digits, `-`, `_`, `.` and `:`, at most 64): "Tea time!" → "Tea-time". */
+/**
+ * Converts input to a valid room name (letters, digits, `-`, `_`, `.` and `:`, at most 64): "Tea time!" → "Tea-time". A
+ * link yields its room, and a key never becomes part of the name.
+ */
 export function toRoomName(typed: string): string {
-  const name = typed.normalize("NFC").trim().replace(/\s+/gu, "-").replace(invalidChars, "").replace(/-{2,}/gu, "-");
+  const link = parseRoomLink(typed);
+  const text = link && (link.host !== undefined || link.key !== undefined) ? link.room : withoutRoomKeys(typed);
+  const name = text.normalize("NFC").trim().replace(/\s+/gu, "-").replace(invalidChars, "").replace(/-{2,}/gu, "-");
   return [...name]
     .slice(0, maxLength)
     .join("")

@@ -104,10 +104,11 @@ function strippedKeyIn(word: string, isRoom: boolean): number | undefined {
     if (STRIPPED_WITH_SCHEME.test(before) || STRIPPED_HOST.test(before) || (isRoom && /^.[^A-Z]{2,}$/u.test(before)))
       return at;
   }
-  // Room names are cut at 64 characters.
+  // Room names are cut at 64 characters. Capitals before the "k" suggest some other random ID.
   for (let cut = Math.max(1, at); cut <= word.length - MIN_PART; cut++) {
-    const part = word.slice(cut);
-    if (word[cut - 1] === "k" && looksRandom(part) && STRIPPED_WITH_SCHEME.test(word.slice(0, cut - 1))) return cut;
+    if (word[cut - 1] !== "k" || !looksRandom(word.slice(cut))) continue;
+    const before = word.slice(0, cut - 1);
+    if (STRIPPED_WITH_SCHEME.test(before) && !/[A-Z].*[A-Z].*[A-Z]/u.test(before)) return cut;
   }
   return undefined;
 }

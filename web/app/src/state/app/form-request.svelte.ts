@@ -40,6 +40,7 @@ export function errorMessage(error: unknown, words: Messages, meanings: ReasonMe
   }
   if (!(error instanceof HubbubError)) return words.failed;
   const { data, message, reason, retryAfter } = error;
+  if (reason === "key_link" && data["cancelled"]) return "";
   if (data["state"] === "waiting") return words.waiting;
   if (data["state"] === "disabled") return words.disabled;
   if (data["state"] === "provider") return words.needsProvider;

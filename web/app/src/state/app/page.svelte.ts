@@ -1,4 +1,4 @@
-import type { HubbubError, UserState } from "@hubbub/client";
+import { withoutRoomKeys, type HubbubError, type UserState } from "@hubbub/client";
 import { Language, preferredLocale } from "../../i18n/language.svelte";
 import { QuietHoursPolicy } from "../../notifications/platform/quiet-hours.svelte";
 import { forgetToken, type TokenClaims } from "../../text/access-token";
@@ -7,6 +7,7 @@ import { Trays } from "../../files/uploads/trays";
 import { Camera } from "./camera.svelte";
 import { Confirmation } from "./confirmation.svelte";
 import { Devices } from "./devices.svelte";
+import { KeyConsent } from "./key-consent";
 import { Microphone } from "./microphone.svelte";
 import { Preferences } from "./preferences.svelte";
 import { TabMemory } from "./tab-memory";
@@ -26,6 +27,7 @@ export class Page {
   readonly devices = new Devices();
   readonly toasts = new Toasts();
   readonly confirmation = new Confirmation();
+  readonly keyConsent = new KeyConsent(this.confirmation, this.language);
   readonly titles = new RoomTitles();
   readonly quiet = new QuietHoursPolicy();
   /** Unsent text by conversation. */
@@ -55,7 +57,7 @@ export class Page {
 
   /** The user's normalized display name. */
   get name(): string {
-    return toName(this.claims?.name ?? (this.accountName || this.preferences.name));
+    return toName(withoutRoomKeys(this.claims?.name ?? (this.accountName || this.preferences.name)));
   }
 
   /** The hint that names the push-to-talk key. */
@@ -78,10 +80,11 @@ export class Page {
     try {
       await request;
     } catch (error) {
-      const { account, room, safety } = this.language.t;
+      const { account, keyLinks, room, safety } = this.language.t;
       const { reason, data, message } = error as Partial<HubbubError>;
       // The banner already reports the lost connection.
       if (reason === "disconnected" || reason === "closed") return;
+      if (reason === "key_link") return this.toasts.show(keyLinks.notSent);
       if (data?.["blocked"]) return this.toasts.show(safety.unreachable);
       if (data?.["timeoutUntil"]) return this.toasts.show(safety.inTimeout);
       if (reason === "forbidden") return this.toasts.show(message ? account.problem.refused(message) : room.notAllowed);

@@ -1,12 +1,17 @@
-import { SvelteMap } from "svelte/reactivity";
+import { guardRoomKey, isRoomKey } from "@hubbub/client";
+import { SvelteMap, SvelteSet } from "svelte/reactivity";
 import { keyFromUrl, linkFragment } from "../../text/room-key";
 import { defaultRoom, pathOfRoom, roomFromPath } from "../../text/room-name";
+import { EncryptedRooms } from "./encrypted-rooms";
 
 const maxKeys = 20;
 
 /** The keys of the end-to-end encrypted rooms that this tab has opened. A room with a key is never joined without it. */
 export class RoomKeys {
   readonly #keys = new SvelteMap<string, string>();
+  readonly #exposed = new SvelteSet<string>();
+  readonly #encrypted = new EncryptedRooms();
+  #otherTabs: BroadcastChannel | undefined;
 
   of(room: string): string | undefined {
     return this.#keys.get(room);
@@ -16,15 +21,57 @@ export class RoomKeys {
     this.#keys.delete(room);
     this.#keys.set(room, key);
     for (const oldest of [...this.#keys.keys()].slice(0, -maxKeys)) this.#keys.delete(oldest);
+    this.markEncrypted(room);
+    guardRoomKey(key);
+    this.#otherTabs?.postMessage([key]);
   }
 
+  /** Stores a room's new key, and puts it in the address bar if that shows the room. The old key stays guarded. */
+  replace(room: string, key: string): void {
+    this.set(room, key);
+    if (roomFromPath(location.pathname) === room) history.replaceState(null, "", this.addressOf(room));
+  }
+
+  /** Drops the room's key. The device still knows the room as encrypted. */
   forget(room: string): void {
     this.#keys.delete(room);
+  }
+
+  /** Whether this device knows the room as encrypted, with or without its key. */
+  isEncrypted(room: string): boolean {
+    return this.#encrypted.has(room);
+  }
+
+  markEncrypted(room: string): void {
+    if (room !== defaultRoom) this.#encrypted.add(room);
+  }
+
+  /** Records the user's choice to use the room without encryption. */
+  markUnencrypted(room: string): void {
+    this.forget(room);
+    this.#encrypted.delete(room);
+  }
+
+  /** Drops the keys and the stored room names, for sign-out. The key in the address bar stays in use. */
+  clear(): void {
+    const room = roomFromPath(location.pathname);
+    for (const other of [...this.#keys.keys()]) if (other !== room) this.#keys.delete(other);
+    this.#encrypted.clearStored();
   }
 
   /** Whether the room has a key that cannot work, because the server never encrypts the default room. */
   isUnusable(room: string): boolean {
     return room === defaultRoom && this.#keys.has(room);
+  }
+
+  /** Records that the server got the key in the path or query of a damaged link. */
+  markExposed(key: string): void {
+    this.#exposed.add(key);
+  }
+
+  isExposed(room: string): boolean {
+    const key = this.of(room);
+    return key !== undefined && this.#exposed.has(key);
   }
 
   /** Takes the key of a room link. It stays in the address, so that copying the address invites people. */
@@ -38,7 +85,13 @@ export class RoomKeys {
     return pathOfRoom(room) + location.search + linkFragment({ key: this.of(room) });
   }
 
-  get entries(): (readonly [room: string, key: string])[] {
-    return [...this.#keys];
+  /** Has the open tabs guard each other's keys, so that none of them sends one that is pasted without its link. */
+  guardAcrossTabs(): void {
+    const channel = (this.#otherTabs = new BroadcastChannel("hubbub.keys"));
+    channel.onmessage = ({ data }: MessageEvent<readonly string[] | "ask">) => {
+      if (data === "ask") channel.postMessage([...this.#keys.values()].filter(isRoomKey));
+      else data.forEach(guardRoomKey);
+    };
+    channel.postMessage("ask");
   }
 }

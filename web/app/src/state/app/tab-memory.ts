@@ -1,4 +1,4 @@
-import type { User } from "@hubbub/client";
+import { withoutRoomKeys, type User } from "@hubbub/client";
 import { RoomKeys } from "./room-keys";
 import type { ChatState } from "./suspended";
 import { tabStorage } from "../../storage/tab";
@@ -6,6 +6,8 @@ import { tabStorage } from "../../storage/tab";
 const key = "hubbub.tab";
 /** How many rooms' private messages are retained. */
 const maxRooms = 10;
+/** Ends the name under which an encrypted room's chat is kept. No room name has a space. */
+export const encryptedSuffix = " encrypted";
 
 /** The user was deafened in a room, and left it for a call. */
 export interface Deafened {
@@ -22,14 +24,15 @@ interface Stored {
   readonly whisper?: { readonly user: string; readonly to: readonly User[] } | undefined;
   readonly whisperHeld?: boolean;
   readonly deafened?: Deafened | undefined;
-  readonly keys?: RoomKeys["entries"];
+  readonly keys?: readonly (readonly [room: string, key: string])[];
 }
 
 /**
  * Per-tab state: the guest token, voice whisper recipients, and private messages and encryption keys by room.
  *
  * It is in `sessionStorage` only while the tab is hidden. A duplicated tab is therefore usually a new guest, while a
- * discarded tab reloads as the same one.
+ * discarded tab reloads as the same one. Browsers may write that storage to disk, so keys and the messages of encrypted
+ * rooms stay in memory.
  */
 export class TabMemory {
   /** The guest token. */
@@ -38,6 +41,8 @@ export class TabMemory {
   whisperHeld = false;
   deafened: Deafened | undefined;
   readonly keys = new RoomKeys();
+  /** The room whose key the next page needs, because a redirect will drop it from the address. */
+  redirectedFrom = "";
   #whisper: Stored["whisper"];
   /** The user that `#chats` belongs to. */
   #user = "";
@@ -66,17 +71,18 @@ export class TabMemory {
 
   /** Saves the state for the tab's next page. */
   save(storage = tabStorage()): void {
+    const roomKey = this.keys.of(this.redirectedFrom);
     const stored: Stored = {
       guest: this.guest,
       user: this.#user,
-      chats: [...this.#chats],
+      chats: [...this.#chats].filter(([room]) => !room.endsWith(encryptedSuffix)),
       whisper: this.#whisper,
       whisperHeld: this.whisperHeld,
       deafened: this.deafened,
-      keys: this.keys.entries,
+      keys: roomKey === undefined ? [] : [[this.redirectedFrom, roomKey]],
     };
     try {
-      storage?.setItem(key, JSON.stringify(stored));
+      storage?.setItem(key, JSON.stringify(stored, withoutKeysInText));
     } catch {
       // Storage is full or blocked, so the next page starts fresh.
     }
@@ -115,4 +121,8 @@ export class TabMemory {
       // Storage is blocked.
     }
   }
+}
+
+function withoutKeysInText(field: string, value: unknown): unknown {
+  return (field === "draft" || field === "text") && typeof value === "string" ? withoutRoomKeys(value) : value;
 }

@@ -184,6 +184,7 @@ export class Home {
     this.#conversations = [];
     this.rooms = new Map();
     this.search.clear();
+    this.#page.keys.clear();
     this.view = { kind: "start" };
   }
 

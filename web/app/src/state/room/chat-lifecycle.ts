@@ -1,4 +1,5 @@
 import type { Named } from "../../text/markdown";
+import { encryptedSuffix } from "../app/tab-memory";
 import type { PartContext } from "./part-context";
 import type { Permissions } from "./permissions";
 import { RoomChat } from "./room-chat.svelte";
@@ -52,5 +53,5 @@ export function saveChat({ page, room, inCall }: PartContext, user: string, chat
 
 /** Keeps the unsent text of an encrypted room out of a later, unencrypted one of the same name. */
 function chatId({ name, key }: PartContext["room"]): string {
-  return key === undefined ? name : `${name} encrypted`;
+  return key === undefined ? name : name + encryptedSuffix;
 }

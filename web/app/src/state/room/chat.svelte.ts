@@ -138,6 +138,11 @@ export class Chat {
     return [];
   }
 
+  /** Whether messages are encrypted end to end. */
+  get encrypted(): boolean {
+    return this.options.encrypted === true;
+  }
+
   /** The stored timeline; null in an ephemeral room. */
   get kept(): ConversationTimeline | null {
     return this.#timeline instanceof ConversationTimeline ? this.#timeline : null;

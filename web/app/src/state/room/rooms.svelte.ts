@@ -170,7 +170,7 @@ export class Rooms {
   suspend(): void {
     const { place } = this.#navigation;
     const suspended = place.kind === "room" ? place.session.suspend() : undefined;
-    if (suspended) suspendedSession.save(suspended);
+    if (suspended) suspendedSession.save(withoutSecrets(suspended));
     this.tabs.enter("");
   }
 
@@ -302,6 +302,9 @@ export class Rooms {
     refused = (error: unknown) => this.#onJoinFailed(error, name),
   ): Promise<Session | undefined> {
     const { place, session: before } = this.#navigation;
+    const { keys } = this.#page;
+    const downgrades = keys.of(name) === undefined && keys.isEncrypted(name);
+    if (downgrades && !(await this.#confirmUnencrypted(name))) return;
     if (before?.video.screen) this.#page.toasts.show(this.#page.language.t.moves.screenStopped);
     before?.close();
     try {
@@ -320,6 +323,7 @@ export class Rooms {
       });
       // The user went elsewhere meanwhile, or accepted a call.
       if (this.#navigation.place !== place) return void room.leave();
+      if (downgrades) keys.markUnencrypted(name);
       const ended = (reason: string) => this.#end(endReason(reason), name);
       const session = new Session(this.#page, this.#connection, room, {
         inCall: false,
@@ -338,8 +342,25 @@ export class Rooms {
     }
   }
 
+  /** Asks before the user enters, without a key, a room that this device knows as encrypted. */
+  async #confirmUnencrypted(room: string): Promise<boolean> {
+    const { place } = this.#navigation;
+    const { confirmation, language, titles } = this.#page;
+    const words = language.t.keyLinks.unencrypted;
+    const agreed = await confirmation.ask({
+      ...words,
+      title: words.title(titles.of(room)),
+      testid: "join-unencrypted",
+    });
+    if (this.#navigation.place !== place) return false;
+    if (!agreed && place.kind === "returning") this.#navigation.go({ kind: "lobby" });
+    return agreed;
+  }
+
   /** Shows why the join failed. */
   #onJoinFailed(error: unknown, room: string): void {
+    if (error instanceof HubbubError && error.data["encryption"] === "key_required")
+      this.#page.keys.markEncrypted(room);
     if (!(error instanceof HubbubError)) this.#end("error", room);
     else if (error.reason === "invalid") this.#showError(error.message);
     else
@@ -391,6 +412,12 @@ export class Rooms {
     if (location.pathname !== address.split(/[?#]/u)[0]) history.pushState(null, "", address);
     else if (address.includes("#")) history.replaceState(null, "", address);
   }
+}
+
+/** The tab may never come back, and its storage may be written to disk. After a reload, the address has the key. */
+function withoutSecrets(suspended: SuspendedSession): SuspendedSession {
+  if (suspended.key === undefined) return suspended;
+  return { ...suspended, key: undefined, texts: { entries: [], draft: "", target: suspended.texts.target } };
 }
 
 function endReason(reason: string): EndReason {
