@@ -18,7 +18,7 @@ import type { WatchedVideo } from "./media/watch-list.js";
 
 /** The part of `Room` that controls the microphone, camera, screen share and playback. */
 export abstract class RoomMedia extends Emitter<RoomEvents> {
-  /** @internal Called after `setDeafened` and `setVolume`, which apply to voice whispers too. */
+  /** @internal Called after changes of deafen, volumes and encryption, which apply to voice whispers too. */
   onhearing: () => void = () => {};
   /** @internal */
   protected abstract readonly audio: RoomAudio;

@@ -1,7 +1,7 @@
 import { Captions } from "./captions/captions.js";
 import { RoomChat } from "./messaging/room-chat.js";
 import type { Keyring } from "./encryption/keyring.js";
-import type { EncryptionStatus } from "./encryption/options.js";
+import type { EncryptionMemory, EncryptionStatus } from "./encryption/options.js";
 import { NOT_ENCRYPTED, RoomEncryption, wantsEncryption } from "./encryption/room-encryption.js";
 import type { WhisperKeys } from "./encryption/whisper-keys.js";
 import type { Hint } from "./connection/environment.js";
@@ -19,6 +19,7 @@ import type {
 } from "./core/protocol.js";
 import type { Rejoin, Session } from "./connection/session.js";
 import { RoomAudio } from "./media/audio.js";
+import { Gate } from "./media/gate.js";
 import { RoomHosting } from "./room-hosting.js";
 import { Video } from "./media/video.js";
 import type { RequestFn, ServerNotification } from "./connection/rpc-types.js";
@@ -101,10 +102,9 @@ export class Room extends RoomHosting {
           participants: [...this.participants.values()],
           keys: this.#membership.info.keys,
         }),
-        changed: (status) => emit("encryption", status),
-        downgrade: () => void this.audio.media.stopEncrypting(),
+        changed: (status) => this.#encryptionChanged(status),
       });
-      this.audio.media.encrypt(this.#encryption.frames);
+      this.audio.media.protect(this.gate);
     }
     this.#chat = new RoomChat(this.#encryption?.chat, {
       request,
@@ -120,7 +120,7 @@ export class Room extends RoomHosting {
       request: this.request,
       hasEngine: () => session.known?.transcribes === true,
       status: () => this.#membership.info.captions,
-      audibleVoice: () => (this.self.role === "listener" ? null : this.audio.voice),
+      audibleVoice: () => (this.self.role === "listener" || !this.#mayCaption ? null : this.audio.voice),
       cipher: sealer && {
         seal: (text) => sealer.sealCaption(this.self.user, text),
         open: (user, sealed) => sealer.openCaption(user, sealed),
@@ -183,6 +183,16 @@ export class Room extends RoomHosting {
     return this.#encryption?.status ?? NOT_ENCRYPTED;
   }
 
+  /** In a call, what to pass as `JoinOptions.encryptionMemory` after a reload. */
+  get encryptionMemory(): EncryptionMemory | undefined {
+    return this.#encryption?.memory;
+  }
+
+  /** @internal What `encryption` lets connections send. */
+  get gate(): Gate {
+    return this.#encryption?.gate ?? Gate.UNENCRYPTED;
+  }
+
   /** The `JoinOptions.key` of an end-to-end encrypted room. Everyone who joins needs it. */
   get key(): string | undefined {
     return this.#encryption?.key;
@@ -238,6 +248,19 @@ export class Room extends RoomHosting {
     if (!muted && !this.microphone) await this.audio.acquireMicrophone();
     // A mute during the permission prompt wins.
     if (call === this.#muteCalls) await this.#membership.setMuted(muted);
+  }
+
+  /**
+   * The user agrees to continue this call without end-to-end encryption, until it is encrypted again. Does nothing
+   * unless `encryption.fallback` is `ask`.
+   */
+  allowUnencrypted(): void {
+    this.#encryption?.allowUnencrypted();
+  }
+
+  /** While set, a call sends and plays nothing unencrypted, and the other side sees why. */
+  setRefuseUnencrypted(refuses: boolean): void {
+    this.#encryption?.setRefuseUnencrypted(refuses);
   }
 
   async setHand(raised: boolean): Promise<void> {
@@ -317,6 +340,19 @@ export class Room extends RoomHosting {
   /** @internal */
   protected assertJoined(): void {
     this.#membership.assertJoined();
+  }
+
+  /** Captions are speech too. Only an encrypted room has a key for them. */
+  get #mayCaption(): boolean {
+    return this.encryption.state === (this.#encryption?.chat ? "on" : "off");
+  }
+
+  /** Applies the status to everything that sends, before anyone can show it. */
+  #encryptionChanged(status: EncryptionStatus): void {
+    this.audio.media.protect(this.gate);
+    this.onhearing();
+    if (this.#membership.link) this.captions.sync();
+    this.emit("encryption", status);
   }
 
   #release(): void {

@@ -1,4 +1,5 @@
-import type { EncryptionStatus } from "./options.js";
+import { toHubbubError } from "../core/errors.js";
+import { encodeFlags, HASH_LENGTH, readSignal } from "./call-signal.js";
 import { compare, concat, decode, encode, fromBigEndian, utf8, type Bytes } from "./crypto/bytes.js";
 import type { KeySink } from "./frames/messages.js";
 import type { AgreementHandlers, KeyAgreement } from "./key-agreement.js";
@@ -12,19 +13,14 @@ import {
   type KeyPair,
 } from "./crypto/primitives.js";
 import { Reconciler } from "./reconciler.js";
+import type { Decision } from "./sending.js";
 
-const HASH_LENGTH = 32;
 const REVEAL_LENGTH = 2 * HASH_LENGTH + PUBLIC_KEY_LENGTH;
 /** Each key pair gives a man in the middle one chance in a million of matching codes. */
 const MAX_ATTEMPTS = 20;
 const CODE_DIGITS = 6;
-
-export interface CallHandlers extends AgreementHandlers {
-  /** Resolves to whether frames can be encrypted here. */
-  ready: Promise<boolean>;
-  /** The call goes on without encryption. Called at most once, and never after it has been encrypted. */
-  downgrade: () => void;
-}
+/** Milliseconds before a key package that the server did not take is sent again. */
+const PUBLISH_RETRY = 1_000;
 
 /** One key pair, which is revealed to at most one of the peer's. */
 interface Attempt {
@@ -40,21 +36,23 @@ interface Attempt {
  */
 export class CallAgreement implements KeyAgreement {
   readonly #room: string;
-  readonly #required: boolean;
-  readonly #frames: KeySink;
-  readonly #handlers: CallHandlers;
+  readonly #frames: KeySink | undefined;
+  readonly #handlers: AgreementHandlers;
   readonly #reconciler: Reconciler;
-  #attempt: Promise<Attempt> = newAttempt();
+  /** Made on demand, because a browser that cannot encrypt may lack WebCrypto. */
+  #attempt: Promise<Attempt> | undefined;
   #attempts = 1;
-  #wasEncrypted = false;
-  #downgraded = false;
+  /** The key package to show in place of the exchange. */
+  #replacement: string | undefined;
+  #ready = false;
+  #hasKeys = false;
+  #joined = false;
   #updating = false;
+  #timer: ReturnType<typeof setTimeout> | undefined;
   #closed = false;
 
-  /** If `required`, the call stays silent instead of going on unencrypted. */
-  constructor(room: string, required: boolean, frames: KeySink, handlers: CallHandlers) {
+  constructor(room: string, frames: KeySink | undefined, handlers: AgreementHandlers) {
     this.#room = room;
-    this.#required = required;
     this.#frames = frames;
     this.#handlers = handlers;
     this.#reconciler = new Reconciler(
@@ -63,47 +61,65 @@ export class CallAgreement implements KeyAgreement {
     );
   }
 
+  /** Sets what the peer sees. Until frames can be encrypted (`ready`), the exchange stops at our commitment. */
+  show(signal: Decision["signal"], ready: boolean): void {
+    const replacement = signal === "exchange" ? undefined : signal === "none" ? "" : encodeFlags(signal);
+    if (replacement === this.#replacement && ready === this.#ready) return;
+    this.#replacement = replacement;
+    this.#ready = ready;
+    if (this.#joined) this.#reconciler.request();
+  }
+
   async joinParams(): Promise<{ keyPackage?: string }> {
     const keyPackage = await this.#keyPackage();
     return keyPackage === "" ? {} : { keyPackage };
   }
 
   roomChanged(): void {
+    this.#joined = true;
     this.#reconciler.request();
   }
 
   close(): void {
     this.#closed = true;
     this.#reconciler.close();
+    clearTimeout(this.#timer);
   }
 
   async #keyPackage(): Promise<string> {
-    const { pair, hash, peerHash } = await this.#attempt;
-    return this.#downgraded ? "" : encode(peerHash ? concat(hash, peerHash, pair.publicKey) : hash);
+    if (this.#replacement !== undefined) return this.#replacement;
+    const { pair, hash, peerHash } = await (this.#attempt ??= newAttempt());
+    return encode(peerHash ? concat(hash, peerHash, pair.publicKey) : hash);
   }
 
   async #reconcile(): Promise<void> {
-    const ready = await this.#handlers.ready;
-    if (this.#closed) return;
     const { selfId, participants } = this.#handlers.room();
     const peer = participants.find(({ id }) => id !== selfId);
-    if (!this.#downgraded) {
-      if (!ready) this.#giveUp([]);
-      else if (peer && !peer.keyPackage) this.#giveUp([peer.id]);
-      else if (peer?.keyPackage) await this.#exchange(decode(peer.keyPackage));
-    }
+    const { kind } = readSignal(peer?.keyPackage);
+    if (this.#replacement !== undefined || (peer && (kind === "none" || kind === "flags"))) await this.#suspend();
+    else if (peer?.keyPackage && this.#ready) await this.#exchange(decode(peer.keyPackage));
     const keyPackage = await this.#keyPackage();
     if ((participants.find(({ id }) => id === selfId)?.keyPackage ?? "") !== keyPackage) void this.#publish(keyPackage);
+  }
+
+  /** Discards the keys while one side does not take part in the exchange. */
+  async #suspend(): Promise<void> {
+    this.#stop("pending");
+    const attempt = await this.#attempt;
+    if (attempt?.code !== undefined) await this.#renew();
   }
 
   async #exchange(theirs: Bytes): Promise<void> {
     if (theirs.length !== HASH_LENGTH && theirs.length !== REVEAL_LENGTH) return this.#stop("failed");
     const peerHash = theirs.slice(0, HASH_LENGTH);
-    let attempt = await this.#attempt;
-    if (attempt.peerHash && compare(attempt.peerHash, peerHash) !== 0) {
-      if (this.#attempts++ >= MAX_ATTEMPTS) return this.#stop("failed");
+    let attempt = await (this.#attempt ??= newAttempt());
+    // Keys that were discarded are never derived again, since their replay windows are gone.
+    const isSpent = attempt.code !== undefined && !this.#hasKeys;
+    if (isSpent || (attempt.peerHash && compare(attempt.peerHash, peerHash) !== 0)) {
+      const next = this.#renew();
+      if (!next) return this.#stop("failed");
       this.#stop("pending");
-      attempt = await (this.#attempt = newAttempt());
+      attempt = await next;
     }
     if (compare(peerHash, attempt.hash) === 0) return this.#stop("failed");
     const revealed = theirs.length === REVEAL_LENGTH;
@@ -115,34 +131,34 @@ export class CallAgreement implements KeyAgreement {
     if (compare(await sha256(publicKey), peerHash) !== 0) return this.#stop("failed");
     const { secret, index, code } = await deriveCallKeys(this.#room, attempt.pair, publicKey);
     attempt.code = code;
-    this.#wasEncrypted = true;
-    this.#frames.setKeys({ epochs: [{ number: 0, secret }], sending: { epoch: 0, index } });
+    this.#hasKeys = true;
+    this.#frames?.setKeys({ epochs: [{ number: 0, secret }], sending: { epoch: 0, index } });
     this.#handlers.status({ state: "on", code, withoutKey: [] });
   }
 
-  #giveUp(withoutKey: readonly string[]): void {
-    if (this.#required || this.#wasEncrypted) return this.#stop("failed", withoutKey);
-    this.#downgraded = true;
-    this.#handlers.status({ state: "off", withoutKey });
-    this.#handlers.downgrade();
+  /** Starts over with a new key pair. Returns undefined if there have been too many. */
+  #renew(): Promise<Attempt> | undefined {
+    return this.#attempts++ < MAX_ATTEMPTS ? (this.#attempt = newAttempt()) : undefined;
   }
 
-  #stop(state: Extract<EncryptionStatus["state"], "pending" | "failed">, withoutKey: readonly string[] = []): void {
-    void this.#attempt.then(
-      (attempt) => delete attempt.code,
-      () => undefined,
-    );
-    this.#frames.setKeys({ epochs: [] });
-    this.#handlers.status({ state, withoutKey });
+  #stop(state: "pending" | "failed"): void {
+    this.#hasKeys = false;
+    this.#frames?.setKeys({ epochs: [] });
+    this.#handlers.status({ state, withoutKey: [] });
   }
 
   async #publish(keyPackage: string): Promise<void> {
-    if (this.#updating) return;
+    if (this.#updating || this.#closed) return;
     this.#updating = true;
-    // After a connection loss, the next `join` carries the key package.
-    await this.#handlers.request("update", { keyPackage }, { repeat: false }).catch(() => undefined);
+    // 400 and 409 come from a server without end-to-end encryption.
+    const retry = await this.#handlers.request("update", { keyPackage }, { repeat: false }).then(
+      () => false,
+      (cause: unknown) => ![400, 409].includes(toHubbubError(cause).code),
+    );
     this.#updating = false;
+    clearTimeout(this.#timer);
     if (keyPackage !== (await this.#keyPackage())) this.roomChanged();
+    else if (retry && !this.#closed) this.#timer = setTimeout(() => this.roomChanged(), PUBLISH_RETRY);
   }
 }
 

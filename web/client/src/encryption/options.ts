@@ -6,25 +6,75 @@ export interface EncryptionOptions {
    */
   key?: string;
   /**
-   * Calls are end-to-end encrypted if both sides can. With `required`, a call with a peer who cannot stays silent.
+   * Calls are end-to-end encrypted if both sides can. If not:
+   * - by default, the call continues unencrypted, unless it has been encrypted
+   * - `ask`: it does so only if one side never offered encryption. Otherwise it waits for `Room.allowUnencrypted`
+   * - `required`: it stays silent. `join` rejects if this browser cannot encrypt
+   *
    * With `off`, it is not encrypted.
    */
-  encryption?: "required" | "off";
+  encryption?: "required" | "ask" | "off";
+  /** Starts a call with `Room.setRefuseUnencrypted(true)`. */
+  refuseUnencrypted?: boolean;
+  /** The `Room.encryptionMemory` of the same call before a reload. It adds to what the SDK finds in `localStorage`. */
+  encryptionMemory?: EncryptionMemory;
   /** Starts the module `@hubbub/client/worker`, for bundlers that do not find workers by themselves. */
   encryptionWorker?: () => Worker;
 }
 
+/** What a call remembers across reloads. It holds no secret. */
+export interface EncryptionMemory {
+  /** The other side has offered encryption. */
+  readonly offered: boolean;
+  /** The call has been encrypted. */
+  readonly encrypted: boolean;
+  /** The user has agreed to continue unencrypted since then. */
+  readonly consented: boolean;
+}
+
+/**
+ * Why there is no end-to-end encryption:
+ * - `worker`: our encryption worker did not load. It is retried
+ * - `browser`: this browser cannot encrypt
+ * - `keys`: the key agreement failed
+ * - `peer_unsupported`: the other side of the call never offered it
+ * - `peer_failed`: they cannot encrypt at present
+ * - `peer_withdrew`: they offered it before, and have chosen to continue without
+ * - `turned_off`: the call was joined with `encryption: "off"`
+ */
+export type EncryptionCause =
+  "worker" | "browser" | "keys" | "peer_unsupported" | "peer_failed" | "peer_withdrew" | "turned_off";
+
 /** The end-to-end encryption of a room or call. */
 export interface EncryptionStatus {
   /**
+   * It decides what all sources and voice whispers send.
    * - `off`: not end-to-end encrypted
    * - `pending`: keys are being agreed, and no media is sent
    * - `on`
-   * - `failed`: no media is sent or played. The worker did not start, or a call's peer cannot encrypt although it must
+   * - `failed`: no media is sent, and no unencrypted media is played. It ends by itself when its `cause` does
    */
   readonly state: "off" | "pending" | "on" | "failed";
-  /** In a call, six digits to compare with the other side. They change when one side reloads. */
+  /** Set while the state is `failed`, and in a call while it is `off`. */
+  readonly cause?: EncryptionCause;
+  /**
+   * Why a `failed` call does not continue unencrypted:
+   * - `ask`: it needs the user's consent. Ask, then call `Room.allowUnencrypted`
+   * - `peer_deciding`: the other side has not agreed yet
+   * - `refused`, `peer_refused`: we or they accept only encrypted calls
+   */
+  readonly fallback?: "ask" | "peer_deciding" | "refused" | "peer_refused";
+  /**
+   * The verification code, to compare with the others. A call has 6 digits, which change when one side reloads. A room
+   * has 30, which change with its members and their names.
+   */
   readonly code?: string;
   /** The IDs of participants who have no valid key. In an encrypted room they hear nothing and are not heard. */
   readonly withoutKey: readonly string[];
+  /** The IDs of members whose older client neither authenticates names nor follows a change of the room's key. */
+  readonly older?: readonly string[];
+  /** The IDs of members whose name failed verification. */
+  readonly unverified?: readonly string[];
+  /** The name that the server gave us, if we did not choose it. `Room.setName` accepts it. */
+  readonly renamedTo?: string;
 }

@@ -1,7 +1,10 @@
 import { HubbubError } from "../core/errors.js";
 import type { JoinResult } from "../core/protocol.js";
-import type { EncryptionStatus, EncryptionOptions } from "./options.js";
+import { Gate } from "../media/gate.js";
+import type { EncryptionMemory, EncryptionOptions, EncryptionStatus } from "./options.js";
 import { CallAgreement } from "./call-agreement.js";
+import { NO_MEMORY, recallCall, storeCall } from "./call-memory.js";
+import { readSignal, type PeerSignal } from "./call-signal.js";
 import { EncryptedChat } from "./encrypted-chat.js";
 import { createWorker } from "./frames/create-worker.js";
 import { FrameWorker, type FrameContext } from "./frames/frame-worker.js";
@@ -9,6 +12,7 @@ import { GroupAgreement } from "./group-agreement.js";
 import type { AgreementHandlers, KeyAgreement } from "./key-agreement.js";
 import { Keyring } from "./keyring.js";
 import { canEncrypt, isRoomKey } from "./room-key.js";
+import { decide, remember, sendingOf, type Facts, type Policy } from "./sending.js";
 import { WhisperKeys } from "./whisper-keys.js";
 
 const CALL_PREFIX = "call:";
@@ -16,67 +20,74 @@ const CALL_PREFIX = "call:";
 export const NOT_ENCRYPTED: EncryptionStatus = { state: "off", withoutKey: [] };
 
 export interface EncryptionHandlers extends Pick<AgreementHandlers, "room" | "request"> {
+  /** `status` and `gate` have changed. */
   changed: (status: EncryptionStatus) => void;
-  /** A call goes on without encryption. */
-  downgrade: () => void;
 }
 
-/** Validates the encryption options of a join, and returns whether it starts with encryption. */
-export function wantsEncryption(name: string, { key, encryption }: EncryptionOptions): boolean {
+/** Validates the encryption options of a join, and returns whether it needs a `RoomEncryption`. */
+export function wantsEncryption(name: string, { key, encryption, refuseUnencrypted }: EncryptionOptions): boolean {
   const isCall = name.startsWith(CALL_PREFIX);
   const invalid = (message: string) => new HubbubError(400, "invalid", message);
   if (key !== undefined && (isCall || encryption === "off"))
     throw invalid(isCall ? "a call needs no key" : 'a key contradicts encryption: "off"');
   if (key !== undefined && !isRoomKey(key))
     throw invalid("key must be 22 base64url characters, as from generateRoomKey()");
-  if (key === undefined && !isCall && encryption === "required")
+  if (key === undefined && !isCall && (encryption === "required" || encryption === "ask" || refuseUnencrypted))
     throw invalid("an end-to-end encrypted room needs a key");
-  if (canEncrypt()) return key !== undefined || (isCall && encryption !== "off");
-  if (key === undefined && encryption !== "required") return false;
+  if (canEncrypt() || (key === undefined && encryption !== "required")) return key !== undefined || isCall;
   throw new HubbubError(0, "unsupported", "end-to-end encryption needs HTTPS and a browser with RTCRtpScriptTransform");
 }
 
-/** The end-to-end encryption of one joined room or call: its key agreement, its worker and the resulting status. */
+/**
+ * The end-to-end encryption of one joined room or call. It collects the facts from its worker, its key agreement and
+ * the user, and lets `decide` turn them into the status and the gate.
+ */
 export class RoomEncryption {
   /** The key of an encrypted room. Undefined in a call. */
   readonly key: string | undefined;
   /** Undefined in a call. */
   readonly chat: EncryptedChat | undefined;
   readonly whispers: WhisperKeys | undefined;
-  readonly frames: FrameContext;
-  readonly #worker: FrameWorker;
+  readonly #name: string;
+  readonly #handlers: EncryptionHandlers;
+  readonly #policy: Policy;
+  /** Undefined in a call that this side does not encrypt. */
+  readonly #worker: FrameWorker | undefined;
+  readonly #frames: FrameContext | undefined;
   readonly #agreement: KeyAgreement;
-  readonly #changed: (status: EncryptionStatus) => void;
-  #status: EncryptionStatus = { state: "pending", withoutKey: [] };
-  #broken = false;
+  /** The same as `#agreement` in a call. */
+  readonly #call: CallAgreement | undefined;
+  /** What the key agreement reported last. */
+  #agreed: EncryptionStatus = { state: "pending", withoutKey: [] };
+  #peer: { readonly id: string; readonly signal: PeerSignal } | undefined;
+  #memory = NO_MEMORY;
+  #refusesUnencrypted: boolean;
+  #joined = false;
+  #status: EncryptionStatus;
   #closed = false;
 
   /** `keyring` is that of `options.key`, if there is one. */
   constructor(name: string, options: EncryptionOptions, keyring: Keyring | undefined, handlers: EncryptionHandlers) {
     this.key = options.key;
-    this.#changed = handlers.changed;
-    const worker = (this.#worker = new FrameWorker(options.encryptionWorker ?? createWorker));
-    this.frames = worker.createContext();
-    const common = { ...handlers, status: (status: EncryptionStatus) => this.#setStatus(status) };
-    if (!keyring) {
-      const downgrade = () => {
-        worker.close();
-        handlers.downgrade();
-      };
-      this.#agreement = new CallAgreement(name, options.encryption === "required", this.frames, {
-        ...common,
-        ready: worker.ready,
-        downgrade,
-      });
-      return;
+    this.#name = name;
+    this.#handlers = handlers;
+    this.#policy = keyring ? "required" : (options.encryption ?? "automatic");
+    this.#refusesUnencrypted = options.refuseUnencrypted === true;
+    const common = { ...handlers, status: (status: EncryptionStatus) => this.#agreementChanged(status) };
+    const startWorker = () => new FrameWorker(options.encryptionWorker ?? createWorker, () => this.#update());
+    if (keyring) {
+      this.#worker = startWorker();
+      this.#frames = this.#worker.createContext();
+      const group = (this.#agreement = new GroupAgreement(keyring, this.#frames, common));
+      this.chat = new EncryptedChat(group);
+      this.whispers = new WhisperKeys(group, this.#worker);
+    } else {
+      this.#memory = recallCall(name, options.encryptionMemory);
+      this.#worker = canEncrypt() && this.#policy !== "off" ? startWorker() : undefined;
+      this.#frames = this.#worker?.createContext();
+      this.#agreement = this.#call = new CallAgreement(name, this.#frames, common);
     }
-    const group = (this.#agreement = new GroupAgreement(keyring, this.frames, common));
-    this.chat = new EncryptedChat(group);
-    this.whispers = new WhisperKeys(group, worker);
-    void worker.ready.then((ready) => {
-      this.#broken = !ready;
-      this.#setStatus(this.#status);
-    });
+    this.#status = this.#decide();
   }
 
   static keyringFor(name: string, { key }: EncryptionOptions): Promise<Keyring> | undefined {
@@ -85,6 +96,15 @@ export class RoomEncryption {
 
   get status(): EncryptionStatus {
     return this.#status;
+  }
+
+  get gate(): Gate {
+    return new Gate(sendingOf(this.#status), this.#frames);
+  }
+
+  /** Undefined in a room. */
+  get memory(): EncryptionMemory | undefined {
+    return this.#call && this.#memory;
   }
 
   joinParams(user: string): ReturnType<KeyAgreement["joinParams"]> {
@@ -100,19 +120,72 @@ export class RoomEncryption {
   }
 
   roomChanged(): void {
+    this.#joined = true;
+    if (this.#call) {
+      const { selfId, participants } = this.#handlers.room();
+      const peer = participants.find(({ id }) => id !== selfId);
+      // A peer who is missing, as during a failover, changes nothing.
+      if (peer) this.#peer = { id: peer.id, signal: readSignal(peer.keyPackage) };
+    }
+    this.#update();
     this.#agreement.roomChanged();
+  }
+
+  /** Records the user's consent, if it is being asked for. */
+  allowUnencrypted(): void {
+    if (this.#status.fallback !== "ask") return;
+    this.#setMemory({ ...this.#memory, consented: true });
+    this.#update();
+  }
+
+  setRefuseUnencrypted(refuses: boolean): void {
+    this.#refusesUnencrypted = refuses;
+    this.#update();
   }
 
   close(): void {
     this.#closed = true;
     this.#agreement.close();
-    this.#worker.close();
+    this.#worker?.close();
   }
 
-  #setStatus(reported: EncryptionStatus): void {
-    const status: EncryptionStatus = this.#broken ? { ...reported, state: "failed" } : reported;
-    if (this.#closed || JSON.stringify(status) === JSON.stringify(this.#status)) return;
+  get #facts(): Facts {
+    return {
+      policy: this.#refusesUnencrypted ? "required" : this.#policy,
+      cipher: this.#worker?.state ?? "unsupported",
+      keys: this.#agreed.state,
+      joined: this.#joined,
+      peer: this.#peer?.signal,
+      memory: this.#memory,
+    };
+  }
+
+  #agreementChanged(status: EncryptionStatus): void {
+    this.#agreed = status;
+    this.#update();
+  }
+
+  #update(): void {
+    if (this.#closed) return;
+    if (this.#call) this.#setMemory(remember(this.#facts));
+    const status = this.#decide();
+    if (JSON.stringify(status) === JSON.stringify(this.#status)) return;
     this.#status = status;
-    this.#changed(status);
+    this.#handlers.changed(status);
+  }
+
+  #decide(): EncryptionStatus {
+    const { status, signal } = decide(this.#facts);
+    const { code, ...agreed } = this.#agreed;
+    const details = { ...agreed, ...(status.state === "on" && code !== undefined && { code }) };
+    if (!this.#call) return { ...details, state: status.state, ...(status.cause && { cause: status.cause }) };
+    this.#call.show(signal, this.#worker?.state === "ready");
+    return { ...details, ...status, withoutKey: this.#peer?.signal.cannot ? [this.#peer.id] : [] };
+  }
+
+  #setMemory(memory: EncryptionMemory): void {
+    if (JSON.stringify(memory) === JSON.stringify(this.#memory)) return;
+    this.#memory = memory;
+    storeCall(this.#name, memory);
   }
 }

@@ -5,6 +5,7 @@ import { Playback, type Listening } from "./playback.js";
 import type { Aside as AsideState, AsidePerson, User } from "../core/protocol.js";
 import type { NotifyFn, RequestFn } from "../connection/rpc-types.js";
 import { sleep } from "../core/sleep.js";
+import { Gate } from "./gate.js";
 import type { HeldBack } from "./held-back.js";
 import type { WhisperKey, WhisperKeys } from "../encryption/whisper-keys.js";
 
@@ -14,9 +15,14 @@ export interface AsidesParts {
   configuration: () => Promise<RTCConfiguration>;
   /** Withholds the microphone from the room. Returns undefined if there is no microphone. */
   holdBack: () => HeldBack | undefined;
-  /** The current room, whose deafen and volumes apply to whispers too. */
+  /** The current room, whose deafen, volumes and encryption apply to whispers too. */
   room: () =>
-    | { readonly deafened: boolean; readonly whisperKeys: WhisperKeys | undefined; volumeOfUser(user: string): number }
+    | {
+        readonly deafened: boolean;
+        readonly whisperKeys: WhisperKeys | undefined;
+        readonly gate?: Gate;
+        volumeOfUser(user: string): number;
+      }
     | undefined;
   /** Called when an incoming voice whisper has been joined. */
   incoming: (aside: Aside) => void;
@@ -59,6 +65,8 @@ export class Aside extends Emitter<AsideEvents> {
   readonly #shared: Shared;
   #state: AsideState;
   #peer: Peer | undefined;
+  /** The last connection that was replaced because its encryption worker never started. */
+  #replaced: Peer | undefined;
   #playback: Playback | undefined;
   /** Set if it is end-to-end encrypted. */
   #key: WhisperKey | undefined;
@@ -113,7 +121,7 @@ export class Aside extends Emitter<AsideEvents> {
 
   /**
    * Sends the microphone only to `people` until `stop`. The room stops receiving the microphone immediately, even if
-   * the whisper fails. Rejects if it cannot be heard.
+   * the whisper fails. Rejects if it cannot be heard, or not with the encryption that `Room.encryption` shows.
    */
   async speak(): Promise<void> {
     const generation = ++this.#generation;
@@ -122,8 +130,9 @@ export class Aside extends Emitter<AsideEvents> {
     if (!this.#held) throw new HubbubError(0, "microphone", "no microphone");
     if (this.#shared.listening.deafened)
       throw new HubbubError(0, "unheard", "voice whispers are unavailable while deafened");
-    if (!this.connected || (!this.#key && this.#parts.room()?.whisperKeys))
-      throw new HubbubError(0, "unheard", "voice whisper is not connected");
+    if (!this.connected) throw new HubbubError(0, "unheard", "voice whisper is not connected");
+    if (!this.#gate.passes(this.#peer?.cipher))
+      throw new HubbubError(0, "unheard", "voice whisper cannot be end-to-end encrypted");
     this.#speaking = true;
     try {
       const announced = this.#parts.request("speak_aside", { aside: this.id, speaking: true }, { repeat: false });
@@ -212,9 +221,13 @@ export class Aside extends Emitter<AsideEvents> {
     this.emit("changed");
   }
 
-  /** @internal Applies changed playback settings. */
+  /** @internal Applies changed playback settings and encryption. */
   apply(): void {
-    if (this.#shared.listening.deafened) this.silence();
+    if (this.#shared.listening.deafened || !this.#gate.passes(this.#peer?.cipher)) this.silence();
+    if (this.connected && this.#peer?.cipher?.isStale() && this.#gate.isOpen && this.#peer !== this.#replaced) {
+      this.#replaced = this.#peer;
+      void this.join().catch(() => this.leave());
+    }
     this.#applyVolumes();
     this.#playback?.apply();
     void this.#playback?.applySpeaker().catch(() => undefined);
@@ -229,6 +242,10 @@ export class Aside extends Emitter<AsideEvents> {
     this.#speaking = false;
     this.#state = { ...this.#state, people: [], ended: true };
     this.emit("changed");
+  }
+
+  get #gate(): Gate {
+    return this.#parts.room()?.gate ?? Gate.UNENCRYPTED;
   }
 
   /**
@@ -247,6 +264,7 @@ export class Aside extends Emitter<AsideEvents> {
 
   #peerChanged(peer: Peer): void {
     if (peer !== this.#peer) return;
+    if (peer.state === "connected" && peer.cipher?.isStale()) this.apply();
     this.emit("changed");
     if (peer.state === "failed") void this.join().catch(() => this.leave());
   }

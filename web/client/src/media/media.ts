@@ -1,8 +1,8 @@
 import type { Hint } from "../connection/environment.js";
 import { isSignalingDown, reach, whileReaching } from "../connection/reach.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
-import type { FrameContext } from "../encryption/frames/frame-worker.js";
 import type { ConnectionQuality, MediaProblem, MediaState } from "./room-options.js";
+import type { Gate } from "./gate.js";
 import { LipSync } from "./lip-sync.js";
 import type { Answered, MediaHandlers, Prepared } from "./media-handlers.js";
 import { Monitor } from "./monitor.js";
@@ -38,8 +38,6 @@ export class Media {
   readonly #handlers: MediaHandlers;
   readonly #slotCount: number;
   readonly listening: Listening = { deafened: false, speaker: "" };
-  /** Set if new connections are end-to-end encrypted. */
-  #frames: FrameContext | undefined;
   #peer: Peer | undefined;
   #monitor: Monitor | undefined;
   #playback: Playback | undefined;
@@ -117,7 +115,7 @@ export class Media {
         this.#slotCount,
         this.#videoSlots,
         (changed) => this.#peerChanged(changed),
-        this.#frames?.connection(),
+        this.#outgoing.gate.newCipher(),
       );
       peer.music = this.#music;
       return { peer, description: await peer.offer() };
@@ -174,16 +172,12 @@ export class Media {
     else void this.#replaceIfOutdated();
   }
 
-  /** Encrypts all connections end to end. Call it before `prepare`. */
-  encrypt(frames: FrameContext): void {
-    this.#frames = frames;
-  }
-
-  /** Replaces the encrypted connection with a plain one, because transforms have no passthrough mode. */
-  async stopEncrypting(): Promise<void> {
-    this.#frames = undefined;
+  /** Applies the gate immediately, and replaces a connection that it rejects. */
+  protect(gate: Gate): void {
+    this.#outgoing.gate = gate;
+    void this.#send().catch(() => undefined); // already reported to the caller of setTrack
     // There is no connection if the worker could not be created.
-    await (this.#problem === "unsupported" ? this.start() : this.#replaceIfOutdated());
+    if (gate.isOpen) void (this.#problem === "unsupported" ? this.start() : this.#replaceIfOutdated());
   }
 
   /** Applies a full or partial `slots` update. */
@@ -222,7 +216,7 @@ export class Media {
   /** Sets a source's track for this and all later connections. */
   async setTrack(source: Source, track: MediaStreamTrack | null): Promise<void> {
     this.#outgoing.tracks[source] = track;
-    await this.#outgoing.sendTo(this.#peer, [source]);
+    await this.#outgoing.send([source]);
   }
 
   /** Stops sending audio. Video is unaffected. */
@@ -351,6 +345,7 @@ export class Media {
 
   #use(peer: Peer | undefined): void {
     this.#peer = peer;
+    if (peer) this.#outgoing.add(peer);
     this.#monitor?.close();
     this.#monitor =
       peer &&
@@ -371,7 +366,7 @@ export class Media {
   }
 
   get #isOutdated(): boolean {
-    return this.#peer?.encrypted === true && !this.#frames;
+    return this.#peer !== undefined && this.#outgoing.gate.rejects(this.#peer.cipher);
   }
 
   async #replaceIfOutdated(): Promise<void> {
@@ -380,7 +375,7 @@ export class Media {
   }
 
   #send(): Promise<void> {
-    return this.#outgoing.sendTo(this.#peer);
+    return this.#outgoing.send();
   }
 
   async #negotiateMusic(peer: Peer): Promise<void> {

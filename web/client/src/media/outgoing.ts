@@ -1,18 +1,36 @@
 import type { Source } from "../core/protocol.js";
+import { Gate } from "./gate.js";
 import type { Peer } from "./peer.js";
 
 const SOURCES: readonly Source[] = ["microphone", "camera", "screen", "screen_audio"];
 
-/** The local tracks, which outlive a connection, and which of them are sent. */
+/** The local tracks, which outlive a connection, and which of them each connection sends. */
 export class Outgoing {
   readonly tracks: Partial<Record<Source, MediaStreamTrack | null>> = {};
   /** Stops all audio. */
   muted = false;
   /** Withholds the microphone only. */
   heldBack = false;
+  gate = Gate.UNENCRYPTED;
+  /** Several during a handover, in which the old connection keeps sending. */
+  #peers: Peer[] = [];
 
-  async sendTo(peer: Peer | undefined, sources = SOURCES): Promise<void> {
-    if (peer) await Promise.all(sources.map((source) => peer.send(source, this.#sent(source))));
+  /** Includes a connection until it is closed. */
+  add(peer: Peer): void {
+    this.#peers = [...this.#peers.filter((other) => other !== peer && other.state !== "closed"), peer];
+  }
+
+  /** Applies the fields to all connections. */
+  async send(sources = SOURCES): Promise<void> {
+    const open = this.#peers.filter(({ state }) => state !== "closed");
+    await Promise.all(open.map((peer) => this.#sendTo(peer, sources)));
+  }
+
+  async #sendTo(peer: Peer, sources: readonly Source[]): Promise<void> {
+    const passes = this.gate.passes(peer.cipher);
+    // Without transforms, it would play whatever the server sends.
+    if (!peer.cipher) peer.setReceiving(passes);
+    await Promise.all(sources.map((source) => peer.send(source, passes ? this.#sent(source) : null)));
   }
 
   #sent(source: Source): MediaStreamTrack | null {

@@ -20,11 +20,12 @@ export interface Offer {
 export class Peer {
   /** Whether the microphone is in music mode. Takes effect with the next offer. */
   music = false;
+  /** Set if it is end-to-end encrypted. */
+  readonly cipher: ConnectionCipher | undefined;
   readonly #connection: RTCPeerConnection;
   readonly #microphone: TrackSender;
   readonly #slots: RTCRtpTransceiver[] = [];
   readonly #changed: (peer: Peer) => void;
-  readonly #cipher: ConnectionCipher | undefined;
   #video: VideoTransceivers | undefined;
   /** Video slot counts of the last offer and the last answered offer. Undefined without video. */
   #offeredSlots: number | undefined;
@@ -50,7 +51,7 @@ export class Peer {
     cipher?: ConnectionCipher,
   ) {
     this.#changed = changed;
-    this.#cipher = cipher;
+    this.cipher = cipher;
     this.#connection = new RTCPeerConnection({ ...configuration, bundlePolicy: "max-bundle" });
     this.#connection.onconnectionstatechange = () => {
       if (this.state === "connected") this.#everConnected = true;
@@ -67,10 +68,6 @@ export class Peer {
     cipher?.encrypt(this.#microphone.transceiver.sender, "microphone");
     for (const { receiver } of this.#slots) cipher?.decrypt(receiver, "audio");
     if (videoSlots !== undefined) this.#addVideo(videoSlots);
-  }
-
-  get encrypted(): boolean {
-    return this.#cipher !== undefined;
   }
 
   get state(): RTCPeerConnectionState {
@@ -163,7 +160,7 @@ export class Peer {
 
   /** Turns the microphone's RED on or off, without the server. Does nothing unless both ends support it. */
   async setRedundancy(redundant: boolean): Promise<void> {
-    if (redundant === this.#redundant || this.#cipher?.encryptsRed() === false) return;
+    if (redundant === this.#redundant || this.cipher?.encryptsRed() === false) return;
     if (preferRed(this.#answer, this.#microphone.transceiver.mid) === this.#answer) return;
     this.#redundant = redundant;
     await this.#renegotiateLocally(() => this.#answer);
@@ -172,6 +169,11 @@ export class Peer {
   /** Sets or clears the track of a source. Does nothing if its m-line does not exist yet. */
   async send(source: Source, track: MediaStreamTrack | null): Promise<void> {
     await this.#sending.find((sending) => sending.source === source)?.send(track);
+  }
+
+  /** While false, all slots deliver silence or black frames (Media Capture and Streams, `enabled`). */
+  setReceiving(receiving: boolean): void {
+    for (const { track } of [...this.receivers.values(), ...this.videoReceivers.values()]) track.enabled = receiving;
   }
 
   /** Resolves once connected, failed or closed, or after `timeout` milliseconds. */
@@ -224,7 +226,7 @@ export class Peer {
   }
 
   #addVideo(slots: number): void {
-    this.#video ??= new VideoTransceivers(this.#connection, this.#cipher);
+    this.#video ??= new VideoTransceivers(this.#connection, this.cipher);
     this.#video.grow(slots);
   }
 }

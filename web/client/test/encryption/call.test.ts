@@ -1,24 +1,30 @@
-import { describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { concat, decode, encode, randomBytes } from "../../src/encryption/crypto/bytes.js";
 import { CallAgreement } from "../../src/encryption/call-agreement.js";
 import { generateKeyPair } from "../../src/encryption/crypto/primitives.js";
+import type { EncryptionOptions } from "../../src/encryption/options.js";
+import { RoomEncryption } from "../../src/encryption/room-encryption.js";
 import { FakeRoom, Side } from "./fake-room.js";
+import { settler, supportEncryption, Workers, type Loading } from "./sending-fakes.js";
 
 vi.setConfig({ testTimeout: 60_000 });
 
-async function join(
-  room: FakeRoom,
-  user: string,
-  { required = false, ready = true } = {},
-): Promise<Side & { downgrades: number }> {
-  const side = Object.assign(new Side(user, room), { downgrades: 0 });
-  side.agreement = new CallAgreement("call:1", required, side, {
-    ...side.handlers,
-    ready: Promise.resolve(ready),
-    downgrade: () => side.downgrades++,
-  });
+async function join(room: FakeRoom, user: string): Promise<Side> {
+  const side = new Side<CallAgreement>(user, room);
+  side.agreement = new CallAgreement("call:1", side, side.handlers);
+  side.agreement.show("exchange", true);
   await room.join(side);
   return side;
+}
+
+/** Joins with the state machine around the key agreement. */
+async function enter(room: FakeRoom, user: string, options: EncryptionOptions = {}, loading: Loading = "works") {
+  supportEncryption(true);
+  const [side, workers] = [new Side<RoomEncryption>(user, room), new Workers(loading)];
+  const handlers = { ...side.handlers, changed: side.handlers.status };
+  side.agreement = new RoomEncryption("call:1", { ...options, encryptionWorker: workers.create }, undefined, handlers);
+  await room.join(side);
+  return Object.assign(side, { workers });
 }
 
 const until = (condition: () => boolean) => vi.waitUntil(condition, { interval: 1, timeout: 30_000 });
@@ -92,23 +98,68 @@ describe("the key agreement of a call", () => {
     expect(revealed.size).toBe(20);
   });
 
-  it("goes on unencrypted on both sides if one cannot encrypt", async () => {
+  it("derives no secret twice if the server hides the peer's key package for a while", async () => {
     const room = new FakeRoom();
-    const sides = await Promise.all([join(room, "ada"), join(room, "ben", { ready: false })]);
-    await until(() => room.participants.every(({ keyPackage }) => keyPackage === undefined));
-    expect(sides.map(({ status, downgrades, secret }) => [status.state, downgrades, secret])).toEqual([
-      ["off", 1, undefined],
-      ["off", 1, undefined],
-    ]);
+    const [ada, ben] = [await join(room, "ada"), await join(room, "ben")];
+    await agreed(ada, ben);
+    const before = ada.secret;
+    room.put("ben", undefined);
+    await until(() => ada.secret !== before);
+    await agreed(ada, ben);
+    expect(ada.secret).not.toBe(before);
+  });
+});
+
+describe("the two sides of a call", () => {
+  let settle: (milliseconds?: number) => Promise<void>;
+  beforeEach(() => {
+    vi.useFakeTimers();
+    settle = settler();
+  });
+  afterEach(() => {
+    vi.restoreAllMocks();
+    vi.useRealTimers();
+  });
+  async function statuses(sides: Side[], milliseconds = 2_000): Promise<string[]> {
+    await settle(milliseconds);
+    return sides.map(({ status: { state, cause, fallback } }) => [state, cause, fallback].join(" ").trim());
+  }
+
+  it("go on unencrypted by default if one cannot encrypt", async () => {
+    const room = new FakeRoom();
+    const sides = [await enter(room, "ada"), await enter(room, "ben", {}, "fails")];
+    expect(await statuses(sides)).toEqual(["off peer_withdrew", "off worker"]);
+    expect(packageOf(room, "ben")).toHaveLength(0);
   });
 
-  it.each(["it is required", "the call has been encrypted"])("stays silent instead if %s", async (why) => {
+  it("each ask their user, and encrypt again when they can", async () => {
     const room = new FakeRoom();
-    const ada = await join(room, "ada", { required: why === "it is required" });
-    if (why !== "it is required") await agreed(ada, await join(room, "ben"));
+    const ada = await enter(room, "ada", { encryption: "ask" });
+    const ben = await enter(room, "ben", { encryption: "ask" }, "fails");
+    expect(await statuses([ada, ben])).toEqual(["failed peer_failed peer_deciding", "failed worker ask"]);
+    ben.agreement.allowUnencrypted();
+    expect(await statuses([ada, ben])).toEqual(["failed peer_withdrew ask", "failed worker peer_deciding"]);
+    ada.agreement.allowUnencrypted();
+    expect(await statuses([ada, ben])).toEqual(["off peer_withdrew", "off worker"]);
+    ben.workers.set("works");
+    expect(await statuses([ada, ben], 10_000)).toEqual(["on", "on"]);
+    expect(ada.status.code).toBe(ben.status.code);
+  });
+
+  it("both know that one refuses an unencrypted call", async () => {
+    const room = new FakeRoom();
+    const sides = [await enter(room, "ada", { refuseUnencrypted: true }), await enter(room, "ben", {}, "fails")];
+    expect(await statuses(sides)).toEqual(["failed peer_withdrew refused", "failed worker peer_refused"]);
+  });
+
+  it.each(["it is required", "the call has been encrypted"])("stay silent instead if %s", async (why) => {
+    const room = new FakeRoom();
+    const ada = await enter(room, "ada", why === "it is required" ? { encryption: "required" } : {});
+    if (why !== "it is required") expect(await statuses([ada, await enter(room, "ben")])).toEqual(["on", "on"]);
     room.leave("ben");
     room.put("ben", undefined);
-    await until(() => ada.status.state === "failed");
-    expect([ada.status.withoutKey, ada.downgrades, ada.secret]).toEqual([["ben"], 0, undefined]);
+    await settle();
+    expect(ada.status).toMatchObject({ state: "failed", withoutKey: ["ben"] });
+    expect([...ada.workers.made[0]!.keys.values()]).toEqual([{ epochs: [] }]);
   });
 });

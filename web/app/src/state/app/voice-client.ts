@@ -25,6 +25,7 @@ type Internal =
   | "volumeOfUser"
   | "onwhisper"
   | "whisper"
+  | "gate"
   | "whisperKeys";
 
 /** The subset of the SDK that the app uses and the development fixture fakes. */

@@ -1,8 +1,14 @@
 import type { Source } from "../../core/protocol.js";
 import type { FrameKeys, KeySink, KeysMessage, TransformOptions, WorkerMessage } from "./messages.js";
 
-/** Milliseconds for the worker's script to load. */
+/** Milliseconds after which a worker that is still loading is reported as failed. It may yet start. */
 const START_TIMEOUT = 15_000;
+/** Milliseconds after which an attempt that neither started nor failed is replaced. */
+const ATTEMPT_TIMEOUT = 60_000;
+/** Backoff delays between attempts. The last one repeats. */
+const RETRIES = [100, 1_000, 2_000, 5_000, 10_000];
+/** The number of failed attempts after which the failure is reported. */
+const REPORTED_AFTER = 3;
 
 /** Installs the transforms of one RTCPeerConnection. Call it when a transceiver is created, before any frame flows. */
 export interface ConnectionCipher {
@@ -10,6 +16,8 @@ export interface ConnectionCipher {
   decrypt(receiver: RTCRtpReceiver, kind: "audio" | "video"): void;
   /** Whether a sender may switch to RED. False until it has sent some audio. */
   encryptsRed(): boolean;
+  /** Whether its transforms belong to a worker that never started. The connection must be replaced. */
+  isStale(): boolean;
 }
 
 /** The keys of one room, call or voice whisper in the worker. */
@@ -18,55 +26,115 @@ export interface FrameContext extends KeySink {
   close(): void;
 }
 
-/** The page's side of the encryption worker. If the worker does not start, no frame passes its transforms. */
+/**
+ * The page's side of the encryption worker. It retries until a worker starts. Only that one gets keys, and it is never
+ * replaced: it holds the frame counters, which must not restart under the same key.
+ */
 export class FrameWorker {
-  /** Resolves to whether the worker has started. */
-  readonly ready: Promise<boolean>;
+  readonly #create: (attempt: number) => Worker;
+  readonly #changed: () => void;
+  /** The current keys, by context. */
+  readonly #keys = new Map<number, FrameKeys>();
+  readonly #startTimer: ReturnType<typeof setTimeout>;
+  #state: "loading" | "ready" | "failed" = "loading";
   #worker: Worker | undefined;
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  #attemptTimer: ReturnType<typeof setTimeout> | undefined;
+  #failures = 0;
   #lastId = 0;
   #hasPayloadTypes = false;
 
-  constructor(create: () => Worker) {
-    this.ready = new Promise<boolean>((resolve) => {
-      const worker = (this.#worker = create());
-      worker.onmessage = ({ data }: MessageEvent<WorkerMessage>) => {
-        this.#hasPayloadTypes ||= data === "payloadTypes";
-        resolve(true);
-      };
-      worker.onerror = () => resolve(false);
-      this.#timer = setTimeout(resolve, START_TIMEOUT, false);
-    }).catch(() => false);
+  /** `create` gets the number of failed attempts. `changed` reports a new `state`, but never during this call. */
+  constructor(create: (attempt: number) => Worker, changed: () => void) {
+    this.#create = create;
+    this.#changed = changed;
+    this.#startTimer = setTimeout(() => this.#setState("failed"), START_TIMEOUT);
+    this.#start();
+  }
+
+  /** `failed` may still become `ready`, which is final. */
+  get state(): "loading" | "ready" | "failed" {
+    return this.#state;
   }
 
   createContext(): FrameContext {
     const context = ++this.#lastId;
-    const post = (message: KeysMessage) => this.#worker?.postMessage(message);
-    const transform = (options: TransformOptions) => {
-      if (!this.#worker) throw new Error("the encryption worker did not start");
-      return new RTCRtpScriptTransform(this.#worker, options);
-    };
-    let posted = "";
     return {
       setKeys: (keys: FrameKeys) => {
-        const text = JSON.stringify(keys);
-        if (text !== posted) post({ context, keys });
-        posted = text;
+        if (JSON.stringify(keys) === JSON.stringify(this.#keys.get(context))) return;
+        this.#keys.set(context, keys);
+        this.#post({ context, keys });
       },
-      close: () => post({ context }),
-      connection: () => {
-        const connection = ++this.#lastId;
-        return {
-          encrypt: (sender, send) => void (sender.transform = transform({ context, send })),
-          decrypt: (receiver, receive) => void (receiver.transform = transform({ context, receive, connection })),
-          encryptsRed: () => this.#hasPayloadTypes,
-        };
+      close: () => {
+        this.#keys.delete(context);
+        this.#post({ context });
       },
+      connection: () => this.#connection(context),
     };
   }
 
   close(): void {
-    clearTimeout(this.#timer);
-    this.#worker?.terminate();
+    this.#stopTimers();
+    this.#terminate();
+  }
+
+  #connection(context: number): ConnectionCipher {
+    const [connection, worker] = [++this.#lastId, this.#worker];
+    const transform = (options: TransformOptions) => {
+      if (!worker) throw new Error("the encryption worker did not start");
+      return new RTCRtpScriptTransform(worker, options);
+    };
+    return {
+      encrypt: (sender, send) => void (sender.transform = transform({ context, send })),
+      decrypt: (receiver, receive) => void (receiver.transform = transform({ context, receive, connection })),
+      encryptsRed: () => this.#hasPayloadTypes,
+      isStale: () => worker !== this.#worker,
+    };
+  }
+
+  #post(message: KeysMessage): void {
+    if (this.#state === "ready") this.#worker?.postMessage(message);
+  }
+
+  #start(): void {
+    try {
+      this.#worker = this.#create(this.#failures);
+    } catch {
+      return this.#retry();
+    }
+    this.#worker.onmessage = ({ data }: MessageEvent<WorkerMessage>) => this.#receive(data);
+    this.#worker.onerror = () => this.#state !== "ready" && this.#retry();
+    this.#attemptTimer = setTimeout(() => this.#retry(), ATTEMPT_TIMEOUT);
+  }
+
+  #receive(message: WorkerMessage): void {
+    this.#hasPayloadTypes ||= message === "payloadTypes";
+    if (this.#state === "ready") return;
+    this.#stopTimers();
+    for (const [context, keys] of this.#keys) this.#worker?.postMessage({ context, keys } satisfies KeysMessage);
+    this.#setState("ready");
+  }
+
+  #retry(): void {
+    this.#terminate();
+    clearTimeout(this.#attemptTimer);
+    this.#attemptTimer = setTimeout(() => this.#start(), RETRIES[Math.min(this.#failures, RETRIES.length - 1)]);
+    if (++this.#failures >= REPORTED_AFTER) this.#setState("failed");
+  }
+
+  #terminate(): void {
+    if (!this.#worker) return;
+    this.#worker.onmessage = this.#worker.onerror = null;
+    this.#worker.terminate();
+  }
+
+  #stopTimers(): void {
+    clearTimeout(this.#startTimer);
+    clearTimeout(this.#attemptTimer);
+  }
+
+  #setState(state: "ready" | "failed"): void {
+    if (state === this.#state) return;
+    this.#state = state;
+    this.#changed();
   }
 }
