@@ -14,7 +14,10 @@ beforeEach(async () => {
   await client.connect();
 });
 
-afterEach(() => client.close());
+afterEach(async () => {
+  await client.close();
+  vi.useRealTimers();
+});
 
 const limited = (retryAfter: number) => ({
   error: { code: 429, message: "wait", data: { reason: "rate_limited", retryAfter } },
