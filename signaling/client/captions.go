@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+
+	"hubbub/signaling/client/e2ee"
 )
 
 // CaptionStatus describes a room in which somebody has turned captions on.
@@ -73,11 +75,16 @@ func (c *Client) SendCaption(ctx context.Context, p CaptionParams) error {
 	return c.Call(ctx, "send_caption", p, nil)
 }
 
-// OpenCaption decrypts a caption. If ok is false, it is forged: ignore it.
+// OpenCaption decrypts a caption. If ok is false, ignore it: it is forged, repeated, or not from the name that it
+// bears.
 func (e *Encryption) OpenCaption(c Caption) (text string, ok bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.group.OpenCaption(c.User.ID, c.Text)
+	opened, ok := e.group.ReadCaption(e2ee.Envelope{User: c.User.ID, Name: c.User.Name, Sealed: c.Text})
+	if !ok || opened.Check == e2ee.NameFailed || opened.Name != c.User.Name {
+		return "", false
+	}
+	return opened.Text.Text, true
 }
 
 // TranscriptLine is one utterance in a recording.

@@ -94,6 +94,7 @@ type Client struct {
 	bitrateCap atomic.Pointer[ThinnedEvent] // the latest sound_thinned event
 
 	user           atomic.Pointer[string]    // the ID from Connect
+	chosenName     atomic.Pointer[string]    // the name that Connect asked for
 	keyed, joining atomic.Pointer[keyedRoom] // the encrypted room that the connection is in, and one that it is joining
 
 	conn         *websocket.Conn

@@ -1,9 +1,11 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"sync"
 	"time"
 
@@ -34,12 +36,15 @@ func GenerateRoomKey() string {
 // [JoinParams], also when joining again after a reconnect. The audio of the Media that joins and [Client.Chat] are
 // then encrypted, and keys rotate by themselves. All methods are safe for concurrent use.
 type Encryption struct {
-	room string
+	room     string
+	updating chan struct{} // holds a value during an update of the name or attributes
 
 	mu      sync.Mutex
 	group   *e2ee.Group
 	current *keyedRoom    // the membership whose state counts; two overlap while a node drains
 	changed chan struct{} // closed and replaced after each update of group
+
+	attributes map[string]string // ours, as last accepted by the server
 }
 
 // NewEncryption prepares to join a room with its key.
@@ -49,7 +54,7 @@ func NewEncryption(room, key string) (*Encryption, error) {
 		return nil, err
 	}
 	keylink.Guard(key)
-	return &Encryption{room: room, group: group, changed: make(chan struct{})}, nil
+	return &Encryption{room: room, group: group, changed: make(chan struct{}), updating: make(chan struct{}, 1)}, nil
 }
 
 // Ready waits until there is a key to send with, normally one round trip after the join. Until then [Media.Send] drops
@@ -71,12 +76,23 @@ func (e *Encryption) Ready(ctx context.Context) error {
 }
 
 // Open decrypts a message from a chat notification or [Client.History]. whisper says that it was sent to this client
-// alone. If ok is false, ignore the message: it is a whisper to someone else, or forged.
+// alone. If ok is false, ignore the message: it is a whisper to someone else, forged, repeated, or not from
+// the name that it bears.
 func (e *Encryption) Open(m Message) (text string, whisper, ok bool) {
+	opened, ok := e.Read(m)
+	if !ok || opened.Check == e2ee.NameFailed || opened.Name != m.User.Name {
+		return "", false, false
+	}
+	return opened.Text.Text, opened.Whisper, true
+}
+
+// Read is like [Encryption.Open], but returns the sender's name to show instead of refusing a message whose name the
+// server has changed.
+func (e *Encryption) Read(m Message) (e2ee.Message, bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	opened, ok := e.group.OpenChat(m.User.ID, m.Text)
-	return opened.Text, opened.Whisper, ok
+	return e.group.ReadChat(
+		e2ee.Envelope{ID: fmt.Sprint(m.Seq, " ", m.ID), User: m.User.ID, Name: m.User.Name, Sealed: m.Text})
 }
 
 func (e *Encryption) canSend() bool {
@@ -98,10 +114,10 @@ func (e *Encryption) encrypt(packet []byte) ([]byte, error) {
 }
 
 // decrypt returns false if the packet must be dropped. It waits until the deadline for a key that is on its way.
-func (e *Encryption) decrypt(replay *e2ee.Replay, packet []byte, deadline time.Time) ([]byte, bool) {
+func (e *Encryption) decrypt(at e2ee.Arrival, packet []byte, deadline time.Time) (e2ee.Audio, bool) {
 	for {
 		e.mu.Lock()
-		opened, err := e.group.DecryptAudio(replay, packet)
+		opened, err := e.group.OpenAudio(at, packet)
 		changed := e.changed
 		e.mu.Unlock()
 		if !errors.Is(err, e2ee.ErrNoKey) || !time.Now().Before(deadline) {
@@ -131,8 +147,8 @@ func (e *Encryption) update(from *keyedRoom, mayRotate bool) (rotation *e2ee.Rot
 	return nil, next
 }
 
-// joinEncrypted joins on a single connection, and starts the goroutine that rotates the keys. That ends with the
-// connection or the membership.
+// joinEncrypted joins on a single connection, and starts the goroutine that rotates the keys and declares our name. That
+// ends with the connection or the membership.
 func (c *Client) joinEncrypted(ctx context.Context, p JoinParams) (JoinResult, error) {
 	e, user := p.Encryption, c.user.Load()
 	switch {
@@ -171,7 +187,10 @@ func (c *Client) joinEncrypted(ctx context.Context, p JoinParams) (JoinResult, e
 	}
 	room.start(r.Room)
 	e.mu.Lock()
-	e.current = room
+	e.current, e.attributes = room, maps.Clone(r.Participant.Attributes)
+	if e.group.Name() == "" {
+		e.group.SetName(cmp.Or(*c.chosenName.Load(), r.Participant.Name))
+	}
 	e.mu.Unlock()
 	c.setKeyedRoom(room)
 	go c.rotateKeys(room) //nolint:contextcheck // it outlives the join
@@ -208,11 +227,14 @@ func (c *Client) followKeys(n Notification) {
 }
 
 func (c *Client) rotateKeys(room *keyedRoom) {
-	var paused <-chan time.Time
+	var paused, declaring <-chan time.Time
 	for {
 		rotation, next := room.encryption.update(room, paused == nil)
 		if rotation != nil {
 			paused = c.requestRotation(rotation)
+		}
+		if declaring == nil {
+			declaring = c.declare(room)
 		}
 		var due <-chan time.Time
 		if !next.IsZero() {
@@ -223,6 +245,8 @@ func (c *Client) rotateKeys(room *keyedRoom) {
 		case <-due:
 		case <-paused:
 			paused = nil
+		case <-declaring:
+			declaring = nil
 		case <-room.ended:
 			return
 		case <-c.done:

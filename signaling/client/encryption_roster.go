@@ -86,8 +86,10 @@ func (k *keyedRoom) state() (room e2ee.Room) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for _, p := range k.room.Participants {
-		room.Participants = append(room.Participants,
-			e2ee.Participant{User: p.User, KeyPackage: p.KeyPackage, Active: p.State == "active"})
+		room.Participants = append(room.Participants, e2ee.Participant{
+			User: p.User, KeyPackage: p.KeyPackage, Active: p.State == "active",
+			Name: p.Name, Declaration: p.Attributes[e2ee.DeclarationAttribute], CSRC: p.CSRC,
+		})
 	}
 	if keys := k.room.Keys; keys != nil {
 		room.Epoch, room.Commit = keys.Epoch, keys.Commit

@@ -60,6 +60,9 @@ type Packet struct {
 	Voice          bool
 	Payload        []byte
 	Arrived        time.Time
+	// Source is set in an end-to-end encrypted room, where the sender authenticates it like CSRC: "microphone" or
+	// "screen_audio".
+	Source string
 }
 
 // maxDatagram is the receive buffer size, the Ethernet MTU.
@@ -373,15 +376,15 @@ func (m *Media) readSlot(track *webrtc.TrackRemote, receiver *webrtc.RTPReceiver
 		if r.Unmarshal(buf[:n]) != nil {
 			continue
 		}
-		payload, ok := decryptor.open(r.Payload)
-		if !ok {
-			continue
-		}
 		p := Packet{
 			Mid: mid, SSRC: r.SSRC, SequenceNumber: r.SequenceNumber, Timestamp: r.Timestamp,
 			PayloadType: r.PayloadType, Marker: r.Marker, CSRC: r.CSRC,
-			Payload: payload, Arrived: time.Now(),
+			Payload: r.Payload,
 		}
+		if !decryptor.open(&p) {
+			continue
+		}
+		p.Arrived = time.Now()
 		if l, ok := level(&r.Header, levelID); ok {
 			p.HasLevel, p.Level, p.Voice = true, l.Level, l.Voice
 		}

@@ -55,18 +55,23 @@ type slotDecryptor struct {
 	waitUntil time.Time
 }
 
-// open returns the Opus packet in a payload, or false if there is none for us.
-func (d *slotDecryptor) open(payload []byte) ([]byte, bool) {
+// open decrypts the payload and sets the source. It returns false if the packet must be dropped.
+func (d *slotDecryptor) open(p *Packet) bool {
 	e := d.media.encryption.Load()
 	if e == nil {
-		return payload, true
+		return true
 	}
 	if d.waitUntil.IsZero() {
 		d.waitUntil = time.Now().Add(keyWait)
 	}
-	opened, ok := e.decrypt(&d.media.replay, payload, d.waitUntil)
-	if ok {
-		d.waitUntil = time.Time{}
+	at := e2ee.Arrival{Connection: &d.media.replay, Time: time.Now(), CSRC: p.CSRC}
+	audio, ok := e.decrypt(at, p.Payload, d.waitUntil)
+	if !ok {
+		return false
 	}
-	return opened, ok
+	d.waitUntil, p.Payload, p.Source = time.Time{}, audio.Opus, "microphone"
+	if audio.Screen {
+		p.Source = "screen_audio"
+	}
+	return true
 }

@@ -55,6 +55,7 @@ type ConnectResult struct {
 func (c *Client) Connect(ctx context.Context, p ConnectParams) (ConnectResult, error) {
 	r, err := invoke[ConnectResult](ctx, c, "connect", p)
 	if err == nil {
+		c.chosenName.Store(new(chosenName(p)))
 		c.user.Store(new(r.User.ID))
 	}
 	return r, err
@@ -175,6 +176,9 @@ type Change struct {
 
 // Update changes the client's participant and returns the result.
 func (c *Client) Update(ctx context.Context, ch Change) (Participant, error) {
+	if e := c.encryption(); e != nil && (ch.Name != nil || ch.Attributes != nil) {
+		return c.updateDeclared(ctx, e, ch)
+	}
 	return invokeField[Participant](ctx, c, "participant", "update", ch)
 }
 

@@ -3,6 +3,7 @@ package e2ee
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	packets "hubbub/sfu/opus"
 )
@@ -14,14 +15,14 @@ const (
 	audioKeyIDs = 2 << 16
 	// epochsAhead is how far an unknown epoch may be ahead of the newest to count as being on its way.
 	epochsAhead = 16
-	windowSize  = 512
 )
 
 // Errors of audio packets.
 var (
 	// ErrNoKey means that the packet's key has not been agreed yet.
 	ErrNoKey = errors.New("the encryption key is not available yet")
-	// ErrUndecryptable means that a packet is malformed, forged, replayed, or of an epoch that we have no key for.
+	// ErrUndecryptable means that a packet is malformed, forged, replayed, another sender's, or of an epoch that we
+	// have no key for.
 	ErrUndecryptable = errors.New("the packet cannot be decrypted")
 )
 
@@ -62,70 +63,87 @@ func singleFrameTOC(packet []byte) (byte, error) {
 	return configuration << 3, nil
 }
 
-// Replay detects replayed packets on one PeerConnection. The zero value is ready to use.
-type Replay struct {
-	windows map[*knownEpoch]map[uint64]*window
+// Arrival says where and when a packet arrived.
+type Arrival struct {
+	Connection *Replay
+	Time       time.Time
+	CSRC       []uint32 // of the RTP header
 }
 
-// window remembers the recent counters of one key (RFC 9605, section 9.3).
-type window struct {
-	highest uint64
-	seen    [windowSize]uint64 // counter + 1
+// Audio is a decrypted packet.
+type Audio struct {
+	Opus   []byte
+	Screen bool // its source is screen audio, and not the microphone
 }
 
-// accept records an authenticated frame, and reports whether it is new.
-func (r *Replay) accept(e *knownEpoch, h header) bool {
-	if r.windows[e] == nil {
-		kept := map[*knownEpoch]map[uint64]*window{e: {}}
-		for other, windows := range r.windows {
-			if !other.expired {
-				kept[other] = windows
-			}
+// OpenAudio decrypts a packet that the server may have padded or merged, and returns one Opus packet. Its CSRC must be
+// its sender's. It fails with [ErrUndecryptable], or with [ErrNoKey] if a later Update may bring the key or the CSRC.
+func (g *Group) OpenAudio(at Arrival, packet []byte) (Audio, error) {
+	return g.openAudio(at, packet, func(sender *member) error {
+		switch {
+		case len(at.CSRC) != 1:
+			return ErrUndecryptable
+		case g.csrcs[at.CSRC[0]] == 0:
+			return ErrNoKey
+		case g.csrcs[at.CSRC[0]] > 1 || at.CSRC[0] != sender.CSRC:
+			return ErrUndecryptable
 		}
-		r.windows = kept
-	}
-	w := r.windows[e][h.keyID]
-	if w == nil {
-		w = new(window)
-		r.windows[e][h.keyID] = w
-	}
-	if h.counter+windowSize <= w.highest || w.seen[h.counter%windowSize] == h.counter+1 {
-		return false
-	}
-	w.seen[h.counter%windowSize], w.highest = h.counter+1, max(w.highest, h.counter)
-	return true
+		return nil
+	})
 }
 
-// DecryptAudio decrypts a packet that the server may have padded or merged, and returns one Opus packet. It fails with
-// [ErrUndecryptable], or with [ErrNoKey] if a later Update may bring the key.
+// DecryptAudio is like [Group.OpenAudio], but does not check which of the other members sent the packet.
 func (g *Group) DecryptAudio(replay *Replay, packet []byte) ([]byte, error) {
+	audio, err := g.openAudio(Arrival{Connection: replay, Time: time.Now()}, packet, func(*member) error { return nil })
+	return audio.Opus, err
+}
+
+func (g *Group) openAudio(at Arrival, packet []byte, checkSender func(*member) error) (Audio, error) {
 	outer, ok := packets.Parse(packet)
 	if !ok {
-		return nil, ErrUndecryptable
+		return Audio{}, ErrUndecryptable
 	}
+	// All frames are checked first, so that a retry does not find an earlier one in the replay window.
+	var from *stream
 	for frame := range outer.Frames {
-		h, size := parseHeader(frame)
-		switch {
-		case size == 0 || h.keyID >= audioKeyIDs:
-			return nil, ErrUndecryptable
-		case g.epochOf(h.keyID) != nil:
-		case len(g.epochs) == 0 || byte(h.keyID)-byte(g.epochs[len(g.epochs)-1].number) <= epochsAhead:
-			return nil, ErrNoKey
-		default:
-			return nil, ErrUndecryptable
+		sender, source, err := g.senderOf(frame)
+		if err == nil {
+			err = checkSender(sender)
 		}
+		if err != nil {
+			return Audio{}, err
+		}
+		if from != nil && *from != (stream{sender.id, source}) {
+			return Audio{}, ErrUndecryptable
+		}
+		from = &stream{sender.id, source}
 	}
-	var joined []byte
+	var audio Audio
 	for frame := range outer.Frames {
 		h, _ := parseHeader(frame)
-		e := g.epochOf(h.keyID)
-		part, ok := e.key(h.keyID).open([]byte{packet[0] &^ frameCountCode}, frame)
-		if !ok || !replay.accept(e, h) {
-			return nil, ErrUndecryptable
+		part, ok := g.epochOf(h.keyID).key(h.keyID).open([]byte{packet[0] &^ frameCountCode}, frame)
+		if !ok || !g.replay.accept(at.Time, at.Connection, *from, h.counter) {
+			return Audio{}, ErrUndecryptable
 		}
-		joined = join(joined, part)
+		audio = Audio{Opus: join(audio.Opus, part), Screen: from.source != 0}
 	}
-	return joined, nil
+	return audio, nil
+}
+
+// senderOf returns the other member and the source that a frame's key ID names.
+func (g *Group) senderOf(frame []byte) (sender *member, source uint64, err error) {
+	h, size := parseHeader(frame)
+	if size == 0 || h.keyID >= audioKeyIDs {
+		return nil, 0, ErrUndecryptable
+	}
+	e, index := g.epochOf(h.keyID), int(byte(h.keyID>>8))
+	if e == nil && (len(g.epochs) == 0 || byte(h.keyID)-byte(g.epochs[len(g.epochs)-1].number) <= epochsAhead) {
+		return nil, 0, ErrNoKey
+	}
+	if e == nil || index >= len(e.members) || index == e.index || !g.isMember(e.members[index]) {
+		return nil, 0, ErrUndecryptable
+	}
+	return g.member(e.members[index]), h.keyID >> 16, nil
 }
 
 // join merges two consecutive packets. If that is impossible, as after a change of mode, it returns the first.

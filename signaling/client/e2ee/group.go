@@ -16,6 +16,9 @@ const (
 	// grace is how long a replaced epoch is decrypted, and how long we send under one with a departed member.
 	grace     = 10 * time.Second
 	maxEpochs = 32
+	// fullTurns is the number of turns after which they get ever shorter, so that all of them come within twice as many,
+	// well before grace.
+	fullTurns = 4
 )
 
 // Room is the part of a room's state that the key agreement needs.
@@ -29,6 +32,9 @@ type Room struct {
 type Participant struct {
 	User, KeyPackage string
 	Active           bool // not reconnecting
+	Name             string
+	Declaration      string // the attribute [DeclarationAttribute]
+	CSRC             uint32
 }
 
 // Rotation is the params of rotate_keys.
@@ -58,7 +64,7 @@ func (e *knownEpoch) key(keyID uint64) frameKey {
 // safe for concurrent use.
 type Group struct {
 	keys     *keyring
-	verified map[Participant]*member // nil if invalid; the keys have Active unset
+	verified map[Participant]*member // nil if invalid; the keys have only User and KeyPackage
 	members  []member                // in join order
 
 	current    Rotation    // the room's commit
@@ -66,7 +72,15 @@ type Group struct {
 	outdatedAt time.Time   // since when current has not matched the members
 	epochs     []*knownEpoch
 	sending    *knownEpoch
-	counter    uint64 // never restarts, so no commit can make us reuse a nonce
+	counter    uint64         // never restarts, so no commit can make us reuse a nonce
+	csrcs      map[uint32]int // how many participants have each
+	replay     replayWindows
+
+	own                ownName
+	capabilities       Capabilities
+	sequence           uint32 // of our last declaration
+	known              map[knownKey]*known
+	messages, captions seenNonces
 }
 
 // NewGroup creates the keys for joining a room. It fails with [ErrInvalidKey].
@@ -80,6 +94,12 @@ func NewGroup(key, room string) (*Group, error) {
 		return nil, err
 	}
 	return &Group{keys: keys}, nil
+}
+
+// setKeyring continues as a newcomer under another room key. The keyring must have a new key pair.
+func (g *Group) setKeyring(keys *keyring) {
+	g.drop(func(*knownEpoch) bool { return true })
+	g.keys, g.verified, g.members, g.current, g.latest, g.outdatedAt = keys, nil, nil, Rotation{}, nil, time.Time{}
 }
 
 // JoinParams returns the keyId and keyPackage of a join by this user.
@@ -98,6 +118,7 @@ func (g *Group) Update(now time.Time, room Room) (rotate bool, next time.Time) {
 		g.receive(now, keys)
 	}
 	next = earliest(g.chooseSending(now), g.expire(now))
+	next = earliest(next, g.checkNames(now, room.Participants))
 	if g.latest != nil && g.isPrivate(g.latest) && len(g.latest.members) == len(g.members) {
 		g.outdatedAt = time.Time{}
 		return false, next
@@ -113,7 +134,7 @@ func (g *Group) Update(now time.Time, room Room) (rotate bool, next time.Time) {
 		if slices.ContainsFunc(g.members, func(m member) bool { return !slices.Contains(g.latest.members, m.id) }) {
 			rank++ // the newcomer goes first
 		}
-		due = due.Add(time.Duration(rank) * turn)
+		due = due.Add(waitForTurn(rank))
 	}
 	if now.Before(due) {
 		return false, earliest(next, due)
@@ -121,19 +142,27 @@ func (g *Group) Update(now time.Time, room Room) (rotate bool, next time.Time) {
 	return true, next
 }
 
+func waitForTurn(n int) time.Duration {
+	if n <= fullTurns {
+		return time.Duration(n) * turn
+	}
+	return 2*fullTurns*turn - fullTurns*fullTurns*turn/time.Duration(n)
+}
+
 // Rotation returns a commit of a new secret for the members of the last Update, which must have asked for it.
 func (g *Group) Rotation() Rotation {
-	return Rotation{Epoch: g.current.Epoch + 1, Commit: g.keys.commit(g.current.Epoch+1, g.members)}
+	return Rotation{Epoch: g.current.Epoch + 1, Commit: g.keys.commit("room", g.current.Epoch+1, g.members)}
 }
 
 // verify sets the members, and returns the number of active ones before us.
 func (g *Group) verify(participants []Participant) (rank int) {
 	verified := make(map[Participant]*member, len(participants))
-	g.members = nil
+	g.members, g.csrcs = nil, make(map[uint32]int, len(participants))
 	for _, p := range participants {
+		g.csrcs[p.CSRC]++
 		name := Participant{User: p.User, KeyPackage: p.KeyPackage}
-		m, known := g.verified[name]
-		if !known {
+		m, cached := g.verified[name]
+		if !cached {
 			if found, ok := g.keys.verify(p.User, decode(p.KeyPackage)); ok {
 				m = &found
 			}
@@ -142,6 +171,7 @@ func (g *Group) verify(participants []Participant) (rank int) {
 		if m == nil || g.isMember(m.id) {
 			continue
 		}
+		m.Participant = p
 		g.members = append(g.members, *m)
 		if p.Active && !g.isMember(g.keys.id) {
 			rank++
@@ -151,8 +181,16 @@ func (g *Group) verify(participants []Participant) (rank int) {
 	return rank
 }
 
-func (g *Group) isMember(id memberID) bool {
-	return slices.ContainsFunc(g.members, func(m member) bool { return m.id == id })
+func (g *Group) isMember(id memberID) bool { return g.member(id) != nil }
+
+// member returns nil if there is none with this ID.
+func (g *Group) member(id memberID) *member {
+	for i := range g.members {
+		if g.members[i].id == id {
+			return &g.members[i]
+		}
+	}
+	return nil
 }
 
 // isPrivate reports whether only current members have the epoch's secret.
@@ -165,7 +203,7 @@ func (g *Group) receive(now time.Time, keys Rotation) {
 		g.latest.replacedAt = now
 	}
 	g.current, g.latest, g.outdatedAt = keys, nil, time.Time{}
-	opened, ok := g.keys.openCommit(keys.Epoch, keys.Commit, g.members)
+	opened, ok := g.keys.openCommit("room", keys.Epoch, keys.Commit, g.members)
 	if !ok {
 		return
 	}

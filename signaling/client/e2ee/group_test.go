@@ -29,7 +29,7 @@ func newSimulation() *simulation { return &simulation{key: GenerateKey(), now: t
 func (s *simulation) join() *Group {
 	g := must(NewGroup(s.key, "tea"))
 	s.users++
-	p := Participant{User: strconv.Itoa(s.users), Active: true}
+	p := Participant{User: strconv.Itoa(s.users), Active: true, CSRC: uint32(s.users)}
 	_, p.KeyPackage = g.JoinParams(p.User)
 	s.room.Participants, s.groups = append(s.room.Participants, p), append(s.groups, g)
 	return g
@@ -79,7 +79,8 @@ func TestMembersAlwaysHearEachOtherAndTheDepartedSoonDoNot(t *testing.T) {
 				s.join()
 			}
 			s.run(time.Duration(rapid.IntRange(0, 700).Draw(t, "ms"))*time.Millisecond, func() {
-				for _, g := range s.groups {
+				require.True(t, s.groups[0].CanSend())
+				for _, g := range s.groups[1:] {
 					require.True(t, hears(s.groups[0], g) && hears(g, s.groups[0]))
 				}
 			})

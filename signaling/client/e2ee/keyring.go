@@ -39,6 +39,12 @@ type memberID [idSize]byte
 type member struct {
 	id     memberID
 	shared []byte // the ECDH secret
+
+	// Set for the members of a Group.
+	Participant
+
+	known *known
+	check NameCheck
 }
 
 // epoch is a decrypted commit.
@@ -55,6 +61,7 @@ type keyring struct {
 	keyID   string
 	private *ecdh.PrivateKey
 	auth    []byte
+	names   []byte
 	chat    cipher.AEAD
 }
 
@@ -66,7 +73,8 @@ func newKeyring(key, room string, private *ecdh.PrivateKey) (*keyring, error) {
 	salt := []byte(room)
 	return &keyring{
 		id: idOf(private.PublicKey().Bytes()), keyID: encode(kdf(secret, salt, "key id", 16)), private: private,
-		auth: kdf(secret, salt, "auth", 32), chat: newAEAD(kdf(secret, salt, "chat", keySize)),
+		auth: kdf(secret, salt, "auth", 32), names: kdf(secret, salt, "names", 32),
+		chat: newAEAD(kdf(secret, salt, "chat", keySize)),
 	}, nil
 }
 
@@ -101,7 +109,7 @@ func (k *keyring) pairKey(purpose string, other member, from, to memberID) ciphe
 }
 
 // commit encrypts a new secret for each of the members, who include us.
-func (k *keyring) commit(number int, members []member) string {
+func (k *keyring) commit(purpose string, number int, members []member) string {
 	own := slices.IndexFunc(members, func(m member) bool { return m.id == k.id })
 	members = slices.Concat(members[own:own+1], members[:own], members[own+1:])
 	nonce, secret := random(nonceSize), random(keySize)
@@ -111,13 +119,13 @@ func (k *keyring) commit(number int, members []member) string {
 	}
 	data := commitData(number, commit)
 	for _, m := range members {
-		commit = k.pairKey("room", m, k.id, m.id).Seal(commit, nonce, secret, data)
+		commit = k.pairKey(purpose, m, k.id, m.id).Seal(commit, nonce, secret, data)
 	}
 	return encode(commit)
 }
 
 // openCommit returns false unless the commit is authentic, includes us, and was made by one of the members.
-func (k *keyring) openCommit(number int, text string, members []member) (epoch, bool) {
+func (k *keyring) openCommit(purpose string, number int, text string, members []member) (epoch, bool) {
 	commit := decode(text)
 	count := (len(commit) - nonceSize) / (idSize + wrappedSize)
 	if count < 1 || count > maxMembers || len(commit) != nonceSize+count*(idSize+wrappedSize) || number < 1 {
@@ -136,7 +144,7 @@ func (k *keyring) openCommit(number int, text string, members []member) (epoch, 
 	if e.index < 0 || author < 0 {
 		return epoch{}, false
 	}
-	key := k.pairKey("room", members[author], e.members[0], k.id)
+	key := k.pairKey(purpose, members[author], e.members[0], k.id)
 	var err error
 	e.secret, err = key.Open(nil, header[:nonceSize], wrapped[e.index*wrappedSize:][:wrappedSize],
 		commitData(number, header))

@@ -36,12 +36,19 @@ func TestSFrameVectorsOfRFC9605(t *testing.T) {
 }
 
 type vectors struct {
-	RoomKey, Room, KeyID string
-	Members              []struct{ User, PrivateKey, KeyPackage string }
-	CommitsByAda         []Rotation
-	ChatByAda            struct{ Text, Sealed string }
-	WhisperByAdaToBen    struct{ Text, Sealed string }
-	Frames               []struct {
+	RoomKey, Room, KeyID              string
+	Members                           []struct{ User, PrivateKey, KeyPackage string }
+	CommitsByAda                      []Rotation
+	ChatByAda                         struct{ Text, Sealed string }
+	WhisperByAdaToBen                 struct{ Text, Sealed string }
+	NamedChatByAda, NamedCaptionByAda struct{ Text, Sealed string }
+	Codes                             struct{ BothDeclared, BenUndeclared string } `json:"codesOfEpoch259"`
+	Declarations                      []struct {
+		User, Name, Declaration string
+		Capabilities            Capabilities
+		Sequence                uint32
+	}
+	Frames []struct {
 		Source, Plaintext, Ciphertext string
 		Counter                       uint64
 	} `json:"framesByBenInEpoch259"`
@@ -110,8 +117,10 @@ func FuzzInput(f *testing.F) {
 		if opened, err := ada.DecryptAudio(new(Replay), input); err == nil {
 			require.Equal(t, v.Frames[0].Plaintext, encode(opened))
 		}
-		ada.keys.openCommit(1, encode(input), ada.members)
+		ada.keys.openCommit("room", 1, encode(input), ada.members)
 		ada.keys.verify("ben", input)
+		ada.keys.openDeclaration(ada.keys.id, "ada", encode(input))
+		ada.ReadChat(Envelope{User: "ben", Sealed: chatPrefix + encode(input)})
 		ada.OpenChat("ben", chatPrefix+encode(input))
 	})
 }

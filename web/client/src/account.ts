@@ -14,6 +14,8 @@ export interface AccountsParts {
   /** Leaves the room and disconnects. */
   leave: () => void;
   /** Makes the next connection a guest connection. */
+  /** The user asks for this name, which an encrypted room then accepts from the server. */
+  renaming?: (name: string) => void;
   signedOut: () => void;
   /** The server settings or the signed-in account changed after `connect`. */
   changed: (home: Partial<Home>) => void;
@@ -186,6 +188,7 @@ export class Accounts {
   }
 
   async change(profile: Profile): Promise<Account> {
+    if (profile.name !== undefined) this.#parts.renaming?.(profile.name);
     const { account } = await this.#parts.request("change_account", profile, once);
     this.#parts.changed({ account });
     return account;

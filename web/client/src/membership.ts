@@ -1,5 +1,6 @@
 import type { Captions } from "./captions/captions.js";
 import type { RoomChat } from "./messaging/room-chat.js";
+import type { MemberNames } from "./encryption/member-names.js";
 import type { RoomEncryption } from "./encryption/room-encryption.js";
 import { HubbubError } from "./core/errors.js";
 import type { Link } from "./connection/link.js";
@@ -104,7 +105,9 @@ export class Membership {
 
   async update(change: Params<"update">): Promise<void> {
     this.assertJoined();
-    await this.#parts.session.request("update", change, { repeat: true });
+    const group = this.#parts.encryption?.group;
+    if (group && (change.name !== undefined || change.attributes)) await group.update(change);
+    else await this.#parts.session.request("update", change, { repeat: true });
   }
 
   /** Like `update`, and resent after rejoining as a new participant. */
@@ -202,8 +205,10 @@ export class Membership {
       changed: (value) => this.#mutedChanged(value),
     });
     audio.setMuted(this.muted);
+    const names = this.#parts.encryption?.group?.names;
+    if (names) names.onchange = () => this.#showNames(names);
     this.#roster = new Roster(joined.room, {
-      arriving: (participant) => this.#withOwnMute(participant),
+      arriving: (participant) => this.#withOwnMute(names?.arriving(participant) ?? participant),
       joined: (participant) => emit("participantJoined", participant),
       updated: (participant, before) => {
         // A host may have lowered it.
@@ -288,6 +293,14 @@ export class Membership {
     if (!refusal) return joined;
     link.notify("leave", {});
     throw refusal;
+  }
+
+  /** Applies the result of checking the names in an encrypted room. */
+  #showNames(names: MemberNames): void {
+    for (const participant of this.participants.values()) {
+      const name = names.shown(participant);
+      if (name !== participant.name) this.#roster.patch(participant.id, { name });
+    }
   }
 
   /** Shows the local mute state for ourselves. The server's value goes through `Mute`. */

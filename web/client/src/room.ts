@@ -97,6 +97,7 @@ export class Room extends RoomHosting {
     if (wantsEncryption(name, options)) {
       this.#encryption = new RoomEncryption(name, options, keyring, {
         request,
+        credentials: () => session.credentials,
         room: () => ({
           selfId: this.#membership.selfId,
           participants: [...this.participants.values()],
@@ -123,7 +124,7 @@ export class Room extends RoomHosting {
       audibleVoice: () => (this.self.role === "listener" || !this.#mayCaption ? null : this.audio.voice),
       cipher: sealer && {
         seal: (text) => sealer.sealCaption(this.self.user, text),
-        open: (user, sealed) => sealer.openCaption(user, sealed),
+        open: (caption) => sealer.openCaption(caption),
       },
     });
     this.#membership = new Membership({

@@ -3,8 +3,11 @@ import { Captions, type CaptionsParts } from "../src/captions/captions.js";
 import { canCaptionOnDevice, type Recognition } from "../src/captions/recognition.js";
 import type { RequestFn } from "../src/connection/rpc-types.js";
 import type { Caption, CaptionStatus } from "../src/core/protocol.js";
+import { EncryptedChat } from "../src/encryption/encrypted-chat.js";
+import type { GroupAgreement } from "../src/encryption/group-agreement.js";
 import { Keyring } from "../src/encryption/keyring.js";
-import { openCaption, openText, sealCaption, sealChat } from "../src/encryption/message-cipher.js";
+import { MemberNames } from "../src/encryption/member-names.js";
+import { openText, sealChat } from "../src/encryption/message-cipher.js";
 import { generateRoomKey } from "../src/encryption/room-key.js";
 
 const ada = { id: "ada", name: "Ada" };
@@ -93,9 +96,10 @@ test("lines are replaced by id and bounded, and the choice is repeated after a r
 
 test("an encrypted room shows only what the speaker has encrypted as a caption", async () => {
   const keyring = await Keyring.create(generateRoomKey(), "tea");
+  const chat = new EncryptedChat({ keyring, names: new MemberNames(), ownName: ada.name } as GroupAgreement);
   const { captions, sent } = setUp({
-    seal: (text) => sealCaption(keyring, "ada", text),
-    open: (user, sealed) => openCaption(keyring, user, sealed),
+    seal: (text) => chat.sealCaption("ada", text),
+    open: (sealed) => chat.openCaption(sealed),
   });
   await captions.setEnabled(true);
   await captions.send("secret");
@@ -103,7 +107,7 @@ test("an encrypted room shows only what the speaker has encrypted as a caption",
   expect(sealed).toMatch(/^e2ee1:/u);
   expect(await openText(keyring, "ada", sealed)).toBeUndefined();
   captions.receive(caption("1", "from the server"));
-  captions.receive(caption("2", await sealChat(keyring, "ada", "a message")));
+  captions.receive(caption("2", await sealChat(keyring, ada, "a message")));
   captions.receive(caption("3", sealed, { user: { id: "ben", name: "Ben" } }));
   captions.receive(caption("4", sealed));
   await vi.waitFor(() => expect(captions.lines).toEqual([caption("4", "secret", { by: ada })]));

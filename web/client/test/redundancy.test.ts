@@ -136,7 +136,13 @@ describe("a connection with a lossy uplink", () => {
   });
 
   it("changes nothing if RED cannot be encrypted", async () => {
-    const cipher = { encrypt: vi.fn(), decrypt: vi.fn(), encryptsRed: () => false, isStale: () => false };
+    const cipher = {
+      encrypt: vi.fn(),
+      decrypt: vi.fn(),
+      setOccupant: vi.fn(),
+      encryptsRed: () => false,
+      isStale: () => false,
+    };
     expect((await lose(PLAIN, undefined, cipher)).applied).toEqual([PLAIN]);
   });
 

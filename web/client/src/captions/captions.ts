@@ -40,8 +40,7 @@ export interface CaptionsParts {
   audibleVoice: () => MediaStreamTrack | null;
   /** Set in an encrypted room. */
   cipher:
-    | { seal: (text: string) => Promise<string>; open: (user: string, sealed: string) => Promise<string | undefined> }
-    | undefined;
+    { seal: (text: string) => Promise<string>; open: (caption: Caption) => Promise<Caption | undefined> } | undefined;
 }
 
 /** The live captions of a room: `Room.captions`. Calls have none. */
@@ -176,11 +175,10 @@ export class Captions extends Emitter<CaptionsEvents> {
   receive(caption: Caption): void {
     const { cipher } = this.#parts;
     if (!cipher) return this.#add(caption);
-    // Only the speaker can have encrypted it, whatever the server says.
-    const opening = cipher.open(caption.user.id, caption.text).catch(() => undefined);
+    const opening = cipher.open(caption).catch(() => undefined);
     this.#opened = this.#opened.then(async () => {
-      const text = await opening;
-      if (text !== undefined) this.#add({ ...caption, text, by: caption.user });
+      const opened = await opening;
+      if (opened) this.#add(opened);
     });
   }
 

@@ -1,3 +1,4 @@
+import type { Credentials } from "../encryption/own-name.js";
 import { watchEnvironment, type Hint } from "./environment.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
 import type { Home } from "../core/protocol.js";
@@ -61,6 +62,8 @@ export class Session {
   /** The resume token from the options, which is used for one `connect` only. */
   #usedResume: string | undefined;
   #name: string | undefined;
+  /** The last result of a token provider at `connect`. */
+  #providedToken: string | undefined;
   #guest: string | undefined;
   #token: ClientOptions["token"];
   /** The link being replaced. The server may close it during the handover. */
@@ -140,6 +143,12 @@ export class Session {
   setToken(token: NonNullable<ClientOptions["token"]>): void {
     this.#token = token;
     this.#renewals.tokenChanged();
+  }
+
+  /** What the user has supplied, from which an encrypted room takes the name to authenticate. */
+  get credentials(): Credentials {
+    const token = typeof this.#token === "function" ? this.#providedToken : this.#token;
+    return { name: this.#name, token, signedIn: this.#welcome?.home?.account !== undefined };
   }
 
   /** Sets the name for later connections. */
@@ -376,7 +385,7 @@ export class Session {
     if (typeof token === "string") params.token = token;
     else if (token) {
       try {
-        params.token = await token();
+        params.token = this.#providedToken = await token();
       } catch (cause) {
         // The token provider may be unavailable, and resuming needs no access token.
         if (params.resume === undefined) throw cause;

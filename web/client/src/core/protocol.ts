@@ -1,11 +1,20 @@
 /** Protocol types. Objects, params and results are generated from the server code; see `wire.ts`. */
 
-import type { Call, Departure, Methods, Participant } from "./wire.js";
+import type { Call, Departure, Message as WireMessage, Methods, Participant } from "./wire.js";
 
 export type * from "./wire.js";
 
 /** The WebSocket subprotocol of version 1. */
 export const SUBPROTOCOL = "hubbub.v1";
+
+/** A message of a room's chat. */
+export interface Message extends WireMessage {
+  /**
+   * Set in an end-to-end encrypted room unless the sender has authenticated `user.name`. `older`: their client cannot.
+   * `failed`: the server gave another name than theirs, and `user.name` is "?".
+   */
+  readonly nameCheck?: "older" | "failed";
+}
 
 export type Role = Participant["role"];
 export type ParticipantState = Participant["state"];

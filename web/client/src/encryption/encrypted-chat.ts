@@ -1,12 +1,15 @@
 import { HubbubError } from "../core/errors.js";
-import type { Message } from "../core/protocol.js";
+import type { Caption, Message, User } from "../core/protocol.js";
 import type { GroupAgreement } from "./group-agreement.js";
-import { openCaption, openText, sealCaption, sealChat, sealWhisper } from "./message-cipher.js";
+import { UNKNOWN_NAME } from "./member-names.js";
+import { openCaption, openText, sealCaption, sealChat, sealWhisper, type Opened } from "./message-cipher.js";
 
 /** The server's limit on a message, in code points, which it cannot check in ciphertext. */
 const MAX_TEXT = 4_000;
 /** The server's default and maximum for `history`. */
 const PAGE = 200;
+/** How many messages, and how many captions, are remembered to recognize a repeat. */
+const MAX_REMEMBERED = 20_000;
 
 /** The params of `history`. */
 interface Range {
@@ -23,40 +26,56 @@ export class EncryptedChat {
   readonly #group: GroupAgreement;
   readonly #hidden = new WeakMap<Message, "whisper" | "unreadable">();
   readonly #visible = new WeakMap<readonly Message[], readonly Message[]>();
+  /** The ID and `seq` under which each message came first, by nonce. */
+  readonly #messages = new Map<string, string>();
+  readonly #captions = new Map<string, string>();
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(group: GroupAgreement) {
     this.#group = group;
   }
 
+  /** Our user ID with the name that we vouch for. */
+  sender(id: string): User {
+    return { id, name: this.#group.ownName };
+  }
+
   async seal(user: string, text: string): Promise<string> {
     checkText(text);
-    return sealChat(this.#group.keyring, user, text);
+    return sealChat(this.#group.keyring, this.sender(user), text);
   }
 
-  /** Rejects with `offline` unless the recipient is in the room with the key. */
+  /** Rejects with `offline` unless the recipient is in the room with the key, and with `conflict` if their name failed. */
   async sealWhisper(user: string, to: string, text: string): Promise<string> {
     checkText(text);
-    await this.#group.settled();
+    await this.#group.checked([to]);
     const recipient = this.#group.members.find((member) => member.user === to);
     if (!recipient) throw notHere();
-    return sealWhisper(this.#group.keyring, user, recipient, text);
+    if (this.#group.nameCheck(recipient) === "failed") throw nameMismatch();
+    return sealWhisper(this.#group.keyring, this.sender(user), recipient, text);
   }
 
-  sealCaption(user: string, text: string): Promise<string> {
-    return sealCaption(this.#group.keyring, user, text);
+  async sealCaption(user: string, text: string): Promise<string> {
+    return sealCaption(this.#group.keyring, this.sender(user), text);
   }
 
-  openCaption(user: string, sealed: string): Promise<string | undefined> {
-    return openCaption(this.#group.keyring, user, sealed);
+  /** Returns undefined if the caption is forged or repeated. */
+  async openCaption(caption: Caption): Promise<Caption | undefined> {
+    const found = await openCaption(this.#group.keyring, caption.user.id, caption.text);
+    if (!found || this.#captions.has(found.nonce)) return undefined;
+    remember(this.#captions, found.nonce, caption.id);
+    const { user, participant } = await this.#attribute(caption, found);
+    // Only the speaker can have encrypted it, whatever the server says.
+    return { ...caption, user, participant, by: user, text: found.text };
   }
 
   /** Decrypts a message. The results resolve in the order of the calls. */
   open(message: Message): Promise<Message> {
     const opening = openText(this.#group.keyring, message.user.id, message.text).catch(() => undefined);
     const opened = this.#last.then(async () => {
-      const found = await opening;
-      const plain = { ...message, text: found?.text ?? "" };
+      const authentic = await opening;
+      const found = authentic && !this.#isRepeat(message, authentic) ? authentic : undefined;
+      const plain = { ...message, ...(found && (await this.#attribute(message, found))), text: found?.text ?? "" };
       if (found?.whisper !== false) this.#hidden.set(plain, found ? "whisper" : "unreadable");
       return plain;
     });
@@ -89,6 +108,38 @@ export class EncryptedChat {
       range = { ...range, limit, ...(forwards ? { after: page.at(-1)!.seq } : { before: page[0]!.seq }) };
     }
   }
+
+  /** A message may arrive twice, by notification and in the history, but not as two messages. */
+  #isRepeat({ id, seq }: Message, { nonce }: Opened): boolean {
+    const place = `${seq} ${id}`;
+    if (!this.#messages.has(nonce)) remember(this.#messages, nonce, place);
+    return this.#messages.get(nonce) !== place;
+  }
+
+  /** Replaces what the server says about the sender with what the sender has authenticated. */
+  async #attribute(
+    { user, participant }: Pick<Message, "user" | "participant">,
+    { isFrom }: Opened,
+  ): Promise<Pick<Message, "user" | "participant" | "nameCheck">> {
+    const { names } = this.#group;
+    const id = names.isAnotherUser(participant, user.id) ? "" : participant;
+    if (!isFrom) return { user, participant: id, nameCheck: "older" };
+    // The two differ if a message crosses a rename.
+    for (const name of [user.name, names.ofUser(user.id)])
+      if (await isFrom(name)) return { user: { ...user, name }, participant: id };
+    return { user: { ...user, name: UNKNOWN_NAME }, participant: id, nameCheck: "failed" };
+  }
+}
+
+function remember(seen: Map<string, string>, nonce: string, value: string): void {
+  seen.set(nonce, value);
+  if (seen.size > MAX_REMEMBERED) seen.delete(seen.keys().next().value!);
+}
+
+export function nameMismatch(): HubbubError {
+  return new HubbubError(409, "conflict", "the server lists the recipient under a name that they did not choose", {
+    encryption: "name_mismatch",
+  });
 }
 
 export function notHere(): HubbubError {

@@ -1,9 +1,13 @@
-import { toHubbubError } from "../core/errors.js";
+import { HubbubError, toHubbubError } from "../core/errors.js";
+import type { Params } from "../connection/rpc-types.js";
 import type { Participant, RoomKeys } from "../core/protocol.js";
 import { decode, encode } from "./crypto/bytes.js";
+import { Declarer } from "./declarer.js";
 import type { KeySink } from "./frames/messages.js";
 import type { AgreementHandlers, KeyAgreement } from "./key-agreement.js";
 import type { Epoch, Keyring, Member } from "./keyring.js";
+import { MemberNames, type NameCheck } from "./member-names.js";
+import { OwnName } from "./own-name.js";
 import { Reconciler } from "./reconciler.js";
 
 /** Milliseconds between the turns of two members to rotate the keys, and before a retry. */
@@ -15,6 +19,8 @@ const SWITCH_DELAY = 500;
 /** How long a replaced epoch is decrypted, and how long we send under one that includes a departed member. */
 const GRACE = 10_000;
 const MAX_EPOCHS = 32;
+/** Turns after this many get ever shorter, so that all of them come within twice as many, well before `GRACE`. */
+const FULL_TURNS = 4;
 
 interface KnownEpoch extends Epoch {
   readonly receivedAt: number;
@@ -28,7 +34,10 @@ interface KnownEpoch extends Epoch {
  * missed events, reconnects and failover need no handling of their own.
  */
 export class GroupAgreement implements KeyAgreement {
-  readonly keyring: Keyring;
+  readonly names = new MemberNames();
+  readonly #ownName: OwnName;
+  readonly #declarer: Declarer;
+  #keyring: Keyring;
   readonly #frames: KeySink;
   readonly #handlers: AgreementHandlers;
   readonly #reconciler: Reconciler;
@@ -49,8 +58,15 @@ export class GroupAgreement implements KeyAgreement {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #closed = false;
 
-  constructor(keyring: Keyring, frames: KeySink, handlers: AgreementHandlers) {
-    this.keyring = keyring;
+  constructor(keyring: Keyring, frames: KeySink, handlers: AgreementHandlers, ownName = new OwnName()) {
+    this.#keyring = keyring;
+    this.#ownName = ownName;
+    this.#declarer = new Declarer(ownName, {
+      keyring: () => this.keyring,
+      self: () => this.#announcedSelf(),
+      request: handlers.request,
+      done: () => this.roomChanged(),
+    });
     this.#frames = frames;
     this.#handlers = handlers;
     this.#reconciler = new Reconciler(
@@ -62,8 +78,59 @@ export class GroupAgreement implements KeyAgreement {
     );
   }
 
+  /** Read it at each use: `setKeyring` replaces it. */
+  get keyring(): Keyring {
+    return this.#keyring;
+  }
+
+  /** Continues as a newcomer under another room key. The keyring must have a new key pair. */
+  setKeyring(keyring: Keyring): void {
+    this.#keyring = keyring;
+    this.#verified = new Map();
+    this.#current = { keys: undefined };
+    this.#epochs = [];
+    this.#sending = undefined;
+    this.#frames.setKeys({ epochs: [] });
+    this.#setMembers(new Map());
+    this.#handlers.status({ state: "pending", withoutKey: [] });
+    this.roomChanged();
+  }
+
   async joinParams(user: string): Promise<{ keyId: string; keyPackage: string }> {
-    return { keyId: this.keyring.keyId, keyPackage: encode(await this.keyring.keyPackage(user)) };
+    const { keyring } = this;
+    return { keyId: keyring.keyId, keyPackage: encode(await keyring.keyPackage(user)) };
+  }
+
+  /** The name that we vouch for. */
+  get ownName(): string {
+    const self = this.#announcedSelf();
+    if (!self) throw new HubbubError(0, "closed", "not in the room");
+    return this.#ownName.resolve(self.name);
+  }
+
+  /** Sends an `update` that has a name or attributes. */
+  update(change: Params<"update">): Promise<void> {
+    return this.#declarer.update(change);
+  }
+
+  nameCheck(member: Member): NameCheck {
+    return this.names.check(member);
+  }
+
+  /** Whether the member has declared this `Capability`, and its name is verified. */
+  can(member: Member, capability: number): boolean {
+    return this.nameCheck(member) === "verified" && (this.names.capabilities(member) & capability) !== 0;
+  }
+
+  /** Resolves when the names of these users, or of all members, are no longer `checking`. */
+  async checked(users?: readonly string[]): Promise<void> {
+    const isChecking = (member: Member) =>
+      (users?.includes(member.user) ?? true) && this.nameCheck(member) === "checking";
+    for (await this.settled(); this.members.some(isChecking); await this.settled()) {
+      let unwatch!: () => void;
+      await new Promise<void>((resolve) => (unwatch = this.watchMembers(resolve)));
+      unwatch();
+    }
   }
 
   roomChanged(): void {
@@ -94,33 +161,65 @@ export class GroupAgreement implements KeyAgreement {
   }
 
   async #reconcile(): Promise<void> {
-    const { participants, keys } = this.#handlers.room();
+    const { keyring } = this;
+    const { selfId, participants: shown, keys } = this.#handlers.room();
+    this.names.retain(shown);
+    const participants = shown.map((participant) => this.names.announced(participant));
     const members = await this.#verify(participants);
     const isNew = keys?.epoch !== this.#current.keys?.epoch || keys?.commit !== this.#current.keys?.commit;
     const opened =
-      isNew && keys ? await this.keyring.openCommit("room", keys.epoch, keys.commit, [...members.values()]) : undefined;
-    if (this.#closed) return;
+      isNew && keys ? await keyring.openCommit("room", keys.epoch, keys.commit, [...members.values()]) : undefined;
+    const names = await this.names.examine(keyring, participants, members);
+    const latest = isNew ? opened : this.#current.epoch;
+    const memberList = latest && (await names.hash(latest.memberIds));
+    const code = latest && memberList && (await keyring.code(latest, memberList));
+    const self = participants.find(({ id }) => id === selfId);
+    const ownName = self && this.#ownName.resolve(self.name);
+    const isDeclared = members.get(selfId)?.id !== keyring.id || (await names.declares(selfId, ownName));
+    if (this.#closed || keyring !== this.keyring) return;
     const now = performance.now();
     if (isNew) this.#receive(keys, opened, now);
+    names.apply();
     this.#setMembers(members);
     const present = new Set(this.members.map(({ id }) => id));
     const deadlines = [
       this.#chooseSendingEpoch(present, now),
       this.#expireEpochs(now),
       this.#rotateIfDue(participants, present, now),
+      names.deadline,
+      self && ownName !== undefined && !isDeclared ? this.#declarer.publish(self, ownName, now) : Infinity,
     ];
     const sending = this.#sending && { epoch: this.#sending.number, index: this.#sending.index };
+    const senders = new Map([...members].map(([name, { id }]) => [id, id === keyring.id ? null : { id, name }]));
     this.#frames.setKeys({
-      epochs: this.#epochs.map(({ number, secret }) => ({ number, secret })),
+      epochs: this.#epochs.map(({ number, secret, memberIds }) => ({
+        number,
+        secret,
+        senders: memberIds.map((id) => senders.get(id) ?? null),
+      })),
+      csrcs: ownersOfCsrcs(participants),
       ...(sending && { sending }),
     });
     clearTimeout(this.#timer);
     const next = Math.min(...deadlines);
     if (next < Infinity) this.#timer = setTimeout(() => this.roomChanged(), Math.ceil(next - now));
+    const others = (check: NameCheck) => names.having(check).filter((id) => id !== selfId);
+    const [older, unverified] = [others("older"), others("failed")];
     this.#handlers.status({
       state: sending ? "on" : "pending",
       withoutKey: participants.filter(({ id }) => !members.has(id)).map(({ id }) => id),
+      ...(sending && code && { code }),
+      ...(older.length > 0 && { older }),
+      ...(unverified.length > 0 && { unverified }),
+      ...(self && self.name !== ownName && !this.#ownName.hasChosen(self.name) && { renamedTo: self.name }),
     });
+    this.names.onchange();
+  }
+
+  #announcedSelf(): Participant | undefined {
+    const { selfId, participants } = this.#handlers.room();
+    const self = participants.find(({ id }) => id === selfId);
+    return self && this.names.announced(self);
   }
 
   async #verify(participants: readonly Participant[]): Promise<Map<string, Member>> {
@@ -196,7 +295,7 @@ export class GroupAgreement implements KeyAgreement {
         0,
         active.findIndex(({ id }) => this.#members.get(id)?.id === this.keyring.id),
       );
-      const delay = epoch ? (rank + Number(hasNewcomer)) * TURN : 0;
+      const delay = epoch ? waitForTurn(rank + Number(hasNewcomer)) : 0;
       const due = Math.max((this.#current.outdatedAt ??= now) + delay, this.#nextRotationAt);
       if (now < due) return due;
       void this.#rotate((keys?.epoch ?? 0) + 1);
@@ -222,4 +321,15 @@ export class GroupAgreement implements KeyAgreement {
     this.#nextRotationAt = performance.now() + pause;
     this.roomChanged();
   }
+}
+
+function waitForTurn(turn: number): number {
+  return (turn <= FULL_TURNS ? turn : 2 * FULL_TURNS - FULL_TURNS ** 2 / turn) * TURN;
+}
+
+/** A CSRC that the server gave to two participants belongs to neither. */
+function ownersOfCsrcs(participants: readonly Participant[]): Record<number, string | null> {
+  const owners: Record<number, string | null> = {};
+  for (const { id, csrc } of participants) owners[csrc] = csrc in owners ? null : id;
+  return owners;
 }

@@ -1,8 +1,9 @@
-import { bigEndian, concat, decode, encode, randomBytes, utf8, type Bytes } from "./crypto/bytes.js";
+import { bigEndian, concat, decode, encode, fromBigEndian, randomBytes, utf8, type Bytes } from "./crypto/bytes.js";
 import {
   agree,
   generateKeyPair,
   importAesKey,
+  importHmacKey,
   kdf,
   KEY_LENGTH,
   NONCE_LENGTH,
@@ -20,9 +21,11 @@ const ID_LENGTH = 16;
 const WRAPPED_LENGTH = KEY_LENGTH + TAG_LENGTH;
 /** A member's index is one byte of the SFrame key ID. */
 const MAX_MEMBERS = 256;
+const CODE_LENGTH = 30;
+const CODE_GROUP = 5;
 
 /** Separates the keys that two members share. */
-export type Purpose = "room" | "voice whisper" | "text whisper";
+export type Purpose = "room" | "voice whisper" | "text whisper" | "key change";
 
 /** A client that has proved that it knows the room key. */
 export interface Member {
@@ -48,6 +51,7 @@ interface Keys {
   readonly pair: KeyPair;
   readonly auth: Bytes;
   readonly mac: CryptoKey;
+  readonly names: CryptoKey;
   readonly chat: CryptoKey;
 }
 
@@ -68,22 +72,20 @@ export class Keyring {
   /** `pair` is for test vectors. Reusing one across joins would reuse frame nonces. */
   static async create(roomKey: string, room: string, pair?: KeyPair): Promise<Keyring> {
     const derive = (label: string, length: number) => kdf(decode(roomKey), utf8(room), label, length);
-    const [own, keyId, auth, chat] = await Promise.all([
+    const [own, keyId, auth, names, chat] = await Promise.all([
       pair ?? generateKeyPair(),
       derive("key id", 16),
       derive("auth", 32),
+      derive("names", 32),
       derive("chat", KEY_LENGTH),
-    ]);
-    const mac = await crypto.subtle.importKey("raw", auth, { name: "HMAC", hash: "SHA-256" }, false, [
-      "sign",
-      "verify",
     ]);
     return new Keyring({
       id: await memberId(own.publicKey),
       keyId: encode(keyId),
       pair: own,
       auth,
-      mac,
+      mac: await importHmacKey(auth),
+      names: await importHmacKey(names),
       chat: await importAesKey(chat),
     });
   }
@@ -112,6 +114,29 @@ export class Keyring {
       return undefined;
     const sharedSecret = await agree(this.#keys.pair, publicKey).catch(() => undefined);
     return sharedSecret && { id: await memberId(publicKey), user, publicKey, sharedSecret };
+  }
+
+  /** A truncated HMAC under the key that authenticates names. The first byte of `data` separates its uses. */
+  async nameMac(data: Bytes, length: number): Promise<Bytes> {
+    return new Uint8Array(await crypto.subtle.sign("HMAC", this.#keys.names, data), 0, length);
+  }
+
+  /** Compares in constant time. */
+  async hasNameMac(data: Bytes, mac: Bytes): Promise<boolean> {
+    const expected = await this.nameMac(data, mac.length);
+    return expected.reduce((difference, byte, i) => difference | (byte ^ mac[i]!), 0) === 0;
+  }
+
+  /**
+   * The verification code of an epoch, given the hash of its member list. It has the form of Discord's voice privacy
+   * code: six groups of five digits, each from five bytes (DAVE whitepaper, "Displayable Codes").
+   */
+  async code({ secret }: Epoch, memberList: Bytes): Promise<string> {
+    const bytes = await kdf(secret, this.#keys.auth, "room code", CODE_LENGTH, memberList);
+    return Array.from({ length: CODE_LENGTH / CODE_GROUP }, (_, i) => {
+      const group = fromBigEndian(bytes.subarray(i * CODE_GROUP, (i + 1) * CODE_GROUP));
+      return String(group % 10 ** CODE_GROUP).padStart(CODE_GROUP, "0");
+    }).join("");
   }
 
   /** The key for messages in one direction between us and another member. */

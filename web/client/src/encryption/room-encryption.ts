@@ -11,6 +11,7 @@ import { FrameWorker, type FrameContext } from "./frames/frame-worker.js";
 import { GroupAgreement } from "./group-agreement.js";
 import type { AgreementHandlers, KeyAgreement } from "./key-agreement.js";
 import { Keyring } from "./keyring.js";
+import { OwnName, type Credentials } from "./own-name.js";
 import { canEncrypt, isRoomKey } from "./room-key.js";
 import { decide, remember, sendingOf, type Facts, type Policy } from "./sending.js";
 import { WhisperKeys } from "./whisper-keys.js";
@@ -20,6 +21,7 @@ const CALL_PREFIX = "call:";
 export const NOT_ENCRYPTED: EncryptionStatus = { state: "off", withoutKey: [] };
 
 export interface EncryptionHandlers extends Pick<AgreementHandlers, "room" | "request"> {
+  credentials?: () => Credentials;
   /** `status` and `gate` have changed. */
   changed: (status: EncryptionStatus) => void;
 }
@@ -48,6 +50,7 @@ export class RoomEncryption {
   /** Undefined in a call. */
   readonly chat: EncryptedChat | undefined;
   readonly whispers: WhisperKeys | undefined;
+  readonly group: GroupAgreement | undefined;
   readonly #name: string;
   readonly #handlers: EncryptionHandlers;
   readonly #policy: Policy;
@@ -78,7 +81,10 @@ export class RoomEncryption {
     if (keyring) {
       this.#worker = startWorker();
       this.#frames = this.#worker.createContext();
-      const group = (this.#agreement = new GroupAgreement(keyring, this.#frames, common));
+      const group =
+        (this.#agreement =
+        this.group =
+          new GroupAgreement(keyring, this.#frames, common, new OwnName(handlers.credentials)));
       this.chat = new EncryptedChat(group);
       this.whispers = new WhisperKeys(group, this.#worker);
     } else {

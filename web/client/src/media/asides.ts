@@ -88,7 +88,7 @@ export class Aside extends Emitter<AsideEvents> {
   }
 
   get from(): User {
-    return this.#state.from;
+    return this.#key?.from() ?? this.#state.from;
   }
 
   /** User IDs of the recipients. */
@@ -98,7 +98,8 @@ export class Aside extends Emitter<AsideEvents> {
 
   /** The users currently connected, including the local user. */
   get people(): readonly AsidePerson[] {
-    return this.#state.people;
+    const key = this.#key;
+    return key ? this.#state.people.map((one) => ({ ...one, name: key.nameOf(one.id) })) : this.#state.people;
   }
 
   get ended(): boolean {
@@ -208,6 +209,7 @@ export class Aside extends Emitter<AsideEvents> {
     this.#playback?.close();
     if (this.ended) return peer.close();
     this.#playback = new Playback(peer.receivers, this.#shared.listening, () => undefined);
+    this.#bindSlots();
     this.#applyVolumes();
     this.#playback.start();
   }
@@ -217,6 +219,7 @@ export class Aside extends Emitter<AsideEvents> {
     this.#state = state;
     if (state.ended) return this.close();
     if (state.muted || state.listenOnly) this.silence();
+    this.#bindSlots();
     this.#applyVolumes();
     this.emit("changed");
   }
@@ -260,6 +263,12 @@ export class Aside extends Emitter<AsideEvents> {
       const user = slots[mid];
       this.#playback?.setVolume(mid, user === undefined ? unnamed : volumeOf(user));
     }
+  }
+
+  #bindSlots(): void {
+    const { slots = {} } = this.#state;
+    const mids = [...(this.#peer?.receivers.keys() ?? [])];
+    this.#peer?.setOccupants(mids.map((mid) => ({ mid, participant: slots[mid] ?? null, source: "microphone" })));
   }
 
   #peerChanged(peer: Peer): void {

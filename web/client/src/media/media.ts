@@ -134,6 +134,7 @@ export class Media {
     const old = { peer: this.#peer, playback: this.#playback };
     if (this.#closed) return peer.close();
     const early: Slot[] = (this.#early = []);
+    peer.setOccupants(slots);
     this.#use(peer);
     this.#recoveryDeferred = false;
     this.#watch(CONNECT_TIMEOUT, () => this.#failed());
@@ -184,6 +185,7 @@ export class Media {
   setSlots(changed: readonly Slot[]): void {
     this.#early?.push(...changed);
     this.#table.update(changed);
+    this.#peer?.setOccupants(changed);
     for (const slot of changed) if (slot.mix) this.#playback?.setVolume(slot.mid, 1);
     this.applyVolumes();
     this.#synchronize();

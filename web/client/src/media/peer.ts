@@ -2,7 +2,7 @@ import { preferOpus } from "./codecs.js";
 import { separateStreams } from "./lip-sync.js";
 import { announceMusic, requestStereo, limitTo } from "./opus.js";
 import { preferRed } from "./redundancy.js";
-import type { Source } from "../core/protocol.js";
+import type { Slot, Source } from "../core/protocol.js";
 import type { ConnectionCipher } from "../encryption/frames/frame-worker.js";
 import { TrackSender } from "./track-sender.js";
 import { acceptedReceivers, VideoTransceivers } from "./video-transceivers.js";
@@ -133,6 +133,18 @@ export class Peer {
     this.#answer = answer;
     this.#answeredSlots = this.#offeredSlots;
     this.#firstAnswered();
+  }
+
+  /** Passes changed slot assignments to the cipher, which drops the frames of anyone but a slot's occupant. */
+  setOccupants(slots: readonly Pick<Slot, "mid" | "participant" | "source">[]): void {
+    if (!this.cipher) return;
+    const byMid = new Map(slots.map((slot) => [slot.mid, slot]));
+    for (const { mid, receiver } of this.#connection.getTransceivers()) {
+      const slot = byMid.get(mid ?? "");
+      if (!slot) continue;
+      const { participant: sender, source } = slot;
+      this.cipher.setOccupant(receiver, sender === null ? undefined : { sender, source });
+    }
   }
 
   /** Renegotiates for an ICE restart, or to add m-lines if `videoSlots` exceeds the current count. */

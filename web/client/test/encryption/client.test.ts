@@ -75,7 +75,12 @@ it("drops the whispers of blocked users", async () => {
   const keyPackage = decode(server.connection.last("join")!.params["keyPackage"] as string);
   for (const [i, user] of ["u-eve", "u-ben"].entries()) {
     const sender = await Keyring.create(key, "lounge");
-    const text = await sealWhisper(sender, user, (await sender.verify("u-ann", keyPackage))!, `from ${user}`);
+    const text = await sealWhisper(
+      sender,
+      { id: user, name: user },
+      (await sender.verify("u-ann", keyPackage))!,
+      `from ${user}`,
+    );
     server.connection.notify("chat", {
       id: `m${i}`,
       seq: i + 1,

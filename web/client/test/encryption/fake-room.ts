@@ -11,6 +11,8 @@ export class Side<A extends KeyAgreement = KeyAgreement> implements KeySink {
   agreement!: A;
   keys: FrameKeys = { epochs: [] };
   status: EncryptionStatus = { state: "pending", withoutKey: [] };
+  /** What the server shows to this client instead of the roster. */
+  alter = (participants: readonly Participant[]) => participants;
   readonly handlers: AgreementHandlers;
 
   constructor(
@@ -18,7 +20,7 @@ export class Side<A extends KeyAgreement = KeyAgreement> implements KeySink {
     readonly room: FakeRoom,
   ) {
     this.handlers = {
-      room: () => ({ selfId: user, participants: room.participants, keys: room.keys }),
+      room: () => ({ selfId: user, participants: this.alter(room.participants), keys: room.keys }),
       request: (async (method: string, params: never) => room.handle(user, method, params)) as unknown as RequestFn,
       status: (status) => (this.status = status),
     };
@@ -46,6 +48,7 @@ export class FakeRoom {
   readonly blocked = new Set<string>();
   readonly rotations: string[] = [];
   readonly #sides = new Map<string, Side>();
+  #lastCsrc = 0;
 
   /** Joins, or replaces the user's earlier client as a reload does. */
   async join(side: Side): Promise<void> {
@@ -56,11 +59,22 @@ export class FakeRoom {
   }
 
   put(user: string, keyPackage: string | null | undefined): void {
-    const entry = participant(user, { user, ...(keyPackage && { keyPackage }) });
-    const known = this.participants.some(({ id }) => id === user);
+    const known = this.participants.find(({ id }) => id === user);
+    const entry = participant(user, {
+      user,
+      csrc: known?.csrc ?? ++this.#lastCsrc,
+      attributes: known?.attributes ?? {},
+      ...(keyPackage && { keyPackage }),
+    });
     this.participants = known
       ? this.participants.map((other) => (other.id === user ? entry : other))
       : [...this.participants, entry];
+    this.changed();
+  }
+
+  /** Changes a participant for everybody. */
+  patch(user: string, change: Partial<Participant>): void {
+    this.participants = this.participants.map((other) => (other.id === user ? { ...other, ...change } : other));
     this.changed();
   }
 
@@ -74,8 +88,13 @@ export class FakeRoom {
     for (const side of this.#sides.values()) side.agreement.roomChanged();
   }
 
-  handle(user: string, method: string, params: RoomKeys & { keyPackage: string }): object {
-    if (method === "update") this.put(user, params.keyPackage);
+  handle(
+    user: string,
+    method: string,
+    params: RoomKeys & Pick<Participant, "keyPackage" | "name" | "attributes">,
+  ): object {
+    if (method === "update" && params.attributes) this.patch(user, params);
+    else if (method === "update") this.put(user, params.keyPackage);
     else if (this.blocked.has(user)) throw new HubbubError(503, "unavailable", "blocked");
     else if (params.epoch !== (this.keys?.epoch ?? 0) + 1) throw new HubbubError(409, "conflict", "stale");
     else {
@@ -85,4 +104,10 @@ export class FakeRoom {
     }
     return {};
   }
+}
+
+/** Returns a repeatable source of integers from 0 to below `limit`. */
+export function seeded(seed: number): (limit: number) => number {
+  let state = seed * 7_919;
+  return (limit) => (state = (state * 48_271) % 0x7fff_ffff) % limit;
 }

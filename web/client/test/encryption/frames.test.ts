@@ -5,16 +5,20 @@ import type { FrameKeys, TransformOptions } from "../../src/encryption/frames/me
 import { joinOpus, parseOpus } from "../../src/encryption/frames/opus-packet.js";
 import { joinRed, parseRed } from "../../src/encryption/frames/red.js";
 import { decodeHeader } from "../../src/encryption/frames/sframe.js";
+import { SlotState, type Origin } from "../../src/encryption/frames/slot-binding.js";
 import { KEY_WAIT, MAX_QUEUED, Transforms, type EncodedFrame } from "../../src/encryption/frames/transforms.js";
 
 const epoch = (number: number) => ({ number, secret: new Uint8Array(16).fill(number) });
+/** Ciphers from `cipherWith` send with index 3 and receive as if they had another. */
 const keys = (...numbers: number[]): FrameKeys => ({
-  epochs: numbers.map(epoch),
+  epochs: numbers.map((number) => ({ ...epoch(number), senders: [null, null, null, { id: "m", name: "ada" }] })),
   sending: { epoch: numbers.at(-1)!, index: 3 },
 });
 const opus = (fill: number, length = 60): Bytes => concat([0x78], new Uint8Array(length).fill(fill));
 const red = (...blocks: Bytes[]) =>
   joinRed(blocks.map((data, i) => ({ payloadType: 111, offset: 960 * (blocks.length - 1 - i), data })));
+
+const on = (connection: number): Origin => ({ connection, slot: new SlotState() });
 
 function cipherWith(...numbers: number[]): FrameCipher {
   const cipher = new FrameCipher({});
@@ -41,7 +45,7 @@ describe("the frame cipher", () => {
     sender.setKeys(keys(1, 2));
     const merged = joinOpus([first!, ...(await encrypted(sender, opus(2)))]);
     const padded = concat([merged[0]!, merged[1]! | 0x40, 255, 6], merged.subarray(2), new Uint8Array(260));
-    const decrypted = await cipherWith(1, 2).decryptOpus(1, padded);
+    const decrypted = await cipherWith(1, 2).decryptOpus(on(1), padded);
     expect(parseOpus(decrypted as Bytes)).toEqual({
       toc: 0x78,
       frames: [opus(1, 300).subarray(1), opus(2).subarray(1)],
@@ -51,17 +55,17 @@ describe("the frame cipher", () => {
   it("recovers lost packets from RED, and skips those that it has had", async () => {
     const [a, b, c] = await encrypted(cipherWith(1), opus(1), opus(2), opus(3));
     const receiver = cipherWith(1);
-    await receiver.decryptOpus(1, a!);
-    expect(await receiver.decryptRed(1, red(a!, b!, c!))).toEqual(red(opus(2), opus(3)));
+    await receiver.decryptOpus(on(1), a!);
+    expect(await receiver.decryptRed(on(1), red(a!, b!, c!))).toEqual(red(opus(2), opus(3)));
   });
 
   it("rejects a replay on one connection, but not the copy on its replacement", async () => {
     const [packet] = await encrypted(cipherWith(1), opus(1));
     const receiver = cipherWith(1);
     expect([
-      await receiver.decryptOpus(1, packet!),
-      await receiver.decryptOpus(1, packet!),
-      await receiver.decryptOpus(2, packet!),
+      await receiver.decryptOpus(on(1), packet!),
+      await receiver.decryptOpus(on(1), packet!),
+      await receiver.decryptOpus(on(2), packet!),
     ]).toEqual([opus(1), undefined, opus(1)]);
   });
 
@@ -77,10 +81,10 @@ describe("the frame cipher", () => {
 
   it("waits for a future epoch, but not for a past one", async () => {
     const [packet] = await encrypted(cipherWith(256), opus(1));
-    expect([await cipherWith(255).decryptOpus(1, packet!), await cipherWith(257).decryptOpus(1, packet!)]).toEqual([
-      NO_KEY_YET,
-      undefined,
-    ]);
+    expect([
+      await cipherWith(255).decryptOpus(on(1), packet!),
+      await cipherWith(257).decryptOpus(on(1), packet!),
+    ]).toEqual([NO_KEY_YET, undefined]);
   });
 
   it("lets no plaintext, damaged or random frame through", async () => {
@@ -93,11 +97,13 @@ describe("the frame cipher", () => {
       ...Array.from({ length: 2_000 }, () => Uint8Array.from({ length: random() % 40 }, random)),
     ];
     const receiver = cipherWith(1);
+    const camera = on(1);
+    camera.slot.set({ sender: "ada", source: "camera" });
     for (const input of inputs) {
       const results = [
-        await receiver.decryptOpus(1, input),
-        await receiver.decryptRed(1, input),
-        await receiver.decryptVideo(1, input),
+        await receiver.decryptOpus(on(1), input),
+        await receiver.decryptRed(on(1), input),
+        await receiver.decryptVideo(camera, input),
       ];
       expect(results.filter((result) => result instanceof Uint8Array)).toEqual([]);
     }
@@ -143,7 +149,7 @@ async function through(
 }
 
 describe("the worker's transforms", () => {
-  const receiving = { context: 1, receive: "audio", connection: 1 } as const;
+  const receiving = { context: 1, receive: "audio", connection: 1, slot: 2 } as const;
 
   it("holds a bounded number of frames for a key that is on its way", async () => {
     vi.useFakeTimers();

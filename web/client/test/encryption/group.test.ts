@@ -59,7 +59,9 @@ describe("the key agreement of a room", () => {
     const sides = await Promise.all(["ada", "ben", "cem", "dora", "eli"].map(join));
     await inSync(...sides);
     expect(new Set(sides.map(({ keys }) => keys.sending!.index)).size).toBe(5);
-    expect(sides.map(({ status }) => status)).toEqual(sides.map(() => ({ state: "on", withoutKey: [] })));
+    await until(() => sides.every(({ status }) => status.code !== undefined));
+    const { code } = sides[0]!.status;
+    expect(sides.map(({ status }) => status)).toEqual(sides.map(() => ({ state: "on", withoutKey: [], code })));
   });
 
   it("gives a newcomer no earlier secret", async () => {
@@ -92,6 +94,27 @@ describe("the key agreement of a room", () => {
     await inSync(ada!, ben!);
   });
 
+  it("keeps sending although the 15 earliest members do not rotate", async () => {
+    for (let i = 0; i < 16; i++)
+      room.put(`u${i}`, encode(await (await Keyring.create(key, "tea")).keyPackage(`u${i}`)));
+    const [ada] = await meet("ada");
+    const before = ada!.secret;
+    room.leave("u15");
+    const states = new Set<string>();
+    await until(() => (states.add(ada!.status.state), ada!.secret !== before), 50);
+    expect([...states, ada!.status.state]).toEqual(["on", "on"]);
+  });
+
+  it("starts over as a newcomer with another keyring", async () => {
+    const [ada, ben] = await meet("ada", "ben");
+    ada!.agreement.setKeyring(await Keyring.create(generateRoomKey(), "tea"));
+    expect([ada!.keys, ada!.status.state]).toEqual([{ epochs: [] }, "pending"]);
+    ben!.agreement.close();
+    room.put("ada", (await ada!.agreement.joinParams("ada")).keyPackage);
+    await until(() => ada!.status.code !== undefined, 20);
+    expect([ada!.status.withoutKey, ben!.hears(ada!)]).toEqual([["ben"], false]);
+  });
+
   it("stops sending if the server withholds the rotation", async () => {
     const [ada] = await meet("ada", "ben");
     room.blocked.add("ada");
@@ -120,7 +143,7 @@ describe("the key agreement of a room", () => {
     room.put("eve", encode(await (await Keyring.create(generateRoomKey(), "tea")).keyPackage("eve")));
     room.put("copy", room.participants[0]!.keyPackage);
     await advance(5_000, ada!);
-    expect(ada!.status).toEqual({ state: "on", withoutKey: ["eve", "copy"] });
+    expect(ada!.status).toEqual({ state: "on", withoutKey: ["eve", "copy"], code: expect.any(String) });
     expect(room.keys!.epoch).toBe(epoch);
   });
 

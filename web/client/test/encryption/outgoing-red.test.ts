@@ -3,10 +3,12 @@ import { concat, type Bytes } from "../../src/encryption/crypto/bytes.js";
 import { AudioEncryptor } from "../../src/encryption/frames/audio-encryptor.js";
 import { FrameCipher } from "../../src/encryption/frames/frame-cipher.js";
 import { joinRed, parseRed } from "../../src/encryption/frames/red.js";
+import { SlotState } from "../../src/encryption/frames/slot-binding.js";
 import { Transforms, type EncodedFrame } from "../../src/encryption/frames/transforms.js";
 
 const [OPUS, RED] = [111, 63];
 const KEYS = { epochs: [{ number: 1, secret: new Uint8Array(16).fill(1) }], sending: { epoch: 1, index: 3 } };
+const ORIGIN = { connection: 1, slot: new SlotState() };
 const opus = (fill: number, length = 60): Bytes => concat([0x78], new Uint8Array(length).fill(fill));
 const red = (...blocks: Bytes[]) =>
   joinRed(blocks.map((data, i) => ({ payloadType: OPUS, offset: 960 * (blocks.length - 1 - i), data })));
@@ -18,17 +20,23 @@ function keyed(): FrameCipher {
   return cipher;
 }
 
+function listener(): FrameCipher {
+  const cipher = new FrameCipher({});
+  cipher.setKeys({ epochs: KEYS.epochs });
+  return cipher;
+}
+
 const encryptorOf = (cipher: FrameCipher) => new AudioEncryptor((packet) => cipher.encrypt("microphone", packet));
 
 describe("outgoing RED", () => {
   it("unwraps into packets that decrypt as plain Opus, each once and in any order", async () => {
-    const [sender, receiver] = [encryptorOf(keyed()), keyed()];
+    const [sender, receiver] = [encryptorOf(keyed()), listener()];
     await sender.encrypt(OPUS, opus(1));
     const [a, b] = blocksOf(await sender.encrypt(RED, red(opus(1), opus(2))));
     const [copy, c] = blocksOf(await sender.encrypt(RED, red(opus(2), opus(3))));
     const d = await sender.encrypt(OPUS, opus(4));
     const decrypted = [];
-    for (const packet of [b, a, copy, c, d]) decrypted.push(await receiver.decryptOpus(1, packet!));
+    for (const packet of [b, a, copy, c, d]) decrypted.push(await receiver.decryptOpus(ORIGIN, packet!));
     expect(decrypted).toEqual([opus(2), opus(1), undefined, opus(3), opus(4)]);
   });
 
@@ -42,7 +50,7 @@ describe("outgoing RED", () => {
     cipher.setKeys(KEYS);
     await sender.encrypt(RED, red(opus(3)));
     const blocks = blocksOf(await sender.encrypt(RED, red(opus(4), opus(5))));
-    expect(await Promise.all(blocks.map((block) => keyed().decryptOpus(1, block)))).toEqual([opus(5)]);
+    expect(await Promise.all(blocks.map((block) => listener().decryptOpus(ORIGIN, block)))).toEqual([opus(5)]);
   });
 
   it("omits a block that would make the packet too large", async () => {
@@ -81,7 +89,7 @@ describe("outgoing RED", () => {
         write: ({ data }) => void sent.push(new Uint8Array(structuredClone(data, { transfer: [data] }))),
       }),
     });
-    expect(await keyed().decryptRed(1, sent[1]!)).toEqual(red(opus(1), opus(2)));
+    expect(await listener().decryptRed(ORIGIN, sent[1]!)).toEqual(red(opus(1), opus(2)));
     expect(seen).toHaveBeenCalledOnce();
   });
 });

@@ -1,15 +1,20 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import vectors from "../../../../docs/protocol/encryption-vectors.json";
 import type { Source } from "../../src/core/protocol.js";
 import { decode, encode, type Bytes } from "../../src/encryption/crypto/bytes.js";
 import { deriveCallKeys } from "../../src/encryption/call-agreement.js";
 import { FrameCipher } from "../../src/encryption/frames/frame-cipher.js";
 import { decodeHeader, encodeHeader, SFrameKey } from "../../src/encryption/frames/sframe.js";
+import { SlotState } from "../../src/encryption/frames/slot-binding.js";
+import { hashName, openDeclaration, sealDeclaration } from "../../src/encryption/declaration.js";
+import { DECLARATION_WAIT, MemberNames } from "../../src/encryption/member-names.js";
+import { participant } from "../fakes/server.js";
 import { Keyring, type Member, type Purpose } from "../../src/encryption/keyring.js";
-import { openText, sealChat, sealWhisper } from "../../src/encryption/message-cipher.js";
+import { openCaption, openText, sealChat, sealWhisper } from "../../src/encryption/message-cipher.js";
 import type { KeyPair } from "../../src/encryption/crypto/primitives.js";
 import { generateRoomKey, isRoomKey } from "../../src/encryption/room-key.js";
 
+const asAda = { id: "ada", name: vectors.declarations[0]!.name };
 const hex = (text: string): Bytes => Uint8Array.from(text.match(/../gu) ?? [], (byte) => parseInt(byte, 16));
 
 describe("SFrame with the vectors of RFC 9605, appendix C", () => {
@@ -109,16 +114,56 @@ describe("the key schedule with the vectors of docs/protocol", () => {
   it("opens chat for everyone and a whisper for its recipient", async () => {
     const [ada, ben, third] = await keyrings();
     const { chatByAda: chat, whisperByAdaToBen: whisper } = vectors;
-    for (const sealed of [chat.sealed, await sealChat(ada, "ada", chat.text)]) {
-      expect(await openText(third, "ada", sealed)).toEqual({ text: chat.text, whisper: false });
+    for (const sealed of [chat.sealed, await sealChat(ada, asAda, chat.text)]) {
+      expect(await openText(third, "ada", sealed)).toMatchObject({ text: chat.text, whisper: false });
       expect(await openText(third, "ben", sealed)).toBeUndefined();
     }
-    for (const sealed of [whisper.sealed, await sealWhisper(ada, "ada", (await membersFor(ada))[1]!, whisper.text)]) {
-      expect(await openText(ben, "ada", sealed)).toEqual({ text: whisper.text, whisper: true });
+    for (const sealed of [whisper.sealed, await sealWhisper(ada, asAda, (await membersFor(ada))[1]!, whisper.text)]) {
+      expect(await openText(ben, "ada", sealed)).toMatchObject({ text: whisper.text, whisper: true });
       expect(await openText(third, "ada", sealed)).toBeUndefined();
     }
     for (const forged of ["Hello", "e2ee1:", "e2ee1:!", chat.sealed.slice(0, -2)])
       expect(await openText(ben, "ada", forged)).toBeUndefined();
+  });
+
+  it("makes and opens declarations", async () => {
+    const all = await keyrings();
+    const members = await membersFor(all[2]);
+    for (const [i, { user, name, capabilities, sequence, declaration }] of vectors.declarations.entries()) {
+      const declared = { capabilities, sequence, nameHash: await hashName(name) };
+      expect(await sealDeclaration(all[i]!, user, declared)).toBe(declaration);
+      expect(await openDeclaration(all[2], members[i]!, declaration)).toEqual(declared);
+      expect(await openDeclaration(all[2], members[1 - i]!, declaration)).toBeUndefined();
+    }
+  });
+
+  it.each([
+    ["bothDeclared", 2],
+    ["benUndeclared", 1],
+  ] as const)("derives the room's code: %s", async (which, declared) => {
+    const [ada] = await keyrings();
+    const members = await membersFor(ada);
+    const participants = vectors.declarations.map(({ user, name, declaration }, i) =>
+      participant(user, { user, name, attributes: i < declared ? { e2ee: declaration } : {} }),
+    );
+    const names = new MemberNames();
+    const examine = () => names.examine(ada, participants, new Map(members.map((member) => [member.user, member])));
+    await examine();
+    const later = vi.spyOn(performance, "now").mockReturnValue(performance.now() + DECLARATION_WAIT);
+    const examined = await examine();
+    later.mockRestore();
+    const epoch = (await ada.openCommit("room", 259, vectors.commitsByAda[0]!.commit, members))!;
+    expect(await ada.code(epoch, (await examined.hash(epoch.memberIds))!)).toBe(vectors.codesOfEpoch259[which]);
+  });
+
+  it("finds the name in the nonce of a message, and none in an older client's", async () => {
+    const [, ben] = await keyrings();
+    const chat = await openText(ben, "ada", vectors.namedChatByAda.sealed);
+    const caption = await openCaption(ben, "ada", vectors.namedCaptionByAda.sealed);
+    expect([chat?.text, caption?.text]).toEqual([vectors.namedChatByAda.text, vectors.namedCaptionByAda.text]);
+    for (const { isFrom } of [chat!, caption!])
+      expect([await isFrom!(asAda.name), await isFrom!("Ben")]).toEqual([true, false]);
+    expect((await openText(ben, "ada", vectors.chatByAda.sealed))!.isFrom).toBeUndefined();
   });
 
   it.each(vectors.framesByBenInEpoch259)(
@@ -131,8 +176,13 @@ describe("the key schedule with the vectors of docs/protocol", () => {
       });
       expect(await cipher.encrypt(source as Source, decode(plaintext))).toEqual(decode(ciphertext));
       const isVideo = source === "camera" || source === "screen";
+      const origin = { connection: 1, slot: new SlotState() };
+      origin.slot.set({ sender: "ben", source });
+      cipher.setKeys({ epochs: [{ number: 259, secret: decode(vectors.commitsByAda[0]!.secret) }] });
       expect(
-        await (isVideo ? cipher.decryptVideo(1, decode(ciphertext)) : cipher.decryptOpus(1, decode(ciphertext))),
+        await (isVideo
+          ? cipher.decryptVideo(origin, decode(ciphertext))
+          : cipher.decryptOpus(origin, decode(ciphertext))),
       ).toEqual(decode(plaintext));
     },
   );

@@ -213,6 +213,10 @@ export class FakePeerConnection extends EventTarget {
     return { camera, screen, sound, slots };
   }
 
+  getTransceivers(): FakeTransceiver[] {
+    return this.transceivers;
+  }
+
   addTransceiver(
     kind: string,
     { direction, sendEncodings = [] }: { direction: string; sendEncodings?: FakeEncoding[] },

@@ -1,18 +1,20 @@
 import type { Source } from "../../core/protocol.js";
-import { compare, concat, type Bytes } from "../crypto/bytes.js";
-import type { FrameKeys } from "./messages.js";
+import { compare, concat, encode, type Bytes } from "../crypto/bytes.js";
+import type { EpochSecret, FrameKeys } from "./messages.js";
 import { joinOpus, parseOpus, singleFrameToc } from "./opus-packet.js";
 import { joinRed, parseRed, type RedBlock } from "./red.js";
-import { ReplayWindow } from "./replay-window.js";
-import { decodeHeader, SFrameKey } from "./sframe.js";
+import { ReplayWindows } from "./replay-window.js";
+import { decodeHeader, SFrameKey, type Header } from "./sframe.js";
+import { admit, type Origin } from "./slot-binding.js";
 
 /** The top byte of a key ID. */
 const SOURCES: Record<Source, number> = { microphone: 0, screen_audio: 1, camera: 2, screen: 3 };
+const SOURCE_NAMES = Object.keys(SOURCES) as Source[];
 const FIRST_VIDEO = SOURCES.camera;
 /** An unknown epoch at most this far ahead of our newest is assumed to be on its way. */
 const EPOCHS_AHEAD = 16;
 
-/** A frame's key may still arrive. */
+/** A frame's key, or the assignment of its slot, may still arrive. */
 export const NO_KEY_YET = "no key yet";
 /** Undefined: the frame must be dropped. */
 export type Decrypted = Bytes | typeof NO_KEY_YET | undefined;
@@ -20,39 +22,48 @@ export type Decrypted = Bytes | typeof NO_KEY_YET | undefined;
 /** The next counter of each source. They never restart, so no commit can make a sender reuse a nonce. */
 export type Counters = Partial<Record<Source, number>>;
 
-interface EpochKeys {
-  readonly secret: Bytes;
+interface EpochKeys extends EpochSecret {
   /** By key ID, of which an epoch has at most 1,024. */
   readonly keys: Map<number, Promise<SFrameKey>>;
-  /** By connection and key ID. Two connections carry the same frames during a handover. */
-  readonly windows: Map<string, ReplayWindow>;
+}
+
+/** A received frame that may be decrypted. */
+interface Admitted {
+  readonly frame: Bytes;
+  readonly header: Header;
+  readonly epoch: EpochKeys;
+  /** The name of its replay window. */
+  readonly stream: string;
 }
 
 /** Encrypts and decrypts the Opus and VP8 frames of one room, call or voice whisper. Nothing passes unchanged. */
 export class FrameCipher {
   readonly #counters: Counters;
+  readonly #windows: ReplayWindows;
+  #csrcs: FrameKeys["csrcs"];
   /** By the epoch's low byte. */
   #epochs = new Map<number, EpochKeys>();
   #newest: number | undefined;
   #sending: FrameKeys["sending"];
 
-  constructor(counters: Counters) {
+  /** A room and its voice whispers share both arguments. */
+  constructor(counters: Counters, windows = new ReplayWindows()) {
+    this.#windows = windows;
     this.#counters = counters;
   }
 
-  setKeys({ epochs, sending }: FrameKeys): void {
+  setKeys({ epochs, sending, csrcs }: FrameKeys): void {
     const before = this.#epochs;
     this.#epochs = new Map(
-      epochs.map(({ number, secret }) => {
-        const known = before.get(number % 256);
-        return [
-          number % 256,
-          known && compare(known.secret, secret) === 0 ? known : { secret, keys: new Map(), windows: new Map() },
-        ];
+      epochs.map((epoch) => {
+        const known = before.get(epoch.number % 256);
+        const keys = known && compare(known.secret, epoch.secret) === 0 ? known.keys : new Map();
+        return [epoch.number % 256, { ...epoch, keys }];
       }),
     );
     this.#newest = epochs.at(-1)?.number;
     this.#sending = sending;
+    this.#csrcs = csrcs;
   }
 
   /** Returns undefined if there is no key or the frame is malformed. */
@@ -70,56 +81,63 @@ export class FrameCipher {
     return concat(clear, await key.encrypt(counter, clear, isVideo ? frame.subarray(clear.length) : frame));
   }
 
-  async decryptVideo(connection: number, frame: Bytes): Promise<Decrypted> {
+  async decryptVideo(origin: Origin, frame: Bytes): Promise<Decrypted> {
     const clear = vp8Header(frame);
-    const rest = clear && (await this.#decrypt(connection, "video", clear, frame.subarray(clear.length)));
-    return clear && rest instanceof Uint8Array ? concat(clear, rest) : rest;
+    const admitted = clear && this.#admit(origin, "video", frame.subarray(clear.length));
+    if (!clear || typeof admitted !== "object") return admitted === NO_KEY_YET ? admitted : undefined;
+    const rest = await this.#decrypt(origin, clear, admitted);
+    return rest && concat(clear, rest);
   }
 
   /** Decrypts a packet that the server may have padded or merged with the next. */
-  async decryptOpus(connection: number, packet: Bytes): Promise<Decrypted> {
+  async decryptOpus(origin: Origin, packet: Bytes): Promise<Decrypted> {
     const outer = parseOpus(packet);
     if (!outer) return undefined;
     // Checked first, so that the retry does not find an earlier part in the replay window.
-    if (outer.frames.some((frame) => this.#isAhead(decodeHeader(frame)?.keyId))) return NO_KEY_YET;
-    const parts = await Promise.all(
-      outer.frames.map((frame) => this.#decrypt(connection, "audio", Uint8Array.of(outer.toc), frame)),
-    );
+    const admitted = outer.frames.map((frame) => this.#admit(origin, "audio", frame));
+    if (admitted.includes(NO_KEY_YET)) return NO_KEY_YET;
+    if (!admitted.every((part) => typeof part === "object")) return undefined;
+    const parts = await Promise.all(admitted.map((part) => this.#decrypt(origin, Uint8Array.of(outer.toc), part)));
     return parts.every((part) => part instanceof Uint8Array) ? joinOpus(parts) : undefined;
   }
 
   /** Decrypts each block, and omits the redundant ones that were received before. */
-  async decryptRed(connection: number, payload: Bytes): Promise<Decrypted> {
+  async decryptRed(origin: Origin, payload: Bytes): Promise<Decrypted> {
     const blocks = parseRed(payload);
     const primary = blocks?.pop();
-    const data = primary && (await this.decryptOpus(connection, primary.data));
+    const data = primary && (await this.decryptOpus(origin, primary.data));
     if (!blocks || !primary || !(data instanceof Uint8Array)) return data;
     const recovered: RedBlock[] = [];
     for (const block of blocks) {
-      const older = await this.decryptOpus(connection, block.data);
+      const older = await this.decryptOpus(origin, block.data);
       if (older instanceof Uint8Array) recovered.push({ ...block, data: older });
     }
     return joinRed([...recovered, { ...primary, data }]);
   }
 
-  async #decrypt(connection: number, kind: "audio" | "video", metadata: Bytes, frame: Bytes): Promise<Decrypted> {
+  /** Checks the key ID, which decryption then authenticates, against the place where the frame arrived. */
+  #admit(origin: Origin, kind: "audio" | "video", frame: Bytes): Admitted | typeof NO_KEY_YET | undefined {
     const header = decodeHeader(frame);
-    if (!header) return undefined;
-    const source = Math.floor(header.keyId / 2 ** 16);
-    if (source > SOURCES.screen || source >= FIRST_VIDEO !== (kind === "video")) return undefined;
+    const source = header && SOURCE_NAMES[Math.floor(header.keyId / 2 ** 16)];
+    if (!source || SOURCES[source] >= FIRST_VIDEO !== (kind === "video")) return undefined;
     const epoch = this.#epochs.get(header.keyId % 256);
     if (!epoch) return this.#isAhead(header.keyId) ? NO_KEY_YET : undefined;
-    const name = `${connection} ${header.keyId}`;
-    if (epoch.windows.get(name)?.isNew(header.counter) === false) return undefined;
-    const plaintext = await (await keyOf(epoch, header.keyId)).decrypt(header, metadata, frame);
-    if (!plaintext) return undefined;
-    const window = epoch.windows.get(name) ?? new ReplayWindow();
-    epoch.windows.set(name, window);
-    return window.accept(header.counter) ? plaintext : undefined;
+    const index = (header.keyId >> 8) & 0xff;
+    const sender = epoch.senders?.[index];
+    if (epoch.senders ? !sender : index === this.#sending?.index) return undefined;
+    const verdict = admit(origin, sender?.name, source, this.#csrcs);
+    if (verdict !== "accept") return verdict === "wait" ? NO_KEY_YET : undefined;
+    return { frame, header, epoch, stream: `${sender?.id ?? `${encode(epoch.secret)} ${index}`} ${source}` };
   }
 
-  #isAhead(keyId: number | undefined): boolean {
-    if (keyId === undefined || this.#epochs.has(keyId % 256)) return false;
+  async #decrypt({ connection }: Origin, metadata: Bytes, admitted: Admitted): Promise<Bytes | undefined> {
+    const { frame, header, epoch, stream } = admitted;
+    if (!this.#windows.isNew(stream, connection, header.counter)) return undefined;
+    const plaintext = await (await keyOf(epoch, header.keyId)).decrypt(header, metadata, frame);
+    return plaintext && this.#windows.accept(stream, connection, header.counter) ? plaintext : undefined;
+  }
+
+  #isAhead(keyId: number): boolean {
     return this.#newest === undefined || ((keyId - this.#newest) & 0xff) <= EPOCHS_AHEAD;
   }
 }

@@ -1,5 +1,13 @@
 import type { Source } from "../../core/protocol.js";
-import type { FrameKeys, KeySink, KeysMessage, TransformOptions, WorkerMessage } from "./messages.js";
+import type {
+  FrameKeys,
+  KeySink,
+  KeysMessage,
+  Occupant,
+  SlotMessage,
+  TransformOptions,
+  WorkerMessage,
+} from "./messages.js";
 
 /** Milliseconds after which a worker that is still loading is reported as failed. It may yet start. */
 const START_TIMEOUT = 15_000;
@@ -14,6 +22,8 @@ const REPORTED_AFTER = 3;
 export interface ConnectionCipher {
   encrypt(sender: RTCRtpSender, source: Source): void;
   decrypt(receiver: RTCRtpReceiver, kind: "audio" | "video"): void;
+  /** Says whose frames a receiver from `decrypt` may pass. Undefined: its slot is free. */
+  setOccupant(receiver: RTCRtpReceiver, occupant: Occupant | undefined): void;
   /** Whether a sender may switch to RED. False until it has sent some audio. */
   encryptsRed(): boolean;
   /** Whether its transforms belong to a worker that never started. The connection must be replaced. */
@@ -79,13 +89,22 @@ export class FrameWorker {
 
   #connection(context: number): ConnectionCipher {
     const [connection, worker] = [++this.#lastId, this.#worker];
+    const slots = new WeakMap<RTCRtpReceiver, number>();
     const transform = (options: TransformOptions) => {
       if (!worker) throw new Error("the encryption worker did not start");
       return new RTCRtpScriptTransform(worker, options);
     };
     return {
       encrypt: (sender, send) => void (sender.transform = transform({ context, send })),
-      decrypt: (receiver, receive) => void (receiver.transform = transform({ context, receive, connection })),
+      decrypt: (receiver, receive) => {
+        const slot = ++this.#lastId;
+        slots.set(receiver, slot);
+        receiver.transform = transform({ context, receive, connection, slot });
+      },
+      setOccupant: (receiver, occupant) => {
+        const slot = slots.get(receiver);
+        if (slot !== undefined) worker?.postMessage({ slot, ...(occupant && { occupant }) } satisfies SlotMessage);
+      },
       encryptsRed: () => this.#hasPayloadTypes,
       isStale: () => worker !== this.#worker,
     };

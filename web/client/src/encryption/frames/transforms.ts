@@ -2,18 +2,20 @@ import type { Source } from "../../core/protocol.js";
 import type { Bytes } from "../crypto/bytes.js";
 import { AudioEncryptor } from "./audio-encryptor.js";
 import { FrameCipher, isVp8KeyFrame, NO_KEY_YET, type Counters, type Decrypted } from "./frame-cipher.js";
-import type { KeysMessage, TransformOptions } from "./messages.js";
+import type { KeysMessage, SlotMessage, TransformOptions } from "./messages.js";
+import { ReplayWindows } from "./replay-window.js";
+import { SlotState, type Origin } from "./slot-binding.js";
 
 /** Frames that wait in one stream. Further ones are dropped, so an overloaded device does not fall behind for good. */
 export const MAX_QUEUED = 64;
-/** Milliseconds for which a received frame waits for its key, which travels by signaling. */
+/** Milliseconds for which a received frame waits for its key or its slot's assignment, which travel by signaling. */
 export const KEY_WAIT = 500;
 const KEY_FRAME_INTERVAL = 500;
 
 /** The parts of `RTCEncodedAudioFrame` and `RTCEncodedVideoFrame` in use. */
 export interface EncodedFrame {
   data: ArrayBuffer;
-  getMetadata(): { mimeType?: string; payloadType?: number };
+  getMetadata(): { mimeType?: string; payloadType?: number; contributingSources?: number[] };
 }
 
 /** `RTCRtpScriptTransformer` (W3C WebRTC Encoded Transform), which is not in TypeScript's DOM library. */
@@ -29,7 +31,9 @@ export interface Transformer {
 export class Transforms {
   readonly #counters: Counters = {};
   readonly #ciphers = new Map<number, FrameCipher>();
-  /** Wakes the frames that wait for a key. */
+  readonly #windows = new ReplayWindows();
+  readonly #slots = new Map<number, SlotState>();
+  /** Wakes the frames that wait for a key or a slot. */
   readonly #waiting = new Set<() => void>();
   #payloadTypesSeen: (() => void) | undefined;
 
@@ -39,15 +43,34 @@ export class Transforms {
   }
 
   setKeys({ context, keys }: KeysMessage): void {
-    const cipher = this.#ciphers.get(context) ?? new FrameCipher(this.#counters);
+    const cipher = this.#ciphers.get(context) ?? new FrameCipher(this.#counters, this.#windows);
     cipher.setKeys(keys ?? { epochs: [] });
     if (keys) this.#ciphers.set(context, cipher);
     else this.#ciphers.delete(context);
     for (const wake of this.#waiting) wake();
   }
 
+  setSlot({ slot, occupant }: SlotMessage): void {
+    this.#slot(slot).set(occupant);
+    for (const wake of this.#waiting) wake();
+  }
+
   /** Transforms the frames of one sender or receiver, in order, until its stream ends. */
   async run(transformer: Transformer): Promise<void> {
+    try {
+      await this.#run(transformer);
+    } finally {
+      if ("slot" in transformer.options) this.#slots.delete(transformer.options.slot);
+    }
+  }
+
+  #slot(id: number): SlotState {
+    const slot = this.#slots.get(id) ?? new SlotState();
+    this.#slots.set(id, slot);
+    return slot;
+  }
+
+  async #run(transformer: Transformer): Promise<void> {
     const { options } = transformer;
     const [reader, writer] = [transformer.readable.getReader(), transformer.writable.getWriter()];
     const isVideo =
@@ -112,14 +135,16 @@ export class Transforms {
     data: Bytes,
     deadline: number,
   ): Promise<Bytes | undefined> {
-    const { context, receive, connection } = options;
+    const { context, receive, connection, slot } = options;
+    const { mimeType, contributingSources } = frame.getMetadata();
+    const origin: Origin = { connection, slot: this.#slot(slot), csrcs: contributingSources };
     for (;;) {
       const cipher = this.#ciphers.get(context);
       const result = !cipher
         ? NO_KEY_YET
         : receive === "video"
-          ? await cipher.decryptVideo(connection, data)
-          : await decryptAudio(cipher, connection, frame.getMetadata().mimeType, data);
+          ? await cipher.decryptVideo(origin, data)
+          : await decryptAudio(cipher, origin, mimeType, data);
       if (result !== NO_KEY_YET) return result;
       if (performance.now() >= deadline) return undefined;
       await this.#keysChanged(deadline);
@@ -142,16 +167,14 @@ export class Transforms {
 /** Older browsers do not name a frame's codec. Only the right reading of the payload is authentic, so both are tried. */
 async function decryptAudio(
   cipher: FrameCipher,
-  connection: number,
+  origin: Origin,
   mimeType: string | undefined,
   data: Bytes,
 ): Promise<Decrypted> {
   if (mimeType)
-    return mimeType.toLowerCase() === "audio/red"
-      ? cipher.decryptRed(connection, data)
-      : cipher.decryptOpus(connection, data);
-  const opus = await cipher.decryptOpus(connection, data);
-  return opus instanceof Uint8Array ? opus : ((await cipher.decryptRed(connection, data)) ?? opus);
+    return mimeType.toLowerCase() === "audio/red" ? cipher.decryptRed(origin, data) : cipher.decryptOpus(origin, data);
+  const opus = await cipher.decryptOpus(origin, data);
+  return opus instanceof Uint8Array ? opus : ((await cipher.decryptRed(origin, data)) ?? opus);
 }
 
 /** Asks for a key frame when video passes again after a drop, since the frames in between cannot be decoded. */
