@@ -66,6 +66,7 @@ func (p appHandler) setSecurityHeaders(header http.Header, r *http.Request) {
 		// Noise suppression runs in WebAssembly. This keyword allows it without eval (Content Security Policy Level 3,
 		// section 4.4).
 		"script-src 'self' 'wasm-unsafe-eval'",
+		"worker-src 'self' blob:", // the encryption worker is inlined, so that it outlasts an upgrade
 		"connect-src " + connect,
 		"img-src 'self' data: blob:", // previews of images to upload
 		"media-src 'self' blob: mediastream:",

@@ -4,9 +4,11 @@ import { completeLicenses, licensesFile } from "./licenses/plugin.js";
 import { precompress } from "./scripts/brotli.js";
 
 const server = process.env.HUBBUB_URL ?? "http://127.0.0.1:8080";
+const encryptionWorker = `${import.meta.dirname}/src/encryption-worker.ts`;
 
-export default defineConfig({
+export default defineConfig(({ command }) => ({
   plugins: [svelte(), completeLicenses(), precompress()],
+  resolve: { alias: command === "build" ? { "./frames/create-worker.js": encryptionWorker } : {} },
   build: {
     outDir: "../dist/app",
     emptyOutDir: true,
@@ -31,4 +33,4 @@ export default defineConfig({
     isolate: false,
     setupFiles: ["test/fresh-modules.ts"],
   },
-});
+}));

@@ -96,7 +96,15 @@ test("accepting a call leaves the room and offers to return", async () => {
   client.answer.mockResolvedValue({ ...incoming, state: "accepted" });
   client.emit("call", incoming);
   await calls.accept(incoming);
-  expect(client.join).toHaveBeenCalledWith("call:c1", { muted: false, slots: 2, video: 2, microphone: track });
+  expect(client.join).toHaveBeenCalledWith("call:c1", {
+    muted: false,
+    slots: 2,
+    video: 2,
+    microphone: track,
+    encryption: "ask",
+    encryptionMemory: { offered: false, encrypted: false, consented: false },
+    refuseUnencrypted: false,
+  });
   const room = await client.join.mock.results[0]!.value;
   expect([calls.incoming, calls.current?.person]).toEqual([[], bob]);
   vi.advanceTimersByTime(65_000);
@@ -120,6 +128,25 @@ test("a call keeps the room's deafen for the way back, and a reload does not lea
   expect([voice.deafened, voice.muted, keep.mock.lastCall?.[0].muted]).toEqual([false, false, true]);
   calls.hangUp();
   expect(enter().voice.deafened).toBe(true);
+});
+
+test.each([
+  ["this release", { offered: true, encrypted: true, consented: true }, true],
+  ["an earlier release", undefined, false],
+])("a call that %s suspended resumes as one that has been encrypted", async (_, encryption, consented) => {
+  const saved = { at: 0, name: "me", resume: "r", call: "c1", since: 0, back: "", muted: false, camera: false };
+  vi.spyOn(suspendedCall, "take").mockReturnValueOnce({ ...saved, ...(encryption && { encryption }) });
+  client.calls = [{ ...incoming, state: "accepted" }];
+  page.preferences.refuseUnencrypted.on = true;
+  await calls.restore();
+  const encryptionMemory = { offered: true, encrypted: true, consented };
+  expect(client.join).toHaveBeenCalledWith(
+    "call:c1",
+    expect.objectContaining({ encryption: "ask", encryptionMemory, refuseUnencrypted: true }),
+  );
+  const keep = vi.spyOn(suspendedCall, "save");
+  calls.suspend();
+  expect(keep.mock.lastCall?.[0].encryption).toEqual(encryptionMemory);
 });
 
 test("a call answered on another device is not joined", async () => {

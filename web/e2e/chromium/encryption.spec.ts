@@ -149,31 +149,27 @@ test("both sides of a call see one code, and a new one after a reload", async ({
   await ada.use("hang-up");
 });
 
-for (const [name, what, script] of [
-  ["Olga", "has no encoded transforms", "delete window.RTCRtpScriptTransform"],
-  [
-    "Wanda",
-    "cannot load the worker",
-    "window.Worker = class extends Worker { constructor() { super('/missing.js'); } }",
-  ],
-] as const) {
-  test(`a call with a browser that ${what} works, and both sides see that it is not encrypted`, async ({ person }) => {
-    const [ada, ben] = [await person(`${name}'s friend`), await person(name)];
-    await ben.page.addInitScript(script);
-    ben.watch.allow(/404/);
-    await ben.beOnline();
-    await ada.beOnline();
-    await ada.call(ben, "video");
-    await ben.accept("video");
-    for (const someone of [ada, ben]) await expect(someone.get("encryption")).toHaveText("Not encrypted");
-    await Promise.all([
-      expectToHearEachOther(ada, ben),
-      expectToSee(ada, [ben.picture]),
-      expectToSee(ben, [ada.picture]),
-    ]);
-    await ada.use("hang-up");
-  });
-}
+test("a call with a browser that has no encoded transforms works, and both sides see why it is not encrypted", async ({
+  person,
+}) => {
+  const [ada, ben] = [await person("Olga's friend"), await person("Olga")];
+  await ben.page.addInitScript("delete window.RTCRtpScriptTransform");
+  await ben.beOnline();
+  await ada.beOnline();
+  await ada.call(ben, "video");
+  await ben.accept("video");
+  await Promise.all([
+    expect(ada.get("toast")).toContainText("Olga’s browser or app didn’t offer encryption"),
+    expect(ben.get("toast")).toContainText("Your browser doesn’t support"),
+  ]);
+  for (const someone of [ada, ben]) await expect(someone.get("encryption")).toHaveText("Not encrypted");
+  await Promise.all([
+    expectToHearEachOther(ada, ben),
+    expectToSee(ada, [ben.picture]),
+    expectToSee(ben, [ada.picture]),
+  ]);
+  await ada.use("hang-up");
+});
 
 test.describe("with accounts", () => {
   test.use({ serverOptions: { flags: ["--limits=off"] } });

@@ -1,16 +1,18 @@
 <script lang="ts">
+  import { canEncrypt } from "@hubbub/client";
   import { useOptionalRoomPart, usePage } from "../state/context";
   import { openConnectionTest } from "../state/app/global-dialogs.svelte";
   import QualityField from "../room-settings/QualityField.svelte";
   import Segments from "../ui/Segments.svelte";
 
-  /** Room settings, the connection test and appearance. */
+  /** Room settings, privacy, the connection test and appearance. */
   let { onclose }: { onclose: () => void } = $props();
   const { dialog, language, preferences } = usePage();
   const roomInfo = $derived.by(useOptionalRoomPart("roomInfo"));
   const permissions = $derived.by(useOptionalRoomPart("permissions"));
   const hostActions = $derived.by(useOptionalRoomPart("hostActions"));
   const t = $derived(language.t.settings);
+  const encryption = $derived(language.t.encryption);
 </script>
 
 {#if permissions?.mayModerate && roomInfo && !roomInfo.inCall}
@@ -32,6 +34,24 @@
     />
   </section>
 {/if}
+
+<section>
+  <h3>{encryption.privacy}</h3>
+  <div>
+    <label class="check">
+      <input
+        type="checkbox"
+        data-testid="settings-refuse-unencrypted"
+        aria-describedby="settings-refuse-hint"
+        bind:checked={preferences.refuseUnencrypted.on}
+      />
+      {encryption.refuse}
+    </label>
+    <p id="settings-refuse-hint" class="hint">
+      {canEncrypt() ? encryption.refuseHint : encryption.sentences(encryption.cause.browser(""), encryption.refuseHint)}
+    </p>
+  </div>
+</section>
 
 <section>
   <h3>{t.connection}</h3>
@@ -88,6 +108,11 @@
   h3 {
     font-size: 1.0625rem;
     letter-spacing: -0.01em;
+  }
+  .hint {
+    font-size: 0.875rem;
+    line-height: 1.35;
+    color: var(--ink-soft);
   }
   .test,
   .keys {

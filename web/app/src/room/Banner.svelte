@@ -2,6 +2,7 @@
   import { fly } from "svelte/transition";
   import { usePage, useRoomPart } from "../state/context";
   import { openConnectionTest } from "../state/app/global-dialogs.svelte";
+  import { describeEncryptionProblem } from "../text/encryption-problem";
 
   const { language, microphone, camera } = usePage();
   const roomInfo = $derived.by(useRoomPart("roomInfo"));
@@ -55,7 +56,19 @@
         <span class="pulse"></span>
         {seconds > 1 ? t.retryIn(seconds) : t.reconnecting}
       {:else if kind === "encryption"}
-        <span role="alert">{language.t.encryption.failed}</span>
+        <span role="alert">
+          {describeEncryptionProblem(language.t.encryption, roomInfo.encryption, roomInfo.peerName)}
+        </span>
+        {#if roomInfo.encryption.fallback === "ask"}
+          <button
+            type="button"
+            class="button"
+            data-testid="allow-unencrypted"
+            onclick={() => roomInfo.allowUnencrypted()}
+          >
+            {language.t.encryption.allow}
+          </button>
+        {/if}
       {:else if kind === "playback"}
         {t.playback}
         <button
@@ -115,6 +128,14 @@
     line-height: 1.35;
     font-variant-numeric: tabular-nums;
     pointer-events: auto;
+  }
+  .encryption {
+    flex-wrap: wrap;
+    justify-content: center;
+    gap: 8px 12px;
+    max-width: 620px;
+    padding-block: 12px;
+    overflow-wrap: anywhere;
   }
   .playback,
   .silenced,

@@ -2,17 +2,22 @@
   import { usePage, useRoomPart } from "../state/context";
   import Icon from "../ui/Icon.svelte";
   import Popover from "../ui/Popover.svelte";
+  import EncryptionDetails from "./EncryptionDetails.svelte";
 
   /** Whether a room or call is end-to-end encrypted, with the code and the limits in a popover. */
   const { language } = usePage();
   const roomInfo = $derived.by(useRoomPart("roomInfo"));
-  const roster = $derived.by(useRoomPart("roster"));
   const t = $derived(language.t.encryption);
   const status = $derived(roomInfo.encryption);
-  const code = $derived(status.code && `${status.code.slice(0, 3)} ${status.code.slice(3)}`);
+  const code = $derived(roomInfo.inCall && status.code && `${status.code.slice(0, 3)} ${status.code.slice(3)}`);
   /** Most rooms are not encrypted, so there it is only an icon. */
   const quiet = $derived(status.state === "off" && !roomInfo.inCall);
-  const withoutKey = $derived(roomInfo.inCall ? [] : status.withoutKey.flatMap((id) => roster.person(id)?.name ?? []));
+  /** What the panel warns of in an encrypted room. */
+  const warning = $derived.by(() => {
+    if (status.state !== "on") return undefined;
+    if (status.unverified?.length || status.renamedTo !== undefined || status.withoutKey.length) return "unverified";
+    return status.older?.length ? "older" : undefined;
+  });
 
   let button: HTMLButtonElement | undefined = $state();
   let opened = $state(false);
@@ -24,6 +29,8 @@
   data-testid="encryption"
   data-state={status.state}
   data-code={status.code}
+  data-cause={status.cause}
+  data-warning={warning}
   bind:this={button}
   aria-haspopup="dialog"
   aria-expanded={opened}
@@ -34,33 +41,12 @@
   <Icon name={status.state === "on" || status.state === "pending" ? "shield" : "shield-off"} size={16} />
   {#if code}<span class="unseen">{t.state.on}. {t.code}</span> <span class="digits">{code}</span>{:else if !quiet}{t
       .short[status.state]}{/if}
+  {#if warning}<span class="mark {warning}" aria-hidden="true">!</span><span class="unseen">{t.hasWarning}</span>{/if}
 </button>
 
 {#if opened && button}
   <Popover anchor={button} label={t.state[status.state]} testid="encryption-detail" onclose={() => (opened = false)}>
-    <div class="card">
-      <h2>{t.state[status.state]}</h2>
-      {#if status.state === "off"}
-        <p>{roomInfo.inCall ? t.callOff : t.roomOff}</p>
-      {:else if status.state !== "on"}
-        <p>{t[status.state]}</p>
-      {:else}
-        <p>{roomInfo.inCall ? t.call : t.room}</p>
-        {#if code}
-          <h3>{t.code}</h3>
-          <p class="digits large">{code}</p>
-          <p>{t.codeHint}</p>
-        {:else}
-          <p>{t.roomUnavailable}</p>
-        {/if}
-        {#if withoutKey.length > 0}<p class="failed">{t.withoutKey(language.list(withoutKey))}</p>{/if}
-        <h3>{t.limitsTitle}</h3>
-        <ul>
-          {#each t.limits as limit (limit)}<li>{limit}</li>{/each}
-          {#if !roomInfo.inCall}<li>{t.roomRemoved}</li>{/if}
-        </ul>
-      {/if}
-    </div>
+    <EncryptionDetails />
   </Popover>
 {/if}
 
@@ -92,31 +78,17 @@
   .digits {
     font-variant-numeric: tabular-nums;
   }
-  .card {
-    display: grid;
-    gap: 8px;
-    padding: 2px 6px 4px;
-    font-size: 0.9375rem;
-    line-height: 1.4;
-    white-space: normal;
-  }
-  h2 {
-    font-size: 1.0625rem;
-  }
-  h3 {
-    margin-top: 4px;
-    font-size: 0.9375rem;
-  }
-  .large {
-    font-size: 1.75rem;
+  .mark {
+    width: 16px;
+    border-radius: 50%;
+    background: var(--ink-soft);
+    color: var(--paper);
+    font-size: 0.75rem;
     font-weight: 700;
-    letter-spacing: 0.06em;
+    line-height: 16px;
+    text-align: center;
   }
-  ul {
-    margin: 0;
-    padding-inline-start: 1.2em;
-    list-style: disc;
-    font-size: 0.875rem;
-    color: var(--ink-soft);
+  .unverified {
+    background: var(--alarm);
   }
 </style>

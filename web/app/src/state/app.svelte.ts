@@ -124,6 +124,7 @@ export class App {
     $effect(() => void camera.setBlur(preferences.blur));
     $effect(() => navigation.session?.voice.setStereoPlacement(preferences.stereo));
     $effect(() => navigation.session?.voice.setLeveling(preferences.leveling, (user) => Boolean(people.of(user)?.bot)));
+    $effect(() => navigation.session?.roomInfo.setRefuseUnencrypted(preferences.refuseUnencrypted.on));
     $effect(() => void (page.quiet.doNotDisturb = connection.userState?.status === "dnd"));
     followMediaSession(() => navigation.session?.voice);
     // Device labels are empty until permission is granted for that kind of device.

@@ -1,5 +1,6 @@
 import { onDevicesChanged } from "../media/microphone.js";
 import type { Participant } from "../core/protocol.js";
+import { parseRoomLink } from "../keylink/room-link.js";
 import type { Room } from "../room.js";
 import { providesName, type Token } from "./credentials.js";
 import type { HubbubRoomEvents } from "./events.js";
@@ -69,7 +70,7 @@ export class HubbubRoom extends Base {
   }
 
   get room(): string {
-    return this.getAttribute("room") ?? "";
+    return this.#keyLink?.room ?? this.getAttribute("room") ?? "";
   }
 
   /** Changing it while joined moves to the new room. */
@@ -82,7 +83,7 @@ export class HubbubRoom extends Base {
    * joins unencrypted. Removing it leaves the room.
    */
   get roomKey(): string | undefined {
-    return this.getAttribute("room-key") ?? undefined;
+    return this.getAttribute("room-key") ?? this.#keyLink?.key;
   }
 
   set roomKey(key: string | undefined) {
@@ -179,6 +180,7 @@ export class HubbubRoom extends Base {
         );
       },
       listen: () => void this.#controller.room?.resumePlayback(),
+      allowUnencrypted: () => this.#controller.room?.allowUnencrypted(),
       choose: (deviceId) => this.#controller.selectMicrophone(deviceId),
     });
     // Before the client's own listener, which leaves for good.
@@ -207,6 +209,12 @@ export class HubbubRoom extends Base {
     else this.setAttribute(name, value);
   }
 
+  /** Set if `room` is the link of an encrypted room, whose key must not be used as a name. */
+  get #keyLink(): ReturnType<typeof parseRoomLink> {
+    const link = parseRoomLink(this.getAttribute("room") ?? "");
+    return link?.key === undefined ? undefined : link;
+  }
+
   get #words(): Words {
     return wordsOf(languageOf(this));
   }
@@ -226,7 +234,6 @@ export class HubbubRoom extends Base {
       recorded: this.#controller.recorded,
       transcribing: this.#controller.transcribing,
       room,
-      encrypted: room?.encryption.state === "on",
       listeners: this.#controller.broadcast?.listeners,
       microphones: this.#controller.microphones,
       microphone: room?.microphone?.getSettings().deviceId ?? "",
@@ -239,13 +246,18 @@ export class HubbubRoom extends Base {
     const { problem, microphoneProblem, reconnecting, mutedForRecording } = this.#controller;
     if (!room) return problem ? words.problems[problem] : "";
     if (reconnecting) return words.reconnecting;
-    if (room.encryption.state === "failed") return words.encryptionFailed;
+    if (room.encryption.state === "failed") return describeFailure(words, room.encryption);
     if (room.mediaProblem === "blocked") return words.soundBlocked;
     if (room.mediaProblem === "unsupported") return words.soundUnsupported;
     if (room.mediaProblem) return words.noSound;
     if (microphoneProblem) return words.microphones[microphoneProblem];
     return mutedForRecording && room.recording ? words.joinedMuted : "";
   }
+}
+
+function describeFailure(words: Words, { cause = "keys", fallback }: Room["encryption"]): string {
+  const next = fallback ? [words.encryptionFallbacks[fallback]] : [];
+  return [words.encryptionCauses[cause], words.encryptionFailed, ...next].join(" ");
 }
 
 /** React 18 renders `muted={false}` as `muted="false"`. */

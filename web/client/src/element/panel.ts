@@ -29,10 +29,8 @@ export interface View {
   readonly recorded: boolean;
   /** The server transcribes the room, for live captions or a recording. */
   readonly transcribing: boolean;
-  /** The joined room, for its captions. */
+  /** The joined room, for its captions and encryption. */
   readonly room: Room | undefined;
-  /** End-to-end. */
-  readonly encrypted: boolean;
   /** The number of outside listeners, while the room is being broadcast. */
   readonly listeners: number | undefined;
   readonly microphones: readonly AudioDevice[];
@@ -47,6 +45,7 @@ export interface Actions {
   leave: () => void;
   mute: () => void;
   listen: () => void;
+  allowUnencrypted: () => void;
   toggleCaptions: () => void;
   toggleOwnCaptions: () => void;
   choose: (microphone: string) => void;
@@ -67,6 +66,7 @@ export class Panel {
   readonly #join = make("button", { part: "button join", "aria-describedby": "recording broadcast transcribing" });
   readonly #controls = make("div", { part: "controls" });
   readonly #listen = make("button", { part: "button listen", type: "button" });
+  readonly #allowUnencrypted = make("button", { part: "button allow-unencrypted", type: "button" });
   readonly #mute = make("button", { part: "button mute", type: "button" });
   readonly #microphone = make("select", { part: "microphone" });
   readonly #leave = make("button", { part: "button leave", type: "button" });
@@ -83,6 +83,7 @@ export class Panel {
     this.#captions = new CaptionView(actions);
     this.#joinForm.append(this.#name, this.#join);
     this.#controls.append(this.#listen, this.#mute, this.#microphone, ...this.#captions.buttons, this.#leave);
+    this.#controls.prepend(this.#allowUnencrypted);
     root.append(
       this.#recorded,
       this.#broadcast,
@@ -99,6 +100,7 @@ export class Panel {
       actions.join(this.#name.value.trim());
     });
     this.#listen.addEventListener("click", actions.listen);
+    this.#allowUnencrypted.addEventListener("click", actions.allowUnencrypted);
     this.#mute.addEventListener("click", actions.mute);
     this.#leave.addEventListener("click", actions.leave);
     this.#microphone.addEventListener("change", () => actions.choose(this.#microphone.value));
@@ -117,7 +119,7 @@ export class Panel {
     const transcribing = view.transcribing ? words.captions.transcribing : "";
     if (transcribing !== this.#transcribing.textContent) this.announce((this.#transcribing.textContent = transcribing));
     this.#captions.show(view.room, words);
-    this.#encrypted.textContent = view.encrypted ? words.encrypted : "";
+    this.#showEncryption(view);
     if (view.listeners !== undefined && this.#broadcast.textContent === "") this.announce(words.broadcast);
     this.#broadcast.textContent =
       view.listeners === undefined ? "" : `${words.broadcast} ${words.outsideListeners}${view.listeners}`;
@@ -147,6 +149,16 @@ export class Panel {
   /** Announces the text to screen readers. */
   announce(text: string): void {
     this.#announcement.textContent = text;
+  }
+
+  #showEncryption({ words, room }: View): void {
+    const { state, cause, fallback } = room?.encryption ?? {};
+    // Only a call has a cause while it is off.
+    const off = state === "off" && cause ? `${words.notEncrypted} ${words.encryptionCauses[cause]}` : "";
+    if (off !== "" && off !== this.#encrypted.textContent) this.announce(off);
+    this.#encrypted.textContent = state === "on" ? words.encrypted : off;
+    this.#allowUnencrypted.hidden = fallback !== "ask";
+    this.#allowUnencrypted.textContent = words.allowUnencrypted;
   }
 
   #showPeople({ words, people, self, isSpeaking }: View): void {

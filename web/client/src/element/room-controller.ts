@@ -1,11 +1,11 @@
 import { Client } from "../client.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
-import { isRoomKey } from "../encryption/room-key.js";
 import { listMicrophones, MicrophoneError, type AudioDevice, type MicrophoneProblem } from "../media/microphone.js";
 import type { Participant } from "../core/protocol.js";
 import type { Room } from "../room.js";
 import { continues, Credentials, type Token } from "./credentials.js";
 import type { HubbubRoomEvents } from "./events.js";
+import { encryptionOptions } from "./encryption-options.js";
 import { refusesThisPage } from "./origin.js";
 import type { BroadcastStatus } from "../core/protocol.js";
 import { RecordingWatch, type Capture } from "./recording-watch.js";
@@ -282,7 +282,7 @@ export class RoomController {
       if (!(await own.adopt(visit.token, { prefetch: true })) && visit === this.#visit) this.#userChanged();
       this.#assertCurrent(visit);
       const client = (visit.client = this.#connection(visit, saved?.resume));
-      const room = await this.#joinRoom(visit, client);
+      const room = await this.#joinRoom(visit, client, saved);
       this.#assertCurrent(visit);
       // No audio has been sent yet: the media connection is still being set up.
       this.#mutedForRecording = room.recording !== undefined && !knowsOfRecording && !room.muted && !this.#muted;
@@ -315,12 +315,10 @@ export class RoomController {
   }
 
   /** Falls back to joining without a microphone. */
-  async #joinRoom(visit: Visit, client: Client): Promise<Room> {
+  async #joinRoom(visit: Visit, client: Client, saved: SavedSession | undefined): Promise<Room> {
     await client.connect();
     this.#assertCurrent(visit);
-    const options = visit.key === undefined ? {} : { key: visit.key };
-    if (visit.key !== undefined && !isRoomKey(visit.key))
-      throw new HubbubError(400, "invalid", "room-key must be 22 base64url characters", { encryption: "wrong_key" });
+    const options = encryptionOptions(visit.room, visit.key, saved);
     if (client.grants?.role === "listener") return client.join(visit.room, options);
     try {
       return await client.join(visit.room, { ...options, microphone: true, muted: this.#muted });
@@ -477,6 +475,7 @@ export class RoomController {
       muted: room.muted,
       recorded: room.recording !== undefined,
       encrypted: visit.key !== undefined,
+      encryptionMemory: room.encryptionMemory,
       captions: room.captions.enabled,
     };
     this.#forget();

@@ -1,3 +1,5 @@
+import type { EncryptionMemory } from "../encryption/options.js";
+
 const LIFETIME = 30_000;
 
 /** State that survives a page reload. */
@@ -14,6 +16,8 @@ export interface SavedSession {
   readonly recorded: boolean;
   /** The room is end-to-end encrypted. Its key is not saved. */
   readonly encrypted?: boolean;
+  /** Set in a call. */
+  readonly encryptionMemory?: EncryptionMemory | undefined;
   readonly captions?: boolean;
 }
 

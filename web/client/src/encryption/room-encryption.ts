@@ -16,7 +16,7 @@ import { canEncrypt, isRoomKey } from "./room-key.js";
 import { decide, remember, sendingOf, type Facts, type Policy } from "./sending.js";
 import { WhisperKeys } from "./whisper-keys.js";
 
-const CALL_PREFIX = "call:";
+export const CALL_PREFIX = "call:";
 
 export const NOT_ENCRYPTED: EncryptionStatus = { state: "off", withoutKey: [] };
 

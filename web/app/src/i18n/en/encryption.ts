@@ -1,3 +1,5 @@
+import type { EncryptionCause, EncryptionStatus } from "@hubbub/client";
+
 export const encryption = {
   switch: "End-to-end encryption",
   switchHint:
@@ -19,18 +21,52 @@ export const encryption = {
   room: "Only people with this room’s full link can hear, see or read what’s shared here. The server can’t.",
   roomUnavailable:
     "Recording, broadcasting, files, link previews, server translation, bots and moving people aren’t available. Whispers reach only people in this room.",
-  roomRemoved: "People who were kicked or banned still know the link. To lock them out for good, start a new room.",
+  roomRemoved: "People who were kicked or banned still know the link. To lock them out, a host can change the link.",
   roomOff:
     "Audio, video and chat are encrypted between you and the server, which can access them. To keep them from the server, create a new room with end-to-end encryption.",
   call: "Only the two of you can hear and see this call. Text messages aren’t end-to-end encrypted.",
-  callOff:
-    "One of you is using a browser or app that doesn’t support it. The call is encrypted only between each of you and the server.",
+  callOff: "The server can access its audio and video.",
+  callIsOff: "This call isn’t end-to-end encrypted.",
+  callIsOn: "The call is now end-to-end encrypted. Compare the verification code.",
+  sentences: (...sentences: string[]) => sentences.join(" "),
+  otherPerson: "the other person",
+  cause: {
+    worker: () => "Encryption couldn’t load on your device.",
+    browser: () => "Your browser doesn’t support end-to-end encryption.",
+    keys: () => "The encryption keys couldn’t be verified.",
+    peer_unsupported: (name) => `${name}’s browser or app didn’t offer encryption.`,
+    peer_failed: (name) => `Encryption isn’t working on ${name}’s device.`,
+    peer_withdrew: (name) => `${name}’s app has stopped using encryption.`,
+    turned_off: () => "Encryption is turned off.",
+  } as Record<EncryptionCause, (name: string) => string>,
+  silent: "Audio and video are off.",
+  fallback: {
+    ask: () => "If you continue without encryption, the server can access the call.",
+    peer_deciding: (name: string) =>
+      `Waiting for ${name} to decide whether to continue without encryption. You can also hang up and call again.`,
+    refused: () => "Your settings allow only encrypted calls.",
+    peer_refused: (name: string) => `${name} accepts only encrypted calls.`,
+  } as Record<NonNullable<EncryptionStatus["fallback"]>, (name: string) => string>,
+  retrying: "Retrying…",
+  rejoin: "Leave and try again.",
+  allow: "Continue without encryption",
+  privacy: "Privacy",
+  refuse: "Allow only end-to-end encrypted calls",
+  refuseHint: "If a call can’t be encrypted, its audio and video stay off. Applies to 1:1 calls in this browser.",
   code: "Verification code",
   codeHint: "Read it to each other. If the codes differ, someone may be listening.",
   codeIs: (digits: string) => `Verification code: ${digits}`,
   codeChanged: "The verification code has changed. Compare it again.",
   pending: "Nothing is sent until the keys are ready.",
-  failed: "Encryption failed, so audio and video are off. Leave and try again.",
+  roomCodeHint:
+    "Compare it with the others. If everyone has the same code, you all see the same people. It changes when someone joins, leaves or is renamed.",
+  codePending: "The code appears when everyone has the new keys.",
+  hasWarning: "There are warnings.",
+  older: (names: string) =>
+    `Using an older app, so their name isn’t verified and they can’t follow a change of the link: ${names}`,
+  unverified: (names: string) => `Name couldn’t be verified, so whispers to them are blocked: ${names}`,
+  renamedTo: (name: string) => `The server changed your name to “${name}”. Others see you as unverified.`,
+  keepName: "Use this name",
   withoutKey: (names: string) => `No valid key, so they can’t hear you: ${names}`,
   limitsTitle: "Limits",
   limits: [

@@ -1,6 +1,7 @@
 import type { ScreenMode } from "@hubbub/client";
 import { defaultInput, maxThreshold, minThreshold, type Gate } from "../../audio/input/gate";
 import type { Locale } from "../../i18n/language.svelte";
+import { SharedFlag } from "../../storage/shared-flag";
 
 export type JoinAs = "talk" | "muted" | "listen";
 /** Open microphone, push-to-talk, or toggle-to-talk. */
@@ -86,6 +87,8 @@ export class Preferences {
   volumes = $state.raw<readonly (readonly [user: string, volume: number])[]>([]);
   /** The same for screen audio. */
   screenVolumes = $state.raw<Preferences["volumes"]>([]);
+  /** Whether calls stay silent unless they are end-to-end encrypted. */
+  readonly refuseUnencrypted = new SharedFlag("hubbub.refuse-unencrypted");
 
   constructor() {
     const saved = read();

@@ -1,4 +1,4 @@
-import type { CallMedia, User } from "@hubbub/client";
+import type { CallMedia, EncryptionMemory, User } from "@hubbub/client";
 import type { Entry } from "../../text/timeline";
 import type { Recipient } from "../../text/whisper-command";
 import { tabStorage } from "../../storage/tab";
@@ -46,6 +46,8 @@ export interface SuspendedCall extends Suspended {
   readonly back: string;
   readonly muted: boolean;
   readonly camera: boolean;
+  /** Absent if saved by an earlier release. */
+  readonly encryption?: EncryptionMemory;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { HubbubError, type Call, type CallMedia, type User } from "@hubbub/client";
+import { HubbubError, type Call, type CallMedia, type EncryptionMemory, type User } from "@hubbub/client";
 import { Ringtone } from "../../audio/ringtone";
 import { CallNotification } from "./call-notification";
 import type { Connection } from "../app/connection.svelte";
@@ -35,7 +35,12 @@ interface JoinState {
   readonly back?: string;
   readonly muted?: boolean;
   readonly camera?: boolean;
+  readonly encryption?: EncryptionMemory;
 }
+
+const newCall: EncryptionMemory = { offered: false, encrypted: false, consented: false };
+/** An earlier release saved nothing, so the call may have been encrypted. */
+const unknownCall: EncryptionMemory = { offered: true, encrypted: true, consented: false };
 
 /** The other person's camera and screen. */
 const callVideoSlots = 2;
@@ -67,6 +72,8 @@ export class Calls {
   #reading = false;
   /** An outcome with a room to go back to, hidden while another call is under way. */
   #shelved: Outcome | null = null;
+  /** What the current call began with, for a reload before its room is joined. */
+  #encryption = newCall;
 
   constructor(page: Page, connection: Connection, navigation: Navigation) {
     this.#page = page;
@@ -205,6 +212,7 @@ export class Calls {
       back,
       muted,
       camera,
+      encryption: session?.roomInfo.encryptionMemory ?? this.#encryption,
     });
   }
 
@@ -226,7 +234,7 @@ export class Calls {
       // The grace period is short, so join first if the browser would prompt for permission.
       const asks = !(await this.#page.microphone.allowed());
       if (!asks) await this.#page.microphone.ready();
-      await this.#enter(call, begun.person, suspended);
+      await this.#enter(call, begun.person, { encryption: unknownCall, ...suspended });
       if (asks && !suspended.muted) void this.#navigation.session?.voice.toggleMuted();
     } catch {
       if (begun) this.#end("failed", begun.person, begun.media);
@@ -304,7 +312,9 @@ export class Calls {
       back = this.#navigation.room || this.#returnRoom,
       muted = false,
       camera = false,
+      encryption = newCall,
     } = entry;
+    this.#encryption = encryption;
     const current = { id: call.id, person, media: call.media, since, back };
     this.#ring.stop();
     if (this.#navigation.session?.video.screen) this.#page.toasts.show(this.#page.language.t.moves.screenStopped);
@@ -320,7 +330,12 @@ export class Calls {
     } = this.#page;
     const silent = muted || !track || preferences.talkMode !== "open";
     const options = { muted: silent, slots: 2, video: callVideoSlots, ...(track && { microphone: track }) };
-    const room = await this.#connection.client!.join(call.room, options);
+    const room = await this.#connection.client!.join(call.room, {
+      ...options,
+      encryption: "ask",
+      encryptionMemory: encryption,
+      refuseUnencrypted: preferences.refuseUnencrypted.on,
+    });
     if (this.current !== current) return void room.leave(); // hung up meanwhile
     const ended = () => this.#end("failed", person, call.media);
     const session = new Session(this.#page, this.#connection, room, { inCall: true, ended });

@@ -1,18 +1,28 @@
 import type { EncryptionStatus } from "@hubbub/client";
+import { describeEncryptionProblem } from "../../text/encryption-problem";
 import type { Page } from "../app/page.svelte";
 
-/** Returns a listener that tells the user when a call is not encrypted and when it has a new code. */
+/** Returns a listener that notifies the user when a call stops or starts being encrypted, and when it has a new code. */
 export function reportCallEncryption(
   { language, toasts }: Page,
   announce: (sentence: string) => void,
+  peerName: () => string | undefined,
 ): (status: EncryptionStatus) => void {
   let lastCode: string | undefined;
-  return ({ state, code }) => {
+  /** The notice about the unencrypted call, from then until it is encrypted. */
+  let notice: string | undefined;
+  return (status) => {
     const t = language.t.encryption;
-    if (state === "off") toasts.show(t.state.off);
+    const { state, code } = status;
+    if (state === "off" && notice === undefined) {
+      notice = t.sentences(t.callIsOff, describeEncryptionProblem(t, status, peerName()));
+      toasts.show(notice);
+    }
+    if (state !== "off" && notice !== undefined) toasts.withdraw(notice);
     if (code === undefined || code === lastCode) return;
-    if (lastCode !== undefined) toasts.show(t.codeChanged);
+    if (notice !== undefined) toasts.show(t.callIsOn);
+    else if (lastCode !== undefined) toasts.show(t.codeChanged);
     announce(`${t.state.on}. ${t.codeIs([...code].join(" "))}`);
-    lastCode = code;
+    [lastCode, notice] = [code, undefined];
   };
 }

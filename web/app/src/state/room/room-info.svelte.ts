@@ -1,4 +1,4 @@
-import type { EncryptionStatus, RoomSettingsEvent } from "@hubbub/client";
+import type { EncryptionMemory, EncryptionStatus, RoomSettingsEvent } from "@hubbub/client";
 import type { VoiceClient, VoiceRoom } from "../app/voice-client";
 
 /** The identity and settings of a joined room. */
@@ -9,6 +9,8 @@ export class RoomInfo {
   /** The key of an end-to-end encrypted room. */
   readonly key: string | undefined;
   encryption: EncryptionStatus;
+  /** The name of the other side of a call, once they have joined. */
+  peerName = $state<string>();
   /** New participants cannot join. */
   locked = $state(false);
   /** Whether everyone may invite, not only hosts. */
@@ -31,6 +33,21 @@ export class RoomInfo {
     this.locked = room.locked;
     this.#readHostSettings();
     this.#readSettings();
+    this.#readPeer();
+  }
+
+  /** What the next page needs to resume a call with the same protection. */
+  get encryptionMemory(): EncryptionMemory | undefined {
+    return this.#room.encryptionMemory;
+  }
+
+  /** The user agrees to continue the call without end-to-end encryption. */
+  allowUnencrypted(): void {
+    this.#room.allowUnencrypted();
+  }
+
+  setRefuseUnencrypted(refuses: boolean): void {
+    if (this.inCall) this.#room.setRefuseUnencrypted(refuses);
   }
 
   /** Tracks the room. Returns the functions that stop it. */
@@ -39,8 +56,19 @@ export class RoomInfo {
       this.#client.on("roomSettings", () => this.#readSettings()),
       this.#room.on("participants", () => this.#readHostSettings()),
       this.#room.on("locked", (locked) => (this.locked = locked)),
-      this.#room.on("encryption", (status) => (this.encryption = status)),
+      this.#room.on("participants", () => this.#readPeer()),
+      this.#room.on("encryption", (status) => {
+        this.#readPeer(); // their arrival may be the cause
+        this.encryption = status;
+      }),
     ];
+  }
+
+  #readPeer(): void {
+    if (!this.inCall) return;
+    const { participants, self } = this.#room;
+    const peer = [...participants.values()].find(({ id }) => id !== self.id);
+    if (peer) this.peerName = peer.name;
   }
 
   #readHostSettings(): void {

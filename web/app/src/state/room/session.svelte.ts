@@ -200,7 +200,7 @@ export class Session implements RoomParts {
       watchPrivateRecipient(this.chat, room, client, gone),
     );
     if (!inCall) return;
-    const report = reportCallEncryption(page, announce);
+    const report = reportCallEncryption(page, announce, () => this.roomInfo.peerName);
     report(room.encryption);
     this.#stops.push(room.on("encryption", report));
   }
