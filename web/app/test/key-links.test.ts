@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { App } from "../src/state/app.svelte";
 import { TabMemory } from "../src/state/app/tab-memory";
 import type { VoiceClient } from "../src/state/app/voice-client";
+import { safeHref } from "../src/text/key-address";
 import { toRoomName } from "../src/text/room-name";
 import { Client, fakePage, Room } from "./fakes";
 
@@ -123,6 +124,22 @@ test("a key crosses a sign-in redirect, as it does in what an earlier release sa
   const next = new TabMemory();
   next.load();
   expect([next.keys.of("tea"), stored.session.size]).toEqual([key, 0]);
+});
+
+test("a reload that lost the fragment does not resume unencrypted, even if the device forgot the room", async () => {
+  await open(link).app.rooms.join(true);
+  window.dispatchEvent(new Event("pagehide"));
+  stored.local.clear();
+  const { app, client } = open("/r/tea");
+  await answer(app, "cancel");
+  await vi.waitUntil(() => app.navigation.place.kind === "lobby", { interval: 1 });
+  expect(client.join).not.toHaveBeenCalled();
+});
+
+test("a damaged link in a message is repaired before it is followed", () => {
+  open("/");
+  const other = `https://example.org/r/tea?k=${key}`;
+  expect([link.replace("#", "%23"), link, other].map(safeHref)).toEqual([`/r/tea#k=${key}`, link, other]);
 });
 
 test("a new key replaces the one in the address bar", () => {

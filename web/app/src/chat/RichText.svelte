@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { Snippet } from "svelte";
+  import { safeHref } from "../text/key-address";
   import type { Inline, Named, TextBlock } from "../text/markdown";
   import { isEmoji, markdown } from "../text/markdown";
   import BotButton from "./BotButton.svelte";
@@ -23,7 +24,7 @@
 
 {#snippet inline(nodes: readonly Inline[])}
   {#each nodes as node, i (i)}{#if node.kind === "text"}{node.text}{:else if node.kind === "link"}<a
-        href={node.href}
+        href={safeHref(node.href)}
         title={node.href}
         target="_blank"
         rel="noopener noreferrer nofollow"

@@ -24,3 +24,9 @@ export function repairAddress({ pathname, search, hash }: Pick<Location, "pathna
 export function addressOfLink(link: RoomLink): string {
   return pathOfRoom(toRoomName(link.room)) + linkFragment(link);
 }
+
+/** Repairs a damaged link to this server, which a click would otherwise send there with its key. */
+export function safeHref(href: string): string {
+  const link = parseRoomLink(href);
+  return link?.exposed && link.host === location.host ? addressOfLink(link) : href;
+}

@@ -250,7 +250,8 @@ export class Rooms {
   async #resume(suspended: SuspendedSession): Promise<void> {
     const { microphone, claims: pass, preferences } = this.#page;
     const { name, room, resume, key } = suspended;
-    if (key !== undefined && this.#page.keys.of(room) === undefined) this.#page.keys.set(room, key);
+    if (key !== undefined) this.#page.keys.markEncrypted(room);
+    if (key && this.#page.keys.of(room) === undefined) this.#page.keys.set(room, key);
     this.#navigation.go({ kind: "returning", room });
     if (!pass?.name) preferences.name = name;
     this.name = room;
@@ -417,7 +418,7 @@ export class Rooms {
 /** The tab may never come back, and its storage may be written to disk. After a reload, the address has the key. */
 function withoutSecrets(suspended: SuspendedSession): SuspendedSession {
   if (suspended.key === undefined) return suspended;
-  return { ...suspended, key: undefined, texts: { entries: [], draft: "", target: suspended.texts.target } };
+  return { ...suspended, key: "", texts: { entries: [], draft: "", target: suspended.texts.target } };
 }
 
 function endReason(reason: string): EndReason {
