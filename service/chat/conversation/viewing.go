@@ -69,18 +69,23 @@ type Digest struct {
 // maxDigestPosts is how many messages fit in a notification.
 const maxDigestPosts = 3
 
-// UnreadDigest returns the user's unread messages in a conversation, filtered by their notification level and blocks.
-func (s *Service) UnreadDigest(ctx context.Context, who identity.Identity, id postdb.ID) (any, error) {
-	found, err := s.find(ctx, caller.Caller{Identity: who}, id)
-	if err != nil {
-		return nil, err
+// IsAllBlocked reports whether a user's blocks leave nothing to notify them of in a conversation that View returned.
+func (s *Service) IsAllBlocked(ctx context.Context, who identity.Identity, found postdb.Conversation) (bool, error) {
+	if s.readerOf(who.User.ID).filter.IsEmpty() {
+		return false, nil
 	}
+	unread, err := s.news(ctx, who, found)
+	return len(unread) == 0, err
+}
+
+// news returns the user's unread messages in a conversation, filtered by their notification level and blocks.
+func (s *Service) news(ctx context.Context, who identity.Identity, found postdb.Conversation) ([]postdb.Post, error) {
 	unread, err := s.store.UnreadMentions(ctx, found, who.User.ID, maxDigestPosts)
 	if err != nil {
 		return nil, err
 	}
 	if found.Notify == postdb.NotifyAll {
-		newest, err := s.store.Posts(ctx, postdb.Query{Conversation: id, Limit: defaultPage})
+		newest, err := s.store.Posts(ctx, postdb.Query{Conversation: found.ID, Limit: defaultPage})
 		if err != nil {
 			return nil, err
 		}
@@ -96,10 +101,20 @@ func (s *Service) UnreadDigest(ctx context.Context, who identity.Identity, id po
 	unread = slices.DeleteFunc(unread, func(post postdb.Post) bool {
 		return post.From.ID == who.User.ID || post.IsQuiet() || r.filter.Drops(post.From.ID)
 	})
-	if len(unread) > maxDigestPosts {
-		unread = unread[len(unread)-maxDigestPosts:]
+	return unread[max(len(unread)-maxDigestPosts, 0):], nil
+}
+
+// UnreadDigest returns what a notification about a conversation shows.
+func (s *Service) UnreadDigest(ctx context.Context, who identity.Identity, id postdb.ID) (any, error) {
+	found, err := s.find(ctx, caller.Caller{Identity: who}, id)
+	if err != nil {
+		return nil, err
 	}
-	digest := Digest{Conversation: conversationOnWire(found), Posts: r.posts(unread)}
+	unread, err := s.news(ctx, who, found)
+	if err != nil {
+		return nil, err
+	}
+	digest := Digest{Conversation: conversationOnWire(found), Posts: s.readerOf(who.User.ID).posts(unread)}
 	all, err := s.store.List(ctx, who.User.ID, maxConversations)
 	for _, c := range all {
 		if c.Kind == postdb.Room && s.mayRead(c.Room, caller.Caller{Identity: who}) != nil {

@@ -14,6 +14,8 @@ type Conversations interface {
 	// View returns a user's view of a conversation, or false if they may not read it. It blocks on the database. An
 	// error means that the result is unknown, and the push is retried.
 	View(ctx context.Context, who identity.Identity, id postdb.ID) (postdb.Conversation, bool, error)
+	// IsAllBlocked reports whether the user has blocked the authors of all that is unread. It blocks on the database.
+	IsAllBlocked(ctx context.Context, who identity.Identity, c postdb.Conversation) (bool, error)
 	// UnreadDigest returns the content of a notification, as a conversation.Digest. It blocks on the database, and
 	// returns a protocol error if the user may not read the conversation.
 	UnreadDigest(ctx context.Context, who identity.Identity, id postdb.ID) (any, error)

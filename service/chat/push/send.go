@@ -192,6 +192,9 @@ func (n *Notifier) isWanted(ctx context.Context, p pushdb.Push) (bool, error) {
 	if !allowed || !hasUnread(c, p) {
 		return false, nil
 	}
+	if blocked, err := n.Conversations.IsAllBlocked(ctx, who, c); blocked || err != nil {
+		return false, err
+	}
 	if p.Over == pushdb.Corrected { // the device shows it already
 		return true, nil
 	}
