@@ -79,7 +79,6 @@ test("a spammer is slowed down, reported, timed out and banned with their messag
     await ada.get("ban-purge").selectOption({ index: 1 });
     await ada.get("confirm").click();
     for (const one of [ada, ben]) await expect(one.get("chat-messages")).not.toContainText("More coins");
-    await ada.get("report-resolve").click();
     await expect(ada.get("reports-dialog")).toContainText("No open reports");
     await expect(ada.get("reports")).toHaveCount(0);
     const [{ accounts }] = (await ask(ada.page, [["accounts", { state: "disabled" }]])) as [{ accounts: object[] }];

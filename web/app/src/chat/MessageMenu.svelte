@@ -2,7 +2,7 @@
   import type { HubbubError } from "@hubbub/client";
   import Confirm from "../dialogs/Confirm.svelte";
   import { openPerson, openReport } from "../state/app/global-dialogs.svelte";
-  import { useHome, usePage } from "../state/context";
+  import { useConnection, useHome, usePage } from "../state/context";
   import type { Chat } from "../state/room/chat.svelte";
   import { useAuthority } from "../state/use-authority";
   import type { Entry } from "../text/timeline";
@@ -26,6 +26,8 @@
   const page = usePage();
   const home = useHome();
   const authority = useAuthority();
+  const connection = useConnection();
+  const mayWrite = $derived(connection.userState?.timeoutUntil === undefined);
   const author = $derived({ id: entry.user, name: entry.name });
   const mayRemove = $derived(entry.own || (mayDelete && authority.mayRestrict(entry.user)));
   const t = $derived(page.language.t.chat);
@@ -43,12 +45,14 @@
     onclose();
   }
   function answer() {
+    const [to, of] = [chat, entry]; // closing unsets the props
     onclose();
-    chat.startReply(entry);
+    to.startReply(of);
   }
   function edit() {
+    const [to, of] = [chat, entry];
     onclose();
-    chat.startEdit(entry);
+    to.startEdit(of);
   }
   function togglePin() {
     const request = chat.kept!.pin(entry.seq!, !entry.pinned);
@@ -98,7 +102,7 @@
   />
 {:else}
   <Popover {anchor} label={t.more} testid="message-menu" onclose={() => !asking && onclose()}>
-    {#if chat.kept}
+    {#if chat.kept && mayWrite}
       <div class="quick">
         {#each quick as emoji (emoji)}
           <button
@@ -133,12 +137,12 @@
         {page.language.t.reading.translate}
       </MenuItem>
     {/if}
-    {#if (mayDelete && chat.kept) || (chat.conversation && chat.conversation.kind !== "room")}
+    {#if mayWrite && ((mayDelete && chat.kept) || (chat.conversation && chat.conversation.kind !== "room"))}
       <MenuItem icon="pin" testid="message-pin" onclick={togglePin}>
         {entry.pinned ? page.language.t.organize.unpin : page.language.t.organize.pin}
       </MenuItem>
     {/if}
-    {#if entry.own}
+    {#if entry.own && mayWrite}
       <MenuItem icon="pencil" testid="message-edit" onclick={edit}>{t.edit}</MenuItem>
     {/if}
     {#if entry.link && mayRemove}

@@ -32,6 +32,7 @@
   let conversation = $state.raw<Conversation | null>(null);
   /** Why there is no conversation. */
   let missing = $state<"" | "ephemeral" | "closed" | "unavailable">("");
+  let banned = $state(false);
   const room = $derived(home.rooms.get(name));
   const { client } = $derived(connection);
   const encrypted = $derived(keys.of(name) !== undefined);
@@ -54,9 +55,10 @@
   async function open(from: NonNullable<typeof client>) {
     try {
       conversation = await from.conversations.open({ room: name });
-      missing = "";
+      [missing, banned] = ["", false];
     } catch (error) {
-      const { reason } = error as HubbubError;
+      const { reason, data } = error as Partial<HubbubError>;
+      banned = data?.["banned"] === true;
       missing = reason === "not_found" ? "ephemeral" : reason === "forbidden" ? "closed" : "unavailable";
     }
   }
@@ -87,18 +89,20 @@
         {room?.lasting?.topic || (room?.participants ? t.inside(room.participants) : "")}
       </p>{/snippet}
     {#snippet tools()}
-      <button
-        type="button"
-        class="button"
-        data-testid="room-invite"
-        aria-haspopup="dialog"
-        onclick={(event) => openInvite(name, event.currentTarget)}
-      >
-        <Icon name="invite" size={18} /> <span>{language.t.room.invite}</span>
-      </button>
-      {#if chat}<PinsButton {chat} />{/if}
-      <PeopleButton />
-      <RoomNotificationLevel room={name} />
+      {#if !banned}
+        <button
+          type="button"
+          class="button"
+          data-testid="room-invite"
+          aria-haspopup="dialog"
+          onclick={(event) => openInvite(name, event.currentTarget)}
+        >
+          <Icon name="invite" size={18} /> <span>{language.t.room.invite}</span>
+        </button>
+        {#if chat}<PinsButton {chat} />{/if}
+        <PeopleButton />
+        <RoomNotificationLevel room={name} />
+      {/if}
       {#if mayManage}
         <button
           type="button"
@@ -123,7 +127,7 @@
           />{/if}
       </p>
     {/if}
-    {#if !room?.lasting?.textOnly}<JoinBar {name} {room} />{/if}
+    {#if !room?.lasting?.textOnly && !banned}<JoinBar {name} {room} />{/if}
   </div>
   {#if conversation && client && missing !== "closed" && !encrypted}
     {#key `${conversation.id} ${connection.generation}`}
@@ -157,6 +161,13 @@
         {/snippet}
       </ChatPane>
     {/key}
+  {:else if banned}
+    {#if ended !== "banned"}
+      <div class="nothing" data-testid="banned-from-room">
+        <Icon name="door" size={40} />
+        <p><strong>{language.t.ended.banned.title}</strong></p>
+      </div>
+    {/if}
   {:else if missing && !keys.isUnusable(name)}
     <div class="nothing">
       <Icon name="door" size={40} />

@@ -17,10 +17,11 @@
     room: string | undefined;
     /** The preselected scope, if the user may choose. */
     preferred: BanScope;
+    onbanned?: () => void;
     onclose: () => void;
   }
   /** Bans a user from a room or the server, and deletes their recent messages. */
-  let { person, room, preferred, onclose }: Props = $props();
+  let { person, room, preferred, onbanned, onclose }: Props = $props();
   const { language, titles, toasts } = usePage();
   const connection = useConnection();
   const home = useHome();
@@ -79,6 +80,7 @@
     incomplete = !done && ban.isInEffect;
     if (!done) return;
     toasts.show(t.done(name));
+    onbanned?.();
     onclose();
   }
 </script>

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { UserReport } from "@hubbub/client";
-  import { useHome, usePage } from "../state/context";
+  import { useConnection, useHome, usePage } from "../state/context";
   import Modal from "../ui/Modal.svelte";
   import BanDialog from "./BanDialog.svelte";
   import ReportCard from "./ReportCard.svelte";
@@ -9,6 +9,7 @@
   /** The queue of open reports. */
   let { onclose }: { onclose: () => void } = $props();
   const { language } = usePage();
+  const connection = useConnection();
   const home = useHome();
   const queue = home.reports;
   const t = $derived(language.t.moderation.queue);
@@ -19,6 +20,15 @@
   $effect(() => {
     if (!home.account) onclose();
   });
+
+  /** A ban settles a report. If this fails, the report stays in the queue. */
+  function resolve() {
+    const { id } = acting!.report;
+    connection.client!.reports.resolve(id, "actioned").then(
+      () => (queue.remove(id), summary?.focus({ preventScroll: true })),
+      () => undefined,
+    );
+  }
 </script>
 
 <Modal title={t.title} testid="reports-dialog" wide {onclose}>
@@ -42,6 +52,7 @@
     person={acting.report.user}
     room={acting.report.room}
     preferred="server"
+    onbanned={resolve}
     onclose={() => (acting = undefined)}
   />
 {:else if acting}

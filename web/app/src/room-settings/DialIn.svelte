@@ -75,6 +75,16 @@
         <dt>{t.pin}</dt>
         <dd data-testid="dial-in-pin">{pin}</dd>
       </dl>
+      {#if dialIn.host}
+        <button
+          type="button"
+          class="button"
+          data-testid="dial-in-replace"
+          onclick={() => attempt.run(async () => ([dialIn, copied] = [await phone.replacePin(room), false]))}
+        >
+          {t.replace}
+        </button>
+      {/if}
       {#if link}
         <button
           type="button"

@@ -50,6 +50,7 @@
         return t.did[action](who, whom);
       case "role":
         if (detail === "banned") return t.did.ban(who, whom);
+        if (detail === "unbanned") return t.did.unban(who, whom);
         return detail === "host" || detail === "speaker" || detail === "listener"
           ? t.did.role(who, whom, t.asRole[detail])
           : t.did.norole(who, whom);

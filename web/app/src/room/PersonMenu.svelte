@@ -36,6 +36,7 @@
   const own = $derived(person.id === roster.self.id);
   const authority = useAuthority();
   const isModerator = $derived(authority.isImmune(person.user));
+  const isStream = $derived(person.attributes["source"] === "whip" && isGatewayUser(person.user));
   const mayRestrict = $derived(authority.mayRestrict(person.user));
   const sources = ["camera", "screen"] as const;
   const watchLabels = $derived({
@@ -171,7 +172,7 @@
       <h3>{t.hostTools}</h3>
       {#if mayRestrict}
         <div class="segments" role="group" aria-label={t.role}>
-          {#each roles as { role, testid } (role)}
+          {#each roles.filter(({ role }) => role !== "host" || !isGatewayUser(person.user)) as { role, testid } (role)}
             <button
               type="button"
               class="segment"
@@ -203,14 +204,16 @@
         </MenuItem>
       {/if}
       {#if mayRestrict}
-        <MenuItem
-          icon="door"
-          testid="person-move"
-          disabled={roomInfo.key !== undefined}
-          onclick={() => (asking = "move")}
-        >
-          {language.t.moves.move}
-        </MenuItem>
+        {#if !isStream}
+          <MenuItem
+            icon="door"
+            testid="person-move"
+            disabled={roomInfo.key !== undefined}
+            onclick={() => (asking = "move")}
+          >
+            {language.t.moves.move}
+          </MenuItem>
+        {/if}
         <MenuItem icon="remove" colour="alarm" testid="person-remove" onclick={() => (asking = "remove")}>
           {t.remove}
         </MenuItem>

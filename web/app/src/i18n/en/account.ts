@@ -40,6 +40,7 @@ export const account = {
       `Too many attempts. Wait ${seconds < 90 ? plural(seconds, "second", "seconds") : plural(Math.ceil(seconds / 60), "minute", "minutes")}, then try again.`,
     unreachable: "Can’t reach the server. Try again in a moment.",
     notAllowed: "You don’t have permission to do that.",
+    timedOut: "You can’t do that while you’re timed out.",
     refused: (cause: string) => `You don’t have permission to do that: ${cause}.`,
     lastOwner: "The server needs an owner. Make someone else an owner first.",
     failed: "Something went wrong. Please try again.",

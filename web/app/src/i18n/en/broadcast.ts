@@ -30,7 +30,8 @@ export const broadcast = {
     tooMany: "This room has the maximum number of stream keys. Revoke one first.",
   },
   suspended: "Suspended",
-  keySuspended: "Its creator can’t broadcast here right now, or has changed their password. Create a new key instead.",
+  keySuspended:
+    "Its stream is banned, or its creator can’t broadcast here right now or has changed their password. Create a new key instead.",
   linkSuspended:
     "This link is suspended because its creator can’t broadcast here right now, or has changed their password.",
   replaceLink: "Replace link",

@@ -167,6 +167,7 @@ export const house = {
       remove: (by: string, whom: string) => `${by} kicked ${whom}`,
       ban: (by: string, whom: string) => `${by} banned ${whom}`,
       role: (by: string, whom: string, role: string) => `${by} made ${whom} ${role}`,
+      unban: (by: string, whom: string) => `${by} unbanned ${whom}`,
       norole: (by: string, whom: string) => `${by} removed ${whom}’s role`,
     },
     /** What was changed in the settings, and to what. */

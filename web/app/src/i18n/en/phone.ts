@@ -5,6 +5,7 @@ export const phone = {
   hint: "Anyone with the PIN can call in. Turning this off revokes the PIN.",
   dial: "Dial-in",
   pin: "PIN",
+  replace: "Replace PIN",
   noNumber: "Ask the server’s owner for the number.",
   copy: "Copy joining info",
   copied: "Copied",

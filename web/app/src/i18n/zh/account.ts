@@ -36,6 +36,7 @@ export const account: typeof en.account = {
     wait: (seconds) => `尝试太多次了。请等 ${seconds < 90 ? `${seconds} 秒` : `${Math.ceil(seconds / 60)} 分钟`}再试。`,
     unreachable: "无法连接服务器，请稍后再试。",
     notAllowed: "您没有此权限。",
+    timedOut: "禁言期间无法执行此操作。",
     refused: (cause) => `您没有此权限（${cause}）。`,
     lastOwner: "服务器至少需要一位所有者，请先将其他成员设为所有者。",
     failed: "操作失败，请重试。",

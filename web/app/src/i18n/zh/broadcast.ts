@@ -31,7 +31,7 @@ export const broadcast: typeof en.broadcast = {
     tooMany: "此房间的推流密钥已达上限，请先撤销一个。",
   },
   suspended: "已暂停",
-  keySuspended: "其创建者目前无权在此直播，或已更改密码。请创建新的密钥。",
+  keySuspended: "此推流已被封禁，或其创建者目前无权在此直播或已更改密码。请创建新的密钥。",
   linkSuspended: "此链接的创建者目前无权在此直播，或已更改密码，链接已暂停。",
   replaceLink: "更换链接",
   listeners: {

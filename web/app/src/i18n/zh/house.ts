@@ -155,6 +155,7 @@ export const house: typeof en.house = {
       remove: (by, whom) => `${by} 移出了 ${whom}`,
       ban: (by, whom) => `${by} 封禁了 ${whom}`,
       role: (by, whom, role) => `${by} 将 ${whom} 设为${role}`,
+      unban: (by, whom) => `${by} 解除了对 ${whom} 的封禁`,
       norole: (by, whom) => `${by} 移除了 ${whom} 的角色`,
     },
     whispering: "语音悄悄话",

@@ -6,6 +6,7 @@ export const phone: typeof en.phone = {
   hint: "任何知道 PIN 码的人都可以拨入。关闭后 PIN 码即失效。",
   dial: "拨入号码",
   pin: "PIN 码",
+  replace: "更换 PIN 码",
   noNumber: "请向服务器所有者询问号码。",
   copy: "复制加入信息",
   copied: "已复制",

@@ -44,6 +44,7 @@ export function errorMessage(error: unknown, words: Messages, meanings: ReasonMe
   if (data["state"] === "waiting") return words.waiting;
   if (data["state"] === "disabled") return words.disabled;
   if (data["state"] === "provider") return words.needsProvider;
+  if (data["timeoutUntil"]) return words.timedOut;
   const meaning = meanings[reason];
   if (meaning !== undefined) return meaning;
   switch (reason) {

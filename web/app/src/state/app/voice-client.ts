@@ -58,7 +58,7 @@ export type VoiceClient = Pick<
   >
 > & {
   readonly asides: VoiceAsides;
-  readonly accounts: Pick<Accounts, keyof Accounts>;
+  readonly accounts: Omit<Accounts, "receive">;
   /** The fixture has none. */
   readonly admin?: Client["admin"];
   /** The fixture has none. */

@@ -125,10 +125,11 @@ export class Home {
     return this.conversations.find((conversation) => conversation.room === room);
   }
 
-  /** Whether the user is a host of the persistent room or a server moderator. */
+  /** Whether the user is a host of the persistent room or a server moderator, and not timed out. */
   mayManage(room: string): boolean {
     const lasting = this.rooms.get(room)?.lasting;
-    return lasting !== undefined && (lasting.role === "host" || this.isModerator);
+    if (!lasting || this.#connection.userState?.timeoutUntil) return false;
+    return lasting.role === "host" || this.isModerator;
   }
 
   /** Whether the user is an owner or a moderator. */

@@ -22,16 +22,15 @@ export class Permissions {
   }
 
   get mayModerate(): boolean {
-    const { client, roster } = this.#sources;
-    return roster.self.role === "host" || client.grants?.admin === true;
+    return this.#isHost && !this.#sources.roster.self.timedOut;
   }
 
   get mayCall(): boolean {
-    return this.#sources.client.grants?.call !== false;
+    return this.#sources.client.grants?.call !== false && !this.#sources.roster.self.timedOut;
   }
 
   get mayWhisper(): boolean {
-    return this.#sources.client.grants?.whisper !== "none";
+    return this.#sources.client.grants?.whisper !== "none" && !this.#sources.roster.self.timedOut;
   }
 
   /** False if the access token fixes the name. */
@@ -55,7 +54,7 @@ export class Permissions {
     const { client, roomInfo, roster } = this.#sources;
     const room = this.#persistentRoom;
     if (!room || room.keep === 0 || room.textOnly || roomInfo.inCall || !client.home?.files?.recording) return false;
-    if (this.mayModerate) return true;
+    if (this.#isHost) return true; // in a timeout, to stop it
     return !roster.listener && (room.record === "all" || (room.record === "members" && client.guest === undefined));
   }
 
@@ -64,9 +63,7 @@ export class Permissions {
     const { client } = this.#sources;
     const who = client.home?.transcription ?? "all";
     if (who === "all" || who === "off") return who === "all";
-    return (
-      (client.home?.account !== undefined || client.guest === undefined) && (who === "members" || this.mayModerate)
-    );
+    return (client.home?.account !== undefined || client.guest === undefined) && (who === "members" || this.#isHost);
   }
 
   /** Why the user is muted and cannot undo it; empty if that is not so. */
@@ -76,6 +73,11 @@ export class Permissions {
     if (!roster.self.serverMuted) return "";
     if (roster.self.timedOut) return page.describeTimeout(connection.userState);
     return roomInfo.settings?.textOnly ? t.organize.isTextOnly : t.safety.youAreServerMuted;
+  }
+
+  get #isHost(): boolean {
+    const { client, roster } = this.#sources;
+    return roster.self.role === "host" || client.grants?.admin === true;
   }
 
   /** Whether anyone with the URL can join. */

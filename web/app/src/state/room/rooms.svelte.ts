@@ -364,6 +364,7 @@ export class Rooms {
       this.#page.keys.markEncrypted(room);
     if (!(error instanceof HubbubError)) this.#end("error", room);
     else if (error.reason === "invalid") this.#showError(error.message);
+    else if (error.data["banned"] === true) this.#end("banned", room);
     else
       this.#end(
         error.data["locked"] === true ? "locked" : endReason(String(error.data["encryption"] ?? error.reason)),
