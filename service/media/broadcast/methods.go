@@ -23,14 +23,15 @@ type streamKeyObject struct {
 	CreatedAt int64 `json:"createdAt"`
 	// The user ID of its creator; absent for a key from a release that did not store it.
 	CreatedBy string `json:"createdBy,omitempty"`
-	// It does not work, because its creator could not create it now or has changed their password.
+	// It does not work, because its stream is banned, or its creator could not create it now or has a new password.
 	Suspended bool `json:"suspended,omitempty"`
 }
 
 func (s *Service) streamKeyOf(k room.BroadcastKey, name string) streamKeyObject {
+	banned := s.cfg.Access.RestrictionsOf(streamUserPrefix+k.ID, name)&(policy.RoomBan|policy.ServerBan) != 0
 	return streamKeyObject{
 		ID: k.ID, Name: k.Name, User: streamUserPrefix + k.ID, CreatedAt: k.CreatedAt.UnixMilli(),
-		CreatedBy: k.Issuer.User, Suspended: s.checkIssuer(k.Issuer, name) != nil,
+		CreatedBy: k.Issuer.User, Suspended: s.checkIssuer(k.Issuer, name) != nil || banned,
 	}
 }
 

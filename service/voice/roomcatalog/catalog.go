@@ -32,6 +32,8 @@ type entry struct {
 	roomdb.Room
 	people map[string]roomdb.Decision // by user ID; Role is "" if revoked
 	groups []groupRole
+	// suspended lists the suspended hosts for display. It follows [Rooms.isSuspended] after a moment.
+	suspended []string
 	// networkBans holds the newest guest ban per network. It is built lazily.
 	networkBans atomic.Pointer[map[string]room.Decision]
 }
@@ -342,7 +344,7 @@ func (n *catalogBuilder) modify(key int64) *entry {
 	if e == nil || n.copied[key] {
 		return e
 	}
-	e = &entry{Room: e.Room, people: maps.Clone(e.people), groups: e.groups}
+	e = &entry{Room: e.Room, people: maps.Clone(e.people), groups: e.groups, suspended: e.suspended}
 	n.put(e)
 	return e
 }

@@ -57,7 +57,7 @@ type roomObject struct {
 	Conversation string `json:"conversation"`
 	// Unix time in milliseconds.
 	CreatedAt int64 `json:"createdAt"`
-	// The caller's assigned role, if any.
+	// The caller's assigned role, if any. A suspended host's is `speaker`.
 	Role string `json:"role,omitempty" enum:"host,speaker,listener"`
 }
 
@@ -146,7 +146,9 @@ func (l *row) json(role string) []byte {
 // visible returns the viewer's role in the room, and false if the room must not be listed for them.
 func (l *row) visible(who Viewer) (role string, ok bool) {
 	if ok = isListedFor(l.name, l.entry, who); ok && l.entry != nil {
-		role = l.entry.role(who.User.ID)
+		if role = l.entry.role(who.User.ID); slices.Contains(l.entry.suspended, who.User.ID) {
+			role = roleSpeaker
+		}
 	}
 	return role, ok
 }

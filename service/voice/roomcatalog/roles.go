@@ -171,6 +171,8 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 		}
 		if role == roleBanned {
 			record.Action, record.Detail = string(room.Ban), ""
+		} else if role == "" && before == roleBanned {
+			record.Detail = "unbanned"
 		}
 		if err := r.write(ctx, func(q storage.Querier) error {
 			if err := roomdb.Decide(ctx, q, e.Key, target, override, record.By); err != nil {
@@ -258,7 +260,7 @@ type logObject struct {
 	// `close`, `group_role`, or an action of `moderate`.
 	Action string         `json:"action"`
 	Target *identity.User `json:"target,omitempty"`
-	// The new role, a moderator's reason, or a summary of what was changed. It can contain user text:
+	// The new role or `unbanned`, a moderator's reason, or a summary of what was changed. It can contain user text:
 	// do not parse it.
 	Detail string `json:"detail,omitempty"`
 	// For `change`. Absent in entries that earlier releases stored.

@@ -82,6 +82,8 @@ type Rooms struct {
 	saveMu  sync.Mutex    // held while unsaved is flushed; taken before mu
 	full    bool          // an overflow of unsaved has been logged
 
+	restricted chan struct{} // signals that a suspension may have begun or ended
+
 	watch     watch
 	nameIndex nameIndex
 }
@@ -90,7 +92,7 @@ type Rooms struct {
 func New(ctx context.Context, cfg Config) *Rooms {
 	r := &Rooms{
 		cfg: cfg, ctx: ctx, log: cfg.Log, rate: quota.NewNetworkLimiter(time.Second/changesPerSecond, changeBurst),
-		stale: make(chan struct{}, 1), saving: make(chan struct{}, 1),
+		stale: make(chan struct{}, 1), saving: make(chan struct{}, 1), restricted: make(chan struct{}, 1),
 	}
 	r.current.Store(emptyCatalog(cfg.Storage == nil))
 	rpc.Handle(cfg.Nodes, kindChanged, r.handleChanged)
@@ -109,6 +111,8 @@ func New(ctx context.Context, cfg Config) *Rooms {
 	}
 	r.cfg.Tasks.Loop(r.ctx, r.refreshLoop)
 	r.cfg.Tasks.Loop(r.ctx, r.saveLoop)
+	r.cfg.Tasks.Loop(r.ctx, r.suspensionLoop)
+	r.RestrictionsChanged()
 	return r
 }
 

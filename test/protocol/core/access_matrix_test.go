@@ -129,13 +129,13 @@ func newMatrix(t *testing.T) matrix {
 	// The banned user starts the recording, and so owns its file.
 	host.WithSlots("vault", 2)
 	banned.In("vault").MustCall("record", object{"recording": true, "transcript": true}, nil)
-	scenario.SetRole(host, "vault", banned.User(), "banned")
-	banned.WantClosed(4003)
 	host.Voice.Say(25, testclient.Loud, true)
 	host.MustCall("record", object{"recording": false}, nil)
 	recording := testclient.Await(host, "post", func(e client.PostEvent) bool {
 		return len(e.Post.Files) > 0 && e.Post.Files[0].Recording != nil
 	}).Post.Files[0]
+	scenario.SetRole(host, "vault", banned.User(), "banned")
+	banned.WantClosed(4003)
 
 	s.Header = http.Header{"Origin": {origin}}
 	guest := s.Connect(t, client.ConnectParams{Name: "Guest", Conversations: true})

@@ -110,12 +110,24 @@ func TestHostRoleIsSuspendedWithItsIssuer(t *testing.T) {
 		scenario.SetRole(host, "tea", "friend", "host")
 		scenario.SetRole(friend, "tea", "friend", "host")
 		scenario.SetRole(friend, "tea", "third", "host")
-		third := b.Member(t, "third", nil)
+		third := b.Member(t, "third", testclient.Grants{"list": true})
 		manage := func(p *person) int { return p.ErrorCode("change_room", object{"room": "tea", "topic": "mine"}) }
 
-		require.NoError(t, mod.SetTimeout(t.Context(), "host", time.Hour))
+		shown := func() [2]string {
+			time.Sleep(claimSpread)
+			var list struct {
+				Rooms []struct{ Lasting struct{ Role string } }
+			}
+			third.MustCall("rooms", object{}, &list)
+			return [2]string{list.Rooms[0].Lasting.Role, mod.In("tea").Joined.Room.Participants[0].Role}
+		}
+		third.In("tea")
+
+		require.NoError(t, mod.SetTimeout(t.Context(), "host", time.Minute))
 		assert.Equal(t, []int{403, 403}, []int{manage(friend), manage(third)})
-		require.NoError(t, mod.SetTimeout(t.Context(), "host", 0))
+		assert.Equal(t, [2]string{"speaker", "speaker"}, shown())
+		time.Sleep(time.Minute)
+		assert.Equal(t, [2]string{"host", "host"}, shown())
 		friend.MustCall("room_people", object{"room": "tea"}, nil)
 
 		host.In("tea")

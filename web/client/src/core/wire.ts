@@ -731,7 +731,7 @@ export interface LastingRoom {
   readonly conversation: string;
   /** Unix time in milliseconds. */
   readonly createdAt: number;
-  /** The caller's assigned role, if any. */
+  /** The caller's assigned role, if any. A suspended host's is `speaker`. */
   readonly role?: "host" | "speaker" | "listener";
 }
 
@@ -1502,8 +1502,8 @@ export interface RoomLogEntry {
   readonly action: string;
   readonly target?: User;
   /**
-   * The new role, a moderator's reason, or a summary of what was changed. It can contain user text:
-   * do not parse it.
+   * The new role or `unbanned`, a moderator's reason, or a summary of what was changed. It can
+   * contain user text: do not parse it.
    */
   readonly detail?: string;
   /** For `change`. Absent in entries that earlier releases stored. */
@@ -1784,7 +1784,8 @@ export interface StreamKey {
   /** The user ID of its creator; absent for a key from a release that did not store it. */
   readonly createdBy?: string;
   /**
-   * It does not work, because its creator could not create it now or has changed their password.
+   * It does not work, because its stream is banned, or its creator could not create it now or has a
+   * new password.
    */
   readonly suspended?: true;
 }
