@@ -53,3 +53,9 @@ test("a private message is inserted in time order", () => {
   for (const e of [entry("w", "y", 30), entry("v", "y", 40), entry("u", "y", 5)]) insert(entries, e);
   expect(entries.map((e) => e.key)).toEqual(["u", "1", "2", "w", "3", "v"]);
 });
+
+test("a message never appears under the name of an earlier one from the same user ID", () => {
+  const [renamed, older] = [{ name: "y" }, { name: "y", nameCheck: "older" }] as const;
+  const entries = [entry("a", "x", noon), entry("b", "x", noon, renamed), entry("c", "x", noon, older)];
+  expect(shape(entries)).toEqual(["day", "a", "b", "c"]);
+});

@@ -237,16 +237,18 @@ export class Client extends Emitter<ClientEvents> {
    * files to other guests.
    *
    * In an end-to-end encrypted room it is encrypted for the recipient, who must be connected to that room. It has no
-   * files, and resolves when the server has sent it to them.
+   * files, and resolves when the server has sent it to them. Pass the recipient with the name that the user picked:
+   * it then rejects with `data.encryption: "name_mismatch"` if the server has given their ID to somebody else.
    */
-  whisper(to: string, text: string, files: readonly Upload[] = []): Promise<WhisperReceipt> {
+  whisper(recipient: string | User, text: string, files: readonly Upload[] = []): Promise<WhisperReceipt> {
+    const [to, name] = typeof recipient === "string" ? [recipient] : [recipient.id, recipient.name];
     if (this.room?.key === undefined) return this.#whispers.send(to, text, files);
     // The server cannot distinguish an encrypted whisper from chat, so it cannot check the grant.
     if (this.grants?.whisper === "none")
       return Promise.reject(new HubbubError(403, "forbidden", "the token does not allow you to send whispers"));
     if (this.#hasBlocked(to))
       return Promise.reject(new HubbubError(403, "forbidden", "you have blocked this user", { blocked: true }));
-    if (files.length === 0) return this.room.whisper(to, text);
+    if (files.length === 0) return this.room.whisper(to, text, name);
     return Promise.reject(
       new HubbubError(409, "conflict", "files are not available in an end-to-end encrypted room", {
         encryption: "plaintext_refused",

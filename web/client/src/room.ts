@@ -285,9 +285,9 @@ export class Room extends RoomHosting {
   }
 
   /** @internal Sends a text whisper within an encrypted room. */
-  async whisper(to: string, text: string): Promise<WhisperReceipt> {
+  async whisper(to: string, text: string, name?: string): Promise<WhisperReceipt> {
     this.assertJoined();
-    return this.#chat.whisper(to, text);
+    return this.#chat.whisper(to, text, name);
   }
 
   /** Fetches older messages. Those that precede `messages` are prepended to it. */

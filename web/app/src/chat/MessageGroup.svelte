@@ -15,6 +15,7 @@
   import ReplyQuote from "./ReplyQuote.svelte";
   import Reactions from "./Reactions.svelte";
   import RichText from "./RichText.svelte";
+  import UnverifiedBadge from "./UnverifiedBadge.svelte";
 
   interface Props {
     /** Consecutive messages by one author; never empty. */
@@ -89,7 +90,7 @@
   {#if entry.delivery === "failed"}
     <p class="status failed" role="alert">
       <Icon name="alert" size={15} />
-      {t.failed}
+      {entry.wrongName ? t.wrongName : t.failed}
       <button type="button" onclick={() => chat.retry(entry)}>
         {canSendRest(entry) ? language.t.files.sendRest : t.retry}
       </button>
@@ -143,6 +144,7 @@
         </h3>
       {/if}
       <BotBadge user={first.user} />
+      {#if first.nameCheck}<UnverifiedBadge cause={first.nameCheck} />{/if}
       {@render when(first)}
     </div>
   </header>

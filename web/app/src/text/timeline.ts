@@ -9,6 +9,8 @@ export interface Entry {
   /** The author. */
   user: string;
   name: string;
+  /** In an encrypted room, why `name` is not authenticated. */
+  nameCheck?: "older" | "failed";
   own: boolean;
   /** The other party of a private message. */
   peer?: { user: string; name: string };
@@ -16,6 +18,8 @@ export interface Entry {
   /** Unix milliseconds. */
   time: number;
   delivery: Delivery;
+  /** A private message failed because its recipient has not authenticated the name in `peer`. */
+  wrongName?: boolean;
   /** The sequence number in a stored conversation. */
   seq?: number;
   /** The `seq` of the replied-to message. */
@@ -82,6 +86,9 @@ export function timeline(entries: readonly Entry[], firstUnread?: string): Block
 function sameGroup(last: Entry, next: Entry): boolean {
   return (
     last.user === next.user &&
+    // The server assigns user IDs, so only the name says who wrote in an encrypted room.
+    last.name === next.name &&
+    last.nameCheck === next.nameCheck &&
     last.kind === next.kind &&
     next.kind !== "call" &&
     next.kind !== "removal" &&

@@ -1,4 +1,4 @@
-import type { Credentials } from "../encryption/own-name.js";
+import type { Credentials } from "../core/credentials.js";
 import { watchEnvironment, type Hint } from "./environment.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
 import type { Home } from "../core/protocol.js";

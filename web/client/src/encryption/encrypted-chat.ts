@@ -46,12 +46,14 @@ export class EncryptedChat {
   }
 
   /** Rejects with `offline` unless the recipient is in the room with the key, and with `conflict` if their name failed. */
-  async sealWhisper(user: string, to: string, text: string): Promise<string> {
+  async sealWhisper(user: string, to: string, text: string, name?: string): Promise<string> {
     checkText(text);
     await this.#group.checked([to]);
     const recipient = this.#group.members.find((member) => member.user === to);
     if (!recipient) throw notHere();
     if (this.#group.nameCheck(recipient) === "failed") throw nameMismatch();
+    // The server assigns user IDs, and could have given this one to somebody else since the user picked the name.
+    if (name !== undefined && !this.#group.names.goesBy(recipient, name)) throw nameMismatch();
     return sealWhisper(this.#group.keyring, this.sender(user), recipient, text);
   }
 
@@ -137,7 +139,7 @@ function remember(seen: Map<string, string>, nonce: string, value: string): void
 }
 
 export function nameMismatch(): HubbubError {
-  return new HubbubError(409, "conflict", "the server lists the recipient under a name that they did not choose", {
+  return new HubbubError(409, "conflict", "the recipient has not authenticated this name", {
     encryption: "name_mismatch",
   });
 }

@@ -10,6 +10,7 @@ export const UNKNOWN_NAME = "?";
 export const DECLARATION_WAIT = 4_000;
 /** Members who have left are remembered up to this total, so that listing one again does not reset the checks. */
 const MAX_KNOWN = 1_024;
+const MAX_NAMES = 8;
 
 /**
  * - `verified`: the member has declared the name that the server announces
@@ -30,8 +31,8 @@ interface Known {
   declaration?: Declaration;
   /** The last name that was announced. */
   announced?: { name: string; hash: string };
-  /** The last name that matched a declaration. */
-  verifiedName?: string;
+  /** The names that matched a declaration, the latest last. */
+  verifiedNames: readonly string[];
 }
 
 interface Finding {
@@ -88,7 +89,7 @@ export class MemberNames {
   shown(participant: Participant): string {
     const announced = this.announced(participant);
     const known = this.#known.get(memberKey(announced));
-    if (known?.declaration) return known.verifiedName ?? UNKNOWN_NAME;
+    if (known?.declaration) return known.verifiedNames.at(-1) ?? UNKNOWN_NAME;
     return this.#repeatedUsers.has(announced.user) ? UNKNOWN_NAME : announced.name;
   }
 
@@ -105,6 +106,12 @@ export class MemberNames {
 
   check(member: Member): NameCheck {
     return this.#findingOf(member)?.check ?? "failed";
+  }
+
+  /** Whether the member has this name, or has had it with their present key pair. */
+  goesBy(member: Member, name: string): boolean {
+    const found = this.#findingOf(member);
+    return found?.participant.name === name || found?.known.verifiedNames.includes(name) === true;
   }
 
   capabilities(member: Member): number {
@@ -160,14 +167,15 @@ export class MemberNames {
       known.attribute = { text, isNewest };
     }
     const matches = known.declaration?.nameHash === known.announced.hash;
-    if (matches) known.verifiedName = name;
+    if (matches)
+      known.verifiedNames = [...known.verifiedNames.filter((other) => other !== name), name].slice(-MAX_NAMES);
     const undeclared = now < known.firstSeenAt + DECLARATION_WAIT ? "checking" : "older";
     const check = isRepeated ? "failed" : matches ? "verified" : known.declaration ? "failed" : undeclared;
     return { participant, member, known, check };
   }
 
   #recall(key: string, now: number): Known {
-    const known = this.#known.get(key) ?? { firstSeenAt: now };
+    const known = this.#known.get(key) ?? { firstSeenAt: now, verifiedNames: [] };
     this.#known.delete(key);
     this.#known.set(key, known);
     if (this.#known.size > MAX_KNOWN) this.#known.delete(this.#known.keys().next().value!);

@@ -1,14 +1,8 @@
+import type { Credentials } from "../core/credentials.js";
 import { decode } from "./crypto/bytes.js";
 import { normalizeName } from "./declaration.js";
 
 const MAX_CHOSEN = 8;
-
-/** How the client connected. */
-export interface Credentials {
-  readonly name: string | undefined;
-  readonly token: string | undefined;
-  readonly signedIn: boolean;
-}
 
 /** The name that we vouch for in an encrypted room. The server cannot change it to one that the user did not choose. */
 export class OwnName {

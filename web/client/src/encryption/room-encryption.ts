@@ -1,3 +1,4 @@
+import type { Credentials } from "../core/credentials.js";
 import { HubbubError } from "../core/errors.js";
 import type { JoinResult } from "../core/protocol.js";
 import { Gate } from "../media/gate.js";
@@ -11,7 +12,7 @@ import { FrameWorker, type FrameContext } from "./frames/frame-worker.js";
 import { GroupAgreement } from "./group-agreement.js";
 import type { AgreementHandlers, KeyAgreement } from "./key-agreement.js";
 import { Keyring } from "./keyring.js";
-import { OwnName, type Credentials } from "./own-name.js";
+import { OwnName } from "./own-name.js";
 import { canEncrypt, isRoomKey } from "./room-key.js";
 import { decide, remember, sendingOf, type Facts, type Policy } from "./sending.js";
 import { WhisperKeys } from "./whisper-keys.js";

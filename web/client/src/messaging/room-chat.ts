@@ -70,12 +70,12 @@ export class RoomChat {
   }
 
   /** Only in an encrypted room. A reconnecting recipient may come back with another key pair, so they are refused. */
-  async whisper(to: string, text: string): Promise<WhisperReceipt> {
+  async whisper(to: string, text: string, name?: string): Promise<WhisperReceipt> {
     const isConnected = [...this.#handlers.participants().values()].some(
       ({ user, state }) => user === to && state === "active",
     );
     if (!this.#cipher || !isConnected) throw notHere();
-    const sealed = await this.#cipher.sealWhisper(this.#handlers.self().user, to, text);
+    const sealed = await this.#cipher.sealWhisper(this.#handlers.self().user, to, text, name);
     const { id, time } = await this.#handlers.request("chat", { text: sealed, nonce: newNonce() }, { repeat: true });
     return { id, time, status: "delivered" };
   }

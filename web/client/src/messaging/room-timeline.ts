@@ -120,7 +120,7 @@ export class RoomTimeline extends Emitter<TimelineEvents> implements Timeline {
   #postOf(message: Message): TimelinePost {
     const known = this.#known.get(message);
     if (known) return known;
-    const { id, seq, user, text, time } = message;
+    const { id, seq, user, text, time, nameCheck } = message;
     // An outgoing message appears in the room just before `chat` resolves.
     const draft =
       user.id === this.#room.self.user && this.#sending.find((post) => post.status === "sending" && post.text === text);
@@ -130,6 +130,7 @@ export class RoomTimeline extends Emitter<TimelineEvents> implements Timeline {
       seq,
       change: 0,
       from: user,
+      ...(nameCheck && { nameCheck }),
       time,
       kind: "text",
       text,

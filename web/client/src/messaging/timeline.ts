@@ -15,6 +15,8 @@ export interface TimelinePost extends Post {
   /** Stable from the moment of sending, even when `seq` is assigned. */
   readonly key: string;
   readonly status: PostStatus;
+  /** See `Message.nameCheck`. */
+  readonly nameCheck?: "older" | "failed";
   /** The uploads behind `files`, in the same order, while `sending` or `failed`. */
   readonly uploads?: readonly Upload[];
   /** Why it `failed`. In slow mode, `retryAfter` is the remaining wait. */

@@ -1,11 +1,12 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { Client } from "../../src/client.js";
-import { decode } from "../../src/encryption/crypto/bytes.js";
+import { decode, encode } from "../../src/encryption/crypto/bytes.js";
+import { hashName, sealDeclaration } from "../../src/encryption/declaration.js";
 import { Keyring } from "../../src/encryption/keyring.js";
 import { sealWhisper } from "../../src/encryption/message-cipher.js";
 import { generateRoomKey } from "../../src/encryption/room-key.js";
 import { fakeBrowser } from "../fakes/browser.js";
-import { FakeServer } from "../fakes/server.js";
+import { FakeServer, participant } from "../fakes/server.js";
 
 const key = generateRoomKey();
 let server: FakeServer;
@@ -66,6 +67,38 @@ it("refuses whispers that the token does not allow", async () => {
   await expect(client.whisper("u-ben", "psst")).rejects.toMatchObject({ code: 403, reason: "forbidden" });
   expect(server.connection.count("chat")).toBe(0);
 });
+
+it("shows neither a name that a member did not declare, nor the declaration", async () => {
+  const room = await client.join("lounge", { key, slots: 0 });
+  const keyring = await Keyring.create(key, "lounge");
+  const e2ee = await sealDeclaration(keyring, "u-ben", {
+    capabilities: 0,
+    sequence: 1,
+    nameHash: await hashName("Ben"),
+  });
+  const keyPackage = encode(await keyring.keyPackage("u-ben"));
+  let { version } = server.room;
+  const announce = (name: string) =>
+    server.connection.notify("participant_updated", {
+      version: ++version,
+      participant: participant("ben", { name, keyPackage, attributes: { e2ee, mood: "calm" } }),
+    });
+  const shows = (name: string, unverified?: string[]) =>
+    vi.waitFor(
+      () => expect([room.participants.get("ben")?.name, room.encryption.unverified]).toEqual([name, unverified]),
+      { timeout: 30_000 },
+    );
+  announce("Ada");
+  await shows("?", ["ben"]);
+  await expect(client.whisper("u-ben", "psst")).rejects.toMatchObject({ data: { encryption: "name_mismatch" } });
+  announce("Ben");
+  await shows("Ben");
+  const seen = new Set<string | undefined>();
+  room.on("participants", () => seen.add(room.participants.get("ben")?.name));
+  announce("Ada");
+  await shows("Ben", ["ben"]);
+  expect([[...seen], room.participants.get("ben")?.attributes]).toEqual([["Ben"], { mood: "calm" }]);
+}, 60_000);
 
 it("drops the whispers of blocked users", async () => {
   const whispers: string[] = [];

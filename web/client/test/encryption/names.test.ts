@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import type { Credentials } from "../../src/core/credentials.js";
 import type { Caption, Message, Participant } from "../../src/core/protocol.js";
 import { encode, utf8 } from "../../src/encryption/crypto/bytes.js";
 import { EncryptedChat } from "../../src/encryption/encrypted-chat.js";
@@ -6,7 +7,7 @@ import type { FrameKeys } from "../../src/encryption/frames/messages.js";
 import type { FrameWorker } from "../../src/encryption/frames/frame-worker.js";
 import { GroupAgreement } from "../../src/encryption/group-agreement.js";
 import { Keyring } from "../../src/encryption/keyring.js";
-import { OwnName, type Credentials } from "../../src/encryption/own-name.js";
+import { OwnName } from "../../src/encryption/own-name.js";
 import { generateRoomKey } from "../../src/encryption/room-key.js";
 import { WhisperKeys } from "../../src/encryption/whisper-keys.js";
 import { FakeRoom, seeded, Side } from "./fake-room.js";
@@ -111,6 +112,19 @@ describe("names in an encrypted room", () => {
       code: 409,
     });
     expect(shown(ada)[2]).toBe("?");
+  });
+
+  it("refuses a whisper to a picked name whose user ID has passed to somebody else, but not after a rename", async () => {
+    const [ada, cem] = await meet("ada", "cem");
+    const [chat, picked] = [new EncryptedChat(cem.agreement), listed("ada").name];
+    await ada.agreement.update({ name: "Ada L" });
+    await expect(chat.sealWhisper("cem", "ada", "psst", picked)).resolves.toMatch(/^e2ee1:/u);
+    const [ben] = await meet("ada");
+    await ben.agreement.update({ name: "Ben" });
+    const [dora] = await meet("dora");
+    const refused = new EncryptedChat(dora.agreement).sealWhisper("dora", "ada", "psst", picked);
+    await expect(refused).rejects.toMatchObject({ data: { encryption: "name_mismatch" } });
+    await expect(chat.sealWhisper("cem", "ada", "psst", "Ada L")).rejects.toMatchObject({ code: 409 });
   });
 
   it("lets a member have the name of another, or one that is not normalized", async () => {

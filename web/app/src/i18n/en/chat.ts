@@ -33,6 +33,12 @@ export const chat = {
   loadFailed: "Couldn’t load older messages.",
   typing: (names: string, n: number) => (n === 1 ? `${names} is typing…` : `${names} are typing…`),
   edited: "edited",
+  unverified: "Unverified",
+  whyUnverified: {
+    older: "Sent from an older app, so the name can’t be verified.",
+    failed: "The server showed a name that the sender didn’t choose.",
+  },
+  wrongName: "Not sent: name not verified",
   deleted: "This message was deleted.",
   unkept: "Sent. The server will save it as soon as it can.",
   discard: "Discard",

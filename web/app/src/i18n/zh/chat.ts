@@ -34,6 +34,12 @@ export const chat: typeof en.chat = {
   loadFailed: "无法加载更早的消息。",
   typing: (names) => `${names} 正在输入…`,
   edited: "已编辑",
+  unverified: "未验证",
+  whyUnverified: {
+    older: "此消息来自旧版应用，无法验证名字。",
+    failed: "服务器显示的名字不是发送者选择的。",
+  },
+  wrongName: "未发送：名字未通过验证",
   deleted: "此消息已删除。",
   unkept: "已发出，服务器恢复后会保存。",
   discard: "放弃",

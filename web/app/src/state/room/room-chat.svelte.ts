@@ -1,4 +1,4 @@
-import { mentionsUser, RoomTimeline, type BotCommand, type Upload } from "@hubbub/client";
+import { mentionsUser, RoomTimeline, type BotCommand, type HubbubError, type Upload } from "@hubbub/client";
 import { Chimes } from "../../audio/chimes";
 import type { Entry } from "../../text/timeline";
 import type { Recipient } from "../../text/whisper-command";
@@ -215,7 +215,8 @@ export class RoomChat extends Chat {
   async #whisper(entry: Entry): Promise<void> {
     try {
       const { uploads = [], ...said } = entry;
-      const { status, time } = await this.client.whisper(entry.peer!.user, entry.text, uploads);
+      const { user: id, name } = entry.peer!;
+      const { status, time } = await this.client.whisper(this.encrypted ? { id, name } : id, entry.text, uploads);
       this.#change(said, {
         delivery: status,
         time,
@@ -224,8 +225,9 @@ export class RoomChat extends Chat {
       // The server announces the new direct conversation only to the user's other devices.
       if (this.client.home?.account && this.#room.key === undefined)
         await this.client.conversations.open({ user: entry.peer!.user }).catch(() => {});
-    } catch {
-      this.#change(entry, { delivery: "failed" });
+    } catch (error) {
+      const wrongName = (error as Partial<HubbubError>).data?.["encryption"] === "name_mismatch";
+      this.#change(entry, { delivery: "failed", wrongName });
     }
   }
 
