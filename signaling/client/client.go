@@ -95,6 +95,7 @@ type Client struct {
 
 	user           atomic.Pointer[string]    // the ID from Connect
 	chosenName     atomic.Pointer[string]    // the name that Connect asked for
+	grants         atomic.Pointer[Grants]    // as of Connect
 	keyed, joining atomic.Pointer[keyedRoom] // the encrypted room that the connection is in, and one that it is joining
 
 	conn         *websocket.Conn

@@ -22,7 +22,7 @@ const (
 )
 
 // ErrNeedsPlaintext is returned, before anything is sent, for what this package cannot encrypt in an end-to-end
-// encrypted room: video, sending whispers, and translation.
+// encrypted room: video and translation.
 var ErrNeedsPlaintext = errors.New("not available in an end-to-end encrypted room")
 
 // GenerateRoomKey returns a new key for an end-to-end encrypted room. Its link is /r/NAME#k=KEY.
@@ -38,8 +38,11 @@ func GenerateRoomKey() string {
 type Encryption struct {
 	room     string
 	updating chan struct{} // holds a value during an update of the name or attributes
+	sending  sync.Mutex    // orders sealed messages and key packages on the wire; taken before mu
 
 	mu      sync.Mutex
+	err     error // see Err
+	lastSeq int64 // of the newest message known
 	group   *e2ee.Group
 	current *keyedRoom    // the membership whose state counts; two overlap while a node drains
 	changed chan struct{} // closed and replaced after each update of group
@@ -60,19 +63,10 @@ func NewEncryption(room, key string) (*Encryption, error) {
 // Ready waits until there is a key to send with, normally one round trip after the join. Until then [Media.Send] drops
 // frames.
 func (e *Encryption) Ready(ctx context.Context) error {
-	for {
-		e.mu.Lock()
-		ready, changed := e.group.CanSend(), e.changed
-		e.mu.Unlock()
-		if ready {
-			return nil
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			return fmt.Errorf("waiting for the encryption key: %w", ctx.Err())
-		}
+	if err := e.await(ctx, e.group.CanSend); err != nil {
+		return fmt.Errorf("waiting for the encryption key: %w", err)
 	}
+	return nil
 }
 
 // Open decrypts a message from a chat notification or [Client.History]. whisper says that it was sent to this client
@@ -91,20 +85,20 @@ func (e *Encryption) Open(m Message) (text string, whisper, ok bool) {
 func (e *Encryption) Read(m Message) (e2ee.Message, bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.group.ReadChat(
-		e2ee.Envelope{ID: fmt.Sprint(m.Seq, " ", m.ID), User: m.User.ID, Name: m.User.Name, Sealed: m.Text})
+	envelope := e2ee.Envelope{ID: fmt.Sprint(m.Seq, " ", m.ID), User: m.User.ID, Name: m.User.Name, Sealed: m.Text}
+	opened, ok := e.group.ReadChat(envelope)
+	if ok {
+		e.lastSeq = max(e.lastSeq, int64(m.Seq))
+	} else if e.current != nil {
+		return e.group.ReadEarlierChat(envelope, e.current.snapshot().CreatedAt, int64(m.Seq))
+	}
+	return opened, ok
 }
 
 func (e *Encryption) canSend() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.group.CanSend()
-}
-
-func (e *Encryption) sealChat(user, text string) string {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	return e.group.SealChat(user, text)
 }
 
 func (e *Encryption) encrypt(packet []byte) ([]byte, error) {
@@ -135,12 +129,11 @@ func (e *Encryption) decrypt(at e2ee.Arrival, packet []byte, deadline time.Time)
 func (e *Encryption) update(from *keyedRoom, mayRotate bool) (rotation *e2ee.Rotation, next time.Time) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.current != from {
+	if e.current != from || e.err != nil {
 		return nil, next
 	}
 	rotate, next := e.group.Update(time.Now(), from.state())
-	close(e.changed)
-	e.changed = make(chan struct{})
+	e.signalChange()
 	if rotate && mayRotate {
 		return new(e.group.Rotation()), next
 	}
@@ -173,6 +166,12 @@ func (c *Client) joinEncrypted(ctx context.Context, p JoinParams) (JoinResult, e
 	c.joining.Store(room)
 	defer c.joining.CompareAndSwap(room, nil)
 	r, err := invoke[JoinResult](ctx, c, "join", params)
+	if refused, _ := errors.AsType[*Error](err); refused != nil && refused.keyChange != nil && e.follow(refused.keyChange) {
+		e.mu.Lock()
+		params.KeyID, params.KeyPackage = e.group.JoinParams(*user)
+		e.mu.Unlock()
+		r, err = invoke[JoinResult](ctx, c, "join", params)
+	}
 	if err != nil {
 		return r, err
 	}
@@ -186,6 +185,9 @@ func (c *Client) joinEncrypted(ctx context.Context, p JoinParams) (JoinResult, e
 		return JoinResult{}, errors.Join(refusal, c.LeaveRoom(ctx))
 	}
 	room.start(r.Room)
+	if !e.follow(room.snapshot().KeyChange) {
+		return JoinResult{}, errors.Join(ErrKeyChanged, c.LeaveRoom(ctx))
+	}
 	e.mu.Lock()
 	e.current, e.attributes = room, maps.Clone(r.Participant.Attributes)
 	if e.group.Name() == "" {
@@ -210,6 +212,9 @@ func (c *Client) encryption() *Encryption {
 		if st := c.session.currentSeat(); st != nil {
 			return st.encryption
 		}
+		if lost := c.session.lostEncryption.Load(); lost != nil {
+			return lost
+		}
 	}
 	if room := c.connection().keyed.Load(); room != nil {
 		return room.encryption
@@ -222,16 +227,23 @@ func (c *Client) followKeys(n Notification) {
 	for _, room := range []*keyedRoom{c.joining.Load(), c.keyed.Load()} {
 		if room != nil {
 			room.apply(n)
+			if n.Method == "room_updated" { // at once, because the next message may be under a new key
+				room.encryption.follow(room.snapshot().KeyChange)
+				room.signal()
+			}
 		}
 	}
 }
 
 func (c *Client) rotateKeys(room *keyedRoom) {
-	var paused, declaring <-chan time.Time
+	var paused, presenting, declaring <-chan time.Time
 	for {
 		rotation, next := room.encryption.update(room, paused == nil)
 		if rotation != nil {
 			paused = c.requestRotation(rotation)
+		}
+		if presenting == nil {
+			presenting = c.present(room)
 		}
 		if declaring == nil {
 			declaring = c.declare(room)
@@ -245,6 +257,8 @@ func (c *Client) rotateKeys(room *keyedRoom) {
 		case <-due:
 		case <-paused:
 			paused = nil
+		case <-presenting:
+			presenting = nil
 		case <-declaring:
 			declaring = nil
 		case <-room.ended:

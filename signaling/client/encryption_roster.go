@@ -42,10 +42,25 @@ func (k *keyedRoom) apply(n Notification) {
 		return
 	}
 	k.merge(n)
+	k.signal()
+}
+
+func (k *keyedRoom) signal() {
 	select {
 	case k.changed <- struct{}{}:
 	default:
 	}
+}
+
+// snapshot returns the room's state, which is zero until the join's result has been read.
+func (k *keyedRoom) snapshot() (room Room) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.room != nil {
+		room = *k.room
+		room.Participants = slices.Clone(room.Participants)
+	}
+	return room
 }
 
 // merge applies an event unless the snapshot includes it.
@@ -62,7 +77,7 @@ func (k *keyedRoom) merge(n Notification) {
 	}
 	k.room.Version = e.Version
 	if e.Room != nil {
-		k.room.Keys = e.Room.Keys
+		k.room.Keys, k.room.KeyChange = e.Room.Keys, e.Room.KeyChange
 	}
 	present := slices.Concat(e.Joined, e.Updated)
 	if e.Participant != nil {

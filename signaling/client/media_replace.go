@@ -99,7 +99,11 @@ func (m *Media) awaitActive(ctx context.Context) (*Media, error) {
 				return nil, err
 			}
 		}
-		if e := active.encryption.Load(); !state.paused && active.isConnected() && (e == nil || e.canSend()) {
+		e := active.encryption.Load()
+		if e != nil && e.Err() != nil {
+			return nil, e.Err()
+		}
+		if !state.paused && active.isConnected() && (e == nil || e.canSend()) {
 			return active, nil
 		}
 		if !m.isManaged() {

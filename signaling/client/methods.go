@@ -56,6 +56,7 @@ func (c *Client) Connect(ctx context.Context, p ConnectParams) (ConnectResult, e
 	r, err := invoke[ConnectResult](ctx, c, "connect", p)
 	if err == nil {
 		c.chosenName.Store(new(chosenName(p)))
+		c.grants.Store(new(r.Grants))
 		c.user.Store(new(r.User.ID))
 	}
 	return r, err
@@ -193,12 +194,14 @@ type ChatReceipt struct {
 // encrypts the text, which others read with [Encryption.Open].
 func (c *Client) Chat(ctx context.Context, text, nonce string) (ChatReceipt, error) {
 	if e := c.encryption(); e != nil {
-		text = e.sealChat(*c.connection().user.Load(), text)
+		return c.sendSealed(ctx, e, nonce, func(user string) (string, error) { return e.group.SealChat(user, text), nil })
 	}
-	return invoke[ChatReceipt](ctx, c, "chat", struct {
-		Text  string `json:"text"`
-		Nonce string `json:"nonce,omitempty"`
-	}{text, nonce})
+	return invoke[ChatReceipt](ctx, c, "chat", chatParams{text, nonce})
+}
+
+type chatParams struct {
+	Text  string `json:"text"`
+	Nonce string `json:"nonce,omitempty"`
 }
 
 // HistoryParams select a range of messages. Before and After are exclusive; 0 means unbounded.
@@ -221,9 +224,10 @@ type WhisperReceipt struct {
 }
 
 // Whisper sends a private message to a user. The server waits up to 2 s for one of their devices to acknowledge it.
+// In an end-to-end encrypted room it is encrypted for the recipient, who must be connected to that room.
 func (c *Client) Whisper(ctx context.Context, to, text, nonce string) (WhisperReceipt, error) {
-	if c.encryption() != nil {
-		return WhisperReceipt{}, fmt.Errorf("sending a whisper is %w", ErrNeedsPlaintext)
+	if e := c.encryption(); e != nil {
+		return c.whisperEncrypted(ctx, e, to, text, nonce)
 	}
 	return invoke[WhisperReceipt](ctx, c, "whisper", struct {
 		To    string `json:"to"`

@@ -7,6 +7,7 @@ import (
 	"io"
 	"time"
 
+	"hubbub/internal/keylink"
 	"hubbub/signaling/client/opusfile"
 )
 
@@ -136,7 +137,33 @@ func (m *Media) lastBitrateCap() *ThinnedEvent {
 
 // PlayIn joins a room, plays a file as [Media.Play] does, and leaves. It fails if the room would not
 // hear this client. With the Client of [RunBot], playback continues across reconnects and moves.
+//
+// room is a name, or the link of an end-to-end encrypted room. If the client is in the encrypted room of
+// that name, its key is used.
 func (c *Client) PlayIn(ctx context.Context, room string, file io.Reader) error {
+	encryption := c.encryption()
+	if link, _ := keylink.Parse(room); link.Encrypted {
+		if link.Room == "" {
+			return errors.New("the link has a key, but names no room")
+		}
+		var err error
+		if encryption, err = NewEncryption(link.Room, link.Key); err != nil {
+			return err
+		}
+	} else if encryption == nil || encryption.room != room {
+		return c.playIn(ctx, JoinParams{Room: room}, file)
+	}
+	return c.PlayEncrypted(ctx, encryption, file)
+}
+
+// PlayEncrypted is [Client.PlayIn] for the room of an Encryption, which has the new key afterwards if a host has
+// changed it meanwhile.
+func (c *Client) PlayEncrypted(ctx context.Context, e *Encryption, file io.Reader) error {
+	return c.playIn(ctx, JoinParams{Room: e.room, Encryption: e}, file)
+}
+
+func (c *Client) playIn(ctx context.Context, p JoinParams, file io.Reader) error {
+	room := p.Room
 	packets, err := opusfile.NewReader(file)
 	if err != nil {
 		return fileError(err)
@@ -153,7 +180,7 @@ func (c *Client) PlayIn(ctx context.Context, room string, file io.Reader) error 
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	joined, err := media.Join(ctx, c, JoinParams{Room: room})
+	joined, err := media.Join(ctx, c, p)
 	if Code(err) != 0 {
 		return err
 	}

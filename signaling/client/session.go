@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -29,6 +30,10 @@ const (
 // The goroutine in run does everything that changes the connection or the room, so that a program's
 // join or leave never interleaves with a reconnect or a move.
 type session struct {
+	// lostEncryption is that of a room which has refused the session. It stays until the program leaves or joins, so
+	// that what it still writes for that room is not sent unencrypted.
+	lostEncryption atomic.Pointer[Encryption]
+
 	client     *Client // delegates to conn
 	url, token string
 	options    Options

@@ -51,6 +51,11 @@ func (s *session) dropSeat(err error) {
 	s.mu.Lock()
 	dropped := s.seat
 	s.seat = nil
+	if errors.Is(err, errLeftRoom) {
+		s.lostEncryption.Store(nil)
+	} else if dropped != nil {
+		s.lostEncryption.Store(dropped.encryption)
+	}
 	s.mu.Unlock()
 	if media := dropped.liveMedia(); media != nil {
 		media.fail(err)

@@ -46,6 +46,12 @@ type Audience struct {
 // JoinAsAudience joins a room without a microphone.
 func (p *Person) JoinAsAudience(room string) *Audience {
 	p.T.Helper()
+	return p.JoinAsAudienceWith(client.JoinParams{Room: room})
+}
+
+// JoinAsAudienceWith is JoinAsAudience with all params of a join.
+func (p *Person) JoinAsAudienceWith(params client.JoinParams) *Audience {
+	p.T.Helper()
 	a := &Audience{t: p.T}
 	media, err := Engine(
 		p.T,
@@ -57,7 +63,7 @@ func (p *Person) JoinAsAudience(room string) *Audience {
 	}})
 	require.NoError(p.T, err)
 	p.T.Cleanup(func() { require.NoError(p.T, media.Close()) })
-	p.Joined, err = media.Join(wait.Context(p.T), p.Client, client.JoinParams{Room: room})
+	p.Joined, err = media.Join(wait.Context(p.T), p.Client, params)
 	require.NoError(p.T, err)
 	require.NoError(p.T, media.Connected(wait.Context(p.T)))
 	return a

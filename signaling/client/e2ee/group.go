@@ -63,6 +63,7 @@ func (e *knownEpoch) key(keyID uint64) frameKey {
 // Group is one client's keys in one encrypted room. It has its own key pair, and lasts across reconnects. It is not
 // safe for concurrent use.
 type Group struct {
+	roomKeys roomKeys
 	keys     *keyring
 	verified map[Participant]*member // nil if invalid; the keys have only User and KeyPackage
 	members  []member                // in join order
@@ -93,7 +94,10 @@ func NewGroup(key, room string) (*Group, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Group{keys: keys}, nil
+	return &Group{
+		keys: keys, capabilities: CanChangeKey,
+		roomKeys: roomKeys{room: room, key: key, used: map[string]bool{key: true}},
+	}, nil
 }
 
 // setKeyring continues as a newcomer under another room key. The keyring must have a new key pair.

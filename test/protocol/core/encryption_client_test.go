@@ -116,7 +116,7 @@ func TestServerLearnsNothingOfAnEncryptedRoom(t *testing.T) {
 	text, whisper, ok := beasKeys.Open(testclient.Await(bea, "chat", func(client.Message) bool { return true }))
 	require.Equal(t, []any{message, false, true}, []any{text, whisper, ok})
 	_, err = ada.Whisper(t.Context(), "bea", message, "")
-	require.ErrorIs(t, err, client.ErrNeedsPlaintext)
+	require.NoError(t, err)
 
 	everything := seen.String() + dumpDatabase(t, s.DB)
 	require.Contains(t, everything, "e2ee1:")
