@@ -17,6 +17,7 @@ import (
 type chatCommand struct {
 	URL     string        `arg:"" name:"url" help:"The URL of a server, a room or an invitation."`
 	Room    string        `help:"The room to open or post to."`
+	RoomKey string        `env:"HUBBUB_ROOM_KEY" placeholder:"KEY" help:"The key or the link of an end-to-end encrypted room. Prefer setting HUBBUB_ROOM_KEY, which keeps it out of the process list."`
 	To      string        `placeholder:"NAME" help:"The user to send direct messages to (for scripts)."`
 	Login   string        `help:"Sign in to this account and stay signed in on this machine."`
 	Name    string        `help:"Join as a guest with this name."`
@@ -39,6 +40,7 @@ func (c *chatCommand) Run(stderr io.Writer) error {
 	return chat.Run(ctx, chat.Config{
 		URL:     c.URL,
 		Room:    c.Room,
+		Key:     c.RoomKey,
 		To:      c.To,
 		Token:   c.Token,
 		Login:   c.Login,

@@ -137,7 +137,8 @@ func hasScript(t *testing.T, document string, args []string) bool {
 // TestExampleEnvVarsAreValidSettings checks the variables set in deploy/.
 func TestExampleEnvVarsAreValidSettings(t *testing.T) {
 	// These are of `hubbub nodes`, `hubbub chat` and `hubbub remote`.
-	known := slices.AppendSeq([]string{"HUBBUB_ADMIN", "HUBBUB_TOKEN", "HUBBUB_REMOTE_URL", "HUBBUB_REMOTE_TOKEN"},
+	known := slices.AppendSeq([]string{"HUBBUB_ADMIN", "HUBBUB_TOKEN", "HUBBUB_ROOM_KEY",
+		"HUBBUB_REMOTE_URL", "HUBBUB_REMOTE_TOKEN"},
 		maps.Values(settingsOfServe(t)))
 	known = append(known, "HUBBUB_LANES") // an alias
 	for _, pattern := range []string{"../../README.md", "../../docs/*.md", "../../deploy/*.*", "../../deploy/*file*", "../../deploy/*/*"} {

@@ -13,6 +13,7 @@ import (
 
 	"hubbub/cmd/internal/chat/plain"
 	"hubbub/cmd/internal/chat/session"
+	"hubbub/cmd/internal/roomlink"
 	"hubbub/signaling/client"
 )
 
@@ -24,7 +25,7 @@ var errNoCredentials = errors.New(
 // authenticator chooses credentials and opens the session.
 type authenticator struct {
 	Config
-	address  address
+	address  roomlink.Link
 	tokens   tokenStore
 	http     client.HTTP
 	terminal *bufio.Reader // nil without a terminal
@@ -32,29 +33,29 @@ type authenticator struct {
 
 // open connects with the given credentials, else with the stored device token, else after prompting.
 func (d *authenticator) open(ctx context.Context) (*session.Session, error) {
-	device, err := d.tokens.load(ctx, d.address.server)
+	device, err := d.tokens.load(ctx, d.address.Server)
 	if err != nil {
 		return nil, err
 	}
 	switch {
-	case d.address.secret != "":
+	case d.address.Secret != "":
 		return d.signUp(ctx)
 	case d.Token != "":
 		return d.connect(ctx, session.Config{Token: d.Token, Name: d.Name})
 	case d.Login != "":
 		return d.signIn(ctx, d.Login)
 	case d.Name != "":
-		return d.connect(ctx, session.Config{Token: d.address.token, Name: d.Name})
+		return d.connect(ctx, session.Config{Token: d.address.Token, Name: d.Name})
 	case device != "":
 		who := session.Config{Token: device}
-		if d.address.token != "" {
-			who = session.Config{Token: d.address.token, Device: device}
+		if d.address.Token != "" {
+			who = session.Config{Token: d.address.Token, Device: device}
 		}
 		s, err := d.connect(ctx, who)
 		if client.Code(err) != client.CodeUnauthorized {
 			return s, err
 		}
-		if err := d.tokens.remove(d.address.server); err != nil { // the device was signed out
+		if err := d.tokens.remove(d.address.Server); err != nil { // the device was signed out
 			return nil, err
 		}
 	}
@@ -62,7 +63,7 @@ func (d *authenticator) open(ctx context.Context) (*session.Session, error) {
 }
 
 func (d *authenticator) connect(ctx context.Context, who session.Config) (*session.Session, error) {
-	who.Server, who.Program, who.Automatic = d.address.server, d.Program, d.Exec != ""
+	who.Server, who.Program, who.Automatic = d.address.Server, d.Program, d.Exec != ""
 	return session.Open(ctx, who)
 }
 
@@ -75,7 +76,7 @@ func (d *authenticator) openInteractive(ctx context.Context) (*session.Session, 
 	if err != nil && client.Code(err) == 0 {
 		return nil, fmt.Errorf("query sign-in options: %s", session.Explain(err))
 	}
-	guests := d.address.token != "" || home.Guests || err != nil
+	guests := d.address.Token != "" || home.Guests || err != nil
 	question := "Login: "
 	if guests {
 		question = "Login (leave empty to join as a guest): "
@@ -94,7 +95,7 @@ func (d *authenticator) openInteractive(ctx context.Context) (*session.Session, 
 	if err != nil {
 		return nil, err
 	}
-	return d.connect(ctx, session.Config{Token: d.address.token, Name: name})
+	return d.connect(ctx, session.Config{Token: d.address.Token, Name: name})
 }
 
 // connectAsGuest connects without prompting, using the OS user name.
@@ -103,7 +104,7 @@ func (d *authenticator) connectAsGuest(ctx context.Context) (*session.Session, e
 	if err != nil {
 		return nil, errNoCredentials
 	}
-	s, err := d.connect(ctx, session.Config{Token: d.address.token, Name: u.Username})
+	s, err := d.connect(ctx, session.Config{Token: d.address.Token, Name: u.Username})
 	if client.Code(err) == client.CodeUnauthorized {
 		return nil, errNoCredentials
 	}
@@ -126,7 +127,7 @@ func (d *authenticator) signedIn(ctx context.Context, in client.SignedIn) (*sess
 	if in.Token == "" {
 		return nil, errors.New("your account is awaiting approval: try again later")
 	}
-	if err := d.tokens.save(ctx, d.address.server, in.Token); err != nil {
+	if err := d.tokens.save(ctx, d.address.Server, in.Token); err != nil {
 		return nil, err
 	}
 	return d.connect(ctx, session.Config{Token: in.Token})
@@ -135,7 +136,7 @@ func (d *authenticator) signedIn(ctx context.Context, in client.SignedIn) (*sess
 // signUp creates an account from an invitation link.
 func (d *authenticator) signUp(ctx context.Context) (*session.Session, error) {
 	var link struct{ Kind, Server string }
-	if err := d.http.Post(ctx, "/v1/account/link", map[string]string{"link": d.address.secret}, &link); err != nil {
+	if err := d.http.Post(ctx, "/v1/account/link", map[string]string{"link": d.address.Secret}, &link); err != nil {
 		return nil, errors.New(session.Explain(err))
 	}
 	if link.Kind == "reset" {
@@ -146,10 +147,10 @@ func (d *authenticator) signUp(ctx context.Context) (*session.Session, error) {
 	}
 	server := plain.Line(link.Server)
 	if server == "" {
-		server = d.address.server
+		server = d.address.Server
 	}
 	fmt.Fprintf(d.Stderr, "You are invited to %s. Create your account.\n", server)
-	account := client.NewAccount{Link: d.address.secret}
+	account := client.NewAccount{Link: d.address.Secret}
 	var err error
 	for _, q := range []struct {
 		question string

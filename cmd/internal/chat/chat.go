@@ -27,6 +27,7 @@ import (
 type Config struct {
 	URL     string
 	Room    string
+	Key     string // of an end-to-end encrypted room, or its link
 	To      string // recipient of direct messages, by name
 	Token   string
 	Login   string
@@ -46,13 +47,11 @@ type Config struct {
 
 // Run returns when the user quits or all input has been sent.
 func Run(ctx context.Context, cfg Config) error {
-	at, err := parseAddress(cfg.URL)
+	at, err := target(cfg)
 	if err != nil {
 		return err
 	}
-	if cfg.Room == "" {
-		cfg.Room = at.room
-	}
+	cfg.Room = at.Room
 	folder, err := os.UserConfigDir()
 	if err != nil {
 		return fmt.Errorf("find user config directory: %w", err)
@@ -61,7 +60,7 @@ func Run(ctx context.Context, cfg Config) error {
 		Config:  cfg,
 		address: at,
 		tokens:  tokenStore{certs.Folder(filepath.Join(folder, "hubbub", "chat"))},
-		http:    client.HTTP{URL: at.server},
+		http:    client.HTTP{URL: at.Server},
 	}
 	if cfg.SignOut {
 		return d.signOut(ctx)
@@ -75,6 +74,9 @@ func Run(ctx context.Context, cfg Config) error {
 		return errors.New(session.Explain(err))
 	}
 	defer s.Close()
+	if err := d.unlock(s); err != nil {
+		return err
+	}
 	if stdinTTY && stdoutTTY && !cfg.Follow && !cfg.JSON && cfg.Exec == "" {
 		home := s.Hello().Home
 		guest := home == nil || home.Account == nil
@@ -164,6 +166,9 @@ func post(ctx context.Context, s *session.Session, channel string, in io.Reader,
 		return errors.New("no destination: set --room or --to")
 	}
 	if p, _ := s.Channel(channel); p.Kind == session.Room && !p.Persistent() && p.Count <= 1 {
+		if p.Encrypted {
+			return fmt.Errorf("nobody else is in the end-to-end encrypted room %s, so the message would be lost", p.Name)
+		}
 		return fmt.Errorf(
 			"%s is an empty ephemeral room, so the message would be lost. Create it first with \"New room\" in the web app",
 			p.Name,
@@ -186,6 +191,11 @@ func find(ctx context.Context, s *session.Session, cfg Config) (string, error) {
 	var err error
 	switch {
 	case cfg.To != "":
+		if s.HasKey(cfg.Room) { // the message is then a whisper within that room
+			if _, err := s.Enter(ctx, cfg.Room, false); err != nil {
+				return "", userError(err)
+			}
+		}
 		var to client.User
 		if to, err = s.FindUser(ctx, cfg.To); err == nil {
 			channel, err = s.OpenDirect(ctx, to)
@@ -197,7 +207,7 @@ func find(ctx context.Context, s *session.Session, cfg Config) (string, error) {
 }
 
 func (d *authenticator) signOut(ctx context.Context) error {
-	token, err := d.tokens.load(ctx, d.address.server)
+	token, err := d.tokens.load(ctx, d.address.Server)
 	if err != nil || token == "" {
 		return err
 	}
@@ -205,5 +215,5 @@ func (d *authenticator) signOut(ctx context.Context) error {
 	if err := d.http.SignOut(ctx); err != nil && client.Code(err) != client.CodeUnauthorized {
 		return fmt.Errorf("sign out: %s", session.Explain(err))
 	}
-	return d.tokens.remove(d.address.server)
+	return d.tokens.remove(d.address.Server)
 }

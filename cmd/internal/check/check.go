@@ -3,6 +3,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -63,15 +64,12 @@ type run struct {
 
 // Run reports each finding as it is made and returns whether voice works. An error means that no check could run.
 func Run(ctx context.Context, cfg Config, report func(Finding)) (ok bool, err error) {
-	if !strings.Contains(cfg.URL, "://") {
-		cfg.URL = "https://" + cfg.URL
+	link, err := roomlink.Parse(cfg.URL)
+	if err != nil {
+		return false, err
 	}
-	page, err := url.Parse(cfg.URL)
-	if err != nil || page.Host == "" || page.Scheme != "https" && page.Scheme != "http" {
-		return false, fmt.Errorf("expected an address such as https://voice.example.org but got %q", cfg.URL)
-	}
-	r := &run{Config: cfg, page: page, report: report}
-	r.token, _ = roomlink.Parse(page.Fragment)
+	scheme, host, _ := strings.Cut(link.Server, "://")
+	r := &run{Config: cfg, page: &url.URL{Scheme: scheme, Host: host}, report: report, token: cmp.Or(link.Token, link.Secret)}
 	if r.Dial == nil {
 		r.Dial = new(net.Dialer).DialContext
 		r.resolve = true

@@ -13,12 +13,15 @@ import (
 // HUBBUB_MEDIA_PORT=tcp://10.0.0.11:7880 for hubbub-media.
 var serviceLink = regexp.MustCompile(`^HUBBUB\w*_(SERVICE_(HOST|PORT\w*)=|PORT_\d+_(TCP|UDP|SCTP)\w*=|PORT=\w+://)`)
 
-// tokenVariable is a variable of `hubbub chat`.
-const tokenVariable = "HUBBUB_TOKEN"
+// Variables of `hubbub chat`.
+const (
+	tokenVariable   = "HUBBUB_TOKEN"
+	roomKeyVariable = "HUBBUB_ROOM_KEY"
+)
 
 // Unknown returns the HUBBUB_* variables that match no setting, with suggestions.
 func Unknown(environment []string) (unknown []string) {
-	known := map[string]bool{tokenVariable: true}
+	known := map[string]bool{tokenVariable: true, roomKeyVariable: true}
 	for setting := range flags() {
 		known[environmentName(setting)] = true
 		if alias := aliasOf(setting); alias != "" {

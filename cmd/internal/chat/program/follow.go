@@ -2,6 +2,7 @@ package program
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -21,11 +22,13 @@ type jsonChannel struct {
 	ID   string `json:"id"`
 	Kind string `json:"kind"` // "room", "direct", "group"
 	Name string `json:"name"`
+	// Encrypted is set for an end-to-end encrypted room and its whispers.
+	Encrypted bool `json:"encrypted,omitempty"`
 }
 
 func toJSONMessage(s *session.Session, msg session.Message) jsonMessage {
 	p, _ := s.Channel(msg.Channel)
-	o := jsonMessage{In: jsonChannel{msg.Channel, string(p.Kind), p.Name}, Post: msg.Post.Post}
+	o := jsonMessage{In: jsonChannel{msg.Channel, string(p.Kind), p.Name, p.Encrypted}, Post: msg.Post.Post}
 	if msg.Post.Raw != nil {
 		o.Post = msg.Post.Raw
 	}
@@ -63,6 +66,9 @@ func next(ctx context.Context, s *session.Session, channel string) (*session.Mes
 		case e, open := <-s.Events():
 			if !open {
 				return nil, s.Err()
+			}
+			if lost, ok := e.(session.Excluded); ok && (lost.Channel == channel || session.IsWhispers(channel)) {
+				return nil, errors.New(lost.Text)
 			}
 			if msg, ok := e.(session.Message); ok && (channel == "" || msg.Channel == channel) && msg.Post.Seq > 0 {
 				return &msg, nil

@@ -32,6 +32,8 @@ func (m *Model) handleEvents(events []session.Event) action {
 			m.disconnected, m.notice = false, "Reconnected."
 		case session.Note:
 			m.notice = e.Text
+		case session.Excluded:
+			m.notice = e.Text
 		}
 	}
 	m.refresh()

@@ -321,6 +321,13 @@ func (m *Model) enter(room string) action {
 	})
 }
 
+func (m *Model) showLink(string) action {
+	if m.notice = m.Session.Link(); m.notice == "" {
+		m.notice = "Join a room first: :j ROOM"
+	}
+	return nil
+}
+
 // whisper sends a private message to the user named at the start of rest.
 func (m *Model) whisper(rest string) action {
 	if rest == "" {

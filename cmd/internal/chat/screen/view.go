@@ -97,6 +97,8 @@ func (m *Model) header() string {
 	}
 	about := ""
 	switch {
+	case p.Encrypted:
+		about = "End-to-end encrypted"
 	case p.Topic != "":
 		about = plain.Line(p.Topic)
 	case p.Kind == session.Group:

@@ -11,7 +11,7 @@ import (
 
 // Channel is a room, a direct conversation or a group conversation.
 type Channel struct {
-	// ID is the conversation ID, or "room:NAME" or "user:ID" for an ephemeral channel.
+	// ID is the conversation ID, or "room:NAME", "user:ID" or "whisper:ID" for an ephemeral channel.
 	ID       string
 	Kind     Kind
 	Name     string // display name
@@ -26,6 +26,8 @@ type Channel struct {
 	Mentions int  // unread mentions
 	Muted    bool // notifications are muted
 	Joined   bool // the user has joined the room
+	// Encrypted marks an end-to-end encrypted room, and the whispers within one.
+	Encrypted bool
 }
 
 // Kind is the type of a channel.
@@ -96,11 +98,12 @@ func (s *Session) room(name, conversation string) *Channel {
 func (s *Session) setRooms(rooms []client.RoomView, gone []string) {
 	for _, r := range rooms {
 		conversation, topic := "", ""
-		if r.Lasting != nil {
+		if r.Lasting != nil && s.keys[r.Name] == "" {
 			conversation, topic = r.Lasting.Conversation, r.Lasting.Topic
 		}
 		p := s.room(r.Name, conversation)
 		p.Topic, p.Count, p.Joined = topic, r.Participants, r.Name == s.joinedRoom
+		p.Encrypted = s.keys[r.Name] != "" || r.Encrypted && !p.Joined
 		p.Users = p.Users[:0:0]
 		for _, person := range r.People {
 			p.Users = append(p.Users, client.User{ID: person.ID, Name: person.Name})

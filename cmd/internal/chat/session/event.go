@@ -34,6 +34,8 @@ type (
 	Reconnected struct{}
 	// Note is a notice for the user.
 	Note struct{ Text string }
+	// Excluded signals that the session is out of an end-to-end encrypted room, and why.
+	Excluded struct{ Channel, Text string }
 )
 
 // maxSeenWhispers limits the whisper IDs remembered for deduplication.
@@ -47,6 +49,10 @@ type Post struct {
 	Raw json.RawMessage
 	// FromBot is true for automated messages.
 	FromBot bool
+
+	// hidden marks a message of an encrypted room that only takes up its number there. whisper is set too if it is a
+	// whisper to this user.
+	hidden, whisper bool
 }
 
 // MentionsUser reports whether the message mentions user or everyone.
@@ -113,10 +119,12 @@ func (s *Session) handleNotification(n client.Notification) Event {
 		return s.record(post.Conversation, post)
 	case "chat":
 		var m client.Message
-		if decode(n.Params, &m) != nil || s.joinedRoom == "" {
+		if n.Decode(&m) != nil || s.joinedRoom == "" {
 			return nil
 		}
-		return s.record(roomID(s.joinedRoom), s.fromMessage(m))
+		return s.record(roomID(s.joinedRoom), s.open(m))
+	case "room_updated":
+		return s.followKey()
 	case "whisper":
 		var w client.Whisper
 		if decode(n.Params, &w) != nil {
@@ -191,6 +199,12 @@ func (s *Session) record(channel string, post Post) Event {
 		s.trackers[channel] = t
 	}
 	if post.Seq > 0 && !t.add(post.Change, time.Now()) {
+		return nil
+	}
+	if post.whisper {
+		return s.receiveWhisper(post)
+	}
+	if post.hidden {
 		return nil
 	}
 	if p := s.channels[channel]; p != nil && post.Seq > p.Last {

@@ -1,12 +1,13 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
+	"slices"
 	"time"
 
 	"hubbub/cmd/internal/chat/plain"
@@ -28,10 +29,13 @@ func sanitized[T any](v T) T {
 // Explain returns a sanitized, user-facing description of err.
 func Explain(err error) string {
 	if e, ok := errors.AsType[*client.Error](err); ok {
-		return plain.Line(e.Message)
+		return cmp.Or(explainEncryption(e), plain.Line(e.Message))
 	}
 	if e, ok := errors.AsType[*client.CloseError](err); ok && e.Reason != "" {
 		return plain.Line(e.Reason)
+	}
+	if errors.Is(err, client.ErrKeyLink) {
+		return "it holds the key of an end-to-end encrypted room, which the server would see"
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
 		return "request timed out"
@@ -49,7 +53,7 @@ func (s *Session) do(ctx context.Context, f func(*client.Client) error) error {
 		if ended != nil {
 			return ended
 		}
-		if conn == nil {
+		if conn == nil || !isClosed(reconnected) { // a new connection is not in the room yet
 			select {
 			case <-reconnected:
 				continue
@@ -77,6 +81,15 @@ func (s *Session) do(ctx context.Context, f func(*client.Client) error) error {
 	}
 }
 
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
+
 // History returns up to 100 messages before the given Seq, or the newest if it is 0, oldest first.
 func (s *Session) History(ctx context.Context, channel string, before int) ([]Post, error) {
 	p, known := s.Channel(channel)
@@ -93,7 +106,7 @@ func (s *Session) History(ctx context.Context, channel string, before int) ([]Po
 			}
 			posts, err = s.posts(ctx, conn, params)
 		case p.Kind == Room:
-			posts, err = s.messages(ctx, conn, client.HistoryParams{Before: before, Limit: pageSize})
+			posts, err = s.visibleMessages(ctx, conn, before)
 		}
 		return err
 	})
@@ -116,13 +129,32 @@ func (s *Session) posts(ctx context.Context, conn *client.Client, params map[str
 	return posts, nil
 }
 
+// visibleMessages returns a page of the joined room's history. It reads past hidden messages, because a shorter page
+// means the start of the history.
+func (s *Session) visibleMessages(ctx context.Context, conn *client.Client, before int) (posts []Post, _ error) {
+	for range maxCatchUpPages {
+		limit := pageSize - len(posts)
+		page, err := s.messages(ctx, conn, client.HistoryParams{Before: before, Limit: limit})
+		if err != nil || len(page) == 0 {
+			return posts, err
+		}
+		last := len(page) < limit
+		before = page[0].Seq
+		posts = append(slices.DeleteFunc(page, func(p Post) bool { return p.hidden }), posts...)
+		if last || len(posts) >= pageSize {
+			break
+		}
+	}
+	return posts, nil
+}
+
 func (s *Session) messages(ctx context.Context, conn *client.Client, params client.HistoryParams) ([]Post, error) {
 	messages, err := conn.History(ctx, params)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	posts := make([]Post, 0, len(messages))
 	for _, m := range messages {
-		posts = append(posts, s.fromMessage(sanitized(m)))
+		posts = append(posts, s.open(m))
 	}
 	return posts, err
 }
@@ -224,14 +256,7 @@ func (s *Session) Send(ctx context.Context, channel string, d Draft) (Post, erro
 				r.Pending
 			return err
 		}
-		if p.Kind == Room {
-			r, err := conn.Chat(ctx, d.Text, d.Nonce)
-			post.Seq, post.Change, post.Time = r.Seq, r.Seq, r.Time
-			return err
-		}
-		r, err := conn.Whisper(ctx, strings.TrimPrefix(channel, userID("")), d.Text, d.Nonce)
-		post.Time = r.Time
-		return err
+		return s.sendEphemeral(ctx, conn, p, d, &post)
 	})
 	if err != nil {
 		return post, err
@@ -254,8 +279,12 @@ func (s *Session) Send(ctx context.Context, channel string, d Draft) (Post, erro
 	return post, nil
 }
 
-// OpenDirect opens the direct conversation with a user. Conversations between guests are ephemeral.
+// OpenDirect opens the direct conversation with a user. Conversations between guests are ephemeral. In an end-to-end
+// encrypted room, it opens the encrypted whispers with one of its participants instead.
 func (s *Session) OpenDirect(ctx context.Context, with client.User) (Channel, error) {
+	if p, encrypted := s.openEncryptedWhispers(with); encrypted {
+		return p, nil
+	}
 	var raw json.RawMessage
 	err := s.do(ctx, func(conn *client.Client) error {
 		return callField(ctx, conn, "open_conversation", client.OpenParams{User: with.ID}, "conversation", &raw)

@@ -51,14 +51,14 @@ func callField(ctx context.Context, conn *client.Client, method string, params a
 }
 
 // Enter opens a room. A persistent room is joined as a participant only if visibly is set; an ephemeral one always is.
-// Joining leaves the previously joined room.
-func (s *Session) Enter(ctx context.Context, room string, visibly bool) (Channel, error) {
-	err := s.do(ctx, func(conn *client.Client) error { return s.openRoom(ctx, conn, room) })
-	persistent := err == nil
-	if !persistent && !refused(err) {
+// Joining leaves the previously joined room. The room may be given as its link.
+func (s *Session) Enter(ctx context.Context, nameOrLink string, visibly bool) (Channel, error) {
+	room, err := s.roomOf(nameOrLink)
+	if err != nil {
 		return Channel{}, err
 	}
-	if code := client.Code(err); code == client.CodeForbidden || code == client.CodeInvalid {
+	persistent, err := s.openIfPersistent(ctx, room)
+	if err != nil {
 		return Channel{}, err
 	}
 	if !persistent || visibly {
@@ -69,6 +69,18 @@ func (s *Session) Enter(ctx context.Context, room string, visibly bool) (Channel
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return *s.room(room, s.opened[room]), nil
+}
+
+// openIfPersistent opens a room's conversation if it has one. A room with a key has none, whatever the server says.
+func (s *Session) openIfPersistent(ctx context.Context, room string) (bool, error) {
+	if s.HasKey(room) {
+		return false, nil
+	}
+	err := s.do(ctx, func(conn *client.Client) error { return s.openRoom(ctx, conn, room) })
+	if code := client.Code(err); refused(err) && code != client.CodeForbidden && code != client.CodeInvalid {
+		return false, nil
+	}
+	return err == nil, err
 }
 
 // openRoom opens a persistent room's conversation.
@@ -90,16 +102,22 @@ func (s *Session) openRoom(ctx context.Context, conn *client.Client, room string
 
 // join joins a room without media.
 func (s *Session) join(ctx context.Context, conn *client.Client, room string) error {
+	s.switching.Lock()
+	defer s.switching.Unlock()
 	s.mu.Lock()
-	before := s.joinedRoom
+	before, encryptionBefore := s.joinedRoom, s.encryption
+	encryption, err := s.encryptionFor(room)
 	s.mu.Unlock()
-	if before != "" && before != room {
+	if err != nil {
+		return err
+	}
+	if before != "" && (before != room || encryption != encryptionBefore) {
 		if err := conn.LeaveRoom(ctx); err != nil && client.Code(err) != client.CodeConflict {
 			return err
 		}
 		s.forgetRoom()
 	}
-	joined, err := conn.Join(ctx, client.JoinParams{Room: room, Muted: true})
+	joined, err := conn.Join(ctx, client.JoinParams{Room: room, Muted: true, Encryption: encryption})
 	if err != nil {
 		return err
 	}
@@ -114,8 +132,15 @@ func (s *Session) join(ctx context.Context, conn *client.Client, room string) er
 	for _, p := range joined.Room.Participants {
 		s.participants[p.ID] = sanitized(p)
 	}
-	s.room(room, s.opened[room])
+	if encryption != nil && encryption != s.encryption {
+		s.joinedKey = s.keys[room]
+	}
+	s.encryption = encryption
+	s.room(room, s.opened[room]).Encrypted = encryption != nil
 	s.updateParticipants()
+	if event := s.followKey(); event != nil {
+		s.tryEmit(event)
+	}
 	return nil
 }
 

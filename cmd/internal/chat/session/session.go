@@ -55,6 +55,9 @@ type Session struct {
 	cancel   context.CancelFunc
 	done     chan struct{}
 
+	// switching is held while the session changes rooms, and for reading while it sends to one. Take it before mu.
+	switching sync.RWMutex
+
 	mu           sync.Mutex
 	conn         *client.Client // nil while disconnected
 	reconnected  chan struct{}  // closed when reconnected or ended
@@ -66,6 +69,9 @@ type Session struct {
 	opened       map[string]string             // conversation IDs of opened persistent rooms, by room name
 	joinedRoom   string                        // the joined room
 	participants map[string]client.Participant // its participants by ID
+	encryption   *client.Encryption            // its keys; nil unless it is end-to-end encrypted
+	joinedKey    string                        // the key of encryption that the user has been notified of
+	keys         map[string]string             // room keys by room name
 
 	seenWhispers map[string]bool // IDs of ephemeral whispers, for deduplication
 	unacked      []string        // IDs of whispers received before the connection was ready
@@ -84,6 +90,7 @@ func Open(ctx context.Context, cfg Config) (*Session, error) {
 		trackers:     make(map[string]*changeTracker),
 		announced:    make(map[string]bool),
 		opened:       make(map[string]string),
+		keys:         make(map[string]string),
 		seenWhispers: make(map[string]bool),
 	}
 	conn, hello, err := s.connect(ctx, "")
@@ -261,12 +268,10 @@ func (s *Session) reconnect(ctx context.Context, reason error) (*client.Client, 
 		return nil, reason
 	case client.CloseRemoved:
 		resume = ""
-		s.forgetRoom()
-		s.emit(ctx, Note{"A moderator removed you from the room."})
+		s.emit(ctx, s.lostRoom(removalText(reason)))
 	case client.CloseReplaced:
 		resume = ""
-		s.forgetRoom()
-		s.emit(ctx, Note{"You joined the room from another device."})
+		s.emit(ctx, s.lostRoom("You joined the room from another device."))
 	}
 	for failures := 1; ; failures++ {
 		backoff := retry.Backoff(failures, minBackoff, maxBackoff)
@@ -302,8 +307,7 @@ func (s *Session) resume(ctx context.Context, conn *client.Client, hello client.
 			if conn.Err() != nil {
 				return err
 			}
-			s.forgetRoom()
-			s.emit(ctx, Note{fmt.Sprintf("You are no longer in %s: %s", joinedRoom, Explain(err))})
+			s.emit(ctx, s.lostRoom(fmt.Sprintf("You are no longer in %s: %s", joinedRoom, Explain(err))))
 		}
 	}
 	for _, room := range opened {
@@ -329,5 +333,5 @@ func (s *Session) forgetRoom() {
 			}
 		}
 	}
-	s.joinedRoom, s.participants = "", nil
+	s.joinedRoom, s.participants, s.encryption = "", nil, nil
 }

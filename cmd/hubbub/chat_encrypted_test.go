@@ -1,0 +1,120 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"hubbub/signaling/client"
+	"hubbub/test/testclient"
+	"hubbub/test/wait"
+)
+
+// encryptedHost is Bea, the host of the encrypted room "plans".
+type encryptedHost struct {
+	*testclient.Person
+	keys *client.Encryption
+	url  string // of the room, without the key
+}
+
+func (s *runningServer) beaInPlans() encryptedHost {
+	s.Helper()
+	keys, err := client.NewEncryption("plans", client.GenerateRoomKey())
+	require.NoError(s, err)
+	bea := s.Connect(s.T, client.ConnectParams{Name: "Bea"})
+	bea.MustJoin(client.JoinParams{Room: "plans", Encryption: keys})
+	return encryptedHost{bea, keys, s.URL + "/r/plans"}
+}
+
+func (h encryptedHost) link() string { return h.url + "#k=" + h.keys.Key() }
+
+// reads waits for a message, and returns its sender.
+func (h encryptedHost) reads(want string, asWhisper bool) client.User {
+	h.T.Helper()
+	return testclient.Await(h.Person, "chat", func(m client.Message) bool {
+		text, whisper, _ := h.keys.Open(m)
+		return text == want && whisper == asWhisper
+	}).User
+}
+
+func (h encryptedHost) changesKey(without ...string) {
+	h.T.Helper()
+	_, err := h.ChangeKey(wait.Context(h.T), without...)
+	require.NoError(h.T, err)
+}
+
+func TestChatInEncryptedRoom(t *testing.T) {
+	t.Parallel()
+	s := startServer(t, nil, "--log-level=debug")
+	bea := s.beaInPlans()
+	first := bea.keys.Key()
+	bea.MustChat("said before")
+
+	ada := openTerminal(t, t.TempDir(), "chat", bea.link(), "--name=Ada")
+	ada.sees("#plans", "End-to-end encrypted", "said before")
+	if runtime.GOOS == "linux" {
+		arguments, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", ada.cmd.Process.Pid))
+		require.NoError(t, err)
+		require.Contains(t, string(arguments), "#k=xxxx")
+	}
+	ada.types("meet at dawn\r")
+	user := bea.reads("meet at dawn", false).ID
+
+	bea.changesKey()
+	ada.sees("A host changed the room's link")
+	bea.MustChat("said after")
+	ada.sees("said before", "said after")
+	ada.types(":link\r")
+	ada.sees(bea.link())
+	ada.types(":w Bea your eyes only\r")
+	bea.reads("your eyes only", true)
+	_, err := bea.Whisper(wait.Context(t), user, "and yours", "")
+	require.NoError(t, err)
+	ada.sees("and yours")
+
+	ada.types(":q\r")
+	require.Zero(t, ada.code())
+	for _, secret := range []string{first, bea.keys.Key(), "at dawn", "eyes only"} {
+		require.NotContains(t, s.stderr.String(), secret)
+	}
+}
+
+func TestChatScriptsInEncryptedRoom(t *testing.T) {
+	t.Parallel()
+	s, home := startServer(t, nil), t.TempDir()
+	bea := s.beaInPlans()
+	key := bea.keys.Key()
+	run := func(env string, args ...string) *child {
+		cmd := command(t, []string{"HOME=" + home, "XDG_CONFIG_HOME=" + home, "HUBBUB_ROOM_KEY=" + env},
+			append([]string{"chat", "--name=Builder"}, args...)...)
+		cmd.Stdin = strings.NewReader("done " + env[:min(len(env), 1)])
+		return launch(t, cmd)
+	}
+	require.Equal(t, result{}, run(key, bea.url).end())
+	bea.reads("done "+key[:1], false)
+	require.Equal(t, result{}, run("", bea.url+"%23k="+key, "--to=Bea").end())
+	bea.reads("done", true)
+
+	s.Connect(t, client.ConnectParams{Name: "Cem"}).In("open")
+	for url, says := range map[string]string{
+		bea.url:                                    "use its full link",
+		bea.url + "#k=" + key[:20]:                 "damaged or incomplete",
+		s.URL + "/r/open#k=" + key:                 "an unencrypted room has that name",
+		s.URL + "/r/none#k=" + key:                 "nobody else is in",
+		bea.url + "#k=" + client.GenerateRoomKey(): "wrong key",
+	} {
+		refused := run("", url).end()
+		refused.wantRefusal(t, exitFailed, says)
+		require.NotContains(t, refused.stderr, key[:10])
+	}
+
+	following := run("", bea.link(), "--follow", "--name=Reader")
+	reader := testclient.Await(bea.Person, "chat", func(m client.Message) bool { return m.User.Name == "Reader" }).User
+	bea.changesKey(reader.ID)
+	following.end().wantRefusal(t, exitFailed, "link was changed")
+	run(key, bea.url).end().wantRefusal(t, exitFailed, "link was changed")
+}
