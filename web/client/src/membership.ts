@@ -8,7 +8,7 @@ import type { Answered, Prepared } from "./media/media.js";
 import { Mute } from "./media/mute.js";
 import type { RoomEvents } from "./media/room-options.js";
 import type { Offer } from "./media/peer.js";
-import type { JoinResult, LeaveReason, Participant } from "./core/protocol.js";
+import type { JoinResult, KeyChange, LeaveReason, Participant } from "./core/protocol.js";
 import { Roster } from "./roster.js";
 import type { Rejoin, Session } from "./connection/session.js";
 import type { RoomAudio } from "./media/audio.js";
@@ -288,7 +288,14 @@ export class Membership {
   }
 
   async #requestEncryptedJoin(link: Link, params: Params<"join">, encryption: RoomEncryption): Promise<JoinResult> {
-    const joined = await link.request("join", { ...params, ...(await encryption.joinParams(link.welcome.user.id)) });
+    const join = async () =>
+      link.request("join", { ...params, ...(await encryption.joinParams(link.welcome.user.id)) });
+    const joined = await join().catch(async (error: HubbubError) => {
+      // The key was changed while we were away.
+      const change = error.data["keyChange"] as KeyChange | undefined;
+      if (change && (await encryption.keys?.follow(change))) return join();
+      throw error;
+    });
     const refusal = encryption.refusal(joined);
     if (!refusal) return joined;
     link.notify("leave", {});

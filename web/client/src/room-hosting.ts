@@ -1,17 +1,36 @@
 import type { RequestFn } from "./connection/rpc-types.js";
+import { HubbubError } from "./core/errors.js";
 import type { Interior, Invitation, Moderation, Role } from "./core/protocol.js";
+import type { ChangeKeyOptions, KeyChanger, KeyRecipient } from "./encryption/key-change.js";
 import { RoomMedia } from "./room-media.js";
 
 /** The part of `Room` that hosts use: moderation, room settings, recording and invitations. */
 export abstract class RoomHosting extends RoomMedia {
   /** @internal Throws once the room has been left. */
   protected abstract readonly request: RequestFn;
+  /** @internal Set in an encrypted room. */
+  protected abstract get keyChanger(): KeyChanger | undefined;
 
   /** Host only. `role` applies to the `role` action. */
   async moderate(participantId: string, action: Moderation, role?: Role): Promise<void> {
     const params =
       role === undefined ? { participant: participantId, action } : { participant: participantId, action, role };
     await this.request("moderate", params, { repeat: false });
+  }
+
+  /** The other participants of an end-to-end encrypted room, and whether `changeKey` can give each the new key. */
+  async keyRecipients(): Promise<KeyRecipient[]> {
+    return (await this.keyChanger?.recipients()) ?? [];
+  }
+
+  /**
+   * Host only. Replaces the key of an end-to-end encrypted room, and resolves to the new one. The recipients go on with
+   * it, and everyone else is removed. Rejects with `data.keyChanged` if another host was first.
+   */
+  async changeKey(options: ChangeKeyOptions = {}): Promise<string> {
+    this.assertJoined();
+    if (this.keyChanger) return this.keyChanger.change(options);
+    throw new HubbubError(409, "conflict", "this room is not end-to-end encrypted", { encryption: "not_encrypted" });
   }
 
   /** Host only. Mutes everyone except the hosts and the caller. They may unmute themselves. */

@@ -1,5 +1,6 @@
 import { Captions } from "./captions/captions.js";
 import { RoomChat } from "./messaging/room-chat.js";
+import type { KeyChanger } from "./encryption/key-change.js";
 import type { Keyring } from "./encryption/keyring.js";
 import type { EncryptionMemory, EncryptionStatus } from "./encryption/options.js";
 import { NOT_ENCRYPTED, RoomEncryption, wantsEncryption } from "./encryption/room-encryption.js";
@@ -25,6 +26,12 @@ import { Video } from "./media/video.js";
 import type { RequestFn, ServerNotification } from "./connection/rpc-types.js";
 
 const DEFAULT_SLOTS = 10;
+const LEFT_OUT: Ended = {
+  code: 403,
+  reason: "removed",
+  message: "the room's link was changed",
+  encryption: "key_changed",
+};
 
 /**
  * A joined room, from `Client.join` until `leave` or the `left` event. The object survives reconnects.
@@ -104,6 +111,19 @@ export class Room extends RoomHosting {
           keys: this.#membership.info.keys,
         }),
         changed: (status) => this.#encryptionChanged(status),
+        keyChanges: {
+          room: () => {
+            const { selfId, info } = this.#membership;
+            const participants = [...this.participants.values()];
+            return { selfId, participants, createdAt: info.createdAt, keyChange: info.keyChange };
+          },
+          lastSeq: () => this.#chat.lastSeq,
+          keyChanged: (key, by) => emit("key", key, by),
+          excluded: () => {
+            this.#membership.link?.notify("leave", {});
+            this.close("removed", LEFT_OUT);
+          },
+        },
       });
       this.audio.media.protect(this.gate);
     }
@@ -194,9 +214,14 @@ export class Room extends RoomHosting {
     return this.#encryption?.gate ?? Gate.UNENCRYPTED;
   }
 
-  /** The `JoinOptions.key` of an end-to-end encrypted room. Everyone who joins needs it. */
+  /** The key of an end-to-end encrypted room, which everyone who joins needs. Changes emit `key`. */
   get key(): string | undefined {
     return this.#encryption?.key;
+  }
+
+  /** @internal */
+  protected get keyChanger(): KeyChanger | undefined {
+    return this.#encryption?.keys;
   }
 
   /** @internal Set in an encrypted room. */

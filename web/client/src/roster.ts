@@ -66,7 +66,7 @@ export class Roster {
         break;
       case "room_updated": {
         // The update omits `recording`, `broadcast` and `captions` when none is in progress.
-        const { recording, broadcast, captions, ...known } = this.#info;
+        const { recording, broadcast, captions, keyChange, ...known } = this.#info;
         this.#info = { ...known, ...params.room };
         break;
       }

@@ -170,7 +170,8 @@ test("the default room drops a key only on request, and a moderator closes an en
   await ben.page.goto(`${server.url}/r/hideout${key}`);
   await ben.join();
   await ada.page.goto(`${server.url}/r/hideout`);
-  await ada.get("join-voice").click();
+  await expect(ada.get("row-encrypted")).toBeVisible();
+  await expect(ada.get("join-voice")).toBeDisabled();
   await ada.get("close-room").click();
   await ada.get("confirm").click();
   await expect(ben.get("ended")).toHaveAttribute("data-reason", "removed");

@@ -25,6 +25,8 @@
     error: "join",
     key_required: "home",
     wrong_key: "home",
+    key_changed: "home",
+    encryption_off: "home",
     not_encrypted: "home",
     cannot_encrypt: "home",
     banned: "home",

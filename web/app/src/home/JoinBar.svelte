@@ -1,7 +1,9 @@
 <script lang="ts">
   import type { RoomSummary } from "@hubbub/client";
-  import { useNavigation, usePage, useRooms } from "../state/context";
+  import { useConnection, useHome, useNavigation, usePage, useRooms } from "../state/context";
   import { openPerson } from "../state/app/global-dialogs.svelte";
+  import JoinDenied from "../lobby/JoinDenied.svelte";
+  import CloseRoomButton from "../moderation/CloseRoomButton.svelte";
   import DefaultRoomKey from "../ui/DefaultRoomKey.svelte";
   import EncryptionNotice from "../ui/EncryptionNotice.svelte";
   import ExposedKeyNotice from "../ui/ExposedKeyNotice.svelte";
@@ -14,7 +16,9 @@
 
   /** The participants of a viewed room, and its join button. */
   let { name, room }: { name: string; room: RoomSummary | undefined } = $props();
-  const { keys, language } = usePage();
+  const { keys, language, titles } = usePage();
+  const connection = useConnection();
+  const home = useHome();
   const rooms = useRooms();
   const navigation = useNavigation();
   const t = $derived(language.t.home);
@@ -31,10 +35,20 @@
   /** After a reload, the room is rejoined automatically. */
   const joining = $derived(rooms.joining || navigation.place.kind === "returning");
   const inCall = $derived(navigation.call !== null);
+  /** Why a join would be refused. The tab that is in the room hands over its key. */
+  const refusal = $derived.by(() => {
+    if (keys.of(name) !== undefined) return connection.home?.noEncryptedRooms ? "encryption_off" : undefined;
+    return room?.encrypted && !elsewhere ? "key_required" : undefined;
+  });
 </script>
 
 {#if room?.recorded}<div class="recorded"><RecordingNotice testid="inside-recorded" /></div>{/if}
-{#if keys.isUnusable(name)}<div class="recorded"><DefaultRoomKey /></div>
+{#if refusal}
+  <div class="recorded">
+    <JoinDenied {refusal} room={titles.of(name)} accounts={false} />
+    {#if home.isModerator && refusal === "key_required"}<CloseRoomButton room={name} />{/if}
+  </div>
+{:else if keys.isUnusable(name)}<div class="recorded"><DefaultRoomKey /></div>
 {:else if keys.isExposed(name)}<div class="recorded"><ExposedKeyNotice /></div>
 {:else if keys.of(name) !== undefined && !room?.lasting}<div class="recorded"><EncryptionNotice /></div>{/if}
 {#if room?.transcribing}<div class="recorded"><TranscribingNotice testid="inside-transcribing" /></div>{/if}
@@ -68,7 +82,7 @@
     type="button"
     class="button primary"
     data-testid="join-voice"
-    disabled={joining || inCall || keys.isUnusable(name)}
+    disabled={joining || inCall || keys.isUnusable(name) || refusal !== undefined}
     onclick={() => (elsewhere ? rooms.takeOver() : rooms.joinFromList(name, room?.recorded === true))}
   >
     <Icon name="microphone" size={19} />

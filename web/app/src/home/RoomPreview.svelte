@@ -37,9 +37,12 @@
   const { client } = $derived(connection);
   const encrypted = $derived(keys.of(name) !== undefined);
   const mayManage = $derived(home.mayManage(name));
-  /** Why the user was disconnected from this room, unless they left. */
+  /** Why the user was disconnected from this room, unless they left or the join bar says it. */
   const ended = $derived(
-    navigation.place.kind === "ended" && navigation.place.room === name && navigation.place.reason !== "left"
+    navigation.place.kind === "ended" &&
+      navigation.place.room === name &&
+      navigation.place.reason !== "left" &&
+      !(navigation.place.reason === "key_required" && room?.encrypted)
       ? navigation.place.reason
       : null,
   );
@@ -122,9 +125,7 @@
       <p class="ended" role="alert" data-testid="voice-ended" data-reason={ended}>
         {#if ended}<strong>{language.t.ended[ended].title}</strong>
           {language.t.ended[ended].text(titles.of(name))}{:else}{rooms.error}{/if}
-        {#if home.isModerator && (ended === "key_required" || ended === "wrong_key")}<CloseRoomButton
-            room={name}
-          />{/if}
+        {#if home.isModerator && (ended === "key_changed" || ended === "wrong_key")}<CloseRoomButton room={name} />{/if}
       </p>
     {/if}
     {#if !room?.lasting?.textOnly && !banned}<JoinBar {name} {room} />{/if}

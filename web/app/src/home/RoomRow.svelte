@@ -83,6 +83,9 @@
   <span class="title">
     <span class="name cut">{titles.of(room.name)}</span>
     {#if kind}<span class="unseen">, {kind}</span>{/if}
+    {#if room.encrypted}<span class="encrypted" title={language.t.changeLink.lock} data-testid="row-encrypted">
+        <Icon name="lock" size={15} /><span class="unseen">, {language.t.changeLink.lock}</span>
+      </span>{/if}
     {#if joined ? capture?.recording : room.recorded}<span
         class="recorded"
         title={language.t.recording.before}
@@ -153,10 +156,14 @@
   .name {
     line-height: 32px;
   }
-  .recorded {
+  .recorded,
+  .encrypted {
     display: grid;
     align-self: center;
     color: var(--alarm);
+  }
+  .encrypted {
+    color: var(--moss);
   }
   .inside {
     grid-column: 2 / -1;

@@ -5,6 +5,7 @@ import { bots } from "./en/bots";
 import { broadcast } from "./en/broadcast";
 import { call, connection, online } from "./en/calls";
 import { captions } from "./en/captions";
+import { changeLink } from "./en/change-link";
 import { chat, emoji } from "./en/chat";
 import { confirm } from "./en/confirm";
 import { encryption } from "./en/encryption";
@@ -54,6 +55,7 @@ export const en = {
   emoji,
   encryption,
   keyLinks,
+  changeLink,
   home,
   account,
   admin,

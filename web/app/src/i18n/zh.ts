@@ -6,6 +6,7 @@ import { bots } from "./zh/bots";
 import { broadcast } from "./zh/broadcast";
 import { call, connection, online } from "./zh/calls";
 import { captions } from "./zh/captions";
+import { changeLink } from "./zh/change-link";
 import { chat, emoji } from "./zh/chat";
 import { confirm } from "./zh/confirm";
 import { encryption } from "./zh/encryption";
@@ -55,6 +56,7 @@ export const zh: Dictionary = {
   emoji,
   encryption,
   keyLinks,
+  changeLink,
   home,
   account,
   admin,

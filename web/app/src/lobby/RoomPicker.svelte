@@ -145,7 +145,9 @@
           ? ""
           : t.lobby.roomHint}
     </p>
-    <EncryptionSwitch bind:checked={() => preJoin.key !== undefined, setEncrypted} />
+    {#if !preJoin.server?.noEncryptedRooms || preJoin.key !== undefined}
+      <EncryptionSwitch bind:checked={() => preJoin.key !== undefined, setEncrypted} />
+    {/if}
   </div>
 {/if}
 

@@ -60,6 +60,7 @@ export class PreJoin {
     const room = toRoomName(this.#rooms.name);
     const selected = this.selected && isSameRoom(this.selected.room, room) ? this.selected : undefined;
     if (key === undefined) return selected?.encrypted ? "key_required" : undefined;
+    if (this.server?.noEncryptedRooms) return "encryption_off";
     if (room === defaultRoom) return "not_encrypted";
     if (!isRoomKey(key)) return "wrong_key";
     if (!canEncrypt()) return "cannot_encrypt";

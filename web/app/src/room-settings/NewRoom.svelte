@@ -66,7 +66,7 @@
       autocomplete="off"
       required
     />
-    <EncryptionSwitch bind:checked={encrypted} />
+    {#if !connection.home?.noEncryptedRooms}<EncryptionSwitch bind:checked={encrypted} />{/if}
     {#if !encrypted}<RoomFields bind:terms part="new" />{/if}
     <FormError text={attempt.problem} testid="new-room-problem" />
     <button class="button primary" type="submit" data-testid="make-room" disabled={attempt.busy}>

@@ -5,6 +5,7 @@
   import Icon from "../ui/Icon.svelte";
   import MenuItem from "../ui/MenuItem.svelte";
   import Popover from "../ui/Popover.svelte";
+  import ChangeLinkDialog from "./ChangeLinkDialog.svelte";
   import MoveDialog from "./MoveDialog.svelte";
 
   /** A host's room-wide actions. */
@@ -32,6 +33,10 @@
   }
   function broadcast() {
     broadcasting = true;
+    anchor = null;
+  }
+  function changeLink() {
+    hostActions.link.asking = {};
     anchor = null;
   }
   function ask() {
@@ -68,6 +73,9 @@
     <MenuItem icon={roomInfo.locked ? "unlock" : "lock"} testid="lock" onclick={lock}>
       {roomInfo.locked ? t.room.unlock : t.room.lock}
     </MenuItem>
+    {#if roomInfo.key !== undefined}
+      <MenuItem icon="key" testid="change-link" onclick={changeLink}>{t.changeLink.open}</MenuItem>
+    {/if}
     {#if !roomInfo.inCall && roomInfo.encryption.state === "off"}<MenuItem
         icon="broadcast"
         testid="broadcast-room"
@@ -78,6 +86,9 @@
   </Popover>
 {/if}
 {#if moving}<MoveDialog onclose={() => (moving = false)} />{/if}
+{#if hostActions.link.asking}
+  <ChangeLinkDialog person={hostActions.link.asking.person} onclose={() => (hostActions.link.asking = null)} />
+{/if}
 {#if broadcasting}<BroadcastDialog onclose={() => (broadcasting = false)} />{/if}
 {#if asking}
   <Confirm

@@ -81,6 +81,10 @@
     void hostActions.lock(!roomInfo.locked);
     onclose();
   }
+  function changeLink() {
+    hostActions.link.asking = { person };
+    onclose();
+  }
   function unmuteStream() {
     void hostActions.unmuteStream(person.user);
     onclose();
@@ -217,6 +221,11 @@
         <MenuItem icon="remove" colour="alarm" testid="person-remove" onclick={() => (asking = "remove")}>
           {t.remove}
         </MenuItem>
+        {#if roomInfo.key !== undefined}
+          <MenuItem icon="key" colour="alarm" testid="person-change-link" onclick={changeLink}>
+            {language.t.changeLink.openRemoving}
+          </MenuItem>
+        {/if}
       {/if}
     {/if}
     {#if !own}<SafetyActions

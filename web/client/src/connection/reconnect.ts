@@ -1,6 +1,7 @@
 import type { HubbubError } from "../core/errors.js";
 import type { Ended } from "../core/options.js";
 import { CloseCode } from "../core/protocol.js";
+import { encryptionRefusalOf } from "../encryption/refusal.js";
 
 export type RetryDecision = { retry: true; /** milliseconds */ delay: number } | { retry: false; ended: Ended };
 
@@ -17,6 +18,9 @@ export interface ReconnectOptions {
 
 /** Only a connection that lasts this long resets the backoff, which prevents a tight reconnect loop. */
 const STABLE_AFTER = 5_000;
+
+/** The reason of the close frame for a participant whom a key change leaves out. */
+const KEY_CHANGED = "the room's link was changed";
 
 const FINAL: Record<number, Ended["reason"]> = {
   [CloseCode.Left]: "left",
@@ -66,7 +70,8 @@ export class ReconnectPolicy {
     if (this.#since !== undefined && this.#now() - this.#since >= STABLE_AFTER) this.#attempts = 0;
     this.#since = undefined;
     const final = FINAL[code];
-    if (final) return { retry: false, ended: { code, reason: final, message: reason } };
+    const cause = reason === KEY_CHANGED && { encryption: "key_changed" as const };
+    if (final) return { retry: false, ended: { code, reason: final, message: reason, ...cause } };
     return this.#later();
   }
 
@@ -84,6 +89,8 @@ export class ReconnectPolicy {
         message: error.message,
       };
       if (error.data["locked"] === true) ended.locked = true;
+      const encryption = encryptionRefusalOf(error);
+      if (encryption) ended.encryption = encryption;
       return { retry: false, ended };
     }
     const after = error.retryAfter;

@@ -7,6 +7,8 @@ export type Result<M extends Method> = Methods[M]["result"];
 export interface RequestOptions {
   /** Whether the request may be retried after a connection loss: it is idempotent, or deduplicated by nonce. */
   repeat: boolean;
+  /** Called just before each attempt. What it throws rejects the request, which is then not sent. */
+  check?: () => void;
 }
 
 /** Sends a request and resolves with its result. */

@@ -190,11 +190,12 @@ export class Session {
     this.#link?.notify(method, this.guard.pass(params));
   }
 
-  async request<M extends Method>(method: M, params: Params<M>, { repeat }: RequestOptions): Promise<Result<M>> {
+  async request<M extends Method>(method: M, params: Params<M>, { repeat, check }: RequestOptions): Promise<Result<M>> {
     const review = this.guard.review(method, params);
     if (review) params = await review;
     for (let limited = 0, timeouts = 0; ;) {
       const link = await this.ready();
+      check?.();
       try {
         return await link.request(method, params);
       } catch (cause) {

@@ -1,3 +1,4 @@
+import type { EncryptionRefusal } from "../encryption/refusal.js";
 import type { HubbubError } from "./errors.js";
 
 /**
@@ -79,4 +80,6 @@ export interface Ended {
   message: string;
   /** With `forbidden`: the room is locked. */
   locked?: true;
+  /** Set if end-to-end encryption is the cause. */
+  encryption?: EncryptionRefusal;
 }

@@ -17,6 +17,8 @@ export interface HubbubRoomEvents {
   muted: CustomEvent<boolean>;
   /** A caption arrived, while `captions` is on. It replaces an earlier one with the same `id`. */
   caption: CustomEvent<Caption>;
+  /** A host has changed the key of the encrypted room. `roomKey` has the new one. Store it for the next visit. */
+  key: CustomEvent<string>;
   /** Joining or opening the microphone failed. The element also shows the error. */
   failed: CustomEvent<HubbubError | MicrophoneError>;
 }

@@ -52,6 +52,11 @@ export class HubbubRoom extends Base {
   #token: Token;
   readonly #controller: RoomController = new RoomController(this, {
     render: () => this.#show(),
+    keyChanged: (key) => {
+      if (this.#keyLink && !this.hasAttribute("room-key")) this.room = `${this.room}#k=${key}`;
+      else this.roomKey = key;
+      this.dispatchEvent(new CustomEvent("key", { detail: key }));
+    },
     emit: (type, detail) => this.dispatchEvent(new CustomEvent(type, { detail })),
     announce: (event, name) =>
       this.#panel?.announce(event === "joined" ? this.#words.cameIn(name) : this.#words.wentOut(name)),

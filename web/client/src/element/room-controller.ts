@@ -1,5 +1,6 @@
 import { Client } from "../client.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
+import { encryptionRefusalOf } from "../encryption/refusal.js";
 import { listMicrophones, MicrophoneError, type AudioDevice, type MicrophoneProblem } from "../media/microphone.js";
 import type { Participant } from "../core/protocol.js";
 import type { Room } from "../room.js";
@@ -22,7 +23,7 @@ const TOKEN_TIMEOUT = 10_000;
 interface Visit {
   readonly server: string | undefined;
   readonly room: string;
-  readonly key: string | undefined;
+  key: string | undefined;
   readonly credentials: Credentials;
   /** The value of `token` that was last applied. */
   token: Token;
@@ -45,6 +46,7 @@ export interface ControlledElement extends Element {
 
 export interface ControllerView {
   render: () => void;
+  keyChanged: (key: string) => void;
   emit: <K extends keyof HubbubRoomEvents>(type: K, detail: HubbubRoomEvents[K]["detail"]) => void;
   /** Announces to screen readers that a participant joined or left. */
   announce: (event: "joined" | "left", name: string) => void;
@@ -330,7 +332,9 @@ export class RoomController {
     }
   }
 
-  #follow({ server, room: name }: Visit, client: Client, room: Room): void {
+  #follow(visit: Visit, client: Client, room: Room): void {
+    const { server, room: name } = visit;
+    const noteKey = (key: string) => this.#view.keyChanged((visit.key = key));
     this.#room = room;
     this.#muted = room.muted;
     const show = () => this.#view.render();
@@ -345,6 +349,7 @@ export class RoomController {
     // A listener has no mute button, and a promotion must not open the microphone.
     const muteListener = () => room.self.role === "listener" && !room.muted && this.#mute();
     client.on("state", noteState);
+    room.on("key", noteKey);
     room.on("recording", noteRecording);
     room.on("broadcast", () => this.#view.render());
     room.captions.on("change", show);
@@ -384,7 +389,7 @@ export class RoomController {
     room.on("left", (reason, why) => {
       if (room !== this.#room) return; // by `leave`
       this.#forget();
-      this.#problem = why?.locked ? "locked" : problemOf(reason);
+      this.#problem = why?.locked ? "locked" : problemOf(why?.encryption ?? reason);
       void client.close();
       show();
       this.#view.emit("left", reason);
@@ -394,6 +399,7 @@ export class RoomController {
     noteRecording();
     muteListener();
     this.changed();
+    if (room.key !== undefined && room.key !== visit.key) noteKey(room.key); // changed while joining
     this.#view.emit("joined", room);
     if (this.#mutedForRecording) this.#view.emit("muted", true);
     this.#view.emit("people", this.#element.people);
@@ -407,7 +413,7 @@ export class RoomController {
         ? "locked"
         : error.data["banned"] === true
           ? "banned"
-          : problemOf(String(error.data["encryption"] ?? error.reason));
+          : problemOf(encryptionRefusalOf(error) ?? error.reason);
     this.#view.render();
     this.#view.emit("failed", error);
     if (error.reason === "unreachable") void this.#explainUnreachable(server);

@@ -74,6 +74,8 @@ const en = {
     banned: "You’re banned from this room.",
     replaced: "You joined from another tab or device.",
     key_required: "This room is end-to-end encrypted. You need its key to join.",
+    key_changed: "A host changed this room’s link. Ask for the new one.",
+    encryption_off: "This server doesn’t allow end-to-end encrypted rooms.",
     wrong_key: "Your key doesn’t match this end-to-end encrypted room.",
     not_encrypted: "This room isn’t end-to-end encrypted, so you didn’t join it.",
     unsupported: "This browser doesn’t support end-to-end encryption. Update it and try again.",
@@ -158,6 +160,8 @@ const zh: Words = {
     banned: "您已被此房间封禁。",
     replaced: "您已在另一个标签页或设备上加入。",
     key_required: "此房间已端到端加密，需要密钥才能加入。",
+    key_changed: "主持人更换了此房间的链接，请索取新链接。",
+    encryption_off: "此服务器不允许端到端加密房间。",
     wrong_key: "您的密钥与此端到端加密房间不匹配。",
     not_encrypted: "此房间未端到端加密，因此没有为您加入。",
     unsupported: "此浏览器不支持端到端加密，请更新后重试。",
@@ -185,6 +189,8 @@ export function problemOf(reason: string): Problem | undefined {
     case "replaced":
     case "key_required":
     case "wrong_key":
+    case "key_changed":
+    case "encryption_off":
     case "not_encrypted":
     case "unsupported":
       return reason;

@@ -12,7 +12,7 @@ export const Capability = {
   keyChange: 1,
 } as const;
 
-export const OWN_CAPABILITIES = 0;
+export const OWN_CAPABILITIES = Capability.keyChange;
 
 const LABEL = 0;
 const SEQUENCE_LENGTH = 4;

@@ -1,6 +1,7 @@
 import { HubbubError } from "../core/errors.js";
 import type { Caption, Message, User } from "../core/protocol.js";
 import type { GroupAgreement } from "./group-agreement.js";
+import { outdatedKey, type KeyChanger } from "./key-change.js";
 import { UNKNOWN_NAME } from "./member-names.js";
 import { openCaption, openText, sealCaption, sealChat, sealWhisper, type Opened } from "./message-cipher.js";
 
@@ -10,6 +11,8 @@ const MAX_TEXT = 4_000;
 const PAGE = 200;
 /** How many messages, and how many captions, are remembered to recognize a repeat. */
 const MAX_REMEMBERED = 20_000;
+/** How often one message is encrypted, if key changes keep overtaking it. */
+const MAX_SEALINGS = 3;
 
 /** The params of `history`. */
 interface Range {
@@ -24,6 +27,7 @@ interface Range {
  */
 export class EncryptedChat {
   readonly #group: GroupAgreement;
+  readonly #keys: KeyChanger | undefined;
   readonly #hidden = new WeakMap<Message, "whisper" | "unreadable">();
   readonly #visible = new WeakMap<readonly Message[], readonly Message[]>();
   /** The ID and `seq` under which each message came first, by nonce. */
@@ -31,8 +35,28 @@ export class EncryptedChat {
   readonly #captions = new Map<string, string>();
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(group: GroupAgreement) {
+  /** Without `keys`, the room's key never changes. */
+  constructor(group: GroupAgreement, keys?: KeyChanger) {
     this.#group = group;
+    this.#keys = keys;
+  }
+
+  /**
+   * Sends what `seal` returns, and seals it again if a key change overtakes it. `send` must call `check` just before
+   * each attempt, so that nothing leaves under a key that is known to be replaced.
+   */
+  async deliver<T>(seal: () => Promise<string>, send: (text: string, check: () => void) => Promise<T>): Promise<T> {
+    for (let sealings = 1; ; sealings++) {
+      await this.#keys?.settled();
+      const { keyring } = this.#group;
+      try {
+        return await send(await seal(), () => {
+          if (keyring !== this.#group.keyring) throw outdatedKey();
+        });
+      } catch (error) {
+        if (!(error instanceof HubbubError) || !error.data["keyChanged"] || sealings === MAX_SEALINGS) throw error;
+      }
+    }
   }
 
   /** Our user ID with the name that we vouch for. */
@@ -73,7 +97,7 @@ export class EncryptedChat {
 
   /** Decrypts a message. The results resolve in the order of the calls. */
   open(message: Message): Promise<Message> {
-    const opening = openText(this.#group.keyring, message.user.id, message.text).catch(() => undefined);
+    const opening = this.#decrypt(message);
     const opened = this.#last.then(async () => {
       const authentic = await opening;
       const found = authentic && !this.#isRepeat(message, authentic) ? authentic : undefined;
@@ -109,6 +133,14 @@ export class EncryptedChat {
       if (page.length < range.limit || limit <= 0) return found;
       range = { ...range, limit, ...(forwards ? { after: page.at(-1)!.seq } : { before: page[0]!.seq }) };
     }
+  }
+
+  async #decrypt({ seq, user, text }: Message): Promise<Awaited<ReturnType<typeof openText>>> {
+    for (const keyring of (await this.#keys?.keyringsFor(seq)) ?? [this.#group.keyring]) {
+      const opened = await openText(keyring, user.id, text).catch(() => undefined);
+      if (opened) return opened;
+    }
+    return undefined;
   }
 
   /** A message may arrive twice, by notification and in the history, but not as two messages. */

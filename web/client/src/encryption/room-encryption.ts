@@ -11,6 +11,7 @@ import { createWorker } from "./frames/create-worker.js";
 import { FrameWorker, type FrameContext } from "./frames/frame-worker.js";
 import { GroupAgreement } from "./group-agreement.js";
 import type { AgreementHandlers, KeyAgreement } from "./key-agreement.js";
+import { KeyChanger, type KeyChangeHandlers } from "./key-change.js";
 import { Keyring } from "./keyring.js";
 import { OwnName } from "./own-name.js";
 import { canEncrypt, isRoomKey } from "./room-key.js";
@@ -23,6 +24,8 @@ export const NOT_ENCRYPTED: EncryptionStatus = { state: "off", withoutKey: [] };
 
 export interface EncryptionHandlers extends Pick<AgreementHandlers, "room" | "request"> {
   credentials?: () => Credentials;
+  /** Needed in a room. */
+  keyChanges?: Omit<KeyChangeHandlers, "request">;
   /** `status` and `gate` have changed. */
   changed: (status: EncryptionStatus) => void;
 }
@@ -46,9 +49,8 @@ export function wantsEncryption(name: string, { key, encryption, refuseUnencrypt
  * the user, and lets `decide` turn them into the status and the gate.
  */
 export class RoomEncryption {
-  /** The key of an encrypted room. Undefined in a call. */
-  readonly key: string | undefined;
   /** Undefined in a call. */
+  readonly keys: KeyChanger | undefined;
   readonly chat: EncryptedChat | undefined;
   readonly whispers: WhisperKeys | undefined;
   readonly group: GroupAgreement | undefined;
@@ -72,7 +74,6 @@ export class RoomEncryption {
 
   /** `keyring` is that of `options.key`, if there is one. */
   constructor(name: string, options: EncryptionOptions, keyring: Keyring | undefined, handlers: EncryptionHandlers) {
-    this.key = options.key;
     this.#name = name;
     this.#handlers = handlers;
     this.#policy = keyring ? "required" : (options.encryption ?? "automatic");
@@ -86,7 +87,8 @@ export class RoomEncryption {
         (this.#agreement =
         this.group =
           new GroupAgreement(keyring, this.#frames, common, new OwnName(handlers.credentials)));
-      this.chat = new EncryptedChat(group);
+      this.keys = new KeyChanger(name, options.key!, group, { request: handlers.request, ...handlers.keyChanges! });
+      this.chat = new EncryptedChat(group, this.keys);
       this.whispers = new WhisperKeys(group, this.#worker);
     } else {
       this.#memory = recallCall(name, options.encryptionMemory);
@@ -99,6 +101,11 @@ export class RoomEncryption {
 
   static keyringFor(name: string, { key }: EncryptionOptions): Promise<Keyring> | undefined {
     return key === undefined ? undefined : Keyring.create(key, name);
+  }
+
+  /** The current key of an encrypted room. Undefined in a call. */
+  get key(): string | undefined {
+    return this.keys?.key;
   }
 
   get status(): EncryptionStatus {
@@ -135,6 +142,7 @@ export class RoomEncryption {
       if (peer) this.#peer = { id: peer.id, signal: readSignal(peer.keyPackage) };
     }
     this.#update();
+    this.keys?.roomChanged();
     this.#agreement.roomChanged();
   }
 
@@ -152,6 +160,7 @@ export class RoomEncryption {
 
   close(): void {
     this.#closed = true;
+    this.keys?.close();
     this.#agreement.close();
     this.#worker?.close();
   }

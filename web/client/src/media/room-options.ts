@@ -114,6 +114,8 @@ export type RoomEvents = {
   locked: (locked: boolean) => void;
   /** `Room.encryption` has changed. */
   encryption: (status: EncryptionStatus) => void;
+  /** A host has changed `Room.key`, and so the link. `by` is their user ID. Store the key: the old one is refused. */
+  key: (key: string, by: string) => void;
   /** A recording started or stopped. */
   recording: (recording: RunningRecording | undefined) => void;
   /** A broadcast started or stopped, or its number of listeners changed. */

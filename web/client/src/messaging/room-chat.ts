@@ -1,5 +1,5 @@
 import type { Message, Participant, WhisperReceipt } from "../core/protocol.js";
-import type { RequestFn } from "../connection/rpc-types.js";
+import type { RequestFn, Result } from "../connection/rpc-types.js";
 import { notHere, type EncryptedChat } from "../encryption/encrypted-chat.js";
 import type { HistoryOptions } from "../media/room-options.js";
 import { asSent } from "../keylink/guard.js";
@@ -42,6 +42,11 @@ export class RoomChat {
     return this.#cipher?.visible(this.#log.messages) ?? this.#log.messages;
   }
 
+  /** The `seq` of the newest message, visible or not. */
+  get lastSeq(): number {
+    return this.#log.messages.at(-1)?.seq ?? 0;
+  }
+
   /** Adds a message from a notification. */
   receive(message: Message): void {
     if (this.#cipher) void this.#cipher.open(message).then((opened) => this.#log.receive(opened));
@@ -59,10 +64,11 @@ export class RoomChat {
   }
 
   async send(text: string): Promise<Message> {
-    const sent = this.#cipher ? await this.#cipher.seal(this.#handlers.self().user, text) : text;
-    const params = { text: sent, nonce: newNonce() };
-    const { id, seq, time } = await this.#handlers.request("chat", params, { repeat: true });
-    if (!this.#cipher) text = asSent(params).text;
+    const [cipher, params] = [this.#cipher, { text, nonce: newNonce() }];
+    const { id, seq, time } = await (cipher
+      ? this.#sendSealed(cipher, () => cipher.seal(this.#handlers.self().user, text))
+      : this.#handlers.request("chat", params, { repeat: true }));
+    if (!cipher) text = asSent(params).text;
     const { id: participant, user, name } = this.#handlers.self();
     const message: Message = { id, seq, participant, user: { id: user, name }, text, time };
     this.#log.receive(message);
@@ -74,9 +80,11 @@ export class RoomChat {
     const isConnected = [...this.#handlers.participants().values()].some(
       ({ user, state }) => user === to && state === "active",
     );
-    if (!this.#cipher || !isConnected) throw notHere();
-    const sealed = await this.#cipher.sealWhisper(this.#handlers.self().user, to, text, name);
-    const { id, time } = await this.#handlers.request("chat", { text: sealed, nonce: newNonce() }, { repeat: true });
+    const cipher = this.#cipher;
+    if (!cipher || !isConnected) throw notHere();
+    const { id, time } = await this.#sendSealed(cipher, () =>
+      cipher.sealWhisper(this.#handlers.self().user, to, text, name),
+    );
     return { id, time, status: "delivered" };
   }
 
@@ -85,6 +93,13 @@ export class RoomChat {
     const found = await (this.#cipher?.history(options, (page) => this.#fetch(page)) ?? this.#fetch(options));
     this.#log.prepend(found);
     return [...(this.#cipher?.visible(found) ?? found)];
+  }
+
+  #sendSealed(cipher: EncryptedChat, seal: () => Promise<string>): Promise<Result<"chat">> {
+    const nonce = newNonce();
+    return cipher.deliver(seal, (text, check) =>
+      this.#handlers.request("chat", { text, nonce }, { repeat: true, check }),
+    );
   }
 
   async #fetch(options: HistoryOptions): Promise<Message[]> {

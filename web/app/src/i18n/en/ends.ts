@@ -51,6 +51,15 @@ export const ended = {
     text: (room: string) =>
       `${room} is end-to-end encrypted, and this link is incomplete or outdated. Ask for a new one.`,
   },
+  key_changed: {
+    title: "This room’s link was changed",
+    text: (room: string) => `A host changed the link to ${room}. Ask someone in the room for the new one.`,
+  },
+  encryption_off: {
+    title: "This server doesn’t allow encrypted rooms",
+    text: (room: string) =>
+      `Your link to ${room} is for an end-to-end encrypted room, and the server’s operator has turned those off.`,
+  },
   not_encrypted: {
     title: "This room isn’t encrypted",
     text: (room: string) =>

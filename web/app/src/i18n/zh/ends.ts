@@ -34,6 +34,14 @@ export const ended: typeof en.ended = {
     title: "链接中的密钥不正确",
     text: (room) => `“${room}”已端到端加密，而此链接不完整或已过时。请索取新的链接。`,
   },
+  key_changed: {
+    title: "此房间的链接已更换",
+    text: (room) => `主持人更换了“${room}”的链接。请向房间成员索取新链接。`,
+  },
+  encryption_off: {
+    title: "此服务器不允许加密房间",
+    text: (room) => `您的“${room}”链接用于端到端加密房间，但服务器的运营者已关闭此功能。`,
+  },
   not_encrypted: {
     title: "此房间未加密",
     text: (room) => `您的链接用于端到端加密房间，但名称“${room}”已被未加密的房间占用。请换一个名称。`,

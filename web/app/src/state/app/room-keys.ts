@@ -10,6 +10,8 @@ const maxKeys = 20;
 export class RoomKeys {
   readonly #keys = new SvelteMap<string, string>();
   readonly #exposed = new SvelteSet<string>();
+  /** Keys that a host has replaced. The browser's history still has them. */
+  readonly #replaced = new SvelteSet<string>();
   readonly #encrypted = new EncryptedRooms();
   #otherTabs: BroadcastChannel | undefined;
 
@@ -28,6 +30,9 @@ export class RoomKeys {
 
   /** Stores a room's new key, and puts it in the address bar if that shows the room. The old key stays guarded. */
   replace(room: string, key: string): void {
+    const old = this.of(room);
+    if (old !== undefined && old !== key) this.#replaced.add(old);
+    for (const oldest of [...this.#replaced].slice(0, -maxKeys)) this.#replaced.delete(oldest);
     this.set(room, key);
     if (roomFromPath(location.pathname) === room) history.replaceState(null, "", this.addressOf(room));
   }
@@ -77,7 +82,10 @@ export class RoomKeys {
   /** Takes the key of a room link. It stays in the address, so that copying the address invites people. */
   readUrl(url: Pick<Location, "pathname" | "hash">): void {
     const [room, key] = [roomFromPath(url.pathname), keyFromUrl(url)];
-    if (room !== "" && key !== undefined) this.set(room, key);
+    if (room === "" || key === undefined) return;
+    const current = this.of(room);
+    if (current !== undefined && this.#replaced.has(key)) this.replace(room, current);
+    else this.set(room, key);
   }
 
   /** The room's path, with the current query and the room's key. */

@@ -1,11 +1,13 @@
-import type { HubbubError, Moderation, Role } from "@hubbub/client";
+import type { ChangeKeyOptions, HubbubError, KeyRecipient, Moderation, Role } from "@hubbub/client";
 import type { Page } from "../app/page.svelte";
 import type { VoiceClient, VoiceRoom } from "../app/voice-client";
+import { LinkChanges } from "./link-changes.svelte";
 import { moveUsers } from "./move-users";
 import type { Roster } from "./roster.svelte";
 
 /** Changes a joined room or its participants. Failures are shown as toasts. */
 export class HostActions {
+  readonly link: LinkChanges;
   readonly #page: Page;
   readonly #client: VoiceClient;
   readonly #room: VoiceRoom;
@@ -16,6 +18,7 @@ export class HostActions {
     this.#client = client;
     this.#room = room;
     this.#roster = roster;
+    this.link = new LinkChanges(page, room);
   }
 
   setSoundQuality(quality: number): Promise<void> {
@@ -47,6 +50,15 @@ export class HostActions {
 
   moderate(id: string, action: Moderation, role?: Role): Promise<void> {
     return this.#page.attempt(this.#room.moderate(id, action, role));
+  }
+
+  keyRecipients(): Promise<KeyRecipient[]> {
+    return this.#room.keyRecipients();
+  }
+
+  /** Rejects on failure, which its dialog shows. */
+  changeKey(options: ChangeKeyOptions): Promise<string> {
+    return this.#room.changeKey(options);
   }
 
   unmuteStream(user: string): Promise<void> {

@@ -1,9 +1,9 @@
-import type { CallMedia, User } from "@hubbub/client";
+import type { CallMedia, EncryptionRefusal, User } from "@hubbub/client";
 import type { Dialog } from "../app/page.svelte";
 import type { Session } from "./session.svelte";
 
 /** Why end-to-end encryption keeps the user out of a room. */
-export type KeyProblem = "key_required" | "wrong_key" | "not_encrypted" | "cannot_encrypt";
+export type KeyProblem = EncryptionRefusal | "cannot_encrypt";
 
 /** Why the user is no longer in a room. */
 export type EndReason =

@@ -7,7 +7,7 @@ export class RoomInfo {
   /** Whether the room belongs to a call. */
   readonly inCall: boolean;
   /** The key of an end-to-end encrypted room. */
-  readonly key: string | undefined;
+  key: string | undefined;
   encryption: EncryptionStatus;
   /** The name of the other side of a call, once they have joined. */
   peerName = $state<string>();
@@ -28,7 +28,7 @@ export class RoomInfo {
     this.#room = room;
     this.name = room.name;
     this.inCall = inCall;
-    this.key = room.key;
+    this.key = $state(room.key);
     this.encryption = $state.raw(room.encryption);
     this.locked = room.locked;
     this.#readHostSettings();
@@ -55,6 +55,7 @@ export class RoomInfo {
     return [
       this.#client.on("roomSettings", () => this.#readSettings()),
       this.#room.on("participants", () => this.#readHostSettings()),
+      this.#room.on("key", (key) => (this.key = key)),
       this.#room.on("locked", (locked) => (this.locked = locked)),
       this.#room.on("participants", () => this.#readPeer()),
       this.#room.on("encryption", (status) => {

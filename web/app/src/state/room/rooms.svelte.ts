@@ -1,4 +1,4 @@
-import { HubbubError, isRoomKey } from "@hubbub/client";
+import { encryptionRefusalOf, HubbubError, isRoomKey } from "@hubbub/client";
 import { hasTokenInUrl } from "../../text/access-token";
 import { describeFiles } from "../../text/files";
 import { roomFromPath, defaultRoom, toRoomName } from "../../text/room-name";
@@ -366,10 +366,7 @@ export class Rooms {
     else if (error.reason === "invalid") this.#showError(error.message);
     else if (error.data["banned"] === true) this.#end("banned", room);
     else
-      this.#end(
-        error.data["locked"] === true ? "locked" : endReason(String(error.data["encryption"] ?? error.reason)),
-        room,
-      );
+      this.#end(error.data["locked"] === true ? "locked" : endReason(encryptionRefusalOf(error) ?? error.reason), room);
   }
 
   /** Hands the session over to another tab. */
@@ -435,6 +432,8 @@ function endReason(reason: string): EndReason {
     case "flooding":
     case "key_required":
     case "wrong_key":
+    case "key_changed":
+    case "encryption_off":
     case "not_encrypted":
       return reason;
     case "unsupported":

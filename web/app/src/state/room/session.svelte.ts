@@ -1,4 +1,4 @@
-import type { RoomLeftReason } from "@hubbub/client";
+import type { EncryptionRefusal, RoomLeftReason } from "@hubbub/client";
 import { Chimes } from "../../audio/chimes";
 import { SpeakingRings } from "../../audio/speaking-rings";
 import { Announcer } from "../app/announcer.svelte";
@@ -38,7 +38,7 @@ export interface SessionOptions {
   /** Whether the room belongs to a call. */
   readonly inCall: boolean;
   /** Called after the server has ended the session. */
-  readonly ended: (reason: RoomLeftReason | "locked") => void;
+  readonly ended: (reason: RoomLeftReason | EncryptionRefusal | "locked") => void;
   /** Moves an idle user to a room, or out of voice. */
   readonly onIdle?: (to: string) => void;
 }
@@ -173,9 +173,9 @@ export class Session implements RoomParts {
       ended(reason);
     };
     this.#stops.push(
-      client.on("ended", ({ reason }) => end(reason)),
+      client.on("ended", ({ reason, encryption }) => end(encryption ?? reason)),
       room.on("left", (reason, why) => {
-        if (reason !== "closed") end(why?.locked ? "locked" : reason);
+        if (reason !== "closed") end(why?.locked ? "locked" : (why?.encryption ?? reason));
       }),
     );
   }
@@ -187,6 +187,7 @@ export class Session implements RoomParts {
       ...this.transport.subscribe(this.announcer),
       ...this.roster.subscribe(),
       this.volumes.subscribe(),
+      this.hostActions.link.subscribe(),
     );
   }
 

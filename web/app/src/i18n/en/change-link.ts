@@ -1,0 +1,28 @@
+/** Replacing the key of an end-to-end encrypted room. */
+export const changeLink = {
+  open: "Change link",
+  openRemoving: "Remove and change the link",
+  title: "Change this room’s link?",
+  titleRemoving: (name: string) => `Remove ${name} and change the link?`,
+  text: "The current link will stop working. Everyone selected stays in the room and gets the new link automatically.",
+  yes: "Change link",
+  yesRemoving: "Remove and change link",
+  checking: "Checking who can get the new link…",
+  recipients: "Gets the new link",
+  recipientsHint: "Select only people you trust. Anyone with the current link could have joined under any name.",
+  alone: "Only you will have the new link.",
+  excluded: "Will be disconnected",
+  excludedHint: "To bring them back, send them the new link.",
+  obstacle: {
+    older: "uses an older app",
+    unverified: "name isn’t verified",
+    no_key: "has no valid key",
+  },
+  reconnecting: "reconnecting",
+  outdated: "Someone else changed the link first. Check the list and try again.",
+  failed: (cause: string) => `The link wasn’t changed: ${cause}`,
+  unknown: "The server didn’t confirm the change. Until it does, assume that the current link still works.",
+  changedByYou: "Link changed. Use Invite to copy the new one.",
+  changedBy: (name: string | undefined) => `${name ?? "A host"} changed this room’s link. The old one no longer works.`,
+  lock: "End-to-end encrypted",
+};

@@ -1,0 +1,25 @@
+import type * as en from "../en/change-link";
+
+export const changeLink: typeof en.changeLink = {
+  open: "更换链接",
+  openRemoving: "移出并更换链接",
+  title: "更换此房间的链接？",
+  titleRemoving: (name) => `移出 ${name} 并更换链接？`,
+  text: "当前链接将失效。选中的成员会留在房间中，并自动获得新链接。",
+  yes: "更换链接",
+  yesRemoving: "移出并更换链接",
+  checking: "正在检查谁可以获得新链接…",
+  recipients: "获得新链接",
+  recipientsHint: "请只选择您信任的人。持有当前链接的人可以用任何名字加入。",
+  alone: "只有您会获得新链接。",
+  excluded: "将被断开连接",
+  excludedHint: "如需让他们回来，请把新链接发给他们。",
+  obstacle: { older: "正在使用旧版应用", unverified: "名字未通过验证", no_key: "没有有效的密钥" },
+  reconnecting: "正在重新连接",
+  outdated: "其他人已先更换了链接。请检查名单后重试。",
+  failed: (cause) => `链接未更换：${cause}`,
+  unknown: "服务器未确认此次更换。在确认之前，请假定当前链接仍然有效。",
+  changedByYou: "链接已更换。点击“邀请”可复制新链接。",
+  changedBy: (name) => `${name ?? "主持人"} 更换了此房间的链接，旧链接已失效。`,
+  lock: "已端到端加密",
+};
