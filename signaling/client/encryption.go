@@ -140,8 +140,8 @@ func (e *Encryption) update(from *keyedRoom, mayRotate bool) (rotation *e2ee.Rot
 	return nil, next
 }
 
-// joinEncrypted joins on a single connection, and starts the goroutine that rotates the keys and declares our name. That
-// ends with the connection or the membership.
+// joinEncrypted joins on a single connection, and starts the goroutine that rotates the keys and declares our name.
+// That ends with the connection or the membership.
 func (c *Client) joinEncrypted(ctx context.Context, p JoinParams) (JoinResult, error) {
 	e, user := p.Encryption, c.user.Load()
 	switch {

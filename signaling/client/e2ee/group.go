@@ -16,8 +16,8 @@ const (
 	// grace is how long a replaced epoch is decrypted, and how long we send under one with a departed member.
 	grace     = 10 * time.Second
 	maxEpochs = 32
-	// fullTurns is the number of turns after which they get ever shorter, so that all of them come within twice as many,
-	// well before grace.
+	// fullTurns is the number of turns after which they get ever shorter, so that all of them come within twice as
+	// many, well before grace.
 	fullTurns = 4
 )
 

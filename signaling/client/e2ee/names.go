@@ -172,7 +172,8 @@ func (g *Group) code() string {
 			binary.BigEndian.AppendUint32(nil, uint32(len(m.User))), []byte(m.User)))
 	}
 	var code strings.Builder
-	for group := range slices.Chunk(kdf(g.latest.secret, g.keys.auth, "room code"+string(list.Sum(nil)), codeSize), codeGroup) {
+	derived := kdf(g.latest.secret, g.keys.auth, "room code"+string(list.Sum(nil)), codeSize)
+	for group := range slices.Chunk(derived, codeGroup) {
 		fmt.Fprintf(&code, "%05d", binary.BigEndian.Uint64(append(make([]byte, 8-codeGroup), group...))%100_000)
 	}
 	return code.String()

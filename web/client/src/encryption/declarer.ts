@@ -56,7 +56,7 @@ export class Declarer {
     }
   }
 
-  /** Publishes a declaration of `name`, unless that was just tried. Returns when to call again if it is still missing. */
+  /** Publishes a declaration of `name`, unless that was just tried. Returns when to try again. */
   publish({ id }: Participant, name: string, now: number): number {
     const subject = `${this.#handlers.keyring().id} ${id} ${name}`;
     if (this.#attempt?.subject === subject && now < this.#attempt.retryAt) return this.#attempt.retryAt;

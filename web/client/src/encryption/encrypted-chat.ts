@@ -69,7 +69,7 @@ export class EncryptedChat {
     return sealChat(this.#group.keyring, this.sender(user), text);
   }
 
-  /** Rejects with `offline` unless the recipient is in the room with the key, and with `conflict` if their name failed. */
+  /** Rejects with `offline` unless the recipient is a member, and with `conflict` if their name is wrong. */
   async sealWhisper(user: string, to: string, text: string, name?: string): Promise<string> {
     checkText(text);
     await this.#group.checked([to]);

@@ -70,7 +70,7 @@ export class MemberNames {
   /** Returns a participant from the server as applications see it. */
   arriving(participant: Participant): Participant {
     this.#announced.set(participant.id, participant);
-    const { [DECLARATION_ATTRIBUTE]: declaration, ...attributes } = participant.attributes;
+    const { [DECLARATION_ATTRIBUTE]: _, ...attributes } = participant.attributes;
     return { ...participant, name: this.shown(participant), attributes };
   }
 

@@ -43,7 +43,7 @@ export async function sealWhisper(keyring: Keyring, from: User, to: Member, text
   return wrap(keyring, from, concat([WHISPER], await keyring.keyPackage(from.id), inner));
 }
 
-/** Decrypts a message from `user`. Returns undefined if it is forged, of an unknown kind, or a whisper to someone else. */
+/** Decrypts a message from `user`. Undefined if it is forged, of an unknown kind, or a whisper to someone else. */
 export async function openText(keyring: Keyring, user: string, sealed: string): Promise<OpenedText | undefined> {
   const opened = await unwrap(keyring, user, sealed);
   if (!opened) return undefined;

@@ -54,7 +54,8 @@ export class OwnName {
 /** Undefined unless the token is a JWT. */
 function claimsOf(token: string): { name?: unknown } | undefined {
   try {
-    return JSON.parse(new TextDecoder().decode(decode(token.split(".")[1] ?? ""))) ?? undefined;
+    const payload = new TextDecoder().decode(decode(token.split(".")[1] ?? ""));
+    return (JSON.parse(payload) as { name?: unknown } | null) ?? undefined;
   } catch {
     return undefined;
   }
