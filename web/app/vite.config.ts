@@ -8,7 +8,7 @@ const encryptionWorker = `${import.meta.dirname}/src/encryption-worker.ts`;
 
 export default defineConfig(({ command }) => ({
   plugins: [svelte(), completeLicenses(), precompress()],
-  resolve: { alias: command === "build" ? { "./frames/create-worker.js": encryptionWorker } : {} },
+  resolve: { alias: command === "build" ? [{ find: "./frames/create-worker.js", replacement: encryptionWorker }] : [] },
   build: {
     outDir: "../dist/app",
     emptyOutDir: true,

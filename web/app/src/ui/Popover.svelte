@@ -18,9 +18,10 @@
   function open(popover: HTMLElement) {
     popover.showPopover();
     place(popover);
-    popover
-      .querySelector<HTMLElement>("button, input, select")
-      ?.focus({ preventScroll: true, focusVisible: anchor.matches(":focus-visible") } as FocusOptions);
+    const first = popover.querySelector<HTMLElement>("button, input, select");
+    // Without a control, it takes the focus itself, so that the keyboard can scroll it.
+    if (!first) popover.tabIndex = 0;
+    (first ?? popover).focus({ preventScroll: true, focusVisible: anchor.matches(":focus-visible") } as FocusOptions);
     const reposition = () => place(popover);
     const resized = new ResizeObserver(reposition);
     resized.observe(popover);
