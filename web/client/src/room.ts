@@ -20,7 +20,7 @@ import type {
 } from "./core/protocol.js";
 import type { Rejoin, Session } from "./connection/session.js";
 import { RoomAudio } from "./media/audio.js";
-import { Gate } from "./media/gate.js";
+import { Gate } from "./encryption/gate.js";
 import { RoomHosting } from "./room-hosting.js";
 import { Video } from "./media/video.js";
 import type { RequestFn, ServerNotification } from "./connection/rpc-types.js";

@@ -21,6 +21,8 @@ export interface Stage {
   meet(...browsers: ("firefox" | "chromium")[]): Promise<Person[]>;
   /** Likewise, in an end-to-end encrypted room. */
   meetEncrypted(...browsers: ("firefox" | "chromium")[]): Promise<Person[]>;
+  /** Likewise, with a script that runs in each page first. */
+  meetEncryptedWith(script: string, ...browsers: ("firefox" | "chromium")[]): Promise<Person[]>;
 }
 
 /** Call once, at the top of a test file. */
@@ -55,15 +57,19 @@ export function setStage(): Stage {
     expect(leaving.flatMap((person) => person.problems)).toEqual([]);
   });
 
-  async function meet(kinds: ("firefox" | "chromium")[], fragment = ""): Promise<Person[]> {
+  async function meet(kinds: ("firefox" | "chromium")[], fragment = "", script = SLOW_DISPLAY): Promise<Person[]> {
     const address = `${server.url}/r/firefox-${process.pid}-${++rooms}${fragment}`;
     for (const [i, kind] of kinds.entries()) {
-      const person = await Person.arrive(browsers[kind], address, NAMES[i]!, TONES[i]!, PICTURES[i]!, SLOW_DISPLAY);
+      const person = await Person.arrive(browsers[kind], address, NAMES[i]!, TONES[i]!, PICTURES[i]!, script);
       people.push(person);
       await person.join();
     }
     return people;
   }
 
-  return { meet: (...kinds) => meet(kinds), meetEncrypted: (...kinds) => meet(kinds, `#k=${newRoomKey()}`) };
+  return {
+    meet: (...kinds) => meet(kinds),
+    meetEncrypted: (...kinds) => meet(kinds, `#k=${newRoomKey()}`),
+    meetEncryptedWith: (script, ...kinds) => meet(kinds, `#k=${newRoomKey()}`, `${SLOW_DISPLAY};${script}`),
+  };
 }

@@ -3,7 +3,7 @@ import { setStage } from "./stage.ts";
 
 // Browser launches and page loads dominate the run time, so the tests share one file and reuse their pages for many
 // steps.
-const { meet, meetEncrypted } = setStage();
+const { meet, meetEncrypted, meetEncryptedWith } = setStage();
 
 describe("Firefox", () => {
   it("Firefox and Chromium users hear exactly the other unmuted participants", async () => {
@@ -36,6 +36,24 @@ describe("Firefox", () => {
     await ada!.click("camera");
     await ben!.click("camera");
     await ada!.sees(ben!);
+    await ben!.sees(ada!);
+  });
+
+  it("encrypts on a new connection after its first workers did not start", async () => {
+    const failTwice = `{
+      let attempts = 0;
+      window.Worker = class extends Worker {
+        constructor(url, options) {
+          const fails = attempts++ < 2;
+          super(fails ? URL.createObjectURL(new Blob([], { type: "text/javascript" })) : url, options);
+          if (fails) setTimeout(() => this.dispatchEvent(new Event("error")), 1000);
+        }
+      };
+    }`;
+    const [ada, ben] = await meetEncryptedWith(failTwice, "firefox", "chromium");
+    await ada!.click("camera");
+    await ada!.hears(ben!);
+    await ben!.hears(ada!);
     await ben!.sees(ada!);
   });
 

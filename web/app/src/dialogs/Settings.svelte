@@ -4,6 +4,7 @@
   import NotificationSettings from "./NotificationSettings.svelte";
   import { useConnection, useOptionalRoomPart, usePage } from "../state/context";
   import { openSignIn } from "../state/app/global-dialogs.svelte";
+  import { withoutRoomKeys } from "@hubbub/client";
   import { toName } from "../text/display-name";
   import Modal from "../ui/Modal.svelte";
   import Sections from "../ui/Sections.svelte";
@@ -31,7 +32,7 @@
   ]);
 
   function rename() {
-    const next = toName(name);
+    const next = (name = toName(withoutRoomKeys(name)));
     if (next === "") name = preferences.name;
     else if (next !== roster?.self.name) {
       preferences.name = next;

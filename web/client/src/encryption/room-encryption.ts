@@ -1,7 +1,7 @@
 import type { Credentials } from "../core/credentials.js";
 import { HubbubError } from "../core/errors.js";
 import type { JoinResult } from "../core/protocol.js";
-import { Gate } from "../media/gate.js";
+import { Gate } from "./gate.js";
 import type { EncryptionMemory, EncryptionOptions, EncryptionStatus } from "./options.js";
 import { CallAgreement } from "./call-agreement.js";
 import { NO_MEMORY, recallCall, storeCall } from "./call-memory.js";

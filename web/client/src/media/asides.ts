@@ -5,7 +5,7 @@ import { Playback, type Listening } from "./playback.js";
 import type { Aside as AsideState, AsidePerson, User } from "../core/protocol.js";
 import type { NotifyFn, RequestFn } from "../connection/rpc-types.js";
 import { sleep } from "../core/sleep.js";
-import { Gate } from "./gate.js";
+import { Gate } from "../encryption/gate.js";
 import type { HeldBack } from "./held-back.js";
 import type { WhisperKey, WhisperKeys } from "../encryption/whisper-keys.js";
 

@@ -2,7 +2,7 @@ import type { Hint } from "../connection/environment.js";
 import { isSignalingDown, reach, whileReaching } from "../connection/reach.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
 import type { ConnectionQuality, MediaProblem, MediaState } from "./room-options.js";
-import type { Gate } from "./gate.js";
+import type { Gate } from "../encryption/gate.js";
 import { LipSync } from "./lip-sync.js";
 import type { Answered, MediaHandlers, Prepared } from "./media-handlers.js";
 import { Monitor } from "./monitor.js";

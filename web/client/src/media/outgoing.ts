@@ -1,5 +1,5 @@
 import type { Source } from "../core/protocol.js";
-import { Gate } from "./gate.js";
+import { Gate } from "../encryption/gate.js";
 import type { Peer } from "./peer.js";
 
 const SOURCES: readonly Source[] = ["microphone", "camera", "screen", "screen_audio"];

@@ -1,5 +1,5 @@
-import type { ConnectionCipher, FrameContext } from "../encryption/frames/frame-worker.js";
-import type { Sending } from "../encryption/sending.js";
+import type { ConnectionCipher, FrameContext } from "./frames/frame-worker.js";
+import type { Sending } from "./sending.js";
 
 /** What end-to-end encryption lets a room's connections carry. Every sender of local media checks it. */
 export class Gate {
