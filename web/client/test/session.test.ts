@@ -413,6 +413,17 @@ describe("migrating to another node", () => {
     expect([server.connection === old, old.last("watch")]).toEqual([false, before]);
   });
 
+  it("mutes the old connection too while its replacement connects", async () => {
+    const { room } = await enter({ microphone: true });
+    await settle();
+    server.connection.notify("reconnect", { reason: "draining", after: 1_000 });
+    await vi.advanceTimersByTimeAsync(1_000);
+    const sending = () => FakePeerConnection.open.map((connection) => connection.sending !== null);
+    expect(sending()).toEqual([true, true]);
+    await room.setMuted(true);
+    expect(sending()).toEqual([false, false]);
+  });
+
   it("retries on a draining node while the old connection stays in use", async () => {
     const { client, states } = await enter();
     let refusals = 2;

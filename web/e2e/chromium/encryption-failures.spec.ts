@@ -52,7 +52,7 @@ async function expectState(state: string, ...people: Person[]): Promise<void> {
 }
 
 test("after a reload without the worker, a call sends nothing until both sides agree", async ({ person }) => {
-  const [ada, ben] = [await person("Willa"), await person("Wanda")];
+  const [ada, ben] = [await person("Willa"), await person("Wanda", { viewport: { width: 375, height: 667 } })];
   await controlWorker(ben, "works");
   await call(ada, ben, "video");
   await expectState("on", ada, ben);

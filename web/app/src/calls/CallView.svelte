@@ -235,6 +235,14 @@
     position: relative;
     z-index: 1;
   }
+  /* The banner overlaps the stage and the thumbnails, so the head is no stacking context. */
+  .head {
+    z-index: auto;
+  }
+  .banner {
+    position: relative;
+    z-index: 3;
+  }
   .has-video .stage {
     pointer-events: none;
   }

@@ -177,8 +177,7 @@ export class Media {
   protect(gate: Gate): void {
     this.#outgoing.gate = gate;
     void this.#send().catch(() => undefined); // already reported to the caller of setTrack
-    // There is no connection if the worker could not be created.
-    if (gate.isOpen) void (this.#problem === "unsupported" ? this.start() : this.#replaceIfOutdated());
+    if (gate.isOpen) void this.#replaceIfOutdated();
   }
 
   /** Applies a full or partial `slots` update. */

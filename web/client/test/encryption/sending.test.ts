@@ -135,7 +135,7 @@ class World {
   check(): void {
     const shown = sendingOf(this.room.encryption);
     const sent = leaving();
-    expect(this.violations).toEqual([]);
+    expect([this.violations, this.room.mediaProblem]).toEqual([[], undefined]);
     expect(sent.filter((kind) => kind !== shown)).toEqual([]);
     // A connection cannot be replaced without signaling.
     if (shown !== "nothing" && this.client.state === "connected") expect(sent).toHaveLength(SOURCES);

@@ -63,8 +63,8 @@ export const encryption = {
   codePending: "The code appears when everyone has the new keys.",
   hasWarning: "There are warnings.",
   older: (names: string) =>
-    `Using an older app, so their name isn’t verified and they can’t follow a change of the link: ${names}`,
-  unverified: (names: string) => `Name couldn’t be verified, so whispers to them are blocked: ${names}`,
+    `On an older app: ${names}. Their names aren’t verified, and they can’t follow a change of the link.`,
+  unverified: (names: string) => `Name check failed: ${names}. Whispers to them are blocked.`,
   renamedTo: (name: string) => `The server changed your name to “${name}”. Others see you as unverified.`,
   keepName: "Use this name",
   withoutKey: (names: string) => `No valid key, so they can’t hear you: ${names}`,

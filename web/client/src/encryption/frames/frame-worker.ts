@@ -36,6 +36,15 @@ export interface FrameContext extends KeySink {
   close(): void;
 }
 
+/** For a connection that is made while no worker can be created. It plays nothing, and being stale it gets no track. */
+const WITHOUT_WORKER: ConnectionCipher = {
+  encrypt: () => undefined,
+  decrypt: ({ track }) => void (track.enabled = false),
+  setOccupant: () => undefined,
+  encryptsRed: () => false,
+  isStale: () => true,
+};
+
 /**
  * The page's side of the encryption worker. It retries until a worker starts. Only that one gets keys, and it is never
  * replaced: it holds the frame counters, which must not restart under the same key.
@@ -89,11 +98,9 @@ export class FrameWorker {
 
   #connection(context: number): ConnectionCipher {
     const [connection, worker] = [++this.#lastId, this.#worker];
+    if (!worker) return WITHOUT_WORKER;
     const slots = new WeakMap<RTCRtpReceiver, number>();
-    const transform = (options: TransformOptions) => {
-      if (!worker) throw new Error("the encryption worker did not start");
-      return new RTCRtpScriptTransform(worker, options);
-    };
+    const transform = (options: TransformOptions) => new RTCRtpScriptTransform(worker, options);
     return {
       encrypt: (sender, send) => void (sender.transform = transform({ context, send })),
       decrypt: (receiver, receive) => {
@@ -103,7 +110,7 @@ export class FrameWorker {
       },
       setOccupant: (receiver, occupant) => {
         const slot = slots.get(receiver);
-        if (slot !== undefined) worker?.postMessage({ slot, ...(occupant && { occupant }) } satisfies SlotMessage);
+        if (slot !== undefined) worker.postMessage({ slot, ...(occupant && { occupant }) } satisfies SlotMessage);
       },
       encryptsRed: () => this.#hasPayloadTypes,
       isStale: () => worker !== this.#worker,
