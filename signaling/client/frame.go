@@ -19,9 +19,11 @@ const (
 )
 
 // receive reads a frame. It returns nil for a notification that has no handler, since large rooms send many long ones.
+// An encrypted room's keys need them all.
 func (c *Client) receive(r io.Reader) ([]byte, error) {
 	var b bytes.Buffer
-	if c.onNotify == nil {
+	// joining is read first: a join sets keyed before it clears joining.
+	if c.onNotify == nil && c.joining.Load() == nil && c.keyed.Load() == nil {
 		switch _, err := io.CopyN(&b, r, int64(len(thinnedPrefix))); {
 		case err != nil && !errors.Is(err, io.EOF):
 			return nil, err

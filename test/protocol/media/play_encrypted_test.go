@@ -25,9 +25,13 @@ func TestPlayInEncryptedRoom(t *testing.T) {
 	t.Parallel()
 	s := inprocess.Start(t, nil)
 	audience, _, link := encryptedAudience(s.Guest(t, "Ada"))
-	player := s.Guest(t, "Player")
+	player, err := client.Dial(t.Context(), s.WebSocket(), client.Options{NetDial: s.NetDial}) // without OnNotification
+	require.NoError(t, err)
+	t.Cleanup(player.Abort)
+	_, err = player.Connect(t.Context(), client.ConnectParams{Name: "Player"})
+	require.NoError(t, err)
 	require.ErrorContains(t, player.PlayIn(wait.Context(t), "tea", longSong(t)), "needs the key")
-	err := player.PlayIn(wait.Context(t), link[:len(link)-3], longSong(t))
+	err = player.PlayIn(wait.Context(t), link[:len(link)-3], longSong(t))
 	require.ErrorContains(t, err, "22 base64url characters")
 	require.NotContains(t, err.Error(), link[len(link)-22:][:10])
 
