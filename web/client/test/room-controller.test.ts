@@ -23,6 +23,7 @@ beforeEach(() => {
     },
   };
   controller = new RoomController(element as ControlledElement, {
+    keyChanged: () => {},
     render: () => {},
     emit: (type) => type !== "people" && events.push(type),
     announce: (event, name) => events.push(`${name} ${event}`),

@@ -49,10 +49,15 @@
       await hostActions.changeKey({ recipients, ...(person && { remove: person.id }) });
       onclose();
     } catch (error) {
-      const isRefusal = error instanceof HubbubError && error.code >= 400 && error.code < 500;
-      problem = !isRefusal ? t.unknown : error.data["keyChanged"] ? t.outdated : t.failed(error.message);
+      problem = error instanceof HubbubError ? describe(error) : t.unknown;
     }
     busy = false;
+  }
+
+  function describe({ code, reason, data, message }: HubbubError): string {
+    if (reason === "unknown_method") return t.olderServer;
+    if (data["keyChanged"]) return t.outdated;
+    return code >= 400 && code < 500 ? t.failed(message) : t.unknown;
   }
 </script>
 

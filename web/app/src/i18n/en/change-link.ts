@@ -21,6 +21,7 @@ export const changeLink = {
   reconnecting: "reconnecting",
   outdated: "Someone else changed the link first. Check the list and try again.",
   failed: (cause: string) => `The link wasn’t changed: ${cause}`,
+  olderServer: "The link wasn’t changed: the server is running an older version.",
   unknown: "The server didn’t confirm the change. Until it does, assume that the current link still works.",
   changedByYou: "Link changed. Use Invite to copy the new one.",
   changedBy: (name: string | undefined) => `${name ?? "A host"} changed this room’s link. The old one no longer works.`,

@@ -18,6 +18,7 @@ export const changeLink: typeof en.changeLink = {
   reconnecting: "正在重新连接",
   outdated: "其他人已先更换了链接。请检查名单后重试。",
   failed: (cause) => `链接未更换：${cause}`,
+  olderServer: "链接未更换：服务器正在运行旧版本。",
   unknown: "服务器未确认此次更换。在确认之前，请假定当前链接仍然有效。",
   changedByYou: "链接已更换。点击“邀请”可复制新链接。",
   changedBy: (name) => `${name ?? "主持人"} 更换了此房间的链接，旧链接已失效。`,
