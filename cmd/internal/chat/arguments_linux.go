@@ -7,8 +7,8 @@ import (
 )
 
 // hideArgument overwrites a secret in the command line, which other users read through ps. On Linux, os.Args are the
-// bytes that /proc/PID/cmdline shows (goargs in the Go runtime does not copy them). Substrings of os.Args change too, so
-// the secret must not be one.
+// bytes that /proc/PID/cmdline shows (goargs in the Go runtime does not copy them). Substrings of os.Args change too,
+// so the secret must not be one.
 func hideArgument(secret string) {
 	for _, argument := range os.Args {
 		if at := strings.Index(argument, secret); at >= 0 {

@@ -69,7 +69,8 @@ func Run(ctx context.Context, cfg Config, report func(Finding)) (ok bool, err er
 		return false, err
 	}
 	scheme, host, _ := strings.Cut(link.Server, "://")
-	r := &run{Config: cfg, page: &url.URL{Scheme: scheme, Host: host}, report: report, token: cmp.Or(link.Token, link.Secret)}
+	r := &run{Config: cfg, page: &url.URL{Scheme: scheme, Host: host}, report: report}
+	r.token = cmp.Or(link.Token, link.Secret)
 	if r.Dial == nil {
 		r.Dial = new(net.Dialer).DialContext
 		r.resolve = true

@@ -16,7 +16,7 @@ export type { UploadEvents, UploadOptions, UploadState } from "./messaging/uploa
 export { RoomList } from "./room-list.js";
 export type { RoomListEvents } from "./room-list.js";
 export { canEncrypt, generateRoomKey, isRoomKey } from "./encryption/room-key.js";
-export { encryptionRefusalOf, type EncryptionRefusal } from "./encryption/refusal.js";
+export { encryptionRefusalOf, type EncryptionRefusal } from "./core/encryption-refusal.js";
 export type { ChangeKeyOptions, KeyRecipient } from "./encryption/key-change.js";
 export { hasRoomKey, withoutRoomKeys } from "./keylink/find.js";
 export { guardRoomKey } from "./keylink/known-keys.js";

@@ -1,7 +1,7 @@
 import type { HubbubError } from "../core/errors.js";
 import type { Ended } from "../core/options.js";
 import { CloseCode } from "../core/protocol.js";
-import { encryptionRefusalOf } from "../encryption/refusal.js";
+import { encryptionRefusalOf } from "../core/encryption-refusal.js";
 
 export type RetryDecision = { retry: true; /** milliseconds */ delay: number } | { retry: false; ended: Ended };
 

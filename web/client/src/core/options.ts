@@ -1,4 +1,4 @@
-import type { EncryptionRefusal } from "../encryption/refusal.js";
+import type { EncryptionRefusal } from "./encryption-refusal.js";
 import type { HubbubError } from "./errors.js";
 
 /**

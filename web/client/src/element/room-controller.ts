@@ -1,6 +1,6 @@
 import { Client } from "../client.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
-import { encryptionRefusalOf } from "../encryption/refusal.js";
+import { encryptionRefusalOf } from "../core/encryption-refusal.js";
 import { listMicrophones, MicrophoneError, type AudioDevice, type MicrophoneProblem } from "../media/microphone.js";
 import type { Participant } from "../core/protocol.js";
 import type { Room } from "../room.js";

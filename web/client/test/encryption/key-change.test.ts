@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { Client } from "../../src/client.js";
 import type { Ended } from "../../src/core/options.js";
+import { RoomController, type ControlledElement } from "../../src/element/room-controller.js";
 import { encode, randomBytes } from "../../src/encryption/crypto/bytes.js";
 import { Keyring } from "../../src/encryption/keyring.js";
 import { openText, sealChat } from "../../src/encryption/message-cipher.js";
@@ -188,6 +189,33 @@ it(
     expect((await ada.room.keyRecipients()).map(({ obstacle }) => obstacle)).toEqual(["older", "no_key"]);
     await ada.room.changeKey();
     expect([...ada.room.participants.keys()]).toEqual(["Ada"]);
+  },
+  TIMEOUT,
+);
+
+it(
+  "passes the new key to the web component, which stays in the room",
+  async () => {
+    const ada = await enter("Ada");
+    const element = { server: "https://voice.example", room: "lounge", roomKey: first, name: "Ben", muted: true };
+    const ignore = () => {};
+    const view = {
+      keyChanged: (key: string) => (element.roomKey = key),
+      render: ignore,
+      emit: ignore,
+      announce: ignore,
+    };
+    const controller = new RoomController(element as unknown as ControlledElement, view);
+    const room = await controller.join();
+    await eventually(async () =>
+      expect((await ada.room.keyRecipients()).map(({ obstacle }) => obstacle)).toEqual([undefined]),
+    );
+    const key = await ada.room.changeKey();
+    await eventually(() => expect(element.roomKey).toBe(key));
+    controller.changed();
+    await room.chat("still here");
+    expect(controller.room).toBe(room);
+    await controller.leave();
   },
   TIMEOUT,
 );

@@ -68,8 +68,7 @@ export class KeyedServer extends FakeServer {
 
   /** Sets the `keyChange` that clients see. */
   show(keyChange: KeyChange | undefined): void {
-    const { keyChange: shown, ...room } = this.room;
-    this.room = room;
+    Reflect.deleteProperty(this.room, "keyChange");
     this.#change(keyChange ? { keyChange } : {});
   }
 
@@ -108,7 +107,7 @@ export class KeyedServer extends FakeServer {
   }
 
   #change(change: Partial<FakeServer["room"]>): void {
-    const { participants, version, ...room } = { ...this.room, ...change };
+    const room = { ...this.room, ...change, participants: undefined, version: undefined };
     this.#emit("room_updated", { room }, change);
   }
 

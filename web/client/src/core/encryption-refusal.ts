@@ -1,4 +1,4 @@
-import type { HubbubError } from "../core/errors.js";
+import type { HubbubError } from "./errors.js";
 
 /**
  * Why end-to-end encryption keeps a client out of a room. `key_changed`: a host has changed the link.
