@@ -57,7 +57,9 @@ class FakeTransform {
   constructor(
     readonly worker: FakeWorker,
     readonly options: TransformOptions,
-  ) {}
+  ) {
+    if (worker.state === "dead") throw new Error("the worker has ended"); // as in Firefox
+  }
 }
 
 export function supportEncryption(supported: boolean): void {

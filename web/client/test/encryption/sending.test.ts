@@ -345,6 +345,15 @@ describe("an encrypted room", () => {
     expect(world.workers.made).toHaveLength(1);
   });
 
+  it("keeps its connection when video is added while the worker fails", async () => {
+    await new World("plans", { key: generateRoomKey() }, "fails").open();
+    await settle(2_000);
+    await world.room.showVideo(4);
+    await world.expect({ state: "failed", cause: "worker" });
+    world.workers.set("works");
+    await world.expect({ state: "on" }, 5_000);
+  });
+
   it("holds a voice whisper back until another worker has started", async () => {
     const key = generateRoomKey();
     await new World("plans", { key }, "fails").open();

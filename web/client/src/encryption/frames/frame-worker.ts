@@ -26,7 +26,7 @@ export interface ConnectionCipher {
   setOccupant(receiver: RTCRtpReceiver, occupant: Occupant | undefined): void;
   /** Whether a sender may switch to RED. False until it has sent some audio. */
   encryptsRed(): boolean;
-  /** Whether its transforms belong to a worker that never started. The connection must be replaced. */
+  /** Whether its worker never started. It may then lack transforms, so it must get no track, and be replaced. */
   isStale(): boolean;
 }
 
@@ -35,15 +35,6 @@ export interface FrameContext extends KeySink {
   connection(): ConnectionCipher;
   close(): void;
 }
-
-/** For a connection that is made while no worker can be created. It plays nothing, and being stale it gets no track. */
-const WITHOUT_WORKER: ConnectionCipher = {
-  encrypt: () => undefined,
-  decrypt: ({ track }) => void (track.enabled = false),
-  setOccupant: () => undefined,
-  encryptsRed: () => false,
-  isStale: () => true,
-};
 
 /**
  * The page's side of the encryption worker. It retries until a worker starts. Only that one gets keys, and it is never
@@ -97,23 +88,32 @@ export class FrameWorker {
   }
 
   #connection(context: number): ConnectionCipher {
-    const [connection, worker] = [++this.#lastId, this.#worker];
-    if (!worker) return WITHOUT_WORKER;
+    const connection = ++this.#lastId;
+    let worker = this.#worker;
     const slots = new WeakMap<RTCRtpReceiver, number>();
-    const transform = (options: TransformOptions) => new RTCRtpScriptTransform(worker, options);
+    const isStale = () => worker === undefined || worker !== this.#worker;
+    const install = (target: RTCRtpSender | RTCRtpReceiver, options: TransformOptions) => {
+      try {
+        if (worker && !isStale()) target.transform = new RTCRtpScriptTransform(worker, options);
+      } catch (error) {
+        if (this.#state === "ready") throw error;
+        worker = undefined; // Firefox throws for a worker that has ended
+      }
+    };
     return {
-      encrypt: (sender, send) => void (sender.transform = transform({ context, send })),
+      encrypt: (sender, send) => install(sender, { context, send }),
       decrypt: (receiver, receive) => {
         const slot = ++this.#lastId;
         slots.set(receiver, slot);
-        receiver.transform = transform({ context, receive, connection, slot });
+        install(receiver, { context, receive, connection, slot });
+        if (isStale()) receiver.track.enabled = false;
       },
       setOccupant: (receiver, occupant) => {
         const slot = slots.get(receiver);
-        if (slot !== undefined) worker.postMessage({ slot, ...(occupant && { occupant }) } satisfies SlotMessage);
+        if (slot !== undefined) worker?.postMessage({ slot, ...(occupant && { occupant }) } satisfies SlotMessage);
       },
       encryptsRed: () => this.#hasPayloadTypes,
-      isStale: () => worker !== this.#worker,
+      isStale,
     };
   }
 
@@ -151,6 +151,7 @@ export class FrameWorker {
     if (!this.#worker) return;
     this.#worker.onmessage = this.#worker.onerror = null;
     this.#worker.terminate();
+    this.#worker = undefined;
   }
 
   #stopTimers(): void {
