@@ -20,7 +20,7 @@ async function controlWorker({ page, watch }: Person, initial: WorkerMode): Prom
         this.addEventListener("message", (event) => {
           if (mode() !== "silent") return;
           event.stopImmediatePropagation();
-          setTimeout(() => this.dispatchEvent(new MessageEvent("message", { data: event.data })), 100);
+          setTimeout(() => this.dispatchEvent(new MessageEvent("message", { data: event.data as unknown })), 100);
         });
       }
     };

@@ -41,7 +41,7 @@
     <h3>{t.code}</h3>
     {#if groups}
       <p class="code" class:long={!roomInfo.inCall} data-testid="encryption-code">
-        {#each groups as group, i (i)}<span>{group}{" "}</span>{/each}
+        {#each groups as group, i (i)}<span>{`${group} `}</span>{/each}
       </p>
       <p>{roomInfo.inCall ? t.codeHint : t.roomCodeHint}</p>
     {:else}

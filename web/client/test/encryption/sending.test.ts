@@ -51,7 +51,6 @@ class World {
   #consented = false;
 
   constructor(name: string, options: EncryptionOptions, loading: Loading = "works") {
-    world = this;
     fakeBrowser();
     fakeStorage();
     this.server = new RelayServer(name);
@@ -109,8 +108,9 @@ class World {
     if (step !== "encrypts") return server.showPeer(encode(step === "garbage" ? randomBytes(40) : Uint8Array.of(step)));
     const peer = new CallAgreement(CALL, undefined, {
       room: () => ({ selfId: "ben", participants: server.room.participants, keys: undefined }),
-      request: (async (_: string, { keyPackage }: { keyPackage: string }) => {
+      request: ((_: string, { keyPackage }: { keyPackage: string }) => {
         if (peer === this.#peer) server.showPeer(keyPackage);
+        return Promise.resolve();
       }) as unknown as RequestFn,
       status: () => undefined,
     });
@@ -160,14 +160,18 @@ class World {
   }
 }
 
+function start(...options: ConstructorParameters<typeof World>): World {
+  return (world = new World(...options));
+}
+
 beforeEach(() => {
   vi.useFakeTimers();
   settle = settler();
   // Plaintext must not leave even for a moment between two checks.
-  const { replaceTrack } = FakeSender.prototype;
-  vi.spyOn(FakeSender.prototype, "replaceTrack").mockImplementation(async function (this: FakeSender, track) {
-    await replaceTrack.call(this, track);
+  vi.spyOn(FakeSender.prototype, "replaceTrack").mockImplementation(function (this: FakeSender, track) {
+    this.track = track;
     if (sentBy(this) === "plaintext" && !world.mayBePlain) world.violations.push(`${track?.label} sent in plaintext`);
+    return Promise.resolve();
   });
 });
 
@@ -189,7 +193,9 @@ describe("in any sequence of failures, reloads and choices", () => {
     tagged("reload", fc.tuple(reload, loading, fc.constantFrom(true, true, true, false))),
   );
   const choice = fc.oneof(tagged("allow", fc.constant(true)), tagged("refuse", fc.constantFrom(true, false, false)));
-  const callStep = fc.oneof(failure, tagged("peer", peer), choice);
+  // A fallback and a recovery take several steps, which would rarely meet by chance.
+  const turn = fc.oneof(tagged("peer", fc.constant<PeerStep>("encrypts")), tagged("fall back", fc.constant(true)));
+  const callStep = fc.oneof(failure, tagged("peer", peer), choice, turn);
   type Step = typeof callStep extends fc.Arbitrary<infer T> ? T : never;
 
   async function run(steps: readonly Step[]): Promise<void> {
@@ -198,7 +204,12 @@ describe("in any sequence of failures, reloads and choices", () => {
     for (const { type, value } of steps) {
       if (type === "worker") workers.set(value);
       else if (type === "peer") await world.peer(value);
-      else if (type === "allow") world.allow();
+      else if (type === "fall back") {
+        await world.peer("none");
+        await settle();
+        world.check();
+        world.allow();
+      } else if (type === "allow") world.allow();
       else if (type === "refuse") world.refuse(value);
       else if (type === "drop" && value === "resume") server.connection.close(1006);
       else if (type === "drop") server.failOver();
@@ -226,7 +237,7 @@ describe("in any sequence of failures, reloads and choices", () => {
   ] as const)("a call that %s sends what it shows, and plaintext only if it may", async (_, options, numRuns) => {
     const steps = fc.array(callStep, { maxLength: 14, size: "max" });
     const property = fc.asyncProperty(loading, peer, steps, async (first, shown, rest) => {
-      await new World(CALL, options, first).open();
+      await start(CALL, options, first).open();
       await run([{ type: "peer", value: shown }, ...rest]);
       await heal();
     });
@@ -239,7 +250,7 @@ describe("in any sequence of failures, reloads and choices", () => {
   it("an encrypted room sends what it shows, and never plaintext", async () => {
     const steps = fc.array(fc.oneof(failure, failure, choice), { maxLength: 8, size: "max" });
     const property = fc.asyncProperty(loading, steps, async (first, rest) => {
-      await new World("plans", { key: generateRoomKey() }, first).open();
+      await start("plans", { key: generateRoomKey() }, first).open();
       await run(rest);
       await heal();
     });
@@ -252,7 +263,7 @@ describe("in any sequence of failures, reloads and choices", () => {
 
 describe("a call", () => {
   async function encrypted(options: EncryptionOptions = { encryption: "ask" }): Promise<void> {
-    await new World(CALL, options).open();
+    await start(CALL, options).open();
     await world.peer("encrypts");
     await world.expect({ state: "on" });
   }
@@ -278,7 +289,7 @@ describe("a call", () => {
   });
 
   it("is encrypted although the first request for the worker fails", async () => {
-    await new World(CALL, { encryption: "ask" }, "fails").open();
+    await start(CALL, { encryption: "ask" }, "fails").open();
     await world.peer("encrypts");
     await world.expect({ state: "pending" });
     world.workers.set("works");
@@ -301,7 +312,7 @@ describe("a call", () => {
   });
 
   it("works with a peer who never offered encryption, until the user refuses that", async () => {
-    await new World(CALL, { encryption: "ask" }).open();
+    await start(CALL, { encryption: "ask" }).open();
     await world.peer("none");
     await world.expect({ state: "off", cause: "peer_unsupported" });
     world.refuse(true);
@@ -310,7 +321,7 @@ describe("a call", () => {
   });
 
   it("works in a browser that cannot encrypt, until the peer refuses that", async () => {
-    await new World(CALL, { encryption: "ask" }).open(false);
+    await start(CALL, { encryption: "ask" }).open(false);
     await world.peer("encrypts");
     await world.expect({ state: "off", cause: "browser" });
     await world.peer(REQUIRES);
@@ -318,7 +329,7 @@ describe("a call", () => {
   });
 
   it("sends no unencrypted voice whisper while it is encrypted", async () => {
-    await new World(CALL, { encryption: "ask" }).open();
+    await start(CALL, { encryption: "ask" }).open();
     await world.peer("none");
     await settle();
     const aside = await world.client.asides.begin(["u-ben"]);
@@ -337,7 +348,7 @@ describe("a call", () => {
 
 describe("an encrypted room", () => {
   it("is silent while its worker is overdue, and recovers when it starts", async () => {
-    await new World("plans", { key: generateRoomKey() }, "slow").open();
+    await start("plans", { key: generateRoomKey() }, "slow").open();
     await world.expect({ state: "pending" });
     await world.expect({ state: "failed", cause: "worker" }, 17_000);
     world.workers.set("works");
@@ -346,7 +357,7 @@ describe("an encrypted room", () => {
   });
 
   it("keeps its connection when video is added while the worker fails", async () => {
-    await new World("plans", { key: generateRoomKey() }, "fails").open();
+    await start("plans", { key: generateRoomKey() }, "fails").open();
     await settle(2_000);
     await world.room.showVideo(4);
     await world.expect({ state: "failed", cause: "worker" });
@@ -356,7 +367,7 @@ describe("an encrypted room", () => {
 
   it("holds a voice whisper back until another worker has started", async () => {
     const key = generateRoomKey();
-    await new World("plans", { key }, "fails").open();
+    await start("plans", { key }, "fails").open();
     world.server.showPeer(encode(await (await Keyring.create(key, "plans")).keyPackage("u-ben")));
     await settle(5_000);
     const beginning = world.client.asides.begin(["u-ben"]);
