@@ -43,7 +43,15 @@ describe("a ban", () => {
     return { calls, api, client: api as unknown as VoiceClient };
   }
   const room = { name: "tea", joined: false, persistent: true };
-  const order: BanOrder = { user: "u", name: "Cy", scope: "server", room, purgeMs: 1000, replacePin: false };
+  const order: BanOrder = {
+    user: "u",
+    name: "Cy",
+    scope: "server",
+    room,
+    purgeMs: 1000,
+    replacePin: false,
+    address: true,
+  };
 
   test.each([
     [true, "disable"],

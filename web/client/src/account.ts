@@ -93,7 +93,9 @@ export class Accounts {
   /** @internal Returns whether the notification was for this part. */
   receive(...[method, params]: ServerNotification): boolean {
     if (method === "server_changed") this.#parts.changed(params);
-    return method === "server_changed";
+    else if (method === "account_changed") this.#parts.changed({ account: params.account });
+    else return false;
+    return true;
   }
 
   /** Returns the server info, or null if the server has no accounts. */
@@ -237,7 +239,10 @@ export class Accounts {
   }
 
   /** Only owners can assign roles. Disabling an account signs it out on all devices. */
-  async changePerson(user: string, change: Partial<Pick<Account, "role" | "state">>): Promise<Account> {
+  async changePerson(
+    user: string,
+    change: Partial<Pick<Account, "role" | "state">> & { readonly address?: boolean },
+  ): Promise<Account> {
     // `change` admits the state `waiting`, which the server rejects.
     return (await this.#parts.request("change_person", { user, ...change } as Params<"change_person">, read)).account;
   }

@@ -4,6 +4,7 @@ import { Admin } from "./admin.js";
 import { Bots } from "./bots.js";
 import { Calls } from "./calls.js";
 import { testConnection, type TestFinding } from "./media/connection-test.js";
+import { ConversationSync } from "./messaging/conversation-sync.js";
 import { Conversations } from "./messaging/conversations.js";
 import { cookiesFor, type Cookies } from "./connection/cookies.js";
 import { Emitter } from "./core/emitter.js";
@@ -51,9 +52,6 @@ import { httpOrigin, signalUrl } from "./connection/url.js";
 import type { Upload } from "./messaging/upload.js";
 import { Whispers } from "./messaging/whispers.js";
 
-/** Milliseconds before retrying a failed conversation sync. */
-const SYNC_RETRY_DELAY = 5_000;
-
 /**
  * A user's connection to a Hubbub server. It connects on `connect` or `join`. After a failure it reconnects and
  * restores the session, room and media automatically, unless `ended` is emitted.
@@ -92,12 +90,10 @@ export class Client extends Emitter<ClientEvents> {
   #room: Room | undefined;
   #joining: Promise<unknown> = Promise.resolve();
   #stopListening: (() => void) | undefined;
-  readonly #syncsConversations: boolean;
+  readonly #conversationSync: ConversationSync | undefined;
   #roomSettings: RoomSettingsEvent | undefined;
   /** ID of the last `moved` notification, which may be delivered twice. */
   #lastMove = "";
-  /** ID of the user whose conversations are loaded. */
-  #syncedUser: string | undefined;
 
   constructor(options: ClientOptions = {}) {
     super();
@@ -130,9 +126,9 @@ export class Client extends Emitter<ClientEvents> {
       room: () => this.room,
       incoming: (aside) => this.emit("aside", aside),
     });
-    this.#syncsConversations = options.conversations === true;
     this.roomList = new RoomList(request);
     this.conversations = new Conversations({ request, notify, self: () => this.user });
+    if (options.conversations) this.#conversationSync = new ConversationSync(this.conversations, this.#session);
     this.lastingRooms = new LastingRooms(request);
     this.bots = new Bots(request);
     this.admin = new Admin(request);
@@ -417,35 +413,24 @@ export class Client extends Emitter<ClientEvents> {
       renaming: (name) => this.#session.rename(name),
       signedOut: () => void this.#session.continueAs(undefined),
       changed: (home) => {
+        const role = this.home?.account?.role;
         this.#session.updateHome(home);
         this.emit("home", this.home);
+        if (role !== this.home?.account?.role && role && this.state === "connected") this.#loadLists();
       },
     });
   }
 
   #stateChanged(state: ConnectionState, detail: StateDetail): void {
-    if (state === "connected") {
-      this.roomList.connected();
-      if (this.#syncsConversations && this.home) this.#syncConversations();
-    }
+    if (state === "connected") this.#loadLists();
     if (state !== "connected") this.ownState.release();
     if (state !== "connected") this.asides.connectionChanged();
     this.emit("state", state, detail);
   }
 
-  #syncConversations(): void {
-    const user = this.user?.id;
-    if (this.#syncedUser !== undefined && this.#syncedUser !== user) this.conversations.forget();
-    this.#syncedUser = user;
-    const { link } = this.#session;
-    this.conversations.connected().catch((error: HubbubError) => {
-      // The database is unavailable. If the connection is lost, the next one syncs again.
-      if (error.code === 503)
-        setTimeout(
-          () => link === this.#session.link && link && this.#syncConversations(),
-          error.retryAfter ?? SYNC_RETRY_DELAY,
-        );
-    });
+  #loadLists(): void {
+    this.roomList.connected();
+    if (this.home) this.#conversationSync?.run();
   }
 
   #dispatch(link: Link, ...notification: ServerNotification): void {

@@ -24,9 +24,12 @@ export class Moderator {
     await this.#request("moderate", params, { repeat: false });
   }
 
-  /** Bans a user without an account from the server. `Accounts.changePerson` disables an account. */
-  async banFromServer(user: string, reason = ""): Promise<void> {
-    await this.#request("ban_user", { user, ...(reason && { reason }) }, repeatable);
+  /**
+   * Bans a user without an account from the server. `Accounts.changePerson` disables an account. With `address`, either
+   * also keeps out later guests from their network.
+   */
+  async banFromServer(user: string, reason = "", { address = false } = {}): Promise<void> {
+    await this.#request("ban_user", { user, ...(reason && { reason }), ...(address && { address }) }, repeatable);
   }
 
   async unbanFromServer(user: string): Promise<void> {

@@ -8,6 +8,7 @@
   import Bots from "./Bots.svelte";
   import Groups from "./Groups.svelte";
   import Invitations from "./Invitations.svelte";
+  import ActiveTimeouts from "./ActiveTimeouts.svelte";
   import ServerBans from "./ServerBans.svelte";
   import ServerSettings from "./ServerSettings.svelte";
 
@@ -47,7 +48,7 @@
         {owner}
         {waiting}
         ondecided={(person) => (waiting = waiting.filter(({ id }) => id !== person.id))}
-      /><ServerBans />
+      /><ActiveTimeouts /><ServerBans />
     {:else if section === "groups"}<Groups />
     {:else if section === "invitations"}<Invitations />
     {:else if section === "bots"}<Bots />

@@ -5,6 +5,7 @@
   import { useConnection, usePage } from "../state/context";
   import FormError from "../ui/FormError.svelte";
   import Icon from "../ui/Icon.svelte";
+  import { describeEntry } from "./audit-text";
 
   /** The server's audit log, filtered by kind of action and by user. */
   const { language, titles } = usePage();
@@ -54,12 +55,6 @@
   }
 
   const nameOf = ({ id, name }: User) => name || (id.startsWith("key:") ? t.apiKey(id.slice("key:".length)) : id);
-  /** Actions of newer servers show their identifier. */
-  const labelOf = (action: string) => (t.action as Record<string, string>)[action] ?? action;
-  const detailsOf = ({ details = {} }: AuditEntry) =>
-    Object.entries(details).map(
-      ([name, value]) => `${name}: ${typeof value === "string" ? value : JSON.stringify(value)}`,
-    );
 </script>
 
 {#snippet person(label: string, who: User)}
@@ -92,9 +87,9 @@
 {#if entries}
   <ol>
     {#each entries as entry (entry.id)}
-      {@const details = detailsOf(entry)}
+      {@const { label, details } = describeEntry(entry, t, language.locale)}
       <li data-testid="audit-entry" data-action={entry.action}>
-        <strong class:bad={entry.action === "sign_in.failed"}>{labelOf(entry.action)}</strong>
+        <strong class:bad={entry.action === "sign_in.failed"}>{label}</strong>
         <time datetime={new Date(entry.time).toISOString()} title={language.when.exact(entry.time)}>
           {language.when.ago(entry.time, Date.now())}
         </time>

@@ -31,6 +31,8 @@
   const others = $derived(conversation ? othersIn(conversation, home.account?.id ?? "", t.deletedUser) : []);
   const name = $derived(conversation ? home.nameOf(conversation) : "");
   const single = $derived(conversation?.kind === "direct" && !isWithDeletedUser(conversation) ? others[0] : undefined);
+  // The list is replaced when it loads.
+  const loaded = $derived(home.conversations && client?.conversations.loaded);
   let menu = $state<HTMLElement | null>(null);
 </script>
 
@@ -116,6 +118,8 @@
         {/snippet}
       </ChatPane>
     {/key}
+  {:else if loaded}
+    <p class="gone" role="status" data-testid="conversation-gone">{t.conversationGone}</p>
   {/if}
 </main>
 
@@ -130,5 +134,11 @@
   }
   main:has(> :global(aside)) {
     grid-template-rows: auto auto minmax(0, 1fr);
+  }
+  .gone {
+    place-self: center;
+    padding: 24px;
+    text-align: center;
+    color: var(--ink-soft);
   }
 </style>

@@ -42,6 +42,7 @@
     navigation.place.kind === "ended" &&
       navigation.place.room === name &&
       navigation.place.reason !== "left" &&
+      !(navigation.place.reason === "removed" && missing === "closed") && // they cannot rejoin
       !(navigation.place.reason === "key_required" && room?.encrypted)
       ? navigation.place.reason
       : null,

@@ -56,6 +56,9 @@
   const mayPurge = $derived(scope === "server" || persistent);
   let hasPin = $state(false);
   let replacePin = $state(false);
+  let address = $state(true);
+  /** The members of a private room who lose access with the user who added them. */
+  let added = $state.raw<readonly string[]>([]);
   /** The ban succeeded, and a later step failed. */
   let incomplete = $state(false);
 
@@ -64,6 +67,15 @@
     if (!phone?.available || room === undefined) return;
     const dialIn = await phone.dialIn(room).catch(() => undefined);
     hasPin = dialIn?.host === true && dialIn.pin !== undefined;
+  });
+
+  onMount(async () => {
+    if (room === undefined || home.rooms.get(room)?.lasting?.enter !== "invited") return;
+    const members = await connection.client!.lastingRooms.people(room).catch(() => []);
+    added = members
+      .filter(({ by, user }) => by?.id === person.id && user.id !== person.id)
+      .filter(({ role }) => role !== "banned" && (role !== "host" || home.isModerator))
+      .map(({ user }) => user.name);
   });
 
   async function submit() {
@@ -75,6 +87,7 @@
       room: room === undefined ? undefined : { name: room, joined, persistent },
       purgeMs: mayPurge ? purgeHours * 3_600_000 : 0,
       replacePin,
+      address,
     };
     const done = await attempt.run(() => ban.run(connection.client!, order), { not_found: t.gone });
     incomplete = !done && ban.isInEffect;
@@ -103,6 +116,18 @@
       ]}
       bind:value={chosen}
     />
+  {/if}
+  {#if scope === "room" && added.length > 0}
+    <p role="status" data-testid="ban-added">{t.added(added.length, language.list(added.slice(0, 5)))}</p>
+  {/if}
+  {#if scope === "server" && !incomplete}
+    <div>
+      <label class="check">
+        <input type="checkbox" data-testid="ban-address" aria-describedby="{id}-address" bind:checked={address} />
+        {t.address}
+      </label>
+      <p id="{id}-address">{t.addressHint}</p>
+    </div>
   {/if}
   {#if mayPurge}
     <SelectField

@@ -11,6 +11,8 @@ export interface BanOrder {
   /** How far back to delete their messages, in milliseconds; 0 deletes none. */
   readonly purgeMs: number;
   readonly replacePin: boolean;
+  /** Whether a ban from the server covers later guests from their network. */
+  readonly address: boolean;
 }
 
 type Api = Pick<VoiceClient, "accounts" | "lastingRooms" | "moderator" | "phone">;
@@ -50,8 +52,8 @@ async function banFromRoom(client: Api, { user, room }: BanOrder): Promise<void>
 }
 
 /** The server may forget a guest's name, so it goes into the reason, by which the list of bans identifies them. */
-async function banFromServer(client: Api, { user, name }: BanOrder): Promise<void> {
+async function banFromServer(client: Api, { user, name, address }: BanOrder): Promise<void> {
   const [profile] = await client.accounts.people([user]);
-  if (profile?.account) await client.accounts.changePerson(user, { state: "disabled" });
-  else await client.moderator.banFromServer(user, name);
+  if (profile?.account) await client.accounts.changePerson(user, { state: "disabled", ...(address && { address }) });
+  else await client.moderator.banFromServer(user, name, { address });
 }

@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { LastingRoom, Person, RoomPerson, ServerMute } from "@hubbub/client";
   import { onMount } from "svelte";
+  import { useAuthority } from "../state/use-authority";
   import { useConfirm } from "../state/use-confirm";
   import { FormRequest } from "../state/app/form-request.svelte";
   import type { Question } from "../state/app/confirmation.svelte";
@@ -15,6 +16,7 @@
   const { language } = usePage();
   const connection = useConnection();
   const home = useHome();
+  const authority = useAuthority();
   const confirm = useConfirm();
   const t = $derived(language.t.house.room);
   const attempt = new FormRequest(() => language.t.account.problem);
@@ -143,7 +145,7 @@
             class="input"
             aria-label={t.roleOf(user.name)}
             data-testid="room-role"
-            disabled={attempt.busy}
+            disabled={attempt.busy || (user.id !== home.account?.id && !authority.mayRestrict(user.id))}
             value={role}
             onchange={(event) => changeRole(person, event.currentTarget)}
           >

@@ -11,7 +11,7 @@ export function useAuthority(): Authority {
   const hostsJoined = (room: string) => roomInfo()?.name === room && !roomInfo()?.inCall && permissions()?.mayModerate;
   return new Authority({
     role: () => home.account?.role,
-    admin: () => connection.client?.grants?.admin === true,
+    admin: () => connection.isAdmin,
     timedOut: () => connection.userState?.timeoutUntil !== undefined,
     hosts: (room) => home.mayManage(room) || hostsJoined(room) === true,
     profileOf: (user) => people.of(user),

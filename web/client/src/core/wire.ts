@@ -24,6 +24,10 @@ export interface Account {
   readonly seenAt?: number;
 }
 
+export interface AccountChangedEvent {
+  readonly account: Account;
+}
+
 /** The result of a method that changes an account. */
 export interface AccountResult {
   readonly account: Account;
@@ -2652,6 +2656,11 @@ export interface Methods {
       readonly role?: "owner" | "moderator" | "member" | null;
       /** `active` approves or re-enables the account; `disabled` signs it out everywhere. */
       readonly state?: "active" | "disabled" | null;
+      /**
+       * With `disabled`: also keep out guests who later connect from an address that the user has
+       * used within the last hour. It lasts for 30 days, or until the account is enabled.
+       */
+      readonly address?: boolean | null;
     };
     readonly result: AccountResult;
   };
@@ -2700,6 +2709,11 @@ export interface Methods {
       readonly reason?: string | null;
       /** The duration in milliseconds. The ban never expires if omitted. */
       readonly ttl?: number | null;
+      /**
+       * Also keep out guests who later connect from an address that the user has used within the
+       * last hour. It lasts for 30 days, or until the ban ends.
+       */
+      readonly address?: boolean | null;
     };
     readonly result: object;
   };
@@ -3737,6 +3751,11 @@ export interface Notices {
   readonly person: PersonEvent;
   /** The server's settings were changed. The fields replace those of `home`. */
   readonly server_changed: ServerChangedEvent;
+  /**
+   * The user's own account may have changed, such as its role. It replaces `home.account`. After a
+   * new role, the rooms and conversations that the user sees may differ.
+   */
+  readonly account_changed: AccountChangedEvent;
   /** A user sent this bot a command or pressed one of its buttons. */
   readonly command: CommandEvent;
   /** Changes to the room list, for watchers. Sent at most once a second. */

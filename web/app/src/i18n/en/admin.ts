@@ -92,6 +92,16 @@ export const admin = {
     older: "Show older",
     retention: (days: number) => `Entries are kept for ${plural(days, "day", "days")}.`,
     off: "The audit log is turned off.",
+    outcome: {
+      ban: "Banned from a room",
+      remove: "Kicked",
+      mute: "Muted",
+      server_mute: "Muted in a room",
+      server_unmute: "Allowed to unmute in a room",
+      disabled: "Account disabled",
+      timeout: "Timed out",
+      timeout_removed: "Timeout removed",
+    },
     action: {
       "sign_in.succeeded": "Signed in",
       "sign_in.failed": "Sign-in failed",

@@ -41,6 +41,7 @@ export const home = {
   keepsNothing: "Message history is off in this room.",
   keepsNothingHint: "Join voice to talk and chat.",
   closed: "You don’t have access to this room.",
+  conversationGone: "You’re not in this conversation. You may have been removed from it.",
   closedHint: "Ask a host to add you.",
   unavailable: "Couldn’t load messages. Voice still works.",
   welcome: (name: string) => `Welcome, ${name}!`,

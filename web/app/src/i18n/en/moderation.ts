@@ -8,8 +8,7 @@ export const moderation = {
     serverTitle: (name: string) => `Ban ${name} from the server?`,
     accountText:
       "Their account is disabled and signed out everywhere. You can enable it again under Members and invites.",
-    guestText:
-      "They’re disconnected, though a guest can return under a new identity. You can unban them under Members and invites.",
+    guestText: "They’re disconnected. You can unban them under Members and invites.",
     from: "Ban from",
     room: "This room",
     server: "The server",
@@ -19,6 +18,10 @@ export const moderation = {
       hours === 1 ? "Previous hour" : hours <= 24 ? `Previous ${hours} hours` : `Previous ${hours / 24} days`,
     purgeRoom: "Their messages and files in this room are deleted for good.",
     purgeServer: "Their messages and files in all rooms are deleted for good. Direct messages stay.",
+    address: "Also ban new guests from their network",
+    addressHint: "For 30 days. Otherwise they can return as a guest. Other members aren’t affected.",
+    added: (count: number, names: string) =>
+      `${count === 1 ? "One person they added loses" : `${count} people they added lose`} access too: ${names}${count > 5 ? "…" : "."} You can restore it under Members.`,
     replacePin: "Replace this room’s dial-in PIN",
     replacePinHint: "If they’ve seen the PIN, they can still call in. Everyone else will need the new one.",
     gone: "They’re no longer here.",
@@ -46,7 +49,7 @@ export const moderation = {
     open: (count: number) => plural(count, "open report", "open reports"),
     none: "No open reports.",
     older: "Show older",
-    outsideRooms: "Outside rooms",
+    outsideRooms: "Direct message or profile",
     file: (name: string) => `File: ${name}`,
     by: (name: string) => `Reported by ${name}:`,
     reason: "Reason:",

@@ -13,6 +13,8 @@ export const safety = {
   reason: "Reason (optional)",
   timeoutReasonHint: "They’ll see it.",
   duration: "Duration",
+  timeouts: "Timed out",
+  until: (time: string) => `Until ${time}`,
   removeTimeout: "Remove timeout",
   timedOutUntil: (name: string, time: string) => `${name} is timed out until ${time}.`,
   timeoutRemoved: (name: string) => `${name} is no longer timed out.`,

@@ -85,6 +85,16 @@ export const admin: typeof en.admin = {
     older: "显示更早的记录",
     retention: (days) => `记录保留 ${days} 天。`,
     off: "审核日志已关闭。",
+    outcome: {
+      ban: "在房间中封禁",
+      remove: "移出房间",
+      mute: "静音",
+      server_mute: "在房间中静音",
+      server_unmute: "允许在房间中取消静音",
+      disabled: "停用账户",
+      timeout: "禁言",
+      timeout_removed: "解除禁言",
+    },
     action: {
       "sign_in.succeeded": "登录成功",
       "sign_in.failed": "登录失败",

@@ -39,6 +39,7 @@ export const home: typeof en.home = {
   keepsNothing: "此房间不保留消息记录。",
   keepsNothingHint: "加入语音即可通话和聊天。",
   closed: "您没有此房间的访问权限。",
+  conversationGone: "您不在此对话中，可能已被移出。",
   closedHint: "请联系主持人添加您。",
   unavailable: "暂时无法加载消息，语音仍可使用。",
   welcome: (name) => `欢迎，${name}！`,

@@ -16,6 +16,11 @@ export class Announcer {
     this.#schedule(200);
   }
 
+  /** Drops messages that have not been announced yet. */
+  withdraw(messages: readonly string[]): void {
+    this.#messages = this.#messages.filter((message) => !messages.includes(message));
+  }
+
   /** Sets the active speaker announcement. An empty string announces nothing. */
   speaking(sentence: string): void {
     this.#speaking = sentence;
@@ -34,7 +39,9 @@ export class Announcer {
     this.#timer = undefined;
     if (this.#messages.length > 0) {
       // Announce only the last few events of a burst.
-      this.text = this.#messages.slice(-4).join(". ");
+      this.text = this.#messages
+        .slice(-4)
+        .reduce((text, next) => `${text}${/[.!?。！？]$/u.test(text) ? "" : "."} ${next}`);
       this.#messages = [];
       this.#schedule(throttleMs);
     } else if (this.#speaking !== "" && this.#speaking !== this.#announcedSpeaker) {

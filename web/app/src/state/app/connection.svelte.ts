@@ -43,6 +43,12 @@ export class Connection {
     this.#memory = memory;
   }
 
+  /** Whether the user moderates the server. An account's role changes while it is connected, and its grants do not. */
+  get isAdmin(): boolean {
+    const role = this.home?.account?.role;
+    return role === undefined ? this.client?.grants?.admin === true : role !== "member";
+  }
+
   /** Resolves once `open` can be called, to its callers in order. It rejects if the client cannot be downloaded. */
   prepare(): Promise<void> {
     return (this.#loading ??= this.#load());

@@ -27,6 +27,7 @@ export class Toasts {
   /** Removes toasts that no longer apply. */
   withdraw(...texts: readonly string[]): void {
     this.list = this.list.filter(({ text }) => !texts.includes(text));
+    this.announcer.withdraw(texts);
   }
 
   dismiss(id: number): void {

@@ -7,7 +7,7 @@ import type { Roster } from "./roster.svelte";
 
 interface Sources {
   readonly page: Pick<Page, "language" | "describeTimeout">;
-  readonly connection: Pick<Connection, "userState">;
+  readonly connection: Pick<Connection, "userState" | "isAdmin">;
   readonly client: VoiceClient;
   readonly roomInfo: RoomInfo;
   readonly roster: Pick<Roster, "self" | "listener">;
@@ -76,8 +76,8 @@ export class Permissions {
   }
 
   get #isHost(): boolean {
-    const { client, roster } = this.#sources;
-    return roster.self.role === "host" || client.grants?.admin === true;
+    const { connection, roster } = this.#sources;
+    return roster.self.role === "host" || connection.isAdmin;
   }
 
   /** Whether anyone with the URL can join. */

@@ -1,0 +1,55 @@
+<script lang="ts">
+  import type { Timeout } from "@hubbub/client";
+  import { onMount } from "svelte";
+  import { FormRequest } from "../state/app/form-request.svelte";
+  import { useConnection, usePage } from "../state/context";
+  import FormError from "../ui/FormError.svelte";
+  import Row from "../ui/Row.svelte";
+
+  /** The users who are timed out. It appears once there are any. */
+  const { language } = usePage();
+  const connection = useConnection();
+  const t = $derived(language.t.safety);
+  const attempt = new FormRequest(() => language.t.account.problem);
+  let timeouts = $state.raw<readonly Timeout[]>([]);
+
+  onMount(() => void attempt.run(async () => (timeouts = await connection.client!.timeouts.list())));
+
+  async function remove(id: string) {
+    if (await attempt.run(() => connection.client!.timeouts.set(id, 0)))
+      timeouts = timeouts.filter(({ user }) => user.id !== id);
+  }
+</script>
+
+{#if timeouts.length > 0}
+  <h3>{t.timeouts}</h3>
+  <ul>
+    {#each timeouts as { user, until, reason } (user.id)}
+      <Row
+        title={user.name}
+        line={[t.until(language.when.end(until, Date.now())), reason].filter(Boolean).join(" · ")}
+        data-testid="active-timeout"
+        data-name={user.name}
+      >
+        {#snippet tools()}
+          <button
+            type="button"
+            class="button"
+            data-testid="end-timeout"
+            disabled={attempt.busy}
+            onclick={() => remove(user.id)}
+          >
+            {t.removeTimeout}
+          </button>
+        {/snippet}
+      </Row>
+    {/each}
+  </ul>
+{/if}
+<FormError text={attempt.problem} />
+
+<style>
+  h3 {
+    font-size: 1rem;
+  }
+</style>
