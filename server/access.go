@@ -9,7 +9,9 @@ import (
 	"hubbub/api/records"
 	"hubbub/internal/policy"
 	"hubbub/room"
+	"hubbub/service/admin/addressbans"
 	"hubbub/service/admin/timeouts"
+	"hubbub/service/user/directory"
 	"hubbub/service/user/privacy"
 )
 
@@ -21,10 +23,12 @@ type sources struct {
 	levels  map[policy.Setting]func(room string) policy.Level
 	account func(user string) (access.Account, bool)
 	ban     func(identity.Identity) error
+	// addressBans is set with the checker, which it consults.
+	addressBans addressbans.Bans
 }
 
 // newChecker creates the access policy's checker.
-func newChecker(b *base, store *records.Store, blocks *privacy.Service) *access.Checker {
+func newChecker(b *base, store *records.Store, users *directory.Directory, blocks *privacy.Service) *access.Checker {
 	from := &b.sources
 	from.levels = make(map[policy.Setting]func(string) policy.Level)
 	checker := access.New(access.Facts{
@@ -48,7 +52,12 @@ func newChecker(b *base, store *records.Store, blocks *privacy.Service) *access.
 		IsBanned: func(user string) bool {
 			return from.ban != nil && from.ban(identity.Identity{User: identity.User{ID: user}}) != nil
 		},
+		IsAddressBanned: func(who caller.Viewer) bool { return from.addressBans.Covers(who.Network, who.Since) },
 	})
+	from.addressBans = addressbans.Bans{
+		Records: store, AddressesOf: users.AddressesOf,
+		IsBanned: func(user string) bool { return checker.RestrictionsOf(user, "")&policy.ServerBan != 0 },
+	}
 	store.Subscribe(func([]records.Record) { checker.Changed() })
 	return checker
 }
@@ -100,4 +109,14 @@ func (users userArea) guestNetwork(ctx context.Context, user string) (network st
 		return "", false
 	}
 	return users.directory.Connected(ctx, user)[user].Network, true
+}
+
+// isModerated returns whether a user is timed out, banned from a room, or the subject of an open report.
+func isModerated(users userArea, rooms roomArea, chat chatArea) func(context.Context, string) (bool, error) {
+	return func(ctx context.Context, user string) (bool, error) {
+		if users.access.IsRestricted(user) || rooms.catalog.IsBannedAnywhere(user) {
+			return true, nil
+		}
+		return chat.reports.IsReported(ctx, user)
+	}
 }

@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"net/http"
+	"net/netip"
 	"time"
 
 	"hubbub/api/caller"
@@ -13,6 +14,7 @@ import (
 	"hubbub/internal/policy"
 	"hubbub/service/media/recording"
 	"hubbub/service/user/accounts"
+	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/accounts/accounthooks"
 	"hubbub/service/user/accounts/accounthttp"
 	"hubbub/service/user/botaccounts"
@@ -52,7 +54,7 @@ func newAccounts(
 	setLevels(b, core.service.Settings)
 	signIn := newSignIn(b, core, users, rooms, signal)
 	keys := newPasskeys(b, core, signIn, signal)
-	provider := newSSO(b, core, signIn, users, chat, signal)
+	provider := newSSO(b, core, signIn, users, rooms, chat, signal)
 	profile := profiles.New(profiles.Config{
 		DB:         b.cfg.Storage,
 		Accounts:   core.service,
@@ -66,6 +68,7 @@ func newAccounts(
 		Accounts:        core.service,
 		Mount:           core.router.Mount,
 		Providers:       userData(users, rooms, chat, voice, media),
+		BeforeDeletion:  provider.HoldIdentities,
 		Reauthenticate:  signIn.Reauthenticate,
 		AuthenticateKey: signal.Auth().RequireAPIKey,
 		Audit:           b.audit.Record,
@@ -133,12 +136,15 @@ func newAccountCore(
 	}
 	core := accountCore{report: accounthooks.New(reporting), watchers: profiles.NewWatchers(b.ctx, b.tasks)}
 	core.service = accounts.New(b.ctx, accounts.Config{
-		DB:              b.cfg.Storage,
-		Nodes:           b.cfg.Nodes,
-		Sessions:        signal.Sessions(),
-		Address:         b.cfg.Address,
-		Changed:         core.report.Changed,
-		Reloaded:        core.watchers.Publish,
+		DB:       b.cfg.Storage,
+		Nodes:    b.cfg.Nodes,
+		Sessions: signal.Sessions(),
+		Address:  b.cfg.Address,
+		Changed:  core.report.Changed,
+		Reloaded: func(a accountdb.Account) {
+			core.watchers.Publish(a)
+			home.AnnounceAccount(b.hub.Of(a.User), a)
+		},
 		AccessChanged:   users.access.Changed,
 		SettingsChanged: func(to accounts.Settings) { home.Announce(b.hub.All(), to) },
 		Revoked:         voice.remote.Recheck,
@@ -159,14 +165,15 @@ func newAccountCore(
 
 func newSignIn(b *base, core accountCore, users userArea, rooms roomArea, signal *signaling.Server) *signin.Service {
 	return signin.New(signin.Config{
-		DB:           b.cfg.Storage,
-		Accounts:     core.service,
-		Mount:        core.router.Mount,
-		Audit:        b.audit,
-		Managed:      sso.ManagedBy(b.cfg.OIDC),
-		CheckIssuer:  users.access.CheckIssuer,
-		PasswordCost: b.cfg.PasswordCost,
-		Guest:        signal.Sessions().Guest,
+		DB:              b.cfg.Storage,
+		Accounts:        core.service,
+		Mount:           core.router.Mount,
+		Audit:           b.audit,
+		Managed:         sso.ManagedBy(b.cfg.OIDC),
+		CheckIssuer:     users.access.CheckIssuer,
+		PasswordCost:    b.cfg.PasswordCost,
+		Guest:           signal.Sessions().Guest,
+		IsAddressBanned: func(network netip.Prefix) bool { return b.sources.addressBans.Covers(network, time.Now()) },
 		Invited: func(ctx context.Context, who identity.User, names []string) error {
 			return rooms.catalog.Invite(ctx, who, names, "")
 		},
@@ -191,7 +198,8 @@ func newPasskeys(b *base, core accountCore, signIn *signin.Service, signal *sign
 }
 
 func newSSO(
-	b *base, core accountCore, signIn *signin.Service, users userArea, chat chatArea, signal *signaling.Server,
+	b *base, core accountCore, signIn *signin.Service, users userArea, rooms roomArea, chat chatArea,
+	signal *signaling.Server,
 ) *sso.Service {
 	settings := b.cfg.OIDC
 	settings.Roles.Wanted = users.groups.FollowsProvider
@@ -204,6 +212,8 @@ func newSSO(
 		Mount:           core.router.Mount,
 		Address:         b.cfg.Address,
 		Guest:           signal.Sessions().Guest,
+		Records:         users.records,
+		IsModerated:     isModerated(users, rooms, chat),
 		SyncGroups:      users.groups.SyncProvider,
 		Audit:           b.audit.Record,
 		AllowRequestsTo: b.cfg.AllowRequestsTo,
@@ -218,12 +228,13 @@ func addUserAdministration(
 	b *base, core accountCore, users userArea, data *personaldata.Service, signal *signaling.Server,
 ) (*useradmin.Service, *tokenusers.Service) {
 	admin := useradmin.New(useradmin.Config{
-		DB:       b.cfg.Storage,
-		Accounts: core.service,
-		Address:  b.cfg.Address,
-		Origins:  signal.Origins,
-		Updated:  core.report.Updated,
-		Log:      b.log,
+		DB:           b.cfg.Storage,
+		Accounts:     core.service,
+		Address:      b.cfg.Address,
+		Origins:      signal.Origins,
+		Updated:      core.report.Updated,
+		BanAddresses: b.sources.addressBans.Set,
+		Log:          b.log,
 	})
 	tokenUsers := tokenusers.New(b.ctx, tokenusers.Config{
 		DB:         b.cfg.Storage,
@@ -233,10 +244,11 @@ func addUserAdministration(
 		IsModerator: func(ctx context.Context, user string) bool {
 			return users.directory.Connected(ctx, user)[user].Moderator
 		},
-		BansChanged: users.access.Changed,
-		Erase:       data.Erase,
-		Deleted:     core.report.Deleted,
-		Tasks:       b.tasks,
+		BanAddresses: b.sources.addressBans.Set,
+		BansChanged:  users.access.Changed,
+		Erase:        data.Erase,
+		Deleted:      core.report.Deleted,
+		Tasks:        b.tasks,
 	})
 	bots := botaccounts.New(botaccounts.Config{
 		DB:           b.cfg.Storage,

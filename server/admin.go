@@ -16,6 +16,7 @@ func addModeration(b *base, users userArea, rooms roomArea, endpoint *signaling.
 		Tokens:        b.tokens,
 		CreatedAt:     rooms.catalog.CreatedAt,
 		InvitationKey: endpoint.Auth().InvitationKey,
+		AddressesOf:   users.directory.AddressesOf,
 		Ranks:         users.ranks,
 	})
 	b.add(moderator.Module())

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"hubbub/api/wire"
+	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/admin/moderation"
 	"hubbub/service/chat/conversation"
@@ -30,6 +31,7 @@ type backlinks struct {
 	sessions      late[*signaling.Sessions]
 	catalog       late[*roomcatalog.Rooms]
 	hasListenLink late[func(room string) bool]
+	waiting       late[func(room string) room.BroadcastStatus]
 	recorder      late[live.Recorder] // set to nil if this node does not record
 	// Messages and calls exist before the push notifications about them.
 	notifier  late[conversation.Notifier]

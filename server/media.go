@@ -122,6 +122,7 @@ func newBroadcasts(b *base, users userArea, rooms roomArea, endpoint *signaling.
 		Log:          b.log,
 	})
 	users.directory.Include(broadcasts.Describe)
+	b.back.waiting.set(broadcasts.Waiting)
 	b.back.hasListenLink.set(broadcasts.HasListenLink)
 	b.metrics.count("broadcast_streams", "Streams that arrive by WHIP.",
 		func() int { return broadcasts.Usage().Streams })

@@ -30,7 +30,7 @@ func newUsers(b *base) userArea {
 		directory: users,
 		privacy:   privacy.New(privacy.Config{Names: users.Names, Records: store, Changed: b.back.privacyChanged.emit}),
 	}
-	area.access = newChecker(b, store, area.privacy)
+	area.access = newChecker(b, store, users, area.privacy)
 	area.groups = groups.New(groups.Config{
 		DB:      b.cfg.Storage,
 		Records: store,

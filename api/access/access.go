@@ -29,6 +29,8 @@ type Facts struct {
 	Account func(user string) (account Account, known bool)
 	// IsBanned reports whether a user without an account is banned from the server.
 	IsBanned func(user string) bool
+	// IsAddressBanned reports whether another user's ban from the server covers a guest.
+	IsAddressBanned func(guest caller.Viewer) bool
 }
 
 // Timeout is a server moderator's restriction of a user.
@@ -128,6 +130,9 @@ func (c *Checker) ask(who caller.Viewer, action policy.Action, on caller.Target)
 	q.rule, _ = policy.RuleOf(action)
 	if q.timeout = c.facts.Timeout(who); q.timeout.Until != 0 && !who.Key {
 		q.actor.Restrictions |= policy.Timeout
+	}
+	if who.Guest && c.facts.IsAddressBanned(who) {
+		q.actor.Restrictions |= policy.ServerBan
 	}
 	if on.Recipient != "" {
 		q.hasBlocked = c.facts.HasBlocked(who.User.ID, on.Recipient)

@@ -50,6 +50,8 @@ var rules = map[Kind]rule{
 	"timeout":             {noun: "timeout", total: MaxTimeouts},
 	"timeout_details":     {},
 	"timeout_address":     {},
+	"ban_address":         {},
+	"identity_hold":       {},
 	"server_mute":         {},
 	"dial_in":             {},
 	"remote_token":        {},

@@ -10,12 +10,13 @@ import (
 // Guard returns a Checker for a server with only ephemeral rooms and no restrictions, after the changes.
 func Guard(changes ...func(*access.Facts)) *access.Checker {
 	facts := access.Facts{
-		Timeout:    func(caller.Viewer) access.Timeout { return access.Timeout{} },
-		HasBlocked: func(_, _ string) bool { return false },
-		Room:       func(string, caller.Viewer) access.Standing { return access.Standing{Role: policy.Speaker} },
-		Level:      func(policy.Setting, string) policy.Level { return policy.Everyone },
-		Account:    func(string) (access.Account, bool) { return access.Account{}, false },
-		IsBanned:   func(string) bool { return false },
+		Timeout:         func(caller.Viewer) access.Timeout { return access.Timeout{} },
+		HasBlocked:      func(_, _ string) bool { return false },
+		Room:            func(string, caller.Viewer) access.Standing { return access.Standing{Role: policy.Speaker} },
+		Level:           func(policy.Setting, string) policy.Level { return policy.Everyone },
+		Account:         func(string) (access.Account, bool) { return access.Account{}, false },
+		IsAddressBanned: func(caller.Viewer) bool { return false },
+		IsBanned:        func(string) bool { return false },
 	}
 	for _, change := range changes {
 		change(&facts)

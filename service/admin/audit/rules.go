@@ -29,9 +29,9 @@ func auditRules() map[string][]auditRule {
 		"sign_out_device": {{action: "account.device_signed_out"}},
 		"sign_out_others": {{action: "account.signed_out_everywhere"}},
 		"delete_account":  {{action: "account.deleted"}},
-		"change_person":   {{action: "account.changed", details: "role state"}},
+		"change_person":   {{action: "account.changed", details: "role state address"}},
 
-		"ban_user":   {{action: "user.banned", details: "reason ttl"}},
+		"ban_user":   {{action: "user.banned", details: "reason ttl address"}},
 		"unban_user": {{action: "user.unbanned"}},
 		"erase_user": {{action: "user.erased"}},
 		"timeout":    {{action: "user.timeout", details: "duration reason"}},

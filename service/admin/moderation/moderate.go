@@ -1,6 +1,7 @@
 package moderation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -88,7 +89,12 @@ func (s *Service) applyThen(
 		return err
 	}
 	o.Rank = c.RankIn(name)
+	address := ""
+	if o.Action == room.Ban && s.isPersistent(name) {
+		address = s.addressOf(ctx, c, user, o.Target)
+	}
 	done := func(about live.Person, at time.Time) {
+		about.Origin = cmp.Or(about.Origin, address)
 		// Record it before another decision can follow.
 		s.cfg.Catalog.Moderated(name, c.Identity, o, about, reason, at)
 		then(about, at)
@@ -108,6 +114,17 @@ func (s *Service) applyThen(
 	}
 	c.LogAction("moderated", "room", name, "by", c.User.ID, "target", o.Target, "user", user, "action", o.Action)
 	return nil
+}
+
+// addressOf returns the network of a user, or of a participant of the caller's room, or "". A room does not know that of
+// an account, who could return as a guest.
+func (s *Service) addressOf(ctx context.Context, c caller.Request, user, participant string) string {
+	for _, p := range c.Seat.Participants() {
+		if p.ID == participant {
+			user = p.User
+		}
+	}
+	return cmp.Or(s.cfg.AddressesOf(ctx, user)...)
 }
 
 // muteEveryone mutes all in the room but its hosts and the caller. They may unmute themselves. It is

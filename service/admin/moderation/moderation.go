@@ -91,6 +91,8 @@ type Config struct {
 	CreatedAt func(name string) (time.Time, bool)
 	// InvitationKey signs invitations if there are no API keys. It returns nil while there is none.
 	InvitationKey func() []byte
+	// AddressesOf returns the networks that a user has recently connected from. It may wait like Ranks.
+	AddressesOf func(ctx context.Context, user string) []string
 	// Ranks returns users' ranks on the server. It may wait briefly for other nodes.
 	Ranks func(ctx context.Context, users ...string) map[string]policy.Rank
 }

@@ -97,6 +97,11 @@ func New(ctx context.Context, cfg Config) *Service {
 	return s
 }
 
+// IsReported reports whether there is an open report about a user. It blocks on the database.
+func (s *Service) IsReported(ctx context.Context, user string) (bool, error) {
+	return s.store.HasOpen(ctx, user)
+}
+
 // Module returns the methods of reports.
 func (s *Service) Module() module.Module {
 	return module.Module{

@@ -10,27 +10,28 @@ import (
 )
 
 const (
-	// departedFor is how long a guest's address is kept, so that a ban or timeout covers it after they have left.
+	// departedFor is how long a user's address is kept, so that a ban or timeout covers it after they have left.
 	departedFor = time.Hour
-	// The oldest guest makes room for another, within their network first.
+	// The oldest entry makes room for another, within their network first.
 	maxDeparted           = 4096
 	maxDepartedPerNetwork = 64
 )
 
-type departedGuest struct {
+type departure struct {
 	identity.User
 
+	guest   bool
 	network netip.Prefix
 	at      time.Time
 }
 
-// departedGuests are the guests whose connection has closed, oldest first. It is safe for concurrent use.
-type departedGuests struct {
+// departures are the users whose connection has closed, oldest first. It is safe for concurrent use.
+type departures struct {
 	mu  sync.Mutex
-	all []departedGuest
+	all []departure
 }
 
-func (g *departedGuests) add(user identity.User, network netip.Prefix) {
+func (g *departures) add(user identity.User, guest bool, network netip.Prefix) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.expire()
@@ -40,7 +41,7 @@ func (g *departedGuests) add(user identity.User, network netip.Prefix) {
 			continue
 		}
 		if oldest, neighbors = i, neighbors+1; g.all[i].ID == user.ID {
-			neighbors = maxDepartedPerNetwork // the guest replaces their own entry
+			neighbors = maxDepartedPerNetwork // the user replaces their own entry
 			break
 		}
 	}
@@ -49,28 +50,44 @@ func (g *departedGuests) add(user identity.User, network netip.Prefix) {
 	} else if len(g.all) >= maxDeparted {
 		g.all = slices.Delete(g.all, 0, 1)
 	}
-	g.all = append(g.all, departedGuest{user, network, time.Now()})
+	g.all = append(g.all, departure{user, guest, network, time.Now()})
 }
 
 // find returns a guest as they were last connected.
-func (g *departedGuests) find(user string) (known Connection, found bool) {
+func (g *departures) find(user string) (known Connection, found bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.expire()
-	for _, guest := range slices.Backward(g.all) {
-		if guest.ID != user {
+	for _, one := range slices.Backward(g.all) {
+		if one.ID != user {
 			continue
 		}
-		if known.Name = guest.Name; guest.network.IsValid() {
-			known.Network = guest.network.String()
+		if !one.guest {
+			break
+		}
+		if known.Name = one.Name; one.network.IsValid() {
+			known.Network = one.network.String()
 		}
 		return known, true
 	}
 	return known, false
 }
 
+// networksOf returns the networks that a user has left, the latest first.
+func (g *departures) networksOf(user string) (networks []string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.expire()
+	for _, one := range slices.Backward(g.all) {
+		if one.ID == user && one.network.IsValid() {
+			networks = append(networks, one.network.String())
+		}
+	}
+	return networks
+}
+
 // expire is called with g.mu held.
-func (g *departedGuests) expire() {
+func (g *departures) expire() {
 	expired := 0
 	for expired < len(g.all) && time.Since(g.all[expired].at) > departedFor {
 		expired++

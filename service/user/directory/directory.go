@@ -37,7 +37,7 @@ type Connection struct {
 type Directory struct {
 	db       *storage.DB
 	hub      *online.Hub
-	departed departedGuests
+	departed departures
 	sources  []func(user string) (Connection, bool)
 }
 
@@ -51,6 +51,9 @@ func New(db *storage.DB, hub *online.Hub) *Directory {
 			return d.local(users), nil
 		},
 	)
+	rpc.Handle(hub.Nodes, kindAddresses, func(_ context.Context, _ node.Process, user string) ([]string, error) {
+		return d.localAddresses(user), nil
+	})
 	return d
 }
 
@@ -60,11 +63,11 @@ func (d *Directory) Include(source func(user string) (Connection, bool)) {
 	d.sources = append(d.sources, source)
 }
 
-// Module returns the hook that remembers guests who leave.
+// Module returns the hook that remembers users who leave.
 func (d *Directory) Module() module.Module {
 	return module.Module{Hooks: module.Hooks{Closed: func(c *online.Client) {
-		if who := c.Identify(); who.Guest {
-			d.departed.add(who.User, c.Network)
+		if who := c.Identify(); !who.Key {
+			d.departed.add(who.User, who.Guest, c.Network)
 		}
 	}}}
 }

@@ -4,6 +4,8 @@ import (
 	"hubbub/api/online"
 	"hubbub/api/wire"
 	"hubbub/service/user/accounts"
+	"hubbub/service/user/accounts/accountdb"
+	"hubbub/service/user/accounts/accountwire"
 )
 
 // The server's settings were changed. The fields replace those of `home`.
@@ -21,5 +23,22 @@ func Announce(clients []*online.Client, settings accounts.Settings) {
 	frame := noticeChanged.Frame(serverChangedEvent(settings))
 	for _, c := range clients {
 		c.Send(frame)
+	}
+}
+
+// The user's own account may have changed, such as its role. It replaces `home.account`. After a new role, the rooms and
+// conversations that the user sees may differ.
+const noticeAccount wire.Notice[accountChangedEvent] = "account_changed"
+
+type accountChangedEvent struct {
+	Account accountwire.Account `json:"account"`
+}
+
+// AnnounceAccount notifies those of a user's clients that are signed in to the account. It does not block.
+func AnnounceAccount(clients []*online.Client, a accountdb.Account) {
+	for _, c := range clients {
+		if c.Identify().Device != "" {
+			c.Send(noticeAccount.Frame(accountChangedEvent{accountwire.AccountOf(a)}))
+		}
 	}
 }

@@ -81,7 +81,7 @@ func (s *Service) Module() module.Module {
 		Methods: []caller.Method{
 			caller.Serve[homeResult]("change_server", policy.SetServerRules, s.changeServer, wire.UsesDatabase),
 		},
-		Notifications: []wire.NotificationSpec{noticeChanged.Spec()},
+		Notifications: []wire.NotificationSpec{noticeChanged.Spec(), noticeAccount.Spec()},
 		Routes:        accounthttp.Specs(routes),
 		Mount:         func(mux *caller.Mux) { s.cfg.Mount(mux, routes...) },
 		Hooks:         module.Hooks{Request: s.awaitSettings},

@@ -34,6 +34,11 @@ func (s *Service) deleteOwn(ctx context.Context, c caller.Caller, in deleteParam
 			if err := s.store.CheckDeletable(ctx, c.User.ID); err != nil {
 				return nil, err // before anything is erased
 			}
+			if s.cfg.BeforeDeletion != nil {
+				if err := s.cfg.BeforeDeletion(ctx, c.User.ID); err != nil {
+					return nil, err
+				}
+			}
 			// Keep other devices from writing data that the erasure would miss.
 			if err := s.cfg.Accounts.SignOutOthers(ctx, c.User.ID, c.Device); err != nil {
 				return nil, err

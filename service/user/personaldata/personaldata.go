@@ -51,6 +51,8 @@ type Config struct {
 	// Deleted is called for a deleted account. It must not block.
 	Deleted func(user string)
 	Log     *slog.Logger
+	// BeforeDeletion, if not nil, is called while an account that its user deletes is still whole.
+	BeforeDeletion func(ctx context.Context, user string) error
 }
 
 const (

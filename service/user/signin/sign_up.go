@@ -97,6 +97,9 @@ func (s *Service) CheckSignUp(ctx context.Context, r *accounthttp.Request, link 
 	state := accountdb.Active
 	switch registration {
 	case accounts.RegistrationOpen:
+		if s.cfg.IsAddressBanned != nil && s.cfg.IsAddressBanned(r.QuotaKey.Network) {
+			state = accountdb.Waiting
+		}
 	case accounts.RegistrationApprove:
 		state = accountdb.Waiting
 	case accounts.RegistrationClosed:

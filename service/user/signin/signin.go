@@ -65,6 +65,8 @@ type Config struct {
 	Changed func(ctx context.Context, user string)
 	Refused prometheus.Counter // counts rejected sign-ins
 	Log     *slog.Logger
+	// IsAddressBanned, if not nil, reports whether a ban from the server covers a network. It must not block.
+	IsAddressBanned func(netip.Prefix) bool
 }
 
 // The per-network limit for sign-ups without an invitation.

@@ -62,6 +62,9 @@ func (s *Service) removeIdentity(
 		if err := s.checkMayUnlink(ctx, c.User.ID); err != nil {
 			return nil, err
 		}
+		if err := s.HoldIdentities(ctx, c.User.ID); err != nil {
+			return nil, err
+		}
 		if err := s.store.RemoveIdentity(ctx, c.User.ID, in.Identity); err != nil {
 			return nil, err
 		}

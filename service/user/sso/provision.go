@@ -102,6 +102,9 @@ func (s *Service) provision(
 			return a, by, err
 		}
 	}
+	if s.isHeld(subjectOf(who.Subject)) {
+		state = accountdb.Waiting
+	}
 	login := loginFrom(who.Login, who.Name)
 	if !e.Another {
 		if err := s.checkLoginConflict(ctx, login); err != nil {

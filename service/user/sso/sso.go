@@ -13,6 +13,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/module"
+	"hubbub/api/records"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/internal/quota"
@@ -73,6 +74,9 @@ type Config struct {
 	ImageQueue *quota.FairQueue
 	Tasks      *task.Group
 	Log        *slog.Logger
+	Records    *records.Store
+	// IsModerated reports whether a new account would free a user of a restriction or a report. It may block.
+	IsModerated func(ctx context.Context, user string) (bool, error)
 }
 
 // Service is safe for concurrent use.

@@ -1,6 +1,7 @@
 package tokenusers
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -19,6 +20,9 @@ type banParams struct {
 	Reason string `json:"reason,omitempty"`
 	// The duration in milliseconds. The ban never expires if omitted.
 	TTL *int `json:"ttl,omitempty"`
+	// Also keep out guests who later connect from an address that the user has used within the last hour. It lasts for
+	// 30 days, or until the ban ends.
+	Address bool `json:"address,omitempty"`
 }
 
 // banUser bans a user without an account from the whole server. Their sessions end on all nodes, and their access
@@ -48,7 +52,10 @@ func (s *Service) banUser(ctx context.Context, c caller.Caller, in banParams) (c
 		if err := s.store.AddBan(ctx, ban, mayLift(c)); err != nil {
 			return nil, err
 		}
-		return struct{}{}, s.publishUserEvent(ctx, userEvent{User: in.User})
+		if err := s.publishUserEvent(ctx, userEvent{User: in.User}); err != nil || !in.Address {
+			return struct{}{}, err
+		}
+		return struct{}{}, s.cfg.BanAddresses(ctx, in.User, true)
 	}), nil
 }
 
@@ -72,7 +79,8 @@ func (s *Service) unbanUser(ctx context.Context, c caller.Caller, in tokenUserPa
 		if err := s.store.RemoveBan(ctx, in.User, mayLift(c)); err != nil {
 			return nil, err
 		}
-		return struct{}{}, s.publishUserEvent(ctx, userEvent{User: in.User})
+		return struct{}{}, cmp.Or(s.publishUserEvent(ctx, userEvent{User: in.User}),
+			s.cfg.BanAddresses(ctx, in.User, false))
 	}), nil
 }
 

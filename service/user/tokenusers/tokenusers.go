@@ -44,6 +44,8 @@ type Config struct {
 	// Deleted is called for an erased user. It must not block.
 	Deleted func(user string)
 	Tasks   *task.Group
+	// BanAddresses decides whether a user's ban covers later guests from their addresses. It blocks on the database.
+	BanAddresses func(ctx context.Context, user string, covers bool) error
 }
 
 // Service is safe for concurrent use.

@@ -44,6 +44,9 @@ type changePersonParams struct {
 	Role *accountdb.Role `json:"role,omitempty" enum:"owner,moderator,member"`
 	// `active` approves or re-enables the account; `disabled` signs it out everywhere.
 	State *accountdb.State `json:"state,omitempty" enum:"active,disabled"`
+	// With `disabled`: also keep out guests who later connect from an address that the user has used within the last
+	// hour. It lasts for 30 days, or until the account is enabled.
+	Address bool `json:"address,omitempty"`
 }
 
 // Escalation implements [caller.Escalating].
@@ -79,7 +82,7 @@ func (s *Service) changePerson(
 		result := accountwire.AccountResult{Account: accountwire.AccountOf(a)}
 		if a.State == accountdb.Active {
 			s.cfg.Accounts.Publish(ctx, accounts.Event{User: user})
-			return result, nil
+			return result, s.cfg.BanAddresses(ctx, user, false)
 		}
 		s.cfg.Updated(a)
 		if err := s.store.RemoveOtherDevices(ctx, user, ""); err != nil {
@@ -89,8 +92,10 @@ func (s *Service) changePerson(
 		if user == c.User.ID {
 			return caller.Last{Result: result, Then: signOut}, nil
 		}
-		signOut()
-		return result, nil
+		if signOut(); !in.Address {
+			return result, nil
+		}
+		return result, s.cfg.BanAddresses(ctx, user, true)
 	})
 	if c.Key { // an API key has no device to sign out
 		return cont, nil

@@ -42,6 +42,8 @@ type Config struct {
 	// Updated is called with an account that was disabled. It must not block.
 	Updated func(accountdb.Account)
 	Log     *slog.Logger
+	// BanAddresses decides whether a user's ban covers later guests from their addresses. It blocks on the database.
+	BanAddresses func(ctx context.Context, user string, covers bool) error
 }
 
 // Service is safe for concurrent use.

@@ -79,6 +79,16 @@ func (r *Rooms) EraseUser(ctx context.Context, user string) error {
 	})
 }
 
+// IsBannedAnywhere reports whether a user is banned from any persistent room. It does not block.
+func (r *Rooms) IsBannedAnywhere(user string) bool {
+	for _, e := range r.current.Load().byName {
+		if e.people[user].Role == roleBanned {
+			return true
+		}
+	}
+	return false
+}
+
 // Export calls write with the user's role in each room.
 func (r *Rooms) Export(ctx context.Context, who identity.Identity, write func(any) error) error {
 	var memberships []roomdb.Membership

@@ -92,6 +92,7 @@ type row struct {
 	name      string
 	occupancy *occupancy.Occupancy // nil if empty
 	entry     *entry               // nil if ephemeral
+	waiting   room.BroadcastStatus // of an empty room
 	// encoded lazily caches the JSON for each viewer role.
 	encoded map[string][]byte
 }
@@ -126,7 +127,7 @@ func (l *row) json(role string) []byte {
 	if encoded := l.encoded[role]; encoded != nil {
 		return encoded
 	}
-	o := summaryObject{Name: l.name}
+	o := summaryObject{Name: l.name, Broadcast: l.waiting.OrNil()}
 	if l.occupancy != nil {
 		o.Participants, o.People, o.Recorded = l.occupancy.Participants, l.occupancy.People, l.occupancy.Recorded
 		o.Broadcast, o.Transcribing = l.occupancy.Broadcast.OrNil(), l.occupancy.Transcribing
@@ -154,7 +155,7 @@ func (l *row) visible(who Viewer) (role string, ok bool) {
 }
 
 // rows returns all persistent or occupied rooms.
-func rows(c *catalog, occupancy map[string]*occupancy.Occupancy) map[string]*row {
+func rows(c *catalog, occupancy map[string]*occupancy.Occupancy, waiting func(string) room.BroadcastStatus) map[string]*row {
 	all := make(map[string]*row, len(occupancy)+len(c.byName))
 	if !c.loaded { // any of the occupied rooms may be private
 		return all
@@ -166,7 +167,7 @@ func rows(c *catalog, occupancy map[string]*occupancy.Occupancy) map[string]*row
 	}
 	for name, e := range c.byName {
 		if all[name] == nil {
-			all[name] = &row{name: name, entry: e}
+			all[name] = &row{name: name, entry: e, waiting: waiting(name)}
 		}
 	}
 	return all
@@ -174,7 +175,7 @@ func rows(c *catalog, occupancy map[string]*occupancy.Occupancy) map[string]*row
 
 // List returns the rooms visible to a viewer, as an encoded [ListResult].
 func (r *Rooms) List(ctx context.Context, who Viewer) wire.Encoded {
-	return listed(rows(r.current.Load(), r.cfg.Occupancy.Occupancy(ctx, 0)), who)
+	return listed(rows(r.current.Load(), r.cfg.Occupancy.Occupancy(ctx, 0), r.cfg.WaitingBroadcast), who)
 }
 
 func listed(all map[string]*row, who Viewer) wire.Encoded {

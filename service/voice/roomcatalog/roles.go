@@ -162,6 +162,10 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 		if target.Guest && role != "" { // a guest's ID changes with each visit
 			override.Network = network
 		}
+		if role == roleBanned && !target.Guest { // they could return as a guest
+			network = cmp.Or(append(r.cfg.AddressesOf(ctx, user), network)...)
+			override.Network = network
+		}
 		record := roomdb.AuditRecord{
 			By:     caller.PersonOf(c.Identity),
 			Action: string(room.SetRole),

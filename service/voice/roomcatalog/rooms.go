@@ -18,6 +18,7 @@ import (
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
+	"hubbub/room"
 	"hubbub/service/voice/roomcatalog/roomdb"
 )
 
@@ -53,6 +54,10 @@ type Config struct {
 	Changed func()
 	// Ranks returns users' ranks on the server. It may wait briefly for other nodes.
 	Ranks func(ctx context.Context, users ...string) map[string]policy.Rank
+	// AddressesOf returns the networks that a user has recently connected from. It may wait briefly for other nodes.
+	AddressesOf func(ctx context.Context, user string) []string
+	// WaitingBroadcast returns who can listen to an empty room from outside. It must not block.
+	WaitingBroadcast func(name string) room.BroadcastStatus
 	// IsRestricted reports whether a user is timed out, banned from the server or disabled. It must not block.
 	IsRestricted func(user string) bool
 	// GuestNetwork reports whether a user is a guest, and their network if they are connected. It may wait briefly.

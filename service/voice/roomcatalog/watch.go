@@ -45,7 +45,7 @@ func (r *Rooms) Watch(ctx context.Context, seat caller.Seat, reply func(wire.Enc
 		w.mu.Lock()
 	}
 	if !w.running {
-		w.published, w.watchers, w.running = rows(r.current.Load(), occupancy), make(map[caller.Seat]struct{}), true
+		w.published, w.watchers, w.running = rows(r.current.Load(), occupancy, r.cfg.WaitingBroadcast), make(map[caller.Seat]struct{}), true
 		r.cfg.Tasks.Loop(r.ctx, r.watchLoop)
 	}
 	w.watchers[seat] = struct{}{}
@@ -73,7 +73,7 @@ func (r *Rooms) watchLoop() {
 			return
 		}
 		occupancy := r.cfg.Occupancy.Occupancy(r.ctx, watchMaxAge)
-		r.watch.publish(rows(r.current.Load(), occupancy), r.cfg.Identify)
+		r.watch.publish(rows(r.current.Load(), occupancy, r.cfg.WaitingBroadcast), r.cfg.Identify)
 	}
 }
 
@@ -126,7 +126,8 @@ func (w *watch) diff(current map[string]*row) (changed []update) {
 	for name, l := range current {
 		before := w.published[name]
 		switch {
-		case before == nil || before.entry != l.entry || !samePeople(before.occupancy, l.occupancy):
+		case before == nil || before.entry != l.entry || before.waiting != l.waiting ||
+			!samePeople(before.occupancy, l.occupancy):
 			changed = append(changed, update{before, l})
 		case before.occupancy != l.occupancy:
 			speaking = append(speaking, update{before, l})
@@ -154,7 +155,8 @@ func samePeople(a, b *occupancy.Occupancy) bool {
 	if a == b {
 		return true
 	}
-	return a != nil && b != nil && a.Participants == b.Participants &&
+	return a != nil && b != nil && a.Participants == b.Participants && a.Broadcast.Public == b.Broadcast.Public &&
+		a.Recorded == b.Recorded && a.Transcribing == b.Transcribing &&
 		slices.EqualFunc(a.People, b.People, func(p, q occupancy.Occupant) bool {
 			p.Speaking = q.Speaking
 			return p == q

@@ -70,3 +70,17 @@ func TestReportOfAStreamIsAboutItsCreator(t *testing.T) {
 	require.Equal(t, s.host.User(), page.Reports[0].User.ID)
 	require.NoError(t, mod.SetTimeout(wait.Context(t), key.Key.User, time.Minute))
 }
+
+func TestRoomListShowsThatAnEmptyRoomIsBroadcast(t *testing.T) {
+	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
+		type list struct {
+			Rooms []struct{ Broadcast struct{ Public bool } }
+		}
+		host, ben := s.Member(t, "host", nil), s.Member(t, "ben", testclient.Grants{"list": true})
+		host.MustMakeRoom(tea, client.RoomSettings{})
+		ben.MustCall("rooms", object{"watch": true}, nil)
+		time.Sleep(2 * time.Second)
+		setLink(host, true)
+		testclient.Await(ben, "rooms", func(e list) bool { return len(e.Rooms) == 1 && e.Rooms[0].Broadcast.Public })
+	})
+}

@@ -220,6 +220,15 @@ func (s *Store) By(ctx context.Context, user string) (all []Report, err error) {
 	return all, err
 }
 
+// HasOpen reports whether there is an open report about a user.
+func (s *Store) HasOpen(ctx context.Context, user string) (has bool, err error) {
+	err = s.db.Read(ctx, func(q storage.Querier) error {
+		return q.QueryRowContext(ctx, `SELECT EXISTS (SELECT 1 FROM reports WHERE target = $1 AND outcome = '')`, user).
+			Scan(&has)
+	})
+	return has, err
+}
+
 // EraseUser deletes the reports about a user, and removes their name and words from the others.
 func (s *Store) EraseUser(ctx context.Context, user string) error {
 	return s.db.Write(ctx, func(q storage.Querier) error {

@@ -190,7 +190,8 @@ func Memberships(ctx context.Context, q storage.Querier, user string) ([]Members
 	return found, nil
 }
 
-// Expire deletes guest decisions, audit log entries and tombstones older than the respective cutoffs.
+// Expire deletes guest decisions, the addresses of other banned users, audit log entries and tombstones older than the
+// respective cutoffs.
 func Expire(ctx context.Context, q storage.Querier, guests, log, removed time.Time) error {
 	changed, err := nextChange(ctx, q)
 	if err != nil {
@@ -203,6 +204,8 @@ func Expire(ctx context.Context, q storage.Querier, guests, log, removed time.Ti
 		{`UPDATE room_people SET role = '', network = '', by_rank = 0, changed = $1, at = $2
 			WHERE at < $3 AND role <> '' AND person IN (SELECT key FROM people WHERE guest = 1)`,
 			[]any{changed, removed.UnixMilli() + 1, guests.UnixMilli()}},
+		{`UPDATE room_people SET network = '', changed = $1, at = at + 1 WHERE at < $2 AND network <> ''
+			AND person IN (SELECT key FROM people WHERE guest = 0)`, []any{changed, guests.UnixMilli()}},
 		{`DELETE FROM room_people WHERE role = '' AND at < $1`, []any{removed.UnixMilli()}},
 		{`DELETE FROM rooms WHERE removed_at > 0 AND removed_at < $1`, []any{removed.UnixMilli()}},
 		{`DELETE FROM room_log WHERE at < $1`, []any{log.UnixMilli()}},

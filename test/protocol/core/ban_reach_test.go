@@ -93,3 +93,59 @@ func TestDecisionAboutAGuestWhoHasLeftCoversTheirAddress(t *testing.T) {
 		})
 	}
 }
+
+func TestBannedAccountCannotReturnAsAGuest(t *testing.T) {
+	disable := func(params object) func(*person, string) {
+		return func(owner *person, user string) {
+			params["user"], params["state"] = user, "disabled"
+			owner.MustCall("change_person", params, nil)
+		}
+	}
+	enable := func(owner *person, user string) {
+		owner.MustCall("change_person", object{"user": user, "state": "active"}, nil)
+	}
+	unban := func(owner *person, user string) {
+		owner.MustCall("set_room_role", object{"room": "tea", "user": user}, nil)
+	}
+	for name, tc := range map[string]struct {
+		ban, lift func(owner *person, user string)
+	}{
+		"server":        {disable(object{"address": true}), enable},
+		"only disabled": {disable(object{}), nil},
+		"stored":        {func(owner *person, user string) { scenario.SetRole(owner, "tea", user, "banned") }, unban},
+		"live":          {func(owner *person, user string) { owner.MustCall("moderate", order(user, "ban"), nil) }, unban},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inprocess.Test(t, nil, func(t *testing.T, s *inprocess.Server) {
+				owner, home := firstOwner(t, s), s.From("198.51.100.7")
+				owner.MustMakeRoom("tea", client.RoomSettings{})
+				owner.In("tea")
+				elsewhere, token := signsUp(owner, "val")
+				elsewhere.MustLeave()
+				sibling := home.Guest(t, "Sibling")
+				time.Sleep(2 * time.Hour)
+				val := home.Connect(t, client.ConnectParams{Token: token}).In("tea")
+
+				tc.ban(owner, val.User())
+				time.Sleep(time.Second)
+				sibling.In("tea")
+				s.From("198.51.100.8").Guest(t, "Ben").In("tea")
+				if tc.lift != nil {
+					require.ErrorContains(t, home.Guest(t, "Val").TryJoin("tea"), "banned")
+					tc.lift(owner, val.User())
+				}
+				home.Guest(t, "Val").In("tea")
+			})
+		})
+	}
+}
+
+func TestClientLearnsItsNewRole(t *testing.T) {
+	inprocess.Test(t, nil, func(t *testing.T, s *inprocess.Server) {
+		owner := firstOwner(t, s)
+		ann, _ := signsUp(owner, "ann")
+		owner.MustCall("change_person", object{"user": ann.User(), "role": "moderator"}, nil)
+		testclient.Await(ann, "account_changed",
+			func(e struct{ Account client.Account }) bool { return e.Account.Role == "moderator" })
+	})
+}
