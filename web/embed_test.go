@@ -54,6 +54,7 @@ func TestPaths(t *testing.T) {
 	}{
 		{"/", 200, "text/html; charset=utf-8", "no-cache"},
 		{"/r/tea-room", 200, "text/html; charset=utf-8", "no-cache"},
+		{"/r/tea-room/", 200, "text/html; charset=utf-8", "no-cache"},
 		{"/r/%E8%8C%B6%E5%AE%A4", 200, "text/html; charset=utf-8", "no-cache"},
 		{"/index.html", 200, "text/html; charset=utf-8", "no-cache"},
 		{"/assets/index-Bx1a2b.js", 200, "text/javascript; charset=utf-8", immutable},

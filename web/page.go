@@ -47,6 +47,7 @@ func isAppRoute(path string) bool {
 	if !isPart {
 		return path == "" || path == "join"
 	}
+	name = strings.TrimSuffix(name, "/") // which some programs add to a link
 	return (kind == "r" || kind == "c") && name != "" && !strings.Contains(name, "/")
 }
 

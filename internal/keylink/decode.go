@@ -53,12 +53,19 @@ var rules = []rule{
 	{"%", regexp.MustCompile(`(?i)% ?([0-7]) ?([\da-f])`), func(m []string) string { return character(m[1]+m[2], 16) }},
 	{
 		"%",
-		regexp.MustCompile(`(?i)%[cd][\da-f]%[89ab][\da-f]|%e[\da-f](?:%[89ab][\da-f]){2}|%f[0-4](?:%[89ab][\da-f]){3}`),
+		regexp.MustCompile(
+			`(?i)%[cd][\da-f]%[89ab][\da-f]|%e[\da-f](?:%[89ab][\da-f]){2}|%f[0-4](?:%[89ab][\da-f]){3}`,
+		),
 		percentDecoded,
 	},
 	{"&#", regexp.MustCompile(`&#(\d{1,7});`), func(m []string) string { return character(m[1], 10) }},
 	{"&#", regexp.MustCompile(`(?i)&#x([\da-f]{1,6});`), func(m []string) string { return character(m[1], 16) }},
 	{`\`, regexp.MustCompile(`(?i)\\u([\da-f]{4})`), func(m []string) string { return character(m[1], 16) }},
+	{`\x`, regexp.MustCompile(`(?i)\\x([2-7][\da-f])`), func(m []string) string { return character(m[1], 16) }},
+	// Click trackers, MIME's encoded words (RFC 2047) and wikis write "-", "=" or "." for "%".
+	{"-2Fr", regexp.MustCompile(`-2Fr-2F([\w.-]+?)-23k-3D`), func(m []string) string { return "/r/" + m[1] + "#k=" }},
+	{"23", regexp.MustCompile(`(?i)[=.]23k[=.]3D`), func([]string) string { return "#k=" }},
+	{"=5F", regexp.MustCompile(`([^kK])=5F`), func(m []string) string { return m[1] + "_" }},
 	{"&", regexp.MustCompile(`&([a-z]{2,6});`), func(m []string) string {
 		if text, ok := entities[m[1]]; ok {
 			return text
@@ -67,12 +74,20 @@ var rules = []rule{
 	}},
 	// Escapes of Markdown, JSON and shells.
 	{`\`, regexp.MustCompile(`\\([-_#=/&?.])`), func(m []string) string { return m[1] }},
+	// Trackers that carry their target in JSON in base64, where "eyJ" is `{"`. An access token stays as it is.
+	{"eyJ", regexp.MustCompile(`eyJ[\w-]{20,}`), func(m []string) string {
+		if text := base64Decoded(m); encodedFragment.MatchString(text) {
+			return text
+		}
+		return m[0]
+	}},
 	// Redirects that carry their target in base64, where "aHR0c" is "http".
 	{"aHR0c", regexp.MustCompile(`aHR0c[\w-]{20,}`), base64Decoded},
 }
 
 var (
-	wideLetters = rule{"", regexp.MustCompile(`[０-９Ａ-Ｚａ-ｚ]`), narrow}
+	encodedFragment = regexp.MustCompile(`(?i)(?:#|%23)k`)
+	wideLetters     = rule{"", regexp.MustCompile(`[０-９Ａ-Ｚａ-ｚ]`), narrow}
 	// Version 2 of Proofpoint URL Defense writes "-" for "%" and "_" for "/" (Proofpoint's URLDefenseDecode.py).
 	proofpoint       = regexp.MustCompile(`https?-3A__[\w.-]+`)
 	proofpointEscape = strings.NewReplacer("-", "%", "_", "/")
@@ -190,7 +205,7 @@ func base64Decoded(match []string) string {
 		encoded = encoded[:len(encoded)-1]
 	}
 	data, err := base64.RawURLEncoding.DecodeString(encoded)
-	if err != nil || strings.ContainsFunc(string(data), func(r rune) bool { return r < '!' || r > '~' }) {
+	if err != nil || strings.ContainsFunc(string(data), func(r rune) bool { return r < ' ' || r > '~' }) {
 		return match[0]
 	}
 	return string(data)

@@ -25,6 +25,9 @@ const (
 var (
 	// Version 3 of Proofpoint URL Defense writes "*" for "#".
 	roomBefore = regexp.MustCompile(`/r/[^/#?&*]+/?(?:[#?&*](?:[^/]*[#?&*])?)?$`)
+	// What precedes a whole key that lacks "k=": a room's fragment, a parameter like it, or the name of a setting.
+	namedBefore = regexp.MustCompile(`(?i)(?:/r/[^/#?&*]+/?(?:(?:\?[^#]*)?#(?:.{0,10}(?:[^a-z\d]|3D))?|` +
+		`[?&]+(?:k(?:ey)?[=:]?)?)|#k=[^a-z\d]{1,4}|room[-_]?key[^a-z\d]{1,4})$`)
 	// What precedes the key once a link has lost the punctuation that room names cannot have.
 	strippedWithScheme = regexp.MustCompile(`(?i)https?:[^/]+r[^/]+$`)
 	strippedHost       = regexp.MustCompile(`^[a-z\d.-]+(?:\.[a-z]{2,}|:\d+)r[^A-Z]+$`)
@@ -44,9 +47,9 @@ type found struct {
 
 // Contains reports whether text holds a room key or part of one: in a link, however damaged, or as one of known.
 func Contains(text string, known ...string) bool {
-	// Every form has a "k", unless it is encoded.
+	// Every form has a "k" or follows a room's path, unless it is encoded.
 	if len(known) == 0 && isASCII(text) && !strings.ContainsAny(text, `kK%&\`) &&
-		!strings.Contains(text, "aHR0c") && !strings.Contains(text, "-3A__") {
+		!slices.ContainsFunc([]string{"/r/", "aHR0c", "eyJ", "-3A__"}, func(s string) bool { return strings.Contains(text, s) }) {
 		return false
 	}
 	return len(decode(text, false).find(known)) > 0
@@ -72,7 +75,35 @@ func Strip(text string, known ...string) string {
 }
 
 func (d decoded) find(known []string) []found {
-	return slices.Concat(d.findMarked(), d.findStripped(), d.findKnown(known))
+	marked := d.findMarked()
+	named := slices.DeleteFunc(d.findNamed(), func(f found) bool {
+		return slices.ContainsFunc(marked, func(other found) bool { return other.start < f.end && f.end <= other.end+1 })
+	})
+	return slices.Concat(marked, named, d.findStripped(), d.findKnown(known))
+}
+
+// findNamed finds the whole keys that have lost their "k=", or have markup after it.
+func (d decoded) findNamed() (all []found) {
+	for at := range max(0, len(d.text)-keyCharacters+1) {
+		key := d.wholeKeyAt(at)
+		if key == "" {
+			continue
+		}
+		before := namedBefore.FindString(d.text[max(0, at-maxContext):at])
+		if before == "" {
+			continue
+		}
+		marker := strings.Index(before, "#")
+		if marker < 0 {
+			marker = strings.IndexAny(before, "?&")
+		}
+		f := found{at, at + keyCharacters, key}
+		if marker >= 0 {
+			f.start += marker - len(before)
+		}
+		all = append(all, f)
+	}
+	return all
 }
 
 // findMarked finds the keys after "k=".

@@ -18,7 +18,7 @@ export type { RoomListEvents } from "./room-list.js";
 export { canEncrypt, generateRoomKey, isRoomKey } from "./encryption/room-key.js";
 export { encryptionRefusalOf, type EncryptionRefusal } from "./core/encryption-refusal.js";
 export type { ChangeKeyOptions, KeyRecipient } from "./encryption/key-change.js";
-export { hasRoomKey, withoutRoomKeys } from "./keylink/find.js";
+export { hasRoomKey, redactRoomKeys, withoutRoomKeys } from "./keylink/find.js";
 export { guardRoomKey } from "./keylink/known-keys.js";
 export { parseRoomLink, type RoomLink } from "./keylink/room-link.js";
 export { HubbubError } from "./core/errors.js";

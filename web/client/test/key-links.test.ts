@@ -6,7 +6,7 @@ import type { ClientOptions } from "../src/core/options.js";
 import { encode } from "../src/encryption/crypto/bytes.js";
 import { resolveJoin } from "../src/encryption/join-link.js";
 import { generateRoomKey } from "../src/encryption/room-key.js";
-import { hasRoomKey, withoutRoomKeys } from "../src/keylink/find.js";
+import { hasRoomKey, redactRoomKeys, withoutRoomKeys } from "../src/keylink/find.js";
 import { parseRoomLink } from "../src/keylink/room-link.js";
 import { fakeBrowser } from "./fakes/browser.js";
 import { FakeServer } from "./fakes/server.js";
@@ -26,6 +26,9 @@ describe("the recognizer", () => {
   it.each(vectors)("$name", ({ text, stripped, known = [], link }) => {
     expect([hasRoomKey(text, known), withoutRoomKeys(text, known)]).toEqual([stripped !== text, stripped]);
     expect(parseRoomLink(text)).toEqual(link && { ...link, host: link.host || undefined });
+    const redacted = redactRoomKeys(text, known);
+    expect(hasRoomKey(redacted, known)).toBe(false);
+    if (link?.key?.length === 22) expect([stripped, redacted].join()).not.toContain(link.key.slice(8));
   });
 
   it("repairs and strips links under nested encodings", () => {
@@ -113,7 +116,7 @@ describe("a client", () => {
 
   it.each([
     ["send", link],
-    ["strip", address],
+    ["strip", `${address}#k=KEY`],
     ["cancel", "key_link"],
   ] as const)("follows the decision to %s, and asks each time", async (decision, outcome) => {
     const keyLinks = vi.fn(() => Promise.resolve(decision));

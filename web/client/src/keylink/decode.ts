@@ -51,9 +51,16 @@ const RULES: readonly Rule[] = [
   [/%[cd][\da-f]%[89ab][\da-f]|%e[\da-f](?:%[89ab][\da-f]){2}|%f[0-4](?:%[89ab][\da-f]){3}/giu, percentDecoded],
   [/&#(\d{1,7});/gu, ([, code]) => character(Number(code))],
   [/&#x([\da-f]{1,6});|\\u([\da-f]{4})/giu, ([, html, json]) => character(parseInt(html ?? json!, 16))],
+  [/\\x([2-7][\da-f])/giu, ([, code]) => character(parseInt(code!, 16))],
+  // Click trackers, MIME's encoded words (RFC 2047) and wikis write "-", "=" or "." for "%".
+  [/-2Fr-2F([\w.-]+?)-23k-3D/gu, ([, room]) => `/r/${room}#k=`],
+  [/[=.]23k[=.]3D/giu, () => "#k="],
+  [/([^kK])=5F/gu, ([, before]) => `${before}_`],
   [/&([a-z]{2,6});/gu, ([entity, name]) => ENTITIES[name!] ?? entity],
   // Escapes of Markdown, JSON and shells.
   [/\\([-_#=/&?.])/gu, ([, escaped]) => escaped!],
+  // Trackers that carry their target in JSON in base64, where "eyJ" is '{"'. An access token stays as it is.
+  [/eyJ[\w-]{20,}/gu, (match) => (/(?:#|%23)k/iu.test(base64Decoded(match)) ? base64Decoded(match) : match[0])],
   // Redirects that carry their target in base64, where "aHR0c" is "http".
   [/aHR0c[\w-]{20,}/gu, base64Decoded],
 ];
@@ -121,5 +128,5 @@ function percentDecoded([sequence]: RegExpExecArray): string {
 function base64Decoded([encoded]: RegExpExecArray): string {
   const whole = encoded.length % 4 === 1 ? encoded.slice(0, -1) : encoded;
   const text = atob(whole.replaceAll("-", "+").replaceAll("_", "/"));
-  return /^[!-~]+$/u.test(text) ? text : encoded;
+  return /^[ -~]+$/u.test(text) ? text : encoded;
 }

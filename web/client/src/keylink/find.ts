@@ -23,6 +23,9 @@ const MAX_CONTEXT = 2_000;
 
 /** Version 3 of Proofpoint URL Defense writes "*" for "#". */
 const ROOM_BEFORE = /\/r\/[^/#?&*]+\/?(?:[#?&*](?:[^/]*[#?&*])?)?$/u;
+/** What precedes a whole key that lacks "k=": a room's fragment, a parameter like it, or the name of a setting. */
+const NAMED_BEFORE =
+  /(?:\/r\/[^/#?&*]+\/?(?:(?:\?[^#]*)?#(?:.{0,10}(?:[^a-z\d]|3D))?|[?&]+(?:k(?:ey)?[=:]?)?)|#k=[^a-z\d]{1,4}|room[-_]?key[^a-z\d]{1,4})$/iu;
 /** What precedes the key once a link has lost the punctuation that room names cannot have. */
 const STRIPPED_WITH_SCHEME = /https?:[^/]+r[^/]+$/iu;
 const STRIPPED_HOST = /^[a-z\d.-]+(?:\.[a-z]{2,}|:\d+)r[^A-Z]+$/u;
@@ -34,21 +37,52 @@ export function hasRoomKey(text: string, known = knownKeys()): boolean {
 
 /** Removes what `hasRoomKey` finds. The rest of each link stays. */
 export function withoutRoomKeys(text: string, known = knownKeys()): string {
-  for (;;) {
+  return replaceKeys(text, known, false);
+}
+
+/** Like `withoutRoomKeys` for text that others read: a link keeps "#k=KEY", so that it opens no unencrypted room. */
+export function redactRoomKeys(text: string, known = knownKeys()): string {
+  return replaceKeys(text, known, true);
+}
+
+function replaceKeys(text: string, known: readonly string[], marks: boolean): string {
+  for (; ; marks = false) {
     const decoded = decode(text);
     const found = find(decoded, known).sort((a, b) => a.start - b.start);
     if (found.length === 0) return text;
     let [rest, at] = ["", 0];
     for (const { start, end } of found) {
       rest += text.slice(at, Math.max(at, decoded.starts[start]!));
+      if (marks && at <= decoded.starts[start]!) rest += placeholderFor(decoded.text.slice(start, end));
       at = Math.max(at, decoded.ends[end - 1]!);
     }
     text = rest + text.slice(at);
   }
 }
 
+function placeholderFor(found: string): string {
+  if (found.endsWith("&")) return "k=KEY&";
+  return /^[#?&]/u.test(found) ? "#k=KEY" : "";
+}
+
 export function find(decoded: Decoded, known: readonly string[]): Found[] {
-  return [...findMarked(decoded), ...findStripped(decoded), ...findKnown(decoded, known)];
+  const marked = [...findMarked(decoded)];
+  const named = [...findNamed(decoded)].filter(
+    ({ end }) => !marked.some((other) => other.start < end && end <= other.end + 1),
+  );
+  return [...marked, ...named, ...findStripped(decoded), ...findKnown(decoded, known)];
+}
+
+/** Whole keys that have lost their "k=", or have markup after it. */
+function* findNamed(decoded: Decoded): Iterable<Found> {
+  const { text } = decoded;
+  for (const { index: at } of text.matchAll(/(?=[\w-]{21}[AQgw])/gu)) {
+    const key = wholeKeyAt(decoded, at);
+    const before = key && NAMED_BEFORE.exec(text.slice(Math.max(0, at - MAX_CONTEXT), at))?.[0];
+    if (!before) continue;
+    const marker = before.search(before.includes("#") ? /#/u : /[?&]/u);
+    yield { start: marker < 0 ? at : at - before.length + marker, end: at + KEY_CHARACTERS, key };
+  }
 }
 
 /** Keys after "k=". The less it looks like a room link, the more the value must look like a key. */

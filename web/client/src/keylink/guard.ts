@@ -1,7 +1,7 @@
 /** The check that everything passes on its way to the server. */
 import { HubbubError } from "../core/errors.js";
 import type { KeyLinkPolicy } from "../core/options.js";
-import { hasRoomKey, withoutRoomKeys } from "./find.js";
+import { hasRoomKey, redactRoomKeys, withoutRoomKeys } from "./find.js";
 
 /** Values that may be sent although they hold a key. */
 const consented = new WeakSet<object>();
@@ -51,7 +51,7 @@ export class KeyGuard {
     if (decision !== "send" && decision !== "strip")
       throw new HubbubError(0, "key_link", `${action} was cancelled because it holds a room key`, { cancelled: true });
     // A copy, so that consent does not extend to later uses of the caller's object.
-    const sent = mapTexts(value, (text) => (decision === "strip" ? withoutRoomKeys(text) : text)) as T;
+    const sent = mapTexts(value, (text) => (decision === "strip" ? redactRoomKeys(text) : text)) as T;
     consented.add(sent);
     replaced.set(value, sent);
     return sent;

@@ -1,4 +1,4 @@
-import { withoutRoomKeys, type KeyLinkDecision, type KeyLinkRequest } from "@hubbub/client";
+import { redactRoomKeys, type KeyLinkDecision, type KeyLinkRequest } from "@hubbub/client";
 import type { Language } from "../../i18n/language.svelte";
 import type { Confirmation } from "./confirmation.svelte";
 
@@ -31,7 +31,7 @@ export class KeyConsent {
   async review(draft: string): Promise<string | undefined> {
     const decision = await this.#ask();
     this.#agreed = decision === "send" ? draft : "";
-    return decision === "cancel" ? undefined : decision === "send" ? draft : withoutRoomKeys(draft);
+    return decision === "cancel" ? undefined : decision === "send" ? draft : redactRoomKeys(draft);
   }
 
   async #ask(): Promise<KeyLinkDecision> {
