@@ -263,6 +263,11 @@ export class Room extends RoomHosting {
     return this.#chat.messages;
   }
 
+  /** @internal The `seq` of the oldest loaded message. In an encrypted room, whispers have one and are no `messages`. */
+  get firstSeq(): number | undefined {
+    return this.#chat.firstSeq;
+  }
+
   /**
    * Muting stops all outgoing audio immediately, including screen audio. Unmuting sends immediately, and the server
    * forwards once it has the update. Without a microphone, `false` first acquires the default one, and rejects with a

@@ -77,6 +77,20 @@ test("an encrypted room: one switch, a link, and nothing that the server can rea
   for (const secret of [key, "said before", "said to everyone", "your eyes"]) expect(everything).not.toContain(secret);
 });
 
+test("a whisper stays in the chat when the room's first message follows it", async ({ person, room }) => {
+  const key = newRoomKey();
+  const [ada, ben] = [await person("Ada"), await person("Ben")];
+  await ada.enter(room, "muted", key);
+  await ben.enter(room, "muted", key);
+  await expect(ada.get("encryption")).toContainText("Encrypted");
+  await ada.say("/w Ben for your eyes only");
+  await ben.openChat();
+  await expect(ben.get("whisper-message")).toBeVisible();
+  await ada.say("said to everyone");
+  await expect(ben.get("chat-message")).toContainText("said to everyone");
+  await expect(ben.get("whisper-message")).toContainText("for your eyes only");
+});
+
 test("in an encrypted room, video, screens and voice whispers continue across a reload and a kick", async ({
   person,
   room,

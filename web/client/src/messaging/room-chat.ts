@@ -42,6 +42,11 @@ export class RoomChat {
     return this.#cipher?.visible(this.#log.messages) ?? this.#log.messages;
   }
 
+  /** The `seq` of the oldest loaded message, visible or not. */
+  get firstSeq(): number | undefined {
+    return this.#log.messages[0]?.seq;
+  }
+
   /** The `seq` of the newest message, visible or not. */
   get lastSeq(): number {
     return this.#log.messages.at(-1)?.seq ?? 0;

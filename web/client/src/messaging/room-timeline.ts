@@ -9,6 +9,8 @@ import type { Timeline, TimelineEvents, TimelinePost } from "./timeline.js";
 export interface RoomTexts {
   readonly self: { readonly user: string; readonly name: string };
   readonly messages: readonly Message[];
+  /** The `seq` of the oldest loaded message, if that may be missing from `messages`. */
+  readonly firstSeq?: number | undefined;
   on<K extends "message" | "messages">(event: K, listener: RoomEvents[K]): () => void;
   chat(text: string): Promise<Message>;
   history(options?: HistoryOptions): Promise<readonly Message[]>;
@@ -46,7 +48,7 @@ export class RoomTimeline extends Emitter<TimelineEvents> implements Timeline {
 
   get hasOlder(): boolean {
     const first = this.#room.messages[0];
-    return !this.#nothingOlder && first !== undefined && first.seq !== 1;
+    return !this.#nothingOlder && first !== undefined && (this.#room.firstSeq ?? first.seq) !== 1;
   }
 
   async older(): Promise<void> {

@@ -26,6 +26,7 @@ type Internal =
   | "onwhisper"
   | "whisper"
   | "gate"
+  | "firstSeq"
   | "whisperKeys";
 
 /** The subset of the SDK that the app uses and the development fixture fakes. */
