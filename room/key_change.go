@@ -80,6 +80,9 @@ func (r *Room) ChangeKey(now time.Time, by string, q KeyChangeRequest) ([]Event,
 	var events []Event
 	if target := r.byID[q.Remove]; target != nil {
 		events = r.expel(now, target, ModerationRequest{Action: Remove})
+		for i := range events {
+			events[i].KeyChanged = events[i].Kind == Left
+		}
 	}
 	return append(events, r.switchKey(change)...), nil
 }

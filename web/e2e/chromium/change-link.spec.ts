@@ -20,7 +20,7 @@ test("a host removes someone and changes the link, and the others talk on", asyn
   expect(await violations(ada.page)).toEqual([]);
   await ada.get("change-link-confirm").click();
 
-  await expect(eve.get("ended")).toHaveAttribute("data-reason", "removed");
+  await expect(eve.get("ended")).toHaveAttribute("data-reason", "key_changed");
   await expect(ben.page).not.toHaveURL(new RegExp(old));
   const link = ben.page.url();
   await expect(ada.page).toHaveURL(link);

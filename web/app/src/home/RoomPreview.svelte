@@ -36,6 +36,8 @@
   const room = $derived(home.rooms.get(name));
   const { client } = $derived(connection);
   const encrypted = $derived(keys.of(name) !== undefined);
+  /** Without the key, an invitation would be a link to an unencrypted room of this name. */
+  const isShut = $derived(banned || (room?.encrypted === true && !encrypted));
   const mayManage = $derived(home.mayManage(name));
   /** Why the user was disconnected from this room, unless they left or the join bar says it. */
   const ended = $derived(
@@ -93,7 +95,7 @@
         {room?.lasting?.topic || (room?.participants ? t.inside(room.participants) : "")}
       </p>{/snippet}
     {#snippet tools()}
-      {#if !banned}
+      {#if !isShut}
         <button
           type="button"
           class="button"
@@ -170,7 +172,7 @@
         <p><strong>{language.t.ended.banned.title}</strong></p>
       </div>
     {/if}
-  {:else if missing && !keys.isUnusable(name)}
+  {:else if missing && !isShut && !keys.isUnusable(name)}
     <div class="nothing">
       <Icon name="door" size={40} />
       <p>
