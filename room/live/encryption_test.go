@@ -15,7 +15,12 @@ func joinWithKey(t *testing.T, rooms *Rooms, user, keyID string) (c *testClient,
 	t.Helper()
 	c = newTestClient(user)
 	who := room.JoinRequest{User: user, Role: room.Host, RoleFixed: true, KeyID: keyID, KeyPackage: user}
-	_, err = rooms.Join(t.Context(), c.Seat, "tea", JoinRequest{Who: who, Reply: func(j Joined) { id = j.Participant.ID }})
+	_, err = rooms.Join(
+		t.Context(),
+		c.Seat,
+		"tea",
+		JoinRequest{Who: who, Reply: func(j Joined) { id = j.Participant.ID }},
+	)
 	return c, id, err
 }
 

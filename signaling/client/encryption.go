@@ -166,7 +166,10 @@ func (c *Client) joinEncrypted(ctx context.Context, p JoinParams) (JoinResult, e
 	c.joining.Store(room)
 	defer c.joining.CompareAndSwap(room, nil)
 	r, err := invoke[JoinResult](ctx, c, "join", params)
-	if refused, _ := errors.AsType[*Error](err); refused != nil && refused.keyChange != nil && e.follow(refused.keyChange) {
+	if refused, _ := errors.AsType[*Error](
+		err,
+	); refused != nil && refused.keyChange != nil &&
+		e.follow(refused.keyChange) {
 		e.mu.Lock()
 		params.KeyID, params.KeyPackage = e.group.JoinParams(*user)
 		e.mu.Unlock()

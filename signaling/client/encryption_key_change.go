@@ -64,7 +64,10 @@ func (c *Client) ChangeKey(ctx context.Context, without ...string) (string, erro
 	var proposal e2ee.Proposal
 	recipients := []string{}
 	err := e.await(ctx, func() bool {
-		if slices.ContainsFunc(e.group.Status().Members, func(m e2ee.Member) bool { return m.Check == e2ee.NameChecking }) {
+		if slices.ContainsFunc(
+			e.group.Status().Members,
+			func(m e2ee.Member) bool { return m.Check == e2ee.NameChecking },
+		) {
 			return false
 		}
 		room := e.current.snapshot()
@@ -135,7 +138,10 @@ func (c *Client) present(room *keyedRoom) <-chan time.Time {
 	e.mu.Lock()
 	_, own := e.group.JoinParams(user)
 	needed := e.current == room && e.err == nil &&
-		slices.ContainsFunc(state.Participants, func(p Participant) bool { return p.User == user && p.KeyPackage != own })
+		slices.ContainsFunc(
+			state.Participants,
+			func(p Participant) bool { return p.User == user && p.KeyPackage != own },
+		)
 	e.mu.Unlock()
 	if !needed {
 		return nil

@@ -39,7 +39,13 @@ func TestKeyLinkNeedsConsentOnWebSocket(t *testing.T) {
 			t.Fatalf("allow = %v: %v", allow, err)
 		}
 		if !allow {
-			if _, err := c.Connect(t.Context(), client.ConnectParams{Name: keyLink}); !errors.Is(err, client.ErrKeyLink) {
+			if _, err := c.Connect(
+				t.Context(),
+				client.ConnectParams{Name: keyLink},
+			); !errors.Is(
+				err,
+				client.ErrKeyLink,
+			) {
 				t.Fatalf("Connect: %v", err)
 			}
 			if err := c.Notify("any", []string{client.StripKeyLinks(keyLink)}); err != nil {

@@ -194,7 +194,12 @@ type ChatReceipt struct {
 // encrypts the text, which others read with [Encryption.Open].
 func (c *Client) Chat(ctx context.Context, text, nonce string) (ChatReceipt, error) {
 	if e := c.encryption(); e != nil {
-		return c.sendSealed(ctx, e, nonce, func(user string) (string, error) { return e.group.SealChat(user, text), nil })
+		return c.sendSealed(
+			ctx,
+			e,
+			nonce,
+			func(user string) (string, error) { return e.group.SealChat(user, text), nil },
+		)
 	}
 	return invoke[ChatReceipt](ctx, c, "chat", chatParams{text, nonce})
 }

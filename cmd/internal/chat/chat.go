@@ -167,7 +167,10 @@ func post(ctx context.Context, s *session.Session, channel string, in io.Reader,
 	}
 	if p, _ := s.Channel(channel); p.Kind == session.Room && !p.Persistent() && p.Count <= 1 {
 		if p.Encrypted {
-			return fmt.Errorf("nobody else is in the end-to-end encrypted room %s, so the message would be lost", p.Name)
+			return fmt.Errorf(
+				"nobody else is in the end-to-end encrypted room %s, so the message would be lost",
+				p.Name,
+			)
 		}
 		return fmt.Errorf(
 			"%s is an empty ephemeral room, so the message would be lost. Create it first with \"New room\" in the web app",

@@ -71,7 +71,10 @@ func withLink(at roomlink.Link, text string) (roomlink.Link, error) {
 // that the key need not be in the command line.
 func (d *authenticator) unlock(s *session.Session) (err error) {
 	at := d.address
-	needsKey := slices.ContainsFunc(s.Channels(), func(c session.Channel) bool { return c.Encrypted && c.Room == at.Room })
+	needsKey := slices.ContainsFunc(
+		s.Channels(),
+		func(c session.Channel) bool { return c.Encrypted && c.Room == at.Room },
+	)
 	if at.Key == "" && needsKey && d.terminal != nil {
 		var typed string
 		if typed, err = d.password("This room is end-to-end encrypted. Its link or key: "); err != nil {

@@ -93,7 +93,11 @@ func (s *Service) Describe(user string) (directory.Connection, bool) {
 	defer s.mu.Unlock()
 	for _, ss := range s.sessions {
 		if g := ss.grant; ss.stream != nil && g.who.User.ID == user {
-			return directory.Connection{Name: g.who.User.Name, Moderator: g.who.Grants.Admin, Issuer: g.issuer.User}, true
+			return directory.Connection{
+				Name:      g.who.User.Name,
+				Moderator: g.who.Grants.Admin,
+				Issuer:    g.issuer.User,
+			}, true
 		}
 	}
 	return directory.Connection{}, false

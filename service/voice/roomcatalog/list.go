@@ -155,7 +155,11 @@ func (l *row) visible(who Viewer) (role string, ok bool) {
 }
 
 // rows returns all persistent or occupied rooms.
-func rows(c *catalog, occupancy map[string]*occupancy.Occupancy, waiting func(string) room.BroadcastStatus) map[string]*row {
+func rows(
+	c *catalog,
+	occupancy map[string]*occupancy.Occupancy,
+	waiting func(string) room.BroadcastStatus,
+) map[string]*row {
 	all := make(map[string]*row, len(occupancy)+len(c.byName))
 	if !c.loaded { // any of the occupied rooms may be private
 		return all

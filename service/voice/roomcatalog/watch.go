@@ -45,7 +45,13 @@ func (r *Rooms) Watch(ctx context.Context, seat caller.Seat, reply func(wire.Enc
 		w.mu.Lock()
 	}
 	if !w.running {
-		w.published, w.watchers, w.running = rows(r.current.Load(), occupancy, r.cfg.WaitingBroadcast), make(map[caller.Seat]struct{}), true
+		w.published, w.watchers, w.running = rows(
+			r.current.Load(),
+			occupancy,
+			r.cfg.WaitingBroadcast,
+		), make(
+			map[caller.Seat]struct{},
+		), true
 		r.cfg.Tasks.Loop(r.ctx, r.watchLoop)
 	}
 	w.watchers[seat] = struct{}{}

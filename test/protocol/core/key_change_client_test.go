@@ -45,7 +45,11 @@ func TestGoClientsFollowAKeyChange(t *testing.T) {
 	t.Parallel()
 	s := inprocess.Start(t, scenario.TokensAndGuests)
 	var frames logcapture.Text
-	ada, err := s.Dial(t.Context(), t, client.Options{OnFrame: func(_ bool, frame []byte) { _, _ = frames.Write(frame) }})
+	ada, err := s.Dial(
+		t.Context(),
+		t,
+		client.Options{OnFrame: func(_ bool, frame []byte) { _, _ = frames.Write(frame) }},
+	)
 	require.NoError(t, err)
 	ada.MustConnect(client.ConnectParams{Token: testclient.Token(t, "ada", testclient.Grants{"role": "host"})})
 	bea, cem, eve := s.Member(t, "bea", nil), s.Member(t, "cem", nil), s.Member(t, "eve", nil)

@@ -64,8 +64,16 @@ func TestKeyChangeKeepsOnlyItsRecipients(t *testing.T) {
 		changed := testclient.Await(bea.Person, "room_updated", func(e client.RoomEvent) bool {
 			return e.Room.KeyChange != nil
 		})
-		require.Equal(t,
-			client.KeyChange{By: "ada", KeyPackage: "pack", Commit: "forkeyBs", History: "past"}, *changed.Room.KeyChange)
+		require.Equal(
+			t,
+			client.KeyChange{
+				By:         "ada",
+				KeyPackage: "pack",
+				Commit:     "forkeyBs",
+				History:    "past",
+			},
+			*changed.Room.KeyChange,
+		)
 		require.True(t, refusalOf(bea.Person, "chat", map[string]any{"text": "e2ee1:old0"}).KeyChanged)
 		bea.MustCall("update", map[string]any{"keyPackage": "next"}, nil)
 		bea.MustCall("chat", map[string]any{"text": "e2ee1:new0"}, nil)

@@ -79,7 +79,10 @@ func (s *Session) followKey() Event {
 	switch e := s.encryption; {
 	case e == nil:
 	case e.Err() != nil:
-		return Excluded{roomID(s.joinedRoom), fmt.Sprintf("You are no longer in %s: %s", s.joinedRoom, Explain(e.Err()))}
+		return Excluded{
+			roomID(s.joinedRoom),
+			fmt.Sprintf("You are no longer in %s: %s", s.joinedRoom, Explain(e.Err())),
+		}
 	case e.Key() != s.joinedKey:
 		s.joinedKey = e.Key()
 		s.keys[s.joinedRoom] = s.joinedKey

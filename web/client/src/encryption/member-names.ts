@@ -70,7 +70,8 @@ export class MemberNames {
   /** Returns a participant from the server as applications see it. */
   arriving(participant: Participant): Participant {
     this.#announced.set(participant.id, participant);
-    const { [DECLARATION_ATTRIBUTE]: _, ...attributes } = participant.attributes;
+    const attributes = { ...participant.attributes };
+    delete attributes[DECLARATION_ATTRIBUTE];
     return { ...participant, name: this.shown(participant), attributes };
   }
 
