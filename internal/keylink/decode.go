@@ -48,7 +48,7 @@ var rules = []rule{
 	}},
 	// Mail programs indent and quote the lines that they wrap.
 	{"\n", regexp.MustCompile(`\r?\n[ \t>]*`), func([]string) string { return " " }},
-	{"", regexp.MustCompile(`[！-／：-＠［-｀｛-～]`), narrow},
+	{"", regexp.MustCompile(`[！-／：-＠［-｀｛-～]`), narrow}, //nolint:gocritic // full-width punctuation
 	{"", regexp.MustCompile(`——|[。、—‐‑–]`), func(m []string) string { return punctuation[m[0]] }},
 	{"%", regexp.MustCompile(`(?i)% ?([0-7]) ?([\da-f])`), func(m []string) string { return character(m[1]+m[2], 16) }},
 	{
@@ -87,7 +87,7 @@ var rules = []rule{
 
 var (
 	encodedFragment = regexp.MustCompile(`(?i)(?:#|%23)k`)
-	wideLetters     = rule{"", regexp.MustCompile(`[０-９Ａ-Ｚａ-ｚ]`), narrow}
+	wideLetters     = rule{"", regexp.MustCompile(`[０-９Ａ-Ｚａ-ｚ]`), narrow} //nolint:gocritic // valid ranges
 	// Version 2 of Proofpoint URL Defense writes "-" for "%" and "_" for "/" (Proofpoint's URLDefenseDecode.py).
 	proofpoint       = regexp.MustCompile(`https?-3A__[\w.-]+`)
 	proofpointEscape = strings.NewReplacer("-", "%", "_", "/")

@@ -132,7 +132,7 @@ func (d decoded) markedAt(index int) (f found, isKey bool) {
 		key = d.partAt(at)
 	}
 	f = found{start: index, end: at + len(key), key: key}
-	hasSeparator := index > 0 && strings.Contains("#?&*", d.text[index-1:index])
+	hasSeparator := index > 0 && strings.ContainsAny(d.text[index-1:index], "#?&*")
 	if hasSeparator {
 		f.start--
 	}
@@ -291,7 +291,7 @@ func keyPrefix(s string) string {
 
 // isWhole checks the form of a key, whose last character holds only two bits (RFC 4648, section 3.5).
 func isWhole(key string, leastChanges int) bool {
-	return len(keyPrefix(key)) == keyCharacters && strings.Contains("AQgw", key[keyCharacters-1:]) &&
+	return len(keyPrefix(key)) == keyCharacters && strings.ContainsAny(key[keyCharacters-1:], "AQgw") &&
 		lowerCase(key) != key && changes(key) >= leastChanges
 }
 

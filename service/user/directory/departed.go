@@ -36,11 +36,11 @@ func (g *departures) add(user identity.User, guest bool, network netip.Prefix) {
 	defer g.mu.Unlock()
 	g.expire()
 	oldest, neighbors := 0, 0
-	for i := len(g.all) - 1; i >= 0; i-- {
-		if g.all[i].network != network {
+	for i, one := range slices.Backward(g.all) {
+		if one.network != network {
 			continue
 		}
-		if oldest, neighbors = i, neighbors+1; g.all[i].ID == user.ID {
+		if oldest, neighbors = i, neighbors+1; one.ID == user.ID {
 			neighbors = maxDepartedPerNetwork // the user replaces their own entry
 			break
 		}

@@ -151,7 +151,15 @@ test("a call resumes after a reload when the account and guest names differ", as
   await vi.waitFor(() => expect(app.navigation.session).not.toBeNull());
   expect([app.navigation.call?.id, connect.mock.calls]).toEqual(["c1", [["Ada", "r", undefined]]]);
   // The browser would ask for the microphone: the call does not wait for that.
-  expect(client.join).toHaveBeenCalledWith("call:c1", { muted: true, slots: 2, video: 2 });
+  expect(client.join).toHaveBeenCalledWith("call:c1", {
+    muted: true,
+    slots: 2,
+    video: 2,
+    encryption: "ask",
+    refuseUnencrypted: false,
+    // An earlier release saved nothing of this, so the call may have been encrypted.
+    encryptionMemory: { consented: false, encrypted: true, offered: true },
+  });
 });
 
 test("a move preserves the user's state, can be undone, and fails safely for a full room", async () => {
