@@ -107,7 +107,6 @@ test("a host's tools end at a higher rank, and a group's owner removes a member"
       await ada.get("save-server").click();
       await expect(ada.get("toast").last()).toBeVisible();
       await ada.page.keyboard.press("Escape");
-      await ben.page.reload();
       await expect(ben.get("welcome")).toBeVisible();
       await expect(ben.get("new-room")).toHaveCount(buttons);
     }

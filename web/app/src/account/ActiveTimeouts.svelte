@@ -50,6 +50,7 @@
 
 <style>
   h3 {
+    margin-top: 22px;
     font-size: 1rem;
   }
 </style>

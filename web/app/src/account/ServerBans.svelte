@@ -61,6 +61,7 @@
 
 <style>
   h3 {
+    margin-top: 22px;
     font-size: 1rem;
   }
 </style>

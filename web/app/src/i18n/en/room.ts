@@ -120,8 +120,7 @@ export const person = {
   ban: "Ban",
   removeTitle: (name: string) => `Kick ${name}?`,
   removeText: "They’ll be removed from the room, but can rejoin.",
-  banText:
-    "They’ll be removed from the room and can’t rejoin. Banning a guest who is in voice also blocks other guests on the same network.",
+  banText: "They’ll be removed from the room and can’t rejoin. New guests on the same network may be kept out too.",
 };
 
 export const video = {

@@ -108,7 +108,7 @@ export const person: typeof en.person = {
   ban: "封禁",
   removeTitle: (name) => `将 ${name} 移出房间？`,
   removeText: "对方将被移出房间，但可以重新加入。",
-  banText: "对方将被移出房间且无法重新加入。封禁语音中的访客时，同一网络的其他访客也无法加入。",
+  banText: "对方将被移出房间且无法重新加入。同一网络的新访客也可能无法加入。",
 };
 
 export const video: typeof en.video = {
