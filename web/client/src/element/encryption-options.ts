@@ -12,3 +12,15 @@ export function encryptionOptions(room: string, key: string | undefined, saved?:
   const encryptionMemory = saved?.encryptionMemory;
   return room.startsWith(CALL_PREFIX) ? { encryption: "ask", ...(encryptionMemory && { encryptionMemory }) } : {};
 }
+
+/** The last room that an element has joined with a key. A page may lose the key by accident, such as on a re-render. */
+export class EncryptedRoomMemory {
+  #roomId: string | undefined;
+
+  /** Throws if joining would enter that room without encryption. */
+  check(roomId: string, key: string | undefined): void {
+    if (key !== undefined) this.#roomId = roomId;
+    else if (roomId === this.#roomId)
+      throw new HubbubError(403, "forbidden", "this room was encrypted: set room-key", { encryption: "key_required" });
+  }
+}

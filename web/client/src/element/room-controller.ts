@@ -6,7 +6,7 @@ import type { Participant } from "../core/protocol.js";
 import type { Room } from "../room.js";
 import { continues, Credentials, type Token } from "./credentials.js";
 import type { HubbubRoomEvents } from "./events.js";
-import { encryptionOptions } from "./encryption-options.js";
+import { EncryptedRoomMemory, encryptionOptions } from "./encryption-options.js";
 import { refusesThisPage } from "./origin.js";
 import type { BroadcastStatus } from "../core/protocol.js";
 import { RecordingWatch, type Capture } from "./recording-watch.js";
@@ -58,6 +58,7 @@ export class RoomController {
   enteredName = "";
   readonly #element: ControlledElement;
   readonly #view: ControllerView;
+  readonly #encrypted = new EncryptedRoomMemory();
   #visit: Visit | undefined;
   #room: Room | undefined;
   #entering: Promise<Room> | undefined;
@@ -321,6 +322,7 @@ export class RoomController {
     await client.connect();
     this.#assertCurrent(visit);
     const options = encryptionOptions(visit.room, visit.key, saved);
+    this.#encrypted.check(this.#roomId, visit.key);
     if (client.grants?.role === "listener") return client.join(visit.room, options);
     try {
       return await client.join(visit.room, { ...options, microphone: true, muted: this.#muted });

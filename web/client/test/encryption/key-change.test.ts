@@ -216,6 +216,11 @@ it(
     await room.chat("still here");
     expect(controller.room).toBe(room);
     await controller.leave();
+    await ada.room.leave();
+
+    // The empty room would take it without a key.
+    Object.assign(element, { roomKey: undefined });
+    await expect(controller.join()).rejects.toMatchObject({ data: { encryption: "key_required" } });
   },
   TIMEOUT,
 );
