@@ -65,11 +65,14 @@ test.each(["", key.slice(1)])("a link with the damaged key %j joins nothing", as
   ]);
 });
 
-test("the chat of an encrypted room shows only encrypted whispers", async () => {
+test("the chat of an encrypted room marks the whispers that are not encrypted", async () => {
   const { app, client } = open(`/r/tea#k=${key}`);
   await app.rooms.join(true);
   const whisper = { from: { id: "u-ben", name: "Ben" }, to: "u-me", time: 1, room: "tea" };
   client.emit("whisper", { ...whisper, id: "w1", text: "by the server" });
   client.emit("whisper", { ...whisper, id: "w2", text: "by Ben", encrypted: true });
-  expect(app.navigation.session!.chat.entries.map(({ text }) => text)).toEqual(["by Ben"]);
+  expect(app.navigation.session!.chat.entries.map(({ text, unencrypted }) => [text, unencrypted])).toEqual([
+    ["by the server", true],
+    ["by Ben", undefined],
+  ]);
 });

@@ -148,7 +148,12 @@
       {@render when(first)}
     </div>
   </header>
-  {#if whisper && peer}
+  {#if first.unencrypted}
+    <p class="privately" data-testid="whisper-unencrypted">
+      <Icon name="unlock" size={17} />
+      {language.t.encryption.outsideWhisper}
+    </p>
+  {:else if whisper && peer}
     <p class="privately">
       <Icon name="whisper" size={17} />
       {t.onlyYouAnd(peer.name)}

@@ -1,5 +1,6 @@
 <script lang="ts">
   import { useCalls, useHome, usePage, useRoomPart, useRooms } from "../state/context";
+  import EncryptionProblem from "../room/EncryptionProblem.svelte";
   import VoiceWhisperBar from "../room/VoiceWhisperBar.svelte";
   import Icon from "../ui/Icon.svelte";
   import { shortcutFor } from "../ui/shortcuts";
@@ -18,6 +19,9 @@
   const call = $derived(roomInfo.inCall ? calls.current : null);
   const t = $derived(language.t.controls);
   const silent = $derived(voice.muted || !voice.hasMicrophone || roster.listener);
+  const encryption = $derived(roomInfo.encryption.state);
+  /** Nothing is sent, or a call is sent unencrypted. */
+  const warns = $derived(encryption === "failed" || (roomInfo.inCall && encryption === "off"));
   const label = $derived(silent ? t.unmute : t.mute);
   const leave = $derived(call ? language.t.call.hangUp : t.leave);
   const hearing = $derived(voice.deafened ? t.undeafen : t.deafen);
@@ -35,22 +39,28 @@
     data-testid="voice-room"
     onclick={() => (call ? home.showCall() : home.show({ kind: "room", room: roomInfo.name }))}
   >
-    <span class="lamp" class:silent class:away={transport.connection === "reconnecting"}>
+    <span
+      class="lamp"
+      class:silent={silent || encryption === "failed"}
+      class:away={transport.connection === "reconnecting"}
+    >
       <span {@attach roster.isSpeaking(roster.self) && rings.attach(roster.self.id)}></span>
     </span>
     <span class="words">
-      <span class="label cut" class:recorded={capture.recording || capture.broadcast || capture.transcribing}>
+      <span class="label cut" class:recorded={warns || capture.recording || capture.broadcast || capture.transcribing}>
         {transport.connection === "reconnecting"
           ? language.t.tile.reconnecting
-          : capture.recording
-            ? `● ${language.t.recording.on}`
-            : capture.broadcast
-              ? `● ${language.t.broadcast.live}`
-              : capture.transcribing
-                ? `● ${language.t.captions.transcribing}`
-                : voice.remote && voice.pushing
-                  ? language.t.input.remoteTalking
-                  : language.t.home.talkingIn}
+          : warns
+            ? language.t.encryption.short[encryption]
+            : capture.recording
+              ? `● ${language.t.recording.on}`
+              : capture.broadcast
+                ? `● ${language.t.broadcast.live}`
+                : capture.transcribing
+                  ? `● ${language.t.captions.transcribing}`
+                  : voice.remote && voice.pushing
+                    ? language.t.input.remoteTalking
+                    : language.t.home.talkingIn}
       </span>
       <strong class="cut">{call ? call.person.name : titles.of(roomInfo.name)}</strong>
     </span>
@@ -89,7 +99,10 @@
       <Icon name={call ? "phone-off" : "leave"} size={21} />
     </button>
   </div>
-  {#if !home.inVoiceRoom && !home.callShown}<VoiceWhisperBar />{/if}
+  {#if !home.inVoiceRoom && !home.callShown}
+    {#if encryption === "failed"}<p class="problem" data-testid="voice-problem"><EncryptionProblem /></p>{/if}
+    <VoiceWhisperBar />
+  {/if}
 </section>
 
 <style>
@@ -110,6 +123,16 @@
     min-width: 0;
     min-height: 44px;
     text-align: left;
+  }
+  .problem {
+    display: grid;
+    flex: 1 0 100%;
+    gap: 6px;
+    padding: 0 6px 6px 0;
+    font-size: 0.875rem;
+  }
+  .problem :global(button) {
+    white-space: normal;
   }
   .words .recorded {
     color: var(--alarm);

@@ -2,7 +2,7 @@
   import { fly } from "svelte/transition";
   import { usePage, useRoomPart } from "../state/context";
   import { openConnectionTest } from "../state/app/global-dialogs.svelte";
-  import { describeEncryptionProblem } from "../text/encryption-problem";
+  import EncryptionProblem from "./EncryptionProblem.svelte";
 
   const { language, microphone, camera } = usePage();
   const roomInfo = $derived.by(useRoomPart("roomInfo"));
@@ -56,19 +56,7 @@
         <span class="pulse"></span>
         {seconds > 1 ? t.retryIn(seconds) : t.reconnecting}
       {:else if kind === "encryption"}
-        <span role="alert">
-          {describeEncryptionProblem(language.t.encryption, roomInfo.encryption, roomInfo.peerName)}
-        </span>
-        {#if roomInfo.encryption.fallback === "ask"}
-          <button
-            type="button"
-            class="button"
-            data-testid="allow-unencrypted"
-            onclick={() => roomInfo.allowUnencrypted()}
-          >
-            {language.t.encryption.allow}
-          </button>
-        {/if}
+        <EncryptionProblem />
       {:else if kind === "playback"}
         {t.playback}
         <button

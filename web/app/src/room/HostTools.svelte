@@ -36,6 +36,7 @@
     anchor = null;
   }
   function changeLink() {
+    anchor?.focus({ preventScroll: true }); // where the dialog returns the focus
     hostActions.link.asking = {};
     anchor = null;
   }

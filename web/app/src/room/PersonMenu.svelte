@@ -82,6 +82,7 @@
     onclose();
   }
   function changeLink() {
+    anchor.focus({ preventScroll: true }); // where the dialog returns the focus
     hostActions.link.asking = { person };
     onclose();
   }

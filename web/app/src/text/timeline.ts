@@ -11,6 +11,8 @@ export interface Entry {
   name: string;
   /** In an encrypted room, why `name` is not authenticated. */
   nameCheck?: "older" | "failed";
+  /** In an encrypted room, a private message from outside, which the server could read or have written. */
+  unencrypted?: true;
   own: boolean;
   /** The other party of a private message. */
   peer?: { user: string; name: string };
@@ -89,6 +91,7 @@ function sameGroup(last: Entry, next: Entry): boolean {
     // The server assigns user IDs, so only the name says who wrote in an encrypted room.
     last.name === next.name &&
     last.nameCheck === next.nameCheck &&
+    last.unencrypted === next.unencrypted &&
     last.kind === next.kind &&
     next.kind !== "call" &&
     next.kind !== "removal" &&

@@ -49,7 +49,7 @@ export const ended = {
   wrong_key: {
     title: "This link has the wrong key",
     text: (room: string) =>
-      `${room} is end-to-end encrypted, and this link is incomplete or outdated. Ask for a new one.`,
+      `This link is incomplete or outdated, or somebody else is using the name ${room} with another key. Ask for a new link, or start a room with another name.`,
   },
   key_changed: {
     title: "This room’s link was changed",

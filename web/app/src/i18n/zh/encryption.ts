@@ -66,5 +66,5 @@ export const encryption: typeof en.encryption = {
   ],
   invite: "链接包含房间密钥，请私下分享。",
   chatHint: "消息已端到端加密。文件、链接预览和机器人不可用。",
-  outsideWhisper: (name, text) => `${name}发来的未加密消息：${text}`,
+  outsideWhisper: "未加密：来自房间之外的私信",
 };

@@ -32,7 +32,8 @@ export const ended: typeof en.ended = {
   },
   wrong_key: {
     title: "链接中的密钥不正确",
-    text: (room) => `“${room}”已端到端加密，而此链接不完整或已过时。请索取新的链接。`,
+    text: (room) =>
+      `此链接不完整或已过时，或有人正以另一个密钥使用“${room}”这个名称。请索取新的链接，或换个名称创建房间。`,
   },
   key_changed: {
     title: "此房间的链接已更换",

@@ -120,6 +120,7 @@ export class RoomChat extends Chat {
       time: whisper.time,
       delivery: "delivered",
       ...(whisper.files && { files: whisper.files }),
+      ...(this.encrypted && !whisper.encrypted && { unencrypted: true }),
     };
     this.#extraEntries = [...this.#extraEntries, entry];
     const { conversation, seq } = whisper;

@@ -383,16 +383,14 @@ export class Rooms {
     if (this.#connection.blockFilter.has(whisper.from.id)) return;
     const { place } = this.#navigation;
     // Signed-in users see these as direct messages, and in the chat only of the room they were sent from.
-    // The chat of an encrypted room shows nothing that the server could have read or written.
     const outside = place.kind === "room" && place.session.roomInfo.key !== undefined && !whisper.encrypted;
     const elsewhere = place.kind !== "room" || place.session.roomInfo.name !== whisper.room || outside;
     if (this.#connection.home?.account && whisper.conversation !== undefined && elsewhere) return;
-    if (place.kind === "room" && !outside) return place.session.chat.receive(whisper);
+    if (place.kind === "room") return place.session.chat.receive(whisper);
     this.#whispers = [...this.#whispers.slice(-199), whisper];
     const { language, toasts } = this.#page;
     const text = whisper.text || describeFiles(whisper.files ?? [], language.t.files);
-    if (outside) toasts.show(language.t.encryption.outsideWhisper(whisper.from.name, text));
-    else if (!this.joining) toasts.show(`${language.t.chat.whispersToYou(whisper.from.name)}: ${text}`);
+    if (!this.joining) toasts.show(`${language.t.chat.whispersToYou(whisper.from.name)}: ${text}`);
   }
 
   /** Shows the lobby with a validation error. */
