@@ -35,6 +35,10 @@ func (c *chatCommand) Run(stderr io.Writer) error {
 	if c.Timeout <= 0 {
 		return &settings.Error{Setting: "timeout", Problem: "must be greater than 0"}
 	}
+	// As from a file that is missing. Without a key, the room would be entered unencrypted.
+	if _, set := os.LookupEnv("HUBBUB_ROOM_KEY"); set && c.RoomKey == "" {
+		return &settings.Error{Setting: "room-key", Problem: "HUBBUB_ROOM_KEY is empty: give it the key, or unset it"}
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	return chat.Run(ctx, chat.Config{

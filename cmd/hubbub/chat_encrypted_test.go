@@ -89,8 +89,11 @@ func TestChatScriptsInEncryptedRoom(t *testing.T) {
 	bea := s.beaInPlans()
 	key := bea.keys.Key()
 	run := func(env string, args ...string) *child {
-		cmd := command(t, []string{"HOME=" + home, "XDG_CONFIG_HOME=" + home, "HUBBUB_ROOM_KEY=" + env},
-			append([]string{"chat", "--name=Builder"}, args...)...)
+		variables := []string{"HOME=" + home, "XDG_CONFIG_HOME=" + home}
+		if env != "" {
+			variables = append(variables, "HUBBUB_ROOM_KEY="+strings.TrimSpace(env))
+		}
+		cmd := command(t, variables, append([]string{"chat", "--name=Builder"}, args...)...)
 		cmd.Stdin = strings.NewReader("done " + env[:min(len(env), 1)])
 		return launch(t, cmd)
 	}
@@ -100,8 +103,10 @@ func TestChatScriptsInEncryptedRoom(t *testing.T) {
 	bea.reads("done", true)
 
 	s.Connect(t, client.ConnectParams{Name: "Cem"}).In("open")
+	require.Contains(t, run(" ", s.URL+"/r/open").end().stderr, "HUBBUB_ROOM_KEY is empty")
 	for url, says := range map[string]string{
 		bea.url:                                    "use its full link",
+		s.URL + "/r/open#Zk3_pQ7x-Lm9aB2c":         "damaged or incomplete",
 		bea.url + "#k=" + key[:20]:                 "damaged or incomplete",
 		s.URL + "/r/open#k=" + key:                 "an unencrypted room has that name",
 		s.URL + "/r/none#k=" + key:                 "nobody else is in",

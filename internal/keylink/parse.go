@@ -18,14 +18,16 @@ type Link struct {
 }
 
 var (
-	roomPath    = regexp.MustCompile(`(?i)/r/[\p{L}\p{N}._:-]`)
-	roomName    = regexp.MustCompile(`^[\p{L}\p{N}\p{M}._:-]*`)
-	keyNext     = regexp.MustCompile(`(?i)^[#?&]k=`)
-	looseMarker = regexp.MustCompile(`(?i)^/?[#?&]+(?:k(?:ey)?[=:]?)?`)
-	keyRemains  = regexp.MustCompile(`(?i)[#?&]k(?:=|$)([\w-]*)`)
-	keyName     = regexp.MustCompile(`(?i)[#?&]k`)
-	hostAtEnd   = regexp.MustCompile(`(?i)https?://([^/?#]+)$`)
-	tokenParam  = regexp.MustCompile(`[#&]token=([\w.-]+)`)
+	roomPath      = regexp.MustCompile(`(?i)/r/[\p{L}\p{N}._:-]`)
+	roomName      = regexp.MustCompile(`^[\p{L}\p{N}\p{M}._:-]*`)
+	keyNext       = regexp.MustCompile(`(?i)^[#?&]k=`)
+	looseMarker   = regexp.MustCompile(`(?i)^/?[#?&]+(?:k(?:ey)?[=:]?)?`)
+	keyRemains    = regexp.MustCompile(`(?i)[#?&]k(?:=|$)([\w-]*)`)
+	otherFragment = regexp.MustCompile(`^/?(?:\?[^#]*)?#([^.]*)\.?$`)
+	keyParts      = regexp.MustCompile(`[\w-]{8,}`)
+	keyName       = regexp.MustCompile(`(?i)[#?&]k`)
+	hostAtEnd     = regexp.MustCompile(`(?i)https?://([^/?#]+)$`)
+	tokenParam    = regexp.MustCompile(`[#&]token=([\w.-]+)`)
 )
 
 // Parse reads a room link that may have been re-encoded, wrapped or cut. ok is false if text has neither room nor key.
@@ -91,6 +93,14 @@ func (d decoded) unmarkedKeyAt(after int) (key string, ok bool) {
 	}
 	if match := keyRemains.FindStringSubmatch(d.text[after:]); match != nil {
 		return match[1], true
+	}
+	// A room link's fragment holds a key or an access token, so anything else that is random is what remains of a key.
+	if fragment := firstGroup(otherFragment, d.text[after:]); !strings.Contains(fragment, "token=") {
+		for _, part := range keyParts.FindAllString(fragment, -1) {
+			if looksRandom(part) {
+				return part[:min(len(part), keyCharacters-1)], true
+			}
+		}
 	}
 	return "", false
 }

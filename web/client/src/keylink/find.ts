@@ -203,7 +203,7 @@ function isWhole(key: string, leastChanges: number): boolean {
   return /^[\w-]{21}[AQgw]$/u.test(key) && /[A-Z]/u.test(key) && changes(key) >= leastChanges;
 }
 
-function looksRandom(part: string): boolean {
+export function looksRandom(part: string): boolean {
   return /^[\w-]+$/u.test(part) && /.[A-Z]/u.test(part) && 3 * changes(part) >= part.length;
 }
 

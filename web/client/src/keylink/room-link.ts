@@ -1,5 +1,5 @@
 import { decode } from "./decode.js";
-import { find, KEY_CHARACTERS, wholeKeyAt } from "./find.js";
+import { find, KEY_CHARACTERS, looksRandom, wholeKeyAt } from "./find.js";
 
 /** What a link to a room says, after any repair. */
 export interface RoomLink {
@@ -21,6 +21,15 @@ export function parseRoomLink(text: string): RoomLink | undefined {
   if (link?.key?.length === KEY_CHARACTERS) return link;
   const narrowed = parse(text, false);
   return narrowed?.key === undefined ? (link ?? narrowed) : narrowed;
+}
+
+/** A room link's fragment holds a key or an access token, so anything else that is random is what remains of a key. */
+function remainsIn(fragment: string): string | undefined {
+  if (fragment.includes("token=")) return undefined;
+  return fragment
+    .match(/[\w-]{8,}/gu)
+    ?.find(looksRandom)
+    ?.slice(0, KEY_CHARACTERS - 1);
 }
 
 function parse(original: string, keepWide: boolean): RoomLink | undefined {
@@ -47,6 +56,7 @@ function parse(original: string, keepWide: boolean): RoomLink | undefined {
     key = marker === "" ? undefined : (wholeKeyAt(decoded, after + marker.length) ?? wholeKeyAt(decoded, after + 1));
     // All that is left of the key may be its name.
     key ??= /[#?&]k(?:=|$)([\w-]*)/iu.exec(rest)?.[1];
+    key ??= remainsIn(/^\/?(?:\?[^#]*)?#([^.]*)\.?$/u.exec(rest)?.[1] ?? "");
     keyAt = after + Math.max(0, rest.search(/[#?&]k/iu));
   }
   const origin = path === undefined ? "" : text.slice(0, path);
