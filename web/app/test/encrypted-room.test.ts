@@ -76,3 +76,12 @@ test("the chat of an encrypted room marks the whispers that are not encrypted", 
     ["by Ben", undefined],
   ]);
 });
+
+test("taking over from another tab joins the room in view, not the lobby's", async () => {
+  const { app, client } = open("/");
+  app.page.keys.set("tea", key);
+  const asked = vi.spyOn(app.rooms.tabs, "takeOver").mockResolvedValue(undefined);
+  await app.rooms.takeOver("tea");
+  expect(asked).toHaveBeenCalledWith("tea");
+  expect(client.join.mock.calls).toEqual([["tea", expect.objectContaining({ key })]]);
+});

@@ -83,7 +83,7 @@
     class="button primary"
     data-testid="join-voice"
     disabled={joining || inCall || keys.isUnusable(name) || refusal !== undefined}
-    onclick={() => (elsewhere ? rooms.takeOver() : rooms.joinFromList(name, room?.recorded === true))}
+    onclick={() => (elsewhere ? rooms.takeOver(name) : rooms.joinFromList(name, room?.recorded === true))}
   >
     <Icon name="microphone" size={19} />
     {joining ? t.joining : elsewhere ? language.t.lobby.takeOver : t.joinVoice}

@@ -162,7 +162,7 @@
           {#if preJoin.invitationExpired}<p class="note" role="status" data-testid="lobby-ran-out">
               {t.lobby.ranOutOpen}
             </p>{/if}
-          {#if rooms.tabs.has(name)}<OtherTabNotice />{/if}
+          {#if rooms.tabs.has(name)}<OtherTabNotice room={name} />{/if}
           {#if page.claims?.name}
             <p class="given" data-testid="lobby-given-name">{t.lobby.comeInAs(page.claims.name)}</p>
           {:else}

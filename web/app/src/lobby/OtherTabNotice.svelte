@@ -2,6 +2,7 @@
   import { usePage, useRooms } from "../state/context";
 
   /** Shown when another tab is in the selected room. */
+  let { room }: { room: string } = $props();
   const { language } = usePage();
   const rooms = useRooms();
   const t = $derived(language.t.lobby);
@@ -13,7 +14,7 @@
     type="button"
     class="button"
     data-testid="take-over"
-    onclick={() => rooms.takeOver()}
+    onclick={() => rooms.takeOver(room)}
     disabled={rooms.joining}
   >
     {t.takeOver}

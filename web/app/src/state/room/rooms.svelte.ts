@@ -113,10 +113,11 @@ export class Rooms {
   }
 
   /** Takes over the session of the tab that is in the room. */
-  async takeOver(): Promise<void> {
+  async takeOver(room: string): Promise<void> {
     if (this.joining) return;
     this.joining = true;
-    const suspended = await this.tabs.takeOver(toRoomName(this.name));
+    this.name = room;
+    const suspended = await this.tabs.takeOver(room);
     this.joining = false;
     if (suspended) await this.#resume(suspended);
     else await this.join();
@@ -126,7 +127,7 @@ export class Rooms {
   async rejoin(room: string): Promise<void> {
     const { place } = this.#navigation;
     this.name = room;
-    if (place.kind === "ended" && place.reason === "replaced" && this.tabs.has(room)) await this.takeOver();
+    if (place.kind === "ended" && place.reason === "replaced" && this.tabs.has(room)) await this.takeOver(room);
     else await this.join();
   }
 
@@ -251,7 +252,7 @@ export class Rooms {
     const { microphone, claims: pass, preferences } = this.#page;
     const { name, room, resume, key } = suspended;
     if (key !== undefined) this.#page.keys.markEncrypted(room);
-    if (key && this.#page.keys.of(room) === undefined) this.#page.keys.set(room, key);
+    if (key) this.#page.keys.replace(room, key); // this tab's link may be from before a change
     this.#navigation.go({ kind: "returning", room });
     if (!pass?.name) preferences.name = name;
     this.name = room;
