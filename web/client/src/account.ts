@@ -14,8 +14,8 @@ export interface AccountsParts {
   /** Leaves the room and disconnects. */
   leave: () => void;
   /** Makes the next connection a guest connection. */
-  /** The user asks for this name, which an encrypted room then accepts from the server. */
-  renaming?: (name: string) => void;
+  /** The user asks for this name, which an encrypted room then accepts from the server. The result undoes that. */
+  renaming?: (name: string) => () => void;
   signedOut: () => void;
   /** The server settings or the signed-in account changed after `connect`. */
   changed: (home: Partial<Home>) => void;
@@ -120,10 +120,16 @@ export class Accounts {
    */
   async signUp(account: SignUp): Promise<Account> {
     const resume = this.#parts.guest();
+    // The server renames a guest's participant before it responds.
+    const undo = this.#parts.renaming?.(account.name);
     const response = await this.#post<Partial<SignedIn> & Pick<SignedIn, "account">>("sign_up", {
       ...account,
       ...(resume !== undefined && { resume }),
+    }).catch((error: unknown) => {
+      undo?.();
+      throw error;
     });
+    if (response.token === undefined) undo?.();
     if (response.token !== undefined) await this.#parts.signedIn(response.token);
     return response.account;
   }

@@ -151,9 +151,11 @@ export class Session {
     return { name: this.#name, token, signedIn: this.#welcome?.home?.account !== undefined };
   }
 
-  /** Sets the name for later connections. */
-  rename(name: string): void {
+  /** Sets the name for later connections. Returns the function that undoes it. */
+  rename(name: string): () => void {
+    const before = this.#name;
     this.#name = this.guard.nameFor(name);
+    return () => void (this.#name = before);
   }
 
   /** Connects. The initial attempt rejects on failure; only `unavailable` is retried, for a limited time. */
