@@ -16,13 +16,13 @@ import (
 )
 
 // sources are the facts of the access policy that come from areas built after its checker. Each area sets its own
-// during New. Those of accounts stay nil without a database.
+// during New. Those of accounts stay unset without a database, and background work may ask before they are set.
 type sources struct {
 	rooms late[roomArea]
 	// levels returns the settings that the room catalog does not hold.
 	levels  map[policy.Setting]func(room string) policy.Level
-	account func(user string) (access.Account, bool)
-	ban     func(identity.Identity) error
+	account late[func(user string) (access.Account, bool)]
+	ban     late[func(identity.Identity) error]
 	// addressBans is set with the checker, which it consults.
 	addressBans addressbans.Bans
 }
@@ -44,13 +44,13 @@ func newChecker(b *base, store *records.Store, users *directory.Directory, block
 			return from.rooms.get().level(setting, name)
 		},
 		Account: func(user string) (access.Account, bool) {
-			if from.account == nil {
+			if !from.account.isSet() {
 				return access.Account{}, false
 			}
-			return from.account(user)
+			return from.account.get()(user)
 		},
 		IsBanned: func(user string) bool {
-			return from.ban != nil && from.ban(identity.Identity{User: identity.User{ID: user}}) != nil
+			return from.ban.isSet() && from.ban.get()(identity.Identity{User: identity.User{ID: user}}) != nil
 		},
 		IsAddressBanned: func(who caller.Viewer) bool { return from.addressBans.Covers(who.Network, who.Since) },
 	})

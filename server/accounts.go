@@ -50,7 +50,7 @@ func newAccounts(
 		return accountArea{firstOwner: func(context.Context) (string, error) { return "", nil }}
 	}
 	core := newAccountCore(b, users, hooks, voice, signal, pushRoutes)
-	b.sources.account = core.service.Standing
+	b.sources.account.set(core.service.Standing)
 	setLevels(b, core.service.Settings)
 	signIn := newSignIn(b, core, users, rooms, signal)
 	keys := newPasskeys(b, core, signIn, signal)
@@ -92,7 +92,8 @@ func newAccounts(
 	b.add(signIn.Module(), keys.Module(), provider.Module(), profile.Module())
 	b.add(core.service.Module(), data.Module(), info.Module(), core.router.Module())
 	admin, tokenUsers := addUserAdministration(b, core, users, data, signal)
-	b.sources.ban = tokenUsers.CheckBan
+	b.sources.ban.set(tokenUsers.CheckBan)
+	users.access.Changed()
 	return accountArea{
 		devices:    devices{Service: core.service, Router: core.router},
 		bans:       tokenUsers,

@@ -53,6 +53,8 @@ type late[T any] struct{ value atomic.Pointer[T] }
 
 func (l *late[T]) set(value T) { l.value.Store(&value) }
 
+func (l *late[T]) isSet() bool { return l.value.Load() != nil }
+
 // get panics if the value is not set yet, which is a fault in the order of New.
 func (l *late[T]) get() T {
 	value := l.value.Load()

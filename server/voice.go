@@ -119,10 +119,10 @@ func newRemoteControl(b *base, users userArea, auth *signaling.Auth) *remotecont
 		Hub:     b.hub,
 		Access:  users.access,
 		Account: func(user string) (access.Account, bool) {
-			if b.sources.account == nil {
+			if !b.sources.account.isSet() {
 				return access.Account{}, false
 			}
-			return b.sources.account(user)
+			return b.sources.account.get()(user)
 		},
 		Network: auth.QuotaNetwork,
 		Changed: b.back.remoteChanged.emit,

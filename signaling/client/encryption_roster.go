@@ -1,6 +1,7 @@
 package client
 
 import (
+	"maps"
 	"slices"
 	"sync"
 
@@ -22,11 +23,22 @@ func (k *keyedRoom) start(snapshot Room) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	snapshot.Participants = slices.Clone(snapshot.Participants)
+	for i := range snapshot.Participants { // the caller of Join may change its result
+		snapshot.Participants[i].Attributes = maps.Clone(snapshot.Participants[i].Attributes)
+	}
+	snapshot.Keys, snapshot.KeyChange = copyOf(snapshot.Keys), copyOf(snapshot.KeyChange)
 	k.room = &snapshot
 	for _, n := range k.early {
 		k.merge(n)
 	}
 	k.early = nil
+}
+
+func copyOf[T any](p *T) *T {
+	if p == nil {
+		return nil
+	}
+	return new(*p)
 }
 
 func (k *keyedRoom) apply(n Notification) {

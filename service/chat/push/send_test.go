@@ -23,11 +23,16 @@ type recipient struct {
 	refused bool
 	err     error
 	viewing bool
+	blocked bool
 	status  string
 }
 
 func (r recipient) View(context.Context, identity.Identity, postdb.ID) (postdb.Conversation, bool, error) {
 	return r.view, !r.refused, r.err
+}
+
+func (r recipient) IsAllBlocked(context.Context, identity.Identity, postdb.Conversation) (bool, error) {
+	return r.blocked, nil
 }
 
 func (r recipient) IsViewing(string, postdb.ID) bool { return r.viewing }
@@ -58,6 +63,7 @@ func TestPushIsSentOnlyWhileWanted(t *testing.T) {
 		{"mentioned", message, recipient{view: mentioned}, true},
 		{"not mentioned", message, recipient{view: unmentioned}, false},
 		{"access lost", message, recipient{view: unread, refused: true}, false},
+		{"blocked meanwhile", message, recipient{view: unread, blocked: true}, false},
 		{"viewing", message, recipient{view: unread, viewing: true}, false},
 		{"do not disturb", message, recipient{view: unread, status: privacy.DoNotDisturb}, false},
 		{"correction despite do not disturb", correction, recipient{view: unread, status: privacy.DoNotDisturb}, true},

@@ -46,7 +46,7 @@ func TestSwappedNamesFailAndChangeTheCode(t *testing.T) {
 	require.Equal(t, code, s.groups[2].Status().Code)
 
 	status := s.show(s.groups[2], func(r []Participant) { r[0].Name, r[1].Name = r[1].Name, r[0].Name })
-	require.Equal(t, []Member{{"1", "Ada", NameFailed, 0}, {"2", "Ben", NameFailed, 0}, {"3", "Cem", NameVerified, 0}},
+	require.Equal(t, []Member{{"1", "Ada", NameFailed, 0}, {"2", "Ben", NameFailed, 0}, {"3", "Cem", NameVerified, CanChangeKey}},
 		status.Members)
 	require.NotEqual(t, code, status.Code)
 }
@@ -56,7 +56,7 @@ func TestADeclarationCannotBeRemovedMovedOrRolledBack(t *testing.T) {
 	before, ada := s.room.Participants[0], &s.room.Participants[0]
 	ada.Name, ada.Declaration = "Ada L", s.groups[0].Declare(ada.User, " Ada \u00a0L ")
 	s.run(0, nil)
-	require.Equal(t, Member{"1", "Ada L", NameVerified, 0}, s.groups[2].Status().Members[0])
+	require.Equal(t, Member{"1", "Ada L", NameVerified, CanChangeKey}, s.groups[2].Status().Members[0])
 	require.Equal(t, "Ada L", s.groups[0].Name())
 	for name, alter := range map[string]func([]Participant){
 		"removed":     func(r []Participant) { r[0].Name, r[0].Declaration = "Ben", "" },
