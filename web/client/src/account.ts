@@ -14,8 +14,10 @@ export interface AccountsParts {
   /** Leaves the room and disconnects. */
   leave: () => void;
   /** Makes the next connection a guest connection. */
-  /** The user asks for this name, which an encrypted room then accepts from the server. The result undoes that. */
-  renaming?: (name: string) => () => void;
+  /** The user asks for this name, which an encrypted room then accepts from the server. */
+  renaming?: (name: string) => void;
+  /** Likewise for the name of an account that the user signs in to. Undefined withdraws it. */
+  adopting?: (name: string | undefined) => void;
   signedOut: () => void;
   /** The server settings or the signed-in account changed after `connect`. */
   changed: (home: Partial<Home>) => void;
@@ -120,16 +122,15 @@ export class Accounts {
    */
   async signUp(account: SignUp): Promise<Account> {
     const resume = this.#parts.guest();
-    // The server renames a guest's participant before it responds.
-    const undo = this.#parts.renaming?.(account.name);
+    this.#parts.adopting?.(account.name); // the server renames a guest's participant before it responds
     const response = await this.#post<Partial<SignedIn> & Pick<SignedIn, "account">>("sign_up", {
       ...account,
       ...(resume !== undefined && { resume }),
     }).catch((error: unknown) => {
-      undo?.();
+      this.#parts.adopting?.(undefined);
       throw error;
     });
-    if (response.token === undefined) undo?.();
+    if (response.token === undefined) this.#parts.adopting?.(undefined);
     if (response.token !== undefined) await this.#parts.signedIn(response.token);
     return response.account;
   }
@@ -165,6 +166,7 @@ export class Accounts {
   async signOut(): Promise<void> {
     this.#parts.leave();
     await this.#post("sign_out", {});
+    this.#parts.adopting?.(undefined);
     this.#parts.signedOut();
   }
 
@@ -226,6 +228,7 @@ export class Accounts {
   async remove(current: string): Promise<void> {
     await this.#parts.request("delete_account", { current }, once);
     this.#parts.leave();
+    this.#parts.adopting?.(undefined);
     this.#parts.signedOut();
   }
 
@@ -280,6 +283,7 @@ export class Accounts {
   }
 
   async #completeSignIn({ token, account }: SignedIn): Promise<Account> {
+    this.#parts.adopting?.(account.name);
     await this.#parts.signedIn(token);
     return account;
   }

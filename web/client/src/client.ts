@@ -410,6 +410,7 @@ export class Client extends Emitter<ClientEvents> {
       guest: () => (this.#session.token === undefined && !this.home?.account ? this.#session.resume : undefined),
       signedIn: (token) => this.#session.continueAs(hasCookie ? undefined : token),
       leave: () => this.#shutdown(),
+      adopting: (name) => void (this.#session.accountName = name),
       renaming: (name) => this.#session.rename(name),
       signedOut: () => void this.#session.continueAs(undefined),
       changed: (home) => {

@@ -13,8 +13,8 @@ export async function ownerLink(server: Pick<Server, "url" | "log">): Promise<st
 }
 
 /** Fills in and submits the registration form. */
-export async function makeAccount(person: Person): Promise<void> {
-  await person.get("new-name").fill(person.name);
+export async function makeAccount(person: Person, name = person.name): Promise<void> {
+  await person.get("new-name").fill(name);
   await person.get("new-password").fill(PASSWORD);
   await person.get("make-account").click();
 }

@@ -148,14 +148,16 @@ export class Session {
   /** What the user has supplied, from which an encrypted room takes the name to authenticate. */
   get credentials(): Credentials {
     const token = typeof this.#token === "function" ? this.#providedToken : this.#token;
-    return { name: this.#name, token, signedIn: this.#welcome?.home?.account !== undefined };
+    return { name: this.accountName ?? this.#name, token, signedIn: this.#welcome?.home?.account !== undefined };
   }
 
-  /** Sets the name for later connections. Returns the function that undoes it. */
-  rename(name: string): () => void {
-    const before = this.#name;
+  /** The name of the account that the user has signed in to. They have chosen it, but `connect` does not send it. */
+  accountName: string | undefined;
+
+  /** Sets the name for later connections. */
+  rename(name: string): void {
     this.#name = this.guard.nameFor(name);
-    return () => void (this.#name = before);
+    this.accountName = undefined;
   }
 
   /** Connects. The initial attempt rejects on failure; only `unavailable` is retried, for a limited time. */
