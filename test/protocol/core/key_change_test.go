@@ -58,7 +58,7 @@ func TestKeyChangeKeepsOnlyItsRecipients(t *testing.T) {
 
 		require.Equal(t, "403", encryptionError(bea.Person, "change_key", keyChange("keyA", "keyB", "")))
 		ada.MustCall("change_key", keyChange("keyA", "keyB", eve.id, bea.id), nil)
-		require.Equal(t, "removed by a moderator", closeReason(eve.Person))
+		require.Equal(t, "the room's link was changed", closeReason(eve.Person))
 		require.Equal(t, "the room's link was changed", closeReason(secondTab.Person))
 
 		changed := testclient.Await(bea.Person, "room_updated", func(e client.RoomEvent) bool {
