@@ -35,6 +35,14 @@ describe("whispers", () => {
     }
   });
 
+  it("are never encrypted by the server's word", async () => {
+    const { client } = await enter();
+    const received = vi.fn();
+    client.on("whisper", received);
+    server.connection.notify("whisper", { ...whisper, encrypted: true });
+    expect(received.mock.calls).toEqual([[whisper]]);
+  });
+
   it("are resent with the same nonce after a connection loss", async () => {
     const { client } = await enter();
     server.answers["whisper"] = () => "pending";

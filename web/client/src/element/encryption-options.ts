@@ -13,14 +13,26 @@ export function encryptionOptions(room: string, key: string | undefined, saved?:
   return room.startsWith(CALL_PREFIX) ? { encryption: "ask", ...(encryptionMemory && { encryptionMemory }) } : {};
 }
 
-/** The last room that an element has joined with a key. A page may lose the key by accident, such as on a re-render. */
+const STORAGE_KEY = "hubbub-room encrypted";
+
+/**
+ * The last room that was joined with a key in this tab. A page may lose the key by accident, on a re-render or a reload.
+ * Without session storage, it lasts as long as the element.
+ */
 export class EncryptedRoomMemory {
-  #roomId: string | undefined;
+  #roomId: string | null = null;
 
   /** Throws if joining would enter that room without encryption. */
   check(roomId: string, key: string | undefined): void {
+    let stored = this.#roomId;
+    try {
+      if (key === undefined) stored = sessionStorage.getItem(STORAGE_KEY);
+      else sessionStorage.setItem(STORAGE_KEY, roomId);
+    } catch {
+      // Storage is full or blocked.
+    }
     if (key !== undefined) this.#roomId = roomId;
-    else if (roomId === this.#roomId)
+    else if (roomId === this.#roomId || roomId === stored)
       throw new HubbubError(403, "forbidden", "this room was encrypted: set room-key", { encryption: "key_required" });
   }
 }

@@ -39,6 +39,9 @@ export class Whispers {
         break;
       }
     }
-    this.#received(whisper);
+    // Only this client's own decryption makes a whisper `encrypted`, whatever the server claims.
+    const plain: Whisper & { encrypted?: unknown } = { ...whisper };
+    delete plain.encrypted;
+    this.#received(plain);
   }
 }
