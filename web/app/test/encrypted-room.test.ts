@@ -85,3 +85,23 @@ test("taking over from another tab joins the room in view, not the lobby's", asy
   expect(asked).toHaveBeenCalledWith("tea");
   expect(client.join.mock.calls).toEqual([["tea", expect.objectContaining({ key })]]);
 });
+
+test("the address gets back a key that a redirect has dropped", () => {
+  const { app } = open("/r/tea");
+  app.page.keys.set("tea", key);
+  app.page.keys.readUrl(location);
+  expect(vi.mocked(history).replaceState.mock.lastCall).toEqual([null, "", `/r/tea#k=${key}`]);
+});
+
+test("a tab with the old key follows a link that another tab has changed", () => {
+  const { app } = open(`/r/tea#k=${key}`);
+  const channel = { postMessage: vi.fn(), onmessage: (_: { data: unknown }) => {} };
+  vi.stubGlobal("BroadcastChannel", function () {
+    return channel;
+  });
+  app.page.keys.guardAcrossTabs();
+  const next = "EBESExQVFhcYGRobHB0eHw";
+  channel.onmessage({ data: { room: "tea", old: next, key: "of another link" } });
+  channel.onmessage({ data: { room: "tea", old: key, key: next } });
+  expect(app.page.keys.of("tea")).toBe(next);
+});

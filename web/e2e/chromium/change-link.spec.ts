@@ -30,7 +30,8 @@ test("a host removes someone and changes the link, and the others talk on", asyn
   await ada.page.keyboard.press("Escape");
 
   await test.step("the old link is refused", async () => {
-    await eve.get("ended-primary").click();
+    await eve.page.reload();
+    await eve.get("join").click();
     await expect(eve.get("ended")).toHaveAttribute("data-reason", "key_changed");
   });
 

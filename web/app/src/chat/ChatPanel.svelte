@@ -38,7 +38,12 @@
     </MessageLog>
   {/key}
   <WriteGuard {chat} hostsOnly={roomInfo.settings?.announcement && !permissions.mayModerate && !chat.target}>
-    <Composer {chat} room={chat} {others} placeholder={t.placeholder} />
+    <Composer
+      {chat}
+      room={chat}
+      {others}
+      placeholder={roomInfo.inCall ? language.t.encryption.callChat : t.placeholder}
+    />
   </WriteGuard>
 </aside>
 

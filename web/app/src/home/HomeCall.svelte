@@ -34,7 +34,7 @@
           client={connection.client}
           id={stored.id}
           people={() => [current.person]}
-          placeholder={t.home.write(current.person.name)}
+          placeholder={t.encryption.callChat}
         >
           {#snippet empty()}<p>{t.home.emptyConversation(current.person.name)}</p>{/snippet}
         </ChatPane>

@@ -37,7 +37,9 @@
   const { client } = $derived(connection);
   const encrypted = $derived(keys.of(name) !== undefined);
   /** Without the key, an invitation would be a link to an unencrypted room of this name. */
-  const isShut = $derived(banned || (room?.encrypted === true && !encrypted));
+  const isShut = $derived(
+    banned || (!encrypted && !room?.lasting && (room?.encrypted === true || keys.isEncrypted(name))),
+  );
   const mayManage = $derived(home.mayManage(name));
   /** Why the user was disconnected from this room, unless they left or the join bar says it. */
   const ended = $derived(

@@ -6,6 +6,13 @@ import { EncryptedRooms } from "./encrypted-rooms";
 
 const maxKeys = 20;
 
+/** A changed link, for the other tabs that have the old one. */
+interface Replacement {
+  readonly room: string;
+  readonly old: string;
+  readonly key: string;
+}
+
 /** The keys of the end-to-end encrypted rooms that this tab has opened. A room with a key is never joined without it. */
 export class RoomKeys {
   readonly #keys = new SvelteMap<string, string>();
@@ -31,7 +38,10 @@ export class RoomKeys {
   /** Stores a room's new key, and puts it in the address bar if that shows the room. The old key stays guarded. */
   replace(room: string, key: string): void {
     const old = this.of(room);
-    if (old !== undefined && old !== key) this.#replaced.add(old);
+    if (old !== undefined && old !== key) {
+      this.#replaced.add(old);
+      this.#otherTabs?.postMessage({ room, old, key } satisfies Replacement);
+    }
     for (const oldest of [...this.#replaced].slice(0, -maxKeys)) this.#replaced.delete(oldest);
     this.set(room, key);
     if (roomFromPath(location.pathname) === room) history.replaceState(null, "", this.addressOf(room));
@@ -82,10 +92,12 @@ export class RoomKeys {
   /** Takes the key of a room link. It stays in the address, so that copying the address invites people. */
   readUrl(url: Pick<Location, "pathname" | "hash">): void {
     const [room, key] = [roomFromPath(url.pathname), keyFromUrl(url)];
-    if (room === "" || key === undefined) return;
+    if (room === "") return;
     const current = this.of(room);
-    if (current !== undefined && this.#replaced.has(key)) this.replace(room, current);
-    else this.set(room, key);
+    // A redirect has dropped the key, or the browser's history has an old one.
+    if (current !== undefined && (key === undefined ? url.hash === "" : this.#replaced.has(key)))
+      this.replace(room, current);
+    else if (key !== undefined) this.set(room, key);
   }
 
   /** The room's path, with the current query and the room's key. */
@@ -93,12 +105,16 @@ export class RoomKeys {
     return pathOfRoom(room) + location.search + linkFragment({ key: this.of(room) });
   }
 
-  /** Has the open tabs guard each other's keys, so that none of them sends one that is pasted without its link. */
+  /**
+   * Has the open tabs follow a changed link, and guard each other's keys, so that none of them sends one that is pasted
+   * without its link.
+   */
   guardAcrossTabs(): void {
     const channel = (this.#otherTabs = new BroadcastChannel("hubbub.keys"));
-    channel.onmessage = ({ data }: MessageEvent<readonly string[] | "ask">) => {
+    channel.onmessage = ({ data }: MessageEvent<string[] | Replacement | "ask">) => {
       if (data === "ask") channel.postMessage([...this.#keys.values()].filter(isRoomKey));
-      else data.forEach(guardRoomKey);
+      else if (Array.isArray(data)) data.forEach(guardRoomKey);
+      else if (this.of(data.room) === data.old) this.replace(data.room, data.key);
     };
     channel.postMessage("ask");
   }

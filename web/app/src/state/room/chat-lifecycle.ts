@@ -28,10 +28,11 @@ export function openChat(
     slowMode,
     people: mentionable,
   });
-  chat.onmessage = ({ kind, name, text }) => {
+  chat.onmessage = ({ kind, name, text, unencrypted }) => {
     if (kind !== "whisper") return;
     if (preferences.sounds && !page.quiet.doNotDisturb) chimes.whisper();
-    announce(`${page.language.t.chat.whispersToYou(name)}: ${text}`);
+    const { chat: words, encryption } = page.language.t;
+    announce(`${words.whispersToYou(name)}${unencrypted ? ` (${encryption.short.off})` : ""}: ${text}`);
   };
   const saved = inCall ? undefined : page.memory.chatOf(room.self.user, chatId(room));
   if (saved) chat.restore(saved);
