@@ -49,7 +49,10 @@ type found struct {
 func Contains(text string, known ...string) bool {
 	// Every form has a "k" or follows a room's path, unless it is encoded.
 	if len(known) == 0 && isASCII(text) && !strings.ContainsAny(text, `kK%&\`) &&
-		!slices.ContainsFunc([]string{"/r/", "aHR0c", "eyJ", "-3A__"}, func(s string) bool { return strings.Contains(text, s) }) {
+		!slices.ContainsFunc(
+			[]string{"/r/", "aHR0c", "eyJ", "-3A__"},
+			func(s string) bool { return strings.Contains(text, s) },
+		) {
 		return false
 	}
 	return len(decode(text, false).find(known)) > 0
@@ -77,7 +80,10 @@ func Strip(text string, known ...string) string {
 func (d decoded) find(known []string) []found {
 	marked := d.findMarked()
 	named := slices.DeleteFunc(d.findNamed(), func(f found) bool {
-		return slices.ContainsFunc(marked, func(other found) bool { return other.start < f.end && f.end <= other.end+1 })
+		return slices.ContainsFunc(
+			marked,
+			func(other found) bool { return other.start < f.end && f.end <= other.end+1 },
+		)
 	})
 	return slices.Concat(marked, named, d.findStripped(), d.findKnown(known))
 }

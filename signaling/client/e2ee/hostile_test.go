@@ -46,8 +46,11 @@ func TestSwappedNamesFailAndChangeTheCode(t *testing.T) {
 	require.Equal(t, code, s.groups[2].Status().Code)
 
 	status := s.show(s.groups[2], func(r []Participant) { r[0].Name, r[1].Name = r[1].Name, r[0].Name })
-	require.Equal(t, []Member{{"1", "Ada", NameFailed, 0}, {"2", "Ben", NameFailed, 0}, {"3", "Cem", NameVerified, CanChangeKey}},
-		status.Members)
+	require.Equal(
+		t,
+		[]Member{{"1", "Ada", NameFailed, 0}, {"2", "Ben", NameFailed, 0}, {"3", "Cem", NameVerified, CanChangeKey}},
+		status.Members,
+	)
 	require.NotEqual(t, code, status.Code)
 }
 
