@@ -111,7 +111,7 @@ test.describe("with accounts", () => {
     await expect(ada.get("chat-input")).toHaveValue(`join ${link}`);
     await ada.get("chat-input").press("Enter");
     await ada.get("confirm-alternative").click();
-    await expect(ben.get("latest")).toHaveText(`join ${address}`);
+    await expect(ben.get("latest")).toHaveText(`join ${address}#k=KEY`);
 
     await test.step("another tab recognizes the bare key", async () => {
       const tab = await ada.page.context().newPage();

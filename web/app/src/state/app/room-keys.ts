@@ -3,6 +3,7 @@ import { SvelteMap, SvelteSet } from "svelte/reactivity";
 import { keyFromUrl, linkFragment } from "../../text/room-key";
 import { defaultRoom, pathOfRoom, roomFromPath } from "../../text/room-name";
 import { EncryptedRooms } from "./encrypted-rooms";
+import { openTabChannel } from "./tab-channel";
 
 const maxKeys = 20;
 
@@ -110,7 +111,8 @@ export class RoomKeys {
    * without its link.
    */
   guardAcrossTabs(): void {
-    const channel = (this.#otherTabs = new BroadcastChannel("hubbub.keys"));
+    const channel = (this.#otherTabs = openTabChannel("hubbub.keys"));
+    if (!channel) return;
     channel.onmessage = ({ data }: MessageEvent<string[] | Replacement | "ask">) => {
       if (data === "ask") channel.postMessage([...this.#keys.values()].filter(isRoomKey));
       else if (Array.isArray(data)) data.forEach(guardRoomKey);

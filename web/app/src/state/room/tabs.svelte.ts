@@ -1,5 +1,6 @@
 import { SvelteMap } from "svelte/reactivity";
 import type { SuspendedSession } from "../app/suspended";
+import { openTabChannel } from "../app/tab-channel";
 
 type TabMessage =
   /** Asks every tab to report its room. */
@@ -19,7 +20,7 @@ const handoverTimeoutMs = 3_000;
  */
 export class Tabs {
   readonly #id = Array.from(crypto.getRandomValues(new Uint32Array(4))).join("-");
-  readonly #channel = openChannel();
+  readonly #channel = openTabChannel("hubbub.tabs");
   /** The other tabs by id. */
   readonly #others = new SvelteMap<string, { readonly room: string; readonly lock: string | undefined }>();
   #room = "";
@@ -105,14 +106,5 @@ export class Tabs {
 
   #send(message: TabMessage): void {
     this.#channel?.postMessage(message);
-  }
-}
-
-/** Firefox throws in cross-site frames when third-party cookies are blocked. */
-function openChannel(): BroadcastChannel | undefined {
-  try {
-    return new BroadcastChannel("hubbub.tabs");
-  } catch {
-    return undefined;
   }
 }
