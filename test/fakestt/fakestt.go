@@ -1,16 +1,13 @@
-// Package fakestt is a fake speech-to-text service, with a generator for the audio that it recognizes. A phrase is a
-// tone with the envelope of syllables, and its text is the tone's frequency.
+// Package fakestt is a fake speech-to-text service, with a generator for the audio that it recognizes. A phrase carries a
+// tone, and its text is the tone's frequency.
 package fakestt
 
 import (
-	"encoding/binary"
 	"io"
 	"math"
 	"net/http"
 	"net/http/httptest"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -23,29 +20,6 @@ import (
 	"hubbub/sfu/codec"
 	"hubbub/signaling/client"
 )
-
-const frameSamples = utterance.Rate / 50
-
-// Phrase returns four syllables a second. The frequency should be a multiple of 100 Hz, up to 2,000.
-func Phrase(frequency float64, d time.Duration) []float32 {
-	pcm := Tone(frequency, d)
-	for i := range pcm {
-		pcm[i] *= float32(math.Abs(math.Sin(4 * math.Pi * float64(i) / utterance.Rate)))
-	}
-	return pcm
-}
-
-// Tone returns a steady sound.
-func Tone(frequency float64, d time.Duration) []float32 {
-	pcm := Silence(d)
-	for i := range pcm {
-		pcm[i] = float32(0.3 * math.Sin(2*math.Pi*frequency*float64(i)/utterance.Rate))
-	}
-	return pcm
-}
-
-// Silence returns digital silence.
-func Silence(d time.Duration) []float32 { return make([]float32, d*utterance.Rate/time.Second) }
 
 // Say sends audio through a microphone in real time, with audio levels. It may be called on any goroutine.
 func Say(t testing.TB, m *client.Media, pcm []float32) {
@@ -119,35 +93,4 @@ func (e *Engine) RoundTrip(r *http.Request) (*http.Response, error) {
 		wire.WriteJSON(w, http.StatusOK, map[string]string{"text": " " + text + "\n"}) // as whisper.cpp pads it
 	}
 	return w.Result(), nil
-}
-
-// FromWave reads a 16-bit mono WAV file with the plain header of 44 bytes.
-func FromWave(wave []byte) []float32 { return FromRaw(wave[44:]) }
-
-// FromRaw reads 16-bit little-endian PCM.
-func FromRaw(raw []byte) []float32 {
-	pcm := make([]float32, len(raw)/2)
-	for i := range pcm {
-		pcm[i] = float32(int16(binary.LittleEndian.Uint16(raw[2*i:]))) / math.MaxInt16
-	}
-	return pcm
-}
-
-// recognize returns the frequencies that are loud in any frame, in order of appearance, such as "400 700".
-func recognize(pcm []float32) string {
-	var words []string
-	for frame := range slices.Chunk(pcm, frameSamples) {
-		for frequency := 100; frequency <= 2000; frequency += 100 {
-			var re, im float64
-			for i, sample := range frame {
-				sin, cos := math.Sincos(2 * math.Pi * float64(frequency*i) / utterance.Rate)
-				re, im = re+float64(sample)*cos, im+float64(sample)*sin
-			}
-			if word := strconv.Itoa(frequency); 2*math.Hypot(re, im)/frameSamples > 0.15 &&
-				!slices.Contains(words, word) {
-				words = append(words, word)
-			}
-		}
-	}
-	return strings.Join(words, " ")
 }

@@ -40,6 +40,8 @@ const (
 type Utterance struct {
 	Start time.Duration // since the beginning of the stream
 	PCM   []int16       // mono, at Rate
+	// Confidence is the mean probability, from 0 to 1, that its voiced frames are speech.
+	Confidence float64
 }
 
 // Duration returns the length of the audio.
@@ -74,6 +76,9 @@ func (s *Segmenter) Position() time.Duration { return s.start + Utterance{PCM: s
 
 // Pause returns how long the open utterance has had no voice.
 func (s *Segmenter) Pause() time.Duration { return time.Duration(s.quiet) * frameDuration }
+
+// Speaking reports whether an utterance is in progress, and returns its Start.
+func (s *Segmenter) Speaking() (start time.Duration, ok bool) { return s.start, s.open }
 
 // Write adds audio at Rate, with a nominal range of -1 to 1.
 func (s *Segmenter) Write(pcm []float32) {
@@ -149,7 +154,7 @@ func (s *Segmenter) quietestPoint() (best int) {
 // cut removes the first n frames, and emits them if they are speech.
 func (s *Segmenter) cut(n int) {
 	if isSpeech(s.frames[:n]) {
-		s.emit(Utterance{Start: s.start, PCM: slices.Clone(s.pcm[:n*frameSamples])})
+		s.emit(Utterance{Start: s.start, PCM: slices.Clone(s.pcm[:n*frameSamples]), Confidence: 1})
 	}
 	s.drop(n)
 }
