@@ -96,9 +96,6 @@ type Seat interface {
 
 func seatOf(c caller.Caller) Seat { return c.Seat.(Seat) }
 
-// errCall is due to end-to-end encryption: calls have no key for text.
-var errCall = wire.Conflict("captions are not available in calls")
-
 type captionsParams struct {
 	Enabled bool `json:"enabled"`
 }
@@ -108,9 +105,6 @@ type captionsParams struct {
 // them. Repeat it after each `join`.
 func (s *Service) captions(ctx context.Context, c caller.Caller, in captionsParams) (caller.Continuation, error) {
 	name := c.Seat.Room()
-	if room.IsCall(name) {
-		return nil, errCall
-	}
 	if in.Enabled && name != "" && !seatOf(c).Captions().Wanted {
 		if wait := s.starts.Admit(c.Received, roomNetwork{name, c.QuotaKey.Network}); wait > 0 {
 			return nil, wire.RateLimited(wait)
@@ -123,10 +117,10 @@ func (s *Service) captions(ctx context.Context, c caller.Caller, in captionsPara
 	return func() (any, error) { return struct{}{}, announced(ctx) }, nil
 }
 
-// permitOf returns the check whether a viewer may cause transcription, or nil without a speech-to-text service. It
-// notifies the viewer when that leaves them without the server's captions.
+// permitOf returns the check whether a viewer may cause transcription, or nil in a call and without a speech-to-text
+// service. It notifies the viewer when that leaves them without the server's captions.
 func (s *Service) permitOf(c caller.Caller) live.Permit {
-	if s.cfg.Transcribe == nil {
+	if s.cfg.Transcribe == nil || room.IsCall(c.Seat.Room()) {
 		return nil
 	}
 	var allowed, notified bool
@@ -186,7 +180,9 @@ func (s *Service) sendCaption(_ context.Context, c caller.Caller, in sendParams)
 		if err != nil {
 			return live.Caption{}, err
 		}
-		text, err := textOf(in.Text, model.Encrypted())
+		// The server cannot know whether a call is encrypted, so its two sides reject the wrong form.
+		encrypted := model.Encrypted() || room.IsCall(model.Info().Name) && room.IsCiphertext(in.Text)
+		text, err := textOf(in.Text, encrypted)
 		if err != nil {
 			return live.Caption{}, err
 		}
@@ -233,14 +229,13 @@ func (in sendParams) check() error {
 // push-to-talk, the last words always arrive after the mute.
 func speakerOf(id string, own room.Participant, model *room.Room) (room.Participant, error) {
 	speaker := own
-	if room.IsCall(model.Info().Name) {
-		return speaker, errCall
-	}
 	if id != "" && id != own.ID {
 		var here bool
 		switch speaker, here = model.Participant(id); {
 		case model.Encrypted():
 			return speaker, caller.NeedsPlaintext("captioning another participant")
+		case room.IsCall(model.Info().Name):
+			return speaker, wire.Conflict("in a call, each side captions only its own speech")
 		case !here:
 			return speaker, room.ErrNotFound
 		}

@@ -150,12 +150,19 @@ func TestEncryptedRoomHasOnlyEncryptedCaptions(t *testing.T) {
 	})
 }
 
-func TestCallsHaveNoCaptions(t *testing.T) {
+func TestCallsRelayCaptionsAndAreNeverTranscribed(t *testing.T) {
 	inprocess.Test(t, withEngine(new(fakestt.Engine)), func(t *testing.T, s *inprocess.Server) {
 		ada, bea := s.Member(t, "ada", nil), s.Member(t, "bea", nil)
-		ada.In(bea.MustAccept(ada.MustRing(bea.User(), "audio").ID).Room)
-		require.Equal(t, 409, ada.ErrorCode("captions", object{"enabled": true}))
-		require.Equal(t, 409, ada.ErrorCode("send_caption", object{"text": "plain"}))
+		call := bea.MustAccept(ada.MustRing(bea.User(), "audio").ID).Room
+		ada.In(call)
+		setCaptions(bea.In(call), true)
+		wantCaptionStatus(ada, &client.CaptionStatus{Transcribing: false})
+		for _, text := range []string{"plain", "e2ee1:" + strings.Repeat("A", 1000)} {
+			send(ada, text)
+			wantCaption(bea, text)
+		}
+		require.Equal(t, 400, ada.ErrorCode("send_caption", object{"text": "e2ee1:not base64"}))
+		require.NotZero(t, ada.ErrorCode("send_caption", object{"text": "forged", "participant": bea.ID()}))
 	})
 }
 
