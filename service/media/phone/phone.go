@@ -126,6 +126,7 @@ func (s *Service) Drain() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.draining = true
+	s.cfg.Agent.Drain()
 	s.leader.resign()
 }
 

@@ -63,6 +63,7 @@ func (silentTrunk) Trunk() telephony.URI                        { return telepho
 func (silentTrunk) Register(context.Context)                    {}
 func (silentTrunk) Registered() bool                            { return true }
 func (silentTrunk) Start(*task.Group, func(telephony.Incoming)) {}
+func (silentTrunk) Drain()                                      {}
 func (silentTrunk) Close()                                      {}
 
 func (silentTrunk) Dial(context.Context, string) (telephony.Call, error) {

@@ -18,6 +18,8 @@ type Agent interface {
 	// Start serves the sockets until Close, on goroutines of tasks. Call it once, before Dial and Register. incoming
 	// runs on a goroutine of its own for each new call, and must answer or reject it.
 	Start(tasks *task.Group, incoming func(Incoming))
+	// Drain responds 503 to probes outside of calls, so that the trunk sends new calls elsewhere. It does not block.
+	Drain()
 	// Close closes the sockets. End all calls and the registration first, so that the trunk is notified.
 	Close()
 }

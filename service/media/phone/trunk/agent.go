@@ -57,6 +57,7 @@ type Agent struct {
 	refusalLog     rate.Sometimes
 	observed       atomic.Pointer[netip.AddrPort] // our address as the trunk sees it
 	registered     atomic.Bool
+	draining       atomic.Bool
 	stopBackground context.CancelFunc
 
 	// Set by Start.
@@ -193,6 +194,9 @@ func (a *Agent) Start(tasks *task.Group, incoming func(telephony.Incoming)) {
 		})
 	}
 }
+
+// Drain responds 503 to probes outside of calls, as an INVITE would get (RFC 3261, section 11.2).
+func (a *Agent) Drain() { a.draining.Store(true) }
 
 // Close closes the sockets. End all calls and the registration first, so that the trunk is notified.
 func (a *Agent) Close() {

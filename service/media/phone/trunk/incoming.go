@@ -51,6 +51,8 @@ func (a *Agent) handle(req *sip.Request, tx *sip.ServerTx) {
 	case req.IsInvite():
 		from := callerOf(req)
 		a.incoming(telephony.Incoming{Party: from, Invitation: &invitation{party: from, agent: a, req: req, tx: tx}})
+	case req.Method == sip.OPTIONS && a.draining.Load():
+		respond(req, tx, sip.StatusServiceUnavailable, "Service Unavailable")
 	case req.Method == sip.OPTIONS || req.Method == sip.NOTIFY: // trunks probe with both, and report voicemail with NOTIFY
 		res := sip.NewResponseFromRequest(req, sip.StatusOK, "OK", nil)
 		describeUs(res, a.contactFor(sourceOf(req)), nil)
