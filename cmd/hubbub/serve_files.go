@@ -10,6 +10,7 @@ import (
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
+	"hubbub/internal/storage/scratch"
 	"hubbub/service/chat/files/filedb"
 )
 
@@ -24,6 +25,9 @@ func fileLimits(cfg *settings.Server) filedb.Limits {
 		Room:   int64(cfg.RecordingsPerRoom),
 	}
 }
+
+// tempFolderPrefix names the upload folders of servers with --data=memory.
+const tempFolderPrefix = "hubbub-files-"
 
 // openFiles opens the blob store. It returns nil if uploads are disabled. The caller must call done on shutdown.
 func openFiles(
@@ -46,7 +50,7 @@ func openFiles(
 	}
 	var folder string
 	if cfg.Data == settings.InMemory {
-		if folder, done, err = makeTemporaryFolder(log); err != nil {
+		if folder, done, err = scratch.Folder(tempFolderPrefix, log); err != nil {
 			return nil, nil, fmt.Errorf("create temporary file folder: %w", err)
 		}
 	} else {

@@ -11,6 +11,8 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+
+	"hubbub/internal/storage/scratch"
 )
 
 // OpenStopped opens the SQLite database of a stopped server for reading, with the current schema, and changes nothing
@@ -67,11 +69,12 @@ func openImmutable(ctx context.Context, at Location) (*DB, error) {
 
 // openCopy opens a temporary copy, which is deleted when the DB is closed.
 func openCopy(ctx context.Context, at Location) (db *DB, err error) {
-	folder, err := os.MkdirTemp("", "hubbub-copy-")
+	log := slog.New(slog.DiscardHandler)
+	folder, removeFolder, err := scratch.Folder("hubbub-copy-", log)
 	if err != nil {
 		return nil, err
 	}
-	remove := func() { _ = os.RemoveAll(folder) }
+	remove := func() { _ = removeFolder() }
 	file := filepath.Join(folder, filepath.Base(at.File))
 	for _, part := range []string{"", "-wal"} {
 		if err := copyFile(at.File+part, file+part); err != nil && (part == "" || !errors.Is(err, fs.ErrNotExist)) {
@@ -79,7 +82,7 @@ func openCopy(ctx context.Context, at Location) (db *DB, err error) {
 			return nil, fmt.Errorf("make a temporary copy (TMPDIR sets the folder): %w", err)
 		}
 	}
-	if db, err = Open(ctx, Location{File: file}, slog.New(slog.DiscardHandler)); err != nil {
+	if db, err = Open(ctx, Location{File: file}, log); err != nil {
 		remove()
 		return nil, err
 	}

@@ -1,4 +1,5 @@
-package main
+// Package scratch makes temporary folders that do not outlive a killed process for long.
+package scratch
 
 import (
 	"errors"
@@ -10,15 +11,12 @@ import (
 	"syscall"
 )
 
-// tempFolderPrefix names the upload folders of servers with --data=memory.
-const tempFolderPrefix = "hubbub-files-"
-
-// makeTemporaryFolder creates a folder that stays locked until remove is called. It first deletes folders left by
-// killed processes, since nothing else would remove their uploads.
-func makeTemporaryFolder(log *slog.Logger) (folder string, remove func() error, err error) {
-	removeAbandoned(log)
+// Folder creates a private folder in the temporary directory, which stays locked until remove is called. It first
+// deletes the folders with the same prefix that killed processes have left.
+func Folder(prefix string, log *slog.Logger) (folder string, remove func() error, err error) {
+	removeAbandoned(prefix, log)
 	for {
-		if folder, err = os.MkdirTemp("", tempFolderPrefix); err != nil {
+		if folder, err = os.MkdirTemp("", prefix); err != nil {
 			return "", nil, err
 		}
 		lock, err := lockFolder(folder)
@@ -28,14 +26,14 @@ func makeTemporaryFolder(log *slog.Logger) (folder string, remove func() error, 
 		if lock != nil {
 			return folder, func() error { return errors.Join(os.RemoveAll(folder), lock.Close()) }, nil
 		}
-		// Another starting server took it for abandoned. Retry.
+		// Another process took it for abandoned. Retry.
 	}
 }
 
-func removeAbandoned(log *slog.Logger) {
+func removeAbandoned(prefix string, log *slog.Logger) {
 	all, _ := os.ReadDir(os.TempDir()) // MkdirTemp reports any error
 	for _, entry := range all {
-		if !entry.IsDir() || !strings.HasPrefix(entry.Name(), tempFolderPrefix) {
+		if !entry.IsDir() || !strings.HasPrefix(entry.Name(), prefix) {
 			continue
 		}
 		folder := filepath.Join(os.TempDir(), entry.Name())
@@ -44,7 +42,7 @@ func removeAbandoned(log *slog.Logger) {
 			err = errors.Join(os.RemoveAll(folder), lock.Close())
 		}
 		if err != nil && !errors.Is(err, os.ErrPermission) { // owned by another user
-			log.Warn("failed to remove a killed server's temporary files", "path", folder, "err", err)
+			log.Warn("failed to remove a killed process's temporary files", "path", folder, "err", err)
 		}
 	}
 }
