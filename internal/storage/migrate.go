@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"time"
 
 	"github.com/pressly/goose/v3"
 	"github.com/pressly/goose/v3/lock"
@@ -17,12 +18,23 @@ import (
 //go:embed migrations
 var migrations embed.FS
 
+// slowMigration is when the log explains the wait.
+const slowMigration = 3 * time.Second
+
 // migrate brings the schema up to date. Concurrently starting nodes are serialized by a lock.
 func (db *DB) migrate(ctx context.Context, log *slog.Logger) error {
 	provider, current, newest, err := db.versions(ctx)
+	if err == nil {
+		err = db.admitEncoding(ctx, current > 0, log)
+	}
 	if err != nil || current == newest {
 		return err
 	}
+	slow := time.AfterFunc(slowMigration, func() {
+		log.Warn("waiting for the database schema to be migrated", "from", current, "to", newest,
+			"hint", "a large database takes minutes, and the lock of a killed process expires after 30 s")
+	})
+	defer slow.Stop()
 	if _, err := provider.Up(ctx); err != nil {
 		return db.classify(ctx, fmt.Errorf("migrate schema from %d to %d: %w", current, newest, err))
 	}

@@ -137,9 +137,16 @@ func rejection(err error) error {
 	if certificate, is := errors.AsType[*tls.CertificateVerificationError](err); is {
 		return certificate
 	}
+	if errors.Is(err, ErrEncoding) {
+		return err
+	}
 	refused, is := errors.AsType[*pgconn.PgError](err)
-	if is &&
-		(strings.HasPrefix(refused.Code, classAuthorization) || refused.Code == noSuchDatabase || refused.Code == noPrivilege) {
+	switch {
+	case !is:
+		return nil
+	case refused.Code == noPrivilege: // since PostgreSQL 15, only the owner may create tables in the schema public
+		return fmt.Errorf("%w: the user must own the database (ALTER DATABASE … OWNER TO …)", refused)
+	case strings.HasPrefix(refused.Code, classAuthorization) || refused.Code == noSuchDatabase:
 		return refused
 	}
 	return nil
