@@ -3,6 +3,7 @@ package main
 import (
 	"log/slog"
 	"os"
+	"time"
 
 	"hubbub/cmd/internal/settings"
 	"hubbub/web"
@@ -15,5 +16,20 @@ func warnAboutSetup(log *slog.Logger) {
 	}
 	for _, variable := range settings.Unknown(os.Environ()) {
 		log.Warn("ignoring unknown environment variable", "variable", variable)
+	}
+}
+
+// warnAboutDeletion logs valid settings that delete data sooner than is likely to be meant.
+func warnAboutDeletion(cfg *settings.Server, log *slog.Logger) {
+	switch retention := time.Duration(cfg.AuditRetention); {
+	case retention == 0:
+		log.Warn("the audit log is off, and its entries are deleted a minute after the start",
+			"hint", "to keep all entries, set --audit-retention=forever")
+	case retention < 24*time.Hour:
+		log.Warn("audit log entries are deleted within a day", "audit-retention", retention.String())
+	}
+	if interval := time.Duration(cfg.Backups.Interval); interval < time.Hour {
+		log.Warn("backups are rotated out within hours", "backup-interval", interval.String(),
+			"backup-keep", cfg.Backups.Keep, "hint", "m means minutes: for a month, write 30d")
 	}
 }

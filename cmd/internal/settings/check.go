@@ -40,7 +40,7 @@ func (e *Error) Error() string {
 	if alias := aliasOf(e.Setting); alias != "" {
 		name += " (or --" + alias + ")"
 	}
-	return name + ": " + e.Problem
+	return name + ": " + redact.Credentials(e.Problem) // a URL may have been given to any setting
 }
 
 // Check validates ranges and combinations of settings. Errors are of type *[Error]. The caller supplies

@@ -34,6 +34,9 @@ func (s *Sources) readFile(ctx *kong.Context) (settingsFile, error) {
 	if file.path == "" {
 		return file, nil
 	}
+	if err := checkPath("config", file.path); err != nil {
+		return file, err
+	}
 	content, err := os.ReadFile(file.path)
 	if err != nil {
 		return file, &Error{"config", err.Error()}

@@ -39,6 +39,9 @@ func (s *Sources) fromSecretFile(ctx *kong.Context, path *kong.Path, setting str
 		if file == "" || err != nil {
 			return "", "", err
 		}
+		if err := checkPath(f.Name, file); err != nil {
+			return "", "", err
+		}
 		content, err := os.ReadFile(file) //nolint:gosec // path is set by the operator
 		if err != nil {
 			return "", "", &Error{f.Name, err.Error()}

@@ -97,7 +97,7 @@ type Server struct {
 	AdminListen    string        `group:"Operations" default:"127.0.0.1:8081" help:"Listen address for /healthz, /readyz, /metrics, /debug/pprof and /debug/cluster. It has no authentication: do not expose it."`
 	LogLevel       level         `group:"Operations" default:"info" help:"Minimum log level: debug, info, warn or error."`
 	Grace          time.Duration `group:"Operations" default:"30s" help:"Grace period in which a dropped connection can be resumed."`
-	AuditRetention Period        `group:"Operations" placeholder:"DURATION" default:"90d" help:"How long the audit log retains entries. 0 turns it off."`
+	AuditRetention Retention     `group:"Operations" placeholder:"DURATION" default:"90d" help:"How long the audit log retains entries, such as 180d, 2y or forever. With off or 0, it is deleted and records nothing."`
 	Limits         string        `group:"Operations" default:"default" enum:"default,off" help:"Client rate limits: default, or off for load tests from one machine."`
 
 	Traces Traces `embed:"" group:"Operations"`

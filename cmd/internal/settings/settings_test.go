@@ -74,7 +74,7 @@ func TestDefaults(t *testing.T) {
 		},
 		SIP:            SIP{MaxCalls: 100, MaxOutgoing: 4, MediaPorts: portRange{20000, 20999}, SRTP: "auto"},
 		Backups:        Backups{Interval: Period(24 * time.Hour), Keep: 7},
-		AuditRetention: Period(90 * 24 * time.Hour),
+		AuditRetention: Retention(90 * 24 * time.Hour),
 	}
 	require.NoError(t, err)
 	assert.Equal(t, want, got)
@@ -287,7 +287,7 @@ func TestEverySetting(t *testing.T) {
 		},
 		Traces:         Traces{OTLPEndpoint: "http://c:4318"},
 		Backups:        Backups{Folder: "saved", Interval: Period(6 * time.Hour), Keep: 14},
-		AuditRetention: Period(48 * time.Hour),
+		AuditRetention: Retention(48 * time.Hour),
 	}
 	for name := range flags() {
 		_, listed := texts[name]

@@ -37,8 +37,8 @@ func NewSourcesWith(getenv func(name string) string) *Sources {
 	return s
 }
 
-// Validate implements kong.Resolver.
-func (s *Sources) Validate(*kong.Application) error { return nil }
+// Validate implements kong.Resolver. kong calls it when all values are set.
+func (s *Sources) Validate(app *kong.Application) error { return checkPaths(app) }
 
 // Resolve implements kong.Resolver. It validates the value itself so that errors can name the source.
 func (s *Sources) Resolve(ctx *kong.Context, path *kong.Path, flag *kong.Flag) (any, error) {

@@ -144,6 +144,13 @@ func (l *Log) List(ctx context.Context, filter auditdb.Query) ([]auditdb.Entry, 
 	return auditdb.List(ctx, l.cfg.DB, filter)
 }
 
+// Queued returns the number of events waiting for the database.
+func (l *Log) Queued() int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return len(l.queue)
+}
+
 // Retention returns how long entries are retained.
 func (l *Log) Retention() time.Duration { return l.cfg.Retention }
 
@@ -158,7 +165,7 @@ func (l *Log) run(ctx context.Context) {
 			cancel()
 			return
 		case <-pruning.C:
-			l.warn(auditdb.Prune(ctx, l.cfg.DB, time.Now().Add(-l.cfg.Retention), maxEntries))
+			l.prune(ctx)
 			pruning.Reset(pruneInterval)
 		case <-l.wake:
 			if err := l.flush(ctx); err != nil {
@@ -169,6 +176,14 @@ func (l *Log) run(ctx context.Context) {
 				pruning.Reset(0)
 			}
 		}
+	}
+}
+
+func (l *Log) prune(ctx context.Context) {
+	deleted, err := auditdb.Prune(ctx, l.cfg.DB, time.Now().Add(-l.cfg.Retention), maxEntries)
+	l.warn(err)
+	if err == nil && deleted > 0 {
+		l.cfg.Log.Info("old audit log entries deleted", "entries", deleted, "retention", l.cfg.Retention.String())
 	}
 }
 

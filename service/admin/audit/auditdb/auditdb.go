@@ -133,13 +133,23 @@ func List(ctx context.Context, db *storage.DB, filter Query) (entries []Entry, e
 }
 
 // Prune deletes the entries from before a time, and of each class all but the newest.
-func Prune(ctx context.Context, db *storage.DB, before time.Time, newest int) error {
-	return db.Write(ctx, func(q storage.Querier) error {
-		if _, err := q.ExecContext(ctx, `DELETE FROM audit_log WHERE at < $1`, before.UnixMilli()); err != nil {
+func Prune(ctx context.Context, db *storage.DB, before time.Time, newest int) (deleted int64, err error) {
+	err = db.Write(ctx, func(q storage.Querier) error {
+		deleted = 0
+		remove := func(where string, args ...any) error {
+			result, err := q.ExecContext(ctx, `DELETE FROM audit_log WHERE `+where, args...)
+			if err != nil {
+				return err
+			}
+			n, err := result.RowsAffected()
+			deleted += n
+			return err
+		}
+		if err := remove(`at < $1`, before.UnixMilli()); err != nil {
 			return err
 		}
 		for _, class := range []Class{Admin, User, Failure} {
-			_, err := q.ExecContext(ctx, `DELETE FROM audit_log WHERE class = $1
+			err := remove(`class = $1
 				AND id <= (SELECT id FROM audit_log WHERE class = $1 ORDER BY id DESC LIMIT 1 OFFSET $2)`, string(class), newest)
 			if err != nil {
 				return err
@@ -147,4 +157,5 @@ func Prune(ctx context.Context, db *storage.DB, before time.Time, newest int) er
 		}
 		return nil
 	})
+	return deleted, err
 }

@@ -50,7 +50,9 @@ func TestListAndPrune(t *testing.T) {
 			assert.Equal(t, want, ids, "%+v", query)
 		}
 
-		require.NoError(t, auditdb.Prune(t.Context(), db, at, 2))
+		deleted, err := auditdb.Prune(t.Context(), db, at, 2)
+		require.NoError(t, err)
+		require.Positive(t, deleted)
 		entries, ids := list(auditdb.Query{})
 		require.Equal(t, []int64{5, 4, 2}, ids, "failures evict only failures")
 		ban.Class = ""

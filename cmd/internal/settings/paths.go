@@ -1,0 +1,34 @@
+package settings
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/alecthomas/kong"
+)
+
+var urlScheme = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]+:/`)
+
+// checkPaths checks the flags of all commands whose placeholder is FILE or FOLDER.
+func checkPaths(app *kong.Application) error {
+	return kong.Visit(app, func(node kong.Visitable, next kong.Next) error {
+		flag, ok := node.(*kong.Flag)
+		if !ok || flag.PlaceHolder != "FILE" && flag.PlaceHolder != "FOLDER" {
+			return next(nil)
+		}
+		path, _ := flag.Target.Interface().(string)
+		return next(checkPath(flag.Name, path))
+	})
+}
+
+// checkPath refuses what the file system would take as a relative path, although it cannot be meant as one. The error
+// omits a URL, which may contain a secret.
+func checkPath(setting, path string) error {
+	switch {
+	case urlScheme.MatchString(path):
+		return &Error{setting, "expected a path but got a URL"}
+	case path == "~" || strings.HasPrefix(path, "~/") || strings.HasPrefix(path, "$"):
+		return &Error{setting, path + " is not expanded here: use the full path"}
+	}
+	return nil
+}

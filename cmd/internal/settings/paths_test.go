@@ -1,0 +1,38 @@
+package settings
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestURLIsRefusedAsAPathWithoutItsSecret(t *testing.T) {
+	const url = "s3://key:hunter2@host/bucket/hunter2"
+	checked := 0
+	for name, flag := range flags() {
+		if flag.PlaceHolder != "FILE" && flag.PlaceHolder != "FOLDER" {
+			continue
+		}
+		checked++
+		for _, args := range [][]string{{"--" + name + "=" + url}, {"--config=" + writeFile(t, name+": "+url)}} {
+			_, err := parse(t, args...)
+			require.Error(t, err, name)
+			assert.Contains(t, err.Error(), name)
+			assert.NotContains(t, err.Error(), "hunter2")
+		}
+		_, err := parse(t, "--"+name+"=$DATA/hubbub")
+		require.ErrorContains(t, err, "not expanded", name)
+	}
+	assert.Greater(t, checked, 10)
+}
+
+func TestInvalidSettingOmitsThePasswordOfAURL(t *testing.T) {
+	for _, name := range []string{"domain", "listen", "node", "cluster-listen"} {
+		cfg, err := parse(t, "--"+name+"=postgres://ada:hunter2@host/db two")
+		require.NoError(t, err)
+		err = cfg.Check(nil)
+		require.ErrorContains(t, err, name)
+		assert.NotContains(t, err.Error(), "hunter2")
+	}
+}
