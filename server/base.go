@@ -30,6 +30,8 @@ type base struct {
 	sources  sources
 	reloaded event[Changes]
 	modules  []module.Module
+
+	writeBuffers []writeBuffer
 }
 
 func newBase(cfg Config) *base {
@@ -41,6 +43,7 @@ func newBase(cfg Config) *base {
 	b.tokens.Accept(cfg.Keys, cfg.Audience)
 	b.reloaded.subscribe(func(to Changes) { b.tokens.Accept(to.Keys, to.Audience) })
 	b.audit = audit.New(b.ctx, audit.Config{DB: cfg.Storage, Retention: cfg.AuditRetention, Tasks: b.tasks, Log: b.log})
+	b.addWriteBuffer("audit log entries", b.audit.Queued)
 	b.hub = online.NewHub(b.ctx, online.Config{
 		Nodes:   cfg.Nodes,
 		Locator: cfg.Locator,

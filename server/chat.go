@@ -104,6 +104,7 @@ func newChat(b *base, users userArea, hooks webhooks, rooms roomArea, endpoint *
 	whispers.SetMessageStore(conversations)
 	b.back.retentionChanged.subscribe(func(struct{}) { conversations.Store().Sweep() })
 	b.metrics.count("waiting_posts", "Messages buffered while the database is unavailable.", conversations.Buffered)
+	b.addWriteBuffer("messages", conversations.Buffered)
 	b.add(conversations.Module(endpoint.Auth().QuotaNetwork), whispers.Module(conversations))
 	addFiles(b, endpoint.Auth(), area)
 	addEmoji(b, area)

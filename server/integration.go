@@ -25,6 +25,7 @@ func newWebhooks(b *base) webhooks {
 		Log:      b.log,
 	})
 	b.reloaded.subscribe(func(to Changes) { hooks.SetSecrets(to.Secrets) })
+	b.addWriteBuffer("webhook events", hooks.Uncommitted)
 	return webhooks{hooks}
 }
 

@@ -108,9 +108,10 @@ func (s *Server) Drain(ctx context.Context) { s.endpoint.Drain(ctx) }
 func (s *Server) Draining() bool { return s.endpoint.Draining() }
 
 // Shutdown closes every connection with 1012, waits until they have ended, stops the services and frees the rooms. It
-// returns ctx's error if that ends before the connections. Call it once.
+// returns ctx's error if that ends before the connections. Call it once, and then check Unsaved.
 func (s *Server) Shutdown(ctx context.Context) error {
 	err := s.endpoint.Shutdown(ctx)
+	s.awaitSaved(ctx)
 	s.cancel()
 	s.tasks.Wait()
 	// Last, since the end of each session and service may cause events.

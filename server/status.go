@@ -31,6 +31,7 @@ func addServerStatus(
 		Audit:    b.audit,
 		Confirm:  accounts.confirm,
 		Draining: endpoint.Draining,
+		Buffered: chat.conversations.Buffered,
 		Tasks:    b.tasks,
 	}
 	if hooks.Hooks != nil {

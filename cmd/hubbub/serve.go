@@ -43,8 +43,8 @@ type serveCommand struct {
 	settings.Server
 }
 
-// Run serves until SIGTERM or SIGINT and then returns nil. A second signal kills the process. SIGHUP reloads the
-// settings.
+// Run serves until SIGTERM or SIGINT and then returns nil, unless data was lost. A second signal kills the process.
+// SIGHUP reloads the settings.
 func (s *serveCommand) Run(stdout io.Writer, args arguments) error {
 	if err := checkSettings(&s.Server); err != nil {
 		return err
@@ -256,6 +256,10 @@ func serve(
 	}
 	closeHTTPServer(stopping, public)
 	closeHTTPServer(stopping, admin)
+	if lost := front.Unsaved(); lost != nil {
+		log.Error("shutdown lost data", "err", lost)
+		return errors.Join(lost, running.Wait())
+	}
 	return running.Wait()
 }
 
@@ -371,6 +375,7 @@ func warnAboutConfig(cfg *settings.Server, log *slog.Logger) {
 			"hint", "use 443, 80, 53, or 1024 and above")
 	}
 	warnAboutPhone(cfg.SIP, log)
+	warnAboutDeletion(cfg, log)
 	if !edge.IsLoopback(cfg.AdminListen) {
 		log.Warn("admin endpoint is unauthenticated and reachable from other machines", "admin-listen", cfg.AdminListen)
 	}

@@ -42,7 +42,8 @@ func (c *counts) failure(err error) {
 const pingTimeout = 2 * time.Second
 
 var (
-	upDesc   = prometheus.NewDesc("hubbub_database_up", "1 if the database is available, otherwise 0.", nil, nil)
+	upDesc   = prometheus.NewDesc("hubbub_database_up", "1 if the database responds and accepts writes, otherwise 0.", nil, nil)
+	fullDesc = prometheus.NewDesc("hubbub_database_disk_full", "1 if writes fail for lack of space, otherwise 0.", nil, nil)
 	workDesc = prometheus.NewDesc(
 		"hubbub_database_duration_seconds",
 		"Duration of database reads and writes.",
@@ -59,20 +60,23 @@ var (
 
 // Describe implements [prometheus.Collector].
 func (db *DB) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{upDesc, workDesc, errorsDesc} {
+	for _, d := range []*prometheus.Desc{upDesc, fullDesc, workDesc, errorsDesc} {
 		to <- d
 	}
 }
 
-// Collect implements [prometheus.Collector]. It pings the database, so that an outage shows even without traffic.
+// Collect implements [prometheus.Collector].
 func (db *DB) Collect(to chan<- prometheus.Metric) {
 	ctx, cancel := context.WithTimeout(context.Background(), pingTimeout)
 	defer cancel()
-	up := 1.0
-	if db.openErr() != nil || db.reads.PingContext(ctx) != nil {
-		up = 0
+	health := db.Health(ctx)
+	for desc, is := range map[*prometheus.Desc]bool{upDesc: health.Up, fullDesc: health.Full} {
+		value := 0.0
+		if is {
+			value = 1
+		}
+		to <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value)
 	}
-	to <- prometheus.MustNewConstMetric(upDesc, prometheus.GaugeValue, up)
 	for kind, w := range map[string]*opStats{"read": &db.counts.reads, "write": &db.counts.writes} {
 		to <- prometheus.MustNewConstSummary(workDesc, w.count.Load(), float64(w.nanoseconds.Load())/1e9, nil, kind)
 	}

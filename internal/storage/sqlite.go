@@ -7,16 +7,10 @@ import (
 	"io/fs"
 	"log/slog"
 	"os"
-	"path/filepath"
 	"runtime"
 	"strings"
 	"syscall"
 	"time"
-
-	"modernc.org/sqlite"
-	sqlite3 "modernc.org/sqlite/lib"
-
-	"hubbub/internal/storage/disk"
 )
 
 const busyTimeout = "busy_timeout(5000)"
@@ -90,19 +84,6 @@ func sqliteName(file, lock string) string {
 		name.WriteString("&_pragma=" + pragma)
 	}
 	return name.String()
-}
-
-// minFreeSpace is the space in bytes below which SQLite fails with a generic I/O error.
-const minFreeSpace = 64 << 10
-
-// isFull reports whether an error of SQLite comes from a disk without space.
-func isFull(name string, err error) bool {
-	failed, ok := errors.AsType[*sqlite.Error](err)
-	if !ok {
-		return false
-	}
-	free, _, err := disk.Space(filepath.Dir(name))
-	return failed.Code()&0xff == sqlite3.SQLITE_FULL || err == nil && free < minFreeSpace
 }
 
 // ErrInUse means that a running server has locked the SQLite database.

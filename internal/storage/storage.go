@@ -14,6 +14,7 @@ import (
 	"log/slog"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -42,6 +43,7 @@ type DB struct {
 	lock     func()       // releases the file
 	opening  *pendingOpen // nil if the database was available at startup
 	counts   counts
+	refused  atomic.Pointer[refusal]
 
 	statements sync.Map // see ReadPrepared
 }
@@ -127,6 +129,7 @@ func (db *DB) Write(ctx context.Context, f func(Querier) error) error {
 	for attempt := 1; ; attempt++ {
 		err := db.transact(ctx, f)
 		if err == nil || attempt == maxAttempts || !isContention(err) && !pgconn.SafeToRetry(err) {
+			db.noteRefusal(err)
 			return db.classify(ctx, err)
 		}
 	}
@@ -197,8 +200,8 @@ func (db *DB) classify(ctx context.Context, err error) (classified error) {
 	if !isUnavailable(err) && ctx.Err() == nil {
 		return err
 	}
-	if db.location.File != "" && isFull(db.location.File, err) {
-		return fmt.Errorf("%w: the disk of %s is full: %w", ErrUnavailable, db.location.File, err)
+	if db.isFull(err) {
+		return fmt.Errorf("%w: the disk of %s is full: %w", ErrUnavailable, db.location, err)
 	}
 	return fmt.Errorf("%w: %w", ErrUnavailable, err)
 }

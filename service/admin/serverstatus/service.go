@@ -66,6 +66,8 @@ type Config struct {
 	// Confirm checks an action again with the caller's stored role. It returns 503 if only the node's copy allows it.
 	Confirm  func(context.Context, caller.Caller, policy.Action) error
 	Draining func() bool
+	// Buffered counts the messages that wait for the database.
+	Buffered func() int
 	Tasks    *task.Group
 }
 

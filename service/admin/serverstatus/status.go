@@ -34,6 +34,8 @@ type nodeStatus struct {
 	// `unknown`: the node did not respond, or runs an older release.
 	State        string `json:"state" enum:"up,draining,unknown"`
 	Participants int    `json:"participants"`
+	// Accepted messages that wait in this node's memory for the database. A restart loses them.
+	Buffered int `json:"buffered,omitempty"`
 	// Unix time in milliseconds.
 	Started int64 `json:"started,omitempty"`
 	// Up to one hour, oldest first.
@@ -43,8 +45,10 @@ type nodeStatus struct {
 // storageStatus is a StorageStatus of the protocol: sizes in bytes, each absent where it does not apply.
 type storageStatus struct {
 	Database string `json:"database" enum:"sqlite,postgres,memory"`
-	// The database responds.
-	Available    bool  `json:"available"`
+	// The database responds and accepts writes.
+	Available bool `json:"available"`
+	// Writes fail for lack of space.
+	DiskFull     bool  `json:"diskFull,omitempty"`
 	DatabaseSize int64 `json:"databaseSize,omitempty"`
 	// Uploads and recordings, and their quota.
 	FilesSize  int64 `json:"filesSize,omitempty"`
@@ -120,7 +124,7 @@ func (s *Service) serveStatus(context.Context, node.Process, struct{}) (nodeStat
 func (s *Service) local() nodeStatus {
 	n := nodeStatus{
 		Name: s.cfg.Nodes.Self().Name, Version: s.cfg.Version, State: "up", Participants: s.cfg.Rooms.Participants(),
-		Started: s.started.UnixMilli(), History: s.history.all(),
+		Started: s.started.UnixMilli(), History: s.history.all(), Buffered: s.cfg.Buffered(),
 	}
 	if s.cfg.Draining() {
 		n.State = "draining"
@@ -136,8 +140,9 @@ func (s *Service) storage(ctx context.Context) storageStatus {
 		status.Database = "memory"
 	}
 	size, err := s.cfg.DB.Size(ctx)
-	status.DatabaseSize, status.Available = size, err == nil
-	if s.cfg.FileUsage != nil && status.Available {
+	health := s.cfg.DB.Health(ctx)
+	status.DatabaseSize, status.Available, status.DiskFull = size, err == nil && health.Up, health.Full
+	if s.cfg.FileUsage != nil && err == nil {
 		if used, limit, err := s.cfg.FileUsage(ctx); err == nil {
 			status.FilesSize, status.FilesLimit = used, limit
 		}

@@ -53,6 +53,7 @@ type notes struct {
 	mu      sync.Mutex
 	waiting []*note
 	closed  bool
+	regular uint64            // seq of the newest note before the final one
 	added   uint64            // seq of the newest note
 	written uint64            // seq of the last committed note
 	newest  map[string]uint64 // by room: seq of its newest note that is not committed
@@ -76,6 +77,7 @@ func (ns *notes) add(n *note) (evicted bool) {
 		ns.waiting = ns.waiting[1:]
 	}
 	ns.push(n)
+	ns.regular = n.seq
 	return evicted
 }
 
@@ -147,6 +149,14 @@ func (ns *notes) await(ctx context.Context, room string) {
 		}
 		ns.mu.Lock()
 	}
+}
+
+// Uncommitted returns the number of changes whose events wait in memory for the database. The end events of a shutdown
+// do not count, since the next start makes up for them.
+func (h *Hooks) Uncommitted() int {
+	h.notes.mu.Lock()
+	defer h.notes.mu.Unlock()
+	return int(h.notes.regular - min(h.notes.written, h.notes.regular))
 }
 
 // enqueue queues a note without blocking.

@@ -1100,6 +1100,8 @@ export interface NodeStatus {
   /** `unknown`: the node did not respond, or runs an older release. */
   readonly state: "up" | "draining" | "unknown";
   readonly participants: number;
+  /** Accepted messages that wait in this node's memory for the database. A restart loses them. */
+  readonly buffered?: number;
   /** Unix time in milliseconds. */
   readonly started?: number;
   /** Up to one hour, oldest first. */
@@ -1945,8 +1947,10 @@ export interface Stayed {
 /** Sizes in bytes, each absent where it does not apply. */
 export interface StorageStatus {
   readonly database: "sqlite" | "postgres" | "memory";
-  /** The database responds. */
+  /** The database responds and accepts writes. */
   readonly available: boolean;
+  /** Writes fail for lack of space. */
+  readonly diskFull?: true;
   readonly databaseSize?: number;
   /** Uploads and recordings, and their quota. */
   readonly filesSize?: number;
