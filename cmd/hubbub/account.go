@@ -5,10 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"time"
 
-	"hubbub/cmd/internal/settings"
 	"hubbub/internal/storage"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/useradmin"
@@ -22,10 +20,7 @@ type accountCommand struct {
 }
 
 // accountFlags selects the database. The commands use it directly, which is safe while a server is running.
-type accountFlags struct {
-	Data     string `placeholder:"FOLDER" unset:"the local server's folder" help:"The server's data folder."`
-	Database string `placeholder:"URL" unset:"SQLite in --data" help:"The server's PostgreSQL URL."`
-}
+type accountFlags struct{ serverFlags }
 
 type resetCommand struct {
 	Login string `arg:"" help:"The account's login name."`
@@ -56,24 +51,13 @@ func (r *resetCommand) Run(stdout io.Writer) error {
 }
 
 func (r *accountFlags) open(ctx context.Context) (*storage.DB, error) {
-	at, err := r.location()
+	srv, err := r.locate()
+	if err != nil {
+		return nil, err
+	}
+	at, err := srv.ExistingDatabase()
 	if err != nil {
 		return nil, err
 	}
 	return storage.OpenShared(ctx, at)
-}
-
-// location returns --database if set, otherwise the local server's SQLite database.
-func (r *accountFlags) location() (storage.Location, error) {
-	if r.Database == "" {
-		at, found, err := findDatabase(r.Data)
-		if err == nil && !found {
-			err = fmt.Errorf("no database found in %s: set --data or --database", filepath.Dir(at.File))
-		}
-		return at, err
-	}
-	if err := settings.CheckDatabase(r.Database); err != nil {
-		return storage.Location{}, &settings.Error{Setting: "database", Problem: err.Error()}
-	}
-	return storage.Location{Postgres: r.Database}, nil
 }

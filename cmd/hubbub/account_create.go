@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"hubbub/api/wire"
+	"hubbub/cmd/internal/locate"
 	"hubbub/internal/storage"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/useradmin"
@@ -63,24 +64,34 @@ func (c *createCommand) Run(stdout io.Writer) error {
 	return err
 }
 
-// openOrCreate creates the database if --data or --database names one that no server has used yet.
+// openOrCreate creates the database if flags or a configuration name one that no server has used yet.
 func (c *createCommand) openOrCreate(ctx context.Context) (*storage.DB, error) {
 	log := slog.New(slog.DiscardHandler)
-	if at, found, err := findDatabase(c.Data); err == nil && !found && c.Data != "" && c.Database == "" {
-		if err := os.MkdirAll(filepath.Dir(at.File), 0o700); err != nil {
-			return nil, err
-		}
-		db, err := storage.Open(ctx, at, log)
-		if err != nil {
-			return nil, err
-		}
-		if err := errors.Join(db.Close(), storage.ChownDatabase(at)); err != nil {
-			return nil, err
-		}
+	srv, err := c.locate()
+	if err != nil {
+		return nil, err
 	}
-	db, err := c.open(ctx)
-	if errors.Is(err, storage.ErrNoSchema) && c.Database != "" {
-		return storage.Open(ctx, storage.Location{Postgres: c.Database}, log)
+	at, err := srv.ExistingDatabase()
+	if errors.Is(err, locate.ErrNoDatabase) && srv.Named {
+		err = createDatabase(ctx, at, log)
+	}
+	if err != nil {
+		return nil, err
+	}
+	db, err := storage.OpenShared(ctx, at)
+	if errors.Is(err, storage.ErrNoSchema) && at.Postgres != "" {
+		return storage.Open(ctx, at, log)
 	}
 	return db, err
+}
+
+func createDatabase(ctx context.Context, at storage.Location, log *slog.Logger) error {
+	if err := os.MkdirAll(filepath.Dir(at.File), 0o700); err != nil {
+		return err
+	}
+	db, err := storage.Open(ctx, at, log)
+	if err != nil {
+		return err
+	}
+	return errors.Join(db.Close(), storage.ChownDatabase(at))
 }

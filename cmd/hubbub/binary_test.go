@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -42,6 +43,7 @@ func TestMain(m *testing.M) {
 			_ = os.Unsetenv(name)
 		}
 	}
+	_ = os.Setenv("XDG_DATA_HOME", filepath.Join(filepath.Dir(binary), "no-data")) // nor the developer's servers
 	os.Exit(m.Run())
 }
 
@@ -52,6 +54,7 @@ func command(t *testing.T, env []string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(t.Context(), binary, args...)
 	cmd.Env = append(
 		os.Environ(),
+		"XDG_DATA_HOME="+t.TempDir(),
 		"GORACE=atexit_sleep_ms=0",
 	) // otherwise a binary built with -race exits a second late
 	cmd.Env = append(cmd.Env, env...)

@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"hubbub/api/identity"
+	"hubbub/cmd/internal/locate"
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/edge/certs"
 	"hubbub/internal/storage"
@@ -24,7 +25,7 @@ import (
 
 const (
 	keyFile     = "api-key"
-	addressFile = "address"
+	addressFile = locate.AddressFile
 	keyID       = "hubbub"
 
 	// serviceFolder is the data folder of a systemd service with StateDirectory=hubbub.

@@ -1,11 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"maps"
 	"net/http"
 	"net/url"
@@ -26,8 +28,25 @@ const (
 
 // adminClient holds the flags shared by the commands that query one node's admin endpoint.
 type adminClient struct {
-	Admin string `default:"http://127.0.0.1:8081" env:"HUBBUB_ADMIN" placeholder:"URL" help:"A node's admin address (its --admin-listen). ($HUBBUB_ADMIN)"`
+	Admin string `env:"HUBBUB_ADMIN" placeholder:"URL" unset:"the local server's" help:"A node's admin address (its --admin-listen). ($HUBBUB_ADMIN)"`
 	JSON  bool   `name:"json" help:"Print JSON."`
+	folderFlags
+}
+
+// address returns --admin, or else the admin address of the local server.
+func (i *adminClient) address() (string, error) {
+	if i.Admin != "" {
+		return i.Admin, nil
+	}
+	srv, err := i.locate()
+	if err != nil {
+		return "", err
+	}
+	// The endpoint needs no privileges, so a user who cannot read the service's configuration gets the default.
+	if err := srv.Require("admin-listen"); err != nil && (srv.Named || !errors.Is(err, fs.ErrPermission)) {
+		return "", fmt.Errorf("%w (or set --admin)", err)
+	}
+	return cmp.Or(srv.AdminAddress, srv.Settings.AdminListen), nil
 }
 
 // fetch returns the node's view of the cluster.
@@ -44,7 +63,10 @@ func (i *adminClient) fetch() (*server.ClusterView, error) {
 
 // request calls the admin endpoint and decodes the JSON response.
 func (i *adminClient) request(method, path string, response any) error {
-	base := i.Admin
+	base, err := i.address()
+	if err != nil {
+		return err
+	}
 	if !strings.Contains(base, "://") {
 		base = "http://" + base
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"hubbub/api/identity"
+	"hubbub/cmd/internal/locate"
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/edge/certs"
 	"hubbub/room"
@@ -26,9 +27,9 @@ const (
 type inviteCommand struct {
 	Room   string          `arg:"" help:"The room. It does not have to exist yet."`
 	TTL    settings.Period `name:"ttl" default:"7d" help:"How long the link is valid, such as 30d, 12h or 45m."`
-	Data   string          `placeholder:"FOLDER" unset:"the local server's folder" help:"The server's data folder."`
-	APIKey identity.APIKey `name:"api-key" placeholder:"ID:SECRET" unset:"read from the data folder" help:"The server's API key, if it was started with one."`
-	URL    string          `name:"url" placeholder:"URL" unset:"read from the data folder" help:"The server's public URL."`
+	APIKey identity.APIKey `located:"" name:"api-key" placeholder:"ID:SECRET" unset:"the local server's" help:"The server's API key."`
+	URL    string          `name:"url" placeholder:"URL" unset:"the local server's" help:"The server's public URL."`
+	folderFlags
 }
 
 // Run prints the link.
@@ -40,29 +41,19 @@ func (i *inviteCommand) Run(stdout io.Writer) error {
 	if invalid := identity.CheckIdentifier("room", name); invalid != nil {
 		return errors.New(invalid.Message)
 	}
+	srv, err := i.locate()
+	if err != nil {
+		return err
+	}
 	key, address := i.APIKey, i.URL
-	if key.ID == "" || address == "" {
-		data, found, err := findData(i.Data, addressFile)
-		if err != nil {
+	if address == "" {
+		if address, err = readAddress(srv); err != nil {
 			return err
 		}
-		if !found {
-			return fmt.Errorf(
-				"no server address found in %s (saved only with --domain or --public-url): set --data, or --api-key and --url",
-				data,
-			)
-		}
-		if key.ID == "" {
-			if key, err = readKey(data); err != nil {
-				return err
-			}
-		}
-		if address == "" {
-			stored, err := data.Load(context.Background(), addressFile)
-			if err != nil {
-				return fmt.Errorf("read server address: %w", err)
-			}
-			address = strings.TrimSpace(string(stored))
+	}
+	if key.ID == "" {
+		if key, err = readKey(srv); err != nil {
+			return err
 		}
 	}
 	link, err := invitation(key, address, name, time.Duration(i.TTL))
@@ -73,15 +64,41 @@ func (i *inviteCommand) Run(stdout io.Writer) error {
 	return err
 }
 
-func readKey(data certs.Folder) (key identity.APIKey, err error) {
-	stored, err := data.Load(context.Background(), keyFile)
+func readAddress(srv *locate.Server) (string, error) {
+	if err := srv.Unclear(); err != nil {
+		return "", err
+	}
+	stored, err := certs.Folder(srv.Folder).Load(context.Background(), addressFile)
+	switch {
+	case err != nil:
+		return "", fmt.Errorf("read server address: %w", err)
+	case stored != nil:
+		return strings.TrimSpace(string(stored)), nil
+	case srv.Settings.PublicURL != "":
+		return string(srv.Settings.PublicURL), nil
+	}
+	return "", fmt.Errorf(
+		"no server address found in %s (saved only with --domain or --public-url): set --data, or --api-key and --url",
+		srv.Folder,
+	)
+}
+
+// readKey returns the server's first API key, or else the one that it has generated.
+func readKey(srv *locate.Server) (key identity.APIKey, err error) {
+	if err := srv.Require("api-key"); err != nil {
+		return key, err
+	}
+	if keys := srv.Settings.APIKey; len(keys) > 0 {
+		return keys[0], nil
+	}
+	stored, err := certs.Folder(srv.Folder).Load(context.Background(), keyFile)
 	if err != nil {
 		return key, fmt.Errorf("read invitation key: %w", err)
 	}
 	if stored == nil {
 		return key, &settings.Error{
 			Setting: "api-key",
-			Problem: "required because the server was started with its own API keys",
+			Problem: "required because no key was found for the server in " + srv.Folder,
 		}
 	}
 	err = key.UnmarshalText(bytes.TrimSpace(stored))

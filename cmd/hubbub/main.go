@@ -102,7 +102,7 @@ func newParser(commands *commandLine, src *settings.Sources, stdout, stderr io.W
 		kong.Description("Hubbub: voice rooms in the browser."),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true, WrapUpperBound: 120}),
 		kong.ValueFormatter(settings.Help),
-		kong.Resolvers(src),
+		kong.Resolvers(exceptLocated{src}),
 		kong.Writers(stdout, stderr),
 		kong.BindTo(stdout, (*io.Writer)(nil)),
 	)

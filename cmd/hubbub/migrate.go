@@ -14,6 +14,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"hubbub/cmd/internal/locate"
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/edge/certs"
 	"hubbub/internal/storage"
@@ -26,7 +27,7 @@ import (
 
 // migrateCommand copies a stopped server's SQLite database to PostgreSQL, and its files to S3.
 type migrateCommand struct {
-	Data     string `placeholder:"FOLDER" unset:"the local server's folder" help:"The stopped server's data folder. It is not changed."`
+	folderFlags
 	Database string `placeholder:"URL" required:"" help:"The empty PostgreSQL database to copy to."`
 	Files    string `placeholder:"URL" unset:"files stay where they are" help:"The empty S3 bucket or folder to copy uploaded files to: s3://KEY:SECRET@HOST/BUCKET."`
 }
@@ -43,12 +44,9 @@ func (m *migrateCommand) Run(stdout io.Writer, stderr diagnostics) error {
 			return &settings.Error{Setting: "files", Problem: err.Error()}
 		}
 	}
-	at, found, err := findDatabase(m.Data)
+	at, err := m.source()
 	if err != nil {
 		return err
-	}
-	if !found {
-		return fmt.Errorf("no database found in %s: set --data", filepath.Dir(at.File))
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
@@ -57,6 +55,30 @@ func (m *migrateCommand) Run(stdout io.Writer, stderr diagnostics) error {
 		return errors.New("interrupted: run the same command again")
 	}
 	return err
+}
+
+// source returns the server's SQLite database, even if its configuration already names the target.
+func (m *migrateCommand) source() (at storage.Location, err error) {
+	srv, err := m.locate()
+	if err != nil {
+		return at, err
+	}
+	if err := srv.Unclear(); err != nil {
+		return at, err
+	}
+	if srv.Settings.Data == settings.InMemory {
+		return at, &settings.Error{Setting: "data", Problem: "a server with --data=memory has no database file"}
+	}
+	if _, err := os.Stat(srv.SQLite().File); err != nil {
+		return at, fmt.Errorf("no database found in %s: set --data", srv.Folder)
+	}
+	// Copying the abandoned database elsewhere would lose what was added since. The same target is checked anyway.
+	target := storage.Location{Postgres: m.Database}.String()
+	if to := locate.MigratedTo(srv.Folder); to != "" && to != target {
+		return at, fmt.Errorf("the data in %s was already migrated to %s. To copy it as it was then, delete %s",
+			srv.Folder, to, filepath.Join(srv.Folder, locate.MigratedFile))
+	}
+	return srv.SQLite(), nil
 }
 
 func (m *migrateCommand) migrate(
@@ -113,8 +135,11 @@ func (m *migrateCommand) migrate(
 		fmt.Fprintf(stdout, "In %d texts, bytes that PostgreSQL cannot store were replaced by U+FFFD.\n",
 			result.Repaired)
 	}
-	_, err = fmt.Fprintf(stdout, "%s%s was not changed. Start the server with this --database from now on.\n", files,
-		data)
+	state := "is unchanged, and marked as migrated"
+	if err := locate.MarkMigrated(data, to); err != nil {
+		state = fmt.Sprintf("is unchanged, and could not be marked as migrated (%v)", err)
+	}
+	_, err = fmt.Fprintf(stdout, "%s%s %s. Start the server with this --database from now on.\n", files, at, state)
 	return err
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/cmd/internal/locate"
 	"hubbub/internal/storage"
 	"hubbub/signaling/client"
 	"hubbub/test/database"
@@ -27,12 +28,12 @@ import (
 	"hubbub/test/wait"
 )
 
-// fingerprints returns the hash of every file in a folder.
+// fingerprints returns the hash of every file in a folder, except the mark of a migration.
 func fingerprints(t *testing.T, folder string) map[string][sha256.Size]byte {
 	t.Helper()
 	all := make(map[string][sha256.Size]byte)
 	require.NoError(t, filepath.WalkDir(folder, func(path string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
+		if err != nil || d.IsDir() || d.Name() == locate.MigratedFile {
 			return err
 		}
 		content, err := os.ReadFile(path)

@@ -121,6 +121,7 @@ func serve(
 	if database != nil {
 		defer func() { err = errors.Join(err, database.Close()) }()
 	}
+	defer publishServer(ctx, cfg, reloads.args, database, adminListener.Addr(), log)()
 	var translator *translation.Translator
 	if cfg.TranslateURL != "" {
 		translator = translation.New(cfg.TranslateURL, cfg.TranslateKey, log)

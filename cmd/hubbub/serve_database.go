@@ -9,11 +9,12 @@ import (
 	"os"
 	"path/filepath"
 
+	"hubbub/cmd/internal/locate"
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/storage"
 )
 
-const databaseFile = "hubbub.db"
+const databaseFile = locate.DatabaseFile
 
 // secondServerCommand is the start of a command line that runs a second server on free ports.
 const secondServerCommand = "hubbub serve --listen=127.0.0.1:0 --admin-listen=127.0.0.1:0 --media-port=0 "
@@ -72,6 +73,11 @@ func openDatabase(ctx context.Context, cfg *settings.Server, log *slog.Logger) (
 	}
 	if err != nil || !ok {
 		return nil, err
+	}
+	if at.File != "" {
+		if err := locate.CheckNotMigrated(filepath.Dir(at.File)); err != nil {
+			return nil, err
+		}
 	}
 	db, err := storage.OpenAsync(ctx, at, log)
 	if errors.Is(err, storage.ErrInUse) && cfg.Data == "" {

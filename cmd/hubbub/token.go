@@ -12,7 +12,7 @@ import (
 
 // tokenCommand signs access tokens for testing. Production backends sign their own with any JWT library.
 type tokenCommand struct {
-	APIKey  identity.APIKey `name:"api-key" required:"" help:"The signing key, as ID:SECRET. The server must have the same key."`
+	APIKey  identity.APIKey `located:"" name:"api-key" placeholder:"ID:SECRET" unset:"the local server's" help:"The signing key, as ID:SECRET. The server must have the same key."`
 	User    string          `required:"" help:"The user ID."`
 	Name    string          `help:"The display name. If unset, the client chooses one."`
 	Room    string          `default:"*" help:"The room the user may join, or * for any."`
@@ -22,12 +22,23 @@ type tokenCommand struct {
 	Call    bool            `help:"Allow calling users."`
 	List    bool            `help:"Allow listing rooms and online users."`
 	Admin   bool            `help:"Allow moderating every room."`
+	folderFlags
 }
 
 // Run prints the token.
 func (t *tokenCommand) Run(stdout io.Writer) error {
 	if t.TTL <= 0 {
 		return &settings.Error{Setting: "ttl", Problem: "must be greater than 0"}
+	}
+	key := t.APIKey
+	if key.ID == "" {
+		srv, err := t.locate()
+		if err != nil {
+			return err
+		}
+		if key, err = readKey(srv); err != nil {
+			return err
+		}
 	}
 	token := identity.Token{
 		User: t.User, Name: t.Name, Expires: time.Now().Add(t.TTL),
@@ -36,7 +47,7 @@ func (t *tokenCommand) Run(stdout io.Writer) error {
 			Call: t.Call, List: t.List, Admin: t.Admin,
 		},
 	}
-	signed, err := token.Sign(t.APIKey)
+	signed, err := token.Sign(key)
 	if err != nil {
 		return err
 	}

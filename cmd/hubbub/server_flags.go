@@ -1,0 +1,71 @@
+package main
+
+import (
+	"maps"
+	"os"
+
+	"github.com/alecthomas/kong"
+
+	"hubbub/cmd/internal/locate"
+	"hubbub/cmd/internal/settings"
+)
+
+// configFlag is embedded, directly or through the structs below, by every command that acts on a server on this
+// machine. Such a command reads the server's settings only from the result of locate.
+//
+// A flag tagged "located" holds only what the command line gives.
+type configFlag struct {
+	Config string `located:"" placeholder:"FILE" unset:"the local server's" help:"The server's configuration file."`
+}
+
+// folderFlags selects a server by its configuration or its data folder.
+type folderFlags struct {
+	configFlag
+	Data string `located:"" placeholder:"FOLDER" unset:"the local server's" help:"The server's data folder."`
+}
+
+// serverFlags also overrides where the server stores its data.
+type serverFlags struct {
+	folderFlags
+	Database string `located:"" placeholder:"URL" unset:"the local server's" help:"The server's PostgreSQL URL."`
+	Files    string `located:"" placeholder:"URL" unset:"the local server's" help:"The server's S3 URL for uploaded files."`
+	Backups  string `located:"" placeholder:"FOLDER|URL" unset:"the local server's" help:"The location of the server's scheduled backups."`
+}
+
+// locate returns the server. The result's methods report what is in doubt about it.
+func (f *serverFlags) locate() (*locate.Server, error) {
+	return f.find(settings.Values{"data": f.Data, "database": f.Database, "files": f.Files, "backups": f.Backups})
+}
+
+func (f *folderFlags) locate() (*locate.Server, error) {
+	return f.find(settings.Values{"data": f.Data})
+}
+
+func (f *configFlag) find(given settings.Values) (*locate.Server, error) {
+	given["config"] = f.Config
+	maps.DeleteFunc(given, func(_, value string) bool { return value == "" })
+	given.Fill(settings.FromEnvironment(os.Environ()))
+	given.Fill(settings.Credentials())
+	if data := given["data"]; data != "" && data != settings.InMemory {
+		if _, err := dataFolder(data); err != nil {
+			return nil, err
+		}
+	}
+	return thisMachine().Find(given), nil
+}
+
+func thisMachine() locate.Machine {
+	own, _ := dataFolder("") // "" without a home directory
+	return locate.Machine{Own: string(own)}
+}
+
+// exceptLocated resolves all flags but those tagged "located".
+type exceptLocated struct{ *settings.Sources }
+
+// Resolve implements kong.Resolver.
+func (r exceptLocated) Resolve(ctx *kong.Context, path *kong.Path, flag *kong.Flag) (any, error) {
+	if flag.Tag.Has("located") {
+		return nil, nil
+	}
+	return r.Sources.Resolve(ctx, path, flag)
+}

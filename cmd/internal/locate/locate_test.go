@@ -1,0 +1,204 @@
+package locate
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"hubbub/cmd/internal/settings"
+	"hubbub/internal/storage"
+	"hubbub/test/database"
+)
+
+const (
+	postgresURL = "postgres://hubbub:hunter2@db/hubbub"
+	dropIn      = "/etc/systemd/system/hubbub.service.d/override.conf"
+)
+
+func newMachine(t *testing.T) Machine {
+	t.Helper()
+	root := t.TempDir()
+	return Machine{Root: root, Own: root + "/home/hubbub"}
+}
+
+// put writes a file of the machine, with ROOT replaced by its root.
+func put(t *testing.T, m Machine, path, content string) {
+	t.Helper()
+	require.NoError(t, os.MkdirAll(filepath.Dir(m.Root+path), 0o700))
+	require.NoError(t, os.WriteFile(m.Root+path, []byte(strings.ReplaceAll(content, "ROOT", m.Root)), 0o600))
+}
+
+// install adds the unit that Hubbub ships, and its configuration file.
+func install(t *testing.T, m Machine, config string) {
+	t.Helper()
+	shipped, err := os.ReadFile("../../../deploy/hubbub.service")
+	require.NoError(t, err)
+	put(t, m, "/usr/lib/systemd/system/hubbub.service", strings.ReplaceAll(string(shipped), "/etc/", "ROOT/etc/"))
+	put(t, m, serviceConfig, config)
+}
+
+func mustDatabase(t *testing.T, s *Server) storage.Location {
+	t.Helper()
+	at, err := s.Database()
+	require.NoError(t, err)
+	return at
+}
+
+func TestServiceOnEmptyMachine(t *testing.T) {
+	t.Parallel()
+	for name, files := range map[string]map[string]string{
+		"configuration file": {serviceConfig: "database: " + postgresURL},
+		"secret file":        {serviceConfig: "database-url-file: ROOT/url", "/url": postgresURL + "\n"},
+		"secrets.env": {
+			serviceConfig: "database: postgres://overridden/x",
+			serviceEnv:    "# HUBBUB_DATABASE=no\nHUBBUB_DATABASE=\"" + postgresURL + "\"\n",
+		},
+		"Environment":    {dropIn: "[Service]\nEnvironment=A=b \\\n \"HUBBUB_DATABASE=" + postgresURL + "\"\n"},
+		"ExecStart":      {dropIn: "[Service]\nExecStart=\nExecStart=/bin/hubbub serve --database " + postgresURL},
+		"LoadCredential": {dropIn: "[Service]\nLoadCredential=database:ROOT/url", "/url": postgresURL},
+		"credential by path": {
+			dropIn: "[Service]\nLoadCredential=db\nEnvironment=HUBBUB_DATABASE_URL_FILE=%d/db", "/etc/credstore/db": postgresURL,
+		},
+		"decrypted credential": {
+			dropIn: "[Service]\nLoadCredentialEncrypted=database:/x", "/run/credentials/hubbub.service/database": postgresURL,
+		},
+	} {
+		m := newMachine(t)
+		install(t, m, "")
+		for path, content := range files {
+			put(t, m, path, content)
+		}
+		s := m.Find(settings.Values{})
+		assert.Equal(t, postgresURL, mustDatabase(t, s).Postgres, name)
+		assert.Equal(t, m.Root+"/var/lib/hubbub", s.Folder, name)
+
+		other := m.Find(settings.Values{"data": m.Root + "/trial"})
+		assert.Equal(t, m.Root+"/trial/hubbub.db", mustDatabase(t, other).File, "%s: another folder", name)
+	}
+}
+
+func TestRefusesWhatItCannotRead(t *testing.T) {
+	t.Parallel()
+	for says, files := range map[string]map[string]string{
+		"encrypted credential": {dropIn: "[Service]\nLoadCredentialEncrypted=database:/x"},
+		"no such file":         {serviceConfig: "database-url-file: ROOT/gone"},
+		"unknown key":          {serviceConfig: "databse: " + postgresURL},
+	} {
+		m := newMachine(t)
+		install(t, m, "")
+		for path, content := range files {
+			put(t, m, path, content)
+		}
+		_, err := m.Find(settings.Values{}).Database()
+		require.ErrorContains(t, err, says)
+		assert.Equal(t, postgresURL, mustDatabase(t, m.Find(settings.Values{"database": postgresURL})).Postgres)
+	}
+}
+
+func TestUnrelatedSettingDoesNotStopCommands(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	install(t, m, "redis-url-file: ROOT/gone\nmedia-port: many\ndata: ROOT/srv")
+	s := m.Find(settings.Values{})
+	assert.Equal(t, m.Root+"/srv/hubbub.db", mustDatabase(t, s).File)
+	assert.Len(t, s.Invalid, 2)
+}
+
+func publish(t *testing.T, m Machine, folder string, args ...string) (stop func()) {
+	t.Helper()
+	cfg, problems := settings.FromArguments(args).Parse()
+	require.Empty(t, problems)
+	stop, err := m.Publish(Start{Folder: folder, Arguments: args, Settings: cfg})
+	require.NoError(t, err)
+	return stop
+}
+
+func TestRecordOfServerStartedByHand(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	folder := m.Root + "/srv"
+	stop := publish(t, m, folder, "--database", postgresURL, "--files=s3://key:hunter2@s3/bucket", "--backups=/b",
+		"--translate-url=https://x/hunter2")
+	assert.Equal(t, folder, m.Find(settings.Values{}).Folder)
+	stop()
+	assert.Equal(t, m.Own, m.Find(settings.Values{}).Folder)
+	stored, err := os.ReadFile(filepath.Join(folder, recordFile))
+	require.NoError(t, err)
+	assert.NotContains(t, string(stored), "hunter2")
+
+	s := m.Find(settings.Values{"data": folder})
+	assert.Equal(t, "/b", s.Settings.Backups.Folder)
+	_, err = s.Database()
+	require.ErrorContains(t, err, "last used postgres://db/hubbub")
+	require.ErrorContains(t, err, "HUBBUB_DATABASE")
+	_, err = s.Files()
+	require.ErrorContains(t, err, "s3://s3/bucket")
+
+	put(t, m, "/mine.yaml", "database: "+postgresURL)
+	s = m.Find(settings.Values{"data": folder, "config": m.Root + "/mine.yaml"})
+	assert.Equal(t, postgresURL, mustDatabase(t, s).Postgres)
+
+	const withoutPassword = "postgres:///hubbub?host=/run/postgresql"
+	publish(t, m, folder, "--database="+withoutPassword)()
+	assert.Equal(t, withoutPassword, mustDatabase(t, m.Find(settings.Values{"data": folder})).Postgres)
+}
+
+func TestRunningServerOutranksEditedConfiguration(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	install(t, m, "database: "+postgresURL)
+	at := storage.Location{File: m.Root + "/var/lib/hubbub/hubbub.db"}
+	put(t, m, "/var/lib/hubbub/address", "")
+	db := database.Open(t, at)
+	assert.Equal(t, at, mustDatabase(t, m.Find(settings.Values{})))
+	require.NoError(t, db.Close())
+	assert.Equal(t, postgresURL, mustDatabase(t, m.Find(settings.Values{})).Postgres)
+}
+
+// After a move from the user's directory to the service's, both have a database.
+func TestPrefersRunningServer(t *testing.T) {
+	t.Parallel()
+	const absent, empty, kept, running = "absent", "empty", "kept", "running"
+	for _, c := range []struct {
+		own, service string
+		want         string // the folder; "" for an error that names both
+		found        bool
+	}{
+		{kept, running, "service", true},
+		{running, kept, "own", true},
+		{running, absent, "own", true},
+		{kept, empty, "own", true},
+		{absent, kept, "service", true},
+		{kept, kept, "", false},
+		{running, running, "", false},
+		{absent, empty, "service", false}, // a new machine: the service has not started yet
+		{absent, absent, "own", false},
+		{empty, empty, "own", false},
+	} {
+		m := newMachine(t)
+		folders := map[string]string{"own": m.Own, "service": m.Root + "/var/lib/hubbub"}
+		for name, state := range map[string]string{"own": c.own, "service": c.service} {
+			if state != absent {
+				require.NoError(t, os.MkdirAll(folders[name], 0o700))
+			}
+			if state == kept || state == running {
+				db := database.Open(t, storage.Location{File: filepath.Join(folders[name], DatabaseFile)})
+				if state == kept {
+					require.NoError(t, db.Close())
+				}
+			}
+		}
+		s := m.Find(settings.Values{})
+		_, err := s.ExistingDatabase()
+		if c.want == "" {
+			require.ErrorContains(t, err, folders["own"]+" or "+folders["service"], "%+v", c)
+			continue
+		}
+		require.Equal(t, folders[c.want], s.Folder, "%+v", c)
+		require.Equal(t, c.found, err == nil, "%+v: %v", c, err)
+	}
+}
