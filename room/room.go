@@ -79,6 +79,8 @@ type Room struct {
 
 	quality       int       // the hosts' choice; 0: none
 	qualityAt     time.Time // last change of quality
+	speech        Speech
+	speechAt      time.Time // last change of speech
 	recording     Recording
 	broadcast     Broadcast
 	keys          Keys
@@ -128,6 +130,7 @@ type Info struct {
 	Recording Recording
 	Broadcast BroadcastStatus
 	Captions  Captions
+	Speech    Speech
 	Encrypted bool // end-to-end
 	Keys      Keys
 	KeyChange *KeyChange // the last one, or nil
@@ -149,6 +152,7 @@ func (r *Room) Info() Info {
 		Keys:      r.keys,
 		KeyChange: r.keyChange,
 		Captions:  r.Captions(),
+		Speech:    r.speech,
 	}
 }
 

@@ -56,6 +56,8 @@ type Rules struct {
 	InvitingAt time.Time  `json:",omitzero"`  // last change of Inviting, or zero
 	Quality    int        `json:",omitempty"` // the hosts' choice, see QualityOf
 	QualityAt  time.Time  `json:",omitzero"`  // last change of Quality, or zero
+	Speech     Speech     `json:",omitzero"`
+	SpeechAt   time.Time  `json:",omitzero"` // last change of Speech, or zero
 	Decisions  []Decision // ordered by each subject's first decision; at most maxDecisions
 	// Mutes are the server mutes, which are independent of Decisions and ordered like them.
 	Mutes []Decision `json:",omitempty"`
@@ -75,6 +77,9 @@ func (r Rules) Since(other Rules) Rules {
 	}
 	if r.QualityAt.After(other.QualityAt) {
 		newer.Quality, newer.QualityAt = r.Quality, r.QualityAt
+	}
+	if r.SpeechAt.After(other.SpeechAt) {
+		newer.Speech, newer.SpeechAt = r.Speech, r.SpeechAt
 	}
 	return newer
 }
@@ -102,7 +107,8 @@ func (r Rules) OriginWith(d Decision) string {
 
 // Empty reports whether no decision was made.
 func (r Rules) Empty() bool {
-	return r.LockedAt.IsZero() && r.InvitingAt.IsZero() && r.QualityAt.IsZero() && len(r.Decisions)+len(r.Mutes) == 0
+	return r.LockedAt.IsZero() && r.InvitingAt.IsZero() && r.QualityAt.IsZero() && r.SpeechAt.IsZero() &&
+		len(r.Decisions)+len(r.Mutes) == 0
 }
 
 // maxDecisions limits the decisions per room. The oldest is evicted first.
@@ -186,6 +192,8 @@ func (r *Room) Rules() Rules {
 		InvitingAt: r.invitingAt,
 		Quality:    r.quality,
 		QualityAt:  r.qualityAt,
+		Speech:     r.speech,
+		SpeechAt:   r.speechAt,
 		Decisions:  r.decisions.all(),
 		Mutes:      append([]Decision(nil), r.mutes.all()...),
 	}
@@ -302,6 +310,10 @@ func (r *Room) AdoptRules(_ time.Time, rules Rules) []Event {
 	if rules.QualityAt.After(r.qualityAt) {
 		events = append(events, r.ChooseQuality(rules.QualityAt, rules.Quality)...)
 		r.qualityAt = rules.QualityAt
+	}
+	if rules.SpeechAt.After(r.speechAt) {
+		events = append(events, r.SetSpeech(rules.SpeechAt, rules.Speech)...)
+		r.speechAt = rules.SpeechAt
 	}
 	for _, d := range rules.Decisions {
 		if !d.replaces(r.decisions.of(d.subject())) {

@@ -80,6 +80,7 @@ func Restore(s Snapshot, cfg Config) *Room {
 	r.locked, r.lockedAt, r.inside = s.Rules.Locked, s.Rules.LockedAt, s.Rules.Inside
 	r.inviting, r.invitingAt = s.Rules.Inviting, s.Rules.InvitingAt
 	r.quality, r.qualityAt = s.Rules.Quality, s.Rules.QualityAt
+	r.speech, r.speechAt = s.Rules.Speech, s.Rules.SpeechAt
 	r.recording, r.keys, r.keyChange = s.Recording, s.Keys, s.KeyChange
 	r.broadcast = s.Broadcast
 	r.captionDemands = s.CaptionDemands

@@ -13,6 +13,7 @@ func addModeration(b *base, users userArea, rooms roomArea, endpoint *signaling.
 		Catalog:       rooms.catalog,
 		Mutes:         rooms.catalog,
 		Quality:       rooms.catalog,
+		SetSpeech:     rooms.catalog.SetSpeech,
 		Tokens:        b.tokens,
 		CreatedAt:     rooms.catalog.CreatedAt,
 		InvitationKey: endpoint.Auth().InvitationKey,

@@ -51,7 +51,7 @@ func newMedia(
 ) mediaArea {
 	return mediaArea{
 		recordings: newRecordings(b, users, speech, rooms, chat),
-		broadcasts: newBroadcasts(b, users, rooms, endpoint),
+		broadcasts: newBroadcasts(b, users, speech, rooms, endpoint),
 		takesCalls: b.cfg.Phone.Agent != nil,
 		gateways:   addPhone(b, users, rooms, endpoint),
 	}
@@ -88,6 +88,7 @@ func newRecordings(b *base, users userArea, speech speechArea, rooms roomArea, c
 			Rooms:           rooms.live,
 			Catalog:         rooms.catalog,
 			RestrictionsOf:  users.access.RestrictionsOf,
+			LanguageOf:      rooms.live.LanguageOf,
 			Post:            chat.conversations.PostRecording,
 			Lost:            b.metrics.unrecorded,
 			WakeTranscriber: wakeTranscriber,
@@ -102,25 +103,29 @@ func newRecordings(b *base, users userArea, speech speechArea, rooms roomArea, c
 	return control
 }
 
-func newBroadcasts(b *base, users userArea, rooms roomArea, endpoint *signaling.Server) *broadcast.Service {
+func newBroadcasts(
+	b *base, users userArea, speech speechArea, rooms roomArea, endpoint *signaling.Server,
+) *broadcast.Service {
 	auth := endpoint.Auth()
 	broadcasts := broadcast.New(b.ctx, broadcast.Config{
-		Nodes:        b.cfg.Nodes,
-		NewAudience:  b.cfg.SFU.NewAudience,
-		Rooms:        rooms.live,
-		State:        rooms.live,
-		Catalog:      rooms.catalog,
-		Access:       users.access,
-		DB:           b.cfg.Storage,
-		Page:         b.cfg.ListenPage,
-		Authenticate: auth.AuthenticateEndpoint,
-		CheckBan:     auth.CheckBan,
-		JoinRequest:  endpoint.Sessions().JoinRequest,
-		Client:       b.cfg.Proxies.ClientOf,
-		Network:      auth.QuotaNetwork,
-		ICEServers:   endpoint.ICEServers,
-		Tasks:        b.tasks,
-		Log:          b.log,
+		Nodes:          b.cfg.Nodes,
+		NewAudience:    b.cfg.SFU.NewAudience,
+		Rooms:          rooms.live,
+		State:          rooms.live,
+		Catalog:        rooms.catalog,
+		Access:         users.access,
+		DB:             b.cfg.Storage,
+		Page:           b.cfg.ListenPage,
+		Transcribes:    speech.engine != nil,
+		ConvertCaption: caption.ForListeners,
+		Authenticate:   auth.AuthenticateEndpoint,
+		CheckBan:       auth.CheckBan,
+		JoinRequest:    endpoint.Sessions().JoinRequest,
+		Client:         b.cfg.Proxies.ClientOf,
+		Network:        auth.QuotaNetwork,
+		ICEServers:     endpoint.ICEServers,
+		Tasks:          b.tasks,
+		Log:            b.log,
 	})
 	users.directory.Include(broadcasts.Describe)
 	b.back.waiting.set(broadcasts.Waiting)

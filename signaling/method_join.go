@@ -211,5 +211,5 @@ func checkAttributes(attributes map[string]string) *wire.Error {
 	if len(b) > maxAttributes {
 		return wire.TooLarge("attributes have %d bytes of JSON, must be at most %d", len(b), maxAttributes)
 	}
-	return nil
+	return caller.CheckLanguage("attribute "+room.LanguageAttribute, attributes[room.LanguageAttribute])
 }

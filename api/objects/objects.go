@@ -65,6 +65,10 @@ type (
 		Broadcast *room.BroadcastStatus `json:"broadcast,omitempty"`
 		// Present while somebody has captions turned on.
 		Captions *room.CaptionStatus `json:"captions,omitempty"`
+		// The language that is spoken, as a BCP 47 tag. A participant's attribute `captionLanguage` overrides it.
+		Language string `json:"language,omitempty"`
+		// Terms that the speech-to-text service should know, separated by commas.
+		Vocabulary string `json:"vocabulary,omitempty"`
 		// The room is end-to-end encrypted.
 		Encrypted bool `json:"encrypted,omitempty"`
 		// The current key epoch of an encrypted room.
@@ -155,6 +159,10 @@ type roomInfoObject struct {
 	Broadcast *room.BroadcastStatus `json:"broadcast,omitempty"`
 	// Present while somebody has captions turned on.
 	Captions *room.CaptionStatus `json:"captions,omitempty"`
+	// The language that is spoken, as a BCP 47 tag. A participant's attribute `captionLanguage` overrides it.
+	Language string `json:"language,omitempty"`
+	// Terms that the speech-to-text service should know, separated by commas.
+	Vocabulary string `json:"vocabulary,omitempty"`
 	// The room is end-to-end encrypted.
 	Encrypted bool `json:"encrypted,omitempty"`
 	// The current key epoch of an encrypted room.
@@ -213,18 +221,20 @@ type roomEvent struct {
 
 func roomInfoOf(info room.Info) roomInfoObject {
 	return roomInfoObject{
-		Name:      info.Name,
-		CreatedAt: info.CreatedAt.UnixMilli(),
-		Limit:     info.Limit,
-		Locked:    info.Locked,
-		Inviting:  info.Inviting,
-		Quality:   info.Quality,
-		Recording: recordingOf(info.Recording),
-		Broadcast: info.Broadcast.OrNil(),
-		Captions:  info.Captions.Status(),
-		Encrypted: info.Encrypted,
-		Keys:      keysOf(info.Keys),
-		KeyChange: keyChangeOf(info.KeyChange),
+		Name:       info.Name,
+		CreatedAt:  info.CreatedAt.UnixMilli(),
+		Limit:      info.Limit,
+		Locked:     info.Locked,
+		Inviting:   info.Inviting,
+		Quality:    info.Quality,
+		Recording:  recordingOf(info.Recording),
+		Broadcast:  info.Broadcast.OrNil(),
+		Captions:   info.Captions.Status(),
+		Language:   info.Speech.Language,
+		Vocabulary: info.Speech.Vocabulary,
+		Encrypted:  info.Encrypted,
+		Keys:       keysOf(info.Keys),
+		KeyChange:  keyChangeOf(info.KeyChange),
 	}
 }
 
@@ -365,6 +375,7 @@ func (Encoder) Room(to []byte, info room.Info, participants [][]byte) []byte {
 		CreatedAt: info.CreatedAt.UnixMilli(), Limit: info.Limit, Locked: info.Locked, Inviting: info.Inviting,
 		Quality:   info.Quality,
 		Recording: recordingOf(info.Recording), Broadcast: info.Broadcast.OrNil(), Captions: info.Captions.Status(),
+		Language: info.Speech.Language, Vocabulary: info.Speech.Vocabulary,
 		Encrypted: info.Encrypted, Keys: keysOf(info.Keys), KeyChange: keyChangeOf(info.KeyChange),
 	})
 	before, after, _ := bytes.Cut(empty, []byte("[]")) // room names cannot contain brackets

@@ -58,9 +58,13 @@ func withBroadcast(all map[string]exchange) map[string]exchange {
 			"content":     stream,
 		}},
 	}
-	all["GET /v1/listen/{room}/events"] = exchange{
-		id: "listenEvents", security: token, body: schema{},
-		responses: schema{"200": schema{"description": "Server-sent events.", "content": text("text/event-stream")}},
+	for path, id := range map[string]string{"events": "listenEvents", "captions": "listenCaptions"} {
+		all["GET /v1/listen/{room}/"+path] = exchange{
+			id: id, security: token, body: schema{},
+			responses: schema{
+				"200": schema{"description": "Server-sent events.", "content": text("text/event-stream")},
+			},
+		}
 	}
 	return all
 }

@@ -11,6 +11,8 @@ const (
 	Transcribe       Action = "transcribe"
 	UseSpeechService Action = "use_speech_service"
 
+	TranscribeFromOutside Action = "transcribe_from_outside"
+
 	Broadcast     Action = "broadcast"
 	ViewBroadcast Action = "view_broadcast"
 	EndBroadcast  Action = "end_broadcast"
@@ -52,9 +54,14 @@ var mediaRules = []Rule{
 	},
 	{Action: SendCaptions, Verb: "send captions", Kinds: Users, Role: Speaker, Present: true},
 	{Action: CaptionOthers, Verb: "caption other participants", Kinds: Users, Role: Host},
-	// A request to the speech-to-text service needs both. Captions are how some users listen, so a timeout keeps them.
+	// A request to the speech-to-text service needs the last, and one of the other two. Captions are how some users
+	// listen, so a timeout keeps them.
 	{
 		Action: Transcribe, Verb: "have this room transcribed", Kinds: Users, Role: Listener, Present: true,
+		Setting: TranscriptionSetting, Despite: Timeout | noVoice,
+	},
+	{
+		Action: TranscribeFromOutside, Verb: "have this room transcribed for its broadcast", Kinds: Users, Role: Listener,
 		Setting: TranscriptionSetting, Despite: Timeout | noVoice,
 	},
 	{

@@ -31,6 +31,8 @@ type Audience struct {
 	count int
 	feed  *sfu.Feed // nil while the listeners are not announced
 	err   error     // why it has ended
+
+	readers OutsideReaders
 }
 
 // broadcasting is a room's broadcast state on this node. Guarded by the room lock.

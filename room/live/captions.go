@@ -12,12 +12,17 @@ import (
 	"hubbub/room/replica"
 )
 
-// Caption is a notification for the participants who read captions. It bypasses the room's log: it is not retained,
-// and may be lost during a failover. It is sent between nodes as JSON.
+// Caption is a notification for those who read captions. It bypasses the room's log, and may be lost during a failover
+// unless it has an Utterance. It is sent between nodes as JSON.
 type Caption struct {
 	// Users are the speaker and the sender. Participants who have blocked one of them do not get it.
 	Users []string        `json:"users"`
 	Frame json.RawMessage `json:"frame"`
+	// Utterance identifies speech that the server transcribes. It has at most two captions: one with Gap that announces
+	// it, and one without that resolves it.
+	Utterance string `json:"utterance,omitempty"`
+	// Gap is the frame that readers get if the utterance is not resolved in time, for whatever reason.
+	Gap json.RawMessage `json:"gap,omitempty"`
 }
 
 // captioning is a room's caption state on this node. Guarded by the room lock.
@@ -29,6 +34,7 @@ type captioning struct {
 	refusedBy     owner              // rejected the last announcement
 	orphans       *time.Timer
 	transcription *transcription
+	utterances    map[string]*utterance // the recent ones, by ID
 }
 
 // WatchCaptions starts or stops sending the room's captions to the session. The choice lasts while the participant
@@ -106,13 +112,13 @@ func (s *Seat) SendCaption(compose func(own room.Participant, model *room.Room) 
 // except to the node that it came from. Older nodes ignore the frame.
 func (r *liveRoom) relayCaption(c Caption, from node.Process) {
 	if r.replica == nil || !r.replica.Room().Captions().Wanted {
+		r.forgetUtterance(c.Utterance)
 		return
 	}
-	for _, m := range r.captioning.viewers {
-		if !slices.ContainsFunc(c.Users, m.hasBlocked) {
-			m.seat.client.Notify(c.Frame)
-		}
+	if c.Utterance != "" && !r.trackUtterance(c, from == r.rooms.self) {
+		return
 	}
+	r.showCaption(c.Users, c.Frame)
 	switch o := r.owner.(type) {
 	case *localOwner:
 		for p, f := range o.followers {
@@ -125,6 +131,48 @@ func (r *liveRoom) relayCaption(c Caption, from node.Process) {
 			_ = writeFrame(o.stream, roomFrame{Caption: &c}) // follow handles stream errors
 		}
 	}
+}
+
+// showCaption delivers a frame to this node's readers.
+func (r *liveRoom) showCaption(users []string, frame []byte) {
+	for _, m := range r.captioning.viewers {
+		if !slices.ContainsFunc(users, m.hasBlocked) {
+			m.seat.client.Notify(frame)
+		}
+	}
+	if outside := r.outsideReaders(); outside.Show != nil {
+		outside.Show(frame, r.replica.Room().Info().Broadcast.ShowSpeakers)
+	}
+}
+
+// OutsideReaders are the listeners of an [Audience] who read captions. The zero value means that there are none.
+type OutsideReaders struct {
+	// Show gets each caption's frame, and whether they may learn who speaks. It runs under the room lock, and must not
+	// block.
+	Show func(frame []byte, named bool)
+	// MayTranscribe is set if one of them may cause the room to be transcribed.
+	MayTranscribe bool
+}
+
+// SetReaders replaces the Audience's readers, and reports whether the room is being transcribed. Like its media, they
+// get captions only while the room's state counts the listeners.
+func (a *Audience) SetReaders(readers OutsideReaders) (transcribing bool) {
+	a.room.do(func() {
+		a.readers = readers
+		transcribing = a.feed != nil && a.room.replica.Room().Captions().Transcribing
+	})
+	return transcribing
+}
+
+func (r *liveRoom) outsideReaders() OutsideReaders {
+	if a := r.broadcasting.audience; a != nil && a.feed != nil {
+		return a.readers
+	}
+	return OutsideReaders{}
+}
+
+func (r *liveRoom) hasReaders() bool {
+	return len(r.captioning.viewers) > 0 || r.outsideReaders().Show != nil
 }
 
 func (m *member) hasBlocked(user string) bool {
@@ -146,11 +194,10 @@ func (r *liveRoom) setViewer(m *member, watch bool) {
 }
 
 func (r *liveRoom) captionDemand() room.CaptionDemand {
-	wanted := len(r.captioning.viewers) > 0
 	return room.CaptionDemand{
 		Node:   nodeID(r.rooms.self),
-		Wanted: wanted,
-		Engine: r.rooms.cfg.Transcriber != nil && r.captioning.mayTranscribe(),
+		Wanted: r.hasReaders(),
+		Engine: r.rooms.cfg.Transcriber != nil && (r.captioning.mayTranscribe() || r.outsideReaders().MayTranscribe),
 	}
 }
 
@@ -163,7 +210,7 @@ func demandRequest(d room.CaptionDemand) *request {
 func (r *liveRoom) syncCaptions() {
 	c := &r.captioning
 	if r.replica == nil || r.ended ||
-		len(c.viewers) == 0 && c.pending == nil && len(r.replica.Room().CaptionDemands()) == 0 {
+		!r.hasReaders() && c.pending == nil && len(r.replica.Room().CaptionDemands()) == 0 {
 		return
 	}
 	r.watchPermits()

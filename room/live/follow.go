@@ -128,6 +128,8 @@ func (r *liveRoom) receive(from node.Process, stream *link.Stream, frame roomFra
 		return writeFrame(stream, roomFrame{CatchUp: catchUpFrom(r.replica, *frame.Want, 0)})
 	case frame.Welcome != nil:
 		before := r.replica
+		previous, _ := r.owner.(*remoteOwner)
+		repeated := previous != nil && previous.stream == stream
 		r.catchUp(frame.Welcome)
 		if r.replica == nil {
 			return errors.New("owner node sent no room state")
@@ -137,6 +139,9 @@ func (r *liveRoom) receive(from node.Process, stream *link.Stream, frame roomFra
 		r.mergeFrom(before)
 		r.resubmit()
 		r.reconcileMembers()
+		if !repeated {
+			r.repeatUtterances(func(f roomFrame) { _ = writeFrame(stream, f) }) // acknowledge fails too
+		}
 		return r.acknowledge(stream)
 	case frame.Entry != nil && r.replica != nil:
 		outcome, err := r.replica.Apply(*frame.Entry)

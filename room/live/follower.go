@@ -109,6 +109,9 @@ func (o *localOwner) admit(f *follower, route uint32) bool {
 func (o *localOwner) welcome(f *follower) {
 	f.welcomed = true
 	f.write(roomFrame{Welcome: catchUpFrom(o.latest, f.position, f.generation)})
+	if o.latest.Room().CaptionDemandOf(nodeID(f.node)).Wanted { // it had readers before this stream
+		o.room.repeatUtterances(f.write)
+	}
 }
 
 // receive handles a frame from a follower.

@@ -63,6 +63,9 @@ func (r *liveRoom) configure() {
 	if quality := policy.Rules.Quality; policy.Persistent && quality != o.latest.Room().ChosenQuality() {
 		r.post(&request{command: replica.Command{Kind: replica.SetQuality, Quality: quality}})
 	}
+	if speech := policy.Rules.Speech; policy.Persistent && speech != o.latest.Room().Info().Speech {
+		r.post(&request{command: replica.Command{Kind: replica.SetSpeech, Speech: speech}})
+	}
 }
 
 // ApplyOverride applies a moderator's decision to a locally owned room. It returns false if the room does not exist or

@@ -172,6 +172,7 @@ func (r *liveRoom) endIfUnused() {
 }
 
 func (r *liveRoom) end() {
+	r.endUtterances()
 	r.ended = true
 	r.chargeMemory()
 	close(r.done)

@@ -21,8 +21,11 @@ type Transcription interface {
 	Tap() *sfu.Tap
 	// Context is done when the transcription has ended.
 	Context() context.Context
-	// Speaker returns a local participant, and the key that their client's quotas are charged to. It takes the room lock.
+	// Speaker returns a participant whose media is on this node, and the key that their quotas are charged to. It takes
+	// the room lock.
 	Speaker(id string) (p room.Participant, key quota.Key, here bool)
+	// Setting returns the room's language and vocabulary, and up to n of its participants. It takes the room lock.
+	Setting(n int) (room.Speech, []room.Participant)
 	// Send sends a caption to the viewers on all nodes, unless the transcription has ended. It takes the room lock.
 	Send(Caption)
 }
@@ -43,12 +46,18 @@ func (t *transcription) Speaker(id string) (p room.Participant, key quota.Key, h
 	r := t.room
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	m := r.members[id]
-	if m == nil || r.replica == nil {
-		return p, key, false
-	}
 	p, here = r.replica.Room().Participant(id)
-	return p, m.seat.client.QuotaKey(), here
+	if m := r.members[id]; m != nil {
+		return p, m.seat.client.QuotaKey(), here
+	}
+	return p, quota.Key{User: p.User}, here // their session has moved to another node, and their media follows
+}
+
+func (t *transcription) Setting(n int) (room.Speech, []room.Participant) {
+	r := t.room
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.replica.Room().Info().Speech, r.replica.Room().First(n)
 }
 
 func (t *transcription) Send(c Caption) {
@@ -75,6 +84,7 @@ func (r *liveRoom) syncTranscription() {
 	case !wanted && running != nil:
 		running.tap.Close()
 		running.cancel()
+		r.interruptUtterances()
 		r.captioning.transcription = nil
 	}
 }

@@ -40,14 +40,15 @@ const (
 	RotateKeys Kind = "rotate_keys" // a participant of an encrypted room starts a key epoch: Keys
 	Broadcast  Kind = "broadcast"   // the stream keys, the listen link or the listeners changed: Broadcast
 
-	Captions Kind = "captions" // a node's demand for captions changed: Captions
+	Captions  Kind = "captions" // a node's demand for captions changed: Captions
+	SetSpeech Kind = "speech"   // the language or the vocabulary changed: Speech
 
 	ChangeKey Kind = "change_key" // a host replaces the key of an encrypted room: KeyChange
 )
 
 // Generation is the version of the command set. An older node would reject an entry of an unknown kind, so it is sent a
 // snapshot instead.
-const Generation = 5
+const Generation = 6
 
 // Generation returns the generation that introduced the kind.
 func (k Kind) Generation() int {
@@ -60,6 +61,8 @@ func (k Kind) Generation() int {
 		return 3
 	case ChangeKey:
 		return 4
+	case SetSpeech:
+		return speechGeneration
 	default:
 		return 0
 	}
@@ -94,6 +97,7 @@ type Command struct {
 
 	Broadcast *room.BroadcastChange  `json:"broadcast,omitempty"`
 	Captions  *room.CaptionDemand    `json:"captions,omitempty"`
+	Speech    room.Speech            `json:"speech,omitzero"`
 	KeyChange *room.KeyChangeRequest `json:"keyChange,omitempty"`
 	// Automatic marks the message of a bot. It does not affect the replica.
 	Automatic bool `json:"automatic,omitempty"`
@@ -152,6 +156,9 @@ type Entry struct {
 	SkipsTimedOut bool `json:"skipsTimedOut,omitempty"`
 }
 
+// speechGeneration introduced room.Speech.
+const speechGeneration = 6
+
 // promotionGeneration introduced Entry.SkipsTimedOut.
 const promotionGeneration = 5
 
@@ -160,6 +167,9 @@ const silencingGeneration = 2
 
 // Generation returns the oldest generation that can apply the entry.
 func (e *Entry) Generation() int {
+	if d := e.Command.Diverged; d != nil && !d.Rules.SpeechAt.IsZero() {
+		return speechGeneration
+	}
 	if e.SkipsTimedOut {
 		return max(promotionGeneration, e.Command.Kind.Generation())
 	}

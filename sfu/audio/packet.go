@@ -11,7 +11,8 @@ import (
 
 // Packet is a reference-counted audio packet in transit from its source to the workers.
 type Packet struct {
-	music bool // its source is in music mode; set only for a Tap
+	music  bool // its source is in music mode; set only for a Tap
+	ingest bool // its source is a broadcast encoder; set only for a Tap
 
 	worker.Shared
 	Arrival  time.Duration

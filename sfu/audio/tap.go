@@ -31,7 +31,8 @@ type TapKind int
 const (
 	// RecordingTap gets all sources.
 	RecordingTap TapKind = iota
-	// SpeechTap gets only microphones that are not in music mode, and nothing after some seconds without voice.
+	// SpeechTap gets only broadcast encoders and microphones that are not in music mode, and nothing after some seconds
+	// without voice.
 	SpeechTap
 	tapKinds
 )
@@ -60,6 +61,7 @@ type TapPacket struct {
 	Arrival   time.Time
 	Silent    bool   // the source has had no voice for some seconds
 	Music     bool   // the source is in music mode
+	Ingest    bool   // the source is a broadcast encoder, which is always in music mode
 	Payload   []byte // an Opus packet
 }
 
@@ -103,6 +105,7 @@ func (t *Tap) Drain(f func(TapPacket)) {
 			Arrival:     t.epoch.Add(p.Arrival),
 			Silent:      p.VAD.Activity == speech.Silent,
 			Music:       p.music,
+			Ingest:      p.ingest,
 			Payload:     p.Payload(),
 		})
 		d.release()
@@ -126,7 +129,7 @@ func isAudible(l speech.Level) bool {
 // tap returns the room's Tap of a kind if it takes this source, or nil.
 func (s *Source) tap(kind TapKind) *Tap {
 	tap := s.client.Fanout.taps[kind].Load()
-	if tap != nil && kind == SpeechTap && (s.Plan.Kind != track.Microphone || s.music.Load()) {
+	if tap != nil && kind == SpeechTap && !s.Plan.Ingest && (s.Plan.Kind != track.Microphone || s.music.Load()) {
 		return nil
 	}
 	return tap
@@ -165,7 +168,7 @@ func (s *Source) recordTo(
 		return
 	}
 	p := NewPacket(h.Payload)
-	p.Arrival, p.Track, p.VAD, p.music = now, t, vad, s.music.Load()
+	p.Arrival, p.Track, p.VAD, p.music, p.ingest = now, t, vad, s.music.Load(), s.Plan.Ingest
 	p.Position = rewrite.Packet{Source: s.stream, Number: int64(h.Seq), Timestamp: h.Timestamp}
 	tap.put(p)
 	p.release()

@@ -28,6 +28,42 @@ type Caption struct {
 	By          *User  `json:"by"` // who sent it; nil if the server transcribed it
 }
 
+// CaptionPending is the params of caption_pending: speech has begun. A [Caption], [CaptionGap] or [CaptionCancelled] with
+// the same ID follows.
+type CaptionPending struct {
+	ID          string `json:"id"`
+	Participant string `json:"participant"` // the speaker
+	User        User   `json:"user"`
+	Time        int64  `json:"time"` // Unix milliseconds
+}
+
+// CaptionGap is the params of caption_gap: speech that has no caption.
+type CaptionGap struct {
+	CaptionPending
+
+	Duration int64  `json:"duration"` // milliseconds; 0 if unknown
+	Cause    string `json:"cause"`    // "slow", "failed", "quota", "unrecognized", "interrupted"
+}
+
+// CaptionCancelled is the params of caption_cancelled: a pending caption had no words, or is part of another caption.
+type CaptionCancelled struct {
+	ID string `json:"id"`
+}
+
+// CaptionLanguageAttribute is the participant attribute that overrides the room's language for their own speech.
+const CaptionLanguageAttribute = "captionLanguage"
+
+// CaptionSettings guide the transcription of a room; nil fields are unchanged.
+type CaptionSettings struct {
+	Language   *string `json:"language,omitempty"`   // a BCP 47 tag; "": the server's
+	Vocabulary *string `json:"vocabulary,omitempty"` // terms, separated by commas
+}
+
+// SetCaptionSettings changes the current room's language and vocabulary. It requires a host or a token with admin.
+func (c *Client) SetCaptionSettings(ctx context.Context, s CaptionSettings) error {
+	return c.Call(ctx, "set_caption_settings", s, nil)
+}
+
 // CaptionProblem is the params of caption_problem: the server's captions are late or missing.
 type CaptionProblem struct {
 	Problem     string `json:"problem"` // "slow", "failed"
@@ -93,6 +129,7 @@ type TranscriptLine struct {
 	Start   int64  `json:"start"`   // milliseconds since the recording began
 	End     int64  `json:"end"`
 	Text    string `json:"text"`
+	Gap     bool   `json:"gap"` // the speech was not transcribed, and Text says so
 }
 
 // RecordWithTranscript starts a recording like [Client.Record], which the server transcribes once it is posted.

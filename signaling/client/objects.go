@@ -50,6 +50,9 @@ type Room struct {
 
 	Broadcast *BroadcastStatus `json:"broadcast"` // nil unless the room is being broadcast
 	Captions  *CaptionStatus   `json:"captions"`  // nil unless somebody has captions turned on
+
+	Language   string `json:"language"` // see CaptionSettings
+	Vocabulary string `json:"vocabulary"`
 }
 
 // RoomInfo is a room without its participants.
@@ -68,6 +71,9 @@ type RoomInfo struct {
 
 	Broadcast *BroadcastStatus `json:"broadcast"` // nil unless the room is being broadcast
 	Captions  *CaptionStatus   `json:"captions"`  // nil unless somebody has captions turned on
+
+	Language   string `json:"language"` // see CaptionSettings
+	Vocabulary string `json:"vocabulary"`
 }
 
 // KeyChange is the last replacement of an end-to-end encrypted room's key. [Encryption] follows it by itself.

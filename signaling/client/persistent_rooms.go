@@ -25,6 +25,8 @@ type LastingRoom struct {
 	TextOnly     bool   `json:"textOnly"`
 	Announcement bool   `json:"announcement"` // only hosts post
 	SlowMode     int    `json:"slowMode"`     // seconds between a user's messages; 0: off
+	Language     string `json:"language"`     // see CaptionSettings
+	Vocabulary   string `json:"vocabulary"`
 }
 
 // RoomSettings are the params of make_room and change_room; nil fields are unchanged.
@@ -51,6 +53,9 @@ type RoomSettings struct {
 	Announcement *bool   `json:"announcement,omitempty"`
 	// SlowMode is the seconds that users other than hosts must wait between messages; 0 switches it off.
 	SlowMode *int `json:"slowMode,omitempty"`
+	// Language and Vocabulary are as in [CaptionSettings].
+	Language   *string `json:"language,omitempty"`
+	Vocabulary *string `json:"vocabulary,omitempty"`
 }
 
 // RoomSettingsEvent is the params of room_settings: the settings of a persistent room that clients apply themselves.

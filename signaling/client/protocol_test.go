@@ -43,6 +43,7 @@ func TestTypesMatchProtocol(t *testing.T) {
 		"Aside":           Aside{}, "AsideEvent": AsideEvent{}, "AsidePerson": AsidePerson{},
 		"AsideResult": AsideResult{},
 		"Caption":     Caption{}, "CaptionProblem": CaptionProblem{}, "CaptionStatus": CaptionStatus{},
+		"CaptionPending": CaptionPending{}, "CaptionGap": CaptionGap{}, "CaptionCancelled": CaptionCancelled{},
 		"TranscriptLine": TranscriptLine{},
 		"PartOfFile":     PartOfFile{}, "RecordedSpeaker": RecordedSpeaker{}, "RecordedTalk": RecordedTalk{},
 		"RunningRecording": Recording{},

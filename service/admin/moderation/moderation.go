@@ -76,6 +76,8 @@ type Seat interface {
 	Moderate(ctx context.Context, o room.ModerationRequest, reply func(about live.Person, at time.Time)) error
 	// SetQuality sets an ephemeral room's audio bitrate cap.
 	SetQuality(ctx context.Context, quality int, admin bool) error
+	// SetSpeech changes an ephemeral room's language and vocabulary.
+	SetSpeech(ctx context.Context, admin bool, change func(room.Speech) (room.Speech, error)) error
 }
 
 func seatOf(c caller.Request) Seat { return c.Seat.(Seat) }
@@ -87,6 +89,11 @@ type Config struct {
 	Mutes   Mutes
 	Quality Quality
 	Tokens  *identity.Tokens
+	// SetSpeech checks the caller's authority. Its continuation stores a persistent room's language and vocabulary,
+	// unless they are nil.
+	SetSpeech func(
+		ctx context.Context, c caller.Caller, name string, language, vocabulary *string,
+	) (caller.Continuation, error)
 	// CreatedAt returns when a persistent room was created, or false for an ephemeral one. It does not block.
 	CreatedAt func(name string) (time.Time, bool)
 	// InvitationKey signs invitations if there are no API keys. It returns nil while there is none.
@@ -113,6 +120,8 @@ func (s *Service) Module() module.Module {
 			caller.ServeInline[struct{}]("lock", policy.Moderate, s.lock),
 			caller.ServeInline[struct{}]("allow_inviting", policy.Moderate, s.allowInviting),
 			caller.ServeInline[struct{}]("set_quality", policy.Moderate, s.setQuality, wire.NeedsConnection),
+			caller.ServeInline[struct{}](
+				"set_caption_settings", policy.Moderate, s.setCaptionSettings, wire.NeedsConnection),
 			caller.ServeInline[struct{}]("change_key", policy.Moderate, s.changeKey, wire.NeedsConnection),
 			caller.ServeInline[struct{}]("close_room", policy.Moderate, s.closeRoom),
 			caller.ServeInline[objects.Interior]("inspect_room", policy.Moderate, s.inspectRoom, wire.LargeResponse),

@@ -63,3 +63,28 @@ func (s *Service) setQuality(ctx context.Context, c caller.Request, in setQualit
 	}
 	return struct{}{}, nil
 }
+
+type captionSettingsParams struct {
+	// The language that is spoken, as a BCP 47 tag, for captions and transcripts. If empty, the server's setting applies.
+	Language *string `json:"language,omitempty"`
+	// Terms that the speech-to-text service should know, separated by commas, in up to 300 characters.
+	Vocabulary *string `json:"vocabulary,omitempty"`
+}
+
+// setCaptionSettings sets the current room's language and vocabulary, which guide captions and transcripts. Omitted
+// fields are unchanged. It requires a host or a token with `admin`.
+func (s *Service) setCaptionSettings(ctx context.Context, c caller.Request, in captionSettingsParams) (any, error) {
+	name := c.Seat.Room()
+	if s.isPersistent(name) {
+		return c.WithDatabase(ctx, func(ctx context.Context) (caller.Continuation, error) {
+			return s.cfg.SetSpeech(ctx, c.Caller, name, in.Language, in.Vocabulary)
+		})
+	}
+	err := seatOf(c).SetSpeech(ctx, c.RankIn(name) >= policy.Moderator, func(now room.Speech) (room.Speech, error) {
+		return caller.ChangeSpeech(now, in.Language, in.Vocabulary)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return struct{}{}, nil
+}

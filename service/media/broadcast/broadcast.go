@@ -5,7 +5,7 @@
 // and the room only counts them. Hosts see and remove those with an access token (listeners.go). Requests are
 // authorized by such a token, or by a stream key or listen link that a host has created (keys.go), and are authorized
 // again for as long as they last (access.go). A browser that opens the listen link gets a page (page.go), which follows
-// the room's status (events.go).
+// the room's status (events.go) and its captions (captions.go).
 package broadcast
 
 import (
@@ -52,6 +52,10 @@ type Config struct {
 	Page http.Handler
 	// NewAudience returns an empty set of WHEP viewers, which the caller must end with Show(nil). It does not block.
 	NewAudience func() *sfu.Audience
+	// Transcribes is set if the server has a speech-to-text service.
+	Transcribes bool
+	// ConvertCaption returns the JSON that listeners get for a caption's frame, or nil. It does not block.
+	ConvertCaption func(frame []byte, named bool) []byte
 	// Authenticate returns the user of an access token or device token. network is charged for the lookup.
 	Authenticate func(ctx context.Context, token string, network netip.Prefix) (identity.Identity, error)
 	// CheckBan returns an error for a user who is banned from the server.
@@ -75,6 +79,7 @@ type Service struct {
 	journal *accesslog.Logger
 
 	requests                  *quota.NetworkLimiter
+	firstReaders              *quota.Limiter[roomNetwork]
 	streams, listeners, mixes *quota.Pool
 	subscribers, watchedRooms *quota.Pool
 	running                   sync.WaitGroup // sessions; added to under mu
@@ -91,6 +96,7 @@ func New(ctx context.Context, cfg Config) *Service {
 		cfg:          cfg,
 		journal:      accesslog.New(cfg.Log),
 		requests:     quota.NewNetworkLimiter(time.Second/requestsPerSecond, requestBurst),
+		firstReaders: quota.NewLimiter[roomNetwork](readInterval, readBurst),
 		streams:      quota.NewPool(maxStreams),
 		listeners:    quota.NewPool(maxListeners),
 		mixes:        quota.NewPool(maxMixes),
@@ -135,7 +141,7 @@ func (s *Service) Waiting(name string) room.BroadcastStatus {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if st := s.stations[name]; st != nil {
-		status.Listeners = len(st.players)
+		status.Listeners = st.listeners()
 	}
 	return status
 }

@@ -29,6 +29,7 @@ type showStatus struct {
 	Video        string    `json:"video,omitempty"` // the codec of the video that this node's WHEP players get
 	ShowSpeakers bool      `json:"showSpeakers,omitempty"`
 	Speakers     []speaker `json:"speakers,omitempty"`
+	Transcribes  bool      `json:"transcribes,omitempty"` // the server has a speech-to-text service
 }
 
 // speaker is a participant who is audible. A phone caller has no name, since that can be part of their number.
@@ -182,7 +183,7 @@ func (s *Service) titleOf(name string) string {
 }
 
 func (s *Service) statusOf(name string, live bool) showStatus {
-	status := showStatus{Title: s.titleOf(name), Live: live}
+	status := showStatus{Title: s.titleOf(name), Live: live, Transcribes: s.cfg.Transcribes}
 	st := s.stationOf(name)
 	if st == nil {
 		return status

@@ -68,6 +68,7 @@ func (s *Service) routes() []route {
 		routeOf[struct{}]("DELETE "+whepPath+"{room}/{session}", policy.UseSession, s.end),
 		{wire.RouteOf[tokenQuery, struct{}, []byte](listenRoute, policy.Listen, s.listen), s.listen},
 		{wire.RouteOf[tokenQuery, struct{}, []byte](listenRoute+"/events", policy.Listen, s.events), s.events},
+		{wire.RouteOf[tokenQuery, struct{}, []byte](listenRoute+"/captions", policy.Listen, s.captions), s.captions},
 	}
 }
 

@@ -42,6 +42,7 @@ type station struct {
 	opener  quota.Key // charged for the mix
 	viewers *sfu.Audience
 	voices  voiceActivity
+	readers readers
 	players map[*player]struct{} // guarded by Service.mu
 
 	ctx    context.Context // its cause is why the players must leave
@@ -138,7 +139,14 @@ func (p *player) leave() {
 func (st *station) playerCount() int {
 	st.service.mu.Lock()
 	defer st.service.mu.Unlock()
-	return max(len(st.players), 1) // 0 only as the station ends
+	return max(st.listeners(), 1) // 0 only as the station ends
+}
+
+// listeners counts the players. A page with captions has a reader as well as its audio, so the two do not add up.
+// Service.mu must be held.
+func (st *station) listeners() int {
+	reading := st.readers.count()
+	return max(len(st.players)-reading, reading)
 }
 
 func (st *station) allPlayers() []*player {
@@ -195,6 +203,7 @@ func (st *station) follow() {
 		st.feed = feed
 		st.mu.Unlock()
 		st.viewers.Show(feed)
+		st.followCaptions(audience)
 		select {
 		case <-tick.C:
 		case <-st.ctx.Done():

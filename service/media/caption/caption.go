@@ -2,7 +2,8 @@
 //
 // Captions come from clients (methods.go), or from the operator's speech-to-text service. For that, each node decodes
 // the microphones of its own participants separately (voice.go), cuts them into utterances, and sends these to the
-// service (requests.go). The media workers only put packets into a bounded tap, so a slow service cannot affect audio.
+// service (requests.go). Readers are promised a caption when speech begins, and get a gap if none comes (promise.go).
+// The media workers only put packets into a bounded tap, so a slow service cannot affect audio.
 package caption
 
 import (
@@ -18,6 +19,7 @@ import (
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
 	"hubbub/room/live"
+	"hubbub/service/media/caption/stt"
 	"hubbub/sfu"
 )
 
@@ -33,7 +35,7 @@ type Config struct {
 	// Transcribe returns the words of an utterance, or "" if it has none. pcm is mono at utterance.Rate. It blocks until
 	// ctx ends at the latest, and returns stt.ErrBusy if it is overloaded, or a *stt.QuotaError. If it is nil, captions
 	// come only from clients.
-	Transcribe func(ctx context.Context, key quota.Key, pcm []int16) (string, error)
+	Transcribe func(ctx context.Context, key quota.Key, pcm []int16, hints stt.Hints) (string, error)
 	Metrics    prometheus.Registerer
 	Tasks      *task.Group
 }
@@ -72,7 +74,8 @@ func New(ctx context.Context, cfg Config) *Service {
 		dropped: metrics.NewCounterVec(prometheus.CounterOpts{
 			Namespace: "hubbub",
 			Name:      "caption_dropped_utterances_total",
-			Help:      "Utterances without a live caption, by reason: the speech-to-text service was slow or failed, or a quota was used up.",
+			Help: "Utterances without a live caption, by reason: the speech-to-text service was slow, failed or " +
+				"found no words (unrecognized), or a quota was used up.",
 		}, []string{"reason"}),
 		delays: metrics.NewHistogram(prometheus.HistogramOpts{
 			Namespace: "hubbub",
@@ -84,6 +87,7 @@ func New(ctx context.Context, cfg Config) *Service {
 	s.dropped.WithLabelValues(problemSlow)
 	s.dropped.WithLabelValues(problemFailed)
 	s.dropped.WithLabelValues(causeQuota)
+	s.dropped.WithLabelValues(causeUnrecognized)
 	metrics.NewGaugeFunc(
 		prometheus.GaugeOpts{Namespace: "hubbub", Name: "caption_rooms", Help: "Rooms that this node is transcribing."},
 		func() float64 { return float64(len(s.running())) },
@@ -106,7 +110,9 @@ func (s *Service) Transcriber() live.Transcriber {
 func (s *Service) Begin(t live.Transcription) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.rooms = append(s.rooms, &transcribedRoom{Transcription: t, service: s, voices: make(map[string]*voice)})
+	s.rooms = append(s.rooms, &transcribedRoom{
+		Transcription: t, service: s, voices: make(map[string]*voice), lostAt: make(map[string]time.Time),
+	})
 	task.Wake(s.begun)
 }
 

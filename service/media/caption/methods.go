@@ -7,8 +7,6 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"golang.org/x/text/language"
-
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
@@ -24,8 +22,7 @@ const (
 	// Rate limits for captions from clients, per second, with a burst of twice that.
 	captionsPerUser, captionsPerNetwork, partialsPerRoom = 5, 25, 20
 
-	maxID       = 32 // code points
-	maxLanguage = 35 // bytes (RFC 5646, section 4.4.1)
+	maxID = 32 // code points
 	// maxCiphertext has room for stt.MaxText characters of four bytes each.
 	maxCiphertext = 2800
 )
@@ -64,7 +61,7 @@ type captionEvent struct {
 	Time int64 `json:"time"`
 	// In milliseconds. Absent in captions from clients.
 	Duration int64 `json:"duration,omitempty"`
-	// A BCP 47 language tag, if the sender has named one.
+	// A BCP 47 language tag, if the sender, the speaker or the room has named one.
 	Language string `json:"language,omitempty"`
 	// Who sent it. Absent if the server transcribed it.
 	By *identity.User `json:"by,omitempty"`
@@ -216,11 +213,8 @@ func (in sendParams) check() error {
 	if in.Partial && in.ID == "" {
 		return wire.Invalid("a partial caption needs an id")
 	}
-	if in.Language == "" {
-		return nil
-	}
-	if _, err := language.Parse(in.Language); len(in.Language) > maxLanguage || err != nil {
-		return wire.Invalid("language is not a valid language tag: %.32q", in.Language)
+	if err := caller.CheckLanguage("language", in.Language); err != nil {
+		return err
 	}
 	return nil
 }

@@ -15,6 +15,8 @@ func (s *Service) Module() module.Module {
 			caller.Serve[struct{}]("captions", policy.ReadCaptions, s.captions, wire.NeedsConnection),
 			caller.Serve[struct{}]("send_caption", policy.SendCaptions, s.sendCaption, wire.NeedsConnection),
 		},
-		Notifications: []wire.NotificationSpec{noticeCaption.Spec(), noticeProblem.Spec()},
+		Notifications: []wire.NotificationSpec{
+			noticePending.Spec(), noticeCaption.Spec(), noticeGap.Spec(), noticeCanceled.Spec(), noticeProblem.Spec(),
+		},
 	}
 }

@@ -6,11 +6,11 @@ import (
 	"sync"
 	"time"
 
-	"hubbub/api/identity"
 	"hubbub/internal/quota"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/media/caption/stt"
+	"hubbub/service/media/caption/utterance"
 )
 
 const (
@@ -24,19 +24,16 @@ const (
 
 // queued is an utterance that waits for its caption.
 type queued struct {
-	pcm      []int16
-	began    time.Time
-	duration time.Duration
-}
+	*promise
 
-func (s queued) ended() time.Time { return s.began.Add(s.duration) }
+	audio utterance.Utterance
+}
 
 // requests transcribes one speaker's utterances in order. Those that queue up behind a slow request are sent together,
 // so a service that cannot keep up gets fewer requests instead of a growing queue.
 type requests struct {
-	room    *transcribedRoom
-	key     quota.Key
-	speaker room.Participant // as last seen; only the running goroutine uses it
+	room *transcribedRoom
+	key  quota.Key
 
 	mu      sync.Mutex
 	waiting []queued
@@ -49,7 +46,7 @@ func (q *requests) isIdle() bool {
 	return !q.running
 }
 
-// add does not block.
+// add does not wait for the service.
 func (q *requests) add(s queued) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -60,7 +57,7 @@ func (q *requests) add(s queued) {
 	}
 	for ; backlog > maxBacklog; q.waiting = q.waiting[1:] {
 		backlog -= q.waiting[0].duration
-		q.room.service.dropped.WithLabelValues(problemSlow).Inc()
+		q.waiting[0].fail(problemSlow)
 	}
 	if !q.running {
 		q.running = true
@@ -79,42 +76,65 @@ func (q *requests) take() []queued {
 
 func (q *requests) run() {
 	for batch := q.take(); batch != nil; batch = q.take() {
-		if current, _, here := q.room.Speaker(q.speaker.ID); here {
-			q.speaker = current
-		}
-		q.transcribe(batch, q.speaker)
+		q.transcribe(batch)
 	}
 }
 
-func (q *requests) transcribe(batch []queued, speaker room.Participant) {
-	r, began, ended := q.room, batch[0].began, batch[len(batch)-1].ended()
+// transcribe resolves the promises of a batch. Its text goes to the first.
+func (q *requests) transcribe(batch []queued) {
+	r, first, ended := q.room, batch[0], batch[len(batch)-1].ended()
 	var pcm []int16
 	for _, s := range batch {
-		pcm = append(pcm, s.pcm...)
+		pcm = append(pcm, s.audio.PCM...)
 	}
+	speaker, _, here := r.Speaker(first.speaker.ID)
+	if here {
+		first.speaker = speaker
+	}
+	hints := r.hintsFor(first.speaker, here)
 	ctx, cancel := context.WithDeadline(r.Context(), ended.Add(staleAfter))
 	defer cancel()
-	slow := time.AfterFunc(time.Until(batch[0].ended().Add(slowAfter)), func() { r.report(problemSlow, speaker) })
-	text, err := r.service.cfg.Transcribe(ctx, q.key, pcm)
+	slow := time.AfterFunc(time.Until(first.ended().Add(slowAfter)), func() { r.report(problemSlow, first.speaker) })
+	text, err := r.service.cfg.Transcribe(ctx, q.key, pcm, hints)
 	slow.Stop()
-	switch {
-	case r.Context().Err() != nil:
-	case err != nil:
-		problem := problemFailed
-		if errors.Is(err, stt.ErrBusy) {
-			problem = problemSlow
-		} else if _, is := errors.AsType[*stt.QuotaError](err); is {
-			problem = causeQuota
-		}
-		r.service.dropped.WithLabelValues(problem).Add(float64(len(batch)))
-		r.report(problem, speaker)
-	case text != "":
-		r.service.delays.Observe(time.Since(batch[0].ended()).Seconds())
-		r.Send(live.Caption{Users: []string{speaker.User}, Frame: noticeCaption.Frame(captionEvent{
-			ID: identity.NewID(), Participant: speaker.ID, User: userOf(speaker), Text: text, Final: true,
-			Time: began.UnixMilli(), Duration: ended.Sub(began).Milliseconds(),
-		})})
+	if r.Context().Err() != nil {
+		return // the room has resolved them
 	}
+	for i, s := range batch {
+		switch {
+		case err != nil:
+			s.fail(causeOf(err))
+		case text == "" && stt.ExpectsText(s.audio):
+			s.fail(causeUnrecognized)
+		case text != "" && i == 0:
+			s.fulfill(text, hints.Language, ended)
+		default:
+			s.cancel()
+		}
+	}
+}
+
+func causeOf(err error) string {
+	if _, spent := errors.AsType[*stt.QuotaError](err); spent {
+		return causeQuota
+	}
+	if errors.Is(err, stt.ErrBusy) || errors.Is(err, context.DeadlineExceeded) {
+		return problemSlow
+	}
+	return problemFailed
+}
+
+// hintsFor returns the hints for a speaker's utterance. They name only people who are in the room.
+func (r *transcribedRoom) hintsFor(speaker room.Participant, here bool) stt.Hints {
+	speech, people := r.Setting(stt.MaxNames)
+	hints := stt.Hints{Language: speech.LanguageOf(speaker), Vocabulary: speech.Vocabulary}
+	if here {
+		hints.Names = append(hints.Names, speaker.Name)
+	}
+	for _, p := range people {
+		hints.Names = append(hints.Names, p.Name)
+	}
+	return hints
 }
 
 // report notifies the viewers that a speaker's captions are late or missing. problem may also be causeQuota.

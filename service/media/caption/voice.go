@@ -1,9 +1,11 @@
 package caption
 
 import (
+	"maps"
 	"sync"
 	"time"
 
+	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/media/caption/utterance"
 	"hubbub/sfu"
@@ -19,6 +21,8 @@ const (
 	maxAhead = 5 * time.Second
 	// maxReordered is how late a packet may be and still belong to the same run of timestamps.
 	maxReordered = time.Second
+	// lossInterval is how often a participant gets a gap while their audio is dropped undecoded.
+	lossInterval = 8 * time.Second
 )
 
 // transcribedRoom holds the voices of one room's local participants.
@@ -26,7 +30,8 @@ type transcribedRoom struct {
 	live.Transcription
 
 	service *Service
-	voices  map[string]*voice // by participant; Service.run only
+	voices  map[string]*voice    // by participant; Service.run only
+	lostAt  map[string]time.Time // the last gap for undecoded audio, by participant; Service.run only
 
 	mu       sync.Mutex
 	reported map[string]time.Time // when each problem was last reported
@@ -38,6 +43,9 @@ type voice struct {
 	decoder   *codec.MonoDecoder
 	segmenter *utterance.Segmenter
 	pcm       []float32
+	speaker   room.Participant // as last seen
+	open      *promise         // of the utterance in progress, or nil
+	openAt    time.Duration    // its position
 
 	stream    uint64
 	next      uint32    // the expected RTP timestamp
@@ -49,18 +57,34 @@ type voice struct {
 // collect processes the packets that have arrived, and ends the utterances of those who have stopped sending.
 func (r *transcribedRoom) collect(now time.Time) {
 	r.Tap().Drain(func(p sfu.TapPacket) {
-		if v := r.voiceOf(p.Participant, now); v != nil {
-			v.add(p)
+		if v := r.voiceOf(p.Participant, now); v == nil || !v.add(p) {
+			r.lose(p.Participant, now)
 		}
 	})
+	overflowed := r.Tap().Lost() > 0
+	maps.DeleteFunc(r.lostAt, func(_ string, at time.Time) bool { return now.Sub(at) >= lossInterval })
 	for id, v := range r.voices {
 		idle := now.Sub(v.arrival)
 		if v.segmenter.Pause()+idle >= utterance.EndPause {
 			v.segmenter.Flush()
 		}
+		if v.announce(); overflowed && v.open != nil {
+			r.lose(id, now)
+		}
 		if idle >= idleAfter && v.requests.isIdle() {
 			r.forget(id)
 		}
+	}
+}
+
+// lose sends a gap for a participant whose audio is dropped before it can be searched for speech.
+func (r *transcribedRoom) lose(id string, now time.Time) {
+	if _, recent := r.lostAt[id]; recent {
+		return
+	}
+	r.lostAt[id] = now
+	if speaker, _, here := r.Speaker(id); here {
+		r.newPromise(speaker, now).fail(problemSlow)
 	}
 }
 
@@ -70,21 +94,16 @@ func (r *transcribedRoom) voiceOf(id string, now time.Time) *voice {
 		return v
 	}
 	speaker, key, here := r.Speaker(id)
-	if !here {
-		return nil
-	}
-	if !r.service.voices.Acquire(key, 1) {
-		r.report(problemSlow, speaker)
+	if !here || !r.service.voices.Acquire(key, 1) {
 		return nil
 	}
 	v := &voice{
-		requests: &requests{room: r, speaker: speaker, key: key},
+		requests: &requests{room: r, key: key},
+		speaker:  speaker,
 		decoder:  codec.NewMonoDecoder(utterance.Rate),
 		arrival:  now,
 	}
-	v.segmenter = utterance.NewSegmenter(func(u utterance.Utterance) {
-		v.requests.add(queued{pcm: u.PCM, began: v.origin.Add(u.Start), duration: u.Duration()})
-	})
+	v.segmenter = utterance.NewSegmenter(v.submit)
 	r.voices[id] = v
 	return v
 }
@@ -94,11 +113,43 @@ func (r *transcribedRoom) forget(id string) {
 	delete(r.voices, id)
 }
 
-// add decodes a packet at the position that its timestamp gives it. Lost and late packets leave silence.
-func (v *voice) add(p sfu.TapPacket) {
+// announce promises a caption for speech that has begun, and cancels that if it has turned out to be noise.
+func (v *voice) announce() {
+	start, speaking := v.segmenter.Speaking()
+	if v.open != nil && (!speaking || start != v.openAt) {
+		v.open.cancel()
+		v.open = nil
+	}
+	if speaking && v.open == nil {
+		v.begin(start)
+	}
+}
+
+func (v *voice) begin(start time.Duration) {
+	r := v.requests.room
+	if current, _, here := r.Speaker(v.speaker.ID); here {
+		v.speaker = current
+	}
+	v.open, v.openAt = r.newPromise(v.speaker, v.origin.Add(start)), start
+	v.open.announce()
+}
+
+// submit queues a complete utterance.
+func (v *voice) submit(u utterance.Utterance) {
+	if v.open == nil {
+		v.begin(u.Start)
+	}
+	v.open.began, v.open.duration = v.origin.Add(u.Start), u.Duration()
+	v.requests.add(queued{promise: v.open, audio: u})
+	v.open = nil
+}
+
+// add decodes a packet at the position that its timestamp gives it. Lost and late packets leave silence. It returns
+// false if the packet is dropped for being too far ahead.
+func (v *voice) add(p sfu.TapPacket) bool {
 	parsed, valid := opus.Parse(p.Payload)
 	if !valid {
-		return
+		return true
 	}
 	gap := rtpDuration(int64(int32(p.Timestamp - v.next)))
 	switch {
@@ -106,16 +157,17 @@ func (v *voice) add(p sfu.TapPacket) {
 		v.segmenter.Flush()
 		gap = 0
 	case gap < 0:
-		return
+		return true
 	}
 	v.stream, v.next = p.Stream, p.Timestamp+parsed.Duration()
 	if !v.pay(p.Arrival, gap+rtpDuration(int64(parsed.Duration()))) {
-		return
+		return false
 	}
 	v.segmenter.Skip(gap)
 	v.pcm, _ = v.decoder.Decode(v.pcm[:0], p.Payload) // a damaged packet adds nothing
 	v.segmenter.Write(v.pcm)
 	v.arrival, v.origin = p.Arrival, p.Arrival.Add(-v.segmenter.Position())
+	return true
 }
 
 // pay charges audio against real time. The discount allows for a fast clock.

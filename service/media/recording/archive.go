@@ -60,6 +60,7 @@ type track struct {
 	turns      [][2]int64
 	spoken     int64
 	music      transcriptdb.Intervals
+	hints      transcriptdb.Track
 }
 
 // Write implements io.Writer.
@@ -135,6 +136,8 @@ func (t *track) write(at int64, p *packet) error {
 	} else if p.music {
 		t.music = append(t.music, [2]int64{at / samplesPerMs, t.end})
 	}
+	t.hints.Stream = t.hints.Stream || p.ingest
+	t.hints.SetLanguage(at/samplesPerMs, p.language)
 	return t.ogg.Write(at, p.content)
 }
 
@@ -144,6 +147,15 @@ func (f *archive) music() (all []transcriptdb.Intervals) {
 		all = append(all, t.music)
 	}
 	return all
+}
+
+// hints returns what guides the transcript. Call it after finish.
+func (f *archive) hints(vocabulary string) transcriptdb.Hints {
+	hints := transcriptdb.Hints{Vocabulary: vocabulary}
+	for _, t := range f.tracks {
+		hints.Tracks = append(hints.Tracks, t.hints)
+	}
+	return hints
 }
 
 // speak records a speech interval in milliseconds.

@@ -16,8 +16,10 @@ const (
 	entrySpeaker = 1 // number, user id, name, 1 for screen audio
 	entryPacket  = 2 // the speaker's number, arrival in samples since the recording began, packet
 
-	timingSpeaker = 0 // the stream in place of the arrival; sequence number, timestamp, 1 for silence, 1 for music
-	timingSize    = 7 // without the last, which older nodes omit
+	timingSpeaker = 0 // the stream in place of the arrival; sequence number, timestamp, 1 for silence, mode, language
+	timingSize    = 7 // without the last two, which older nodes omit
+
+	modeMusic, modeIngest = 1, 2
 )
 
 var errCorruptChunk = errors.New("corrupt recording chunk")
@@ -41,8 +43,10 @@ type timing struct {
 	stream    uint64
 	sequence  uint16
 	timestamp uint32
-	silent    bool // no part of a turn
-	music     bool // not transcribed
+	silent    bool   // no part of a turn
+	music     bool   // not transcribed
+	ingest    bool   // of a broadcast encoder, which is transcribed even as screen audio
+	language  string // a BCP 47 tag, if the recording gets a transcript
 }
 
 func appendTiming(to []byte, t timing) []byte {
@@ -52,10 +56,12 @@ func appendTiming(to []byte, t timing) []byte {
 	if t.silent {
 		b[6] = 1
 	}
-	if t.music {
-		b[7] = 1
+	if t.ingest {
+		b[7] = modeIngest
+	} else if t.music {
+		b[7] = modeMusic
 	}
-	return appendPacket(to, timingSpeaker, int64(t.stream), b[:])
+	return appendPacket(to, timingSpeaker, int64(t.stream), append(b[:], t.language...))
 }
 
 func appendText[T string | []byte](to []byte, text T) []byte {
@@ -128,7 +134,9 @@ func readChunk(data []byte, onSpeaker func(number int, s speaker), onPacket func
 					sequence:  binary.BigEndian.Uint16(content),
 					timestamp: binary.BigEndian.Uint32(content[2:]),
 					silent:    content[6] == 1,
-					music:     len(content) > timingSize && content[7] == 1,
+					music:     len(content) > timingSize && content[7] == modeMusic,
+					ingest:    len(content) > timingSize && content[7] == modeIngest,
+					language:  string(content[min(len(content), timingSize+1):]),
 				}
 				timed = true
 				break

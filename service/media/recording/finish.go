@@ -136,7 +136,8 @@ func (r *Recordings) finishOne(ctx context.Context, of recorddb.Recording) error
 		if err := remove(ctx, q, of); err != nil || !of.Transcript {
 			return err
 		}
-		return transcriptdb.AddJob(ctx, q, of.ID, f.music(), time.Now())
+		stored, _ := r.Catalog.Find(of.Room)
+		return transcriptdb.AddJob(ctx, q, of.ID, f.music(), f.hints(stored.Vocabulary), time.Now())
 	})
 	if err != nil {
 		return err

@@ -61,6 +61,8 @@ type Config struct {
 	Catalog Catalog
 	// RestrictionsOf returns a user's restrictions on the server and in a room. It must not block.
 	RestrictionsOf func(user, room string) policy.Restriction
+	// LanguageOf returns the language that a participant of a room speaks, or "". It does not wait for other nodes.
+	LanguageOf func(room, participant string) string
 	// Post posts a stored recording to its room's conversation. It must be idempotent. postdb.ErrNotFound and
 	// postdb.ErrNoFile discard the recording; other errors are retried.
 	Post func(context.Context, conversation.Recording) error
@@ -206,6 +208,9 @@ func (r *Recordings) all() []*writer {
 func (r *Recordings) Begin(name string, rec room.Recording, tap *sfu.Tap) {
 	w := newWriter(name, rec, tap,
 		func(id string) (room.Participant, string, bool) { return r.Rooms.Participant(name, id) })
+	if rec.Transcript {
+		w.languageOf = func(id string) string { return r.LanguageOf(name, id) }
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.writers[w.id] = w

@@ -35,6 +35,8 @@ type writer struct {
 	began  time.Time // by this node's clock
 	tap    *sfu.Tap
 	lookup participantLookup
+	// languageOf returns the language that a participant speaks. It is nil unless the recording gets a transcript.
+	languageOf func(id string) string
 
 	collecting sync.Mutex     // guards the next three
 	sources    map[source]int // speaker numbers; 0: left out
@@ -79,12 +81,16 @@ func newWriter(name string, r room.Recording, tap *sfu.Tap, lookup participantLo
 func (w *writer) collect() {
 	w.collecting.Lock()
 	defer w.collecting.Unlock()
+	languages := make(map[string]string)
 	w.tap.Drain(func(s sfu.TapPacket) {
 		if s.Source != sfu.Microphone && s.Source != sfu.ScreenAudio {
 			return
 		}
+		if _, known := languages[s.Participant]; !known && w.languageOf != nil {
+			languages[s.Participant] = w.languageOf(s.Participant)
+		}
 		if number := w.speakerOf(source{s.Participant, s.Source}); number != 0 {
-			w.add(number, s)
+			w.add(number, s, languages[s.Participant])
 		}
 	})
 }
@@ -117,7 +123,7 @@ func (w *writer) speakerOf(from source) int {
 	return number
 }
 
-func (w *writer) add(speaker int, s sfu.TapPacket) {
+func (w *writer) add(speaker int, s sfu.TapPacket, language string) {
 	arrival := max(0, int64(s.Arrival.Sub(w.began)*oggopus.Rate/time.Second))
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -125,8 +131,10 @@ func (w *writer) add(speaker int, s sfu.TapPacket) {
 		w.lost++
 		return
 	}
-	w.pending = appendTiming(w.pending,
-		timing{stream: s.Stream, sequence: s.Sequence, timestamp: s.Timestamp, silent: s.Silent, music: s.Music})
+	w.pending = appendTiming(w.pending, timing{
+		stream: s.Stream, sequence: s.Sequence, timestamp: s.Timestamp,
+		silent: s.Silent, music: s.Music, ingest: s.Ingest, language: language,
+	})
 	w.pending = appendPacket(w.pending, speaker, arrival, s.Payload)
 }
 

@@ -10,6 +10,9 @@ import (
 	"hubbub/service/chat/files/filedb"
 )
 
+// gapText is the text of a gap, for downloads and for clients that do not know gaps.
+const gapText = "[not transcribed]"
+
 // Reader reads and formats stored transcripts. It works without a speech-to-text service, so transcripts stay
 // available after that is switched off.
 type Reader struct {
@@ -22,6 +25,11 @@ func (r Reader) Lines(ctx context.Context, file string) (lines []filedb.Line, er
 		lines, err = postdb.TranscriptLines(ctx, q, file)
 		return err
 	})
+	for i := range lines {
+		if lines[i].Gap {
+			lines[i].Text = gapText
+		}
+	}
 	return lines, err
 }
 

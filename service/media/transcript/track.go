@@ -6,20 +6,15 @@ import (
 	"io"
 	"time"
 
-	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/files/filedb"
-	"hubbub/service/media/caption/stt"
 	"hubbub/service/media/caption/utterance"
 	"hubbub/service/media/transcript/transcriptdb"
 	"hubbub/sfu/codec"
 	"hubbub/sfu/opus"
 	"hubbub/sfu/opus/oggopus"
 )
-
-// maxRejected is how many utterances in a row the service may refuse before its configuration is presumed wrong.
-const maxRejected = 3
 
 var (
 	errPreempted = errors.New("other transcripts may be waiting")
@@ -30,30 +25,65 @@ var (
 type jobRun struct {
 	Config
 
-	job      transcriptdb.Job // as last saved
-	ends     time.Time
-	rejected int // utterances in a row
+	job  transcriptdb.Job // as last saved
+	ends time.Time
+	gaps int // saved in this run
+
+	track   int     // the one being read; ahead of job.Speaker while utterances are held
+	held    []heard // utterances that have failed since the last one that succeeded
+	witness []int16 // the audio of that one, or nil
 }
 
-// transcribe continues the job until all tracks are done. Screen audio is left out.
+// transcribe continues the job until all tracks are done.
 func (r *jobRun) transcribe(ctx context.Context) error {
 	file, err := r.Files.Get(ctx, r.job.File)
 	if err != nil {
 		return err
 	}
-	for r.job.Speaker < len(file.Recording.Speakers) {
-		if speaker := file.Recording.Speakers[r.job.Speaker]; !speaker.Screen {
+	for r.track = r.job.Speaker; r.track < len(file.Recording.Speakers); r.track++ {
+		if speaker := file.Recording.Speakers[r.track]; r.isTranscribed(r.track, speaker) {
 			if err := r.transcribeTrack(ctx, file, speaker.Sound); err != nil {
 				return err
 			}
 		}
+		if len(r.held) > 0 {
+			continue
+		}
 		next := r.job
-		next.Speaker, next.Done = next.Speaker+1, 0
+		next.Speaker, next.Done = r.track+1, 0
 		if err := r.save(ctx, next, claimTTL, nil); err != nil {
 			return err
 		}
 	}
-	return nil
+	return r.settleLast(ctx)
+}
+
+// isTranscribed leaves out screen audio, unless it is a stream's.
+func (r *jobRun) isTranscribed(track int, speaker filedb.Speaker) bool {
+	return !speaker.Screen || r.job.Hints.Track(track).Stream
+}
+
+// doneIn returns how much of a track is done. The track must not be before the job's.
+func (r *jobRun) doneIn(track int) time.Duration {
+	if track > r.job.Speaker {
+		return 0
+	}
+	return r.job.Done
+}
+
+// skipRest stores a gap for what remains of each track. It is idempotent.
+func (r *jobRun) skipRest(ctx context.Context) error {
+	file, err := r.Files.Get(ctx, r.job.File)
+	if errors.Is(err, filedb.ErrNotFound) {
+		return nil
+	}
+	for track := r.job.Speaker; err == nil && track < len(file.Recording.Speakers); track++ {
+		gap := filedb.Line{Speaker: track, Start: r.doneIn(track).Milliseconds(), End: file.Recording.Duration}
+		if r.isTranscribed(track, file.Recording.Speakers[track]) && gap.Start < gap.End {
+			err = r.save(ctx, r.job, claimTTL, &gap)
+		}
+	}
+	return err
 }
 
 func (r *jobRun) transcribeTrack(ctx context.Context, file filedb.Stored, track filedb.Part) (failed error) {
@@ -65,10 +95,10 @@ func (r *jobRun) transcribeTrack(ctx context.Context, file filedb.Stored, track 
 		}
 	})
 	var music transcriptdb.Intervals
-	if r.job.Speaker < len(r.job.Music) {
-		music = r.job.Music[r.job.Speaker]
+	if r.track < len(r.job.Music) {
+		music = r.job.Music[r.track]
 	}
-	packets, decoder, done := oggopus.NewReader(content), codec.NewMonoDecoder(utterance.Rate), r.job.Done
+	packets, decoder, done := oggopus.NewReader(content), codec.NewMonoDecoder(utterance.Rate), r.doneIn(r.track)
 	var pcm []float32
 	for at := time.Duration(0); failed == nil; {
 		packet, err := packets.Next()
@@ -95,43 +125,6 @@ func (r *jobRun) transcribeTrack(ctx context.Context, file filedb.Stored, track 
 		}
 	}
 	return failed
-}
-
-// add transcribes an utterance and stores the progress.
-func (r *jobRun) add(ctx context.Context, u utterance.Utterance) error {
-	// The audio of a deleted recording must not leave the server.
-	file, err := r.Files.Get(ctx, r.job.File)
-	if err != nil {
-		return err
-	}
-	text, err := r.Transcribe(ctx, quota.Key{User: file.Owner}, u.PCM)
-	if stt.IsRejected(err) && r.rejected+1 < maxRejected {
-		r.rejected++
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	r.rejected = 0
-	next := r.job
-	next.Done, next.Failures = u.Start+u.Duration(), 0
-	var line *filedb.Line
-	if text != "" {
-		line = &filedb.Line{
-			Speaker: next.Speaker,
-			Start:   u.Start.Milliseconds(),
-			End:     next.Done.Milliseconds(),
-			Text:    text,
-		}
-		next.Bytes += lineOverhead + len(text)
-	}
-	if next.Bytes > maxBytes {
-		return errTooLong
-	}
-	if err := r.save(ctx, next, claimTTL, line); err != nil || time.Now().Before(r.ends) {
-		return err
-	}
-	return errPreempted
 }
 
 // save stores the job, which is due again after a time, and a line unless it is nil.

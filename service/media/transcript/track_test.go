@@ -21,14 +21,16 @@ type fakeFiles struct {
 }
 
 func (f fakeFiles) Get(context.Context, string) (filedb.Stored, error) {
-	return filedb.Stored{Owner: "ada"}, f.err
+	return filedb.Stored{Owner: "ada", File: filedb.File{Recording: &filedb.Recording{
+		Speakers: []filedb.Speaker{{}},
+	}}}, f.err
 }
 
 func TestAudioOfDeletedRecordingIsNotSent(t *testing.T) {
 	t.Parallel()
 	run := jobRun{Config: Config{
 		Files: fakeFiles{err: filedb.ErrNotFound},
-		Transcribe: func(context.Context, quota.Key, []int16) (string, error) {
+		Transcribe: func(context.Context, quota.Key, []int16, stt.Hints) (string, error) {
 			t.Error("audio was sent")
 			return "", nil
 		},
@@ -36,17 +38,14 @@ func TestAudioOfDeletedRecordingIsNotSent(t *testing.T) {
 	require.ErrorIs(t, run.add(t.Context(), utterance.Utterance{}), filedb.ErrNotFound)
 }
 
-func TestOnlyFewRejectedUtterancesAreSkipped(t *testing.T) {
+func TestOutageSkipsNothing(t *testing.T) {
 	t.Parallel()
-	for status, skipped := range map[int]int{http.StatusBadRequest: maxRejected - 1, http.StatusUnauthorized: 0} {
+	for _, status := range []int{http.StatusUnauthorized, http.StatusNotFound, http.StatusTooManyRequests} {
 		refusal := &stt.ResponseError{Status: status}
 		run := jobRun{Config: Config{
 			Files:      fakeFiles{},
-			Transcribe: func(context.Context, quota.Key, []int16) (string, error) { return "", refusal },
+			Transcribe: func(context.Context, quota.Key, []int16, stt.Hints) (string, error) { return "", refusal },
 		}}
-		for range skipped {
-			require.NoError(t, run.add(t.Context(), utterance.Utterance{}))
-		}
 		require.ErrorIs(t, run.add(t.Context(), utterance.Utterance{}), refusal)
 	}
 }
@@ -56,7 +55,7 @@ func TestUtteranceBeyondTheStartersQuotaIsNotSkipped(t *testing.T) {
 	spent := new(stt.QuotaError)
 	run := jobRun{Config: Config{
 		Files: fakeFiles{},
-		Transcribe: func(_ context.Context, key quota.Key, _ []int16) (string, error) {
+		Transcribe: func(_ context.Context, key quota.Key, _ []int16, _ stt.Hints) (string, error) {
 			require.Equal(t, quota.Key{User: "ada"}, key)
 			return "", spent
 		},

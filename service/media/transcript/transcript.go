@@ -1,4 +1,5 @@
-// Package transcript transcribes recordings after they are posted, one track at a time (track.go).
+// Package transcript transcribes recordings after they are posted, one track at a time (track.go). An utterance that
+// the service cannot transcribe becomes a gap (utterances.go).
 //
 // Jobs and their progress are in the database, so any node continues one after a crash or an outage of the
 // speech-to-text service, without sending audio twice. A node works on one job at a time, and rotates between them.
@@ -50,9 +51,9 @@ type Config struct {
 	DB    *storage.DB
 	Files Files
 	// Transcribe returns the words of an utterance, or "" if it has none. pcm is mono at utterance.Rate. It blocks until
-	// ctx ends at the latest. An error for which stt.IsRejected holds skips the utterance; others are retried. key is
-	// the user who started the recording.
-	Transcribe func(ctx context.Context, key quota.Key, pcm []int16) (string, error)
+	// ctx ends at the latest. After an error for which stt.IsOutage holds, the job waits. key is the user who started
+	// the recording.
+	Transcribe func(ctx context.Context, key quota.Key, pcm []int16, hints stt.Hints) (string, error)
 	// CheckQuota returns a *stt.QuotaError unless a key's quota has room for some audio. It does not block.
 	CheckQuota func(key quota.Key, audio time.Duration) error
 	// Finish stores the final state of a recording's transcript, and publishes the changed message. It must be
@@ -124,7 +125,7 @@ func (s *Service) runNext(ctx context.Context) error {
 	switch job := run.job; {
 	case lacksQuota: // no failure: it continues as the quota refills
 		return run.save(ctx, job, max(spent.Wait, firstBackoff), nil)
-	case err == nil && run.rejected > 0 && job.Bytes == 0, errors.Is(err, errTooLong):
+	case err == nil && run.gaps > 0 && job.Bytes == run.gaps*lineOverhead: // it has nothing else
 		return s.finish(ctx, job, filedb.TranscriptFailed)
 	case err == nil:
 		return s.finish(ctx, job, filedb.TranscriptReady)
@@ -136,7 +137,10 @@ func (s *Service) runNext(ctx context.Context) error {
 		releasing, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseTimeout)
 		defer cancel()
 		return run.save(releasing, job, 0, nil)
-	case job.Failures+1 >= maxFailures:
+	case errors.Is(err, errTooLong), job.Failures+1 >= maxFailures:
+		if err := run.skipRest(ctx); err != nil {
+			return err
+		}
 		return s.finish(ctx, job, filedb.TranscriptFailed)
 	default:
 		job.Failures++

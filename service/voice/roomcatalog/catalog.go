@@ -138,6 +138,9 @@ func (e *entry) rules() room.Rules {
 	if e.Quality != 0 {
 		rules.Quality, rules.QualityAt = e.Quality, e.CreatedAt
 	}
+	if rules.Speech = speechOf(e.Settings); rules.Speech != (room.Speech{}) {
+		rules.SpeechAt = e.CreatedAt
+	}
 	people := slices.SortedFunc(maps.Values(e.people), func(a, b roomdb.Decision) int {
 		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.User, b.User))
 	})

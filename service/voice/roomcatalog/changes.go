@@ -32,9 +32,11 @@ func changeEntry(by person.Person, before, after roomdb.Settings) (roomdb.AuditR
 		TextOnly:     ifChanged(&summary, "textOnly", before.TextOnly, after.TextOnly),
 		Announcement: ifChanged(&summary, "announcement", before.Announcement, after.Announcement),
 		SlowMode:     ifChanged(&summary, "slowMode", before.SlowMode, after.SlowMode),
+		Language:     ifChanged(&summary, "language", before.Language, after.Language),
 		Category:     ifChanged(&summary, "category", before.Category, after.Category),
 		Title:        ifChanged(&summary, "title", before.Title, after.Title),
 		Topic:        ifChanged(&summary, "topic", before.Topic, after.Topic),
+		Vocabulary:   ifChanged(&summary, "vocabulary", before.Vocabulary, after.Vocabulary),
 	}}
 	encoded, err := json.Marshal(changes)
 	if err != nil {

@@ -51,6 +51,10 @@ type roomObject struct {
 	Announcement bool `json:"announcement,omitempty"`
 	// Slow mode: the seconds that a user must wait between messages, unless they are a host. Absent if disabled.
 	SlowMode int `json:"slowMode,omitempty"`
+	// The language that is spoken, as a BCP 47 tag. A participant's attribute `captionLanguage` overrides it.
+	Language string `json:"language,omitempty"`
+	// Terms that the speech-to-text service should know, separated by commas.
+	Vocabulary string `json:"vocabulary,omitempty"`
 	// Its place in the room list, from 1. Rooms without one come last. See `arrange_rooms`.
 	Position int `json:"position,omitempty"`
 	// The ID of the room's conversation.
@@ -81,6 +85,8 @@ func roomOnWire(e *entry, role string) roomObject {
 		TextOnly:     e.TextOnly,
 		Announcement: e.Announcement,
 		SlowMode:     e.SlowMode,
+		Language:     e.Language,
+		Vocabulary:   e.Vocabulary,
 		Conversation: e.Conversation.String(),
 		CreatedAt:    e.CreatedAt.UnixMilli(),
 		Role:         role,

@@ -81,6 +81,10 @@ type settingsParams struct {
 	// Slow mode: the seconds that a user must wait between messages, up to 21,600. 0 disables it. Hosts and server
 	// moderators are exempt.
 	SlowMode *int `json:"slowMode,omitempty"`
+	// The language that is spoken, as a BCP 47 tag, for captions and transcripts. If empty, the server's setting applies.
+	Language *string `json:"language,omitempty"`
+	// Terms that the speech-to-text service should know, separated by commas, in up to 300 characters.
+	Vocabulary *string `json:"vocabulary,omitempty"`
 }
 
 // createRoom creates a persistent room. It requires an account or access token. An occupied ephemeral room can be made
@@ -164,6 +168,8 @@ func (r *Rooms) create(
 	if s.Quality == 0 {
 		s.Quality = earlier.Quality
 	}
+	s.Language = cmp.Or(s.Language, earlier.Speech.Language)
+	s.Vocabulary = cmp.Or(s.Vocabulary, earlier.Speech.Vocabulary)
 	made := roomdb.Room{
 		Settings:   s,
 		Name:       name,
@@ -418,7 +424,7 @@ func (r *Rooms) apply(in settingsParams, name string, s roomdb.Settings) (roomdb
 	if in.Announcement != nil {
 		s.Announcement = *in.Announcement
 	}
-	if err := cmp.Or(setCategory(in.Category, &s), setIdle(in, name, &s)); err != nil {
+	if err := cmp.Or(setCategory(in.Category, &s), setIdle(in, name, &s), setSpeech(in, &s)); err != nil {
 		return s, err
 	}
 	upper := r.cfg.Occupancy.Limit()

@@ -24,7 +24,14 @@ func (r *Rooms) CheckQuality(quality int) error {
 func (r *Rooms) SetQuality(
 	ctx context.Context, c caller.Caller, name string, quality int,
 ) (caller.Continuation, error) {
-	change, err := r.changeRoom(ctx, c, changeRoomParams{Room: name, settingsParams: settingsParams{Quality: &quality}})
+	return r.changeSettings(ctx, c, name, settingsParams{Quality: &quality})
+}
+
+// changeSettings is change_room without a result.
+func (r *Rooms) changeSettings(
+	ctx context.Context, c caller.Caller, name string, in settingsParams,
+) (caller.Continuation, error) {
+	change, err := r.changeRoom(ctx, c, changeRoomParams{Room: name, settingsParams: in})
 	if err != nil {
 		return nil, err
 	}

@@ -112,6 +112,11 @@ func mediaProbes() []probe {
 			name: "GET /v1/listen/{room}/events", path: "/v1/listen/tea/events",
 			right: may(bearers.and(programs.and(admitted).or(hosts)), roomBan),
 		},
+		{
+			name: "GET /v1/listen/{room}/captions", path: "/v1/listen/tea/captions",
+			right: may(bearers.and(programs.and(admitted).or(hosts)), roomBan),
+			also:  also(policy.TranscribeFromOutside),
+		},
 		session("PATCH /v1/whip/{room}/{session}", 415),
 		session("PATCH /v1/whep/{room}/{session}", 415),
 		session("DELETE /v1/whip/{room}/{session}", 404),

@@ -30,6 +30,7 @@ func roomProbes() []probe {
 		{name: "room_log", params: room, right: moderating},
 		{name: "change_room", params: room + `,"topic":"$new"`, right: moderating},
 		{name: "lock", params: room + `,"locked":true`, right: moderating, after: undo("lock", room+`,"locked":false`)},
+		{name: "set_caption_settings", params: `"language":"de"`, right: may(present.and(hosts), timeout)},
 		{name: "set_quality", params: `"quality":64`, right: may(present.and(hosts), timeout)},
 		{
 			name: "change_key", right: may(present.and(hosts), timeout), passes: 409,

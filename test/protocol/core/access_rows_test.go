@@ -68,6 +68,7 @@ func accessRows() []accessRow {
 		// Methods that require being in a room.
 		{name: "update", params: `{"muted":true}`, want: all(409)},
 		{name: "history", want: all(409)},
+		{name: "set_caption_settings", params: `{"language":"de"}`, want: all(409)},
 		{name: "set_quality", params: `{"quality":64}`, want: all(409)},
 		{
 			name:   "change_key",
@@ -308,6 +309,7 @@ func accessRows() []accessRow {
 			path: "/v1/listen/call:1",
 			want: all(404),
 		}, // a stream never ends; see service/media/broadcast
+		{name: "GET /v1/listen/{room}/captions", path: "/v1/listen/call:1/captions", want: all(404)},
 		{name: "GET /v1/listen/{room}/events", path: "/v1/listen/call:1/events", want: all(404)},
 		{name: "PATCH /v1/whip/{room}/{session}", path: "/v1/whip/vault/unknown", want: all(415)},
 		{name: "PATCH /v1/whep/{room}/{session}", path: "/v1/whep/vault/unknown", want: all(415)},

@@ -8,7 +8,7 @@ import (
 	"hubbub/service/chat/files/filedb"
 )
 
-// TranscriptLines returns a recording's transcript so far, in order of time.
+// TranscriptLines returns a recording's transcript so far, in order of time. A gap has no text, so no search finds it.
 func TranscriptLines(ctx context.Context, q storage.Querier, file string) ([]filedb.Line, error) {
 	lines := []filedb.Line{}
 	err := storage.Each(ctx, q,
@@ -17,6 +17,7 @@ func TranscriptLines(ctx context.Context, q storage.Querier, file string) ([]fil
 		func(scan func(...any) error) error {
 			var l filedb.Line
 			err := scan(&l.Speaker, &l.Start, &l.End, &l.Text)
+			l.Gap = l.Text == ""
 			lines = append(lines, l)
 			return err
 		})
@@ -26,7 +27,8 @@ func TranscriptLines(ctx context.Context, q storage.Querier, file string) ([]fil
 	return lines, nil
 }
 
-// AddTranscriptLine stores a line, unless it is stored already. Lines are deleted with the recording's file.
+// AddTranscriptLine stores a line, unless it is stored already. One without text is a gap. Lines are deleted with the
+// recording's file.
 func AddTranscriptLine(ctx context.Context, q storage.Querier, file string, l filedb.Line) error {
 	_, err := q.ExecContext(
 		ctx,

@@ -25,6 +25,8 @@ type Line struct {
 	Start int64  `json:"start"`
 	End   int64  `json:"end"`
 	Text  string `json:"text"`
+	// The speech was not transcribed. `text` is then "[not transcribed]".
+	Gap bool `json:"gap,omitempty"`
 }
 
 // PostOf returns the message that a file is attached to, or ErrNotFound.

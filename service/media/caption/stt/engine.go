@@ -44,7 +44,7 @@ type Settings struct {
 	URL      string // see Endpoint
 	Key      string
 	Model    string
-	Language string // ISO 639-1; empty: the service decides
+	Language string // ISO 639-1, unless the Hints have one; empty: the service decides
 	// Concurrency limits the simultaneous requests of this node.
 	Concurrency int
 	// Quota limits the audio that this node sends in a day, and UserQuota that of one user or address. 0 is unlimited.
@@ -80,6 +80,9 @@ type Engine struct {
 	queue    *quota.FairQueue
 	quota    audioQuota
 	live     atomic.Int32 // calls of Transcribe in progress
+
+	support      support
+	detectsTwice atomic.Bool // see transcription.DetectedLanguageProbability
 
 	requests      *prometheus.CounterVec
 	audio         prometheus.Counter
@@ -137,20 +140,20 @@ func New(s Settings, metrics prometheus.Registerer, log *slog.Logger) *Engine {
 // Transcribe returns the words of an utterance, or "" if it has none. pcm is mono at utterance.Rate. Waiting requests
 // are served fairly by key, whose quota is charged; the error is a *QuotaError if that is used up. A transient failure is
 // retried while ctx allows it.
-func (e *Engine) Transcribe(ctx context.Context, key quota.Key, pcm []int16) (string, error) {
+func (e *Engine) Transcribe(ctx context.Context, key quota.Key, pcm []int16, hints Hints) (string, error) {
 	e.live.Add(1)
 	defer e.live.Add(-1)
-	return e.transcribe(ctx, key, pcm)
+	return e.transcribe(ctx, key, pcm, hints)
 }
 
 // TranscribeInBackground is like Transcribe, but lets live captions go first.
-func (e *Engine) TranscribeInBackground(ctx context.Context, key quota.Key, pcm []int16) (string, error) {
+func (e *Engine) TranscribeInBackground(ctx context.Context, key quota.Key, pcm []int16, hints Hints) (string, error) {
 	for waited := time.Duration(0); e.live.Load() > 0 && waited < maxYield; waited += yieldInterval {
 		if err := task.Sleep(ctx, yieldInterval); err != nil {
 			return "", err
 		}
 	}
-	return e.transcribe(ctx, key, pcm)
+	return e.transcribe(ctx, key, pcm, hints)
 }
 
 // CheckQuota returns a *QuotaError unless a key's quota has room for some audio. It does not block.
@@ -162,7 +165,7 @@ func (e *Engine) CheckQuota(key quota.Key, audio time.Duration) error {
 	return err
 }
 
-func (e *Engine) transcribe(ctx context.Context, key quota.Key, pcm []int16) (string, error) {
+func (e *Engine) transcribe(ctx context.Context, key quota.Key, pcm []int16, hints Hints) (string, error) {
 	refund, err := e.quota.charge(key, durationOf(pcm))
 	if err != nil {
 		e.quotaLogLimit.Do(func() {
@@ -171,7 +174,7 @@ func (e *Engine) transcribe(ctx context.Context, key quota.Key, pcm []int16) (st
 		})
 		return "", err
 	}
-	text, err := e.sendWithRetries(ctx, key, pcm)
+	text, err := e.sendWithRetries(ctx, key, pcm, hints)
 	// The service may bill a request that was given up while it worked on it.
 	if errors.Is(err, ErrBusy) || err != nil && ctx.Err() == nil {
 		refund()
@@ -179,9 +182,9 @@ func (e *Engine) transcribe(ctx context.Context, key quota.Key, pcm []int16) (st
 	return text, err
 }
 
-func (e *Engine) sendWithRetries(ctx context.Context, key quota.Key, pcm []int16) (string, error) {
+func (e *Engine) sendWithRetries(ctx context.Context, key quota.Key, pcm []int16, hints Hints) (string, error) {
 	for attempt := 1; ; attempt++ {
-		text, err := e.attempt(ctx, key, pcm)
+		text, err := e.attempt(ctx, key, pcm, hints)
 		if err == nil || attempt == attempts || ctx.Err() != nil || !isTransient(err) {
 			return text, err
 		}
@@ -191,7 +194,7 @@ func (e *Engine) sendWithRetries(ctx context.Context, key quota.Key, pcm []int16
 	}
 }
 
-func (e *Engine) attempt(ctx context.Context, key quota.Key, pcm []int16) (string, error) {
+func (e *Engine) attempt(ctx context.Context, key quota.Key, pcm []int16, hints Hints) (string, error) {
 	done, ok := e.queue.Acquire(ctx, key)
 	if !ok {
 		return "", ErrBusy
@@ -200,8 +203,7 @@ func (e *Engine) attempt(ctx context.Context, key quota.Key, pcm []int16) (strin
 	if task.Sleep(ctx, e.pause(0)) != nil {
 		return "", ErrBusy
 	}
-	began := time.Now()
-	text, err := e.post(ctx, pcm)
+	text, err := e.recognize(ctx, pcm, hints)
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return "", ctx.Err() // nobody needs the text any more
 	}
@@ -209,14 +211,10 @@ func (e *Engine) attempt(ctx context.Context, key quota.Key, pcm []int16) (strin
 		if refused, ok := errors.AsType[*ResponseError](err); ok {
 			e.pause(refused.retryAfter)
 		}
-		e.requests.WithLabelValues("failed").Inc()
 		e.logLimit.Do(func() { e.log.Warn("speech-to-text request failed", "url", redact.URL(e.endpoint), "err", err) })
 		return "", err
 	}
-	e.requests.WithLabelValues("ok").Inc()
-	e.audio.Add(durationOf(pcm).Seconds())
-	e.durations.Observe(time.Since(began).Seconds())
-	return clean(text), nil
+	return text, nil
 }
 
 // pause holds back all requests for at least d, and returns how long they are held back.

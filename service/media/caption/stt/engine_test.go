@@ -60,7 +60,7 @@ func TestEndpoint(t *testing.T) {
 func TestRequestIsAnOpenAIForm(t *testing.T) {
 	text, err := newEngine(io.Discard, func(w http.ResponseWriter, r *http.Request) {
 		assert.Equal(t, "Bearer sk-secret", r.Header.Get("Authorization"))
-		assert.Equal(t, []string{"whisper-1", "zh", "json"},
+		assert.Equal(t, []string{"whisper-1", "zh", "verbose_json"},
 			[]string{r.FormValue("model"), r.FormValue("language"), r.FormValue("response_format")})
 		if file, header, err := r.FormFile("file"); assert.NoError(t, err) {
 			content, _ := io.ReadAll(file)
@@ -73,7 +73,7 @@ func TestRequestIsAnOpenAIForm(t *testing.T) {
 			)
 		}
 		_, _ = io.WriteString(w, `{"text":" 你好\n","usage":{"type":"duration","seconds":1}}`)
-	}).Transcribe(t.Context(), quota.Key{}, []int16{1, -1})
+	}).Transcribe(t.Context(), quota.Key{}, []int16{1, -1}, Hints{})
 	require.NoError(t, err)
 	require.Equal(t, "你好", text)
 }
@@ -108,7 +108,7 @@ func TestErrorsAreRetriedAsOpenAIClientsDo(t *testing.T) {
 					w.Header().Set("Location", "https://elsewhere.invalid/")
 					w.WriteHeader(c.status)
 					_, _ = io.WriteString(w, c.body)
-				}).Transcribe(t.Context(), quota.Key{}, nil)
+				}).Transcribe(t.Context(), quota.Key{}, nil, Hints{})
 				require.Error(t, err)
 				require.Len(t, times, c.requests)
 				require.Equal(t, c.rejected, IsRejected(err))
@@ -136,7 +136,7 @@ func TestConcurrencyIsLimited(t *testing.T) {
 		var all sync.WaitGroup
 		for i := range 10 {
 			all.Go(func() {
-				if _, err := e.Transcribe(ctx, quota.Key{User: strconv.Itoa(i)}, nil); err != nil &&
+				if _, err := e.Transcribe(ctx, quota.Key{User: strconv.Itoa(i)}, nil, Hints{}); err != nil &&
 					assert.ErrorIs(t, err, ErrBusy) {
 					busy.Add(1)
 				}

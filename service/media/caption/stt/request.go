@@ -9,9 +9,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"mime/multipart"
+	"net"
 	"net/http"
 	"net/textproto"
+	"slices"
 	"strings"
 	"time"
 
@@ -56,8 +59,75 @@ func isTransient(err error) bool {
 	return refused.Status >= http.StatusInternalServerError
 }
 
-func (e *Engine) post(ctx context.Context, pcm []int16) (string, error) {
-	body, contentType := e.form(pcm)
+// IsOutage reports whether an error says nothing about the audio: the request was not sent, or the service refuses its
+// key, model or rate. Any other error may be due to one utterance.
+func IsOutage(err error) bool {
+	if refused, ok := errors.AsType[*ResponseError](err); ok {
+		return refused.Status/100 == 3 || slices.Contains([]int{
+			http.StatusUnauthorized, http.StatusPaymentRequired, http.StatusForbidden, http.StatusNotFound,
+			http.StatusTooManyRequests,
+		}, refused.Status)
+	}
+	_, spent := errors.AsType[*QuotaError](err)
+	network, _ := errors.AsType[*net.OpError](err)
+	return spent || errors.Is(err, ErrBusy) || errors.Is(err, context.Canceled) || network != nil && network.Op == "dial"
+}
+
+// recognize returns the words of an utterance. It repeats the request without options that the service refuses, and
+// without the prompt if the service echoes that.
+func (e *Engine) recognize(ctx context.Context, pcm []int16, hints Hints) (string, error) {
+	terms, language := hints.terms(), hints.languageCode()
+	if language == e.settings.Language {
+		language = ""
+	}
+	prompt := option{promptField, promptOf(terms)}
+	options := e.support.usable(option{formatField, "verbose_json"}, option{languageField, language}, prompt)
+	var refused []option
+	for {
+		text, err := e.send(ctx, pcm, options, language == "")
+		without := e.support.suspects(err, options)
+		switch {
+		case len(without) > 0:
+			refused = append(refused, without...)
+		case err != nil:
+			return "", err
+		case slices.Contains(options, prompt) && echoes(text, terms):
+			without = []option{prompt}
+		default:
+			e.support.learn(options, refused)
+			return text, nil
+		}
+		options = slices.DeleteFunc(options, func(o option) bool { return slices.Contains(without, o) })
+	}
+}
+
+// send makes one request, and counts it. The operator's language applies if the speaker has no other.
+func (e *Engine) send(ctx context.Context, pcm []int16, options []option, defaultLanguage bool) (string, error) {
+	fields := map[string]string{"model": e.settings.Model, formatField: "json"}
+	if defaultLanguage {
+		fields[languageField] = e.settings.Language
+	}
+	if e.detectsTwice.Load() {
+		fields["no_language_probabilities"] = "true" // ggml-org/whisper.cpp, pull request 3328
+	}
+	for _, o := range options {
+		fields[o.field] = o.value
+	}
+	began := time.Now()
+	text, err := e.post(ctx, pcm, fields)
+	switch {
+	case err == nil:
+		e.requests.WithLabelValues("ok").Inc()
+		e.audio.Add(durationOf(pcm).Seconds())
+		e.durations.Observe(time.Since(began).Seconds())
+	case !errors.Is(ctx.Err(), context.Canceled):
+		e.requests.WithLabelValues("failed").Inc()
+	}
+	return clean(text), err
+}
+
+func (e *Engine) post(ctx context.Context, pcm []int16, fields map[string]string) (string, error) {
+	body, contentType := form(pcm, fields)
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, e.endpoint, body)
 	if err != nil {
 		return "", redact.Error(err)
@@ -75,9 +145,12 @@ func (e *Engine) post(ctx context.Context, pcm []int16) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read response: %w", err)
 	}
-	text, refused := parse(response.StatusCode, content)
+	result, refused := parse(response.StatusCode, content)
 	if refused == nil {
-		return text, nil
+		if result.DetectedLanguageProbability != nil {
+			e.detectsTwice.Store(true)
+		}
+		return result.spoken(), nil
 	}
 	refused.retryAfter = retry.After(response.Header, time.Now(), maxRetryAfter)
 	if e.settings.Key != "" {
@@ -87,30 +160,35 @@ func (e *Engine) post(ctx context.Context, pcm []int16) (string, error) {
 }
 
 // parse reads a response. OpenAI's errors are objects. Those of whisper.cpp are strings (examples/server/server.cpp),
-// and services built on FastAPI have a "detail". An error is one whatever the status says.
-func parse(status int, content []byte) (string, *ResponseError) {
+// services built on FastAPI have a "detail", and older vLLM a "message". An error is one whatever the status says.
+func parse(status int, content []byte) (transcription, *ResponseError) {
 	var body struct {
-		Text          *string
-		Error, Detail json.RawMessage
+		transcription
+
+		Error, Detail, Message json.RawMessage
 	}
-	if json.Unmarshal(content, &body) == nil && status == http.StatusOK && body.Text != nil {
-		return *body.Text, nil
+	err := json.Unmarshal(content, &body)
+	if mistyped, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && strings.Contains(mistyped.Field, "segments") {
+		body.Segments, err = nil, nil // the text is enough
+	}
+	if err == nil && status == http.StatusOK && body.Text != nil {
+		return body.transcription, nil
 	}
 	var detailed struct{ Message, Code string }
 	_ = json.Unmarshal(body.Error, &detailed) // otherwise it is quoted as it is
 	// Other bodies are not quoted, since they could be a transcription in another format.
-	message := cmp.Or(detailed.Message, string(body.Error), string(body.Detail),
+	message := cmp.Or(detailed.Message, string(body.Error), string(body.Detail), string(body.Message),
 		`the response is not JSON with a "text"`)
-	return "", &ResponseError{Status: status, code: detailed.Code, message: message}
+	return transcription{}, &ResponseError{Status: status, code: detailed.Code, message: message}
 }
 
 // form encodes a request. Writing to a buffer cannot fail.
-func (e *Engine) form(pcm []int16) (body *bytes.Buffer, contentType string) {
+func form(pcm []int16, fields map[string]string) (body *bytes.Buffer, contentType string) {
 	body = new(bytes.Buffer)
 	w := multipart.NewWriter(body)
-	for _, field := range [][2]string{{"model", e.settings.Model}, {"language", e.settings.Language}, {"response_format", "json"}} {
-		if field[1] != "" {
-			_ = w.WriteField(field[0], field[1])
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		if fields[name] != "" {
+			_ = w.WriteField(name, fields[name])
 		}
 	}
 	file, _ := w.CreatePart(textproto.MIMEHeader{

@@ -3,9 +3,11 @@ package stt
 import (
 	"regexp"
 	"strings"
+	"time"
 	"unicode"
 
 	"hubbub/api/identity"
+	"hubbub/service/media/caption/utterance"
 )
 
 // MaxText limits the text of one utterance, in code points.
@@ -17,6 +19,13 @@ var (
 	// noise is a text that only describes a sound, such as "(door closes)", or has lyrics between notes.
 	noise = regexp.MustCompile(`^(\([^)]*\)|（[^）]*）|\*[^*]*\*|♪.*♪|[^\pL\pN])*$`)
 )
+
+// ExpectsText reports whether an utterance is so long and so clearly speech that it is a gap if the service finds no
+// words in it.
+func ExpectsText(u utterance.Utterance) bool {
+	const long, clearly = 1500 * time.Millisecond, 0.7
+	return u.Duration() >= long && u.Confidence >= clearly
+}
 
 // clean returns the words of a service's text on one line, or "" if it has none.
 func clean(text string) string {

@@ -23,7 +23,8 @@ type Intervals [][2]int64
 type Job struct {
 	File     string
 	Music    []Intervals // by track
-	Speaker  int         // the track to continue with
+	Hints    Hints
+	Speaker  int // the track to continue with
 	Done     time.Duration
 	Bytes    int
 	Failures int
@@ -31,13 +32,12 @@ type Job struct {
 }
 
 // AddJob queues a recording, unless its file is gone or it is queued already.
-func AddJob(ctx context.Context, q storage.Querier, file string, music []Intervals, now time.Time) error {
-	encoded, err := json.Marshal(music)
-	if err == nil {
-		_, err = q.ExecContext(ctx, `INSERT INTO transcript_jobs (file, music, due_at)
-			SELECT id, CAST($2 AS TEXT), CAST($3 AS BIGINT) FROM files WHERE id = $1 ON CONFLICT DO NOTHING`, file,
-			string(encoded), now.UnixMilli())
-	}
+func AddJob(ctx context.Context, q storage.Querier, file string, music []Intervals, hints Hints, now time.Time) error {
+	encodedMusic, _ := json.Marshal(music) // both have only numbers, strings and booleans
+	encodedHints, _ := json.Marshal(hints)
+	_, err := q.ExecContext(ctx, `INSERT INTO transcript_jobs (file, music, hints, due_at)
+		SELECT id, CAST($2 AS TEXT), CAST($3 AS TEXT), CAST($4 AS BIGINT) FROM files WHERE id = $1
+		ON CONFLICT DO NOTHING`, file, string(encodedMusic), string(encodedHints), now.UnixMilli())
 	if err != nil {
 		return fmt.Errorf("queue a transcript: %w", err)
 	}
@@ -46,11 +46,12 @@ func AddJob(ctx context.Context, q storage.Querier, file string, music []Interva
 
 // Next returns the job that has been due longest, or ErrNoJob. Save claims it.
 func Next(ctx context.Context, q storage.Querier, now time.Time) (j Job, err error) {
-	var music string
+	var music, hints string
 	var done int64
-	err = q.QueryRowContext(ctx, `SELECT file, music, speaker, done_ms, bytes, failures, due_at FROM transcript_jobs WHERE due_at <= $1 ORDER BY due_at LIMIT 1`,
+	err = q.QueryRowContext(ctx, `SELECT file, music, hints, speaker, done_ms, bytes, failures, due_at
+		FROM transcript_jobs WHERE due_at <= $1 ORDER BY due_at LIMIT 1`,
 		now.UnixMilli()).
-		Scan(&j.File, &music, &j.Speaker, &done, &j.Bytes, &j.Failures, &j.due)
+		Scan(&j.File, &music, &hints, &j.Speaker, &done, &j.Bytes, &j.Failures, &j.due)
 	if errors.Is(err, sql.ErrNoRows) {
 		return j, ErrNoJob
 	}
@@ -58,7 +59,7 @@ func Next(ctx context.Context, q storage.Querier, now time.Time) (j Job, err err
 		return j, fmt.Errorf("find a transcript job: %w", err)
 	}
 	j.Done = time.Duration(done) * time.Millisecond
-	return j, json.Unmarshal([]byte(music), &j.Music)
+	return j, errors.Join(json.Unmarshal([]byte(music), &j.Music), json.Unmarshal([]byte(hints), &j.Hints))
 }
 
 // Save stores a job's progress, and keeps other nodes from it until due. It returns the job to pass to the next call,

@@ -37,8 +37,10 @@ type Settings struct {
 	Category     string // heading in the room list, if any
 	Position     int    // in the room list, from 1; 0: not arranged
 	TextOnly     bool
-	Announcement bool // only hosts post
-	SlowMode     int  // seconds between a user's messages; 0 disables it
+	Announcement bool   // only hosts post
+	SlowMode     int    // seconds between a user's messages; 0 disables it
+	Language     string // as in room.Speech
+	Vocabulary   string
 }
 
 // Room is a persistent room.

@@ -259,10 +259,45 @@ export interface Caption {
   readonly time: number;
   /** In milliseconds. Absent in captions from clients. */
   readonly duration?: number;
-  /** A BCP 47 language tag, if the sender has named one. */
+  /** A BCP 47 language tag, if the sender, the speaker or the room has named one. */
   readonly language?: string;
   /** Who sent it. Absent if the server transcribed it. */
   readonly by?: User;
+}
+
+/** The end of a pending caption without text. */
+export interface CaptionCancelled {
+  readonly id: string;
+}
+
+/** Speech that was not transcribed. */
+export interface CaptionGap {
+  /** A later notification with the same ID replaces this one. */
+  readonly id: string;
+  /** The speaker's participant ID. They may have left since. */
+  readonly participant: string;
+  readonly user: User;
+  /** When the speech began, in Unix milliseconds. */
+  readonly time: number;
+  /** In milliseconds, if it is known. */
+  readonly duration?: number;
+  /**
+   * The server or its service was too `slow`, the service `failed` or found no words
+   * (`unrecognized`), a `quota` is used up, or transcription was `interrupted`, as by the loss of a
+   * node.
+   */
+  readonly cause: "slow" | "failed" | "quota" | "unrecognized" | "interrupted";
+}
+
+/** Speech whose caption is coming. */
+export interface CaptionPending {
+  /** A later notification with the same ID replaces this one. */
+  readonly id: string;
+  /** The speaker's participant ID. They may have left since. */
+  readonly participant: string;
+  readonly user: User;
+  /** When the speech began, in Unix milliseconds. */
+  readonly time: number;
 }
 
 /** The speech-to-text service is slow, has failed, or may not be used. */
@@ -780,6 +815,13 @@ export interface LastingRoom {
    * if disabled.
    */
   readonly slowMode?: number;
+  /**
+   * The language that is spoken, as a BCP 47 tag. A participant's attribute `captionLanguage`
+   * overrides it.
+   */
+  readonly language?: string;
+  /** Terms that the speech-to-text service should know, separated by commas. */
+  readonly vocabulary?: string;
   /** Its place in the room list, from 1. Rooms without one come last. See `arrange_rooms`. */
   readonly position?: number;
   /** The ID of the room's conversation. */
@@ -1612,6 +1654,16 @@ export interface RoomChanges {
    * Hosts and server moderators are exempt.
    */
   readonly slowMode?: number;
+  /**
+   * The language that is spoken, as a BCP 47 tag, for captions and transcripts. If empty, the
+   * server's setting applies.
+   */
+  readonly language?: string;
+  /**
+   * Terms that the speech-to-text service should know, separated by commas, in up to 300
+   * characters.
+   */
+  readonly vocabulary?: string;
 }
 
 export interface RoomEvent {
@@ -1646,6 +1698,13 @@ export interface RoomInfo {
   readonly broadcast?: BroadcastStatus;
   /** Present while somebody has captions turned on. */
   readonly captions?: CaptionStatus;
+  /**
+   * The language that is spoken, as a BCP 47 tag. A participant's attribute `captionLanguage`
+   * overrides it.
+   */
+  readonly language?: string;
+  /** Terms that the speech-to-text service should know, separated by commas. */
+  readonly vocabulary?: string;
   /** The room is end-to-end encrypted. */
   readonly encrypted?: true;
   /** The current key epoch of an encrypted room. */
@@ -1757,6 +1816,13 @@ export interface RoomSnapshot {
   readonly broadcast?: BroadcastStatus;
   /** Present while somebody has captions turned on. */
   readonly captions?: CaptionStatus;
+  /**
+   * The language that is spoken, as a BCP 47 tag. A participant's attribute `captionLanguage`
+   * overrides it.
+   */
+  readonly language?: string;
+  /** Terms that the speech-to-text service should know, separated by commas. */
+  readonly vocabulary?: string;
   /** The room is end-to-end encrypted. */
   readonly encrypted?: true;
   /** The current key epoch of an encrypted room. */
@@ -2052,6 +2118,8 @@ export interface TranscriptLine {
   readonly start: number;
   readonly end: number;
   readonly text: string;
+  /** The speech was not transcribed. `text` is then "[not transcribed]". */
+  readonly gap?: true;
 }
 
 /** A translated text. */
@@ -2493,6 +2561,25 @@ export interface Methods {
        * The audio bitrate cap per participant in kbit/s, 16 to 256; 0 selects the default of 128.
        */
       readonly quality: number;
+    };
+    readonly result: object;
+  };
+  /**
+   * Sets the current room's language and vocabulary, which guide captions and transcripts. Omitted
+   * fields are unchanged. It requires a host or a token with `admin`.
+   */
+  readonly set_caption_settings: {
+    readonly params: {
+      /**
+       * The language that is spoken, as a BCP 47 tag, for captions and transcripts. If empty, the
+       * server's setting applies.
+       */
+      readonly language?: string | null;
+      /**
+       * Terms that the speech-to-text service should know, separated by commas, in up to 300
+       * characters.
+       */
+      readonly vocabulary?: string | null;
     };
     readonly result: object;
   };
@@ -3172,6 +3259,16 @@ export interface Methods {
        * Hosts and server moderators are exempt.
        */
       readonly slowMode?: number | null;
+      /**
+       * The language that is spoken, as a BCP 47 tag, for captions and transcripts. If empty, the
+       * server's setting applies.
+       */
+      readonly language?: string | null;
+      /**
+       * Terms that the speech-to-text service should know, separated by commas, in up to 300
+       * characters.
+       */
+      readonly vocabulary?: string | null;
     };
     readonly result: RoomResult;
   };
@@ -3222,6 +3319,16 @@ export interface Methods {
        * Hosts and server moderators are exempt.
        */
       readonly slowMode?: number | null;
+      /**
+       * The language that is spoken, as a BCP 47 tag, for captions and transcripts. If empty, the
+       * server's setting applies.
+       */
+      readonly language?: string | null;
+      /**
+       * Terms that the speech-to-text service should know, separated by commas, in up to 300
+       * characters.
+       */
+      readonly vocabulary?: string | null;
     };
     readonly result: RoomResult;
   };
@@ -4165,8 +4272,18 @@ export interface Notices {
   readonly sound: SoundEvent;
   /** The room's custom sounds changed. Reload them with `sounds`. */
   readonly sounds_changed: SoundsChangedEvent;
+  /**
+   * Somebody has begun to speak, and the server transcribes it. Within 30 seconds, a `caption`,
+   * `caption_gap` or `caption_cancelled` with the same ID follows. Only for clients that have
+   * turned `captions` on.
+   */
+  readonly caption_pending: CaptionPending;
   /** Somebody said something. Only for clients that have turned `captions` on. */
   readonly caption: Caption;
+  /** Somebody said something that has no caption. Show it under their name. */
+  readonly caption_gap: CaptionGap;
+  /** A pending caption had no words, or they are part of another caption. */
+  readonly caption_cancelled: CaptionCancelled;
   /** The server's captions are late or missing. Repeated with later utterances while this lasts. */
   readonly caption_problem: CaptionProblem;
   /**

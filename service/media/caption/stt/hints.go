@@ -1,0 +1,114 @@
+package stt
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/language"
+)
+
+const (
+	// MaxNames limits the names in a prompt.
+	MaxNames = 20
+	// Whisper reads the last 224 tokens of a prompt (openai-cookbook, Whisper prompting guide), so the names come first,
+	// and are limited in bytes. The vocabulary is limited where it is set.
+	maxNamesBytes, maxNameBytes = 200, 40
+)
+
+// Hints guide the transcription of an utterance. All are optional, and may be user text.
+type Hints struct {
+	Language   string   // a BCP 47 tag
+	Names      []string // of the people in the room, the most important first
+	Vocabulary string   // terms, separated by commas
+}
+
+// languageCode returns the code by which services know the language, or "".
+func (h Hints) languageCode() string {
+	tag, err := language.Parse(h.Language)
+	base, confidence := tag.Base()
+	if err != nil || confidence != language.Exact {
+		return ""
+	}
+	// Browsers name these differently than Whisper does (openai/whisper, tokenizer.py).
+	switch code := base.String(); code {
+	case "nb":
+		return "no"
+	case "fil":
+		return "tl"
+	default:
+		return code
+	}
+}
+
+// terms returns the distinct names and terms of the prompt. A name without letters, such as a phone number, is left out.
+func (h Hints) terms() (terms []string) {
+	size := 0
+	for _, name := range h.Names {
+		name = plain(name, "'’-.")
+		if len(name) > maxNameBytes || !strings.ContainsFunc(name, unicode.IsLetter) || slices.Contains(terms, name) {
+			continue
+		}
+		if size += len(name); size > maxNamesBytes || len(terms) == MaxNames {
+			break
+		}
+		terms = append(terms, name)
+	}
+	for term := range strings.FieldsFuncSeq(h.Vocabulary, func(r rune) bool { return strings.ContainsRune(",;，、；", r) }) {
+		if term = plain(term, "'’-.+#&/@_"); letters(term) != "" && !slices.Contains(terms, term) {
+			terms = append(terms, term)
+		}
+	}
+	return terms
+}
+
+// plain keeps words and some punctuation, so that user text cannot form a model's control tokens, such as <|en|>.
+func plain(text, punctuation string) string {
+	return OneLine(strings.Map(func(r rune) rune {
+		if isWordPart(r) || strings.ContainsRune(punctuation, r) {
+			return r
+		}
+		return ' '
+	}, text))
+}
+
+func isWordPart(r rune) bool { return unicode.In(r, unicode.Letter, unicode.Mark, unicode.Number) }
+
+// letters returns a text in lower case, without spaces and punctuation.
+func letters(text string) string {
+	return strings.Map(func(r rune) rune {
+		if !isWordPart(r) {
+			return -1
+		}
+		return unicode.ToLower(r)
+	}, text)
+}
+
+func promptOf(terms []string) string {
+	if len(terms) == 0 {
+		return ""
+	}
+	return strings.Join(terms, ", ") + "."
+}
+
+// echoes reports whether a text looks like the prompt rather than speech, which models return for unclear audio: it is
+// the whole prompt or several of its terms in order, or contains a longer prompt.
+func echoes(text string, terms []string) bool {
+	const quoted = 3 // terms that nobody is likely to say in the prompt's order
+	said, whole := letters(text), letters(promptOf(terms))
+	if whole == "" {
+		return false
+	}
+	if strings.ReplaceAll(said, whole, "") == "" && said != "" || len(terms) >= quoted && strings.Contains(said, whole) {
+		return true
+	}
+	for first, run := range terms {
+		run = letters(run)
+		for _, term := range terms[first+1:] {
+			if run += letters(term); run == said {
+				return true
+			}
+		}
+	}
+	return false
+}
