@@ -25,5 +25,9 @@ type Config struct {
 	OptionalSRTP bool
 	// Addresses returns the node's advertised media addresses.
 	Addresses func() []netip.Addr
-	Log       *slog.Logger
+	// Nameserver resolves the trunk's host. Zero means the system's.
+	Nameserver netip.AddrPort
+	// Trace reports whether to log SIP messages, without their secrets. It may be nil, and must not block.
+	Trace func() bool
+	Log   *slog.Logger
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"hubbub/internal/task"
 	"hubbub/service/media/phone/line"
@@ -93,6 +94,8 @@ var (
 type StatusError struct {
 	Code   int
 	Reason string
+	// RetryAfter is how long the trunk asks us to wait, or 0.
+	RetryAfter time.Duration
 }
 
 func (e *StatusError) Error() string {

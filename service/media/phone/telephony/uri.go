@@ -22,6 +22,11 @@ type URI struct {
 	Host           string
 	Port           uint16 // 0: from DNS SRV records, or the transport's default
 	Transport      string
+
+	// These are not part of the text form.
+
+	AuthUser   string // replaces User in digest authentication
+	NoRegister bool   // the password only authenticates calls
 }
 
 // Errors never quote the value, since it contains a password.
@@ -78,4 +83,4 @@ func IsHost(text string) bool {
 }
 
 // Registers reports whether the trunk expects REGISTER requests.
-func (u URI) Registers() bool { return u.Password != "" }
+func (u URI) Registers() bool { return u.Password != "" && !u.NoRegister }

@@ -8,10 +8,10 @@ import (
 
 func TestParseURI(t *testing.T) {
 	for text, want := range map[string]URI{
-		"sip:ada:secret@pbx.example.org":           {"ada", "secret", "pbx.example.org", 0, UDP},
-		"sips:+49301:a%25b:c@d@[2001:db8::1]:5071": {"+49301", "a%b:c@d", "2001:db8::1", 5071, TLS},
-		"SIP://ada:a;b@pbx;transport=TCP":          {"ada", "a;b", "pbx", 0, TCP},
-		"sip:192.0.2.1;transport=tls":              {"", "", "192.0.2.1", 0, TLS},
+		"sip:ada:secret@pbx.example.org":           {User: "ada", Password: "secret", Host: "pbx.example.org", Transport: UDP},
+		"sips:+49301:a%25b:c@d@[2001:db8::1]:5071": {User: "+49301", Password: "a%b:c@d", Host: "2001:db8::1", Port: 5071, Transport: TLS},
+		"SIP://ada:a;b@pbx;transport=TCP":          {User: "ada", Password: "a;b", Host: "pbx", Transport: TCP},
+		"sip:192.0.2.1;transport=tls":              {Host: "192.0.2.1", Transport: TLS},
 		"sips:pbx;transport=udp":                   {},
 		"sip:pbx:0":                                {},
 		"sip:ada:secret":                           {},

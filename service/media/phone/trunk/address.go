@@ -22,7 +22,7 @@ type hop struct {
 
 func sourceOf(m sip.Message) hop {
 	address, _ := netip.ParseAddrPort(m.Source()) // set by the transport
-	return hop{m.Transport(), netip.AddrPortFrom(address.Addr().Unmap(), address.Port())}
+	return hop{m.Transport(), unmapped(address)}
 }
 
 // observe learns our public address from the Via header of a trunk's response (RFC 3581).
@@ -36,16 +36,16 @@ func (a *Agent) observe(res *sip.Response) {
 	if !via.Params.Has("received") && port == 0 || err != nil || isPublic(from.address.Addr()) && !isPublic(address) {
 		return // a private address is that of the provider's load balancer
 	}
-	a.observed.Store(new(netip.AddrPortFrom(address.Unmap(), cmp.Or(uint16(port), uint16(via.Port)))))
+	a.servers.observe(from.address, netip.AddrPortFrom(address.Unmap(), cmp.Or(uint16(port), uint16(via.Port))))
 }
 
 func isPublic(address netip.Addr) bool { return address.IsGlobalUnicast() && !address.IsPrivate() }
 
 // localFor returns the address at which a peer can reach us.
 func (a *Agent) localFor(to hop) netip.AddrPort {
-	if observed := a.observed.Load(); observed != nil && to.transport == a.cfg.Trunk.Transport &&
+	if observed := a.servers.observedBy(to.address); observed.IsValid() && to.transport == a.cfg.Trunk.Transport &&
 		a.servers.has(to.address.Addr()) {
-		return *observed
+		return observed
 	}
 	source := a.bound.Addr()
 	if source.IsUnspecified() {

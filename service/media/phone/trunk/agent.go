@@ -17,7 +17,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/emiago/sipgo"
 	"github.com/emiago/sipgo/sip"
 	"golang.org/x/net/netutil"
 	"golang.org/x/time/rate"
@@ -36,26 +35,43 @@ func init() {
 	sip.SetDefaultLogger(slog.New(slog.DiscardHandler))
 }
 
-const (
-	// writeTimeout keeps a stalled connection from blocking its calls.
-	writeTimeout = 10 * time.Second
-	// serveRetry is the pause after a socket has failed, as when the process has no file descriptors left.
-	serveRetry = 100 * time.Millisecond
-)
+// serveRetry is the pause after a socket has failed, as when the process has no file descriptors left.
+const serveRetry = 100 * time.Millisecond
+
+// timing is the Agent's clock and timeouts, which tests replace.
+type timing struct {
+	now   func() time.Time
+	sleep func(context.Context, time.Duration) error // between attempts to register
+	// How long a request waits for a first response: if another server can be tried, if none can, and for a probe.
+	failover, response, probe time.Duration
+	keepAlive                 time.Duration
+}
+
+func defaultTiming() timing {
+	return timing{
+		now: time.Now, sleep: task.Sleep,
+		failover: 4 * time.Second, // UDP has sent the request four times by then
+		response: 16 * time.Second,
+		probe:    8 * time.Second,
+		// Many NATs forget a UDP binding after 30 s.
+		keepAlive: 25 * time.Second,
+	}
+}
 
 // Agent implements [telephony.Agent].
 type Agent struct {
 	cfg            telephony.Config
+	timing         timing
 	datagrams      *net.UDPConn
 	plain, secure  net.Listener // nil unless configured
 	bound          netip.AddrPort
 	parser         *sip.Parser
-	library        *sipgo.UserAgent
-	servers        servers
-	streams        streamFilter
+	transport      *sip.TransportLayer
+	transactions   *sip.TransactionLayer
+	servers        *servers
+	trace          *tracer
 	messages       *quota.Limiter[netip.Addr]
 	refusalLog     rate.Sometimes
-	observed       atomic.Pointer[netip.AddrPort] // our address as the trunk sees it
 	registered     atomic.Bool
 	draining       atomic.Bool
 	stopBackground context.CancelFunc
@@ -64,39 +80,47 @@ type Agent struct {
 	tasks    *task.Group
 	incoming func(telephony.Incoming)
 
-	mu    sync.Mutex
-	calls map[dialogID]*Call
+	// adopting is held while the library gets a dialed connection, and to close closed.
+	adopting sync.Mutex
+	closed   chan struct{}
+
+	mu      sync.Mutex
+	calls   map[dialogID]*Call
+	invites map[string]*inviteWatch // by branch
+	streams map[hop]*stream
+}
+
+func newAgent(cfg telephony.Config, t timing) *Agent {
+	a := &Agent{
+		cfg:     cfg,
+		timing:  t,
+		parser:  newParser(),
+		servers: newServers(resolver{uri: cfg.Trunk, nameserver: cfg.Nameserver}, t.now),
+		trace: &tracer{
+			enabled:  cfg.Trace,
+			redactor: redactor{[2]string{escapeUser(cfg.Trunk.User), cfg.Trunk.AuthUser}},
+			logger:   cfg.Log,
+			limit:    rate.NewLimiter(tracesPerSecond, traceBurst),
+		},
+		messages:       quota.NewLimiter[netip.Addr](time.Second/messagesPerSecond, messageBurst),
+		refusalLog:     rate.Sometimes{First: 3, Interval: time.Hour},
+		stopBackground: func() {},
+		closed:         make(chan struct{}),
+		calls:          make(map[dialogID]*Call),
+		invites:        make(map[string]*inviteWatch),
+		streams:        make(map[hop]*stream),
+	}
+	a.transport = sip.NewTransportLayer(net.DefaultResolver, a.parser, nil, sip.WithTransportLayerTransports(
+		sip.TransportsConfig{TCP: streamTransport(), TLS: &sip.TransportTLS{TransportTCP: streamTransport()}},
+	))
+	a.transport.OnMessage(a.noteMessage) // handlers run in the order in which they were added
+	a.transactions = sip.NewTransactionLayer(a.transport)
+	return a
 }
 
 // Open binds the Agent's sockets. Call Start to serve them, and Close in any case.
 func Open(ctx context.Context, cfg telephony.Config) (*Agent, error) {
-	a := &Agent{
-		cfg:            cfg,
-		parser:         sip.NewParser(),
-		calls:          make(map[dialogID]*Call),
-		stopBackground: func() {},
-		servers:        servers{uri: cfg.Trunk, seenAt: make(map[netip.Addr]time.Time)},
-		streams:        streamFilter{partial: make(map[string]partial)},
-		messages:       quota.NewLimiter[netip.Addr](time.Second/messagesPerSecond, messageBurst),
-		refusalLog:     rate.Sometimes{First: 3, Interval: time.Hour},
-	}
-	var err error
-	a.library, err = sipgo.NewUA(
-		sipgo.WithUserAgentParser(a.parser),
-		sipgo.WithUserAgenTLSConfig(
-			&tls.Config{ServerName: cfg.Trunk.Host, RootCAs: cfg.RootCAs, MinVersion: tls.VersionTLS12},
-		),
-		sipgo.WithUserAgentTransportLayerOptions(
-			sip.WithTransportLayerReadFilter(a.filterStream),
-			sip.WithTransportLayerTransports(sip.TransportsConfig{
-				TCP: &sip.TransportTCP{WriteTimeout: writeTimeout},
-				TLS: &sip.TransportTLS{TransportTCP: &sip.TransportTCP{WriteTimeout: writeTimeout}},
-			}),
-		),
-	)
-	if err != nil {
-		return nil, fmt.Errorf("create SIP user agent: %w", err)
-	}
+	a := newAgent(cfg, defaultTiming())
 	if err := a.listen(ctx); err != nil {
 		a.Close()
 		return nil, err
@@ -152,7 +176,7 @@ func (a *Agent) Trunk() telephony.URI { return a.cfg.Trunk }
 func (a *Agent) Start(tasks *task.Group, incoming func(telephony.Incoming)) {
 	ctx, cancel := context.WithCancel(context.Background())
 	a.tasks, a.incoming, a.stopBackground = tasks, incoming, cancel
-	a.library.TransactionLayer().OnRequest(func(req *sip.Request, tx *sip.ServerTx) {
+	a.transactions.OnRequest(func(req *sip.Request, tx *sip.ServerTx) {
 		tasks.Go(func() {
 			defer tx.TerminateGracefully()
 			a.handle(req, tx)
@@ -165,7 +189,7 @@ func (a *Agent) Start(tasks *task.Group, incoming func(telephony.Incoming)) {
 			}
 		})
 	}
-	layer, reading := a.library.TransportLayer(), make(chan struct{})
+	layer, reading := a.transport, make(chan struct{})
 	signal := sync.OnceFunc(func() { close(reading) })
 	serve(func() error {
 		return layer.ServeUDP(
@@ -180,18 +204,14 @@ func (a *Agent) Start(tasks *task.Group, incoming func(telephony.Incoming)) {
 	<-reading // from now on, requests are sent from this socket
 	if a.plain != nil {
 		listener := netutil.LimitListener(listenerFilter{a.plain, a}, maxConnections)
-		serve(func() error { return layer.ServeTCP(listener) })
+		serve(func() error { return layer.ServeTCP(streamListener{listener, a, telephony.TCP}) })
 	}
 	if a.secure != nil {
 		listener := tls.NewListener(netutil.LimitListener(listenerFilter{a.secure, a}, maxConnections), a.cfg.TLS)
-		serve(func() error { return layer.ServeTLS(listener) })
+		serve(func() error { return layer.ServeTLS(streamListener{listener, a, telephony.TLS}) })
 	}
 	if a.cfg.Trunk.Host != "" {
-		refresh := func() { _ = a.servers.refresh(ctx) } // requests report the failure
-		tasks.Loop(ctx, func() {
-			refresh()
-			task.Every(ctx, resolveInterval, refresh)
-		})
+		tasks.Loop(ctx, func() { a.followDNS(ctx) })
 	}
 }
 
@@ -201,6 +221,11 @@ func (a *Agent) Drain() { a.draining.Store(true) }
 // Close closes the sockets. End all calls and the registration first, so that the trunk is notified.
 func (a *Agent) Close() {
 	a.stopBackground()
+	a.adopting.Lock()
+	if !a.isClosed() {
+		close(a.closed)
+	}
+	a.adopting.Unlock()
 	// The errors say only that a socket was already closed.
 	for _, listener := range []net.Listener{a.plain, a.secure} {
 		if listener != nil {
@@ -210,7 +235,17 @@ func (a *Agent) Close() {
 	if a.datagrams != nil {
 		_ = a.datagrams.Close()
 	}
-	_ = a.library.Close()
+	a.transactions.Close()
+	_ = a.transport.Close()
+}
+
+func (a *Agent) isClosed() bool {
+	select {
+	case <-a.closed:
+		return true
+	default:
+		return false
+	}
 }
 
 // openLine opens the media of a call.

@@ -35,12 +35,17 @@ type Call struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 	keypad keypad
+	order  sequencer
 	acks   chan *sip.Request
+	// confirmed is closed once the dialog has its other side. Until then, an outgoing call may have several forks.
+	confirmed chan struct{}
 	// negotiating holds a token during an offer/answer exchange.
 	negotiating chan struct{}
 	established atomic.Bool // the other side expects a BYE
 	canUpdate   atomic.Bool
 	timer       sessionTimer
+	probe       probe     // used only by supervise
+	refreshAt   time.Time // likewise; the end of a Retry-After
 	running     sync.WaitGroup
 }
 
@@ -55,8 +60,10 @@ func (a *Agent) newCall(ctx context.Context, d *dialog, p telephony.Party) (*Cal
 		dialog:      d,
 		keypad:      keypad{keys: make(chan byte, maxKeys)},
 		acks:        make(chan *sip.Request, 4),
+		confirmed:   make(chan struct{}),
 		negotiating: make(chan struct{}, 1),
 	}
+	c.order.press = func(key byte) { c.keypad.press(key, true) }
 	c.ctx, c.cancel = context.WithCancelCause(ctx)
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -98,15 +105,12 @@ func (c *Call) HangUp() {
 	c.cancel(errors.New("ended by the server"))
 	_ = c.Line.Close() // fails only if it is already closed
 	c.running.Wait()
+	c.order.stop()
 	a := c.dialog.agent
 	if c.established.Swap(false) {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(c.ctx), byeTimeout)
 		defer cancel()
-		_, _ = a.transact(
-			ctx,
-			func() *sip.Request { return c.dialog.request(sip.BYE) },
-			nil,
-		) // the call is over either way
+		_, _ = c.dialog.transact(ctx, sip.BYE, byeTimeout, nil) // the call is over either way
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -115,20 +119,26 @@ func (c *Call) HangUp() {
 
 // handle serves a request within the dialog.
 func (c *Call) handle(req *sip.Request, tx *sip.ServerTx) {
-	switch req.Method {
+	if !c.accepts(req, tx) {
+		return
+	}
+	var key byte
+	if req.Method == sip.INFO {
+		key = keyIn(req)
+	}
+	switch inOrder := c.order.add(req.CSeq().SeqNo, key); req.Method {
 	case sip.BYE:
 		c.established.Store(false)
 		respond(req, tx, sip.StatusOK, "OK")
 		c.cancel(ErrHungUp)
 	case sip.INVITE, sip.UPDATE:
-		if !c.dialog.isInOrder(req) {
-			respond(req, tx, sip.StatusInternalServerError, "Out Of Order")
-		} else if err := c.answer(req, tx); err != nil {
+		if err := c.answer(req, tx); err != nil {
 			c.dialog.agent.cfg.Log.Debug("change of a phone call rejected", "err", err)
 		}
 	case sip.INFO:
-		if key := keyIn(req); key != 0 {
-			c.keypad.press(key, true)
+		if !inOrder {
+			respond(req, tx, sip.StatusInternalServerError, "Out Of Order")
+			return
 		}
 		respond(req, tx, sip.StatusOK, "OK")
 	case sip.OPTIONS, sip.NOTIFY:
@@ -136,6 +146,25 @@ func (c *Call) handle(req *sip.Request, tx *sip.ServerTx) {
 	default:
 		respond(req, tx, sip.StatusNotImplemented, "Not Implemented")
 	}
+}
+
+// accepts reports whether a request belongs to the call. It responds to one from an early dialog or another fork.
+func (c *Call) accepts(req *sip.Request, tx *sip.ServerTx) bool {
+	select {
+	case <-c.confirmed:
+	case <-time.After(glareWait / 2): // it may have overtaken the success
+		if req.IsInvite() || sdpIn(req) != nil {
+			respond(req, tx, sip.StatusRequestPending, "Request Pending")
+		} else {
+			respond(req, tx, sip.StatusOK, "OK")
+		}
+		return false
+	}
+	isOurs := c.dialog.isWith(req)
+	if !isOurs {
+		respond(req, tx, sip.StatusCallTransactionDoesNotExists, "Call/Transaction Does Not Exist")
+	}
+	return isOurs
 }
 
 func (c *Call) receiveAck(ack *sip.Request) {
@@ -153,6 +182,10 @@ func (c *Call) answer(req *sip.Request, tx *sip.ServerTx) (err error) {
 	case <-time.After(glareWait):
 		respond(req, tx, sip.StatusRequestPending, "Request Pending")
 		return errors.New("another offer is pending")
+	}
+	if !c.order.isLatestOffer(req.CSeq().SeqNo) {
+		respond(req, tx, sip.StatusInternalServerError, "Out Of Order")
+		return errors.New("a later offer has been handled")
 	}
 	terms, ok := termsFor(req)
 	if !ok {

@@ -3,7 +3,6 @@ package trunk
 import (
 	"cmp"
 	"context"
-	"errors"
 	"time"
 
 	"github.com/emiago/sipgo/sip"
@@ -16,43 +15,32 @@ const ringTimeout = 60 * time.Second
 
 // Dial calls a number through the trunk, and returns once it answers. The error may be a *StatusError, ErrNoAnswer,
 // ErrNoResponse or the cause of ctx. The call lasts until ctx ends at the latest, and the caller must call HangUp.
-func (a *Agent) Dial(ctx context.Context, number string) (telephony.Call, error) {
-	server, err := a.servers.pick(ctx)
-	if err != nil {
-		return telephony.Call{}, err
-	}
-	peer := hop{a.cfg.Trunk.Transport, server}
-	d := a.newDialog(a.addressOf(cmp.Or(a.cfg.CallerID, a.cfg.Trunk.User, "anonymous")), a.addressOf(number), peer)
-	c, err := a.newCall(ctx, d, telephony.Party{Number: number})
-	if err != nil {
-		return telephony.Call{}, err
-	}
-	if err := c.invite(ctx); err != nil {
-		if errors.Is(err, ErrNoResponse) {
-			a.servers.failOver(server)
+func (a *Agent) Dial(ctx context.Context, number string) (call telephony.Call, err error) {
+	from := a.addressOf(cmp.Or(a.cfg.CallerID, a.cfg.Trunk.User, "anonymous"))
+	// Each server gets a call of its own, since our address and the media's may differ between them.
+	err = a.eachServer(ctx, sip.INVITE, func(to hop, patience time.Duration) error {
+		c, err := a.newCall(ctx, a.newDialog(from, a.addressOf(number), to), telephony.Party{Number: number})
+		if err != nil {
+			return err
 		}
-		c.HangUp()
-		return telephony.Call{}, err
-	}
-	c.start()
-	return c.public(), nil
+		if err := c.invite(ctx, patience); err != nil {
+			c.HangUp()
+			return cmp.Or(context.Cause(ctx), err)
+		}
+		c.start()
+		call = c.public()
+		return nil
+	})
+	return call, err
 }
 
-func (c *Call) invite(ctx context.Context) error {
+func (c *Call) invite(ctx context.Context, patience time.Duration) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, ringTimeout, telephony.ErrNoAnswer)
 	defer cancel()
-	a, offer := c.dialog.agent, c.Line.Offer()
-	var answer []byte // may come with early media, and not again
-	keepAnswer := func(res *sip.Response) {
-		if description := sdpIn(res); description != nil {
-			answer = description
-		}
-	}
-	e, err := a.transact(ctx, func() *sip.Request {
-		req := c.dialog.request(sip.INVITE)
-		describeUs(req, a.contactFor(c.dialog.nextHop()), offer)
-		return req
-	}, keepAnswer)
+	offer := c.Line.Offer()
+	e, err := c.dialog.transact(ctx, sip.INVITE, patience, func(req *sip.Request) {
+		describeUs(req, c.dialog.agent.contactFor(destinationOf(req)), offer)
+	})
 	switch {
 	case err != nil:
 		return err
@@ -63,8 +51,8 @@ func (c *Call) invite(ctx context.Context) error {
 	c.established.Store(true)
 	c.noteMethods(e.res)
 	c.timer.restart(termsIn(e.res))
-	keepAnswer(e.res)
-	err = c.Line.Accept(answer)
+	err = c.Line.Accept(e.watch.answerIn(e.res))
+	close(c.confirmed)
 	c.dialog.acknowledge(e)
 	return cmp.Or(context.Cause(ctx), err)
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"net/netip"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/emiago/sipgo/sip"
@@ -21,13 +22,12 @@ type dialog struct {
 	id    dialogID
 	local sip.FromHeader
 
-	mu             sync.Mutex
-	peer           hop
-	remote         sip.ToHeader
-	target         sip.Uri
-	routes         []string
-	sequence       uint32
-	remoteSequence uint32
+	mu       sync.Mutex
+	peer     hop
+	remote   sip.ToHeader
+	target   sip.Uri
+	routes   []string
+	sequence uint32
 }
 
 // newDialog returns the state for requests that we initiate.
@@ -45,7 +45,7 @@ func (a *Agent) dialogFor(invite *sip.Request) *dialog {
 	d := &dialog{
 		agent: a, id: dialogID{invite.CallID().Value(), rand.Text()}, peer: sourceOf(invite),
 		local: invite.To().AsFrom(), remote: invite.From().AsTo(), target: invite.From().Address,
-		routes: valuesOf(invite, "Record-Route"), remoteSequence: invite.CSeq().SeqNo,
+		routes: valuesOf(invite, "Record-Route"),
 	}
 	d.local.Params.Add("tag", d.id.tag)
 	d.refresh(invite.Contact(), d.peer)
@@ -71,12 +71,11 @@ func (d *dialog) refresh(contact *sip.ContactHeader, from hop) {
 	d.peer = from
 }
 
-// isInOrder records the sequence number of a request, unless it is older than an earlier one.
-func (d *dialog) isInOrder(req *sip.Request) bool {
+// isWith reports whether a request comes from the other side of this dialog, and not from another fork.
+func (d *dialog) isWith(req *sip.Request) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.remoteSequence = max(d.remoteSequence, req.CSeq().SeqNo)
-	return d.remoteSequence == req.CSeq().SeqNo
+	return strings.EqualFold(req.From().Params.GetOr("tag", ""), d.remote.Params.GetOr("tag", ""))
 }
 
 // nextHop returns where requests go. Once the other side's connection has closed, that is its listening port.
@@ -84,11 +83,7 @@ func (d *dialog) nextHop() hop {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	to := d.peer
-	if to.transport == telephony.UDP || d.remoteSequence == 0 {
-		return to
-	}
-	if conn, err := d.agent.library.TransportLayer().GetConnection(to.transport, to.address.String()); err == nil {
-		_, _ = conn.TryClose() // releases our reference
+	if to.transport == telephony.UDP || d.agent.servers.listensAt(to.address) || d.agent.streamTo(to) != nil {
 		return to
 	}
 	port := defaultPort(to.transport)
@@ -115,15 +110,4 @@ func (d *dialog) request(method sip.RequestMethod) *sip.Request {
 	req.AppendHeader(new(sip.CallIDHeader(d.id.callID)))
 	req.AppendHeader(&sip.CSeqHeader{SeqNo: d.sequence, MethodName: method})
 	return req
-}
-
-// acknowledge sends the ACK for a successful INVITE, and again whenever its response is retransmitted.
-func (d *dialog) acknowledge(e exchange) {
-	ack := d.request(sip.ACK)
-	ack.CSeq().SeqNo = e.req.CSeq().SeqNo
-	sip.CopyHeaders("Authorization", e.req, ack)
-	sip.CopyHeaders("Proxy-Authorization", e.req, ack)
-	send := func(*sip.Response) { _ = d.agent.library.TransportLayer().WriteMsg(ack.Clone()) } // a failure is packet loss
-	e.tx.OnRetransmission(send)
-	send(nil)
 }

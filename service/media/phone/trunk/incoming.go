@@ -44,7 +44,7 @@ func (a *Agent) handle(req *sip.Request, tx *sip.ServerTx) {
 	case len(unsupported) > 0:
 		respond(req, tx, sip.StatusBadExtension, "Bad Extension",
 			sip.NewHeader("Unsupported", strings.Join(unsupported, ", ")))
-	case c != nil:
+	case c != nil && !req.IsCancel():
 		c.handle(req, tx)
 	case inDialog || req.IsCancel():
 		respond(req, tx, sip.StatusCallTransactionDoesNotExists, "Call/Transaction Does Not Exist")
@@ -78,6 +78,8 @@ func (in *invitation) Answer(ctx context.Context) (telephony.Call, error) {
 		in.Unavailable()
 		return telephony.Call{}, err
 	}
+	c.order.begin(in.req.CSeq().SeqNo)
+	close(c.confirmed)
 	if err := c.answer(in.req, in.tx); err != nil {
 		c.cancel(err)
 		c.HangUp()

@@ -1,10 +1,11 @@
 package trunk
 
 import (
+	"bytes"
 	"log/slog"
-	"net"
 	"net/netip"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -13,7 +14,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/internal/quota"
 	"hubbub/service/media/phone/telephony"
 )
 
@@ -67,33 +67,49 @@ func TestCallerOf(t *testing.T) {
 	}
 }
 
-func filterOnly() (*Agent, sip.TransportReadProps) {
-	address := &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}
-	return &Agent{
-		cfg:      telephony.Config{Log: slog.New(slog.DiscardHandler)},
-		parser:   sip.NewParser(),
-		streams:  streamFilter{partial: make(map[string]partial)},
-		messages: quota.NewLimiter[netip.Addr](time.Second, 1000),
-	}, sip.TransportReadProps{LocalAddr: address, RemoteAddr: address}
+// filter returns the messages of a stream that reach the library.
+func filter(a *Agent, f *framer, data []byte) (passed []byte) {
+	for _, message := range f.add(time.Now(), data) {
+		if ok, _ := a.admits(hop{transport: telephony.TCP}, message); ok {
+			passed = append(passed, message.data...)
+		}
+	}
+	return passed
+}
+
+func filterOnly() *Agent {
+	return newAgent(telephony.Config{Log: slog.New(slog.DiscardHandler)}, defaultTiming())
 }
 
 func TestMalformedMessageLeavesItsConnectionOpen(t *testing.T) {
 	good := invite("<sip:1@b>", "")
-	stream := []byte(good + "\r\n" + strings.Replace(good, "CSeq: 1", "CSeq: x", 1) + "HELLO\r\n\r\n" + good)
-	for _, size := range []int{1, 7, len(stream)} {
-		a, conn := filterOnly()
-		var passed []byte
-		for part := range slices.Chunk(stream, size) {
-			accepted, err := a.filterStream(conn, part)
-			require.NoError(t, err)
-			passed = append(passed, accepted...)
-		}
-		assert.Equal(t, good+good, string(passed))
-		assert.Empty(t, a.streams.partial)
+	withBody := func(length int, body string) string {
+		return strings.Replace(good, "4\r\n\r\nv=0\n", strconv.Itoa(length)+"\r\n\r\n"+body, 1)
 	}
-	a, conn := filterOnly()
-	_, err := a.filterStream(conn, make([]byte, maxMessage+1))
-	require.Error(t, err)
+	smuggled := strings.Repeat("\r\n"+good, 300)
+	for name, bad := range map[string]string{
+		"bad CSeq":        "\r\n" + strings.Replace(good, "CSeq: 1", "CSeq: x", 1) + "HELLO\r\n\r\n",
+		"no length":       strings.Replace(good, "Content-Length: 4\r\n", "", 1),
+		"negative length": withBody(-4, "v=0\n"),
+		"absurd length":   withBody(1<<30, "v=0\n"),
+		"large body":      withBody(len(smuggled), smuggled),
+		"endless line":    strings.Repeat("x", 2*maxMessage) + "\r\n",
+	} {
+		stream := []byte(good + bad + good)
+		for _, size := range []int{1, 7, len(stream)} {
+			a, f := filterOnly(), new(framer)
+			var passed []byte
+			for part := range slices.Chunk(stream, size) {
+				passed = append(passed, filter(a, f, part)...)
+				require.LessOrEqual(t, len(f.pending), maxMessage)
+			}
+			assert.Equal(t, good+good, string(passed), name)
+			assert.True(t, f.isIdle(), name)
+		}
+	}
+	f, now := new(framer), time.Now()
+	assert.Empty(t, f.add(now, []byte(withBody(900, "v=0\n"))))
+	assert.Equal(t, []frame{{data: []byte(good)}}, f.add(now.Add(2*partialTimeout), []byte(good)), "a body that never ends")
 }
 
 // FuzzMessage runs what the library and the Agent do with a message that has passed the filter.
@@ -110,11 +126,20 @@ func FuzzMessage(f *testing.F) {
 	)
 	f.Fuzz(func(t *testing.T, text string) {
 		_, _ = telephony.ParseURI(text)
-		a, conn := filterOnly()
-		if passed, err := a.filterStream(conn, []byte(text)); err == nil && len(passed) > 4 {
+		a := filterOnly()
+		if passed := filter(a, new(framer), []byte(text)); len(passed) > 0 {
 			require.NoError(t, a.parser.NewSIPStream().ParseSIPStream(passed, func(sip.Message) {}))
 		}
-		if !isWellFormed(a.parser, []byte(text)) {
+		trace := redactor{}.redact([]byte(text))
+		require.LessOrEqual(t, len(trace), maxTraced+len(hidden))
+		for line := range strings.SplitSeq(trace, "\n") {
+			require.Equal(t, printable(line), line)
+		}
+		if defect := defectOf(a.parser, []byte(text), false); defect != "" {
+			if response := rejection([]byte(text), defect); response != nil {
+				require.Nil(t, rejection(response, badSyntax), "two agents would reject each other forever")
+				require.Equal(t, len(response)-4, bytes.Index(response, []byte("\r\n\r\n")))
+			}
 			return
 		}
 		m, err := a.parser.ParseSIP([]byte(text))
@@ -127,9 +152,11 @@ func FuzzMessage(f *testing.F) {
 		case *sip.Request:
 			callerOf(m)
 			termsFor(m)
-			a.dialogFor(m)
+			a.dialogFor(m).isWith(m)
 		case *sip.Response:
 			a.observe(m)
+			a.noteMessage(m)
+			_ = errorOf(m)
 			challengeIn(m)
 			termsIn(m)
 			grantedExpiry(m, &sip.ContactHeader{})

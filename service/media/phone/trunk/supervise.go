@@ -1,6 +1,7 @@
 package trunk
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,6 +19,8 @@ const (
 	mediaTimeout = 30 * time.Second
 	// maxSilence ends such a call anyway, since some proxies answer for calls that have ended.
 	maxSilence = time.Hour
+	// maxMissedProbes is how many requests in a row such a call may leave unanswered.
+	maxMissedProbes = 2
 )
 
 var (
@@ -49,8 +52,8 @@ func (c *Call) check(now time.Time, idle time.Duration, probedAt *time.Time) err
 	switch media := c.Line.Status(); {
 	case expired:
 		return errExpired
-	case due:
-		return c.refresh(t)
+	case due && !now.Before(c.refreshAt):
+		return c.refresh(now, t)
 	case idle < mediaTimeout || now.Sub(*probedAt) < mediaTimeout:
 		return nil
 	case !media.Received && !media.Held && media.Ignored.IsValid():
@@ -67,8 +70,38 @@ func (c *Call) check(now time.Time, idle time.Duration, probedAt *time.Time) err
 		return errSilent
 	}
 	*probedAt = now
-	e, err := c.dialog.agent.transact(c.ctx, func() *sip.Request { return c.dialog.request(sip.OPTIONS) }, nil)
-	return isLost(e, err)
+	return c.askIfAlive(c.Line.Status().Held)
+}
+
+// probe is what the other side has done with our requests in a call without RTP.
+type probe struct {
+	responded bool // ever
+	byInfo    bool // it does not respond to OPTIONS
+	missed    int  // in a row
+}
+
+// askIfAlive sends OPTIONS, or for trunks that ignore those an empty INFO (RFC 2976, section 2.2). Some ignore both, so
+// their silence does not end a held call.
+func (c *Call) askIfAlive(held bool) error {
+	p, method := &c.probe, sip.OPTIONS
+	if p.byInfo {
+		method = sip.INFO
+	}
+	e, err := c.dialog.transact(c.ctx, method, c.dialog.agent.timing.probe, nil)
+	// A proxy responds 408 for a phone that does not.
+	if err == nil && e.res.StatusCode != sip.StatusRequestTimeout {
+		p.responded, p.missed = true, 0
+		return isLost(e, nil)
+	}
+	if !p.responded {
+		if p.byInfo = !p.byInfo; held {
+			return nil
+		}
+	}
+	if p.missed++; p.missed < maxMissedProbes {
+		return nil
+	}
+	return cmp.Or(err, errLost)
 }
 
 // isLost returns an error if the outcome of a request ends its dialog (RFC 3261, section 12.2.1.2).
@@ -80,8 +113,8 @@ func isLost(e exchange, err error) error {
 	return err
 }
 
-// refresh renews the session by UPDATE, or else by a re-INVITE. After a rejection, the next check tries again.
-func (c *Call) refresh(t terms) error {
+// refresh renews the session by UPDATE, or else by a re-INVITE. After a rejection, a later check tries again.
+func (c *Call) refresh(now time.Time, t terms) error {
 	select {
 	case c.negotiating <- struct{}{}:
 		defer func() { <-c.negotiating }()
@@ -93,12 +126,10 @@ func (c *Call) refresh(t terms) error {
 	if !c.canUpdate.Load() {
 		method, offer = sip.INVITE, c.Line.Offer()
 	}
-	e, err := a.transact(c.ctx, func() *sip.Request {
-		req := c.dialog.request(method)
-		describeUs(req, a.contactFor(c.dialog.nextHop()), offer)
+	e, err := c.dialog.transact(c.ctx, method, 64*sip.T1, func(req *sip.Request) {
+		describeUs(req, a.contactFor(destinationOf(req)), offer)
 		req.AppendHeader(sip.NewHeader("Session-Expires", seconds(t.interval)+";refresher=uac"))
-		return req
-	}, nil)
+	})
 	switch {
 	case err != nil:
 		return err
@@ -106,6 +137,7 @@ func (c *Call) refresh(t terms) error {
 		c.canUpdate.Store(false)
 		return nil
 	case !e.res.IsSuccess():
+		c.refreshAt = now.Add(min(retryAfterOf(e.res), t.interval/4)) // in time for the expiry
 		return isLost(e, nil)
 	}
 	if confirmed := termsIn(e.res); confirmed.interval > 0 {

@@ -1,0 +1,78 @@
+package trunk
+
+import (
+	"context"
+	"errors"
+	"net/netip"
+	"time"
+
+	"github.com/emiago/sipgo/sip"
+
+	"hubbub/service/media/phone/telephony"
+)
+
+const (
+	// maxAttempts limits the servers that one request tries.
+	maxAttempts = 8
+	// How long a server is tried last: after no response, and after an error response.
+	deadDemotion, errorDemotion = 5 * time.Minute, 30 * time.Second
+	// The longest Retry-After that is obeyed. A trunk may send it for one number, which must not stop all calls for long.
+	maxCallRetryAfter, maxRegisterRetryAfter = 5 * time.Minute, time.Hour
+)
+
+// eachServer calls try for the trunk's servers until one is available (RFC 3263, section 4.3), and returns the last
+// result. patience is how long try should wait for a first response.
+func (a *Agent) eachServer(
+	ctx context.Context, method sip.RequestMethod, try func(to hop, patience time.Duration) error,
+) error {
+	candidates, err := a.servers.candidates(ctx, method)
+	candidates = candidates[:min(len(candidates), maxAttempts)]
+	for i, server := range candidates {
+		patience, isLast := a.timing.failover, i == len(candidates)-1
+		if isLast {
+			patience = a.timing.response
+		}
+		if err = try(hop{a.cfg.Trunk.Transport, server}, patience); err == nil {
+			a.servers.update(server, func(s *serverState) { s.demotedUntil = time.Time{} })
+		}
+		if ctx.Err() != nil || !isUnavailable(method, err) {
+			break
+		}
+		if wasDemoted := a.demote(server, method, err); !wasDemoted && !isLast {
+			a.cfg.Log.Warn("SIP server unavailable, trying the next", "server", server, "method", method, "err", err)
+		}
+	}
+	return err
+}
+
+// isUnavailable reports whether another server might do better. Only 503 says so for a call: other errors may come from
+// the called phone, which would ring again.
+func isUnavailable(method sip.RequestMethod, err error) bool {
+	status, is := errors.AsType[*telephony.StatusError](err)
+	switch {
+	case !is:
+		return errors.Is(err, ErrNoResponse)
+	case method == sip.INVITE:
+		return status.Code == sip.StatusServiceUnavailable
+	}
+	return !isRefusal(status.Code)
+}
+
+// demote has the other servers tried first for a while, and obeys a Retry-After. It reports whether they already were.
+func (a *Agent) demote(server netip.AddrPort, method sip.RequestMethod, cause error) (wasDemoted bool) {
+	demotion, retryAfter, now := deadDemotion, time.Duration(0), a.timing.now()
+	if status, is := errors.AsType[*telephony.StatusError](cause); is {
+		demotion, retryAfter = errorDemotion, min(status.RetryAfter, maxRegisterRetryAfter)
+		if method == sip.INVITE {
+			retryAfter = min(retryAfter, maxCallRetryAfter)
+		}
+		if retryAfter > 0 {
+			demotion = retryAfter
+		}
+	}
+	a.servers.update(server, func(s *serverState) {
+		wasDemoted = s.demotedUntil.After(now)
+		s.demotedUntil, s.retryAt[method] = now.Add(demotion), now.Add(retryAfter)
+	})
+	return wasDemoted
+}
