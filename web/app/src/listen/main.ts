@@ -1,5 +1,7 @@
 /** The listen page: what a browser gets for `/v1/listen/ROOM?token=…`. It shares no code with the app, to stay small. */
 import "./listen.css";
+import { CaptionFeed } from "./caption-feed";
+import { CaptionView } from "./caption-view";
 import { mediaSession } from "./media-session";
 import { ogg } from "./ogg";
 import { Player } from "./player";
@@ -31,6 +33,10 @@ const player = new Player(feed, {
   fallback: ogg(path + query, audio),
 });
 const view = new View(words);
+const captions = new CaptionFeed(`${path}/captions${query}`);
+const captionView = new CaptionView(words);
+/** Captions have the room transcribed, so the address alone starts them only with Play. */
+let captionsWanted: "no" | "with playback" | "now" = params.get("captions") === "1" ? "with playback" : "no";
 const report = mediaSession(play, () => player.pause());
 controlVolume(audio, words);
 
@@ -48,7 +54,22 @@ function toggle(): void {
   else play();
 }
 
+/** The address keeps the choice, since the page stores nothing. */
+function toggleCaptions(): void {
+  captionsWanted = captionsWanted === "no" ? "now" : "no";
+  if (captionsWanted === "no") params.delete("captions");
+  else params.set("captions", "1");
+  history.replaceState(null, "", `?${params}`);
+  followVisibility();
+  render();
+}
+
+function renderCaptions(): void {
+  captionView.render(captions, captionsWanted !== "no");
+}
+
 function render(): void {
+  renderCaptions();
   view.render(player, feed.status);
   report(document.title, player.wanted && player.phase !== "revoked");
 }
@@ -57,8 +78,12 @@ function render(): void {
 function followVisibility(): void {
   if (document.hidden && !player.wanted) feed.close();
   else feed.open(player.wanted);
+  if (captionsWanted === "now" ? player.wanted || !document.hidden : captionsWanted !== "no" && player.wanted)
+    captions.open();
+  else captions.close();
 }
 
+captions.onchange = renderCaptions;
 feed.onchange = () => player.update();
 player.onchange = () => {
   if (player.phase !== "revoked") followVisibility();
@@ -80,6 +105,7 @@ audio.addEventListener(
 );
 
 element("#play", HTMLElement).addEventListener("click", toggle);
+element("#cc", HTMLElement).addEventListener("click", toggleCaptions);
 element("#fullscreen", HTMLElement).addEventListener("click", () => view.toggleFullscreen());
 video.addEventListener("dblclick", () => view.toggleFullscreen());
 addEventListener("keydown", (event) => {
@@ -87,6 +113,7 @@ addEventListener("keydown", (event) => {
   const key = event.key.toLowerCase();
   if (key === "k" || (key === " " && !(event.target instanceof HTMLButtonElement))) toggle();
   else if (key === "m") audio.muted = !audio.muted;
+  else if (key === "c") toggleCaptions();
   else if (key === "f") view.toggleFullscreen();
   else return;
   event.preventDefault();

@@ -1,4 +1,5 @@
-import { backoff, type Refusal, request, StatusError } from "./request";
+import { readEvents } from "./events";
+import { backoff, type Refusal, StatusError } from "./request";
 
 /** An event of `GET /v1/listen/{room}/events`. */
 export interface ShowStatus {
@@ -77,16 +78,11 @@ export class StatusFeed {
 
   async #read(signal: AbortSignal): Promise<void> {
     this.#connectIn(silenceMs);
-    const { body } = await request(this.#url, { signal });
-    const reader = body?.pipeThrough(new TextDecoderStream()).getReader();
-    let rest = "";
-    for (let chunk = await reader?.read(); chunk?.value && !signal.aborted; chunk = await reader?.read()) {
+    await readEvents<ShowStatus>(this.#url, signal, (events) => {
       this.#connectIn(silenceMs);
-      const events = (rest + chunk.value).split("\n\n");
-      rest = events.pop() ?? "";
-      const last = events.findLast((event) => event.startsWith("data:"));
-      if (last === undefined) continue;
-      this.status = JSON.parse(last.slice("data:".length)) as ShowStatus;
+      const last = events.at(-1);
+      if (last === undefined) return;
+      this.status = last;
       [this.refusal, this.#failures] = [undefined, 0];
       if (!this.#continuous) {
         this.status = { ...this.status, speakers: [] };
@@ -94,7 +90,7 @@ export class StatusFeed {
         this.#connectIn(pollMs);
       }
       this.onchange();
-    }
+    });
   }
 
   #retry(refusal: Refusal | undefined): void {

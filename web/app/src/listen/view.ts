@@ -16,7 +16,7 @@ export function label(control: HTMLElement, text: string): void {
 }
 
 /** Screen readers announce a live region again whenever its text is set. */
-function setText(target: HTMLElement, text: string): void {
+export function setText(target: HTMLElement, text: string): void {
   if (target.textContent !== text) target.textContent = text;
 }
 
