@@ -92,7 +92,11 @@ test.each([
   ],
   ["video", /room\.videoOf\(/iu, ["state/room/video.svelte.ts"]],
   ["the watch list", /room\.watch\(/iu, ["state/room/watching.svelte.ts"]],
-  ["captions", /\.on\("caption"|room\.captions\.lines/u, ["state/room/captions.svelte.ts"]],
+  [
+    "captions",
+    /\.on\("(?:caption|entries)"|room\.captions\.(?:lines|entries|pending)/u,
+    ["state/room/captions.svelte.ts"],
+  ],
 ])("nothing reads %s around the filter", (_, unfiltered, readers) => {
   const found = sources.filter(([, text]) => unfiltered.test(text)).map(([name]) => name);
   expect(found.sort()).toEqual(readers);

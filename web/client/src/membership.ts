@@ -184,6 +184,9 @@ export class Membership {
     else if (method === "whispering") this.#parts.emit("whispering", params.participant, params.whispering);
     else if (method === "chat") this.#parts.chat.receive(params);
     else if (method === "caption") this.#parts.captions.receive(params);
+    else if (method === "caption_pending") this.#parts.captions.receivePending(params);
+    else if (method === "caption_gap") this.#parts.captions.receiveGap(params);
+    else if (method === "caption_cancelled") this.#parts.captions.receiveCancelled(params.id);
     else if (method === "caption_problem") this.#parts.captions.setProblem(params.problem, params.cause);
     else this.#roster.apply(...notification);
   }

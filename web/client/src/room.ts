@@ -4,6 +4,7 @@ import type { KeyChanger } from "./encryption/key-change.js";
 import type { Keyring } from "./encryption/keyring.js";
 import type { EncryptionMemory, EncryptionStatus } from "./encryption/options.js";
 import { NOT_ENCRYPTED, RoomEncryption, wantsEncryption } from "./encryption/room-encryption.js";
+import { sendingOf } from "./encryption/sending.js";
 import type { WhisperKeys } from "./encryption/whisper-keys.js";
 import type { Hint } from "./connection/environment.js";
 import type { Link } from "./connection/link.js";
@@ -136,17 +137,7 @@ export class Room extends RoomHosting {
         this.onwhisper({ id, from: user, to: this.self.user, text, time, room: name }),
       changed: () => emit("messages"),
     });
-    const sealer = this.#encryption?.chat;
-    this.captions = new Captions({
-      request: this.request,
-      hasEngine: () => session.known?.transcribes === true,
-      status: () => this.#membership.info.captions,
-      audibleVoice: () => (this.self.role === "listener" || !this.#mayCaption ? null : this.audio.voice),
-      cipher: sealer && {
-        seal: (text) => sealer.sealCaption(this.self.user, text),
-        open: (caption) => sealer.openCaption(caption),
-      },
-    });
+    this.captions = this.#createCaptions();
     this.#membership = new Membership({
       session,
       name,
@@ -373,9 +364,26 @@ export class Room extends RoomHosting {
     this.#membership.assertJoined();
   }
 
-  /** Captions are speech too. Only an encrypted room has a key for them. */
-  get #mayCaption(): boolean {
-    return this.encryption.state === (this.#encryption?.chat ? "on" : "off");
+  #createCaptions(): Captions {
+    const sealer = this.#encryption?.chat;
+    // Captions are speech too, so they stop when encryption stops the media.
+    const isHeard = () => this.self.role !== "listener" && sendingOf(this.encryption) !== "nothing";
+    const captions = new Captions({
+      request: this.request,
+      hasEngine: () => this.#session.known?.transcribes === true,
+      status: () => this.#membership.info.captions,
+      settings: () => {
+        const { language = "", vocabulary = "" } = this.#membership.info;
+        return { language, vocabulary };
+      },
+      speakers: () => [...this.participants.values()].filter(({ id }) => id !== this.self.id && this.isSpeaking(id)),
+      audibleVoice: () => (isHeard() ? this.audio.voice : null),
+      cipher: sealer
+        ? { seal: (text) => sealer.sealCaption(this.self.user, text), open: (caption) => sealer.openCaption(caption) }
+        : this.#encryption?.callCaptions,
+    });
+    this.on("speaking", () => captions.speakersChanged());
+    return captions;
   }
 
   /** Applies the status to everything that sends, before anyone can show it. */

@@ -65,8 +65,8 @@ export class Roster {
         this.#applyBatch(params);
         break;
       case "room_updated": {
-        // The update omits `recording`, `broadcast` and `captions` when none is in progress.
-        const { recording, broadcast, captions, keyChange, ...known } = this.#info;
+        // The update omits what is not in progress or not set.
+        const { recording, broadcast, captions, keyChange, language, vocabulary, ...known } = this.#info;
         this.#info = { ...known, ...params.room };
         break;
       }

@@ -59,6 +59,8 @@ function setUp(cipher?: CaptionsParts["cipher"]) {
     request: request as unknown as RequestFn,
     hasEngine: () => false,
     status: () => room.status,
+    settings: () => ({ language: "", vocabulary: "" }),
+    speakers: () => [],
     audibleVoice: () => room.voice,
     cipher,
   });

@@ -1,10 +1,12 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
 import { expectAccessible } from "../src/accessible.ts";
 import { control } from "../src/controls.ts";
 import { expect, test as base } from "../src/fixtures.ts";
 import { ask, House } from "../src/house.ts";
+import { createListenLink } from "../src/listen-link.ts";
 import { newRoomKey } from "../src/room-key.ts";
 import { speak, speech } from "../src/speech.ts";
 
@@ -12,22 +14,26 @@ import { speak, speech } from "../src/speech.ts";
 interface Engine {
   url: string;
   status: number;
+  /** The body of the last request. */
+  request: string;
 }
 
 const test = base.extend<{ engine: Engine }>({
   engine: async ({}, use) => {
     let count = 0;
     const service = createServer((request, response) => {
-      request
-        .resume()
-        .on("end", () =>
+      void text(request).then(
+        (body) => {
+          engine.request = body;
           response
             .writeHead(engine.status)
-            .end(JSON.stringify({ text: `Marmalade number ${++count}, <b>please</b>.` })),
-        );
+            .end(JSON.stringify({ text: `Marmalade number ${++count}, <b>please</b>.` }));
+        },
+        () => response.destroy(),
+      );
     }).listen(0, "127.0.0.1");
     await once(service, "listening");
-    const engine = { url: `http://127.0.0.1:${(service.address() as AddressInfo).port}`, status: 200 };
+    const engine = { url: `http://127.0.0.1:${(service.address() as AddressInfo).port}`, status: 200, request: "" };
     await use(engine);
     service.close();
   },
@@ -82,6 +88,7 @@ test("captions name the speaker, everyone is notified, and a recording gets a tr
     await expect(ben.get("caption").first()).toContainText("Ada");
     engine.status = 401;
     await expect(ben.get("caption-problem")).toContainText("Some captions are missing");
+    await expect(ben.get("caption-gap").first()).toContainText(/^Ada \[Caption missing/u);
     engine.status = 200;
     await control(ben, "captions-toggle");
     await expect(ada.get("toast").filter({ hasText: "Live captions are on" })).toHaveCount(0);
@@ -117,6 +124,36 @@ test("captions name the speaker, everyone is notified, and a recording gets a tr
     );
     expect(speakers).toEqual(Array(await ben.get("transcript-line").count()).fill("Ada"));
   });
+});
+
+test("the listen page has captions, in the language of the room or the speaker", async ({ person, room, engine }) => {
+  const [ada, cem] = [await person("Ada"), await person("Cem")];
+  await ada.page.goto(`${ada.origin}/r/${room}`);
+  await ada.page.evaluate(speak, await speech());
+  await ada.join();
+  await cem.page.goto(await createListenLink(ada));
+  await ada.page.keyboard.press("Escape");
+  await cem.get("listen-captions-toggle").click();
+  await expect(ada.get("room-transcribing")).toBeVisible();
+  await expect(cem.get("listen-caption-pending")).toContainText("Speaker 1");
+  await expect(cem.get("listen-captions")).toContainText(/Speaker 1 Marmalade number \d+, <b>please<\/b>/u);
+  await expectAccessible(cem.page);
+
+  await control(ada, "more-settings");
+  await ada.get("settings-captions").click();
+  await ada.get("room-caption-language").selectOption("fr-FR");
+  await ada.get("room-vocabulary").fill("Quokka");
+  await ada.get("save-captions").click();
+  await expect.poll(() => engine.request).toMatch(/name="language"\s+fr\s/u);
+  await expect.poll(() => engine.request).toContain("Quokka");
+  await ada.get("spoken-language").selectOption("de-DE");
+  await expect.poll(() => engine.request).toMatch(/name="language"\s+de\s/u);
+  await expectAccessible(ada.page);
+  await ada.page.keyboard.press("Escape");
+
+  await cem.page.reload();
+  await expect(cem.get("listen-caption-note")).toContainText("Press Play");
+  await expect(ada.get("room-transcribing")).toHaveCount(0);
 });
 
 /** Runs in the page. Language packs need a download, so this recognizer hears the same words for as long as it runs. */
@@ -169,6 +206,37 @@ test("in an encrypted room, speakers caption themselves and the server sees no t
   await expect(body).toHaveAttribute("data-recognizing", "yes");
   await control(ben, "captions-toggle");
   await expect(body).toHaveAttribute("data-recognizing", "no");
+});
+
+test("a call is captioned on the speaker's device, and the reader learns when it is not", async ({ person }) => {
+  const [ada, ben] = [await person("Adair"), await person("Benno")];
+  const frames: string[] = [];
+  ada.page.on("websocket", (socket) => socket.on("framesent", ({ payload }) => frames.push(String(payload))));
+  await ada.page.addInitScript(stubRecognition);
+  await ben.page.addInitScript(() => Object.assign(window, { SpeechRecognition: undefined }));
+  for (const one of [ben, ada]) await one.beOnline();
+  await ada.call(ben);
+  await ben.accept();
+  await Promise.all([ada.expectInCall(ben), ben.expectInCall(ada)]);
+
+  await control(ben, "captions-toggle");
+  await expect(ben.get("caption-problem")).toContainText("Waiting for Adair");
+  await expect(ben.get("caption-gap")).toContainText("Adair [Speech not captioned]");
+  await expect(ada.get("own-captions")).toContainText("Benno turned on captions");
+  await expectAccessible(ben.page);
+  await ada.get("caption-language").selectOption("de-DE");
+  await ada.get("caption-self").click();
+  await expect(ben.get("caption")).toHaveText("Adair heard on the device");
+  await expect(ben.get("caption").locator("[lang]")).toHaveAttribute("lang", "de-DE");
+  await expect(ben.get("caption-problem")).toBeEmpty();
+  expect(frames.join()).toContain("send_caption");
+  expect(frames.join()).not.toContain("heard");
+
+  await ada.use("mute");
+  await expect(ada.page.locator("body")).toHaveAttribute("data-recognizing", "no");
+  await control(ada, "captions-toggle");
+  await expect(ada.get("caption-problem")).toContainText("Benno’s browser can’t caption");
+  await expect(ben.get("own-captions")).toContainText("this browser can’t caption your speech");
 });
 
 test("a guest who may not turn on server captions is notified until a member does", async ({ person, server }) => {

@@ -32,6 +32,7 @@
   const transport = $derived.by(useOptionalRoomPart("transport"));
   const voice = $derived.by(useOptionalRoomPart("voice"));
   const video = $derived.by(useOptionalRoomPart("video"));
+  const captions = $derived.by(useOptionalRoomPart("captions"));
   const announcer = $derived.by(useOptionalRoomPart("announcer"));
   const t = $derived(language.t.call);
   const { person } = $derived(current);
@@ -73,9 +74,11 @@
 
   // A camera may extend behind the header and controls. A screen share fits between them if there is space.
   const between = $derived(seats.large === "their-screen" && !fullScreen.on && height > 520);
-  const free = $derived(between ? { top: headerHeight, bottom: dockHeight } : { top: 0, bottom: 0 });
+  // A reader of captions may also read lips or signs, so the whole video fits above them.
+  const above = $derived(captions?.enabled === true && height > 420);
+  const free = $derived({ top: between ? headerHeight : 0, bottom: between || above ? dockHeight : 0 });
   const frame = $derived(
-    callFrameOf(aspect, { width, height: height - free.top - free.bottom }, seats.large === "their-screen"),
+    callFrameOf(aspect, { width, height: height - free.top - free.bottom }, above || seats.large === "their-screen"),
   );
 
   // Controls auto-hide only over video, and not while hovered or focused.
@@ -93,6 +96,8 @@
     return () => autoHide.stop();
   });
   const still = $derived(hasVideo && autoHide.hidden);
+  /** Captions stay when the controls hide, and no thumbnail may cover them. */
+  const hasCaptions = $derived(Boolean(captions?.enabled || captions?.offersDevice));
 
   // A mouse reveals the controls by moving, touch by tapping. That tap must not hit a hidden button.
   let byTouch = $state(matchMedia("(pointer: coarse)").matches);
@@ -188,7 +193,7 @@
       seats={seats.small}
       {person}
       top={still ? 0 : headerHeight - (hasVideo ? 16 : 0)}
-      bottom={still ? 0 : dockHeight - 8}
+      bottom={still && !hasCaptions ? 0 : dockHeight - 8}
       onfront={(seat) => (front = seat)}
     />
   {/if}

@@ -1,14 +1,28 @@
 <script lang="ts">
-  import { usePage, usePeople } from "../state/context";
+  import { openSettings } from "../state/app/global-dialogs.svelte";
+  import { usePage, usePeople, useRoomPart } from "../state/context";
+  import { selfCaptioningOf } from "../state/room/attributes";
   import type { RoomCaptions } from "../state/room/captions.svelte";
   import { hueOf } from "../text/hue";
+  import Icon from "../ui/Icon.svelte";
   import OwnCaptions from "./OwnCaptions.svelte";
+  import PendingCaptions from "./PendingCaptions.svelte";
+  import { captionWords } from "./words";
 
   /** The live captions below the stage. Loaded on demand. */
   let { captions, speaks }: { captions: RoomCaptions; speaks: boolean } = $props();
   const { language } = usePage();
   const users = usePeople();
+  const roomInfo = $derived.by(useRoomPart("roomInfo"));
   const t = $derived(language.t.captions);
+  const words = $derived(captionWords(language.locale));
+  const { peer } = $derived(captions);
+  /** Why the other side of a call has no captions. */
+  const peerNotice = $derived.by(() => {
+    if (!peer || !captions.fromDevices) return "";
+    const state = selfCaptioningOf(peer);
+    return state === "on" ? "" : words.call[state](users.label(peer));
+  });
   let log = $state<HTMLElement>();
   /** False while the user has scrolled back. */
   let following = true;
@@ -22,7 +36,7 @@
     if (following) log.scrollTo({ top: log.scrollHeight });
   }
   $effect(() => {
-    if (captions.lines.length > 0) follow();
+    if (captions.entries.length > 0) follow();
   });
   $effect(() => {
     if (!log) return;
@@ -40,22 +54,45 @@
     <!-- A scrollable region must be keyboard focusable. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <div class="log" role="log" tabindex="0" aria-label={t.title} bind:this={log} {onscroll}>
-      {#each captions.lines as { id, user, by, text, final, language: lang } (id)}
-        {@const sender = by && by.id !== user.id ? by : undefined}
-        <!-- Screen readers get each utterance once. -->
-        <p data-testid="caption" data-speaker={user.name} class:partial={!final} aria-hidden={!final}>
-          <bdi class="name" style:--hue={hueOf(user.id)}>
-            {sender ? t.by(users.label(user), users.label(sender)) : users.label(user)}
-          </bdi>
-          <bdi {lang}>{text}</bdi>
-        </p>
+      {#each captions.entries as entry (entry.id)}
+        {#if "missing" in entry}
+          <p data-testid="caption-gap" data-speaker={entry.user?.name} data-cause={entry.missing}>
+            {#if entry.user}<bdi class="name" style:--hue={hueOf(entry.user.id)}>{users.label(entry.user)}</bdi>{/if}
+            <!-- A newer server may have other causes. -->
+            <i>[{words.missing[entry.missing] ?? words.missing.not_captioned}]</i>
+            {#if entry.count > 1}<small aria-hidden="true">×{entry.count}</small>{/if}
+          </p>
+        {:else}
+          {@const { user, by, text, final, language: lang } = entry}
+          {@const sender = by && by.id !== user.id ? by : undefined}
+          <!-- Screen readers get each utterance once. -->
+          <p data-testid="caption" data-speaker={user.name} class:partial={!final} aria-hidden={!final}>
+            <bdi class="name" style:--hue={hueOf(user.id)}>
+              {sender ? t.by(users.label(user), users.label(sender)) : users.label(user)}
+            </bdi>
+            <bdi {lang}>{text}</bdi>
+          </p>
+        {/if}
       {:else}
-        <p class="empty">{captions.fromDevices ? t.fromDevices : t.waiting}</p>
+        <p class="empty">{roomInfo.inCall ? words.call.waiting : captions.fromDevices ? t.fromDevices : t.waiting}</p>
       {/each}
     </div>
-    <p class="problem" role="status" data-testid="caption-problem">{captions.notice}</p>
+    <div class="foot">
+      <PendingCaptions pending={captions.pending} />
+      <button
+        type="button"
+        class="icon-button"
+        data-testid="caption-settings"
+        title={words.settings.open}
+        aria-label={words.settings.open}
+        onclick={() => openSettings("captions")}
+      >
+        <Icon name="gear" size={18} />
+      </button>
+    </div>
+    <p class="problem" role="status" data-testid="caption-problem">{captions.notice || peerNotice}</p>
   {/if}
-  {#if speaks && captions.offersDevice}<OwnCaptions {captions} />{/if}
+  {#if speaks && captions.offersDevice}<OwnCaptions {captions} peer={peer && users.label(peer)} />{/if}
 </section>
 
 <style>
@@ -67,8 +104,8 @@
   }
   /* A fixed height, so that the stage does not move with each line. */
   .log {
-    height: 6.6em;
-    padding: 0.5em 14px;
+    height: 6.1em;
+    padding: 0.5em 14px 0;
     overflow-y: auto;
     border-radius: inherit;
     font-size: 1.0625rem;
@@ -80,6 +117,19 @@
     font-weight: 700;
     color: color-mix(in oklab, oklch(var(--swatch-l) 0.13 var(--hue)), var(--ink) 45%);
   }
+  /* A row of its own, so that a coming caption moves no text. */
+  .foot {
+    display: flex;
+    align-items: center;
+    padding: 0 4px 2px 14px;
+  }
+  .foot button {
+    flex: none;
+    width: 32px;
+    height: 32px;
+  }
+  i,
+  small,
   .partial,
   .empty {
     color: var(--ink-soft);
@@ -93,7 +143,7 @@
     color: var(--alarm);
   }
   .problem:not(:empty) {
-    padding: 4px 14px 8px;
+    padding: 0 14px 8px;
   }
   @media (max-height: 480px) {
     section {
@@ -103,6 +153,9 @@
       height: 3.4em;
       padding-block: 0.3em;
       font-size: 0.9375rem;
+    }
+    .foot button {
+      height: 24px;
     }
   }
 </style>

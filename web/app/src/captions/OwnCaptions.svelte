@@ -1,61 +1,57 @@
 <script lang="ts">
+  import { canCaptionOnDevice } from "@hubbub/client";
   import { usePage } from "../state/context";
   import type { RoomCaptions } from "../state/room/captions.svelte";
   import Icon from "../ui/Icon.svelte";
+  import { languageChoices } from "./languages";
+  import { captionWords } from "./words";
 
-  /** Lets a speaker caption their own speech on their device. */
-  let { captions }: { captions: RoomCaptions } = $props();
+  /** Lets a speaker caption their own speech on their device. `peer` names the other side of a call. */
+  let { captions, peer }: { captions: RoomCaptions; peer: string | undefined } = $props();
   const { language, preferences } = usePage();
   const t = $derived(language.t.captions);
-  /** Browsers cannot list their languages, and report an unknown one when it is chosen. */
-  const languages = [
-    "en-US",
-    "zh-CN",
-    "zh-TW",
-    "de-DE",
-    "es-ES",
-    "fr-FR",
-    "hi-IN",
-    "id-ID",
-    "it-IT",
-    "ja-JP",
-    "ko-KR",
-    "pl-PL",
-    "pt-BR",
-    "ru-RU",
-    "th-TH",
-    "tr-TR",
-    "vi-VN",
-  ];
-  const names = $derived(new Intl.DisplayNames([language.locale], { type: "language", languageDisplay: "standard" }));
-  let chosen = $state(
-    preferences.captionLanguage || (languages.find((tag) => tag.startsWith(language.locale)) ?? "en-US"),
-  );
+  const words = $derived(captionWords(language.locale).call);
+  const able = canCaptionOnDevice();
   const running = $derived(captions.device === "on" || captions.device === "installing");
+  const text = $derived.by(() => {
+    if (!able) return peer ? words.cannot(peer) : "";
+    if (captions.device !== "off") return t.own[captions.device];
+    return peer ? words.wanted(peer) : captions.enabled ? t.own.off : t.own.wanted;
+  });
+
+  function speak(tag: string) {
+    preferences.spokenLanguage = tag;
+    captions.applyPreferences();
+  }
 </script>
 
 <div data-testid="own-captions" data-state={captions.device}>
-  <p role="status">{captions.device === "off" && !captions.enabled ? t.own.wanted : t.own[captions.device]}</p>
-  {#if !running}
-    <select class="input" aria-label={t.own.language} data-testid="caption-language" bind:value={chosen}>
-      {#each languages as tag (tag)}<option value={tag}>{names.of(tag)}</option>{/each}
-    </select>
+  <p role="status">{text}</p>
+  {#if able}
+    {#if !running}
+      <select
+        class="input"
+        aria-label={t.own.language}
+        data-testid="caption-language"
+        bind:value={() => captions.deviceLanguage, speak}
+      >
+        {#each languageChoices(language.locale, captions.deviceLanguage) as { value, label } (value)}
+          <option {value}>{label}</option>
+        {/each}
+      </select>
+    {/if}
+    <button type="button" class="button" data-testid="caption-self" onclick={() => captions.captionOnDevice(!running)}>
+      {running ? t.own.stop : t.own.start}
+    </button>
   {/if}
-  <button
-    type="button"
-    class="button"
-    data-testid="caption-self"
-    onclick={() => captions.captionOnDevice(running ? null : chosen)}
-  >
-    {running ? t.own.stop : t.own.start}
-  </button>
-  {#if !running && !captions.enabled}
+  {#if !running}
     <button
       type="button"
       class="icon-button"
       title={language.t.voice.notNow}
       aria-label={language.t.voice.notNow}
-      onclick={() => (captions.declined = true)}
+      data-testid="caption-self-later"
+      onclick={() => captions.decline()}
     >
       <Icon name="close" size={18} />
     </button>

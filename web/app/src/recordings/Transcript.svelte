@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { PostFile, RecordedTalk, TranscriptLine } from "@hubbub/client";
   import { untrack } from "svelte";
+  import { captionWords } from "../captions/words";
   import { usePage } from "../state/context";
   import type { ChatFiles } from "../state/room/chat-files.svelte";
   import { duration } from "../text/duration";
@@ -67,7 +68,7 @@
 {:else if lines?.length === 0}<p>{t.empty}</p>
 {:else if lines}
   <ol bind:this={list} aria-label={t.title} data-testid="transcript" onwheel={browse} ontouchmove={browse}>
-    {#each lines as { speaker, start, text }, i (i)}
+    {#each lines as { speaker, start, text, gap }, i (i)}
       {@const { id, name } = about.speakers[speaker]!.user}
       <li>
         <button
@@ -79,7 +80,11 @@
           {onkeydown}
         >
           <time>{duration(start)}</time>
-          <span><bdi class="name" style:--hue={hueOf(id)}>{name}</bdi> <bdi>{text}</bdi></span>
+          <span>
+            <bdi class="name" style:--hue={hueOf(id)}>{name}</bdi>
+            {#if gap}<i data-testid="transcript-gap">[{captionWords(language.locale).notTranscribed}]</i>
+            {:else}<bdi>{text}</bdi>{/if}
+          </span>
         </button>
       </li>
     {/each}
@@ -128,6 +133,9 @@
   .name {
     font-weight: 700;
     color: color-mix(in oklab, oklch(var(--swatch-l) 0.13 var(--hue)), var(--ink) 45%);
+  }
+  i {
+    color: var(--ink-soft);
   }
   a {
     display: inline-block;

@@ -1,5 +1,7 @@
 <script lang="ts">
   import type { LastingRoom } from "@hubbub/client";
+  import { changedSettings } from "../captions/changed-settings";
+  import RoomCaptionFields from "../captions/RoomCaptionFields.svelte";
   import { useConfirm } from "../state/use-confirm";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { useConnection, useHome, usePage } from "../state/context";
@@ -49,8 +51,11 @@
   let tried = $state(false);
   // svelte-ignore state_referenced_locally -- the retention that the form started with, or last saved
   let savedKeep = terms.keep;
+  // svelte-ignore state_referenced_locally -- the same for the caption settings
+  let savedCaptions = { language: room.language ?? "", vocabulary: room.vocabulary ?? "" };
+  let captions = $state({ ...savedCaptions });
   const edits = new Edits(
-    () => [typed, terms],
+    () => [typed, terms, captions],
     (section) => section !== "people" && section !== "log",
   );
   guardUnsaved(edits);
@@ -64,9 +69,15 @@
     const { keep, ...others } = terms;
     if (shortensRetention(room.keep, keep) && !(await confirmRetention(keep))) return;
     const settings = { ...others, ...(keep !== savedKeep && { keep }), title: title === room.name ? "" : title };
-    const change = () => connection.client!.lastingRooms.change(room.name, settings);
+    const sentCaptions = { ...captions };
+    const change = () =>
+      connection.client!.lastingRooms.change(room.name, {
+        ...settings,
+        ...changedSettings(savedCaptions, sentCaptions),
+      });
     if (!(await edits.save(() => attempt.run(change)))) return;
     savedKeep = keep;
+    savedCaptions = sentCaptions;
     toasts.show(t.saved);
   }
 
@@ -104,6 +115,7 @@
     />
   {/if}
   <RoomFields bind:terms {part} name={room.name} disabled={readonly} />
+  {#if part === "voice"}<RoomCaptionFields bind:settings={captions} hasVocabulary disabled={readonly} />{/if}
   <FormError text={attempt.problem} testid="room-problem" />
   {#if !readonly}<SaveBar form={edits} testid="save-room" />{/if}
 </form>

@@ -67,11 +67,9 @@
         {t.sounds.title}
       </MenuItem>
     {/if}
-    {#if captions}
-      <MenuItem icon="captions" testid="captions-toggle" onclick={() => captions.toggle()}>
-        {captions.enabled ? t.captions.turnOff : t.captions.turnOn}
-      </MenuItem>
-    {/if}
+    <MenuItem icon="captions" testid="captions-toggle" onclick={() => captions.toggle()}>
+      {captions.enabled ? t.captions.turnOff : t.captions.turnOn}
+    </MenuItem>
     {#if mayRecord}
       <MenuItem icon={capture.recording ? "stop" : "record"} testid="record-room" onclick={record}>
         {capture.recording ? t.recording.stop : t.recording.start}

@@ -27,7 +27,7 @@
   yes={t.yes}
   onyes={start}
   {onclose}
-  {...captions?.hasEngine && permissions.mayTranscribe && { children: choice }}
+  {...captions.hasEngine && permissions.mayTranscribe && { children: choice }}
 />
 
 <style>

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import CaptionSettings from "../captions/CaptionSettings.svelte";
   import NotificationSettings from "../dialogs/NotificationSettings.svelte";
   import ShortcutList from "../dialogs/ShortcutList.svelte";
   import VoiceSettings from "../dialogs/VoiceSettings.svelte";
@@ -36,6 +37,7 @@
     }));
     const app = [
       { id: "voice", label: t.settings.sound, wide: true },
+      { id: "captions", label: t.captions.title },
       { id: "notifications", label: t.notifications.title, shown: signedIn },
       { id: "appearance", label: t.settings.look },
       { id: "keybinds", label: t.shortcuts.title },
@@ -70,6 +72,7 @@
   {#snippet children(section)}
     {#if section?.id === "voice"}
       <VoiceSettings />
+    {:else if section?.id === "captions"}<CaptionSettings />
     {:else if section?.id === "notifications"}<NotificationSettings />
     {:else if section?.id === "appearance"}<AppearanceSettings />
     {:else if section?.id === "keybinds"}<ShortcutList />

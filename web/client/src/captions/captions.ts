@@ -1,19 +1,28 @@
 import type { RequestFn } from "../connection/rpc-types.js";
 import { Emitter } from "../core/emitter.js";
 import { HubbubError } from "../core/errors.js";
-import type { Caption, CaptionProblem, CaptionStatus } from "../core/protocol.js";
+import type {
+  Caption,
+  CaptionGap,
+  CaptionPending,
+  CaptionProblem,
+  CaptionStatus,
+  Participant,
+} from "../core/protocol.js";
+import { CaptionLog, type CaptionEntry } from "./caption-log.js";
 import type { DeviceCaptioner } from "./device-captioner.js";
 import { localRecognition } from "./recognition.js";
+import { SpeechWatch } from "./speech-watch.js";
 
-/** The length of `Captions.lines`. */
-const MAX_LINES = 200;
 /** Milliseconds for which a problem is shown unless the server repeats it. */
 const PROBLEM_LIFETIME = 15_000;
 
 export type CaptionsEvents = {
   /** A new caption, or a new text for an earlier `id`. */
   caption: (caption: Caption) => void;
-  /** `enabled`, `status`, `problem`, `cause` or `device` has changed. */
+  /** `entries` or `pending` has changed. */
+  entries: () => void;
+  /** `enabled`, `status`, `settings`, `problem`, `cause` or `device` has changed. */
   change: () => void;
 };
 
@@ -24,8 +33,16 @@ export interface CaptionOptions {
   partial?: boolean;
   /** A BCP 47 tag. */
   language?: string;
-  /** The speaker, if not the local participant. Host only, and not in an encrypted room. */
+  /** The speaker, if not the local participant. Host only, and not in an encrypted room or a call. */
   participant?: string;
+}
+
+/** What hosts set for a room's captions and transcripts. An empty string is no setting. */
+export interface CaptionSettings {
+  /** The BCP 47 tag of the spoken language. A speaker's attribute `captionLanguage` overrides it. */
+  readonly language: string;
+  /** Names and terms for the speech-to-text service, separated by commas. Not in an encrypted room. */
+  readonly vocabulary: string;
 }
 
 /** The state of captioning one's own speech. `unavailable`: the browser cannot recognize the language on the device. */
@@ -36,22 +53,27 @@ export interface CaptionsParts {
   request: RequestFn;
   hasEngine: () => boolean;
   status: () => CaptionStatus | undefined;
+  settings: () => CaptionSettings;
+  /** The others who are audible now. */
+  speakers: () => readonly Participant[];
   /** The microphone, while the room hears it as a voice. */
   audibleVoice: () => MediaStreamTrack | null;
-  /** Set in an encrypted room. */
+  /** Set in an encrypted room and in a call. */
   cipher:
     { seal: (text: string) => Promise<string>; open: (caption: Caption) => Promise<Caption | undefined> } | undefined;
 }
 
-/** The live captions of a room: `Room.captions`. Calls have none. */
+/** The live captions of a room or call: `Room.captions`. */
 export class Captions extends Emitter<CaptionsEvents> {
   readonly #parts: CaptionsParts;
+  readonly #log = new CaptionLog(() => this.emit("entries"));
+  readonly #watch = new SpeechWatch(this.#log);
   #enabled = false;
-  #lines: readonly Caption[] = [];
+  #closed = false;
   #problem: CaptionProblem["problem"] | undefined;
   #cause: CaptionProblem["cause"];
   #problemTimer: ReturnType<typeof setTimeout> | undefined;
-  /** The last emitted `status`, as JSON. */
+  /** The last emitted `status` and `settings`, as JSON. */
   #status: string | undefined;
   #device: DeviceCaptionState = "off";
   #captioner: DeviceCaptioner | undefined;
@@ -67,7 +89,7 @@ export class Captions extends Emitter<CaptionsEvents> {
     this.#parts = parts;
   }
 
-  /** Whether the server has a speech-to-text service. It is not used in encrypted rooms. */
+  /** Whether the server has a speech-to-text service. It is not used in encrypted rooms and calls. */
   get hasEngine(): boolean {
     return this.#parts.hasEngine();
   }
@@ -84,7 +106,21 @@ export class Captions extends Emitter<CaptionsEvents> {
 
   /** The last 200 captions since they were turned on. A new array after each `caption`. */
   get lines(): readonly Caption[] {
-    return this.#lines;
+    return this.#log.lines;
+  }
+
+  /** What to show a reader: the last 200 captions, and gaps where speech has no text. */
+  get entries(): readonly CaptionEntry[] {
+    return this.#log.entries;
+  }
+
+  /** Speech whose caption is coming. Within 35 s each becomes one of `entries`, or is dropped as noise. */
+  get pending(): readonly CaptionPending[] {
+    return this.#log.pending;
+  }
+
+  get settings(): CaptionSettings {
+    return this.#parts.settings();
   }
 
   /** Set while the server's captions are late or missing. */
@@ -115,7 +151,12 @@ export class Captions extends Emitter<CaptionsEvents> {
     }
   }
 
-  /** Sends a caption of up to 500 characters to those who have captions on. It is encrypted in an encrypted room. */
+  /** Host only. Omitted settings stay as they are. A persistent room stores them. */
+  async configure(settings: Partial<CaptionSettings>): Promise<void> {
+    await this.#parts.request("set_caption_settings", settings, { repeat: true });
+  }
+
+  /** Sends a caption of up to 500 characters to those who have captions on. It is encrypted if the room or call is. */
   async send(text: string, options: CaptionOptions = {}): Promise<void> {
     const sealed = this.#sealed.then(() => this.#parts.cipher?.seal(text) ?? text);
     this.#sealed = sealed.catch(() => undefined);
@@ -157,15 +198,24 @@ export class Captions extends Emitter<CaptionsEvents> {
   sync(): void {
     const { status } = this;
     this.#captioner?.listenTo(status && !status.transcribing ? this.#parts.audibleVoice() : null);
-    if (JSON.stringify(status) === this.#status) return;
-    this.#status = JSON.stringify(status);
+    this.speakersChanged();
+    const state = JSON.stringify([status, this.settings]);
+    if (state === this.#status) return;
+    this.#status = state;
     if (status?.transcribing && this.#cause === "not_allowed") this.setProblem(undefined);
     this.emit("change");
+  }
+
+  /** @internal A server that transcribes reports pending and missing captions itself. */
+  speakersChanged(): void {
+    if (this.#reads && this.status?.transcribing === false) this.#watch.update(this.#parts.speakers());
+    else this.#watch.stop();
   }
 
   /** @internal The server forgets the choice when the participant or its node changes. */
   rejoined(): void {
     if (!this.#enabled) return;
+    this.#log.interrupt();
     this.#parts.request("captions", { enabled: true }, { repeat: true }).catch((error: unknown) => {
       if (!(error instanceof HubbubError && error.isConnectionLoss)) this.#setEnabled(false);
     });
@@ -183,6 +233,21 @@ export class Captions extends Emitter<CaptionsEvents> {
   }
 
   /** @internal */
+  receivePending(pending: CaptionPending): void {
+    if (this.#readsServer) this.#log.expect(pending);
+  }
+
+  /** @internal */
+  receiveGap(gap: CaptionGap): void {
+    if (this.#readsServer) this.#log.miss(gap, gap.cause);
+  }
+
+  /** @internal */
+  receiveCancelled(id: string): void {
+    this.#log.cancel(id);
+  }
+
+  /** @internal */
   setProblem(problem: CaptionProblem["problem"] | undefined, cause?: CaptionProblem["cause"]): void {
     clearTimeout(this.#problemTimer);
     // The server does not repeat a refusal.
@@ -196,18 +261,28 @@ export class Captions extends Emitter<CaptionsEvents> {
 
   /** @internal */
   close(): void {
+    this.#closed = true;
     clearTimeout(this.#problemTimer);
+    this.#watch.stop();
+    this.#log.close();
     this.#deviceCalls++;
     this.#captioner?.close();
     this.#captioner = undefined;
   }
 
+  get #reads(): boolean {
+    return this.#enabled && !this.#closed;
+  }
+
+  /** With end-to-end encryption, the server has no say in what a reader sees under somebody's name. */
+  get #readsServer(): boolean {
+    return this.#reads && !this.#parts.cipher;
+  }
+
   #add(caption: Caption): void {
-    if (!this.#enabled) return;
-    const lines = this.#lines;
-    this.#lines = lines.some(({ id }) => id === caption.id)
-      ? lines.map((line) => (line.id === caption.id ? caption : line))
-      : [...lines.slice(1 - MAX_LINES), caption];
+    if (!this.#reads) return;
+    this.#watch.captioned(caption.participant);
+    this.#log.add(caption);
     if (!caption.by && this.#problem === "failed") this.setProblem(undefined);
     this.emit("caption", caption);
   }
@@ -215,7 +290,9 @@ export class Captions extends Emitter<CaptionsEvents> {
   #setEnabled(enabled: boolean): void {
     if (enabled === this.#enabled) return;
     this.#enabled = enabled;
-    this.#lines = [];
+    this.#watch.stop();
+    this.#log.clear();
+    this.speakersChanged();
     this.setProblem(undefined);
     this.emit("change");
   }

@@ -1,3 +1,4 @@
+import type { CaptionEntry } from "../captions/caption-log.js";
 import { canCaptionOnDevice } from "../captions/recognition.js";
 import type { Room } from "../room.js";
 import { make } from "./make.js";
@@ -12,6 +13,8 @@ export class CaptionView {
     make("button", { part: "button caption-self", type: "button" }),
   ] as const;
   readonly lines = make("div", { part: "captions", role: "log" });
+  /** Who is about to be captioned. It has a row of its own, so that it moves no text. */
+  readonly pending = make("p", { part: "captions-pending", "aria-hidden": "true" });
   readonly notice = make("p", { part: "captions-notice", role: "status" });
   #shown = new Map<string, HTMLElement>();
 
@@ -22,30 +25,26 @@ export class CaptionView {
 
   show(room: Room | undefined, { captions: words }: Words): void {
     const [toggle, own] = this.buttons;
-    const { enabled = false, status, device = "off", problem, cause, lines = [] } = room?.captions ?? {};
+    const {
+      enabled = false,
+      status,
+      device = "off",
+      problem,
+      cause,
+      entries = [],
+      pending = [],
+    } = room?.captions ?? {};
     const fromClients = status !== undefined && !status.transcribing;
     toggle.textContent = words.title;
     toggle.setAttribute("aria-pressed", String(enabled));
     own.hidden = !fromClients || room?.self.role === "listener" || !canCaptionOnDevice();
     own.textContent = words.own;
     own.setAttribute("aria-pressed", String(device === "on" || device === "installing"));
-    this.lines.hidden = !enabled;
+    this.lines.hidden = this.pending.hidden = !enabled;
+    const awaited = new Map(pending.map(({ participant, user }) => [participant, user.name]));
+    this.pending.replaceChildren(...[...awaited.values()].flatMap((name) => [make("bdi", {}, name), " … "]));
     this.lines.setAttribute("aria-label", words.title);
-
-    const before = this.#shown;
-    this.#shown = new Map(
-      lines
-        .slice(-SHOWN_LINES)
-        .map(({ id }) => [id, before.get(id) ?? this.lines.appendChild(make("p", { part: "caption" }))]),
-    );
-    for (const [id, line] of before) if (!this.#shown.has(id)) line.remove();
-    for (const { id, user, text, final } of lines.slice(-SHOWN_LINES)) {
-      const line = this.#shown.get(id)!;
-      // Screen readers get each utterance once.
-      line.setAttribute("aria-hidden", String(!final));
-      if (line.textContent !== `${user.name} ${text}`)
-        line.replaceChildren(make("bdi", { part: "caption-speaker" }, user.name), ` ${text}`);
-    }
+    this.#showEntries(entries.slice(-SHOWN_LINES), words);
     const notice =
       !own.hidden && device === "unavailable"
         ? words.unavailable
@@ -55,5 +54,22 @@ export class CaptionView {
             ? words.fromClients
             : "";
     if (this.notice.textContent !== notice) this.notice.textContent = notice;
+  }
+
+  #showEntries(entries: readonly CaptionEntry[], words: Words["captions"]): void {
+    const before = this.#shown;
+    this.#shown = new Map(entries.map(({ id }) => [id, before.get(id) ?? make("p", {})]));
+    for (const [id, line] of before) if (!this.#shown.has(id)) line.remove();
+    for (const [i, entry] of entries.entries()) {
+      const line = this.#shown.get(entry.id)!;
+      const name = entry.user?.name ?? "";
+      const text = "text" in entry ? entry.text : entry.user ? words.missing : words.disconnected;
+      line.setAttribute("part", "text" in entry ? "caption" : "caption caption-gap");
+      // Screen readers get each utterance once.
+      line.setAttribute("aria-hidden", String("text" in entry && !entry.final));
+      if (line.textContent !== `${name} ${text}`)
+        line.replaceChildren(make("bdi", { part: "caption-speaker" }, name), ` ${text}`);
+      if (this.lines.children[i] !== line) this.lines.insertBefore(line, this.lines.children[i] ?? null);
+    }
   }
 }

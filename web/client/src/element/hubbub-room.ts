@@ -1,3 +1,4 @@
+import { recognitionLanguage } from "../captions/language.js";
 import { onDevicesChanged } from "../media/microphone.js";
 import type { Participant } from "../core/protocol.js";
 import { parseRoomLink } from "../keylink/room-link.js";
@@ -178,11 +179,9 @@ export class HubbubRoom extends Base {
       toggleCaptions: () => (this.captions = !this.captions),
       toggleOwnCaptions: () => {
         const captions = this.joined?.captions;
-        // Browsers name their recognition languages with a region.
-        const { language, region } = new Intl.Locale(languageOf(this)).maximize();
-        void captions?.captionOnDevice(
-          captions.device === "on" || captions.device === "installing" ? null : `${language}-${region}`,
-        );
+        if (!captions) return;
+        const language = recognitionLanguage(captions.settings.language || languageOf(this));
+        void captions.captionOnDevice(captions.device === "on" || captions.device === "installing" ? null : language);
       },
       listen: () => void this.#controller.room?.resumePlayback(),
       allowUnencrypted: () => this.#controller.room?.allowUnencrypted(),

@@ -93,6 +93,7 @@ export class Panel {
       this.#encrypted,
       this.#people,
       this.#captions.lines,
+      this.#captions.pending,
       this.#joinForm,
       this.#controls,
     );

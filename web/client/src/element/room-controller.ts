@@ -355,10 +355,8 @@ export class RoomController {
     room.on("recording", noteRecording);
     room.on("broadcast", () => this.#view.render());
     room.captions.on("change", show);
-    room.captions.on("caption", (caption) => {
-      show();
-      this.#view.emit("caption", caption);
-    });
+    room.captions.on("entries", show);
+    room.captions.on("caption", (caption) => this.#view.emit("caption", caption));
     // A resumed participant may still have the choice of the previous page.
     if (room.captions.status) this.#applyCaptions(room);
     room.on("participants", () => {

@@ -27,6 +27,8 @@ p:empty { display: none; }
 button[aria-pressed=true] { border-color: var(--hubbub-accent, currentColor); box-shadow: inset 0 0 0 1px var(--hubbub-accent, currentColor); }
 [part~=captions] { min-height: 3em; margin: 0 0 0.6em; padding: 0.5em 0.8em; border-radius: var(--hubbub-radius, 0.5em); background: var(--tint); overflow-wrap: anywhere; }
 [part~=caption] { margin: 0; }
+[part~=caption-gap] { font-style: italic; }
+[part~=captions-pending] { height: 1.5em; margin: -0.4em 0 0.4em; padding: 0 0.8em; overflow: hidden; white-space: nowrap; text-overflow: ellipsis; }
 [part~=caption-speaker] { font-weight: 600; }
 .unseen { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); white-space: nowrap; }
 `;

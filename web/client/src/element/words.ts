@@ -24,6 +24,8 @@ const en = {
   captions: {
     title: "Captions",
     own: "Caption my speech",
+    missing: "[speech not captioned]",
+    disconnected: "[connection interrupted, captions may be missing]",
     transcribing: "This room is being transcribed.",
     fromClients: "You’ll see captions only from people who caption their own speech.",
     slow: "Captions are delayed because the transcription service is busy.",
@@ -113,6 +115,8 @@ const zh: Words = {
   captions: {
     title: "字幕",
     own: "为我生成字幕",
+    missing: "[此段发言没有字幕]",
+    disconnected: "[连接中断，部分字幕可能缺失]",
     transcribing: "此房间的语音正在被转写为文字。",
     fromClients: "只会显示成员为自己的发言生成的字幕。",
     slow: "转写服务繁忙，字幕有延迟。",

@@ -1,4 +1,5 @@
 import { toHubbubError } from "../core/errors.js";
+import { deriveCaptionKeys, type CaptionKeys } from "./call-captions.js";
 import { encodeFlags, HASH_LENGTH, readSignal } from "./call-signal.js";
 import { compare, concat, decode, encode, fromBigEndian, utf8, type Bytes } from "./crypto/bytes.js";
 import type { KeySink } from "./frames/messages.js";
@@ -46,6 +47,7 @@ export class CallAgreement implements KeyAgreement {
   #replacement: string | undefined;
   #ready = false;
   #hasKeys = false;
+  #captionKeys: CaptionKeys | undefined;
   #joined = false;
   #updating = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -59,6 +61,11 @@ export class CallAgreement implements KeyAgreement {
       () => this.#reconcile(),
       () => this.#stop("failed"),
     );
+  }
+
+  /** Undefined unless keys are agreed. */
+  get captionKeys(): CaptionKeys | undefined {
+    return this.#captionKeys;
   }
 
   /** Sets what the peer sees. Until frames can be encrypted (`ready`), the exchange stops at our commitment. */
@@ -130,6 +137,7 @@ export class CallAgreement implements KeyAgreement {
     const publicKey = theirs.slice(2 * HASH_LENGTH);
     if (compare(await sha256(publicKey), peerHash) !== 0) return this.#stop("failed");
     const { secret, index, code } = await deriveCallKeys(this.#room, attempt.pair, publicKey);
+    this.#captionKeys = await deriveCaptionKeys(secret, index);
     attempt.code = code;
     this.#hasKeys = true;
     this.#frames?.setKeys({ epochs: [{ number: 0, secret }], sending: { epoch: 0, index } });
@@ -143,6 +151,7 @@ export class CallAgreement implements KeyAgreement {
 
   #stop(state: "pending" | "failed"): void {
     this.#hasKeys = false;
+    this.#captionKeys = undefined;
     this.#frames?.setKeys({ epochs: [] });
     this.#handlers.status({ state, withoutKey: [] });
   }

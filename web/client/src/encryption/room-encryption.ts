@@ -4,6 +4,7 @@ import type { JoinResult } from "../core/protocol.js";
 import { Gate } from "./gate.js";
 import type { EncryptionMemory, EncryptionOptions, EncryptionStatus } from "./options.js";
 import { CallAgreement } from "./call-agreement.js";
+import { CallCaptions } from "./call-captions.js";
 import { NO_MEMORY, recallCall, storeCall } from "./call-memory.js";
 import { readSignal, type PeerSignal } from "./call-signal.js";
 import { EncryptedChat } from "./encrypted-chat.js";
@@ -54,6 +55,8 @@ export class RoomEncryption {
   readonly chat: EncryptedChat | undefined;
   readonly whispers: WhisperKeys | undefined;
   readonly group: GroupAgreement | undefined;
+  /** Undefined in a room, whose captions `chat` encrypts. */
+  readonly callCaptions: CallCaptions | undefined;
   readonly #name: string;
   readonly #handlers: EncryptionHandlers;
   readonly #policy: Policy;
@@ -94,7 +97,12 @@ export class RoomEncryption {
       this.#memory = recallCall(name, options.encryptionMemory);
       this.#worker = canEncrypt() && this.#policy !== "off" ? startWorker() : undefined;
       this.#frames = this.#worker?.createContext();
-      this.#agreement = this.#call = new CallAgreement(name, this.#frames, common);
+      const call = (this.#agreement = this.#call = new CallAgreement(name, this.#frames, common));
+      this.callCaptions = new CallCaptions({
+        sending: () => sendingOf(this.#status),
+        keys: () => call.captionKeys,
+        room: handlers.room,
+      });
     }
     this.#status = this.#decide();
   }

@@ -1,4 +1,4 @@
-import type { Caption, Conversation, Post, Reaction, User } from "@hubbub/client";
+import type { Conversation, Post, Reaction, User } from "@hubbub/client";
 import type { Entry } from "../../text/timeline";
 
 /**
@@ -51,8 +51,9 @@ export class BlockFilter {
     return this.has(latest?.from.id) ? rest : conversation;
   }
 
-  captions(captions: readonly Caption[]): Caption[] {
-    return captions.filter(({ user, by }) => !this.has(user.id) && !this.has(by?.id));
+  /** Also for gaps and pending captions. */
+  captions<T extends { user?: User; by?: User }>(captions: readonly T[]): T[] {
+    return captions.filter(({ user, by }) => !this.has(user?.id) && !this.has(by?.id));
   }
 
   #reaction({ emoji, count, users }: Reaction): Reaction | undefined {

@@ -85,8 +85,10 @@ const fields = {
   soundboard: range(0.7, 0, 1),
   /** Whether live captions are shown. */
   captions: flag(false),
-  /** The language in which this device captions the user's speech; empty if it does not. */
+  /** The language in which the user let this device caption their speech; empty without that consent. */
   captionLanguage: text,
+  /** The BCP 47 tag of the language that the user speaks; empty for the room's. */
+  spokenLanguage: text,
   /** Whether the chat panel is open on wide screens. */
   chatOpen: flag(true),
   /** Whether the people panel is open on wide screens. */

@@ -18,11 +18,31 @@ export function playsMusic(person: Participant): boolean {
   return person.attributes["music"] === "yes";
 }
 
+/** Whether one side of a call captions their own speech. `asked`: they have not decided yet. */
+export type SelfCaptioning = (typeof selfCaptioning)[number];
+const selfCaptioning = ["on", "installing", "asked", "unsupported", "off"] as const;
+
+/** A client that does not publish it counts as `off`. */
+export function selfCaptioningOf(person: Participant): SelfCaptioning {
+  return selfCaptioning.find((state) => state === person.attributes["captions"]) ?? "off";
+}
+
+/** Whether one side of a call has captions on. */
+export function readsCaptions(person: Participant): boolean {
+  return person.attributes["readsCaptions"] === "yes";
+}
+
+/** The captions of the user's side of a call, while either side has them on. */
+export interface CallCaptioning {
+  readonly own: SelfCaptioning;
+  readonly reads: boolean;
+}
+
 const qualityDebounceMs = 5000;
 
 /**
- * Publishes the user's connection quality, deafened state and music mode. Quality is debounced by five seconds to limit broadcasts
- * in large rooms.
+ * Publishes the user's connection quality, deafened state, music mode and caption state. Quality is debounced by five
+ * seconds to limit broadcasts in large rooms.
  */
 export class AttributePublisher {
   readonly #send: (attributes: Record<string, string>) => void;
@@ -30,6 +50,7 @@ export class AttributePublisher {
   #quality: QualityScore | undefined;
   #deafened = false;
   #music = false;
+  #captions: Record<string, string> = {};
   #timer: ReturnType<typeof setTimeout> | undefined;
   #waiting: QualityScore | undefined;
 
@@ -58,12 +79,24 @@ export class AttributePublisher {
     this.#publish();
   }
 
+  /** The server transcribes the user in `spokenLanguage`, unless it is empty. */
+  captions(spokenLanguage: string, call: CallCaptioning | undefined): void {
+    const captions = {
+      ...(spokenLanguage !== "" && { captionLanguage: spokenLanguage }),
+      ...(call && { captions: call.own }),
+      ...(call?.reads && { readsCaptions: "yes" }),
+    };
+    if (JSON.stringify(captions) === JSON.stringify(this.#captions)) return;
+    this.#captions = captions;
+    this.#publish();
+  }
+
   close(): void {
     clearTimeout(this.#timer);
   }
 
   #publish(): void {
-    const attributes: Record<string, string> = {};
+    const attributes = { ...this.#captions };
     if (this.#quality) attributes["quality"] = this.#quality;
     if (this.#deafened) attributes["deafened"] = "yes";
     if (this.#music) attributes["music"] = "yes";

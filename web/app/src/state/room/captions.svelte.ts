@@ -1,42 +1,69 @@
 import {
   canCaptionOnDevice,
-  type Caption,
+  recognitionLanguage,
+  type CaptionEntry,
+  type CaptionPending,
   type Captions,
+  type CaptionSettings,
   type CaptionStatus,
   type DeviceCaptionState,
+  type Participant,
 } from "@hubbub/client";
 import type { BlockFilter } from "../app/block-filter.svelte";
 import type { Page } from "../app/page.svelte";
+import { readsCaptions, type AttributePublisher, type SelfCaptioning } from "./attributes";
+import type { PartContext } from "./part-context";
+import type { Roster } from "./roster.svelte";
 
-/** A reactive view of a room's live captions. The user's choices are preferences, so they carry over to other rooms. */
+/** The language that the device listens for: the user's own, the room's, the last one used, or the page's. */
+export function deviceLanguage({ preferences, language }: Page, ofRoom = ""): string {
+  return recognitionLanguage(preferences.spokenLanguage || ofRoom || preferences.captionLanguage || language.locale);
+}
+
+/** A reactive view of the live captions of a room or call. The user's choices are preferences, so they carry over. */
 export class RoomCaptions {
   enabled = $state(false);
   status = $state.raw<CaptionStatus>();
-  #lines = $state.raw<readonly Caption[]>([]);
-  readonly lines = $derived.by(() => this.#blockFilter.captions(this.#lines));
+  settings = $state.raw<CaptionSettings>({ language: "", vocabulary: "" });
+  #entries = $state.raw<readonly CaptionEntry[]>([]);
+  readonly entries = $derived.by(() => this.#blockFilter.captions(this.#entries));
+  #pending = $state.raw<readonly CaptionPending[]>([]);
+  readonly pending = $derived.by(() => this.#blockFilter.captions(this.#pending));
   problem = $state<Captions["problem"]>();
   cause = $state<Captions["cause"]>();
   device = $state<DeviceCaptionState>("off");
   /** The user has dismissed the offer to caption their own speech. */
-  declined = $state(false);
+  #declined = $state(false);
+  /** The language last passed to `captionOnDevice`. */
+  #listensFor: string | null = null;
   readonly #page: Page;
+  readonly #inCall: boolean;
   readonly #captions: Captions;
   readonly #blockFilter: BlockFilter;
+  readonly #publisher: Pick<AttributePublisher, "captions">;
+  readonly #roster: Pick<Roster, "people" | "self">;
   readonly #stops: (() => void)[];
 
-  constructor(page: Page, captions: Captions, blockFilter: BlockFilter) {
+  constructor(
+    { page, room, blockFilter, inCall }: Pick<PartContext, "page" | "room" | "blockFilter" | "inCall">,
+    roster: Pick<Roster, "people" | "self">,
+    publisher: Pick<AttributePublisher, "captions">,
+  ) {
+    const { captions } = room;
     this.#blockFilter = blockFilter;
     this.#page = page;
+    this.#inCall = inCall;
     this.#captions = captions;
+    this.#roster = roster;
+    this.#publisher = publisher;
     this.#stops = [
       captions.on("change", () => this.#read()),
-      captions.on("caption", () => (this.#lines = captions.lines)),
+      captions.on("entries", () => ({ entries: this.#entries, pending: this.#pending } = captions)),
+      page.preferences.followInVoice(() => this.applyPreferences()),
     ];
-    const { captions: wanted, captionLanguage } = page.preferences;
     // A resumed participant may still have the choice of the previous page.
-    if (wanted) void page.attempt(captions.setEnabled(true));
+    if (page.preferences.captions) void page.attempt(captions.setEnabled(true));
     else if (captions.status) void captions.setEnabled(false).catch(() => {});
-    if (captionLanguage) void captions.captionOnDevice(captionLanguage);
     this.#read();
   }
 
@@ -58,34 +85,82 @@ export class RoomCaptions {
     return this.status?.transcribing === false;
   }
 
-  /** Whether to show the control for captioning one's own speech. It always shows while that is on. */
+  /** The other side of a call, once they have joined. */
+  get peer(): Participant | undefined {
+    return this.#inCall ? this.#roster.people.find(({ id }) => id !== this.#roster.self.id) : undefined;
+  }
+
+  /**
+   * Whether to show the row about captioning one's own speech. It always shows while that is on. In a call, it also
+   * says if the other side wants captions that this browser cannot make.
+   */
   get offersDevice(): boolean {
-    return this.fromDevices && canCaptionOnDevice() && (!this.declined || this.enabled || this.device === "on");
+    if (!this.fromDevices) return false;
+    if (this.device === "on") return true;
+    if (this.#declined) return false;
+    if (!this.#inCall) return canCaptionOnDevice();
+    return this.peer !== undefined && (!this.enabled || readsCaptions(this.peer));
+  }
+
+  get deviceLanguage(): string {
+    return deviceLanguage(this.#page, this.settings.language);
   }
 
   toggle(): Promise<void> {
     this.#page.preferences.captions = !this.enabled;
+    if (!this.enabled) this.#declined = false;
     return this.#page.attempt(this.#captions.setEnabled(!this.enabled));
   }
 
-  /** Starts captioning the user's own speech in a language, or stops with null. */
-  captionOnDevice(language: string | null): Promise<void> {
-    this.#page.preferences.captionLanguage = language ?? "";
-    return this.#captions.captionOnDevice(language);
+  /** Gives or withdraws consent to caption the user's own speech. Giving it again retries after a failure. */
+  captionOnDevice(allowed: boolean): void {
+    this.#page.preferences.captionLanguage = allowed ? this.deviceLanguage : "";
+    if (allowed) this.#listensFor = null;
+    this.applyPreferences();
+  }
+
+  decline(): void {
+    this.#declined = true;
+    this.applyPreferences();
+  }
+
+  /** Host only. Rejects on failure, which its form shows. */
+  configure(settings: Partial<CaptionSettings>): Promise<void> {
+    return this.#captions.configure(settings);
+  }
+
+  /** Applies the user's spoken language and consent to the recognizer, and publishes them. */
+  applyPreferences(): void {
+    const { captionLanguage, spokenLanguage } = this.#page.preferences;
+    const language = captionLanguage ? this.deviceLanguage : null;
+    if (language !== this.#listensFor) {
+      this.#listensFor = language;
+      void this.#captions.captionOnDevice(language);
+    }
+    const call = this.#inCall && this.fromDevices ? { own: this.#selfCaptioning, reads: this.enabled } : undefined;
+    this.#publisher.captions(spokenLanguage, call);
   }
 
   close(): void {
     for (const stop of this.#stops.splice(0)) stop();
   }
 
+  get #selfCaptioning(): SelfCaptioning {
+    if (!canCaptionOnDevice() || this.device === "unavailable") return "unsupported";
+    return this.device === "off" && !this.#declined ? "asked" : this.device;
+  }
+
   #read(): void {
     ({
       enabled: this.enabled,
       status: this.status,
-      lines: this.#lines,
+      settings: this.settings,
+      entries: this.#entries,
+      pending: this.#pending,
       problem: this.problem,
       cause: this.cause,
       device: this.device,
     } = this.#captions);
+    this.applyPreferences();
   }
 }

@@ -38,8 +38,7 @@ export interface RoomParts {
   readonly rings: SpeakingRings;
   /** Undefined in calls. */
   readonly soundboard: Soundboard | undefined;
-  /** Undefined in calls. */
-  readonly captions: RoomCaptions | undefined;
+  readonly captions: RoomCaptions;
   readonly capture: CaptureNotices;
   readonly idle: IdleMonitor;
   readonly announcer: Announcer;

@@ -63,7 +63,7 @@ export class Session implements RoomParts {
   readonly volumes: Volumes;
   readonly rings: SpeakingRings;
   readonly soundboard: Soundboard | undefined;
-  readonly captions: RoomCaptions | undefined;
+  readonly captions: RoomCaptions;
   readonly capture: CaptureNotices;
   readonly idle: IdleMonitor;
 
@@ -113,7 +113,7 @@ export class Session implements RoomParts {
     this.soundboard = inCall
       ? undefined
       : new Soundboard({ page, client, room: room.name, voice: this.voice, announce });
-    this.captions = inCall ? undefined : new RoomCaptions(page, room.captions, blockFilter);
+    this.captions = new RoomCaptions(this.#context, this.roster, this.#publisher);
     this.idle = monitorIdle(this.#context, this.roster, this.video, onIdle);
 
     // Listeners run in the order of subscription, and the later ones read the state that the earlier ones update.
