@@ -72,7 +72,7 @@ func (a *Audio) close() {
 func (a *Audio) SDP(direction string) string {
 	local := a.conn.LocalAddr().(*net.UDPAddr)
 	return fmt.Sprintf(
-		"v=0\r\no=- 1 1 IN IP4 %s\r\ns=-\r\nc=IN IP4 %[1]s\r\nt=0 0\r\nm=audio %d RTP/AVP 0 %d\r\na=rtpmap:%[3]d telephone-event/8000\r\na=%s\r\n",
+		"v=0\r\no=- 1 1 IN IP4 %s\r\ns=-\r\nc=IN IP4 %[1]s\r\nt=0 0\r\nm=audio %d RTP/AVP 0 %d\r\na=rtpmap:%[3]d telephone-event/8000\r\na=rtcp-mux\r\na=%s\r\n",
 		local.IP,
 		local.Port,
 		eventType,
@@ -112,6 +112,21 @@ func (a *Audio) Play(pcm []float32) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.sound, a.played = sound, 0
+}
+
+// Tones returns keys as a phone sends them in its audio, at 8 kHz: each for 60 ms, followed by a pause as long.
+func Tones(keys string) (pcm []float32) {
+	const samples = 3 * frameSamples
+	for _, key := range keys {
+		at := strings.IndexRune("123456789*0#", key)
+		row, column := [...]float64{697, 770, 852, 941}[at/3], [...]float64{1209, 1336, 1477}[at%3]
+		for i := range samples {
+			phase := 2 * math.Pi * float64(i) / g711.Rate
+			pcm = append(pcm, float32(0.2*(math.Sin(row*phase)+math.Sin(column*phase))))
+		}
+		pcm = append(pcm, make([]float32, samples)...)
+	}
+	return pcm
 }
 
 // Press queues keys, which are sent as telephone events (RFC 4733).

@@ -41,6 +41,8 @@ type Prompt struct {
 	PCM  []float32 // mono at 16 kHz
 	// Essential protects it from Interrupt.
 	Essential bool
+	// Chime leaves the room at its full volume.
+	Chime bool
 }
 
 type playback struct {
@@ -84,14 +86,23 @@ func (e *Earpiece) Play(p Prompt) <-chan struct{} {
 }
 
 // Interrupt drops the prompts that are not essential.
-func (e *Earpiece) Interrupt() {
+func (e *Earpiece) Interrupt() { e.drop(func(p *playback) bool { return !p.Essential }) }
+
+// Clear drops all prompts.
+func (e *Earpiece) Clear() { e.drop(func(*playback) bool { return true }) }
+
+// Withdraw drops a prompt that is no longer true.
+func (e *Earpiece) Withdraw(name string) { e.drop(func(p *playback) bool { return p.Name == name }) }
+
+func (e *Earpiece) drop(matches func(*playback) bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.prompts = slices.DeleteFunc(e.prompts, func(p *playback) bool {
-		if !p.Essential {
-			close(p.done)
+		if !matches(p) {
+			return false
 		}
-		return !p.Essential
+		close(p.done)
+		return true
 	})
 }
 
@@ -122,8 +133,12 @@ func (e *Earpiece) addPrompt(pcm []float32) {
 	}
 	p := e.prompts[0]
 	part := p.PCM[p.played:min(p.played+len(pcm), len(p.PCM))]
+	volume := float32(ducking)
+	if p.Chime {
+		volume = 1
+	}
 	for i, sample := range part {
-		pcm[i] = ducking*pcm[i] + sample
+		pcm[i] = volume*pcm[i] + sample
 	}
 	if p.played += len(part); p.played == len(p.PCM) {
 		close(p.done)

@@ -10,31 +10,40 @@ import (
 	"hubbub/sfu/speech"
 )
 
-// maxGap is the longest pause, in seconds, across which a stream continues.
-const maxGap = 60
+const (
+	// maxGap is the longest pause, in seconds, across which a stream continues.
+	maxGap        = 60
+	maxLostInTone = 2 // packets
+)
 
 // Publisher is the part of an sfu.Peer that a Microphone uses.
 type Publisher interface{ Inject(sfu.Injected) }
 
 // Microphone publishes one caller's audio, with the levels that speaker selection and speaking indicators need. Opus is
-// forwarded as it is. There is no jitter buffer: the listeners have their own. The zero value is disconnected.
+// forwarded as it is. There is no jitter buffer: the listeners have their own. Keys that arrive as tones are kept
+// out of the room. The zero value is disconnected.
 type Microphone struct {
+	// OnKey gets the keys that arrive as tones, also while disconnected. It may be nil, and must not block.
+	OnKey func(key byte)
+
 	to atomic.Pointer[Publisher]
 
 	// Confined to Receive.
-	started  bool
-	codec    line.Codec
-	stream   int
-	next     uint32 // the timestamp that continues the input
-	decoder  decoder
-	encoder  *codec.MonoEncoder
-	detector voiceDetector
-	pcm      []float32 // less than a frame
-	previous []float32 // the last frame, if it was not sent
-	out      sfu.Injected
+	started   bool
+	connected bool
+	codec     line.Codec
+	stream    int
+	next      uint32 // the timestamp that continues the input
+	decoder   decoder
+	encoder   *codec.MonoEncoder
+	detector  voiceDetector
+	tones     toneDetector
+	pcm       []float32 // less than a frame
+	previous  []float32 // the last frame, if it was not sent
+	out       sfu.Injected
 }
 
-// Connect publishes from now on, or with nil stops decoding and publishing. It is safe for concurrent use.
+// Connect publishes from now on, or with nil stops publishing. It is safe for concurrent use.
 func (m *Microphone) Connect(to Publisher) {
 	if to == nil {
 		m.to.Store(nil)
@@ -45,18 +54,26 @@ func (m *Microphone) Connect(to Publisher) {
 
 // Receive handles a packet. It must not be called concurrently.
 func (m *Microphone) Receive(p line.Packet) {
-	to := m.to.Load()
-	if to == nil {
-		m.started = false
-		return
+	var to Publisher
+	if connected := m.to.Load(); connected != nil {
+		to = *connected
 	}
 	gap := int(int32(p.Timestamp - m.next))
 	if !m.started || p.Codec != m.codec || p.Stream != m.stream || max(gap, -gap) > maxGap*p.Codec.ClockRate() {
 		m.restart(p)
 		gap, p.Lost = 0, 0
 	}
+	if to != nil && !m.connected {
+		m.previous = m.previous[:0]
+		m.out.Stream++
+	}
+	m.connected = to != nil
+	// A tone continues across a lost packet or two, but not across a pause in which the phone sends nothing.
+	if gap > 0 && (p.Lost == 0 || p.Lost > maxLostInTone) {
+		m.tones.pause()
+	}
 	if p.Codec == line.Opus {
-		m.forward(*to, p)
+		m.forward(to, p)
 		return
 	}
 	rate := sampleRate(p.Codec)
@@ -71,27 +88,36 @@ func (m *Microphone) Receive(p line.Packet) {
 	m.pcm = m.decoder.decode(m.pcm, p.Codec, p.Payload)
 	whole := len(m.pcm) - len(m.pcm)%(rate/50)
 	for frame := range slices.Chunk(m.pcm[:whole], rate/50) {
-		m.transcode(*to, frame)
+		if m.tones.observe(frame, m.press) {
+			clear(frame)
+		}
+		if to != nil {
+			m.transcode(to, frame)
+		}
 	}
 	m.pcm = m.pcm[:copy(m.pcm, m.pcm[whole:])]
 }
 
+func (m *Microphone) press(key byte) {
+	if m.OnKey != nil {
+		m.OnKey(key)
+	}
+}
+
 func (m *Microphone) restart(p line.Packet) {
-	if m.encoder == nil || sampleRate(p.Codec) != sampleRate(m.codec) {
-		bitrate := narrowbandBitrate
-		if p.Codec == line.G722 {
-			bitrate = widebandBitrate
-		}
-		m.encoder = codec.NewMonoEncoder(sampleRate(p.Codec), bitrate)
+	if rate := sampleRate(p.Codec); !m.started || rate != sampleRate(m.codec) {
+		m.encoder, m.tones = nil, newToneDetector(rate)
 	}
 	m.started, m.codec, m.stream = true, p.Codec, p.Stream
 	m.pcm, m.previous, m.decoder = m.pcm[:0], m.previous[:0], decoder{opus: m.decoder.opus}
 	m.out.Stream++
 }
 
+// forward handles an Opus packet. to may be nil.
 func (m *Microphone) forward(to Publisher, p line.Packet) {
-	m.next = p.Timestamp
-	if m.pcm = m.decoder.decode(m.pcm[:0], p.Codec, p.Payload); len(m.pcm) == 0 {
+	m.pcm = m.decoder.decode(m.pcm[:0], p.Codec, p.Payload)
+	m.next = p.Timestamp + uint32(len(m.pcm)*codec.Rate/sampleRate(p.Codec))
+	if len(m.pcm) == 0 || m.tones.observe(m.pcm, m.press) || to == nil {
 		return
 	}
 	m.out.Sequence += uint16(1 + p.Lost)
@@ -116,6 +142,13 @@ func (m *Microphone) transcode(to Publisher, frame []float32) {
 }
 
 func (m *Microphone) publish(to Publisher, frame []float32, level speech.Level) {
+	if m.encoder == nil {
+		bitrate := narrowbandBitrate
+		if m.codec == line.G722 {
+			bitrate = widebandBitrate
+		}
+		m.encoder = codec.NewMonoEncoder(sampleRate(m.codec), bitrate)
+	}
 	m.out.Sequence++
 	if payload, err := m.encoder.Encode(frame); err == nil { // otherwise the frame counts as lost
 		m.out.Level, m.out.Payload = level, payload

@@ -88,7 +88,7 @@ type decoder struct {
 	samples []int16
 }
 
-// sampleRate returns the rate at which a codec is decoded. Opus is decoded only for its level.
+// sampleRate returns the rate at which a codec is decoded. Opus is decoded only for its level and keys.
 func sampleRate(c line.Codec) int {
 	if c == line.G722 {
 		return g722.Rate

@@ -26,13 +26,8 @@ type voiceDetector struct {
 
 // observe returns a frame's level as in RFC 6464.
 func (d *voiceDetector) observe(frame []float32) speech.Level {
-	var sum, squares float64
-	for _, sample := range frame {
-		sum, squares = sum+float64(sample), squares+float64(sample*sample)
-	}
-	n := float64(len(frame))
-	variance := max(squares/n-sum*sum/n/n, 0) // without the DC offset that some gateways have
-	level := min(max(10*math.Log10(variance), silence), 0)
+	_, power := meanAndPower(frame)
+	level := min(max(10*math.Log10(power), silence), 0)
 	d.rise = max(min(d.rise+floorRise, level-minFloor, maxFloor-minFloor), 0)
 	voice := level > minFloor+d.rise+voiceMargin
 	if d.open = max(d.open-1, 0); voice {
@@ -42,3 +37,13 @@ func (d *voiceDetector) observe(frame []float32) speech.Level {
 }
 
 func (d *voiceDetector) isOpen() bool { return d.open > 0 }
+
+// meanAndPower returns the DC offset that some gateways have, and the power without it.
+func meanAndPower(pcm []float32) (mean, power float64) {
+	var sum, squares float64
+	for _, sample := range pcm {
+		sum, squares = sum+float64(sample), squares+float64(sample*sample)
+	}
+	n := float64(len(pcm))
+	return sum / n, max(squares/n-sum*sum/n/n, 0)
+}

@@ -1,8 +1,9 @@
-// Package line is the media of one phone call: SDP offer/answer, RTP on a port of its own, SRTP and DTMF. It carries
-// payloads without decoding them, and knows nothing of SIP.
+// Package line is the media of one phone call: SDP offer/answer, RTP and RTCP on ports of its own, SRTP and
+// DTMF. It carries payloads without decoding them, and knows nothing of SIP.
 package line
 
 import (
+	cryptorand "crypto/rand"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -37,33 +38,36 @@ type Line struct {
 	cfg  Config
 	conn *net.UDPConn
 	port uint16
+	// control is the socket for RTCP. It is conn if the call has no second port.
+	control     *net.UDPConn
+	controlPort uint16
 
 	mu sync.Mutex
 	negotiation
+	route
 	reception
+	reporting
 	sending    format
 	receivable []format
 	in, out    cipher
 	held       bool
-	announced  netip.AddrPort // in the other side's SDP; zero before the first
-	remote     netip.AddrPort // where packets go
-	latched    bool           // remote is where packets have come from
 
 	header         rtp.Header // of the next packet
 	plain, encoded []byte
 }
 
-// Open binds a port. The caller must close the Line.
+// Open binds the ports. The caller must close the Line.
 func Open(cfg Config) (*Line, error) {
 	conn, err := bind(cfg.Bind, cfg.Ports)
 	if err != nil {
 		return nil, err
 	}
 	l := &Line{
-		cfg:   cfg,
-		conn:  conn,
-		port:  conn.LocalAddr().(*net.UDPAddr).AddrPort().Port(),
-		plain: make([]byte, maxDatagram),
+		cfg:     cfg,
+		conn:    conn,
+		port:    portOf(conn),
+		control: bindControl(cfg, conn),
+		plain:   make([]byte, maxDatagram),
 		// The sequence starts low, since SRTP receivers cannot detect a rollover before their first packet.
 		header: rtp.Header{
 			Version:        2,
@@ -74,7 +78,24 @@ func Open(cfg Config) (*Line, error) {
 		},
 	}
 	l.sessionID, l.heardAt = uint64(rand.Uint32()), time.Now()
+	l.controlPort, l.cname, l.untilReport = portOf(l.control), cryptorand.Text(), reportInterval/2
 	return l, nil
+}
+
+func portOf(conn *net.UDPConn) uint16 { return conn.LocalAddr().(*net.UDPAddr).AddrPort().Port() }
+
+// bindControl opens the port above that of RTP. If that is taken or outside the range, it returns the RTP socket.
+func bindControl(cfg Config, media *net.UDPConn) *net.UDPConn {
+	address := &net.UDPAddr{IP: cfg.Bind.AsSlice()}
+	if cfg.Ports != (Ports{}) {
+		if address.Port = int(portOf(media)) + 1; address.Port > int(cfg.Ports.Last) {
+			return media
+		}
+	}
+	if control, err := net.ListenUDP("udp", address); err == nil {
+		return control
+	}
+	return media
 }
 
 // bind opens a random even port, because peers send RTCP to the odd port above (RFC 3550, section 11).
@@ -94,8 +115,13 @@ func bind(address netip.Addr, ports Ports) (*net.UDPConn, error) {
 	return nil, fmt.Errorf("no free RTP port from %d to %d", ports.First, ports.Last)
 }
 
-// Close frees the port and ends Receive.
-func (l *Line) Close() error { return l.conn.Close() }
+// Close frees the ports and ends Receive.
+func (l *Line) Close() error {
+	if l.control == l.conn {
+		return l.conn.Close()
+	}
+	return errors.Join(l.conn.Close(), l.control.Close())
+}
 
 // Status describes a Line.
 type Status struct {
@@ -114,6 +140,7 @@ type Status struct {
 func (l *Line) Status() Status {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	remote, _ := l.destinations()
 	return Status{
 		Codec:     l.sending.codec,
 		Held:      l.held,
@@ -121,18 +148,19 @@ func (l *Line) Status() Status {
 		Received:  l.received,
 		Idle:      time.Since(l.heardAt),
 		Local:     netip.AddrPortFrom(l.cfg.Advertise, l.port),
-		Remote:    l.remote,
+		Remote:    remote,
 		Ignored:   l.ignored,
 	}
 }
 
 // Send sends 20 ms of audio. Call it every 20 ms, in silence too, since trunks end calls without RTP. With an empty or
-// outdated payload, or on hold, only the clock advances.
+// outdated payload, or on hold, only the clock advances. It also sends the RTCP reports.
 func (l *Line) Send(c Codec, payload []byte) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	defer func() { l.header.Timestamp += uint32(c.ClockRate() / 50) }()
-	if len(payload) == 0 || c != l.sending.codec || l.held || !l.remote.IsValid() {
+	l.reportIfDue()
+	if len(payload) == 0 || c != l.sending.codec || l.held || !l.announced.IsValid() {
 		l.header.Marker = true
 		return
 	}
@@ -146,6 +174,16 @@ func (l *Line) Send(c Codec, payload []byte) {
 	l.header.SequenceNumber++
 	l.header.Marker = false
 	if err == nil {
-		_, _ = l.conn.WriteToUDPAddrPort(packet, l.remote) // a failure is packet loss
+		l.sent, l.octets = l.sent+1, l.octets+len(payload)
+		l.write(packet)
+	}
+}
+
+// write sends from the RTP port. A failure is packet loss. l.mu is held.
+func (l *Line) write(packet []byte) {
+	first, second := l.destinations()
+	_, _ = l.conn.WriteToUDPAddrPort(packet, first)
+	if second.IsValid() {
+		_, _ = l.conn.WriteToUDPAddrPort(packet, second)
 	}
 }

@@ -100,8 +100,8 @@ func TestOnlyTheTrunkCanRedirectMedia(t *testing.T) {
 	var sequence uint16
 	heard := func(from netip.AddrPort) bool {
 		sequence++
-		p, _ := l.read(now, from, packet(t, rtp.Header{SequenceNumber: sequence}, 1))
-		return p.Payload != nil
+		_, ok := l.read(now, from, packet(t, rtp.Header{SequenceNumber: sequence}, 1))
+		return ok
 	}
 	assert.False(t, heard(stranger))
 	assert.Equal(t, stranger, l.Status().Ignored)
@@ -115,14 +115,17 @@ func TestOnlyTheTrunkCanRedirectMedia(t *testing.T) {
 }
 
 func TestLossLatePacketsAndRestarts(t *testing.T) {
-	l := answered(t, plainCall)
+	r := newRig(t, plainCall)
 	type outcome struct{ stream, lost int }
 	for _, tc := range []struct {
 		sequence uint16
 		ssrc     uint32
 		want     outcome
 	}{{65535, 1, outcome{1, 0}}, {2, 1, outcome{1, 2}}, {1, 1, outcome{}}, {2, 1, outcome{}}, {60000, 1, outcome{2, 0}}, {7, 2, outcome{3, 0}}} {
-		p, _ := l.read(time.Now(), announced, packet(t, rtp.Header{SequenceNumber: tc.sequence, SSRC: tc.ssrc}, 1))
+		r.audio = nil
+		r.send(rtp.Header{SequenceNumber: tc.sequence, SSRC: tc.ssrc}, 1)
+		r.pass(maxReorderWait)
+		p := append(r.audio, Packet{})[0]
 		assert.Equal(t, tc.want, outcome{p.Stream, p.Lost}, "packet %d", tc.sequence)
 	}
 }
@@ -145,15 +148,13 @@ func TestEachPressIsOneKey(t *testing.T) {
 		"long press":                {[]event{{1, 5, true, false}, {65536, 5, false, false}, {65536, 5, false, true}}, "5"},
 		"hook flash":                {[]event{{1, 16, true, true}}, ""},
 	} {
-		l, keys := answered(t, plainCall), ""
+		r := newRig(t, plainCall)
 		for i, e := range tc.events {
 			flags := map[bool]byte{true: endFlag}[e.ends]
 			h := rtp.Header{PayloadType: 101, SequenceNumber: uint16(i), Timestamp: e.timestamp, Marker: e.marker}
-			if _, key := l.read(time.Unix(0, 0), announced, packet(t, h, e.code, flags, 0, 160)); key != 0 {
-				keys += string(key)
-			}
+			r.send(h, e.code, flags, 0, 160)
 		}
-		assert.Equal(t, tc.want, keys, name)
+		assert.Equal(t, tc.want, r.keys, name)
 	}
 }
 
@@ -169,6 +170,7 @@ func TestPortsRunOut(t *testing.T) {
 }
 
 func FuzzLine(f *testing.F) {
+	f.Add(plainCall+"a=rtcp:1 IN IP4 192.0.2.2", []byte{0x80, 201, 0, 1, 0, 0, 0, 1})
 	f.Add(plainCall, packet(f, rtp.Header{PayloadType: 101}, 1, 0, 0, 160))
 	f.Add(plainCall+crypto+"|2^20|1:4\nm=image 1/2 udptl t38",
 		packet(f, rtp.Header{Extension: true, ExtensionProfile: 0xBEDE}, make([]byte, 40)...))
@@ -181,8 +183,10 @@ func FuzzLine(f *testing.F) {
 			_, _, err = choose(answer, false)
 			require.NoError(t, err, "%q", answer)
 		}
-		l.read(time.Time{}, announced, datagram)
-		l.Offer()
+		if a, ok := l.read(time.Time{}, announced, datagram); ok {
+			newReorderer(func(Packet) {}, func(byte) {}).push(a)
+		}
+		l.Reoffer()
 		_ = l.Accept([]byte(description))
 	})
 }

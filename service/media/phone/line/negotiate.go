@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -22,6 +23,8 @@ type negotiation struct {
 	others             []string // the rejected m-lines, which later offers repeat; "" at the audio's position
 	protocol           string
 	formats            []format // of our last description
+	describesMux       bool     // it has rtcp-mux
+	theirs             section  // the last one applied
 	key                *key     // ours; nil without SRTP
 }
 
@@ -29,13 +32,48 @@ type negotiation struct {
 func (l *Line) Offer() []byte {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	return l.offer()
+}
+
+// Reoffer returns the offer for an INVITE without SDP. It has all codecs, since the call may be moving to another
+// device (RFC 3261, section 14.2), and the current one first.
+func (l *Line) Reoffer() []byte {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.announced.IsValid() {
+		l.formats, l.describesMux = l.allFormats(), true
+	}
+	return l.offer()
+}
+
+func (l *Line) offer() []byte {
 	if l.formats == nil {
-		l.formats, l.protocol, l.others = offeredFormats(), plainRTP, []string{""}
+		l.formats, l.protocol, l.others, l.describesMux = offeredFormats(), plainRTP, []string{""}, true
 		if l.cfg.RequireSRTP {
 			l.protocol, l.key = secureRTP, newKey("1", defaultSuite)
 		}
 	}
 	return l.describe(sendRecv)
+}
+
+// allFormats returns every supported format. A payload type keeps its meaning in a session (RFC 3264, section 8.3.2).
+func (l *Line) allFormats() (all []format) {
+	for i, f := range slices.Concat([]format{l.sending}, l.formats, l.theirs.formats(), offeredFormats()) {
+		if slices.ContainsFunc(all, func(g format) bool { return g.codec == f.codec && g.clockRate == f.clockRate }) {
+			continue
+		}
+		for attempt := range uint8(lastDynamic - firstDynamic + 1) {
+			_, used := find(all, f.payloadType)
+			theirs, known := find(l.theirs.formats(), f.payloadType)
+			if listed := slices.Contains(l.theirs.listed, strconv.Itoa(int(f.payloadType))); i == 0 ||
+				!used && (!listed || known && theirs == f) {
+				all = append(all, f)
+				break
+			}
+			f.payloadType = firstDynamic + attempt
+		}
+	}
+	return all
 }
 
 // Answer applies an SDP offer and returns the answer. After an error, the line continues as before.
@@ -58,6 +96,7 @@ func (l *Line) Answer(offer []byte) ([]byte, error) {
 		return nil, err
 	}
 	l.formats, l.protocol, l.others = l.selected(s), s.protocol, make([]string, len(sections))
+	l.describesMux = s.muxed
 	for i := range sections {
 		if i != at {
 			l.others[i] = sections[i].rejection()
@@ -136,32 +175,17 @@ func (l *Line) apply(s *section, ours, theirs *key, receivable []format) error {
 	// The address 0.0.0.0 is the older way to hold (RFC 3264, section 8.4).
 	l.held = s.direction == sendOnly || s.direction == inactive || s.address.IsUnspecified()
 	l.heardAt = time.Now()
-	address := s.address
-	if !isReachable(address, l.cfg.Peer) {
-		address = l.cfg.Peer
+	if l.announce(l.heardAt, s, l.cfg.Peer) {
+		l.reportFrom = netip.AddrPort{}
 	}
-	if announced := netip.AddrPortFrom(address, s.port); announced != l.announced {
-		l.announced, l.remote, l.latched = announced, announced, false
-	}
+	l.theirs, l.muxed, l.reportTo = *s, s.muxed, l.reportAddress(s)
 	return nil
-}
-
-// isReachable reports whether a media address is plausible for a signaling peer. A peer behind NAT announces a private
-// address, and no peer may point our packets at a network that it is not in.
-func isReachable(media, peer netip.Addr) bool {
-	switch {
-	case media.IsLoopback():
-		return peer.IsLoopback()
-	case media.IsPrivate():
-		return peer.IsPrivate() || peer.IsLoopback()
-	}
-	return media.IsGlobalUnicast()
 }
 
 // describe returns our description. Its version changes only with its content, so a session refresh changes nothing.
 func (l *Line) describe(direction string) []byte {
 	sections := slices.Clone(l.others)
-	sections[slices.Index(sections, "")] = audioSection(l.port, l.protocol, direction, l.formats, l.key)
+	sections[slices.Index(sections, "")] = l.audioSection(direction)
 	if media := strings.Join(sections, ""); media != l.described {
 		l.described = media
 		l.version++

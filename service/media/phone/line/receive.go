@@ -1,26 +1,23 @@
 package line
 
 import (
+	"errors"
 	"net/netip"
+	"os"
+	"sync"
 	"time"
-
-	"golang.org/x/time/rate"
 
 	"hubbub/sfu/wire"
 )
 
 const (
-	// The rate limit of incoming packets. The shortest in use, 10 ms, make 100 a second.
-	packetsPerSecond, packetBurst = 200, 200
-	// maxMisorder is how far back a sequence number is late rather than a restart (RFC 3550, appendix A.1).
-	maxMisorder = 100
-	// relatchAfter is how long the current source must be silent before another may replace it.
-	relatchAfter = time.Second
+	// A sequence number further back or ahead than these is a restart (RFC 3550, appendix A.1).
+	maxMisorder, maxDropout = 100, 3000
 	// maxStreams limits the SSRC changes of a call, since SRTP keeps state for each.
 	maxStreams = 1000
 )
 
-// Packet is received audio. Packets arrive in order: late ones are dropped.
+// Packet is received audio. Packets are delivered in the order in which they were sent.
 type Packet struct {
 	Codec     Codec
 	Stream    int // changes whenever Timestamp starts over
@@ -29,70 +26,89 @@ type Packet struct {
 	Payload   []byte
 }
 
+// arrival is an accepted RTP packet.
+type arrival struct {
+	wire.Header
+
+	stream int
+	format format // zero if the payload is to be dropped
+	at     time.Time
+}
+
 // reception is the state of the incoming stream. Guarded by Line.mu.
 type reception struct {
 	received bool
 	heardAt  time.Time
-	ignored  netip.AddrPort
 	ssrc     uint32
 	streams  int
-	sequence uint16
-	presses  pressDetector
+	up       uplink
 }
 
 // Receive delivers audio and keys, from "0123456789*#", until the Line is closed. audio must not retain the payload.
 func (l *Line) Receive(audio func(Packet), key func(byte)) {
-	limit := rate.NewLimiter(packetsPerSecond, packetBurst)
+	var reading sync.WaitGroup
+	defer reading.Wait()
+	defer l.Close() //nolint:errcheck // it is closed already, except after a panic
+	if l.control != l.conn {
+		reading.Go(l.receiveControl)
+	}
+	r := newReorderer(audio, key)
 	buffer := make([]byte, maxDatagram)
+	var deadline time.Time
 	for {
 		n, from, err := l.conn.ReadFromUDPAddrPort(buffer)
-		if err != nil {
-			return
-		}
 		now := time.Now()
-		switch p, pressed := l.read(now, netip.AddrPortFrom(from.Addr().Unmap(), from.Port()), buffer[:n]); {
-		case pressed != 0:
-			key(pressed)
-		case len(p.Payload) > 0 && limit.AllowN(now, 1):
-			audio(p)
+		if errors.Is(err, os.ErrDeadlineExceeded) {
+			r.release(now)
+		} else if err != nil {
+			return
+		} else if a, ok := l.read(now, unmapped(from), buffer[:n]); ok {
+			r.push(a)
+		}
+		if due := r.deadline(); !due.Equal(deadline) {
+			deadline = due
+			_ = l.conn.SetReadDeadline(due) // if it fails, so does the next read
 		}
 	}
 }
 
-// read returns a datagram's audio or key, or neither.
-func (l *Line) read(now time.Time, from netip.AddrPort, datagram []byte) (p Packet, key byte) {
+func unmapped(a netip.AddrPort) netip.AddrPort { return netip.AddrPortFrom(a.Addr().Unmap(), a.Port()) }
+
+// read handles a datagram on the RTP port, and returns it if it is a packet of the call.
+func (l *Line) read(now time.Time, from netip.AddrPort, datagram []byte) (a arrival, ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if isRTCP(datagram) {
+		l.readReport(now, from, datagram)
+		return a, false
+	}
 	h, ok := l.open(now, from, datagram)
 	if !ok {
-		return p, 0
+		return a, false
 	}
-	step := int(int16(h.Seq - l.sequence))
-	if !l.received || h.SSRC != l.ssrc || step < -maxMisorder {
-		l.ssrc, step = h.SSRC, 1
+	step := int(int16(h.Seq - uint16(l.up.highest)))
+	if !l.received || h.SSRC != l.ssrc || step < -maxMisorder || step > maxDropout {
+		l.ssrc = h.SSRC
 		l.streams++
+		l.up.restart(h.Seq)
 	}
-	l.remote, l.latched, l.received, l.heardAt = from, true, true, now
-	if step > 0 {
-		l.sequence = h.Seq
+	l.source, l.sourceAt, l.received, l.heardAt = from, now, true, now
+	f, known := find(l.receivable, h.PayloadType) // comfort noise and keep-alives have other payload types
+	if l.up.count(h.Seq) && known && isAudio(f) {
+		l.up.time(now, &h, f.clockRate)
 	}
-	switch f, known := find(l.receivable, h.PayloadType); {
-	case !known || l.held: // comfort noise and keep-alives have other payload types
-	case f.codec == telephoneEvent:
-		key = l.presses.observe(now, &h)
-	case step > 0:
-		p = Packet{Codec: f.codec, Stream: l.streams, Timestamp: h.Timestamp, Lost: step - 1, Payload: h.Payload}
+	if l.held {
+		f = format{}
 	}
-	return p, key
+	return arrival{Header: h, stream: l.streams, format: f, at: now}, true
 }
 
 // open checks a datagram's source, and decrypts and parses it.
 func (l *Line) open(now time.Time, from netip.AddrPort, datagram []byte) (h wire.Header, ok bool) {
-	// RTCP has 192 to 223 in the second byte (RFC 5761, section 4).
-	if len(datagram) < wire.FixedHeader || datagram[1] >= 192 && datagram[1] <= 223 || !l.announced.IsValid() {
+	if len(datagram) < wire.FixedHeader || !l.announced.IsValid() {
 		return h, false
 	}
-	if !l.accepts(now, from) {
+	if !l.accepts(now, from, &l.cfg) {
 		l.ignored = from
 		return h, false
 	}
@@ -106,17 +122,4 @@ func (l *Line) open(now time.Time, from netip.AddrPort, datagram []byte) (h wire
 		}
 	}
 	return wire.Parse(datagram, wire.ExtensionIDs{})
-}
-
-// accepts implements symmetric RTP (RFC 4961): we send to where packets come from. Only the trunk's addresses qualify,
-// or anyone could take over a call by sending to its port.
-func (l *Line) accepts(now time.Time, from netip.AddrPort) bool {
-	switch {
-	case from == l.remote || from == l.announced:
-		return true
-	case l.latched && now.Sub(l.heardAt) < relatchAfter:
-		return false
-	}
-	address := from.Addr()
-	return address == l.announced.Addr() || address == l.cfg.Peer || l.cfg.Allowed(address)
 }

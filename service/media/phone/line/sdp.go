@@ -13,6 +13,7 @@ const (
 	maxSections = 8
 	// firstDynamic is the lowest payload type that needs an rtpmap attribute.
 	firstDynamic = 96
+	lastDynamic  = 127
 )
 
 // Directions (RFC 3264, section 5.1).
@@ -38,6 +39,12 @@ type section struct {
 	direction       string
 	rtpmaps         map[string]string // by payload type
 	keys            []key
+
+	muxed       bool   // a=rtcp-mux
+	rtcpPort    uint16 // a=rtcp, or 0
+	rtcpAddress netip.Addr
+	// Both together switch RTCP off (RFC 3556, section 2).
+	noSenderReports, noReceiverReports bool
 }
 
 // parseSDP reads the parts of a session description that a call needs. Unlike the WebRTC parser, it accepts missing and
@@ -67,6 +74,9 @@ func parseSDP(text string) ([]section, error) {
 		case kind == "c" && len(fields) >= 3:
 			address, _ := netip.ParseAddr(fields[2]) // for a hostname, the signaling address is used
 			current.address = address.Unmap().WithZone("")
+		case kind == "b":
+			current.noSenderReports = current.noSenderReports || value == "RS:0"
+			current.noReceiverReports = current.noReceiverReports || value == "RR:0"
 		case kind == "a" && len(fields) > 0:
 			current.readAttribute(fields)
 		}
@@ -81,6 +91,13 @@ func (s *section) readAttribute(fields []string) {
 	case "rtpmap":
 		if len(fields) > 1 && s.rtpmaps != nil {
 			s.rtpmaps[first] = fields[1]
+		}
+	case "rtcp-mux":
+		s.muxed = true
+	case "rtcp": // PORT [IN IP4 ADDRESS]
+		if port, err := strconv.ParseUint(first, 10, 16); err == nil {
+			address, _ := netip.ParseAddr(fields[len(fields)-1]) // invalid if there is none
+			s.rtcpPort, s.rtcpAddress = uint16(port), address.Unmap().WithZone("")
 		}
 	case "crypto":
 		if k, ok := parseKey(first, fields[1:]); ok {
@@ -127,10 +144,10 @@ func (s *section) rejection() string {
 	return fmt.Sprintf("m=%s 0 %s %s\r\n", s.media, s.protocol, s.listed[0])
 }
 
-// audioSection returns our side's m-line. k is nil without SRTP.
-func audioSection(port uint16, protocol, direction string, formats []format, k *key) string {
+// audioSection returns our side's m-line.
+func (l *Line) audioSection(direction string) string {
 	var types, attributes strings.Builder
-	for _, f := range formats {
+	for _, f := range l.formats {
 		fmt.Fprintf(&types, " %d", f.payloadType)
 		fmt.Fprintf(&attributes, "a=rtpmap:%d %s/%d", f.payloadType, f.codec, f.clockRate)
 		switch f.codec {
@@ -142,8 +159,12 @@ func audioSection(port uint16, protocol, direction string, formats []format, k *
 		}
 		attributes.WriteString("\r\n")
 	}
-	if k != nil {
-		fmt.Fprintf(&attributes, "a=crypto:%s\r\n", k)
+	if l.key != nil {
+		fmt.Fprintf(&attributes, "a=crypto:%s\r\n", l.key)
 	}
-	return fmt.Sprintf("m=audio %d %s%s\r\n%sa=ptime:20\r\na=%s\r\n", port, protocol, &types, &attributes, direction)
+	fmt.Fprintf(&attributes, "a=rtcp:%d\r\n", l.controlPort)
+	if l.describesMux {
+		attributes.WriteString("a=rtcp-mux\r\n")
+	}
+	return fmt.Sprintf("m=audio %d %s%s\r\n%sa=ptime:20\r\na=%s\r\n", l.port, l.protocol, &types, &attributes, direction)
 }

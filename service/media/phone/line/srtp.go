@@ -48,7 +48,8 @@ func parseKey(tag string, fields []string) (key, bool) {
 		return key{}, false
 	}
 	for _, parameter := range fields[2:] {
-		// Others, such as UNENCRYPTED_SRTP, change the protection. We send no RTCP, and WSH is only a hint.
+		// Others, such as UNENCRYPTED_SRTP, change the protection. SRTCP packets say whether they are
+		// encrypted, and WSH is only a hint.
 		if parameter != "UNENCRYPTED_SRTCP" && !strings.HasPrefix(parameter, "WSH=") {
 			return key{}, false
 		}
@@ -99,7 +100,7 @@ func (c cipher) withKey(k *key) (cipher, error) {
 	case c.key.suite == k.suite && c.key.material == k.material:
 		return cipher{*k, c.context}, nil
 	}
-	options := []srtp.ContextOption{srtp.SRTPReplayProtection(replayWindow)}
+	options := []srtp.ContextOption{srtp.SRTPReplayProtection(replayWindow), srtp.SRTCPReplayProtection(replayWindow)}
 	if k.mki != "" {
 		options = append(options, srtp.MasterKeyIndicator([]byte(k.mki)))
 	}

@@ -1,16 +1,22 @@
 // Package prompt has the spoken prompts that phone callers hear.
 //
-// The built-in ones are synthesized from en/prompts.tsv by scripts/phone-prompts, and are under Hubbub's license.
+// The built-in ones are synthesized from each language's prompts.tsv by scripts/phone-prompts, and are under Hubbub's
+// license.
 package prompt
 
 import (
+	"bytes"
 	"embed"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
 
+	"hubbub/sfu/codec"
 	"hubbub/sfu/codec/g722"
+	"hubbub/sfu/opus/oggopus"
 )
 
 // Rate is the sample rate of prompts, which are mono.
@@ -44,39 +50,80 @@ const (
 	Refused         Name = "refused"
 	Removed         Name = "removed"
 	Goodbye         Name = "goodbye"
+	Alone           Name = "alone"
+	ShuttingDown    Name = "shutting-down"
+	SomebodyJoined  Name = "somebody-joined"
+	SomebodyLeft    Name = "somebody-left"
+	// Language offers its own language to a caller who hears another.
+	Language Name = "language"
 )
 
 // IsNotice reports whether a prompt tells callers that they are being captured. Such a prompt is never cut short.
 func (n Name) IsNotice() bool { return n == Recorded || n == Transcribed || n == Broadcast }
 
-//go:embed en/*.g722
+// IsChime reports whether a prompt is a short sound, rather than speech.
+func (n Name) IsChime() bool { return n == SomebodyJoined || n == SomebodyLeft }
+
+// The languages of the built-in prompts.
+const (
+	English = "en"
+	Chinese = "zh"
+)
+
+//go:embed en/*.opus zh/*.opus
 var builtIn embed.FS
 
 // Set has the audio of all prompts. Do not modify it.
 type Set map[Name][]float32
 
-// Load returns the built-in prompts, with those replaced that have a WAV file in folder, unless that is "".
-func Load(folder string) (Set, error) {
-	set := make(Set)
-	files, err := builtIn.ReadDir("en")
+// Load is LoadLanguage for English.
+func Load(folder string) (Set, error) { return LoadLanguage(English, folder) }
+
+// LoadLanguage returns a language's built-in prompts, with those replaced that have a WAV file in folder, unless that
+// is "".
+func LoadLanguage(language, folder string) (Set, error) {
+	files, err := builtIn.ReadDir(language)
 	if err != nil {
 		return nil, fmt.Errorf("read built-in prompts: %w", err)
 	}
+	set := make(Set)
 	for _, file := range files {
-		codes, err := builtIn.ReadFile("en/" + file.Name())
+		set[Name(strings.TrimSuffix(file.Name(), ".opus"))] = nil
+	}
+	if folder != "" {
+		if err := set.replace(folder); err != nil {
+			return nil, err
+		}
+	}
+	for name, pcm := range set {
+		if pcm != nil {
+			continue
+		}
+		if set[name], err = decode(language + "/" + string(name) + ".opus"); err != nil {
+			return nil, fmt.Errorf("read built-in prompt %s: %w", name, err)
+		}
+	}
+	return set, nil
+}
+
+func decode(path string) (pcm []float32, err error) {
+	file, err := builtIn.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	packets, decoder := oggopus.NewReader(bytes.NewReader(file)), codec.NewMonoDecoder(Rate)
+	for {
+		packet, err := packets.Next()
+		if errors.Is(err, io.EOF) {
+			return pcm, nil
+		}
+		if err == nil {
+			pcm, err = decoder.Decode(pcm, packet)
+		}
 		if err != nil {
-			return nil, fmt.Errorf("read built-in prompts: %w", err)
+			return nil, err
 		}
-		pcm := make([]float32, 0, 2*len(codes))
-		for _, sample := range new(g722.Decoder).Decode(nil, codes) {
-			pcm = append(pcm, float32(sample)/(1<<15))
-		}
-		set[Name(strings.TrimSuffix(file.Name(), ".g722"))] = pcm
 	}
-	if folder == "" {
-		return set, nil
-	}
-	return set, set.replace(folder)
 }
 
 func (s Set) replace(folder string) error {
@@ -100,6 +147,9 @@ func (s Set) replace(folder string) error {
 		}
 		if len(s[name]) == 0 && name.IsNotice() {
 			return fmt.Errorf("%s is empty, but callers must be notified when they are captured", file.Name())
+		}
+		if s[name] == nil {
+			s[name] = []float32{} // silent, rather than built in
 		}
 		replaced++
 	}

@@ -19,18 +19,21 @@ import (
 )
 
 func TestEveryPromptHasAudioAndIsDocumented(t *testing.T) {
-	set, err := Load("")
-	require.NoError(t, err)
 	source, err := os.ReadFile("prompt.go")
 	require.NoError(t, err)
-	texts, err := os.ReadFile("en/prompts.tsv")
-	require.NoError(t, err)
 	names := regexp.MustCompile(`Name = "(.*)"`).FindAllStringSubmatch(string(source), -1)
-	assert.Len(t, set, len(names))
-	for _, name := range names {
-		require.NotEmpty(t, set[Name(name[1])], name[1])
-		assert.Greater(t, slices.Max(set[Name(name[1])]), float32(0.1), name[1])
-		assert.Contains(t, "\n"+string(texts), "\n"+name[1]+"\t")
+	for _, language := range []string{English, Chinese} {
+		set, err := LoadLanguage(language, "")
+		require.NoError(t, err)
+		texts, err := os.ReadFile(language + "/prompts.tsv")
+		require.NoError(t, err)
+		assert.Len(t, set, len(names))
+		for _, name := range names {
+			require.NotEmpty(t, set[Name(name[1])], name[1])
+			assert.Greater(t, slices.Max(set[Name(name[1])]), float32(0.1), name[1])
+			assert.Contains(t, "\n"+string(texts), "\n"+name[1]+"\t")
+		}
+		assert.Less(t, len(set[ShuttingDown]), Rate*23/10, "a shutdown does not wait that long")
 	}
 }
 
