@@ -3,6 +3,9 @@ package server
 import (
 	"net/netip"
 
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+
 	"hubbub/api/identity"
 	"hubbub/api/userdata"
 	"hubbub/internal/policy"
@@ -162,11 +165,9 @@ func addPhone(
 			stranger := identity.Identity{Guest: true, Grants: identity.Grants{Room: "*"}}
 			return b.tokens.HaveGuests() && rooms.catalog.Admit(name, stranger, netip.Prefix{}) == nil
 		},
-		Calls: b.metrics.counters("phone_calls_total",
-			"Finished phone calls, by direction (in, out) and result (joined, not_joined, rejected, failed).",
-			"direction", "result"),
-		Tasks: b.tasks,
-		Log:   b.log,
+		Metrics: phoneMetrics(b.metrics),
+		Tasks:   b.tasks,
+		Log:     b.log,
 	}
 	calls, registered := func() int { return 0 }, func() bool { return false }
 	if cfg.Agent == nil {
@@ -186,4 +187,19 @@ func addPhone(
 			return 0
 		})
 	return gateways
+}
+
+func phoneMetrics(m *metrics) phone.Metrics {
+	const flows = "by flow (up: from the phone; down: to it, if the trunk sends RTCP)."
+	return phone.Metrics{
+		Calls: m.counters("phone_calls_total",
+			"Finished phone calls, by direction (in, out) and result (joined, not_joined, rejected, failed).",
+			"direction", "result"),
+		Packets: m.counters("phone_packets_total", "RTP packets of finished phone calls, lost or not, "+flows, "flow"),
+		Lost:    m.counters("phone_lost_packets_total", "Lost RTP packets of finished phone calls, "+flows, "flow"),
+		Jitter: promauto.With(m).NewHistogramVec(prometheus.HistogramOpts{
+			Namespace: namespace, Name: "phone_jitter_seconds", Help: "Mean jitter of finished phone calls, " + flows,
+			Buckets: []float64{0.002, 0.005, 0.01, 0.02, 0.05, 0.1},
+		}, []string{"flow"}),
+	}
 }

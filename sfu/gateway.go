@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	"github.com/pion/rtcp"
 	"github.com/pion/rtp"
@@ -64,6 +65,14 @@ func (p *Peer) Inject(packet Injected) {
 	})
 }
 
+// SetGatewayQuality sets the result of Quality for a Gateway peer, whose gateway measures the connection. It does
+// nothing for other peers.
+func (p *Peer) SetGatewayQuality(q Quality) {
+	if t, isGateway := p.client.Transport.(*gatewayTransport); isGateway {
+		t.quality.Store(&q)
+	}
+}
+
 // Router returns the router that the peer was attached to, or nil. A gateway hears its room through the router's Feed.
 func (p *Peer) Router() *Router {
 	p.mu.Lock()
@@ -73,8 +82,9 @@ func (p *Peer) Router() *Router {
 
 // gatewayTransport is the transport.Transport of a peer without a connection.
 type gatewayTransport struct {
-	mu     sync.Mutex // serializes Inject
-	closed bool
+	mu      sync.Mutex // serializes Inject
+	closed  bool
+	quality atomic.Pointer[Quality]
 }
 
 func (*gatewayTransport) Negotiate(context.Context, transport.Parameters) (transport.Parameters, error) {

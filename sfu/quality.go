@@ -19,6 +19,11 @@ type Quality struct {
 
 // Quality returns the peer's connection quality.
 func (p *Peer) Quality() Quality {
+	if t, isGateway := p.client.Transport.(*gatewayTransport); isGateway {
+		if q := t.quality.Load(); q != nil {
+			return *q
+		}
+	}
 	q := Quality{
 		Connected: p.client.Connected.Load(),
 		Missed:    float64(p.audio.Loss.Last()) / 256, Lost: float64(p.audio.UplinkLoss.Load()) / 256,

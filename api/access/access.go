@@ -109,6 +109,9 @@ func (c *Checker) Check(who caller.Viewer, seat caller.Seat, action policy.Actio
 	if action == policy.Discover {
 		return nil
 	}
+	if contacts(action) && identity.IsGatewayID(on.Recipient) {
+		return wire.Invalid("phone callers and streams cannot receive private messages, whispers or calls")
+	}
 	q := c.ask(who, action, on)
 	q.target.Distant = on.Recipient != "" && q.rule.Grant&policy.Whispering != 0 &&
 		(seat == nil || seat.RoomWith(on.Recipient) == "")
@@ -122,6 +125,12 @@ func (c *Checker) Check(who caller.Viewer, seat caller.Seat, action policy.Actio
 		c.place(&q, who, seat, name)
 	}
 	return q.answer()
+}
+
+// contacts reports whether an action starts something private with its recipient, who needs a client for it.
+func contacts(action policy.Action) bool {
+	return action == policy.OpenDirect || action == policy.Whisper || action == policy.VoiceWhisper ||
+		action == policy.Call
 }
 
 // ask gathers the facts that need no room.

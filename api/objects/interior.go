@@ -47,7 +47,7 @@ func InteriorOf(in live.Inspection) Interior {
 		o.People[i].Participant = ParticipantOf(p)
 		if q, has := in.Qualities[p.ID]; has {
 			o.People[i].Connection = &connectionObject{
-				Sound:     audioQualityOf(q),
+				Sound:     AudioQualityOf(q),
 				RoundTrip: float64(q.RoundTrip) / float64(time.Millisecond),
 				LossDown:  q.Missed,
 				LossUp:    q.Lost,
@@ -57,8 +57,8 @@ func InteriorOf(in live.Inspection) Interior {
 	return o
 }
 
-// audioQualityOf rates a connection with the same thresholds as the TypeScript client's quality.ts.
-func audioQualityOf(q sfu.Quality) string {
+// AudioQualityOf rates a connection with the same thresholds as the TypeScript client's quality.ts.
+func AudioQualityOf(q sfu.Quality) string {
 	const (
 		fairLoss, poorLoss           = 0.03, 0.1
 		fairRoundTrip, poorRoundTrip = 250 * time.Millisecond, 600 * time.Millisecond

@@ -26,6 +26,11 @@ func openPhone(
 	if calls.Prompts, err = loadPrompts(cfg); err != nil {
 		return calls, err
 	}
+	if languages := cfg.SIP.Languages(); len(languages) > 1 {
+		if calls.OtherPrompts, err = prompt.LoadLanguage(languages[1], ""); err != nil {
+			return calls, err
+		}
+	}
 	agent.Log = log
 	agent.TLS = &tls.Config{
 		MinVersion: tls.VersionTLS12,
@@ -65,8 +70,9 @@ func warnAboutPhone(cfg settings.SIP, log *slog.Logger) {
 	}
 }
 
+// loadPrompts returns the prompts that callers hear first.
 func loadPrompts(cfg *settings.Server) (prompt.Set, error) {
-	prompts, err := prompt.Load(cfg.SIP.Prompts)
+	prompts, err := prompt.LoadLanguage(cfg.SIP.Languages()[0], cfg.SIP.Prompts)
 	if err != nil {
 		return nil, &settings.Error{Setting: "sip-prompts", Problem: err.Error()}
 	}

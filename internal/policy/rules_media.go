@@ -24,8 +24,9 @@ const (
 	ListenAsProgram Action = "listen_as_program"
 	ListenAsHost    Action = "listen_as_host"
 
-	SeePIN     Action = "see_pin"
-	CallPhones Action = "call_phones"
+	SeePIN       Action = "see_pin"
+	CallPhones   Action = "call_phones"
+	RenameCaller Action = "rename_caller"
 )
 
 const (
@@ -100,4 +101,5 @@ var mediaRules = []Rule{
 	// A PIN is an invitation, so it also needs Invite unless any guest can join the room.
 	{Action: SeePIN, Verb: "see this room's PIN", Kinds: Users, Role: Listener, Present: true, Despite: TextOnly},
 	{Action: CallPhones, Verb: "place phone calls", Kinds: Members, Role: Host, Despite: TextOnly},
+	{Action: RenameCaller, Verb: "name a phone caller", Kinds: Users, Role: Host},
 }

@@ -240,6 +240,18 @@ func (s *Seat) Participants() (participants []room.Participant) {
 	return participants
 }
 
+// ParticipantIDs returns the IDs of the participants of the session's room, or nil if it has more than limit.
+func (s *Seat) ParticipantIDs(limit int) (ids []string, err error) {
+	err = s.read(func(_ room.Participant, model *room.Room) {
+		if model.Len() <= limit {
+			for _, p := range model.First(limit) {
+				ids = append(ids, p.ID)
+			}
+		}
+	})
+	return ids, err
+}
+
 // NodeOf returns the node through which a user is connected to a room.
 func (rs *Rooms) NodeOf(name, user string) (p node.Process, found bool) {
 	rs.read(name, func(state *replica.Replica) {

@@ -40,6 +40,17 @@ func (c *Client) CallPhone(ctx context.Context, room, number string) (PhoneCall,
 	return invoke[PhoneCall](ctx, c, "call_phone", object{"room": room, "number": number})
 }
 
+// CallPhoneAs is CallPhone with the name that the person gets in the room.
+func (c *Client) CallPhoneAs(ctx context.Context, room, number, name string) (PhoneCall, error) {
+	return invoke[PhoneCall](ctx, c, "call_phone", object{"room": room, "number": number, "name": name})
+}
+
+// RenameCaller names a phone caller for the rest of their call; "" restores the default. It requires a host or admin.
+func (c *Client) RenameCaller(ctx context.Context, room, user, name string) error {
+	_, err := invoke[struct{}](ctx, c, "rename_caller", object{"room": room, "user": user, "name": name})
+	return err
+}
+
 // CancelPhoneCall hangs up a call that this user has placed.
 func (c *Client) CancelPhoneCall(ctx context.Context, call string) error {
 	_, err := invoke[struct{}](ctx, c, "cancel_phone_call", object{"call": call})

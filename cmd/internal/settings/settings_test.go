@@ -72,7 +72,9 @@ func TestDefaults(t *testing.T) {
 			Revalidate: time.Hour,
 			MaxAge:     24 * time.Hour,
 		},
-		SIP:            SIP{MaxCalls: 100, MaxOutgoing: 4, MediaPorts: portRange{20000, 20999}, SRTP: "auto"},
+		SIP: SIP{
+			MaxCalls: 100, MaxOutgoing: 4, MediaPorts: portRange{20000, 20999}, SRTP: "auto", Language: "en",
+		},
 		Backups:        Backups{Interval: Period(24 * time.Hour), Keep: 7},
 		AuditRetention: Retention(90 * 24 * time.Hour),
 	}
@@ -174,6 +176,7 @@ func TestEverySetting(t *testing.T) {
 		"sip-max-outgoing":        "16",
 		"sip-media-ports":         "17-18",
 		"sip-srtp":                "optional",
+		"sip-language":            "zh+en",
 		"sip-prompts":             "prompts",
 		"sip-trunk-file":          "19",
 		"backups":                 "saved",
@@ -270,6 +273,7 @@ func TestEverySetting(t *testing.T) {
 			MaxOutgoing: 16,
 			MediaPorts:  portRange{17, 18},
 			SRTP:        "optional",
+			Language:    "zh+en",
 			Prompts:     "prompts",
 		},
 		SecretFiles: SecretFiles{

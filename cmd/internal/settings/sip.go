@@ -26,7 +26,8 @@ type SIP struct {
 	MaxOutgoing int          `placeholder:"NUMBER" default:"4" help:"Maximum simultaneous outgoing calls."`
 	MediaPorts  portRange    `placeholder:"FIRST-LAST" default:"20000-20999" help:"UDP ports for the audio of phone calls. Each call takes an even one."`
 	SRTP        string       `name:"srtp" default:"auto" enum:"auto,optional" help:"auto requires SRTP in calls over TLS. optional also permits plain RTP there, and offers it in outgoing calls."`
-	Prompts     string       `placeholder:"FOLDER" unset:"built in, English" help:"Folder of WAV files that replace the spoken prompts."`
+	Language    string       `default:"en" enum:"en,zh,en+zh,zh+en" help:"Language of the spoken prompts. With two, callers hear the first and can press * for the second."`
+	Prompts     string       `placeholder:"FOLDER" unset:"built in" help:"Folder of WAV files that replace the spoken prompts of the first language."`
 }
 
 // portRange is an inclusive range of ports.
@@ -46,6 +47,9 @@ func (r *portRange) UnmarshalText(text []byte) error {
 
 // Enabled reports whether phone calls are configured.
 func (s SIP) Enabled() bool { return s.Trunk != "" || s.Listen != "" || s.TLSListen != "" }
+
+// Languages returns the one or two languages of the prompts.
+func (s SIP) Languages() []string { return strings.Split(s.Language, "+") }
 
 // Agent returns the part of the configuration that the settings determine. They must have passed Check.
 func (s SIP) Agent() telephony.Config {

@@ -17,7 +17,7 @@ import (
 )
 
 // streamUserPrefix followed by a stream key's ID is the user ID of its participant.
-const streamUserPrefix = "stream:"
+const streamUserPrefix = identity.StreamPrefix
 
 // credential is what a request presents. Its token is never logged.
 type credential struct {

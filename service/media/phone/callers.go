@@ -19,12 +19,8 @@ import (
 	"hubbub/service/media/phone/telephony"
 )
 
-const (
-	// userPrefix starts the user ID of every phone participant.
-	userPrefix = "phone:"
-	// linesPerNumber limits the calls from one number, which the phones of an office may share.
-	linesPerNumber = 4
-)
+// linesPerNumber limits the calls from one number, which the phones of an office may share.
+const linesPerNumber = 4
 
 func digitsOf(text string) string {
 	return strings.Map(func(r rune) rune {
@@ -33,15 +29,6 @@ func digitsOf(text string) string {
 		}
 		return r
 	}, text)
-}
-
-// nameOf returns the display name of a phone: the last digits of its number, four at most and no more than half.
-func nameOf(p telephony.Party) string {
-	digits := digitsOf(p.Number)
-	if p.Private {
-		digits = ""
-	}
-	return "☎ …" + digits[len(digits)-min(4, len(digits)/2):]
 }
 
 // canonical returns what identifies a phone, however a trunk or a host writes its number: the last nine digits, which
@@ -67,7 +54,7 @@ func (s *Service) userOf(p telephony.Party) (string, error) {
 	}
 	mac := hmac.New(sha256.New, secret)
 	mac.Write([]byte("phone number\n" + number))
-	return userPrefix + hex.EncodeToString(mac.Sum(nil)[:10]), nil
+	return identity.PhonePrefix + hex.EncodeToString(mac.Sum(nil)[:10]), nil
 }
 
 // guestOf returns a phone's identity in a room. A PIN or a host's call counts as a guest's invitation.
@@ -84,7 +71,7 @@ func guestOf(user identity.User, name string) identity.Identity {
 // lock.
 func (s *Service) joinRequest(name string, who identity.Identity, called bool) room.JoinRequest {
 	j := s.cfg.JoinRequest(name, who, netip.Prefix{})
-	j.RoleFixed, j.Admin, j.Attributes = true, called, map[string]string{"source": "phone"}
+	j.RoleFixed, j.Admin, j.Attributes = true, called, attributesOf(false, "")
 	return j
 }
 

@@ -19,11 +19,13 @@ const (
 
 	// keyTimeout is how long we wait for each key.
 	keyTimeout = 10 * time.Second
+	// surplusTimeout is how long we wait for further keys after the last digit of a wrong PIN.
+	surplusTimeout = 3 * time.Second
 	// lobbyTimeout limits a call outside a room.
 	lobbyTimeout = 2 * time.Minute
 )
 
-var errNoKeys = errors.New("no keys received: the trunk must send DTMF by RFC 4733 or SIP INFO, not as tones")
+var errNoKeys = errors.New("no keys received: set the trunk's DTMF mode to RFC 4733")
 
 type guessLimits struct {
 	byNumber *quota.Limiter[string]
@@ -92,7 +94,7 @@ func (s *Service) admitCall(number string) (release func(), err error) {
 
 // askForPIN returns what the PIN that the caller enters admits to.
 func (ss *session) askForPIN() (ticket, error) {
-	ctx, cancel := context.WithTimeoutCause(ss.call.Context(), lobbyTimeout,
+	ctx, cancel := context.WithTimeoutCause(ss.stay, lobbyTimeout,
 		endWith(prompt.Goodbye, "no PIN entered in time"))
 	defer cancel()
 	var cause error = &farewell{prompt.Goodbye, errNoKeys}
@@ -107,6 +109,9 @@ func (ss *session) askForPIN() (ticket, error) {
 		if to, found, err := ss.tryPIN(ctx, pin); found || err != nil {
 			return to, err
 		}
+		if len(pin) == pinLength {
+			ss.skipSurplus(ctx)
+		}
 		if cause = endWith(prompt.TooManyAttempts, "wrong PIN"); attempt < attemptsPerCall-1 {
 			ss.play(prompt.WrongPIN)
 		}
@@ -117,21 +122,30 @@ func (ss *session) askForPIN() (ticket, error) {
 // readPIN collects digits until there are enough, # is pressed, or the caller stops. * starts over.
 func (ss *session) readPIN(ctx context.Context) (string, error) {
 	var digits []byte
-	for played := ss.play(prompt.EnterPIN); len(digits) < pinLength; {
+	for played := ss.ask(prompt.EnterPIN); len(digits) < pinLength; {
 		key, err := ss.key(ctx, played, keyTimeout)
 		switch {
 		case key == 0 || key == '#' && len(digits) > 0:
 			return string(digits), err
 		case key == '#': // it follows the previous attempt's last digit
 		case key == '*':
-			ss.earpiece.Interrupt()
-			digits, played = digits[:0], ss.play(prompt.EnterPIN)
+			ss.startOver(len(digits) > 0)
+			digits, played = digits[:0], ss.ask(prompt.EnterPIN)
 		default:
 			ss.earpiece.Interrupt()
 			digits, played = append(digits, key), nil
 		}
 	}
 	return string(digits), nil
+}
+
+// skipSurplus drops the rest of an entry that is too long, as with a doubled digit, so that it is no further attempt.
+func (ss *session) skipSurplus(ctx context.Context) {
+	for {
+		if key, _ := ss.key(ctx, nil, surplusTimeout); key < '0' || key > '9' { // the next read gets the error
+			return
+		}
+	}
 }
 
 // tryPIN counts an attempt, unless it succeeds. When all callers together have guessed too often, each waits its turn.

@@ -77,6 +77,7 @@ type dialRequest struct {
 	Number string        `json:"number"`
 	To     destination   `json:"to"`
 	Issuer policy.Issuer `json:"issuer,omitzero"`
+	Name   string        `json:"name,omitempty"` // from parseName
 }
 
 type dialResponse struct {
@@ -155,7 +156,11 @@ func (s *Service) serveDial(_ context.Context, _ node.Process, q dialRequest) (d
 // place calls a number, and returns when the call has ended.
 func (s *Service) place(ctx context.Context, q dialRequest) (reason string) {
 	const direction = "out"
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	answered := context.AfterFunc(s.closing, func() { cancel(errShuttingDown) })
 	call, err := s.cfg.Agent.Dial(ctx, q.Number)
+	answered()
 	if err != nil {
 		result := resultNotJoined
 		if reason = reasonOf(err); reason == reasonFailed {
@@ -167,6 +172,7 @@ func (s *Service) place(ctx context.Context, q dialRequest) (reason string) {
 	s.notify(q, stateAnswered, "")
 	s.serve(direction, call, func(ss *session) error {
 		reason, ss.room = reasonDeclined, q.To.Room
+		ss.givenName.Store(&q.Name)
 		err := ss.askToJoin()
 		if err == nil {
 			ss.onJoined = func() { s.notify(q, stateJoined, "") }
@@ -184,11 +190,16 @@ func (s *Service) place(ctx context.Context, q dialRequest) (reason string) {
 
 // askToJoin waits for the key 1, so that a voicemail box never records the room.
 func (ss *session) askToJoin() error {
-	ctx, cancel := context.WithTimeoutCause(ss.call.Context(), lobbyTimeout, endWith(prompt.Goodbye, "did not press 1"))
+	ctx, cancel := context.WithTimeoutCause(ss.stay, lobbyTimeout, endWith(prompt.Goodbye, "did not press 1"))
 	defer cancel()
-	for range invitations {
-		if key, err := ss.key(ctx, ss.play(prompt.Invited), keyTimeout/2); key == '1' || err != nil {
+	for asked := 0; asked < invitations; {
+		switch key, err := ss.key(ctx, ss.ask(prompt.Invited), keyTimeout/2); {
+		case key == '1' || err != nil:
 			return err
+		case key == '*':
+			ss.startOver(false)
+		default:
+			asked++
 		}
 	}
 	return endWith(prompt.Goodbye, "did not press 1")

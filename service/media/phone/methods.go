@@ -158,6 +158,8 @@ type callPhoneParams struct {
 	Room string `json:"room"`
 	// Digits after an optional `+`. Spaces, dashes, dots, slashes and parentheses are ignored.
 	Number string `json:"number"`
+	// The person's name in the room, as in `rename_caller`.
+	Name string `json:"name,omitempty"`
 }
 
 // callPhone calls a number and invites it into a room, even a locked one, whether or not dial-in is on. Allowed for the
@@ -169,6 +171,10 @@ func (s *Service) callPhone(ctx context.Context, c caller.Caller, in callPhonePa
 	number, ok := ParseNumber(in.Number)
 	if !ok {
 		return nil, wire.Invalid("number must be 1 to %d digits after an optional +", maxDigits)
+	}
+	name, err := parseName(in.Name)
+	if err != nil {
+		return nil, err
 	}
 	if err := s.mayDial(number); err != nil {
 		return nil, err
@@ -184,7 +190,9 @@ func (s *Service) callPhone(ctx context.Context, c caller.Caller, in callPhonePa
 		if err := s.checkJoin(ctx, number, in.Room); err != nil {
 			return nil, err
 		}
-		q := dialRequest{ID: identity.NewID(), By: c.User.ID, Number: number, To: to, Issuer: c.AsIssuer(in.Room)}
+		q := dialRequest{
+			ID: identity.NewID(), By: c.User.ID, Number: number, To: to, Issuer: c.AsIssuer(in.Room), Name: name,
+		}
 		return q.object(stateCalling, ""), s.dial(ctx, q)
 	}, nil
 }

@@ -16,6 +16,7 @@ func (s *Service) Module() module.Module {
 			caller.Serve[dialInResult]("set_dial_in", policy.EndBroadcast, s.setDialIn, wire.UsesDatabase),
 			caller.Serve[dialInResult]("replace_pin", policy.Broadcast, s.replacePIN, wire.UsesDatabase),
 			caller.Serve[callObject]("call_phone", policy.CallPhones, s.callPhone),
+			caller.Serve[struct{}]("rename_caller", policy.RenameCaller, s.renameCaller),
 			caller.Serve[struct{}]("cancel_phone_call", policy.Attend, s.cancelPhoneCall),
 		},
 		Notifications: []wire.NotificationSpec{noticeCall.Spec()},

@@ -1,11 +1,11 @@
 package phone
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"hubbub/api/identity"
@@ -34,7 +34,7 @@ const (
 )
 
 // participant is a call's stay in one room, and its live.Client. It is confined to the session's goroutine, except for
-// who, name, the channels and cancel.
+// who, name, seat, the channels and cancel.
 type participant struct {
 	*session
 	who     identity.Identity
@@ -48,7 +48,9 @@ type participant struct {
 	moved   chan string   // the room that a host has moved the caller to
 	end     context.CancelCauseFunc
 
-	self room.Participant
+	self      room.Participant
+	published map[string]string // its attributes
+	presence  presence
 	// barred means that another line of the number is server muted or timed out. The room silences only that one.
 	barred  bool
 	notices []prompt.Name // that apply now
@@ -69,12 +71,12 @@ func (p *participant) Ended() { p.end(endWith(prompt.Goodbye, "left the room")) 
 
 // attend keeps the caller in a room, and in those that hosts move them to, and returns why that has ended.
 func (ss *session) attend(t ticket) error {
-	users, _ := ss.cfg.Rooms.Roster(ss.call.Context(), t.Room)
+	users, _ := ss.cfg.Rooms.Roster(ss.stay, t.Room)
 	name, muted, greeting, invited := t.Room, len(users) > muteAbove, prompt.Joined, &t
 	for {
 		p := &participant{
 			session: ss, name: name, ticket: invited, inviter: t.issuer.User,
-			changed: make(chan struct{}, 1), moved: make(chan string, 1),
+			changed: make(chan struct{}, 1), moved: make(chan string, 1), presence: newPresence(),
 		}
 		next, err := p.visit(muted, greeting, t.isOutgoing())
 		if err != nil {
@@ -86,12 +88,12 @@ func (ss *session) attend(t ticket) error {
 
 // visit joins the room, and returns after leaving it: with the next room, or with why the call ends.
 func (p *participant) visit(muted bool, greeting prompt.Name, outgoing bool) (next string, err error) {
-	ctx, end := context.WithCancelCause(p.call.Context())
+	ctx, end := context.WithCancelCause(p.stay)
 	defer end(nil)
 	p.room, p.end, p.seat = p.name, end, live.NewSeat(identity.NewID(), p, live.Origin{})
 	defer p.seat.Leave(context.WithoutCancel(ctx), "")
 	if err := p.join(ctx, muted); err != nil {
-		return "", refusal(err)
+		return "", cmp.Or(context.Cause(p.stay), refusal(err))
 	}
 	// If the invited room has just ended, the join has opened a new one.
 	if p.ticket != nil && !p.pins.exists(ctx, p.ticket.destination) {
@@ -124,8 +126,10 @@ func (p *participant) join(ctx context.Context, muted bool) (err error) {
 	if err := p.recheck(); err != nil {
 		return err
 	}
+	p.defaultName = cmp.Or(p.defaultName, defaultName(p.call.Party, p.who.User.ID))
+	p.who.User.Name = p.defaultName
 	_, err = p.cfg.Join(ctx, p.seat, p.name, live.JoinRequest{
-		Who:   p.joinRequest(p.name, p.who, p.ticket != nil && p.ticket.isOutgoing()),
+		Who:   p.joinRequest(p.name, p.shown(), p.ticket != nil && p.ticket.isOutgoing()),
 		Offer: &sfu.Offer{Endpoint: sfu.Gateway},
 		Muted: &muted,
 		Reply: func(j live.Joined) { p.self = j.Participant },
@@ -229,6 +233,8 @@ func (p *participant) run(ctx context.Context, outgoing bool) (next string, err 
 			if err := p.recheck(); err != nil {
 				return "", &farewell{prompt.Removed, err}
 			}
+			p.publishLine(ctx)
+			p.followPresence()
 			if p.barred {
 				p.follow(ctx)
 			}
@@ -244,7 +250,7 @@ func (p *participant) run(ctx context.Context, outgoing bool) (next string, err 
 // hasCompany reports whether anyone other than a phone is in the room.
 func (p *participant) hasCompany() bool {
 	return slices.ContainsFunc(p.seat.Participants(),
-		func(other room.Participant) bool { return !strings.HasPrefix(other.User, userPrefix) })
+		func(other room.Participant) bool { return !identity.IsPhoneID(other.User) })
 }
 
 // command handles the key after *. The keys are those of Zoom.
@@ -295,6 +301,7 @@ func (p *participant) follow(ctx context.Context) {
 	}
 	p.self, p.notices = self, notices
 	p.announce(before)
+	p.followPresence()
 	p.earpiece.SetSpeaking(self.MayPublish())
 	if self.MayPublish() && !p.barred && p.informing == nil {
 		p.microphone.Connect(p.peer)
@@ -341,7 +348,7 @@ func (s *Service) In(name string) (all []moves.Gateway) {
 		if p.name != name {
 			continue
 		}
-		all = append(all, moves.Gateway{Identity: p.who, Move: func(to string) error {
+		all = append(all, moves.Gateway{Identity: p.shown(), Move: func(to string) error {
 			if r, _ := s.cfg.Catalog.Find(to); r.TextOnly {
 				return errTextOnly
 			}
@@ -362,7 +369,7 @@ func (s *Service) Describe(user string) (directory.Connection, bool) {
 	defer s.mu.Unlock()
 	for p := range s.attendees {
 		if p.who.User.ID == user {
-			return directory.Connection{Name: p.who.User.Name}, true
+			return directory.Connection{Name: p.shown().User.Name}, true
 		}
 	}
 	return directory.Connection{}, false

@@ -13,7 +13,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/time/rate"
 
 	"hubbub/api/identity"
@@ -34,6 +33,8 @@ type Settings struct {
 	// Agent is started by New and closed by Close.
 	Agent   telephony.Agent
 	Prompts prompt.Set
+	// OtherPrompts are in a second language, which callers can choose. It may be nil.
+	OtherPrompts prompt.Set
 	// Numbers are shown in invitations.
 	Numbers []string
 	// DialPrefixes are the beginnings of the numbers that hosts may call.
@@ -61,11 +62,10 @@ type Config struct {
 	// IsOpen reports whether anyone can join a room as a guest.
 	IsOpen func(name string) bool
 	// Secret returns a key that all nodes share and that outlasts restarts, or nil while there is none.
-	Secret func() []byte
-	// Calls counts finished calls by direction and result.
-	Calls *prometheus.CounterVec
-	Tasks *task.Group
-	Log   *slog.Logger
+	Secret  func() []byte
+	Metrics Metrics
+	Tasks   *task.Group
+	Log     *slog.Logger
 }
 
 // Service serves the phone calls of this node. It is safe for concurrent use.
@@ -73,10 +73,13 @@ type Service struct {
 	cfg    Config
 	ctx    context.Context // ends with Close
 	cancel context.CancelCauseFunc
-	mixers *bridge.Mixers
-	pins   *pinStore
-	events *online.Topic[userEvent]
-	leader leadership
+	// closing ends when Close begins, so that calls can announce it.
+	closing    context.Context
+	beginClose context.CancelFunc
+	mixers     *bridge.Mixers
+	pins       *pinStore
+	events     *online.Topic[userEvent]
+	leader     leadership
 
 	guesses   guessLimits
 	userDials *quota.Limiter[string]
@@ -106,6 +109,7 @@ func New(ctx context.Context, cfg Config) *Service {
 		attendees: make(map[*participant]struct{}),
 	}
 	s.ctx, s.cancel = context.WithCancelCause(ctx)
+	s.closing, s.beginClose = context.WithCancel(s.ctx)
 	s.pins = &pinStore{cfg: &s.cfg}
 	changed := make(chan struct{}, 1)
 	cfg.Access.Watch(func() { task.Wake(changed) })
@@ -114,6 +118,7 @@ func New(ctx context.Context, cfg Config) *Service {
 	rpc.Handle(cfg.Nodes, kindCandidate, s.serveCandidate)
 	rpc.Handle(cfg.Nodes, kindDial, s.serveDial)
 	rpc.Handle(cfg.Nodes, kindCancel, s.serveCancel)
+	rpc.Handle(cfg.Nodes, kindRename, s.serveRename)
 	cfg.Agent.Start(cfg.Tasks, s.answer)
 	if cfg.Agent.Trunk().Host != "" {
 		s.startElection()
@@ -130,11 +135,15 @@ func (s *Service) Drain() {
 	s.leader.resign()
 }
 
-// Close hangs up all calls, removes the registration and closes the Agent. It is idempotent.
+// Close announces the shutdown to all callers, hangs up, removes the registration and closes the Agent. It is
+// idempotent.
 func (s *Service) Close() {
 	s.Drain()
-	s.cancel(errShuttingDown)
+	s.beginClose()
+	overdue := time.AfterFunc(shutdownTimeout, func() { s.cancel(errShuttingDown) })
 	s.running.Wait()
+	overdue.Stop()
+	s.cancel(errShuttingDown)
 	s.cfg.Agent.Close()
 }
 
@@ -182,7 +191,7 @@ func (s *Service) report(direction, result string, p telephony.Party, cause erro
 	if errors.Is(cause, telephony.ErrNoMedia) {
 		result = resultFailed
 	}
-	s.cfg.Calls.WithLabelValues(direction, result).Inc()
+	s.cfg.Metrics.Calls.WithLabelValues(direction, result).Inc()
 	level := slog.LevelInfo
 	if result == resultFailed {
 		level = slog.LevelWarn

@@ -91,6 +91,9 @@ func (f *archive) add(p recorddb.Chunk) error {
 		if f.bySpeaker == nil {
 			f.bySpeaker = make(map[speakerRef]*track)
 		}
+		if f.bySpeaker[speakerRef{p.Writer, number}] == t { // renamed
+			t.speaker = s
+		}
 		f.bySpeaker[speakerRef{p.Writer, number}] = t
 	}, func(number int, next packet) error {
 		t := f.bySpeaker[speakerRef{p.Writer, number}]

@@ -38,10 +38,11 @@ type writer struct {
 	// languageOf returns the language that a participant speaks. It is nil unless the recording gets a transcript.
 	languageOf func(id string) string
 
-	collecting sync.Mutex     // guards the next three
+	collecting sync.Mutex     // guards the next four
 	sources    map[source]int // speaker numbers; 0: left out
 	speakers   map[trackKey]int
-	byAddress  map[string]int // counts speakers
+	byAddress  map[string]int    // counts speakers
+	callers    map[source]string // the names of phone callers, which hosts can change
 
 	mu      sync.Mutex
 	pending []byte // not yet persisted
@@ -74,6 +75,7 @@ func newWriter(name string, r room.Recording, tap *sfu.Tap, lookup participantLo
 		sources:   make(map[source]int),
 		speakers:  make(map[trackKey]int),
 		byAddress: make(map[string]int),
+		callers:   make(map[source]string),
 	}
 }
 
@@ -93,6 +95,24 @@ func (w *writer) collect() {
 			w.add(number, s, languages[s.Participant])
 		}
 	})
+	w.renameCallers()
+}
+
+// renameCallers declares a phone caller again once a host has named them, so that the whole track has that name.
+func (w *writer) renameCallers() {
+	for from, name := range w.callers {
+		p, _, here := w.lookup(from.participant)
+		if !here {
+			delete(w.callers, from)
+			continue
+		}
+		who := speaker{user: identity.User{ID: p.User, Name: p.Name}}
+		w.mu.Lock()
+		if p.Name != name && len(w.pending) < maxPending {
+			w.callers[from], w.pending = p.Name, appendSpeaker(w.pending, w.speakers[who.key()], who)
+		}
+		w.mu.Unlock()
+	}
 }
 
 // speakerOf returns the speaker number of a source, or 0 if it is left out. A user who rejoins is the
@@ -115,6 +135,9 @@ func (w *writer) speakerOf(from source) int {
 		w.mu.Lock()
 		w.pending = appendSpeaker(w.pending, number, who)
 		w.mu.Unlock()
+	}
+	if number != 0 && identity.IsPhoneID(p.User) {
+		w.callers[from] = p.Name
 	}
 	if len(w.sources) >= maxSources {
 		clear(w.sources)

@@ -136,6 +136,10 @@ func mediaProbes() []probe {
 			refusal: 409,
 			after:   func(w *world) { w.at.Settle() },
 		},
+		{
+			name: "rename_caller", params: `"room":"tea","user":"third","name":"Bo"`,
+			right: may(hosts, voice|roomBan), passes: 404,
+		},
 		{name: "cancel_phone_call", params: `"call":"unknown"`, right: always, passes: 404},
 	}
 }

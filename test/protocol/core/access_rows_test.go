@@ -300,6 +300,11 @@ func accessRows() []accessRow {
 			params: `{"room":"vault","number":"+15550100"}`,
 			want:   outcomes{403, 403, 403, 403, 403, 404},
 		},
+		{
+			name:   "rename_caller",
+			params: `{"room":"vault","user":"BYSTANDER","name":"Bo"}`,
+			want:   outcomes{403, 403, 403, 403, 403, 404},
+		},
 		{name: "cancel_phone_call", params: `{"call":"unknown"}`, want: all(404)},
 		{name: "POST /v1/whip/{room}", path: "/v1/whip/vault", want: outcomes{401, 415, 403, 403, 403, 401}},
 		// An account listens only while the listen link is on.

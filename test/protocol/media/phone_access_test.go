@@ -120,10 +120,10 @@ func TestStandInNumbersAreDifferentCallers(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t, nil).open()
 	first := o.join("+266696687")
-	assert.Equal(t, "☎ …", first.Name)
+	assert.Regexp(t, withheldName, first.Name)
 	o.host.MustModerate(client.Order{User: first.User, Action: "ban"})
 	assert.NotEqual(t, first.User, o.join("+266696687").User)
-	assert.Equal(t, "☎ …", o.join("+15550101234", "Remote-Party-ID: <sip:+15550101234@b>;privacy=full").Name)
+	assert.Regexp(t, withheldName, o.join("+15550101234", "Remote-Party-ID: <sip:+15550101234@b>;privacy=full").Name)
 }
 
 func TestCalledPhonePassesTheLockWhileItsHostMayCall(t *testing.T) {

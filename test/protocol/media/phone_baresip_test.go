@@ -165,6 +165,24 @@ func (s *softphone) converse(o *office, self client.Participant) {
 	})
 }
 
+// roundTripOf returns a participant's round-trip time as moderators see it, or 0.
+func (o *office) roundTripOf(p client.Participant) float64 {
+	o.t.Helper()
+	var inside struct {
+		People []struct {
+			Participant client.Participant
+			Connection  struct{ RoundTrip float64 }
+		}
+	}
+	o.host.MustCall("inspect_room", map[string]string{"room": tea}, &inside)
+	for _, person := range inside.People {
+		if person.Participant.ID == p.ID {
+			return person.Connection.RoundTrip
+		}
+	}
+	return 0
+}
+
 func TestBaresipCallsIn(t *testing.T) {
 	for _, tc := range []struct {
 		codec, account string
@@ -203,11 +221,16 @@ func TestBaresipCallsIn(t *testing.T) {
 			})
 			s.command("resume", "")
 			s.converse(o, self)
+			wait.Until(t, "baresip's RTCP", func() bool {
+				time.Sleep(200 * time.Millisecond)
+				return o.roundTripOf(self) > 0
+			})
 			s.command("hangup", "")
 			o.host.WantLeft(self.ID)
 			wait.Until(t, "the log line", func() bool {
 				return strings.Contains(o.log.String(), fmt.Sprintf("codec=%s srtp=%t", tc.codec, tc.secure))
 			})
+			require.Contains(t, o.log.String(), "loss_down_percent=")
 		})
 	}
 }

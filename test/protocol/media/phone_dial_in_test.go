@@ -140,7 +140,7 @@ func TestCallsFromOneNumber(t *testing.T) {
 	assert.NotEqual(t, first.User, second.User)
 	first.Hum(callerTone)
 	second.wantTones(hostTone, callerTone)
-	assert.Equal(t, "☎ …", o.join("+15550105678", "Privacy: id").Name)
+	assert.Regexp(t, withheldName, o.join("+15550105678", "Privacy: id").Name)
 
 	o.host.MustModerate(client.Order{Participant: second.ID, Action: "ban"})
 	again := o.dial("+15550101234")

@@ -37,7 +37,7 @@ var promptTones = sync.OnceValue(func() map[prompt.Name]float64 {
 	builtIn, _ := prompt.Load("")
 	tones := make(map[prompt.Name]float64)
 	for i, name := range slices.Sorted(maps.Keys(builtIn)) {
-		tones[name] = float64(1200 + 100*i)
+		tones[name] = float64(1200 + 80*i)
 	}
 	return tones
 })

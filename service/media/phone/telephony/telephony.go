@@ -77,6 +77,8 @@ type Dialog interface {
 	Context() context.Context
 	// Receive starts to deliver the other side's audio, on another goroutine, and their keys. Call it once.
 	Receive(audio func(line.Packet))
+	// PressTone reports a key that was detected in the audio. Keys delivers it, unless the trunk signals keys itself.
+	PressTone(key byte)
 	// Keys delivers the keys that the other side presses, in order. Keys are dropped if too many are unread.
 	Keys() <-chan byte
 	// HangUp ends the call if it is still running, and frees its resources. It waits briefly for the other side.

@@ -200,7 +200,7 @@ func (c *Call) answer(req *sip.Request, tx *sip.ServerTx) (err error) {
 			return err
 		}
 	} else if req.IsInvite() {
-		description = c.Line.Offer()
+		description = c.Line.Reoffer()
 	}
 	c.dialog.refresh(req.Contact(), sourceOf(req))
 	c.noteMethods(req)

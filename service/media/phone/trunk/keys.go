@@ -1,33 +1,75 @@
 package trunk
 
 import (
+	"slices"
 	"sync"
 	"time"
 )
 
 const (
 	// maxKeys limits the keys that wait to be handled.
-	maxKeys = 32
-	// keyMethodHold is how long the other DTMF method is ignored, since some trunks send each key both ways.
-	keyMethodHold = 3 * time.Second
+	maxKeys = 64
+	// maxKeyLag is how much later a key's copy may arrive by another method.
+	maxKeyLag = 5 * time.Second
 )
 
-// keypad merges the keys that arrive by RTP and by INFO. It is safe for concurrent use.
+// keyMethods is a set of the ways in which keys arrive.
+type keyMethods uint8
+
+const (
+	keyByEvent keyMethods = 1 << iota
+	keyByInfo
+	keyByTone
+)
+
+// keypress is a key that has been delivered.
+type keypress struct {
+	key    byte
+	at     time.Time
+	passed keyMethods // that have brought it, or a later key
+}
+
+// keypad merges the keys that arrive by RTP events, by INFO and as tones. Some trunks send each key in several ways. It
+// is safe for concurrent use.
 type keypad struct {
 	keys chan byte
 
-	mu     sync.Mutex
-	byInfo bool
-	at     time.Time
+	mu       sync.Mutex
+	recent   []keypress
+	signaled bool // a key has arrived other than as a tone
 }
 
+// press takes a key from an RTP event or an INFO request.
 func (k *keypad) press(key byte, byInfo bool) {
+	method := keyByEvent
+	if byInfo {
+		method = keyByInfo
+	}
+	k.merge(time.Now(), key, method)
+}
+
+// PressTone takes a key that was detected in the audio.
+func (c *Call) PressTone(key byte) { c.keypad.merge(time.Now(), key, keyByTone) }
+
+// merge delivers a key unless another method has. Once a phone has shown that it signals its keys, tones do not count:
+// they may be the room's echo, with which others could unmute the caller.
+func (k *keypad) merge(now time.Time, key byte, method keyMethods) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if byInfo != k.byInfo && time.Since(k.at) < keyMethodHold {
+	if method == keyByTone && k.signaled {
 		return
 	}
-	k.byInfo, k.at = byInfo, time.Now()
+	k.signaled = method != keyByTone
+	k.recent = slices.DeleteFunc(k.recent[max(len(k.recent)-maxKeys, 0):],
+		func(p keypress) bool { return now.Sub(p.at) > maxKeyLag })
+	for i := range k.recent {
+		p := &k.recent[i]
+		isCopy := p.key == key && p.passed&method == 0
+		if p.passed |= method; isCopy {
+			return
+		}
+	}
+	k.recent = append(k.recent, keypress{key, now, method})
 	select {
 	case k.keys <- key:
 	default:

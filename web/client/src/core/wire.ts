@@ -4075,8 +4075,25 @@ export interface Methods {
        * Digits after an optional `+`. Spaces, dashes, dots, slashes and parentheses are ignored.
        */
       readonly number: string;
+      /** The person's name in the room, as in `rename_caller`. */
+      readonly name?: string | null;
     };
     readonly result: PhoneCall;
+  };
+  /**
+   * Names a phone caller for the rest of their call. Allowed for the room's hosts and server
+   * moderators.
+   */
+  readonly rename_caller: {
+    readonly params: {
+      /** A room that the caller moderates without being in it. By default, the current room. */
+      readonly room?: string | null;
+      /** The user ID of the caller's participant. */
+      readonly user: string;
+      /** Up to 62 characters, which are shown after `☎ `. An empty name restores the default. */
+      readonly name: string;
+    };
+    readonly result: object;
   };
   /** Hangs up a call that this user has placed. */
   readonly cancel_phone_call: {
