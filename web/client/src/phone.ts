@@ -50,9 +50,17 @@ export class Phone extends Emitter<PhoneEvents> {
     return this.#request("replace_pin", { room }, once);
   }
 
-  /** Calls a number into a room. Resolves once it is being called; the outcome follows in `call` events. For hosts. */
-  async call(room: string, number: string): Promise<PhoneCall> {
-    const call = await this.#request("call_phone", { room, number }, once);
+  /** Names a caller for the rest of their call. An empty name restores the default. For hosts. */
+  async renameCaller(room: string, user: string, name: string): Promise<void> {
+    await this.#request("rename_caller", { room, user, name }, repeatable);
+  }
+
+  /**
+   * Calls a number into a room, where the person gets `name`. Resolves once it is being called; the outcome follows in
+   * `call` events. For hosts.
+   */
+  async call(room: string, number: string, { name }: { name?: string } = {}): Promise<PhoneCall> {
+    const call = await this.#request("call_phone", { room, number, ...(name ? { name } : {}) }, once);
     const newer = this.#calls.find(({ id }) => id === call.id);
     if (!newer) this.#update(call);
     return newer ?? call;

@@ -1,32 +1,23 @@
-import { createSocket } from "node:dgram";
-import { once } from "node:events";
 import { expectAccessible } from "../src/accessible.ts";
 import { expect, test } from "../src/fixtures.ts";
+import { Handset } from "../src/handset.ts";
 import { ask, House } from "../src/house.ts";
 
-// Each test has a trunk on which every number is busy.
+/** The trunk of the running test. */
+let handset: Handset;
+
 test.use({
   serverOptions: async ({}, use) => {
-    const trunk = createSocket("udp4", (message, from) => {
-      const request = message.toString();
-      const headers = request.split("\r\n").filter((line) => /^(Via|From|To|Call-ID|CSeq):/.test(line));
-      if (request.startsWith("INVITE"))
-        trunk.send(
-          ["SIP/2.0 486 Busy Here", ...headers, "Content-Length: 0", "", ""].join("\r\n"),
-          from.port,
-          from.address,
-        );
-    });
-    await once(trunk.bind(0, "127.0.0.1"), "listening");
+    handset = await Handset.open("+15550100000");
     await use({
       flags: [
-        `--sip-trunk=sip:127.0.0.1:${trunk.address().port}`,
+        `--sip-trunk=sip:127.0.0.1:${handset.port}`,
         "--sip-listen=127.0.0.1:0",
         "--sip-number=+1 555 0199",
         "--sip-dial-prefix=+1555",
       ],
     });
-    trunk.close();
+    handset.close();
   },
 });
 
@@ -59,4 +50,35 @@ test("a host switches dial-in on and calls a phone, and invitations have the PIN
   );
   await expect(ben.get("dial-in-switch")).toHaveCount(0);
   await expect(ben.get("phone-number")).toHaveCount(0);
+});
+
+test("a host names a caller, and everyone sees them on hold", async ({ person, server, room }) => {
+  const [ada, ben] = [await person("Ada", { viewport: { width: 1440, height: 900 } }), await person("Ben")];
+  await new House(server).settle(ada);
+  await ask(ada.page, [["make_room", { name: room, enter: "link" }]]);
+  await ada.page.goto(`${server.url}/r/${room}`);
+  await ada.get("join-voice").click();
+  await ada.expectConnected();
+  await ben.enter(room);
+  await ada.get("copy-link").click();
+  await ada.get("dial-in-switch").check();
+  await ada.get("phone-number").fill("+1 555 010 0000");
+  await ada.get("phone-name").fill("Grandma");
+  await ada.get("phone-call").click();
+  await expect(ada.get("phone-status")).toContainText("Answered");
+  handset.press("1");
+  await expect(ben.page.locator('[data-participant-name="☎ Grandma"]')).toBeVisible();
+  await ada.page.keyboard.press("Escape");
+
+  await ada.page.locator('[data-participant-name="☎ Grandma"]').getByTestId("tile-open").click();
+  await ada.get("person-rename-caller").click();
+  await expect(ada.get("caller-name")).toHaveValue("Grandma");
+  await expectAccessible(ada.page);
+  await ada.get("caller-name").fill("Dr. Wu");
+  await ada.page.keyboard.press("Enter");
+  const tile = ben.page.locator('[data-participant-name="☎ Dr. Wu"]');
+  await expect(tile).toBeVisible();
+  handset.hold();
+  await expect(tile.getByTestId("tile-on-hold")).toBeVisible();
+  await expect(tile.getByTestId("tile-open")).toHaveAccessibleName(/On hold/);
 });

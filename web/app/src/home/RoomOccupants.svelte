@@ -5,6 +5,7 @@
   import { openPerson } from "../state/app/global-dialogs.svelte";
   import { useOptionalRoomPart, usePage } from "../state/context";
   import { attributesOf } from "../state/room/attributes";
+  import { isOnHold } from "../text/phone-caller";
   import Avatar from "../ui/Avatar.svelte";
   import { contextMenu } from "../ui/context-menu";
   import Icon from "../ui/Icon.svelte";
@@ -40,7 +41,8 @@
         muted: person.muted || person.role === "listener",
         serverMuted: person.serverMuted,
         deafened: attributesOf(person).deafened,
-      })) ?? (room.people ?? []).map((person) => ({ ...person, key: person.id }))
+        held: isOnHold(person),
+      })) ?? (room.people ?? []).map((person) => ({ ...person, key: person.id, held: false }))
     ).slice(0, count > lines ? lines - 1 : lines),
   );
 
@@ -51,13 +53,15 @@
 
 <ul>
   {#each people as person (person.key)}
-    {@const state = person.deafened
-      ? t.tile.deafened
-      : person.serverMuted
-        ? t.safety.serverMuted
-        : person.muted
-          ? t.tile.muted
-          : ""}
+    {@const state = person.held
+      ? t.phone.onHold
+      : person.deafened
+        ? t.tile.deafened
+        : person.serverMuted
+          ? t.safety.serverMuted
+          : person.muted
+            ? t.tile.muted
+            : ""}
     <li
       draggable={draggable && mouse.current && person.id !== roster?.self.user}
       ondragstart={(event) => setDraggedUser(event, person.id)}
@@ -81,7 +85,7 @@
         <Avatar {person} size="18px" speaking={person.speaking === true} />
         <span class="who"><PersonName {person} /></span>
         {#if state}<span class:enforced={person.serverMuted} title={state}>
-            <Icon name={person.deafened ? "headphones-off" : "microphone-off"} size={15} />
+            <Icon name={person.held ? "pause" : person.deafened ? "headphones-off" : "microphone-off"} size={15} />
             <span class="unseen">{state}</span>
           </span>{/if}
       </button>

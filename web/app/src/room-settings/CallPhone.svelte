@@ -2,6 +2,7 @@
   import type { Phone, PhoneCall } from "@hubbub/client";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { usePage } from "../state/context";
+  import { maxCallerName } from "../text/phone-caller";
   import FormError from "../ui/FormError.svelte";
   import Icon from "../ui/Icon.svelte";
 
@@ -17,6 +18,7 @@
   const attempt = new FormRequest(() => language.t.account.problem);
   const id = $props.id();
   let number = $state("");
+  let name = $state("");
   let all = $state.raw<readonly PhoneCall[]>([]);
   const calls = $derived(all.filter((call) => call.room === room && (call.state !== "ended" || call === all.at(-1))));
   const allowed = $derived(prefixes.join(", "));
@@ -29,13 +31,13 @@
   async function call(event: SubmitEvent) {
     event.preventDefault();
     if (
-      await attempt.run(() => phone.call(room, number), {
+      await attempt.run(() => phone.call(room, number, { name }), {
         invalid: t.invalid,
         forbidden: t.notAllowed(allowed),
         conflict: t.noLine,
       })
     )
-      number = "";
+      number = name = "";
   }
 </script>
 
@@ -55,6 +57,15 @@
     <button class="button" data-testid="phone-call"><Icon name="phone" size={18} /> {t.call}</button>
   </div>
   <p id="{id}-prefixes">{t.prefixes(allowed)}</p>
+  <input
+    class="input"
+    autocomplete="off"
+    maxlength={maxCallerName}
+    placeholder={t.optionalName}
+    aria-label={t.optionalName}
+    data-testid="phone-name"
+    bind:value={name}
+  />
 </form>
 <div role="status">
   {#each calls as placed (placed.id)}

@@ -1,15 +1,17 @@
 <script lang="ts">
   import type { CallMedia, Moderation, Participant, Role } from "@hubbub/client";
   import { openSettings } from "../state/app/global-dialogs.svelte";
-  import { useCalls, usePage, usePeople, useRoomPart } from "../state/context";
+  import { useCalls, useConnection, usePage, usePeople, useRoomPart } from "../state/context";
   import { useAuthority } from "../state/use-authority";
   import { isGatewayUser } from "../text/gateway-user";
+  import { kindOfUser } from "../text/user-kind";
   import MenuItem from "../ui/MenuItem.svelte";
   import PersonName from "../ui/PersonName.svelte";
   import Popover from "../ui/Popover.svelte";
   import SafetyActions from "../ui/SafetyActions.svelte";
   import VolumeSlider from "../ui/VolumeSlider.svelte";
   import MoveDialog from "./MoveDialog.svelte";
+  import RenameCallerDialog from "./RenameCallerDialog.svelte";
   import Confirm from "../dialogs/Confirm.svelte";
 
   interface Props {
@@ -25,6 +27,7 @@
 
   const { language } = usePage();
   const calls = useCalls();
+  const connection = useConnection();
   const people = usePeople();
   const roomInfo = $derived.by(useRoomPart("roomInfo"));
   const roster = $derived.by(useRoomPart("roster"));
@@ -41,6 +44,7 @@
   const authority = useAuthority();
   const isModerator = $derived(authority.isImmune(person.user));
   const isStream = $derived(person.attributes["source"] === "whip" && isGatewayUser(person.user));
+  const phone = $derived(kindOfUser(person.user) === "phone" ? connection.client?.phone : undefined);
   const mayRestrict = $derived(authority.mayRestrict(person.user));
   const sources = ["camera", "screen"] as const;
   const watchLabels = $derived({
@@ -57,7 +61,7 @@
     { role: "listener", testid: "person-role-listener" },
   ];
   const roleName = $derived({ host: t.roleHost, speaker: t.roleSpeaker, listener: t.roleListener });
-  let asking = $state<"remove" | "move" | null>(null);
+  let asking = $state<"remove" | "move" | "rename" | null>(null);
 
   // Each action closes last, because closing unsets `person`.
   function whisper() {
@@ -125,6 +129,11 @@
     </div>
     <p>{hints.role}</p>
   {/if}
+  {#if phone}
+    <MenuItem icon="pencil" testid="person-rename-caller" onclick={() => (asking = "rename")}>
+      {language.t.phone.rename}
+    </MenuItem>
+  {/if}
   {#if person.muted && !person.serverMuted && person.attributes["source"] === "whip"}
     <MenuItem icon="microphone" testid="person-unmute-stream" onclick={unmuteStream}>
       {language.t.broadcast.unmuteStream}
@@ -181,6 +190,8 @@
 
 {#if asking === "move"}
   <MoveDialog {person} {onclose} />
+{:else if asking === "rename" && phone}
+  <RenameCallerDialog {person} {phone} room={roomInfo.name} {onclose} />
 {:else if asking}
   <Confirm
     title={t.removeTitle(people.label(person))}

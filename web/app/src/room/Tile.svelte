@@ -2,6 +2,7 @@
   import type { Participant } from "@hubbub/client";
   import { useConnection, usePage, usePeople, useRoomPart } from "../state/context";
   import { initials } from "../text/initials";
+  import { isOnHold } from "../text/phone-caller";
   import { frameOf } from "../video/framing";
   import VideoTrack from "../video/VideoTrack.svelte";
   import VideoNotice from "../video/VideoNotice.svelte";
@@ -53,6 +54,7 @@
   const published = $derived(attributesOf(person));
   const deafened = $derived(own ? voice.deafened : published.deafened);
   const quality = $derived(own ? video.ownQuality(transport.qualityScore) : published.quality);
+  const held = $derived(isOnHold(person));
   const away = $derived(person.state === "reconnecting");
   const track = $derived(video.of(person, "camera"));
   const status = $derived(video.status(person, "camera"));
@@ -87,6 +89,7 @@
       person.role === "host" && t.host,
       listener && t.listener,
       away && t.reconnecting,
+      held && language.t.phone.onHold,
       person.serverMuted ? language.t.safety.serverMuted : muted && !listener && t.muted,
       blocked && language.t.safety.blocked,
       person.camera && t.camera,
@@ -190,6 +193,10 @@
       <span class="chip state" data-testid="tile-whispering" title={language.t.aside.seen}>
         <Icon name="whisper" size={density === "compact" ? 14 : 18} />
       </span>
+    {:else if held}
+      <span class="chip state" data-testid="tile-on-hold" title={language.t.phone.onHold}>
+        <Icon name="pause" size={density === "compact" ? 14 : 18} />
+      </span>
     {:else if blocked}
       <span class="chip state" data-testid="tile-blocked" title={language.t.safety.blocked}>
         <Icon name="ban" size={density === "compact" ? 14 : 18} />
@@ -221,6 +228,7 @@
     <span class="name" title={people.label(person)}><PersonName {person} /></span>
     {#if sound}<span class="sound" data-testid="tile-sound">{sound.emoji}</span>{/if}
     {#if own && density !== "compact"}<span class="you">{language.t.room.you}</span>{/if}
+    {#if held && density !== "compact"}<span class="you">{language.t.phone.onHold}</span>{/if}
     {#if showBars}<QualityBars {quality} />{/if}
   </p>
 </div>

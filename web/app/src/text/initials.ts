@@ -3,13 +3,14 @@ const segmenter = new Intl.Segmenter(undefined, { granularity: "grapheme" });
 
 /**
  * The initials of a name's first and last word. For a CJK name, the last two characters, which are the given name. An
- * emoji counts as one character.
+ * emoji counts as one character. A phone caller has the phone that starts their name.
  */
 export function initials(name: string): string {
+  if (name.startsWith("☎ ")) return "☎";
   const words = name
     .trim()
     .split(/[\s._-]+/u)
-    .filter((word) => word !== "" && !word.startsWith("…")); // as in a masked phone number
+    .filter((word) => word !== "");
   const first = words[0];
   if (!first) return "?";
   if (words.length === 1 && cjk.test(first)) return characters(first).slice(-2).join("");
