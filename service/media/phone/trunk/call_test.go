@@ -3,6 +3,8 @@ package trunk
 import (
 	"fmt"
 	"math/rand/v2"
+	"net"
+	"net/netip"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -215,4 +217,40 @@ func TestMalformedRequestsEndNoCall(t *testing.T) {
 			require.NoError(t, c.Context().Err())
 		})
 	}
+}
+
+// TestDamagedMessagesEndNoCall covers what FuzzMessage cannot: the library's goroutines, where a panic ends the process.
+func TestDamagedMessagesEndNoCall(t *testing.T) {
+	t.Parallel()
+	cfg := fromLoopback()
+	cfg.Allow, cfg.Trace = append(cfg.Allow, netip.MustParsePrefix("127.0.0.2/32")), func() bool { return true }
+	a := start(t, cfg)
+	caller := newClient(t, udp, a.Address())
+	c := caller.call(a, "sendrecv")
+	source, err := net.DialUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 2)}, net.UDPAddrFromAddrPort(a.Address()))
+	require.NoError(t, err)
+	defer func() { _ = source.Close() }()
+
+	random := rand.New(rand.NewPCG(1, 2))
+	insertions := []string{"", " ", "\r\n", "\r", "\n", "\x00", "\xff", ":", ";", ",", "<", ">", `"`, "[", "@", "=", "%"}
+	for i := range messageBurst / 2 {
+		method := []string{"INVITE", "ACK", "CANCEL", "INFO", "OPTIONS", "UPDATE"}[i%6]
+		text := caller.request(method, 101+i, "", "Contact: <sip:a@[::1]:5;lr>", "Record-Route: <sip:p;lr>, <sip:q>")
+		text = strings.ReplaceAll(text, caller.callID, "other")
+		if i%5 == 0 {
+			_, headers, _ := strings.Cut(text, "\r\n")
+			text = "SIP/2.0 200 OK\r\n" + headers
+		}
+		for range 1 + random.IntN(3) {
+			at := random.IntN(len(text))
+			text = text[:at] + insertions[random.IntN(len(insertions))] + text[min(at+random.IntN(9), len(text)):]
+		}
+		_, err := source.Write([]byte(text))
+		require.NoError(t, err)
+		if i%50 == 49 { // also keeps the socket's buffer from overflowing
+			require.Equal(t, 200, caller.exchange(caller.key(101+i/50, '5')).Status())
+			require.Equal(t, "5", keysOf(t, c, 1))
+		}
+	}
+	require.NoError(t, c.Context().Err())
 }

@@ -27,8 +27,10 @@ var (
 	authParameter = regexp.MustCompile(`(?i)([a-z]+)\s*=\s*("(?:[^"\\]|\\.)*"?|[^,\s]*)`)
 	// numberLike matches a word with a digit, and the groups of digits after it.
 	numberLike = regexp.MustCompile(`[\w+/]*\d[\w+/]*(?:[ ().-]+\d\w*)*`)
-	longDigits = regexp.MustCompile(`\d{4,}`)
-	shownSDP   = regexp.MustCompile(`^(?:[vtb]=[\w :]*$|c=IN IP[46] \S+$|m=\w+ \d+ [\w/ ]+$` +
+	// foreignText matches where another line has run into a header that is shown as it is.
+	foreignText = regexp.MustCompile(`(?i)[\x00-\x08\x0a-\x1f"<]|\b(?:sips?|tel|inline):|Digest |Signal *=`)
+	longDigits  = regexp.MustCompile(`\d{4,}`)
+	shownSDP    = regexp.MustCompile(`^(?:[vtb]=[\w :]*$|c=IN IP[46] \S+$|m=\w+ \d+ [\w/ ]+$` +
 		`|a=(?:rtpmap|fmtp|ptime|maxptime|rtcp|mid|setup):.*|a=crypto:\d+ \w+ |a=[a-z-]+(?::|$)|[a-z]=)`)
 )
 
@@ -81,8 +83,11 @@ func (r redactor) header(line string, hasSDP bool) string {
 	case "via", "call-id", "cseq", "max-forwards", "content-type", "expires", "min-expires", "allow", "supported",
 		"require", "proxy-require", "unsupported", "session-expires", "min-se", "user-agent", "server", "privacy",
 		"accept", "allow-events", "date", "rseq", "rack", "content-disposition", "p-early-media":
+		if at := foreignText.FindStringIndex(value); at != nil {
+			value = value[:at[0]] + hidden
+		}
 	case "content-length":
-		if !hasSDP && value != "0" {
+		if !hasSDP && value != "0" || len(value) > len("65535") {
 			value = hidden // it would tell * and # from digits
 		}
 	case "from", "to", "contact", "route", "record-route", "path", "service-route", "p-asserted-identity",

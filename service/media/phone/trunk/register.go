@@ -170,11 +170,12 @@ func (r *registration) keepAlive(ctx context.Context, d time.Duration) {
 			reconnect()
 			return
 		case <-a.servers.refreshed:
-			if !a.servers.lists(r.peer.address) {
+			// DNS that rotates through its servers with a short TTL must not cause a REGISTER each time.
+			if !a.servers.lists(r.peer.address) && a.timing.now().Sub(since) >= a.timing.keepAlive {
 				return
 			}
 		case <-tick.C:
-			if !r.ping(ctx) {
+			if !a.servers.lists(r.peer.address) || !r.ping(ctx) {
 				return
 			}
 		}

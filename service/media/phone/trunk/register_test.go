@@ -148,7 +148,10 @@ func TestRegistrationFollowsDNS(t *testing.T) {
 	a.register()
 	wait.Until(t, "the registration", a.Registered)
 	z.set(t, "new.test. 60 A 127.0.0.3", fmt.Sprintf("_sip._udp.trunk.test. 60 SRV 0 0 %d new.test.", second.address.Port()))
-	_, err := a.refreshServers(t.Context())
-	require.NoError(t, err)
+	wait.Until(t, "the move", func() bool {
+		a.advance(time.Minute)
+		_, err := a.refreshServers(t.Context())
+		return assert.NoError(t, err) && len(second.got("REGISTER")) > 0
+	})
 	assert.Regexp(t, `^REGISTER sip:trunk\.test `, string(second.await(1, "REGISTER").Message))
 }

@@ -33,7 +33,8 @@ func TestRedact(t *testing.T) {
 		`Authorization: Digest realm="a, response=6629fae4`:                 `Authorization: Digest realm=…`,
 		`Reason: Q.850;cause=16;text="+1 (555) 010-1234 left"`:              `Reason: Q.850;cause=16;text="… left"`,
 		`a=crypto:1 AES_CM_128_HMAC_SHA1_80 inline:KEY`:                     `…`,
-		"User-Agent: \x1b[2J\rPBX\u202e":                                    "User-Agent: \ufffd[2J\ufffdPBX\ufffd",
+		"User-Agent: PBX\u202e\x1b[2J":                                      "User-Agent: PBX\ufffd…",
+		`CSeq: 1 INVITE Authorization: Digest response=6629fae4`:            `CSeq: 1 INVITE Authorization: …`,
 
 		"Proxy-Authorization: Digest username=\"id7\", realm=\"r\",\r\n nonce=\"n\", response=\"6629fae4\", qop=auth": `Proxy-Authorization: Digest username="id7", realm="r", nonce=…, response=…, qop=auth`,
 	} {
