@@ -7,6 +7,7 @@ import (
 	"math"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"slices"
 	"sync"
 	"testing"
@@ -44,6 +45,7 @@ func Say(t testing.TB, m *client.Media, pcm []float32) {
 type Engine struct {
 	mu    sync.Mutex
 	heard []string
+	forms []url.Values
 	fault http.HandlerFunc
 }
 
@@ -57,6 +59,16 @@ func (e *Engine) Heard() []string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return slices.Clone(e.heard)
+}
+
+// Fields returns a form field of all requests so far, in the order of Heard.
+func (e *Engine) Fields(name string) (values []string) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for _, form := range e.forms {
+		values = append(values, form.Get(name))
+	}
+	return values
 }
 
 // Intercept lets fault handle the following requests, until it is called with nil. If fault writes nothing, the Engine
@@ -79,7 +91,7 @@ func (e *Engine) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	text := recognize(FromWave(wave))
 	e.mu.Lock()
-	e.heard = append(e.heard, text)
+	e.heard, e.forms = append(e.heard, text), append(e.forms, r.MultipartForm.Value)
 	fault := e.fault
 	e.mu.Unlock()
 	w := httptest.NewRecorder()

@@ -77,8 +77,9 @@ func (r *jobRun) hintsFor(file filedb.Stored, u heard) stt.Hints {
 
 // settleLast settles the utterances that are held at the end of the recording, where no other audio follows.
 func (r *jobRun) settleLast(ctx context.Context) error {
+	allRejected := !slices.ContainsFunc(r.held, func(u heard) bool { return !stt.IsRejected(u.err) })
 	switch {
-	case !slices.ContainsFunc(r.held, func(u heard) bool { return !stt.IsRejected(u.err) }):
+	case allRejected && len(r.held) < minHeld: // more suggest a wrong setting
 		return r.settle(ctx)
 	case r.witness != nil:
 		return r.settleWith(ctx, r.witness)

@@ -154,6 +154,12 @@ const nalSPS, nalSlice = 0x67, 0x41
 // setup is the DTLS role to offer.
 func publishLikeOBS(t *testing.T, at testclient.Endpoint, token, setup string) *endpoint {
 	t.Helper()
+	return publishPackets(t, at, token, setup, tone.Packets(1000))
+}
+
+// publishPackets is like publishLikeOBS, with other audio in a loop.
+func publishPackets(t *testing.T, at testclient.Endpoint, token, setup string, packets [][]byte) *endpoint {
+	t.Helper()
 	e := newEndpoint(t, at)
 	var tracks []*webrtc.TrackLocalStaticRTP
 	var ssrcs []webrtc.SSRC
@@ -169,7 +175,6 @@ func publishLikeOBS(t *testing.T, at testclient.Endpoint, token, setup string) *
 	offer := obsOffer(attribute(own, "ice-ufrag"), attribute(own, "ice-pwd"), attribute(own, "fingerprint"), "H264",
 		ssrcs[0], ssrcs[1])
 	e.connect("/v1/whip/tea", token, strings.Replace(offer, "actpass", setup, 1))
-	packets := tone.Packets(1000)
 	every20ms(t, func(n int) {
 		h := rtp.Header{Version: 2, SequenceNumber: uint16(n), Timestamp: uint32(n * codec.FrameSamples)}
 		_ = tracks[0].WriteRTP(
