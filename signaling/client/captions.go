@@ -28,8 +28,8 @@ type Caption struct {
 	By          *User  `json:"by"` // who sent it; nil if the server transcribed it
 }
 
-// CaptionPending is the params of caption_pending: speech has begun. A [Caption], [CaptionGap] or [CaptionCancelled] with
-// the same ID follows.
+// CaptionPending is the params of caption_pending: speech has begun. A [Caption], [CaptionGap] or [CaptionCancelled]
+// with the same ID follows.
 type CaptionPending struct {
 	ID          string `json:"id"`
 	Participant string `json:"participant"` // the speaker

@@ -65,7 +65,8 @@ func (s *Service) setQuality(ctx context.Context, c caller.Request, in setQualit
 }
 
 type captionSettingsParams struct {
-	// The language that is spoken, as a BCP 47 tag, for captions and transcripts. If empty, the server's setting applies.
+	// The language that is spoken, as a BCP 47 tag, for captions and transcripts. If empty, the server's setting
+	// applies.
 	Language *string `json:"language,omitempty"`
 	// Terms that the speech-to-text service should know, separated by commas, in up to 300 characters.
 	Vocabulary *string `json:"vocabulary,omitempty"`

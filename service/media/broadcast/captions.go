@@ -1,6 +1,7 @@
 package broadcast
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"net/http"
@@ -62,29 +63,38 @@ func (s *Service) captions(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	defer p.leave()
+	p.cancel(s.sendCaptions(w, r, p))
+	return nil
+}
+
+// sendCaptions serves a reader, and returns why that has ended.
+func (s *Service) sendCaptions(w http.ResponseWriter, r *http.Request, p *player) (err error) {
 	events := p.station.readers.add(p)
 	defer p.station.readers.remove(p)
 	setStreamHeaders(w.Header(), "text/event-stream")
 	out := endlessResponse(w)
 	defer out.Done()
-	repeat := time.NewTicker(repeatInterval)
+	repeat, recheck := time.NewTicker(repeatInterval), time.NewTicker(recheckInterval)
 	defer repeat.Stop()
-	for {
+	defer recheck.Stop()
+	for err == nil {
 		select {
 		case event := <-events:
-			_, err := out.Write(slices.Concat([]byte("data: "), event, []byte("\n\n")))
-			if err != nil || http.NewResponseController(w).Flush() != nil {
-				return nil // the client has gone
+			if _, err = out.Write(slices.Concat([]byte("data: "), event, []byte("\n\n"))); err == nil {
+				err = http.NewResponseController(w).Flush()
 			}
 			out.Done() // in HTTP/2, a deadline also ends an idle response
 		case <-repeat.C:
 			p.station.readers.repeatStatus(p)
+		case <-recheck.C:
+			err = s.recheck(p.ctx, p.grant)
 		case <-p.ctx.Done():
-			return nil
+			err = context.Cause(p.ctx)
 		case <-r.Context().Done():
-			return nil
+			err = context.Cause(r.Context())
 		}
 	}
+	return err
 }
 
 func statusEvent(transcribing bool) []byte {
@@ -192,7 +202,9 @@ func (st *station) mayTranscribe() bool {
 func (s *Service) mayTranscribe(g grant) bool {
 	actions := []policy.Action{policy.UseSpeechService, policy.TranscribeFromOutside}
 	if g.isLink() && g.issuer.User == "" {
-		g.who = identity.Identity{User: identity.User{ID: "listener"}, Guest: true, Grants: identity.Grants{Room: g.room}}
+		g.who = identity.Identity{
+			User: identity.User{ID: "listener"}, Guest: true, Grants: identity.Grants{Room: g.room},
+		}
 		actions = actions[:1]
 	}
 	return !slices.ContainsFunc(actions, func(action policy.Action) bool {

@@ -43,7 +43,7 @@ func TestOnlyStartingCaptionsIsRateLimited(t *testing.T) {
 		"first viewer":   {fakeSeat{room: "tea"}, true, startBurst},
 		"further viewer": {fakeSeat{room: "tea", wanted: true}, true, attempts},
 		"turning off":    {fakeSeat{room: "tea"}, false, attempts},
-		"in a call":      {fakeSeat{room: room.CallPrefix + "1"}, true, 0},
+		"in a call":      {fakeSeat{room: room.CallPrefix + "1"}, true, startBurst},
 	} {
 		s := New(t.Context(), Config{Metrics: prometheus.NewRegistry()})
 		c, accepted := caller.Caller{Seat: tc.seat, Received: time.Now()}, 0

@@ -56,11 +56,7 @@ type voice struct {
 
 // collect processes the packets that have arrived, and ends the utterances of those who have stopped sending.
 func (r *transcribedRoom) collect(now time.Time) {
-	r.Tap().Drain(func(p sfu.TapPacket) {
-		if v := r.voiceOf(p.Participant, now); v == nil || !v.add(p) {
-			r.lose(p.Participant, now)
-		}
-	})
+	r.Tap().Drain(func(p sfu.TapPacket) { r.receive(p, now) })
 	overflowed := r.Tap().Lost() > 0
 	maps.DeleteFunc(r.lostAt, func(_ string, at time.Time) bool { return now.Sub(at) >= lossInterval })
 	for id, v := range r.voices {
@@ -74,6 +70,12 @@ func (r *transcribedRoom) collect(now time.Time) {
 		if idle >= idleAfter && v.requests.isIdle() {
 			r.forget(id)
 		}
+	}
+}
+
+func (r *transcribedRoom) receive(p sfu.TapPacket, now time.Time) {
+	if v := r.voiceOf(p.Participant, now); v == nil || !v.add(p) {
+		r.lose(p.Participant, now)
 	}
 }
 

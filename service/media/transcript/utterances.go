@@ -48,7 +48,7 @@ func (r *jobRun) add(ctx context.Context, u utterance.Utterance) error {
 	return errPreempted
 }
 
-// request sends an utterance. It returns an error that ends the run, and sets u.err to one that may be due to the audio.
+// request sends an utterance. It returns an error that ends the run, and sets u.err to one that the audio may cause.
 func (r *jobRun) request(ctx context.Context, u *heard) (text string, _ error) {
 	// The audio of a deleted recording must not leave the server.
 	file, err := r.Files.Get(ctx, r.job.File)

@@ -81,7 +81,8 @@ type settingsParams struct {
 	// Slow mode: the seconds that a user must wait between messages, up to 21,600. 0 disables it. Hosts and server
 	// moderators are exempt.
 	SlowMode *int `json:"slowMode,omitempty"`
-	// The language that is spoken, as a BCP 47 tag, for captions and transcripts. If empty, the server's setting applies.
+	// The language that is spoken, as a BCP 47 tag, for captions and transcripts. If empty, the server's setting
+	// applies.
 	Language *string `json:"language,omitempty"`
 	// Terms that the speech-to-text service should know, separated by commas, in up to 300 characters.
 	Vocabulary *string `json:"vocabulary,omitempty"`

@@ -126,8 +126,9 @@ func TestBadUtteranceIsAGapInTheTranscript(t *testing.T) {
 				require.Equal(t, spoken == bad, lines[i].Gap)
 				require.Equal(t, spoken != bad, lines[i].Text == spoken)
 			}
-			for format, want := range map[string]string{"vtt": "ada>[not transcribed]", "txt": "ada: [not transcribed]"} {
-				require.Contains(t, string(readAll(t)(web.Download(t.Context(), file.ID+"/transcript."+format))), want)
+			for format, want := range map[string]string{"vtt": "ada>", "txt": "ada: "} {
+				download := readAll(t)(web.Download(t.Context(), file.ID+"/transcript."+format))
+				require.Contains(t, string(download), want+"[not transcribed]")
 			}
 			require.Empty(t, search(s.ada, "transcribed"))
 		})

@@ -11,8 +11,8 @@ import (
 const (
 	// MaxNames limits the names in a prompt.
 	MaxNames = 20
-	// Whisper reads the last 224 tokens of a prompt (openai-cookbook, Whisper prompting guide), so the names come first,
-	// and are limited in bytes. The vocabulary is limited where it is set.
+	// Whisper reads the last 224 tokens of a prompt (OpenAI's Whisper prompting guide), so the names come first, and
+	// are limited in bytes. The vocabulary is limited where it is set.
 	maxNamesBytes, maxNameBytes = 200, 40
 )
 
@@ -30,7 +30,7 @@ func (h Hints) languageCode() string {
 	if err != nil || confidence != language.Exact {
 		return ""
 	}
-	// Browsers name these differently than Whisper does (openai/whisper, tokenizer.py).
+	// Browsers name these differently than Whisper does.
 	switch code := base.String(); code {
 	case "nb":
 		return "no"
@@ -41,7 +41,7 @@ func (h Hints) languageCode() string {
 	}
 }
 
-// terms returns the distinct names and terms of the prompt. A name without letters, such as a phone number, is left out.
+// terms returns the distinct names and terms of the prompt. Names without letters, like phone numbers, are left out.
 func (h Hints) terms() (terms []string) {
 	size := 0
 	for _, name := range h.Names {
@@ -54,7 +54,8 @@ func (h Hints) terms() (terms []string) {
 		}
 		terms = append(terms, name)
 	}
-	for term := range strings.FieldsFuncSeq(h.Vocabulary, func(r rune) bool { return strings.ContainsRune(",;，、；", r) }) {
+	isSeparator := func(r rune) bool { return strings.ContainsRune(",;，、；", r) }
+	for term := range strings.FieldsFuncSeq(h.Vocabulary, isSeparator) {
 		if term = plain(term, "'’-.+#&/@_"); letters(term) != "" && !slices.Contains(terms, term) {
 			terms = append(terms, term)
 		}
@@ -99,7 +100,7 @@ func echoes(text string, terms []string) bool {
 	if whole == "" {
 		return false
 	}
-	if strings.ReplaceAll(said, whole, "") == "" && said != "" || len(terms) >= quoted && strings.Contains(said, whole) {
+	if strings.Contains(said, whole) && (len(terms) >= quoted || strings.ReplaceAll(said, whole, "") == "") {
 		return true
 	}
 	for first, run := range terms {

@@ -10,7 +10,7 @@ import (
 )
 
 // refusalTTL is how long an option that the service has refused is left out. The service may be upgraded meanwhile.
-const refusalTTL = time.Hour
+const refusalTTL = 10 * time.Minute
 
 // option is an optional field of a request. Services differ in which they accept: OpenAI's gpt-4o-transcribe and
 // some models on vLLM refuse verbose_json (vllm/entrypoints/speech_to_text), and each model has its own languages.
@@ -43,8 +43,8 @@ func (s *support) usable(options ...option) []option {
 	})
 }
 
-// suspects returns the options that may have caused an error: those that it names, or else those that have never
-// worked.
+// suspects returns the options that may have caused an error: those that it names, or else the first that has never
+// worked. An unexplained server error is often transient, so it costs at most the format.
 func (s *support) suspects(err error, sent []option) []option {
 	refused, ok := errors.AsType[*ResponseError](err)
 	if !ok || !slices.Contains([]int{
@@ -62,10 +62,15 @@ func (s *support) suspects(err error, sent []option) []option {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(sent), func(o option) bool { return s.accepted[o.key()] })
+	for _, o := range sent {
+		if !s.accepted[o.key()] && (refused.Status != http.StatusInternalServerError || o.field == formatField) {
+			return []option{o}
+		}
+	}
+	return nil
 }
 
-// learn records that a request succeeded with some options, after it had failed with others too.
+// learn records that a request succeeded with some options, as soon as others were left out.
 func (s *support) learn(accepted, refused []option) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

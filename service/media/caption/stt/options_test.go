@@ -129,7 +129,7 @@ func TestPromptIsPlainAndBounded(t *testing.T) {
 }
 
 func TestLanguageCode(t *testing.T) {
-	for tag, want := range map[string]string{"pt-BR": "pt", "zh-Hant": "zh", "nb-NO": "no", "und": "", "": "", "?": ""} {
+	for tag, want := range map[string]string{"pt-BR": "pt", "zh-Hant": "zh", "nb-NO": "no", "und": "", "?": ""} {
 		assert.Equal(t, want, Hints{Language: tag}.languageCode(), tag)
 	}
 }

@@ -70,7 +70,8 @@ func IsOutage(err error) bool {
 	}
 	_, spent := errors.AsType[*QuotaError](err)
 	network, _ := errors.AsType[*net.OpError](err)
-	return spent || errors.Is(err, ErrBusy) || errors.Is(err, context.Canceled) || network != nil && network.Op == "dial"
+	return spent || errors.Is(err, ErrBusy) || errors.Is(err, context.Canceled) ||
+		network != nil && network.Op == "dial"
 }
 
 // recognize returns the words of an utterance. It repeats the request without options that the service refuses, and
@@ -81,14 +82,14 @@ func (e *Engine) recognize(ctx context.Context, pcm []int16, hints Hints) (strin
 		language = ""
 	}
 	prompt := option{promptField, promptOf(terms)}
-	options := e.support.usable(option{formatField, "verbose_json"}, option{languageField, language}, prompt)
+	options := e.support.usable(option{formatField, "verbose_json"}, prompt, option{languageField, language})
 	var refused []option
 	for {
 		text, err := e.send(ctx, pcm, options, language == "")
 		without := e.support.suspects(err, options)
 		switch {
 		case len(without) > 0:
-			refused = append(refused, without...)
+			refused = without
 		case err != nil:
 			return "", err
 		case slices.Contains(options, prompt) && echoes(text, terms):
@@ -168,7 +169,8 @@ func parse(status int, content []byte) (transcription, *ResponseError) {
 		Error, Detail, Message json.RawMessage
 	}
 	err := json.Unmarshal(content, &body)
-	if mistyped, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && strings.Contains(mistyped.Field, "segments") {
+	mistyped, ok := errors.AsType[*json.UnmarshalTypeError](err)
+	if ok && strings.Contains(mistyped.Field, "segments") {
 		body.Segments, err = nil, nil // the text is enough
 	}
 	if err == nil && status == http.StatusOK && body.Text != nil {
