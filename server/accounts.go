@@ -13,6 +13,7 @@ import (
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/service/media/recording"
+	"hubbub/service/user/accountcommand"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/accounts/accounthooks"
@@ -39,6 +40,7 @@ type accountArea struct {
 	home       func(ctx context.Context, who identity.Identity, origin string) *accounts.Home
 	confirm    func(context.Context, caller.Caller, policy.Action) error
 	firstOwner func(context.Context) (link string, err error)
+	commands   accountcommand.Runner
 }
 
 func newAccounts(
@@ -72,7 +74,8 @@ func newAccounts(
 		DB:              b.cfg.Storage,
 		Accounts:        core.service,
 		Mount:           core.router.Mount,
-		Providers:       userData(users, rooms, chat, voice, media),
+		Authority:       core.service,
+		Providers:       userData(b, users, rooms, chat, voice, media),
 		BeforeDeletion:  provider.HoldIdentities,
 		Reauthenticate:  signIn.Reauthenticate,
 		AuthenticateKey: signal.Auth().RequireAPIKey,
@@ -99,7 +102,10 @@ func newAccounts(
 	admin, tokenUsers := addUserAdministration(b, core, users, data, signal)
 	b.sources.ban.set(tokenUsers.CheckBan)
 	users.access.Changed()
+	addRetention(b, core, chat)
+	addAuditExport(b, core, signal)
 	return accountArea{
+		commands:   newAccountCommands(b, data, admin),
 		devices:    devices{Service: core.service, Router: core.router},
 		index:      index,
 		changed:    core.changed,
@@ -128,11 +134,12 @@ type devices struct {
 
 // accountCore has what all account features build on.
 type accountCore struct {
-	service  *accounts.Service
-	router   *accounthttp.Router
-	report   *accounthooks.Reporter
-	watchers *profiles.Watchers
-	changed  *event[string] // with the user whose account this node has created, changed or deleted
+	service         *accounts.Service
+	router          *accounthttp.Router
+	report          *accounthooks.Reporter
+	watchers        *profiles.Watchers
+	settingsChanged *event[struct{}]
+	changed         *event[string] // with the user whose account this node has created, changed or deleted
 }
 
 func newAccountCore(
@@ -146,6 +153,7 @@ func newAccountCore(
 	}
 	core := accountCore{
 		report: accounthooks.New(reporting), watchers: profiles.NewWatchers(b.ctx, b.tasks), changed: changed,
+		settingsChanged: new(event[struct{}]),
 	}
 	core.service = accounts.New(b.ctx, accounts.Config{
 		DB:       b.cfg.Storage,
@@ -157,12 +165,15 @@ func newAccountCore(
 			core.watchers.Publish(a)
 			home.AnnounceAccount(b.hub.Of(a.User), a)
 		},
-		AccessChanged:   users.access.Changed,
-		SettingsChanged: func(to accounts.Settings) { home.Announce(b.hub.All(), to) },
-		Revoked:         voice.remote.Recheck,
-		OnFormerKey:     b.tokens.AcceptInvitationsOf,
-		Tasks:           b.tasks,
-		Log:             b.log,
+		AccessChanged: users.access.Changed,
+		SettingsChanged: func(to accounts.Settings) {
+			home.Announce(b.hub.All(), to)
+			core.settingsChanged.emit(struct{}{})
+		},
+		Revoked:     voice.remote.Recheck,
+		OnFormerKey: b.tokens.AcceptInvitationsOf,
+		Tasks:       b.tasks,
+		Log:         b.log,
 	})
 	core.router = accounthttp.NewRouter(accounthttp.Config{
 		Accounts:      core.service,

@@ -39,6 +39,9 @@ func newBase(cfg Config) *base {
 	b.ctx, b.cancel = context.WithCancel(context.Background())
 	b.guard = task.NewGuard(b.log, b.metrics.panics)
 	b.tasks = task.NewGroup(b.guard)
+	if cfg.offline {
+		b.tasks = task.NewGroupWithoutLoops(b.guard)
+	}
 	b.tokens = identity.New(cfg.Keys, cfg.Guests, cfg.ClusterKeys)
 	b.tokens.Accept(cfg.Keys, cfg.Audience)
 	b.reloaded.subscribe(func(to Changes) { b.tokens.Accept(to.Keys, to.Audience) })

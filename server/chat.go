@@ -37,6 +37,7 @@ const (
 // chatArea has what later areas need of stored messages. It is the zero value without a database.
 type chatArea struct {
 	conversations *conversation.Service
+	inbox         *whisper.Database
 	reports       *reports.Service
 	files         *filedb.Store // nil if uploads are disabled
 	transcripts   files.Transcripts
@@ -55,6 +56,7 @@ func newChat(b *base, users userArea, hooks webhooks, rooms roomArea, endpoint *
 	inbox := whisper.NewDatabase(b.cfg.Storage, whisper.DefaultLimits(), time.Now)
 	whispers := newWhispers(b, rooms, inbox, b.cfg.Inbox)
 	area := chatArea{
+		inbox:       inbox,
 		files:       newFileStore(b),
 		transcripts: transcript.Reader{DB: b.cfg.Storage},
 		imageQueue:  quota.NewFairQueue(1, maxImageQueue),

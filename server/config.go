@@ -95,6 +95,10 @@ type Config struct {
 	Tracer *tracing.Tracer
 	// PasswordCost lowers the hashing cost in tests. Leave it zero in production.
 	PasswordCost password.Cost
+	// AccountCommands carries out the commands that `hubbub account` leaves in the database.
+	AccountCommands bool
+
+	offline bool // see [Offline]
 }
 
 // Presence shares the sessions of all nodes.

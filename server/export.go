@@ -15,7 +15,9 @@ import (
 )
 
 // userData lists everything that is exported with an account and erased with it.
-func userData(users userArea, rooms roomArea, chat chatArea, voice voiceArea, media mediaArea) []userdata.Provider {
+func userData(
+	b *base, users userArea, rooms roomArea, chat chatArea, voice voiceArea, media mediaArea,
+) []userdata.Provider {
 	// Recordings go first, since they would become new messages.
 	eraseMessages := func(ctx context.Context, user string) error {
 		if err := media.recordings.Forget(ctx, user); err != nil {
@@ -25,11 +27,19 @@ func userData(users userArea, rooms roomArea, chat chatArea, voice voiceArea, me
 	}
 	providers := []userdata.Provider{
 		{Name: "posts", Export: chat.conversations.Export, Erase: eraseMessages},
+		{
+			Name: "reactions",
+			Export: func(ctx context.Context, who identity.Identity, write func(any) error) error {
+				return chat.conversations.Store().ExportReactions(ctx, who.User.ID, write)
+			},
+			Erase: func(context.Context, string) error { return nil }, // with the posts
+		},
 		{Name: "rooms", Export: rooms.catalog.Export, Erase: rooms.catalog.EraseUser},
 		{Name: "groups", Export: users.groups.Export, Erase: users.records.EraseUser},
 		{Name: "blocks", Export: users.privacy.Export, Erase: users.records.EraseUser},
 		{Name: "reports", Export: chat.reports.Export, Erase: chat.reports.EraseUser},
 		{Name: "sounds", Export: voice.sounds.Export, Erase: voice.sounds.Forget},
+		b.audit.UserData(),
 	}
 	providers = append(providers, media.userData(users)...)
 	if chat.files != nil {

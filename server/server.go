@@ -46,7 +46,9 @@ func New(cfg Config) *Server {
 	addRoomChat(b, rooms, chat)
 	addLobby(b, users, rooms, endpoint, media)
 	accounts := newAccounts(b, users, hooks, rooms, endpoint, chat, voice, push, media)
-	addServerStatus(b, hooks, rooms, endpoint, chat, accounts)
+	if !cfg.offline {
+		addServerStatus(b, hooks, rooms, endpoint, chat, accounts)
+	}
 	greeter := newGreeter(b, users, rooms, voice, accounts)
 	greeter.Phone, greeter.Transcribes = media.takesCalls, speech.engine != nil
 

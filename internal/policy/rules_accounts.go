@@ -16,6 +16,7 @@ const (
 	SetServerRules  Action = "set_server_rules"
 	InspectServer   Action = "inspect_server"
 	HandleUserData  Action = "handle_user_data"
+	HandleAccounts  Action = "handle_accounts"
 )
 
 var accountRules = []Rule{
@@ -57,4 +58,6 @@ var accountRules = []Rule{
 		Keys:   true,
 	},
 	{Action: HandleUserData, Verb: "export or erase another user's data", Kinds: APIKey},
+	// Not for bots, which cannot confirm with a password.
+	{Action: HandleAccounts, Verb: "export or delete another account", Kinds: Account | APIKey, Rank: Owner, Keys: true},
 }

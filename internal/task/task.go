@@ -43,7 +43,8 @@ func (g *Guard) Run(f func()) (completed bool) {
 // Group runs guarded goroutines and waits for them. Unlike with [sync.WaitGroup.Add], they may start during Wait, since
 // other nodes still send requests during shutdown.
 type Group struct {
-	guard *Guard
+	guard   *Guard
+	noLoops bool
 
 	mu      sync.Mutex
 	running int
@@ -54,6 +55,13 @@ type Group struct {
 func NewGroup(guard *Guard) *Group {
 	g := &Group{guard: guard}
 	g.idle.L = &g.mu
+	return g
+}
+
+// NewGroupWithoutLoops is like NewGroup for a process that does no background work: [Group.Loop] does nothing.
+func NewGroupWithoutLoops(guard *Guard) *Group {
+	g := NewGroup(guard)
+	g.noLoops = true
 	return g
 }
 
@@ -90,6 +98,9 @@ const restartDelay = time.Second
 
 // Loop runs f on a goroutine of its own, and again after a panic, until f returns or ctx ends.
 func (g *Group) Loop(ctx context.Context, f func()) {
+	if g.noLoops {
+		return
+	}
 	g.start(func() {
 		for !g.guard.Run(f) {
 			if Sleep(ctx, restartDelay) != nil {

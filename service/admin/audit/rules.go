@@ -29,6 +29,7 @@ func auditRules() map[string][]auditRule {
 		"sign_out_device": {{action: "account.device_signed_out"}},
 		"sign_out_others": {{action: "account.signed_out_everywhere"}},
 		"delete_account":  {{action: "account.deleted"}},
+		"remove_account":  {{action: "account.deleted"}},
 		"change_person":   {{action: "account.changed", details: "role state address"}},
 
 		"ban_user":   {{action: "user.banned", details: "reason ttl address"}},
@@ -61,7 +62,7 @@ func auditRules() map[string][]auditRule {
 		"make_link":     {{action: "link.created", details: "kind rooms uses ttl"}},
 		"remove_link":   {{action: "link.revoked", details: "link"}},
 		"invite":        {{action: "link.room_invitation", details: "ttl", inRoom: true}},
-		"change_server": {{action: "server.changed", details: "name registration roomCreation transcription"}},
+		"change_server": {{action: "server.changed", details: "name registration roomCreation transcription retentionDays"}},
 
 		"make_bot":   {{action: "bot.created", target: "bot.id"}},
 		"change_bot": {{action: "bot.changed", details: "name token"}},

@@ -8,6 +8,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/internal/storage"
+	"hubbub/service/admin/audit"
 	"hubbub/service/admin/audit/auditdb"
 )
 
@@ -21,6 +22,10 @@ type auditParams struct {
 	// A user ID, as the actor, the target, or one of several users whom the action concerns.
 	User string `json:"user,omitempty"`
 	Room string `json:"room,omitempty"`
+	// Only entries from this Unix time in milliseconds on.
+	Since int `json:"since,omitempty" range:"0,9007199254740991"`
+	// Only entries before this Unix time in milliseconds.
+	Until int `json:"until,omitempty" range:"0,9007199254740991"`
 }
 
 type auditResult struct {
@@ -50,16 +55,15 @@ type auditEntry struct {
 
 // auditLog returns a page of the server's audit log. Requires the owner role or an API key.
 func (s *Service) auditLog(ctx context.Context, c caller.Caller, in auditParams) (caller.Continuation, error) {
-	for name, value := range map[string]string{"action": in.Action, "user": in.User, "room": in.Room} {
-		if err := identity.CheckIdentifier(name, value); err != nil && value != "" {
-			return nil, err
-		}
+	query := auditdb.Query{
+		Before: int64(in.Before), Action: in.Action, User: in.User, Room: in.Room,
+		Since: int64(in.Since), Until: int64(in.Until), Limit: auditPage,
+	}
+	if err := audit.CheckQuery(query); err != nil {
+		return nil, err
 	}
 	return s.authorized(ctx, c, func() (any, error) {
-		found, err := s.cfg.Audit.List(
-			ctx,
-			auditdb.Query{Before: int64(in.Before), Action: in.Action, User: in.User, Room: in.Room, Limit: auditPage},
-		)
+		found, err := s.cfg.Audit.List(ctx, query)
 		if errors.Is(err, storage.ErrUnavailable) || errors.Is(err, context.DeadlineExceeded) {
 			return nil, wire.Unavailable("database unavailable")
 		}

@@ -222,6 +222,14 @@ func (in *Database) sweep(ctx context.Context, q storage.Querier) error {
 	return err
 }
 
+// Expire removes the whispers that were sent before a time.
+func (in *Database) Expire(ctx context.Context, before time.Time) error {
+	return in.db.Write(ctx, func(q storage.Querier) error {
+		_, err := q.ExecContext(ctx, `DELETE FROM whispers WHERE sent_at < $1`, before.UnixMilli())
+		return err
+	})
+}
+
 // Forget removes the whispers to and from a user.
 func (in *Database) Forget(ctx context.Context, user string) error {
 	return in.db.Write(ctx, func(q storage.Querier) error {

@@ -12,6 +12,8 @@ type Home struct {
 	RoomCreation string `json:"roomCreation,omitempty" enum:"members,moderators"`
 	// Who may use the speech service, if the server has one.
 	Transcription string `json:"transcription,omitempty" enum:"all,members,hosts,off"`
+	// After how many days the server deletes any message. -1 is never. A room's `keep` can only shorten it.
+	RetentionDays int `json:"retentionDays,omitempty"`
 	// Whether data persists across restarts.
 	Lasting bool `json:"lasting"`
 	// Whether passkey sign-in is available.

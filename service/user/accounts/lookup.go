@@ -32,7 +32,7 @@ func (s *Service) CheckTokenUser(ctx context.Context, user string) error {
 	_, err := s.store.ByUser(ctx, user)
 	switch {
 	case err == nil:
-		return wire.Conflict("this user has an account: disable it with change_person")
+		return wire.Conflict("this user has an account: use change_person, export_account or remove_account")
 	case errors.Is(err, accountdb.ErrNotFound):
 		return nil
 	}

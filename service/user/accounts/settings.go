@@ -44,6 +44,7 @@ type Settings struct {
 	Registration  string // the sign-up policy
 	RoomCreation  string // who may create persistent rooms
 	Transcription string // who may cause requests to the speech service
+	RetentionDays int    // how long all messages are retained, or accountdb.Forever
 }
 
 // storedSettings is this node's copy of the settings table.
@@ -68,6 +69,7 @@ func (s *Service) settingsOf(values map[accountdb.Setting]string) Settings {
 		Registration:  cmp.Or(values[accountdb.Registration], RegistrationInvite),
 		RoomCreation:  cmp.Or(values[accountdb.RoomCreation], creation),
 		Transcription: cmp.Or(values[accountdb.Transcription], transcription),
+		RetentionDays: accountdb.ParseRetention(values[accountdb.RetentionDays]),
 	}
 }
 

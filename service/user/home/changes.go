@@ -16,6 +16,7 @@ type serverChangedEvent struct {
 	Registration  string `json:"registration" enum:"invite,approve,open,closed"`
 	RoomCreation  string `json:"roomCreation" enum:"members,moderators"`
 	Transcription string `json:"transcription" enum:"all,members,hosts,off"`
+	RetentionDays int    `json:"retentionDays,omitempty"`
 }
 
 // Announce notifies clients of the server's new settings. It does not block.

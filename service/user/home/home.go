@@ -8,6 +8,7 @@ import (
 	"errors"
 	"log/slog"
 	"net/http"
+	"strconv"
 	"time"
 
 	"hubbub/api/caller"
@@ -105,6 +106,7 @@ func (s *Service) Home(ctx context.Context, who identity.Identity, origin string
 		Registration:     settings.Registration,
 		RoomCreation:     settings.RoomCreation,
 		Transcription:    settings.Transcription,
+		RetentionDays:    settings.RetentionDays,
 		Lasting:          s.cfg.DB.Persistent(),
 		Passkeys:         s.cfg.Passkeys(origin),
 		Guests:           s.cfg.Guests,
@@ -131,6 +133,8 @@ func (s *Service) home(ctx context.Context, r *accounthttp.Request) (int, any, e
 	return http.StatusOK, s.Home(ctx, who, r.Origin()), nil
 }
 
+const maxRetentionDays = 3650
+
 type serverParams struct {
 	// An empty string removes the name.
 	Name *string `json:"name,omitempty"`
@@ -140,11 +144,14 @@ type serverParams struct {
 	RoomCreation *string `json:"roomCreation,omitempty" enum:"members,moderators"`
 	// Who may use the speech service: everyone, all but guests, a room's hosts, or nobody.
 	Transcription *string `json:"transcription,omitempty" enum:"all,members,hosts,off"`
+	// Deletes all messages that are older than this many days, starting immediately: 1 to 3650, or -1 for never.
+	// `preview_retention` counts them first.
+	RetentionDays *int `json:"retentionDays,omitempty"`
 }
 
 // Escalation implements [caller.Escalating].
 func (in serverParams) Escalation(caller.Caller) policy.Action {
-	if in.Name != nil || in.Registration != nil {
+	if in.Name != nil || in.Registration != nil || in.RetentionDays != nil {
 		return policy.ManageServer
 	}
 	return ""
@@ -174,6 +181,13 @@ func (s *Service) changeServer(ctx context.Context, c caller.Caller, in serverPa
 		if value != nil {
 			values[setting] = *value
 		}
+	}
+	if days := in.RetentionDays; days != nil {
+		if *days != accountdb.Forever && (*days < 1 || *days > maxRetentionDays) {
+			return nil, wire.Invalid("retentionDays is %d, must be 1 to %d, or -1 to delete nothing", *days,
+				maxRetentionDays)
+		}
+		values[accountdb.RetentionDays] = strconv.Itoa(*days)
 	}
 	action := cmp.Or(in.Escalation(c), policy.SetServerRules)
 	return s.cfg.Accounts.Confirmed(ctx, c, action, func(ctx context.Context) (any, error) {

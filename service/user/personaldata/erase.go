@@ -31,29 +31,47 @@ func (s *Service) deleteOwn(ctx context.Context, c caller.Caller, in deleteParam
 			if _, err := s.cfg.Reauthenticate(ctx, c, &in.Current); err != nil {
 				return nil, err
 			}
-			if err := s.store.CheckDeletable(ctx, c.User.ID); err != nil {
-				return nil, err // before anything is erased
-			}
-			if s.cfg.BeforeDeletion != nil {
-				if err := s.cfg.BeforeDeletion(ctx, c.User.ID); err != nil {
-					return nil, err
-				}
-			}
-			// Keep other devices from writing data that the erasure would miss.
-			if err := s.cfg.Accounts.SignOutOthers(ctx, c.User.ID, c.Device); err != nil {
+			signOut, err := s.deleteAccount(ctx, c.User.ID, c.Device)
+			if err != nil {
 				return nil, err
 			}
-			if err := s.Erase(ctx, c.User.ID); err != nil {
-				return nil, err
-			}
-			if err := s.store.Delete(ctx, c.User.ID); err != nil {
-				return nil, err
-			}
-			s.cfg.Log.Info("account deleted by its user", "user", c.User.ID)
-			s.cfg.Deleted(c.User.ID)
-			return caller.Last{Result: struct{}{}, Then: func() {
-				s.cfg.Accounts.Publish(ctx, accounts.Event{User: c.User.ID, SignedOut: true, Others: true})
-			}}, nil
+			return caller.Last{Result: struct{}{}, Then: signOut}, nil
 		}),
 	), nil
+}
+
+// Delete deletes an account as its user would, and ends its sessions on all nodes. It checks no permission, and fails
+// with [accountdb.ErrNotFound] or [accountdb.ErrLastOwner] before anything is erased.
+func (s *Service) Delete(ctx context.Context, user string) error {
+	signOut, err := s.deleteAccount(ctx, user, "")
+	if err == nil {
+		signOut()
+	}
+	return err
+}
+
+// deleteAccount is the only way to delete a person's account. device, if not empty, stays connected until signOut is
+// called.
+func (s *Service) deleteAccount(ctx context.Context, user, device string) (signOut func(), err error) {
+	if err := s.store.CheckDeletable(ctx, user); err != nil {
+		return nil, err // before anything is erased
+	}
+	if s.cfg.BeforeDeletion != nil {
+		if err := s.cfg.BeforeDeletion(ctx, user); err != nil {
+			return nil, err
+		}
+	}
+	// Keep other devices from writing data that the erasure would miss.
+	if err := s.cfg.Accounts.SignOutOthers(ctx, user, device); err != nil {
+		return nil, err
+	}
+	if err := s.Erase(ctx, user); err != nil {
+		return nil, err
+	}
+	if err := s.store.Delete(ctx, user); err != nil {
+		return nil, err
+	}
+	s.cfg.Log.Info("account deleted", "user", user, "by_user", device != "")
+	s.cfg.Deleted(user)
+	return func() { s.cfg.Accounts.Publish(ctx, accounts.Event{User: user, SignedOut: true, Others: true}) }, nil
 }

@@ -14,6 +14,7 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/service/admin/audit/auditdb"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/accounts/accounthttp"
@@ -44,10 +45,36 @@ func (s *Service) export(ctx context.Context, r *accounthttp.Request) (int, any,
 			Actor:   who.User.ID,
 			Address: r.Address,
 		})
-		data, err := s.accountData(ctx, who.User.ID)
-		return ownData{who: who, name: data.Account.Login, head: data}, err
+		return s.readAccount(ctx, who.User.ID)
 	})
 }
+
+// Export writes what the account's user would download: a ZIP with files, or else JSON. It checks no permission.
+func (s *Service) Export(ctx context.Context, to io.Writer, user string, withFiles bool) error {
+	own, err := s.readAccount(ctx, user)
+	if err != nil {
+		return err
+	}
+	if withFiles {
+		return s.writeArchive(ctx, to, own, func() {})
+	}
+	return s.writeJSON(ctx, to, own, func() {})
+}
+
+// readAccount begins every export of an account. The access checks go by the account's role, whoever has asked.
+func (s *Service) readAccount(ctx context.Context, user string) (ownData, error) {
+	a, err := s.store.ByUser(ctx, user)
+	if err != nil {
+		return ownData{}, err
+	}
+	who := identity.Member(identity.User{ID: a.User, Name: a.Name}, exportDevice, a.Role.Rank() >= policy.Moderator)
+	who.Bot = a.IsBot()
+	data, err := s.accountData(ctx, a)
+	return ownData{who: who, name: a.Login, head: data}, err
+}
+
+// exportDevice marks the identity of an export as an account's.
+const exportDevice = "export"
 
 // exportUser downloads the data of a user without an account, like `GET /v1/account/export`. Requires an API key.
 func (s *Service) exportUser(ctx context.Context, r *accounthttp.Request) (int, any, error) {
@@ -150,11 +177,8 @@ type accountData struct {
 	Picture    string                 `json:"picture,omitempty"` // a data: URL
 }
 
-func (s *Service) accountData(ctx context.Context, user string) (own accountData, err error) {
-	a, err := s.store.ByUser(ctx, user)
-	if err != nil {
-		return own, err
-	}
+func (s *Service) accountData(ctx context.Context, a accountdb.Account) (own accountData, err error) {
+	user := a.User
 	devices, err := s.store.Devices(ctx, user, time.Now())
 	if err != nil {
 		return own, err

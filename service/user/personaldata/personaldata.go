@@ -35,11 +35,22 @@ type Accounts interface {
 	CheckTokenUser(ctx context.Context, user string) error
 }
 
+// Authority decides who may act on another account. [accounts.Service] implements it.
+type Authority interface {
+	// Confirmed returns a continuation that checks an action again with the caller's stored role, and then runs f.
+	Confirmed(
+		ctx context.Context, c caller.Caller, action policy.Action, f func(context.Context) (any, error),
+	) caller.Continuation
+	// Key is the secret that all nodes share. It does not block.
+	Key() accounts.Key
+}
+
 // Config configures a Service.
 type Config struct {
-	DB       *storage.DB
-	Accounts Accounts
-	Mount    accounthttp.MountFunc
+	DB        *storage.DB
+	Accounts  Accounts
+	Authority Authority
+	Mount     accounthttp.MountFunc
 	// Providers hold the data of other services. It is exported and erased in this order.
 	Providers []userdata.Provider
 	// Reauthenticate verifies the caller's current password, or returns a protocol error. It may block until ctx ends.
@@ -51,7 +62,7 @@ type Config struct {
 	// Deleted is called for a deleted account. It must not block.
 	Deleted func(user string)
 	Log     *slog.Logger
-	// BeforeDeletion, if not nil, is called while an account that its user deletes is still whole.
+	// BeforeDeletion, if not nil, is called while an account that is being deleted is still whole.
 	BeforeDeletion func(ctx context.Context, user string) error
 }
 
@@ -79,7 +90,7 @@ func New(cfg Config) *Service {
 	}
 }
 
-// Module returns the service's method and routes.
+// Module returns the service's methods and routes.
 func (s *Service) Module() module.Module {
 	routes := []accounthttp.Route{
 		accounthttp.Raw[exportQuery, accounthttp.None, accounthttp.Binary](
@@ -92,11 +103,18 @@ func (s *Service) Module() module.Module {
 			policy.HandleUserData,
 			s.exportUser,
 		),
+		accounthttp.Raw[ticketQuery, accounthttp.None, accounthttp.Binary](
+			"GET /v1/accounts/{id}/export",
+			policy.HandleAccounts,
+			s.exportOther,
+		),
 	}
 	return module.Module{
 		Topic: "Accounts",
 		Methods: []caller.Method{
 			caller.Serve[struct{}]("delete_account", policy.SecureAccount, s.deleteOwn, wire.UsesDatabase),
+			caller.Serve[ticketResult]("export_account", policy.HandleAccounts, s.issueTicket, wire.UsesDatabase),
+			caller.Serve[struct{}]("remove_account", policy.HandleAccounts, s.deleteOther, wire.UsesDatabase),
 		},
 		Routes: accounthttp.Specs(routes),
 		Mount:  func(mux *caller.Mux) { s.cfg.Mount(mux, routes...) },

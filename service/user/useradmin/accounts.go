@@ -79,17 +79,11 @@ func (s *Service) changePerson(
 		if err != nil {
 			return nil, err
 		}
-		s.cfg.Log.Info("account updated", "by", c.User.ID, "user", user, "role", a.Role, "state", a.State)
+		signOut, err := s.applyChange(ctx, a, c.User.ID)
 		result := accountwire.AccountResult{Account: accountwire.AccountOf(a)}
-		if a.State == accountdb.Active {
-			s.cfg.Accounts.Publish(ctx, accounts.Event{User: user})
-			return result, s.cfg.BanAddresses(ctx, user, false)
+		if err != nil || signOut == nil {
+			return result, err
 		}
-		s.cfg.Updated(a)
-		if err := s.store.RemoveOtherDevices(ctx, user, ""); err != nil {
-			return nil, err
-		}
-		signOut := func() { s.cfg.Accounts.Publish(ctx, accounts.Event{User: user, SignedOut: true, Others: true}) }
 		if user == c.User.ID {
 			return caller.Last{Result: result, Then: signOut}, nil
 		}
@@ -102,4 +96,35 @@ func (s *Service) changePerson(
 		return cont, nil
 	}
 	return s.cfg.Accounts.RespondBeforeSignOut(c.Identity, cont), nil
+}
+
+// Change changes an account's role or state with an owner's authority. It checks no permission.
+func (s *Service) Change(ctx context.Context, user string, role *accountdb.Role, state *accountdb.State) error {
+	changes := accountdb.Changes{Role: role, State: state}
+	if state != nil && *state == accountdb.Disabled {
+		changes.RestrictedBy = new(policy.Owner)
+	}
+	a, err := s.store.ChangeIf(ctx, user, changes, func(accountdb.Account) error { return nil })
+	if err != nil {
+		return err
+	}
+	signOut, err := s.applyChange(ctx, a, "cli")
+	if signOut != nil {
+		signOut()
+	}
+	return err
+}
+
+// applyChange applies a stored change on all nodes. Unless the account is active, the caller must call signOut.
+func (s *Service) applyChange(ctx context.Context, a accountdb.Account, by string) (signOut func(), err error) {
+	s.cfg.Log.Info("account updated", "by", by, "user", a.User, "role", a.Role, "state", a.State)
+	if a.State == accountdb.Active {
+		s.cfg.Accounts.Publish(ctx, accounts.Event{User: a.User})
+		return nil, s.cfg.BanAddresses(ctx, a.User, false)
+	}
+	s.cfg.Updated(a)
+	if err := s.store.RemoveOtherDevices(ctx, a.User, ""); err != nil {
+		return nil, err
+	}
+	return func() { s.cfg.Accounts.Publish(ctx, accounts.Event{User: a.User, SignedOut: true, Others: true}) }, nil
 }

@@ -159,5 +159,10 @@ func serverProbes() []probe {
 		{name: "server_status", right: inspection},
 		{name: "live_rooms", right: inspection},
 		{name: "audit_log", right: inspection},
+		{name: "GET /v1/audit-log/export", right: inspection},
+		{name: "preview_retention", params: `"days":30`, right: ownership},
+		{name: "export_account", params: `"user":"unknown"`, right: inspection, passes: 404},
+		{name: "remove_account", params: `"user":"unknown"`, right: inspection, passes: 404},
+		{name: "GET /v1/accounts/{id}/export", path: "/v1/accounts/unknown/export", right: inspection, passes: 404},
 	}
 }

@@ -75,7 +75,9 @@ type Query struct {
 	Action string // or its group
 	User   string // as the actor, the target, or in a list of users
 	Room   string
-	Limit  int
+	// Since and Until are Unix times in milliseconds. Since is inclusive and Until exclusive.
+	Since, Until int64
+	Limit        int
 }
 
 // listsUser is the SQL condition for an entry whose details list the user $. Unlike LIKE, replace has no wildcards, and
@@ -96,6 +98,8 @@ func List(ctx context.Context, db *storage.DB, filter Query) (entries []Entry, e
 	where(filter.Before > 0, `l.id < $`, filter.Before)
 	where(filter.Action != "", `substr(l.action || '.', 1, length(CAST($ AS TEXT))) = $`, filter.Action+".")
 	where(filter.User != "", `(l.actor = $ OR l.target = $ OR `+listsUser+`)`, filter.User)
+	where(filter.Since > 0, `l.at >= $`, filter.Since)
+	where(filter.Until > 0, `l.at < $`, filter.Until)
 	where(filter.Room != "", `l.room = $`, filter.Room)
 	query := `SELECT l.id, l.at, l.action, l.actor, l.address, l.target, l.room, l.details, COALESCE(a.name, ''), COALESCE(t.name, '')
 		FROM audit_log l LEFT JOIN people a ON a.id = l.actor LEFT JOIN people t ON t.id = l.target
@@ -132,7 +136,44 @@ func List(ctx context.Context, db *storage.DB, filter Query) (entries []Entry, e
 	return entries, nil
 }
 
-// Prune deletes the entries from before a time, and of each class all but the newest.
+// pageSize is the number of entries that Each reads at a time.
+const pageSize = 1000
+
+// Each calls visit with every entry that list finds for filter, newest first. No query is open during a call.
+func Each(
+	ctx context.Context, list func(context.Context, Query) ([]Entry, error), filter Query, visit func(Entry) error,
+) error {
+	for filter.Limit = pageSize; ; {
+		page, err := list(ctx, filter)
+		if err != nil {
+			return err
+		}
+		for _, e := range page {
+			if err := visit(e); err != nil {
+				return err
+			}
+			filter.Before = e.ID
+		}
+		if len(page) < pageSize {
+			return nil
+		}
+	}
+}
+
+// clearLogins removes logins from the entries that record one. They have no other details of lasting interest.
+const clearLogins = `UPDATE audit_log SET details = ''
+	WHERE action IN ('account.login_changed', 'account.password_changed') AND details <> ''`
+
+// EraseLogins removes a user's logins from their entries.
+func EraseLogins(ctx context.Context, db *storage.DB, user string) error {
+	return db.Write(ctx, func(q storage.Querier) error {
+		_, err := q.ExecContext(ctx, clearLogins+` AND actor = $1`, user)
+		return err
+	})
+}
+
+// Prune deletes the entries from before a time, and of each class all but the newest. It also removes the logins of
+// deleted accounts, which an earlier release or a late write may have left.
 func Prune(ctx context.Context, db *storage.DB, before time.Time, newest int) (deleted int64, err error) {
 	err = db.Write(ctx, func(q storage.Querier) error {
 		deleted = 0
@@ -146,6 +187,10 @@ func Prune(ctx context.Context, db *storage.DB, before time.Time, newest int) (d
 			return err
 		}
 		if err := remove(`at < $1`, before.UnixMilli()); err != nil {
+			return err
+		}
+		if _, err := q.ExecContext(ctx, clearLogins+` AND NOT EXISTS (SELECT 1 FROM people p
+			JOIN accounts a ON a.person = p.key WHERE p.id = audit_log.actor)`); err != nil {
 			return err
 		}
 		for _, class := range []Class{Admin, User, Failure} {

@@ -2,6 +2,7 @@ package postdb
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"math"
@@ -99,7 +100,7 @@ func (w *sweeper) expirePosts(ctx context.Context) error {
 					var e cutoff
 					var days int
 					err := scan(&e.id, &days)
-					e.before = time.Now().AddDate(0, 0, -days).UnixMilli()
+					e.before = cutoffOf(days)
 					all = append(all, e)
 					return err
 				})
@@ -111,9 +112,7 @@ func (w *sweeper) expirePosts(ctx context.Context) error {
 			return nil
 		}
 		for _, last = range all {
-			err := untilDone(ctx, func(ctx context.Context) (done bool, err error) {
-				return w.store.deleteBefore(ctx, last.id, last.before)
-			})
+			_, err := w.store.deleteBefore(ctx, last.id, last.before, nil)
 			if err != nil {
 				return fmt.Errorf("delete expired posts of conversation %s: %w", last.id, err)
 			}
@@ -121,8 +120,20 @@ func (w *sweeper) expirePosts(ctx context.Context) error {
 	}
 }
 
-// deleteBefore deletes one batch of posts older than before (Unix ms). done is true if none remain.
-func (s *Store) deleteBefore(ctx context.Context, id ID, before int64) (done bool, err error) {
+// deleteBefore deletes a conversation's posts older than before (Unix ms) in batches, and counts them. Each batch obeys
+// the retention that is then in force: that of serverWide, or without it the conversation's own.
+func (s *Store) deleteBefore(ctx context.Context, id ID, before int64, serverWide RetentionFunc) (total int, err error) {
+	err = untilDone(ctx, func(ctx context.Context) (bool, error) {
+		deleted, err := s.deleteBatch(ctx, id, before, serverWide)
+		if err == nil {
+			total += deleted
+		}
+		return deleted < sweepBatch, err
+	})
+	return total, err
+}
+
+func (s *Store) deleteBatch(ctx context.Context, id ID, before int64, serverWide RetentionFunc) (deleted int, err error) {
 	// Usually there is nothing to delete, so check before taking the write lock.
 	var old, removed bool
 	err = s.cfg.DB.Read(ctx, func(q storage.Querier) error {
@@ -130,19 +141,27 @@ func (s *Store) deleteBefore(ctx context.Context, id ID, before int64) (done boo
 			FROM conversations WHERE id = $1`, int64(id), before).
 			Scan(&removed, &old)
 	})
+	if errors.Is(err, sql.ErrNoRows) { // another node has removed it
+		return 0, nil
+	}
 	if err != nil || !old && !removed {
-		return true, err
+		return 0, err
 	}
 	err = s.cfg.DB.Write(ctx, func(q storage.Querier) error {
 		locked, err := s.lock(ctx, q, id)
 		if err != nil {
 			return err
 		}
-		if p := locked[id]; p != nil && p.retention < 0 { // retention was changed to forever
-			done = true
-			return nil
-		} else if p != nil {
-			before = min(before, time.Now().AddDate(0, 0, -p.retention).UnixMilli())
+		deleted = 0
+		if p := locked[id]; p != nil {
+			days := p.retention
+			if serverWide != nil {
+				days, err = serverWide(ctx, q)
+			}
+			if err != nil || days < 0 { // retention was changed to forever
+				return err
+			}
+			before = min(before, cutoffOf(days))
 		}
 		var ids []int64
 		last, young := 0, false
@@ -160,7 +179,8 @@ func (s *Store) deleteBefore(ctx context.Context, id ID, before int64) (done boo
 		if err != nil {
 			return err
 		}
-		done = len(ids) < sweepBatch
+		deleted = len(ids)
+		done := deleted < sweepBatch
 		released := last
 		if done && removed {
 			released = math.MaxInt32 // includes files of posts that were never stored
@@ -171,7 +191,7 @@ func (s *Store) deleteBefore(ctx context.Context, id ID, before int64) (done boo
 		if err := webhookdb.EraseMessages(ctx, q, int64(id), 0, released); err != nil {
 			return err
 		}
-		for _, table := range []string{"posts", "reactions", "mentions", "recalls"} {
+		for _, table := range []string{"posts", "reactions", "mentions", "recalls", "pins"} {
 			if _, err := q.ExecContext(
 				ctx, `DELETE FROM `+table+` WHERE conversation = $1 AND seq <= $2`, int64(id), last,
 			); err != nil {
@@ -185,7 +205,7 @@ func (s *Store) deleteBefore(ctx context.Context, id ID, before int64) (done boo
 		}
 		return s.index.remove(ctx, q, ids...)
 	})
-	return done, err
+	return deleted, err
 }
 
 // resumeErasures finishes erasures that EraseUser left incomplete.

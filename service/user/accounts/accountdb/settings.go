@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"strconv"
 
 	"hubbub/internal/storage"
 )
@@ -17,8 +18,9 @@ const (
 	Registration  Setting = "registration" // sign-up policy
 	RoomCreation  Setting = "room creation"
 	Transcription Setting = "transcription"
-	SigningKey    Setting = "signing key" // shared by all nodes
-	Address       Setting = "address"     // public URL of the web app
+	RetentionDays Setting = "retention days" // of all messages
+	SigningKey    Setting = "signing key"    // shared by all nodes
+	Address       Setting = "address"        // public URL of the web app
 	// FormerKey is the ID:SECRET that signed invitations before `hubbub migrate`.
 	FormerKey Setting = "former key"
 )
@@ -26,7 +28,7 @@ const (
 // Settings returns the settings that are set.
 func (s *Store) Settings(ctx context.Context) (values map[Setting]string, err error) {
 	placeholders, names := storage.List(
-		[]Setting{ServerName, Registration, RoomCreation, Transcription, SigningKey, Address, FormerKey})
+		[]Setting{ServerName, Registration, RoomCreation, Transcription, RetentionDays, SigningKey, Address, FormerKey})
 	err = s.db.Read(ctx, func(q storage.Querier) error {
 		values = make(map[Setting]string)
 		return storage.Each(ctx, q, `SELECT name, value FROM settings WHERE name IN `+placeholders, names,
@@ -38,6 +40,25 @@ func (s *Store) Settings(ctx context.Context) (values map[Setting]string, err er
 			})
 	})
 	return values, wrap("read settings", err)
+}
+
+// Forever is the value of RetentionDays that deletes nothing.
+const Forever = -1
+
+// ParseRetention converts the stored value of RetentionDays. Anything but a positive number deletes nothing.
+func ParseRetention(value string) (days int) {
+	if days, err := strconv.Atoi(value); err == nil && days > 0 {
+		return days
+	}
+	return Forever
+}
+
+// Retention reads RetentionDays within a transaction.
+func Retention(ctx context.Context, q storage.Querier) (days int, err error) {
+	var value string
+	err = q.QueryRowContext(ctx, `SELECT COALESCE((SELECT value FROM settings WHERE name = $1), '')`, RetentionDays).
+		Scan(&value)
+	return ParseRetention(value), wrap("read the retention period", err)
 }
 
 // Set stores settings.

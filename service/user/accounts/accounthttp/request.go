@@ -86,6 +86,20 @@ func (r *Request) Caller(ctx context.Context) (identity.Identity, error) {
 	return who, r.Admit(who)
 }
 
+// CallerOrKey is like Caller, but authenticates a request with `Authorization: Basic` by calling byKey.
+func (r *Request) CallerOrKey(
+	ctx context.Context, byKey func(*http.Request) (identity.Identity, error),
+) (identity.Identity, error) {
+	if _, _, isBasic := r.BasicAuth(); !isBasic {
+		return r.Caller(ctx)
+	}
+	key, err := byKey(r.Request)
+	if err != nil {
+		return key, err
+	}
+	return key, r.Admit(key)
+}
+
 // Admit returns a protocol error unless a sender who was authenticated otherwise may do the route's action.
 func (r *Request) Admit(who identity.Identity) error {
 	return caller.Admit(r.Request, caller.Viewer{Identity: who}, caller.Target{})

@@ -666,6 +666,11 @@ export interface Home {
   readonly roomCreation?: "members" | "moderators";
   /** Who may use the speech service, if the server has one. */
   readonly transcription?: "all" | "members" | "hosts" | "off";
+  /**
+   * After how many days the server deletes any message. -1 is never. A room's `keep` can only
+   * shorten it.
+   */
+  readonly retentionDays?: number;
   /** Whether data persists across restarts. */
   readonly lasting: boolean;
   /** Whether passkey sign-in is available. */
@@ -1426,6 +1431,15 @@ export interface PostResult {
   readonly unreached?: readonly UnreachedMention[];
 }
 
+export interface PreviewResult {
+  /** The messages of all rooms, group chats and direct conversations that are older. */
+  readonly messages: number;
+  /** Their attachments and recordings. */
+  readonly files: number;
+  /** The size of those files. */
+  readonly bytes: number;
+}
+
 /** An OpenID Connect provider, such as Keycloak or Google. */
 export interface Provider {
   /** The display name. */
@@ -1922,6 +1936,7 @@ export interface ServerChangedEvent {
   readonly registration: "invite" | "approve" | "open" | "closed";
   readonly roomCreation: "members" | "moderators";
   readonly transcription: "all" | "members" | "hosts" | "off";
+  readonly retentionDays?: number;
 }
 
 /** A user who is server muted in a persistent room. */
@@ -2076,6 +2091,14 @@ export interface StreamVideoHealth {
 export interface ThinnedEvent {
   /** The audio bitrate cap per participant, in kbit/s. */
   readonly most: number;
+}
+
+export interface TicketResult {
+  /**
+   * The path and query of the download. It works for 5 minutes, and only with the caller's own
+   * credentials. Append `&files=true` for a ZIP with the files.
+   */
+  readonly path: string;
 }
 
 /** A user who may not speak or write for a time. */
@@ -2949,6 +2972,39 @@ export interface Methods {
     readonly result: object;
   };
   /**
+   * Permits the download of another user's account data, which includes the private messages that
+   * they have written. Requires the owner role. An API key can export members, but not moderators
+   * or owners.
+   */
+  readonly export_account: {
+    readonly params: {
+      /** The account's user ID. */
+      readonly user: string;
+      /**
+       * The caller's own password. An account without one must have signed in within 10 minutes.
+       * API keys omit it.
+       */
+      readonly current?: string | null;
+    };
+    readonly result: TicketResult;
+  };
+  /**
+   * Deletes another user's account, exactly as `delete_account` would, and ends their sessions.
+   * Requires the owner role. An API key can delete members, but not moderators or owners.
+   */
+  readonly remove_account: {
+    readonly params: {
+      /** The account's user ID. */
+      readonly user: string;
+      /**
+       * The caller's own password. An account without one must have signed in within 10 minutes.
+       * API keys omit it.
+       */
+      readonly current?: string | null;
+    };
+    readonly result: object;
+  };
+  /**
    * Changes the server's settings. Requires the owner role. While the server has no owner, an API
    * key can set `roomCreation` and `transcription`.
    */
@@ -2962,6 +3018,11 @@ export interface Methods {
       readonly roomCreation?: "members" | "moderators" | null;
       /** Who may use the speech service: everyone, all but guests, a room's hosts, or nobody. */
       readonly transcription?: "all" | "members" | "hosts" | "off" | null;
+      /**
+       * Deletes all messages that are older than this many days, starting immediately: 1 to 3650,
+       * or -1 for never. `preview_retention` counts them first.
+       */
+      readonly retentionDays?: number | null;
     };
     readonly result: HomeResult;
   };
@@ -3103,6 +3164,17 @@ export interface Methods {
     readonly result: object;
   };
   /**
+   * Counts what `change_server` with this `retentionDays` would delete immediately. It changes
+   * nothing. Requires the owner role.
+   */
+  readonly preview_retention: {
+    readonly params: {
+      /** The retention period in days. */
+      readonly days: number;
+    };
+    readonly result: PreviewResult;
+  };
+  /**
    * Returns the nodes with their load in the last hour, the storage, the webhook backlog and the
    * last backup. Requires the owner role or an API key.
    */
@@ -3131,6 +3203,10 @@ export interface Methods {
       /** A user ID, as the actor, the target, or one of several users whom the action concerns. */
       readonly user?: string | null;
       readonly room?: string | null;
+      /** Only entries from this Unix time in milliseconds on. */
+      readonly since?: number | null;
+      /** Only entries before this Unix time in milliseconds. */
+      readonly until?: number | null;
     };
     readonly result: AuditResult;
   };
