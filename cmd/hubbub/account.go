@@ -17,6 +17,12 @@ type accountCommand struct {
 	Create createCommand       `cmd:"" help:"Create an account."`
 	List   listAccountsCommand `cmd:"" help:"List the accounts."`
 	Reset  resetCommand        `cmd:"" help:"Print a password reset link for an account."`
+
+	Export  exportAccountCommand `cmd:"" help:"Export an account's data, as its user would download it."`
+	Delete  deleteAccountCommand `cmd:"" help:"Delete an account with its messages and files."`
+	Disable disableCommand       `cmd:"" help:"Sign an account out everywhere, and keep it from signing in."`
+	Enable  enableCommand        `cmd:"" help:"Enable or approve an account."`
+	Role    roleCommand          `cmd:"" help:"Change an account's server role."`
 }
 
 // accountFlags selects the database. The commands use it directly, which is safe while a server is running.

@@ -33,6 +33,7 @@ type commandLine struct {
 	Remote     remoteCommand     `cmd:"" help:"Press push-to-talk, or toggle mute or deafen, from a hotkey tool."`
 	Invite     inviteCommand     `cmd:"" help:"Print an invitation link for a room."`
 	Account    accountCommand    `cmd:"" help:"Manage user accounts."`
+	AuditLog   auditLogCommand   `cmd:"" help:"Print the audit log as CSV or JSON lines."`
 	Check      checkCommand      `cmd:"" help:"Diagnose connectivity from this machine to a server."`
 	Token      tokenCommand      `cmd:"" help:"Print a signed access token."`
 	Backup     backupCommand     `cmd:"" help:"Back up the database and uploaded files. The server may be running."`

@@ -151,6 +151,7 @@ func serve(
 	}
 	front := server.New(server.Config{
 		Phone:           calls,
+		AccountCommands: true,
 		Tracer:          tracer,
 		AuditRetention:  time.Duration(cfg.AuditRetention),
 		Host:            describeHost(cfg, backups, publicLn),
