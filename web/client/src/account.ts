@@ -78,7 +78,9 @@ export interface NewLink {
   ttl?: number;
 }
 
-export type ServerSettings = Partial<Pick<Home, "name" | "registration" | "roomCreation" | "transcription">>;
+export type ServerSettings = Partial<
+  Pick<Home, "name" | "registration" | "roomCreation" | "transcription" | "retentionDays">
+>;
 
 interface SignedIn {
   readonly token: string;

@@ -10,11 +10,15 @@ export interface AuditQuery {
   /** A user ID, as the actor or the target. */
   user?: string;
   room?: string;
+  /** Only entries from this Unix time in milliseconds on. */
+  since?: number;
+  /** Only entries before this Unix time in milliseconds. */
+  until?: number;
 }
 
 const read = { repeat: true };
 
-/** The server's state and audit log. All methods require the owner role. */
+/** The server's state, its audit log and data requests. All methods require the owner role. */
 export class Admin {
   readonly #request: RequestFn;
 
@@ -36,5 +40,32 @@ export class Admin {
   /** Returns up to 100 entries, newest first, and how long they are retained, in milliseconds. */
   auditLog(query: AuditQuery = {}): Promise<{ readonly entries: readonly AuditEntry[]; readonly retention: number }> {
     return this.#request("audit_log", query, read);
+  }
+
+  /** Returns the path on the server that downloads all entries that match. It needs the cookie or the device token. */
+  auditLogPath(format: "csv" | "jsonl", query: Omit<AuditQuery, "before"> = {}): string {
+    const search = new URLSearchParams({ format });
+    for (const [name, value] of Object.entries(query)) if (value) search.set(name, String(value));
+    return `/v1/audit-log/export?${search.toString()}`;
+  }
+
+  /**
+   * Returns the path on the server of a ZIP with another account's data and files. It works for 5 minutes on this
+   * device. `current` is the caller's own password, or empty if they have none.
+   */
+  async exportAccount(user: string, current: string): Promise<string> {
+    return `${(await this.#request("export_account", { user, current }, read)).path}&files=true`;
+  }
+
+  /** Deletes another account and its data. `current` is as for `exportAccount`. */
+  async removeAccount(user: string, current: string): Promise<void> {
+    await this.#request("remove_account", { user, current }, { repeat: false });
+  }
+
+  /** Counts what a `retentionDays` in `Accounts.changeServer` would delete immediately. */
+  previewRetention(
+    days: number,
+  ): Promise<{ readonly messages: number; readonly files: number; readonly bytes: number }> {
+    return this.#request("preview_retention", { days }, read);
   }
 }

@@ -7,7 +7,9 @@
   import FormError from "../ui/FormError.svelte";
   import Row from "../ui/Row.svelte";
   import { FormRequest } from "../state/app/form-request.svelte";
+  import { dataWords } from "../i18n/data-words";
   import CreatedLink from "./CreatedLink.svelte";
+  import DataRequest from "./DataRequest.svelte";
 
   interface Props {
     person: Account;
@@ -16,8 +18,9 @@
     self: boolean;
     online: boolean;
     onchanged: (person: Account) => void;
+    onremoved: () => void;
   }
-  let { person, owner, self, online, onchanged }: Props = $props();
+  let { person, owner, self, online, onchanged, onremoved }: Props = $props();
   const { language } = usePage();
   const people = usePeople();
   const connection = useConnection();
@@ -27,6 +30,8 @@
   const id = $props.id();
   let open = $state(false);
   let link = $state("");
+  let request = $state<"export" | "remove">();
+  const data = $derived(dataWords(language.locale));
 
   const disabled = $derived(person.state === "disabled");
   /** Owners manage everyone, moderators only members. */
@@ -123,6 +128,19 @@
       {#if !disabled}<p>{t.disableText}</p>{:else if person.locked}<p>{language.t.people.locked}</p>{/if}
       {#if link}<CreatedLink address={link} text={t.resetText(people.label(person))} />{/if}
       <FormError text={attempt.problem} />
+      {#if owner}
+        <div class="buttons data">
+          <button type="button" class="button" data-testid="export-account" onclick={() => (request = "export")}>
+            <Icon name="download" size={18} />
+            {data.export.action}
+          </button>
+          <button type="button" class="button" data-testid="remove-account" onclick={() => (request = "remove")}>
+            <Icon name="bin" size={18} />
+            {data.remove.action}
+          </button>
+        </div>
+      {/if}
+      {#if request}<DataRequest {person} kind={request} {onremoved} onclose={() => (request = undefined)} />{/if}
     </div>
   {/if}
 </Row>
@@ -140,6 +158,10 @@
     display: flex;
     flex-wrap: wrap;
     gap: 8px;
+  }
+  .data {
+    padding-top: 12px;
+    border-top: 1px solid var(--line);
   }
   p {
     font-size: 0.875rem;

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Account } from "@hubbub/client";
-  import { onMount } from "svelte";
+  import { onMount, tick } from "svelte";
   import { useConfirm } from "../state/use-confirm";
   import { useConnection, useHome, usePage, usePeople } from "../state/context";
   import Avatar from "../ui/Avatar.svelte";
@@ -29,6 +29,7 @@
   const debounceMs = 250;
   let search = $state("");
   let found = $state.raw<readonly Account[]>();
+  let searchField = $state<HTMLElement>();
   let more = $state(false);
   let online = $state.raw<ReadonlySet<string>>(new Set());
   const shown = $derived(found?.filter(({ state, bot }) => state !== "waiting" && !bot) ?? []);
@@ -60,6 +61,12 @@
 
   function changed(person: Account) {
     found = found?.map((known) => (known.id === person.id ? person : known));
+  }
+
+  async function removed(person: Account) {
+    found = found?.filter(({ id }) => id !== person.id);
+    await tick();
+    searchField?.focus(); // the row that had the focus is gone
   }
 
   const decide = (person: Account, state: "active" | "disabled") =>
@@ -113,6 +120,7 @@
   data-testid="account-search"
   aria-label={t.search}
   placeholder={t.search}
+  bind:this={searchField}
   bind:value={search}
   autocomplete="off"
   spellcheck="false"
@@ -127,6 +135,7 @@
         self={person.id === home.account?.id}
         online={online.has(person.id)}
         onchanged={changed}
+        onremoved={() => removed(person)}
       />
     {:else}
       <li class="nobody">{t.nobody}</li>

@@ -1,5 +1,9 @@
 <script lang="ts">
   import type { Home } from "@hubbub/client";
+  import { dataWords } from "../i18n/data-words";
+  import { shortensRetention } from "../room-settings/retention";
+  import { useConfirm } from "../state/use-confirm";
+  import { fileSize } from "../text/files";
   import { useConnection, usePage } from "../state/context";
   import { toName } from "../text/display-name";
   import Choices from "../ui/Choices.svelte";
@@ -21,7 +25,17 @@
   const rules = $derived(t.moderation.rules);
   let roomCreation = $state(connection.home?.roomCreation ?? "members");
   let transcription = $state(connection.home?.transcription ?? "all");
-  const edits = new Edits(() => [name, registration, roomCreation, transcription]);
+  const confirm = useConfirm();
+  const words = $derived(dataWords(language.locale).retention);
+  /** The period that the form started with, or last saved. Undefined on a server of an earlier release. */
+  let savedDays = $state(connection.home?.retentionDays);
+  let retentionDays = $state(connection.home?.retentionDays ?? -1);
+  const periods = $derived(
+    [...new Set([-1, 1, 7, 30, 90, 180, 365, 730, 1825, savedDays ?? -1])]
+      .sort((a, b) => a - b)
+      .map((value) => ({ value, label: value < 0 ? words.never : words.period(value) })),
+  );
+  const edits = new Edits(() => [name, registration, roomCreation, transcription, retentionDays]);
   guardUnsaved(edits);
   const hasTranscription = $derived(connection.home?.transcription !== undefined);
   const choices = $derived(
@@ -31,8 +45,24 @@
   async function onsubmit(event: SubmitEvent) {
     event.preventDefault();
     const permissions = again && { roomCreation, ...(hasTranscription && { transcription }) };
-    const settings = { name: toName(name), registration, ...permissions };
-    if (await edits.save(() => attempt.run(() => connection.client!.accounts.changeServer(settings)))) onnamed();
+    // Another owner may have changed the period since the form was opened: do not revert that.
+    const days = savedDays !== undefined && retentionDays !== savedDays ? retentionDays : undefined;
+    if (days !== undefined && !(await confirmRetention(days))) return;
+    const settings = { name: toName(name), registration, ...permissions, ...(days && { retentionDays: days }) };
+    if (!(await edits.save(() => attempt.run(() => connection.client!.accounts.changeServer(settings))))) return;
+    savedDays = days ?? savedDays;
+    onnamed();
+  }
+
+  /** Says how much a shorter period deletes. Without the count, nothing is saved. */
+  async function confirmRetention(days: number): Promise<boolean> {
+    if (!shortensRetention(connection.home?.retentionDays ?? -1, days)) return true;
+    let now = "";
+    const counted = await attempt.run(async () => {
+      const { messages, files, bytes } = await connection.client!.admin!.previewRetention(days);
+      now = messages > 0 ? words.now(messages, files, fileSize(bytes, language.locale)) : words.nothingNow;
+    });
+    return counted && confirm({ title: words.title(words.period(days)), text: words.text(now), yes: words.yes });
   }
 </script>
 
@@ -65,6 +95,15 @@
           label: rules.transcribers[value],
         }))}
         bind:value={transcription}
+      />
+    {/if}
+    {#if savedDays !== undefined}
+      <SelectField
+        label={words.label}
+        hint={words.hint}
+        testid="server-retention"
+        choices={periods}
+        bind:value={retentionDays}
       />
     {/if}
   {/if}

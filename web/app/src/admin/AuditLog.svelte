@@ -1,6 +1,8 @@
 <script lang="ts">
   import type { AuditEntry, AuditQuery, User } from "@hubbub/client";
   import { untrack } from "svelte";
+  import { dataWords } from "../i18n/data-words";
+  import { dayRange } from "./day-range";
   import { errorMessage } from "../state/app/form-request.svelte";
   import { useConnection, usePage, usePeople } from "../state/context";
   import FormError from "../ui/FormError.svelte";
@@ -8,7 +10,7 @@
   import { describeEntry, type Part } from "./audit-text";
   import PersonName from "../ui/PersonName.svelte";
 
-  /** The server's audit log, filtered by kind of action and by user. */
+  /** The server's audit log, filtered by kind of action, user and days. */
   const { language, titles } = usePage();
   const people = usePeople();
   const connection = useConnection();
@@ -19,6 +21,8 @@
   const pageSize = 100;
   let group = $state("");
   let user = $state.raw<User>();
+  let first = $state("");
+  let last = $state("");
   let groupField = $state<HTMLElement>();
   let entries = $state.raw<readonly AuditEntry[]>();
   let retention = $state(0);
@@ -27,7 +31,10 @@
   /** Counts requests, so that only the latest response is shown. */
   let requests = 0;
 
-  const query = $derived<AuditQuery>({ ...(group && { action: group }), ...(user && { user: user.id }) });
+  const words = $derived(dataWords(language.locale).audit);
+  const range = $derived(dayRange(first, last));
+  const backwards = $derived((range.until ?? Infinity) <= (range.since ?? 0));
+  const query = $derived<AuditQuery>({ ...(group && { action: group }), ...(user && { user: user.id }), ...range });
   $effect(() => {
     const filter = query;
     untrack(() => void read(filter, []));
@@ -35,6 +42,7 @@
 
   async function read(filter: AuditQuery, shown: readonly AuditEntry[]) {
     const request = ++requests;
+    if (backwards) return;
     const before = shown.at(-1)?.id;
     try {
       const page = await connection.client?.admin?.auditLog({ ...filter, ...(before && { before }) });
@@ -86,6 +94,14 @@
       {#each Object.entries(t.group) as [value, label] (value)}<option {value}>{label}</option>{/each}
     </select>
   </div>
+  <div class="field day">
+    <label for="{id}-since">{words.since}</label>
+    <input id="{id}-since" class="input" type="date" max="9999-12-31" data-testid="audit-since" bind:value={first} />
+  </div>
+  <div class="field day">
+    <label for="{id}-until">{words.until}</label>
+    <input id="{id}-until" class="input" type="date" max="9999-12-31" data-testid="audit-until" bind:value={last} />
+  </div>
   {#if user}
     <button
       type="button"
@@ -98,8 +114,23 @@
     </button>
   {/if}
 </div>
-<FormError text={problem} />
-{#if entries}
+<FormError text={backwards ? words.backwards : problem} />
+{#if entries && !backwards}
+  {#if entries.length > 0}
+    <div class="exports">
+      {#each ["csv", "jsonl"] as const as format (format)}
+        <a
+          class="button"
+          href={connection.client?.admin?.auditLogPath(format, query)}
+          download
+          data-testid="audit-export-{format}"
+        >
+          <Icon name="download" size={18} />
+          {words[format]}
+        </a>
+      {/each}
+    </div>
+  {/if}
   <ol>
     {#each entries as entry (entry.id)}
       {@const { sentence, notes } = describeEntry(entry, context)}
@@ -124,12 +155,26 @@
 <style>
   .filters {
     display: flex;
+    flex-wrap: wrap;
     align-items: end;
     gap: 10px;
     margin-bottom: 10px;
   }
   .filters .field {
-    flex: 1;
+    flex: 2 1 240px;
+  }
+  .filters .day {
+    flex: 1 1 150px;
+    min-width: 0;
+  }
+  .exports {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 8px;
+    margin-bottom: 6px;
+  }
+  a {
+    color: inherit;
   }
   .filters .button {
     max-width: 45%;

@@ -1,6 +1,7 @@
 import type { AuditEntry } from "@hubbub/client";
 import { changes } from "../room-settings/changes";
 import { inLargestUnit } from "../text/duration";
+import { dataWords } from "../i18n/data-words";
 import { auditWords, capitalize, nameInLog, type LogContext } from "../i18n/log-names";
 
 /** A piece of a sentence. With `user`, it names the user of that ID. */
@@ -30,7 +31,11 @@ function sentenceName({ action, target, room }: AuditEntry, details: Details): s
     case "sign_in.failed":
       return as(target && "user");
     case "account.created":
+    case "account.deleted":
+    case "account.exported":
       return as(target && "other");
+    case "account.login_changed":
+      return as(!details["login"] && "erased");
     case "account.changed":
       return as(role ?? state);
     case "user.timeout":
@@ -124,17 +129,20 @@ function fill(name: string, entry: AuditEntry, details: Details, context: AuditC
 }
 
 /** The settings that an entry records, one line each. */
-function settingsIn({ action }: AuditEntry, details: Details, { t }: AuditContext): string[] {
+function settingsIn({ action }: AuditEntry, details: Details, { t, locale }: AuditContext): string[] {
   if (action === "room.created" || action === "room.changed") {
     const known = Object.entries(details).filter(([name, value]) => value !== null && own(t.house.room.changed, name));
     return changes({ changes: Object.fromEntries(known) }, t.house.room);
   }
   if (action !== "server.changed") return [];
   const { rules } = t.moderation;
+  const { retention } = dataWords(locale);
+  const days = details["retentionDays"];
   return [
     [t.house.registration, own(t.house.register, details["registration"])?.label],
     [rules.roomCreation, own(rules.creators, details["roomCreation"])],
     [rules.transcription, own(rules.transcribers, details["transcription"])],
+    [retention.logged, typeof days === "number" && (days > 0 ? retention.period(days) : retention.never)],
   ].flatMap(([question, choice]) => (choice ? `${question} ${choice}` : []));
 }
 

@@ -2,7 +2,8 @@
   import type { Snippet } from "svelte";
   import { tick, untrack } from "svelte";
   import { hasAttention } from "../state/app/attention";
-  import { usePage } from "../state/context";
+  import { retentionNotice } from "../i18n/data-words";
+  import { useConnection, usePage } from "../state/context";
   import { isChatCovered } from "../state/app/global-dialogs.svelte";
   import type { Chat } from "../state/room/chat.svelte";
   import type { RoomChat } from "../state/room/room-chat.svelte";
@@ -29,6 +30,8 @@
   const page = usePage();
   const { language } = page;
   const t = $derived(language.t.chat);
+  const connection = useConnection();
+  const retention = $derived(chat.kept ? retentionNotice(connection.home?.retentionDays, language.locale) : "");
 
   const bottomThreshold = 48;
   /** Load more when within this many viewport heights of either end. */
@@ -217,10 +220,17 @@
     <div class="texts" bind:this={texts}>
       {#if chat.entries.length > 0}
         <p class="edge">
-          {chat.failed ? t.loadFailed : chat.atBeginning ? t.beginning : chat.loading ? t.loadingOlder : ""}
+          {chat.failed
+            ? t.loadFailed
+            : chat.atBeginning
+              ? retention || t.beginning
+              : chat.loading
+                ? t.loadingOlder
+                : ""}
         </p>
       {:else if !chat.loading}
         <div class="empty">{@render empty()}</div>
+        {#if retention}<p class="edge">{retention}</p>{/if}
       {/if}
       {#each chat.blocks as block (block.key)}
         {#if block.kind === "day"}

@@ -33,6 +33,8 @@
   import Choices from "../ui/Choices.svelte";
   import Field from "../ui/Field.svelte";
   import Segments from "../ui/Segments.svelte";
+  import { dataWords } from "../i18n/data-words";
+  import { shortensRetention } from "./retention";
   import { describeRetention } from "./changes";
   import IdleFields from "./IdleFields.svelte";
   import QualityField from "./QualityField.svelte";
@@ -67,7 +69,18 @@
     offered.map((value) => ({ value, ...t.enters[closed && value === "link" ? "here" : value] })),
   );
   const retentionPresets = [-1, 365, 30, 7, 0];
-  const days = $derived(retentionPresets.includes(terms.keep) ? retentionPresets : [terms.keep, ...retentionPresets]);
+  /** A room can only shorten the server's period. */
+  const serverDays = $derived(connection.home?.retentionDays ?? -1);
+  const isCapped = (keep: number) => serverDays > 0 && !shortensRetention(serverDays, keep);
+  const days = $derived.by(() => {
+    const all = retentionPresets.includes(terms.keep) ? retentionPresets : [terms.keep, ...retentionPresets];
+    const longest = isCapped(terms.keep) ? terms.keep : -1;
+    return all.filter((keep) => keep === longest || !isCapped(keep));
+  });
+  function describe(keep: number): string {
+    const { retention } = dataWords(language.locale);
+    return isCapped(keep) ? retention.serverLimit(retention.period(serverDays)) : describeRetention(keep, t);
+  }
 </script>
 
 {#snippet basics()}
@@ -118,7 +131,7 @@
     <div class="field">
       <label for="{id}-keep">{t.keep}</label>
       <select id="{id}-keep" class="input" data-testid="room-keep" bind:value={terms.keep} {disabled}>
-        {#each days as value (value)}<option {value}>{describeRetention(value, t)}</option>{/each}
+        {#each days as value (value)}<option {value}>{describe(value)}</option>{/each}
       </select>
     </div>
   </div>

@@ -1,10 +1,13 @@
 <script lang="ts">
   import { canEncrypt } from "@hubbub/client";
   import BlockedUsers from "../dialogs/BlockedUsers.svelte";
+  import { retentionNotice } from "../i18n/data-words";
   import { useConnection, usePage } from "../state/context";
 
   const { language, preferences } = usePage();
-  const { blockFilter } = useConnection();
+  const connection = useConnection();
+  const { blockFilter } = connection;
+  const retention = $derived(retentionNotice(connection.home?.retentionDays, language.locale));
   const t = $derived(language.t.encryption);
 </script>
 
@@ -18,6 +21,11 @@
   {t.refuse}
 </label>
 <p id="settings-refuse-hint">{canEncrypt() ? t.refuseHint : t.sentences(t.cause.browser(""), t.refuseHint)}</p>
+
+{#if retention}
+  <h3>{language.t.house.room.keep}</h3>
+  <p data-testid="retention-notice">{retention}</p>
+{/if}
 
 <h3>{language.t.safety.blocked}</h3>
 {#if blockFilter.users.length > 0}<BlockedUsers />{:else}<p>{language.t.pages.noBlocks}</p>{/if}
