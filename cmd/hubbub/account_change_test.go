@@ -48,7 +48,7 @@ func TestAccountRequestsWithAndWithoutAServer(t *testing.T) {
 	assert.Contains(t, account("export", "ben", "--json", "--output=-").printed(t), `"login":"ben"`)
 
 	account("delete", "ben", "--yes").printed(t)
-	s.await(&s.stderr, "account deleted")
+	s.await(&s.stderr, "(account deleted)")
 	assert.Equal(t, http.StatusUnauthorized, s.account("sign_in", signIn))
 	account("export", "ben").wantRefusal(t, exitFailed, "no account")
 	log := runHere(t, nil, "audit-log", "--action=account.deleted", "--format=jsonl", "--data", data).printed(t)
