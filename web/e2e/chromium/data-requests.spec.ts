@@ -30,25 +30,20 @@ test("an owner sets a retention period, answers a data request and exports the a
   await test.step("a retention period is confirmed, and shown to members", async () => {
     await ada.get("house-server").click();
     await ada.get("server-retention").selectOption("30");
-    //SHOT settings
     await ada.get("save-server").click();
     await expect(ada.get("confirm-dialog")).toContainText("No message is that old yet.");
-    //SHOT retention
     await ada.get("confirm").click();
     await expect(ben.page.getByText("Messages on this server are deleted after 30 days.")).toBeVisible();
-    //SHOT chat ben
   });
 
   await test.step("an export takes the owner’s password", async () => {
     await ada.get("house-people").click();
     await ada.page.locator("[data-testid=account][data-name=Ben]").getByTestId("manage").click();
-    //SHOT members
     await ada.get("export-account").click();
     await ada.get("data-request-password").fill("not the password");
     await ada.get("data-request-confirm").click();
     await expect(ada.get("data-request-problem")).toContainText("incorrect");
     await expectAccessible(ada.page);
-    //SHOT export
     await ada.get("data-request-password").fill("open sesame");
     const { name, content } = await download("data-request-confirm");
     expect(name).toMatch(/^hubbub-ben.*\.zip$/iu);
@@ -68,7 +63,6 @@ test("an owner sets a retention period, answers a data request and exports the a
     await ada.get("admin-audit").click();
     await expect(ada.get("audit-entry").first()).toContainText("deleted an account");
     await expectAccessible(ada.page);
-    //SHOT audit
     await ada.get("audit-filter").selectOption("server");
     await ada.get("audit-since").fill("2020-01-01");
     const { content } = await download("audit-export-csv");
