@@ -49,6 +49,20 @@ func embeddedData(importPath string) (c component, found bool) {
 	return c, true
 }
 
+// vadPackage embeds the only third-party data of Hubbub's own Go packages.
+const vadPackage = "hubbub/service/media/caption/vad"
+
+// sileroVAD describes the model whose weights are in the folder of vadPackage.
+func sileroVAD(folder string) (component, error) {
+	c := component{name: "Silero VAD", version: "6", source: "https://github.com/snakers4/silero-vad"}
+	license, err := fs.ReadFile(os.DirFS(folder), "silero.LICENSE")
+	if err != nil {
+		return c, err
+	}
+	err = c.addLicense(text{"LICENSE", string(license)}, true)
+	return c, err
+}
+
 // module is a Go module, with the folders of its packages that are linked.
 type module struct {
 	Path, Version, Dir string
@@ -72,6 +86,13 @@ func goComponents(ctx context.Context, repository string) ([]component, error) {
 		}
 		if err := packages.Decode(&p); err != nil {
 			return nil, fmt.Errorf("decode go list: %w", err)
+		}
+		if p.ImportPath == vadPackage {
+			c, err := sileroVAD(p.Dir)
+			if err != nil {
+				return nil, err
+			}
+			data = append(data, c)
 		}
 		if p.Module == nil || p.Module.Main {
 			continue

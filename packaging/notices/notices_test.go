@@ -42,6 +42,7 @@ func TestEveryGoDependencyHasARecognizedLicense(t *testing.T) {
 		"github.com/gorilla/websocket": "BSD-2-Clause",
 		"github.com/coreos/go-oidc/v3": "Apache-2.0",
 		"Public Suffix List":           mpl,
+		"Silero VAD":                   "MIT",
 	})
 	notices := render(components)
 	for _, want := range []string{
