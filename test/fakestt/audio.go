@@ -9,20 +9,31 @@ import (
 	"time"
 
 	"hubbub/service/media/caption/utterance"
+	"hubbub/test/speechcorpus"
 )
 
 const frameSamples = utterance.Rate / 50
 
-// Phrase returns four syllables a second. The frequency should be a multiple of 100 Hz, up to 2,000.
+// Speech returns a human voice that talks without a pause, too softly for the Engine to recognize anything.
+func Speech(d time.Duration) []float32 {
+	words := speechcorpus.Sentence()[utterance.Rate*28/100 : utterance.Rate*290/100]
+	pcm := Silence(d)
+	return speechcorpus.Mix(pcm, slices.Repeat(words, len(pcm)/len(words)+1), -28)
+}
+
+// Phrase returns Speech with a short tone every half second. It must last at least 250 ms. The frequency should be a
+// multiple of 100 Hz, up to 2,000.
 func Phrase(frequency float64, d time.Duration) []float32 {
-	pcm := Tone(frequency, d)
-	for i := range pcm {
-		pcm[i] *= float32(math.Abs(math.Sin(4 * math.Pi * float64(i) / utterance.Rate)))
+	pcm, tone := Speech(d), Tone(frequency, 60*time.Millisecond)
+	for at := utterance.Rate * 18 / 100; at+len(tone) <= len(pcm); at += utterance.Rate / 2 {
+		for i, sample := range tone {
+			pcm[at+i] += sample
+		}
 	}
 	return pcm
 }
 
-// Tone returns a steady sound.
+// Tone returns a steady sound, which is not speech.
 func Tone(frequency float64, d time.Duration) []float32 {
 	pcm := Silence(d)
 	for i := range pcm {
