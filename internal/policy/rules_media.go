@@ -62,8 +62,8 @@ var mediaRules = []Rule{
 		Setting: TranscriptionSetting, Despite: Timeout | noVoice,
 	},
 	{
-		Action: TranscribeFromOutside, Verb: "have this room transcribed for its broadcast", Kinds: Users, Role: Listener,
-		Setting: TranscriptionSetting, Despite: Timeout | noVoice,
+		Action: TranscribeFromOutside, Verb: "have this room transcribed for its broadcast", Kinds: Users,
+		Role: Listener, Setting: TranscriptionSetting, Despite: Timeout | noVoice,
 	},
 	{
 		Action: UseSpeechService, Verb: "use the speech-to-text service", Kinds: Users,
