@@ -28,6 +28,8 @@ tests:
       - {series: 'hubbub_backup_last_success_timestamp_seconds{job="hubbub",instance="a"}', values: '0x480'}
       - {series: 'hubbub_backup_interval_seconds{job="hubbub",instance="a"}', values: '7200x480'}
       - {series: 'hubbub_backup_failures_total{job="hubbub",instance="a"}', values: '0+1x480'}
+      - {series: 'hubbub_backup_missing_uploads{job="hubbub",instance="a"}', values: '0x480'}
+      - {series: 'hubbub_backup_damaged_uploads{job="hubbub",instance="a"}', values: '1x480'}
       - {series: 'hubbub_files_bytes{job="hubbub",instance="a"}', values: '95x480'}
       - {series: 'hubbub_files_limit_bytes{job="hubbub",instance="a"}', values: '100x480'}
       - {series: 'hubbub_certificate_begin_timestamp_seconds{job="hubbub",instance="a"}', values: '-518400x480'}
@@ -61,6 +63,7 @@ tests:
           - {labels: '{alertname="HubbubFilesFull"}', value: 1}
           - {labels: '{alertname="HubbubBackupFailing"}', value: 1}
           - {labels: '{alertname="HubbubBackupOld"}', value: 1}
+          - {labels: '{alertname="HubbubUploadsDamaged"}', value: 1}
           - {labels: '{alertname="HubbubCertificateEnds"}', value: 1}
           - {labels: '{alertname="HubbubCertificateNotRenewed"}', value: 1}
           - {labels: '{alertname="HubbubWebhookFailing"}', value: 1}
@@ -95,6 +98,8 @@ tests:
       - {series: 'hubbub_backup_last_success_timestamp_seconds{job="hubbub",instance="a"}', values: '0+60x480'}
       - {series: 'hubbub_backup_interval_seconds{job="hubbub",instance="a"}', values: '7200x480'}
       - {series: 'hubbub_backup_failures_total{job="hubbub",instance="a"}', values: '0x450 1x30'}
+      - {series: 'hubbub_backup_missing_uploads{job="hubbub",instance="a"}', values: '0x480'}
+      - {series: 'hubbub_backup_damaged_uploads{job="hubbub",instance="a"}', values: '0x480'}
       - {series: 'hubbub_files_bytes{job="hubbub",instance="a"}', values: '80x480'}
       - {series: 'hubbub_files_limit_bytes{job="hubbub",instance="a"}', values: '100x480'}
       - {series: 'hubbub_certificate_begin_timestamp_seconds{job="hubbub",instance="a"}', values: '-518400x480'}

@@ -113,7 +113,13 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "The newest backup of {{ $labels.instance }} is older than two intervals, or there is none"
-          description: "The log line \"backup failed\" has the cause. Check the space and the permissions of the --backups folder."
+          description: "The log line \"backup failed\" has the cause. Check the space and the permissions of --backups."
+      - alert: HubbubUploadsDamaged
+        expr: hubbub_backup_missing_uploads + hubbub_backup_damaged_uploads > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "The last backup of {{ $labels.instance }} found {{ $value }} uploaded files missing or damaged"
+          description: "Run hubbub doctor --repair, which restores those that a backup has, and names the others."
       - alert: HubbubCertificateEnds
         expr: |
           (hubbub_certificate_end_timestamp_seconds - time())

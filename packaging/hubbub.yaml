@@ -7,8 +7,10 @@
 # On the internet, with a certificate that the server gets by itself:
 #domain: voice.example.org
 
-# A verified backup every day; the last seven are retained:
+# A verified backup every day; the last seven are retained. A bucket (s3://KEY:SECRET@HOST/BUCKET)
+# or a folder on another disk also survives the loss of this one: see backups.md.
 #backups: /var/lib/hubbub/backups
+#backup-time: "03:30"
 
 # Behind a proxy that has the certificate; /usr/share/doc/hubbub/examples has its lines:
 #public-url: https://voice.example.org

@@ -2,139 +2,172 @@ package main
 
 import (
 	"context"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"log/slog"
 	"os"
-	"path/filepath"
+	"os/signal"
 	"strings"
+	"syscall"
 
 	"hubbub/cmd/internal/backup"
+	"hubbub/cmd/internal/locate"
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/storage"
-	"hubbub/internal/storage/blob"
 )
 
-// databaseFlags selects the database for backup and restore.
-type databaseFlags struct {
-	Data     string `placeholder:"FOLDER" unset:"the local server's folder" help:"The server's data folder."`
-	Database string `placeholder:"URL" unset:"SQLite in --data" help:"The server's --database, if set. For PostgreSQL, this prints the pg_dump or pg_restore command to use instead."`
-	Files    string `placeholder:"URL" unset:"a folder in --data" help:"The server's --files, if set. External file storage must be backed up separately."`
-}
-
-// find returns the database's location and whether it exists. For PostgreSQL it returns an error that suggests command.
-func (d *databaseFlags) find(command string) (at storage.Location, found bool, err error) {
-	if d.Database != "" {
-		return at, false, &settings.Error{Setting: "database", Problem: "use PostgreSQL's own tools: " + command}
-	}
-	return findDatabase(d.Data)
-}
-
-// findDatabase returns the location of the local server's database and whether it exists.
-func findDatabase(data string) (at storage.Location, found bool, err error) {
-	if data == settings.InMemory {
-		return at, false, &settings.Error{Setting: "data", Problem: "a server with --data=memory has no database file"}
-	}
-	folder, found, err := findData(data, databaseFile)
-	return storage.Location{File: filepath.Join(string(folder), databaseFile)}, found, err
-}
-
-func (d *databaseFlags) hasExternalFiles() bool { return d.Files != "" }
-
-// backupCommand copies the database and uploaded files. The server may be running.
+// backupCommand backs up a server, which may be running.
 type backupCommand struct {
-	File string `arg:"" help:"The backup file to write. An existing one is replaced."`
-	databaseFlags
+	File string `arg:"" optional:"" help:"The backup file to write; an existing one is replaced. Or a folder or S3 URL to add a backup to. Default: the server's --backups."`
+	serverFlags
 }
 
-// Run creates the backup and prints a summary.
-func (b *backupCommand) Run(stdout io.Writer) error {
-	at, found, err := b.find("pg_dump --format=custom --file=FILE URL")
+// errNoStream is the response to "-" as a backup.
+var errNoStream = errors.New("a backup is a file and a folder, so it cannot go through a pipe: name a file or a folder")
+
+// Run creates the backup and prints a summary. It fails, after the backup is written, if that lacks uploads.
+func (b *backupCommand) Run(stdout io.Writer, stderr diagnostics) error {
+	if b.File == "-" {
+		return errNoStream
+	}
+	srv, err := b.locate()
 	if err != nil {
 		return err
 	}
-	if !found {
-		return fmt.Errorf("no database found in %s: set --data", filepath.Dir(at.File))
-	}
-	source := backup.Source{Database: at}
-	if !b.hasExternalFiles() {
-		source.Files = filepath.Join(filepath.Dir(at.File), filesFolder)
-	}
-	files, err := source.Write(context.Background(), b.File)
+	at, err := srv.ExistingDatabase()
 	if err != nil {
 		return err
 	}
-	to := b.File + backup.FilesSuffix
-	summary := to + " contains the uploaded files. Keep it next to the backup."
-	switch {
-	case !files.Copied:
-		summary = to + " was not created: the server has no uploaded files, or they are in external storage (--files), which needs its own backup."
-	case files.Missing > 0:
-		summary = fmt.Sprintf("Uploaded files copied to %s, but %d of %d are missing from %s.", to, files.Missing,
-			files.All, source.Files)
-	}
-	lines := []string{"Backed up " + at.File + " to " + b.File + ".", summary}
-	if used, err := storage.InUse(at); err == nil && !used && b.Data == "" {
-		lines = append(lines, "No server is using this database. If yours uses another folder, set --data.")
-	}
-	_, err = fmt.Fprintln(stdout, strings.Join(lines, "\n"))
-	return err
-}
-
-// restoreCommand replaces a server's database with a backup.
-type restoreCommand struct {
-	File string `arg:"" help:"The backup file to restore."`
-	databaseFlags
-}
-
-// Run restores the backup and prints when it takes effect. Missing uploaded files are reported as an error after the
-// restore.
-func (r *restoreCommand) Run(stdout io.Writer) error {
-	at, found, err := r.find("pg_restore --clean --if-exists --dbname=URL FILE, with all nodes stopped")
+	server, err := locatedData(srv, at)
 	if err != nil {
 		return err
 	}
-	folder := filepath.Dir(at.File)
-	if err := os.MkdirAll(folder, 0o700); err != nil {
-		return err
+	if err := srv.Require("api-key", "cluster-key"); err != nil {
+		fmt.Fprintf(stderr, "Warning: the backup will lack a key on which invitations depend: %v\n", err)
 	}
-	// Restore the files first. A running server ignores files that its database does not reference.
-	err = blob.Mirror(r.File+backup.FilesSuffix, filepath.Join(folder, filesFolder), false, storage.ChownToServer)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("restore uploaded files: %w", err)
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
+	defer stop()
+	result, err := b.write(ctx, srv, server, backup.PrintProgress(stderr))
+	if err != nil && ctx.Err() != nil {
+		return errors.New("interrupted: earlier backups are unchanged")
 	}
-	waiting, err := storage.Restore(context.Background(), at, r.File, slog.New(slog.DiscardHandler))
 	if err != nil {
-		return fmt.Errorf("restore database: %w", err)
-	}
-	summary := at.File + " was restored from the backup. "
-	switch {
-	case waiting:
-		summary = "A running server is using " + at.File + ". The backup takes effect when you restart it."
-	case found:
-		summary += "The previous database was saved next to it."
-	default:
-		summary += "Start the server with --data=" + folder + " to use it."
-	}
-	if _, err := fmt.Fprintln(stdout, summary); err != nil || r.hasExternalFiles() {
 		return err
 	}
-	return r.checkFiles(filepath.Join(folder, filesFolder))
+	fmt.Fprintf(stdout, "Backed up %s to %s, and verified it.\n", at, result.Backup)
+	if result.Name() == "" {
+		fmt.Fprintf(stdout, "%s%s contains the uploaded files, the keys and the manifest. Keep it next to the backup.\n",
+			result.Backup, backup.FilesSuffix)
+	}
+	fmt.Fprintf(stdout, "Uploaded files: %d, of which %d had to be copied.\n", result.All-len(result.Lacking),
+		result.Copied)
+	if used, err := storage.InUse(at); at.File != "" && err == nil && !used && !srv.Named {
+		fmt.Fprintln(stdout, "No server is using this database. If yours uses another folder, set --data.")
+	}
+	if len(result.Rescued) > 0 {
+		fmt.Fprintf(stderr, "Damaged on the server, but intact in the backup (hubbub doctor --repair restores them):%s\n",
+			listProblems(result.Rescued))
+	}
+	if len(result.Lacking) > 0 {
+		return fmt.Errorf("the backup lacks %d of %d uploaded files, which %s does not have intact:%s",
+			len(result.Lacking), result.All, server.Uploads, listProblems(result.Lacking))
+	}
+	return nil
 }
 
-// checkFiles returns an error if the backup references files that are missing from folder.
-func (r *restoreCommand) checkFiles(folder string) error {
-	missing, all, err := backup.MissingFiles(context.Background(), r.File, folder)
-	if err != nil || missing == 0 {
-		return err
+func (b *backupCommand) write(
+	ctx context.Context, srv *locate.Server, server backup.Server, progress backup.Progress,
+) (backup.Result, error) {
+	info, err := os.Stat(b.File)
+	if b.File != "" && !backup.IsURL(b.File) && !strings.HasSuffix(b.File, "/") && (err != nil || !info.IsDir()) {
+		return server.WriteFile(ctx, b.File, progress)
 	}
-	from := r.File + backup.FilesSuffix
-	cause := from + " does not contain them"
-	if _, err := os.Stat(from); err != nil {
-		cause = "the backup's folder " + from + " was not found: put it there and restore again"
+	var repository *backup.Repository
+	if b.File == "" {
+		repository, err = configuredBackups(srv)
+	} else {
+		repository, err = backup.OpenRepository(b.File)
 	}
-	return fmt.Errorf("%d of %d uploaded files are missing: %s. If they are in external storage, set --files", missing,
-		all, cause)
+	if err != nil {
+		return backup.Result{}, err
+	}
+	return repository.Add(ctx, server, progress)
+}
+
+func configuredBackups(srv *locate.Server) (*backup.Repository, error) {
+	if err := srv.Require("backups"); err != nil {
+		return nil, err
+	}
+	location := srv.Settings.Backups.Folder
+	if location == "" {
+		return nil, &settings.Error{Setting: "backups", Problem: "not set: name a file, a folder or an S3 URL"}
+	}
+	if err := settings.CheckBackups(location); err != nil {
+		return nil, &settings.Error{Setting: "backups", Problem: err.Error()}
+	}
+	return backup.OpenRepository(location)
+}
+
+// listProblems returns a line for each problem, each after a line break.
+func listProblems(problems []backup.Problem) string {
+	var lines strings.Builder
+	for _, p := range problems {
+		lines.WriteString("\n  " + p.String())
+	}
+	return lines.String()
+}
+
+// locatedData is serverData for a command.
+func locatedData(srv *locate.Server, at storage.Location) (backup.Server, error) {
+	if _, err := srv.Files(); err != nil {
+		return backup.Server{}, err
+	}
+	server, err := serverData(srv.Settings, srv.Folder, at)
+	if err == nil {
+		server.Settings, err = settingsFiles(srv.Config, srv.Settings)
+	}
+	return server, err
+}
+
+// serverData describes where a server has its data.
+func serverData(cfg *settings.Server, folder string, at storage.Location) (backup.Server, error) {
+	uploads, err := backup.OpenUploads(cfg.Files, folder)
+	if err != nil {
+		return backup.Server{}, &settings.Error{Setting: "files", Problem: err.Error()}
+	}
+	return backup.Server{Database: at, Uploads: uploads, Data: folder}, nil
+}
+
+// settingsFiles returns the configuration file, and the configured keys on which invitations and tokens depend. Other
+// secrets outside the file are left out, since they can be replaced without affecting users.
+func settingsFiles(config string, cfg *settings.Server) (map[string]string, error) {
+	files := make(map[string]string)
+	if config != "" {
+		content, err := os.ReadFile(config) //nolint:gosec // operator-supplied path
+		if err != nil {
+			return nil, fmt.Errorf("read the configuration: %w", err)
+		}
+		files["hubbub.yaml"] = string(content)
+	}
+	var apiKeys, clusterKeys []string
+	for _, key := range cfg.APIKey {
+		apiKeys = append(apiKeys, key.ID+":"+key.Secret)
+	}
+	for _, key := range cfg.ClusterKeys() {
+		clusterKeys = append(clusterKeys, base64.StdEncoding.EncodeToString(key))
+	}
+	if len(apiKeys) > 0 {
+		files["secrets.env"] += environmentLine("HUBBUB_API_KEY", apiKeys)
+	}
+	if len(clusterKeys) > 0 {
+		files["secrets.env"] += environmentLine("HUBBUB_CLUSTER_KEY", clusterKeys)
+	}
+	return files, nil
+}
+
+// environmentLine quotes a list for EnvironmentFile= (systemd.exec(5)) and for a shell.
+func environmentLine(name string, values []string) string {
+	escape := strings.NewReplacer(`\`, `\\`, `"`, `\"`, "$", `\$`, "`", "\\`")
+	return name + `="` + escape.Replace(strings.Join(values, ",")) + "\"\n"
 }

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"hubbub/cluster/redisconn"
+	"hubbub/cmd/internal/backup"
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/edge/certs"
 	"hubbub/internal/storage"
@@ -40,6 +41,7 @@ func (c *configCheckCommand) Run(stdout io.Writer, stderr diagnostics) error {
 	}
 	warnAboutConfig(cfg, log)
 	warnAboutSetup(log)
+	warnAboutRestore(cfg, log)
 	_, err := fmt.Fprintln(stdout, "The configuration is valid.")
 	return err
 }
@@ -73,7 +75,7 @@ func checkEnvironment(cfg *settings.Server, log *slog.Logger) error {
 			return &settings.Error{Setting: "data", Problem: err.Error()}
 		}
 	}
-	if cfg.Backups.Folder != "" {
+	if cfg.Backups.Folder != "" && !backup.IsURL(cfg.Backups.Folder) {
 		if err := checkWritable(cfg.Backups.Folder); err != nil {
 			return &settings.Error{Setting: "backups", Problem: err.Error()}
 		}

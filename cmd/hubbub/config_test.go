@@ -15,15 +15,19 @@ func TestConfigCheck(t *testing.T) {
 	file := filepath.Join(folder, "hubbub.yaml")
 	require.NoError(t, os.WriteFile(file, []byte("\uFEFFroom-limit: 0\r\n"), 0o600))
 	for want, args := range map[string][]string{
-		"(from the file":      {"--config=" + file},
-		"its alias --lanes":   {"--lanes=1", "--media-workers=2"},
-		"unknown flag":        {"--nonsense"},
-		"--tls-cert":          {"--domain=127.0.0.1", "--tls-cert=" + file, "--tls-key=" + file},
-		"is not a folder":     {"--data=" + file},
-		"sslmode is invalid":  {"--database=postgres://127.0.0.1/hubbub?sslmode=maybe"},
-		"only for SQLite":     {"--database=postgres://127.0.0.1/hubbub", "--backups=" + folder},
-		"must be at least 1m": {"--backup-interval=5s"},
-		"such as 30d":         {"--backup-interval=daily"},
+		"(from the file":          {"--config=" + file},
+		"its alias --lanes":       {"--lanes=1", "--media-workers=2"},
+		"unknown flag":            {"--nonsense"},
+		"--tls-cert":              {"--domain=127.0.0.1", "--tls-cert=" + file, "--tls-key=" + file},
+		"is not a folder":         {"--data=" + file},
+		"sslmode is invalid":      {"--database=postgres://127.0.0.1/hubbub?sslmode=maybe"},
+		"no database to back up":  {"--data=memory", "--backups=" + folder},
+		"expected a folder or s3": {"--backups=user@nas:/backups"},
+		"expected s3://KEY":       {"--backups=s3://bucket"},
+		"unknown time zone":       {"--backups=" + folder, "--backup-time=03:30 Mars"},
+		"divides a day":           {"--backups=" + folder, "--backup-time=03:30", "--backup-interval=7h"},
+		"must be at least 1m":     {"--backup-interval=5s"},
+		"such as 30d":             {"--backup-interval=daily"},
 	} {
 		runHere(t, nil, append([]string{"config", "check"}, args...)...).wantRefusal(t, exitConfig, want)
 	}

@@ -1,63 +1,11 @@
 package main
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"hubbub/internal/edge/certs"
-	"hubbub/internal/storage"
-	"hubbub/test/database"
 )
-
-// After a move from the user's directory to the service's, both have a database.
-func TestFindDataPrefersRunningServer(t *testing.T) {
-	t.Parallel()
-	const absent, empty, kept, running = "absent", "empty", "kept", "running"
-	for _, c := range []struct {
-		own, service string
-		want         string // the folder; "" for an error that names both
-		found        bool
-	}{
-		{kept, running, "service", true},
-		{running, kept, "own", true},
-		{running, absent, "own", true},
-		{kept, empty, "own", true},
-		{absent, kept, "service", true},
-		{kept, kept, "", false},
-		{running, running, "", false},
-		{absent, empty, "service", false}, // a new machine: the service has not started yet
-		{absent, absent, "own", false},
-		{empty, empty, "own", false},
-	} {
-		parent := t.TempDir()
-		folder := func(name, state string) certs.Folder {
-			path := filepath.Join(parent, name)
-			if state != absent {
-				require.NoError(t, os.Mkdir(path, 0o700))
-			}
-			if state == kept || state == running {
-				db := database.Open(t, storage.Location{File: filepath.Join(path, databaseFile)})
-				if state == kept {
-					require.NoError(t, db.Close())
-				}
-			}
-			return certs.Folder(path)
-		}
-		own, service := folder("own", c.own), folder("service", c.service)
-		got, found, err := findAmong(databaseFile, own, service)
-		if c.want == "" {
-			require.ErrorContains(t, err, string(own)+" or "+string(service), "%+v", c)
-			continue
-		}
-		require.NoError(t, err, "%+v", c)
-		require.Equal(t, filepath.Join(parent, c.want), string(got), "%+v", c)
-		require.Equal(t, c.found, found, "%+v", c)
-	}
-}
 
 func TestInviteNormalizesRoomLikeWebApp(t *testing.T) {
 	t.Parallel()

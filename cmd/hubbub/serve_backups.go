@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
 	"path/filepath"
@@ -11,29 +12,52 @@ import (
 	"hubbub/internal/storage"
 )
 
+// ownData is serverData for the server itself. It returns false if that has no database to back up or restore.
+func ownData(cfg *settings.Server) (server backup.Server, ok bool) {
+	folder, err := dataFolder(cfg.Data)
+	at := storage.Location{Postgres: cfg.Database}
+	if cfg.Database == "" {
+		if err != nil || cfg.Data == settings.InMemory || cfg.ClusterListen != "" {
+			return server, false
+		}
+		at.File = filepath.Join(string(folder), databaseFile)
+	}
+	server, err = serverData(cfg, string(folder), at)
+	return server, err == nil
+}
+
 // openBackups returns nil without --backups. Call it after openDatabase, which may fall back to memory.
 func openBackups(cfg *settings.Server, log *slog.Logger) (*backup.Schedule, error) {
 	if cfg.Backups.Folder == "" {
 		return nil, nil
 	}
-	if cfg.Data == settings.InMemory {
-		return nil, &settings.Error{Setting: "backups", Problem: "this server has no database file to back up"}
+	server, ok := ownData(cfg)
+	if !ok {
+		return nil, &settings.Error{Setting: "backups", Problem: "this server has no database to back up"}
 	}
-	data, err := dataFolder(cfg.Data)
+	repository, err := backup.OpenRepository(cfg.Backups.Folder)
 	if err != nil {
-		return nil, err
+		return nil, &settings.Error{Setting: "backups", Problem: err.Error()}
 	}
-	source := backup.Source{Database: storage.Location{File: filepath.Join(string(data), databaseFile)}}
-	if cfg.Files == "" {
-		source.Files = filepath.Join(string(data), filesFolder)
+	config := backup.Config{
+		Times:      backup.Times{Interval: time.Duration(cfg.Backups.Interval)},
+		Repository: repository,
+		Keep:       cfg.Backups.Keep,
+		Log:        log,
+		Server: func() (backup.Server, error) {
+			files, err := settingsFiles(cfg.Config, cfg)
+			if err != nil { // the data matter more
+				log.Warn("the backup will lack the configuration file", "err", err)
+				files, err = settingsFiles("", cfg)
+			}
+			server.Settings = files
+			return server, err
+		},
 	}
-	schedule, err := backup.NewSchedule(backup.Config{
-		Source:   source,
-		Folder:   cfg.Backups.Folder,
-		Interval: time.Duration(cfg.Backups.Interval),
-		Keep:     cfg.Backups.Keep,
-		Log:      log,
-	})
+	if config.At, config.Zone, err = cfg.Backups.TimeOfDay(); err != nil {
+		return nil, &settings.Error{Setting: "backup-time", Problem: err.Error()}
+	}
+	schedule, err := backup.NewSchedule(config)
 	if err != nil {
 		return nil, &settings.Error{
 			Setting: "backups",
@@ -41,4 +65,32 @@ func openBackups(cfg *settings.Server, log *slog.Logger) (*backup.Schedule, erro
 		}
 	}
 	return schedule, nil
+}
+
+// applyRestore switches to a staged restore. Call it before the keys in the data folder are read.
+func applyRestore(ctx context.Context, cfg *settings.Server, log *slog.Logger) error {
+	if server, ok := ownData(cfg); ok && server.Database.File != "" {
+		return server.ApplyRestore(ctx, log)
+	}
+	return nil
+}
+
+// restoreWatcher returns a function that reports on staged restores until ctx is done.
+func restoreWatcher(ctx context.Context, cfg *settings.Server, log *slog.Logger) func() error {
+	server, ok := ownData(cfg)
+	return func() error {
+		if ok && server.Database.File != "" {
+			server.WatchRestore(ctx, log)
+		}
+		return nil
+	}
+}
+
+// warnAboutRestore says what the next start will do to the database.
+func warnAboutRestore(cfg *settings.Server, log *slog.Logger) {
+	server, _ := ownData(cfg)
+	if expires, pending := storage.PendingRestore(server.Database); pending && time.Now().Before(expires) {
+		log.Warn("restore staged: the next start replaces the database with a backup", "expires", expires,
+			"hint", "restart the server, or run hubbub restore --cancel")
+	}
 }

@@ -46,6 +46,7 @@ type reloader struct {
 	shutdown func() // shuts the server down
 
 	environment reloadEnvironment
+	inEffect    atomic.Pointer[settings.Server] // a copy of current, for other goroutines
 }
 
 func newReloader(args arguments, given *settings.Server, end func()) *reloader {
@@ -57,6 +58,7 @@ func newReloader(args arguments, given *settings.Server, end func()) *reloader {
 		shutdown: end,
 	}
 	r.level.Set(slog.Level(given.LogLevel))
+	r.inEffect.Store(new(r.current))
 	signal.Notify(r.sighup, syscall.SIGHUP)
 	return r
 }
@@ -92,6 +94,7 @@ func (r *reloader) reload(log *slog.Logger, apply func(*settings.Server)) error 
 	}
 	changed, needRestart := r.current.Adopt(newer)
 	r.level.Set(slog.Level(r.current.LogLevel))
+	r.inEffect.Store(new(r.current))
 	apply(&r.current)
 	if needRestart = append(needRestart, r.environment.changed("OTEL_")...); len(needRestart) > 0 {
 		log.Warn("changed settings require a restart", "settings", needRestart)

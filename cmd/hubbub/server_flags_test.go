@@ -25,7 +25,6 @@ func TestEveryCommandLocatesItsServer(t *testing.T) {
 		"serve", "config check", // take all settings
 		"loadtest", "chat", "remote", "check", // clients of any server
 		"completion", "man", "version",
-		"backup", "restore",
 	}
 	parser, err := newParser(new(commandLine), settings.NewSources(), io.Discard, io.Discard)
 	require.NoError(t, err)

@@ -6,51 +6,23 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"log/slog"
 	"net/url"
 	"os"
 	"path/filepath"
 	"syscall"
-	"time"
 
 	"github.com/pressly/goose/v3"
 )
 
-// restoredSuffix marks a database file that the server switches to at startup.
-const restoredSuffix = ".restored"
+// PartialSuffix is appended to the name of a database while it is being copied there.
+const PartialSuffix = ".partial"
 
 // Backup writes a consistent snapshot of a possibly live SQLite database. It replaces file atomically.
 func Backup(ctx context.Context, at Location, file string) error {
-	if err := checkDistinct(at.File, file); err != nil {
+	if err := CheckDistinct(at.File, file); err != nil {
 		return err
 	}
-	return copyDatabase(ctx, at.File, "rw", file) // reading a live database needs a lock
-}
-
-// Restore replaces an SQLite database with a backup. If a server is running, waiting is true and it switches at its
-// next start. The previous database is kept next to it.
-func Restore(ctx context.Context, at Location, backup string, log *slog.Logger) (waiting bool, err error) {
-	if err := checkDistinct(at.File, backup); err != nil {
-		return false, err
-	}
-	if err := checkBackup(ctx, backup); err != nil {
-		return false, err
-	}
-	if err := copyDatabase(ctx, backup, "ro", at.File+restoredSuffix); err != nil {
-		return false, err
-	}
-	release, err := lockFile(at.File)
-	if errors.Is(err, ErrInUse) {
-		return true, ChownToServer(at.File + restoredSuffix)
-	}
-	if err != nil {
-		return false, err
-	}
-	defer release()
-	if err := applyRestored(at.File, log); err != nil {
-		return false, err
-	}
-	return false, ChownDatabase(at)
+	return copyDatabase(ctx, at.File, "rw", file, nil) // reading a live database needs a lock
 }
 
 // ChownDatabase is [ChownToServer] for a closed SQLite database.
@@ -58,8 +30,8 @@ func ChownDatabase(at Location) error {
 	return errors.Join(ChownToServer(at.File), ChownToServer(at.File+lockSuffix))
 }
 
-// checkDistinct refuses to copy a database onto itself.
-func checkDistinct(database, file string) error {
+// CheckDistinct refuses to copy a database onto itself.
+func CheckDistinct(database, file string) error {
 	a, err := os.Stat(database)
 	if err != nil {
 		return nil //nolint:nilerr // a missing database is reported by the caller
@@ -83,10 +55,64 @@ func ReadBackup(file string, f func(Querier) error) error {
 	return f(db)
 }
 
+// EditBackup calls f with a backup to change. Its schema is not migrated, so that an older version can still use it.
+func EditBackup(file string, f func(*DB) error) error {
+	pool, err := sql.Open("sqlite", fileName(file)+"?mode=rw&_pragma=secure_delete(1)")
+	if err != nil {
+		return err
+	}
+	return errors.Join(f(&DB{location: Location{File: file}, reads: pool, writes: pool}), pool.Close())
+}
+
+// CreateBackup creates an SQLite database with the given schema version, and has fill write its rows. Foreign keys are
+// not enforced. After an error or a crash the file is unusable.
+func CreateBackup(ctx context.Context, name string, version int64, fill func(*sql.Tx) error) error {
+	file, err := createPrivate(name)
+	if err != nil {
+		return err
+	}
+	defer file.Close() //nolint:errcheck // Sync says whether it was written
+	pool, err := sql.Open("sqlite",
+		fileName(name)+"?_pragma=journal_mode(OFF)&_pragma=synchronous(OFF)&_pragma=cache_size(-16000)")
+	if err != nil {
+		return err
+	}
+	defer pool.Close() //nolint:errcheck // as above
+	pool.SetMaxOpenConns(1)
+	provider, _, newest, err := (&DB{location: Location{File: name}, reads: pool, writes: pool}).versions(ctx)
+	if err != nil {
+		return err
+	}
+	if version > newest {
+		return fmt.Errorf("written by a newer Hubbub (schema %d, supported: %d): use that version", version, newest)
+	}
+	if _, err := provider.UpTo(ctx, version); err != nil {
+		return fmt.Errorf("create the schema: %w", err)
+	}
+	tx, err := pool.BeginTx(ctx, nil)
+	if err != nil {
+		return err
+	}
+	defer tx.Rollback() //nolint:errcheck // without effect after Commit
+	if err := fill(tx); err != nil {
+		return err
+	}
+	return errors.Join(tx.Commit(), file.Sync())
+}
+
+// Peek calls f with a database that a server may be using, whatever its schema version.
+func Peek(at Location, f func(*DB) error) error {
+	db, err := connectShared(at)
+	if err != nil {
+		return err
+	}
+	return errors.Join(f(db), db.Close())
+}
+
 // VerifyBackup checks that a backup can be restored, and that its pages, rows and indexes are intact
 // (https://sqlite.org/pragma.html#pragma_integrity_check).
 func VerifyBackup(ctx context.Context, file string) error {
-	if err := checkBackup(ctx, file); err != nil {
+	if err := CheckBackup(ctx, file); err != nil {
 		return err
 	}
 	return ReadBackup(file, func(q Querier) error {
@@ -101,8 +127,8 @@ func VerifyBackup(ctx context.Context, file string) error {
 	})
 }
 
-// checkBackup rejects files that are not backups or have a newer schema.
-func checkBackup(ctx context.Context, file string) error {
+// CheckBackup rejects files that are not backups or have a newer schema.
+func CheckBackup(ctx context.Context, file string) error {
 	var version int64
 	err := ReadBackup(file, func(q Querier) error {
 		if err := q.QueryRowContext(ctx, `SELECT max(version_id) FROM schema`).Scan(&version); err != nil {
@@ -134,17 +160,14 @@ func newestSchema() (newest int64, err error) {
 	return newest, err
 }
 
-// copyDatabase copies a database atomically. mode is the SQLite open mode of the source.
-func copyDatabase(ctx context.Context, from, mode, to string) error {
+// copyDatabase copies a database atomically. mode is the SQLite open mode of the source. finish, if not nil, may change
+// the copy before it gets its name.
+func copyDatabase(ctx context.Context, from, mode, to string, finish func(file string) error) error {
 	if _, err := os.Stat(from); err != nil {
 		return err
 	}
-	partial := to + ".partial"
-	if err := os.Remove(partial); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	// It contains private messages, so create it with mode 0600.
-	file, err := os.OpenFile(partial, os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600) //nolint:gosec // operator-supplied path
+	partial := to + PartialSuffix
+	file, err := createPrivate(partial)
 	if err != nil {
 		return err
 	}
@@ -158,6 +181,11 @@ func copyDatabase(ctx context.Context, from, mode, to string) error {
 	if _, err := db.ExecContext(ctx, `VACUUM INTO $1`, partial); err != nil {
 		return fmt.Errorf("copy %s: %w", from, err)
 	}
+	if finish != nil {
+		if err := finish(partial); err != nil {
+			return err
+		}
+	}
 	if err := file.Sync(); err != nil {
 		return err
 	}
@@ -165,6 +193,17 @@ func copyDatabase(ctx context.Context, from, mode, to string) error {
 		return err
 	}
 	return syncFolder(to)
+}
+
+// createPrivate replaces a database, and the journal of a killed process, with an empty file that only its owner can
+// read.
+func createPrivate(name string) (*os.File, error) {
+	for _, part := range []string{"-journal", ""} {
+		if err := os.Remove(name + part); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return nil, err
+		}
+	}
+	return os.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600) //nolint:gosec // operator-supplied path
 }
 
 func fileName(file string) string { return "file:" + (&url.URL{Path: file}).EscapedPath() }
@@ -177,26 +216,6 @@ func syncFolder(file string) error {
 	}
 	defer folder.Close() //nolint:errcheck // nothing was written
 	return folder.Sync()
-}
-
-// applyRestored switches to a database that Restore has staged. The caller holds the lock.
-func applyRestored(file string, log *slog.Logger) error {
-	if _, err := os.Stat(file + restoredSuffix); errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	former := file + "." + time.Now().UTC().Format("20060102-150405")
-	// Move the write-ahead log first, so that it is never paired with another database. If interrupted, the next start
-	// resumes.
-	for _, part := range []string{"-wal", "-shm", ""} {
-		if err := os.Rename(file+part, former+part); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("move the previous database aside: %w", err)
-		}
-	}
-	if err := os.Rename(file+restoredSuffix, file); err != nil {
-		return fmt.Errorf("activate the restored database: %w", err)
-	}
-	log.Info("database restored from backup", "database", file, "previous", former)
-	return syncFolder(file)
 }
 
 // ChownToServer gives a file to the owner of its directory, since root restores backups but the server runs as another

@@ -1,15 +1,18 @@
 package storage_test
 
 import (
+	"errors"
 	"log/slog"
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage"
 	"hubbub/test/database"
+	"hubbub/test/logcapture"
 )
 
 func put(t *testing.T, db *storage.DB, name string) {
@@ -39,7 +42,7 @@ func TestRestoreTakesEffectAtRestart(t *testing.T) {
 	require.Equal(t, os.FileMode(0o600), info.Mode())
 	put(t, db, "b")
 
-	waiting, err := storage.Restore(t.Context(), at, backup, log)
+	waiting, err := storage.Restore(t.Context(), at, backup, storage.Extras{}, log)
 	require.NoError(t, err)
 	require.True(t, waiting)
 	put(t, db, "c") // the server still runs
@@ -52,7 +55,7 @@ func TestRestoreTakesEffectAtRestart(t *testing.T) {
 
 	// Without a running server it takes effect immediately, even if there is no database yet.
 	elsewhere := storage.Location{File: filepath.Join(t.TempDir(), "hubbub.db")}
-	waiting, err = storage.Restore(t.Context(), elsewhere, backup, log)
+	waiting, err = storage.Restore(t.Context(), elsewhere, backup, storage.Extras{}, log)
 	require.NoError(t, err)
 	require.False(t, waiting)
 	require.Equal(t, "a", names(t, elsewhere))
@@ -74,10 +77,58 @@ func TestRestoreRejectsInvalidBackups(t *testing.T) {
 		text: "not a Hubbub backup", newer: "newer Hubbub", filepath.Join(t.TempDir(), "missing"): "no such file",
 		at.File: "own database",
 	} {
-		_, err := storage.Restore(t.Context(), at, file, log)
+		_, err := storage.Restore(t.Context(), at, file, storage.Extras{}, log)
 		require.ErrorContains(t, err, reason)
 	}
 	left, err := filepath.Glob(at.File + ".*")
 	require.NoError(t, err)
 	require.Equal(t, []string{at.File + ".lock"}, left)
+}
+
+// stage restores a backup with the setting "backup" and a key, while a server runs on one with "live". It stops the
+// server.
+func stage(t *testing.T) (at storage.Location, key string) {
+	t.Helper()
+	at, backup := storage.Location{File: filepath.Join(t.TempDir(), "hubbub.db")}, filepath.Join(t.TempDir(), "backup")
+	key = filepath.Join(filepath.Dir(at.File), "key")
+	require.NoError(t, os.WriteFile(key, []byte("live"), 0o600))
+	db := database.Open(t, at)
+	put(t, db, "backup")
+	require.NoError(t, storage.Backup(t.Context(), at, backup))
+	database.Exec(t, db, `UPDATE settings SET name = 'live'`)
+	_, err := storage.Restore(t.Context(), at, backup, storage.Extras{Files: map[string]string{"key": "backup"}},
+		slog.New(slog.DiscardHandler))
+	require.NoError(t, err)
+	_, pending := storage.PendingRestore(at)
+	require.True(t, pending)
+	require.NoError(t, db.Close())
+	return at, key
+}
+
+func TestStagedRestoreIsAllOrNothing(t *testing.T) {
+	t.Parallel()
+	late := time.Now().Add(-storage.RestoreTTL - time.Minute)
+	for name, c := range map[string]struct {
+		then func(at storage.Location) error
+		want string
+	}{
+		"restart":   {func(storage.Location) error { return nil }, "backup"},
+		"cancelled": {storage.CancelRestore, "live"},
+		"expired":   {func(at storage.Location) error { return os.Chtimes(at.File+".restored", late, late) }, "live"},
+		"killed while switching, and restarted much later": {func(at storage.Location) error {
+			return errors.Join(os.Chtimes(at.File+".restored", late, late),
+				os.Rename(at.File+".restored", at.File+".restoring-1"), os.Rename(at.File, at.File+".1"))
+		}, "backup"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			at, key := stage(t)
+			require.NoError(t, c.then(at))
+			require.Equal(t, c.want, names(t, at))
+			require.Equal(t, c.want, logcapture.File(t, key))
+			left, err := filepath.Glob(at.File + ".restor*")
+			require.NoError(t, err)
+			require.Empty(t, left)
+		})
+	}
 }

@@ -58,6 +58,9 @@ func File(t testing.TB) *storage.DB {
 	return Open(t, at)
 }
 
+// EmptyFile returns the content of a new SQLite database, which the caller must not change.
+func EmptyFile() ([]byte, error) { return tables() }
+
 // tables returns the file of a new database.
 var tables = sync.OnceValues(func() ([]byte, error) {
 	folder, err := os.MkdirTemp("", "tables")

@@ -22,7 +22,7 @@ func BenchmarkFiles(b *testing.B) {
 	const size = 10_000
 	for _, n := range []int{2000, 20_000} {
 		b.Run(fmt.Sprint("files=", n), func(b *testing.B) {
-			d := prepare(b, fmt.Sprint("files", n), func(d data) { d.send(b, n, size) })
+			d := prepare(b, fmt.Sprint("files", n), func(d data) { d.attach(b, d.room(b), n, size) })
 			s := d.serve(b)
 			who := s.HTTP
 			who.Token = s.signIn(b, member).Token
@@ -42,11 +42,10 @@ func BenchmarkFiles(b *testing.B) {
 	}
 }
 
-// send has the member send files, ten with each post.
-func (d data) send(b *testing.B, files, size int) {
+// attach has the member send files, ten with each post.
+func (d data) attach(b *testing.B, tea postdb.ID, files, size int) {
 	b.Helper()
 	id := func(i int) string { return fmt.Sprintf("%06dx", i) }
-	tea := d.room(b)
 	d.write(b, func(db *storage.DB) {
 		database.Exec(b, db, `WITH RECURSIVE n(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < $1 - 1)
 			INSERT INTO files (id, owner, holder, space, length, received, blobs, content, tidy, metadata, expires_at, details)

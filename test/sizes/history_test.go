@@ -135,7 +135,7 @@ func (d data) room(b *testing.B) postdb.ID {
 }
 
 // talk creates a room with many posts, with a skewed word distribution. The member follows it.
-func talk(b *testing.B, d data, posts int) {
+func talk(b *testing.B, d data, posts int) postdb.ID {
 	b.Helper()
 	id := d.room(b)
 	words := rand.NewZipf(rand.New(rand.NewPCG(1, 2)), 1.1, 5, 10_000)
@@ -157,6 +157,7 @@ func talk(b *testing.B, d data, posts int) {
 			}
 		})
 	})
+	return id
 }
 
 // say inserts messages directly into the database, in a room that the member follows.

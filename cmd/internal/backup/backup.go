@@ -1,70 +1,227 @@
-// Package backup copies an SQLite server's database and uploaded files while it runs: once ([Source.Write]), or on a
-// [Schedule].
+// Package backup writes, verifies and restores backups of a running server: once ([Server.WriteFile]), or into a
+// [Repository], also on a [Schedule].
+//
+// Every backup has the same three parts, whatever database and file storage the server uses:
+//
+//	FILE                       the database, as an SQLite file
+//	FILE.files/manifest.jsonl  sizes and hashes, and the server's keys and settings
+//	FILE.files/ab/abc.1        the uploads
+//
+// The backups in a bucket share their uploads in hubbub-files instead. Those of earlier releases have no manifest.
 package backup
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
+	"log/slog"
+	"path"
+	"strings"
+	"sync"
+	"time"
 
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
+	"hubbub/internal/storage/scratch"
 	"hubbub/service/chat/files/filedb"
+	"hubbub/service/user/accounts/accountdb"
 )
 
-// FilesSuffix is appended to a backup's path to name the folder of uploaded files.
+// FilesSuffix is appended to a backup's path to name the folder with its manifest and uploads.
 const FilesSuffix = ".files"
 
-// attempts limits the retries when files are deleted during a backup.
-const attempts = 3
-
-// Source is what is backed up.
-type Source struct {
-	Database storage.Location
-	Files    string // the folder of uploads; empty if they are stored elsewhere
+// IsURL reports whether a location is meant as a URL. It may then contain a secret, even if it is malformed.
+func IsURL(location string) bool {
+	return strings.Contains(location, "://") || strings.HasPrefix(location, "s3:") ||
+		strings.HasPrefix(location, "s3+http:")
 }
 
-// Files describes the uploads of a backup.
-type Files struct {
-	Copied       bool // false if there is no folder of uploads
-	Missing, All int  // of those that the database references
+// Backup is an existing backup. It is safe for concurrent use.
+type Backup struct {
+	Time time.Time // zero for a single file without a manifest
+	// Legacy is true if it has no manifest, and so no hashes and no keys.
+	Legacy bool
+	// Err says why its manifest cannot be read.
+	Err error
+	Health
+	identity
+
+	database object
+	manifest object
+	// in is the repository that it is a part of, or nil.
+	in *Repository
+
+	mu    sync.Mutex
+	whole *manifest // nil until it is needed
 }
 
-// Write writes the database to file, and the uploads to a folder next to it.
-func (s Source) Write(ctx context.Context, file string) (files Files, err error) {
-	for range attempts {
-		if err := storage.Backup(ctx, s.Database, file); err != nil {
-			return files, fmt.Errorf("back up database: %w", err)
-		}
-		if s.Files == "" {
-			return files, nil
-		}
-		if err := blob.Mirror(s.Files, file+FilesSuffix, true, nil); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return files, fmt.Errorf("back up uploaded files: %w", err)
-		} else if files.Copied = err == nil; !files.Copied {
-			files.Missing, files.All, err = MissingFiles(ctx, file, s.Files)
-			return files, err
-		}
-		if files.Missing, files.All, err = MissingFiles(ctx, file, file+FilesSuffix); err != nil || files.Missing == 0 {
-			break
+// String returns the path of the backup's database, without credentials.
+func (b *Backup) String() string { return b.database.String() }
+
+// newBackup names the parts of a backup.
+func newBackup(s store, name string) *Backup {
+	return &Backup{database: object{s, name}, manifest: object{s, path.Join(name+FilesSuffix, manifestFile)}}
+}
+
+// describe reads the header. It fails only if the store is unavailable.
+func (b *Backup) describe(ctx context.Context) error {
+	_, local := b.database.store.(folder)
+	if local {
+		if next, err := readManifest(ctx, b.nextManifest(), false); err == nil {
+			if _, err := b.database.check(ctx, next.Database); err == nil {
+				b.manifest = b.nextManifest()
+			}
 		}
 	}
-	return files, err
+	m, err := readManifest(ctx, b.manifest, false)
+	switch damage := damageOf(err); {
+	case err == nil:
+		b.Time, b.Health, b.identity = m.Time, m.Health, m.identity
+		return nil
+	case damage == "":
+		return err
+	case damage == reasonMissing:
+		b.Legacy = true
+	default:
+		b.Err = err
+	}
+	if local {
+		b.identity = identify(ctx, b.String())
+	}
+	return nil
 }
 
-// MissingFiles returns how many of the files that a backup references are missing from folder.
-func MissingFiles(ctx context.Context, backup, folder string) (missing, all int, err error) {
-	err = storage.ReadBackup(backup, func(q storage.Querier) (err error) {
-		missing, all, err = filedb.Missing(ctx, q, func(key string) bool {
-			_, err := os.Stat(blob.Path(folder, key))
-			return err == nil
+func (b *Backup) nextManifest() object {
+	return object{b.database.store, path.Join(b.database.name+FilesSuffix, nextManifestFile)}
+}
+
+// identify examines a backup's database. What it cannot read counts as unknown.
+func identify(ctx context.Context, file string) (id identity) {
+	_ = storage.ReadBackup(file, func(q storage.Querier) error {
+		var key string
+		if q.QueryRowContext(ctx, `SELECT value FROM settings WHERE name = $1`, accountdb.SigningKey).Scan(&key) == nil {
+			sum := sha256.Sum256([]byte("hubbub backup " + key))
+			id.Server = hex.EncodeToString(sum[:8])
+		}
+		return q.QueryRowContext(ctx, `SELECT NOT (EXISTS (SELECT 1 FROM accounts) OR EXISTS (SELECT 1 FROM rooms)
+			OR EXISTS (SELECT 1 FROM posts))`).Scan(&id.Empty)
+	})
+	return id
+}
+
+// foreign reports whether the backup has the data of another server than the given one.
+func (id identity) foreign(to identity) bool {
+	return !id.Empty && id.Server != "" && id.Server != to.Server
+}
+
+// wholeManifest returns nil without an error for a legacy backup.
+func (b *Backup) wholeManifest(ctx context.Context) (_ *manifest, err error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.whole == nil && !b.Legacy {
+		b.whole, err = readManifest(ctx, b.manifest, true)
+	}
+	return b.whole, err
+}
+
+// places returns where the backup may have an upload. It is written to the first. The other applies to backups that
+// were copied from a bucket to a folder, or the reverse.
+func (b *Backup) places(key string) []object {
+	s := b.database.store
+	own, shared := object{s, blob.Path(b.database.name+FilesSuffix, key)}, object{s, blob.Path(sharedUploads, key)}
+	if _, remote := s.(bucket); remote {
+		return []object{shared, own}
+	}
+	return []object{own, shared}
+}
+
+// contents is a backup whose database is verified and on this machine.
+type contents struct {
+	file     string
+	manifest *manifest // nil for a legacy backup, or with manifestErr
+	uploads  []Upload
+	remove   func() error // the temporary copy, if any
+
+	manifestErr error
+}
+
+// fetch verifies the database. The caller removes the result.
+func (b *Backup) fetch(ctx context.Context, progress Progress) (*contents, error) {
+	c := &contents{file: b.String(), remove: func() error { return nil }}
+	if c.manifest, c.manifestErr = b.wholeManifest(ctx); c.manifestErr != nil && damageOf(c.manifestErr) == "" {
+		return nil, c.manifestErr
+	}
+	err := progress.During("verifying the database", func() error { return b.fetchDatabase(ctx, c) })
+	if err == nil {
+		err = storage.ReadBackup(c.file, func(q storage.Querier) (err error) {
+			c.uploads, err = filedb.Blobs(ctx, q)
+			return err
 		})
+	}
+	if err != nil {
+		return nil, errors.Join(err, c.remove())
+	}
+	return c, nil
+}
+
+func (b *Backup) fetchDatabase(ctx context.Context, c *contents) (err error) {
+	want := anyContent
+	if c.manifest != nil {
+		want = c.manifest.Database
+	}
+	if _, local := b.database.store.(folder); local {
+		_, err = b.database.check(ctx, want)
+	} else {
+		work, remove, failed := scratchFolder()
+		if failed != nil {
+			return failed
+		}
+		c.file, c.remove = work.path(databaseFile), remove
+		_, err = b.database.copyTo(ctx, object{work, databaseFile}, want)
+	}
+	switch {
+	case damageOf(err) != "" && c.manifest != nil:
+		return fmt.Errorf("the database %s does not match the manifest in %s: %w", b, b.String()+FilesSuffix, err)
+	case damageOf(err) != "":
+		return fmt.Errorf("the database %s: %w", b, err)
+	case err != nil:
+		return err
+	case c.manifest != nil: // it passed the integrity check with this hash
+		return storage.CheckBackup(ctx, c.file)
+	}
+	return storage.VerifyBackup(ctx, c.file)
+}
+
+func scratchFolder() (work folder, remove func() error, err error) {
+	if work.root, remove, err = scratch.Folder("hubbub-backup-", slog.New(slog.DiscardHandler)); err != nil {
+		err = fmt.Errorf("make a temporary folder (TMPDIR sets where): %w", err)
+	}
+	return work, remove, err
+}
+
+// Verify reads the whole backup, and returns the uploads that it lacks. It fails if the database, the keys or the
+// settings cannot be restored.
+func (b *Backup) Verify(ctx context.Context, progress Progress) ([]Problem, error) {
+	c, err := b.fetch(ctx, progress)
+	if err != nil {
+		return nil, err
+	}
+	defer c.remove() //nolint:errcheck // the next run removes a leftover
+	if c.manifestErr != nil {
+		return nil, c.manifestErr
+	}
+	reasons := make([]string, len(c.uploads))
+	err = progress.each(ctx, "verifying uploads", len(c.uploads), func(ctx context.Context, i int) error {
+		want := c.manifest.expect(c.uploads[i])
+		_, _, err := firstCopy([]*Backup{b}, want.Key, func(o object) (digest, error) {
+			return o.check(ctx, want.digest)
+		})
+		if reasons[i] = damageOf(err); reasons[i] != "" {
+			return nil
+		}
 		return err
 	})
-	if err != nil {
-		return 0, 0, fmt.Errorf("check uploaded files: %w", err)
-	}
-	return missing, all, nil
+	return problemsOf(c.uploads, reasons), err
 }

@@ -4,44 +4,37 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
-	"os"
-	"path/filepath"
 	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"hubbub/internal/storage"
-	"hubbub/internal/storage/blob"
-	"hubbub/internal/storage/disk"
 	"hubbub/internal/task"
-)
-
-// Names in the folder of backups. Nothing else there is touched.
-const (
-	nameLayout = "hubbub-20060102-150405" // a verified backup, by its time in UTC
-	partial    = "hubbub-partial"         // is being written
-	incomplete = "hubbub-incomplete"      // the last one that lacked uploads; its database is intact
-	database   = "hubbub.db"              // in each of those
 )
 
 const (
 	// retryInterval is the longest wait after a failure.
 	retryInterval = time.Hour
-	// reserve is the disk space in bytes that a backup leaves free, since the server may use the same disk.
-	reserve = 64 << 20
+	// pollInterval is how often the clock and the state of other nodes are read, and a lease is renewed. One long sleep
+	// would not count the time for which the machine is suspended.
+	pollInterval = 15 * time.Second
+	// leaseTime is how long after a node's death another takes over its backup.
+	leaseTime = 2 * time.Minute
 )
 
 // Config configures a Schedule.
 type Config struct {
-	Source
+	Times
 
-	Folder   string
-	Interval time.Duration
-	Keep     int // verified backups
-	Log      *slog.Logger
+	// Server is called for each backup, since the settings can change.
+	Server     func() (Server, error)
+	Repository *Repository
+	Keep       int
+	// Shared is the database through which the nodes of a cluster take turns. It is nil for a standalone server.
+	Shared *storage.DB
+	Log    *slog.Logger
 }
 
 // Schedule makes periodic backups and rotates them. It is a [prometheus.Collector], and safe for concurrent use.
@@ -49,174 +42,204 @@ type Schedule struct {
 	cfg Config
 
 	mu       sync.Mutex
-	last     time.Time
-	failure  error // of the last attempt
-	failures int
+	record   record
+	failures int // on this node
 }
 
-// NewSchedule creates the folder, and continues the schedule of the backups in it.
+// NewSchedule creates the repository if it is a folder.
 func NewSchedule(cfg Config) (*Schedule, error) {
-	if err := os.MkdirAll(cfg.Folder, 0o700); err != nil {
-		return nil, err
-	}
-	s := &Schedule{cfg: cfg}
-	times, err := s.list()
-	for _, at := range times {
-		if !at.After(time.Now()) { // a wrong clock must not suspend the schedule
-			s.last = at
+	if f, ok := cfg.Repository.store.(folder); ok {
+		if err := f.makeFolder(f.root); err != nil {
+			return nil, err
 		}
 	}
-	return s, err
+	return &Schedule{cfg: cfg}, nil
 }
 
-// list returns the times of the verified backups, oldest first.
-func (s *Schedule) list() (times []time.Time, err error) {
-	entries, err := os.ReadDir(s.cfg.Folder)
-	for _, entry := range entries {
-		if at, err := time.Parse(nameLayout, entry.Name()); err == nil && entry.IsDir() &&
-			at.Format(nameLayout) == entry.Name() {
-			times = append(times, at)
-		}
-	}
-	return times, err
+// State describes a schedule. All nodes have the same, within 15 seconds.
+type State struct {
+	Health // at the last backup
+
+	Last    time.Time // of the newest verified backup; zero if there is none
+	Next    time.Time // not in the future if a backup is being made
+	Failure string    // why the last attempt failed
 }
 
-func (s *Schedule) path(at time.Time) string {
-	return filepath.Join(s.cfg.Folder, at.UTC().Format(nameLayout))
-}
-
-// Status returns the time of the newest verified backup, or zero, and the error of the last attempt.
-func (s *Schedule) Status() (last time.Time, failure error) {
+// State does not block.
+func (s *Schedule) State() State {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.last, s.failure
+	r := s.record
+	state := State{Health: r.Health, Last: r.Last, Next: s.due(r), Failure: r.Failure}
+	if now := time.Now(); state.Next.Before(now) {
+		state.Next = now
+	}
+	return state
 }
 
-// Run makes backups until ctx is done. An overdue one starts immediately.
-func (s *Schedule) Run(ctx context.Context) {
-	last, _ := s.Status()
-	for due := last.Add(s.cfg.Interval); task.Sleep(ctx, max(0, time.Until(due))) == nil; {
-		now := time.Now()
-		err := s.backUp(ctx, now)
-		if ctx.Err() != nil {
-			return
-		}
+// Status returns the time of the newest verified backup, or zero, and why the last attempt failed or was incomplete.
+func (s *Schedule) Status() (last time.Time, failure error) {
+	switch state := s.State(); {
+	case state.Failure != "":
+		return state.Last, errors.New(state.Failure)
+	case state.Missing > 0:
+		return state.Last, fmt.Errorf("the backup lacks %d of the uploaded files (%s)", state.Missing, state.Uploads)
+	default:
+		return state.Last, nil
+	}
+}
+
+func (s *Schedule) due(r record) time.Time {
+	if r.Failure != "" {
+		return r.Retry
+	}
+	return s.cfg.After(r.Last)
+}
+
+// change updates the record. It fails if the cluster's database is unavailable.
+func (s *Schedule) change(ctx context.Context, f func(*record)) error {
+	if s.cfg.Shared == nil {
 		s.mu.Lock()
-		if s.failure = err; err == nil {
-			s.last, due = now, now.Add(s.cfg.Interval)
-		} else {
-			s.failures++
-			due = time.Now().Add(min(s.cfg.Interval, retryInterval))
+		defer s.mu.Unlock()
+		f(&s.record)
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, pollInterval)
+	defer cancel()
+	r, err := changeShared(ctx, s.cfg.Shared, statePrefix+s.cfg.Repository.String(), f)
+	if err == nil {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.record = r
+	}
+	return err
+}
+
+// Run makes backups until ctx is done. The first one, and one that is overdue, starts immediately.
+func (s *Schedule) Run(ctx context.Context) {
+	newest := s.newest(ctx)
+	for started, wait := false, time.Duration(0); task.Sleep(ctx, wait) == nil; {
+		var claimed bool
+		err := s.change(ctx, func(r *record) {
+			now := time.Now()
+			if newest.Last.After(r.Last) || r.Last.After(now.Add(day)) { // a wrong clock must not suspend the schedule
+				r.Last, r.Health = newest.Last, newest.Health
+			}
+			if !started { // a restart may have removed the cause of a failure
+				r.Retry = time.Time{}
+			}
+			if claimed = !now.Before(s.due(*r)) && !now.Before(r.Lease); claimed {
+				r.Lease = now.Add(leaseTime)
+			}
+		})
+		if started = started || err == nil; claimed && err == nil {
+			s.attempt(ctx)
 		}
+		if wait = time.Until(s.State().Next); wait <= 0 || wait > pollInterval {
+			wait = pollInterval
+		}
+	}
+}
+
+// newest describes the repository's newest backup, with which the schedule continues.
+func (s *Schedule) newest(ctx context.Context) record {
+	backups, _ := s.cfg.Repository.List(ctx) // a backup is then due, and reports the error
+	for _, b := range backups {
+		if b.Err == nil && !b.Time.After(time.Now()) {
+			return record{Last: b.Time, Health: b.Health}
+		}
+	}
+	return record{}
+}
+
+// attempt makes one backup, and ends the lease.
+func (s *Schedule) attempt(ctx context.Context) {
+	began := time.Now()
+	result, err := s.backUp(ctx)
+	retry := time.Now().Add(min(s.cfg.Interval, retryInterval))
+	ending, interrupted := ctx, err != nil && ctx.Err() != nil
+	if ctx.Err() != nil {
+		var cancel context.CancelFunc
+		ending, cancel = context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
+		defer cancel()
+	}
+	if failed := s.change(ending, func(r *record) {
+		switch r.Lease = (time.Time{}); {
+		case err == nil:
+			*r = record{Last: result.Time, Health: result.Health}
+		case !interrupted:
+			r.Failure, r.Retry = err.Error(), retry
+		}
+	}); failed != nil && !interrupted {
+		s.cfg.Log.Warn("failed to store the state of backups", "err", failed)
+	}
+	switch {
+	case interrupted:
+	case err != nil:
+		s.mu.Lock()
+		s.failures++
 		s.mu.Unlock()
-		if err != nil {
-			s.cfg.Log.Error("backup failed", "err", err, "retry", due)
-			continue
-		}
-		s.cfg.Log.Info("backup verified", "file", filepath.Join(s.path(now), database), "took", time.Since(now))
-		if err := s.rotate(now); err != nil {
-			s.cfg.Log.Warn("failed to delete old backups", "err", err)
-		}
+		s.cfg.Log.Error("backup failed", "err", err, "retry", retry)
+	default:
+		s.report(result, time.Since(began))
+		s.rotate(ctx, result.Backup)
 	}
 }
 
-// backUp gives a backup its name only after it is verified.
-func (s *Schedule) backUp(ctx context.Context, now time.Time) error {
-	work := filepath.Join(s.cfg.Folder, partial)
-	if err := os.RemoveAll(work); err != nil {
-		return err
+// backUp renews the lease while it works.
+func (s *Schedule) backUp(ctx context.Context) (Result, error) {
+	server, err := s.cfg.Server()
+	if err != nil {
+		return Result{}, err
 	}
-	if err := os.MkdirAll(work, 0o700); err != nil {
-		return err
-	}
-	defer os.RemoveAll(work) //nolint:errcheck // the next attempt reports it
-	if err := s.checkSpace(); err != nil {
-		return err
-	}
-	file := filepath.Join(work, database)
-	if last, _ := s.Status(); !last.IsZero() && s.cfg.Files != "" {
-		// Uploads are immutable, so backups share them as hard links, also on another disk than the server's.
-		err := blob.Mirror(filepath.Join(s.path(last), database+FilesSuffix), file+FilesSuffix, false, nil)
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("link the uploads of the previous backup: %w", err)
+	var renewing sync.WaitGroup
+	defer renewing.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	renewing.Go(func() {
+		for task.Sleep(ctx, pollInterval) == nil {
+			// If the lease is lost, a second backup is made, which is harmless.
+			_ = s.change(ctx, func(r *record) { r.Lease = time.Now().Add(leaseTime) })
 		}
-	}
-	files, err := s.cfg.Write(ctx, file)
-	if err != nil {
-		return err
-	}
-	if err := storage.VerifyBackup(ctx, file); err != nil {
-		return err
-	}
-	if files.Missing > 0 {
-		kept := filepath.Join(s.cfg.Folder, incomplete)
-		return errors.Join(
-			fmt.Errorf(
-				"%d of %d uploaded files are missing from %s; the rest is in %s",
-				files.Missing,
-				files.All,
-				s.cfg.Files,
-				kept,
-			),
-			os.RemoveAll(kept),
-			os.Rename(work, kept),
-		)
-	}
-	if err := os.Rename(work, s.path(now)); err != nil {
-		return err
-	}
-	folder, err := os.Open(s.cfg.Folder)
-	if err != nil {
-		return err
-	}
-	return errors.Join(folder.Sync(), folder.Close()) // before rotation deletes an older one
+	})
+	return s.cfg.Repository.Add(ctx, server, nil)
 }
 
-func (s *Schedule) checkSpace() error {
-	info, err := os.Stat(s.cfg.Database.File)
-	if err != nil {
-		return err
+func (s *Schedule) report(r Result, took time.Duration) {
+	if len(r.Lacking) == 0 {
+		s.cfg.Log.Info("backup verified", "file", r.String(), "took", took, "uploads", r.All, "copied", r.Copied)
+	} else {
+		s.cfg.Log.Error("backup incomplete: it lacks uploaded files", "file", r.String(), "missing", len(r.Lacking),
+			"uploads", Summarize(r.Lacking), "hint", "hubbub doctor names their messages")
 	}
-	if free, _, unknown := disk.Space(s.cfg.Folder); unknown == nil && free < uint64(info.Size())+reserve {
-		return fmt.Errorf("the disk of %s has %d MiB free, and the database has %d MiB", s.cfg.Folder, free>>20,
-			info.Size()>>20)
+	if len(r.Rescued) > 0 {
+		s.cfg.Log.Warn("uploaded files are damaged on the server, but intact in the backup", "damaged", len(r.Rescued),
+			"uploads", Summarize(r.Rescued), "hint", "run hubbub doctor --repair")
 	}
-	return nil
 }
 
-// rotate deletes the oldest backups beyond Keep. It ignores those dated after the one that was just made.
-func (s *Schedule) rotate(now time.Time) error {
-	times, err := s.list()
-	for len(times) > 0 && times[len(times)-1].After(now) {
-		times = times[:len(times)-1]
+func (s *Schedule) rotate(ctx context.Context, newest *Backup) {
+	foreign, err := s.cfg.Repository.Rotate(ctx, newest, s.cfg.Keep)
+	if err != nil && ctx.Err() == nil {
+		s.cfg.Log.Warn("failed to delete old backups", "err", err)
 	}
-	for _, at := range times[:max(0, len(times)-s.cfg.Keep)] {
-		// Renamed first, so that a half-deleted backup does not look like a good one.
-		doomed := filepath.Join(s.cfg.Folder, partial)
-		err = errors.Join(err, os.Rename(s.path(at), doomed), os.RemoveAll(doomed))
+	if len(foreign) > 0 {
+		s.cfg.Log.Warn("backups of another server's data are not rotated", "backups", len(foreign),
+			"newest", foreign[0].String(), "hint", "restore it if this server has lost its data; otherwise delete them")
 	}
-	return errors.Join(err, os.RemoveAll(filepath.Join(s.cfg.Folder, incomplete)))
 }
 
 var (
-	lastDesc = prometheus.NewDesc(
-		"hubbub_backup_last_success_timestamp_seconds",
-		"Time of the newest verified backup in --backups, as a Unix timestamp; 0 if there is none.",
-		nil,
-		nil,
-	)
-	intervalDesc = prometheus.NewDesc(
-		"hubbub_backup_interval_seconds",
-		"Time between scheduled backups (--backup-interval).",
-		nil,
-		nil,
-	)
-	failuresDesc = prometheus.NewDesc(
-		"hubbub_backup_failures_total",
-		"Scheduled backups that failed or did not pass verification.",
-		nil,
-		nil,
-	)
+	lastDesc = prometheus.NewDesc("hubbub_backup_last_success_timestamp_seconds",
+		"Time of the newest verified backup in --backups, as a Unix timestamp; 0 if there is none.", nil, nil)
+	intervalDesc = prometheus.NewDesc("hubbub_backup_interval_seconds",
+		"Time between scheduled backups (--backup-interval).", nil, nil)
+	failuresDesc = prometheus.NewDesc("hubbub_backup_failures_total",
+		"Scheduled backups that failed or did not pass verification.", nil, nil)
+	missingDesc = prometheus.NewDesc("hubbub_backup_missing_uploads",
+		"Uploaded files that the newest backup lacks.", nil, nil)
+	damagedDesc = prometheus.NewDesc("hubbub_backup_damaged_uploads",
+		"Uploaded files that the newest backup found damaged on the server, and has an intact copy of.", nil, nil)
 )
 
 // Describe implements [prometheus.Collector].
@@ -225,9 +248,11 @@ func (s *Schedule) Describe(to chan<- *prometheus.Desc) { prometheus.DescribeByC
 // Collect implements [prometheus.Collector].
 func (s *Schedule) Collect(to chan<- prometheus.Metric) {
 	s.mu.Lock()
-	last, failures := s.last, s.failures
+	r, failures := s.record, s.failures
 	s.mu.Unlock()
-	to <- prometheus.MustNewConstMetric(lastDesc, prometheus.GaugeValue, float64(max(0, last.Unix())))
+	to <- prometheus.MustNewConstMetric(lastDesc, prometheus.GaugeValue, float64(max(0, r.Last.Unix())))
 	to <- prometheus.MustNewConstMetric(intervalDesc, prometheus.GaugeValue, s.cfg.Interval.Seconds())
 	to <- prometheus.MustNewConstMetric(failuresDesc, prometheus.CounterValue, float64(failures))
+	to <- prometheus.MustNewConstMetric(missingDesc, prometheus.GaugeValue, float64(r.Missing))
+	to <- prometheus.MustNewConstMetric(damagedDesc, prometheus.GaugeValue, float64(r.Damaged))
 }

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -12,81 +13,67 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
-	testdb "hubbub/test/database"
+	"hubbub/test/database"
 	"hubbub/test/logcapture"
 )
 
-const day = 24 * time.Hour
-
-// fixture is a server with one upload. Virtual time starts on 2000-01-01.
-type fixture struct {
-	*testing.T
+// scheduled is a server with one upload. Virtual time starts on 2000-01-01.
+type scheduled struct {
+	*site
 	Config
 
-	db     *storage.DB
-	upload string
+	folder string
 }
 
-func newFixture(t *testing.T) *fixture {
+func newScheduled(t *testing.T) *scheduled {
 	t.Helper()
-	data := t.TempDir()
-	f := &fixture{T: t, Config: Config{
-		Source: Source{
-			Database: storage.Location{File: filepath.Join(data, database)},
-			Files:    filepath.Join(data, "files"),
-		},
-		Folder:   t.TempDir(),
-		Interval: day,
-		Keep:     2,
-		Log:      slog.New(slog.DiscardHandler),
-	}}
-	f.db, f.upload = testdb.Open(t, f.Database), blob.Path(f.Files, "abc.1")
-	testdb.Exec(
-		t,
-		f.db,
-		`INSERT INTO files (id, owner, holder, space, length, content, metadata, details) VALUES ('abc', 'ada', 'ada', 5, 5, 1, '', '{}')`,
-	)
-	require.NoError(t, os.MkdirAll(filepath.Dir(f.upload), 0o700))
-	require.NoError(t, os.WriteFile(f.upload, []byte("hello"), 0o600))
+	f := &scheduled{site: newSite(t, "", ""), folder: t.TempDir()}
+	f.Config = Config{
+		Server: func() (Server, error) { return f.site.Server, nil }, Repository: &Repository{folder{root: f.folder}},
+		Times: Times{Interval: day}, Keep: 2, Log: slog.New(slog.DiscardHandler),
+	}
+	f.upload("abc", "hello")
 	return f
 }
 
 // runFor runs a new schedule, as after a restart.
-func (f *fixture) runFor(d time.Duration) *Schedule {
+func (f *scheduled) runFor(d time.Duration) *Schedule {
 	s, err := NewSchedule(f.Config)
-	require.NoError(f, err)
-	ctx, cancel := context.WithTimeout(f.Context(), d)
+	assert.NoError(f.t, err)
+	ctx, cancel := context.WithTimeout(f.t.Context(), d)
 	defer cancel()
 	s.Run(ctx)
 	return s
 }
 
-func (f *fixture) want(names ...string) {
-	f.Helper()
-	entries, err := os.ReadDir(f.Folder)
-	require.NoError(f, err)
+func (f *scheduled) want(names ...string) {
+	f.t.Helper()
+	entries, err := os.ReadDir(f.folder)
+	require.NoError(f.t, err)
 	var got []string
 	for _, e := range entries {
 		got = append(got, e.Name())
 	}
-	assert.Equal(f, names, got)
+	assert.Equal(f.t, names, got)
+}
+
+func (f *scheduled) copyIn(name string) string {
+	return blob.Path(filepath.Join(f.folder, name, databaseFile+FilesSuffix), "abc.1")
 }
 
 func TestRotationAndRestart(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		f := newFixture(t)
+		f := newScheduled(t)
 		for _, name := range []string{"hubbub-20991231-000000", "photos"} {
-			require.NoError(t, os.Mkdir(filepath.Join(f.Folder, name), 0o700))
+			write(t, object{f.Repository.store, name + "/" + databaseFile}, "")
 		}
 		f.runFor(2*day + time.Hour)
 		f.want("hubbub-20000102-000000", "hubbub-20000103-000000", "hubbub-20991231-000000", "photos")
 		s := f.runFor(day)
 		f.want("hubbub-20000103-000000", "hubbub-20000104-000000", "hubbub-20991231-000000", "photos")
-		assert.Equal(t, "hello", logcapture.File(t,
-			blob.Path(filepath.Join(f.Folder, "hubbub-20000104-000000", database+FilesSuffix), "abc.1")))
+		assert.Equal(t, "hello", logcapture.File(t, f.copyIn("hubbub-20000104-000000")))
 		last, failure := s.Status()
 		require.NoError(t, failure)
 		assert.Equal(t, "hubbub-20000104-000000", last.UTC().Format(nameLayout))
@@ -96,32 +83,108 @@ func TestRotationAndRestart(t *testing.T) {
 func TestFailedBackupReplacesNothing(t *testing.T) {
 	t.Parallel()
 	const good = "hubbub-20000101-000000"
-	for name, c := range map[string]struct {
-		damage func(*fixture)
-		want   string
-		left   []string
-	}{
-		"lost upload": {func(f *fixture) { require.NoError(f, os.Remove(f.upload)) }, "1 of 1 uploaded files", []string{good, incomplete}},
-		"invalid row": {func(f *fixture) {
-			testdb.Exec(f.T, f.db, `CREATE TABLE checked (n INTEGER); INSERT INTO checked VALUES (NULL); PRAGMA writable_schema = 1;
-				UPDATE sqlite_schema SET sql = 'CREATE TABLE checked (n INTEGER NOT NULL)' WHERE name = 'checked'`)
-		}, "NULL", []string{good}},
-		"no schema": {func(f *fixture) { testdb.Exec(f.T, f.db, `DROP TABLE schema`) }, "not a Hubbub backup", []string{good}},
+	for want, damage := range map[string]string{
+		"NULL": `CREATE TABLE checked (n INTEGER); INSERT INTO checked VALUES (NULL); PRAGMA writable_schema = 1;
+			UPDATE sqlite_schema SET sql = 'CREATE TABLE checked (n INTEGER NOT NULL)' WHERE name = 'checked'`,
+		"not a Hubbub backup": `DROP TABLE schema`,
 	} {
-		t.Run(name, func(t *testing.T) {
+		t.Run(want, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				f := newFixture(t)
+				f := newScheduled(t)
 				f.Keep = 1
 				f.runFor(time.Minute)
-				c.damage(f)
+				database.Exec(t, f.db, damage)
 				s := f.runFor(day + time.Hour)
 				last, failure := s.Status()
-				require.ErrorContains(t, failure, c.want)
+				require.ErrorContains(t, failure, want)
 				assert.Equal(t, good, last.Format(nameLayout))
 				assert.Equal(t, 2, s.failures, "retried after an hour")
-				f.want(c.left...)
+				f.want(good)
 			})
 		})
+	}
+}
+
+func TestLostUploadsDoNotStopBackups(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f := newScheduled(t)
+		f.Keep = 1
+		f.runFor(time.Minute)
+		f.upload("new", "never backed up")
+		write(t, f.Uploads.object("abc.1"), "")
+		require.NoError(t, os.Remove(f.Uploads.object("new.1").String()))
+		f.runFor(2 * day)
+		f.want("hubbub-20000103-000000")
+		assert.Equal(t, "hello", logcapture.File(t, f.copyIn("hubbub-20000103-000000")))
+		s := f.runFor(time.Minute)
+		assert.Equal(t, Health{1, 1, "new.1: missing; abc.1: has 0 bytes instead of 5"}, s.State().Health)
+		_, failure := s.Status()
+		require.ErrorContains(t, failure, "new.1")
+	})
+}
+
+func TestNewServerDoesNotRotateOutLostOne(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f := newScheduled(t)
+		f.Keep = 1
+		f.claim("lost")
+		f.runFor(time.Minute)
+		f.site = newSite(t, "", "")
+		f.runFor(2 * day)
+		f.want("hubbub-20000101-000000", "hubbub-20000103-000000")
+		candidates, err := Find(t.Context(), f.folder)
+		require.NoError(t, err)
+		assert.Equal(t, "hubbub-20000101-000000", candidates[0].Name())
+	})
+}
+
+func TestOneNodeMakesEachBackup(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f := newScheduled(t)
+		f.Shared, f.Interval, f.Keep = f.db, 5*time.Minute, 10
+		_, err := changeShared(t.Context(), f.db, statePrefix+f.folder, func(r *record) {
+			r.Lease = time.Now().Add(leaseTime) // of a node that has died
+		})
+		require.NoError(t, err)
+		nodes := make([]*Schedule, 3)
+		var running sync.WaitGroup
+		for i := range nodes {
+			running.Go(func() { nodes[i] = f.runFor(8 * time.Minute) })
+		}
+		running.Wait()
+		f.want("hubbub-20000101-000200", "hubbub-20000101-000700")
+		for _, node := range nodes {
+			assert.Equal(t, "hubbub-20000101-000700", node.State().Last.Format(nameLayout))
+		}
+	})
+}
+
+func TestTimeOfDay(t *testing.T) {
+	t.Parallel()
+	berlin, err := time.LoadLocation("Europe/Berlin")
+	require.NoError(t, err)
+	const layout = "2006-01-02 15:04 MST"
+	for _, c := range []struct {
+		interval   time.Duration
+		last, want string
+	}{
+		{day, "2027-01-05 02:30 CET", "2027-01-06 02:30 CET"},
+		{day, "2027-01-05 01:00 CET", "2027-01-05 02:30 CET"},
+		{day, "2027-01-05 14:00 CET", "2027-01-06 02:30 CET"},   // after a late one
+		{day, "2027-03-27 02:30 CET", "2027-03-28 03:30 CEST"},  // there is no 02:30
+		{day, "2027-03-28 03:30 CEST", "2027-03-29 02:30 CEST"}, // and only one backup
+		{day, "2027-10-30 02:30 CEST", "2027-10-31 02:30 CET"},  // there are two
+		{day, "2027-10-31 02:30 CET", "2027-11-01 02:30 CET"},
+		{7 * day, "2027-03-25 09:00 CET", "2027-04-01 02:30 CEST"},
+		{6 * time.Hour, "2027-01-05 21:00 CET", "2027-01-06 02:30 CET"},
+		{6 * time.Hour, "2027-01-05 02:30 CET", "2027-01-05 08:30 CET"},
+	} {
+		last, err := time.ParseInLocation(layout, c.last, berlin)
+		require.NoError(t, err)
+		assert.Equal(t, c.want, Times{c.interval, berlin, 150 * time.Minute}.After(last).Format(layout), c.last)
 	}
 }

@@ -74,6 +74,7 @@ func (s *Server) Check(checkRedisURL func(string) error) error {
 		{"files", s.checkFiles},
 		{"backups", s.checkBackups},
 		{"backup-interval", s.Backups.checkInterval},
+		{"backup-time", s.Backups.checkTime},
 		{"backup-keep", func() error { return checkPositive(s.Backups.Keep > 0) }},
 		{"api-key", s.checkAPIKeys},
 		{"translate-url", s.checkTranslator},

@@ -16,6 +16,7 @@ type SecretFiles struct {
 	ClusterKey    string `name:"cluster-key-file" of:"cluster-key" placeholder:"FILE" unset:"none" help:"Read --cluster-key from this file, one key per line."`
 	Database      string `name:"database-url-file" of:"database" placeholder:"FILE" unset:"none" help:"Read --database from this file."`
 	Files         string `name:"files-url-file" of:"files" placeholder:"FILE" unset:"none" help:"Read --files from this file."`
+	Backups       string `name:"backups-url-file" of:"backups" placeholder:"FILE" unset:"none" help:"Read --backups from this file."`
 	Redis         string `name:"redis-url-file" of:"redis" placeholder:"FILE" unset:"none" help:"Read --redis from this file."`
 	WebhookSecret string `name:"webhook-secret-file" of:"webhook-secret" placeholder:"FILE" unset:"none" help:"Read --webhook-secret from this file, one per line."`
 	TranslateKey  string `name:"translate-key-file" of:"translate-key" placeholder:"FILE" unset:"none" help:"Read --translate-key from this file."`

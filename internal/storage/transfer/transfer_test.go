@@ -172,3 +172,48 @@ func TestRefusals(t *testing.T) {
 		})
 	}
 }
+
+// dump returns the rows of each table, with the types of their values.
+func dump(t *testing.T, q storage.Querier, tables []string) map[string]string {
+	t.Helper()
+	rows := make(map[string]string)
+	for _, table := range tables {
+		var columns, content string
+		require.NoError(t, q.QueryRowContext(t.Context(),
+			`SELECT group_concat('quote("' || name || '")', ' || ') FROM pragma_table_info($1)`, table).Scan(&columns))
+		require.NoError(t, q.QueryRowContext(t.Context(),
+			fmt.Sprintf(`SELECT group_concat(%s) FROM %q`, columns, table)).Scan(&content), table)
+		rows[table] = content
+	}
+	return rows
+}
+
+func TestExportIsInverseOfCopy(t *testing.T) {
+	t.Parallel()
+	url, file := database.PostgresURL(t), filepath.Join(t.TempDir(), "backup")
+	source, tables := fullSource(t, `UPDATE sqlite_sequence SET seq = 41`, `UPDATE post_ids SET last = 5000`,
+		`UPDATE pictures SET content = x''`, `UPDATE accounts SET hue = NULL`)
+	_, err := run(t.Context(), source, url, ignore)
+	require.NoError(t, err)
+	var want map[string]string
+	require.NoError(t, source.Read(t.Context(), func(q storage.Querier) error { want = dump(t, q, tables); return nil }))
+	live := database.Open(t, storage.Location{Postgres: url})
+	database.Exec(t, live, `SELECT nextval('post_ids')`) // reserves 5001 to 6024
+
+	require.NoError(t, transfer.Export(t.Context(), url, file, func(string, int64, int64) {}))
+	require.NoError(t, storage.VerifyBackup(t.Context(), file))
+	copied := database.Open(t, storage.Location{File: file})
+	require.NoError(t, copied.Read(t.Context(), func(q storage.Querier) error {
+		assert.Equal(t, want, dump(t, q, tables))
+		return nil
+	}))
+	for query, value := range map[string]int{
+		`SELECT last FROM post_ids`:                                         6024,
+		`SELECT seq FROM sqlite_sequence WHERE name = 'people'`:             41,
+		`SELECT seq FROM search WHERE search MATCH 'quote AND _c1 AND _u1'`: 1,
+	} {
+		var got int
+		database.Scan(t, copied, &got, query)
+		assert.Equal(t, value, got, query)
+	}
+}

@@ -1,0 +1,222 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"strings"
+	"syscall"
+	"time"
+
+	"hubbub/cmd/internal/backup"
+	"hubbub/cmd/internal/locate"
+	"hubbub/internal/storage"
+)
+
+// restoreCommand replaces a server's data with a backup.
+type restoreCommand struct {
+	File   string `arg:"" optional:"" help:"A backup's file or folder; a folder or S3 URL with backups, for the newest intact one; or, from the server's --backups, a name such as hubbub-20270105-031500, or latest."`
+	List   bool   `xor:"mode" help:"List the backups, by default those in the server's --backups."`
+	Verify bool   `xor:"mode" help:"Verify the backup, and change nothing."`
+	Cancel bool   `xor:"mode" help:"Discard a restore that is waiting for the server's restart."`
+	serverFlags
+}
+
+// Validate implements kong's hook.
+func (r *restoreCommand) Validate() error {
+	switch {
+	case r.Cancel && r.File != "":
+		return errors.New("--cancel takes no backup")
+	case r.File == "" && !r.Cancel && !r.List:
+		return errors.New(`expected "<file>": a backup, a folder or S3 URL with backups, or latest`)
+	}
+	return nil
+}
+
+// Run restores the backup and prints when it takes effect. What the backup lacks is an error after the restore.
+func (r *restoreCommand) Run(stdout io.Writer, stderr diagnostics) error {
+	if r.File == "-" {
+		return errNoStream
+	}
+	srv, err := r.locate()
+	if err != nil {
+		return err
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
+	defer stop()
+	switch {
+	case r.List:
+		err = r.list(ctx, srv, stdout)
+	case r.Verify:
+		err = r.verify(ctx, srv, stdout, stderr)
+	case r.Cancel:
+		err = cancelRestore(ctx, srv, stdout)
+	default:
+		err = r.restore(ctx, srv, stdout, stderr)
+	}
+	if err != nil && ctx.Err() != nil {
+		return errors.New("interrupted: run the same command again")
+	}
+	return err
+}
+
+// find returns the backups that the argument stands for. An existing file wins over a name.
+func (r *restoreCommand) find(ctx context.Context, srv *locate.Server) ([]*backup.Backup, error) {
+	name := r.File
+	if _, err := os.Stat(name); err == nil || name != "" && name != "latest" && !backup.IsName(name) {
+		return backup.Find(ctx, name)
+	}
+	repository, err := configuredBackups(srv)
+	if err != nil {
+		return nil, err
+	}
+	return repository.Find(ctx, strings.TrimPrefix(name, "latest"))
+}
+
+func (r *restoreCommand) list(ctx context.Context, srv *locate.Server, stdout io.Writer) error {
+	backups, err := r.find(ctx, srv)
+	if err != nil {
+		return err
+	}
+	for _, b := range backups {
+		var note string
+		switch {
+		case b.Err != nil:
+			note = "  (damaged manifest)"
+		case b.Empty:
+			note = "  (no accounts, rooms or messages)"
+		case b.Legacy:
+			note = "  (no manifest or keys)"
+		case b.Missing > 0:
+			note = fmt.Sprintf("  (lacks %d of the uploaded files)", b.Missing)
+		}
+		fmt.Fprintf(stdout, "%s%s\n", b, note)
+	}
+	return nil
+}
+
+func (r *restoreCommand) verify(ctx context.Context, srv *locate.Server, stdout io.Writer, stderr diagnostics) error {
+	backups, err := r.find(ctx, srv)
+	if err != nil {
+		return err
+	}
+	b := backups[0]
+	problems, err := b.Verify(ctx, backup.PrintProgress(stderr))
+	switch {
+	case err != nil:
+		return err
+	case len(problems) > 0:
+		return fmt.Errorf("%s lacks %d of the uploaded files:%s", b, len(problems), listProblems(problems))
+	case b.Legacy:
+		fmt.Fprintln(stderr, "It has no manifest, so it has no keys, and uploaded files were checked by size only.")
+	}
+	_, err = fmt.Fprintf(stdout, "%s is intact.\n", b)
+	return err
+}
+
+func cancelRestore(ctx context.Context, srv *locate.Server, stdout io.Writer) error {
+	at, err := srv.Database()
+	if err != nil {
+		return err
+	}
+	server, err := locatedData(srv, at)
+	if err != nil {
+		return err
+	}
+	if err := server.CancelRestore(ctx); err != nil {
+		return fmt.Errorf("%s: %w", at, err)
+	}
+	_, err = fmt.Fprintf(stdout, "The restore was cancelled. %s stays as it is.\n", at)
+	return err
+}
+
+func (r *restoreCommand) restore(ctx context.Context, srv *locate.Server, stdout io.Writer, stderr diagnostics) error {
+	at, err := srv.Database()
+	if err != nil {
+		return err
+	}
+	server, err := locatedData(srv, at)
+	if err != nil {
+		return err
+	}
+	candidates, err := r.find(ctx, srv)
+	if err != nil {
+		return err
+	}
+	progress := backup.PrintProgress(stderr)
+	from, err := backup.Choose(ctx, candidates, progress)
+	if err != nil {
+		return fmt.Errorf("nothing was restored: %w", err)
+	}
+	defer from.Close() //nolint:errcheck // the next run removes a leftover
+	explainChoice(from, stdout, stderr)
+	_, missing := os.Stat(at.File)
+	restored, err := server.Restore(ctx, from, progress)
+	if err != nil {
+		return err
+	}
+	summary := at.String() + " was restored from the backup. "
+	switch {
+	case restored.Waiting:
+		expires, _ := storage.PendingRestore(at)
+		summary = fmt.Sprintf("A running server is using %s. The backup takes effect when you restart it, "+
+			"and is discarded at %s otherwise. To cancel: hubbub restore --cancel", at, expires.Format("15:04 MST"))
+	case at.Postgres != "":
+		summary += "Start the server with this --database to use it."
+	case missing == nil:
+		summary += "The previous database was saved next to it."
+	default:
+		summary += "Start the server with --data=" + srv.Folder + " to use it."
+	}
+	fmt.Fprintln(stdout, summary)
+	if from.FromPostgres() && at.Postgres == "" {
+		fmt.Fprintln(stdout, "The backup is of a PostgreSQL database. To use one again, restore with --database.")
+	}
+	if len(restored.Settings) > 0 {
+		fmt.Fprintf(stdout, "The backup's settings differ from this server's, and were not applied. They are in %s.\n",
+			strings.Join(restored.Settings, " and "))
+	}
+	return restoreLosses(from, restored, stderr)
+}
+
+func explainChoice(from *backup.Choice, stdout io.Writer, stderr diagnostics) {
+	for _, err := range from.Skipped {
+		fmt.Fprintf(stderr, "Skipped a backup: %v\n", err)
+	}
+	if from.Name() != "" {
+		fmt.Fprintf(stdout, "Restoring %s, of %s.\n", from.Backup, from.Time.Local().Format(time.DateTime+" MST"))
+	}
+	if from.Foreign != nil {
+		fmt.Fprintf(stderr, "Warning: there are also backups of another server's data, the newest being %s. "+
+			"If you meant that one, restore it by name.\n", from.Foreign)
+	}
+}
+
+// restoreLosses reports what a restore could not bring back.
+func restoreLosses(from *backup.Choice, restored backup.Restored, stderr diagnostics) (err error) {
+	files := from.String() + backup.FilesSuffix
+	if from.Legacy {
+		fmt.Fprintf(stderr, "There is no manifest in %s, so no keys were restored. "+
+			"Invitations stay valid only if the data folder still has its api-key.\n", files)
+	}
+	if restored.Unchecked != nil {
+		fmt.Fprintf(stderr, "The backup has no uploaded files, and the server's could not be checked: %v\n",
+			restored.Unchecked)
+	}
+	if damage := from.ManifestErr(); damage != nil {
+		err = fmt.Errorf("the keys and settings were not restored: %w", damage)
+	}
+	if len(restored.Lacking) == 0 {
+		return err
+	}
+	cause := "the backup does not have them intact"
+	if !from.HasFiles() {
+		cause = "the backup's folder " + files + " was not found: put it there and restore again. " +
+			"If they are in external storage, set --files"
+	}
+	return errors.Join(err, fmt.Errorf("%d of %d uploaded files are missing: %s:%s", len(restored.Lacking), restored.All,
+		cause, listProblems(restored.Lacking)))
+}

@@ -1,0 +1,145 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// Find returns the backups that a location stands for, in the order in which to try them: the one in a file or in a
+// backup's folder, or all of a repository, newest first but those of an empty server last. It returns at least one.
+func Find(ctx context.Context, location string) ([]*Backup, error) {
+	if IsURL(location) {
+		u, err := url.Parse(location)
+		if err != nil {
+			return findIn(ctx, location, "") // reports it without the secret
+		}
+		var name string
+		u.Path, name = splitName(u.Path)
+		return findIn(ctx, u.String(), name)
+	}
+	info, err := os.Stat(location)
+	if err != nil {
+		return nil, err
+	}
+	if parent, name := splitName(location); name != "" {
+		return findIn(ctx, parent, name)
+	}
+	file := filepath.Clean(location)
+	if info.IsDir() {
+		backups, err := findIn(ctx, location, "")
+		if !errors.Is(err, errNone) {
+			return backups, err
+		}
+		if owner, ok := strings.CutSuffix(file, FilesSuffix); ok {
+			return nil, fmt.Errorf("%s has only the uploads of a backup: name %s", location, owner)
+		}
+		file = filepath.Join(file, databaseFile)
+		if _, missing := os.Stat(file); missing != nil {
+			return nil, fmt.Errorf("%w: name a backup's file, or a folder with backups such as %s", err, nameLayout)
+		}
+	}
+	b := newBackup(folder{root: filepath.Dir(file)}, filepath.Base(file))
+	return []*Backup{b}, b.describe(ctx)
+}
+
+// splitName splits the path of a repository's backup, or of its database. For other paths, name is empty.
+func splitName(location string) (repository, name string) {
+	cleaned := path.Clean(location)
+	if path.Base(cleaned) == databaseFile {
+		cleaned = path.Dir(cleaned)
+	}
+	if !IsName(path.Base(cleaned)) {
+		return location, ""
+	}
+	return path.Dir(cleaned), path.Base(cleaned)
+}
+
+// IsName reports whether text has the form of a backup's name in a repository.
+func IsName(text string) bool {
+	_, ok := timeOf(text)
+	return ok
+}
+
+var errNone = errors.New("no backup")
+
+func findIn(ctx context.Context, location, name string) ([]*Backup, error) {
+	r, err := OpenRepository(location)
+	if err != nil {
+		return nil, err
+	}
+	return r.Find(ctx, name)
+}
+
+// Find is like the function [Find], for the backup of that name, or all if it is empty.
+func (r *Repository) Find(ctx context.Context, name string) (backups []*Backup, err error) {
+	if name != "" {
+		b, err := r.get(ctx, name)
+		if b == nil && err == nil {
+			err = fmt.Errorf("%s has %w %s", r, errNone, name)
+		}
+		return []*Backup{b}, err
+	}
+	if backups, err = r.List(ctx); err == nil && len(backups) == 0 {
+		err = fmt.Errorf("%s has %w", r, errNone)
+	}
+	used := slices.DeleteFunc(slices.Clone(backups), func(b *Backup) bool { return b.Empty })
+	return append(used, slices.DeleteFunc(backups, func(b *Backup) bool { return !b.Empty })...), err
+}
+
+// Choice is a backup whose database is verified.
+type Choice struct {
+	*Backup
+
+	// Skipped says what is wrong with each backup that was preferred to it.
+	Skipped []error
+	// Foreign is the newest candidate with the data of another server, or nil.
+	Foreign *Backup
+
+	contents *contents
+}
+
+// Choose returns the first candidate whose database and manifest are intact. A single candidate may have a damaged
+// manifest, since it has no alternative. The caller closes the Choice.
+func Choose(ctx context.Context, candidates []*Backup, progress Progress) (*Choice, error) {
+	var skipped []error
+	for _, b := range candidates {
+		if b.Empty && !candidates[0].Empty {
+			break // restoring nothing must not look like a success
+		}
+		c, err := b.fetch(ctx, progress)
+		if _, outage := errors.AsType[unreadableError](err); outage || ctx.Err() != nil && err != nil {
+			return nil, err
+		}
+		if err == nil && c.manifestErr != nil && len(candidates) > 1 {
+			err = errors.Join(c.manifestErr, c.remove())
+		}
+		if err != nil {
+			skipped = append(skipped, err)
+			continue
+		}
+		choice := &Choice{Backup: b, Skipped: skipped, contents: c}
+		if i := slices.IndexFunc(candidates, func(o *Backup) bool { return o.foreign(b.identity) }); i >= 0 {
+			choice.Foreign = candidates[i]
+		}
+		return choice, nil
+	}
+	return nil, errors.Join(skipped...)
+}
+
+// Close removes temporary files.
+func (c *Choice) Close() error { return c.contents.remove() }
+
+// ManifestErr says why the keys and settings cannot be restored, although the backup had them.
+func (c *Choice) ManifestErr() error { return c.contents.manifestErr }
+
+// FromPostgres reports whether the server that was backed up used PostgreSQL.
+func (c *Choice) FromPostgres() bool {
+	return c.contents.manifest != nil && c.contents.manifest.Postgres
+}

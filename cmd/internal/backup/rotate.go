@@ -1,0 +1,133 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"hubbub/internal/storage/blob"
+)
+
+// abandonedAfter is the age at which an unfinished backup in a bucket is taken to have no writer.
+const abandonedAfter = 24 * time.Hour
+
+// Rotate deletes the oldest backups beyond keep, after newest was added. That one has every upload of which an older
+// one has an intact copy and which the server still references, so no last copy is lost.
+//
+// Backups dated after newest stay. So do those of another server, which are returned: a server that has lost its disk
+// starts empty, and must not rotate out the backups that would bring it back.
+func (r *Repository) Rotate(ctx context.Context, newest *Backup, keep int) (foreign []*Backup, err error) {
+	f, local := r.store.(folder)
+	if local {
+		unlock, err := lockFolder(f.root)
+		if err != nil {
+			return nil, err
+		}
+		defer unlock()
+	}
+	backups, err := r.List(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, b := range backups {
+		switch {
+		case b.foreign(newest.identity):
+			foreign = append(foreign, b)
+		case b.Time.After(newest.Time):
+		case keep > 0:
+			keep--
+		default:
+			err = errors.Join(err, r.delete(ctx, b.Name()))
+		}
+	}
+	if !local {
+		return foreign, errors.Join(err, r.sweepBucket(ctx))
+	}
+	if !identify(ctx, f.path(path.Join(incomplete, databaseFile))).foreign(newest.identity) {
+		err = errors.Join(err, f.remove(ctx, incomplete))
+	}
+	return foreign, err
+}
+
+// delete first marks a backup as partial, so that a half-deleted one does not look like a good one.
+func (r *Repository) delete(ctx context.Context, name string) error {
+	s, remote := r.store.(bucket)
+	if !remote {
+		if err := errors.Join(r.store.remove(ctx, partial), os.Rename(r.store.path(name), r.store.path(partial))); err != nil {
+			return err
+		}
+		return r.store.remove(ctx, partial)
+	}
+	objects, err := s.List(ctx, name+"/", true)
+	if err != nil {
+		return err
+	}
+	if err := r.mark(ctx, name); err != nil {
+		return err
+	}
+	mark := path.Join(name, partialMark)
+	for _, o := range objects {
+		if o.Key != mark && !strings.HasSuffix(o.Key, "/") {
+			if err := s.remove(ctx, o.Key); err != nil {
+				return err
+			}
+		}
+	}
+	return s.remove(ctx, mark)
+}
+
+// sweepBucket deletes abandoned backups, and the shared uploads that no backup lists. It leaves the uploads alone while
+// another backup may be being written.
+func (r *Repository) sweepBucket(ctx context.Context) error {
+	s, _ := r.store.(bucket)
+	unused, err := s.List(ctx, sharedUploads+"/", true) // before the backups, so that their writers are seen
+	if err != nil {
+		return err
+	}
+	names, err := r.names(ctx)
+	if err != nil {
+		return err
+	}
+	for _, name := range names {
+		b, err := r.get(ctx, name)
+		if err != nil {
+			return err
+		}
+		if b == nil {
+			if abandoned, err := r.deleteAbandoned(ctx, name); !abandoned || err != nil {
+				return err
+			}
+			continue
+		}
+		m, err := b.wholeManifest(ctx)
+		if err != nil {
+			return err // any upload may be one of its own
+		}
+		unused = slices.DeleteFunc(unused, func(o blob.Object) bool {
+			return m != nil && m.uploads[path.Base(o.Key)].Key != ""
+		})
+	}
+	return Progress(nil).each(ctx, "", len(unused), func(ctx context.Context, i int) error {
+		if strings.HasSuffix(unused[i].Key, "/") {
+			return nil
+		}
+		return s.remove(ctx, unused[i].Key)
+	})
+}
+
+// deleteAbandoned deletes an unfinished backup, unless it may still have a writer.
+func (r *Repository) deleteAbandoned(ctx context.Context, name string) (abandoned bool, err error) {
+	if began, _ := timeOf(name); time.Since(began) > abandonedAfter {
+		return true, r.delete(ctx, name)
+	}
+	unfinished, err := object{r.store, path.Join(name, partialMark)}.exists(ctx)
+	if unfinished || err != nil {
+		return false, err
+	}
+	b, err := r.get(ctx, name) // it may have been finished just now
+	return b == nil, err
+}
