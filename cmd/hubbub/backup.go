@@ -136,7 +136,7 @@ func serverData(cfg *settings.Server, folder string, at storage.Location) (backu
 	if err != nil {
 		return backup.Server{}, &settings.Error{Setting: "files", Problem: err.Error()}
 	}
-	return backup.Server{Database: at, Uploads: uploads, Data: folder}, nil
+	return backup.Server{Database: at, Uploads: uploads, Data: folder, Backups: cfg.Backups.Folder}, nil
 }
 
 // settingsFiles returns the configuration file, and the configured keys on which invitations and tokens depend. Other

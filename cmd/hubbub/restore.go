@@ -85,7 +85,7 @@ func (r *restoreCommand) list(ctx context.Context, srv *locate.Server, stdout io
 		var note string
 		switch {
 		case b.Err != nil:
-			note = "  (damaged manifest)"
+			note = "  (" + b.Err.Error() + ")"
 		case b.Empty:
 			note = "  (no accounts, rooms or messages)"
 		case b.Legacy:

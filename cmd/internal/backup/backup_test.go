@@ -125,6 +125,18 @@ func TestDamagedBackupIsSkippedAndChangesNothing(t *testing.T) {
 	require.Zero(t, logcapture.Files(t, to.Data))
 }
 
+func TestRotationKeepsBackupOfNewerVersion(t *testing.T) {
+	t.Parallel()
+	s, r := newSite(t, "", ""), &Repository{folder{root: t.TempDir()}}
+	newer := newBackup(r.store, "hubbub-20000101-000000/"+databaseFile)
+	write(t, newer.manifest, `{"format":2}`)
+	made, err := r.Add(t.Context(), s.Server, nil)
+	require.NoError(t, err)
+	_, err = r.Rotate(t.Context(), made.Backup, 1)
+	require.ErrorContains(t, err, "newer Hubbub")
+	require.FileExists(t, newer.manifest.String())
+}
+
 func TestUploadDeletedDuringBackupIsNoProblem(t *testing.T) {
 	t.Parallel()
 	s, file := newSite(t, "", ""), filepath.Join(t.TempDir(), "backup")
@@ -199,7 +211,8 @@ func TestRootGivesFilesToServer(t *testing.T) {
 	s.upload("abc", "hello")
 	write(t, object{folder{root: s.Data}, invitationKeyFile}, "key")
 	s.Settings = map[string]string{"hubbub.yaml": "domain: example.org"}
-	r := &Repository{folder{root: filepath.Join(t.TempDir(), "backups")}}
+	s.Backups = filepath.Join(t.TempDir(), "backups")
+	r := &Repository{folder{root: s.Backups}}
 	_, err := r.Add(t.Context(), s.Server, nil)
 	require.NoError(t, err)
 	restore(t, to, r.String())

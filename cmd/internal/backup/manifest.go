@@ -126,7 +126,7 @@ func readManifest(ctx context.Context, from object, whole bool) (*manifest, erro
 }
 
 func (m *manifest) parse(lines *bufio.Scanner, whole bool) error {
-	damaged := &damageError{"damaged"}
+	damaged := &damageError{reasonDamaged}
 	if !lines.Scan() || json.Unmarshal(lines.Bytes(), &m.header) != nil || m.Format == 0 {
 		return damaged
 	}

@@ -26,8 +26,12 @@ type damageError struct{ reason string }
 
 func (d *damageError) Error() string { return d.reason }
 
-// reasonMissing is the damage of an object that does not exist.
-const reasonMissing = "missing"
+// Reasons of a damageError.
+const (
+	reasonMissing = "missing"
+	reasonEmpty   = "empty"
+	reasonDamaged = "damaged" // a manifest that cannot be parsed, or does not match its hash
+)
 
 // damageOf returns the reason of a damageError, or "".
 func damageOf(err error) string {
@@ -40,7 +44,7 @@ func damageOf(err error) string {
 func (want digest) checkSize(size int64) error {
 	switch {
 	case want.Size < 0 && size == 0:
-		return &damageError{"empty"}
+		return &damageError{reasonEmpty}
 	case want.Size >= 0 && size != want.Size:
 		return &damageError{fmt.Sprintf("has %d bytes instead of %d", size, want.Size)}
 	}

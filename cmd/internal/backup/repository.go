@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -124,11 +125,9 @@ func (b *Backup) Name() string {
 // Add makes a backup of a server. It is listed only after it is verified.
 func (r *Repository) Add(ctx context.Context, s Server, progress Progress) (Result, error) {
 	if f, ok := r.store.(folder); ok {
-		// Root gives a backup to the server if the folder is the server's, which has to rotate it.
-		if server, of := ownerOf(s.Data), ownerOf(f.root); server != nil && (of == nil || of.uid == server.uid) {
-			r = &Repository{folder{f.root, server}}
-		}
-		if err := r.store.(folder).makeFolder(f.root); err != nil {
+		f.owner = r.ownerFor(ctx, s)
+		r = &Repository{f}
+		if err := f.makeFolder(f.root); err != nil {
 			return Result{}, err
 		}
 		unlock, err := lockFolder(f.root)
@@ -155,6 +154,23 @@ func (r *Repository) Add(ctx context.Context, s Server, progress Progress) (Resu
 		return r.addToFolder(ctx, f, w, now)
 	}
 	return r.addToBucket(ctx, w, now)
+}
+
+// ownerFor returns the server's user if root adds to the folder that the server rotates, and otherwise nil.
+func (r *Repository) ownerFor(ctx context.Context, s Server) *owner {
+	own, err := os.Stat(r.String())
+	scheduled, scheduledErr := os.Stat(s.Backups)
+	if r.String() != filepath.Clean(s.Backups) && (err != nil || scheduledErr != nil || !os.SameFile(own, scheduled)) {
+		return nil
+	}
+	// Its own backups show that user best: systemd may map the owner of the data folder to another.
+	names, _ := r.names(ctx) // Add reports the error
+	for _, name := range names {
+		if of := ownerOf(r.store.path(name)); of != nil && of.uid != 0 {
+			return of
+		}
+	}
+	return ownerOf(s.Data)
 }
 
 func (r *Repository) addToFolder(ctx context.Context, f folder, w *writer, now time.Time) (Result, error) {

@@ -38,6 +38,8 @@ func (r *Repository) Rotate(ctx context.Context, newest *Backup, keep int) (fore
 		case b.foreign(newest.identity):
 			foreign = append(foreign, b)
 		case b.Time.After(newest.Time):
+		case b.Err != nil && damageOf(b.Err) != reasonDamaged && damageOf(b.Err) != reasonEmpty:
+			err = errors.Join(err, b.Err) // it may be intact, and of any server
 		case keep > 0:
 			keep--
 		default:

@@ -22,6 +22,8 @@ type Server struct {
 	Uploads  *Uploads
 	// Data is the data folder, which has the keys and certificates.
 	Data string
+	// Backups is where its scheduled backups are, if anywhere.
+	Backups string
 	// Settings are files with the configuration, by name. A restore does not apply them, but leaves a copy.
 	Settings map[string]string
 }
