@@ -181,6 +181,8 @@ func TestEverySetting(t *testing.T) {
 		"sip-trunk-file":          "19",
 		"backups":                 "saved",
 		"backup-interval":         "6h",
+		"backup-time":             "03:30 UTC",
+		"backups-url-file":        "20",
 		"backup-keep":             "14",
 		"audit-retention":         "2d",
 		"translate-key-file":      "6",
@@ -283,6 +285,7 @@ func TestEverySetting(t *testing.T) {
 			ClusterKey:    "2",
 			Database:      "3",
 			Files:         "4",
+			Backups:       "20",
 			Redis:         "5",
 			TranslateKey:  "6",
 			TranscribeKey: "stt",
@@ -290,7 +293,7 @@ func TestEverySetting(t *testing.T) {
 			WebhookSecret: "8",
 		},
 		Traces:         Traces{OTLPEndpoint: "http://c:4318"},
-		Backups:        Backups{Folder: "saved", Interval: Period(6 * time.Hour), Keep: 14},
+		Backups:        Backups{Folder: "saved", Interval: Period(6 * time.Hour), Time: "03:30 UTC", Keep: 14},
 		AuditRetention: Retention(48 * time.Hour),
 	}
 	for name := range flags() {
