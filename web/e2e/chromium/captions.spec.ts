@@ -14,7 +14,7 @@ import { speak, speech } from "../src/speech.ts";
 interface Engine {
   url: string;
   status: number;
-  /** The body of the last request. */
+  /** The last request, without its audio. */
   request: string;
 }
 
@@ -24,7 +24,7 @@ const test = base.extend<{ engine: Engine }>({
     const service = createServer((request, response) => {
       void text(request).then(
         (body) => {
-          engine.request = body;
+          engine.request = body.slice(0, body.indexOf("RIFF"));
           response
             .writeHead(engine.status)
             .end(JSON.stringify({ text: `Marmalade number ${++count}, <b>please</b>.` }));
