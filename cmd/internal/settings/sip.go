@@ -24,7 +24,7 @@ type SIP struct {
 	DialPrefix  []string     `placeholder:"PREFIX" unset:"none (no outgoing calls)" help:"Hosts may call numbers that start with this, such as +4930. Repeatable."`
 	MaxCalls    int          `placeholder:"NUMBER" default:"100" help:"Maximum simultaneous phone calls per node."`
 	MaxOutgoing int          `placeholder:"NUMBER" default:"4" help:"Maximum simultaneous outgoing calls."`
-	MediaPorts  portRange    `placeholder:"FIRST-LAST" default:"20000-20999" help:"UDP ports for the audio of phone calls. Each call takes an even one."`
+	MediaPorts  portRange    `placeholder:"FIRST-LAST" default:"20000-20999" help:"UDP ports for the audio of phone calls. Each call takes two, for RTP and RTCP."`
 	SRTP        string       `name:"srtp" default:"auto" enum:"auto,optional" help:"auto requires SRTP in calls over TLS. optional also permits plain RTP there, and offers it in outgoing calls."`
 	Language    string       `default:"en" enum:"en,zh,en+zh,zh+en" help:"Language of the spoken prompts. With two, callers hear the first and can press * for the second."`
 	Prompts     string       `placeholder:"FOLDER" unset:"built in" help:"Folder of WAV files that replace the spoken prompts of the first language."`

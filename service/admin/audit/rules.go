@@ -84,6 +84,7 @@ func auditRules() map[string][]auditRule {
 		"arrange_rooms":   {{action: "server.rooms_arranged", details: "rooms categories"}},
 		"remove_listener": {{action: "room.listener_removed", details: "ban reason", inRoom: true}},
 		"unmute_stream":   {{action: "room.stream_unmuted", inRoom: true}},
+		"rename_caller":   {{action: "room.caller_renamed", details: "name", inRoom: true}},
 		"remove_sound":    {{action: "room.sound_removed", details: "sound"}},
 		"close_room":      {{action: "room.closed", inRoom: true}},
 		"move":            {{action: "room.moved_users", details: "users from"}},

@@ -38,6 +38,7 @@ type arrival struct {
 // reception is the state of the incoming stream. Guarded by Line.mu.
 type reception struct {
 	received bool
+	resuming bool // the next packet is the first since hold, during which a proxy may have dropped the others
 	heardAt  time.Time
 	ssrc     uint32
 	streams  int
@@ -87,8 +88,8 @@ func (l *Line) read(now time.Time, from netip.AddrPort, datagram []byte) (a arri
 		return a, false
 	}
 	step := int(int16(h.Seq - uint16(l.up.highest)))
-	if !l.received || h.SSRC != l.ssrc || step < -maxMisorder || step > maxDropout {
-		l.ssrc = h.SSRC
+	if !l.received || l.resuming || h.SSRC != l.ssrc || step < -maxMisorder || step > maxDropout {
+		l.ssrc, l.resuming = h.SSRC, false
 		l.streams++
 		l.up.restart(h.Seq)
 	}

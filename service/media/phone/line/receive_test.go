@@ -122,3 +122,13 @@ func TestReofferHasAllCodecsAndKeepsPayloadTypes(t *testing.T) {
 	require.NoError(t, r.Accept([]byte(head+"m=audio 4000 RTP/AVP 9\n")))
 	assert.Equal(t, G722, r.Status().Codec)
 }
+
+func TestHoldIsNeitherHeardNorLoss(t *testing.T) {
+	r := newRig(t, plainCall+"a=sendonly")
+	r.frame(0)
+	_, err := r.Answer([]byte(plainCall))
+	require.NoError(t, err)
+	r.frame(500)
+	assert.Len(t, r.audio, 1)
+	assert.Zero(t, r.Stats().Up.Lost)
+}

@@ -9,8 +9,9 @@ import (
 const (
 	// maxKeys limits the keys that wait to be handled.
 	maxKeys = 64
-	// maxKeyLag is how much later a key's copy may arrive by another method.
-	maxKeyLag = 5 * time.Second
+	// maxKeyLag is how much later a key's copy may arrive by another method. Linphone's console sends the INFO
+	// requests for a PIN after all its events.
+	maxKeyLag = 15 * time.Second
 )
 
 // keyMethods is a set of the ways in which keys arrive.

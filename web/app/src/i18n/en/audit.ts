@@ -88,6 +88,7 @@ export const audit = {
     "room.moved_users:everyone": "{actor} moved everyone from {from} to {room}",
     "room.listener_removed": "{actor} removed an outside listener from {room}",
     "room.listener_removed:ban": "{actor} banned an outside listener from {room}",
+    "room.caller_renamed": "{actor} renamed a phone caller in {room}",
     "room.stream_unmuted": "{actor} unmuted a stream in {room}",
     "room.sound_removed": "{actor} deleted a sound from the soundboard of {room}",
     "recording.started": "{actor} started recording {room}",

@@ -86,6 +86,7 @@ export const audit: typeof en = {
     "room.moved_users:everyone": "{actor} 将 {from} 中的所有人移至 {room}",
     "room.listener_removed": "{actor} 将一位外部听众移出了 {room}",
     "room.listener_removed:ban": "{actor} 在 {room} 中封禁了一位外部听众",
+    "room.caller_renamed": "{actor} 重命名了 {room} 中的一位电话参与者",
     "room.stream_unmuted": "{actor} 取消了 {room} 中一路推流的静音",
     "room.sound_removed": "{actor} 删除了 {room} 音效板中的一个音效",
     "recording.started": "{actor} 开始录制 {room}",
