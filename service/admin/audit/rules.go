@@ -17,7 +17,7 @@ type auditRule struct {
 // auditRules returns the rules by method. The first one that applies is used.
 func auditRules() map[string][]auditRule {
 	const roomSettings = "title enter speak keep limit asides sounds record quality idle idleRoom category " +
-		"textOnly announcement slowMode"
+		"textOnly announcement slowMode language vocabulary"
 	return map[string][]auditRule{
 		"change_account": {
 			{action: "account.password_changed", when: "password", details: "login"},
@@ -88,6 +88,9 @@ func auditRules() map[string][]auditRule {
 		"remove_sound":    {{action: "room.sound_removed", details: "sound"}},
 		"close_room":      {{action: "room.closed", inRoom: true}},
 		"move":            {{action: "room.moved_users", details: "users from"}},
+		"set_caption_settings": {
+			{action: "room.changed", details: "language vocabulary", inRoom: true},
+		},
 		"record": {
 			{action: "recording.started", when: "recording", details: "transcript", inRoom: true},
 			{action: "recording.stopped", inRoom: true},
