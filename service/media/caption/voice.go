@@ -61,9 +61,7 @@ func (r *transcribedRoom) collect(now time.Time) {
 	maps.DeleteFunc(r.lostAt, func(_ string, at time.Time) bool { return now.Sub(at) >= lossInterval })
 	for id, v := range r.voices {
 		idle := now.Sub(v.arrival)
-		if v.segmenter.Pause()+idle >= utterance.EndPause {
-			v.segmenter.Flush()
-		}
+		v.segmenter.Idle(idle)
 		if v.announce(); overflowed && v.open != nil {
 			r.lose(id, now)
 		}

@@ -1,4 +1,5 @@
 import { readFile } from "node:fs/promises";
+import type { Page } from "@playwright/test";
 
 /**
  * Two spoken sentences, for cases where tones are no substitute: Opus loss recovery works almost only on speech, and
@@ -6,6 +7,29 @@ import { readFile } from "node:fs/promises";
  */
 export function speech(): Promise<string> {
   return readFile(new URL("speech.opus", import.meta.url), "base64");
+}
+
+/**
+ * Feeds the page's microphone with a human voice, which repeats one sentence. The pauses are long enough for the server
+ * to end an utterance.
+ */
+export async function dictate(page: Page): Promise<void> {
+  const sentence = await readFile(new URL("../../../test/speechcorpus/sentence.wav", import.meta.url), "base64");
+  await page.evaluate(async (base64) => {
+    const PAUSE = 0.5; // in addition to those in the file
+    const audio = new AudioContext({ sampleRate: 48_000 });
+    const spoken = await audio.decodeAudioData(
+      Uint8Array.from(atob(base64), (character) => character.charCodeAt(0)).buffer,
+    );
+    const buffer = audio.createBuffer(1, spoken.length + PAUSE * audio.sampleRate, audio.sampleRate);
+    buffer.copyToChannel(spoken.getChannelData(0), 0);
+    const source = new AudioBufferSourceNode(audio, { buffer, loop: true });
+    const destination = new MediaStreamAudioDestinationNode(audio, { channelCount: 1 });
+    source.connect(destination);
+    await audio.resume();
+    source.start();
+    navigator.mediaDevices.getUserMedia = async () => destination.stream.clone();
+  }, sentence);
 }
 
 /** Runs in the page: feeds the microphone from a speech file, with pauses in which Opus sends almost nothing (DTX). */

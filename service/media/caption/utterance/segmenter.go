@@ -24,9 +24,11 @@ const (
 	// preRoll and postRoll are kept around the speech, for soft consonants and the detector's reaction time.
 	preRoll  = int(320 * time.Millisecond / frameDuration)
 	postRoll = int(192 * time.Millisecond / frameDuration)
-	// An utterance that reaches maxFrames is cut at the quietest point of its last cutFrames.
+	// An utterance that reaches maxFrames is cut at the quietest point of its last cutFrames. At least minRest
+	// remains, since the mere fading of a word would be sent as an utterance without one.
 	maxFrames = int(8 * time.Second / frameDuration)
 	cutFrames = int(3 * time.Second / frameDuration)
+	minRest   = int(500 * time.Millisecond / frameDuration)
 )
 
 // A frame is voiced from voicedProbability on. Voiced frames are an utterance if sureFrames in a row, which is less than
@@ -85,8 +87,8 @@ func NewSegmenter(emit func(Utterance)) *Segmenter { return &Segmenter{emit: emi
 // Position returns the duration of the stream so far.
 func (s *Segmenter) Position() time.Duration { return s.start + Utterance{PCM: s.pcm}.Duration() }
 
-// Pause returns how long the open utterance has had no voice.
-func (s *Segmenter) Pause() time.Duration { return time.Duration(s.quiet) * frameDuration }
+// pause returns how long the open utterance has had no voice.
+func (s *Segmenter) pause() time.Duration { return time.Duration(s.quiet) * frameDuration }
 
 // Speaking reports whether an utterance is in progress, and returns its Start. Such an utterance is always emitted.
 func (s *Segmenter) Speaking() (start time.Duration, ok bool) { return s.start, s.speech }
@@ -107,6 +109,15 @@ func (s *Segmenter) Skip(d time.Duration) {
 	if d >= sample {
 		s.Flush()
 		s.start += d
+	}
+}
+
+// Idle notes that no audio has arrived for d, which counts as part of the pause that ends an utterance.
+func (s *Segmenter) Idle(d time.Duration) {
+	if d >= EndPause {
+		s.Flush()
+	} else if s.pause()+d >= EndPause {
+		s.end() // the rest of the pause is the next utterance's pre-roll
 	}
 }
 
@@ -134,9 +145,9 @@ func (s *Segmenter) add(sample int16) {
 	case s.open:
 		s.quiet++
 	}
-	if s.Pause() >= EndPause {
+	if full := len(s.frames) >= maxFrames; s.pause() >= EndPause || full && s.quiet > 0 {
 		s.end()
-	} else if len(s.frames) >= maxFrames {
+	} else if full {
 		s.cut(s.quietestPoint())
 	}
 	if !s.open {
@@ -162,6 +173,7 @@ func (s *Segmenter) judge(pcm *[frameSamples]int16) frame {
 func (s *Segmenter) end() {
 	if s.open {
 		s.cut(len(s.frames) - max(s.quiet-postRoll, 0))
+		s.open, s.speech, s.quiet = false, false, 0
 	}
 }
 
@@ -170,7 +182,7 @@ func (s *Segmenter) end() {
 func (s *Segmenter) quietestPoint() (best int) {
 	const reach = 1 // frames on each side, so that a stop consonant is not taken for a pause
 	least := math.Inf(1)
-	for i := len(s.frames) - cutFrames; i < len(s.frames)-reach; i++ {
+	for i := len(s.frames) - cutFrames; i < len(s.frames)-minRest; i++ {
 		var sum float64
 		for _, f := range s.frames[i-reach : i+reach+1] {
 			sum += f.amplitude * f.probability
@@ -189,9 +201,6 @@ func (s *Segmenter) cut(n int) {
 		s.emit(Utterance{Start: s.start, PCM: pcm, Confidence: confidenceOf(s.frames[:n])})
 	}
 	s.drop(n)
-	if !slices.ContainsFunc(s.frames, frame.voiced) {
-		s.open, s.speech, s.quiet = false, false, 0
-	}
 }
 
 func (s *Segmenter) drop(n int) {

@@ -144,6 +144,29 @@ func TestSpeakingBeginsEarlyAndEndsWithTheUtterance(t *testing.T) {
 	require.Equal(t, start, found[0].Start)
 }
 
+func TestIdleEndsAnUtteranceAndKeepsThePreRollOfTheNext(t *testing.T) {
+	var found []utterance.Utterance
+	s := utterance.NewSegmenter(func(u utterance.Utterance) { found = append(found, u) })
+	s.Write(append(fakestt.Speech(time.Second), fakestt.Silence(550*ms)...))
+	s.Idle(10 * ms)
+	require.Empty(t, found)
+	s.Idle(200 * ms)
+	require.Len(t, found, 1)
+
+	s.Write(fakestt.Speech(time.Second))
+	s.Idle(utterance.EndPause)
+	require.Len(t, found, 2)
+	require.Less(t, found[1].Start, 1400*ms)
+}
+
+func TestCutLeavesNoUtteranceWithoutWords(t *testing.T) {
+	for d := 7800 * ms; d <= 8000*ms; d += 100 * ms {
+		for _, u := range segment(append(fakestt.Speech(d), fakestt.Silence(time.Second)...)) {
+			require.Less(t, u.Start, d-300*ms)
+		}
+	}
+}
+
 func TestUtterancesAreOrderedBoundedAndAsAnnounced(t *testing.T) {
 	speech := fakestt.Speech(10 * time.Second)
 	rapid.Check(t, func(t *rapid.T) {
