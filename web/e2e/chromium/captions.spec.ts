@@ -8,7 +8,7 @@ import { expect, test as base } from "../src/fixtures.ts";
 import { ask, House } from "../src/house.ts";
 import { createListenLink } from "../src/listen-link.ts";
 import { newRoomKey } from "../src/room-key.ts";
-import { speak, speech } from "../src/speech.ts";
+import { dictate } from "../src/speech.ts";
 
 /** A speech-to-text service that numbers the utterances, or fails with `status`. */
 interface Engine {
@@ -52,7 +52,7 @@ test("captions name the speaker, everyone is notified, and a recording gets a tr
   await ask(ada.page, [["make_room", { name: "den" }]]);
   await ada.page.goto(`${server.url}/r/den`);
   await house.settle(ben, "/r/den");
-  await ada.page.evaluate(speak, await speech());
+  await dictate(ada.page);
   await ben.get("join-voice").click();
   await ben.expectConnected();
   await ben.use("mute");
@@ -129,7 +129,7 @@ test("captions name the speaker, everyone is notified, and a recording gets a tr
 test("the listen page has captions, in the language of the room or the speaker", async ({ person, room, engine }) => {
   const [ada, cem] = [await person("Ada"), await person("Cem")];
   await ada.page.goto(`${ada.origin}/r/${room}`);
-  await ada.page.evaluate(speak, await speech());
+  await dictate(ada.page);
   await ada.join();
   await cem.page.goto(await createListenLink(ada));
   await ada.page.keyboard.press("Escape");

@@ -1,5 +1,5 @@
-// Package utterance cuts one speaker's audio into utterances, and leaves out silence and noise, for which speech-to-text
-// models invent sentences. It does no I/O.
+// Package utterance cuts one speaker's audio into utterances, and leaves out silence and noise, for which
+// speech-to-text models invent sentences. It does no I/O.
 package utterance
 
 import (
@@ -31,8 +31,8 @@ const (
 	minRest   = int(500 * time.Millisecond / frameDuration)
 )
 
-// A frame is voiced from voicedProbability on. Voiced frames are an utterance if sureFrames in a row, which is less than
-// any word, reach sureProbability. The values are chosen on speechcorpus.Tuning.
+// A frame is voiced from voicedProbability on. Voiced frames are an utterance if sureFrames in a row, which is less
+// than any word, reach sureProbability. The values are chosen on speechcorpus.Tuning.
 const (
 	voicedProbability = 0.3
 	sureProbability   = 0.5

@@ -18,8 +18,8 @@ type layer struct {
 	bias   []float32
 }
 
-// convolve applies the layer and a ReLU to every stride-th window of in. Both slices are consecutive steps, of which the
-// first and last are padding. out must be zero.
+// convolve applies the layer and a ReLU to every stride-th window of in. Both slices are consecutive steps, of which
+// the first and last are padding. out must be zero.
 func (l *layer) convolve(out, in []float32, stride int) {
 	outputs := len(l.bias)
 	for step := range len(out)/outputs - 2 {

@@ -6,7 +6,7 @@ import (
 	"math/cmplx"
 )
 
-// The network reads a frame between the end of the previous one and a reflection of its own end, as overlapping windows.
+// The network reads a frame between the end of the previous one and a reflection of its own end, in four windows.
 const (
 	contextSamples = 64
 	windowSamples  = 256
