@@ -8,17 +8,17 @@ export const dataRequests = {
   gone: "This account no longer exists.",
   export: {
     action: "Export data",
-    title: (name: string) => `Export ${name}’s data?`,
+    title: (name: string) => `Export the data of ${name}?`,
     text: "You get the same ZIP file that they can download: their profile, devices, IP addresses, files, reports and every message they wrote, including direct messages. The export is recorded in the audit log.",
     yes: "Download",
     done: "The download has started.",
   },
   remove: {
     action: "Delete account",
-    title: (name: string) => `Delete ${name}’s account?`,
-    text: "They will be signed out on all devices. Their profile, roles, messages, direct messages, reactions, files and recordings will be deleted for everyone. This can’t be undone.",
+    title: (name: string) => `Delete the account of ${name}?`,
+    text: "They will be signed out on all devices. Their profile, roles, reactions, files, recordings and every message they wrote will be deleted for everyone. This can’t be undone.",
     yes: "Delete account",
-    done: (name: string) => `${name}’s account was deleted.`,
+    done: (name: string) => `The account of ${name} was deleted.`,
   },
   retention: {
     label: "Delete messages after",
