@@ -161,8 +161,8 @@ func (c *deleteAccountCommand) Run(stdout io.Writer, stderr diagnostics) error {
 			return fmt.Errorf("delete account %q: %w", a.Login, err)
 		}
 		if !live {
-			fmt.Fprintln(stderr, "No server is running. At its next start, it removes the account's files from storage "+
-				"and finishes erasing its messages.")
+			fmt.Fprintln(stderr, "No server is running. At its next start, it removes the account's files "+
+				"from storage and finishes erasing its messages.")
 		}
 		_, err = fmt.Fprintf(stdout, "%s is deleted\n", a.Login)
 		return err

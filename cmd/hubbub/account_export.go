@@ -33,7 +33,9 @@ func (c *exportAccountCommand) Run(stdout io.Writer) error {
 	}
 	return c.with(func(db *storage.DB, a accountdb.Account) error {
 		export := func(to io.Writer) error {
-			return c.offline(ctx, db, func(r accountcommand.Runner) error { return r.Export(ctx, to, a.User, withFiles) })
+			return c.offline(ctx, db, func(r accountcommand.Runner) error {
+				return r.Export(ctx, to, a.User, withFiles)
+			})
 		}
 		name := c.Output
 		if name == "-" {

@@ -31,8 +31,8 @@ func TestCSVHasEveryPage(t *testing.T) {
 		first, events := time.Date(2027, 1, 31, 0, 0, 0, 0, time.UTC), make([]auditdb.Event, 1500)
 		for i := range events {
 			events[i] = auditdb.Event{
-				At: first.Add(time.Duration(i) * time.Minute), Class: auditdb.Admin, Action: "room.created", Room: "=茶室",
-				Details: map[string]any{"title": "茶, <b>"},
+				At: first.Add(time.Duration(i) * time.Minute), Class: auditdb.Admin, Action: "room.created",
+				Room: "=茶室", Details: map[string]any{"title": "茶, <b>"},
 			}
 		}
 		require.NoError(t, auditdb.Add(t.Context(), db, events...))

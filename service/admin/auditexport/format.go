@@ -53,7 +53,8 @@ func writeJSONLines(ctx context.Context, to io.Writer, list ListFunc, filter aud
 	return auditdb.Each(ctx, list, filter, func(e auditdb.Entry) error {
 		return encode(to, line{
 			ID: e.ID, Time: e.At.UnixMilli(), Action: e.Action, Address: addressOf(e), Room: e.Room, Details: e.Details,
-			Actor: identity.User{ID: e.Actor, Name: e.ActorName}, Target: identity.User{ID: e.Target, Name: e.TargetName},
+			Actor:  identity.User{ID: e.Actor, Name: e.ActorName},
+			Target: identity.User{ID: e.Target, Name: e.TargetName},
 		})
 	})
 }

@@ -68,5 +68,6 @@ func parseTime(name, text string, days int) (int64, error) {
 	if at, err := time.Parse(time.RFC3339, strings.ReplaceAll(text, " ", "+")); err == nil {
 		return at.UnixMilli(), nil
 	}
-	return 0, wire.Invalid("%s is %.40q, must be like 2027-01-31 or 2027-01-31T18:00:00Z, or Unix milliseconds", name, text)
+	return 0, wire.Invalid(
+		"%s is %.40q, must be like 2027-01-31 or 2027-01-31T18:00:00Z, or Unix milliseconds", name, text)
 }

@@ -48,7 +48,8 @@ func (r row) String() string {
 // Submit has a running node carry out a command, and waits for the result.
 func Submit(ctx context.Context, db *storage.DB, c Command) error {
 	name, queued := rowPrefix+identity.NewID(), row{Command: c, At: time.Now().UnixMilli()}
-	if _, err := write(ctx, db, `INSERT INTO settings (name, value) VALUES ($1, $2)`, name, queued.String()); err != nil {
+	_, err := write(ctx, db, `INSERT INTO settings (name, value) VALUES ($1, $2)`, name, queued.String())
+	if err != nil {
 		return err
 	}
 	defer func() {
@@ -69,7 +70,8 @@ func Submit(ctx context.Context, db *storage.DB, c Command) error {
 		case current.Done:
 			return nil
 		case !current.Taken && time.Now().After(deadline):
-			withdrawn, err := write(ctx, db, `DELETE FROM settings WHERE name = $1 AND value = $2`, name, queued.String())
+			withdrawn, err := write(ctx, db, `DELETE FROM settings WHERE name = $1 AND value = $2`,
+				name, queued.String())
 			if err != nil {
 				return err
 			}

@@ -59,7 +59,8 @@ func TestOwnerExportsWhatTheUserWould(t *testing.T) {
 		assert.JSONEq(t, string(theirs), string(got))
 		assert.Contains(t, string(got), "in private")
 		assert.NotContains(t, string(got), "not by ben")
-		assert.Contains(t, string(got), fmt.Sprintf(`"reactions":[{"conversation":%q,"seq":%d,"emoji":"👍"}]`, direct, seq))
+		assert.Contains(t, string(got),
+			fmt.Sprintf(`"reactions":[{"conversation":%q,"seq":%d,"emoji":"👍"}]`, direct, seq))
 		assert.Contains(t, string(got), `"action":"account.created"`)
 		entry := auditLog(ada, object{"action": "account.exported"})[0]
 		assert.Equal(t, []string{ada.User(), id}, []string{entry.Actor.ID, entry.Target.ID})

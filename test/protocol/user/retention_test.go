@@ -28,7 +28,8 @@ func TestServerWideRetention(t *testing.T) {
 			ada.MustOpenConversation(client.OpenParams{User: id}).ID,
 		}
 		age := func(days int) {
-			database.Exec(t, a.DB, `UPDATE posts SET at = at - $1`, (time.Duration(days) * 24 * time.Hour).Milliseconds())
+			database.Exec(t, a.DB, `UPDATE posts SET at = at - $1`,
+				(time.Duration(days) * 24 * time.Hour).Milliseconds())
 		}
 		count := func(table string) (n int) {
 			database.Scan(t, a.DB, &n, `SELECT count(*) FROM `+table)
@@ -53,7 +54,8 @@ func TestServerWideRetention(t *testing.T) {
 		require.Equal(t, 7, count("posts"))
 
 		ada.MustCall("change_server", object{"retentionDays": 30}, nil)
-		testclient.Await(ben, "server_changed", func(e struct{ RetentionDays int }) bool { return e.RetentionDays == 30 })
+		testclient.Await(ben, "server_changed",
+			func(e struct{ RetentionDays int }) bool { return e.RetentionDays == 30 })
 		time.Sleep(time.Second)
 		assert.Equal(t, []int{3, 0, 0}, []int{count("posts"), count("files"), count("mentions")})
 		var found struct{ Posts []client.Post }

@@ -14,7 +14,9 @@ import (
 func TestPruneErasesLoginsOfDeletedAccounts(t *testing.T) {
 	t.Parallel()
 	database.Each(t, func(t *testing.T, db *storage.DB) {
-		ada := accountdb.Account{User: "ada", Login: "ada", Name: "Ada", Role: accountdb.Member, State: accountdb.Active}
+		ada := accountdb.Account{
+			User: "ada", Login: "ada", Name: "Ada", Role: accountdb.Member, State: accountdb.Active,
+		}
 		_, _, err := accountdb.New(db).Create(t.Context(), ada, "", time.Now())
 		require.NoError(t, err)
 		for _, user := range []string{"ada", "gone"} {

@@ -122,7 +122,9 @@ func (w *sweeper) expirePosts(ctx context.Context) error {
 
 // deleteBefore deletes a conversation's posts older than before (Unix ms) in batches, and counts them. Each batch obeys
 // the retention that is then in force: that of serverWide, or without it the conversation's own.
-func (s *Store) deleteBefore(ctx context.Context, id ID, before int64, serverWide RetentionFunc) (total int, err error) {
+func (s *Store) deleteBefore(
+	ctx context.Context, id ID, before int64, serverWide RetentionFunc,
+) (total int, err error) {
 	err = untilDone(ctx, func(ctx context.Context) (bool, error) {
 		deleted, err := s.deleteBatch(ctx, id, before, serverWide)
 		if err == nil {
@@ -133,7 +135,9 @@ func (s *Store) deleteBefore(ctx context.Context, id ID, before int64, serverWid
 	return total, err
 }
 
-func (s *Store) deleteBatch(ctx context.Context, id ID, before int64, serverWide RetentionFunc) (deleted int, err error) {
+func (s *Store) deleteBatch(
+	ctx context.Context, id ID, before int64, serverWide RetentionFunc,
+) (deleted int, err error) {
 	// Usually there is nothing to delete, so check before taking the write lock.
 	var old, removed bool
 	err = s.cfg.DB.Read(ctx, func(q storage.Querier) error {
