@@ -9,8 +9,14 @@
   import PendingCaptions from "./PendingCaptions.svelte";
   import { captionWords } from "./words";
 
+  interface Props {
+    captions: RoomCaptions;
+    speaks: boolean;
+    /** Whether it links to the settings, which an element in full screen would hide. */
+    configurable?: boolean;
+  }
   /** The live captions below the stage. Loaded on demand. */
-  let { captions, speaks }: { captions: RoomCaptions; speaks: boolean } = $props();
+  let { captions, speaks, configurable = true }: Props = $props();
   const { language } = usePage();
   const users = usePeople();
   const roomInfo = $derived.by(useRoomPart("roomInfo"));
@@ -79,16 +85,16 @@
     </div>
     <div class="foot">
       <PendingCaptions pending={captions.pending} />
-      <button
-        type="button"
-        class="icon-button"
-        data-testid="caption-settings"
-        title={words.settings.open}
-        aria-label={words.settings.open}
-        onclick={() => openSettings("captions")}
-      >
-        <Icon name="gear" size={18} />
-      </button>
+      {#if configurable}<button
+          type="button"
+          class="icon-button"
+          data-testid="caption-settings"
+          title={words.settings.open}
+          aria-label={words.settings.open}
+          onclick={() => openSettings("captions")}
+        >
+          <Icon name="gear" size={18} />
+        </button>{/if}
     </div>
     <p class="problem" role="status" data-testid="caption-problem">{captions.notice || peerNotice}</p>
   {/if}
@@ -121,6 +127,7 @@
   .foot {
     display: flex;
     align-items: center;
+    min-height: 26px;
     padding: 0 4px 2px 14px;
   }
   .foot button {

@@ -19,6 +19,7 @@
   const video = $derived.by(useRoomPart("video"));
   const watching = $derived.by(useRoomPart("watching"));
   const volumes = $derived.by(useRoomPart("volumes"));
+  const captions = $derived.by(useRoomPart("captions"));
   const t = $derived(language.t.video);
   const { screens } = $derived(video);
   const track = $derived(video.of(presenter, "screen"));
@@ -86,6 +87,15 @@
     <p class="absent" role="status" data-testid="screen-status">
       {receiving ? "" : video.whyAbsent(presenter, "screen") || t.screenLoading}
     </p>
+    {#if fullScreen.on && captions.enabled}
+      <div class="captions" data-theme="dark">
+        {#await import("../captions/CaptionPanel.svelte") then { default: CaptionPanel }}
+          <CaptionPanel {captions} speaks={false} configurable={false} />
+        {:catch}
+          <p role="alert">{language.t.captions.loadFailed}</p>
+        {/await}
+      </div>
+    {/if}
     <div class="tools">
       <button
         type="button"
@@ -190,6 +200,15 @@
     color: #fffaf2;
     font-weight: 600;
     pointer-events: none;
+  }
+  /* Full screen hides the dock. These stay clear of the tools. */
+  .captions {
+    position: absolute;
+    inset: auto 8px 60px;
+    display: grid;
+    justify-items: center;
+    color: var(--ink);
+    opacity: 0.92;
   }
   .tools {
     position: absolute;
