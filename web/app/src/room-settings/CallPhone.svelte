@@ -43,29 +43,29 @@
 
 <form class="field" onsubmit={call}>
   <label for="{id}-number">{t.number}</label>
+  <input
+    id="{id}-number"
+    class="input"
+    type="tel"
+    autocomplete="off"
+    required
+    aria-describedby="{id}-prefixes"
+    data-testid="phone-number"
+    bind:value={number}
+  />
+  <p id="{id}-prefixes">{t.prefixes(allowed)}</p>
   <div class="row">
     <input
-      id="{id}-number"
       class="input"
-      type="tel"
       autocomplete="off"
-      required
-      aria-describedby="{id}-prefixes"
-      data-testid="phone-number"
-      bind:value={number}
+      maxlength={maxCallerName}
+      placeholder={t.optionalName}
+      aria-label={t.optionalName}
+      data-testid="phone-name"
+      bind:value={name}
     />
     <button class="button" data-testid="phone-call"><Icon name="phone" size={18} /> {t.call}</button>
   </div>
-  <p id="{id}-prefixes">{t.prefixes(allowed)}</p>
-  <input
-    class="input"
-    autocomplete="off"
-    maxlength={maxCallerName}
-    placeholder={t.optionalName}
-    aria-label={t.optionalName}
-    data-testid="phone-name"
-    bind:value={name}
-  />
 </form>
 <div role="status">
   {#each calls as placed (placed.id)}

@@ -129,11 +129,6 @@
     </div>
     <p>{hints.role}</p>
   {/if}
-  {#if phone}
-    <MenuItem icon="pencil" testid="person-rename-caller" onclick={() => (asking = "rename")}>
-      {language.t.phone.rename}
-    </MenuItem>
-  {/if}
   {#if person.muted && !person.serverMuted && person.attributes["source"] === "whip"}
     <MenuItem icon="microphone" testid="person-unmute-stream" onclick={unmuteStream}>
       {language.t.broadcast.unmuteStream}
@@ -267,6 +262,11 @@
               {language.t.call.video}
             </MenuItem>
           </div>
+        {/if}
+        {#if phone && permissions.mayModerate}
+          <MenuItem icon="pencil" testid="person-rename-caller" onclick={() => (asking = "rename")}>
+            {language.t.phone.rename}
+          </MenuItem>
         {/if}
         {@render pin()}
         {#each sources.filter((source) => video.choices.isOffered(person, source)) as source (source)}

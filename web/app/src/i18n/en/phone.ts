@@ -13,7 +13,7 @@ export const phone = {
     `Join: ${link}\nOr dial${numbers ? `: ${numbers}` : " in"}\nPIN: ${pin}`,
   number: "Call a phone",
   prefixes: (prefixes: string) => `Numbers that start with ${prefixes}`,
-  optionalName: "Their name (optional)",
+  optionalName: "Name (optional)",
   name: "Name",
   rename: "Rename",
   renameTitle: (name: string) => `Rename ${name}`,
