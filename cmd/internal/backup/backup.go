@@ -99,20 +99,22 @@ func (b *Backup) nextManifest() object {
 
 // identify examines a backup's database. What it cannot read counts as unknown.
 func identify(ctx context.Context, file string) (id identity) {
-	_ = storage.ReadBackup(file, func(q storage.Querier) error {
-		var key string
-		if q.QueryRowContext(ctx, `SELECT value FROM settings WHERE name = $1`, accountdb.SigningKey).Scan(&key) == nil {
-			sum := sha256.Sum256([]byte("hubbub backup " + key))
-			id.Server = hex.EncodeToString(sum[:8])
-		}
-		return q.QueryRowContext(ctx, `SELECT NOT (EXISTS (SELECT 1 FROM accounts) OR EXISTS (SELECT 1 FROM rooms)
-			OR EXISTS (SELECT 1 FROM posts))`).Scan(&id.Empty)
-	})
+	_ = storage.ReadBackup(file, func(q storage.Querier) error { return id.read(ctx, q) })
 	return id
 }
 
+func (id *identity) read(ctx context.Context, q storage.Querier) error {
+	var key string
+	if q.QueryRowContext(ctx, `SELECT value FROM settings WHERE name = $1`, accountdb.SigningKey).Scan(&key) == nil {
+		sum := sha256.Sum256([]byte("hubbub backup " + key))
+		id.Server = hex.EncodeToString(sum[:8])
+	}
+	return q.QueryRowContext(ctx, `SELECT NOT (EXISTS (SELECT 1 FROM accounts) OR EXISTS (SELECT 1 FROM rooms)
+		OR EXISTS (SELECT 1 FROM posts))`).Scan(&id.Empty)
+}
+
 // foreign reports whether the backup has the data of another server than the given one.
-func (id identity) foreign(to identity) bool {
+func (id *identity) foreign(to identity) bool {
 	return !id.Empty && id.Server != "" && id.Server != to.Server
 }
 

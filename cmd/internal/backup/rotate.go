@@ -49,7 +49,7 @@ func (r *Repository) Rotate(ctx context.Context, newest *Backup, keep int) (fore
 	if !local {
 		return foreign, errors.Join(err, r.sweepBucket(ctx))
 	}
-	if !identify(ctx, f.path(path.Join(incomplete, databaseFile))).foreign(newest.identity) {
+	if left := identify(ctx, f.path(path.Join(incomplete, databaseFile))); !left.foreign(newest.identity) {
 		err = errors.Join(err, f.remove(ctx, incomplete))
 	}
 	return foreign, err

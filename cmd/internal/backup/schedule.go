@@ -141,11 +141,18 @@ func (s *Schedule) Run(ctx context.Context) {
 	}
 }
 
-// newest describes the repository's newest backup, with which the schedule continues.
+// newest describes the server's newest backup, with which the schedule continues.
 func (s *Schedule) newest(ctx context.Context) record {
+	var own identity
+	server, unknown := s.cfg.Server()
+	if unknown == nil {
+		unknown = storage.Peek(server.Database, func(db *storage.DB) error {
+			return db.Read(ctx, func(q storage.Querier) error { return own.read(ctx, q) })
+		})
+	}
 	backups, _ := s.cfg.Repository.List(ctx) // a backup is then due, and reports the error
 	for _, b := range backups {
-		if b.Err == nil && !b.Time.After(time.Now()) {
+		if b.Err == nil && !b.Time.After(time.Now()) && (unknown != nil || !b.foreign(own)) {
 			return record{Last: b.Time, Health: b.Health}
 		}
 	}
