@@ -57,7 +57,8 @@ func (b *backupCommand) Run(stdout io.Writer, stderr diagnostics) error {
 	}
 	fmt.Fprintf(stdout, "Backed up %s to %s, and verified it.\n", at, result.Backup)
 	if result.Name() == "" {
-		fmt.Fprintf(stdout, "%s%s contains the uploaded files, the keys and the manifest. Keep it next to the backup.\n",
+		fmt.Fprintf(stdout,
+			"%s%s contains the uploaded files, the keys and the manifest. Keep it next to the backup.\n",
 			result.Backup, backup.FilesSuffix)
 	}
 	fmt.Fprintf(stdout, "Uploaded files: %d, of which %d had to be copied.\n", result.All-len(result.Lacking),
@@ -66,7 +67,7 @@ func (b *backupCommand) Run(stdout io.Writer, stderr diagnostics) error {
 		fmt.Fprintln(stdout, "No server is using this database. If yours uses another folder, set --data.")
 	}
 	if len(result.Rescued) > 0 {
-		fmt.Fprintf(stderr, "Damaged on the server, but intact in the backup (hubbub doctor --repair restores them):%s\n",
+		fmt.Fprintf(stderr, "Damaged on the server, but intact in the backup (run hubbub doctor --repair):%s\n",
 			listProblems(result.Rescued))
 	}
 	if len(result.Lacking) > 0 {

@@ -44,7 +44,8 @@ func TestBackupMovesBetweenSetups(t *testing.T) {
 	require.NoError(t, jpeg.Encode(&photo, image.NewGray(image.Rect(0, 0, 2000, 1500)), nil))
 	file, err := s.HTTPClient(session.Token).Upload(t.Context(), "photo.jpg", bytes.NewReader(photo.Bytes()))
 	require.NoError(t, err)
-	_, err = boss.Post(t.Context(), client.PostParams{Conversation: room.Conversation, Text: "oolong", Files: []string{file}})
+	_, err = boss.Post(t.Context(),
+		client.PostParams{Conversation: room.Conversation, Text: "oolong", Files: []string{file}})
 	require.NoError(t, err)
 	content := downloaded(t, s.HTTPClient(session.Token), file)
 	require.Contains(t, runHere(t, nil, "backup", folder, data).printed(t), "Uploaded files: 2,", "with the thumbnail")

@@ -217,6 +217,6 @@ func restoreLosses(from *backup.Choice, restored backup.Restored, stderr diagnos
 		cause = "the backup's folder " + files + " was not found: put it there and restore again. " +
 			"If they are in external storage, set --files"
 	}
-	return errors.Join(err, fmt.Errorf("%d of %d uploaded files are missing: %s:%s", len(restored.Lacking), restored.All,
-		cause, listProblems(restored.Lacking)))
+	return errors.Join(err, fmt.Errorf("%d of %d uploaded files are missing: %s:%s", len(restored.Lacking),
+		restored.All, cause, listProblems(restored.Lacking)))
 }

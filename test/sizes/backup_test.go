@@ -32,7 +32,9 @@ func BenchmarkBackup(b *testing.B) {
 			b.Run("servers", func(b *testing.B) {
 				bucket := "s3+http://key:secret@" + s3.Start(b) + "/files/%s?region=us-east-1"
 				backups := fmt.Sprintf(bucket, "backups")
-				on := func(arguments ...string) []string { return append(arguments, "--files="+fmt.Sprintf(bucket, "uploads")) }
+				on := func(arguments ...string) []string {
+					return append(arguments, "--files="+fmt.Sprintf(bucket, "uploads"))
+				}
 				postgres, node := "--database="+database.NewPostgres(b).URL(), data{b.TempDir()}
 				node.command(b, "restore", on("restore", folder, postgres)...)
 				node.command(b, "backup", on("backup", backups, postgres)...)

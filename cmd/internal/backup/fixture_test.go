@@ -63,7 +63,8 @@ func (s *site) upload(id string, contents ...string) (keys []string) {
 		write(s.t, s.Uploads.object(keys[i]), content)
 	}
 	database.Exec(s.t, s.db, `INSERT INTO files (id, owner, holder, space, length, content, preview, metadata, details)
-		VALUES ($1, 'ada', 'ada', 0, 0, 1, $2, '', $3)`, id, 2*(len(contents)-1), fmt.Sprintf(`{"size":%d}`, len(contents[0])))
+		VALUES ($1, 'ada', 'ada', 0, 0, 1, $2, '', $3)`,
+		id, 2*(len(contents)-1), fmt.Sprintf(`{"size":%d}`, len(contents[0])))
 	return keys
 }
 

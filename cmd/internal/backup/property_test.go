@@ -206,7 +206,8 @@ func (w *world) add() {
 		for i, key := range w.upload(fmt.Sprint("file", w.files), contents...) {
 			w.contents[key] = contents[i]
 		}
-		database.Exec(w.t, w.db, `INSERT INTO posts (conversation, seq, change, id, sender, at, body, details, reactions)
+		database.Exec(w.t, w.db,
+			`INSERT INTO posts (conversation, seq, change, id, sender, at, body, details, reactions)
 			VALUES (2, $1, 1, $2, 1, 1, $3, '', '')`, w.files, w.files+1, fmt.Sprintf("%q 茶", contents[0]))
 	}
 }

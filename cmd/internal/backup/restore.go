@@ -223,7 +223,8 @@ func (s Server) restorePostgres(
 		Derived: postdb.DerivedTables(), Progress: progress.report,
 		BeforeCommit: func(ctx context.Context, tx pgx.Tx) (err error) {
 			if key := keys[invitationKeyFile]; key != "" && !from.FromPostgres() { // a cluster signs with another
-				_, err = tx.Exec(ctx, `INSERT INTO settings (name, value) VALUES ($1, $2) ON CONFLICT (name) DO NOTHING`,
+				_, err = tx.Exec(ctx,
+					`INSERT INTO settings (name, value) VALUES ($1, $2) ON CONFLICT (name) DO NOTHING`,
 					string(accountdb.FormerKey), strings.TrimSpace(key))
 			}
 			return err

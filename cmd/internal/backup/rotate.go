@@ -59,7 +59,8 @@ func (r *Repository) Rotate(ctx context.Context, newest *Backup, keep int) (fore
 func (r *Repository) delete(ctx context.Context, name string) error {
 	s, remote := r.store.(bucket)
 	if !remote {
-		if err := errors.Join(r.store.remove(ctx, partial), os.Rename(r.store.path(name), r.store.path(partial))); err != nil {
+		err := errors.Join(r.store.remove(ctx, partial), os.Rename(r.store.path(name), r.store.path(partial)))
+		if err != nil {
 			return err
 		}
 		return r.store.remove(ctx, partial)

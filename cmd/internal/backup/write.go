@@ -109,7 +109,8 @@ func (w *writer) write(ctx context.Context, snapshot string, now time.Time) (*ma
 		return err
 	})
 	m.header.Uploads = result.All
-	m.Health = Health{len(result.Lacking), len(result.Rescued), Summarize(slices.Concat(result.Lacking, result.Rescued))}
+	m.Missing, m.Damaged = len(result.Lacking), len(result.Rescued)
+	m.Health.Uploads = Summarize(slices.Concat(result.Lacking, result.Rescued))
 	w.to.Time, w.to.Health, w.to.identity = m.Time, m.Health, m.identity
 	return m, result, err
 }

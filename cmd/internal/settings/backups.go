@@ -25,7 +25,7 @@ func CheckBackups(location string) error {
 		_, err := blob.ParseBucket(location)
 		return err
 	case strings.ContainsAny(first, ":@") || strings.Contains(location, "://"):
-		return errors.New("expected a folder or s3://KEY:SECRET@HOST/BUCKET. Mount any other remote storage as a folder")
+		return errors.New("expected a folder or s3://KEY:SECRET@HOST/BUCKET. Mount other remote storage as a folder")
 	case strings.HasPrefix(location, "~") || strings.HasPrefix(location, "$"):
 		return errors.New(first + " is not expanded here: use the full path")
 	}
