@@ -117,4 +117,6 @@ type Changes struct {
 	FileLimits filedb.Limits
 	// Secrets apply to existing webhook receivers. A receiver that is not listed keeps its secrets.
 	Secrets []webhook.Secret
+	// SIPTrace switches the log of SIP messages.
+	SIPTrace bool
 }

@@ -177,6 +177,7 @@ func addPhone(
 		calls, registered, gateways = phones.Calls, phones.Registered, phones.In
 		users.directory.Include(phones.Describe)
 		b.add(phones.Module())
+		b.reloaded.subscribe(func(to Changes) { cfg.Agent.SetTrace(to.SIPTrace) })
 	}
 	b.metrics.count("phone_calls", "Phone calls in progress.", calls)
 	b.metrics.count("phone_registered", "1 while this node is registered at the SIP trunk. In a cluster, one node is.",

@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"net/http"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	"hubbub/cmd/internal/settings"
 	"hubbub/signaling/client"
 	"hubbub/test/logcapture"
+	"hubbub/test/sipphone"
 	"hubbub/test/wait"
 )
 
@@ -88,6 +90,31 @@ func TestSettingsReload(t *testing.T) {
 	s.sendSIGHUP("require a restart", 2)
 	assert.Zero(t, s.signal(syscall.SIGTERM))
 	assert.Equal(t, 1, strings.Count(s.logged(), "settings reloaded"), "not a warning")
+}
+
+func TestSIPTraceAtReload(t *testing.T) {
+	t.Parallel()
+	phone, err := sipphone.New(netip.MustParseAddr("127.0.0.1"), "+15550101234")
+	require.NoError(t, err)
+	defer phone.Close()
+	file := filepath.Join(t.TempDir(), "hubbub.yaml")
+	require.NoError(t, os.WriteFile(file, []byte("sip-trace: false\n"), 0o600))
+	s := startServer(t, nil, "--config="+file, "--sip-listen=127.0.0.1:0", "--sip-allow=127.0.0.1")
+	_, address, _ := strings.Cut(s.logged(), `"sip":"`)
+	address, _, _ = strings.Cut(address, `"`)
+	phone.Aim(netip.MustParseAddrPort(address))
+
+	for i, on := range []string{"false", "true", "false"} {
+		require.NoError(t, os.WriteFile(file, []byte("sip-trace: "+on+"\n"), 0o600))
+		s.sendSIGHUP("settings reloaded", i+1)
+		_, err := phone.Request(wait.Context(t), "OPTIONS", "")
+		require.NoError(t, err)
+	}
+	assert.Zero(t, s.signal(syscall.SIGTERM))
+	assert.Contains(t, s.logged(), "CSeq: 2 OPTIONS")
+	for _, text := range []string{"CSeq: 1 ", "CSeq: 3 ", "5550101234", "require a restart"} {
+		assert.NotContains(t, s.logged(), text)
+	}
 }
 
 // A terminal that is closed sends the same signal.

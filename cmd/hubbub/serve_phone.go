@@ -63,6 +63,9 @@ func warnAboutPhone(cfg settings.SIP, log *slog.Logger) {
 	case cfg.Enabled() && calls < cfg.MaxCalls:
 		log.Warn("--sip-media-ports has fewer even ports than --sip-max-calls", "calls", calls)
 	}
+	if cfg.NoRegister && cfg.Trunk != "" && cfg.Listen == "" && cfg.TLSListen == "" {
+		log.Warn("with --sip-no-register, no call can arrive without --sip-listen: hosts can only call out")
+	}
 	if slices.ContainsFunc(agent.Allow, func(p netip.Prefix) bool { return p.Bits() == 0 }) {
 		log.Warn(
 			"--sip-allow permits every address: anyone can guess PINs, forge caller IDs and take over a call's audio",

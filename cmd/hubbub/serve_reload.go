@@ -149,6 +149,6 @@ func applySettings(cfg, given *settings.Server, front *server.Server, handlers *
 	handlers.configure(&now)
 	front.Reload(server.Changes{
 		Keys: now.APIKey, Audience: now.TokenAudience, Origins: now.Origins(), RoomLimit: now.RoomLimit,
-		FileLimits: fileLimits(&now), Secrets: now.WebhookSecret,
+		FileLimits: fileLimits(&now), Secrets: now.WebhookSecret, SIPTrace: now.SIP.Trace,
 	})
 }

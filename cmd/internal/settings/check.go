@@ -88,6 +88,8 @@ func (s *Server) Check(checkRedisURL func(string) error) error {
 		{"oidc-max-age", func() error { return checkLifetime(s.OIDC.MaxAge) }},
 		{"webhook", func() error { _, err := webhook.AssignSecrets(s.Webhook, s.WebhookSecret); return err }},
 		{"sip-trunk", s.checkSIPTrunk},
+		{"sip-auth-user", s.SIP.checkAuthUser},
+		{"sip-no-register", s.SIP.checkNoRegister},
 		{"sip-listen", func() error { return checkOptionalAddress(s.SIP.Listen) }},
 		{"sip-tls-listen", s.checkSIPTLS},
 		{"sip-allow", s.SIP.checkAllow},

@@ -13,7 +13,7 @@ import (
 var reloadable = map[string]bool{
 	"api-key": true, "token-audience": false, "origin": false, "frame-origin": false, "room-limit": false,
 	"file-size": false, "files-per-person": false, "files-total": false, "recordings-per-room": true,
-	"webhook-secret": false, "log-level": false,
+	"webhook-secret": false, "log-level": false, "sip-trace": false,
 }
 
 // Reloadable returns the names of the settings that [Server.Adopt] applies.

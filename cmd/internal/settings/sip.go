@@ -14,7 +14,9 @@ import (
 
 // SIP are the settings of phone calls.
 type SIP struct {
-	Trunk       string       `placeholder:"URI" unset:"none" help:"SIP provider or PBX: sip:USER:PASSWORD@HOST[:PORT], optionally with ;transport=tcp or ;transport=tls. With a password, the server registers there. Set it in the environment, since other local users can see flags."`
+	Trunk       string       `placeholder:"URI" unset:"none" help:"SIP provider or PBX: sip:USER:PASSWORD@HOST[:PORT], optionally with ;transport=tcp or ;transport=tls. With a password, the server registers there, unless --sip-no-register is set. Set it in the environment, since other local users can see flags."`
+	AuthUser    string       `placeholder:"NAME" unset:"the user of --sip-trunk" help:"User for digest authentication, for a trunk that issues one in addition to the SIP user."`
+	NoRegister  bool         `help:"Do not register at the trunk. Its password only authenticates outgoing calls."`
 	Listen      string       `placeholder:"HOST:PORT" unset:"a free UDP port" help:"Listen address for SIP over UDP and TCP, such as :5060, for a trunk without registration."`
 	TLSListen   string       `name:"tls-listen" placeholder:"HOST:PORT" unset:"none" help:"Listen address for SIP over TLS, such as :5061, with the certificate of --domain."`
 	Allow       []proxyRange `placeholder:"IP[/BITS]" unset:"only the host of --sip-trunk" help:"Addresses or CIDR ranges that may send calls and their audio. Repeatable."`
@@ -28,6 +30,7 @@ type SIP struct {
 	SRTP        string       `name:"srtp" default:"auto" enum:"auto,optional" help:"auto requires SRTP in calls over TLS. optional also permits plain RTP there, and offers it in outgoing calls."`
 	Language    string       `default:"en" enum:"en,zh,en+zh,zh+en" help:"Language of the spoken prompts. With two, callers hear the first and can press * for the second."`
 	Prompts     string       `placeholder:"FOLDER" unset:"built in" help:"Folder of WAV files that replace the spoken prompts of the first language."`
+	Trace       bool         `help:"Log every SIP message, without credentials, keys, PINs and phone numbers."`
 }
 
 // portRange is an inclusive range of ports.
@@ -59,8 +62,10 @@ func (s SIP) Agent() telephony.Config {
 		TLSListen:    s.TLSListen,
 		Ports:        line.Ports(s.MediaPorts),
 		OptionalSRTP: s.SRTP == "optional",
+		Trace:        s.Trace,
 	}
 	cfg.Trunk, _ = telephony.ParseURI(s.Trunk) // zero without a trunk
+	cfg.Trunk.AuthUser, cfg.Trunk.NoRegister = s.AuthUser, s.NoRegister
 	cfg.CallerID, _ = phone.ParseNumber(s.CallerID)
 	for _, allowed := range s.Allow {
 		cfg.Allow = append(cfg.Allow, netip.Prefix(allowed))
@@ -89,12 +94,36 @@ func (s *Server) checkSIPTrunk() error {
 		return nil
 	}
 	uri, err := telephony.ParseURI(s.SIP.Trunk)
-	if err == nil && !uri.Registers() && s.SIP.Listen == "" && s.SIP.TLSListen == "" && len(s.SIP.DialPrefix) == 0 {
+	if err == nil && !uri.Registers() && !s.SIP.NoRegister && !s.SIP.worksUnregistered() {
 		return errors.New(
 			"without a password the server does not register, so no call can arrive: add one, or set --sip-listen",
 		)
 	}
 	return err
+}
+
+func (s SIP) checkAuthUser() error {
+	switch {
+	case s.AuthUser == "":
+		return nil
+	case strings.ContainsFunc(s.AuthUser, func(r rune) bool { return r <= ' ' || r == '"' || r == '\\' }):
+		return errors.New("expected a user without spaces, quotes or backslashes")
+	case s.Agent().Trunk.Password == "":
+		return errors.New("needs a password in --sip-trunk: sip:USER:PASSWORD@HOST")
+	}
+	return nil
+}
+
+func (s SIP) checkNoRegister() error {
+	if s.NoRegister && s.Trunk != "" && !s.worksUnregistered() {
+		return errors.New("without a registration no call can arrive: set --sip-listen, or --sip-dial-prefix")
+	}
+	return nil
+}
+
+// worksUnregistered reports whether any call is possible without a registration.
+func (s SIP) worksUnregistered() bool {
+	return s.Listen != "" || s.TLSListen != "" || len(s.DialPrefix) > 0
 }
 
 func (s *Server) checkSIPTLS() error {

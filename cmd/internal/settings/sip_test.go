@@ -13,6 +13,9 @@ func TestInvalidSIPSettings(t *testing.T) {
 		"--sip-trunk=ada:hunter2@pbx":                           "--sip-trunk: expected sip:USER:PASSWORD@HOST",
 		"--sip-trunk=sip:ada:hunter2%@pbx":                      "--sip-trunk: write a %",
 		"--sip-trunk=sip:pbx":                                   "no call can arrive",
+		"--sip-trunk=sip:ada:hunter2@pbx --sip-no-register":     "--sip-no-register: without a registration",
+		"--sip-trunk=sip:ada:hunter2@pbx --sip-auth-user=a\"":   "--sip-auth-user: expected a user",
+		"--sip-auth-user=id7":                                   "--sip-auth-user: needs a password",
 		"--sip-listen=:5060":                                    "--sip-allow: name the addresses",
 		"--sip-tls-listen=:5061 --sip-allow=192.0.2.1":          "--sip-tls-listen: needs --domain",
 		"--sip-dial-prefix=+49":                                 "--sip-dial-prefix: needs --sip-trunk",
@@ -26,6 +29,17 @@ func TestInvalidSIPSettings(t *testing.T) {
 		}
 		require.ErrorContains(t, err, want, args)
 		assert.NotContains(t, err.Error(), "hunter2")
+	}
+}
+
+func TestTrunkCredentials(t *testing.T) {
+	for args, registers := range map[string]bool{"": true, "--sip-no-register --sip-dial-prefix=+49": false} {
+		cfg, err := parse(t, strings.Fields("--sip-trunk=sip:ada:hunter2@pbx --sip-auth-user=id7@pbx "+args)...)
+		require.NoError(t, err)
+		require.NoError(t, cfg.Check(anyRedisURL))
+		trunk := cfg.SIP.Agent().Trunk
+		assert.Equal(t, []string{"ada", "id7@pbx", "hunter2"}, []string{trunk.User, trunk.AuthUser, trunk.Password})
+		assert.Equal(t, registers, trunk.Registers(), args)
 	}
 }
 

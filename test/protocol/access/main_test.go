@@ -64,6 +64,7 @@ func (silentTrunk) Register(context.Context)                    {}
 func (silentTrunk) Registered() bool                            { return true }
 func (silentTrunk) Start(*task.Group, func(telephony.Incoming)) {}
 func (silentTrunk) Drain()                                      {}
+func (silentTrunk) SetTrace(bool)                               {}
 func (silentTrunk) Close()                                      {}
 
 func (silentTrunk) Dial(context.Context, string) (telephony.Call, error) {

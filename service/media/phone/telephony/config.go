@@ -27,7 +27,7 @@ type Config struct {
 	Addresses func() []netip.Addr
 	// Nameserver resolves the trunk's host. Zero means the system's.
 	Nameserver netip.AddrPort
-	// Trace reports whether to log SIP messages, without their secrets. It may be nil, and must not block.
-	Trace func() bool
+	// Trace is the initial value of Agent.SetTrace.
+	Trace bool
 	Log   *slog.Logger
 }

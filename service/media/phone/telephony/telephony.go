@@ -21,6 +21,8 @@ type Agent interface {
 	Start(tasks *task.Group, incoming func(Incoming))
 	// Drain responds 503 to probes outside of calls, so that the trunk sends new calls elsewhere. It does not block.
 	Drain()
+	// SetTrace switches the log of SIP messages, which omits their secrets. It does not block.
+	SetTrace(on bool)
 	// Close closes the sockets. End all calls and the registration first, so that the trunk is notified.
 	Close()
 }

@@ -97,7 +97,6 @@ func newAgent(cfg telephony.Config, t timing) *Agent {
 		parser:  newParser(),
 		servers: newServers(resolver{uri: cfg.Trunk, nameserver: cfg.Nameserver}, t.now),
 		trace: &tracer{
-			enabled:  cfg.Trace,
 			redactor: redactor{[2]string{escapeUser(cfg.Trunk.User), cfg.Trunk.AuthUser}},
 			logger:   cfg.Log,
 			limit:    rate.NewLimiter(tracesPerSecond, traceBurst),
@@ -110,6 +109,7 @@ func newAgent(cfg telephony.Config, t timing) *Agent {
 		invites:        make(map[string]*inviteWatch),
 		streams:        make(map[hop]*stream),
 	}
+	a.SetTrace(cfg.Trace)
 	a.transport = sip.NewTransportLayer(net.DefaultResolver, a.parser, nil, sip.WithTransportLayerTransports(
 		sip.TransportsConfig{TCP: streamTransport(), TLS: &sip.TransportTLS{TransportTCP: streamTransport()}},
 	))
@@ -217,6 +217,9 @@ func (a *Agent) Start(tasks *task.Group, incoming func(telephony.Incoming)) {
 
 // Drain responds 503 to probes outside of calls, as an INVITE would get (RFC 3261, section 11.2).
 func (a *Agent) Drain() { a.draining.Store(true) }
+
+// SetTrace switches the log of SIP messages, which omits their secrets.
+func (a *Agent) SetTrace(on bool) { a.trace.enabled.Store(on) }
 
 // Close closes the sockets. End all calls and the registration first, so that the trunk is notified.
 func (a *Agent) Close() {

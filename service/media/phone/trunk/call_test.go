@@ -103,7 +103,8 @@ func TestForkedCall(t *testing.T) {
 
 			invite := s.await(1, "INVITE")
 			for n := 1; n <= 2; n++ {
-				invite.respondAs("mobile", "200 OK", mobile, "Contact: <sip:mobile@trunk.test>", "Record-Route: <sip:p.test;lr>")
+				invite.respondAs("mobile", "200 OK", mobile, "Contact: <sip:mobile@trunk.test>",
+					"Record-Route: <sip:p.test;lr>")
 				s.await(n, "ACK sip:mobile@", "tag=mobile", "Route: <sip:p.test;lr>", "CSeq: 1 ACK")
 			}
 			s.await(1, "BYE sip:mobile@", "tag=mobile", "Route: <sip:p.test;lr>", "CSeq: 2 BYE")
@@ -180,7 +181,7 @@ func TestMalformedRequestsEndNoCall(t *testing.T) {
 		t.Run(transport, func(t *testing.T) {
 			t.Parallel()
 			cfg := fromLoopback()
-			cfg.Trace = func() bool { return true }
+			cfg.Trace = true
 			a := start(t, cfg)
 			caller := newClient(t, transport, a.Address())
 			c := caller.call(a, "sendrecv")
@@ -201,12 +202,13 @@ func TestMalformedRequestsEndNoCall(t *testing.T) {
 				{"SIP/2.0\r\n", "SIP/7.0\r\n", badVersion},
 			} {
 				response := caller.exchange(strings.Replace(caller.request("BYE", 101, ""), tc.old, tc.changed, 1))
-				assert.True(t, strings.HasPrefix(string(response.Message), "SIP/2.0 "+tc.status+"\r\n"), "%q: %s", tc.changed, response)
+				assert.Equal(t, "SIP/2.0 "+tc.status, splitText([]byte(response.Message)).start, tc.changed)
 			}
 			responses := len(caller.got("SIP/2.0"))
 			caller.send("\x00\xff\r\n", "BYE sip:a SIP/2.0\r\n\r\n", "SIP/2.0 200 OK\r\nVia: x\r\n\r\n",
 				strings.Replace(caller.request("ACK", 100, ""), "CSeq: 100", "CSeq: x", 1))
-			assert.Equal(t, 200, caller.exchange(strings.Replace(caller.key(101, '5'), "101 INFO", "101 \t INFO", 1)).Status())
+			spaced := strings.Replace(caller.key(101, '5'), "101 INFO", "101 \t INFO", 1)
+			assert.Equal(t, 200, caller.exchange(spaced).Status())
 			assert.Len(t, caller.got("SIP/2.0"), responses+1, "garbage got a response")
 			assert.Equal(t, "5", keysOf(t, c, 1))
 
@@ -219,11 +221,11 @@ func TestMalformedRequestsEndNoCall(t *testing.T) {
 	}
 }
 
-// TestDamagedMessagesEndNoCall covers what FuzzMessage cannot: the library's goroutines, where a panic ends the process.
+// FuzzMessage does not reach the library's goroutines, where a panic ends the process.
 func TestDamagedMessagesEndNoCall(t *testing.T) {
 	t.Parallel()
 	cfg := fromLoopback()
-	cfg.Allow, cfg.Trace = append(cfg.Allow, netip.MustParsePrefix("127.0.0.2/32")), func() bool { return true }
+	cfg.Allow, cfg.Trace = append(cfg.Allow, netip.MustParsePrefix("127.0.0.2/32")), true
 	a := start(t, cfg)
 	caller := newClient(t, udp, a.Address())
 	c := caller.call(a, "sendrecv")
@@ -232,7 +234,7 @@ func TestDamagedMessagesEndNoCall(t *testing.T) {
 	defer func() { _ = source.Close() }()
 
 	random := rand.New(rand.NewPCG(1, 2))
-	insertions := []string{"", " ", "\r\n", "\r", "\n", "\x00", "\xff", ":", ";", ",", "<", ">", `"`, "[", "@", "=", "%"}
+	insertions := append(strings.Split(" \r\n\x00\xff:;,<>\"[@=%", ""), "", "\r\n")
 	for i := range messageBurst / 2 {
 		method := []string{"INVITE", "ACK", "CANCEL", "INFO", "OPTIONS", "UPDATE"}[i%6]
 		text := caller.request(method, 101+i, "", "Contact: <sip:a@[::1]:5;lr>", "Record-Route: <sip:p;lr>, <sip:q>")

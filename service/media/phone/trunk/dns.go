@@ -50,7 +50,8 @@ func (r *resolver) lookUp(ctx context.Context) (all []target, ttl time.Duration,
 		addresses[record.Target], err = found, errors.Join(err, failed)
 		for _, address := range found {
 			t := target{netip.AddrPortFrom(address.Unmap(), record.Port), record.Priority}
-			if len(all) < maxServers && !slices.ContainsFunc(all, func(o target) bool { return o.address == t.address }) {
+			known := slices.ContainsFunc(all, func(o target) bool { return o.address == t.address })
+			if !known && len(all) < maxServers {
 				all = append(all, t)
 			}
 		}
@@ -100,8 +101,8 @@ func isOutage(err error) bool {
 	return err != nil && (!is || !failure.IsNotFound)
 }
 
-// client returns Go's resolver, which follows /etc/hosts and resolv.conf but does not report TTLs. So they are read from
-// its datagrams.
+// client returns Go's resolver, which follows /etc/hosts and resolv.conf but does not report TTLs. So they are read
+// from its datagrams.
 func (r *resolver) client(shortest *shortestTTL) *net.Resolver {
 	return &net.Resolver{
 		PreferGo: r.nameserver.IsValid(),

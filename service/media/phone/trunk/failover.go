@@ -16,7 +16,7 @@ const (
 	maxAttempts = 8
 	// How long a server is tried last: after no response, and after an error response.
 	deadDemotion, errorDemotion = 5 * time.Minute, 30 * time.Second
-	// The longest Retry-After that is obeyed. A trunk may send it for one number, which must not stop all calls for long.
+	// The longest Retry-After that is obeyed. One that is meant for one number must not stop all calls for long.
 	maxCallRetryAfter, maxRegisterRetryAfter = 5 * time.Minute, time.Hour
 )
 

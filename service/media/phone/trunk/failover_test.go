@@ -59,7 +59,8 @@ func TestCallFailsOverAmongAddresses(t *testing.T) {
 	refusing := listen(t, udp, "127.0.0.2:"+strconv.Itoa(int(working.address.Port())), nil) // nothing listens for TCP
 	cfg := direct(tcp, working)
 	cfg.Trunk.Host = "trunk.test"
-	cfg.Nameserver = newZone(t, "trunk.test. 60 A "+refusing.address.Addr().String(), "trunk.test. 60 A 127.0.0.3").address
+	z := newZone(t, "trunk.test. 60 A "+refusing.address.Addr().String(), "trunk.test. 60 A 127.0.0.3")
+	cfg.Nameserver = z.address
 	a := start(t, cfg)
 	a.mustDial()
 	assert.Len(t, a.log.Lines("connection refused"), 1)

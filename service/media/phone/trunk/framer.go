@@ -17,8 +17,8 @@ const (
 // startLine matches the first line of a request or response, loosely enough that most malformed requests get a 400.
 var startLine = regexp.MustCompile(`(?i)^(SIP/\d\.\d \d|[a-z0-9._-]+ .*SIP/\d\.\d\s*$)`)
 
-// framer splits a TCP or TLS stream into messages. After garbage it resumes at the next start line, since one connection
-// may carry many calls.
+// framer splits a TCP or TLS stream into messages. After garbage it resumes at the next start line, since one
+// connection may carry many calls.
 type framer struct {
 	pending []byte
 	skip    int       // the unread rest of a message that is too large

@@ -109,7 +109,7 @@ func (d *dialog) ackFor(invite *sip.Request) *sip.Request {
 }
 
 // followUp repeats an ACK whenever its response is retransmitted, and acknowledges and ends every other dialog that the
-// INVITE creates (RFC 3261, section 13.2.2.4). acks has the accepted dialog's by its To tag, or is nil if there is none.
+// INVITE creates (RFC 3261, section 13.2.2.4). acks has the accepted dialog's by its To tag, or is nil.
 func (d *dialog) followUp(e exchange, acks map[string]*sip.Request) {
 	a := d.agent
 	defer a.unwatch(e.req)

@@ -32,7 +32,7 @@ func findKamailio(t *testing.T) (path, libraries string) {
 	return path, found[0]
 }
 
-// startKamailio runs testdata/kamailio.cfg. It forks calls to the phones, and dispatches to the first server that is up.
+// startKamailio runs testdata/kamailio.cfg. It forks calls to the phones, and dispatches to the first live server.
 func startKamailio(t *testing.T, desk, mobile *server, servers ...*testAgent) (netip.AddrPort, *logcapture.Text) {
 	t.Helper()
 	path, libraries := findKamailio(t)
@@ -98,7 +98,8 @@ func TestKamailioAsProvider(t *testing.T) {
 			desk, mobile := listen(t, udp, anyPort, nil), listen(t, udp, anyPort, nil)
 			proxy, _ := startKamailio(t, desk, mobile)
 			a := start(t, telephony.Config{Domain: "trunk.test", Trunk: telephony.URI{
-				User: "ada", AuthUser: "id7", Password: "hunter2", Host: "127.0.0.1", Port: proxy.Port(), Transport: transport,
+				User: "ada", AuthUser: "id7", Password: "hunter2",
+				Host: "127.0.0.1", Port: proxy.Port(), Transport: transport,
 			}})
 			a.register()
 			wait.Until(t, "the registration", a.Registered)

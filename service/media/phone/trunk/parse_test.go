@@ -109,7 +109,8 @@ func TestMalformedMessageLeavesItsConnectionOpen(t *testing.T) {
 	}
 	f, now := new(framer), time.Now()
 	assert.Empty(t, f.add(now, []byte(withBody(900, "v=0\n"))))
-	assert.Equal(t, []frame{{data: []byte(good)}}, f.add(now.Add(2*partialTimeout), []byte(good)), "a body that never ends")
+	assert.Equal(t, []frame{{data: []byte(good)}}, f.add(now.Add(2*partialTimeout), []byte(good)),
+		"a body that never ends")
 }
 
 // FuzzMessage runs what the library and the Agent do with a message that has passed the filter.

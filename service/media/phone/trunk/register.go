@@ -145,13 +145,14 @@ func grantedExpiry(res *sip.Response, ours *sip.ContactHeader) (granted time.Dur
 	return granted
 }
 
-// keepAlive holds the NAT binding or connection open for a time. It returns early if the server stops responding, sees us
-// at another address, closes the connection or leaves DNS.
+// keepAlive holds the NAT binding or connection open for a time. It returns early if the server stops responding, sees
+// us at another address, closes the connection or leaves DNS.
 func (r *registration) keepAlive(ctx context.Context, d time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, d)
 	defer cancel()
 	a, since := r.agent, r.agent.timing.now()
-	reconnect := func() { _ = a.timing.sleep(ctx, r.retry.afterClose(a.timing.now().Sub(since))) } // Register checks ctx
+	// Register checks ctx.
+	reconnect := func() { _ = a.timing.sleep(ctx, r.retry.afterClose(a.timing.now().Sub(since))) }
 	var closed <-chan struct{}
 	if conn := a.streamTo(r.peer); conn != nil {
 		closed = conn.closed

@@ -23,7 +23,7 @@ func authenticating(user, password string, script func(message)) func(message) {
 		if strings.Contains(credentials, `"`+want+`"`) && strings.Contains(credentials, `username="`+user+`"`) {
 			script(m)
 		} else {
-			m.respond("407 Proxy Authentication Required", `Proxy-Authenticate: Digest realm="trunk.test", nonce="n0nce"`)
+			m.respond("407 Authenticate", `Proxy-Authenticate: Digest realm="trunk.test", nonce="n0nce"`)
 		}
 	}
 }
@@ -55,20 +55,19 @@ func TestPasswordWithoutRegistration(t *testing.T) {
 }
 
 func TestPausesBetweenRegistrations(t *testing.T) {
-	const s = time.Second
 	for name, tc := range map[string]struct {
 		worked bool
 		script func(message)
-		pauses []time.Duration
+		pauses []int // in seconds
 		hint   string
 	}{
-		"wrong password":   {false, authenticating("ada", "other", nil), []time.Duration{600 * s, 600 * s}, "password"},
-		"no registrar":     {false, always("405 Method Not Allowed"), []time.Duration{600 * s}, "--sip-no-register"},
-		"403 after 200":    {true, always("403 Forbidden"), []time.Duration{10 * s, 30 * s, 90 * s, 270 * s, 600 * s}, "worked"},
-		"403, Retry-After": {true, always("403 Forbidden", "Retry-After: 5"), []time.Duration{5 * s, 5 * s, 8 * s}, "worked"},
-		"503, Retry-After": {false, always("503 Down", "Retry-After: 300"), []time.Duration{300 * s, 300 * s}, "unavailable"},
-		"a year":           {false, always("503 Down", "Retry-After: 31536000"), []time.Duration{3600 * s}, "unavailable"},
-		"500":              {true, always("500 Error"), []time.Duration{2 * s, 4 * s, 8 * s}, "unavailable"},
+		"wrong password":   {false, authenticating("ada", "other", nil), []int{600, 600}, "password"},
+		"no registrar":     {false, always("405 Method Not Allowed"), []int{600}, "--sip-no-register"},
+		"403 after 200":    {true, always("403 Forbidden"), []int{10, 30, 90, 270, 600}, "worked"},
+		"403, Retry-After": {true, always("403 Forbidden", "Retry-After: 5"), []int{5, 5, 8}, "worked"},
+		"503, Retry-After": {false, always("503 Down", "Retry-After: 300"), []int{300, 300}, "unavailable"},
+		"a year":           {false, always("503 Down", "Retry-After: 31536000"), []int{3600}, "unavailable"},
+		"500":              {true, always("500 Error"), []int{2, 4, 8}, "unavailable"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -81,7 +80,7 @@ func TestPausesBetweenRegistrations(t *testing.T) {
 				assert.Zero(t, a.pause())
 			}
 			for _, want := range tc.pauses {
-				assert.Equal(t, want, a.pause())
+				assert.Equal(t, time.Duration(want)*time.Second, a.pause())
 			}
 			assert.False(t, a.Registered())
 			require.Len(t, a.log.Lines("failed to register"), 1)
@@ -147,7 +146,8 @@ func TestRegistrationFollowsDNS(t *testing.T) {
 	a := start(t, cfg)
 	a.register()
 	wait.Until(t, "the registration", a.Registered)
-	z.set(t, "new.test. 60 A 127.0.0.3", fmt.Sprintf("_sip._udp.trunk.test. 60 SRV 0 0 %d new.test.", second.address.Port()))
+	z.set(t, "new.test. 60 A 127.0.0.3",
+		fmt.Sprintf("_sip._udp.trunk.test. 60 SRV 0 0 %d new.test.", second.address.Port()))
 	wait.Until(t, "the move", func() bool {
 		a.advance(time.Minute)
 		_, err := a.refreshServers(t.Context())

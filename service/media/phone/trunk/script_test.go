@@ -157,7 +157,7 @@ func (s *server) readStream(conn net.Conn) {
 func (s *server) handle(m message) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	isRetransmission := slices.ContainsFunc(s.received, func(earlier message) bool { return earlier.Message == m.Message })
+	isRetransmission := slices.ContainsFunc(s.received, func(o message) bool { return o.Message == m.Message })
 	if isRetransmission && !m.Is("ACK") {
 		return
 	}
@@ -260,7 +260,8 @@ func bySRV(t *testing.T, transport string, servers ...netip.AddrPort) (telephony
 	var records []string
 	for i, s := range servers {
 		records = append(records, fmt.Sprintf("s%d.trunk.test. 600 A %s", i, s.Addr()),
-			fmt.Sprintf("_sip._%s.trunk.test. 600 SRV %d 1 %d s%[2]d.trunk.test.", strings.ToLower(transport), i, s.Port()))
+			fmt.Sprintf("_sip._%s.trunk.test. 600 SRV %d 1 %d s%[2]d.trunk.test.",
+				strings.ToLower(transport), i, s.Port()))
 	}
 	z := newZone(t, records...)
 	return telephony.Config{
@@ -379,7 +380,8 @@ func newClient(t *testing.T, transport string, to netip.AddrPort) *client {
 // request returns a request of the call, with a new branch.
 func (c *client) request(method string, sequence int, body string, headers ...string) string {
 	return fmt.Sprintf("%s sip:hubbub@trunk.test SIP/2.0\r\nVia: SIP/2.0/%s %s;rport;branch=z9hG4bK%s\r\n"+
-		"Max-Forwards: 70\r\nFrom: <sip:+15550101234@trunk.test>;tag=caller\r\nTo: %s\r\nCall-ID: %s\r\nCSeq: %d %[1]s\r\n%[8]s",
+		"Max-Forwards: 70\r\nFrom: <sip:+15550101234@trunk.test>;tag=caller\r\nTo: %s\r\n"+
+		"Call-ID: %s\r\nCSeq: %d %[1]s\r\n%[8]s",
 		method, c.transport, c.conn.LocalAddr(), rand.Text(), c.to, c.callID, sequence, tail(body, headers...))
 }
 

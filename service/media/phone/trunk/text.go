@@ -48,7 +48,8 @@ func longName(name string) string {
 	}
 	return cmp.Or(map[string]string{
 		"v": "via", "f": "from", "t": "to", "i": "call-id", "m": "contact", "l": "content-length", "c": "content-type",
-		"k": "supported", "x": "session-expires", "o": "event", "u": "allow-events", "r": "refer-to", "b": "referred-by",
+		"k": "supported", "x": "session-expires", "o": "event", "u": "allow-events", "r": "refer-to",
+		"b": "referred-by",
 	}[name], name)
 }
 

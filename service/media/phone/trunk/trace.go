@@ -17,7 +17,7 @@ const (
 
 // tracer logs SIP messages without their secrets. It is safe for concurrent use.
 type tracer struct {
-	enabled  func() bool // may be nil
+	enabled  atomic.Bool
 	redactor redactor
 	logger   *slog.Logger
 	limit    *rate.Limiter
@@ -26,7 +26,7 @@ type tracer struct {
 
 // log costs nothing while the trace is off. defect is empty unless the message is malformed.
 func (t *tracer) log(direction string, peer hop, message []byte, defect string) {
-	if t.enabled == nil || !t.enabled() {
+	if !t.enabled.Load() {
 		return
 	}
 	if !t.limit.Allow() {

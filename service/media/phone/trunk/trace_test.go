@@ -3,7 +3,6 @@ package trunk
 import (
 	"encoding/json"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -63,14 +62,11 @@ func TestTraceOfACall(t *testing.T) {
 		t.Run(transport, func(t *testing.T) {
 			t.Parallel()
 			s := listen(t, transport, anyPort, authenticating("ada", "hunter2", accept(t)))
-			var enabled atomic.Bool
-			cfg := direct(transport, s)
-			cfg.Trace = enabled.Load
-			a := start(t, cfg)
+			a := start(t, direct(transport, s))
 			a.mustDial().HangUp()
 			assert.Empty(t, a.log.Lines("SIP trace"))
 
-			enabled.Store(true)
+			a.SetTrace(true)
 			a.mustDial().HangUp()
 			var flow string
 			for _, line := range a.log.Lines("SIP trace") {
@@ -80,7 +76,9 @@ func TestTraceOfACall(t *testing.T) {
 				first, _, _ := strings.Cut(entry.SIP, "\n")
 				flow += entry.Direction + " " + first + "\n"
 			}
-			for _, step := range []string{"out INVITE sip:+xxxxxxxxxxx@", "in SIP/2.0 407", "in SIP/2.0 200", "out ACK", "out BYE"} {
+			for _, step := range []string{
+				"out INVITE sip:+xxxxxxxxxxx@", "in SIP/2.0 407", "in SIP/2.0 200", "out ACK", "out BYE",
+			} {
 				assert.Contains(t, flow, step)
 			}
 			_, digest, _ := strings.Cut(s.await(2, "INVITE", "response=").Header("Proxy-Authorization"), `response="`)
@@ -93,7 +91,8 @@ func TestTraceOfACall(t *testing.T) {
 
 func TestTraceIsBounded(t *testing.T) {
 	log := new(logcapture.Text)
-	trace := &tracer{enabled: func() bool { return true }, logger: log.Logger(), limit: rate.NewLimiter(0, 1)}
+	trace := &tracer{logger: log.Logger(), limit: rate.NewLimiter(0, 1)}
+	trace.enabled.Store(true)
 	for range 3 {
 		trace.log(received, hop{}, []byte(strings.Repeat("Via: x\r\n", 4000)), badSyntax)
 	}
