@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage"
+	"hubbub/signaling/client"
 	"hubbub/test/database"
 	"hubbub/test/logcapture"
 )
@@ -169,11 +170,8 @@ func TestRecoveryAfterLostDisk(t *testing.T) {
 	require.Equal(t, settings, logcapture.File(t, restored))
 	s.signal(syscall.SIGTERM)
 
-	s, fresh := serve(data)
-	_, secret, _ := strings.Cut(strings.TrimSpace(key), ":")
-	for _, token := range []string{invitation, fresh} {
-		require.NotEmpty(t, claimsOf(t, token, secret))
-	}
+	s, _ = serve(data)
+	s.Connect(t, client.ConnectParams{Token: invitation, Name: "Gus"})
 	require.Equal(t, http.StatusOK, s.account("sign_in", `{"login":"boss","password":"correct horse"}`))
 	db, err := storage.OpenShared(t.Context(), storage.Location{File: filepath.Join(data, databaseFile)})
 	require.NoError(t, err)
