@@ -41,7 +41,8 @@ func TestDocumentedCommandsExist(t *testing.T) {
 		for _, line := range lines {
 			line, _, _ = strings.Cut(line, " #")
 			words := word.FindAllString(strings.TrimSpace(line), -1)
-			if last := slices.IndexFunc(words, func(w string) bool { return w == "|" || w == "2>&1" }); last >= 0 {
+			isRedirect := func(w string) bool { return w == "|" || w == ">" || w == "2>&1" }
+			if last := slices.IndexFunc(words, isRedirect); last >= 0 {
 				words = words[:last]
 			}
 			for len(words) > 0 && (words[0] == "sudo" || words[0] == "exec") {

@@ -2,6 +2,7 @@
 // serve.go and the serve_*.go files wire the server's packages together from the settings.
 //
 // Exit codes: 0 success, 1 failure, 2 invalid usage, 78 invalid configuration or usage of `serve` and `config`.
+// `doctor` adds 3 for warnings and 4 for errors.
 package main
 
 import (
@@ -15,6 +16,7 @@ import (
 	_ "golang.org/x/crypto/x509roots/fallback" // authorities of certificates, for images that have none
 
 	"hubbub/cmd/internal/settings"
+	"hubbub/internal/redact"
 )
 
 const (
@@ -38,6 +40,7 @@ type commandLine struct {
 	Token      tokenCommand      `cmd:"" help:"Print a signed access token."`
 	Backup     backupCommand     `cmd:"" help:"Back up the database and uploaded files. The server may be running."`
 	Restore    restoreCommand    `cmd:"" help:"Restore a backup."`
+	Doctor     doctorCommand     `cmd:"" help:"Check the server's configuration, data and backups, and repair what is safe."`
 	Migrate    migrateCommand    `cmd:"" help:"Copy a stopped server's data to PostgreSQL, and its files to S3."`
 	Config     configCommand     `cmd:"" help:"Check the server's settings."`
 	Nodes      nodesCommand      `cmd:"" help:"List the nodes of a running cluster and their links."`
@@ -75,6 +78,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 		err = command.Run(arguments(args), diagnostics{stderr})
 	}
 	var badSetting *settings.Error
+	var code exitCodeError
 	var badUsage *kong.ParseError
 	usageCode := exitUsage
 	if args[0] == "serve" || args[0] == "config" {
@@ -83,17 +87,19 @@ func run(args []string, stdout, stderr io.Writer) int {
 	switch {
 	case err == nil:
 		return 0
+	case errors.As(err, &code):
+		return int(code)
 	case errors.As(err, &badSetting):
-		fmt.Fprintf(stderr, "hubbub: %s\n", src.Explain(badSetting))
+		fmt.Fprintf(stderr, "hubbub: %s\n", redact.Credentials(src.Explain(badSetting)))
 		return usageCode
 	case errors.As(err, &badUsage):
-		fmt.Fprintf(stderr, "hubbub: %v\n", err)
+		fmt.Fprintf(stderr, "hubbub: %s\n", redact.Credentials(err.Error()))
 		if strings.HasPrefix(args[0], "-") && !strings.Contains(err.Error(), "did you mean") {
 			fmt.Fprintf(stderr, "Flags come after a command: hubbub serve %s\n", args[0])
 		}
 		return usageCode
 	}
-	fmt.Fprintf(stderr, "hubbub: %v\n", err)
+	fmt.Fprintf(stderr, "hubbub: %s\n", redact.Credentials(err.Error()))
 	return exitFailed
 }
 

@@ -154,7 +154,7 @@ func serve(
 		AccountCommands: true,
 		Tracer:          tracer,
 		AuditRetention:  time.Duration(cfg.AuditRetention),
-		Host:            describeHost(cfg, backups, publicLn),
+		Host:            describeHost(cfg, reloads.args, database, backups, publicLn),
 		NoPreviews:      cfg.LinkPreviews == "off",
 		Translator:      translator,
 		Transcription:   cfg.Transcription(),

@@ -13,6 +13,7 @@ func (s *Service) Module() module.Module {
 		Topic: "Administration",
 		Methods: []caller.Method{
 			caller.Serve[statusResult]("server_status", policy.InspectServer, s.status, wire.LargeResponse),
+			caller.Serve[checkRun]("check_data", policy.InspectServer, s.checkData, wire.LargeResponse),
 			caller.Serve[liveRoomsResult]("live_rooms", policy.InspectServer, s.liveRooms, wire.LargeResponse),
 			caller.Serve[auditResult]("audit_log", policy.InspectServer, s.auditLog, wire.UsesDatabase),
 		},

@@ -1,5 +1,6 @@
 // Package serverstatus serves the admin view: the state of the nodes and their storage (status.go), live rooms with
-// each participant's connection (rooms.go), and the audit log (audit.go). Only owners and API keys may read them.
+// each participant's connection (rooms.go), the audit log (audit.go), and the health check (check.go). Only owners and
+// API keys may read them.
 package serverstatus
 
 import (
@@ -26,10 +27,21 @@ import (
 type Host struct {
 	Version    string
 	DataFolder string
-	// Backup returns the time of the last good scheduled backup and the error of the last attempt.
-	Backup func() (last time.Time, failure error)
+	// Backup returns the state of scheduled backups. It does not block.
+	Backup func() Backup
+	// PendingRestore returns when a staged restore expires, or zero. It does not block.
+	PendingRestore func() time.Time
+	// Check runs the checks of `hubbub doctor`, and passes each result to report.
+	Check func(ctx context.Context, report func(Check))
 	// Relays returns the addresses from which this node's TURN server sends for its clients.
 	Relays func() []netip.AddrPort
+}
+
+// Backup is the state of scheduled backups.
+type Backup struct {
+	Last, Next       time.Time
+	Failure          string // of the last attempt
+	Missing, Damaged int    // uploads; see backupStatus
 }
 
 // Rooms reports on the rooms that have participants.
@@ -79,11 +91,14 @@ type Service struct {
 	cfg     Config
 	started time.Time
 	history *history
+	checker checker
 }
 
 // New returns a Service that samples this node's load until ctx is done.
 func New(ctx context.Context, cfg Config) *Service {
 	s := &Service{cfg: cfg, started: time.Now(), history: newHistory(cfg.Media, cfg.Rooms.Participants)}
+	s.checker.ctx = ctx
+	rpc.Handle(cfg.Nodes, kindCheck, s.serveCheck)
 	rpc.Handle(cfg.Nodes, kindStatus, s.serveStatus)
 	rpc.Handle(cfg.Nodes, kindRelays, s.serveRelays)
 	cfg.Tasks.Loop(ctx, func() { s.history.run(ctx) })

@@ -25,6 +25,8 @@ type statusResult struct {
 	Webhooks []receiverStatus `json:"webhooks"`
 	// Absent without scheduled backups.
 	Backup *backupStatus `json:"backup,omitempty"`
+	// A restore is pending: a restart before this time (Unix, in milliseconds) replaces the database with a backup.
+	RestoreExpires int64 `json:"restoreExpires,omitempty"`
 }
 
 // nodeStatus is a NodeStatus of the protocol: one process of the server.
@@ -72,8 +74,14 @@ type receiverStatus struct {
 type backupStatus struct {
 	// The newest verified backup, as Unix time in milliseconds. Absent if there is none.
 	Last int64 `json:"last,omitempty"`
+	// When the next one is due.
+	Next int64 `json:"next,omitempty"`
 	// Why the last attempt failed. Absent if it succeeded.
 	Error string `json:"error,omitempty"`
+	// Uploads that the newest backup lacks.
+	Missing int `json:"missing,omitempty"`
+	// Uploads that are missing or damaged on the server, and intact in the backup.
+	Damaged int `json:"damaged,omitempty"`
 }
 
 // status returns the nodes with their load in the last hour, the storage, the webhook backlog and the last backup.
@@ -88,10 +96,14 @@ func (s *Service) status(ctx context.Context, c caller.Caller, _ struct{}) (call
 		result.Storage, result.Webhooks = s.storage(ctx), s.webhooks(ctx)
 		querying.Wait()
 		if s.cfg.Backup != nil {
-			last, failure := s.cfg.Backup()
-			if result.Backup = (&backupStatus{Last: caller.Millis(last)}); failure != nil {
-				result.Backup.Error = failure.Error()
+			b := s.cfg.Backup()
+			result.Backup = &backupStatus{
+				Last: caller.Millis(b.Last), Next: caller.Millis(b.Next), Error: b.Failure, Missing: b.Missing,
+				Damaged: b.Damaged,
 			}
+		}
+		if s.cfg.PendingRestore != nil {
+			result.RestoreExpires = caller.Millis(s.cfg.PendingRestore())
 		}
 		return result, nil
 	})

@@ -157,6 +157,7 @@ func serverProbes() []probe {
 		{name: "change_server", params: `"name":"$new"`, right: ownership},
 		{name: "change_server", params: `"transcription":"members"`, right: ownership},
 		{name: "server_status", right: inspection},
+		{name: "check_data", right: inspection},
 		{name: "live_rooms", right: inspection},
 		{name: "audit_log", right: inspection},
 		{name: "GET /v1/audit-log/export", right: inspection},

@@ -254,6 +254,7 @@ func accessRows() []accessRow {
 		{name: "remove_link", params: `{"link":"KEYS_LINK"}`, want: moderators},
 		{name: "change_server", params: `{"name":"Taken over"}`, want: all(403)},
 		{name: "server_status", want: moderators},
+		{name: "check_data", want: moderators},
 		{name: "live_rooms", want: moderators, private: "bystander"},
 		{name: "audit_log", want: moderators, private: "vault"},
 		{name: "ban_user", params: `{"user":"spammer"}`, want: moderators},

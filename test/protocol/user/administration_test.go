@@ -82,7 +82,7 @@ func TestOnlyOwnersSeeTheServerStatus(t *testing.T) {
 	ben := b.connect(client.ConnectParams{})
 	for role, code := range map[string]int{"moderator": 403, "owner": 0, "member": 403} {
 		owner.MustCall("change_person", object{"user": user, "role": role}, nil)
-		for _, method := range []string{"server_status", "live_rooms", "audit_log"} {
+		for _, method := range []string{"server_status", "check_data", "live_rooms", "audit_log"} {
 			assert.Equal(t, code, ben.ErrorCode(method, nil), "%s by a %s", method, role)
 		}
 	}

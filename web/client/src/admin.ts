@@ -1,4 +1,4 @@
-import type { AuditEntry, LiveRoom, ServerStatus } from "./core/protocol.js";
+import type { AuditEntry, DataCheck, LiveRoom, ServerStatus } from "./core/protocol.js";
 import type { RequestFn } from "./connection/rpc-types.js";
 
 /** Selects entries of the audit log. */
@@ -30,6 +30,11 @@ export class Admin {
   /** Returns the nodes with their load in the last hour, the storage, the webhook backlog and the last backup. */
   status(): Promise<ServerStatus> {
     return this.#request("server_status", {}, read);
+  }
+
+  /** Returns the latest results of the checks of `hubbub doctor`. With `start`, it begins a run unless one is in progress. */
+  checkData(params: { start?: boolean } = {}): Promise<DataCheck> {
+    return this.#request("check_data", params, read);
   }
 
   /** Returns up to 50 rooms with participants, the worst connections first. `total` counts all that match. */

@@ -117,6 +117,7 @@ export type {
 } from "./core/protocol.js";
 export type { Accounts, ByProvider, NewLink, Profile, SignUp } from "./account.js";
 export type { Admin, AuditQuery } from "./admin.js";
+export type { CheckFinding, CheckResult, DataCheck } from "./core/protocol.js";
 export type { AuditEntry, LiveParticipant, LiveRoom, LoadSample, NodeStatus, ServerStatus } from "./core/protocol.js";
 export type { BotChange, Bots, MadeBot } from "./bots.js";
 export type { LastingRooms, RoomSettings } from "./lasting-rooms.js";

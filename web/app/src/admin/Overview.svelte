@@ -4,33 +4,42 @@
   import FormError from "../ui/FormError.svelte";
   import Chart from "./Chart.svelte";
   import { bitrate, percent } from "./format";
+  import { healthText } from "./health-text";
   import { Poll } from "./poll.svelte";
   import { combine } from "./series";
+  import WithCommands from "./WithCommands.svelte";
 
   /** The server's load, nodes, storage, backup and webhooks. */
   const { language } = usePage();
   const connection = useConnection();
   const t = $derived(language.t.admin.overview);
+  const health = $derived(healthText(language.locale));
   const status = new Poll(() => connection.client?.admin?.status(), 10_000);
   const size = (bytes = 0) => fileSize(bytes, language.formats);
   const share = (value: number) => percent(value, language.formats);
   const ago = (time: number) => language.when.ago(time, Date.now());
+  const at = (time: number) => language.when.end(time, Date.now());
   /** The thresholds of deploy/alerts.yml. */
   const lowDisk = 2 * 2 ** 30;
   const nearQuota = 0.9;
 </script>
 
-{#snippet row(label: string, value: string, bad = false, note = "")}
+{#snippet row(label: string, value: string, bad = false, notes: (string | 0 | undefined)[] = [])}
   <div data-bad={bad}>
     <dt>{label}</dt>
     <dd class:bad>{value}</dd>
-    {#if note}<dd class="note">{note}</dd>{/if}
+    {#each notes as note, i (i)}{#if note}<dd class="note"><WithCommands text={note} /></dd>{/if}{/each}
   </div>
 {/snippet}
 
 <FormError text={status.failed ? language.t.admin.outdated : ""} />
 {#if status.value}
-  {@const { nodes, storage, backup, webhooks } = status.value}
+  {@const { nodes, storage, backup, webhooks, restoreExpires } = status.value}
+  {@const buffered = nodes.reduce((sum, node) => sum + (node.buffered ?? 0), 0)}
+  <div class="alarms" data-testid="admin-alarms">
+    <FormError text={storage.diskFull ? health.overview.diskFull : ""} />
+    <FormError text={buffered > 0 ? health.overview.buffered(buffered) : ""} />
+  </div>
   <h3>{t.lastHour}</h3>
   {#if nodes.some(({ history }) => history.length > 1)}
     <div class="charts">
@@ -62,7 +71,7 @@
         language.t.admin.rooms.participants(node.participants),
         ...(node.started ? [t.started(ago(node.started))] : []),
       ]}
-      {@render row(node.name, t.node[node.state], node.state === "unknown", facts.join(" · "))}
+      {@render row(node.name, t.node[node.state], node.state === "unknown", [facts.join(" · ")])}
     {/each}
   </dl>
 
@@ -87,11 +96,21 @@
       {@render row(
         t.backup,
         backup.last ? ago(backup.last) : t.noBackup,
-        backup.error !== undefined,
-        backup.error && t.backupFailed(backup.error),
+        Boolean(backup.error || backup.missing || backup.damaged),
+        [
+          backup.error && t.backupFailed(backup.error),
+          backup.missing && health.overview.missing(backup.missing),
+          backup.damaged && health.overview.damaged(backup.damaged),
+          backup.next && health.overview.next(at(backup.next)),
+        ],
       )}
-    {:else if storage.database === "sqlite"}
-      {@render row(t.backup, t.backupsOff, false, t.backupsHint)}
+    {:else if storage.database !== "memory"}
+      {@render row(t.backup, t.backupsOff, false, [t.backupsHint])}
+    {/if}
+    {#if restoreExpires}
+      {@render row(health.overview.restore, health.overview.expires(at(restoreExpires)), true, [
+        health.finding.restore_pending(),
+      ])}
     {/if}
   </dl>
 
@@ -99,12 +118,9 @@
     <h3>{t.webhooks}</h3>
     <dl data-testid="admin-webhooks">
       {#each webhooks as { name, state, waiting, error } (name)}
-        {@render row(
-          name,
-          `${t.webhook[state]} · ${t.waiting(waiting)}`,
-          state === "failing" || state === "gone",
+        {@render row(name, `${t.webhook[state]} · ${t.waiting(waiting)}`, state === "failing" || state === "gone", [
           error,
-        )}
+        ])}
       {/each}
     </dl>
   {/if}
@@ -117,6 +133,9 @@
   }
   :is(dl, p, .charts) + h3 {
     margin-top: 22px;
+  }
+  .alarms :global(p) {
+    margin-bottom: 12px;
   }
   .charts {
     display: grid;

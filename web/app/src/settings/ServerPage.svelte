@@ -9,6 +9,8 @@
   import ServerBans from "../account/ServerBans.svelte";
   import ServerSettings from "../account/ServerSettings.svelte";
   import AuditLog from "../admin/AuditLog.svelte";
+  import { healthText } from "../admin/health-text";
+  import HealthCheck from "../admin/HealthCheck.svelte";
   import LiveRooms from "../admin/LiveRooms.svelte";
   import Overview from "../admin/Overview.svelte";
   import EmojiSettings from "../emoji/EmojiSettings.svelte";
@@ -50,6 +52,13 @@
       },
       { id: "server", label: t.settings.general, testid: "house-server", shown: owner },
       { id: "rooms", label: t.admin.rooms.title, testid: "admin-rooms", view: LiveRooms, shown: owner, wide: true },
+      {
+        id: "health",
+        label: healthText(language.locale).title,
+        testid: "admin-health",
+        view: HealthCheck,
+        shown: owner,
+      },
       { id: "emoji", label: t.customEmoji.title, testid: "house-emoji", view: EmojiSettings },
     ]),
     ...group(t.pages.people, [

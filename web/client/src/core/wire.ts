@@ -119,8 +119,14 @@ export interface AuditResult {
 export interface BackupStatus {
   /** The newest verified backup, as Unix time in milliseconds. Absent if there is none. */
   readonly last?: number;
+  /** When the next one is due. */
+  readonly next?: number;
   /** Why the last attempt failed. Absent if it succeeded. */
   readonly error?: string;
+  /** Uploads that the newest backup lacks. */
+  readonly missing?: number;
+  /** Uploads that are missing or damaged on the server, and intact in the backup. */
+  readonly damaged?: number;
 }
 
 export interface BansResult {
@@ -335,6 +341,35 @@ export interface ChatResult {
   readonly time: number;
 }
 
+/** A problem, and what to do about it. */
+export interface CheckFinding {
+  /** A stable identifier, such as `uploads_damaged`. More may be added. */
+  readonly code: string;
+  readonly severity: "warning" | "error";
+  /** In English, like `advice`. */
+  readonly message: string;
+  readonly advice: string;
+  /** How many things are affected. */
+  readonly count?: number;
+  /** Errors, paths or keys of files; over the protocol, the first 20. */
+  readonly items?: readonly string[];
+  /** Set by `hubbub doctor --repair`. */
+  readonly repaired?: true;
+}
+
+/** The result of one of the checks of `hubbub doctor`. */
+export interface CheckResult {
+  readonly name: "configuration" | "database" | "search" | "uploads" | "backups" | "disk" | "restore";
+  /**
+   * The highest severity among the findings that were not repaired. `skipped`: it does not apply,
+   * or needs the database.
+   */
+  readonly state: "ok" | "skipped" | "warning" | "error";
+  /** What was checked, in English. */
+  readonly summary?: string;
+  readonly findings: readonly CheckFinding[];
+}
+
 export interface CommandEvent {
   /** Without the `/`, in lower case. */
   readonly name: string;
@@ -463,6 +498,17 @@ export interface CustomEmoji {
 export interface CustomEmojiResult {
   /** Oldest first. */
   readonly emoji: readonly CustomEmoji[];
+}
+
+/** The latest run of the checks on any node. */
+export interface DataCheck {
+  /** The node that runs or ran them. Absent, like the times, if none has since it started. */
+  readonly node?: string;
+  /** Unix time in milliseconds. */
+  readonly started?: number;
+  readonly running: boolean;
+  /** Those that are complete. */
+  readonly checks: readonly CheckResult[];
 }
 
 /** A participant who left the room. */
@@ -1957,6 +2003,11 @@ export interface ServerStatus {
   readonly webhooks: readonly WebhookStatus[];
   /** Absent without scheduled backups. */
   readonly backup?: BackupStatus;
+  /**
+   * A restore is pending: a restart before this time (Unix, in milliseconds) replaces the database
+   * with a backup.
+   */
+  readonly restoreExpires?: number;
 }
 
 /** The response to a successful sign-in. */
@@ -3181,6 +3232,18 @@ export interface Methods {
   readonly server_status: {
     readonly params: object;
     readonly result: ServerStatus;
+  };
+  /**
+   * Returns the results of the checks of `hubbub doctor`, and can start them. They take up to
+   * minutes and change nothing; call again until `running` is false. Requires the owner role or an
+   * API key.
+   */
+  readonly check_data: {
+    readonly params: {
+      /** Start a run, unless one is in progress. */
+      readonly start?: boolean | null;
+    };
+    readonly result: DataCheck;
   };
   /**
    * Returns the rooms that have participants, with each one's connection quality and transport.

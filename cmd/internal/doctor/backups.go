@@ -1,0 +1,83 @@
+package doctor
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"hubbub/cmd/internal/backup"
+	"hubbub/service/admin/serverstatus"
+)
+
+// backupDelay is how long after it is due a backup may take, with its retries.
+const backupDelay = 2 * time.Hour
+
+// listBackups returns where the backups are, and the backups, newest first. --backups may also name a single one.
+func (d *Doctor) listBackups(ctx context.Context) (where string, backups []*backup.Backup, err error) {
+	location := d.Settings.Backups.Folder
+	if err := d.Require("backups"); err != nil || location == "" {
+		return "", nil, err
+	}
+	repository, err := backup.OpenRepository(location)
+	if err != nil {
+		return "", nil, err
+	}
+	if backups, err = repository.List(ctx); len(backups) == 0 {
+		if single, findErr := backup.Find(ctx, location); findErr == nil {
+			backups, err = single, nil
+		}
+	}
+	return repository.String(), backups, err
+}
+
+func (d *Doctor) checkBackups(ctx context.Context, r *result) error {
+	if d.inMemory() {
+		return r.skip("in memory")
+	}
+	where, backups, err := d.listBackups(ctx)
+	switch {
+	case err != nil:
+		return err
+	case where == "":
+		r.warn("backups_off", "No backups are scheduled.", "Set `backups` to a folder on another disk, or to a bucket.")
+		return nil
+	case len(backups) == 0:
+		r.warn("backups_none", "There is no backup yet.",
+			"The running server makes the first within minutes. If it does not, its log says why.", where)
+		return nil
+	}
+	newest := backups[0]
+	lacking, err := newest.Verify(ctx, d.Progress)
+	if err != nil || len(lacking) > 0 { // a newer backup may have replaced it meanwhile
+		if _, again, _ := d.listBackups(ctx); len(again) > 0 && again[0].Time.After(newest.Time) {
+			backups, newest = again, again[0]
+			lacking, err = newest.Verify(ctx, d.Progress)
+		}
+	}
+	r.Summary = count(len(backups), "backup") + " in " + where
+	switch {
+	case err != nil:
+		r.fail("backup_damaged", "The newest backup could not be verified.",
+			"Check its storage, and make a new backup with `hubbub backup FILE`.", newest.String()+": "+err.Error())
+	case len(lacking) > 0:
+		r.add(Finding{
+			Code: "backup_incomplete", Severity: serverstatus.Warning, Count: len(lacking), Items: d.describe(lacking),
+			Message: "The newest backup lacks an intact copy of " + count(len(lacking), "file") + ".",
+			Advice:  "The next backup copies those that are intact on the server.",
+		})
+	}
+	d.checkAge(r, newest.Time)
+	return nil
+}
+
+func (d *Doctor) checkAge(r *result, last time.Time) {
+	if last.IsZero() {
+		return
+	}
+	at := last.Local().Format("2006-01-02 15:04 MST")
+	r.Summary += ", the newest from " + at
+	if time.Since(last) > time.Duration(d.Settings.Backups.Interval)+backupDelay {
+		r.warn("backup_overdue", fmt.Sprintf("The newest backup is from %s, so one is overdue.", at),
+			"Check that the server is running. Its log says why backups fail.")
+	}
+}

@@ -1,0 +1,69 @@
+import { plural } from "./plural";
+
+/** The results of `hubbub doctor`, and the warnings of the overview. Text between backticks is a command. */
+export const health = {
+  title: "Health check",
+  about: "Checks the configuration, the database, uploaded files and backups. It changes nothing.",
+  run: "Run check",
+  running: "Checking…",
+  failed: "The check couldn’t be started. Try again.",
+  checked: (when: string) => `Last checked ${when}.`,
+  verdict: { ok: "No problems found.", warning: "Some things need attention.", error: "Problems were found." },
+  state: { ok: "OK", skipped: "Skipped", warning: "Warning", error: "Problem" },
+  check: {
+    configuration: "Configuration",
+    database: "Database",
+    search: "Search index",
+    uploads: "Files and recordings",
+    backups: "Backups",
+    disk: "Disk space",
+    restore: "Pending restore",
+  },
+  details: "Details",
+  more: (n: number) => `${n} more not shown`,
+  finding: {
+    check_failed: () => "The check couldn’t be completed. Fix the cause in the details, then run it again.",
+    config_invalid: () => "The server wouldn’t start with its configuration. Correct it before the next restart.",
+    config_doubtful: () => "Some settings are probably not what was meant. Review them.",
+    database_missing: () => "There is no database. If data was lost, run `hubbub restore`.",
+    database_unavailable: () => "The database can’t be opened. Fix the cause in the details.",
+    database_damaged: () => "The database is damaged. Stop the server, keep a copy, and run `hubbub restore`.",
+    database_incomplete: () =>
+      "Tables or indexes are missing from the database. Stop the server, keep a copy, and run `hubbub restore`.",
+    database_encoding: () =>
+      "The database doesn’t use UTF-8, so pg_dump garbles its text. Run `hubbub backup`, and restore it into a UTF8 database.",
+    search_outdated: (n: number) =>
+      `The search index is wrong for ${plural(n, "message", "messages")}. Run \`hubbub doctor --repair\` on the server.`,
+    search_damaged: () => "The search index is damaged. Stop the server and run `hubbub doctor --repair`.",
+    uploads_damaged: (n: number) =>
+      `${plural(n, "file is", "files are")} missing or damaged. Run \`hubbub doctor --repair\` on the server to restore from a backup.`,
+    uploads_lost: (n: number) =>
+      `${plural(n, "file is", "files are")} missing or damaged, and there is no scheduled backup. Check that the disk is mounted. \`hubbub doctor\` names the messages.`,
+    uploads_orphaned: (n: number) =>
+      `${plural(n, "stored file is", "stored files are")} not in the database. This is normal after restoring an older backup. Delete what no newer database needs.`,
+    backups_off: () => "No backups are scheduled. Set `backups` to a folder on another disk, or to a bucket.",
+    backups_none: () => "There is no backup yet. If none appears within minutes, the server’s log says why.",
+    backup_damaged: () =>
+      "The newest backup couldn’t be verified. Check its storage, and make a new one with `hubbub backup FILE`.",
+    backup_incomplete: (n: number) =>
+      `The newest backup lacks ${plural(n, "file", "files")}. The next backup copies those that are intact on the server.`,
+    backup_overdue: () => "A backup is overdue. The server’s log says why.",
+    disk_full: () => "A disk is full or has less than 1 GiB free, so uploads or backups fail. Free some space.",
+    disk_low: () => "A disk has less than 2 GiB free. Free some space or enlarge it.",
+    files_foreign: () =>
+      "Some of the server’s files belong to root. Give them to the data folder’s owner with `chown`.",
+    restore_pending: () =>
+      "The next start replaces the database with a backup. Restart the server, or run `hubbub restore --cancel`.",
+  },
+  overview: {
+    diskFull: "The disk is full. Nothing can be saved.",
+    buffered: (n: number) =>
+      `${plural(n, "message is", "messages are")} waiting to be saved. Don’t restart the server.`,
+    restore: "Pending restore",
+    expires: (when: string) => `Expires ${when}`,
+    next: (when: string) => `Next backup: ${when}`,
+    missing: (n: number) => `It lacks ${plural(n, "file", "files")}. Run the health check.`,
+    damaged: (n: number) =>
+      `${plural(n, "file is", "files are")} damaged on the server. Run \`hubbub doctor --repair\` to restore from the backup.`,
+  },
+};
