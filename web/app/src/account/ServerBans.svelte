@@ -47,7 +47,14 @@
   <h3>{language.t.pages.disabledAccounts}</h3>
   <ul>
     {#each accounts as person (person.id)}
-      <AccountRow {person} owner={home.account?.role === "owner"} self={false} online={false} onchanged={changed} />
+      <AccountRow
+        {person}
+        owner={home.account?.role === "owner"}
+        self={false}
+        online={false}
+        onchanged={changed}
+        onremoved={() => (accounts = accounts.filter(({ id }) => id !== person.id))}
+      />
     {/each}
   </ul>
   {#if moreAccounts}<button type="button" class="button" onclick={() => attempt.run(loadAccounts)}>
