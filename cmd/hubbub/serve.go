@@ -53,10 +53,14 @@ func (s *serveCommand) Run(stdout io.Writer, args arguments) error {
 	defer stop()
 	context.AfterFunc(ctx, stop)
 	reloads := newReloader(args, &s.Server, stop)
+	log := newLogger(os.Stderr, &reloads.level)
+	if err := applyRestore(ctx, &s.Server, log); err != nil {
+		return err
+	}
 	if err := deriveSettings(ctx, &s.Server); err != nil {
 		return err
 	}
-	return serve(ctx, &s.Server, stdout, newLogger(os.Stderr, &reloads.level), reloads)
+	return serve(ctx, &s.Server, stdout, log, reloads)
 }
 
 // serve runs the server until ctx is done or a component fails.
@@ -141,7 +145,7 @@ func serve(
 		return err
 	}
 	defer closeTracer()
-	backups, err := openBackups(cfg, log)
+	backups, err := openBackups(cfg, reloads.inEffect.Load, database, log)
 	if err != nil {
 		return err
 	}
@@ -222,6 +226,7 @@ func serve(
 	run(public, publicLn.http)
 	publicLn.serve(failed, &running)
 	run(admin, adminListener)
+	running.Go(restoreWatcher(failed, cfg, log))
 	if backups != nil {
 		registry.MustRegister(backups)
 		running.Go(func() error { backups.Run(failed); return nil })

@@ -27,7 +27,9 @@ func ownData(cfg *settings.Server) (server backup.Server, ok bool) {
 }
 
 // openBackups returns nil without --backups. Call it after openDatabase, which may fall back to memory.
-func openBackups(cfg *settings.Server, log *slog.Logger) (*backup.Schedule, error) {
+func openBackups(
+	cfg *settings.Server, inEffect func() *settings.Server, database *storage.DB, log *slog.Logger,
+) (*backup.Schedule, error) {
 	if cfg.Backups.Folder == "" {
 		return nil, nil
 	}
@@ -45,10 +47,10 @@ func openBackups(cfg *settings.Server, log *slog.Logger) (*backup.Schedule, erro
 		Keep:       cfg.Backups.Keep,
 		Log:        log,
 		Server: func() (backup.Server, error) {
-			files, err := settingsFiles(cfg.Config, cfg)
+			files, err := settingsFiles(inEffect().Config, inEffect())
 			if err != nil { // the data matter more
 				log.Warn("the backup will lack the configuration file", "err", err)
-				files, err = settingsFiles("", cfg)
+				files, err = settingsFiles("", inEffect())
 			}
 			server.Settings = files
 			return server, err
@@ -56,6 +58,9 @@ func openBackups(cfg *settings.Server, log *slog.Logger) (*backup.Schedule, erro
 	}
 	if config.At, config.Zone, err = cfg.Backups.TimeOfDay(); err != nil {
 		return nil, &settings.Error{Setting: "backup-time", Problem: err.Error()}
+	}
+	if cfg.ClusterListen != "" {
+		config.Shared = database
 	}
 	schedule, err := backup.NewSchedule(config)
 	if err != nil {
