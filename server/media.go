@@ -192,7 +192,7 @@ func addPhone(
 
 func phoneMetrics(m *metrics) phone.Metrics {
 	const flows = "by flow (up: from the phone; down: to it, if the trunk sends RTCP)."
-	return phone.Metrics{
+	all := phone.Metrics{
 		Calls: m.counters("phone_calls_total",
 			"Finished phone calls, by direction (in, out) and result (joined, not_joined, rejected, failed).",
 			"direction", "result"),
@@ -203,4 +203,10 @@ func phoneMetrics(m *metrics) phone.Metrics {
 			Buckets: []float64{0.002, 0.005, 0.01, 0.02, 0.05, 0.1},
 		}, []string{"flow"}),
 	}
+	for _, flow := range []string{"up", "down"} { // so that a rate includes the first call
+		all.Packets.WithLabelValues(flow)
+		all.Lost.WithLabelValues(flow)
+		all.Jitter.WithLabelValues(flow)
+	}
+	return all
 }
