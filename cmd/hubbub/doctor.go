@@ -58,7 +58,10 @@ func (c *doctorCommand) Run(stdout io.Writer, stderr diagnostics) error {
 	if err != nil {
 		return err
 	}
-	if bad, is := errors.AsType[*settings.Error](srv.Unclear()); srv.Unclear() != nil && (!is || bad.Setting != "config") {
+	if bad, is := errors.AsType[*settings.Error](
+		srv.Unclear(),
+	); srv.Unclear() != nil &&
+		(!is || bad.Setting != "config") {
 		return srv.Unclear() // a bad configuration file is a finding
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
@@ -69,7 +72,10 @@ func (c *doctorCommand) Run(stdout io.Writer, stderr diagnostics) error {
 	}
 	var db *storage.DB
 	d := doctor.Doctor{
-		Settings: srv.Settings, Folder: srv.Folder, Require: srv.Require, Space: disk.Space,
+		Settings:      srv.Settings,
+		Folder:        srv.Folder,
+		Require:       srv.Require,
+		Space:         disk.Space,
 		Configuration: func() ([]error, []string) { return c.review(srv) },
 		Open: func(ctx context.Context) (*storage.DB, error) {
 			at, err := srv.ExistingDatabase()
@@ -78,7 +84,12 @@ func (c *doctorCommand) Run(stdout io.Writer, stderr diagnostics) error {
 			}
 			return db, err
 		},
-		Unknown: slices.Sorted(maps.Keys(srv.Unknown)), Repair: c.Repair, Names: true, Progress: backup.PrintProgress(stderr),
+		Unknown: slices.Sorted(
+			maps.Keys(srv.Unknown),
+		),
+		Repair:   c.Repair,
+		Names:    true,
+		Progress: backup.PrintProgress(stderr),
 	}
 	d.Run(ctx, func(check doctor.Check) {
 		if report.add(check); !c.JSON {
@@ -132,7 +143,10 @@ func reviewSettings(cfg *settings.Server) (invalid []error, doubtful []string) {
 		if lines.Decode(&line) != nil {
 			return invalid, doubtful
 		}
-		parts := slices.DeleteFunc([]string{line.Msg, line.Err, line.Hint}, func(part string) bool { return part == "" })
+		parts := slices.DeleteFunc(
+			[]string{line.Msg, line.Err, line.Hint},
+			func(part string) bool { return part == "" },
+		)
 		doubtful = append(doubtful, strings.Join(parts, "; "))
 	}
 }

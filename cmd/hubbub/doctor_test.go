@@ -63,13 +63,21 @@ func startUsedServer(t *testing.T, settings string) usedServer {
 	file, err := first.HTTPClient(session.Token).Upload(t.Context(), "minutes.txt", strings.NewReader("agreed"))
 	require.NoError(t, err)
 	_, err = boss.Post(t.Context(), client.PostParams{
-		Conversation: boss.MustMakeRoom("tea", client.RoomSettings{}).Conversation, Text: "Oolong", Files: []string{file},
+		Conversation: boss.MustMakeRoom(
+			"tea",
+			client.RoomSettings{},
+		).Conversation,
+		Text:  "Oolong",
+		Files: []string{file},
 	})
 	require.NoError(t, err)
 	first.signal(syscall.SIGTERM)
 	u.runningServer = startServer(t, nil, "--data="+u.data, "--config="+config, "--backups="+t.TempDir())
 	u.await(&u.stderr, `(backup verified)`)
-	u.boss, u.key = u.Connect(t, client.ConnectParams{Token: session.Token, Conversations: true}), file+".2" // blob 1 was the uploaded part
+	u.boss, u.key = u.Connect(
+		t,
+		client.ConnectParams{Token: session.Token, Conversations: true},
+	), file+".2" // blob 1 was the uploaded part
 	return u
 }
 
@@ -103,7 +111,11 @@ func TestDoctorRepairsBesideRunningServer(t *testing.T) {
 			var settings, bucketURL string
 			var at storage.Location
 			if kind != "SQLite and folder" {
-				at.Postgres, bucketURL = database.PostgresURL(t), "s3+http://key:secret@"+s3.Start(t)+"/files/x?region=us-east-1"
+				at.Postgres, bucketURL = database.PostgresURL(
+					t,
+				), "s3+http://key:secret@"+s3.Start(
+					t,
+				)+"/files/x?region=us-east-1"
 				settings = "database: " + at.Postgres + "\nfiles: " + bucketURL
 			}
 			u := startUsedServer(t, settings)
@@ -142,7 +154,11 @@ func TestDoctorRepairsBesideRunningServer(t *testing.T) {
 			assert.NotContains(t, strings.Join(shown[3].Findings[0].Items, ""), "minutes", "it may be private")
 			require.Zero(t, u.found("oolong"))
 
-			assert.Contains(t, runHere(t, nil, append([]string{"doctor", "--repair"}, u.args...)...).stdout, "Repaired.")
+			assert.Contains(
+				t,
+				runHere(t, nil, append([]string{"doctor", "--repair"}, u.args...)...).stdout,
+				"Repaired.",
+			)
 			codes, _ = diagnose(t, u.args...)
 			assert.Equal(t, []string{"uploads_orphaned"}, codes)
 			assert.Equal(t, []int{1, 1}, []int{u.found("oolong"), u.found("minutes")})

@@ -59,5 +59,11 @@ var accountRules = []Rule{
 	},
 	{Action: HandleUserData, Verb: "export or erase another user's data", Kinds: APIKey},
 	// Not for bots, which cannot confirm with a password.
-	{Action: HandleAccounts, Verb: "export or delete another account", Kinds: Account | APIKey, Rank: Owner, Keys: true},
+	{
+		Action: HandleAccounts,
+		Verb:   "export or delete another account",
+		Kinds:  Account | APIKey,
+		Rank:   Owner,
+		Keys:   true,
+	},
 }

@@ -54,7 +54,10 @@ func TestUserWhoDoesNotOwnTheDatabaseGetsAHint(t *testing.T) {
 	at := createDatabase(t, "borrowed", `CREATE USER borrower`, `CREATE DATABASE borrowed`)
 	owner, err := sql.Open("pgx", at.Postgres)
 	require.NoError(t, err)
-	_, err = owner.ExecContext(t.Context(), `REVOKE CREATE ON SCHEMA public FROM PUBLIC`) // the default since version 15
+	_, err = owner.ExecContext(
+		t.Context(),
+		`REVOKE CREATE ON SCHEMA public FROM PUBLIC`,
+	) // the default since version 15
 	require.NoError(t, err)
 	require.NoError(t, owner.Close())
 	at.Postgres = strings.Replace(at.Postgres, "hubbub@", "borrower@", 1)

@@ -13,7 +13,10 @@ func TestRefusedWriteShowsInHealth(t *testing.T) {
 	t.Parallel()
 	database.Each(t, func(t *testing.T, db *storage.DB) {
 		require.Equal(t, storage.Health{Up: true}, db.Health(t.Context()))
-		statements := []string{`PRAGMA max_page_count = 1`, `INSERT INTO settings (name, value) VALUES ('big', hex(zeroblob(4000000)))`}
+		statements := []string{
+			`PRAGMA max_page_count = 1`,
+			`INSERT INTO settings (name, value) VALUES ('big', hex(zeroblob(4000000)))`,
+		}
 		if db.Postgres() {
 			statements = []string{`DO $$ BEGIN RAISE SQLSTATE '53100'; END $$`}
 		}

@@ -42,8 +42,18 @@ func (c *counts) failure(err error) {
 const pingTimeout = 2 * time.Second
 
 var (
-	upDesc   = prometheus.NewDesc("hubbub_database_up", "1 if the database responds and accepts writes, otherwise 0.", nil, nil)
-	fullDesc = prometheus.NewDesc("hubbub_database_disk_full", "1 if writes fail for lack of space, otherwise 0.", nil, nil)
+	upDesc = prometheus.NewDesc(
+		"hubbub_database_up",
+		"1 if the database responds and accepts writes, otherwise 0.",
+		nil,
+		nil,
+	)
+	fullDesc = prometheus.NewDesc(
+		"hubbub_database_disk_full",
+		"1 if writes fail for lack of space, otherwise 0.",
+		nil,
+		nil,
+	)
 	workDesc = prometheus.NewDesc(
 		"hubbub_database_duration_seconds",
 		"Duration of database reads and writes.",

@@ -69,7 +69,12 @@ func (d *Doctor) Run(ctx context.Context, report func(Check)) {
 			return
 		}
 		if err != nil {
-			r.fail("check_failed", "The check could not be completed.", "Remove the cause and check again.", err.Error())
+			r.fail(
+				"check_failed",
+				"The check could not be completed.",
+				"Remove the cause and check again.",
+				err.Error(),
+			)
 		}
 		report(Check(*r))
 	}

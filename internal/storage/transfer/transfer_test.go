@@ -196,7 +196,10 @@ func TestExportIsInverseOfCopy(t *testing.T) {
 	_, err := run(t.Context(), source, url, ignore)
 	require.NoError(t, err)
 	var want map[string]string
-	require.NoError(t, source.Read(t.Context(), func(q storage.Querier) error { want = dump(t, q, tables); return nil }))
+	require.NoError(
+		t,
+		source.Read(t.Context(), func(q storage.Querier) error { want = dump(t, q, tables); return nil }),
+	)
 	live := database.Open(t, storage.Location{Postgres: url})
 	database.Exec(t, live, `SELECT nextval('post_ids')`) // reserves 5001 to 6024
 

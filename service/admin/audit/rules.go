@@ -59,10 +59,12 @@ func auditRules() map[string][]auditRule {
 		"replace_pin": {{action: "link.dial_in_on"}},
 		"call_phone":  {{action: "link.phone_called", result: "number"}},
 
-		"make_link":     {{action: "link.created", details: "kind rooms uses ttl"}},
-		"remove_link":   {{action: "link.revoked", details: "link"}},
-		"invite":        {{action: "link.room_invitation", details: "ttl", inRoom: true}},
-		"change_server": {{action: "server.changed", details: "name registration roomCreation transcription retentionDays"}},
+		"make_link":   {{action: "link.created", details: "kind rooms uses ttl"}},
+		"remove_link": {{action: "link.revoked", details: "link"}},
+		"invite":      {{action: "link.room_invitation", details: "ttl", inRoom: true}},
+		"change_server": {
+			{action: "server.changed", details: "name registration roomCreation transcription retentionDays"},
+		},
 
 		"make_bot":   {{action: "bot.created", target: "bot.id"}},
 		"change_bot": {{action: "bot.changed", details: "name token"}},

@@ -39,7 +39,10 @@ func CheckIndex(
 	scan := func(query string, after func(hit) []any, fix indexFix) (all, bad int, err error) {
 		for last := (hit{}); ; {
 			var page indexPage
-			if err := db.Read(ctx, func(q storage.Querier) error { return page.read(ctx, q, query, after(last)) }); err != nil {
+			if err := db.Read(
+				ctx,
+				func(q storage.Querier) error { return page.read(ctx, q, query, after(last)) },
+			); err != nil {
 				return all, bad, err
 			}
 			all, bad, last, done = all+page.rows, bad+len(page.bad), page.last, done+int64(page.rows)

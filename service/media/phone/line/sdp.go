@@ -166,5 +166,12 @@ func (l *Line) audioSection(direction string) string {
 	if l.describesMux {
 		attributes.WriteString("a=rtcp-mux\r\n")
 	}
-	return fmt.Sprintf("m=audio %d %s%s\r\n%sa=ptime:20\r\na=%s\r\n", l.port, l.protocol, &types, &attributes, direction)
+	return fmt.Sprintf(
+		"m=audio %d %s%s\r\n%sa=ptime:20\r\na=%s\r\n",
+		l.port,
+		l.protocol,
+		&types,
+		&attributes,
+		direction,
+	)
 }
