@@ -50,9 +50,9 @@ test("captions name the speaker, everyone is notified, and a recording gets a tr
   const house = new House(server);
   await house.settle(ada);
   await ask(ada.page, [["make_room", { name: "den" }]]);
+  await dictate(ada.page);
   await ada.page.goto(`${server.url}/r/den`);
   await house.settle(ben, "/r/den");
-  await dictate(ada.page);
   await ben.get("join-voice").click();
   await ben.expectConnected();
   await ben.use("mute");
@@ -128,8 +128,8 @@ test("captions name the speaker, everyone is notified, and a recording gets a tr
 
 test("the listen page has captions, in the language of the room or the speaker", async ({ person, room, engine }) => {
   const [ada, cem] = [await person("Ada"), await person("Cem")];
-  await ada.page.goto(`${ada.origin}/r/${room}`);
   await dictate(ada.page);
+  await ada.page.goto(`${ada.origin}/r/${room}`);
   await ada.join();
   await cem.page.goto(await createListenLink(ada));
   await ada.page.keyboard.press("Escape");

@@ -10,25 +10,28 @@ export function speech(): Promise<string> {
 }
 
 /**
- * Feeds the page's microphone with a human voice, which repeats one sentence. The pauses are long enough for the server
- * to end an utterance.
+ * Feeds the microphone with a human voice, which repeats one sentence. The pauses are long enough for the server to end
+ * an utterance. Call it before navigating, since the lobby opens the microphone as it loads.
  */
 export async function dictate(page: Page): Promise<void> {
   const sentence = await readFile(new URL("../../../test/speechcorpus/sentence.wav", import.meta.url), "base64");
-  await page.evaluate(async (base64) => {
+  await page.addInitScript((base64) => {
     const PAUSE = 0.5; // in addition to those in the file
-    const audio = new AudioContext({ sampleRate: 48_000 });
-    const spoken = await audio.decodeAudioData(
-      Uint8Array.from(atob(base64), (character) => character.charCodeAt(0)).buffer,
-    );
-    const buffer = audio.createBuffer(1, spoken.length + PAUSE * audio.sampleRate, audio.sampleRate);
-    buffer.copyToChannel(spoken.getChannelData(0), 0);
-    const source = new AudioBufferSourceNode(audio, { buffer, loop: true });
-    const destination = new MediaStreamAudioDestinationNode(audio, { channelCount: 1 });
-    source.connect(destination);
-    await audio.resume();
-    source.start();
-    navigator.mediaDevices.getUserMedia = async () => destination.stream.clone();
+    async function play(): Promise<MediaStream> {
+      const audio = new AudioContext({ sampleRate: 48_000 });
+      const file = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
+      const spoken = await audio.decodeAudioData(file.buffer);
+      const buffer = audio.createBuffer(1, spoken.length + PAUSE * audio.sampleRate, audio.sampleRate);
+      buffer.copyToChannel(spoken.getChannelData(0), 0);
+      const source = new AudioBufferSourceNode(audio, { buffer, loop: true });
+      const destination = new MediaStreamAudioDestinationNode(audio, { channelCount: 1 });
+      source.connect(destination);
+      void audio.resume();
+      source.start();
+      return destination.stream;
+    }
+    let stream: Promise<MediaStream> | undefined;
+    navigator.mediaDevices.getUserMedia = async () => (await (stream ??= play())).clone();
   }, sentence);
 }
 
