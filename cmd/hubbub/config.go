@@ -36,7 +36,7 @@ func (c *configCheckCommand) Run(stdout io.Writer, stderr diagnostics) error {
 		return err
 	}
 	log := slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: slog.LevelWarn, ReplaceAttr: withoutTime}))
-	if err := checkEnvironment(cfg, log); err != nil {
+	if err := checkEnvironment(context.Background(), cfg, log); err != nil {
 		return err
 	}
 	warnAboutConfig(cfg, log)
@@ -54,8 +54,7 @@ func withoutTime(_ []string, a slog.Attr) slog.Attr {
 }
 
 // checkEnvironment checks the files, folders and names that the settings refer to.
-func checkEnvironment(cfg *settings.Server, log *slog.Logger) error {
-	ctx := context.Background()
+func checkEnvironment(ctx context.Context, cfg *settings.Server, log *slog.Logger) error {
 	if cfg.TLSCert != "" {
 		if _, err := certs.OpenFiles(cfg.TLSCert, cfg.TLSKey, log); err != nil {
 			return &settings.Error{Setting: "tls-cert", Problem: err.Error()}

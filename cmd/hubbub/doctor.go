@@ -76,7 +76,7 @@ func (c *doctorCommand) Run(stdout io.Writer, stderr diagnostics) error {
 		Folder:        srv.Folder,
 		Require:       srv.Require,
 		Space:         disk.Space,
-		Configuration: func() ([]error, []string) { return c.review(srv) },
+		Configuration: func(ctx context.Context) ([]error, []string) { return c.review(ctx, srv) },
 		Open: func(ctx context.Context) (*storage.DB, error) {
 			at, err := srv.ExistingDatabase()
 			if err == nil {
@@ -106,7 +106,7 @@ func (c *doctorCommand) Run(stdout io.Writer, stderr diagnostics) error {
 }
 
 // review checks the settings as a whole only if all of them were found.
-func (c *doctorCommand) review(srv *locate.Server) (invalid []error, doubtful []string) {
+func (c *doctorCommand) review(ctx context.Context, srv *locate.Server) (invalid []error, doubtful []string) {
 	if err := srv.Unclear(); err != nil {
 		return []error{err}, nil
 	}
@@ -123,16 +123,16 @@ func (c *doctorCommand) review(srv *locate.Server) (invalid []error, doubtful []
 	if c.Backups != "" {
 		cfg.Backups.Folder = "" // only for this run, and maybe a single backup
 	}
-	return reviewSettings(&cfg)
+	return reviewSettings(ctx, &cfg)
 }
 
 // reviewSettings is `hubbub config check`, without its warnings about choices such as guest mode.
-func reviewSettings(cfg *settings.Server) (invalid []error, doubtful []string) {
+func reviewSettings(ctx context.Context, cfg *settings.Server) (invalid []error, doubtful []string) {
 	var warnings bytes.Buffer
 	log := slog.New(slog.NewJSONHandler(&warnings, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	err := checkSettings(cfg)
 	if err == nil {
-		err = checkEnvironment(cfg, log)
+		err = checkEnvironment(ctx, cfg, log)
 	}
 	if err != nil {
 		invalid = append(invalid, err)
@@ -229,7 +229,7 @@ func checkFromServer(
 			Settings: cfg, Folder: string(folder), Space: disk.Space,
 			Require: func(...string) error { return nil },
 			Open:    func(context.Context) (*storage.DB, error) { return database, nil },
-			Configuration: func() ([]error, []string) {
+			Configuration: func(ctx context.Context) ([]error, []string) {
 				var environment reloadEnvironment
 				if err := environment.refresh(); err != nil {
 					return []error{err}, nil
@@ -238,7 +238,7 @@ func checkFromServer(
 				if err != nil {
 					return []error{err}, nil
 				}
-				return reviewSettings(next)
+				return reviewSettings(ctx, next)
 			},
 		}
 		d.Run(ctx, report)

@@ -40,7 +40,9 @@ func newScheduled(t *testing.T) *scheduled {
 // runFor runs a new schedule, as after a restart.
 func (f *scheduled) runFor(d time.Duration) *Schedule {
 	s, err := NewSchedule(f.Config)
-	assert.NoError(f.t, err)
+	if !assert.NoError(f.t, err) { // runs outside the test's goroutine too
+		return nil
+	}
 	ctx, cancel := context.WithTimeout(f.t.Context(), d)
 	defer cancel()
 	s.Run(ctx)

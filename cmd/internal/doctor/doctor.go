@@ -29,7 +29,7 @@ type Doctor struct {
 	Settings *settings.Server
 	Folder   string // the data folder
 	// Configuration returns what is wrong with the settings, and valid ones that are unlikely to be meant.
-	Configuration func() (invalid []error, doubtful []string)
+	Configuration func(context.Context) (invalid []error, doubtful []string)
 	// Unknown names the server's settings whose values were not found.
 	Unknown []string
 	// Require returns an error if the value of a setting is in doubt.
@@ -125,8 +125,8 @@ func (d *Doctor) inMemory() bool {
 	return d.Settings.Data == settings.InMemory && d.Settings.Database == ""
 }
 
-func (d *Doctor) checkConfiguration(_ context.Context, r *result) error {
-	invalid, doubtful := d.Configuration()
+func (d *Doctor) checkConfiguration(ctx context.Context, r *result) error {
+	invalid, doubtful := d.Configuration(ctx)
 	if len(d.Unknown) > 0 {
 		r.Summary = "checked in part, without the values of " + strings.Join(d.Unknown, ", ")
 	}

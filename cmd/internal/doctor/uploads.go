@@ -117,7 +117,7 @@ func (d *Doctor) describe(problems []backup.Problem) []string {
 // checkOrphans reports stored files that the database does not know. They may belong to a newer database than a
 // restored one, or to another server, so they are never deleted.
 func (d *Doctor) checkOrphans(ctx context.Context, r *result) error {
-	var store blob.Lister = blob.FolderAt(filepath.Join(d.Folder, locate.FilesFolder))
+	store := blob.Lister(blob.FolderAt(filepath.Join(d.Folder, locate.FilesFolder)))
 	if d.Settings.Files != "" {
 		bucket, err := blob.ParseBucket(d.Settings.Files)
 		if err != nil {

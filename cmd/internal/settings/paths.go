@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"reflect"
 	"regexp"
 	"strings"
 
@@ -16,7 +17,7 @@ func checkPaths(app *kong.Application) error {
 		if !ok || flag.PlaceHolder != "FILE" && flag.PlaceHolder != "FOLDER" {
 			return next(nil)
 		}
-		path, _ := flag.Target.Interface().(string)
+		path, _ := reflect.TypeAssert[string](flag.Target)
 		return next(checkPath(flag.Name, path))
 	})
 }

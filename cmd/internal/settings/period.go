@@ -59,7 +59,7 @@ const Forever = Retention(100 * year)
 
 // UnmarshalText parses a Period other than minutes, "forever", or "off" for 0.
 func (r *Retention) UnmarshalText(text []byte) error {
-	if match := minuteUnit.FindSubmatch(text); match != nil && strings.Trim(string(match[1]), "0") != "" {
+	if match := minuteUnit.FindSubmatch(text); len(match) > 1 && strings.Trim(string(match[1]), "0") != "" {
 		return fmt.Errorf("%q would delete everything older than %s minutes: for months, write %s",
 			text, match[1], monthsAsDays(match[1]))
 	}

@@ -96,8 +96,10 @@ type Service struct {
 
 // New returns a Service that samples this node's load until ctx is done.
 func New(ctx context.Context, cfg Config) *Service {
-	s := &Service{cfg: cfg, started: time.Now(), history: newHistory(cfg.Media, cfg.Rooms.Participants)}
-	s.checker.ctx = ctx
+	s := &Service{
+		cfg: cfg, started: time.Now(), history: newHistory(cfg.Media, cfg.Rooms.Participants),
+		checker: checker{ctx: ctx},
+	}
 	rpc.Handle(cfg.Nodes, kindCheck, s.serveCheck)
 	rpc.Handle(cfg.Nodes, kindStatus, s.serveStatus)
 	rpc.Handle(cfg.Nodes, kindRelays, s.serveRelays)

@@ -68,8 +68,8 @@ func (s *Service) serve(direction string, call telephony.Call, converse func(*se
 	if ss.joined {
 		result = resultJoined
 	}
-	fields = append(fields, "room", ss.room, "duration", time.Since(began).Round(time.Second).String())
-	fields = append(fields, "codec", media.Codec.String(), "srtp", media.Encrypted)
+	fields = append(fields, "room", ss.room, "duration", time.Since(began).Round(time.Second).String(),
+		"codec", media.Codec.String(), "srtp", media.Encrypted)
 	s.report(direction, result, call.Party, cause, append(fields, s.cfg.Metrics.observe(call.Line.Stats())...)...)
 }
 

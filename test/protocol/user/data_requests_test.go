@@ -27,7 +27,8 @@ func (s *accountServer) ownerInBrowser() (*browser, *person) {
 	s.t.Helper()
 	b := s.browser()
 	b.signUp("ada", s.owner)
-	return b, b.connect(client.ConnectParams{Conversations: true})
+	connected := b.connect(client.ConnectParams{Conversations: true})
+	return b, connected
 }
 
 func (b *browser) wantStatus(path string, status int) {

@@ -66,7 +66,8 @@ func TestKeysWithOddTimestamps(t *testing.T) {
 func (r *rig) wantDestinations(want ...netip.AddrPort) {
 	r.t.Helper()
 	first, second := r.destinations()
-	assert.Equal(r.t, append(want, netip.AddrPort{})[:2], []netip.AddrPort{first, second})
+	got := []netip.AddrPort{first, second}
+	assert.Equal(r.t, append(want, netip.AddrPort{})[:2], got)
 }
 
 func TestMediaFollowsAnOfferWhileTheOldSourceLingers(t *testing.T) {

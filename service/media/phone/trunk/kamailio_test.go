@@ -27,7 +27,7 @@ func findKamailio(t *testing.T) (path, libraries string) {
 	t.Helper()
 	path, err := filepath.Abs(program.Find(t, "kamailio", "../../../../.cache/kamailio/usr/sbin/kamailio"))
 	require.NoError(t, err)
-	found, _ := filepath.Glob(filepath.Join(path, "../../lib/*/kamailio"))
+	found, _ := filepath.Glob(filepath.Join(path, "..", "..", "lib", "*", "kamailio"))
 	require.NotEmpty(t, found, "Kamailio's modules")
 	return path, found[0]
 }

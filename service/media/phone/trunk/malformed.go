@@ -100,16 +100,17 @@ func rejection(message []byte, status string) []byte {
 	if !isToken(method) || method == "ACK" || len(t.values("Via")) == 0 {
 		return nil
 	}
-	response := "SIP/2.0 " + status + "\r\n"
+	response := []byte("SIP/2.0 " + status + "\r\n")
 	for _, name := range echoedHeaders() {
 		for _, value := range t.values(name) {
 			if name == "To" && !strings.Contains(strings.ToLower(value), "tag=") {
 				value += ";tag=" + rand.Text()
 			}
-			if response += name + ": " + printable(value) + "\r\n"; name != "Via" || len(response) > maxMessage {
+			response = append(response, name+": "+printable(value)+"\r\n"...)
+			if name != "Via" || len(response) > maxMessage {
 				break
 			}
 		}
 	}
-	return []byte(response + "Content-Length: 0\r\n\r\n")
+	return append(response, "Content-Length: 0\r\n\r\n"...)
 }
