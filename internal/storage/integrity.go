@@ -105,8 +105,9 @@ func (d *Damage) checkPostgres(ctx context.Context, q Querier) error {
 }
 
 const (
-	postgresTables = `SELECT tablename FROM pg_tables WHERE schemaname = current_schema()
-		AND has_table_privilege(quote_ident(tablename), 'SELECT')`
+	// The planner may test the privilege before the schema, so it takes the OID: a name might not resolve.
+	postgresTables = `SELECT c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+		WHERE n.nspname = current_schema() AND c.relkind IN ('r', 'p') AND has_table_privilege(c.oid, 'SELECT')`
 	postgresObjects = `SELECT 'table ' || tablename FROM pg_tables WHERE schemaname = current_schema()`
 	sqliteObjects   = `SELECT type || ' ' || name FROM sqlite_schema WHERE name NOT LIKE 'sqlite%'`
 )
