@@ -15,7 +15,7 @@ const speech = (id: string, speaker = "ada") => ({
 async function reader(transcribing: boolean, cipher?: CaptionsParts["cipher"]) {
   let speakers: Participant[] = [];
   const captions = new Captions({
-    request: (async () => ({})) as unknown as RequestFn,
+    request: (() => Promise.resolve({})) as RequestFn,
     hasEngine: () => transcribing,
     status: () => ({ transcribing }),
     settings: () => ({ language: "", vocabulary: "" }),

@@ -14,7 +14,7 @@
   const { language, toasts } = usePage();
   const t = $derived(captionWords(language.locale).settings);
   const attempt = new FormRequest(() => language.t.account.problem);
-  // svelte-ignore state_referenced_locally -- initial value
+  // svelte-ignore state_referenced_locally
   let saved = captions.settings;
   let settings = $state({ ...saved });
   const edits = new Edits(() => settings);
