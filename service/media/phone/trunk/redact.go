@@ -30,6 +30,7 @@ var (
 	// foreignText matches where another line has run into a header that is shown as it is.
 	foreignText = regexp.MustCompile(`(?i)[\x00-\x08\x0a-\x1f"<]|\b(?:sips?|tel|inline):|Digest |Signal *=`)
 	longDigits  = regexp.MustCompile(`\d{4,}`)
+	hexWord     = regexp.MustCompile(`(?i)[0-9a-f]{7,}`)
 	shownSDP    = regexp.MustCompile(`^(?:[vtb]=[\w :]*$|c=IN IP[46] \S+$|m=\w+ \d+ [\w/ ]+$` +
 		`|a=(?:rtpmap|fmtp|ptime|maxptime|rtcp|mid|setup):.*|a=crypto:\d+ \w+ |a=[a-z-]+(?::|$)|[a-z]=)`)
 )
@@ -80,12 +81,12 @@ func (r redactor) header(line string, hasSDP bool) string {
 		return hidden
 	}
 	switch longName(name) {
-	case "via", "call-id", "cseq", "max-forwards", "content-type", "expires", "min-expires", "allow", "supported",
+	case "via", "call-id":
+		value = withoutNumbersInID(withoutForeignText(value))
+	case "cseq", "max-forwards", "content-type", "expires", "min-expires", "allow", "supported",
 		"require", "proxy-require", "unsupported", "session-expires", "min-se", "user-agent", "server", "privacy",
 		"accept", "allow-events", "date", "rseq", "rack", "content-disposition", "p-early-media":
-		if at := foreignText.FindStringIndex(value); at != nil {
-			value = value[:at[0]] + hidden
-		}
+		value = withoutForeignText(value)
 	case "content-length":
 		if !hasSDP && value != "0" || len(value) > len("65535") {
 			value = hidden // it would tell * and # from digits
@@ -96,7 +97,9 @@ func (r redactor) header(line string, hasSDP bool) string {
 		value = r.address(value)
 	case "authorization", "proxy-authorization", "www-authenticate", "proxy-authenticate":
 		value = r.authentication(value)
-	case "reason", "warning", "retry-after", "event":
+	case "reason":
+		value = withoutNumbers(quotedText.ReplaceAllString(value, hidden)) // its text may name a caller
+	case "warning", "retry-after", "event":
 		value = withoutNumbers(value)
 	default:
 		value = hidden
@@ -142,7 +145,7 @@ func (r redactor) addressPart(match []string) string {
 	case value != "" && !shownParameter.MatchString(parameter):
 		return ";" + parameter + "=" + hidden
 	}
-	return match[0]
+	return withoutNumbersInID(match[0])
 }
 
 // user keeps only the shape of a number, such as +xxxxxxxxxxx. Its last digits might be those of a PIN, or withheld.
@@ -192,6 +195,24 @@ func (r redactor) authentication(value string) string {
 		parameters = append(parameters, name+"="+shown)
 	}
 	return scheme + " " + strings.Join(parameters, ", ")
+}
+
+func withoutForeignText(value string) string {
+	if at := foreignText.FindStringIndex(value); at != nil {
+		return value[:at[0]] + hidden
+	}
+	return value
+}
+
+// withoutNumbersInID hides what might be a phone number, of which some gateways build Call-IDs, tags and branches.
+// Digits within a longer hexadecimal word are random, and stay.
+func withoutNumbersInID(id string) string {
+	return hexWord.ReplaceAllStringFunc(id, func(word string) string {
+		if strings.Trim(word, "0123456789") != "" {
+			return word
+		}
+		return strings.Repeat("x", len(word))
+	})
 }
 
 // withoutNumbers hides what might be a phone number, a PIN or a digest in free text. Status and cause codes stay.
