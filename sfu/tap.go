@@ -12,6 +12,5 @@ type TapPacket = audio.TapPacket
 // close it.
 func (r *Router) Tap() *Tap { return r.audioFanout.Tap(audio.RecordingTap, r.sfu.group.Now()) }
 
-// SpeechTap is like Tap, but leaves out long silences, and screen audio and music mode unless a broadcast encoder sends
-// them. A room can have one of each.
+// SpeechTap is like Tap, but leaves out long silences. A room can have one of each.
 func (r *Router) SpeechTap() *Tap { return r.audioFanout.Tap(audio.SpeechTap, r.sfu.group.Now()) }

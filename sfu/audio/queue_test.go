@@ -9,7 +9,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/sfu/speech"
 	"hubbub/sfu/track"
+	"hubbub/sfu/wire"
 	"hubbub/sfu/worker"
 )
 
@@ -59,6 +61,36 @@ func TestFullTapDropsNewest(t *testing.T) {
 		require.Equal(t, "anna", s.Participant)
 		require.Equal(t, []byte{byte(taken)}, s.Payload)
 		taken++
+	})
+	require.Equal(t, maxTapped, taken)
+}
+
+func TestOverloadedTapNamesWhoLostAudioAndDrainReturns(t *testing.T) {
+	t.Parallel()
+	tap, states := NewFanout().Tap(SpeechTap, 0), make(map[string]*tapState)
+	source, now := new(Source), time.Duration(0)
+	source.Plan.Ingest = true // needs no room for its bitrate cap
+	say := func(id string) {
+		if states[id] == nil {
+			states[id] = new(tapState)
+		}
+		now += time.Second
+		source.recordTo(tap, states[id], now, &wire.Header{Payload: make([]byte, 40)},
+			&track.Track{Participant: &track.Participant{ID: id}}, speech.VADResult{})
+	}
+	for range maxTapped {
+		say("anna")
+	}
+	say("boris")
+	say("boris")
+	var losers []string
+	tap.DrainLosses(func(id string) { losers = append(losers, id) })
+	require.Equal(t, []string{"boris"}, losers)
+
+	var taken int
+	tap.Drain(func(TapPacket) {
+		taken++
+		say("anna")
 	})
 	require.Equal(t, maxTapped, taken)
 }

@@ -14,6 +14,8 @@ const (
 	// maxTapped is the capacity of a Tap: 13 seconds of six concurrent speakers. Inaudible packets may fill only half
 	// of it, so open microphones cannot displace speech.
 	maxTapped = 4096
+	// maxLosers limits the sources that wait for DrainLosses. Others are added with their next lost packet.
+	maxLosers = 512
 
 	// A packet is audible above these levels, in -dBov, without and with the sender's voice flag.
 	audibleLevel, flaggedLevel = 60, 80
@@ -31,8 +33,7 @@ type TapKind int
 const (
 	// RecordingTap gets all sources.
 	RecordingTap TapKind = iota
-	// SpeechTap gets only broadcast encoders and microphones that are not in music mode, and nothing after some seconds
-	// without voice.
+	// SpeechTap gets nothing of a source after some seconds without voice.
 	SpeechTap
 	tapKinds
 )
@@ -47,6 +48,7 @@ type Tap struct {
 	epoch   time.Time            // zero of the workers' clock
 	waiting atomic.Int32
 	lost    atomic.Uint64
+	losers  chan *track.Track // of a SpeechTap: sources that have lost an audible packet
 }
 
 // TapPacket is a packet read from a Tap.
@@ -68,6 +70,9 @@ type TapPacket struct {
 // Tap starts collecting the audio of local publishers, replacing any previous Tap of the kind. now is the workers' clock.
 func (a *Fanout) Tap(kind TapKind, now time.Duration) *Tap {
 	t := &Tap{packets: newDeliveryQueue(maxTapped), slot: &a.taps[kind], epoch: time.Now().Add(-now)}
+	if kind == SpeechTap {
+		t.losers = make(chan *track.Track, maxLosers)
+	}
 	t.slot.Store(t)
 	return t
 }
@@ -75,21 +80,22 @@ func (a *Fanout) Tap(kind TapKind, now time.Duration) *Tap {
 // Close stops collecting. Queued packets can still be read.
 func (t *Tap) Close() { t.slot.CompareAndSwap(t, nil) }
 
-// put enqueues a packet with its own reference.
-func (t *Tap) put(p *Packet) {
+// put enqueues a packet with its own reference, or returns false if the Tap is full.
+func (t *Tap) put(p *Packet) bool {
 	p.Retain()
 	if !t.packets.put(delivery{packet: p}) {
 		t.lost.Add(1)
 		p.release()
-		return
+		return false
 	}
 	t.waiting.Add(1)
+	return true
 }
 
 // Drain removes all queued packets and calls f for each, oldest first. f must not retain the payload. Drain must not be
-// called concurrently.
+// called concurrently. It returns even if packets arrive faster than f takes them.
 func (t *Tap) Drain(f func(TapPacket)) {
-	for {
+	for range maxTapped {
 		d, ok := t.packets.take()
 		if !ok {
 			return
@@ -115,30 +121,30 @@ func (t *Tap) Drain(f func(TapPacket)) {
 // Lost returns the number of packets dropped on overflow since the last call.
 func (t *Tap) Lost() int { return int(t.lost.Swap(0)) }
 
+// DrainLosses calls f with the participants who have lost audible packets on overflow of a SpeechTap since the last call.
+// It must not be called concurrently.
+func (t *Tap) DrainLosses(f func(participant string)) {
+	for range len(t.losers) {
+		f((<-t.losers).Participant.ID)
+	}
+}
+
 // tapState is a Source's state in one Tap.
 type tapState struct {
 	tap *Tap // set after the source's first audible packet
 	// paidUntil is when the packets so far would have been sent at the highest allowed rate.
 	paidUntil time.Duration
+	losing    bool // the current run of lost packets is in Tap.losers
 }
 
 func isAudible(l speech.Level) bool {
 	return l.Attenuation < audibleLevel || l.Voice && l.Attenuation < flaggedLevel
 }
 
-// tap returns the room's Tap of a kind if it takes this source, or nil.
-func (s *Source) tap(kind TapKind) *Tap {
-	tap := s.client.Fanout.taps[kind].Load()
-	if tap != nil && kind == SpeechTap && !s.Plan.Ingest && (s.Plan.Kind != track.Microphone || s.music.Load()) {
-		return nil
-	}
-	return tap
-}
-
 // isTapped reports whether a Tap needs a packet with this level.
 func (s *Source) isTapped(level speech.Level) bool {
 	for kind := range tapKinds {
-		if tap := s.tap(kind); tap != nil && (s.tapStates[kind].tap == tap || isAudible(level)) {
+		if tap := s.client.Fanout.taps[kind].Load(); tap != nil && (s.tapStates[kind].tap == tap || isAudible(level)) {
 			return true
 		}
 	}
@@ -148,7 +154,7 @@ func (s *Source) isTapped(level speech.Level) bool {
 // record copies a packet into the room's taps, if there are any.
 func (s *Source) record(now time.Duration, h *wire.Header, t *track.Track, vad speech.VADResult) {
 	for kind := range tapKinds {
-		if tap := s.tap(kind); tap == nil || kind == SpeechTap && vad.Activity == speech.Silent {
+		if tap := s.client.Fanout.taps[kind].Load(); tap == nil || kind == SpeechTap && vad.Activity == speech.Silent {
 			s.tapStates[kind].tap = nil
 		} else {
 			s.recordTo(tap, &s.tapStates[kind], now, h, t, vad)
@@ -170,7 +176,15 @@ func (s *Source) recordTo(
 	p := NewPacket(h.Payload)
 	p.Arrival, p.Track, p.VAD, p.music, p.ingest = now, t, vad, s.music.Load(), s.Plan.Ingest
 	p.Position = rewrite.Packet{Source: s.stream, Number: int64(h.Seq), Timestamp: h.Timestamp}
-	tap.put(p)
+	if tap.put(p) {
+		state.losing = false
+	} else if audible && !state.losing {
+		select {
+		case tap.losers <- t:
+			state.losing = true
+		default:
+		}
+	}
 	p.release()
 }
 

@@ -111,7 +111,7 @@ func (s *Service) Begin(t live.Transcription) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.rooms = append(s.rooms, &transcribedRoom{
-		Transcription: t, service: s, voices: make(map[string]*voice), lostAt: make(map[string]time.Time),
+		Transcription: t, service: s, voices: make(map[source]*voice), lostAt: make(map[string]time.Time),
 	})
 	task.Wake(s.begun)
 }
@@ -122,7 +122,8 @@ func (s *Service) running() []*transcribedRoom {
 	return slices.Clone(s.rooms)
 }
 
-// run decodes all rooms on one goroutine, so that transcription takes at most one CPU.
+// run decodes all rooms on one goroutine, so that transcription takes at most one CPU. Beyond that, taps overflow, and
+// those who lose audio get gaps.
 func (s *Service) run(ctx context.Context) {
 	for task.Sleep(ctx, collectInterval) == nil {
 		rooms := s.running()

@@ -13,6 +13,8 @@ import (
 const (
 	causeUnrecognized = "unrecognized"
 	causeInterrupted  = "interrupted"
+	causeMusic        = "music"
+	causeScreenAudio  = "screen_audio"
 )
 
 const (
@@ -21,7 +23,7 @@ const (
 	noticePending wire.Notice[pendingEvent] = "caption_pending"
 	// Somebody said something that has no caption. Show it under their name.
 	noticeGap wire.Notice[gapEvent] = "caption_gap"
-	// A pending caption had no words, or they are part of another caption.
+	// A pending caption was no speech, or its words are part of another caption.
 	noticeCanceled wire.Notice[canceledEvent] = "caption_cancelled"
 )
 
@@ -43,8 +45,9 @@ type gapEvent struct {
 	// In milliseconds, if it is known.
 	Duration int64 `json:"duration,omitempty"`
 	// The server or its service was too `slow`, the service `failed` or found no words (`unrecognized`), a `quota` is
-	// used up, or transcription was `interrupted`, as by the loss of a node.
-	Cause string `json:"cause" enum:"slow,failed,quota,unrecognized,interrupted"`
+	// used up, or transcription was `interrupted`, as by the loss of a node. Speech in `music` mode and in
+	// `screen_audio` is never transcribed.
+	Cause string `json:"cause" enum:"slow,failed,quota,unrecognized,interrupted,music,screen_audio"`
 }
 
 // canceledEvent is a CaptionCancelled of the protocol: the end of a pending caption without text.

@@ -104,9 +104,9 @@ func (q *requests) transcribe(batch []queued) {
 		switch {
 		case err != nil:
 			s.fail(causeOf(err))
-		case text == "" && stt.ExpectsText(s.audio):
+		case text == "":
 			s.fail(causeUnrecognized)
-		case text != "" && i == 0:
+		case i == 0:
 			s.fulfill(text, hints.Language, ended)
 		default:
 			s.cancel()

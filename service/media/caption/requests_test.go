@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -20,6 +21,8 @@ import (
 	"hubbub/service/media/caption/stt"
 	"hubbub/service/media/caption/utterance"
 	"hubbub/sfu"
+	"hubbub/sfu/codec"
+	"hubbub/test/fakestt"
 )
 
 // fakeTranscription records how utterances are resolved.
@@ -78,7 +81,7 @@ func TestEveryQueuedUtteranceIsResolved(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			r, fake := newFakeRoom(t, delay)
-			v := r.voiceOf("ada", time.Now())
+			v := r.voiceOf(source{participant: "ada"}, time.Now())
 			v.origin = time.Now().Add(-length)
 			for range 5 { // the first is sent, and the backlog holds three
 				v.submit(utterance.Utterance{PCM: make([]int16, length*utterance.Rate/time.Second)})
@@ -98,4 +101,31 @@ func TestVoiceBeyondTheLimitGetsOneGapAtATime(t *testing.T) {
 		r.receive(sfu.TapPacket{Participant: "ada"}, time.Now())
 	}
 	require.Equal(t, []string{"caption_gap slow"}, fake.resolutions())
+}
+
+func TestWithheldSpeechIsAGapAndIsNotSent(t *testing.T) {
+	t.Parallel()
+	for want, mode := range map[string]sfu.TapPacket{
+		"caption_gap music":        {Music: true},
+		"caption_gap screen_audio": {Source: sfu.ScreenAudio},
+		"caption":                  {Music: true, Ingest: true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			r, fake := newFakeRoom(t, 0)
+			encoder, p := codec.NewMonoEncoder(utterance.Rate, 32_000), mode
+			p.Arrival = time.Now()
+			for frame := range slices.Chunk(fakestt.Speech(time.Second), utterance.Rate/50) {
+				var err error
+				p.Payload, err = encoder.Encode(frame)
+				require.NoError(t, err)
+				r.receive(p, p.Arrival)
+				p.Timestamp += codec.FrameSamples
+			}
+			p.Music, p.Ingest = !mode.Music, false // a change of mode ends the utterance
+			r.receive(p, p.Arrival)
+			r.voices[source{kind: p.Source}].segmenter.Flush()
+			time.Sleep(time.Second)
+			require.Equal(t, []string{want}, fake.resolutions())
+		})
+	}
 }

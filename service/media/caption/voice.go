@@ -30,14 +30,20 @@ type transcribedRoom struct {
 	live.Transcription
 
 	service *Service
-	voices  map[string]*voice    // by participant; Service.run only
+	voices  map[source]*voice    // Service.run only
 	lostAt  map[string]time.Time // the last gap for undecoded audio, by participant; Service.run only
 
 	mu       sync.Mutex
 	reported map[string]time.Time // when each problem was last reported
 }
 
-// voice turns one participant's packets into utterances. Service.run only.
+// source is a participant's microphone or screen audio.
+type source struct {
+	participant string
+	kind        sfu.Source
+}
+
+// voice turns one source's packets into utterances. Service.run only.
 type voice struct {
 	requests  *requests
 	decoder   *codec.MonoDecoder
@@ -46,6 +52,7 @@ type voice struct {
 	speaker   room.Participant // as last seen
 	open      *promise         // of the utterance in progress, or nil
 	openAt    time.Duration    // its position
+	withheld  string           // why its speech is a gap, and is not sent to the service; see withholding
 
 	stream    uint64
 	next      uint32    // the expected RTP timestamp
@@ -57,14 +64,12 @@ type voice struct {
 // collect processes the packets that have arrived, and ends the utterances of those who have stopped sending.
 func (r *transcribedRoom) collect(now time.Time) {
 	r.Tap().Drain(func(p sfu.TapPacket) { r.receive(p, now) })
-	overflowed := r.Tap().Lost() > 0
+	r.Tap().DrainLosses(func(id string) { r.lose(id, now) })
 	maps.DeleteFunc(r.lostAt, func(_ string, at time.Time) bool { return now.Sub(at) >= lossInterval })
 	for id, v := range r.voices {
 		idle := now.Sub(v.arrival)
 		v.segmenter.Idle(idle)
-		if v.announce(); overflowed && v.open != nil {
-			r.lose(id, now)
-		}
+		v.announce()
 		if idle >= idleAfter && v.requests.isIdle() {
 			r.forget(id)
 		}
@@ -72,7 +77,7 @@ func (r *transcribedRoom) collect(now time.Time) {
 }
 
 func (r *transcribedRoom) receive(p sfu.TapPacket, now time.Time) {
-	if v := r.voiceOf(p.Participant, now); v == nil || !v.add(p) {
+	if v := r.voiceOf(source{p.Participant, p.Source}, now); v == nil || !v.add(p) {
 		r.lose(p.Participant, now)
 	}
 }
@@ -89,11 +94,11 @@ func (r *transcribedRoom) lose(id string, now time.Time) {
 }
 
 // voiceOf returns nil if the participant has left, or the node has too many voices.
-func (r *transcribedRoom) voiceOf(id string, now time.Time) *voice {
+func (r *transcribedRoom) voiceOf(id source, now time.Time) *voice {
 	if v := r.voices[id]; v != nil {
 		return v
 	}
-	speaker, key, here := r.Speaker(id)
+	speaker, key, here := r.Speaker(id.participant)
 	if !here || !r.service.voices.Acquire(key, 1) {
 		return nil
 	}
@@ -108,7 +113,7 @@ func (r *transcribedRoom) voiceOf(id string, now time.Time) *voice {
 	return v
 }
 
-func (r *transcribedRoom) forget(id string) {
+func (r *transcribedRoom) forget(id source) {
 	r.service.voices.Release(r.voices[id].requests.key, 1)
 	delete(r.voices, id)
 }
@@ -120,22 +125,45 @@ func (v *voice) announce() {
 		v.open.cancel()
 		v.open = nil
 	}
-	if speaking && v.open == nil {
+	if speaking && v.open == nil && v.withheld == "" {
 		v.begin(start)
 	}
 }
 
 func (v *voice) begin(start time.Duration) {
+	v.open, v.openAt = v.promiseAt(start), start
+	v.open.announce()
+}
+
+func (v *voice) promiseAt(start time.Duration) *promise {
 	r := v.requests.room
 	if current, _, here := r.Speaker(v.speaker.ID); here {
 		v.speaker = current
 	}
-	v.open, v.openAt = r.newPromise(v.speaker, v.origin.Add(start)), start
-	v.open.announce()
+	return r.newPromise(v.speaker, v.origin.Add(start))
+}
+
+// withholding returns the cause of a gap if a packet's audio must not go to the service, or "".
+func withholding(p sfu.TapPacket) string {
+	switch {
+	case p.Ingest:
+		return ""
+	case p.Source == sfu.ScreenAudio:
+		return causeScreenAudio
+	case p.Music:
+		return causeMusic
+	}
+	return ""
 }
 
 // submit queues a complete utterance.
 func (v *voice) submit(u utterance.Utterance) {
+	if v.withheld != "" {
+		p := v.promiseAt(u.Start)
+		p.duration = u.Duration()
+		p.send(p.gap(v.withheld), nil)
+		return
+	}
 	if v.open == nil {
 		v.begin(u.Start)
 	}
@@ -152,14 +180,15 @@ func (v *voice) add(p sfu.TapPacket) bool {
 		return true
 	}
 	gap := rtpDuration(int64(int32(p.Timestamp - v.next)))
+	withheld := withholding(p)
 	switch {
-	case p.Stream != v.stream || gap < -maxReordered || gap >= utterance.EndPause:
+	case withheld != v.withheld || p.Stream != v.stream || gap < -maxReordered || gap >= utterance.EndPause:
 		v.segmenter.Flush()
 		gap = 0
 	case gap < 0:
 		return true
 	}
-	v.stream, v.next = p.Stream, p.Timestamp+parsed.Duration()
+	v.withheld, v.stream, v.next = withheld, p.Stream, p.Timestamp+parsed.Duration()
 	if !v.pay(p.Arrival, gap+rtpDuration(int64(parsed.Duration()))) {
 		return false
 	}

@@ -41,10 +41,8 @@ func (r *jobRun) transcribe(ctx context.Context) error {
 		return err
 	}
 	for r.track = r.job.Speaker; r.track < len(file.Recording.Speakers); r.track++ {
-		if speaker := file.Recording.Speakers[r.track]; r.isTranscribed(r.track, speaker) {
-			if err := r.transcribeTrack(ctx, file, speaker.Sound); err != nil {
-				return err
-			}
+		if err := r.transcribeTrack(ctx, file, file.Recording.Speakers[r.track]); err != nil {
+			return err
 		}
 		if len(r.held) > 0 {
 			continue
@@ -86,24 +84,23 @@ func (r *jobRun) skipRest(ctx context.Context) error {
 	return err
 }
 
-func (r *jobRun) transcribeTrack(ctx context.Context, file filedb.Stored, track filedb.Part) (failed error) {
-	content := r.Files.OpenPart(ctx, file, track)
+func (r *jobRun) transcribeTrack(ctx context.Context, file filedb.Stored, speaker filedb.Speaker) error {
+	content := r.Files.OpenPart(ctx, file, speaker.Sound)
 	defer content.Close() //nolint:errcheck // it was read
-	segmenter := utterance.NewSegmenter(func(u utterance.Utterance) {
-		if failed == nil {
-			failed = r.add(ctx, u)
-		}
-	})
+	cutter := newCutter(r.track,
+		func(u utterance.Utterance) error { return r.add(ctx, u) },
+		func(gap heard) error { return r.withhold(ctx, gap) })
 	var music transcriptdb.Intervals
 	if r.track < len(r.job.Music) {
 		music = r.job.Music[r.track]
 	}
 	packets, decoder, done := oggopus.NewReader(content), codec.NewMonoDecoder(utterance.Rate), r.doneIn(r.track)
+	isScreen := !r.isTranscribed(r.track, speaker)
 	var pcm []float32
-	for at := time.Duration(0); failed == nil; {
+	for at := time.Duration(0); cutter.err == nil; {
 		packet, err := packets.Next()
 		if errors.Is(err, io.EOF) {
-			segmenter.Flush()
+			cutter.flush()
 			break
 		}
 		if err := errors.Join(err, ctx.Err()); err != nil {
@@ -112,19 +109,17 @@ func (r *jobRun) transcribeTrack(ctx context.Context, file filedb.Stored, track 
 		for len(music) > 0 && music[0][1] <= at.Milliseconds() {
 			music = music[1:]
 		}
+		withheld := isScreen || len(music) > 0 && at.Milliseconds() >= music[0][0]
 		pcm = pcm[:0]
-		if at >= done && !oggopus.IsFiller(packet) && (len(music) == 0 || at.Milliseconds() < music[0][0]) {
+		if at >= done && !oggopus.IsFiller(packet) {
 			pcm, _ = decoder.Decode(pcm, packet) // a damaged packet is skipped
 		}
 		if parsed, valid := opus.Parse(packet); valid {
 			at += time.Duration(parsed.Duration()) * time.Second / codec.Rate
 		}
-		if len(pcm) > 0 {
-			segmenter.Skip(at - segmenter.Position() - time.Duration(len(pcm))*time.Second/utterance.Rate)
-			segmenter.Write(pcm)
-		}
+		cutter.write(pcm, at, withheld)
 	}
-	return failed
+	return cutter.err
 }
 
 // save stores the job, which is due again after a time, and a line unless it is nil.

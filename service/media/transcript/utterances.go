@@ -21,7 +21,21 @@ type heard struct {
 
 	track int
 	err   error // of its last request
+	// withheld is the length of a stretch with speech that is not sent, and becomes a gap. It has no PCM.
+	withheld time.Duration
 }
+
+// withhold stores a gap for speech that must not go to the service. It waits behind the held utterances.
+func (r *jobRun) withhold(ctx context.Context, gap heard) error {
+	if len(r.held) > 0 {
+		r.held = append(r.held, gap)
+		return nil
+	}
+	return r.store(ctx, gap, "")
+}
+
+// isWorthRepeating reports whether another request may succeed.
+func (u heard) isWorthRepeating() bool { return u.withheld == 0 && !stt.IsRejected(u.err) }
 
 // add transcribes an utterance of the current track. If that fails, it is held until other audio shows whether the
 // service is at fault, in which case the job waits, or the utterance, which becomes a gap.
@@ -77,7 +91,7 @@ func (r *jobRun) hintsFor(file filedb.Stored, u heard) stt.Hints {
 
 // settleLast settles the utterances that are held at the end of the recording, where no other audio follows.
 func (r *jobRun) settleLast(ctx context.Context) error {
-	allRejected := !slices.ContainsFunc(r.held, func(u heard) bool { return !stt.IsRejected(u.err) })
+	allRejected := !slices.ContainsFunc(r.held, heard.isWorthRepeating)
 	switch {
 	case allRejected && len(r.held) < minHeld: // more suggest a wrong setting
 		return r.settle(ctx)
@@ -105,7 +119,7 @@ func (r *jobRun) settleWith(ctx context.Context, pcm []int16) error {
 func (r *jobRun) settle(ctx context.Context) error {
 	for ; len(r.held) > 0; r.held = r.held[1:] {
 		u, text, err := r.held[0], "", error(nil)
-		if !stt.IsRejected(u.err) {
+		if u.isWorthRepeating() {
 			text, err = r.request(ctx, &u)
 		}
 		if err == nil {
@@ -121,14 +135,11 @@ func (r *jobRun) settle(ctx context.Context) error {
 // store saves the progress past an utterance, which is the only way to pass one. Speech without text becomes a gap.
 func (r *jobRun) store(ctx context.Context, u heard, text string) error {
 	next := r.job
-	next.Speaker, next.Done, next.Failures = u.track, u.Start+u.Duration(), 0
-	if text == "" && u.err == nil && !stt.ExpectsText(u.Utterance) {
-		return r.save(ctx, next, claimTTL, nil)
-	}
+	next.Speaker, next.Done, next.Failures = u.track, u.Start+u.Duration()+u.withheld, 0
 	if next.Bytes += lineOverhead + len(text); next.Bytes > maxBytes {
 		return errTooLong
 	}
-	if text == "" {
+	if text == "" && u.withheld == 0 {
 		r.gaps++
 	}
 	return r.save(ctx, next, claimTTL,

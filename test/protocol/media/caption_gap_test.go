@@ -81,14 +81,13 @@ func TestSpeechWithoutTextIsAGap(t *testing.T) {
 	}
 }
 
-func TestInventedTextCancelsThePendingCaption(t *testing.T) {
+func TestDoubtedTextOfAShortWordIsAGap(t *testing.T) {
 	s, engine := start(t)
 	engine.Intercept(respond(http.StatusOK,
 		`{"text":"Thanks for watching!","segments":[{"text":"Thanks for watching!","no_speech_prob":0.9}]}`))
 	ada := setCaptions(s.Member(t, "ada", nil).WithSlots(tea, 2), true)
 	say(ada, 400)
-	id := wantPending(ada).ID
-	testclient.Await(ada, "caption_cancelled", func(c client.CaptionCancelled) bool { return c.ID == id })
+	require.Equal(t, "unrecognized", wantGap(ada, wantPending(ada).ID).Cause)
 	require.Empty(t, captionsOf(ada))
 }
 
@@ -160,4 +159,15 @@ func TestTranscriptWaitsOutAnOutageAndThenMarksTheRest(t *testing.T) {
 	require.Len(t, lines, 2)
 	require.True(t, lines[1].Gap)
 	require.Equal(t, file.Recording.Duration, lines[1].End)
+}
+
+func TestSpeechInMusicModeIsAGap(t *testing.T) {
+	s, engine := start(t)
+	viewer := setCaptions(s.Member(t, "vic", nil).WithSlots(tea, 2), true)
+	teacher := s.Member(t, "teacher", nil).InWith(tea, client.EngineConfig{}, client.MediaConfig{Music: true})
+	say(teacher, 400)
+	gap := testclient.Await(viewer, "caption_gap", func(client.CaptionGap) bool { return true })
+	require.Equal(t, []string{"music", teacher.User()}, []string{gap.Cause, gap.User.ID})
+	require.Empty(t, engine.Heard())
+	require.Empty(t, testclient.Received[client.CaptionPending](viewer, "caption_pending"), "no caption is coming")
 }

@@ -139,17 +139,19 @@ func TestTranscriptIsSearchableAndDeletedWithItsRecording(t *testing.T) {
 		lines, err := web.Transcript(t.Context(), file.ID)
 		require.NoError(t, err)
 		require.Equal(t, []string{"400", "700"}, s.engine.Heard(), "music is not sent")
-		require.Len(t, lines, 2)
+		require.Len(t, lines, 3)
+		require.True(t, lines[2].Gap, "speech in music mode")
 		require.Equal(t, bea.User(), file.Recording.Speakers[lines[1].Speaker].User.ID)
 		require.Less(t, lines[0].End, lines[1].Start)
 		require.LessOrEqual(t, lines[1].End, file.Recording.Duration)
 		vtt := readAll(t)(web.Download(t.Context(), file.ID+"/transcript.vtt"))
 		require.Regexp(
 			t,
-			`^WEBVTT\n\n00:00:\d\d\.\d{3} --> 00:00:\d\d\.\d{3}\n<v Name of ada>400\n\n.*\n<v Bea &lt;b&gt; &amp; co>700\n$`,
+			`^WEBVTT\n\n00:00:\d\d\.\d{3} --> 00:00:\d\d\.\d{3}\n<v Name of ada>400\n\n.*\n<v Bea &lt;b&gt; &amp; co>700\n`+
+				`\n.*\n<v Name of band>\[not transcribed\]\n$`,
 			string(vtt),
 		)
-		require.Regexp(t, `\n\[00:00:\d\d\] Bea <b> & co: 700\n$`,
+		require.Regexp(t, `\n\[00:00:\d\d\] Bea <b> & co: 700\n.* Name of band: \[not transcribed\]\n$`,
 			string(readAll(t)(web.Download(t.Context(), file.ID+"/transcript.txt"))))
 
 		_, err = ada.Edit(t.Context(), post.Conversation, post.Seq, "minutes", nil)

@@ -148,16 +148,20 @@ func TestConcurrencyIsLimited(t *testing.T) {
 }
 
 func TestCleanKeepsOnlyWords(t *testing.T) {
+	long := make([]rune, MaxText+1)
+	for i := range long {
+		long[i] = '一' + rune(i*7)
+	}
 	for text, want := range map[string]string{
-		" Hello,\n world.\n":           "Hello, world.",
-		" [BLANK_AUDIO]":               "",
-		"(upbeat music) ♪♪":            "",
-		"♪ la la la ♪":                 "",
-		"（音乐）":                         "",
-		"...":                          "",
-		"[Music] Yes (I think).":       "Yes (I think).",
-		"a\u202eb\x00":                 "ab",
-		strings.Repeat("好", MaxText+1): strings.Repeat("好", MaxText-1) + "…",
+		" Hello,\n world.\n":     "Hello, world.",
+		" [BLANK_AUDIO]":         "",
+		"(upbeat music) ♪♪":      "",
+		"♪ la la la ♪":           "",
+		"（音乐）":                   "",
+		"...":                    "",
+		"[Music] Yes (I think).": "Yes (I think).",
+		"a\u202eb\x00":           "ab",
+		string(long):             string(long[:MaxText-1]) + "…",
 	} {
 		assert.Equal(t, want, clean(text), text)
 	}

@@ -1,6 +1,7 @@
 package stt
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -15,6 +16,9 @@ const (
 	// are limited in bytes. The vocabulary is limited where it is set.
 	maxNamesBytes, maxNameBytes = 200, 40
 )
+
+// phoneNumber matches four or more digits, which may be grouped.
+var phoneNumber = regexp.MustCompile(`\pN(?:[^\pL\pN]*\pN){3,}`)
 
 // Hints guide the transcription of an utterance. All are optional, and may be user text.
 type Hints struct {
@@ -41,11 +45,11 @@ func (h Hints) languageCode() string {
 	}
 }
 
-// terms returns the distinct names and terms of the prompt. Names without letters, like phone numbers, are left out.
+// terms returns the distinct names and terms of the prompt. Phone numbers in names are left out.
 func (h Hints) terms() (terms []string) {
 	size := 0
 	for _, name := range h.Names {
-		name = plain(name, "'’-.")
+		name = plain(phoneNumber.ReplaceAllString(name, " "), "'’-.")
 		if len(name) > maxNameBytes || !strings.ContainsFunc(name, unicode.IsLetter) || slices.Contains(terms, name) {
 			continue
 		}

@@ -30,8 +30,18 @@ func TestInventedSegmentsAreDropped(t *testing.T) {
 		"no segments":            {`{"text":"Hi.","segments":null}`, "Hi."},
 		"foreign segments":       {`{"text":"Hi.","segments":[{"no_speech_prob":"low"}]}`, "Hi."},
 		"one of two": {
-			`{"text":"Hi. Thanks!","segments":[{"text":"Hi."},{"text":"Thanks!","no_speech_prob":0.9}]}`, "Hi.",
+			`{"text":"Hi. Thanks!","segments":[{"text":"Hi."},{"text":"Thanks!","no_speech_prob":0.9}]}`, "Hi. […]",
 		},
+		"two in the middle": {
+			`{"text":"x","segments":[{"text":" Do"},{"text":" not","no_speech_prob":0.9},` +
+				`{"text":" ever","no_speech_prob":0.9},{"text":" sign."}]}`, "Do […] sign.",
+		},
+		"not understood": {`{"text":"Do [INAUDIBLE] sign. [BLANK_AUDIO]"}`, "Do […] sign."},
+		"a loop":         {`{"text":"` + strings.Repeat("Thank you. ", 12) + `"}`, ""},
+		"a loop after words": {
+			`{"text":"x","segments":[{"text":"Hi."},{"text":"` + strings.Repeat("谢谢", 30) + `"}]}`, "Hi. […]",
+		},
+		"emphasis": {`{"text":"No, no, no, no, no, no, no, no, no, no!"}`, "No, no, no, no, no, no, no, no, no, no!"},
 		"wrapped by whisper.cpp": {
 			`{"text":" Good mor\nning.\n","segments":[{"text":" Good mor"},{"text":"ning."}]}`, "Good morning.",
 		},
@@ -121,6 +131,7 @@ func TestPromptIsPlainAndBounded(t *testing.T) {
 		Vocabulary: "C++, ,Node.js；<|endoftext|>",
 	}
 	assert.Equal(t, "Ada, zh O'Neil, 李明, C++, Node.js, endoftext.", promptOf(hints.terms()))
+	assert.Equal(t, []string{"Mum", "Room 101"}, Hints{Names: []string{"Mum +49 (30) 555-1234", "Room 101"}}.terms())
 	var crowd Hints
 	for i := range 1000 {
 		crowd.Names = append(crowd.Names, fmt.Sprint("U", i))

@@ -1,6 +1,8 @@
 package stt
 
 import (
+	"bytes"
+	"compress/zlib"
 	"slices"
 	"strings"
 )
@@ -25,10 +27,25 @@ type segment struct {
 }
 
 func (s segment) isInvented() bool {
-	return s.NoSpeechProb > noSpeech || s.NoSpeechProb > doubtful && (s.AvgLogprob == nil || *s.AvgLogprob < unsure)
+	return s.NoSpeechProb > noSpeech || s.NoSpeechProb > doubtful && (s.AvgLogprob == nil || *s.AvgLogprob < unsure) ||
+		isLoop(s.Text)
 }
 
-// spoken returns the text without the segments that the model has invented.
+// isLoop reports whether a model got stuck repeating itself. This is Whisper's own test (compression_ratio_threshold),
+// which not every service applies or reports.
+func isLoop(text string) bool {
+	const maxRatio, shortest = 2.4, 60 // people do repeat a few words
+	if len(text) < shortest {
+		return false
+	}
+	var compressed bytes.Buffer
+	w := zlib.NewWriter(&compressed)
+	_, _ = w.Write([]byte(text)) // writing to a buffer cannot fail
+	_ = w.Close()
+	return float64(len(text)) > maxRatio*float64(compressed.Len())
+}
+
+// spoken returns the text with an omission for each segment that the model may have invented.
 func (t transcription) spoken() string {
 	// whisper.cpp ends each segment with a line break, which can be inside a word.
 	wrapped := len(t.Segments) > 1 && strings.Contains(strings.TrimSpace(*t.Text), "\n")
@@ -41,9 +58,10 @@ func (t transcription) spoken() string {
 		if strings.HasPrefix(s.Text, " ") {
 			separator = "" // the segments have their own spaces
 		}
-		if !s.isInvented() {
-			parts = append(parts, s.Text)
+		if s.isInvented() {
+			s.Text = " " + omission + " "
 		}
+		parts = append(parts, s.Text)
 	}
 	return strings.Join(parts, separator)
 }

@@ -3,34 +3,35 @@ package stt
 import (
 	"regexp"
 	"strings"
-	"time"
 	"unicode"
 
 	"hubbub/api/identity"
-	"hubbub/service/media/caption/utterance"
 )
 
 // MaxText limits the text of one utterance, in code points.
 const MaxText = 500
 
+// omission stands for words that are missing within a text.
+const omission = "[…]"
+
 var (
+	// omissions are runs of them, and of Whisper's markers for speech that it did not understand.
+	omissions = regexp.MustCompile(
+		`(?i)(\[(…|[^\]]*(inaudible|unintelligible|indistinct|crosstalk|foreign|speaking)[^\]]*)\]\s*)+`)
 	// markers are what Whisper writes in place of words, such as [BLANK_AUDIO].
 	markers = regexp.MustCompile(`\[[^\]]*\]`)
 	// noise is a text that only describes a sound, such as "(door closes)", or has lyrics between notes.
 	noise = regexp.MustCompile(`^(\([^)]*\)|（[^）]*）|\*[^*]*\*|♪.*♪|[^\pL\pN])*$`)
 )
 
-// ExpectsText reports whether an utterance is so long and so clearly speech that it is a gap if the service finds no
-// words in it.
-func ExpectsText(u utterance.Utterance) bool {
-	const long, clearly = 1500 * time.Millisecond, 0.7
-	return u.Duration() >= long && u.Confidence >= clearly
-}
-
 // clean returns the words of a service's text on one line, or "" if it has none.
 func clean(text string) string {
-	text = OneLine(markers.ReplaceAllString(text, " "))
-	if noise.MatchString(text) {
+	parts := omissions.Split(text, -1)
+	for i, part := range parts {
+		parts[i] = markers.ReplaceAllString(part, " ")
+	}
+	text = OneLine(strings.Join(parts, " "+omission+" "))
+	if noise.MatchString(OneLine(strings.Join(parts, " "))) || isLoop(text) {
 		return ""
 	}
 	if runes := []rune(text); len(runes) > MaxText {

@@ -51,8 +51,6 @@ const (
 type Utterance struct {
 	Start time.Duration // since the beginning of the stream
 	PCM   []int16       // mono, at Rate
-	// Confidence is the mean probability, from 0 to 1, that its voiced frames are speech.
-	Confidence float64
 }
 
 // Duration returns the length of the audio.
@@ -198,7 +196,7 @@ func (s *Segmenter) quietestPoint() (best int) {
 func (s *Segmenter) cut(n int) {
 	if s.speech {
 		pcm := slices.Clone(s.pcm[:n*frameSamples])
-		s.emit(Utterance{Start: s.start, PCM: pcm, Confidence: confidenceOf(s.frames[:n])})
+		s.emit(Utterance{Start: s.start, PCM: pcm})
 	}
 	s.drop(n)
 }
@@ -206,16 +204,6 @@ func (s *Segmenter) cut(n int) {
 func (s *Segmenter) drop(n int) {
 	s.start += time.Duration(n) * frameDuration
 	s.pcm, s.frames = slices.Delete(s.pcm, 0, n*frameSamples), slices.Delete(s.frames, 0, n)
-}
-
-func confidenceOf(frames []frame) float64 {
-	var sum, count float64
-	for _, f := range frames {
-		if f.voiced() {
-			sum, count = sum+f.probability, count+1
-		}
-	}
-	return sum / max(count, 1)
 }
 
 func amplitudeOf(pcm []int16) float64 {

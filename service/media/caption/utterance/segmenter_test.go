@@ -78,7 +78,6 @@ func TestSegmenterEmitsOnlySpeech(t *testing.T) {
 			for i, u := range found {
 				require.InDelta(t, c.want[i][0], u.Start, float64(64*ms))
 				require.InDelta(t, c.want[i][1], endOf(u), float64(160*ms), "the detector's probability decays")
-				require.Greater(t, u.Confidence, 0.7)
 			}
 		})
 	}

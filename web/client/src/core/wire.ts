@@ -290,9 +290,9 @@ export interface CaptionGap {
   /**
    * The server or its service was too `slow`, the service `failed` or found no words
    * (`unrecognized`), a `quota` is used up, or transcription was `interrupted`, as by the loss of a
-   * node.
+   * node. Speech in `music` mode and in `screen_audio` is never transcribed.
    */
-  readonly cause: "slow" | "failed" | "quota" | "unrecognized" | "interrupted";
+  readonly cause: "slow" | "failed" | "quota" | "unrecognized" | "interrupted" | "music" | "screen_audio";
 }
 
 /** Speech whose caption is coming. */
@@ -4438,7 +4438,7 @@ export interface Notices {
   readonly caption: Caption;
   /** Somebody said something that has no caption. Show it under their name. */
   readonly caption_gap: CaptionGap;
-  /** A pending caption had no words, or they are part of another caption. */
+  /** A pending caption was no speech, or its words are part of another caption. */
   readonly caption_cancelled: CaptionCancelled;
   /** The server's captions are late or missing. Repeated with later utterances while this lasts. */
   readonly caption_problem: CaptionProblem;

@@ -8,6 +8,8 @@ export const captionViews = {
     quota: "Caption missing: quota used up",
     unrecognized: "Speech not recognized",
     interrupted: "Caption interrupted",
+    music: "Not captioned: music mode is on",
+    screen_audio: "Screen audio isn’t captioned",
     not_captioned: "Speech not captioned",
     disconnected: "Your connection was interrupted. Some captions may be missing.",
   } satisfies Record<MissingCaption["missing"], string>,

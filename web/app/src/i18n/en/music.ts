@@ -1,7 +1,7 @@
 export const music = {
   title: "Music mode",
-  hint: "Sends your microphone in stereo, without filters. Use headphones to avoid echo.",
-  on: "Music mode is on. Your microphone is unfiltered.",
+  hint: "Sends your microphone in stereo, without filters or captions. Use headphones to avoid echo.",
+  on: "Music mode is on. Your microphone is unfiltered and isn’t captioned.",
   stop: "Turn off",
   thinned: "Your audio exceeds this room’s bitrate limit, so it may cut out.",
   quality: "Bitrate",

@@ -7,6 +7,8 @@ export const captionViews: typeof en.captionViews = {
     quota: "字幕缺失：额度已用完",
     unrecognized: "未能识别此段发言",
     interrupted: "字幕中断",
+    music: "无字幕：已开启音乐模式",
+    screen_audio: "屏幕音频没有字幕",
     not_captioned: "此段发言没有字幕",
     disconnected: "您的连接曾中断，部分字幕可能缺失。",
   },
