@@ -3,10 +3,12 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"time"
 
 	"hubbub/api/wire"
+	"hubbub/internal/storage"
 	"hubbub/service/admin/audit/auditdb"
 	"hubbub/service/admin/auditexport"
 )
@@ -23,7 +25,7 @@ type auditLogCommand struct {
 }
 
 // Run prints the entries, newest first.
-func (c *auditLogCommand) Run(stdout io.Writer) error {
+func (c *auditLogCommand) Run(stdout io.Writer, stderr diagnostics) error {
 	filter, format, err := auditexport.Request{
 		Format: c.Format, Action: c.Action, Room: c.Room, Since: c.Since, Until: c.Until,
 	}.Parse()
@@ -38,8 +40,12 @@ func (c *auditLogCommand) Run(stdout io.Writer) error {
 	}
 	defer db.Close() //nolint:errcheck // the entry is committed
 	filter.User = c.User
-	if a, err := findAccount(opening, db, c.User); err == nil { // deleted and token users have only an ID
+	a, noAccount := findAccount(opening, db, c.User)
+	if noAccount == nil { // deleted and token users have only an ID
 		filter.User = a.User
+	}
+	if err := c.checkKnown(opening, db, noAccount == nil, stderr); err != nil {
+		return err
 	}
 	details := auditexport.Details(filter, format)
 	details["via"] = "cli"
@@ -50,4 +56,24 @@ func (c *auditLogCommand) Run(stdout io.Writer) error {
 	}
 	list := func(ctx context.Context, q auditdb.Query) ([]auditdb.Entry, error) { return auditdb.List(ctx, db, q) }
 	return auditexport.Write(context.Background(), stdout, list, filter, format)
+}
+
+// checkKnown warns about a user or a room that no entry mentions, since a typo would look like an empty log.
+func (c *auditLogCommand) checkKnown(ctx context.Context, db *storage.DB, isAccount bool, stderr io.Writer) error {
+	warnIfNone := func(q auditdb.Query, warning, name string) error {
+		q.Limit = 1
+		entries, err := auditdb.List(ctx, db, q)
+		if err == nil && len(entries) == 0 {
+			fmt.Fprintf(stderr, "Warning: %s %q.\n", warning, name)
+		}
+		return err
+	}
+	var err error
+	if c.User != "" && !isAccount {
+		err = warnIfNone(auditdb.Query{User: c.User}, "no account has the login, and no entry has the user ID", c.User)
+	}
+	if c.Room != "" && err == nil {
+		err = warnIfNone(auditdb.Query{Room: c.Room}, "no entry mentions the room", c.Room)
+	}
+	return err
 }

@@ -31,6 +31,9 @@ func (r Request) Parse() (filter auditdb.Query, format string, err error) {
 	if format = cmp.Or(r.Format, CSV); format != CSV && format != JSONLines {
 		return filter, "", wire.Invalid("format is %.20q, must be csv or jsonl", format)
 	}
+	if err := audit.CheckAction(r.Action); err != nil {
+		return filter, "", err
+	}
 	filter = auditdb.Query{Action: r.Action, User: r.User, Room: r.Room}
 	if filter.Since, err = parseTime("since", r.Since, 0); err != nil {
 		return filter, "", err
