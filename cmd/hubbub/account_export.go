@@ -12,7 +12,9 @@ import (
 	"strings"
 	"syscall"
 
+	"hubbub/cmd/internal/locate"
 	"hubbub/internal/storage"
+	"hubbub/service/chat/files/filedb"
 	"hubbub/service/user/accountcommand"
 	"hubbub/service/user/accounts/accountdb"
 )
@@ -23,7 +25,7 @@ type exportAccountCommand struct {
 	JSON   bool   `name:"json" help:"Write JSON without the uploaded files, as for a FILE that ends in .json."`
 }
 
-// Run writes what the account's user would download.
+// Run writes what the account's user would download. It fails, after writing, if that lacks files.
 func (c *exportAccountCommand) Run(stdout io.Writer) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
@@ -32,14 +34,17 @@ func (c *exportAccountCommand) Run(stdout io.Writer) error {
 		withFiles, extension = false, ".json"
 	}
 	return c.with(func(db *storage.DB, a accountdb.Account) error {
-		export := func(to io.Writer) error {
-			return c.offline(ctx, db, func(r accountcommand.Runner) error {
-				return r.Export(ctx, to, a.User, withFiles)
-			})
+		var missing int
+		export := func(to io.Writer) (err error) {
+			missing, err = c.export(ctx, db, to, a.User, withFiles)
+			return err
 		}
 		name := c.Output
 		if name == "-" {
-			return export(stdout)
+			if err := export(stdout); err != nil {
+				return err
+			}
+			return lacksFiles(missing)
 		}
 		if info, err := os.Stat(name); name == "" || err == nil && info.IsDir() {
 			name = filepath.Join(name, "hubbub-"+a.Login+extension)
@@ -48,8 +53,37 @@ func (c *exportAccountCommand) Run(stdout io.Writer) error {
 			return fmt.Errorf("export account %q: %w", a.Login, err)
 		}
 		_, err := fmt.Fprintln(stdout, name)
+		return errors.Join(err, lacksFiles(missing))
+	})
+}
+
+// export returns the number of files that the export should have, and lacks.
+func (c *exportAccountCommand) export(
+	ctx context.Context, db *storage.DB, to io.Writer, user string, withFiles bool,
+) (missing int, err error) {
+	err = c.offline(ctx, db, func(r accountcommand.Runner) (err error) {
+		missing, err = r.Export(ctx, to, user, withFiles)
 		return err
 	})
+	if err != nil || !withFiles {
+		return 0, err
+	}
+	srv, err := c.locate()
+	if err != nil {
+		return 0, err
+	}
+	if at, err := srv.Files(); err != nil || at != (locate.Files{}) {
+		return missing, err
+	}
+	return filedb.Count(ctx, db, user) // without a file store, the export does not even list them
+}
+
+func lacksFiles(missing int) error {
+	if missing == 0 {
+		return nil
+	}
+	return fmt.Errorf("the export lacks %d of the account's files: "+
+		"if they are in S3, set --files; otherwise run hubbub doctor", missing)
 }
 
 // createPrivate fills a new file that only its owner can read. A failure leaves no file.

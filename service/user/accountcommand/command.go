@@ -27,7 +27,7 @@ type Command struct {
 // PersonalData is package personaldata's service. Its methods block on the database, and check no permission.
 type PersonalData interface {
 	Delete(ctx context.Context, user string) error
-	Export(ctx context.Context, to io.Writer, user string, withFiles bool) error
+	Export(ctx context.Context, to io.Writer, user string, withFiles bool) (missing int, err error)
 }
 
 // Runner runs and audits commands in this process.
@@ -60,9 +60,9 @@ func (r Runner) Run(ctx context.Context, c Command) error {
 }
 
 // Export writes an account's data, once the audit log has recorded that.
-func (r Runner) Export(ctx context.Context, to io.Writer, user string, withFiles bool) error {
+func (r Runner) Export(ctx context.Context, to io.Writer, user string, withFiles bool) (missing int, err error) {
 	if err := r.audit(ctx, "account.exported", user, map[string]any{}); err != nil {
-		return err
+		return 0, err
 	}
 	return r.Data.Export(ctx, to, user, withFiles)
 }

@@ -20,9 +20,12 @@ const (
 
 // writeArchive writes a ZIP with the user's data.json and files. It calls readDone once the database has been read.
 func (s *Service) writeArchive(ctx context.Context, to io.Writer, own ownData, readDone func()) error {
+	return s.fillArchive(ctx, newArchive(to), own, readDone)
+}
+
+func (s *Service) fillArchive(ctx context.Context, a *archive, own ownData, readDone func()) error {
 	ctx, cancel := context.WithTimeout(ctx, archiveTimeout)
 	defer cancel()
-	a := archive{zip: zip.NewWriter(to), startedAt: time.Now(), limit: maxArchived}
 	data, err := a.create("data.json", zip.Deflate)
 	if err != nil {
 		return err
@@ -47,8 +50,13 @@ type archive struct {
 	startedAt time.Time
 	limit     int           // maximum number of files
 	files     int           // added or missing
+	omitted   int           // entries of missing.json
 	missing   []missingFile // buffered until missing.json is started
 	list      *jsonList     // missing.json, the last entry; nil until started
+}
+
+func newArchive(to io.Writer) *archive {
+	return &archive{zip: zip.NewWriter(to), startedAt: time.Now(), limit: maxArchived}
 }
 
 type missingFile struct {
@@ -66,6 +74,7 @@ func (a *archive) add(ctx context.Context, f userdata.File) error {
 		if err := a.listMissing(); err != nil {
 			return err
 		}
+		a.omitted++
 		return a.list.add(missingFile{f.ID, f.Name})
 	}
 	a.files++
@@ -76,6 +85,7 @@ func (a *archive) add(ctx context.Context, f userdata.File) error {
 	content, err := f.Open(ctx)
 	stallTimer.Stop()
 	if errors.Is(err, userdata.ErrGone) {
+		a.omitted++
 		a.missing = append(a.missing, missingFile{f.ID, f.Name})
 		return nil
 	}

@@ -50,15 +50,18 @@ func (s *Service) export(ctx context.Context, r *accounthttp.Request) (int, any,
 }
 
 // Export writes what the account's user would download: a ZIP with files, or else JSON. It checks no permission.
-func (s *Service) Export(ctx context.Context, to io.Writer, user string, withFiles bool) error {
+// missing counts the files that the ZIP only lists.
+func (s *Service) Export(ctx context.Context, to io.Writer, user string, withFiles bool) (missing int, err error) {
 	own, err := s.readAccount(ctx, user)
 	if err != nil {
-		return err
+		return 0, err
 	}
-	if withFiles {
-		return s.writeArchive(ctx, to, own, func() {})
+	if !withFiles {
+		return 0, s.writeJSON(ctx, to, own, func() {})
 	}
-	return s.writeJSON(ctx, to, own, func() {})
+	a := newArchive(to)
+	err = s.fillArchive(ctx, a, own, func() {})
+	return a.omitted, err
 }
 
 // readAccount begins every export of an account. The access checks go by the account's role, whoever has asked.

@@ -31,6 +31,16 @@ func (s *Store) Each(ctx context.Context, owner string, do func(Stored) error) e
 	}
 }
 
+// Count returns the number of files that [Store.Each] would list.
+func Count(ctx context.Context, db *storage.DB, owner string) (n int, err error) {
+	err = db.Read(ctx, func(q storage.Querier) error {
+		return q.QueryRowContext(ctx, `SELECT count(*) FROM files
+			WHERE owner = $1 AND content > 0 AND (expires_at IS NULL OR expires_at > $2)`,
+			owner, millis(time.Now())).Scan(&n)
+	})
+	return n, err
+}
+
 // after returns the next files of a user after an id.
 func (s *Store) after(ctx context.Context, owner, last string) (files []Stored, err error) {
 	err = s.DB.Read(ctx, func(q storage.Querier) error {
