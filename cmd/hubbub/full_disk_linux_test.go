@@ -1,8 +1,10 @@
 package main
 
 import (
+	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -75,4 +77,23 @@ func TestShutdownSavesBufferedMessagesOnceThereIsSpace(t *testing.T) {
 	require.Contains(t, metrics, "\nhubbub_database_disk_full 0\n")
 	require.Zero(t, s.signal(syscall.SIGTERM), s.logged())
 	require.Contains(t, s.logged(), "buffered messages persisted")
+}
+
+func TestReadDoesNotEndOutageOfWrites(t *testing.T) {
+	t.Parallel()
+	folder, fill, free := smallDisk(t)
+	s := startServer(t, nil, "--data="+folder)
+	boss := s.Owner(t, s.ownersLink())
+	const signIn = `{"login":"boss","password":"correct horse"}`
+	fill()
+	for s.account("sign_in", signIn) == http.StatusOK { // the first may fit into the write-ahead log
+		continue
+	}
+	s.await(&s.stderr, "(database unavailable, authenticating)")
+	boss.MustCall("accounts", nil, nil)
+	require.Equal(t, http.StatusServiceUnavailable, s.account("sign_in", signIn))
+	free()
+	require.Equal(t, http.StatusOK, s.account("sign_in", signIn))
+	s.signal(syscall.SIGTERM)
+	require.Equal(t, 1, strings.Count(s.logged(), "sign-in restored"))
 }

@@ -47,6 +47,12 @@ func (db *DB) Health(ctx context.Context) Health {
 	return Health{Up: db.openErr() == nil && db.reads.PingContext(ctx) == nil}
 }
 
+// RefusesWrites reports whether writes are known to fail although reads may work. It does not query the database.
+func (db *DB) RefusesWrites() bool {
+	last := db.refused.Load()
+	return db.outOfSpace() || last != nil && time.Since(last.at) < refusalMemory
+}
+
 // outOfSpace reports whether the disk of an SQLite database is full.
 func (db *DB) outOfSpace() bool {
 	if db.location.File == "" {

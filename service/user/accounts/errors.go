@@ -24,7 +24,8 @@ func (s *Service) IsUnavailable(err error) bool {
 	if unavailable && s.dbDown.CompareAndSwap(false, true) {
 		s.cfg.Log.Warn("database unavailable, authenticating cached devices only", "err", err)
 	}
-	if err == nil && s.dbDown.CompareAndSwap(true, false) {
+	// Reads succeed on a full disk, but signing in needs a write.
+	if err == nil && s.dbDown.Load() && !s.cfg.DB.RefusesWrites() && s.dbDown.CompareAndSwap(true, false) {
 		s.cfg.Log.Info("database available again, sign-in restored")
 	}
 	return unavailable
