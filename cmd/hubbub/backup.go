@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -19,17 +21,39 @@ import (
 
 // backupCommand backs up a server, which may be running.
 type backupCommand struct {
-	File string `arg:"" optional:"" help:"The backup file to write; an existing one is replaced. Or a folder or S3 URL to add a backup to. Default: the server's --backups."`
+	File string `arg:"" optional:"" help:"The backup file to write; an earlier backup of this server is replaced. Or a folder or S3 URL to add a backup to. Default: the server's --backups."`
 	serverFlags
 }
 
 // errNoStream is the response to "-" as a backup.
 var errNoStream = errors.New("a backup is a file and a folder, so it cannot go through a pipe: name a file or a folder")
 
+// checkBackupArgument refuses what the file system would take as a path, although it cannot be meant as one.
+func checkBackupArgument(location string) error {
+	switch {
+	case location == "-":
+		return errNoStream
+	case backup.IsURL(location): // is checked when it is opened
+		return nil
+	}
+	return settings.CheckBackupArgument(location)
+}
+
+// isCommandWord reports whether an argument looks like a subcommand rather than a file.
+func isCommandWord(argument string) bool {
+	return slices.Contains([]string{
+		"latest", "list", "ls", "show", "status", "verify", "check", "restore", "cancel", "create", "run", "now", "help",
+	}, argument)
+}
+
 // Run creates the backup and prints a summary. It fails, after the backup is written, if that lacks uploads.
 func (b *backupCommand) Run(stdout io.Writer, stderr diagnostics) error {
-	if b.File == "-" {
-		return errNoStream
+	if isCommandWord(b.File) {
+		return fmt.Errorf("backup has no subcommand %[1]s: see `hubbub restore --list` and --verify, "+
+			"or write ./%[1]s for a file of that name", b.File)
+	}
+	if err := checkBackupArgument(b.File); err != nil {
+		return err
 	}
 	srv, err := b.locate()
 	if err != nil {
@@ -55,7 +79,11 @@ func (b *backupCommand) Run(stdout io.Writer, stderr diagnostics) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(stdout, "Backed up %s to %s, and verified it.\n", at, result.Backup)
+	outcome := "and verified it"
+	if len(result.Lacking) > 0 {
+		outcome = "but not all uploaded files"
+	}
+	fmt.Fprintf(stdout, "Backed up %s to %s, %s.\n", at, result.Backup, outcome)
 	if result.Name() == "" {
 		fmt.Fprintf(stdout,
 			"%s%s contains the uploaded files, the keys and the manifest. Keep it next to the backup.\n",
@@ -126,7 +154,7 @@ func locatedData(srv *locate.Server, at storage.Location) (backup.Server, error)
 	}
 	server, err := serverData(srv.Settings, srv.Folder, at)
 	if err == nil {
-		server.Settings, err = settingsFiles(srv.Config, srv.Settings)
+		server.Settings, err = settingsFiles(srv.Config, srv.Settings, srv.Given, slices.Collect(maps.Keys(srv.Unknown)))
 	}
 	return server, err
 }
@@ -140,9 +168,15 @@ func serverData(cfg *settings.Server, folder string, at storage.Location) (backu
 	return backup.Server{Database: at, Uploads: uploads, Data: folder, Backups: cfg.Backups.Folder}, nil
 }
 
-// settingsFiles returns the configuration file, and the configured keys on which invitations and tokens depend. Other
-// secrets outside the file are left out, since they can be replaced without affecting users.
-func settingsFiles(config string, cfg *settings.Server) (map[string]string, error) {
+// environmentFile is the name of a backup's settings from flags and variables.
+const environmentFile = "secrets.env"
+
+// settingsFiles returns the configuration file, the settings given outside it, and the configured keys on which
+// invitations and tokens depend. Other secrets outside the file are only named, like the unknown settings, since they
+// can be replaced without affecting users.
+func settingsFiles(
+	config string, cfg *settings.Server, given settings.Values, unknown []string,
+) (map[string]string, error) {
 	files := make(map[string]string)
 	if config != "" {
 		content, err := os.ReadFile(config) //nolint:gosec // operator-supplied path
@@ -158,17 +192,19 @@ func settingsFiles(config string, cfg *settings.Server) (map[string]string, erro
 	for _, key := range cfg.ClusterKeys() {
 		clusterKeys = append(clusterKeys, base64.StdEncoding.EncodeToString(key))
 	}
-	if len(apiKeys) > 0 {
-		files["secrets.env"] += environmentLine("HUBBUB_API_KEY", apiKeys)
+	var environment string
+	var included []string
+	for _, setting := range []struct {
+		name string
+		keys []string
+	}{{"api-key", apiKeys}, {"cluster-key", clusterKeys}} {
+		if len(setting.keys) > 0 {
+			environment += settings.EnvironmentLine(setting.name, strings.Join(setting.keys, ","))
+			included = append(included, setting.name)
+		}
 	}
-	if len(clusterKeys) > 0 {
-		files["secrets.env"] += environmentLine("HUBBUB_CLUSTER_KEY", clusterKeys)
+	if environment += given.Environment(unknown, included...); environment != "" {
+		files[environmentFile] = environment
 	}
 	return files, nil
-}
-
-// environmentLine quotes a list for EnvironmentFile= (systemd.exec(5)) and for a shell.
-func environmentLine(name string, values []string) string {
-	escape := strings.NewReplacer(`\`, `\\`, `"`, `\"`, "$", `\$`, "`", "\\`")
-	return name + `="` + escape.Replace(strings.Join(values, ",")) + "\"\n"
 }

@@ -66,7 +66,13 @@ func TestRestoreReportsMissingFiles(t *testing.T) {
 	require.Contains(t, without.stdout, "was restored from the backup")
 	require.Contains(t, without.stderr, "1 of 1 uploaded files")
 	require.Contains(t, without.stderr, moved+".files")
-	external := runBinary(t, nil, "restore", moved, "--data="+elsewhere,
+	earlier := filepath.Join(t.TempDir(), "earlier.db") // of a release that wrote no manifest
+	require.NoError(t, storage.Backup(t.Context(), storage.Location{File: moved}, earlier))
+	require.NoError(t, storage.EditBackup(earlier, func(db *storage.DB) error {
+		database.Exec(t, db, `DELETE FROM schema WHERE version_id > 124`)
+		return nil
+	}))
+	external := runBinary(t, nil, "restore", earlier, "--data="+elsewhere,
 		"--files=s3+http://k:s@"+closedAddress(t)+"/bucket?region=r")
 	require.Zero(t, external.code)
 	require.Contains(t, external.stderr, "could not be checked")

@@ -72,7 +72,8 @@ func startUsedServer(t *testing.T, settings string) usedServer {
 	})
 	require.NoError(t, err)
 	first.signal(syscall.SIGTERM)
-	u.runningServer = startServer(t, nil, "--data="+u.data, "--config="+config, "--backups="+t.TempDir())
+	u.runningServer = startServer(t, nil, "--data="+u.data, "--config="+config, "--backups="+t.TempDir(),
+		"--limits=off") // tests poll
 	u.await(&u.stderr, `(backup verified)`)
 	u.boss, u.key = u.Connect(
 		t,

@@ -13,6 +13,7 @@ import (
 
 	"hubbub/cmd/internal/backup"
 	"hubbub/cmd/internal/locate"
+	"hubbub/cmd/internal/settings"
 	"hubbub/internal/storage"
 )
 
@@ -38,8 +39,8 @@ func (r *restoreCommand) Validate() error {
 
 // Run restores the backup and prints when it takes effect. What the backup lacks is an error after the restore.
 func (r *restoreCommand) Run(stdout io.Writer, stderr diagnostics) error {
-	if r.File == "-" {
-		return errNoStream
+	if err := checkBackupArgument(r.File); err != nil {
+		return err
 	}
 	srv, err := r.locate()
 	if err != nil {
@@ -63,10 +64,13 @@ func (r *restoreCommand) Run(stdout io.Writer, stderr diagnostics) error {
 	return err
 }
 
-// find returns the backups that the argument stands for. An existing file wins over a name.
+// find returns the backups that the argument stands for. An existing file wins over a name, but not over latest.
 func (r *restoreCommand) find(ctx context.Context, srv *locate.Server) ([]*backup.Backup, error) {
 	name := r.File
-	if _, err := os.Stat(name); err == nil || name != "" && name != "latest" && !backup.IsName(name) {
+	if _, err := os.Stat(name); name != "latest" && (err == nil || name != "" && !backup.IsName(name)) {
+		if err != nil && isCommandWord(name) {
+			return nil, fmt.Errorf("%w: restore has no subcommands, but --list, --verify and --cancel", err)
+		}
 		return backup.Find(ctx, name)
 	}
 	repository, err := configuredBackups(srv)
@@ -86,6 +90,8 @@ func (r *restoreCommand) list(ctx context.Context, srv *locate.Server, stdout io
 		switch {
 		case b.Err != nil:
 			note = "  (" + b.Err.Error() + ")"
+		case b.InFuture():
+			note = "  (dated in the future)"
 		case b.Empty:
 			note = "  (no accounts, rooms or messages)"
 		case b.Legacy:
@@ -178,6 +184,12 @@ func (r *restoreCommand) restore(ctx context.Context, srv *locate.Server, stdout
 	if len(restored.Settings) > 0 {
 		fmt.Fprintf(stdout, "The backup's settings differ from this server's, and were not applied. They are in %s.\n",
 			strings.Join(restored.Settings, " and "))
+		for line := range strings.Lines(from.Setting(environmentFile)) {
+			if variable, omitted := strings.CutPrefix(line, settings.OmittedPrefix); omitted {
+				fmt.Fprintf(stdout, "The server that was backed up also had %s, which is not in the backup.\n",
+					strings.TrimSpace(variable))
+			}
+		}
 	}
 	return restoreLosses(from, restored, stderr)
 }
@@ -189,6 +201,10 @@ func explainChoice(from *backup.Choice, stdout io.Writer, stderr diagnostics) {
 	if from.Name() != "" {
 		fmt.Fprintf(stdout, "Restoring %s, of %s.\n", from.Backup, from.Time.Local().Format(time.DateTime+" MST"))
 	}
+	if from.Future != nil {
+		fmt.Fprintf(stderr, "Warning: %s is dated in the future, and was passed over. "+
+			"If this machine's clock is wrong, restore it by name.\n", from.Future)
+	}
 	if from.Foreign != nil {
 		fmt.Fprintf(stderr, "Warning: there are also backups of another server's data, the newest being %s. "+
 			"If you meant that one, restore it by name.\n", from.Foreign)
@@ -198,7 +214,7 @@ func explainChoice(from *backup.Choice, stdout io.Writer, stderr diagnostics) {
 // restoreLosses reports what a restore could not bring back.
 func restoreLosses(from *backup.Choice, restored backup.Restored, stderr diagnostics) (err error) {
 	files := from.String() + backup.FilesSuffix
-	if from.Legacy {
+	if from.Legacy && from.ManifestErr() == nil {
 		fmt.Fprintf(stderr, "There is no manifest in %s, so no keys were restored. "+
 			"Invitations stay valid only if the data folder still has its api-key.\n", files)
 	}

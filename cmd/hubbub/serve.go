@@ -145,7 +145,7 @@ func serve(
 		return err
 	}
 	defer closeTracer()
-	backups, err := openBackups(cfg, reloads.inEffect.Load, database, log)
+	backups, err := openBackups(cfg, reloads, database, log)
 	if err != nil {
 		return err
 	}

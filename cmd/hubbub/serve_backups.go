@@ -28,7 +28,7 @@ func ownData(cfg *settings.Server) (server backup.Server, ok bool) {
 
 // openBackups returns nil without --backups. Call it after openDatabase, which may fall back to memory.
 func openBackups(
-	cfg *settings.Server, inEffect func() *settings.Server, database *storage.DB, log *slog.Logger,
+	cfg *settings.Server, reloads *reloader, database *storage.DB, log *slog.Logger,
 ) (*backup.Schedule, error) {
 	if cfg.Backups.Folder == "" {
 		return nil, nil
@@ -47,10 +47,11 @@ func openBackups(
 		Keep:       cfg.Backups.Keep,
 		Log:        log,
 		Server: func() (backup.Server, error) {
-			files, err := settingsFiles(inEffect().Config, inEffect())
+			inEffect, given := reloads.inEffect.Load(), *reloads.given.Load()
+			files, err := settingsFiles(inEffect.Config, inEffect, given, nil)
 			if err != nil { // the data matter more
 				log.Warn("the backup will lack the configuration file", "err", err)
-				files, err = settingsFiles("", inEffect())
+				files, err = settingsFiles("", inEffect, given, nil)
 			}
 			server.Settings = files
 			return server, err

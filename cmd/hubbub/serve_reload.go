@@ -47,6 +47,7 @@ type reloader struct {
 
 	environment reloadEnvironment
 	inEffect    atomic.Pointer[settings.Server] // a copy of current, for other goroutines
+	given       atomic.Pointer[settings.Values] // by flags, variables and credentials, at the last reload
 }
 
 func newReloader(args arguments, given *settings.Server, end func()) *reloader {
@@ -58,9 +59,18 @@ func newReloader(args arguments, given *settings.Server, end func()) *reloader {
 		shutdown: end,
 	}
 	r.level.Set(slog.Level(given.LogLevel))
-	r.inEffect.Store(new(r.current))
+	r.publish()
 	signal.Notify(r.sighup, syscall.SIGHUP)
 	return r
+}
+
+// publish makes the current settings available to other goroutines.
+func (r *reloader) publish() {
+	given := settings.FromArguments(r.args)
+	given.Fill(settings.FromVariables(r.environment.get))
+	given.Fill(settings.Credentials())
+	r.given.Store(&given)
+	r.inEffect.Store(new(r.current))
 }
 
 // run handles SIGHUP until ctx is done. After each reload it calls apply with all settings now in effect.
@@ -94,7 +104,7 @@ func (r *reloader) reload(log *slog.Logger, apply func(*settings.Server)) error 
 	}
 	changed, needRestart := r.current.Adopt(newer)
 	r.level.Set(slog.Level(r.current.LogLevel))
-	r.inEffect.Store(new(r.current))
+	r.publish()
 	apply(&r.current)
 	if needRestart = append(needRestart, r.environment.changed("OTEL_")...); len(needRestart) > 0 {
 		log.Warn("changed settings require a restart", "settings", needRestart)

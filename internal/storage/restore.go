@@ -101,6 +101,12 @@ func PendingRestore(at Location) (expires time.Time, pending bool) {
 	return info.ModTime().Add(RestoreTTL), true
 }
 
+// RestorePending reports whether the next start replaces this database with a backup.
+func (db *DB) RestorePending() bool {
+	_, pending := PendingRestore(db.location)
+	return pending
+}
+
 // RestoreNotes is the path of a file for the caller's use, which is deleted when a staged restore ends.
 func RestoreNotes(at Location) string { return at.File + notesSuffix }
 

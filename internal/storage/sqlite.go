@@ -121,6 +121,12 @@ func InUse(at Location) (bool, error) {
 	return false, err
 }
 
+// HasServed reports whether an SQLite file was ever opened as a server's database, unlike a backup.
+func HasServed(file string) bool {
+	_, err := os.Stat(file + lockSuffix)
+	return err == nil
+}
+
 const (
 	// lockTimeout outlasts the brief lock that InUse takes.
 	lockTimeout = 200 * time.Millisecond

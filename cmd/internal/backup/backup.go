@@ -43,7 +43,7 @@ type Backup struct {
 	Time time.Time // zero for a single file without a manifest
 	// Legacy is true if it has no manifest, and so no hashes and no keys.
 	Legacy bool
-	// Err says why its manifest cannot be read.
+	// Err says why its manifest cannot be read, or that it has lost it.
 	Err error
 	Health
 	identity
@@ -59,6 +59,12 @@ type Backup struct {
 
 // String returns the path of the backup's database, without credentials.
 func (b *Backup) String() string { return b.database.String() }
+
+// clockTolerance is how far the clocks of the machines that write and read a backup may differ.
+const clockTolerance = time.Hour
+
+// InFuture reports whether the backup's date is wrong, or else this machine's clock.
+func (b *Backup) InFuture() bool { return time.Until(b.Time) > clockTolerance }
 
 // newBackup names the parts of a backup.
 func newBackup(s store, name string) *Backup {
@@ -83,7 +89,9 @@ func (b *Backup) describe(ctx context.Context) error {
 	case damage == "":
 		return err
 	case damage == reasonMissing:
-		b.Legacy = true
+		if b.Legacy = true; local {
+			b.Err = b.lostManifest(ctx, b.String())
+		}
 	default:
 		b.Err = err
 	}
@@ -91,6 +99,21 @@ func (b *Backup) describe(ctx context.Context) error {
 		b.identity = identify(ctx, b.String())
 	}
 	return nil
+}
+
+// manifestSchema is the first schema whose backups always have a manifest.
+const manifestSchema = 125
+
+// lostManifest returns an error if a backup without a manifest, whose database is in file, was written with one.
+func (b *Backup) lostManifest(ctx context.Context, file string) error {
+	var version int64
+	_ = storage.ReadBackup(file, func(q storage.Querier) error { // verification reports a bad database
+		return q.QueryRowContext(ctx, `SELECT max(version_id) FROM schema`).Scan(&version)
+	})
+	if version < manifestSchema {
+		return nil
+	}
+	return fmt.Errorf("manifest %s: %w", b.manifest, &damageError{reasonMissing})
 }
 
 func (b *Backup) nextManifest() object {
@@ -101,6 +124,14 @@ func (b *Backup) nextManifest() object {
 func identify(ctx context.Context, file string) (id identity) {
 	_ = storage.ReadBackup(file, func(q storage.Querier) error { return id.read(ctx, q) })
 	return id
+}
+
+// identity examines the server's database.
+func (s Server) identity(ctx context.Context) (id identity, err error) {
+	err = storage.Peek(s.Database, func(db *storage.DB) error {
+		return db.Read(ctx, func(q storage.Querier) error { return id.read(ctx, q) })
+	})
+	return id, err
 }
 
 func (id *identity) read(ctx context.Context, q storage.Querier) error {
@@ -164,6 +195,9 @@ func (b *Backup) fetch(ctx context.Context, progress Progress) (*contents, error
 	}
 	if err != nil {
 		return nil, errors.Join(err, c.remove())
+	}
+	if b.Legacy {
+		c.manifestErr = b.lostManifest(ctx, c.file)
 	}
 	return c, nil
 }

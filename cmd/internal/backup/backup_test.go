@@ -46,6 +46,10 @@ func (s *site) legacy(file string, keys ...string) {
 	s.t.Helper()
 	require.NoError(s.t, os.MkdirAll(filepath.Dir(file), 0o700))
 	require.NoError(s.t, storage.Backup(s.t.Context(), s.Database, file))
+	require.NoError(s.t, storage.EditBackup(file, func(db *storage.DB) error {
+		database.Exec(s.t, db, `DELETE FROM schema WHERE version_id >= $1`, manifestSchema)
+		return nil
+	}))
 	for _, key := range keys {
 		require.NoError(s.t, folder{}.link(s.Uploads.object(key).String(), blob.Path(file+FilesSuffix, key)))
 	}
@@ -197,6 +201,35 @@ func TestStagedRestoreIsLoggedAndExpires(t *testing.T) {
 		database.Scan(t, s.db, &actions, `SELECT group_concat(action, ' ' ORDER BY id) FROM audit_log`)
 		require.Equal(t, "server.restore_staged server.restore_cancelled", actions)
 	})
+}
+
+func TestUploadDeletedWhileRestoreIsBeingStaged(t *testing.T) {
+	t.Parallel()
+	s, file := newSite(t, "", ""), filepath.Join(t.TempDir(), "backup")
+	s.upload("abc", "hello")
+	_, err := s.WriteFile(t.Context(), file, nil)
+	require.NoError(t, err)
+	restored, err := restoreFrom(t.Context(), s.Server, file, func(step string, _, _ int64) {
+		if step == "restoring the database" {
+			assert.NoError(t, os.RemoveAll(s.Uploads.object("abc.1").String()))
+		}
+	})
+	require.NoError(t, err)
+	require.True(t, restored.Waiting)
+	require.Equal(t, "hello", read(t, s.Uploads.object("abc.1")))
+}
+
+func TestBackupWithoutItsManifestIsRotated(t *testing.T) {
+	t.Parallel()
+	s, r := newSite(t, "", ""), &Repository{folder{root: t.TempDir()}}
+	old, err := r.Add(t.Context(), s.Server, nil)
+	require.NoError(t, err)
+	require.NoError(t, os.Remove(old.manifest.String()))
+	made, err := r.Add(t.Context(), s.Server, nil)
+	require.NoError(t, err)
+	_, err = r.Rotate(t.Context(), made.Backup, 1)
+	require.NoError(t, err)
+	require.NoFileExists(t, old.String())
 }
 
 func TestRootGivesFilesToServer(t *testing.T) {

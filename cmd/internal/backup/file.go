@@ -16,7 +16,7 @@ import (
 // WriteFile writes a backup to file, and to a folder next to it. An existing backup stays intact until the new one is
 // verified, and its uploads are reused.
 func (s Server) WriteFile(ctx context.Context, file string, progress Progress) (Result, error) {
-	if err := s.prepareFile(file); err != nil {
+	if err := s.prepareFile(ctx, file); err != nil {
 		return Result{}, err
 	}
 	files := file + FilesSuffix
@@ -60,12 +60,16 @@ func (s Server) WriteFile(ctx context.Context, file string, progress Progress) (
 }
 
 // prepareFile refuses a file that cannot be a backup, and creates its folder.
-func (s Server) prepareFile(file string) error {
+func (s Server) prepareFile(ctx context.Context, file string) error {
 	if err := storage.CheckDistinct(s.Database.File, file); err != nil {
 		return err
 	}
 	if info, err := os.Stat(file); err == nil && !info.Mode().IsRegular() {
 		return fmt.Errorf("%s is not a regular file", file)
+	} else if err == nil && info.Size() > 0 {
+		if err := s.checkReplaceable(ctx, file); err != nil {
+			return err
+		}
 	}
 	if _, err := os.Stat(filepath.Dir(file)); errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("the folder %s does not exist", filepath.Dir(file))
@@ -82,6 +86,26 @@ func (s Server) prepareFile(file string) error {
 		}
 	}
 	return folder{}.makeFolder(files)
+}
+
+// checkReplaceable accepts only an earlier backup of this server. A server that has lost its disk starts empty, and
+// must not replace the backup that would bring it back.
+func (s Server) checkReplaceable(ctx context.Context, file string) error {
+	const advice = "so it was not replaced: name another file, or delete this one"
+	if storage.HasServed(file) {
+		return fmt.Errorf("%s is the database of a server, %s", file, advice)
+	}
+	old := newBackup(folder{root: filepath.Dir(file)}, filepath.Base(file))
+	if err := old.describe(ctx); err != nil {
+		return err
+	}
+	if old.Legacy && storage.CheckBackup(ctx, file) != nil { // with a manifest, it is a damaged backup
+		return fmt.Errorf("%s is not a backup that this version can read, %s", file, advice)
+	}
+	if own, err := s.identity(ctx); err == nil && old.foreign(own) {
+		return fmt.Errorf("%s is a backup of another server's data, %s", file, advice)
+	}
+	return nil
 }
 
 // prune deletes the uploads that the manifest does not list, and nothing that is not laid out like one.

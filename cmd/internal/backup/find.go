@@ -101,6 +101,8 @@ type Choice struct {
 	Skipped []error
 	// Foreign is the newest candidate with the data of another server, or nil.
 	Foreign *Backup
+	// Future is another candidate that is dated in the future, or nil.
+	Future *Backup
 
 	contents *contents
 }
@@ -118,7 +120,7 @@ func Choose(ctx context.Context, candidates []*Backup, progress Progress) (*Choi
 			return nil, err
 		}
 		if err == nil && c.manifestErr != nil && len(candidates) > 1 {
-			err = errors.Join(c.manifestErr, c.remove())
+			err = errors.Join(fmt.Errorf("%w (name %s to restore it without its keys)", c.manifestErr, b), c.remove())
 		}
 		if err != nil {
 			skipped = append(skipped, err)
@@ -127,6 +129,9 @@ func Choose(ctx context.Context, candidates []*Backup, progress Progress) (*Choi
 		choice := &Choice{Backup: b, Skipped: skipped, contents: c}
 		if i := slices.IndexFunc(candidates, func(o *Backup) bool { return o.foreign(b.identity) }); i >= 0 {
 			choice.Foreign = candidates[i]
+		}
+		if i := slices.IndexFunc(candidates, (*Backup).InFuture); i >= 0 && !b.InFuture() {
+			choice.Future = candidates[i]
 		}
 		return choice, nil
 	}
@@ -138,6 +143,14 @@ func (c *Choice) Close() error { return c.contents.remove() }
 
 // ManifestErr says why the keys and settings cannot be restored, although the backup had them.
 func (c *Choice) ManifestErr() error { return c.contents.manifestErr }
+
+// Setting returns the content of one of the backup's [Server.Settings], or "".
+func (c *Choice) Setting(name string) string {
+	if c.contents.manifest == nil {
+		return ""
+	}
+	return c.contents.manifest.settings[name]
+}
 
 // FromPostgres reports whether the server that was backed up used PostgreSQL.
 func (c *Choice) FromPostgres() bool {

@@ -75,22 +75,25 @@ func (r *Repository) names(ctx context.Context) (names []string, err error) {
 	return slices.Compact(names), nil
 }
 
-// List returns the backups, newest first, without verifying them.
+// List returns the backups without verifying them: newest first, but those dated in the future last.
 func (r *Repository) List(ctx context.Context) (backups []*Backup, err error) {
 	names, err := r.names(ctx)
 	if err != nil {
 		return nil, err
 	}
+	var future []*Backup
 	for _, name := range names {
-		b, err := r.get(ctx, name)
-		if err != nil {
+		switch b, err := r.get(ctx, name); {
+		case err != nil:
 			return nil, err
-		}
-		if b != nil {
+		case b == nil:
+		case b.InFuture():
+			future = append(future, b)
+		default:
 			backups = append(backups, b)
 		}
 	}
-	return backups, nil
+	return append(backups, future...), nil
 }
 
 // get returns nil if there is no finished backup of that name.

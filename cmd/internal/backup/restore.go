@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -79,7 +80,29 @@ func (s Server) Restore(ctx context.Context, from *Choice, progress Progress) (r
 	if err != nil {
 		return r, fmt.Errorf("restore database: %w", err)
 	}
-	return r, nil
+	if r.Waiting && r.Unchecked == nil { // the server deletes no uploads from here on, but may have meanwhile
+		err = s.restoreDeleted(ctx, from, &r, progress)
+	}
+	return r, err
+}
+
+// restoreDeleted repeats restoreUploads if an upload has disappeared since.
+func (s Server) restoreDeleted(ctx context.Context, from *Choice, r *Restored, progress Progress) error {
+	var absent atomic.Int64
+	uploads := from.contents.uploads
+	_ = progress.each(ctx, "checking uploads", len(uploads), func(ctx context.Context, i int) error {
+		if _, err := s.Uploads.object(uploads[i].Key).stat(ctx, anyContent); damageOf(err) == reasonMissing {
+			absent.Add(1)
+		}
+		return nil
+	})
+	if absent.Load() == 0 {
+		return ctx.Err()
+	}
+	if err := s.restoreUploads(ctx, from, r, progress); err != nil {
+		return fmt.Errorf("restore uploaded files: %w", err)
+	}
+	return s.noteAdded(ctx, r.added)
 }
 
 // makeDataFolder also handles what is left of a service with DynamicUser= whose data was deleted: a link into

@@ -33,12 +33,14 @@ func (r *Repository) Rotate(ctx context.Context, newest *Backup, keep int) (fore
 	if err != nil {
 		return nil, err
 	}
+	// By date alone, in case the clock was set back after newest was made.
+	slices.SortStableFunc(backups, func(a, b *Backup) int { return b.Time.Compare(a.Time) })
 	for _, b := range backups {
 		switch {
 		case b.foreign(newest.identity):
 			foreign = append(foreign, b)
 		case b.Time.After(newest.Time):
-		case b.Err != nil && damageOf(b.Err) != reasonDamaged && damageOf(b.Err) != reasonEmpty:
+		case b.Err != nil && !b.Legacy && damageOf(b.Err) != reasonDamaged && damageOf(b.Err) != reasonEmpty:
 			err = errors.Join(err, b.Err) // it may be intact, and of any server
 		case keep > 0:
 			keep--

@@ -146,9 +146,7 @@ func (s *Schedule) newest(ctx context.Context) record {
 	var own identity
 	server, unknown := s.cfg.Server()
 	if unknown == nil {
-		unknown = storage.Peek(server.Database, func(db *storage.DB) error {
-			return db.Read(ctx, func(q storage.Querier) error { return own.read(ctx, q) })
-		})
+		own, unknown = server.identity(ctx)
 	}
 	backups, _ := s.cfg.Repository.List(ctx) // a backup is then due, and reports the error
 	for _, b := range backups {
@@ -229,6 +227,10 @@ func (s *Schedule) rotate(ctx context.Context, newest *Backup) {
 	foreign, err := s.cfg.Repository.Rotate(ctx, newest, s.cfg.Keep)
 	if err != nil && ctx.Err() == nil {
 		s.cfg.Log.Warn("failed to delete old backups", "err", err)
+	}
+	if backups, _ := s.cfg.Repository.List(ctx); len(backups) > 0 && backups[len(backups)-1].InFuture() {
+		s.cfg.Log.Warn("a backup is dated in the future, and is not rotated", "file", backups[len(backups)-1].String(),
+			"hint", "check the clock; if it is right, delete that backup")
 	}
 	if len(foreign) > 0 {
 		s.cfg.Log.Warn("backups of another server's data are not rotated", "backups", len(foreign),

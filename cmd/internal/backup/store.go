@@ -171,7 +171,7 @@ func syncFolder(path string) error {
 func checkSpace(path string, size int64) error {
 	if free, _, unknown := disk.Space(path); unknown == nil && free < uint64(max(size, 0))+reserve {
 		return fmt.Errorf("the disk of %s has %d MiB free, too little to add %d MiB and leave %d MiB", path, free>>20,
-			max(size, 0)>>20, reserve>>20)
+			max(size-1, 0)>>20+1, reserve>>20)
 	}
 	return nil
 }

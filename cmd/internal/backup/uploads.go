@@ -26,6 +26,12 @@ type Problem struct {
 // String names the file and its message. Since that may be private, logs use [Summarize].
 func (p Problem) String() string {
 	what := fmt.Sprintf("%q", p.Name)
+	switch {
+	case p.Emoji != "":
+		what = "emoji :" + p.Emoji + ":"
+	case p.Sound != "":
+		what = fmt.Sprintf("sound %q in room %q", p.Sound, p.Room)
+	}
 	if p.Thumbnail {
 		what = "thumbnail of " + what
 	}

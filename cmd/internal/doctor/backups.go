@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hubbub/cmd/internal/backup"
+	"hubbub/cmd/internal/settings"
 	"hubbub/service/admin/serverstatus"
 )
 
@@ -17,6 +18,9 @@ func (d *Doctor) listBackups(ctx context.Context) (where string, backups []*back
 	location := d.Settings.Backups.Folder
 	if err := d.Require("backups"); err != nil || location == "" {
 		return "", nil, err
+	}
+	if err := settings.CheckBackupArgument(location); err != nil {
+		return "", nil, &settings.Error{Setting: "backups", Problem: err.Error()}
 	}
 	repository, err := backup.OpenRepository(location)
 	if err != nil {
@@ -65,6 +69,10 @@ func (d *Doctor) checkBackups(ctx context.Context, r *result) error {
 			Message: "The newest backup lacks an intact copy of " + count(len(lacking), "file") + ".",
 			Advice:  "The next backup copies those that are intact on the server.",
 		})
+	}
+	if last := backups[len(backups)-1]; last.InFuture() {
+		r.warn("backup_future", "A backup is dated in the future, so it is not rotated or taken as the newest.",
+			"Check this machine's clock. If it is right, delete that backup.", last.String())
 	}
 	d.checkAge(r, newest.Time)
 	return nil

@@ -40,6 +40,8 @@ type Server struct {
 	// AdminAddress is where the running server's admin endpoint listens, or "".
 	AdminAddress string
 
+	// Given has the settings that are not from the configuration file, but from flags, variables and credentials.
+	Given settings.Values
 	// Invalid has the settings whose value is malformed or in an unreadable file.
 	Invalid map[string]error
 	// Unknown has the settings that the server was started with and whose value was not found.
@@ -59,11 +61,13 @@ func (m Machine) Find(given settings.Values) *Server {
 	}
 	values := maps.Clone(explicit)
 	values.Fill(found.given)
+	s.Given = maps.Clone(values)
 	if s.Config = values["config"]; s.Config != "" {
 		file, err := settings.FromFile(s.Config)
 		if err != nil {
 			s.unclear = cmp.Or(s.unclear, configError(err))
 		}
+		maps.DeleteFunc(s.Given, func(name, value string) bool { return file[name] == value })
 		found.resolvePaths(file)
 		values.Fill(file)
 	}

@@ -2,6 +2,7 @@ package settings
 
 import (
 	"errors"
+	"regexp"
 	"strings"
 	"time"
 	_ "time/tzdata" // for machines without it
@@ -35,6 +36,16 @@ func CheckBackups(location string) error {
 	}
 	return nil
 }
+
+// CheckBackupArgument is [CheckBackups] for a command, which also takes a file of any name, such as one with a time.
+func CheckBackupArgument(location string) error {
+	if !strings.ContainsAny(location, ":@~$") {
+		return nil
+	}
+	return CheckBackups(clockTime.ReplaceAllString(location, "$1"))
+}
+
+var clockTime = regexp.MustCompile(`^([^/:@]*\d\d)(?::\d\d)+(?:[+-]\d\d:\d\d)?`)
 
 func (s *Server) checkBackups() error {
 	if s.Backups.Folder == "" {

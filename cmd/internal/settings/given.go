@@ -47,7 +47,12 @@ func FromEnvironment(environment []string) Values {
 		name, value, _ := strings.Cut(entry, "=")
 		variables[name] = value
 	}
-	src, values := NewSourcesWith(func(name string) string { return variables[name] }), make(Values)
+	return FromVariables(func(name string) string { return variables[name] })
+}
+
+// FromVariables is like [FromEnvironment], but looks up the variables with getenv.
+func FromVariables(getenv func(name string) string) Values {
+	src, values := NewSourcesWith(getenv), make(Values)
 	for setting := range flags() {
 		if value, _, _ := eitherName(setting, src.variable, environmentName); value != "" {
 			values[setting] = value

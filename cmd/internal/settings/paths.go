@@ -8,7 +8,8 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-var urlScheme = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]+:/`)
+// remotePath matches a URL, also one without its scheme (KEY:SECRET@HOST), and scp's USER@HOST:PATH.
+var remotePath = regexp.MustCompile(`^([A-Za-z][A-Za-z0-9+.-]+:/|[^/:]+:.*@|[^/@]+@[^/]+:)`)
 
 // checkPaths checks the flags of all commands whose placeholder is FILE or FOLDER.
 func checkPaths(app *kong.Application) error {
@@ -26,7 +27,7 @@ func checkPaths(app *kong.Application) error {
 // omits a URL, which may contain a secret.
 func checkPath(setting, path string) error {
 	switch {
-	case urlScheme.MatchString(path):
+	case remotePath.MatchString(path):
 		return &Error{setting, "expected a path but got a URL"}
 	case path == "~" || strings.HasPrefix(path, "~/") || strings.HasPrefix(path, "$"):
 		return &Error{setting, path + " is not expanded here: use the full path"}

@@ -36,3 +36,16 @@ func TestInvalidSettingOmitsThePasswordOfAURL(t *testing.T) {
 		assert.NotContains(t, err.Error(), "hunter2")
 	}
 }
+
+func TestRemoteLocationIsNoPath(t *testing.T) {
+	for _, remote := range []string{"root@nas:/backups/", "root@nas:backups", "KEY:SE/CRET@host/bucket"} {
+		require.Error(t, checkPath("data", remote), remote)
+		require.Error(t, CheckBackupArgument(remote), remote)
+	}
+	require.Error(t, CheckBackupArgument("nas:backups"))
+	require.Error(t, CheckBackupArgument("~/backup.db"))
+	for _, local := range []string{"daily", "hubbub-2027-01-05T03:15:00+01:00.db", "./root@nas:", "/srv/a@b:c"} {
+		require.NoError(t, checkPath("data", local), local)
+		require.NoError(t, CheckBackupArgument(local), local)
+	}
+}

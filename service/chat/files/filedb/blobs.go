@@ -9,8 +9,12 @@ import (
 	"hubbub/internal/storage"
 )
 
-// firstSchema is the migration that created the table of files.
-const firstSchema = 50
+// The migrations that created the tables of files, sounds and emoji.
+const (
+	firstSchema  = 50
+	soundsSchema = 83
+	emojiSchema  = 122
+)
 
 // Blob is an entry of the blob store that the database references.
 type Blob struct {
@@ -22,6 +26,7 @@ type Blob struct {
 
 	Conversation, Seq int64  // of its message; 0 if it has none
 	Room              string // empty outside rooms
+	Sound, Emoji      string // its name, if it is one
 }
 
 // Blobs lists the content and the thumbnails of all complete, unexpired files. Attachments, avatars, recordings, sounds
@@ -35,7 +40,14 @@ func Blobs(ctx context.Context, q storage.Querier) (blobs []Blob, err error) {
 	if version < firstSchema {
 		return nil, nil
 	}
-	const query = `SELECT f.id, f.content, f.preview, f.length, f.details, f.conversation, f.seq, COALESCE(c.name, '')
+	nameIn := func(table string, schema int64) string {
+		if version < schema {
+			return `''`
+		}
+		return `COALESCE((SELECT name FROM ` + table + ` WHERE file = f.id), '')`
+	}
+	query := `SELECT f.id, f.content, f.preview, f.length, f.details, f.conversation, f.seq, COALESCE(c.name, ''), ` +
+		nameIn("room_sounds", soundsSchema) + `, ` + nameIn("custom_emoji", emojiSchema) + `
 		FROM files f LEFT JOIN conversations c ON c.id = f.conversation AND c.kind = 'room'
 		WHERE f.content > 0 AND (f.expires_at IS NULL OR f.expires_at > $1) ORDER BY f.id`
 	err = storage.Each(ctx, q, query, []any{millis(time.Now())}, func(scan func(...any) error) error {
@@ -43,8 +55,12 @@ func Blobs(ctx context.Context, q storage.Querier) (blobs []Blob, err error) {
 		var f File
 		var content, preview int
 		var details []byte
-		if err := scan(&b.File, &content, &preview, &f.Size, &details, &b.Conversation, &b.Seq, &b.Room); err != nil {
+		err := scan(&b.File, &content, &preview, &f.Size, &details, &b.Conversation, &b.Seq, &b.Room, &b.Sound, &b.Emoji)
+		if err != nil {
 			return err
+		}
+		if b.Sound != "" {
+			b.Seq = 0 // a placeholder that outlasts all messages
 		}
 		_ = json.Unmarshal(details, &f) // without them, the declared size applies
 		b.Key, b.Name, b.Size = key(b.File, content), f.Name, f.Size

@@ -57,6 +57,9 @@ func (s *Store) sweepExpired(ctx context.Context) error {
 			return fmt.Errorf("find expired files: %w", err)
 		}
 		for _, f := range expired {
+			if s.DB.RestorePending() { // the backup may reference the file
+				return nil
+			}
 			if err := s.remove(ctx, f, before); err != nil {
 				return err
 			}

@@ -47,6 +47,8 @@ export const health = {
       "The newest backup couldn’t be verified. Check its storage, and make a new one with `hubbub backup FILE`.",
     backup_incomplete: (n: number) =>
       `The newest backup lacks ${plural(n, "file", "files")}. The next backup copies those that are intact on the server.`,
+    backup_future: () =>
+      "A backup is dated in the future. Check the server’s clock. If it is right, delete that backup.",
     backup_overdue: () => "A backup is overdue. The server’s log says why.",
     disk_full: () => "A disk is full or has less than 1 GiB free, so uploads or backups fail. Free some space.",
     disk_low: () => "A disk has less than 2 GiB free. Free some space or enlarge it.",

@@ -41,6 +41,7 @@ export const health: typeof en.health = {
     backups_none: () => "还没有备份。如果几分钟后仍未出现，请查看服务器日志。",
     backup_damaged: () => "最新的备份未能通过校验。请检查其存储，并用 `hubbub backup FILE` 重新备份。",
     backup_incomplete: (n) => `最新的备份缺少 ${n} 个文件。下次备份会复制服务器上完好的文件。`,
+    backup_future: () => "有一个备份的日期在未来。请检查服务器的时钟；如果时钟正确，请删除该备份。",
     backup_overdue: () => "备份已逾期，原因请查看服务器日志。",
     disk_full: () => "磁盘已满或可用空间不足 1 GiB，上传或备份会失败。请释放空间。",
     disk_low: () => "磁盘可用空间不足 2 GiB。请释放空间或扩容。",
