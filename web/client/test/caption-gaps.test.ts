@@ -137,3 +137,12 @@ describe("with captions from devices", () => {
 test("a language gets the region that browsers need", () => {
   expect(["de", "zh-Hant", "en-GB", "no tag"].map(recognitionLanguage)).toEqual(["de-DE", "zh-TW", "en-GB", "no tag"]);
 });
+
+test("an interruption is marked only for a reader", async () => {
+  const { captions, shown } = await reader(true);
+  captions.markInterruption();
+  expect(shown()).toEqual(["all disconnected 1"]);
+  await captions.setEnabled(false);
+  captions.markInterruption();
+  expect(shown()).toEqual([]);
+});

@@ -154,6 +154,19 @@ test("on-device recognition runs only while it is wanted and the room hears the 
   expect(started).toHaveLength(1);
 });
 
+test("a long utterance continues in another caption, and loses no word", async () => {
+  const { captions, change, sent } = setUp();
+  change({ status: { transcribing: false } });
+  await captions.captionOnDevice("en-US");
+  const words = Array.from({ length: 100 }, (_, i) => `word${i}`);
+  started[0]!.hear(words.slice(0, 90).join(" "), false);
+  started[0]!.hear(words.join(" "), true);
+  await vi.waitFor(() => expect(sent().map(({ partial }) => partial)).toEqual([false, true, false]));
+  const shown = new Map(sent().map(({ id, text }) => [id, String(text)]));
+  expect([...shown.values()].join(" ")).toBe(words.join(" "));
+  expect([...shown.values()].map(({ length }) => length <= 500)).toEqual([true, true]);
+});
+
 test("recognition restarts when the browser ends it, and is given up after repeated errors", async () => {
   const { captions, change } = setUp();
   change({ status: { transcribing: false } });

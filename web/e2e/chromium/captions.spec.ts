@@ -74,7 +74,7 @@ test("captions name the speaker, everyone is notified, and a recording gets a tr
     const log = ben.get("captions").getByRole("log");
     // Makes the lines grow with the resize, as long ones do when they wrap.
     await ben.page.evaluate(async () =>
-      document.adoptedStyleSheets.push(await new CSSStyleSheet().replace("[data-testid=caption] { min-height: 15vh }")),
+      document.adoptedStyleSheets.push(await new CSSStyleSheet().replace("[data-testid=caption] { min-height: 6vh }")),
     );
     await ben.page.setViewportSize({ width: 390, height: 1400 });
     const shown = await ben.get("caption").count();
@@ -85,10 +85,11 @@ test("captions name the speaker, everyone is notified, and a recording gets a tr
 
   await test.step("the choice survives a reload, and a failing service is reported", async () => {
     await ben.page.reload();
+    await expect(ben.get("caption-gap")).toHaveAttribute("data-cause", "disconnected");
     await expect(ben.get("caption").first()).toContainText("Ada");
     engine.status = 401;
     await expect(ben.get("caption-problem")).toContainText("Some captions are missing");
-    await expect(ben.get("caption-gap").first()).toContainText(/^Ada \[Caption missing/u);
+    await expect(ben.get("caption-gap").last()).toContainText(/^Ada \[Caption missing/u);
     engine.status = 200;
     await control(ben, "captions-toggle");
     await expect(ada.get("toast").filter({ hasText: "Live captions are on" })).toHaveCount(0);
@@ -247,7 +248,7 @@ test("a guest who may not turn on server captions is notified until a member doe
   await ben.page.goto(`${server.url}/r/porch`);
   await ben.join();
   await control(ben, "captions-toggle");
-  await expect(ben.get("caption-problem")).toContainText("You don’t have permission");
+  await expect(ben.get("caption-problem")).toContainText("you don’t have permission");
   await control(ada, "captions-toggle");
   await expect(ben.get("caption-problem")).toBeEmpty();
 });

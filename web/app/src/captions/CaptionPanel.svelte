@@ -5,6 +5,7 @@
   import type { RoomCaptions } from "../state/room/captions.svelte";
   import { hueOf } from "../text/hue";
   import Icon from "../ui/Icon.svelte";
+  import { LogFollower } from "./log-follower";
   import OwnCaptions from "./OwnCaptions.svelte";
   import PendingCaptions from "./PendingCaptions.svelte";
   import { captionWords } from "./words";
@@ -30,36 +31,22 @@
     return state === "on" ? "" : words.call[state](users.label(peer));
   });
   let log = $state<HTMLElement>();
-  /** False while the user has scrolled back. */
-  let following = true;
-  /** The log's size at the last layout. A resize scrolls too, and must not count as scrolling back. */
-  let size = "";
-  const sizeOf = ({ clientWidth, clientHeight }: HTMLElement) => `${clientWidth}x${clientHeight}`;
-
-  function follow() {
-    if (!log) return;
-    size = sizeOf(log);
-    if (following) log.scrollTo({ top: log.scrollHeight });
-  }
-  $effect(() => {
-    if (captions.entries.length > 0) follow();
-  });
+  let follower: LogFollower | undefined;
   $effect(() => {
     if (!log) return;
-    const observer = new ResizeObserver(follow);
-    observer.observe(log);
-    return () => observer.disconnect();
+    const current = (follower = new LogFollower(log));
+    return () => current.close();
   });
-  function onscroll({ currentTarget: box }: { currentTarget: HTMLElement }) {
-    if (sizeOf(box) === size) following = box.scrollHeight - box.scrollTop - box.clientHeight < 24;
-  }
+  $effect(() => {
+    if (captions.entries.length > 0) follower?.update();
+  });
 </script>
 
 <section aria-label={t.title} data-testid="captions">
   {#if captions.enabled}
     <!-- A scrollable region must be keyboard focusable. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-    <div class="log" role="log" tabindex="0" aria-label={t.title} bind:this={log} {onscroll}>
+    <div class="log" role="log" tabindex="0" aria-label={t.title} bind:this={log}>
       {#each captions.entries as entry (entry.id)}
         {#if "missing" in entry}
           <p data-testid="caption-gap" data-speaker={entry.user?.name} data-cause={entry.missing}>

@@ -1,9 +1,9 @@
+import { LogFollower } from "../captions/log-follower";
 import type { CaptionFeed, Line } from "./caption-feed";
 import { element, label, setText } from "./view";
 import type { Words } from "./words";
 
 const make = (tag: string, textContent: string) => Object.assign(document.createElement(tag), { textContent });
-const sizeOf = ({ clientWidth, clientHeight }: HTMLElement) => `${clientWidth}x${clientHeight}`;
 
 /** Renders the captions and their button. */
 export class CaptionView {
@@ -16,20 +16,12 @@ export class CaptionView {
   /** Speakers without a name are numbered in the order in which they spoke. */
   readonly #numbers = new Map<string | undefined, number>();
   #shown = new Map<string, { line: Line; row: HTMLElement }>();
-  /** False while the user has scrolled back. */
-  #following = true;
-  /** The log's size at the last layout. A resize scrolls too, and must not count as scrolling back. */
-  #size = "";
+  readonly #follower = new LogFollower(this.#log);
 
   constructor(words: Words) {
     this.#words = words;
     label(this.#button, words.captions.title);
     this.#log.setAttribute("aria-label", words.captions.title);
-    new ResizeObserver(() => this.#follow()).observe(this.#log);
-    this.#log.addEventListener("scroll", () => {
-      const { scrollHeight, scrollTop, clientHeight } = this.#log;
-      if (sizeOf(this.#log) === this.#size) this.#following = scrollHeight - scrollTop - clientHeight < 24;
-    });
   }
 
   render({ lines, pending, state }: CaptionFeed, wanted: boolean): void {
@@ -39,12 +31,7 @@ export class CaptionView {
     const names = new Set(pending.map((line) => this.#nameOf(line)));
     this.#pending.replaceChildren(...[...names].flatMap((name) => [make("b", name), " … "]));
     setText(this.#note, this.#words.captions.state[state]);
-    this.#follow();
-  }
-
-  #follow(): void {
-    this.#size = sizeOf(this.#log);
-    if (this.#following) this.#log.scrollTop = this.#log.scrollHeight;
+    this.#follower.update();
   }
 
   /** Leaves unchanged rows alone, so that screen readers get each utterance once. */

@@ -151,6 +151,11 @@ export class Captions extends Emitter<CaptionsEvents> {
     }
   }
 
+  /** Adds a `disconnected` gap, for captions that the client cannot know it has missed, as during a page reload. */
+  markInterruption(): void {
+    if (this.#reads) this.#log.interrupt();
+  }
+
   /** Host only. Omitted settings stay as they are. A persistent room stores them. */
   async configure(settings: Partial<CaptionSettings>): Promise<void> {
     await this.#parts.request("set_caption_settings", settings, { repeat: true });

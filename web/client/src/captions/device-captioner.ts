@@ -75,8 +75,18 @@ export class DeviceCaptioner {
     const run = Math.random().toString(36).slice(2, 10);
     let unfinished: { text: string; index: number } | undefined;
     let partialAt = -Infinity;
+    /** The full pieces of the current utterance that were sent, by ID. */
+    const sent = new Map<string, string>();
     const send = (text: string, index: number, partial: boolean) => {
-      if (!this.#closed && text.trim() !== "") this.#handlers.send(fit(text.trim()), `${run}-${index}`, partial);
+      const pieces = this.#closed ? [] : piecesOf(text);
+      for (const [i, piece] of pieces.entries()) {
+        const id = i === 0 ? `${run}-${index}` : `${run}-${index}-${i}`;
+        const isLast = i === pieces.length - 1;
+        if (isLast || sent.get(id) !== piece) this.#handlers.send(piece, id, partial && isLast);
+        if (isLast) sent.delete(id);
+        else sent.set(id, piece);
+      }
+      if (!partial) sent.clear();
     };
     recognition.onresult = ({ resultIndex, results }) => {
       this.#errors = 0;
@@ -113,8 +123,13 @@ export class DeviceCaptioner {
   }
 }
 
-/** Keeps the end of a long utterance, whose beginning was shown while it was partial. */
-function fit(text: string): string {
-  const characters = [...text];
-  return characters.length <= MAX_TEXT ? text : `…${characters.slice(1 - MAX_TEXT).join("")}`;
+/** Cuts an utterance into captions, between words where it has spaces. More text leaves the earlier pieces as they are. */
+function piecesOf(text: string): string[] {
+  const rest = [...text.trim()];
+  const pieces: string[] = [];
+  while (rest.length > 0) {
+    const space = rest.length > MAX_TEXT ? rest.lastIndexOf(" ", MAX_TEXT) : -1;
+    pieces.push(rest.splice(0, space > MAX_TEXT / 2 ? space : MAX_TEXT).join(""));
+  }
+  return pieces.map((piece) => piece.trim()).filter((piece) => piece !== "");
 }

@@ -13,7 +13,7 @@ export const captions = {
   slow: "Captions are delayed because the transcription service is busy.",
   failed: "Some captions are missing because the transcription service isn’t working.",
   quota: "Some captions are missing because the transcription quota is used up. It refills over the day.",
-  notAllowed: "You don’t have permission to turn on server captions. You’ll see them if someone who has turns them on.",
+  notAllowed: "The server’s captions are turned off, or you don’t have permission to start them.",
   loadFailed: "Couldn’t load captions. Reload the page.",
   by: (speaker: string, sender: string) => `${speaker} (captioned by ${sender})`,
   own: {

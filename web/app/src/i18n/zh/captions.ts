@@ -13,7 +13,7 @@ export const captions: typeof en.captions = {
   slow: "转写服务繁忙，字幕有延迟。",
   failed: "转写服务出现故障，部分字幕缺失。",
   quota: "转写额度已用完，部分字幕缺失。额度会在一天内逐渐恢复。",
-  notAllowed: "您无权开启服务器字幕。有权限的成员开启后，您也能看到。",
+  notAllowed: "服务器字幕已关闭，或您无权开启。",
   loadFailed: "字幕加载失败，请刷新页面。",
   by: (speaker, sender) => `${speaker}（字幕由 ${sender} 提供）`,
   own: {

@@ -237,6 +237,7 @@ export class Calls {
       const asks = !(await this.#page.microphone.allowed());
       if (!asks) await this.#page.microphone.ready();
       await this.#enter(call, begun.person, { encryption: unknownCall, ...suspended });
+      this.#navigation.session?.captions.resumed();
       if (asks && !suspended.muted && !suspended.deafened) void this.#navigation.session?.voice.toggleMuted();
     } catch {
       if (begun) this.#end("failed", begun.person, begun.media);

@@ -119,6 +119,11 @@ export class RoomCaptions {
     this.applyPreferences();
   }
 
+  /** Shows that what was said since the previous page is missing. */
+  resumed(): void {
+    this.#captions.markInterruption();
+  }
+
   decline(): void {
     this.#declined = true;
     this.applyPreferences();

@@ -272,6 +272,7 @@ export class Rooms {
     await connected;
     const session = await this.#enter(name, room, talks);
     session?.restore(suspended);
+    session?.captions.resumed();
     if (asks && talks) void session?.voice.toggleMuted();
     if (suspended.camera) void session?.video.cameraOn();
   }
