@@ -18,6 +18,9 @@ const speechComplexity = 1
 type MonoDecoder struct {
 	rate    int
 	library *gopus.Decoder // nil before the first packet and after a fault
+	stereo  bool           // since the first stereo packet
+	// inPhase and opposed are the recent energy of the channels' sum and difference.
+	inPhase, opposed float32
 }
 
 // NewMonoDecoder returns a MonoDecoder. rate is 8000, 12000, 16000, 24000 or 48000.
@@ -30,13 +33,20 @@ func (d *MonoDecoder) Decode(pcm []float32, packet []byte) (result []float32, er
 		return pcm, ErrDamaged
 	}
 	defer recoverInto(&err, func() { d.library, result = nil, pcm })
+	if packet[0]&stereoFlag != 0 && !d.stereo {
+		d.library, d.stereo = nil, true
+	}
+	channels := 1
+	if d.stereo {
+		channels = Channels
+	}
 	if d.library == nil {
-		if d.library, err = gopus.NewDecoder(gopus.DefaultDecoderConfig(d.rate, 1)); err != nil {
+		if d.library, err = gopus.NewDecoder(gopus.DefaultDecoderConfig(d.rate, channels)); err != nil {
 			return pcm, fmt.Errorf("create Opus decoder: %w", err)
 		}
 	}
 	samples := int(parsed.Duration()) * d.rate / Rate
-	grown := slices.Grow(pcm, samples)[:len(pcm)+samples]
+	grown := slices.Grow(pcm, samples*channels)[:len(pcm)+samples*channels]
 	n, err := d.library.DecodeWithFEC(packet, grown[len(pcm):], false)
 	if err != nil {
 		return pcm, fmt.Errorf("%w: %w", ErrDamaged, err)
@@ -45,7 +55,28 @@ func (d *MonoDecoder) Decode(pcm []float32, packet []byte) (result []float32, er
 		d.library.Reset()
 		return pcm, ErrDamaged
 	}
-	return grown, nil
+	if d.stereo {
+		d.downmix(grown[len(pcm):])
+	}
+	return grown[:len(pcm)+samples], nil
+}
+
+// downmix writes the mono audio to the first half of stereo. It inverts a channel if their sum would cancel, as with a
+// balanced microphone in a stereo jack.
+func (d *MonoDecoder) downmix(stereo []float32) {
+	const decay, cancels = 0.95, 8 // per packet; wide stereo has about equal energies
+	d.inPhase, d.opposed = d.inPhase*decay, d.opposed*decay
+	for i := 0; i < len(stereo); i += Channels {
+		sum, difference := stereo[i]+stereo[i+1], stereo[i]-stereo[i+1]
+		d.inPhase, d.opposed = d.inPhase+sum*sum, d.opposed+difference*difference
+	}
+	polarity := float32(1)
+	if d.opposed > cancels*d.inPhase {
+		polarity = -1
+	}
+	for i := range len(stereo) / Channels {
+		stereo[i] = (stereo[Channels*i] + polarity*stereo[Channels*i+1]) / Channels
+	}
 }
 
 // MonoEncoder encodes mono speech in frames of 20 ms. It is not safe for concurrent use.
