@@ -54,8 +54,11 @@ type participant struct {
 	// barred means that another line of the number is server muted or timed out. The room silences only that one.
 	barred  bool
 	notices []prompt.Name // that apply now
-	// informing is closed once the caller has heard the notices that applied when they joined. It is nil from then on.
+	// informing is closed once the caller has heard the notices that applied when they joined, or that waited while
+	// they were on hold. Until then, nobody hears them. It is nil from then on.
 	informing <-chan struct{}
+	// lastNotice is closed once the latest notice after joining has been played.
+	lastNotice <-chan struct{}
 }
 
 func (p *participant) QuotaKey() quota.Key               { return quota.Key{User: p.who.User.ID} }
@@ -235,7 +238,7 @@ func (p *participant) run(ctx context.Context, outgoing bool) (next string, err 
 			}
 			p.publishLine(ctx)
 			p.followPresence()
-			if p.barred {
+			if p.barred || p.holdsUninformed() {
 				p.follow(ctx)
 			}
 			if !outgoing || p.hasCompany() {
@@ -296,8 +299,11 @@ func (p *participant) follow(ctx context.Context) {
 	for _, notice := range notices {
 		if !slices.Contains(p.notices, notice) {
 			p.earpiece.Interrupt()
-			p.play(notice)
+			p.lastNotice = p.play(notice)
 		}
+	}
+	if p.holdsUninformed() {
+		p.informing, p.lastNotice = p.lastNotice, nil
 	}
 	p.self, p.notices = self, notices
 	p.announce(before)
@@ -307,6 +313,16 @@ func (p *participant) follow(ctx context.Context) {
 		p.microphone.Connect(p.peer)
 	} else {
 		p.microphone.Connect(nil)
+	}
+}
+
+// holdsUninformed reports whether the caller is on hold, where prompts wait, and has not heard a notice.
+func (p *participant) holdsUninformed() bool {
+	select {
+	case <-p.lastNotice:
+		return false
+	default:
+		return p.lastNotice != nil && p.call.Line.Status().Held
 	}
 }
 

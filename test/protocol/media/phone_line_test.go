@@ -118,6 +118,22 @@ func TestRoomSeesHoldAndQuality(t *testing.T) {
 	assert.Contains(t, o.log.String(), "loss_up_percent=")
 }
 
+func TestCallerOnHoldIsHeardOnlyAfterANotice(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t, nil)
+	o.host.MustMakeRoom(tea, client.RoomSettings{})
+	c, other := o.open().join("+15550101234"), o.join("+15550105678")
+	c.request("INVITE", c.SDP("sendonly"))
+	c.Hum(callerTone)
+	require.NoError(t, o.host.Record(wait.Context(t), true))
+	other.wantPrompts(prompt.Recorded)
+	c.request("INVITE", c.SDP("sendrecv"))
+	other.wantTones(hostTone, callerTone)
+	heard := c.Frames()
+	c.wantPrompts(prompt.Recorded)
+	assert.Less(t, c.checked, heard, "the notice came after the caller was heard")
+}
+
 func TestHostsNameCallers(t *testing.T) {
 	t.Parallel()
 	o, callee := newExchange(t)

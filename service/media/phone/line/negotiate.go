@@ -148,6 +148,13 @@ func choose(description []byte, needsKey bool) (sections []section, at int, err 
 	return nil, 0, err
 }
 
+// HasEvents reports whether the other side's last description has telephone-event.
+func (l *Line) HasEvents() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.ContainsFunc(l.theirs.formats(), func(f format) bool { return !isAudio(f) })
+}
+
 func isAudio(f format) bool { return f.codec != telephoneEvent }
 
 // selected returns the formats of an answer: the codec in use, and DTMF at its clock rate or else at any.

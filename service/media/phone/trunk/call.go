@@ -100,7 +100,8 @@ func (c *Call) Context() context.Context { return c.ctx }
 // Keys delivers the keys that the other side presses, from line.Keys.
 func (c *Call) Keys() <-chan byte { return c.keypad.keys }
 
-// HangUp ends the call if it is still running, and frees its resources.
+// HangUp ends the call if it is still running, and frees its resources. It waits up to byeTimeout for the BYE, which
+// then continues until the Agent is closed.
 func (c *Call) HangUp() {
 	c.cancel(errors.New("ended by the server"))
 	_ = c.Line.Close() // fails only if it is already closed
@@ -108,9 +109,15 @@ func (c *Call) HangUp() {
 	c.order.stop()
 	a := c.dialog.agent
 	if c.established.Swap(false) {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(c.ctx), byeTimeout)
-		defer cancel()
-		_, _ = c.dialog.transact(ctx, sip.BYE, byeTimeout, nil) // the call is over either way
+		done := make(chan struct{})
+		a.tasks.Go(func() {
+			defer close(done)
+			c.dialog.bye(context.WithoutCancel(c.ctx))
+		})
+		select {
+		case <-done:
+		case <-time.After(byeTimeout):
+		}
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -192,6 +199,7 @@ func (c *Call) answer(req *sip.Request, tx *sip.ServerTx) (err error) {
 		respond(req, tx, statusIntervalTooSmall, "Session Interval Too Small", minIntervalHeader())
 		return errors.New("the trunk's session interval is below 90 s")
 	}
+	defer c.followEvents(c.Line.HasEvents())
 	var description []byte
 	offer := sdpIn(req)
 	if offer != nil {
@@ -224,6 +232,13 @@ func (c *Call) answer(req *sip.Request, tx *sip.ServerTx) (err error) {
 		c.cancel(err)
 	}
 	return err
+}
+
+// followEvents lets tones count again if an exchange has removed telephone-event.
+func (c *Call) followEvents(before bool) {
+	if before && !c.Line.HasEvents() {
+		c.keypad.endEvents()
+	}
 }
 
 // awaitAck retransmits a success until it is acknowledged (RFC 3261, section 13.3.1.4).

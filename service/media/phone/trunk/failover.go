@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/emiago/sipgo/sip"
@@ -43,6 +44,38 @@ func (a *Agent) eachServer(
 		}
 	}
 	return err
+}
+
+// bye ends the dialog. If its server is one of the trunk's and does not respond, the others are tried, which may share
+// its state (RFC 3263, section 4.3). The last attempt is retransmitted for 32 s (RFC 3261, section 17.1.2.2).
+func (d *dialog) bye(ctx context.Context) {
+	a, own := d.agent, d.nextHop()
+	send := func(to hop, patience time.Duration) (*sip.Response, bool) {
+		if a.isClosed() {
+			return nil, false
+		}
+		d.refresh(nil, to)
+		limited, cancel := context.WithTimeout(ctx, patience) // also after a provisional response
+		defer cancel()
+		e, err := d.transact(limited, sip.BYE, patience, nil)
+		return e.res, err == nil
+	}
+	var others []netip.AddrPort
+	if a.servers.lists(own.address) {
+		others, _ = a.servers.candidates(ctx, sip.BYE) // it needs no lookup, since one is listed
+		others = slices.DeleteFunc(others, func(other netip.AddrPort) bool { return other == own.address })
+	}
+	if len(others) > 0 {
+		if res, ok := send(own, a.timing.failover); ok && res.StatusCode != sip.StatusServiceUnavailable {
+			return
+		}
+	}
+	for _, other := range others[:min(len(others), maxAttempts)] {
+		if res, ok := send(hop{own.transport, other}, a.timing.failover); ok && res.IsSuccess() {
+			return
+		}
+	}
+	send(own, 64*sip.T1)
 }
 
 // isUnavailable reports whether another server might do better. Only 503 says so for a call: other errors may come from

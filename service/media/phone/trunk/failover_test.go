@@ -53,6 +53,17 @@ func TestCallFailsOver(t *testing.T) {
 	}
 }
 
+func TestByeFailsOver(t *testing.T) {
+	t.Parallel()
+	first, second := listen(t, udp, anyPort, accept(t)), listen(t, udp, anyPort, always("481 Unknown"))
+	cfg, _ := bySRV(t, udp, first.address, second.address)
+	call := start(t, cfg, impatient).mustDial()
+	first.follow(func(message) {})
+	call.HangUp()
+	second.await(1, "BYE")
+	first.await(1, "BYE", "CSeq: 4 BYE") // only its own server knows the call
+}
+
 func TestCallFailsOverAmongAddresses(t *testing.T) {
 	t.Parallel()
 	working := listen(t, tcp, "127.0.0.3:0", accept(t))

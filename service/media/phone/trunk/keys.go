@@ -37,7 +37,7 @@ type keypad struct {
 
 	mu       sync.Mutex
 	recent   []keypress
-	signaled bool // a key has arrived other than as a tone
+	signaled keyMethods // other than tones, by which keys have arrived
 }
 
 // press takes a key from an RTP event or an INFO request.
@@ -52,15 +52,22 @@ func (k *keypad) press(key byte, byInfo bool) {
 // PressTone takes a key that was detected in the audio.
 func (c *Call) PressTone(key byte) { c.keypad.merge(time.Now(), key, keyByTone) }
 
+// endEvents notes that the other side has withdrawn telephone-event, as after a transfer.
+func (k *keypad) endEvents() {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.signaled, k.recent = k.signaled&^keyByEvent, nil
+}
+
 // merge delivers a key unless another method has. Once a phone has shown that it signals its keys, tones do not count:
 // they may be the room's echo, with which others could unmute the caller.
 func (k *keypad) merge(now time.Time, key byte, method keyMethods) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if method == keyByTone && k.signaled {
+	if method == keyByTone && k.signaled != 0 {
 		return
 	}
-	k.signaled = method != keyByTone
+	k.signaled |= method &^ keyByTone
 	k.recent = slices.DeleteFunc(k.recent[max(len(k.recent)-maxKeys, 0):],
 		func(p keypress) bool { return now.Sub(p.at) > maxKeyLag })
 	for i := range k.recent {

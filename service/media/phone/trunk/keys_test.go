@@ -18,12 +18,17 @@ func TestEachKeyCountsOnceHoweverItArrives(t *testing.T) {
 		"e6 wait i6":           "66",
 		"t1 t1 t2":             "112",
 		"t1 e1 i1 e2 t2 t* t6": "12",
+		"e6 end t* t6":         "6*6",
+		"i6 end t* t6":         "6",
 	} {
 		k, now, got := keypad{keys: make(chan byte, maxKeys)}, time.Now(), ""
 		for arrival := range strings.FieldsSeq(arrivals) {
-			if arrival == "wait" {
+			switch arrival {
+			case "wait":
 				now = now.Add(2 * maxKeyLag)
-			} else {
+			case "end":
+				k.endEvents()
+			default:
 				k.merge(now, arrival[1], methods[arrival[0]])
 			}
 		}
