@@ -203,7 +203,13 @@ func phoneMetrics(m *metrics) phone.Metrics {
 			Buckets: []float64{0.002, 0.005, 0.01, 0.02, 0.05, 0.1},
 		}, []string{"flow"}),
 	}
-	for _, flow := range []string{"up", "down"} { // so that a rate includes the first call
+	// So that a rate includes the first call.
+	for _, direction := range []string{"in", "out"} {
+		for _, result := range []string{"joined", "not_joined", "rejected", "failed"} {
+			all.Calls.WithLabelValues(direction, result)
+		}
+	}
+	for _, flow := range []string{"up", "down"} {
 		all.Packets.WithLabelValues(flow)
 		all.Lost.WithLabelValues(flow)
 		all.Jitter.WithLabelValues(flow)
