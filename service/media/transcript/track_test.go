@@ -4,6 +4,8 @@ import (
 	"context"
 	"net/http"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -61,4 +63,22 @@ func TestUtteranceBeyondTheStartersQuotaIsNotSkipped(t *testing.T) {
 		},
 	}}
 	require.ErrorIs(t, run.add(t.Context(), utterance.Utterance{}), spent)
+}
+
+func TestHungUtteranceIsGivenUpWithinATimeSlice(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		run := jobRun{Config: Config{
+			Files: fakeFiles{},
+			Transcribe: func(ctx context.Context, _ quota.Key, _ []int16, _ stt.Hints) (string, error) {
+				<-ctx.Done()
+				return "", ctx.Err()
+			},
+		}}
+		began, u := time.Now(), heard{}
+		_, err := run.request(t.Context(), &u)
+		require.NoError(t, err, "it is no outage")
+		require.ErrorIs(t, u.err, context.DeadlineExceeded)
+		require.Less(t, time.Since(began), timeSlice)
+	})
 }

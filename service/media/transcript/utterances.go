@@ -15,6 +15,10 @@ import (
 // one, so that it gets past a longer run of bad audio too.
 const minHeld = 3
 
+// utteranceTimeout limits a request with its retries, during which the node's other transcripts wait. It allows for one
+// full attempt, or for the longest Retry-After.
+const utteranceTimeout = 70 * time.Second
+
 // heard is an utterance of a track.
 type heard struct {
 	utterance.Utterance
@@ -69,7 +73,9 @@ func (r *jobRun) request(ctx context.Context, u *heard) (text string, _ error) {
 	if err != nil {
 		return "", err
 	}
-	text, u.err = r.Transcribe(ctx, quota.Key{User: file.Owner}, u.PCM, r.hintsFor(file, *u))
+	limited, cancel := context.WithTimeout(ctx, utteranceTimeout)
+	defer cancel()
+	text, u.err = r.Transcribe(limited, quota.Key{User: file.Owner}, u.PCM, r.hintsFor(file, *u))
 	if u.err != nil && (stt.IsOutage(u.err) || ctx.Err() != nil) {
 		return "", u.err
 	}
