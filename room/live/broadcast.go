@@ -30,6 +30,7 @@ type Audience struct {
 	// Guarded by the room lock.
 	count int
 	feed  *sfu.Feed // nil while the listeners are not announced
+	since time.Time // when feed was opened
 	err   error     // why it has ended
 
 	readers OutsideReaders
@@ -101,7 +102,7 @@ func (a *Audience) end(why error) {
 func (a *Audience) setAnnounced(announced bool) {
 	switch {
 	case announced && a.feed == nil:
-		a.feed = a.room.router.OpenFeed()
+		a.feed, a.since = a.room.router.OpenFeed(), time.Now()
 	case !announced && a.feed != nil:
 		a.feed.Close()
 		a.feed = nil

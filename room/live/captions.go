@@ -23,6 +23,27 @@ type Caption struct {
 	Utterance string `json:"utterance,omitempty"`
 	// Gap is the frame that readers get if the utterance is not resolved in time, for whatever reason.
 	Gap json.RawMessage `json:"gap,omitempty"`
+	// Began and Ended say when the words in Frame were spoken. Readers who have arrived since do not get it. Those who
+	// arrived in between get Missed instead, if it is set.
+	Began  time.Time       `json:"began,omitzero"`
+	Ended  time.Time       `json:"ended,omitzero"`
+	Missed json.RawMessage `json:"missed,omitempty"`
+
+	// Draft names a client's utterance, of which more captions follow if Partial is set. SendCaption derives Began from
+	// them.
+	Draft   string `json:"-"`
+	Partial bool   `json:"-"`
+}
+
+// frameFor returns what a reader gets who has been in the room since some time, or nil.
+func (c Caption) frameFor(since time.Time) []byte {
+	switch {
+	case c.Began.IsZero() || !since.After(c.Began):
+		return c.Frame
+	case since.Before(c.Ended):
+		return c.Missed
+	}
+	return nil
 }
 
 // captioning is a room's caption state on this node. Guarded by the room lock.
@@ -103,6 +124,7 @@ func (s *Seat) SendCaption(compose func(own room.Participant, model *room.Room) 
 	}
 	c, err := compose(own, r.replica.Room())
 	if err == nil {
+		c.Began = m.drafts.began(c)
 		r.relayCaption(c, r.rooms.self)
 	}
 	return err
@@ -118,7 +140,7 @@ func (r *liveRoom) relayCaption(c Caption, from node.Process) {
 	if c.Utterance != "" && !r.trackUtterance(c, from == r.rooms.self) {
 		return
 	}
-	r.showCaption(c.Users, c.Frame)
+	r.showCaption(c)
 	switch o := r.owner.(type) {
 	case *localOwner:
 		for p, f := range o.followers {
@@ -133,15 +155,19 @@ func (r *liveRoom) relayCaption(c Caption, from node.Process) {
 	}
 }
 
-// showCaption delivers a frame to this node's readers.
-func (r *liveRoom) showCaption(users []string, frame []byte) {
+// showCaption delivers a caption to this node's readers.
+func (r *liveRoom) showCaption(c Caption) {
+	model := r.replica.Room()
 	for _, m := range r.captioning.viewers {
-		if !slices.ContainsFunc(users, m.hasBlocked) {
+		p, _ := model.Participant(m.id)
+		if frame := c.frameFor(p.JoinedAt); frame != nil && !slices.ContainsFunc(c.Users, m.hasBlocked) {
 			m.seat.client.Notify(frame)
 		}
 	}
 	if outside := r.outsideReaders(); outside.Show != nil {
-		outside.Show(frame, r.replica.Room().Info().Broadcast.ShowSpeakers)
+		if frame := c.frameFor(r.broadcasting.audience.since); frame != nil {
+			outside.Show(frame, model.Info().Broadcast.ShowSpeakers)
+		}
 	}
 }
 

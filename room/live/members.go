@@ -21,6 +21,7 @@ type member struct {
 
 	who     room.JoinRequest // of the last join
 	blocked []string         // see Config.Blocks
+	drafts  drafts
 }
 
 // joining is a join in progress.

@@ -41,7 +41,7 @@ func (r *liveRoom) trackUtterance(c Caption, own bool) bool {
 			return
 		}
 		if r.forgetUtterance(u.Utterance); u.isPending() {
-			r.showCaption(u.Users, u.Gap)
+			r.showCaption(Caption{Users: u.Users, Frame: u.Gap})
 		}
 	})
 	return true

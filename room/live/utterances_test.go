@@ -3,6 +3,7 @@ package live
 import (
 	"encoding/json"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -81,5 +82,24 @@ func TestUtterancesDuringAFailoverArriveOnce(t *testing.T) {
 		c.send("3", "text")
 		time.Sleep(2 * utteranceTTL)
 		require.Equal(t, []string{"1 text", "2 pending", "2 text", "3 text"}, c.read())
+	})
+}
+
+func TestReaderGetsNoWordsFromBeforeTheyJoined(t *testing.T) {
+	inCluster(t, func(t *testing.T, cluster testCluster) {
+		before := time.Now().Add(-time.Second)
+		c := newCaptionCluster(t, cluster)
+		tea, now := c.speaker.find("tea"), time.Now()
+		for i, spoken := range [][2]time.Time{{before, before}, {before, now}, {now, now}} {
+			id := strconv.Itoa(i)
+			tea.do(func() {
+				tea.relayCaption(Caption{
+					Utterance: id, Began: spoken[0], Ended: spoken[1],
+					Frame: json.RawMessage(`"caption ` + id + ` text"`), Missed: json.RawMessage(`"caption ` + id + ` gap"`),
+				}, c.speaker.self)
+			})
+		}
+		c.await("2 text")
+		require.Equal(t, []string{"1 gap", "2 text"}, c.read())
 	})
 }

@@ -186,7 +186,7 @@ func (s *Service) sendCaption(_ context.Context, c caller.Caller, in sendParams)
 		if in.Partial && s.partials.Admit(c.Received, model.Info().Name) > 0 {
 			return live.Caption{}, errDropped
 		}
-		return live.Caption{Users: []string{speaker.User, own.User}, Frame: noticeCaption.Frame(captionEvent{
+		frame := noticeCaption.Frame(captionEvent{
 			ID:          own.ID + ":" + cmp.Or(in.ID, identity.NewID()),
 			Participant: speaker.ID,
 			User:        userOf(speaker),
@@ -195,7 +195,10 @@ func (s *Service) sendCaption(_ context.Context, c caller.Caller, in sendParams)
 			Time:        c.Received.UnixMilli(),
 			Language:    in.Language,
 			By:          new(userOf(own)),
-		})}, nil
+		})
+		return live.Caption{
+			Users: []string{speaker.User, own.User}, Frame: frame, Draft: in.ID, Partial: in.Partial,
+		}, nil
 	})
 	if errors.Is(err, errDropped) {
 		return nil, nil

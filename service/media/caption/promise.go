@@ -7,6 +7,7 @@ import (
 	"hubbub/api/wire"
 	"hubbub/room"
 	"hubbub/room/live"
+	"hubbub/service/media/caption/utterance"
 )
 
 // Causes of a gap, in addition to problemSlow, problemFailed and causeQuota.
@@ -45,8 +46,8 @@ type gapEvent struct {
 	// In milliseconds, if it is known.
 	Duration int64 `json:"duration,omitempty"`
 	// The server or its service was too `slow`, the service `failed` or found no words (`unrecognized`), a `quota` is
-	// used up, or transcription was `interrupted`, as by the loss of a node. Speech in `music` mode and in
-	// `screen_audio` is never transcribed.
+	// used up, or transcription was `interrupted`, as by the loss of a node, or began before the reader
+	// joined. Speech in `music` mode and in `screen_audio` is never transcribed.
 	Cause string `json:"cause" enum:"slow,failed,quota,unrecognized,interrupted,music,screen_audio"`
 }
 
@@ -89,10 +90,14 @@ func (p *promise) announce() { p.send(noticePending.Frame(p.event()), p.gap(caus
 // fulfill sends the text of the speech, which continued until ended.
 func (p *promise) fulfill(text, language string, ended time.Time) {
 	p.room.service.delays.Observe(time.Since(p.ended()).Seconds())
-	p.send(noticeCaption.Frame(captionEvent{
+	frame := noticeCaption.Frame(captionEvent{
 		ID: p.id, Participant: p.speaker.ID, User: userOf(p.speaker), Text: text, Final: true,
 		Time: p.began.UnixMilli(), Duration: ended.Sub(p.began).Milliseconds(), Language: language,
-	}), nil)
+	})
+	p.room.Send(live.Caption{
+		Users: []string{p.speaker.User}, Frame: frame, Utterance: p.id,
+		Began: p.began.Add(utterance.PreRoll), Ended: ended, Missed: p.gap(causeInterrupted),
+	})
 }
 
 func (p *promise) cancel() { p.send(noticeCanceled.Frame(canceledEvent{p.id}), nil) }

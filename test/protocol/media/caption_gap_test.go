@@ -171,3 +171,20 @@ func TestSpeechInMusicModeIsAGap(t *testing.T) {
 	require.Empty(t, engine.Heard())
 	require.Empty(t, testclient.Received[client.CaptionPending](viewer, "caption_pending"), "no caption is coming")
 }
+
+func TestNewcomerGetsNoCaptionOfEarlierSpeech(t *testing.T) {
+	s, engine := start(t)
+	release := make(chan struct{})
+	engine.Intercept(func(http.ResponseWriter, *http.Request) { <-release })
+	ada := setCaptions(s.Member(t, "ada", nil).WithSlots(tea, 2), true)
+	ada.MustCall("send_caption", object{"id": "1", "text": "do not", "partial": true}, nil)
+	say(ada, 400)
+	wait.Until(t, "the request", func() bool { return len(engine.Heard()) > 0 })
+	newcomer := setCaptions(s.Member(t, "xena", nil).In(tea), true)
+	close(release)
+	wantCaption(ada, "400")
+	ada.MustCall("send_caption", object{"id": "1", "text": "do not say it"}, nil)
+	ada.MustCall("send_caption", object{"id": "1", "text": "welcome"}, nil)
+	wantCaption(newcomer, "welcome")
+	require.Len(t, captionsOf(newcomer), 1)
+}

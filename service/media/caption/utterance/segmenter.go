@@ -16,13 +16,16 @@ const Rate = 16_000
 // EndPause is the time without speech that ends an utterance.
 const EndPause = 600 * time.Millisecond
 
+// PreRoll is the audio that an utterance has before its speech.
+const PreRoll = 320 * time.Millisecond
+
 // Audio is judged in frames.
 const (
 	frameSamples  = vad.FrameSamples
 	frameDuration = frameSamples * time.Second / Rate
 
 	// preRoll and postRoll are kept around the speech, for soft consonants and the detector's reaction time.
-	preRoll  = int(320 * time.Millisecond / frameDuration)
+	preRoll  = int(PreRoll / frameDuration)
 	postRoll = int(192 * time.Millisecond / frameDuration)
 	// An utterance that reaches maxFrames is cut at the quietest point of its last cutFrames. At least minRest
 	// remains, since the mere fading of a word would be sent as an utterance without one.

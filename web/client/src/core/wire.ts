@@ -290,7 +290,8 @@ export interface CaptionGap {
   /**
    * The server or its service was too `slow`, the service `failed` or found no words
    * (`unrecognized`), a `quota` is used up, or transcription was `interrupted`, as by the loss of a
-   * node. Speech in `music` mode and in `screen_audio` is never transcribed.
+   * node, or began before the reader joined. Speech in `music` mode and in `screen_audio` is never
+   * transcribed.
    */
   readonly cause: "slow" | "failed" | "quota" | "unrecognized" | "interrupted" | "music" | "screen_audio";
 }
