@@ -177,6 +177,7 @@ func (l *Line) apply(s *section, ours, theirs *key, receivable []format) error {
 	if err != nil {
 		return err
 	}
+	in.inherit(l.in, l.ssrc)
 	formats := s.formats()
 	l.out, l.in, l.key, l.receivable, l.sending = out, in, ours, receivable, formats[slices.IndexFunc(formats, isAudio)]
 	l.resuming = l.resuming || l.held

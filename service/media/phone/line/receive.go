@@ -1,6 +1,7 @@
 package line
 
 import (
+	"encoding/binary"
 	"errors"
 	"net/netip"
 	"os"
@@ -93,6 +94,9 @@ func (l *Line) read(now time.Time, from netip.AddrPort, datagram []byte) (a arri
 		l.streams++
 		l.up.restart(h.Seq)
 	}
+	if from != l.source {
+		l.latchedAt = now
+	}
 	l.source, l.sourceAt, l.received, l.heardAt = from, now, true, now
 	f, known := find(l.receivable, h.PayloadType) // comfort noise and keep-alives have other payload types
 	if l.up.count(h.Seq) && known && isAudio(f) {
@@ -109,7 +113,8 @@ func (l *Line) open(now time.Time, from netip.AddrPort, datagram []byte) (h wire
 	if len(datagram) < wire.FixedHeader || !l.announced.IsValid() {
 		return h, false
 	}
-	if !l.accepts(now, from, &l.cfg) {
+	const ssrcOffset = 8
+	if !l.accepts(now, from, binary.BigEndian.Uint32(datagram[ssrcOffset:]) == l.ssrc, &l.cfg) {
 		l.ignored = from
 		return h, false
 	}
@@ -118,7 +123,7 @@ func (l *Line) open(now time.Time, from netip.AddrPort, datagram []byte) (h wire
 			return h, false
 		}
 		var err error
-		if datagram, err = l.in.context.DecryptRTP(datagram, datagram, nil); err != nil {
+		if datagram, err = l.in.decrypt(datagram, h.SSRC); err != nil {
 			return h, false
 		}
 	}

@@ -16,12 +16,13 @@ const (
 type route struct {
 	announced netip.AddrPort // in the other side's SDP; zero before the first
 	// guessed means that the SDP's address was unusable, as behind NAT, so announced has that of the signaling.
-	guessed  bool
-	source   netip.AddrPort // of the accepted packets; zero before the first
-	sourceAt time.Time
-	retired  netip.AddrPort // the source before the last change of announced
-	movedAt  time.Time
-	ignored  netip.AddrPort
+	guessed   bool
+	source    netip.AddrPort // of the accepted packets; zero before the first
+	sourceAt  time.Time
+	latchedAt time.Time      // when source became that
+	retired   netip.AddrPort // the source before the last change of announced
+	movedAt   time.Time
+	ignored   netip.AddrPort
 }
 
 // announce applies the address of a description, and reports whether it has changed.
@@ -57,12 +58,18 @@ func isReachable(media, peer netip.Addr) bool {
 }
 
 // accepts reports whether a sender may be the source. Only the trunk's addresses qualify, or anyone could take over a
-// call by sending to its port.
-func (r *route) accepts(now time.Time, from netip.AddrPort, cfg *Config) bool {
+// call by sending to its port. A trunk has other streams too, of forks and earlier calls, which must not take the place
+// of a caller who is silent. continues means that the packet has the source's SSRC, as after a new NAT binding.
+func (r *route) accepts(now time.Time, from netip.AddrPort, continues bool, cfg *Config) bool {
 	switch {
 	case from == r.source || from == r.announced:
 		return true
-	case from == r.retired, r.source != r.retired && now.Sub(r.sourceAt) < relatchAfter:
+	case from == r.retired, r.source == r.announced:
+		return false
+	case r.source == r.retired: // there is none yet, or the media has moved
+	case now.Sub(r.sourceAt) < relatchAfter:
+		return false
+	case !continues && r.sourceAt.Sub(r.latchedAt) >= maxLinger: // a shorter stream may be the rest of early media
 		return false
 	}
 	address := from.Addr()

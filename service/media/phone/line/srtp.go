@@ -90,6 +90,33 @@ func (k *key) String() string {
 type cipher struct {
 	key     key
 	context *srtp.Context
+	// rollovers is the rollover counter under the previous key, until a packet has been decrypted with this one.
+	rollovers uint32
+}
+
+// inherit notes a stream's rollover counter under the previous key.
+func (c *cipher) inherit(previous cipher, ssrc uint32) {
+	if c.context == nil || previous.context == nil || c.context == previous.context {
+		return
+	}
+	counter, _ := previous.context.ROC(ssrc) // 0 if it has had no packet
+	c.rollovers = max(counter, previous.rollovers)
+}
+
+// decrypt decrypts a packet, usually in place. After a new key, a sender should keep its rollover counter (RFC 3711,
+// section 3.3.1), which may just have advanced, but many reset it.
+func (c *cipher) decrypt(packet []byte, ssrc uint32) (plain []byte, err error) {
+	if c.rollovers == 0 {
+		return c.context.DecryptRTP(packet, packet, nil) //nolint:wrapcheck // the packet is dropped
+	}
+	for _, counter := range [...]uint32{c.rollovers, 0, c.rollovers + 1} {
+		c.context.SetROC(ssrc, counter)
+		if plain, err = c.context.DecryptRTP(nil, packet, nil); err == nil {
+			c.rollovers = 0
+			return plain, nil
+		}
+	}
+	return nil, fmt.Errorf("decrypt: %w", err)
 }
 
 // withKey returns the cipher for k, which may be nil. An unchanged key keeps its rollover counter and replay list.
@@ -98,7 +125,7 @@ func (c cipher) withKey(k *key) (cipher, error) {
 	case k == nil:
 		return cipher{}, nil
 	case c.key.suite == k.suite && c.key.material == k.material:
-		return cipher{*k, c.context}, nil
+		return cipher{*k, c.context, c.rollovers}, nil
 	}
 	options := []srtp.ContextOption{srtp.SRTPReplayProtection(replayWindow), srtp.SRTCPReplayProtection(replayWindow)}
 	if k.mki != "" {
@@ -109,5 +136,5 @@ func (c cipher) withKey(k *key) (cipher, error) {
 	if err != nil {
 		return cipher{}, fmt.Errorf("set up SRTP: %w", err)
 	}
-	return cipher{*k, context}, nil
+	return cipher{key: *k, context: context}, nil
 }
