@@ -41,6 +41,9 @@ type Microphone struct {
 	pcm       []float32 // less than a frame
 	previous  []float32 // the last frame, if it was not sent
 	out       sfu.Injected
+	// A frame or Opus packet that may have the onset of a tone waits for the next, which shows whether it is one.
+	onset       []float32
+	onsetPacket sfu.Injected // if it has a payload
 }
 
 // Connect publishes from now on, or with nil stops publishing. It is safe for concurrent use.
@@ -78,24 +81,37 @@ func (m *Microphone) Receive(p line.Packet) {
 	}
 	rate := sampleRate(p.Codec)
 	if gap > 0 { // the listeners conceal what is lost
-		skipped := uint32(gap*codec.Rate/p.Codec.ClockRate() + len(m.pcm)*codec.Rate/rate)
+		skipped := uint32(gap*codec.Rate/p.Codec.ClockRate() + (len(m.onset)+len(m.pcm))*codec.Rate/rate)
 		if m.out.Timestamp += skipped; p.Lost > 0 {
 			m.out.Sequence += uint16(skipped / codec.FrameSamples)
 		}
-		m.pcm, m.previous = m.pcm[:0], m.previous[:0]
+		m.pcm, m.previous, m.onset = m.pcm[:0], m.previous[:0], m.onset[:0]
 	}
 	m.next = p.Timestamp + uint32(len(p.Payload)) // a byte per tick, in G.722 too
 	m.pcm = m.decoder.decode(m.pcm, p.Codec, p.Payload)
 	whole := len(m.pcm) - len(m.pcm)%(rate/50)
 	for frame := range slices.Chunk(m.pcm[:whole], rate/50) {
-		if m.tones.observe(frame, m.press) {
-			clear(frame)
-		}
-		if to != nil {
-			m.transcode(to, frame)
-		}
+		m.filter(to, frame)
 	}
 	m.pcm = m.pcm[:copy(m.pcm, m.pcm[whole:])]
+}
+
+// filter publishes a frame without its tones. to may be nil.
+func (m *Microphone) filter(to Publisher, frame []float32) {
+	if m.tones.observe(frame, m.press) {
+		clear(m.onset)
+		clear(frame)
+	}
+	if to != nil && len(m.onset) > 0 {
+		m.transcode(to, m.onset)
+	}
+	switch m.onset = m.onset[:0]; {
+	case to == nil:
+	case m.tones.mayBegin(frame):
+		m.onset = append(m.onset, frame...)
+	default:
+		m.transcode(to, frame)
+	}
 }
 
 func (m *Microphone) press(key byte) {
@@ -110,18 +126,30 @@ func (m *Microphone) restart(p line.Packet) {
 	}
 	m.started, m.codec, m.stream = true, p.Codec, p.Stream
 	m.pcm, m.previous, m.decoder = m.pcm[:0], m.previous[:0], decoder{opus: m.decoder.opus}
+	m.onset, m.onsetPacket.Payload = m.onset[:0], nil
 	m.out.Stream++
 }
 
 // forward handles an Opus packet. to may be nil.
 func (m *Microphone) forward(to Publisher, p line.Packet) {
+	isFirst := len(m.pcm) == 0 // its start is silent, because of the codec's delay
 	m.pcm = m.decoder.decode(m.pcm[:0], p.Codec, p.Payload)
 	m.next = p.Timestamp + uint32(len(m.pcm)*codec.Rate/sampleRate(p.Codec))
+	waiting := m.onsetPacket
+	m.onsetPacket.Payload = nil
 	if len(m.pcm) == 0 || m.tones.observe(m.pcm, m.press) || to == nil {
 		return
 	}
+	if waiting.Payload != nil && p.Lost == 0 {
+		to.Inject(waiting)
+	}
 	m.out.Sequence += uint16(1 + p.Lost)
 	m.out.Timestamp, m.out.Level, m.out.Payload = p.Timestamp, m.detector.observe(m.pcm), p.Payload
+	if !isFirst && m.tones.mayBegin(m.pcm) {
+		m.onsetPacket = m.out
+		m.onsetPacket.Payload = slices.Clone(p.Payload)
+		return
+	}
 	to.Inject(m.out)
 }
 

@@ -68,6 +68,16 @@ func (d *toneDetector) observe(pcm []float32, press func(byte)) (sounding bool) 
 	return sounding
 }
 
+// mayBegin reports whether a sound begins within a frame. The onset of a tone is too short for observe, but long enough
+// for a listener's program to read the key.
+func (d *toneDetector) mayBegin(frame []float32) bool {
+	const edgeMs, rise = 3, 4 // an edge spans the beat of any two tones
+	edge := min(d.rate*edgeMs/1000, len(frame))
+	_, first := meanAndPower(frame[:edge])
+	_, last := meanAndPower(frame[len(frame)-edge:])
+	return last >= minTone && last > rise*first
+}
+
 // keyIn returns the key whose two tones fill a window, or 0.
 func (d *toneDetector) keyIn(window []float32) byte {
 	mean, total := meanAndPower(window)

@@ -92,6 +92,21 @@ func TestTonesAreNotPublished(t *testing.T) {
 	}
 }
 
+func TestOnsetsOfTonesAreNotPublished(t *testing.T) {
+	for offset := 0; offset < wideband/50; offset += wideband / 1000 {
+		var got recorder
+		pcm := append(make([]float32, wideband/10+offset), keyTones{80, 0.2, 0.2, 0, 0}.of("5310")...)
+		pcm = append(pcm, make([]float32, wideband/10-len(pcm)%(wideband/50))...)
+		require.Equal(t, "5310", transmit(line.PCMU, pcm, &got))
+		decoder := codec.NewMonoDecoder(wideband)
+		for _, p := range got {
+			heard, err := decoder.Decode(nil, p.Payload)
+			require.NoError(t, err)
+			require.Less(t, slices.Max(heard), float32(0.03), "%d samples into a frame", offset)
+		}
+	}
+}
+
 // wantNoKeys plays speech at several pitches.
 func wantNoKeys(t *testing.T, speech []float32) {
 	t.Helper()
