@@ -21,10 +21,12 @@ const read = { repeat: true };
 /** The server's state, its audit log and data requests. All methods require the owner role. */
 export class Admin {
   readonly #request: RequestFn;
+  readonly #erased: () => void;
 
   /** @internal Use `Client.admin`. */
-  constructor(request: RequestFn) {
+  constructor(request: RequestFn, erased: () => void = () => {}) {
     this.#request = request;
+    this.#erased = erased;
   }
 
   /** Returns the nodes with their load in the last hour, the storage, the webhook backlog and the last backup. */
@@ -65,6 +67,7 @@ export class Admin {
   /** Deletes another account and its data. `current` is as for `exportAccount`. */
   async removeAccount(user: string, current: string): Promise<void> {
     await this.#request("remove_account", { user, current }, { repeat: false });
+    this.#erased();
   }
 
   /** Counts what a `retentionDays` in `Accounts.changeServer` would delete immediately. */

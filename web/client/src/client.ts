@@ -141,7 +141,7 @@ export class Client extends Emitter<ClientEvents> {
     if (options.conversations) this.#conversationSync = new ConversationSync(this.conversations, this.#session);
     this.lastingRooms = new LastingRooms(request);
     this.bots = new Bots(request);
-    this.admin = new Admin(request);
+    this.admin = new Admin(request, () => this.#conversationSync?.run());
     this.sounds = new Sounds(request);
     this.ownState = new OwnState(request);
     this.ownState.on("changed", () => this.conversations.followBlocks());
@@ -428,7 +428,10 @@ export class Client extends Emitter<ClientEvents> {
       signedOut: () => void this.#session.continueAs(undefined),
       changed: (home) => {
         const role = this.home?.account?.role;
+        const retention = this.home?.retentionDays;
         this.#session.updateHome(home);
+        const days = this.home?.retentionDays ?? 0;
+        if (days > 0 && days !== retention) this.conversations.expire(days);
         this.emit("home", this.home);
         if (role !== this.home?.account?.role && role && this.state === "connected") this.#loadLists();
       },

@@ -138,6 +138,37 @@ describe("a conversation", () => {
     ]);
   });
 
+  it.each([1, 3])("drops the messages that a restore has lost, with %i new ones", async (count) => {
+    const { texts } = await connected();
+    for (const text of ["kept", "lost", "lost"]) addPost(text);
+    server.connection.close(1006);
+    kept.length = 1;
+    conversation = { ...conversation, last: 1, changes: 100_001 };
+    for (let i = 0; i < count; i++) addPost("new", { broadcast: false });
+    await soon();
+    addPost("live");
+    expect(texts()).toEqual(["kept", ...Array<string>(count).fill("new"), "live"]);
+  });
+
+  it("drops the messages that a new retention period deletes", async () => {
+    const { client, texts } = await connected();
+    addPost("old");
+    server.connection.notify("server_changed", { retentionDays: 30 });
+    expect(texts()).toEqual([]);
+    expect(client.conversations.get("7")).toMatchObject({ unread: 0 });
+    expect(client.conversations.get("7")?.latest).toBeUndefined();
+  });
+
+  it("drops the messages of an account that it has deleted", async () => {
+    const { client, texts } = await connected();
+    addPost("private");
+    change(1, { text: "", deleted: true }, false);
+    server.answers["remove_account"] = () => ({ result: {} });
+    await client.admin.removeAccount(bob.id, "password");
+    await soon();
+    expect(texts()).toEqual([""]);
+  });
+
   it("shows messages immediately when retention is off", async () => {
     for (let i = 0; i < 9; i++) addPost("forgotten", { broadcast: false });
     server.answers["posts"] = () => ({ result: { posts: [] } });

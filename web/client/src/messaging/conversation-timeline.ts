@@ -245,10 +245,18 @@ export class ConversationTimeline extends Emitter<TimelineEvents> implements Tim
     this.#place(post);
   }
 
-  /** @internal Fetches missed changes after a reconnect. */
-  catchUp(): Promise<void> {
+  /** @internal Drops the messages from before a time. */
+  expire(before: number): void {
+    if (this.#log.expire(before)) this.#show();
+  }
+
+  /** @internal Fetches missed changes after a reconnect. `last` is the server's newest `seq`. */
+  catchUp(last = Infinity): Promise<void> {
+    // The server was restored from a backup. If it has caught up, its changes replace the lost messages.
+    const rewound = this.#log.last > last;
     return this.#load(async () => {
       if (!this.#log.loaded) return;
+      if (rewound) return this.#begin();
       for (let round = 0; round < MAX_CATCH_UP_PAGES; round++) {
         const posts = await this.#fetch({ changed: this.#changes.known, limit: CATCH_UP_PAGE });
         for (const post of posts) this.#place(post);

@@ -239,6 +239,15 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#blocks = blocks;
   }
 
+  /** @internal Drops what a new retention period deletes, of which the server sends no notice. */
+  expire(days: number): void {
+    const before = Date.now() - days * 86_400_000;
+    for (const timeline of this.#timelines.values()) timeline.expire(before);
+    for (const { latest: _, ...conversation } of this.#list)
+      if (conversation.lastAt < before) this.#known.set(conversation.id, { ...conversation, unread: 0, mentions: 0 });
+    this.#changed();
+  }
+
   /** @internal Resynchronizes after connecting. */
   async connected(): Promise<void> {
     // It outlasts a connection that is lost before the list has loaded.
@@ -453,7 +462,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
     const room = this.#known.get(timeline.id)?.room;
     try {
       if (room !== undefined) await this.open({ room });
-      await timeline.catchUp();
+      await timeline.catchUp(this.#known.get(timeline.id)?.last);
     } catch {
       // Deleted or no longer accessible. After a connection loss, the next connection retries.
     }

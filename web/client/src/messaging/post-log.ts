@@ -94,6 +94,15 @@ export class PostLog {
     return true;
   }
 
+  /** Drops the messages from before a time. Returns whether there were any. */
+  expire(before: number): boolean {
+    const left = this.#posts.filter(({ time }) => time >= before);
+    if (left.length === this.#posts.length) return false;
+    this.#posts = left;
+    this.#hasOlder = false;
+    return true;
+  }
+
   /** Skips the missing messages. */
   skipGap(): readonly TimelinePost[] {
     if (!this.hasGap) return [];
