@@ -63,7 +63,7 @@ export const admin: typeof en.admin = {
     all: "所有操作",
     group: {
       sign_in: "登录",
-      account: "账号",
+      account: "账户",
       user: "服务器封禁和用户数据",
       link: "邀请和链接",
       server: "服务器设置",

@@ -32,7 +32,7 @@ export const home: typeof en.home = {
   emptyRoom: "这里暂无消息。",
   emptyRoomHint: "之后加入的人也能看到您的消息。",
   deletedUser: "已注销的用户",
-  accountDeleted: "该账号已注销。",
+  accountDeleted: "该账户已注销。",
   emptyConversation: (name) => `您和 ${name} 的对话从这里开始。`,
   keepsNothing: "此房间不保留消息记录。",
   keepsNothingHint: "加入语音即可通话和聊天。",
