@@ -47,12 +47,19 @@ func (n *namedAccount) with(use func(*storage.DB, accountdb.Account) error) erro
 }
 
 func findAccount(ctx context.Context, db *storage.DB, loginOrID string) (accountdb.Account, error) {
-	// IDs go first, since a user may choose another's ID as their login.
-	a, err := accountdb.New(db).ByUser(ctx, loginOrID)
-	if errors.Is(err, accountdb.ErrNotFound) {
-		return accountdb.New(db).ByLogin(ctx, loginOrID)
+	byID, err := accountdb.New(db).ByUser(ctx, loginOrID)
+	if err != nil && !errors.Is(err, accountdb.ErrNotFound) {
+		return byID, err
 	}
-	return a, err
+	byLogin, loginErr := accountdb.New(db).ByLogin(ctx, loginOrID)
+	switch {
+	case err != nil || loginErr != nil && !errors.Is(loginErr, accountdb.ErrNotFound):
+		return byLogin, loginErr
+	case loginErr == nil && byLogin.User != byID.User: // a user may choose another's ID as their login
+		return accountdb.Account{}, fmt.Errorf("%q is the user ID of %s, and the login of the user %s: name either",
+			loginOrID, byID.Login, byLogin.User)
+	}
+	return byID, nil
 }
 
 // offline calls use with the server's services in this process.
@@ -161,7 +168,7 @@ func (c *deleteAccountCommand) Run(stdout io.Writer, stderr diagnostics) error {
 			return fmt.Errorf("delete account %q: %w", a.Login, err)
 		}
 		if !live {
-			fmt.Fprintln(stderr, "No server is running. At its next start, it removes the account's files "+
+			fmt.Fprintln(stderr, "No server has responded. Once one runs, it removes the account's files "+
 				"from storage and finishes erasing its messages.")
 		}
 		_, err = fmt.Fprintf(stdout, "%s is deleted\n", a.Login)

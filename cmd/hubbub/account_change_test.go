@@ -10,6 +10,9 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"hubbub/internal/storage"
+	"hubbub/test/database"
 )
 
 func TestAccountRequestsWithAndWithoutAServer(t *testing.T) {
@@ -53,4 +56,15 @@ func TestAccountRequestsWithAndWithoutAServer(t *testing.T) {
 	account("export", "ben").wantRefusal(t, exitFailed, "no account")
 	log := runHere(t, nil, "audit-log", "--action=account.deleted", "--format=jsonl", "--data", data).printed(t)
 	assert.Equal(t, 2, strings.Count(log, `"via":"cli"`), log)
+}
+
+func TestLoginThatIsAnothersIDIsAmbiguous(t *testing.T) {
+	t.Parallel()
+	data := dataWithAccount(t, "own")
+	var id string
+	db := database.Open(t, storage.Location{File: filepath.Join(data, databaseFile)})
+	database.Scan(t, db, &id, `SELECT p.id FROM people p JOIN accounts a ON a.person = p.key`)
+	runHere(t, nil, "account", "export", id, "--json", "--output=-", "--data", data).printed(t)
+	runHere(t, nil, "account", "create", id, "--data", data).printed(t)
+	runHere(t, nil, "account", "export", id, "--output=-", "--data", data).wantRefusal(t, exitFailed, "user ID of ada")
 }

@@ -11,6 +11,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/service/admin/audit/auditdb"
 	"hubbub/service/admin/auditexport"
+	"hubbub/service/user/accounts/accountdb"
 )
 
 // auditLogCommand exports the audit log, also while a server is running.
@@ -41,6 +42,9 @@ func (c *auditLogCommand) Run(stdout io.Writer, stderr diagnostics) error {
 	defer db.Close() //nolint:errcheck // the entry is committed
 	filter.User = c.User
 	a, noAccount := findAccount(opening, db, c.User)
+	if noAccount != nil && !errors.Is(noAccount, accountdb.ErrNotFound) {
+		return noAccount
+	}
 	if noAccount == nil { // deleted and token users have only an ID
 		filter.User = a.User
 	}
