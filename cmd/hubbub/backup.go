@@ -94,6 +94,10 @@ func (b *backupCommand) Run(stdout io.Writer, stderr diagnostics) error {
 	if used, err := storage.InUse(at); at.File != "" && err == nil && !used && !srv.Named {
 		fmt.Fprintln(stdout, "No server is using this database. If yours uses another folder, set --data.")
 	}
+	if result.SearchDamaged {
+		fmt.Fprintln(stderr, "The server's search index is damaged, and was rebuilt in the backup. "+
+			"Stop the server and run hubbub doctor --repair.")
+	}
 	if len(result.Rescued) > 0 {
 		fmt.Fprintf(stderr, "Damaged on the server, but intact in the backup (run hubbub doctor --repair):%s\n",
 			listProblems(result.Rescued))
@@ -114,7 +118,9 @@ func (b *backupCommand) write(
 	}
 	var repository *backup.Repository
 	if b.File == "" {
-		repository, err = configuredBackups(srv)
+		if repository, err = configuredBackups(srv); err == nil && repository.Absent() {
+			err = fmt.Errorf("the folder %s does not exist: mount its disk, or create it", repository)
+		}
 	} else {
 		repository, err = backup.OpenRepository(b.File)
 	}

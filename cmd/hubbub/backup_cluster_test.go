@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/base64"
+	"fmt"
 	"image"
 	"image/jpeg"
 	"net/http"
@@ -57,6 +58,8 @@ func TestBackupMovesBetweenSetups(t *testing.T) {
 		boss := s.Connect(t, client.ConnectParams{Token: session.Token, Conversations: true})
 		assert.Equal(t, content, downloaded(t, s.HTTPClient(session.Token), file))
 		assert.Equal(t, messages, boss.MustPost(room.Conversation, "more oolong").Seq)
+		fresh := boss.MustMakeRoom(fmt.Sprint("new", messages), client.RoomSettings{})
+		assert.Greater(t, len(fresh.Conversation), len("9999"), "IDs issued after the backup are skipped")
 		found, _, err := boss.Search(t.Context(), client.SearchParams{Text: "oolong"})
 		require.NoError(t, err)
 		assert.Len(t, found, messages)
@@ -74,6 +77,8 @@ func TestBackupMovesBetweenSetups(t *testing.T) {
 	s.await(&s.stderr, `("backup verified")`)
 	assert.NotContains(t, s.logged(), "key:secret")
 	s.signal(syscall.SIGKILL)
+	listed := strings.TrimSpace(runHere(t, nil, "restore", "--list", backups).printed(t))
+	runHere(t, nil, "restore", "--verify", listed, "--backups="+backups).printed(t)
 
 	data = "--data=" + t.TempDir()
 	assert.Contains(t, runHere(t, nil, "restore", backups, data).printed(t), "restored-secrets.env")

@@ -83,7 +83,8 @@ func TestRestoreReportsMissingFiles(t *testing.T) {
 			stdout: filepath.Join(
 				elsewhere,
 				databaseFile,
-			) + " was restored from the backup. The previous database was saved next to it.\n",
+			) + " was restored from the backup. The previous database was saved next to it.\n" +
+				"Repeat any account deletions, bans and revocations that came after the backup.\n",
 		},
 		runBinary(t, nil, "restore", moved, "--data="+elsewhere),
 	)

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -74,7 +75,7 @@ func TestAccountExportHasUploads(t *testing.T) {
 			u := startUsedServer(t, settings)
 			export := func(more ...string) (r result, archive *zip.ReadCloser) {
 				file := filepath.Join(t.TempDir(), "boss.zip")
-				r = runHere(t, nil, append(append([]string{"account", "export", "boss", "-o", file}, more...), u.args...)...)
+				r = runHere(t, nil, slices.Concat([]string{"account", "export", "boss", "-o", file}, more, u.args)...)
 				archive, err := zip.OpenReader(file)
 				require.NoError(t, err, r.stderr)
 				t.Cleanup(func() { assert.NoError(t, archive.Close()) })

@@ -7,8 +7,10 @@ import (
 	"io"
 	"io/fs"
 	"log/slog"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"golang.org/x/sys/unix"
 
@@ -30,20 +32,53 @@ type configCheckCommand struct {
 
 // Run validates the settings and prints the warnings that serve would log. It binds no port, writes no file and
 // connects to no database, so it can run beside the server.
-func (c *configCheckCommand) Run(stdout io.Writer, stderr diagnostics) error {
-	cfg := &c.Server
+func (c *configCheckCommand) Run(args arguments, stdout io.Writer, stderr diagnostics) (err error) {
+	cfg, subject := &c.Server, "The configuration"
+	log := slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: slog.LevelWarn, ReplaceAttr: withoutTime}))
+	if cfg.Config == "" && len(settings.FromArguments(args)) == 0 {
+		if cfg, err = localSettings(cfg, log); err != nil {
+			return err
+		}
+		if cfg.Config != "" {
+			subject += " in " + cfg.Config
+		}
+	}
 	if err := checkSettings(cfg); err != nil {
 		return err
 	}
-	log := slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: slog.LevelWarn, ReplaceAttr: withoutTime}))
 	if err := checkEnvironment(context.Background(), cfg, log); err != nil {
 		return err
 	}
 	warnAboutConfig(cfg, log)
 	warnAboutSetup(log)
 	warnAboutRestore(cfg, log)
-	_, err := fmt.Fprintln(stdout, "The configuration is valid.")
+	_, err = fmt.Fprintln(stdout, subject, "is valid.")
 	return err
+}
+
+// localSettings returns the settings of this machine's server, or fallback if none has a configuration file.
+func localSettings(fallback *settings.Server, log *slog.Logger) (*settings.Server, error) {
+	srv, err := new(folderFlags).locate()
+	if err != nil {
+		return nil, err
+	}
+	if err := srv.Unclear(); err != nil {
+		return nil, err
+	}
+	if srv.Config == "" {
+		log.Warn("found no configuration file: checking only the environment and the defaults", "hint", "--config=FILE")
+		return fallback, nil
+	}
+	if err := srv.Require(slices.Sorted(maps.Keys(srv.Invalid))...); err != nil {
+		return nil, err
+	}
+	if len(srv.Unknown) > 0 {
+		log.Warn("checking without settings whose values were not found",
+			"settings", slices.Sorted(maps.Keys(srv.Unknown)))
+	}
+	cfg := srv.Next
+	cfg.Config = srv.Config
+	return cfg, nil
 }
 
 func withoutTime(_ []string, a slog.Attr) slog.Attr {
@@ -76,7 +111,7 @@ func checkEnvironment(ctx context.Context, cfg *settings.Server, log *slog.Logge
 	}
 	if cfg.Backups.Folder != "" && !backup.IsURL(cfg.Backups.Folder) {
 		if err := checkWritable(cfg.Backups.Folder); err != nil {
-			return &settings.Error{Setting: "backups", Problem: err.Error()}
+			log.Warn("backups will fail", "err", err)
 		}
 	}
 	if cfg.SIP.Prompts != "" {

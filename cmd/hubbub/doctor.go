@@ -123,7 +123,11 @@ func (c *doctorCommand) review(ctx context.Context, srv *locate.Server) (invalid
 	if c.Backups != "" {
 		cfg.Backups.Folder = "" // only for this run, and maybe a single backup
 	}
-	return reviewSettings(ctx, &cfg)
+	invalid, doubtful = reviewSettings(ctx, &cfg)
+	for _, name := range slices.Sorted(slices.Values(srv.Switching)) {
+		doubtful = append(doubtful, "the next start switches to another --"+name+", without moving the data there")
+	}
+	return invalid, doubtful
 }
 
 // reviewSettings is `hubbub config check`, without its warnings about choices such as guest mode.

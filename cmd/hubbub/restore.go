@@ -67,6 +67,9 @@ func (r *restoreCommand) Run(stdout io.Writer, stderr diagnostics) error {
 // find returns the backups that the argument stands for. An existing file wins over a name, but not over latest.
 func (r *restoreCommand) find(ctx context.Context, srv *locate.Server) ([]*backup.Backup, error) {
 	name := r.File
+	if repository, err := configuredBackups(srv); err == nil && repository.NameOf(name) != "" {
+		return repository.Find(ctx, repository.NameOf(name)) // a line of --list has no credentials
+	}
 	if _, err := os.Stat(name); name != "latest" && (err == nil || name != "" && !backup.IsName(name)) {
 		if err != nil && isCommandWord(name) {
 			return nil, fmt.Errorf("%w: restore has no subcommands, but --list, --verify and --cancel", err)
@@ -140,6 +143,9 @@ func cancelRestore(ctx context.Context, srv *locate.Server, stdout io.Writer) er
 }
 
 func (r *restoreCommand) restore(ctx context.Context, srv *locate.Server, stdout io.Writer, stderr diagnostics) error {
+	if err := srv.RequireOnly(); err != nil {
+		return err
+	}
 	at, err := srv.Database()
 	if err != nil {
 		return err
@@ -174,10 +180,13 @@ func (r *restoreCommand) restore(ctx context.Context, srv *locate.Server, stdout
 		summary += "Start the server with this --database to use it."
 	case missing == nil:
 		summary += "The previous database was saved next to it."
+	case srv.Service:
+		summary += "Run `systemctl start hubbub` to use it."
 	default:
 		summary += "Start the server with --data=" + srv.Folder + " to use it."
 	}
 	fmt.Fprintln(stdout, summary)
+	fmt.Fprintln(stdout, "Repeat any account deletions, bans and revocations that came after the backup.")
 	if from.FromPostgres() && at.Postgres == "" {
 		fmt.Fprintln(stdout, "The backup is of a PostgreSQL database. To use one again, restore with --database.")
 	}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"path/filepath"
 	"time"
@@ -63,14 +62,7 @@ func openBackups(
 	if cfg.ClusterListen != "" {
 		config.Shared = database
 	}
-	schedule, err := backup.NewSchedule(config)
-	if err != nil {
-		return nil, &settings.Error{
-			Setting: "backups",
-			Problem: fmt.Sprintf("%v (under systemd, add the folder to ReadWritePaths=)", err),
-		}
-	}
-	return schedule, nil
+	return backup.NewSchedule(config), nil
 }
 
 // applyRestore switches to a staged restore. Call it before the keys in the data folder are read.

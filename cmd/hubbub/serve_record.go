@@ -44,9 +44,10 @@ func markIfMigrated(ctx context.Context, folder string, database *storage.DB, at
 		return
 	}
 	var key string
+	var hasData bool
 	if storage.ReadBackup(sqlite.File, func(q storage.Querier) error {
-		return q.QueryRowContext(ctx, `SELECT value FROM settings WHERE name = $1`, string(accountdb.SigningKey)).
-			Scan(&key)
+		return q.QueryRowContext(ctx, `SELECT value, EXISTS (SELECT 1 FROM accounts) OR EXISTS (SELECT 1 FROM posts)
+			FROM settings WHERE name = $1`, string(accountdb.SigningKey)).Scan(&key, &hasData)
 	}) != nil {
 		return
 	}
@@ -56,6 +57,10 @@ func markIfMigrated(ctx context.Context, folder string, database *storage.DB, at
 		return
 	}
 	if current, err := accountdb.New(database).Settings(ctx); err != nil || current[accountdb.SigningKey] != key {
+		if err == nil && hasData {
+			log.Warn("the SQLite database has data that was not migrated, and is not used", "database", sqlite.File,
+				"hint", "to use its data, stop the server and run hubbub migrate into a new, empty database")
+		}
 		return
 	}
 	if err := locate.MarkMigrated(folder, at); err != nil {

@@ -3,6 +3,8 @@ package main
 import (
 	"log/slog"
 	"os"
+	"path/filepath"
+	"strings"
 	"time"
 
 	"hubbub/cmd/internal/settings"
@@ -32,4 +34,14 @@ func warnAboutDeletion(cfg *settings.Server, log *slog.Logger) {
 		log.Warn("backups are rotated out within hours", "backup-interval", interval.String(),
 			"backup-keep", cfg.Backups.Keep, "hint", "m means minutes: for a month, write 30d")
 	}
+	if data, _ := dataFolder(cfg.Data); isTemporary(cfg.Backups.Folder) && !isTemporary(string(data)) {
+		log.Warn("backups are in a temporary folder, which systemd deletes whenever the service stops",
+			"backups", cfg.Backups.Folder, "hint", "set --backups to a folder on another disk, or to a bucket")
+	}
+}
+
+// isTemporary reports whether path is in a folder that PrivateTmp= replaces (systemd.exec(5)).
+func isTemporary(path string) bool {
+	path = filepath.Clean(path) + "/"
+	return strings.HasPrefix(path, "/tmp/") || strings.HasPrefix(path, "/var/tmp/")
 }

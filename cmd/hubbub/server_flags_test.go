@@ -67,8 +67,8 @@ func TestMigratedDatabaseIsNotUsed(t *testing.T) {
 	s.signal(syscall.SIGTERM)
 	require.NoError(t, os.WriteFile(config, []byte("data: "+data+"\ndatabase: "+url), 0o600))
 	runHere(t, nil, "migrate", "--config", config).printed(t)
-	runHere(t, nil, "account", "reset", "boss", "--data", data).wantRefusal(t, exitUsage, "migrated to postgres", mark)
-	runBinary(t, nil, serving("--data", data)...).wantRefusal(t, exitConfig, "migrated to postgres", mark)
+	runHere(t, nil, "account", "reset", "boss", "--data", data).wantRefusal(t, exitUsage, "was migrated to", mark)
+	runBinary(t, nil, serving("--data", data)...).wantRefusal(t, exitConfig, "was migrated to", mark)
 
 	require.NoError(t, os.Remove(mark)) // the way back, and the state after an earlier release's migration
 	runHere(t, nil, "account", "list", "--data", data).printed(t)

@@ -139,6 +139,9 @@ func CheckBackup(ctx context.Context, file string) error {
 	if err != nil {
 		return err
 	}
+	if version == 0 {
+		return fmt.Errorf("%s: %w", file, ErrNoSchema)
+	}
 	newest, err := newestSchema()
 	if err == nil && version > newest {
 		return fmt.Errorf("%s was written by a newer Hubbub (schema %d, supported: %d): use that version", file,

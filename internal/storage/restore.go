@@ -101,6 +101,9 @@ func PendingRestore(at Location) (expires time.Time, pending bool) {
 	return info.ModTime().Add(RestoreTTL), true
 }
 
+// StagedDatabase is the path of the database that a staged restore switches to.
+func StagedDatabase(at Location) string { return at.File + restoredSuffix }
+
 // RestorePending reports whether the next start replaces this database with a backup.
 func (db *DB) RestorePending() bool {
 	_, pending := PendingRestore(db.location)
@@ -170,6 +173,9 @@ func FreeSuffix(file string) string {
 		}
 	}
 }
+
+// RestoreInterrupted reports whether the switch to a restored database has begun, so that the next start completes it.
+func RestoreInterrupted(at Location) bool { return at.File != "" && begunRestore(at.File) != "" }
 
 // begunRestore returns the suffix for replaced files if a switch has begun, or "".
 func begunRestore(file string) string {

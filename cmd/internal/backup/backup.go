@@ -18,6 +18,7 @@ import (
 	"fmt"
 	"log/slog"
 	"path"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -147,6 +148,16 @@ func (id *identity) read(ctx context.Context, q storage.Querier) error {
 // foreign reports whether the backup has the data of another server than the given one.
 func (id *identity) foreign(to identity) bool {
 	return !id.Empty && id.Server != "" && id.Server != to.Server
+}
+
+// Foreign returns the backups that have the data of another server than that of db, and whether db has no accounts,
+// rooms or messages.
+func Foreign(ctx context.Context, db *storage.DB, backups []*Backup) (foreign []*Backup, empty bool, err error) {
+	var own identity
+	if err := db.Read(ctx, func(q storage.Querier) error { return own.read(ctx, q) }); err != nil {
+		return nil, false, err
+	}
+	return slices.DeleteFunc(slices.Clone(backups), func(b *Backup) bool { return !b.foreign(own) }), own.Empty, nil
 }
 
 // wholeManifest returns nil without an error for a legacy backup.

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"hubbub/internal/storage"
 )
 
 // Find returns the backups that a location stands for, in the order in which to try them: the one in a file or in a
@@ -43,6 +45,10 @@ func Find(ctx context.Context, location string) ([]*Backup, error) {
 		file = filepath.Join(file, databaseFile)
 		if _, missing := os.Stat(file); missing != nil {
 			return nil, fmt.Errorf("%w: name a backup's file, or a folder with backups such as %s", err, nameLayout)
+		}
+		if _, missing := os.Stat(file + FilesSuffix); missing != nil && storage.HasServed(file) {
+			return nil, fmt.Errorf("%[1]s is a server's data folder, not a backup: "+
+				"run `hubbub backup FILE --data=%[1]s`, and restore that file", location)
 		}
 	}
 	b := newBackup(folder{root: filepath.Dir(file)}, filepath.Base(file))
@@ -91,6 +97,15 @@ func (r *Repository) Find(ctx context.Context, name string) (backups []*Backup, 
 	}
 	used := slices.DeleteFunc(slices.Clone(backups), func(b *Backup) bool { return b.Empty })
 	return append(used, slices.DeleteFunc(backups, func(b *Backup) bool { return !b.Empty })...), err
+}
+
+// NameOf returns the name of a backup that location shows as [Backup.String] does, without credentials, or "".
+func (r *Repository) NameOf(location string) string {
+	rest, inside := strings.CutPrefix(location, r.String()+"/")
+	if parent, name := splitName(rest); inside && parent == "." {
+		return name
+	}
+	return ""
 }
 
 // Choice is a backup whose database is verified.

@@ -66,7 +66,7 @@ func (e unreadableError) Unwrap() error { return e.error }
 
 // readError classifies an error of reading the object.
 func (o object) readError(ctx context.Context, err error) error {
-	_, remote := o.store.(bucket)
+	_, local := o.store.(folder)
 	switch {
 	case err == nil:
 		return nil
@@ -74,7 +74,7 @@ func (o object) readError(ctx context.Context, err error) error {
 		return ctx.Err()
 	case errors.Is(err, blob.ErrNotFound):
 		return &damageError{reasonMissing}
-	case remote:
+	case !local:
 		return unreadableError{fmt.Errorf("read %s: %w", o, err)}
 	}
 	return &damageError{"unreadable: " + err.Error()}

@@ -43,6 +43,13 @@ func OpenRepository(location string) (*Repository, error) {
 // String describes the location, without credentials.
 func (r *Repository) String() string { return strings.TrimSuffix(r.store.path(""), "/") }
 
+// Absent reports whether the repository is a folder that does not exist, as when its disk is not mounted.
+func (r *Repository) Absent() bool {
+	f, local := r.store.(folder)
+	_, err := os.Stat(f.root)
+	return local && errors.Is(err, fs.ErrNotExist)
+}
+
 // timeOf parses a backup's name.
 func timeOf(name string) (at time.Time, ok bool) {
 	at, err := time.Parse(nameLayout, name)
@@ -243,7 +250,10 @@ func (r *Repository) addToBucket(ctx context.Context, w *writer, now time.Time) 
 	if err != nil {
 		return result, err
 	}
-	return result, r.store.remove(ctx, path.Join(name, partialMark))
+	if err := r.store.remove(ctx, path.Join(name, partialMark)); err != nil {
+		return result, fmt.Errorf("delete in %s, which its key must be allowed to: %w", r, err)
+	}
+	return result, nil
 }
 
 // cleanupTimeout limits the work after an interruption, which delays a shutdown.

@@ -47,7 +47,11 @@ type Restored struct {
 func (s Server) Restore(ctx context.Context, from *Choice, progress Progress) (r Restored, err error) {
 	var target *transfer.Target
 	if s.Database.Postgres != "" {
-		if target, err = transfer.Open(ctx, s.Database.Postgres); errors.Is(err, transfer.ErrNotEmpty) {
+		err = progress.During("creating the tables", func() (err error) { // may wait for a killed process's lock
+			target, err = transfer.Open(ctx, s.Database.Postgres)
+			return err
+		})
+		if errors.Is(err, transfer.ErrNotEmpty) {
 			err = fmt.Errorf("%w. Stop all nodes, create a new database, and name it in --database", err)
 		}
 		if err != nil {
@@ -199,9 +203,7 @@ func (s Server) restoreSQLite(
 	if err := s.noteAdded(ctx, added); err != nil {
 		return false, err
 	}
-	extras := storage.Extras{Files: keys, Edit: func(db *storage.DB) error {
-		return audit(ctx, db, "server.restored", from.details())
-	}}
+	extras := storage.Extras{Files: keys, Edit: func(db *storage.DB) error { return from.prepare(ctx, db) }}
 	err = progress.During("restoring the database", func() (err error) {
 		waiting, err = storage.Restore(ctx, s.Database, from.contents.file, extras, slog.New(slog.DiscardHandler))
 		return err
@@ -234,7 +236,7 @@ func (s Server) restorePostgres(
 		return err
 	}
 	defer source.Close() //nolint:errcheck // it is deleted
-	if err := audit(ctx, source, "server.restored", from.details()); err != nil {
+	if err := from.prepare(ctx, source); err != nil {
 		return err
 	}
 	for name, content := range keys {

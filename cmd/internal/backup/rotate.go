@@ -57,6 +57,18 @@ func (r *Repository) Rotate(ctx context.Context, newest *Backup, keep int) (fore
 	return foreign, err
 }
 
+// discard is delete with the lock of a folder.
+func (r *Repository) discard(ctx context.Context, name string) error {
+	if f, local := r.store.(folder); local {
+		unlock, err := lockFolder(f.root)
+		if err != nil {
+			return err
+		}
+		defer unlock()
+	}
+	return r.delete(ctx, name)
+}
+
 // delete first marks a backup as partial, so that a half-deleted one does not look like a good one.
 func (r *Repository) delete(ctx context.Context, name string) error {
 	s, remote := r.store.(bucket)

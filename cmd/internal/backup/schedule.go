@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -44,17 +46,13 @@ type Schedule struct {
 	mu       sync.Mutex
 	record   record
 	failures int // on this node
+
+	// stopgap is this node's last backup if the file storage was unavailable for it. Only Run uses it.
+	stopgap *Backup
 }
 
-// NewSchedule creates the repository if it is a folder.
-func NewSchedule(cfg Config) (*Schedule, error) {
-	if f, ok := cfg.Repository.store.(folder); ok {
-		if err := f.makeFolder(f.root); err != nil {
-			return nil, err
-		}
-	}
-	return &Schedule{cfg: cfg}, nil
-}
+// NewSchedule does not touch the repository: one that is unavailable fails the backups, not the server.
+func NewSchedule(cfg Config) *Schedule { return &Schedule{cfg: cfg} }
 
 // State describes a schedule. All nodes have the same, within 15 seconds.
 type State struct {
@@ -171,7 +169,9 @@ func (s *Schedule) attempt(ctx context.Context) {
 	if failed := s.change(ending, func(r *record) {
 		switch r.Lease = (time.Time{}); {
 		case err == nil:
-			*r = record{Last: result.Time, Health: result.Health}
+			if *r = (record{Last: result.Time, Health: result.Health}); result.hadOutage() {
+				r.Failure, r.Retry = errOutage.Error(), retry
+			}
 		case !interrupted:
 			r.Failure, r.Retry = err.Error(), retry
 		}
@@ -181,14 +181,41 @@ func (s *Schedule) attempt(ctx context.Context) {
 	switch {
 	case interrupted:
 	case err != nil:
-		s.mu.Lock()
-		s.failures++
-		s.mu.Unlock()
-		s.cfg.Log.Error("backup failed", "err", err, "retry", retry)
-	default:
+		s.fail(err, retry)
+	case result.hadOutage(): // no rotation, or the retries would push out the older backups within hours
 		s.report(result, time.Since(began))
+		s.fail(errOutage, retry)
+		s.replaceStopgap(ctx, result.Backup)
+	default:
+		s.noteOutcome(nil)
+		s.report(result, time.Since(began))
+		s.replaceStopgap(ctx, nil)
 		s.rotate(ctx, result.Backup)
 	}
+}
+
+var errOutage = errors.New("the database was backed up, but the server's file storage was unavailable")
+
+func (r Result) hadOutage() bool {
+	return slices.ContainsFunc(r.Lacking, func(p Problem) bool { return p.Reason == reasonUnavailable })
+}
+
+func (s *Schedule) fail(err error, retry time.Time) {
+	s.mu.Lock()
+	s.failures++
+	s.mu.Unlock()
+	s.noteOutcome(err)
+	s.cfg.Log.Error("backup failed", "err", err, "retry", retry)
+}
+
+// replaceStopgap deletes the previous stopgap, whose uploads the backup after it has taken over.
+func (s *Schedule) replaceStopgap(ctx context.Context, next *Backup) {
+	if s.stopgap != nil {
+		if err := s.cfg.Repository.discard(ctx, s.stopgap.Name()); err != nil && ctx.Err() == nil {
+			s.cfg.Log.Warn("failed to delete an incomplete backup", "err", err)
+		}
+	}
+	s.stopgap = next
 }
 
 // backUp renews the lease while it works.
@@ -207,7 +234,11 @@ func (s *Schedule) backUp(ctx context.Context) (Result, error) {
 			_ = s.change(ctx, func(r *record) { r.Lease = time.Now().Add(leaseTime) })
 		}
 	})
-	return s.cfg.Repository.Add(ctx, server, nil)
+	result, err := s.cfg.Repository.Add(ctx, server, nil)
+	if errors.Is(err, syscall.EROFS) {
+		err = fmt.Errorf("%w (is its disk mounted? Under systemd, add the folder to ReadWritePaths=)", err)
+	}
+	return result, err
 }
 
 func (s *Schedule) report(r Result, took time.Duration) {
@@ -216,6 +247,10 @@ func (s *Schedule) report(r Result, took time.Duration) {
 	} else {
 		s.cfg.Log.Error("backup incomplete: it lacks uploaded files", "file", r.String(), "missing", len(r.Lacking),
 			"uploads", Summarize(r.Lacking), "hint", "hubbub doctor names their messages")
+	}
+	if r.SearchDamaged {
+		s.cfg.Log.Warn("the search index is damaged on the server, and was rebuilt in the backup",
+			"hint", "stop the server and run hubbub doctor --repair")
 	}
 	if len(r.Rescued) > 0 {
 		s.cfg.Log.Warn("uploaded files are damaged on the server, but intact in the backup", "damaged", len(r.Rescued),
@@ -226,6 +261,7 @@ func (s *Schedule) report(r Result, took time.Duration) {
 func (s *Schedule) rotate(ctx context.Context, newest *Backup) {
 	foreign, err := s.cfg.Repository.Rotate(ctx, newest, s.cfg.Keep)
 	if err != nil && ctx.Err() == nil {
+		s.noteOutcome(fmt.Errorf("delete old backups: %w", err))
 		s.cfg.Log.Warn("failed to delete old backups", "err", err)
 	}
 	if backups, _ := s.cfg.Repository.List(ctx); len(backups) > 0 && backups[len(backups)-1].InFuture() {

@@ -39,10 +39,7 @@ func newScheduled(t *testing.T) *scheduled {
 
 // runFor runs a new schedule, as after a restart.
 func (f *scheduled) runFor(d time.Duration) *Schedule {
-	s, err := NewSchedule(f.Config)
-	if !assert.NoError(f.t, err) { // runs outside the test's goroutine too
-		return nil
-	}
+	s := NewSchedule(f.Config)
 	ctx, cancel := context.WithTimeout(f.t.Context(), d)
 	defer cancel()
 	s.Run(ctx)
@@ -124,6 +121,36 @@ func TestLostUploadsDoNotStopBackups(t *testing.T) {
 		assert.Equal(t, Health{1, 1, "new.1: missing; abc.1: has 0 bytes instead of 5"}, s.State().Health)
 		_, failure := s.Status()
 		require.ErrorContains(t, failure, "new.1")
+	})
+}
+
+// unreachable is a store that is down until a time.
+type unreachable struct {
+	store
+
+	until time.Time
+}
+
+func (u unreachable) stat(ctx context.Context, name string) (size int64, tag string, err error) {
+	if time.Now().Before(u.until) {
+		return 0, "", blob.ErrUnavailable
+	}
+	return u.store.stat(ctx, name)
+}
+
+func TestBackupDuringOutageIsRetriedAndRotatesNothing(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f := newScheduled(t)
+		f.runFor(day + time.Minute)
+		f.Uploads.store = unreachable{f.Uploads.store, time.Now().Add(day + 2*time.Hour + 30*time.Minute)}
+		write(t, f.Uploads.object("abc.1"), "hello") // only a plain folder is sharded
+		f.upload("new", "late")
+		s := f.runFor(day + 3*time.Hour + time.Minute)
+		_, failure := s.Status()
+		require.NoError(t, failure)
+		assert.Equal(t, 3, s.failures)
+		f.want("hubbub-20000102-000000", "hubbub-20000103-030000")
 	})
 }
 

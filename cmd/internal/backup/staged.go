@@ -12,6 +12,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/internal/task"
+	"hubbub/service/chat/files/filedb"
 )
 
 // watchInterval is how often a server looks for a staged restore.
@@ -29,6 +30,22 @@ func (s Server) noteAdded(ctx context.Context, keys []string) error {
 	earlier, _ := os.ReadFile(notes) //nolint:gosec // the server's own; usually absent
 	return folder{filepath.Dir(notes), ownerOf(s.Data)}.put(ctx, filepath.Base(notes),
 		strings.NewReader(string(earlier)+strings.Join(keys, "\n")+"\n"), 0)
+}
+
+// StagedUploads returns the keys of the uploads that a staged restore references.
+func StagedUploads(ctx context.Context, at storage.Location) (keys map[string]bool, err error) {
+	keys = make(map[string]bool)
+	err = storage.ReadBackup(storage.StagedDatabase(at), func(q storage.Querier) error {
+		uploads, err := filedb.Blobs(ctx, q)
+		for _, u := range uploads {
+			keys[u.Key] = true
+		}
+		return err
+	})
+	if errors.Is(err, fs.ErrNotExist) {
+		err = nil
+	}
+	return keys, err
 }
 
 // CancelRestore discards a staged restore, and the deleted uploads that it has brought back.

@@ -173,13 +173,7 @@ var ErrNoCopy = errors.New("no backup has an intact copy")
 
 // Repair replaces an upload with the first intact copy among the backups, and returns the one that had it.
 func (u *Uploads) Repair(ctx context.Context, upload Upload, from []*Backup) (*Backup, error) {
-	var want entry
-	for _, b := range from {
-		known, _ := b.wholeManifest(ctx) // its uploads are usable without it
-		if want = known.expect(upload); want.SHA256 != "" {
-			break
-		}
-	}
+	want := expected(ctx, upload, from)
 	to := u.writable().object(upload.Key)
 	b, _, err := firstCopy(from, upload.Key, func(o object) (digest, error) { return o.copyTo(ctx, to, want.digest) })
 	if damageOf(err) != "" {
@@ -189,6 +183,24 @@ func (u *Uploads) Repair(ctx context.Context, upload Upload, from []*Backup) (*B
 		err = errors.Join(syncFolder(filepath.Dir(to.String())), syncFolder(f.root))
 	}
 	return b, err
+}
+
+// HasCopy reports whether [Uploads.Repair] may find an intact copy. It reads the copies.
+func HasCopy(ctx context.Context, upload Upload, from []*Backup) bool {
+	want := expected(ctx, upload, from)
+	_, _, err := firstCopy(from, upload.Key, func(o object) (digest, error) { return o.check(ctx, want.digest) })
+	return damageOf(err) == ""
+}
+
+// expected returns what the backups know of an upload's content.
+func expected(ctx context.Context, upload Upload, from []*Backup) (want entry) {
+	for _, b := range from {
+		known, _ := b.wholeManifest(ctx) // its uploads are usable without it
+		if want = known.expect(upload); want.SHA256 != "" {
+			break
+		}
+	}
+	return want
 }
 
 // firstCopy calls use with each place where the backups may have an upload, until the error is no damageError. If all

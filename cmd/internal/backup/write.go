@@ -13,6 +13,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/transfer"
+	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/files/filedb"
 )
 
@@ -38,6 +39,8 @@ type Result struct {
 	Lacking []Problem
 	// Rescued are bad on the server, and were taken from an earlier backup.
 	Rescued []Problem
+	// SearchDamaged is true if the server's search index is damaged. The backup has a new one.
+	SearchDamaged bool
 }
 
 // isKey reports whether a file of the data folder belongs in a backup: the key that signs invitations, the address in
@@ -95,7 +98,7 @@ func (w *writer) write(ctx context.Context, snapshot string, now time.Time) (*ma
 		return nil, Result{}, fmt.Errorf("back up the database %s: %w", w.Database, err)
 	}
 	if err := storage.CheckBackup(ctx, snapshot); err != nil {
-		return nil, Result{}, err
+		return nil, Result{}, fmt.Errorf("back up the database %s: %w: run hubbub doctor", w.Database, err)
 	}
 	m.identity = identify(ctx, snapshot)
 	result, err := w.copyUploads(ctx, snapshot, m)
@@ -103,7 +106,7 @@ func (w *writer) write(ctx context.Context, snapshot string, now time.Time) (*ma
 		return nil, Result{}, fmt.Errorf("back up uploaded files: %w", err)
 	}
 	err = w.progress.During("verifying the database", func() (err error) {
-		if err = storage.VerifyBackup(ctx, snapshot); err == nil {
+		if result.SearchDamaged, err = verifySnapshot(ctx, snapshot); err == nil {
 			m.Database, err = object{folder{}, snapshot}.check(ctx, anyContent)
 		}
 		return err
@@ -113,6 +116,25 @@ func (w *writer) write(ctx context.Context, snapshot string, now time.Time) (*ma
 	m.Health.Uploads = Summarize(slices.Concat(result.Lacking, result.Rescued))
 	w.to.Time, w.to.Health, w.to.identity = m.Time, m.Health, m.identity
 	return m, result, err
+}
+
+// verifySnapshot rebuilds the search index if only that is damaged, since it is derived from the messages.
+func verifySnapshot(ctx context.Context, file string) (rebuilt bool, err error) {
+	failure := storage.VerifyBackup(ctx, file)
+	if failure == nil {
+		return false, nil
+	}
+	err = storage.EditBackup(file, func(db *storage.DB) error {
+		damage, err := db.CheckIntegrity(ctx)
+		if err != nil || len(damage.Data) > 0 || len(damage.Search) == 0 {
+			return failure
+		}
+		return postdb.RebuildIndex(ctx, db, func(int64, int64) {})
+	})
+	if err != nil || storage.VerifyBackup(ctx, file) != nil {
+		return false, fmt.Errorf("%w: run hubbub doctor", failure)
+	}
+	return true, nil
 }
 
 func (w *writer) snapshot(ctx context.Context, file string) error {
@@ -150,9 +172,14 @@ func (w *writer) copyUploads(ctx context.Context, snapshot string, m *manifest) 
 	if err := w.findPrevious(ctx, m.identity); err != nil {
 		return result, err
 	}
+	scheduled := w.addScheduled(ctx, m.identity)
 	entries, reasons := make([]entry, len(uploads)), make([]string, len(uploads))
 	err = w.progress.each(ctx, "copying uploads", len(uploads), func(ctx context.Context, i int) (err error) {
-		entries[i], reasons[i], err = w.copyUpload(ctx, w.known.expect(uploads[i]))
+		known := w.known.expect(uploads[i])
+		if known.SHA256 == "" {
+			known.digest, known.Problem = scheduled.expect(uploads[i]).digest, reasonMissing // nothing to reuse
+		}
+		entries[i], reasons[i], err = w.copyUpload(ctx, known)
 		return err
 	})
 	if err != nil {
@@ -185,6 +212,26 @@ func (w *writer) findPrevious(ctx context.Context, own identity) error {
 		}
 		if damageOf(err) == "" {
 			return err
+		}
+	}
+	return nil
+}
+
+// addScheduled lets a backup to another place use the server's scheduled ones: it returns the newest manifest, for its
+// hashes, and makes them a source of damaged uploads. It returns nil if there is none, or they are unavailable.
+func (w *writer) addScheduled(ctx context.Context, own identity) *manifest {
+	r, err := OpenRepository(w.Backups)
+	if w.Backups == "" || err != nil {
+		return nil
+	}
+	if w.previous != nil && w.previous.in != nil && w.previous.in.String() == r.String() {
+		return nil
+	}
+	backups, _ := r.List(ctx)
+	for _, b := range backups {
+		if m, _ := b.wholeManifest(ctx); m != nil && !b.foreign(own) {
+			w.earlier = append(w.earlier, backups...)
+			return m
 		}
 	}
 	return nil

@@ -3,6 +3,7 @@ package doctor
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"hubbub/cmd/internal/backup"
@@ -45,9 +46,24 @@ func (d *Doctor) checkBackups(ctx context.Context, r *result) error {
 	case where == "":
 		r.warn("backups_off", "No backups are scheduled.", "Set `backups` to a folder on another disk, or to a bucket.")
 		return nil
-	case len(backups) == 0:
-		r.warn("backups_none", "There is no backup yet.",
-			"The running server makes the first within minutes. If it does not, its log says why.", where)
+	}
+	failure := backup.LastFailure(d.Folder)
+	if failure != "" {
+		r.fail("backup_failed", "The server's last backup, or the deletion of old ones, has failed.",
+			"Remove the cause. The server's user must be able to read, write and delete there. "+
+				"This stays until the next scheduled backup succeeds.", failure)
+	}
+	if backups, err = d.withoutForeign(ctx, r, backups); err != nil {
+		return err
+	}
+	if len(backups) == 0 {
+		if repository, err := backup.OpenRepository(d.Settings.Backups.Folder); err == nil && repository.Absent() {
+			r.warn("backups_absent", "The folder for backups does not exist.",
+				"Check that its disk is mounted, and restart the server.", where)
+		} else if failure == "" {
+			r.warn("backups_none", "There is no backup yet.",
+				"A running server makes the first within minutes. If it does not, its log says why.", where)
+		}
 		return nil
 	}
 	newest := backups[0]
@@ -76,6 +92,31 @@ func (d *Doctor) checkBackups(ctx context.Context, r *result) error {
 	}
 	d.checkAge(r, newest.Time)
 	return nil
+}
+
+// withoutForeign reports the backups of another server's data, and returns the others.
+func (d *Doctor) withoutForeign(ctx context.Context, r *result, backups []*backup.Backup) ([]*backup.Backup, error) {
+	if !d.intact {
+		return backups, nil
+	}
+	foreign, empty, err := backup.Foreign(ctx, d.db, backups)
+	if err != nil || len(foreign) == 0 {
+		return backups, err
+	}
+	f := Finding{
+		Code: "backups_foreign", Severity: serverstatus.Warning, Count: len(foreign),
+		Message: "Found " + count(len(foreign), "backup") + " of other data than this server's.",
+		Advice: "If this server has lost its data, restore the first with `hubbub restore`. " +
+			"Otherwise move them elsewhere.",
+	}
+	if empty {
+		f.Severity = serverstatus.Error
+	}
+	for _, b := range foreign {
+		f.Items = append(f.Items, b.String())
+	}
+	r.add(f)
+	return slices.DeleteFunc(backups, func(b *backup.Backup) bool { return slices.Contains(foreign, b) }), nil
 }
 
 func (d *Doctor) checkAge(r *result, last time.Time) {

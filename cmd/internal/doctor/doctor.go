@@ -148,6 +148,11 @@ func (d *Doctor) checkRestore(_ context.Context, r *result) error {
 	if d.Settings.Database != "" || d.inMemory() {
 		return r.skip("only for SQLite")
 	}
+	if storage.RestoreInterrupted(d.sqlite()) {
+		r.warn("restore_pending", "A restore was interrupted. The next start replaces the database with a backup.",
+			"Start the server.")
+		return nil
+	}
 	expires, pending := storage.PendingRestore(d.sqlite())
 	if !pending || time.Now().After(expires) {
 		r.Summary = "none pending"

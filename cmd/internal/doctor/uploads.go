@@ -18,6 +18,9 @@ import (
 // keysPerQuery is how many stored files are looked up in the database together.
 const keysPerQuery = 256
 
+// maxRepairFailures ends a repair whose storage is probably unavailable.
+const maxRepairFailures = 10
+
 // hasUploads reports whether the server has a persistent file store.
 func (d *Doctor) hasUploads() bool {
 	cfg := d.Settings
@@ -51,29 +54,45 @@ func (d *Doctor) checkUploads(ctx context.Context, r *result) error {
 	if r.Summary = count(all, "file") + " in " + uploads.String(); hashes == nil && all > 0 {
 		r.Summary += " (sizes only: no backup has their checksums)"
 	}
-	if d.Repair && len(problems) > 0 {
-		problems, err = d.repairUploads(ctx, r, uploads, problems, backups)
+	var repairable, lost []backup.Problem
+	if d.Repair {
+		lost, err = d.repairUploads(ctx, r, uploads, problems, backups)
+	} else {
+		for i, p := range problems {
+			d.progress("looking for copies in backups")(int64(i), int64(len(problems)))
+			if backup.HasCopy(ctx, p.Upload, backups) {
+				repairable = append(repairable, p)
+			} else {
+				lost = append(lost, p)
+			}
+		}
 	}
-	d.reportUploads(r, problems, len(backups) > 0 && !d.Repair)
+	d.reportUploads(r, repairable, true)
+	d.reportUploads(r, lost, false)
 	if err != nil {
 		return err
 	}
-	return d.checkOrphans(ctx, r)
+	return d.checkOrphans(ctx, r, backups)
 }
 
-// repairUploads returns the problems that remain.
+// repairUploads returns the problems of which no backup has a copy, and an error for those it could not write.
 func (d *Doctor) repairUploads(
 	ctx context.Context, r *result, uploads *backup.Uploads, problems []backup.Problem, from []*backup.Backup,
 ) (remaining []backup.Problem, err error) {
 	var repaired []backup.Problem
+	var failures []error
 	for i, p := range problems {
 		d.progress("repairing uploads")(int64(i), int64(len(problems)))
-		if _, err = uploads.Repair(ctx, p.Upload, from); err == nil {
+		switch _, err := uploads.Repair(ctx, p.Upload, from); {
+		case err == nil:
 			repaired = append(repaired, p)
-		} else if errors.Is(err, backup.ErrNoCopy) {
-			remaining, err = append(remaining, p), nil
-		} else {
-			remaining = append(remaining, problems[i:]...)
+		case errors.Is(err, backup.ErrNoCopy):
+			remaining = append(remaining, p)
+		default:
+			failures = append(failures, fmt.Errorf("repair %s: %w", p.Key, err))
+		}
+		if left := len(problems) - i - 1; len(failures) == maxRepairFailures && left > 0 {
+			failures = append(failures, fmt.Errorf("stopped with %s left", count(left, "file")))
 			break
 		}
 	}
@@ -84,7 +103,7 @@ func (d *Doctor) repairUploads(
 			Repaired: true,
 		})
 	}
-	return remaining, err
+	return remaining, errors.Join(failures...)
 }
 
 func (d *Doctor) reportUploads(r *result, problems []backup.Problem, repairable bool) {
@@ -116,7 +135,11 @@ func (d *Doctor) describe(problems []backup.Problem) []string {
 
 // checkOrphans reports stored files that the database does not know. They may belong to a newer database than a
 // restored one, or to another server, so they are never deleted.
-func (d *Doctor) checkOrphans(ctx context.Context, r *result) error {
+func (d *Doctor) checkOrphans(ctx context.Context, r *result, backups []*backup.Backup) error {
+	staged, err := backup.StagedUploads(ctx, d.sqlite())
+	if err != nil {
+		return err
+	}
 	store := blob.Lister(blob.FolderAt(filepath.Join(d.Folder, locate.FilesFolder)))
 	if d.Settings.Files != "" {
 		bucket, err := blob.ParseBucket(d.Settings.Files)
@@ -140,7 +163,10 @@ func (d *Doctor) checkOrphans(ctx context.Context, r *result) error {
 		}
 		return err
 	}
-	err := store.EachKey(ctx, func(key string) error {
+	err = store.EachKey(ctx, func(key string) error {
+		if staged[key] {
+			return nil
+		}
 		if batch = append(batch, key); len(batch) < keysPerQuery {
 			return nil
 		}
@@ -152,13 +178,27 @@ func (d *Doctor) checkOrphans(ctx context.Context, r *result) error {
 	if err != nil {
 		return fmt.Errorf("look for unused files: %w", err)
 	}
-	if len(orphans) > 0 {
-		r.add(Finding{
-			Code: "uploads_orphaned", Severity: serverstatus.Warning, Count: len(orphans), Items: orphans,
-			Message: "Found " + count(len(orphans), "stored file") + " that the database does not refer to.",
-			Advice: "This is normal after restoring an older backup. Delete them yourself if no newer database " +
-				"and no other server needs them.",
-		})
+	return d.reportOrphans(ctx, r, orphans, backups)
+}
+
+func (d *Doctor) reportOrphans(ctx context.Context, r *result, orphans []string, backups []*backup.Backup) error {
+	if len(orphans) == 0 {
+		return nil
 	}
+	foreign, empty, err := backup.Foreign(ctx, d.db, backups)
+	if err != nil {
+		return err
+	}
+	f := Finding{
+		Code: "uploads_orphaned", Severity: serverstatus.Warning, Count: len(orphans), Items: orphans,
+		Message: "Found " + count(len(orphans), "stored file") + " that the database does not refer to.",
+		Advice: "This is normal after restoring an older backup. Delete them yourself if no newer database " +
+			"and no other server needs them.",
+	}
+	if empty || len(foreign) > 0 {
+		f.Code = "uploads_unclaimed"
+		f.Advice = "The server may have lost its database. Keep the files, and run `hubbub restore`."
+	}
+	r.add(f)
 	return nil
 }

@@ -32,9 +32,14 @@ const (
 type Server struct {
 	// Settings are not validated as a whole. Call [Server.Require] before relying on one.
 	Settings *settings.Server
-	Folder   string // the data folder, which may not exist
-	Config   string // the configuration file, or ""
-	Running  bool
+	// Next are the settings of its next start. Settings has the stores of a running server instead, and always Folder.
+	Next *settings.Server
+	// Switching names the stores that the running server leaves at its next start: data, database or files.
+	Switching []string
+	Folder    string // the data folder, which may not exist
+	Config    string // the configuration file, or ""
+	Running   bool
+	Service   bool // it is started by systemd
 	// Named is false if Folder is only the default: no flag, variable or configuration led to it.
 	Named bool
 	// AdminAddress is where the running server's admin endpoint listens, or "".
@@ -48,7 +53,8 @@ type Server struct {
 	Unknown map[string]error
 
 	explicit settings.Values
-	unclear  error // why the data folder or the configuration is in doubt
+	others   []string // data folders of other servers on this machine
+	unclear  error    // why the data folder or the configuration is in doubt
 }
 
 // Find returns the server that the settings given to a command select. It does not fail: what is in doubt is reported
@@ -59,6 +65,7 @@ func (m Machine) Find(given settings.Values) *Server {
 	s := &Server{
 		Folder: found.folder, Running: found.running, Unknown: make(map[string]error), explicit: explicit, unclear: err,
 	}
+	s.Service, s.others = found.service, found.others
 	values := maps.Clone(explicit)
 	values.Fill(found.given)
 	s.Given = maps.Clone(values)
@@ -73,7 +80,11 @@ func (m Machine) Find(given settings.Values) *Server {
 	}
 	s.Named = s.Config != "" || values["data"] != ""
 	s.Settings, s.Invalid = values.Parse()
+	s.Next = new(*s.Settings)
 	if s.Settings.Data != settings.InMemory {
+		if s.Running && s.Settings.Data != "" && !sameFile(s.Settings.Data, s.Folder) {
+			s.Switching = append(s.Switching, "data")
+		}
 		s.Settings.Data = s.Folder
 	}
 	for _, name := range found.encrypted {
@@ -108,6 +119,7 @@ func (s *Server) compare(found candidate, values settings.Values) {
 		switch {
 		case !recorded || s.explicit[name] != "" || s.explicit[files[name]] != "" || used == describe(name, *current):
 		case found.running && used == "":
+			s.Switching = append(s.Switching, name)
 			*current = "" // configured for the next start
 			delete(s.Invalid, name)
 		case found.running:
@@ -127,6 +139,15 @@ func configError(err error) error {
 
 // Unclear returns an error if it is in doubt which server is meant, or if its configuration cannot be read.
 func (s *Server) Unclear() error { return s.unclear }
+
+// RequireOnly returns an error if the server was merely preferred to others, as for running. A command that replaces
+// data calls it.
+func (s *Server) RequireOnly() error {
+	if len(s.others) == 0 {
+		return nil
+	}
+	return severalError(append([]string{s.Folder}, s.others...))
+}
 
 // Require returns an error unless the values of these settings are known to be the server's.
 func (s *Server) Require(names ...string) error {
@@ -182,6 +203,9 @@ func (s *Server) ExistingDatabase() (storage.Location, error) {
 	at, err := s.Database()
 	if err != nil || at.File == "" {
 		return at, err
+	}
+	if storage.RestoreInterrupted(at) {
+		return at, fmt.Errorf("a restore of %s was interrupted: start the server, which completes it", at)
 	}
 	_, err = os.Stat(at.File)
 	switch {

@@ -202,3 +202,28 @@ func TestPrefersRunningServer(t *testing.T) {
 		require.Equal(t, c.found, err == nil, "%+v: %v", c, err)
 	}
 }
+
+func TestInstalledServiceCountsWithoutData(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	install(t, m, "")
+	require.NoError(t, m.Find(settings.Values{}).RequireOnly())
+	put(t, m, "/home/hubbub/"+DatabaseFile, "")
+	_, err := m.Find(settings.Values{}).Database()
+	require.ErrorContains(t, err, "several data folders")
+	require.NoError(t, m.Find(settings.Values{"config": m.Root + serviceConfig}).RequireOnly())
+}
+
+func TestRunningServiceKeepsItsFolderUntilRestart(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	install(t, m, "data: ROOT/srv")
+	r := record{Folder: m.Root + "/var/lib/hubbub"}
+	running, err := r.write()
+	require.NoError(t, err)
+	s := m.Find(settings.Values{})
+	assert.Equal(t, r.Folder, s.Folder)
+	assert.Equal(t, []string{"data"}, s.Switching)
+	require.NoError(t, running.Close())
+	assert.Equal(t, m.Root+"/srv", m.Find(settings.Values{}).Folder)
+}

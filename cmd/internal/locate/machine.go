@@ -34,7 +34,12 @@ type candidate struct {
 	running     bool
 	sqliteInUse bool
 	denied      error
+
+	others []string // the data folders of the candidates to which it was preferred
 }
+
+// installed reports whether it is a configured systemd service. That counts even without data, which may be lost.
+func (c *candidate) installed() bool { return c.service && c.configured }
 
 // choose selects the server. If explicit names a configuration file that is not that server's, the file's settings
 // are added to explicit. With an error, the result is a fallback without settings.
@@ -59,6 +64,11 @@ func (m Machine) choose(explicit settings.Values) (candidate, error) {
 	found, err := best(all)
 	if err != nil {
 		return candidate{folder: cmp.Or(explicit["data"], m.Own)}, err
+	}
+	for _, c := range all {
+		if c.folder != found.folder && (c.hasData || c.installed()) {
+			found.others = append(found.others, c.folder)
+		}
 	}
 	if !usesFile(found) {
 		explicit.Fill(file)
@@ -98,6 +108,9 @@ func best(all []candidate) (candidate, error) {
 	}
 	running := having(func(c candidate) bool { return c.running })
 	withData := having(func(c candidate) bool { return c.hasData })
+	if len(withData) > 0 {
+		withData = having(func(c candidate) bool { return c.hasData || c.installed() })
+	}
 	denied := having(func(c candidate) bool { return c.denied != nil })
 	configured := having(func(c candidate) bool { return c.configured })
 	existing := having(func(c candidate) bool { return exists(c.folder) })
@@ -109,9 +122,7 @@ func best(all []candidate) (candidate, error) {
 		for _, c := range slices.Backward(withData) {
 			folders = append(folders, c.folder)
 		}
-		return candidate{}, &settings.Error{
-			Setting: "data", Problem: "found several data folders, choose one: " + strings.Join(folders, " or "),
-		}
+		return candidate{}, severalError(folders)
 	case len(denied) > 0:
 		return candidate{}, fmt.Errorf("%w: use sudo, or set --data to another folder", denied[0].denied)
 	case len(withData) == 1:
@@ -125,6 +136,12 @@ func best(all []candidate) (candidate, error) {
 		return last, nil
 	}
 	return candidate{}, &settings.Error{Setting: "data", Problem: "required because there is no home directory"}
+}
+
+func severalError(folders []string) error {
+	return &settings.Error{
+		Setting: "data", Problem: "found several data folders, choose one: " + strings.Join(folders, " or "),
+	}
 }
 
 // inspect adds what the data folder says about its server.
@@ -175,7 +192,8 @@ func (c *candidate) resolvePaths(values settings.Values) {
 	}
 	for _, name := range pathSettings() {
 		path := values[name]
-		if path != "" && path != settings.InMemory && !filepath.IsAbs(path) && !strings.Contains(path, "://") {
+		if path != "" && path != settings.InMemory && !filepath.IsAbs(path) && !strings.Contains(path, "://") &&
+			path[0] != '$' { // which the server refuses
 			values[name] = filepath.Join(c.directory, path)
 		}
 	}

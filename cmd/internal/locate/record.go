@@ -78,7 +78,7 @@ func storable(name, value string) bool {
 	}
 	return slices.Contains([]string{
 		"domain", "public-url", "listen", "admin-listen", "media-port", "cluster-listen", "allow-guests",
-		"backup-interval", "backup-keep", "backup-time", "audit-retention",
+		"backup-interval", "backup-keep", "backup-time", "audit-retention", "limits",
 	}, name)
 }
 

@@ -53,9 +53,11 @@ func (m Machine) service() candidate {
 		values.Fill(file)
 	}
 	c.hasData = values["database"] != "" || values[settings.SecretFileSettings()["database"]] != ""
-	if c.folder = values["data"]; c.folder == "" || c.folder == settings.InMemory {
-		state := append(words(strings.Join(u["StateDirectory"], " ")), "hubbub")[0]
-		c.folder = filepath.Join(m.Root+stateFolder, state)
+	state := filepath.Join(m.Root+stateFolder, append(words(strings.Join(u["StateDirectory"], " ")), "hubbub")[0])
+	last, running, _ := readRecord(state) // inspect reports errors
+	// The service may still run there, although another folder is configured for its next start.
+	if c.folder = values["data"]; c.folder == "" || c.folder == settings.InMemory || running && !last.ByHand {
+		c.folder = state
 	}
 	return c
 }

@@ -28,6 +28,12 @@ type Folder struct {
 
 // OpenFolder creates the directory if necessary and removes leftover incomplete files.
 func OpenFolder(path string) (*Folder, error) {
+	if target, err := os.Readlink(path); err == nil {
+		if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+			return nil, fmt.Errorf("%s links to %s, which does not exist: mount or create it, or remove the link",
+				path, target)
+		}
+	}
 	if err := os.RemoveAll(filepath.Join(path, incoming)); err != nil {
 		return nil, err
 	}

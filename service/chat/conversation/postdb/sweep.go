@@ -264,7 +264,7 @@ func (w *sweeper) expireGuestConversations(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		w.conversation, err = next(ctx, q, `SELECT COALESCE(max(id), 0) FROM conversations`, from)
+		w.conversation, err = next(ctx, q, `SELECT COALESCE(min(id), 1) FROM conversations WHERE id > $1`, from)
 		return err
 	})
 	if err != nil {
@@ -279,13 +279,13 @@ func (w *sweeper) expireGuestConversations(ctx context.Context) error {
 	return nil
 }
 
-// next returns the next sweep's cursor, wrapping to 0 after the last key.
+// next returns the next sweep's cursor, wrapping to 0 after the last key. It skips gaps, which a restore leaves.
 func next(ctx context.Context, q storage.Querier, query string, from int64) (int64, error) {
-	var last int64
-	if err := q.QueryRowContext(ctx, query).Scan(&last); err != nil || from+sweepRange >= last {
+	var first int64
+	if err := q.QueryRowContext(ctx, query, from+sweepRange).Scan(&first); err != nil {
 		return 0, err
 	}
-	return from + sweepRange, nil
+	return first - 1, nil
 }
 
 // staleUser is the SQL condition for users not seen for a long time. Only guests among them may be members of
@@ -310,7 +310,7 @@ func (w *sweeper) expireUsers(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		w.person, err = next(ctx, q, `SELECT COALESCE(max(key), 0) FROM people`, from)
+		w.person, err = next(ctx, q, `SELECT COALESCE(min(key), 1) FROM people WHERE key > $1`, from)
 		return err
 	})
 	if err != nil {

@@ -38,9 +38,16 @@ export const health = {
     uploads_damaged: (n: number) =>
       `${plural(n, "file is", "files are")} missing or damaged. Run \`hubbub doctor --repair\` on the server to restore from a backup.`,
     uploads_lost: (n: number) =>
-      `${plural(n, "file is", "files are")} missing or damaged, and there is no scheduled backup. Check that the disk is mounted. \`hubbub doctor\` names the messages.`,
+      `${plural(n, "file is", "files are")} missing or damaged, and no scheduled backup has a copy. Check that the disk is mounted. \`hubbub doctor\` names the messages.`,
     uploads_orphaned: (n: number) =>
       `${plural(n, "stored file is", "stored files are")} not in the database. This is normal after restoring an older backup. Delete what no newer database needs.`,
+    uploads_unclaimed: (n: number) =>
+      `${plural(n, "stored file is", "stored files are")} not in the database, which may have been lost. Keep the files, and run \`hubbub restore\`.`,
+    backups_foreign: (n: number) =>
+      `${plural(n, "backup has", "backups have")} other data than this server. If it has lost its data, run \`hubbub restore\`. Otherwise, move them elsewhere.`,
+    backup_failed: () => "The last backup, or the deletion of old ones, failed. Fix the cause in the details.",
+    backups_absent: () =>
+      "The folder for backups doesn’t exist. Check that its disk is mounted, and restart the server.",
     backups_off: () => "No backups are scheduled. Set `backups` to a folder on another disk, or to a bucket.",
     backups_none: () => "There is no backup yet. If none appears within minutes, the server’s log says why.",
     backup_damaged: () =>

@@ -34,9 +34,15 @@ export const health: typeof en.health = {
     search_damaged: () => "搜索索引已损坏。请停止服务器，然后运行 `hubbub doctor --repair`。",
     uploads_damaged: (n) => `${n} 个文件丢失或损坏。请在服务器上运行 \`hubbub doctor --repair\`，从备份中恢复。`,
     uploads_lost: (n) =>
-      `${n} 个文件丢失或损坏，且没有定时备份。请确认磁盘已挂载。\`hubbub doctor\` 会列出对应的消息。`,
+      `${n} 个文件丢失或损坏，且定时备份中没有完好的副本。请确认磁盘已挂载。\`hubbub doctor\` 会列出对应的消息。`,
     uploads_orphaned: (n) =>
       `${n} 个已存储的文件不在数据库中。恢复较早的备份后这属正常现象。如果较新的数据库也不需要，可以删除。`,
+    uploads_unclaimed: (n) =>
+      `${n} 个已存储的文件不在数据库中，数据库可能已丢失。请保留这些文件，并运行 \`hubbub restore\`。`,
+    backups_foreign: (n) =>
+      `${n} 个备份的数据不属于此服务器。如果服务器的数据已丢失，请运行 \`hubbub restore\`；否则请将它们移到别处。`,
+    backup_failed: () => "上次备份或删除旧备份失败。请排除详情中的原因。",
+    backups_absent: () => "备份文件夹不存在。请确认其磁盘已挂载，然后重启服务器。",
     backups_off: () => "未开启定时备份。请将 `backups` 设为另一块磁盘上的文件夹或一个存储桶。",
     backups_none: () => "还没有备份。如果几分钟后仍未出现，请查看服务器日志。",
     backup_damaged: () => "最新的备份未能通过校验。请检查其存储，并用 `hubbub backup FILE` 重新备份。",
