@@ -92,6 +92,12 @@ func TestAccountExportHasUploads(t *testing.T) {
 			assert.Equal(t, exitFailed, r.code)
 			assert.Contains(t, r.stderr, "lacks 1 of the account's files")
 
+			if kind == "folder" {
+				require.NoError(t, os.Truncate(filepath.Join(u.data, filesFolder, id[:2], u.key), 2))
+				r, _ = export()
+				assert.Contains(t, r.stderr, "lacks 1 of the account's files")
+			}
+
 			var elsewhere []string
 			if kind == "S3" {
 				elsewhere = []string{strings.NewReplacer("files: ", "--files=", "/export", "/other").Replace(settings)}

@@ -98,7 +98,13 @@ func (a *archive) add(ctx context.Context, f userdata.File) error {
 	if err != nil {
 		return err
 	}
-	if _, err := io.Copy(to, stallReader{content, stallTimer}); err != nil {
+	_, err = io.Copy(to, stallReader{content, stallTimer})
+	if errors.Is(err, io.ErrUnexpectedEOF) { // the stored file is truncated; what it has is already sent
+		a.omitted++
+		a.missing = append(a.missing, missingFile{f.ID, f.Name})
+		return nil
+	}
+	if err != nil {
 		return fmt.Errorf("send file %s: %w", f.ID, err)
 	}
 	return nil
