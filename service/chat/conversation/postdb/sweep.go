@@ -135,14 +135,23 @@ func (s *Store) deleteBefore(
 	return total, err
 }
 
+// plausibleTime is the SQL for the time of the post p. One after $3 is from a wrong clock, and would hold up the expiry
+// of all later posts, so that of the next plausible post stands in for it.
+const plausibleTime = `CASE WHEN p.at <= $3 THEN p.at ELSE COALESCE((SELECT n.at FROM posts n
+	WHERE n.conversation = p.conversation AND n.seq > p.seq AND n.at <= $3 ORDER BY n.seq LIMIT 1), p.at) END`
+
+// clockTolerance is how far the clocks of nodes may differ.
+const clockTolerance = time.Hour
+
 func (s *Store) deleteBatch(
 	ctx context.Context, id ID, before int64, serverWide RetentionFunc,
 ) (deleted int, err error) {
 	// Usually there is nothing to delete, so check before taking the write lock.
 	var old, removed bool
 	err = s.cfg.DB.Read(ctx, func(q storage.Querier) error {
-		return q.QueryRowContext(ctx, `SELECT kind = 'removed', COALESCE((SELECT at FROM posts WHERE conversation = $1 ORDER BY seq LIMIT 1) < $2, FALSE)
-			FROM conversations WHERE id = $1`, int64(id), before).
+		return q.QueryRowContext(ctx, `SELECT kind = 'removed',
+			COALESCE((SELECT `+plausibleTime+` FROM posts p WHERE conversation = $1 ORDER BY seq LIMIT 1) < $2, FALSE)
+			FROM conversations WHERE id = $1`, int64(id), before, time.Now().Add(clockTolerance).UnixMilli()).
 			Scan(&removed, &old)
 	})
 	if errors.Is(err, sql.ErrNoRows) { // another node has removed it
@@ -169,8 +178,9 @@ func (s *Store) deleteBatch(
 		}
 		var ids []int64
 		last, young := 0, false
-		err = storage.Each(ctx, q, `SELECT seq, id, at FROM posts WHERE conversation = $1 ORDER BY seq LIMIT $2`,
-			[]any{int64(id), sweepBatch},
+		err = storage.Each(ctx, q,
+			`SELECT seq, id, `+plausibleTime+` FROM posts p WHERE conversation = $1 ORDER BY seq LIMIT $2`,
+			[]any{int64(id), sweepBatch, time.Now().Add(clockTolerance).UnixMilli()},
 			func(scan func(...any) error) error {
 				var seq int
 				var entry, at int64

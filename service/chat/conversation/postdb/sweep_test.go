@@ -110,6 +110,18 @@ func TestSweepDeletesInactiveTokenUsers(t *testing.T) {
 }
 
 // A one-day retention is reverted just as the sweep starts deleting.
+func TestPostFromTheFutureDoesNotStopRetention(t *testing.T) {
+	each(t, func(t *testing.T, s *postdb.Store) {
+		tea := room(t, s, "tea", -1)
+		for _, days := range []int{900, -100, 900, -100, 900, -1} {
+			say(t, s, postdb.Draft{Conversation: tea, From: ada, Text: "hello", Time: time.Now().AddDate(0, 0, days)})
+		}
+		retain(t, s, tea, 30)
+		wait.Until(t, "expired messages are gone", func() bool { return count(t, s.DB(), "posts") == 2 })
+		require.Equal(t, 5, page(t, s, postdb.Query{Conversation: tea, Limit: 5})[0].Seq)
+	})
+}
+
 func TestSweepHonorsConcurrentRetentionChange(t *testing.T) {
 	t.Parallel()
 	db := database.Open(t, storage.Location{Postgres: database.PostgresURL(t)})
