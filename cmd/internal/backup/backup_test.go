@@ -232,6 +232,22 @@ func TestBackupWithoutItsManifestIsRotated(t *testing.T) {
 	require.NoFileExists(t, old.String())
 }
 
+func TestBackupsWithinASecondKeepTheirOrder(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s, r := newSite(t, "", ""), &Repository{folder{root: t.TempDir()}}
+		for range 3 {
+			made, err := r.Add(t.Context(), s.Server, nil)
+			require.NoError(t, err)
+			_, err = r.Rotate(t.Context(), made.Backup, 1)
+			require.NoError(t, err)
+			names, err := r.names(t.Context())
+			require.NoError(t, err)
+			require.Equal(t, []string{made.Name()}, names)
+		}
+	})
+}
+
 func TestRootGivesFilesToServer(t *testing.T) {
 	t.Parallel()
 	if os.Getuid() != 0 {

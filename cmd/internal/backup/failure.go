@@ -9,8 +9,8 @@ import (
 	"hubbub/internal/redact"
 )
 
-// failureFile is in the data folder while the last scheduled backup, or its rotation, has failed. It shows commands what
-// only the server can notice, such as a folder that its user or its sandbox cannot write to.
+// failureFile is in the data folder while the last scheduled backup, or its rotation, has failed. It shows commands
+// what only the server can notice, such as a folder that its user or its sandbox cannot write to.
 const failureFile = "backup-failure"
 
 // LastFailure returns the time and cause of the last scheduled backup's failure, or "".

@@ -155,6 +155,9 @@ func (r *Repository) Add(ctx context.Context, s Server, progress Progress) (Resu
 		return Result{}, err
 	}
 	now := time.Now().UTC()
+	if len(earlier) > 0 && earlier[0].Time.After(now) && earlier[0].Time.Sub(now) < time.Minute {
+		now = earlier[0].Time // several within a second, or a node with another clock: the new one must sort first
+	}
 	for slices.Contains(names, now.Format(nameLayout)) {
 		now = now.Add(time.Second)
 	}
