@@ -97,7 +97,7 @@ func promptOf(terms []string) string {
 }
 
 // echoes reports whether a text looks like the prompt rather than speech, which models return for unclear audio: it is
-// the whole prompt or several of its terms in order, or contains a longer prompt.
+// the whole prompt or several of its terms in order, or contains or resembles a longer prompt.
 func echoes(text string, terms []string) bool {
 	const quoted = 3 // terms that nobody is likely to say in the prompt's order
 	said, whole := letters(text), letters(promptOf(terms))
@@ -105,6 +105,9 @@ func echoes(text string, terms []string) bool {
 		return false
 	}
 	if strings.Contains(said, whole) && (len(terms) >= quoted || strings.ReplaceAll(said, whole, "") == "") {
+		return true
+	}
+	if len(terms) >= quoted && resembles(text, promptOf(terms)) {
 		return true
 	}
 	for first, run := range terms {
@@ -116,4 +119,19 @@ func echoes(text string, terms []string) bool {
 		}
 	}
 	return false
+}
+
+// resembles reports whether most words of a text are a prompt's, and they are at least half of its words.
+func resembles(text, prompt string) bool {
+	const least = 3 // words
+	wordsOf := func(s string) []string {
+		return strings.FieldsFunc(strings.ToLower(s), func(r rune) bool { return !isWordPart(r) })
+	}
+	said, known, shared := wordsOf(text), wordsOf(prompt), 0
+	for _, word := range said {
+		if slices.Contains(known, word) {
+			shared++
+		}
+	}
+	return shared >= least && 3*shared >= 2*len(said) && 2*shared >= len(known)
 }

@@ -53,6 +53,17 @@ func TestInventedSegmentsAreDropped(t *testing.T) {
 	}
 }
 
+func TestSkippedAudioIsAnOmission(t *testing.T) {
+	for want, times := range map[string][4]float64{
+		"A B": {0, 3, 4, 7}, "A B […]": {0, 1, 1, 2}, "A […] B": {0, 1, 6, 8}, "[…] A B": {4, 5, 5, 30},
+	} {
+		reply := transcription{Text: new("A B"), Segments: []segment{
+			{Text: " A", Start: times[0], End: times[1]}, {Text: " B", Start: times[2], End: times[3]},
+		}}
+		assert.Equal(t, want, clean(reply.spoken(8*time.Second)))
+	}
+}
+
 func TestRefusedOptionIsLeftOutForAWhile(t *testing.T) {
 	for name, c := range map[string]struct {
 		field, value string
@@ -96,6 +107,7 @@ func TestEchoedPromptIsRequestedAgainWithoutIt(t *testing.T) {
 		"Ada, Bea, etcd, Raft.":                      "unprompted",
 		"ada bea etcd raft ada bea etcd raft":        "unprompted",
 		"Context: ### Ada, Bea, etcd, Raft. ###":     "unprompted",
+		"Ada, Bee, etcd, Raft.":                      "unprompted",
 		"etcd, Raft":                                 "unprompted",
 		"Bea?":                                       "Bea?",
 		"Ada and Bea say that etcd implements Raft.": "Ada and Bea say that etcd implements Raft.",

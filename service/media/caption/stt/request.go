@@ -151,7 +151,7 @@ func (e *Engine) post(ctx context.Context, pcm []int16, fields map[string]string
 		if result.DetectedLanguageProbability != nil {
 			e.detectsTwice.Store(true)
 		}
-		return result.spoken(), nil
+		return result.spoken(durationOf(pcm)), nil
 	}
 	refused.retryAfter = retry.After(response.Header, time.Now(), maxRetryAfter)
 	if e.settings.Key != "" {

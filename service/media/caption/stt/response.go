@@ -5,6 +5,7 @@ import (
 	"compress/zlib"
 	"slices"
 	"strings"
+	"time"
 )
 
 // A segment is dropped if the model doubts that it is speech, and is unsure of its words, as in Whisper's own decoder
@@ -22,6 +23,7 @@ type transcription struct {
 // segment has the fields that OpenAI, whisper.cpp and Speaches share. vLLM sends null as no_speech_prob.
 type segment struct {
 	Text         string
+	Start, End   float64  // in seconds
 	NoSpeechProb float64  `json:"no_speech_prob"`
 	AvgLogprob   *float64 `json:"avg_logprob"`
 }
@@ -45,16 +47,40 @@ func isLoop(text string) bool {
 	return float64(len(text)) > maxRatio*float64(compressed.Len())
 }
 
-// spoken returns the text with an omission for each segment that the model may have invented.
-func (t transcription) spoken() string {
+// maxSkipped is the audio, in seconds, that segments may leave uncovered. An utterance has only far shorter pauses, but
+// a model's timestamps are rough.
+const maxSkipped = 3
+
+// withSkips returns the segments, and an omission for each stretch of the audio that the model has skipped.
+func (t transcription) withSkips(audio time.Duration) (all []segment) {
+	if len(t.Segments) == 0 || slices.ContainsFunc(t.Segments, func(s segment) bool { return s.End <= 0 }) {
+		return t.Segments // they have no times
+	}
+	var covered float64
+	for _, s := range t.Segments {
+		if s.Start-covered > maxSkipped {
+			all = append(all, segment{NoSpeechProb: 1})
+		}
+		all, covered = append(all, s), max(covered, s.End)
+	}
+	if audio.Seconds()-covered > maxSkipped {
+		all = append(all, segment{NoSpeechProb: 1})
+	}
+	return all
+}
+
+// spoken returns the text of some audio, with an omission for each segment that the model has skipped or may have
+// invented.
+func (t transcription) spoken(audio time.Duration) string {
+	segments := t.withSkips(audio)
 	// whisper.cpp ends each segment with a line break, which can be inside a word.
-	wrapped := len(t.Segments) > 1 && strings.Contains(strings.TrimSpace(*t.Text), "\n")
-	if !wrapped && !slices.ContainsFunc(t.Segments, segment.isInvented) {
+	wrapped := len(segments) > 1 && strings.Contains(strings.TrimSpace(*t.Text), "\n")
+	if !wrapped && !slices.ContainsFunc(segments, segment.isInvented) {
 		return *t.Text
 	}
 	var parts []string
 	separator := " "
-	for _, s := range t.Segments {
+	for _, s := range segments {
 		if strings.HasPrefix(s.Text, " ") {
 			separator = "" // the segments have their own spaces
 		}
