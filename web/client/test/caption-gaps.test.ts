@@ -146,3 +146,13 @@ test("an interruption is marked only for a reader", async () => {
   captions.markInterruption();
   expect(shown()).toEqual([]);
 });
+
+test("a sentence that a word-by-word recognizer misses is a gap before its next result", async () => {
+  const { hear, say, shown } = await reader(false);
+  hear(500, "ada");
+  say("1", "good", false);
+  say("1", "good morning");
+  hear(6_000, "ada");
+  say("2", "thanks");
+  expect(shown()).toEqual(["good morning", "ada not_captioned 1", "thanks"]);
+});

@@ -83,6 +83,12 @@ test("captions name the speaker, everyone is notified, and a recording gets a tr
     await ben.page.setViewportSize(viewport);
   });
 
+  await test.step("the settings page keeps the captions in view", async () => {
+    await ben.get("caption-settings").click();
+    await expect(ben.page.getByRole("dialog").getByTestId("caption").last()).toBeInViewport();
+    await ben.page.keyboard.press("Escape");
+  });
+
   await test.step("the choice survives a reload, and a failing service is reported", async () => {
     await ben.page.reload();
     await expect(ben.get("caption-gap")).toHaveAttribute("data-cause", "disconnected");

@@ -60,7 +60,7 @@
           {@const sender = by && by.id !== user.id ? by : undefined}
           <!-- Screen readers get each utterance once. -->
           <p data-testid="caption" data-speaker={user.name} class:partial={!final} aria-hidden={!final}>
-            <bdi class="name" style:--hue={hueOf(user.id)}>
+            <bdi class="name" class:relayed={sender} style:--hue={hueOf(user.id)}>
               {sender ? t.by(users.label(user), users.label(sender)) : users.label(user)}
             </bdi>
             <bdi {lang}>{text}</bdi>
@@ -106,9 +106,20 @@
     overflow-wrap: anywhere;
   }
   .name {
+    display: inline-block;
+    max-width: min(16em, 55%);
+    overflow: hidden;
+    vertical-align: bottom;
+    text-overflow: ellipsis;
+    white-space: nowrap;
     margin-right: 0.25em;
     font-weight: 700;
     color: color-mix(in oklab, oklch(var(--swatch-l) 0.13 var(--hue)), var(--ink) 45%);
+  }
+  /* Who sent another's caption must stay in view. */
+  .name.relayed {
+    display: inline;
+    white-space: normal;
   }
   /* A row of its own, so that a coming caption moves no text. */
   .foot {

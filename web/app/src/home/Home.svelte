@@ -1,6 +1,7 @@
 <script lang="ts">
   import { onDestroy, untrack } from "svelte";
   import { MediaQuery } from "svelte/reactivity";
+  import CaptionStrip from "../captions/CaptionStrip.svelte";
   import KeyboardShortcuts from "../room/KeyboardShortcuts.svelte";
   import Room from "../room/Room.svelte";
   import TextRoom from "../room/TextRoom.svelte";
@@ -130,6 +131,7 @@
       {#key home.view.id}<ConversationView id={home.view.id} seq={home.view.seq} {onback} />{/key}
     {:else if narrow.current}<PhoneLists />
     {:else}<Welcome />{/if}
+    {#if !inVoice}<CaptionStrip />{/if}
   </div>
   {#if people}<PeoplePanel onclose={closePeople} />{/if}
   {#if narrow.current || folded}

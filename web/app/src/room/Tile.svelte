@@ -414,6 +414,12 @@
     display: flex;
     min-width: 0;
   }
+  /* A caller's name has the ☎ too, and needs the space for its digits. */
+  @media (max-width: 480px) {
+    .name :global(.kind.phone) {
+      display: none;
+    }
+  }
   .crown {
     color: var(--ember);
   }

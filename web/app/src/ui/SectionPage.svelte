@@ -20,6 +20,7 @@
   import { useNavigation, usePage } from "../state/context";
   import { provideForms, type SavedForm } from "../state/unsaved.svelte";
   import { useConfirm } from "../state/use-confirm";
+  import CaptionStrip from "../captions/CaptionStrip.svelte";
   import Icon from "./Icon.svelte";
   import { narrow } from "./narrow";
   import { pageHistory } from "./page-history";
@@ -230,6 +231,7 @@
     <div class="scroller" {id} role="tabpanel" tabindex="0" aria-labelledby="{id}-heading" bind:this={scroller}>
       <div class="content">{@render children(current)}</div>
     </div>
+    <CaptionStrip />
   </div>
 
   {#if navigation.session}<div class="voice"><PageVoiceBar /></div>{/if}

@@ -286,7 +286,7 @@ export class Captions extends Emitter<CaptionsEvents> {
 
   #add(caption: Caption): void {
     if (!this.#reads) return;
-    this.#watch.captioned(caption.participant);
+    this.#watch.captioned(caption.participant, caption.final);
     this.#log.add(caption);
     if (!caption.by && this.#problem === "failed") this.setProblem(undefined);
     this.emit("caption", caption);

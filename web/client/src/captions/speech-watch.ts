@@ -4,10 +4,12 @@ import type { CaptionLog } from "./caption-log.js";
 /**
  * In milliseconds: how long text may take after speech `begins` and after it `ends`, and the least `speech` that
  * counts, including the half second for which the speaking indicator stays on. A speaker who has sent captions gets more
- * time, since a bot may send only whole sentences, and their recognizer is trusted to ignore a cough.
+ * time, since a bot may send only whole sentences, and their recognizer is trusted to ignore a cough. One who
+ * sends partial captions has no reason to be late.
  */
 const LIMITS = {
   captioned: { begins: 12_000, ends: 4_000, speech: 1_500 },
+  wordByWord: { begins: 5_000, ends: 3_000, speech: 1_500 },
   uncaptioned: { begins: 4_000, ends: 2_000, speech: 700 },
 };
 
@@ -30,7 +32,7 @@ interface Turn {
 export class SpeechWatch {
   readonly #log: Pick<CaptionLog, "expect" | "cancel" | "miss">;
   readonly #turns = new Map<string, Turn>();
-  readonly #captioned = new Set<string>();
+  readonly #captioned = new Map<string, "captioned" | "wordByWord">();
   #speakers = new Map<string, Participant>();
   #count = 0;
 
@@ -47,8 +49,8 @@ export class SpeechWatch {
   }
 
   /** A caption of this participant has arrived. If they go on speaking, its text shows that more is coming. */
-  captioned(id: string): void {
-    this.#captioned.add(id);
+  captioned(id: string, final: boolean): void {
+    if (!final || !this.#captioned.has(id)) this.#captioned.set(id, final ? "captioned" : "wordByWord");
     const [turn, speaker] = [this.#turns.get(id), this.#speakers.get(id)];
     if (turn) this.#end(turn, false);
     if (speaker) this.#resume(speaker);
@@ -66,7 +68,7 @@ export class SpeechWatch {
     const turn = this.#turns.get(id) ?? {
       pending: { id: `heard ${++this.#count}`, participant: id, user: { id: user, name }, time: Date.now() },
       begunAt: now,
-      limits: LIMITS[this.#captioned.has(id) ? "captioned" : "uncaptioned"],
+      limits: LIMITS[this.#captioned.get(id) ?? "uncaptioned"],
       spoken: 0,
       since: now,
     };
