@@ -68,7 +68,7 @@ func ParseURI(text string) (URI, error) {
 		}
 		u.Host, u.Port = host, uint16(number)
 	}
-	if !IsHost(u.Host) {
+	if !IsHost(u.Host) || strings.Count(address, "[") != strings.Count(address, "]") {
 		return URI{}, errURI
 	}
 	return u, nil

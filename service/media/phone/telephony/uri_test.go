@@ -13,6 +13,7 @@ func TestParseURI(t *testing.T) {
 		"SIP://ada:a;b@pbx;transport=TCP":          {User: "ada", Password: "a;b", Host: "pbx", Transport: TCP},
 		"sip:192.0.2.1;transport=tls":              {Host: "192.0.2.1", Transport: TLS},
 		"sips:pbx;transport=udp":                   {},
+		"sip:u:p@[::1":                             {},
 		"sip:pbx:0":                                {},
 		"sip:ada:secret":                           {},
 		"sip:a%0D%0Ab:c@pbx":                       {},

@@ -28,8 +28,10 @@ func (a *Agent) eachServer(
 ) error {
 	candidates, err := a.servers.candidates(ctx, method)
 	candidates = candidates[:min(len(candidates), maxAttempts)]
-	for i, server := range candidates {
-		patience, isLast := a.timing.failover, i == len(candidates)-1
+	distinct := len(candidates)
+	for i := 0; i < len(candidates); i++ {
+		server, patience, isLast := candidates[i], a.timing.failover, i >= distinct-1
+		reused := a.streamTo(hop{a.cfg.Trunk.Transport, server}) != nil
 		if isLast {
 			patience = a.timing.response
 		}
@@ -38,6 +40,10 @@ func (a *Agent) eachServer(
 		}
 		if ctx.Err() != nil || !isUnavailable(method, err) {
 			break
+		}
+		// Only the connection may have died, as in a NAT. A registration is repeated anyway.
+		if reused && i < distinct && method == sip.INVITE && errors.Is(err, ErrNoResponse) {
+			candidates = append(candidates, server)
 		}
 		if wasDemoted := a.demote(server, method, err); !wasDemoted && !isLast {
 			a.cfg.Log.Warn("SIP server unavailable, trying the next", "server", server, "method", method, "err", err)

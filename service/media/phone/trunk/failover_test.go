@@ -4,6 +4,7 @@ import (
 	"net"
 	"net/netip"
 	"strconv"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -51,6 +52,22 @@ func TestCallFailsOver(t *testing.T) {
 			first.await(2, "INVITE")
 		})
 	}
+}
+
+func TestCallIsRepeatedAfterItsConnectionDiedSilently(t *testing.T) {
+	t.Parallel()
+	s := listen(t, tcp, anyPort, accept(t))
+	a := start(t, direct(tcp, s), func(timeouts *timing) { timeouts.response = time.Second })
+	a.mustDial()
+	var dropped atomic.Bool
+	answer := accept(t)
+	s.follow(func(m message) {
+		if !m.Is("INVITE") || dropped.Swap(true) {
+			answer(m)
+		}
+	})
+	a.mustDial()
+	assert.Len(t, s.got("INVITE"), 3)
 }
 
 func TestByeFailsOver(t *testing.T) {
