@@ -2,6 +2,7 @@ package line
 
 import (
 	"net/netip"
+	"slices"
 	"time"
 )
 
@@ -22,6 +23,7 @@ type route struct {
 	latchedAt time.Time      // when source became that
 	retired   netip.AddrPort // the source before the last change of announced
 	movedAt   time.Time
+	forks     []netip.AddrPort // announced by branches of the call that did not answer
 	ignored   netip.AddrPort
 }
 
@@ -45,6 +47,17 @@ func (r *route) announce(now time.Time, s *section, peer netip.Addr) bool {
 	return true
 }
 
+// Exclude keeps out the early media of a fork that has lost, given its description.
+func (l *Line) Exclude(description []byte) {
+	sections, at, err := choose(description, false)
+	if err != nil {
+		return // it announces no media
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.forks = append(l.forks, netip.AddrPortFrom(sections[at].address, sections[at].port))
+}
+
 // isReachable reports whether a media address is plausible for a signaling peer. A peer behind NAT announces a private
 // address, and no peer may point our packets at a network that it is not in.
 func isReachable(media, peer netip.Addr) bool {
@@ -64,7 +77,7 @@ func (r *route) accepts(now time.Time, from netip.AddrPort, continues bool, cfg 
 	switch {
 	case from == r.source || from == r.announced:
 		return true
-	case from == r.retired, r.source == r.announced:
+	case from == r.retired, r.source == r.announced, slices.Contains(r.forks, from):
 		return false
 	case r.source == r.retired: // there is none yet, or the media has moved
 	case now.Sub(r.sourceAt) < relatchAfter:

@@ -2,6 +2,7 @@ package line
 
 import (
 	"net/netip"
+	"strings"
 	"testing"
 	"time"
 
@@ -32,6 +33,16 @@ func TestStrayStreamDoesNotReplaceASilentCaller(t *testing.T) {
 		assert.Equal(t, tc.want, ok, name)
 		assert.Equal(t, tc.want, l.Status().Remote == stray, name)
 	}
+}
+
+func TestLosingForkIsNeverTheSource(t *testing.T) {
+	l := answered(t, plainCall)
+	l.Exclude([]byte(strings.Replace(plainCall, "4000", "7000", 1)))
+	l.Exclude([]byte(plainCall)) // as from a back-to-back user agent that has changed its tag
+	_, ok := l.read(time.Now(), netip.MustParseAddrPort("192.0.2.2:7000"), packet(t, rtp.Header{}, 1))
+	assert.False(t, ok)
+	_, ok = l.read(time.Now(), netip.MustParseAddrPort("192.0.2.2:4000"), packet(t, rtp.Header{}, 1))
+	assert.True(t, ok)
 }
 
 func TestNewKeyWorksWithEitherRolloverCounter(t *testing.T) {

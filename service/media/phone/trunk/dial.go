@@ -51,6 +51,9 @@ func (c *Call) invite(ctx context.Context, patience time.Duration) error {
 	c.established.Store(true)
 	c.noteMethods(e.res)
 	c.timer.restart(termsIn(e.res))
+	for _, description := range e.watch.losers(e.res) {
+		c.Line.Exclude(description)
+	}
 	err = c.Line.Accept(e.watch.answerIn(e.res))
 	close(c.confirmed)
 	c.dialog.acknowledge(e)

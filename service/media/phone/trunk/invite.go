@@ -72,6 +72,18 @@ func (a *Agent) noteMessage(m sip.Message) {
 	}
 }
 
+// losers returns the early descriptions of the forks other than that of a success.
+func (w *inviteWatch) losers(res *sip.Response) (descriptions [][]byte) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for tag, description := range w.early {
+		if tag != toTagOf(res) {
+			descriptions = append(descriptions, description)
+		}
+	}
+	return descriptions
+}
+
 // answerIn returns the SDP answer that goes with a success. It may have come with that dialog's early media, and not
 // again. A back-to-back user agent may also change its tag in between.
 func (w *inviteWatch) answerIn(res *sip.Response) []byte {
