@@ -111,3 +111,8 @@ test.each([
   [{ action: "group_role", detail: "host: Mods: all" }, "Ada made each member of “Mods: all” a host"],
   [{ action: "ban", by: { id: "key:3f", name: "key:3f" } }, "An API key banned a deleted user"],
 ])("a room's entry %j", (entry, sentence) => expect(readRoomLog(entry)).toEqual({ sentence, notes: [] }));
+
+test("Chinese has no space between Chinese words", () => {
+  const entry = { action: "sign_in.succeeded", actor: { id: "u-li", name: "李四" } };
+  expect(read(entry, { ...context, t: zh, locale: "zh-CN" })).toEqual(["李四登录了"]);
+});

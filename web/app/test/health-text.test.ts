@@ -8,7 +8,7 @@ test("every finding of the server has a text in each language", () => {
     .filter((name) => !name.endsWith("_test.go"))
     .map((name) => readFileSync(new URL(name, folder), "utf8"))
     .join("");
-  const codes = new Set([...source.matchAll(/(?:\.fail\(|\.warn\(|Code(?::| =) )"(\w+)"/g)].map(([, code]) => code));
+  const codes = new Set([...source.matchAll(/(?:\.fail\(|\.warn\(|Code(?::| =))\s*"(\w+)"/g)].map(([, code]) => code));
   for (const locale of ["en", "zh-CN"] as const)
     expect(new Set(Object.keys(healthText(locale).finding))).toEqual(codes);
 });

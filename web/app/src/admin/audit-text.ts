@@ -128,6 +128,17 @@ function fill(name: string, entry: AuditEntry, details: Details, context: AuditC
   }
 }
 
+/** Chinese templates set a name off with spaces, which belong only next to other scripts. */
+function closeUp(parts: Part[]): Part[] {
+  return parts.map((part, index) => {
+    if (part.user !== undefined) return part;
+    let { text } = part;
+    if (/\p{sc=Han}$/u.test(parts[index - 1]?.text ?? "")) text = text.replace(/^ (?=\p{sc=Han})/u, "");
+    if (/^\p{sc=Han}/u.test(parts[index + 1]?.text ?? "")) text = text.replace(/(?<=\p{sc=Han}) $/u, "");
+    return { ...part, text };
+  });
+}
+
 /** The settings that an entry records, one line each. */
 function settingsIn({ action }: AuditEntry, details: Details, { t, locale }: AuditContext): string[] {
   if (action === "room.created" || action === "room.changed") {
@@ -154,9 +165,11 @@ export function describeEntry(entry: AuditEntry, context: AuditContext): { sente
   const sentence = own(sentences, name) ?? own(sentences, entry.action) ?? sentences.unknown;
   // Only the template is searched for placeholders, so that no name or reason can pose as one.
   const render = (template: string) =>
-    template
-      .split(/\{(\w+)\}/u)
-      .flatMap((text, index) => (index % 2 === 1 ? fill(text, entry, details, context) : text ? [{ text }] : []));
+    closeUp(
+      template
+        .split(/\{(\w+)\}/u)
+        .flatMap((text, index) => (index % 2 === 1 ? fill(text, entry, details, context) : text ? [{ text }] : [])),
+    );
 
   const given = Object.entries({ ...details, room: entry.room })
     .filter(([key, value]) => isFilled(value) && !sentence.includes(`{${key}}`))
