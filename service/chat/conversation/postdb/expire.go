@@ -25,8 +25,8 @@ func (s *Store) Expire(ctx context.Context, days int, current RetentionFunc) (de
 		var ids []int64
 		err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
 			ids, err = queryInts(ctx, q, `SELECT c.id FROM conversations c WHERE c.id > $1 AND c.kind <> 'removed'
-				AND (SELECT p.at FROM posts p WHERE p.conversation = c.id ORDER BY p.seq LIMIT 1) < $2
-				ORDER BY c.id LIMIT $3`, last, before, expirePage)
+				AND (SELECT `+plausibleTime+` FROM posts p WHERE p.conversation = c.id ORDER BY p.seq LIMIT 1) < $2
+				ORDER BY c.id LIMIT $4`, last, before, time.Now().Add(clockTolerance).UnixMilli(), expirePage)
 			return err
 		})
 		if err != nil {

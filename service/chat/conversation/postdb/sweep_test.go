@@ -1,6 +1,7 @@
 package postdb_test
 
 import (
+	"context"
 	"testing"
 	"time"
 
@@ -112,13 +113,18 @@ func TestSweepDeletesInactiveTokenUsers(t *testing.T) {
 // A one-day retention is reverted just as the sweep starts deleting.
 func TestPostFromTheFutureDoesNotStopRetention(t *testing.T) {
 	each(t, func(t *testing.T, s *postdb.Store) {
-		tea := room(t, s, "tea", -1)
+		tea, milk := room(t, s, "tea", -1), room(t, s, "milk", -1)
 		for _, days := range []int{900, -100, 900, -100, 900, -1} {
-			say(t, s, postdb.Draft{Conversation: tea, From: ada, Text: "hello", Time: time.Now().AddDate(0, 0, days)})
+			for _, id := range []postdb.ID{tea, milk} {
+				say(t, s, postdb.Draft{Conversation: id, From: ada, Text: "hi", Time: time.Now().AddDate(0, 0, days)})
+			}
 		}
 		retain(t, s, tea, 30)
-		wait.Until(t, "expired messages are gone", func() bool { return count(t, s.DB(), "posts") == 2 })
+		wait.Until(t, "expired messages are gone", func() bool { return count(t, s.DB(), "posts") == 2+6 })
 		require.Equal(t, 5, page(t, s, postdb.Query{Conversation: tea, Limit: 5})[0].Seq)
+		deleted, err := s.Expire(t.Context(), 30, func(context.Context, storage.Querier) (int, error) { return 30, nil })
+		require.NoError(t, err)
+		require.Equal(t, 4, deleted, "by the server's retention")
 	})
 }
 
