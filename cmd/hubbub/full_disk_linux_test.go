@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/internal/storage"
 	"hubbub/signaling/client"
 	"hubbub/test/testclient"
 	"hubbub/test/wait"
@@ -96,4 +98,21 @@ func TestReadDoesNotEndOutageOfWrites(t *testing.T) {
 	require.Equal(t, http.StatusOK, s.account("sign_in", signIn))
 	s.signal(syscall.SIGTERM)
 	require.Equal(t, 1, strings.Count(s.logged(), "sign-in restored"))
+}
+
+func TestExportIsRefusedOnFullDisk(t *testing.T) {
+	t.Parallel()
+	folder, fill, free := smallDisk(t)
+	s := startServer(t, nil, "--data="+folder)
+	boss := s.Owner(t, s.ownersLink())
+	runHere(t, nil, "account", "create", "ben", "--data="+folder).printed(t)
+	db, err := storage.OpenShared(t.Context(), storage.Location{File: filepath.Join(folder, databaseFile)})
+	require.NoError(t, err)
+	ben, err := findAccount(t.Context(), db, "ben")
+	require.NoError(t, errors.Join(err, db.Close()))
+	params := map[string]any{"user": ben.User, "current": "correct horse"}
+	fill()
+	require.Equal(t, http.StatusServiceUnavailable, boss.ErrorCode("export_account", params))
+	free()
+	boss.MustCall("export_account", params, nil)
 }

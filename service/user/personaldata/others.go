@@ -87,7 +87,8 @@ type ticketResult struct {
 // written. Requires the owner role. An API key can export members, but not moderators or owners.
 func (s *Service) issueTicket(ctx context.Context, c caller.Caller, in otherParams) (caller.Continuation, error) {
 	return s.authorized(ctx, c, in, func(context.Context) (any, error) {
-		if len(s.cfg.Authority.Key()) == 0 {
+		// An export writes too, and a browser's download could not show why it has failed.
+		if len(s.cfg.Authority.Key()) == 0 || s.cfg.DB.RefusesWrites() {
 			return nil, wire.Unavailable("database unavailable")
 		}
 		ticket := s.ticket(c.Identity, in.User, time.Now().Add(ticketTTL).Unix())
