@@ -107,6 +107,14 @@ func TestRestoreExplainsDataFolder(t *testing.T) {
 		wantRefusal(t, exitFailed, "is a server's data folder", "hubbub backup")
 }
 
+func TestRestoreWarnsAboutLinkedDatabase(t *testing.T) {
+	t.Parallel()
+	data, other, file := t.TempDir(), dataWithAccount(t, "own"), filepath.Join(t.TempDir(), "backup.db")
+	runHere(t, nil, "backup", file, "--data="+other).printed(t)
+	require.NoError(t, os.Symlink(filepath.Join(other, databaseFile), filepath.Join(data, databaseFile)))
+	assert.Contains(t, runHere(t, nil, "restore", file, "--data="+data).stderr, "is a link")
+}
+
 func TestDanglingLinkToUploadsIsNamed(t *testing.T) {
 	t.Parallel()
 	data := t.TempDir()

@@ -166,6 +166,10 @@ func (r *restoreCommand) restore(ctx context.Context, srv *locate.Server, stdout
 	defer from.Close() //nolint:errcheck // the next run removes a leftover
 	explainChoice(from, stdout, stderr)
 	_, missing := os.Stat(at.File)
+	if target, err := os.Readlink(at.File); err == nil {
+		fmt.Fprintf(stderr, "Warning: %s is a link, which the restored database replaces. %s stays as it is. "+
+			"To use that disk, move the whole data folder there.\n", at, target)
+	}
 	restored, err := server.Restore(ctx, from, progress)
 	if err != nil {
 		return err

@@ -248,6 +248,21 @@ func TestBackupsWithinASecondKeepTheirOrder(t *testing.T) {
 	})
 }
 
+func TestLinkToBackupIsFollowed(t *testing.T) {
+	t.Parallel()
+	s, link, file := newSite(t, "", ""), filepath.Join(t.TempDir(), "link"), filepath.Join(t.TempDir(), "backup")
+	require.NoError(t, os.Symlink(file, link))
+	for _, id := range []string{"abc", "def"} {
+		s.upload(id, "hello")
+		_, err := s.WriteFile(t.Context(), link, nil)
+		require.NoError(t, err)
+	}
+	require.True(t, isLink(link))
+	restored := restore(t, emptyServer(t, "", ""), link)
+	require.Equal(t, 2, restored.All)
+	require.Empty(t, restored.Lacking)
+}
+
 func TestRootGivesFilesToServer(t *testing.T) {
 	t.Parallel()
 	if os.Getuid() != 0 {

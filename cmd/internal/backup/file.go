@@ -16,6 +16,7 @@ import (
 // WriteFile writes a backup to file, and to a folder next to it. An existing backup stays intact until the new one is
 // verified, and its uploads are reused.
 func (s Server) WriteFile(ctx context.Context, file string, progress Progress) (Result, error) {
+	file = followLink(file)
 	if err := s.prepareFile(ctx, file); err != nil {
 		return Result{}, err
 	}
@@ -57,6 +58,26 @@ func (s Server) WriteFile(ctx context.Context, file string, progress Progress) (
 		return result, err
 	}
 	return result, errors.Join(prune(files, m), syncFolder(files))
+}
+
+// followLink returns the target of a symbolic link, next to which a backup's uploads are. The target may not exist.
+func followLink(file string) string {
+	if resolved, err := filepath.EvalSymlinks(file); err == nil && isLink(file) {
+		return resolved
+	}
+	target, err := os.Readlink(file)
+	switch {
+	case err != nil:
+		return file
+	case filepath.IsAbs(target):
+		return target
+	}
+	return filepath.Join(filepath.Dir(file), target)
+}
+
+func isLink(file string) bool {
+	_, err := os.Readlink(file)
+	return err == nil
 }
 
 // prepareFile refuses a file that cannot be a backup, and creates its folder.

@@ -51,6 +51,9 @@ func Find(ctx context.Context, location string) ([]*Backup, error) {
 				"run `hubbub backup FILE --data=%[1]s`, and restore that file", location)
 		}
 	}
+	if _, err := os.Stat(file + FilesSuffix); err != nil {
+		file = followLink(file)
+	}
 	b := newBackup(folder{root: filepath.Dir(file)}, filepath.Base(file))
 	return []*Backup{b}, b.describe(ctx)
 }
