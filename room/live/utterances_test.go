@@ -95,7 +95,8 @@ func TestReaderGetsNoWordsFromBeforeTheyJoined(t *testing.T) {
 			tea.do(func() {
 				tea.relayCaption(Caption{
 					Utterance: id, Began: spoken[0], Ended: spoken[1],
-					Frame: json.RawMessage(`"caption ` + id + ` text"`), Missed: json.RawMessage(`"caption ` + id + ` gap"`),
+					Frame:  json.RawMessage(`"caption ` + id + ` text"`),
+					Missed: json.RawMessage(`"caption ` + id + ` gap"`),
 				}, c.speaker.self)
 			})
 		}
