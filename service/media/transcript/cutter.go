@@ -10,9 +10,17 @@ import (
 // gap ends at maxGap, because storing it renews the job's claim.
 const maxGapPause, maxGap = 10 * time.Second, 5 * time.Minute
 
+// segmenter is the part of [utterance.Segmenter] that a cutter needs.
+type segmenter interface {
+	Position() time.Duration
+	Write(pcm []float32)
+	Skip(d time.Duration)
+	Flush()
+}
+
 // cutter cuts a track into utterances, and into gaps for speech that must not go to the service.
 type cutter struct {
-	segmenter *utterance.Segmenter
+	segmenter segmenter
 	onSpeech  func(utterance.Utterance) error
 	onGap     func(heard) error
 	withheld  bool  // the audio in the segmenter
