@@ -282,8 +282,8 @@ bench-go: ## Benchmarks: Go microbenchmarks, with allocations
 	go test -run='^$$' -bench=. -benchmem ./...
 
 .PHONY: sizes
-sizes: ## Benchmarks: Measure the cost at scale for docs/limits.md; SIZES=Rooms for some, KEEP=FOLDER to reuse data (10 min)
-	go test ./test/sizes -run='^$$' -bench='$(or $(SIZES),.)' -benchtime=1x -timeout=60m $(if $(KEEP),-keep=$(abspath $(KEEP)))
+sizes: $(VERSITYGW) ## Benchmarks: Measure the cost at scale for docs/limits.md; SIZES=Rooms for some, KEEP=FOLDER to reuse data (25 min)
+	VERSITYGW=$(CURDIR)/$(VERSITYGW) go test ./test/sizes -run='^$$' -bench='$(or $(SIZES),.)' -benchtime=1x -timeout=60m $(if $(KEEP),-keep=$(abspath $(KEEP)))
 
 .PHONY: faults
 faults: ## Benchmarks: Measure failover times against their bounds; FAULT=Drain for some (25 min; root or sudo)
