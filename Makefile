@@ -147,12 +147,13 @@ RACE := -race $(patsubst %,-gcflags=%=-race=false,modernc.org/sqlite/lib compres
 # These start the server binary and take longest, so they run first.
 WITH_SERVER := $(addprefix hubbub/,test/blackbox/cluster cmd/hubbub test/blackbox)
 # These run without the race detector: they test the server binary, which has it, or have no concurrency. The
-# access matrix repeats the requests of the other protocol tests in some 200 situations.
+# access matrix repeats the requests of the other protocol tests in some 200 situations. Backups meet the race detector in
+# the tests of the binary.
 WITHOUT_RACE := $(WITH_SERVER) $(addprefix hubbub/,cluster/ownership cmd/internal/chat/plain cmd/internal/chat/screen cmd/apigen docs \
 	internal/imaging internal/imaging/geotag room room/replica sfu/bandwidth sfu/rewrite sfu/opus sfu/relay/format sfu/sdp sfu/speech \
 	sfu/video/encoding api/caller service/chat/push/webpush internal/cors internal/clientip \
 	sfu/opus/ogg sfu/opus/oggopus cmd/archlint service/chat/conversation/tokenizer signaling/client/e2ee \
-	test/protocol/access)
+	test/protocol/access cmd/internal/backup cmd/internal/locate cmd/internal/settings)
 
 # These encode and decode audio in real time, which takes the whole CPU under the race detector, so they run alone.
 REAL_TIME := hubbub/test/protocol/media
