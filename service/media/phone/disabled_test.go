@@ -51,6 +51,8 @@ func TestDisabledMethodsCheckAccessFirst(t *testing.T) {
 			params = `{"room":"tea","enabled":true}`
 		case "call_phone":
 			params = `{"room":"tea","number":"+15550100"}`
+		case "rename_caller":
+			params = `{"room":"tea","user":"phone:1","name":"Ada"}`
 		case "cancel_phone_call":
 			params, wantForSpeaker = `{"call":"1"}`, 404
 		}

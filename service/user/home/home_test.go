@@ -24,6 +24,7 @@ func TestHomeDescribesOnlyWhatTheCallerHas(t *testing.T) {
 	guest := s.Home(t.Context(), identity.Identity{}, "")
 	require.Equal(t, &accounts.Home{
 		Registration: accounts.RegistrationInvite, RoomCreation: "members", Transcription: "all",
+		RetentionDays: accountdb.Forever,
 	}, guest, "an in-memory database has the open defaults")
 	ada := s.Home(t.Context(), core.Ada.Identity, "https://voice.example")
 	require.True(t, ada.Passkeys)
