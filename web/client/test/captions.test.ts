@@ -160,11 +160,23 @@ test("a long utterance continues in another caption, and loses no word", async (
   await captions.captionOnDevice("en-US");
   const words = Array.from({ length: 100 }, (_, i) => `word${i}`);
   started[0]!.hear(words.slice(0, 90).join(" "), false);
+  await vi.waitFor(() => expect(sent()).toHaveLength(2));
   started[0]!.hear(words.join(" "), true);
   await vi.waitFor(() => expect(sent().map(({ partial }) => partial)).toEqual([false, true, false]));
   const shown = new Map(sent().map(({ id, text }) => [id, String(text)]));
   expect([...shown.values()].join(" ")).toBe(words.join(" "));
   expect([...shown.values()].map(({ length }) => length <= 500)).toEqual([true, true]);
+});
+
+test("an utterance that the recognizer breaks off is marked as incomplete", async () => {
+  const { captions, change, sent } = setUp();
+  change({ status: { transcribing: false } });
+  await captions.captionOnDevice("en-US");
+  started[0]!.hear("the code is", false);
+  started[0]!.onerror!({ error: "aborted" });
+  started[0]!.onend!();
+  await vi.waitFor(() => expect(sent().at(-1)).toMatchObject({ text: "the code is […]", partial: false }));
+  captions.close();
 });
 
 test("recognition restarts when the browser ends it, and is given up after repeated errors", async () => {

@@ -189,7 +189,7 @@ export class Captions extends Emitter<CaptionsEvents> {
     if (call !== this.#deviceCalls) return;
     if (!loaded) return this.#setDevice("unavailable");
     this.#captioner = new loaded.DeviceCaptioner(recognition, language, {
-      send: (text, id, partial) => void this.send(text, { id, partial, language }).catch(() => undefined), // the next one may pass
+      send: (text, id, partial) => this.send(text, { id, partial, language }),
       failed: () => {
         this.#captioner = undefined;
         this.#setDevice("unavailable");

@@ -1,3 +1,4 @@
+import { CaptionQueue, MISSING, type SendCaption } from "./caption-queue.js";
 import type { Recognition, RecognitionClass } from "./recognition.js";
 
 /** The server's limit on a caption, in code points. */
@@ -11,8 +12,8 @@ const MAX_ERRORS = 3;
 
 /** @internal */
 export interface CaptionerHandlers {
-  send: (text: string, id: string, partial: boolean) => void;
-  /** The browser cannot recognize speech. The captioner is closed. */
+  send: SendCaption;
+  /** The browser cannot recognize speech. The captioner only sends what it has heard. */
   failed: () => void;
 }
 
@@ -28,6 +29,7 @@ export class DeviceCaptioner {
   readonly #class: RecognitionClass;
   readonly #language: string;
   readonly #handlers: CaptionerHandlers;
+  readonly #queue: CaptionQueue;
   #source: MediaStreamTrack | null = null;
   #running: { recognition: Recognition; track: MediaStreamTrack } | undefined;
   #restart: ReturnType<typeof setTimeout> | undefined;
@@ -38,6 +40,7 @@ export class DeviceCaptioner {
     this.#class = recognition;
     this.#language = language;
     this.#handlers = handlers;
+    this.#queue = new CaptionQueue(handlers.send);
   }
 
   /** Listens to this track, or to none. What was heard until then is still sent. */
@@ -51,6 +54,7 @@ export class DeviceCaptioner {
   /** Sends nothing more. */
   close(): void {
     this.#closed = true;
+    this.#queue.close();
     this.#stop();
   }
 
@@ -82,7 +86,7 @@ export class DeviceCaptioner {
       for (const [i, piece] of pieces.entries()) {
         const id = i === 0 ? `${run}-${index}` : `${run}-${index}-${i}`;
         const isLast = i === pieces.length - 1;
-        if (isLast || sent.get(id) !== piece) this.#handlers.send(piece, id, partial && isLast);
+        if (isLast || sent.get(id) !== piece) this.#queue.push(piece, id, partial && isLast);
         if (isLast) sent.delete(id);
         else sent.set(id, piece);
       }
@@ -104,12 +108,14 @@ export class DeviceCaptioner {
       if (running === this.#running && error !== "no-speech") this.#errors++;
     };
     const ended = () => {
-      if (unfinished) send(unfinished.text, unfinished.index, false);
+      // Unless we stopped it, the recognizer has broken off within the utterance.
+      const rest = running === this.#running ? ` ${MISSING}` : "";
+      if (unfinished) send(unfinished.text.trimEnd() + rest, unfinished.index, false);
       if (running !== this.#running) return;
       this.#stop();
       if (this.#errors < MAX_ERRORS) this.#restart = setTimeout(() => this.#start(source), RESTART_DELAY);
       else {
-        this.close();
+        this.#closed = true;
         this.#handlers.failed();
       }
     };
