@@ -68,7 +68,9 @@ func TestOwnerExportsWhatTheUserWould(t *testing.T) {
 
 		var offline bytes.Buffer
 		require.NoError(t, server.Offline(t.Context(), s.DB, nil, func(r accountcommand.Runner) error {
-			return r.Export(t.Context(), &offline, id, false)
+			missing, err := r.Export(t.Context(), &offline, id, false)
+			assert.Zero(t, missing)
+			return err
 		}))
 		assert.JSONEq(t, strings.Replace(string(got), `,"files":[]`, "", 1), offline.String())
 
