@@ -142,6 +142,22 @@ describe("a dead media path", () => {
     expect([offers.length, server.connections.length]).toEqual([1, 2]);
   });
 
+  it("gets a new connection if the server closes DTLS while the browser reports `connected`", async () => {
+    await start();
+    connection.closeTransport();
+    await pass(1_900);
+    expect(FakePeerConnection.last).toBe(connection);
+    await pass(200);
+    expect(joined.room.mediaState).not.toBe("connected");
+    FakePeerConnection.last.become("connected");
+    await pass(100);
+    expect([connection.connectionState, connection.restarts, joined.room.mediaState]).toEqual([
+      "closed",
+      0,
+      "connected",
+    ]);
+  });
+
   it("opens one second WebSocket when both silence and the browser report it", async () => {
     await start();
     path.works = () => false;

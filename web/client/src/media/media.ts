@@ -414,6 +414,7 @@ export class Media {
         this.#watch(DISCONNECTED_GRACE, () => void this.#recover());
         break;
       case "failed":
+        if (peer.cutOff && this.#state === "connected") this.#setState("disconnected", "lost");
         void this.#recover({ replace: !peer.everConnected });
         break;
     }
@@ -430,7 +431,7 @@ export class Media {
 
   #recover({ replace = false } = {}): Promise<void> {
     this.#recovery ??= whileReaching(this.#handlers.ready, () =>
-      replace || !this.#peer || this.#isOutdated ? this.#replace() : this.#restart(this.#peer),
+      replace || !this.#peer || this.#peer.cutOff || this.#isOutdated ? this.#replace() : this.#restart(this.#peer),
     ).finally(() => (this.#recovery = undefined));
     return this.#recovery;
   }

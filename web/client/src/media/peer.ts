@@ -7,6 +7,9 @@ import type { ConnectionCipher } from "../encryption/frames/frame-worker.js";
 import { TrackSender } from "./track-sender.js";
 import { acceptedReceivers, VideoTransceivers } from "./video-transceivers.js";
 
+/** Milliseconds for signaling to replace or close a connection that the server has closed on purpose. */
+const CUT_OFF_GRACE = 2_000;
+
 /** The offer params of `join` and `negotiate`. */
 export interface Offer {
   offer: string;
@@ -34,6 +37,8 @@ export class Peer {
   #negotiations: Promise<unknown>;
   #firstAnswered!: () => void;
   #everConnected = false;
+  #cutOff = false;
+  #cutOffTimer: ReturnType<typeof setTimeout> | undefined;
   /** The server's last SDP answer. */
   #answer = "";
   /** Whether the microphone should send RED. */
@@ -71,7 +76,16 @@ export class Peer {
   }
 
   get state(): RTCPeerConnectionState {
-    return this.#connection.connectionState;
+    const state = this.#connection.connectionState;
+    return this.#cutOff && state !== "closed" ? "failed" : state;
+  }
+
+  /**
+   * Whether the server has closed DTLS, which no ICE restart repairs. `state` is then `failed`, although a closed
+   * transport counts as connected for the browser (WebRTC, `RTCPeerConnectionState`).
+   */
+  get cutOff(): boolean {
+    return this.#cutOff;
   }
 
   get everConnected(): boolean {
@@ -129,6 +143,7 @@ export class Peer {
   async accept(answer: string): Promise<void> {
     const sdp = separateStreams(this.#redundant ? preferRed(answer, this.#microphone.transceiver.mid) : answer);
     await this.#connection.setRemoteDescription({ type: "answer", sdp });
+    this.#watchTransport();
     this.#video?.retune();
     this.#answer = answer;
     this.#answeredSlots = this.#offeredSlots;
@@ -215,6 +230,7 @@ export class Peer {
 
   close(): void {
     this.#connection.onconnectionstatechange = null;
+    clearTimeout(this.#cutOffTimer);
     this.#connection.close();
     // Unblock queued negotiations so that they fail.
     this.#firstAnswered();
@@ -222,6 +238,20 @@ export class Peer {
 
   get #sending(): readonly TrackSender[] {
     return [this.#microphone, ...(this.#video?.sending ?? [])];
+  }
+
+  /** All m-lines are bundled on the microphone's transport. */
+  #watchTransport(): void {
+    const { transport } = this.#microphone.transceiver.sender;
+    if (!transport) return;
+    transport.onstatechange = () => {
+      if (transport.state !== "closed" || this.state === "closed") return;
+      this.#cutOffTimer ??= setTimeout(() => {
+        this.#cutOff = true;
+        this.#connection.onconnectionstatechange = null;
+        this.#changed(this);
+      }, CUT_OFF_GRACE);
+    };
   }
 
   /** Applies the answer that `rewrite` returns, if any, after the negotiations in progress. */

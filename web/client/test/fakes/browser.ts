@@ -95,6 +95,8 @@ export class FakeSender {
   /** Scalability modes that `setParameters` rejects. */
   static refusedModes: string[] = [];
 
+  readonly transport = { state: "connected", onstatechange: null as (() => void) | null };
+
   constructor(public encodings: FakeEncoding[]) {}
 
   async replaceTrack(track: FakeTrack | null): Promise<void> {
@@ -255,6 +257,13 @@ export class FakePeerConnection extends EventTarget {
     this.connectionState = state;
     this.onconnectionstatechange?.();
     this.dispatchEvent(new Event("connectionstatechange"));
+  }
+
+  /** The server closes DTLS, which leaves `connectionState` as it is. */
+  closeTransport(): void {
+    const { transport } = this.transceivers[0]!.sender;
+    transport.state = "closed";
+    transport.onstatechange?.();
   }
 
   close(): void {
