@@ -41,7 +41,12 @@ func TestInventedSegmentsAreDropped(t *testing.T) {
 		"a loop after words": {
 			`{"text":"x","segments":[{"text":"Hi."},{"text":"` + strings.Repeat("谢谢", 30) + `"}]}`, "Hi. […]",
 		},
-		"emphasis": {`{"text":"No, no, no, no, no, no, no, no, no, no!"}`, "No, no, no, no, no, no, no, no, no, no!"},
+		"a credit": {`{"text":"字幕由Amara.org社区提供"}`, ""},
+		"a credit after words": {
+			`{"text":"x","segments":[{"text":"Hi."},{"text":" Subtitles by the Amara.org community"}]}`, "Hi. […]",
+		},
+		"talk of subtitles": {`{"text":"Subtitles on Amara.org are free."}`, "Subtitles on Amara.org are free."},
+		"emphasis":          {`{"text":"No, no, no, no, no, no, no, no, no, no!"}`, "No, no, no, no, no, no, no, no, no, no!"},
 		"wrapped by whisper.cpp": {
 			`{"text":" Good mor\nning.\n","segments":[{"text":" Good mor"},{"text":"ning."}]}`, "Good morning.",
 		},

@@ -3,6 +3,7 @@ package stt
 import (
 	"bytes"
 	"compress/zlib"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -30,8 +31,14 @@ type segment struct {
 
 func (s segment) isInvented() bool {
 	return s.NoSpeechProb > noSpeech || s.NoSpeechProb > doubtful && (s.AvgLogprob == nil || *s.AvgLogprob < unsure) ||
-		isLoop(s.Text)
+		isLoop(s.Text) || credit.MatchString(s.Text)
 }
+
+// credit matches a text that is only the credit of subtitles, in several languages. Whisper has learned it from videos,
+// and gives it confidently for noise (openai/whisper, discussion 928).
+var credit = regexp.MustCompile(`(?i)^\s*(?:由\s*Amara\.org.{0,8}字幕|` +
+	`(?:字幕|subt[ií]t|sous-titr|untertitel|legendas|sottotitoli|ondertitel|napisy).{0,45}Amara\.org)` +
+	`(?:\s*(?:community|-Community|gemeenschap|社[区區群]提供))?[\s.。!]*$`)
 
 // isLoop reports whether a model got stuck repeating itself. This is Whisper's own test (compression_ratio_threshold),
 // which not every service applies or reports.
@@ -72,6 +79,9 @@ func (t transcription) withSkips(audio time.Duration) (all []segment) {
 // spoken returns the text of some audio, with an omission for each segment that the model has skipped or may have
 // invented.
 func (t transcription) spoken(audio time.Duration) string {
+	if credit.MatchString(*t.Text) {
+		return omission
+	}
 	segments := t.withSkips(audio)
 	// whisper.cpp ends each segment with a line break, which can be inside a word.
 	wrapped := len(segments) > 1 && strings.Contains(strings.TrimSpace(*t.Text), "\n")
