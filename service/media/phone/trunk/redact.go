@@ -27,6 +27,8 @@ var (
 	authParameter = regexp.MustCompile(`(?i)([a-z]+)\s*=\s*("(?:[^"\\]|\\.)*"?|[^,\s]*)`)
 	// numberLike matches a word with a digit, and the groups of digits after it.
 	numberLike = regexp.MustCompile(`[\w+/]*\d[\w+/]*(?:[ ().-]+\d\w*)*`)
+	// phoneLike matches seven or more digits, also in groups. Dots end it, so that versions stay readable.
+	phoneLike = regexp.MustCompile(`\d(?:[ ()-]*\d){6,}`)
 	// foreignText matches where another line has run into a header that is shown as it is.
 	foreignText = regexp.MustCompile(`(?i)[\x00-\x08\x0a-\x1f"<]|\b(?:sips?|tel|inline):|Digest |Signal *=`)
 	longDigits  = regexp.MustCompile(`\d{4,}`)
@@ -84,9 +86,11 @@ func (r redactor) header(line string, hasSDP bool) string {
 	case "via", "call-id":
 		value = withoutNumbersInID(withoutForeignText(value))
 	case "cseq", "max-forwards", "content-type", "expires", "min-expires", "allow", "supported",
-		"require", "proxy-require", "unsupported", "session-expires", "min-se", "user-agent", "server", "privacy",
+		"require", "proxy-require", "unsupported", "session-expires", "min-se", "privacy",
 		"accept", "allow-events", "date", "rseq", "rack", "content-disposition", "p-early-media":
 		value = withoutForeignText(value)
+	case "user-agent", "server":
+		value = phoneLike.ReplaceAllString(withoutForeignText(value), hidden)
 	case "content-length":
 		if !hasSDP && value != "0" || len(value) > len("65535") {
 			value = hidden // it would tell * and # from digits

@@ -25,6 +25,8 @@ func TestRedact(t *testing.T) {
 		`Contact: <sip:ada:hunter2>`:                                        `Contact: <sip:ada…>`,
 		`P-Asserted-Identity: <tel:+1-555-0101;postd=pp8675309142>`:         `P-Asserted-Identity: <tel:…;postd=…>`,
 		`Remote-Party-ID: <sip:12@h>;privacy=full`:                          `Remote-Party-ID: <sip:xx@h>;privacy=full`,
+		`User-Agent: PBX 18.20.1 for 4917655550002`:                         `User-Agent: PBX 18.20.1 for …`,
+		`Server: +1 (555) 010-1234`:                                         `Server: +…`,
 		`X-Pin: 8675309142`:                                                 `X-Pin: …`,
 		`Authentication-Info: rspauth="abc"`:                                `Authentication-Info: …`,
 		`Authorization: Basic YWRhOmh1bnRlcjI=`:                             `Authorization: Basic …`,
