@@ -84,14 +84,17 @@ func (q *requests) run() {
 func (q *requests) transcribe(batch []queued) {
 	r, first, ended := q.room, batch[0], batch[len(batch)-1].ended()
 	var pcm []int16
+	var ends []int
 	for _, s := range batch {
 		pcm = append(pcm, s.audio.PCM...)
+		ends = append(ends, len(pcm))
 	}
 	speaker, _, here := r.Speaker(first.speaker.ID)
 	if here {
 		first.speaker = speaker
 	}
 	hints := r.hintsFor(first.speaker, here)
+	hints.Ends = ends
 	ctx, cancel := context.WithDeadline(r.Context(), ended.Add(staleAfter))
 	defer cancel()
 	slow := time.AfterFunc(time.Until(first.ended().Add(slowAfter)), func() { r.report(problemSlow, first.speaker) })

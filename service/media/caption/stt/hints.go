@@ -25,6 +25,8 @@ type Hints struct {
 	Language   string   // a BCP 47 tag
 	Names      []string // of the people in the room, the most important first
 	Vocabulary string   // terms, separated by commas
+	// Ends has the sample at which each utterance ends, so that one that the model skips is marked.
+	Ends []int
 }
 
 // languageCode returns the code by which services know the language, or "".

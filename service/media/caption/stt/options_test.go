@@ -69,6 +69,23 @@ func TestSkippedAudioIsAnOmission(t *testing.T) {
 	}
 }
 
+func TestSkippedUtteranceIsAnOmission(t *testing.T) {
+	const rate = 16_000
+	for want, times := range map[string][2]float64{"A": {0, 3.6}, "A […]": {0, 3.1}, "[…] A": {2.9, 4}} {
+		e := newEngine(io.Discard, func(w http.ResponseWriter, _ *http.Request) {
+			_, _ = fmt.Fprintf(w, `{"text":"A","segments":[{"text":"A","start":%g,"end":%g}]}`, times[0], times[1])
+		})
+		text, err := e.Transcribe(
+			t.Context(),
+			quota.Key{},
+			make([]int16, 4*rate),
+			Hints{Ends: []int{3 * rate, 4 * rate}},
+		)
+		require.NoError(t, err)
+		assert.Equal(t, want, text)
+	}
+}
+
 func TestRefusedOptionIsLeftOutForAWhile(t *testing.T) {
 	for name, c := range map[string]struct {
 		field, value string

@@ -85,7 +85,7 @@ func (e *Engine) recognize(ctx context.Context, pcm []int16, hints Hints) (strin
 	options := e.support.usable(option{formatField, "verbose_json"}, prompt, option{languageField, language})
 	var refused []option
 	for {
-		text, err := e.send(ctx, pcm, options, language == "")
+		text, err := e.send(ctx, pcm, hints.Ends, options, language == "")
 		without := e.support.suspects(err, options)
 		switch {
 		case len(without) > 0:
@@ -103,7 +103,13 @@ func (e *Engine) recognize(ctx context.Context, pcm []int16, hints Hints) (strin
 }
 
 // send makes one request, and counts it. The operator's language applies if the speaker has no other.
-func (e *Engine) send(ctx context.Context, pcm []int16, options []option, defaultLanguage bool) (string, error) {
+func (e *Engine) send(
+	ctx context.Context,
+	pcm []int16,
+	ends []int,
+	options []option,
+	defaultLanguage bool,
+) (string, error) {
 	fields := map[string]string{"model": e.settings.Model, formatField: "json"}
 	if defaultLanguage {
 		fields[languageField] = e.settings.Language
@@ -115,7 +121,7 @@ func (e *Engine) send(ctx context.Context, pcm []int16, options []option, defaul
 		fields[o.field] = o.value
 	}
 	began := time.Now()
-	text, err := e.post(ctx, pcm, fields)
+	text, err := e.post(ctx, pcm, ends, fields)
 	switch {
 	case err == nil:
 		e.requests.WithLabelValues("ok").Inc()
@@ -127,7 +133,7 @@ func (e *Engine) send(ctx context.Context, pcm []int16, options []option, defaul
 	return clean(text), err
 }
 
-func (e *Engine) post(ctx context.Context, pcm []int16, fields map[string]string) (string, error) {
+func (e *Engine) post(ctx context.Context, pcm []int16, ends []int, fields map[string]string) (string, error) {
 	body, contentType := form(pcm, fields)
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, e.endpoint, body)
 	if err != nil {
@@ -151,7 +157,7 @@ func (e *Engine) post(ctx context.Context, pcm []int16, fields map[string]string
 		if result.DetectedLanguageProbability != nil {
 			e.detectsTwice.Store(true)
 		}
-		return result.spoken(durationOf(pcm)), nil
+		return result.spoken(durationOf(pcm), timesOf(pcm, ends)...), nil
 	}
 	refused.retryAfter = retry.After(response.Header, time.Now(), maxRetryAfter)
 	if e.settings.Key != "" {

@@ -58,31 +58,53 @@ func isLoop(text string) bool {
 // a model's timestamps are rough.
 const maxSkipped = 3
 
+// timesOf converts positions in the audio to seconds.
+func timesOf(pcm []int16, samples []int) (seconds []float64) {
+	for _, n := range samples {
+		seconds = append(seconds, durationOf(pcm[:min(n, len(pcm))]).Seconds())
+	}
+	return seconds
+}
+
+// isSkip reports whether a stretch without a segment is long, or has the middle half of one of several utterances,
+// which end at the given times.
+func isSkip(from, to float64, ends []float64) bool {
+	const quarter = 0.25
+	var start float64
+	for _, end := range ends {
+		if margin := (end - start) * quarter; len(ends) > 1 && from < start+margin && end-margin < to {
+			return true
+		}
+		start = end
+	}
+	return to-from > maxSkipped
+}
+
 // withSkips returns the segments, and an omission for each stretch of the audio that the model has skipped.
-func (t transcription) withSkips(audio time.Duration) (all []segment) {
+func (t transcription) withSkips(audio time.Duration, ends []float64) (all []segment) {
 	if len(t.Segments) == 0 || slices.ContainsFunc(t.Segments, func(s segment) bool { return s.End <= 0 }) {
 		return t.Segments // they have no times
 	}
 	var covered float64
 	for _, s := range t.Segments {
-		if s.Start-covered > maxSkipped {
+		if isSkip(covered, s.Start, ends) {
 			all = append(all, segment{NoSpeechProb: 1})
 		}
 		all, covered = append(all, s), max(covered, s.End)
 	}
-	if audio.Seconds()-covered > maxSkipped {
+	if isSkip(covered, audio.Seconds(), ends) {
 		all = append(all, segment{NoSpeechProb: 1})
 	}
 	return all
 }
 
 // spoken returns the text of some audio, with an omission for each segment that the model has skipped or may have
-// invented.
-func (t transcription) spoken(audio time.Duration) string {
+// invented. ends are those of its utterances, in seconds.
+func (t transcription) spoken(audio time.Duration, ends ...float64) string {
 	if credit.MatchString(*t.Text) {
 		return omission
 	}
-	segments := t.withSkips(audio)
+	segments := t.withSkips(audio, ends)
 	// whisper.cpp ends each segment with a line break, which can be inside a word.
 	wrapped := len(segments) > 1 && strings.Contains(strings.TrimSpace(*t.Text), "\n")
 	if !wrapped && !slices.ContainsFunc(segments, segment.isInvented) {
