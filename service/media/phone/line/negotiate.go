@@ -180,7 +180,9 @@ func (l *Line) apply(s *section, ours, theirs *key, receivable []format) error {
 	in.inherit(l.in, l.ssrc)
 	formats := s.formats()
 	l.out, l.in, l.key, l.receivable, l.sending = out, in, ours, receivable, formats[slices.IndexFunc(formats, isAudio)]
-	l.resuming = l.resuming || l.held
+	if l.held { // the stream may start over, and its NAT binding may have expired
+		l.resuming, l.latchedAt = true, time.Now()
+	}
 	// The address 0.0.0.0 is the older way to hold (RFC 3264, section 8.4).
 	l.held = s.direction == sendOnly || s.direction == inactive || s.address.IsUnspecified()
 	l.heardAt = time.Now()

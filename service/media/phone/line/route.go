@@ -20,7 +20,7 @@ type route struct {
 	guessed   bool
 	source    netip.AddrPort // of the accepted packets; zero before the first
 	sourceAt  time.Time
-	latchedAt time.Time      // when source became that
+	latchedAt time.Time      // when source became that, or was last on hold
 	retired   netip.AddrPort // the source before the last change of announced
 	movedAt   time.Time
 	forks     []netip.AddrPort // announced by branches of the call that did not answer

@@ -35,6 +35,25 @@ func TestStrayStreamDoesNotReplaceASilentCaller(t *testing.T) {
 	}
 }
 
+func TestNewStreamBehindNATIsAcceptedOnlyAfterHold(t *testing.T) {
+	call := strings.Replace(plainCall, "192.0.2.2", "10.0.0.5", 1)
+	before, after := netip.AddrPortFrom(trunkAddress, 5000), netip.AddrPortFrom(trunkAddress, 5002)
+	for direction, want := range map[string]bool{"inactive": true, "sendonly": true, "sendrecv": false} {
+		l, now := answered(t, call), time.Now()
+		for i, at := range []time.Time{now.Add(-time.Minute), now.Add(-relatchAfter)} {
+			_, ok := l.read(at, before, packet(t, rtp.Header{SequenceNumber: uint16(i), SSRC: 1}, 1))
+			require.True(t, ok, direction)
+		}
+		for _, offer := range []string{call + "a=" + direction + "\r\n", call} {
+			_, err := l.Answer([]byte(offer))
+			require.NoError(t, err, direction)
+		}
+		_, ok := l.read(now, after, packet(t, rtp.Header{SSRC: 2}, 1))
+		assert.Equal(t, want, ok, direction)
+		assert.Equal(t, want, l.Status().Remote == after, direction)
+	}
+}
+
 func TestLosingForkIsNeverTheSource(t *testing.T) {
 	l := answered(t, plainCall)
 	l.Exclude([]byte(strings.Replace(plainCall, "4000", "7000", 1)))
