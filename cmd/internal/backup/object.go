@@ -28,9 +28,10 @@ func (d *damageError) Error() string { return d.reason }
 
 // Reasons of a damageError.
 const (
-	reasonMissing = "missing"
-	reasonEmpty   = "empty"
-	reasonDamaged = "damaged" // a manifest that cannot be parsed, or does not match its hash
+	reasonMissing    = "missing"
+	reasonEmpty      = "empty"
+	reasonUnreadable = "unreadable: " // followed by the error
+	reasonDamaged    = "damaged"      // a manifest that cannot be parsed, or does not match its hash
 )
 
 // damageOf returns the reason of a damageError, or "".
@@ -77,7 +78,7 @@ func (o object) readError(ctx context.Context, err error) error {
 	case !local:
 		return unreadableError{fmt.Errorf("read %s: %w", o, err)}
 	}
-	return &damageError{"unreadable: " + err.Error()}
+	return &damageError{reasonUnreadable + err.Error()}
 }
 
 // stat checks the object's size, and returns its tag.

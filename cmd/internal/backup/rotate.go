@@ -3,6 +3,7 @@ package backup
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path"
 	"slices"
@@ -15,8 +16,8 @@ import (
 // abandonedAfter is the age at which an unfinished backup in a bucket is taken to have no writer.
 const abandonedAfter = 24 * time.Hour
 
-// Rotate deletes the oldest backups beyond keep, after newest was added. That one has every upload of which an older
-// one has an intact copy and which the server still references, so no last copy is lost.
+// Rotate deletes the oldest backups beyond keep, after newest was added. It keeps one that may have the last copy of
+// an upload, and returns an error that names it.
 //
 // Backups dated after newest stay. So do those of another server, which are returned: a server that has lost its disk
 // starts empty, and must not rotate out the backups that would bring it back.
@@ -45,7 +46,7 @@ func (r *Repository) Rotate(ctx context.Context, newest *Backup, keep int) (fore
 		case keep > 0:
 			keep--
 		default:
-			err = errors.Join(err, r.delete(ctx, b.Name()))
+			err = errors.Join(err, r.retire(ctx, b, newest))
 		}
 	}
 	if !local {
@@ -55,6 +56,37 @@ func (r *Repository) Rotate(ctx context.Context, newest *Backup, keep int) (fore
 		err = errors.Join(err, f.remove(ctx, incomplete))
 	}
 	return foreign, err
+}
+
+// retire deletes an old backup, unless it may have something that newest lacks. A read error proves nothing about a
+// file, since it may pass.
+func (r *Repository) retire(ctx context.Context, old, newest *Backup) error {
+	_, local := r.store.(folder)
+	unidentified := (old.Legacy || old.Err != nil) && old.identity == identity{}
+	if unidentified && (local || newest.Empty) {
+		return fmt.Errorf("%s cannot be read, and may be another server's backup: delete it if it is not needed", old)
+	}
+	if local && newest.Missing > 0 {
+		m, err := newest.wholeManifest(ctx)
+		if err != nil {
+			return err
+		}
+		for key, e := range m.uploads {
+			if e.Problem != "" && old.mayHave(ctx, e) {
+				return fmt.Errorf("%s is kept, since it may have the last copy of the upload %s", old, key)
+			}
+		}
+	}
+	return r.delete(ctx, old.Name())
+}
+
+// mayHave reports whether the backup's copy of an upload is intact or unreadable.
+func (b *Backup) mayHave(ctx context.Context, want entry) bool {
+	return slices.ContainsFunc(b.places(want.Key), func(o object) bool {
+		_, err := o.check(ctx, want.digest)
+		damage := damageOf(err)
+		return damage == "" || strings.HasPrefix(damage, reasonUnreadable)
+	})
 }
 
 // discard is delete with the lock of a folder.
