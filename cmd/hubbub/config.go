@@ -16,9 +16,11 @@ import (
 
 	"hubbub/cluster/redisconn"
 	"hubbub/cmd/internal/backup"
+	"hubbub/cmd/internal/locate"
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/edge/certs"
 	"hubbub/internal/storage"
+	"hubbub/internal/storage/blob"
 )
 
 type configCommand struct {
@@ -78,7 +80,15 @@ func localSettings(fallback *settings.Server, log *slog.Logger) (*settings.Serve
 	}
 	cfg := srv.Next
 	cfg.Config = srv.Config
-	return cfg, nil
+	if cfg.Data != "" { // checkEnvironment checks it
+		return cfg, nil
+	}
+	err = checkDataFolder(srv.Folder, cfg)
+	if invalid, is := errors.AsType[*settings.Error](err); is && srv.Unknown[invalid.Setting] != nil {
+		log.Warn("the server will not start unless it has this setting from another source", "err", err)
+		err = nil
+	}
+	return cfg, err
 }
 
 func withoutTime(_ []string, a slog.Attr) slog.Attr {
@@ -109,6 +119,11 @@ func checkEnvironment(ctx context.Context, cfg *settings.Server, log *slog.Logge
 			return &settings.Error{Setting: "data", Problem: err.Error()}
 		}
 	}
+	if cfg.Data != "" {
+		if err := checkDataFolder(cfg.Data, cfg); err != nil {
+			return err
+		}
+	}
 	if cfg.Backups.Folder != "" && !backup.IsURL(cfg.Backups.Folder) {
 		if err := checkWritable(cfg.Backups.Folder); err != nil {
 			log.Warn("backups will fail", "err", err)
@@ -133,6 +148,19 @@ func checkEnvironment(ctx context.Context, cfg *settings.Server, log *slog.Logge
 		return nil
 	}
 	return err
+}
+
+// checkDataFolder checks that nothing in the data folder stops the server's start.
+func checkDataFolder(folder string, cfg *settings.Server) error {
+	if err := locate.CheckStores(folder, cfg); err != nil {
+		return err
+	}
+	if cfg.Files == "" && cfg.ClusterListen == "" && cfg.Data != settings.InMemory {
+		if err := blob.CheckLink(filepath.Join(folder, filesFolder)); err != nil {
+			return &settings.Error{Setting: "data", Problem: err.Error()}
+		}
+	}
+	return nil
 }
 
 // checkWritable checks that this user can write to folder, or create it.

@@ -136,7 +136,7 @@ func (m *migrateCommand) migrate(
 			result.Repaired)
 	}
 	state := "is unchanged, and marked as migrated"
-	if err := locate.MarkMigrated(data, to); err != nil {
+	if err := locate.MarkMigrated(data, to, m.Files); err != nil {
 		state = fmt.Sprintf("is unchanged, and could not be marked as migrated (%v)", err)
 	}
 	_, err = fmt.Fprintf(stdout, "%s%s %s. Start the server with this --database from now on.\n", files, at, state)

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -83,16 +84,46 @@ func (r *restoreCommand) find(ctx context.Context, srv *locate.Server) ([]*backu
 	return repository.Find(ctx, strings.TrimPrefix(name, "latest"))
 }
 
+// otherServers is [backup.Server.Others] for a server whose database may be unknown.
+func otherServers(ctx context.Context, srv *locate.Server, backups []*backup.Backup) []*backup.Backup {
+	at, err := srv.ExistingDatabase()
+	if err != nil {
+		return nil
+	}
+	return backup.Server{Database: at}.Others(ctx, backups)
+}
+
+// findOwn is find without the backups of other servers, if this one has its own among them.
+func (r *restoreCommand) findOwn(
+	ctx context.Context,
+	srv *locate.Server,
+	stderr diagnostics,
+) ([]*backup.Backup, error) {
+	backups, err := r.find(ctx, srv)
+	if err != nil {
+		return nil, err
+	}
+	others := otherServers(ctx, srv, backups)
+	if len(others) > 0 {
+		fmt.Fprintf(stderr, "Warning: backups of another server's data were passed over, the newest being %s. "+
+			"If you meant that one, name it.\n", others[0])
+	}
+	return slices.DeleteFunc(backups, func(b *backup.Backup) bool { return slices.Contains(others, b) }), nil
+}
+
 func (r *restoreCommand) list(ctx context.Context, srv *locate.Server, stdout io.Writer) error {
 	backups, err := r.find(ctx, srv)
 	if err != nil {
 		return err
 	}
+	others := otherServers(ctx, srv, backups)
 	for _, b := range backups {
 		var note string
 		switch {
 		case b.Err != nil:
 			note = "  (" + b.Err.Error() + ")"
+		case slices.Contains(others, b):
+			note = "  (another server's data)"
 		case b.InFuture():
 			note = "  (dated in the future)"
 		case b.Empty:
@@ -108,7 +139,7 @@ func (r *restoreCommand) list(ctx context.Context, srv *locate.Server, stdout io
 }
 
 func (r *restoreCommand) verify(ctx context.Context, srv *locate.Server, stdout io.Writer, stderr diagnostics) error {
-	backups, err := r.find(ctx, srv)
+	backups, err := r.findOwn(ctx, srv, stderr)
 	if err != nil {
 		return err
 	}
@@ -154,7 +185,7 @@ func (r *restoreCommand) restore(ctx context.Context, srv *locate.Server, stdout
 	if err != nil {
 		return err
 	}
-	candidates, err := r.find(ctx, srv)
+	candidates, err := r.findOwn(ctx, srv, stderr)
 	if err != nil {
 		return err
 	}
@@ -219,7 +250,7 @@ func explainChoice(from *backup.Choice, stdout io.Writer, stderr diagnostics) {
 			"If this machine's clock is wrong, restore it by name.\n", from.Future)
 	}
 	if from.Foreign != nil {
-		fmt.Fprintf(stderr, "Warning: there are also backups of another server's data, the newest being %s. "+
+		fmt.Fprintf(stderr, "Warning: these backups are of several servers. The newest of the others is %s. "+
 			"If you meant that one, restore it by name.\n", from.Foreign)
 	}
 }
@@ -227,7 +258,7 @@ func explainChoice(from *backup.Choice, stdout io.Writer, stderr diagnostics) {
 // restoreLosses reports what a restore could not bring back.
 func restoreLosses(from *backup.Choice, restored backup.Restored, stderr diagnostics) (err error) {
 	files := from.String() + backup.FilesSuffix
-	if from.Legacy && from.ManifestErr() == nil {
+	if from.Legacy && !from.Replaced() && from.ManifestErr() == nil {
 		fmt.Fprintf(stderr, "There is no manifest in %s, so no keys were restored. "+
 			"Invitations stay valid only if the data folder still has its api-key.\n", files)
 	}
@@ -242,7 +273,7 @@ func restoreLosses(from *backup.Choice, restored backup.Restored, stderr diagnos
 		return err
 	}
 	cause := "the backup does not have them intact"
-	if !from.HasFiles() {
+	if !from.HasFiles() && !from.Replaced() {
 		cause = "the backup's folder " + files + " was not found: put it there and restore again. " +
 			"If they are in external storage, set --files"
 	}

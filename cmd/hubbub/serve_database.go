@@ -74,8 +74,8 @@ func openDatabase(ctx context.Context, cfg *settings.Server, log *slog.Logger) (
 	if err != nil || !ok {
 		return nil, err
 	}
-	if at.File != "" {
-		if err := locate.CheckNotMigrated(filepath.Dir(at.File)); err != nil {
+	if folder, err := dataFolder(cfg.Data); err == nil { // a server on PostgreSQL needs none
+		if err := locate.CheckStores(string(folder), cfg); err != nil {
 			return nil, err
 		}
 	}

@@ -63,7 +63,7 @@ func markIfMigrated(ctx context.Context, folder string, database *storage.DB, at
 		}
 		return
 	}
-	if err := locate.MarkMigrated(folder, at); err != nil {
+	if err := locate.MarkMigrated(folder, at, ""); err != nil {
 		log.Warn("failed to mark the SQLite database as migrated", "database", sqlite.File, "err", err)
 		return
 	}

@@ -107,14 +107,18 @@ const manifestSchema = 125
 
 // lostManifest returns an error if a backup without a manifest, whose database is in file, was written with one.
 func (b *Backup) lostManifest(ctx context.Context, file string) error {
-	var version int64
-	_ = storage.ReadBackup(file, func(q storage.Querier) error { // verification reports a bad database
-		return q.QueryRowContext(ctx, `SELECT max(version_id) FROM schema`).Scan(&version)
-	})
-	if version < manifestSchema {
+	if schemaOf(ctx, file) < manifestSchema || b.Replaced() {
 		return nil
 	}
 	return fmt.Errorf("manifest %s: %w", b.manifest, &damageError{reasonMissing})
+}
+
+// schemaOf returns 0 for a bad database, which verification reports.
+func schemaOf(ctx context.Context, file string) (version int64) {
+	_ = storage.ReadBackup(file, func(q storage.Querier) error {
+		return q.QueryRowContext(ctx, `SELECT max(version_id) FROM schema`).Scan(&version)
+	})
+	return version
 }
 
 func (b *Backup) nextManifest() object {
@@ -230,6 +234,11 @@ func (b *Backup) fetchDatabase(ctx context.Context, c *contents) (err error) {
 	}
 	switch {
 	case damageOf(err) != "" && c.manifest != nil:
+		// An earlier release restores a manifest as an upload, and then copies it into each of its own backups.
+		if version := schemaOf(ctx, c.file); version > 0 && version < manifestSchema {
+			err = fmt.Errorf("%w. If an earlier release made this backup, the manifest is a leftover: "+
+				"delete %s, and try again", err, b.manifest)
+		}
 		return fmt.Errorf("the database %s does not match the manifest in %s: %w", b, b.String()+FilesSuffix, err)
 	case damageOf(err) != "":
 		return fmt.Errorf("the database %s: %w", b, err)

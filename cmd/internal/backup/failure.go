@@ -33,3 +33,15 @@ func (s *Schedule) noteOutcome(failure error) {
 	text := time.Now().Format("2006-01-02 15:04 MST: ") + redact.Credentials(failure.Error()) + "\n"
 	_ = os.WriteFile(file, []byte(text), 0o600)
 }
+
+// recallFailure makes a standalone server retry a backup that failed before its start. A cluster's record has it.
+func (s *Schedule) recallFailure() {
+	server, err := s.cfg.Server()
+	if err != nil || server.Data == "" || s.cfg.Shared != nil {
+		return
+	}
+	failure := LastFailure(server.Data)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.record.Failure = failure
+}

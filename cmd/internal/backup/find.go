@@ -111,6 +111,21 @@ func (r *Repository) NameOf(location string) string {
 	return ""
 }
 
+// Others returns the candidates of other servers, if this one has data and backups of it are among the candidates.
+func (s Server) Others(ctx context.Context, candidates []*Backup) []*Backup {
+	used := slices.DeleteFunc(slices.Clone(candidates), func(b *Backup) bool { return b.Empty || b.Server == "" })
+	if !slices.ContainsFunc(used, func(b *Backup) bool { return b.Server != used[0].Server }) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, pollInterval)
+	defer cancel()
+	own, err := s.identity(ctx) // a lost or broken database is the usual reason for a restore
+	if err != nil || own.Empty || !slices.ContainsFunc(used, func(b *Backup) bool { return b.Server == own.Server }) {
+		return nil
+	}
+	return slices.DeleteFunc(used, func(b *Backup) bool { return b.Server == own.Server })
+}
+
 // Choice is a backup whose database is verified.
 type Choice struct {
 	*Backup

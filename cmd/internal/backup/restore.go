@@ -75,6 +75,10 @@ func (s Server) Restore(ctx context.Context, from *Choice, progress Progress) (r
 		if r.Settings, err = s.leaveSettings(ctx, m.settings); err != nil {
 			return r, fmt.Errorf("restore the settings: %w", err)
 		}
+	} else if from.Replaced() {
+		if keys, err = from.replacedKeys(); err != nil {
+			return r, fmt.Errorf("read the replaced keys: %w", err)
+		}
 	}
 	if target != nil {
 		err = s.restorePostgres(ctx, target, from, keys, progress)

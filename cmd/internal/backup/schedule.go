@@ -113,9 +113,10 @@ func (s *Schedule) change(ctx context.Context, f func(*record)) error {
 	return err
 }
 
-// Run makes backups until ctx is done. The first one, and one that is overdue, starts immediately.
+// Run makes backups until ctx is done. The first one, and one that is overdue or has failed, starts immediately.
 func (s *Schedule) Run(ctx context.Context) {
 	newest := s.newest(ctx)
+	s.recallFailure()
 	for started, wait := false, time.Duration(0); task.Sleep(ctx, wait) == nil; {
 		var claimed bool
 		err := s.change(ctx, func(r *record) {

@@ -51,7 +51,7 @@ func (d *Doctor) checkBackups(ctx context.Context, r *result) error {
 	if failure != "" {
 		r.fail("backup_failed", "The server's last backup, or the deletion of old ones, has failed.",
 			"Remove the cause. The server's user must be able to read, write and delete there. "+
-				"This stays until the next scheduled backup succeeds.", failure)
+				"This stays until the next scheduled backup succeeds. A restart retries it.", failure)
 	}
 	if backups, err = d.withoutForeign(ctx, r, backups); err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -119,6 +120,10 @@ func (d *Doctor) reportUploads(r *result, problems []backup.Problem, repairable 
 		f.Code = "uploads_lost"
 		f.Advice = "No scheduled backup has them. Check that their disk is mounted, or run " +
 			"`hubbub doctor --repair --backups=PATH` with another backup. Otherwise, delete their messages."
+		local := filepath.Join(d.Folder, locate.FilesFolder)
+		if _, err := os.Stat(local); err == nil && d.Settings.Files != "" {
+			f.Advice = "Look for them in " + local + " first, which the server uses without --files. " + f.Advice
+		}
 	}
 	r.add(f)
 }

@@ -161,10 +161,15 @@ func (s *Server) Require(names ...string) error {
 			return s.unclear
 		case s.Unknown[name] != nil:
 			variable := "HUBBUB_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
-			return &settings.Error{
-				Setting: name,
-				Problem: fmt.Sprintf("%v: set %s, or --config to a file that has it", s.Unknown[name], variable),
+			problem := fmt.Sprintf("%v: set %s, or --config to a file that has it", s.Unknown[name], variable)
+			if record := filepath.Join(
+				s.Folder,
+				recordFile,
+			); stores(s.Settings)[name] != nil && !s.Running &&
+				exists(record) {
+				problem += ". If the server is to use its data folder instead, delete " + record
 			}
+			return &settings.Error{Setting: name, Problem: problem}
 		}
 	}
 	return nil

@@ -227,3 +227,40 @@ func TestRunningServiceKeepsItsFolderUntilRestart(t *testing.T) {
 	require.NoError(t, running.Close())
 	assert.Equal(t, m.Root+"/srv", m.Find(settings.Values{}).Folder)
 }
+
+func TestServerDoesNotFallBackToItsDataFolder(t *testing.T) {
+	t.Parallel()
+	const bucket = "s3://key:hunter2@s3/bucket"
+	m := newMachine(t)
+	check := func(postgres, files string) error {
+		return CheckStores(m.Own, &settings.Server{Database: postgres, Files: files})
+	}
+	require.NoError(t, check("", ""))
+	publish(t, m, m.Own, "--database="+postgresURL, "--files="+bucket)()
+	require.NoError(t, check(postgresURL, bucket))
+	require.NoError(t, check(postgresURL, settings.NoFiles))
+	require.ErrorContains(t, check(postgresURL, ""), "last used s3://s3/bucket")
+	require.ErrorContains(t, check("", bucket), "last used postgres://db/hubbub")
+	put(t, m, "/home/hubbub/"+DatabaseFile, "")
+	require.NoError(t, check("", ""), "going back")
+
+	_, err := m.Find(settings.Values{}).Database()
+	require.ErrorContains(t, err, "delete "+filepath.Join(m.Own, recordFile))
+	require.NoError(t, os.Remove(filepath.Join(m.Own, recordFile)))
+	assert.NotEmpty(t, mustDatabase(t, m.Find(settings.Values{})).File)
+	require.NoError(t, check(postgresURL, ""))
+
+	require.NoError(t, MarkMigrated(m.Own, storage.Location{Postgres: postgresURL}, bucket))
+	require.ErrorContains(t, check("", bucket), "was migrated to postgres://db/hubbub:")
+	require.ErrorContains(t, check(postgresURL, ""), "were migrated to s3://s3/bucket:")
+	require.NoError(t, check(postgresURL, bucket))
+}
+
+func TestRelativeDataFolderIsNotCreatedElsewhere(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	put(t, m, "/srv/c.yaml", "data: d")
+	put(t, m, "/srv/d/"+DatabaseFile, "")
+	_, err := m.Find(settings.Values{"config": m.Root + "/srv/c.yaml"}).Database()
+	require.ErrorContains(t, err, "--data="+m.Root+"/srv/d")
+}

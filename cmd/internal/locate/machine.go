@@ -57,6 +57,14 @@ func (m Machine) choose(explicit settings.Values) (candidate, error) {
 	case explicit["data"] == "" && slices.ContainsFunc(all, usesFile):
 		all = slices.DeleteFunc(all, func(c candidate) bool { return !usesFile(c) })
 	case data != "" && data != settings.InMemory:
+		beside := filepath.Join(filepath.Dir(explicit["config"]), data)
+		if explicit["data"] == "" && !filepath.IsAbs(data) && !exists(data) && exists(beside) {
+			return candidate{folder: beside}, &settings.Error{Setting: "data", Problem: fmt.Sprintf(
+				"%s is relative to the server's working directory, and is not in this one: set --data=%s",
+				data,
+				beside,
+			)}
+		}
 		all = []candidate{m.named(all, data)}
 	case data != "" || file != nil:
 		all = []candidate{m.named(all, m.Own)}

@@ -15,11 +15,15 @@ import (
 // MigratedFile marks the SQLite database beside it as abandoned. Its first line says where the data went.
 const MigratedFile = DatabaseFile + ".migrated"
 
-// MarkMigrated notes in a data folder that its database was copied to PostgreSQL.
-func MarkMigrated(folder string, to storage.Location) error {
+// MarkMigrated notes in a data folder that its database was copied to PostgreSQL, and its uploads to files, a
+// value of --files, unless that is empty.
+func MarkMigrated(folder string, to storage.Location, files string) error {
 	file := filepath.Join(folder, MigratedFile)
 	text := to.String() + "\n\nThe data in " + DatabaseFile + " was migrated to this PostgreSQL database.\n" +
 		"To go back to " + DatabaseFile + ", without anything that was added since, delete this file.\n"
+	if files != "" && files != settings.NoFiles {
+		text += migratedFilesPrefix + describe("files", files) + "\n"
+	}
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		return err
 	}

@@ -27,6 +27,8 @@ func CheckBackups(location string) error {
 		return err
 	case strings.ContainsAny(first, ":@") || strings.Contains(location, "://"):
 		return errors.New("expected a folder or s3://KEY:SECRET@HOST/BUCKET. Mount other remote storage as a folder")
+	case severalPaths.MatchString(location):
+		return errors.New("expected one location but got several")
 	case strings.HasPrefix(location, "~") || strings.HasPrefix(location, "$"):
 		return errors.New(first + " is not expanded here: use the full path")
 	}
@@ -39,7 +41,7 @@ func CheckBackups(location string) error {
 
 // CheckBackupArgument is [CheckBackups] for a command, which also takes a file of any name, such as one with a time.
 func CheckBackupArgument(location string) error {
-	if !strings.ContainsAny(location, ":@~$") {
+	if !strings.ContainsAny(location, ":@~$") && !severalPaths.MatchString(location) {
 		return nil
 	}
 	return CheckBackups(clockTime.ReplaceAllString(location, "$1"))

@@ -245,6 +245,9 @@ func (s *Server) checkBinding() error {
 
 // CheckDatabase accepts a PostgreSQL URL or the empty string.
 func CheckDatabase(address string) error {
+	if strings.Count(address, "postgres://")+strings.Count(address, "postgresql://") > 1 {
+		return errors.New("expected one URL but got several")
+	}
 	if address == "" {
 		return nil
 	}

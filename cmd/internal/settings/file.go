@@ -87,6 +87,9 @@ func parseSettings(content []byte) (map[string]string, error) {
 		if err := entries[key].err; err != nil {
 			return nil, fmt.Errorf("%s: %w", key, err)
 		}
+		if len(entries[key].texts) > 1 && !flag.IsSlice() {
+			return nil, fmt.Errorf("%s: expected one value but got a list", key)
+		}
 		values[name] = entries[key].forFlag(flag)
 		if name == "redirect-listen" && entries[key].empty {
 			values[name] = noAddress // as with the flag; an empty value would select the default

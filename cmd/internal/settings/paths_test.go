@@ -49,3 +49,24 @@ func TestRemoteLocationIsNoPath(t *testing.T) {
 		require.NoError(t, CheckBackupArgument(local), local)
 	}
 }
+
+func TestSeveralValuesAreRefusedForOne(t *testing.T) {
+	for _, name := range []string{"backups", "files", "database", "data", "node"} {
+		_, err := parse(t, "--config="+writeFile(t, name+": [a, hunter2]"))
+		require.ErrorContains(t, err, name+": expected one value")
+		assert.NotContains(t, err.Error(), "hunter2")
+	}
+	const bucket = "s3://key:hunter2@host/bucket"
+	for _, several := range []string{
+		"/a,/b", "/a, /b", "/a /b", bucket + ",/b", bucket + "," + bucket, bucket + "?region=r " + bucket,
+	} {
+		for _, err := range []error{CheckBackups(several), CheckBackupArgument(several)} {
+			require.ErrorContains(t, err, "several", several)
+			assert.NotContains(t, err.Error(), "hunter2")
+		}
+		require.Error(t, checkPath("data", several), several)
+	}
+	require.ErrorContains(t, CheckDatabase("postgres://a/db,postgres://ada:hunter2@b/db"), "several")
+	require.NoError(t, CheckBackups("/mnt/My Disk/a,b"))
+	require.ErrorContains(t, CheckBackups("s3://key:hun/ter2@host/bucket"), "%2F")
+}

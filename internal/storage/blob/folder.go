@@ -28,11 +28,8 @@ type Folder struct {
 
 // OpenFolder creates the directory if necessary and removes leftover incomplete files.
 func OpenFolder(path string) (*Folder, error) {
-	if target, err := os.Readlink(path); err == nil {
-		if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
-			return nil, fmt.Errorf("%s links to %s, which does not exist: mount or create it, or remove the link",
-				path, target)
-		}
+	if err := CheckLink(path); err != nil {
+		return nil, err
 	}
 	if err := os.RemoveAll(filepath.Join(path, incoming)); err != nil {
 		return nil, err
@@ -41,6 +38,17 @@ func OpenFolder(path string) (*Folder, error) {
 		return nil, err
 	}
 	return &Folder{path: path, reserve: reserve}, nil
+}
+
+// CheckLink returns an error if path is a dangling symbolic link, as when its disk is not mounted.
+func CheckLink(path string) error {
+	if target, err := os.Readlink(path); err == nil {
+		if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("%s links to %s, which does not exist: mount or create it, or remove the link",
+				path, target)
+		}
+	}
+	return nil
 }
 
 // String implements Store.

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"os"
 	"path"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -35,11 +36,17 @@ type Bucket struct {
 	lastRead atomic.Pointer[string] // the last object that could be read; nil: none
 }
 
-var errURL = errors.New("expected s3://KEY:SECRET@HOST/BUCKET, or s3+http:// without TLS")
+var errURL = errors.New("expected s3://KEY:SECRET@HOST/BUCKET, or s3+http:// without TLS. In SECRET, write / as %2F")
+
+// secondLocation matches where another URL or path begins. It would become a part of every key, with its secret.
+var secondLocation = regexp.MustCompile(`[,;\s](/|[A-Za-z][A-Za-z0-9+.-]+://)`)
 
 // ParseBucket parses s3://KEY:SECRET@HOST/BUCKET/FOLDER without network access. Errors omit the secret. s3+http
 // disables TLS, and ?region= is needed if the server does not report its region.
 func ParseBucket(text string) (*Bucket, error) {
+	if secondLocation.MatchString(text) {
+		return nil, errors.New("expected one location but got several")
+	}
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "s3" && u.Scheme != "s3+http" || u.Host == "" || u.User == nil {
 		return nil, errURL

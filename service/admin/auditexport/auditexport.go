@@ -5,6 +5,7 @@ import (
 	"context"
 	"log/slog"
 	"net/http"
+	"slices"
 	"time"
 
 	"hubbub/api/caller"
@@ -63,6 +64,11 @@ func (s *Service) export(ctx context.Context, r *accounthttp.Request) (int, any,
 	who, err := r.CallerOrKey(ctx, s.cfg.AuthenticateKey)
 	if err != nil {
 		return 0, nil, err
+	}
+	for name := range r.URL.Query() { // ignoring a misspelled filter would export too much
+		if !slices.Contains([]string{"format", "action", "user", "room", "since", "until"}, name) {
+			return 0, nil, wire.Invalid("unknown parameter %.20q: use format, action, user, room, since or until", name)
+		}
 	}
 	get := r.URL.Query().Get
 	filter, format, err := Request{

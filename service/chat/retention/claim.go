@@ -19,7 +19,11 @@ func claim(ctx context.Context, db *storage.DB) (days int, err error) {
 		if err := db.Serialize(ctx, q, claimRow); err != nil {
 			return err
 		}
-		if days, err = accountdb.Retention(ctx, q); err != nil || days == accountdb.Forever {
+		if days, err = accountdb.Retention(ctx, q); err != nil {
+			return err
+		}
+		if days == accountdb.Forever { // so that the same period applies immediately if it is set again
+			_, err := q.ExecContext(ctx, `DELETE FROM settings WHERE name = $1`, claimRow)
 			return err
 		}
 		var last string

@@ -16,7 +16,7 @@ func TestSweepIsClaimedOncePerPeriod(t *testing.T) {
 		for _, step := range []struct {
 			stored string
 			want   int
-		}{{"", -1}, {"30", 30}, {"30", -1}, {"7", 7}, {"0", -1}, {"6m", -1}} {
+		}{{"", -1}, {"30", 30}, {"30", -1}, {"7", 7}, {"0", -1}, {"7", 7}, {"6m", -1}} {
 			setting := map[accountdb.Setting]string{accountdb.RetentionDays: step.stored}
 			require.NoError(t, accountdb.New(db).Set(t.Context(), setting))
 			days, err := claim(t.Context(), db)

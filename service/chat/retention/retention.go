@@ -68,8 +68,10 @@ func New(ctx context.Context, cfg Config) *Service {
 func (s *Service) SettingsChanged() { task.Wake(s.wake) }
 
 func (s *Service) run(ctx context.Context) {
+	var on bool
 	for {
-		if s.cfg.Accounts.Settings().RetentionDays != accountdb.Forever {
+		wasOn := on // a last sweep clears the claim
+		if on = s.cfg.Accounts.Settings().RetentionDays != accountdb.Forever; on || wasOn {
 			if err := s.sweep(ctx); err != nil && ctx.Err() == nil && !errors.Is(err, storage.ErrUnavailable) {
 				s.cfg.Log.Warn("failed to delete expired messages", "err", err)
 			}

@@ -20,7 +20,13 @@ const (
 
 // writeArchive writes a ZIP with the user's data.json and files. It calls readDone once the database has been read.
 func (s *Service) writeArchive(ctx context.Context, to io.Writer, own ownData, readDone func()) error {
-	return s.fillArchive(ctx, newArchive(to), own, readDone)
+	a := newArchive(to)
+	err := s.fillArchive(ctx, a, own, readDone)
+	if a.omitted > 0 {
+		s.cfg.Log.Warn("account export lacks files", "user", own.who.User.ID, "missing", a.omitted,
+			"hint", "missing.json in the ZIP lists them; run hubbub doctor")
+	}
+	return err
 }
 
 func (s *Service) fillArchive(ctx context.Context, a *archive, own ownData, readDone func()) error {

@@ -6,11 +6,13 @@ import (
 	"context"
 	"io"
 	"io/fs"
+	"log/slog"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/api/identity"
 	"hubbub/api/userdata"
 )
 
@@ -39,4 +41,20 @@ func TestArchiveListsOmittedFiles(t *testing.T) {
 	missing, err := fs.ReadFile(r, "missing.json")
 	require.NoError(t, err)
 	require.JSONEq(t, `[{"id":"gone","name":"x"},{"id":"c","name":"x"},{"id":"d","name":"x"}]`, string(missing))
+}
+
+func TestDownloadThatLacksFilesIsLogged(t *testing.T) {
+	t.Parallel()
+	var log bytes.Buffer
+	gone := userdata.File{Open: func(context.Context) (io.ReadCloser, error) { return nil, userdata.ErrGone }}
+	s := &Service{cfg: Config{Log: slog.New(slog.NewTextHandler(&log, nil)), Providers: []userdata.Provider{
+		{
+			Export: func(context.Context, identity.Identity, func(any) error) error { return nil },
+			Files: func(_ context.Context, _ identity.Identity, each func(userdata.File) error) error {
+				return each(gone)
+			},
+		},
+	}}}
+	require.NoError(t, s.writeArchive(t.Context(), io.Discard, ownData{head: struct{}{}}, func() {}))
+	require.Contains(t, log.String(), "missing=1")
 }

@@ -201,6 +201,7 @@ func TestAuditLogByTimeAndExport(t *testing.T) {
 		assert.Contains(t, header.Get("Content-Disposition"), ".csv")
 		assert.Equal(t, 2, strings.Count(string(table), "\r\n"), "%s", table)
 		owners.wantStatus("/v1/audit-log/export?since=yesterday", 400)
+		owners.wantStatus("/v1/audit-log/export?acton=room", 400)
 		assert.Len(t, auditLog(ada, object{"action": "server.audit_exported"}), 2)
 	})
 }

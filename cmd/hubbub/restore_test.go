@@ -1,0 +1,84 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"hubbub/cmd/internal/locate"
+	"hubbub/internal/storage"
+	"hubbub/test/database"
+	"hubbub/test/logcapture"
+)
+
+func TestRestorePrefersOwnBackups(t *testing.T) {
+	t.Parallel()
+	own, backups := "--data="+dataWithAccount(t, "own"), t.TempDir()
+	runHere(t, nil, "backup", backups, own).printed(t)
+	runHere(t, nil, "backup", backups, "--data="+dataWithAccount(t, "other")).printed(t)
+	made, err := filepath.Glob(filepath.Join(backups, "hubbub-2*", databaseFile))
+	require.NoError(t, err)
+	require.Len(t, made, 2)
+	assert.Equal(t, made[1]+"  (another server's data)\n"+made[0]+"\n",
+		runHere(t, nil, "restore", "--list", backups, own).printed(t))
+	assert.Contains(t, runHere(t, nil, "restore", "--verify", backups, own).printed(t), made[0])
+	restored := runHere(t, nil, "restore", backups, own)
+	assert.Contains(t, restored.printed(t), "Restoring "+made[0])
+	assert.Contains(t, restored.stderr, "passed over, the newest being "+made[1])
+	assert.Contains(t, runHere(t, nil, "restore", made[1], own).printed(t), "Restoring "+made[1])
+}
+
+func TestRestoreCanBeUndone(t *testing.T) {
+	t.Parallel()
+	data, other, file := dataWithAccount(t, "own"), dataWithAccount(t, "other"), filepath.Join(t.TempDir(), "backup")
+	for _, folder := range []string{data, other} {
+		require.NoError(t, os.WriteFile(filepath.Join(folder, keyFile), []byte(folder), 0o600))
+	}
+	runHere(t, nil, "backup", file, "--data="+other).printed(t)
+	runHere(t, nil, "restore", file, "--data="+data).printed(t)
+	require.Equal(t, other, logcapture.File(t, filepath.Join(data, keyFile)))
+	saved, err := filepath.Glob(filepath.Join(data, databaseFile+".2*[0-9]"))
+	require.NoError(t, err)
+	require.Len(t, saved, 1)
+	undone := runHere(t, nil, "restore", saved[0], "--data="+data)
+	undone.printed(t)
+	assert.Empty(t, undone.stderr)
+	assert.Equal(t, data, logcapture.File(t, filepath.Join(data, keyFile)))
+}
+
+func TestStartRetriesFailedBackup(t *testing.T) {
+	t.Parallel()
+	data, backups := dataWithAccount(t, "own"), t.TempDir()
+	runHere(t, nil, "backup", backups, "--data="+data).printed(t)
+	failure := filepath.Join(data, "backup-failure")
+	require.NoError(t, os.WriteFile(failure, []byte("permission denied"), 0o600))
+	s := startServer(t, nil, "--data="+data, "--backups="+backups)
+	s.await(&s.stderr, `("backup verified")`)
+	assert.NoFileExists(t, failure)
+}
+
+func TestConfigCheckLooksInDataFolder(t *testing.T) {
+	t.Parallel()
+	data := t.TempDir()
+	require.NoError(t, os.Symlink("unmounted", filepath.Join(data, filesFolder)))
+	runHere(t, nil, "config", "check", "--data="+data).wantRefusal(t, exitConfig, "links to unmounted")
+	require.NoError(t, locate.MarkMigrated(data, storage.Location{Postgres: "postgres://127.0.0.1/hubbub"}, ""))
+	runHere(t, nil, "config", "check", "--data="+data).wantRefusal(t, exitConfig, "was migrated to")
+}
+
+func TestLeftoverManifestOfEarlierReleaseIsExplained(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "backup")
+	runHere(t, nil, "backup", file, "--data="+dataWithAccount(t, "own")).printed(t)
+	require.NoError(t, storage.EditBackup(file, func(db *storage.DB) error {
+		database.Exec(t, db, `DELETE FROM schema WHERE version_id > 124`)
+		return nil
+	}))
+	manifest, data := filepath.Join(file+".files", "manifest.jsonl"), "--data="+t.TempDir()
+	runHere(t, nil, "restore", file, data).wantRefusal(t, exitFailed, "delete "+manifest)
+	require.NoError(t, os.Remove(manifest))
+	runHere(t, nil, "restore", file, data).printed(t)
+}

@@ -1,0 +1,61 @@
+package locate
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"hubbub/cmd/internal/settings"
+)
+
+// migratedFilesPrefix begins the line of [MigratedFile] that says where the uploads went.
+const migratedFilesPrefix = "Uploaded files: "
+
+// CheckStores returns an error if a standalone server would fall back to its data folder although its data is
+// elsewhere, as when it has lost a variable. Going back to an existing SQLite database and its uploads is allowed.
+func CheckStores(folder string, cfg *settings.Server) error {
+	if cfg.ClusterListen != "" || cfg.Data == settings.InMemory {
+		return nil
+	}
+	if cfg.Database == "" {
+		if err := CheckNotMigrated(folder); err != nil {
+			return err
+		}
+	}
+	last, running, _ := readRecord(folder) // without one, nothing is known
+	if last != nil && (running && last.ByHand || !sameFile(last.Folder, folder)) {
+		return nil // another server's
+	}
+	var database, files string
+	if last != nil {
+		database, files = last.Stores["database"], last.Stores["files"]
+	}
+	refuse := func(setting, used, instead string) error {
+		return &settings.Error{Setting: setting, Problem: fmt.Sprintf(
+			"not set, but the server last used %s: set it to the full URL. To use %s instead, delete %s",
+			used, instead, filepath.Join(folder, recordFile))}
+	}
+	switch {
+	case cfg.Database == "" && database != "" && !exists(filepath.Join(folder, DatabaseFile)):
+		return refuse("database", database, "a new, empty database")
+	case cfg.Files != "":
+		return nil
+	case files != "" && files != settings.NoFiles && (cfg.Database != "" || database == ""):
+		return refuse("files", files, "the data folder")
+	}
+	return checkFilesNotMigrated(folder)
+}
+
+func checkFilesNotMigrated(folder string) error {
+	mark := filepath.Join(folder, MigratedFile)
+	content, _ := os.ReadFile(mark) //nolint:gosec // operator-supplied path; usually absent
+	_, rest, migrated := strings.Cut(string(content), "\n"+migratedFilesPrefix)
+	if !migrated {
+		return nil
+	}
+	to, _, _ := strings.Cut(rest, "\n")
+	return &settings.Error{Setting: "files", Problem: fmt.Sprintf(
+		"not set, but the uploaded files were migrated to %s: set it to the full URL. "+
+			"To use the data folder instead, delete that line in %s", to, mark)}
+}
