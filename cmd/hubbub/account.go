@@ -45,6 +45,9 @@ func (r *resetCommand) Run(stdout io.Writer) error {
 		return err
 	}
 	defer db.Close() //nolint:errcheck // the link is committed
+	if err := checkNoRestore(db); err != nil {
+		return err
+	}
 	link, err := useradmin.ResetLink(ctx, db, r.Login)
 	if errors.Is(err, accountdb.ErrNotFound) {
 		return fmt.Errorf("no account with login %q", r.Login)
@@ -66,4 +69,12 @@ func (r *accountFlags) open(ctx context.Context) (*storage.DB, error) {
 		return nil, err
 	}
 	return storage.OpenShared(ctx, at)
+}
+
+// checkNoRestore refuses a change that the next start would undo.
+func checkNoRestore(db *storage.DB) error {
+	if db.RestorePending() {
+		return errors.New("a staged restore would undo this: restart the server first, or run hubbub restore --cancel")
+	}
+	return nil
 }

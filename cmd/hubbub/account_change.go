@@ -85,6 +85,9 @@ func (n *namedAccount) offline(ctx context.Context, db *storage.DB, use func(acc
 func (n *namedAccount) carryOut(db *storage.DB, c accountcommand.Command) (live bool, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), accountTimeout)
 	defer cancel()
+	if err := checkNoRestore(db); err != nil {
+		return false, err
+	}
 	if live, err = n.mayBeServed(db); err != nil {
 		return false, err
 	}

@@ -45,6 +45,9 @@ func (c *createCommand) Run(stdout io.Writer) error {
 		return err
 	}
 	defer db.Close() //nolint:errcheck // the account is committed
+	if err := checkNoRestore(db); err != nil {
+		return err
+	}
 	a, err := useradmin.Create(ctx, db,
 		accountdb.Account{Login: c.Login, Name: cmp.Or(c.Name, c.Login), Role: accountdb.Role(c.Role)}, secret)
 	if invalid, is := errors.AsType[*wire.Error](err); is {

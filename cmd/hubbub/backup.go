@@ -42,7 +42,19 @@ func checkBackupArgument(location string) error {
 // isCommandWord reports whether an argument looks like a subcommand rather than a file.
 func isCommandWord(argument string) bool {
 	return slices.Contains([]string{
-		"latest", "list", "ls", "show", "status", "verify", "check", "restore", "cancel", "create", "run", "now", "help",
+		"latest",
+		"list",
+		"ls",
+		"show",
+		"status",
+		"verify",
+		"check",
+		"restore",
+		"cancel",
+		"create",
+		"run",
+		"now",
+		"help",
 	}, argument)
 }
 
@@ -97,6 +109,10 @@ func (b *backupCommand) Run(stdout io.Writer, stderr diagnostics) error {
 	if result.SearchDamaged {
 		fmt.Fprintln(stderr, "The server's search index is damaged, and was rebuilt in the backup. "+
 			"Stop the server and run hubbub doctor --repair.")
+	}
+	if len(result.Gone) > 0 {
+		fmt.Fprintf(stderr, "Deleted during the backup, which has their messages without them:%s\n",
+			listProblems(result.Gone))
 	}
 	if len(result.Rescued) > 0 {
 		fmt.Fprintf(stderr, "Damaged on the server, but intact in the backup (run hubbub doctor --repair):%s\n",
@@ -160,7 +176,12 @@ func locatedData(srv *locate.Server, at storage.Location) (backup.Server, error)
 	}
 	server, err := serverData(srv.Settings, srv.Folder, at)
 	if err == nil {
-		server.Settings, err = settingsFiles(srv.Config, srv.Settings, srv.Given, slices.Collect(maps.Keys(srv.Unknown)))
+		server.Settings, err = settingsFiles(
+			srv.Config,
+			srv.Settings,
+			srv.Given,
+			slices.Collect(maps.Keys(srv.Unknown)),
+		)
 	}
 	return server, err
 }
@@ -193,7 +214,7 @@ func settingsFiles(
 	}
 	var apiKeys, clusterKeys []string
 	for _, key := range cfg.APIKey {
-		apiKeys = append(apiKeys, key.ID+":"+key.Secret)
+		apiKeys = append(apiKeys, strings.ReplaceAll(key.ID+":"+key.Secret, ",", `\,`))
 	}
 	for _, key := range cfg.ClusterKeys() {
 		clusterKeys = append(clusterKeys, base64.StdEncoding.EncodeToString(key))

@@ -153,6 +153,7 @@ func (r *restoreCommand) verify(ctx context.Context, srv *locate.Server, stdout 
 	case b.Legacy:
 		fmt.Fprintln(stderr, "It has no manifest, so it has no keys, and uploaded files were checked by size only.")
 	}
+	noteDeleted(b, stderr)
 	_, err = fmt.Fprintf(stdout, "%s is intact.\n", b)
 	return err
 }
@@ -255,8 +256,16 @@ func explainChoice(from *backup.Choice, stdout io.Writer, stderr diagnostics) {
 	}
 }
 
+func noteDeleted(b *backup.Backup, stderr diagnostics) {
+	if b.Deleted > 0 {
+		fmt.Fprintf(stderr, "Warning: %d of the uploaded files were deleted while this backup was made. "+
+			"It has their messages without them.\n", b.Deleted)
+	}
+}
+
 // restoreLosses reports what a restore could not bring back.
 func restoreLosses(from *backup.Choice, restored backup.Restored, stderr diagnostics) (err error) {
+	noteDeleted(from.Backup, stderr)
 	files := from.String() + backup.FilesSuffix
 	if from.Legacy && !from.Replaced() && from.ManifestErr() == nil {
 		fmt.Fprintf(stderr, "There is no manifest in %s, so no keys were restored. "+

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cmd/internal/locate"
+	"hubbub/cmd/internal/settings"
 	"hubbub/internal/storage"
 	"hubbub/test/database"
 	"hubbub/test/logcapture"
@@ -81,4 +82,32 @@ func TestLeftoverManifestOfEarlierReleaseIsExplained(t *testing.T) {
 	runHere(t, nil, "restore", file, data).wantRefusal(t, exitFailed, "delete "+manifest)
 	require.NoError(t, os.Remove(manifest))
 	runHere(t, nil, "restore", file, data).printed(t)
+}
+
+func TestAccountChangesWaitForStagedRestore(t *testing.T) {
+	t.Parallel()
+	data := dataWithAccount(t, "own")
+	staged := storage.StagedDatabase(storage.Location{File: filepath.Join(data, databaseFile)})
+	require.NoError(t, os.WriteFile(staged, nil, 0o600))
+	for _, args := range [][]string{{"create", "bob"}, {"reset", "ada"}, {"disable", "ada"}, {"delete", "ada", "--yes"}} {
+		runHere(t, nil, append([]string{"account"}, append(args, "--data="+data)...)...).
+			wantRefusal(t, exitFailed, "staged restore")
+	}
+}
+
+func TestBackedUpKeyKeepsItsComma(t *testing.T) {
+	t.Parallel()
+	const secret = "0123456789abcdef0123456789abcdef"
+	cfg, problems := settings.Values{"api-key": "app:" + secret + `\,x`}.Parse()
+	require.Empty(t, problems)
+	files, err := settingsFiles("", cfg, nil, nil)
+	require.NoError(t, err)
+	assert.Equal(t, settings.EnvironmentLine("api-key", "app:"+secret+`\,x`), files[environmentFile])
+}
+
+func TestUnescapedAtInDatabasePasswordIsRefused(t *testing.T) {
+	t.Parallel()
+	refused := runHere(t, nil, "config", "check", "--database=postgres://ada:p@hunter2@127.0.0.1/hubbub")
+	refused.wantRefusal(t, exitConfig, "%40")
+	assert.NotContains(t, refused.stderr, "hunter2")
 }

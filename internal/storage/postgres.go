@@ -29,6 +29,11 @@ func PostgresConfig(address string) (*pgx.ConnConfig, error) {
 	if u, err := url.Parse(address); err == nil && hasSplitPassword(u) {
 		return nil, errors.New("the URL has an @ after the host: percent-encode /, ? and # in the password")
 	}
+	// The driver ends the password at the first @, and shows the rest as the host.
+	_, rest, _ := strings.Cut(address, "://")
+	if authority, _, _ := strings.Cut(rest, "/"); strings.Count(authority, "@") > 1 {
+		return nil, errors.New("the URL has more than one @: in the user and the password, write it as %40")
+	}
 	config, err := pgx.ParseConfig(address)
 	if err != nil {
 		return nil, withoutConnString(err)

@@ -154,6 +154,10 @@ func TestUploadDeletedDuringBackupIsNoProblem(t *testing.T) {
 	require.NoError(t, err)
 	require.Empty(t, result.Lacking)
 	require.Empty(t, restore(t, emptyServer(t, "", ""), file).Lacking)
+	require.Len(t, result.Gone, 1)
+	found, err := Find(t.Context(), file)
+	require.NoError(t, err)
+	require.Equal(t, 1, found[0].Deleted)
 }
 
 func TestCheckAndRepair(t *testing.T) {

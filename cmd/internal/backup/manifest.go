@@ -48,7 +48,9 @@ type Health struct {
 	Missing int `json:"missing,omitempty"`
 	// Damaged counts those that are bad on the server, and of which the backup has a good copy.
 	Damaged int `json:"damaged,omitempty"`
-	// Uploads names some of both; see [Summarize].
+	// Deleted counts those that were deleted after the snapshot and before they could be copied.
+	Deleted int `json:"deleted,omitempty"`
+	// Uploads names some of the missing and damaged ones; see [Summarize].
 	Uploads string `json:"problems,omitempty"`
 }
 

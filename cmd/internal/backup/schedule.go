@@ -249,6 +249,10 @@ func (s *Schedule) report(r Result, took time.Duration) {
 		s.cfg.Log.Error("backup incomplete: it lacks uploaded files", "file", r.String(), "missing", len(r.Lacking),
 			"uploads", Summarize(r.Lacking), "hint", "hubbub doctor names their messages")
 	}
+	if len(r.Gone) > 0 {
+		s.cfg.Log.Warn("uploaded files were deleted during the backup, which has their messages without them",
+			"deleted", len(r.Gone), "uploads", Summarize(r.Gone))
+	}
 	if r.SearchDamaged {
 		s.cfg.Log.Warn("the search index is damaged on the server, and was rebuilt in the backup",
 			"hint", "stop the server and run hubbub doctor --repair")

@@ -39,6 +39,8 @@ type Result struct {
 	Lacking []Problem
 	// Rescued are bad on the server, and were taken from an earlier backup.
 	Rescued []Problem
+	// Gone were deleted on the server before they could be copied. The backup has their messages without them.
+	Gone []Problem
 	// SearchDamaged is true if the server's search index is damaged. The backup has a new one.
 	SearchDamaged bool
 }
@@ -112,7 +114,7 @@ func (w *writer) write(ctx context.Context, snapshot string, now time.Time) (*ma
 		return err
 	})
 	m.header.Uploads = result.All
-	m.Missing, m.Damaged = len(result.Lacking), len(result.Rescued)
+	m.Missing, m.Damaged, m.Deleted = len(result.Lacking), len(result.Rescued), len(result.Gone)
 	m.Health.Uploads = Summarize(slices.Concat(result.Lacking, result.Rescued))
 	w.to.Time, w.to.Health, w.to.identity = m.Time, m.Health, m.identity
 	return m, result, err
@@ -189,8 +191,10 @@ func (w *writer) copyUploads(ctx context.Context, snapshot string, m *manifest) 
 	for _, e := range entries {
 		m.uploads[e.Key] = e
 	}
-	problems, err := w.withoutDeleted(ctx, snapshot, m, problemsOf(uploads, reasons))
+	all := problemsOf(uploads, reasons)
+	problems, err := w.withoutDeleted(ctx, snapshot, m, all)
 	result = Result{Backup: w.to, All: len(m.uploads), Copied: int(w.copied.Load())}
+	result.Gone = slices.DeleteFunc(all, func(p Problem) bool { return m.uploads[p.Key].Key != "" })
 	for _, p := range problems {
 		if m.uploads[p.Key].Problem != "" {
 			result.Lacking = append(result.Lacking, p)

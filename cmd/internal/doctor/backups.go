@@ -80,10 +80,14 @@ func (d *Doctor) checkBackups(ctx context.Context, r *result) error {
 		r.fail("backup_damaged", "The newest backup could not be verified.",
 			"Check its storage, and make a new backup with `hubbub backup FILE`.", newest.String()+": "+err.Error())
 	case len(lacking) > 0:
+		advice := "The next backup copies those that are intact on the server."
+		if backup.IsURL(where) { // a backup trusts a shared object whose ETag and date are unchanged
+			advice = "Delete the damaged ones from hubbub-files/ in the bucket, if the server has them intact. " + advice
+		}
 		r.add(Finding{
 			Code: "backup_incomplete", Severity: serverstatus.Warning, Count: len(lacking), Items: d.describe(lacking),
 			Message: "The newest backup lacks an intact copy of " + count(len(lacking), "file") + ".",
-			Advice:  "The next backup copies those that are intact on the server.",
+			Advice:  advice,
 		})
 	}
 	if last := backups[len(backups)-1]; last.InFuture() {

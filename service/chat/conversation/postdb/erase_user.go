@@ -31,7 +31,34 @@ func (s *Store) eachMarked(ctx context.Context, mark string, key int64, do func(
 			last = hits[len(hits)-1].id
 			err = do(hits)
 		}
-		if err != nil || len(hits) < markedPage {
+		if err != nil {
+			return err
+		}
+		if len(hits) < markedPage {
+			break
+		}
+	}
+	if mark != markSender {
+		return nil
+	}
+	return s.eachUnindexed(ctx, key, do)
+}
+
+// eachUnindexed calls do with pages of a sender's posts that a damaged search index lacks.
+func (s *Store) eachUnindexed(ctx context.Context, sender int64, do func([]hit) error) error {
+	const query = `SELECT p.id, p.conversation, p.seq, FALSE FROM posts p WHERE p.sender = $1 AND p.id > $2
+		AND (SELECT 1 FROM search s WHERE s.rowid = p.id) IS NULL
+		AND EXISTS (SELECT 1 FROM conversations c WHERE c.id = p.conversation AND c.kind <> 'removed')
+		ORDER BY p.id LIMIT $3`
+	for last := int64(0); ; {
+		var page indexPage
+		err := s.cfg.DB.Read(ctx, func(q storage.Querier) error {
+			return page.read(ctx, q, query, []any{sender, last, markedPage})
+		})
+		if last = page.last.id; err == nil && page.rows > 0 {
+			err = do(page.bad)
+		}
+		if err != nil || page.rows < markedPage {
 			return err
 		}
 	}
