@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/signal"
 	"strings"
+	"syscall"
 
 	"github.com/charmbracelet/x/term"
 
@@ -83,7 +85,10 @@ func (n *namedAccount) offline(ctx context.Context, db *storage.DB, use func(acc
 
 // carryOut has a running node run a command, or else runs it here. live reports which.
 func (n *namedAccount) carryOut(db *storage.DB, c accountcommand.Command) (live bool, err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), accountTimeout)
+	// An interruption withdraws a command that no node has taken.
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
+	defer stop()
+	ctx, cancel := context.WithTimeout(ctx, accountTimeout)
 	defer cancel()
 	if err := checkNoRestore(db); err != nil {
 		return false, err

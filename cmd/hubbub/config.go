@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,8 +38,9 @@ type configCheckCommand struct {
 func (c *configCheckCommand) Run(args arguments, stdout io.Writer, stderr diagnostics) (err error) {
 	cfg, subject := &c.Server, "The configuration"
 	log := slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: slog.LevelWarn, ReplaceAttr: withoutTime}))
+	folder := cfg.Data
 	if cfg.Config == "" && len(settings.FromArguments(args)) == 0 {
-		if cfg, err = localSettings(cfg, log); err != nil {
+		if cfg, folder, err = localSettings(cfg, log); err != nil {
 			return err
 		}
 		if cfg.Config != "" {
@@ -53,26 +55,29 @@ func (c *configCheckCommand) Run(args arguments, stdout io.Writer, stderr diagno
 	}
 	warnAboutConfig(cfg, log)
 	warnAboutSetup(log)
-	warnAboutRestore(cfg, log)
+	located := *cfg
+	located.Data = cmp.Or(cfg.Data, folder)
+	warnAboutRestore(&located, log)
 	_, err = fmt.Fprintln(stdout, subject, "is valid.")
 	return err
 }
 
-// localSettings returns the settings of this machine's server, or fallback if none has a configuration file.
-func localSettings(fallback *settings.Server, log *slog.Logger) (*settings.Server, error) {
+// localSettings returns the settings of this machine's server, or fallback if none has a configuration file,
+// and its data folder.
+func localSettings(fallback *settings.Server, log *slog.Logger) (_ *settings.Server, folder string, err error) {
 	srv, err := new(folderFlags).locate()
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	if err := srv.Unclear(); err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	if srv.Config == "" {
 		log.Warn("found no configuration file: checking only the environment and the defaults", "hint", "--config=FILE")
-		return fallback, nil
+		return fallback, srv.Folder, nil
 	}
 	if err := srv.Require(slices.Sorted(maps.Keys(srv.Invalid))...); err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	if len(srv.Unknown) > 0 {
 		log.Warn("checking without settings whose values were not found",
@@ -81,14 +86,14 @@ func localSettings(fallback *settings.Server, log *slog.Logger) (*settings.Serve
 	cfg := srv.Next
 	cfg.Config = srv.Config
 	if cfg.Data != "" { // checkEnvironment checks it
-		return cfg, nil
+		return cfg, srv.Folder, nil
 	}
 	err = checkDataFolder(srv.Folder, cfg)
 	if invalid, is := errors.AsType[*settings.Error](err); is && srv.Unknown[invalid.Setting] != nil {
 		log.Warn("the server will not start unless it has this setting from another source", "err", err)
 		err = nil
 	}
-	return cfg, err
+	return cfg, srv.Folder, err
 }
 
 func withoutTime(_ []string, a slog.Attr) slog.Attr {

@@ -9,11 +9,13 @@ import (
 	"io"
 	"log/slog"
 	"maps"
+	"net/http"
 	"os/signal"
 	"slices"
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 	"unicode"
 
 	"hubbub/cmd/internal/backup"
@@ -75,6 +77,7 @@ func (c *doctorCommand) Run(stdout io.Writer, stderr diagnostics) error {
 		Settings:      srv.Settings,
 		Folder:        srv.Folder,
 		Require:       srv.Require,
+		Metrics:       func(ctx context.Context) string { return readMetrics(ctx, srv.AdminAddress) },
 		Space:         disk.Space,
 		Configuration: func(ctx context.Context) ([]error, []string) { return c.review(ctx, srv) },
 		Open: func(ctx context.Context) (*storage.DB, error) {
@@ -103,6 +106,23 @@ func (c *doctorCommand) Run(stdout io.Writer, stderr diagnostics) error {
 		return errors.New("interrupted")
 	}
 	return errors.Join(err, report.conclude(stdout, c.JSON))
+}
+
+// readMetrics returns "" if no server responds at the admin address.
+func readMetrics(ctx context.Context, address string) string {
+	const timeout, limit = 3 * time.Second, 4 << 20
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/metrics", http.NoBody)
+	if address == "" || err != nil {
+		return ""
+	}
+	client := http.Client{Timeout: timeout, Transport: &http.Transport{DisableKeepAlives: true}} // without a proxy
+	response, err := client.Do(request)
+	if err != nil {
+		return ""
+	}
+	defer response.Body.Close() //nolint:errcheck // it was read
+	text, _ := io.ReadAll(io.LimitReader(response.Body, limit))
+	return string(text)
 }
 
 // review checks the settings as a whole only if all of them were found.

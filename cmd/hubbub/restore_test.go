@@ -1,6 +1,11 @@
 package main
 
 import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"testing"
@@ -8,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/cmd/internal/doctor"
 	"hubbub/cmd/internal/locate"
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/storage"
@@ -110,4 +116,55 @@ func TestUnescapedAtInDatabasePasswordIsRefused(t *testing.T) {
 	refused := runHere(t, nil, "config", "check", "--database=postgres://ada:p@hunter2@127.0.0.1/hubbub")
 	refused.wantRefusal(t, exitConfig, "%40")
 	assert.NotContains(t, refused.stderr, "hunter2")
+}
+
+func TestEmptyFlagDoesNotSelectLocalServer(t *testing.T) {
+	t.Parallel()
+	env := []string{"XDG_DATA_HOME=" + t.TempDir()}
+	for _, flag := range []string{"--data=", "--config="} {
+		refused := runBinary(t, env, "restore", "--list", flag)
+		assert.NotZero(t, refused.code)
+		assert.Contains(t, refused.stderr, "is empty")
+	}
+}
+
+func TestConfigCheckShowsLocalServersStagedRestore(t *testing.T) {
+	t.Parallel()
+	env, data := []string{"XDG_DATA_HOME=" + t.TempDir()}, t.TempDir()
+	startServer(t, env, "--data", data)
+	staged := storage.StagedDatabase(storage.Location{File: filepath.Join(data, databaseFile)})
+	require.NoError(t, os.WriteFile(staged, nil, 0o600))
+	assert.Contains(t, runBinary(t, env, "config", "check").stderr, "restore staged")
+}
+
+func TestBackupOfEmptyServerIsNotOwn(t *testing.T) {
+	t.Parallel()
+	empty, backups := dataWithAccount(t, "empty"), "--backups="+t.TempDir()
+	db := database.Open(t, storage.Location{File: filepath.Join(empty, databaseFile)})
+	database.Exec(t, db, `DELETE FROM accounts`)
+	require.NoError(t, db.Close())
+	runHere(t, nil, "backup", "--data="+empty, backups).printed(t)
+	data := "--data=" + dataWithAccount(t, "own")
+	codes, _ := diagnose(t, data, backups)
+	assert.Contains(t, codes, "backups_none")
+	s := startServer(t, nil, data, backups)
+	s.await(&s.stderr, `("backup verified")`)
+}
+
+func TestDoctorAsksServerAboutFullDisk(t *testing.T) {
+	t.Parallel()
+	admin := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, "# TYPE hubbub_database_disk_full gauge\nhubbub_database_disk_full 1\n")
+	}))
+	defer admin.Close()
+	var printed string
+	(&doctor.Doctor{
+		Settings: new(settings.Server), Folder: t.TempDir(),
+		Configuration: func(context.Context) ([]error, []string) { return nil, nil },
+		Require:       func(...string) error { return nil },
+		Open:          func(context.Context) (*storage.DB, error) { return nil, io.EOF },
+		Space:         func(string) (uint64, uint64, error) { return 1 << 40, 1 << 40, nil },
+		Metrics:       func(ctx context.Context) string { return readMetrics(ctx, admin.Listener.Addr().String()) },
+	}).Run(t.Context(), func(check doctor.Check) { printed += fmt.Sprint(check) })
+	assert.Contains(t, printed, "Do not restart")
 }

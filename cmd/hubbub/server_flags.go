@@ -69,3 +69,18 @@ func (r exceptLocated) Resolve(ctx *kong.Context, path *kong.Path, flag *kong.Fl
 	}
 	return r.Sources.Resolve(ctx, path, flag)
 }
+
+// Validate implements kong.Resolver. It refuses an empty flag, such as from an unset shell variable, which would
+// select the local server instead of the intended one.
+func (r exceptLocated) Validate(app *kong.Application) error {
+	if err := r.Sources.Validate(app); err != nil {
+		return err
+	}
+	return kong.Visit(app, func(node kong.Visitable, next kong.Next) error {
+		flag, ok := node.(*kong.Flag)
+		if ok && flag.Tag.Has("located") && flag.Set && flag.Target.IsZero() {
+			return &settings.Error{Setting: flag.Name, Problem: "is empty: omit it to use the local server's"}
+		}
+		return next(nil)
+	})
+}

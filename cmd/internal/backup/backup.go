@@ -154,6 +154,20 @@ func (id *identity) foreign(to identity) bool {
 	return !id.Empty && id.Server != "" && id.Server != to.Server
 }
 
+// stray reports whether the backup is of an empty server other than the given one, which has data.
+func (id *identity) stray(to identity) bool {
+	return id.Empty && !to.Empty && id.Server != "" && id.Server != to.Server
+}
+
+// WithoutStrays drops the backups that another, empty server has made, as between the loss of a disk and a restore.
+func WithoutStrays(ctx context.Context, db *storage.DB, backups []*Backup) ([]*Backup, error) {
+	var own identity
+	if err := db.Read(ctx, func(q storage.Querier) error { return own.read(ctx, q) }); err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(slices.Clone(backups), func(b *Backup) bool { return b.stray(own) }), nil
+}
+
 // Foreign returns the backups that have the data of another server than that of db, and whether db has no accounts,
 // rooms or messages.
 func Foreign(ctx context.Context, db *storage.DB, backups []*Backup) (foreign []*Backup, empty bool, err error) {

@@ -291,3 +291,15 @@ func TestRootGivesFilesToServer(t *testing.T) {
 		}))
 	}
 }
+
+func TestRestoresExcludeEachOther(t *testing.T) {
+	t.Parallel()
+	s, file := newSite(t, "", ""), filepath.Join(t.TempDir(), "backup")
+	_, err := s.WriteFile(t.Context(), file, nil)
+	require.NoError(t, err)
+	unlock, err := lockFolder(s.Data)
+	require.NoError(t, err)
+	defer unlock()
+	_, err = restoreFrom(t.Context(), s.Server, file, nil)
+	require.ErrorContains(t, err, "another restore is running")
+}

@@ -64,6 +64,14 @@ func (s Server) Restore(ctx context.Context, from *Choice, progress Progress) (r
 	if err := makeDataFolder(s.Data); err != nil {
 		return r, err
 	}
+	unlock, err := lockFolder(s.Data)
+	if errors.Is(err, errBusy) {
+		return r, fmt.Errorf("another restore is running in %s: try again when it is done", s.Data)
+	}
+	if err != nil {
+		return r, err
+	}
+	defer unlock()
 	// A running server ignores uploads that its database does not reference.
 	if err := s.restoreUploads(ctx, from, &r, progress); err != nil {
 		return r, fmt.Errorf("restore uploaded files: %w", err)

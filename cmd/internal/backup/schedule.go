@@ -149,7 +149,7 @@ func (s *Schedule) newest(ctx context.Context) record {
 	}
 	backups, _ := s.cfg.Repository.List(ctx) // a backup is then due, and reports the error
 	for _, b := range backups {
-		if b.Err == nil && !b.Time.After(time.Now()) && (unknown != nil || !b.foreign(own)) {
+		if b.Err == nil && !b.Time.After(time.Now()) && (unknown != nil || !b.foreign(own) && !b.stray(own)) {
 			return record{Last: b.Time, Health: b.Health}
 		}
 	}

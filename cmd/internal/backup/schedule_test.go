@@ -118,7 +118,7 @@ func TestLostUploadsDoNotStopBackups(t *testing.T) {
 		f.want("hubbub-20000103-000000")
 		assert.Equal(t, "hello", logcapture.File(t, f.copyIn("hubbub-20000103-000000")))
 		s := f.runFor(time.Minute)
-		assert.Equal(t, Health{1, 1, "new.1: missing; abc.1: has 0 bytes instead of 5"}, s.State().Health)
+		assert.Equal(t, Health{1, 1, 0, "new.1: missing; abc.1: has 0 bytes instead of 5"}, s.State().Health)
 		_, failure := s.Status()
 		require.ErrorContains(t, failure, "new.1")
 	})

@@ -103,6 +103,10 @@ func (d *Doctor) withoutForeign(ctx context.Context, r *result, backups []*backu
 	if !d.intact {
 		return backups, nil
 	}
+	backups, err := backup.WithoutStrays(ctx, d.db, backups)
+	if err != nil {
+		return nil, err
+	}
 	foreign, empty, err := backup.Foreign(ctx, d.db, backups)
 	if err != nil || len(foreign) == 0 {
 		return backups, err

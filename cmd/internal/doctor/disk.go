@@ -48,11 +48,16 @@ func (d *Doctor) checkDisk(ctx context.Context, r *result) error {
 			low = append(low, line)
 		}
 	}
-	if d.db != nil && d.db.Health(ctx).Full {
+	var metrics string // only the server's own writes find out that PostgreSQL's disk is full
+	if d.Metrics != nil {
+		metrics = d.Metrics(ctx)
+	}
+	advice := "Free some space or enlarge the disk."
+	if d.db != nil && d.db.Health(ctx).Full || strings.Contains(metrics, "\nhubbub_database_disk_full 1\n") {
 		full = append(full, "the database cannot write")
+		advice += " Do not restart the server before that: it keeps unsaved messages in memory."
 	}
 	r.Summary = strings.Join(all, "; ")
-	const advice = "Free some space or enlarge the disk."
 	if len(full) > 0 {
 		r.fail("disk_full", "A disk is full or has less than 1 GiB free, so uploads or backups fail.", advice, full...)
 	}

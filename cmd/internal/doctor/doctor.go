@@ -38,6 +38,8 @@ type Doctor struct {
 	Open func(context.Context) (*storage.DB, error)
 	// Space is disk.Space.
 	Space func(path string) (free, size uint64, err error)
+	// Metrics returns those of the running server, or "". It is nil within that server.
+	Metrics func(context.Context) string
 
 	Repair bool
 	// Names allows findings to contain the names of files and rooms, which may be private.
