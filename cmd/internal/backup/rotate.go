@@ -156,8 +156,11 @@ func (r *Repository) sweepBucket(ctx context.Context) error {
 		if err != nil {
 			return err // any upload may be one of its own
 		}
+		if m == nil {
+			return fmt.Errorf("%s has no manifest, so unused uploads are kept: delete it if it is not needed", b)
+		}
 		unused = slices.DeleteFunc(unused, func(o blob.Object) bool {
-			return m != nil && m.uploads[path.Base(o.Key)].Key != ""
+			return m.uploads[path.Base(o.Key)].Key != ""
 		})
 	}
 	return Progress(nil).each(ctx, "", len(unused), func(ctx context.Context, i int) error {
