@@ -4,6 +4,7 @@
   import { useConnection, useHome, usePage } from "../state/context";
   import Modal from "../ui/Modal.svelte";
   import FormError from "../ui/FormError.svelte";
+  import CaptionStrip from "../captions/CaptionStrip.svelte";
   import SectionPage from "../ui/SectionPage.svelte";
   import RoomGroups from "./RoomGroups.svelte";
   import RoomLog from "./RoomLog.svelte";
@@ -57,6 +58,7 @@
         <RoomPolicyForm {room} {part} readonly={!mayChange} onclose={closePage} />
       {/if}
     {/snippet}
+    {#snippet captions()}<CaptionStrip />{/snippet}
   </SectionPage>
 {/if}
 

@@ -16,6 +16,7 @@
   import EmojiSettings from "../emoji/EmojiSettings.svelte";
   import ReportQueue from "../moderation/ReportQueue.svelte";
   import { useConnection, useHome, usePage } from "../state/context";
+  import CaptionStrip from "../captions/CaptionStrip.svelte";
   import SectionPage, { type Section } from "../ui/SectionPage.svelte";
 
   /** Server administration. A room's host has only the reports. */
@@ -90,4 +91,5 @@
       <Accounts {owner} {waiting} ondecided={(person) => (waiting = waiting.filter(({ id }) => id !== person.id))} />
     {:else if section?.id === "server"}<ServerSettings again onnamed={() => toasts.show(t.account.saved)} />{/if}
   {/snippet}
+  {#snippet captions()}<CaptionStrip />{/snippet}
 </SectionPage>

@@ -6,6 +6,7 @@
   import { closePage, openSignIn } from "../state/app/global-dialogs.svelte";
   import { useConnection, useOptionalRoomPart, usePage } from "../state/context";
   import FormError from "../ui/FormError.svelte";
+  import CaptionStrip from "../captions/CaptionStrip.svelte";
   import SectionPage, { type Section } from "../ui/SectionPage.svelte";
   import type * as AccountParts from "./account-chunk";
   import AppearanceSettings from "./AppearanceSettings.svelte";
@@ -82,6 +83,7 @@
     {:else if section && parts}<parts.AccountSections section={section.id} />
     {:else if failed}<FormError text={t.app.loadFailed} />{/if}
   {/snippet}
+  {#snippet captions()}<CaptionStrip />{/snippet}
 </SectionPage>
 
 <style>

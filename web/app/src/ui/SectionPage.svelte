@@ -20,7 +20,6 @@
   import { useNavigation, usePage } from "../state/context";
   import { provideForms, type SavedForm } from "../state/unsaved.svelte";
   import { useConfirm } from "../state/use-confirm";
-  import CaptionStrip from "../captions/CaptionStrip.svelte";
   import Icon from "./Icon.svelte";
   import { narrow } from "./narrow";
   import { pageHistory } from "./page-history";
@@ -36,9 +35,11 @@
     children: Snippet<[S | undefined]>;
     /** Below the list. */
     footer?: Snippet;
+    /** Below the section: the captions of the joined room, whose own panel the page covers. */
+    captions: Snippet;
   }
   /** The frame of the open page: it fills the window, and lists its sections at the side. */
-  let { title, testid, sections, initial, children, footer }: Props = $props();
+  let { title, testid, sections, initial, children, footer, captions }: Props = $props();
   const { language } = usePage();
   const navigation = useNavigation();
   const phone = new MediaQuery(narrow);
@@ -231,7 +232,7 @@
     <div class="scroller" {id} role="tabpanel" tabindex="0" aria-labelledby="{id}-heading" bind:this={scroller}>
       <div class="content">{@render children(current)}</div>
     </div>
-    <CaptionStrip />
+    {@render captions()}
   </div>
 
   {#if navigation.session}<div class="voice"><PageVoiceBar /></div>{/if}
