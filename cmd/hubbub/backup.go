@@ -219,18 +219,17 @@ func settingsFiles(
 	for _, key := range cfg.ClusterKeys() {
 		clusterKeys = append(clusterKeys, base64.StdEncoding.EncodeToString(key))
 	}
-	var environment string
-	var included []string
+	var lines, included []string
 	for _, setting := range []struct {
 		name string
 		keys []string
 	}{{"api-key", apiKeys}, {"cluster-key", clusterKeys}} {
 		if len(setting.keys) > 0 {
-			environment += settings.EnvironmentLine(setting.name, strings.Join(setting.keys, ","))
+			lines = append(lines, settings.EnvironmentLine(setting.name, strings.Join(setting.keys, ",")))
 			included = append(included, setting.name)
 		}
 	}
-	if environment += given.Environment(unknown, included...); environment != "" {
+	if environment := strings.Join(lines, "") + given.Environment(unknown, included...); environment != "" {
 		files[environmentFile] = environment
 	}
 	return files, nil

@@ -232,11 +232,13 @@ func (w *writer) addScheduled(ctx context.Context, own identity) *manifest {
 		return nil
 	}
 	backups, _ := r.List(ctx)
-	for _, b := range backups {
-		if m, _ := b.wholeManifest(ctx); m != nil && !b.foreign(own) {
-			w.earlier = append(w.earlier, backups...)
-			return m
-		}
+	var newest *manifest
+	if slices.ContainsFunc(backups, func(b *Backup) bool {
+		newest, _ = b.wholeManifest(ctx)
+		return newest != nil && !b.foreign(own)
+	}) {
+		w.earlier = append(w.earlier, backups...)
+		return newest
 	}
 	return nil
 }

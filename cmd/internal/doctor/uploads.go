@@ -145,7 +145,7 @@ func (d *Doctor) checkOrphans(ctx context.Context, r *result, backups []*backup.
 	if err != nil {
 		return err
 	}
-	store := blob.Lister(blob.FolderAt(filepath.Join(d.Folder, locate.FilesFolder)))
+	store := blob.FolderAt(filepath.Join(d.Folder, locate.FilesFolder))
 	if d.Settings.Files != "" {
 		bucket, err := blob.ParseBucket(d.Settings.Files)
 		if err != nil {

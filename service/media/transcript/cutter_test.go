@@ -21,8 +21,8 @@ func TestWithheldSpeechBecomesFewGaps(t *testing.T) {
 	c := newCutter(0,
 		func(u utterance.Utterance) error { return note("speech", u.Start, u.Duration()) },
 		func(gap heard) error { return note("gap", gap.Start, gap.withheld) })
-	for _, second := range []time.Duration{1, 2, 5, 30, 31} {
-		c.write(fakestt.Speech(time.Second), second*time.Second, second > 1 && second < 31)
+	for _, second := range []int{1, 2, 5, 30, 31} {
+		c.write(fakestt.Speech(time.Second), time.Duration(second)*time.Second, second > 1 && second < 31)
 	}
 	c.flush()
 	require.Equal(t, []string{"speech 0-1", "gap 1-5", "gap 29-30", "speech 30-31"}, got)

@@ -122,7 +122,11 @@ func TestPostFromTheFutureDoesNotStopRetention(t *testing.T) {
 		retain(t, s, tea, 30)
 		wait.Until(t, "expired messages are gone", func() bool { return count(t, s.DB(), "posts") == 2+6 })
 		require.Equal(t, 5, page(t, s, postdb.Query{Conversation: tea, Limit: 5})[0].Seq)
-		deleted, err := s.Expire(t.Context(), 30, func(context.Context, storage.Querier) (int, error) { return 30, nil })
+		deleted, err := s.Expire(
+			t.Context(),
+			30,
+			func(context.Context, storage.Querier) (int, error) { return 30, nil },
+		)
 		require.NoError(t, err)
 		require.Equal(t, 4, deleted, "by the server's retention")
 	})
