@@ -61,6 +61,11 @@ func command(t *testing.T, env []string, args ...string) *exec.Cmd {
 	return cmd
 }
 
+// progressLine is what backup, restore and doctor print when a step takes long, which depends on the machine.
+var progressLine = regexp.MustCompile(`(?m)^[a-z]+ing\b[^\n]* \((\d+m)?\d+s\)\n`)
+
+func withoutProgress(stderr string) string { return progressLine.ReplaceAllString(stderr, "") }
+
 // child is a running command.
 type child struct {
 	*testing.T
@@ -108,7 +113,7 @@ type result struct {
 func (c *child) end() result {
 	c.Helper()
 	wait.Receive(c, "the command exits", c.ended)
-	return result{c.cmd.ProcessState.ExitCode(), c.stdout.String(), c.stderr.String()}
+	return result{c.cmd.ProcessState.ExitCode(), c.stdout.String(), withoutProgress(c.stderr.String())}
 }
 
 // signal sends a signal, waits until the command exits, and returns its exit code.
@@ -136,7 +141,7 @@ func runHere(t *testing.T, env []string, args ...string) result {
 	ended := make(chan int, 1)
 	go func() { ended <- run(args, &stdout, &stderr) }()
 	code := wait.Receive(t, "the command exits", ended)
-	return result{code, stdout.String(), stderr.String()}
+	return result{code, stdout.String(), withoutProgress(stderr.String())}
 }
 
 // printed returns the output of a command that must succeed.
