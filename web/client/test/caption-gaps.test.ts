@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { Captions, type CaptionsParts } from "../src/captions/captions.js";
 import { recognitionLanguage } from "../src/captions/language.js";
-import type { RequestFn } from "../src/connection/rpc-types.js";
 import type { Participant } from "../src/core/protocol.js";
 import { participant } from "./fakes/server.js";
 
@@ -15,7 +14,7 @@ const speech = (id: string, speaker = "ada") => ({
 async function reader(transcribing: boolean, cipher?: CaptionsParts["cipher"]) {
   let speakers: Participant[] = [];
   const captions = new Captions({
-    request: (() => Promise.resolve({})) as RequestFn,
+    request: () => Promise.resolve({}),
     hasEngine: () => transcribing,
     status: () => ({ transcribing }),
     settings: () => ({ language: "", vocabulary: "" }),

@@ -25,7 +25,7 @@ export class Person implements Listener, Viewer {
     readonly page: Page,
     readonly name: string,
     readonly appearance: Appearance,
-    private readonly origin: string,
+    readonly origin: string,
     readonly watch: Watch,
     private readonly token?: string,
   ) {}
