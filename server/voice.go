@@ -62,13 +62,14 @@ func newVoice(
 
 func newCalls(b *base, users userArea, hooks webhooks, sessions *signaling.Sessions, chat chatArea) *call.Calls {
 	cfg := call.Config{
-		Hub:     b.hub,
-		Store:   b.cfg.Calls,
-		Grace:   b.cfg.Grace,
-		Privacy: users.privacy,
-		Access:  users.access,
-		Clear:   sessions.Clear,
-		Changed: b.back.callChanged.emit,
+		Hub:        b.hub,
+		Store:      b.cfg.Calls,
+		Grace:      b.cfg.Grace,
+		Privacy:    users.privacy,
+		Access:     users.access,
+		Clear:      sessions.Clear,
+		ClaimVoice: sessions.ClaimVoice,
+		Changed:    b.back.callChanged.emit,
 		Reachable: func(ctx context.Context, user string) (name string, reachable bool) {
 			return b.back.reachable.get()(ctx, user)
 		},

@@ -23,9 +23,9 @@ type Features struct {
 	// Modules are served in addition to this package's own methods. Method names and routes must be unique.
 	Modules []module.Module
 	Greeter Greeter
-	// AdmitToCall returns a protocol error unless the user is a party to the call that a room belongs to. It may wait
-	// for the call store.
-	AdmitToCall func(ctx context.Context, user, room string) error
+	// AdmitToCall returns a protocol error unless a session may join the room of a call. It may wait for the call store
+	// and for other nodes.
+	AdmitToCall func(ctx context.Context, c *online.Client, room string, takeOver bool) error
 	Access      Access
 	// Accounts and Bans are nil without a database.
 	Accounts Accounts

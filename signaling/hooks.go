@@ -61,6 +61,14 @@ func (all hooks) joined(ctx context.Context, c *online.Client, room string, resu
 	}
 }
 
+func (all hooks) displaced(c *online.Client, to string) {
+	for _, h := range all {
+		if h.Displaced != nil {
+			h.Displaced(c, to)
+		}
+	}
+}
+
 // request stops at the first error.
 func (all hooks) request(by caller.Caller, method string, params json.RawMessage) (succeeded []func(any), _ error) {
 	for _, h := range all {

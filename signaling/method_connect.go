@@ -31,6 +31,9 @@ type connectParams struct {
 	Moves bool `json:"moves,omitempty"`
 	// The client obeys `remote_control`.
 	Remote bool `json:"remote,omitempty"`
+	// Of a user's sessions that set this, only the one that last joined a room, placed a call or answered one is in
+	// voice: see `voice_moved`.
+	Exclusive bool `json:"exclusive,omitempty"`
 	// The client's `{name, version}`. The server ignores it.
 	Client any `json:"client,omitempty"`
 }
@@ -72,6 +75,9 @@ func connect(ctx context.Context, c *request, in connectParams) (any, error) {
 	}
 	s := c.server.sessions.newSession(who, origin, c.network, c.conn)
 	s.batched = in.Groups
+	if in.Exclusive {
+		s.voice = &exclusiveVoice{session: s}
+	}
 	s.client.ReadsConversations, s.client.SupportsMoves, s.client.SupportsRemote = in.Conversations, in.Moves, in.Remote
 	c.server.hooks.connecting(ctx, s.client)
 	signed, err := s.resumeToken()

@@ -29,6 +29,11 @@ type joinParams struct {
 	KeyID string `json:"keyId,omitempty"`
 	// The client's public key. Required with `keyId`; in a call, it offers end-to-end encryption.
 	KeyPackage string `json:"keyPackage,omitempty"`
+	// The `claim` of the earlier `join`, when an `exclusive` session rejoins without the user's doing. It is refused if
+	// the user has entered voice elsewhere since.
+	Claim int `json:"claim,omitempty" range:"0,9007199254740991"`
+	// Moves a call to this session from the one that placed or answered it.
+	TakeOver bool `json:"takeOver,omitempty"`
 }
 
 // join joins a room, or rejoins the session's current one.
@@ -38,8 +43,7 @@ func join(ctx context.Context, c *request, in joinParams) (any, error) {
 		return nil, err
 	}
 	s := c.session
-	err := c.mayJoin(ctx, name)
-	entered := false
+	err := c.mayJoin(ctx, name, in.TakeOver)
 	if err == nil {
 		if err := c.checkEncryption(in); err != nil {
 			return nil, err
@@ -47,29 +51,41 @@ func join(ctx context.Context, c *request, in joinParams) (any, error) {
 		s.seat.AcceptMix(in.Mix)
 		who := s.joinRequest(name)
 		who.KeyID, who.KeyPackage = in.KeyID, in.KeyPackage
-		entered, err = c.server.cfg.Rooms.Join(ctx, s.seat, name, live.JoinRequest{
-			Who: who, Offer: offer, Muted: in.Muted, Reply: func(j live.Joined) { c.Reply(objects.JoinedOf(j)) },
+		err = s.voice.join(ctx, name, int64(in.Claim), func(claim int64) error {
+			return c.enter(ctx, name, live.JoinRequest{
+				Who: who, Offer: offer, Muted: in.Muted,
+				Reply: func(j live.Joined) { c.Reply(objects.JoinedOf(j, claim)) },
+			})
 		})
 	}
 	if err != nil {
 		c.logRefusal(err, s.User, "room", name)
-		return nil, err
+	}
+	return nil, err
+}
+
+// enter seats the session in a room that it may join.
+func (c *request) enter(ctx context.Context, name string, j live.JoinRequest) error {
+	s := c.session
+	entered, err := c.server.cfg.Rooms.Join(ctx, s.seat, name, j)
+	if err != nil {
+		return err
 	}
 	if entered {
 		c.server.sessions.entered(ctx, s, name)
 		c.server.sessions.journal.Write(c.network, "joined",
 			"room", name, "user", s.User.ID, "name", s.User.Name, "session", s.id, "address", c.from,
-			"media", offer != nil)
+			"media", j.Offer != nil)
 	}
 	c.server.metrics.joined(time.Since(c.received))
-	return nil, nil
+	return nil
 }
 
 // mayJoin returns an error unless the session may join a room: a call's room admits its two parties, and others depend
 // on the grants.
-func (c *request) mayJoin(ctx context.Context, name string) error {
+func (c *request) mayJoin(ctx context.Context, name string, takeOver bool) error {
 	if room.IsCall(name) {
-		return c.server.features.AdmitToCall(ctx, c.session.User.ID, name)
+		return c.server.features.AdmitToCall(ctx, c.session.client, name, takeOver)
 	}
 	s := c.session
 	if !s.Grants.MayEnter(name) {

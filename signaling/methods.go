@@ -38,7 +38,7 @@ func (s *Server) ownModules() []module.Module {
 			serve[participantResult]("update", policy.Attend, update, wire.NeedsConnection),
 			serve[struct{}]("rotate_keys", policy.Attend, rotateKeys, wire.NeedsConnection),
 		},
-		Notifications: objects.Notifications(),
+		Notifications: append(objects.Notifications(), noticeVoiceMoved.Spec()),
 	}, {
 		Topic: "Media",
 		Methods: []caller.Method{

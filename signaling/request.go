@@ -206,6 +206,7 @@ func (c *request) caller() caller.Caller {
 	}
 	if s := c.session; s != nil {
 		by.Identity, by.Session, by.QuotaKey, by.Seat = s.Identity, s.id, s.QuotaKey(), s.seat
+		by.Lineage = s.client.Lineage
 	}
 	return by
 }

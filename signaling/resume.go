@@ -17,6 +17,7 @@ import (
 const (
 	kindSession = "session" // look up a session
 	kindEnded   = "ended"   // sessions have ended permanently
+	kindClaim   = "claim"   // a user has entered voice
 )
 
 const (
@@ -79,12 +80,15 @@ func (ss *Sessions) resume(ctx context.Context, resume string) (who identity.Ide
 	s := ss.registry.find(claimed.ID)
 	if s == nil {
 		origin, err = ss.resumeElsewhere(ctx, &claimed)
+		origin.Lineage = claimed.Lineage
 		return claimed.Identity, origin, err
 	}
 	if s.User.ID != claimed.User.ID {
 		return identity.Identity{}, live.Origin{}, errInvalidResume
 	}
-	return s.identity(), s.seat.NextOrigin(), nil
+	origin = s.seat.NextOrigin()
+	origin.Lineage = claimed.Lineage
+	return s.identity(), origin, nil
 }
 
 // sessionRequest queries a node about a session that a client wants to resume.

@@ -30,7 +30,8 @@ type session struct {
 	conn    atomic.Pointer[wire.Conn] // nil once the connection has ended
 	seat    *live.Seat
 	client  *online.Client
-	batched bool // batch participant changes in large rooms
+	batched bool            // batch participant changes in large rooms
+	voice   *exclusiveVoice // nil unless the client has opted in
 
 	// These two are set while the session awaits a resume. The registry's lock guards them.
 	waits   *list.Element // in registry.broken
@@ -88,7 +89,8 @@ func (s *session) resumeToken() (string, error) { return s.resumeTokenFor(s.Iden
 // resumeTokenFor is resumeToken with different grants.
 func (s *session) resumeTokenFor(who identity.Identity) (string, error) {
 	return s.sessions.tokens.SignResume(identity.Resume{
-		Identity: who, ID: s.id, Continues: s.seat.ResumedSessions(), Node: s.sessions.nodes.Self(),
+		Identity: who, ID: s.id, Lineage: s.client.Lineage, Continues: s.seat.ResumedSessions(),
+		Node: s.sessions.nodes.Self(),
 	})
 }
 

@@ -1,9 +1,11 @@
 package signaling
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"net/netip"
+	"sync/atomic"
 	"time"
 
 	"hubbub/api/identity"
@@ -29,6 +31,8 @@ type Sessions struct {
 	presence Presence // nil if the nodes share no store
 	nodes    Cluster
 	erasing  func(user string) // see [Features]
+
+	lastClaim atomic.Int64 // the stamp of the last voice claim made here
 
 	grace     time.Duration // grace period for resuming a broken connection
 	unlimited bool          // sessions are exempt from quotas
@@ -66,6 +70,7 @@ func newSessions(ctx context.Context, cfg Config, auth *Auth) *Sessions {
 	ss.tasks.Loop(ctx, func() { ss.watchInvitations(ctx) })
 	rpc.Handle(ss.nodes, kindSession, ss.handleSession)
 	rpc.Handle(ss.nodes, kindEnded, ss.handleEnded)
+	rpc.Handle(ss.nodes, kindClaim, ss.handleClaim)
 	ss.tasks.Loop(ctx, ss.sweep)
 	return ss
 }
@@ -78,7 +83,10 @@ func (ss *Sessions) newSession(
 		Identity: who, sessions: ss, id: identity.NewID(), network: network,
 	}
 	s.seat = live.NewSeat(s.id, s, continues)
-	s.client = &online.Client{Session: s.id, User: who.User.ID, Network: network, Seat: s.seat, Identify: s.identity}
+	s.client = &online.Client{
+		Session: s.id, Lineage: cmp.Or(continues.Lineage, s.id), User: who.User.ID, Network: network, Seat: s.seat,
+		Identify: s.identity,
+	}
 	if c != nil {
 		s.client.Conn = c
 		s.conn.Store(c)

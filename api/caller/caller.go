@@ -19,6 +19,7 @@ type Caller struct {
 	Received time.Time // when the request was read
 
 	Session  string    // session ID
+	Lineage  string    // the same for a session and all that resume it
 	Origin   string    // web origin, such as https://example.org; empty for non-browser clients
 	QuotaKey quota.Key // the key that the client's quotas are charged to
 	Seat     Seat      // the session's room membership

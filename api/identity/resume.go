@@ -1,6 +1,7 @@
 package identity
 
 import (
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"time"
@@ -15,6 +16,8 @@ type Resume struct {
 	Identity
 
 	ID string
+	// Lineage is the ID of the first session in the chain of resumes that led to this one.
+	Lineage string
 	// Continues lists the sessions that this one was resuming when the token was issued, newest first. It may not have
 	// taken over their participant yet.
 	Continues []string
@@ -43,6 +46,7 @@ const resumeAudience = "hubbub resume"
 type resumeClaims struct {
 	jwt.RegisteredClaims
 
+	Lineage   string   `json:"lineage,omitempty"`
 	Continues []string `json:"continues,omitempty"`
 	Name      string   `json:"name"`
 	Guest     bool     `json:"guest,omitempty"`
@@ -63,6 +67,7 @@ func (ts *Tokens) SignResume(s Resume) (string, error) {
 			ID: s.ID, Subject: s.User.ID, Audience: jwt.ClaimStrings{resumeAudience},
 			IssuedAt: jwt.NewNumericDate(time.Now()),
 		},
+		Lineage:   s.Lineage,
 		Continues: s.Continues,
 		Name:      s.User.Name,
 		Guest:     s.Guest,
@@ -115,7 +120,8 @@ func (ts *Tokens) ReadResume(resume string) (Resume, error) {
 			Bot:    claims.Bot,
 			Signer: claims.Signer,
 		},
-		ID: claims.ID, Continues: claims.Continues, Node: node.Process{Name: claims.Node, Boot: claims.Boot},
+		ID: claims.ID, Lineage: cmp.Or(claims.Lineage, claims.ID), Continues: claims.Continues,
+		Node: node.Process{Name: claims.Node, Boot: claims.Boot},
 	}
 	if claims.Since != 0 {
 		s.Since = time.UnixMilli(claims.Since)

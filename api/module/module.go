@@ -55,6 +55,9 @@ type Hooks struct {
 	Joined func(ctx context.Context, c *online.Client, room string, resumed bool)
 	// Leaving is called before a client leaves its room by request. It may block briefly.
 	Leaving func(c *online.Client)
+	// Displaced is called when an exclusive session loses voice because its user has entered the room `to` elsewhere.
+	// It has yet to leave its own room, if it has one.
+	Displaced func(c *online.Client, to string)
 	// Request is called before each method call of a session. An error refuses the call. succeeded, if not nil, gets
 	// the result of a call that did not fail, on any goroutine. Read params with [wire.ReaderOf], as the method does:
 	// unmarshaling them into a struct ignores case, and can yield other values.

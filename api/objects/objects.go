@@ -443,10 +443,12 @@ type ownPlace struct {
 	// The SDP answer, if the request had an offer.
 	Answer string `json:"answer,omitempty"`
 	Slots  []Slot `json:"slots"`
+	// For an `exclusive` session: orders the user's voice sessions, the greatest being the newest. Pass it when rejoining.
+	Claim int64 `json:"claim,omitempty"`
 }
 
 // JoinedOf encodes a [JoinResult].
-func JoinedOf(j live.Joined) wire.Encoded {
-	rest := wire.Encode(ownPlace{ParticipantOf(j.Participant), j.Answer, SlotsOf(j.Slots)})
+func JoinedOf(j live.Joined, claim int64) wire.Encoded {
+	rest := wire.Encode(ownPlace{ParticipantOf(j.Participant), j.Answer, SlotsOf(j.Slots), claim})
 	return wire.Encoded{[]byte(`{"room":`), j.Room, []byte(","), rest[1:]}
 }

@@ -12,6 +12,7 @@ import (
 // Client is one connection of a user to this node. Notifications are discarded until MarkReady is called.
 type Client struct {
 	Session string       // session ID
+	Lineage string       // the same for a session and all that resume it
 	User    string       // user ID
 	Network netip.Prefix // source network
 	Seat    caller.Seat  // room membership

@@ -110,6 +110,8 @@ type ErrorData struct {
 	Blocked bool `json:"blocked,omitempty"`
 	// The callee's status is do not disturb.
 	DoNotDisturb bool `json:"doNotDisturb,omitempty"`
+	// Another session of the user is in voice instead: the room that it has entered, which may be a call's.
+	Elsewhere string `json:"elsewhere,omitempty"`
 	// The state of an account that cannot sign in.
 	State string `json:"state,omitempty"`
 	// Set if end-to-end encryption is the cause.

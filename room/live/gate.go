@@ -42,3 +42,22 @@ func (g *Gate) apply() {
 		g.peer.SetVideoPublishing(g.open && g.showing)
 	}
 }
+
+// Withhold stops or resumes forwarding the seat's audio and video, in its room and in any that it joins. Unlike a
+// [Gate], it takes the room's lock.
+func (s *Seat) Withhold(withheld bool) {
+	if s.withheld.Swap(withheld) == withheld {
+		return
+	}
+	m := s.current()
+	if m == nil {
+		return
+	}
+	m.room.do(func() {
+		if p, err := m.room.check(m, s); err == nil {
+			m.applyPermissions(p)
+		} else if withheld && m.seat == s {
+			m.stopForwarding()
+		}
+	})
+}

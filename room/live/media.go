@@ -203,7 +203,8 @@ func (m *member) applyPermissions(p room.Participant) {
 	if p.Restriction == room.Unrestricted { // the replica may lag behind this node's decision
 		p.Restriction = m.room.rooms.restrictionOf(m.room.name, m.who)
 	}
-	m.forward(p.MayPublish(), p.MayPublishVideo())
+	open := !m.seat.withheld.Load()
+	m.forward(open && p.MayPublish(), open && p.MayPublishVideo())
 }
 
 // stopForwarding blocks a member's audio and video.
@@ -232,7 +233,7 @@ func (r *liveRoom) attach(m *member, md *media, p room.Participant) error {
 		return nil
 	}
 	feed := &slotFeed{encoder: r.rooms.cfg.Encoder, held: true}
-	gated := m.seat.gate != nil
+	gated := m.seat.gate != nil || m.seat.withheld.Load()
 	err := r.router.Attach(md.peer, sfu.Attachment{
 		Participant:     p.ID,
 		CSRC:            p.CSRC,

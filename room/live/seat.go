@@ -17,6 +17,7 @@ type Seat struct {
 	client  Client
 	gate    *Gate // nil: only the participant's state controls forwarding
 
+	withheld   atomic.Bool              // see Withhold
 	acceptsMix atomic.Bool              // see AcceptMix
 	watched    atomic.Pointer[watching] // see Watch; nil until it is called
 
@@ -30,6 +31,9 @@ type Seat struct {
 
 // Origin identifies the earlier sessions that a new session resumes. It is zero for a fresh session.
 type Origin struct {
+	// Lineage is the ID of the first session in the chain of resumes.
+	Lineage string
+
 	Seat *Seat // of the resumed session, if it was on this node
 	// between lists the local sessions after Seat that never joined a room, newest first. Their joins may still be in
 	// flight.

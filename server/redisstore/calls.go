@@ -55,7 +55,9 @@ type storedCall struct {
 	Room     string `json:"room"`
 	Expires  int64  `json:"expires"` // Unix milliseconds
 
-	Network netip.Prefix `json:"network,omitzero"`
+	Network    netip.Prefix `json:"network,omitzero"`
+	PlacedBy   string       `json:"placed_by,omitempty"`
+	AnsweredBy string       `json:"answered_by,omitempty"`
 }
 
 // NewCalls returns a store backed by r. now is the clock for expiry; nil uses Redis's, so that node clocks need
@@ -106,9 +108,13 @@ func (s *Calls) Create(ctx context.Context, c call.Call) error {
 func (s *Calls) Transition(ctx context.Context, c call.Call, to call.State) (call.Call, bool, error) {
 	next := c
 	next.State = to
+	encoded, err := encodeCall(c)
+	if err != nil {
+		return call.Call{}, false, err
+	}
 	run := &redisconn.Command{Script: callTransition, Keys: callKeysOf(c), Args: []any{
 		s.clock(), c.ID, string(c.State), string(to), s.ttlMillis(next), s.limits.Total,
-		callKeysLifetime.Milliseconds(),
+		callKeysLifetime.Milliseconds(), encoded,
 	}}
 	if err := s.redis.Run(ctx, run); err != nil {
 		return call.Call{}, false, fmt.Errorf("moving a call to %s: %w", to, err)
@@ -211,6 +217,7 @@ func encodeCall(c call.Call) ([]byte, error) {
 	encoded, err := json.Marshal(storedCall{
 		ID: c.ID, From: c.From, FromName: c.FromName, To: c.To, ToName: c.ToName,
 		Media: c.Media, Room: c.Room, Expires: c.Expires.UnixMilli(), Network: c.Network,
+		PlacedBy: c.PlacedBy, AnsweredBy: c.AnsweredBy,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("encoding a call: %w", err)
@@ -232,7 +239,7 @@ func decodeCall(record string) (call.Call, error) {
 	return call.Call{
 		ID: c.ID, From: c.From, FromName: c.FromName, To: c.To, ToName: c.ToName,
 		Media: c.Media, Room: c.Room, State: call.State(state), Expires: time.UnixMilli(c.Expires),
-		Network: c.Network,
+		Network: c.Network, PlacedBy: c.PlacedBy, AnsweredBy: c.AnsweredBy,
 	}, nil
 }
 

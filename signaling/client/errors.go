@@ -47,6 +47,8 @@ type Error struct {
 	// Encryption is set if end-to-end encryption is the cause: "key_required", "wrong_key", "not_encrypted",
 	// "plaintext_refused" or "forbidden".
 	Encryption string
+	// Elsewhere is the room of a call that another of the user's sessions has: see [JoinParams.TakeOver].
+	Elsewhere string
 	// KeyChanged means that a host has replaced the room key that the request used.
 	KeyChanged bool
 	// ServerMuted means that the caller cannot speak, and Blocked that one user has blocked the other.
@@ -75,6 +77,7 @@ func (e *Error) UnmarshalJSON(data []byte) error {
 			Locked       bool    `json:"locked"`
 			State        string  `json:"state"`
 			Encryption   string  `json:"encryption"`
+			Elsewhere    string  `json:"elsewhere"`
 			ServerMuted  bool    `json:"serverMuted"`
 			Blocked      bool    `json:"blocked"`
 			DoNotDisturb bool    `json:"doNotDisturb"`
@@ -95,6 +98,7 @@ func (e *Error) UnmarshalJSON(data []byte) error {
 		Locked:       wire.Data.Locked,
 		State:        wire.Data.State,
 		Encryption:   wire.Data.Encryption,
+		Elsewhere:    wire.Data.Elsewhere,
 		ServerMuted:  wire.Data.ServerMuted,
 		Blocked:      wire.Data.Blocked,
 		DoNotDisturb: wire.Data.DoNotDisturb,

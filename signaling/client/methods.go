@@ -83,6 +83,8 @@ type JoinParams struct {
 	Muted   bool              `json:"muted,omitempty"`
 	// Mix accepts all speakers as one stream while the room is very large and this participant does not speak.
 	Mix bool `json:"mix,omitempty"`
+	// TakeOver moves a call to this session from the one that placed or answered it.
+	TakeOver bool `json:"takeOver,omitempty"`
 	// Encryption joins an end-to-end encrypted room, or creates it. The join fails rather than enter an unencrypted one.
 	Encryption *Encryption `json:"-"`
 
@@ -95,6 +97,7 @@ type JoinResult struct {
 	Participant Participant `json:"participant"`
 	Answer      string      `json:"answer"` // SDP, "" without an offer
 	Slots       []Slot      `json:"slots"`
+	Claim       int64       `json:"claim,omitempty"` // 0, since this client's sessions are not exclusive
 }
 
 // Join joins a room, or fetches its snapshot if the client is already in it. [Media.Join] joins with media.

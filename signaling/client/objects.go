@@ -134,6 +134,8 @@ type Call struct {
 	Room      string `json:"room"`      // the room to join once accepted
 	State     string `json:"state"`     // "ringing", "accepted", "declined", "cancelled", "missed", "ended"
 	ExpiresAt int64  `json:"expiresAt"` // when ringing times out, in Unix milliseconds
+	// Elsewhere means that another of the user's sessions has placed or answered the call.
+	Elsewhere bool `json:"elsewhere,omitempty"`
 }
 
 // Slot is a receive-only m-line and the participant it currently carries.

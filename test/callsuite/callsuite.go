@@ -114,7 +114,10 @@ func callsTransition(m *calls) {
 	m.wantOf("ana", "1")
 	m.wantOf("ben", "1")
 	m.wantOf("cleo")
-	accepted := m.move(ringing, call.Accepted)
+	answered := ringing
+	answered.AnsweredBy = "ben's phone"
+	accepted := m.move(answered, call.Accepted)
+	require.Equal(m.t, answered.AnsweredBy, accepted.AnsweredBy)
 	wantLate := func(c call.Call, to call.State, want call.Call) {
 		m.t.Helper()
 		now, changed, err := m.Transition(m.t.Context(), c, to)

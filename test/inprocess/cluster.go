@@ -15,6 +15,14 @@ import (
 // TestPair runs a parallel test with a cluster of two nodes that share a database. change may be nil.
 func TestPair(t *testing.T, change func(*server.Config), test func(t *testing.T, a, b *Server)) {
 	t.Helper()
+	TestSplittablePair(t, change, func(t *testing.T, _ *simnet.Network, a, b *Server) { test(t, a, b) })
+}
+
+// TestSplittablePair is like TestPair. The nodes are named a and b on the network.
+func TestSplittablePair(
+	t *testing.T, change func(*server.Config), test func(t *testing.T, network *simnet.Network, a, b *Server),
+) {
+	t.Helper()
 	TestNode(t, func(t *testing.T, network *simnet.Network, start func(func(*server.Config)) *Server) {
 		db := database.File(t)
 		var nodes []*cluster.Nodes
@@ -31,6 +39,6 @@ func TestPair(t *testing.T, change func(*server.Config), test func(t *testing.T,
 			nodes, servers = append(nodes, own), append(servers, s)
 		}
 		gossip.Meet(t, nodes...)
-		test(t, servers[0], servers[1])
+		test(t, network, servers[0], servers[1])
 	})
 }

@@ -136,3 +136,12 @@ func (p Endpoint) ConnectErrorCode(t testing.TB, params client.ConnectParams) in
 	}
 	return client.Code(err)
 }
+
+// Exclusive connects a session that opts in to one voice session per user. resume may be empty.
+func (p Endpoint) Exclusive(t testing.TB, user, resume string) *Person {
+	t.Helper()
+	person := p.MustDial(t)
+	params := map[string]any{"token": Token(t, user, nil), "resume": resume, "exclusive": true}
+	person.MustCall("connect", params, &person.Hello)
+	return person
+}

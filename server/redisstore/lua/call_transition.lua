@@ -6,6 +6,7 @@
 -- ARGV[5]  TTL of the call in the new state, in milliseconds
 -- ARGV[6]  maximum number of retained finished calls
 -- ARGV[7]  minimum TTL of the keys, in milliseconds
+-- ARGV[8]  call, in JSON, which replaces the stored one when it is accepted
 local id, from, to, ttl = ARGV[2], ARGV[3], ARGV[4], tonumber(ARGV[5])
 local state, record = read(id)
 if not state then
@@ -22,10 +23,11 @@ if to == 'accepted' then
     end
   end
 end
-record = to .. string.sub(record, #state + 1)
 if to == 'accepted' then
+  record = 'accepted\n' .. ARGV[8]
   write(id, record, ttl)
 else
+  record = to .. string.sub(record, #state + 1)
   redis.call('ZREM', KEYS[2], id)
   redis.call('ZREM', KEYS[6], id)
   redis.call('HSET', KEYS[1], id, record)

@@ -30,8 +30,8 @@ type Conversations interface {
 type Calls interface {
 	// Find returns one of the user's calls.
 	Find(ctx context.Context, user, id string) (call.Result, error)
-	// Answer accepts or declines a ringing call on behalf of all the callee's devices.
-	Answer(ctx context.Context, user, id string, accept bool, now time.Time) (call.Result, error)
+	// Decline declines a ringing call on behalf of all the callee's devices.
+	Decline(ctx context.Context, user, id string, now time.Time) (call.Result, error)
 }
 
 // Privacy knows the status that users have set.

@@ -254,5 +254,5 @@ func (n *Notifier) showCall(ctx context.Context, who identity.Identity, r *http.
 
 // declineCall declines a ringing call.
 func (n *Notifier) declineCall(ctx context.Context, who identity.Identity, r *http.Request) (any, error) {
-	return n.Calls.Answer(ctx, who.User.ID, r.PathValue("id"), false, time.Now())
+	return n.Calls.Decline(ctx, who.User.ID, r.PathValue("id"), time.Now())
 }

@@ -1,7 +1,8 @@
 // Package call implements one-to-one calls: all the callee's devices ring, and exactly one answers.
 //
 // [Calls] handles the call methods. A [Store] holds the authoritative state that all nodes share. table.go tracks the
-// state last sent to local users, and timers.go handles timeouts and lease renewal.
+// state last sent to local users, owner.go decides which of a user's sessions has a call, and timers.go handles timeouts
+// and lease renewal.
 package call
 
 import (
@@ -60,6 +61,8 @@ type Config struct {
 	Refused func(by caller.Caller, c Call)
 	// Clear removes all local participants from a room.
 	Clear func(room string)
+	// ClaimVoice is called once a session has placed or accepted the call of a room. It may wait for other nodes.
+	ClaimVoice func(ctx context.Context, seat caller.Seat, room string)
 	// Finished is called for each call that this node finishes. It must not block.
 	Finished func(c Call, duration time.Duration)
 	// Changed is called for each state transition that this node makes. It must not block.
@@ -108,6 +111,8 @@ type Object struct {
 	State State `json:"state"`
 	// When it stops ringing, in Unix milliseconds.
 	ExpiresAt int64 `json:"expiresAt"`
+	// Another of the user's sessions has placed or answered the call. This one should not join its room.
+	Elsewhere bool `json:"elsewhere,omitempty"`
 }
 
 // Result is a CallResult of the protocol: a response or notification about one call.
@@ -154,8 +159,13 @@ func (cs *Calls) Ring(ctx context.Context, c Call, now time.Time, reply func(Res
 	return nil
 }
 
-// Answer accepts or declines a ringing call on behalf of all the callee's devices.
-func (cs *Calls) Answer(ctx context.Context, user, id string, accept bool, now time.Time) (Result, error) {
+// Decline declines a ringing call on behalf of all the callee's devices.
+func (cs *Calls) Decline(ctx context.Context, user, id string, now time.Time) (Result, error) {
+	return cs.answer(ctx, user, id, "", now)
+}
+
+// answer accepts a ringing call for the session of a lineage, or declines it if that is "".
+func (cs *Calls) answer(ctx context.Context, user, id, lineage string, now time.Time) (Result, error) {
 	c, err := cs.own(ctx, user, id)
 	switch {
 	case err != nil:
@@ -172,8 +182,8 @@ func (cs *Calls) Answer(ctx context.Context, user, id string, accept bool, now t
 		return Result{}, wire.Conflict("the call is already %s", c.State)
 	}
 	to := Declined
-	if accept {
-		to = Accepted
+	if lineage != "" {
+		to, c.AnsweredBy = Accepted, lineage
 	}
 	c, changed, err := cs.transition(ctx, c, to)
 	switch {
@@ -327,6 +337,9 @@ func (cs *Calls) deliver(c Call) {
 	cs.table.mu.Lock()
 	shown, first := cs.table.announced(c.ID)
 	updates := cs.table.record(c, time.Now())
+	if len(updates) > 0 && c.State == Accepted {
+		cs.noteBystanders(c)
+	}
 	if first && len(updates) == 0 {
 		cs.notify(c, shown...)
 	}
@@ -345,11 +358,10 @@ const noticeCall wire.Notice[Result] = "call"
 // notify sends a call to both parties' local devices, except those listed. The caller holds the table's lock, which
 // preserves order.
 func (cs *Calls) notify(c Call, except ...*online.Client) {
-	frame := noticeCall.Frame(Result{toObject(c)})
 	for _, user := range []string{c.From, c.To} {
 		for _, client := range cs.Hub.Of(user) {
 			if !slices.Contains(except, client) {
-				client.Send(online.NoSender, frame)
+				client.Send(online.NoSender, noticeCall.Frame(Result{objectFor(client, c)}))
 			}
 		}
 	}
@@ -373,23 +385,9 @@ func (cs *Calls) Begin(ctx context.Context, to *online.Client, reply func([]Obje
 	cs.table.markShown(to)
 	objects := []Object{}
 	for _, c := range cs.table.ofUser(to.User, now) {
-		objects = append(objects, toObject(c))
+		objects = append(objects, objectFor(to, c))
 	}
 	reply(objects)
-}
-
-// Admit returns an error unless the user may join a call's room.
-func (cs *Calls) Admit(ctx context.Context, user, room string) error {
-	c, err := cs.find(ctx, callOf(room))
-	switch {
-	case errors.Is(err, sharedstore.ErrUnavailable):
-		return wire.Unavailable("call state is temporarily unavailable")
-	case err != nil && !errors.Is(err, ErrNoCall):
-		return err
-	case err != nil, !c.Involves(user), c.State.Finished():
-		return wire.NotFound("no such call")
-	}
-	return nil
 }
 
 // HasFinished reports whether a room's call has finished, as far as this node knows.

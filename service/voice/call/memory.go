@@ -101,7 +101,9 @@ func (m *MemoryStore) Transition(_ context.Context, c Call, to State) (Call, boo
 	case to == Accepted && (m.isInCall(c.From) || m.isInCall(c.To)):
 		return known.Call, false, ErrBusy
 	}
-	known.State = to
+	if known.State = to; to == Accepted {
+		known.AnsweredBy = c.AnsweredBy
+	}
 	known.expiresAt = m.expiryOf(known.Call, now)
 	if to.Finished() {
 		m.finish(known)

@@ -29,12 +29,18 @@ func (cs *Calls) callUser(ctx context.Context, c caller.Request, in callParams) 
 		return nil, err
 	}
 	defer cs.ApplyPrivacy(in.To) // a block may arrive while the call is created
-	return nil, cs.Ring(ctx, Call{
-		From: from.ID, FromName: from.Name, To: in.To, Media: in.Media, Network: c.Network,
+	var room string
+	err := cs.Ring(ctx, Call{
+		From: from.ID, FromName: from.Name, To: in.To, Media: in.Media, Network: c.Network, PlacedBy: c.Lineage,
 	}, c.Received, func(r Result) {
+		room = r.Call.Room
 		c.Reply(r)
 		c.LogAction("call", "call", r.Call.ID, "from", from.ID, "to", in.To, "media", in.Media)
 	})
+	if err == nil {
+		cs.ClaimVoice(ctx, c.Seat, room)
+	}
+	return nil, err
 }
 
 type answerParams struct {
@@ -46,7 +52,15 @@ type answerParams struct {
 // answerCall accepts or declines a ringing call. The first device that accepts wins; one that
 // declines ends it for all.
 func (cs *Calls) answerCall(ctx context.Context, c caller.Request, in answerParams) (any, error) {
-	return cs.Answer(ctx, c.User.ID, in.Call, in.Accept, c.Received)
+	if !in.Accept {
+		return cs.Decline(ctx, c.User.ID, in.Call, c.Received)
+	}
+	accepted, err := cs.answer(ctx, c.User.ID, in.Call, c.Lineage, c.Received)
+	if err == nil {
+		c.Reply(accepted)
+		cs.ClaimVoice(ctx, c.Seat, accepted.Call.Room)
+	}
+	return accepted, err
 }
 
 type hangUpParams struct {

@@ -28,6 +28,7 @@ func (cs *Calls) Module() module.Module {
 					cs.Clear(name) // the call ended during the join
 				}
 			},
+			Displaced:     cs.hangUpDisplaced,
 			GrantsChanged: func(*online.Client) { task.Wake(cs.stale) },
 			Ended:         func(c *online.Client) { cs.Disconnected(c.User) },
 		},

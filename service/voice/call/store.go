@@ -36,6 +36,17 @@ type Call struct {
 	Expires  time.Time // when ringing times out, in whole milliseconds
 	// Network is the caller's source network (share.Network). The zero Prefix has no quota of its own.
 	Network netip.Prefix
+	// PlacedBy and AnsweredBy are the lineages of the parties' sessions (online.Client). They are empty if a node of an
+	// earlier release has handled that step.
+	PlacedBy, AnsweredBy string
+}
+
+// ownerFor returns the lineage of the session that has the call for one of its parties, or "" if none has.
+func (c Call) ownerFor(user string) string {
+	if user == c.From {
+		return c.PlacedBy
+	}
+	return c.AnsweredBy
 }
 
 // Involves reports whether the user is a party to the call.
@@ -56,8 +67,9 @@ type Store interface {
 	//   - ErrFull: the store is full, or the caller's network has used its quota
 	Create(ctx context.Context, c Call) error
 	// Transition changes a call's state if it is still in c's state (compare-and-set). It returns the current call and
-	// whether it changed. Of concurrent transitions from one state, on any nodes, exactly one succeeds. Accepting fails
-	// with ErrBusy if either party is in another accepted call. An unknown call yields ErrNoCall.
+	// whether it changed. Of concurrent transitions from one state, on any nodes, exactly one succeeds. Accepting stores
+	// c.AnsweredBy, and fails with ErrBusy if either party is in another accepted call. An unknown call yields
+	// ErrNoCall.
 	Transition(ctx context.Context, c Call, to State) (current Call, changed bool, err error)
 	// Renew extends an accepted call by Limits.Lease while one party is connected, restoring it if the store has lost
 	// it. It returns the current call, which may have finished.

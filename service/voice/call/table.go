@@ -55,6 +55,8 @@ type knownCall struct {
 	// shown know about it.
 	unannounced bool
 	shown       []*online.Client
+	// bystanders are the lineages of the local sessions that were notified when the call was accepted.
+	bystanders []string
 
 	index        int           // in the timer heap
 	finishedElem *list.Element // element of finished; nil while active

@@ -167,6 +167,7 @@ func TestCallSurvivesDisconnectForGracePeriod(t *testing.T) {
 		ada.Abort()
 		time.Sleep(inprocess.Grace * 3 / 2) // one party is present
 		ada = s.Member(t, "ada", nil)
+		c.Elsewhere = true // this session did not place it
 		require.Equal(t, []client.Call{c}, ada.Hello.Calls)
 		ada.Abort()
 		bea.Abort()

@@ -235,6 +235,11 @@ export interface Call {
   readonly state: "ringing" | "accepted" | "declined" | "cancelled" | "missed" | "ended";
   /** When it stops ringing, in Unix milliseconds. */
   readonly expiresAt: number;
+  /**
+   * Another of the user's sessions has placed or answered the call. This one should not join its
+   * room.
+   */
+  readonly elsewhere?: true;
 }
 
 /** A finished call in a conversation. */
@@ -648,6 +653,11 @@ export interface ErrorData {
   readonly blocked?: true;
   /** The callee's status is do not disturb. */
   readonly doNotDisturb?: true;
+  /**
+   * Another session of the user is in voice instead: the room that it has entered, which may be a
+   * call's.
+   */
+  readonly elsewhere?: string;
   /** The state of an account that cannot sign in. */
   readonly state?: string;
   /** Set if end-to-end encryption is the cause. */
@@ -832,6 +842,11 @@ export interface JoinResult {
   /** The SDP answer, if the request had an offer. */
   readonly answer?: string;
   readonly slots: readonly Slot[];
+  /**
+   * For an `exclusive` session: orders the user's voice sessions, the greatest being the newest.
+   * Pass it when rejoining.
+   */
+  readonly claim?: number;
 }
 
 /** The last `change_key` of an encrypted room. */
@@ -2300,6 +2315,12 @@ export interface UsersResult {
   readonly users: readonly OnlineUser[];
 }
 
+/** Where the user has gone. */
+export interface VoiceMovedEvent {
+  /** The room that the user has entered, which may be a call's. */
+  readonly room: string;
+}
+
 /** A video that the client displays. */
 export interface WatchedVideo {
   /** The participant's ID. They need not have the video yet. */
@@ -2495,6 +2516,11 @@ export interface Methods {
       readonly moves?: boolean | null;
       /** The client obeys `remote_control`. */
       readonly remote?: boolean | null;
+      /**
+       * Of a user's sessions that set this, only the one that last joined a room, placed a call or
+       * answered one is in voice: see `voice_moved`.
+       */
+      readonly exclusive?: boolean | null;
       /** The client's `{name, version}`. The server ignores it. */
       readonly client?: unknown;
     };
@@ -2552,6 +2578,13 @@ export interface Methods {
        * The client's public key. Required with `keyId`; in a call, it offers end-to-end encryption.
        */
       readonly keyPackage?: string | null;
+      /**
+       * The `claim` of the earlier `join`, when an `exclusive` session rejoins without the user's
+       * doing. It is refused if the user has entered voice elsewhere since.
+       */
+      readonly claim?: number | null;
+      /** Moves a call to this session from the one that placed or answered it. */
+      readonly takeOver?: boolean | null;
     };
     readonly result: JoinResult;
   };
@@ -4396,6 +4429,11 @@ export interface Notices {
    * encode the others.
    */
   readonly layers: LayersEvent;
+  /**
+   * The user has entered voice in another `exclusive` session, so this one has left its room. The
+   * connection stays open.
+   */
+  readonly voice_moved: VoiceMovedEvent;
   /**
    * A host asks the client to move: `leave` the current room and `join` the other. Only sent to
    * clients that connect with `moves`.

@@ -1,0 +1,99 @@
+package call
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"hubbub/api/online"
+	"hubbub/api/wire"
+	"hubbub/cluster/sharedstore"
+)
+
+// objectFor returns a call as one session of its parties sees it.
+func objectFor(to *online.Client, c Call) Object {
+	o, owner := toObject(c), c.ownerFor(to.User)
+	o.Elsewhere = owner != "" && owner != to.Lineage
+	return o
+}
+
+// Admit returns an error unless a session may join a call's room. The session that placed or answered the call may.
+// Another one of that user needs takeOver, unless the call is being handed to it: it has connected since the call was
+// accepted, and the user is not in the room.
+func (cs *Calls) Admit(ctx context.Context, who *online.Client, room string, takeOver bool) error {
+	c, err := cs.find(ctx, callOf(room))
+	switch {
+	case errors.Is(err, sharedstore.ErrUnavailable):
+		return wire.Unavailable("call state is temporarily unavailable")
+	case err != nil && !errors.Is(err, ErrNoCall):
+		return err
+	case err != nil, !c.Involves(who.User), c.State.Finished():
+		return wire.NotFound("no such call")
+	case !objectFor(who, c).Elsewhere, who.Seat.Room() == room:
+		return nil
+	case takeOver:
+		cs.table.dropBystander(c.ID, who.Lineage)
+		return nil
+	}
+	other := reachRequest{User: who.User, Room: room, Except: who.Lineage}
+	refused := cs.table.isBystander(c.ID, who.Lineage) || cs.isSeated(other)
+	if !refused {
+		_, refused = cs.findUser(ctx, other, func(r reachResponse) bool { return r.Seated })
+	}
+	if !refused {
+		return nil
+	}
+	e := wire.Conflict("another of your sessions has this call: join with takeOver to move it here")
+	e.Data.Elsewhere = room
+	return e
+}
+
+// isSeated computes [reachResponse.Seated] for this node.
+func (cs *Calls) isSeated(req reachRequest) bool {
+	return req.Room != "" && slices.ContainsFunc(cs.Hub.Of(req.User), func(c *online.Client) bool {
+		return c.Lineage != req.Except && c.Seat.Room() == req.Room
+	})
+}
+
+// noteBystanders records the local sessions that are about to learn that a call was accepted, and are not in its room.
+// The caller holds the table's lock.
+func (cs *Calls) noteBystanders(c Call) {
+	known := cs.table.calls[c.ID]
+	for _, client := range slices.Concat(cs.Hub.Of(c.From), cs.Hub.Of(c.To)) {
+		if client.Seat.Room() != c.Room {
+			known.bystanders = append(known.bystanders, client.Lineage)
+		}
+	}
+}
+
+func (t *table) isBystander(id, lineage string) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.calls[id] != nil && slices.Contains(t.calls[id].bystanders, lineage)
+}
+
+func (t *table) dropBystander(id, lineage string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if known := t.calls[id]; known != nil {
+		known.bystanders = slices.DeleteFunc(known.bystanders, func(other string) bool { return other == lineage })
+	}
+}
+
+// hangUpDisplaced ends the calls of a session whose user has entered another room elsewhere. It does not block.
+func (cs *Calls) hangUpDisplaced(who *online.Client, to string) {
+	cs.table.mu.Lock()
+	active := cs.table.ofUser(who.User, time.Now())
+	cs.table.mu.Unlock()
+	for _, c := range active {
+		if c.Room == to || c.ownerFor(who.User) != who.Lineage && c.Room != who.Seat.Room() {
+			continue
+		}
+		cs.Tasks.Go(func() {
+			if _, err := cs.HangUp(cs.ctx, who.User, c.ID); err != nil {
+				cs.Log.Debug("failed to end a displaced call", "err", err) // usually, a party has ended it
+			}
+		})
+	}
+}
