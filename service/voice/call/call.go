@@ -337,7 +337,7 @@ func (cs *Calls) deliver(c Call) {
 	cs.table.mu.Lock()
 	shown, first := cs.table.announced(c.ID)
 	updates := cs.table.record(c, time.Now())
-	if len(updates) > 0 && c.State == Accepted {
+	if (first || len(updates) > 0) && !c.State.Finished() {
 		cs.noteBystanders(c)
 	}
 	if first && len(updates) == 0 {

@@ -19,8 +19,8 @@ func objectFor(to *online.Client, c Call) Object {
 }
 
 // Admit returns an error unless a session may join a call's room. The session that placed or answered the call may.
-// Another one of that user needs takeOver, unless the call is being handed to it: it has connected since the call was
-// accepted, and the user is not in the room.
+// Another one of that user needs takeOver, unless the call is being handed to it: it has connected since then,
+// and the user is not in the room.
 func (cs *Calls) Admit(ctx context.Context, who *online.Client, room string, takeOver bool) error {
 	c, err := cs.find(ctx, callOf(room))
 	switch {
@@ -56,11 +56,14 @@ func (cs *Calls) isSeated(req reachRequest) bool {
 	})
 }
 
-// noteBystanders records the local sessions that are about to learn that a call was accepted, and are not in its room.
-// The caller holds the table's lock.
+// noteBystanders records the local sessions of the party who has just placed or answered a call, unless they are in its
+// room. The caller holds the table's lock.
 func (cs *Calls) noteBystanders(c Call) {
-	known := cs.table.calls[c.ID]
-	for _, client := range slices.Concat(cs.Hub.Of(c.From), cs.Hub.Of(c.To)) {
+	known, user := cs.table.calls[c.ID], c.From
+	if c.State == Accepted {
+		user = c.To
+	}
+	for _, client := range cs.Hub.Of(user) {
 		if client.Seat.Room() != c.Room {
 			known.bystanders = append(known.bystanders, client.Lineage)
 		}

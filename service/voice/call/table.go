@@ -55,7 +55,7 @@ type knownCall struct {
 	// shown know about it.
 	unannounced bool
 	shown       []*online.Client
-	// bystanders are the lineages of the local sessions that were notified when the call was accepted.
+	// bystanders are the lineages of the local sessions that saw another one place or answer the call.
 	bystanders []string
 
 	index        int           // in the timer heap
@@ -158,7 +158,7 @@ func (t *table) record(c Call, now time.Time) (updates []Call) {
 	}
 	noted := &knownCall{call: c, due: now.Add(t.renewInterval)}
 	if known != nil {
-		noted.accepted = known.accepted
+		noted.accepted, noted.bystanders = known.accepted, known.bystanders
 	}
 	if c.State == Accepted {
 		noted.accepted = now

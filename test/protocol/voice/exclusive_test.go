@@ -167,6 +167,7 @@ func TestCallBelongsToSessionThatPlacedOrAnsweredIt(t *testing.T) {
 		c := ada.MustRing("bea", "audio")
 		ada.Abort()
 		ada = scenario.Resume(s, ada)
+		openedForCall := s.Member(t, "ada", nil)
 		bea.MustAccept(c.ID)
 		for p, elsewhere := range map[*person]bool{ada: false, bea: false, adaIdle: true, beaIdle: true} {
 			accepted := testclient.Await(p, "call", func(e client.CallEvent) bool { return e.Call.State == "accepted" })
@@ -174,7 +175,9 @@ func TestCallBelongsToSessionThatPlacedOrAnsweredIt(t *testing.T) {
 		}
 		testclient.WantError(t, adaIdle.TryJoin(c.Room), 409)
 		testclient.WantError(t, beaIdle.TryJoin(c.Room), 409)
+		openedForCall.In(c.Room)
 		ada.In(c.Room)
+		openedForCall.WantClosed(client.CloseReplaced)
 
 		handedTo := s.Member(t, "bea", nil).In(c.Room)
 		late := s.Member(t, "bea", nil)
