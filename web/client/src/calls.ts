@@ -18,6 +18,8 @@ export class Calls {
   readonly #changed: (call: Call) => void;
   readonly #known = new Map<string, Call>();
   #open: readonly Call[] = [];
+  /** The ids of the calls that we saw another session place or answer. */
+  readonly #witnessed = new Set<string>();
 
   constructor(request: RequestFn, changed: (call: Call) => void) {
     this.#request = request;
@@ -32,6 +34,18 @@ export class Calls {
   /** Whether `room` belongs to a call that is known to be over. */
   hasFinished(room: string): boolean {
     return [...this.#known.values()].some((call) => call.room === room && progress[call.state] === FINISHED);
+  }
+
+  /**
+   * Throws for a call that another session has, before the client has left its room and opened the microphone. A client
+   * that has connected since may be one that the application hands it to, unless it is `exclusive`.
+   */
+  checkJoin(room: string, { takeOver = false, exclusive = false }): void {
+    const call = this.#open.find((call) => call.room === room);
+    if (!call?.elsewhere) return;
+    if (takeOver) this.#witnessed.delete(call.id);
+    else if (exclusive || this.#witnessed.has(call.id))
+      throw new HubbubError(409, "conflict", "another tab or device has this call", { elsewhere: room });
   }
 
   /** Not retried, because it would ring twice. */
@@ -54,7 +68,13 @@ export class Calls {
     }
   }
 
-  receive(call: Call): void {
+  /** Applies a notification. */
+  notified(call: Call): void {
+    if (call.elsewhere && !this.#known.get(call.id)?.elsewhere) this.#witnessed.add(call.id);
+    this.#receive(call);
+  }
+
+  #receive(call: Call): void {
     const before = this.#known.get(call.id);
     if (before && progress[before.state] >= progress[call.state]) return;
     this.#known.delete(call.id);
@@ -64,16 +84,17 @@ export class Calls {
   }
 
   /** Reconciles with the calls listed by a new connection. Unlisted calls ended in the meantime. */
-  restore(listed: readonly Call[] = []): void {
+  restore(listed: readonly Call[] = [], resumed = true): void {
     const ids = new Set(listed.map((call) => call.id));
     for (const call of this.#open) {
-      if (!ids.has(call.id)) this.receive({ ...call, state: call.state === "accepted" ? "ended" : "missed" });
+      const state = call.state === "accepted" ? "ended" : "missed";
+      if (!ids.has(call.id)) this.#receive({ ...call, state, ...(!resumed && { interrupted: true }) });
     }
-    for (const call of listed) this.receive(call);
+    for (const call of listed) this.#receive(call);
   }
 
   #record({ call }: CallResult): Call {
-    this.receive(call);
+    this.#receive(call);
     return call;
   }
 
@@ -82,5 +103,6 @@ export class Calls {
     const finished = calls.filter((call) => progress[call.state] === FINISHED);
     for (const call of finished.slice(0, Math.max(0, finished.length - MAX_FINISHED))) this.#known.delete(call.id);
     this.#open = calls.filter((call) => progress[call.state] < FINISHED);
+    for (const { id } of finished) this.#witnessed.delete(id);
   }
 }

@@ -5,13 +5,14 @@ import type { Aside } from "./media/asides.js";
 export type ClientEvents = {
   state: (state: ConnectionState, detail: StateDetail) => void;
   /**
-   * A private message, deduplicated and acknowledged. See also `ClientOptions.conversations`. `encrypted` is set if it
-   * was sent within an end-to-end encrypted room. Others can arrive there too, and must not be shown as encrypted.
+   * A private message, deduplicated. It waits unacknowledged while there is no listener. See also
+   * `ClientOptions.conversations`. `encrypted` is set if it was sent within an end-to-end encrypted room. Others can
+   * arrive there too, and must not be shown as encrypted.
    */
   whisper: (whisper: Whisper & { readonly encrypted?: true }) => void;
   /** An incoming voice whisper was joined. See `Asides.listens`. */
   aside: (aside: Aside) => void;
-  /** A call started or changed state on any device. */
+  /** A call started or changed state on any device. `Call.elsewhere` says that another tab or device has it. */
   call: (call: Call) => void;
   /** `Client.home` was loaded or changed. Undefined if the server has no accounts. */
   home: (home: Home | undefined) => void;

@@ -9,8 +9,6 @@ import { Conversations } from "./messaging/conversations.js";
 import { cookiesFor, type Cookies } from "./connection/cookies.js";
 import { Emitter } from "./core/emitter.js";
 import { onPageGone } from "./connection/environment.js";
-import { resolveJoin } from "./encryption/join-link.js";
-import { wantsEncryption } from "./encryption/room-encryption.js";
 import { HubbubError } from "./core/errors.js";
 import type { Files } from "./messaging/files.js";
 import { filesOf } from "./messaging/session-files.js";
@@ -18,7 +16,6 @@ import { ServerEmoji } from "./emoji.js";
 import { Groups } from "./groups.js";
 import { Http } from "./connection/http.js";
 import { LastingRooms } from "./lasting-rooms.js";
-import { acquireMicrophone, trackOf } from "./media/microphone.js";
 import { forwardAsChat } from "./room-posts.js";
 import { Notifications } from "./messaging/notifications.js";
 import type {
@@ -33,6 +30,7 @@ import type {
   RoomSettingsEvent,
   RoomSummary,
   User,
+  Whisper,
   WhisperReceipt,
 } from "./core/protocol.js";
 import type { Link } from "./connection/link.js";
@@ -44,7 +42,8 @@ import { OwnState } from "./own-state.js";
 import { Moderator } from "./moderator.js";
 import { Reports } from "./reports.js";
 import { RoomList } from "./room-list.js";
-import { Room } from "./room.js";
+import { CurrentRoom } from "./current-room.js";
+import type { Room } from "./room.js";
 import type { NotifyFn, RequestFn, ServerNotification } from "./connection/rpc-types.js";
 import { Session } from "./connection/session.js";
 import { Broadcasts } from "./broadcasts.js";
@@ -93,8 +92,7 @@ export class Client extends Emitter<ClientEvents> {
   readonly #session: Session;
   readonly #whispers: Whispers;
   readonly #calls: Calls;
-  #room: Room | undefined;
-  #joining: Promise<unknown> = Promise.resolve();
+  readonly #current: CurrentRoom;
   #stopListening: (() => void) | undefined;
   readonly #conversationSync: ConversationSync | undefined;
   #roomSettings: RoomSettingsEvent | undefined;
@@ -107,25 +105,35 @@ export class Client extends Emitter<ClientEvents> {
     this.#session = new Session(url, options, {
       state: (state, detail) => this.#stateChanged(state, detail),
       welcomed: (welcome) => {
-        this.#calls.restore(welcome.calls);
+        this.#calls.restore(welcome.calls, welcome.resumed);
         this.asides.connectionChanged();
         this.ownState.restore(welcome.userState);
         this.emit("home", welcome.home);
       },
       notification: (link, ...notification) => this.#dispatch(link, ...notification),
-      rejoin: async (link, how) => (await this.room?.rejoin(link, how)) ?? { mediaReady: Promise.resolve() },
+      rejoin: (link, how) => this.#current.rejoin(link, how),
       hint: (hint) => this.room?.hint(hint),
       ended: (why) => this.#ended(why),
     });
     const request: RequestFn = (method, params, how) => this.#session.request(method, params, how);
     const notify: NotifyFn = (method, params) => this.#session.notify(method, params);
-    this.#whispers = new Whispers(request, (whisper) => {
-      // Otherwise it is also delivered as a conversation message.
-      if (!options.conversations || whisper.seq === undefined) this.emit("whisper", whisper);
+    const isPost = ({ seq }: Whisper) => options.conversations === true && seq !== undefined;
+    this.#whispers = new Whispers({
+      request,
+      lifetime: () => this.#session.lifetime,
+      isTaken: (whisper) => isPost(whisper) || this.hasListener("whisper"),
+      received: (whisper) => isPost(whisper) || this.emit("whisper", whisper),
     });
     this.#calls = new Calls(request, (call) => {
       this.emit("call", call);
-      this.#leaveFinishedCall();
+      this.#current.leaveFinishedCall();
+    });
+    this.#current = new CurrentRoom({
+      session: this.#session,
+      options,
+      calls: this.#calls,
+      connect: () => this.connect(),
+      entered: (room) => this.#entered(room),
     });
     this.asides = new Asides({
       request,
@@ -133,6 +141,7 @@ export class Client extends Emitter<ClientEvents> {
       configuration: async () => ({ iceServers: [...(await this.#session.relays())] }),
       holdBack: () => this.room?.holdBack(),
       room: () => this.room,
+      changed: () => this.room?.publishingChanged(),
       incoming: (aside) => this.emit("aside", aside),
     });
     this.roomList = new RoomList(request);
@@ -201,7 +210,7 @@ export class Client extends Emitter<ClientEvents> {
 
   /** The current room. */
   get room(): Room | undefined {
-    return this.#room?.hasLeft ? undefined : this.#room;
+    return this.#current.room;
   }
 
   /** Client-side settings of the last persistent room joined, such as its idle policy. The application enforces them. */
@@ -219,6 +228,11 @@ export class Client extends Emitter<ClientEvents> {
     return this.#session.link?.roundTrip;
   }
 
+  override on<K extends keyof ClientEvents>(event: K, listener: ClientEvents[K]): () => void {
+    if (event === "whisper") queueMicrotask(() => this.#whispers.flush());
+    return super.on(event, listener);
+  }
+
   /** Rejects if the server is unreachable or refuses the connection, and does not keep retrying in that case. */
   async connect(): Promise<User> {
     this.#stopListening ??= onPageGone(() => this.#shutdown());
@@ -227,7 +241,7 @@ export class Client extends Emitter<ClientEvents> {
 
   /**
    * Continues the session with a newer access token of the same user, without interruption. To switch
-   * users, `close` this client and create another.
+   * users, `close` this client and create another. For another room's token, see `JoinOptions.token`.
    */
   setToken(token: NonNullable<ClientOptions["token"]>): void {
     this.#session.setToken(token);
@@ -239,9 +253,7 @@ export class Client extends Emitter<ClientEvents> {
    * of an encrypted room.
    */
   join(name: string, options: JoinOptions = {}): Promise<Room> {
-    const joined = this.#joining.then(() => this.#join(name, options));
-    this.#joining = joined.catch(() => undefined);
-    return joined;
+    return this.#current.join(name, options);
   }
 
   /**
@@ -270,8 +282,8 @@ export class Client extends Emitter<ClientEvents> {
   }
 
   /**
-   * Rings all of a user's devices. Once the `call` event reports that one accepted, both sides `join` the call's room.
-   * Rejects with `offline` (480), `busy` (486) or `forbidden`.
+   * Rings all of a user's devices. Once the `call` event reports `accepted`, the two clients for which it is not
+   * `elsewhere` `join` the call's room. Rejects with `offline` (480), `busy` (486) or `forbidden`.
    */
   call(to: string, media: CallMedia = "audio"): Promise<Call> {
     return this.#calls.call(to, media);
@@ -333,20 +345,26 @@ export class Client extends Emitter<ClientEvents> {
    */
   testConnection(found: (finding: TestFinding) => void): Promise<void> {
     const session = this.#session;
+    const { lifetime } = session;
+    const check = () => lifetime.throwIfAborted();
     return testConnection(
       {
         url: session.url,
         connect: () => {
+          check();
           this.#stopListening ??= onPageGone(() => this.#shutdown());
           return session.connect();
         },
-        request: (method, params) => session.request(method, params, { repeat: false }),
+        request: (method, params) => session.request(method, params, { repeat: false, check }),
       },
       found,
     );
   }
 
-  /** Leaves the room, disconnects immediately and releases all resources. The client can be reused. */
+  /**
+   * Leaves the room, disconnects immediately and releases all resources. Every earlier `connect`, `join` and request
+   * rejects with `closed`, and a device that it was opening is released. The client can connect again.
+   */
   async close(): Promise<void> {
     this.#shutdown();
   }
@@ -362,44 +380,14 @@ export class Client extends Emitter<ClientEvents> {
     return resume;
   }
 
-  async #join(nameOrLink: string, given: JoinOptions): Promise<Room> {
-    const { room: name, key } = resolveJoin(nameOrLink, given.key);
-    const options = key === undefined ? given : { ...given, key };
-    wantsEncryption(name, options); // rejects bad options before anything is left
-    if (this.room?.name === name && (options.key === undefined || options.key === this.room.key)) return this.room;
-    await this.room?.leave();
-    const { microphone } = options;
-    const owned = microphone === true;
-    // In parallel, because the permission prompt may take a while.
-    const [track, connected] = await Promise.allSettled([
-      owned ? acquireMicrophone() : trackOf(microphone),
-      this.connect(),
-    ]);
-    if (track.status === "rejected") throw track.reason;
-    if (connected.status === "rejected") {
-      if (owned) track.value?.stop();
-      throw connected.reason;
-    }
-    const room = await Room.enter(this.#session, name, options, track.value, owned);
-    if (this.state === "closed") {
-      room.close("closed");
-      throw new HubbubError(0, "closed", "client is closed");
-    }
-    this.#room = room;
+  #entered(room: Room): void {
     room.onhearing = () => this.asides.apply();
+    room.whisperAudience = () => this.asides.audience;
     // The server cannot tell whom an encrypted whisper is for, so blocks are enforced here.
-    room.onwhisper = (whisper) =>
-      this.#hasBlocked(whisper.from.id) || this.emit("whisper", { ...whisper, encrypted: true });
+    room.onwhisper = (whisper) => this.#hasBlocked(whisper.from.id) || this.#whispers.receiveDecrypted(whisper);
     if (room.key !== undefined) this.asides.connectionChanged(); // those from before are not encrypted
     this.asides.apply();
     this.files.giveWay();
-    // The call has ended during the join. The caller needs time to listen for `left`.
-    if (this.#calls.hasFinished(name)) setTimeout(() => this.#leaveFinishedCall());
-    return room;
-  }
-
-  #leaveFinishedCall(): void {
-    if (this.room && this.#calls.hasFinished(this.room.name)) void this.room.leave();
   }
 
   #hasBlocked(user: string): boolean {
@@ -446,7 +434,7 @@ export class Client extends Emitter<ClientEvents> {
   #dispatch(link: Link, ...notification: ServerNotification): void {
     const [method, params] = notification;
     if (method === "whisper") return this.#whispers.receive(link, params);
-    if (method === "call") return this.#calls.receive(params.call);
+    if (method === "call") return this.#calls.notified(params.call);
     if (method === "aside") return this.asides.receive(params.aside);
     if (method === "rooms") return this.roomList.receive(params);
     if (method === "moved") return this.#moved(params);
@@ -485,7 +473,7 @@ export class Client extends Emitter<ClientEvents> {
   #release(reason: Ended["reason"] | "closed", why?: Ended): void {
     this.#stopListening?.();
     this.#stopListening = undefined;
-    this.#room?.close(reason, why);
-    this.#room = undefined;
+    this.#whispers.forget();
+    this.room?.close(reason, why);
   }
 }

@@ -1,6 +1,7 @@
 /** Browser client for Hubbub voice and video rooms. Start with `Client`. */
 export { Client } from "./client.js";
 export { Room } from "./room.js";
+export type { Publishing } from "./publishing.js";
 export { Aside, Asides } from "./media/asides.js";
 export type { AsideEvents } from "./media/asides.js";
 export { Conversations } from "./messaging/conversations.js";

@@ -13,7 +13,7 @@ import { Roster } from "./roster.js";
 import type { Rejoin, Session } from "./connection/session.js";
 import type { RoomAudio } from "./media/audio.js";
 import type { Video } from "./media/video.js";
-import type { Params, ServerNotification } from "./connection/rpc-types.js";
+import type { Params, RequestFn, ServerNotification } from "./connection/rpc-types.js";
 
 const JOIN_TRIES = 3;
 /** In larger rooms the server batches and delays updates. */
@@ -24,6 +24,11 @@ const NO_PARTICIPANTS: ReadonlyMap<string, Participant> = new Map();
 
 export interface MembershipParts {
   session: Session;
+  /** Sends a request unless the room has been left. */
+  request: RequestFn;
+  takeOver: boolean;
+  /** The user has entered the room `to` in another session, and the server has taken us out of this one. */
+  displaced: (to: string) => void;
   /** The room's name. */
   name: string;
   audio: RoomAudio;
@@ -55,6 +60,7 @@ export class Membership {
   #recording: string | undefined;
   #broadcast: string | undefined;
   #left = false;
+  #claim: number | undefined;
 
   constructor(parts: MembershipParts) {
     this.#parts = parts;
@@ -62,6 +68,11 @@ export class Membership {
 
   get link(): Link | undefined {
     return this.#link;
+  }
+
+  /** Orders an exclusive client's join among the user's others. */
+  get claim(): number | undefined {
+    return this.#claim;
   }
 
   get selfId(): string {
@@ -107,7 +118,7 @@ export class Membership {
     this.assertJoined();
     const group = this.#parts.encryption?.group;
     if (group && (change.name !== undefined || change.attributes)) await group.update(change);
-    else await this.#parts.session.request("update", change, { repeat: true });
+    else await this.#parts.request("update", change, { repeat: true });
   }
 
   /** Like `update`, and resent after rejoining as a new participant. */
@@ -126,8 +137,9 @@ export class Membership {
       const link = await this.#parts.session.ready();
       const prepared = await this.#parts.audio.prepare();
       try {
-        this.#begin(link, await this.#requestJoin(link, prepared?.description, muted), muted, prepared);
-        return;
+        const joined = await this.#requestJoin(link, prepared?.description, muted);
+        this.assertJoined();
+        return this.#begin(link, joined, muted, prepared);
       } catch (error) {
         prepared?.peer.close();
         if (error instanceof HubbubError && error.isConnectionLoss && tries < JOIN_TRIES) continue;
@@ -178,7 +190,8 @@ export class Membership {
   notification(link: Link, ...notification: ServerNotification): void {
     if (link !== this.#link || this.#left) return;
     const [method, params] = notification;
-    if (method === "sound_thinned") this.#parts.emit("soundThinned", params.most);
+    if (method === "voice_moved") this.#parts.displaced(params.room);
+    else if (method === "sound_thinned") this.#parts.emit("soundThinned", params.most);
     else if (method === "slots") this.#parts.audio.media.setSlots(params.slots);
     else if (method === "layers") this.#parts.video.setLayers(params.source, params.wanted, params.bitrate);
     else if (method === "whispering") this.#parts.emit("whispering", params.participant, params.whispering);
@@ -200,10 +213,11 @@ export class Membership {
   #begin(link: Link, joined: JoinResult, muted: boolean, prepared: Prepared | undefined): void {
     const { audio, video, chat, emit } = this.#parts;
     this.#link = link;
+    this.#claim = joined.claim;
     this.#selfId = joined.participant.id;
     this.#selfBefore = joined.participant;
     this.#mute = new Mute(muted, joined.participant.muted, {
-      send: (value) => this.#parts.session.request("update", { muted: value }, { repeat: true }),
+      send: (value) => this.#parts.request("update", { muted: value }, { repeat: true }),
       delay: () => (this.participants.size > SMALL_ROOM ? NOTIFICATION_DELAY.large : NOTIFICATION_DELAY.small),
       changed: (value) => this.#mutedChanged(value),
     });
@@ -284,15 +298,23 @@ export class Membership {
       ...offer,
       ...(muted ? { muted } : {}),
       ...(this.#parts.audio.acceptsMix ? { mix: true } : {}),
+      ...(this.#claim !== undefined && { claim: this.#claim }),
+      ...(this.#parts.takeOver && this.#roster === undefined && { takeOver: true }),
     };
     return this.#parts.encryption
       ? this.#requestEncryptedJoin(link, params, this.#parts.encryption)
-      : link.request("join", params);
+      : this.#sendJoin(link, params);
+  }
+
+  /** A `join` after `leave` would seat the user again, with nothing on their screen. */
+  async #sendJoin(link: Link, params: Params<"join">): Promise<JoinResult> {
+    this.assertJoined();
+    return link.request("join", params);
   }
 
   async #requestEncryptedJoin(link: Link, params: Params<"join">, encryption: RoomEncryption): Promise<JoinResult> {
     const join = async () =>
-      link.request("join", { ...params, ...(await encryption.joinParams(link.welcome.user.id)) });
+      this.#sendJoin(link, { ...params, ...(await encryption.joinParams(link.welcome.user.id)) });
     const joined = await join().catch(async (error: HubbubError) => {
       // The key was changed while we were away.
       const change = error.data["keyChange"] as KeyChange | undefined;

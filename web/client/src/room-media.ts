@@ -25,6 +25,9 @@ export abstract class RoomMedia extends Emitter<RoomEvents> {
   /** @internal */
   protected abstract readonly video: Video;
 
+  /** @internal Emits `publishing`. */
+  abstract publishingChanged(): void;
+
   /** @internal Throws once the room has been left. */
   protected abstract assertJoined(): void;
 
@@ -192,6 +195,7 @@ export abstract class RoomMedia extends Emitter<RoomEvents> {
   setDeafened(deafened: boolean): void {
     this.audio.media.setDeafened(deafened);
     this.onhearing();
+    this.publishingChanged();
   }
 
   /**

@@ -10,6 +10,8 @@ import type { Hint } from "./connection/environment.js";
 import type { Link } from "./connection/link.js";
 import { Membership } from "./membership.js";
 import type { HistoryOptions, JoinOptions, RoomEvents, RoomLeftReason } from "./media/room-options.js";
+import { onAbort } from "./core/abort.js";
+import { publishingOf, type Publishing } from "./publishing.js";
 import { toHubbubError } from "./core/errors.js";
 import type { Ended } from "./core/options.js";
 import type {
@@ -17,6 +19,7 @@ import type {
   Message,
   Participant,
   RunningRecording,
+  User,
   Whisper,
   WhisperReceipt,
 } from "./core/protocol.js";
@@ -28,12 +31,20 @@ import { Video } from "./media/video.js";
 import type { RequestFn, ServerNotification } from "./connection/rpc-types.js";
 
 const DEFAULT_SLOTS = 10;
+const CHANGE_PUBLISHING = new Set<keyof RoomEvents>(["muted", "microphone", "camera", "screen", "participants"]);
 const LEFT_OUT: Ended = {
   code: 403,
   reason: "removed",
   message: "the room's link was changed",
   encryption: "key_changed",
 };
+
+const displacedTo = (elsewhere: string): Ended => ({
+  code: 409,
+  reason: "replaced",
+  message: "the user has entered voice in another tab or on another device",
+  elsewhere,
+});
 
 /**
  * A joined room, from `Client.join` until `leave` or the `left` event. The object survives reconnects.
@@ -45,36 +56,51 @@ export class Room extends RoomHosting {
   readonly captions: Captions;
   /** @internal Receives the text whispers of an encrypted room. */
   onwhisper: (whisper: Whisper) => void = () => {};
+  /** @internal Those who hear the microphone through a voice whisper. */
+  whisperAudience: () => readonly User[] = () => [];
   /** @internal */
   protected readonly audio: RoomAudio;
   /** @internal */
   protected readonly video: Video;
-  /** @internal */
+  /** @internal The server applies a request to the session's current room, so none is sent once this one is left. */
   protected readonly request: RequestFn = (method, params, how) => {
     this.assertJoined();
-    return this.#session.request(method, params, how);
+    const check = () => {
+      this.assertJoined();
+      how.check?.();
+    };
+    return this.#session.request(method, params, { ...how, check });
   };
   readonly #session: Session;
   readonly #encryption: RoomEncryption | undefined;
   readonly #chat: RoomChat;
   readonly #membership: Membership;
   #muteCalls = 0;
+  /** Undefined until it is read after a change. */
+  #publishing: Publishing | undefined;
+  #afterAbsence = false;
 
   private constructor(session: Session, name: string, options: JoinOptions, keyring: Keyring | undefined) {
     super();
     this.name = name;
     this.#session = session;
-    const emit = <K extends keyof RoomEvents>(event: K, ...args: Parameters<RoomEvents[K]>) =>
+    const emit = <K extends keyof RoomEvents>(event: K, ...args: Parameters<RoomEvents[K]>) => {
+      if (CHANGE_PUBLISHING.has(event)) this.publishingChanged();
       this.emit(event, ...args);
+    };
+    const request: RequestFn = async (method, params, how) => this.request(method, params, how);
     const slots = Math.min(session.welcome.limits.slots, Math.max(0, options.slots ?? DEFAULT_SLOTS));
     const { video } = options;
     this.audio = new RoomAudio(slots, video, slots > 0 || Boolean(options.microphone) || video !== undefined, {
       configuration: async () => ({ iceServers: [...(await session.relays())] }),
-      negotiate: (offer) => this.#membership.link!.request("negotiate", offer),
+      negotiate: async (offer) => {
+        this.assertJoined();
+        return this.#membership.link!.request("negotiate", offer);
+      },
       join: (offer) => this.#membership.joinAgain(offer),
       ready: () => session.ready(),
       // If this fails, the next `join` has the value, or the server is too old to mix.
-      acceptsMix: (enabled) => void session.request("set_mix", { enabled }, { repeat: true }).catch(() => undefined),
+      acceptsMix: (enabled) => void request("set_mix", { enabled }, { repeat: true }).catch(() => undefined),
       mutedScreens: (participants) => this.video.setMutedScreens(participants),
       slots: (now) => {
         this.video.setSlots(now);
@@ -86,7 +112,10 @@ export class Room extends RoomHosting {
       selfId: () => this.#membership.selfId,
       microphoneLost: () => this.#membership.mute(),
       // The initial track is set before there is a room state.
-      voiceChanged: () => void (this.#membership.link && this.captions.sync()),
+      voiceChanged: () => {
+        this.publishingChanged();
+        if (this.#membership.link) this.captions.sync();
+      },
       roundTrip: () => this.#membership.link?.roundTrip,
       emit,
     });
@@ -102,7 +131,6 @@ export class Room extends RoomHosting {
       participant: (id) => this.#membership.participants.get(id),
       emit,
     });
-    const request: RequestFn = (method, params, how) => session.request(method, params, how);
     if (wantsEncryption(name, options)) {
       this.#encryption = new RoomEncryption(name, options, keyring, {
         request,
@@ -141,7 +169,10 @@ export class Room extends RoomHosting {
     this.captions = this.#createCaptions();
     this.#membership = new Membership({
       session,
+      request,
       name,
+      takeOver: options.takeOver === true,
+      displaced: (to) => this.close("replaced", displacedTo(to)),
       captions: this.captions,
       audio: this.audio,
       video: this.video,
@@ -156,21 +187,45 @@ export class Room extends RoomHosting {
     session: Session,
     name: string,
     options: JoinOptions,
-    microphone: MediaStreamTrack | null,
-    owned: boolean,
+    { track, owned }: { track: MediaStreamTrack | null; owned: boolean },
+    signal: AbortSignal,
   ): Promise<Room> {
-    const keyring = RoomEncryption.keyringFor(name, options);
-    const room = new Room(session, name, options, keyring && (await keyring));
-    room.audio.begin(microphone, owned);
-    if (options.music) await room.setMusic(true);
+    const pending = RoomEncryption.keyringFor(name, options);
+    const keyring = pending && (await pending);
+    signal.throwIfAborted();
+    const room = new Room(session, name, options, keyring);
+    room.audio.begin(track, owned);
+    // Until `join` has resolved. The server handles this `leave` after the `join`, and before the next one.
+    onAbort(signal, () => {
+      room.close("left");
+      session.notify("leave", {});
+    });
     try {
-      await room.#membership.enter(options.muted ?? microphone === null);
-      if (microphone && !room.microphone) room.#membership.mute(); // the track ended while joining
+      if (options.music) await room.setMusic(true);
+      await room.#membership.enter(options.muted ?? track === null);
+      room.assertJoined();
+      if (track && !room.microphone) room.#membership.mute(); // the track ended while joining
       return room;
     } catch (error) {
-      room.#release();
+      room.close("left");
       throw error;
     }
+  }
+
+  /** What is being captured for this room, and who receives it. Changes emit `publishing`. */
+  get publishing(): Publishing {
+    return (this.#publishing ??= publishingOf({
+      microphone: this.microphone,
+      camera: this.camera,
+      screen: this.screen,
+      muted: this.muted,
+      deafened: this.deafened,
+      afterAbsence: this.#afterAbsence,
+      self: this.self,
+      participants: this.participants,
+      sends: !this.hasLeft && sendingOf(this.encryption) !== "nothing",
+      whisperTo: this.audio.isHeldBack ? this.whisperAudience() : undefined,
+    }));
   }
 
   get createdAt(): number {
@@ -331,8 +386,37 @@ export class Room extends RoomHosting {
   close(reason: RoomLeftReason, why?: Ended): void {
     if (this.hasLeft) return;
     this.#release();
+    this.publishingChanged();
     if (why) this.emit("left", reason, why);
     else this.emit("left", reason);
+  }
+
+  /** @internal Leaves because the user has entered the room `to` in another tab. */
+  displace(to: string): void {
+    this.#membership.link?.notify("leave", {});
+    this.close("replaced", displacedTo(to));
+  }
+
+  /** @internal Turns off everything that the user sends. */
+  stopAfterAbsence(): void {
+    this.#muteCalls++; // an unmute may be waiting for the microphone
+    const wasOn = this.#isOn;
+    this.video.stop();
+    this.#afterAbsence ||= wasOn; // before `muted`, whose listeners may ask why
+    this.#membership.mute();
+    this.publishingChanged();
+  }
+
+  /** @internal */
+  publishingChanged(): void {
+    this.#publishing = undefined;
+    this.#afterAbsence &&= !this.#isOn;
+    this.emit("publishing");
+  }
+
+  /** @internal */
+  get claim(): number | undefined {
+    return this.#membership.claim;
   }
 
   /** @internal */
@@ -360,9 +444,11 @@ export class Room extends RoomHosting {
     try {
       return await this.#membership.rejoin(link, how);
     } catch (error) {
-      // The end of a call is not the end of the session.
-      if (!this.name.startsWith(CALL_PREFIX) || toHubbubError(error).code !== 404) throw error;
-      this.close("left");
+      const { code, data } = toHubbubError(error);
+      // Neither the end of a call nor the user's move to another session is the end of this one.
+      if (typeof data["elsewhere"] === "string") this.close("replaced", displacedTo(data["elsewhere"]));
+      else if (this.name.startsWith(CALL_PREFIX) && code === 404) this.close("left");
+      else if (!this.hasLeft) throw error;
       return { mediaReady: Promise.resolve() };
     }
   }
@@ -370,6 +456,10 @@ export class Room extends RoomHosting {
   /** @internal */
   protected assertJoined(): void {
     this.#membership.assertJoined();
+  }
+
+  get #isOn(): boolean {
+    return !this.muted || this.camera !== null || this.screen !== null;
   }
 
   #createCaptions(): Captions {
@@ -399,6 +489,7 @@ export class Room extends RoomHosting {
     this.audio.media.protect(this.gate);
     this.onhearing();
     if (this.#membership.link) this.captions.sync();
+    this.publishingChanged();
     this.emit("encryption", status);
   }
 

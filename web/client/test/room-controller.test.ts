@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { Client } from "../src/client.js";
 import type { ControlledElement } from "../src/element/controller-types.js";
 import { RoomController } from "../src/element/room-controller.js";
 import { fakeBrowser } from "./fakes/browser.js";
@@ -26,6 +27,7 @@ beforeEach(() => {
   controller = new RoomController(element as ControlledElement, {
     keyChanged: () => {},
     render: () => {},
+    whispered: ({ text }) => events.push(text),
     emit: (type) => type !== "people" && events.push(type),
     announce: (event, name) => events.push(`${name} ${event}`),
   });
@@ -136,4 +138,29 @@ it("turns captions on with its property, and off again if the server refuses", a
   await controller.join();
   await settle();
   expect([element.captions, events.at(-1)]).toEqual([false, "failed"]);
+});
+
+it("hands whispers and calls to the page", async () => {
+  await controller.join();
+  const [from, to] = [{ id: "u-bob", name: "Bob" }, server.welcome(false).user];
+  server.connection.notify("whisper", { id: "w1", from, to: to.id, text: "psst", time: 1 });
+  server.connection.notify("call", { call: { id: "c1", from, to, room: "call:c1", state: "ringing" } });
+  expect([events, server.connection.count("ack")]).toEqual([["joined", "psst", "call"], 1]);
+});
+
+it("leaves its room for a call on the page's client, and never closes that", async () => {
+  const client = new Client({ url: "https://voice.example", name: "Ann" });
+  Object.assign(element, { client });
+  const { microphone } = await controller.join();
+  const call = await client.join("call:c1", { encryption: "off" });
+  expect([events, microphone?.readyState, server.connections.length]).toEqual([["joined", "left"], "ended", 1]);
+  await controller.leave();
+  expect([client.state, client.room]).toEqual(["connected", call]);
+
+  const cancelled = controller.join();
+  await controller.leave();
+  await expect(cancelled).rejects.toMatchObject({ reason: "closed" });
+  await controller.join();
+  await controller.leave();
+  expect([client.state, client.room]).toEqual(["connected", undefined]);
 });

@@ -3,7 +3,7 @@ import type { Aside } from "../src/media/asides.js";
 import { Playback } from "../src/media/playback.js";
 import { fakeBrowser, FakePeerConnection, FakeTrack } from "./fakes/browser.js";
 import { enter } from "./fakes/client.js";
-import { FakeServer, settle } from "./fakes/server.js";
+import { FakeServer, participant, settle } from "./fakes/server.js";
 
 const bea = { id: "u-bea", name: "Bea", speaking: false };
 let server: FakeServer;
@@ -154,4 +154,31 @@ it("plays each slot at its user's volume, and an unnamed slot at the lowest", as
   expect(setVolume).toHaveBeenLastCalledWith(mid, 0.5);
   await update({ slots: { [mid]: "u-bea" } });
   expect(setVolume).toHaveBeenLastCalledWith(mid, 0);
+});
+
+it("speaks once a new whisper has connected, and reports its audience instead of the room", async () => {
+  const { client, room } = await enter({ microphone: true });
+  server.connection.notify("participant_joined", { version: 2, participant: participant("cem") });
+  const audience = () => room.publishing.audience.microphone.map(({ id }) => id);
+  expect(audience()).toEqual(["u-cem"]);
+  const aside = await client.asides.begin(["u-bea"]);
+  const speaking = aside.speak();
+  expect(audience()).toEqual([]);
+  FakePeerConnection.last.become("connected");
+  await speaking;
+  expect(audience()).toEqual(["u-bea"]);
+  await Promise.all([aside.stop(), vi.advanceTimersByTimeAsync(1000)]);
+  expect(audience()).toEqual(["u-cem"]);
+  await room.setMuted(true);
+  expect(audience()).toEqual([]);
+});
+
+it("does not speak if the key is released while the whisper connects", async () => {
+  const { client } = await enter({ microphone: true });
+  const aside = await client.asides.begin(["u-bea"]);
+  const speaking = aside.speak();
+  void aside.stop();
+  FakePeerConnection.last.become("connected");
+  await expect(speaking).rejects.toMatchObject({ reason: "unheard" });
+  expect(FakePeerConnection.last.sending).toBeNull();
 });

@@ -31,6 +31,10 @@ export class Renewals {
   #relaysTimer: ReturnType<typeof setTimeout> | undefined;
   /** Local clock minus server clock, in milliseconds. */
   #clockOffset = 0;
+  /** The server has yet to accept the token that was set last. */
+  #tokenIsNew = false;
+  /** The latest renewal of the token. It outdates those before it. */
+  #attempt: Promise<void> | undefined;
 
   constructor(handlers: RenewalHandlers) {
     this.#handlers = handlers;
@@ -41,6 +45,12 @@ export class Renewals {
     this.#clockOffset = Date.now() - link.welcome.serverTime;
     this.#renewTokenLater(link, link.welcome.expires);
     this.#renewRelaysLater(link);
+    if (this.#tokenIsNew) this.tokenChanged();
+  }
+
+  /** Records that a new connection presents the current token. */
+  connecting(): void {
+    this.#tokenIsNew = false;
   }
 
   stop(): void {
@@ -50,9 +60,23 @@ export class Renewals {
 
   /** Renews the session immediately, if connected. */
   tokenChanged(): void {
+    this.#tokenIsNew = true;
     clearTimeout(this.#tokenTimer);
     const link = this.#handlers.link();
     if (link) void this.#renewToken(link);
+  }
+
+  /**
+   * Resolves once the server has the token that was set last, and rejects if it refuses. A renewal that has failed is
+   * repeated: another room's token is accepted only outside the previous room. `fetchAgain` calls a token function in
+   * any case.
+   */
+  async apply({ fetchAgain = false } = {}): Promise<void> {
+    const wasNew = this.#tokenIsNew;
+    if (wasNew) await this.#attempt?.catch(() => undefined);
+    const link = this.#handlers.link();
+    const isDue = this.#tokenIsNew || (!wasNew && fetchAgain && typeof this.#handlers.token() === "function");
+    if (link && isDue) await this.#renewToken(link);
   }
 
   /** Returns the TURN servers, refreshing their credentials if they are about to expire. */
@@ -76,19 +100,20 @@ export class Renewals {
     this.#tokenTimer = setTimeout(() => void this.#renewToken(link), Math.min(delay, MAX_TIMEOUT));
   }
 
-  async #renewToken(link: Link): Promise<void> {
-    try {
-      const token = await this.#handlers.fetchToken();
-      if (token === undefined) return;
+  #renewToken(link: Link): Promise<void> {
+    const isCurrent = () => attempt === this.#attempt && link === this.#handlers.link();
+    const attempt: Promise<void> = this.#handlers.fetchToken().then(async (token) => {
+      if (token === undefined || !isCurrent()) return;
       const { resume, ...renewed } = await link.request("renew", { token });
       if (link !== this.#handlers.link()) return;
+      if (isCurrent()) this.#tokenIsNew = false;
       this.#handlers.resumeToken(resume);
       this.#handlers.renewed(renewed);
       this.#renewTokenLater(link, renewed.expires);
-    } catch {
-      // Retry until the server closes the connection. The reconnect then fetches a new token.
-      if (link === this.#handlers.link()) this.#renewTokenAfter(RENEWAL_RETRY, link);
-    }
+    });
+    // Retry until the server closes the connection. The reconnect then fetches a new token.
+    attempt.catch(() => isCurrent() && this.#renewTokenAfter(RENEWAL_RETRY, link));
+    return (this.#attempt = attempt);
   }
 
   #renewRelaysLater(link: Link): void {

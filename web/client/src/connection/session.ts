@@ -1,3 +1,4 @@
+import { abortable } from "../core/abort.js";
 import type { Credentials } from "../core/credentials.js";
 import { watchEnvironment, type Hint } from "./environment.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
@@ -38,6 +39,7 @@ export class Session {
   #link: Link | undefined;
   #welcome: ConnectResult | undefined;
   #first: Promise<ConnectResult> | undefined;
+  #lifetime = new AbortController();
   /** The connect, reconnect or migration in progress. Aborted when another starts. */
   #run = new AbortController();
   #resume: string | undefined;
@@ -64,8 +66,6 @@ export class Session {
   readonly #waiters = new LinkWaiters();
   readonly #identity = new Identity();
   #userChanges = 0;
-  /** `setToken` was called after the last connection attempt had begun. */
-  #tokenIsNew = false;
 
   constructor(url: string, options: ClientOptions, handlers: SessionHandlers, policy = new ReconnectPolicy()) {
     this.guard = new KeyGuard(options.keyLinks);
@@ -85,6 +85,14 @@ export class Session {
 
   get state(): ConnectionState {
     return this.#state;
+  }
+
+  /**
+   * Aborted with a `closed` error when the session is closed, suspended or ended. Work takes it when it starts, so that
+   * it cannot continue in a later session.
+   */
+  get lifetime(): AbortSignal {
+    return this.#lifetime.signal;
   }
 
   get link(): Link | undefined {
@@ -128,8 +136,12 @@ export class Session {
   /** Renews the session with `token`, which is also used for all later connections. */
   setToken(token: NonNullable<ClientOptions["token"]>): void {
     this.#token = token;
-    this.#tokenIsNew = true;
     this.#renewals.tokenChanged();
+  }
+
+  /** See `Renewals.apply`. */
+  applyToken(how?: { fetchAgain: boolean }): Promise<void> {
+    return this.#renewals.apply(how);
   }
 
   /** What the user has supplied, from which an encrypted room takes the name to authenticate. */
@@ -150,8 +162,13 @@ export class Session {
   /** Connects. The initial attempt rejects on failure; only `unavailable` is retried, for a limited time. */
   async connect(): Promise<ConnectResult> {
     if (this.#state === "connected" || this.#state === "reconnecting") return (await this.ready()).welcome;
-    this.#first ??= this.#connectFirst().finally(() => (this.#first = undefined));
-    return this.#first;
+    if (this.#first) return this.#first;
+    const { lifetime } = this;
+    const first = abortable(this.#connectFirst(), lifetime).finally(
+      () => lifetime.aborted || (this.#first = undefined),
+    );
+    if (!lifetime.aborted) this.#first = first; // a `state` listener may have closed the session
+    return first;
   }
 
   /** Resolves with the current link once connected. Rejects with `disconnected` after a minute, or with `closed`. */
@@ -168,11 +185,11 @@ export class Session {
   }
 
   async request<M extends Method>(method: M, params: Params<M>, how: RequestOptions): Promise<Result<M>> {
-    const assertSameUser = this.userCheck();
+    const { lifetime } = this;
     const review = this.guard.review(method, params);
     if (review) params = await review;
     const check = () => {
-      assertSameUser();
+      lifetime.throwIfAborted();
       how.check?.();
     };
     return requestWithRetries(() => this.ready(), method, params, { ...how, check });
@@ -188,7 +205,8 @@ export class Session {
 
   /** Returns the access token, calling its function. Another user's token ends the session, and this rejects. */
   async accessToken(): Promise<string | undefined> {
-    const token = typeof this.#token === "function" ? await fetchToken(this.#token) : this.#token;
+    const token =
+      typeof this.#token === "function" ? await abortable(fetchToken(this.#token), this.lifetime) : this.#token;
     if (this.#identity.excludesToken(token)) throw this.#refuseUser();
     return token;
   }
@@ -201,7 +219,7 @@ export class Session {
   /** Leaves immediately and stops reconnecting. */
   close(): void {
     const link = this.#link;
-    this.#teardown();
+    this.#endLifetime();
     link?.leave();
     this.#setState("closed", {});
   }
@@ -210,7 +228,7 @@ export class Session {
   suspend(): string | undefined {
     const link = this.#link;
     const resume = this.#resume;
-    this.#teardown();
+    this.#endLifetime();
     link?.suspend();
     this.#setState("closed", {});
     return resume;
@@ -225,7 +243,8 @@ export class Session {
     for (;;) {
       try {
         const link = await this.#open(run);
-        this.#adopt(link);
+        if (run.signal.aborted) link.leave();
+        else this.#adopt(link);
         return link.welcome;
       } catch (cause) {
         const error = toHubbubError(cause);
@@ -352,10 +371,14 @@ export class Session {
 
   async #open(run: AbortController, standby?: Link): Promise<Link> {
     const link = standby ?? (await this.#dial(run.signal));
-    this.#welcome = link.welcome;
-    this.#guest = link.welcome.guest;
-    this.#handlers.welcomed(link.welcome);
-    return link;
+    if (!run.signal.aborted) {
+      this.#welcome = link.welcome;
+      this.#guest = link.welcome.guest;
+      this.#handlers.welcomed(link.welcome);
+    }
+    if (!run.signal.aborted) return link; // a listener may have closed the session
+    link.abandon("aborted");
+    throw notConnected();
   }
 
   async #dial(signal: AbortSignal): Promise<Link> {
@@ -364,11 +387,12 @@ export class Session {
     if (conversations) params.conversations = true;
     if (moves) params.moves = true;
     if (this.#options.remote) params.remote = true;
+    if (this.#options.exclusive) params.exclusive = true;
     if (client) params.client = client;
     if (this.#name !== undefined) params.name = this.#name;
     if (this.#resume !== undefined) params.resume = this.#resume;
     if (this.#guest !== undefined) params.guest = this.#guest;
-    this.#tokenIsNew = false;
+    this.#renewals.connecting();
     return openWithToken(this.#token, params, this.#provided, async (complete) => {
       // Checked first where possible, because connecting already takes the other user's queued messages.
       if (!signal.aborted && this.#identity.excludesToken(complete.token)) throw this.#refuseUser();
@@ -406,7 +430,6 @@ export class Session {
     if (link.closed) return this.#closed(link, link.closed);
     this.#policy.succeeded();
     this.#renewals.start(link);
-    if (this.#tokenIsNew) this.#renewals.tokenChanged();
     this.#stopWatching ??= watchEnvironment((hint) => this.#hinted(hint));
     this.#setState("connected", {});
     this.#waiters.resolve(link);
@@ -469,9 +492,17 @@ export class Session {
   }
 
   #end(why: Ended): void {
-    this.#teardown();
+    this.#endLifetime(why.cause === "user_changed" ? userChanged() : undefined);
     this.#setState("closed", { error: new HubbubError(why.code, why.reason, why.message) });
     this.#handlers.ended(why);
+  }
+
+  #endLifetime(reason = new HubbubError(0, "closed", "client is closed")): void {
+    const ended = this.#lifetime;
+    this.#lifetime = new AbortController();
+    this.#first = undefined;
+    this.#teardown();
+    ended.abort(reason);
   }
 
   #teardown(): void {

@@ -25,6 +25,10 @@ export class Emitter<Events extends { [K in keyof Events]: Listener }> {
     this.#listeners.get(event)?.delete(listener);
   }
 
+  protected hasListener(event: keyof Events): boolean {
+    return Boolean(this.#listeners.get(event)?.size);
+  }
+
   /**
    * A listener that throws is reported as an uncaught error and does not keep the event from the
    * others.

@@ -47,6 +47,17 @@ export interface ClientOptions {
   /** Accepts remote control. The application must handle the `pushToTalk` and `toggle` events of `Client.ownState`. */
   remote?: boolean;
   /**
+   * One voice session per person. When this client joins a room, places a call or answers one, the user's other
+   * exclusive clients leave their rooms on all devices, as do those in this browser's other tabs. Their rooms emit
+   * `left` with `replaced` and `Ended.elsewhere`, and they stay connected. Set it if a person is at the page.
+   */
+  exclusive?: boolean;
+  /**
+   * After a minute asleep or disconnected, mutes the user and stops their camera and screen share, where a reconnect
+   * would otherwise restore them. Show `Publishing.afterAbsence`. Set it if a person is at the page.
+   */
+  muteAfterAbsence?: boolean;
+  /**
    * What to do with a request that holds a room's key, such as a message with its link: `"allow"`, or a function that
    * asks the user. By default it rejects with `key_link`. The encrypted chat of a room is not affected.
    */
@@ -69,7 +80,7 @@ export interface Ended {
     | "left" // the server closed it as left
     | "removed"
     | "banned"
-    | "replaced" // a newer session of the same user is in the room
+    | "replaced" // a newer session of the same user is in the room, or in `elsewhere`
     | "unauthorized"
     | "flooding"
     | "protocol_error"
@@ -83,6 +94,8 @@ export interface Ended {
    * why, unless a host removed this user.
    */
   cause?: "server_ban" | "room_closed" | "revoked" | "user_changed";
+  /** With `replaced`: the room that the user has entered, which may be a call's. The client stays connected. */
+  elsewhere?: string;
   /** With `forbidden`: the room is locked. */
   locked?: true;
   /** Set if end-to-end encryption is the cause. */

@@ -1,6 +1,6 @@
 /** Protocol types. Objects, params and results are generated from the server code; see `wire.ts`. */
 
-import type { Call, Departure, Message as WireMessage, Methods, Participant } from "./wire.js";
+import type { Call as WireCall, Departure, Message as WireMessage, Methods, Participant } from "./wire.js";
 
 export type * from "./wire.js";
 
@@ -14,6 +14,12 @@ export interface Message extends WireMessage {
    * `failed`: the server gave another name than theirs, and `user.name` is "?".
    */
   readonly nameCheck?: "older" | "failed";
+}
+
+/** A call from one user to another. */
+export interface Call extends WireCall {
+  /** The call ended while the session was lost, as in a server restart. Nobody may have hung up. */
+  readonly interrupted?: true;
 }
 
 export type Role = Participant["role"];

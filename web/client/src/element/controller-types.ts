@@ -1,3 +1,4 @@
+import type { Client } from "../client.js";
 import type { Participant } from "../core/protocol.js";
 import type { Token } from "./credentials.js";
 import type { HubbubRoomEvents } from "./events.js";
@@ -9,6 +10,8 @@ export interface ControlledElement extends Element {
   readonly roomKey: string | undefined;
   readonly name: string;
   readonly token: Token;
+  readonly client: Client | undefined;
+  readonly exclusive: boolean;
   readonly muted: boolean;
   captions: boolean;
   readonly people: readonly Participant[];
@@ -18,6 +21,10 @@ export interface ControllerView {
   render: () => void;
   keyChanged: (key: string) => void;
   emit: <K extends keyof HubbubRoomEvents>(type: K, detail: HubbubRoomEvents[K]["detail"]) => void;
+  /** Hands a private message to the page, and shows it unless the page does. */
+  whispered: (whisper: HubbubRoomEvents["whisper"]["detail"]) => void;
+  /** The element is now another user's. */
+  userChanged?: () => void;
   /** Announces to screen readers that a participant joined or left. */
   announce: (event: "joined" | "left", name: string) => void;
   /** Returns the page's own way to start the encryption worker. */

@@ -1,7 +1,7 @@
 import type { HubbubError } from "../core/errors.js";
 import type { MicrophoneError } from "../media/microphone.js";
 import type { RoomLeftReason } from "../media/room-options.js";
-import type { Caption, Participant } from "../core/protocol.js";
+import type { Call, Caption, Participant, Whisper } from "../core/protocol.js";
 import type { Room } from "../room.js";
 
 /** The element's events: `CustomEvent`s that do not bubble. */
@@ -19,6 +19,10 @@ export interface HubbubRoomEvents {
   caption: CustomEvent<Caption>;
   /** A host has changed the key of the encrypted room. `roomKey` has the new one. Store it for the next visit. */
   key: CustomEvent<string>;
+  /** A private message arrived. The element shows it unless the event is cancelled. Not emitted with `client`. */
+  whisper: CustomEvent<Whisper & { readonly encrypted?: true }>;
+  /** One of the user's calls rings or has changed. Taking it needs a `client`, with which this is not emitted. */
+  call: CustomEvent<Call>;
   /** Joining or opening the microphone failed. The element also shows the error. */
   failed: CustomEvent<HubbubError | MicrophoneError>;
 }

@@ -1,3 +1,4 @@
+import type { Client } from "../client.js";
 import { recognitionLanguage } from "../captions/language.js";
 import { onDevicesChanged } from "../media/microphone.js";
 import type { Participant } from "../core/protocol.js";
@@ -35,13 +36,14 @@ declare global {
 const Base = typeof HTMLElement === "undefined" ? (class {} as unknown as typeof HTMLElement) : HTMLElement;
 
 /** Attributes that are properties, too. */
-const NAMES = ["server", "room", "name", "token", "muted", "captions"] as const;
+const NAMES = ["server", "room", "name", "token", "muted", "captions", "exclusive"] as const;
 
 /**
  * `<hubbub-room>`: an embeddable voice room.
  *
  * Attributes: `server` (`https://host`, by default the page's origin); `room`; `name` or `token` (with neither, the
- * user enters a name); `room-key` for end-to-end encryption; `muted`; `captions`; `lang`, which is inherited.
+ * user enters a name); `room-key` for end-to-end encryption; `muted`; `captions`; `exclusive`; `lang`, which is
+ * inherited.
  *
  * Changes made in one task are applied together after it, except that muting is immediate.
  */
@@ -54,6 +56,7 @@ export class HubbubRoom extends Base {
 
   #panel: Panel | undefined;
   #token: Token;
+  #client: Client | undefined;
   readonly #controller: RoomController = new RoomController(this, {
     render: () => this.#show(),
     workerFactory: () => HubbubRoom.encryptionWorker,
@@ -63,6 +66,11 @@ export class HubbubRoom extends Base {
       this.dispatchEvent(new CustomEvent("key", { detail: key }));
     },
     emit: (type, detail) => this.dispatchEvent(new CustomEvent(type, { detail })),
+    whispered: (whisper) => {
+      const isOurs = this.dispatchEvent(new CustomEvent("whisper", { detail: whisper, cancelable: true }));
+      if (isOurs) this.#panel?.showWhisper(whisper, this.#words);
+    },
+    userChanged: () => this.#panel?.clearWhispers(),
     announce: (event, name) =>
       this.#panel?.announce(event === "joined" ? this.#words.cameIn(name) : this.#words.wentOut(name)),
   });
@@ -146,6 +154,28 @@ export class HubbubRoom extends Base {
       this.#set("captions", Boolean(shown) || String(shown) === "" ? "" : undefined);
   }
 
+  /** One voice session per person, from the next join on. See `ClientOptions.exclusive`. */
+  get exclusive(): boolean {
+    return isSet(this.getAttribute("exclusive"));
+  }
+
+  set exclusive(exclusive: boolean | undefined) {
+    this.#set("exclusive", Boolean(exclusive) || String(exclusive) === "" ? "" : undefined);
+  }
+
+  /**
+   * The page's own client, to join with instead of a new one. A call that it joins then takes the user out of the
+   * element's room. The element never closes it, and leaves when it is replaced.
+   */
+  get client(): Client | undefined {
+    return this.#client;
+  }
+
+  set client(client: Client | undefined) {
+    this.#client = client ?? undefined;
+    this.#controller.changed();
+  }
+
   /** The joined `Room`. */
   get joined(): Room | undefined {
     return this.#controller.room;
@@ -167,7 +197,7 @@ export class HubbubRoom extends Base {
 
   connectedCallback(): void {
     // Properties set before the element was upgraded shadow its accessors.
-    for (const name of [...NAMES, "roomKey"] as const) {
+    for (const name of [...NAMES, "roomKey", "client"] as const) {
       if (!Object.hasOwn(this, name)) continue;
       const value = this[name];
       Reflect.deleteProperty(this, name);
@@ -232,7 +262,7 @@ export class HubbubRoom extends Base {
     this.#panel?.show({
       words: this.#words,
       phase: room ? "in" : this.#controller.active ? "joining" : "out",
-      needsName: !this.hasAttribute("name") && !providesName(this.token),
+      needsName: !this.#client && !this.hasAttribute("name") && !providesName(this.token),
       people: this.people,
       self: room?.self.id ?? "",
       isSpeaking: (id) => room?.isSpeaking(id) ?? false,
@@ -245,7 +275,7 @@ export class HubbubRoom extends Base {
       listeners: this.#controller.broadcast?.listeners,
       namedSpeakers: this.#controller.broadcast?.showSpeakers === true,
       microphones: this.#controller.microphones,
-      microphone: room?.microphone?.getSettings().deviceId ?? "",
+      microphone: room?.publishing.microphone?.getSettings().deviceId ?? "",
       message: this.#message(room),
     });
   }
@@ -261,6 +291,7 @@ export class HubbubRoom extends Base {
     if (room.mediaProblem) return words.noSound;
     if (typeof restriction === "object") return describeRestriction(words, restriction);
     if (microphoneProblem) return words.microphones[microphoneProblem];
+    if (room.publishing.afterAbsence) return words.mutedAfterAbsence;
     if (mutedForRecording && room.recording) return words.joinedMuted;
     if (mutedForRecording && (room.broadcast || this.#controller.transcribing)) return words.joinedMutedLive;
     return restriction ? words.restrictions.lifted : "";

@@ -15,6 +15,9 @@ interface HubbubRoomProps extends EventProps {
   token?: HubbubRoom["token"];
   muted?: boolean | undefined;
   captions?: boolean | undefined;
+  exclusive?: boolean | undefined;
+  /** Needs React 19. In React 18, set the property through a ref. */
+  client?: HubbubRoom["client"];
   /** React 18 does not map `className` for custom elements. */
   class?: string | undefined;
 }

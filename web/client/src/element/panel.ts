@@ -1,5 +1,5 @@
 import type { AudioDevice } from "../media/microphone.js";
-import type { Participant } from "../core/protocol.js";
+import type { Participant, Whisper } from "../core/protocol.js";
 import type { Room } from "../room.js";
 import { CaptionView } from "./caption-view.js";
 import { make } from "./make.js";
@@ -8,6 +8,8 @@ import type { Words } from "./words.js";
 
 /** Participants beyond this limit are only counted, unless they are speaking. */
 const MAX_SHOWN = 100;
+/** The private messages that stay in view. */
+const MAX_WHISPERS = 200;
 const MUTED =
   "M8.8 8.8v2.700a3.200 3.200 0 0 0 5 2.600M15.200 10.600V6.200A3.200 3.200 0 0 0 9 5M5.500 11.200a6.500 6.500 0 0 0 10.600 5M18.500 11.200c0 .9-.2 1.800-.5 2.600M12 17.800V21M4 4l16 16";
 
@@ -74,6 +76,7 @@ export class Panel {
   readonly #leave = make("button", { part: "button leave", type: "button" });
   /** ARIA live regions. */
   readonly #message = make("p", { part: "message", role: "status" });
+  readonly #whispers = make("div", { part: "whispers", role: "log", tabindex: "0", hidden: "" });
   readonly #announcement = make("div", { class: "unseen", role: "status" });
 
   constructor(root: ShadowRoot, actions: Actions) {
@@ -97,7 +100,7 @@ export class Panel {
       this.#joinForm,
       this.#controls,
     );
-    root.append(this.#captions.notice, this.#message, this.#announcement);
+    root.append(this.#captions.notice, this.#message, this.#whispers, this.#announcement);
     this.#joinForm.addEventListener("submit", (event) => {
       event.preventDefault();
       actions.join(this.#name.value.trim());
@@ -148,6 +151,23 @@ export class Panel {
     if (this.#message.textContent !== view.message) this.#message.textContent = view.message;
     // Move focus from a hidden control to its replacement.
     if (focused?.closest("[hidden]")) (inside ? (view.canSpeak ? this.#mute : this.#leave) : this.#join).focus();
+  }
+
+  showWhisper({ from, text }: Whisper, words: Words): void {
+    const log = this.#whispers;
+    log.hidden = false;
+    log.setAttribute("aria-label", words.whispers);
+    const line = log.appendChild(make("p", { part: "whisper" }));
+    line.append(make("bdi", { part: "whisper-sender" }, from.name), words.whisperMark);
+    line.append(make("bdi", {}, text || words.whisperWithoutText));
+    if (log.childElementCount > MAX_WHISPERS) log.firstElementChild?.remove();
+    log.scrollTop = log.scrollHeight;
+  }
+
+  /** Removes what was meant for another user. */
+  clearWhispers(): void {
+    this.#whispers.replaceChildren();
+    this.#whispers.hidden = true;
   }
 
   /** Announces the text to screen readers. */

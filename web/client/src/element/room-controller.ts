@@ -1,4 +1,5 @@
 import { Client } from "../client.js";
+import { onAbort } from "../core/abort.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
 import { listMicrophones, MicrophoneError, type AudioDevice, type MicrophoneProblem } from "../media/microphone.js";
 import type { Room } from "../room.js";
@@ -28,7 +29,11 @@ interface Visit {
   token: Token;
   /** A new `token` is being checked. */
   checking?: boolean;
+  /** The page's client, which outlives the visit. */
+  readonly borrowed: Client | undefined;
   client?: Client;
+  /** Aborted when the visit ends. */
+  readonly over: AbortController;
 }
 
 /** The session lifecycle of `<hubbub-room>`: joins, moves, resumes and leaves as the element's properties change. */
@@ -77,7 +82,7 @@ export class RoomController {
   }
 
   get muted(): boolean {
-    return (this.#room?.muted ?? this.#muted) && !this.#unmuting;
+    return (this.#room?.publishing.muted ?? this.#muted) && !this.#unmuting;
   }
 
   /** Whether the user was muted on joining because of a recording, broadcast or transcription. */
@@ -134,10 +139,10 @@ export class RoomController {
   }
 
   async leave(): Promise<void> {
-    const [client, room] = [this.#visit?.client, this.#room];
+    const [visit, room] = [this.#visit, this.#room];
     this.#forget();
     this.#view.render();
-    await client?.close();
+    await (visit?.borrowed ? room?.leave() : visit?.client?.close());
     if (room) this.#view.emit("left", "left");
   }
 
@@ -176,6 +181,7 @@ export class RoomController {
     this.#wasRemoved = false;
     if (!visit) this.#resume();
     else if (removed || !this.#element.room) void this.leave();
+    else if (visit.borrowed !== this.#element.client) void this.leave();
     else if (visit.credentials.excludes(token)) this.#userChanged();
     else if (visit.room !== this.#element.room || visit.server !== this.#element.server) this.#move(visit);
     // An open microphone must not go on in the same room without encryption.
@@ -205,7 +211,8 @@ export class RoomController {
     const { token, roomKey } = this.#element;
     const fits = ({ subject, encrypted = false }: SavedSession) =>
       encrypted === (roomKey !== undefined) && (typeof token === "function" || continues(subject, token));
-    const saved = this.#element.isConnected && !this.#entering ? takeSavedSession(this.#roomId, fits) : undefined;
+    const mayResume = this.#element.isConnected && !this.#entering && !this.#element.client;
+    const saved = mayResume ? takeSavedSession(this.#roomId, fits) : undefined;
     if (!saved) return;
     this.enteredName = saved.name;
     if (saved.captions) this.#element.captions = true;
@@ -240,6 +247,7 @@ export class RoomController {
 
   #userChanged(): void {
     this.#guest = undefined;
+    this.#view.userChanged?.();
     void this.leave();
   }
 
@@ -263,6 +271,8 @@ export class RoomController {
       key: this.#element.roomKey,
       token: this.#element.token,
       credentials: own,
+      borrowed: this.#element.client,
+      over: new AbortController(),
     });
     // A resumed session has shown the broadcast and the transcription before the reload.
     const shown = {
@@ -277,7 +287,7 @@ export class RoomController {
     try {
       if (!(await own.adopt(visit.token, { prefetch: true })) && visit === this.#visit) this.#userChanged();
       this.#assertCurrent(visit);
-      const client = (visit.client = this.#connection(visit, saved?.resume));
+      const client = (visit.client = visit.borrowed ?? this.#connection(visit, saved?.resume));
       const room = await this.#joinRoom(visit, client, saved);
       this.#assertCurrent(visit);
       // No audio has been sent yet: the media connection is still being set up.
@@ -296,14 +306,19 @@ export class RoomController {
 
   #connection({ server, credentials: { token } }: Visit, resume: string | undefined): Client {
     const [name, guest] = [this.#element.name, this.#guest];
-    return new Client({
+    const client = new Client({
       ...(server !== undefined && { url: server }),
       ...(name && { name }),
       ...(token !== undefined && { token }),
       ...(guest && guest.server === server && { guest: guest.token }),
       ...(resume !== undefined && { resume }),
+      exclusive: this.#element.exclusive,
+      muteAfterAbsence: true,
       client: { name: "hubbub-room", version: "1" },
     });
+    client.on("whisper", (whisper) => this.#view.whispered(whisper));
+    client.on("call", (call) => this.#view.emit("call", call));
+    return client;
   }
 
   #assertCurrent(visit: Visit): void {
@@ -318,6 +333,7 @@ export class RoomController {
     const options = {
       ...encryptionOptions(visit.room, visit.key, saved),
       ...(encryptionWorker && { encryptionWorker }),
+      signal: visit.over.signal,
     };
     this.#encrypted.check(this.#roomId, visit.key);
     if (client.grants?.role === "listener") return client.join(visit.room, options);
@@ -350,8 +366,8 @@ export class RoomController {
       this.#wasRestricted ||= restrictionOf(room.self, undefined) !== undefined;
       if (room.self.role === "listener" && !room.muted) this.#mute();
     };
-    client.ownState.on("changed", show);
-    client.on("state", noteState);
+    onAbort(visit.over.signal, client.ownState.on("changed", show));
+    onAbort(visit.over.signal, client.on("state", noteState));
     room.on("key", noteKey);
     room.on("recording", noteRecording);
     room.on("broadcast", () => this.#view.render());
@@ -387,13 +403,13 @@ export class RoomController {
       if (error) this.#noMicrophone(error);
       void this.refreshMicrophones();
     });
-    for (const event of ["media", "playbackBlocked", "encryption"] as const) room.on(event, show);
+    for (const event of ["media", "playbackBlocked", "publishing"] as const) room.on(event, show);
     watchWorker(room, (error) => this.#view.emit("failed", error));
     room.on("left", (reason, why) => {
       if (room !== this.#room) return; // by `leave`
       this.#forget();
       this.#problem = why?.locked ? "locked" : problemOf(why?.encryption ?? why?.cause ?? reason);
-      void client.close();
+      if (!visit.borrowed) void client.close();
       show();
       this.#view.emit("left", reason);
     });
@@ -425,6 +441,7 @@ export class RoomController {
 
   #forget(): void {
     if (!this.#visit) return;
+    this.#visit.over.abort();
     this.#visit = this.#room = undefined;
     this.#unmuting = this.#mutedForRecording = this.#wasRestricted = false;
     // Only to watch for a recording again.
@@ -471,7 +488,7 @@ export class RoomController {
   /** Disconnects and saves the session, so that the tab's next page can resume it. */
   suspend(): void {
     const [visit, room] = [this.#visit, this.#room];
-    if (!visit?.client || !room) return;
+    if (!visit?.client || visit.borrowed || !room) return;
     const { subject } = visit.credentials;
     const saved = {
       at: Date.now(),

@@ -29,6 +29,8 @@ button[aria-pressed=true] { border-color: var(--hubbub-accent, currentColor); bo
 [part~=caption] { margin: 0; }
 [part~=caption-gap] { font-style: italic; }
 [part~=captions-pending] { height: 1.5em; margin: -0.4em 0 0.4em; padding: 0 0.8em; overflow: hidden; white-space: nowrap; text-overflow: ellipsis; }
-[part~=caption-speaker] { font-weight: 600; }
+[part~=caption-speaker], [part~=whisper-sender] { font-weight: 600; }
+[part~=whispers] { max-height: 12em; overflow: auto; margin: 0.6em 0 0; padding: 0.5em 0.8em; border-radius: var(--hubbub-radius, 0.5em); background: var(--tint); overflow-wrap: anywhere; }
+[part~=whisper] { margin: 0; white-space: pre-wrap; }
 .unseen { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); white-space: nowrap; }
 `;

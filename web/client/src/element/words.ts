@@ -39,6 +39,10 @@ const en = {
   },
   joinedMuted: "You joined muted because this room is being recorded.",
   joinedMutedLive: "You joined muted because this room is being broadcast or transcribed.",
+  mutedAfterAbsence: "You were muted because you were disconnected for a while.",
+  whispers: "Private messages",
+  whisperMark: " (private): ",
+  whisperWithoutText: "[attachment]",
   restrictions: {
     timedOut: "A moderator has timed you out. You can still listen.",
     until: (time: string) => `It ends at ${time}.`,
@@ -142,6 +146,10 @@ const zh: Words = {
   },
   joinedMuted: "此房间正在录制，您已静音加入。",
   joinedMutedLive: "此房间正在对外直播或转写，您已静音加入。",
+  mutedAfterAbsence: "连接中断了一段时间，已为您静音。",
+  whispers: "私聊消息",
+  whisperMark: "（私聊）：",
+  whisperWithoutText: "[附件]",
   restrictions: {
     timedOut: "管理员已将您暂时禁言，您仍可收听。",
     until: (time) => `结束时间：${time}。`,

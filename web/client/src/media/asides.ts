@@ -19,6 +19,7 @@ export interface AsidesParts {
   room: () =>
     | {
         readonly deafened: boolean;
+        readonly self?: { readonly user: string };
         readonly whisperKeys: WhisperKeys | undefined;
         readonly gate?: Gate;
         volumeOfUser(user: string): number;
@@ -26,6 +27,8 @@ export interface AsidesParts {
     | undefined;
   /** Called when an incoming voice whisper has been joined. */
   incoming: (aside: Aside) => void;
+  /** `Asides.audience` may have changed. */
+  changed?: () => void;
 }
 
 /** `heard` is an alias of `incoming`. Without `room`, no room's deafen, volumes or encryption apply. */
@@ -55,6 +58,8 @@ export type AsideEvents = {
  * not reach the room.
  */
 const RELEASE_DELAY = 350;
+/** Milliseconds that `speak` waits for the connection. */
+const CONNECT_TIMEOUT = 10_000;
 
 /**
  * A voice whisper: audio for selected users over a separate peer connection. It ends with the signaling connection and
@@ -74,6 +79,8 @@ export class Aside extends Emitter<AsideEvents> {
   #speaking = false;
   /** Incremented by `speak` and `stop`, so that the latest call wins. */
   #generation = 0;
+  /** `speak` is waiting for the connection. */
+  #awaited = false;
 
   /** @internal Use `Client.asides`. */
   constructor(parts: AsidesParts, shared: Shared, state: AsideState) {
@@ -81,6 +88,7 @@ export class Aside extends Emitter<AsideEvents> {
     this.#parts = parts;
     this.#shared = shared;
     this.#state = state;
+    this.on("changed", () => parts.changed?.());
   }
 
   get id(): string {
@@ -120,21 +128,35 @@ export class Aside extends Emitter<AsideEvents> {
     return this.#speaking;
   }
 
+  /** The users who hear the microphone through this whisper now. */
+  get audience(): readonly User[] {
+    const self = this.#parts.room()?.self?.user;
+    return this.#speaking && this.connected ? this.people.filter(({ id }) => id !== self) : [];
+  }
+
   /**
    * Sends the microphone only to `people` until `stop`. The room stops receiving the microphone immediately, even if
-   * the whisper fails. Rejects if it cannot be heard, or not with the encryption that `Room.encryption` shows.
+   * the whisper fails. It waits for a whisper that is still connecting. Rejects if it cannot be heard, or not with the
+   * encryption that `Room.encryption` shows.
    */
   async speak(): Promise<void> {
     const generation = ++this.#generation;
     this.#held ??= this.#parts.holdBack();
     this.#shared.silenceOthers(this);
     if (!this.#held) throw new HubbubError(0, "microphone", "no microphone");
+    if (this.#peer?.state === "new" || this.#peer?.state === "connecting") {
+      this.#awaited = true;
+      await this.#peer.settled(CONNECT_TIMEOUT);
+      if (generation !== this.#generation || !this.#awaited || !this.#held)
+        throw new HubbubError(0, "unheard", "voice whisper was stopped before it had connected");
+    }
     if (this.#shared.listening.deafened)
       throw new HubbubError(0, "unheard", "voice whispers are unavailable while deafened");
     if (!this.connected) throw new HubbubError(0, "unheard", "voice whisper is not connected");
     if (!this.#gate.passes(this.#peer?.cipher))
       throw new HubbubError(0, "unheard", "voice whisper cannot be end-to-end encrypted");
     this.#speaking = true;
+    this.#parts.changed?.();
     try {
       const announced = this.#parts.request("speak_aside", { aside: this.id, speaking: true }, { repeat: false });
       await Promise.all([this.#peer?.send("microphone", this.#held.track), announced]);
@@ -146,6 +168,7 @@ export class Aside extends Emitter<AsideEvents> {
 
   /** Stops sending immediately. The room still hears nothing until `stop`. */
   silence(): void {
+    this.#awaited = false;
     if (!this.#speaking) return;
     this.#speaking = false;
     void this.#peer?.send("microphone", null).catch(() => undefined); // fails only once closed
@@ -309,6 +332,7 @@ export class Asides {
       holdBack: () => parts.holdBack(),
       room: () => parts.room?.(),
       incoming: (aside) => (parts.incoming ? parts.incoming(aside) : parts.heard(aside)),
+      changed: () => parts.changed?.(),
     };
   }
 
@@ -337,7 +361,7 @@ export class Asides {
         return answer;
       });
     } catch (error) {
-      key?.close();
+      aside.close();
       throw error;
     }
     return aside;
@@ -375,6 +399,11 @@ export class Asides {
   setSpeaker(deviceId: string): void {
     this.#shared.listening.speaker = deviceId;
     this.apply();
+  }
+
+  /** @internal Those who hear the microphone through any whisper. */
+  get audience(): readonly User[] {
+    return [...this.#open.values()].flatMap((aside) => aside.audience);
   }
 
   /** @internal Applies the listening preferences, ours and the room's. */

@@ -143,6 +143,11 @@ export class RoomAudio {
     return this.#muted || this.#held.size > 0 || this.media.music ? null : this.microphone;
   }
 
+  /** Whether the microphone is withheld from the room for a voice whisper. */
+  get isHeldBack(): boolean {
+    return this.#held.size > 0;
+  }
+
   get microphoneLevel(): number {
     return this.#voice.level;
   }

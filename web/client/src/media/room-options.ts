@@ -1,4 +1,4 @@
-import type { Ended } from "../core/options.js";
+import type { ClientOptions, Ended } from "../core/options.js";
 import type { BroadcastStatus, LeaveReason, Message, Participant, RunningRecording, Slot } from "../core/protocol.js";
 import type { EncryptionOptions, EncryptionStatus } from "../encryption/options.js";
 import type { CameraError } from "./camera.js";
@@ -22,6 +22,12 @@ export interface JoinOptions extends EncryptionOptions {
    * starts sooner; otherwise it is negotiated on demand. The server may allow fewer or none.
    */
   video?: number;
+  /** An access token for this room. It replaces the client's, once the previous room is left. */
+  token?: NonNullable<ClientOptions["token"]>;
+  /** Moves a call here from the tab or device that placed or answered it. */
+  takeOver?: boolean;
+  /** Cancels the join, which then rejects with `closed`. It has no effect once `join` has resolved. */
+  signal?: AbortSignal;
 }
 
 /**
@@ -150,7 +156,9 @@ export type RoomEvents = {
   camera: (track: MediaStreamTrack | null, error: CameraError | undefined) => void;
   /** The screen share changed. Null when it ends, including through the browser's UI. */
   screen: (stream: MediaStream | null) => void;
+  /** `Room.publishing` may have changed. It precedes the event of the change itself, such as `muted`. */
+  publishing: () => void;
   quality: (quality: ConnectionQuality) => void;
-  /** The room's final event. `why` is set if the client's `ended` is the cause. */
+  /** The room's final event. `why` is set unless the user or the application has left it. */
   left: (reason: RoomLeftReason, why?: Ended) => void;
 };

@@ -160,6 +160,12 @@ export class Video {
     await this.#applied.screen;
   }
 
+  /** Stops the camera and the screen share, also one that is being opened. */
+  stop(): void {
+    this.#camera.set(null, false);
+    this.#screen.stop();
+  }
+
   setSlots(slots: readonly Slot[]): void {
     const video = slots.filter(({ kind }) => kind === "video");
     const completed = this.#handover.setSlots(video);

@@ -7,30 +7,69 @@ import type { Upload } from "./upload.js";
 /** Size of the deduplication set. The server queues at most 1,000 undelivered whispers. */
 const MAX_SEEN = 2_000;
 
+export type ReceivedWhisper = Whisper & { readonly encrypted?: true };
+
+export interface WhispersParts {
+  request: RequestFn;
+  /** The session's current lifetime. */
+  lifetime: () => AbortSignal;
+  /** Whether the application would get this whisper now. */
+  isTaken: (whisper: Whisper) => boolean;
+  received: (whisper: ReceivedWhisper) => void;
+}
+
 /**
  * Sends and receives text whispers. Delivery is at least once; deduplication by id makes it exactly once for the page's
- * lifetime.
+ * lifetime. A whisper is acknowledged only when the application gets it.
  */
 export class Whispers {
-  readonly #request: RequestFn;
-  readonly #received: (whisper: Whisper) => void;
+  readonly #parts: WhispersParts;
   readonly #seen = new Set<string>();
+  /** Whispers that the application does not listen for yet, by id. An encrypted one has no link to acknowledge on. */
+  readonly #waiting = new Map<string, readonly [ReceivedWhisper, Link | undefined]>();
 
-  constructor(request: RequestFn, received: (whisper: Whisper) => void) {
-    this.#request = request;
-    this.#received = received;
+  constructor(parts: WhispersParts) {
+    this.#parts = parts;
   }
 
   /** The server deduplicates by nonce, so retries are safe. */
   async send(to: string, text: string, uploads: readonly Upload[] = []): Promise<WhisperReceipt> {
-    const nonce = newNonce();
+    const [nonce, lifetime] = [newNonce(), this.#parts.lifetime()];
     const files = (await Promise.all(uploads.map((upload) => upload.finished()))).map(({ id }) => id);
-    return this.#request("whisper", { to, text, nonce, ...(files.length > 0 && { files }) }, { repeat: true });
+    lifetime.throwIfAborted();
+    return this.#parts.request("whisper", { to, text, nonce, ...(files.length > 0 && { files }) }, { repeat: true });
   }
 
   receive(link: Link, whisper: Whisper): void {
+    // Only this client's own decryption makes a whisper `encrypted`, whatever the server claims.
+    const plain: Whisper & { encrypted?: true } = { ...whisper };
+    delete plain.encrypted;
+    this.#offer(plain, link);
+  }
+
+  receiveDecrypted(whisper: Whisper): void {
+    this.#offer({ ...whisper, encrypted: true }, undefined);
+  }
+
+  /** Delivers the waiting whispers that the application now listens for. */
+  flush(): void {
+    const waiting = [...this.#waiting.values()];
+    this.forget();
+    for (const [whisper, link] of waiting) this.#offer(whisper, link);
+  }
+
+  /** Drops the waiting whispers. The server still has those that it delivered. */
+  forget(): void {
+    this.#waiting.clear();
+  }
+
+  #offer(whisper: ReceivedWhisper, link: Link | undefined): void {
+    if (!this.#seen.has(whisper.id) && !this.#parts.isTaken(whisper)) {
+      if (this.#waiting.size < MAX_SEEN) this.#waiting.set(whisper.id, [whisper, link]);
+      return;
+    }
     // Acknowledge duplicates too: a redelivery means that the last ack was lost.
-    link.notify("ack", { whisper: whisper.id });
+    link?.notify("ack", { whisper: whisper.id });
     if (this.#seen.has(whisper.id)) return;
     this.#seen.add(whisper.id);
     if (this.#seen.size > MAX_SEEN) {
@@ -39,9 +78,6 @@ export class Whispers {
         break;
       }
     }
-    // Only this client's own decryption makes a whisper `encrypted`, whatever the server claims.
-    const plain: Whisper & { encrypted?: unknown } = { ...whisper };
-    delete plain.encrypted;
-    this.#received(plain);
+    this.#parts.received(whisper);
   }
 }

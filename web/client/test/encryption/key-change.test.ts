@@ -202,6 +202,7 @@ it(
     const ignore = () => {};
     const view = {
       keyChanged: (key: string) => (element.roomKey = key),
+      whispered: () => {},
       render: ignore,
       emit: ignore,
       announce: ignore,

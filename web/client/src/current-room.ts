@@ -1,0 +1,141 @@
+import type { Calls } from "./calls.js";
+import { AbsenceWatch } from "./connection/absence.js";
+import type { Link } from "./connection/link.js";
+import type { Rejoin, Session } from "./connection/session.js";
+import { TabClaims } from "./connection/tab-claims.js";
+import { abortable, onAbort } from "./core/abort.js";
+import { HubbubError } from "./core/errors.js";
+import type { ClientOptions } from "./core/options.js";
+import { resolveJoin } from "./encryption/join-link.js";
+import { CALL_PREFIX, wantsEncryption } from "./encryption/room-encryption.js";
+import { acquireMicrophone, trackOf } from "./media/microphone.js";
+import type { JoinOptions } from "./media/room-options.js";
+import { Room } from "./room.js";
+
+export interface CurrentRoomParts {
+  readonly session: Session;
+  readonly options: ClientOptions;
+  readonly calls: Calls;
+  readonly connect: () => Promise<unknown>;
+  /** Called for each joined room, before `join` resolves. */
+  readonly entered: (room: Room) => void;
+}
+
+/** The one room that a client is in. Joins run one at a time, and none outlives the session's lifetime. */
+export class CurrentRoom {
+  readonly #parts: CurrentRoomParts;
+  #room: Room | undefined;
+  #queue: Promise<unknown> = Promise.resolve();
+  #absence: AbsenceWatch | undefined;
+  #tabs: TabClaims | undefined;
+
+  constructor(parts: CurrentRoomParts) {
+    this.#parts = parts;
+  }
+
+  get room(): Room | undefined {
+    return this.#room?.hasLeft ? undefined : this.#room;
+  }
+
+  join(name: string, options: JoinOptions): Promise<Room> {
+    const cancel = new AbortController();
+    const { lifetime } = this.#parts.session;
+    const stops = [
+      onAbort(lifetime, () => cancel.abort(lifetime.reason)),
+      onAbort(options.signal, () => cancel.abort(new HubbubError(0, "closed", "the join was cancelled"))),
+    ];
+    const queue = this.#queue;
+    const joined = abortable(
+      queue.then(() => this.#join(name, options, cancel.signal)),
+      cancel.signal,
+    );
+    // A join that is cancelled in the queue must not let the next one overtake the first.
+    this.#queue = Promise.allSettled([queue, joined]);
+    return joined.finally(() => stops.forEach((stop) => stop()));
+  }
+
+  /** Rejoins the room, if any, on a new link. */
+  async rejoin(link: Link, how: Rejoin): Promise<{ mediaReady: Promise<void> }> {
+    this.#absence?.check();
+    const rejoined = await this.room?.rejoin(link, how);
+    this.#tabs?.announce();
+    return rejoined ?? { mediaReady: Promise.resolve() };
+  }
+
+  leaveFinishedCall(): void {
+    if (this.room && this.#parts.calls.hasFinished(this.room.name)) void this.room.leave();
+  }
+
+  async #join(nameOrLink: string, given: JoinOptions, signal: AbortSignal): Promise<Room> {
+    signal.throwIfAborted();
+    const { session, calls } = this.#parts;
+    const { room: name, key } = resolveJoin(nameOrLink, given.key);
+    const options = key === undefined ? given : { ...given, key };
+    wantsEncryption(name, options); // rejects bad options before anything is left
+    if (this.room?.name === name && (options.key === undefined || options.key === this.room.key)) return this.room;
+    calls.checkJoin(name, { takeOver: options.takeOver === true, exclusive: this.#parts.options.exclusive === true });
+    await this.room?.leave();
+    signal.throwIfAborted();
+    const { microphone } = options;
+    const owned = microphone === true;
+    // In parallel, because the permission prompt may take a while.
+    const [track, connected] = await Promise.allSettled([
+      owned ? acquireMicrophone() : trackOf(microphone),
+      abortable(this.#connect(name, options), signal),
+    ]);
+    if (track.status === "rejected") throw track.reason;
+    let room: Room;
+    try {
+      if (connected.status === "rejected") throw connected.reason;
+      room = await Room.enter(session, name, options, { track: track.value, owned }, signal);
+      signal.throwIfAborted();
+    } catch (error) {
+      if (owned && track.value?.readyState === "live") track.value.stop();
+      throw error;
+    }
+    this.#room = room;
+    this.#guard(room);
+    this.#parts.entered(room);
+    // The call has ended during the join. The caller needs time to listen for `left`.
+    if (calls.hasFinished(name)) setTimeout(() => this.leaveFinishedCall());
+    return room;
+  }
+
+  /** Connects, with the token for the room if the application has one. */
+  async #connect(room: string, { token }: JoinOptions): Promise<void> {
+    const { session } = this.#parts;
+    if (token !== undefined) session.setToken(token);
+    await this.#parts.connect();
+    if (token !== undefined) return session.applyToken();
+    const granted = session.welcome.grants.room;
+    if (granted === "*" || granted === room || room.startsWith(CALL_PREFIX)) return;
+    // The server decides: it may admit the user for another reason.
+    await session.applyToken({ fetchAgain: true }).catch(() => undefined);
+  }
+
+  /** Applies the client's options that keep the user from being heard unawares, until the room is left. */
+  #guard(room: Room): void {
+    const { session, options, calls } = this.#parts;
+    if (options.muteAfterAbsence)
+      this.#absence = new AbsenceWatch(
+        () => session.state === "connected",
+        () => room.stopAfterAbsence(),
+      );
+    const joinedAt = Date.now() * 1_000; // for a server that gives no claim
+    if (options.exclusive)
+      this.#tabs = new TabClaims({
+        own: () => ({ server: session.url, user: room.self.user, room: room.name, claim: room.claim ?? joinedAt }),
+        isOwnCall: (name) => calls.open.some((call) => call.room === name),
+        displaced: (to) => {
+          const call = calls.open.find((call) => call.room === room.name && call.room !== to);
+          room.displace(to);
+          if (call) calls.hangup(call.id).catch(() => undefined);
+        },
+      });
+    room.on("left", () => {
+      this.#absence?.close();
+      this.#tabs?.close();
+      this.#absence = this.#tabs = undefined;
+    });
+  }
+}

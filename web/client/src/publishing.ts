@@ -1,0 +1,43 @@
+import type { Participant, Source, User } from "./core/protocol.js";
+
+/** What a room has of the user's devices, and who receives it. It is replaced, never mutated. */
+export interface Publishing {
+  readonly microphone: MediaStreamTrack | null;
+  readonly camera: MediaStreamTrack | null;
+  readonly screen: MediaStream | null;
+  readonly muted: boolean;
+  readonly deafened: boolean;
+  /**
+   * The users who can receive each source: nobody, the room's other participants, or those of a voice whisper. A
+   * recording, a broadcast and captions get what the room gets; see `Room.recording`, `broadcast` and `captions`.
+   */
+  readonly audience: Readonly<Record<Source, readonly User[]>>;
+  /** Everything was turned off after a long absence, and nothing is on again. See `ClientOptions.muteAfterAbsence`. */
+  readonly afterAbsence: boolean;
+}
+
+export interface PublishingFacts extends Omit<Publishing, "audience"> {
+  readonly self: Participant;
+  readonly participants: ReadonlyMap<string, Participant>;
+  /** False after leaving, and while encryption stops the media. */
+  readonly sends: boolean;
+  /** Those who hear the microphone instead of the room, or undefined if the room gets it. */
+  readonly whisperTo: readonly User[] | undefined;
+}
+
+export function publishingOf({ self, participants, sends, whisperTo, ...state }: PublishingFacts): Publishing {
+  let others: readonly User[] | undefined;
+  const room = (sent: unknown): readonly User[] => {
+    if (!sent || !sends || self.role === "listener" || self.serverMuted || self.timedOut) return [];
+    return (others ??= [...participants.values()]
+      .filter(({ id }) => id !== self.id)
+      .map(({ user, name }) => ({ id: user, name })));
+  };
+  const audience = {
+    microphone: whisperTo ?? room(!state.muted && state.microphone),
+    camera: room(state.camera),
+    screen: room(state.screen),
+    screen_audio: room(!state.muted && state.screen?.getAudioTracks().length),
+  };
+  return { ...state, audience };
+}
