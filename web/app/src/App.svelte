@@ -108,7 +108,7 @@
     </div>
   {/if}
 {:else if route.kind === "ended"}
-  <Ended reason={route.reason} room={route.room} />
+  <Ended reason={route.reason} room={route.room} to={route.to} />
 {:else}
   <Lobby onready={() => void chunks.prefetch()} />
 {/if}

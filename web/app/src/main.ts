@@ -22,7 +22,7 @@ async function createApp(): Promise<App> {
   if (changed) for (const suspended of [suspendedSession, suspendedCall]) suspended.take();
   const replaced = window.parent !== window && hasTokenInUrl(location) && (previous !== undefined || wasReloaded());
   const app = new App();
-  app.page.signedOut = replaced;
+  app.page.leavesDevicesOff = replaced;
   if (changed && previous !== undefined) {
     app.page.drafts.clearTokenUser(previous);
     app.page.memory.forgetChats();

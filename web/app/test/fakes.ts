@@ -5,13 +5,13 @@ import {
   type ClientEvents,
   type MicrophoneError,
   type Participant,
-  type RoomEvents,
   type Sound,
   type SoundsEvents,
   type VideoStatus,
 } from "@hubbub/client";
 import { vi } from "vitest";
 import { fakeCaptions } from "../src/fixture/fake-captions";
+import { FakePublisher } from "../src/fixture/fake-publisher";
 import { FakeAsides } from "../src/fixture/fake-voice-whispers";
 import { Connection } from "../src/state/app/connection.svelte";
 import { Page } from "../src/state/app/page.svelte";
@@ -32,7 +32,7 @@ class Source<Events extends Record<string, (...args: never[]) => void>> extends 
 }
 
 /** A room that does at once what it is asked, as the client's does. */
-export class Room extends Source<RoomEvents> {
+export class Room extends FakePublisher {
   name = "tea";
   self = person("me");
   participants = new Map([
@@ -43,11 +43,7 @@ export class Room extends Source<RoomEvents> {
   mediaState = "connected";
   key: string | undefined;
   encryption = { state: "on", withoutKey: [] };
-  camera: MediaStreamTrack | null = null;
-  screen: MediaStream | null = null;
-  muted = false;
-  deafened = false;
-  microphone: MediaStreamTrack | null = track;
+  override microphone: MediaStreamTrack | null = track;
   readonly captions = fakeCaptions(() => []);
   isSpeaking = () => false;
   level = () => 0;
@@ -74,10 +70,6 @@ export class Room extends Source<RoomEvents> {
 
   async setMicrophone(next: MediaStreamTrack | null): Promise<void> {
     this.emit("microphone", (this.microphone = next), undefined);
-  }
-
-  setDeafened(deafened: boolean): void {
-    this.deafened = deafened;
   }
 
   /** The track ends, and the room mutes us. */

@@ -132,5 +132,5 @@ test("a conversation behind a phone's member list is not being read", () => {
 test("a sign-out forgets the rooms' titles, and keeps the lobby from opening the microphone", () => {
   page.titles.update([{ room: "p3", title: "Layoffs" }]);
   home.leave();
-  expect([page.titles.of("p3"), page.signedOut]).toEqual(["p3", true]);
+  expect([page.titles.of("p3"), page.leavesDevicesOff]).toEqual(["p3", true]);
 });

@@ -105,3 +105,9 @@ test("an ephemeral room counts mentions until its chat is read", () => {
   arrive();
   expect(chat.unreadMentions).toBe(0);
 });
+
+test("text that was typed for one person stays theirs when private messages end", () => {
+  chat.whisperTo(ben);
+  chat.draft = "the code is 1234";
+  expect([chat.endPrivate(), chat.target, chat.draft]).toEqual([true, null, '/w "Ben" the code is 1234']);
+});

@@ -159,15 +159,18 @@ test.each<[Participant["role"] | "nobody", "hosts" | "members" | "all", boolean,
 );
 
 test("a move, and a switch of rooms, say that they stopped the screen share", async () => {
-  const share = () => (app.navigation.session!.video.screen = {} as MediaStream);
+  const share = async () => {
+    const room = (await client.join.mock.results.at(-1)!.value) as Room;
+    room.emit("screen", (room.screen = {} as MediaStream));
+  };
   recorded.clear();
   await app.rooms.join();
-  share();
+  await share();
   await move("garden");
   expect(app.rooms.moved?.screenStopped).toBe(true);
   app.rooms.withdrawScreenStopped();
   expect(app.rooms.moved).toMatchObject({ room: "garden", screenStopped: false });
-  share();
+  await share();
   await app.rooms.joinFromList("attic", false);
   expect(app.page.toasts.list.map(({ text }) => text)).toEqual(["Your screen share has stopped."]);
 });

@@ -34,6 +34,7 @@ function whisperFrom(from: string, ...others: string[]): FakeAside {
     people.slice(1).map(({ id }) => id),
     people,
   );
+  aside.self = "u-me";
   client.emit("aside", aside as unknown as Aside);
   return aside;
 }

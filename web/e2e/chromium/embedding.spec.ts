@@ -478,3 +478,27 @@ test("the package provides the element as a module and as a single file", async 
     await Promise.all([shop.stop(), own.stop()]);
   }
 });
+
+test("an embedded room shows a private message as text, unless the page takes it", async ({ person, room }) => {
+  const [ada, ben] = [await person("Ada", { origin: site.origin }), await person("Ben", { origin: server.url })];
+  await ben.enter(room);
+  await open(
+    ada,
+    site,
+    "/whispers",
+    `<script type="module" src="${EXAMPLE}/hubbub-room.js"></script><hubbub-room room="${room}" name="Ada"></hubbub-room>`,
+  );
+  await button(ada, "Join").click();
+  await expect(ben.tile(ada)).toBeVisible();
+  await ben.say("/w Ada <b>psst</b>");
+  await expect(part(ada, "whisper")).toHaveText("Ben (private): <b>psst</b>");
+  await ada.page.locator("hubbub-room").evaluate((element: HubbubRoom) =>
+    element.addEventListener("whisper", (event) => {
+      event.preventDefault();
+      document.title = event.detail.text;
+    }),
+  );
+  await ben.say("/w Ada again");
+  await expect(ada.page).toHaveTitle("again");
+  await expect(part(ada, "whisper")).toHaveCount(1);
+});

@@ -3,6 +3,7 @@
   import { slide } from "svelte/transition";
   import { useCalls, useConnection, useNavigation, usePage, usePeople, useRooms } from "../state/context";
   import type { Outcome } from "../state/room/calls.svelte";
+  import { isCallRoom } from "../state/room/describe-end";
   import Icon from "../ui/Icon.svelte";
   import { duration } from "../text/duration";
 
@@ -25,6 +26,12 @@
         ? ""
         : t.again,
   );
+  const text = $derived.by(() => {
+    const { kind, person, to = "" } = outcome;
+    return kind === "left"
+      ? t.outcome.left(users.label(person), isCallRoom(to) ? "" : titles.of(to))
+      : t.outcome[kind](users.label(person));
+  });
   async function goBack() {
     const { place } = navigation;
     await rooms.rejoin(outcome.back);
@@ -45,7 +52,7 @@
   onfocusout={() => calls.readOutcome(false)}
 >
   <p role="status">
-    {t.outcome[outcome.kind](users.label(outcome.person))}
+    {text}
     {#if outcome.duration !== undefined}<span class="lasted">{duration(outcome.duration)}</span>{/if}
   </p>
   {#if outcome.back || mayCall}

@@ -150,9 +150,9 @@
   /** Cancels the pending edit, reply or private recipient. Returns whether there was one. */
   function cancel(): boolean {
     if (chat.editing) chat.draft = "";
-    else if (!chat.replying && !target) return false;
+    else if (target) room?.endPrivate();
+    else if (!chat.replying) return false;
     chat.editing = chat.replying = null;
-    if (room) room.target = null;
     return true;
   }
 
@@ -164,9 +164,9 @@
       event.preventDefault();
       void submission.submit();
     } else if (event.key === "Escape") {
-      if (!cancel()) field.blur();
+      if (!event.repeat && !cancel()) field.blur();
       event.stopPropagation();
-    } else if (event.key === "Backspace" && chat.draft === "") {
+    } else if (event.key === "Backspace" && chat.draft === "" && !target && !event.repeat) {
       cancel();
     } else if (event.key === "ArrowUp" && chat.draft === "" && chat.kept && !target) {
       const last = chat.entries.findLast(

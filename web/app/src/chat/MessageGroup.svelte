@@ -94,7 +94,7 @@
   {:else if entry.kind === "whisper" && entry.own && entry === last}
     <p class="status">
       {#if entry.delivery === "delivered"}<Icon name="check" size={15} /> {t.delivered}
-      {:else if entry.delivery === "stored"}<Icon name="clock" size={15} /> {t.stored(peer ? people.label(peer) : "")}
+      {:else if entry.delivery === "stored"}{t.stored}
       {:else}<Icon name="clock" size={15} /> {t.sending}{/if}
     </p>
   {/if}

@@ -2,9 +2,10 @@
   import Doorway from "../ui/Doorway.svelte";
   import { useConnection, usePage, useRooms } from "../state/context";
   import { globalDialogs, openConnectionTest, openSignIn } from "../state/app/global-dialogs.svelte";
-  import type { EndReason } from "../state/room/navigation.svelte";
+  import { describeEnd } from "../state/room/describe-end";
+  import type { End, EndReason } from "../state/room/navigation.svelte";
 
-  let { reason, room }: { reason: EndReason; room: string } = $props();
+  let { reason, room, to }: End = $props();
   const page = usePage();
   const { language, titles } = page;
   const connection = useConnection();
@@ -44,7 +45,7 @@
         ? t.otherRoom
         : step === "sign-in"
           ? language.t.account.signIn
-          : reason === "replaced"
+          : reason === "replaced" && to === undefined
             ? t.useHere
             : reason === "room_full" || reason === "locked" || reason === "unavailable"
               ? t.tryAgain
@@ -71,7 +72,7 @@
 <main data-testid="ended" data-reason={reason}>
   <div class="doorway"><Doorway dark /></div>
   <h1 tabindex="-1" bind:this={heading}>{words.title}</h1>
-  <p>{words.text(titles.of(room))}</p>
+  <p>{expired ? words.text(titles.of(room)) : describeEnd(page, { reason, room, to })}</p>
   <div class="actions">
     {#if !expired}
       <button type="button" class="button primary" data-testid="ended-primary" onclick={go} disabled={rooms.joining}>

@@ -3,6 +3,7 @@
   import { untrack } from "svelte";
   import { MediaQuery } from "svelte/reactivity";
   import { useConnection, useHome, useNavigation, usePage, useRooms } from "../state/context";
+  import { describeEnd } from "../state/room/describe-end";
   import { isSameRoom } from "../text/room-name";
   import Icon from "../ui/Icon.svelte";
   import TopBar from "../ui/TopBar.svelte";
@@ -23,7 +24,8 @@
   }
   /** A room viewed without joining its voice. Remount it for each room. */
   let { name, seq, onback }: Props = $props();
-  const { keys, language, titles } = usePage();
+  const page = usePage();
+  const { keys, language, titles } = page;
   const home = useHome();
   const connection = useConnection();
   const navigation = useNavigation();
@@ -150,8 +152,8 @@
   <div>
     {#if ended || rooms.error}
       <p class="ended" role="alert" data-testid="voice-ended" data-reason={ended}>
-        {#if ended}<strong>{language.t.ended[ended].title}</strong>
-          {language.t.ended[ended].text(titles.of(name))}{:else}{rooms.error}{/if}
+        {#if ended && navigation.place.kind === "ended"}<strong>{language.t.ended[ended].title}</strong>
+          {describeEnd(page, navigation.place)}{:else}{rooms.error}{/if}
         {#if home.isModerator && (ended === "key_changed" || ended === "wrong_key")}<CloseRoomButton room={name} />{/if}
       </p>
     {/if}

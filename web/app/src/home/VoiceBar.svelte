@@ -63,7 +63,9 @@
                   ? `● ${language.t.captions.transcribing}`
                   : voice.remote && voice.pushing
                     ? language.t.input.remoteTalking
-                    : connected}
+                    : voice.afterAbsence
+                      ? language.t.banner.absenceShort
+                      : connected}
       </span>
       <strong class="cut">{call ? people.label(call.person) : titles.of(roomInfo.name)}</strong>
     </span>

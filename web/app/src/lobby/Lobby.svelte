@@ -85,7 +85,7 @@
   });
 
   async function openIfAllowed() {
-    if (!(await microphone.allowed()) || page.signedOut) return;
+    if (!(await microphone.allowed()) || page.leavesDevicesOff) return;
     if (rooms.joining || joined() || microphone.track || microphone.error) return;
     await microphone.open();
   }

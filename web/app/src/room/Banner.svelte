@@ -30,7 +30,9 @@
             ? "media"
             : silenced
               ? "silenced"
-              : null,
+              : voice.afterAbsence
+                ? "absence"
+                : null,
   );
   const mediaText = $derived(
     transport.mediaProblem === "blocked"
@@ -77,6 +79,9 @@
         >
           {t.reopen}
         </button>
+      {:else if kind === "absence"}
+        <span role="status">{t.absence}</span>
+        <button type="button" class="button" onclick={() => voice.dismissAbsence()}>{t.gotIt}</button>
       {:else}
         <span class="pulse"></span>
         {mediaText}
@@ -127,6 +132,7 @@
   }
   .playback,
   .silenced,
+  .absence,
   .media {
     padding-right: 8px;
   }

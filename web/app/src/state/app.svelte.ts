@@ -22,6 +22,7 @@ import {
 } from "./context";
 import { Home } from "./home/home.svelte";
 import { wholeServer } from "./home/report-queue.svelte";
+import { describeEnd } from "./room/describe-end";
 import { followMediaSession } from "./room/media-session.svelte";
 import { Navigation } from "./room/navigation.svelte";
 import { Notifications } from "./home/notifications.svelte";
@@ -58,8 +59,9 @@ export class App {
   readonly microphoneUse = $derived.by(() => {
     const { kind } = this.navigation.place;
     const needed = this.rooms.joining || this.calls.busy;
-    // The home view tests the microphone only in the settings, which close it themselves.
-    if (kind === "lobby" && !(needed && this.home.open)) return "trying";
+    // What a call has opened closes with it. The home view tests the microphone only in the settings, which close it.
+    const calling = this.calls.outgoing !== null || this.calls.accepting !== undefined;
+    if (kind === "lobby" && !calling && !(needed && this.home.open)) return "trying";
     return kind !== "ended" || needed ? "talking" : "none";
   });
 
@@ -72,6 +74,7 @@ export class App {
       ? new Connection(connect, this.page.memory)
       : connectionByToken(this.page, () => this.#token);
     this.navigation = new Navigation(this.page.dialog);
+    this.navigation.onleaving = (left) => void this.connection.finish(left);
     this.calls = new Calls(this.page, this.connection, this.navigation);
     this.people = new People(this.connection, () => this.page.language.t);
     this.page.labels = this.people;
@@ -126,7 +129,7 @@ export class App {
     if (exposed !== undefined) this.page.keys.markExposed(exposed);
   }
 
-  /** Provides the state to descendant components, and installs the effects that release unused resources. */
+  /** Provides the state to descendant components, and starts it. */
   provide(): void {
     const { page, connection, navigation, calls, rooms, people, home } = this;
     providePage(page);
@@ -138,6 +141,12 @@ export class App {
     providePeople(people);
     provideHome(home);
     provideNotifications(this.notifications);
+    this.start();
+  }
+
+  /** Installs the effects that connect the parts and release unused resources. Call it within an effect. */
+  start(): void {
+    const { page, connection, navigation, calls, rooms, people } = this;
     this.notifications.follow();
 
     const { camera, devices, microphone, preferences } = page;
@@ -194,7 +203,7 @@ export class App {
       if (place.kind !== "ended" || place.reason === "left") return;
       untrack(() => {
         if (!home.open || (home.view.kind === "room" && home.view.room === place.room)) return;
-        page.toasts.show(page.language.t.ended[place.reason].text(page.titles.of(place.room)));
+        page.toasts.show(describeEnd(page, place));
       });
     });
   }
@@ -268,6 +277,8 @@ function connectionByToken(page: Page, given: () => string | undefined): Connect
       conversations: true,
       moves: true,
       remote: true,
+      exclusive: true,
+      muteAfterAbsence: true,
       keyLinks: (request) => page.keyConsent.decide(request),
       ...(token && { token }),
       ...(resume && { resume }),

@@ -37,6 +37,9 @@ export const call = {
     missed: (name: string) => `You missed a call from ${name}.`,
     elsewhere: () => "Answered on another device.",
     ended: (name: string) => `Call with ${name} ended.`,
+    interrupted: (name: string) => `Call with ${name} was disconnected. The connection to the server was lost.`,
+    left: (name: string, room: string) =>
+      `You left the call with ${name} by joining ${room || "a call"} in another tab or on another device.`,
     forbidden: (name: string) => `You don’t have permission to call ${name}.`,
     failed: (name: string) => `Call with ${name} failed.`,
   },

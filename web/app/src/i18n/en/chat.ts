@@ -21,7 +21,7 @@ export const chat = {
   onlyYouAnd: (name: string) => `Only you and ${name}`,
   whispersToYou: (name: string) => `Private message from ${name}`,
   delivered: "delivered",
-  stored: (name: string) => `waiting for ${name}`,
+  stored: "sent",
   reply: "Reply",
   suggestions: "People to message privately",
   whisperCommand: "Send a private message",

@@ -11,6 +11,9 @@ export const banner = {
   microphone: "Your microphone is paused by your browser or device.",
   camera: "Your camera is paused by your browser or device.",
   reopen: "Turn back on",
+  absence: "Your microphone and video were turned off while you were away.",
+  absenceShort: "Muted while you were away",
+  gotIt: "Got it",
 };
 
 export const ended = {
@@ -79,6 +82,9 @@ export const ended = {
   unavailable: { title: "Can’t reach the server", text: () => "The server may be restarting, or you may be offline." },
   error: { title: "Something went wrong", text: () => "Rejoining usually fixes it." },
   rejoin: "Rejoin",
+  leftForRoom: (room: string, to: string) =>
+    `You joined ${to} in another tab or on another device, so you left ${room}.`,
+  leftForCall: (room: string) => `You joined a call in another tab or on another device, so you left ${room}.`,
   useHere: "Switch to this device",
   tryAgain: "Try again",
   otherRoom: "Join another room",

@@ -38,6 +38,8 @@ export const call: typeof en.call = {
     missed: (name) => `${name}的未接来电。`,
     elsewhere: () => "已在另一台设备上接听。",
     ended: (name) => `与${name}的通话已结束。`,
+    interrupted: (name) => `与服务器的连接中断，与${name}的通话已断开。`,
+    left: (name, room) => `您在另一个标签页或设备上加入了${room ? `“${room}”` : "通话"}，已退出与${name}的通话。`,
     forbidden: (name) => `您没有权限呼叫${name}。`,
     failed: (name) => `与${name}的通话失败。`,
   },

@@ -22,7 +22,7 @@ export const chat: typeof en.chat = {
   onlyYouAnd: (name) => `仅您和 ${name} 可见`,
   whispersToYou: (name) => `来自 ${name} 的私聊消息`,
   delivered: "已送达",
-  stored: (name) => `等待 ${name} 上线`,
+  stored: "已发送",
   reply: "回复",
   suggestions: "选择私聊对象",
   whisperCommand: "发送私聊消息",

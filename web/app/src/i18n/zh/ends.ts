@@ -12,6 +12,9 @@ export const banner: typeof en.banner = {
   microphone: "浏览器或设备暂停了您的麦克风。",
   camera: "浏览器或设备暂停了您的摄像头。",
   reopen: "重新开启",
+  absence: "您离开期间，麦克风和视频已关闭。",
+  absenceShort: "离开期间已静音",
+  gotIt: "知道了",
 };
 
 export const ended: typeof en.ended = {
@@ -58,6 +61,8 @@ export const ended: typeof en.ended = {
   unavailable: { title: "无法连接服务器", text: () => "服务器可能正在重启，或您的网络已断开。" },
   error: { title: "出错了", text: () => "重新加入通常可以解决。" },
   rejoin: "重新加入",
+  leftForRoom: (room, to) => `您在另一个标签页或设备上加入了“${to}”，已离开“${room}”。`,
+  leftForCall: (room) => `您在另一个标签页或设备上加入了通话，已离开“${room}”。`,
   useHere: "切换到此设备",
   tryAgain: "重试",
   otherRoom: "加入其他房间",

@@ -43,8 +43,8 @@ export class Page {
 
   /** The signed-in account's name; empty for guests. */
   accountName = $state("");
-  /** An account was signed out, or a frame's token replaced. The lobby that follows opens no device by itself. */
-  signedOut = false;
+  /** The lobby opens no device by itself: the user has signed out or gone elsewhere, or a frame's token was replaced. */
+  leavesDevicesOff = false;
   /** The server has rejected a user's access token, as opposed to an invitation. */
   tokenExpired = $state(false);
 

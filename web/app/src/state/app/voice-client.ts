@@ -27,7 +27,12 @@ type Internal =
   | "whisper"
   | "gate"
   | "firstSeq"
-  | "whisperKeys";
+  | "whisperKeys"
+  | "whisperAudience"
+  | "publishingChanged"
+  | "stopAfterAbsence"
+  | "displace"
+  | "claim";
 
 /** The subset of the SDK that the app uses and the development fixture fakes. */
 export type VoiceRoom = Pick<Room, Exclude<keyof Room, Internal | "inspect" | "sendAllOut" | "acquireMicrophone">>; // the app does these itself, or not at all

@@ -207,7 +207,7 @@ export class Home {
     this.#page.discardToken();
     this.#page.keys.clear();
     this.#page.titles.clear();
-    this.#page.signedOut = true;
+    this.#page.leavesDevicesOff = true;
     this.view = { kind: "start" };
   }
 

@@ -17,6 +17,8 @@ export type OutcomeKind =
   | "missed"
   | "elsewhere" // incoming
   | "ended"
+  | "interrupted" // nobody hung up
+  | "left" // the user entered voice in another tab or on another device
   | "forbidden"
   | "failed";
 
@@ -28,6 +30,8 @@ export interface Outcome {
   duration?: number;
   /** The room that the user left for the call. */
   back: string;
+  /** With `left`: the room or call that the user has entered. */
+  to?: string;
 }
 
 /** The initial state of a call, restored after a reload or chosen when accepting. */
@@ -38,6 +42,8 @@ interface JoinState {
   readonly deafened?: boolean;
   readonly camera?: boolean;
   readonly encryption?: EncryptionMemory;
+  /** The call is this tab's, even if its session has not outlasted the reload. */
+  readonly takeOver?: boolean;
 }
 
 const newCall: EncryptionMemory = { offered: false, encrypted: false, consented: false };
@@ -240,7 +246,11 @@ export class Calls {
       // The grace period is short, so join first if the browser would prompt for permission.
       const asks = !(await this.#page.microphone.allowed());
       if (!asks) await this.#page.microphone.ready();
-      await this.#enter(call, begun.person, { encryption: unknownCall, ...suspended });
+      await this.#enter(call, begun.person, {
+        encryption: unknownCall,
+        ...suspended,
+        takeOver: call.elsewhere === true,
+      });
       this.#navigation.session?.captions.resumed();
       if (asks && !suspended.muted && !suspended.deafened) void this.#navigation.session?.voice.toggleMuted();
     } catch {
@@ -252,13 +262,17 @@ export class Calls {
 
   /** A call that the user placed, on this device or another, has a new state. */
   #onOutgoingChanged(call: Call): void {
-    if (this.current?.id === call.id) return this.#end("ended", call.to, call.media);
+    if (this.current?.id === call.id) return this.#end(call.interrupted ? "interrupted" : "ended", call.to, call.media);
     if (this.outgoing?.call?.id !== call.id) return;
+    if (call.interrupted) return this.#end("interrupted", call.to, call.media);
     switch (call.state) {
       case "accepted": {
         const { camera } = this.#page; // on, or about to be
         const entered = this.#enter(call, call.to, { camera: camera.track !== null || camera.opening });
-        void entered.catch(() => this.#end("failed", call.to, call.media));
+        void entered.catch(() => {
+          this.#end("failed", call.to, call.media);
+          this.#hangUp(call.id); // the other person would wait in vain
+        });
         break;
       }
       case "cancelled": // on another device
@@ -276,7 +290,8 @@ export class Calls {
   }
 
   #onIncomingChanged(call: Call): void {
-    if (this.current?.id === call.id) return this.#end("ended", call.from, call.media);
+    if (this.current?.id === call.id)
+      return this.#end(call.interrupted ? "interrupted" : "ended", call.from, call.media);
     if (this.accepting === call.id || !this.incoming.some(({ id }) => id === call.id)) return;
     this.#remove(call);
     if (call.state === "accepted") this.#show("elsewhere", call.from, call.media);
@@ -332,7 +347,6 @@ export class Calls {
     const current = { id: call.id, person, media: call.media, since, back };
     this.#ring.stop();
     if (this.#navigation.session?.video.screen) this.#page.toasts.show(this.#page.language.t.moves.screenStopped);
-    this.#navigation.session?.close();
     this.#navigation.go({ kind: "call", call: current, session: null });
     const Session = await this.#navigation.loadSession();
     if (this.current !== current) return; // hung up meanwhile
@@ -345,12 +359,18 @@ export class Calls {
     const options = { muted: silent, slots: 2, video: callVideoSlots, ...(track && { microphone: track }) };
     const room = await this.#connection.client!.join(call.room, {
       ...options,
+      ...(entry.takeOver && { takeOver: true }),
       encryption: "ask",
       encryptionMemory: encryption,
       refuseUnencrypted: preferences.refuseUnencrypted.value,
     });
     if (this.current !== current) return void room.leave(); // hung up meanwhile
-    const ended = () => this.#end("failed", person, call.media);
+    const ended = (reason: string, to = call.room) => {
+      if (reason !== "replaced") return this.#end("failed", person, call.media);
+      this.#page.leavesDevicesOff = true;
+      this.#end("left", person, call.media);
+      this.outcome &&= { ...this.outcome, back: "", to };
+    };
     const session = new Session(this.#page, this.#connection, room, { inCall: true, ended });
     if (deafened) session.voice.restoreDeafened(!muted && preferences.talkMode === "open");
     this.#navigation.go({ kind: "call", call: current, session });
@@ -361,14 +381,10 @@ export class Calls {
 
   #end(kind: OutcomeKind, person: User, media: CallMedia): void {
     const { current } = this;
-    const { session } = this.#navigation;
     const lasted = current && kind === "ended" ? Date.now() - current.since : undefined;
     this.#show(kind, person, media, lasted, current?.back);
     this.outgoing = null;
-    if (current) {
-      this.#navigation.go({ kind: "lobby" });
-      if (session) void this.#connection.finish(session.leave());
-    }
+    if (current) this.#navigation.go({ kind: "lobby" });
     this.#updateRingtone();
   }
 
@@ -397,7 +413,7 @@ export class Calls {
 
   #scheduleDismiss(): void {
     clearTimeout(this.#dismissTimer);
-    if (!this.outcome || this.#reading) return;
+    if (!this.outcome || this.#reading || this.outcome.kind === "left") return; // the user is elsewhere
     this.#dismissTimer = setTimeout(
       () => this.dismiss(),
       this.outcome.back ? outcomeWithReturnDurationMs : outcomeDurationMs,

@@ -23,6 +23,13 @@ export type EndReason =
   | "unavailable"
   | "error";
 
+export interface End {
+  readonly reason: EndReason;
+  readonly room: string;
+  /** With `replaced`: the other room or call that the user has entered in another tab or on another device. */
+  readonly to?: string | undefined;
+}
+
 export interface CurrentCall {
   id: string;
   person: User;
@@ -43,11 +50,14 @@ export type Route =
   | { readonly kind: "room"; readonly session: Session; readonly background?: boolean }
   /** `session` is set once the call's room is joined. */
   | { readonly kind: "call"; readonly call: CurrentCall; readonly session: Session | null }
-  | { readonly kind: "ended"; readonly reason: EndReason; readonly room: string };
+  | ({ readonly kind: "ended" } & End);
 
 export class Navigation {
   /** Loads the code for rooms and calls, or resolves to undefined if that fails. The app adds their views. */
   loadSession: () => Promise<typeof Session | undefined> = async () => (await import("./session.svelte")).Session;
+
+  /** Gets the request to leave a room, which needs the connection until it settles. */
+  onleaving: (left: Promise<void>) => void = () => {};
 
   #route = $state.raw<Route>({ kind: "lobby" });
   readonly #dialog: { open: Dialog | null };
@@ -60,9 +70,11 @@ export class Navigation {
     return this.#route;
   }
 
-  /** Switches screens and closes any open dialog. */
+  /** Switches screens and closes any open dialog. The user is never in a room that is not on screen: it is left here. */
   go(route: Route): void {
+    const before = this.session;
     this.#route = route;
+    if (before && before.roomInfo.name !== this.session?.roomInfo.name) this.onleaving(before.leave());
     this.#dialog.open = null;
     // A page must not hide that a call begins, or that the user was put out of a room.
     const begins = route.kind === "call" && route.session === null;

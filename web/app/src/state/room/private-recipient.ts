@@ -5,9 +5,8 @@ import type { VoiceClient, VoiceRoom } from "../app/voice-client";
 const checkIntervalMs = 10_000;
 
 /**
- * Clears the private message recipient once they have left the room and are offline. The draft becomes a `/w` command,
- * so it cannot reach the whole room by accident. `gone` receives their name and whether there was a draft. Returns a
- * stop function.
+ * Ends private messages to a recipient who has left the room and is offline. `gone` receives their name and whether
+ * there was a draft. Returns a stop function.
  */
 export function watchPrivateRecipient(
   chat: RoomChat,
@@ -24,10 +23,7 @@ export function watchPrivateRecipient(
     if (!missed || !missing) return;
     const online = await client.users().catch(() => []); // not every user may list users
     if (chat.target !== target || isHere(target.user) || online.some(({ id }) => id === target.user)) return;
-    chat.target = null;
-    const typed = chat.draft.trim() !== "";
-    if (typed) chat.draft = `/w "${target.name}" ${chat.draft}`;
-    gone(target.name, typed);
+    gone(target.name, chat.endPrivate());
   };
   const timer = setInterval(() => void check(), checkIntervalMs);
   return () => clearInterval(timer);

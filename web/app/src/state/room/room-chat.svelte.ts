@@ -23,8 +23,7 @@ export interface RoomChatOptions extends ChatOptions {
 export class RoomChat extends Chat {
   /** Private messages, and messages that a previous page failed to send. */
   #extraEntries = $state.raw<readonly Entry[]>([]);
-  /** The recipient of the next message, if it is private. */
-  target = $state.raw<Recipient | null>(null);
+  #target = $state.raw<Recipient | null>(null);
   /** The `target` that came from an earlier visit, rather than from the user's choice in this one. */
   restoredTarget: Recipient | null = null;
 
@@ -66,6 +65,11 @@ export class RoomChat extends Chat {
     this.loaded = true;
     if (!options.inCall && !this.encrypted) this.saver.open(`room:${encodeURIComponent(room.name)}`, this.#ephemeral);
     if (client.home && !options.inCall && room.key === undefined) void this.#openStored();
+  }
+
+  /** The recipient of the next message, if it is private. Only `endPrivate` clears it. */
+  get target(): Recipient | null {
+    return this.#target;
   }
 
   protected override extraEntries(): readonly Entry[] {
@@ -131,7 +135,7 @@ export class RoomChat extends Chat {
     if (draft === "" && !target) return;
     if (target || isWhisperCommand(draft)) this.saver.pause();
     this.draft = draft;
-    this.target = this.restoredTarget = target;
+    this.#target = this.restoredTarget = target;
   }
 
   /** Adds a private message, which may predate the join. */
@@ -216,8 +220,20 @@ export class RoomChat extends Chat {
   }
 
   whisperTo(person: Recipient): void {
-    this.target = { user: person.user, name: person.name };
+    this.#target = { user: person.user, name: person.name };
     this.focus();
+  }
+
+  /**
+   * Returns to messages for everyone. Text that was typed for the recipient becomes a `/w` command, so that it cannot
+   * reach the room. Returns whether there was any.
+   */
+  endPrivate(): boolean {
+    const { target } = this;
+    const typed = target !== null && !this.editing && this.draft.trim() !== "";
+    if (typed && !isWhisperCommand(this.draft)) this.draft = `/w "${target.name}" ${this.draft}`;
+    this.#target = null;
+    return typed;
   }
 
   /** Opens the chat and focuses the composer. */

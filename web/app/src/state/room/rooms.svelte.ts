@@ -176,9 +176,7 @@ export class Rooms {
 
   leave(reason: "left" | "idle" = "left"): void {
     const { place } = this.#navigation;
-    if (place.kind !== "room") return;
-    this.#end(reason, place.session.roomInfo.name);
-    void this.#connection.finish(place.session.leave());
+    if (place.kind === "room") this.#end(reason, place.session.roomInfo.name);
   }
 
   /** Shows the lobby with the default room name. */
@@ -233,7 +231,6 @@ export class Rooms {
     )
       return;
     this.#navigation.go({ kind: "lobby" });
-    if (place.kind === "room") void this.#connection.finish(place.session.leave());
   }
 
   /** Asks before the user joins a room that is being recorded or broadcast. */
@@ -361,7 +358,7 @@ export class Rooms {
       // The user went elsewhere meanwhile, or accepted a call.
       if (this.#navigation.place !== place) return void room.leave();
       if (downgrades) keys.markUnencrypted(name);
-      const ended = (reason: string) => this.#end(endReason(reason), name);
+      const ended = (reason: string, to?: string) => this.#end(endReason(reason), name, to);
       const session = new Session(this.#page, this.#connection, room, {
         inCall: false,
         ended,
@@ -423,11 +420,11 @@ export class Rooms {
     const outside = place.kind === "room" && place.session.roomInfo.key !== undefined && !whisper.encrypted;
     const elsewhere = place.kind !== "room" || place.session.roomInfo.name !== whisper.room || outside;
     if (this.#connection.home?.account && whisper.conversation !== undefined && elsewhere) return;
-    if (place.kind === "room") return place.session.chat.receive(whisper);
+    if (place.kind === "room" && !place.session.isClosed) return place.session.chat.receive(whisper);
     this.#whispers = [...this.#whispers.slice(-199), whisper];
     const { language, toasts } = this.#page;
     const text = hideSpoilers(whisper.text) || describeFiles(whisper.files ?? [], language.t.files);
-    if (!this.joining) toasts.show(`${language.t.chat.whispersToYou(this.#page.labels.label(whisper.from))}: ${text}`);
+    toasts.show(`${language.t.chat.whispersToYou(this.#page.labels.label(whisper.from))}: ${text}`);
   }
 
   /** Shows the lobby with a validation error. */
@@ -436,8 +433,8 @@ export class Rooms {
     this.#navigation.go({ kind: "lobby" });
   }
 
-  #end(reason: EndReason, room: string): void {
-    this.#navigation.go({ kind: "ended", reason, room });
+  #end(reason: EndReason, room: string, to?: string): void {
+    this.#navigation.go({ kind: "ended", reason, room, ...(to !== undefined && { to }) });
   }
 
   /** Shows a room's address, or the root for "". */

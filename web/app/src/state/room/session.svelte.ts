@@ -38,8 +38,8 @@ import { Watching } from "./watching.svelte";
 export interface SessionOptions {
   /** Whether the room belongs to a call. */
   readonly inCall: boolean;
-  /** Called after the server has ended the session. */
-  readonly ended: (reason: RoomLeftReason | EncryptionRefusal | "locked" | "room_closed") => void;
+  /** Called after the server has ended the session. `to`: the user has entered that room or call elsewhere. */
+  readonly ended: (reason: RoomLeftReason | EncryptionRefusal | "locked" | "room_closed", to?: string) => void;
   /** Moves an idle user to a room, or out of voice. */
   readonly onIdle?: (to: string) => void;
 }
@@ -125,6 +125,10 @@ export class Session implements RoomParts {
     this.#applyAudioPreferences();
   }
 
+  get isClosed(): boolean {
+    return this.#stops.length === 0;
+  }
+
   async leave(): Promise<void> {
     this.close();
     await this.#context.room.leave().catch(() => {});
@@ -159,7 +163,7 @@ export class Session implements RoomParts {
 
   /** Unsubscribes from the room. The connection stays open. Further calls do nothing. */
   close(): void {
-    if (this.#stops.length === 0) return;
+    if (this.isClosed) return;
     saveChat(this.#context, this.roster.self.user, this.chat);
     for (const stop of this.#stops.splice(0)) stop();
     const { idle, chat, whispers, voice, video, announcer, ownActions, soundboard, captions, capture } = this;
@@ -169,14 +173,15 @@ export class Session implements RoomParts {
 
   #watchEnd(ended: SessionOptions["ended"]): void {
     const { client, room } = this.#context;
-    const end: typeof ended = (reason) => {
+    const end: typeof ended = (reason, to) => {
       this.close();
-      ended(reason);
+      ended(reason, to);
     };
     this.#stops.push(
       client.on("ended", ({ reason, encryption }) => end(encryption ?? reason)),
       room.on("left", (reason, why) => {
         if (why?.cause === "room_closed") end(why.cause);
+        else if (why?.elsewhere !== undefined && why.elsewhere !== room.name) end(reason, why.elsewhere);
         else if (reason !== "closed") end(why?.locked ? "locked" : (why?.encryption ?? reason));
       }),
     );

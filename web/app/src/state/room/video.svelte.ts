@@ -10,6 +10,7 @@ import type { BlockFilter } from "../app/block-filter.svelte";
 import { toCaptureError } from "../app/capture.svelte";
 import type { Page } from "../app/page.svelte";
 import type { VoiceRoom } from "../app/voice-client";
+import { LivePublishing } from "./publishing.svelte";
 import { VideoChoices } from "./video-choices.svelte";
 
 export type VideoSource = "camera" | "screen";
@@ -22,8 +23,8 @@ const roomVideoSlots = 8;
 /** Local and remote cameras and screen shares in a room. */
 export class Video {
   /** The local camera track while published. */
-  camera = $state.raw<MediaStreamTrack | null>(null);
-  screen = $state.raw<MediaStream | null>(null);
+  readonly camera = $derived.by(() => this.#publishing.now.camera);
+  readonly screen = $derived.by(() => this.#publishing.now.screen);
   /** The camera is being opened. */
   cameraOpening = $state(false);
   /** Measured on received video over the last two seconds. */
@@ -37,6 +38,7 @@ export class Video {
   #chosen = $state("");
   readonly #page: Page;
   readonly #room: VoiceRoom;
+  readonly #publishing: LivePublishing;
   readonly #people: () => readonly Participant[];
   #requested: boolean;
   #closed = false;
@@ -68,21 +70,20 @@ export class Video {
     this.#people = people;
     this.#requested = requested;
     this.choices = new VideoChoices(page.preferences, blockFilter);
-    this.camera = room.camera;
-    this.screen = room.screen;
+    this.#publishing = new LivePublishing(room);
     page.camera.onreplaced = (track) => void this.#publishCamera(track);
     this.#stops = [
       () => (page.camera.onreplaced = () => {}),
+      this.#publishing.close,
       room.on("video", () => void this.#changes++),
       room.on("videoStatus", () => void this.#changes++),
       room.on("camera", (track, error) => {
-        this.camera = track;
         if (track) page.camera.error = null;
+        else if (!error) page.camera.close();
         if (!error) return;
         page.camera.lost(toCaptureError(error));
         page.toasts.show(page.language.t.video.cameraLost);
       }),
-      room.on("screen", (stream) => (this.screen = stream)),
       room.on("quality", ({ video }) => (this.quality = video)),
     ];
   }

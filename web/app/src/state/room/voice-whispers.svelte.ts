@@ -314,7 +314,7 @@ export class VoiceWhispers {
       this.newcomers = this.#othersIn(held).filter(({ id }) => !reply.to.includes(id));
       if (this.newcomers.length > 0) held.silence();
     }
-    this.audience = held?.speaking ? this.#othersIn(held) : [];
+    this.audience = held?.audience ?? [];
     const present = this.#othersIn(this.#own);
     this.reached = this.to.filter(({ id }) => present.some((person) => person.id === id));
     this.#updateIncoming();

@@ -2,13 +2,16 @@ import type { MicrophoneError } from "@hubbub/client";
 import type { Page } from "../app/page.svelte";
 import type { TalkMode } from "../app/preferences.svelte";
 import { playsMusic, type AttributePublisher } from "./attributes";
+import { LivePublishing } from "./publishing.svelte";
 import type { VoiceRoom } from "../app/voice-client";
 
 /** Mute, deafen and push-to-talk state in one room. */
 export class Voice {
-  muted = $state(false);
-  deafened = $state(false);
-  hasMicrophone = $state(false);
+  readonly muted = $derived.by(() => this.#publishing.now.muted);
+  readonly deafened = $derived.by(() => this.#publishing.now.deafened);
+  readonly hasMicrophone = $derived.by(() => this.#publishing.now.microphone !== null);
+  /** The microphone and video were turned off after a long absence, and the user has not acknowledged it. */
+  readonly afterAbsence = $derived.by(() => this.#publishing.now.afterAbsence && !this.#absenceSeen);
   /** Push-to-talk is held. */
   pushing = $state(false);
 
@@ -21,6 +24,8 @@ export class Voice {
 
   readonly #page: Page;
   readonly #room: VoiceRoom;
+  readonly #publishing: LivePublishing;
+  #absenceSeen = $state(false);
   readonly #publisher: AttributePublisher;
   readonly #inCall: boolean;
   readonly #stops: (() => void)[];
@@ -40,8 +45,8 @@ export class Voice {
     this.#room = room;
     this.#inCall = inCall;
     this.#publisher = publisher;
-    this.muted = this.#mutedLocally = room.muted;
-    this.hasMicrophone = room.microphone !== null;
+    this.#publishing = new LivePublishing(room);
+    this.#mutedLocally = room.muted;
     // The settings can open a microphone for testing while the room has none.
     const republish = (track: MediaStreamTrack) => void (this.hasMicrophone && page.attempt(room.setMicrophone(track)));
     page.microphone.onreplaced = republish;
@@ -51,6 +56,8 @@ export class Voice {
     publisher.music(page.preferences.music);
     this.#stops = [
       () => (page.microphone.onreplaced = () => {}),
+      this.#publishing.close,
+      room.on("publishing", () => (this.#absenceSeen &&= room.publishing.afterAbsence)),
       room.on("muted", (muted) => this.#onMuted(muted)),
       room.on("soundThinned", () => page.toasts.show(page.language.t.music.thinned)),
       room.on("microphone", (track, error) => this.#onMicrophoneChanged(track, error)),
@@ -119,6 +126,10 @@ export class Voice {
     this.pushing = this.#unmuteLater = this.#unmuteAfterHold = false;
     if (this.deafened) this.#saveDeafened();
     if (!this.muted) void this.#setMuted(true);
+  }
+
+  dismissAbsence(): void {
+    this.#absenceSeen = true;
   }
 
   /** Saves the mute state for the next join. */
@@ -259,9 +270,8 @@ export class Voice {
 
   #deafen(deafened: boolean, unmuteLater = false): void {
     this.#unmuteLater = unmuteLater;
-    this.deafened = deafened;
-    this.#saveDeafened();
     this.#room.setDeafened(deafened);
+    this.#saveDeafened();
     this.#publisher.deafened(deafened);
     this.onplaybackchange();
   }
@@ -278,7 +288,10 @@ export class Voice {
   }
 
   #onMuted(muted: boolean): void {
-    this.muted = muted;
+    if (this.#publishing.now.afterAbsence) {
+      this.#mutedLocally = true;
+      return this.silence();
+    }
     this.saveJoinState();
     if (!muted || this.#mutedLocally) return;
     // A host's mute overrides a held push-to-talk key.
@@ -289,7 +302,6 @@ export class Voice {
 
   #onMicrophoneChanged(track: MediaStreamTrack | null, error: MicrophoneError | undefined): void {
     const { microphone, toasts, language } = this.#page;
-    this.hasMicrophone = track !== null;
     if (track) microphone.error = null;
     else if (error) {
       // The client mutes when the microphone is lost.
