@@ -99,7 +99,7 @@ cluster: build ## Build: Run three nodes and Redis on localhost; ARGS='--flag=va
 	@exec scripts/cluster $(ARGS)
 
 .PHONY: test
-test: test-prepared test-units test-static e2e $(if $(ALL),e2e-firefox) ## Everyday: Run the Go, TypeScript and Chromium tests; ALL=yes for everything that CI runs
+test: test-prepared test-units test-static test-model e2e $(if $(ALL),e2e-firefox) ## Everyday: Run the Go, TypeScript and Chromium tests; ALL=yes for everything that CI runs
 
 # Downloads and compilation run in parallel.
 .PHONY: test-prepared
@@ -181,6 +181,10 @@ endif
 test-web: $(NPM_STAMP) ## Tests: TypeScript unit tests
 	cd web && npm test --workspaces --if-present
 
+.PHONY: test-model
+test-model: build ## Tests: Search generated steps for an unnamed listener; MODEL_SEED=7 MODEL_SECONDS=600 for others
+	cd web/e2e && npm run model
+
 .PHONY: e2e
 e2e: build ## Tests: Quick Chromium tests; E2E='-g mute' for some, ALL=yes for all
 	go build -o bin/test/encryptedecho ./test/encryptedecho
@@ -251,7 +255,7 @@ fmt-web:
 	cd web && npm run format
 
 .PHONY: fuzz
-fuzz: ## Tests: Run property tests with new seeds, and each fuzz target for FUZZTIME (30s)
+fuzz: ## Tests: Run property tests and the model test with new seeds, and each fuzz target for FUZZTIME (30s)
 	scripts/fuzz
 
 .PHONY: bench

@@ -1,0 +1,40 @@
+import { fileURLToPath } from "node:url";
+import { Script } from "node:vm";
+import { svelte } from "@sveltejs/vite-plugin-svelte";
+import { build, type Plugin, type Rolldown } from "vite";
+
+const APP = fileURLToPath(new URL("../../app", import.meta.url));
+
+/** Takes a fix out of the source: replaces `text` in the file whose path ends with `file`. */
+export interface Mutation {
+  readonly file: string;
+  readonly text: string;
+  readonly by: string;
+}
+
+/** Compiles the app's state and the library for a browser, as one script that defines `openPage`. */
+export async function bundlePages(mutations: readonly Mutation[] = []): Promise<Script> {
+  const pending = new Set(mutations);
+  const mutate: Plugin = {
+    name: "mutate",
+    enforce: "pre",
+    transform(code, id) {
+      for (const mutation of mutations.filter(({ file, text }) => id.endsWith(file) && code.includes(text))) {
+        code = code.replace(mutation.text, mutation.by);
+        pending.delete(mutation);
+      }
+      return code;
+    },
+  };
+  const [{ output }] = (await build({
+    root: APP,
+    configFile: false,
+    logLevel: "error",
+    publicDir: false,
+    plugins: [mutate, svelte({ compilerOptions: { dev: false } })],
+    resolve: { conditions: ["browser", "production", "module"] },
+    build: { write: false, minify: false, lib: { entry: "test/model/pages.ts", formats: ["iife"], name: "pages" } },
+  })) as [Rolldown.RolldownOutput];
+  if (pending.size > 0) throw new Error(`the source no longer has the text of ${JSON.stringify([...pending])}`);
+  return new Script(output[0].code, { filename: "pages.js" });
+}

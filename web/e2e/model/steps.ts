@@ -1,0 +1,197 @@
+import fc from "fast-check";
+import type { Screen } from "./page.ts";
+import type { Tab, World } from "./world.ts";
+
+const HOUR = 3_600_000;
+
+interface Action {
+  readonly weight: number;
+  /** Whether it makes sense in a tab. Without it, any will do. */
+  readonly when?: (screen: Screen, tab: Tab) => boolean;
+  /** It happens to the user, who touches nothing. */
+  readonly passive?: true;
+  /** `choice` selects among its variants. A string that it returns describes them. */
+  readonly run: (tab: Tab, choice: number, world: World) => string | void | Promise<string | void>;
+}
+
+const pick = <T>(all: readonly T[], choice: number) => all[choice % all.length]!;
+const otherUser = (tab: Tab, choice: number, { users }: World) =>
+  pick(
+    users.filter((user) => user !== tab.device.user),
+    choice,
+  );
+const inVoice = ({ room }: Screen) => room !== undefined;
+const inRoom = ({ room }: Screen) => room !== undefined && !room.startsWith("call:");
+const isLibrary = (_: Screen, tab: Tab) => tab.options.kind === "library";
+
+const ACTIONS = {
+  join: {
+    weight: 14,
+    run: (tab, choice, { rooms }) => {
+      const room = pick([...rooms, rooms[0]!], choice);
+      tab.page.join(room);
+      return room;
+    },
+  },
+  leave: { weight: 2, when: inRoom, run: ({ page }) => page.leave() },
+  call: {
+    weight: 5,
+    run: (tab, choice, world) => {
+      tab.tookCall = true;
+      tab.page.call(otherUser(tab, choice, world));
+      return otherUser(tab, choice, world);
+    },
+  },
+  answer: {
+    weight: 10,
+    when: ({ ringing }) => ringing === "incoming",
+    run: (tab) => {
+      tab.tookCall = true;
+      tab.page.answer();
+    },
+  },
+  hangUp: { weight: 2, when: (screen) => !!screen.ringing || inVoice(screen), run: ({ page }) => page.hangUp() },
+  mute: { weight: 3, when: inVoice, run: ({ page }) => page.toggleMute() },
+  deafen: { weight: 1, when: inVoice, run: ({ page }) => page.toggleDeafen() },
+  pushToTalk: { weight: 2, when: inVoice, run: ({ page }, choice) => page.pushToTalk(choice % 2 === 0) },
+  chooseWhisper: {
+    weight: 3,
+    when: inRoom,
+    run: (tab, choice, world) => tab.page.toggleWhisperTarget(otherUser(tab, choice, world)),
+  },
+  whisper: { weight: 3, when: inVoice, run: ({ page }) => page.whisperKey(true) },
+  endWhisper: { weight: 2, when: ({ whisperTo }) => !!whisperTo, run: ({ page }) => page.whisperKey(false) },
+  camera: { weight: 2, when: inVoice, run: ({ page }) => page.toggleCamera() },
+  share: { weight: 2, when: inVoice, run: ({ page }) => page.toggleScreen() },
+  write: {
+    weight: 5,
+    when: inVoice,
+    run: (tab, choice, world) => {
+      const text = `text-${world.typed.size}-x`;
+      const to = tab.page.type(text, choice % 2 === 0 ? undefined : otherUser(tab, choice >> 1, world));
+      if (to) world.typed.set(text, { by: tab.device.user, to });
+      if (choice % 3 === 1) tab.page.escape();
+      if (choice % 5 !== 4) tab.page.send();
+      return JSON.stringify({ text, to, escape: choice % 3 === 1, send: choice % 5 !== 4 });
+    },
+  },
+  send: { weight: 1, when: inVoice, run: ({ page }) => page.send() },
+  reload: { weight: 3, passive: true, run: (tab) => tab.reload(false) },
+  closeTab: { weight: 1, run: (tab) => tab.reload(true) },
+  closeClient: { weight: 3, when: isLibrary, run: ({ page }) => page.unmount() },
+  /** React's StrictMode runs an effect, its cleanup and the effect again. */
+  remount: {
+    weight: 2,
+    when: isLibrary,
+    run: ({ page }, choice, { rooms }) => {
+      page.join(pick(rooms, choice));
+      page.unmount();
+      if (choice % 3 > 0) page.mount();
+    },
+  },
+  move: {
+    weight: 2,
+    passive: true,
+    when: inRoom,
+    run: (tab, _, world) => {
+      const [from, { user }] = [tab.page.screen().room!, tab.device];
+      const room = world.rooms.find((other) => other !== from);
+      return world.moderate(from, user, () => ["move", { room, users: [user] }]);
+    },
+  },
+  kick: {
+    weight: 1,
+    passive: true,
+    when: inRoom,
+    run: (tab, _, world) =>
+      world.moderate(tab.page.screen().room!, tab.device.user, (participant) => [
+        "moderate",
+        { participant, action: "remove" },
+      ]),
+  },
+  loseConnection: {
+    weight: 3,
+    passive: true,
+    run: ({ device }, choice, world) => {
+      device.online = choice % 2 === 0;
+      world.disconnect(device);
+      return device.online ? "briefly" : "and stays offline";
+    },
+  },
+  sleep: {
+    weight: 2,
+    passive: true,
+    when: inVoice,
+    run: ({ device }, choice, world) => {
+      const isLong = choice % 3 > 0;
+      device.asleep = true;
+      device.clockOffset += isLong ? 8 * HOUR : 0;
+      world.disconnect(device);
+      for (const tab of isLong ? world.tabsOn(device) : []) {
+        tab.overslept = inVoice(tab.page.screen()) && !tab.page.screen().ringing;
+        tab.document.expired = true;
+      }
+      return isLong ? "for hours" : "briefly";
+    },
+  },
+  restoreDevices: {
+    weight: 4,
+    passive: true,
+    run: (_tab, _, world) => {
+      for (const device of world.devices) if (!device.isReachable) world.restore(device);
+    },
+  },
+  slowTokensAndDevices: { weight: 2, passive: true, run: ({ device }) => void (device.lag = device.lag ? 0 : 60) },
+  restartServer: {
+    weight: 1,
+    passive: true,
+    run: async (_tab, choice, world) => {
+      await (choice % 2 === 0 ? world.server.kill() : world.server.stop());
+      await world.server.start();
+      for (const device of world.devices) if (device.isReachable) world.restore(device);
+    },
+  },
+} satisfies Record<string, Action>;
+
+export type ActionName = keyof typeof ACTIONS;
+
+export interface Step {
+  readonly action: ActionName;
+  /** Selects among the tabs in which the action makes sense. */
+  readonly tab: number;
+  readonly choice: number;
+  /** Milliseconds until the next step. Without it, the next one waits until things have settled. */
+  readonly next: number | null;
+}
+
+function stepsOf(actions: readonly ActionName[], maxLength: number): fc.Arbitrary<Step[]> {
+  const step = fc.record({
+    action: fc.constantFrom(...actions.flatMap((name) => Array<ActionName>(ACTIONS[name].weight).fill(name))),
+    tab: fc.nat(41),
+    choice: fc.nat(29),
+    next: fc.constantFrom(null, null, null, 0, 0, 2, 8, 30),
+  });
+  return fc.noBias(fc.array(step, { maxLength, size: "max" }));
+}
+
+/**
+ * Generates sequences of the given actions. They tend to begin with joins, so that there is an audience. Each leaves out
+ * some actions, which makes the others meet more often (Groce et al., "Swarm Testing", 2012).
+ */
+export function sequences(only = Object.keys(ACTIONS) as ActionName[]): fc.Arbitrary<Step[]> {
+  const omitted = fc.noBias(fc.subarray(only.filter((name) => name !== "join" && name !== "answer")));
+  return fc
+    .tuple(stepsOf(["join"], 8), stepsOf(only, 70), omitted)
+    .map(([joins, rest, without]) => [...joins, ...rest.filter(({ action }) => !without.includes(action))]);
+}
+
+/** Performs a step. Resolves to its description, or to undefined if no tab can take it. */
+export async function perform(world: World, step: Step): Promise<string | undefined> {
+  const action: Action = ACTIONS[step.action];
+  const able = world.tabs.filter((tab) => !tab.device.asleep && (action.when?.(tab.page.screen(), tab) ?? true));
+  if (able.length === 0) return undefined;
+  const tab = pick(able, step.tab);
+  if (!action.passive) tab.overslept = false;
+  const detail = await action.run(tab, step.choice, world);
+  return `${tab.name}: ${step.action} ${typeof detail === "string" ? detail : ""}`.trim();
+}
