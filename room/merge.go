@@ -31,6 +31,7 @@ func (r *Room) Adopt(_ time.Time, m MemberSnapshot) (Participant, bool, []Event)
 		keyID:       m.KeyID,
 		deadline:    m.Deadline,
 	}
+	adopted.Stalled = false // until their node reports it again
 	if d := r.mutes.of(subject{user: adopted.User}); d.State != "" {
 		adopted.ServerMuted = d.State == StateServerMuted
 		adopted.Participant = adopted.enforced()

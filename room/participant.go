@@ -58,7 +58,9 @@ type Participant struct {
 	// Camera and Screen are advisory. They do not start or stop media.
 	Camera, Screen bool
 	State          State
-	JoinedAt       time.Time
+	// Stalled means that their media packets have stopped. It starts no grace period. See ShownState.
+	Stalled  bool `json:",omitempty"`
+	JoinedAt time.Time
 	// Attributes are set by the client. Never modify the map: returned participants share it.
 	Attributes map[string]string
 	// KeyPackage is the client's public key for end-to-end encryption, opaque to the server.
@@ -73,13 +75,21 @@ func (p Participant) MayPublishVideo() bool {
 	return p.Role != Listener && p.Restriction == Unrestricted
 }
 
+// ShownState returns the state that clients see.
+func (p Participant) ShownState() State {
+	if p.Stalled {
+		return Reconnecting
+	}
+	return p.State
+}
+
 // Equal reports whether two participants have the same visible state.
 func (p Participant) Equal(q Participant) bool {
 	return p.ID == q.ID && p.User == q.User && p.Name == q.Name && p.CSRC == q.CSRC &&
 		p.Role == q.Role && p.Muted == q.Muted && p.Hand == q.Hand && p.HandSince.Equal(q.HandSince) &&
 		p.ServerMuted == q.ServerMuted && p.Restriction == q.Restriction &&
 		p.Camera == q.Camera && p.Screen == q.Screen &&
-		p.State == q.State && p.JoinedAt.Equal(q.JoinedAt) && p.KeyPackage == q.KeyPackage &&
+		p.State == q.State && p.Stalled == q.Stalled && p.JoinedAt.Equal(q.JoinedAt) && p.KeyPackage == q.KeyPackage &&
 		maps.Equal(p.Attributes, q.Attributes)
 }
 

@@ -174,6 +174,19 @@ func (r *Room) Reconnect(_ time.Time, id string) (Participant, []Event, error) {
 	return m.Participant, events, nil
 }
 
+// SetStalled sets Participant.Stalled, by participant ID, and ignores unknown IDs. No other command changes that field,
+// so that a node that does not know it counts the same versions.
+func (r *Room) SetStalled(stalled map[string]bool) (events []Event) {
+	for _, m := range r.members {
+		if now, listed := stalled[m.ID]; listed {
+			next := m.Participant
+			next.Stalled = now
+			events = append(events, r.update(m, next)...)
+		}
+	}
+	return events
+}
+
 // Expire removes the participants whose grace period has ended, in join order.
 func (r *Room) Expire(now time.Time) []Event {
 	var events []Event

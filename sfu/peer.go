@@ -112,6 +112,10 @@ func (p *Peer) Negotiate(ctx context.Context, o Offer) (answer string, err error
 	if err != nil {
 		return "", fmt.Errorf("negotiate: %w", err)
 	}
+	// A player is no participant, and FFmpeg does not respond to checks.
+	if t, ok := p.client.Transport.(transport.Monitored); ok && p.endpoint != Playback && !offer.Transport.FFmpeg {
+		t.Monitor()
+	}
 	p.offered = offer.Transport
 	p.version++
 	plan, description := sdp.Negotiate(offer, sources, p.sfu.cfg.Slots, p.sfu.cfg.VideoSlots, p.plan)

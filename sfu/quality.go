@@ -34,3 +34,10 @@ func (p *Peer) Quality() Quality {
 	}
 	return q
 }
+
+// Stalled reports whether the client's packets have stopped for some seconds, which a muted client's do not. It is
+// always false for players, gateways and FFmpeg. It does not block.
+func (p *Peer) Stalled() bool {
+	t, ok := p.client.Transport.(transport.Monitored)
+	return ok && t.Stalled()
+}

@@ -31,10 +31,11 @@ type (
 		// A server moderator has timed them out.
 		TimedOut bool `json:"timedOut,omitempty"`
 		// When the hand was raised, in Unix milliseconds; absent while it is down.
-		HandSince int64      `json:"handSince,omitempty"`
-		Camera    bool       `json:"camera"`
-		Screen    bool       `json:"screen"`
-		State     room.State `json:"state"`
+		HandSince int64 `json:"handSince,omitempty"`
+		Camera    bool  `json:"camera"`
+		Screen    bool  `json:"screen"`
+		// `reconnecting` while their connection is lost, or their media packets have stopped.
+		State room.State `json:"state"`
 		// Unix milliseconds.
 		JoinedAt int64 `json:"joinedAt"`
 		// Custom metadata set by their client.
@@ -136,7 +137,7 @@ func ParticipantOf(p room.Participant) Participant {
 		ID: p.ID, User: p.User, Name: p.Name, CSRC: p.CSRC, Role: p.Role,
 		Muted: p.Muted, Hand: p.Hand, HandSince: handSince, Camera: p.Camera, Screen: p.Screen,
 		ServerMuted: p.Silenced(), TimedOut: p.Restriction == room.InTimeout,
-		State: p.State, JoinedAt: p.JoinedAt.UnixMilli(), Attributes: attributes, KeyPackage: p.KeyPackage,
+		State: p.ShownState(), JoinedAt: p.JoinedAt.UnixMilli(), Attributes: attributes, KeyPackage: p.KeyPackage,
 	}
 }
 

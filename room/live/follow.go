@@ -235,6 +235,7 @@ func haveSameRoster(a, b *replica.Replica) bool {
 
 // reconcileMembers corrects the owner's view of which participants are on this node and whether they are connected.
 func (r *liveRoom) reconcileMembers() {
+	r.watchStalls()
 	for id, m := range r.members {
 		seat, seated := r.replica.Seat(id)
 		p, _ := r.replica.Room().Participant(id)

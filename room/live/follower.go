@@ -109,6 +109,8 @@ func (o *localOwner) admit(f *follower, route uint32) bool {
 func (o *localOwner) welcome(f *follower) {
 	f.welcomed = true
 	f.write(roomFrame{Welcome: catchUpFrom(o.latest, f.position, f.generation)})
+	// An older follower ends all stalls.
+	o.room.watchStalls()
 	if o.latest.Room().CaptionDemandOf(nodeID(f.node)).Wanted { // it had readers before this stream
 		o.room.repeatUtterances(f.write)
 	}

@@ -227,6 +227,7 @@ func (r *liveRoom) attach(m *member, md *media, p room.Participant) error {
 	defer r.applyMix(m) // after the blocks
 	defer r.applyBlocks(m)
 	defer m.applyWatch()
+	r.watchStalls()
 	if md == nil {
 		m.slots.hold()
 		m.applyPermissions(p)

@@ -76,6 +76,9 @@ func (o *localOwner) sequence(c replica.Command) error {
 	if c.Kind == replica.ChangeKey && o.hasFollowerBefore(c.Kind.Generation()) {
 		return errOlderNode // its clients would not learn of the change
 	}
+	if beginsStall(c) && !o.replicatesStalls() {
+		return ConflictError("a node of an earlier release serves this room")
+	}
 	var seed [32]byte
 	_, _ = rand.Read(seed[:]) // never fails (crypto/rand)
 	outcome, err := o.latest.Sequence(o.epoch, o.room.rooms.self.Boot, time.Now(), seed, c)

@@ -47,6 +47,7 @@ type liveRoom struct {
 
 	broadcasting broadcasting
 	captioning   captioning
+	stalls       stallWatch
 
 	deferred []func() // run before the lock is released
 	unlocked []func() // run in order after the lock is released

@@ -44,11 +44,13 @@ const (
 	SetSpeech Kind = "speech"   // the language or the vocabulary changed: Speech
 
 	ChangeKey Kind = "change_key" // a host replaces the key of an encrypted room: KeyChange
+
+	Stall Kind = "stall" // the media packets of participants have stopped or resumed: Stalls
 )
 
 // Generation is the version of the command set. An older node would reject an entry of an unknown kind, so it is sent a
 // snapshot instead.
-const Generation = 6
+const Generation = 7
 
 // Generation returns the generation that introduced the kind.
 func (k Kind) Generation() int {
@@ -63,6 +65,8 @@ func (k Kind) Generation() int {
 		return 4
 	case SetSpeech:
 		return speechGeneration
+	case Stall:
+		return 7
 	default:
 		return 0
 	}
@@ -99,6 +103,7 @@ type Command struct {
 	Captions  *room.CaptionDemand    `json:"captions,omitempty"`
 	Speech    room.Speech            `json:"speech,omitzero"`
 	KeyChange *room.KeyChangeRequest `json:"keyChange,omitempty"`
+	Stalls    map[string]bool        `json:"stalls,omitempty"` // by participant
 	// Reason is reported for a Leave. If it is empty, and on older releases, the reason is [room.Departed].
 	Reason room.LeaveReason `json:"reason,omitempty"`
 	// Automatic marks the message of a bot. It does not affect the replica.

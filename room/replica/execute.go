@@ -47,6 +47,8 @@ func (r *Replica) executeCommand(e *Entry) (Outcome, error) {
 		return Outcome{Events: r.model.ChooseQuality(e.now(), c.Quality)}, nil
 	case SetSpeech:
 		return Outcome{Events: r.model.SetSpeech(e.now(), c.Speech)}, nil
+	case Stall:
+		return Outcome{Events: r.model.SetStalled(c.Stalls)}, nil
 	case Announce:
 		if c.Join == nil {
 			return Outcome{}, nil

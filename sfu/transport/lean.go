@@ -50,6 +50,8 @@ type lean struct {
 	contexts  atomic.Pointer[srtpContexts]
 	connected atomic.Bool
 	early     atomic.Pointer[earlyPath] // set while the handshake runs on a path that is not validated
+	monitored atomic.Bool
+	stalled   atomic.Bool
 
 	// receiving is held while a datagram is handled, since a client may use two of the worker's sockets concurrently.
 	receiving   sync.Mutex
@@ -266,7 +268,11 @@ func (t *lean) Tick() {
 	if t.closed.Load() {
 		return
 	}
-	t.paths.tick(t.clock())
+	now := t.clock()
+	if t.monitored.Load() && t.connected.Load() {
+		t.stalled.Store(t.paths.probe(now))
+	}
+	t.paths.tick(now)
 	if t.paths.current != nil {
 		t.consent.Store(int64(t.paths.current.lastSeen))
 	}

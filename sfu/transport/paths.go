@@ -64,6 +64,9 @@ type leanPaths struct {
 	newest  *ICESession // of the latest negotiation
 	all     []*clientPath
 	current *clientPath // nil until a path is validated, and after its TCP connection closes
+
+	probedAt    time.Duration // see probe
+	silentTicks int           // calls of probe since the client's last packet
 }
 
 // find returns the known path for from, or nil.

@@ -226,8 +226,8 @@ func (l *Worker) Report() {
 				}
 			}
 		})
-	}
-	for _, c := range clients {
-		c.Transport.Tick() // unlocked: transports take the worker's lock after their own
+		for _, c := range batch {
+			c.Transport.Tick() // unlocked: transports take the worker's lock after their own
+		}
 	}
 }

@@ -24,8 +24,9 @@ import (
 )
 
 const (
-	// disconnectedTimeout is the idle time after which pion reports a client as disconnected, which is only logged. The
-	// connection never fails on its own, so an ICE restart can recover it as long as the peer exists.
+	// disconnectedTimeout is the idle time after which pion reports a client as disconnected, and so as stalled. It
+	// is long because pion's ICE-lite agent sends no checks of its own (liteSelector in pion/ice). The connection never
+	// fails on its own, so an ICE restart can recover it as long as the peer exists.
 	disconnectedTimeout = 10 * time.Second
 	gatherTimeout       = 2 * time.Second
 
@@ -52,6 +53,8 @@ type peerConnection struct {
 	answer  transport.Parameters
 	ssrcs   atomic.Int32
 	closed  atomic.Bool
+
+	monitored, disconnected atomic.Bool
 }
 
 // opener opens PeerConnections on one port.
@@ -224,12 +227,21 @@ func (t *peerConnection) stateChanged(state webrtc.PeerConnectionState) {
 	}
 	switch state {
 	case webrtc.PeerConnectionStateConnected:
+		t.disconnected.Store(false)
 		t.handler.TransportConnected()
+	case webrtc.PeerConnectionStateDisconnected:
+		t.disconnected.Store(true)
 	case webrtc.PeerConnectionStateFailed, webrtc.PeerConnectionStateClosed:
 		t.handler.TransportGone()
-	default: // connecting or disconnected; the client may recover
+	default: // connecting
 	}
 }
+
+// Monitor implements transport.Monitored.
+func (t *peerConnection) Monitor() { t.monitored.Store(true) }
+
+// Stalled implements transport.Monitored.
+func (t *peerConnection) Stalled() bool { return t.monitored.Load() && t.disconnected.Load() }
 
 // newBuffer is the BufferFactory. SRTP and SRTCP call it for each new SSRC and write only decrypted packets.
 func (t *peerConnection) newBuffer(kind packetio.BufferPacketType, _ uint32) io.ReadWriteCloser {

@@ -52,9 +52,10 @@
   const speaking = $derived(roster.isSpeaking(person));
   const published = $derived(attributesOf(person));
   const deafened = $derived(own ? voice.deafened : published.deafened);
-  const quality = $derived(own ? video.ownQuality(transport.qualityScore) : published.quality);
-  const held = $derived(isOnHold(person));
   const away = $derived(person.state === "reconnecting");
+  // What they last published is outdated while they are away.
+  const quality = $derived(own ? video.ownQuality(transport.qualityScore) : away ? "lost" : published.quality);
+  const held = $derived(isOnHold(person));
   const track = $derived(video.of(person, "camera"));
   const status = $derived(video.status(person, "camera"));
   const whyAbsent = $derived(video.whyAbsent(person, "camera"));

@@ -1307,6 +1307,7 @@ export interface Participant {
   readonly handSince?: number;
   readonly camera: boolean;
   readonly screen: boolean;
+  /** `reconnecting` while their connection is lost, or their media packets have stopped. */
   readonly state: "active" | "reconnecting";
   /** Unix milliseconds. */
   readonly joinedAt: number;

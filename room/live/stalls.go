@@ -1,0 +1,86 @@
+package live
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"hubbub/room/replica"
+)
+
+const (
+	stallCheckInterval = 500 * time.Millisecond
+	// maxStalls limits the participants of one command. The others follow with the next check.
+	maxStalls = 1000
+)
+
+// stallWatch is the state of a room's periodic check for stalled media. Guarded by the room lock.
+type stallWatch struct {
+	armed   bool
+	request uint64 // the last one submitted
+}
+
+// watchStalls keeps [room.Participant.Stalled] in step with the local participants' media, for as long as there is any.
+// It compares states instead of following events, so a lost or rejected command is made up for. The room must be locked.
+func (r *liveRoom) watchStalls() {
+	if r.stalls.armed {
+		return
+	}
+	r.stalls.armed = true
+	r.after(stallCheckInterval, func() {
+		r.stalls.armed = false
+		if r.ended || r.rooms.ctx.Err() != nil || r.replica == nil {
+			return
+		}
+		changes, hasMedia := r.stallChanges()
+		if hasMedia || len(changes) > 0 {
+			r.watchStalls()
+		}
+		if len(changes) > 0 && !r.requests.has(r.stalls.request) {
+			q := &request{command: replica.Command{Kind: replica.Stall, Stalls: changes}}
+			r.post(q)
+			r.stalls.request = q.command.Request
+		}
+	})
+}
+
+// stallChanges returns the corrections that the replica needs, by participant.
+func (r *liveRoom) stallChanges() (changes map[string]bool, hasMedia bool) {
+	changes = make(map[string]bool)
+	o, isOwner := r.owner.(*localOwner)
+	suspended := isOwner && !o.replicatesStalls()
+	if suspended {
+		for _, p := range o.latest.Room().Participants() {
+			if p.Stalled && len(changes) < maxStalls {
+				changes[p.ID] = false
+			}
+		}
+	}
+	for id, m := range r.members {
+		hasMedia = hasMedia || m.peer != nil
+		p, here := r.replica.Room().Participant(id)
+		if here && !suspended && m.isStalled(p.Stalled) != p.Stalled && len(changes) < maxStalls {
+			changes[id] = !p.Stalled
+		}
+	}
+	return changes, hasMedia
+}
+
+// isStalled reports whether the member's packets have stopped. Until new media has connected, it returns before.
+func (m *member) isStalled(before bool) bool {
+	switch {
+	case m.peer == nil || isClosed(m.peer.Done()):
+		return false
+	case !isClosed(m.peer.Connected()):
+		return before
+	}
+	return m.peer.Stalled()
+}
+
+// replicatesStalls reports whether all followers know stalls. An older one could become the owner, or take over a
+// participant, and would never end their stall.
+func (o *localOwner) replicatesStalls() bool { return !o.hasFollowerBefore(replica.Stall.Generation()) }
+
+func beginsStall(c replica.Command) bool {
+	return c.Kind == replica.Stall && slices.Contains(slices.Collect(maps.Values(c.Stalls)), true)
+}
