@@ -161,6 +161,9 @@ test("both sides of a call see one code, and a new one after a reload", async ({
     );
     await expectToHearEachOther(ada, ben);
   }
+  await ada.openChat();
+  await ada.say("in the clear");
+  await expect(ada.get("call-chat-unencrypted")).toBeVisible();
   await ada.use("hang-up");
 });
 
@@ -200,6 +203,7 @@ test.describe("with accounts", () => {
     await ada.get("encrypt").check();
     await ada.get("make-room").click();
     await expect(ada.get("encryption-notice")).toBeVisible();
+    await expect(ada.page.locator("[data-room=plans] [data-testid=row-encrypted]")).toBeVisible();
     await ada.get("join-voice").click();
     await expect(ada.get("encryption")).toHaveAttribute("data-state", "on");
     const link = ada.page.url();

@@ -1,7 +1,8 @@
 <script lang="ts">
-  import { usePage, useRoomPart } from "../state/context";
+  import { usePage, usePeople, useRoomPart } from "../state/context";
   import Icon from "../ui/Icon.svelte";
   import { isGatewayUser } from "../text/gateway-user";
+  import CallChatNotice from "./CallChatNotice.svelte";
   import Composer from "./Composer.svelte";
   import MessageLog from "./MessageLog.svelte";
   import PinsButton from "./PinsButton.svelte";
@@ -10,6 +11,7 @@
   /** A room's chat, as a side panel or drawer. */
   let { onclose }: { onclose: () => void } = $props();
   const { language } = usePage();
+  const people = usePeople();
   const roomInfo = $derived.by(useRoomPart("roomInfo"));
   const roster = $derived.by(useRoomPart("roster"));
   const permissions = $derived.by(useRoomPart("permissions"));
@@ -18,32 +20,35 @@
   const others = $derived(
     roster.people.filter((person) => person.user !== roster.self.user && !isGatewayUser(person.user)),
   );
+  const placeholder = $derived(
+    roomInfo.inCall && others[0] ? language.t.home.write(people.label(others[0])) : t.placeholder,
+  );
 </script>
 
 <aside data-testid="chat" aria-label={t.title}>
-  <header class="panel-head">
-    <h2>{t.title}</h2>
-    <PinsButton {chat} />
-    <button type="button" class="icon-button" aria-label={t.close} title={t.close} onclick={onclose}>
-      <Icon name="close" />
-    </button>
-  </header>
+  <div>
+    <header class="panel-head">
+      <h2>{t.title}</h2>
+      <PinsButton {chat} />
+      <button type="button" class="icon-button" aria-label={t.close} title={t.close} onclick={onclose}>
+        <Icon name="close" />
+      </button>
+    </header>
+    {#if roomInfo.inCall}<CallChatNotice />{/if}
+  </div>
   {#key chat.kept}
     <MessageLog {chat} room={chat} mayDelete={permissions.mayModerate}>
       {#snippet empty()}
         <Icon name="chat" size={34} />
         <p>{t.empty}</p>
-        <p class="hint">{roomInfo.key === undefined ? t.emptyHint : language.t.encryption.chatHint}</p>
+        {#if !roomInfo.inCall}
+          <p class="hint">{roomInfo.key === undefined ? t.emptyHint : language.t.encryption.chatHint}</p>
+        {/if}
       {/snippet}
     </MessageLog>
   {/key}
   <WriteGuard {chat} hostsOnly={roomInfo.settings?.announcement && !permissions.mayModerate && !chat.target}>
-    <Composer
-      {chat}
-      room={chat}
-      {others}
-      placeholder={roomInfo.inCall ? language.t.encryption.callChat : t.placeholder}
-    />
+    <Composer {chat} room={chat} {others} {placeholder} />
   </WriteGuard>
 </aside>
 

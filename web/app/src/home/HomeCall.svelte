@@ -1,5 +1,6 @@
 <script lang="ts">
   import CallScreen from "../calls/CallScreen.svelte";
+  import CallChatNotice from "../chat/CallChatNotice.svelte";
   import { useConnection, useHome, usePage, usePeople } from "../state/context";
   import type { CurrentCall } from "../state/room/navigation.svelte";
   import Icon from "../ui/Icon.svelte";
@@ -29,13 +30,14 @@
         <Icon name="close" />
       </button>
     </header>
+    <CallChatNotice />
     {#if connection.client && stored}
       {#key connection.generation}
         <ChatPane
           client={connection.client}
           id={stored.id}
           people={() => [current.person]}
-          placeholder={t.encryption.callChat}
+          placeholder={t.home.write(people.label(current.person))}
         >
           {#snippet empty()}<p>{t.home.emptyConversation(people.label(current.person))}</p>{/snippet}
         </ChatPane>
@@ -56,7 +58,7 @@
   aside {
     container: page / inline-size;
     display: grid;
-    grid-template: auto minmax(0, 1fr) / minmax(0, 1fr);
+    grid-template: auto auto minmax(0, 1fr) / minmax(0, 1fr);
     min-height: 0;
   }
 </style>

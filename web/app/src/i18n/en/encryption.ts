@@ -77,6 +77,6 @@ export const encryption = {
   ],
   invite: "The link contains the room’s key. Share it privately.",
   chatHint: "Messages are end-to-end encrypted. Files, link previews and bots aren’t available.",
-  callChat: "Message (not encrypted)",
+  callChat: "Messages aren’t end-to-end encrypted.",
   outsideWhisper: "Not encrypted: a private message from outside this room",
 };

@@ -66,6 +66,6 @@ export const encryption: typeof en.encryption = {
   ],
   invite: "链接包含房间密钥，请私下分享。",
   chatHint: "消息已端到端加密。文件、链接预览和机器人不可用。",
-  callChat: "发送消息（未加密）",
+  callChat: "消息未经端到端加密。",
   outsideWhisper: "未加密：来自房间之外的私信",
 };

@@ -27,6 +27,11 @@ export class RoomKeys {
     return this.#keys.get(room);
   }
 
+  /** The rooms that this tab can join with a key. */
+  get rooms(): string[] {
+    return [...this.#keys.keys()].filter((room) => !this.isUnusable(room));
+  }
+
   set(room: string, key: string): void {
     this.#keys.delete(room);
     this.#keys.set(room, key);

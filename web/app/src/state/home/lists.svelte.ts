@@ -47,10 +47,18 @@ export class Lists {
   }
 
   readonly categories = $derived.by(() => {
-    const { titles } = this.#page;
+    const { keys, titles } = this.#page;
     const rooms = [...this.#home.rooms.values()];
     const { room } = this.#navigation;
-    if (room && !this.#home.rooms.has(room)) rooms.push({ name: room, participants: 1 });
+    // The server does not list an encrypted room while it is empty.
+    for (const name of [room, ...keys.rooms]) {
+      if (!name || rooms.some((listed) => listed.name === name)) continue;
+      rooms.push({
+        name,
+        participants: name === room ? 1 : 0,
+        ...(keys.of(name) !== undefined && { encrypted: true }),
+      });
+    }
     return categoriesOf(this.#arranger.apply(rooms), (a, b) => compareTitles(titles.of(a), titles.of(b)));
   });
 
