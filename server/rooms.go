@@ -13,6 +13,7 @@ import (
 	"hubbub/service/admin/timeouts"
 	"hubbub/service/voice/lobby"
 	"hubbub/service/voice/moves"
+	"hubbub/service/voice/retiredkeys"
 	"hubbub/service/voice/roomcatalog"
 	"hubbub/signaling"
 )
@@ -24,6 +25,12 @@ type roomArea struct {
 }
 
 func newRooms(b *base, users userArea, hooks webhooks, speech speechArea) roomArea {
+	keys := retiredkeys.Config{Nodes: b.cfg.Nodes, Tasks: b.tasks, Log: b.log}
+	if b.hasDatabase() {
+		keys.Records = users.records
+	}
+	retired := retiredkeys.New(b.ctx, keys)
+	b.addWriteBuffer("replaced room keys", retired.Unsaved)
 	cfg := live.Config{
 		Nodes:         b.cfg.Nodes,
 		SFU:           b.cfg.SFU,
@@ -38,6 +45,7 @@ func newRooms(b *base, users userArea, hooks webhooks, speech speechArea) roomAr
 		Restriction:   restrictions(users.records, &b.back.catalog),
 		Blocks:        users.privacy.BlockedIDs,
 		Left:          func(room, user string) { b.back.userLeft.emit(departure{room, user}) },
+		RetiredKeys:   retired,
 		Transcriber:   speech.captions.Transcriber(),
 		Recorder:      b.back.recorder.get,
 		MediaTimeouts: b.metrics.unreached,

@@ -56,6 +56,7 @@ var rules = map[Kind]rule{
 	"dial_in":             {},
 	"remote_token":        {},
 	"remote_token_issuer": {},
+	"retired_key":         {},
 }
 
 // isLive is the SQL condition for a record of the kind $1 that exists at the time $2.

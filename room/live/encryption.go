@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
+	"hubbub/internal/quota"
 	"hubbub/room"
 	"hubbub/room/replica"
 )
@@ -24,9 +26,48 @@ func (s *Seat) RotateKeys(ctx context.Context, keys room.Keys) error {
 
 const errOlderNode = ConflictError("the link cannot be changed while a node of an earlier release serves this room")
 
-// ChangeKey replaces the key of the session's room, see [room.Room.ChangeKey].
+// RetiredKeys remembers replaced keys beyond the lifetime of their room, on all nodes.
+type RetiredKeys interface {
+	// Retire charges a key ID to its author. It may wait briefly for other nodes.
+	Retire(ctx context.Context, room, keyID string, by quota.Key)
+	// IsRetired is called with a lock held and must not block.
+	IsRetired(room, keyID string) bool
+}
+
+func (rs *Rooms) isRetired(name, keyID string) bool {
+	return keyID != "" && rs.cfg.RetiredKeys != nil && rs.cfg.RetiredKeys.IsRetired(name, keyID)
+}
+
+// checkRetired returns a [room.KeyChangedError] for a join with a retired key.
+func (rs *Rooms) checkRetired(name string, model *room.Room, who room.JoinRequest) error {
+	if !rs.isRetired(name, who.KeyID) {
+		return nil
+	}
+	err := model.CheckKey(who.KeyID)
+	if _, changed := errors.AsType[room.KeyChangedError](err); changed {
+		return err // it may have the change to follow
+	}
+	if _, here := model.ByUser(who.User); here && err == nil {
+		return nil // across a partition, the change may still be on its way to them
+	}
+	return room.KeyChangedError{}
+}
+
+// ChangeKey replaces the key of the session's room, see [room.Room.ChangeKey], and retires the old one.
 func (s *Seat) ChangeKey(ctx context.Context, q room.KeyChangeRequest) error {
+	m := s.current()
+	if m == nil {
+		return replica.ErrNotSeated
+	}
+	rs, name := m.room.rooms, m.room.name
+	if rs.isRetired(name, q.NewKeyID) {
+		return fmt.Errorf("%w: the room has had this key", room.ErrInvalid)
+	}
+	ctx = context.WithoutCancel(ctx) // the change applies even if its author has gone
 	err := s.execute(ctx, replica.Command{Kind: replica.ChangeKey, KeyChange: &q}, nil)
+	if err == nil && rs.cfg.RetiredKeys != nil {
+		rs.cfg.RetiredKeys.Retire(ctx, name, q.KeyID, s.client.QuotaKey())
+	}
 	// An older owner names the kind of command that it does not know.
 	if refused, ok := errors.AsType[RefusedError](err); ok && bytes.Contains(refused, []byte(replica.ChangeKey)) {
 		return errOlderNode

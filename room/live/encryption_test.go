@@ -1,11 +1,14 @@
 package live
 
 import (
+	"context"
 	"errors"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/internal/quota"
 	"hubbub/room"
 	"hubbub/room/replica"
 	"hubbub/test/wait"
@@ -50,5 +53,43 @@ func TestKeyChangeNeedsCurrentNodesAndSurvivesFailover(t *testing.T) {
 		_, _, err = joinWithKey(t, follower, "eve", "A")
 		changed, _ := errors.AsType[room.KeyChangedError](err)
 		require.Equal(t, "commit", changed.Next.Commit)
+	})
+}
+
+// sharedKeys is a RetiredKeys for all nodes of a test.
+type sharedKeys struct{ sync.Map }
+
+func (k *sharedKeys) Retire(_ context.Context, _, keyID string, _ quota.Key) { k.Store(keyID, true) }
+
+func (k *sharedKeys) IsRetired(_, keyID string) bool {
+	_, retired := k.Load(keyID)
+	return retired
+}
+
+func TestRetiredKeyDoesNotLockOutThoseWhoCanFollow(t *testing.T) {
+	inCluster(t, func(t *testing.T, c testCluster) {
+		nodes, keys := c.start(t, "a", "b"), &sharedKeys{}
+		owner, other := nodes[0], nodes[1]
+		owner.cfg.RetiredKeys, other.cfg.RetiredKeys = keys, keys
+		ana, _, err := joinWithKey(t, owner, "ana", "A")
+		require.NoError(t, err)
+		wait.Until(t, "the owner is known",
+			func() bool { claim, _ := other.nodes.Directory.Known("tea"); return claim.Owner == owner.self })
+		require.NoError(
+			t,
+			ana.ChangeKey(t.Context(), room.KeyChangeRequest{KeyID: "A", NewKeyID: "B", Commit: "commit"}),
+		)
+
+		_, _, err = joinWithKey(t, other, "ben", "A")
+		require.ErrorContains(t, err, "link was changed")
+		_, _, err = joinWithKey(t, owner, "ben", "A")
+		changed, _ := errors.AsType[room.KeyChangedError](err)
+		require.Equal(t, "commit", changed.Next.Commit)
+
+		keys.Retire(t.Context(), "tea", "B", quota.Key{}) // as by the other side of a partition
+		_, _, err = joinWithKey(t, owner, "eve", "B")
+		require.ErrorIs(t, err, room.ErrWrongKey)
+		_, _, err = joinWithKey(t, owner, "ana", "B")
+		require.NoError(t, err)
 	})
 }

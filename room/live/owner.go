@@ -76,6 +76,11 @@ func (o *localOwner) sequence(c replica.Command) error {
 	if c.Kind == replica.ChangeKey && o.hasFollowerBefore(c.Kind.Generation()) {
 		return errOlderNode // its clients would not learn of the change
 	}
+	if c.Kind == replica.Join && c.Join != nil {
+		if err := o.room.rooms.checkRetired(o.room.name, o.latest.Room(), c.Join.Request); err != nil {
+			return err
+		}
+	}
 	if beginsStall(c) && !o.replicatesStalls() {
 		return ConflictError("a node of an earlier release serves this room")
 	}

@@ -64,6 +64,8 @@ type Config struct {
 	Blocks      func(user string) []string
 	// Left is called for each participant who leaves a room replicated on this node. It must not block.
 	Left func(room, user string)
+	// RetiredKeys may be nil.
+	RetiredKeys RetiredKeys
 	// EventSink may be nil.
 	EventSink EventSink
 	// Recorder returns the recorder, or always nil if this node does not record. It is not called until a room is
@@ -187,7 +189,7 @@ func (rs *Rooms) admissible(name string, who room.JoinRequest, seated bool) (err
 		if !seated {
 			err = state.Room().Admissible(who)
 		}
-		err = cmp.Or(err, state.Room().CheckKey(who.KeyID))
+		err = cmp.Or(err, rs.checkRetired(name, state.Room(), who), state.Room().CheckKey(who.KeyID))
 	})
 	return err
 }

@@ -4,10 +4,12 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"hubbub/server"
+	"hubbub/service/chat/whisper"
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/scenario"
@@ -162,5 +164,54 @@ func TestRoomListMarksEncryptedRoomsOnEveryNode(t *testing.T) {
 			}
 			require.Equal(t, map[string]bool{"secret": true, "open": false}, encrypted)
 		}
+	})
+}
+
+// retireKeyA replaces keyA with keyB, and empties the room.
+func retireKeyA(t *testing.T, s *inprocess.Server) {
+	t.Helper()
+	ada := seatWithKey(s.Member(t, "ada", testclient.Grants{"role": "host"}), "keyA")
+	ada.MustCall("change_key", keyChange("keyA", "keyB", ""), nil)
+	ada.MustLeaveRoom()
+}
+
+func wantKeyARefused(t *testing.T, s *inprocess.Server) {
+	t.Helper()
+	refused := refusalOf(s.Guest(t, "Eve"), "join", joinWithKey("secret", "keyA", "pack"))
+	require.Equal(t, "wrong_key", refused.Encryption)
+	require.True(t, refused.KeyChanged)
+}
+
+func TestReplacedKeyDoesNotReopenTheRoomOnAnyNode(t *testing.T) {
+	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
+		retireKeyA(t, a)
+		wantKeyARefused(t, b)
+		wantKeyARefused(t, a)
+		b.Guest(t, "Eve").MustCall("join", joinWithKey("other", "keyA", "pack"), nil)
+
+		bea := seatWithKey(b.Member(t, "bea", testclient.Grants{"role": "host"}), "keyB")
+		wantKeyARefused(t, a)
+		wantKeyARefused(t, b)
+		require.Equal(t, "400", encryptionError(bea.Person, "change_key", keyChange("keyB", "keyA", "")))
+	})
+}
+
+func TestReplacedKeyIsRefusedAfterARestart(t *testing.T) {
+	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
+		retireKeyA(t, s)
+		s = s.Restart(t, scenario.TokensAndGuests)
+		wantKeyARefused(t, s)
+		seatWithKey(s.Guest(t, "Bea"), "keyB")
+	})
+}
+
+func TestReplacedKeyIsRefusedWithoutADatabase(t *testing.T) {
+	withoutDatabase := func(cfg *server.Config) {
+		scenario.TokensAndGuests(cfg)
+		cfg.Inbox, cfg.Storage = whisper.NewDatabase(cfg.Storage, whisper.Limits{}, time.Now), nil
+	}
+	inprocess.Test(t, withoutDatabase, func(t *testing.T, s *inprocess.Server) {
+		retireKeyA(t, s)
+		wantKeyARefused(t, s)
 	})
 }

@@ -157,3 +157,22 @@ test("consent to a draft covers one request, and searches never ask", async () =
   expect(await keyConsent.decide(request)).toBe("send");
   expect((await Promise.all([keyConsent.decide(request), answer(app, "cancel")]))[0]).toBe("cancel");
 });
+
+test("a device refuses a link that it has seen replaced, and stores no key", async () => {
+  const next = "EBESExQVFhcYGRobHB0eHw";
+  const first = open(link);
+  await first.app.rooms.join(true);
+  ((await first.client.join.mock.results[0]!.value) as Room).emit("key", next, "u-me");
+  await vi.waitUntil(() => stored.local.has("hubbub.replaced-keys"), { interval: 1 });
+  for (const secret of [key, next]) expect([...stored.local.values()].join()).not.toContain(secret);
+
+  const { app, client } = open(link);
+  await app.rooms.join(true);
+  expect([client.join.mock.calls, app.navigation.place]).toEqual([
+    [],
+    { kind: "ended", reason: "key_changed", room: "tea" },
+  ]);
+  const current = open(`/r/tea#k=${next}`);
+  await current.app.rooms.join(true);
+  expect(current.app.navigation.place.kind).toBe("room");
+});

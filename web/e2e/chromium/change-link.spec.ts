@@ -56,6 +56,24 @@ test("a host removes someone and changes the link, and the others talk on", asyn
     await expectToHearEachOther(ada, ben);
   });
 
+  const newest = ada.page.url();
+  await test.step("an old link does not reopen the empty room", async () => {
+    for (const someone of [ben, ada]) {
+      await someone.get("leave").click();
+      await expect(someone.get("room")).toBeHidden();
+    }
+    // The server refuses Eve. Ada's browser does so by itself.
+    for (const someone of [eve, ada]) {
+      const joins = () => seen.filter((frame) => frame.includes('"method":"join"')).length;
+      const before = joins();
+      await someone.page.goto("about:blank");
+      await someone.page.goto(link.slice(0, -22) + old);
+      await someone.get("join").click();
+      await expect(someone.get("ended")).toHaveAttribute("data-reason", "key_changed");
+      expect(joins() > before).toBe(someone === eve);
+    }
+  });
+
   const everything = [...seen, server.log].join("\n");
-  for (const key of [link, ada.page.url()]) expect(everything).not.toContain(key.slice(-22));
+  for (const key of [link, newest]) expect(everything).not.toContain(key.slice(-22));
 });

@@ -4,7 +4,7 @@ export const changeLink = {
   openRemoving: "Kick and change the link",
   title: "Change this room’s link?",
   titleRemoving: (name: string) => `Kick ${name} and change the link?`,
-  text: "The current link will stop working. Everyone selected stays in the room and gets the new link automatically.",
+  text: "The current link will be blocked for 30 days, even when the room is empty. Everyone selected stays in the room and gets the new link automatically.",
   yes: "Change link",
   yesRemoving: "Kick and change link",
   checking: "Checking who can get the new link…",
@@ -24,6 +24,6 @@ export const changeLink = {
   olderServer: "The link wasn’t changed: the server is running an older version.",
   unknown: "The server didn’t confirm the change. Until it does, assume that the current link still works.",
   changedByYou: "Link changed. Use Invite to copy the new one.",
-  changedBy: (name: string | undefined) => `${name ?? "A host"} changed this room’s link. The old one no longer works.`,
+  changedBy: (name: string | undefined) => `${name ?? "A host"} changed this room’s link. The old one is blocked.`,
   lock: "End-to-end encrypted",
 };

@@ -5,7 +5,7 @@ export const changeLink: typeof en.changeLink = {
   openRemoving: "移出并更换链接",
   title: "更换此房间的链接？",
   titleRemoving: (name) => `移出 ${name} 并更换链接？`,
-  text: "当前链接将失效。选中的成员会留在房间中，并自动获得新链接。",
+  text: "当前链接将被停用 30 天，即使房间无人也无法使用。选中的成员会留在房间中，并自动获得新链接。",
   yes: "更换链接",
   yesRemoving: "移出并更换链接",
   checking: "正在检查谁可以获得新链接…",
@@ -21,6 +21,6 @@ export const changeLink: typeof en.changeLink = {
   olderServer: "链接未更换：服务器正在运行旧版本。",
   unknown: "服务器未确认此次更换。在确认之前，请假定当前链接仍然有效。",
   changedByYou: "链接已更换。点击“邀请”可复制新链接。",
-  changedBy: (name) => `${name ?? "主持人"} 更换了此房间的链接，旧链接已失效。`,
+  changedBy: (name) => `${name ?? "主持人"} 更换了此房间的链接，旧链接已停用。`,
   lock: "已端到端加密",
 };

@@ -1,5 +1,6 @@
 import type { Participant } from "@hubbub/client";
 import type { Page } from "../app/page.svelte";
+import { rememberReplaced } from "../app/replaced-keys";
 import type { VoiceRoom } from "../app/voice-client";
 
 /** A host's changes of an encrypted room's link. */
@@ -20,7 +21,11 @@ export class LinkChanges {
     const [{ keys, language, toasts }, room] = [this.#page, this.#room];
     // The key may have changed while joining.
     if (room.key !== undefined && room.key !== keys.of(room.name)) keys.replace(room.name, room.key);
+    // Not the tab's key for this name, which may be that of another link.
+    let current = room.key;
     return room.on("key", (key, by) => {
+      if (current !== undefined && current !== key) void rememberReplaced(current);
+      current = key;
       keys.replace(room.name, key);
       const t = language.t.changeLink;
       const host = [...room.participants.values()].find(({ user }) => user === by);

@@ -8,6 +8,7 @@ import type { Connection, PrivateMessage } from "../app/connection.svelte";
 import type { EndReason, Navigation } from "./navigation.svelte";
 import type { Page } from "../app/page.svelte";
 import type { People } from "../app/people.svelte";
+import { wasReplaced } from "../app/replaced-keys";
 import { followSession } from "./follow-session.svelte";
 import { previewRoom } from "./room-preview";
 import type { Session } from "./session.svelte";
@@ -343,6 +344,8 @@ export class Rooms {
     before?.close();
     try {
       const Session = await this.#navigation.loadSession();
+      if (keys.of(name) !== undefined && (await wasReplaced(keys.of(name)!)))
+        throw new HubbubError(403, "forbidden", "the room's link was changed", { keyChanged: true });
       if (this.#navigation.place !== place) return;
       if (!Session) return void this.#showError(this.#page.language.t.app.loadFailed);
       const client = this.#connection.open(userName);
