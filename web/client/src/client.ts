@@ -419,6 +419,7 @@ export class Client extends Emitter<ClientEvents> {
   }
 
   #stateChanged(state: ConnectionState, detail: StateDetail): void {
+    if (state === "connected") this.#current.connected();
     if (state === "connected") this.#loadLists();
     if (state === "connected") this.ownState.connected();
     else this.ownState.release();

@@ -62,6 +62,20 @@ export class CurrentRoom {
     return rejoined ?? { mediaReady: Promise.resolve() };
   }
 
+  /** Watches for an absence from now until the session's lifetime ends. */
+  connected(): void {
+    const { session, options } = this.#parts;
+    if (!options.muteAfterAbsence || this.#absence) return;
+    this.#absence = new AbsenceWatch(
+      () => session.state === "connected",
+      () => this.room?.stopAfterAbsence(),
+    );
+    onAbort(session.lifetime, () => {
+      this.#absence?.close();
+      this.#absence = undefined;
+    });
+  }
+
   leaveFinishedCall(): void {
     if (this.room && this.#parts.calls.hasFinished(this.room.name)) void this.room.leave();
   }
@@ -116,11 +130,7 @@ export class CurrentRoom {
   /** Applies the client's options that keep the user from being heard unawares, until the room is left. */
   #guard(room: Room): void {
     const { session, options, calls } = this.#parts;
-    if (options.muteAfterAbsence)
-      this.#absence = new AbsenceWatch(
-        () => session.state === "connected",
-        () => room.stopAfterAbsence(),
-      );
+    if (this.#absence?.isReturning) room.stopAfterAbsence(true); // the user may have asked for it long ago
     const joinedAt = Date.now() * 1_000; // for a server that gives no claim
     if (options.exclusive)
       this.#tabs = new TabClaims({
@@ -133,9 +143,8 @@ export class CurrentRoom {
         },
       });
     room.on("left", () => {
-      this.#absence?.close();
       this.#tabs?.close();
-      this.#absence = this.#tabs = undefined;
+      this.#tabs = undefined;
     });
   }
 }

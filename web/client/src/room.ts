@@ -397,10 +397,9 @@ export class Room extends RoomHosting {
     this.close("replaced", displacedTo(to));
   }
 
-  /** @internal Turns off everything that the user sends. */
-  stopAfterAbsence(): void {
+  /** @internal Turns off everything that the user sends. `wasOn`: they may expect to be sending. */
+  stopAfterAbsence(wasOn = this.#isOn): void {
     this.#muteCalls++; // an unmute may be waiting for the microphone
-    const wasOn = this.#isOn;
     this.video.stop();
     this.#afterAbsence ||= wasOn; // before `muted`, whose listeners may ask why
     this.#membership.mute();

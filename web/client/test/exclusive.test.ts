@@ -111,6 +111,15 @@ it("marks a call that the server has lost as interrupted", async () => {
   expect(changes).toMatchObject([{ state: "ended", interrupted: true }]);
 });
 
+it("mutes a join that completes after sleep, but not one that the user asks for later", async () => {
+  const { client } = await enter("ann", "den", { muteAfterAbsence: true });
+  const switched = client.join("games", { microphone: true });
+  vi.setSystemTime(Date.now() + 8 * 3_600_000);
+  expect((await switched).publishing).toMatchObject({ muted: true, afterAbsence: true });
+  await vi.advanceTimersByTimeAsync(6_000);
+  expect((await client.join("den", { microphone: true })).muted).toBe(false);
+});
+
 it.each([
   ["eight hours of sleep", { muteAfterAbsence: true }, 8 * 3_600_000, 0, true],
   ["a long outage", { muteAfterAbsence: true }, 0, 70_000, true],

@@ -15,7 +15,7 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 
 test("only the people on screen get a user's audio, video and text", async () => {
-  const size = seconds > 0 ? { runs: 100 * seconds, duration: 1_000 * seconds } : { runs: 20 };
+  const size = seconds > 0 ? { runs: 100 * seconds, duration: 1_000 * seconds } : { runs: 30 };
   const { failure, counts } = await search(server, await bundlePages(), { seed, ...size });
   console.log(`MODEL_SEED=${seed}`, counts);
   expect(failure).toBeUndefined();
@@ -27,7 +27,7 @@ const notExclusive: Mutation[] = [
   { file: "model/library-page.ts", text: "exclusive: true,", by: "" },
 ];
 
-test.runIf(process.env["ALL"]).each<[string, Mutation[], ActionName[], RegExp]>([
+test.runIf(process.env["MODEL_MUTANTS"]).each<[string, Mutation[], ActionName[], RegExp]>([
   [
     "a room that hears a call in another tab",
     notExclusive,

@@ -10,6 +10,7 @@ import { World } from "./world.ts";
 const PATIENCE = 20_000;
 /** The same once a failure is known and is being shrunk. The result is then confirmed with `PATIENCE`. */
 const SHRINKING_PATIENCE = 700;
+const MAX_SHRINKING = 240_000;
 
 export interface SearchOptions {
   readonly seed: number;
@@ -78,13 +79,14 @@ export async function search(server: Server, script: Script, options: SearchOpti
     }
   }
 
-  const end = performance.now() + (options.duration ?? Infinity);
+  let end = performance.now() + (options.duration ?? Infinity);
   let failure: SearchResult["failure"];
   const { counterexample } = await fc.check(
     fc.asyncProperty(sequences(options.actions), async (sequence) => {
-      if (!failure && performance.now() > end) return true;
+      if (performance.now() > end) return true;
       const found = await run(sequence, failure || options.violation ? SHRINKING_PATIENCE : PATIENCE);
       if (found && !failure && !options.violation) console.log("shrinking", found);
+      if (found && !failure) end = performance.now() + MAX_SHRINKING;
       failure ??= found;
       return !found;
     }),

@@ -55,11 +55,21 @@ const ACTIONS = {
   deafen: { weight: 1, when: inVoice, run: ({ page }) => page.toggleDeafen() },
   pushToTalk: { weight: 2, when: inVoice, run: ({ page }, choice) => page.pushToTalk(choice % 2 === 0) },
   chooseWhisper: {
-    weight: 3,
+    weight: 1,
     when: inRoom,
     run: (tab, choice, world) => tab.page.toggleWhisperTarget(otherUser(tab, choice, world)),
   },
-  whisper: { weight: 3, when: inVoice, run: ({ page }) => page.whisperKey(true) },
+  whisper: {
+    weight: 4,
+    when: inVoice,
+    run: async ({ page }, choice, world) => {
+      const to = choice % 4 > 0 ? pick(page.screen().names, choice) : undefined;
+      if (to) page.toggleWhisperTarget(to);
+      if (to) await world.quiet();
+      page.whisperKey(true);
+      return to;
+    },
+  },
   endWhisper: { weight: 2, when: ({ whisperTo }) => !!whisperTo, run: ({ page }) => page.whisperKey(false) },
   camera: { weight: 2, when: inVoice, run: ({ page }) => page.toggleCamera() },
   share: { weight: 2, when: inVoice, run: ({ page }) => page.toggleScreen() },

@@ -172,7 +172,8 @@ export class App {
       if (!this.needsConnection) untrack(() => connection.close());
     });
     $effect(() => {
-      if (this.microphoneUse !== "talking") untrack(() => microphone.close());
+      // A join from the lobby has taken the track already.
+      if (this.microphoneUse !== "talking") untrack(() => rooms.joining || microphone.close());
     });
     // Keep the camera on for the pre-call preview and while it is published.
     $effect(() => {

@@ -376,7 +376,7 @@ export class Calls {
     this.#navigation.go({ kind: "call", call: current, session });
     this.outgoing = null;
     this.#updateRingtone();
-    if (camera) void session.video.cameraOn();
+    if (camera) session.video.restoreCamera();
   }
 
   #end(kind: OutcomeKind, person: User, media: CallMedia): void {

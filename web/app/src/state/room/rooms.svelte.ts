@@ -301,7 +301,7 @@ export class Rooms {
     session?.restore(suspended);
     session?.captions.resumed();
     if (asks && talks) void session?.voice.toggleMuted();
-    if (suspended.camera) void session?.video.cameraOn();
+    if (suspended.camera) session?.video.restoreCamera();
   }
 
   /** Switches rooms, preserving mute, deafen and camera state. Rejoins the previous room if the new one refuses. */
@@ -322,7 +322,7 @@ export class Rooms {
       const there = await this.#enter(name, room, talks && !deafened, () => (refused = true));
       if (refused) toasts.show(language.t.moves.refused(titles.of(room)));
       const session = there ?? (refused ? await this.#enter(name, before, talks && !deafened) : undefined);
-      if (camera) void session?.video.cameraOn();
+      if (camera) session?.video.restoreCamera();
       return there !== undefined;
     } finally {
       this.joining = false;

@@ -167,6 +167,12 @@ export class Video {
     else await this.cameraOn();
   }
 
+  /** Turns the camera on because it was on before this room, unless that was long ago. */
+  restoreCamera(): void {
+    if (this.#publishing.now.afterAbsence) this.#page.camera.close();
+    else void this.cameraOn();
+  }
+
   async cameraOn(): Promise<void> {
     const { camera, toasts } = this.#page;
     const deniedReason = this.refusal("camera");
