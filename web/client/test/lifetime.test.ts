@@ -45,9 +45,9 @@ describe("close", () => {
 
   it("does not wait for a token or a permission prompt, and releases the microphone when it arrives", async () => {
     const track = new FakeTrack();
-    const { getUserMedia } = browser.devices;
+    const getUserMedia = browser.devices.getUserMedia.bind(browser.devices);
     browser.devices.next = track;
-    browser.devices.getUserMedia = (wanted) => sleep(5_000).then(() => getUserMedia.call(browser.devices, wanted));
+    browser.devices.getUserMedia = (wanted) => sleep(5_000).then(() => getUserMedia(wanted));
     const client = newClient({ token: tokenAfter(300, "token") });
     const joined = Promise.allSettled([client.join("lounge", { microphone: true })]);
     await settle();

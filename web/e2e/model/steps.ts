@@ -189,7 +189,7 @@ function stepsOf(actions: readonly ActionName[], maxLength: number): fc.Arbitrar
  * some actions, which makes the others meet more often (Groce et al., "Swarm Testing", 2012).
  */
 export function sequences(only = Object.keys(ACTIONS) as ActionName[]): fc.Arbitrary<Step[]> {
-  const omitted = fc.noBias(fc.subarray(only.filter((name) => name !== "join" && name !== "answer")));
+  const omitted = fc.noBias(fc.subarray<ActionName>(only.filter((name) => name !== "join" && name !== "answer")));
   return fc
     .tuple(stepsOf(["join"], 8), stepsOf(only, 70), omitted)
     .map(([joins, rest, without]) => [...joins, ...rest.filter(({ action }) => !without.includes(action))]);

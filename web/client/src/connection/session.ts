@@ -4,6 +4,7 @@ import { watchEnvironment, type Hint } from "./environment.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
 import type { Home } from "../core/protocol.js";
 import { KeyGuard } from "../keylink/guard.js";
+import { featuresOf } from "./features.js";
 import { Link } from "./link.js";
 import { Identity } from "./identity.js";
 import { LinkWaiters } from "./link-waiters.js";
@@ -382,13 +383,7 @@ export class Session {
   }
 
   async #dial(signal: AbortSignal): Promise<Link> {
-    const { client, conversations, moves } = this.#options;
-    const params: Mutable<Params<"connect">> = { groups: true };
-    if (conversations) params.conversations = true;
-    if (moves) params.moves = true;
-    if (this.#options.remote) params.remote = true;
-    if (this.#options.exclusive) params.exclusive = true;
-    if (client) params.client = client;
+    const params: Mutable<Params<"connect">> = featuresOf(this.#options);
     if (this.#name !== undefined) params.name = this.#name;
     if (this.#resume !== undefined) params.resume = this.#resume;
     if (this.#guest !== undefined) params.guest = this.#guest;

@@ -1,4 +1,4 @@
-import { Client } from "../client.js";
+import type { Client } from "../client.js";
 import { onAbort } from "../core/abort.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
 import { listMicrophones, MicrophoneError, type AudioDevice, type MicrophoneProblem } from "../media/microphone.js";
@@ -11,6 +11,7 @@ import type { BroadcastStatus } from "../core/protocol.js";
 import { isUnannounced, RecordingWatch, type Capture } from "./recording-watch.js";
 import { restrictionOf, type Restriction } from "./restriction.js";
 import { roomIdOf, saveSession, takeSavedSession, type SavedSession } from "./saved-session.js";
+import { assertCurrent, joinRoom, newClient, type Visit } from "./visit.js";
 import { problemOf, problemOfError, type Problem } from "./words.js";
 
 /** Larger rooms would flood screen readers with join and leave announcements. */
@@ -18,23 +19,6 @@ const MAX_ANNOUNCED = 25;
 
 /** Milliseconds within which a new token function must show that the user is still the same. */
 const TOKEN_TIMEOUT = 10_000;
-
-/** One session in one room, from the start of joining until leaving. */
-interface Visit {
-  readonly server: string | undefined;
-  readonly room: string;
-  key: string | undefined;
-  readonly credentials: Credentials;
-  /** The value of `token` that was last applied. */
-  token: Token;
-  /** A new `token` is being checked. */
-  checking?: boolean;
-  /** The page's client, which outlives the visit. */
-  readonly borrowed: Client | undefined;
-  client?: Client;
-  /** Aborted when the visit ends. */
-  readonly over: AbortController;
-}
 
 /** The session lifecycle of `<hubbub-room>`: joins, moves, resumes and leaves as the element's properties change. */
 export class RoomController {
@@ -286,10 +270,12 @@ export class RoomController {
     this.#view.render();
     try {
       if (!(await own.adopt(visit.token, { prefetch: true })) && visit === this.#visit) this.#userChanged();
-      this.#assertCurrent(visit);
-      const client = (visit.client = visit.borrowed ?? this.#connection(visit, saved?.resume));
+      assertCurrent(visit);
+      const guest = this.#guest?.server === visit.server ? this.#guest?.token : undefined;
+      const client = visit.borrowed ?? newClient(visit, this.#element, this.#view, { guest, resume: saved?.resume });
+      visit.client = client;
       const room = await this.#joinRoom(visit, client, saved);
-      this.#assertCurrent(visit);
+      assertCurrent(visit);
       // No audio has been sent yet: the media connection is still being set up.
       this.#mutedForRecording = isUnannounced(room, shown) && !room.muted && !this.#muted;
       if (this.#mutedForRecording) this.#unmuting = false;
@@ -304,47 +290,17 @@ export class RoomController {
     }
   }
 
-  #connection({ server, credentials: { token } }: Visit, resume: string | undefined): Client {
-    const [name, guest] = [this.#element.name, this.#guest];
-    const client = new Client({
-      ...(server !== undefined && { url: server }),
-      ...(name && { name }),
-      ...(token !== undefined && { token }),
-      ...(guest && guest.server === server && { guest: guest.token }),
-      ...(resume !== undefined && { resume }),
-      exclusive: this.#element.exclusive,
-      muteAfterAbsence: true,
-      client: { name: "hubbub-room", version: "1" },
-    });
-    client.on("whisper", (whisper) => this.#view.whispered(whisper));
-    client.on("call", (call) => this.#view.emit("call", call));
-    return client;
-  }
-
-  #assertCurrent(visit: Visit): void {
-    if (visit !== this.#visit) throw new HubbubError(0, "closed", "the room was left while joining");
-  }
-
-  /** Falls back to joining without a microphone. */
   async #joinRoom(visit: Visit, client: Client, saved: SavedSession | undefined): Promise<Room> {
     await client.connect();
-    this.#assertCurrent(visit);
+    assertCurrent(visit);
     const encryptionWorker = this.#view.workerFactory?.();
     const options = {
       ...encryptionOptions(visit.room, visit.key, saved),
       ...(encryptionWorker && { encryptionWorker }),
-      signal: visit.over.signal,
+      muted: this.#muted,
     };
     this.#encrypted.check(this.#roomId, visit.key);
-    if (client.grants?.role === "listener") return client.join(visit.room, options);
-    try {
-      return await client.join(visit.room, { ...options, microphone: true, muted: this.#muted });
-    } catch (error) {
-      if (!(error instanceof MicrophoneError)) throw error;
-      this.#assertCurrent(visit);
-      this.#noMicrophone(error);
-      return client.join(visit.room, options);
-    }
+    return joinRoom(visit, client, options, (error) => this.#noMicrophone(error));
   }
 
   #follow(visit: Visit, client: Client, room: Room): void {
