@@ -24,6 +24,7 @@ import (
 	"hubbub/server"
 	"hubbub/service/chat/translation"
 	"hubbub/signaling/client"
+	"hubbub/test/accessmatrix"
 	"hubbub/test/fakestt"
 	"hubbub/test/inprocess"
 	"hubbub/test/pushservice"
@@ -31,9 +32,6 @@ import (
 	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
-
-// privateMark is part of every text in the private room of the access matrix.
-const privateMark = "hush"
 
 const testPassword = "correct horse"
 
@@ -93,7 +91,7 @@ func newMatrix(t *testing.T) matrix {
 	})
 	host := firstOwner(t, s)
 	vault := host.MustMakeRoom("vault",
-		client.RoomSettings{Enter: new("invited"), Record: new("members"), Topic: new(privateMark)})
+		client.RoomSettings{Enter: new("invited"), Record: new("members"), Topic: new(accessmatrix.PrivateMark)})
 	member, memberToken := signsUp(host, "member")
 	banned, bannedToken := signsUp(host, "banned")
 	bystander, _ := signsUp(host, "bystander")
@@ -111,16 +109,16 @@ func newMatrix(t *testing.T) matrix {
 	// Without compression the image is larger than its thumbnail, and so gets one.
 	require.NoError(t, (&png.Encoder{CompressionLevel: png.NoCompression}).Encode(&picture,
 		image.NewGray(image.Rect(0, 0, 1000, 1000))))
-	file := upload(privateMark+".png", picture.String())
+	file := upload(accessmatrix.PrivateMark+".png", picture.String())
 	host.MustCall("post",
-		object{"conversation": vault.Conversation, "text": privateMark + " plans", "files": []string{file}}, nil)
+		object{"conversation": vault.Conversation, "text": accessmatrix.PrivateMark + " plans", "files": []string{file}}, nil)
 	var added struct{ Sound struct{ ID string } }
 	host.MustCall(
 		"add_sound",
 		object{
 			"room":  "vault",
 			"file":  upload("horn.wav", testclient.Wave(440, time.Second/10)),
-			"name":  privateMark,
+			"name":  accessmatrix.PrivateMark,
 			"emoji": "📯",
 		},
 		&added,
@@ -161,7 +159,7 @@ func newMatrix(t *testing.T) matrix {
 	)
 	require.NoError(t, key.Call(t.Context(), "make_bot", object{"name": "Backend"}, &keysBot))
 	require.NoError(t, key.Call(t.Context(), "make_link", object{"kind": "invite"}, &keysLink))
-	remark := bystander.MustPost(vault.Conversation, privateMark+" remark")
+	remark := bystander.MustPost(vault.Conversation, accessmatrix.PrivateMark+" remark")
 	return matrix{
 		callers: []matrixCaller{
 			{name: "guest", socket: guest, http: s.HTTPClient(guest.Hello.Resume)},
@@ -214,21 +212,21 @@ func TestAccessMatrix(t *testing.T) {
 			methods[method.Name] = method.Flags
 		}
 	}
-	for _, row := range accessRows() {
+	for _, row := range accessmatrix.Rows() {
 		for i, c := range m.callers {
-			marks, isMethod := methods[row.name]
+			marks, isMethod := methods[row.Name]
 			if !isMethod {
 				code, body := m.request(t, c, row)
-				m.check(t, row, c, "HTTP", row.want[i], code, body)
+				m.check(t, row, c, "HTTP", row.Want[i], code, body)
 				continue
 			}
-			params := json.RawMessage(m.ids.Replace(cmp.Or(row.params, "{}")))
+			params := json.RawMessage(m.ids.Replace(cmp.Or(row.Params, "{}")))
 			var result json.RawMessage
 			if c.socket != nil {
-				code := errorCode(t, c.socket.Call(wait.Context(t), row.name, params, &result))
-				m.check(t, row, c, "WebSocket", row.want[i], code, string(result))
+				code := errorCode(t, c.socket.Call(wait.Context(t), row.Name, params, &result))
+				m.check(t, row, c, "WebSocket", row.Want[i], code, string(result))
 			}
-			want := row.want[i]
+			want := row.Want[i]
 			switch {
 			case c.name == "guest":
 				want = 401
@@ -236,7 +234,7 @@ func TestAccessMatrix(t *testing.T) {
 				want = 409
 			}
 			result = nil
-			code := errorCode(t, c.http.Call(wait.Context(t), row.name, params, &result))
+			code := errorCode(t, c.http.Call(wait.Context(t), row.Name, params, &result))
 			m.check(t, row, c, "HTTP", want, code, string(result))
 		}
 	}
@@ -245,16 +243,16 @@ func TestAccessMatrix(t *testing.T) {
 			continue
 		}
 		for _, n := range c.socket.Notifications() {
-			assert.NotRegexp(t, privateMark+"|vault", string(n.Params), "the notification %s to the %s", n.Method,
+			assert.NotRegexp(t, accessmatrix.PrivateMark+"|vault", string(n.Params), "the notification %s to the %s", n.Method,
 				c.name)
 		}
 	}
 }
 
 // request sends the row's HTTP request, and returns the status of an error, or 0 and the body.
-func (m matrix) request(t *testing.T, c matrixCaller, row accessRow) (code int, body string) {
+func (m matrix) request(t *testing.T, c matrixCaller, row accessmatrix.Row) (code int, body string) {
 	t.Helper()
-	verb, path, _ := strings.Cut(row.name, " ")
+	verb, path, _ := strings.Cut(row.Name, " ")
 	header := http.Header{
 		"Content-Type":  {"application/json"},
 		"Tus-Resumable": {"1.0.0"},
@@ -267,8 +265,8 @@ func (m matrix) request(t *testing.T, c matrixCaller, row accessRow) (code int, 
 	if c.name == "guest" && !strings.HasPrefix(path, "/v1/files") {
 		c.http.Token = c.socket.Hello.Guest
 	}
-	answer, err := c.http.Request(wait.Context(t), verb, m.ids.Replace(cmp.Or(row.path, path)),
-		io.NopCloser(strings.NewReader(row.params)), header)
+	answer, err := c.http.Request(wait.Context(t), verb, m.ids.Replace(cmp.Or(row.Path, path)),
+		io.NopCloser(strings.NewReader(row.Params)), header)
 	if verb == http.MethodHead && err != nil && strings.HasSuffix(err.Error(), "404 Not Found") {
 		return http.StatusNotFound, "" // without a body, the client has no error code
 	}
@@ -291,25 +289,25 @@ func errorCode(t *testing.T, err error) int {
 	return 0
 }
 
-func (m matrix) check(t *testing.T, row accessRow, c matrixCaller, transport string, want, code int, body string) {
+func (m matrix) check(t *testing.T, row accessmatrix.Row, c matrixCaller, transport string, want, code int, body string) {
 	t.Helper()
-	what := row.name + " " + row.path + row.params + " by the " + c.name + " over " + transport
+	what := row.Name + " " + row.Path + row.Params + " by the " + c.name + " over " + transport
 	if code != want {
 		t.Errorf("%s: got %d, want %d", what, code, want)
 	}
 	if !c.insider {
-		assert.NotContains(t, body, privateMark, what)
+		assert.NotContains(t, body, accessmatrix.PrivateMark, what)
 		assert.NotContains(t, body, m.ids.Replace("RECORDING"), what)
 	}
-	if row.private != "" && code == 0 {
-		assert.Equal(t, c.insider, strings.Contains(body, m.ids.Replace(row.private)), "%s: %q in %.500q", what,
-			row.private, body)
+	if row.Private != "" && code == 0 {
+		assert.Equal(t, c.insider, strings.Contains(body, m.ids.Replace(row.Private)), "%s: %q in %.500q", what,
+			row.Private, body)
 	}
 }
 
 func TestAccessMatrixCoversTheProtocol(t *testing.T) {
 	t.Parallel()
-	rows := accessRows()
+	rows := accessmatrix.Rows()
 	for _, topic := range protocol(t) {
 		var names []string
 		for _, method := range topic.Methods {
@@ -319,8 +317,8 @@ func TestAccessMatrixCoversTheProtocol(t *testing.T) {
 			names = append(names, route.Pattern)
 		}
 		for _, name := range names {
-			assert.True(t, slices.ContainsFunc(rows, func(row accessRow) bool { return row.name == name }),
-				"add a row for %q to accessRows", name)
+			assert.True(t, slices.ContainsFunc(rows, func(row accessmatrix.Row) bool { return row.Name == name }),
+				"add a row for %q to test/accessmatrix", name)
 		}
 	}
 }
