@@ -48,13 +48,15 @@ type ModerationRequest struct {
 	TargetUser string `json:",omitempty"`
 	// Rank is the moderator's. It is 0 in requests of the server itself and of earlier releases, which lift anything.
 	Rank policy.Rank `json:",omitempty"`
+	// Reach is the highest rank whose decisions the moderator may lift, if that is above Rank.
+	Reach policy.Rank `json:",omitempty"`
 	// Closing marks a Remove that is part of closing the room. It changes only the reason that the client gets.
 	Closing bool `json:",omitempty"`
 }
 
 // CheckLift returns ErrForbidden if the request may not lift a decision of the given rank.
 func (o ModerationRequest) CheckLift(decidedBy policy.Rank) error {
-	if o.Rank != 0 && !policy.MayLift(o.Rank, decidedBy) {
+	if o.Rank != 0 && !policy.MayLift(max(o.Rank, o.Reach), decidedBy) {
 		return fmt.Errorf("%w: only %s may lift this decision", ErrForbidden, decidedBy)
 	}
 	return nil

@@ -149,7 +149,8 @@ func contacts(action policy.Action) bool {
 
 // ask gathers the facts that need no room.
 func (c *Checker) ask(who caller.Viewer, action policy.Action, on caller.Target) question {
-	q := question{actor: c.actorOf(who.Identity), target: policy.Target{Rank: on.Rank, DecidedBy: on.DecidedBy}}
+	q := question{actor: c.actorOf(who.Identity)}
+	q.target = policy.Target{Rank: on.Rank, DecidedBy: on.DecidedBy, Staff: on.Staff}
 	q.rule, _ = policy.RuleOf(action)
 	if q.timeout = c.facts.Timeout(who); q.timeout.Until != 0 && !who.Key {
 		q.actor.Restrictions |= policy.Timeout
@@ -260,11 +261,20 @@ func RoleOf(role room.Role) policy.Role {
 
 // RankIn implements [caller.Guard].
 func (c *Checker) RankIn(who caller.Viewer, seat caller.Seat, name string) policy.Rank {
+	return c.actorIn(who, seat, name).RankInRoom()
+}
+
+// ReachIn implements [caller.Guard].
+func (c *Checker) ReachIn(who caller.Viewer, seat caller.Seat, name string) policy.Rank {
+	return c.actorIn(who, seat, name).Reach()
+}
+
+func (c *Checker) actorIn(who caller.Viewer, seat caller.Seat, name string) policy.Actor {
 	q := c.ask(who, policy.Moderate, caller.Target{})
 	if name != "" {
 		c.place(&q, who, seat, name)
 	}
-	return q.actor.RankInRoom()
+	return q.actor
 }
 
 // RankOf returns a user's rank on the server. admin is whether one of their sessions has that grant.

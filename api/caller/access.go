@@ -16,6 +16,8 @@ type Guard interface {
 	Check(who Viewer, seat Seat, action policy.Action, on Target) error
 	// RankIn returns the user's rank in a room, which their decisions there record, or on the server for "".
 	RankIn(who Viewer, seat Seat, room string) policy.Rank
+	// ReachIn is like RankIn for the highest rank that the user may overrule.
+	ReachIn(who Viewer, seat Seat, room string) policy.Rank
 	// IssuerOf describes the user as the issuer of a credential for a room. A personal one ends with their password.
 	IssuerOf(who Viewer, seat Seat, room string, personal bool) policy.Issuer
 }
@@ -28,6 +30,8 @@ type Target struct {
 	Recipient string
 	// Rank is that of a user whom the action restricts, and DecidedBy that behind a decision which it lifts.
 	Rank, DecidedBy policy.Rank
+	// Staff is [policy.Target.Staff].
+	Staff bool
 }
 
 // May returns a protocol error unless the caller may do an action. The method's declared action has been checked
@@ -36,8 +40,11 @@ func (c Caller) May(action policy.Action, on Target) error {
 	return c.Guard.Check(c.Viewer(), c.Seat, action, on)
 }
 
-// RankIn returns the caller's rank in a room.
+// RankIn returns the caller's rank in a room, which their decisions record.
 func (c Caller) RankIn(room string) policy.Rank { return c.Guard.RankIn(c.Viewer(), c.Seat, room) }
+
+// ReachIn returns the highest rank that the caller may overrule in a room.
+func (c Caller) ReachIn(room string) policy.Rank { return c.Guard.ReachIn(c.Viewer(), c.Seat, room) }
 
 // AsIssuer describes the caller as the issuer of a credential for a room.
 func (c Caller) AsIssuer(room string) policy.Issuer {

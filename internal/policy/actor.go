@@ -19,6 +19,18 @@ func (a Actor) RankInRoom() Rank {
 	return a.Rank
 }
 
+// IsBackend reports whether the actor is an API key, or has a token with `admin` that one has signed.
+func (a Actor) IsBackend() bool { return a.Kind == APIKey || a.Kind == TokenUser && a.Rank >= Moderator }
+
+// Reach returns the highest rank whose users the actor may restrict, and whose decisions they may lift. Ranks apply
+// among users: a backend acts for the operator, and so reaches all.
+func (a Actor) Reach() Rank {
+	if a.IsBackend() {
+		return Owner
+	}
+	return a.RankInRoom()
+}
+
 // Kind is how an actor was authenticated. A rule has a set of them. The values are stored.
 type Kind uint8
 
@@ -42,7 +54,7 @@ const (
 // Rank orders who may overrule whom. The values are stored and sent between nodes. 0 is unknown, and below all.
 type Rank uint8
 
-// Ranks. API keys and tokens with `admin` are moderators.
+// Ranks. API keys and tokens with `admin` are moderators, with a greater [Actor.Reach].
 const (
 	Member Rank = iota + 1
 	RoomHost

@@ -46,6 +46,9 @@ type Target struct {
 	Rank Rank
 	// DecidedBy is the rank behind the decision that the action lifts.
 	DecidedBy Rank
+	// Staff means that the action changes or exports the account of a moderator or owner. Only owners, who appoint them,
+	// may do that, and no backend.
+	Staff bool
 	// Distant means that the recipient of a whisper is not in the actor's room.
 	Distant bool
 }
@@ -95,7 +98,8 @@ func Decide(actor Actor, action Action, target Target) Verdict {
 		return Undeclared
 	}
 	restrictions := actor.Restrictions &^ rule.Despite
-	if actor.Rank >= max(Moderator, actor.BannedBy) && slices.Contains(moderatorsWork, action) {
+	if actor.Rank >= max(Moderator, actor.BannedBy) && slices.Contains(moderatorsWork, action) ||
+		actor.IsBackend() && (rule.Role == Host || rule.Present) { // all that hosts do from outside
 		restrictions &^= RoomBan
 	}
 	switch {
@@ -117,12 +121,12 @@ func Decide(actor Actor, action Action, target Target) Verdict {
 	if verdict := rule.decideInRoom(actor, restrictions); verdict != Allowed {
 		return verdict
 	}
-	switch rank := actor.RankInRoom(); {
+	switch reach := actor.Reach(); {
 	case !target.Level.includes(actor):
 		return BelowLevel
-	case target.Rank > rank, rule.Immune != 0 && target.Rank >= rule.Immune:
+	case target.Rank > reach, target.Staff && actor.Rank < Owner, rule.Immune != 0 && target.Rank >= rule.Immune:
 		return TargetOutranks
-	case target.DecidedBy > rank:
+	case target.DecidedBy > reach:
 		return DecisionOutranks
 	}
 	return Allowed
@@ -163,15 +167,15 @@ func RuleOf(action Action) (Rule, bool) {
 	return rules[i], true
 }
 
-// MayLift reports whether a host of the given rank may lift a decision. The replicated room, which knows nothing else of
-// its moderators, asks this.
-func MayLift(rank, decidedBy Rank) bool {
-	actor := Actor{Kind: TokenUser, Rank: rank, Role: Host}
+// MayLift reports whether a host with the given [Actor.Reach] may lift a decision. The replicated room, which knows
+// nothing else of its moderators, asks this.
+func MayLift(reach, decidedBy Rank) bool {
+	actor := Actor{Kind: Account, Rank: reach, Role: Host}
 	return Decide(actor, Moderate, Target{DecidedBy: decidedBy}) == Allowed
 }
 
 // MayRestrict is like MayLift for the node of the user whom a host's request restricts.
-func MayRestrict(rank, target Rank) bool {
-	actor := Actor{Kind: TokenUser, Rank: rank, Role: Host}
+func MayRestrict(reach, target Rank) bool {
+	actor := Actor{Kind: Account, Rank: reach, Role: Host}
 	return Decide(actor, Moderate, Target{Rank: target}) == Allowed
 }

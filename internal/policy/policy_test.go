@@ -56,11 +56,22 @@ func TestNoRestrictionAddsARight(t *testing.T) {
 	})
 }
 
-func TestNobodyOverrulesAHigherRank(t *testing.T) {
+func TestNoUserOverrulesAHigherRank(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		actor, action, target := drawQuestion(t)
-		if max(target.Rank, target.DecidedBy) > actor.RankInRoom() {
+		if !actor.IsBackend() && max(target.Rank, target.DecidedBy) > actor.RankInRoom() {
 			require.NotEqual(t, Allowed, Decide(actor, action, target))
+		}
+	})
+}
+
+func TestRanksDoNotStopABackend(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		actor, action, target := drawQuestion(t)
+		actor.Kind, actor.Rank = rapid.SampledFrom([]Kind{APIKey, TokenUser}).Draw(t, "backend"), Moderator
+		if rule, _ := RuleOf(action); rule.Immune == 0 {
+			require.Equal(t, Decide(actor, action, Target{Level: target.Level, Distant: target.Distant}),
+				Decide(actor, action, target))
 		}
 	})
 }

@@ -7,6 +7,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/internal/policy"
+	"hubbub/room"
 	"hubbub/room/replica"
 )
 
@@ -24,4 +26,13 @@ func TestOlderNodesGetSnapshotForUnknownCommands(t *testing.T) {
 	assert.Len(t, catchUpFrom(r, before, replica.Generation).Entries, 2)
 	assert.Len(t, catchUpFrom(r, tuned, 0).Entries, 1)
 	assert.Equal(t, 64, catchUpFrom(r, before, 0).Snapshot.Model.Rules.Quality)
+}
+
+func TestOlderNodesDoNotApplyWhatOnlyABackendMayDo(t *testing.T) {
+	entryOf := func(reach policy.Rank) *replica.Entry {
+		request := &room.ModerationRequest{Rank: policy.Moderator, Reach: reach}
+		return &replica.Entry{Command: replica.Command{Kind: replica.Moderate, Moderation: request}}
+	}
+	assert.Zero(t, entryOf(policy.Moderator).Generation())
+	assert.Equal(t, 7, entryOf(policy.Owner).Generation())
 }

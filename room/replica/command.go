@@ -163,6 +163,9 @@ type Entry struct {
 	SkipsTimedOut bool `json:"skipsTimedOut,omitempty"`
 }
 
+// reachGeneration introduced room.ModerationRequest.Reach.
+const reachGeneration = 7
+
 // speechGeneration introduced room.Speech.
 const speechGeneration = 6
 
@@ -174,6 +177,9 @@ const silencingGeneration = 2
 
 // Generation returns the oldest generation that can apply the entry.
 func (e *Entry) Generation() int {
+	if m := e.Command.Moderation; m != nil && m.Reach > m.Rank {
+		return reachGeneration
+	}
 	if d := e.Command.Diverged; d != nil && !d.Rules.SpeechAt.IsZero() {
 		return speechGeneration
 	}

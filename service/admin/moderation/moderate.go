@@ -88,7 +88,7 @@ func (s *Service) applyThen(
 	if err := s.cfg.Catalog.MayChange(name, c.QuotaKey); err != nil {
 		return err
 	}
-	o.Rank = c.RankIn(name)
+	o.Rank, o.Reach = c.RankIn(name), c.ReachIn(name)
 	address := ""
 	if o.Action == room.Ban && s.isPersistent(name) {
 		address = s.addressOf(ctx, c, user, o.Target)

@@ -18,6 +18,7 @@ func (s *Service) serverMute(ctx context.Context, c caller.Request, in moderateP
 	rank := c.RankIn(name)
 	o := room.ModerationRequest{
 		Rank:        rank,
+		Reach:       c.ReachIn(name),
 		Target:      in.Participant,
 		Action:      in.Action,
 		ByUser:      c.User.ID,
@@ -34,6 +35,9 @@ func (s *Service) serverMute(ctx context.Context, c caller.Request, in moderateP
 		return struct{}{}, nil
 	}
 	by := c.Writer()
+	if in.Action == room.ServerUnmute {
+		rank = o.Reach
+	}
 	return c.WithDatabase(context.WithoutCancel(ctx), func(ctx context.Context) (caller.Continuation, error) {
 		return func() (any, error) {
 			return struct{}{}, s.cfg.Mutes.SaveServerMute(ctx, name, by, rank, target, in.Action == room.ServerMute, at)

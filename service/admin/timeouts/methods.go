@@ -139,7 +139,7 @@ func (s *Service) list(_ context.Context, c caller.Caller, _ struct{}) (caller.C
 			more := detailsOf(s.cfg.Records, r)
 			all = append(all, timeoutObject{
 				identity.User{ID: r.Owner, Name: r.Value}, r.Expires, more.Reason,
-				!policy.MayLift(c.RankIn(""), more.Rank),
+				!policy.MayLift(c.ReachIn(""), more.Rank),
 			})
 		}
 		return timeoutsResult{all}, nil

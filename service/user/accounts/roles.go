@@ -51,12 +51,9 @@ func (s *Service) Confirmed(
 	})
 }
 
-// AsTarget describes an account as the target of a change. Only owners change moderators, whom they have appointed.
+// AsTarget describes an account as the target of a change.
 func AsTarget(a accountdb.Account) caller.Target {
-	if a.Role.Rank() >= policy.Moderator {
-		return caller.Target{Rank: policy.Owner}
-	}
-	return caller.Target{Rank: policy.Member}
+	return caller.Target{Staff: a.Role.Rank() >= policy.Moderator}
 }
 
 // RankOf returns the rank of an account or API key, which its decisions record. It does not block.

@@ -51,10 +51,12 @@ type madeBotResult struct {
 }
 
 // mayChange returns a protocol error unless the caller may change or remove a bot. Its token gives its rank and its
-// conversations, so an owner's bot and one that moderates are for owners.
+// conversations, so an owner's bot and one that moderates are for owners and API keys.
 func (s *Service) mayChange(c caller.Caller, bot accountdb.Bot) error {
-	target := accounts.AsTarget(bot.Account)
-	target.DecidedBy = s.cfg.Accounts.RankOf(bot.Creator)
+	target := caller.Target{DecidedBy: s.cfg.Accounts.RankOf(bot.Creator)}
+	if bot.Role.Rank() >= policy.Moderator {
+		target.Rank = policy.Owner
+	}
 	if bot.State == accountdb.Disabled || !bot.HasToken {
 		target.DecidedBy = max(target.DecidedBy, bot.RestrictedBy)
 	}

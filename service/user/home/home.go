@@ -196,7 +196,7 @@ func (s *Service) changeServer(ctx context.Context, c caller.Caller, in serverPa
 			return nil, err
 		}
 		if owned {
-			if err := c.May(action, caller.Target{DecidedBy: policy.Owner}); err != nil {
+			if err := c.May(policy.ManageServer, caller.Target{}); err != nil {
 				return nil, err
 			}
 		}

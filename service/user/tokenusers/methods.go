@@ -70,7 +70,7 @@ type tokenUserParams struct {
 }
 
 // unbanUser lifts a server-wide ban. It succeeds if there is none. Requires an API key, or the moderator or owner role.
-// Only an owner lifts an owner's ban.
+// A moderator cannot lift an owner's ban.
 func (s *Service) unbanUser(ctx context.Context, c caller.Caller, in tokenUserParams) (caller.Continuation, error) {
 	if err := identity.CheckIdentifier("user", in.User); err != nil {
 		return nil, err

@@ -32,7 +32,7 @@ func (s *Service) list(ctx context.Context, c caller.Caller, in accountsParams) 
 		all := make([]accountwire.Account, len(found))
 		for i, a := range found {
 			all[i] = accountwire.AccountOf(a)
-			all[i].Locked = a.State == accountdb.Disabled && !policy.MayLift(c.RankIn(""), a.RestrictedBy)
+			all[i].Locked = a.State == accountdb.Disabled && !policy.MayLift(c.ReachIn(""), a.RestrictedBy)
 		}
 		return accountsResult{all}, err
 	}), nil
@@ -58,8 +58,9 @@ func (in changePersonParams) Escalation(caller.Caller) policy.Action {
 	return ""
 }
 
-// changePerson changes an account's role or state. Moderators can change members; only owners can change moderators and
-// owners, or enable an account that an owner has disabled. The last owner cannot be demoted.
+// changePerson changes an account's role or state. Moderators and API keys can change members; only owners can change
+// moderators and owners. A moderator cannot enable an account that an owner has disabled. The last owner cannot be
+// demoted.
 func (s *Service) changePerson(
 	ctx context.Context, c caller.Caller, in changePersonParams,
 ) (caller.Continuation, error) {

@@ -200,7 +200,8 @@ type removeLinkParams struct {
 	Link string `json:"link"`
 }
 
-// removeLink revokes a link. Requires the moderator or owner role, and the latter for an owner's link.
+// removeLink revokes a link. Requires an API key, or the moderator or owner role. A moderator cannot revoke an
+// owner's link.
 func (s *Service) removeLink(ctx context.Context, c caller.Caller, in removeLinkParams) (caller.Continuation, error) {
 	return s.cfg.Accounts.Confirmed(ctx, c, policy.ManageAccounts, func(ctx context.Context) (any, error) {
 		all, err := s.store.Links(ctx, time.Now())

@@ -73,7 +73,7 @@ func (m *Moves) move(ctx context.Context, c caller.Caller, in moveParams) (calle
 			To:    in.Room,
 			By:    c.User,
 			Users: in.Users,
-			Rank:  c.RankIn(from),
+			Rank:  c.ReachIn(from),
 		}
 		req.Invites = c.May(policy.Invite, caller.Target{Room: in.Room}) == nil ||
 			!c.Guest && m.cfg.IsFree(ctx, in.Room)

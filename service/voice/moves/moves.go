@@ -115,7 +115,7 @@ type moveRequest struct {
 	Users []string `json:"users,omitempty"`
 	// Invites extends guests' invitations to the destination room.
 	Invites bool `json:"invites,omitempty"`
-	// Rank is that of By, or 0 from an earlier release.
+	// Rank is the highest that By may overrule, or 0 from an earlier release.
 	Rank policy.Rank `json:"rank,omitempty"`
 }
 

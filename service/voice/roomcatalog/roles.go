@@ -61,7 +61,7 @@ func (r *Rooms) roomPeople(ctx context.Context, c caller.Caller, in roomPeoplePa
 		}); err != nil {
 			return nil, err
 		}
-		people, rank := make([]personObject, len(found)), c.RankIn(e.Name)
+		people, rank := make([]personObject, len(found)), c.ReachIn(e.Name)
 		for i, m := range found {
 			people[i] = personObject{
 				User:      identity.User{ID: m.ID, Name: m.Name},
@@ -119,7 +119,7 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 		return nil, err
 	}
 	needsHost := role != roleHost && (role != roleBanned || rank < policy.Moderator)
-	appointsSelf := role == roleHost && user == c.User.ID && rank < policy.Owner
+	appointsSelf := role == roleHost && user == c.User.ID && c.ReachIn(name) < policy.Owner
 	switch {
 	case role == roleBanned && user == c.User.ID:
 		return nil, wire.Invalid("you cannot ban yourself")

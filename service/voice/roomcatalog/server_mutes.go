@@ -103,7 +103,7 @@ func muteRecord(key int64, user, name, origin string, at time.Time, rank policy.
 }
 
 // SaveServerMute stores or lifts a server mute in a persistent room, so that it outlasts the room becoming empty. It
-// does nothing for an ephemeral room.
+// does nothing for an ephemeral room. rank is recorded with a mute, and otherwise the highest whose mutes are lifted.
 func (r *Rooms) SaveServerMute(
 	ctx context.Context, name string, by quota.Key, rank policy.Rank, target live.Person, muted bool, at time.Time,
 ) error {
