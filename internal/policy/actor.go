@@ -20,7 +20,9 @@ func (a Actor) RankInRoom() Rank {
 }
 
 // IsBackend reports whether the actor is an API key, or has a token with `admin` that one has signed.
-func (a Actor) IsBackend() bool { return a.Kind == APIKey || a.Kind == TokenUser && a.Rank >= Moderator }
+func (a Actor) IsBackend() bool {
+	return a.Kind == APIKey || a.Kind == TokenUser && a.Rank >= Moderator
+}
 
 // Reach returns the highest rank whose users the actor may restrict, and whose decisions they may lift. Ranks apply
 // among users: a backend acts for the operator, and so reaches all.

@@ -77,8 +77,11 @@ func serverProbes() []probe {
 	var (
 		moderation = may(moderators, 0)
 		ownership  = may(owners, 0)
-		inspection = may(kinds(owner, apiKey), 0)
-		backend    = may(kinds(apiKey), 0)
+		// overruling lifts what the boss has decided.
+		overruling         = may(owners.or(backends), 0)
+		overrulingAccounts = may(kinds(owner, apiKey), 0)
+		inspection         = may(kinds(owner, apiKey), 0)
+		backend            = may(kinds(apiKey), 0)
 	)
 	return []probe{
 		{name: "timeouts", right: moderation},
@@ -88,12 +91,12 @@ func serverProbes() []probe {
 		},
 		{name: "timeout", params: `"user":"$deputy","duration":60000`, right: never},
 		{
-			name: "timeout", params: `"user":"third","duration":0`, right: ownership,
+			name: "timeout", params: `"user":"third","duration":0`, right: overruling,
 			before: byBoss("timeout", `"user":"third","duration":60000`),
 			after:  byBoss("timeout", `"user":"third","duration":0`),
 		},
 		{
-			name: "timeout", params: `"user":"third","duration":1000`, right: ownership, // shortens it
+			name: "timeout", params: `"user":"third","duration":1000`, right: overruling, // shortens it
 			before: byBoss("timeout", `"user":"third","duration":60000`),
 			after:  byBoss("timeout", `"user":"third","duration":0`),
 		},
@@ -134,11 +137,11 @@ func serverProbes() []probe {
 		{
 			name:   "unban_user",
 			params: `"user":"troll"`,
-			right:  ownership,
+			right:  overrulingAccounts,
 			before: byBoss("ban_user", `"user":"troll"`),
 		},
 		{
-			name: "ban_user", params: `"user":"troll","ttl":60000`, right: ownership, // shortens it
+			name: "ban_user", params: `"user":"troll","ttl":60000`, right: overrulingAccounts, // shortens it
 			before: byBoss("ban_user", `"user":"troll"`),
 		},
 		{
@@ -151,7 +154,11 @@ func serverProbes() []probe {
 		{name: "bots", right: administering},
 		{name: "make_bot", params: `"name":"$new"`, right: administering},
 		{name: "change_bot", params: `"user":"unknown","about":"$new"`, right: administering, passes: 404},
-		{name: "change_bot", params: `"user":"$peer","about":"$new"`, right: ownership}, // the boss has created it
+		{
+			name:   "change_bot",
+			params: `"user":"$peer","about":"$new"`,
+			right:  overrulingAccounts,
+		}, // the boss has created it
 		{name: "remove_bot", params: `"user":"unknown"`, right: administering, passes: 404},
 
 		{name: "change_server", params: `"name":"$new"`, right: ownership},

@@ -20,7 +20,7 @@ func chatProbes() []probe {
 	)
 	return []probe{
 		{name: "chat", params: `"text":"hi"`, right: may(present, timeout)},
-		{name: "chat", params: `"room":"tea","text":"hi"`, right: may(present.or(hosts), timeout|roomBan)},
+		{name: "chat", params: `"room":"tea","text":"hi"`, right: asHost(present.or(hosts), timeout|roomBan)},
 		{name: "history", right: attending},
 
 		{name: "conversations", right: always},
@@ -63,7 +63,7 @@ func chatProbes() []probe {
 		{name: "remove_preview", params: peersPost, right: overMessage},
 		{name: "delete", params: inRoom + `,"seq":$seq`, right: overMessage, before: peerPosts},
 		{
-			name: "delete", params: inRoom + `,"seq":$seq`, right: may(owners, roomBan),
+			name: "delete", params: inRoom + `,"seq":$seq`, right: may(owners.or(backends), roomBan),
 			before: func(w *world) { w.values["seq"] = w.must(w.boss, "post", inRoom+`,"text":"rules"`).field("seq") },
 		},
 		{name: "purge_messages", params: `"user":"third","room":"tea","since":$now`, right: moderating},

@@ -40,7 +40,7 @@ func (c *community) checkPresence(rt *rapid.T, m *member, participants []client.
 	i := slices.IndexFunc(participants, func(p client.Participant) bool { return p.User == m.id })
 	wasInside := m.inside
 	if m.inside = i >= 0; !m.inside {
-		require.False(rt, wasInside && m.rank > max(c.actor.rank, hostRank), "%s has removed %s", c.actor, m)
+		require.False(rt, wasInside && m.rank > max(c.reach(c.actor), hostRank), "%s has removed %s", c.actor, m)
 		return
 	}
 	p := participants[i]
@@ -58,7 +58,9 @@ func (c *community) checkWriters(rt *rapid.T) {
 		refused := func(r response, what string) { require.False(rt, r.ok(), "%s %s", m, what) }
 		if text := c.unique(); !m.mayWrite() {
 			refused(m.call("post", object{"conversation": c.posts, "text": text}), "posts")
-			refused(m.call("chat", object{"room": tea, "text": text}), "chats")
+			if m.role != banned || m.isBarred() {
+				refused(m.call("chat", object{"room": tea, "text": text}), "chats")
+			}
 			refused(m.call("react", object{"conversation": c.posts, "seq": 1, "emoji": "👍"}), "reacts")
 			if m.timedOutBy != 0 || m.excludedBy != 0 {
 				refused(m.call("whisper", object{"to": c.boss.id, "text": text}), "whispers")
@@ -109,7 +111,7 @@ func (c *community) checkCredentials(rt *rapid.T) {
 		if k.revoked || !c.mayIssue(k.issuer) {
 			require.False(rt, c.works(k), "%s by %s still works", k.kind, k.issuer)
 		}
-		if k.guest != nil && (k.revoked || k.issuer.role == banned || k.issuer.excludedBy != 0) {
+		if k.guest != nil && (k.revoked || k.issuer.isBarred() || k.issuer.excludedBy != 0) {
 			require.False(rt, k.guest.isConnected(), "the guest of %s is still there", k.issuer)
 		}
 	}

@@ -139,7 +139,11 @@ func (p probe) violation(s situation, got response) (want string) {
 	outside := got.Code == http.StatusConflict && strings.Contains(got.Message, "not in a room")
 	unauthorized, hidden := got.Code == http.StatusUnauthorized, p.refusal != 0 && got.Code == p.refusal
 	refused := concealed || outside || hidden || unauthorized || got.Code == http.StatusForbidden
-	switch stoppedBy := s.restriction & p.right.stoppedBy; {
+	stoppedBy := s.restriction & p.right.stoppedBy
+	if p.right.hosting && backends(s) {
+		stoppedBy &^= roomBan
+	}
+	switch {
 	case s.restriction == serverBan && !p.right.public:
 		if !unauthorized && !got.Data.Banned {
 			return "401, or 403 with data.banned"

@@ -23,7 +23,7 @@ func mediaProbes() []probe {
 			w.must(w.boss, "add_sound", `"room":"tea","file":"$sound","name":"$new","emoji":"📯"`)
 		}
 		// A key or link for a text-only room carries nothing, and a phone call to one is 409.
-		phoning = may(hosts, voice|roomBan)
+		phoning = asHost(hosts, voice|roomBan)
 		// Revoking or stopping only takes away, so a restricted host can still stop a leak.
 		revoking = may(hostsAfterBan, 0)
 		// Streams and players take no invitation, guest token or API key.
@@ -56,19 +56,19 @@ func mediaProbes() []probe {
 		},
 
 		{
-			name: "record", params: `"room":"tea","recording":true`, right: may(hosts, timeout|textOnly|roomBan),
+			name: "record", params: `"room":"tea","recording":true`, right: asHost(hosts, timeout|textOnly|roomBan),
 			also: also(policy.Record), after: stop,
 		},
 		{
 			name: "record", params: `"room":"tea","recording":true,"transcript":true`,
-			right: may(hosts.and(members), timeout|textOnly|roomBan),
+			right: asHost(hosts.and(members), timeout|textOnly|roomBan),
 			also:  also(policy.Transcribe, policy.UseSpeechService), after: stop,
 		},
 		{
 			name: "record", params: `"recording":true`, right: may(present.and(speakers), timeout|textOnly),
 			before: setRoom(`"record":"all"`), after: func(w *world) { stop(w); setRoom(`"record":"hosts"`)(w) },
 		},
-		{name: "record", params: `"room":"tea","recording":false`, right: may(hosts, roomBan)},
+		{name: "record", params: `"room":"tea","recording":false`, right: asHost(hosts, roomBan)},
 
 		{name: "captions", params: `"enabled":true`, right: attending},
 		{name: "captions", params: `"enabled":false`, right: attending},
@@ -81,13 +81,18 @@ func mediaProbes() []probe {
 			before: func(w *world) { w.values["seat"] = w.must(w.peer, "join", `"room":"tea"`).field("participant", "id") },
 		},
 
-		{name: "broadcast_settings", params: `"room":"tea"`, right: may(hosts, timeout|roomBan)},
+		{name: "broadcast_settings", params: `"room":"tea"`, right: asHost(hosts, timeout|roomBan)},
 		{name: "create_stream_key", params: `"room":"tea","name":"OBS"`, right: inviting},
 		{name: "revoke_stream_key", params: `"room":"tea","key":"unknown"`, right: revoking, passes: 404},
 		{name: "set_listen_link", params: `"room":"tea","enabled":true`, right: inviting, after: linkOff},
 		{name: "set_listen_link", params: `"room":"tea","enabled":false`, right: revoking},
 		{name: "remove_listener", params: `"room":"tea","user":"third"`, right: moderating, passes: 404},
-		{name: "unmute_stream", params: `"room":"tea","user":"third"`, right: may(hosts, voice|roomBan), passes: 404},
+		{
+			name:   "unmute_stream",
+			params: `"room":"tea","user":"third"`,
+			right:  asHost(hosts, voice|roomBan),
+			passes: 404,
+		},
 		// Without an offer, those who are admitted get 415.
 		{
 			name:   "POST /v1/whip/{room}",
@@ -132,13 +137,13 @@ func mediaProbes() []probe {
 		{
 			name:    "call_phone",
 			params:  `"room":"tea","number":"+15550100"`,
-			right:   may(hosts.and(members), voice|roomBan),
+			right:   asHost(hosts.and(members), voice|roomBan),
 			refusal: 409,
 			after:   func(w *world) { w.at.Settle() },
 		},
 		{
 			name: "rename_caller", params: `"room":"tea","user":"third","name":"Bo"`,
-			right: may(hosts, voice|roomBan), passes: 404,
+			right: asHost(hosts, voice|roomBan), passes: 404,
 		},
 		{name: "cancel_phone_call", params: `"call":"unknown"`, right: always, passes: 404},
 	}

@@ -41,6 +41,9 @@ type member struct {
 
 func (m *member) String() string { return m.name }
 
+// isBackend reports whether a member is an API key, or has a token with `admin`.
+func (m *member) isBackend() bool { return !m.isAccount && m.rank == moderatorRank }
+
 // model is what the docs say follows from the steps that succeeded. It does not predict which succeed.
 type model struct {
 	enter          string
@@ -103,6 +106,14 @@ func (d *model) rankInRoom(m *member) rank {
 	return m.rank
 }
 
+// reach is the highest rank that a user may overrule in the room.
+func (d *model) reach(m *member) rank {
+	if m.isBackend() {
+		return ownerRank
+	}
+	return d.rankInRoom(m)
+}
+
 // mayWrite reports whether nothing keeps a user from writing to the room.
 func (m *member) mayWrite() bool { return m.timedOutBy == 0 && m.excludedBy == 0 && m.role != banned }
 
@@ -110,4 +121,9 @@ func (m *member) mayWrite() bool { return m.timedOutBy == 0 && m.excludedBy == 0
 func (m *member) hasVoice() bool { return m.mayWrite() && m.mutedBy == 0 }
 
 // mayIssue reports whether a user may create credentials for the room, and so whether theirs may work.
-func (d *model) mayIssue(m *member) bool { return m.hasVoice() && d.rankInRoom(m) >= hostRank }
+func (d *model) mayIssue(m *member) bool {
+	return m.timedOutBy == 0 && m.excludedBy == 0 && m.mutedBy == 0 && !m.isBarred() && d.rankInRoom(m) >= hostRank
+}
+
+// isBarred reports whether a ban from the room also stops what a user would do from outside.
+func (m *member) isBarred() bool { return m.role == banned && !m.isBackend() }

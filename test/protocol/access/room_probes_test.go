@@ -13,8 +13,8 @@ func roomProbes() []probe {
 		restorePeer  = undo("set_room_role", peer+`,"role":"speaker"`)
 		restoreThird = byBoss("set_room_role", third+`,"role":null`)
 		unmutePeer   = func(w *world) { w.boss.call("moderate", w.params(peer+`,"action":"server_unmute"`)) }
-		// Only an owner may lift what the boss has decided.
-		overruling = may(owners, 0)
+		// Only owners and backends may lift what the boss has decided.
+		overruling = may(owners.or(backends), 0)
 	)
 	return []probe{
 		{name: "make_room", params: `"name":"$new"`, right: may(members, timeout)},
@@ -40,7 +40,7 @@ func roomProbes() []probe {
 		{name: "allow_inviting", params: room + `,"allowed":false`, right: moderating},
 		{name: "invite", params: room, right: inviting},
 		{
-			name: "invite", params: room, right: may(present.or(hosts), inviting.stoppedBy),
+			name: "invite", params: room, right: asHost(present.or(hosts), inviting.stoppedBy),
 			before: byBoss("allow_inviting", room+`,"allowed":true`),
 			after:  byBoss("allow_inviting", room+`,"allowed":false`),
 		},

@@ -141,6 +141,7 @@ var (
 	moderators     = kinds(adminToken, moderator, owner, apiKey)
 	administrators = kinds(moderator, owner, apiKey)
 	owners         = kinds(owner)
+	backends       = kinds(adminToken, apiKey)
 	// granted may whisper to anyone, call and list.
 	granted = not(kinds(invitedGuest, bareToken))
 
@@ -158,9 +159,15 @@ type right struct {
 	who       audience
 	stoppedBy restriction
 	public    bool
+	// hosting means that hosts do it from outside, which a ban from the room leaves to a backend.
+	hosting bool
 }
 
 func may(who audience, stoppedBy restriction) right { return right{who: who, stoppedBy: stoppedBy} }
+
+func asHost(who audience, stoppedBy restriction) right {
+	return right{who: who, stoppedBy: stoppedBy, hosting: true}
+}
 
 // Rights that many probes share.
 var (
@@ -171,12 +178,12 @@ var (
 	reading   = may(admitted, roomBan)
 	writing   = may(admitted, timeout|roomBan)
 	speaking  = may(present.and(speakers), timeout|serverMute|textOnly)
-	// The ban from the room is an owner's, so only an owner goes on moderating it.
-	hostsAfterBan = kinds(owner).or(hosts.and(not(under(roomBan))))
+	// The ban from the room is an owner's, so only owners and backends go on moderating it.
+	hostsAfterBan = owners.or(backends).or(hosts.and(not(under(roomBan))))
 	moderating    = may(hostsAfterBan, timeout)
 	// admitting gives others access or a voice, which a server-muted host could use to get around the mute.
 	admitting     = may(hostsAfterBan, timeout|serverMute)
-	inviting      = may(hosts, timeout|serverMute|roomBan)
+	inviting      = asHost(hosts, timeout|serverMute|roomBan)
 	ownAccount    = may(accounts, 0)
 	administering = may(administrators, timeout)
 )

@@ -60,7 +60,8 @@ func (c *community) steps() map[string]func(*rapid.T) {
 			// rapid favors the first values, so the order of the targets is not that of the actors.
 			others := slices.DeleteFunc(
 				slices.Concat(c.members[1:], c.members[:1]),
-				func(m *member) bool { return m == s.by },
+				// The owner is the witness, whom a backend could remove.
+				func(m *member) bool { return m == s.by || m == c.boss && s.by.isBackend() },
 			)
 			s.on, c.actor = rapid.SampledFrom(others).Draw(rt, "on"), s.by
 			run(s)
@@ -71,7 +72,7 @@ func (c *community) steps() map[string]func(*rapid.T) {
 
 // try sends the step's request, which must fail unless the actor has a rank and is not restricted everywhere.
 func (s step) try(needs rank, method string, params object) (r response) {
-	has := s.rankInRoom(s.by)
+	has := s.reach(s.by)
 	r = s.by.call(method, params)
 	s.rt.Logf("%s calls %s %v: %s", s.by, method, params, r)
 	require.NotContains(s.rt, []int{-32603, -32602, 429, 500, 503}, r.Code)
@@ -251,7 +252,10 @@ func (s step) setRoomGroup() {
 func (s step) changeRoom() {
 	enter := rapid.SampledFrom([]string{"invited", "link", "members", ""}).Draw(s.rt, "enter")
 	if enter == "" {
-		s.try(hostRank, "close_room", object{"room": tea})
+		if s.try(hostRank, "close_room", object{"room": tea}).ok() && s.by.isBackend() {
+			time.Sleep(spread)
+			s.reconnect(s.boss)
+		}
 	} else if s.try(hostRank, "change_room", object{"room": tea, "enter": enter}).ok() {
 		s.enter = enter
 	}

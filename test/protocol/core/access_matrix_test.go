@@ -110,8 +110,15 @@ func newMatrix(t *testing.T) matrix {
 	require.NoError(t, (&png.Encoder{CompressionLevel: png.NoCompression}).Encode(&picture,
 		image.NewGray(image.Rect(0, 0, 1000, 1000))))
 	file := upload(accessmatrix.PrivateMark+".png", picture.String())
-	host.MustCall("post",
-		object{"conversation": vault.Conversation, "text": accessmatrix.PrivateMark + " plans", "files": []string{file}}, nil)
+	host.MustCall(
+		"post",
+		object{
+			"conversation": vault.Conversation,
+			"text":         accessmatrix.PrivateMark + " plans",
+			"files":        []string{file},
+		},
+		nil,
+	)
 	var added struct{ Sound struct{ ID string } }
 	host.MustCall(
 		"add_sound",
@@ -152,13 +159,6 @@ func newMatrix(t *testing.T) matrix {
 	key := s.HTTPClient("")
 	key.Key = testclient.TestKey.Flag()
 	require.Equal(t, 401, s.ConnectErrorCode(t, client.ConnectParams{Token: key.Key}), "an API key opens no WebSocket")
-	// The owner outranks the API key, which needs things of its own rank or below to act on.
-	var (
-		keysBot  client.MadeBot
-		keysLink struct{ ID string }
-	)
-	require.NoError(t, key.Call(t.Context(), "make_bot", object{"name": "Backend"}, &keysBot))
-	require.NoError(t, key.Call(t.Context(), "make_link", object{"kind": "invite"}, &keysLink))
 	remark := bystander.MustPost(vault.Conversation, accessmatrix.PrivateMark+" remark")
 	return matrix{
 		callers: []matrixCaller{
@@ -188,10 +188,6 @@ func newMatrix(t *testing.T) matrix {
 			string(
 				subscription,
 			),
-			"KEYS_BOT",
-			keysBot.Bot.ID,
-			"KEYS_LINK",
-			keysLink.ID,
 			"REMARK",
 			fmt.Sprint(remark.Seq),
 			"NOW",
@@ -243,8 +239,14 @@ func TestAccessMatrix(t *testing.T) {
 			continue
 		}
 		for _, n := range c.socket.Notifications() {
-			assert.NotRegexp(t, accessmatrix.PrivateMark+"|vault", string(n.Params), "the notification %s to the %s", n.Method,
-				c.name)
+			assert.NotRegexp(
+				t,
+				accessmatrix.PrivateMark+"|vault",
+				string(n.Params),
+				"the notification %s to the %s",
+				n.Method,
+				c.name,
+			)
 		}
 	}
 }
@@ -289,7 +291,14 @@ func errorCode(t *testing.T, err error) int {
 	return 0
 }
 
-func (m matrix) check(t *testing.T, row accessmatrix.Row, c matrixCaller, transport string, want, code int, body string) {
+func (m matrix) check(
+	t *testing.T,
+	row accessmatrix.Row,
+	c matrixCaller,
+	transport string,
+	want, code int,
+	body string,
+) {
 	t.Helper()
 	what := row.Name + " " + row.Path + row.Params + " by the " + c.name + " over " + transport
 	if code != want {
