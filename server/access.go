@@ -49,6 +49,7 @@ func newChecker(b *base, store *records.Store, users *directory.Directory, block
 			}
 			return from.account.get()(user)
 		},
+		IsKey: b.tokens.IsKey,
 		IsBanned: func(user string) bool {
 			return from.ban.isSet() && from.ban.get()(identity.Identity{User: identity.User{ID: user}}) != nil
 		},

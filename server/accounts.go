@@ -164,6 +164,7 @@ func newAccountCore(
 		Nodes:    b.cfg.Nodes,
 		Sessions: signal.Sessions(),
 		Address:  b.cfg.Address,
+		IsKey:    b.tokens.IsKey,
 		Changed:  core.report.Changed,
 		Reloaded: func(a accountdb.Account) {
 			core.watchers.Publish(a)

@@ -28,6 +28,8 @@ type Facts struct {
 	Level func(setting policy.Setting, room string) policy.Level
 	// Account returns the state of an account. known is false while the accounts are not loaded.
 	Account func(user string) (account Account, known bool)
+	// IsKey reports whether a user ID is that of an API key.
+	IsKey func(user string) bool
 	// IsBanned reports whether a user without an account is banned from the server.
 	IsBanned func(user string) bool
 	// IsAddressBanned reports whether another user's ban from the server covers a guest.
@@ -280,7 +282,7 @@ func (c *Checker) actorIn(who caller.Viewer, seat caller.Seat, name string) poli
 // RankOf returns a user's rank on the server. admin is whether one of their sessions has that grant.
 func (c *Checker) RankOf(user string, admin bool) policy.Rank {
 	rank := policy.Member
-	if admin || identity.IsKeyUser(user) {
+	if admin || c.facts.IsKey(user) {
 		rank = policy.Moderator
 	}
 	if account, _ := c.facts.Account(user); account.Active {

@@ -169,8 +169,17 @@ func (ts *Tokens) ByToken(token, name string) (Identity, error) {
 // keyUserPrefix followed by an API key's ID is the user ID that the key acts as.
 const keyUserPrefix = "key:"
 
-// IsKeyUser reports whether a user ID belongs to an API key.
+// IsKeyUser reports whether a user ID has the form of an API key's. An access token's may have it too: see
+// [Tokens.IsKey].
 func IsKeyUser(user string) bool { return strings.HasPrefix(user, keyUserPrefix) }
+
+// IsKey reports whether a user ID is that of an existing API key.
+func (ts *Tokens) IsKey(user string) bool { return ts.accessPolicy.Load().keys.hasUser(user) }
+
+func (ring keyring) hasUser(user string) bool {
+	id, is := strings.CutPrefix(user, keyUserPrefix)
+	return is && len(ring[id]) > 0
+}
 
 // HasKey reports whether an API key with this ID exists.
 func (ts *Tokens) HasKey(id string) bool { return len(ts.accessPolicy.Load().keys[id]) > 0 }

@@ -165,8 +165,8 @@ func (ring keyring) verify(token string) (Token, error) {
 		return Token{}, jwt.ErrTokenExpired
 	case !invitation && CheckIdentifier("sub", claims.Subject) != nil:
 		return Token{}, fmt.Errorf("token: %s", CheckIdentifier("sub", claims.Subject).Message)
-	case IsKeyUser(claims.Subject):
-		return Token{}, fmt.Errorf("token: sub must not begin with %s, which is reserved for API keys", keyUserPrefix)
+	case ring.hasUser(claims.Subject) && !g.Admin: // it would be the host of all rooms that the key has created
+		return Token{}, errors.New("token: sub is the user ID of an API key, which needs hubbub.admin")
 	case !g.Role.Valid():
 		return Token{}, fmt.Errorf("token: no such role: %q, must be host, speaker or listener", g.Role)
 	case g.Whisper != "" && g.Whisper != WhisperNone && g.Whisper != WhisperRoom && g.Whisper != WhisperAny:

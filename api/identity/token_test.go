@@ -44,8 +44,8 @@ func TestTokenErrorNamesTheClaim(t *testing.T) {
 	key := identity.APIKey{ID: "web", Secret: strings.Repeat("s", 32)}
 	tokens := identity.New([]identity.APIKey{key}, false, nil)
 	for want, wrong := range map[string]object{
-		"token: neither the header's kid nor iss names an API key":            {"iss": nil},
-		"token: sub must not begin with key:, which is reserved for API keys": {"sub": "key:web"},
+		"token: neither the header's kid nor iss names an API key":          {"iss": nil},
+		"token: sub is the user ID of an API key, which needs hubbub.admin": {"sub": "key:web"},
 
 		`no API key "shop"`:                                 {"iss": "shop"},
 		"token: sub must be a string":                       {"sub": 7},

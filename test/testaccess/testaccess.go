@@ -4,6 +4,7 @@ package testaccess
 import (
 	"hubbub/api/access"
 	"hubbub/api/caller"
+	"hubbub/api/identity"
 	"hubbub/internal/policy"
 )
 
@@ -16,6 +17,7 @@ func Guard(changes ...func(*access.Facts)) *access.Checker {
 		Level:           func(policy.Setting, string) policy.Level { return policy.Everyone },
 		Account:         func(string) (access.Account, bool) { return access.Account{}, false },
 		IsAddressBanned: func(caller.Viewer) bool { return false },
+		IsKey:           identity.IsKeyUser,
 		IsBanned:        func(string) bool { return false },
 	}
 	for _, change := range changes {

@@ -54,6 +54,7 @@ func New(t *testing.T) *Core {
 		DB:            c.DB,
 		Nodes:         cluster.Standalone(node.Process{}),
 		Sessions:      &c.session,
+		IsKey:         identity.IsKeyUser,
 		Changed:       func(context.Context, string) {},
 		Reloaded:      func(accountdb.Account) {},
 		AccessChanged: func() {},

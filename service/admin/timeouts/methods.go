@@ -94,7 +94,7 @@ func (s *Service) set(ctx context.Context, c caller.Caller, in timeoutParams) (c
 
 // describe returns what is known about the user of a timeout, or a not-found error.
 func (s *Service) describe(ctx context.Context, c caller.Caller, user string) (directory.Connection, error) {
-	if identity.IsKeyUser(user) {
+	if s.cfg.RankOf(user, false) >= policy.Moderator { // such as an API key, which no directory has
 		return directory.Connection{}, nil
 	}
 	switch a, err := accountdb.New(s.cfg.DB).ByUser(ctx, user); {

@@ -45,6 +45,8 @@ type Config struct {
 	Sessions Sessions
 	// Address is the web app's public URL, with a trailing slash.
 	Address string
+	// IsKey reports whether a user ID is that of an API key. It must not block.
+	IsKey func(user string) bool
 	// Changed is called for a changed account on the node that changed it. It may block briefly.
 	Changed func(ctx context.Context, user string)
 	// Reloaded is called on every node with an account that may have changed, in order. It must not block.

@@ -26,7 +26,7 @@ func (s *Service) CheckTokenUser(ctx context.Context, user string) error {
 	if err := identity.CheckIdentifier("user", user); err != nil {
 		return err
 	}
-	if identity.IsKeyUser(user) {
+	if s.cfg.IsKey(user) {
 		return wire.Invalid("user is an API key")
 	}
 	_, err := s.store.ByUser(ctx, user)

@@ -336,13 +336,14 @@ func TestStoredRolesOfHostsAndGuests(t *testing.T) {
 
 func TestModeratorCannotStoreOwnHostRole(t *testing.T) {
 	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
-		mod, host := moderator(t, s), s.Member(t, "host", nil)
+		owner, host := firstOwner(t, s), s.Member(t, "host", nil)
+		mod, _ := signsUp(owner, "mod")
+		owner.MustCall("change_person", object{"user": mod.User(), "role": "moderator"}, nil)
 		host.MustMakeRoom("tea", client.RoomSettings{})
-		assert.Equal(t, 403, mod.ErrorCode("set_room_role", object{"room": "tea", "user": "mod", "role": "host"}))
-		assert.Equal(t, "speaker", s.Member(t, "mod", nil).In("tea").Joined.Participant.Role, "without admin")
+		assert.Equal(t, 403, mod.ErrorCode("set_room_role", object{"room": "tea", "user": mod.User(), "role": "host"}))
 
-		scenario.SetRole(host, "tea", "mod", "host")
-		scenario.SetRole(mod, "tea", "mod", "host")
+		scenario.SetRole(host, "tea", mod.User(), "host")
+		scenario.SetRole(mod, "tea", mod.User(), "host")
 		var stored struct {
 			People []struct{ User, By client.User }
 		}
@@ -351,6 +352,18 @@ func TestModeratorCannotStoreOwnHostRole(t *testing.T) {
 		for _, p := range stored.People {
 			issuers[p.User.ID] = p.By.ID
 		}
-		assert.Equal(t, "host", issuers["mod"], "the role still depends on who gave it")
+		assert.Equal(t, "host", issuers[mod.User()], "the role still depends on who gave it")
+	})
+}
+
+func TestUserWhoseIDLooksLikeAKeysIsAnOrdinaryUser(t *testing.T) {
+	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
+		host := s.Member(t, "host", testclient.Grants{"role": "host"}).In("tea")
+		s.Member(t, "key:42", nil).In("tea")
+		host.MustCall("moderate", order("key:42", "server_mute"), nil)
+		require.NoError(t, moderator(t, s).SetTimeout(t.Context(), "key:42", time.Minute))
+		backend := s.HTTPClient("")
+		backend.Key = testclient.TestKey.Flag()
+		require.NoError(t, backend.Call(t.Context(), "ban_user", object{"user": "key:42"}, nil))
 	})
 }
