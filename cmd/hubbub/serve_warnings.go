@@ -42,7 +42,8 @@ func warnAboutDeletion(cfg *settings.Server, log *slog.Logger) {
 		log.Warn("the audit log is off, and its entries are deleted a minute after the start",
 			"hint", "to keep all entries, set --audit-retention=forever")
 	case retention < 24*time.Hour:
-		log.Warn("audit log entries are deleted within a day", "audit-retention", retention.String())
+		log.Warn("audit log entries are deleted within a day", "audit-retention", retention.String(),
+			"hint", "m means minutes: for a month, write 30d")
 	}
 	if interval := time.Duration(cfg.Backups.Interval); interval < time.Hour {
 		log.Warn("backups are rotated out within hours", "backup-interval", interval.String(),

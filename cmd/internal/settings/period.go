@@ -20,8 +20,8 @@ type Period time.Duration
 var (
 	longUnit  = regexp.MustCompile(`^(\d+) ?((?i:d|days?|w|weeks?|y|years?))$`)
 	monthUnit = regexp.MustCompile(`^(\d{1,3}) ?(M|(?i:mo|months?))$`)
-	// minuteUnit matches what may be meant as months.
-	minuteUnit = regexp.MustCompile(`^(\d{1,3})m$`)
+	// minuteUnit matches 1m to 24m, which are more likely to be meant as months.
+	minuteUnit = regexp.MustCompile(`^0*([1-9]|1\d|2[0-4])m$`)
 )
 
 // UnmarshalText parses "30d", "2w", "1y" or a time.ParseDuration string.
@@ -50,18 +50,22 @@ func monthsAsDays(digits []byte) string {
 	return strconv.Itoa((months*365+11)/12) + "d"
 }
 
-// Retention is a Period after which data is deleted, so it accepts no spelling that can be misread. Every setting that
+// Retention is a Period after which data is deleted, so it refuses spellings that are easily misread. Every setting that
 // deletes by age has this type.
 type Retention time.Duration
 
 // Forever is a Retention that deletes nothing.
 const Forever = Retention(100 * year)
 
-// UnmarshalText parses a Period other than minutes, "forever", or "off" for 0.
+// UnmarshalText parses a Period other than a few minutes, "forever", or "off" for 0.
 func (r *Retention) UnmarshalText(text []byte) error {
-	if match := minuteUnit.FindSubmatch(text); len(match) > 1 && strings.Trim(string(match[1]), "0") != "" {
-		return fmt.Errorf("%q would delete everything older than %s minutes: for months, write %s",
-			text, match[1], monthsAsDays(match[1]))
+	if match := minuteUnit.FindSubmatch(text); match != nil {
+		return fmt.Errorf(
+			"%q would delete everything older than %s minutes: for months, write %s, and for minutes, %[1]s0s",
+			text,
+			match[1],
+			monthsAsDays(match[1]),
+		)
 	}
 	switch strings.ToLower(string(text)) {
 	case "forever":
