@@ -28,6 +28,8 @@ type chatCommand struct {
 	JSON    bool          `name:"json" help:"Print full messages as JSON, one per line."`
 	Exec    string        `placeholder:"COMMAND" help:"Run this command for each message, with the message as JSON on standard input, and post its output as a reply."`
 	Timeout time.Duration `default:"10s" help:"Timeout for the --exec command."`
+
+	AllowKeyLinks bool `env:"HUBBUB_ALLOW_KEY_LINKS" help:"Send the links of end-to-end encrypted rooms like any text, although the server then learns their keys."`
 }
 
 // Run returns when the user quits or all input has been sent.
@@ -59,5 +61,7 @@ func (c *chatCommand) Run(stderr io.Writer) error {
 		Stdin:   os.Stdin,
 		Stdout:  os.Stdout,
 		Stderr:  stderr,
+
+		AllowKeyLinks: c.AllowKeyLinks,
 	})
 }

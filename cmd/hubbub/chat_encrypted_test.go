@@ -123,3 +123,18 @@ func TestChatScriptsInEncryptedRoom(t *testing.T) {
 	following.end().wantRefusal(t, exitFailed, "link was changed")
 	run(key, bea.url).end().wantRefusal(t, exitFailed, "link was changed")
 }
+
+func TestChatSendsAKeyLinkOnlyIfAllowed(t *testing.T) {
+	t.Parallel()
+	s, home := startServer(t, nil), t.TempDir()
+	cem, link := s.Guest(t, "Cem").In("open"), "https://example.org/r/plans#k="+client.GenerateRoomKey()
+	send := func(flags ...string) result {
+		cmd := command(t, []string{"HOME=" + home, "XDG_CONFIG_HOME=" + home},
+			append([]string{"chat", "--name=Builder", s.URL + "/r/open"}, flags...)...)
+		cmd.Stdin = strings.NewReader(link)
+		return launch(t, cmd).end()
+	}
+	send().wantRefusal(t, exitFailed, "--allow-key-links")
+	require.Equal(t, result{}, send("--allow-key-links"))
+	testclient.Await(cem, "chat", func(m client.Message) bool { return m.Text == link })
+}

@@ -64,6 +64,7 @@ func (d *authenticator) open(ctx context.Context) (*session.Session, error) {
 
 func (d *authenticator) connect(ctx context.Context, who session.Config) (*session.Session, error) {
 	who.Server, who.Program, who.Automatic = d.address.Server, d.Program, d.Exec != ""
+	who.AllowKeyLinks = d.AllowKeyLinks
 	return session.Open(ctx, who)
 }
 

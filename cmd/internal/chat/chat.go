@@ -40,6 +40,9 @@ type Config struct {
 	Exec    string // command that produces replies
 	Timeout time.Duration
 
+	// AllowKeyLinks permits messages that give the server a room's key.
+	AllowKeyLinks bool
+
 	Program       client.Agent
 	Stdin, Stdout *os.File
 	Stderr        io.Writer

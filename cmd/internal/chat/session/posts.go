@@ -35,7 +35,7 @@ func Explain(err error) string {
 		return plain.Line(e.Reason)
 	}
 	if errors.Is(err, client.ErrKeyLink) {
-		return "it holds the key of an end-to-end encrypted room, which the server would see"
+		return "it holds the key of an end-to-end encrypted room, which the server would see; --allow-key-links permits that"
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
 		return "request timed out"

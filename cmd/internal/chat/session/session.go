@@ -44,6 +44,8 @@ type Config struct {
 	Program   client.Agent
 	Automatic bool // marks messages as automated, so that bots do not reply
 	TLS       *tls.Config
+	// AllowKeyLinks permits messages that give the server a room's key.
+	AllowKeyLinks bool
 }
 
 // Session is a connection to a server that survives reconnects. It is safe for concurrent use.
@@ -143,7 +145,7 @@ func (s *Session) connect(ctx context.Context, resume string) (*client.Client, c
 		header.Set("Cookie", "hubbub_device="+s.cfg.Device)
 	}
 	conn, err := client.Dial(ctx, "ws"+strings.TrimPrefix(s.cfg.Server, "http")+"/v1/signal", client.Options{
-		Header: header, OnNotification: s.receive, TLS: s.cfg.TLS,
+		Header: header, OnNotification: s.receive, TLS: s.cfg.TLS, AllowKeyLinks: s.cfg.AllowKeyLinks,
 	})
 	if err != nil {
 		return nil, client.ConnectResult{}, err
