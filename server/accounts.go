@@ -51,9 +51,7 @@ func newAccounts(
 ) accountArea {
 	if !b.hasDatabase() {
 		b.add(withoutAccounts(b.tokens))
-		setLevels(b, func() accounts.Settings {
-			return accounts.Settings{RoomCreation: accounts.OpenRoomCreation, Transcription: accounts.OpenTranscription}
-		})
+		setLevels(b, func() accounts.Settings { return accounts.Settings{Rules: b.cfg.Rules.Or(accounts.Rules{})} })
 		return accountArea{firstOwner: func(context.Context) (string, error) { return "", nil }}
 	}
 	index := members.NewIndex(accountdb.New(b.cfg.Storage))
@@ -89,6 +87,7 @@ func newAccounts(
 		DB:                   b.cfg.Storage,
 		Accounts:             core.service,
 		Mount:                core.router.Mount,
+		Fixed:                b.cfg.Rules,
 		Guests:               b.tokens.HaveGuests(),
 		Translation:          b.cfg.Translator != nil,
 		NoEncryptedRooms:     b.cfg.NoEncryptedRooms,
@@ -164,6 +163,7 @@ func newAccountCore(
 		Nodes:    b.cfg.Nodes,
 		Sessions: signal.Sessions(),
 		Address:  b.cfg.Address,
+		Fixed:    b.cfg.Rules,
 		IsKey:    b.tokens.IsKey,
 		Changed:  core.report.Changed,
 		Reloaded: func(a accountdb.Account) {

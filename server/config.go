@@ -20,6 +20,7 @@ import (
 	"hubbub/service/integration/webhook"
 	"hubbub/service/media/caption/stt"
 	"hubbub/service/media/phone"
+	"hubbub/service/user/accounts"
 	"hubbub/service/user/onlineusers"
 	"hubbub/service/user/signin/password"
 	"hubbub/service/user/sso/oidc"
@@ -73,6 +74,8 @@ type Config struct {
 	ListenPage http.Handler
 	// AllowRequestsTo lists the private hosts exempt from SSRF protection.
 	AllowRequestsTo safehttp.Hosts
+	// Rules, where not empty, take precedence over the settings that owners choose.
+	Rules accounts.Rules
 	// NoEncryptedRooms refuses end-to-end encrypted rooms.
 	NoEncryptedRooms bool
 	// NoPreviews disables link previews.

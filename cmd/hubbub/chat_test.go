@@ -38,7 +38,6 @@ func tokenOf(t *testing.T, name string) string {
 // beaInTea has Bea, in another client, make the room tea and read its conversation.
 func (s *runningServer) beaInTea() (bea *testclient.Person, tea string) {
 	s.Helper()
-	s.LetMembersCreateRooms(s.T)
 	bea = s.Connect(s.T, client.ConnectParams{Token: tokenOf(s.T, "Bea"), Conversations: true})
 	bea.MustMakeRoom("tea", client.RoomSettings{})
 	return bea, bea.MustOpenConversation(client.OpenParams{Room: "tea"}).ID

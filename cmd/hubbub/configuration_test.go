@@ -97,6 +97,7 @@ func TestWrongConfigurationExits78(t *testing.T) {
 		{"a binding without a key", nil, "", list("--acme-binding=secret"), list("--acme-binding", "ID:KEY")},
 		{"a binding to Let's Encrypt", nil, "", list("--acme-binding=id:a2V5"), list("--acme-binding", "--acme-directory")},
 		{"unknown transport", nil, "", list("--transport=pigeon"), list("--transport", "pigeon")},
+		{"an unknown rule", nil, "room-creation: all", nil, list("--room-creation", "members, moderators", "all")},
 		{"unknown limits", list("HUBBUB_LIMITS=none"), "", nil, list("--limits", "HUBBUB_LIMITS")},
 		{"a webhook without a URL", nil, "webhook: crm=a.example/x", nil, list("--webhook", "crm", "https://", "hubbub.yaml")},
 		{"a provider without a client", nil, "", list("--oidc-issuer=https://auth.example.org"), list("--oidc-issuer", "--oidc-client-id")},

@@ -65,7 +65,6 @@ func TestStartsWithUnavailableDependencies(t *testing.T) {
 
 	postgres.Restart()
 	require.Contains(t, s.ownersLink(), s.URL+"/join#")
-	s.LetMembersCreateRooms(t)
 	wait.Success(t, "a persistent room", func() error {
 		_, err := ada.MakeRoom(wait.Context(t), "tea", client.RoomSettings{})
 		return err
@@ -79,7 +78,6 @@ func TestShutdownNamesBanThatWasNotStored(t *testing.T) {
 	wait.Slow(t)
 	postgres := database.NewPostgres(t)
 	s := startServer(t, nil, "--database="+postgres.URL(), "--audit-retention=off", testKey)
-	s.LetMembersCreateRooms(t)
 	ada, bea := s.Reader(t, "ada"), s.Reader(t, "bea")
 	ada.MustMakeRoom("tea", client.RoomSettings{})
 	ada.In("tea")
@@ -141,7 +139,6 @@ func TestExitsWhenDatabaseRefusesConnection(t *testing.T) {
 
 func testOutage(t *testing.T, postgres *database.Postgres, end, resume func()) {
 	s := startServer(t, nil, "--database="+postgres.URL(), testKey)
-	s.LetMembersCreateRooms(t)
 	ada, bea, cem := s.Reader(t, "ada"), s.Reader(t, "bea"), s.Reader(t, "cem")
 	ada.MustMakeRoom("tea", client.RoomSettings{})
 	between := ada.MustOpenConversation(client.OpenParams{User: "bea"}).ID

@@ -28,7 +28,6 @@ func TestRecordingSurvivesServerLoss(t *testing.T) {
 	data := t.TempDir()
 	arguments := []string{"--data=" + data, testKey}
 	s := startServer(t, nil, arguments...)
-	s.LetMembersCreateRooms(t)
 	ada := s.Reader(t, "ada")
 	room := ada.MustMakeRoom("tea", client.RoomSettings{}).Name
 	ada.WithSlots(room, 1)
@@ -105,7 +104,6 @@ func TestRecordingSurvivesNodeLoss(t *testing.T) {
 	on := func(n process.Node, user string) *testclient.Person {
 		return testclient.Endpoint{URL: n.URL}.Reader(t, user)
 	}
-	testclient.Endpoint{URL: nodes[0].URL}.LetMembersCreateRooms(t)
 	ada, ben := on(nodes[0], "ada"), on(nodes[1], "ben")
 	room := ada.MustMakeRoom("tea", client.RoomSettings{}).Name
 	ada.WithSlots(room, 2)

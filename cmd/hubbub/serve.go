@@ -24,6 +24,7 @@ import (
 	"hubbub/internal/edge"
 	"hubbub/server"
 	"hubbub/service/chat/translation"
+	"hubbub/service/user/accounts"
 	"hubbub/sfu"
 	"hubbub/web"
 )
@@ -193,6 +194,7 @@ func serve(
 		AutomaticHosts:  cfg.OwnKey,
 		OIDC:            cfg.OIDC.Provider(),
 
+		Rules:            accounts.Rules{RoomCreation: cfg.RoomCreation, Transcription: cfg.Transcribers},
 		NoEncryptedRooms: cfg.EncryptedRooms == "off",
 	})
 	if err := deps.nodes.Start(front.Rooms()); err != nil {

@@ -102,7 +102,6 @@ func TestWebhooksAreDeliveredAfterCrashes(t *testing.T) {
 	h := newHook(t)
 	arguments := append(h.arguments(), "--data="+t.TempDir())
 	s := startServer(t, nil, arguments...)
-	s.LetMembersCreateRooms(t)
 	ada := s.Reader(t, "ada")
 	ada.MustMakeRoom("tea", client.RoomSettings{})
 	var texts []string
@@ -184,7 +183,6 @@ func TestWebhooksFollowTheCommitOrderOfPostgres(t *testing.T) {
 	h := newHook(t)
 	nodes := startNodes(t, 3, append(h.arguments(), "--database="+database.PostgresURL(t), "--files=none")...)
 	t.Cleanup(func() { assert.NoError(t, nodes.Stop()) })
-	testclient.Endpoint{URL: nodes[0].URL}.LetMembersCreateRooms(t)
 	host := testclient.Endpoint{URL: nodes[0].URL}.Reader(t, "host")
 	host.MustMakeRoom("tea", client.RoomSettings{})
 	host.In("tea")

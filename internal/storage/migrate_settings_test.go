@@ -33,6 +33,18 @@ func TestMigrationKeepsAUsedServerOpen(t *testing.T) {
 	})
 }
 
+func TestMigrationKeepsTheStricterDefaultsOfSchema126(t *testing.T) {
+	withOldSchema(t, 126, func(t *testing.T, at storage.Location, old *storage.DB) {
+		database.Exec(t, old, `INSERT INTO settings (name, value) VALUES ('signing key', '00')`)
+		require.NoError(t, old.Close())
+
+		settings, err := accountdb.New(database.Open(t, at)).Settings(t.Context())
+		require.NoError(t, err)
+		require.Equal(t, "moderators", settings[accountdb.RoomCreation])
+		require.Equal(t, "members", settings[accountdb.Transcription])
+	})
+}
+
 func TestNewDatabaseHasNoSettings(t *testing.T) {
 	t.Parallel()
 	database.Each(t, func(t *testing.T, db *storage.DB) {

@@ -25,6 +25,9 @@ type Home struct {
 	// releases send neither.
 	RoomCreation  string `json:"roomCreation"`
 	Transcription string `json:"transcription"`
+	// RoomCreationFixed and TranscriptionFixed mean that the operator has set them, so that owners cannot.
+	RoomCreationFixed  bool `json:"roomCreationFixed"`
+	TranscriptionFixed bool `json:"transcriptionFixed"`
 	// Provider is the OpenID Connect provider that users may sign in with, or nil.
 	Provider *struct {
 		Name   string `json:"name"`

@@ -23,8 +23,6 @@ import (
 	"hubbub/room/live"
 	"hubbub/server"
 	"hubbub/service/chat/files/filedb"
-	"hubbub/service/user/accounts"
-	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/signin/password"
 	"hubbub/sfu"
 	"hubbub/test/contract"
@@ -66,39 +64,11 @@ type Server struct {
 // configuration. The server stops with the test.
 func Start(t testing.TB, change func(*server.Config)) *Server {
 	t.Helper()
-	return start(t, openMedia(t), upgraded(change))
+	return start(t, openMedia(t), change)
 }
 
-// Test runs a parallel test with its own server in a [synctest] bubble. As on a server that was upgraded, members may
-// create rooms and guests may use captions.
+// Test runs a parallel test with its own server in a [synctest] bubble.
 func Test(t *testing.T, change func(*server.Config), test func(t *testing.T, s *Server)) {
-	t.Helper()
-	run(t, upgraded(change), test)
-}
-
-// TestNew is like Test, with the default settings of a new server.
-func TestNew(t *testing.T, change func(*server.Config), test func(t *testing.T, s *Server)) {
-	t.Helper()
-	run(t, change, test)
-}
-
-// upgraded stores the settings that the migration gives an existing server, unless the database has others.
-func upgraded(change func(*server.Config)) func(*server.Config) {
-	return func(cfg *server.Config) {
-		if change != nil {
-			change(cfg)
-		}
-		if cfg.Storage == nil {
-			return
-		}
-		// Some tests start with an unavailable database.
-		store, ctx := accountdb.New(cfg.Storage), context.Background()
-		_, _ = store.SetOnce(ctx, accountdb.RoomCreation, accounts.OpenRoomCreation)
-		_, _ = store.SetOnce(ctx, accountdb.Transcription, accounts.OpenTranscription)
-	}
-}
-
-func run(t *testing.T, change func(*server.Config), test func(t *testing.T, s *Server)) {
 	t.Helper()
 	t.Parallel()
 	media := openMedia(t) // blocking on real sockets would stall virtual time
@@ -121,7 +91,7 @@ func TestNode(
 	media := openMedia(t)
 	simnet.Test(t, func(t *testing.T, network *simnet.Network) {
 		test(t, network, func(change func(*server.Config)) *Server {
-			return start(t, media, offline(upgraded(change)))
+			return start(t, media, offline(change))
 		})
 	})
 }
@@ -144,7 +114,7 @@ func (s *Server) Restart(t testing.TB, change func(*server.Config)) *Server {
 // Another starts an independent server.
 func (s *Server) Another(t testing.TB, change func(*server.Config)) *Server {
 	t.Helper()
-	another := start(t, s.media, offline(upgraded(change)))
+	another := start(t, s.media, offline(change))
 	another.Settle = s.Settle
 	return another
 }

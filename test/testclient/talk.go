@@ -147,18 +147,3 @@ func (p Endpoint) Reader(t testing.TB, user string) *Person {
 	t.Helper()
 	return p.Connect(t, client.ConnectParams{Token: Token(t, user, nil), Conversations: true})
 }
-
-// LetMembersCreateRooms changes the default of a new server, which must have [TestKey] and no owner.
-func (p Endpoint) LetMembersCreateRooms(t testing.TB) {
-	t.Helper()
-	backend := p.HTTPClient("")
-	backend.Key = TestKey.Flag()
-	if err := backend.Call(
-		t.Context(),
-		"change_server",
-		map[string]string{"roomCreation": "members"},
-		nil,
-	); err != nil {
-		t.Fatal(err)
-	}
-}

@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -77,6 +78,8 @@ func (s *Server) Check(checkRedisURL func(string) error) error {
 		{"backup-time", s.Backups.checkTime},
 		{"backup-keep", func() error { return checkPositive(s.Backups.Keep > 0) }},
 		{"api-key", s.checkAPIKeys},
+		{"room-creation", func() error { return checkOptionalChoice(s.RoomCreation, "members", "moderators") }},
+		{"transcription", func() error { return checkOptionalChoice(s.Transcribers, "all", "members", "hosts", "off") }},
 		{"translate-url", s.checkTranslator},
 		{"transcribe-url", s.checkTranscribeURL},
 		{"transcribe-language", s.checkTranscribeLanguage},
@@ -118,6 +121,13 @@ func (s *Server) checkListen() error {
 			"%s is reachable from other machines and has no authentication: set --api-key, or --allow-guests if this is intended",
 			s.Listen,
 		)
+	}
+	return nil
+}
+
+func checkOptionalChoice(value string, choices ...string) error {
+	if value != "" && !slices.Contains(choices, value) {
+		return fmt.Errorf("expected one of %s but got %q", strings.Join(choices, ", "), value)
 	}
 	return nil
 }

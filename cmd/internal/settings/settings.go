@@ -48,6 +48,8 @@ type Server struct {
 	Origin        []originPattern   `group:"Access control" placeholder:"URL" unset:"none" help:"Origin allowed to connect cross-origin (CORS and WebSocket), such as https://example.org. https://*.example.org matches subdomains and * any origin. Its hostname is also accepted in the Host header. Repeatable."`
 	FrameOrigin   []frameAncestor   `group:"Access control" placeholder:"URL" unset:"none" help:"Origin allowed to embed the web app in an iframe. Same syntax as --origin."`
 
+	RoomCreation   string `group:"Access control" placeholder:"WHO" unset:"as the owner chooses, or members" help:"Who may create persistent rooms: members or moderators. Owners then cannot change it."`
+	Transcribers   string `group:"Access control" name:"transcription" placeholder:"WHO" unset:"as the owner chooses, or all" help:"Who may use the speech-to-text service: all, members, hosts or off. Owners then cannot change it."`
 	EncryptedRooms string `group:"Access control" default:"on" enum:"on,off" help:"Allow end-to-end encrypted rooms, which cannot be recorded or read by moderators: on or off. One-to-one calls stay encrypted."`
 
 	Data              string         `group:"Storage" placeholder:"FOLDER" unset:"~/.local/share/hubbub, or the systemd state directory" help:"Data folder for users, rooms, messages, the certificate and keys. With memory, users, rooms and messages are lost on shutdown."`

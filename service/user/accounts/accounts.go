@@ -45,6 +45,8 @@ type Config struct {
 	Sessions Sessions
 	// Address is the web app's public URL, with a trailing slash.
 	Address string
+	// Fixed has the rules that the operator has set. They take precedence over the stored ones.
+	Fixed Rules
 	// IsKey reports whether a user ID is that of an API key. It must not block.
 	IsKey func(user string) bool
 	// Changed is called for a changed account on the node that changed it. It may block briefly.
@@ -102,7 +104,7 @@ func New(ctx context.Context, cfg Config) *Service {
 		stale:           make(chan struct{}, 1),
 		lookups:         quota.NewNetworkLimiter(time.Second/lookupsPerSecond, lookupBurst),
 	}
-	s.settings.Store(&storedSettings{Settings: s.settingsOf(nil)})
+	s.settings.Store(&storedSettings{Settings: s.unreadSettings()})
 	rpc.Handle(cfg.Nodes, kindAccountEvent, s.handleEvent)
 	err := s.reloadAll(ctx)
 	s.storeAddress(ctx)

@@ -12,6 +12,10 @@ type Home struct {
 	RoomCreation string `json:"roomCreation,omitempty" enum:"members,moderators"`
 	// Who may use the speech service, if the server has one.
 	Transcription string `json:"transcription,omitempty" enum:"all,members,hosts,off"`
+	// The operator has set `roomCreation`, so `change_server` cannot.
+	RoomCreationFixed bool `json:"roomCreationFixed,omitempty"`
+	// The operator has set `transcription`, so `change_server` cannot.
+	TranscriptionFixed bool `json:"transcriptionFixed,omitempty"`
 	// After how many days the server deletes any message. -1 is never. A room's `keep` can only shorten it.
 	RetentionDays int `json:"retentionDays,omitempty"`
 	// Whether data persists across restarts.

@@ -33,18 +33,27 @@ func LevelOf(value string) policy.Level {
 	return policy.Nobody
 }
 
-// The behavior of releases without these settings. It also applies where a setting cannot outlast the process.
-const (
-	OpenRoomCreation  = "members"
-	OpenTranscription = "all"
-)
+// Rules are the settings that say who may do something.
+type Rules struct {
+	RoomCreation  string // who may create persistent rooms
+	Transcription string // who may cause requests to the speech service
+}
+
+// Or fills the empty fields with those of stored, or else with the defaults. These are open, because a restriction is
+// opt-in.
+func (r Rules) Or(stored Rules) Rules {
+	return Rules{
+		RoomCreation:  cmp.Or(r.RoomCreation, stored.RoomCreation, "members"),
+		Transcription: cmp.Or(r.Transcription, stored.Transcription, "all"),
+	}
+}
 
 // Settings are the server-wide settings that owners change.
 type Settings struct {
+	Rules
+
 	Name          string
 	Registration  string // the sign-up policy
-	RoomCreation  string // who may create persistent rooms
-	Transcription string // who may cause requests to the speech service
 	RetentionDays int    // how long all messages are retained, or accountdb.Forever
 }
 
@@ -68,20 +77,20 @@ func (s *Service) DatabaseID() string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// settingsOf applies the defaults to stored values. A migration stores the open values in a database that has been
-// used. An in-memory database is new at every start, so stricter defaults would change its server on an upgrade.
+// settingsOf applies the operator's rules and the defaults to stored values.
 func (s *Service) settingsOf(values map[accountdb.Setting]string) Settings {
-	creation, transcription := "moderators", "members"
-	if !s.cfg.DB.Persistent() {
-		creation, transcription = OpenRoomCreation, OpenTranscription
-	}
 	return Settings{
+		Rules:         s.cfg.Fixed.Or(Rules{values[accountdb.RoomCreation], values[accountdb.Transcription]}),
 		Name:          values[accountdb.ServerName],
 		Registration:  cmp.Or(values[accountdb.Registration], RegistrationInvite),
-		RoomCreation:  cmp.Or(values[accountdb.RoomCreation], creation),
-		Transcription: cmp.Or(values[accountdb.Transcription], transcription),
 		RetentionDays: accountdb.ParseRetention(values[accountdb.RetentionDays]),
 	}
+}
+
+// unreadSettings apply until the database is available. They are strict, because the stored ones may be.
+func (s *Service) unreadSettings() Settings {
+	return s.settingsOf(
+		map[accountdb.Setting]string{accountdb.RoomCreation: "moderators", accountdb.Transcription: "members"})
 }
 
 // storeAddress stores the public URL for the CLI.

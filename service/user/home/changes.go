@@ -21,7 +21,10 @@ type serverChangedEvent struct {
 
 // Announce notifies clients of the server's new settings. It does not block.
 func Announce(clients []*online.Client, settings accounts.Settings) {
-	frame := noticeChanged.Frame(serverChangedEvent(settings))
+	frame := noticeChanged.Frame(serverChangedEvent{
+		Name: settings.Name, Registration: settings.Registration, RoomCreation: settings.RoomCreation,
+		Transcription: settings.Transcription, RetentionDays: settings.RetentionDays,
+	})
 	for _, c := range clients {
 		c.Send(online.NoSender, frame)
 	}

@@ -44,6 +44,8 @@ type Config struct {
 	DB       *storage.DB
 	Accounts Accounts
 	Mount    accounthttp.MountFunc
+	// Fixed has the rules that the operator has set.
+	Fixed accounts.Rules
 	// Guests allows access without an account or token.
 	Guests bool
 	// Translation reports whether message translation is enabled.
@@ -90,7 +92,7 @@ func (s *Service) Module() module.Module {
 }
 
 // awaitSettings reports the outage to make_room on a node that has not read `roomCreation` yet, where the policy would
-// refuse it by the default.
+// refuse it as a precaution.
 func (s *Service) awaitSettings(_ caller.Caller, method string, _ json.RawMessage) (succeeded func(any), _ error) {
 	if method == "make_room" && len(s.cfg.Accounts.Key()) == 0 {
 		return nil, wire.Unavailable("database unavailable")
@@ -102,18 +104,20 @@ func (s *Service) awaitSettings(_ caller.Caller, method string, _ json.RawMessag
 func (s *Service) Home(ctx context.Context, who identity.Identity, origin string) *accounts.Home {
 	settings := s.cfg.Accounts.Settings()
 	info := &accounts.Home{
-		Name:             settings.Name,
-		Registration:     settings.Registration,
-		RoomCreation:     settings.RoomCreation,
-		Transcription:    settings.Transcription,
-		RetentionDays:    settings.RetentionDays,
-		Lasting:          s.cfg.DB.Persistent(),
-		Passkeys:         s.cfg.Passkeys(origin),
-		Guests:           s.cfg.Guests,
-		NoEncryptedRooms: s.cfg.NoEncryptedRooms,
-		Translates:       s.cfg.Translation,
-		Previews:         s.cfg.LinkPreviews,
-		Provider:         s.cfg.Provider(),
+		Name:               settings.Name,
+		Registration:       settings.Registration,
+		RoomCreation:       settings.RoomCreation,
+		Transcription:      settings.Transcription,
+		RoomCreationFixed:  s.cfg.Fixed.RoomCreation != "",
+		TranscriptionFixed: s.cfg.Fixed.Transcription != "",
+		RetentionDays:      settings.RetentionDays,
+		Lasting:            s.cfg.DB.Persistent(),
+		Passkeys:           s.cfg.Passkeys(origin),
+		Guests:             s.cfg.Guests,
+		NoEncryptedRooms:   s.cfg.NoEncryptedRooms,
+		Translates:         s.cfg.Translation,
+		Previews:           s.cfg.LinkPreviews,
+		Provider:           s.cfg.Provider(),
 	}
 	if maxSize := s.cfg.MaxFileSize(); maxSize > 0 {
 		info.Files = &accounts.FileLimits{Most: maxSize, Recording: s.cfg.MaxRecordingDuration().Milliseconds()}
@@ -162,7 +166,7 @@ type homeResult struct {
 }
 
 // changeServer changes the server's settings. Requires the owner role. While the server has no owner, an API key can
-// set `roomCreation` and `transcription`.
+// set `roomCreation` and `transcription`. Changing one that the operator has set is 409.
 func (s *Service) changeServer(ctx context.Context, c caller.Caller, in serverParams) (caller.Continuation, error) {
 	values := make(map[accountdb.Setting]string)
 	if in.Name != nil {
@@ -200,6 +204,12 @@ func (s *Service) changeServer(ctx context.Context, c caller.Caller, in serverPa
 				return nil, err
 			}
 		}
+		if err := cmp.Or(
+			checkFixed("room-creation", s.cfg.Fixed.RoomCreation, in.RoomCreation),
+			checkFixed("transcription", s.cfg.Fixed.Transcription, in.Transcription),
+		); err != nil {
+			return nil, err
+		}
 		if err := s.store.Set(ctx, values); err != nil {
 			return nil, err
 		}
@@ -207,4 +217,12 @@ func (s *Service) changeServer(ctx context.Context, c caller.Caller, in serverPa
 		s.cfg.Accounts.Publish(ctx, accounts.Event{Server: true})
 		return homeResult{s.Home(ctx, c.Identity, c.Origin)}, nil
 	}), nil
+}
+
+// checkFixed returns a protocol error if a request differs from what the operator has set with a flag.
+func checkFixed(flag, fixed string, wanted *string) error {
+	if fixed != "" && wanted != nil && *wanted != fixed {
+		return wire.Conflict("the server is started with --%s=%s, which only its operator can change", flag, fixed)
+	}
+	return nil
 }

@@ -25,7 +25,7 @@ func TestHomeDescribesOnlyWhatTheCallerHas(t *testing.T) {
 	require.Equal(t, &accounts.Home{
 		Registration: accounts.RegistrationInvite, RoomCreation: "members", Transcription: "all",
 		RetentionDays: accountdb.Forever,
-	}, guest, "an in-memory database has the open defaults")
+	}, guest)
 	ada := s.Home(t.Context(), core.Ada.Identity, "https://voice.example")
 	require.True(t, ada.Passkeys)
 	require.Equal(t, accountdb.Owner, ada.Account.Role)

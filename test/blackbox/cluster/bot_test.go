@@ -24,7 +24,6 @@ func TestBotFollowsADrainAndKeepsPlaying(t *testing.T) {
 	backend := client.HTTP{URL: staying.endpoint().URL, Key: testclient.TestKey.Flag()}
 	require.NoError(t, backend.Call(t.Context(), "make_bot", map[string]string{"name": "Gramophone"}, &made))
 	ada := staying.member(t, "ada")
-	staying.endpoint().LetMembersCreateRooms(t)
 	tea := ada.MustMakeRoom("tea", client.RoomSettings{}).Conversation
 	audience := ada.JoinAsAudience("tea")
 

@@ -54,7 +54,6 @@ func TestEncryptedRoomSurvivesADrain(t *testing.T) {
 		})
 	})
 	ada := staying.member(t, "ada")
-	staying.endpoint().LetMembersCreateRooms(t)
 	tea := ada.MustMakeRoom("tea", client.RoomSettings{}).Conversation
 	ada.WantCommand(tea, "come")
 	ada.MustPost(tea, "/come")

@@ -22,7 +22,6 @@ func TestPersistentRoomsAreConsistentAcrossNodes(t *testing.T) {
 	join := func(p *testclient.Person) client.JoinResult { return p.In("tea").Joined }
 
 	ada, ben := one.member(t, "ada"), two.member(t, "ben")
-	one.endpoint().LetMembersCreateRooms(t)
 	ada.MustMakeRoom("tea", client.RoomSettings{Enter: new("invited")})
 	testclient.WantError(t, ben.TryJoin("tea"), 403)
 	require.NoError(t, ada.SetRoomRole(ctx, "tea", "ben", "speaker"))

@@ -57,7 +57,6 @@ func TestAnotherNodeTakesOverTheTrunk(t *testing.T) {
 		leader, other = other, leader
 	}
 	ada := other.member(t, "ada")
-	other.endpoint().LetMembersCreateRooms(t)
 	ada.MustMakeRoom("tea", client.RoomSettings{})
 	ada.WithSlots("tea", 2)
 	dialIn, err := ada.SetDialIn(wait.Context(t), "tea", true)

@@ -41,7 +41,7 @@ func TestRollingUpgradeKeepsClients(t *testing.T) {
 	inPassing = append(inPassing, guest.withAudio().connectAndJoin(two, passing, ""))
 
 	persistent := testclient.Unique("lasting")
-	maker := one.member(t, "maker")
+	maker := one.endpoint().Member(t, "maker", testclient.Grants{"admin": true}) // v0.1.0 lets no other create rooms
 	releaseHasThem := maker.ErrorCode("set_quality", map[string]any{"quality": 96}) != client.CodeMethodNotFound
 	maker.MustMakeRoom(persistent, client.RoomSettings{})
 	inPersistent := []*person{c.joinWithAudio(t, three, persistent, "ada"), c.joinWithAudio(t, one, persistent, "ben")}

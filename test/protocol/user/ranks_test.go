@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/test/database"
 	"hubbub/test/inprocess"
@@ -177,18 +178,72 @@ func TestRemoteTokenEndsWithTheAccountsOtherCredentials(t *testing.T) {
 	})
 }
 
-func TestNewServerReservesRoomCreation(t *testing.T) {
-	inprocess.TestNew(t, scenario.TokensAndGuests, func(t *testing.T, node *inprocess.Server) {
+func TestNewServerIsOpen(t *testing.T) {
+	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, node *inprocess.Server) {
 		s := own(t, node)
 		ben := s.Reader(t, "ben")
-		require.Equal(t, "moderators", ben.Hello.Home.RoomCreation)
-		require.Equal(t, "members", ben.Hello.Home.Transcription)
-		require.Equal(t, 403, ben.ErrorCode("make_room", object{"name": "tea"}))
-		testclient.WantError(t, s.key().Call(t.Context(), "change_server", object{"name": "Mine"}, nil), 403)
-		require.NoError(t, s.key().Call(t.Context(), "change_server", object{"roomCreation": "members"}, nil))
+		require.Equal(t, "members", ben.Hello.Home.RoomCreation)
+		require.Equal(t, "all", ben.Hello.Home.Transcription)
 		ben.MustMakeRoom("tea", client.RoomSettings{})
+		testclient.WantError(t, s.key().Call(t.Context(), "change_server", object{"name": "Mine"}, nil), 403)
+		require.NoError(t, s.key().Call(t.Context(), "change_server", object{"roomCreation": "moderators"}, nil))
+		require.Equal(t, 403, ben.ErrorCode("make_room", object{"name": "garden"}))
 		s.ada()
-		testclient.WantError(t, s.key().Call(t.Context(), "change_server", object{"transcription": "all"}, nil), 403)
+		testclient.WantError(t, s.key().Call(t.Context(), "change_server", object{"transcription": "off"}, nil), 403)
+	})
+}
+
+func TestOperatorsRulesTakePrecedence(t *testing.T) {
+	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, node *inprocess.Server) {
+		s := own(t, node)
+		require.NoError(t, s.key().Call(t.Context(), "change_server", object{"roomCreation": "moderators"}, nil))
+		fixed := node.Restart(t, func(cfg *server.Config) {
+			scenario.TokensAndGuests(cfg)
+			cfg.Rules.RoomCreation = "members"
+		})
+		ben := fixed.Reader(t, "ben")
+		ben.MustMakeRoom("tea", client.RoomSettings{})
+		assert.True(t, ben.Hello.Home.RoomCreationFixed)
+		assert.False(t, ben.Hello.Home.TranscriptionFixed)
+		owner := own(t, fixed).ada()
+		require.ErrorContains(t, owner.Call(t.Context(), "change_server", object{"roomCreation": "moderators"}, nil),
+			"--room-creation=members")
+		owner.MustCall("change_server", object{"transcription": "off"}, nil)
+
+		home := fixed.Restart(t, scenario.TokensAndGuests).Reader(t, "ben").Hello.Home
+		assert.Equal(t, []string{"moderators", "off"}, []string{home.RoomCreation, home.Transcription})
+	})
+}
+
+func TestBackendOverrulesOwnersButNotTheirAccounts(t *testing.T) {
+	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
+		s, key := own(t, a), own(t, b).key()
+		owner := s.ada()
+		mod, ben := s.staff(owner, "mod", "moderator"), s.staff(owner, "ben", "member")
+		owner.MustMakeRoom("tea", client.RoomSettings{})
+		ben.In("tea")
+		time.Sleep(time.Second) // virtual
+		order := func(action string) object { return object{"room": "tea", "user": ben.User(), "action": action} }
+		owner.MustCall("moderate", order("server_mute"), nil)
+		var people struct{ ServerMutes []struct{ Locked bool } }
+		require.NoError(t, key.Call(t.Context(), "room_people", object{"room": "tea"}, &people))
+		require.Len(t, people.ServerMutes, 1)
+		assert.False(t, people.ServerMutes[0].Locked)
+		assert.Equal(t, 403, mod.ErrorCode("moderate", order("server_unmute")))
+		require.NoError(t, key.Call(t.Context(), "moderate", order("server_unmute"), nil))
+		ben.MustCall("update", object{"muted": false}, nil)
+
+		// A backend's own decisions are a moderator's.
+		require.NoError(t, key.Call(t.Context(), "moderate", order("server_mute"), nil))
+		mod.MustCall("moderate", order("server_unmute"), nil)
+
+		for _, method := range []string{"change_person", "export_account", "remove_account"} {
+			testclient.WantError(
+				t,
+				key.Call(t.Context(), method, object{"user": mod.User(), "state": "disabled"}, nil),
+				403,
+			)
+		}
 	})
 }
 

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { onMount } from "svelte";
   import { dataWords } from "../i18n/data-words";
   import { shortensRetention } from "../room-settings/retention";
   import { useConfirm } from "../state/use-confirm";
@@ -13,7 +14,7 @@
   import SelectField from "../ui/SelectField.svelte";
   import { FormRequest } from "../state/app/form-request.svelte";
 
-  /** The owner's form for the server's settings. The first setup (not `again`) asks only for its name and sign-up policy. */
+  /** The owner's form for the server's settings. The first setup (not `again`) omits retention. */
   let { onnamed, again = false }: { onnamed: () => void; again?: boolean } = $props();
   const { language } = usePage();
   const connection = useConnection();
@@ -33,6 +34,13 @@
   }));
   guardUnsaved(edits);
   const { values } = edits;
+  onMount(() => {
+    // A server's defaults are open, for the programs that rely on them. A community that lasts starts stricter.
+    const { home } = connection;
+    if (again || !home?.lasting) return;
+    if (home.roomCreation === "members" && !home.roomCreationFixed) values.roomCreation = "moderators";
+    if (home.transcription === "all" && !home.transcriptionFixed) values.transcription = "members";
+  });
   const periods = $derived(
     [...new Set([-1, 1, 7, 30, 90, 180, 365, 730, 1825, savedDays ?? -1, values.retentionDays])]
       .sort((a, b) => a - b)
@@ -48,7 +56,7 @@
     const { changes } = edits;
     if (changes.retentionDays !== undefined && !(await confirmRetention(changes.retentionDays))) return;
     // The first setup stores the defaults that it shows.
-    const settings = again ? changes : { name: values.name, registration: values.registration };
+    const settings = again ? changes : { ...changes, name: values.name, registration: values.registration };
     const named = { ...settings, ...(settings.name !== undefined && { name: toName(settings.name) }) };
     if (!(await edits.save(() => attempt.run(() => connection.client!.accounts.changeServer(named))))) return;
     onnamed();
@@ -77,35 +85,35 @@
   />
   <Choices legend={t.house.registration} testid="registration" bind:value={values.registration} {choices} />
   <p>{connection.home?.guests ? t.house.guestsComeIn : t.house.guestsAreInvited}</p>
-  {#if again}
+  <SelectField
+    label={rules.roomCreation}
+    hint={connection.home?.roomCreationFixed ? rules.fixed : rules.roomCreationHint}
+    disabled={connection.home?.roomCreationFixed ?? false}
+    testid="room-creation"
+    choices={(["moderators", "members"] as const).map((value) => ({ value, label: rules.creators[value] }))}
+    bind:value={values.roomCreation}
+  />
+  {#if hasTranscription}
     <SelectField
-      label={rules.roomCreation}
-      hint={rules.roomCreationHint}
-      testid="room-creation"
-      choices={(["moderators", "members"] as const).map((value) => ({ value, label: rules.creators[value] }))}
-      bind:value={values.roomCreation}
+      label={rules.transcription}
+      hint={connection.home?.transcriptionFixed ? rules.fixed : rules.transcriptionHint}
+      disabled={connection.home?.transcriptionFixed ?? false}
+      testid="transcription"
+      choices={(["all", "members", "hosts", "off"] as const).map((value) => ({
+        value,
+        label: rules.transcribers[value],
+      }))}
+      bind:value={values.transcription}
     />
-    {#if hasTranscription}
-      <SelectField
-        label={rules.transcription}
-        hint={rules.transcriptionHint}
-        testid="transcription"
-        choices={(["all", "members", "hosts", "off"] as const).map((value) => ({
-          value,
-          label: rules.transcribers[value],
-        }))}
-        bind:value={values.transcription}
-      />
-    {/if}
-    {#if savedDays !== undefined}
-      <SelectField
-        label={words.label}
-        hint={words.hint}
-        testid="server-retention"
-        choices={periods}
-        bind:value={values.retentionDays}
-      />
-    {/if}
+  {/if}
+  {#if again && savedDays !== undefined}
+    <SelectField
+      label={words.label}
+      hint={words.hint}
+      testid="server-retention"
+      choices={periods}
+      bind:value={values.retentionDays}
+    />
   {/if}
   <FormError text={attempt.problem} />
   {#if again}<SaveBar form={edits} testid="save-server" />

@@ -85,6 +85,7 @@ export const moderation = {
     done: "The room was closed.",
   },
   rules: {
+    fixed: "This is set in the server’s configuration.",
     roomCreation: "Who can create rooms?",
     roomCreationHint: "Temporary rooms, which end when everyone leaves, aren’t affected.",
     creators: { moderators: "Moderators", members: "All members" },

@@ -81,6 +81,7 @@ export const moderation: typeof en.moderation = {
     done: "房间已关闭。",
   },
   rules: {
+    fixed: "此项已在服务器的配置中设定。",
     roomCreation: "谁可以创建房间？",
     roomCreationHint: "临时房间（所有人离开后即消失）不受影响。",
     creators: { moderators: "管理员", members: "所有成员" },
