@@ -98,6 +98,8 @@ type ErrorData struct {
 	Reason string `json:"reason"`
 	// How long to wait before retrying, in milliseconds.
 	RetryAfter int64 `json:"retryAfter,omitempty"`
+	// The wait is that of slow mode or of a daily quota, and may be too long to retry automatically.
+	Cooldown bool `json:"cooldown,omitempty"`
 	// The room is locked.
 	Locked bool `json:"locked,omitempty"`
 	// The client is banned from the room, or from the server.

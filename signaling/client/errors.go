@@ -42,6 +42,7 @@ type Error struct {
 	Message    string        // human-readable
 	Reason     string        // stable; "" for the codes of JSON-RPC
 	RetryAfter time.Duration // how long to wait before retrying; 0 if unspecified
+	Cooldown   bool          // the wait is that of slow mode or of a daily quota, and may take hours
 	Locked     bool          // the room is locked
 	State      string        // the state of an account that cannot sign in
 	// Encryption is set if end-to-end encryption is the cause: "key_required", "wrong_key", "not_encrypted",
@@ -74,6 +75,7 @@ func (e *Error) UnmarshalJSON(data []byte) error {
 		Data    struct {
 			Reason       string  `json:"reason"`
 			RetryAfter   float64 `json:"retryAfter"` // ms
+			Cooldown     bool    `json:"cooldown"`
 			Locked       bool    `json:"locked"`
 			State        string  `json:"state"`
 			Encryption   string  `json:"encryption"`
@@ -95,6 +97,7 @@ func (e *Error) UnmarshalJSON(data []byte) error {
 		Message:      wire.Message,
 		Reason:       wire.Data.Reason,
 		RetryAfter:   time.Duration(wire.Data.RetryAfter * float64(time.Millisecond)),
+		Cooldown:     wire.Data.Cooldown,
 		Locked:       wire.Data.Locked,
 		State:        wire.Data.State,
 		Encryption:   wire.Data.Encryption,

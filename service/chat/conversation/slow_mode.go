@@ -25,6 +25,7 @@ func (p *pendingPost) cooldown() (cooldown postdb.Cooldown) {
 
 func slowModeError(early postdb.CooldownError) error {
 	refusal := wire.RateLimited(early.Wait)
+	refusal.Data.Cooldown = true
 	refusal.Message = "slow mode is on: you can send one message every " + early.Interval.String()
 	return refusal
 }

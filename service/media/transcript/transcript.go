@@ -86,6 +86,7 @@ func (s *Service) Check(user string) error {
 		return nil
 	}
 	refusal := wire.RateLimited(spent.Wait)
+	refusal.Data.Cooldown = true
 	refusal.Message = "your or the server's transcription quota is used up: record without a transcript, or try later"
 	return refusal
 }

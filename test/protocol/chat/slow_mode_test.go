@@ -49,6 +49,7 @@ func TestSlowModeSpacesMessages(t *testing.T) {
 		require.ErrorContains(t, err, "slow mode")
 		refusal, _ := errors.AsType[*client.Error](err)
 		require.InDelta(t, 30, refusal.RetryAfter.Seconds(), 5)
+		require.True(t, refusal.Cooldown)
 		host.MustPost(id, "hosts")
 		host.MustPost(id, "are exempt")
 

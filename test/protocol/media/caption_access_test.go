@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"hubbub/server"
 	"hubbub/signaling/client"
@@ -71,7 +72,13 @@ func TestQuotaLimitsTranscription(t *testing.T) {
 			setCaptions(ada.WithSlots(tea, 2), true)
 			fakestt.Say(t, ada.Media, fakestt.Phrase(400, 500*time.Millisecond))
 			wantCaption(ada, "400")
-			assert.Equal(t, 429, ada.ErrorCode("record", object{"recording": true, "transcript": true}))
+			var refusal *client.Error
+			require.ErrorAs(
+				t,
+				ada.Call(t.Context(), "record", object{"recording": true, "transcript": true}, nil),
+				&refusal,
+			)
+			assert.Equal(t, []any{429, true}, []any{refusal.Code, refusal.Cooldown})
 
 			neighbor := s.From("203.0.113.1").Member(t, "bea", nil).WithSlots(tea, 2)
 			fakestt.Say(t, neighbor.Media, fakestt.Phrase(700, 500*time.Millisecond))

@@ -38,6 +38,23 @@ test("a short rate limit is waited out, and a long one is reported", async () =>
   await expect(client.reports.send({ user: "cy" }, "Spam")).rejects.toMatchObject({ retryAfter: 60_000 });
 });
 
+test("a message waits out a long rate limit, but not slow mode", async () => {
+  const room = await client.join("lounge", { slots: 0 });
+  const { error } = limited(60_000);
+  const answers = [
+    { error },
+    { result: { id: "1", time: 1 } },
+    { error: { ...error, data: { ...error.data, cooldown: true } } },
+    { error: { ...error, message: "slow mode is on: you can send one message every 1m0s" } },
+  ];
+  server.answers["chat"] = () => answers.shift()!;
+  const sent = room.chat("first");
+  await vi.advanceTimersByTimeAsync(60_000);
+  await sent;
+  await expect(room.chat("marked")).rejects.toMatchObject({ retryAfter: 60_000 });
+  await expect(room.chat("by v0.1.0")).rejects.toMatchObject({ retryAfter: 60_000 });
+});
+
 test.each([
   [{ mentions: ["group:1"], mentioned: true }, true],
   [{ mentions: ["group:1", "ben"] }, false],

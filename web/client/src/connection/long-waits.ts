@@ -1,11 +1,15 @@
+import type { HubbubError } from "../core/errors.js";
 import type { Method } from "./rpc-types.js";
 
-/** Slow mode and quotas can refuse these for hours. */
-const SLOW_METHODS: ReadonlySet<Method> = new Set(["post", "chat", "report", "record"]);
-/** Their longest `retryAfter` that is waited out, in milliseconds. */
+/** The longest cooldown that is waited out, in milliseconds. */
 const MAX_WAIT = 5_000;
+/** How v0.1.0, which does not set `cooldown`, words one. */
+const UNMARKED = /^slow mode|transcription quota/u;
 
-/** Whether a rate limit is to be reported to the caller, and not waited out. */
-export function isLongWait(method: Method, wait: number): boolean {
-  return SLOW_METHODS.has(method) && wait > MAX_WAIT;
+/**
+ * Whether a rate limit is to be reported to the caller, and not waited out. Slow mode, the transcription quota and the
+ * limit on reports can last for hours.
+ */
+export function isLongWait(method: Method, { data, message, retryAfter = 0 }: HubbubError): boolean {
+  return retryAfter > MAX_WAIT && (data["cooldown"] === true || method === "report" || UNMARKED.test(message));
 }

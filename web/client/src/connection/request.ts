@@ -21,9 +21,8 @@ export async function requestWithRetries<M extends Method>(
       return await link.request(method, params);
     } catch (cause) {
       const error = toHubbubError(cause);
-      const wait = error.retryAfter ?? 1_000;
-      if (error.reason === "rate_limited" && !isLongWait(method, wait) && limited++ < RATE_LIMIT_TRIES)
-        await sleep(wait);
+      if (error.reason === "rate_limited" && !isLongWait(method, error) && limited++ < RATE_LIMIT_TRIES)
+        await sleep(error.retryAfter ?? 1_000);
       else if (!repeat || !error.isConnectionLoss) throw error;
       else if (error.reason === "timeout" && ++timeouts >= TIMEOUT_TRIES) throw error;
     }
