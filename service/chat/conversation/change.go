@@ -54,7 +54,7 @@ func (s *Service) updatePost(
 	e := postEvent(sharedPost(post), id, sc)
 	e.Except = c.Session
 	s.publish(sender, e)
-	return postResult{s.readerOf(c.User.ID).post(post)}, nil
+	return postResult{s.readerIn(sc, c.Identity).post(post)}, nil
 }
 
 // publishRevision publishes an edited or deleted message, also to those whom it mentions or has mentioned.
@@ -65,7 +65,7 @@ func (s *Service) publishRevision(c caller.Caller, in postdb.Conversation, befor
 	e.Except = c.Session
 	s.toMentioned(&e, slices.Concat(before.Mentions, now.Mentions))
 	s.publish(online.NoSender, e)
-	return s.readerOf(c.User.ID).post(now)
+	return s.readerIn(scopeOf(in), c.Identity).post(now)
 }
 
 type editParams struct {

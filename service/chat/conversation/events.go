@@ -176,7 +176,7 @@ func (s *Service) senderOf(e event) func(*online.Client) {
 	common := make(map[bool][]byte, 2) // by Mentioned, for the many readers whose view has nothing of their own
 	return func(c *online.Client) {
 		r.user, r.filter = c.User, s.Hub.FilterFor(c.User)
-		o := r.see(shared.Params.Post)
+		o := r.in(scope{room: e.Room, users: e.Users}, c.Identify()).see(shared.Params.Post)
 		isCommon := r.filter.IsEmpty() && slices.Equal(o.Mentions, shared.Params.Post.Mentions)
 		frame := common[o.Mentioned]
 		if !isCommon || frame == nil {

@@ -60,10 +60,11 @@ func (s *Service) pins(ctx context.Context, c caller.Caller, in pinsParams) (cal
 		return nil, err
 	}
 	return func() (any, error) {
-		if _, err := s.find(ctx, c, id); err != nil {
+		conversation, err := s.find(ctx, c, id)
+		if err != nil {
 			return nil, err
 		}
 		found, err := s.store.Pins(ctx, id)
-		return pinsResult{s.readerOf(c.User.ID).posts(found)}, err
+		return pinsResult{s.readerIn(scopeOf(conversation), c.Identity).posts(found)}, err
 	}, nil
 }

@@ -100,11 +100,12 @@ func (s *Service) read(ctx context.Context, c caller.Caller, in postsParams) (ca
 		return nil, err
 	}
 	return func() (any, error) {
-		if _, err := s.find(ctx, c, q.Conversation); err != nil {
+		conversation, err := s.find(ctx, c, q.Conversation)
+		if err != nil {
 			return nil, err
 		}
 		found, err := s.store.Posts(ctx, q)
-		return postsResult{Posts: s.readerOf(c.User.ID).posts(found)}, err
+		return postsResult{Posts: s.readerIn(scopeOf(conversation), c.Identity).posts(found)}, err
 	}, nil
 }
 

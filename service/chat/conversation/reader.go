@@ -4,7 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"hubbub/api/identity"
 	"hubbub/api/online"
+	"hubbub/api/records"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/user/groups"
 )
@@ -17,10 +19,29 @@ type reader struct {
 	groups Groups
 	// members caches the user groups by mention. The readers of one event share it.
 	members map[string][]string
+	// listsIn, if not nil, is the conversation whose messages list the members of mentioned groups.
+	listsIn  *scope
+	filterOf func(user string) online.Filter
 }
 
 func (s *Service) readerOf(user string) reader {
-	return reader{user, s.Hub.FilterFor(user), s.Groups, make(map[string][]string)}
+	return reader{
+		user: user, filter: s.Hub.FilterFor(user), groups: s.Groups, members: make(map[string][]string),
+		filterOf: s.Hub.FilterFor,
+	}
+}
+
+// readerIn returns a reader for the messages of one conversation.
+func (s *Service) readerIn(sc scope, who identity.Identity) reader {
+	return s.readerOf(who.User.ID).in(sc, who)
+}
+
+// in lists the members of mentioned groups for moderators, who may see them anyway, and for the bots that they create.
+func (r reader) in(sc scope, who identity.Identity) reader {
+	if who.Grants.Admin || who.Bot {
+		r.listsIn = &sc
+	}
+	return r
 }
 
 func (r reader) post(p postdb.Post) postObject { return r.see(sharedPost(p)) }
@@ -44,24 +65,44 @@ func (r reader) see(o postObject) postObject {
 		return o
 	}
 	o.Mentioned = slices.ContainsFunc(stored, r.isMeantBy)
-	// Older clients look for their own ID or for everyone. An author gets back what they can pass to edit.
-	if o.Mentioned && r.user != o.From.ID && !slices.Contains(o.Mentions, r.user) &&
-		!slices.Contains(o.Mentions, postdb.Everyone) {
+	if r.user == o.From.ID { // an author gets back what they can pass to edit
+		return o
+	}
+	if r.listsIn != nil {
+		o.Mentions = r.withMembers(o.Mentions, o.From.ID)
+	}
+	// Older clients look for their own ID or for everyone.
+	if o.Mentioned && !slices.Contains(o.Mentions, r.user) && !slices.Contains(o.Mentions, postdb.Everyone) {
 		o.Mentions = append(slices.Clip(o.Mentions), r.user)
 	}
 	return o
 }
 
-func (r reader) isMeantBy(mention string) bool {
-	id, isGroup := strings.CutPrefix(mention, groups.MentionPrefix)
-	if !isGroup {
-		return mention == r.user || isEverybody(mention)
+// withMembers appends the members of the mentioned groups whom an author's message reaches.
+func (r reader) withMembers(mentions []string, author string) []string {
+	var members []string
+	for _, mention := range mentions {
+		members = append(members, r.membersOf(mention)...)
 	}
-	if _, cached := r.members[mention]; !cached {
+	members = slices.DeleteFunc(union(members...), func(user string) bool {
+		return slices.Contains(mentions, user) || r.filterOf(user).Drops(author) ||
+			r.listsIn.room == "" && !slices.Contains(r.listsIn.users, user)
+	})
+	return append(slices.Clip(mentions), members[:min(len(members), records.MaxGroupMembers)]...)
+}
+
+func (r reader) isMeantBy(mention string) bool {
+	_, member := slices.BinarySearch(r.membersOf(mention), r.user)
+	return member || mention == r.user && !isUserGroup(mention) || isEverybody(mention)
+}
+
+// membersOf returns the sorted members of a mentioned group, or nil for another mention.
+func (r reader) membersOf(mention string) []string {
+	id, isGroup := strings.CutPrefix(mention, groups.MentionPrefix)
+	if _, cached := r.members[mention]; isGroup && !cached {
 		r.members[mention] = r.groups.Members(id)
 	}
-	_, member := slices.BinarySearch(r.members[mention], r.user)
-	return member
+	return r.members[mention]
 }
 
 // reactions omits those of blocked users.

@@ -32,7 +32,8 @@ type postObject struct {
 	// When it was pinned, as Unix time in milliseconds.
 	Pinned int64 `json:"pinned,omitempty"`
 	// User IDs. `*` means everyone, and `@here` those who were online. `group:` and an ID names a group; its members
-	// also find their own ID here. A reply mentions the author of the message that it replies to.
+	// also find their own ID here, and server moderators and bots find all members. A reply mentions the author of the
+	// message that it replies to.
 	Mentions []string `json:"mentions,omitempty"`
 	// The mentions as they are written in `text`, if it was sent with `parseMentions`.
 	MentionNames []mentionName `json:"mentionNames,omitempty"`

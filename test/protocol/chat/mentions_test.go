@@ -10,9 +10,10 @@ import (
 	"hubbub/test/database"
 	"hubbub/test/inprocess"
 	"hubbub/test/scenario"
+	"hubbub/test/testclient"
 )
 
-func TestGroupMentionDoesNotListMembers(t *testing.T) {
+func TestGroupMentionHidesMembersFromOtherUsers(t *testing.T) {
 	onEachDatabase(t, func(t *testing.T, s *fileServer) {
 		mod, ada, cy := moderator(t, s.Endpoint, "mod"), s.user("ada").Person, s.user("cy").Person
 		s.user("ben")
@@ -41,6 +42,34 @@ func TestGroupMentionDoesNotListMembers(t *testing.T) {
 			nil,
 		)
 		require.Zero(t, unreadMentions(ada, "tea"))
+	})
+}
+
+func TestGroupMentionListsMembersForModeratorsAndBots(t *testing.T) {
+	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
+		author, mod := moderator(t, s.Endpoint, "author"), moderator(t, s.Endpoint, "mod")
+		ada, cy := s.Reader(t, "ada"), s.Reader(t, "cy")
+		s.Reader(t, "ben")
+		backend := s.HTTPClient("")
+		backend.Key = testclient.TestKey.Flag()
+		var made client.MadeBot
+		require.NoError(t, backend.Call(t.Context(), "make_bot", map[string]any{"name": "Pager"}, &made))
+		bot := s.Connect(t, client.ConnectParams{Token: made.Token, Conversations: true})
+		team, err := author.MakeGroup(t.Context(), "Team", "ada", "ben", "cy")
+		require.NoError(t, err)
+		cy.MustCall("block", map[string]any{"user": "author"}, nil)
+
+		room := author.MustMakeRoom("tea", client.RoomSettings{}).Conversation
+		mod.In("tea")
+		bot.In("tea")
+		private := author.MustOpenConversation(client.OpenParams{Users: []string{ada.User(), "mod", bot.User()}}).ID
+		for id, want := range map[string][]string{room: {team.Mention(), "ada", "ben"}, private: {team.Mention(), "ada"}} {
+			author.MustPost(id, "in "+id, team.Mention())
+			for _, reader := range []*person{mod, bot} {
+				require.Equal(t, want, reader.WantPost("in "+id).Mentions)
+				require.Equal(t, want, historyOf(reader, id)[0].Mentions)
+			}
+		}
 	})
 }
 

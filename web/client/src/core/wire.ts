@@ -641,6 +641,10 @@ export interface ErrorData {
   readonly reason: string;
   /** How long to wait before retrying, in milliseconds. */
   readonly retryAfter?: number;
+  /**
+   * The wait is that of slow mode or of a daily quota, and may be too long to retry automatically.
+   */
+  readonly cooldown?: true;
   /** The room is locked. */
   readonly locked?: true;
   /** The client is banned from the room, or from the server. */
@@ -740,6 +744,10 @@ export interface Home {
   readonly roomCreation?: "members" | "moderators";
   /** Who may use the speech service, if the server has one. */
   readonly transcription?: "all" | "members" | "hosts" | "off";
+  /** The operator has set `roomCreation`, so `change_server` cannot. */
+  readonly roomCreationFixed?: true;
+  /** The operator has set `transcription`, so `change_server` cannot. */
+  readonly transcriptionFixed?: true;
   /**
    * After how many days the server deletes any message. -1 is never. A room's `keep` can only
    * shorten it.
@@ -1442,8 +1450,8 @@ export interface Post {
   readonly pinned?: number;
   /**
    * User IDs. `*` means everyone, and `@here` those who were online. `group:` and an ID names a
-   * group; its members also find their own ID here. A reply mentions the author of the message that
-   * it replies to.
+   * group; its members also find their own ID here, and server moderators and bots find all
+   * members. A reply mentions the author of the message that it replies to.
    */
   readonly mentions?: readonly string[];
   /** The mentions as they are written in `text`, if it was sent with `parseMentions`. */
@@ -3115,7 +3123,7 @@ export interface Methods {
   };
   /**
    * Changes the server's settings. Requires the owner role. While the server has no owner, an API
-   * key can set `roomCreation` and `transcription`.
+   * key can set `roomCreation` and `transcription`. Changing one that the operator has set is 409.
    */
   readonly change_server: {
     readonly params: {
@@ -3147,9 +3155,9 @@ export interface Methods {
     readonly result: AccountsResult;
   };
   /**
-   * Changes an account's role or state. Moderators can change members; only owners can change
-   * moderators and owners, or enable an account that an owner has disabled. The last owner cannot
-   * be demoted.
+   * Changes an account's role or state. Moderators and API keys can change members; only owners can
+   * change moderators and owners. A moderator cannot enable an account that an owner has disabled.
+   * The last owner cannot be demoted.
    */
   readonly change_person: {
     readonly params: {
@@ -3192,7 +3200,10 @@ export interface Methods {
     readonly params: object;
     readonly result: LinksResult;
   };
-  /** Revokes a link. Requires the moderator or owner role, and the latter for an owner's link. */
+  /**
+   * Revokes a link. Requires an API key, or the moderator or owner role. A moderator cannot revoke
+   * an owner's link.
+   */
   readonly remove_link: {
     readonly params: {
       /** The link ID. */
@@ -3241,7 +3252,7 @@ export interface Methods {
   };
   /**
    * Lifts a server-wide ban. It succeeds if there is none. Requires an API key, or the moderator or
-   * owner role. Only an owner lifts an owner's ban.
+   * owner role. A moderator cannot lift an owner's ban.
    */
   readonly unban_user: {
     readonly params: {
