@@ -47,7 +47,7 @@ export GOFLAGS := $(BUILD_FLAGS) $(filter-out $(BUILD_FLAGS),$(shell go env GOFL
 export CGO_ENABLED := 0
 WITH_CGO := CGO_ENABLED=1
 
-# The version is stamped from git, if this is a repository.
+# The commit is stamped from git, if this is a repository.
 BUILDVCS := $(shell git rev-parse HEAD >/dev/null 2>&1 && echo true || echo false)
 
 NPM_STAMP := web/node_modules/.package-lock.json
@@ -83,7 +83,7 @@ install: ## Build: Install bin/hubbub, its systemd unit, man page and completion
 	DESTDIR="$(DESTDIR)" MANUAL=yes scripts/install bin/hubbub "$(PREFIX)"
 
 .PHONY: packages
-packages: $(PAGE) ## Build: Build archives, .deb, images and the npm package in bin/packages; RELEASE=v1.2.3 ARCHS=amd64
+packages: $(PAGE) ## Build: Build archives, .deb, images and the npm package in bin/packages; ARCHS=amd64
 	BUILDVCS=$(BUILDVCS) scripts/packages
 
 .PHONY: release
@@ -145,7 +145,7 @@ GO_TEST := GORACE="atexit_sleep_ms=0 $${GORACE-}" VERSITYGW=$(CURDIR)/$(VERSITYG
 RACE := -race $(patsubst %,-gcflags=%=-race=false,modernc.org/sqlite/lib compress/flate image/... golang.org/x/image/... hubbub/internal/imaging \
 	golang.org/x/crypto/argon2 golang.org/x/crypto/blake2b)
 # These start the server binary and take longest, so they run first.
-WITH_SERVER := $(addprefix hubbub/,test/blackbox/cluster cmd/hubbub test/blackbox)
+WITH_SERVER := $(addprefix hubbub/,test/blackbox/cluster cmd/hubbub test/blackbox test/compatibility)
 # These run without the race detector: they test the server binary, which has it, or have no concurrency. The
 # access matrix repeats the requests of the other protocol tests in some 200 situations. Backups meet the race detector in
 # the tests of the binary.
@@ -264,7 +264,7 @@ bench: bench-build ## Benchmarks: Benchmark forwarding against a minimal forward
 	@echo 'The web app is measured in Chromium: make measure WHAT=first-load, and WHAT=main-thread'
 
 .PHONY: bench-release
-bench-release: ## Benchmarks: Compare with an earlier release; RELEASE=commit BENCH='joins 50x3'
+bench-release: ## Benchmarks: Compare with an earlier release; RELEASE=v0.1.0 BENCH='joins 50x3'
 	$(MAKE) $(RELEASED)
 	$(MAKE) bench BENCHFLAGS="--subjects=lean --baseline=$(RELEASED) $(BENCHFLAGS)"
 
@@ -300,15 +300,20 @@ faults: ## Benchmarks: Measure failover times against their bounds; FAULT=Drain 
 	scripts/install-test-deps all
 	go test -count=1 -timeout=3h -v ./test/blackbox/cluster -faults -run='$(or $(FAULT),.)' | grep -v '^=== '
 
-# The release that `make upgrade` starts from. Its server alone is RELEASED, and RELEASED_WITH_APP embeds its web app.
-RELEASE ?= 47f52390
+# Each line has a release and its commit, oldest first.
+RELEASES_FILE := packaging/releases.txt
+RELEASES := $(shell cut -d' ' -f1 $(RELEASES_FILE))
+
+# The release or commit that `make upgrade` starts from. Its server alone is RELEASED, and RELEASED_WITH_APP embeds its
+# web app.
+RELEASE ?= $(lastword $(RELEASES))
 RELEASE_FOLDER := .cache/releases/$(RELEASE)
 RELEASED := $(RELEASE_FOLDER)/hubbub
 RELEASED_WITH_APP := $(RELEASE_FOLDER)/bin/hubbub
 
 $(RELEASE_FOLDER)/Makefile:
 	mkdir -p $(@D)
-	git archive $(RELEASE) | tar -x -C $(@D)
+	git archive $(or $(shell awk '$$1 == "$(RELEASE)" { print $$2 }' $(RELEASES_FILE)),$(RELEASE)) | tar -x -C $(@D)
 
 $(RELEASED): | $(RELEASE_FOLDER)/Makefile
 	cd $(@D) && go build -buildvcs=false -o hubbub ./cmd/hubbub
@@ -317,8 +322,15 @@ $(RELEASED): | $(RELEASE_FOLDER)/Makefile
 $(RELEASED_WITH_APP): | $(RELEASE_FOLDER)/Makefile
 	$(MAKE) -C $(RELEASE_FOLDER) build BUILDVCS=false
 
+.PHONY: compatibility-records compatibility-record
+compatibility-records: ## Release checks: Build every release, and record what it allows for test/compatibility
+	for release in $(RELEASES); do $(MAKE) compatibility-record RELEASE=$$release; done
+
+compatibility-record: $(RELEASED)
+	HUBBUB_BLACKBOX_BINARY=$(CURDIR)/$(RELEASED) $(GO_TEST) -count=1 ./test/compatibility -record=$(RELEASE)
+
 .PHONY: upgrade
-upgrade: upgrade-go upgrade-tabs ## Release checks: Upgrade from a release with Go clients and open browser tabs; RELEASE=commit (5 min)
+upgrade: upgrade-go upgrade-tabs ## Release checks: Upgrade from a release with Go clients and open browser tabs; RELEASE=v0.1.0 (5 min)
 
 .PHONY: upgrade-go
 upgrade-go: $(RELEASED_WITH_APP)

@@ -36,7 +36,7 @@ COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
 COPY --from=web /src/web/dist/app web/dist/app
-# The version comes from the commit, if the build context has a complete .git directory.
+# The version names the commit, if the build context has a complete .git directory.
 RUN git status >/dev/null 2>&1 || go env -w GOFLAGS=-buildvcs=false; \
     CGO_ENABLED=0 go build -trimpath -ldflags='-s -w' -o /hubbub ./cmd/hubbub && mkdir /data
 RUN mkdir /doc && cp LICENSE /doc && CGO_ENABLED=0 go run ./packaging/notices >/doc/THIRD-PARTY-NOTICES.txt

@@ -16,10 +16,10 @@ import (
 
 // forwarded are the former paths of pages that released files name, with the page that each forwards to.
 var forwarded = map[string]string{
-	"docs/configuration.md": "docs/operate/configuration.md",      // deploy/hubbub.yaml since ca273d1
-	"docs/audit-log.md":     "docs/operate/audit-log.md",          // deploy/fail2ban of 47f52390
-	"docs/kubernetes.md":    "docs/operate/cluster/kubernetes.md", // deploy/kubernetes of 47f52390
-	"docs/protocol.md":      "docs/protocol/README.md",            // the npm package's README of ca273d1
+	"docs/configuration.md": "docs/operate/configuration.md",      // deploy/hubbub.yaml since v0.0.1
+	"docs/audit-log.md":     "docs/operate/audit-log.md",          // deploy/fail2ban of v0.0.3
+	"docs/kubernetes.md":    "docs/operate/cluster/kubernetes.md", // deploy/kubernetes of v0.0.3
+	"docs/protocol.md":      "docs/protocol/README.md",            // the npm package's README of v0.0.1
 }
 
 // pagePath matches the path of a page in a comment or message, but not in the URL of another project.
@@ -130,7 +130,7 @@ func TestPagesThatReleasesNameStillLeadSomewhere(t *testing.T) {
 		}
 		assert.Contains(t, targets, present, "links of %s", former)
 	}
-	// The npm package of ca273d1 links to this section, and the type declarations of 47f52390 name these pages.
+	// The npm package of v0.0.1 links to this section, and the type declarations of v0.0.3 name these pages.
 	assert.Contains(t, s["docs/protocol.md"].Anchors, "notifications-on-other-devices")
 	for _, file := range []string{"docs/protocol/accounts.md", "docs/protocol/encryption.md"} {
 		assert.NotEmpty(t, s[file].Text, file)

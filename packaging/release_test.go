@@ -57,3 +57,10 @@ func TestReleaseNeedsAVersion(t *testing.T) {
 		assert.Contains(t, string(output), "Name the version", version)
 	}
 }
+
+func TestReleaseNeedsTheVersionOfTheSources(t *testing.T) {
+	t.Parallel()
+	output, err := exec.Command("../scripts/release", "v0.0.1").CombinedOutput()
+	require.Error(t, err)
+	assert.Contains(t, string(output), "version.txt does not name v0.0.1")
+}

@@ -129,7 +129,7 @@ func TestDocumentedRoutesExist(t *testing.T) {
 	})
 }
 
-// TestLinksOfEarlierReleasesAreServed covers the paths that ca273d1, 2aa5fb2d and 47f52390 print or show, and that
+// TestLinksOfEarlierReleasesAreServed covers the paths that v0.0.1, v0.0.2 and v0.0.3 print or show, and that
 // users have stored in bookmarks, invitations, players and monitoring. Browsers do not send what follows #.
 func TestLinksOfEarlierReleasesAreServed(t *testing.T) {
 	t.Parallel()

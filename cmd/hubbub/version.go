@@ -32,25 +32,41 @@ func (versionFlag) BeforeReset(app *kong.Kong, stdout io.Writer) error {
 	return err
 }
 
-// release is set by `go build -ldflags "-X main.release=v1.2.3"`.
+// release is the version of these sources. Between releases it is the next one, followed by -dev.
+//
+//go:embed version.txt
 var release string
 
-// archived holds the commit in a source archive, which has no VCS data (gitattributes(5),
-// export-subst).
+// archived holds the commit in a source archive, which has no VCS data (gitattributes(5), export-subst).
 //
-//go:embed release.txt
+//go:embed commit.txt
 var archived string
 
-// version returns the release, tag or commit of this build.
+// version returns the version of this build.
 func version() string {
-	if release != "" {
+	info, _ := debug.ReadBuildInfo()
+	return versionOf(strings.TrimSpace(release), strings.TrimSpace(archived), info)
+}
+
+// versionOf adds the commit's date and hash to a version between releases, if they are known. info may be nil.
+func versionOf(release, archived string, info *debug.BuildInfo) string {
+	vcs := make(map[string]string)
+	if info != nil {
+		for _, setting := range info.Settings {
+			vcs[setting.Key] = setting.Value
+		}
+	}
+	switch {
+	case !strings.HasSuffix(release, "-dev"):
+		return release
+	case !strings.HasPrefix(archived, "$Format"):
+		return release + "+" + archived
+	case vcs["vcs.revision"] == "":
 		return release
 	}
-	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Version != "" && info.Main.Version != "(devel)" {
-		return info.Main.Version
+	built := fmt.Sprintf("%s+%.10s-%.8s", release, vcs["vcs.time"], vcs["vcs.revision"])
+	if vcs["vcs.modified"] == "true" {
+		built += ".dirty"
 	}
-	if commit := strings.TrimSpace(archived); !strings.HasPrefix(commit, "$Format") {
-		return commit
-	}
-	return "(devel)"
+	return built
 }

@@ -22,7 +22,7 @@ import (
 //	1  wanted layers: number of entries (8), serial number (32), and for each source: CSRC (32), kind (3), 0 (2), a bit for each layer (3)
 //	2  keyframe: CSRC (32), kind (3), layer (2), 0 (3)
 //	3  NACK: CSRC (32), kind (3), layer (2), 0 (3), stream (32), the low 16 bits of each packet number
-//	4  capacity of the only viewer: CSRC (32), kind (3), 0 (5), kbit/s (16). Nodes of release 47f52390 and earlier drop it.
+//	4  capacity of the only viewer: CSRC (32), kind (3), 0 (5), kbit/s (16). Nodes of release v0.0.3 and earlier drop it.
 const (
 	RequestLayers   = 1
 	RequestKeyframe = 2

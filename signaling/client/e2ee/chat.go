@@ -18,7 +18,7 @@ const (
 )
 
 // The nonce of a message is random bytes, a mark that says that a name follows, and a tag of the sender's name. The
-// cipher authenticates the nonce, so the server cannot remove the name, and clients of 47f52390 see a random one.
+// cipher authenticates the nonce, so the server cannot remove the name, and clients of v0.0.3 see a random one.
 const (
 	randomSize  = 4
 	markSize    = 3

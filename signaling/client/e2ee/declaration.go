@@ -104,7 +104,7 @@ func normalizeName(name string) string {
 }
 
 // Name returns the name that this client vouches for. It is empty before [Group.SetName], and until then the group
-// authenticates no name, like a client of release 47f52390.
+// authenticates no name, like a client of release v0.0.3.
 func (g *Group) Name() string { return g.own.current }
 
 // SetName sets the name that this client vouches for.

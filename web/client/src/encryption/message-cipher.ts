@@ -12,7 +12,7 @@ const CAPTION = 2;
 
 /**
  * The nonce of a message is random bytes, a mark that says that a name follows, and a tag of the sender's name. The
- * cipher authenticates the nonce, so the server cannot remove the name, and clients of 47f52390 see a random one. Mark
+ * cipher authenticates the nonce, so the server cannot remove the name, and clients of v0.0.3 see a random one. Mark
  * and tag depend on the content, so the nonces of two different messages collide no more often than random ones.
  */
 const RANDOM_LENGTH = 4;

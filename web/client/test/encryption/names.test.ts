@@ -267,7 +267,7 @@ describe("messages and captions", () => {
   });
 });
 
-describe("beside a client of 47f52390", () => {
+describe("beside a client of v0.0.3", () => {
   it("shares keys and messages in both directions, and reports it", async () => {
     const older = await OlderClient.create(key, "tea", "old");
     room.put("old", older.keyPackage);

@@ -1,4 +1,4 @@
-/** The formats of release 47f52390, as strict as its parsers. It must not follow changes of the SDK. */
+/** The formats of release v0.0.3, as strict as its parsers. It must not follow changes of the SDK. */
 import type { RoomKeys } from "../../src/core/protocol.js";
 import { bigEndian, concat, decode, encode, randomBytes, utf8, type Bytes } from "../../src/encryption/crypto/bytes.js";
 import {
