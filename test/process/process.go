@@ -20,6 +20,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"hubbub/test/logcapture"
 )
 
 // stopTimeout is far above the documented 5 s because the race detector is slow on a busy machine.
@@ -30,12 +32,14 @@ type Config struct {
 	Command []string // the path and its arguments
 	Env     []string // added to this process's environment
 	Input   []byte   // its standard input
+	Folder  string   // its working directory, if not this process's
 }
 
 // Process is a running server. Its methods are safe for concurrent use.
 type Process struct {
 	cmd     *exec.Cmd
 	log     log
+	printed logcapture.Text
 	ready   chan string // the address of the ready line
 	serving chan Addresses
 	ended   chan struct{}
@@ -54,6 +58,7 @@ func Start(cfg Config) (*Process, error) {
 		"GORACE=atexit_sleep_ms=0",
 	) // otherwise a binary built with -race exits a second late
 	cmd.Env = append(cmd.Env, cfg.Env...)
+	cmd.Dir = cfg.Folder
 	if cfg.Input != nil {
 		cmd.Stdin = bytes.NewReader(cfg.Input)
 	}
@@ -74,7 +79,7 @@ var address = regexp.MustCompile(`(https?|udp)://\S+`)
 // watch lives as long as the process.
 func (p *Process) watch(stdout io.Reader) {
 	defer close(p.ended)
-	for lines := bufio.NewScanner(stdout); lines.Scan(); {
+	for lines := bufio.NewScanner(io.TeeReader(stdout, &p.printed)); lines.Scan(); {
 		if url := address.FindString(lines.Text()); url != "" {
 			select {
 			case p.ready <- strings.TrimSuffix(url, "/"):
@@ -169,3 +174,6 @@ func (p *Process) CheckLog() error {
 
 // Log is what the process has written to standard error so far.
 func (p *Process) Log() string { return p.log.String() }
+
+// Printed is what the process has written to standard output so far.
+func (p *Process) Printed() string { return p.printed.String() }
