@@ -127,10 +127,11 @@ func (s scene) play(c *community, u *user) bool {
 	c.call(u, `join {"room":"ROOM"}`)
 	var result string
 	for i, request := range slices.Concat(s.given, s.requests, s.then) {
-		by, ok := u, false
+		by := u
 		if i < len(s.given) || i >= len(s.given)+len(s.requests) {
 			by = c.owner
 		}
+		var ok bool
 		if result, ok = c.call(by, request); !ok {
 			return false
 		}

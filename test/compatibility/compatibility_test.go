@@ -20,7 +20,17 @@ var recordAs = flag.String("record", "", "write the results of HUBBUB_BLACKBOX_B
 
 func recordPath(release string) string { return filepath.Join("testdata", release+".txt") }
 
+func TestMain(m *testing.M) {
+	// The probes never wait, so more at once would only starve the audio tests of other packages.
+	flag.Parse()
+	if err := flag.Set("test.parallel", "2"); err != nil {
+		panic(err)
+	}
+	m.Run()
+}
+
 func TestWhatReleasesAllowedIsAllowed(t *testing.T) {
+	t.Setenv("TEST_SERVER_FLAGS", "") // these requests meet the race detector in test/protocol
 	path, err := process.Build(t.Context())
 	require.NoError(t, err)
 	process.NoteSources(t)

@@ -2,7 +2,6 @@ package compatibility
 
 import (
 	"encoding/json"
-	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -89,6 +88,6 @@ func probeDefaults(t *testing.T, b binary, o *observer) {
 	var home map[string]json.RawMessage
 	require.NoError(t, b.start(t).HTTPClient("").Do(wait.Context(t), http.MethodGet, "/v1/home", "", nil, &home))
 	for _, field := range []string{"registration", "guests", "lasting", "previews", "retentionDays"} {
-		o.note("default of home."+field, fmt.Sprintf("%s", home[field]), home[field] != nil)
+		o.note("default of home."+field, string(home[field]), home[field] != nil)
 	}
 }
