@@ -87,7 +87,6 @@ func TestProtocolNamesExist(t *testing.T) {
 		"loss_up_percent":   "a log field whose name is composed",
 		"offline_access":    "a scope of OpenID Connect",
 		"pg_amcheck":        "a program of PostgreSQL",
-		"pg_dump":           "a program of PostgreSQL",
 		"set_real_ip_from":  "a directive of nginx",
 		"stop_grace_period": "a key of Compose",
 		"trusted_proxies":   "a directive of Caddy",
