@@ -237,6 +237,9 @@
       clip-path: inset(50%);
     }
   }
+  .ended strong {
+    display: block;
+  }
   .ended {
     margin: 0 max(14px, (100cqw - 830px) / 2) 8px;
     padding: 12px 20px;

@@ -12,7 +12,7 @@ export const banner = {
   camera: "Your camera is paused by your browser or device.",
   reopen: "Turn back on",
   absence: "Your microphone and video were turned off while you were away.",
-  absenceShort: "Muted while you were away",
+  absenceShort: "Muted while away",
   gotIt: "Got it",
 };
 
