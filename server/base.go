@@ -71,6 +71,7 @@ func newEndpoint(b *base, rooms roomArea) *signaling.Server {
 		Hub:         b.hub,
 		Presence:    b.cfg.Presence,
 		Rooms:       rooms.live,
+		Intake:      b.cfg.SFU,
 		Catalog:     rooms.catalog,
 		Tokens:      b.tokens,
 		KeyRejected: func(from netip.Addr) { b.audit.SignInFailed(from, "api_key", "") },

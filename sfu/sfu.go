@@ -199,6 +199,13 @@ func (s *SFU) Reached() (udp, tcp bool) {
 	return udp, tcp
 }
 
+// BeforeReceive makes f run before each packet from a client is handled, with no lock held. f may block.
+func (s *SFU) BeforeReceive(f func()) {
+	for _, l := range s.workers {
+		l.Port.Gate.Before.Store(&f)
+	}
+}
+
 // Close closes all peers and the sockets, and waits for all goroutines of the SFU.
 func (s *SFU) Close() error {
 	s.mu.Lock()

@@ -125,6 +125,7 @@ func (v *exclusiveVoice) stamp() int64 {
 }
 
 func (v *exclusiveVoice) hold(c claim) {
+	v.session.sessions.watchPauses()
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.held = c

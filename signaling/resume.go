@@ -18,6 +18,8 @@ const (
 	kindSession = "session" // look up a session
 	kindEnded   = "ended"   // sessions have ended permanently
 	kindClaim   = "claim"   // a user has entered voice
+
+	kindRecentClaims = "recent-claims" // the claims since a time
 )
 
 const (

@@ -43,6 +43,7 @@ type Config struct {
 	Hub      *online.Hub
 	Presence Presence
 	Rooms    *live.Rooms
+	Intake   MediaIntake
 	Catalog  Catalog
 	Tokens   *identity.Tokens
 	// KeyRejected is called for each request with a wrong API key. It must not block.

@@ -44,6 +44,9 @@ type Sessions struct {
 	// journal is the access log.
 	journal *accesslog.Logger
 
+	intake MediaIntake
+	pauses pauseWatch
+
 	invited chan struct{} // signals a new session by invitation
 }
 
@@ -58,6 +61,7 @@ func newSessions(ctx context.Context, cfg Config, auth *Auth) *Sessions {
 		tokens:    cfg.Tokens,
 		presence:  cfg.Presence,
 		nodes:     cfg.Nodes,
+		intake:    cfg.Intake,
 		grace:     cfg.Grace,
 		unlimited: cfg.Unlimited,
 		ctx:       ctx,
@@ -71,6 +75,7 @@ func newSessions(ctx context.Context, cfg Config, auth *Auth) *Sessions {
 	rpc.Handle(ss.nodes, kindSession, ss.handleSession)
 	rpc.Handle(ss.nodes, kindEnded, ss.handleEnded)
 	rpc.Handle(ss.nodes, kindClaim, ss.handleClaim)
+	rpc.Handle(ss.nodes, kindRecentClaims, ss.handleRecentClaims)
 	ss.tasks.Loop(ctx, ss.sweep)
 	return ss
 }

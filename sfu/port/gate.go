@@ -35,6 +35,8 @@ const (
 type Gate struct {
 	Counters *metrics.Worker
 	second   atomic.Uint32 // current second; see Tick
+	// Before is called before a known client's packet is admitted, if it is set. It may block.
+	Before atomic.Pointer[func()]
 
 	mu        sync.RWMutex
 	ufrags    map[string]*Client
@@ -193,6 +195,9 @@ func (g *Gate) filterUnknownAddress(c *Client, packet []byte, from netip.AddrPor
 
 // allow applies the client's rate limit and drops the RTP of muted participants.
 func (g *Gate) allow(c *Client, packet []byte) bool {
+	if before := g.Before.Load(); before != nil {
+		(*before)()
+	}
 	if c.overLimit(g.second.Load()) {
 		g.Counters.Drop(metrics.Flood)
 		return false
