@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/cluster"
@@ -127,6 +128,10 @@ type frameCounter struct{ atomic.Int32 }
 
 func (c *frameCounter) Send([]byte) { c.Add(1) }
 
+type noRoom struct{ caller.Seat }
+
+func (noRoom) Room() string { return "" }
+
 // TestEarlyConnectDoesNotSuppressCallAnnouncement has a device find a call
 // in the store that the caller's node has not announced yet.
 func TestEarlyConnectDoesNotSuppressCallAnnouncement(t *testing.T) {
@@ -143,7 +148,7 @@ func TestEarlyConnectDoesNotSuppressCallAnnouncement(t *testing.T) {
 		})
 		connect := func(user string) (notified *frameCounter, found int) {
 			notified = new(frameCounter)
-			client := &online.Client{User: user, Conn: notified}
+			client := &online.Client{User: user, Conn: notified, Seat: noRoom{}}
 			require.NoError(t, hub.Join(client))
 			calls.Begin(ctx, client, func(calls []Object) {
 				found = len(calls)
