@@ -28,16 +28,17 @@ export interface PublishingFacts extends Omit<Publishing, "audience"> {
 export function publishingOf({ self, participants, sends, whisperTo, ...state }: PublishingFacts): Publishing {
   let others: readonly User[] | undefined;
   const room = (sent: unknown): readonly User[] => {
-    if (!sent || !sends || self.role === "listener" || self.serverMuted || self.timedOut) return [];
+    if (!sent || !sends || self.role === "listener" || self.timedOut) return [];
     return (others ??= [...participants.values()]
       .filter(({ id }) => id !== self.id)
       .map(({ user, name }) => ({ id: user, name })));
   };
+  const audible = !state.muted && !self.serverMuted;
   const audience = {
-    microphone: whisperTo ?? room(!state.muted && state.microphone),
+    microphone: whisperTo ?? room(audible && state.microphone),
     camera: room(state.camera),
     screen: room(state.screen),
-    screen_audio: room(!state.muted && state.screen?.getAudioTracks().length),
+    screen_audio: room(audible && state.screen?.getAudioTracks().length),
   };
   return { ...state, audience };
 }
