@@ -111,3 +111,10 @@ test("text that was typed for one person stays theirs when private messages end"
   chat.draft = "the code is 1234";
   expect([chat.endPrivate(), chat.target, chat.draft]).toEqual([true, null, '/w "Ben" the code is 1234']);
 });
+
+test("an own private message that returns from another tab is shown once", () => {
+  chat.send("psst", ben);
+  chat.restore(chat.snapshot());
+  chat.restore(chat.snapshot());
+  expect(chat.entries.filter(({ text }) => text === "psst")).toHaveLength(1);
+});

@@ -16,6 +16,8 @@ export type ConversationsEvents = {
    * It is emitted for up to five conversations.
    */
   missed: (post: Post, conversation: Conversation) => void;
+  /** `list` has been loaded on a new connection. */
+  synced: () => void;
   /** An edited or deleted message has arrived, whether or not a timeline has it. The same version may arrive again. */
   revised: (post: Post) => void;
   /** The user has marked the messages after `read` as unread, on any device. It precedes the change of `list`. */
@@ -127,6 +129,12 @@ export class Conversations extends Emitter<ConversationsEvents> {
       this.#timelines.delete(oldest);
     }
     return timeline;
+  }
+
+  /** Returns the first 200 messages after the read position. */
+  async unread(id: string): Promise<readonly Post[]> {
+    const params = { conversation: id, after: this.#known.get(id)?.read ?? 0, limit: 200 };
+    return (await this.#requests.request("posts", params, { repeat: true })).posts;
   }
 
   /** Marks messages up to `seq` as read on all devices. */
@@ -253,6 +261,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
     const before = new Map(this.#known);
     try {
       await this.#load();
+      this.emit("synced");
       for (const [id, timeline] of this.#timelines)
         if (wasRestored(before.get(id), this.#known.get(id))) timeline.invalidate();
       const resumed = [...this.#timelines.values()].map((timeline) => this.#resume(timeline));

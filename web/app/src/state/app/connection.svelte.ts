@@ -76,6 +76,7 @@ export class Connection {
         if (conversation?.kind === "direct" && post.kind === "text")
           this.onwhisper(asWhisper(post, client.user?.id ?? ""));
       }) ?? (() => {}),
+      client.conversations?.on("synced", () => void this.#fetchUnread(client)) ?? (() => {}),
     ];
     this.generation++;
     return (this.client = client);
@@ -108,6 +109,18 @@ export class Connection {
     this.pending++;
     await request?.catch(() => {});
     this.pending--;
+  }
+
+  /** Delivers the unread private messages to a user without an account, who has no view of direct messages. */
+  async #fetchUnread(client: VoiceClient): Promise<void> {
+    const { conversations, user, home } = client;
+    if (home?.account || !user) return;
+    for (const { id } of conversations.list.filter(({ kind, unread }) => kind === "direct" && unread > 0)) {
+      const posts = await conversations.unread(id).catch(() => []); // retried on the next connection
+      if (this.client !== client) return;
+      for (const post of posts)
+        if (post.kind === "text" && !post.deleted && post.from.id !== user.id) this.onwhisper(asWhisper(post, user.id));
+    }
   }
 
   #syncUser(client: VoiceClient): void {

@@ -118,7 +118,7 @@ export class RoomChat extends Chat {
     const entries = texts.slice(-maxHandedOver).map(({ files, uploads, ...entry }) => ({
       ...entry,
       ...(files && !uploads && { files }),
-      key: entry.own ? `kept-${entry.key}` : entry.key,
+      key: entry.own && entry.kind !== "whisper" ? `kept-${entry.key}` : entry.key,
       // The next page cannot learn the result.
       delivery: entry.delivery === "sending" ? ("failed" as const) : entry.delivery,
     }));
@@ -140,6 +140,9 @@ export class RoomChat extends Chat {
 
   /** Adds a private message, which may predate the join. */
   receive(whisper: PrivateMessage): void {
+    const { conversation, seq } = whisper;
+    const counted = this.#unseen.some((other) => other.conversation === conversation && other.seq === seq);
+    if (conversation !== undefined && seq !== undefined && !counted) this.#unseen.push({ conversation, seq });
     if (this.#extraEntries.some(({ key }) => key === whisper.id)) return;
     const { id: user, name } = whisper.from;
     const entry: Entry = {
@@ -156,8 +159,6 @@ export class RoomChat extends Chat {
       ...(this.encrypted && !whisper.encrypted && { unencrypted: true }),
     };
     this.#extraEntries = [...this.#extraEntries, entry];
-    const { conversation, seq } = whisper;
-    if (conversation !== undefined && seq !== undefined) this.#unseen.push({ conversation, seq });
     this.handleIncoming(entry);
   }
 
@@ -183,7 +184,7 @@ export class RoomChat extends Chat {
     // The local clock may be wrong, so sort it last until the server assigns a time.
     const time = Math.max(Date.now(), this.entries.at(-1)?.time ?? 0);
     const entry: Entry = {
-      key: `own-${this.#keys++}`,
+      key: `own-${Date.now()}-${this.#keys++}`, // unique among the pages that hand it over
       kind: "whisper",
       user,
       name,
