@@ -18,6 +18,7 @@
   import SidebarToggle from "./SidebarToggle.svelte";
   import Tabs from "./Tabs.svelte";
   import VoiceBar from "./VoiceBar.svelte";
+  import VoiceElsewhere from "./VoiceElsewhere.svelte";
   import Welcome from "./Welcome.svelte";
   import { Lists, provideLists } from "../state/home/lists.svelte";
   import { Sidebar as SidebarState } from "../state/home/sidebar.svelte";
@@ -144,7 +145,8 @@
   </div>
   {#if people}<PeoplePanel onclose={closePeople} />{/if}
   {#if narrow.current || folded}
-    {#if roomInfo && !inVoice}<div class="voice"><VoiceBar /></div>{/if}
+    {#if roomInfo && !inVoice}<div class="voice"><VoiceBar /></div>
+    {:else if home.replaced}<div class="voice"><VoiceElsewhere /></div>{/if}
     {#if narrow.current && !reading}<Tabs />{/if}
   {/if}
 </div>

@@ -8,6 +8,7 @@
   import ServerHeader from "./ServerHeader.svelte";
   import SkipLink from "./SkipLink.svelte";
   import VoiceBar from "./VoiceBar.svelte";
+  import VoiceElsewhere from "./VoiceElsewhere.svelte";
 
   const { language } = usePage();
   const home = useHome();
@@ -28,7 +29,7 @@
     <div class="results"><SearchResults /></div>
   {/if}
   <footer>
-    {#if roomInfo}<VoiceBar />{/if}
+    {#if roomInfo}<VoiceBar />{:else}<VoiceElsewhere />{/if}
     {#if home.account}<SelfBar account={home.account} />{/if}
   </footer>
 </nav>

@@ -196,12 +196,15 @@ export class App {
     window.addEventListener("pageshow", ({ persisted }) => persisted && memory.clearSaved());
   }
 
-  /** Says why the user is out of a room while they view something else. The room's own view has a notice. */
+  /**
+   * Says why the user is out of a room while they view something else. The room's own view has a notice, and so has a
+   * session that was replaced.
+   */
   #reportEnds(): void {
     const { page, navigation, home } = this;
     $effect(() => {
       const { place } = navigation;
-      if (place.kind !== "ended" || place.reason === "left") return;
+      if (place.kind !== "ended" || place.reason === "left" || place.reason === "replaced") return;
       untrack(() => {
         if (!home.open || (home.view.kind === "room" && home.view.room === place.room)) return;
         page.toasts.show(describeEnd(page, place));

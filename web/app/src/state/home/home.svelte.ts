@@ -4,7 +4,7 @@ import { linkFragment } from "../../text/room-key";
 import { pathOfView, viewFromUrl, type View } from "../../text/view";
 import type { Connection } from "../app/connection.svelte";
 import { isChatCovered } from "../app/global-dialogs.svelte";
-import type { Navigation } from "../room/navigation.svelte";
+import type { End, Navigation } from "../room/navigation.svelte";
 import type { Page } from "../app/page.svelte";
 import type { People } from "../app/people.svelte";
 import { MessageAlerts } from "./message-alerts";
@@ -96,6 +96,13 @@ export class Home {
   /** Whether the viewed room is the one the user has joined. */
   get inVoiceRoom(): boolean {
     return this.view.kind === "room" && this.view.room === this.#navigation.room;
+  }
+
+  /** Set if another tab or device has taken the user out of a room that is not in view. */
+  get replaced(): End | undefined {
+    const [{ place }, { view }] = [this.#navigation, this];
+    if (place.kind !== "ended" || place.reason !== "replaced") return undefined;
+    return view.kind === "room" && view.room === place.room ? undefined : place;
   }
 
   /** The conversation being read. */
