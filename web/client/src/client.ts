@@ -372,7 +372,8 @@ export class Client extends Emitter<ClientEvents> {
   /**
    * Like `close`, but keeps the session on the server. Call it in `pagehide` before a reload, or to hand over to
    * another tab. Returns the resume token for the next page's `ClientOptions.resume`, or undefined if not connected.
-   * The token is valid for a sixth of the server's grace period (5 s), or half of it in a call (15 s).
+   * The token is valid for a sixth of the server's grace period (5 s), or half of it in a call (15 s). An exclusive
+   * client also hands over `Room.claim`.
    */
   suspend(): string | undefined {
     const resume = this.#session.suspend();

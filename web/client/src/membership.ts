@@ -27,6 +27,7 @@ export interface MembershipParts {
   /** Sends a request unless the room has been left. */
   request: RequestFn;
   takeOver: boolean;
+  claim: number | undefined;
   /** The user has entered the room `to` in another session, and the server has taken us out of this one. */
   displaced: (to: string) => void;
   /** The room's name. */
@@ -64,13 +65,13 @@ export class Membership {
 
   constructor(parts: MembershipParts) {
     this.#parts = parts;
+    this.#claim = parts.claim;
   }
 
   get link(): Link | undefined {
     return this.#link;
   }
 
-  /** Orders an exclusive client's join among the user's others. */
   get claim(): number | undefined {
     return this.#claim;
   }

@@ -172,6 +172,7 @@ export class Room extends RoomHosting {
       request,
       name,
       takeOver: options.takeOver === true,
+      claim: options.claim,
       displaced: (to) => this.close("replaced", displacedTo(to)),
       captions: this.captions,
       audio: this.audio,
@@ -413,7 +414,7 @@ export class Room extends RoomHosting {
     this.emit("publishing");
   }
 
-  /** @internal */
+  /** Orders an exclusive client's join among the user's others. See `JoinOptions.claim`. */
   get claim(): number | undefined {
     return this.#membership.claim;
   }

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { Client } from "../src/client.js";
 import type { ClientOptions } from "../src/core/options.js";
 import type { Call } from "../src/core/protocol.js";
+import { publishingOf } from "../src/publishing.js";
 import { fakeBrowser, FakePeerConnection, type FakeBrowser } from "./fakes/browser.js";
 import { FakeServer, participant, settle } from "./fakes/server.js";
 
@@ -88,6 +89,31 @@ it("leaves when the server says so, or refuses the rejoin, and stays connected",
   expect(server.connection.last("join")?.params["claim"]).toBe(2);
   for (const { left, track, client } of [told, away])
     expect([left, track.readyState, client.state]).toEqual([["replaced", "games"], "ended", "connected"]);
+});
+
+it("keeps the claim across a reload", async () => {
+  const { client, room } = await enter("ann", "den");
+  const reloaded = new Client({ url: "https://voice.example", exclusive: true, resume: client.suspend()! });
+  await reloaded.join("den", { claim: room.claim });
+  expect(server.connection.last("join")?.params["claim"]).toBe(1);
+});
+
+it.each([
+  [{ serverMuted: true }, [0, 1, 1]],
+  [{ serverMuted: true, timedOut: true }, [0, 0, 0]],
+  [{ role: "listener" }, [0, 0, 0]],
+] as const)("reports the audience of a participant with %o as the server forwards", async (restriction, sizes) => {
+  server.self = { ...participant("ann"), ...restriction };
+  const track = {} as MediaStreamTrack;
+  const { audience } = publishingOf({
+    self: server.self,
+    participants: new Map([server.self, participant("bob")].map((one) => [one.id, one])),
+    microphone: track,
+    camera: track,
+    screen: { getAudioTracks: () => [] } as unknown as MediaStream,
+    ...{ muted: false, deafened: false, afterAbsence: false, sends: true, whisperTo: undefined },
+  });
+  expect([audience.microphone, audience.camera, audience.screen].map(({ length }) => length)).toEqual(sizes);
 });
 
 it("joins a call that another session has only with takeOver", async () => {

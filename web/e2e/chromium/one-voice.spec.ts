@@ -2,6 +2,7 @@ import { accessToken, API_KEY } from "../src/access-token.ts";
 import { expectAccessible } from "../src/accessible.ts";
 import { expect, test } from "../src/fixtures.ts";
 import { expectToHear } from "../src/hearing.ts";
+import { ask, House, secondDevice } from "../src/house.ts";
 import { Person } from "../src/person.ts";
 
 test.use({ serverOptions: { flags: [`--api-key=${API_KEY.id}:${API_KEY.secret}`, "--allow-guests"] } });
@@ -45,6 +46,58 @@ test("joining on another device leaves the first room, which offers the way back
   await laptop.get("ended-primary").click();
   await expectToHear(ben, [laptop.tone]);
   await expect(phone.get("ended")).toContainText("You joined den");
+});
+
+test("a reload does not take voice back from another device", async ({ person }) => {
+  const [laptop, phone] = [await person("Ada", as("Ada")), await person("Ada", as("Ada"))];
+  await laptop.enter("den");
+  let load = () => {};
+  const loading = new Promise<void>((resolve) => (load = resolve));
+  await laptop.page.route("**/assets/*.js", (route) => loading.then(() => route.continue()));
+  await laptop.page.reload({ waitUntil: "commit" });
+  await phone.enter("games");
+  load();
+  await expect(laptop.get("ended")).toContainText("You joined games");
+  await phone.expectConnected();
+});
+
+test("a guest gets the whispers that were sent while they were out of the room", async ({ person }) => {
+  const [ada, gus] = [await person("Ada", as("Ada")), await person("Gus")];
+  await ada.enter("den");
+  await gus.enter("den");
+  await ada.openMenu(gus);
+  await ada.get("person-whisper").click();
+  await gus.get("leave").click();
+  await expect(gus.get("ended")).toBeVisible();
+  await ada.say("psst");
+  await expect(ada.get("whisper-message")).toHaveAttribute("data-status", "stored");
+  await gus.get("ended-primary").click();
+  await gus.openChat();
+  await expect(gus.get("whisper-message")).toHaveText([/psst/]);
+});
+
+test.describe("signed in", () => {
+  test.use({ serverOptions: { flags: ["--limits=off"] } });
+
+  test("a page that shows something else keeps offering the way back", async ({ person, server }) => {
+    const ada = await person("Ada", { viewport: { width: 1280, height: 800 } });
+    await new House(server).settle(ada);
+    await ask(ada.page, [
+      ["make_room", { name: "den" }],
+      ["make_room", { name: "games" }],
+    ]);
+    await ada.page.locator('[data-testid=room-row][data-room="den"]').click();
+    await ada.get("join-voice").click();
+    await ada.expectConnected();
+    await ada.page.locator('[data-testid=room-row][data-room="games"]').click();
+    const tab = await secondDevice(ada, "/r/games");
+    await tab.getByTestId("join-voice").click();
+    await expect(ada.get("voice-elsewhere")).toContainText("You joined games");
+    await expectAccessible(ada.page);
+    await ada.get("voice-elsewhere").getByRole("button", { name: "Rejoin" }).click();
+    await ada.expectConnected();
+    await expect(tab.getByText("You joined den")).toBeVisible();
+  });
 });
 
 test("a guest's second tab takes them out of their room", { tag: "@quick" }, async ({ person }) => {

@@ -298,6 +298,7 @@ export class RoomController {
       ...encryptionOptions(visit.room, visit.key, saved),
       ...(encryptionWorker && { encryptionWorker }),
       muted: this.#muted,
+      claim: saved?.claim,
     };
     this.#encrypted.check(this.#roomId, visit.key);
     return joinRoom(visit, client, options, (error) => this.#noMicrophone(error));
@@ -449,6 +450,7 @@ export class RoomController {
     const saved = {
       at: Date.now(),
       name: this.#element.name,
+      claim: room.claim,
       muted: room.muted,
       recorded: room.recording !== undefined,
       encrypted: visit.key !== undefined,

@@ -8,6 +8,7 @@ export interface SavedSession {
   readonly at: number;
   /** As in `ClientOptions.resume`. */
   readonly resume: string;
+  readonly claim?: number | undefined;
   readonly name: string;
   readonly muted: boolean;
   /** `Credentials.subject`: only the same user resumes. */

@@ -251,6 +251,7 @@ export function problemOf(reason: string): Problem | undefined {
 /** Maps the error of a failed join to a message key. */
 export function problemOfError(error: HubbubError): Problem | undefined {
   if (error.data["locked"] === true) return "locked";
+  if (typeof error.data["elsewhere"] === "string") return "replaced";
   return error.data["banned"] === true ? "banned" : problemOf(encryptionRefusalOf(error) ?? error.reason);
 }
 

@@ -26,6 +26,11 @@ export interface JoinOptions extends EncryptionOptions {
   token?: NonNullable<ClientOptions["token"]>;
   /** Moves a call here from the tab or device that placed or answered it. */
   takeOver?: boolean;
+  /**
+   * `Room.claim` of the previous page, for an exclusive client's join after a reload. If the user has entered voice
+   * elsewhere since, the join rejects with `conflict` and that room in `data.elsewhere`.
+   */
+  claim?: number | undefined;
   /** Cancels the join, which then rejects with `closed`. It has no effect once `join` has resolved. */
   signal?: AbortSignal;
 }

@@ -25,6 +25,8 @@ export interface SuspendedSession extends Suspended {
   readonly room: string;
   /** Set if the room is end-to-end encrypted. */
   readonly key?: string | undefined;
+  /** `Room.claim`. Absent if saved by an earlier release, or handed to another tab, which the user has asked for. */
+  readonly claim?: number | undefined;
   readonly microphone: boolean;
   readonly camera: boolean;
   /** Whether the user is unmuted, or will be after undeafening. */

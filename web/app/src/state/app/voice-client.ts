@@ -31,8 +31,7 @@ type Internal =
   | "whisperAudience"
   | "publishingChanged"
   | "stopAfterAbsence"
-  | "displace"
-  | "claim";
+  | "displace";
 
 /** The subset of the SDK that the app uses and the development fixture fakes. */
 export type VoiceRoom = Pick<Room, Exclude<keyof Room, Internal | "inspect" | "sendAllOut" | "acquireMicrophone">>; // the app does these itself, or not at all

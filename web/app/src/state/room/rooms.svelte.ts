@@ -29,6 +29,11 @@ export interface Moved {
 /** Whether the user agreed to join a recorded room. Joining after seeing the notice counts as agreeing. */
 type Consent = "given" | "broadcast only" | "declined" | "not asked";
 
+interface EnterOptions {
+  readonly claim?: number | undefined;
+  readonly refused?: (error: unknown) => void;
+}
+
 /** Joins and leaves rooms: from the lobby, by URL, after a reload, or by taking over from another tab. */
 export class Rooms {
   /** The room name in the lobby's field, initialized from the URL. */
@@ -143,7 +148,7 @@ export class Rooms {
     this.name = room;
     const suspended = await this.tabs.takeOver(room);
     this.joining = false;
-    if (suspended) await this.#resume(suspended);
+    if (suspended) await this.#resume({ ...suspended, claim: undefined });
     else await this.join();
   }
 
@@ -280,7 +285,7 @@ export class Rooms {
 
   async #resume(suspended: SuspendedSession): Promise<void> {
     const { microphone, claims: pass, preferences } = this.#page;
-    const { name, room, resume, key } = suspended;
+    const { name, room, resume, key, claim } = suspended;
     if (key !== undefined) this.#page.keys.markEncrypted(room);
     if (key) this.#page.keys.replace(room, key); // this tab's link may be from before a change
     this.#navigation.go({ kind: "returning", room });
@@ -297,7 +302,7 @@ export class Rooms {
     const asks = suspended.microphone && !(await microphone.allowed());
     if (suspended.microphone && !asks) await microphone.open();
     await connected;
-    const session = await this.#enter(name, room, talks);
+    const session = await this.#enter(name, room, talks, { claim });
     session?.restore(suspended);
     session?.captions.resumed();
     if (asks && talks) void session?.voice.toggleMuted();
@@ -319,7 +324,7 @@ export class Rooms {
     this.joining = true;
     this.#keepsView = this.isViewingElsewhere;
     try {
-      const there = await this.#enter(name, room, talks && !deafened, () => (refused = true));
+      const there = await this.#enter(name, room, talks && !deafened, { refused: () => (refused = true) });
       if (refused) toasts.show(language.t.moves.refused(titles.of(room)));
       const session = there ?? (refused ? await this.#enter(name, before, talks && !deafened) : undefined);
       if (camera) session?.video.restoreCamera();
@@ -334,7 +339,7 @@ export class Rooms {
     userName: string,
     name: string,
     talks: boolean,
-    refused = (error: unknown) => this.#onJoinFailed(error, name),
+    { claim, refused = (error) => this.#onJoinFailed(error, name) }: EnterOptions = {},
   ): Promise<Session | undefined> {
     const { place, session: before } = this.#navigation;
     const { keys } = this.#page;
@@ -357,6 +362,7 @@ export class Rooms {
         muted: !track || !talks || this.#page.memory.deafened !== undefined,
         ...(track && { microphone: track }),
         ...(key !== undefined && { key }),
+        ...(claim !== undefined && { claim }),
       });
       // The user went elsewhere meanwhile, or accepted a call.
       if (this.#navigation.place !== place) return void room.leave();
@@ -402,7 +408,10 @@ export class Rooms {
     if (!(error instanceof HubbubError)) this.#end("error", room);
     else if (error.reason === "invalid") this.#showError(error.message);
     else if (error.data["banned"] === true) this.#end("banned", room);
-    else
+    else if (typeof error.data["elsewhere"] === "string") {
+      const to = error.data["elsewhere"];
+      this.#end("replaced", room, to === room ? undefined : to);
+    } else
       this.#end(error.data["locked"] === true ? "locked" : endReason(encryptionRefusalOf(error) ?? error.reason), room);
   }
 

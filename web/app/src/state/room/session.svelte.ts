@@ -140,6 +140,7 @@ export class Session implements RoomParts {
     const suspended = {
       room: roomInfo.name,
       key: roomInfo.key,
+      claim: this.#context.room.claim,
       name: roster.self.name,
       at: Date.now(),
       microphone: voice.hasMicrophone,
