@@ -84,7 +84,11 @@ test.each([
   ["pins and typing", /\.pins\(\)|\.on\("typing"|kept[?!]?\.typing/u, ["state/room/chat.svelte.ts"]],
   ["search results", /conversations\??\.search\(/u, ["state/home/search.svelte.ts"]],
   ["the inbox", /conversations\??\.mentions\(/u, ["home/inbox/inbox.svelte.ts"]],
-  ["the conversation list", /conversations\??\.list\b/u, ["state/home/home.svelte.ts"]],
+  [
+    "the conversation list",
+    /conversations\??\.list\b/u,
+    ["state/app/connection.svelte.ts", "state/home/home.svelte.ts"],
+  ],
   [
     "new messages",
     /\.on\("(post|whisper)"/u,

@@ -102,7 +102,7 @@ it.each([
   [{ serverMuted: true }, [0, 1, 1]],
   [{ serverMuted: true, timedOut: true }, [0, 0, 0]],
   [{ role: "listener" }, [0, 0, 0]],
-] as const)("reports the audience of a participant with %o as the server forwards", async (restriction, sizes) => {
+] as const)("reports the audience of a participant with %o as the server forwards", (restriction, sizes) => {
   server.self = { ...participant("ann"), ...restriction };
   const track = {} as MediaStreamTrack;
   const { audience } = publishingOf({
