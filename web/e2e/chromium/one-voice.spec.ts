@@ -3,6 +3,7 @@ import { expectAccessible } from "../src/accessible.ts";
 import { expect, test } from "../src/fixtures.ts";
 import { expectToHear } from "../src/hearing.ts";
 import { ask, House, secondDevice } from "../src/house.ts";
+import { moderate } from "../src/person-menu.ts";
 import { Person } from "../src/person.ts";
 
 test.use({ serverOptions: { flags: [`--api-key=${API_KEY.id}:${API_KEY.secret}`, "--allow-guests"] } });
@@ -115,6 +116,7 @@ test("the room does not hear a call in another tab, and a lost call says so", as
   const tab = await secondTab(ada, as("Ada").token);
   const callAda = async () => {
     await ben.call(ada);
+    await expect(tab.page.getByText("If you answer, you’ll leave den")).toBeVisible();
     await tab.accept();
     await tab.expectInCall(ben);
     await expectToHear(ben, [ada.tone]);
@@ -181,4 +183,21 @@ test("no key turns a private message into a public one", async ({ person }) => {
   await keyboard.press("Escape");
   await keyboard.press("Enter");
   await expect(ben.get("whisper-message")).toHaveText([/first/, /second/]);
+});
+
+test("a move by a host keeps the next message private", async ({ person }) => {
+  const [ada, ben, cem] = [await person("Ada"), await person("Ben"), await person("Cem")];
+  await ada.enter("den");
+  await ben.enter("den");
+  await cem.enter("games");
+  await ben.openMenu(ada);
+  await ben.get("person-whisper").click();
+  await ada.openMenu(ben);
+  await moderate(ada, "person-move");
+  await ada.get("move-other").fill("games");
+  await ada.get("move-go").click();
+  await expect(ben.get("brought")).toBeVisible();
+  await ben.say("psst");
+  await ada.openChat();
+  await expect(ada.get("whisper-message")).toHaveText([/psst/]);
 });

@@ -1,7 +1,8 @@
 <script lang="ts">
   import type { CallMedia, User } from "@hubbub/client";
   import type { Snippet } from "svelte";
-  import { useNavigation, usePage } from "../state/context";
+  import { useNavigation, usePage, useRooms } from "../state/context";
+  import { isCallRoom } from "../state/room/describe-end";
   import Modal from "../ui/Modal.svelte";
   import Avatar from "../ui/Avatar.svelte";
 
@@ -22,6 +23,8 @@
   let { person, media, title, testid, words, ringing, leaving, children, buttons }: Props = $props();
   const navigation = useNavigation();
   const { titles } = usePage();
+  const { tabs } = useRooms();
+  const room = $derived(navigation.room || (tabs.otherRoom ?? ""));
 </script>
 
 <!-- A user who is typing must not answer by accident: focus starts on the title, the buttons are several Tabs away, and
@@ -30,7 +33,7 @@
   {#snippet head()}<Avatar {person} size="min(104px, 17dvh)" {ringing} />{/snippet}
   <div class="words" aria-live="polite">
     <p>{words}</p>
-    {#if navigation.room}<p class="hint">{leaving(titles.of(navigation.room))}</p>{/if}
+    {#if room && !isCallRoom(room)}<p class="hint">{leaving(titles.of(room))}</p>{/if}
   </div>
   {@render children?.()}
   <div class="buttons">{@render buttons()}</div>

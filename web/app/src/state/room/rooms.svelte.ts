@@ -309,13 +309,17 @@ export class Rooms {
     if (suspended.camera) session?.video.restoreCamera();
   }
 
-  /** Switches rooms, preserving mute, deafen and camera state. Rejoins the previous room if the new one refuses. */
+  /**
+   * Switches rooms, preserving mute, deafen, camera state and the recipient of private messages. Rejoins the previous
+   * room if the new one refuses.
+   */
   async #switchRoom(room: string): Promise<boolean> {
     const { place } = this.#navigation;
     if (place.kind !== "room" || this.joining) return false;
     const {
       roomInfo: { name: before },
       voice: { talks, deafened },
+      chat: { target },
       video,
     } = place.session;
     const camera = video.camera !== null;
@@ -328,6 +332,7 @@ export class Rooms {
       if (refused) toasts.show(language.t.moves.refused(titles.of(room)));
       const session = there ?? (refused ? await this.#enter(name, before, talks && !deafened) : undefined);
       if (camera) session?.video.restoreCamera();
+      if (there && target) there.chat.restore({ entries: [], draft: "", target });
       return there !== undefined;
     } finally {
       this.joining = false;
