@@ -382,6 +382,7 @@ export class Client extends Emitter<ClientEvents> {
   }
 
   #entered(room: Room): void {
+    if (this.asides.takePressed()) room.setMuted(true).catch(() => undefined); // it is muted locally at once
     room.onhearing = () => this.asides.apply();
     room.whisperAudience = () => this.asides.audience;
     // The server cannot tell whom an encrypted whisper is for, so blocks are enforced here.

@@ -182,3 +182,12 @@ it("does not speak if the key is released while the whisper connects", async () 
   await expect(speaking).rejects.toMatchObject({ reason: "unheard" });
   expect(FakePeerConnection.last.sending).toBeNull();
 });
+
+it.each([true, false])("joins the next room muted if the whisper key is still held: %s", async (held) => {
+  const { client } = await enter({ microphone: true });
+  const aside = await client.asides.begin(["u-bea"]);
+  FakePeerConnection.last.become("connected");
+  await aside.speak();
+  if (!held) void aside.stop();
+  expect((await client.join("games", { microphone: true })).muted).toBe(held);
+});

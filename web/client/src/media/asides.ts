@@ -46,6 +46,8 @@ interface Shared {
   volumes: ReadonlyMap<string, number>;
   /** Cuts the release delay of other whispers short, so that they do not carry the start of this one. */
   readonly silenceOthers: (aside: Aside) => void;
+  /** The whisper that is between `speak` and `stop`. */
+  pressed?: Aside | undefined;
 }
 
 export type AsideEvents = {
@@ -137,11 +139,12 @@ export class Aside extends Emitter<AsideEvents> {
   /**
    * Sends the microphone only to `people` until `stop`. The room stops receiving the microphone immediately, even if
    * the whisper fails. It waits for a whisper that is still connecting. Rejects if it cannot be heard, or not with the
-   * encryption that `Room.encryption` shows.
+   * encryption that `Room.encryption` shows. A room that is joined before `stop` is joined muted.
    */
   async speak(): Promise<void> {
     const generation = ++this.#generation;
     this.#held ??= this.#parts.holdBack();
+    this.#shared.pressed = this.#held && this;
     this.#shared.silenceOthers(this);
     if (!this.#held) throw new HubbubError(0, "microphone", "no microphone");
     if (this.#peer?.state === "new" || this.#peer?.state === "connecting") {
@@ -179,6 +182,7 @@ export class Aside extends Emitter<AsideEvents> {
   /** Returns the microphone to the room after a short release delay. */
   async stop(): Promise<void> {
     const generation = ++this.#generation;
+    if (this.#shared.pressed === this) this.#shared.pressed = undefined;
     await sleep(RELEASE_DELAY);
     if (generation !== this.#generation) return;
     this.silence();
@@ -379,6 +383,13 @@ export class Asides {
       people: [],
       ended: true,
     });
+  }
+
+  /** @internal Whether the user is still speaking into a whisper of the previous room. */
+  takePressed(): boolean {
+    const { pressed } = this.#shared;
+    this.#shared.pressed = undefined;
+    return pressed !== undefined;
   }
 
   /**
