@@ -6,6 +6,7 @@ class Field {
   localName = "textarea";
   audience: string | undefined;
   focus = vi.fn();
+  hasAttribute = () => false;
   closest = () => ({ dataset: { audience: this.audience } });
 }
 vi.mock("../src/ui/shortcuts", async (original) => ({
@@ -85,4 +86,12 @@ test("typing goes on after the user has submitted the field", () => {
   press(field, "Enter");
   field.isConnected = false;
   expect(press({}, "a")).toEqual(["a"]);
+});
+
+test("no pause lets the rest of a private text into another field", () => {
+  field.hasAttribute = () => true;
+  press(field, "g");
+  field.isConnected = false;
+  vi.advanceTimersByTime(60_000);
+  expect(press(new Field(), "1", "Enter")).toEqual([]);
 });

@@ -186,7 +186,8 @@ test("no key turns a private message into a public one", async ({ person }) => {
 });
 
 test("a move by a host keeps the next message private", async ({ person }) => {
-  const [ada, ben, cem] = [await person("Ada"), await person("Ben"), await person("Cem")];
+  const ada = await person("Ada", { token: accessToken("ada", "Ada", "host") });
+  const [ben, cem] = [await person("Ben"), await person("Cem")];
   await ada.enter("den");
   await ben.enter("den");
   await cem.enter("games");

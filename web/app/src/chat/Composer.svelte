@@ -242,6 +242,7 @@
     <textarea
       rows="1"
       data-testid="chat-input"
+      data-private={target ? "" : undefined}
       bind:this={field}
       bind:value={chat.draft}
       {oninput}

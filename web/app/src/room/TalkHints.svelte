@@ -8,6 +8,7 @@
   const roster = $derived.by(useRoomPart("roster"));
   const speakingPermission = $derived.by(useRoomPart("speakingPermission"));
   const voice = $derived.by(useRoomPart("voice"));
+  const whispers = $derived.by(useRoomPart("whispers"));
   const t = $derived(language.t.controls);
 
   const speechLevel = 0.16;
@@ -23,6 +24,7 @@
     visibility === "visible" &&
       voice.muted &&
       !voice.heldBack &&
+      !whispers.held &&
       voice.hasMicrophone &&
       !roster.listener &&
       !roster.self.serverMuted &&

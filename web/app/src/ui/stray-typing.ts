@@ -7,6 +7,7 @@ const modifiers = new Set(["Shift", "CapsLock", "Control", "Alt", "AltGraph", "M
 interface Typing {
   readonly field: HTMLElement;
   readonly audience: string | undefined;
+  readonly isPrivate: boolean;
   /** When the last key was pressed. */
   readonly at: number;
   readonly reported?: true;
@@ -15,7 +16,8 @@ interface Typing {
 /**
  * Drops the rest of a text whose field disappears or is covered by a dialog, as in a move or an incoming call.
  * Those keys would otherwise start a message to another audience, press a button or open the microphone. A click, a
- * pause or a key such as Escape or Tab ends that. `onDropped` is called once per text.
+ * pause or a key such as Escape or Tab ends that; a pause does not if the field had `data-private`. `onDropped` is
+ * called once per text.
  *
  * Typing goes on if the same field has returned: a textarea inside an element with the same `data-audience`.
  *
@@ -52,11 +54,11 @@ export function guardStrayTyping(onDropped: () => void): void {
 
 function typingIn(field: HTMLElement): Typing {
   const audience = field.closest<HTMLElement>("[data-audience]")?.dataset["audience"];
-  return { field, audience, at: performance.now() };
+  return { field, audience, isPrivate: field.hasAttribute("data-private"), at: performance.now() };
 }
 
-function isCutOff({ field, at }: Typing): boolean {
-  return (!field.isConnected || isCovered(field)) && performance.now() - at < pauseMs;
+function isCutOff({ field, at, isPrivate }: Typing): boolean {
+  return (!field.isConnected || isCovered(field)) && (isPrivate || performance.now() - at < pauseMs);
 }
 
 /** Whether a modal dialog has taken the focus from the field. */
