@@ -65,6 +65,9 @@ func (r *Room) AdoptMessage(m MessageSnapshot) (Message, bool) {
 	return adopted, true
 }
 
+// CountMerge makes Info.Merges differ from its value on both sides of a merge.
+func (r *Room) CountMerge(other int) { r.merges = max(r.merges, other) + 1 }
+
 // BumpVersion increments the version, or sets it to v if that is higher. This replica's clients, and those of another
 // replica below v, see a gap and refetch the room.
 func (r *Room) BumpVersion(v int) { r.version = max(r.version+1, v) }

@@ -60,6 +60,7 @@ type Room struct {
 	name      string
 	createdAt time.Time
 	version   int
+	merges    int // see Info.Merges
 
 	members []*member // in join order
 	byID    map[string]*member
@@ -134,6 +135,8 @@ type Info struct {
 	Encrypted bool // end-to-end
 	Keys      Keys
 	KeyChange *KeyChange // the last one, or nil
+	// Merges changes when the two sides of a network partition are merged, which renumbers the messages of one.
+	Merges int
 }
 
 // Info returns the room's description.
@@ -153,6 +156,7 @@ func (r *Room) Info() Info {
 		KeyChange: r.keyChange,
 		Captions:  r.Captions(),
 		Speech:    r.speech,
+		Merges:    r.merges,
 	}
 }
 

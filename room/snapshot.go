@@ -7,6 +7,7 @@ type Snapshot struct {
 	Name      string
 	CreatedAt time.Time
 	Version   int
+	Merges    int              `json:",omitempty"`
 	Members   []MemberSnapshot // in order of joining
 	Seq       int              // of the newest message ever; messages may be fewer
 	Messages  []MessageSnapshot
@@ -37,7 +38,7 @@ type MessageSnapshot struct {
 // Export returns the room's full state. The two share immutable data.
 func (r *Room) Export() Snapshot {
 	s := Snapshot{
-		Name: r.name, CreatedAt: r.createdAt, Version: r.version,
+		Name: r.name, CreatedAt: r.createdAt, Version: r.version, Merges: r.merges,
 		Members:  make([]MemberSnapshot, 0, len(r.members)),
 		Seq:      r.chat.seq,
 		Messages: make([]MessageSnapshot, 0, len(r.chat.entries)),
@@ -60,7 +61,7 @@ func (r *Room) Export() Snapshot {
 // messages.
 func Restore(s Snapshot, cfg Config) *Room {
 	r := New(s.Name, s.CreatedAt, cfg)
-	r.version = s.Version
+	r.version, r.merges = s.Version, s.Merges
 	for _, m := range s.Members {
 		r.add(
 			&member{

@@ -12,6 +12,7 @@ type Diverged struct {
 	Messages []room.MessageSnapshot `json:"messages"`
 	Rules    room.Rules             `json:"rules"`
 	Version  int                    `json:"version"`
+	Merges   int                    `json:"merges,omitempty"`
 	// KeyChange is this side's last one, if the other side has another key.
 	KeyChange *room.KeyChange `json:"keyChange,omitempty"`
 }
@@ -32,7 +33,7 @@ func (m *Diverged) Empty(version int) bool {
 // that differ just in connection state.
 func (r *Replica) DivergedFrom(of node.Process, other *Replica) Diverged {
 	mine, theirs := r.model.Export(), other.model.Export()
-	diverged := Diverged{Version: mine.Version}
+	diverged := Diverged{Version: mine.Version, Merges: mine.Merges}
 	for _, m := range mine.Members {
 		seat := r.seats[m.Participant.ID]
 		if seat.Process != of {
@@ -72,6 +73,7 @@ func (r *Replica) adopt(e *Entry) Outcome {
 	// Skip a version so that all clients see a gap: both sides may have reached the same version through different
 	// events.
 	r.model.BumpVersion(diverged.Version + 2)
+	r.model.CountMerge(diverged.Merges)
 	o.Events = append(o.Events, r.model.AdoptRules(e.now(), diverged.Rules)...)
 	o.Events = append(o.Events, r.model.AdoptKeyChange(diverged.KeyChange)...)
 	e.KeyChanged = r.model.Info().KeyChange != nil
