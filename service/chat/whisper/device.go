@@ -179,7 +179,7 @@ func (w *Whispers) send(to *Device) {
 			return
 		}
 		needsSync := todo.needsSync || w.hasGap(to, todo)
-		if needsSync && !w.sendBacklog(to, todo.queued) || !w.sendAll(to, todo.queued) {
+		if needsSync && !w.sendBacklog(to, todo) || !w.sendAll(to, todo.queued) {
 			return
 		}
 	}
@@ -209,16 +209,19 @@ func (w *Whispers) sendAll(to *Device, whispers []Whisper) bool {
 
 // sendBacklog sends the inbox backlog, merged with older new whispers. If the inbox is unavailable, the device catches
 // up through awaitInbox. It returns false if the connection has closed.
-func (w *Whispers) sendBacklog(to *Device, queued []Whisper) bool {
+func (w *Whispers) sendBacklog(to *Device, todo work) bool {
 	err := errUnavailable
 	var pending []Whisper
 	if !w.inboxDown.Load() {
 		pending, err = w.pending(to.client.User)
 	}
+	if !todo.needsSync {
+		pending = upTo(pending, todo.queued)
+	}
 	if to.client.ReadsConversations && w.messages != nil {
 		pending = w.skipDirectMessages(to, pending)
 	}
-	for batch := range slices.Chunk(to.withOlder(pending, queued), reviseBatchSize) {
+	for batch := range slices.Chunk(to.withOlder(pending, todo.queued), reviseBatchSize) {
 		now, failed := w.revise(to.client.User, batch)
 		if failed != nil {
 			err = failed

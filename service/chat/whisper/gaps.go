@@ -36,6 +36,13 @@ func (w *Whispers) hasGap(d *Device, todo work) bool {
 	return d.lacks(ids, todo.queued)
 }
 
+// upTo omits the pending whispers that are newer than the queued ones. They are on their way, behind others that may
+// have left the inbox because another device has acknowledged them.
+func upTo(pending, queued []Whisper) []Whisper {
+	newest := slices.MaxFunc(queued, func(a, b Whisper) int { return a.Time.Compare(b.Time) })
+	return slices.DeleteFunc(pending, func(m Whisper) bool { return m.Time.After(newest.Time) })
+}
+
 // lacks reports whether any of the whispers with these IDs was neither sent to the device nor is queued.
 func (d *Device) lacks(ids []string, queued []Whisper) bool {
 	d.mu.Lock()

@@ -299,6 +299,24 @@ func TestGapsWhileTheInboxFails(t *testing.T) {
 	}
 }
 
+// Another device has acknowledged the first two whispers while all three are on their way.
+func TestWhisperInTheInboxDoesNotOvertakeAcknowledgedOnes(t *testing.T) {
+	inCluster(t, true, func(t *testing.T, c *fakeCluster) {
+		bea := c.nodes[1].connect()
+		var sent []Whisper
+		for _, text := range []string{"one", "two", "three"} {
+			sent = append(sent, Whisper{ID: text, From: "ada", To: "bea", Text: text, Time: <-time.After(time.Second)})
+		}
+		_, err := c.inbox.Store(t.Context(), sent[2])
+		require.NoError(t, err)
+		for _, m := range sent {
+			c.nodes[1].whispers.deliver(m, "")
+			synctest.Wait()
+		}
+		require.Equal(t, []string{"one", "two", "three"}, bea.received())
+	})
+}
+
 func TestInboxIsNotReadWithoutAGap(t *testing.T) {
 	inCluster(t, true, func(t *testing.T, c *fakeCluster) {
 		bea := c.nodes[1].connect()
