@@ -13,6 +13,7 @@ import (
 	"hubbub/service/admin/timeouts"
 	"hubbub/service/user/directory"
 	"hubbub/service/user/privacy"
+	"hubbub/service/user/tokenusers"
 )
 
 // sources are the facts of the access policy that come from areas built after its checker. Each area sets its own
@@ -22,7 +23,7 @@ type sources struct {
 	// levels returns the settings that the room catalog does not hold.
 	levels  map[policy.Setting]func(room string) policy.Level
 	account late[func(user string) (access.Account, bool)]
-	ban     late[func(identity.Identity) error]
+	bans    late[*tokenusers.Service]
 	// addressBans is set with the checker, which it consults.
 	addressBans addressbans.Bans
 }
@@ -49,10 +50,15 @@ func newChecker(b *base, store *records.Store, users *directory.Directory, block
 			}
 			return from.account.get()(user)
 		},
-		IsKey: b.tokens.IsKey,
-		IsBanned: func(user string) bool {
-			return from.ban.isSet() && from.ban.get()(identity.Identity{User: identity.User{ID: user}}) != nil
+		Loaded: func() bool {
+			if !from.bans.isSet() { // it is set last
+				return !b.hasDatabase()
+			}
+			_, known := from.account.get()("")
+			return known && from.bans.get().BansLoaded() && store.Loaded()
 		},
+		IsKey:           b.tokens.IsKey,
+		IsBanned:        func(user string) bool { return from.bans.isSet() && from.bans.get().IsBanned(user) },
 		IsAddressBanned: func(who caller.Viewer) bool { return from.addressBans.Covers(who.Network, who.Since) },
 	})
 	from.addressBans = addressbans.Bans{

@@ -101,7 +101,7 @@ func newAccounts(
 	b.add(signIn.Module(), keys.Module(), provider.Module(), profile.Module())
 	b.add(core.service.Module(), data.Module(), info.Module(), core.router.Module())
 	admin, tokenUsers := addUserAdministration(b, core, users, data, signal)
-	b.sources.ban.set(tokenUsers.CheckBan)
+	b.sources.bans.set(tokenUsers)
 	users.access.Changed()
 	addRetention(b, core, chat)
 	addAuditExport(b, core, signal)
@@ -278,6 +278,7 @@ func addUserAdministration(
 		Erase:        data.Erase,
 		Deleted:      core.report.Deleted,
 		Tasks:        b.tasks,
+		Log:          b.log,
 	})
 	bots := botaccounts.New(botaccounts.Config{
 		DB:           b.cfg.Storage,

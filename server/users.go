@@ -23,6 +23,7 @@ type userArea struct {
 
 func newUsers(b *base) userArea {
 	store := records.New(b.ctx, records.Config{DB: b.cfg.Storage, Nodes: b.cfg.Nodes, Tasks: b.tasks, Log: b.log})
+	b.addWriteBuffer("revoked PINs", store.Unsaved)
 	users := directory.New(b.cfg.Storage, b.hub)
 	area := userArea{
 		records:   store,

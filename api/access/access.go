@@ -28,6 +28,8 @@ type Facts struct {
 	Level func(setting policy.Setting, room string) policy.Level
 	// Account returns the state of an account. known is false while the accounts are not loaded.
 	Account func(user string) (account Account, known bool)
+	// Loaded reports whether this node knows the stored accounts, bans and timeouts.
+	Loaded func() bool
 	// IsKey reports whether a user ID is that of an API key.
 	IsKey func(user string) bool
 	// IsBanned reports whether a user without an account is banned from the server.

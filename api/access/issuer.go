@@ -33,6 +33,9 @@ func (c *Checker) CheckIssuer(issuer policy.Issuer, action policy.Action, on cal
 	if issuer.User == "" {
 		return nil
 	}
+	if !c.facts.Loaded() {
+		return wire.Unavailable("database unavailable, permissions are not loaded yet")
+	}
 	who, restrictions, revoked := c.identityOf(issuer, on.Room)
 	if revoked {
 		return wire.Unauthorized("this was revoked when its creator changed their password or was disabled")

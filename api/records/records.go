@@ -1,20 +1,18 @@
-// Package records is a small key-value table that every node caches in memory, for rules that requests and media
-// consult without waiting for the database: blocks, timeouts, server mutes, groups and the like.
-//
-// A write returns once all reachable nodes have applied it. A node that misses one catches up within 15 s.
+// Package records is a small key-value table that every node mirrors, for rules that requests and media consult without
+// waiting for the database: blocks, timeouts, server mutes, groups and the like. Package mirror states the guarantees.
 package records
 
 import (
 	"cmp"
 	"context"
 	"log/slog"
-	"maps"
 	"net/netip"
 	"slices"
 	"sync"
 	"time"
 
 	"hubbub/api/identity"
+	"hubbub/api/mirror"
 	"hubbub/api/wire"
 	"hubbub/cluster/rpc"
 	"hubbub/internal/quota"
@@ -35,6 +33,9 @@ type Record struct {
 	Expires int64  `json:"expires,omitempty"` // Unix milliseconds; 0: never
 	Network string `json:"network,omitempty"` // set by Store.Write
 }
+
+// Key implements [mirror.Row]. Keys sort by kind, owner and subject.
+func (r Record) Key() string { return string(r.Kind) + "\x00" + r.Owner + "\x00" + r.Subject }
 
 func (r Record) isLive() bool {
 	return r.Value != "" && (r.Expires == 0 || r.Expires > time.Now().UnixMilli())
@@ -69,39 +70,48 @@ type Config struct {
 
 // Store is the table and its cache. It is safe for concurrent use. Reads do not block.
 type Store struct {
-	cfg   Config
-	rate  *quota.NetworkLimiter
-	stale chan struct{} // signals a pending reload
+	cfg    Config
+	rate   *quota.NetworkLimiter
+	mirror *mirror.Table[Record]
 
-	loadMu      sync.Mutex // held while loading and while subscribers run
-	last        int64      // last change number read
-	fullLoadAt  time.Time
+	mu          sync.RWMutex
 	subscribers []func(changed []Record)
-
-	mu        sync.RWMutex
-	loaded    bool
-	table     map[Kind]map[string]map[string]Record // by kind, owner and subject
-	byNetwork map[string]int
-	total     int
+	loaded      bool
+	table       map[Kind]map[string]map[string]Record // by kind, owner and subject
+	byNetwork   map[string]int
+	total       int
 }
 
 // New loads the records and keeps them current until ctx is done. Call it before cfg.Nodes starts.
 func New(ctx context.Context, cfg Config) *Store {
 	s := &Store{
-		cfg: cfg, rate: quota.NewNetworkLimiter(time.Second/writesPerSecond, writeBurst), stale: make(chan struct{}, 1),
+		cfg: cfg, rate: quota.NewNetworkLimiter(time.Second/writesPerSecond, writeBurst), loaded: cfg.DB == nil,
 		table: make(map[Kind]map[string]map[string]Record), byNetwork: make(map[string]int),
 	}
+	s.mirror = mirror.NewTable(
+		mirror.Config{Name: "records", Expire: s.sweep, Nodes: cfg.Nodes, Tasks: cfg.Tasks, Log: cfg.Log},
+		mirror.Source[Record]{
+			DB: cfg.DB, Read: s.since, Changed: s.apply,
+			Revocations: mirror.Revocable[Record, revocation]("record revoked"),
+		})
 	if cfg.DB != nil {
-		s.start(ctx)
+		s.mirror.Start(ctx)
 	}
 	return s
 }
 
 // Subscribe calls f with each batch of changed records, after reads reflect it. f must not write or block.
 func (s *Store) Subscribe(f func(changed []Record)) {
-	s.loadMu.Lock()
-	defer s.loadMu.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	s.subscribers = append(s.subscribers, f)
+}
+
+// Loaded reports whether this node knows the records. Until then, reads find none.
+func (s *Store) Loaded() bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.loaded
 }
 
 // Get returns a record, unless it is missing or has expired.
@@ -141,12 +151,10 @@ func appendLive(to []Record, owned map[string]Record) []Record {
 	return to
 }
 
-func compare(a, b Record) int {
-	return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Owner, b.Owner), cmp.Compare(a.Subject, b.Subject))
-}
-
 func sorted(all []Record) []Record {
-	slices.SortFunc(all, compare)
+	slices.SortFunc(all, func(a, b Record) int {
+		return cmp.Or(cmp.Compare(a.Owner, b.Owner), cmp.Compare(a.Subject, b.Subject))
+	})
 	return all
 }
 
@@ -228,66 +236,52 @@ func (s *Store) EraseUser(ctx context.Context, user string) error {
 	})
 }
 
-// apply updates the cache and notifies the subscribers. If full is set, all is a complete snapshot. s.loadMu is held.
-func (s *Store) apply(all []Record, full bool) {
-	if full {
-		sorted(all)
-		missing := slices.DeleteFunc(s.cached(), func(known Record) bool {
-			_, kept := slices.BinarySearchFunc(all, known, compare)
-			return kept
-		})
-		all = append(all, Deleted(missing...)...)
-	}
+// commit runs a transaction and has all nodes load it.
+func (s *Store) commit(ctx context.Context, f func(transaction) error) error {
+	return s.mirror.Commit(ctx, func(q storage.Querier) error {
+		t, err := begin(ctx, q)
+		if err != nil {
+			return err
+		}
+		return f(t)
+	})
+}
+
+// apply indexes the changes and notifies the subscribers.
+func (s *Store) apply(changes []mirror.Change[Record]) {
+	changed := make([]Record, len(changes))
 	s.mu.Lock()
-	changed := slices.DeleteFunc(all, func(r Record) bool { return !s.set(r) })
-	s.loaded = true
-	s.mu.Unlock()
-	if len(changed) == 0 {
-		return
+	for i, c := range changes {
+		s.index(c.Before, c.After)
+		changed[i] = cmp.Or(c.After, Record{Kind: c.Before.Kind, Owner: c.Before.Owner, Subject: c.Before.Subject})
 	}
-	for _, f := range s.subscribers {
+	s.loaded = true
+	subscribers := s.subscribers
+	s.mu.Unlock()
+	for _, f := range subscribers {
 		f(changed)
 	}
 }
 
-// cached returns all cached records, including expired ones.
-func (s *Store) cached() []Record {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	all := make([]Record, 0, s.total)
-	for _, owners := range s.table {
-		for _, owned := range owners {
-			all = slices.AppendSeq(all, maps.Values(owned))
-		}
-	}
-	return all
-}
-
-// set caches or removes a record and reports whether that changed anything. s.mu is held.
-func (s *Store) set(r Record) bool {
-	owners := s.table[r.Kind]
-	if owners == nil {
-		owners = make(map[string]map[string]Record)
-		s.table[r.Kind] = owners
-	}
-	before, existed := owners[r.Owner][r.Subject]
-	if before == r || !existed && r.Value == "" {
-		return false
-	}
-	if existed {
+// index replaces a record. Either may be the zero value. s.mu is held.
+func (s *Store) index(before, r Record) {
+	if owners := s.table[before.Kind]; before.Value != "" {
 		s.count(before.Network, -1)
-		if delete(owners[r.Owner], r.Subject); len(owners[r.Owner]) == 0 {
-			delete(owners, r.Owner)
+		if delete(owners[before.Owner], before.Subject); len(owners[before.Owner]) == 0 {
+			delete(owners, before.Owner)
 		}
 	}
-	if r.Value != "" {
-		s.count(r.Network, 1)
-		if owners[r.Owner] == nil {
-			owners[r.Owner] = make(map[string]Record, 1)
-		}
-		owners[r.Owner][r.Subject] = r
+	if r.Value == "" {
+		return
 	}
-	return true
+	s.count(r.Network, 1)
+	if s.table[r.Kind] == nil {
+		s.table[r.Kind] = make(map[string]map[string]Record)
+	}
+	if s.table[r.Kind][r.Owner] == nil {
+		s.table[r.Kind][r.Owner] = make(map[string]Record, 1)
+	}
+	s.table[r.Kind][r.Owner][r.Subject] = r
 }
 
 func (s *Store) count(network string, change int) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"hubbub/api/mirror"
 	"hubbub/internal/storage"
 )
 
@@ -63,34 +64,35 @@ func (t transaction) eraseWriter(ctx context.Context, user string) error {
 	return nil
 }
 
-// since returns the records changed after a change number, and the last number.
-func since(ctx context.Context, q storage.Querier, after int64) (all []Record, last int64, err error) {
-	if err := q.QueryRowContext(ctx, `SELECT last FROM record_changes`).Scan(&last); err != nil {
-		return nil, 0, fmt.Errorf("read record change number: %w", err)
-	}
-	if last == after {
-		return nil, last, nil
-	}
-	err = storage.Each(ctx, q,
-		`SELECT kind, owner, subject, value, network, expires_at FROM records WHERE changed > $1`, []any{after},
-		func(scan func(...any) error) error {
-			var r Record
-			err := scan(&r.Kind, &r.Owner, &r.Subject, &r.Value, &r.Network, &r.Expires)
-			all = append(all, r)
+// since returns the records changed after a change number.
+func (s *Store) since(ctx context.Context, after int64) (b mirror.Batch[Record], err error) {
+	if err := s.cfg.DB.Read(ctx, func(q storage.Querier) error {
+		if err := q.QueryRowContext(ctx, `SELECT last FROM record_changes`).Scan(&b.Last); err != nil || b.Last == after {
 			return err
-		})
-	if err != nil {
-		return nil, 0, fmt.Errorf("read records: %w", err)
+		}
+		return storage.Each(ctx, q,
+			`SELECT kind, owner, subject, value, network, expires_at FROM records WHERE changed > $1`, []any{after},
+			func(scan func(...any) error) error {
+				var r Record
+				err := scan(&r.Kind, &r.Owner, &r.Subject, &r.Value, &r.Network, &r.Expires)
+				if r.Value == "" {
+					b.Deleted = append(b.Deleted, r.Key())
+				} else {
+					b.Rows = append(b.Rows, r)
+				}
+				return err
+			})
+	}); err != nil {
+		return b, fmt.Errorf("read records: %w", err)
 	}
-	return all, last, nil
+	return b, nil
 }
 
-// sweep removes the rows that expired or were deleted before a time.
-func sweep(ctx context.Context, q storage.Querier, before time.Time) error {
-	if _, err := q.ExecContext(
-		ctx, `DELETE FROM records WHERE expires_at > 0 AND expires_at < $1`, before.UnixMilli(),
-	); err != nil {
-		return fmt.Errorf("delete expired records: %w", err)
-	}
-	return nil
+// sweep removes the rows that expired or were deleted long enough ago for all nodes to have noticed.
+func (s *Store) sweep(ctx context.Context) error {
+	return s.cfg.DB.Write(ctx, func(q storage.Querier) error {
+		_, err := q.ExecContext(ctx, `DELETE FROM records WHERE expires_at > 0 AND expires_at < $1`,
+			time.Now().Add(-mirror.TombstoneRetention).UnixMilli())
+		return err
+	})
 }

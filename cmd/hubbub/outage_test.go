@@ -30,7 +30,7 @@ func TestServiceContinuesDuringDatabaseOutage(t *testing.T) {
 	})
 }
 
-// TestStartsWithUnavailableDependencies starts with PostgreSQL, Redis and S3 all down. Clients can join, and the rest
+// TestStartsWithUnavailableDependencies starts with PostgreSQL, Redis and S3 all down. Guests can connect, and the rest
 // recovers automatically.
 func TestStartsWithUnavailableDependencies(t *testing.T) {
 	t.Parallel()
@@ -44,10 +44,9 @@ func TestStartsWithUnavailableDependencies(t *testing.T) {
 		status, body := get(t, url)
 		require.Equal(t, want, status, "%s: %s", url, body)
 	}
-	ada := s.Reader(t, "ada")
-	_, err := ada.MakeRoom(wait.Context(t), "tea", client.RoomSettings{})
-	require.Equal(t, 503, client.Code(err))
-	require.ErrorContains(t, ada.TryJoin("tea"), "database unavailable")
+	require.Equal(t, 503, s.ConnectErrorCode(t, client.ConnectParams{Token: testclient.Token(t, "ada", nil)}),
+		"she may be banned")
+	require.ErrorContains(t, s.Guest(t, "Gus").TryJoin("tea"), "database unavailable")
 	_, metrics := get(t, s.admin+"/metrics")
 	require.Contains(t, metrics, "\nhubbub_database_up 0\n")
 	require.Contains(t, metrics, "\nhubbub_s3_up 0\n")
@@ -65,11 +64,15 @@ func TestStartsWithUnavailableDependencies(t *testing.T) {
 
 	postgres.Restart()
 	require.Contains(t, s.ownersLink(), s.URL+"/join#")
+	wait.Until(t, "the bans are loaded", func() bool {
+		return s.ConnectErrorCode(t, client.ConnectParams{Token: testclient.Token(t, "ada", nil)}) == 0
+	})
+	ada := s.Reader(t, "ada")
 	wait.Success(t, "a persistent room", func() error {
 		_, err := ada.MakeRoom(wait.Context(t), "tea", client.RoomSettings{})
 		return err
 	})
-	ada.In("tea")
+	wait.Success(t, "a join", func() error { return ada.TryJoin("tea") })
 	require.Zero(t, s.signal(syscall.SIGTERM))
 }
 

@@ -152,7 +152,7 @@ func (s *Service) Waiting(name string) room.BroadcastStatus {
 type Usage struct{ Streams, Listeners, Mixes int }
 
 // Unsaved counts the revocations of stream keys and listen links that wait for the database.
-func (s *Service) Unsaved() int { return len(s.keys.withdrawals()) }
+func (s *Service) Unsaved() int { return len(s.keys.stored.Unsaved()) }
 
 // Usage returns this node's current usage.
 func (s *Service) Usage() Usage { return Usage{s.streams.Used(), s.listeners.Used(), s.mixes.Used()} }

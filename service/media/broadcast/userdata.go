@@ -43,11 +43,5 @@ func (ks *keyStore) export(ctx context.Context, who identity.Identity, write fun
 }
 
 func (ks *keyStore) erase(ctx context.Context, user string) error {
-	if err := ks.cfg.DB.Write(
-		ctx,
-		func(q storage.Querier) error { return keydb.RemoveIssuedBy(ctx, q, user) },
-	); err != nil {
-		return err
-	}
-	return ks.publish(ctx)
+	return ks.stored.Commit(ctx, func(q storage.Querier) error { return keydb.RemoveIssuedBy(ctx, q, user) })
 }

@@ -180,18 +180,16 @@ func (ps *pinStore) derive(key []byte, old storedPIN) string {
 	}
 }
 
-// write stores a record, or deletes it if it has no PIN. ps.mu is held.
+// write stores a record. ps.mu is held.
 func (ps *pinStore) write(ctx context.Context, by netip.Prefix, p storedPIN) error {
 	r := records.Record{Kind: kindDialIn, Owner: pinOwner, Subject: roomPrefix + p.Room, Expires: p.expires}
-	if p.PIN != "" {
-		r.Value = string(wire.Encode(p))
-	}
+	r.Value = string(wire.Encode(p))
 	return ps.cfg.Records.Write(ctx, by, r)
 }
 
-// disable revokes a room's PIN.
+// disable revokes a room's PIN, even while the database is unavailable.
 func (ps *pinStore) disable(ctx context.Context, name string, by netip.Prefix) error {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	return ps.write(ctx, by, storedPIN{destination: destination{Room: name}})
+	return ps.cfg.Records.Revoke(ctx, by, records.Record{Kind: kindDialIn, Owner: pinOwner, Subject: roomPrefix + name})
 }

@@ -16,6 +16,7 @@ import (
 
 	"hubbub/api/caller"
 	"hubbub/api/identity"
+	"hubbub/api/mirror"
 	"hubbub/api/module"
 	"hubbub/api/wire"
 	"hubbub/cluster/rpc"
@@ -78,38 +79,42 @@ const deviceCacheSize = 20_000
 
 // Service is the account core of this node. It is safe for concurrent use.
 type Service struct {
-	cfg             Config
-	store           *accountdb.Store
-	deviceCache     *lru.Cache[string, cachedDevice] // by device ID
-	reads           readGuard                        // of accounts and devices
-	rechecks        chan deviceRef
-	standings       standings
-	stale           chan struct{} // signals that an event could not be applied
-	loadingSettings chan struct{} // capacity 1: held from a query until its result is stored
-	signOuts        pendingSignOuts
-	settings        atomic.Pointer[storedSettings]
-	lookups         *quota.NetworkLimiter // device lookups in the database
-	dbDown          atomic.Bool           // a database outage has been logged
+	cfg           Config
+	store         *accountdb.Store
+	deviceCache   *lru.Cache[string, cachedDevice] // by device ID
+	reads         readGuard                        // of accounts and devices
+	rechecks      chan deviceRef
+	standings     *mirror.Table[standingRow]
+	settingsTable *mirror.Table[settingsRow]
+	signOuts      pendingSignOuts
+	settings      atomic.Pointer[storedSettings]
+	lookups       *quota.NetworkLimiter // device lookups in the database
+	dbDown        atomic.Bool           // a database outage has been logged
 }
 
 // New returns a Service that runs until ctx is done. Call it before the node joins the cluster.
 func New(ctx context.Context, cfg Config) *Service {
 	cache, _ := lru.New[string, cachedDevice](deviceCacheSize) // fails only for sizes below 1
 	s := &Service{
-		cfg:             cfg,
-		store:           accountdb.New(cfg.DB),
-		deviceCache:     cache,
-		rechecks:        make(chan deviceRef, 1024),
-		loadingSettings: make(chan struct{}, 1),
-		stale:           make(chan struct{}, 1),
-		lookups:         quota.NewNetworkLimiter(time.Second/lookupsPerSecond, lookupBurst),
+		cfg:         cfg,
+		store:       accountdb.New(cfg.DB),
+		deviceCache: cache,
+		rechecks:    make(chan deviceRef, 1024),
+		lookups:     quota.NewNetworkLimiter(time.Second/lookupsPerSecond, lookupBurst),
 	}
 	s.settings.Store(&storedSettings{Settings: s.unreadSettings()})
 	rpc.Handle(cfg.Nodes, kindAccountEvent, s.handleEvent)
-	err := s.reloadAll(ctx)
+	s.settingsTable = mirror.NewTable(
+		mirror.Config{Name: "settings", Interval: time.Minute, Nodes: cfg.Nodes, Tasks: cfg.Tasks, Log: cfg.Log},
+		mirror.Source[settingsRow]{Read: s.readSettings, Changed: s.settingsChanged})
+	s.standings = mirror.NewTable(
+		mirror.Config{Name: "standings", Interval: time.Minute, Nodes: cfg.Nodes, Tasks: cfg.Tasks, Log: cfg.Log},
+		mirror.Source[standingRow]{Read: s.readStandings, Changed: s.standingsChanged})
+	s.settingsTable.Start(ctx)
+	s.standings.Start(ctx)
+	startedInOutage := !s.settingsTable.Loaded()
 	s.storeAddress(ctx)
-	cfg.Tasks.Loop(ctx, func() { s.reloadLoop(ctx, err) })
-	cfg.Tasks.Loop(ctx, func() { s.recheckLoop(ctx, err != nil) })
+	cfg.Tasks.Loop(ctx, func() { s.recheckLoop(ctx, startedInOutage) })
 	return s
 }
 

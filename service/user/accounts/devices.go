@@ -82,10 +82,10 @@ func (s *Service) loadDevice(ctx context.Context, id string, then func(cachedDev
 
 // readDevice reads a device from the database and periodically updates its last-used time.
 func (s *Service) readDevice(ctx context.Context, id string) (cachedDevice, error) {
-	now, read := time.Now(), s.standings.begin()
+	now, apply := time.Now(), s.standings.BeginRead()
 	a, device, err := s.store.Device(ctx, id, now)
 	if err == nil {
-		s.setStanding(read, a.User, a)
+		apply(batchOf(a.User, a))
 	}
 	switch {
 	case errors.Is(err, accountdb.ErrNotFound) || err == nil && a.State != accountdb.Active:
@@ -126,7 +126,7 @@ func (s *Service) recheckLoop(ctx context.Context, startedInOutage bool) {
 		return
 	}
 	if startedInOutage {
-		_ = s.loadSettings(ctx) // reloadLoop retries
+		_ = s.settingsTable.Refresh(ctx) // retried in the background
 		s.storeAddress(ctx)
 	}
 	all := time.NewTicker(recheckInterval)

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"hubbub/cluster/node"
-	"hubbub/internal/task"
 	"hubbub/room"
 	"hubbub/service/user/accounts/accountdb"
 )
@@ -64,18 +63,13 @@ func (s *Service) handleEvent(ctx context.Context, _ node.Process, event Event) 
 }
 
 // applyEvent reloads what changed and updates this node's sessions. It fails if the database is unavailable.
-func (s *Service) applyEvent(ctx context.Context, event Event) (err error) {
-	defer func() {
-		if err != nil {
-			task.Wake(s.stale)
-		}
-	}()
+func (s *Service) applyEvent(ctx context.Context, event Event) error {
 	ctx, cancel := context.WithTimeout(ctx, DBTimeout)
 	defer cancel()
 	s.reads.invalidate()
 	switch {
 	case event.Server:
-		return s.loadSettings(ctx)
+		return s.settingsTable.Refresh(ctx)
 	case event.SignedOut:
 		if event.Erasing {
 			s.cfg.Erasing(event.User)
@@ -84,9 +78,7 @@ func (s *Service) applyEvent(ctx context.Context, event Event) (err error) {
 		s.evict(event.User, ended)
 		s.cfg.Sessions.SignOut(event.User, cmp.Or(event.Reason, room.Departed), ended)
 		if event.Others { // the account may have been disabled or deleted, or have a new password
-			if s.Refresh(ctx, event.User) != nil {
-				task.Wake(s.stale)
-			}
+			_ = s.Refresh(ctx, event.User) // retried in the background
 			s.cfg.Revoked(event.User)
 		}
 		return nil

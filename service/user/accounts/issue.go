@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"hubbub/api/identity"
-	"hubbub/internal/task"
 	"hubbub/service/user/accounts/accountdb"
 )
 
@@ -29,10 +28,8 @@ func IssueDevice(label string) IssuedDevice {
 // may block on the database, but not on other nodes.
 func (s *Service) SignedIn(ctx context.Context, a accountdb.Account, device accountdb.Device) {
 	cached := cachedDevice{account: a, secret: device.Secret}
-	if standing, _ := s.standings.get(a.User); !standing.Active { // the account is new to this node
-		if s.Refresh(ctx, a.User) != nil {
-			task.Wake(s.stale)
-		}
+	if standing, _ := s.standingOf(a.User); !standing.Active { // the account is new to this node
+		_ = s.Refresh(ctx, a.User) // retried in the background
 	}
 	s.deviceCache.Add(device.ID, cached)
 	s.cfg.Sessions.Renew(cached.identity(device.ID))

@@ -32,7 +32,7 @@ func (s *Service) Confirm(ctx context.Context, c caller.Caller, action policy.Ac
 	var outage error
 	if c.Device != "" {
 		outage = s.Refresh(ctx, c.User.ID)
-		if standing, known := s.standings.get(c.User.ID); known && !standing.Active {
+		if standing, known := s.standingOf(c.User.ID); known && !standing.Active {
 			return wire.Forbidden("this account is disabled")
 		}
 	}
@@ -61,7 +61,7 @@ func (s *Service) RankOf(user string) policy.Rank {
 	if identity.IsKeyUser(user) {
 		return policy.Moderator
 	}
-	if standing, _ := s.standings.get(user); standing.Active {
+	if standing, _ := s.standingOf(user); standing.Active {
 		return standing.Rank
 	}
 	return policy.Member

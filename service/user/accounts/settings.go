@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 
 	"hubbub/api/identity"
+	"hubbub/api/mirror"
 	"hubbub/internal/policy"
 	"hubbub/service/user/accounts/accountdb"
 )
@@ -101,23 +102,29 @@ func (s *Service) storeAddress(ctx context.Context) {
 	}
 }
 
-// loadSettings reloads the server settings. On error the previous values remain.
-func (s *Service) loadSettings(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, DBTimeout)
-	defer cancel()
-	select {
-	case s.loadingSettings <- struct{}{}:
-		defer func() { <-s.loadingSettings }()
-	case <-ctx.Done():
-		return ctx.Err()
+// settingsRow is the whole settings table, as the only row of its mirror.
+type settingsRow map[accountdb.Setting]string
+
+const settingsKey = "settings"
+
+// Key implements [mirror.Row].
+func (r settingsRow) Key() string {
+	if r == nil {
+		return ""
 	}
+	return settingsKey
+}
+
+func (s *Service) readSettings(ctx context.Context, _ int64) (mirror.Batch[settingsRow], error) {
 	values, err := s.store.Settings(ctx)
 	if err == nil && values[accountdb.SigningKey] == "" {
 		values[accountdb.SigningKey], err = s.store.SetOnce(ctx, accountdb.SigningKey, NewSecret())
 	}
-	if err != nil {
-		return err
-	}
+	return mirror.Batch[settingsRow]{Rows: []settingsRow{values}}, err
+}
+
+func (s *Service) settingsChanged([]mirror.Change[settingsRow]) {
+	values, _ := s.settingsTable.Get(settingsKey)
 	loaded := &storedSettings{Settings: s.settingsOf(values)}
 	loaded.key, _ = hex.DecodeString(values[accountdb.SigningKey])
 	if s.settings.Swap(loaded).Settings != loaded.Settings {
@@ -130,5 +137,4 @@ func (s *Service) loadSettings(ctx context.Context) error {
 		s.cfg.OnFormerKey != nil {
 		s.cfg.OnFormerKey(*former)
 	}
-	return nil
 }

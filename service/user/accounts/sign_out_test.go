@@ -11,6 +11,7 @@ import (
 
 	"hubbub/api/caller"
 	"hubbub/api/identity"
+	"hubbub/api/mirror"
 	"hubbub/cluster"
 	"hubbub/cluster/node"
 	"hubbub/internal/storage"
@@ -49,6 +50,8 @@ func withSession(t *testing.T) (*Service, *singleSession) {
 		deviceCache: known,
 		rechecks:    make(chan deviceRef, 1),
 	}
+	s.standings = mirror.NewTable(mirror.Config{Nodes: s.cfg.Nodes, Log: s.cfg.Log},
+		mirror.Source[standingRow]{Changed: func([]mirror.Change[standingRow]) {}})
 	for _, owner := range []string{"ada", "ben"} {
 		_, _, err := s.store.Create(ctx,
 			accountdb.Account{User: owner, Login: owner, Role: accountdb.Owner, State: accountdb.Active}, "", now)

@@ -2,14 +2,12 @@ package tokenusers
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"hubbub/api/identity"
+	"hubbub/api/mirror"
 	"hubbub/api/wire"
 	"hubbub/cluster/node"
-	"hubbub/cluster/rpc"
-	"hubbub/internal/task"
 	"hubbub/room"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
@@ -18,12 +16,6 @@ import (
 // kindUserEvent is the cluster RPC that carries a userEvent.
 const kindUserEvent = "token_user"
 
-const (
-	// banReloadInterval bounds how long a node that missed an event keeps an outdated ban.
-	banReloadInterval = time.Minute
-	banRetryInterval  = time.Second
-)
-
 // userEvent says that the ban of a user without an account may have changed.
 type userEvent struct {
 	User string `json:"user"`
@@ -31,22 +23,32 @@ type userEvent struct {
 	Disconnect bool `json:"disconnect,omitempty"`
 }
 
-// banList is this node's copy of the bans, so that they hold during a database outage.
-type banList struct {
-	loading chan struct{} // capacity 1: held from a query until its result is stored
-
-	mu      sync.RWMutex
-	expires map[string]time.Time // by user ID; zero: never
+// mirroredBan is what nodes need of a ban. It is sent between them as JSON.
+type mirroredBan struct {
+	User    string    `json:"user"`
+	Expires time.Time `json:"expires,omitzero"` // zero: never
 }
 
-// CheckBan returns a protocol error if a user without an account is banned from the server. It does not block.
+// Key implements [mirror.Row].
+func (b mirroredBan) Key() string { return b.User }
+
+// BansLoaded reports whether this node knows the bans. It does not block.
+func (s *Service) BansLoaded() bool { return s.bans.Loaded() }
+
+// IsBanned reports whether a user without an account is known to be banned from the server. It does not block.
+func (s *Service) IsBanned(user string) bool {
+	b, found := s.bans.Get(user)
+	return found && (b.Expires.IsZero() || time.Now().Before(b.Expires))
+}
+
+// CheckBan returns a protocol error if a user without an account is banned from the server, or if that is unknown. A
+// guest passes in that case, since they could take a new ID. It does not block.
 func (s *Service) CheckBan(who identity.Identity) error {
-	if who.Device != "" {
-		return nil
-	}
-	s.bans.mu.RLock()
-	defer s.bans.mu.RUnlock()
-	if expires, banned := s.bans.expires[who.User.ID]; banned && (expires.IsZero() || time.Now().Before(expires)) {
+	switch {
+	case who.Device != "":
+	case !who.Guest && !who.Key && !s.bans.Loaded():
+		return wire.Unavailable("database unavailable, bans are not loaded yet")
+	case s.IsBanned(who.User.ID):
 		refused := wire.Forbidden("this user is banned from the server")
 		refused.Data.Banned = true
 		return refused
@@ -54,91 +56,50 @@ func (s *Service) CheckBan(who identity.Identity) error {
 	return nil
 }
 
-// initBans loads the bans before the first client connects, and keeps them current until ctx is done.
-func (s *Service) initBans(ctx context.Context) {
-	s.bans.loading, s.bans.expires = make(chan struct{}, 1), make(map[string]time.Time)
-	rpc.Handle(
-		s.cfg.Nodes,
-		kindUserEvent,
-		func(ctx context.Context, _ node.Process, event userEvent) (struct{}, error) {
-			return struct{}{}, s.applyUserEvent(ctx, event)
-		},
-	)
-	err := s.loadBans(ctx, "")
-	s.cfg.Tasks.Loop(ctx, func() {
-		for {
-			wait := banReloadInterval
-			if err != nil {
-				wait = banRetryInterval
-			}
-			if task.Sleep(ctx, wait) != nil {
-				return
-			}
-			err = s.loadBans(ctx, "")
-		}
-	})
+func (s *Service) readBans(ctx context.Context, _ int64) (mirror.Batch[mirroredBan], error) {
+	found, err := s.store.Bans(ctx, "", 2*accountdb.MaxBans, time.Now()) // earlier releases could exceed the limit
+	return batchOf(found), err
 }
 
-// loadBans reloads one user's ban, or all bans if user is empty, and ends the sessions of newly banned users.
-func (s *Service) loadBans(ctx context.Context, user string) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, accounts.DBTimeout)
-	defer cancel()
-	select {
-	case s.bans.loading <- struct{}{}:
-		defer func() { <-s.bans.loading }()
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-	var found []accountdb.Ban
-	if user == "" {
-		found, err = s.store.Bans(ctx, "", 2*accountdb.MaxBans, time.Now()) // earlier releases could exceed the limit
-	} else {
-		found, err = s.store.BansOf(ctx, user, time.Now())
-	}
-	if err != nil {
-		return err
-	}
-	before := len(s.bans.expires) // only the holder of s.bans.loading changes it
-	added := s.bans.replace(user, found)
-	for _, banned := range added {
-		s.cfg.Disconnect(banned, room.Banned)
-	}
-	if len(added) > 0 || len(s.bans.expires) != before {
-		s.cfg.BansChanged()
-	}
-	return nil
-}
-
-// replace replaces the ban of one user, or all bans, and returns the users whose ban is new.
-func (l *banList) replace(user string, bans []accountdb.Ban) (added []string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
+func batchOf(bans []accountdb.Ban, deleted ...string) mirror.Batch[mirroredBan] {
+	batch := mirror.Batch[mirroredBan]{Deleted: deleted}
 	for _, b := range bans {
-		if expires, known := l.expires[b.User]; !known || !expires.Equal(b.Expires) {
-			added = append(added, b.User)
+		batch.Rows = append(batch.Rows, mirroredBan{b.User, b.Expires.UTC()})
+	}
+	return batch
+}
+
+// bansChanged ends the sessions of newly banned users.
+func (s *Service) bansChanged(changes []mirror.Change[mirroredBan]) {
+	for _, c := range changes {
+		if c.After.User != "" {
+			s.cfg.Disconnect(c.After.User, room.Banned)
 		}
 	}
-	if delete(l.expires, user); user == "" {
-		clear(l.expires)
-	}
-	for _, b := range bans {
-		l.expires[b.User] = b.Expires
-	}
-	return added
+	s.cfg.BansChanged()
 }
 
-func (s *Service) applyUserEvent(ctx context.Context, event userEvent) error {
+func (s *Service) handleUserEvent(ctx context.Context, _ node.Process, event userEvent) (struct{}, error) {
 	if event.Disconnect {
 		s.cfg.Disconnect(event.User, room.Removed)
-		return nil
+		return struct{}{}, nil
 	}
-	return s.loadBans(ctx, event.User)
+	ctx, cancel := context.WithTimeout(ctx, accounts.DBTimeout)
+	defer cancel()
+	apply := s.bans.BeginRead()
+	found, err := s.store.BansOf(ctx, event.User, time.Now())
+	if err != nil {
+		s.bans.Invalidate()
+		return struct{}{}, err
+	}
+	apply(batchOf(found, event.User))
+	return struct{}{}, nil
 }
 
 // publishUserEvent applies an event on all nodes. It fails if this node could not apply the event.
 func (s *Service) publishUserEvent(ctx context.Context, event userEvent) error {
 	ctx = context.WithoutCancel(ctx)
-	err := s.applyUserEvent(ctx, event)
+	_, err := s.handleUserEvent(ctx, s.cfg.Nodes.Self(), event)
 	ctx, cancel := context.WithTimeout(ctx, accounts.PublishTimeout)
 	defer cancel()
 	s.cfg.Nodes.Broadcast(ctx, kindUserEvent, event.User, event)

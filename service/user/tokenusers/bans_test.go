@@ -1,6 +1,7 @@
 package tokenusers
 
 import (
+	"log/slog"
 	"testing"
 	"time"
 
@@ -8,19 +9,32 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/identity"
+	"hubbub/cluster"
+	"hubbub/cluster/node"
+	"hubbub/internal/policy"
+	"hubbub/internal/storage"
+	"hubbub/room"
 	"hubbub/service/user/accounts/accountdb"
+	"hubbub/test/database"
+	"hubbub/test/tasks"
 )
 
 func TestCheckBan(t *testing.T) {
 	t.Parallel()
-	s := &Service{bans: banList{expires: make(map[string]time.Time)}}
-	bans := []accountdb.Ban{
-		{User: "forever"},
-		{User: "today", Expires: time.Now().Add(time.Hour)},
-		{User: "expired", Expires: time.Now().Add(-time.Hour)},
+	db, now := database.Open(t, storage.Location{Memory: true}), time.Now()
+	for user, expires := range map[string]time.Time{"forever": {}, "today": now.Add(time.Hour), "expired": now} {
+		ban := accountdb.Ban{User: user, CreatedAt: now, Expires: expires}
+		require.NoError(t, accountdb.New(db).AddBan(t.Context(), ban, func(policy.Rank) error { return nil }))
 	}
-	require.Len(t, s.bans.replace("", bans), 3)
-	require.Empty(t, s.bans.replace("", bans), "known bans disconnect no session again")
+	var disconnected []string
+	ctx, group := tasks.Group(t)
+	s := New(ctx, Config{
+		DB: db, Nodes: cluster.Standalone(node.Process{}), Tasks: group, Log: slog.New(slog.DiscardHandler),
+		Disconnect:  func(user string, _ room.LeaveReason) { disconnected = append(disconnected, user) },
+		BansChanged: func() {},
+	})
+	require.NoError(t, s.bans.Refresh(ctx))
+	require.ElementsMatch(t, []string{"forever", "today"}, disconnected, "known bans disconnect no session again")
 	banned := func(user, device string) bool {
 		return s.CheckBan(identity.Identity{User: identity.User{ID: user}, Device: device}) != nil
 	}
@@ -28,7 +42,9 @@ func TestCheckBan(t *testing.T) {
 		assert.Equal(t, want, banned(user, ""), user)
 	}
 	assert.False(t, banned("forever", "laptop"), "accounts are disabled, not banned")
-	s.bans.replace("today", nil)
+
+	database.Exec(t, db, `DELETE FROM user_bans WHERE id = 'today'`)
+	require.NoError(t, s.publishUserEvent(ctx, userEvent{User: "today"}))
 	assert.False(t, banned("today", ""))
 	assert.True(t, banned("forever", ""))
 }

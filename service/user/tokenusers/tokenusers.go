@@ -3,8 +3,11 @@ package tokenusers
 
 import (
 	"context"
+	"log/slog"
+	"time"
 
 	"hubbub/api/caller"
+	"hubbub/api/mirror"
 	"hubbub/api/module"
 	"hubbub/api/wire"
 	"hubbub/cluster/rpc"
@@ -45,6 +48,7 @@ type Config struct {
 	// Deleted is called for an erased user. It must not block.
 	Deleted func(user string)
 	Tasks   *task.Group
+	Log     *slog.Logger
 	// BanAddresses decides whether a user's ban covers later guests from their addresses. It blocks on the database.
 	BanAddresses func(ctx context.Context, user string, covers bool) error
 }
@@ -53,13 +57,17 @@ type Config struct {
 type Service struct {
 	cfg   Config
 	store *accountdb.Store
-	bans  banList
+	bans  *mirror.Table[mirroredBan]
 }
 
 // New returns a Service that keeps its bans current until ctx is done. Call it before the node joins the cluster.
 func New(ctx context.Context, cfg Config) *Service {
 	s := &Service{cfg: cfg, store: accountdb.New(cfg.DB)}
-	s.initBans(ctx)
+	s.bans = mirror.NewTable(
+		mirror.Config{Name: "user bans", Interval: time.Minute, Nodes: cfg.Nodes, Tasks: cfg.Tasks, Log: cfg.Log},
+		mirror.Source[mirroredBan]{Read: s.readBans, Changed: s.bansChanged})
+	rpc.Handle(cfg.Nodes, kindUserEvent, s.handleUserEvent)
+	s.bans.Start(ctx)
 	return s
 }
 

@@ -75,7 +75,7 @@ func (r *Rooms) Admit(name string, who identity.Identity, network netip.Prefix) 
 		return wire.Forbidden("this room requires an invitation")
 	case policy.Admitted:
 	}
-	if !c.loaded {
+	if !c.loaded || !r.cfg.Records.Loaded() {
 		return wire.Unavailable("database unavailable, room permissions are not loaded yet")
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 
 	"hubbub/service/media/phone/prompt"
 	"hubbub/signaling/client"
+	"hubbub/test/database"
 	"hubbub/test/scenario"
 	"hubbub/test/testclient"
 	"hubbub/test/wait"
@@ -61,6 +62,23 @@ func TestHostReplacesThePIN(t *testing.T) {
 	o.setDialIn(tea, false)
 	_, err = o.host.ReplacePIN(wait.Context(t), tea)
 	testclient.WantError(t, err, 409)
+}
+
+func TestPINIsRevokedWhileTheDatabaseRefusesWrites(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t, nil).open()
+	database.Exec(t, o.DB, `CREATE TRIGGER outage BEFORE UPDATE ON records BEGIN SELECT RAISE(FAIL, 'outage'); END`)
+	assert.Empty(t, o.setDialIn(tea, false).PIN)
+	o.wantWrongPIN(o.pin)
+
+	database.Exec(t, o.DB, `DROP TRIGGER outage`)
+	wait.Until(t, "the revocation is stored", func() bool {
+		var stored int
+		database.Scan(t, o.DB, &stored, `SELECT count(*) FROM records WHERE kind = 'dial_in' AND value <> ''`)
+		return stored == 0
+	})
+	o.pin = o.setDialIn(tea, true).PIN
+	o.join("+15550101234")
 }
 
 func TestPINHasTheRightsOfItsIssuer(t *testing.T) {

@@ -1,0 +1,199 @@
+package mirror
+
+import (
+	"context"
+	"maps"
+	"reflect"
+	"sync"
+	"sync/atomic"
+
+	"hubbub/internal/storage"
+)
+
+// Row is an immutable row of a Table. Rows travel between nodes as JSON.
+type Row interface {
+	// Key identifies the row. That of the zero value sorts before all others.
+	Key() string
+}
+
+// Batch is the result of a read of the database.
+type Batch[R Row] struct {
+	Rows    []R
+	Deleted []string // keys, unless they are in Rows
+	Last    int64    // the last change number, or 0 if the table has none
+}
+
+// Change is a row's old and new value. An absent row is the zero value.
+type Change[R Row] struct{ Before, After R }
+
+// Source connects a Table to a feature.
+type Source[R Row] struct {
+	DB *storage.DB // for Commit and revocations
+	// Read returns the changes after a change number, or all rows for 0. It may block until ctx ends.
+	Read func(ctx context.Context, after int64) (Batch[R], error)
+	// Changed is called in order, once Get reflects the changes, and also for a first load without rows. It must not
+	// block or change the table.
+	Changed func([]Change[R])
+	// PageSize rows must fit rpc.MaxBody. The default is 1,000.
+	PageSize int
+	// Revocations, the result of [Revocable], is needed for [Table.Revoke].
+	Revocations Revocations[R]
+}
+
+// Table is a mirrored set of rows. Reads of the database are numbered as they begin, and a result never replaces that
+// of a later read. It is safe for concurrent use, and only methods with a context block.
+type Table[R Row] struct {
+	*Mirror
+
+	src   Source[R]
+	reads atomic.Uint64
+
+	applying sync.Mutex        // held while the table changes and Source.Changed runs
+	lastLoad uint64            // the number of the last Load
+	readAt   map[string]uint64 // by key, the partial reads since then
+
+	mu      sync.RWMutex // taken after applying; writers hold both
+	rows    map[string]R
+	loaded  bool
+	revoked map[string]*revocation[R] // by JSON
+}
+
+// NewTable returns a Table that has yet to be started. It registers RPC handlers.
+func NewTable[R Row](cfg Config, src Source[R]) *Table[R] {
+	t := &Table[R]{
+		src: src, readAt: make(map[string]uint64), rows: make(map[string]R), revoked: make(map[string]*revocation[R]),
+	}
+	t.Mirror = New(cfg, t)
+	t.servePeers()
+	return t
+}
+
+// Get returns a row. Its absence means nothing unless the table was loaded before the call.
+func (t *Table[R]) Get(key string) (row R, found bool) {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	row, found = t.rows[key]
+	return row, found
+}
+
+// Loaded reports whether the table has been read from the database or a peer.
+func (t *Table[R]) Loaded() bool {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	return t.loaded
+}
+
+// Commit runs f in a transaction, after the unsaved revocations, and publishes the change.
+func (t *Table[R]) Commit(ctx context.Context, f func(storage.Querier) error) error {
+	if err := t.saveRevocations(ctx); err != nil {
+		return err
+	}
+	if err := t.src.DB.Write(ctx, f); err != nil {
+		return err
+	}
+	return t.Publish(ctx)
+}
+
+// BeginRead is for a feature that reads single rows itself. Call it before the query, and apply with the result.
+func (t *Table[R]) BeginRead() (apply func(Batch[R])) {
+	read := t.reads.Add(1)
+	return func(b Batch[R]) { t.apply(b, read, someRows) }
+}
+
+// Load implements [Cache]. Features call [Mirror.Refresh].
+func (t *Table[R]) Load(ctx context.Context, after int64) (last int64, err error) {
+	if t.saveRevocations(ctx) != nil {
+		t.Invalidate() // and continue, since a full disk still allows reading
+	}
+	read, covers := t.reads.Add(1), allChanges
+	if after == 0 {
+		covers = allRows
+	}
+	b, err := t.src.Read(ctx, after)
+	if err == nil {
+		t.apply(b, read, covers)
+	}
+	return b.Last, err
+}
+
+// extent is what a Batch covers.
+type extent int
+
+const (
+	someRows extent = iota
+	allChanges
+	allRows
+)
+
+func (t *Table[R]) apply(b Batch[R], read uint64, covers extent) {
+	t.applying.Lock()
+	defer t.applying.Unlock()
+	if read < t.lastLoad {
+		return
+	}
+	next := make(map[string]*R, len(b.Rows)) // nil deletes
+	if covers == allRows {
+		for key := range t.rows {
+			next[key] = nil
+		}
+	}
+	for _, key := range b.Deleted {
+		next[key] = nil
+	}
+	for i, row := range b.Rows {
+		next[row.Key()] = &b.Rows[i]
+	}
+	for key := range next {
+		if t.readAt[key] > read {
+			delete(next, key)
+		} else if covers == someRows {
+			t.readAt[key] = read
+		}
+	}
+	if covers != someRows {
+		t.forgetBefore(read)
+	}
+	for _, r := range t.revoked {
+		if row := next[r.Key()]; row != nil {
+			next[r.Key()] = r.Restrict(*row)
+		}
+	}
+	t.set(next, covers == allRows)
+}
+
+// forgetBefore drops the partial reads and saved revocations that a load includes. t.applying is held.
+func (t *Table[R]) forgetBefore(load uint64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.lastLoad = load
+	maps.DeleteFunc(t.readAt, func(_ string, read uint64) bool { return read < load })
+	maps.DeleteFunc(t.revoked, func(_ string, r *revocation[R]) bool { return !r.isUnsaved() && r.saved.Load() < load })
+}
+
+// set stores rows and reports the changes. t.applying is held.
+func (t *Table[R]) set(next map[string]*R, complete bool) {
+	var changes []Change[R]
+	for key, row := range next {
+		before, found := t.rows[key]
+		switch {
+		case row == nil && found:
+			changes = append(changes, Change[R]{Before: before})
+		case row != nil && (!found || !reflect.DeepEqual(before, *row)):
+			changes = append(changes, Change[R]{before, *row})
+		default:
+			delete(next, key)
+		}
+	}
+	first := complete && !t.loaded
+	t.mu.Lock()
+	for key, row := range next {
+		if delete(t.rows, key); row != nil {
+			t.rows[key] = *row
+		}
+	}
+	t.loaded = t.loaded || complete
+	t.mu.Unlock()
+	if first || len(changes) > 0 {
+		t.src.Changed(changes)
+	}
+}
