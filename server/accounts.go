@@ -47,7 +47,7 @@ type accountArea struct {
 
 func newAccounts(
 	b *base, users userArea, hooks webhooks, rooms roomArea, signal *signaling.Server,
-	chat chatArea, voice voiceArea, pushRoutes []endpoint.Endpoint, media mediaArea,
+	chat chatArea, voice voiceArea, pushRoutes []endpoint.Endpoint,
 ) accountArea {
 	if !b.hasDatabase() {
 		b.add(withoutAccounts(b.tokens))
@@ -75,7 +75,7 @@ func newAccounts(
 		Accounts:        core.service,
 		Mount:           core.router.Mount,
 		Authority:       core.service,
-		Providers:       userData(b, users, rooms, chat, voice, media),
+		Modules:         signal.Modules,
 		BeforeDeletion:  provider.HoldIdentities,
 		Reauthenticate:  signIn.Reauthenticate,
 		AuthenticateKey: signal.Auth().RequireAPIKey,

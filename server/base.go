@@ -8,6 +8,8 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/module"
 	"hubbub/api/online"
+	"hubbub/api/userdata"
+	"hubbub/internal/storage/behind"
 	"hubbub/internal/task"
 	"hubbub/service/admin/audit"
 	"hubbub/signaling"
@@ -20,6 +22,7 @@ type base struct {
 	cancel  context.CancelFunc
 	guard   *task.Guard
 	tasks   *task.Group
+	queues  *behind.Set
 	log     *slog.Logger
 	metrics *metrics
 	tokens  *identity.Tokens
@@ -30,8 +33,6 @@ type base struct {
 	sources  sources
 	reloaded event[Changes]
 	modules  []module.Module
-
-	writeBuffers []writeBuffer
 }
 
 func newBase(cfg Config) *base {
@@ -45,8 +46,12 @@ func newBase(cfg Config) *base {
 	b.tokens = identity.New(cfg.Keys, cfg.Guests, cfg.ClusterKeys)
 	b.tokens.Accept(cfg.Keys, cfg.Audience)
 	b.reloaded.subscribe(func(to Changes) { b.tokens.Accept(to.Keys, to.Audience) })
-	b.audit = audit.New(b.ctx, audit.Config{DB: cfg.Storage, Retention: cfg.AuditRetention, Tasks: b.tasks, Log: b.log})
-	b.addWriteBuffer("audit log entries", b.audit.Queued)
+	b.queues = behind.NewSet(b.guard, b.metrics, b.log)
+	b.back.userErased.subscribe(b.queues.Fence)
+	b.add(module.Module{UserData: []userdata.Provider{{Stage: userdata.Pending, Erase: b.queues.Settle}}})
+	b.audit = audit.New(b.ctx, audit.Config{
+		DB: cfg.Storage, Retention: cfg.AuditRetention, Queues: b.queues, Tasks: b.tasks, Log: b.log,
+	})
 	b.hub = online.NewHub(b.ctx, online.Config{
 		Nodes:   cfg.Nodes,
 		Locator: cfg.Locator,

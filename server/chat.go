@@ -89,8 +89,9 @@ func newChat(b *base, users userArea, hooks webhooks, rooms roomArea, endpoint *
 				Seq:          p.Seq,
 			})
 		},
-		Tasks: b.tasks,
-		Log:   b.log,
+		Queues: b.queues,
+		Tasks:  b.tasks,
+		Log:    b.log,
 	}
 	if !b.cfg.NoPreviews {
 		cfg.FetchPreview = linkpreview.New(b.cfg.AllowRequestsTo).Fetch
@@ -106,7 +107,6 @@ func newChat(b *base, users userArea, hooks webhooks, rooms roomArea, endpoint *
 	whispers.SetMessageStore(conversations)
 	b.back.retentionChanged.subscribe(func(struct{}) { conversations.Store().Sweep() })
 	b.metrics.count("waiting_posts", "Messages buffered while the database is unavailable.", conversations.Buffered)
-	b.addWriteBuffer("messages", conversations.Buffered)
 	b.add(conversations.Module(endpoint.Auth().QuotaNetwork), whispers.Module(conversations))
 	addFiles(b, endpoint.Auth(), area)
 	addEmoji(b, area)

@@ -20,12 +20,12 @@ func newWebhooks(b *base) webhooks {
 		Storage:  b.cfg.Storage,
 		Nodes:    b.cfg.Nodes,
 		Grace:    b.cfg.Grace,
+		Queues:   b.queues,
 		Guard:    b.guard,
 		Metrics:  b.metrics,
 		Log:      b.log,
 	})
 	b.reloaded.subscribe(func(to Changes) { hooks.SetSecrets(to.Secrets) })
-	b.addWriteBuffer("webhook events", hooks.Uncommitted)
 	return webhooks{hooks}
 }
 

@@ -7,7 +7,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"hubbub/api/identity"
-	"hubbub/api/userdata"
 	"hubbub/internal/policy"
 	"hubbub/room/live"
 	"hubbub/service/media/broadcast"
@@ -43,7 +42,6 @@ func newSpeech(b *base) speechArea {
 
 // mediaArea has what later areas need of the features that tap or decode audio.
 type mediaArea struct {
-	recordings *recording.Control
 	broadcasts *broadcast.Service
 	takesCalls bool
 	gateways   func(room string) []moves.Gateway // the phone callers in a room; nil unless takesCalls
@@ -52,20 +50,15 @@ type mediaArea struct {
 func newMedia(
 	b *base, users userArea, speech speechArea, rooms roomArea, endpoint *signaling.Server, chat chatArea,
 ) mediaArea {
+	addRecordings(b, users, speech, rooms, chat)
 	return mediaArea{
-		recordings: newRecordings(b, users, speech, rooms, chat),
 		broadcasts: newBroadcasts(b, users, speech, rooms, endpoint),
 		takesCalls: b.cfg.Phone.Agent != nil,
 		gateways:   addPhone(b, users, rooms, endpoint),
 	}
 }
 
-// userData lists the credentials that are exported and erased with the user who created them.
-func (media mediaArea) userData(users userArea) []userdata.Provider {
-	return []userdata.Provider{media.broadcasts.UserData(), phone.UserData(users.records)}
-}
-
-func newRecordings(b *base, users userArea, speech speechArea, rooms roomArea, chat chatArea) *recording.Control {
+func addRecordings(b *base, users userArea, speech speechArea, rooms roomArea, chat chatArea) {
 	// Transcripts that are already queued are written even if recording has been switched off since.
 	var wakeTranscriber func()
 	var checkTranscript func(user string) error
@@ -103,7 +96,6 @@ func newRecordings(b *base, users userArea, speech speechArea, rooms roomArea, c
 	}
 	b.back.recorder.set(recorder)
 	b.add(control.Module())
-	return control
 }
 
 func newBroadcasts(

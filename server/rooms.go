@@ -79,11 +79,11 @@ func newRooms(b *base, users userArea, hooks webhooks, speech speechArea) roomAr
 		WaitingBroadcast: func(name string) room.BroadcastStatus { return b.back.waiting.get()(name) },
 		GuestNetwork:     users.guestNetwork,
 		Sweep:            func() { b.back.retentionChanged.emit(struct{}{}) },
+		Queues:           b.queues,
 		Tasks:            b.tasks,
 		Log:              b.log,
 	})
 	b.back.catalog.set(catalog)
-	b.addWriteBuffer("moderation decisions", catalog.Unsaved)
 	users.access.Watch(catalog.RestrictionsChanged)
 	b.add(catalog.Module(), b.audit.Module(rooms))
 	area := roomArea{live: rooms, catalog: catalog}

@@ -44,7 +44,7 @@ func New(cfg Config) *Server {
 	media := newMedia(b, users, speech, rooms, endpoint, chat)
 	addModeration(b, users, rooms, endpoint)
 	addRoomChat(b, rooms, chat)
-	accounts := newAccounts(b, users, hooks, rooms, endpoint, chat, voice, push, media)
+	accounts := newAccounts(b, users, hooks, rooms, endpoint, chat, voice, push)
 	addLobby(b, users, rooms, endpoint, media, accounts)
 	if !cfg.offline {
 		addServerStatus(b, hooks, rooms, endpoint, chat, accounts)

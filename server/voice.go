@@ -21,7 +21,6 @@ import (
 // voiceArea has what later areas need of the voice features.
 type voiceArea struct {
 	calls  *call.Calls
-	sounds *soundboard.Sounds
 	remote *remotecontrol.Service
 }
 
@@ -55,7 +54,6 @@ func newVoice(
 	b.add(whispers.Module(), sounds.Module(), echo.Module())
 	return voiceArea{
 		calls:  newCalls(b, users, hooks, endpoint.Sessions(), chat),
-		sounds: sounds,
 		remote: newRemoteControl(b, users, endpoint.Auth()),
 	}
 }
@@ -80,7 +78,6 @@ func newCalls(b *base, users userArea, hooks webhooks, sessions *signaling.Sessi
 	}
 	if b.hasDatabase() {
 		cfg.Finished = func(c call.Call, duration time.Duration) { chat.conversations.RecordCall(callRecord(c, duration)) }
-		b.back.userErased.subscribe(chat.conversations.ExpectErasure)
 		cfg.Refused = func(by caller.Caller, c call.Call) { chat.conversations.RecordRefusedCall(by, callRecord(c, 0)) }
 	}
 	calls := call.New(b.ctx, cfg)

@@ -9,6 +9,7 @@ import (
 
 	"hubbub/api/caller"
 	"hubbub/api/online"
+	"hubbub/api/userdata"
 	"hubbub/api/wire"
 )
 
@@ -29,6 +30,9 @@ type Module struct {
 
 	Hooks Hooks
 	Drain Drain
+
+	// UserData exports and erases what the feature stores about a user. It is used only on a server with a database.
+	UserData []userdata.Provider
 
 	// Close ends the module's own clients, such as streams and phone calls, and waits for them. It is called at
 	// shutdown, while rooms still work. Goroutines that end with the server's context need no Close.

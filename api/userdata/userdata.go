@@ -9,9 +9,20 @@ import (
 	"hubbub/api/identity"
 )
 
-// Provider exports and deletes one kind of user data.
+// Stage orders the providers. Within a stage, they follow the order of their modules.
+type Stage int
+
+// The stages, in order. Stored is the default.
+const (
+	Pending    Stage = iota - 1 // data that would otherwise be stored after the erasure
+	Stored                      // most data
+	Referenced                  // data that other providers refer to, such as files
+)
+
+// Provider exports and deletes one kind of user data. It may lack Export or Erase if another provider covers that.
 type Provider struct {
-	Name string // key in the data export
+	Name  string // key in the data export; required with Export
+	Stage Stage
 	// Export calls write with each of the user's records, which are encoded as JSON.
 	Export func(ctx context.Context, who identity.Identity, write func(record any) error) error
 	// Files calls each for every file of the user. Optional.

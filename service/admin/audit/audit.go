@@ -6,7 +6,6 @@ package audit
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"net/netip"
 	"sync"
@@ -16,6 +15,7 @@ import (
 
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
+	"hubbub/internal/storage/behind"
 	"hubbub/internal/task"
 	"hubbub/service/admin/audit/auditdb"
 )
@@ -24,6 +24,7 @@ const (
 	// maxEntries and maxQueued limit each class, in the database and in memory.
 	maxEntries = 100_000
 	maxQueued  = 10_000
+	writeBatch = 1000
 
 	// Per-network rate limits. Administrators have none.
 	userInterval, userBurst       = 10 * time.Second, 300
@@ -31,16 +32,14 @@ const (
 	// The rate limit for failures of all networks together.
 	allFailuresPerSecond, allFailuresBurst = 10, 1000
 
-	pruneInterval   = time.Hour
-	retryInterval   = time.Second
-	writeTimeout    = 10 * time.Second
-	shutdownTimeout = time.Second
+	pruneInterval = time.Hour
 )
 
 // Config configures a Log.
 type Config struct {
 	DB        *storage.DB   // nil: nothing is stored
 	Retention time.Duration // 0: nothing is stored
+	Queues    *behind.Set
 	Tasks     *task.Group
 	Log       *slog.Logger
 }
@@ -50,16 +49,13 @@ type Log struct {
 	cfg             Config
 	users, failures *quota.NetworkLimiter
 	allFailures     *rate.Limiter
-	wake            chan struct{}
-	writing         chan struct{} // capacity 1: held during a flush, which keeps the order
-	warning         rate.Sometimes
+	queue           *behind.Queue[auditdb.Event]
+	grown           chan struct{} // signals that a class may have grown well beyond maxEntries
+	written         int           // since the last signal; only the queue's writer uses it
 	groupName       func(id string) (string, bool)
 
 	mu      sync.Mutex
-	queue   []auditdb.Event
-	queued  map[auditdb.Class]int // including those being written
 	omitted map[auditdb.Class]int // since the class's last event
-	written int                   // since the last pruning
 }
 
 // New returns a Log that writes until ctx is done.
@@ -69,15 +65,18 @@ func New(ctx context.Context, cfg Config) *Log {
 		users:       quota.NewLimiter[netip.Prefix](userInterval, userBurst),
 		failures:    quota.NewLimiter[netip.Prefix](failureInterval, failureBurst),
 		allFailures: rate.NewLimiter(allFailuresPerSecond, allFailuresBurst),
-		wake:        make(chan struct{}, 1),
-		writing:     make(chan struct{}, 1),
-		warning:     rate.Sometimes{Interval: time.Minute},
+		grown:       make(chan struct{}, 1),
 		groupName:   func(string) (string, bool) { return "", false },
-		queued:      make(map[auditdb.Class]int),
 		omitted:     make(map[auditdb.Class]int),
 	}
+	l.queue = behind.New(cfg.Queues, behind.Config[auditdb.Event]{
+		Name: "audit log entries", DB: cfg.DB, Limit: maxQueued, Batch: writeBatch,
+		Class: func(e auditdb.Event) string { return string(e.Class) },
+		Write: l.write, Redact: redact,
+	})
 	if cfg.DB != nil {
-		cfg.Tasks.Loop(ctx, func() { l.run(ctx) })
+		cfg.Tasks.Loop(ctx, func() { l.queue.Run(ctx) })
+		cfg.Tasks.Loop(ctx, func() { l.pruneLoop(ctx) })
 	}
 	return l
 }
@@ -115,7 +114,7 @@ func (l *Log) SignInFailed(from netip.Addr, method, user string) {
 func (l *Log) add(e auditdb.Event, admitted bool) (omitted int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !admitted || l.queued[e.Class] >= maxQueued {
+	if !admitted {
 		l.omitted[e.Class]++
 		return 0
 	}
@@ -130,107 +129,49 @@ func (l *Log) add(e auditdb.Event, admitted bool) (omitted int) {
 		e.Details["omitted"] = omitted
 	}
 	e.At = time.Now()
-	l.queue = append(l.queue, e)
-	l.queued[e.Class]++
-	task.Wake(l.wake)
+	if _, accepted := l.queue.Add(e); !accepted {
+		l.omitted[e.Class] = omitted + 1
+		return 0
+	}
 	return omitted
 }
 
 // List returns entries, newest first. They include everything that this node has recorded so far.
 func (l *Log) List(ctx context.Context, filter auditdb.Query) ([]auditdb.Entry, error) {
-	if err := l.flush(ctx); err != nil {
+	if err := l.queue.Flush(ctx); err != nil {
 		return nil, err
 	}
 	return auditdb.List(ctx, l.cfg.DB, filter)
 }
 
-// Queued returns the number of events waiting for the database.
-func (l *Log) Queued() int {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return len(l.queue)
-}
-
 // Retention returns how long entries are retained.
 func (l *Log) Retention() time.Duration { return l.cfg.Retention }
 
-func (l *Log) run(ctx context.Context) {
-	pruning := time.NewTimer(time.Minute) // not during startup, when clients reconnect
-	defer pruning.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
-			l.warn(l.flush(ctx))
-			cancel()
-			return
-		case <-pruning.C:
-			l.prune(ctx)
-			pruning.Reset(pruneInterval)
-		case <-l.wake:
-			if err := l.flush(ctx); err != nil {
-				l.warn(err)
-				_ = task.Sleep(ctx, retryInterval) // the next round handles ctx
-			}
-			if l.needsPruning() {
-				pruning.Reset(0)
-			}
-		}
-	}
-}
-
-func (l *Log) prune(ctx context.Context) {
-	deleted, err := auditdb.Prune(ctx, l.cfg.DB, time.Now().Add(-l.cfg.Retention), maxEntries)
-	l.warn(err)
-	if err == nil && deleted > 0 {
-		l.cfg.Log.Info("old audit log entries deleted", "entries", deleted, "retention", l.cfg.Retention.String())
-	}
-}
-
-// needsPruning reports whether a class may have grown well beyond maxEntries.
-func (l *Log) needsPruning() bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.written < maxEntries/10 {
-		return false
-	}
-	l.written = 0
-	return true
-}
-
-func (l *Log) warn(err error) {
-	if err != nil && !errors.Is(err, context.Canceled) {
-		l.warning.Do(func() { l.cfg.Log.Warn("failed to write the audit log", "err", err) })
-	}
-}
-
-// flush writes the queue. Events stay queued if the database is unavailable.
-func (l *Log) flush(ctx context.Context) error {
-	select {
-	case l.writing <- struct{}{}:
-		defer func() { <-l.writing }()
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-	l.mu.Lock()
-	batch := l.queue
-	l.mu.Unlock()
-	if len(batch) == 0 {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
-	defer cancel()
-	err := auditdb.Add(ctx, l.cfg.DB, batch...)
-	if err != nil && (errors.Is(err, storage.ErrUnavailable) || ctx.Err() != nil) {
-		task.Wake(l.wake)
+func (l *Log) write(ctx context.Context, batch []auditdb.Event, commit behind.Commit) error {
+	if err := commit(func(q storage.Querier) error { return auditdb.Insert(ctx, q, batch) }); err != nil {
 		return err
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.queue = append([]auditdb.Event(nil), l.queue[len(batch):]...)
-	l.written += len(batch)
-	for _, e := range batch {
-		l.queued[e.Class]--
+	if l.written += len(batch); l.written >= maxEntries/10 {
+		l.written = 0
+		task.Wake(l.grown)
 	}
-	return err
+	return nil
+}
+
+func (l *Log) pruneLoop(ctx context.Context) {
+	// The first run is not during startup, when clients reconnect.
+	for wait := time.Minute; ; wait = pruneInterval {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(wait):
+		case <-l.grown:
+		}
+		deleted, err := auditdb.Prune(ctx, l.cfg.DB, time.Now().Add(-l.cfg.Retention), maxEntries)
+		if err != nil && ctx.Err() == nil {
+			l.cfg.Log.Warn("failed to prune the audit log", "err", err)
+		} else if err == nil && deleted > 0 {
+			l.cfg.Log.Info("old audit log entries deleted", "entries", deleted, "retention", l.cfg.Retention.String())
+		}
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage"
+	"hubbub/internal/storage/behind"
 	"hubbub/internal/task"
 	"hubbub/service/admin/audit/auditdb"
 	"hubbub/test/database"
@@ -18,6 +19,7 @@ func TestEntryCountsOmittedEventsOfItsClass(t *testing.T) {
 	l := New(t.Context(), Config{
 		DB:        database.Open(t, storage.Location{Memory: true}),
 		Retention: time.Hour,
+		Queues:    behind.NewSet(&task.Guard{}, nil, slog.New(slog.DiscardHandler)),
 		Tasks:     task.NewGroup(&task.Guard{}),
 		Log:       slog.New(slog.DiscardHandler),
 	})

@@ -10,6 +10,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/module"
+	"hubbub/api/userdata"
 	"hubbub/room"
 	"hubbub/service/admin/audit/auditdb"
 )
@@ -49,7 +50,7 @@ func (l *Log) Module(rooms Rooms) module.Module {
 		}
 		return succeeded, nil
 	}
-	return module.Module{Hooks: module.Hooks{Request: onRequest}}
+	return module.Module{Hooks: module.Hooks{Request: onRequest}, UserData: []userdata.Provider{l.userData()}}
 }
 
 // prepare returns nil unless a rule applies. It runs before the method, which may remove its target from the room.

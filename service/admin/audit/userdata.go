@@ -17,8 +17,8 @@ type exportedEntry struct {
 	Address netip.Addr `json:"address,omitzero"`
 }
 
-// UserData exports a user's own actions with their IP addresses, and erases their logins. It needs a database.
-func (l *Log) UserData() userdata.Provider {
+// userData exports a user's own actions with their IP addresses, and erases their logins. It needs a database.
+func (l *Log) userData() userdata.Provider {
 	return userdata.Provider{
 		Name: "auditLog",
 		Export: func(ctx context.Context, who identity.Identity, write func(any) error) error {
@@ -29,11 +29,14 @@ func (l *Log) UserData() userdata.Provider {
 				return write(exportedEntry{e.At.UTC(), e.Action, e.Address})
 			})
 		},
-		Erase: func(ctx context.Context, user string) error {
-			if err := l.flush(ctx); err != nil {
-				return err
-			}
-			return auditdb.EraseLogins(ctx, l.cfg.DB, user)
-		},
+		Erase: func(ctx context.Context, user string) error { return auditdb.EraseLogins(ctx, l.cfg.DB, user) },
 	}
+}
+
+// redact does to a queued event what the erasure of its actor does to a stored one.
+func redact(e auditdb.Event, erased func(user string) bool) (auditdb.Event, bool) {
+	if erased(e.Actor) && e.HasLogins() {
+		e.Details = nil
+	}
+	return e, true
 }

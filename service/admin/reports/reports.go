@@ -14,6 +14,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/module"
 	"hubbub/api/online"
+	"hubbub/api/userdata"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/internal/quota"
@@ -112,6 +113,7 @@ func (s *Service) Module() module.Module {
 			caller.Serve[resolvedResult]("resolve_report", policy.Write, s.resolve, wire.UsesDatabase),
 		},
 		Notifications: []wire.NotificationSpec{noticeChanged.Spec()},
+		UserData:      []userdata.Provider{{Name: "reports", Export: s.Export, Erase: s.EraseUser}},
 	}
 }
 

@@ -63,6 +63,7 @@ func (s *Service) Module(network func(*http.Request) netip.Prefix) module.Module
 				},
 			)
 		},
+		UserData: s.userData(),
 		Hooks: module.Hooks{
 			Connecting: func(ctx context.Context, c *online.Client) { s.RegisterUser(ctx, c.Identify(), c.Network) },
 			Opened:     s.Begin,

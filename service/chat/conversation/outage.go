@@ -14,7 +14,7 @@ import (
 	"hubbub/api/wire"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
-	"hubbub/internal/task"
+	"hubbub/internal/storage/behind"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/whisper"
 )
@@ -27,7 +27,7 @@ const (
 	resultCacheSize = 10_000
 	// drainBatchSize is how many buffered messages are written together after an outage.
 	drainBatchSize = 256
-	// retryInterval is how often an unavailable database is retried.
+	// retryInterval is how often requests try an unavailable database.
 	retryInterval = time.Second
 	// lookupTimeout limits the lookup of a message's conversation. SQLite gets longer, because it is slow only on an
 	// overloaded machine.
@@ -40,13 +40,13 @@ const (
 type outageBuffer struct {
 	service *Service
 	space   *quota.Pool
-	wake    chan struct{} // signals that messages are buffered; capacity 1
+	queue   *behind.Queue[*pendingPost]
 
-	mu       sync.Mutex
-	pending  []*pendingPost
-	results  map[idempotencyKey]postOutcome // results returned for the buffered messages
-	failedAt time.Time                      // time of the last database failure
-	cause    error                          // for the log
+	mu        sync.Mutex
+	results   map[idempotencyKey]postOutcome // results returned for the buffered messages
+	failedAt  time.Time                      // time of the last database failure
+	cause     error                          // for the log
+	persisted int                            // since the buffer was last empty
 	// committed caches recent results, to deduplicate retries while the database cannot be asked for a nonce.
 	committed *lru.Cache[idempotencyKey, postOutcome]
 	// lastPosted holds the recent messages in slow mode, by their cooldown keys.
@@ -107,29 +107,30 @@ func (o *outageBuffer) recentlyFailed() bool {
 func newOutageBuffer(s *Service) *outageBuffer {
 	written, _ := lru.New[idempotencyKey, postOutcome](resultCacheSize) // fails only for sizes below 1
 	lastPosted, _ := lru.New[int64, time.Time](resultCacheSize)
-	return &outageBuffer{
+	o := &outageBuffer{
 		lastPosted: lastPosted,
 		service:    s,
 		space:      quota.NewPool(maxBufferedBytes),
-		wake:       make(chan struct{}, 1),
 		results:    make(map[idempotencyKey]postOutcome),
 		committed:  written,
 	}
+	o.queue = behind.New(s.Queues, behind.Config[*pendingPost]{
+		Name: "messages", Batch: drainBatchSize,
+		Limit: maxBufferedBytes / bufferedOverhead, // space runs out first
+		Write: o.write, Redact: (*pendingPost).redact, Done: o.done,
+	})
+	return o
 }
 
 // active reports whether messages are buffered. If so, new ones must queue behind them.
 func (o *outageBuffer) active() bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return len(o.pending) > 0
+	return len(o.results) > 0
 }
 
 // Buffered returns the number of messages waiting for the database.
-func (s *Service) Buffered() int {
-	s.outage.mu.Lock()
-	defer s.outage.mu.Unlock()
-	return len(s.outage.pending)
-}
+func (s *Service) Buffered() int { return s.outage.queue.Len() }
 
 func (p *pendingPost) bufferedSize() int { return bufferedOverhead + len(p.draft.Text) }
 
@@ -207,16 +208,15 @@ func (o *outageBuffer) add(p *pendingPost, result postOutcome, publish func()) (
 	}
 	o.startCooldown(p.draft)
 	p.draft.Cooldown.Admitted = true
-	first := len(o.pending) == 0
-	o.pending = append(o.pending, p)
+	first := len(o.results) == 0
 	o.results[p.bufferKey] = result
 	publish()
+	o.queue.Add(p)
 	cause := o.cause
 	o.mu.Unlock()
 	if first {
 		o.service.Log.Warn("database unavailable, buffering messages and delivering them to connected users",
 			"err", cause)
-		task.Wake(o.wake)
 	}
 	return result, nil
 }
@@ -250,78 +250,92 @@ func (p *pendingPost) resolve(ctx context.Context) (persisted bool, err error) {
 	return true, nil
 }
 
-// run drains the buffer whenever it becomes non-empty.
-func (o *outageBuffer) run() {
-	for {
-		select {
-		case <-o.wake:
-		case <-o.service.ctx.Done():
-			return
-		}
-		o.drain()
+// write persists buffered messages through the message store, which has its own transactions. What a shutdown
+// interrupts stays in the buffer, so that it is reported as lost.
+func (o *outageBuffer) write(_ context.Context, batch []*pendingPost, _ behind.Commit) error {
+	s := o.service
+	if s.ctx.Err() != nil {
+		return storage.ErrUnavailable // the store has stopped
 	}
+	s.syncWebhooksOf(batch)
+	// Queue all appends before waiting for one, to outpace new messages.
+	var appending []*postdb.PendingAppend
+	var last *postdb.PendingAppend
+	var failure error
+	for _, p := range batch {
+		var resolved bool
+		if !p.isErased() {
+			resolved, failure = p.resolve(s.ctx)
+		}
+		if errors.Is(failure, storage.ErrUnavailable) || failure != nil && s.ctx.Err() != nil {
+			break
+		}
+		if failure = nil; resolved {
+			last = s.store.AppendAfter(last, p.redactedDraft())
+			appending = append(appending, last)
+		} else {
+			appending = append(appending, nil)
+		}
+	}
+	for i, a := range appending {
+		if err := o.complete(batch[i], a); err != nil {
+			return behind.PartialError{Written: i, Err: err}
+		}
+	}
+	if failure != nil {
+		return behind.PartialError{Written: len(appending), Err: errors.Join(storage.ErrUnavailable, failure)}
+	}
+	return nil
 }
 
-// drain persists all buffered messages, retrying while the database is unavailable. What a shutdown interrupts stays in
-// the buffer, so that it is reported as lost.
-func (o *outageBuffer) drain() {
-	retry := time.NewTicker(retryInterval)
-	defer retry.Stop()
-	for persisted := 0; ; {
-		batch := o.nextBatch()
-		if len(batch) == 0 {
-			o.service.Log.Info("database available again, buffered messages persisted", "messages", persisted)
-			return
-		}
-		o.service.syncWebhooksOf(batch)
-		// Write in batches to outpace new messages.
-		appending := make([]*postdb.PendingAppend, len(batch))
-		var last *postdb.PendingAppend
-		for i, p := range batch {
-			if p.isErased() {
-				continue
-			}
-			resolved, err := p.resolve(o.service.ctx)
-			if errors.Is(err, storage.ErrUnavailable) || err != nil && o.service.ctx.Err() != nil {
-				batch = batch[:i]
-				break
-			}
-			if resolved {
-				last = o.service.store.AppendAfter(last, p.draft)
-				appending[i] = last
-			}
-		}
-		if len(batch) == 0 && !o.pause(retry) {
-			return
-		}
-		for i, p := range batch {
-			if appending[i] == nil {
-				p.redeliver(postdb.Post{})
-				o.remove(p)
-				continue
-			}
-			// The store completes every append, even during a shutdown.
-			post, repeated, err := appending[i].Wait(context.WithoutCancel(o.service.ctx))
-			if errors.Is(err, storage.ErrUnavailable) {
-				if !o.pause(retry) {
-					return
-				}
-				break // the following messages failed too
-			}
-			persisted++
-			if err != nil {
-				o.service.Log.Warn("failed to persist a buffered message", "err", err)
-				o.remove(p)
-				continue
-			}
-			if repeated { // committed before the outage
-				o.cacheResult(p, post)
-				o.service.publish(online.NoSender, p.event(post))
-			}
-			p.redeliver(post)
-			o.remove(p)
+// complete waits for a message's append, which is nil if nothing is to be stored. It fails only during an outage: the
+// store has already separated a rejected message from the rest of its batch.
+func (o *outageBuffer) complete(p *pendingPost, appending *postdb.PendingAppend) error {
+	if appending == nil {
+		p.redeliver(postdb.Post{})
+		return nil
+	}
+	// The store completes every append, even during a shutdown.
+	post, repeated, err := appending.Wait(context.WithoutCancel(o.service.ctx))
+	if errors.Is(err, storage.ErrUnavailable) {
+		return err
+	}
+	if err != nil {
+		o.queue.CountLoss(err)
+		return nil
+	}
+	if repeated { // committed before the outage
+		o.cacheResult(p, post)
+		o.service.publish(online.NoSender, p.event(post))
+	}
+	p.redeliver(post)
+	return nil
+}
+
+// redact drops a message from or to an erased user, and removes their mentions from others.
+func (p *pendingPost) redact(erased func(user string) bool) (*pendingPost, bool) {
+	for _, user := range p.draft.Mentions {
+		if erased(user) {
+			p.erasedMentions = append(p.erasedMentions, user)
 		}
 	}
+	return p, !erased(p.draft.From.ID) && !erased(p.to) && (p.whisper == nil || !erased(p.whisper.To))
+}
+
+// redactedDraft returns a copy, because the sender's request may still read the draft.
+func (p *pendingPost) redactedDraft() postdb.Draft {
+	erased := func(user string) bool { return slices.Contains(p.erasedMentions, user) }
+	d := p.draft
+	d.Mentions = slices.DeleteFunc(slices.Clone(d.Mentions), erased)
+	d.MentionNames = slices.DeleteFunc(slices.Clone(d.MentionNames),
+		func(m postdb.MentionName) bool { return erased(m.ID) })
+	return d
+}
+
+// isErased is redact for an erasure during the write.
+func (p *pendingPost) isErased() bool {
+	erasedSince := p.service.Queues.ErasedSince
+	return erasedSince(p.draft.From.ID, p.draft.Time) || erasedSince(p.to, p.draft.Time)
 }
 
 // redeliver sends a private message to devices that connected during the outage. A message between two guests is not
@@ -335,29 +349,17 @@ func (p *pendingPost) redeliver(post postdb.Post) {
 	}
 }
 
-// pause waits for the next retry. It returns false on shutdown.
-func (o *outageBuffer) pause(retry *time.Ticker) bool {
-	select {
-	case <-retry.C:
-		return true
-	case <-o.service.ctx.Done():
-		return false
-	}
-}
-
-// nextBatch returns the oldest buffered messages.
-func (o *outageBuffer) nextBatch() []*pendingPost {
+// done forgets a message that has left the queue.
+func (o *outageBuffer) done(p *pendingPost, err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return slices.Clone(o.pending[:min(len(o.pending), drainBatchSize)])
-}
-
-// remove dequeues the oldest message.
-func (o *outageBuffer) remove(p *pendingPost) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.pending[0] = nil
-	o.pending = o.pending[1:]
 	delete(o.results, p.bufferKey)
 	o.space.Release(p.from.QuotaKey, p.bufferedSize())
+	if err == nil {
+		o.persisted++
+	}
+	if len(o.results) == 0 {
+		o.service.Log.Info("database available again, buffered messages persisted", "messages", o.persisted)
+		o.persisted = 0
+	}
 }

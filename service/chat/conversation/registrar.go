@@ -2,7 +2,6 @@ package conversation
 
 import (
 	"context"
-	"errors"
 	"net/netip"
 	"time"
 
@@ -10,6 +9,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
+	"hubbub/internal/storage/behind"
 	"hubbub/internal/storage/person"
 )
 
@@ -28,27 +28,27 @@ const (
 	newUsersPerSecond = 5
 )
 
-// registration is a connecting user. done is closed once the write has succeeded or failed.
+// registration is a connecting user.
 type registration struct {
 	person.Person
 	from netip.Prefix
-	at   time.Time
-	done chan struct{}
 }
 
 // registrar persists access token users when they first connect, so that others can message them.
 type registrar struct {
 	service *Service
-	queue   chan registration
+	queue   *behind.Queue[registration]
 	limiter *quota.NetworkLimiter
 }
 
 func newRegistrar(s *Service) *registrar {
-	return &registrar{
-		service: s,
-		queue:   make(chan registration, registrarQueueSize),
-		limiter: quota.NewNetworkLimiter(time.Second/newUsersPerSecond, newUserBurst),
-	}
+	r := &registrar{service: s, limiter: quota.NewNetworkLimiter(time.Second/newUsersPerSecond, newUserBurst)}
+	r.queue = behind.New(s.Queues, behind.Config[registration]{
+		Name: "connected users", DB: s.Storage, Limit: registrarQueueSize, Batch: registrarBatchSize, Expendable: true,
+		Write:  r.write,
+		Redact: func(a registration, erased func(string) bool) (registration, bool) { return a, !erased(a.ID) },
+	})
+	return r
 }
 
 // RegisterUser is called on connect, before the response is sent. Accounts are already persisted, and guests are
@@ -57,66 +57,27 @@ func (s *Service) RegisterUser(ctx context.Context, who identity.Identity, from 
 	if who.Guest || who.Device != "" {
 		return
 	}
-	a := registration{caller.PersonOf(who), from, time.Now(), make(chan struct{})}
-	select {
-	case s.registrar.queue <- a:
-	default:
-		return
-	}
+	receipt, _ := s.registrar.queue.Add(registration{caller.PersonOf(who), from})
 	if s.outage.recentlyFailed() || s.outage.active() {
 		return
 	}
-	timeout := time.NewTimer(registerTimeout)
-	defer timeout.Stop()
-	select {
-	case <-a.done:
-	case <-timeout.C:
-	case <-ctx.Done():
-	}
+	ctx, cancel := context.WithTimeout(ctx, registerTimeout)
+	defer cancel()
+	_ = receipt.Wait(ctx) // the user connects in any case
 }
 
-// run persists queued users, retrying through database outages.
-func (r *registrar) run() {
-	retry := time.NewTicker(retryInterval)
-	defer retry.Stop()
-	for {
-		var batch []registration
-		select {
-		case <-r.service.ctx.Done():
-			return
-		case first := <-r.queue:
-			batch = append(batch, first)
-		}
-		for len(batch) < registrarBatchSize && len(r.queue) > 0 {
-			batch = append(batch, <-r.queue)
-		}
-		write := func(ctx context.Context) error { return r.write(ctx, batch) }
-		err := r.service.outage.try(r.service.ctx, write)
-		for errors.Is(err, storage.ErrUnavailable) && r.service.outage.pause(retry) {
-			err = r.service.outage.try(r.service.ctx, write)
-		}
-		if err != nil && r.service.ctx.Err() == nil {
-			r.service.Log.Warn("failed to persist connected users, they cannot receive direct messages",
-				"users", len(batch), "err", err)
-		}
-		for _, one := range batch {
-			close(one.done)
-		}
-	}
-}
-
-// write stores users who are new, were renamed, or have a stale last-seen time. It skips those erased since.
-func (r *registrar) write(ctx context.Context, batch []registration) error {
-	r.service.erased.storing.RLock()
-	defer r.service.erased.storing.RUnlock()
+// write stores users who are new, were renamed, or have a stale last-seen time.
+func (r *registrar) write(ctx context.Context, batch []registration, commit behind.Commit) error {
 	ids := make([]string, len(batch))
 	for i, one := range batch {
 		ids[i] = one.ID
 	}
 	var known map[string]person.Seen
-	err := r.service.Storage.Read(ctx, func(q storage.Querier) (err error) {
-		known, err = person.GetAll(ctx, q, ids)
-		return err
+	err := r.service.outage.try(ctx, func(ctx context.Context) error {
+		return r.service.Storage.Read(ctx, func(q storage.Querier) (err error) {
+			known, err = person.GetAll(ctx, q, ids)
+			return err
+		})
 	})
 	if err != nil {
 		return err
@@ -126,7 +87,6 @@ func (r *registrar) write(ctx context.Context, batch []registration) error {
 	for _, one := range batch {
 		before, found := known[one.ID]
 		switch {
-		case r.service.erased.since(one.ID, one.at):
 		case found && before.Person == one.Person && now.Sub(before.At) < lastSeenRefresh:
 		case !found && r.limiter.Admit(now, one.from) > 0: // persisted with their first message
 		default:
@@ -136,7 +96,7 @@ func (r *registrar) write(ctx context.Context, batch []registration) error {
 	if len(changed) == 0 {
 		return nil
 	}
-	return r.service.Storage.Write(ctx, func(q storage.Querier) error {
+	return commit(func(q storage.Querier) error {
 		_, err := person.UpsertAll(ctx, q, changed, now)
 		return err
 	})

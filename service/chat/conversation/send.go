@@ -15,6 +15,7 @@ import (
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/internal/storage"
+	"hubbub/internal/storage/behind"
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/files/filedb"
@@ -36,6 +37,8 @@ type pendingPost struct {
 	to          string         // recipient's user ID, until the conversation is resolved
 	bufferKey   idempotencyKey // key in outageBuffer.results while buffered
 	unavailable bool           // the conversation lookup failed with an outage
+
+	erasedMentions []string // mentioned users who were erased while the message was buffered
 
 	whisper   *whisper.Whisper // for direct messages: the form for clients without conversation support
 	delivered atomic.Bool      // a device has acknowledged it
@@ -425,9 +428,11 @@ type Call struct {
 // RecordCall adds a missed or ended call to the two users' conversation.
 func (s *Service) RecordCall(c Call) {
 	s.Tasks.Go(func() {
-		s.erased.storing.RLock()
-		defer s.erased.storing.RUnlock()
-		if s.erased.involves(c, time.Now()) {
+		s.storingCalls.RLock()
+		defer s.storingCalls.RUnlock()
+		// An erasure ends the user's calls, so their records follow it.
+		recently := time.Now().Add(-behind.ErasureMemory)
+		if s.Queues.ErasedSince(c.From.ID, recently) || s.Queues.ErasedSince(c.To, recently) {
 			return
 		}
 		ctx, cancel := context.WithTimeout(s.ctx, callTimeout)

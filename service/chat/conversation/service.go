@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"sync"
 	"time"
 
 	"hubbub/api/caller"
@@ -17,6 +18,7 @@ import (
 	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
+	"hubbub/internal/storage/behind"
 	"hubbub/internal/task"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/linkpreview"
@@ -40,6 +42,7 @@ type Config struct {
 	Hub      *online.Hub
 	Whispers Whispers
 	Inbox    Inbox
+	Queues   *behind.Set
 	Tasks    *task.Group // owns all goroutines
 	// FetchPreview returns the preview of a web page. It blocks until ctx ends at the latest. Optional: without it,
 	// messages get no link previews.
@@ -91,7 +94,8 @@ type Service struct {
 	// functions that the hub serializes.
 	activity map[postdb.ID]activity
 
-	erased erasedUsers
+	// storingCalls is read-locked from the check of a call record for erased users until it is stored.
+	storingCalls sync.RWMutex
 }
 
 // New returns a Service that runs until ctx is done.
@@ -116,7 +120,7 @@ func New(ctx context.Context, cfg Config) *Service {
 			Audience:      cfg.Rooms.AudienceOf,
 			Committed:     s.committed,
 			Erased:        s.announceErased,
-			IsErased:      s.erased.covers,
+			IsErased:      func(d postdb.Draft) bool { return cfg.Queues.ErasedSince(d.From.ID, d.Time) },
 			Log:           cfg.Log,
 		},
 		cfg.Tasks,
@@ -125,8 +129,8 @@ func New(ctx context.Context, cfg Config) *Service {
 	s.registrar = newRegistrar(s)
 	s.previews = newPreviewer(s)
 	s.Tasks.Loop(s.ctx, s.activityLoop)
-	s.Tasks.Loop(s.ctx, s.outage.run)
-	s.Tasks.Loop(s.ctx, s.registrar.run)
+	s.Tasks.Loop(s.ctx, func() { s.outage.queue.Run(ctx) })
+	s.Tasks.Loop(s.ctx, func() { s.registrar.queue.Run(ctx) })
 	return s
 }
 
@@ -135,7 +139,9 @@ func (s *Service) Store() *postdb.Store { return s.store }
 
 // EraseUser deletes the messages of a user whose account is being deleted; see [postdb.Store.EraseUser].
 func (s *Service) EraseUser(ctx context.Context, who string) error {
-	s.settleWrites(who)
+	s.storingCalls.Lock()
+	s.Queues.Fence(who)
+	s.storingCalls.Unlock()
 	return errors.Join(s.Inbox.Forget(ctx, who), s.store.EraseUser(ctx, who))
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"hubbub/api/caller"
 	"hubbub/api/module"
+	"hubbub/api/userdata"
 	"hubbub/api/wire"
 )
 
@@ -17,6 +18,7 @@ func (f *Files) Module() module.Module {
 		Mount:  mount(f),
 		// tus clients discover the upload limits with OPTIONS.
 		ServesOptions: func(path string) bool { return strings.HasPrefix(path, Path) },
+		UserData:      []userdata.Provider{f.userData()},
 	}
 }
 

@@ -29,7 +29,7 @@ func (h *Hooks) account(kind Event[accountData], a Account) {
 		h.enqueue(newNote(time.Now(), func(tx *eventTx) error {
 			// With an author, the event is erased with the account.
 			return emitMessage(tx, kind, aboutAccount+a.ID, "", webhookdb.Message{Author: a.ID}, accountData{a})
-		}))
+		}), a.ID)
 	}
 }
 

@@ -6,12 +6,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
-	"sync"
 	"time"
 
 	"hubbub/internal/storage"
-	"hubbub/internal/task"
+	"hubbub/internal/storage/behind"
 	"hubbub/service/integration/webhook/webhookdb"
 )
 
@@ -20,19 +18,17 @@ const (
 	maxNotes = 100_000
 	// commitBatch is the number of notes per transaction.
 	commitBatch = 100
-	// writeTimeout limits a transaction. retryInterval applies while the database is unavailable.
-	writeTimeout  = 10 * time.Second
-	retryInterval = time.Second
 )
 
 // note is a change waiting to be committed as events. write may be called more than once.
 type note struct {
 	at    time.Time
 	room  string // empty if not about a room
-	seq   uint64 // its position among the notes, from 1
 	write func(*eventTx) error
 	// ids keeps event ids stable across retries.
 	ids map[string]string
+	// authors are the users whose messages or account the note contains. Those who were erased since are true.
+	authors map[string]bool
 }
 
 func newNote(at time.Time, write func(*eventTx) error) *note {
@@ -46,125 +42,38 @@ func newRoomNote(room string, at time.Time, write func(*eventTx) error) *note {
 	return n
 }
 
-// notes are committed in the order in which they were added.
-type notes struct {
-	ready chan struct{}
-
-	mu      sync.Mutex
-	waiting []*note
-	closed  bool
-	regular uint64            // seq of the newest note before the final one
-	added   uint64            // seq of the newest note
-	written uint64            // seq of the last committed note
-	newest  map[string]uint64 // by room: seq of its newest note that is not committed
-	stalled bool              // the database was unavailable at the last attempt
-	changed chan struct{}     // closed and replaced when written or stalled changes
+func (h *Hooks) newNoteQueue(db *storage.DB) *behind.Queue[*note] {
+	return behind.New(h.Queues, behind.Config[*note]{
+		Name: "webhook events", DB: db, Limit: maxNotes, Overflow: behind.EvictOldest, Batch: commitBatch,
+		Prepare: h.resume, Write: h.commit, Redact: (*note).redact,
+		Done: func(_ *note, err error) {
+			if err != nil {
+				for _, r := range h.receivers {
+					h.counts.WithLabelValues(r.Name, "lost").Inc()
+				}
+			}
+		},
+	})
 }
 
-func newNotes() *notes {
-	return &notes{ready: make(chan struct{}, 1), newest: make(map[string]uint64), changed: make(chan struct{})}
-}
-
-// add appends a note, and reports whether the oldest one was evicted for it.
-func (ns *notes) add(n *note) (evicted bool) {
-	ns.mu.Lock()
-	defer ns.mu.Unlock()
-	if ns.closed {
-		return false
+// redact suppresses the events that [webhookdb.EraseAuthor] discards. Presence and call events stay paired.
+func (n *note) redact(erased func(user string) bool) (*note, bool) {
+	for user := range n.authors {
+		n.authors[user] = n.authors[user] || erased(user)
 	}
-	if evicted = len(ns.waiting) >= maxNotes; evicted {
-		ns.unindex(ns.waiting[0])
-		ns.waiting = ns.waiting[1:]
+	return n, true
+}
+
+// enqueue queues a note without blocking. authors are those of the events that it passes to emitMessage.
+func (h *Hooks) enqueue(n *note, authors ...string) {
+	if len(authors) > 0 {
+		n.authors = make(map[string]bool)
 	}
-	ns.push(n)
-	ns.regular = n.seq
-	return evicted
-}
-
-// close appends a final note, which may be nil, and ignores all later ones.
-func (ns *notes) close(final *note) {
-	ns.mu.Lock()
-	defer ns.mu.Unlock()
-	if ns.closed = true; final != nil {
-		ns.push(final)
+	for _, user := range authors {
+		n.authors[user] = false
 	}
-}
-
-// push requires the lock.
-func (ns *notes) push(n *note) {
-	ns.added++
-	n.seq = ns.added
-	if n.room != "" {
-		ns.newest[n.room] = n.seq
-	}
-	ns.waiting = append(ns.waiting, n)
-	task.Wake(ns.ready)
-}
-
-// unindex requires the lock.
-func (ns *notes) unindex(n *note) {
-	if ns.newest[n.room] == n.seq {
-		delete(ns.newest, n.room)
-	}
-}
-
-func (ns *notes) take() (batch []*note) {
-	ns.mu.Lock()
-	defer ns.mu.Unlock()
-	n := min(len(ns.waiting), commitBatch)
-	batch = slices.Clone(ns.waiting[:n])
-	clear(ns.waiting[:n])
-	ns.waiting = ns.waiting[n:]
-	return batch
-}
-
-// report records the result of an attempt to commit notes.
-func (ns *notes) report(committed []*note, stalled bool) {
-	ns.mu.Lock()
-	defer ns.mu.Unlock()
-	for _, n := range committed {
-		ns.unindex(n)
-		ns.written = n.seq
-	}
-	ns.stalled = stalled
-	close(ns.changed)
-	ns.changed = make(chan struct{})
-}
-
-// await waits until the notes added so far about a room, or all of them if room is "", are committed.
-// It returns early when ctx ends or the database is unavailable.
-func (ns *notes) await(ctx context.Context, room string) {
-	ns.mu.Lock()
-	defer ns.mu.Unlock()
-	target := ns.added
-	if room != "" {
-		target = ns.newest[room]
-	}
-	for ns.written < target && !ns.stalled && ctx.Err() == nil {
-		changed := ns.changed
-		ns.mu.Unlock()
-		select {
-		case <-changed:
-		case <-ctx.Done():
-		}
-		ns.mu.Lock()
-	}
-}
-
-// Uncommitted returns the number of changes whose events wait in memory for the database. The end events of a shutdown
-// do not count, since the next start makes up for them.
-func (h *Hooks) Uncommitted() int {
-	h.notes.mu.Lock()
-	defer h.notes.mu.Unlock()
-	return int(h.notes.regular - min(h.notes.written, h.notes.regular))
-}
-
-// enqueue queues a note without blocking.
-func (h *Hooks) enqueue(n *note) {
-	if h.notes.add(n) {
-		for _, r := range h.receivers {
-			h.counts.WithLabelValues(r.Name, "lost").Inc()
-		}
+	if !h.closed.Load() {
+		h.notes.Add(n)
 	}
 }
 
@@ -199,7 +108,7 @@ func emit[D any](tx *eventTx, kind Event[D], subject, about string, data D) erro
 // emitMessage is emit for an event that contains a message and is erased with it.
 func emitMessage[D any](tx *eventTx, kind Event[D], subject, about string, m webhookdb.Message, data D) error {
 	name := string(kind)
-	if tx.quiet || !tx.hooks.wants(name) {
+	if tx.quiet || tx.authors[m.Author] || !tx.hooks.wants(name) {
 		return nil
 	}
 	key := eventKey(name, about)
@@ -228,40 +137,12 @@ func emitMessage[D any](tx *eventTx, kind Event[D], subject, about string, m web
 	return nil
 }
 
-// write commits notes until the context is done, then flushes the rest.
-func (h *Hooks) write() {
-	for {
-		batch := h.notes.take()
-		if len(batch) == 0 {
-			select {
-			case <-h.notes.ready:
-				continue
-			case <-h.ctx.Done():
-			}
-			if batch = h.notes.take(); len(batch) == 0 {
-				return
-			}
-		}
-		for errors.Is(h.commit(batch), storage.ErrUnavailable) {
-			h.notes.report(nil, true)
-			if task.Sleep(h.ctx, retryInterval) != nil {
-				return // shutting down
-			}
-		}
-		h.notes.report(batch, false)
+// resume picks up where the previous run stopped. It must finish before new events are committed or sent.
+func (h *Hooks) resume() (err error) {
+	if h.Guard.Run(func() { err = h.restore() }); !errors.Is(err, storage.ErrUnavailable) {
+		h.startSending()
 	}
-}
-
-// resume picks up where the previous run stopped, and retries while the database is unavailable. It
-// must finish before new events are committed or sent.
-func (h *Hooks) resume() {
-	for errors.Is(h.restore(), storage.ErrUnavailable) {
-		h.notes.report(nil, true)
-		if task.Sleep(h.ctx, retryInterval) != nil {
-			return
-		}
-	}
-	h.notes.report(nil, false)
+	return err
 }
 
 func (h *Hooks) restore() error {
@@ -270,17 +151,28 @@ func (h *Hooks) restore() error {
 	}
 	left, err := h.orphanedRooms()
 	if len(left) > 0 {
-		err = errors.Join(err, h.commit(left))
+		err = errors.Join(err, h.commitNow(h.ctx, left...))
 	}
 	return errors.Join(err, h.store.ReleaseAll(h.ctx, time.Now()))
 }
 
-// commit writes notes in one transaction, or individually if that fails. It returns storage.ErrUnavailable if they must
-// be retried.
-func (h *Hooks) commit(batch []*note) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(h.ctx), writeTimeout)
-	defer cancel()
-	err := h.store.Write(ctx, func(q storage.Querier) error {
+// commitNow commits notes that bypass the queue, each in its own transaction.
+func (h *Hooks) commitNow(ctx context.Context, notes ...*note) error {
+	for _, n := range notes {
+		err := h.commit(ctx, []*note{n}, func(f func(storage.Querier) error) error { return h.store.Write(ctx, f) })
+		if errors.Is(err, storage.ErrUnavailable) {
+			return err
+		} else if err != nil {
+			h.Log.Error("failed to queue a webhook event", "err", err)
+		}
+	}
+	return nil
+}
+
+// commit writes notes in one transaction. If it is repeated, their events are deduplicated by id.
+func (h *Hooks) commit(ctx context.Context, batch []*note, commit behind.Commit) error {
+	defer h.Wake()
+	return commit(func(q storage.Querier) error {
 		tx := eventTx{ctx: ctx, q: q, hooks: h}
 		for _, n := range batch {
 			tx.note = n
@@ -290,19 +182,4 @@ func (h *Hooks) commit(batch []*note) error {
 		}
 		return webhookdb.Add(ctx, q, tx.events)
 	})
-	switch {
-	case err == nil:
-		h.Wake()
-	case errors.Is(err, storage.ErrUnavailable):
-		return err
-	case len(batch) > 1:
-		for _, n := range batch {
-			if err := h.commit([]*note{n}); err != nil {
-				return err // committed events are deduplicated by id
-			}
-		}
-	default:
-		h.Log.Error("failed to queue a webhook event", "err", err)
-	}
-	return nil
 }

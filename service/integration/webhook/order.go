@@ -61,4 +61,6 @@ func (h *Hooks) serveSync(ctx context.Context, _ node.Process, r syncRequest) (s
 }
 
 // Flush waits until the events queued for a room are committed, the database is unavailable, or ctx ends.
-func (h *Hooks) Flush(ctx context.Context, room string) { h.notes.await(ctx, room) }
+func (h *Hooks) Flush(ctx context.Context, room string) {
+	_ = h.notes.Wait(ctx, func(n *note) bool { return n.room == room }) // the caller goes on in any case
+}

@@ -31,6 +31,10 @@ func (h *Hooks) OnEvents(name string, at time.Time, events []room.Event, message
 	if len(events)+len(messages) == 0 || room.IsCall(name) {
 		return
 	}
+	authors := make([]string, len(messages))
+	for i, m := range messages {
+		authors[i] = m.User
+	}
 	h.enqueue(newRoomNote(name, at, func(tx *eventTx) error {
 		for _, e := range events {
 			apply := tx.enter
@@ -56,7 +60,7 @@ func (h *Hooks) OnEvents(name string, at time.Time, events []room.Event, message
 			}
 		}
 		return nil
-	}))
+	}), authors...)
 }
 
 // OnOwnership takes over a room's roster. The previous owner node may have failed before reporting everything, so it

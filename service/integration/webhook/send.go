@@ -24,6 +24,9 @@ import (
 )
 
 const (
+	// writeTimeout limits a transaction. retryInterval applies while the database is unavailable.
+	writeTimeout  = 10 * time.Second
+	retryInterval = time.Second
 	// sendTimeout is for one request, as the specification recommends.
 	sendTimeout      = 15 * time.Second
 	maxResponseBytes = 4 << 10 // bytes

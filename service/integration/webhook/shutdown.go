@@ -21,12 +21,11 @@ const (
 func (h *Hooks) Shutdown(ctx context.Context, last bool) {
 	ctx, cancel := context.WithTimeout(ctx, drainTimeout)
 	defer cancel()
-	var final *note
-	if last {
-		final = newNote(time.Now(), (*eventTx).endAll)
+	h.closed.Store(true)
+	// Without the database, the next start makes up for the end events.
+	if h.notes.Wait(ctx, func(*note) bool { return true }) == nil && last {
+		_ = h.commitNow(ctx, newNote(time.Now(), (*eventTx).endAll))
 	}
-	h.notes.close(final)
-	h.notes.await(ctx, "")
 	if last || !h.isShared() { // otherwise the other nodes deliver them
 		h.drain(ctx)
 	}

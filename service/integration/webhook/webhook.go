@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -20,6 +21,7 @@ import (
 
 	"hubbub/cluster/rpc"
 	"hubbub/internal/storage"
+	"hubbub/internal/storage/behind"
 	"hubbub/internal/task"
 	"hubbub/service/integration/webhook/webhookdb"
 )
@@ -40,6 +42,7 @@ type Config struct {
 	Storage *storage.DB // nil: Memory is used
 	Nodes   rpc.Peers
 	Grace   time.Duration // reconnect grace period
+	Queues  *behind.Set
 	Guard   *task.Guard
 	Metrics prometheus.Registerer
 	Log     *slog.Logger
@@ -64,7 +67,8 @@ type Hooks struct {
 	counts    *prometheus.CounterVec
 	store     *webhookdb.Store
 	self      string
-	notes     *notes
+	notes     *behind.Queue[*note]
+	closed    atomic.Bool // Shutdown has begun, and later notes are ignored
 	receivers []*receiver
 	rooms     Rooms
 	calls     Calls
@@ -94,10 +98,10 @@ func New(cfg Config) *Hooks {
 		tasks:          task.NewGroup(cfg.Guard),
 		store:          webhookdb.New(db),
 		self:           cfg.Nodes.Self().String(),
-		notes:          newNotes(),
 		missed:         make(map[webhookdb.Owned]time.Time),
 		ordersMessages: slices.ContainsFunc(cfg.Receivers, wantsMessagesAndPresence),
 	}
+	h.notes = h.newNoteQueue(db)
 	metrics := promauto.With(cfg.Metrics)
 	h.counts = metrics.NewCounterVec(prometheus.CounterOpts{
 		Namespace: "hubbub",
@@ -134,17 +138,17 @@ func New(cfg Config) *Hooks {
 func (h *Hooks) Start(rooms Rooms, calls Calls) {
 	h.rooms, h.calls = rooms, calls
 	rpc.Handle(h.Nodes, kindSync, h.serveSync)
-	h.tasks.Go(func() {
-		h.Guard.Run(h.resume)
-		h.tasks.Loop(h.ctx, h.write)
-		h.tasks.Loop(h.ctx, func() {
-			h.maintain()
-			task.Every(h.ctx, maintenanceInterval, h.maintain)
-		})
-		for _, r := range h.receivers {
-			h.tasks.Loop(h.ctx, r.run)
-		}
+	h.tasks.Loop(h.ctx, func() { h.notes.Run(h.ctx) })
+}
+
+func (h *Hooks) startSending() {
+	h.tasks.Loop(h.ctx, func() {
+		h.maintain()
+		task.Every(h.ctx, maintenanceInterval, h.maintain)
 	})
+	for _, r := range h.receivers {
+		h.tasks.Loop(h.ctx, r.run)
+	}
 }
 
 // isShared reports whether the queue is in the cluster's shared database.

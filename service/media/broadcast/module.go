@@ -3,6 +3,7 @@ package broadcast
 import (
 	"hubbub/api/caller"
 	"hubbub/api/module"
+	"hubbub/api/userdata"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 )
@@ -32,5 +33,6 @@ func (s *Service) Module() module.Module {
 		Hooks:           module.Hooks{Request: s.followCloseRoom},
 		Drain:           module.Drain{Migrate: s.Close},
 		Close:           s.Close,
+		UserData:        []userdata.Provider{s.userData()},
 	}
 }

@@ -19,8 +19,8 @@ type exportedKey struct {
 	CreatedAt  int64  `json:"createdAt"`
 }
 
-// UserData exports and erases the stored stream keys and listen links that a user has created. It needs a database.
-func (s *Service) UserData() userdata.Provider {
+// userData exports and erases the stored stream keys and listen links that a user has created. It needs a database.
+func (s *Service) userData() userdata.Provider {
 	return userdata.Provider{Name: "broadcastKeys", Export: s.keys.export, Erase: s.keys.erase}
 }
 

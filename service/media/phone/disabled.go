@@ -9,7 +9,7 @@ var errDisabled = wire.NotFound("phone calls are not set up on this server")
 
 // Disabled stands in for the service on a node without an Agent. Its methods fail with "not found", except that a
 // caller without access to the room is refused as usual. It still delivers the notifications about calls that other
-// nodes place. It uses only cfg.Hub and cfg.IsOpen. Call it before the node joins the cluster.
+// nodes place. It uses only cfg.Hub, cfg.IsOpen and cfg.Records. Call it before the node joins the cluster.
 func Disabled(cfg Config) module.Module {
 	subscribe(cfg.Hub)
 	return refusing(cfg)
@@ -17,5 +17,5 @@ func Disabled(cfg Config) module.Module {
 
 func refusing(cfg Config) module.Module {
 	m := (&Service{cfg: cfg}).Module()
-	return module.Module{Topic: m.Topic, Methods: m.Methods, Notifications: m.Notifications}
+	return module.Module{Topic: m.Topic, Methods: m.Methods, Notifications: m.Notifications, UserData: m.UserData}
 }

@@ -3,6 +3,7 @@ package phone
 import (
 	"hubbub/api/caller"
 	"hubbub/api/module"
+	"hubbub/api/userdata"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 )
@@ -22,5 +23,6 @@ func (s *Service) Module() module.Module {
 		Notifications: []wire.NotificationSpec{noticeCall.Spec()},
 		Drain:         module.Drain{Begin: s.Drain, Clients: s.Calls},
 		Close:         s.Close,
+		UserData:      []userdata.Provider{userData(s.cfg.Records)},
 	}
 }

@@ -14,8 +14,8 @@ type exportedPIN struct {
 	Room string `json:"room"`
 }
 
-// UserData exports and erases the PINs that a user has created. It also works while phone calls are off.
-func UserData(store *records.Store) userdata.Provider {
+// userData exports and erases the PINs that a user has created. It also works while phone calls are off.
+func userData(store *records.Store) userdata.Provider {
 	issuedBy := func(user string) (all []records.Record) {
 		for _, r := range store.Of(kindDialIn, pinOwner) {
 			if user != "" && decodePIN(r).Issuer.User == user {

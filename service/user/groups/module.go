@@ -3,6 +3,7 @@ package groups
 import (
 	"hubbub/api/caller"
 	"hubbub/api/module"
+	"hubbub/api/userdata"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 )
@@ -25,5 +26,9 @@ func (s *Service) Module() module.Module {
 			caller.Serve[struct{}]("remove_group", policy.ManageGroups, s.remove, wire.UsesDatabase),
 		},
 		Notifications: []wire.NotificationSpec{noticeChanged.Spec()},
+		UserData: []userdata.Provider{{
+			Name: "groups", Export: s.Export,
+			Erase: s.cfg.Records.EraseUser, EraseTokenUser: s.cfg.Records.EraseTokenUser,
+		}},
 	}
 }

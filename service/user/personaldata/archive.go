@@ -39,7 +39,7 @@ func (s *Service) fillArchive(ctx context.Context, a *archive, own ownData, read
 	if err := s.writeJSON(ctx, data, own, readDone); err != nil {
 		return err
 	}
-	for _, provider := range s.cfg.Providers {
+	for _, provider := range s.providers() {
 		if provider.Files == nil {
 			continue
 		}

@@ -47,14 +47,14 @@ func TestDownloadThatLacksFilesIsLogged(t *testing.T) {
 	t.Parallel()
 	var log bytes.Buffer
 	gone := userdata.File{Open: func(context.Context) (io.ReadCloser, error) { return nil, userdata.ErrGone }}
-	s := &Service{cfg: Config{Log: slog.New(slog.NewTextHandler(&log, nil)), Providers: []userdata.Provider{
-		{
+	s := &Service{cfg: Config{Log: slog.New(slog.NewTextHandler(&log, nil)), Modules: modulesWith(
+		userdata.Provider{
 			Export: func(context.Context, identity.Identity, func(any) error) error { return nil },
 			Files: func(_ context.Context, _ identity.Identity, each func(userdata.File) error) error {
 				return each(gone)
 			},
 		},
-	}}}
+	)}}
 	require.NoError(t, s.writeArchive(t.Context(), io.Discard, ownData{head: struct{}{}}, func() {}))
 	require.Contains(t, log.String(), "missing=1")
 }

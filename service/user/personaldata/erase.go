@@ -9,7 +9,10 @@ import (
 
 // eraseAccountData deletes an account's data from all providers. It is idempotent.
 func (s *Service) eraseAccountData(ctx context.Context, user string) error {
-	for _, provider := range s.cfg.Providers {
+	for _, provider := range s.providers() {
+		if provider.Erase == nil {
+			continue
+		}
 		if err := provider.Erase(ctx, user); err != nil {
 			return err
 		}
@@ -19,10 +22,13 @@ func (s *Service) eraseAccountData(ctx context.Context, user string) error {
 
 // Erase deletes the data of a user without an account from all providers. It is idempotent.
 func (s *Service) Erase(ctx context.Context, user string) error {
-	for _, provider := range s.cfg.Providers {
+	for _, provider := range s.providers() {
 		erase := provider.EraseTokenUser
 		if erase == nil {
 			erase = provider.Erase
+		}
+		if erase == nil {
+			continue
 		}
 		if err := erase(ctx, user); err != nil {
 			return err

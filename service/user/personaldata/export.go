@@ -228,7 +228,10 @@ func (s *Service) writeJSON(ctx context.Context, to io.Writer, own ownData, read
 		return err
 	}
 	_, _ = w.Write(text[:len(text)-1]) // omit the closing brace; Flush reports write errors
-	for _, provider := range s.cfg.Providers {
+	for _, provider := range s.providers() {
+		if provider.Export == nil {
+			continue
+		}
 		name, err := json.Marshal(provider.Name)
 		if err != nil {
 			return err

@@ -2,9 +2,11 @@
 package personaldata
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"net/http"
+	"slices"
 	"sync"
 
 	"hubbub/api/caller"
@@ -51,8 +53,8 @@ type Config struct {
 	Accounts  Accounts
 	Authority Authority
 	Mount     accounthttp.MountFunc
-	// Providers hold the data of other services. It is exported and erased in this order.
-	Providers []userdata.Provider
+	// Modules returns the server's modules, whose UserData is exported and erased. New does not call it.
+	Modules func() []module.Module
 	// Reauthenticate verifies the caller's current password, or returns a protocol error. It may block until ctx ends.
 	Reauthenticate func(ctx context.Context, c caller.Caller, current *string) (hash string, err error)
 	// AuthenticateKey returns a request's API key, or a protocol error.
@@ -88,6 +90,15 @@ func New(cfg Config) *Service {
 		exports:  quota.NewPool(maxExports),
 		archives: quota.NewPool(maxArchives),
 	}
+}
+
+// providers returns the providers of all modules, in the order of export and erasure.
+func (s *Service) providers() (all []userdata.Provider) {
+	for _, m := range s.cfg.Modules() {
+		all = append(all, m.UserData...)
+	}
+	slices.SortStableFunc(all, func(a, b userdata.Provider) int { return cmp.Compare(a.Stage, b.Stage) })
+	return all
 }
 
 // Module returns the service's methods and routes.

@@ -3,6 +3,7 @@ package privacy
 import (
 	"hubbub/api/caller"
 	"hubbub/api/module"
+	"hubbub/api/userdata"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 )
@@ -16,5 +17,9 @@ func (s *Service) Module() module.Module {
 			caller.Serve[struct{}]("unblock", policy.SetOwnRules, s.unblock, wire.UsesDatabase),
 			caller.Serve[struct{}]("set_status", policy.SetOwnRules, s.setStatus, wire.UsesDatabase),
 		},
+		UserData: []userdata.Provider{{
+			Name: "blocks", Export: s.Export,
+			Erase: s.cfg.Records.EraseUser, EraseTokenUser: s.cfg.Records.EraseTokenUser,
+		}},
 	}
 }

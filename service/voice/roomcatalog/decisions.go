@@ -2,7 +2,6 @@ package roomcatalog
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"hubbub/api/caller"
@@ -12,7 +11,6 @@ import (
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
-	"hubbub/internal/task"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/voice/roomcatalog/roomdb"
@@ -23,12 +21,7 @@ const (
 	changesPerSecond = 3
 	changeBurst      = 50
 
-	// maxUnsaved limits the decisions queued for the database. Beyond it, decisions last only while the room is
-	// occupied.
-	maxUnsaved = 1000
-	// shutdownFlushTimeout limits the final write on shutdown.
-	shutdownFlushTimeout = 3 * time.Second
-	maxDetail            = 200 // code points of a moderator's reason
+	maxDetail = 200 // code points of a moderator's reason
 )
 
 // Closed is the audit log action for removing every participant from a room.
@@ -202,99 +195,8 @@ func (r *Rooms) enqueue(a auditEntry) {
 		r.cfg.Tasks.Go(func() { r.expelRevoked(before, after) }) // the room's lock may be held
 	}
 	r.cfg.Changed()
-	if len(r.unsaved) >= maxUnsaved {
-		if !r.full {
-			r.log.Warn("moderation queue full, decisions will not be persisted")
-		}
-		r.full = true
-		return
-	}
-	r.unsaved = append(r.unsaved, a)
-	task.Wake(r.saving)
-}
-
-// saveLoop persists queued decisions in order and notifies the other nodes.
-func (r *Rooms) saveLoop() {
-	defer r.logLost()
-	for r.ctx.Err() == nil {
-		select {
-		case <-r.saving:
-		case <-r.ctx.Done():
-		}
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(r.ctx), refreshTimeout)
-		if r.ctx.Err() != nil {
-			cancel()
-			ctx, cancel = context.WithTimeout(context.WithoutCancel(r.ctx), shutdownFlushTimeout)
-		}
-		saved, err := r.saveAll(ctx)
-		if saved && err == nil && r.ctx.Err() == nil {
-			task.Wake(r.stale)
-			r.broadcastChanged(ctx)
-		}
-		cancel()
-		if err == nil {
-			continue
-		}
-		r.log.Warn("failed to persist moderation decisions, retrying", "err", err)
-		select {
-		case <-time.After(retryInterval):
-			task.Wake(r.saving)
-		case <-r.ctx.Done():
-			return
-		}
-	}
-}
-
-// Unsaved counts the decisions that wait for the database. It does not block on it.
-func (r *Rooms) Unsaved() int {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return len(r.unsaved)
-}
-
-// logLost names the decisions that moderators must repeat after a shutdown.
-func (r *Rooms) logLost() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	rooms := r.current.Load().byKey
-	for _, a := range r.unsaved {
-		e := rooms[a.room]
-		if e == nil {
-			continue
-		}
-		log := r.log.With("room", e.Name, "action", a.record.Action)
-		if a.record.Target != nil {
-			log = log.With("user", a.record.Target.ID)
-		}
-		log.Warn("moderation decision was not persisted")
-	}
-}
-
-// saveAll persists all queued decisions and reports whether there were any. It fails if the database is unavailable. A
-// decision rejected for any other reason is dropped.
-func (r *Rooms) saveAll(ctx context.Context) (saved bool, err error) {
-	r.saveMu.Lock()
-	defer r.saveMu.Unlock()
-	for {
-		r.mu.Lock()
-		if len(r.unsaved) == 0 {
-			r.unsaved, r.full = nil, false
-			r.mu.Unlock()
-			return saved, nil
-		}
-		a := r.unsaved[0]
-		r.mu.Unlock()
-		err := r.cfg.Storage.Write(ctx, func(q storage.Querier) error { return a.save(ctx, q) })
-		if errors.Is(err, storage.ErrUnavailable) || ctx.Err() != nil {
-			return saved, err
-		}
-		if err != nil { // for example, the room was removed
-			r.log.Warn("failed to persist a moderation decision, dropping it", "action", a.record.Action, "err", err)
-		}
-		saved = true
-		r.mu.Lock()
-		r.unsaved = r.unsaved[1:]
-		r.mu.Unlock()
+	if _, accepted := r.decisions.Add(a); !accepted {
+		r.lostAt.Store(time.Now().UnixMilli())
 	}
 }
 

@@ -332,7 +332,7 @@ func (r *Rooms) changeRoom(ctx context.Context, c caller.Caller, in changeRoomPa
 
 // write runs a transaction and applies it on all nodes. Queued decisions are older, so they are flushed first.
 func (r *Rooms) write(ctx context.Context, f func(storage.Querier) error) error {
-	if _, err := r.saveAll(ctx); err != nil {
+	if err := r.decisions.Flush(ctx); err != nil {
 		return err
 	}
 	err := r.cfg.Storage.Write(ctx, f)

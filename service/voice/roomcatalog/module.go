@@ -3,6 +3,7 @@ package roomcatalog
 import (
 	"hubbub/api/caller"
 	"hubbub/api/module"
+	"hubbub/api/userdata"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 )
@@ -23,5 +24,6 @@ func (r *Rooms) Module() module.Module {
 		},
 		Notifications: []wire.NotificationSpec{noticeRooms.Spec(), noticeSettings.Spec()},
 		Hooks:         module.Hooks{Joined: r.joined, GrantsChanged: r.grantsChanged},
+		UserData:      []userdata.Provider{{Name: "rooms", Export: r.Export, Erase: r.EraseUser}},
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
+	"hubbub/internal/storage/behind"
 	"hubbub/internal/task"
 	"hubbub/room"
 	"hubbub/service/voice/roomcatalog/roomdb"
@@ -63,9 +64,10 @@ type Config struct {
 	// GuestNetwork reports whether a user is a guest, and their network if they are connected. It may wait briefly.
 	GuestNetwork func(ctx context.Context, user string) (network string, guest bool)
 	// Sweep is called when messages may have expired. It must not block.
-	Sweep func()
-	Tasks *task.Group
-	Log   *slog.Logger
+	Sweep  func()
+	Queues *behind.Set
+	Tasks  *task.Group
+	Log    *slog.Logger
 }
 
 // Rooms is the catalog of persistent rooms. It is safe for concurrent use.
@@ -81,11 +83,11 @@ type Rooms struct {
 	fullLoadAt time.Time     // time of the last full load
 	stale      chan struct{} // signals a pending reload
 
-	mu      sync.Mutex    // held while current is replaced
-	unsaved []auditEntry  // decisions not yet persisted, oldest first
-	saving  chan struct{} // signals that unsaved is not empty
-	saveMu  sync.Mutex    // held while unsaved is flushed; taken before mu
-	full    bool          // an overflow of unsaved has been logged
+	mu sync.Mutex // held while current is replaced
+
+	decisions *behind.Queue[auditEntry]
+	saved     chan struct{} // signals that the other nodes have decisions to load
+	lostAt    atomic.Int64  // when a decision was last dropped, in Unix milliseconds
 
 	restricted chan struct{} // signals that a suspension may have begun or ended
 
@@ -97,8 +99,9 @@ type Rooms struct {
 func New(ctx context.Context, cfg Config) *Rooms {
 	r := &Rooms{
 		cfg: cfg, ctx: ctx, log: cfg.Log, rate: quota.NewNetworkLimiter(time.Second/changesPerSecond, changeBurst),
-		stale: make(chan struct{}, 1), saving: make(chan struct{}, 1), restricted: make(chan struct{}, 1),
+		stale: make(chan struct{}, 1), saved: make(chan struct{}, 1), restricted: make(chan struct{}, 1),
 	}
+	r.decisions = r.newDecisionQueue()
 	r.current.Store(emptyCatalog(cfg.Storage == nil))
 	rpc.Handle(cfg.Nodes, kindChanged, r.handleChanged)
 	rpc.Handle(cfg.Nodes, kindRoleOverride, r.handleRoleOverride)
@@ -116,6 +119,7 @@ func New(ctx context.Context, cfg Config) *Rooms {
 	}
 	r.cfg.Tasks.Loop(r.ctx, r.refreshLoop)
 	r.cfg.Tasks.Loop(r.ctx, r.saveLoop)
+	r.cfg.Tasks.Loop(r.ctx, r.announceLoop)
 	r.cfg.Tasks.Loop(r.ctx, r.suspensionLoop)
 	r.RestrictionsChanged()
 	return r

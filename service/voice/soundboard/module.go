@@ -3,6 +3,7 @@ package soundboard
 import (
 	"hubbub/api/caller"
 	"hubbub/api/module"
+	"hubbub/api/userdata"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 )
@@ -18,5 +19,6 @@ func (s *Sounds) Module() module.Module {
 			caller.Serve[struct{}]("remove_sound", policy.RemoveOwn, s.remove, wire.UsesDatabase),
 		},
 		Notifications: []wire.NotificationSpec{noticePlayed.Spec(), noticeChanged.Spec()},
+		UserData:      []userdata.Provider{{Name: "sounds", Export: s.Export, Erase: s.Forget}},
 	}
 }

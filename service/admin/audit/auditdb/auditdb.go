@@ -47,6 +47,11 @@ type Entry struct {
 
 // Add stores events.
 func Add(ctx context.Context, db *storage.DB, events ...Event) error {
+	return db.Write(ctx, func(q storage.Querier) error { return Insert(ctx, q, events) })
+}
+
+// Insert is Add in the caller's transaction.
+func Insert(ctx context.Context, q storage.Querier, events []Event) error {
 	var rows []any
 	for _, e := range events {
 		address, details := "", []byte(nil)
@@ -62,11 +67,8 @@ func Add(ctx context.Context, db *storage.DB, events ...Event) error {
 		rows = append(rows, e.At.UnixMilli(), string(e.Class), e.Action, e.Actor, address, e.Target, e.Room,
 			string(details))
 	}
-	return db.Write(ctx, func(q storage.Querier) error {
-		return storage.Insert(ctx, q,
-			`INSERT INTO audit_log (at, class, action, actor, address, target, room, details)`,
-			slices.Repeat([]string{"$"}, 8), rows)
-	})
+	return storage.Insert(ctx, q, `INSERT INTO audit_log (at, class, action, actor, address, target, room, details)`,
+		slices.Repeat([]string{"$"}, 8), rows)
 }
 
 // Query selects entries. Zero fields other than Limit select all.
@@ -163,6 +165,11 @@ func Each(
 // clearLogins removes logins from the entries that record one. They have no other details of lasting interest.
 const clearLogins = `UPDATE audit_log SET details = ''
 	WHERE action IN ('account.login_changed', 'account.password_changed') AND details <> ''`
+
+// HasLogins reports whether EraseLogins applies to the event.
+func (e Event) HasLogins() bool {
+	return e.Action == "account.login_changed" || e.Action == "account.password_changed"
+}
 
 // EraseLogins removes a user's logins from their entries.
 func EraseLogins(ctx context.Context, db *storage.DB, user string) error {

@@ -25,7 +25,7 @@ type AuditRecord struct {
 
 // AppendLog adds a record to a room's audit log.
 func AppendLog(ctx context.Context, q storage.Querier, room int64, a AuditRecord) error {
-	by, err := keyOf(ctx, q, a.By, a.At)
+	by, err := makerOf(ctx, q, a.By, a.At)
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package roomdb
 import (
 	"cmp"
 	"context"
+	"database/sql"
 	"fmt"
 	"time"
 
@@ -68,14 +69,16 @@ func Decide(
 	if err != nil {
 		return err
 	}
-	maker, err := keyOf(ctx, q, by, r.At)
+	maker, err := makerOf(ctx, q, by, r.At)
 	if err != nil {
 		return err
 	}
 	return decide(ctx, q, room, target, r, maker, changed)
 }
 
-func decide(ctx context.Context, q storage.Querier, room, target int64, r RoleOverride, by, changed int64) error {
+func decide(
+	ctx context.Context, q storage.Querier, room, target int64, r RoleOverride, by sql.NullInt64, changed int64,
+) error {
 	visitOnly := 0
 	if r.VisitOnly {
 		visitOnly = 1
@@ -101,6 +104,15 @@ func decide(ctx context.Context, q storage.Querier, room, target int64, r RoleOv
 		return fmt.Errorf("evict oldest guest role: %w", err)
 	}
 	return nil
+}
+
+// makerOf is keyOf for the author of a decision. It returns NULL for the zero Person, who stands for an erased user.
+func makerOf(ctx context.Context, q storage.Querier, p person.Person, now time.Time) (sql.NullInt64, error) {
+	if p.ID == "" {
+		return sql.NullInt64{}, nil
+	}
+	key, err := keyOf(ctx, q, p, now)
+	return sql.NullInt64{Int64: key, Valid: true}, err
 }
 
 // keyOf returns a user's key, adding the user if necessary. Existing data is kept, because rooms do not know who has an

@@ -137,7 +137,8 @@ func Create(ctx context.Context, q storage.Querier, r Room, creator person.Perso
 	if err != nil {
 		return 0, fmt.Errorf("create room %s: %w", r.Name, err)
 	}
-	return key, decide(ctx, q, key, by, RoleOverride{Role: "host", At: r.CreatedAt}, by, changed)
+	maker := sql.NullInt64{Int64: by, Valid: true}
+	return key, decide(ctx, q, key, by, RoleOverride{Role: "host", At: r.CreatedAt}, maker, changed)
 }
 
 // Current locks and returns a room's settings. Partial updates must start from these, because a node's cache may be
