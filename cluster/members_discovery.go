@@ -21,6 +21,7 @@ const (
 	lostRetention       = 24 * time.Hour // after which a lost node is forgotten
 	maxConcurrentPings  = 8              // concurrent pings
 	maxJoinsPerRound    = 3              // push/pulls in one round
+	maxSilentJoins      = 3              // concurrent attempts to join nodes that responded to no ping
 	joinWarningInterval = 30 * time.Second
 
 	publishInterval = 5 * time.Second
@@ -33,8 +34,11 @@ func (m *Members) discover(list *memberlist.Memberlist) {
 	warning := rate.Sometimes{Interval: joinWarningInterval}
 	ticker := time.NewTicker(discoveryInterval)
 	defer ticker.Stop()
+	var silent errgroup.Group // joins of nodes that responded to no ping
+	silent.SetLimit(maxSilentJoins)
+	defer func() { _ = silent.Wait() }() // none fails
 	for {
-		if err := m.discoverOnce(list); err != nil && m.ctx.Err() == nil {
+		if err := m.discoverOnce(list, &silent); err != nil && m.ctx.Err() == nil {
 			warning.Do(func() { m.log.Warn("failed to join cluster: no node responded", "err", err) })
 		}
 		select {
@@ -47,13 +51,13 @@ func (m *Members) discover(list *memberlist.Memberlist) {
 
 // discoverOnce tries each node to join once. It returns an error when this node is still alone and
 // could not join any.
-func (m *Members) discoverOnce(list *memberlist.Memberlist) error {
+func (m *Members) discoverOnce(list *memberlist.Memberlist, silent *errgroup.Group) error {
 	targets, err := m.configured()
 	if !m.Ready() && len(targets) == 0 && err == nil {
 		m.setReady() // only this node itself was configured
 	}
 	if m.Ready() {
-		m.rejoinLost(list, targets)
+		m.rejoinLost(list, targets, silent)
 		return nil
 	}
 	for _, target := range targets {
@@ -105,8 +109,10 @@ func resolve(ctx context.Context, hostport string) ([]netip.AddrPort, error) {
 	return addresses, nil
 }
 
-// rejoinLost runs a push/pull with lost nodes that respond again or have rejoined.
-func (m *Members) rejoinLost(list *memberlist.Memberlist, configured []netip.AddrPort) {
+// rejoinLost runs a push/pull with lost nodes that respond again or have rejoined. It tries the others in the background,
+// because a ping also fails if the round trip exceeds probeTimeout (Memberlist.Ping in memberlist's state.go), and a join
+// of a dead node takes up to streamTimeout.
+func (m *Members) rejoinLost(list *memberlist.Memberlist, configured []netip.AddrPort, silent *errgroup.Group) {
 	var (
 		absent   []netip.AddrPort
 		returned []netip.AddrPort
@@ -135,15 +141,29 @@ func (m *Members) rejoinLost(list *memberlist.Memberlist, configured []netip.Add
 	}
 	m.mu.Unlock()
 
+	rand.Shuffle(len(absent), func(i, j int) { absent[i], absent[j] = absent[j], absent[i] })
 	found := slices.Concat(returned, m.pingAll(list, absent))
+	for _, addr := range absent {
+		if !slices.Contains(found, addr) {
+			silent.TryGo(func() error {
+				m.rejoin(list, addr)
+				return nil
+			})
+		}
+	}
 	rand.Shuffle(len(found), func(i, j int) { found[i], found[j] = found[j], found[i] })
 	for _, addr := range found[:min(len(found), maxJoinsPerRound)] {
-		if _, err := list.Join([]string{addr.String()}); err != nil {
-			m.log.Debug("failed to rejoin node", "addr", addr, "err", err)
-			continue
-		}
-		m.forgetLost(addr)
+		m.rejoin(list, addr)
 	}
+}
+
+// rejoin runs a push/pull with the node at an address.
+func (m *Members) rejoin(list *memberlist.Memberlist, addr netip.AddrPort) {
+	if _, err := list.Join([]string{addr.String()}); err != nil {
+		m.log.Debug("failed to rejoin node", "addr", addr, "err", err)
+		return
+	}
+	m.forgetLost(addr)
 }
 
 // pingAll returns the addresses that respond to a ping. Pings run concurrently, since each failure takes the whole

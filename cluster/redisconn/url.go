@@ -1,6 +1,7 @@
 package redisconn
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -200,6 +201,9 @@ func (f tlsFiles) configure(config *tls.Config) error {
 	return nil
 }
 
+// sentinelDialReads is the default dial timeout with Sentinel, in read timeouts.
+const sentinelDialReads = 5
+
 // open creates the client, which connects lazily. A request's deadline overrides the URL's timeouts, which only limit
 // work that outlives a request, such as dialling.
 func (t target) open(timeout time.Duration) redis.UniversalClient {
@@ -216,6 +220,9 @@ func (t target) open(timeout time.Duration) redis.UniversalClient {
 	switch {
 	case t.failover != nil:
 		o := *t.failover
+		// A dial first asks the current Sentinel for the master. go-redis turns to the others only if the dial outlasts
+		// that request and its retries (sentinelFailover.MasterAddr in its sentinel.go).
+		o.DialTimeout = cmp.Or(o.DialTimeout, sentinelDialReads*max(timeout, o.ReadTimeout))
 		bound(&o.DialTimeout, &o.ReadTimeout, &o.ContextTimeoutEnabled, &o.DialerRetries, &o.PipelinePoolSize)
 		return redis.NewFailoverClient(&o)
 	case t.cluster != nil:
