@@ -76,6 +76,8 @@ type (
 		Keys *keysObject `json:"keys,omitempty"`
 		// Present once a host has changed the key of an encrypted room.
 		KeyChange *wire.KeyChange `json:"keyChange,omitempty"`
+		// Changes when the two sides of a network partition are merged. Fetch the chat history again when it does.
+		Merges int `json:"merges,omitempty"`
 	}
 
 	// Message is a chat message in a room.
@@ -170,6 +172,8 @@ type roomInfoObject struct {
 	Keys *keysObject `json:"keys,omitempty"`
 	// Present once a host has changed the key of an encrypted room.
 	KeyChange *wire.KeyChange `json:"keyChange,omitempty"`
+	// Changes when the two sides of a network partition are merged. Fetch the chat history again when it does.
+	Merges int `json:"merges,omitempty"`
 }
 
 // keysObject is a RoomKeys of the protocol: the last `rotate_keys` of an encrypted room.
@@ -236,6 +240,7 @@ func roomInfoOf(info room.Info) roomInfoObject {
 		Encrypted:  info.Encrypted,
 		Keys:       keysOf(info.Keys),
 		KeyChange:  keyChangeOf(info.KeyChange),
+		Merges:     info.Merges,
 	}
 }
 
@@ -378,6 +383,7 @@ func (Encoder) Room(to []byte, info room.Info, participants [][]byte) []byte {
 		Recording: recordingOf(info.Recording), Broadcast: info.Broadcast.OrNil(), Captions: info.Captions.Status(),
 		Language: info.Speech.Language, Vocabulary: info.Speech.Vocabulary,
 		Encrypted: info.Encrypted, Keys: keysOf(info.Keys), KeyChange: keyChangeOf(info.KeyChange),
+		Merges: info.Merges,
 	})
 	before, after, _ := bytes.Cut(empty, []byte("[]")) // room names cannot contain brackets
 	to = append(append(to, before...), '[')

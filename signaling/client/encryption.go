@@ -81,7 +81,8 @@ func (e *Encryption) Open(m Message) (text string, whisper, ok bool) {
 }
 
 // Read is like [Encryption.Open], but returns the sender's name to show instead of refusing a message whose name the
-// server has changed.
+// server has changed. Both refuse a message that they have read under another Seq as a replay, so retain its text by
+// its ID for when [Room.Merges] changes.
 func (e *Encryption) Read(m Message) (e2ee.Message, bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -53,6 +53,9 @@ type Room struct {
 
 	Language   string `json:"language"` // see CaptionSettings
 	Vocabulary string `json:"vocabulary"`
+
+	// Merges changes when the two sides of a network partition are merged, after which a [Message] may have another Seq.
+	Merges int `json:"merges"`
 }
 
 // RoomInfo is a room without its participants.
@@ -74,6 +77,9 @@ type RoomInfo struct {
 
 	Language   string `json:"language"` // see CaptionSettings
 	Vocabulary string `json:"vocabulary"`
+
+	// Merges changes when the two sides of a network partition are merged, after which a [Message] may have another Seq.
+	Merges int `json:"merges"`
 }
 
 // KeyChange is the last replacement of an end-to-end encrypted room's key. [Encryption] follows it by itself.

@@ -60,6 +60,8 @@ export class Membership {
   #locked = false;
   #recording: string | undefined;
   #broadcast: string | undefined;
+  /** The room's `merges` when the chat last caught up. */
+  #merges: number | undefined;
   #left = false;
   #claim: number | undefined;
 
@@ -246,6 +248,7 @@ export class Membership {
       gap: () => void this.joinAgain().catch(() => this.#roster.snapshotFailed()),
     });
     this.#locked = joined.room.locked;
+    this.#merges = joined.room.merges;
     audio.media.setQuality(joined.room.quality);
     this.#recording = joined.room.recording?.id;
     this.#broadcast = JSON.stringify(joined.room.broadcast);
@@ -262,9 +265,11 @@ export class Membership {
     const otherRoom = room.createdAt !== this.info.createdAt;
     this.#selfId = participant.id;
     this.#selfBefore = participant;
+    if (otherRoom) chat.restart();
+    else if (room.merges !== this.#merges) chat.invalidate();
+    this.#merges = room.merges;
     this.#roster.reset(room, isNew);
     video.joined(participant);
-    if (otherRoom) chat.restart();
     chat.catchUp();
     if (isNew && Object.keys(this.#published).length > 0) void this.update(this.#published).catch(() => undefined);
   }

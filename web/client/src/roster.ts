@@ -66,7 +66,7 @@ export class Roster {
         break;
       case "room_updated": {
         // The update omits what is not in progress or not set.
-        const { recording, broadcast, captions, keyChange, language, vocabulary, ...known } = this.#info;
+        const { recording, broadcast, captions, keyChange, merges, language, vocabulary, ...known } = this.#info;
         this.#info = { ...known, ...params.room };
         break;
       }

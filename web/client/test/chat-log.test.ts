@@ -13,11 +13,12 @@ function message(seq: number, text = `m${seq}`): Message {
 
 function chatlog(): ChatLog {
   return new ChatLog({
-    history: async (after) => {
+    history: async ({ after, before = Infinity }) => {
       requested.push(after);
       if (answers === "fail") throw new Error("away");
       if (answers !== "at once") await answers;
-      return stored.filter((m) => after === undefined || m.seq > after).slice(0, 200);
+      const found = stored.filter((m) => m.seq > (after ?? 0) && m.seq < before);
+      return after === undefined ? found.slice(-200) : found.slice(0, 200);
     },
     message: (m) => emitted.push(m.seq),
     changed: () => undefined,
@@ -71,7 +72,7 @@ describe("ChatLog", () => {
     log.receive(message(4));
     expect(seqs(log)).toEqual([1]);
     await settled();
-    expect(requested).toEqual([undefined, 1]);
+    expect(requested).toEqual([undefined, 0]);
     expect(emitted).toEqual([2, 3, 4]);
   });
 
@@ -89,7 +90,7 @@ describe("ChatLog", () => {
     log.receive(message(450));
     await settled();
     expect(emitted).toHaveLength(449);
-    expect(requested).toEqual([undefined, 1, 201, 401]);
+    expect(requested).toEqual([undefined, 0, 199, 398]);
   });
 
   it("skips messages that the server no longer has", async () => {
@@ -116,6 +117,24 @@ describe("ChatLog", () => {
     await settled();
     expect(log.messages.map((m) => m.text)).toEqual(["m1", "m2", "m3", "new"]);
     expect(emitted).toEqual([1]);
+  });
+
+  it("retains its messages if the room has no history", async () => {
+    const log = await joined(2);
+    stored = [];
+    log.catchUp();
+    await settled();
+    log.receive(message(3));
+    await settled();
+    expect([seqs(log), emitted]).toEqual([[1, 2, 3], [3]]);
+  });
+
+  it("repeats nothing if a recreated room has the same history", async () => {
+    const log = await joined(450);
+    log.restart();
+    log.catchUp();
+    await settled();
+    expect([seqs(log), emitted]).toEqual([stored.slice(50).map((m) => m.seq), []]);
   });
 
   it("prepends older messages once", async () => {

@@ -101,6 +101,7 @@ type newFilter struct {
 type key struct {
 	channel string
 	seq     int
+	id      string
 }
 
 func filterFrom(s *session.Session) *newFilter {
@@ -108,7 +109,7 @@ func filterFrom(s *session.Session) *newFilter {
 }
 
 func (f *newFilter) isNew(msg session.Message) bool {
-	k := key{msg.Channel, msg.Post.Seq}
+	k := key{msg.Channel, msg.Post.Seq, msg.Post.ID}
 	if _, known := f.seen[k]; known || msg.Post.Time < f.since || msg.Post.Deleted {
 		return false
 	}

@@ -22,6 +22,11 @@ func (m *Model) handleEvents(events []session.Event) action {
 		switch e := e.(type) {
 		case session.Message:
 			alert = m.handleMessage(e) || alert
+		case session.Renumbered:
+			if m.timelines[e.Channel] != nil {
+				m.timelines[e.Channel] = &timeline{}
+				cmds = append(cmds, m.load(e.Channel))
+			}
 		case session.Typing:
 			m.typing[e.User.ID] = typist{plain.Line(e.User.Name), e.Channel, time.Now().Add(5 * time.Second)}
 		case session.Disconnected:
@@ -150,7 +155,7 @@ func (m *Model) load(channel string) action {
 	}
 	return m.request(func(ctx context.Context) tea.Msg {
 		posts, err := m.Session.History(ctx, channel, before)
-		return historyMsg{channel, posts, err}
+		return historyMsg{l, posts, err}
 	})
 }
 
@@ -192,7 +197,7 @@ func (m *Model) handleResponse(msg tea.Msg) action {
 		}
 		return tea.Batch(m.show(msg.channel), m.send(msg.channel.ID, session.Draft{Text: msg.draft}))
 	case historyMsg:
-		l := m.timelines[msg.channel]
+		l := msg.into
 		l.loading = false
 		if msg.err != nil {
 			m.notice = session.Explain(msg.err)

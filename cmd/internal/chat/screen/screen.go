@@ -175,9 +175,9 @@ type (
 		err     error
 	}
 	historyMsg struct {
-		channel string
-		posts   []session.Post
-		err     error
+		into  *timeline // discarded if its channel was renumbered meanwhile
+		posts []session.Post
+		err   error
 	}
 	sentMsg struct {
 		outgoing

@@ -96,6 +96,12 @@ func (s *Session) open(m client.Message) Post {
 	if s.encryption == nil {
 		return s.fromMessage(sanitized(m))
 	}
+	// Under another Seq, [client.Encryption.Read] would refuse it as a replay.
+	if known := s.roomLog.posts[sanitized(m).ID]; known != nil && (!known.hidden || known.whisper) {
+		post := known.Post
+		post.Seq, post.Change = m.Seq, m.Seq
+		return post
+	}
 	opened, ok := s.encryption.Read(m)
 	m.Text, m.User.Name = opened.Text.Text, opened.Name
 	whisper := opened.Whisper
@@ -151,7 +157,7 @@ func (s *Session) sendEphemeral(ctx context.Context, conn *client.Client, p Chan
 		return fmt.Errorf("you are not in %s", p.Name)
 	case p.Kind == Room:
 		r, err := conn.Chat(ctx, d.Text, d.Nonce)
-		post.Seq, post.Change, post.Time = r.Seq, r.Seq, r.Time
+		post.ID, post.Seq, post.Change, post.Time = sanitized(r).ID, r.Seq, r.Seq, r.Time
 		return err
 	case p.Encrypted && !encrypted:
 		return errors.New("you have left the end-to-end encrypted room of this conversation")

@@ -21,6 +21,9 @@ type (
 		Channel string
 		Post    Post
 	}
+	// Renumbered signals that messages of an ephemeral room have another Seq or are gone, as after a network partition.
+	// Discard those of the channel, and call [Session.History] again.
+	Renumbered struct{ Channel string }
 	// Changed signals a change in the channels or their participants.
 	Changed struct{}
 	// Typing signals that a user is typing.
@@ -45,6 +48,8 @@ const maxSeenWhispers = 1000
 type Post struct {
 	client.Post
 
+	// ID identifies a message of an ephemeral room, whose Seq can change. It is "" in other channels.
+	ID string
 	// Raw is the server's JSON, or nil in ephemeral channels.
 	Raw json.RawMessage
 	// FromBot is true for automated messages.
@@ -122,8 +127,15 @@ func (s *Session) handleNotification(n client.Notification) Event {
 		if n.Decode(&m) != nil || s.joinedRoom == "" {
 			return nil
 		}
-		return s.record(roomID(s.joinedRoom), s.open(m))
+		if post := s.open(m); s.roomLog.deliver(post) {
+			return s.announce(roomID(s.joinedRoom), post)
+		}
+		return nil
 	case "room_updated":
+		var e struct{ Room client.RoomInfo }
+		if n.Decode(&e) == nil && s.roomLog != nil {
+			s.roomLog.setMerges(e.Room.Merges)
+		}
 		return s.followKey()
 	case "whisper":
 		var w client.Whisper
@@ -191,7 +203,7 @@ func (s *Session) handleNotification(n client.Notification) Event {
 	return Changed{}
 }
 
-// record updates the unread counts for a message. It returns nil for a duplicate. s.mu must be held.
+// record announces a message of a conversation. It returns nil for a duplicate. s.mu must be held.
 func (s *Session) record(channel string, post Post) Event {
 	t := s.trackers[channel]
 	if t == nil {
@@ -201,20 +213,25 @@ func (s *Session) record(channel string, post Post) Event {
 	if post.Seq > 0 && !t.add(post.Change, time.Now()) {
 		return nil
 	}
+	return s.announce(channel, post)
+}
+
+// announce updates the unread counts for a new or changed message, and returns its event or nil. s.mu must be held.
+func (s *Session) announce(channel string, post Post) Event {
 	if post.whisper {
 		return s.receiveWhisper(post)
 	}
 	if post.hidden {
 		return nil
 	}
-	if p := s.channels[channel]; p != nil && post.Seq > p.Last {
+	if p := s.channels[channel]; p != nil && (post.Seq > p.Last || post.ID != "") {
 		if p.Persistent() { // count skipped messages now: they will be below Last when they arrive
 			p.Unread += max(0, post.Seq-1-max(p.Last, p.Read))
 		}
-		p.Last, p.LastAt = post.Seq, post.Time
+		p.Last, p.LastAt = max(p.Last, post.Seq), max(p.LastAt, post.Time)
 		switch {
 		case post.From.ID == s.hello.User.ID:
-		case post.Seq > p.Read:
+		case post.Seq > p.Read || post.ID != "":
 			p.Unread++
 			if post.MentionsUser(s.hello.User.ID) {
 				p.Mentions++
@@ -228,6 +245,7 @@ func (s *Session) record(channel string, post Post) Event {
 func (s *Session) fromMessage(m client.Message) Post {
 	return Post{
 		Post:    client.Post{Seq: m.Seq, Change: m.Seq, From: m.User, Time: m.Time, Kind: "text", Text: m.Text},
+		ID:      m.ID,
 		FromBot: s.participants[m.Participant].Attributes["automatic"] != "",
 	}
 }

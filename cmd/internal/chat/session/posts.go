@@ -138,6 +138,7 @@ func (s *Session) visibleMessages(ctx context.Context, conn *client.Client, befo
 		if err != nil || len(page) == 0 {
 			return posts, err
 		}
+		s.remember(page)
 		last := len(page) < limit
 		before = page[0].Seq
 		posts = append(slices.DeleteFunc(page, func(p Post) bool { return p.hidden }), posts...)
@@ -146,6 +147,18 @@ func (s *Session) visibleMessages(ctx context.Context, conn *client.Client, befo
 		}
 	}
 	return posts, nil
+}
+
+// remember adds messages of the joined room's history to its log.
+func (s *Session) remember(posts []Post) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.roomLog == nil {
+		return
+	}
+	for _, p := range posts {
+		s.roomLog.put(p)
+	}
 }
 
 func (s *Session) messages(ctx context.Context, conn *client.Client, params client.HistoryParams) ([]Post, error) {
@@ -163,7 +176,7 @@ func (s *Session) catchUpAll(ctx context.Context, conn *client.Client) error {
 	s.mu.Lock()
 	ids := make([]string, 0, len(s.trackers))
 	for id := range s.trackers {
-		if p := s.channels[id]; p != nil && (p.Kind != Room || !p.Persistent() || s.opened[p.Room] != "") {
+		if p := s.channels[id]; p != nil && (p.Kind != Room || s.opened[p.Room] != "") {
 			ids = append(ids, id)
 		}
 	}
@@ -173,27 +186,24 @@ func (s *Session) catchUpAll(ctx context.Context, conn *client.Client) error {
 			return err
 		}
 	}
+	if err := s.syncRoom(ctx, conn); !refused(err) {
+		return err
+	}
 	return nil
 }
 
-// catchUp fetches and emits a channel's changes after the last contiguous one.
+// catchUp fetches and emits a conversation's changes after the last contiguous one.
 func (s *Session) catchUp(ctx context.Context, conn *client.Client, id string) error {
 	for range maxCatchUpPages {
 		s.mu.Lock()
 		t, p := s.trackers[id], s.channels[id]
-		if t == nil || p == nil || p.Persistent() && t.contiguous >= t.newest && len(t.ahead) == 0 {
+		if t == nil || p == nil || t.contiguous >= t.newest && len(t.ahead) == 0 {
 			s.mu.Unlock()
 			return nil
 		}
-		after, persistent := t.contiguous, p.Persistent()
+		after := t.contiguous
 		s.mu.Unlock()
-		var missed []Post
-		var err error
-		if persistent {
-			missed, err = s.posts(ctx, conn, map[string]any{"conversation": id, "changed": after, "limit": pageSize})
-		} else {
-			missed, err = s.messages(ctx, conn, client.HistoryParams{After: after, Limit: pageSize})
-		}
+		missed, err := s.posts(ctx, conn, map[string]any{"conversation": id, "changed": after, "limit": pageSize})
 		if err != nil {
 			return err
 		}
@@ -272,8 +282,11 @@ func (s *Session) Send(ctx context.Context, channel string, d Draft) (Post, erro
 		post.Seq = at.Last + 1
 		post.Change = post.Seq
 	}
-	if t := s.trackers[channel]; t != nil && post.Seq > 0 && (p.Persistent() || p.Kind == Room) {
+	if t := s.trackers[channel]; t != nil && post.Seq > 0 {
 		t.add(post.Change, time.Now())
+	}
+	if post.ID != "" && p.Room == s.joinedRoom {
+		s.roomLog.deliver(post)
 	}
 	at.Last, at.LastAt = max(at.Last, post.Seq), max(at.LastAt, post.Time)
 	at.Read, at.Unread, at.Mentions = at.Last, 0, 0

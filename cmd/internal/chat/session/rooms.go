@@ -128,6 +128,11 @@ func (s *Session) join(ctx context.Context, conn *client.Client, room string) er
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.roomLog == nil {
+		s.roomLog = newRoomLog(joined)
+	} else {
+		s.roomLog.stale, s.roomLog.merges = true, joined.Room.Merges
+	}
 	s.joinedRoom, s.participants = room, make(map[string]client.Participant, len(joined.Room.Participants))
 	for _, p := range joined.Room.Participants {
 		s.participants[p.ID] = sanitized(p)

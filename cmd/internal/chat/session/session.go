@@ -71,6 +71,7 @@ type Session struct {
 	opened       map[string]string             // conversation IDs of opened persistent rooms, by room name
 	joinedRoom   string                        // the joined room
 	participants map[string]client.Participant // its participants by ID
+	roomLog      *roomLog                      // its messages, if it is ephemeral; nil outside a room
 	encryption   *client.Encryption            // its keys; nil unless it is end-to-end encrypted
 	joinedKey    string                        // the key of encryption that the user has been notified of
 	keys         map[string]string             // room keys by room name
@@ -245,6 +246,9 @@ func (s *Session) watch(ctx context.Context, conn *client.Client) error {
 					return conn.Err()
 				}
 			}
+			if err := s.syncRoom(ctx, conn); err != nil && conn.Err() != nil {
+				return conn.Err()
+			}
 			if now.Sub(pinged) >= pingInterval {
 				pinged = now
 				go ping(ctx, conn, timedOut)
@@ -331,9 +335,8 @@ func (s *Session) forgetRoom() {
 			p.Joined = false
 			if !p.Persistent() {
 				delete(s.channels, id)
-				delete(s.trackers, id)
 			}
 		}
 	}
-	s.joinedRoom, s.participants, s.encryption = "", nil, nil
+	s.joinedRoom, s.participants, s.encryption, s.roomLog = "", nil, nil, nil
 }

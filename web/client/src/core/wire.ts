@@ -1817,6 +1817,11 @@ export interface RoomInfo {
   readonly keys?: RoomKeys;
   /** Present once a host has changed the key of an encrypted room. */
   readonly keyChange?: KeyChange;
+  /**
+   * Changes when the two sides of a network partition are merged. Fetch the chat history again when
+   * it does.
+   */
+  readonly merges?: number;
 }
 
 /** The last `rotate_keys` of an encrypted room. */
@@ -1935,6 +1940,11 @@ export interface RoomSnapshot {
   readonly keys?: RoomKeys;
   /** Present once a host has changed the key of an encrypted room. */
   readonly keyChange?: KeyChange;
+  /**
+   * Changes when the two sides of a network partition are merged. Fetch the chat history again when
+   * it does.
+   */
+  readonly merges?: number;
 }
 
 /** An entry in the room list. */

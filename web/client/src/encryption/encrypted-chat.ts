@@ -1,3 +1,4 @@
+import { MAX_REMEMBERED, PAGE } from "../messaging/chat-log.js";
 import { HubbubError } from "../core/errors.js";
 import type { Caption, Message, User } from "../core/protocol.js";
 import type { GroupAgreement } from "./group-agreement.js";
@@ -7,10 +8,6 @@ import { openCaption, openText, sealCaption, sealChat, sealWhisper, type Opened 
 
 /** The server's limit on a message, in code points, which it cannot check in ciphertext. */
 const MAX_TEXT = 4_000;
-/** The server's default and maximum for `history`. */
-const PAGE = 200;
-/** How many messages, and how many captions, are remembered to recognize a repeat. */
-const MAX_REMEMBERED = 20_000;
 /** How often one message is encrypted, if key changes keep overtaking it. */
 const MAX_SEALINGS = 3;
 
@@ -30,8 +27,9 @@ export class EncryptedChat {
   readonly #keys: KeyChanger | undefined;
   readonly #hidden = new WeakMap<Message, "whisper" | "unreadable">();
   readonly #visible = new WeakMap<readonly Message[], readonly Message[]>();
-  /** The ID and `seq` under which each message came first, by nonce. */
-  readonly #messages = new Map<string, string>();
+  /** By nonce, each message's first ID and time, and the ID and `seq` that it has in a numbering. */
+  readonly #messages = new Map<string, { id: string; time: number; place: string; numbering: number }>();
+  #numbering = 0;
   readonly #captions = new Map<string, string>();
   #last: Promise<unknown> = Promise.resolve();
 
@@ -97,16 +95,26 @@ export class EncryptedChat {
 
   /** Decrypts a message. The results resolve in the order of the calls. */
   open(message: Message): Promise<Message> {
-    const opening = this.#decrypt(message);
+    const [opening, numbering] = [this.#decrypt(message), this.#numbering];
     const opened = this.#last.then(async () => {
       const authentic = await opening;
-      const found = authentic && !this.#isRepeat(message, authentic) ? authentic : undefined;
-      const plain = { ...message, ...(found && (await this.#attribute(message, found))), text: found?.text ?? "" };
+      const identity = authentic && this.#identify(message, authentic, numbering);
+      const found = identity && authentic;
+      const sender = found && (await this.#attribute(message, found));
+      const plain = { ...message, ...identity, ...sender, text: found?.text ?? "" };
       if (found?.whisper !== false) this.#hidden.set(plain, found ? "whisper" : "unreadable");
       return plain;
     });
     this.#last = opened;
     return opened;
+  }
+
+  /**
+   * Lets each message take one new place, as after a merge. It retains its first ID and time, so a server that feigns a
+   * merge cannot present it as a new message.
+   */
+  renumber(): void {
+    this.#numbering++;
   }
 
   /** What a result of `open` is. */
@@ -144,10 +152,12 @@ export class EncryptedChat {
   }
 
   /** A message may arrive twice, by notification and in the history, but not as two messages. */
-  #isRepeat({ id, seq }: Message, { nonce }: Opened): boolean {
+  #identify({ id, seq, time }: Message, { nonce }: Opened, numbering: number): Partial<Message> | undefined {
     const place = `${seq} ${id}`;
-    if (!this.#messages.has(nonce)) remember(this.#messages, nonce, place);
-    return this.#messages.get(nonce) !== place;
+    const first = this.#messages.get(nonce) ?? { id, time, place, numbering };
+    if (first.numbering === numbering && first.place !== place) return undefined;
+    remember(this.#messages, nonce, { ...first, place, numbering });
+    return { id: first.id, time: first.time };
   }
 
   /** Replaces what the server says about the sender with what the sender has authenticated. */
@@ -165,7 +175,7 @@ export class EncryptedChat {
   }
 }
 
-function remember(seen: Map<string, string>, nonce: string, value: string): void {
+function remember<T>(seen: Map<string, T>, nonce: string, value: T): void {
   seen.set(nonce, value);
   if (seen.size > MAX_REMEMBERED) seen.delete(seen.keys().next().value!);
 }

@@ -134,9 +134,9 @@ export type RoomEvents = {
   recording: (recording: RunningRecording | undefined) => void;
   /** A broadcast started or stopped, or its number of listeners changed. */
   broadcast: (status: BroadcastStatus | undefined) => void;
-  /** A message that was sent since we joined, in order of `seq`; one's own too. */
+  /** A message that was sent since we joined; one's own too. Each comes once, even if its `seq` changes later. */
   message: (message: Message) => void;
-  /** `messages` has changed: a new one, or older ones from the history. */
+  /** `messages` has changed: a new one, older ones from the history, or a new order after a network partition. */
   messages: () => void;
   /** A participant started or stopped a voice whisper. Only in rooms configured to show this. */
   whispering: (participantId: string, whispering: boolean) => void;

@@ -3,7 +3,7 @@ import type { RequestFn, Result } from "../connection/rpc-types.js";
 import { notHere, type EncryptedChat } from "../encryption/encrypted-chat.js";
 import type { HistoryOptions } from "../media/room-options.js";
 import { asSent } from "../keylink/guard.js";
-import { ChatLog } from "./chat-log.js";
+import { ChatLog, PAGE } from "./chat-log.js";
 import { newNonce } from "./nonce.js";
 
 export interface RoomChatHandlers {
@@ -28,7 +28,7 @@ export class RoomChat {
     this.#cipher = cipher;
     this.#handlers = handlers;
     this.#log = new ChatLog({
-      history: (after) => this.#fetch(after === undefined ? { limit: 200 } : { after, limit: 200 }),
+      history: (range) => this.#fetch({ ...range, limit: PAGE }, (range.after ?? range.before) === undefined),
       message: (message) => {
         const kind = cipher?.kindOf(message) ?? "chat";
         if (kind === "chat") handlers.message(message);
@@ -61,6 +61,11 @@ export class RoomChat {
   /** See `ChatLog.catchUp`. */
   catchUp(): void {
     this.#log.catchUp();
+  }
+
+  /** See `ChatLog.invalidate`. */
+  invalidate(): void {
+    this.#log.invalidate();
   }
 
   /** See `ChatLog.restart`. */
@@ -107,9 +112,11 @@ export class RoomChat {
     );
   }
 
-  async #fetch(options: HistoryOptions): Promise<Message[]> {
+  /** `replaces`: the result is the start of a new list. */
+  async #fetch(options: HistoryOptions, replaces = false): Promise<Message[]> {
     const { messages } = await this.#handlers.request("history", options, { repeat: true });
     const cipher = this.#cipher;
+    if (replaces) cipher?.renumber();
     return cipher ? Promise.all(messages.map((message) => cipher.open(message))) : [...messages];
   }
 }

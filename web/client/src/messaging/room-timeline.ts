@@ -26,7 +26,8 @@ export class RoomTimeline extends Emitter<TimelineEvents> implements Timeline {
   readonly #stops: (() => void)[];
   /** Pending outgoing messages. */
   #sending: readonly TimelinePost[] = [];
-  #known = new Map<Message, TimelinePost>();
+  /** By message ID. */
+  #known = new Map<string, TimelinePost>();
   #posts: readonly TimelinePost[] = [];
   #nothingOlder = false;
 
@@ -133,16 +134,16 @@ export class RoomTimeline extends Emitter<TimelineEvents> implements Timeline {
   }
 
   #read(): void {
-    const known = new Map(this.#room.messages.map((message) => [message, this.#postOf(message)]));
+    const known = new Map(this.#room.messages.map((message) => [message.id, this.#postOf(message)]));
     this.#known = known;
     this.#posts = [...known.values(), ...this.#sending];
     this.emit("posts");
   }
 
   #postOf(message: Message): TimelinePost {
-    const known = this.#known.get(message);
-    if (known) return known;
     const { id, seq, user, text, time, nameCheck } = message;
+    const known = this.#known.get(id);
+    if (known) return known.seq === seq && known.text === text ? known : { ...known, seq, text };
     // An outgoing message appears in the room just before `chat` resolves.
     const draft =
       user.id === this.#room.self.user && this.#sending.find((post) => post.status === "sending" && post.text === text);

@@ -260,6 +260,11 @@ describe("messages and captions", () => {
     const opened = await Promise.all([1, 1, 2].map((seq) => reader.open(message(seq, "ada", name, sealed))));
     expect(opened.map((one) => reader.kindOf(one))).toEqual(["chat", "chat", "unreadable"]);
 
+    reader.renumber();
+    const moved = await Promise.all([3, 1].map((seq) => reader.open(message(seq, "ada", name, sealed))));
+    expect(moved.map((one) => reader.kindOf(one))).toEqual(["chat", "unreadable"]);
+    expect(moved[0]).toMatchObject({ id: "m1", time: 1, seq: 3, text: "yes" });
+
     const text = await sender.sealCaption("ada", "yes");
     const caption = { id: "c", participant: "ada", user: { id: "ada", name: "Cem" }, text } as Caption;
     expect(await reader.openCaption(caption)).toMatchObject({ text: "yes", user: { name } });
