@@ -174,6 +174,13 @@ func (h *Hooks) commit(ctx context.Context, batch []*note, commit behind.Commit)
 	defer h.Wake()
 	return commit(func(q storage.Querier) error {
 		tx := eventTx{ctx: ctx, q: q, hooks: h}
+		rooms := make([]string, len(batch))
+		for i, n := range batch {
+			rooms[i] = n.room
+		}
+		if err := h.store.LockRooms(ctx, q, rooms); err != nil {
+			return err
+		}
 		for _, n := range batch {
 			tx.note = n
 			if err := n.write(&tx); err != nil {

@@ -168,7 +168,7 @@ func (h *Hooks) orphanedRooms() (some []*note, err error) {
 		switch {
 		case r.Owner == h.self || h.isAlive(r.Owner):
 		case h.isAlone() || before && now.Sub(since) > h.Grace+takeoverTime:
-			some = append(some, newNote(now, func(tx *eventTx) error { return tx.vacate(r) }))
+			some = append(some, newRoomNote(r.Room, now, func(tx *eventTx) error { return tx.vacate(r) }))
 		case before:
 			missed[r] = since
 		default:

@@ -46,10 +46,14 @@ func (tx *eventTx) endAll() error {
 		return err
 	}
 	for _, r := range rooms {
-		if stops(r.Owner) {
-			if err := tx.vacate(r); err != nil {
-				return err
-			}
+		if !stops(r.Owner) {
+			continue
+		}
+		if err := h.store.LockRooms(tx.ctx, tx.q, []string{r.Room}); err != nil {
+			return err
+		}
+		if err := tx.vacate(r); err != nil {
+			return err
 		}
 	}
 	calls, err := webhookdb.OpenCalls(tx.ctx, tx.q)

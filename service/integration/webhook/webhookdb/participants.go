@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"slices"
 
 	"hubbub/internal/storage"
 )
@@ -14,6 +15,21 @@ type Person struct {
 	Room        string
 	Owner       string // the process that reported it
 	Body        string // JSON
+}
+
+// LockRooms must precede [Enter] and [Leave] in a transaction. Two nodes write for one room when it ends on one and
+// reopens on the other, and each would decide on its first or last participant without the other's rows. Empty names
+// are skipped.
+func (s *Store) LockRooms(ctx context.Context, q storage.Querier, rooms []string) error {
+	for _, room := range slices.Compact(slices.Sorted(slices.Values(rooms))) { // sorting prevents deadlocks
+		if room == "" {
+			continue
+		}
+		if err := s.db.Serialize(ctx, q, "webhook presence of "+room); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Enter records a join. entered is false if it was already recorded, and first is true if the room was empty.
