@@ -91,9 +91,16 @@ type entry[T any] struct {
 // New adds a queue to a set. The caller starts [Queue.Run].
 func New[T any](set *Set, cfg Config[T]) *Queue[T] {
 	q := &Queue[T]{
-		cfg: cfg, set: set, wake: make(chan struct{}, 1), writing: make(chan struct{}, 1),
-		outageWarning: rate.Sometimes{Interval: warningInterval}, lossWarning: rate.Sometimes{Interval: warningInterval},
-		sizes: make(map[string]int), stalled: make(chan struct{}),
+		cfg:     cfg,
+		set:     set,
+		wake:    make(chan struct{}, 1),
+		writing: make(chan struct{}, 1),
+		outageWarning: rate.Sometimes{
+			Interval: warningInterval,
+		},
+		lossWarning: rate.Sometimes{Interval: warningInterval},
+		sizes:       make(map[string]int),
+		stalled:     make(chan struct{}),
 	}
 	q.lost = set.add(q, cfg.Name, cfg.Expendable)
 	return q

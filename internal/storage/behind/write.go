@@ -176,7 +176,9 @@ func (q *Queue[T]) write(ctx context.Context, items []T) (written int, err error
 // report records whether the result of a write shows an outage.
 func (q *Queue[T]) report(err error) (unavailable bool) {
 	if unavailable = errors.Is(err, storage.ErrUnavailable); unavailable {
-		q.outageWarning.Do(func() { q.set.log.Warn("write queue is stalled, retrying", "queue", q.cfg.Name, "err", err) })
+		q.outageWarning.Do(
+			func() { q.set.log.Warn("write queue is stalled, retrying", "queue", q.cfg.Name, "err", err) },
+		)
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()

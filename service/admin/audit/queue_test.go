@@ -33,3 +33,24 @@ func TestEntryCountsOmittedEventsOfItsClass(t *testing.T) {
 	require.EqualValues(t, 1, entries[0].Details["omitted"])
 	require.Empty(t, entries[1].Details)
 }
+
+func TestErasureRemovesLoginsFromQueuedEvents(t *testing.T) {
+	t.Parallel()
+	log := slog.New(slog.DiscardHandler)
+	queues := behind.NewSet(&task.Guard{}, nil, log)
+	l := New(t.Context(), Config{
+		DB: database.File(t), Retention: time.Hour, Queues: queues, Log: log,
+		Tasks: task.NewGroupWithoutLoops(&task.Guard{}),
+	})
+	for _, user := range []string{"ada", "bea"} {
+		l.Record(auditdb.Event{
+			Class: auditdb.Admin, Action: "account.login_changed", Actor: user, Details: map[string]any{"login": user},
+		})
+	}
+	queues.Fence("ada")
+	entries, err := l.List(t.Context(), auditdb.Query{Limit: 10})
+	require.NoError(t, err)
+	require.Len(t, entries, 2)
+	require.Equal(t, map[string]any{"login": "bea"}, entries[0].Details)
+	require.Empty(t, entries[1].Details)
+}
